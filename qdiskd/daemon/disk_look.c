@@ -99,7 +99,7 @@ static void follow_label(struct daemon *d, uint64_t now_ms)
 	if (!other || qd_label_decode(e->label_bytes, e->slot_size, &now) != QD_FINE ||
 	    strcmp(now.name, e->label.name) != 0 || qd_label_same_disk(&now, &e->label))
 		d->look.relabelled_ms = now_ms;
-	if (now_ms - d->look.relabelled_ms >= qd_forget_ms(&d->engine.state, 0)) {
+	if (now_ms - d->look.relabelled_ms >= qd_forget_ms(&d->engine.state)) {
 		log_line(LOG_ERR, "the quorum disk was labelled anew as '%s': ending, for a new start on it", now.name);
 		daemon_exit(d, EXIT_DEVICE);
 	}

@@ -18,6 +18,7 @@
 
 #define SAY_EVERY_MS 60000u
 #define PATIENCE_MS  30000u /* for a change of the program */
+#define LEAVE_TICKS  4u	    /* for the others: corosync takes another name for the device when all have left */
 
 /* ---- What is wanted ---- */
 
@@ -301,8 +302,6 @@ void pending_exec(struct daemon *d, bool idle)
 	log_line(LOG_INFO, "Starting again with the new configuration");
 	if (!(own->flags & QD_EXT_NEW))
 		next->handed_on.ring = own->ring;
-	if (next->why == RESTART_IN_STEP && d->engine.state.lun_in_use)
-		memcpy(next->moved_to, d->pending.wish.uuid, sizeof(next->moved_to));
-	if (next->why == RESTART_ALONE || left_by_all(d))
+	if (next->why == RESTART_ALONE || process_pause(LEAVE_TICKS * d->engine.state.slowest_ms))
 		restart_exec(d, next);
 }

@@ -38,10 +38,8 @@ static int variable_set(const struct restart *r)
 	const struct qd_handed_on *h = &r->handed_on;
 	char text[256];
 
-	(void)snprintf(text, sizeof(text),
-		       "%" PRIx64 " %u %" PRIu64 " %" PRIu64 " %" PRIu64 " %u %" PRIx64 " %" PRIx64,
-		       h->incarnation, h->ring.node_id, h->ring.seq, h->cast_ms, h->alone_ms,
-		       (unsigned)r->why, r->moved_to[0], r->moved_to[1]);
+	(void)snprintf(text, sizeof(text), "%" PRIx64 " %u %" PRIu64 " %" PRIu64 " %" PRIu64 " %u",
+		       h->incarnation, h->ring.node_id, h->ring.seq, h->cast_ms, h->alone_ms, (unsigned)r->why);
 	return setenv(VARIABLE, text, 1);
 }
 
@@ -53,10 +51,8 @@ static void variable_take(struct restart *ret)
 	const char *text = getenv(VARIABLE);
 
 	if (text &&
-	    sscanf(text,
-		   "%" SCNx64 " %u %" SCNu64 " %" SCNu64 " %" SCNu64 " %u %" SCNx64 " %" SCNx64,
-		   &h->incarnation, &h->ring.node_id, &h->ring.seq, &h->cast_ms, &h->alone_ms, &why,
-		   &r.moved_to[0], &r.moved_to[1]) >= 5 &&
+	    sscanf(text, "%" SCNx64 " %u %" SCNu64 " %" SCNu64 " %" SCNu64 " %u", &h->incarnation,
+		   &h->ring.node_id, &h->ring.seq, &h->cast_ms, &h->alone_ms, &why) >= 5 &&
 	    why <= RESTART_PROGRAM) {
 		r.why = why;
 		*ret = r;
@@ -75,9 +71,8 @@ void restart_inherit(struct daemon *d)
 {
 	const struct restart *r = &d->restarted;
 
-	/* have all nodes moved to this LUN, from one that gave votes? */
-	d->engine.state.lun_moved = (r->moved_to[0] || r->moved_to[1]) &&
-				     memcmp(r->moved_to, d->lun.label.uuid, QD_UUID_LEN) == 0;
+	if (r->why == RESTART_IN_STEP) /* on the same disk a slower node still waits to read that we want it */
+		d->engine.wish.digest = qd_wish_digest(d->lun.label.uuid, start_device_name(d));
 	if (r->why == RESTART_PROGRAM)
 		qd_engine_inherit(&d->engine, &r->handed_on);
 	else /* the slot on another disk does not tell that corosync was there before */

@@ -2,8 +2,7 @@
  * while the other nodes go on with the old LUN: after a split both sides would be quorate. So a LUN
  * gives no votes before every configured node has beaten on it once, or was declared off by an
  * administrator. From then on the blocks on it say that it is in use, and a node that is added later
- * changes nothing. After a move of all nodes those of this ring suffice: one that does not come may
- * have given up the disk meanwhile, and count without it. Rules: qdisk-rules(7), "A new LUN". */
+ * changes nothing. Rules: qdisk-rules(7), "A new LUN". */
 #include "rules.h"
 
 /* Daemons without this rule say it by their votes; those of 2011 by being there. */
@@ -15,12 +14,11 @@ static bool shows_use(const struct qd_block *b)
 
 void fresh_disk_look(struct qd_state *s, const struct qd_slot *slots)
 {
-	/* corosync may be connected before it has told its ring */
-	bool missing = s->lun_moved && !(cs_usable(&s->cs) && qd_has(s->cs.members, s->p.node_id));
+	bool missing = false;
 
 	if (s->lun_in_use)
 		return;
-	for_each_node(id, s->lun_moved ? s->p.nodes & s->cs.members : s->p.nodes) {
+	for_each_node(id, s->p.nodes) {
 		const struct qd_slot *slot = &slots[id - 1];
 		bool beaten = slot->result == QD_SLOT_OK && slot->block.incarnation != 0;
 

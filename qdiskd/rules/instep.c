@@ -1,6 +1,6 @@
 /* A restart in step: what cannot change while the daemon runs is changed by all nodes
  * together, by a clean stop of each and a start with the new values. Who still has to
- * ask for it, when a node may stop, and when the next life may begin. Rules: qdisk(5),
+ * ask for it, and when a node may stop. Rules: qdisk(5),
  * "Restart in step". */
 #include "rules.h"
 
@@ -93,14 +93,4 @@ bool qd_instep_may_leave(const struct qd_state *s)
 	return ring_suffices(s) && sure_votes_suffice(s) && cs_usable(&s->cs) &&
 	       s->life.completed && !s->life.was_silent && !s->alive.words.lun_dead &&
 	       !s->stop.wanted;
-}
-
-/* A torn last write says nothing, but a node that lives would write again. */
-bool qd_instep_given_up(const struct qd_slot *slot, uint64_t unchanged_ms, uint64_t forget_ms)
-{
-	bool torn = slot->result != QD_SLOT_OK;
-
-	if (torn || (slot->block.ext.flags & QD_EXT_ALONE))
-		forget_ms += QD_LEASE_MS + QD_LEASE_MS / 8;	/* and its clock may be slower */
-	return (!torn && has_given_up(&slot->block)) || unchanged_ms >= forget_ms;
 }

@@ -1,5 +1,5 @@
 /* The daemon around the engine: how a file, corosync's values or another program come into force.
- * qdiskd/daemon/reload.c, pending.c, restart.c and left.c run here as they are. These are their
+ * qdiskd/daemon/reload.c, pending.c, restart.c and move.c run here as they are. These are their
  * ports: files, clock, log, the installed program, and the exec. */
 #include <errno.h>
 #include <inttypes.h>
@@ -21,6 +21,8 @@ enum { RUNS, PAUSES, EXECS };
 
 static struct sim_node *self; /* whose daemon runs */
 static jmp_buf process;
+static uint64_t pause_us;
+static bool has_paused;
 
 static void later(struct sim_node *n, uint32_t what, uint64_t low, uint64_t high)
 {
@@ -283,14 +285,6 @@ int label_write(struct daemon *d, const struct qd_label *label)
 	return 0;
 }
 
-int disk_write(const struct daemon *d, uint64_t offset, const uint8_t *bytes, size_t size)
-{
-	if (!disk_answers())
-		return -ETIMEDOUT;
-	memcpy(sim_lun_slot(self->world, (uint32_t)(d->lun.path[0] - '0'), 0) + offset, bytes, size);
-	return 0;
-}
-
 /* Find the disk that the file names, as start_lun(). */
 static int disk_find(struct daemon *d)
 {
@@ -394,14 +388,18 @@ void process_exec(struct daemon *d)
 
 bool process_pause(uint32_t ms)
 {
-	(void)ms;
+	if (has_paused)
+		return true;
+	pause_us = 1000 * (uint64_t)ms;
 	longjmp(process, PAUSES);
 }
 
 bool sim_main_leave(struct sim_world *w, struct sim_node *n, bool idle)
 {
 	self = n;
+	has_paused = n->leaving;
 	n->leaving = false;
+	pause_us = 100000;
 	switch (setjmp(process)) {
 	case RUNS:
 		if (n->frozen)
@@ -413,7 +411,7 @@ bool sim_main_leave(struct sim_world *w, struct sim_node *n, bool idle)
 		return true;
 	default:
 		n->leaving = true;
-		sim_push(w, w->now + 100000, SIM_EV_LEFT, n->index, 0, n->power);
+		sim_push(w, w->now + pause_us, SIM_EV_LEFT, n->index, 0, n->power);
 		return true;
 	}
 }
@@ -442,7 +440,6 @@ bool sim_main_begin(struct sim_node *n)
 	d->refused[0] = '\0';
 	memset(&d->pending, 0, sizeof(d->pending));
 	memset(&d->restarted, 0, sizeof(d->restarted));
-	memset(&d->others, 0, sizeof(d->others));
 	d->options.foreground = true;
 	d->watchdog.fd = -1;
 	if (n->handed_on[0] && n->handed_on_power == n->power)

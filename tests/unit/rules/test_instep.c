@@ -140,50 +140,6 @@ TEST(leaves_no_lun_that_does_not_answer, all_run)
 
 CASE(leaves_once, all_run, cycle(), event(QD_EV_STOP, 50), assert_false(qd_instep_may_leave(&m.s)))
 
-TEST(slot_is_given_up_by_who_left_or_was_fenced_or_is_forgotten)
-{
-	static const struct {
-		const char *what;
-		enum qd_node_state state;
-		uint32_t flags;
-		uint64_t incarnation, unchanged_ms;
-		bool has_ext, given_up;
-	} rows[] = {
-		{ "never lived", QD_STATE_NONE, 0, 0, 0, true, true },
-		{ "never lived, labelled by legacy", QD_STATE_NONE, 0, 0, 0, false, true },
-		{ "has left", QD_STATE_NONE, QD_EXT_LEAVING, 5, 0, true, true },
-		{ "has left, counted", QD_STATE_NONE, QD_EXT_LEAVING | QD_EXT_VOTING, 5, 0, true, false },
-		{ "the same, after Z", QD_STATE_NONE, QD_EXT_LEAVING | QD_EXT_VOTING, 5, Z, true, true },
-		{ "runs, unfit", QD_STATE_NONE, 0, 5, 0, true, false },
-		{ "legacy, left", QD_STATE_NONE, 0, 5, 0, false, false },
-		{ "legacy, left, after Z", QD_STATE_NONE, 0, 5, Z, false, true },
-		{ "runs", QD_STATE_RUN, 0, 5, Z - 1, true, false },
-		{ "runs, silent for Z", QD_STATE_RUN, QD_EXT_VOTING, 5, Z, true, true },
-		{ "evicted", QD_STATE_EVICTED, QD_EXT_VOTING, 5, Z - 1, true, false },
-		{ "evicted and fenced", QD_STATE_EVICTED, QD_EXT_VOTING | QD_EXT_FENCED, 5, 0, true, true },
-		{ "leaves, says state running", QD_STATE_RUN, QD_EXT_LEAVING, 5, 0, true, false },
-	};
-
-	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-		struct qd_slot slot = { .result = QD_SLOT_OK };
-
-		slot.block.state = rows[i].state;
-		slot.block.incarnation = rows[i].incarnation;
-		slot.block.has_ext = rows[i].has_ext;
-		slot.block.ext.flags = rows[i].flags;
-		if (qd_instep_given_up(&slot, rows[i].unchanged_ms, Z) != rows[i].given_up)
-			fail_msg("%s", rows[i].what);
-	}
-}
-
-TEST(torn_slot_is_given_up_after_the_longest_time)
-{
-	const struct qd_slot slot = { .result = QD_SLOT_CORRUPT };
-
-	assert_false(qd_instep_given_up(&slot, Z + QD_LEASE_MS, Z));
-	assert_true(qd_instep_given_up(&slot, Z + 2 * QD_LEASE_MS, Z));
-}
-
 /* It could not stop cleanly, and its watchdog would go on. */
 CASE(does_not_leave_while_its_disk_is_dead, all_run, cycle(),
      assert_true(qd_instep_may_leave(&m.s)), m.s.alive.words.lun_dead = true,

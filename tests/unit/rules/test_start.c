@@ -84,21 +84,3 @@ TEST(start_names_the_quorum_in_its_slot_until_corosync_does, fresh_without_coros
 	cycle();
 	assert_int_equal(written()->ext.quorum, 3);
 }
-
-/* A node that does not come may have given up the disk, and count without it. */
-TEST(disk_that_all_have_moved_to_gives_votes_when_the_ring_has_beaten_there)
-{
-	cluster_of(1, 3);
-	m.s.lun_in_use = false;
-	m.s.lun_moved = true;
-	*peer(2) = (struct qd_block){ 0 };
-	m.in.cs.members = 0;	/* corosync has not told its ring yet */
-	cycle();
-	assert_false(m.s.lun_in_use);
-	ring(2, qd_bit(1) | qd_bit(2) | qd_bit(3));
-	cycle();
-	assert_false(m.s.lun_in_use);
-	ring(3, qd_bit(1) | qd_bit(3));
-	cycle();
-	assert_true(m.s.lun_in_use);
-}
