@@ -225,7 +225,7 @@ static bool awaited(const struct qd_state *s, uint32_t id)
 	const struct qd_member *m = &s->member[id - 1];
 	const struct qd_block *b = &m->block;
 
-	if (id == s->p.node_id || qd_fence_ask(s, id, false) == QD_ASK_DONE ||
+	if (id == s->p.node_id || (qd_fence_ask(s, id, false) == QD_ASK_DONE && (s->cs.quorate || qd_has(s->ring.met, id))) ||
 	    (qd_has(s->cs.members, id) && !m->fence_attempts))
 		return false;
 	if (b->incarnation == 0)

@@ -85,11 +85,8 @@ uint32_t count_before(const struct qd_state *s, uint64_t now_ms)
 {
 	if (!s->cs.connected || count_votes(&s->p, members_steady(s, now_ms)) + s->p.votes >= count_quorum(s))
 		return 0;
-	for_each_node(id, peers(s) & ~s->ring.met & ~s->cs.members) {
-		if (!member_fenced(member_see(s, id)))
-			return id;
-	}
-	return 0;
+	/* also one that was fenced before: it may have come back into my last ring, without its daemon */
+	return qd_lowest(peers(s) & ~s->ring.met & ~s->cs.members);
 }
 
 uint32_t quorate_elsewhere(const struct qd_state *s)
