@@ -8,6 +8,7 @@
 struct qd_words {
 	bool lun_dead;	/* mine */
 	bool ask;	/* nothing; only tests if the ring works */
+	bool promise;	/* I am bound to those that I vouch for: qdiskd/rules/outage.c */
 	qd_mask vouch;	/* nodes that live without their LUN, and that no node has fenced */
 };
 

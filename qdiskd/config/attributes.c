@@ -146,6 +146,7 @@ static const struct clusterconf_rule rules[] = {
 	{ "quorumd", "min_score", NUMBER(CONFIG(min_score), 0, QD_SCORE_MAX) },
 	{ "quorumd", "reboot", FLAG(CONFIG(reboot)) },
 	{ "quorumd", "allow_kill", FLAG(CONFIG(allow_kill)) },
+	{ "quorumd", "without_disk", FLAG(CONFIG(without_disk)) },
 	{ "quorumd", "master_wins", FLAG(CONFIG(master_wins)) },
 	{ "quorumd", "io_timeout", AS_FLAG, CONFIG(ends_itself), 0, 1,
 	  " on the vote, which never outlasts a disk that hangs; 1 ends the node when no other one "

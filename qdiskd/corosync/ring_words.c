@@ -1,6 +1,6 @@
 /* What the members of a ring tell one another; see ring_words.h. A message,
  * big-endian:
- *	 0 u32 magic	 4 u16 version	 6 u16 flags (1: my LUN is dead)
+ *	 0 u32 magic	 4 u16 version	 6 u16 flags (1: my LUN is dead; 2: I am bound to those I vouch for)
  *	 8 u32 node	12 u32 and 16 u64 ring	24 u64 number
  *	32 u64 mask of the nodes that the sender vouches for
  *	40 u64 for each of them the newest number heard from it, lowest node first
@@ -14,6 +14,7 @@
 #define WORD_VERSION   2u
 #define WORD_VERSION_1 1u
 #define WORD_DEAD      1u
+#define WORD_PROMISE   2u
 #define WORD_HEAD      40u
 
 void ring_words_begin(struct ring_words *w, uint64_t random)
@@ -89,7 +90,7 @@ size_t ring_words_put(struct ring_words *w, uint32_t node_id, const struct qd_wo
 		size += 8;
 	}
 	put32(bytes, WORD_MAGIC);
-	put32(bytes + 4, WORD_VERSION << 16 | (words->lun_dead ? WORD_DEAD : 0));
+	put32(bytes + 4, WORD_VERSION << 16 | (words->lun_dead ? WORD_DEAD : 0) | (words->promise ? WORD_PROMISE : 0));
 	put32(bytes + 8, node_id);
 	put32(bytes + 12, w->ring.node_id);
 	put64(bytes + 16, w->ring.seq);
@@ -112,7 +113,7 @@ static bool sound(const struct ring_words *w, uint32_t from, const uint8_t *byte
 
 	return size >= WORD_HEAD && get32(bytes) == WORD_MAGIC && qd_bit(from) &&
 	       (version(bytes) == WORD_VERSION || version(bytes) == WORD_VERSION_1) &&
-	       !(get32(bytes + 4) & 0xFFFFu & ~WORD_DEAD) && get32(bytes + 8) == from && ring.seq &&
+	       !(get32(bytes + 4) & 0xFFFFu & ~(WORD_DEAD | WORD_PROMISE)) && get32(bytes + 8) == from && ring.seq &&
 	       qd_ring_equal(ring, w->ring) && get64(bytes + 24) != 0 &&
 	       size == WORD_HEAD + 8u * (size_t)__builtin_popcountll(get64(bytes + 32));
 }
@@ -157,6 +158,7 @@ bool ring_words_take(struct ring_words *w, uint32_t from, const void *data, size
 	w->heard[from - 1].well_ms = dead ? 0 : now_ms;
 	w->heard[from - 1].number = get64(bytes + 24);
 	w->heard[from - 1].dead = dead;
+	w->heard[from - 1].promised_ms = get32(bytes + 4) & WORD_PROMISE ? sent_ms(w, vouched(w, bytes)) : 0;
 	w->vouched_ms = later(w->vouched_ms, sent_ms(w, vouched(w, bytes)));
 	return true;
 }
@@ -181,4 +183,20 @@ qd_mask ring_words_well(const struct ring_words *w, qd_mask members, uint64_t si
 			well |= qd_bit(id);
 	}
 	return well;
+}
+
+void ring_words_show(const struct ring_words *w, uint64_t well_since_ms, struct qd_corosync *cs)
+{
+	cs->lun_dead = ring_words_dead(w, cs->members);
+	cs->lun_well = ring_words_well(w, cs->members, well_since_ms);
+	cs->carried_ms = w->carried_ms;
+	cs->vouched_ms = w->vouched_ms;
+	cs->promised = cs->promised_ms = 0;
+	for_each_node(id, cs->lun_dead) {
+		uint64_t at_ms = w->heard[id - 1].promised_ms;
+
+		if (at_ms && (!cs->promised || at_ms < cs->promised_ms))
+			cs->promised_ms = at_ms;
+		cs->promised |= at_ms ? qd_bit(id) : 0;
+	}
 }

@@ -33,6 +33,7 @@ struct ring_words {
 		uint64_t number; /* of the newest message of that node in this ring; 0 none */
 		bool dead;	 /* that message says that its LUN is dead */
 		uint64_t well_ms; /* when it came, if it says the opposite; else 0 */
+		uint64_t promised_ms; /* sending time of my message that it answers with a promise; else 0 */
 	} heard[QD_NODE_MAX];
 };
 
@@ -63,5 +64,8 @@ qd_mask ring_words_dead(const struct ring_words *word, qd_mask members);
 
 /* Which of these members have said after `since_ms` that their LUN answers. */
 qd_mask ring_words_well(const struct ring_words *word, qd_mask members, uint64_t since_ms);
+
+/* Put what the members of `cs` have said into it, for the rules. */
+void ring_words_show(const struct ring_words *word, uint64_t well_since_ms, struct qd_corosync *cs);
 
 #endif

@@ -94,7 +94,7 @@ bool cs_state_differs(const struct qd_corosync *a, const struct qd_corosync *b)
 	       a->stale_late != b->stale_late ||
 	       a->unheard != b->unheard || a->unheard_one != b->unheard_one ||
 	       a->unheard_late != b->unheard_late ||
-	       a->lun_dead != b->lun_dead;
+	       a->lun_dead != b->lun_dead || a->left != b->left;
 }
 
 bool cs_vote_due(const struct cs_vote *vote, uint64_t now_ms)

@@ -183,14 +183,6 @@ static void cs_kill_take(struct cs *cs, const struct cs_mail *mail)
 	cs->kill = 0;
 }
 
-static void cs_words_show(struct cs *cs)
-{
-	cs->now.lun_dead = ring_words_dead(&cs->ring_words, cs->now.members);
-	cs->now.lun_well = ring_words_well(&cs->ring_words, cs->now.members, clock_now_ms() - cs->interval_ms);
-	cs->now.carried_ms = cs->ring_words.carried_ms;
-	cs->now.vouched_ms = cs->ring_words.vouched_ms;
-}
-
 /* Are there words to repeat? */
 static bool cs_speaks(const struct cs *cs)
 {
@@ -234,7 +226,7 @@ static void cs_work(struct cs *cs, struct cs_mail *mail)
 	cs->now.unheard = cs_echo_unheard(&cs->echo);
 	cs->now.unheard_one = cs_echo_unheard_one(&cs->echo);
 	cs->now.unheard_late = cs->echo.unheard_late;
-	cs_words_show(cs);
+	ring_words_show(&cs->ring_words, clock_now_ms() - cs->interval_ms, &cs->now);
 	cs_publish(cs);
 	if (cs->votequorum && !cs->lost)
 		cs_kill_take(cs, mail);

@@ -154,7 +154,7 @@ static void port_exit(void *ctx, int status)
 			 d->seen.stalled ? "does not answer" : "has a vote on its way");
 		(void)cs_end(d->cs);
 	}
-	ports_watchdog_leave(d, qd_has_left(&d->engine.state));
+	ports_watchdog_leave(d);
 	daemon_exit(d, status);
 }
 

@@ -75,8 +75,10 @@ void ports_fence_watch(struct daemon *d, const struct qd_state *state, uint64_t 
 {
 	for_each_node(id, state->p.nodes & ~qd_bit(state->p.node_id)) {
 		const struct qd_member *m = &state->member[id - 1];
+		/* without the disk it may have been fenced, and have come back, since the last beat that we saw */
+		bool by_ring = (state->outage.goes_on || qd_has(state->outage.bound, id)) && m->ring_ms > m->beat_ms;
 
-		fence_beat(&d->beats, id, m->beating ? m->beat_ms : 0);
+		fence_beat(&d->beats, id, by_ring ? m->ring_ms : m->beating ? m->beat_ms : 0);
 		if (m->fenced || m->locked_incarnation || d->fencing[id - 1] ||
 		    qd_has(d->fence_left, id))
 			fenced_watch(d, id, m, qd_has(state->cs.members, id));

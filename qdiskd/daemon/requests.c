@@ -230,7 +230,7 @@ static bool awaited(const struct qd_state *s, uint32_t id)
 		return false;
 	if (b->incarnation == 0)
 		return !s->lun_in_use;
-	return b->state != QD_STATE_NONE || (b->ext.flags & QD_EXT_VOTING) != 0;
+	return b->state != QD_STATE_NONE || (b->ext.flags & QD_EXT_VOTING) != 0 || qd_has(s->outage.bound, id);
 }
 
 /* Their names, one a line. */

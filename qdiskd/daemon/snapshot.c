@@ -91,6 +91,10 @@ static void vote_fill(struct daemon *d, const struct qd_state *state)
 	s->v_ms = d->params.v_ms;
 	s->mark_voting = state->vote.mark;
 	s->mark_view = state->vote.view;
+	s->outage = (struct status_outage){
+		.now = qd_without_disk(state), .would = qd_outage_would_go_on(state), .leads = state->outage.leads,
+		.since_ms = state->alive.seen_ms, .bound = qd_outage_bound(state) & ~state->cs.members,
+	};
 	snapshot_corosync(d);
 }
 
@@ -119,7 +123,8 @@ static void fencing_fill(struct status_node *row, const struct daemon *d, const 
 	bool done = (m->fenced && m->fenced_incarnation == m->block.incarnation) ||
 		    m->locked_incarnation == m->block.incarnation;
 	bool waits = m->known && m->fence_attempts && !done && !m->fence_undefined &&
-		     m->block.state == QD_STATE_EVICTED && state->role == QD_STATE_MASTER;
+		     ((m->block.state == QD_STATE_EVICTED && state->role == QD_STATE_MASTER) ||
+		      qd_has(d->snapshot.outage.bound, row->id));
 
 	row->fencing.state = STATUS_FENCING_NONE;
 	if (!m->fencing && !waits)

@@ -5,11 +5,13 @@
  * changes nothing. Rules: qdisk-rules(7), "A new LUN". */
 #include "rules.h"
 
-/* Daemons without this rule say it by their votes; those of 2011 by being there. */
+/* Older daemons, whose blocks say no D, say it by their votes; those of 2011 by being there. Our own
+ * voting mark says nothing: a start may set it without a vote. */
 static bool shows_use(const struct qd_block *b)
 {
-	return b->has_ext ? (b->ext.flags & (QD_EXT_IN_USE | QD_EXT_VOTING)) != 0
-			  : b->incarnation != 0;
+	const uint32_t signs = QD_EXT_IN_USE | (b->ext.death_ms ? 0u : QD_EXT_VOTING);
+
+	return b->has_ext ? (b->ext.flags & signs) != 0 : b->incarnation != 0;
 }
 
 void fresh_disk_look(struct qd_state *s, const struct qd_slot *slots)

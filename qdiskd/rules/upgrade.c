@@ -32,6 +32,8 @@ const char *qd_hand_on_refusal(const struct qd_state *s)
 		return "this node does not run yet, or stops";
 	if (!s->life.completed || s->life.was_silent || !s->own.completed || s->own.unreadable)
 		return "the LUN does not answer";
+	if (s->outage.shown_ms || qd_outage_bound(s))
+		return "a node may go on without the quorum disk; if it is off for certain: qdisk-tool go";
 	if (!vote_settled(s))
 		return "corosync does not answer, or forms a new ring";
 	for_each_node(id, peers(s)) {
@@ -67,6 +69,7 @@ void qd_state_inherit(struct qd_state *s, const struct qd_handed_on *past)
 	s->upgrade.cast_ms = past->cast_ms;
 	s->vote.cast = past->cast_ms != 0;
 	s->vote.ring = past->ring;
+	s->outage.bound = 0;
 	s->upgrade.alone_ms = past->alone_ms;
 }
 

@@ -46,11 +46,13 @@ static bool on_disk(const struct status_snapshot *s, const struct status_node *n
 	return n->up && !qd_has(s->corosync.lun_dead, n->id);
 }
 
-/* The members of the ring that run on the quorum disk. */
+/* The members of the ring that run on the quorum disk, or go on without it. */
 static qd_mask running(const struct status_snapshot *s)
 {
 	qd_mask nodes = 0;
 
+	if (s->outage.now)
+		return (s->corosync.lun_dead | s->corosync.lun_well | qd_bit(s->node_id)) & s->corosync.members;
 	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++) {
 		const struct status_node *n = &s->node[i];
 
@@ -68,7 +70,9 @@ static struct outcome side_judge(const struct status_snapshot *s, qd_mask side, 
 	qd_mask helped = disk ? side & running(s) : 0;
 	struct outcome o = { .possible = true };
 
-	if (helped && s->master_wins)
+	if (s->outage.now || s->outage.bound) /* more than half of the nodes, or one of two */
+		helped = 2 * votes + (s->node_count == 2) > votes_of(s, UINT64_MAX) ? helped : 0;
+	else if (helped && s->master_wins)
 		helped = qd_has(helped, s->master) ? qd_bit(s->master) : qd_bit(qd_lowest(helped));
 	o.votes = votes + (helped ? s->votes : 0);
 	o.go_on = votes >= s->corosync.quorum ? side : o.votes >= s->corosync.quorum ? helped : 0;
@@ -101,10 +105,12 @@ static struct outcome outcome_of(const struct status_snapshot *s, enum loss loss
 	if (loss == LOSS_MASTER || loss == LOSS_NODE)
 		return worst_death(s, loss == LOSS_MASTER ? master : members & ~master);
 	if (loss == LOSS_DISK) {
-		o = side_judge(s, members, /* disk */ false);
-		o.possible = members != 0;
+		o = side_judge(s, members, /* disk */ s->outage.would && votes_of(s, members) < s->corosync.quorum);
+		o.possible = members != 0 && !s->outage.now;
 		return o;
 	}
+	if (s->outage.now)
+		master = s->outage.leads ? qd_bit(s->node_id) : qd_bit(qd_lowest(on & ~qd_bit(s->node_id)));
 	/* the master's side goes on, and at worst it is alone there */
 	o = side_judge(s, master & on ? master : qd_bit(qd_lowest(on)), /* disk */ true);
 	o.possible = (members & (members - 1)) != 0;
@@ -130,8 +136,14 @@ bool status_vote_expired(const struct status_snapshot *s, uint64_t now_ms)
 /* Does this node not see the quorum disk? Then what it knows of others is old. */
 static bool blind(const struct status_snapshot *s, uint64_t now_ms)
 {
-	return s->failing.error ||
+	return s->failing.error || s->outage.now ||
 	       status_out_ms(s, now_ms) > (uint64_t)s->timings.interval_ms * s->timings.tko;
+}
+
+/* Can this node tell what the next failure would cost? */
+static bool can_judge(const struct status_snapshot *s, uint64_t now_ms)
+{
+	return quorate(s) && (s->outage.now || !blind(s, now_ms));
 }
 
 const char *status_disk_word(const struct status_snapshot *s, const struct status_node *n,
@@ -278,6 +290,17 @@ static void find_fencing(struct finder *f)
 	}
 }
 
+static void find_outage(struct finder *f)
+{
+	char since[32] = "";
+
+	if (!f->s->outage.now || !quorate(f->s))
+		return;
+	qd_text_add_time(since, sizeof(since), f->now_ms - f->s->outage.since_ms);
+	find(f, WARNING, "without-disk", "bring it back; until then qdiskd cannot start on a node that reboots",
+	     "the quorum disk has been away for %s; the cluster goes on without it", since);
+}
+
 static void find_disk(struct finder *f)
 {
 	static const char paths[] = "multipath -ll; journalctl -k | tail";
@@ -341,7 +364,7 @@ static void find_risk(struct finder *f)
 	qd_mask missing = 0;
 	char text[PROBLEM_LEN] = "", remedy[PROBLEM_LEN] = "qdisk-tool check", name[NAME_LEN];
 
-	for (int loss = 0; quorate(s) && !blind(s, f->now_ms) && loss < LOSSES; loss++) {
+	for (int loss = 0; can_judge(s, f->now_ms) && loss < LOSSES; loss++) {
 		struct outcome o = outcome_of(s, (enum loss)loss);
 
 		if (o.possible && !o.go_on)
@@ -352,7 +375,9 @@ static void find_risk(struct finder *f)
 	}
 	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++)
 		missing |= s->node[i].id == s->node_id ? 0 : qd_bit(s->node[i].id) & ~running(s);
-	if (missing) {
+	if (s->outage.now) {
+		(void)snprintf(remedy, sizeof(remedy), "bring back the quorum disk");
+	} else if (missing) {
 		(void)snprintf(remedy, sizeof(remedy), "bring back ");
 		add_nodes(remedy, sizeof(remedy), s, missing);
 		qd_text_add(remedy, sizeof(remedy), ": systemctl start corosync qdiskd");
@@ -368,7 +393,7 @@ static void find_vote(struct finder *f)
 	const struct status_snapshot *s = f->s;
 	bool masters_alone = s->master_wins && s->master && s->master != s->node_id;
 
-	if (!s->corosync.connected || s->failing.error || masters_alone)
+	if (!s->corosync.connected || (s->failing.error && !s->outage.now) || masters_alone)
 		return;
 	if (status_vote_expired(s, f->now_ms))
 		find(f, WARNING, "vote", "", "the quorum disk's vote has expired here: %s", s->why);
@@ -439,7 +464,7 @@ static bool put_loss(struct out *o, const struct status_snapshot *s, enum loss l
 void put_judgement(struct out *o, const struct status_snapshot *s, uint64_t now_ms)
 {
 	struct finder f = { .o = o, .s = s, .now_ms = now_ms };
-	bool known = quorate(s) && !blind(s, now_ms), safe = known && !s->next_start[0];
+	bool known = can_judge(s, now_ms), safe = known && !s->next_start[0];
 
 	put_open(o, "if_lost", '[');
 	for (int loss = 0; loss < LOSSES; loss++)
@@ -455,6 +480,7 @@ void put_judgement(struct out *o, const struct status_snapshot *s, uint64_t now_
 	put_open(o, "problems", '[');
 	find_quorum(&f);
 	find_fencing(&f);
+	find_outage(&f);
 	find_disk(&f);
 	find_paths(&f);
 	find_absent(&f);

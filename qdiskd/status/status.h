@@ -97,6 +97,13 @@ struct status_snapshot {
 	uint64_t cast_ms;  /* when the last 1 was cast */
 	uint32_t v_ms;	   /* how long corosync counts a vote */
 	char why[STATUS_WHY_LEN];
+	struct status_outage {
+		bool now;	   /* the cluster goes on without the quorum disk */
+		bool would;	   /* it would, if that went away */
+		bool leads;	   /* of a pair this node goes on after a split */
+		uint64_t since_ms; /* of the last write */
+		qd_mask bound;	   /* nodes outside the ring that may go on without the disk */
+	} outage;
 	bool master_wins; /* only the master casts the device's votes */
 	bool mark_voting;
 	qd_mask mark_view;

@@ -116,6 +116,7 @@ static void incarnations(struct xp_run *r, uint32_t i)
 		name(&names, &m->tick_incarnation);
 		name(&names, &m->evicted_incarnation);
 		name(&names, &m->fenced_incarnation);
+		name(&names, &m->ended_incarnation);
 	}
 	name(&names, &n->evicted);
 	name(&names, &n->call.incarnation);
@@ -375,12 +376,16 @@ static void counters(struct xp_run *r, uint32_t i)
 	at_most(&s->ring.ticks, 3);
 	at_most(&s->elect.quiet_ticks, 2 * t->master_wait);
 	at_most(&s->elect.bid_ticks, 2 * t->master_wait + 1);
-	s->alive.words = (struct qd_words){ 0 };	/* nobody hears them */
+	HOLE(&s->alive.words, promise, vouch, 5);
+	if (!r->setup.outage)
+		s->alive.words = (struct qd_words){ 0 };	/* nobody hears them */
 	s->vote.why = QD_WHY_MASTER;	/* words */
 	s->elect.master_noted = 0;
 	for (uint32_t j = 0; j < r->setup.nodes; j++) {
 		struct qd_member *m = &s->member[j];
 
+		m->new_beat = false;
+		m->plain_beats = s->outage.bound ? m->plain_beats : 0;
 		at_most(&m->missed, t->tko + 1);
 		at_most(&m->seen, t->tko_up + 1);
 		at_most(&m->bid_ticks, 2 * t->master_wait + 1);

@@ -30,7 +30,7 @@ static qd_mask voting_partition(const struct xp_run *r, uint32_t master)
 	for (uint32_t i = 0; i < r->setup.nodes; i++) {
 		const struct xp_node *n = &r->w.node[i];
 
-		if (n->on && n->co.cast && qd_has(n->co.members, xp_id(master)) &&
+		if (n->on && n->co.cast && !n->by_promise && qd_has(n->co.members, xp_id(master)) &&
 		    qd_ring_equal(n->co.cast_ring, n->co.ring))
 			return n->co.members;
 	}
@@ -139,7 +139,7 @@ static bool silent(const struct xp_run *r, uint32_t i)
 
 void xp_check_poll(struct xp_run *r, uint32_t i, uint64_t incarnation, bool cast)
 {
-	if (!cast)
+	if (!cast || r->w.node[i].by_promise)
 		return;
 	if (r->w.node[i].evicted == incarnation)
 		xp_fail(r, "S5 an evicted incarnation casts 1");

@@ -37,6 +37,8 @@ static void due_of_daemon(const struct xp_run *r, uint32_t i, struct list *list)
 	const struct xp_node *n = &r->w.node[i];
 	uint32_t before = list->count;
 
+	for (uint32_t works = 0; n->fences && works < 2; works++)
+		list_add(list, XP_FENCE, i, works);
 	if (n->call.waits)
 		list_add(list, XP_CALL, i, 0);
 	if (n->notify && n->lag)
@@ -168,6 +170,7 @@ void xp_apply(struct xp_run *r, const struct xp_event *event)
 	case XP_SYNCED:		xp_synced(r, i); break;
 	case XP_EXPIRE:		xp_expire(r, i); break;
 	case XP_GUARD:		xp_power_off(r, i); break;
+	case XP_FENCE:		xp_fence(r, i, event->arg); break;
 	case XP_FORM:
 	case XP_QUICK_FORM:	xp_form(r, i); break;
 	case XP_TIME:		time_pass(r); break;
@@ -201,6 +204,7 @@ void xp_settle(struct xp_run *r)
 		for (uint32_t i = 0; i < r->setup.nodes; i++) {
 			struct xp_node *n = &r->w.node[i];
 
+			xp_hand_hear(r, i);
 			if (!n->notify || n->lag || !xp_awake(n))
 				continue;
 			xp_hand_notify(r, i);

@@ -34,6 +34,7 @@ static void job_init(struct job *job, uint32_t nodes, uint32_t faults, const cha
 			.steps = together ? 2 : nodes,
 			.together = together,
 			.guard = true,
+			.outage = strncmp(start, "outage", strlen("outage")) == 0,
 			.token_ms = (is_long ? 7 : 2) * XP_INTERVAL,
 			.consensus_ms = (is_long ? 9 : 3) * XP_INTERVAL,
 			.faults = faults,
@@ -304,7 +305,7 @@ static int table_run(uint32_t mib)
 		if (!job_good(&results[k]))
 			status = 1;
 	}
-	printf("complete: with K 3, U 1, W 1, M 2 and that many faults a path, no event of the model in\n"
+	printf("complete: with K 3 (7 in an outage), U 1, W 1, M 2 and that many faults a path, no event of the model in\n"
 	       "explore.h leads to a state that was not entered, however long it goes on; else all was\n"
 	       "entered up to that many intervals (I) after the start\n");
 	printf("%llu states, %llu events tried, %.0f s of processor time\n", (unsigned long long)states,

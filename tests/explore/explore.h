@@ -38,7 +38,9 @@
  *   the token goes round; one that waited for it is heard in the next ring, after sync;
  * - who ends its corosync goes down with it;
  * - a daemon hears of a change at once, unless it stands still;
- * - a write of a dead daemon completes within two intervals, or never.
+ * - a write of a dead daemon completes within two intervals, or never;
+ * - in an outage of the disk: words are heard at once while the token goes round, and a fence agent works or
+ *   fails for good within its step.
  */
 #ifndef EXPLORE_H
 #define EXPLORE_H
@@ -63,7 +65,7 @@
 enum xp_kind {
 	/* due: before time goes on */
 	XP_TICK, XP_READ, XP_WRITE, XP_EVICTION, XP_ALARM, XP_NOTIFY, XP_CALL,
-	XP_TOLD, XP_SYNCED, XP_EXPIRE, XP_GUARD, XP_FORM,
+	XP_TOLD, XP_SYNCED, XP_EXPIRE, XP_GUARD, XP_FORM, XP_FENCE,
 	/* possible */
 	XP_TIME, XP_RESUME, XP_ANSWER, XP_ORPHAN, XP_QUICK_FORM,
 	/* faults */
@@ -75,7 +77,7 @@ enum xp_kind {
 struct xp_event {
 	uint8_t kind;		/* enum xp_kind */
 	uint8_t node;		/* index; SPLIT: who is cut off */
-	uint8_t arg;		/* EVICTION, ORPHAN: which write */
+	uint8_t arg;		/* EVICTION, ORPHAN: which write; FENCE: 1 it works */
 };
 
 /* votequorum and totem of one node. */
@@ -117,6 +119,8 @@ struct xp_node {
 	bool read_out, looked;	/* looked: what it will hear is in look[] */
 	bool write_out, completed; /* its own write */
 	bool unregistered;
+	bool by_promise;	/* its last 1 was cast without the disk */
+	uint8_t fences;		/* its agents run for these nodes: a mask */
 	uint8_t group;		/* nodes of one group reach each other */
 	uint64_t tick_due;
 	uint64_t guard_at;	/* reset then: its daemon stands still or is dead; 0 no */
@@ -159,6 +163,7 @@ struct xp_setup {
 	uint32_t nodes, steps;	/* steps of time in one interval */
 	bool together;		/* all tick in the same step, in any order; else in turn */
 	bool guard;		/* the assumption: frozen or dead for K*I is reset */
+	bool outage;		/* without_disk, with the words in the ring and the fencing that it needs */
 	bool watchdog;		/* L2 self-fences */
 	uint32_t token_ms, consensus_ms;
 	uint32_t faults;
@@ -207,6 +212,7 @@ void xp_daemon_gone(struct xp_run *r, uint32_t i);
 void xp_power_off(struct xp_run *r, uint32_t i);
 void xp_stand_still(struct xp_run *r, uint32_t i, bool machine);
 void xp_go_on(struct xp_run *r, uint32_t i);
+void xp_fence(struct xp_run *r, uint32_t i, bool works);
 void xp_tick(struct xp_run *r, uint32_t i);
 void xp_alarm(struct xp_run *r, uint32_t i);
 
@@ -247,6 +253,7 @@ void xp_unregister(struct xp_run *r, uint32_t i);
 void xp_hand_start(struct xp_run *r, uint32_t i);
 void xp_hand_end(struct xp_run *r, uint32_t i);
 void xp_hand_call(struct xp_run *r, uint32_t i);
+void xp_hand_hear(struct xp_run *r, uint32_t i);
 void xp_hand_notify(struct xp_run *r, uint32_t i);
 
 /* check.c */
@@ -267,7 +274,7 @@ size_t xp_pack(struct xp_run *r, uint8_t bytes[XP_PACKED_MAX]);
 void xp_unpack(struct xp_run *r, const uint8_t *bytes);
 
 /* start.c */
-#define XP_STARTS 9u
+#define XP_STARTS 12u
 /* Run from nothing, without any fault, to a start state; false: no such one. */
 bool xp_start(struct xp_run *r, const char *name, uint32_t variant);
 const char *xp_start_name(uint32_t index);	/* NULL: no more */

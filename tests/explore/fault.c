@@ -178,7 +178,7 @@ void xp_fault(struct xp_run *r, const struct xp_event *event)
 	case XP_WRITE_LOST:	xp_write_end(r, i, QD_IO_ERROR); break;
 	case XP_STOP:		r->w.node[i].stopped = true; qd_engine_stop(&r->engine[i]); break;
 	case XP_TICK: case XP_READ: case XP_WRITE: case XP_EVICTION: case XP_ALARM: case XP_NOTIFY:
-	case XP_CALL: case XP_TOLD: case XP_SYNCED: case XP_EXPIRE: case XP_GUARD:
+	case XP_CALL: case XP_TOLD: case XP_SYNCED: case XP_EXPIRE: case XP_GUARD: case XP_FENCE:
 	case XP_FORM: case XP_TIME: case XP_RESUME: case XP_ANSWER: case XP_ORPHAN: case XP_QUICK_FORM:
 	case XP_KINDS:
 		assert(false);

@@ -124,8 +124,10 @@ static void snapshot(struct xp_run *r, uint32_t i)
 	const struct xp_corosync *co = &n->co;
 	struct qd_corosync *cs = &n->cs;
 
-	if (cs->ring.seq && !qd_ring_equal(cs->ring, co->told_ring))
+	if (cs->ring.seq && !qd_ring_equal(cs->ring, co->told_ring)) {
 		cs_echo_ring(&n->echo);
+		cs->lun_dead = cs->promised = 0;
+	}
 	cs->ring = co->told_ring;
 	cs->members = co->told_members;
 	cs->in_sync = !qd_ring_equal(co->told_ring, co->shown_ring);
@@ -148,4 +150,27 @@ void xp_hand_notify(struct xp_run *r, uint32_t i)
 	echo_send(r, i);
 	n->notify = false;
 	qd_engine_ring(&r->engine[i]);
+}
+
+/* What the other members say, and who has left. */
+void xp_hand_hear(struct xp_run *r, uint32_t i)
+{
+	struct xp_node *n = &r->w.node[i];
+	qd_mask dead = 0, promised = 0, left = n->cs.left;
+
+	if (!r->setup.outage || !xp_awake(n) || !xp_flows(r, i) || n->co.in_sync || !qd_ring_equal(n->cs.ring, n->co.ring))
+		return;
+	for_each_node(id, n->co.members & ~qd_bit(xp_id(i))) {
+		const struct xp_node *other = &r->w.node[id - 1];
+		const struct qd_words *words = &r->engine[id - 1].state.alive.words;
+
+		dead |= other->running && words->lun_dead ? qd_bit(id) : 0;
+		promised |= other->running && words->promise && qd_has(words->vouch, xp_id(i)) ? qd_bit(id) : 0;
+		left = !other->running && other->stopped ? left | qd_bit(id) : left & ~qd_bit(id);
+	}
+	n->notify |= dead != n->cs.lun_dead || promised != n->cs.promised || left != n->cs.left;
+	n->cs.lun_dead = dead;
+	n->cs.promised = promised;
+	n->cs.promised_ms = UINT64_MAX;
+	n->cs.left = left;
 }

@@ -85,6 +85,7 @@ static void port_vote(void *ctx, uint64_t seq, struct qd_ring ring, bool cast, u
 	n->call = (struct xp_call){ .waits = true, .cast = cast, .seq = seq, .ring = ring,
 				    .good_until_ms = good_until_ms,
 				    .incarnation = r->engine[index_of(ctx)].state.life.incarnation };
+	n->by_promise = cast && r->engine[index_of(ctx)].state.vote.why == QD_WHY_OUTAGE;
 	if (!r->hold_call)
 		xp_hand_call(r, index_of(ctx));
 }
@@ -111,13 +112,22 @@ static void port_kill(void *ctx, uint32_t node_id)
 
 static void port_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 {
-	(void)ctx;
-	(void)node_id;
 	(void)incarnation;
-	assert(false);	/* fencing is off */
+	node_of(ctx)->fences |= (uint8_t)qd_bit(node_id);
 }
 
-/* Nobody hears it: a ring of so few never does without the device. */
+void xp_fence(struct xp_run *r, uint32_t i, bool works)
+{
+	uint32_t id = qd_lowest(r->w.node[i].fences);
+
+	r->w.node[i].fences &= (uint8_t)~qd_bit(id);
+	if (works)
+		xp_power_off(r, id - 1);
+	qd_engine_fenced(&r->engine[i], id, r->engine[i].state.member[id - 1].block.incarnation,
+			 works ? QD_FENCE_SUCCESS : QD_FENCE_UNDEFINED);
+}
+
+/* Others take it from its state: xp_hand_hear(). */
 static void port_say(void *ctx, struct qd_words words)
 {
 	(void)ctx, (void)words;
@@ -210,6 +220,7 @@ void xp_daemon_gone(struct xp_run *r, uint32_t i)
 	xp_orphan(r, i);
 	n->running = n->paused = n->lag = n->notify = n->stopped = false;
 	n->hangs = n->hangs_late = false;
+	n->fences = 0;
 	n->tick_due = n->guard_at = n->completed_start = 0;
 	memset(&n->call, 0, sizeof(n->call));
 	xp_hand_end(r, i);
@@ -295,13 +306,16 @@ static void params_init(struct xp_run *r, uint32_t i)
 		.node_id = xp_id(i),
 		.nodes = ((qd_mask)1 << r->setup.nodes) - 1,
 		.node_count = r->setup.nodes,
-		.t = { .interval_ms = XP_INTERVAL, .tko = 3, .tko_up = 1, .upgrade_wait = 1,
+		.t = { .interval_ms = XP_INTERVAL, .tko = r->setup.outage ? 7 : 3, .tko_up = 1, .upgrade_wait = 1,
 		       .master_wait = 2 },
 		.token_ms = r->setup.token_ms,
 		.consensus_ms = r->setup.consensus_ms,
 		.votes = r->setup.nodes - 1,
 		.expected = 2 * r->setup.nodes - 1,
 		.watchdog = r->setup.watchdog,
+		.fencing = r->setup.outage,
+		.without_disk = r->setup.outage,
+		.path_ms = r->setup.outage ? UINT64_MAX : 0,
 	};
 	p->death_ms = (uint32_t)qd_law_replaced_ms(&p->t);
 	p->score_stable_ms = 10 * XP_INTERVAL;

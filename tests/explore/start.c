@@ -51,7 +51,7 @@ static bool start_calm(struct xp_run *r, uint32_t master, bool backwards)
 		xp_boot(r, i, r->w.now + (r->setup.together ? 0 : k * r->step_ms));
 		xp_settle(r);
 		if (k == 0)
-			run_time(r, 30 * XP_INTERVAL);
+			run_time(r, (r->setup.outage ? 60 : 30) * XP_INTERVAL);
 	}
 	run_time(r, 60 * XP_INTERVAL);
 	for (unsigned k = 0; !calm(r) && k < 100; k++)
@@ -81,6 +81,18 @@ static bool fault(struct xp_run *r, enum xp_kind kind, uint32_t node)
 	return !r->w.failed;
 }
 
+/* The disk hangs for all, and answers each at any time. "outage": it has just begun. Else all have promised, and
+ * the master is cut off or dies. */
+static bool outage(struct xp_run *r, const char *name, uint32_t master)
+{
+	for (uint32_t i = 0; i < r->setup.nodes; i++)
+		(void)fault(r, XP_HANG, i);
+	if (strcmp(name, "outage") == 0)
+		return true;
+	run_time(r, 60 * XP_INTERVAL);
+	return r->engine[master].state.outage.goes_on && fault(r, strcmp(name, "outage-split") == 0 ? XP_SPLIT : XP_DEATH, master);
+}
+
 /* Scenes on top of a calm cluster; more may go wrong from there. */
 static bool scene(struct xp_run *r, const char *name, uint32_t master)
 {
@@ -98,6 +110,8 @@ static bool scene(struct xp_run *r, const char *name, uint32_t master)
 		run_time(r, 30 * XP_INTERVAL);
 		return r->setup.nodes > 2 && fault(r, XP_DEATH, master);
 	}
+	if (r->setup.outage)
+		return outage(r, name, master);
 	if (strcmp(name, "hang") == 0)
 		return fault(r, XP_HANG, master);
 	if (strcmp(name, "death") == 0)
@@ -112,7 +126,8 @@ static bool scene(struct xp_run *r, const char *name, uint32_t master)
 	return false;
 }
 
-static const char *const names[XP_STARTS] = { "cold", "calm", "split", "lost", "hang", "death", "bid", "rival", NULL };
+static const char *const names[XP_STARTS] = { "cold", "calm", "split", "lost", "hang", "death", "bid", "rival",
+					      "outage", "outage-split", "outage-death", NULL };
 
 const char *xp_start_name(uint32_t index)
 {

@@ -35,6 +35,7 @@ static const char *event_text(enum xp_kind kind)
 	case XP_EXPIRE: return "node %u: corosync has lost contact with the quorum device";
 	case XP_GUARD: return "node %u: is reset, its daemon was away for K intervals";
 	case XP_FORM: return "node %u and all it can reach form a ring";
+	case XP_FENCE: return "node %u: its fence agent ends";
 	case XP_TIME: return "time passes";
 	case XP_RESUME: return "node %u: goes on";
 	case XP_ANSWER: return "node %u: its path to the LUN answers again";

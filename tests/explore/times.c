@@ -70,8 +70,8 @@ static void member_times(const struct times *t, struct qd_member *m, const struc
 	past(t, &m->beat_ms, qd_law_forget_ms(p));
 	proof(t, &m->read_ms, p);
 	proof(t, &m->beat_after_ms, p);
-	past(t, &m->sign_ms, qd_law_forget_ms(p) + qd_law_replaced_ms(&p->t)); /* by a cycle that is late */
-	m->ring_ms = m->may_pet_ms = 0;	/* fencing is off */
+	past(t, &m->sign_ms, (p->without_disk ? 2 : 1) * qd_law_forget_ms(p) + qd_law_replaced_ms(&p->t)); /* by a cycle that is late */
+	m->ring_ms = m->may_pet_ms = 0;	/* nobody is mute, or fenced over the LUN */
 	m->rank_ms = 0;			/* all that run are fit, and may be quorate */
 	if (m->fence_next_ms <= t->now)
 		m->fence_next_ms = 0;
@@ -81,13 +81,18 @@ static void member_times(const struct times *t, struct qd_member *m, const struc
 static void state_times(const struct times *t, struct qd_engine *e, uint32_t nodes)
 {
 	struct qd_state *s = &e->state;
+	bool waits = s->p.without_disk && (s->outage.bound & ~s->cs.members);
 
 	if (!s->life.completed)
 		s->life.completed_start_ms = 0;
 	past(t, &s->life.completed_start_ms, qd_law_replaced_ms(&s->p.t));
-	if (qd_ring_equal(s->vote.ring, s->cs.ring))	/* no answer is owed */
+	if (qd_ring_equal(s->vote.ring, s->cs.ring) && !waits)	/* no answer is owed */
 		s->ring.since_ms = 0;
-	past(t, &s->ring.since_ms, s->p.y_ms);
+	past(t, &s->ring.since_ms, waits ? 2 * qd_law_forget_ms(&s->p) : s->p.y_ms);
+	past(t, &s->outage.shown_ms, 0);
+	if (s->lease.voted_ms <= s->alive.seen_ms)
+		s->lease.voted_ms = 0;
+	past(t, &s->lease.voted_ms, qd_law_counted_ms(&s->p));
 	past(t, &s->vote.hold_since_ms, s->p.v_ms);
 	past(t, &s->ring.shown_ms, 2 * XP_INTERVAL);
 	past(t, &s->ring.first_ms, qd_law_forget_ms(&s->p));

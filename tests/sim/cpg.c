@@ -124,10 +124,7 @@ static void inbox_take(struct sim_world *w, struct sim_node *n)
 			daemon_gone(hand, hand->inbox_from[i], hand->inbox[i].left);
 	}
 	hand->inbox_count = 0;
-	hand->cs.lun_dead = ring_words_dead(&hand->ring_words, hand->cs.members);
-	hand->cs.lun_well = ring_words_well(&hand->ring_words, hand->cs.members, now_ms - n->d.params.t.interval_ms);
-	hand->cs.carried_ms = hand->ring_words.carried_ms;
-	hand->cs.vouched_ms = hand->ring_words.vouched_ms;
+	ring_words_show(&hand->ring_words, now_ms - n->d.params.t.interval_ms, &hand->cs);
 	n->vouched_ms = hand->ring_words.vouched_ms > n->vouched_ms ? hand->ring_words.vouched_ms : n->vouched_ms;
 	if (hand->cs.lun_dead != before)
 		sim_hand_changed(w, n);

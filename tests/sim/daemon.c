@@ -161,7 +161,7 @@ bool cs_facts(struct cs *cs, struct qd_facts *ret_facts)
 /* Where the laws do not choose the values, they are as they were drawn. */
 unsigned daemon_params(struct daemon *d, const struct qd_config *config, struct qd_params *ret)
 {
-	if (self->world->setup.kind == SIM_TASKS)
+	if (sim_kind_has_files(self->world->setup.kind))
 		return qd_config_check(config, &d->facts, ret, &d->findings);
 	d->findings.count = d->findings.errors = 0;
 	*ret = self->want;

@@ -101,6 +101,25 @@ static void dies(struct sim_world *w, struct sim_node *n)
 	}
 }
 
+/* For all, and long enough for deaths and boots. It comes back for all at once, or for each at its own time. */
+static void outage(struct sim_world *w, struct sim_node *n)
+{
+	uint64_t dead = sim_cycles(w, w->setup.t.tko), takes = sim_plan_dice(w, dead / 2, 4 * dead);
+	uint64_t apart = sim_rng_chance(&w->plan, 300) ? w->interval_us : 10 * dead;
+
+	for (uint32_t i = 0; i < sim_regular(w); i++) {
+		uint64_t until = takes + (i == n->index ? 0 : sim_plan_dice(w, 0, apart));
+
+		if (sim_rng_chance(&w->plan, 700)) {
+			hang(w, &w->node[i], until);
+			continue;
+		}
+		sim_say(w, w->node[i].id, "its LUN is dead for %llu ms", until / 1000, 0, 0);
+		w->node[i].error_per_mille = 1000;
+		sim_fault_later(w, &w->node[i], SIM_F_LUN_ERRORS, until);
+	}
+}
+
 /* ---- Slots ---- */
 
 static void reads_torn(struct sim_world *w, struct sim_node *n)
@@ -231,7 +250,7 @@ static void marks_are_lost(struct sim_world *w)
 		const struct sim_corosync *co = &w->node[i].co;
 
 		if ((co->up && co->shown_quorate && (uint32_t)__builtin_popcountll(co->shown_view) < w->quorum) ||
-		    w->node[i].count.quorum < w->quorum)
+		    w->node[i].count.quorum < w->quorum || sim_goes_on(&w->node[i]))
 			w->check.lied |= 1u << i;
 	}
 }
@@ -287,4 +306,5 @@ const struct sim_fault_row sim_lun_faults[SIM_F_COUNT] = {
 	[SIM_F_SLOT_RUBBISH] = { "stranger in a slot", slot_rubbish, NULL },
 	[SIM_F_RELABELLED] = { "relabelled LUN", relabelled, relabelled_ends },
 	[SIM_F_ELSEWHERE] = { "path to another LUN", elsewhere, elsewhere_ends },
+	[SIM_F_OUTAGE] = { "outage", outage, NULL },
 };

@@ -25,6 +25,8 @@ void sim_fence_asked(struct sim_world *w, struct sim_node *n)
 {
 	struct sim_node *master = sim_master(w);
 
+	for (uint32_t i = 0; !master && i < w->setup.nodes; i++)
+		master = &w->node[i] != n && sim_goes_on(&w->node[i]) ? &w->node[i] : NULL;
 	if (!master || master->old || !sim_awake(master) ||
 	    qd_fence_ask(&master->d.engine.state, n->id, w->setup.fence_lun) != QD_ASK_MAY)
 		return;

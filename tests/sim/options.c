@@ -61,7 +61,7 @@ void sim_options_setup(const struct sim_options *o, uint64_t seed, struct sim_se
 	enum sim_kind kind = (enum sim_kind)sim_options_of(o, seed).kind;
 
 	sim_setup_draw(ret, seed, kind, o->nodes, o->timing);
-	if (o->laws && kind != SIM_OLD && kind != SIM_TASKS)
+	if (o->laws && kind != SIM_OLD && !sim_kind_has_files(kind))
 		sim_laws_draw(ret);
 	sim_setup_without(ret, o->without);
 	ret->guard = !o->no_guard;

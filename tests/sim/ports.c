@@ -130,6 +130,8 @@ static void port_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 	bool works = sim_rng_chance(&w->rng, w->setup.fence_ok_per_mille);
 	bool lies = sim_rng_chance(&w->rng, w->setup.fence_lie_per_mille) && !w->setup.fence_locks;
 
+	if (!incarnation && !qd_has(w->check.asked | w->check.forged, node_id))
+		sim_fail(w, "K1", node_id, "is fenced though it never ran");
 	if (sim_by_id(w, node_id) && !sim_life_judged(w, node_id, incarnation))
 		sim_check_life(w, n, sim_by_id(w, node_id), "is fenced though it lives");
 	f->out = true;
@@ -219,7 +221,7 @@ static void port_exit(void *ctx, int status)
 	n->exited = true;
 	n->exit_status = status;
 	sim_say(n->world, n->id, "qdiskd ends with status %llu", (uint64_t)status, 0, 0);
-	n->armed = n->forsaken = n->armed && !qd_has_left(&n->d.engine.state);
+	n->armed = n->forsaken = n->armed && !qd_may_disarm(&n->d.engine.state);
 	/* the quorum disk was given up here, and the LUN does not tell others: qdisk-safety(7), A4 */
 	if (!qd_has_left(&n->d.engine.state) && n->count.quorum < n->world->quorum)
 		n->world->check.lied |= 1u << n->index;

@@ -1,5 +1,5 @@
 /* Rules of qdisk-rules(7) that can be looked at while they are followed, named after
- * what they are about: VOTE, L1, TWIN, STOP; and one promise, P3. */
+ * what they are about: VOTE, L1, TWIN, STOP; and two promises, P3 and P5. */
 #include "sim.h"
 
 #define STOP_LIMIT_MS 4000u	/* then it ends by hand */
@@ -34,6 +34,11 @@ void sim_check_vote(struct sim_world *w, struct sim_node *n, struct qd_ring ring
 	const struct qd_block *block = &s->member[(s->master ? s->master : n->id) - 1].block;	/* last good */
 	uint32_t masters = s->role == QD_STATE_MASTER;
 
+	if (cast && s->vote.why == QD_WHY_OUTAGE) {
+		w->stats.without_disk += !n->by_promise;
+		n->promised_until = w->now + 2000u * (uint64_t)s->p.t.interval_ms;
+		return;
+	}
 	if (!cast || n->old || n->id == w->check.exempt || w->setup.without & SIM_WITHOUT_RULES)
 		return;
 	for (uint32_t i = 0; i < w->setup.nodes; i++)
@@ -53,12 +58,26 @@ void sim_check_forgotten(struct sim_world *w, struct sim_node *n)
 	uint64_t withdraw_ms = qd_law_withdraw_ms(&n->d.params.t);
 	bool withdrawn = !n->hand.vote.cast;	/* what it asked for last, refused or not */
 
-	if (w->setup.without & SIM_WITHOUT_RULES || n->old || w->now <= n->leased_until)
+	if (w->setup.without & SIM_WITHOUT_RULES || n->old || w->now <= n->leased_until || n->by_promise)
 		return;	/* 2011: it never withdraws */
 	if (n->co.cast && sim_awake(n) && !n->hand.hung && !withdrawn && w->now - n->stirred_at >= sim_cycles(w, 1) &&
 	    sim_local(n, w->now) >
 		    1000 * (n->d.engine.state.life.completed_start_ms + withdraw_ms) + L1_SLACK_US)
 		sim_fail(w, "L1", n->id, "corosync has to forget a vote that was not withdrawn");
+}
+
+/* P5, at each tick: who has everybody's promise is quorate in a ring that works, if that has more than half of
+ * the nodes, or he leads a pair. Not while corosync has just started, or the nodes' files differ. */
+void sim_check_goes_on(struct sim_world *w, struct sim_node *n)
+{
+	const struct qd_state *s = &n->d.engine.state;
+	bool should = sim_goes_on(n) && n->co.up && !n->co.shown_quorate && !s->stop.wanted && !w->conf.changed &&
+		      (s->outage.leads || 2 * (uint32_t)__builtin_popcountll(n->co.members) > sim_regular(w)) &&
+		      !n->co.in_sync && sim_totem_flows(w, n) && sim_local(n, w->now) / 1000 > s->ring.first_ms + qd_forget_ms(s);
+
+	n->inquorate_ticks = should ? n->inquorate_ticks + 1 : 0;
+	if (n->inquorate_ticks > s->p.t.tko / 2)
+		sim_fail(w, "P5", n->id, "has everybody's promise, and is not quorate");
 }
 
 /* P3: on a healthy LUN the winner of a split answers in a few cycles of I/O. */

@@ -15,6 +15,7 @@ static void file_write(const struct sim_conf *conf, struct qd_config *c)
 	c->interval_ms = conf->slow ? 500 : QD_UNSET;
 	c->tko = conf->slow ? 20 : QD_UNSET;
 	c->path_timeout_ms = conf->heuristic ? 90000 : QD_UNSET;
+	c->without_disk = conf->without_disk;
 	c->watchdog[0] = conf->watchdog ? 'w' : '\0';
 	c->device[0] = conf->path ? 'p' : '\0';
 	(void)snprintf(c->label, sizeof(c->label), "%s", sim_disks[conf->disk]);
@@ -83,7 +84,8 @@ static void corosync_loads(struct sim_world *w, struct sim_node *n)
 void sim_tasks_begin(struct sim_world *w)
 {
 	w->conf = (struct sim_conf){ .nodes = (1u << sim_regular(w)) - 1, .token_ms = w->setup.token_ms,
-				     .spare = (uint32_t)sim_plan_dice(w, 0, sim_regular(w) - 1), .watchdog = w->setup.watchdog };
+				     .spare = (uint32_t)sim_plan_dice(w, 0, sim_regular(w) - 1), .watchdog = w->setup.watchdog,
+				     .without_disk = w->setup.without_disk };
 	for (uint32_t i = 0; i < sim_regular(w); i++) {
 		struct sim_node *n = &w->node[i];
 
@@ -223,6 +225,7 @@ void sim_task_tell(struct sim_world *w, enum sim_fault task)
 	uint64_t apart = sim_plan_dice(w, 0, 2);
 	uint32_t deaf;
 
+	w->conf.changed = true;
 	apart *= sim_fault_duration(w);
 	deaf = sim_rng_chance(&w->plan, 300) ? 300 : 0;
 	for (uint32_t i = 0; i < sim_regular(w); i++) {
@@ -249,6 +252,7 @@ static void heuristic(struct sim_world *w, struct sim_node *n)
 {
 	(void)n;
 	w->conf.heuristic = !w->conf.heuristic;
+	w->conf.without_disk = w->setup.without_disk && sim_rng_chance(&w->plan, 500);
 }
 
 static void votes(struct sim_world *w, struct sim_node *n)
