@@ -116,11 +116,11 @@ NOTE(VOTE_FORGOTTEN, WARNING, NULL,
 NOTE(MAINTENANCE, NOTICE, "maintenance",
      "maintenance for %A s, announced by node %N: meanwhile no node is given up")
 NOTE(MAINTENANCE_OVER, NOTICE, "maintenance-over", "maintenance is over")
-NOTE(OUTAGE, WARNING, "without-disk", "the quorum disk is away for all nodes: the cluster goes on without it")
-NOTE(OUTAGE_OVER, NOTICE, "with-disk", "the quorum disk decides again")
+NOTE(OUTAGE, WARNING, "disk-lost-for-all", "the quorum disk is away for all nodes: the cluster goes on without it")
+NOTE(OUTAGE_OVER, NOTICE, "disk-decides", "the quorum disk decides again")
 NOTE(OUTAGE_WAITS, WARNING, NULL,
      "node %N may go on without the quorum disk: no vote here until it is back or fenced; if it is "
-     "off for certain: qdisk-tool fence-ack %N")
+     "off for certain: qdisk-tool go")
 NOTE(OTHER_HALF, CRIT, "disk-split",
      "the quorum disk answers on node %N, and does not show its writes here: the array has "
      "split in two, or a path leads to a copy; this side has no vote until both see one "
@@ -155,5 +155,6 @@ WHY(MAY_BE_QUORATE, "another partition may still be quorate; if it is off for ce
 		    "fence-ack")
 WHY(UNKNOWN, "a node that runs names other nodes: load the new corosync.conf on all")
 WHY(OUTAGE, "the cluster goes on without the quorum disk")
-WHY(BOUND, "another partition may go on without the quorum disk; if it is off for certain: qdisk-tool go")
+WHY(BOUND, "missing nodes may go on without the quorum disk, and must be fenced first; if a minute passes, "
+	   "and they are off for certain: qdisk-tool go")
 #endif

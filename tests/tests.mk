@@ -166,9 +166,10 @@ random := RIG_BUILD=$(CURDIR)/$B RANDOM_SEED=$(SEED) RANDOM_CAMPAIGN=$(CAMPAIGN)
 .PHONY: random soak soak-vm rounds everyday
 random: all $(helpers)
 	$(Q)$(as_root) RANDOM_SECONDS=$(SECONDS) $(random)
-soak: all $(helpers) soak-sim soak-memory soak-cman explore
+soak: all $(helpers) soak-sim soak-memory soak-cman soak-vm explore
 	$(Q)$(as_root) RANDOM_SECONDS=1800 $(random)
-	$(Q)$(as_root) DAYS="$$(shuf -i 1-99999 -n 20)" CHANGES="1 2 3 4 5 6 7 8 9 10" RIG_LIMIT=7000 $(run) -t 7100 tests/cluster/149_changes.sh
+	$(Q)$(as_root) CHANGES="1 2 3 4 5 6 7 8 9 10" RIG_LIMIT=7000 $(run) -t 7100 tests/cluster/149_changes.sh
+	$(Q)$(as_root) tests/tools/days 20
 	$(Q)$(MAKE) --no-print-directory everyday
 	$(Q)$(MAKE) --no-print-directory rounds ROUNDS=1
 	$(Q)$(MAKE) --no-print-directory rounds ROUNDS_OF="$(wildcard tests/cluster/1[5-8]0_*.sh)"
@@ -203,7 +204,7 @@ soak-memory: all $T/device/test_aio_trouble $T/unit/config/test_config
 # whatever hangs, the node ends; and what storage does to it: on a kernel of its own, in an emulated machine
 soak-vm: all $(helpers)
 	$(Q)tests/tools/packages.sh --all
-	$(Q)$(as_root) RIG_LONG=1 BUILD=$(CURDIR)/$B tests/tools/run -t 3000 $(check_vm)
+	$(Q)$(as_root) RIG_LONG=1 BUILD=$(CURDIR)/$B tests/tools/run -t 7000 $(check_vm)
 
 # libcman and the programs over it: under valgrind, where waiting is all they do; then built
 # with sanitizers, beside a corosync and a qdiskd that are not
@@ -231,3 +232,4 @@ soak-sim: $T/sim
 	$(Q)PROCESSORS="arm64 ppc64el" $(run) tests/sim/processors.sh
 	$(Q)$T/sim --seeds fresh --jobs $$(nproc) --seconds $(SECONDS)
 	$(Q)$T/sim --seeds fresh --kind tasks --jobs $$(nproc) --seconds $(SECONDS)
+	$(Q)$T/sim --seeds fresh --kind away --jobs $$(nproc) --seconds $(SECONDS)

@@ -142,6 +142,7 @@ static const struct clusterconf_rule rules[] = {
 	{ "quorumd", "votes", NUMBER(CONFIG(votes), 1, QD_VOTES_MAX) },
 	{ "quorumd", "device", PATH(CONFIG(device)) },
 	{ "quorumd", "label", TEXT(CONFIG(label)) },
+	{ "quorumd", "uuid", TEXT(CONFIG(uuid)) },
 	{ "quorumd", "cman_label", TEXT(CONFIG(cman_label)) },
 	{ "quorumd", "min_score", NUMBER(CONFIG(min_score), 0, QD_SCORE_MAX) },
 	{ "quorumd", "reboot", FLAG(CONFIG(reboot)) },

@@ -63,10 +63,12 @@ int next_start_try(struct daemon *d, bool moves, runner_done_fn done)
 
 /* ---- The looks ---- */
 
-static void would_start(struct next_start *n, const char *beside)
+static void would_start(struct daemon *d, const char *beside)
 {
+	struct next_start *n = &d->next_start;
+
 	if (n->why[0])
-		log_line(LOG_NOTICE, "qdiskd would start again on this node");
+		events_tell(d, LOG_NOTICE, "would-start", d->params.node_id, "qdiskd would start again on this node");
 	n->why[0] = '\0';
 	n->refused = false;
 	if (beside[0] && strcmp(beside, n->beside) != 0)
@@ -74,11 +76,15 @@ static void would_start(struct next_start *n, const char *beside)
 	(void)snprintf(n->beside, sizeof(n->beside), "%s", beside);
 }
 
-static void would_be_refused(struct next_start *n, const char *why, uint64_t now_ms)
+static void would_be_refused(struct daemon *d, const char *why, uint64_t now_ms)
 {
+	struct next_start *n = &d->next_start;
+	char text[RUNNER_TAIL + 64];
+
 	n->look_ms = now_ms + (n->refused ? MENDED_MS : AGAIN_MS);
 	if (n->refused && strcmp(n->why, why) != 0) {
-		log_line(LOG_WARNING, "qdiskd would not start again on this node: %s", why);
+		(void)snprintf(text, sizeof(text), "qdiskd would not start again on this node: %s", why);
+		events_tell(d, LOG_WARNING, "would-not-start", d->params.node_id, text);
 		(void)snprintf(n->why, sizeof(n->why), "%.*s", (int)sizeof(n->why) - 1, why);
 	}
 	n->refused = true;
@@ -86,17 +92,17 @@ static void would_be_refused(struct next_start *n, const char *why, uint64_t now
 
 static void on_looked(void *arg, const struct runner_result *r)
 {
-	struct next_start *n = &((struct daemon *)arg)->next_start;
+	struct daemon *d = arg;
 	char line[RUNNER_TAIL];
 
-	n->looks = false;
+	d->next_start.looks = false;
 	next_start_said(r->output, line);
 	if (r->end != RUNNER_EXITED)
 		return; /* a busy machine */
 	if (r->code == EXIT_OK || r->code == EXIT_NO)
-		would_start(n, r->code == EXIT_NO ? line : "");
+		would_start(d, r->code == EXIT_NO ? line : "");
 	else if (r->code != EXIT_COROSYNC)
-		would_be_refused(n, line[0] ? line : "the installed program does not run",
+		would_be_refused(d, line[0] ? line : "the installed program does not run",
 				 r->now_ms);
 }
 

@@ -157,13 +157,14 @@ static void me_fill(struct status_node *row, const struct qd_state *state, uint6
 static void peer_fill(struct status_node *row, const struct qd_member *m, uint64_t now_ms)
 {
 	const struct qd_block *b = &m->block;	/* all 0 until one was read */
+	const bool fenced = m->fenced && m->fenced_incarnation == b->incarnation;
 
 	state_fill(row, b->state, m->up, now_ms);
 	row->score = b->score;
 	row->score_max = b->score_max;
 	row->missed = m->known ? m->missed : 0;
-	row->voting = (b->ext.flags & QD_EXT_VOTING) != 0;
-	row->evicted = b->state == QD_STATE_EVICTED;
+	row->voting = (b->ext.flags & QD_EXT_VOTING) && !fenced;
+	row->evicted = b->state == QD_STATE_EVICTED || (fenced && b->incarnation);
 	memcpy(row->version, b->ext.version, sizeof(row->version));
 }
 

@@ -140,7 +140,7 @@ struct known_disk known_of(const struct discover_lun *lun, const struct known_na
 
 struct choice {
 	const struct known_disk *known; /* NULL: none, or for another name */
-	const char *cluster;
+	const char *cluster, *uuid;
 	struct discover_list *list;
 };
 
@@ -166,13 +166,24 @@ static bool not_replaced(const struct choice *c, const struct discover_lun *lun)
 	return true;
 }
 
-static bool remembered(const struct choice *c, const struct discover_lun *lun)
+static bool is_or_replaces(const struct discover_lun *lun, const uint8_t wanted[QD_UUID_LEN])
 {
 	uint8_t identity[QD_UUID_LEN];
 
 	qd_label_identity(&lun->probe.label, identity);
-	return memcmp(identity, c->known->identity, QD_UUID_LEN) == 0 ||
-	       qd_label_replaces(&lun->probe.label, c->known->identity);
+	return memcmp(identity, wanted, QD_UUID_LEN) == 0 || qd_label_replaces(&lun->probe.label, wanted);
+}
+
+static bool remembered(const struct choice *c, const struct discover_lun *lun)
+{
+	return is_or_replaces(lun, c->known->identity);
+}
+
+static bool configured(const struct choice *c, const struct discover_lun *lun)
+{
+	uint8_t uuid[QD_UUID_LEN];
+
+	return uuid_get(c->uuid, uuid) && is_or_replaces(lun, uuid);
 }
 
 static bool where_it_was(const struct choice *c, const struct discover_lun *lun)
@@ -237,6 +248,7 @@ int known_choose(const struct known_disk *known, const struct known_name *name,
 {
 	const struct choice c = { .known = known_for(known, name),
 				  .cluster = name->cluster,
+				  .uuid = name->uuid,
 				  .list = list };
 
 	if (list->count == 0)
@@ -244,6 +256,8 @@ int known_choose(const struct known_disk *known, const struct known_name *name,
 	(void)keep(&c, of_this_cluster); /* all another's: the start says so */
 	(void)keep(&c, not_replaced);
 	if (c.known && !keep(&c, remembered))
+		return -ESTALE;
+	if (!known->name[0] && c.uuid && c.uuid[0] && !keep(&c, configured))
 		return -ESTALE;
 	return copies_only(&c) ? -EEXIST : discover_single(list);
 }
@@ -297,6 +311,11 @@ void known_explain(int error, const struct known_disk *known, const struct known
 			       "label '%s' is on %s, and not on this cluster's quorum disk, which "
 			       "has UUID %s; has that been replaced by it? then: rm " KNOWN_FILE,
 			       label, luns, uuid);
+	else if (error == -ESTALE)
+		(void)snprintf(ret_text, size,
+			       "label '%s' is on %s, and the configuration names UUID %s; has that disk been "
+			       "replaced by it? then write the new uuid there, on all nodes",
+			       label, luns, name->uuid);
 	else if (k && error == -EEXIST && k->wwid[0])
 		(void)snprintf(ret_text, size,
 			       "label '%s' is on %s, and that is a copy, as a snapshot is: this "

@@ -17,6 +17,7 @@
 struct known_name {
 	const char *label, *device;
 	const char *cluster; /* "": not known */
+	const char *uuid;    /* counts where no disk is remembered; NULL or "": any */
 };
 
 struct known_disk {
@@ -38,7 +39,8 @@ int known_write(const char *path, const struct known_disk *known);
 struct known_disk known_of(const struct discover_lun *lun, const struct known_name *name);
 
 /* Which of these disks, all found by one name, is the cluster's? 0: list->lun[0], and the others
- * stand behind it. -ENODEV: none. -ESTALE: there are only others than the remembered one.
+ * stand behind it. -ENODEV: none. -ESTALE: there are only others than the remembered one, or
+ * that of name->uuid.
  * -ENOTUNIQ: several disks, and nothing tells which. -EEXIST: copies of one disk, or only a copy.
  * -EMLINK: several paths of one LUN, without a multipath device. `known`: what is remembered for
  * another name does not count. Pure. */

@@ -6,12 +6,12 @@
 #include "rules.h"
 
 /* Older daemons, whose blocks say no D, say it by their votes; those of 2011 by being there. Our own
- * voting mark says nothing: a start may set it without a vote. */
-static bool shows_use(const struct qd_block *b)
+ * voting mark says nothing: a start may set it without a vote. A read that is torn looks like 2011, once. */
+static bool shows_use(const struct qd_block *b, const struct qd_member *m)
 {
 	const uint32_t signs = QD_EXT_IN_USE | (b->ext.death_ms ? 0u : QD_EXT_VOTING);
 
-	return b->has_ext ? (b->ext.flags & signs) != 0 : b->incarnation != 0;
+	return b->has_ext ? (b->ext.flags & signs) != 0 : m->readable && (m->missed || m->beating);
 }
 
 void fresh_disk_look(struct qd_state *s, const struct qd_slot *slots)
@@ -24,7 +24,7 @@ void fresh_disk_look(struct qd_state *s, const struct qd_slot *slots)
 		const struct qd_slot *slot = &slots[id - 1];
 		bool beaten = slot->result == QD_SLOT_OK && slot->block.incarnation != 0;
 
-		s->lun_in_use = s->lun_in_use || (beaten && shows_use(&slot->block));
+		s->lun_in_use = s->lun_in_use || (beaten && shows_use(&slot->block, member_see(s, id)));
 		missing = missing ||
 			  (id != s->p.node_id && !beaten && !member_fenced(member_see(s, id)));
 	}

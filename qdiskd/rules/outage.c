@@ -26,7 +26,9 @@ static bool is_majority(const struct qd_state *s)
 
 static bool is_pair(const struct qd_state *s)
 {
-	return __builtin_popcountll(s->p.nodes) == 2 && node_votes(&s->p, peers(s)) == s->p.node_votes[s->p.node_id - 1];
+	const uint32_t other = qd_lowest(peers(s));
+
+	return other && peers(s) == qd_bit(other) && s->p.node_votes[other - 1] == s->p.node_votes[s->p.node_id - 1];
 }
 
 static bool wins(const struct qd_state *s)
@@ -66,11 +68,19 @@ bool outage_has_ended(const struct qd_member *m)
 	return m->readable && m->ended_incarnation && m->ended_incarnation == m->block.incarnation;
 }
 
+/* It may have freed a node that has started since I have looked, and it would have known of that one when it
+ * was to promise. */
 void outage_ended(struct qd_state *s, uint32_t id)
 {
+	s->outage.ready &= is_pair(s);
 	member_of(s, id)->ended_incarnation = member_see(s, id)->block.incarnation;
 	s->outage.bound &= ~qd_bit(id);
 	s->outage.leads |= s->outage.goes_on && is_pair(s);
+}
+
+static uint8_t beats_without(const struct qd_member *m, uint32_t flags, uint8_t so_far)
+{
+	return m->block.ext.flags & flags ? 0 : (uint8_t)(so_far + (m->new_beat && so_far < FREE_AFTER));
 }
 
 /* To go on, a node needs all others bound to it. So one that is bound to nobody frees me of all. */
@@ -81,13 +91,11 @@ static void peer_look(struct qd_state *s, uint32_t id)
 
 	if (member_fenced(m) || (flags & QD_EXT_LEAVING))
 		outage_ended(s, id);
-	if (flags & QD_EXT_GOES_ON)
-		m->plain_beats = 0;
-	else if (m->new_beat && m->plain_beats < FREE_AFTER)
-		m->plain_beats++;
+	m->plain_beats = beats_without(m, QD_EXT_GOES_ON, m->plain_beats);
+	m->free_beats = beats_without(m, QD_EXT_GOES_ON | QD_EXT_BOUND, m->free_beats);
 	if (!(flags & QD_EXT_MAY_GO_ON) || m->plain_beats == FREE_AFTER)
 		s->outage.bound &= ~qd_bit(id);
-	if (m->plain_beats == FREE_AFTER && (flags & (QD_EXT_MAY_GO_ON | QD_EXT_BOUND)) == QD_EXT_MAY_GO_ON)
+	if (m->free_beats == FREE_AFTER && (flags & QD_EXT_MAY_GO_ON))
 		s->outage.bound = 0;
 }
 
@@ -95,17 +103,18 @@ static void peer_look(struct qd_state *s, uint32_t id)
 void outage_look(struct qd_state *s, const struct qd_input *in)
 {
 	const struct qd_status_ext *own = &in->slots[s->p.node_id - 1].block.ext;
+	bool ready = s->p.without_disk && (own->flags & QD_EXT_MAY_GO_ON) && own->quorum == count_show(s);
 
 	if (!has_disk(s) || !s->cycle.read_ok || s->own.foreign || !(s->p.without_disk || s->outage.bound))
 		return;
-	s->outage.ready = s->p.without_disk && (own->flags & QD_EXT_MAY_GO_ON) && own->quorum == count_show(s);
 	for_each_node(id, peers(s)) {
 		const struct qd_member *m = member_see(s, id);
 
-		s->outage.ready &= (m->block.ext.flags & QD_EXT_MAY_GO_ON) != 0;
+		ready &= (m->block.ext.flags & QD_EXT_MAY_GO_ON) != 0;
 		if (m->readable)
 			peer_look(s, id);
 	}
+	s->outage.ready = ready;
 }
 
 /* ---- The promise ---- */
@@ -128,14 +137,15 @@ bool qd_outage_would_go_on(const struct qd_state *s)
 }
 
 /* Not for a disk that is only slow, but early enough for the master, whose time ends at L1. Not while I fence
- * a node: its next life would have the promise, and the success would end that. */
+ * a node: its next life would have the promise, and the success would end that. Nor before I have seen the
+ * next life of one that was evicted: the eviction may still stand in its slot, and free whoever starts. */
 static bool promises(const struct qd_state *s, uint64_t now_ms)
 {
 	if (!s->outage.ready || !s->alive.words.lun_dead || now_ms - s->alive.seen_ms < s->bound.withdraw_ms / 2 ||
 	    !cs_usable(&s->cs) || s->cs.in_sync || (running(s) & ~(s->cs.members & s->cs.lun_dead)))
 		return false;
 	for_each_node(id, running(s)) {
-		if (member_see(s, id)->fencing)
+		if (member_see(s, id)->fencing || member_evicted(member_see(s, id)))
 			return false;
 	}
 	return true;
@@ -155,7 +165,7 @@ static void promises_exchange(struct qd_state *s, uint64_t now_ms, struct qd_act
 	others = running(s);
 	o->bound |= others;
 	for_each_node(id, peers(s))
-		member_of(s, id)->plain_beats = 0;
+		member_of(s, id)->plain_beats = member_of(s, id)->free_beats = 0;
 	for_each_node(id, others)
 		member_of(s, id)->ended_incarnation = 0;
 	if (!o->shown_ms)
@@ -230,7 +240,7 @@ static qd_mask to_fence(const struct qd_state *s, uint64_t now_ms)
 
 	if (qd_without_disk(s) && (wins(s) || is_pair(s)))
 		nodes = qd_outage_bound(s) & outside(s);
-	else if (has_disk(s) && s->role == QD_STATE_RUN && !s->master_count)
+	else if (has_disk(s) && s->cycle.read_ok && s->role == QD_STATE_RUN && !s->master_count)
 		nodes = qd_outage_awaited(s);
 	for_each_node(id, nodes) {
 		const struct qd_member *m = member_see(s, id);
@@ -243,11 +253,13 @@ static qd_mask to_fence(const struct qd_state *s, uint64_t now_ms)
 	return nodes;
 }
 
-static void fence_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
+static void fence_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
+	const uint64_t now_ms = in->now_ms;
+	bool reads_again = in->read == QD_IO_OK && !s->cycle.read_ok; /* the disk is just back: look first */
 	qd_mask with_me = s->cs.members & (has_disk(s) ? s->up : s->cs.lun_dead);
 	bool first = qd_lowest(with_me | qd_bit(s->p.node_id)) == s->p.node_id;
-	qd_mask nodes = first && !qd_maintenance_s(s, now_ms) ? to_fence(s, now_ms) : 0;
+	qd_mask nodes = first && !reads_again && !qd_maintenance_s(s, now_ms) ? to_fence(s, now_ms) : 0;
 
 	for_each_node(id, peers(s)) {
 		const struct qd_member *m = member_see(s, id);
@@ -286,5 +298,5 @@ void outage_step(struct qd_state *s, const struct qd_input *in, struct qd_action
 		note_add(out, QD_NOTE_OUTAGE_WAITS, id, 0, 0);
 	s->outage.noted = awaited;
 	if (in->tick && (awaited || s->outage.goes_on) && cs_usable(&s->cs) && !s->stop.wanted)
-		fence_step(s, in->now_ms, out);
+		fence_step(s, in, out);
 }

@@ -87,6 +87,7 @@ void upgrade_rules_on(struct qd_state *s, uint64_t now_ms, struct qd_actions *ou
 	    s->cs.in_sync || s->cs.members != qd_bit(s->p.node_id) || !cs_usable(&s->cs) ||
 	    !upgrade_holds(s, now_ms))
 		return;
+	s->ring.met = s->p.nodes; /* the program before has voted alone, so it has waited for them: count.c */
 	role_set(s, QD_STATE_NONE);
 	role_set(s, QD_STATE_RUN);
 	master_become(s, now_ms, out, /* leaver */ 0);

@@ -142,6 +142,7 @@ static bool is_locked(const struct qd_config *config, dev_t rdev)
 void tool_check_lun(const struct qd_config *config, struct check_lun *ret_lun)
 {
 	const struct known_name name = { .label = config->label,
+					 .uuid = config->uuid,
 					 .device = config->device,
 					 .cluster = config->cluster };
 	static struct discover_list list; /* large */

@@ -212,7 +212,8 @@ static void why_silent(const struct incident *i, uint32_t id, const char *who,
 {
 	char at[TOOL_TIME_LEN];
 
-	add(text, "%s gave its last sign of life at %s, and had told of no trouble before. ", who,
+	add(text, "%s gave its last sign of life %s %s, and had told of no trouble before. ", who,
+	    incident_event(i, id, "node-dead ") ? "at" : "some time before",
 	    tool_time("%H:%M:%S", incident_lost_ms(i, id), at));
 	if (says(i, id, "ended-itself ", "evicted"))
 		add(text, "Probably it had stood still, as a machine that is paused or hangs, "

@@ -5,6 +5,7 @@
 #
 # Environment: TOKEN  ms; default 1500. The times on that page are for corosync's own 3000
 #              NODES  "2", "3" or "2 3"; default: one of them by chance, with RIG_LONG both
+# shellcheck disable=SC2119	# no parameters beyond the usual
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 # shellcheck source=tests/rig/pacemaker.sh
@@ -23,7 +24,8 @@ all_agree() {
 	for n in $(all_nodes); do refute says "$n" "goes on without" || return 1; done
 }
 says() { qdisk_status "$1" '.vote.why, .problems[].text' | grep -qF "$2"; }
-fenced_times() { [ "$(fence_count "$1" "$since")" = "$2" ]; }
+# An agent does not switch off what is off, and ends with "on".
+fenced_times() { [ "$(awk -v since="$since" -v n="n$1" '$1 >= since && $2 == "on" && $3 == n && $4 == "ok"' "$RIG_ST/fence.log" | wc -l)" = "$2" ]; }
 
 # shellcheck disable=SC2046	# a list of words
 all_come() {
@@ -126,14 +128,13 @@ disk_returns_to_the_loser_and_fencing_fails() {
 	go_on "$(others "$idle")"
 	qdiskd_stop "$idle"	# the next one knows of no promise
 	qdiskd_start "$idle"
-	await "$RIG_MASTER_S" says "$idle" "another partition may go on without the quorum disk"
+	await "$RIG_MASTER_S" says "$idle" "missing nodes may go on without the quorum disk"
 	go_on "$(others "$idle")"
 	node_blocked "$idle" "$idle"
 	node_power_cut "$idle"
 	cable_up "$idle"
 	rm "$RIG_ST/power-broken"
-	# shellcheck disable=SC2046	# a list of words
-	await 90 pacemaker_online $(others "$idle")
+	await 60 fenced_times "$idle" 1
 	disk_returns "$(others "$idle")"
 }
 

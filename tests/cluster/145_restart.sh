@@ -69,7 +69,7 @@ last_node_keeps_quorum() {
 
 cluster_start 2 default_times=1 token=3000 votes=1 votes_unset=1
 mkdir "$RIG_ST/program"
-cp "$RIG_BUILD"/qdisk-{readconf,agents} "$RIG_ST/program/"
+cp "$RIG_BUILD"/qdisk-{readconf,agents,agent,fence} "$RIG_ST/program/"
 install_version "$version"
 scenario cluster_starts
 scenario upgrade_of_all_nodes_costs_nobody_the_quorum

@@ -69,7 +69,7 @@ disk_fails() { if grep -q '^qlun' "$RIG_ST/disks"; then lun_all err; else data_p
 
 disk_is_lost_and_all_nodes_run() {
 	disk_fails
-	await "$RIG_Z_S" status_is 1 .vote.state withdrawn
+	await "$RIG_Z_S" log_says 1 "the cluster goes on without it"
 	follow "The quorum disk is lost for good, and all nodes run"
 	await $((RIG_MASTER_S + RIG_Z_S)) two_agree
 	old_disk_is_back
@@ -79,8 +79,8 @@ disk_is_lost_and_all_nodes_run() {
 # Nobody can fence node 2: the site of both is gone.
 last_node_has_lost_the_disk() {
 	: > "$RIG_ST/power-broken"
-	disk_fails
 	node_power_cut 2
+	disk_fails
 	await 60 node_blocked 1 1
 	follow "The last node has lost the quorum disk"
 	quorate 1

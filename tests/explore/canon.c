@@ -386,6 +386,7 @@ static void counters(struct xp_run *r, uint32_t i)
 
 		m->new_beat = false;
 		m->plain_beats = s->outage.bound ? m->plain_beats : 0;
+		m->free_beats = s->outage.bound ? m->free_beats : 0;
 		at_most(&m->missed, t->tko + 1);
 		at_most(&m->seen, t->tko_up + 1);
 		at_most(&m->bid_ticks, 2 * t->master_wait + 1);

@@ -229,6 +229,8 @@ static const struct plan tap_plan[] = {
 	{ 2, 1, "calm", true, false, false, 60 }, { 2, 1, "calm", false, true, false, 60 }, { 2, 1, "calm", false, false, true, 60 },
 	{ 2, 1, "cold", false, false, false, 60 }, { 2, 1, "split", false, false, false, 60 },
 	{ 2, 2, "calm", false, false, false, 5 }, { 3, 1, "calm", false, false, false, 5 },
+	{ 2, 0, "outage", false, false, false, 60 }, { 2, 0, "outage-death", false, false, false, 60 },
+	{ 2, 0, "outage-split", false, false, false, 5 },
 	{ 0 },
 };
 
@@ -251,6 +253,8 @@ static const struct plan table_plan[] = {
 	{ 3, 1, "split", false, false, false, 60 }, { 3, 1, "bid", false, false, false, 60 },
 	{ 3, 1, "death", false, false, false, 60 }, { 3, 1, "rival", false, false, false, 60 },
 	{ 3, 1, "rival", false, true, false, 60 }, { 3, 2, "calm", false, false, false, 60 },
+	{ 2, 1, "outage", false, false, false, 60 }, { 2, 0, "outage-split", false, false, false, 200 },
+	{ 2, 1, "outage-death", false, false, false, 60 }, { 3, 0, "outage-split", false, false, false, 60 },
 	{ 0 },
 };
 

@@ -14,7 +14,7 @@ chassis() {
 	shift
 	while [ $# -gt 0 ]; do
 		case "$1 ${2:-}" in
-		"get power") echo "power:$(($(request status "$n" | grep -c on)))" ;;
+		"get power") echo "power:$(($(request status "$n" | grep -cvx off)))" ;;	# "off" would be a fencing that has worked
 		"set power")
 			[ "$(request "$([ "$3" = 0 ] && echo off || echo on)" "$n")" = ok ] || exit 1
 			shift ;;

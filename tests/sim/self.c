@@ -87,7 +87,8 @@ STORY(checker_late_first_master_reports_P1)
 	for (uint32_t i = 0; i < 3; i++)
 		sim_boot(w, &w->node[i]);
 	sim_stage_pass(w, 5500);	/* a start is refused where the LUN hangs */
-	w->node[0].hang_until = sim_cycles(w, 60);	/* it sees nothing until then */
+	for (uint32_t i = 0; i < 3; i++)
+		w->node[i].hang_until = sim_cycles(w, 60);	/* they see nothing until then */
 	sim_stage_pass(w, 40000);
 	reported(w, "P1");
 }

@@ -76,7 +76,8 @@ static void corosync_loads(struct sim_world *w, struct sim_node *n)
 	w->setup.consensus_ms = f->consensus_ms;
 	sim_vote_counts(w, n, f->expected_votes, f->device_votes);
 	/* nobody can read of it: qdisk-safety(7), A4 */
-	if (n->count.quorum < w->quorum && (!n->running || w->now - w->lun.completed[n->id] > 2 * w->interval_us))
+	if (n->count.quorum < w->quorum &&
+	    (!n->running || qd_has_left(&n->d.engine.state) || w->now - w->lun.completed[n->id] > 2 * w->interval_us))
 		w->check.lied |= 1u << n->index;
 	sim_facts(n);
 }

@@ -135,6 +135,23 @@ TEST(vouching_for_the_daemon_before_does_not_count, three)
 	assert_int_equal(node[1].vouched_ms, 0);
 }
 
+TEST(promises_are_as_old_as_the_oldest_word_that_they_answer, three)
+{
+	const struct qd_words promise = { .lun_dead = true, .promise = true, .vouch = qd_bit(1) };
+	struct qd_corosync cs = { .members = 7 };
+
+	say(1, &dead, NOW);
+	say(3, &promise, NOW + 10);
+	say(1, &dead, NOW + 20);
+	say(2, &promise, NOW + 30);
+	ring_words_show(&node[1], NOW, &cs);
+	assert_int_equal(cs.promised, 6);
+	assert_int_equal(cs.promised_ms, NOW);
+	say(3, &dead, NOW + 40);
+	ring_words_show(&node[1], NOW, &cs);
+	assert_int_equal(cs.promised, 2);
+}
+
 /* ---- Bytes ---- */
 
 TEST(word_of_64_nodes_fits, three)

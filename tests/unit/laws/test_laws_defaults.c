@@ -197,3 +197,18 @@ TEST(lines_of_corosync_conf_too_long_are_cut, three)
 	assert_int_equal(strlen(text), 19);
 	assert_int_equal(text[20], 'x');
 }
+
+TEST(defaults_go_on_without_the_disk_where_each_node_has_a_power_switch, two)
+{
+	config.without_disk = QD_UNSET;
+	for (uint32_t i = 0; i < 3; i++) {
+		config.node[0].method_count = 1;
+		config.node[1].method_count = i > 0;
+		config.node[1].unfence_count = i > 1;
+		assert_accepted();
+		assert_int_equal(params.without_disk, i == 1);
+	}
+}
+
+CASE(without_disk_needs_fencing, two, config.without_disk = 1, config.fence = QD_FENCE_OFF,
+     assert_refused("without_disk", "needs fencing"))

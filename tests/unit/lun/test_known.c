@@ -158,6 +158,23 @@ TEST(configuration_that_names_another_disk_is_an_order, clear)
 	assert_int_equal(known_choose(&known, &moved, &list), 0);
 }
 
+TEST(node_that_remembers_no_disk_goes_by_the_configured_uuid, clear)
+{
+	const struct known_name name = { .label = "alpha", .device = "", .cluster = "prod",
+					 .uuid = "07000000-0000-0000-0000-000000000000" };
+	const struct known_disk none = { .name = "" }, later = used(8, "");
+	char text[DISCOVER_WHY_MAX];
+
+	(void)find("/dev/guest", 8, "");
+	assert_int_equal(known_choose(&later, &name, &list), 0);
+	assert_int_equal(known_choose(&none, &name, &list), -ESTALE);
+	known_explain(-ESTALE, &none, &name, &list, text, sizeof(text));
+	assert_non_null(strstr(text, "the configuration names UUID 07000000-"));
+	find("/dev/next", 9, "")->replaces[0][0] = 7;
+	assert_int_equal(known_choose(&none, &name, &list), 0);
+	assert_string_equal(list.lun[0].path, "/dev/next");
+}
+
 /* ---- Copies ---- */
 
 TEST(snapshot_is_told_from_the_disk_by_the_wwid, clear)

@@ -125,3 +125,14 @@ CASE(answer_to_a_split_comes_in_the_express_cycle, follower, peer_ring(1, 2, 1),
 CASE(vote_waits_for_a_mark_with_the_present_view, follower, ring(2, 7), m.in.cs.in_sync = true,
      m.in.cs.view = 3, m.stays_quorate = true, look(), ring(2, 7), write_done(10),
      is(m.votes[1], 0), cycle(), is(m.votes[1], 1))
+
+static void ring_in_sync(uint64_t seq)
+{
+	peer_ring(1, seq, 5);
+	ring(seq, 2);
+	m.in.cs.in_sync = true;
+	event(QD_EV_RING, 50);
+}
+
+CASE(answer_0_after_an_interrupted_synchronisation_waits_for_an_interval, follower, ring_in_sync(8), cycles(2),
+     is(m.cast, 0), forget(), ring_in_sync(12), is(requests(), 0), cycles(2), is(m.cast, 0))

@@ -84,3 +84,8 @@ TEST(start_names_the_quorum_in_its_slot_until_corosync_does, fresh_without_coros
 	cycle();
 	assert_int_equal(written()->ext.quorum, 3);
 }
+
+/* Node 1 has never beaten there. */
+CASE(torn_read_gives_a_new_disk_no_votes, fresh, m.s.lun_in_use = false, peer(1)->incarnation = 0,
+     peers_are(qd_bit(3), QD_STATE_RUN), peer(3)->has_ext = false, cycle(), peer(3)->has_ext = true, cycles(3),
+     peer(3)->has_ext = false, cycles(3), is(m.s.lun_in_use, false))

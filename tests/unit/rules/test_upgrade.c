@@ -17,6 +17,9 @@ static void inherit(qd_mask members, uint64_t alone_ms)
 CASE(heir_of_a_last_node_rules_at_once, fresh, inherit(1 << 1, m.tick_ms + L1), cycle(),
      is(m.s.role, QD_STATE_MASTER), is(m.votes[0], 0), is(m.cast, 1))
 
+CASE(heir_of_a_last_node_votes_though_its_corosync_is_new, fresh, inherit(1 << 1, m.tick_ms + L1),
+     own()->ext.flags |= QD_EXT_NEW, cycle(), is(m.votes[0], 0), is(m.cast, 1))
+
 /* After L1 it may have been replaced. */
 CASE(heir_who_comes_too_late_starts_as_anybody, fresh, inherit(1 << 1, m.tick_ms), cycle(),
      is(m.s.role, QD_STATE_INIT), is(m.s.vote.state, QD_VOTE_HOLDS))

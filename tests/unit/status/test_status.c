@@ -155,7 +155,7 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 		LONGEST(s->heuristic[i].program);
 		s->heuristic[i].up = false;
 	}
-	s->master_wins = s->failing.write = false;
+	s->master_wins = s->failing.write = s->outage.now = s->outage.would = s->outage.leads = false;
 	s->maintenance_s = 0;
 	LONGEST(s->cluster);
 	LONGEST(s->node_name);

@@ -186,3 +186,14 @@ TEST(status_has_colours_only_where_they_are_wanted, setup)
 	assert_int_equal(s.width, SCREEN_WIDTH);
 	(void)fclose(out);
 }
+
+TEST(status_in_an_outage_of_the_disk_says_since_when_and_what_would_come, setup)
+{
+	two_nodes();
+	snapshot.master = 0;
+	snapshot.corosync.lun_dead = 3;
+	snapshot.outage = (struct status_outage){ .now = true, .leads = true, .since_ms = NOW_MS - 20000 };
+	says("would survive the next failure");
+	says("has been away for 20.0 s; the cluster goes on without it");
+	says("network           n1 goes on with 2 of 3 votes, n2 stops");
+}

@@ -69,6 +69,9 @@ TEST(fenced_master_without_a_word_lost_its_power_or_crashed, well)
 					   "n1 was quorate again at 22:15:33, 33.0 s later.");
 }
 
+CASE(fenced_node_that_nobody_saw_die_has_no_time_of_death, well, put(105, 2, "node-fenced", 1, 7, ""),
+     assert_told("n1 was fenced by n2", "n1 gave its last sign of life some time before 22:15:05"))
+
 TEST(fenced_node_whose_disk_hung_before_tells_of_the_disk, well)
 {
 	put(100, 2, "disk-hangs", 2, 7, "");

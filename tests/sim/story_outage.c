@@ -1,0 +1,193 @@
+/* Staged scenarios: the quorum disk is away for all, and then something else fails. Default settings, with
+ * watchdogs; qdisk-rules(7), "An outage of the quorum disk". S1 is watched by the checker. */
+#include "sim.h"
+
+#define SECOND 5000u /* in thousandths of an interval of 200 ms */
+
+static struct sim_setup setup_of(uint32_t nodes)
+{
+	struct sim_setup s = sim_stage_default_times(nodes);
+
+	s.without_disk = s.watchdog = s.master_wins = true;
+	return s;
+}
+
+/* Node 1 is master. */
+static void cluster_runs(struct sim_world *w, uint32_t nodes)
+{
+	sim_stage(w, setup_of(nodes));
+	sim_stage_pass(w, 20 * SECOND);
+}
+
+/* These machines have the disk from now on, and the others have not. */
+static void disk_is_with(struct sim_world *w, sim_set machines)
+{
+	for (uint32_t i = 0; i < w->setup.nodes; i++)
+		w->node[i].error_per_mille = machines >> i & 1 ? 0 : 1000;
+}
+
+static void outage(struct sim_world *w, uint32_t nodes)
+{
+	cluster_runs(w, nodes);
+	disk_is_with(w, 0);
+	sim_stage_pass(w, 20 * SECOND);
+}
+
+/* The checker sees to it after every event. */
+static void stay_quorate(struct sim_world *w, sim_set machines, uint64_t seconds)
+{
+	w->goal = (struct sim_goal){ .quorate = machines, .quorate_from = w->now, .quorate_name = "P5" };
+	sim_stage_pass(w, seconds * SECOND);
+	EXPECT(sim_all_quorate(w, machines), "they do not go on");
+	w->goal.quorate = 0;
+}
+
+/* For a minute, and when the disk is back. */
+static void go_on(struct sim_world *w, sim_set machines)
+{
+	stay_quorate(w, machines, 60);
+	disk_is_with(w, ~0u);
+	stay_quorate(w, machines, 60);
+}
+
+static void shut_down(struct sim_world *w, struct sim_node *n)
+{
+	sim_daemon_stop(w, n);
+	sim_stage_pass(w, 5 * SECOND);
+	sim_corosync_stop(w, n, /* clean */ true);
+}
+
+static uint32_t fencings(const struct sim_world *w)
+{
+	return sim_stage_notes(w, QD_NOTE_FENCE_START, 0, 0, 0);
+}
+
+STORY(outage_and_a_death_costs_the_others_nothing)
+{
+	static const uint32_t nodes[] = { 2, 3, 3, 5 }, dies[] = { 1, 0, 2, 0 };
+
+	for (uint32_t k = 0; k < 8; k++) {
+		outage(w, nodes[k / 2]);
+		w->setup.fence_ok_per_mille = k % 2 * 1000;
+		sim_power_off(w, &w->node[dies[k / 2]], "dies");
+		go_on(w, (1u << nodes[k / 2]) - 1 - (1u << dies[k / 2]));
+	}
+}
+
+STORY(outage_and_a_split_the_master_of_a_pair_fences_first)
+{
+	outage(w, 2);
+	sim_stage_networks(w, "ab");
+	go_on(w, 1);
+	EXPECT(!w->node[1].on && fencings(w) == 1, "the loser is not fenced, or not once");
+	EXPECT(!sim_goes_on(&w->node[0]), "the disk does not decide again");
+}
+
+STORY(outage_and_the_master_of_a_pair_dies_the_other_fences_it_and_goes_on)
+{
+	outage(w, 2);
+	sim_power_off(w, &w->node[0], "dies");
+	sim_stage_pass(w, 26 * SECOND);
+	go_on(w, 2);
+}
+
+STORY(outage_and_a_shutdown_costs_the_others_nothing)
+{
+	for (uint32_t k = 0; k < 4; k++) {
+		outage(w, 2 + k / 2);
+		shut_down(w, &w->node[k % 2]);
+		go_on(w, (1u << w->setup.nodes) - 1 - (1u << k % 2));
+		EXPECT(w->node[k % 2].on && !fencings(w), "who was shut down is fenced, or reset");
+	}
+}
+
+STORY(outage_while_a_node_is_off_for_repair_costs_nothing)
+{
+	for (uint32_t nodes = 2; nodes <= 3; nodes++) {
+		cluster_runs(w, nodes);
+		shut_down(w, &w->node[0]);
+		sim_stage_pass(w, SECOND);
+		disk_is_with(w, 0);
+		go_on(w, (1u << nodes) - 2);
+	}
+}
+
+/* Nor has it any when it was installed anew, or restored from a backup: nothing is stored. */
+STORY(outage_ends_for_the_loser_who_has_no_vote_in_any_life)
+{
+	for (uint32_t nodes = 2; nodes <= 3; nodes++) {
+		outage(w, nodes);
+		w->setup.fence_ok_per_mille = 0;
+		sim_stage_networks(w, "aba");
+		disk_is_with(w, 2);
+		stay_quorate(w, 1, 60);
+		sim_power_off(w, &w->node[1], "is switched off and on");
+		sim_boot(w, &w->node[1]);
+		go_on(w, 1);
+	}
+}
+
+/* It is back in the ring, and its daemon waits for the disk. */
+STORY(outage_and_a_node_that_was_fenced_counts_as_fenced_only_until_it_is_back)
+{
+	outage(w, 2);
+	sim_power_off(w, &w->node[1], "dies");
+	stay_quorate(w, 1, 20);
+	EXPECT(qd_fence_ask(&w->node[0].d.engine.state, 2, false) == QD_ASK_DONE, "it is not fenced");
+	w->node[1].hang_until = SIM_NEVER;
+	sim_boot(w, &w->node[1]);
+	stay_quorate(w, 1, 20);
+	EXPECT(qd_fence_ask(&w->node[0].d.engine.state, 2, false) == QD_ASK_MAY, "it counts as fenced, and runs");
+	go_on(w, 1);
+	EXPECT(fencings(w) == 1, "it is fenced again, for the time without the disk");
+}
+
+/* Its last beats were written after the survivor had lost the disk. */
+STORY(outage_hides_beats_that_do_not_disprove_a_fencing)
+{
+	cluster_runs(w, 2);
+	disk_is_with(w, 2);
+	sim_stage_pass(w, SECOND);
+	disk_is_with(w, 0);
+	sim_stage_pass(w, 20 * SECOND);
+	sim_power_off(w, &w->node[1], "dies");
+	go_on(w, 1);
+	EXPECT(!sim_stage_notes(w, QD_NOTE_FENCE_LIED, 0, 0, 0), "the agent is said to have lied");
+}
+
+/* As a daemon that is older. */
+STORY(outage_is_as_before_where_one_node_does_not_take_part)
+{
+	cluster_runs(w, 2);
+	w->node[1].want.without_disk = false;
+	sim_reload(&w->node[1]);
+	sim_stage_pass(w, SECOND);
+	disk_is_with(w, 0);
+	sim_stage_pass(w, 20 * SECOND);
+	EXPECT(!w->node[0].hand.words.promise && sim_all_quorate(w, 3), "it is told what it would not understand");
+}
+
+STORY(node_that_boots_alone_fences_those_that_may_go_on)
+{
+	cluster_runs(w, 3);
+	shut_down(w, &w->node[1]);
+	for (uint32_t i = 0; i < 3; i++)
+		sim_power_off(w, &w->node[i], "loses its power");
+	sim_boot(w, &w->node[2]);
+	sim_stage_pass(w, 24 * SECOND);
+	EXPECT(sim_all_quorate(w, 4) && fencings(w) == 1, "it does not begin, or fences one that had left");
+}
+
+/* Node 3 could not be fenced, and node 1 knows that it does not go on. */
+STORY(node_that_starts_beside_a_free_one_is_free)
+{
+	cluster_runs(w, 3);
+	w->setup.fence_ok_per_mille = 0;
+	sim_power_off(w, &w->node[2], "dies");
+	sim_stage_pass(w, 20 * SECOND);
+	sim_daemon_kill(w, &w->node[1]);
+	sim_daemon_start(w, &w->node[1]);
+	sim_stage_pass(w, 20 * SECOND);
+	shut_down(w, &w->node[0]);
+	stay_quorate(w, 2, 30);
+}
