@@ -14,6 +14,20 @@ bool discover_label_matches(const char *stored, const char *wanted)
 	       strncmp(stored, wanted, QD_LABEL_WRITE_MAX) == 0;
 }
 
+/* At a boot multipathd builds its map from the first path, and adds the others a moment later. */
+static void paths_of_maps_drop(const struct discover_roots *roots, struct discover_list *list)
+{
+	for (unsigned i = list->count; i-- > 0;) {
+		struct discover_lun *lun = &list->lun[i];
+		bool has_map = false;
+
+		for (unsigned k = 0; k < list->count && lun->wwid[0]; k++)
+			has_map |= strcmp(list->lun[k].wwid, lun->wwid) == 0 && discover_mapped(roots, list->lun[k].probe.rdev);
+		if (has_map && !discover_mapped(roots, lun->probe.rdev))
+			memmove(lun, lun + 1, (--list->count - i) * sizeof(*lun));
+	}
+}
+
 int discover_by_label(const struct discover_roots *roots, const char *label,
 		      struct discover_list *ret_list)
 {
@@ -31,6 +45,7 @@ int discover_by_label(const struct discover_roots *roots, const char *label,
 		ret_list->lun[count++] = *lun;
 	}
 	ret_list->count = count;
+	paths_of_maps_drop(roots, ret_list);
 	return 0;
 }
 

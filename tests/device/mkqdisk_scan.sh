@@ -4,7 +4,7 @@
 # shellcheck source=tests/device/common.inc
 . "$(dirname "$0")/common.inc"
 start
-plan 20
+plan 21
 
 two_luns() {
 	partitions_none
@@ -59,6 +59,19 @@ label 'path' is on $dm/mapper/mpatha
 "
 }
 check legacy_23_multipath_device_and_its_paths_are_one_lun multipath
+
+path_not_yet_in_its_map() {
+	local sys=$tmp/dm/early map path
+	cp -r "$tmp/dm/sys" "$sys"
+	map=$sys/dev/block/$(rdev_of "$a") path=$sys/dev/block/$(rdev_of "$b")
+	rmdir "$path/holders/dm-0"
+	mkdir -p "$map/slaves/sdb/device" "$path/device"
+	echo mpath-3600a > "$map/dm/uuid"
+	echo naa.600a | tee "$map/slaves/sdb/device/wwid" > "$path/device/wwid"
+	run "$LUN_TOOL" scan "$tmp/dm/partitions" "$tmp/dm/dev" "$sys" path
+	want_rc 0 && grep -qx "label 'path' is on $tmp/dm/dev/mapper/mpatha" "$tmp/stdout"
+}
+check map_is_taken_before_it_has_all_its_paths path_not_yet_in_its_map
 
 # identity MAJOR MINOR ID, in a tree as the kernel shows it: a disk with a partition, a map over
 # it, the partition of that, and a logical volume on it
