@@ -186,7 +186,7 @@ lint-c:
 	$(Q)printf '%s\n' $(c_files) | xargs -P $(cores) -n 12 clang-tidy --quiet --config-file=tests/lint/clang-tidy.yaml \
 		$(addprefix --extra-arg=,-std=gnu11 $(all_cppflags)) 2>/dev/null
 lint-text:
-	$(Q)printf '%s\n' $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/rig/fence_rig tests/rig/ocf_web heuristics/* qdiskd/setup/qdisk-* qdiskd/packages/html/build.sh qdiskd/packages/qdisk-before-removal)) tests/tools/run tests/tools/root .ci/run | xargs -P $(cores) -n 8 shellcheck -x
+	$(Q)printf '%s\n' $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/rig/fence_rig tests/rig/ocf_web heuristics/* qdiskd/setup/qdisk-* qdiskd/packages/html/build.sh qdiskd/packages/qdisk-before-removal)) tests/tools/run tests/tools/days tests/tools/root .ci/run | xargs -P $(cores) -n 8 shellcheck -x
 	$(Q)mandoc -T lint -W warning $(sort $(wildcard man/*))
 lint-sanitize:
 	$(Q)$(MAKE) --no-print-directory -j $(cores) SANITIZE=address,undefined tests >/dev/null

@@ -3,6 +3,9 @@
  *	qdisk-parcel put DEVICE		encrypt what stands on stdin, and print its code
  *	qdisk-parcel get DEVICE		read the code from stdin, and print what was put there
  *	qdisk-parcel wipe DEVICE	overwrite it; nothing, if there is none
+ *	qdisk-parcel sign DEVICE	read a node's id from stdin, and note that it has the files
+ *	qdisk-parcel signed DEVICE	print those ids, one a line
+ *	qdisk-parcel uuid DEVICE	print the UUID of the label
  *
  * Where it lies: in the spare slot, which follows that of the last node. The format of 2011 wants a
  * disk to have it (72 KiB are the label, 16 nodes and this one), and neither an old nor a new
@@ -52,7 +55,8 @@ struct parcel {
 	qd_be32 length;		   /* bytes of `data` that are used */
 	uint8_t uuid[QD_UUID_LEN]; /* of the label; all before `tag` is authenticated */
 	uint8_t tag[TAG_BYTES];
-	uint8_t data[QD_SLOT_BYTES - 80];
+	uint8_t data[QD_SLOT_BYTES - 88];
+	qd_be64 signers; /* a mask of nodes */
 };
 static_assert(sizeof(struct parcel) == QD_SLOT_BYTES, "a parcel is a slot");
 
@@ -245,21 +249,53 @@ static int wipe(const struct place *place)
 	return result == PARCEL_OK ? parcel_write(place, &nothing) : result;
 }
 
+static int sign(const struct place *place)
+{
+	struct parcel p;
+	unsigned id;
+	int result = scanf("%u", &id) == 1 ? parcel_read(place, &p) : PARCEL_USAGE;
+
+	if (result != PARCEL_OK)
+		return result;
+	qd_put_be64(&p.signers, qd_get_be64(p.signers) | qd_bit(id));
+	return parcel_write(place, &p);
+}
+
+static int signers(const struct place *place)
+{
+	struct parcel p;
+	int result = parcel_read(place, &p);
+
+	for_each_node(id, result == PARCEL_OK ? qd_get_be64(p.signers) : 0)
+		(void)printf("%u\n", id);
+	return result;
+}
+
+static int uuid(const struct place *place)
+{
+	char text[DISCOVER_UUID_MAX];
+
+	discover_uuid_text(place->uuid, text);
+	return memcmp(place->uuid, qd_no_uuid, QD_UUID_LEN) != 0 && puts(text) >= 0 ? PARCEL_OK : PARCEL_NONE;
+}
+
 int main(int argc, char **argv)
 {
-	const char *command = argc == 3 ? argv[1] : "";
-	int (*run)(const struct place *) = strcmp(command, "put") == 0	  ? put
-					   : strcmp(command, "get") == 0  ? get
-					   : strcmp(command, "wipe") == 0 ? wipe
-									  : NULL;
-	struct place place;
-	int result;
+	static const struct {
+		const char *name;
+		int (*run)(const struct place *place);
+	} commands[] = { { "put", put }, { "get", get }, { "wipe", wipe }, { "sign", sign }, { "signed", signers },
+			 { "uuid", uuid } };
 
-	if (!run) {
-		(void)fprintf(stderr, "usage: qdisk-parcel put|get|wipe DEVICE; run by qdisk-tool "
-				      "setup and join\n");
-		return PARCEL_USAGE;
+	for (size_t i = 0; argc == 3 && i < sizeof(commands) / sizeof(commands[0]); i++) {
+		struct place place;
+		int result;
+
+		if (strcmp(argv[1], commands[i].name) != 0)
+			continue;
+		result = place_find(argv[2], &place);
+		return result == PARCEL_OK ? commands[i].run(&place) : result;
 	}
-	result = place_find(argv[2], &place);
-	return result == PARCEL_OK ? run(&place) : result;
+	(void)fprintf(stderr, "usage: qdisk-parcel put|get|wipe|sign|signed|uuid DEVICE; run by qdisk-tool\n");
+	return PARCEL_USAGE;
 }

@@ -1,13 +1,17 @@
 #!/bin/bash
 # 149_changes.sh: what an administrator changes while the cluster runs, each of eleven tasks directly
 # after each other one, on three nodes with Pacemaker and without a cluster.conf, which are never
-# started anew. The commands are those of qdisk-changes(7). None costs the quorum or a life.
+# started anew. The commands are those of qdisk-changes(7) and qdisk-nodes(7). None costs the quorum or a
+# life, or interrupts the service.
 #
 # There are 110 pairs. Part d of ten begins with task 0 and goes on with each d-th, round the list,
 # until it is there again: these are eleven pairs, and no other part has one of them.
 #
 #	CHANGES="4 5" tests/cluster/149_changes.sh	# these parts; default: one, by chance
-#	DAYS="1 2" CHANGES= tests/cluster/149_changes.sh	# days of ten steps by these seeds, with misfortunes
+#	DAYS="1 2" tests/cluster/149_changes.sh	# days of ten steps by these seeds, with accidents
+#	STEPS="token:1 power_fails:2" tests/cluster/149_changes.sh	# these steps, each with its node
+#
+# Without any of these, also one day by chance. tests/tools/days plays many, and shortens one that fails.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 # shellcheck source=tests/rig/pacemaker.sh
@@ -26,6 +30,7 @@ heuristics=$(cd "$(dirname "$0")/../../heuristics" && pwd)
 file=/etc/corosync/corosync.conf
 has() { [[ $(< "$RIG_ST/n1/etc.up/${file#/etc/}") =~ $1 ]]; }
 page() { page_follow 1 qdisk-changes.7 "$1"; }
+nodes_page() { page_follow 1 qdisk-nodes.7 "$1"; }
 # write SED: change the file of each node, also of one that is out. edit SED: then load it on one.
 write() {
 	local n
@@ -35,12 +40,19 @@ edit() {
 	write "$1"
 	node_exec 1 timeout 30 corosync-cfgtool -R > "$RIG_ST/reload.out" 2>&1
 }
+# edit_restarts SED: `status` may not show it, so wait until each daemon has started again.
+edit_restarts() {
+	local n starts=()
+	for n in $(nodes); do starts[n]=$(log_count "$n" "has started"); done
+	edit "$1"
+	for n in $(nodes); do await $((RIG_MASTER_S + RIG_Z_S)) log_grown "$n" "has started" "${starts[n]}"; done
+}
 nodes() { if has 'name: n3'; then echo 1 2 3; else echo 1 2; fi; }
 
 # The numbers of votes, where they stand, are those of this many nodes.
 counts() { write "s/expected_votes: .*/expected_votes: $(($1 + 1))/"; }
-node_less() { counts 2 && page "A node less" && await 10 pacemaker_forgot; }
-node_more() { counts 3 && page "A node more" && await 60 pacemaker_online 1 2 3; }
+node_less() { counts 2 && nodes_page "A node less" && await 10 pacemaker_forgot; }
+node_more() { counts 3 && nodes_page "A node more" && await 60 pacemaker_online 1 2 3; }
 pacemaker_forgot() { ! node_exec 1 timeout 30 cibadmin --query --scope nodes | grep -q n3; }
 token() {
 	local next=4000
@@ -62,9 +74,9 @@ disk() {
 }
 path() {
 	if has device:; then
-		edit 's|device: /dev/qlun|label: alpha|; s|device: /dev/qdata|label: beta|'
+		edit_restarts 's|device: /dev/qlun|label: alpha|; s|device: /dev/qdata|label: beta|'
 	else
-		edit 's|label: alpha|device: /dev/qlun|; s|label: beta|device: /dev/qdata|'
+		edit_restarts 's|label: alpha|device: /dev/qlun|; s|label: beta|device: /dev/qdata|'
 	fi
 }
 program() {
@@ -74,7 +86,7 @@ program() {
 		await $((RIG_MASTER_S + RIG_Z_S)) all_is_well
 	done
 }
-watchdog() { if has watchdog:; then edit /watchdog:/d; else edit 's|^qdisk {|&\nwatchdog: /run/dog/watchdog|'; fi; }
+watchdog() { if has watchdog:; then edit_restarts /watchdog:/d; else edit_restarts 's|^qdisk {|&\nwatchdog: /run/dog/watchdog|'; fi; }
 disk_given_up() {
 	local n
 	for n in 1 2 3; do node_exec $n cp $file /etc/before; done
@@ -108,25 +120,45 @@ all_is_well() {
 	done
 }
 
+check_is_content() { node_exec "$1" timeout 60 "$RIG_BUILD/qdisk-tool" check > "$RIG_ST/seen" 2>&1; }
+# The node on which the service runs, and since when; fails unless that is one.
+service_runs() {
+	local n
+	for n in $(nodes); do
+		node_exec "$n" sh -c "stat -c '$n %y' /run/Dummy-dummy.state 2> /dev/null || :"
+	done | awk '{ print } END { exit NR != 1 }'
+}
+# shellcheck disable=SC2046	# a list of words
+settles() {
+	{ await $((3 * RIG_RING_S + RIG_Z_S + 2 * RIG_MASTER_S)) all_is_well && await 20 check_is_content 1; } ||
+		{ sed 's/^/# /' "$RIG_ST/seen"; return 1; }
+	await 60 pacemaker_online $(nodes) && await 60 service_runs > "$RIG_ST/service"
+}
+
+# play TASK [NODE]: what costs nothing.
 play() {
-	local before
-	before=$(nodes)
-	"$1"
-	await $((3 * RIG_RING_S + RIG_Z_S + 2 * RIG_MASTER_S)) all_is_well || { sed 's/^/# /' "$RIG_ST/seen"; return 1; }
+	local before service
+	before=$(nodes) service=$(service_runs)
+	"$@"
+	settles
 	[ "$1" != node_less ] || before="1 2"
 	unharmed "$before" "$since"
 	nobody_died "$since"
+	[[ $before != *"${service%% *}"* || $(service_runs) = "$service" ]]
 }
 
 # Until then a node more costs the quorum, if qdiskd has started anew: qdisk-rules(7), "A node that has
 # just started".
+corosync_grows_old() { await $((2 * RIG_Z_S)) corosync_is_not_new; }
 corosync_is_not_new() { [ "$(ms_between "$since" "$(rig_now)")" -gt $((2 * CONF_Z)) ]; }
 cluster_runs() {
 	cluster_starts
 	pacemaker_start 1 2 3
 	await 60 pacemaker_online 1 2 3
+	node_exec 1 crm_attribute --type rsc_defaults --name resource-stickiness --update 1
+	settles
 	play node_less
-	await $((2 * RIG_Z_S)) corosync_is_not_new
+	corosync_grows_old
 }
 
 # Whatever is not ours in corosync's map: it is read again, and found to be as before.
@@ -143,18 +175,19 @@ foreign_key_in_corosyncs_map_loads_nothing() {
 node_installed_anew() {
 	local hosts
 	hosts=$(node_exec 1 cat /etc/hosts)
-	node_power_cut 2
+	goes_down 2 node_power_cut
 	rm -rf "$RIG_ST"/n2/{etc,var}.up/*
 	node_boot 2
 	dog_start 2
 	echo "$hosts" | node_exec 2 tee /etc/hosts > /dev/null
-	page "A node installed anew"
-	await $((3 * RIG_RING_S + RIG_Z_S + 2 * RIG_MASTER_S)) all_is_well
-	never_lost_quorum 1 "$since"
+	nodes_page "A node installed anew"
+	settles
 }
+host_renamed() { nodes_page "Another name of a host" && program; }
+another_name_of_a_host() { play host_renamed; }
 address() {
 	node_exec 2 sh -c "echo 1 > /proc/sys/net/ipv4/conf/eth0/promote_secondaries; ip addr add $RIG_NET.22/24 dev eth0"
-	page "Another address of a node"
+	nodes_page "Another address of a node"
 	node_exec 2 ip addr del "$RIG_NET.2/24" dev eth0
 	nap 5	# longer than any token
 }
@@ -187,30 +220,68 @@ daemon_dies() {
 	qdiskd_kill "$1"
 	qdiskd_start "$1"
 }
-power_fails() {
-	node_power_cut "$1"
-	await $((RIG_RING_S + RIG_MASTER_S)) node_quorate "$(nodes | tr -d "$1 " | cut -c1)"
-	node_boot "$1"
-	dog_start "$1"
-	cluster_join "$1"
-	pacemaker_start "$1"
+local_disk_is_full() {
+	node_exec "$1" sh -c 'mount -t tmpfs -o size=4k full /var/lib/qdisk; ! cat /dev/zero > /var/lib/qdisk/full 2> /dev/null'
+	program
+	node_exec "$1" umount -l /var/lib/qdisk
 }
-accidents=(path_hangs daemon_dies power_fails)
-day() {
-	local step task
+
+# ---- What costs a node. `status` has said before whether the others go on, and it must be so ----
+
+survives() { status_is 1 ".if_lost[] | select(.loss == \"$1\").survives" true; }
+# goes_down NODE HOW
+goes_down() {
+	local rest
+	rest=$(nodes | tr -d "$1" | xargs)
+	if [ "$(master_of 1)" = "$1" ]; then survives master; else survives node; fi
+	"$2" "$1"
+	await $((3 * RIG_RING_S + RIG_Z_S + RIG_MASTER_S)) nodes_quorate "${rest// /,}"
+}
+boots() { node_boot "$1" && dog_start "$1" && cluster_join "$1" && pacemaker_start "$1" && settles; }
+shuts_down() { page_typed "$1" 'systemctl disable --now pacemaker qdiskd corosync' && node_power_cut "$1"; }
+power_fails() {
+	goes_down "$1" node_power_cut
+	boots "$1"
+}
+# It is away while something is changed, and gets the file before it starts.
+node_is_away() {
+	goes_down 2 shuts_down
+	node_boot 2
+	timings
+	node_power_cut 2
+	boots 2
+}
+reboots() {
+	goes_down "$1" shuts_down
+	boots "$1"
+}
+
+# ---- Days ----
+
+accidents=(path_hangs daemon_dies local_disk_is_full host_renamed power_fails reboots node_is_away node_installed_anew)
+steps_of() {	# SEED
+	local all=("${tasks[@]}" "${tasks[@]}" "${accidents[@]}")
 	RANDOM=$1
-	for step in {1..10}; do
-		task=${tasks[RANDOM % 11]}
-		[ $((RANDOM % 8)) -gt 2 ] || task=${accidents[RANDOM % 3]}
-		if [[ $task = node_* ]]; then if has 'name: n3'; then task=node_less; else task=node_more; fi; fi
-		diag "$step $task"
-		"$task" $((RANDOM % $(nodes | wc -w) + 1))
-		await $((3 * RIG_RING_S + RIG_Z_S + 2 * RIG_MASTER_S)) all_is_well || { sed 's/^/# /' "$RIG_ST/seen"; return 1; }
+	for _ in {1..10}; do echo "${all[RANDOM % ${#all[@]}]}:$((RANDOM % 3 + 1))"; done
+}
+# steps TASK:NODE...: each can follow on any other.
+steps() {
+	local step task node
+	for step; do
+		diag "step $step"
+		task=${step%:*} node=$(((${step#*:} - 1) % $(nodes | wc -w) + 1)) since=$(rig_now)
+		case $task in
+		node_less | node_more) if has 'name: n3'; then play node_less; else corosync_grows_old && play node_more; fi ;;
+		power_fails | reboots | node_*) "$task" $node ;;
+		*) play "$task" $node ;;
+		esac
 	done
 }
 
-scenario_reset() { :; }	# each begins where the last one has ended
-cluster_start 3 fence=none token=3000 default_times=1 data=8388608 label=alpha ${DAYS:+lun=faulty}
+scenario_reset() { tap_done; exit 1; }	# each begins where the last one has ended
+[ -n "${CHANGES+given}${DAYS:-}${STEPS:-}" ] || CHANGES=$((RANDOM % 10 + 1)) DAYS=$RANDOM
+diag "CHANGES='${CHANGES:=}' DAYS='${DAYS:=}' STEPS='${STEPS:=}'"
+cluster_start 3 fence=none token=3000 default_times=1 data=8388608 label=alpha lun=faulty
 qdiskd_without_cluster_conf
 corosync_conf_only "label: alpha" 'exec_a: true'
 sed -i '/^\t*expected_votes:/d; /^\t*votes:/d' "$RIG_ST"/n?/corosync.conf
@@ -219,15 +290,17 @@ for n in 1 2 3; do
 	dog_start $n
 done
 { primitive dummy ocf:pacemaker:Dummy monitor=5; } | pacemaker_configure stonith-enabled=false
-CHANGES=${CHANGES-$((RANDOM % 10 + 1))}
-diag "CHANGES=$CHANGES"
 scenario cluster_runs
 scenario foreign_key_in_corosyncs_map_loads_nothing
 for part in $CHANGES; do part "$part"; done
-for seed in ${DAYS:-}; do
-	eval "day_$seed() { day $seed; }"
+for seed in $DAYS; do
+	eval "day_$seed() { steps $(steps_of "$seed" | xargs); }"
 	scenario "day_$seed"
 done
+eval "given_steps() { steps $STEPS; }"
+[ -z "$STEPS" ] || scenario given_steps
+[ -n "$CHANGES" ] || { tap_done; exit; }
 scenario node_installed_anew
+scenario another_name_of_a_host
 scenario another_address_of_a_node
 tap_done

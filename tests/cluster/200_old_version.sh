@@ -57,8 +57,20 @@ old_one_is_replaced_without_a_loss_of_quorum() {
 	nobody_fenced "$since"
 }
 
+node_is_downgraded_without_a_loss_of_quorum() {
+	local ups
+	ups=$(log_count 2 "Node 1 is UP")
+	qdiskd_stop 1
+	old_start 1
+	await $((RIG_RING_S + RIG_MASTER_S)) log_grown 2 "Node 1 is UP" "$ups"
+	await 10 tko_is 8
+	unharmed 1 2 "$since"
+	nobody_died "$since"
+}
+
 cluster_start 2 default_times=1 token= votes=1 votes_unset=1 v=1400 y=3000	# as the old one wrote them
 scenario new_one_takes_the_timings_of_the_old_one
 scenario old_one_is_not_restarted_by_the_tool
 scenario old_one_is_replaced_without_a_loss_of_quorum
+scenario node_is_downgraded_without_a_loss_of_quorum
 tap_done

@@ -19,9 +19,9 @@ cat > "$tmp/bin/qdisk-tool" <<-END
 	#!/bin/sh
 	[ "\$1" != fence ] || exit 0
 	[ "\$2" != --json ] || { echo "{ \"visible\": [\$(cat "$tmp/up")], \"x\": [9] }"; exit; }
-	echo "node_name:      here"
+	echo "vote:           cast"
 END
-printf '#!/bin/sh\necho \x27<primitive class="stonith"/>\x27\n' > "$tmp/bin/cibadmin"
+printf '#!/bin/sh\necho \x27<primitive class="stonith" type="fence_x"/>\x27\n' > "$tmp/bin/cibadmin"
 printf '#!/bin/sh\necho \x27<action name="on" on_target="1" automatic="1"/>\x27\n' > "$tmp/bin/fence_x"	# as fence_scsi
 chmod 755 "$tmp/bin"/*
 
@@ -106,9 +106,22 @@ second_node() {
 	grep -q 'ring0_addr: 10.99.0.2' "$tmp/n2/etc/corosync/corosync.conf" && [ "$(stat -c %a "$tmp/n2/etc/cluster/cluster.conf")" = 600 ] &&
 		grep -q 'ip="192.0.2.2" passwd="a &quot;&lt;b&gt; &amp;c" x="1"' "$tmp/n2/etc/cluster/cluster.conf" || because "$(cat "$tmp/n2/etc/cluster/cluster.conf")" || return 1
 	grep -q '<unfence><device name="n2-power" action="on"/></unfence>' "$tmp/n2/etc/cluster/cluster.conf" || because "nothing lets n2 in again" || return 1
+	grep -q "<quorumd label=.alpha. uuid=.$(uuid)./>" "$tmp/n2/etc/cluster/cluster.conf" || because "the disk has no uuid there" || return 1
 	grep -qx 'n2: start qdiskd' "$tmp/services" && spare_is_empty && refuses "has joined already" join 2
 }
+uuid() { "$BUILD/qdisk-parcel" uuid "$dev"; }
 spare_is_empty() { cmp -i 69632:0 -n 4096 "$dev" /dev/zero; }
+third_node() {
+	cp "$tmp/bin/systemctl" "$tmp/bin/corosync-cfgtool"
+	refuses "another node has the address 10.99.0.2" setup 1 "$dev" --node "n3 10.99.0.2" || return 1
+	setup 1 "$dev" --node "n3 10.99.0.3" --fence "n3 fence_x ip=192.0.2.3" > "$tmp/more" 2>&1 &
+	wait_for 20 grep -qs 'this code' "$tmp/more" && grep -q 'Now run on n2 n3,' "$tmp/more" || because "$(cat "$tmp/more")" || return 1
+	code=$(sed -n 's/.*this code.*: *//p' "$tmp/more")
+	join 3 <<< "$code" > "$tmp/out" && ! grep -qx 'n1: -R' "$tmp/services" || because "it is loaded without n2" || return 1
+	join 2 <<< "$code" > "$tmp/out" && wait_for 20 grep -qx 'n1: -R' "$tmp/services" || return 1
+	echo 1,2,3 > "$tmp/up"
+	wait $! && diff -r "$tmp"/n[12]/etc && diff -r "$tmp"/n[13]/etc && grep -q n3-power "$tmp/n1/etc/cluster/cluster.conf" && spare_is_empty
+}
 # An overlay that is still mounted for a process that ends must not be mounted again.
 node_is_gone() { ! grep -qs "$tmp/n1/etc" /proc/[0-9]*/mountinfo; }
 killed() {	# the code is void; the same command makes a new one
@@ -211,7 +224,7 @@ add_pcs() {
 	cluster_runs pcs
 	refuses "without a terminal, --yes runs them" add && nothing_run && add --show > "$tmp/out" && nothing_run || return 1
 	add --yes > "$tmp/out" || return 1
-	[ "$(cat "$tmp/services")" = "pcs quorum device add timeout=6200 sync_timeout=3000 model qdisk label=old --force" ] || because "$(cat "$tmp/services")" || return 1
+	[ "$(cat "$tmp/services")" = "pcs quorum device add timeout=6200 sync_timeout=3000 model qdisk label=old uuid=$(uuid) without_disk=1 --force" ] || because "$(cat "$tmp/services")" || return 1
 	add --yes > "$tmp/out" || return 1
 	! grep -q mkqdisk "$tmp/out" || because "it is labelled again"
 }
@@ -221,7 +234,7 @@ add_crmsh() {	# twice: it was interrupted before corosync had read the file
 	printf 'quorum {\n\tprovider: corosync_votequorum\n\ttwo_node: 0\n}\n' > "$tmp/n1/etc/corosync/corosync.conf"
 	add --yes > "$tmp/out" && add --yes > "$tmp/out" || return 1
 	[ "$(tr -d '\t' < "$tmp/n1/etc/corosync/corosync.conf" | paste -sd ' ')" = "quorum { device { model: qdisk timeout: 6200 \
-sync_timeout: 3000 qdisk { label: old } } provider: corosync_votequorum two_node: 0 }" ] || because "$(cat "$tmp/n1/etc/corosync/corosync.conf")"
+sync_timeout: 3000 qdisk { label: old uuid: $(uuid) without_disk: 1 } } provider: corosync_votequorum two_node: 0 }" ] || because "$(cat "$tmp/n1/etc/corosync/corosync.conf")"
 }
 add_proxmox() {	# one word after each name; two sections of no name
 	cluster_runs proxmox
@@ -245,7 +258,7 @@ add_refused() {
 	refuses "another quorum disk is called 'old'" add --yes && nothing_run && : > "$tmp/map" && refuses "no corosync runs on this node" add
 }
 
-plan 23
+plan 24
 loop 72K 512
 first_dev=$dev
 anew
@@ -263,6 +276,7 @@ check code_is_good_for_15_minutes old_code
 check machine_with_the_address_of_another_does_not_join twin
 check machine_that_is_no_node_does_not_join stranger
 check second_node_needs_the_code_and_nothing_else second_node
+check node_more_is_loaded_when_all_that_run_have_the_files third_node
 check killed_setup_leaves_nothing_on_the_disk killed
 check setup_killed_hard_is_cleaned_up_by_the_next_one killed_hard
 check setup_whose_services_fail_goes_on services_fail

@@ -2,7 +2,7 @@
 # shellcheck disable=SC2317	# called by name
 # first_cluster.sh: two fresh machines of Debian become a cluster with fencing and a virtual
 # address, by our packages, `qdisk-tool setup` and `qdisk-tool join`. What their administrator
-# types and sees is told. Then the power of one fails. TAP.
+# types and sees is told. Then the power of one fails, and a third one is added as in qdisk-nodes(7). TAP.
 #
 # Environment: RELEASE  of Debian (default trixie); build.sh has been run for it
 set -u -o pipefail
@@ -15,16 +15,16 @@ cd "$(dirname "$0")/../.." || exit 99
 . tests/machines/power.inc
 machines_or_skip managers pcs crmsh openssh-server sudo
 
-packages() {
+packages() {	# N...
 	local n
-	for n in 1 2; do
-		power_agent $n 'a "secret"'
+	for n; do
+		power_agent "$n" 'a "secret"'
 		cp "$debs"/qdisk_*.deb "$M/n$n/upper/root/"
+		machine_on "$n" || return 1
+		machine "$n" sh -c 'dpkg -i /root/*.deb' > "$M/dpkg" 2>&1 || { sed 's/^/# /' "$M/dpkg"; return 1; }
+		# apt starts them, with the example that corosync's package brings
+		machine "$n" systemctl enable --now corosync pacemaker > "$M/systemctl" 2>&1 || return 1
 	done
-	machine_on 1 && machine_on 2 || return 1
-	for n in 1 2; do machine "$n" sh -c 'dpkg -i /root/*.deb' > "$M/dpkg" 2>&1 || { sed 's/^/# /' "$M/dpkg"; return 1; }; done
-	# apt starts them, with the example that corosync's package brings
-	for n in 1 2; do machine "$n" systemctl enable --now corosync pacemaker > "$M/systemctl" 2>&1 || return 1; done
 }
 
 # typed N COMMAND: at the terminal of a machine. Each line of $M/answers answers one question.
@@ -65,9 +65,30 @@ virtual_address() {
 		<instance_attributes id="address-a"><nvpair id="address-ip" name="ip" value="192.0.2.100"/>
 		<nvpair id="address-mask" name="cidr_netmask" value="24"/></instance_attributes></primitive>' && await address_up
 }
+
+# "A node more, in a cluster that setup has made". The new node is first, which is the harder order.
+third_node() {
+	local before
+	before=$(harm)
+	packages 3 || return 1
+	printf '%s\n' '' 192.0.2.13 fence 'a "secret"' > "$M/answers"
+	: > "$M/terminal.1"
+	typed 1 'qdisk-tool setup /dev/quorum --node "n3 192.0.2.3"' &
+	setup=$!
+	await has_code && code > "$M/answers" || return 1
+	typed 3 'qdisk-tool join /dev/quorum' && typed 2 'qdisk-tool join /dev/quorum' && wait "$setup" &&
+		await all_three_are_safe && [ "$(harm)" = "$before" ] && machine 2 qdisk-tool fence --test | grep n3
+}
+harm() { for n in 1 2; do cat "$M/n$n/boot"; machine $n journalctl -b -u corosync | grep -c 'non-primary component'; done; }
+all_three_are_safe() {
+	for n in 1 2 3; do
+		machine $n qdisk-tool status --json | jq -e '.safe and .corosync.total_votes == 5 and all(.problems[]; .name == "lun-slow")' > "$M/jq" || return 1
+	done
+}
 state() {
 	local n
-	for n in 1 2; do
+	for n in 1 2 3; do
+		[ -e "$M/terminal.$n" ] || continue
 		shown $n
 		machine "$n" qdisk-tool status 2>&1 | sed "s/^/# n$n: /"
 		machine "$n" journalctl -n 25 --no-hostname 2>&1 | sed "s/^/# n$n: /"
@@ -80,7 +101,7 @@ trap 'kill '$!'; machines_end' EXIT
 begun=$SECONDS
 # step NAME COMMAND...: the next ones need it
 step() { check "$@"; [ "$tap_failed" = 0 ] || { state; tap_done; exit 1; }; }
-step packages_are_installed packages
+step packages_are_installed packages 1 2
 step first_node_is_set_up_and_has_a_code first_node
 step second_node_needs_the_code_and_nothing_else second_node
 shown 1
@@ -89,6 +110,7 @@ step both_nodes_are_quorate await by_the_disk
 step each_node_could_fence_both both_can_fence
 step virtual_address_is_up virtual_address
 diag "from fresh machines to a service: $((SECONDS - begun)) s"
-check power_failure_is_survived address_moves
-[ "$tap_failed" = 0 ] || state
+step power_failure_is_survived address_moves
+step third_node_joins_while_the_service_runs third_node
+for n in 1 2 3; do shown $n; done
 tap_done

@@ -205,10 +205,10 @@ machine_reboot() {
 
 # await COMMAND...: until it succeeds. Five minutes, because the machine may be busy.
 await() {
-	local end=$((SECONDS + 300))
+	local end=$((SECONDS + ${await_limit:-300}))
 	until "$@"; do
 		[ $SECONDS -lt $end ] || return 1
-		sleep 0.2
+		sleep "${await_pause:-0.2}"
 	done
 }
 

@@ -137,11 +137,22 @@ multipathd_is_slow() {
 	machine 2 sh -c 'systemctl disable multipathd; rm /etc/systemd/system/multipathd.service' 2> /dev/null
 }
 refused_for_the_lun() { machine 2 journalctl -b -u qdiskd | grep -q 'status=74/IOERR'; }
-upgrade() {
+upgrade() {	# [PACKAGES]
 	local before
 	before=$(machine 1 systemctl show -P MainPID qdiskd)
-	machine 1 sh -c 'dpkg -i /root/*.deb' > "$M/dpkg" 2>&1 || return 1
+	machine 1 sh -c "dpkg -i ${1:-/root/*.deb}" > "$M/dpkg" 2>&1 || return 1
 	[ "$before" = "$(machine 1 systemctl show -P MainPID qdiskd)" ]
+}
+# What dpkg and our scripts do then. An older program: tests/cluster/200_old_version.sh.
+downgrade() {
+	machine 1 sh -ec 'dpkg-deb -R /root/qdisk_*.deb /tmp/older; sed -i "s/^Version: .*/&~1/" /tmp/older/DEBIAN/control
+		dpkg-deb -b /tmp/older' > "$M/dpkg" && upgrade /tmp/older.deb && grep -q downgrading "$M/dpkg"
+}
+removed_and_installed() {
+	local losses
+	losses=$(quorum_losses 2)
+	machine 2 dpkg --remove qdisk qdisk-pcs cman-compat > "$M/dpkg" 2>&1 && [ "$(state 2 qdiskd)" = inactive ] &&
+		machine 2 sh -c 'dpkg -i /root/*.deb && systemctl enable --now qdiskd' > "$M/dpkg" 2>&1 && [ "$(quorum_losses 2)" = "$losses" ]
 }
 # The last machine that lives, with its services.
 restart_alone() {
@@ -219,6 +230,8 @@ day lun_in_use_cannot_be_formatted format_refused
 day label_is_overwritten_and_written_again label_anew
 day lun_comes_minutes_after_the_boot lun_comes_late
 day lun_comes_with_a_slow_multipathd multipathd_is_slow
+day package_is_removed_and_installed removed_and_installed
+day downgrade_leaves_the_daemon_running downgrade
 day upgrade_leaves_the_daemon_running upgrade
 day last_machine_is_changed_to_the_new_program restart_alone
 day lun_goes_after_the_daemon_at_shutdown lun_goes_last

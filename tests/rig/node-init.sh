@@ -41,6 +41,7 @@ mount --rbind "$dev" /dev
 mount -t sysfs -o ro sysfs /sys	# of the node's own net namespace
 
 hostname "n$n"
+echo "n$n" > /run/rig-node	# a test may rename the host
 ip link set lo up
 : > "$D/fs-ready"
 i=0

@@ -4,7 +4,7 @@
 # "started", and its exit status when it ends. qdiskd dies of what nopaths.c forbids.
 set -u
 name=$1
-D=$RIG_ST/$(hostname)
+D=$RIG_ST/$(cat /run/rig-node)
 shift
 [ "$name" != qdiskd ] || export LD_PRELOAD="$RIG_BIN/nopaths.so"
 echo started > "$D/$name.exit"
