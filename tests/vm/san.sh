@@ -16,6 +16,7 @@ vm=$BUILD/vm lab=$BUILD/vm/san root=$PWD/build/machines/$(. /etc/os-release && e
 . tests/machines/power.inc
 # shellcheck source=tests/vm/vm.inc
 . tests/vm/vm.inc
+await_pause=1 await_limit=1200	# the time of n1 passes only while the emulator has a processor
 
 # machine 1 COMMAND...: by a shell there, as machine.inc has it for the others.
 eval "$(declare -f machine | sed '1s/machine/container/')"
@@ -87,12 +88,19 @@ the_disk_comes_back_under_another_name() {
 	in_vm 'iscsiadm -m node -u; iscsiadm -m node -p 10.77.1.254 -l' && await tells 'quorum disk .* is found again'
 }
 a_map_comes_after_the_start() { login 2 && await tells 'quorum disk .* has a multipath map: /dev/mapper/quorum'; }
-a_path_fails() { cable 1 down && paths 1 && sleep 30 && cable 1 up && paths 2; }
+path_fails() { cable "$1" down && paths 1 && sleep 30 && cable "$1" up && paths 2; }
+a_path_fails() { path_fails 1; }
+the_other_path_fails() { path_fails 2; }
+check_asks_the_kernel_whether_multipath_queues() {
+	in_vm 'dmsetup message quorum 0 queue_if_no_path' && check_finds multipath-queue &&
+		in_vm 'dmsetup message quorum 0 fail_if_no_path' && ! check_finds multipath-queue
+}
+check_finds() { in_vm "qdisk-tool check | grep -q '$1'"; }
 both_paths_fail() { cable 1 down && cable 2 down && n2_hears_of_it && sleep 10 && cable 1 up && cable 2 up; }
 the_target_restarts() { target_off; n2_hears_of_it && target_on; }
 the_nas_reboots_for_three_minutes() {
 	target_off
-	lun_do all hang && await disk_is n2 HANGS && sleep 180 && lun_do all ok && target_on
+	lun_do all hang && await tells 'the cluster goes on without it' && sleep 180 && lun_do all ok && target_on
 }
 the_lun_grows() {
 	target_off
@@ -138,9 +146,27 @@ cuts() { grep -c . "$M"/n2/upper/root/power.log 2> /dev/null; }
 says_good_bye() { in_vm 'systemctl --no-block reboot' && await tells 'reboot: Restarting'; }
 is_fenced() { [ "$(resets)" -gt "$1" ]; }
 
-it_is_rebooted() { ends_by_itself says_good_bye; }
+# With a watchdog that takes a stop and a start.
+its_program_is_upgraded() {
+	ends_by_itself in_vm 'cp /usr/sbin/qdiskd /usr/sbin/new; mv /usr/sbin/new /usr/sbin/qdiskd
+		qdisk-tool restart || systemctl restart qdiskd
+		[ "/proc/$(systemctl show -P MainPID qdiskd)/exe" -ef /usr/sbin/qdiskd ]' && tells 'watchdog .* disarmed'
+}
+it_is_rebooted() { ends_by_itself says_good_bye && await tells 'Started qdiskd' && ! tells 'paths of one LUN.*/dev/(dm|mapper)'; }
+it_boots_while_a_portal_is_dead() {
+	ends_by_itself says_good_bye_and_loses_a_portal && await whole && check_finds 'no session with 10.77.2.254' &&
+		cable 2 up && in_vm 'systemctl start open-iscsi; iscsiadm -m node --loginall=automatic || :' && ! check_finds path-lost
+}
+says_good_bye_and_loses_a_portal() { says_good_bye && cable 2 down; }
+# Nobody cuts its power.
+it_hangs_until_its_watchdog_resets_it() {
+	machine 2 mv /root/power.password /root/aside
+	in_vm 'kill -STOP -1' &
+	await happened "$lab" WATCHDOG && await whole_again && machine 2 mv /root/aside /root/power.password
+}
+whole_again() { tells 'Starting qdiskd' && whole; }
 it_is_rebooted_while_its_disk_is_dead() { target_off; n2_hears_of_it && ends_by_itself says_good_bye_and_has_a_disk; }
-says_good_bye_and_has_a_disk() { says_good_bye && target_on; }
+says_good_bye_and_has_a_disk() { says_good_bye && tells 'watchdog .* disarmed' && target_on; }
 its_disk_comes_after_it() { ends_by_itself says_good_bye_and_has_a_disk_later; }
 says_good_bye_and_has_a_disk_later() { says_good_bye && target_off; await tells 'open-iscsi' && sleep 30 && target_on; }
 it_is_restarted_without_a_word() { in_vm 'reboot -f' & await tells 'reboot: Restarting'; }
@@ -209,8 +235,10 @@ costs_a_life() {
 scene the_machines_boot begin
 scene one_session_is_enough_to_start start
 [ $# -gt 0 ] || set -- the_disk_comes_back_under_another_name a_map_comes_after_the_start a_path_fails ${RIG_LONG:+
+	the_other_path_fails check_asks_the_kernel_whether_multipath_queues its_program_is_upgraded
 	both_paths_fail the_target_restarts the_nas_reboots_for_three_minutes the_lun_grows another_host_reserves_it
 	n1_stands_still_for_half_a_token it_is_rebooted it_is_rebooted_while_its_disk_is_dead its_disk_comes_after_it
+	it_boots_while_a_portal_is_dead it_hangs_until_its_watchdog_resets_it
 	it_is_restarted_without_a_word its_kernel_panics it_stands_still_for_three_tokens}
 for name; do
 	case $name in it_* | its_*) scene "$name" costs_a_life "$name" ;; *) scene "$name" costs_nothing "$name" ;; esac

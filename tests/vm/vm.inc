@@ -28,7 +28,7 @@ vm_on() {
 	mkfifo "$dir/monitor"
 	exec 8<> "$dir/monitor"	# what is in it stays
 	# shellcheck disable=SC2086	# a list of words
-	${under:-} timeout -k 5 3000 qemu-system-x86_64 -accel tcg -display none -nodefaults -smp 1 \
+	${under:-} timeout -k 5 7000 qemu-system-x86_64 -accel tcg -display none -nodefaults -smp 1 \
 		-kernel "$vm/vmlinuz" -initrd "$vm/initramfs.gz" -append "console=ttyS0 mitigations=off quiet $append" \
 		-qmp "unix:$dir/qmp,server=on,wait=off" -device virtio-scsi-pci -device i6300esb -action watchdog=reset "$@" > "$dir/qemu.out" 2>&1 &
 	qemu=$!
