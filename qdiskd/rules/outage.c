@@ -68,8 +68,8 @@ bool outage_has_ended(const struct qd_member *m)
 	return m->readable && m->ended_incarnation && m->ended_incarnation == m->block.incarnation;
 }
 
-/* It may have freed a node that has started since I have looked, and it would have known of that one when it
- * was to promise. */
+/* This node has left or was fenced. It may have freed a third one whose start I have not seen, so I read the
+ * disk again before I promise. */
 void outage_ended(struct qd_state *s, uint32_t id)
 {
 	s->outage.ready &= is_pair(s);

@@ -183,6 +183,10 @@ node_installed_anew() {
 	nodes_page "A node installed anew"
 	settles
 }
+node_installed_anew_costs_no_quorum() {
+	node_installed_anew
+	never_lost_quorum 1 "$since"
+}
 host_renamed() { nodes_page "Another name of a host" && program; }
 another_name_of_a_host() { play host_renamed; }
 address() {
@@ -221,7 +225,7 @@ daemon_dies() {
 	qdiskd_start "$1"
 }
 local_disk_is_full() {
-	node_exec "$1" sh -c 'mount -t tmpfs -o size=4k full /var/lib/qdisk; ! cat /dev/zero > /var/lib/qdisk/full 2> /dev/null'
+	node_exec "$1" sh -c 'mount -t tmpfs -o size=4k full /var/lib/qdisk && ! cat /dev/zero > /var/lib/qdisk/full 2> /dev/null'
 	program
 	node_exec "$1" umount -l /var/lib/qdisk
 }
@@ -235,7 +239,7 @@ goes_down() {
 	rest=$(nodes | tr -d "$1" | xargs)
 	if [ "$(master_of 1)" = "$1" ]; then survives master; else survives node; fi
 	"$2" "$1"
-	await $((3 * RIG_RING_S + RIG_Z_S + RIG_MASTER_S)) nodes_quorate "${rest// /,}"
+	await $((RIG_RING_S + RIG_MASTER_S)) nodes_quorate "${rest// /,}"
 }
 boots() { node_boot "$1" && dog_start "$1" && cluster_join "$1" && pacemaker_start "$1" && settles; }
 shuts_down() { page_typed "$1" 'systemctl disable --now pacemaker qdiskd corosync' && node_power_cut "$1"; }
@@ -293,6 +297,7 @@ done
 scenario cluster_runs
 scenario foreign_key_in_corosyncs_map_loads_nothing
 for part in $CHANGES; do part "$part"; done
+[ -z "$CHANGES" ] || scenario node_installed_anew_costs_no_quorum
 for seed in $DAYS; do
 	eval "day_$seed() { steps $(steps_of "$seed" | xargs); }"
 	scenario "day_$seed"
@@ -300,7 +305,6 @@ done
 eval "given_steps() { steps $STEPS; }"
 [ -z "$STEPS" ] || scenario given_steps
 [ -n "$CHANGES" ] || { tap_done; exit; }
-scenario node_installed_anew
 scenario another_name_of_a_host
 scenario another_address_of_a_node
 tap_done
