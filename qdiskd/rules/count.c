@@ -7,14 +7,14 @@
 #include "rules.h"
 
 /* The smallest number that my corosync may go by: it may have been told another one. */
-static uint32_t own_quorum(const struct qd_state *s)
+static uint32_t own_quorum(const struct qd_state *s, uint32_t told)
 {
 	uint32_t configured = s->p.expected / 2 + 1;
 
-	return s->cs.quorum < configured ? s->cs.quorum : configured;
+	return told < configured ? told : configured;
 }
 
-/* Has corosync said how it counts? Until then my block names what my slot named at the start. */
+/* Has corosync said how it counts? Until then what my slot names stands for that. */
 static bool is_known(const struct qd_state *s)
 {
 	return s->cs.connected && s->cs.quorum;
@@ -22,7 +22,7 @@ static bool is_known(const struct qd_state *s)
 
 bool count_unshown(const struct qd_state *s)
 {
-	return is_known(s) && own_quorum(s) < s->own.shown_quorum;
+	return is_known(s) && count_show(s) < s->own.shown_quorum;
 }
 
 uint32_t count_quorum(const struct qd_state *s)
@@ -32,7 +32,7 @@ uint32_t count_quorum(const struct qd_state *s)
 
 uint32_t count_show(const struct qd_state *s)
 {
-	return is_known(s) ? own_quorum(s) : s->own.shown_quorum;
+	return own_quorum(s, is_known(s) ? s->cs.quorum : s->own.shown_quorum);
 }
 
 uint32_t count_votes(const struct qd_params *p, qd_mask nodes)
@@ -89,6 +89,7 @@ uint32_t count_before(const struct qd_state *s, uint64_t now_ms)
 	return qd_lowest(peers(s) & ~s->ring.met & ~s->cs.members);
 }
 
+/* A slot that cannot be read any more counts with what it said last. */
 uint32_t quorate_elsewhere(const struct qd_state *s)
 {
 	qd_mask outside = peers(s) & ~s->cs.members;
@@ -100,7 +101,7 @@ uint32_t quorate_elsewhere(const struct qd_state *s)
 		const struct qd_status_ext *ext = &m->block.ext;
 		qd_mask strangers = ext->members & ~s->p.nodes & ~s->cs.members;
 
-		if (m->known && m->readable && ext->quorum && count_votes(&s->p, outside | strangers) >= ext->quorum)
+		if (m->known && ext->quorum && count_votes(&s->p, outside | strangers) >= ext->quorum)
 			return id;
 	}
 	return 0;

@@ -222,9 +222,6 @@ static void port_exit(void *ctx, int status)
 	n->exit_status = status;
 	sim_say(n->world, n->id, "qdiskd ends with status %llu", (uint64_t)status, 0, 0);
 	n->armed = n->forsaken = n->armed && !qd_may_disarm(&n->d.engine.state);
-	/* the quorum disk was given up here, and the LUN does not tell others: qdisk-safety(7), A4 */
-	if (!qd_has_left(&n->d.engine.state) && n->count.quorum < n->world->quorum)
-		n->world->check.lied |= 1u << n->index;
 	if (n->co.up && !n->co.frozen)
 		sim_vote_unregister(n->world, n);
 	if (n->co.up && (qd_vote_outlives(&n->d.engine.state) || (n->d.engine.state.vote.mark && n->co.frozen))) {

@@ -176,6 +176,8 @@ CASE(count_otherwise_and_nobody_bids, first_of_3, counts_otherwise(), cycles(W +
 /* The next change of its votes may give this side a quorum with the disk. */
 CASE(count_otherwise_and_nobody_bids_without_a_quorum_either, first_of_3, counts_otherwise(),
      m.s.p.expected = 9, m.in.cs.quorum = 5, cycles(W + 5), is(m.noted[QD_NOTE_BID], 0))
+CASE(count_otherwise_holds_when_that_slot_becomes_unreadable, first_of_3, counts_otherwise(), cycle(),
+     m.slot[2].result = QD_SLOT_CORRUPT, cycle(), is(quorate_elsewhere(&m.s), 3))
 CASE(count_otherwise_ends_a_bid, first_of_3, bids_after_w(), counts_otherwise(), cycle(), assert_false(bidding()))
 CASE(count_otherwise_and_nobody_takes_over, follower, counts_otherwise(), cycle(), leaves_to(2),
      cycle(), is(m.noted[QD_NOTE_TAKEOVER], 0))
