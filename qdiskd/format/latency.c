@@ -64,10 +64,10 @@ static uint32_t bucket_longest(uint32_t bucket)
 /* The time of this rank: a little longer, as a bucket has only one. */
 static uint32_t ever_at(const struct qd_latency *l, uint32_t rank)
 {
-	uint32_t bucket = 0, us;
+	uint32_t bucket = bucket_of(l->ever.max_us), us;
 
-	for (uint32_t count = l->bucket[0]; count < rank; count += l->bucket[bucket])
-		bucket++;
+	for (uint32_t longer = l->bucket[bucket]; bucket && l->count - longer >= rank; longer += l->bucket[bucket])
+		bucket--;
 	us = bucket_longest(bucket);
 	return us < l->ever.max_us ? us : l->ever.max_us;
 }
