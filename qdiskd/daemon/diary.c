@@ -44,8 +44,7 @@ void diary_open(struct daemon *d)
 		newest_find(d, area);
 		d->diary.offset = offset;
 	} else {
-		fprintf(stderr, "qdiskd: %s: the diary cannot be read, and is not kept: %s\n",
-			d->lun.path, device_error(-rc));
+		start_say(d, "%s: the diary cannot be read, and is not kept: %s", d->lun.path, device_error(-rc));
 	}
 out:
 	free(area);

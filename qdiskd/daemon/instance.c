@@ -118,7 +118,7 @@ int instance_lock(struct daemon *d)
 	if (error == 0)
 		return EXIT_OK;
 	if (error != -EWOULDBLOCK) {
-		fprintf(stderr, "qdiskd: " LOCK ": %s\n", strerror(-error));
+		start_say(d, LOCK ": %s", strerror(-error));
 		return EXIT_DEVICE;
 	}
 	puts("QDisk services already running");

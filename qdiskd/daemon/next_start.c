@@ -35,7 +35,19 @@ void next_start_program(char path[PATH_MAX])
 		path[n - tail] = '\0';
 }
 
-int next_start_try(struct daemon *d, bool moves, runner_done_fn done)
+/* The last line, without our name: it says why. */
+static void last_line(const char *said, char ret_line[RUNNER_TAIL])
+{
+	const char *line = said;
+
+	for (const char *next = line; (next = strchr(next, '\n')) != NULL && next[1];)
+		line = ++next;
+	if (strncmp(line, "qdiskd: ", 8) == 0)
+		line += 8;
+	(void)snprintf(ret_line, RUNNER_TAIL, "%.*s", (int)strcspn(line, "\n"), line);
+}
+
+static int look(struct daemon *d, bool moves, runner_done_fn done)
 {
 	char program[PATH_MAX], exe[PATH_MAX + 16], file[QD_PATH_LEN + 16], leaves[DISCOVER_UUID_MAX + 16];
 	const char *const env[] = { exe, file, moves ? leaves : NULL, NULL };
@@ -59,6 +71,19 @@ int next_start_try(struct daemon *d, bool moves, runner_done_fn done)
 	(void)snprintf(file, sizeof(file), "QDISK_FILE=%s",
 		       d->options.config_file ? d->options.config_file : "");
 	return runner_start(&d->runner, RUNNER_ANY, &c, daemon_now_ms());
+}
+
+static void on_tried(void *arg, const struct runner_result *r)
+{
+	char line[RUNNER_TAIL];
+
+	last_line(r->output, line);
+	pending_tried(arg, r->end == RUNNER_EXITED && (r->code == EXIT_OK || r->code == EXIT_NO), line);
+}
+
+int next_start_try(struct daemon *d, bool moves)
+{
+	return look(d, moves, on_tried);
 }
 
 /* ---- The looks ---- */
@@ -96,7 +121,7 @@ static void on_looked(void *arg, const struct runner_result *r)
 	char line[RUNNER_TAIL];
 
 	d->next_start.looks = false;
-	next_start_said(r->output, line);
+	last_line(r->output, line);
 	if (r->end != RUNNER_EXITED)
 		return; /* a busy machine */
 	if (r->code == EXIT_OK || r->code == EXIT_NO)
@@ -113,7 +138,7 @@ static void on_paths(void *arg, const struct runner_result *r)
 	struct next_start *n = &((struct daemon *)arg)->next_start;
 	char line[RUNNER_TAIL], *text = line;
 
-	next_start_said(r->output, line);
+	last_line(r->output, line);
 	if (strncmp(line, begins, strlen(begins)) == 0)
 		text += strlen(begins);
 	else
@@ -160,7 +185,7 @@ void next_start_tick(struct daemon *d)
 	n->look_ms = now_ms + EVERY_MS;
 	/* one that still hangs on a dead disk must not get company */
 	if (runner_reap_strays(&d->runner) == 0) {
-		n->looks = next_start_try(d, /* moves */ false, on_looked) >= 0;
+		n->looks = look(d, /* moves */ false, on_looked) >= 0;
 		paths_look(d);
 	}
 }

@@ -76,6 +76,12 @@ void qd_text_add(char *text, size_t size, const char *format, ...)
 	va_end(ap);
 }
 
+void qd_text_add_nodes(char *text, size_t size, qd_mask nodes)
+{
+	for_each_node(id, nodes)
+		qd_text_add(text, size, id == qd_lowest(nodes) ? "%u" : " %u", id);
+}
+
 void qd_text_add_time(char *text, size_t size, uint64_t ms)
 {
 	unsigned long long s = ms / 1000;

@@ -194,8 +194,7 @@ static void judge_content(struct judge *j)
 static void nodes_text(qd_mask nodes, char text[4 * QD_NODE_MAX])
 {
 	text[0] = '\0';
-	for_each_node (id, nodes)
-		qd_text_add(text, 4 * QD_NODE_MAX, "%s%u", text[0] ? " " : "", id);
+	qd_text_add_nodes(text, 4 * QD_NODE_MAX, nodes);
 }
 
 static void judge_written(struct judge *j)

@@ -168,12 +168,6 @@ unsigned daemon_params(struct daemon *d, const struct qd_config *config, struct 
 	return 0;
 }
 
-bool older_look(struct daemon *d)
-{
-	(void)d;
-	return false;
-}
-
 /* ---- The rest of the daemon ---- */
 
 bool ports_idle(const struct daemon *d)
@@ -246,13 +240,12 @@ const char *start_device_name(const struct daemon *d)
 	return d->config.cman_label[0] ? d->config.cman_label : d->lun.label.name;
 }
 
-int start_refuse(const struct daemon *d, int status, const char *format, ...)
+int start_refuse(struct daemon *d, int status, const char *format, ...)
 {
 	va_list ap;
 
-	(void)d;
 	va_start(ap, format);
-	(void)vfprintf(stderr, format, ap);
+	(void)vsnprintf(d->said, sizeof(d->said), format, ap);
 	va_end(ap);
 	return status;
 }
@@ -276,13 +269,10 @@ void discover_uuid_text(const uint8_t uuid[QD_UUID_LEN], char ret_text[DISCOVER_
 		(void)snprintf(ret_text + 2 * i, 3, "%02x", uuid[i]);
 }
 
-int label_write(struct daemon *d, const struct qd_label *label)
+int label_write(struct daemon *d)
 {
-	if (!disk_answers())
-		return -ETIMEDOUT;
-	qd_label_encode(label, sim_lun_slot(self->world, (uint32_t)(d->lun.path[0] - '0'), 0), SIM_SECTOR);
-	d->lun.label = *label;
-	return 0;
+	qd_label_encode(&d->lun.label, sim_lun_slot(self->world, (uint32_t)(d->lun.path[0] - '0'), 0), SIM_SECTOR);
+	return EXIT_OK;	/* it has just answered */
 }
 
 /* Find the disk that the file names, as start_lun(). */
@@ -296,16 +286,15 @@ static int disk_find(struct daemon *d)
 	if (disk_answers() && qd_label_decode(sim_lun_slot(self->world, disk, 0), SIM_SECTOR,
 					      &d->lun.label) == QD_FINE)
 		return EXIT_OK;
-	fprintf(stderr, "the disk does not answer");
-	return EXIT_DEVICE;
+	return start_refuse(d, EXIT_DEVICE, "the disk does not answer");
 }
 
 /* ---- The installed program ---- */
 
-int next_start_try(struct daemon *d, bool moves, runner_done_fn done)
+int next_start_try(struct daemon *d, bool moves)
 {
 	(void)d;
-	self->tried = done;
+	self->tried = true;
 	self->tried_moves = moves;
 	later(self, TRIED, 5000, 100000);
 	return 0;
@@ -314,7 +303,7 @@ int next_start_try(struct daemon *d, bool moves, runner_done_fn done)
 void runner_cancel(struct runner *r, uint32_t slot)
 {
 	(void)r, (void)slot;
-	self->tried = NULL;
+	self->tried = false;
 }
 
 /* start_twin() finds a node that beats and that the files here do not name. */
@@ -330,14 +319,13 @@ static bool has_stranger(const struct daemon *d)
 	return false;
 }
 
-/* Does a start with this file, or a look before it (-n); an exit code, and what it has said. */
-static int start(struct daemon *d, bool looks, char said[RUNNER_TAIL])
+/* Does a start with this file, or a look before it (-n); an exit code, and d->said. */
+static int start(struct daemon *d, bool looks)
 {
-	FILE *before = stderr;
 	int rc;
 
-	stderr = fmemopen(said, RUNNER_TAIL, "w");
-	assert(stderr);
+	d->said[0] = '\0';
+	d->refused_start.since_s = 1;	/* so that it prints nothing */
 	d->facts = self->facts;
 	config_copy(&d->config, &self->file);
 	rc = daemon_params(d, &d->config, &d->params) ? EXIT_CONFIG : disk_find(d);
@@ -349,8 +337,6 @@ static int start(struct daemon *d, bool looks, char said[RUNNER_TAIL])
 		rc = start_claim(d);
 	if (!looks && rc == EXIT_OK && d->restarted.why != RESTART_PROGRAM && has_stranger(d))
 		rc = start_refuse(d, EXIT_CONFIG, "a node runs that the files do not name");
-	(void)fclose(stderr);
-	stderr = before;
 	return rc;
 }
 
@@ -358,22 +344,19 @@ static int start(struct daemon *d, bool looks, char said[RUNNER_TAIL])
 static void tried(struct sim_node *n)
 {
 	static struct daemon program; /* large */
-	char said[RUNNER_TAIL] = "", leaves[DISCOVER_UUID_MAX];
-	struct runner_result r = { .end = RUNNER_EXITED,
-				   .output = said,
-				   .now_ms = daemon_now_ms() };
-	runner_done_fn done = n->tried;
+	char leaves[DISCOVER_UUID_MAX];
 	uint8_t identity[QD_UUID_LEN];
+	int rc;
 
-	n->tried = NULL;
-	if (!done)
+	if (!n->tried)
 		return;
+	n->tried = false;
 	qd_label_identity(&n->d.lun.label, identity);
 	discover_uuid_text(identity, leaves);
 	program.options.leaves = n->tried_moves ? leaves : NULL;
-	r.code = start(&program, /* looks */ true, said);
+	rc = start(&program, /* looks */ true);
 	program.options.leaves = NULL;
-	done(&n->d, &r);
+	pending_tried(&n->d, rc == EXIT_OK, program.said);
 }
 
 /* ---- The process ---- */
@@ -431,7 +414,6 @@ static void uses_disk(struct sim_node *n, uint32_t disk)
 
 bool sim_main_begin(struct sim_node *n)
 {
-	char said[RUNNER_TAIL] = "", why[RUNNER_TAIL];
 	struct daemon *d = &n->d;
 
 	self = n;
@@ -446,14 +428,13 @@ bool sim_main_begin(struct sim_node *n)
 		(void)setenv(HERITAGE, n->handed_on, 1);
 	n->handed_on[0] = '\0';
 	restart_recall(d);
-	if (start(d, /* looks */ false, said) == EXIT_OK) {
+	if (start(d, /* looks */ false) == EXIT_OK) {
 		d->next_params = d->params;
 		uses_disk(n, d->lun.path[0] == '1');
 		return true;
 	}
-	next_start_said(said, why);
-	log_line(LOG_ERR, "no start: %s", why);
-	sim_tasks_refused(n->world, why);
+	log_line(LOG_ERR, "no start: %s", d->said);
+	sim_tasks_refused(n->world, d->said);
 	if (n->again_at <= n->world->now) {
 		n->again_at = n->world->now + 5000000;
 		sim_push(n->world, n->again_at, SIM_EV_DAEMON, n->index, 0, n->power);

@@ -20,6 +20,11 @@ size_t pending_answer(struct daemon *daemon, bool begin, char *text, size_t size
 	return 0;
 }
 
+void start_say(struct daemon *daemon, const char *format, ...)
+{
+	(void)daemon, (void)format;
+}
+
 size_t reload_answer(struct daemon *daemon, bool begin, char *text, size_t size)
 {
 	(void)daemon, (void)begin, (void)text, (void)size;
