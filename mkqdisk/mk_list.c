@@ -11,7 +11,7 @@ static void lun_print(const struct mk_options *o, const struct discover_lun *lun
 {
 	static struct discover_paths paths; /* large */
 	struct qd_label label = lun->probe.label;
-	char created[MK_TIME_MAX];
+	char created[MK_TIME_MAX], uuid[DISCOVER_UUID_MAX];
 
 	mk_time_text(label.created_s, created);
 	discover_paths(&o->roots, lun->probe.rdev, &paths);
@@ -24,9 +24,13 @@ static void lun_print(const struct mk_options *o, const struct discover_lun *lun
 	       "\tCreated:              %s\n"
 	       "\tHost:                 %s\n"
 	       "\tKernel Sector Size:   %u\n"
-	       "\tRecorded Sector Size: %u\n\n",
+	       "\tRecorded Sector Size: %u\n",
 	       QD_MAGIC_LABEL, label.name, created, label.host, lun->probe.sector_size,
 	       label.sector_size);
+	discover_uuid_text(label.uuid, uuid);
+	if (o->debug && label.has_ext) /* scripts of old read the plain list */
+		printf("\tUUID:                 %s\n", uuid);
+	putchar('\n');
 }
 
 static void block_print(const struct qd_block *b, const struct qd_latencies *l)

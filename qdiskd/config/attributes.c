@@ -1,6 +1,7 @@
 /* The attributes of cluster.conf, one row each: what it may be, and where it goes. The readers follow
  * from this table, and so do the check of what the reader sends (valid.c) and the schema (schema.c). */
 
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -142,7 +143,7 @@ static const struct clusterconf_rule rules[] = {
 	{ "quorumd", "votes", NUMBER(CONFIG(votes), 1, QD_VOTES_MAX) },
 	{ "quorumd", "device", PATH(CONFIG(device)) },
 	{ "quorumd", "label", TEXT(CONFIG(label)) },
-	{ "quorumd", "uuid", TEXT(CONFIG(uuid)) },
+	{ "quorumd", "uuid", AS_UUID, CONFIG(uuid), 0, 0, NULL, NULL },
 	{ "quorumd", "cman_label", TEXT(CONFIG(cman_label)) },
 	{ "quorumd", "min_score", NUMBER(CONFIG(min_score), 0, QD_SCORE_MAX) },
 	{ "quorumd", "reboot", FLAG(CONFIG(reboot)) },
@@ -271,6 +272,15 @@ static bool parse_number(const struct clusterconf_rule *r, const char *text, uin
 	return n >= 0;
 }
 
+static bool is_uuid(const char *text)
+{
+	for (const char *form = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx"; *form; form++, text++) {
+		if (*form == '-' ? *text != '-' : !isxdigit((unsigned char)*text))
+			return false;
+	}
+	return *text == '\0';
+}
+
 /* False: the value is not allowed. */
 static bool convert(const struct clusterconf_rule *r, const char *text, char *ret)
 {
@@ -292,7 +302,7 @@ static bool convert(const struct clusterconf_rule *r, const char *text, char *re
 		return false;
 	if (r->kind == AS_PATH && text[0] != '/' && (!r->words || strcmp(text, r->words) != 0))
 		return false;
-	if (length < 1 || length >= r->size)
+	if (length < 1 || length >= r->size || (r->kind == AS_UUID && !is_uuid(text)))
 		return false;
 	memcpy(ret, text, length);
 	ret[length] = '\0';
@@ -306,6 +316,8 @@ static const char *allowed(const struct clusterconf_rule *r, const char *text, c
 		return "0, no, off, 1, yes, on";
 	if (r->kind == AS_WORD)
 		return r->words;
+	if (r->kind == AS_UUID)
+		return "the UUID of the quorum disk, as mkqdisk -L -d shows it: 8-4-4-4-12 hexadecimal digits";
 	if (r->kind == AS_PATH && text[0] != '/')
 		return r->words ? "an absolute path, or \"-\" for stdout" : "an absolute path";
 	if (r->kind == AS_MS)
@@ -400,7 +412,7 @@ static bool holds(const struct clusterconf_rule *r, const char *at)
 		return value == QD_UNSET || (value >= r->min && value <= r->max) ||
 		       (r->kind == AS_MS && r->words && value == QD_NEVER);
 	}
-	if (r->kind != AS_TEXT && r->kind != AS_PATH && r->kind != AS_WORD)
+	if (r->kind != AS_TEXT && r->kind != AS_UUID && r->kind != AS_PATH && r->kind != AS_WORD)
 		return true;
 	return qd_text_is_line(at, r->size) &&
 	       (r->kind != AS_PATH || at[0] == '\0' || at[0] == '/' ||

@@ -107,6 +107,7 @@ enum clusterconf_kind {
 	AS_FLAG, /* "0", "no", "off" become 0; "1", "yes", "on" become 1; with `words` as AS_UNUSED, too */
 	AS_WORD,   /* one of `words`, of any case: its number, or in an array its text */
 	AS_TEXT,   /* text that fits into its array and is not empty */
+	AS_UUID,   /* the same, as 00112233-4455-6677-8899-aabbccddeeff */
 	AS_PATH,   /* an absolute path, or `words` */
 	AS_KEPT,   /* a name in the pool: qd_text */
 	AS_KNOWN,  /* a reader of its own takes it, or nobody */

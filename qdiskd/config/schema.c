@@ -176,6 +176,8 @@ static void put_type(FILE *f, const struct clusterconf_rule *r)
 	else if (r->kind == AS_MS)
 		(void)fprintf(f, "[0-9]*\\.[0-9]+s?|[0-9]+s?|[0-9]+ms%s%s", r->words ? "|" : "",
 			      r->words ? r->words : "");
+	else if (r->kind == AS_UUID)
+		(void)fprintf(f, "[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}");
 	else if (r->kind == AS_PATH)
 		(void)fprintf(f, "/.{0,%zu}%s%s", r->size - 2, r->words ? "|" : "",
 			      r->words ? r->words : "");

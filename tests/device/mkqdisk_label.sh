@@ -63,7 +63,9 @@ uuids() {
 	label "$dev" san-1 || return 1
 	b=$(bytes 320 16)
 	[ "$a" != "$b" ] && [ "${#a}" = 32 ] && [ "$a" != 00000000000000000000000000000000 ] &&
-		[ "${a:12:1}" = 4 ]
+		[ "${a:12:1}" = 4 ] || return 1
+	run "$MKQDISK" -f san-1 -d
+	tr -d - < "$tmp/stdout" | grep -q "^	UUID: *$b$"
 }
 check label_gets_a_new_uuid_each_time uuids
 

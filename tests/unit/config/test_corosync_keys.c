@@ -83,7 +83,7 @@ static const struct row {
 	{ "quorumd", "watchdog", { "/dev/watchdog" }, { "watchdog", "" } },
 	{ "quorumd", "watchdog_outside", { "0", "1" }, { "2", "maybe" } },
 	{ "quorumd", "without_disk", { "0", "1" }, { "2", "maybe" } },
-	{ "quorumd", "uuid", { "0f3c2a10-5b6d-4e7f-8a9b-0c1d2e3f4a5b" }, { NULL } },
+	{ "quorumd", "uuid", { "0f3c2a10-5b6d-4e7f-8a9b-0c1d2e3f4a5b" }, { "0f3c2a10", "0f3c2a10-5b6d-4e7f-8a9b-0c1d2e3f4a5g" } },
 	{ "quorumd", "use_uptime", { "0" }, { NULL } },
 	{ "quorumd", "log_level", { "7" }, { NULL } },
 	{ "quorumd", "log_facility", { "local1" }, { NULL } },
