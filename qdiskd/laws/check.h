@@ -54,6 +54,7 @@ struct check_facts {
 	bool fence_qdisk; /* a device of Pacemaker's is ours, and does as qdiskd is configured */
 	bool fence_agent; /* and it carries the agent that fences */
 	bool fence_late;  /* Pacemaker has other devices only */
+	bool fence_none;  /* it wants one, and has none */
 	const struct check_agents *agents; /* NULL: they were not asked */
 };
 

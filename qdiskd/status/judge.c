@@ -352,7 +352,7 @@ static void find_absent(struct finder *f)
 			continue;
 		(void)snprintf(remedy, sizeof(remedy), "on %s: %s",
 			       node_name(s, s->node[i].id, name),
-			       s->node[i].up ? "qdisk-tool status" : "systemctl status qdiskd");
+			       s->node[i].up ? "qdisk-tool status" : "systemctl start qdiskd; qdisk-tool status");
 		find(f, WARNING, "node-absent", remedy,
 		     "%s is in corosync's ring, but not on the quorum disk", name);
 	}

@@ -13,7 +13,7 @@
 #include "system/file.h"
 #include "system/lines.h"
 
-#define TEXT_MAX 65536u
+#define TEXT_MAX (16u << 20) /* of a CIB */
 
 /* Read a file of /sys about one block device. */
 #define read_sys(text, rdev, name) \
@@ -198,6 +198,8 @@ void tool_check_pacemaker(struct check_facts *facts)
 
 	facts->pacemaker = text && file_read(text, TEXT_MAX, CONFIG_CIB);
 	if (facts->pacemaker) {
+		const bool devices = strstr(text, "class=\"stonith\"") != NULL;
+
 		facts->stonith_off =
 			cib_says(text, "stonith-enabled", "false") ||
 			cib_says(text, "fencing-enabled", "false"); /* since Pacemaker 3 */
@@ -206,8 +208,8 @@ void tool_check_pacemaker(struct check_facts *facts)
 				      strstr(text, "type='fence_qdisk'")) &&
 				     !cib_says(text, "method", "lun");
 		facts->fence_agent = facts->fence_qdisk && cib_says(text, "agent", "");
-		facts->fence_late = !facts->fence_qdisk && !facts->stonith_off &&
-				    strstr(text, "class=\"stonith\"");
+		facts->fence_late = !facts->fence_qdisk && !facts->stonith_off && devices;
+		facts->fence_none = !facts->stonith_off && !devices && !cib_says(text, "have-watchdog", "true");
 	}
 	free(text);
 }

@@ -24,7 +24,7 @@ cluster_is_safe() {
 # It is in the ring, and would not take over. Said by the node that is well.
 node_without_its_storage_is_named_by_the_others() {
 	qdiskd_stop 2
-	await $RIG_MASTER_S quietly status_says 1 "n2 is in corosync's ring, but not on the quorum disk > on n2: systemctl status qdiskd"
+	await $RIG_MASTER_S quietly status_says 1 "n2 is in corosync's ring, but not on the quorum disk > on n2: systemctl start qdiskd"
 	status_says 1 "Cluster rig would NOT survive the next failure."
 	node_exec 1 timeout 30 "$RIG_BUILD/qdisk-tool" check --json 2> /dev/null |
 		jq -e '.findings[] | select(.name == "node-absent" and .severity == "warning")' > /dev/null

@@ -193,7 +193,7 @@ pacemaker() {
 	echo '<cib><nvpair id="a" name="stonith-enabled" value="false"/><nvpair name="no-quorum-policy" id="b" value="ignore"/></cib>' > "$tmp/cib"
 	finds 1 no-watchdog quorum-ignored stonith-off || { rm "$tmp/cib"; return 1; }
 	sed -i 's/stonith-enabled/fencing-enabled/' "$tmp/cib"	# as Pacemaker 3 calls it
-	finds 1 no-watchdog quorum-ignored stonith-off
+	finds 1 no-watchdog quorum-ignored stonith-off && echo '<cib/>' > "$tmp/cib" && finds 1 no-stonith no-watchdog
 	local rc=$?
 	rm "$tmp/cib"
 	return $rc

@@ -90,7 +90,7 @@ TEST(status_names_the_member_that_is_not_on_the_disk, setup)
 	snapshot.visible = 1;
 	says("would NOT survive");
 	says("  ! n2 is in corosync's ring, but not on the quorum disk\n    > on n2: systemctl "
-	     "status qdiskd\n");
+	     "start qdiskd; qdisk-tool status\n");
 	says("  ! the cluster stops if it now loses n1\n");
 	says("n1 (master)       n2 STOPS: 1 of 3 votes, 2 are needed\n");
 }
