@@ -236,6 +236,10 @@ void tool_check_units(lines_fn take, void *arg)
 {
 	const char *const argv[] = { "timeout", "5", "sh", "-c", EARLY_UNITS, NULL };
 
-	if (access("/run/systemd/system", F_OK) == 0)
-		(void)lines_of(argv[0], argv, take, arg);
+	if (access("/run/systemd/system", F_OK) != 0)
+		return;
+	(void)lines_of(argv[0], argv, take, arg);
+	if (access("/usr/sbin/pcs", F_OK) == 0 && access("/usr/sbin/corosync-qdevice-tool", F_OK) != 0)
+		take(arg, "warning pcs-package: pcs is installed, and cannot stop or start a node with a quorum disk; "
+			  "remedy: install the package qdisk-pcs");
 }
