@@ -26,6 +26,7 @@
 
 #include "format/bytes.h"
 #include "lun/discover.h"
+#include "system/clock.h"
 
 enum {
 	PARCEL_OK = 0,
@@ -44,6 +45,7 @@ enum {
 #define TAG_BYTES     16
 #define CODE_LETTERS  12u
 #define GOOD_S	      900u
+#define SIGN_PAUSE_MS 2000
 #define SCRYPT_N      32768u /* 32 MiB and a tenth of a second for each guess */
 #define SCRYPT_MEMORY (64u << 20)
 
@@ -249,16 +251,21 @@ static int wipe(const struct place *place)
 	return result == PARCEL_OK ? parcel_write(place, &nothing) : result;
 }
 
+/* A node that signs at the same moment writes over it, so it is read again a while later. */
 static int sign(const struct place *place)
 {
 	struct parcel p;
 	unsigned id;
-	int result = scanf("%u", &id) == 1 ? parcel_read(place, &p) : PARCEL_USAGE;
+	int result = scanf("%u", &id) == 1 && qd_bit(id) ? parcel_read(place, &p) : PARCEL_USAGE;
 
-	if (result != PARCEL_OK)
-		return result;
-	qd_put_be64(&p.signers, qd_get_be64(p.signers) | qd_bit(id));
-	return parcel_write(place, &p);
+	while (result == PARCEL_OK && !qd_has(qd_get_be64(p.signers), id)) {
+		qd_put_be64(&p.signers, qd_get_be64(p.signers) | qd_bit(id));
+		result = parcel_write(place, &p);
+		clock_pause(SIGN_PAUSE_MS + 50 * (int)id);
+		if (result == PARCEL_OK && parcel_read(place, &p) != PARCEL_OK)
+			break; /* wiped: all have signed */
+	}
+	return result;
 }
 
 static int signers(const struct place *place)

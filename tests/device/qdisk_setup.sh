@@ -113,6 +113,7 @@ uuid() { "$BUILD/qdisk-parcel" uuid "$dev"; }
 spare_is_empty() { cmp -i 69632:0 -n 4096 "$dev" /dev/zero; }
 third_node() {
 	cp "$tmp/bin/systemctl" "$tmp/bin/corosync-cfgtool"
+	echo '# by hand' >> "$tmp/n2/etc/corosync/corosync.conf"
 	refuses "another node has the address 10.99.0.2" setup 1 "$dev" --node "n3 10.99.0.2" || return 1
 	setup 1 "$dev" --node "n3 10.99.0.3" --fence "n3 fence_x ip=192.0.2.3" > "$tmp/more" 2>&1 &
 	wait_for 20 grep -qs 'this code' "$tmp/more" && grep -q 'Now run on n2 n3,' "$tmp/more" || because "$(cat "$tmp/more")" || return 1
@@ -120,7 +121,21 @@ third_node() {
 	join 3 <<< "$code" > "$tmp/out" && ! grep -qx 'n1: -R' "$tmp/services" || because "it is loaded without n2" || return 1
 	join 2 <<< "$code" > "$tmp/out" && wait_for 20 grep -qx 'n1: -R' "$tmp/services" || return 1
 	echo 1,2,3 > "$tmp/up"
-	wait $! && diff -r "$tmp"/n[12]/etc && diff -r "$tmp"/n[13]/etc && grep -q n3-power "$tmp/n1/etc/cluster/cluster.conf" && spare_is_empty
+	wait $! && diff -r "$tmp"/n[12]/etc && diff -r "$tmp"/n[13]/etc && grep -q n3-power "$tmp/n1/etc/cluster/cluster.conf" && spare_is_empty &&
+		grep -q 'by hand' "$tmp/n2/lib/qdisk/setup/corosync.conf.before"
+}
+# Two nodes sign at once, and corosync does not load the files the first time.
+fourth_node() {
+	local more=(setup 1 "$dev" --node "n4 10.99.0.4" --fence "n4 none") first
+	"${more[@]}" > "$tmp/fourth" 2>&1 &
+	first=$!
+	wait_for 20 grep -qs 'this code' "$tmp/fourth" && : > "$tmp/broken" || return 1
+	code=$(sed -n 's/.*this code.*: *//p' "$tmp/fourth")
+	join 2 <<< "$code" > "$tmp/out" &
+	join 3 <<< "$code" > "$tmp/out" && wait $! && ! wait "$first" && grep -q 'does not load' "$tmp/fourth" || because "$(cat "$tmp/fourth")" || return 1
+	rm "$tmp/broken" "$tmp/services"
+	echo 1,2,3,4 > "$tmp/up"
+	"${more[@]}" > "$tmp/out" && grep -qx 'n1: -R' "$tmp/services" && diff -r "$tmp"/n[12]/etc
 }
 # An overlay that is still mounted for a process that ends must not be mounted again.
 node_is_gone() { ! grep -qs "$tmp/n1/etc" /proc/[0-9]*/mountinfo; }
@@ -277,6 +292,7 @@ check machine_with_the_address_of_another_does_not_join twin
 check machine_that_is_no_node_does_not_join stranger
 check second_node_needs_the_code_and_nothing_else second_node
 check node_more_is_loaded_when_all_that_run_have_the_files third_node
+check node_more_goes_on_where_it_was_interrupted fourth_node
 check killed_setup_leaves_nothing_on_the_disk killed
 check setup_killed_hard_is_cleaned_up_by_the_next_one killed_hard
 check setup_whose_services_fail_goes_on services_fail
