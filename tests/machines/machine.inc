@@ -157,6 +157,7 @@ machine_boots() {
 	for f in null zero full random urandom tty; do cp -a "/dev/$f" "$root/dev/"; done
 	[ -e "$d/no-lun" ] || cp -a "$4" "$root/dev/"
 	ln -s "${4##*/}" "$root/dev/quorum"
+	[ ! -d "$2/dev" ] || cp -a "$2/dev/." "$root/dev/"	# further disks
 	mkdir "$root/dev/shm" "$root/dev/pts"
 	mount -t tmpfs -o mode=1777 shm "$root/dev/shm"
 	mount -t devpts -o newinstance,ptmxmode=666,mode=620,gid=5 devpts "$root/dev/pts"
