@@ -124,9 +124,10 @@ third_node() {
 	wait $! && diff -r "$tmp"/n[12]/etc && diff -r "$tmp"/n[13]/etc && grep -q n3-power "$tmp/n1/etc/cluster/cluster.conf" && spare_is_empty &&
 		grep -q 'by hand' "$tmp/n2/lib/qdisk/setup/corosync.conf.before"
 }
-# Two nodes sign at once, and corosync does not load the files the first time.
+# The package was purged on two nodes. Two sign at once, and corosync does not load the files the first time.
 fourth_node() {
 	local more=(setup 1 "$dev" --node "n4 10.99.0.4" --fence "n4 none") first
+	rm -r "$tmp"/n[12]/lib/qdisk
 	"${more[@]}" > "$tmp/fourth" 2>&1 &
 	first=$!
 	wait_for 20 grep -qs 'this code' "$tmp/fourth" && : > "$tmp/broken" || return 1
