@@ -94,7 +94,8 @@ machine_on() {
 		printf '127.0.0.1\tlocalhost\n127.0.1.1\tn%s\n' "$1" > "$d/upper/etc/hosts"	# as the installer leaves it
 		printf 'a%031x\n' "$1" > "$d/upper/etc/machine-id"
 	fi
-	machine_lives "$1" < /dev/null >> "$d/console" 2>&1 &
+	rm -f "$d/off"
+	{ machine_lives "$1"; rm "$d/power"; } < /dev/null >> "$d/console" 2>&1 &
 	echo $! > "$d/power"
 	machine_up "$1"
 }
@@ -138,7 +139,7 @@ machine_lives() {
 		wait "$outer" || status=$?
 		rm -f "$d/pid"
 		in_switch ip link del "port$n" 2> /dev/null
-		[ "$status" = 129 ] || return	# SIGHUP: reboot(2) wants a restart
+		[[ $status = 129 && ! -e $d/off ]] || return	# SIGHUP: reboot(2) wants a restart
 	done
 }
 
@@ -185,13 +186,12 @@ machine() {
 		PATH=/usr/sbin:/usr/bin:/sbin:/bin "$@"
 }
 
-# machine_off N: a power cut. Nothing, if it has no power.
+# machine_off N: a power cut, also between two of its lives. Nothing, if it has no power.
 machine_off() {
-	local pid
-	pid=$(cat "$M/n$1/pid" 2> /dev/null)
-	[ -n "$pid" ] || return 0
-	kill -KILL "$pid"
-	while [ -e "/proc/$pid" ]; do sleep 0.05; done
+	local d=$M/n$1
+	[ -e "$d/power" ] || return 0
+	: > "$d/off"
+	while kill -KILL "$(cat "$d/pid")" || kill -0 "$(cat "$d/power")"; do sleep 0.05; done 2> /dev/null
 }
 
 # machine_reboot N...: a clean restart of all of them at once.

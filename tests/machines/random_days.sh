@@ -48,7 +48,7 @@ on_all() { for n in "${members[@]}"; do typed "$n" "$1" || return 1; done; }
 
 # For page.inc. The pages have the first disk and its label, and the next ones.
 all_nodes() { echo "${members[@]}"; }
-node_on() { [ -e "$M/n$1/pid" ]; }
+node_on() { [ -e "$M/n$1/power" ]; }
 page_typed() {
 	local command=${2//alpha/$label}
 	command=${command//beta/$label.} command=${command//\/dev\/mapper\/quorum/$disk}
