@@ -5,18 +5,31 @@
 #include "config/config.h"
 #include "status/ask.h"
 #include "status/status.h"
+#include "system/clock.h"
 #include "check.h"
 #include "lun_test.h"
 #include "metrics.h"
 #include "options.h"
+#include "reply.h"
 #include "status.h"
 #include "why.h"
 #include "text.h"
 
 #define TIMEOUT_MS 3000u
 #define WATCH_S	   1u
+#define START_MS   1000
 
 /* ---- The commands ---- */
+
+/* Directly after `systemctl start` it has not asked corosync yet, nor seen any node beat. */
+static bool has_just_started(const char *reply)
+{
+	json_object *r = reply_parse(reply);
+	const bool young = r && !reply_truth(r, "corosync.connected") && reply_number(r, "uptime_ms") < START_MS;
+
+	(void)json_object_put(r);
+	return young;
+}
 
 /* Ask the daemon once and print the status. Returns the exit code. */
 static int status_once(const struct options *o)
@@ -25,6 +38,10 @@ static int status_once(const struct options *o)
 	const struct screen screen = screen_of(stdout);
 	int r = tool_ask(o->socket, "status", TIMEOUT_MS, reply, sizeof(reply));
 
+	if (r >= 0 && has_just_started(reply)) {
+		clock_pause(START_MS);
+		r = tool_ask(o->socket, "status", TIMEOUT_MS, reply, sizeof(reply));
+	}
 	if (r < 0)
 		return tool_refused(o->socket, r);
 	r = tool_status_show(reply, o->json ? NULL : &screen, o->verbose);
