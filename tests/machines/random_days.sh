@@ -37,6 +37,8 @@ installed() {	# N
 	cp "$debs"/qdisk{,-pcs}_*.deb "$rig/sampler" "$at/root/"
 	printf '[Unit]\nBefore=corosync.service\n[Service]\nExecStart=/root/sampler %s /root/samples\n' "$1" > "$at/etc/systemd/system/sampler.service"
 	ln -s ../sampler.service "$at/etc/systemd/system/multi-user.target.wants/"
+	# corosync spins while it waits for a vote, and here all machines share their processors
+	printf '[Service]\nRestrictRealtime=yes\n' | install -D -m 644 /dev/stdin "$at/etc/systemd/system/corosync.service.d/test.conf"
 	ln -s /dev/null "$at/etc/systemd/system/pcsd.service"	# it only costs time here
 	machine_on "$1" && typed "$1" 'dpkg -i /root/*.deb'
 }
@@ -168,6 +170,7 @@ mistake() { await complains "$1" "$2" && diag "remedy: $remedy" && "${@:3}" && a
 attribute_set() { edit "s/ ${remedy%%=*}=\"[^\"]*\"/ ${remedy%%,*}/"; }
 property_set() { typed 1 "pcs property set ${remedy%%,*}"; }
 as_it_stands() { typed "$1" "${remedy##*: }"; }
+daemon_started() { page_typed "$1" "${remedy##*: }" > "$M/seen"; grep -q ^Cluster "$M/seen" && ! grep -q 'corosync does not' "$M/seen"; }
 file_copied() { machine 1 cat $conf | machine "$1" tee $conf > /dev/null && typed "$1" "${remedy##*; }"; }
 package_installed() { typed "$1" "dpkg -i /root/${remedy##* }_*.deb"; }
 line_added() { typed "$1" "echo ${remedy% in *} >> ${remedy##* }"; }
@@ -178,7 +181,7 @@ quorum_is_ignored() { typed 1 'pcs property set no-quorum-policy=ignore' && mist
 fence_device_is_deleted() { typed 1 'cibadmin --delete -X "<primitive id=\"fence\"/>"' && mistake "$1" no-stonith as_it_stands 1; }
 one_file_is_changed() { typed 2 "sed -i 's/<quorumd/& path_timeout=\"99\"/' $conf; qdisk-tool reload" && mistake "$1" differs file_copied 2; }
 package_for_pcs_is_missing() { typed "$1" 'dpkg --remove qdisk-pcs' && mistake "$1" pcs-package package_installed "$1"; }
-daemon_is_left_off() { typed 2 'systemctl stop qdiskd' && mistake 1 node-absent as_it_stands 2; }
+daemon_is_left_off() { typed 2 'systemctl stop qdiskd' && mistake 1 node-absent daemon_started 2; }
 
 # ---- What costs one node. `status` has said that the others go on ----
 
@@ -250,7 +253,7 @@ day() {
 	[ "$tap_failed" != 0 ] || return 0
 	sed 's/^/# /' "$M/seen"
 	for n in 1 2 3; do
-		{ machine $n qdisk-tool status; machine $n journalctl -n 40 --no-hostname -u qdiskd -u corosync; } 2>&1 | sed "s/^/# n$n: /"
+		{ machine $n qdisk-tool status; machine $n journalctl -n 90 --no-hostname -u qdiskd -u corosync; } 2>&1 | sed "s/^/# n$n: /"
 	done
 	tap_done
 	exit 1
