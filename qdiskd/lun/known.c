@@ -122,6 +122,23 @@ static void name_text(const struct known_name *name, char *ret_text, size_t size
 		       name->label[0] ? name->label : name->device); /* it fits */
 }
 
+/* The next label has room for the first ones only. It must still name the disk that the configuration names, or
+ * no node that remembers none would take it. */
+static void configured_first(struct known_disk *k, const char *configured)
+{
+	uint8_t uuid[QD_UUID_LEN];
+
+	if (!configured || !uuid_get(configured, uuid))
+		return;
+	for (unsigned i = 1; i < QD_REPLACES_MAX; i++) {
+		if (memcmp(k->replaces[i], uuid, QD_UUID_LEN) == 0) {
+			memmove(k->replaces + 1, k->replaces, (size_t)i * QD_UUID_LEN);
+			memcpy(k->replaces[0], uuid, QD_UUID_LEN);
+			return;
+		}
+	}
+}
+
 struct known_disk known_of(const struct discover_lun *lun, const struct known_name *name)
 {
 	struct known_disk k;
@@ -132,6 +149,7 @@ struct known_disk known_of(const struct discover_lun *lun, const struct known_na
 		       name->cluster);
 	qd_label_identity(&lun->probe.label, k.identity);
 	memcpy(k.replaces, lun->probe.label.replaces, sizeof(k.replaces));
+	configured_first(&k, name->uuid);
 	(void)snprintf(k.wwid, sizeof(k.wwid), "%s", lun->wwid);
 	return k;
 }

@@ -31,7 +31,7 @@ members=(1 2) disk=/dev/quorum spare=/dev/spare label=alpha
 eval "$(declare -f machine_off | sed '1s/machine_off/power_off/')"
 machine_off() { power_off "$1" && echo "$("$rig/mono") n$1 dead power" >> "$M/samples"; }
 installed() {	# N
-	local at=$M/n$1/upper
+	local at=$M/n$1/upper unit
 	power_agent "$1" secret
 	mkdir -p "$at/etc/systemd/system/multi-user.target.wants"
 	cp "$debs"/qdisk{,-pcs}_*.deb "$rig/sampler" "$at/root/"
@@ -39,7 +39,7 @@ installed() {	# N
 	ln -s ../sampler.service "$at/etc/systemd/system/multi-user.target.wants/"
 	# corosync spins while it waits for a vote, and here all machines share their processors
 	printf '[Service]\nRestrictRealtime=yes\n' | install -D -m 644 /dev/stdin "$at/etc/systemd/system/corosync.service.d/test.conf"
-	ln -s /dev/null "$at/etc/systemd/system/pcsd.service"	# it only costs time here
+	for unit in pcsd pcsd-ruby logd ssh; do ln -s /dev/null "$at/etc/systemd/system/$unit.service"; done	# they only cost time here
 	machine_on "$1" && typed "$1" 'dpkg -i /root/*.deb'
 }
 typed() {	# N COMMAND
@@ -67,7 +67,8 @@ has() { machine 1 grep -q "$1" /etc/corosync/corosync.conf $conf; }
 set_up() {
 	local setup code n
 	diag "n1# $1"
-	page_typed 1 "$1" > "$M/setup" 2>&1 &
+	: > "$M/setup"
+	page_typed 1 "$1" >> "$M/setup" 2>&1 &
 	setup=$!
 	await grep -qE 'this code|^qdisk-tool: ' "$M/setup"
 	code=$(sed -n 's/.*this code.*: *//p' "$M/setup")
@@ -253,7 +254,7 @@ day() {
 	[ "$tap_failed" != 0 ] || return 0
 	sed 's/^/# /' "$M/seen"
 	for n in 1 2 3; do
-		{ machine $n qdisk-tool status; machine $n journalctl -n 90 --no-hostname -u qdiskd -u corosync; } 2>&1 | sed "s/^/# n$n: /"
+		{ machine $n qdisk-tool status; machine $n ps -e -o pid,stat,cmd; machine $n journalctl -n 90 --no-hostname -u qdiskd -u corosync; } 2>&1 | sed "s/^/# n$n: /"
 	done
 	tap_done
 	exit 1

@@ -175,6 +175,22 @@ TEST(node_that_remembers_no_disk_goes_by_the_configured_uuid, clear)
 	assert_string_equal(list.lun[0].path, "/dev/next");
 }
 
+/* mkqdisk copies the first ones into the next label. */
+TEST(configured_uuid_is_remembered_first_among_the_replaced, clear)
+{
+	const struct known_name name = { .label = "alpha", .device = "", .cluster = "prod",
+					 .uuid = "07000000-0000-0000-0000-000000000000" };
+	struct qd_label *label = find("/dev/fifth", 11, "");
+	struct known_disk known;
+
+	for (uint8_t i = 0; i < QD_REPLACES_MAX; i++)
+		label->replaces[i][0] = (uint8_t)(10 - i);
+	known = known_of(&list.lun[0], &name);
+	assert_int_equal(known.replaces[0][0], 7);
+	assert_int_equal(known.replaces[1][0], 10);
+	assert_int_equal(known.replaces[QD_REPLACES_MAX - 1][0], 8);
+}
+
 /* ---- Copies ---- */
 
 TEST(snapshot_is_told_from_the_disk_by_the_wwid, clear)
