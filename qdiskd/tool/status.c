@@ -82,6 +82,7 @@ static void row_fill(json_object *r, json_object *node, row cells)
 	const char *state = reply_word(node, "state"), *disk = reply_word(node, "disk");
 	bool none = strcmp(state, "none") == 0, up = reply_truth(node, "up");
 	bool member = reply_has(reply_get(r, "corosync.members"), reply_number(node, "id"));
+	bool spare = up && member && strcmp(state, "running") == 0 && reply_truth(r, "vote.master_wins");
 	const char *words[COLUMNS] = {
 		[COL_NODE] = reply_word(node, "name"),
 		[COL_STATE] = strcmp(disk, "?") == 0	     ? "?"
@@ -90,7 +91,7 @@ static void row_fill(json_object *r, json_object *node, row cells)
 							     : (none ? "off" : "SILENT"),
 		[COL_DISK] = disk,
 		[COL_RING] = member ? "member" : "-",
-		[COL_VOTE] = reply_truth(node, "voting") ? "yes" : "no",
+		[COL_VOTE] = reply_truth(node, "voting") ? "yes" : spare ? "spare" : "no",
 		[COL_SCORE] = "-",
 		[COL_SINCE] = "",
 	};

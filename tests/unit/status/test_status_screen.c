@@ -58,9 +58,9 @@ TEST(status_of_a_whole_cluster_is_one_quiet_screen, setup)
 	two_nodes();
 	assert_string_equal(screen(SCREEN_WIDTH, false), "Cluster rig would survive the next failure.\n"
 			    "\n"
-			    "NODE  STATE    DISK  RING    VOTE  SCORE  SINCE\n"
-			    "n1    master   ok    member  yes   1/2    12.0 s\n"
-			    "n2    running  ok    member  no    2/2    11.5 s\n"
+			    "NODE  STATE    DISK  RING    VOTE   SCORE  SINCE\n"
+			    "n1    master   ok    member  yes    1/2    12.0 s\n"
+			    "n2    running  ok    member  spare  2/2    11.5 s\n"
 			    "\n"
 			    "IF THIS FAILS NOW\n"
 			    "n1 (master)       n2 goes on with 2 of 3 votes\n"
