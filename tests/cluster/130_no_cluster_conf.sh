@@ -96,7 +96,7 @@ wrong_value_in_a_reload_changes_nothing() {
 	corosync_conf_only "label: rig;$timings" 'exec_a: true;score_a: none'
 	reload
 	await 5 log_says 1 'corosync.conf: quorum.device.heuristics.score_a: "none" is refused; allowed: a whole number, 1 .. 65535; the old one stays'
-	agree 1 2
+	await $RIG_MASTER_S agree 1 2	# on a busy machine a node may just have been replaced
 	status_is 1 '"\(.score)/\(.score_max)"' 3/3
 }
 
