@@ -177,6 +177,8 @@ static void config_tick(struct daemon *d, uint64_t now_ms)
 	if (awaited == 0 && qd_instep_may_leave(&d->engine.state)) {
 		log_line(LOG_NOTICE, "restarting with the new configuration (%s)%s", p->what,
 			 p->next.why == RESTART_ALONE ? "" : ", in step with the other nodes");
+		if (p->wish.label[0]) /* another disk */
+			reload_without_disk(d);
 		p->phase = PENDING_LEAVES;
 		qd_engine_stop(&d->engine);
 	} else if (awaited != p->awaited || p->said_ms == 0 || now_ms - p->said_ms >= SAY_EVERY_MS) {
