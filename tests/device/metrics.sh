@@ -112,7 +112,8 @@ check prometheus_takes_the_metrics wait_for 60 scraped
 
 # finds EXPRESSION: at least one series.
 finds() { wait_for 10 found "$1" || { diag "nothing: $1"; return 1; }; }
-quiet_if_well() { [ "$(query "$1" | jq '[.[] | select(.metric.instance == "well")] | length')" = 0 ] || { diag "$1"; return 1; }; }
+quiet() { [ "$(query "$1" | jq '[.[] | select(.metric.instance == "well")] | length')" = 0 ]; }
+quiet_if_well() { wait_for 10 quiet "$1" || { diag "$1"; return 1; }; }	# on a busy machine a scrape may have failed
 
 # "NAME EXPRESSION", a line for each alert; a folded expression is one line
 awk '
