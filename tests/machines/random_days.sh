@@ -194,6 +194,7 @@ power_fails() { dies "$1" && machine_on "$1"; }
 reboots() { machine_reboot "$1"; }
 corosync_is_upgraded() { typed "$1" '/var/lib/dpkg/info/corosync.postinst configure 3.0'; }
 is_stopped_by_pcs() { typed "$1" 'pcs cluster stop --force' && await service_runs > "$M/seen" && typed "$1" 'pcs cluster start'; }
+is_stopped_by_crmsh() { typed "$1" 'crm cluster stop' && await service_runs > "$M/seen" && typed "$1" 'crm cluster start'; }
 is_installed_anew() {
 	dies 2 && mv "$M/n2/upper/root/samples" "$M/samples.$SECONDS" && rm -r "$M/n2" && installed 2 &&
 		set_up "$(first_command "A node installed anew, in a cluster that setup has made")" 2
@@ -220,7 +221,7 @@ free=(token heuristic votes another_disk disk_is_lost_for_good nodes_change host
 	reboot_is_off fencing_is_off quorum_is_ignored fence_device_is_deleted one_file_is_changed
 	package_for_pcs_is_missing daemon_is_left_off)
 all=("${free[@]}" nodes_change another_disk power_fails reboots corosync_is_upgraded is_stopped_by_pcs is_installed_anew
-	cable_is_pulled power_of_all_fails)
+	is_stopped_by_crmsh cable_is_pulled power_of_all_fails)
 steps_of() {	# SEED
 	RANDOM=$1
 	for _ in {1..10}; do echo "${all[RANDOM % ${#all[@]}]}:$((RANDOM % 3 + 1))"; done
