@@ -200,7 +200,9 @@ is_installed_anew() {
 		set_up "$(first_command "A node installed anew, in a cluster that setup has made")" 2
 }
 master() { machine 1 qdisk-tool status --json | jq .master; }
-cable_is_pulled() {	# NODE MASTER: that one's side goes on
+# Whose side goes on when this node's cable is pulled: the master's, unless the heuristic finds the link down.
+winner() { if has heuristic; then others "$1" | head -n 1; else master; fi; }
+cable_is_pulled() {	# NODE WINNER
 	local n losers=$1
 	[ "$1" != "$2" ] || losers=$(others "$1")
 	in_switch ip link set "port$1" down
@@ -230,7 +232,7 @@ step() {	# TASK NODE
 	case $1 in
 	nodes_change) if [ ${#members[@]} = 2 ]; then spares "1 2" node_more; else spares "1 2" node_less; fi ;;
 	is_installed_anew) spares "$(others 2)" "$1" ;;
-	cable_is_pulled) spares "$(master)" "$1" "$2" "$(master)" ;;
+	cable_is_pulled) spares "$(winner "$2")" "$1" "$2" "$(winner "$2")" ;;
 	power_of_all_fails) spares "" "$1" ;;
 	*) if [[ " ${free[*]} " = *" $1 "* ]]; then spares "${members[*]}" "$@"; else spares "$(others "$2")" "$@"; fi ;;
 	esac
