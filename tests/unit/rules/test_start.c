@@ -29,6 +29,9 @@ CASE(start_without_corosync_stays_none, fresh, m.in.cs.connected = false, cycles
 CASE(start_waits_until_all_that_beat_know_it, fresh, peers_are(4, QD_STATE_RUN), peer_ring(3, 8, 4), peer(3)->online = 4,
      cycles(3 * K), is(written()->state, QD_STATE_INIT), is(m.s.vote.why, QD_WHY_UNKNOWN), peer(3)->online = 6, cycles(3),
      is(written()->state, QD_STATE_RUN))
+CASE(start_waits_for_one_whose_corosync_is_gone_too, fresh, peers_are(4, QD_STATE_NONE), peer_ring(3, 8, 4), peer(3)->online = 4,
+     cycles(3 * K), is(written()->state, QD_STATE_INIT), peer(3)->ext.flags |= QD_EXT_LEAVING, cycles(3),
+     is(written()->state, QD_STATE_RUN))
 CASE(start_casts_no_1_while_initialising, fresh, peer_is_master(1, 7), cycles(K - 1), is(m.votes[1], 0))
 
 TEST(start_with_a_hanging_lun_fences_nobody, fresh)
