@@ -269,10 +269,14 @@ void discover_uuid_text(const uint8_t uuid[QD_UUID_LEN], char ret_text[DISCOVER_
 		(void)snprintf(ret_text + 2 * i, 3, "%02x", uuid[i]);
 }
 
+/* Of sixteen writes one fails, and one lands but is not confirmed. */
 int label_write(struct daemon *d)
 {
-	qd_label_encode(&d->lun.label, sim_lun_slot(self->world, (uint32_t)(d->lun.path[0] - '0'), 0), SIM_SECTOR);
-	return EXIT_OK;	/* it has just answered */
+	uint64_t luck = self->world->now % 16;
+
+	if (luck != 0)
+		qd_label_encode(&d->lun.label, sim_lun_slot(self->world, (uint32_t)(d->lun.path[0] - '0'), 0), SIM_SECTOR);
+	return luck > 1 ? EXIT_OK : start_refuse(d, EXIT_DEVICE, "cannot write its label");
 }
 
 /* Find the disk that the file names, as start_lun(). */
