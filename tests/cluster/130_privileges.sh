@@ -124,6 +124,7 @@ corosync_comes_back_and_is_connected_again() {
 	await 5 status_is 2 .corosync.connected false
 	corosync_start 2
 	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) two_agree
+	await $RIG_MASTER_S status_is 2 '.state == "running" or .state == "master"' true	# only who runs can give way
 	threads_have 2 CapEff $KEPT
 }
 
