@@ -6,6 +6,7 @@
 # qdisk-nodes(7), qdisk-storage(7) and qdisk-rescue(7). TAP.
 #
 #	DAYS="1 2" tests/machines/random_days.sh	# days of ten steps by these seeds; default: one, by chance
+#	PAIRS="token votes" tests/machines/random_days.sh	# each before and after all later tasks of the list; or PAIRS=all
 #	STEPS="token:1 power_fails:2" tests/machines/random_days.sh	# these steps, each with its node
 #
 # tests/tools/days plays many, and shortens one that fails.
@@ -202,13 +203,21 @@ is_installed_anew() {
 master() { machine 1 qdisk-tool status --json | jq .master; }
 # Whose side goes on when this node's cable is pulled: the master's, unless the heuristic finds the link down.
 winner() { if has heuristic; then others "$1" | head -n 1; else master; fi; }
+# Who has lost is fenced. But a node without a service may be left alone: a Pacemaker that has not seen it join does
+# not expect it to be up.
+is_out() {	# NODE WINNER
+	is_fenced "$@" || {
+		machine "$2" crm_mon -1 --output-as=xml | grep "<node name=\"n$1\".* online=\"false\".* unclean=\"false\".* expected_up=\"false\"" &&
+			machine "$1" crm_mon -1 | grep 'partition WITHOUT quorum'
+	} > "$M/seen" 2>&1
+}
 cable_is_pulled() {	# NODE WINNER
 	local n losers=$1
 	[ "$1" != "$2" ] || losers=$(others "$1")
 	in_switch ip link set "port$1" down
-	for n in $losers; do await is_fenced "$n" "$2" || return 1; done
+	for n in $losers; do await is_out "$n" "$2" || return 1; done
 	await service_runs > "$M/seen" && { ! node_on "$1" || in_switch ip link set "port$1" up; } || return 1
-	for n in $losers; do machine_on "$n" || return 1; done
+	for n in $losers; do node_on "$n" || machine_on "$n" || return 1; done
 }
 power_of_all_fails() {
 	local n
@@ -227,6 +236,15 @@ all=("${free[@]}" nodes_change another_disk power_fails reboots corosync_is_upgr
 steps_of() {	# SEED
 	RANDOM=$1
 	for _ in {1..10}; do echo "${all[RANDOM % ${#all[@]}]}:$((RANDOM % 3 + 1))"; done
+}
+mapfile -t tasks < <(printf '%s\n' "${all[@]}" | awk '!seen[$0]++')
+pairs_of() {	# TASK
+	local other
+	echo "$1:1"
+	for other in $(printf '%s\n' "${tasks[@]}" | sed -n "/^$1\$/,\$p"); do
+		[ "$other" = "$1" ] || echo "$other:$((RANDOM % 3 + 1))"
+		echo "$1:$((RANDOM % 3 + 1))"
+	done
 }
 step() {	# TASK NODE
 	case $1 in
@@ -269,12 +287,14 @@ mkdir "$M/dev" && truncate -s 8M "$M/spare.img" && second=$(losetup --find --sho
 cp -a "$second" "$M/dev" && ln -s "${second##*/}" "$M/dev/spare" && touch "$M/samples" "$M/seen"
 power_switch &
 trap 'kill '$!'; losetup -d "$second"; machines_end' EXIT
-[ -n "${DAYS:-}${STEPS:-}" ] || DAYS=$RANDOM
-diag "DAYS='${DAYS:=}' STEPS='${STEPS:=}'"
+[ -n "${DAYS:-}${PAIRS:-}${STEPS:-}" ] || DAYS=$RANDOM
+[ "${PAIRS:-}" != all ] || PAIRS=${tasks[*]}
+diag "DAYS='${DAYS:=}' PAIRS='${PAIRS:=}' STEPS='${STEPS:=}'"
 day cluster_of_the_readme_runs first_day
 # shellcheck disable=SC2046,SC2086	# lists of words
 {
 	for seed in $DAYS; do day "day_$seed" steps $(steps_of "$seed"); done
+	for task in $PAIRS; do day "pairs_of_$task" steps $(pairs_of "$task"); done
 	[ -z "$STEPS" ] || day given_steps steps $STEPS
 }
 tap_done
