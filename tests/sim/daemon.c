@@ -269,10 +269,10 @@ void discover_uuid_text(const uint8_t uuid[QD_UUID_LEN], char ret_text[DISCOVER_
 		(void)snprintf(ret_text + 2 * i, 3, "%02x", uuid[i]);
 }
 
-/* Of sixteen writes one fails, and one lands but is not confirmed. */
+/* Where the tasks are drawn, of sixteen writes one fails, and one lands but is not confirmed. */
 int label_write(struct daemon *d)
 {
-	uint64_t luck = self->world->now % 16;
+	uint64_t luck = sim_kind_has_files(self->world->setup.kind) ? self->world->now % 16 : 2;
 
 	if (luck != 0)
 		qd_label_encode(&d->lun.label, sim_lun_slot(self->world, (uint32_t)(d->lun.path[0] - '0'), 0), SIM_SECTOR);
