@@ -302,6 +302,18 @@ static size_t on_reload(const struct request *q)
 	return reload_answer(q->d, q->is->begin, q->text, q->size);
 }
 
+/* Until a node has read the order it gives others up, and an order of its own could be taken for the older one. */
+static size_t on_maintenance_wait(const struct request *q)
+{
+	const struct qd_state *s = &q->d->engine.state;
+
+	for_each_node(id, s->up) {
+		if (s->member[id - 1].block.ext.maintenance_order < s->maintenance.order)
+			return reply(q, "runs", daemon_node_name(q->d, id));
+	}
+	return reply(q, "done", "all nodes have read it");
+}
+
 /* "SECONDS REASON"; the reason is for the log. */
 static size_t on_maintenance(const struct request *q)
 {
@@ -341,6 +353,7 @@ size_t ports_on_request(void *arg, const char *text, bool root, char *ret_text, 
 		{ .word = "reload", .answer = on_reload, .begin = true },
 		{ .word = "reload-wait", .answer = on_reload },
 		{ .word = "maintenance", .answer = on_maintenance },
+		{ .word = "maintenance-wait", .answer = on_maintenance_wait },
 	};
 	const size_t size_of_word = strcspn(text, " ");
 	const char *said = text + size_of_word + (text[size_of_word] == ' ');

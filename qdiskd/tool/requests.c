@@ -170,6 +170,12 @@ int tool_maintenance(const struct options *o)
 		return tell(stderr, "maintenance", reply, TOOL_NO);
 	tool_text_show(stdout, reply + 3);
 	(void)putchar('\n');
+	for (unsigned ms = 0; ask_quietly(o->socket, "maintenance-wait", reply) >= 0 && begins(reply, "runs ");
+	     ms += LOOK_EVERY_MS) {
+		if (ms >= 10000)
+			return tool_complain(TOOL_NO, "maintenance: %s has not read it yet; see its status", reply + 5);
+		clock_pause(LOOK_EVERY_MS);
+	}
 	return TOOL_OK;
 }
 

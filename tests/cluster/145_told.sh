@@ -113,6 +113,11 @@ maintenance_is_announced_once() {
 	node_exec 2 "$tool" maintenance end > "$RIG_ST/said"
 	await 5 log_says 1 "maintenance is over"
 	await 5 status_is 1 .maintenance_s 0
+	for _ in 1 2 3 4 5; do	# as a script does it
+		node_exec 2 "$tool" maintenance 10m > "$RIG_ST/said"
+		node_exec 1 "$tool" maintenance end > "$RIG_ST/said"
+		status_is 2 .maintenance_s 0
+	done
 	refute node_exec 1 "$tool" maintenance 25h > "$RIG_ST/said" 2>&1
 }
 

@@ -166,7 +166,7 @@ static bool is_ours(const char *request)
 					     "fence-done",  "fence-join",   "fence-ack",
 					     "restart",	    "restart-wait", "reload",
 					     "reload-wait", "maintenance",  "fence-tested",
-					     "fence-locked" };
+					     "fence-locked", "maintenance-wait" };
 	size_t size = strcspn(request, " ");
 
 	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
