@@ -93,8 +93,8 @@ NOTE(FENCE_FAILED, ERR, "fencing-failed",
 NOTE(FENCE_UNDEFINED, WARNING, "fencing-failed",
      "fence node %N undefined: there is no fence method for it, data is not protected")
 NOTE(FENCE_UNARMED, ERR, "fencing-failed",
-     "fence node %N over the LUN refused: it was not seen with an armed watchdog, nothing "
-     "would reset it")
+     "fence node %N over the LUN refused: it was not seen with an armed watchdog, or may pet it "
+     "since the quorum disk was away; nothing would reset it")
 NOTE(FENCE_LIED, ALERT, NULL,
      "node %N beats although its fencing reported success: it was not fenced, fencing it again")
 NOTE(FENCE_DROPPED, NOTICE, NULL, "node %N came back as a new incarnation, no more fencing")

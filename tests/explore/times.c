@@ -71,7 +71,7 @@ static void member_times(const struct times *t, struct qd_member *m, const struc
 	proof(t, &m->read_ms, p);
 	proof(t, &m->beat_after_ms, p);
 	past(t, &m->sign_ms, (p->without_disk ? 2 : 1) * qd_law_forget_ms(p) + qd_law_replaced_ms(&p->t)); /* by a cycle that is late */
-	m->ring_ms = m->may_pet_ms = 0;	/* nobody is mute, or fenced over the LUN */
+	m->ring_ms = m->may_pet_ms = m->may_be_away = 0;	/* nobody is mute, or fenced over the LUN */
 	m->rank_ms = 0;			/* all that run are fit, and may be quorate */
 	if (m->fence_next_ms <= t->now)
 		m->fence_next_ms = 0;
@@ -105,7 +105,7 @@ static void state_times(const struct times *t, struct qd_engine *e, uint32_t nod
 		s->alive.recount_ms = 0;
 	future(t, &s->alive.recount_ms);
 	s->alive.shown_ms = 0;	/* no path leads to another LUN here */
-	s->alive.ring_ms = s->fitness.rank_ms = 0;
+	s->alive.ring_ms = s->alive.said_dead_ms = s->fitness.rank_ms = 0;
 	s->fenced.ms = s->fenced.wall_s = 0;
 	s->joined_ms = 0;
 	future(t, &s->wake_ms);

@@ -185,6 +185,17 @@ TEST(asked_over_the_lun_no_agent_runs_and_the_wait_is_whole, armed)
 	assert_int_equal(qd_fence_ask(&m.s, 3, true), QD_ASK_DONE);
 }
 
+/* Beside agents a node pets its watchdog for as long as it takes the disk to be away for all. */
+TEST(asked_over_the_lun_is_refused_where_the_disk_may_be_away_for_the_victim, armed)
+{
+	m.s.p.fence_lun = false;
+	m.s.alive.said_dead_ms = m.in.now_ms;
+	cycles(2);
+	assert_int_equal(qd_fence_ask(&m.s, 3, true), QD_ASK_UNARMED);
+	cycles((unsigned)(qd_law_counted_ms(&m.s.p) / I) + 2);
+	assert_int_equal(qd_fence_ask(&m.s, 3, true), QD_ASK_MAY);
+}
+
 CASE(asked_over_the_lun_beside_agents_that_run, armed, m.s.p.fence_lun = false, silent(3, K + 2),
      is(m.fences, 1), is(qd_fence_ask(&m.s, 3, false), QD_ASK_RUNS),
      is(qd_fence_ask(&m.s, 3, true), QD_ASK_MAY), ask(3, true),
