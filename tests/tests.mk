@@ -174,7 +174,7 @@ soak: all $(helpers) soak-sim soak-memory soak-cman soak-vm explore
 	$(Q)$(MAKE) --no-print-directory rounds ROUNDS=1
 	$(Q)$(MAKE) --no-print-directory rounds ROUNDS_OF="$(wildcard tests/cluster/1[5-8]0_*.sh)"
 	$(Q)$(MAKE) --no-print-directory check-debian13
-	$(Q)$(as_root) tests/tools/days 10 tests/machines/random_days.sh
+	$(Q)$(as_root) PAIRS=all tests/tools/days 10 tests/machines/random_days.sh
 	$(Q)$(MAKE) --no-print-directory check-debian12
 
 # our packages on fresh machines with systemd, for this release of Debian; the first time takes
