@@ -34,7 +34,8 @@ conf_agents() {
 				echo >> $RIG_ST/lied
 				case \$(wc -l < $RIG_ST/lied) in 1) exit 0 ;; 2) echo outlet is busy; exit 1 ;; esac
 			esac
-			echo "\$args" | fence_rig
+			echo "\$args" | fence_rig || exit
+			case \$args in *action=status*) ;; *) sleep 1 ;; esac	# as real ones: else its last beat is read after the success
 		END
 		cat > "$RIG_ST/n$n/usr.up/sbin/fence_locked" <<-END
 			#!/bin/sh
@@ -121,6 +122,7 @@ lie_of_an_agent_is_found_out_and_the_node_fenced_again() {
 	diag "dead $(ms_between "$since" "$(died_at 3 "$since")") ms after the request that was lied about"
 	log_says 1 "said: outlet is busy"
 	await 5 log_says 1 "fence n3 dev 0.0 agent fence_liar result: success"
+	await 20 status_is 1 '.fencing | length' 0
 }
 
 # As Pacemaker does, which asks again when a fencing has failed: the new life may begin before the agent does.
@@ -135,14 +137,14 @@ asked_and_lied_to() {
 # Only its daemon stands still. It is locked out of its data, and lives. It may write again when it has
 # booted: not when it goes on, nor when another daemon starts.
 node_locked_out_by_the_storage_is_let_in_after_its_boot() {
-	local n
+	local n before locked="fence node 3 success: it is locked out of its data"
 	for n in 1 2 3; do sed -i 's|<device name="liar" port="n3"/>|<device name="storage"/>|' "$RIG_ST/n$n/cluster.conf"; done
 	node_exec 1 timeout 60 "$RIG_BUILD/qdisk-tool" reload
 	cluster_whole
 	await 5 test -e "$RIG_ST/writes-n3"
-	since=$(rig_now)
+	since=$(rig_now) before=$(log_count 1 "$locked")
 	qdiskd_freeze 3
-	await $((RIG_MASTER_S + 10)) log_says 1 "fence node 3 success: it is locked out of its data"
+	await $((RIG_MASTER_S + 10)) log_grown 1 "$locked" "$before"
 	[ ! -e "$RIG_ST/writes-n3" ]
 	node_exec 1 timeout 20 "$RIG_BUILD/fence_qdisk" -o off -n n3
 	status_is 1 .last_fence.result "locked out"
