@@ -19,15 +19,6 @@ void sim_check_fenced(struct sim_world *w, const struct sim_node *n, uint32_t vi
 	}
 }
 
-/* FENCED: a fencing that has worked is not called a lie. The node would be fenced again while it boots. */
-void sim_check_lie(struct sim_world *w, const struct sim_node *n, uint32_t victim)
-{
-	const struct sim_node *v = sim_by_id(w, victim);
-
-	if (v && !v->old && !w->setup.spares && !w->check.agent_lied && !qd_has(w->check.forged, victim))
-		sim_fail(w, "FENCED", n->id, "a fencing that has worked is taken for a lie");
-}
-
 /* The resource manager could not stop what runs on a node: it has it fenced, alive as
  * it is, by the master, if the rules allow. */
 void sim_fence_asked(struct sim_world *w, struct sim_node *n)

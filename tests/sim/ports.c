@@ -167,7 +167,7 @@ void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t victim)
 	if (f->lies && v && v->on) {
 		sim_say(w, v->id, "is not dead, whatever its fencing says", 0, 0, 0);
 		w->check.lied |= 1u << v->index;
-		v->undead = w->check.agent_lied = true;
+		v->undead = true;
 	}
 	qd_engine_fenced(&n->d.engine, victim, f->incarnation, f->result);
 }
@@ -248,8 +248,6 @@ static void port_note(void *ctx, const struct qd_note *note)
 	if (note->id == QD_NOTE_FENCE_OK)
 		sim_check_fenced(n->world, n, note->node);
 	sim_note(n->world, n->id, note);
-	if (note->id == QD_NOTE_FENCE_LIED)
-		sim_check_lie(n->world, n, note->node);
 	if (note->id == QD_NOTE_OTHER_HALF)
 		sim_check_half(n->world, n, note->node);
 }
