@@ -83,6 +83,11 @@ CASE(reboot_waits_for_a_fit_master_that_has_taken_over, reboots, m.in.score = 0,
 CASE(reboot_waits_for_a_beat_of_the_master, reboots, m.in.score = 0, cycles(2 * SETTLE),
      m.beating = qd_bit(3), cycles(2), is(m.self_fence, -1))
 
+/* What has held up the read may have hit the master, too. */
+CASE(reboot_waits_for_a_read_that_is_not_late, reboots, m.in.score = 0, cycles(2 * SETTLE), tick(),
+     m.in.cycle_start_ms = m.tick_ms, m.in.now_ms = m.tick_ms += 3 * I, m.in.event = QD_EV_CYCLE,
+     qd_step(&m.s, &m.in, &m.out), is(m.s.finished, false), cycles(2), is(m.self_fence, QD_FENCED_SCORE))
+
 TEST(reboot_beside_an_unfit_master_never, reboots)
 {
 	unfit_is(1);
