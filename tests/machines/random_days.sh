@@ -203,21 +203,13 @@ is_installed_anew() {
 master() { machine 1 qdisk-tool status --json | jq .master; }
 # Whose side goes on when this node's cable is pulled: the master's, unless the heuristic finds the link down.
 winner() { if has heuristic; then others "$1" | head -n 1; else master; fi; }
-# Who has lost is fenced. But a node without a service may be left alone: a Pacemaker that has not seen it join does
-# not expect it to be up.
-is_out() {	# NODE WINNER
-	is_fenced "$@" || {
-		machine "$2" crm_mon -1 --output-as=xml | grep "<node name=\"n$1\".* online=\"false\".* unclean=\"false\".* expected_up=\"false\"" &&
-			machine "$1" crm_mon -1 | grep 'partition WITHOUT quorum'
-	} > "$M/seen" 2>&1
-}
 cable_is_pulled() {	# NODE WINNER
 	local n losers=$1
 	[ "$1" != "$2" ] || losers=$(others "$1")
 	in_switch ip link set "port$1" down
-	for n in $losers; do await is_out "$n" "$2" || return 1; done
+	for n in $losers; do await is_fenced "$n" "$2" || return 1; done
 	await service_runs > "$M/seen" && { ! node_on "$1" || in_switch ip link set "port$1" up; } || return 1
-	for n in $losers; do node_on "$n" || machine_on "$n" || return 1; done
+	for n in $losers; do machine_on "$n" || return 1; done
 }
 power_of_all_fails() {
 	local n
@@ -262,11 +254,13 @@ steps() {	# TASK:NODE...
 		step "${one%:*}" $(((${one#*:} - 1) % ${#members[@]} + 1)) || return 1
 	done
 }
+# Something runs on each node: a Pacemaker that has not seen a node join may leave it unfenced if nothing does.
 first_day() {
 	local n
 	installed 1 && installed 2 && installed 3 &&
 		set_up "qdisk-tool setup $disk --yes --name alpha --node 'n1 192.0.2.1' --node 'n2 192.0.2.2' $(switch_of 1) $(switch_of 2)" 2 &&
-		typed 1 'pcs resource create service ocf:pacemaker:Dummy' && mistake 1 power-key line_added 1 && settles
+		typed 1 'pcs resource create service ocf:pacemaker:Dummy' && typed 1 'pcs resource create each ocf:pacemaker:Dummy clone' &&
+		mistake 1 power-key line_added 1 && settles
 }
 # Each begins where the last one has ended.
 day() {
