@@ -31,8 +31,10 @@ void ports_on_fenced(void *arg, uint32_t node_id, enum qd_fence_result result)
 {
 	struct daemon *d = arg;
 
-	if (node_id != d->params.node_id) /* else it was unfenced */
-		qd_engine_fenced(&d->engine, node_id, d->fencing[node_id - 1], result);
+	if (node_id == d->params.node_id) /* it was unfenced */
+		return;
+	qd_engine_fenced(&d->engine, node_id, d->fencing[node_id - 1], result);
+	ports_status_renew(d);
 }
 
 void ports_on_fence_note(void *arg, enum fence_note kind, const char *text)

@@ -8,6 +8,7 @@
 #include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <time.h>
 
 #include "daemon.h"
 
@@ -69,6 +70,14 @@ void ports_status_show(struct daemon *d)
 		return;	/* the thread is reading the state: the next cycle's will do */
 	d->asking.shown = d->snapshot;
 	(void)pthread_mutex_unlock(&d->asking.lock);
+}
+
+void ports_status_renew(struct daemon *d)
+{
+	if (!d->snapshot.node_count) /* a new configuration waits for its first cycle */
+		return;
+	snapshot_take(d, &d->engine.state, daemon_now_ms(), (uint64_t)time(NULL));
+	ports_status_show(d);
 }
 
 /* The thread does not get the daemon's priority, by SCHED_RESET_ON_FORK (see

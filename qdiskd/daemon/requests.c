@@ -275,6 +275,7 @@ static size_t on_fence_done(const struct request *q)
 		 q->is->by_hand ? "overridden by administrator intervention"
 				: "success, reported by fence_qdisk");
 	qd_engine_fenced(engine, q->id, s->member[q->id - 1].block.incarnation, q->is->result);
+	ports_status_renew(q->d);
 	return reply(q, "ok", "it counts as fenced");
 }
 

@@ -86,6 +86,11 @@ void log_line(int priority, const char *format, ...)
 	(void)priority, (void)format;
 }
 
+void ports_status_renew(struct daemon *d)
+{
+	(void)d;
+}
+
 void rehearse_stop(struct daemon *daemon)
 {
 	(void)daemon;

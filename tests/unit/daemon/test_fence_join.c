@@ -20,6 +20,11 @@ size_t pending_answer(struct daemon *daemon, bool begin, char *text, size_t size
 	return 0;
 }
 
+void ports_status_renew(struct daemon *daemon)
+{
+	(void)daemon;
+}
+
 void start_say(struct daemon *daemon, const char *format, ...)
 {
 	(void)daemon, (void)format;

@@ -51,6 +51,10 @@ void rehearse_stop(struct daemon *daemon)
 {
 	(void)daemon;
 }
+void ports_status_renew(struct daemon *daemon)
+{
+	(void)daemon;
+}
 uint64_t daemon_now_ms(void)
 {
 	return 0;
