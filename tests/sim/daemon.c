@@ -272,7 +272,8 @@ void discover_uuid_text(const uint8_t uuid[QD_UUID_LEN], char ret_text[DISCOVER_
 /* Where the tasks are drawn, of sixteen writes one fails, and one lands but is not confirmed. */
 int label_write(struct daemon *d)
 {
-	uint64_t luck = sim_kind_has_files(self->world->setup.kind) ? self->world->now % 16 : 2;
+	const uint64_t now = self->world->now;	/* with its seconds: a start is tried again after whole ones */
+	const uint64_t luck = sim_kind_has_files(self->world->setup.kind) ? (now + now / 1000000) % 16 : 2;
 
 	if (luck != 0)
 		qd_label_encode(&d->lun.label, sim_lun_slot(self->world, (uint32_t)(d->lun.path[0] - '0'), 0), SIM_SECTOR);
