@@ -66,7 +66,7 @@ bool count_older(const struct qd_state *s, uint32_t id)
 }
 
 /* The members of my ring that nobody outside it can count as they were before. One of 2011 does not
- * tell whether its corosync is new. */
+ * tell whether its corosync is new, nor does a block that was written before that corosync was there. */
 static qd_mask members_steady(const struct qd_state *s, uint64_t now_ms)
 {
 	bool new = count_new(s, now_ms);
@@ -74,8 +74,9 @@ static qd_mask members_steady(const struct qd_state *s, uint64_t now_ms)
 
 	for_each_node(id, peers(s) & s->cs.members) {
 		const struct qd_block *b = &member_see(s, id)->block;
+		const bool tells = b->has_ext && qd_has(s->up, id) && qd_ring_equal(b->ext.ring, s->cs.ring);
 
-		if (!(b->ext.flags & QD_EXT_NEW) && (!new || (b->has_ext && qd_has(s->up, id))))
+		if (!(b->ext.flags & QD_EXT_NEW) && (!new || tells))
 			steady |= qd_bit(id);
 	}
 	return steady;

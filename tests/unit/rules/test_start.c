@@ -32,6 +32,10 @@ CASE(start_waits_until_all_that_beat_know_it, fresh, peers_are(4, QD_STATE_RUN),
 CASE(start_waits_for_one_whose_corosync_is_gone_too, fresh, peers_are(4, QD_STATE_NONE), peer_ring(3, 8, 4), peer(3)->online = 4,
      cycles(3 * K), is(written()->state, QD_STATE_INIT), peer(3)->ext.flags |= QD_EXT_LEAVING, cycles(3),
      is(written()->state, QD_STATE_RUN))
+/* Node 1 may still count both. The daemon of node 3 was there before its corosync. */
+CASE(start_beside_a_block_from_before_its_corosync_waits_for_who_is_outside, fresh, ring(9, 6), peers_are(4, QD_STATE_RUN),
+     peer_ring(3, 0, 0), cycles(2 * K), is(m.s.elect.bid_held, true), peer_ring(3, 9, 6), cycles(K),
+     is(m.s.role, QD_STATE_MASTER))
 CASE(start_casts_no_1_while_initialising, fresh, peer_is_master(1, 7), cycles(K - 1), is(m.votes[1], 0))
 
 TEST(start_with_a_hanging_lun_fences_nobody, fresh)
