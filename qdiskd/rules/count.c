@@ -59,10 +59,10 @@ bool count_new(const struct qd_state *s, uint64_t now_ms)
 	return has_restarted(s) && now_ms - s->ring.first_ms < forget_ms(s, NULL);
 }
 
+/* Whatever ring its block shows: until a synchronisation with me has ended, its corosync shows the view of before. */
 bool count_older(const struct qd_state *s, uint32_t id)
 {
-	return has_restarted(s) && !qd_has(s->cs.members | s->ring.met, id) &&
-	       member_see(s, id)->block.ext.ring.seq < s->ring.first.seq;
+	return has_restarted(s) && !qd_has(s->cs.members | s->ring.met, id);
 }
 
 /* The members of my ring that nobody outside it can count as they were before. One of 2011 does not

@@ -36,6 +36,10 @@ CASE(start_waits_for_one_whose_corosync_is_gone_too, fresh, peers_are(4, QD_STAT
 CASE(start_beside_a_block_from_before_its_corosync_waits_for_who_is_outside, fresh, ring(9, 6), peers_are(4, QD_STATE_RUN),
      peer_ring(3, 0, 0), cycles(2 * K), is(m.s.elect.bid_held, true), peer_ring(3, 9, 6), cycles(K),
      is(m.s.role, QD_STATE_MASTER))
+/* Node 1 has seen a ring with this corosync begin, and shows a view with the one before. */
+CASE(start_waits_for_a_view_with_me_whose_sync_has_not_ended, fresh, ring(9, 3), m.in.cs.in_sync = true,
+     peers_are(5, QD_STATE_RUN), peer_ring(1, 9, 3), peer_votes(1, 3), cycle(), ring(13, 6), cycles(2 * K),
+     is(m.s.elect.bid_held, true), is(m.s.role, QD_STATE_RUN))
 CASE(start_casts_no_1_while_initialising, fresh, peer_is_master(1, 7), cycles(K - 1), is(m.votes[1], 0))
 
 TEST(start_with_a_hanging_lun_fences_nobody, fresh)
