@@ -24,7 +24,7 @@ static bool beats(const struct qd_member *m)
  * corosync is a member. */
 static bool is_forgotten(const struct qd_state *s, const struct qd_member *m, uint64_t now_ms)
 {
-	return now_ms - m->beat_ms >= forget_ms(s, m);
+	return now_ms >= m->beat_ms + forget_ms(s, m);
 }
 
 /* Its slot cannot be read, and tells nothing. My ring does: no daemon has run there for so long that no

@@ -123,6 +123,14 @@ CASE(leaves_with_a_member_that_is_back_without_its_daemon, all_run, cycle(), sil
      assert_false(qd_instep_may_leave(&m.s)), ring(12, qd_bit(1) | qd_bit(2) | qd_bit(3)), cycle(),
      assert_true(qd_instep_may_leave(&m.s)))
 
+/* Its corosync would have lost it long ago, were it dead. */
+CASE(leaves_with_an_evicted_member_that_stays_in_the_ring, all_run, cycle(), silent(3, 1), evict(3, 1, PEER_LIFE(3)), cycles(K),
+     assert_false(qd_instep_may_leave(&m.s)), cycles((unsigned)qd_forget_ms(&m.s) / I), assert_true(qd_instep_may_leave(&m.s)))
+
+/* The last read that could be made has shown a new beat. */
+CASE(leaves_nobody_to_a_member_whose_slot_has_become_unreadable, all_run, tick(), read_slow(20), write_done(30),
+     m.slot[2].result = QD_SLOT_CORRUPT, silent(3, 3), assert_false(qd_instep_may_leave(&m.s)))
+
 TEST(leaves_with_a_member_that_has_left_before, all_run)
 {
 	leaves(3, /* voting */ false);
