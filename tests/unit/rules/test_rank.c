@@ -88,6 +88,9 @@ CASE(reboot_waits_for_a_read_that_is_not_late, reboots, m.in.score = 0, cycles(2
      m.in.cycle_start_ms = m.tick_ms, m.in.now_ms = m.tick_ms += 3 * I, m.in.event = QD_EV_CYCLE,
      qd_step(&m.s, &m.in, &m.out), is(m.s.finished, false), cycles(2), is(m.self_fence, QD_FENCED_SCORE))
 
+CASE(reboot_waits_for_a_beat_that_is_not_from_before_a_late_write, reboots, m.in.score = 0, cycles(2 * SETTLE - 1), look(),
+     m.tick_ms += 3 * I, write_done(10), cycle(), is(m.self_fence, -1), cycle(), is(m.self_fence, QD_FENCED_SCORE))
+
 TEST(reboot_beside_an_unfit_master_never, reboots)
 {
 	unfit_is(1);
