@@ -79,7 +79,8 @@ const char *qd_fence_answer_text(enum qd_fence_answer answer)
 		[QD_ASK_UNSEEN] = "its slot on the LUN has never been read",
 		[QD_ASK_OFF] = "fencing is switched off in <quorumd fence=>",
 		[QD_ASK_UNDEFINED] = "there is no fence method for it",
-		[QD_ASK_UNARMED] = "it was not seen with an armed watchdog, or may pet it since the quorum disk was away",
+		[QD_ASK_UNARMED] =
+			"it was not seen with an armed watchdog, or may pet it since the quorum disk was away; use a fence device",
 	};
 
 	return answer < sizeof(words) / sizeof(words[0]) ? words[answer] : "unknown";

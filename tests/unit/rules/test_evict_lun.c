@@ -185,16 +185,27 @@ TEST(asked_over_the_lun_no_agent_runs_and_the_wait_is_whole, armed)
 	assert_int_equal(qd_fence_ask(&m.s, 3, true), QD_ASK_DONE);
 }
 
+/* Long enough to say so in the ring, not to lose mastership. */
+static void disk_is_away_for_a_moment(void)
+{
+	while (!m.says.lun_dead)
+		read_fails(QD_IO_ERROR);
+	cycles(2);
+}
+
 /* Beside agents a node pets its watchdog for as long as it takes the disk to be away for all. */
 TEST(asked_over_the_lun_is_refused_where_the_disk_may_be_away_for_the_victim, armed)
 {
 	m.s.p.fence_lun = false;
-	m.s.alive.said_dead_ms = m.in.now_ms;
-	cycles(2);
+	disk_is_away_for_a_moment();
 	assert_int_equal(qd_fence_ask(&m.s, 3, true), QD_ASK_UNARMED);
 	cycles((unsigned)(qd_law_counted_ms(&m.s.p) / I) + 2);
 	assert_int_equal(qd_fence_ask(&m.s, 3, true), QD_ASK_MAY);
 }
+
+CASE(wait_for_a_watchdog_that_has_become_uncertain_leaves_the_node_to_the_agents, armed, m.s.p.fence_lun = false,
+     ask(3, true), silent(3, 1), disk_is_away_for_a_moment(), is(m.noted[QD_NOTE_FENCE_UNARMED], 1),
+     is(see(3)->fenced, false), is(m.fences, 0), cycles(1000 / I + 1), is(m.fences, 1))
 
 CASE(asked_over_the_lun_beside_agents_that_run, armed, m.s.p.fence_lun = false, silent(3, K + 2),
      is(m.fences, 1), is(qd_fence_ask(&m.s, 3, false), QD_ASK_RUNS),
