@@ -40,6 +40,30 @@ CASE(start_beside_a_block_from_before_its_corosync_waits_for_who_is_outside, fre
 CASE(start_waits_for_a_view_with_me_whose_sync_has_not_ended, fresh, ring(9, 3), m.in.cs.in_sync = true,
      peers_are(5, QD_STATE_RUN), peer_ring(1, 9, 3), peer_votes(1, 3), cycle(), ring(13, 6), cycles(2 * K),
      is(m.s.elect.bid_held, true), is(m.s.role, QD_STATE_RUN))
+
+static void third_is_shown_fenced(void)
+{
+	evict(3, 1, PEER_LIFE(3));
+	peer(3)->ext.flags |= QD_EXT_FENCED;
+	cycle();
+}
+
+static void corosync_starts_again_alone(void)
+{
+	m.in.cs = (struct qd_corosync){ .ended = true };
+	event(QD_EV_RING, 20);
+	m.in.cs.connected = true;
+	ring_comes(20, 2);
+}
+
+CASE(start_counts_a_fencing_since_its_corosync_has_started, follower, corosync_starts_again_alone(), cycle(),
+     third_is_shown_fenced(), is(m.s.ring.met, 6))
+/* Node 3 may have booted since, and have been in a ring with the corosync before. */
+CASE(start_counts_no_fencing_that_may_be_older_than_its_corosync, follower, corosync_starts_again_alone(),
+     third_is_shown_fenced(), is(m.s.ring.met, 2))
+CASE(start_counts_no_old_fencing_that_a_new_life_reads_again, follower, third_is_shown_fenced(), corosync_starts_again_alone(),
+     cycle(), m.tick_ms += L2, cycles(2), is(m.s.ring.met, 2))
+
 CASE(start_casts_no_1_while_initialising, fresh, peer_is_master(1, 7), cycles(K - 1), is(m.votes[1], 0))
 
 TEST(start_with_a_hanging_lun_fences_nobody, fresh)
