@@ -97,6 +97,39 @@ static bool corosync_first(const struct incident *i, uint32_t id)
 	return corosync_ms && !was_lost(i, id) && (!quorum_ms || corosync_ms < quorum_ms);
 }
 
+/* Had it lost the quorum when this began? That may have been counted to the incident before. */
+static bool began_without_quorum(const struct incident *i, uint32_t id)
+{
+	for (uint32_t at = i->first; at-- > 0;) {
+		const struct qd_diary_event *e = &i->story->event[at].is;
+
+		if (e->writer == id && strncmp(e->name, "quorum-", 7) == 0)
+			return strcmp(e->name, "quorum-lost") == 0;
+	}
+	return false;
+}
+
+/* The node was fenced by one that went on without the quorum disk. Since when did that do so, and when had
+ * its ring lost the node? 0: it was not so. */
+static uint64_t fenced_without_disk(const struct incident *i, uint32_t id, uint64_t *ret_left_ms)
+{
+	const struct story_event *fenced = incident_event(i, id, "node-fenced ");
+	uint64_t since_ms = 0;
+
+	*ret_left_ms = 0;
+	for (const struct story_event *e = i->story->event; fenced && e < fenced; e++) {
+		const char *name = e->is.writer == fenced->is.writer ? e->is.name : "";
+
+		if (strcmp(name, "disk-lost-for-all") == 0 && strstr(e->is.text, "goes on without it"))
+			since_ms = e->at_ms;
+		else if (strcmp(name, "disk-decides") == 0 || strcmp(name, "started") == 0)
+			since_ms = 0;
+		else if (strcmp(name, "ring") == 0 && (qd_has(e->is.members, id) || !*ret_left_ms))
+			*ret_left_ms = qd_has(e->is.members, id) ? 0 : e->at_ms;
+	}
+	return *ret_left_ms > since_ms ? since_ms : 0;
+}
+
 /* The names of all nodes that have such an event: those that lived, or those that did not. */
 static const char *names_with(const struct incident *i, const char *names, bool lived,
 			      char text[STORY_NAMES_LEN])
@@ -224,6 +257,19 @@ static void why_silent(const struct incident *i, uint32_t id, const char *who,
 			  "board, and at the end of its log: `journalctl -b -1 -e`.");
 }
 
+/* Neither its last beat nor its diary tells anything then. False: the disk was there. */
+static bool why_without_disk(const struct incident *i, uint32_t id, const char *who, char text[INCIDENT_TEXT_LEN])
+{
+	char since[TOOL_TIME_LEN], left[TOOL_TIME_LEN];
+	uint64_t left_ms, since_ms = fenced_without_disk(i, id, &left_ms);
+
+	if (since_ms)
+		add(text, "The cluster had gone on without its quorum disk since %s, and corosync's ring lost %s shortly "
+			  "before %s. It died, or the network to it failed: without the disk these look alike.",
+		    tool_time("%H:%M:%S", since_ms, since), who, tool_time("%H:%M:%S", left_ms, left));
+	return since_ms != 0;
+}
+
 /* The first that fits: a heuristic fails while all is well else, a cut network leaves the disk.
  * What no event tells, but they let us think, begins with "Probably" and has a "because". */
 static void why(const struct incident *i, uint32_t id, const char *who,
@@ -290,18 +336,19 @@ static void then_others(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 	char list[STORY_NAMES_LEN], name[QD_NAME_LEN], span[32];
 	qd_mask went_on = 0, stopped = 0, ring, lost;
 	uint32_t before;
+	uint64_t left_ms;
 	const struct story_event *master = incident_master(i, &before);
 
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++) {
 		(void)ring_ms(i, id, &ring, &lost);
 		if (id == victim || !ring || was_lost(i, id) || when(i, id, "stopping "))
 			continue;
-		if (when(i, id, "quorum-lost "))
+		if (when(i, id, "quorum-lost ") || began_without_quorum(i, id))
 			stopped |= qd_bit(id);
 		else
 			went_on |= qd_bit(id);
 	}
-	if (master && master->is.node != victim && before == victim)
+	if (master && master->is.node != victim && before == victim && !fenced_without_disk(i, victim, &left_ms))
 		add(text, " It was the master; %s took over after %s.",
 		    story_name(i->story, master->is.node, name),
 		    span_text(was_lost(i, victim) ? incident_lost_ms(i, victim) : i->from_ms,
@@ -355,7 +402,8 @@ void incident_tell(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 	text[0] = '\0';
 	if (i->victim == 0)
 		return;
-	why(i, i->victim, who, text);
+	if (!why_without_disk(i, i->victim, who, text))
+		why(i, i->victim, who, text);
 	add(text, "\n");
 	then_others(i, text);
 	then_itself(i, i->victim, who, text);

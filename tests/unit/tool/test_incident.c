@@ -104,6 +104,29 @@ TEST(another_node_lost_later_is_an_incident_of_its_own, well)
 	assert_int_equal(incidents[1].victim, 1);
 }
 
+TEST(quorum_that_was_lost_just_before_another_node_has_not_stayed, well)
+{
+	put(100, 1, "node-fenced", 3, 7, "");
+	put(150, 2, "quorum-lost", 2, 2, "");
+	put(167, 2, "node-fenced", 1, 2, "");
+	assert_int_equal(incidents_find(&story, NIGHT_MS, incidents), 2);
+	incident_tell(&incidents[1], text);
+	has(text, "n2 lost the quorum.");
+}
+
+TEST(node_that_is_lost_while_the_disk_is_away_may_live, well)
+{
+	put(100, 2, "disk-lost-for-all", 2, 7, "the quorum disk is away for all nodes: the cluster goes on without it");
+	put(115, 2, "ring", 2, 6, "");
+	put(118, 2, "node-fenced", 1, 6, "");
+	put(125, 2, "master", 2, 6, "");
+	put(125, 2, "disk-decides", 2, 6, "");
+	put(126, 2, "node-dead", 1, 6, "node 1 is dead: no update for 29000 ms, and no other sign of life");
+	assert_told("n1 was fenced by n2", "without its quorum disk since 22:15:00, and corosync's ring lost n1 shortly before "
+					   "22:15:15. It died, or the network to it failed");
+	assert_null(strstr(text, "took over"));
+}
+
 TEST(power_failure_of_all_nodes_is_told, well)
 {
 	for (uint32_t id = 1; id <= 3; id++) {
