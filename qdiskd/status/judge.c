@@ -25,6 +25,7 @@ enum loss {
 
 struct outcome {
 	bool possible;	/* false: there is no such thing to lose */
+	bool waits;	/* those that go on have no quorum until they have fenced it */
 	uint32_t node;	/* the one that dies; 0 none */
 	qd_mask go_on;	/* the nodes that are quorate afterwards; 0: the cluster stops */
 	qd_mask stop;	/* the living ones that are not */
@@ -89,7 +90,8 @@ static struct outcome worst_death(const struct status_snapshot *s, qd_mask nodes
 					      /* disk */ true);
 
 		o.node = qd_lowest(nodes);
-		if (!worst.possible || (!o.go_on && worst.go_on) ||
+		o.waits = s->outage.now && s->node_count == 2 && (o.node == s->node_id) == s->outage.leads;
+		if (!worst.possible || (!o.go_on && worst.go_on) || (o.waits && worst.go_on) ||
 		    (!o.go_on == !worst.go_on && o.votes < worst.votes))
 			worst = o;
 	}
@@ -199,6 +201,8 @@ static void outcome_text(const struct status_snapshot *s, const struct outcome *
 		add_nodes(text, size, s, o->go_on);
 		qd_text_add(text, size, " %s on with %u of %u votes",
 			    one_of(o->go_on) ? "goes" : "go", o->votes, s->corosync.expected_votes);
+		if (o->waits)
+			qd_text_add(text, size, ", after a pause to fence it");
 		if (o->stop) {
 			qd_text_add(text, size, ", ");
 			add_nodes(text, size, s, o->stop);

@@ -196,4 +196,7 @@ TEST(status_in_an_outage_of_the_disk_says_since_when_and_what_would_come, setup)
 	says("would survive the next failure");
 	says("has been away for 20.0 s; the cluster goes on without it");
 	says("network           n1 goes on with 2 of 3 votes, n2 stops");
+	says("n1                n2 goes on with 2 of 3 votes, after a pause to fence it");
+	snapshot.outage.leads = false;
+	says("n2                n1 goes on with 2 of 3 votes, after a pause to fence it");
 }
