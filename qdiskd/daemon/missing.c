@@ -39,7 +39,8 @@ static qd_mask absent_members(const struct qd_state *state)
 static const char *const value_name[] = {
 	"token",	"votes",       "expected_votes", "interval",   "tko",	       "tko_up",
 	"upgrade_wait", "master_wait", "path_timeout",	 "timeout",    "sync_timeout", "min_score",
-	"heuristics",	"master_wins", "reboot",	 "allow_kill", "without_disk",
+	"heuristics",	"master_wins", "reboot",	 "allow_kill", "without_disk", "fencing",
+	"fence=lun",
 };
 #define VALUES (sizeof(value_name) / sizeof(value_name[0]))
 
@@ -48,7 +49,8 @@ static struct cs_values values_of(const struct qd_params *p)
 	struct cs_values v = { { p->token_ms, p->votes, p->expected, p->t.interval_ms, p->t.tko,
 				 p->t.tko_up, p->t.upgrade_wait, p->t.master_wait,
 				 (uint32_t)p->path_ms, p->v_ms, p->y_ms, p->min_score,
-				 p->heuristic_count, p->master_wins, p->reboot, p->allow_kill, p->without_disk } };
+				 p->heuristic_count, p->master_wins, p->reboot, p->allow_kill, p->without_disk,
+				 p->fencing, p->fence_lun } };
 
 	for (unsigned i = 0; i < VALUES; i++)
 		v.value[i]++;

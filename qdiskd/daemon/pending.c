@@ -162,8 +162,11 @@ void pending_text(const struct daemon *d, char *text, size_t size)
 {
 	const qd_mask awaited = pending_awaited(d);
 
-	(void)snprintf(text, size, "%s", !awaited ? "until the nodes' own votes are a quorum"
-					 : awaited & (awaited - 1) ? "for nodes " : "for node ");
+	if (awaited)
+		(void)snprintf(text, size, "for node%s ", awaited & (awaited - 1) ? "s" : "");
+	else
+		(void)snprintf(text, size, "%s", d->pending.phase == PENDING_LEAVES || qd_instep_may_leave(&d->engine.state)
+			       ? "for the restart of qdiskd, which begins now" : "until the nodes' own votes are a quorum");
 	qd_text_add_nodes(text, size, awaited);
 	qd_text_add(text, size, "%s; the old one is in force", awaited ? " to be told of it" : "");
 }

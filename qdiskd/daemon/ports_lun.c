@@ -33,7 +33,7 @@ static void health(struct daemon *d, bool write, int result, uint32_t bytes)
 	struct io_health *h = write ? &d->writes_health : &d->reads_health;
 
 	if (io_of(result) == QD_IO_ERROR) {
-		if (h->failures == 0)
+		if (h->failures == 0 || h->well)
 			h->since_ms = daemon_now_ms();
 		h->error = -result;
 		d->snapshot.counts.io_errors++;

@@ -430,7 +430,7 @@ static void find_configuration(struct finder *f)
 				       : "start the missing nodes",
 		     "a new configuration (%.60s) waits for %s", s->restart, names);
 	if (s->refused[0])
-		find(f, WARNING, "refused", "mend it; qdisk-tool reload",
+		find(f, WARNING, "refused", "qdisk-tool check tells more; mend it; qdisk-tool reload",
 		     "the configuration is refused, the old one is in force: %s", s->refused);
 	if (s->differs[0])
 		find(f, WARNING, "differs", "the same files on all nodes; qdisk-tool reload",
