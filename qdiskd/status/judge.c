@@ -81,6 +81,12 @@ static struct outcome side_judge(const struct status_snapshot *s, qd_mask side, 
 	return o;
 }
 
+/* With unequal votes one of two is a majority, and waits for nobody. */
+static bool is_pair(const struct status_snapshot *s)
+{
+	return s->node_count == 2 && s->node[0].votes == s->node[1].votes;
+}
+
 static struct outcome worst_death(const struct status_snapshot *s, qd_mask nodes)
 {
 	struct outcome worst = { 0 };
@@ -90,7 +96,7 @@ static struct outcome worst_death(const struct status_snapshot *s, qd_mask nodes
 					      /* disk */ true);
 
 		o.node = qd_lowest(nodes);
-		o.waits = s->outage.now && s->node_count == 2 && (o.node == s->node_id) == s->outage.leads;
+		o.waits = s->outage.now && is_pair(s) && (o.node == s->node_id) == s->outage.leads;
 		if (!worst.possible || (!o.go_on && worst.go_on) || (o.waits && worst.go_on) ||
 		    (!o.go_on == !worst.go_on && o.votes < worst.votes))
 			worst = o;

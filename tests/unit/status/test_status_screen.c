@@ -199,4 +199,7 @@ TEST(status_in_an_outage_of_the_disk_says_since_when_and_what_would_come, setup)
 	says("n1                n2 goes on with 2 of 3 votes, after a pause to fence it");
 	snapshot.outage.leads = false;
 	says("n2                n1 goes on with 2 of 3 votes, after a pause to fence it");
+	snapshot.node[0].votes = 2;
+	snapshot.corosync.quorum = 1;	/* so that neither death stops the other node */
+	says("n1                n2 goes on with 1 of 3 votes\n");
 }
