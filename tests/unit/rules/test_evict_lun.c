@@ -188,8 +188,9 @@ TEST(asked_over_the_lun_no_agent_runs_and_the_wait_is_whole, armed)
 /* Long enough to say so in the ring, not to lose mastership. */
 static void disk_is_away_for_a_moment(void)
 {
-	while (!m.says.lun_dead)
+	for (unsigned i = 0; i < K && !m.says.lun_dead; i++)
 		read_fails(QD_IO_ERROR);
+	assert_true(m.says.lun_dead);
 	cycles(2);
 }
 
