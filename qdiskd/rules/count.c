@@ -59,7 +59,7 @@ bool count_new(const struct qd_state *s, uint64_t now_ms)
 	return has_restarted(s) && now_ms - s->ring.first_ms < forget_ms(s, NULL);
 }
 
-/* Whatever ring its block shows: until a synchronisation with me has ended, its corosync shows the view of before. */
+/* The ring in its block does not tell: its corosync shows the old view until it has synchronised with mine. */
 bool count_older(const struct qd_state *s, uint32_t id)
 {
 	return has_restarted(s) && !qd_has(s->cs.members | s->ring.met, id);

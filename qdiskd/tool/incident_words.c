@@ -265,7 +265,8 @@ static bool why_without_disk(const struct incident *i, uint32_t id, const char *
 
 	if (since_ms)
 		add(text, "The cluster had gone on without its quorum disk since %s, and corosync's ring lost %s shortly "
-			  "before %s. It died, or the network to it failed: without the disk these look alike.",
+			  "before %s. It died, or the network to it failed: without the disk these look alike. "
+			  "Look at the end of its log, `journalctl -b -1 -e`, and at cables and switch ports.",
 		    tool_time("%H:%M:%S", since_ms, since), who, tool_time("%H:%M:%S", left_ms, left));
 	return since_ms != 0;
 }
