@@ -19,7 +19,7 @@ enum { READ, TRIED, HANGUP, FACTS };
 /* How a process that is to be replaced comes back to us. */
 enum { RUNS, PAUSES, EXECS };
 
-static struct sim_node *self; /* whose daemon runs */
+struct sim_node *sim_self;
 static jmp_buf process;
 static uint64_t pause_us;
 static bool has_paused;
@@ -33,7 +33,7 @@ static void later(struct sim_node *n, uint32_t what, uint64_t low, uint64_t high
 
 uint64_t daemon_now_ms(void)
 {
-	return sim_local(self, self->world->now) / 1000;
+	return sim_local(sim_self, sim_self->world->now) / 1000;
 }
 
 void daemon_exit(struct daemon *d, int status)
@@ -50,7 +50,7 @@ int daemon_log(struct daemon *d)
 /* The timer of the ticks is set anew. */
 void daemon_reconfig(struct daemon *d)
 {
-	struct sim_node *n = self;
+	struct sim_node *n = sim_self;
 
 	if (d->engine.state.p.t.interval_ms != d->params.t.interval_ms) {
 		n->tick_gen++;
@@ -66,14 +66,14 @@ void daemon_reconfig(struct daemon *d)
 void log_line(int priority, const char *format, ...)
 {
 	static char text[SIM_LINES][240];
-	char *line = text[self->world->trace.count % SIM_LINES];
+	char *line = text[sim_self->world->trace.count % SIM_LINES];
 	va_list ap;
 
 	(void)priority;
 	va_start(ap, format);
 	(void)vsnprintf(line, sizeof(text[0]), format, ap);
 	va_end(ap);
-	sim_say(self->world, self->id, line, 0, 0, 0);
+	sim_say(sim_self->world, sim_self->id, line, 0, 0, 0);
 }
 
 int log_apply(const struct qd_log_config *c)
@@ -117,14 +117,14 @@ int config_start(struct config_reader *ret_reader, const char *path, char *error
 {
 	(void)path, (void)error, (void)error_size;
 	ret_reader->child.fd = -1;
-	later(self, READ, 1000, 20000);
+	later(sim_self, READ, 1000, 20000);
 	return 0;
 }
 
 int config_receive(struct config_reader *reader, struct qd_config *ret, char *error, size_t error_size)
 {
 	(void)reader, (void)error, (void)error_size;
-	config_copy(ret, &self->file);
+	config_copy(ret, &sim_self->file);
 	return 0;
 }
 
@@ -154,17 +154,17 @@ void loop_remove(struct loop *l, int fd)
 bool cs_facts(struct cs *cs, struct qd_facts *ret_facts)
 {
 	(void)cs;
-	*ret_facts = self->facts;
+	*ret_facts = sim_self->facts;
 	return true;
 }
 
 /* Where the laws do not choose the values, they are as they were drawn. */
 unsigned daemon_params(struct daemon *d, const struct qd_config *config, struct qd_params *ret)
 {
-	if (sim_kind_has_files(self->world->setup.kind))
+	if (sim_kind_has_files(sim_self->world->setup.kind))
 		return qd_config_check(config, &d->facts, ret, &d->findings);
 	d->findings.count = d->findings.errors = 0;
-	*ret = self->want;
+	*ret = sim_self->want;
 	return 0;
 }
 
@@ -172,7 +172,7 @@ unsigned daemon_params(struct daemon *d, const struct qd_config *config, struct 
 
 bool ports_idle(const struct daemon *d)
 {
-	return qd_engine_idle(&d->engine) && !self->own_writes && !self->read_out;
+	return qd_engine_idle(&d->engine) && !sim_self->own_writes && !sim_self->read_out;
 }
 
 int ports_grow(struct daemon *d, qd_mask nodes)
@@ -184,16 +184,6 @@ int ports_grow(struct daemon *d, qd_mask nodes)
 void ports_heuristics(struct daemon *d, const struct qd_config *next)
 {
 	(void)d, (void)next;
-}
-
-void ports_status_file(struct daemon *d)
-{
-	(void)d;
-}
-
-void fence_configure(struct fence *f, const struct qd_config *config)
-{
-	(void)f, (void)config;
 }
 
 void rehearse_anew(struct daemon *d)
@@ -252,14 +242,14 @@ int start_refuse(struct daemon *d, int status, const char *format, ...)
 
 static bool disk_answers(void)
 {
-	return self->world->now >= self->hang_until && !self->elsewhere;
+	return sim_self->world->now >= sim_self->hang_until && !sim_self->elsewhere;
 }
 
 int discover_read(const char *path, uint64_t offset, void *ret_bytes, size_t size)
 {
 	if (!disk_answers())
 		return -ETIMEDOUT;
-	memcpy(ret_bytes, sim_lun_slot(self->world, (uint32_t)(path[0] - '0'), 0) + offset, size);
+	memcpy(ret_bytes, sim_lun_slot(sim_self->world, (uint32_t)(path[0] - '0'), 0) + offset, size);
 	return 0;
 }
 
@@ -272,11 +262,11 @@ void discover_uuid_text(const uint8_t uuid[QD_UUID_LEN], char ret_text[DISCOVER_
 /* Where the tasks are drawn, of sixteen writes one fails, and one lands but is not confirmed. */
 int label_write(struct daemon *d)
 {
-	const uint64_t now = self->world->now;	/* with its seconds: a start is tried again after whole ones */
-	const uint64_t luck = sim_kind_has_files(self->world->setup.kind) ? (now + now / 1000000) % 16 : 2;
+	const uint64_t now = sim_self->world->now;	/* with its seconds: a start is tried again after whole ones */
+	const uint64_t luck = sim_kind_has_files(sim_self->world->setup.kind) ? (now + now / 1000000) % 16 : 2;
 
 	if (luck != 0)
-		qd_label_encode(&d->lun.label, sim_lun_slot(self->world, (uint32_t)(d->lun.path[0] - '0'), 0), SIM_SECTOR);
+		qd_label_encode(&d->lun.label, sim_lun_slot(sim_self->world, (uint32_t)(d->lun.path[0] - '0'), 0), SIM_SECTOR);
 	return luck > 1 ? EXIT_OK : start_refuse(d, EXIT_DEVICE, "cannot write its label");
 }
 
@@ -288,7 +278,7 @@ static int disk_find(struct daemon *d)
 	d->lun.device.sector_size = SIM_SECTOR;
 	d->lun.device.slot_size = QD_SLOT_BYTES;
 	(void)snprintf(d->lun.path, sizeof(d->lun.path), "%" PRIu32, disk);
-	if (disk_answers() && qd_label_decode(sim_lun_slot(self->world, disk, 0), SIM_SECTOR,
+	if (disk_answers() && qd_label_decode(sim_lun_slot(sim_self->world, disk, 0), SIM_SECTOR,
 					      &d->lun.label) == QD_FINE)
 		return EXIT_OK;
 	return start_refuse(d, EXIT_DEVICE, "the disk does not answer");
@@ -296,28 +286,34 @@ static int disk_find(struct daemon *d)
 
 /* ---- The installed program ---- */
 
+/* The file server has the programs, or the status_file. */
+static bool programs_hang(const struct sim_node *n)
+{
+	return n->world->now < n->files_away_until && !n->file.status_file[0];
+}
+
 int next_start_try(struct daemon *d, bool moves)
 {
 	(void)d;
-	self->tried = true;
-	self->tried_moves = moves;
-	later(self, TRIED, 5000, 100000);
+	sim_self->tried = true;
+	sim_self->tried_moves = moves;
+	later(sim_self, TRIED, 5000, 100000);
 	return 0;
 }
 
 void runner_cancel(struct runner *r, uint32_t slot)
 {
 	(void)r, (void)slot;
-	self->tried = false;
+	sim_self->tried = false;
 }
 
 /* start_twin() finds a node that beats and that the files here do not name. */
 static bool has_stranger(const struct daemon *d)
 {
-	for (uint32_t i = 0; i < self->world->setup.nodes; i++) {
-		const struct sim_node *n = &self->world->node[i];
+	for (uint32_t i = 0; i < sim_self->world->setup.nodes; i++) {
+		const struct sim_node *n = &sim_self->world->node[i];
 
-		if (n->running && !n->exited && n->disk == (uint32_t)(d->lun.path[0] - '0') && n != self &&
+		if (n->running && !n->exited && n->disk == (uint32_t)(d->lun.path[0] - '0') && n != sim_self &&
 		    !qd_has(d->params.nodes, n->id))
 			return true;
 	}
@@ -331,8 +327,8 @@ static int start(struct daemon *d, bool looks)
 
 	d->said[0] = '\0';
 	d->refused_start.since_s = 1;	/* so that it prints nothing */
-	d->facts = self->facts;
-	config_copy(&d->config, &self->file);
+	d->facts = sim_self->facts;
+	config_copy(&d->config, &sim_self->file);
 	rc = daemon_params(d, &d->config, &d->params) ? EXIT_CONFIG : disk_find(d);
 	if (looks && rc == EXIT_OK && d->options.leaves)
 		rc = start_wish(d);
@@ -359,7 +355,8 @@ static void tried(struct sim_node *n)
 	qd_label_identity(&n->d.lun.label, identity);
 	discover_uuid_text(identity, leaves);
 	program.options.leaves = n->tried_moves ? leaves : NULL;
-	rc = start(&program, /* looks */ true);
+	program.said[0] = '\0';
+	rc = programs_hang(n) ? EXIT_DEVICE : start(&program, /* looks */ true);
 	program.options.leaves = NULL;
 	pending_tried(&n->d, rc == EXIT_OK, program.said);
 }
@@ -369,8 +366,8 @@ static void tried(struct sim_node *n)
 void process_exec(struct daemon *d)
 {
 	(void)d;
-	(void)snprintf(self->handed_on, sizeof(self->handed_on), "%s", getenv(HERITAGE));
-	self->handed_on_power = self->power;
+	(void)snprintf(sim_self->handed_on, sizeof(sim_self->handed_on), "%s", getenv(HERITAGE));
+	sim_self->handed_on_power = sim_self->power;
 	longjmp(process, EXECS);
 }
 
@@ -384,7 +381,7 @@ bool process_pause(uint32_t ms)
 
 bool sim_main_leave(struct sim_world *w, struct sim_node *n, bool idle)
 {
-	self = n;
+	sim_self = n;
 	has_paused = n->leaving;
 	n->leaving = false;
 	pause_us = 100000;
@@ -421,7 +418,7 @@ bool sim_main_begin(struct sim_node *n)
 {
 	struct daemon *d = &n->d;
 
-	self = n;
+	sim_self = n;
 	free(d->reload);
 	d->reload = NULL;
 	d->refused[0] = '\0';
@@ -435,6 +432,7 @@ bool sim_main_begin(struct sim_node *n)
 	restart_recall(d);
 	if (start(d, /* looks */ false) == EXIT_OK) {
 		d->next_params = d->params;
+		n->has_news = false;
 		uses_disk(n, d->lun.path[0] == '1');
 		return true;
 	}
@@ -451,7 +449,7 @@ bool sim_main_begin(struct sim_node *n)
 
 bool sim_main_tick(struct sim_node *n)
 {
-	self = n;
+	sim_self = n;
 	if (pending_tick(&n->d))
 		return true;
 	reload_tick(&n->d);
@@ -465,8 +463,11 @@ void sim_main_event(struct sim_node *n, uint32_t what)
 {
 	struct loop_call *reader = &n->d.loop.call[0];
 
-	self = n;
-	if (what == READ && n->d.reload)
+	sim_self = n;
+	n->has_news |= what == HANGUP;
+	if (what == READ && programs_hang(n))
+		sim_push(n->world, n->files_away_until, SIM_EV_MAIN, n->index, READ, n->life);
+	else if (what == READ && n->d.reload)
 		reader->fn(reader->fd, reader->data);
 	else if (what == TRIED)
 		tried(n);
@@ -476,9 +477,14 @@ void sim_main_event(struct sim_node *n, uint32_t what)
 		reload_facts(&n->d);
 }
 
+bool sim_main_in_force(const struct sim_node *n)
+{
+	return !n->d.reload && !n->d.refused[0] && n->d.pending.phase == PENDING_NONE && config_equal(&n->d.config, &n->file);
+}
+
 void sim_main_stop(struct sim_node *n)
 {
-	self = n;
+	sim_self = n;
 	daemon_stop(&n->d);
 }
 
@@ -500,7 +506,7 @@ bool sim_program_change(struct sim_node *n)
 {
 	char answer[RUNNER_TAIL];
 
-	self = n;
+	sim_self = n;
 	if (!sim_awake(n) || n->old)
 		return false;
 	(void)pending_answer(&n->d, /* begin */ true, answer, sizeof(answer));

@@ -3,11 +3,19 @@
  * the values, and the daemon of each node finds out what to do: daemon.c. */
 #include "sim.h"
 
+/* Runs of other kinds draw nothing here. */
+static bool habit(const struct sim_world *w, struct sim_rng *rng, uint32_t per_mille)
+{
+	return w->setup.kind == SIM_HABITS && sim_rng_chance(rng, per_mille);
+}
+
 /* ---- The files of a node ---- */
 
 static void file_write(const struct sim_conf *conf, struct qd_config *c)
 {
 	memset(c, 0, offsetof(struct qd_config, heuristic));
+	c->corosync_conf_only = conf->one_file;
+	c->status_file[0] = conf->status_file ? 's' : '\0';
 	c->fence = QD_FENCE_AUTO;
 	c->votes = c->token_ms = c->expected_votes = QD_UNSET;
 	c->min_score = c->reboot = c->allow_kill = QD_UNSET;
@@ -52,6 +60,18 @@ static void facts_write(const struct sim_conf *conf, uint32_t id, struct qd_fact
 	f->device_sync_timeout_ms = (uint32_t)qd_law_sync_ms(&p.t);
 }
 
+/* The same, where a longer token was set by hand afterwards. */
+static void facts_edited(const struct sim_conf *conf, uint32_t id, struct qd_facts *f)
+{
+	struct sim_conf written = *conf;
+
+	if (conf->older_token_ms)
+		written.token_ms = conf->older_token_ms;
+	facts_write(&written, id, f);
+	f->token_ms = conf->token_ms;
+	f->consensus_ms = conf->token_ms * 12 / 10;
+}
+
 /* corosync has read its file. */
 static void corosync_loads(struct sim_world *w, struct sim_node *n)
 {
@@ -59,7 +79,7 @@ static void corosync_loads(struct sim_world *w, struct sim_node *n)
 	sim_set before = n->listed;
 	struct qd_facts next;
 
-	facts_write(&w->conf, n->id, &next);
+	facts_edited(&w->conf, n->id, &next);
 	if (n->co.frozen ||	/* or fewer are enough: not told where there is no quorum */
 	    (n->co.up && !n->co.shown_quorate && next.expected_votes / 2 + 1 < n->count.quorum &&
 	     w->now < w->heal_at + 60000000)) {
@@ -67,6 +87,7 @@ static void corosync_loads(struct sim_world *w, struct sim_node *n)
 		return;
 	}
 	n->facts = next;
+	n->has_news = true;
 	n->listed = w->conf.nodes >> n->index & 1 ? w->conf.nodes : 1u << n->index;
 	if (w->now && n->listed != before)
 		sim_totem_change(w, /* clean */ false);
@@ -87,6 +108,8 @@ void sim_tasks_begin(struct sim_world *w)
 	w->conf = (struct sim_conf){ .nodes = (1u << sim_regular(w)) - 1, .token_ms = w->setup.token_ms,
 				     .spare = (uint32_t)sim_plan_dice(w, 0, sim_regular(w) - 1), .watchdog = w->setup.watchdog,
 				     .without_disk = w->setup.without_disk };
+	w->conf.one_file = habit(w, &w->plan, 500);
+	w->conf.status_file = habit(w, &w->plan, 500);
 	for (uint32_t i = 0; i < sim_regular(w); i++) {
 		struct sim_node *n = &w->node[i];
 
@@ -132,7 +155,13 @@ static void node_loads(struct sim_world *w, struct sim_node *n)
 	if (!ours_first)
 		corosync_loads(w, n);
 	file_write(&w->conf, &n->file);
-	sim_reload(n);
+	n->has_news = true;
+	if (w->now < w->heal_at && habit(w, &w->rng, 250)) {	/* he restarts where a reload would do */
+		sim_daemon_stop(w, n);
+		sim_push(w, w->now + 5000000, SIM_EV_DAEMON, n->index, 0, n->power);
+	} else if (!w->conf.one_file) {
+		sim_reload(n);
+	}
 	if (ours_first)
 		corosync_loads(w, n);
 	if (!n->running)
@@ -229,6 +258,10 @@ void sim_task_tell(struct sim_world *w, enum sim_fault task)
 	w->conf.changed = true;
 	apart *= sim_fault_duration(w);
 	deaf = sim_rng_chance(&w->plan, 300) ? 300 : 0;
+	if (habit(w, &w->plan, 300)) {	/* he tries it on one node first */
+		sim_fault_later(w, &w->node[sim_plan_dice(w, 0, sim_regular(w) - 1)], task, 0);
+		return;
+	}
 	for (uint32_t i = 0; i < sim_regular(w); i++) {
 		uint64_t after = sim_plan_dice(w, 0, apart);
 
@@ -239,8 +272,11 @@ void sim_task_tell(struct sim_world *w, enum sim_fault task)
 
 static void token(struct sim_world *w, struct sim_node *n)
 {
+	const uint32_t written_ms = w->conf.older_token_ms ? w->conf.older_token_ms : w->conf.token_ms;
+
 	(void)n;
 	w->conf.token_ms = (uint32_t)sim_plan_dice(w, 1, 10) * 1000;
+	w->conf.older_token_ms = w->conf.token_ms > written_ms && habit(w, &w->plan, 700) ? written_ms : 0;
 }
 
 static void timings(struct sim_world *w, struct sim_node *n)

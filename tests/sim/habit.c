@@ -1,0 +1,83 @@
+/* What goes on around the tasks in a run of the kind "habits": other programs write into corosync's map, and
+ * a file server is away. task.c has the administrator's own habits. */
+#include <errno.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "sim.h"
+
+/* ---- Corosync's map ---- */
+
+static void foreign_key(struct sim_world *w, struct sim_node *n)
+{
+	sim_say(w, n->id, "another program writes into corosync's map", 0, 0, 0);
+	sim_facts(n);
+}
+
+/* RELOAD: a configuration is loaded only where somebody has changed or asked something. Each load begins the
+ * fencings anew that are under way. */
+void fence_configure(struct fence *f, const struct qd_config *config)
+{
+	struct sim_node *n = sim_self;
+
+	(void)f, (void)config;
+	if (!n->has_news)
+		sim_fail(n->world, "RELOAD", n->id, "loads its configuration again, and nothing has changed");
+	n->has_news = false;
+}
+
+/* ---- A file server, with the programs or the status_file ---- */
+
+static void files_away(struct sim_world *w, struct sim_node *n)
+{
+	sim_say(w, n->id, "its file server is away", 0, 0, 0);
+	n->files_away_until = w->now + sim_fault_duration(w);
+}
+
+/* PATH: the thread that beats does not wait for the file server. Such a call would not return, and the node
+ * would be fenced. */
+static int path_touched(void)
+{
+	struct sim_node *n = sim_self;
+
+	if (n->world->now < n->files_away_until)
+		sim_fail(n->world, "PATH", n->id, "the thread that beats waits for a file server");
+	errno = ENOENT;
+	return -1;
+}
+
+int lstat(const char *file, struct stat *buf)
+{
+	(void)file, (void)buf;
+	return path_touched();
+}
+
+int access(const char *name, int type)
+{
+	(void)name, (void)type;
+	return path_touched();
+}
+
+void ports_status_file(struct daemon *d)
+{
+	if (d->config.status_file[0])
+		(void)status_file_open(d->config.status_file, &d->status_file);
+}
+
+/* The writer of the status_file may wait for the server: nobody waits for it. */
+int child_reader(int type, void (*run)(int input, const char *path), const char *path, pid_t *ret_pid)
+{
+	(void)type, (void)run, (void)path;
+	*ret_pid = 0;
+	return 0;
+}
+
+void log_line_of_child(int priority, const char *format, ...)
+{
+	(void)priority, (void)format;
+}
+
+const struct sim_fault_row sim_habits[SIM_F_COUNT] = {
+	[SIM_F_FOREIGN_KEY] = { "foreign key", foreign_key, NULL },
+	[SIM_F_FILES_AWAY] = { "file server away", files_away, NULL },
+};
