@@ -6,8 +6,8 @@
 #include <unistd.h>
 #include <sys/sysmacros.h>
 
+#include "lun/node_slots.h"
 #include "mkqdisk.h"
-#include "qd_laws.h"
 #include "system/clock.h"
 
 #define WATCH_STEP_MS 250u
@@ -59,39 +59,6 @@ bool mk_use_local(const struct mk_options *o, const struct discover_probe *probe
 
 /* ---- Beats ---- */
 
-/* Read the status blocks of all nodes. 0 or -errno. */
-static int slots_read(const char *path, uint32_t capacity, struct qd_slot *ret_slots)
-{
-	static uint8_t bytes[(QD_NODE_MAX + 1) * QD_SLOT_BYTES]; /* label and all slots */
-	int error = discover_read(path, 0, bytes, (size_t)(capacity + 1) * QD_SLOT_BYTES);
-
-	for (uint32_t id = 1; error == 0 && id <= capacity; id++) {
-		struct qd_slot *slot = &ret_slots[id - 1];
-		enum qd_corrupt why = qd_block_decode(&bytes[id * QD_SLOT_BYTES], QD_SLOT_BYTES, id,
-						      &slot->block);
-
-		slot->result = why == QD_FINE ? QD_SLOT_OK : QD_SLOT_CORRUPT;
-	}
-	return error;
-}
-
-/* How long to watch for beats of the nodes that have written here. 0: there is none. */
-static uint32_t watch_ms(const struct qd_slot *slots, uint32_t capacity)
-{
-	uint32_t longest_ms = 0;
-
-	for (uint32_t i = 0; i < capacity; i++) {
-		const struct qd_block *block = &slots[i].block;
-		uint32_t ms;
-
-		if (slots[i].result != QD_SLOT_OK || block->writer_id == 0)
-			continue; /* as mkqdisk wrote it */
-		ms = qd_law_watch_ms(block->ext.interval_ms);
-		longest_ms = ms > longest_ms ? ms : longest_ms;
-	}
-	return longest_ms;
-}
-
 static void beat_text(const struct qd_slot *slot, uint32_t node_id, char ret_text[MK_USE_MAX])
 {
 	const char *name = slot->block.ext.node_name;
@@ -106,11 +73,11 @@ static void beat_text(const struct qd_slot *slot, uint32_t node_id, char ret_tex
 int mk_use_beating(const struct mk_options *o, const struct discover_probe *probe,
 		   char ret_text[MK_USE_MAX])
 {
-	static struct qd_slot before[QD_NODE_MAX], now[QD_NODE_MAX]; /* large */
+	static struct node_slots before, now; /* large */
 	const struct qd_device extent = { .slot_size = QD_SLOT_BYTES, .size = probe->size };
 	const uint32_t capacity = device_capacity(&extent);
-	int error = slots_read(o->device, capacity, before);
-	const uint32_t wait_ms = error ? 0 : watch_ms(before, capacity);
+	int error = node_slots_read(o->device, capacity, &before);
+	const uint32_t wait_ms = node_slots_watch_ms(&before, ~(qd_mask)0);
 	const uint64_t end_ms = clock_now_ms() + wait_ms;
 	bool last = wait_ms == 0;
 
@@ -120,10 +87,10 @@ int mk_use_beating(const struct mk_options *o, const struct discover_probe *prob
 	while (!last && !error) {
 		clock_pause(WATCH_STEP_MS);
 		last = clock_now_ms() >= end_ms;
-		error = slots_read(o->device, capacity, now);
+		error = node_slots_read(o->device, capacity, &now);
 		for (uint32_t i = 0; !error && i < capacity; i++) {
-			if (qd_slot_beaten(&before[i], &now[i])) {
-				beat_text(&now[i], i + 1, ret_text);
+			if (qd_slot_beaten(&before.slot[i], &now.slot[i])) {
+				beat_text(&now.slot[i], i + 1, ret_text);
 				return 1;
 			}
 		}

@@ -1,33 +1,15 @@
 /* A move of all nodes to another quorum disk: nobody begins on the next one before they come, nor on the
  * old one afterwards. The next one gives votes when all have beaten there: rules/fresh_disk.c. */
-#include <errno.h>
 #include <inttypes.h>
-#include <stdlib.h>
 
 #include "daemon.h"
-
-int slots_read(const struct daemon *d, struct slots *ret)
-{
-	const size_t count = qd_label_capacity(&d->lun.label), size = d->lun.device.slot_size;
-	uint8_t *bytes = malloc(count * size);
-	const int rc = bytes ? discover_read(d->lun.path, size, bytes, count * size) : -ENOMEM;
-
-	memset(ret, 0, sizeof(*ret));
-	for (uint32_t i = 0; rc == 0 && i < count; i++) {
-		if (qd_block_decode(bytes + i * size, d->lun.device.sector_size, i + 1, &ret->slot[i].block) != QD_FINE)
-			ret->slot[i] = (struct qd_slot){ .result = QD_SLOT_CORRUPT };
-		else if (ret->slot[i].block.ext.flags & QD_EXT_LEAVING)
-			ret->left_for[i] = qd_block_wish(bytes + i * size);
-	}
-	free(bytes);
-	return rc;
-}
+#include "lun/node_slots.h"
 
 /* ---- At a start ---- */
 
 int start_moved(struct daemon *d)
 {
-	static struct slots now; /* large */
+	static struct node_slots now; /* large */
 	int rc;
 
 	if (d->restarted.why == RESTART_IN_STEP)
@@ -36,7 +18,7 @@ int start_moved(struct daemon *d)
 		return start_refuse(d, EXIT_CONFIG, "nodes that run on another quorum disk are to move to this one, and have "
 				    "not yet; have them read their configuration again (qdisk-tool status tells for whom "
 				    "they wait), or, if none runs, label this one anew with mkqdisk -c");
-	rc = slots_read(d, &now);
+	rc = node_slots_read(d->lun.path, qd_label_capacity(&d->lun.label), &now);
 	if (rc != 0)
 		return start_refuse(d, EXIT_DEVICE, "cannot read the slots: %s", device_error(-rc));
 	for (uint32_t i = 0; i < QD_NODE_MAX; i++) {
@@ -96,7 +78,6 @@ bool wish_hear(const char *said, struct qd_wish *ret)
 	uint64_t uuid[2];
 	int at = 0;
 
-	*ret = (struct qd_wish){ 0 };
 	if (sscanf(said, "wish %" SCNx32 " %" SCNx64 " %" SCNx64 " %n", &ret->digest, &uuid[0], &uuid[1], &at) != 3)
 		return false;
 	memcpy(ret->uuid, uuid, sizeof(ret->uuid));
