@@ -111,8 +111,6 @@ bool pending_ask(struct daemon *d, const struct qd_config *next, const struct qd
 	p->want = want_of(next);
 	p->what = pending_needed(d, next);
 	p->said_ms = 0;
-	if (params->node_id != d->params.node_id)
-		return refuse(d, "so has the id of this node, and that needs a stop and start of qdiskd");
 	if (!watchdog_stoppable(&d->watchdog))
 		return refuse(d, "that needs a restart, and the watchdog cannot be stopped (nowayout): stop and start this node");
 	if (strcmp(next->watchdog, d->config.watchdog) != 0 && !ports_watchdog_good(next, params, error, sizeof(error)))
