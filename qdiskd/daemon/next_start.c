@@ -38,52 +38,12 @@ void next_start_program(char path[PATH_MAX])
 /* The last line, without our name: it says why. */
 static void last_line(const char *said, char ret_line[RUNNER_TAIL])
 {
-	const char *line = said;
+	const char *before = said[0] ? memrchr(said, '\n', strlen(said) - 1) : NULL;
+	const char *line = before ? before + 1 : said;
 
-	for (const char *next = line; (next = strchr(next, '\n')) != NULL && next[1];)
-		line = ++next;
 	if (strncmp(line, "qdiskd: ", 8) == 0)
 		line += 8;
 	(void)snprintf(ret_line, RUNNER_TAIL, "%.*s", (int)strcspn(line, "\n"), line);
-}
-
-static int look(struct daemon *d, bool moves, runner_done_fn done)
-{
-	char program[PATH_MAX], exe[PATH_MAX + 16], file[QD_PATH_LEN + 16], leaves[DISCOVER_UUID_MAX + 16];
-	const char *const env[] = { exe, file, moves ? leaves : NULL, NULL };
-	uint8_t identity[QD_UUID_LEN];
-	const struct runner_command c = {
-		.shell = "[ -x \"$QDISKD\" ] || { echo the installed program is missing; exit 127; }\n"
-			 "exec \"$QDISKD\" -n ${QDISK_FILE:+-c \"$QDISK_FILE\"} "
-			 "2>&1 >/dev/null",
-		.env = env,
-		.deadline_ms = DEADLINE_MS,
-		.keep_output = true,
-		.done = done,
-		.arg = d,
-	};
-
-	next_start_program(program);
-	(void)snprintf(exe, sizeof(exe), "QDISKD=%s", program);
-	qd_label_identity(&d->lun.label, identity);
-	(void)snprintf(leaves, sizeof(leaves), LEAVES_VARIABLE "=");
-	discover_uuid_text(identity, leaves + strlen(leaves));
-	(void)snprintf(file, sizeof(file), "QDISK_FILE=%s",
-		       d->options.config_file ? d->options.config_file : "");
-	return runner_start(&d->runner, RUNNER_ANY, &c, daemon_now_ms());
-}
-
-static void on_tried(void *arg, const struct runner_result *r)
-{
-	char line[RUNNER_TAIL];
-
-	last_line(r->output, line);
-	pending_tried(arg, r->end == RUNNER_EXITED && (r->code == EXIT_OK || r->code == EXIT_NO), line);
-}
-
-int next_start_try(struct daemon *d, bool moves)
-{
-	return look(d, moves, on_tried);
 }
 
 /* ---- The looks ---- */
@@ -115,20 +75,37 @@ static void would_be_refused(struct daemon *d, const char *why, uint64_t now_ms)
 	n->refused = true;
 }
 
+/* Has it looked for a restart that is wanted, or by the clock? */
 static void on_looked(void *arg, const struct runner_result *r)
 {
 	struct daemon *d = arg;
+	const bool starts = r->end == RUNNER_EXITED && (r->code == EXIT_OK || r->code == EXIT_NO);
 	char line[RUNNER_TAIL];
 
-	d->next_start.looks = false;
 	last_line(r->output, line);
-	if (r->end != RUNNER_EXITED)
-		return; /* a busy machine */
-	if (r->code == EXIT_OK || r->code == EXIT_NO)
+	if (d->pending.phase == PENDING_TRIED && r->slot == d->pending.slot) {
+		pending_tried(d, starts, line);
+		return;
+	}
+	d->next_start.looks = false;
+	if (starts)
 		would_start(d, r->code == EXIT_NO ? line : "");
-	else if (r->code != EXIT_COROSYNC)
-		would_be_refused(d, line[0] ? line : "the installed program does not run",
-				 r->now_ms);
+	else if (r->end == RUNNER_EXITED && r->code != EXIT_COROSYNC) /* else a busy machine */
+		would_be_refused(d, line[0] ? line : "the installed program does not run", r->now_ms);
+}
+
+int next_start_try(struct daemon *d, bool moves)
+{
+	char program[PATH_MAX], leaves[DISCOVER_UUID_MAX + 16] = LEAVES_VARIABLE "=";
+	const char *file = d->options.config_file, *const env[] = { moves ? leaves : NULL, NULL };
+	const struct runner_command c = { .agent = program, .args = { "-n", file ? "-c" : NULL, file }, .env = env,
+					  .deadline_ms = DEADLINE_MS, .keep_output = true, .done = on_looked, .arg = d };
+	uint8_t identity[QD_UUID_LEN];
+
+	next_start_program(program);
+	qd_label_identity(&d->lun.label, identity);
+	discover_uuid_text(identity, leaves + strlen(leaves));
+	return runner_start(&d->runner, RUNNER_ANY, &c, daemon_now_ms());
 }
 
 /* A path that has failed costs nothing yet, and a start would not mind. */
@@ -185,7 +162,7 @@ void next_start_tick(struct daemon *d)
 	n->look_ms = now_ms + EVERY_MS;
 	/* one that still hangs on a dead disk must not get company */
 	if (runner_reap_strays(&d->runner) == 0) {
-		n->looks = look(d, /* moves */ false, on_looked) >= 0;
+		n->looks = next_start_try(d, /* moves */ false) >= 0;
 		paths_look(d);
 	}
 }
