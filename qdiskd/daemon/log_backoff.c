@@ -1,6 +1,8 @@
 /* What fails for days is told rarely; see log_backoff.h. */
 #include "log_backoff.h"
 
+#include <sys/param.h>
+
 #define PAUSE_MIN_S 60u
 #define PAUSE_MAX_S 3600u
 #define TRIES_TOLD  7u /* after that there is one in a minute */
@@ -9,9 +11,7 @@ bool log_backoff_due(struct log_backoff *b, uint64_t at_s)
 {
 	if (b->pause_s && at_s - b->told_s < b->pause_s)
 		return false;
-	b->pause_s = b->pause_s ? b->pause_s * 5 : PAUSE_MIN_S;
-	if (b->pause_s > PAUSE_MAX_S)
-		b->pause_s = PAUSE_MAX_S;
+	b->pause_s = b->pause_s ? MIN(5 * b->pause_s, PAUSE_MAX_S) : PAUSE_MIN_S;
 	b->told_s = at_s;
 	return true;
 }

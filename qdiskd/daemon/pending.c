@@ -23,15 +23,12 @@ const char *pending_needed(const struct daemon *d, const struct qd_config *next)
 	return strcmp(d->config.watchdog, next->watchdog) != 0 ? "watchdog" : NULL;
 }
 
-/* The same for two configurations that need the same restart. */
+/* The same for two configurations that need the same restart. Their texts are filled up with 0. */
 static uint32_t want_of(const struct qd_config *c)
 {
-	const char *const text[] = { c->label, c->device, c->cman_label, c->watchdog };
-	uint32_t crc = 0;
+	const uint32_t disk = qd_crc(qd_crc(0, c->label, sizeof(c->label)), c->device, sizeof(c->device));
 
-	for (unsigned i = 0; i < sizeof(text) / sizeof(text[0]); i++)
-		crc = qd_crc(crc, text[i], strlen(text[i]) + 1);
-	return crc;
+	return qd_crc(qd_crc(disk, c->cman_label, sizeof(c->cman_label)), c->watchdog, sizeof(c->watchdog));
 }
 
 /* ---- Given up ---- */

@@ -39,7 +39,7 @@ upgrade_of_all_nodes_costs_nobody_the_quorum() {
 	nobody_died "$since"
 }
 
-program_that_refuses_the_configuration_is_not_taken() {
+program_that_refuses_the_configuration_or_is_missing_is_not_taken() {
 	local pid
 	pid=$(service_pid qdiskd 1)
 	printf '#!/bin/sh\necho "qdiskd: this is refused" >&2; exit 78\n' > "$RIG_ST/program/new"
@@ -47,6 +47,9 @@ program_that_refuses_the_configuration_is_not_taken() {
 	mv "$RIG_ST/program/new" "$RIG_ST/program/qdiskd"
 	refute restart 1 2> "$RIG_ST/refusal"
 	grep -q "refused this is refused" "$RIG_ST/refusal"
+	rm "$RIG_ST/program/qdiskd"
+	refute restart 1 2> "$RIG_ST/refusal"
+	grep -q "refused .*/program/qdiskd: \(not found\|No such file\)" "$RIG_ST/refusal"
 	install_version "$version"
 	[ "$(service_pid qdiskd 1)" = "$pid" ]
 	two_agree
@@ -73,6 +76,6 @@ cp "$RIG_BUILD"/qdisk-{readconf,agents,agent,fence} "$RIG_ST/program/"
 install_version "$version"
 scenario cluster_starts
 scenario upgrade_of_all_nodes_costs_nobody_the_quorum
-scenario program_that_refuses_the_configuration_is_not_taken
+scenario program_that_refuses_the_configuration_or_is_missing_is_not_taken
 scenario last_node_keeps_quorum
 tap_done

@@ -76,12 +76,6 @@ void log_line(int priority, const char *format, ...)
 	sim_say(sim_self->world, sim_self->id, line, 0, 0, 0);
 }
 
-int log_apply(const struct qd_log_config *c)
-{
-	(void)c;
-	return 0;
-}
-
 void log_done(void)
 {
 }

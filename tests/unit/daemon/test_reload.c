@@ -189,6 +189,15 @@ CASE(other_disk_needs_a_restart_that_costs_no_quorum, running, load(CONF("other"
      has(d.refused, "that needs a restart of qdiskd on all nodes"),
      assert_string_equal(d.config.label, "lun"))
 
+/* No restart by itself can give it that. */
+CASE(other_id_is_refused_with_another_disk_too, running, d.facts.node_id = ME % 3 + 1,
+     load(CONF("other", "", ""), true), has(d.refused, "the id of this node changed"),
+     is(d.pending.phase, PENDING_NONE))
+
+CASE(node_without_a_slot_in_corosync_conf_is_named_as_the_reason, running, d.lun.label.has_ext = false,
+     facts_fill(4), d.facts.node[3].node_id = QD_NODE_LEGACY + 1, load(CONF("lun", "", ""), false),
+     has(d.refused, "no room for the id of a new node"), is(d.engine.state.p.nodes, 7))
+
 /* Nobody has said so: corosync has read its file again, and ours stands there. */
 CASE(restart_that_waits_is_taken_back_with_the_file, running, d.pending.phase = PENDING_WAITS,
      d.pending.next.why = RESTART_IN_STEP, d.pending.what = "label or device",
