@@ -316,3 +316,30 @@ STORY(node_that_others_may_count_as_before_its_start_has_no_vote_alone)
 		EXPECT(sim_all_quorate(w, 1) || sim_all_quorate(w, 4), "neither of them goes on");
 	}
 }
+
+/* The network is split, and the master is restarted. The other node wins the election, and the write that says
+ * so hangs. The daemon that starts sees a bid that does not beat. S1 and S2 are watched by the checker. */
+STORY(bidder_whose_write_hangs_is_not_master_beside_a_node_that_starts)
+{
+	struct sim_setup s = sim_stage_default_times(2);
+	struct sim_node *winner = &w->node[1];
+
+	s.fence_ok_per_mille = 0;
+	for (s.seed = 1; s.seed <= 20; s.seed++) {
+		sim_stage(w, s);
+		sim_stage_networks(w, "ab");
+		sim_stage_pass(w, 100000);
+		sim_daemon_stop(w, &w->node[0]);
+		while (!(winner->read_out && winner->d.engine.state.elect.bid_ticks + 1 == w->setup.t.master_wait))
+			sim_run(w, w->now + 50);
+		winner->slow_per_mille = 1000;
+		winner->slow_us = 6000000;
+		sim_stage_pass(w, 100);
+		winner->slow_per_mille = 0;
+		EXPECT(sim_master(w) == winner && winner->own_writes, "it has not won, or that is written");
+		sim_daemon_start(w, &w->node[0]);
+		sim_stage_pass(w, 100000);
+		EXPECT(!w->check.failed, w->check.text);
+		EXPECT(sim_all_quorate(w, 1) + sim_all_quorate(w, 2) == 1, "not one side is quorate");
+	}
+}

@@ -128,3 +128,18 @@ CASE(smaller_quorum_is_named_without_corosync_too, fresh_without_corosync, own()
 CASE(torn_read_gives_a_new_disk_no_votes, fresh, m.s.lun_in_use = false, peer(1)->incarnation = 0,
      peers_are(qd_bit(3), QD_STATE_RUN), peer(3)->has_ext = false, cycle(), peer(3)->has_ext = true, cycles(3),
      peer(3)->has_ext = false, cycles(3), is(m.s.lun_in_use, false))
+
+/* Node 3 may have won, and its write may hang. */
+static void third_does_not_beat(void)
+{
+	fresh();
+	peers_are(qd_bit(3), QD_STATE_RUN);
+	m.beating = 0;
+}
+
+CASE(start_waits_k_intervals_for_a_bid_that_does_not_beat, third_does_not_beat, peer(3)->message = QD_MSG_BID,
+     cycle(), assert_true(holds_bid(&m.s, 3, m.tick_ms)), cycles(K - 1), assert_true(holds_bid(&m.s, 3, m.tick_ms)),
+     cycles(2), assert_false(holds_bid(&m.s, 3, m.tick_ms)))
+CASE(start_waits_for_a_master_without_a_mark_that_does_not_beat, third_does_not_beat,
+     peer(3)->state = QD_STATE_MASTER, cycle(), assert_true(holds_bid(&m.s, 3, m.tick_ms)))
+CASE(start_does_not_wait_for_who_only_runs, third_does_not_beat, cycle(), assert_false(holds_bid(&m.s, 3, m.tick_ms)))

@@ -69,3 +69,18 @@ CASE(vote_of_a_slow_cycle_for_a_legacy_master_stands, follower, peer_is_legacy(1
 /* R7: the hand looked at the clock once more, and cast 0. */
 CASE(vote_cast_as_0_by_the_hand_no_longer_stands, follower, m.in.cs.polled_cast = false, look(),
      is(m.s.vote.state, QD_VOTE_CASTS_0), write_done(10), is(m.cast, 1))
+
+/* While the mark was on its way the master may have left, and a node that starts have taken its place. */
+TEST(vote_of_a_slow_cycle_with_a_new_mark_waits_for_the_next_read, follower)
+{
+	peer(1)->master_mask = qd_bit(1);
+	cycles(4);
+	assert_false(marked());
+	peer(1)->master_mask = 7;
+	cycle_completes_after(I + 1);
+	assert_true(marked());
+	assert_int_equal(m.cast, 0);
+	m.tick_ms += I;
+	cycle_completes_after(I + 1);
+	assert_int_equal(m.cast, 1);
+}
