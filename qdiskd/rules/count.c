@@ -6,12 +6,12 @@
  * qdisk-rules(7), "Nodes that count otherwise". */
 #include "rules.h"
 
-/* The smallest number that my corosync may go by: it may have been told another one. */
+/* The smallest number that my corosync may go by: it may have been told another one; 0: I know of none. */
 static uint32_t own_quorum(const struct qd_state *s, uint32_t told)
 {
 	uint32_t configured = s->p.expected / 2 + 1;
 
-	return told < configured ? told : configured;
+	return told && told < configured ? told : configured;
 }
 
 /* Has corosync said how it counts? Until then what my slot names stands for that. */

@@ -124,6 +124,9 @@ TEST(start_names_the_quorum_in_its_slot_until_corosync_does, fresh_without_coros
 CASE(smaller_quorum_is_named_without_corosync_too, fresh_without_corosync, own()->has_ext = true, own()->ext.quorum = 3,
      cycle(), m.s.p.expected = 3, cycle(), is(written()->ext.quorum, 2))
 
+CASE(quorum_of_the_files_is_named_on_a_new_disk_without_corosync, fresh_without_corosync, m.s.p.expected = 3, cycle(),
+     is(written()->ext.quorum, 2))
+
 /* Node 1 has never beaten there. */
 CASE(torn_read_gives_a_new_disk_no_votes, fresh, m.s.lun_in_use = false, peer(1)->incarnation = 0,
      peers_are(qd_bit(3), QD_STATE_RUN), peer(3)->has_ext = false, cycle(), peer(3)->has_ext = true, cycles(3),
