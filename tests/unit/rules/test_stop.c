@@ -154,3 +154,17 @@ TEST(stop_of_a_master_names_nobody_outside_its_mask, master)
 }
 
 CASE(stop_of_a_follower_names_nobody, follower, event(QD_EV_STOP, 50), cycles(4), is(own()->ext.successor, 0))
+
+/* The quorum disk is given up while this master waits for its successor. */
+TEST(stop_names_a_quorum_that_has_become_smaller_since_its_last_block, master)
+{
+	event(QD_EV_STOP, 50);
+	while (!qd_has_left(&m.s))
+		cycle();
+	assert_int_equal(own()->ext.quorum, 3);
+	m.s.p.expected = 3;
+	while (m.exit == -1)
+		cycle();
+	assert_int_equal(own()->ext.quorum, 2);
+	assert_true(own()->ext.flags & QD_EXT_LEAVING);
+}
