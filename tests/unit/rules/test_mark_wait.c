@@ -94,3 +94,8 @@ CASE(wait_for_a_torn_block_yes, follower, peer(3)->has_ext = false, assert_true(
 CASE(wait_for_a_torn_eviction_yes, follower, peer_votes(3, 4), cycle(), evict(3, 1, 0),
      peer(3)->has_ext = false, assert_true(waits_for_3()))
 CASE(wait_for_a_legacy_node_no, follower, peer_is_legacy(3), assert_false(waits_for_3()))
+
+/* Its token is longer, and its daemon waits for corosync, which still shows the old view. */
+CASE(wait_after_a_start_is_as_long_as_a_node_without_a_daemon_may_count, follower, peer(3)->state = QD_STATE_NONE,
+     peer(3)->ext.counted_ms = (uint32_t)qd_law_counted_ms(&m.s.p) + 5000, cycles(2),
+     assert_true(qd_forget_ms(&m.s) >= Z + 5000))
