@@ -1,5 +1,5 @@
-/* What goes on around the tasks in a run of the kind "habits": other programs write into corosync's map, and
- * a file server is away. task.c has the administrator's own habits. */
+/* What goes on around the tasks in a run of the kind "habits": other programs write into corosync's map, a
+ * file server is away, a daemon is restarted where a reload would do. task.c has how the files are edited. */
 #include <errno.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -77,7 +77,22 @@ void log_line_of_child(int priority, const char *format, ...)
 	(void)priority, (void)format;
 }
 
+/* ---- A restart where a reload would do ---- */
+
+static void restarts(struct sim_world *w, struct sim_node *n)
+{
+	sim_daemon_stop(w, n);
+	sim_push(w, w->now + 5000000, SIM_EV_DAEMON, n->index, 0, n->power);
+}
+
+static void restarts_later(struct sim_world *w, struct sim_node *n, const struct sim_event *event)
+{
+	(void)event;
+	restarts(w, n);
+}
+
 const struct sim_fault_row sim_habits[SIM_F_COUNT] = {
 	[SIM_F_FOREIGN_KEY] = { "foreign key", foreign_key, NULL },
 	[SIM_F_FILES_AWAY] = { "file server away", files_away, NULL },
+	[SIM_F_NO_RELOAD] = { "restart for a reload", restarts, restarts_later },
 };

@@ -156,12 +156,10 @@ static void node_loads(struct sim_world *w, struct sim_node *n)
 		corosync_loads(w, n);
 	file_write(&w->conf, &n->file);
 	n->has_news = true;
-	if (w->now < w->heal_at && habit(w, &w->rng, 250)) {	/* he restarts where a reload would do */
-		sim_daemon_stop(w, n);
-		sim_push(w, w->now + 5000000, SIM_EV_DAEMON, n->index, 0, n->power);
-	} else if (!w->conf.one_file) {
+	if (w->now < w->heal_at && habit(w, &w->rng, 250))
+		sim_fault_later(w, n, SIM_F_NO_RELOAD, sim_dice(w, 10000, 50000));	/* the next command of a script */
+	else if (!w->conf.one_file)
 		sim_reload(n);
-	}
 	if (ours_first)
 		corosync_loads(w, n);
 	if (!n->running)
