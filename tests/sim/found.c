@@ -297,12 +297,12 @@ STORY(node_that_boots_into_a_ring_change_keeps_its_corosync)
 /* Of three nodes one is off. Another one boots again within corosync's token, where the network does
  * not reach it, and the master's path hangs: the master's corosync still shows a view with the
  * earlier life of that node. S1 is watched by the checker. */
-STORY(node_that_others_may_count_as_before_its_start_has_no_vote_alone)
+static void boots_beside_a_hanging_master(struct sim_world *w, struct sim_setup s, uint64_t hangs_us)
 {
 	for (uint64_t hang_ms = 1000; hang_ms <= 3000; hang_ms += 250) {
 		uint64_t begin;
 
-		sim_stage(w, sim_stage_default_times(3));
+		sim_stage(w, s);
 		sim_power_off(w, &w->node[1], "is off");
 		sim_stage_pass(w, 200000);
 		sim_power_off(w, &w->node[2], "reboots");
@@ -310,11 +310,20 @@ STORY(node_that_others_may_count_as_before_its_start_has_no_vote_alone)
 		begin = w->now;
 		sim_push(w, begin + 700000, SIM_EV_BOOT, 2, 0, w->node[2].power);
 		sim_run(w, begin + 1000 * hang_ms);
-		w->node[0].hang_until = w->now + 4500000;
+		w->node[0].hang_until = w->now + hangs_us;
 		sim_run(w, begin + 30000000);
 		EXPECT(!w->check.failed, w->check.text);
 		EXPECT(sim_all_quorate(w, 1) || sim_all_quorate(w, 4), "neither of them goes on");
 	}
+}
+
+STORY(node_that_others_may_count_as_before_its_start_has_no_vote_alone)
+{
+	struct sim_setup s = sim_stage_default_times(3);
+
+	boots_beside_a_hanging_master(w, s, 4500000);
+	s.consensus_ms = 9000;	/* the old view outlasts the K*I for which a master is waited for anyway */
+	boots_beside_a_hanging_master(w, s, 9000000);
 }
 
 /* The network is split, and the master is restarted. The other node wins the election, and the write that says
