@@ -6,7 +6,8 @@
  * qdisk-rules(7), "Nodes that count otherwise". */
 #include "rules.h"
 
-/* The smallest number that my corosync may go by: it may have been told another one; 0: I know of none. */
+/* The smallest number that my corosync may go by: it may have been told another one. `told` is 0 if none
+ * is known. */
 static uint32_t own_quorum(const struct qd_state *s, uint32_t told)
 {
 	uint32_t configured = s->p.expected / 2 + 1;
@@ -20,9 +21,14 @@ static bool is_known(const struct qd_state *s)
 	return s->cs.connected && s->cs.quorum;
 }
 
+bool count_shrunk(const struct qd_state *s)
+{
+	return count_show(s) < s->own.shown_quorum;
+}
+
 bool count_unshown(const struct qd_state *s)
 {
-	return is_known(s) && count_show(s) < s->own.shown_quorum;
+	return is_known(s) && count_shrunk(s);
 }
 
 uint32_t count_quorum(const struct qd_state *s)

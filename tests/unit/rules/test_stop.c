@@ -168,3 +168,18 @@ TEST(stop_names_a_quorum_that_has_become_smaller_since_its_last_block, master)
 	assert_int_equal(own()->ext.quorum, 2);
 	assert_true(own()->ext.flags & QD_EXT_LEAVING);
 }
+
+/* Others have read that it disarms. */
+TEST(stop_has_left_though_the_block_with_the_smaller_quorum_fails, master)
+{
+	event(QD_EV_STOP, 50);
+	while (!qd_has_left(&m.s))
+		cycle();
+	m.s.p.expected = 3;
+	while (m.exit == -1) {
+		look();
+		write_fails(10);
+	}
+	assert_int_equal(m.exit, 0);
+	assert_true(qd_may_disarm(&m.s));
+}
