@@ -36,7 +36,7 @@ static void cycle_times(const struct times *t, struct qd_engine *e)
 
 	past(t, &e->cycle_start_ms, idle ? t->step_ms : most);
 	past(t, &s->cycle.start_ms, most);
-	if (e->phase != QD_PHASE_WRITING)
+	if (e->phase != QD_PHASE_WRITING && !s->elect.bid_held)	/* that one looks again when its wait is over */
 		s->cycle.start_ms = 0;
 	/* A life without a beat counts its silence from its beginning. */
 	past(t, &s->life.start_ms, outlived || idle ? dead : most + XP_INTERVAL);
