@@ -326,6 +326,12 @@ STORY(node_that_others_may_count_as_before_its_start_has_no_vote_alone)
 	boots_beside_a_hanging_master(w, s, 9000000);
 }
 
+/* Is the read out after which its bid is won? */
+static bool reads_to_win(const struct sim_world *w, const struct sim_node *n)
+{
+	return n->read_out && n->d.engine.state.elect.bid_ticks + 1 == w->setup.t.master_wait;
+}
+
 /* The network is split, and the master is restarted. The other node wins the election, and the write that says
  * so hangs. The daemon that starts sees a bid that does not beat. S1 and S2 are watched by the checker. */
 STORY(bidder_whose_write_hangs_is_not_master_beside_a_node_that_starts)
@@ -339,8 +345,9 @@ STORY(bidder_whose_write_hangs_is_not_master_beside_a_node_that_starts)
 		sim_stage_networks(w, "ab");
 		sim_stage_pass(w, 100000);
 		sim_daemon_stop(w, &w->node[0]);
-		while (!(winner->read_out && winner->d.engine.state.elect.bid_ticks + 1 == w->setup.t.master_wait))
+		for (uint64_t end = w->now + sim_cycles(w, 20); w->now < end && !w->check.failed && !reads_to_win(w, winner);)
 			sim_run(w, w->now + 50);
+		EXPECT(reads_to_win(w, winner), "it does not bid");
 		winner->slow_per_mille = 1000;
 		winner->slow_us = 6000000;
 		sim_stage_pass(w, 100);

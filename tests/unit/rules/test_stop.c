@@ -156,30 +156,36 @@ TEST(stop_of_a_master_names_nobody_outside_its_mask, master)
 CASE(stop_of_a_follower_names_nobody, follower, event(QD_EV_STOP, 50), cycles(4), is(own()->ext.successor, 0))
 
 /* The quorum disk is given up while this master waits for its successor. */
-TEST(stop_names_a_quorum_that_has_become_smaller_since_its_last_block, master)
+static void quorum_shrinks_after_the_leaving_block(void)
 {
+	master();
 	event(QD_EV_STOP, 50);
-	while (!qd_has_left(&m.s))
+	for (unsigned i = 0; i < K && !qd_has_left(&m.s); i++)
 		cycle();
+	assert_true(qd_has_left(&m.s));
+	assert_int_equal(m.exit, -1);
 	assert_int_equal(own()->ext.quorum, 3);
 	m.s.p.expected = 3;
-	while (m.exit == -1)
+}
+
+TEST(stop_names_a_quorum_that_has_become_smaller_since_its_last_block, quorum_shrinks_after_the_leaving_block)
+{
+	for (unsigned i = 0; i < K && m.exit == -1; i++)
 		cycle();
+	assert_int_equal(m.exit, 0);
 	assert_int_equal(own()->ext.quorum, 2);
 	assert_true(own()->ext.flags & QD_EXT_LEAVING);
 }
 
-/* Others have read that it disarms. */
-TEST(stop_has_left_though_the_block_with_the_smaller_quorum_fails, master)
+/* Others have read that it disarms its watchdog. */
+TEST(stop_has_left_though_the_block_with_the_smaller_quorum_fails, quorum_shrinks_after_the_leaving_block)
 {
-	event(QD_EV_STOP, 50);
-	while (!qd_has_left(&m.s))
-		cycle();
-	m.s.p.expected = 3;
-	while (m.exit == -1) {
+	for (unsigned i = 0; i < 5000 / I && m.exit == -1; i++) {
 		look();
 		write_fails(10);
 	}
+	assert_int_equal(written()->ext.quorum, 2);
+	assert_true(count_shrunk(&m.s));
 	assert_int_equal(m.exit, 0);
 	assert_true(qd_may_disarm(&m.s));
 }
