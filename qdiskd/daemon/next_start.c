@@ -75,7 +75,7 @@ static void would_be_refused(struct daemon *d, const char *why, uint64_t now_ms)
 	n->refused = true;
 }
 
-/* Has it looked for a restart that is wanted, or by the clock? */
+/* The installed program has answered: for a restart that is wanted, or for the periodic look. */
 static void on_looked(void *arg, const struct runner_result *r)
 {
 	struct daemon *d = arg;

@@ -23,7 +23,7 @@ const char *pending_needed(const struct daemon *d, const struct qd_config *next)
 	return strcmp(d->config.watchdog, next->watchdog) != 0 ? "watchdog" : NULL;
 }
 
-/* The same for two configurations that need the same restart. Their texts are filled up with 0. */
+/* The same for two configurations that need the same restart. Each text is padded with zeros. */
 static uint32_t want_of(const struct qd_config *c)
 {
 	const uint32_t disk = qd_crc(qd_crc(0, c->label, sizeof(c->label)), c->device, sizeof(c->device));
