@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
@@ -95,4 +96,58 @@ int pacemaker_device_failed(const char *xml, size_t size, const char *id)
 		active |= clusterconf_is(resource, "active", "true");
 	}
 	return !active && has_failed_operation(section(root, "failures"), id);
+}
+
+/* Return the bit of a <node>, or 0 if it is not a corosync node. The ID of a remote node is a name. */
+static qd_mask node_bit(const struct clusterconf_element *node)
+{
+	const char *text = clusterconf_get(node, "id");
+	char *end;
+	unsigned long id = text ? strtoul(text, &end, 10) : 0;
+
+	return id && !*end && id <= QD_NODE_MAX ? qd_bit((uint32_t)id) : 0;
+}
+
+static bool is_service(const struct clusterconf_element *resource)
+{
+	const char *agent = clusterconf_get(resource, "resource_agent");
+
+	if (!agent || strncmp(agent, "stonith:", strlen("stonith:")) == 0)
+		return false;
+	if (!clusterconf_is(resource, "active", "true") ||
+	    clusterconf_is(resource, "failed", "true"))
+		return false;
+	if (clusterconf_is(resource, "role", "Promoted") ||
+	    clusterconf_is(resource, "role", "Master"))
+		return true;
+	for (const struct clusterconf_element *e = resource->parent; e; e = e->parent) {
+		if (strcmp(e->name, "clone") == 0)
+			return false;
+	}
+	return true;
+}
+
+int pacemaker_nodes_read(const char *xml, size_t size, struct pacemaker_nodes *ret)
+{
+	const struct clusterconf_element *root = parse(xml, size);
+	const struct clusterconf_element *nodes = section(root, "nodes");
+	const struct clusterconf_element *resources = section(root, "resources");
+
+	*ret = (struct pacemaker_nodes){ .online = 0 };
+	if (!nodes)
+		return -EBADMSG;
+	for_each_child (node, nodes, "node") {
+		if (clusterconf_is(node, "online", "true"))
+			ret->online |= node_bit(node);
+		if (clusterconf_is(node, "standby", "true") ||
+		    clusterconf_is(node, "shutdown", "true"))
+			ret->standby |= node_bit(node);
+		if (clusterconf_is(node, "unclean", "true"))
+			ret->unclean |= node_bit(node);
+	}
+	for_each_below (resource, resources, "resource") {
+		for_each_child (node, resource, "node")
+			ret->serving |= is_service(resource) ? node_bit(node) : 0;
+	}
+	return 0;
 }

@@ -7,6 +7,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "qd_format.h"
+
 /* What Pacemaker's fencing history contains for one node. Unfencing is ignored. */
 struct pacemaker_history {
 	bool pending;	/* a fencing operation is in progress */
@@ -37,5 +39,24 @@ struct pacemaker_history pacemaker_history_read(const char *xml, size_t size, ui
  *         0 if not; -EBADMSG if the output cannot be parsed
  */
 int pacemaker_device_failed(const char *xml, size_t size, const char *id);
+
+/* The state of the cluster nodes in Pacemaker. Each mask holds corosync node IDs. */
+struct pacemaker_nodes {
+	qd_mask online;	 /* Pacemaker runs on the node, and the node has joined */
+	qd_mask standby; /* the node is in standby or is shutting down, so it accepts no service */
+	qd_mask unclean; /* Pacemaker is waiting for the node to be fenced */
+	qd_mask serving; /* the node runs a service that would have to move if the node failed */
+};
+
+/**
+ * Read the state of the nodes from the output of "crm_mon --output-as=xml".
+ *
+ * Fence devices are not services. An instance of a clone counts only if it is promoted, because the
+ * other nodes normally run instances of their own. Remote and guest nodes are ignored.
+ *
+ * @param xml, size  the output, which need not be NUL-terminated
+ * @return 0, or -EBADMSG if the output cannot be parsed
+ */
+int pacemaker_nodes_read(const char *xml, size_t size, struct pacemaker_nodes *ret);
 
 #endif

@@ -52,3 +52,39 @@ TEST(device_has_failed_only_if_pacemaker_records_a_failure_of_it)
 	is(f1_failed(MONITOR("<group id='g'><resource id='f1' active='true' failed='true'/></group>", "")), 1);
 	is(f1_failed("crm_mon: not connected"), -EBADMSG);
 }
+
+#define CLUSTER(nodes, resources) \
+	"<pacemaker-result><nodes>" nodes "</nodes><resources>" resources "</resources></pacemaker-result>"
+#define RUNS(agent, role, id) \
+	"<resource resource_agent='" agent "' role='" role "' active='true'><node id='" id "'/></resource>"
+
+static struct pacemaker_nodes nodes_of(const char *xml)
+{
+	struct pacemaker_nodes nodes;
+
+	is(pacemaker_nodes_read(xml, strlen(xml), &nodes), 0);
+	return nodes;
+}
+
+TEST(node_states_are_read_and_remote_nodes_are_ignored)
+{
+	struct pacemaker_nodes nodes = nodes_of(CLUSTER("<node id='1' online='true' standby='false'/>"
+							"<node id='2' online='true' standby='true'/>"
+							"<node id='3' online='false' unclean='true'/>"
+							"<node id='4th' online='true'/>", ""));
+
+	is(nodes.online, qd_bit(1) | qd_bit(2));
+	is(nodes.standby, qd_bit(2));
+	is(nodes.unclean, qd_bit(3));
+	is(pacemaker_nodes_read("not connected", 13, &nodes), -EBADMSG);
+}
+
+TEST(fence_devices_and_unpromoted_clone_instances_are_not_services)
+{
+	is(nodes_of(CLUSTER("", RUNS("stonith:fence_ipmilan", "Started", "1")
+				"<group>" RUNS("systemd:httpd", "Started", "2") "</group>")).serving, qd_bit(2));
+	is(nodes_of(CLUSTER("", "<clone>" RUNS("ocf:linbit:drbd", "Promoted", "1")
+				RUNS("ocf:linbit:drbd", "Unpromoted", "2") "</clone>")).serving, qd_bit(1));
+	is(nodes_of(CLUSTER("", "<clone><group>" RUNS("ocf:pacemaker:controld", "Started", "1")
+				"</group></clone>")).serving, 0);
+}
