@@ -34,10 +34,12 @@ CASE(master_wins_for_two_nodes_by_itself, two, assert_accepted(), assert_true(pa
 CASE(master_wins_not_by_itself_with_votes_given, two, config.votes = 1, assert_accepted(),
      assert_false(params.master_wins))
 
-TEST(master_wins_by_itself_without_cluster_conf, two)
+TEST(master_wins_applies_without_cluster_conf_only_if_it_is_set, two)
 {
 	config.corosync_conf_only = true;
-	config.votes = 1;	/* corosync.conf always has them */
+	assert_accepted();
+	assert_false(params.master_wins);
+	config.master_wins = 1;
 	assert_accepted();
 	assert_true(params.master_wins);
 }
