@@ -99,6 +99,22 @@ static bool is(const char *text, const char *word)
 	return strcmp(text, word) == 0;
 }
 
+/* Ask as ask() does, but first learn which incarnation is meant. If that request gets no answer, no
+ * second one is sent, so that a hung daemon delays the fencing only once. */
+static const char *ask_with_incarnation(struct parameters *p, const char *word, const char *node,
+					const char **ret_why)
+{
+	if (!p->incarnation) {
+		const char *said = ask(p, "fence-incarnation", node, ret_why);
+
+		if (is(said, "absent"))
+			return said;
+		if (is(said, "ok"))
+			p->incarnation = strtoull(*ret_why, NULL, 10);
+	}
+	return ask(p, word, node, ret_why);
+}
+
 static void note_print(void *arg, enum fence_note kind, const char *text)
 {
 	(void)kind;
@@ -118,15 +134,13 @@ static int fence_here(struct parameters *p)
 	return DONE;
 }
 
-/* Return true if qdiskd has not answered for longer than it needs for a restart. `*since_ms` is when
- * it first failed to answer, or 0. */
-static bool daemon_is_gone(const char *said, uint64_t *since_ms)
+/* Return true if qdiskd has not answered for longer than it needs for a restart. `*answered_ms` is
+ * when it last answered, or when the first request was sent. */
+static bool daemon_is_gone(const char *said, uint64_t *answered_ms)
 {
 	if (!is(said, "absent"))
-		*since_ms = 0;
-	else if (*since_ms == 0)
-		*since_ms = clock_now_ms();
-	return *since_ms != 0 && clock_now_ms() - *since_ms >= SOON_MS;
+		*answered_ms = clock_now_ms();
+	return clock_now_ms() - *answered_ms >= SOON_MS;
 }
 
 /* Wait until the node is fenced, or until an attempt that was joined or requested has failed. If
@@ -138,29 +152,28 @@ static int fence(struct parameters *p)
 	const bool poison_pill = is(p->method, "lun");
 	const char *begin = poison_pill ? "fence-lun" : "fence";
 	const uint64_t limit_ms = 1000u * (uint64_t)(p->timeout_s ? p->timeout_s : TIMEOUT_S);
-	uint64_t end_ms = clock_now_ms() + limit_ms, absent_since_ms = 0;
+	uint64_t end_ms = clock_now_ms() + limit_ms, answered_ms = clock_now_ms();
 	bool joined = false;
 
 	for (;;) {
 		const char *why, *said;
 
-		if (!joined && !p->incarnation)
-			p->incarnation = fence_client_incarnation(p->socket, p->plug);
-		said = ask(p, joined ? "fence-wait" : begin, p->plug, &why);
+		said = joined ? ask(p, "fence-wait", p->plug, &why)
+			      : ask_with_incarnation(p, begin, p->plug, &why);
 		if (is(said, "done"))
 			return DONE;
 		if (is(said, "refused"))
 			return fail(p->plug, why);
 		if (joined && is(said, "may"))
 			return fail(p->plug, "its fencing has failed, see the log of qdiskd");
-		if (!poison_pill && (is(said, "yours") || daemon_is_gone(said, &absent_since_ms))) {
+		if (!poison_pill && (is(said, "yours") || daemon_is_gone(said, &answered_ms))) {
 			int rc = fence_here(p);
 
 			if (rc >= 0)
 				return rc;
 			if (is(said, "yours"))
 				return fail(p->plug, why);
-			absent_since_ms = 0;
+			answered_ms = clock_now_ms();
 		}
 		joined = is(said, "runs") || is(said, "may");
 		if (joined && !p->timeout_s)
@@ -243,9 +256,7 @@ static int delegate_fence(struct fence_session *s, struct parameters *p, const c
 	const char *why, *said;
 
 	for (;;) {
-		if (!p->incarnation)
-			p->incarnation = fence_client_incarnation(p->socket, p->nodename);
-		said = ask(p, "fence-join", p->nodename, &why);
+		said = ask_with_incarnation(p, "fence-join", p->nodename, &why);
 		if (clock_now_ms() - begun_ms >= patience_ms(s, said))
 			break;
 		clock_pause(PAUSE_MS);
