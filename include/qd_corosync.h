@@ -50,6 +50,7 @@ struct qd_corosync {
 				 * they miss a beat of somebody */
 	qd_mask other_lun;	/* members or lost nodes whose last echo has another quorum disk */
 	uint64_t carried_ms;	/* when a message of mine was sent that came back in `ring`; or 0 */
+	uint64_t test_sent_ms;	/* when a test message was sent that has not returned yet; or 0 */
 	uint64_t vouched_ms;	/* another node has vouched for me after this time; 0 none */
 	qd_mask promised;	/* members that say that they are bound to me: qdiskd/rules/outage.c */
 	uint64_t promised_ms;	/* each of them has said so after this time */

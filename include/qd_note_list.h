@@ -3,7 +3,7 @@
  *
  * NOTE(id, level in the log, event, line): the event is one of qdiskd(8), "Events"; NULL: it is none.
  * Messages that administrators of cman grep for keep cman's words. Placeholders: %N node, %A %B the
- * note's numbers, %D read or write by the third, %L score as got/max/needed.
+ * note's numbers, %D read or write by the third, %L score as got/max/needed, %C criterion.
  * WHY(id, text): the reason of a vote. */
 
 #ifdef NOTE
@@ -14,6 +14,12 @@ NOTE(SCORE_OK, NOTICE, NULL, "Score sufficient for master operation (%L); upgrad
 NOTE(SCORE_SHORT, NOTICE, NULL, "Score insufficient for master operation (%L); downgrading")
 NOTE(UNFIT, WARNING, NULL, "Score insufficient (%L), but no other node has a better one: going on")
 NOTE(OUTRANKED, NOTICE, NULL, "the other partition can be quorate, this one cannot: giving way")
+NOTE(PROBING, NOTICE, NULL,
+     "corosync traffic has stalled while all nodes write heartbeats: probing the network and the "
+     "fence device of node %N")
+/* a = enum qd_criterion, whose description is %C */
+NOTE(BETTER_PARTITION, WARNING, NULL,
+     "stepping down as master in favor of node %N, whose partition %C")
 NOTE(NODE_UP, INFO, "node-back", "Node %N is UP")
 NOTE(NODE_OLDER, WARNING, NULL,
      "node %N runs an older version of qdiskd, which has a node fenced that is silent on "
@@ -143,6 +149,7 @@ WHY(NOT_IN_MASK, "the master does not count this node in")
 WHY(OTHER_RING, "the master is in another partition")
 WHY(MASTER_WINS, "only the master votes (master_wins)")
 WHY(ACK_OTHER_PARTITION, "a node of another partition bids for master")
+WHY(BETTER_PARTITION, "another partition is better placed to run the services")
 WHY(FOREIGN, "somebody else writes this node's block")
 WHY(COUNTED_ELSEWHERE, "nodes with another configuration are quorate without the quorum disk")
 WHY(WITHHELD, "quorum.device.timeout in corosync.conf is too long for a vote")

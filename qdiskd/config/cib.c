@@ -180,11 +180,21 @@ static bool read_node(struct cib *c, const struct clusterconf_element *e)
 	return level_next(c, &index) ? read_levels(c) : read_devices(c);
 }
 
+/* Return true if the property is a duration other than zero. */
+static bool duration_is_set(const struct cib *c, const char *name)
+{
+	const char *value = cib_property(c, name);
+
+	return value && strpbrk(value, "123456789") != NULL;
+}
+
 static void read_properties(const struct cib *c, struct qd_cib *ret)
 {
 	ret->fencing_disabled = cib_property_may_be(c, CIB_FENCING_ENABLED, CIB_FALSE);
 	ret->quorum_ignored = cib_property_may_be(c, "no-quorum-policy", "ignore");
 	ret->have_watchdog = cib_property_may_be(c, "have-watchdog", CIB_TRUE);
+	ret->favors_services = duration_is_set(c, "priority-fencing-delay") ||
+			       duration_is_set(c, "qdisk-saved-priority-fencing-delay");
 	cib_timeouts_read(c, ret);
 }
 
@@ -205,6 +215,11 @@ bool clusterconf_cib(struct clusterconf *cc, const struct clusterconf_element *r
 	while (cib_device_next(&c, &d)) {
 		if (!cib_device_record(&c, &d))
 			return false;
+	}
+	for (uint32_t i = 0; i < cc->config->node_count; i++) {
+		c.node = &cc->config->node[i];
+		if (c.node->method_count == 0)
+			cib_probed_device_choose(&c);
 	}
 	return true;
 }

@@ -81,4 +81,7 @@ const char *cib_device_refuse(const struct cib *c, const struct cib_device *d);
  * is refused. */
 bool cib_device_add(const struct cib *c, const struct cib_device *d);
 
+/* Set the node's probed_device. Call this last, because it uses what is left of the text pool. */
+void cib_probed_device_choose(const struct cib *c);
+
 #endif

@@ -506,24 +506,64 @@ static bool add_parameters(const struct cib *c, const struct clusterconf_element
 	return true;
 }
 
-/* An agent keeps the last of two lines with one key. */
+/* Store the agent and the parameters that Pacemaker would give it. An agent keeps the last of two
+ * lines with one key. */
+static bool device_store(const struct cib *c, const struct cib_device *d, const char *agent,
+			 struct qd_fence_device *ret)
+{
+	struct clusterconf_args args = { .used = 0 };
+
+	return add_plug(c, d, &args) &&
+	       clusterconf_args_add(c->cc, d->primitive, &args, "action", action_of(c, d)) &&
+	       clusterconf_args_add(c->cc, d->primitive, &args, "nodename", c->node->name) &&
+	       add_parameters(c, d->template, &args) && add_parameters(c, d->primitive, &args) &&
+	       clusterconf_keep(c->cc, d->primitive, cib_device_id(d), &ret->name) &&
+	       clusterconf_keep(c->cc, d->primitive, agent, &ret->agent) &&
+	       clusterconf_keep(c->cc, d->primitive, args.text, &ret->args);
+}
+
 bool cib_device_add(const struct cib *c, const struct cib_device *d)
 {
 	struct qd_fence_method *m = &c->node->method[c->node->method_count];
-	struct clusterconf_args args = { .used = 0 };
 
 	if (c->node->method_count == QD_METHODS_MAX)
 		return true;
-	if (!add_plug(c, d, &args) ||
-	    !clusterconf_args_add(c->cc, d->primitive, &args, "action", action_of(c, d)) ||
-	    !clusterconf_args_add(c->cc, d->primitive, &args, "nodename", c->node->name) ||
-	    !add_parameters(c, d->template, &args) || !add_parameters(c, d->primitive, &args) ||
-	    !clusterconf_keep(c->cc, d->primitive, cib_device_id(d), &m->name) ||
-	    !clusterconf_keep(c->cc, d->primitive, cib_device_agent(d), &m->device[0].agent) ||
-	    !clusterconf_keep(c->cc, d->primitive, args.text, &m->device[0].args))
+	if (!device_store(c, d, cib_device_agent(d), &m->device[0]))
 		return false;
-	m->device[0].name = m->name;
+	m->name = m->device[0].name;
 	m->device_count = 1;
 	c->node->method_count++;
 	return true;
+}
+
+/* If only the agent knows which nodes it fences, the probe simply asks it for this node. */
+static bool may_probe(const struct cib *c, const struct cib_device *d, const char *agent)
+{
+	if (!agent || !is_agent(agent) || cib_device_fences(d, c->node->name) == CIB_FENCES_NOT)
+		return false;
+	if (qd_text_is_one_of(agent, strlen(agent), "fence_kdump fence_heuristics_ping"))
+		return false; /* these control no device */
+	return !parameters_need_evaluation(d) && !inherits_parameters(c, d) &&
+	       is_word(cib_device_id(d)) && is_in_lines(d->primitive) && is_in_lines(d->template) &&
+	       action_of(c, d);
+}
+
+void cib_probed_device_choose(const struct cib *c)
+{
+	char error[CONFIG_ERROR_LEN];
+	struct clusterconf quiet = *c->cc;
+	const struct cib trial = { .cc = &quiet, .top = c->top, .node = c->node };
+	struct cib_device d = { .primitive = NULL };
+
+	/* A device that is too large to be stored is no reason to reject the CIB. */
+	quiet.error = error;
+	quiet.error_size = sizeof(error);
+	while (!c->node->probed_device.agent && cib_device_next(c, &d)) {
+		const char *agent = cib_device_agent(&d) ? cib_device_agent(&d)
+							 : clusterconf_get(kind_of(&d), "type");
+		struct qd_fence_device device;
+
+		if (may_probe(c, &d, agent) && device_store(&trial, &d, agent, &device))
+			c->node->probed_device = device;
+	}
 }

@@ -53,9 +53,10 @@ struct pacemaker_history pacemaker_history_read(const char *xml, size_t size, ui
 		if (clusterconf_is(event, "action", "on"))
 			continue;
 		history.pending |= clusterconf_is(event, "status", "pending");
-		if (!clusterconf_is(event, "status", "success"))
-			continue;
 		if (completed_s == 0 || completed_s < since_s || completed_s > now_s)
+			continue;
+		history.failures += clusterconf_is(event, "status", "failed");
+		if (!clusterconf_is(event, "status", "success"))
 			continue;
 		history.fenced = true;
 		history.confirmed |= clusterconf_is(event, "delegate", "a human");

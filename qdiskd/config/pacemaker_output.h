@@ -14,6 +14,7 @@ struct pacemaker_history {
 	bool pending;	/* a fencing operation is in progress */
 	bool fenced;	/* a fencing operation succeeded within the period */
 	bool confirmed; /* that success was an administrator's manual confirmation */
+	uint32_t failures; /* the fencing operations that failed within the period */
 };
 
 /**

@@ -1,7 +1,9 @@
-/* End the corosync of another node, through cfg. The connection is opened only
- * when it is needed, since it would cost memory all the time. */
+/* Requests to corosync's cfg service. The connection is opened only when it is needed, because it
+ * would otherwise use memory all the time. */
 #include <corosync/cfg.h>
 #include <corosync/corotypes.h>
+#include <errno.h>
+#include <string.h>
 
 #include "inner.h"
 
@@ -25,4 +27,24 @@ void cs_kill_nodes(struct cs *cs, qd_mask nodes, const char *reason)
 	}
 	(void)CS_CALL(&cs->call, corosync_cfg_finalize(handle)); /* the handle is gone, whatever it
 								  * returns */
+}
+
+int cs_link_addresses(uint32_t node_id, struct sockaddr_storage ret_address[CS_LINKS_MAX])
+{
+	corosync_cfg_node_address_t found[CS_LINKS_MAX];
+	corosync_cfg_handle_t handle;
+	int count = 0;
+	cs_error_t rc = corosync_cfg_initialize(&handle, NULL);
+
+	if (rc != CS_OK)
+		return -ENOTCONN;
+	rc = corosync_cfg_get_node_addrs(handle, node_id, CS_LINKS_MAX, &count, found);
+	(void)corosync_cfg_finalize(handle);
+	if (rc != CS_OK || count > CS_LINKS_MAX)
+		return -ENOTCONN;
+	for (int i = 0; i < count; i++) {
+		memset(&ret_address[i], 0, sizeof(ret_address[i]));
+		memcpy(&ret_address[i], found[i].address, sizeof(found[i].address));
+	}
+	return count;
 }

@@ -15,6 +15,10 @@
 #define GROUP "qdiskd"
 #define ECHO_MAGIC 0x71646563u	/* "qdec" */
 #define VALUES_MAGIC 0x71647661u  /* "qdva" */
+#define TEST_MAGIC   0x71647473u  /* "qdts": the whole of a test message */
+
+/* A test message is sent when none has been delivered for this fraction of the token timeout. */
+#define TEST_TOKEN_FRACTION 8u
 
 struct echo_message {
 	uint32_t magic, zero;
@@ -56,6 +60,22 @@ static void values_heard(struct cs *cs, uint32_t node_id, const struct cs_values
 	(void)pthread_mutex_unlock(&cs->lock);
 }
 
+static bool is_test_message(const void *bytes, size_t size)
+{
+	const uint32_t magic = TEST_MAGIC;
+
+	return size == sizeof(magic) && memcmp(bytes, &magic, size) == 0;
+}
+
+/* Any node's test message shows that traffic flows, so a large cluster sends no more of them than a
+ * small one. During a stall none is delivered, and every node soon sends its own. */
+static void test_delivered(struct cs *cs, uint32_t node_id)
+{
+	cs->test_delivered_ms = clock_now_ms();
+	if (node_id == cs->facts_new.node_id)
+		cs->now.test_sent_ms = 0;
+}
+
 static void on_message(cpg_handle_t handle, const struct cpg_name *group, uint32_t node_id, uint32_t pid,
 		       void *bytes, size_t size)
 {
@@ -72,7 +92,9 @@ static void on_message(cpg_handle_t handle, const struct cpg_name *group, uint32
 		memcpy(&echo, bytes, sizeof(echo));
 	if (size == sizeof(told))
 		memcpy(&told, bytes, sizeof(told));
-	if (told.magic == VALUES_MAGIC)
+	if (is_test_message(bytes, size))
+		test_delivered(cs, node_id);
+	else if (told.magic == VALUES_MAGIC)
 		values_heard(cs, node_id, &told.values);
 	else if (echo.magic != ECHO_MAGIC)
 		(void)ring_words_take(&cs->ring_words, node_id, bytes, size, clock_now_ms());
@@ -216,4 +238,17 @@ void cs_cpg_values(struct cs *cs, const struct cs_values *values)
 	struct values_message told = { .magic = VALUES_MAGIC, .values = *values };
 
 	(void)message_send(cs, &told, sizeof(told)); /* else it is told again */
+}
+
+void cs_cpg_test(struct cs *cs)
+{
+	const uint64_t now_ms = clock_now_ms();
+	const bool has_peers = (cs->now.members & (cs->now.members - 1)) != 0;
+	uint32_t magic = TEST_MAGIC;
+
+	if (!has_peers || !cs->cpg_joined || cs->now.test_sent_ms ||
+	    now_ms - cs->test_delivered_ms < cs->facts_new.token_ms / TEST_TOKEN_FRACTION)
+		return;
+	if (message_send(cs, &magic, sizeof(magic)))
+		cs->now.test_sent_ms = now_ms;
 }

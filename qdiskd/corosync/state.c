@@ -26,6 +26,8 @@ qd_mask cs_mask(const uint32_t *ids, uint32_t count, uint32_t *ret_dropped)
 
 void cs_state_ring(struct qd_corosync *s, struct qd_ring ring, const uint32_t *ids, uint32_t count)
 {
+	if (!qd_ring_equal(s->ring, ring))
+		s->test_sent_ms = 0; /* the stall has ended with the old membership */
 	s->ring = ring;
 	s->members = cs_mask(ids, count, &s->members_dropped);
 	s->in_sync = s->ring.seq != s->view_seq;

@@ -236,6 +236,8 @@ static void cs_work(struct cs *cs, struct cs_mail *mail)
 		cs_cpg_word(cs);
 	if (cs->votequorum && !cs->lost && mail->values.value[0] && !cs->now.in_sync)
 		cs_cpg_values(cs, &mail->values);
+	if (cs->votequorum && !cs->lost && !cs->now.in_sync)
+		cs_cpg_test(cs);
 	if (cs->lost)
 		cs_disconnect(cs);
 	cs_publish(cs);

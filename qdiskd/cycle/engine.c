@@ -22,6 +22,7 @@ static void engine_input(struct qd_engine *e, enum qd_event event, struct qd_inp
 		.wrote = QD_IO_LATE,
 		.slots = e->slots,
 		.watchdog_ms = e->watchdog_ms,
+		.probe = e->probe,
 		.params = &e->state.p,
 	};
 	p->clock(p->ctx, &ret_in->now_ms, &ret_in->wall_s);
@@ -342,6 +343,11 @@ void qd_engine_fenced(struct qd_engine *e, uint32_t node_id, uint64_t incarnatio
 	in.fenced_incarnation = incarnation;
 	in.fenced = result;
 	engine_step(e, &in);
+}
+
+void qd_engine_probed(struct qd_engine *e, struct qd_probe probe)
+{
+	e->probe = probe;
 }
 
 void qd_engine_fence(struct qd_engine *e, uint32_t node_id, bool lun)

@@ -194,6 +194,14 @@ enum fence_outcome fence_pacemaker_history(struct fence_session *s)
 	return history.fenced ? already_fenced(s, &history) : FENCE_UNDEFINED;
 }
 
+uint32_t fence_pacemaker_failures(struct fence_session *s)
+{
+	struct pacemaker_history history;
+
+	(void)history_read(s, s->task.base_timeout_ms, &history); /* it is empty after an error */
+	return history.fenced ? 0 : history.failures;
+}
+
 /* Pacemaker applies the timeout to each device that it tries, and adds its delays. */
 static int request_run(struct fence_session *s, struct fence_command *command)
 {

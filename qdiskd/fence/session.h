@@ -5,6 +5,7 @@
  *	methods.c	fence and unfence a node with its configured devices
  *	device_test.c	test fence devices, and record those that cannot be trusted
  *	pacemaker.c	ask Pacemaker, through its command-line tools
+ *	probe.c		probe this node's surroundings after a network failure
  *	stored.c	read the passwords that Pacemaker keeps in files
  *	output.c	quote the output of a failed command
  *	secret.c	keep passwords out of messages
@@ -257,6 +258,28 @@ enum fence_outcome fence_pacemaker_confirm(struct fence_session *s);
  * @return FENCE_SUCCEEDED; FENCE_FAILED; FENCE_UNDEFINED if Pacemaker does not answer
  */
 enum fence_outcome fence_pacemaker_monitor(struct fence_session *s);
+
+/** Return how often Pacemaker has failed to fence the task's node since task.since_s. Return 0 if it
+ * has also succeeded, or does not answer. */
+uint32_t fence_pacemaker_failures(struct fence_session *s);
+
+/* ---- probe.c ----
+ *
+ * Each probe returns FENCE_SUCCEEDED if it has sent a FENCE_NOTE_RESULT, and otherwise
+ * FENCE_UNDEFINED. None of them changes anything. */
+
+/** Check whether a fence device of the task's node answers. Pacemaker's devices are used if the node
+ * has no method. */
+enum fence_outcome fence_probe_device(struct fence_session *s);
+
+/** Check the carrier of this node's corosync links, and ping its default gateway for up to a second. */
+enum fence_outcome fence_probe_network(struct fence_session *s);
+
+/** Check whether this node is active in Pacemaker, and whether it runs services. */
+enum fence_outcome fence_probe_pacemaker(struct fence_session *s);
+
+/** Check whether Pacemaker has failed QD_FENCE_FAILURES_MAX times to fence the task's node. */
+enum fence_outcome fence_probe_failures(struct fence_session *s);
 
 /* ---- stored.c, output.c, secret.c ---- */
 

@@ -74,7 +74,7 @@ static int device_fill(struct qd_config *config, struct qd_fence_device *device,
 
 int fence_secrets_read(struct qd_config *config, struct qd_config_node *node, const char *dir)
 {
-	int rc = 0;
+	int rc = node->probed_device.agent ? device_fill(config, &node->probed_device, dir) : 0;
 
 	for (uint32_t m = 0; m < node->method_count; m++) {
 		for (uint32_t d = 0; d < node->method[m].device_count; d++) {

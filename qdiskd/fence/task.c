@@ -202,7 +202,7 @@ int fence_task_parse(char *text, struct qd_config *ret_config, struct fence_task
 static void helper_line(struct fence_helper *helper)
 {
 	static const char kinds[] = { FENCE_NOTE_STEP, FENCE_NOTE_WHY, FENCE_NOTE_DEVICE,
-				      FENCE_NOTE_PROBLEM };
+				      FENCE_NOTE_PROBLEM, FENCE_NOTE_RESULT };
 	const char *line = helper->line;
 
 	helper->line[helper->line_size] = '\0';

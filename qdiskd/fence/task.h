@@ -41,6 +41,12 @@
 #define FENCE_TASK_UNFENCE	  "unfence"	   /* unfence this node */
 #define FENCE_TASK_ACCESS	  "access"	   /* check this node's access to shared storage */
 
+/* The probes by which partitions are ranked. */
+#define FENCE_TASK_PROBE_DEVICE	   "probe-device"
+#define FENCE_TASK_PROBE_NETWORK   "probe-network"
+#define FENCE_TASK_PROBE_PACEMAKER "probe-pacemaker"
+#define FENCE_TASK_PROBE_FAILURES  "probe-failures" /* does Pacemaker's fencing keep failing? */
+
 /* How a task ended. The values start at 10, so that no exit status of a shell or of a program that
  * crashed is taken for a success. */
 enum fence_outcome {
@@ -55,11 +61,13 @@ enum fence_outcome {
 
 /* The kinds of messages. BEGIN, STEP, ARGS and END have the wording of CMAN's fenced. */
 enum fence_note {
-	FENCE_NOTE_BEGIN = 'B',	 /* "fencing node n2" */
-	FENCE_NOTE_STEP = 'S',	 /* "fence n2 dev 0.0 agent fence_apc result: success" */
-	FENCE_NOTE_ARGS = 'A',	 /* "agent args: ...", with passwords masked */
-	FENCE_NOTE_WHY = 'W',	 /* the reason for a failure, or a warning */
-	FENCE_NOTE_END = 'E',	 /* "fence n2 success" */
+	FENCE_NOTE_BEGIN = 'B', /* "fencing node n2" */
+	FENCE_NOTE_STEP = 'S',	/* "fence n2 dev 0.0 agent fence_apc result: success" */
+	FENCE_NOTE_ARGS = 'A',	/* "agent args: ...", with passwords masked */
+	FENCE_NOTE_WHY = 'W',	/* the reason for a failure, or a warning */
+	FENCE_NOTE_END = 'E',	/* "fence n2 success" */
+	FENCE_NOTE_RESULT =
+		'R', /* "FLAGS TEXT": a probe's QD_EXT_* flags in decimal, and in words */
 	FENCE_NOTE_DEVICE = 'D', /* "METHOD DEVICE AGENT": this agent is starting; for the status */
 	FENCE_NOTE_PROBLEM = 'P', /* a short description of a fault; for the status */
 };

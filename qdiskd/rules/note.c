@@ -101,6 +101,21 @@ static size_t put_number(char *text, size_t size, uint64_t n)
 	return (size_t)snprintf(text, size, "%llu", (unsigned long long)n);
 }
 
+static const char *criterion_text(uint64_t criterion)
+{
+	static const char *const words[QD_CRITERIA] = {
+		[QD_BY_QUORUM] = "can be quorate",
+		[QD_BY_HEURISTICS] = "passes the heuristics",
+		[QD_BY_FENCING] = "can reach a fence device",
+		[QD_BY_NETWORK] = "has a working network",
+		[QD_BY_VOTES] = "has more votes",
+		[QD_BY_PACEMAKER] = "is active in Pacemaker",
+		[QD_BY_SERVICES] = "runs the services",
+	};
+
+	return criterion < QD_CRITERIA ? words[criterion] : "ranks higher";
+}
+
 static size_t put_word(char *text, size_t size, char which, const struct qd_note *note)
 {
 	switch (which) {
@@ -110,6 +125,8 @@ static size_t put_word(char *text, size_t size, char which, const struct qd_note
 		return put_number(text, size, note->a);
 	case 'B':
 		return put_number(text, size, note->b);
+	case 'C':
+		return (size_t)snprintf(text, size, "%s", criterion_text(note->a));
 	case 'D':
 		return (size_t)snprintf(text, size, "%s", note->c ? "write" : "read");
 	case 'L':

@@ -121,6 +121,10 @@ static enum fence_outcome task_run(struct fence_session *s, const char *name)
 		{ FENCE_TASK_PACEMAKER, fence_pacemaker_request },
 		{ FENCE_TASK_TEST_METHODS, fence_test },
 		{ FENCE_TASK_TEST_PACEMAKER, task_test_pacemaker },
+		{ FENCE_TASK_PROBE_DEVICE, fence_probe_device },
+		{ FENCE_TASK_PROBE_NETWORK, fence_probe_network },
+		{ FENCE_TASK_PROBE_PACEMAKER, fence_probe_pacemaker },
+		{ FENCE_TASK_PROBE_FAILURES, fence_probe_failures },
 		{ FENCE_TASK_UNFENCE, task_unfence },
 		{ FENCE_TASK_ACCESS, task_access },
 	};

@@ -30,21 +30,20 @@ split_with_the_master_in_the_majority() {
 	split_is_won_by "$(a_master) $(a_follower 1)" "$(a_follower 2)"
 }
 
-split_with_the_master_alone() { split_is_won_by "$(a_master)" "$(others "$(a_master)")"; }
+split_with_the_master_alone_is_won_by_the_majority() { split_is_won_by "$(others "$(a_master)")" "$(a_master)"; }
 
-# The winner dies while the others are cut off and blocked. They take over when it has been
+# The winners die while the other node is cut off and blocked. It takes over when they have been
 # fenced, and not before.
-winner_of_a_split_dies_and_the_losers_take_over() {
-	local master losers
-	master=$(a_master)
-	losers=$(others "$master")
-	rig_split "$master" "$losers"
-	await $((RIG_RING_S + RIG_MASTER_S)) agree "$master"
-	# shellcheck disable=SC2086	# a list of words
-	await "$RIG_RING_S" node_blocked ${losers% *} "$(comma "$losers")"
-	node_power_cut "$master"
-	await $((RIG_MASTER_S + RIG_Z_S)) agree "$losers"
+winners_of_a_split_die_and_the_loser_takes_over() {
+	local master partner loser
+	master=$(a_master) partner=$(a_follower 1) loser=$(a_follower 2)
+	rig_split "$master $partner" "$loser"
+	await $((RIG_RING_S + RIG_MASTER_S)) agree "$master" "$partner"
+	await "$RIG_RING_S" node_blocked "$loser" "$loser"
+	node_power_cut "$master" "$partner"
+	await $((RIG_MASTER_S + RIG_Z_S)) agree "$loser"
 	fenced_once "$master" "$since"
+	fenced_once "$partner" "$since"
 	rig_heal
 	cluster_whole
 }
@@ -52,6 +51,6 @@ winner_of_a_split_dies_and_the_losers_take_over() {
 cluster_start 3 sector=4096
 scenario cluster_starts
 scenario split_with_the_master_in_the_majority
-scenario split_with_the_master_alone
-scenario winner_of_a_split_dies_and_the_losers_take_over
+scenario split_with_the_master_alone_is_won_by_the_majority
+scenario winners_of_a_split_die_and_the_loser_takes_over
 tap_done

@@ -128,7 +128,7 @@ story
 # shellcheck disable=SC2086
 never_lost_quorum $winners "$since"
 nobody_fenced "$since"
-say "Exactly one side is quorate: the one with the master. The other has blocked itself." \
+say "Exactly one side is quorate: here, the one with more nodes. The other has blocked itself." \
 	"Both sides at once said \"quorate\" for $(both_yes_ms "$master" "$(comma "$winners")" "$cut" "$since") ms, counted from the winner's first word on its new" \
 	"membership to the loser's last on the old one." ""
 votes

@@ -66,6 +66,8 @@ static void port_corosync(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs
 	struct sim_node *n = node_of(ctx);
 
 	*ret_cs = n->hand.cs;
+	if (n->co.lost_at && n->hand.cs.connected && qd_ring_equal(n->hand.cs.ring, n->co.ring))
+		ret_cs->test_sent_ms = sim_local(n, n->co.lost_at) / 1000;
 	ret_cs->stalled = n->hand.hung &&
 			  now_ms - n->hand.hung_since_ms > n->d.params.t.interval_ms;
 }
@@ -127,7 +129,7 @@ static void port_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 	struct sim_world *w = n->world;
 	struct sim_fencing *f = &n->fencing[node_id];
 	uint64_t takes = 1000 * sim_dice(w, w->setup.fence_min_ms, w->setup.fence_max_ms);
-	bool works = sim_rng_chance(&w->rng, w->setup.fence_ok_per_mille);
+	bool works = sim_rng_chance(&w->rng, w->setup.fence_ok_per_mille) && sim_reaches_devices(w, n);
 	bool lies = sim_rng_chance(&w->rng, w->setup.fence_lie_per_mille) && !w->setup.fence_locks;
 
 	if (!incarnation && !qd_has(w->check.asked | w->check.forged, node_id))

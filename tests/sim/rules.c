@@ -80,10 +80,11 @@ void sim_check_goes_on(struct sim_world *w, struct sim_node *n)
 		sim_fail(w, "P5", n->id, "has everybody's promise, and is not quorate");
 }
 
-/* P3: on a healthy LUN the winner of a split answers in a few cycles of I/O. */
+/* P3: on a healthy disk, the winner of a partition answers within a few cycles of I/O, unless it
+ * must elect a master first. */
 void sim_check_answer(struct sim_world *w, struct sim_node *n)
 {
-	if (w->setup.kind == SIM_SPLIT && w->goal.quorate >> n->index & 1 &&
+	if (w->setup.kind == SIM_SPLIT && !w->goal.master_moves && w->goal.quorate >> n->index & 1 &&
 	    w->now - n->co.ring_at > w->interval_us / 2)
 		sim_fail(w, "P3", n->id, "the winner of a split answers late");
 }

@@ -118,8 +118,8 @@ STORY(master_that_stops_with_its_corosync_costs_the_other_no_quorum)
 	}
 }
 
-/* Cut the network; the side that holds machine 0, the master, must win. */
-static void split(struct sim_world *w, uint32_t nodes, const char *groups)
+/* Partition the network. Machine 0 is the master, and group `winner` must stay quorate throughout. */
+static void split(struct sim_world *w, uint32_t nodes, const char *groups, char winner)
 {
 	struct sim_setup s = sim_stage_setup(nodes);
 
@@ -128,11 +128,11 @@ static void split(struct sim_world *w, uint32_t nodes, const char *groups)
 
 		sim_stage(w, s);
 		for (uint32_t i = 0; i < nodes; i++)
-			side |= groups[i] == groups[0] ? 1u << i : 0;
+			side |= groups[i] == winner ? 1u << i : 0;
 		keep_quorate(w, side);
 		sim_stage_networks(w, groups);
 		sim_stage_pass(w, 40000);
-		EXPECT(sim_all_quorate(w, side), "the master's side is not quorate");
+		EXPECT(sim_all_quorate(w, side), "the winner is not quorate");
 		EXPECT(quorate_count(w) == (uint32_t)__builtin_popcount(side), "a loser is quorate");
 		sim_stage_networks(w, "aaaaaaaa");
 		EXPECT(sim_stage_until(w, 30, sim_stage_settled), "the merged cluster does not come together");
@@ -140,9 +140,9 @@ static void split(struct sim_world *w, uint32_t nodes, const char *groups)
 	}
 }
 
-STORY(split_with_master_in_minority_masters_side_wins) { split(w, 3, "abb"); }
-STORY(split_with_master_in_majority_masters_side_wins) { split(w, 3, "aab"); }
-STORY(split_into_equal_sides_exactly_one_wins) { split(w, 4, "abab"); }
+STORY(split_with_master_in_minority_majority_wins) { split(w, 3, "abb", 'b'); }
+STORY(split_with_master_in_majority_masters_side_wins) { split(w, 3, "aab", 'a'); }
+STORY(split_into_equal_sides_exactly_one_wins) { split(w, 4, "abab", 'a'); }
 
 STORY(last_man_standing_stays_quorate)
 {

@@ -33,6 +33,13 @@ TEST(success_does_not_count_outside_the_period_or_with_an_unclear_time)
 	assert_false(at_noon("error: not connected").fenced);
 }
 
+TEST(failures_are_counted_within_the_period)
+{
+	is(at_noon(HISTORY("action='reboot' status='failed' completed='2026-01-01 12:00:00Z'")).failures, 1);
+	is(at_noon(HISTORY("action='reboot' status='failed' completed='2026-01-01 11:59:59Z'")).failures, 0);
+	is(at_noon(SUCCESS_AT("2026-01-01 12:00:00Z")).failures, 0);
+}
+
 #define MONITOR(resources, failures) \
 	"<pacemaker-result><resources>" resources "</resources><failures>" failures "</failures></pacemaker-result>"
 #define STOPPED(id)	 "<resource id='" id "' active='false' failed='false'/>"

@@ -97,6 +97,22 @@ TEST(answer_to_a_ring_shown_without_me_waits_2_i_after_my_completion, follower)
 	assert_int_equal(m.cast, 0);
 }
 
+/* With master_wins a follower casts no vote, and would lose quorum by answering at once. */
+TEST(answer_with_master_wins_waits_while_the_master_is_replaced, follower)
+{
+	m.s.p.master_wins = true;
+	cycles(2);
+	is(m.cast, 0);
+	silent(1, 2);
+	peer_ring(1, 1, 7);
+	forget();
+	ring(2, 6);
+	m.in.cs.in_sync = m.in.cs.quorate = true;
+	m.in.cs.view = 7;
+	cycles(3);
+	is(requests(), 0);
+}
+
 TEST(answer_to_a_legacy_master_waits_2_i, follower)
 {
 	peer_is_legacy(1);

@@ -1,0 +1,142 @@
+/* Start the helpers that probe this node's surroundings, and pass on their results. See probe.h. */
+#include "probe.h"
+
+#include <stdlib.h>
+#include <syslog.h>
+#include <time.h>
+
+#include "daemon.h"
+
+/* While another partition exists, the master reads Pacemaker's fencing history this often. */
+#define FAILURES_PERIOD_MS 5000u
+
+static void on_note(void *arg, enum fence_note kind, const char *text)
+{
+	struct daemon *d = arg;
+	char *finding;
+
+	if (kind != FENCE_NOTE_RESULT) {
+		log_line(LOG_DEBUG, "%s", text);
+		return;
+	}
+	d->probes.found.results |= (uint32_t)strtoul(text, &finding, 10);
+	qd_engine_probed(&d->engine, d->probes.found);
+	log_line(LOG_NOTICE, "probe result:%s", finding);
+}
+
+static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
+{
+	(void)arg, (void)outcome, (void)now_ms; /* the results have arrived as messages */
+}
+
+static void helper_start(struct daemon *d, struct fence_helper *helper, const char *name,
+			 uint32_t node_id)
+{
+	struct fence_task task =
+		fence_task_of(&d->config, node_id, d->params.node_id, daemon_node_name(d, node_id));
+	int rc;
+
+	task.since_s = d->probes.begun_s;
+	*helper = (struct fence_helper){ .note = on_note, .done = on_done, .arg = d };
+	rc = fence_helper_start(helper, &d->runner, name, &task, daemon_now_ms());
+	if (rc != 0)
+		log_line(LOG_WARNING,
+			 "the task %s cannot be started (%s), so partitions are ranked without its "
+			 "result",
+			 name, strerror(-rc));
+}
+
+/* Use up one of the permitted logins. Return false if none is left. */
+static bool login_take(struct probes *p)
+{
+	const uint64_t now_ms = daemon_now_ms();
+
+	for (uint32_t i = 0; i < PROBE_LOGINS_MAX; i++) {
+		if (now_ms >= p->login_allowed_ms[i]) {
+			p->login_allowed_ms[i] = now_ms + PROBE_LOGINS_PERIOD_MS;
+			return true;
+		}
+	}
+	return false;
+}
+
+static void device_probe_start(struct daemon *d, uint32_t id)
+{
+	const char *name = daemon_node_name(d, id);
+
+	if (!d->params.fencing || d->params.fence_lun)
+		return;
+	if (d->rehearsal.failures[id - 1] > 0) {
+		log_line(
+			LOG_NOTICE,
+			"the fence device of %s is not probed, because it has failed its last test",
+			name);
+		return;
+	}
+	if (!login_take(&d->probes)) {
+		log_line(LOG_WARNING,
+			 "the fence device of %s is not probed, because corosync traffic has "
+			 "stalled more than %u "
+			 "times in %u minutes; check the cluster network",
+			 name, PROBE_LOGINS_MAX, PROBE_LOGINS_PERIOD_MS / 60000u);
+		return;
+	}
+	rehearse_stop(d); /* many devices allow only one login */
+	helper_start(d, &d->probes.device, FENCE_TASK_PROBE_DEVICE, id);
+}
+
+static void probes_cancel(struct daemon *d)
+{
+	fence_helper_cancel(&d->probes.device, &d->runner);
+	fence_helper_cancel(&d->probes.network, &d->runner);
+	fence_helper_cancel(&d->probes.pacemaker, &d->runner);
+	fence_helper_cancel(&d->probes.failures, &d->runner);
+}
+
+static void probes_start(struct daemon *d, const struct qd_partition *partition)
+{
+	struct probes *p = &d->probes;
+
+	probes_cancel(d);
+	p->found = (struct qd_probe){ .id = partition->probe_id };
+	p->begun_s = (uint64_t)time(NULL);
+	device_probe_start(d, partition->probe_target);
+	helper_start(d, &p->network, FENCE_TASK_PROBE_NETWORK, d->params.node_id);
+	helper_start(d, &p->pacemaker, FENCE_TASK_PROBE_PACEMAKER, d->params.node_id);
+}
+
+/* The protocol counts the daemon's own failures to fence. Pacemaker's are only in its history, which
+ * is read for one separated node after the other. */
+static void failures_poll(struct daemon *d, qd_mask separated)
+{
+	struct probes *p = &d->probes;
+
+	if (p->failures.running || daemon_now_ms() < p->failures_due_ms ||
+	    (p->found.results & QD_EXT_FENCING_FAILS))
+		return;
+	p->failures_due_ms = daemon_now_ms() + FAILURES_PERIOD_MS;
+	p->failures_node = qd_next(separated, p->failures_node);
+	helper_start(d, &p->failures, FENCE_TASK_PROBE_FAILURES, p->failures_node);
+}
+
+void probes_tick(struct daemon *d)
+{
+	const struct qd_state *s = &d->engine.state;
+	const struct qd_partition *partition = &s->partition;
+	const bool has_won = partition->separated && !s->cs.in_sync && s->cs.quorate;
+
+	if (!partition->nodes) {
+		probes_cancel(d);
+		return;
+	}
+	if (partition->probe_id != d->probes.found.id)
+		probes_start(d, partition);
+
+	/* A probe must not occupy a fence device that is about to be used. */
+	if (has_won || fence_busy(&d->fence, partition->probe_target))
+		fence_helper_cancel(&d->probes.device, &d->runner);
+	if (has_won && s->role == QD_STATE_MASTER)
+		failures_poll(d, partition->separated);
+	else
+		d->probes.failures_due_ms = daemon_now_ms() + FAILURES_PERIOD_MS;
+}

@@ -1,0 +1,29 @@
+/* Run the probes by which partitions are ranked, when the protocol asks for them. The ranking is in
+ * rules/partition.c, and the probes themselves are in fence/probe.c. Nothing here blocks. */
+#ifndef DAEMON_PROBE_H
+#define DAEMON_PROBE_H
+
+#include "fence/task.h"
+#include "qd_core.h"
+
+/* A fence device is probed at most this often within this period, so that an unstable network
+ * cannot exhaust its sessions or lock its account. */
+#define PROBE_LOGINS_MAX       3u
+#define PROBE_LOGINS_PERIOD_MS 600000u
+
+struct daemon;
+
+/* All zero is the initial state. Times are CLOCK_BOOTTIME. */
+struct probes {
+	struct qd_probe found;
+	struct fence_helper device, network, pacemaker, failures;
+	uint64_t begun_s;	  /* wall clock when the probes were started */
+	uint64_t failures_due_ms; /* when to read Pacemaker's fencing history again */
+	uint32_t failures_node;	  /* the node whose history was read last */
+	uint64_t login_allowed_ms[PROBE_LOGINS_MAX]; /* when each login may be used again */
+};
+
+/** Start and cancel probes as the protocol's state requires. Call this at each tick. */
+void probes_tick(struct daemon *d);
+
+#endif

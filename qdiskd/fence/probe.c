@@ -1,0 +1,171 @@
+/* Find out how well this node is placed to run the services after a network failure.
+ *
+ * The daemon starts these probes when corosync's traffic stalls (daemon/probe.c). Each sends its
+ * findings as a FENCE_NOTE_RESULT. A probe that cannot find anything out sends nothing. */
+#include "session.h"
+
+#include <stdlib.h>
+
+#include "config/agent_args.h"
+#include "config/clusterconf.h"
+#include "config/pacemaker_output.h"
+#include "corosync/cs.h"
+#include "qd_core.h"
+#include "system/network.h"
+
+/* The exit status with which ping reports that no reply has arrived. */
+#define PING_NO_REPLY 1
+
+static enum fence_outcome result_send(const struct fence_session *s, uint32_t flags,
+				      const char *finding)
+{
+	fence_log(s, FENCE_NOTE_RESULT, "%u %s", flags, finding);
+	return FENCE_SUCCEEDED;
+}
+
+static int command_run(struct fence_session *s, struct fence_command *command,
+		       struct runner_command what)
+{
+	fence_command_start(s, command, what);
+	return fence_command_finish(s, command, s->task.base_timeout_ms);
+}
+
+/* ---- The fence device of another node ---- */
+
+/* The node is running, so only the answer "on" shows that the device could fence it. */
+static bool device_answers(struct fence_session *s, const struct qd_config *config,
+			   const struct qd_fence_device *device)
+{
+	char error[RUNNER_TAIL + 1];
+
+	return fence_agent_status(s, qd_config_text(config, device->agent),
+				  qd_config_text(config, device->args), error) == FENCE_STATUS_ON;
+}
+
+/* A method works if all devices answer that turn something off. */
+static bool method_answers(struct fence_session *s, const struct qd_config *config,
+			   const struct qd_fence_method *method)
+{
+	bool answered = false;
+
+	for (uint32_t i = 0; i < method->device_count; i++) {
+		const char *agent = qd_config_text(config, method->device[i].agent);
+		const char *args = qd_config_text(config, method->device[i].args);
+
+		if (agent_args_action(args) == AGENT_ACTION_ON ||
+		    fence_agent_effect(s, agent, args) == FENCE_EFFECT_NONE)
+			continue;
+		if (!device_answers(s, config, &method->device[i]))
+			return false;
+		answered = true;
+	}
+	return answered;
+}
+
+static bool node_answers(struct fence_session *s, const struct qd_config *config,
+			 const struct qd_config_node *node)
+{
+	for (uint32_t i = 0; i < node->method_count; i++) {
+		if (method_answers(s, config, &node->method[i]))
+			return true;
+	}
+	return node->probed_device.agent && device_answers(s, config, &node->probed_device);
+}
+
+/* Pacemaker's devices are run directly. "stonith_admin --query" is no substitute, because it reports
+ * success for an unreachable device whose agent accepts the action "list" without doing anything. */
+static bool pacemaker_device_answers(struct fence_session *s)
+{
+	struct qd_config *cib = fence_session_cib(s);
+	const struct qd_config_node *node = cib ? qd_config_node_named(cib, s->task.name) : NULL;
+
+	return node &&
+	       fence_secrets_read(cib, &cib->node[node - cib->node], FENCE_SECRETS_DIR) == 0 &&
+	       node_answers(s, cib, node);
+}
+
+enum fence_outcome fence_probe_device(struct fence_session *s)
+{
+	const struct qd_config_node *node = qd_config_node_of(s->task.config, s->task.node_id);
+
+	if (node && node->method_count ? node_answers(s, s->task.config, node)
+				       : pacemaker_device_answers(s))
+		return result_send(s, QD_EXT_CAN_FENCE, "the other node's fence device answers");
+	return result_send(s, 0, "no fence device of the other node answers");
+}
+
+/* ---- The network ---- */
+
+static bool all_links_lack_carrier(uint32_t node_id)
+{
+	struct sockaddr_storage address[CS_LINKS_MAX];
+	const int count = cs_link_addresses(node_id, address);
+
+	for (int i = 0; i < count; i++) {
+		if (network_has_carrier(&address[i]) != 0)
+			return false;
+	}
+	return count > 0;
+}
+
+enum fence_outcome fence_probe_network(struct fence_session *s)
+{
+	char gateway[NETWORK_GATEWAY_LEN];
+	const struct runner_command ping = { .agent = "ping",
+					     .args = { "-nqc1", "-i0.2", "-w1", gateway } };
+	struct fence_command command = { .output = NULL };
+	int status;
+
+	if (all_links_lack_carrier(s->task.self_id))
+		return result_send(s, QD_EXT_NO_NETWORK, "no corosync link has carrier");
+	if (!network_gateway(gateway))
+		return result_send(s, 0, "there is no default gateway");
+	status = command_run(s, &command, ping);
+	if (status == 0)
+		return result_send(s, QD_EXT_KEEP_SERVICES, "the default gateway answers");
+	if (status == PING_NO_REPLY)
+		return result_send(s, QD_EXT_NO_NETWORK, "the default gateway does not answer");
+	return result_send(s, 0, "ping has failed, so the default gateway was not tested");
+}
+
+/* ---- Pacemaker ---- */
+
+static bool pacemaker_nodes_fetch(struct fence_session *s, struct pacemaker_nodes *ret)
+{
+	const struct runner_command crm_mon = {
+		.agent = "crm_mon", .args = { "-1", "--output-as=xml", "--exclude=fencing" }
+	};
+	struct fence_command command = { .output = malloc(CLUSTERCONF_BYTES_MAX),
+					 .output_max = CLUSTERCONF_BYTES_MAX };
+	const bool known = command.output && command_run(s, &command, crm_mon) == 0 &&
+			   pacemaker_nodes_read(command.output, command.output_size, ret) == 0;
+
+	free(command.output);
+	return known;
+}
+
+enum fence_outcome fence_probe_pacemaker(struct fence_session *s)
+{
+	const struct qd_config *cib;
+	struct pacemaker_nodes nodes;
+
+	if (!pacemaker_nodes_fetch(s, &nodes))
+		return FENCE_UNDEFINED;
+	if (!qd_has(nodes.online & ~nodes.standby, s->task.self_id))
+		return result_send(s, 0, "this node is in standby or offline in Pacemaker");
+	if (!qd_has(nodes.serving, s->task.self_id))
+		return result_send(s, QD_EXT_ACTIVE, "Pacemaker runs no service on this node");
+	cib = fence_session_cib(s);
+	return result_send(s,
+			   QD_EXT_ACTIVE | QD_EXT_SERVING |
+				   (cib && cib->cib.favors_services ? QD_EXT_KEEP_SERVICES : 0u),
+			   "Pacemaker runs services on this node");
+}
+
+enum fence_outcome fence_probe_failures(struct fence_session *s)
+{
+	if (fence_pacemaker_failures(s) < QD_FENCE_FAILURES_MAX)
+		return FENCE_UNDEFINED;
+	return result_send(s, QD_EXT_FENCING_FAILS,
+			   "Pacemaker has repeatedly failed to fence the other partition");
+}

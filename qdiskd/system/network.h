@@ -1,0 +1,34 @@
+/* Read the state of the local network from the kernel. These functions send nothing. */
+#ifndef SYSTEM_NETWORK_H
+#define SYSTEM_NETWORK_H
+
+#include <net/if.h>
+#include <netinet/in.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <sys/socket.h>
+
+/* The longest gateway address as text, with "%INTERFACE" and the terminating NUL, in bytes. */
+#define NETWORK_GATEWAY_LEN (INET6_ADDRSTRLEN + 1 + IF_NAMESIZE)
+
+/**
+ * Check whether an interface with this IPv4 or IPv6 address has carrier.
+ *
+ * @return 1 if so; 0 if not, or if no interface has the address, as when a network manager has
+ *         removed it after the loss of carrier; a negative errno if the interfaces cannot be listed
+ */
+int network_has_carrier(const struct sockaddr_storage *address);
+
+/**
+ * Find the gateway of the default route with the lowest metric. IPv4 is preferred to IPv6.
+ *
+ * @param ipv4, ipv6  streams in the formats of /proc/net/route and /proc/net/ipv6_route. Either may
+ *                    be NULL. The caller closes them.
+ * @return true if there is a default gateway
+ */
+bool network_gateway_read(FILE *ipv4, FILE *ipv6, char ret_gateway[NETWORK_GATEWAY_LEN]);
+
+/** Call network_gateway_read() on the kernel's routing tables. */
+bool network_gateway(char ret_gateway[NETWORK_GATEWAY_LEN]);
+
+#endif

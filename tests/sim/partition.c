@@ -1,0 +1,80 @@
+/* The network outside corosync: fence devices that a partition can cut off, the probes that find
+ * that out, and the partition that ought to win.
+ *
+ * Everything here is derived from the seed without drawing from a generator, so it does not disturb
+ * the other random choices of a run. */
+#include "sim.h"
+
+static uint64_t hash(const struct sim_world *w, uint64_t a, uint64_t b)
+{
+	struct sim_rng rng;
+
+	sim_rng_seed(&rng, w->setup.seed ^ a << 48 ^ b << 24);
+	return sim_rng_next(&rng) >> 16;
+}
+
+bool sim_reaches_devices(const struct sim_world *w, const struct sim_node *n)
+{
+	return !w->setup.devices_in_group_0 || n->group == 0;
+}
+
+/* Return what the node's probes find. An isolated node has lost its carrier in half of the runs. */
+static uint32_t findings(const struct sim_world *w, const struct sim_node *n)
+{
+	const uint64_t bits = hash(w, n->id, 0);
+	const bool reaches = sim_reaches_devices(w, n), active = bits % 4 != 0;
+	uint32_t flags = 0;
+
+	if (reaches && w->setup.fencing && !w->setup.fence_lun)
+		flags |= QD_EXT_CAN_FENCE;
+	if (!reaches && hash(w, 0, 1) % 2)
+		flags |= QD_EXT_NO_NETWORK;
+	if (reaches && hash(w, 0, 2) % 2)
+		flags |= QD_EXT_KEEP_SERVICES;
+	if (active)
+		flags |= QD_EXT_ACTIVE;
+	if (active && bits / 4 % 2)
+		flags |= QD_EXT_SERVING;
+	return flags;
+}
+
+/* Safety must not depend on the probes, so half of the runs with random faults get arbitrary results
+ * at arbitrary times. */
+void sim_probes_tick(struct sim_world *w, struct sim_node *n)
+{
+	const struct qd_state *s = &n->d.engine.state;
+	struct qd_probe probe = n->d.engine.probe;
+
+	if (!w->setup.probes || !s->partition.nodes)
+		return;
+	if (probe.id != s->partition.probe_id)
+		probe = (struct qd_probe){ .id = s->partition.probe_id };
+	else if (w->setup.kind == SIM_SPLIT || w->setup.kind == SIM_KINDS || hash(w, 0, 3) % 2)
+		probe.results = findings(w, n);
+	else if (hash(w, n->id, s->life.beat) % 8 == 0)
+		probe.results |= QD_EXT_PROBE_RESULTS & 1u << (hash(w, n->id, s->life.beat) / 8 % 8 + 14);
+	qd_engine_probed(&n->d.engine, probe);
+}
+
+/* Express the documented ranking as one number, independently of the code under test. */
+static uint32_t merit(const struct sim_world *w, uint32_t group)
+{
+	uint32_t nodes = 0, any = 0, all = UINT32_MAX;
+	bool serves;
+
+	for (uint32_t i = 0; i < w->setup.nodes; i++) {
+		if (w->node[i].group != group)
+			continue;
+		nodes++;
+		any |= findings(w, &w->node[i]);
+		all &= findings(w, &w->node[i]);
+	}
+	serves = (any & QD_EXT_SERVING) && ((any & QD_EXT_KEEP_SERVICES) || !(any & QD_EXT_CAN_FENCE));
+	return (any & QD_EXT_CAN_FENCE ? 20000u : 0) + (all & QD_EXT_NO_NETWORK ? 0 : 10000u) + 100 * nodes +
+	       (any & QD_EXT_ACTIVE ? 10u : 0) + serves;
+}
+
+uint32_t sim_winning_group(const struct sim_world *w, const struct sim_node *master)
+{
+	return merit(w, !master->group) > merit(w, master->group) ? !master->group : master->group;
+}

@@ -1,0 +1,133 @@
+/* When the daemon starts and cancels the probes: daemon/probe.c, with a simulated clock. */
+#include <stdio.h>
+#include <string.h>
+
+#include "../test.h"
+
+#include "daemon/daemon.h"
+
+static struct daemon d;
+static uint64_t clock_ms;
+static unsigned logins, history_reads;
+
+uint64_t daemon_now_ms(void)
+{
+	return clock_ms;
+}
+
+const char *daemon_node_name(const struct daemon *daemon, uint32_t id)
+{
+	(void)daemon, (void)id;
+	return "n2";
+}
+
+bool fence_busy(const struct fence *f, uint32_t node_id)
+{
+	(void)f, (void)node_id;
+	return false;
+}
+
+struct fence_task fence_task_of(const struct qd_config *config, uint32_t node_id, uint32_t self_id,
+				const char *name)
+{
+	return (struct fence_task){ .config = config, .node_id = node_id, .self_id = self_id, .name = name };
+}
+
+int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
+		       const struct fence_task *task, uint64_t now_ms)
+{
+	(void)runner, (void)task, (void)now_ms;
+	logins += strcmp(name, FENCE_TASK_PROBE_DEVICE) == 0;
+	history_reads += strcmp(name, FENCE_TASK_PROBE_FAILURES) == 0;
+	helper->running = true;
+	return 0;
+}
+
+void fence_helper_cancel(struct fence_helper *helper, struct runner *runner)
+{
+	(void)runner;
+	helper->running = false;
+}
+
+void rehearse_stop(struct daemon *daemon)
+{
+	(void)daemon;
+}
+
+static void setup(void)
+{
+	memset(&d, 0, sizeof(d));
+	d.params.node_id = 1;
+	d.params.fencing = true;
+	clock_ms = 1000;
+	logins = history_reads = 0;
+}
+
+static void traffic_stalls(void)
+{
+	d.engine.state.partition.nodes = 3;
+	d.engine.state.partition.probe_id++;
+	d.engine.state.partition.probe_target = 2;
+	probes_tick(&d);
+	probes_tick(&d);
+}
+
+static void partition_wins(void)
+{
+	d.engine.state.partition.separated = qd_bit(2);
+	d.engine.state.cs.quorate = true;
+	d.engine.state.role = QD_STATE_MASTER;
+	probes_tick(&d);
+}
+
+TEST(results_reach_the_engine_and_are_reset_by_the_next_stall, setup)
+{
+	traffic_stalls();
+	d.probes.device.note(&d, FENCE_NOTE_RESULT, "16384 answers");
+	d.probes.network.note(&d, FENCE_NOTE_RESULT, "65536 no carrier");
+	is(d.engine.probe.id, 1);
+	is(d.engine.probe.results, QD_EXT_CAN_FENCE | QD_EXT_NO_NETWORK);
+	traffic_stalls();
+	d.probes.device.note(&d, FENCE_NOTE_RESULT, "0 does not answer");
+	is(d.engine.probe.id, 2);
+	is(d.engine.probe.results, 0);
+}
+
+TEST(logins_are_limited_while_the_network_is_unstable, setup)
+{
+	for (unsigned i = 0; i < 10; i++)
+		traffic_stalls();
+	is(logins, PROBE_LOGINS_MAX);
+	assert_true(d.probes.network.running);
+	clock_ms += PROBE_LOGINS_PERIOD_MS;
+	traffic_stalls();
+	is(logins, PROBE_LOGINS_MAX + 1);
+}
+
+TEST(device_that_has_failed_its_test_gets_no_login, setup)
+{
+	d.rehearsal.failures[1] = 1;
+	traffic_stalls();
+	is(logins, 0);
+}
+
+TEST(device_probe_is_cancelled_before_the_winner_fences, setup)
+{
+	traffic_stalls();
+	assert_true(d.probes.device.running);
+	partition_wins();
+	assert_false(d.probes.device.running);
+}
+
+TEST(master_reads_the_fencing_history_while_another_partition_exists, setup)
+{
+	traffic_stalls();
+	partition_wins();
+	is(history_reads, 0);
+	clock_ms += 5000;
+	probes_tick(&d);
+	is(history_reads, 1);
+	d.engine.state.partition = (struct qd_partition){ .probe_id = 1 };
+	probes_tick(&d);
+	assert_false(d.probes.failures.running);
+}

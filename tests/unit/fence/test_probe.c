@@ -1,0 +1,46 @@
+/* Whether another node's fence device answers: fence/probe.c, with real agents. */
+#include "agent_fixture.h"
+
+#define ANSWERS "the other node's fence device answers"
+
+static bool answers(const char *methods)
+{
+	notes[0] = '\0';
+	plan(&config, 2, methods);
+	is(fence_probe_device(session_for(2)), FENCE_SUCCEEDED);
+	lacks(calls(), "action=reboot");
+	return strstr(notes, ANSWERS) != NULL;
+}
+
+TEST(device_that_reports_the_node_as_on_answers, agents_setup)
+{
+	assert_true(answers("psu=1"));
+}
+
+TEST(method_needs_all_of_its_devices, agents_setup)
+{
+	file("off-psu=2", 0644, "");
+	assert_false(answers("psu=1,psu=2"));
+}
+
+TEST(one_working_method_is_enough, agents_setup)
+{
+	assert_true(answers("!missing=1|psu=1"));
+}
+
+TEST(condition_alone_is_no_fence_device, agents_setup)
+{
+	assert_false(answers("ping=1"));
+}
+
+TEST(device_of_pacemaker_is_asked_with_its_own_parameters, agents_setup)
+{
+	plan(&config, 2, "");
+	cib_write("", DEVICE("f1", "fence_test", NVPAIR("psu", "1") NVPAIR("pcmk_host_list", "n1"))
+		      DEVICE("f2", "fence_test", NVPAIR("psu", "2") NVPAIR("pcmk_host_map", "n2:7")));
+	is(fence_probe_device(session_for(2)), FENCE_SUCCEEDED);
+	has(notes, ANSWERS);
+	has(calls(), "plug=7");
+	has(calls(), "psu=2");
+	has(calls(), "action=status");
+}
