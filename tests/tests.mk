@@ -96,7 +96,7 @@ check_vm := tests/vm/san.sh tests/vm/vm.sh
 check_everyday := tests/everyday/everyday.sh
 check_cman := $(sort $(wildcard tests/cluster/cman_tool_*.sh tests/cluster/libcman_*.sh))
 check_cluster := tests/rig/s1check_test.sh tests/rig/faultlun_test.sh tests/rig/faults_test.sh \
-	tests/service/service.sh \
+	tests/service/service.sh tests/service/cable.sh \
 	$(filter-out tests/cluster/cluster.sh $(check_cman),$(sort $(wildcard tests/cluster/*.sh)))
 # one script for each promise of the README, on real corosync; the longest first
 check_promises := $(patsubst %,tests/cluster/%.sh,136_false_success 110_watchdog 20_death 190_local_user 80_two_nodes 30_split \
@@ -122,7 +122,7 @@ check check-all:
 # All beside each other, since the clusters mostly wait. The longest test comes first; what keeps all
 # processors busy is left to check-all.
 check-short: tests-short
-	$(Q)$(as_root) ROUNDS=3 EVERYDAY_ONLY='!(processors*)' $(run) -j 5 $(check_everyday) $(short_sim) $(check_unit) \
+	$(Q)$(as_root) ROUNDS=3 EVERYDAY_ONLY='!(processors*)' $(run) -j 5 $(check_everyday) tests/service/cable.sh $(short_sim) $(check_unit) \
 		$(check_promises) $(check_heuristics) $(check_device)
 check-whole: tests fuzz-programs
 	$(Q)$(as_root) $(run) $(pairs) $(check_unit) $(check_text) $(check_device) $(check_heuristics) $(check_cman) -j 1 \
@@ -184,6 +184,7 @@ soak: all $(helpers) soak-sim soak-memory soak-cman soak-vm explore
 	$(Q)$(as_root) CHANGES="1 2 3 4 5 6 7 8 9 10" RIG_LIMIT=7000 $(run) -t 7100 tests/cluster/149_changes.sh
 	$(Q)$(as_root) tests/tools/days 20
 	$(Q)$(MAKE) --no-print-directory everyday
+	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/service/service.sh pairs 20
 	$(Q)$(MAKE) --no-print-directory rounds ROUNDS=1
 	$(Q)$(MAKE) --no-print-directory rounds ROUNDS_OF="$(wildcard tests/cluster/1[5-8]0_*.sh)"
 	$(Q)$(MAKE) --no-print-directory check-debian13

@@ -1,10 +1,11 @@
 # shellcheck shell=bash
-# clusters.inc: the three kinds of cluster that the service tests compare. Each has Pacemaker, a web
+# clusters.inc: the four kinds of cluster that the service tests compare. Each has Pacemaker, a web
 # server with its own address, and a client that fetches the page 20 times a second.
 #
 #	none   no quorum disk: two_node with a fence delay that favors n1, or a plain majority
 #	add    the same cluster after the real 'qdisk-tool add'
 #	setup  a cluster made by the real 'qdisk-tool setup' and 'qdisk-tool join'
+#	conf   a cluster configured in cluster.conf, as by a former CMAN user
 #
 # The fence agent is Debian's fence_ipmilan. Each node reaches the simulated BMCs over its only
 # network cable, so a network fault affects fencing. All timings are the defaults. n1 is the master
@@ -33,6 +34,7 @@ nodes_boot() {
 	rig_start "$1" token=3000 model=none expected=none quorum_extra="two_node: $(($1 == 2))"
 	in_switch ip link set br0 address 02:51:44:00:02:00	# otherwise it follows the ports
 	in_switch ip addr add "$RIG_NET.253/24" dev br0		# the client's
+	in_switch sh -c 'echo 1 > /proc/sys/net/ipv4/conf/br0/promote_secondaries'
 	# shellcheck disable=SC2046	# a list of nodes
 	bmc_start $(all_nodes)
 	for n in $(all_nodes); do
@@ -109,6 +111,40 @@ cluster_setup() {	# SERVICE_NODE
 	# The constraint must exist before the service starts, because setup makes services sticky.
 	web_service "$1" | sed '1s|.*|<configuration><resources>&</resources>|; 2s|.*|<constraints>&</constraints></configuration>|' |
 		node_exec 1 cibadmin --modify --allow-create --scope configuration --xml-pipe
+}
+
+# ---- cluster.conf ----
+
+cluster_conf_print() {
+	local n
+	echo '<cluster name="rig" config_version="1"><totem token="3000" keyfile="/etc/corosync/authkey"/><clusternodes>'
+	for n in $(all_nodes); do
+		echo "<clusternode name='n$n' nodeid='$n' address='$RIG_NET.$n'>"
+		echo "<fence><method name='power'><device name='bmc$n'/></method></fence></clusternode>"
+	done
+	echo '</clusternodes><fencedevices>'
+	for n in $(all_nodes); do
+		echo "<fencedevice name='bmc$n' agent='fence_ipmilan' $(ipmi_parameters "$n" | sed -E "s/=([^ ]*)/='\1'/g")/>"
+	done
+	echo '</fencedevices><quorumd label="rig"/></cluster>'
+}
+
+cluster_conf() {	# SERVICE_NODE
+	local n
+	mkqdisk_in 1 -y -c /dev/qlun -l rig > /dev/null
+	head -c 256 /dev/urandom > "$RIG_ST/authkey"
+	{ primitive fence stonith:fence_qdisk; web_service "$1"; } | pacemaker_configure stonith-timeout=60s
+	for n in $(all_nodes); do
+		cluster_conf_print | node_exec "$n" sh -c 'umask 077; cat > /etc/cluster/cluster.conf; rm -f /etc/corosync/corosync.conf'
+		node_exec "$n" install -m 400 "$RIG_ST/authkey" /etc/corosync/authkey
+		node_exec "$n" qdiskd -t -o /etc/corosync/corosync.conf > /dev/null
+		node_spawn "$n" "$RIG_DIR/systemctl_stand_in" restart corosync
+	done
+	await 30 nodes_quorate "$(all_members)"
+	# shellcheck disable=SC2046	# a list of nodes
+	qdiskd_start $(all_nodes)
+	# shellcheck disable=SC2046
+	pacemaker_start $(all_nodes)
 }
 
 # ---- Any of them ----

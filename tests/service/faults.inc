@@ -1,12 +1,37 @@
 # shellcheck shell=bash
 # faults.inc: the faults of the service tests. Each function takes the node that the fault hits, and
-# fails unless the fault has really happened. It sets $faulty to the nodes that are no longer healthy.
-# A restart or a reset counts only on a healthy node.
-# shellcheck disable=SC2034	# read by observe.sh
+# fails unless the fault has really happened. It adds the nodes that are no longer healthy to $faulty.
+# A restart or a reset counts only on a healthy node. A function prepare_FAULT runs before the fault,
+# and before the prediction of 'qdisk-tool status' is recorded.
+# shellcheck disable=SC2034	# read by observe.sh and service.sh
 
+# These are injected on each role, with the service on each node, and with each size and device.
 FAULTS="cable port cluster_traffic standby switch power power_and_bmc pause pause_in_maintenance
 	pause_without_fencing corosync pacemaker controller failed_stop request request_without_qdiskd
 	request_with_hung_qdiskd"
+
+# These concern a particular network or configuration, and are injected only as listed.
+SPECIAL_CASES="port:3:3:3:fast direct_cable:1:2:2:fast cluster_cable:1:2:2:fast cluster_cable:2:2:2:fast
+	service_port:2:2:2:fast service_port_with_gateway:1:1:2:fast service_port_with_gateway:2:2:2:fast
+	no_bmc:1:1:2:fast no_bmc:1:2:2:fast read_only_bmc:1:1:2:fast port_with_slow_agent:1:1:2:fast
+	power_beside_standby:1:1:2:fast power_with_broken_bmc:1:1:2:fast"
+
+# loss_of FAULT: print which prediction of 'qdisk-tool status' covers the fault, or nothing.
+loss_of() {
+	case $1 in
+	cable | port | cluster_traffic | standby | direct_cable) echo network ;;
+	power | pause | corosync | pacemaker | failed_stop | request | power_beside_standby | power_with_broken_bmc) echo node ;;
+	esac
+}
+
+# documented_cost CASE: print the count that may be higher than without a quorum disk, because the
+# README lists that as a cost and says how to avoid it.
+documented_cost() {
+	case $1 in
+	request_without_qdiskd:*) echo restarts ;;
+	switch:*:3:*) echo resets ;;
+	esac
+}
 
 another_node() { others "$1" | cut -d ' ' -f 1; }
 unreachable() { ! node_exec "$1" ping -q -c 1 -W 1 "$RIG_NET.$2" > /dev/null 2>&1; }
@@ -15,14 +40,14 @@ pacemaker_is_idle() { node_exec 1 timeout 120 crm_resource --wait > /dev/null; }
 
 # The network cable is pulled, so the node loses carrier, the other nodes and the BMCs.
 fault_cable() {
-	faulty=$1
+	faulty+=" $1"
 	cable_down "$1"
 	unreachable "$(another_node "$1")" "$1"
 }
 
 # The switch port is in the wrong VLAN. The node keeps its carrier, and reaches nothing.
 fault_port() {
-	faulty=$1
+	faulty+=" $1"
 	rig_split "$(others "$1")" "$1"
 	unreachable "$(another_node "$1")" "$1"
 }
@@ -55,18 +80,19 @@ fault_switch() {
 }
 
 fault_power() {
-	faulty=$1
+	faulty+=" $1"
 	node_power_cut "$1"
 }
 
+bmc_remove() { in_switch ip addr del "$(bmc_address "$1")/24" dev br0; }
 fault_power_and_bmc() {
-	in_switch ip addr del "$(bmc_address "$1")/24" dev br0
+	bmc_remove "$1"
 	fault_power "$1"
 }
 
 # The node's virtual machine is paused and stays so.
 fault_pause() {
-	faulty=$1
+	faulty+=" $1"
 	node_freeze "$1"
 }
 
@@ -81,41 +107,139 @@ prepare_pause_without_fencing() { property_set stonith-enabled false && pacemake
 fault_pause_without_fencing() { brief_pause "$1"; }
 
 fault_corosync() {
-	faulty=$1
+	faulty+=" $1"
 	corosync_kill "$1"
 }
 
 # All of Pacemaker's daemons are killed, and nothing restarts them.
 fault_pacemaker() {
-	faulty=$1
+	faulty+=" $1"
 	pacemaker_signal "$1" KILL
 }
 
 fault_controller() {
-	faulty=$1
+	faulty+=" $1"
 	# shellcheck disable=SC2016	# expanded inside the node
 	node_exec "$1" sh -c 'kill -KILL $(pidof pacemaker-controld)'
 }
 
 # The service fails on the node and then cannot be stopped, so Pacemaker must fence the node.
 fault_failed_stop() {
-	faulty=$1
+	faulty+=" $1"
 	# shellcheck disable=SC2016	# expanded inside the node
 	node_exec "$1" sh -c ': > /run/rig-web.broken; kill "$(cat /run/rig-web.pid)"; rm /run/rig-web.pid'
 }
 
 # An administrator on another node asks Pacemaker to fence the node. The request must succeed.
 fault_request() {
-	faulty=$1 must_die=$1
+	faulty+=" $1" must_die=$1
 	node_spawn "$(another_node "$1")" stonith_admin --reboot "n$1" > "$RIG_ST/n1/request.out" 2>&1
 }
 
-# The same, after qdiskd has been stopped, or has just hung, on the administrator's node.
+# The same, while qdiskd is stopped, or has just hung, on the administrator's node. That node gets no
+# vote from the disk without qdiskd, so qdiskd comes back once the target has been fenced.
 prepare_request_without_qdiskd() {
-	! qdiskd_running "$(another_node "$1")" || qdiskd_stop "$(another_node "$1")"
+	[ "$kind" = none ] || qdiskd_stop "$(another_node "$1")"
 }
-fault_request_without_qdiskd() { fault_request "$1"; }
-fault_request_with_hung_qdiskd() {
-	! qdiskd_running "$(another_node "$1")" || qdiskd_freeze "$(another_node "$1")"
+fault_request_without_qdiskd() {
 	fault_request "$1"
+	[ "$kind" = none ] || after_death "$1" qdiskd_start "$(another_node "$1")" &
 }
+fault_request_with_hung_qdiskd() {
+	[ "$kind" = none ] || qdiskd_freeze "$(another_node "$1")"
+	fault_request "$1"
+	[ "$kind" = none ] || after_death "$1" qdiskd_thaw "$(another_node "$1")" &
+}
+after_death() { ! await 100 has_died "$1" || "${@:2}"; }
+has_died() { [ -n "$(node_deaths "$1" 0)" ]; }
+
+# ---- Particular networks and configurations ----
+
+# second_network: the nodes reach the BMCs, and the addresses from .96 to .127, over a second interface.
+second_network() {
+	local n
+	for n in $(all_nodes); do
+		in_switch ip link add "lan$n" type veth peer name eth1 netns "$(cat "$RIG_ST/n$n/pid")"
+		in_switch ip link set "lan$n" master br0 up
+		node_exec "$n" sh -ec "echo 1 > /proc/sys/net/ipv4/conf/all/arp_ignore
+			ip addr add $RIG_NET.5$n/32 dev eth1
+			ip link set eth1 up
+			ip route add $RIG_NET.96/27 dev eth1 src $RIG_NET.5$n"
+	done
+}
+
+# The cable of the cluster network is pulled, and the node still reaches the BMCs.
+prepare_cluster_cable() { second_network; }
+fault_cluster_cable() { fault_cable "$1"; }
+
+# The node keeps its carrier and reaches the BMCs, but neither the other nodes nor the client.
+prepare_service_port() { second_network; }
+fault_service_port() { fault_port "$1"; }
+
+# The same, and the nodes have a default gateway on that network.
+prepare_service_port_with_gateway() {
+	local n
+	second_network
+	for n in $(all_nodes); do node_exec "$n" ip route add default via "$RIG_NET.253" dev eth0; done
+}
+fault_service_port_with_gateway() { fault_port "$1"; }
+
+# A cable that connects the two nodes directly is pulled, so both lose carrier on corosync's link.
+# The client and the BMCs are on the second network.
+prepare_direct_cable() {
+	local n
+	second_network
+	for n in $(all_nodes); do
+		node_exec "$n" sh -ec "echo 0 > /proc/sys/net/ipv4/conf/all/arp_ignore
+			ip route add $RIG_NET.253/32 dev eth1"
+	done
+}
+fault_direct_cable() {
+	local n
+	cable_down 1 2
+	in_switch ip neigh flush dev br0
+	for n in 1 2; do path_cut "$n" "$((3 - n))"; done
+	unreachable 2 1
+}
+
+# The nodes cannot reach each other, and no BMC answers. The service cannot move.
+fault_no_bmc() {
+	local n
+	for n in $(all_nodes); do bmc_remove "$n"; done
+	fault_cluster_traffic "$1"
+}
+
+# program_wrap NODE PROGRAM LINE: run this line of shell before every call of the program.
+program_wrap() {
+	# shellcheck disable=SC2016	# expanded inside the node
+	node_exec "$1" sh -ec 'path=$(command -v "$0"); mv "$path" "$path.real"
+		printf "#!/bin/sh\n%s\nexec %s \"\$@\"\n" "$1" "$path.real" > "$path"; chmod +x "$path"' "$2" "$3"
+}
+
+# The nodes cannot reach each other. The node may read the BMCs, but may not switch the power.
+# shellcheck disable=SC2016	# expanded inside the node
+prepare_read_only_bmc() { program_wrap "$1" ipmitool 'case "$*" in *"power off"*) exit 1 ;; esac'; }
+fault_read_only_bmc() { fault_cluster_traffic "$1"; }
+
+# The port is isolated, and each call of the agent takes longer than corosync needs for a membership.
+prepare_port_with_slow_agent() {
+	local n
+	for n in $(all_nodes); do program_wrap "$n" fence_ipmilan '[ $# != 0 ] || sleep 8'; done
+}
+fault_port_with_slow_agent() { fault_port "$1"; }
+
+# No cluster survives the next two. They check that 'qdisk-tool status' says so beforehand.
+status_warns() { [ "$kind" = none ] || await 90 status_is "$1" .safe false; }
+
+prepare_power_beside_standby() {
+	node_exec 1 crm_attribute --node "n$(another_node "$1")" --name standby --update on
+	status_warns "$(another_node "$1")"
+}
+fault_power_beside_standby() { fault_power "$1"; }
+
+prepare_power_with_broken_bmc() {
+	bmc_remove "$1"
+	[ "$kind" = none ] || refute node_exec "$(another_node "$1")" qdisk-tool fence --test "n$1"
+	status_warns "$(another_node "$1")"
+}
+fault_power_with_broken_bmc() { fault_power "$1"; }

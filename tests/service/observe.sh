@@ -3,9 +3,9 @@
 #
 #	observe.sh KIND CASE
 #
-# KIND is none, add or setup (clusters.inc), and CASE is as in service.sh. The last line is
+# KIND is none, add, setup or conf (clusters.inc), and CASE is as in service.sh. The last line is
 #
-#	result LOST TWICE RESTARTS RESETS UNFENCED DOWNTIME
+#	result LOST TWICE RESTARTS RESETS UNFENCED DOWNTIME PREDICTION
 #
 #	LOST      1 if the client gets no page at the end, otherwise 0
 #	TWICE     1 if the service ever ran on two nodes at once
@@ -13,6 +13,7 @@
 #	RESETS    the number of healthy nodes that were reset
 #	UNFENCED  1 if a node that the administrator asked to fence was not reset
 #	DOWNTIME  the seconds for which the client got no page
+#	PREDICTION  'survives' or 'fails', as 'qdisk-tool status' said before the fault; otherwise '-'
 #
 # If the cluster or the fault cannot be produced, there is no such line.
 # shellcheck source=tests/cluster/cluster.sh
@@ -83,7 +84,30 @@ report() {	# SINCE
 		[[ " $faulty " == *" $n "* ]] || [ -z "$(node_deaths "$n" "$1")" ] || resets=$((resets + 1))
 	done
 	[ -z "$must_die" ] || [ -n "$(node_deaths "$must_die" "$1")" ] || unfenced=1
-	echo "result $lost $twice $restarts $resets $unfenced $(downtime_s "$1")"
+	echo "result $lost $twice $restarts $resets $unfenced $(downtime_s "$1") $prediction"
+}
+
+# predict FAULT TARGET: print what a node that the fault does not hit expects.
+predict() {
+	local loss answer
+	loss=$(loss_of "$1")
+	if [ "$kind" = none ] || [ -z "$loss" ]; then
+		echo -
+		return
+	fi
+	[ "$loss:$2" != node:1 ] || loss=master
+	answer=$(qdisk_status "$(another_node "$2")" ".if_lost[] | select(.loss == \"$loss\") | .survives")
+	case $answer in
+	true) echo survives ;;
+	false) echo fails ;;
+	*) return 1 ;;
+	esac
+}
+
+# second_fault FAULT@NODE: inject it a little later, unless that node has been reset already.
+second_fault() {
+	nap 2
+	has_died "${1#*@}" || "fault_${1%@*}" "${1#*@}"
 }
 
 logs_print() {
@@ -92,8 +116,10 @@ logs_print() {
 }
 
 run() {
-	local kind=$1 fault target home count device since home_pid faulty='' must_die='' twice=0 restarts=0
+	local kind=$1 fault second target home count device since home_pid prediction=- n
+	local faulty='' must_die='' twice=0 restarts=0
 	IFS=: read -r fault target home count device <<< "$2"
+	IFS=+ read -r fault second <<< "$fault"
 	POWER_WAIT=0
 	[ "$device" = fast ] || POWER_WAIT=4
 	cluster_make "$kind" "$count" "$home"
@@ -101,11 +127,13 @@ run() {
 	await 10 served_by "$home"
 	refute grep death "$RIG_ST/events"
 	home_pid=$(server_pid "$home")
+	[ -n "$second" ] || prediction=$(predict "$fault" "$target")
 	since=$(rig_now)
 	"fault_$fault" "$target"
+	[ -z "$second" ] || second_fault "$second"
 	observe
 	report "$since" > "$RIG_ST/result"
-	node_thaw "$target"
+	for n in $faulty $target; do node_thaw "$n"; done
 }
 
 set -eE
