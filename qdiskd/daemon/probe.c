@@ -10,17 +10,21 @@
 /* While another partition exists, the master reads Pacemaker's fencing history this often. */
 #define FAILURES_PERIOD_MS 5000u
 
+static void results_add(struct daemon *d, uint32_t flags)
+{
+	d->probes.found.results |= flags;
+	qd_engine_probed(&d->engine, d->probes.found);
+}
+
 static void on_note(void *arg, enum fence_note kind, const char *text)
 {
-	struct daemon *d = arg;
 	char *finding;
 
 	if (kind != FENCE_NOTE_RESULT) {
 		log_line(LOG_DEBUG, "%s", text);
 		return;
 	}
-	d->probes.found.results |= (uint32_t)strtoul(text, &finding, 10);
-	qd_engine_probed(&d->engine, d->probes.found);
+	results_add(arg, (uint32_t)strtoul(text, &finding, 10));
 	log_line(LOG_NOTICE, "probe result:%s", finding);
 }
 
@@ -60,29 +64,26 @@ static bool login_take(struct probes *p)
 	return false;
 }
 
+/* A device that is not probed is assumed to work, unless it is known to fail. */
 static void device_probe_start(struct daemon *d, uint32_t id)
 {
 	const char *name = daemon_node_name(d, id);
 
-	if (!d->params.fencing || d->params.fence_lun)
-		return;
 	if (d->rehearsal.failures[id - 1] > 0) {
-		log_line(
-			LOG_NOTICE,
-			"the fence device of %s is not probed, because it has failed its last test",
-			name);
-		return;
-	}
-	if (!login_take(&d->probes)) {
+		log_line(LOG_NOTICE,
+			 "probe result: the fence device of %s has failed its last test", name);
+	} else if (!d->params.fencing || d->params.fence_lun) {
+		results_add(d, QD_EXT_CAN_FENCE);
+	} else if (!login_take(&d->probes)) {
+		results_add(d, QD_EXT_CAN_FENCE);
 		log_line(LOG_WARNING,
 			 "the fence device of %s is not probed, because corosync traffic has "
-			 "stalled more than %u "
-			 "times in %u minutes; check the cluster network",
+			 "stalled more than %u times in %u minutes; check the cluster network",
 			 name, PROBE_LOGINS_MAX, PROBE_LOGINS_PERIOD_MS / 60000u);
-		return;
+	} else {
+		rehearse_stop(d); /* many devices allow only one login */
+		helper_start(d, &d->probes.device, FENCE_TASK_PROBE_DEVICE, id);
 	}
-	rehearse_stop(d); /* many devices allow only one login */
-	helper_start(d, &d->probes.device, FENCE_TASK_PROBE_DEVICE, id);
 }
 
 static void probes_cancel(struct daemon *d)
@@ -123,7 +124,8 @@ void probes_tick(struct daemon *d)
 {
 	const struct qd_state *s = &d->engine.state;
 	const struct qd_partition *partition = &s->partition;
-	const bool has_won = partition->separated && !s->cs.in_sync && s->cs.quorate;
+	const bool stalled = s->cs.test_sent_ms && qd_ring_equal(partition->ring, s->cs.ring);
+	const bool has_won = partition->separated && !stalled && !s->cs.in_sync && s->cs.quorate;
 
 	if (!partition->nodes) {
 		probes_cancel(d);

@@ -5,13 +5,18 @@
 #include "session.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "config/agent_args.h"
 #include "config/clusterconf.h"
 #include "config/pacemaker_output.h"
 #include "corosync/cs.h"
 #include "qd_core.h"
+#include "system/clock.h"
 #include "system/network.h"
+
+/* When a failed request to a fence device is repeated, counted from its start. */
+#define RETRY_AFTER_MS 2500u
 
 /* The exit status with which ping reports that no reply has arrived. */
 #define PING_NO_REPLY 1
@@ -32,14 +37,31 @@ static int command_run(struct fence_session *s, struct fence_command *command,
 
 /* ---- The fence device of another node ---- */
 
-/* The node is running, so only the answer "on" shows that the device could fence it. */
+/* All nodes probe at the same moment, and a device that they share may allow only one session. A
+ * request that fails early is therefore repeated once. The node is running, so a device that reports
+ * it as off would not fence it. An agent that cannot report anything is assumed to work. */
 static bool device_answers(struct fence_session *s, const struct qd_config *config,
 			   const struct qd_fence_device *device)
 {
+	const char *agent = qd_config_text(config, device->agent),
+		   *args = qd_config_text(config, device->args);
+	const uint64_t retry_ms = clock_now_ms() + RETRY_AFTER_MS;
 	char error[RUNNER_TAIL + 1];
+	enum fence_status status = fence_agent_status(s, agent, args, error);
+	const uint64_t now_ms = clock_now_ms();
 
-	return fence_agent_status(s, qd_config_text(config, device->agent),
-				  qd_config_text(config, device->args), error) == FENCE_STATUS_ON;
+	if (status == FENCE_STATUS_FAILED && now_ms < retry_ms) {
+		clock_pause((int)(retry_ms - now_ms));
+		status = fence_agent_status(s, agent, args, error);
+	}
+	return status != FENCE_STATUS_FAILED && status != FENCE_STATUS_OFF;
+}
+
+/* fence_kdump only listens for a crashed node, so it cannot fence one that is running. */
+static bool turns_something_off(struct fence_session *s, const char *agent, const char *args)
+{
+	return agent_args_action(args) != AGENT_ACTION_ON && strcmp(agent, "fence_kdump") != 0 &&
+	       fence_agent_effect(s, agent, args) != FENCE_EFFECT_NONE;
 }
 
 /* A method works if all devices answer that turn something off. */
@@ -52,8 +74,7 @@ static bool method_answers(struct fence_session *s, const struct qd_config *conf
 		const char *agent = qd_config_text(config, method->device[i].agent);
 		const char *args = qd_config_text(config, method->device[i].args);
 
-		if (agent_args_action(args) == AGENT_ACTION_ON ||
-		    fence_agent_effect(s, agent, args) == FENCE_EFFECT_NONE)
+		if (!turns_something_off(s, agent, args))
 			continue;
 		if (!device_answers(s, config, &method->device[i]))
 			return false;
@@ -72,26 +93,47 @@ static bool node_answers(struct fence_session *s, const struct qd_config *config
 	return node->probed_device.agent && device_answers(s, config, &node->probed_device);
 }
 
+static enum fence_outcome answer_send(const struct fence_session *s, bool answers)
+{
+	if (answers)
+		return result_send(s, QD_EXT_CAN_FENCE, "the other node's fence device answers");
+	return result_send(s, 0, "no fence device of the other node answers");
+}
+
+static bool pacemaker_has_device(const struct qd_config *cib, const struct qd_config_node *node)
+{
+	for (uint32_t i = 0; i < cib->cib.device_count; i++) {
+		if (qd_has(cib->cib.device[i].targets, node->node_id))
+			return true;
+	}
+	return cib->cib.have_watchdog;
+}
+
 /* Pacemaker's devices are run directly. "stonith_admin --query" is no substitute, because it reports
  * success for an unreachable device whose agent accepts the action "list" without doing anything. */
-static bool pacemaker_device_answers(struct fence_session *s)
+static enum fence_outcome pacemaker_device_probe(struct fence_session *s)
 {
 	struct qd_config *cib = fence_session_cib(s);
 	const struct qd_config_node *node = cib ? qd_config_node_named(cib, s->task.name) : NULL;
 
-	return node &&
-	       fence_secrets_read(cib, &cib->node[node - cib->node], FENCE_SECRETS_DIR) == 0 &&
-	       node_answers(s, cib, node);
+	if (!node || !pacemaker_has_device(cib, node))
+		return result_send(s, 0, "the other node has no fence device");
+	if (!node->method_count && !node->probed_device.agent)
+		return result_send(
+			s, QD_EXT_CAN_FENCE,
+			"the other node's fence device cannot be probed, and is assumed to work");
+	return answer_send(
+		s, fence_secrets_read(cib, &cib->node[node - cib->node], FENCE_SECRETS_DIR) == 0 &&
+			   node_answers(s, cib, node));
 }
 
 enum fence_outcome fence_probe_device(struct fence_session *s)
 {
 	const struct qd_config_node *node = qd_config_node_of(s->task.config, s->task.node_id);
 
-	if (node && node->method_count ? node_answers(s, s->task.config, node)
-				       : pacemaker_device_answers(s))
-		return result_send(s, QD_EXT_CAN_FENCE, "the other node's fence device answers");
-	return result_send(s, 0, "no fence device of the other node answers");
+	if (!node || !node->method_count)
+		return pacemaker_device_probe(s);
+	return answer_send(s, node_answers(s, s->task.config, node));
 }
 
 /* ---- The network ---- */
@@ -117,7 +159,7 @@ enum fence_outcome fence_probe_network(struct fence_session *s)
 	int status;
 
 	if (all_links_lack_carrier(s->task.self_id))
-		return result_send(s, QD_EXT_NO_NETWORK, "no corosync link has carrier");
+		(void)result_send(s, QD_EXT_NO_NETWORK, "no corosync link has carrier");
 	if (!network_gateway(gateway))
 		return result_send(s, 0, "there is no default gateway");
 	status = command_run(s, &command, ping);

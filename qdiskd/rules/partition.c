@@ -32,8 +32,9 @@ static qd_mask eligible_peers(const struct qd_state *s)
 	for_each_node (id, s->up & peers(s)) {
 		const struct qd_member *m = member_see(s, id);
 
-		if (!m->block.has_ext || m->missed > MISSED_MAX || member_fenced(m) ||
-		    member_locked(m))
+		if (!m->block.has_ext || m->missed > MISSED_MAX)
+			continue;
+		if (m->fencing || member_fenced(m) || member_locked(m))
 			continue;
 		if (member_runs(m) || member_live_master(m))
 			eligible |= qd_bit(id);
@@ -41,8 +42,8 @@ static qd_mask eligible_peers(const struct qd_state *s)
 	return eligible;
 }
 
-/* Each node probes the fence device of the next node, in the cyclic order of their IDs. Every device
- * then sees one login, and every partition has a node that probes a device of another partition. */
+/* Each node probes the fence device of the next node, in the cyclic order of their IDs. Each node's
+ * device then sees one login, and every partition has a node that probes a device of another partition. */
 static uint32_t probe_target(qd_mask nodes, uint32_t id)
 {
 	return qd_next(nodes, id);
@@ -132,10 +133,14 @@ static qd_mask nodes_with(const struct qd_state *s, qd_mask nodes, uint32_t flag
 	return found;
 }
 
+/* A majority of the nodes would keep quorum without the quorum disk. It must not lose because a single
+ * probe is slow, so it counts as able to fence until its fencing has failed. */
 static bool can_fence_others(const struct qd_state *s, qd_mask members, qd_mask running)
 {
 	if (nodes_with(s, running, QD_EXT_FENCING_FAILS))
 		return false;
+	if (2 * node_votes(&s->p, members) > node_votes(&s->p, s->p.nodes))
+		return true;
 	for_each_node (id, nodes_with(s, running, QD_EXT_CAN_FENCE)) {
 		if (!qd_has(members, probe_target(s->partition.nodes, id)))
 			return true;
@@ -201,8 +206,10 @@ static qd_mask partition_of(const struct qd_state *s, uint32_t id)
 	return undecided;
 }
 
-/* Name a successor if one of these nodes is in a better partition than this node. */
-static void successor_choose(struct qd_state *s, qd_mask candidates, struct qd_actions *out)
+/* Name a successor if one of these nodes is in a better partition than this node. If `must_fence` is
+ * true, only a partition that can fence is considered. */
+static void successor_choose(struct qd_state *s, qd_mask candidates, bool must_fence,
+			     struct qd_actions *out)
 {
 	const struct ranking own = ranking_of(s, s->cs.members);
 	struct ranking best = own;
@@ -210,7 +217,9 @@ static void successor_choose(struct qd_state *s, qd_mask candidates, struct qd_a
 	for_each_node (id, candidates & eligible_peers(s)) {
 		const struct ranking other = ranking_of(s, partition_of(s, id));
 
-		if (other.value[QD_BY_QUORUM] && beats(&other, &best) != QD_CRITERIA) {
+		if (!other.value[QD_BY_QUORUM] || (must_fence && !other.value[QD_BY_FENCING]))
+			continue;
+		if (beats(&other, &best) != QD_CRITERIA) {
 			best = other;
 			s->partition.successor = id;
 		}
@@ -241,7 +250,7 @@ static bool must_reconsider(const struct qd_state *s)
 static qd_mask separated_update(struct qd_state *s)
 {
 	struct qd_partition *p = &s->partition;
-	const qd_mask left = p->members & ~s->cs.members & eligible_peers(s);
+	const qd_mask left = p->members & ~s->cs.members & s->up;
 
 	p->separated = (p->separated | left) & s->up & ~s->cs.members;
 	for_each_node (id, p->separated) {
@@ -261,8 +270,8 @@ void partition_step(struct qd_state *s, const struct qd_input *in, struct qd_act
 		return;
 	}
 	left = separated_update(s);
-	if (left && !p->nodes)
-		probes_begin(s, p->members, out); /* the stall was too short to be noticed */
+	if (!p->nodes && (p->separated & eligible_peers(s)))
+		probes_begin(s, p->members | p->separated, out); /* no stall was noticed */
 	p->members = s->cs.members;
 	probes_step(s, in, out);
 	if (!qd_has(p->separated, p->successor) || (s->role != QD_STATE_MASTER && s->master_count))
@@ -270,9 +279,12 @@ void partition_step(struct qd_state *s, const struct qd_input *in, struct qd_act
 	if (s->role != QD_STATE_MASTER)
 		return;
 	if (left) {
-		successor_choose(s, left, out);
+		successor_choose(s, left, /* must_fence */ false, out);
 	} else if (must_reconsider(s)) {
-		successor_choose(s, p->separated, out);
+		/* Running services are not given up for a partition that could not take them over. */
+		const bool serving = nodes_with(s, s->cs.members & s->p.nodes, QD_EXT_SERVING) != 0;
+
+		successor_choose(s, p->separated, /* must_fence */ serving, out);
 		p->reconsidered = p->successor != 0;
 	}
 }

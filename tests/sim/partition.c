@@ -25,7 +25,7 @@ static uint32_t findings(const struct sim_world *w, const struct sim_node *n)
 	const bool reaches = sim_reaches_devices(w, n), active = bits % 4 != 0;
 	uint32_t flags = 0;
 
-	if (reaches && w->setup.fencing && !w->setup.fence_lun)
+	if (reaches || !w->setup.fencing || w->setup.fence_lun)
 		flags |= QD_EXT_CAN_FENCE;
 	if (!reaches && hash(w, 0, 1) % 2)
 		flags |= QD_EXT_NO_NETWORK;
@@ -69,6 +69,8 @@ static uint32_t merit(const struct sim_world *w, uint32_t group)
 		any |= findings(w, &w->node[i]);
 		all &= findings(w, &w->node[i]);
 	}
+	if (2 * nodes > w->setup.nodes)
+		any |= QD_EXT_CAN_FENCE;
 	serves = (any & QD_EXT_SERVING) && ((any & QD_EXT_KEEP_SERVICES) || !(any & QD_EXT_CAN_FENCE));
 	return (any & QD_EXT_CAN_FENCE ? 20000u : 0) + (all & QD_EXT_NO_NETWORK ? 0 : 10000u) + 100 * nodes +
 	       (any & QD_EXT_ACTIVE ? 10u : 0) + serves;

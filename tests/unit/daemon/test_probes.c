@@ -98,6 +98,7 @@ TEST(logins_are_limited_while_the_network_is_unstable, setup)
 	for (unsigned i = 0; i < 10; i++)
 		traffic_stalls();
 	is(logins, PROBE_LOGINS_MAX);
+	is(d.engine.probe.results, QD_EXT_CAN_FENCE);
 	assert_true(d.probes.network.running);
 	clock_ms += PROBE_LOGINS_PERIOD_MS;
 	traffic_stalls();
@@ -109,6 +110,7 @@ TEST(device_that_has_failed_its_test_gets_no_login, setup)
 	d.rehearsal.failures[1] = 1;
 	traffic_stalls();
 	is(logins, 0);
+	is(d.engine.probe.results, 0);
 }
 
 TEST(device_probe_is_cancelled_before_the_winner_fences, setup)

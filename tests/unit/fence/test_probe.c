@@ -44,3 +44,11 @@ TEST(device_of_pacemaker_is_asked_with_its_own_parameters, agents_setup)
 	has(calls(), "psu=2");
 	has(calls(), "action=status");
 }
+
+TEST(device_that_only_pacemaker_can_run_is_assumed_to_work, agents_setup)
+{
+	plan(&config, 2, "");
+	cib_write("", DEVICE("f", "fence_qdisk", NVPAIR("method", "lun")));
+	is(fence_probe_device(session_for(2)), FENCE_SUCCEEDED);
+	has(notes, "is assumed to work");
+}

@@ -144,7 +144,7 @@ TEST(heuristics_outrank_everything, master_of_pair)
 TEST(more_votes_outrank_the_services, master)
 {
 	traffic_stalls();
-	finds(1, SERVING | KEEP);
+	finds(1, FENCES | SERVING | KEEP);
 	separates(qd_bit(1));
 	is(written()->ext.successor, 2);
 	is(m.note[QD_NOTE_BETTER_PARTITION].a, QD_BY_VOTES);
@@ -160,13 +160,21 @@ TEST(nodes_that_are_known_to_be_apart_do_not_add_their_votes, master)
 	is(m.s.role, QD_STATE_MASTER);
 }
 
-/* Node 2 probes the device of node 3, which is on its own side. */
-TEST(device_of_the_same_partition_does_not_count, master)
+/* Node 3 probes the device of node 4, which is on its own side. */
+TEST(device_of_the_same_partition_does_not_count)
+{
+	master_of(4);
+	traffic_stalls();
+	finds(3, FENCES);
+	separates(qd_bit(1) | qd_bit(2));
+	is(m.s.role, QD_STATE_MASTER);
+}
+
+TEST(majority_does_not_lose_because_its_probe_is_slow, master)
 {
 	traffic_stalls();
-	finds(1, FENCES);
-	finds(2, FENCES);
-	separates(qd_bit(1));
+	finds(3, FENCES);
+	separates(qd_bit(1) | qd_bit(2));
 	is(m.s.role, QD_STATE_MASTER);
 }
 
@@ -232,6 +240,23 @@ TEST(master_stays_after_failures_if_the_other_partition_cannot_fence_either, win
 	is(m.s.role, QD_STATE_MASTER);
 }
 
+TEST(running_services_are_not_given_up_for_a_partition_that_cannot_fence, winner)
+{
+	finds(1, SERVING | QD_EXT_NO_NETWORK | QD_EXT_FENCING_FAILS);
+	finds(2, ACTIVE);
+	cycles(5);
+	is(m.s.role, QD_STATE_MASTER);
+}
+
+TEST(node_that_has_restarted_in_another_partition_is_not_evicted_before_its_agent_succeeds, winner)
+{
+	peer(2)->incarnation++;
+	cycles(U + 3);
+	fencing_is_requested();
+	is(m.fences, 1);
+	is(m.evictions, 0);
+}
+
 TEST(master_waits_for_its_agent_before_it_steps_down, winner)
 {
 	fencing_is_requested();
@@ -245,7 +270,11 @@ TEST(master_waits_for_its_agent_before_it_steps_down, winner)
 
 TEST(separated_node_is_evicted_after_its_agent_has_succeeded, winner)
 {
-	fencing_is_requested_and_ends(QD_FENCE_SUCCESS);
+	fencing_is_requested();
+	fencing_ends(2, PEER_LIFE(2), QD_FENCE_SUCCESS);
+	is(qd_fence_ask(&m.s, 2, false), QD_ASK_RUNS);
+	cycle();
+	is(qd_fence_ask(&m.s, 2, false), QD_ASK_DONE);
 	is(m.evictions, 1);
 	is(m.noted[QD_NOTE_FENCE_LIED], 0);
 }
