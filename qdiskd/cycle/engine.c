@@ -24,6 +24,7 @@ static void engine_input(struct qd_engine *e, enum qd_event event, struct qd_inp
 		.watchdog_ms = e->watchdog_ms,
 		.probe = e->probe,
 		.params = &e->state.p,
+		.fencing = e->fencing,
 	};
 	p->clock(p->ctx, &ret_in->now_ms, &ret_in->wall_s);
 	p->corosync(p->ctx, ret_in->now_ms, &ret_in->cs);

@@ -259,7 +259,8 @@ static void fence_step(struct qd_state *s, const struct qd_input *in, struct qd_
 	bool reads_again = in->read == QD_IO_OK && !s->cycle.read_ok; /* the disk is just back: look first */
 	qd_mask with_me = s->cs.members & (has_disk(s) ? s->up : s->cs.lun_dead);
 	bool first = qd_lowest(with_me | qd_bit(s->p.node_id)) == s->p.node_id;
-	qd_mask nodes = first && !reads_again && !qd_maintenance_s(s, now_ms) ? to_fence(s, now_ms) : 0;
+	qd_mask nodes =
+		first && !reads_again && !qd_fencing_suspended(s, now_ms) ? to_fence(s, now_ms) : 0;
 
 	for_each_node(id, peers(s)) {
 		const struct qd_member *m = member_see(s, id);
