@@ -191,6 +191,8 @@ static bool duration_is_set(const struct cib *c, const char *name)
 static void read_properties(const struct cib *c, struct qd_cib *ret)
 {
 	ret->fencing_disabled = cib_property_may_be(c, CIB_FENCING_ENABLED, CIB_FALSE);
+	ret->maintenance_mode = cib_property_may_be(c, "maintenance-mode", CIB_TRUE);
+	ret->action_off = cib_property_may_be(c, CIB_FENCING_ACTION, "off poweroff");
 	ret->quorum_ignored = cib_property_may_be(c, "no-quorum-policy", "ignore");
 	ret->have_watchdog = cib_property_may_be(c, "have-watchdog", CIB_TRUE);
 	ret->favors_services = duration_is_set(c, "priority-fencing-delay") ||

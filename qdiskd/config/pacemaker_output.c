@@ -53,6 +53,8 @@ struct pacemaker_history pacemaker_history_read(const char *xml, size_t size, ui
 		if (clusterconf_is(event, "action", "on"))
 			continue;
 		history.pending |= clusterconf_is(event, "status", "pending");
+		history.pending_off |= clusterconf_is(event, "status", "pending") &&
+				       clusterconf_is(event, "action", "off");
 		if (completed_s == 0 || completed_s < since_s || completed_s > now_s)
 			continue;
 		history.failures += clusterconf_is(event, "status", "failed");
@@ -81,9 +83,8 @@ static bool has_failed_operation(const struct clusterconf_element *failures, con
 	return false;
 }
 
-int pacemaker_device_failed(const char *xml, size_t size, const char *id)
+static int device_failed(const struct clusterconf_element *root, const char *id)
 {
-	const struct clusterconf_element *root = parse(xml, size);
 	const struct clusterconf_element *resources = section(root, "resources");
 	bool active = false;
 
@@ -97,6 +98,11 @@ int pacemaker_device_failed(const char *xml, size_t size, const char *id)
 		active |= clusterconf_is(resource, "active", "true");
 	}
 	return !active && has_failed_operation(section(root, "failures"), id);
+}
+
+int pacemaker_device_failed(const char *xml, size_t size, const char *id)
+{
+	return device_failed(parse(xml, size), id);
 }
 
 /* Return the bit of a <node>, or 0 if it is not a corosync node. The ID of a remote node is a name. */
@@ -128,9 +134,8 @@ static bool is_service(const struct clusterconf_element *resource)
 	return true;
 }
 
-int pacemaker_nodes_read(const char *xml, size_t size, struct pacemaker_nodes *ret)
+static int nodes_read(const struct clusterconf_element *root, struct pacemaker_nodes *ret)
 {
-	const struct clusterconf_element *root = parse(xml, size);
 	const struct clusterconf_element *nodes = section(root, "nodes");
 	const struct clusterconf_element *resources = section(root, "resources");
 
@@ -149,6 +154,60 @@ int pacemaker_nodes_read(const char *xml, size_t size, struct pacemaker_nodes *r
 	for_each_below (resource, resources, "resource") {
 		for_each_child (node, resource, "node")
 			ret->serving |= is_service(resource) ? node_bit(node) : 0;
+	}
+	return 0;
+}
+
+int pacemaker_nodes_read(const char *xml, size_t size, struct pacemaker_nodes *ret)
+{
+	return nodes_read(parse(xml, size), ret);
+}
+
+/* Record whether Pacemaker has a working fence device for a <node>. A node that the CIB file does
+ * not list yet may be the target of any device. */
+static void node_devices_read(const struct clusterconf_element *root,
+			      const struct clusterconf_element *node, const struct qd_config *cib,
+			      struct pacemaker_cluster *ret)
+{
+	const char *name = clusterconf_get(node, "name");
+	const struct qd_config_node *known = name ? qd_config_node_named(cib, name) : NULL;
+	const bool needs_several = known && qd_has(cib->cib.combined_levels, known->node_id);
+	unsigned working = 0, failed = 0;
+
+	for (uint32_t i = 0; i < cib->cib.device_count; i++) {
+		const struct qd_cib_device *device = &cib->cib.device[i];
+
+		if (known && !qd_has(device->targets, known->node_id))
+			continue;
+		if (device_failed(root, qd_config_text(cib, device->id)) == 1)
+			failed++;
+		else
+			working++;
+	}
+	if (failed && (!working || needs_several))
+		ret->device_failed |= node_bit(node);
+	else if (!working && !cib->cib.have_watchdog)
+		ret->no_device |= node_bit(node);
+}
+
+int pacemaker_cluster_read(const char *xml, size_t size, const struct qd_config *cib,
+			   struct pacemaker_cluster *ret)
+{
+	const struct clusterconf_element *root = parse(xml, size);
+	const struct clusterconf_element *options =
+		section(section(root, "summary"), "cluster_options");
+
+	*ret = (struct pacemaker_cluster){ .unmanaged = 0 };
+	if (!options || nodes_read(root, &ret->nodes) != 0)
+		return -EBADMSG;
+	ret->maintenance_mode = clusterconf_is(options, "maintenance-mode", "true");
+	ret->fencing_disabled = clusterconf_is(options, "stonith-enabled", "false") ||
+				clusterconf_is(options, "fencing-enabled", "false");
+	for_each_child (node, section(root, "nodes"), "node") {
+		if (clusterconf_is(node, "maintenance", "true"))
+			ret->unmanaged |= node_bit(node);
+		if (cib)
+			node_devices_read(root, node, cib, ret);
 	}
 	return 0;
 }

@@ -7,11 +7,12 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "qd_format.h"
+#include "qd_config.h"
 
 /* What Pacemaker's fencing history contains for one node. Unfencing is ignored. */
 struct pacemaker_history {
 	bool pending;	/* a fencing operation is in progress */
+	bool pending_off; /* that operation turns the node off instead of rebooting it */
 	bool fenced;	/* a fencing operation succeeded within the period */
 	bool confirmed; /* that success was an administrator's manual confirmation */
 	uint32_t failures; /* the fencing operations that failed within the period */
@@ -59,5 +60,27 @@ struct pacemaker_nodes {
  * @return 0, or -EBADMSG if the output cannot be parsed
  */
 int pacemaker_nodes_read(const char *xml, size_t size, struct pacemaker_nodes *ret);
+
+/* What a running Pacemaker would do about a failure. Each mask holds corosync node IDs. */
+struct pacemaker_cluster {
+	bool maintenance_mode;
+	bool fencing_disabled;
+	struct pacemaker_nodes nodes;
+	qd_mask unmanaged;     /* the node itself is in maintenance */
+	qd_mask no_device;     /* no enabled fence device is configured for the node */
+	qd_mask device_failed; /* the devices that have not failed do not suffice to fence it */
+};
+
+/**
+ * Read the cluster options, the nodes and the fence devices from the output of
+ * "crm_mon --output-as=xml". The options have their effective values, with all rules evaluated.
+ *
+ * @param xml, size  the output, which need not be NUL-terminated
+ * @param cib        Pacemaker's configuration, which tells the targets of each device. If it is
+ *                   NULL, `no_device` and `device_failed` stay empty.
+ * @return 0, or -EBADMSG if the output cannot be parsed
+ */
+int pacemaker_cluster_read(const char *xml, size_t size, const struct qd_config *cib,
+			   struct pacemaker_cluster *ret);
 
 #endif

@@ -95,3 +95,23 @@ TEST(fence_devices_and_unpromoted_clone_instances_are_not_services)
 	is(nodes_of(CLUSTER("", "<clone><group>" RUNS("ocf:pacemaker:controld", "Started", "1")
 				"</group></clone>")).serving, 0);
 }
+
+#define OPTIONS(attributes) \
+	"<pacemaker-result><summary><cluster_options " attributes "/></summary><nodes/></pacemaker-result>"
+
+static struct pacemaker_cluster cluster_of(const char *xml)
+{
+	struct pacemaker_cluster cluster;
+
+	is(pacemaker_cluster_read(xml, strlen(xml), NULL, &cluster), 0);
+	return cluster;
+}
+
+TEST(fencing_settings_are_read_under_the_names_of_pacemaker_2_and_3)
+{
+	assert_true(cluster_of(OPTIONS("stonith-enabled='false'")).fencing_disabled);
+	assert_true(cluster_of(OPTIONS("fencing-enabled='false'")).fencing_disabled);
+	assert_false(cluster_of(OPTIONS("stonith-enabled='true'")).fencing_disabled);
+	assert_true(cluster_of(OPTIONS("maintenance-mode='true'")).maintenance_mode);
+	assert_false(cluster_of(OPTIONS("maintenance-mode='false'")).maintenance_mode);
+}
