@@ -126,6 +126,7 @@ static bool stage_start(struct fence_job *job, uint64_t now_ms)
 	task.node_id = job->node_id;
 	task.name = job->name;
 	task.since_s = job->since_s;
+	task.leave_off = job->leave_off;
 	job->agent[0] = '\0';
 	rc = fence_helper_start(&job->helper, job->fence->runner, tasks[job->stage], &task, now_ms);
 	if (rc != 0)
@@ -236,6 +237,7 @@ int fence_start(struct fence *f, uint32_t node_id, const struct fence_seen *seen
 				   .state = FENCE_QUEUED,
 				   .helper = { .note = on_note, .done = on_outcome, .arg = job },
 				   .node_id = node_id,
+				   .leave_off = seen && seen->leave_off,
 				   .since_s = seen ? seen->since_s : 0 };
 	victim = qd_config_node_of(f->defaults.config, node_id);
 	if (victim && !(name && name[0]))

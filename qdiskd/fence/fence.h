@@ -47,6 +47,7 @@ struct fence_job {
 	uint32_t node_id;
 	uint64_t since_s;	      /* wall clock at the node's last heartbeat; 0 if unknown */
 	uint64_t begun_ms;	      /* CLOCK_BOOTTIME */
+	bool leave_off;		      /* see struct fence_seen */
 	bool failed;		      /* a stage has failed */
 	bool dropped;		      /* start no further stage; see fence_drop() */
 	bool awaited;		      /* Pacemaker is waiting for it; see fence_awaited() */
@@ -119,6 +120,7 @@ static inline void fence_beats_looked(struct fence_beats *b, uint64_t wall_s)
 struct fence_seen {
 	const char *name; /* its name in corosync and Pacemaker; NULL or "": the configured name */
 	uint64_t since_s; /* wall clock at its last heartbeat; 0 if unknown */
+	bool leave_off;	  /* Pacemaker wants it turned off instead of rebooted */
 };
 
 /**

@@ -132,6 +132,16 @@ static bool step_fence(struct fence_session *s, const struct step *step, const c
 
 /* ---- One method ---- */
 
+/* Return true if the device is to leave the node off. An action in the configuration takes
+ * precedence over the task's. */
+static bool step_leaves_off(const struct fence_session *s, const struct step *step)
+{
+	char action[2];
+
+	(void)agent_args_get(step->args, "action option", action, sizeof(action));
+	return s->task.leave_off && !action[0];
+}
+
 /* Run the first pass. Return true if every device succeeded. */
 static bool method_turn_off(struct fence_session *s, uint32_t index,
 			    const struct qd_fence_method *method, struct progress *progress)
@@ -140,6 +150,7 @@ static bool method_turn_off(struct fence_session *s, uint32_t index,
 		const struct step step = step_of(s, "fence", index, method->device, progress->done);
 		const enum agent_action action = agent_args_action(step.args);
 		const bool split = action == AGENT_ACTION_REBOOT && method->device_count > 1;
+		const bool off = split || step_leaves_off(s, &step);
 
 		if (action == AGENT_ACTION_ON)
 			continue;
@@ -147,7 +158,7 @@ static bool method_turn_off(struct fence_session *s, uint32_t index,
 			return false;
 		if (action == AGENT_ACTION_OTHER
 			    ? !step_run(s, &step, NULL)
-			    : !step_fence(s, &step, split ? "off" : NULL, progress))
+			    : !step_fence(s, &step, off ? "off" : NULL, progress))
 			return false;
 	}
 	return true;
@@ -162,6 +173,10 @@ static bool step_turns_on(struct fence_session *s, const struct step *step,
 	enum fence_effect effect;
 
 	if (!was_split && action != AGENT_ACTION_ON)
+		return false;
+
+	/* After a failure the node is still running, and gets its redundant supply back. */
+	if (fenced && step_leaves_off(s, step))
 		return false;
 	effect = fence_agent_effect(s, step->agent, step->args);
 

@@ -203,8 +203,9 @@ uint32_t fence_pacemaker_failures(struct fence_session *s)
 }
 
 /* Pacemaker applies the timeout to each device that it tries, and adds its delays. */
-static int request_run(struct fence_session *s, struct fence_command *command)
+static int request_run(struct fence_session *s, bool leave_off, struct fence_command *command)
 {
+	const char *action = leave_off ? "--fence" : "--reboot";
 	const struct qd_config *cib = fence_session_cib(s);
 	const uint64_t timeout_ms = MAX(s->task.base_timeout_ms, cib ? cib->cib.timeout_ms : 0);
 	uint64_t limit_ms = timeout_ms;
@@ -215,10 +216,10 @@ static int request_run(struct fence_session *s, struct fence_command *command)
 			limit_ms += timeout_ms;
 	}
 	(void)snprintf(seconds, sizeof(seconds), "%u", (unsigned)MAX(timeout_ms / 1000, 1));
-	fence_command_start(s, command,
-			    (struct runner_command){
-				    .agent = STONITH_ADMIN,
-				    .args = { "--reboot", s->task.name, "--timeout", seconds } });
+	fence_command_start(
+		s, command,
+		(struct runner_command){ .agent = STONITH_ADMIN,
+					 .args = { action, s->task.name, "--timeout", seconds } });
 	return fence_command_finish(s, command, limit_ms);
 }
 
@@ -230,6 +231,7 @@ enum fence_outcome fence_pacemaker_request(struct fence_session *s)
 	struct pacemaker_history history;
 	int code = history_read(s, s->task.base_timeout_ms, &history);
 	enum fence_outcome outcome;
+	bool leave_off;
 
 	if (code == NOT_CONNECTED || code == NOT_INSTALLED) {
 		result_log(s, code == NOT_CONNECTED ? "error not running" : "error not installed");
@@ -237,7 +239,10 @@ enum fence_outcome fence_pacemaker_request(struct fence_session *s)
 	}
 	if (history.fenced)
 		return already_fenced(s, &history);
-	if (request_run(s, &command) != 0) {
+
+	/* Pacemaker merges a request only with a pending one that has the same action. */
+	leave_off = history.pending ? history.pending_off : s->task.leave_off;
+	if (request_run(s, leave_off, &command) != 0) {
 		result_log(s, "error from agent");
 		failure_log(s, &command);
 		return FENCE_FAILED;

@@ -6,6 +6,7 @@
  *	device_test.c	test fence devices, and record those that cannot be trusted
  *	pacemaker.c	ask Pacemaker, through its command-line tools
  *	probe.c		probe this node's surroundings after a network failure
+ *	survey_task.c	report Pacemaker's settings and state to the daemon
  *	stored.c	read the passwords that Pacemaker keeps in files
  *	output.c	quote the output of a failed command
  *	secret.c	keep passwords out of messages
@@ -280,6 +281,12 @@ enum fence_outcome fence_probe_pacemaker(struct fence_session *s);
 
 /** Check whether Pacemaker has failed QD_FENCE_FAILURES_MAX times to fence the task's node. */
 enum fence_outcome fence_probe_failures(struct fence_session *s);
+
+/* ---- survey_task.c ---- */
+
+/** Send the state of the local Pacemaker as a FENCE_NOTE_SURVEY, and return FENCE_SUCCEEDED. This
+ * takes at most 15 seconds. See survey.h. */
+enum fence_outcome fence_pacemaker_survey(struct fence_session *s);
 
 /* ---- stored.c, output.c, secret.c ---- */
 

@@ -88,6 +88,8 @@ static char *task_describe(const struct fence_task *task)
 		      task->self_id, task->name, task->since_s);
 	(void)fprintf(out, "timeout %u\ncib %s\nuntrusted %s\n", task->base_timeout_ms,
 		      task->cib_path, task->untrusted_dir);
+	if (task->leave_off)
+		(void)fputs("leave-off\n", out);
 	node_write(out, task->config, task->node_id);
 	if (task->self_id != task->node_id)
 		node_write(out, task->config, task->self_id);
@@ -167,6 +169,8 @@ static bool task_line_parse(struct fence_task *task, const char *key, const char
 		task->name = value;
 	else if (strcmp(key, "since") == 0)
 		task->since_s = strtoull(value, NULL, 10);
+	else if (strcmp(key, "leave-off") == 0)
+		task->leave_off = true;
 	else if (strcmp(key, "timeout") == 0)
 		task->base_timeout_ms = (uint32_t)strtoul(value, NULL, 10);
 	else if (strcmp(key, "cib") == 0)
@@ -202,7 +206,7 @@ int fence_task_parse(char *text, struct qd_config *ret_config, struct fence_task
 static void helper_line(struct fence_helper *helper)
 {
 	static const char kinds[] = { FENCE_NOTE_STEP, FENCE_NOTE_WHY, FENCE_NOTE_DEVICE,
-				      FENCE_NOTE_PROBLEM, FENCE_NOTE_RESULT };
+				      FENCE_NOTE_PROBLEM, FENCE_NOTE_RESULT, FENCE_NOTE_SURVEY };
 	const char *line = helper->line;
 
 	helper->line[helper->line_size] = '\0';

@@ -36,6 +36,7 @@
 #define FENCE_TASK_METHODS	  "methods"	 /* fence with the methods of cluster.conf */
 #define FENCE_TASK_WRAPPED	  "wrapped"	 /* fence with the agents that fence_qdisk wraps */
 #define FENCE_TASK_PACEMAKER	  "pacemaker"	 /* ask Pacemaker to fence */
+#define FENCE_TASK_SURVEY	  "survey"	 /* report Pacemaker's settings and state */
 #define FENCE_TASK_TEST_METHODS	  "test-methods" /* test the devices of cluster.conf */
 #define FENCE_TASK_TEST_PACEMAKER "test-pacemaker" /* test the devices in the CIB */
 #define FENCE_TASK_UNFENCE	  "unfence"	   /* unfence this node */
@@ -61,13 +62,13 @@ enum fence_outcome {
 
 /* The kinds of messages. BEGIN, STEP, ARGS and END have the wording of CMAN's fenced. */
 enum fence_note {
-	FENCE_NOTE_BEGIN = 'B', /* "fencing node n2" */
-	FENCE_NOTE_STEP = 'S',	/* "fence n2 dev 0.0 agent fence_apc result: success" */
-	FENCE_NOTE_ARGS = 'A',	/* "agent args: ...", with passwords masked */
-	FENCE_NOTE_WHY = 'W',	/* the reason for a failure, or a warning */
-	FENCE_NOTE_END = 'E',	/* "fence n2 success" */
-	FENCE_NOTE_RESULT =
-		'R', /* "FLAGS TEXT": a probe's QD_EXT_* flags in decimal, and in words */
+	FENCE_NOTE_BEGIN = 'B',	 /* "fencing node n2" */
+	FENCE_NOTE_STEP = 'S',	 /* "fence n2 dev 0.0 agent fence_apc result: success" */
+	FENCE_NOTE_ARGS = 'A',	 /* "agent args: ...", with passwords masked */
+	FENCE_NOTE_WHY = 'W',	 /* the reason for a failure, or a warning */
+	FENCE_NOTE_SURVEY = 'V', /* the result of FENCE_TASK_SURVEY; see survey.h */
+	FENCE_NOTE_END = 'E',	 /* "fence n2 success" */
+	FENCE_NOTE_RESULT = 'R', /* "FLAGS TEXT": a probe's QD_EXT_* flags, and in words */
 	FENCE_NOTE_DEVICE = 'D', /* "METHOD DEVICE AGENT": this agent is starting; for the status */
 	FENCE_NOTE_PROBLEM = 'P', /* a short description of a fault; for the status */
 };
@@ -82,6 +83,7 @@ struct fence_task {
 	uint32_t self_id;	   /* this node; 0 if unknown */
 	const char *name;	   /* of node_id, as corosync and Pacemaker know it */
 	uint64_t since_s;	   /* wall clock at the node's last heartbeat; 0 if unknown */
+	bool leave_off;		   /* turn the node off instead of rebooting it */
 	uint32_t base_timeout_ms;  /* FENCE_BASE_TIMEOUT_MS; shorter in tests */
 	const char *cib_path;	   /* CONFIG_CIB; another file in tests */
 	const char *untrusted_dir; /* FENCE_UNTRUSTED_DIR; another directory in tests */

@@ -87,7 +87,7 @@ static struct cluster *cluster_read(char ret_error[CONFIG_ERROR_LEN])
 	return NULL;
 }
 
-enum fence_outcome fence_local(const char *node, fence_note_fn note, void *arg)
+enum fence_outcome fence_local(const char *node, bool leave_off, fence_note_fn note, void *arg)
 {
 	char error[CONFIG_ERROR_LEN];
 	struct cluster *c = cluster_read(error);
@@ -98,9 +98,10 @@ enum fence_outcome fence_local(const char *node, fence_note_fn note, void *arg)
 		note(arg, FENCE_NOTE_WHY, error);
 	if (victim && victim->node_id != c->corosync.node_id &&
 	    qd_config_fences_with_methods(&c->config, victim->node_id)) {
-		const struct fence_task task =
+		struct fence_task task =
 			fence_task_of(&c->config, victim->node_id, c->corosync.node_id, node);
 
+		task.leave_off = leave_off;
 		outcome = methods_run(&task, note, arg);
 	}
 	free(c);

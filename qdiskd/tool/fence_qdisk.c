@@ -77,6 +77,8 @@ static const char *ask(const struct parameters *p, const char *word, const char 
 	(void)snprintf(request, sizeof(request), "%s %s", word, node);
 	if (p->incarnation)
 		qd_text_add(request, sizeof(request), " %" PRIu64, p->incarnation);
+	if (strcmp(word, "fence") == 0 && strcmp(p->action, "off") == 0)
+		qd_text_add(request, sizeof(request), " off");
 	r = tool_ask(p->socket, request, ASK_MS, reply, sizeof(reply));
 	*ret_why = tool_ask_error(r);
 	if (r < 0)
@@ -124,7 +126,8 @@ static void note_print(void *arg, enum fence_note kind, const char *text)
 /* Run the node's methods in this program. Return DONE, FAILED, or -1 if there are none to run. */
 static int fence_here(struct parameters *p)
 {
-	const enum fence_outcome outcome = fence_local(p->plug, note_print, p->plug);
+	const enum fence_outcome outcome =
+		fence_local(p->plug, is(p->action, "off"), note_print, p->plug);
 
 	if (outcome == FENCE_UNDEFINED)
 		return -1;

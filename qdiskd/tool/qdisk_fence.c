@@ -119,6 +119,7 @@ static enum fence_outcome task_run(struct fence_session *s, const char *name)
 		{ FENCE_TASK_METHODS, task_methods },
 		{ FENCE_TASK_WRAPPED, task_wrapped },
 		{ FENCE_TASK_PACEMAKER, fence_pacemaker_request },
+		{ FENCE_TASK_SURVEY, fence_pacemaker_survey },
 		{ FENCE_TASK_TEST_METHODS, fence_test },
 		{ FENCE_TASK_TEST_PACEMAKER, task_test_pacemaker },
 		{ FENCE_TASK_PROBE_DEVICE, fence_probe_device },

@@ -47,7 +47,7 @@ joins() { printf 'runs x\ndone x\n' | agent 0 "fence n2 5,fence-wait n2 5" "" ac
 check fencing_that_runs_is_joined joins
 over() { echo 'done x' | agent 0 "fence n2 5" "" nodename=n2; }
 check fencing_that_is_over_is_success_at_once over
-failed() { printf 'runs x\nmay x\n' | agent 1 "fence n2 5,fence-wait n2 5" "its fencing has failed" action=off port=n2; }
+failed() { printf 'runs x\nmay x\n' | agent 1 "fence n2 5 off,fence-wait n2 5" "its fencing has failed" action=off port=n2; }
 check fencing_that_fails_is_told failed
 refused() { echo 'refused the master is n1' | agent 1 "fence n2 5" "n2: the master is n1" plug=n2; }
 check refusal_is_told_at_once refused

@@ -63,9 +63,9 @@ bool fence_device_trusted(struct fence_session *s, const char *node, const char 
 	return true;
 }
 
-enum fence_outcome fence_local(const char *node, fence_note_fn note, void *arg)
+enum fence_outcome fence_local(const char *node, bool leave_off, fence_note_fn note, void *arg)
 {
-	(void)node, (void)note, (void)arg;
+	(void)node, (void)leave_off, (void)note, (void)arg;
 	return FENCE_UNDEFINED;
 }
 

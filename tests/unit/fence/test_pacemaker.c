@@ -83,6 +83,14 @@ CASE(fencing_that_runs_is_joined, setup, with_a_method(), file("xml", 0644, PEND
      ends(QD_FENCE_SUCCESS), has(notes, "Pacemaker fences this node already, waiting for it\n"),
      has(calls(), "--reboot n2 --timeout 60\n"), lacks(calls(), "fence_test"))
 
+CASE(pending_power_off_is_joined_without_a_reboot, setup,
+     file("xml", 0644, EVENT("off") "status=\"pending\"/>\n"), begin(3), ends(QD_FENCE_SUCCESS),
+     has(calls(), "--fence n2 --timeout 60\n"), lacks(calls(), "--reboot"))
+
+CASE(own_request_turns_the_node_off_if_pacemaker_wants_that, setup,
+     is(fence_start(&fence, 2, &(struct fence_seen){ .name = "n2", .leave_off = true }), 0),
+     ends(QD_FENCE_SUCCESS), has(calls(), "--fence n2 --timeout 60\n"), lacks(calls(), "--reboot"))
+
 /* Does it count as this fencing? Else it is done by `instead`. */
 static void counts(const char *event, int s, bool expected, const char *instead)
 {

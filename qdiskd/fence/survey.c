@@ -1,0 +1,73 @@
+/* Encode and decode the survey of the local Pacemaker. See survey.h. */
+#include "survey.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+/* The message consists of these hexadecimal numbers, separated by spaces. */
+enum field {
+	STATE,
+	ACTION_OFF,
+	MAINTENANCE_MODE,
+	FENCING_DISABLED,
+	ONLINE,
+	STANDBY,
+	UNCLEAN,
+	SERVING,
+	UNMANAGED,
+	NO_DEVICE,
+	DEVICE_FAILED,
+	FIELDS
+};
+
+void survey_format(const struct survey *survey, char *ret_text, size_t size)
+{
+	const struct pacemaker_cluster *cluster = &survey->cluster;
+	const uint64_t field[FIELDS] = {
+		[STATE] = survey->state,
+		[ACTION_OFF] = survey->action_off,
+		[MAINTENANCE_MODE] = cluster->maintenance_mode,
+		[FENCING_DISABLED] = cluster->fencing_disabled,
+		[ONLINE] = cluster->nodes.online,
+		[STANDBY] = cluster->nodes.standby,
+		[UNCLEAN] = cluster->nodes.unclean,
+		[SERVING] = cluster->nodes.serving,
+		[UNMANAGED] = cluster->unmanaged,
+		[NO_DEVICE] = cluster->no_device,
+		[DEVICE_FAILED] = cluster->device_failed,
+	};
+
+	ret_text[0] = '\0';
+	for (unsigned i = 0; i < FIELDS; i++)
+		qd_text_add(ret_text, size, "%s%" PRIx64, i ? " " : "", field[i]);
+}
+
+bool survey_parse(const char *text, struct survey *ret)
+{
+	uint64_t field[FIELDS];
+
+	for (unsigned i = 0; i < FIELDS; i++) {
+		char *end;
+
+		field[i] = strtoull(text, &end, 16);
+		if (end == text)
+			return false;
+		text = end;
+	}
+	if (field[STATE] > SURVEY_RUNNING)
+		return false;
+	*ret = (struct survey){
+		.state = (enum survey_state)field[STATE],
+		.action_off = field[ACTION_OFF] != 0,
+		.cluster = { .maintenance_mode = field[MAINTENANCE_MODE] != 0,
+			     .fencing_disabled = field[FENCING_DISABLED] != 0,
+			     .nodes = { .online = field[ONLINE],
+					.standby = field[STANDBY],
+					.unclean = field[UNCLEAN],
+					.serving = field[SERVING] },
+			     .unmanaged = field[UNMANAGED],
+			     .no_device = field[NO_DEVICE],
+			     .device_failed = field[DEVICE_FAILED] },
+	};
+	return true;
+}

@@ -1,0 +1,39 @@
+/* The survey: what the helper task FENCE_TASK_SURVEY finds out about the local Pacemaker.
+ *
+ * The daemon needs it to honor Pacemaker's fencing settings, and to predict whether the services
+ * would survive a failure. The helper sends it as one message of the kind FENCE_NOTE_SURVEY. */
+#ifndef FENCE_SURVEY_H
+#define FENCE_SURVEY_H
+
+#include <stdbool.h>
+
+#include "config/pacemaker_output.h"
+
+enum survey_state {
+	SURVEY_ABSENT,	/* this node has no CIB, so the cluster does not use Pacemaker */
+	SURVEY_PENDING, /* there is a CIB, and the first survey has not ended; never sent */
+	SURVEY_STOPPED, /* there is a CIB, but Pacemaker is not running */
+	SURVEY_UNCLEAR, /* Pacemaker may be running, but its state cannot be read */
+	SURVEY_RUNNING,
+};
+
+struct survey {
+	enum survey_state state;
+	bool action_off; /* the CIB file has stonith-action=off */
+
+	/* Valid with SURVEY_RUNNING. With SURVEY_UNCLEAR only its two flags are, and with any other
+	 * state it is all zero. */
+	struct pacemaker_cluster cluster;
+};
+
+/** Write the text of a FENCE_NOTE_SURVEY message into `size` bytes; 256 are always enough. */
+void survey_format(const struct survey *survey, char *ret_text, size_t size);
+
+/**
+ * Parse the text of a FENCE_NOTE_SURVEY message.
+ *
+ * @return true on success; false if the text is malformed, in which case `ret` is untouched
+ */
+bool survey_parse(const char *text, struct survey *ret);
+
+#endif

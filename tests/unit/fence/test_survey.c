@@ -1,0 +1,105 @@
+/* The survey of the local Pacemaker, taken by the real helper with a stand-in for crm_mon. */
+#include "fence/survey.h"
+#include "fence_fixture.h"
+
+#define DEVICE_FOR(id, node) DEVICE(id, "fence_test", NVPAIR("pcmk_host_list", node))
+#define FAILED(id)	     "<resource id='" id "' active='true' failed='true'/>"
+#define MAINTENANCE	     NVPAIR("maintenance-mode", "true")
+
+static struct survey survey;
+static bool ended;
+
+static void on_survey(void *arg, enum fence_note kind, const char *text)
+{
+	(void)arg;
+	if (kind == FENCE_NOTE_SURVEY)
+		assert_true(survey_parse(text, &survey));
+}
+
+static void on_ended(void *arg, enum fence_outcome outcome, uint64_t at_ms)
+{
+	(void)arg, (void)at_ms;
+	is(outcome, FENCE_SUCCEEDED);
+	ended = true;
+}
+
+static void setup(void)
+{
+	char path[256];
+
+	test_after(fence_teardown);
+	(void)snprintf(path, sizeof(path), "%s:/usr/bin:/bin", in_dir(""));
+	fence_setup(path);
+}
+
+/* Take a survey while crm_mon prints these options and resources, and exits with this status. The
+ * node IDs differ from the positions of the nodes in the CIB. */
+static void take(int exit_status, const char *options, const char *resources)
+{
+	struct fence_helper helper = { .note = on_survey, .done = on_ended };
+	struct fence_task task = fence.defaults;
+	char script[2048];
+
+	(void)snprintf(script, sizeof(script),
+		       "#!/bin/sh\necho \"<r><summary><cluster_options %s/></summary><nodes>"
+		       "<node name='n1' id='3' online='true' standby='true'/>"
+		       "<node name='n2' id='4' online='true' maintenance='true'/></nodes>"
+		       "<resources>%s</resources></r>\"\nexit %d\n",
+		       options, resources, exit_status);
+	file("crm_mon", 0755, script);
+	survey = (struct survey){ .state = SURVEY_PENDING };
+	ended = false;
+	task.node_id = task.self_id;
+	is(fence_helper_start(&helper, &runner, FENCE_TASK_SURVEY, &task, now_ms()), 0);
+	for (uint64_t end_ms = now_ms() + PATIENCE_MS; !ended; turn_once(20))
+		assert_true(now_ms() < end_ms);
+}
+
+CASE(cluster_without_a_cib_does_not_use_pacemaker, setup, take(0, "", ""),
+     is(survey.state, SURVEY_ABSENT))
+
+TEST(running_pacemaker_takes_precedence_over_the_file, setup)
+{
+	cib_write(MAINTENANCE, "");
+	take(0, "maintenance-mode='false' stonith-enabled='false'", "");
+	is(survey.state, SURVEY_RUNNING);
+	assert_false(survey.cluster.maintenance_mode);
+	assert_true(survey.cluster.fencing_disabled);
+	is(survey.cluster.nodes.online, qd_bit(3) | qd_bit(4));
+	is(survey.cluster.nodes.standby, qd_bit(3));
+	is(survey.cluster.unmanaged, qd_bit(4));
+}
+
+TEST(file_of_a_stopped_pacemaker_does_not_suspend_fencing, setup)
+{
+	cib_write(MAINTENANCE NVPAIR("stonith-enabled", "false"), "");
+	take(102, "", "");
+	is(survey.state, SURVEY_STOPPED);
+	assert_false(survey.cluster.maintenance_mode || survey.cluster.fencing_disabled);
+}
+
+CASE(file_counts_if_pacemaker_gives_no_answer, setup, cib_write(MAINTENANCE, ""), take(1, "", ""),
+     is(survey.state, SURVEY_UNCLEAR), assert_true(survey.cluster.maintenance_mode))
+
+TEST(action_off_is_read_under_the_names_of_pacemaker_2_and_3, setup)
+{
+	cib_write(NVPAIR("stonith-action", "reboot"), "");
+	take(0, "", "");
+	assert_false(survey.action_off);
+	cib_write(NVPAIR("stonith-action", "poweroff"), "");
+	take(0, "", "");
+	assert_true(survey.action_off);
+	cib_write(NVPAIR("fencing-action", "off"), "");
+	take(0, "", "");
+	assert_true(survey.action_off);
+}
+
+TEST(node_can_be_fenced_while_one_of_its_devices_works, setup)
+{
+	cib_write("", DEVICE_FOR("a", "n2") DEVICE_FOR("b", "n2"));
+	take(0, "", FAILED("a"));
+	is(survey.cluster.no_device, qd_bit(3));
+	is(survey.cluster.device_failed, 0);
+	take(0, "", FAILED("a") FAILED("b"));
+	is(survey.cluster.device_failed, qd_bit(4));
+}
