@@ -322,6 +322,32 @@ static void put_daemon(struct out *o, const struct status_snapshot *s)
 	put_number(o, "maintenance_s", s->maintenance_s);
 }
 
+static void put_pacemaker(struct out *o, const struct status_snapshot *s, uint64_t now_ms)
+{
+	static const char *const states[] = { [SURVEY_PENDING] = "unknown",
+					      [SURVEY_STOPPED] = "stopped",
+					      [SURVEY_UNCLEAR] = "unknown",
+					      [SURVEY_RUNNING] = "running" };
+	const struct pacemaker_nodes *nodes = &s->pacemaker.cluster.nodes;
+
+	put_text_or_null(o, "fencing_suspended", status_suspension_reason(s->suspension),
+			 NAME_MAX_BYTES);
+	if (s->pacemaker.state == SURVEY_ABSENT) {
+		put_null(o, "pacemaker");
+		return;
+	}
+	put_open(o, "pacemaker", '{');
+	put_text(o, "state", states[s->pacemaker.state], SHORT_MAX_BYTES);
+	put_number(o, "age_ms", now_ms - s->pacemaker_ms);
+	put_text(o, "action", s->pacemaker.action_off ? "off" : "reboot", SHORT_MAX_BYTES);
+	if (s->pacemaker.state == SURVEY_RUNNING) {
+		put_mask(o, "online", nodes->online);
+		put_mask(o, "standby", nodes->standby);
+		put_mask(o, "unclean", nodes->unclean);
+	}
+	put_close(o, '}');
+}
+
 static void put_rest(struct out *o, const struct status_snapshot *s, uint64_t now_ms)
 {
 	static const char *const results[] = {
@@ -357,6 +383,7 @@ size_t status_json(const struct status_snapshot *snapshot, uint64_t now_ms, char
 	put_latency(&o, snapshot, now_ms);
 	put_counts(&o, &snapshot->counts);
 	put_daemon(&o, snapshot);
+	put_pacemaker(&o, snapshot, now_ms);
 	put_rest(&o, snapshot, now_ms);
 	put_close(&o, '}');
 	put(&o, "\n");

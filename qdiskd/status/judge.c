@@ -6,6 +6,7 @@
 
 #include "lun/device.h"
 #include "put.h"
+#include "service.h"
 #include "status.h"
 
 #define FENCING_MS  10000u /* a fencing may take so long */
@@ -30,6 +31,8 @@ struct outcome {
 	qd_mask go_on;	/* the nodes that are quorate afterwards; 0: the cluster stops */
 	qd_mask stop;	/* the living ones that are not */
 	uint32_t votes; /* of those that go on; if none does, the most that a side has */
+	bool one_wins;	/* only one node of `go_on` stays quorate, and it is not known which */
+	struct obstacle obstacle; /* what would stop the services although `go_on` is quorate */
 };
 
 static uint32_t votes_of(const struct status_snapshot *s, qd_mask nodes)
@@ -87,6 +90,31 @@ static bool is_pair(const struct status_snapshot *s)
 	return s->node_count == 2 && s->node[0].votes == s->node[1].votes;
 }
 
+/* Add what would stop the services on the nodes that stay quorate. `lost` must be fenced. */
+static void services_judge(const struct status_snapshot *s, qd_mask lost, struct outcome *o)
+{
+	if (o->go_on)
+		o->obstacle = service_obstacle(s, (struct aftermath){ .survivors = o->go_on,
+								      .lost = lost,
+								      .daemons = running(s) });
+}
+
+/* What a failure does to the services, from the best case to the worst. */
+enum harm { HARM_NONE, HARM_PAUSE, HARM_UNKNOWN, HARM_NO_RECOVERY, HARM_NO_QUORUM };
+
+static enum harm harm_of(const struct outcome *o)
+{
+	if (!o->possible)
+		return HARM_NONE;
+	if (!o->go_on)
+		return HARM_NO_QUORUM;
+	if (o->obstacle.kind == OBSTACLE_UNKNOWN)
+		return HARM_UNKNOWN;
+	if (o->obstacle.kind != OBSTACLE_NONE)
+		return HARM_NO_RECOVERY;
+	return o->waits ? HARM_PAUSE : HARM_NONE;
+}
+
 static struct outcome worst_death(const struct status_snapshot *s, qd_mask nodes)
 {
 	struct outcome worst = { 0 };
@@ -97,32 +125,72 @@ static struct outcome worst_death(const struct status_snapshot *s, qd_mask nodes
 
 		o.node = qd_lowest(nodes);
 		o.waits = s->outage.now && is_pair(s) && (o.node == s->node_id) == s->outage.leads;
-		if (!worst.possible || (!o.go_on && worst.go_on) || (o.waits && worst.go_on) ||
-		    (!o.go_on == !worst.go_on && o.votes < worst.votes))
+		services_judge(s, qd_bit(o.node), &o);
+		if (!worst.possible || harm_of(&o) > harm_of(&worst) ||
+		    (harm_of(&o) == harm_of(&worst) && o.votes < worst.votes))
 			worst = o;
 	}
 	return worst;
 }
 
+/* Return the nodes that may win if each node is alone. Partitions are also ranked by the fence
+ * devices and the gateway that they still reach, which is not known before the fault. So of the
+ * nodes with the most votes, any that is active in Pacemaker may win, and not only the master. */
+static qd_mask partition_candidates(const struct status_snapshot *s)
+{
+	const qd_mask nodes = running(s), self = qd_bit(s->node_id);
+	uint32_t most_votes = 0;
+	qd_mask best = 0;
+
+	if (s->outage.now)
+		return s->outage.leads ? self : qd_bit(qd_lowest(nodes & ~self));
+	for_each_node (id, nodes) {
+		const uint32_t votes = votes_of(s, qd_bit(id));
+
+		if (votes > most_votes) {
+			most_votes = votes;
+			best = 0;
+		}
+		if (votes == most_votes)
+			best |= qd_bit(id);
+	}
+	return service_hosts(s, best) ? service_hosts(s, best) : best;
+}
+
+/* The result is that of the candidate with which the services would fare worst. */
+static struct outcome network_outcome(const struct status_snapshot *s)
+{
+	const qd_mask members = s->corosync.members, candidates = partition_candidates(s);
+	struct outcome worst = { .possible = false };
+
+	for_each_node (id, candidates) {
+		struct outcome o = side_judge(s, qd_bit(id), /* disk */ true);
+
+		services_judge(s, members & ~qd_bit(id), &o);
+		if (!worst.possible || harm_of(&o) > harm_of(&worst))
+			worst = o;
+	}
+	worst.possible = (members & (members - 1)) != 0;
+	worst.one_wins = worst.go_on && worst.go_on != candidates;
+	if (worst.one_wins)
+		worst.go_on = candidates;
+	worst.stop = members & ~worst.go_on;
+	return worst;
+}
+
 static struct outcome outcome_of(const struct status_snapshot *s, enum loss loss)
 {
-	qd_mask members = s->corosync.members, master = qd_bit(s->master) & members,
-		on = running(s);
+	qd_mask members = s->corosync.members, master = qd_bit(s->master) & members;
 	struct outcome o;
 
 	if (loss == LOSS_MASTER || loss == LOSS_NODE)
 		return worst_death(s, loss == LOSS_MASTER ? master : members & ~master);
-	if (loss == LOSS_DISK) {
-		o = side_judge(s, members, /* disk */ s->outage.would && votes_of(s, members) < s->corosync.quorum);
-		o.possible = members != 0 && !s->outage.now;
-		return o;
-	}
-	if (s->outage.now)
-		master = s->outage.leads ? qd_bit(s->node_id) : qd_bit(qd_lowest(on & ~qd_bit(s->node_id)));
-	/* the master's side goes on, and at worst it is alone there */
-	o = side_judge(s, master & on ? master : qd_bit(qd_lowest(on)), /* disk */ true);
-	o.possible = (members & (members - 1)) != 0;
-	o.stop = members & ~o.go_on;
+	if (loss == LOSS_NETWORK)
+		return network_outcome(s);
+	o = side_judge(s, members,
+		       /* disk */ s->outage.would && votes_of(s, members) < s->corosync.quorum);
+	o.possible = members != 0 && !s->outage.now;
+	services_judge(s, /* lost */ 0, &o);
 	return o;
 }
 
@@ -191,7 +259,16 @@ static bool one_of(qd_mask nodes)
 	return (nodes & (nodes - 1)) == 0;
 }
 
-/* "n1 goes on with 2 of 3 votes, n2 stops" */
+static void add_obstacle(char *text, size_t size, const struct status_snapshot *s,
+			 struct obstacle obstacle)
+{
+	char names[PROBLEM_LEN] = "";
+
+	add_nodes(names, sizeof(names), s, obstacle.nodes);
+	service_obstacle_add(s, obstacle, names, text, size);
+}
+
+/* "n1 keeps quorum with 2 of 3 votes, n2 stops" */
 static void outcome_text(const struct status_snapshot *s, const struct outcome *o, char *text,
 			 size_t size)
 {
@@ -204,9 +281,11 @@ static void outcome_text(const struct status_snapshot *s, const struct outcome *
 			    one_of(o->stop) ? "STOPS" : "STOP", o->votes,
 			    s->corosync.expected_votes, s->corosync.quorum);
 	} else {
+		qd_text_add(text, size, "%s", o->one_wins ? "one of " : "");
 		add_nodes(text, size, s, o->go_on);
-		qd_text_add(text, size, " %s on with %u of %u votes",
-			    one_of(o->go_on) ? "goes" : "go", o->votes, s->corosync.expected_votes);
+		qd_text_add(text, size, " %s quorum with %u of %u votes",
+			    one_of(o->go_on) || o->one_wins ? "keeps" : "keep", o->votes,
+			    s->corosync.expected_votes);
 		if (o->waits)
 			qd_text_add(text, size, ", after a pause to fence it");
 		if (o->stop) {
@@ -214,6 +293,10 @@ static void outcome_text(const struct status_snapshot *s, const struct outcome *
 			add_nodes(text, size, s, o->stop);
 			qd_text_add(text, size, one_of(o->stop) ? " stops" : " stop");
 		}
+	}
+	if (o->obstacle.kind != OBSTACLE_NONE) {
+		qd_text_add(text, size, ", but ");
+		add_obstacle(text, size, s, o->obstacle);
 	}
 }
 
@@ -317,6 +400,22 @@ static void find_fencing(struct finder *f)
 			     "a fence device of %s fails: %s", node_name(s, s->node[i].id, name),
 			     s->node[i].device);
 	}
+}
+
+static void find_pacemaker(struct finder *f)
+{
+	const struct status_snapshot *s = f->s;
+
+	if (s->suspension != STATUS_NOT_SUSPENDED)
+		find(f, WARNING, "fencing-suspended",
+		     "when the work is done, set maintenance-mode=false and stonith-enabled=true",
+		     "fencing is suspended because %s; a node still self-fences if safety requires "
+		     "it",
+		     status_suspension_reason(s->suspension));
+	if (service_unknown_reason(s) && s->pacemaker.state != SURVEY_PENDING)
+		find(f, WARNING, "pacemaker", "systemctl status pacemaker; crm_mon -1",
+		     "%s, so it is not known whether the services would survive a failure",
+		     service_unknown_reason(s));
 }
 
 static void find_storage(struct finder *f)
@@ -429,6 +528,14 @@ static void find_absent(struct finder *f)
 	}
 }
 
+static const char *loss_name(const struct status_snapshot *s, enum loss loss,
+			     const struct outcome *o, char name[NAME_LEN])
+{
+	if (o->node)
+		return node_name(s, o->node, name);
+	return loss == LOSS_DISK ? "the quorum disk" : "the network";
+}
+
 static void find_risk(struct finder *f)
 {
 	const struct status_snapshot *s = f->s;
@@ -440,9 +547,7 @@ static void find_risk(struct finder *f)
 
 		if (o.possible && !o.go_on)
 			qd_text_add(text, sizeof(text), "%s%s", text[0] ? ", or " : "",
-				    o.node		? node_name(s, o.node, name)
-				    : loss == LOSS_DISK ? "the quorum disk"
-							: "the network");
+				    loss_name(s, (enum loss)loss, &o, name));
 	}
 	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++)
 		missing |= s->node[i].id == s->node_id ? 0 : qd_bit(s->node[i].id) & ~running(s);
@@ -456,6 +561,30 @@ static void find_risk(struct finder *f)
 	if (text[0])
 		find(f, WARNING, "next-failure", remedy, "the cluster stops if it now loses %s",
 		     text);
+}
+
+/* Report the first failure that would leave the cluster quorate but without its services. */
+static void find_no_recovery(struct finder *f)
+{
+	const struct status_snapshot *s = f->s;
+	char reason[PROBLEM_LEN] = "", name[NAME_LEN];
+
+	for (int loss = 0; can_judge(s, f->now_ms) && loss < LOSSES; loss++) {
+		const struct outcome o = outcome_of(s, (enum loss)loss);
+
+		/* Maintenance mode has been reported as a suspension of fencing. */
+		if (harm_of(&o) != HARM_NO_RECOVERY || o.obstacle.kind == OBSTACLE_MAINTENANCE)
+			continue;
+		add_obstacle(reason, sizeof(reason), s, o.obstacle);
+		find(f, WARNING, "no-recovery",
+		     s->pacemaker.state == SURVEY_RUNNING &&
+				     o.obstacle.kind != OBSTACLE_DEVICE_FAILS
+			     ? "crm_mon -1; qdisk-tool check"
+			     : "on each node: qdisk-tool fence --test",
+		     "the services would not recover from the loss of %s, because %s",
+		     loss_name(s, (enum loss)loss, &o, name), reason);
+		return;
+	}
 }
 
 /* Only what another line does not explain. */
@@ -509,19 +638,22 @@ static void find_configuration(struct finder *f)
 
 /* ---- All of it ---- */
 
-/* Returns whether the cluster would go on. */
-static bool put_loss(struct out *o, const struct status_snapshot *s, enum loss loss, bool known)
+/* Write one entry of "if_lost", and return what that failure would do to the services. */
+static enum harm put_loss(struct out *o, const struct status_snapshot *s, enum loss loss,
+			  bool known)
 {
 	static const char *const names[LOSSES] = { "master", "node", "disk", "network" };
 	static const char *const things[LOSSES] = { " (master)", "", "quorum disk", "network" };
 	struct outcome out = outcome_of(s, loss);
-	bool survives = known && (!out.possible || out.go_on);
+	const enum harm harm = known ? harm_of(&out) : HARM_UNKNOWN;
 	char name[NAME_LEN] = "", text[2 * PROBLEM_LEN] = "";
 
 	put_open(o, NULL, '{');
 	put_text(o, "loss", names[loss], NAME_LEN);
-	put_flag(o, "survives", survives);
+	put_flag(o, "survives", harm < HARM_UNKNOWN);
 	if (known && out.possible) {
+		if (out.node)
+			put_number(o, "node", out.node);
 		(void)snprintf(text, sizeof(text), "%s%s",
 			       out.node ? node_name(s, out.node, name) : "", things[loss]);
 		put_text(o, "what", text, sizeof(text));
@@ -529,36 +661,62 @@ static bool put_loss(struct out *o, const struct status_snapshot *s, enum loss l
 		put_text(o, "then", text, sizeof(text));
 	}
 	put_close(o, '}');
-	return survives;
+	return harm;
+}
+
+/* Write "safe" and "verdict". `harm` is the worst that any single failure would do. */
+static void put_verdict(struct out *o, const struct status_snapshot *s, bool known, enum harm harm)
+{
+	char text[PROBLEM_LEN] = "";
+	bool safe = false;
+
+	if (!quorate(s)) {
+		qd_text_add(text, sizeof(text), "HAS NO QUORUM on this node.");
+	} else if (!known) {
+		qd_text_add(text, sizeof(text),
+			    "cannot be judged here: this node does not see the quorum disk.");
+	} else if (harm > HARM_UNKNOWN || s->next_start[0] || takeover_blocked(s)) {
+		qd_text_add(text, sizeof(text), "would NOT survive the next failure.");
+	} else if (service_unknown_reason(s)) {
+		qd_text_add(text, sizeof(text), "cannot be judged here: %s.",
+			    service_unknown_reason(s));
+	} else if (s->suspension != STATUS_NOT_SUSPENDED) {
+		qd_text_add(text, sizeof(text),
+			    "is NOT PROTECTED: a failed node would not be fenced.");
+	} else {
+		qd_text_add(text, sizeof(text), "would survive the next failure.");
+		safe = true;
+	}
+	put_flag(o, "safe", safe);
+	put_text(o, "verdict", text, PROBLEM_LEN);
 }
 
 void put_judgement(struct out *o, const struct status_snapshot *s, uint64_t now_ms)
 {
 	struct finder f = { .o = o, .s = s, .now_ms = now_ms };
-	bool known = can_judge(s, now_ms),
-	     safe = known && !s->next_start[0] && !takeover_blocked(s);
+	const bool known = can_judge(s, now_ms);
+	enum harm worst = HARM_NONE;
 
 	put_open(o, "if_lost", '[');
-	for (int loss = 0; loss < LOSSES; loss++)
-		safe = put_loss(o, s, (enum loss)loss, known) && safe;
+	for (int loss = 0; loss < LOSSES; loss++) {
+		const enum harm harm = put_loss(o, s, (enum loss)loss, known);
+
+		worst = harm > worst ? harm : worst;
+	}
 	put_close(o, ']');
-	put_flag(o, "safe", safe);
-	put_text(o, "verdict",
-		 !quorate(s) ? "HAS NO QUORUM on this node."
-		 : !known    ? "cannot be judged here: this node does not see the quorum disk."
-		 : safe	     ? "would survive the next failure."
-			     : "would NOT survive the next failure.",
-		 PROBLEM_LEN);
+	put_verdict(o, s, known, worst);
 	put_open(o, "problems", '[');
 	find_disabled_device(&f);
 	find_quorum(&f);
 	find_storage(&f);
 	find_fencing(&f);
+	find_pacemaker(&f);
 	find_outage(&f);
 	find_disk(&f);
 	find_paths(&f);
 	find_absent(&f);
 	find_risk(&f);
+	find_no_recovery(&f);
 	find_vote(&f);
 	find_heuristics(&f);
 	find_configuration(&f);

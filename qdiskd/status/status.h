@@ -13,6 +13,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "fence/survey.h"
 #include "qd_config.h"
 #include "qd_corosync.h"
 #include "qd_latency.h"
@@ -57,6 +58,7 @@ struct status_node {
 	struct status_fencing fencing;
 	char device[STATUS_WHY_LEN]; /* which of its fence devices fails; "" none */
 	bool reported_off; /* that device reports the node as off although it is running */
+	bool finds_device_failing;   /* another node's fence device has failed this node's test */
 	uint32_t device_ms;	     /* in which they have answered; 0: they were not asked */
 };
 
@@ -71,6 +73,17 @@ struct status_storage {
 	} state;
 	char why[STATUS_WHY_LEN]; /* what the device reported; "" if nothing */
 };
+
+/* Why Pacemaker's settings suspend fencing. */
+enum status_suspension {
+	STATUS_NOT_SUSPENDED,
+	STATUS_SUSPENDED_MAINTENANCE, /* maintenance-mode is true */
+	STATUS_SUSPENDED_DISABLED,    /* stonith-enabled is false */
+	STATUS_SUSPENDED_BY_PEER, /* a peer reports either, and the local Pacemaker reports nothing */
+};
+
+/** Return a static clause that can follow "because", or "" for STATUS_NOT_SUSPENDED. */
+const char *status_suspension_reason(enum status_suspension suspension);
 
 struct status_heuristic {
 	char program[QD_PROGRAM_LEN];
@@ -150,6 +163,11 @@ struct status_snapshot {
 	char restart[80];		 /* reason of a restart in step that waits; "": none */
 	qd_mask restart_awaits;		 /* nodes that do not know of that restart yet */
 	struct status_storage storage;
+	struct survey pacemaker;
+	uint64_t pacemaker_ms; /* when that survey ended, CLOCK_BOOTTIME */
+	enum status_suspension suspension;
+	bool fences;			 /* the daemon is configured to fence failed nodes */
+	bool fences_by_disk;		 /* it does so with a poison pill */
 	uint32_t fence_node;		 /* node id of the last fencing; 0 none */
 	enum qd_fence_result fence_result;
 	uint64_t fence_ms; /* end of that fencing, CLOCK_BOOTTIME */

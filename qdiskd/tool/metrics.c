@@ -128,7 +128,7 @@ static void print_vote(FILE *out, json_object *r)
 		       states[i]);
 	head(out, "vote_reason", "Why.");
 	series(out, "vote_reason", 1, "reason", reply_word(r, "vote.why"));
-	head(out, "survives", "Whether the cluster would go on after the loss of this.");
+	head(out, "survives", "Whether the services would run after this loss.");
 	for (size_t i = 0; i < reply_count(losses); i++) {
 		json_object *loss = json_object_array_get_idx(losses, i);
 
@@ -208,7 +208,8 @@ static void print_problems(FILE *out, json_object *found)
 					     "next-start",	"next-failure",
 					     "path-lost",	"without-disk",
 					     "device-disabled", "unfencing",
-					     "storage-access" };
+					     "storage-access",	"fencing-suspended",
+					     "pacemaker",	"no-recovery" };
 
 	head(out, "problem", "Whether qdisk-tool status shows this problem.");
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {

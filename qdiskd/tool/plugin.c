@@ -87,6 +87,30 @@ static enum plugin_state problems_put(json_object *r, bool own_limit, char *text
 	return state;
 }
 
+/* Describe the cluster with the daemon's own verdict, so that the plugin cannot contradict
+ * 'qdisk-tool status'. A problem replaces a good verdict, and follows a bad one. */
+static enum plugin_state summary_put(json_object *r, bool own_limit, char *text, size_t size)
+{
+	const char *verdict = reply_word(r, "verdict");
+	const size_t length = strnlen(verdict, 200);
+	const bool safe = reply_truth(r, "safe"), in_window = reply_number(r, "maintenance_s") != 0;
+	char problem[640] = "";
+	const enum plugin_state state = problems_put(r, own_limit, problem, sizeof(problem));
+
+	/* Without quorum the verdict would only repeat the problem. */
+	if (problem[0] && (safe || !reply_truth(r, "corosync.quorate"))) {
+		(void)snprintf(text, size, "%s", problem);
+		return state;
+	}
+	(void)snprintf(text, size, "cluster %.100s %.*s", reply_word(r, "cluster"),
+		       (int)(length && verdict[length - 1] == '.' ? length - 1 : length), verdict);
+	if (problem[0])
+		qd_text_add(text, size, "; %s", problem);
+	if (in_window)
+		qd_text_add(text, size, "; warnings are suppressed during the maintenance window");
+	return state == PLUGIN_OK && !safe && !in_window ? PLUGIN_WARNING : state;
+}
+
 enum plugin_state plugin_judge(const char *reply, const struct plugin_limits *limits,
 			       char *ret_line, size_t size)
 {
@@ -97,9 +121,7 @@ enum plugin_state plugin_judge(const char *reply, const struct plugin_limits *li
 
 	if (!r)
 		return plugin_unanswered(-EBADMSG, ret_line, size);
-	(void)snprintf(text, sizeof(text), "cluster %.100s would survive the next failure",
-		       reply_word(r, "cluster"));
-	state = problems_put(r, limits->warning_ms || limits->critical_ms, text, sizeof(text));
+	state = summary_put(r, limits->warning_ms || limits->critical_ms, text, sizeof(text));
 	if (passed(us, limits->critical_ms))
 		state = PLUGIN_CRITICAL;
 	else if (passed(us, limits->warning_ms) && state == PLUGIN_OK)

@@ -30,7 +30,7 @@ groups:
         annotations:
           summary: "The cluster would not survive the next failure, as {{ $labels.instance }} sees it: qdisk-tool status"
       - alert: QuorumDiskProblem
-        expr: ha_cluster_qdisk_problem{problem!~"corosync|quorum|next-failure"} == 1
+        expr: ha_cluster_qdisk_problem{problem!~"corosync|quorum|next-failure|no-recovery"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:

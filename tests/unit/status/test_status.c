@@ -36,12 +36,12 @@ TEST(status_request_gets_one_json_object_and_the_end, setup)
 		"\"visible\":[1,3],\"initialising\":[2],\"quorate_set\":[1,3],"
 		"\"timings\":{\"interval_ms\":200,\"tko\":8,\"tko_up\":2,\"upgrade_wait\":2,"
 		"\"master_wait\":3},\"if_lost\":[{\"loss\":\"master\",\"survives\":true,"
-		"\"what\":\"n1 (master)\",\"then\":\"n3 goes on with 3 of 5 votes\"},"
-		"{\"loss\":\"node\",\"survives\":true,\"what\":\"n3\","
-		"\"then\":\"n1 goes on with 3 of 5 votes\"},{\"loss\":\"disk\","
+		"\"node\":1,\"what\":\"n1 (master)\",\"then\":\"n3 keeps quorum with 3 of 5 votes\"},"
+		"{\"loss\":\"node\",\"survives\":true,\"node\":3,\"what\":\"n3\","
+		"\"then\":\"n1 keeps quorum with 3 of 5 votes\"},{\"loss\":\"disk\","
 		"\"survives\":false,\"what\":\"quorum disk\",\"then\":\"n1 n3 STOP: 2 of 5 votes,"
 		" 3 are needed\"},{\"loss\":\"network\",\"survives\":true,\"what\":\"network\","
-		"\"then\":\"n1 goes on with 3 of 5 votes, n3 stops\"}],\"safe\":false,"
+		"\"then\":\"one of n1 n3 keeps quorum with 3 of 5 votes\"}],\"safe\":false,"
 		"\"verdict\":\"would NOT survive the next failure.\","
 		"\"problems\":[{\"level\":\"warning\",\"name\":\"next-failure\","
 		"\"text\":\"the cluster stops if it now loses the quorum disk\","
@@ -76,7 +76,8 @@ TEST(status_request_gets_one_json_object_and_the_end, setup)
 		"\"fencings_impossible\":0,\"votes_lost\":2,\"masters\":3,\"io_errors\":0,"
 		"\"io_late\":4,\"io_late_harmless\":3},\"daemon\":{\"program\":\"\",\"inode\":0,"
 		"\"file\":\"\",\"read_s\":0},\"refused\":null,\"next_start\":null,"
-		"\"restart\":null,\"maintenance_s\":0,\"last_fence\":{\"node\":2,"
+		"\"restart\":null,\"maintenance_s\":0,\"fencing_suspended\":null,"
+		"\"pacemaker\":null,\"last_fence\":{\"node\":2,"
 		"\"result\":\"success\",\"age_ms\":1200},\"cycles\":1234,\"late_ticks\":1,"
 		"\"uptime_ms\":12345}";
 	json_object *o = asked("status");
@@ -146,7 +147,7 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 	for (uint32_t i = 0; i < QD_NODE_MAX; i++) {
 		s->node[i].state = QD_STATE_INIT;
 		s->node[i].up = s->node[i].voting = s->node[i].evicted = false;
-		s->node[i].reported_off = false;
+		s->node[i].reported_off = s->node[i].finds_device_failing = false;
 		s->node[i].fencing.state = STATUS_FENCING_RUNS;
 		s->node[i].fencing.has_device = true;
 		LONGEST(s->node[i].name);
@@ -159,6 +160,10 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 	}
 	s->master_wins = s->failing.write = s->outage.now = s->outage.would = s->outage.leads = false;
 	s->maintenance_s = 0;
+	s->fences = s->fences_by_disk = s->pacemaker.action_off = true;
+	s->pacemaker.state = SURVEY_RUNNING;
+	s->pacemaker.cluster.maintenance_mode = s->pacemaker.cluster.fencing_disabled = true;
+	s->suspension = STATUS_SUSPENDED_BY_PEER;
 	LONGEST(s->cluster);
 	LONGEST(s->node_name);
 	LONGEST(s->device);

@@ -63,10 +63,10 @@ TEST(status_of_a_whole_cluster_is_one_quiet_screen, setup)
 			    "n2    running  ok    member  spare  2/2    11.5 s\n"
 			    "\n"
 			    "IF THIS FAILS NOW\n"
-			    "n1 (master)       n2 goes on with 2 of 3 votes\n"
-			    "n2                n1 goes on with 2 of 3 votes\n"
-			    "quorum disk       n1 n2 go on with 2 of 3 votes\n"
-			    "network           n1 goes on with 2 of 3 votes, n2 stops\n");
+			    "n1 (master)       n2 keeps quorum with 2 of 3 votes\n"
+			    "n2                n1 keeps quorum with 2 of 3 votes\n"
+			    "quorum disk       n1 n2 keep quorum with 2 of 3 votes\n"
+			    "network           one of n1 n2 keeps quorum with 2 of 3 votes\n");
 }
 
 TEST(status_says_what_the_next_failure_would_cost, setup)
@@ -75,7 +75,7 @@ TEST(status_says_what_the_next_failure_would_cost, setup)
 	says("  ! the cluster stops if it now loses the quorum disk\n");
 	says("    > bring back n2: systemctl start corosync qdiskd\n");
 	says("quorum disk       n1 n3 STOP: 2 of 5 votes, 3 are needed\n");
-	says("n3                n1 goes on with 3 of 5 votes\n");
+	says("n3                n1 keeps quorum with 3 of 5 votes\n");
 	all_well();
 	says("Cluster rig would survive the next failure.\n");
 	says_not("  ! ");
@@ -195,11 +195,11 @@ TEST(status_in_an_outage_of_the_disk_says_since_when_and_what_would_come, setup)
 	snapshot.outage = (struct status_outage){ .now = true, .leads = true, .since_ms = NOW_MS - 20000 };
 	says("would survive the next failure");
 	says("has been away for 20.0 s; the cluster goes on without it");
-	says("network           n1 goes on with 2 of 3 votes, n2 stops");
-	says("n1                n2 goes on with 2 of 3 votes, after a pause to fence it");
+	says("network           n1 keeps quorum with 2 of 3 votes, n2 stops");
+	says("n1                n2 keeps quorum with 2 of 3 votes, after a pause to fence it");
 	snapshot.outage.leads = false;
-	says("n2                n1 goes on with 2 of 3 votes, after a pause to fence it");
+	says("n2                n1 keeps quorum with 2 of 3 votes, after a pause to fence it");
 	snapshot.node[0].votes = 2;
 	snapshot.corosync.quorum = 1;	/* so that neither death stops the other node */
-	says("n1                n2 goes on with 1 of 3 votes\n");
+	says("n1                n2 keeps quorum with 1 of 3 votes\n");
 }

@@ -1,0 +1,171 @@
+/* Decide whether the services would run after a failure. See service.h. */
+#include "service.h"
+
+const char *status_suspension_reason(enum status_suspension suspension)
+{
+	switch (suspension) {
+	case STATUS_NOT_SUSPENDED:
+		break;
+	case STATUS_SUSPENDED_MAINTENANCE:
+		return "Pacemaker is in maintenance mode";
+	case STATUS_SUSPENDED_DISABLED:
+		return "Pacemaker's stonith-enabled (fencing-enabled) is false";
+	case STATUS_SUSPENDED_BY_PEER:
+		return "another node's Pacemaker is in maintenance mode or has fencing disabled";
+	}
+	return "";
+}
+
+const char *service_unknown_reason(const struct status_snapshot *s)
+{
+	switch (s->pacemaker.state) {
+	case SURVEY_ABSENT:
+	case SURVEY_RUNNING:
+		break;
+	case SURVEY_PENDING:
+		return "Pacemaker's state has not been read yet";
+	case SURVEY_STOPPED:
+		return "Pacemaker is not running on this node";
+	case SURVEY_UNCLEAR:
+		return "Pacemaker's state cannot be read on this node";
+	}
+	return NULL;
+}
+
+qd_mask service_hosts(const struct status_snapshot *s, qd_mask nodes)
+{
+	const struct pacemaker_cluster *cluster = &s->pacemaker.cluster;
+
+	if (s->pacemaker.state != SURVEY_RUNNING)
+		return nodes;
+	return nodes & cluster->nodes.online & ~cluster->nodes.standby & ~cluster->unmanaged;
+}
+
+/* Return the nodes with a fence device that has failed a test of qdiskd's.
+ *
+ * A node does not test its own devices, because a server often cannot reach its own BMC. A peer
+ * only publishes that some device has failed. That is taken to be this node's device, unless this
+ * node has found a failure that explains the report. */
+static qd_mask failing_devices(const struct status_snapshot *s)
+{
+	qd_mask failing = 0, reporters = 0;
+
+	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++) {
+		if (s->node[i].device[0])
+			failing |= qd_bit(s->node[i].id);
+		if (s->node[i].finds_device_failing)
+			reporters |= qd_bit(s->node[i].id);
+	}
+	for_each_node (id, reporters) {
+		if (!(failing & ~qd_bit(id)))
+			return failing | qd_bit(s->node_id);
+	}
+	return failing;
+}
+
+static struct obstacle obstacle_of(enum obstacle_kind kind, qd_mask nodes)
+{
+	return (struct obstacle){ .kind = kind, .nodes = nodes };
+}
+
+static struct obstacle fencing_obstacle(const struct status_snapshot *s, struct aftermath after)
+{
+	const struct pacemaker_cluster *cluster = &s->pacemaker.cluster;
+	const bool alone = s->pacemaker.state == SURVEY_ABSENT;
+	const qd_mask failing = after.lost & (failing_devices(s) | cluster->device_failed);
+
+	/* Without fencing, nothing waits for a node to be fenced. */
+	if (!after.lost || cluster->fencing_disabled || (alone && !s->fences))
+		return obstacle_of(OBSTACLE_NONE, 0);
+	if (after.lost & cluster->no_device)
+		return obstacle_of(OBSTACLE_NO_DEVICE, after.lost & cluster->no_device);
+	if (failing)
+		return obstacle_of(OBSTACLE_DEVICE_FAILS, failing);
+
+	/* A node without qdiskd neither reads a poison pill nor has an armed watchdog. */
+	if (s->fences_by_disk && (after.lost & ~after.daemons))
+		return obstacle_of(OBSTACLE_DAEMON_NEEDED, after.lost & ~after.daemons);
+	if ((alone || s->fences_by_disk) && !(after.survivors & after.daemons))
+		return obstacle_of(OBSTACLE_DAEMON_NEEDED, after.survivors);
+
+	/* Pacemaker's requests are carried out during a maintenance window, too. */
+	return obstacle_of(alone && s->maintenance_s ? OBSTACLE_WINDOW : OBSTACLE_NONE, 0);
+}
+
+static struct obstacle pacemaker_obstacle(const struct status_snapshot *s, struct aftermath after)
+{
+	const struct pacemaker_cluster *cluster = &s->pacemaker.cluster;
+	const qd_mask online = after.survivors & cluster->nodes.online;
+
+	/* Services that are running stay where they are, even if they are not managed. */
+	if (!after.lost && (online & ~cluster->nodes.standby))
+		return obstacle_of(OBSTACLE_NONE, 0);
+	if (cluster->maintenance_mode)
+		return obstacle_of(OBSTACLE_MAINTENANCE, 0);
+	if (cluster->nodes.unclean)
+		return obstacle_of(OBSTACLE_UNCLEAN, cluster->nodes.unclean);
+	if (after.lost & cluster->unmanaged)
+		return obstacle_of(OBSTACLE_UNMANAGED, after.lost & cluster->unmanaged);
+	if (service_hosts(s, after.survivors))
+		return obstacle_of(OBSTACLE_NONE, 0);
+	if (online & cluster->unmanaged)
+		return obstacle_of(OBSTACLE_UNMANAGED, online & cluster->unmanaged);
+	if (online)
+		return obstacle_of(OBSTACLE_STANDBY, online);
+	return obstacle_of(OBSTACLE_OFFLINE, after.survivors);
+}
+
+struct obstacle service_obstacle(const struct status_snapshot *s, struct aftermath after)
+{
+	struct obstacle found = { .kind = OBSTACLE_NONE };
+
+	if (s->pacemaker.state == SURVEY_RUNNING)
+		found = pacemaker_obstacle(s, after);
+	if (found.kind == OBSTACLE_NONE)
+		found = fencing_obstacle(s, after);
+	if (found.kind == OBSTACLE_NONE && service_unknown_reason(s))
+		found.kind = OBSTACLE_UNKNOWN;
+	return found;
+}
+
+void service_obstacle_add(const struct status_snapshot *s, struct obstacle obstacle,
+			  const char *names, char *text, size_t size)
+{
+	const bool several = (obstacle.nodes & (obstacle.nodes - 1)) != 0;
+	const char *is = several ? "are" : "is";
+
+	switch (obstacle.kind) {
+	case OBSTACLE_NONE:
+		break;
+	case OBSTACLE_UNKNOWN:
+		qd_text_add(text, size, "%s", service_unknown_reason(s));
+		break;
+	case OBSTACLE_MAINTENANCE:
+		qd_text_add(text, size, "Pacemaker is in maintenance mode");
+		break;
+	case OBSTACLE_WINDOW:
+		qd_text_add(text, size, "fencing waits for the end of the maintenance window");
+		break;
+	case OBSTACLE_UNCLEAN:
+		qd_text_add(text, size, "Pacemaker is still waiting for %s to be fenced", names);
+		break;
+	case OBSTACLE_UNMANAGED:
+		qd_text_add(text, size, "%s %s in maintenance in Pacemaker", names, is);
+		break;
+	case OBSTACLE_STANDBY:
+		qd_text_add(text, size, "%s %s in standby", names, is);
+		break;
+	case OBSTACLE_OFFLINE:
+		qd_text_add(text, size, "%s %s not online in Pacemaker", names, is);
+		break;
+	case OBSTACLE_NO_DEVICE:
+		qd_text_add(text, size, "Pacemaker has no fence device for %s", names);
+		break;
+	case OBSTACLE_DEVICE_FAILS:
+		qd_text_add(text, size, "a fence device of %s fails", names);
+		break;
+	case OBSTACLE_DAEMON_NEEDED:
+		qd_text_add(text, size, "fencing needs a working qdiskd on %s", names);
+		break;
+	}
+}

@@ -1,0 +1,197 @@
+/* The verdict is about the services, and is the same in the status, the JSON, the metrics and the
+ * monitoring plugin. */
+#include "status_fixture.h"
+#include "tool/metrics.h"
+#include "tool/plugin.h"
+#include "tool/reply.h"
+#include "tool/status.h"
+
+enum { N1 = 1, N2 = 2, N3 = 4 }; /* masks */
+
+#define SURVIVES "would survive the next failure"
+#define FAILS	 "would NOT survive the next failure"
+#define ALL	 "master node disk network "
+
+static struct pacemaker_cluster *const cluster = &snapshot.pacemaker.cluster;
+
+/* Make a healthy cluster with Pacemaker, as n1 sees it. n1 is the master. */
+static void nodes(uint32_t count)
+{
+	const qd_mask all = (qd_bit(count) << 1) - 1;
+
+	setup();
+	snapshot.node[1] = snapshot.node[2];
+	snapshot.node[1].id = 2;
+	(void)snprintf(snapshot.node[1].name, sizeof(snapshot.node[1].name), "n2");
+	snapshot.node_count = snapshot.corosync.quorum = count;
+	snapshot.votes = count - 1;
+	snapshot.corosync.total_votes = snapshot.corosync.expected_votes = 2 * count - 1;
+	snapshot.visible = snapshot.corosync.members = snapshot.quorate_set = all;
+	snapshot.heuristic_count = 0;
+	snapshot.fences = true;
+	snapshot.pacemaker.state = SURVEY_RUNNING;
+	cluster->nodes.online = all;
+}
+
+static void pair(void)
+{
+	nodes(2);
+}
+
+static void trio(void)
+{
+	nodes(3);
+}
+
+static void pair_without_pacemaker(void)
+{
+	pair();
+	snapshot.pacemaker = (struct survey){ .state = SURVEY_ABSENT };
+}
+
+static void device_fails(uint32_t id)
+{
+	(void)snprintf(snapshot.node[id - 1].device, STATUS_WHY_LEN, "no route to host");
+}
+
+static void tools_agree(const char *verdict, bool safe)
+{
+	static char text[32768];
+	FILE *out = fmemopen(text, sizeof(text), "w");
+	char line[2048];
+	const enum plugin_state state =
+		plugin_judge(reply, &(struct plugin_limits){ 0 }, line, sizeof(line));
+
+	assert_non_null(out);
+	assert_true(tool_status_show(reply, &(struct screen){ .out = out, .width = 200 }, false) >= 0);
+	metrics_print(reply, out);
+	(void)fclose(out);
+	has(text, verdict);
+	has(text, safe ? "qdisk_safe 1\n" : "qdisk_safe 0\n");
+	if (safe)
+		return;
+	has(line, verdict);
+	is(state, snapshot.maintenance_s ? PLUGIN_OK : PLUGIN_WARNING);
+}
+
+/* Check the verdict in all its forms. `survived` lists the losses that the services survive. */
+static void expect(const char *verdict, const char *survived)
+{
+	const bool safe = strcmp(verdict, SURVIVES) == 0;
+	char found[64] = "";
+	json_object *r, *losses;
+
+	(void)status_json(&snapshot, NOW_MS, reply, sizeof(reply));
+	r = json_tokener_parse(reply);
+	losses = reply_get(r, "if_lost");
+	for (size_t i = 0; i < reply_count(losses); i++) {
+		json_object *loss = json_object_array_get_idx(losses, i);
+
+		if (reply_truth(loss, "survives"))
+			qd_text_add(found, sizeof(found), "%s ", reply_word(loss, "loss"));
+	}
+	is(reply_truth(r, "safe"), safe);
+	(void)json_object_put(r);
+	assert_string_equal(found, survived);
+	tools_agree(verdict, safe);
+}
+
+TEST(healthy_pair_survives_and_either_node_may_win_a_partition, pair)
+{
+	expect(SURVIVES, ALL);
+	has(reply, "one of n1 n2 keeps quorum with 2 of 3 votes\"");
+	has(reply, "\"problems\": []");
+}
+
+TEST(node_in_standby_neither_takes_over_nor_wins_a_partition, pair)
+{
+	cluster->nodes.standby = N1;
+	expect(FAILS, "master disk network ");
+	has(reply, "would not recover from the loss of n2, because n1 is in standby");
+	has(reply, "n2 keeps quorum with 2 of 3 votes, n1 stops");
+}
+
+TEST(standby_leader_of_a_disk_outage_loses_the_services_in_a_partition, pair)
+{
+	cluster->nodes.standby = N1;
+	snapshot.master = 0;
+	snapshot.corosync.lun_dead = N1 | N2;
+	snapshot.outage = (struct status_outage){ .now = true, .leads = true };
+	expect(FAILS, "master disk ");
+}
+
+CASE(one_standby_node_of_three_is_no_risk, trio, cluster->nodes.standby = N1, expect(SURVIVES, ALL),
+     has(reply, "one of n2 n3 keeps quorum with 3 of 5 votes, n1 stops"))
+
+CASE(node_without_pacemaker_does_not_take_over, pair, cluster->nodes.online = N1,
+     expect(FAILS, "node disk network "), has(reply, "n2 is not online in Pacemaker"))
+
+CASE(node_in_maintenance_is_neither_recovered_nor_a_target, pair, cluster->unmanaged = N2,
+     expect(FAILS, "disk "), has(reply, "n2 is in maintenance in Pacemaker"))
+
+TEST(active_node_without_qdiskd_does_not_help_a_node_in_standby, trio)
+{
+	cluster->nodes.standby = N2;
+	snapshot.node[2].up = false;
+	snapshot.node[2].state = QD_STATE_NONE;
+	expect(FAILS, "node disk network ");
+	has(reply, "n2 keeps quorum with 4 of 5 votes, n3 stops, but n2 is in standby");
+}
+
+CASE(poison_pill_cannot_fence_a_node_without_qdiskd, trio, snapshot.fences_by_disk = true,
+     snapshot.node[2].up = false, expect(FAILS, "master disk "),
+     has(reply, "fencing needs a working qdiskd on n3"))
+
+CASE(unclean_node_blocks_every_recovery, trio, cluster->nodes.unclean = N3, expect(FAILS, "disk "),
+     has(reply, "Pacemaker is still waiting for n3 to be fenced"))
+
+TEST(node_with_a_failing_device_is_the_worst_loss, trio)
+{
+	device_fails(3);
+	snapshot.node[1].finds_device_failing = true; /* n2 has found the same failure */
+	expect(FAILS, "master disk ");
+	has(reply, "\"loss\": \"node\", \"survives\": false, \"node\": 3,");
+}
+
+CASE(own_device_counts_if_a_peer_finds_it_failing, pair, snapshot.node[1].finds_device_failing = true,
+     expect(FAILS, "node disk "), has(reply, "a fence device of n1 fails"))
+
+CASE(device_that_has_failed_in_pacemaker_counts, pair, cluster->device_failed = N1,
+     expect(FAILS, "node disk "))
+
+CASE(node_without_a_device_is_not_recovered, pair, cluster->no_device = N2,
+     expect(FAILS, "master disk "), has(reply, "Pacemaker has no fence device for n2"))
+
+TEST(maintenance_mode_prevents_recovery_and_is_named, pair)
+{
+	cluster->maintenance_mode = true;
+	snapshot.suspension = STATUS_SUSPENDED_MAINTENANCE;
+	expect(FAILS, "disk ");
+	has(reply, "fencing is suspended because Pacemaker is in maintenance mode");
+}
+
+TEST(services_move_without_fencing_but_the_cluster_is_not_safe, pair)
+{
+	cluster->fencing_disabled = true;
+	cluster->no_device = N1 | N2;
+	snapshot.suspension = STATUS_SUSPENDED_DISABLED;
+	expect("is NOT PROTECTED", ALL);
+}
+
+TEST(survival_is_not_promised_while_the_state_of_pacemaker_is_unknown, pair)
+{
+	snapshot.pacemaker = (struct survey){ .state = SURVEY_PENDING };
+	expect("cannot be judged here: Pacemaker's state has not been read yet", "");
+	snapshot.pacemaker.state = SURVEY_STOPPED;
+	expect("cannot be judged here: Pacemaker is not running on this node", "");
+	snapshot.pacemaker.state = SURVEY_UNCLEAR;
+	expect("cannot be judged here: Pacemaker's state cannot be read", "");
+	device_fails(2);
+	expect(FAILS, "");
+}
+
+CASE(cluster_without_pacemaker_is_judged_by_quorum_and_fencing, pair_without_pacemaker,
+     expect(SURVIVES, ALL), device_fails(2), expect(FAILS, "master disk "))
+
+CASE(plugin_repeats_a_bad_verdict_during_a_maintenance_window, pair_without_pacemaker,
+     snapshot.maintenance_s = 60, expect(FAILS, "disk "))
