@@ -246,6 +246,7 @@ int ports_open(struct daemon *d)
 	qd_engine_init(&d->engine, &d->ports, &d->params, &d->lun.label, d->lun.device.sector_size,
 		       slot_count(d->params.nodes));
 	d->engine.state.booted = instance_first(RUN_DIR "/has-run");
+	pacemaker_watch_begin(d);
 	unfence_begin(d);
 	restart_inherit(d);
 	snapshot_take(d, &d->engine.state, d->start_ms, (uint64_t)time(NULL));

@@ -16,10 +16,20 @@ const char *daemon_node_name(const struct daemon *d, uint32_t id)
 	return "";
 }
 
+/* The action of an explicit request takes precedence over stonith-action. */
+static bool leaves_off(const struct daemon *d, uint32_t node_id, uint64_t incarnation)
+{
+	const struct requested_action *requested = &d->fence_action[node_id - 1];
+
+	return requested->incarnation == incarnation ? requested->leave_off
+						     : d->pacemaker.survey.action_off;
+}
+
 static void fencing_start(struct daemon *d, uint32_t node_id, uint64_t incarnation)
 {
 	const struct fence_seen seen = { .name = daemon_node_name(d, node_id),
-					 .since_s = d->beats.beat_s[node_id - 1] };
+					 .since_s = d->beats.beat_s[node_id - 1],
+					 .leave_off = leaves_off(d, node_id, incarnation) };
 
 	d->fencing[node_id - 1] = incarnation;
 	if (fence_start(&d->fence, node_id, &seen) != 0)

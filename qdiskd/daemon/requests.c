@@ -1,7 +1,8 @@
 /* Answer the requests that root's tools send to the control socket.
  *
  * A request is "WORD", "WORD NODE" or "WORD NODE INCARNATION", and a reply is "WORD TEXT". A tool
- * that fences first asks for the node's incarnation, and names it in each later request. */
+ * that fences first asks for the node's incarnation, and names it in each later request. The
+ * request "fence" asks for a reboot, unless it ends with the word "off". */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -119,6 +120,18 @@ static void request_record(const struct request *q)
 
 	if (m && incarnation_named(q) == m->block.incarnation && m->block.state != QD_STATE_NONE)
 		q->d->fence_requested[q->id - 1] = m->block.incarnation;
+}
+
+/* Remember the action of the request for the node's current incarnation. */
+static void action_record(const struct request *q)
+{
+	const struct qd_member *m = peer_named(q);
+	const char *action = q->rest + strspn(q->rest, " 0123456789");
+
+	if (m)
+		q->d->fence_action[q->id - 1] =
+			(struct requested_action){ .incarnation = m->block.incarnation,
+						   .leave_off = strcmp(action, "off") == 0 };
 }
 
 enum reboot_evidence { NOT_REBOOTED, PERHAPS_REBOOTED, REBOOTED };
@@ -262,6 +275,7 @@ static size_t on_fence(const struct request *q)
 		return reply(q, "refused", why);
 	}
 	if (answer == QD_ASK_MAY && q->is->begin) {
+		action_record(q);
 		qd_engine_fence(engine, q->id, q->is->lun);
 		answer = qd_fence_ask(&engine->state, q->id, q->is->lun);
 	}

@@ -32,6 +32,8 @@ static void fixed_fill(struct daemon *d)
 	s->node_id = d->params.node_id;
 	s->timings = d->params.t;
 	s->master_wins = d->params.master_wins;
+	s->fences = d->params.fencing;
+	s->fences_by_disk = d->params.fence_lun;
 	s->heuristic_count = d->score.count;
 	for (uint32_t i = 0; i < d->score.count; i++)
 		memcpy(s->heuristic[i].program, d->config.heuristic[i].program, QD_PROGRAM_LEN);
@@ -165,6 +167,7 @@ static void peer_fill(struct status_node *row, const struct qd_member *m, uint64
 	state_fill(row, b->state, m->up, now_ms);
 	row->score = b->score;
 	row->score_max = b->score_max;
+	row->finds_device_failing = m->up && (b->ext.flags & QD_EXT_DEVICE_FAILS);
 	row->missed = m->known ? m->missed : 0;
 	row->voting = (b->ext.flags & QD_EXT_VOTING) && !fenced;
 	row->evicted = b->state == QD_STATE_EVICTED || (fenced && b->incarnation);
@@ -245,6 +248,9 @@ void snapshot_take(struct daemon *d, const struct qd_state *state, uint64_t now_
 	restart_fill(d);
 	s->storage = d->unfencing.shown;
 	s->maintenance_s = qd_maintenance_s(state, now_ms);
+	s->pacemaker = d->pacemaker.survey;
+	s->pacemaker_ms = d->pacemaker.survey_ms;
+	s->suspension = d->pacemaker.suspension;
 	s->fence_node = state->fenced.victim;
 	s->fence_result = state->fenced.result;
 	s->fence_ms = state->fenced.ms;

@@ -79,7 +79,7 @@ service_has_left() { [[ $(resource_nodes service "$idle") = n[!$master] ]]; }
 
 idle_node_dies() {
 	disk_goes hang
-	status_is "$master" '.if_lost[] | select(.loss == "node").survives' true
+	await 10 status_is "$master" '.if_lost[] | select(.loss == "node").survives' true
 	node_power_cut "$idle"
 	go_on "$(others "$idle")"
 	await 20 fenced_times "$idle" 1

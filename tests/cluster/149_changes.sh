@@ -115,7 +115,7 @@ all_is_well() {
 		want="$count nodes, $((count + CONF_votes)) votes, $disk, $heuristics heuristics, upgrade_wait $wait, master ${master:=$(master_of "$n")}: "
 		qdisk_status "$n" '"\(.nodes | length) nodes, \(.corosync.total_votes) votes, \(.label), \(.heuristics | length) heuristics, " +
 			"upgrade_wait \(.timings.upgrade_wait), master \(.master): " + (if .vote.state == "cast" then "" else "no vote; " end) +
-			([.problems[] | select(.name != "next-failure" and .name != "lun-slow").text] | join("; "))' > "$RIG_ST/seen"
+			([.problems[] | select(.name != "next-failure" and .name != "lun-slow" and .name != "fencing-suspended").text] | join("; "))' > "$RIG_ST/seen"
 		[[ "$(cat "$RIG_ST/seen")" = "$want" && $master != 0 ]] || { echo "n$n has not: $want" >> "$RIG_ST/seen"; return 1; }
 	done
 }
@@ -232,7 +232,7 @@ local_disk_is_full() {
 
 # ---- What costs a node. `status` has said before whether the others go on, and it must be so ----
 
-survives() { status_is 1 ".if_lost[] | select(.loss == \"$1\").survives" true; }
+survives() { await 60 status_is 1 ".if_lost[] | select(.loss == \"$1\").survives" true; }
 # goes_down NODE HOW
 goes_down() {
 	local rest

@@ -11,7 +11,7 @@ enum { FAILED_ONE = 5, NEXT_ONE = 6 }; /* incarnations of n2 */
 
 static struct daemon d;
 static struct qd_member *const n2 = &d.engine.state.member[1];
-static bool agent_runs, dropped;
+static bool agent_runs, dropped, left_off;
 static unsigned agents_started;
 static uint64_t credited; /* the incarnation that the engine was last given a result for */
 
@@ -35,7 +35,8 @@ void qd_engine_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incar
 
 int fence_start(struct fence *f, uint32_t node_id, const struct fence_seen *seen)
 {
-	(void)f, (void)node_id, (void)seen;
+	(void)f, (void)node_id;
+	left_off = seen->leave_off;
 	assert_false(agent_runs);
 	agent_runs = true;
 	agents_started++;
@@ -231,3 +232,19 @@ TEST(confirmation_is_refused_while_the_node_is_a_corosync_member, setup)
 	d.engine.state.cs.members = qd_bit(1);
 	replies("fence-ack 2", "ok n2");
 }
+
+/* ---- Turning the node off, or rebooting it ---- */
+
+static bool fencing_leaves_off(uint64_t incarnation)
+{
+	agent_runs = false;
+	ports_fence(&d, 2, incarnation);
+	return left_off;
+}
+
+CASE(own_fencing_follows_stonith_action, setup, assert_false(fencing_leaves_off(FAILED_ONE)),
+     d.pacemaker.survey.action_off = true, assert_true(fencing_leaves_off(FAILED_ONE)))
+CASE(request_for_off_applies_to_one_incarnation, setup, replies("fence n2 5 off", "runs "),
+     assert_true(fencing_leaves_off(FAILED_ONE)), assert_false(fencing_leaves_off(NEXT_ONE)))
+CASE(request_for_a_reboot_overrides_stonith_action, setup, d.pacemaker.survey.action_off = true,
+     replies("fence n2 5", "runs "), assert_false(fencing_leaves_off(FAILED_ONE)))

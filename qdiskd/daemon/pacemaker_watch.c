@@ -1,0 +1,207 @@
+/* Follow the settings and the state of the local Pacemaker, without ever waiting for it.
+ *
+ * The helper program takes a survey (fence/survey.h) as soon as Pacemaker has rewritten its CIB
+ * file, which it does at its start and at every change of the configuration, and whenever
+ * corosync's membership has changed. The state of nodes and fence devices is not in that file, so
+ * the survey is also repeated periodically. See qdiskd(8), "PACEMAKER". */
+#include <sys/inotify.h>
+#include <syslog.h>
+#include <unistd.h>
+
+#include "daemon.h"
+#include "system/file.h"
+
+#define IDLE_PERIOD_MS 30000u
+
+/* After a change, surveys are frequent until all nodes are online, but for a limited time. */
+#define SETTLING_PERIOD_MS 2000u
+#define SETTLING_LIMIT_MS  90000u
+
+#define CIB_DIR	 "/var/lib/pacemaker/cib"
+#define CIB_NAME "cib.xml"
+
+static void change_record(struct pacemaker_watch *w, uint64_t now_ms)
+{
+	w->outdated = true;
+	w->changed_ms = now_ms;
+}
+
+/* ---- The CIB file ---- */
+
+static void on_inotify(int fd, void *data)
+{
+	struct pacemaker_watch *w = &((struct daemon *)data)->pacemaker;
+	char events[4096] __attribute__((aligned(__alignof__(struct inotify_event))));
+	const ssize_t size = read(fd, events, sizeof(events));
+
+	for (ssize_t at = 0; at < size;) {
+		const struct inotify_event *event = (const void *)(events + at);
+
+		if (event->mask & IN_IGNORED)
+			w->watching = false;
+
+		/* An event without a name means that the directory is gone or events were lost. */
+		if (event->len == 0 || strcmp(event->name, CIB_NAME) == 0)
+			change_record(w, daemon_now_ms());
+		at += (ssize_t)(sizeof(*event) + event->len);
+	}
+}
+
+/* The watch is set up only here, because the main loop must never look up a path. */
+void pacemaker_watch_begin(struct daemon *d)
+{
+	struct pacemaker_watch *w = &d->pacemaker;
+	int fd = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
+
+	w->watching =
+		fd >= 0 &&
+		inotify_add_watch(fd, CIB_DIR, IN_MOVED_TO | IN_CLOSE_WRITE | IN_DELETE) >= 0 &&
+		loop_add(&d->loop, fd, LOOP_LAST, on_inotify, d) == 0;
+	if (!w->watching)
+		fd_close(&fd); /* otherwise it stays open until the process ends */
+	w->survey_ms = daemon_now_ms();
+	if (access(CONFIG_CIB, F_OK) != 0)
+		return;
+	w->survey.state = SURVEY_PENDING;
+	change_record(w, w->survey_ms);
+}
+
+static void missing_watch_log(struct pacemaker_watch *w)
+{
+	if (w->watching || w->missing_logged)
+		return;
+	w->missing_logged = true;
+	log_line(LOG_WARNING,
+		 "changes of Pacemaker's settings are noticed only every %u s, because " CIB_DIR
+		 " is not being watched; run 'qdisk-tool restart', and if this message returns, "
+		 "raise the limits in fs.inotify",
+		 IDLE_PERIOD_MS / 1000);
+}
+
+/* ---- Surveys ---- */
+
+static void on_note(void *arg, enum fence_note kind, const char *text)
+{
+	struct daemon *d = arg;
+	struct pacemaker_watch *w = &d->pacemaker;
+	const qd_mask failed_before = w->survey.cluster.device_failed;
+
+	if (kind != FENCE_NOTE_SURVEY || !survey_parse(text, &w->survey)) {
+		log_line(LOG_DEBUG, "%s", text);
+		return;
+	}
+	w->received = true;
+
+	/* The periodic test would go on reporting a repaired device for up to an hour. */
+	for_each_node (id, failed_before & ~w->survey.cluster.device_failed) {
+		if (d->rehearsal.why[id - 1][0])
+			(void)rehearse_soon(d, id); /* false means that devices are not tested */
+	}
+}
+
+/* If the helper has failed, the last settings stay in effect. */
+static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
+{
+	struct pacemaker_watch *w = &((struct daemon *)arg)->pacemaker;
+
+	(void)outcome;
+	w->survey_ms = now_ms;
+	if (w->survey.state == SURVEY_ABSENT)
+		return;
+	missing_watch_log(w);
+	if (!w->received)
+		w->survey.state = SURVEY_UNCLEAR;
+}
+
+static bool survey_due(const struct pacemaker_watch *w, uint64_t now_ms)
+{
+	const struct pacemaker_nodes *nodes = &w->survey.cluster.nodes;
+	const bool settled =
+		w->survey.state == SURVEY_RUNNING && nodes->online == w->members && !nodes->unclean;
+
+	if (w->outdated)
+		return true;
+	if (w->survey.state == SURVEY_ABSENT)
+		return !w->watching && now_ms - w->survey_ms >= IDLE_PERIOD_MS;
+	if (!settled && now_ms - w->changed_ms < SETTLING_LIMIT_MS)
+		return now_ms - w->survey_ms >= SETTLING_PERIOD_MS;
+	return now_ms - w->survey_ms >= IDLE_PERIOD_MS;
+}
+
+static void survey_start(struct daemon *d, uint64_t now_ms)
+{
+	const uint32_t self = d->params.node_id;
+	const struct fence_task task = fence_task_of(&d->config, self, self, "");
+	struct pacemaker_watch *w = &d->pacemaker;
+
+	w->outdated = w->received = false;
+	w->helper = (struct fence_helper){ .note = on_note, .done = on_done, .arg = d };
+	if (fence_helper_start(&w->helper, &d->runner, FENCE_TASK_SURVEY, &task, now_ms) != 0)
+		on_done(d, FENCE_FAILED, now_ms);
+}
+
+/* ---- The settings ---- */
+
+static enum qd_pacemaker_fencing fencing_of(const struct survey *survey)
+{
+	if (survey->cluster.maintenance_mode || survey->cluster.fencing_disabled)
+		return QD_PACEMAKER_SUSPENDS;
+	return survey->state == SURVEY_RUNNING ? QD_PACEMAKER_FENCES : QD_PACEMAKER_ABSENT;
+}
+
+static bool peer_device_fails(const struct daemon *d)
+{
+	for_each_node (id, d->params.nodes & ~qd_bit(d->params.node_id)) {
+		if (d->rehearsal.why[id - 1][0])
+			return true;
+	}
+	return false;
+}
+
+static enum status_suspension suspension_of(const struct daemon *d)
+{
+	const struct pacemaker_cluster *cluster = &d->pacemaker.survey.cluster;
+
+	if (cluster->maintenance_mode)
+		return STATUS_SUSPENDED_MAINTENANCE;
+	if (cluster->fencing_disabled)
+		return STATUS_SUSPENDED_DISABLED;
+	if (d->engine.fencing.pacemaker == QD_PACEMAKER_ABSENT && d->engine.state.suspension.peers)
+		return STATUS_SUSPENDED_BY_PEER;
+	return STATUS_NOT_SUSPENDED;
+}
+
+static void suspension_update(struct daemon *d)
+{
+	const enum status_suspension suspension = suspension_of(d);
+	char text[EVENT_TEXT_LEN];
+
+	if (suspension == d->pacemaker.suspension)
+		return;
+	d->pacemaker.suspension = suspension;
+	if (suspension == STATUS_NOT_SUSPENDED) {
+		events_tell(d, LOG_NOTICE, "fencing-resumed", d->params.node_id,
+			    "Pacemaker's settings no longer suspend fencing");
+		return;
+	}
+	(void)snprintf(text, sizeof(text),
+		       "fencing is suspended because %s; failed nodes are fenced only on request, "
+		       "but a node still self-fences if safety requires it",
+		       status_suspension_reason(suspension));
+	events_tell(d, LOG_WARNING, "fencing-suspended", d->params.node_id, text);
+}
+
+void pacemaker_watch_tick(struct daemon *d)
+{
+	struct pacemaker_watch *w = &d->pacemaker;
+	const uint64_t now_ms = daemon_now_ms();
+
+	if (w->members != d->seen.members && w->survey.state != SURVEY_ABSENT)
+		change_record(w, now_ms);
+	w->members = d->seen.members;
+	if (!w->helper.running && survey_due(w, now_ms))
+		survey_start(d, now_ms);
+	d->engine.fencing = (struct qd_fencing_input){ .pacemaker = fencing_of(&w->survey),
+						       .device_fails = peer_device_fails(d) };
+	suspension_update(d);
+}
