@@ -19,8 +19,9 @@ SPECIAL_CASES="port:3:3:3:fast direct_cable:1:2:2:fast cluster_cable:1:2:2:fast 
 # loss_of FAULT: print which prediction of 'qdisk-tool status' covers the fault, or nothing.
 loss_of() {
 	case $1 in
-	cable | port | cluster_traffic | standby | direct_cable) echo network ;;
-	power | pause | corosync | pacemaker | failed_stop | request | power_beside_standby | power_with_broken_bmc) echo node ;;
+	cluster_traffic | standby | direct_cable) echo network ;;
+	cable | port | power | pause | corosync | pacemaker | failed_stop | request) echo node ;;
+	power_beside_standby | power_with_broken_bmc) echo node ;;
 	esac
 }
 

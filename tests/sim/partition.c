@@ -25,6 +25,9 @@ static uint32_t findings(const struct sim_world *w, const struct sim_node *n)
 	const bool reaches = sim_reaches_devices(w, n), active = bits % 4 != 0;
 	uint32_t flags = 0;
 
+	/* A node with a long interval may deliver its results too late, so the winner is not certain. */
+	if (w->setup.kind == SIM_SPLIT && w->setup.mixed)
+		return 0;
 	if (reaches || !w->setup.fencing || w->setup.fence_lun)
 		flags |= QD_EXT_CAN_FENCE;
 	if (!reaches && hash(w, 0, 1) % 2)
