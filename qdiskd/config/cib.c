@@ -198,6 +198,7 @@ static void read_properties(const struct cib *c, struct qd_cib *ret)
 	ret->favors_services = duration_is_set(c, "priority-fencing-delay") ||
 			       duration_is_set(c, "qdisk-saved-priority-fencing-delay");
 	cib_timeouts_read(c, ret);
+	ret->delayed_by_priority = cib_delayed_by_priority(c);
 }
 
 bool clusterconf_cib(struct clusterconf *cc, const struct clusterconf_element *root)

@@ -53,6 +53,9 @@ bool cib_property_may_be(const struct cib *c, const char *names, const char *val
  */
 void cib_timeouts_read(const struct cib *c, struct qd_cib *ret);
 
+/** Return true if any entry gives priority-fencing-delay a value other than zero. */
+bool cib_delayed_by_priority(const struct cib *c);
+
 /* Go to the next fence device that is not switched off; begin with one that is all NULL. False:
  * there is none. */
 bool cib_device_next(const struct cib *c, struct cib_device *d);

@@ -12,6 +12,8 @@
 #define LIST_ENDS " \t,;" /* between the nodes of pcmk_host_list */
 #define MAP_ENDS  " \t;"  /* between those of pcmk_host_map: its values may have commas */
 
+#define DEVICE_DELAYS "pcmk_delay_base pcmk_delay_max delay"
+
 #define PACEMAKER_TIMEOUT_MS 60000u /* the default of stonith-timeout */
 
 /* The characters that every Pacemaker version takes literally in host names and in plugs. */
@@ -129,6 +131,26 @@ void cib_timeouts_read(const struct cib *c, struct qd_cib *ret)
 		if (ms > 0)
 			ret->shortest_timeout_ms = MIN(ret->shortest_timeout_ms, ms);
 	}
+}
+
+/* Return true if a pair below `e` sets one of these names to anything but a duration of zero. A list
+ * of delays by node, such as "n1:0;n2:5", is not a duration and therefore counts as a delay. */
+static bool sets_delay(const struct clusterconf_element *e, const char *names)
+{
+	if (!e)
+		return false;
+	for_each_below (pair, e, "nvpair") {
+		const char *value = clusterconf_get(pair, "value");
+
+		if (value && value[0] && is_one_of(pair, "name", names) && duration_ms(value) > 0)
+			return true;
+	}
+	return false;
+}
+
+bool cib_delayed_by_priority(const struct cib *c)
+{
+	return sets_delay(clusterconf_child(c->top, "crm_config"), "priority-fencing-delay");
 }
 
 /* ---- The devices ---- */
@@ -454,6 +476,8 @@ bool cib_device_record(const struct cib *c, const struct cib_device *d)
 			      strcmp(method, "lun") == 0;
 	device->network_fencing = may_be_on(parameter(d, "network_fencing")) ||
 				  may_be_on(parameter(d, "network-fencing"));
+	device->delayed =
+		sets_delay(d->primitive, DEVICE_DELAYS) || sets_delay(d->template, DEVICE_DELAYS);
 	for (uint32_t i = 0; i < config->node_count; i++) {
 		if (cib_device_fences(d, config->node[i].name) != CIB_FENCES_NOT)
 			device->targets |= qd_bit(config->node[i].node_id);

@@ -143,6 +143,34 @@ static void cib_devices_check(const struct qd_config *cib, struct check_facts *f
 	}
 }
 
+/* A fence delay decides a race between two quorate nodes. With a quorum disk only one of them is
+ * quorate, so the delay only postpones the recovery. */
+static void cib_delays_check(const struct qd_config *cib, lines_fn take, void *arg)
+{
+	static const char remedy[] =
+		"remove the delay, or let this command remove and save it: qdisk-tool add";
+	char line[CHECK_LINE_LEN];
+
+	for (uint32_t i = 0; i < cib->cib.device_count; i++) {
+		if (!cib->cib.device[i].delayed)
+			continue;
+		(void)snprintf(line, sizeof(line),
+			       "warning fence-delay: fence device %.64s has pcmk_delay_base, "
+			       "pcmk_delay_max or delay set, so Pacemaker may wait for a node that "
+			       "is already off; remedy: %s",
+			       qd_config_text(cib, cib->cib.device[i].id), remedy);
+		take(arg, line);
+	}
+	if (cib->cib.delayed_by_priority) {
+		(void)snprintf(
+			line, sizeof(line),
+			"warning fence-delay: priority-fencing-delay is set, so Pacemaker may "
+			"wait for a node that is already off; remedy: %s",
+			remedy);
+		take(arg, line);
+	}
+}
+
 void tool_check_pacemaker(struct check_facts *facts, lines_fn take, void *arg)
 {
 	static struct qd_config config; /* large */
@@ -162,6 +190,7 @@ void tool_check_pacemaker(struct check_facts *facts, lines_fn take, void *arg)
 		return;
 	}
 	cib_devices_check(&config, facts);
+	cib_delays_check(&config, take, arg);
 	facts->stonith_off = cib->fencing_disabled;
 	facts->quorum_ignored = cib->quorum_ignored;
 	facts->fence_late = !facts->fence_qdisk && !cib->fencing_disabled && cib->device_count;

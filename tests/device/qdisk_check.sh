@@ -359,6 +359,17 @@ carried() {
 		cib_with agent=fence_good && finds 0 fence-late no-watchdog &&
 		jq -r '.findings[].remedy' "$tmp/out" | grep -q pcmk_host_list
 }
+delays() {
+	local delay device=(agent=fence_good pcmk_host_list=n1)
+	for delay in pcmk_delay_max=30s 'pcmk_delay_base=n1:0;n2:5' delay=5; do
+		cib_with "${device[@]}" "$delay" && finds 0 fence-delay no-watchdog || return 1
+	done
+	cib_with "${device[@]}" pcmk_delay_max=0s && finds 0 no-watchdog || return 1
+	sed -i 's|<nodes>|<crm_config><cluster_property_set id="o"><nvpair id="p" name="priority-fencing-delay" value="60"/></cluster_property_set></crm_config>&|' "$tmp/cib"
+	finds 0 fence-delay no-watchdog || return 1
+	sed -i 's/priority-fencing-delay/qdisk-saved-&/' "$tmp/cib"
+	finds 0 no-watchdog
+}
 carried_asked() {
 	echo 'Status: ON' > "$tmp/says"
 	echo 0 > "$tmp/status"
@@ -374,7 +385,7 @@ carried_asked() {
 fence_without_file() { tool 3 fence --test && grep -q 'only Pacemaker can fence here' "$tmp/err"; }
 fence_usage() { tool 2 fence -c "$tmp/conf" && tool 2 fence --test n1 n2 && tool 2 check --test && tool 1 fence --test -c "$tmp/conf" n9; }
 
-plan 41
+plan 42
 agents_make
 loop 1M 512
 check good_lun_passes good_lun
@@ -417,5 +428,6 @@ check fence_agent_that_is_missing_is_told agent_away
 check node_without_a_fence_method_is_told no_method
 check fence_without_test_is_2 fence_usage
 check agents_that_pacemaker_has_are_checked carried
+check fence_delays_are_reported_unless_they_are_zero delays
 check fence_test_asks_agents_that_pacemaker_has carried_asked
 check fence_test_without_a_file_names_pacemaker fence_without_file
