@@ -8,21 +8,27 @@
  *				and that corosync reads only when it starts
  *	device-counted		succeed if corosync counts the quorum device, and all nodes use it
  *	device-absent		succeed if no node has a quorum device
- *	is-configured DISK FILE	succeed if DISK is the quorum disk that this cluster.conf names,
- *				and qdiskd would accept this kind of device
+ *	xpath FILE EXPRESSION	print the text of each XML node that matches, one per line
+ *	is-configured DISK CLUSTER LABEL UUID
+ *				succeed if DISK is the quorum disk with this label and UUID, each of
+ *				which may be empty, and qdiskd would accept this kind of device
+ *	agent-kind AGENT	print how Pacemaker should use this fence agent; see agent_kind()
+ *	agent-test AGENT	test a fence device, whose key=value lines are on standard input
  *
  * The exit status is 0, or 1 with the reason on standard error, or 2 for a usage error. */
 #include <corosync/corotypes.h>
 #include <corosync/votequorum.h>
 #include <errno.h>
+#include <libxml/parser.h>
+#include <libxml/xpath.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/utsname.h>
 
-#include "config/config.h"
 #include "corosync/cs.h"
+#include "fence/session.h"
 #include "lun/discover.h"
 #include "lun/kind.h"
 #include "quorum_file.h"
@@ -181,7 +187,118 @@ static int device_absent(void)
 	return 0;
 }
 
-/* ---- cluster.conf ---- */
+/* ---- XML ---- */
+
+static void xpath_nodes_print(const xmlNodeSet *nodes)
+{
+	for (int i = 0; nodes && i < nodes->nodeNr; i++) {
+		xmlChar *text = xmlNodeGetContent(nodes->nodeTab[i]);
+
+		puts(text ? (const char *)text : "");
+		xmlFree(text);
+	}
+}
+
+/* The parser's own messages are suppressed, because they quote lines that may hold a password. */
+static int xpath(const char *file, const char *expression)
+{
+	xmlDoc *doc =
+		xmlReadFile(file, NULL, XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
+	xmlXPathContext *context = doc ? xmlXPathNewContext(doc) : NULL;
+	xmlXPathObject *result =
+		context ? xmlXPathEval((const xmlChar *)expression, context) : NULL;
+	int status = 0;
+
+	if (result)
+		xpath_nodes_print(result->nodesetval);
+	else
+		status = fail("%s cannot be read as XML, or searched for %s", file, expression);
+	xmlXPathFreeObject(result);
+	xmlXPathFreeContext(context);
+	xmlFreeDoc(doc);
+	return status;
+}
+
+/* ---- Fence agents ---- */
+
+static bool agent_has_parameter(const struct clusterconf_agent *metadata, const char *name)
+{
+	for (unsigned i = 0; i < metadata->count; i++) {
+		if (strcmp(metadata->parameter[i].name, name) == 0)
+			return true;
+	}
+	return false;
+}
+
+/*
+ * Print one of these words:
+ *
+ *	unfencing	the agent cuts the node off from storage, and must let it in again
+ *	power		the agent turns the node off, so fence_qdisk can wrap it
+ *	power-by-port	the same, but the agent takes its target as "port" and not as "plug"
+ *	other		anything else, including an agent that is not installed
+ */
+static int agent_kind(struct fence_session *s, const char *agent)
+{
+	/* These depend on shared storage or on the cooperation of the node. */
+	static const char indirect[] = "fence_qdisk fence_sbd fence_kdump fence_watchdog";
+	const enum fence_effect effect = fence_agent_effect(s, agent, "");
+	const struct clusterconf_agent *metadata = fence_agent_metadata(s, agent);
+
+	if (effect == FENCE_EFFECT_STORAGE)
+		puts("unfencing");
+	else if (effect != FENCE_EFFECT_POWER || qd_text_is_one_of(agent, strlen(agent), indirect))
+		puts("other");
+	else if (agent_has_parameter(metadata, "port") && !agent_has_parameter(metadata, "plug"))
+		puts("power-by-port");
+	else
+		puts("power");
+	return 0;
+}
+
+/* A node that has not joined yet may be turned off, or not be unfenced, so "off" is no failure. */
+static int agent_test(struct fence_session *s, const char *agent)
+{
+	char args[QD_FENCE_ARGS_MAX] = "", error[RUNNER_TAIL + 1];
+	enum fence_status status;
+
+	if (fread(args, 1, sizeof(args) - 1, stdin) == sizeof(args) - 1)
+		return fail("its parameters are longer than %zu bytes", sizeof(args) - 2);
+	if (fence_agent_uses_keys(s, agent) && fence_agent_metadata(s, agent)->count > 0) {
+		puts("it was not tested, because reservation keys need a running cluster");
+		return 0;
+	}
+	status = fence_agent_status(s, agent, args, error);
+	if (status == FENCE_STATUS_FAILED)
+		return fail("%s", error);
+	if (status == FENCE_STATUS_UNSUPPORTED)
+		puts("it was not tested, because the agent has no status or monitor action");
+	else if (status == FENCE_STATUS_OFF &&
+		 fence_agent_effect(s, agent, args) != FENCE_EFFECT_STORAGE)
+		puts("it reports the node as OFF; if the node is running, check the parameters");
+	else
+		puts("it responds");
+	return 0;
+}
+
+static void note_ignore(void *arg, enum fence_note kind, const char *text)
+{
+	(void)arg;
+	(void)kind;
+	(void)text;
+}
+
+static int agent_run(int (*command)(struct fence_session *s, const char *agent), const char *agent)
+{
+	const struct fence_task task = fence_task_of(NULL, /* node_id */ 0, /* self_id */ 0, "");
+	struct fence_session *s = fence_session_new(&task, NULL, note_ignore, NULL);
+	int status = s ? command(s, agent) : fail("fence agents cannot be run: %m");
+
+	fence_session_free(s);
+	return status;
+}
+
+/* ---- The quorum disk ---- */
 
 /* A disk also matches the UUID of a disk that it was labeled to replace. */
 static bool label_has_uuid(const struct qd_label *label, const char *uuid)
@@ -196,16 +313,12 @@ static bool label_has_uuid(const struct qd_label *label, const char *uuid)
 	return false;
 }
 
-static int is_configured(const char *disk, const char *file)
+static int is_configured(const char *disk, const char *cluster, const char *label, const char *uuid)
 {
-	static struct qd_config config; /* large */
-	char error[CONFIG_ERROR_LEN] = "";
 	struct discover_probe probe;
 	enum check_kind kind;
 	int rc;
 
-	if (config_load(file, &config, error, sizeof(error)) != 0)
-		return fail("%s", error);
 	rc = discover_probe(disk, &probe);
 	if (rc == 0)
 		rc = probe.error;
@@ -213,9 +326,9 @@ static int is_configured(const char *disk, const char *file)
 		return fail("%s cannot be read: %s", disk, device_error(-rc));
 	if (probe.why != QD_FINE)
 		return fail("%s is not a quorum disk", disk);
-	if ((config.label[0] && !discover_label_matches(probe.label.name, config.label)) ||
-	    (config.uuid[0] && !label_has_uuid(&probe.label, config.uuid)))
-		return fail("%s is not the quorum disk of cluster %s", disk, config.cluster);
+	if ((label[0] && !discover_label_matches(probe.label.name, label)) ||
+	    (uuid[0] && !label_has_uuid(&probe.label, uuid)))
+		return fail("%s is not the quorum disk of cluster %s", disk, cluster);
 	kind = device_kind(probe.rdev);
 	if (kind != CHECK_DISK)
 		return fail("%s is %s; %s", disk, check_kind_problem(kind),
@@ -237,8 +350,14 @@ static int run(const char *command, int count, char **args)
 		return device_counted();
 	if (strcmp(command, "device-absent") == 0 && count == 0)
 		return device_absent();
-	if (strcmp(command, "is-configured") == 0 && count == 2)
-		return is_configured(args[0], args[1]);
+	if (strcmp(command, "xpath") == 0 && count == 2)
+		return xpath(args[0], args[1]);
+	if (strcmp(command, "is-configured") == 0 && count == 4)
+		return is_configured(args[0], args[1], args[2], args[3]);
+	if (strcmp(command, "agent-kind") == 0 && count == 1)
+		return agent_run(agent_kind, args[0]);
+	if (strcmp(command, "agent-test") == 0 && count == 1)
+		return agent_run(agent_test, args[0]);
 	fputs("qdisk-setup-helper is internal; use qdisk-tool setup, add or remove\n", stderr);
 	return 2;
 }

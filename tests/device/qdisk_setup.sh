@@ -2,6 +2,8 @@
 # shellcheck disable=SC2317	# called by name
 # qdisk-tool setup, join and add, on two nodes that share a real LUN and have a made-up systemd: what
 # they write, what they refuse, and what is left of it. On real machines: tests/machines.
+#
+# The nodes have no Pacemaker unless $pacemaker is set. Then its real tools work on the CIB file.
 # shellcheck source=tests/device/common.inc
 . "$(dirname "$0")/common.inc"
 start
@@ -13,22 +15,46 @@ mkdir "$tmp/bin"
 cat > "$tmp/bin/systemctl" <<-END
 	#!/bin/sh
 	echo "\$(uname -n): \$*" >> "$tmp/services"
-	[ ! -e "$tmp/broken" ]
+	[ ! -e "$tmp/broken" ] || exit 1
+	case \$* in *"--now pacemaker") ;; *) exit 0 ;; esac
+	[ -e "\$CIB_file" ] || { cp "$tmp/empty.xml" "\$CIB_file" && ln -f "\$CIB_file" /var/lib/pacemaker/cib/cib.xml; }
 END
 cat > "$tmp/bin/qdisk-tool" <<-END
 	#!/bin/sh
-	[ "\$1" != fence ] || exit 0
+	[ "\$1" != fence ] || { echo "tested \$3"; exit; }
 	[ "\$2" != --json ] || { echo "{ \"visible\": [\$(cat "$tmp/up")], \"x\": [9] }"; exit; }
 	echo "vote:           cast"
 END
-printf '#!/bin/sh\necho \x27<primitive class="stonith" type="fence_x"/>\x27\n' > "$tmp/bin/cibadmin"
-printf '#!/bin/sh\necho \x27<action name="on" on_target="1" automatic="1"/>\x27\n' > "$tmp/bin/fence_x"	# as fence_scsi
 chmod 755 "$tmp/bin"/*
+
+# The fence agents. They reject the password "wrong", and quote it. Except for fence_ipmilan, they
+# need unfencing, as fence_scsi does.
+mkdir "$tmp/sbin"
+cat > "$tmp/sbin/fence_x" <<-'END'
+	#!/bin/sh
+	case $0 in *ipmilan) unfence=0 ;; *) unfence=1 ;; esac
+	if [ $# = 0 ]; then
+		! grep -x password=wrong >&2
+		exit
+	fi
+	echo "<resource-agent name='x'><parameters><parameter name='plug'/></parameters><actions>
+		<action name='on' automatic='$unfence'/><action name='reboot'/><action name='status'/></actions></resource-agent>"
+END
+chmod 755 "$tmp/sbin/fence_x"
+for agent in ipmilan scsi mpath; do cp "$tmp/sbin/fence_x" "$tmp/sbin/fence_$agent"; done
+cp "$BUILD/fence_qdisk" "$tmp/sbin"
+
+# The CIB of a new cluster in which three nodes have joined.
+cibadmin --empty > "$tmp/empty.xml"
+for n in 1 2 3; do
+	CIB_file=$tmp/empty.xml cibadmin --create --scope nodes --xml-text "<node id='$n' uname='n$n'/>"
+	CIB_file=$tmp/empty.xml cibadmin --create --scope status --xml-text "<node_state id='$n' uname='n$n' join='member'/>"
+done
 
 # node N COMMAND...: on node N, with its name and address, and a disk of its own
 node() {
 	local d=$tmp/n$1
-	mkdir -p "$d"/{etc,lib}{,-work}
+	mkdir -p "$d"/{etc,lib,sbin}{,-work}
 	# shellcheck disable=SC2016 # expanded inside
 	timeout -k 5 600 unshare --net --mount --uts bash -ec 'd=$0 n=$1; shift
 		hostname "${name:-n$n}"
@@ -36,6 +62,9 @@ node() {
 		ip addr add "10.99.0.$n/24" dev lo
 		mount -t overlay etc -o "lowerdir=/etc,upperdir=$d/etc,workdir=$d/etc-work${read_only:+,ro}" /etc
 		mount -t overlay lib -o "lowerdir=/var/lib,upperdir=$d/lib,workdir=$d/lib-work" /var/lib
+		mount -t overlay sbin -o "lowerdir=$d/../sbin:/usr/sbin,upperdir=$d/sbin,workdir=$d/sbin-work" /usr/sbin
+		[ -n "${pacemaker:-}" ] || rm -f /usr/sbin/pacemakerd
+		export CIB_file=/var/lib/pacemaker/cib/running.xml	# a link; in cib.xml the tools drop the status
 		mount -t tmpfs log /var/log
 		mkdir /var/log/cluster /var/log/corosync
 		PATH='"$tmp/bin:$BUILD"':$PATH exec "$@"' "$d" "$1" "${@:2}"
@@ -296,10 +325,94 @@ password_on_a_terminal() {
 persistent_keys() {
 	fixture_reset
 	echo 1,2 > "$tmp/up"
-	cp "$tmp/bin/fence_x" "$tmp/bin/fence_scsi"
-	cp "$tmp/bin/fence_x" "$tmp/bin/fence_mpath"
 	setup 1 "$dev" "${nodes[@]}" --fence "n1 fence_scsi devices=$data" --fence "n2 fence_mpath devices=$data key=2" > "$tmp/out" &&
 		parameter_is n1 aptpl 1 && parameter_is n2 aptpl "" && said "fence_mpath cannot request persistent keys"
+}
+
+# ---- The test of a fence device as it is entered ----
+
+wrong_password_in_an_option() {
+	fixture_reset
+	echo 1,2 > "$tmp/up"
+	refuses "the fence device of n2 does not work" setup 1 "$dev" "${nodes[@]}" --fence "n1 none" --fence "n2 fence_ipmilan password=wrong" &&
+		said "password=***" && untouched 1 lun || return 1
+	# A node often cannot reach its own BMC.
+	setup 1 "$dev" "${nodes[@]}" --fence "n1 fence_ipmilan password=wrong" --fence "n2 none" > "$tmp/out" && said "the test FAILED"
+}
+wrong_password_on_a_terminal() {
+	fixture_reset
+	echo 1,2 > "$tmp/up"
+	printf '%s\n' fence_ipmilan 192.0.2.12 admin wrong yes fence_ipmilan 192.0.2.12 admin right |
+		node 1 script -qec "$(printf '%q ' "$BUILD/qdisk-tool" setup "$dev" "${nodes[@]}" --fence "n1 none")" /dev/null > "$tmp/out"
+	said "the test FAILED" && said "it responds" && parameter_is n2 password right
+}
+
+# ---- With Pacemaker. Each of these tests continues with the cluster of the one before. ----
+
+with_pacemaker() { pacemaker=1 "$@"; }
+cib=$tmp/n1/lib/pacemaker/cib/cib.xml
+cib_value_is() {	# XPATH VALUE
+	local found
+	found=$(xmllint --xpath "string($1)" "$cib")
+	[ "$found" = "$2" ] || because "$1 is '$found', not '$2'"
+}
+device_has() { cib_value_is "//primitive[@id='fence-$1']//nvpair[@name='$2']/@value" "$3"; }	# NODE NAME VALUE
+device_type_is() { cib_value_is "//primitive[@id='fence-$1']/@type" "$2"; }
+setting_is() { [ "$("$BUILD/qdisk-setup-helper" get "$tmp/n2/etc/corosync/corosync.conf" "$1")" = "$2" ] || because "$1 is not '$2'"; }
+power_answers=("${nodes[@]}" --fence "n1 fence_ipmilan port=7" --fence "n2 fence_ipmilan" --fence-option "n2 password=$awkward")
+
+# The first attempt fails, so the fence devices must survive until the second, which has no answers.
+pacemaker_setup_resumes() {
+	fixture_reset
+	mkdir -p "${cib%/*}"
+	echo '<cib epoch="99"/>' > "$cib"
+	: > "$tmp/broken"
+	refuses "run the same command again" setup 1 "$dev" "${power_answers[@]}" || return 1
+	rm "$tmp/broken"
+	setup 1 "$dev" > "$tmp/first" 2>&1 &
+	first=$!
+	wait_for 20 grep -qs 'this code' "$tmp/first" || because "$(cat "$tmp/first")" || return 1
+	code=$(sed -n 's/.*this code.*: *//p' "$tmp/first")
+	cib_value_is 'count(//primitive)' 0	# Pacemaker would fence n2
+}
+join_without_pacemaker() {
+	refuses "Pacemaker, which is not installed on this node" join 2 <<< "$code" && untouched 2 && rm -r "$tmp/n2"
+}
+# shellcheck disable=SC2016 # $x is part of the password
+pacemaker_cluster() {
+	join 2 <<< "$code" > "$tmp/out" || return 1
+	echo 1,2 > "$tmp/up"
+	wait "$first" && grep -qx 'tested n2' "$tmp/first" || because "$(cat "$tmp/first")" || return 1
+	[ -z "$(find "$tmp"/n[12] -name cluster.conf)" ] && diff -r "$tmp"/n[12]/etc &&
+		setting_is quorum.device.qdisk.uuid "$(uuid)" && setting_is quorum.device.qdisk.without_disk 1 &&
+		setting_is quorum.expected_votes "" && device_type_is n1 fence_qdisk && device_type_is n2 fence_qdisk &&
+		device_has n2 agent fence_ipmilan && device_has n2 pcmk_host_list n2 && device_has n2 password "$awkward" &&
+		device_has n1 pcmk_host_argument port && ! grep -rF '$x' "$tmp/n1/lib/qdisk" "$tmp/n2" "$tmp/first" &&
+		node 1 qdisk-fence -t "" n1 && node 1 qdisk-fence -t "" n2	# these fail unless qdiskd would use the device
+}
+# n2 has no record of a join, like a node that pcs has added.
+pacemaker_third_node() {
+	rm -r "$tmp/n2/lib/qdisk"
+	sed -i '/^#/d' "$tmp/n2/etc/corosync/corosync.conf"
+	setup 1 "$dev" --node "n3 10.99.0.3" --fence "n3 fence_scsi devices=$data" > "$tmp/third" 2>&1 &
+	first=$!
+	wait_for 20 grep -qs 'this code' "$tmp/third" || because "$(cat "$tmp/third")" || return 1
+	code=$(sed -n 's/.*this code.*: *//p' "$tmp/third")
+	join 3 <<< "$code" > "$tmp/out" && join 2 <<< "$code" > "$tmp/out" && wait_for 20 grep -qx 'n1: -R' "$tmp/services" || return 1
+	echo 1,2,3 > "$tmp/up"
+	wait "$first" || because "$(cat "$tmp/third")" || return 1
+	cmp "$tmp"/n[12]/etc/corosync/corosync.conf && cmp "$tmp"/n[13]/etc/corosync/corosync.conf &&
+		device_type_is n3 fence_scsi && device_has n3 provides unfencing && device_has n3 aptpl 1
+}
+# shellcheck disable=SC2016 # $x is part of the password
+pacemaker_undo() {
+	setup 1 --undo --yes > "$tmp/out" && [ "$(cat "$cib")" = '<cib epoch="99"/>' ] && ! grep -rF '$x' "$tmp/n1"
+}
+# "pcs cluster destroy" deletes these files.
+setup_after_destroy() {
+	node 3 sh -c 'rm /etc/corosync/corosync.conf /etc/corosync/authkey /var/lib/pacemaker/cib/*'
+	setup 3 "$dev" --name beta --node "n3 10.99.0.3" --node "n2 10.99.0.2" --fence "n2 none" --fence "n3 none" --yes --overwrite > "$tmp/out" &&
+		grep -q 'cluster_name: beta' "$tmp/n3/etc/corosync/corosync.conf"
 }
 
 # ---- add: what it refuses before it asks votequorum; tests/cluster/151_add_remove.sh has the rest.
@@ -340,7 +453,7 @@ add_refused() {
 	refuses "another quorum disk is called 'old'" add --yes && nothing_run && : > "$tmp/map" && refuses "no corosync runs on this node" add
 }
 
-plan 32
+plan 40
 loop 4M 512
 data=$dev
 loop 72K 512
@@ -371,6 +484,14 @@ check password_keeps_its_equals_signs password_with_equals_sign
 check password_in_a_fence_option_is_verbatim password_in_answers_file
 check password_typed_on_a_terminal_is_verbatim password_on_a_terminal
 check fence_scsi_gets_persistent_keys persistent_keys
+check setup_refuses_a_failing_fence_device_of_another_node wrong_password_in_an_option
+check setup_asks_again_for_a_failing_fence_device wrong_password_on_a_terminal
+check setup_with_pacemaker_resumes_and_creates_no_device_before_the_join with_pacemaker pacemaker_setup_resumes
+check join_refuses_a_node_that_lacks_pacemaker join_without_pacemaker
+check setup_with_pacemaker_writes_corosync_conf_and_one_device_per_node with_pacemaker pacemaker_cluster
+check added_node_with_fence_scsi_gets_a_native_device with_pacemaker pacemaker_third_node
+check undo_restores_the_previous_cib with_pacemaker pacemaker_undo
+check setup_starts_over_after_pcs_cluster_destroy with_pacemaker setup_after_destroy
 check setup_destroys_a_file_system_only_with_overwrite setup_keeps_data
 check setup_after_a_failed_join_labels_nothing setup_after_failed_join
 check setup_refuses_the_quorum_disk_of_another_cluster setup_on_disk_of_another_cluster

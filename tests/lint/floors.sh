@@ -32,7 +32,7 @@ qdiskd/fence          stateless
 qdiskd/status         stateless
 qdiskd/daemon         program
 qdiskd/tool           program    json-c
-qdiskd/setup          program    openssl corosync
+qdiskd/setup          program    openssl corosync libxml
 mkqdisk               program
 cman-shim/libcman     program    corosync
 cman-shim/cman_tool   program
