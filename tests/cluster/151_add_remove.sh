@@ -1,9 +1,13 @@
 #!/bin/bash
 # shellcheck disable=SC2317	# called by name
 # 151_add_remove.sh: qdisk-tool add and remove on a running pair, with real corosync and qdiskd.
-# The pair has two_node and expected_votes, as crmsh writes them.
+# The pair has two_node and expected_votes, as crmsh writes them. Pacemaker does not run; its tools
+# work on the file $RIG_ST/cib.xml, if a scenario has created it.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
+# shellcheck source=tests/rig/pacemaker.sh
+. "$RIG_DIR/pacemaker.sh"
+pacemaker_needed crm_resource crm_diff fence_ipmilan fence_scsi
 cluster_enter "$@"
 
 # manager_is crm|pcs|none
@@ -61,7 +65,7 @@ services_follow() {
 # tool_start ARG...: run qdisk-tool on node 1 in the background. Its output goes to $RIG_ST/said.
 tool_start() {
 	# shellcheck disable=SC2016 # expanded inside
-	node_exec 1 env PATH="$RIG_BUILD:$PATH" sh -c 'echo $$ > /run/tool.pid; exec "$@"' sh \
+	node_exec 1 env PATH="$RIG_BUILD:$PATH" CIB_file="$RIG_ST/cib.xml" sh -c 'echo $$ > /run/tool.pid; exec "$@"' sh \
 		"$RIG_BUILD/qdisk-tool" "$@" < /dev/null > "$RIG_ST/said" 2>&1 &
 	tool_pid=$!
 }
@@ -212,11 +216,64 @@ remove_is_rolled_back_and_then_succeeds() {	# FAILING_COMMAND
 remove_with_crmsh_rolls_back_or_removes_expected_votes() { remove_is_rolled_back_and_then_succeeds 'corosync reload'; }
 remove_with_pcs_rolls_back_or_removes_expected_votes() { remove_is_rolled_back_and_then_succeeds 'quorum device late'; }
 
+# ---- Pacemaker's fencing ----
+
+# Only the device "power" qualifies for early fencing.
+cib_create() {
+	node_exec 1 install -m 755 "$RIG_BUILD/fence_qdisk" /usr/sbin
+	{
+		primitive power stonith:fence_ipmilan ip=192.0.2.11 password=s3cret pcmk_host_list=n1 pcmk_delay_max=30s delay=5
+		primitive keys stonith:fence_scsi pcmk_host_list=n2 pcmk_delay_base=4s
+		primitive unlisted stonith:fence_ipmilan ip=192.0.2.12 pcmk_delay_max=0
+	} | pacemaker_configure priority-fencing-delay=60
+	node_exec 1 rm /var/lib/pacemaker/cib/cib.xml
+	# A running Pacemaker raises this version itself. The tools cannot patch a CIB with the old one.
+	sed -i "s/crm_feature_set='3.0.0'/crm_feature_set='3.0.14'/" "$RIG_ST/cib.xml"
+	cib_summary > "$RIG_ST/cib.before"
+}
+cib_find() { "$RIG_BUILD/qdisk-setup-helper" xpath "$RIG_ST/cib.xml" "$1"; }
+# Print the types and all settings, without the IDs and the order of the XML elements.
+cib_summary() {
+	cib_find //primitive/@type
+	paste -d = <(cib_find //nvpair/@name) <(cib_find //nvpair/@value) | sort
+}
+cib_is_as_before() { cib_summary | diff "$RIG_ST/cib.before" -; }
+cib_is_adapted() {
+	[ "$(cib_find //primitive/@type | xargs)" = "fence_qdisk fence_scsi fence_ipmilan" ]
+	[ "$(cib_find "//primitive[@id='power']//nvpair[@name='agent']/@value")" = fence_ipmilan ]
+	[ "$(cib_summary | grep delay | xargs)" = "pcmk_delay_max=0 qdisk-saved-delay=5 qdisk-saved-pcmk_delay_base=4s \
+qdisk-saved-pcmk_delay_max=30s qdisk-saved-priority-fencing-delay=60" ]
+}
+
+add_enables_early_fencing_and_removes_delays() {
+	cib_is_adapted
+	refute grep s3cret "$RIG_ST/said"
+	fails add --yes
+	said 'has a quorum device already'
+}
+
+add_adapts_pacemaker_in_a_cluster_that_has_the_disk() {
+	cib_create
+	succeeds add --show
+	said 'remove the fence delay pcmk_delay_max=30s from power'
+	cib_is_as_before
+	succeeds add --yes
+	cib_is_adapted
+}
+
+failed_remove_keeps_early_fencing() {
+	echo 'quorum device' > "$RIG_ST/manager.fails"
+	fails remove --yes
+	said '^# disable early fencing for power'
+	cib_is_adapted
+}
+
+remove_restores_fence_devices_and_delays() { cib_is_as_before; }
+
 add_with_pcs_removes_expected_votes() {
 	manager_is pcs
 	pair_starts
-	printf '#!/bin/sh\necho %s\n' "'<primitive class=\"stonith\" type=\"fence_ipmilan\"/>'" > "$RIG_ST/cibadmin"
-	node_exec 1 install -m 755 "$RIG_ST/cibadmin" /usr/sbin/cibadmin
+	cib_create
 	add_succeeds
 	grep -qE '^pcs quorum device add timeout=6200 sync_timeout=3000 model qdisk label=rig uuid=[-0-9a-f]{36} without_disk=1 --force$' \
 		"$RIG_ST/manager.log"
@@ -254,6 +311,10 @@ scenario add_with_crmsh_removes_expected_votes_and_corosync_restarts
 scenario status_reports_device_that_corosync_has_disabled
 scenario remove_with_crmsh_rolls_back_or_removes_expected_votes
 scenario add_with_pcs_removes_expected_votes
+scenario add_enables_early_fencing_and_removes_delays
+scenario add_adapts_pacemaker_in_a_cluster_that_has_the_disk
+scenario failed_remove_keeps_early_fencing
 scenario remove_with_pcs_rolls_back_or_removes_expected_votes
+scenario remove_restores_fence_devices_and_delays
 scenario qdiskd_refuses_to_start_with_wait_for_all
 tap_done
