@@ -24,7 +24,7 @@ rig=${BUILD:-$PWD/build}/tests/rig
 # shellcheck source=tests/cluster/page.inc
 . tests/cluster/page.inc
 machines_or_skip managers pcs crmsh openssh-server sudo
-await_pause=0.5 conf=/etc/cluster/cluster.conf
+await_pause=0.5 conf=/etc/corosync/corosync.conf
 members=(1 2) disk=/dev/quorum spare=/dev/spare label=alpha
 
 # ---- The machines: each has a sampler, which records its quorum ----
@@ -62,7 +62,7 @@ page_typed() {
 }
 shopt -s extglob
 page() { page_follow 1 "qdisk-$1.7" "$2"; }
-has() { machine 1 grep -q "$1" /etc/corosync/corosync.conf $conf; }
+has() { machine 1 grep -q "$1" $conf; }
 
 # set_up COMMAND NODE...: it is typed on n1, and these join by its code.
 set_up() {
@@ -138,13 +138,20 @@ token() {
 		page changes "Another token"
 	fi
 }
-edit() { on_all "sed -i '$1' $conf; qdisk-tool reload"; }
+edit() { on_all "sed -i '$1' $conf" && typed 1 'corosync-cfgtool -R'; }
 heuristic() {
-	if has heuristic; then edit 's|><heuristic.*|/>|'; else edit '/<quorumd/s|/>|><heuristic program="qdisk-link eth0"/></quorumd>|'; fi
+	if has heuristics; then
+		edit '/heuristics {/,/}/d'
+	else
+		edit 's/model: qdisk/&\nheuristics {\nmode: on\nexec_link: qdisk-link eth0\n}/'
+	fi
 }
 votes() { page changes Votes; }
 disks_change() { read -r disk spare <<< "$spare $disk"; }
-another_disk() { page storage "Replace it while the cluster runs" && disks_change && label+=.; }
+# As qdisk-storage(7) describes it for a cluster without cluster.conf.
+another_disk() {
+	typed 1 'mkqdisk -y --overwrite -c /dev/mapper/new -l beta' && edit 's/label: .*/label: beta/' && disks_change && label+=.
+}
 disk_is_lost_for_good() {
 	typed "$1" "dd if=/dev/zero of=$disk bs=4096 count=1 oflag=direct" &&
 		page rescue "The quorum disk is lost for good, and all nodes run" && disks_change
@@ -169,19 +176,24 @@ complains() { remedy=$(finding "$1" ".name == \"$2\"" .remedy); [ -n "$remedy" ]
 is_mended() { ! complains "$@"; }
 # mistake NODE NAME COMMAND...: this mends it, by $remedy.
 mistake() { await complains "$1" "$2" && diag "remedy: $remedy" && "${@:3}" && await is_mended "$1" "$2"; }
-attribute_set() { edit "s/ ${remedy%%=*}=\"[^\"]*\"/ ${remedy%%,*}/"; }
+attribute_set() { edit "s/\<${remedy%%=*}: .*/${remedy%%=*}: $(cut -d '"' -f 2 <<< "$remedy")/"; }
 property_set() { typed 1 "pcs property set ${remedy%%,*}"; }
-as_it_stands() { typed "$1" "${remedy##*: }"; }
+delay_removed() { typed 1 "${remedy##*: } --yes"; }
 daemon_started() { page_typed "$1" "${remedy##*: }" > "$M/seen"; grep -q ^Cluster "$M/seen" && ! grep -q 'corosync does not' "$M/seen"; }
 file_copied() { machine 1 cat $conf | machine "$1" tee $conf > /dev/null && typed "$1" "${remedy##*; }"; }
 package_installed() { typed "$1" "dpkg -i /root/${remedy##* }_*.deb"; }
 line_added() { typed "$1" "echo ${remedy% in *} >> ${remedy##* }"; }
 
-reboot_is_off() { edit 's/ reboot="."//; s/<quorumd/& reboot="0"/' && mistake "$1" reboot attribute_set; }
+reboot_is_off() { edit '/reboot: /d; s/qdisk {/&\nreboot: 0/' && mistake "$1" reboot attribute_set; }
 fencing_is_off() { typed 1 'pcs property set stonith-enabled=false --force' && mistake "$1" stonith-off property_set; }
 quorum_is_ignored() { typed 1 'pcs property set no-quorum-policy=ignore' && mistake "$1" quorum-ignored property_set; }
-fence_device_is_deleted() { typed 1 'cibadmin --delete -X "<primitive id=\"fence\"/>"' && mistake "$1" no-stonith as_it_stands 1; }
-one_file_is_changed() { typed 2 "sed -i 's/<quorumd/& path_timeout=\"99\"/' $conf; qdisk-tool reload" && mistake "$1" differs file_copied 2; }
+fence_devices_are_deleted() {
+	typed 1 'cibadmin --query --scope resources > /root/resources.xml' &&
+		typed 1 "cibadmin --delete-all --force --xpath '//primitive[@class=\"stonith\"]'" &&
+		mistake "$1" no-stonith typed 1 'cibadmin --replace --scope resources --xml-file /root/resources.xml'
+}
+fence_delay_is_set() { typed 1 'pcs stonith update fence-n1 pcmk_delay_max=30s' && mistake "$1" fence-delay delay_removed; }
+one_file_is_changed() { typed 2 "sed -i 's/qdisk {/&\npath_timeout: 99/' $conf; qdisk-tool reload" && mistake "$1" differs file_copied 2; }
 package_for_pcs_is_missing() { typed "$1" 'dpkg --remove qdisk-pcs' && mistake "$1" pcs-package package_installed "$1"; }
 daemon_is_left_off() { typed 2 'systemctl stop qdiskd' && mistake 1 node-absent daemon_started 2; }
 
@@ -221,7 +233,7 @@ power_of_all_fails() {
 
 free=(token heuristic votes another_disk disk_is_lost_for_good nodes_change host_is_renamed package_is_upgraded_on_all
 	package_is_purged_and_installed daemon_is_started_by_hand daemon_is_killed maintenance
-	reboot_is_off fencing_is_off quorum_is_ignored fence_device_is_deleted one_file_is_changed
+	reboot_is_off fencing_is_off quorum_is_ignored fence_devices_are_deleted fence_delay_is_set one_file_is_changed
 	package_for_pcs_is_missing daemon_is_left_off)
 all=("${free[@]}" nodes_change another_disk power_fails reboots corosync_is_upgraded is_stopped_by_pcs is_installed_anew
 	is_stopped_by_crmsh cable_is_pulled power_of_all_fails)
