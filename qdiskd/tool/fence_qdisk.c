@@ -30,6 +30,7 @@
 #include "text.h"
 
 #define ASK_MS	  3000u
+#define LIST_MS	  1000u /* shorter, because Pacemaker asks for the list before it fences */
 #define PAUSE_MS  100
 #define TIMEOUT_S 60u	/* Pacemaker's default for a device */
 #define SOON_MS	  3000u /* a qdiskd that was killed is back by then, and knows of the quorum */
@@ -314,11 +315,14 @@ static int power(const struct parameters *p)
 static int list(const struct parameters *p, bool show)
 {
 	char reply[STATUS_REPLY_MAX + 1];
-	int r = tool_ask(p->socket, "fence-list", ASK_MS, reply, sizeof(reply));
+	int r = tool_ask(p->socket, "fence-list", LIST_MS, reply, sizeof(reply));
 
 	/* Pacemaker uses a device only for the nodes that it lists, also while qdiskd is down. */
-	if (r < 0 && (is(p->method, "lun") || !fence_local_list(reply, sizeof(reply))))
-		return fail(p->socket, tool_ask_error(r));
+	if (r < 0 && (is(p->method, "lun") || !fence_local_list(reply, sizeof(reply)))) {
+		r = tool_ask(p->socket, "fence-list", ASK_MS - LIST_MS, reply, sizeof(reply));
+		if (r < 0)
+			return fail(p->socket, tool_ask_error(r));
+	}
 	if (!strchr(reply, ',')) {
 		reply[strcspn(reply, "\n")] = '\0';
 		return fail(p->socket, reply);
