@@ -133,13 +133,18 @@ static qd_mask nodes_with(const struct qd_state *s, qd_mask nodes, uint32_t flag
 	return found;
 }
 
+static bool is_majority(const struct qd_state *s, uint32_t votes)
+{
+	return 2 * votes > node_votes(&s->p, s->p.nodes);
+}
+
 /* A majority of the nodes would keep quorum without the quorum disk. It must not lose because a single
  * probe is slow, so it counts as able to fence until its fencing has failed. */
 static bool can_fence_others(const struct qd_state *s, qd_mask members, qd_mask running)
 {
 	if (nodes_with(s, running, QD_EXT_FENCING_FAILS))
 		return false;
-	if (2 * node_votes(&s->p, members) > node_votes(&s->p, s->p.nodes))
+	if (is_majority(s, node_votes(&s->p, members)))
 		return true;
 	for_each_node (id, nodes_with(s, running, QD_EXT_CAN_FENCE)) {
 		if (!qd_has(members, probe_target(s->partition.nodes, id)))
@@ -206,6 +211,15 @@ static qd_mask partition_of(const struct qd_state *s, uint32_t id)
 	return undecided;
 }
 
+/* Return the reason for the log. A majority may not have reached any fence device. */
+static enum qd_criterion reason_of(const struct qd_state *s, const struct ranking *winner,
+				   const struct ranking *loser)
+{
+	const enum qd_criterion c = beats(winner, loser);
+
+	return c == QD_BY_FENCING && is_majority(s, winner->value[QD_BY_VOTES]) ? QD_BY_VOTES : c;
+}
+
 /* Name a successor if one of these nodes is in a better partition than this node. If `must_fence` is
  * true, only a partition that can fence is considered. */
 static void successor_choose(struct qd_state *s, qd_mask candidates, bool must_fence,
@@ -225,8 +239,8 @@ static void successor_choose(struct qd_state *s, qd_mask candidates, bool must_f
 		}
 	}
 	if (s->partition.successor)
-		note_add(out, QD_NOTE_BETTER_PARTITION, s->partition.successor, beats(&best, &own),
-			 0);
+		note_add(out, QD_NOTE_BETTER_PARTITION, s->partition.successor,
+			 reason_of(s, &best, &own), 0);
 }
 
 /* A master that has cast the vote may have begun to fence, so a late probe result does not depose

@@ -178,6 +178,11 @@ static void rings(struct xp_run *r)
 {
 	struct rings rings = { 0 };
 
+	/* This world has no probes and no stalls, so nothing reads which probes were started. */
+	for (uint32_t i = 0; i < r->setup.nodes; i++) {
+		r->engine[i].state.partition.probe_id = 0;
+		r->engine[i].state.partition.ring = (struct qd_ring){ 0 };
+	}
 	rings_pass(r, &rings);
 	rings.renumbers = true;
 	rings_pass(r, &rings);
