@@ -67,7 +67,7 @@ device_that_would_fail_is_told_in_time() {
 	local fails="locked (fence_locked) FAILS, error: login refused"
 	await 60 status_is 3 '.fence_devices[] | "\(.node) \(.fails)"' "1 $fails"
 	log_says 3 "a fence device of n1 fails: $fails"
-	node_exec 3 "$RIG_BUILD/check_qdisk" | grep "WARNING - a fence device of n1 fails: $fails"
+	node_exec 3 "$RIG_BUILD/check_qdisk" | grep "WARNING - .* would NOT survive the next failure; a fence device of n1 fails: $fails"
 	await 5 diary_has "a fence device of n1 fails: $fails.*fence-device-down"
 	node_exec 3 "$RIG_BUILD/qdisk-tool" metrics | grep -q 'problem="fence-device"} 1'
 	: > "$RIG_ST/unlocked"

@@ -38,7 +38,7 @@ winners_of_a_split_die_and_the_loser_takes_over() {
 	local master partner loser
 	master=$(a_master) partner=$(a_follower 1) loser=$(a_follower 2)
 	rig_split "$master $partner" "$loser"
-	await $((RIG_RING_S + RIG_MASTER_S)) agree "$master" "$partner"
+	await $((RIG_RING_S + RIG_MASTER_S)) agree "$(others "$loser")"
 	await "$RIG_RING_S" node_blocked "$loser" "$loser"
 	node_power_cut "$master" "$partner"
 	await $((RIG_MASTER_S + RIG_Z_S)) agree "$loser"
