@@ -11,7 +11,6 @@
 #include "config/clusterconf.h"
 #include "config/pacemaker_output.h"
 #include "corosync/cs.h"
-#include "qd_core.h"
 #include "system/clock.h"
 #include "system/network.h"
 
@@ -204,10 +203,12 @@ enum fence_outcome fence_probe_pacemaker(struct fence_session *s)
 			   "Pacemaker runs services on this node");
 }
 
+/* Pacemaker retries each device within an operation, which can take a minute. One failed operation
+ * therefore shows that fencing keeps failing. */
 enum fence_outcome fence_probe_failures(struct fence_session *s)
 {
-	if (fence_pacemaker_failures(s) < QD_FENCE_FAILURES_MAX)
+	if (fence_pacemaker_failures(s) == 0)
 		return FENCE_UNDEFINED;
 	return result_send(s, QD_EXT_FENCING_FAILS,
-			   "Pacemaker has repeatedly failed to fence the other partition");
+			   "Pacemaker has failed to fence the other partition");
 }

@@ -279,7 +279,7 @@ enum fence_outcome fence_probe_network(struct fence_session *s);
 /** Check whether this node is active in Pacemaker, and whether it runs services. */
 enum fence_outcome fence_probe_pacemaker(struct fence_session *s);
 
-/** Check whether Pacemaker has failed QD_FENCE_FAILURES_MAX times to fence the task's node. */
+/** Check whether Pacemaker has tried and failed to fence the task's node. */
 enum fence_outcome fence_probe_failures(struct fence_session *s);
 
 /* ---- survey_task.c ---- */
