@@ -107,6 +107,7 @@ cluster_setup() {	# SERVICE_NODE
 	code=$(sed -n 's/.*this code.*: *//p' "$RIG_ST/n1/tool.out")
 	for n in $(others 1); do tool_spawn "$n" "$code" join /dev/qlun; done
 	for n in $(all_nodes); do tool_succeeds "$n"; done
+	qdiskd_without_cluster_conf
 
 	# The constraint must exist before the service starts, because setup makes services sticky.
 	web_service "$1" | sed '1s|.*|<configuration><resources>&</resources>|; 2s|.*|<constraints>&</constraints></configuration>|' |
