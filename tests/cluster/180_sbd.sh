@@ -149,7 +149,7 @@ sbd_distrusts_the_quorum_with_corosyncs_default() {
 }
 
 cluster_start 2 name=pcmk- votes=1 data=4M quorumd='watchdog="/run/dog/watchdog" watchdog_outside="1" fence="lun"'
-pacemaker_configure < /dev/null
+pacemaker_configure stonith-enabled=true < /dev/null
 sbd_do 1 -1 $SBD_WATCHDOG_S -4 $((2 * SBD_WATCHDOG_S)) create > "$RIG_ST/sbd.out" 2>&1 ||
 	{ sed 's/^/# /' "$RIG_ST/sbd.out"; echo "Bail out! sbd cannot use its LUN"; exit 99; }
 scenario both_run_on_a_lun_each

@@ -14,7 +14,7 @@ FAULTS="cable port cluster_traffic standby switch power power_and_bmc pause paus
 SPECIAL_CASES="port:3:3:3:fast direct_cable:1:2:2:fast cluster_cable:1:2:2:fast cluster_cable:2:2:2:fast
 	service_port:2:2:2:fast service_port_with_gateway:1:1:2:fast service_port_with_gateway:2:2:2:fast
 	no_bmc:1:1:2:fast no_bmc:1:2:2:fast read_only_bmc:1:1:2:fast port_with_slow_agent:1:1:2:fast
-	power_beside_standby:1:1:2:fast power_with_broken_bmc:1:1:2:fast"
+	cluster_traffic_with_gateway:1:2:2:fast power_beside_standby:1:1:2:fast power_with_broken_bmc:1:1:2:fast"
 
 # loss_of FAULT: print which prediction of 'qdisk-tool status' covers the fault, or nothing.
 loss_of() {
@@ -177,13 +177,18 @@ fault_cluster_cable() { fault_cable "$1"; }
 prepare_service_port() { second_network; }
 fault_service_port() { fault_port "$1"; }
 
-# The same, and the nodes have a default gateway on that network.
-prepare_service_port_with_gateway() {
+gateway_add() {
 	local n
-	second_network
 	for n in $(all_nodes); do node_exec "$n" ip route add default via "$RIG_NET.253" dev eth0; done
 }
+
+# The same, and the nodes have a default gateway on that network.
+prepare_service_port_with_gateway() { second_network && gateway_add; }
 fault_service_port_with_gateway() { fault_port "$1"; }
+
+# Only the traffic between the nodes is blocked, and both reach their default gateway.
+prepare_cluster_traffic_with_gateway() { gateway_add; }
+fault_cluster_traffic_with_gateway() { fault_cluster_traffic "$1"; }
 
 # A cable that connects the two nodes directly is pulled, so both lose carrier on corosync's link.
 # The client and the BMCs are on the second network.
