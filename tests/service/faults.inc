@@ -228,8 +228,10 @@ prepare_read_only_bmc() { program_wrap "$1" ipmitool 'case "$*" in *"power off"*
 fault_read_only_bmc() { fault_cluster_traffic "$1"; }
 
 # The port is isolated, and each call of the agent takes longer than corosync needs for a membership.
+# The master steps down only when its fencing has failed, so the recovery takes minutes.
 prepare_port_with_slow_agent() {
 	local n
+	LIMIT_S=300
 	for n in $(all_nodes); do program_wrap "$n" fence_ipmilan '[ $# != 0 ] || sleep 8'; done
 }
 fault_port_with_slow_agent() { fault_port "$1"; }
