@@ -185,8 +185,8 @@ static struct ranking ranking_of(const struct qd_state *s, qd_mask members)
 	} };
 }
 
-/* Return the criterion by which `a` beats `b`, or QD_CRITERIA if it does not. */
-static enum qd_criterion beats(const struct ranking *a, const struct ranking *b)
+/* Return the criterion by which `a` outranks `b`, or QD_CRITERIA if it does not. */
+static enum qd_criterion outranks(const struct ranking *a, const struct ranking *b)
 {
 	for (enum qd_criterion c = 0; c < QD_CRITERIA; c++) {
 		if (a->value[c] != b->value[c])
@@ -215,7 +215,7 @@ static qd_mask partition_of(const struct qd_state *s, uint32_t id)
 static enum qd_criterion reason_of(const struct qd_state *s, const struct ranking *winner,
 				   const struct ranking *loser)
 {
-	const enum qd_criterion c = beats(winner, loser);
+	const enum qd_criterion c = outranks(winner, loser);
 
 	return c == QD_BY_FENCING && is_majority(s, winner->value[QD_BY_VOTES]) ? QD_BY_VOTES : c;
 }
@@ -233,7 +233,7 @@ static void successor_choose(struct qd_state *s, qd_mask candidates, bool must_f
 
 		if (!other.value[QD_BY_QUORUM] || (must_fence && !other.value[QD_BY_FENCING]))
 			continue;
-		if (beats(&other, &best) != QD_CRITERIA) {
+		if (outranks(&other, &best) != QD_CRITERIA) {
 			best = other;
 			s->partition.successor = id;
 		}
