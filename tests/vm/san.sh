@@ -72,7 +72,11 @@ target_off() { kill -9 "$tgtd"; wait "$tgtd"; } 2> /dev/null
 marked() { mark=$(($(stat -c %s "$lab/console") + 1)); }
 tells() { tail -c "+$mark" "$lab/console" | grep -aqE "$1"; }	# REGEX, since it was marked
 paths() { await tells "quorum: remaining active paths: $1"; }
-whole() { machine 2 qdisk-tool status --json 2> /dev/null | jq -e '.safe and all(.nodes[]; .disk == "ok")' > "$M/jq"; }
+# The verdict cannot be used, because n1 has no fence agent. Quorum must survive the next failure.
+whole() {
+	machine 2 qdisk-tool status --json 2> /dev/null | jq -e '.corosync.quorate and all(.nodes[]; .disk == "ok") and
+		all(.problems[]; .name != "next-failure" and .name != "next-start")' > "$M/jq"
+}
 disk_is() { machine 2 qdisk-tool status --json | jq -e --arg node "$1" --arg is "$2" '.safe == false and (.nodes[] | select(.name == $node)).disk == $is'; }
 n2_hears_of_it() { await disk_is n1 FAILS; }
 resets() { grep -c '"RESET"' "$lab/events"; }
