@@ -11,10 +11,10 @@
 
 /* What Pacemaker's fencing history contains for one node. Unfencing is ignored. */
 struct pacemaker_history {
-	bool pending;	/* a fencing operation is in progress */
-	bool pending_off; /* that operation turns the node off instead of rebooting it */
-	bool fenced;	/* a fencing operation succeeded within the period */
-	bool confirmed; /* that success was an administrator's manual confirmation */
+	bool pending;	   /* a fencing operation is in progress */
+	bool pending_off;  /* that operation turns the node off instead of rebooting it */
+	bool fenced;	   /* a fencing operation succeeded within the period */
+	bool confirmed;	   /* that success was an administrator's manual confirmation */
 	uint32_t failures; /* the fencing operations that failed within the period */
 };
 

@@ -295,7 +295,7 @@ void partition_step(struct qd_state *s, const struct qd_input *in, struct qd_act
 	if (left) {
 		successor_choose(s, left, /* must_fence */ false, out);
 	} else if (must_reconsider(s)) {
-		/* Running services are not given up for a partition that could not take them over. */
+		/* Stepping down stops the services, so the successor must be able to fence. */
 		const bool serving = nodes_with(s, s->cs.members & s->p.nodes, QD_EXT_SERVING) != 0;
 
 		successor_choose(s, p->separated, /* must_fence */ serving, out);
