@@ -40,12 +40,20 @@ all_come() {
 	await 60 pacemaker_online $(all_nodes)
 }
 
+# service_pin NODE: move the service there. 'crm_resource --move' would do nothing if the service is
+# there already, and an earlier constraint could then move it away again.
+service_pin() {
+	echo "<constraints>$(prefers service "$1" INFINITY)</constraints>" |
+		node_exec "$1" cibadmin --replace --scope constraints --xml-pipe
+	node_exec "$1" timeout 120 crm_resource --wait > /dev/null
+	await 30 resource_runs service "$1"
+}
+
 # disk_goes hang|err: the service runs on $master, and $idle is another node.
 disk_goes() {
 	local n
 	master=$(a_master) idle=$(a_follower)
-	node_exec "$master" crm_resource --move -r service -N "n$master" > "$RIG_ST/moved" 2>&1 || :	# it may be there
-	await 30 resource_runs service "$master"
+	service_pin "$master"
 	lun_all "$1"
 	for n in $(all_nodes); do await "$RIG_MASTER_S" says "$n" "; the cluster goes on without it"; done
 	await "$RIG_MASTER_S" status_is "$master" .master 0	# nothing of before counts any more
