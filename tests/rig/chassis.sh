@@ -16,6 +16,11 @@ nap() { read -r -t "$1" <&8 || :; }
 log() { echo "$("$RIG_BIN/mono") n$n $*" >> "$RIG_ST/events"; }
 in_switch() { nsenter -t "$RIG_SWITCH" -n -- "$@"; }
 
+power_is_on() {
+	local state
+	read -r state < "$D/power" && [ "$state" = on ]
+} 2> /dev/null
+
 plug() {
 	in_switch ip link set "sw$n" master "$(cat "$D/bridge")"
 	if [ -e "$D/unplugged" ]; then in_switch ip link set "sw$n" down; else in_switch ip link set "sw$n" up; fi
@@ -104,7 +109,7 @@ bury() {
 }
 
 while :; do
-	until [ "$(cat "$D/power" 2> /dev/null)" = on ]; do nap 0.05; done
+	until power_is_on; do nap 0.05; done
 	boot
 	bury
 	[ "$(cat "$D/power")" = off ] || nap "$(cat "$D/respawn")"

@@ -313,7 +313,7 @@ node_respawn() {
 # node_exec NODE COMMAND...: run a command inside the node. 125: the node is off.
 node_exec() {
 	local pid
-	pid=$(cat "$RIG_ST/n$1/pid" 2> /dev/null) && [ -n "$pid" ] || return 125
+	read -r pid 2> /dev/null < "$RIG_ST/n$1/pid" && [ -n "$pid" ] || return 125
 	shift
 	env -u QDISK_REBOOT nsenter -a -t "$pid" -- "$@"
 }

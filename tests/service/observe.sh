@@ -35,9 +35,14 @@ cluster_enter "$@"
 # least until every timeout has had its effect. A service that is down at LIMIT_S is lost.
 AT_LEAST_S=40 STABLE_S=12 LIMIT_S=150
 
-# server_pid NODE: print the pid of the web server. It is read from the node's file system, because
-# Pacemaker may be wrong about it, and the node may be paused.
-server_pid() { cat "/proc/$(cat "$RIG_ST/n$1/pid")/root/run/rig-web.pid"; } 2> /dev/null
+# server_pid_read NODE: set server_pid to the pid of the web server, or fail. It is read from the
+# node's file system, because Pacemaker may be wrong about it, and the node may be paused. This runs
+# five times a second in each of many clusters, so it starts no process.
+server_pid_read() {
+	local init
+	server_pid=''
+	read -r init < "$RIG_ST/n$1/pid" && read -r server_pid < "/proc/$init/root/run/rig-web.pid"
+} 2> /dev/null
 
 # cluster_at_rest NODE: has this node's Pacemaker quorum, and nothing left to fence or recover?
 cluster_at_rest() {
@@ -48,24 +53,35 @@ cluster_at_rest() {
 # Sets twice and restarts.
 servers_look() {
 	local n running=0
-	for n in $(all_nodes); do
-		! server_pid "$n" > /dev/null || running=$((running + 1))
+	for ((n = 1; n <= RIG_N; n++)); do
+		! server_pid_read "$n" || running=$((running + 1))
+		[ "$n" != "$home" ] || [[ " $faulty " == *" $n "* ]] || [ "$server_pid" = "$home_pid" ] || restarts=1
 	done
 	[ $running -lt 2 ] || twice=1
-	[[ " $faulty " == *" $home "* ]] || [ "$(server_pid "$home")" = "$home_pid" ] || restarts=1
 }
 
-# A single request that the client loses on a busy machine does not count as an outage.
-serving_node_lately() { tail -n 8 "$RIG_ST/page.log" | sed -n 's/.* page served by n//p' | tail -n 1; }
+# answers_read: read the client's new answers from descriptor 7. Set serving to the node that sent
+# the last page, or to nothing after eight failures in a row. A single request that the client loses
+# on a busy machine does not count as an outage.
+answers_read() {
+	local answer
+	while read -r answer <&7; do
+		case $answer in
+		*' page served by n'*) serving=${answer##*n} failures=0 ;;
+		*) [ $((++failures)) -lt 8 ] || serving='' ;;
+		esac
+	done
+}
 
 observe() {
-	local began=$SECONDS stable_since=$SECONDS node
+	local began=$SECONDS stable_since=$SECONDS
+	exec 7< "$RIG_ST/page.log"
 	while [ $((SECONDS - began)) -lt $LIMIT_S ]; do
 		servers_look
-		node=$(serving_node_lately)
-		[ -n "$node" ] || stable_since=$SECONDS
+		answers_read
+		[ -n "$serving" ] || stable_since=$SECONDS
 		if [ $((SECONDS - began)) -ge $AT_LEAST_S ] && [ $((SECONDS - stable_since)) -ge $STABLE_S ]; then
-			! cluster_at_rest "$node" || return 0
+			! cluster_at_rest "$serving" || return 0
 			stable_since=$SECONDS
 		fi
 		nap 0.2
@@ -79,7 +95,7 @@ downtime_s() {
 
 report() {	# SINCE
 	local n lost=0 resets=0 unfenced=0
-	[ -n "$(serving_node_lately)" ] || lost=1
+	[ -n "$serving" ] || lost=1
 	for n in $(all_nodes); do
 		[[ " $faulty " == *" $n "* ]] || [ -z "$(node_deaths "$n" "$1")" ] || resets=$((resets + 1))
 	done
@@ -117,7 +133,7 @@ logs_print() {
 
 run() {
 	local kind=$1 fault second target home count device since home_pid prediction=- n
-	local faulty='' must_die='' twice=0 restarts=0
+	local faulty='' must_die='' twice=0 restarts=0 server_pid serving='' failures=0
 	IFS=: read -r fault target home count device <<< "$2"
 	IFS=+ read -r fault second <<< "$fault"
 	POWER_WAIT=0
@@ -126,7 +142,8 @@ run() {
 	! declare -F "prepare_$fault" > /dev/null || "prepare_$fault" "$target"
 	await 10 served_by "$home"
 	refute grep death "$RIG_ST/events"
-	home_pid=$(server_pid "$home")
+	server_pid_read "$home"
+	home_pid=$server_pid
 	[ -n "$second" ] || prediction=$(predict "$fault" "$target")
 	since=$(rig_now)
 	"fault_$fault" "$target"
