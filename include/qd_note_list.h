@@ -15,8 +15,7 @@ NOTE(SCORE_SHORT, NOTICE, NULL, "Score insufficient for master operation (%L); d
 NOTE(UNFIT, WARNING, NULL, "Score insufficient (%L), but no other node has a better one: going on")
 NOTE(OUTRANKED, NOTICE, NULL, "the other partition can be quorate, this one cannot: giving way")
 NOTE(PROBING, NOTICE, NULL,
-     "corosync traffic has stalled while all nodes write heartbeats: probing the network and the "
-     "fence device of node %N")
+     "the network may be partitioned: probing the network and the fence device of node %N")
 /* a = enum qd_criterion, whose description is %C */
 NOTE(BETTER_PARTITION, WARNING, NULL,
      "stepping down as master in favor of node %N, whose partition %C")
@@ -32,7 +31,7 @@ NOTE(NODE_DEAD, WARNING, "node-dead",
      "node %N is dead: no update for %A ms, and no other sign of life")
 /* it is evicted, although it may live */
 NOTE(PATH_DEAD, ERR, "node-dead",
-     "node %N has been without the quorum disk for %A ms (path_timeout), giving it up")
+     "node %N has not written to the quorum disk for %A ms (path_timeout), evicting it")
 NOTE(NODE_EVICTED, WARNING, NULL, "Node %N evicted")
 NOTE(EVICTION, NOTICE, "node-evicted", "Writing eviction notice for node %N")
 NOTE(EVICTION_AGAIN, ALERT, NULL, "Writing eviction notice (again) for node %N")

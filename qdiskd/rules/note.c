@@ -106,7 +106,7 @@ static const char *criterion_text(uint64_t criterion)
 	static const char *const words[QD_CRITERIA] = {
 		[QD_BY_QUORUM] = "can be quorate",
 		[QD_BY_HEURISTICS] = "passes the heuristics",
-		[QD_BY_FENCING] = "can reach a fence device",
+		[QD_BY_FENCING] = "is more likely to succeed in fencing",
 		[QD_BY_NETWORK] = "has a working network",
 		[QD_BY_VOTES] = "has more votes",
 		[QD_BY_PACEMAKER] = "is active in Pacemaker",

@@ -14,7 +14,9 @@ FAULTS="cable port cluster_traffic standby switch power power_and_bmc pause paus
 SPECIAL_CASES="port:3:3:3:fast direct_cable:1:2:2:fast cluster_cable:1:2:2:fast cluster_cable:2:2:2:fast
 	service_port:2:2:2:fast service_port_with_gateway:1:1:2:fast service_port_with_gateway:2:2:2:fast
 	no_bmc:1:1:2:fast no_bmc:1:2:2:fast read_only_bmc:1:1:2:fast port_with_slow_agent:1:1:2:fast
-	cluster_traffic_with_gateway:1:2:2:fast power_beside_standby:1:1:2:fast power_with_broken_bmc:1:1:2:fast"
+	cluster_traffic_with_gateway:1:2:2:fast power_beside_standby:1:1:2:fast power_with_broken_bmc:1:1:2:fast
+	request_without_qdiskd_with_freeze:1:2:2:slow request_with_hung_qdiskd_with_freeze:1:2:2:slow
+	switch_with_one_vote:1:2:3:fast"
 
 # loss_of FAULT: print which prediction of 'qdisk-tool status' covers the fault, or nothing.
 loss_of() {
@@ -26,10 +28,10 @@ loss_of() {
 }
 
 # documented_cost CASE: print the count that may be higher than without a quorum disk, because the
-# README lists that as a cost and says how to avoid it.
+# README lists that as a cost and says how to avoid it. A special case tests each of those remedies.
 documented_cost() {
 	case $1 in
-	request_without_qdiskd:*) echo restarts ;;
+	request_without_qdiskd:* | request_with_hung_qdiskd:*) echo restarts ;;
 	switch:*:3:*) echo resets ;;
 	esac
 }
@@ -235,6 +237,31 @@ prepare_port_with_slow_agent() {
 	for n in $(all_nodes); do program_wrap "$n" fence_ipmilan '[ $# != 0 ] || sleep 8'; done
 }
 fault_port_with_slow_agent() { fault_port "$1"; }
+
+# The README's remedy for a node that loses quorum because its qdiskd is stopped or hung.
+prepare_request_without_qdiskd_with_freeze() {
+	property_set no-quorum-policy freeze
+	prepare_request_without_qdiskd "$1"
+}
+fault_request_without_qdiskd_with_freeze() { fault_request_without_qdiskd "$1"; }
+prepare_request_with_hung_qdiskd_with_freeze() { property_set no-quorum-policy freeze; }
+fault_request_with_hung_qdiskd_with_freeze() { fault_request_with_hung_qdiskd "$1"; }
+
+# The README's remedy for a single node that has the others fenced after the switch has restarted.
+prepare_switch_with_one_vote() {
+	local n
+	[ "$kind" != none ] || return 0
+	for n in $(all_nodes); do disk_votes_set "$n" 1; done
+	node_exec 1 timeout 120 corosync-cfgtool -R
+	for n in $(all_nodes); do await 30 expects_votes "$n" $((RIG_N + 1)); done
+}
+fault_switch_with_one_vote() { fault_switch "$1"; }
+
+disk_votes_set() {	# NODE VOTES
+	[ "$kind" != conf ] || node_exec "$1" sed -i "s/<quorumd /&votes='$2' /" /etc/cluster/cluster.conf
+	node_exec "$1" sed -i -E "/^\s+(expected_)?votes:/d; s/model: .*/&\nvotes: $2/" /etc/corosync/corosync.conf
+}
+expects_votes() { node_exec "$1" corosync-quorumtool -s | grep -c "^\(Expected\|Total\) votes: *$2 *$" | grep -qx 2; }
 
 # No cluster survives the next two. They check that 'qdisk-tool status' says so beforehand.
 status_warns() { [ "$kind" = none ] || await 90 status_is "$1" .safe false; }

@@ -137,9 +137,7 @@ pairs)
 '')
 	seed=${SERVICE_SEED:-$(tree_seed)}
 	diag "SERVICE_SEED=$seed"
-	# A node whose qdiskd hangs is fenced after 6.4 seconds. On a busy machine that happens before it
-	# has fenced the target, so these cases are left to a complete run.
-	mapfile -t cases < <(all_cases | grep -v '^request_with_hung_qdiskd:')
+	mapfile -t cases < <(all_cases)
 	cases=("${cases[seed % ${#cases[@]}]}")
 	;;
 *) cases=("$@") ;;

@@ -73,9 +73,10 @@ STORY(checker_vote_counted_beyond_B_reports_L2)
 STORY(checker_eviction_of_the_living_reports_K1)
 {
 	sim_stage(w, sim_stage_default_times(3));
-	w->setup.lies = SIM_LIE_STALE;
-	w->setup.liar = 2;
-	sim_stage_pass(w, 60000);
+	w->node[1].hang_until = w->now + 100000000;
+	sim_stage_pass(w, 20000);
+	w->node[0].d.engine.state.p.path_ms = 0;	/* the master ignores path_timeout */
+	sim_stage_pass(w, 20000);
 	reported(w, "K1", "is evicted though it lives");
 }
 

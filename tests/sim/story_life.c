@@ -67,6 +67,18 @@ STORY(path_that_hangs_for_30_s_costs_no_life)
 	}
 }
 
+/* The node's services still run, and it may be in the middle of fencing another node. */
+STORY(node_with_killed_daemon_is_fenced_only_after_path_timeout)
+{
+	for (uint32_t i = 0; i < 2; i++) {
+		sim_stage(w, sim_stage_default_times(2));
+		sim_daemon_kill(w, &w->node[i]);
+		costs_nothing(w, 140, 3);
+		sim_stage_pass(w, 20 * SECOND);
+		EXPECT(machines_off(w) == 1u << i, "the node is not fenced when path_timeout expires");
+	}
+}
+
 /* The ring is silent for a token's time and more: it proves one death, and no second. */
 STORY(path_that_hangs_beside_a_death_costs_no_second_life)
 {

@@ -77,7 +77,7 @@ TEST(fenced_node_whose_disk_hung_before_tells_of_the_disk, well)
 	put(100, 2, "disk-hangs", 2, 7, "");
 	put(107, 2, "vote-lost", 2, 7, "vote withdrawn: writes to the quorum disk do not complete");
 	put(150, 1, "node-dead", 2, 7,
-	    "node 2 has been without the quorum disk for 50000 ms (path_timeout), giving it up");
+	    "node 2 has not written to the quorum disk for 50000 ms (path_timeout), evicting it");
 	put(152, 1, "node-fenced", 2, 7, "");
 	assert_told("n2 was fenced by n1", "The quorum disk did not answer n2 from 22:15:00 on.");
 	assert_told("n2 was fenced by n1", "n2 has not been quorate since.");
