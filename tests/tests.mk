@@ -199,7 +199,7 @@ check-debian13: export RELEASE := trixie
 check-debian12 check-debian13:
 	$(Q)tests/tools/packages.sh --machines
 	$(Q)$(as_root) tests/machines/build.sh $$RELEASE
-	$(Q)$(as_root) RELEASE=$$RELEASE TESTS_TELL=1 $(run) -j 2 $(addprefix tests/machines/,managed_cluster.sh first_cluster.sh ordinary_days.sh)
+	$(Q)$(as_root) RELEASE=$$RELEASE TESTS_TELL=1 $(run) -j 2 $(addprefix tests/machines/,managed_cluster.sh first_cluster.sh pcs_habits.sh ordinary_days.sh)
 
 # the package for Debian 13 is built, installed and started once: two minutes
 .PHONY: check-package13
