@@ -72,7 +72,7 @@ daemon_killed_and_restarted_at_once_goes_on() {
 	[ -z "$(node_deaths "$victim" "$since")" ]
 }
 
-# A node whose corosync still runs is evicted when path_timeout expires.
+# A short path_timeout spares each scenario the wait for the vote lifetime.
 cluster_start 3 default_times=1 quorumd='path_timeout="4"'
 scenario cluster_starts
 scenario_long follower_frozen_is_evicted_and_reboots_itself

@@ -149,6 +149,7 @@ run() {
 	"fault_$fault" "$target"
 	[ -z "$second" ] || second_fault "$second"
 	observe
+	answers_read
 	report "$since" > "$RIG_ST/result"
 	for n in $faulty $target; do node_thaw "$n"; done
 }

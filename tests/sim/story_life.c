@@ -68,14 +68,17 @@ STORY(path_that_hangs_for_30_s_costs_no_life)
 }
 
 /* The node's services still run, and it may be in the middle of fencing another node. */
-STORY(node_with_killed_daemon_is_fenced_only_after_path_timeout)
+STORY(node_with_killed_daemon_is_fenced_only_after_the_vote_lifetime)
 {
 	for (uint32_t i = 0; i < 2; i++) {
-		sim_stage(w, sim_stage_default_times(2));
+		struct sim_setup s = sim_stage_default_times(2);
+
+		s.guard = false; /* nothing but fencing resets the node */
+		sim_stage(w, s);
 		sim_daemon_kill(w, &w->node[i]);
-		costs_nothing(w, 140, 3);
-		sim_stage_pass(w, 20 * SECOND);
-		EXPECT(machines_off(w) == 1u << i, "the node is not fenced when path_timeout expires");
+		costs_nothing(w, 15, 3);
+		sim_stage_pass(w, 5 * SECOND);
+		EXPECT(machines_off(w) == 1u << i, "the node is not fenced");
 	}
 }
 
