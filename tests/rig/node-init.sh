@@ -44,8 +44,10 @@ hostname "n$n"
 echo "n$n" > /run/rig-node	# a test may rename the host
 ip link set lo up
 : > "$D/fs-ready"
+
+# The kernel shows a new interface in sysfs before it can be found by its name.
 i=0
-until [ -e /sys/class/net/eth0 ]; do
+until [ -e /sys/class/net/eth0 ] && ip link show eth0 > /dev/null 2>&1; do
 	sleep 0.02
 	i=$((i + 1))
 	[ $i -lt 500 ] || exit 1

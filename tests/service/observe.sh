@@ -127,7 +127,7 @@ second_fault() {
 }
 
 logs_print() {
-	tail -n 25 "$RIG_ST"/{events,fence.log} "$RIG_ST"/n?/{qdiskd,tool,add,request}.out 2> /dev/null
+	tail -n 25 "$RIG_ST"/{events,fence.log} "$RIG_ST"/n?/{console,{qdiskd,tool,add,request}.out} 2> /dev/null
 	grep -sE ' (notice|warning|error|crit): ' "$RIG_ST"/n?/pacemaker.log | cut -c "$((${#RIG_ST} + 2))-300" | tail -n 80
 }
 
