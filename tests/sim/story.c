@@ -93,7 +93,7 @@ STORY(clean_stop_with_a_dead_disk_is_no_death)
 		w->node[2].hang_until = SIM_NEVER;
 		sim_stage_pass(w, sim_dice(w, 0, 3000));
 		sim_daemon_stop(w, &w->node[2]);
-		sim_stage_pass(w, 60000);
+		sim_stage_pass(w, 150000); /* 30 s, beyond the vote lifetime */
 		EXPECT(w->node[2].exited && w->node[2].exit_status == 0, "it does not stop");
 		EXPECT(w->node[2].on && sim_stage_notes(w, QD_NOTE_EVICTION, 0, 0, 0) == 0, "it is fenced");
 	}
