@@ -24,8 +24,9 @@ all_agree() {
 	for n in $(all_nodes); do refute says "$n" "goes on without" || return 1; done
 }
 says() { qdisk_status "$1" '.vote.why, .problems[].text' | grep -qF "$2"; }
-# An agent does not switch off what is off, and ends with "on".
-fenced_times() { [ "$(awk -v since="$since" -v n="n$1" '$1 >= since && $2 == "on" && $3 == n && $4 == "ok"' "$RIG_ST/fence.log" | wc -l)" = "$2" ]; }
+# An agent does not switch off what is off, and ends with "on". ipmitool repeats that command if the
+# answer is late, so this counts the boots.
+fenced_times() { [ "$(awk -v since="$since" -v n="n$1" '$1 >= since && $2 == n && $3 == "boot"' "$RIG_ST/events" | wc -l)" = "$2" ]; }
 
 # shellcheck disable=SC2046	# a list of words
 all_come() {
@@ -115,6 +116,17 @@ network_breaks() {
 	disk_returns "$(others "$idle")"
 }
 
+# The master of a pair keeps its quorum but reaches no BMC, until the other node has fenced it. Of
+# three nodes, the other two keep quorum, and Pacemaker's request to fence the master must complete.
+master_loses_its_network() {
+	disk_goes hang
+	cable_down "$master"
+	service_moves
+	fenced_times "$master" 1
+	cable_up "$master"
+	disk_returns "$(others "$master")"
+}
+
 node_is_shut_down_for_repair() {
 	disk_goes err
 	pacemaker_stop "$master"
@@ -163,6 +175,7 @@ node_that_boots_alone_waits_for_a_word() {
 begin() {
 	local n
 	cluster_start "$1" votes=$(($1 - 1)) votes_unset=1 token="${TOKEN:-1500}" default_times=1 lun=faulty quorumd='watchdog="/run/dog/watchdog"'
+	in_switch ip link set br0 address 02:51:44:00:02:00	# otherwise the BMCs' address changes when n1 dies
 	sed -i -E "s/port=\"n(.)\"/ip=\"$RIG_NET.10\1\"/
 		s/agent=\"fence_rig\" [^ ]*\"/agent=\"fence_ipmilan\" username=\"fence\" password=\"secret\" lanplus=\"1\" cipher=\"3\" power_wait=\"0\"/" \
 		"$RIG_ST"/n?/cluster.conf
@@ -181,6 +194,7 @@ for nodes in ${NODES:-$((2 + RANDOM % 2))}; do
 	scenario idle_node_dies
 	scenario node_with_the_service_dies
 	scenario network_breaks
+	scenario_long master_loses_its_network
 	scenario node_is_shut_down_for_repair
 	scenario_long disk_returns_to_the_loser_and_fencing_fails
 	scenario node_that_boots_alone_waits_for_a_word

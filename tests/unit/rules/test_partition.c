@@ -279,6 +279,16 @@ TEST(separated_node_is_evicted_after_its_agent_has_succeeded, winner)
 	is(m.noted[QD_NOTE_FENCE_LIED], 0);
 }
 
+TEST(fencing_is_reported_without_an_eviction_if_the_disk_fails, winner)
+{
+	fencing_is_requested();
+	fencing_ends(2, PEER_LIFE(2), QD_FENCE_SUCCESS);
+	for (unsigned i = 0; i < 6; i++)
+		read_fails(QD_IO_ERROR);
+	is(qd_fence_ask(&m.s, 2, false), QD_ASK_DONE);
+	is(m.evictions, 0);
+}
+
 TEST(separated_node_is_evicted_after_it_was_cut_off_from_storage, winner)
 {
 	fencing_is_requested_and_ends(QD_FENCE_LOCKED);
