@@ -14,7 +14,7 @@ daemon_frozen() {
 	node_respawn "$victim" "$(conf_seconds $((CONF_T + CONF_consensus + 1000)))"
 	autostart "$victim"
 	qdiskd_freeze "$victim"
-	await "$RIG_MASTER_S" block_state "$victim" Evicted "${rest%% *}"
+	await $((RIG_MASTER_S + RIG_Z_S)) block_state "$victim" Evicted "${rest%% *}"
 	await $((RIG_RING_S + RIG_MASTER_S)) agree "$rest"
 	node_on "$victim"
 	qdiskd_thaw "$victim"
@@ -52,7 +52,7 @@ daemon_killed_its_node_is_fenced_once_and_comes_back() {
 	node_respawn "$victim" "$(conf_seconds $((CONF_T + CONF_consensus + 1000)))"
 	autostart "$victim"
 	qdiskd_kill "$victim"
-	await "$RIG_MASTER_S" node_died "$victim" "$since" power
+	await $((RIG_MASTER_S + RIG_Z_S)) node_died "$victim" "$since" power
 	never_lost_quorum "$rest" "$since"
 	await $((RIG_RING_S + 10)) node_on "$victim"
 	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2 3
@@ -72,8 +72,7 @@ daemon_killed_and_restarted_at_once_goes_on() {
 	[ -z "$(node_deaths "$victim" "$since")" ]
 }
 
-# A short path_timeout spares each scenario the wait for the vote lifetime.
-cluster_start 3 default_times=1 quorumd='path_timeout="4"'
+cluster_start 3 default_times=1
 scenario cluster_starts
 scenario_long follower_frozen_is_evicted_and_reboots_itself
 scenario master_frozen_is_evicted_and_reboots_itself
