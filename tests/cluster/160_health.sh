@@ -10,16 +10,17 @@ failover_enter "$@"
 
 HEALTH=/usr/lib/ocf/resource.d/qdisk/health
 
-# Two heuristics: one for the gateway, which may be away for a minute, and one for the
-# owner of the group.
+# Three heuristics: one for the gateway, which may be away for a minute, one for the
+# owner of the group, and one that does not finish while the file /run/hold exists.
 health_heuristics() {
 	echo "<heuristic program=\"qdisk-ping -w 0.3 $GATEWAY\" score=\"1\" interval=\"0.5\" tko=\"120\"/>"
 	echo "<heuristic program=\"qdisk-owner web\" score=\"1\" interval=\"1\" tko=\"1\"/>"
+	echo '<heuristic program="while test -e /run/hold; do sleep 0.1; done" score="1" interval="1" timeout="120"/>'
 }
 
 health_boot() {
 	local n
-	failover_boot transport=udpu heuristics="$(health_heuristics)" quorumd='min_score="2" reboot="0"'
+	failover_boot transport=udpu heuristics="$(health_heuristics)" quorumd='min_score="3" reboot="0"'
 	for n in 1 2; do
 		node_exec "$n" install -D -m 755 "$RIG_DIR/../../heuristics/ocf-health" $HEALTH
 		node_exec "$n" install -m 755 "$RIG_BUILD/qdisk-tool" /usr/sbin/qdisk-tool
@@ -38,7 +39,7 @@ both_nodes_are_green() {
 	cluster_whole
 	await 40 attribute_is 1 '#health-qdisk' green
 	await 40 attribute_is 2 '#health-qdisk' green
-	attribute_is 1 qdisk-score 2
+	attribute_is 1 qdisk-score 3
 	await 40 attribute_is 2 qdisk-master "$(a_master)"
 	[ -n "$(attribute_of 1 qdisk-latency)" ]
 }
@@ -66,6 +67,19 @@ daemon_that_is_gone_makes_its_node_yellow_and_moves_nothing() {
 	qdiskd_start 2
 	await $((RIG_MASTER_S + RIG_Z_S)) agree 1 2
 	await 40 attribute_is 2 '#health-qdisk' green
+	page_stays_from 1 "$since"
+}
+
+restarted_daemon_moves_nothing_while_it_waits_for_its_heuristics() {
+	qdiskd_stop 1
+	await 40 attribute_is 1 qdisk-score ''
+	node_exec 1 touch /run/hold
+	qdiskd_start 1
+	await 40 attribute_is 1 qdisk-score 2
+	attribute_is 1 '#health-qdisk' yellow
+	node_exec 1 rm /run/hold
+	await $((RIG_MASTER_S + RIG_Z_S)) agree 1 2
+	await 40 attribute_is 1 '#health-qdisk' green
 	page_stays_from 1 "$since"
 }
 
@@ -138,6 +152,7 @@ client_start
 scenario both_nodes_are_green
 scenario failing_heuristic_moves_the_service_before_the_node_is_unfit
 scenario daemon_that_is_gone_makes_its_node_yellow_and_moves_nothing
+scenario restarted_daemon_moves_nothing_while_it_waits_for_its_heuristics
 scenario owner_of_the_service_becomes_master
 scenario_long owner_of_the_service_wins_the_split
 scenario qdisk_owner_does_not_wait_for_a_hung_pacemaker
