@@ -28,6 +28,16 @@ static void on_note(void *arg, enum fence_note kind, const char *text)
 	log_line(LOG_NOTICE, "probe result:%s", finding);
 }
 
+/* The probe of the fence device may report twice, and its later result replaces the earlier one. */
+static void on_device_note(void *arg, enum fence_note kind, const char *text)
+{
+	struct daemon *d = arg;
+
+	if (kind == FENCE_NOTE_RESULT)
+		d->probes.found.results &= ~(uint32_t)QD_EXT_CAN_FENCE;
+	on_note(arg, kind, text);
+}
+
 static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 {
 	(void)arg, (void)outcome, (void)now_ms; /* the results have arrived as messages */
@@ -41,7 +51,11 @@ static void helper_start(struct daemon *d, struct fence_helper *helper, const ch
 	int rc;
 
 	task.since_s = d->probes.begun_s;
-	*helper = (struct fence_helper){ .note = on_note, .done = on_done, .arg = d };
+	*helper = (struct fence_helper){
+		.note = helper == &d->probes.device ? on_device_note : on_note,
+		.done = on_done,
+		.arg = d,
+	};
 	rc = fence_helper_start(helper, &d->runner, name, &task, daemon_now_ms());
 	if (rc != 0)
 		log_line(LOG_WARNING,

@@ -36,11 +36,31 @@ static int command_run(struct fence_session *s, struct fence_command *command,
 
 /* ---- The fence device of another node ---- */
 
+/* A test of one fence device, which returns true if the device passes. */
+typedef bool (*device_test_fn)(struct fence_session *s, const struct qd_config *config,
+			       const struct qd_fence_device *device);
+
+/* Many agents need longer to log in than corosync needs to form a membership, so their answer comes
+ * too late for the ranking. A ping shows at once whether this node can still reach the device. */
+static bool device_answers_ping(struct fence_session *s, const struct qd_config *config,
+				const struct qd_fence_device *device)
+{
+	char address[QD_NODE_NAME_LEN];
+	const struct runner_command ping = { .agent = "ping",
+					     .args = { "-nqc1", "-W0.3", "--", address } };
+	struct fence_command command = { .output = NULL };
+
+	if (!agent_args_get(qd_config_text(config, device->args), "ip ipaddr", address,
+			    sizeof(address)))
+		return false;
+	return command_run(s, &command, ping) == 0;
+}
+
 /* All nodes probe at the same moment, and a device that they share may allow only one session. A
  * request that fails early is therefore repeated once. The node is running, so a device that reports
  * it as off would not fence it. An agent that cannot report anything is assumed to work. */
-static bool device_answers(struct fence_session *s, const struct qd_config *config,
-			   const struct qd_fence_device *device)
+static bool device_answers_agent(struct fence_session *s, const struct qd_config *config,
+				 const struct qd_fence_device *device)
 {
 	const char *agent = qd_config_text(config, device->agent),
 		   *args = qd_config_text(config, device->args);
@@ -63,9 +83,9 @@ static bool turns_something_off(struct fence_session *s, const char *agent, cons
 	       fence_agent_effect(s, agent, args) != FENCE_EFFECT_NONE;
 }
 
-/* A method works if all devices answer that turn something off. */
-static bool method_answers(struct fence_session *s, const struct qd_config *config,
-			   const struct qd_fence_method *method)
+/* A method passes if all of its devices pass that turn something off. */
+static bool method_passes(struct fence_session *s, const struct qd_config *config,
+			  const struct qd_fence_method *method, device_test_fn test)
 {
 	bool answered = false;
 
@@ -75,26 +95,31 @@ static bool method_answers(struct fence_session *s, const struct qd_config *conf
 
 		if (!turns_something_off(s, agent, args))
 			continue;
-		if (!device_answers(s, config, &method->device[i]))
+		if (!test(s, config, &method->device[i]))
 			return false;
 		answered = true;
 	}
 	return answered;
 }
 
-static bool node_answers(struct fence_session *s, const struct qd_config *config,
-			 const struct qd_config_node *node)
+static bool node_passes(struct fence_session *s, const struct qd_config *config,
+			const struct qd_config_node *node, device_test_fn test)
 {
 	for (uint32_t i = 0; i < node->method_count; i++) {
-		if (method_answers(s, config, &node->method[i]))
+		if (method_passes(s, config, &node->method[i], test))
 			return true;
 	}
-	return node->probed_device.agent && device_answers(s, config, &node->probed_device);
+	return node->probed_device.agent && test(s, config, &node->probed_device);
 }
 
-static enum fence_outcome answer_send(const struct fence_session *s, bool answers)
+/* The agent's result replaces that of the ping. */
+static enum fence_outcome node_probe(struct fence_session *s, const struct qd_config *config,
+				     const struct qd_config_node *node)
 {
-	if (answers)
+	if (node_passes(s, config, node, device_answers_ping))
+		(void)result_send(s, QD_EXT_CAN_FENCE,
+				  "the other node's fence device answers a ping");
+	if (node_passes(s, config, node, device_answers_agent))
 		return result_send(s, QD_EXT_CAN_FENCE, "the other node's fence device answers");
 	return result_send(s, 0, "no fence device of the other node answers");
 }
@@ -121,9 +146,10 @@ static enum fence_outcome pacemaker_device_probe(struct fence_session *s)
 		return result_send(
 			s, QD_EXT_CAN_FENCE,
 			"the other node's fence device cannot be probed, and is assumed to work");
-	return answer_send(
-		s, fence_secrets_read(cib, &cib->node[node - cib->node], FENCE_SECRETS_DIR) == 0 &&
-			   node_answers(s, cib, node));
+	if (fence_secrets_read(cib, &cib->node[node - cib->node], FENCE_SECRETS_DIR) != 0)
+		return result_send(s, 0,
+				   "the secrets of the other node's fence device cannot be read");
+	return node_probe(s, cib, node);
 }
 
 enum fence_outcome fence_probe_device(struct fence_session *s)
@@ -132,7 +158,7 @@ enum fence_outcome fence_probe_device(struct fence_session *s)
 
 	if (!node || !node->method_count)
 		return pacemaker_device_probe(s);
-	return answer_send(s, node_answers(s, s->task.config, node));
+	return node_probe(s, s->task.config, node);
 }
 
 /* ---- The network ---- */

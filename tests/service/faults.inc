@@ -16,7 +16,7 @@ SPECIAL_CASES="port:3:3:3:fast direct_cable:1:2:2:fast cluster_cable:1:2:2:fast 
 	no_bmc:1:1:2:fast no_bmc:1:2:2:fast read_only_bmc:1:1:2:fast port_with_slow_agent:1:1:2:fast
 	cluster_traffic_with_gateway:1:2:2:fast power_beside_standby:1:1:2:fast power_with_broken_bmc:1:1:2:fast
 	request_without_qdiskd_with_freeze:1:2:2:slow request_with_hung_qdiskd_with_freeze:1:2:2:slow
-	switch_with_one_vote:1:2:3:fast"
+	switch_with_one_vote:1:2:3:fast service_port_with_slow_agent:2:2:2:fast"
 
 # loss_of FAULT: print which prediction of 'qdisk-tool status' covers the fault, or nothing.
 loss_of() {
@@ -229,14 +229,16 @@ program_wrap() {
 prepare_read_only_bmc() { program_wrap "$1" ipmitool 'case "$*" in *"power off"*) exit 1 ;; esac'; }
 fault_read_only_bmc() { fault_cluster_traffic "$1"; }
 
-# The port is isolated, and each call of the agent takes longer than corosync needs for a membership.
-# The master steps down only when its fencing has failed, so the recovery takes minutes.
-prepare_port_with_slow_agent() {
+# Each call of the agent takes longer than corosync needs to form a membership, so only the ping of
+# the fence device tells the nodes apart in time.
+agents_slow_down() {
 	local n
-	LIMIT_S=300
 	for n in $(all_nodes); do program_wrap "$n" fence_ipmilan '[ $# != 0 ] || sleep 8'; done
 }
+prepare_port_with_slow_agent() { agents_slow_down; }
 fault_port_with_slow_agent() { fault_port "$1"; }
+prepare_service_port_with_slow_agent() { second_network && agents_slow_down; }
+fault_service_port_with_slow_agent() { fault_port "$1"; }
 
 # The README's remedy for a node that loses quorum because its qdiskd is stopped or hung.
 prepare_request_without_qdiskd_with_freeze() {
