@@ -93,6 +93,16 @@ TEST(results_reach_the_engine_and_are_reset_by_the_next_stall, setup)
 	is(d.engine.probe.results, 0);
 }
 
+TEST(failure_of_the_agent_replaces_the_reply_to_the_ping, setup)
+{
+	traffic_stalls();
+	d.probes.device.note(&d, FENCE_NOTE_RESULT, "16384 answers a ping");
+	d.probes.network.note(&d, FENCE_NOTE_RESULT, "65536 no carrier");
+	is(d.engine.probe.results, QD_EXT_CAN_FENCE | QD_EXT_NO_NETWORK);
+	d.probes.device.note(&d, FENCE_NOTE_RESULT, "0 does not answer");
+	is(d.engine.probe.results, QD_EXT_NO_NETWORK);
+}
+
 TEST(logins_are_limited_while_the_network_is_unstable, setup)
 {
 	for (unsigned i = 0; i < 10; i++)

@@ -52,3 +52,31 @@ TEST(device_that_only_pacemaker_can_run_is_assumed_to_work, agents_setup)
 	is(fence_probe_device(session_for(2)), FENCE_SUCCEEDED);
 	has(notes, "is assumed to work");
 }
+
+/* Probe a device with this address. The stand-in for ping gets a reply only from the address "near". */
+static void probe_with_address(const char *devices)
+{
+	file("ping", 0755, "#!/bin/sh\ntest \"$4\" = near\n");
+	plan(&config, 2, "");
+	cib_write("", devices);
+	is(fence_probe_device(session_for(2)), FENCE_SUCCEEDED);
+}
+
+TEST(reply_to_a_ping_is_reported_before_the_result_of_the_agent, agents_setup)
+{
+	file("off-plug=n2", 0644, "");
+	probe_with_address(DEVICE("f", "fence_test",
+				  NVPAIR("psu", "2") NVPAIR("ip", "near")
+					  NVPAIR("pcmk_host_list", "n2")));
+	has(notes, ANSWERS " a ping");
+	has(strstr(notes, " a ping"), "no fence device of the other node answers");
+}
+
+TEST(device_that_ignores_pings_is_still_asked, agents_setup)
+{
+	probe_with_address(DEVICE("f", "fence_test",
+				  NVPAIR("psu", "2") NVPAIR("ip", "far")
+					  NVPAIR("pcmk_host_list", "n2")));
+	lacks(notes, "ping");
+	has(notes, ANSWERS);
+}
