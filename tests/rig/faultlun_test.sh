@@ -269,7 +269,8 @@ node_with_hung_io_can_reboot() {
 	node_respawn 1 0.2
 	node_exec 1 "$RIG_BIN/nodereboot" restart || :
 	await 5 node_died 1 "$since" reboot
-	await 5 node_on 1
+	# shellcheck disable=SC2016	# an awk program
+	await 5 awk -v since="$since" '$1 > since && /n1 boot$/ { found = 1 } END { exit !found }' "$RIG_ST/events"
 	node_respawn 1 off
 	put 1 4096 4096 83 &	# the path is what it was
 	await 5 lun_hangs 1 w

@@ -7,11 +7,11 @@ name=$1
 D=$RIG_ST/$(cat /run/rig-node)
 shift
 [ "$name" != qdiskd ] || export LD_PRELOAD="$RIG_BIN/nopaths.so"
-echo started > "$D/$name.exit"
 "$@" < /dev/null >> "$D/$name.out" 2>&1 &
 pid=$!
 echo $pid > "/run/rig-$name.pid.new"
 mv "/run/rig-$name.pid.new" "/run/rig-$name.pid"
+echo started > "$D/$name.exit"
 wait $pid
 rc=$?
 # A daemon whose I/O hangs may end long after the next one has started. The files are then
