@@ -15,13 +15,28 @@
 #define QD_DIARY_END (QD_DIARY_OFFSET + QD_NODE_MAX * QD_DIARY_BYTES)
 #define QD_EVENT_BYTES 256u
 #define QD_DIARY_EVENTS (QD_DIARY_BYTES / QD_EVENT_BYTES)
-#define QD_EVENT_NAME_LEN 24
+#define QD_EVENT_NAME_LEN 20
 #define QD_EVENT_TEXT_LEN 148	/* longer texts are cut */
 
 enum {
 	QD_EVENT_CONNECTED = 1 << 0,	/* corosync answers */
 	QD_EVENT_QUORATE = 1 << 1,
 	QD_EVENT_VOTES = 1 << 2,	/* this node gives the quorum disk's votes */
+};
+
+/** Encode an enum qd_why or enum qd_self_fence as a reason code; 0 is reserved for "none". */
+#define QD_EVENT_REASON(value) ((uint8_t)((value) + 1))
+
+/** The facts of an event that programs evaluate, so that none of them has to parse its text. */
+struct qd_event_detail {
+	/* QD_EVENT_REASON() of an enum qd_self_fence for "ended-itself", and of an enum qd_why
+	 * for "vote-lost", "vote-back", "disk-lost" and "disk-lost-for-all". Otherwise 0. */
+	uint8_t reason;
+	/* For "heuristic-up" and "heuristic-down": the position of the heuristic's command in
+	 * the text, in bytes. The range may extend past the end of a truncated text. */
+	uint8_t command_offset, command_length;
+	/* For "node-dead": the time since the node's last heartbeat. Otherwise 0. */
+	uint32_t age_ms;
 };
 
 /* One event, and how its writer saw the cluster at that moment. */
@@ -39,6 +54,7 @@ struct qd_diary_event {
 	uint8_t state, master, flags;	/* enum qd_node_state; node id, 0 none; QD_EVENT_* */
 	uint32_t read_us, write_us;	/* last latencies */
 	qd_mask up, members;		/* on the LUN, and in the corosync ring */
+	struct qd_event_detail detail;
 	char name[QD_EVENT_NAME_LEN];	/* "node-silent": qdiskd(8), "Events" */
 	char text[QD_EVENT_TEXT_LEN];	/* the line in the log */
 };

@@ -106,6 +106,21 @@ uint32_t events_node(const struct daemon *d, const struct qd_note *note)
 	return mine ? d->params.node_id : note->node;
 }
 
+struct qd_event_detail events_detail(const struct qd_note *note)
+{
+	struct qd_event_detail detail = { 0 };
+
+	if (note->id == QD_NOTE_VOTE)
+		detail.reason = QD_EVENT_REASON(note->b);
+	else if (note->id == QD_NOTE_SILENCE)
+		detail.reason = QD_EVENT_REASON(QD_WHY_SILENCE);
+	else if (note->id == QD_NOTE_OUTAGE)
+		detail.reason = QD_EVENT_REASON(QD_WHY_OUTAGE);
+	else if (note->id == QD_NOTE_NODE_DEAD || note->id == QD_NOTE_PATH_DEAD)
+		detail.age_ms = note->a < UINT32_MAX ? (uint32_t)note->a : UINT32_MAX;
+	return detail;
+}
+
 /* ---- Hooks ---- */
 
 static void hooks_start(struct daemon *d);
@@ -203,7 +218,8 @@ static void clock_compare(const struct daemon *d, uint64_t now_ms, struct qd_dia
 		e->ahead_s = (int32_t)(ahead_ms / 1000);
 }
 
-static void diary_tell(struct daemon *d, int level, const char *name, uint32_t node, const char *text)
+static void diary_tell(struct daemon *d, int level, const char *name, uint32_t node,
+		       const char *text, struct qd_event_detail detail)
 {
 	const struct qd_state *s = &d->engine.state;
 	struct qd_diary_event e = {
@@ -218,6 +234,7 @@ static void diary_tell(struct daemon *d, int level, const char *name, uint32_t n
 		.write_us = d->engine.write_us,
 		.up = s->up,
 		.members = s->cs.members,
+		.detail = detail,
 	};
 	struct timespec wall;
 
@@ -234,16 +251,23 @@ static void diary_tell(struct daemon *d, int level, const char *name, uint32_t n
 
 /* ---- All of them ---- */
 
-static void note_down(struct daemon *d, int level, const char *name, uint32_t node, const char *text)
+static void note_down(struct daemon *d, int level, const char *name, uint32_t node,
+		      const char *text, struct qd_event_detail detail)
 {
 	log_event(level, name, name ? daemon_node_name(d, node) : "", text);
 	if (name)
-		diary_tell(d, level, name, node, text);
+		diary_tell(d, level, name, node, text, detail);
 }
 
 void events_tell(struct daemon *d, int level, const char *name, uint32_t node, const char *text)
 {
-	note_down(d, level, name, node, text);
+	events_report(d, level, name, node, text, (struct qd_event_detail){ 0 });
+}
+
+void events_report(struct daemon *d, int level, const char *name, uint32_t node, const char *text,
+		   struct qd_event_detail detail)
+{
+	note_down(d, level, name, node, text, detail);
 	if (name)
 		hooks_tell(d, name, node, text);
 }
@@ -253,7 +277,7 @@ void events_begin(struct daemon *d, const char *name, const char *text)
 	struct events *e = &d->events;
 	bool waits = e->hooks != HOOKS_SOME && e->count;
 
-	note_down(d, LOG_INFO, name, d->params.node_id, text);
+	note_down(d, LOG_INFO, name, d->params.node_id, text, (struct qd_event_detail){ 0 });
 	if (waits)
 		return; /* what waits will look for them, too: a storm of reloads starts few shells */
 	if (e->hooks == HOOKS_NONE)
@@ -261,12 +285,13 @@ void events_begin(struct daemon *d, const char *name, const char *text)
 	hooks_tell(d, name, d->params.node_id, text);
 }
 
-void events_end(struct daemon *d, const char *why)
+void events_end(struct daemon *d, enum qd_self_fence reason)
 {
 	char text[EVENT_TEXT_LEN];
 
-	(void)snprintf(text, sizeof(text), "%s - REBOOTING", why);
-	note_down(d, LOG_EMERG, "ended-itself", d->params.node_id, text);
+	(void)snprintf(text, sizeof(text), "%s - REBOOTING", qd_self_fence_text(reason));
+	note_down(d, LOG_EMERG, "ended-itself", d->params.node_id, text,
+		  (struct qd_event_detail){ .reason = QD_EVENT_REASON(reason) });
 }
 
 static void ring_tell(struct daemon *d, qd_mask members)

@@ -59,8 +59,15 @@ const char *events_note(struct daemon *d, const struct qd_note *note);
 uint32_t events_node(const struct daemon *d, const struct qd_note *note);
 void events_tell(struct daemon *d, int level, const char *name, uint32_t node, const char *text);
 void events_begin(struct daemon *d, const char *name, const char *text);
-void events_end(struct daemon *d, const char *why);
+void events_end(struct daemon *d, enum qd_self_fence reason);
 void events_look(struct daemon *d, const struct qd_state *state);
+
+/** Return the reason code and heartbeat age that the event log records for a protocol message. */
+struct qd_event_detail events_detail(const struct qd_note *note);
+
+/** Report an event as events_tell() does, and store `detail` with it in the event log. */
+void events_report(struct daemon *d, int level, const char *name, uint32_t node, const char *text,
+		   struct qd_event_detail detail);
 
 /* diary.c: keep events on the LUN. diary_open(): at start; without a diary the others do
  * nothing. diary_put(): never waits. diary_done(): was it a write of ours that has ended?

@@ -124,7 +124,8 @@ static void port_note(void *ctx, const struct qd_note *note)
 
 	(void)qd_note_format(note, text, sizeof(text));
 	/* a hidden one is no event either: it would fill the diary, and an administrator's mailbox */
-	events_tell(ctx, hidden ? LOG_DEBUG : qd_note_level(note), hidden ? NULL : event, node, text);
+	events_report(ctx, hidden ? LOG_DEBUG : qd_note_level(note), hidden ? NULL : event, node,
+		      text, events_detail(note));
 }
 
 static void port_publish(void *ctx, const struct qd_state *state, uint64_t now_ms, uint64_t wall_s)

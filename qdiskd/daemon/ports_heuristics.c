@@ -5,6 +5,9 @@
 
 #include "daemon.h"
 
+/* The text that precedes the heuristic's command in the message of an event. */
+#define BEFORE_COMMAND "Heuristic: '"
+
 /* ---- Heuristics ---- */
 
 static void on_heuristic(void *arg, const struct runner_result *r)
@@ -15,22 +18,26 @@ static void on_heuristic(void *arg, const struct runner_result *r)
 	bool ok = r->end == RUNNER_EXITED && r->code == 0;
 	enum qd_heuristic_end end = ok ? QD_RUN_OK :
 		r->end == RUNNER_TIMED_OUT ? QD_RUN_OVERDUE : QD_RUN_FAILED;
+	const struct qd_event_detail detail = {
+		.command_offset = sizeof(BEFORE_COMMAND) - 1,
+		.command_length = (uint8_t)strnlen(program, UINT8_MAX),
+	};
 	char text[QD_PROGRAM_LEN + 80];
 
 	switch (qd_score_ended(&d->score, r->slot, end, daemon_now_ms())) {
 	case QD_HEUR_SAME:
 		break;
 	case QD_HEUR_UP:
-		(void)snprintf(text, sizeof(text), "Heuristic: '%s' UP", program);
-		events_tell(d, LOG_INFO, "heuristic-up", d->params.node_id, text);
+		(void)snprintf(text, sizeof(text), BEFORE_COMMAND "%s' UP", program);
+		events_report(d, LOG_INFO, "heuristic-up", d->params.node_id, text, detail);
 		break;
 	case QD_HEUR_DOWN:
 		if (end == QD_RUN_OVERDUE)
-			(void)snprintf(text, sizeof(text), "Heuristic: '%s' DOWN - Exceeded timeout of %u seconds", program,
+			(void)snprintf(text, sizeof(text), BEFORE_COMMAND "%s' DOWN - Exceeded timeout of %u seconds", program,
 				       (h->timeout_ms + 999) / 1000);
 		else
-			(void)snprintf(text, sizeof(text), "Heuristic: '%s' DOWN (%u/%u)", program, h->misses, h->tko);
-		events_tell(d, LOG_WARNING, "heuristic-down", d->params.node_id, text);
+			(void)snprintf(text, sizeof(text), BEFORE_COMMAND "%s' DOWN (%u/%u)", program, h->misses, h->tko);
+		events_report(d, LOG_WARNING, "heuristic-down", d->params.node_id, text, detail);
 		break;
 	case QD_HEUR_UNPROVEN:
 		log_line(LOG_ERR, "Heuristic: '%s' has never succeeded, and does not count before it does: "

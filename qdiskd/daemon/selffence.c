@@ -212,7 +212,7 @@ void self_fence_now(struct daemon *d, enum qd_self_fence reason)
 	helpers_wake(&d->end); /* from here on any call may hang */
 	watchdog_hasten(&d->watchdog, dog_ms);
 	if (!d->end.denied)
-		events_end(d, text);
+		events_end(d, reason);
 	words_to_lun(d, reason);
 	words_to_kernel(text);
 	if (!d->end.denied) {

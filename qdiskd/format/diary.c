@@ -15,16 +15,18 @@ struct disk_event {
 	uint8_t writer, node, level, clock_node;
 	qd_be32 ahead_s;
 	qd_be16 lost, score, score_max;
-	uint8_t state, master, flags, zero[3];
+	uint8_t state, master, flags, reason, command_offset, command_length;
 	qd_be32 read_us, write_us;
 	qd_le64 up, members;
 	uint8_t name[QD_EVENT_NAME_LEN];
+	qd_be32 age_ms;
 	uint8_t text[QD_EVENT_TEXT_LEN];
 };
 static_assert(sizeof(struct disk_event) == QD_EVENT_BYTES, "event");
 static_assert(offsetof(struct disk_event, wall_ms) == 32, "event, time");
 static_assert(offsetof(struct disk_event, read_us) == 60, "event, latencies");
 static_assert(offsetof(struct disk_event, name) == 84, "event, name");
+static_assert(offsetof(struct disk_event, age_ms) == 104, "event, age");
 
 #define EVENT_FIELDS(FIELD)                                                                 \
 	FIELD(be32, number) FIELD(be64, wall_ms) FIELD(be16, lost) FIELD(be16, score)       \
@@ -59,6 +61,9 @@ void qd_event_encode(const struct qd_diary_event *e, const uint8_t uuid[QD_UUID_
 		.state = e->state,
 		.master = e->master,
 		.flags = e->flags,
+		.reason = e->detail.reason,
+		.command_offset = e->detail.command_offset,
+		.command_length = e->detail.command_length,
 	};
 
 	assert(e->number && e->writer);
@@ -68,6 +73,7 @@ void qd_event_encode(const struct qd_diary_event *e, const uint8_t uuid[QD_UUID_
 	fields_put(&d, e);
 	memcpy(d.uuid, uuid, sizeof(d.uuid));
 	qd_put_be32(&d.ahead_s, (uint32_t)e->ahead_s);
+	qd_put_be32(&d.age_ms, e->detail.age_ms);
 	qd_put_text(d.name, e->name, sizeof(d.name));
 	qd_put_text(d.text, e->text, sizeof(d.text));
 	qd_put_be32(&d.crc, crc(&d));
@@ -92,6 +98,10 @@ static void event_get(const struct disk_event *d, struct qd_diary_event *ret)
 		.state = d->state,
 		.master = d->master,
 		.flags = d->flags,
+		.detail = { .reason = d->reason,
+			    .command_offset = d->command_offset,
+			    .command_length = d->command_length,
+			    .age_ms = qd_get_be32(d->age_ms) },
 	};
 	fields_get(d, ret);
 	qd_get_text(ret->name, d->name, sizeof(ret->name));

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "qd_core.h"
 #include "text.h"
 
 #define SILENT_MS      60000u /* no beat for so long, and no event that says why */
@@ -85,7 +86,7 @@ void conditions_take(struct conditions *c, uint32_t node, const struct story_eve
 	}
 	if (strcmp(e->name, "master") == 0 && e->node != node)
 		ends = BIT(IS_MASTER);
-	if (begins == BIT(GIVES_NO_VOTE) && strstr(e->text, "master_wins"))
+	if (begins == BIT(GIVES_NO_VOTE) && e->detail.reason == QD_EVENT_REASON(QD_WHY_MASTER_WINS))
 		begins = 0; /* all but the master give none, and that is no loss */
 	if (begins == BIT(IS_SILENT) && condition_is(c, IS_OFF))
 		begins = 0;

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "incident.h"
+#include "qd_core.h"
 #include "text.h"
 
 #define DISK_LOST      "disk-hangs disk-lost disk-lost-for-all "
@@ -24,12 +25,27 @@ static uint64_t when(const struct incident *i, uint32_t id, const char *names)
 	return e ? e->at_ms : 0;
 }
 
-/* Does the first of these events say so? */
-static bool says(const struct incident *i, uint32_t id, const char *names, const char *words)
+/* Return true if `e`, an event about the vote or a lost disk, has this reason. `e` may be NULL. */
+static bool has_vote_reason(const struct story_event *e, enum qd_why reason)
 {
-	const struct story_event *e = incident_event(i, id, names);
+	return e && e->is.detail.reason == QD_EVENT_REASON(reason);
+}
 
-	return e && strstr(e->is.text, words);
+/* Return true if `vote`, a "vote-lost" event or NULL, was caused by another partition. */
+static bool vote_lost_to_partition(const struct story_event *vote)
+{
+	return has_vote_reason(vote, QD_WHY_OTHER_RING) ||
+	       has_vote_reason(vote, QD_WHY_ACK_OTHER_PARTITION) ||
+	       has_vote_reason(vote, QD_WHY_BETTER_PARTITION) ||
+	       has_vote_reason(vote, QD_WHY_MAY_BE_QUORATE);
+}
+
+/* Return true if the node's first self-fence in the incident had this reason. */
+static bool self_fenced_for(const struct incident *i, uint32_t id, enum qd_self_fence reason)
+{
+	const struct story_event *e = incident_event(i, id, "ended-itself ");
+
+	return e && e->is.detail.reason == QD_EVENT_REASON(reason);
 }
 
 /* The last time that the quorum disk did not answer this node, and its end; 0: it did, and there is none. */
@@ -120,7 +136,7 @@ static uint64_t fenced_without_disk(const struct incident *i, uint32_t id, uint6
 	for (const struct story_event *e = i->story->event; fenced && e < fenced; e++) {
 		const char *name = e->is.writer == fenced->is.writer ? e->is.name : "";
 
-		if (strcmp(name, "disk-lost-for-all") == 0 && strstr(e->is.text, "goes on without it"))
+		if (strcmp(name, "disk-lost-for-all") == 0 && has_vote_reason(e, QD_WHY_OUTAGE))
 			since_ms = e->at_ms;
 		else if (strcmp(name, "disk-decides") == 0 || strcmp(name, "started") == 0)
 			since_ms = 0;
@@ -193,14 +209,14 @@ static void why_heuristic(const struct incident *i, uint32_t id, const char *who
 			  char text[INCIDENT_TEXT_LEN])
 {
 	const struct story_event *e = incident_event(i, id, "heuristic-down ");
-	/* "Heuristic: 'qdisk-ping 192.0.2.1' DOWN (2/2)" */
-	const char *from = strchr(e->is.text, '\''), *to = from ? strrchr(from + 1, '\'') : NULL;
+	/* The offset comes from the disk, and must not lead past the end of the text. */
+	const char *command = e->is.text + strnlen(e->is.text, e->is.detail.command_offset);
 	char at[TOOL_TIME_LEN];
 
-	add(text, "The heuristic \"%.*s\" failed on %s at %s.", to ? (int)(to - from - 1) : 0,
-	    from ? from + 1 : "", who, tool_time("%H:%M:%S", e->at_ms, at));
-	if (says(i, id, "ended-itself ", "score") || says(i, id, "vote-lost ", "score") ||
-	    says(i, id, "vote-lost ", "fitter"))
+	add(text, "The heuristic \"%.*s\" failed on %s at %s.", e->is.detail.command_length,
+	    command, who, tool_time("%H:%M:%S", e->at_ms, at));
+	if (self_fenced_for(i, id, QD_FENCED_SCORE) ||
+	    has_vote_reason(incident_event(i, id, "vote-lost "), QD_WHY_SCORE))
 		add(text, " Another node was fitter, so %s gave way to it.", who);
 }
 
@@ -248,7 +264,7 @@ static void why_silent(const struct incident *i, uint32_t id, const char *who,
 	add(text, "%s gave its last sign of life %s %s, and had told of no trouble before. ", who,
 	    incident_event(i, id, "node-dead ") ? "at" : "some time before",
 	    tool_time("%H:%M:%S", incident_lost_ms(i, id), at));
-	if (says(i, id, "ended-itself ", "evicted"))
+	if (self_fenced_for(i, id, QD_FENCED_EVICTED))
 		add(text, "Probably it had stood still, as a machine that is paused or hangs, "
 			  "because later it went on and found that it had been given up.");
 	else
@@ -314,11 +330,11 @@ static void why(const struct incident *i, uint32_t id, const char *who,
 		    tool_time("%H:%M:%S", corosync_ms, at));
 	} else if (before_loss(i, id, ring) && !(lost_ms && lost_ms <= ring)) {
 		why_ring(i, id, text);
-	} else if (itself && !strstr(itself->is.text, "evicted")) {
+	} else if (itself && !self_fenced_for(i, id, QD_FENCED_EVICTED)) {
 		add(text, "It said: %s.", itself->is.text);
 	} else if (was_lost(i, id)) {
 		why_silent(i, id, who, text);
-	} else if (vote && strstr(vote->is.text, "another partition")) {
+	} else if (vote_lost_to_partition(vote)) {
 		add(text,
 		    "Probably the network between the nodes lost messages for a moment, because %s "
 		    "found the master in another part of corosync's ring. Look at cables, switch "

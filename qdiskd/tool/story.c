@@ -53,11 +53,12 @@ static bool told(const struct story *s, const struct qd_diary_event *e)
 
 /* `writer` 0: a block that says nothing. */
 static void slot_tells(struct story *s, uint32_t writer, uint32_t node, uint64_t wall_s,
-		       const char *name, const char *text)
+		       const char *name, const char *text, uint8_t reason)
 {
 	struct qd_diary_event e = { .writer = (uint8_t)writer,
 				    .node = (uint8_t)node,
 				    .level = 5,
+				    .detail.reason = reason,
 				    .wall_ms = wall_s * 1000 };
 
 	(void)snprintf(e.name, sizeof(e.name), "%s", name);
@@ -72,7 +73,8 @@ static void box_end(struct story *s, uint32_t id, const struct qd_box_record *li
 
 	if (last && last->end)
 		slot_tells(s, id, id, last->wall_s, "ended-itself",
-			   qd_self_fence_text((enum qd_self_fence)(last->end - 1)));
+			   qd_self_fence_text((enum qd_self_fence)(last->end - 1)),
+			   QD_EVENT_REASON(last->end - 1));
 }
 
 /* Does it give no vote, and not because with master_wins only the master does? */
@@ -99,17 +101,17 @@ static void slot_take(struct story *s, const uint8_t *slot, uint32_t id)
 	}
 	fenced = b.ext.fence_result == QD_FENCE_SUCCESS;
 	if (b.state == QD_STATE_EVICTED)
-		slot_tells(s, b.writer_id, id, b.wall_s, "node-evicted", "this node was evicted");
+		slot_tells(s, b.writer_id, id, b.wall_s, "node-evicted", "this node was evicted", 0);
 	else if (b.ext.fence_victim)
 		slot_tells(s, id, b.ext.fence_victim, b.ext.fence_wall_s,
 			   fenced ? "node-fenced" : "fencing-failed",
-			   fenced ? "it was fenced with success" : "it could not be fenced");
+			   fenced ? "it was fenced with success" : "it could not be fenced", 0);
 	if (b.ext.flags & QD_EXT_LEAVING)
-		slot_tells(s, id, id, b.wall_s, "stopping", "it has left by a clean stop");
+		slot_tells(s, id, id, b.wall_s, "stopping", "it has left by a clean stop", 0);
 	if (!qd_box_read(slot + QD_BOX_OFFSET, id, &box))
 		return;
 	s->node[id - 1].vote_low = vote_low(&box);
-	slot_tells(s, id, id, box.head.start_s, "started", "qdiskd has started");
+	slot_tells(s, id, id, box.head.start_s, "started", "qdiskd has started", 0);
 	box_end(s, id, box.earlier, box.earlier_count);
 	box_end(s, id, box.recent, box.recent_count);
 }
@@ -310,8 +312,7 @@ bool story_tells_of(const struct story *story, uint32_t node_id)
 
 uint64_t story_since(const struct story_event *e)
 {
-	const char *p = strstr(e->is.text, " for ");
-	uint64_t ms = p ? strtoull(p + 5, NULL, 10) : 0;
+	uint64_t ms = e->is.detail.age_ms;
 
 	return ms < e->at_ms ? e->at_ms - ms : e->at_ms;
 }

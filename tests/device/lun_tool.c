@@ -4,7 +4,7 @@
  *   lun_tool beat DEVICE NODE INTERVAL_MS        beat like a running node, until killed
  *   lun_tool legacy DEVICE NODE                  write one block without extension
  *   lun_tool hold DEVICE                         open it O_EXCL, say "held", wait
- *   lun_tool event DEVICE NODE NUMBER TIME NAME ABOUT TEXT   an event in the diary; TIME in ms
+ *   lun_tool event DEVICE NODE NUMBER TIME NAME ABOUT TEXT AGE   an event in the diary; TIME, AGE in ms
  *   lun_tool scan PARTITIONS DEV SYS [LABEL]     what discover.h says of these roots
  *   lun_tool id SYS MAJOR MINOR                  what device this is there
  */
@@ -172,6 +172,7 @@ static int event(const char *path, char **argv)
 		.wall_ms = strtoull(argv[2], NULL, 10),
 		.node = (uint8_t)strtoul(argv[4], NULL, 10),
 		.level = 4,
+		.detail.age_ms = (uint32_t)strtoul(argv[6], NULL, 10),
 		.flags = strstr(argv[3], "lost") ? 0 : QD_EVENT_CONNECTED | QD_EVENT_QUORATE,
 	};
 	uint64_t at = qd_diary_offset(e.writer) + e.number % QD_DIARY_EVENTS * QD_EVENT_BYTES;
@@ -228,7 +229,7 @@ int main(int argc, char **argv)
 		return legacy(argv[2], (uint32_t)strtoul(argv[3], NULL, 10));
 	if (argc == 5 && strcmp(argv[1], "beat") == 0)
 		return beat(argv[2], (uint32_t)strtoul(argv[3], NULL, 10), (uint32_t)strtoul(argv[4], NULL, 10));
-	if (argc == 9 && strcmp(argv[1], "event") == 0)
+	if (argc == 10 && strcmp(argv[1], "event") == 0)
 		return event(argv[2], argv + 3);
 	if ((argc == 5 || argc == 6) && strcmp(argv[1], "scan") == 0)
 		return scan(argv + 2, argv[5]);

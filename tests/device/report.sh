@@ -16,16 +16,16 @@ chmod +x "$tmp/bin/journalctl"
 PATH=$tmp/bin:$PATH
 
 number=0
-event() {	# NODE SECONDS-AGO NAME ABOUT TEXT
+event() {	# NODE SECONDS-AGO NAME ABOUT TEXT [AGE-MS]
 	number=$((number + 1))
-	"$LUN_TOOL" event "$dev" "$1" $number $(((now - $2) * 1000)) "$3" "$4" "$5"
+	"$LUN_TOOL" event "$dev" "$1" $number $(((now - $2) * 1000)) "$3" "$4" "$5" "${6:-0}"
 }
 night() {
 	event 1 300 master 1 "Assuming master role" && event 1 299 quorum-back 1 "this node is quorate" &&
 		event 2 299 quorum-back 2 "this node is quorate" &&
 		event 2 120 disk-hangs 2 "quorum disk does not answer: read, out for 480 ms" &&
 		event 2 113 vote-lost 2 "vote withdrawn: writes to the quorum disk do not complete" &&
-		event 1 100 node-dead 2 "node 2 is dead: no update for 20000 ms" &&
+		event 1 100 node-dead 2 "node 2 is dead: no update for 20000 ms" 20000 &&
 		event 1 99 node-evicted 2 "Writing eviction notice for node 2" &&
 		event 1 98 node-fenced 2 "fence node 2 success <script>alert(1)</script> & \"'"
 }

@@ -148,10 +148,10 @@ void log_line(int priority, const char *format, ...)
 		happens("log");
 }
 
-void events_end(struct daemon *unused, const char *why)
+void events_end(struct daemon *unused, enum qd_self_fence reason)
 {
 	(void)unused;
-	assert_string_equal(why, "a reason");
+	assert_int_equal(reason, QD_FENCED_EVICTED);
 	happens("log");
 }
 

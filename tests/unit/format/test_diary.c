@@ -27,6 +27,7 @@ static const struct qd_diary_event full = {
 	.write_us = 400,
 	.up = 7,
 	.members = 6,
+	.detail = { .reason = 5, .command_offset = 12, .command_length = 13, .age_ms = 0x0a0b0c0d },
 	.name = "node-silent",
 	.text = "node 2 missed 9 of 8 updates, no longer up",
 };
@@ -57,9 +58,9 @@ TEST(event_has_the_bytes_of_the_table, encoded)
 	static const struct row rows[] = {
 		{ 4, "51444556 0001 0100 00000007" },
 		{ 32, "0102030405060708 03 02 04 01 fffffffe" },
-		{ 48, "0009 0001 000a 06 03 02 000000 0000012c 00000190" },
+		{ 48, "0009 0001 000a 06 03 02 050c0d 0000012c 00000190" },
 		{ 68, "0700000000000000 0600000000000000 6e6f64652d73696c656e74 00" },
-		{ 108, "6e6f6465" },
+		{ 104, "0a0b0c0d 6e6f6465" },
 	};
 	uint8_t wanted[QD_EVENT_BYTES];
 

@@ -4,6 +4,7 @@
 
 #include "../test.h"
 
+#include "qd_core.h"
 #include "tool/condition.h"
 #include "tool/incident.h"
 
@@ -29,6 +30,12 @@ static void put(double at_s, uint32_t writer, const char *name, uint32_t node, q
 					   .members = members } };
 	(void)snprintf(e->is.name, sizeof(e->is.name), "%s", name);
 	(void)snprintf(e->is.text, sizeof(e->is.text), "%s", line);
+}
+
+/* Return the detail of the event that put() added last. */
+static struct qd_event_detail *last(void)
+{
+	return &events[story.count - 1].is.detail;
 }
 
 /* Three nodes that run, with n1 as their master. */
@@ -58,6 +65,7 @@ static void assert_told(const char *wanted_title, const char *words)
 TEST(fenced_master_without_a_word_lost_its_power_or_crashed, well)
 {
 	put(103.9, 3, "node-dead", 1, 7, "node 1 is dead: no update for 3900 ms, and no other sign of life");
+	last()->age_ms = 3900;
 	put(105, 2, "node-fenced", 1, 7, "fence node 1 success");
 	put(106, 2, "master", 2, 7, "");
 	put(130, 1, "started", 1, 0, "");
@@ -78,6 +86,7 @@ TEST(fenced_node_whose_disk_hung_before_tells_of_the_disk, well)
 	put(107, 2, "vote-lost", 2, 7, "vote withdrawn: writes to the quorum disk do not complete");
 	put(150, 1, "node-dead", 2, 7,
 	    "node 2 has not written to the quorum disk for 50000 ms (path_timeout), evicting it");
+	last()->age_ms = 50000;
 	put(152, 1, "node-fenced", 2, 7, "");
 	assert_told("n2 was fenced by n1", "The quorum disk did not answer n2 from 22:15:00 on.");
 	assert_told("n2 was fenced by n1", "n2 has not been quorate since.");
@@ -89,6 +98,7 @@ TEST(disk_that_answered_again_is_not_blamed_for_a_crash, well)
 	put(100, 2, "disk-hangs", 2, 7, "");
 	put(100.6, 2, "disk-answers", 2, 7, "");
 	put(112, 1, "node-dead", 2, 7, "node 2 is dead: no update for 3900 ms, and no other sign");
+	last()->age_ms = 3900;
 	put(113, 1, "node-fenced", 2, 7, "");
 	assert_told("n2 was fenced by n1", "n2 gave its last sign of life at 22:15:08");
 }
@@ -117,11 +127,13 @@ TEST(quorum_that_was_lost_just_before_another_node_has_not_stayed, well)
 TEST(node_that_is_lost_while_the_disk_is_away_may_live, well)
 {
 	put(100, 2, "disk-lost-for-all", 2, 7, "the quorum disk is away for all nodes: the cluster goes on without it");
+	last()->reason = QD_EVENT_REASON(QD_WHY_OUTAGE);
 	put(115, 2, "ring", 2, 6, "");
 	put(118, 2, "node-fenced", 1, 6, "");
 	put(125, 2, "master", 2, 6, "");
 	put(125, 2, "disk-decides", 2, 6, "");
 	put(126, 2, "node-dead", 1, 6, "node 1 is dead: no update for 29000 ms, and no other sign of life");
+	last()->age_ms = 29000;
 	assert_told("n1 was fenced by n2", "without its quorum disk since 22:15:00, and corosync's ring lost n1 shortly before "
 					   "22:15:15. It died, or the network to it failed");
 	assert_null(strstr(text, "took over"));
@@ -145,6 +157,7 @@ TEST(cut_network_names_both_sides, well)
 {
 	for (uint32_t id = 2; id <= 3; id++) {
 		put(100, id, "vote-lost", id, 6, "vote withdrawn: the master is in another partition");
+		last()->reason = QD_EVENT_REASON(QD_WHY_OTHER_RING);
 		put(100, id, "ring", id, 6, "");
 		put(100, id, "quorum-lost", id, 6, "");
 	}
@@ -159,6 +172,7 @@ TEST(cut_network_names_both_sides, well)
 TEST(node_left_alone_by_a_crash_does_not_blame_the_network, well)
 {
 	put(104, 2, "node-dead", 1, 7, "node 1 is dead: no update for 4000 ms, and no other sign");
+	last()->age_ms = 4000;
 	put(104, 2, "ring", 2, 6, "");
 	put(104, 2, "quorum-lost", 2, 6, "");
 	assert_told("n2 lost the quorum", "The network is probably well, because n1 had stopped, "
@@ -168,8 +182,11 @@ TEST(node_left_alone_by_a_crash_does_not_blame_the_network, well)
 TEST(failed_heuristic_is_named, well)
 {
 	put(100, 3, "heuristic-down", 3, 7, "Heuristic: 'sh -c \"it's\"' DOWN (2/2)");
+	*last() = (struct qd_event_detail){ .command_offset = 12, .command_length = 12 };
 	put(103, 3, "vote-lost", 3, 7, "vote withdrawn: a node with a better score is running");
+	last()->reason = QD_EVENT_REASON(QD_WHY_SCORE);
 	put(105, 3, "ended-itself", 3, 7, "score insufficient and reboot=\"1\" - REBOOTING");
+	last()->reason = QD_EVENT_REASON(QD_FENCED_SCORE);
 	assert_told("n3 rebooted itself", "The heuristic \"sh -c \"it's\"\" failed on n3 at "
 					  "22:15:00. Another node was fitter");
 }
@@ -248,6 +265,81 @@ TEST(too_many_incidents_leave_the_newest)
 	assert_int_equal(incidents[0].first, 100 - INCIDENTS_MAX);
 }
 
+/* ---- Codes decide, and the wording of a message does not ---- */
+
+/* This text contains every phrase that once influenced the explanation. */
+#define MISLEADING "'x' for 9000 ms: score, evicted, another partition, master_wins, goes on without it"
+
+TEST(time_of_death_comes_from_heartbeat_age, well)
+{
+	put(100, 1, "node-dead", 2, 7, MISLEADING);
+	is(story_since(&events[story.count - 1]), NIGHT_MS + 100000);
+	last()->age_ms = 4000;
+	is(story_since(&events[story.count - 1]), NIGHT_MS + 96000);
+}
+
+TEST(partition_is_recognized_by_reason_code, well)
+{
+	put(100, 2, "vote-lost", 2, 7, MISLEADING);
+	assert_told("n2 gave no votes of the quorum disk", MISLEADING);
+	last()->reason = QD_EVENT_REASON(QD_WHY_OTHER_RING);
+	events[story.count - 1].is.text[0] = '\0';
+	assert_told("n2 gave no votes of the quorum disk", "found the master in another part");
+}
+
+TEST(eviction_is_recognized_by_reason_code, well)
+{
+	put(100, 2, "ended-itself", 2, 7, MISLEADING);
+	assert_told("n2 rebooted itself", MISLEADING);
+	last()->reason = QD_EVENT_REASON(QD_FENCED_EVICTED);
+	events[story.count - 1].is.text[0] = '\0';
+	assert_told("n2 rebooted itself", "Probably it had stood still");
+}
+
+TEST(outage_mode_is_recognized_by_reason_code, well)
+{
+	struct qd_diary_event *outage = &events[story.count].is;
+
+	put(100, 2, "disk-lost-for-all", 2, 7, MISLEADING);
+	put(115, 2, "ring", 2, 6, "");
+	put(118, 2, "node-fenced", 1, 6, "");
+	assert_told("n1 was fenced by n2", "n1 gave its last sign of life");
+	outage->detail.reason = QD_EVENT_REASON(QD_WHY_OUTAGE);
+	outage->text[0] = '\0';
+	assert_told("n1 was fenced by n2", "without its quorum disk since 22:15:00");
+}
+
+TEST(heuristic_and_low_score_are_recognized_by_detail, well)
+{
+	put(100, 3, "heuristic-down", 3, 7, "'x': ping failed");
+	*last() = (struct qd_event_detail){ .command_offset = 5, .command_length = 4 };
+	put(103, 3, "vote-lost", 3, 7, MISLEADING);
+	assert_told("A heuristic failed on n3", "\"ping\" failed on n3 at 22:15:00.\n");
+	last()->reason = QD_EVENT_REASON(QD_WHY_SCORE);
+	events[story.count - 1].is.text[0] = '\0';
+	assert_told("A heuristic failed on n3", "Another node was fitter");
+}
+
+TEST(heuristic_command_is_empty_when_offset_is_past_the_text, well)
+{
+	put(100, 3, "heuristic-down", 3, 7, "short");
+	*last() = (struct qd_event_detail){ .command_offset = 255, .command_length = 255 };
+	assert_told("A heuristic failed on n3", "The heuristic \"\" failed");
+}
+
+TEST(master_wins_is_recognized_by_reason_code, well)
+{
+	struct conditions c = { .now = 0 };
+
+	put(100, 2, "vote-lost", 2, 7, "");
+	last()->reason = QD_EVENT_REASON(QD_WHY_MASTER_WINS);
+	conditions_take(&c, 2, &events[story.count - 1]);
+	assert_false(condition_is(&c, GIVES_NO_VOTE));
+	put(101, 2, "vote-lost", 2, 7, MISLEADING);
+	conditions_take(&c, 2, &events[story.count - 1]);
+	assert_true(condition_is(&c, GIVES_NO_VOTE));
+}
+
 /* ---- How it stands at the end ---- */
 
 static void assert_stands(double at_s, bool well, const char *wanted)
@@ -261,6 +353,7 @@ static void assert_stands(double at_s, bool well, const char *wanted)
 TEST(end_with_all_quorate_is_well_again_since_the_last_trouble, well)
 {
 	put(100, 2, "vote-lost", 2, 2, "vote withdrawn: the master is in another partition");
+	last()->reason = QD_EVENT_REASON(QD_WHY_OTHER_RING);
 	put(100, 2, "quorum-lost", 2, 2, "");
 	put(110, 2, "vote-back", 2, 7, "");
 	put(112, 2, "quorum-back", 2, 7, "");
@@ -272,9 +365,11 @@ TEST(end_tells_what_a_node_still_lacks, well)
 {
 	put(100, 2, "heuristic-down", 2, 7, "");
 	put(103, 2, "vote-lost", 2, 7, "vote withdrawn: a node with a better score is running");
+	last()->reason = QD_EVENT_REASON(QD_WHY_SCORE);
 	events[story.count - 1].is.flags |= QD_EVENT_QUORATE;
 	events[story.count - 1].is.score_max = 1;
 	put(104, 1, "node-dead", 3, 7, "node 3 is dead: no update for 4000 ms, and");
+	last()->age_ms = 4000;
 	put(105, 1, "fencing-failed", 3, 7, "");
 	assert_stands(130, false, "n2 is quorate, but still fails a heuristic (since 22:15:00) and gives no "
 		      "votes of the quorum disk (since 22:15:03).\n"

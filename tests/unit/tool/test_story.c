@@ -139,6 +139,7 @@ TEST(last_words_come_from_the_slot, begin)
 								  .end = 1 + QD_FENCED_EVICTED });
 	put(2, NIGHT + 1, "started", 1, 0); /* the slot has it too */
 	assert_story(1, "started node-evicted ended-itself");
+	is(story.event[2].is.detail.reason, QD_EVENT_REASON(QD_FENCED_EVICTED));
 	show(NIGHT + 10, TOOL_OK);
 	has(text, "  <b>n2?  evicted by the master [ended-itself]\n");
 	lacks(text, "[started]");

@@ -1,0 +1,69 @@
+/* The event log gets its reason codes and heartbeat ages from a protocol message's values. */
+#include <string.h>
+
+#include "../test.h"
+
+#include "daemon/daemon.h"
+
+static struct qd_diary_event logged;
+
+uint64_t daemon_now_ms(void)
+{
+	return 1;
+}
+
+const char *daemon_node_name(const struct daemon *d, uint32_t id)
+{
+	(void)d;
+	(void)id;
+	return "n1";
+}
+
+void diary_put(struct daemon *d, struct qd_diary_event *event)
+{
+	(void)d;
+	logged = *event;
+}
+
+static struct qd_event_detail detail_of(enum qd_note_id id, uint64_t a, uint64_t b)
+{
+	return events_detail(&(struct qd_note){ .id = id, .node = 2, .a = a, .b = b });
+}
+
+TEST(vote_event_records_its_reason)
+{
+	for (unsigned why = 0; why < QD_WHY_COUNT; why++)
+		is(detail_of(QD_NOTE_VOTE, QD_VOTE_CASTS_0, why).reason, why + 1);
+}
+
+TEST(outage_mode_is_distinguished_from_overdue_heartbeat)
+{
+	is(detail_of(QD_NOTE_OUTAGE, 0, 0).reason, QD_EVENT_REASON(QD_WHY_OUTAGE));
+	is(detail_of(QD_NOTE_SILENCE, 6200, 0).reason, QD_EVENT_REASON(QD_WHY_SILENCE));
+}
+
+TEST(heartbeat_age_is_recorded_only_for_a_dead_node)
+{
+	is(detail_of(QD_NOTE_NODE_DEAD, 3900, 0).age_ms, 3900);
+	is(detail_of(QD_NOTE_PATH_DEAD, 150000, 0).age_ms, 150000);
+	is(detail_of(QD_NOTE_NODE_DEAD, UINT64_MAX, 0).age_ms, UINT32_MAX);
+	is(detail_of(QD_NOTE_NODE_SILENT, 9, 8).age_ms, 0);
+}
+
+TEST(self_fence_event_records_its_reason)
+{
+	static struct daemon d;
+
+	events_end(&d, QD_FENCED_EVICTED);
+	assert_string_equal(logged.name, "ended-itself");
+	is(logged.detail.reason, QD_EVENT_REASON(QD_FENCED_EVICTED));
+}
+
+TEST(event_names_fit_in_the_event_log)
+{
+	for (unsigned id = 0; id < QD_NOTE_COUNT; id++) {
+		const char *name = qd_note_event(&(struct qd_note){ .id = (enum qd_note_id)id });
+
+		assert_true(!name || strlen(name) < QD_EVENT_NAME_LEN);
+	}
+}
