@@ -61,12 +61,18 @@ static void failing_fill(struct daemon *d)
 }
 
 /* A life that has begun because of the LUN cannot go on without it. */
-static const char *vote_why(const struct daemon *d, const struct qd_state *state)
+static const char *vote_why(const struct daemon *d, const struct qd_state *state,
+			    const char **ret_code)
 {
-	if (state->vote.why == QD_WHY_STARTING && d->snapshot.failing.error)
+	if (state->vote.why == QD_WHY_STARTING && d->snapshot.failing.error) {
+		*ret_code = "disk-failing";
 		return "the quorum disk fails";
-	if (state->vote.why == QD_WHY_STARTING && (d->engine.reads.late_since_ms || d->engine.writes.late_since_ms))
+	}
+	if (state->vote.why == QD_WHY_STARTING && (d->engine.reads.late_since_ms || d->engine.writes.late_since_ms)) {
+		*ret_code = "disk-unresponsive";
 		return "the quorum disk does not answer";
+	}
+	*ret_code = qd_why_code(state->vote.why);
 	return qd_why_text(state->vote.why);
 }
 
@@ -82,13 +88,15 @@ void snapshot_corosync(struct daemon *d)
 static void vote_fill(struct daemon *d, const struct qd_state *state)
 {
 	struct status_snapshot *s = &d->snapshot;
-	const char *why = vote_why(d, state);
+	const char *code, *why = vote_why(d, state, &code);
 
 	s->vote = state->vote.state == QD_VOTE_NONE ? QD_VOTE_CASTS_0 : state->vote.state;
 	s->votes = d->params.votes;
 	if (strcmp(s->why, why) != 0)	/* rarely: formatting costs more than everything else
 					 * here */
 		(void)snprintf(s->why, sizeof(s->why), "%s", why);
+	if (strcmp(s->reason, code) != 0)
+		(void)snprintf(s->reason, sizeof(s->reason), "%s", code);
 	s->cast_ms = d->engine.cast_ms;
 	s->v_ms = d->params.v_ms;
 	s->mark_voting = state->vote.mark;

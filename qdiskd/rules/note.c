@@ -38,6 +38,40 @@ const char *qd_why_text(enum qd_why why)
 	return why < QD_WHY_COUNT ? why_words[why] : "unknown";
 }
 
+const char *qd_why_code(enum qd_why why)
+{
+	static const char *const codes[QD_WHY_COUNT] = {
+		[QD_WHY_MASTER] = "in-quorate-set",
+		[QD_WHY_IO_OUT] = "io-pending",
+		[QD_WHY_ELECTION] = "election",
+		[QD_WHY_MASTER_SLOW] = "master-view-pending",
+		[QD_WHY_NOT_CONNECTED] = "corosync-unavailable",
+		[QD_WHY_STOPPING] = "stopping",
+		[QD_WHY_STARTING] = "starting",
+		[QD_WHY_SCORE] = "score-insufficient",
+		[QD_WHY_SILENCE] = "heartbeat-overdue",
+		[QD_WHY_NO_MASTER] = "no-master",
+		[QD_WHY_TWO_MASTERS] = "multiple-masters",
+		[QD_WHY_NOT_IN_MASK] = "not-in-quorate-set",
+		[QD_WHY_OTHER_RING] = "master-in-other-partition",
+		[QD_WHY_MASTER_WINS] = "master-wins",
+		[QD_WHY_ACK_OTHER_PARTITION] = "bid-in-other-partition",
+		[QD_WHY_BETTER_PARTITION] = "better-partition",
+		[QD_WHY_FOREIGN] = "slot-overwritten",
+		[QD_WHY_COUNTED_ELSEWHERE] = "quorum-mismatch",
+		[QD_WHY_WITHHELD] = "device-timeout-too-long",
+		[QD_WHY_OTHER_LUN] = "different-disk",
+		[QD_WHY_OTHER_HALF] = "split-disk",
+		[QD_WHY_NEW_LUN] = "fresh-disk",
+		[QD_WHY_MAY_BE_QUORATE] = "peer-may-be-quorate",
+		[QD_WHY_UNKNOWN] = "nodelist-mismatch",
+		[QD_WHY_OUTAGE] = "outage-mode",
+		[QD_WHY_BOUND] = "outstanding-promise",
+	};
+
+	return why < QD_WHY_COUNT ? codes[why] : "unknown";
+}
+
 const char *qd_vote_text(enum qd_vote vote)
 {
 	static const char *const words[] = {

@@ -146,6 +146,7 @@ static void put_votes(struct out *o, const struct status_snapshot *s, uint64_t n
 	put_text(o, "state", qd_vote_text(s->vote == QD_VOTE_NONE ? QD_VOTE_CASTS_0 : s->vote),
 		 SHORT_MAX_BYTES);
 	put_number(o, "votes", s->votes);
+	put_text(o, "reason", s->reason, SHORT_MAX_BYTES);
 	put_text(o, "why", s->why, TEXT_MAX_BYTES);
 	put_flag(o, "expired", status_vote_expired(s, now_ms));
 	put_flag(o, "master_wins", s->master_wins);

@@ -127,6 +127,7 @@ struct status_snapshot {
 	uint64_t cast_ms;  /* when the last 1 was cast */
 	uint32_t v_ms;	   /* how long corosync counts a vote */
 	char why[STATUS_WHY_LEN];
+	char reason[32]; /* the fixed code that corresponds to `why`; see qd_why_code() */
 	struct status_outage {
 		bool now;	   /* the cluster goes on without the quorum disk */
 		bool would;	   /* it would, if that went away */

@@ -183,7 +183,7 @@ static void show_losses(const struct screen *s, json_object *all)
 static bool is_left_out(const char *name)
 {
 	return qd_text_is_one_of(name, strlen(name),
-				 "version if_lost safe verdict problems powers sum_us");
+				 "version if_lost safe verdict problems powers sum_us reason");
 }
 
 /* The length of a name without its unit. */

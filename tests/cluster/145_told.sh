@@ -40,6 +40,7 @@ failing_lun_is_told_without_old_figures() {
 	await "$RIG_Z_S" log_says 1 "$ANEW"
 	status_says 1 ": Input/output error"
 	await 5 status_is 1 .vote.why "the quorum disk fails"
+	await 5 status_is 1 .vote.reason disk-failing
 	lun_all ok
 	cluster_whole
 }

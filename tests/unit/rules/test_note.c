@@ -144,6 +144,27 @@ TEST(note_every_vote_and_reason_has_words)
 		assert_string_not_equal(qd_vote_text((enum qd_vote)vote), "unknown");
 }
 
+/* The JSON status would truncate a code of more than 27 characters. */
+TEST(every_vote_reason_has_a_short_unique_code)
+{
+	for (unsigned why = 0; why < QD_WHY_COUNT; why++) {
+		const char *code = qd_why_code((enum qd_why)why);
+
+		assert_non_null(code);
+		assert_in_range(strlen(code), 1, 27);
+		assert_int_equal(strspn(code, "abcdefghijklmnopqrstuvwxyz-"), strlen(code));
+		for (unsigned other = 0; other < why; other++)
+			assert_string_not_equal(code, qd_why_code((enum qd_why)other));
+	}
+	assert_string_equal(qd_why_code(QD_WHY_COUNT), "unknown");
+}
+
+TEST(vote_reason_codes_used_by_qdisk_setup_are_fixed)
+{
+	assert_string_equal(qd_why_code(QD_WHY_NEW_LUN), "fresh-disk");
+	assert_string_equal(qd_why_code(QD_WHY_UNKNOWN), "nodelist-mismatch");
+}
+
 TEST(note_every_self_fence_has_words)
 {
 	for (unsigned reason = 0; reason <= QD_FENCED_QUORATE; reason++)

@@ -31,6 +31,7 @@ void snapshot_fill(struct status_snapshot *s)
 			     .master_wait = 3 },
 		.vote = QD_VOTE_CASTS,
 		.votes = 2,
+		.reason = "in-quorate-set",
 		.why = "the master counts on me",
 		.mark_voting = true,
 		.mark_view = 5,

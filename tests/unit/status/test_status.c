@@ -49,7 +49,8 @@ TEST(status_request_gets_one_json_object_and_the_end, setup)
 		"{\"level\":\"warning\",\"name\":\"heuristic\","
 		"\"text\":\"a heuristic fails on this node: false\","
 		"\"remedy\":\"run it by hand; its status must be 0\"}],"
-		"\"vote\":{\"state\":\"cast\",\"votes\":2,\"why\":\"the master counts on me\","
+		"\"vote\":{\"state\":\"cast\",\"votes\":2,\"reason\":\"in-quorate-set\","
+		"\"why\":\"the master counts on me\","
 		"\"expired\":false,\"master_wins\":false},\"voting_mark\":{\"voting\":true,"
 		"\"view\":[1,3]},\"corosync\":{\"connected\":true,\"ring\":\"1.2c\","
 		"\"members\":[1,3],\"quorate\":true,\"expected_votes\":5,\"total_votes\":4,"
@@ -169,6 +170,7 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 	LONGEST(s->device);
 	LONGEST(s->label);
 	LONGEST(s->why);
+	LONGEST(s->reason);
 	LONGEST(s->program);
 	LONGEST(s->file);
 	LONGEST(s->refused);

@@ -67,6 +67,7 @@ static void tools_agree(const char *verdict, bool safe)
 	metrics_print(reply, out);
 	(void)fclose(out);
 	has(text, verdict);
+	has(text, "qdisk_vote_reason{reason=\"in-quorate-set\"} 1\n");
 	has(text, safe ? "qdisk_safe 1\n" : "qdisk_safe 0\n");
 	if (safe)
 		return;
