@@ -22,8 +22,10 @@ END
 cat > "$tmp/bin/qdisk-tool" <<-END
 	#!/bin/sh
 	[ "\$1" != fence ] || { echo "tested \$3"; exit; }
-	[ "\$2" != --json ] || { echo "{ \"visible\": [\$(cat "$tmp/up")], \"x\": [9] }"; exit; }
-	echo "vote:           cast"
+	# If $tmp/reason exists, the node is not quorate, and the file contains the reason code.
+	[ "\$2" = --json ] || { [ "\$1" != status ] || [ ! -e "$tmp/reason" ]; exit; }
+	echo "{ \"visible\": [\$(cat "$tmp/up")], \"x\": [9],"
+	echo "\"vote\": {\"state\": \"cast\", \"reason\": \"\$(cat "$tmp/reason")\", \"why\": \"any text\"}}"
 END
 chmod 755 "$tmp/bin"/*
 
@@ -75,7 +77,7 @@ nodes=(--name alpha --node "n1 10.99.0.1" --node "n2 10.99.0.2" --yes)
 answers=("${nodes[@]}" --fence "n1 none" --fence 'n2 fence_x ip=192.0.2.2 passwd=a "<b> &c x=1')
 
 fixture_reset() {	# two fresh nodes, an empty LUN
-	rm -rf "$tmp"/n? "$tmp/services" "$tmp/broken" "$tmp/first"
+	rm -rf "$tmp"/n? "$tmp/services" "$tmp/broken" "$tmp/first" "$tmp/reason"
 	echo 1 > "$tmp/up"
 	dd if=/dev/zero of="$dev" bs=72K count=1 oflag=direct status=none
 }
@@ -94,6 +96,7 @@ refuses() {	# TEXT COMMAND...
 # a setup that waits for n2; its code is in $code
 setup_begin() {
 	fixture_reset
+	echo fresh-disk > "$tmp/reason"
 	setup 1 "$dev" "${answers[@]}" > "$tmp/first" 2>&1 &
 	first=$!
 	wait_for 20 grep -qs 'this code' "$tmp/first" || { cat "$tmp/first"; return 1; }
