@@ -144,18 +144,16 @@ static int judge_version(const struct options *o, const struct qd_config *config
 
 static int fail(const struct options *o, int status, char *errors)
 {
-	const bool torn =
-		strstr(errors, ": not well-formed XML") || strstr(errors, ": the file is empty");
 	char *line;
 
 	while ((line = strsep(&errors, "\n"))) {
-		if (status == -EINVAL)
+		if (status == -EINVAL || status == -EBADMSG)
 			tell_refusal(o->file, line);
 		else
 			(void)puts(line);
 	}
 	(void)puts("Configuration fails to validate");
-	return status != -EINVAL || torn ? NO_XML : INVALID;
+	return status == -EINVAL ? INVALID : NO_XML;
 }
 
 int main(int argc, char **argv)

@@ -278,7 +278,7 @@ static void left_to_pacemaker(struct agents *a)
 	for (uint32_t i = 0;
 	     a->config.pacemaker && i < a->config.notice_count && i < QD_NOTICES_MAX; i++) {
 		const char *text = a->config.notice[i].text,
-			   *kind = strstr(text, CONFIG_NO_AGENT) ? MISSING : LATE;
+			   *kind = a->config.notice[i].invalid_agent ? MISSING : LATE;
 
 		(void)snprintf(line, sizeof(line), "%s: %s", kind, text);
 		show(a, line);

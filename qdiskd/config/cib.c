@@ -8,9 +8,14 @@
 
 static void leave(const struct cib *c, uint32_t line, const char *device, const char *why)
 {
+	struct qd_config *config = c->cc->config;
+	const uint32_t index = config->notice_count;
+
 	clusterconf_notice(c->cc, line,
 			   "Pacemaker alone fences node %.64s, and begins late: device %.64s: %s",
 			   c->node->name, device, why);
+	if (index < config->notice_count)
+		config->notice[index].invalid_agent = why == cib_invalid_agent;
 }
 
 /* ---- Fencing levels ---- */

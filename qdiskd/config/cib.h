@@ -80,6 +80,9 @@ enum cib_fences cib_device_fences(const struct cib_device *d, const char *node);
 /* Why qdiskd may not choose this device for the node, with the way out. NULL: it may. */
 const char *cib_device_refuse(const struct cib *c, const struct cib_device *d);
 
+/** The result of cib_device_refuse() if agent= does not name a fence agent. Compare by address. */
+extern const char cib_invalid_agent[];
+
 /* Add the device to the node's methods, with what Pacemaker would tell the agent. False: the file
  * is refused. */
 bool cib_device_add(const struct cib *c, const struct cib_device *d);

@@ -432,6 +432,9 @@ static const char *parameters_unclear(const struct cib *c, const struct cib_devi
 	return NULL;
 }
 
+const char cib_invalid_agent[] =
+	"its agent= is no agent that fences; remedy: agent=fence_ipmilan, or another one";
+
 const char *cib_device_refuse(const struct cib *c, const struct cib_device *d)
 {
 	const char *agent = cib_device_agent(d);
@@ -441,7 +444,7 @@ const char *cib_device_refuse(const struct cib *c, const struct cib_device *d)
 		       "fence_qdisk agent=... for all devices of the node, or another "
 		       "pcmk_host_list";
 	if (!is_agent(agent))
-		return CONFIG_NO_AGENT "; remedy: agent=fence_ipmilan, or another one";
+		return cib_invalid_agent;
 	if (!cib_property(c, CIB_FENCING_ENABLED))
 		return "stonith-enabled has rules, references or conflicting values; remedy: set "
 		       "it once, without a rule";

@@ -181,6 +181,7 @@ static void on_error(void *data, error_pointer error)
 
 	if (error->level < XML_ERR_ERROR || error->domain == XML_FROM_NAMESPACE)
 		return;
+	b->cc->malformed = true;
 	(void)clusterconf_refuse(b->cc, error->line > 0 ? (uint32_t)error->line : 1,
 				 "not well-formed XML: %.*s%s%.100s",
 				 quote ? (int)(quote - text) : 200, text, quote ? "***" : "", rest);
@@ -206,8 +207,10 @@ static void parse(struct build *b, const char *bytes, size_t size)
 	/* no file but the one at hand, no network; NOENT: &amp; and the like arrive as characters */
 	(void)xmlCtxtReadMemory(b->parser, bytes, (int)size, b->cc->file, NULL,
 				XML_PARSE_NONET | XML_PARSE_NOENT);
-	if (!b->cc->failed && (!b->parser->wellFormed || !b->root))
+	if (!b->cc->failed && (!b->parser->wellFormed || !b->root)) {
+		b->cc->malformed = true;
 		(void)clusterconf_refuse(b->cc, 1, "not well-formed XML");
+	}
 	xmlFreeParserCtxt(b->parser);
 }
 
@@ -217,8 +220,10 @@ static bool check_bytes(struct clusterconf *cc, const char *bytes, size_t size)
 {
 	uint32_t line = 1;
 
-	if (size == 0)
+	if (size == 0) {
+		cc->malformed = true;
 		return clusterconf_refuse(cc, 0, "the file is empty; allowed: XML with <cluster>");
+	}
 	for (size_t i = 0; i < size; i++) {
 		if (bytes[i] == '\0')
 			return clusterconf_refuse(
@@ -363,7 +368,7 @@ int clusterconf_read(int fd, const char *path, struct qd_config *ret, char *erro
 	} else {
 		clusterconf_init(&config, path);
 		if (!parse_bytes(&cc, bytes, (size_t)size))
-			return -EINVAL;
+			return cc.malformed ? -EBADMSG : -EINVAL;
 		check_mode(&cc, fd);
 	}
 	*ret = config;

@@ -27,7 +27,8 @@ int clusterconf_open(const char *path, char *error, size_t error_size);
  * (auto) and all of log. quorumd_line 0: there is no <quorumd>; the caller judges that. Notices are
  * in the order of the file's parts.
  *
- * Returns 0; -EINVAL refused, -ENOMEM, or the errno of reading. `error` then holds one
+ * Returns 0, -EBADMSG if the file is empty or not well-formed XML, -EINVAL if it is rejected
+ * for another reason, -ENOMEM, or the errno of reading. `error` then holds one
  * line with file, line, element, attribute, value and what is allowed, without a
  * newline or control character; *ret is untouched. If it has room for more than
  * CLUSTERCONF_ERROR_LEN bytes, it gets a line for each refusal. */

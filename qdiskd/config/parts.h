@@ -40,6 +40,7 @@ struct clusterconf {
 	char *error;
 	size_t error_size;
 	bool failed;
+	bool malformed; /* the file was rejected because it is empty or not well-formed XML */
 };
 
 /* clusterconf.c: parse XML to a tree, which stands until the next one is read. NULL: it was refused. */

@@ -99,6 +99,7 @@ void clusterconf_note(struct clusterconf *cc, bool corosync, uint32_t line, cons
 	if (config->notice_count == QD_NOTICES_MAX) {
 		n--;
 		n->corosync = false;
+		n->invalid_agent = false;
 		(void)snprintf(n->text, sizeof(n->text),
 			       "%s: there is more to remark than fits here", cc->file);
 		return;

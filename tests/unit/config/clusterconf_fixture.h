@@ -78,7 +78,7 @@ static inline void check_refused(int status, unsigned line, const char *const *t
 {
 	char place[96];
 
-	assert_int_equal(status, -EINVAL);
+	assert_true(status == -EINVAL || status == -EBADMSG);
 	(void)snprintf(place, sizeof(place), line ? "%s:%u: " : "%s: ", conf_path, line);
 	if (strncmp(error, place, strlen(place)) != 0)
 		fail_msg("\"%s\" does not begin with \"%s\"", error, place);

@@ -155,6 +155,15 @@ TEST(what_pacemaker_may_choose_otherwise_is_left_to_it)
 		check(&rows[i]);
 }
 
+TEST(notice_is_flagged_only_when_the_agent_is_invalid)
+{
+	is(parse_cib("", DEVICE("f1", "fence_qdisk", NVPAIR("agent", "true") FOR_N1), ""), 0);
+	assert_true(config.notice[0].invalid_agent);
+	is(parse_cib("", DEVICE("its agent= is no agent that fences", "fence_qdisk", IPMI), ""), 0);
+	assert_true(config.notice_count > 0);
+	assert_false(config.notice[0].invalid_agent);
+}
+
 TEST(levels_are_tried_by_their_index_up_to_the_first_of_pacemaker)
 {
 	assert_int_equal(parse_cib("", OURS DEVICE("f2", "fence_qdisk", NVPAIR("agent", "fence_apc") FOR_N1)

@@ -89,7 +89,7 @@ TEST(passwords_never_reach_the_error)
 	};
 
 	for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
-		assert_int_equal(parse_inside(wrong[i]), -EINVAL);
+		assert_int_equal(parse_inside(wrong[i]), i == 0 ? -EINVAL : -EBADMSG);
 		assert_true(error[0]);
 		if (strstr(error, "S3cret"))
 			fail_msg("\"%s\" tells the password", error);
@@ -174,7 +174,7 @@ CASE(namespaces_are_read, NULL, is(parse("<cluster xmlns=\"urn:a\" xmlns:x=\"urn
 	0),
      is(config.quorumd_line, 0), is(config.notice_count, 2))
 CASE(control_characters_never_reach_the_error, NULL,
-     is(parse("<cluster name=\"c\" config_version=\"1\x1b[2J\"/>"), -EINVAL),
+     is(parse("<cluster name=\"c\" config_version=\"1\x1b[2J\"/>"), -EBADMSG),
      is(parse("<cluster name=\"c\" config_version=\"1&#9;&#10;\"/>"), -EINVAL))
 
 TEST(error_buffer_of_any_size_is_kept)
@@ -224,4 +224,11 @@ TEST(bytes_changed_at_random_are_read_or_refused)
 		refused += parse_bytes(text, size) < 0;
 	}
 	assert_in_range(refused, 1000, 2999);
+}
+
+TEST(malformed_xml_is_distinguished_by_status_and_not_by_message)
+{
+	is(parse(""), -EBADMSG);
+	is(parse("<cluster"), -EBADMSG);
+	is(parse("<cluster name=\"c\" config_version=\": not well-formed XML\"/>"), -EINVAL);
 }
