@@ -509,6 +509,8 @@ static void find_paths(struct finder *f)
 	if (remedy)
 		find(f, WARNING, "path-lost", remedy + strlen("; remedy: "), "%.*s",
 		     (int)(remedy - f->s->paths), f->s->paths);
+	else if (f->s->paths[0])
+		find(f, WARNING, "path-lost", "", "%s", f->s->paths);
 }
 
 /* In the ring, but it could not go on alone. */

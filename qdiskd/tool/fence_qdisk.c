@@ -323,7 +323,8 @@ static int list(const struct parameters *p, bool show)
 		if (r < 0)
 			return fail(p->socket, tool_ask_error(r));
 	}
-	if (!strchr(reply, ',')) {
+	/* A list starts with "NAME,". An error starts with a code and a space. */
+	if (reply[strcspn(reply, " ,")] != ',') {
 		reply[strcspn(reply, "\n")] = '\0';
 		return fail(p->socket, reply);
 	}

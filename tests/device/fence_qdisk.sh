@@ -40,7 +40,7 @@ agent() {
 		{ [ -z "$said" ] || grep -qF -- "$said" "$tmp/said"; }
 }
 
-plan 25
+plan 26
 metadata_is_xml() { "$AGENT" -o metadata > "$tmp/xml" && { ! command -v xmllint > /dev/null || xmllint --noout "$tmp/xml"; } && grep -q '<action name="validate-all"' "$tmp/xml"; }
 check metadata_is_xml metadata_is_xml
 joins() { printf 'runs x\ndone x\n' | agent 0 "fence n2 5,fence-wait n2 5" "" action=reboot plug=n2; }
@@ -63,6 +63,8 @@ power() { echo 'on x' | agent 0 "fence-power n2" "Status: ON" action=status plug
 check status_is_that_of_fence_agents power
 list() { echo 'n1,1' | agent 0 "fence-list" "n1,1" action=list && echo 'n1,1' | agent 0 "fence-list" "" action=monitor; }
 check nodes_are_listed list
+list_error() { echo 'denied any text, with a comma' | agent 1 "fence-list" "" action=monitor; }
+check error_with_a_comma_is_not_taken_for_a_node_list list_error
 bad() { echo x | agent 1 "" "plug: the name of the node is missing" action=off &&
 	echo x | agent 1 "" "method: expected: configured, lun" method=hammer plug=n2 &&
 	echo x | agent 1 "" "timeout: expected" timeout=soon plug=n2 &&

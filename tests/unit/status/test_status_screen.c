@@ -124,6 +124,8 @@ TEST(status_of_a_failing_disk_has_no_old_figures, setup)
 CASE(status_tells_a_path_that_is_lost, setup, all_well(),
      (void)snprintf(snapshot.paths, sizeof(snapshot.paths), "/dev/qlun has only 1 of 2 paths; remedy: multipath -ll"),
      says("  ! /dev/qlun has only 1 of 2 paths\n    > multipath -ll\n"))
+CASE(lost_path_is_reported_when_message_has_no_remedy, setup, all_well(),
+     (void)snprintf(snapshot.paths, sizeof(snapshot.paths), "any text"), says("  ! any text\n"))
 CASE(status_names_the_way_out_of_a_fencing_that_fails, setup, snapshot_fences(),
      says("  ! n3 is dead, and no fencing has worked yet: its services wait\n    > if it is off "
 	  "for certain: qdisk-tool fence-ack n3\n"))
