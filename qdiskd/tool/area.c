@@ -1,4 +1,4 @@
-/* Read label and slots of a quorum disk; see area.h. */
+/* Locates the quorum disk and reads its label and slots for qdisk-tool; see area.h. */
 #include "area.h"
 
 #include <errno.h>
@@ -19,7 +19,7 @@ static int failed(const char *where, int error)
 						   : strerror(-error));
 }
 
-/* Fill in the path. */
+/* Find the device that has this label. Return an exit code, after printing any error. */
 static int label_find(const char *label, char ret_path[QD_PATH_LEN])
 {
 	static struct discover_list list; /* large */
@@ -28,7 +28,7 @@ static int label_find(const char *label, char ret_path[QD_PATH_LEN])
 	char why[DISCOVER_WHY_MAX];
 	int rc;
 
-	(void)known_read(KNOWN_FILE, &known); /* damaged, or not root: none is remembered */
+	(void)known_read(KNOWN_FILE, &known); /* if this fails, search by label alone */
 	rc = known_find(&known, &name, &list);
 	if (rc != 0) {
 		known_explain(rc, &known, &name, &list, why, sizeof(why));

@@ -1,4 +1,4 @@
-/* How a node fares; see condition.h. */
+/* Derives each node's state from the events, and summarizes the final state; see condition.h. */
 #include "condition.h"
 
 #include <string.h>
@@ -6,16 +6,20 @@
 #include "qd_core.h"
 #include "text.h"
 
-#define SILENT_MS      60000u /* no beat for so long, and no event that says why */
+/* A heartbeat that is older than this shows that a node is down, even if no event reports it. */
+#define SILENT_MS      60000u
 #define BIT(condition) (1u << (condition))
+/* The conditions that exclude each other. */
 #define FARES	       (BIT(IS_QUORATE) | BIT(IS_BLOCKED) | BIT(IS_SILENT) | BIT(IS_OFF) | BIT(IS_MUTE))
-/* what ends with a daemon */
+/* The conditions that end when the node's daemon ends. */
 #define OF_A_LIFE                                                                       \
 	(BIT(IS_MASTER) | BIT(FAILS_HEURISTIC) | BIT(LACKS_DISK) | BIT(HAS_SLOW_DISK) | \
 	 BIT(GIVES_NO_VOTE))
 
-/* What an event says of the node that it is about; qdiskd(8) lists the names. All others say nothing
- * of it. */
+/*
+ * The conditions that each event sets and clears for the node that it concerns. Events that are
+ * not listed here have no such effect. See qdiskd(8), "EVENTS".
+ */
 static const struct {
 	const char *name;
 	uint32_t begins, ends;
@@ -27,7 +31,7 @@ static const struct {
 	{ "node-evicted", BIT(IS_SILENT), OF_A_LIFE },
 	{ "node-fenced", BIT(IS_OFF), OF_A_LIFE | BIT(IS_NOT_FENCED) },
 	{ "fencing-failed", BIT(IS_NOT_FENCED), 0 },
-	{ "node-back", 0, BIT(IS_SILENT) | BIT(IS_OFF) }, /* it beats; the rest it says itself */
+	{ "node-back", 0, BIT(IS_SILENT) | BIT(IS_OFF) }, /* its own events supply the rest */
 	{ "master", BIT(IS_MASTER), 0 },
 	{ "corosync-lost", BIT(IS_MUTE), 0 },
 	{ "corosync-back", 0, BIT(IS_MUTE) },
@@ -53,17 +57,17 @@ static void condition_set(struct conditions *c, enum condition which, bool is, u
 	c->since_ms[which] = at_ms;
 }
 
-/* What a node shows of itself with each event. */
+/* Apply the score and the quorum state that a node records with each of its own events. */
 static void take_own(struct conditions *c, const struct qd_diary_event *e, uint64_t at_ms)
 {
 	const bool connected = e->flags & QD_EVENT_CONNECTED, quorate = e->flags & QD_EVENT_QUORATE;
 
-	if (e->number == 0) /* from the slot, which does not say more */
+	if (e->number == 0) /* events derived from a slot contain neither */
 		return;
-	/* the events of the heuristics themselves still have the score of before */
+	/* A heuristic's own event still contains the score from before the change. */
 	if (strncmp(e->name, "heuristic-", 10) != 0)
 		condition_set(c, FAILS_HEURISTIC, e->score < e->score_max, at_ms);
-	if (condition_is(c, IS_MUTE)) /* a corosync that hangs still counts as connected */
+	if (condition_is(c, IS_MUTE)) /* a hung corosync is still recorded as connected */
 		return;
 	if (connected)
 		condition_set(c, quorate ? IS_QUORATE : IS_BLOCKED, true, at_ms);
@@ -77,7 +81,7 @@ void conditions_take(struct conditions *c, uint32_t node, const struct story_eve
 	uint32_t begins = 0, ends = 0;
 
 	if (e->writer == node && condition_is(c, IS_OFF) && strcmp(e->name, "started") != 0)
-		return; /* its last words */
+		return; /* ignore what the node logs while it goes down */
 	for (unsigned i = 0; e->node == node && i < EVENTS; i++) {
 		if (strcmp(events[i].name, e->name) == 0) {
 			begins = events[i].begins;
@@ -87,7 +91,7 @@ void conditions_take(struct conditions *c, uint32_t node, const struct story_eve
 	if (strcmp(e->name, "master") == 0 && e->node != node)
 		ends = BIT(IS_MASTER);
 	if (begins == BIT(GIVES_NO_VOTE) && e->detail.reason == QD_EVENT_REASON(QD_WHY_MASTER_WINS))
-		begins = 0; /* all but the master give none, and that is no loss */
+		begins = 0; /* with master_wins, it is normal that only the master votes */
 	if (begins == BIT(IS_SILENT) && condition_is(c, IS_OFF))
 		begins = 0;
 	for (int i = 0; i < CONDITIONS; i++) {
@@ -99,7 +103,7 @@ void conditions_take(struct conditions *c, uint32_t node, const struct story_eve
 		take_own(c, e, event->at_ms);
 }
 
-/* ---- How things stand at the end ---- */
+/* ---- The state at the end of the timeline ---- */
 
 #define add(text, ...) qd_text_add(text, SUMMARY_LEN, __VA_ARGS__)
 
@@ -121,7 +125,10 @@ static bool is_well(const struct conditions *c)
 	return (c->now & ~(1u << IS_MASTER)) == 1u << IS_QUORATE;
 }
 
-/* The last heartbeat is newer than the last event. */
+/*
+ * Apply the node's last heartbeat, which is usually newer than its last event. `newest_ms` is the
+ * time of the newest heartbeat of any node.
+ */
 static void take_beat(struct conditions *c, const struct story_node *node, uint64_t newest_ms)
 {
 	if (!node->beat_ms || condition_is(c, IS_OFF) || condition_is(c, IS_SILENT))
@@ -133,12 +140,12 @@ static void take_beat(struct conditions *c, const struct story_node *node, uint6
 	condition_set(c, FAILS_HEURISTIC, node->score_low, 0);
 	condition_set(c, GIVES_NO_VOTE, node->vote_low, 0);
 	if (node->beat_ms > c->since_ms[LACKS_DISK] + 2000)
-		condition_set(c, LACKS_DISK, false, 0); /* not all errors tell their end */
+		condition_set(c, LACKS_DISK, false, 0); /* recovery does not always log an event */
 }
 
-/* ---- Words ---- */
+/* ---- Formatting ---- */
 
-/* "03:12:07", and the day if that is not today. */
+/* Append a time between two texts, with the date unless it is today. Do nothing if `at_ms` is 0. */
 static void moment_add(char text[SUMMARY_LEN], const char *before, uint64_t at_ms, uint64_t now_ms,
 		       const char *behind)
 {
@@ -168,9 +175,9 @@ static void node_add(char text[SUMMARY_LEN], const struct conditions *c, const c
 	add(text, ".\n");
 }
 
-/* ---- All of them ---- */
+/* ---- The summary ---- */
 
-/* Returns since when all is well, if it is. */
+/* Apply all events. Return the time since which all nodes have been healthy, or 0 if one is not. */
 static uint64_t replay(const struct story *s, struct conditions node[QD_NODE_MAX])
 {
 	uint64_t well_ms = 0;

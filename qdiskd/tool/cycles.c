@@ -1,4 +1,4 @@
-/* The last cycles of a node; see cycles.h. */
+/* Formats a node's status block and cycle history; see cycles.h. */
 #include "cycles.h"
 
 #include "qd_core.h"
@@ -26,7 +26,7 @@ static void io_show(FILE *out, const char *what, bool done, uint32_t us)
 		(void)fprintf(out, "  %s     NONE", what);
 }
 
-/* A newer version may record numbers that this one has no text for. */
+/* Print one cycle. A newer daemon may have recorded values for which this program has no text. */
 static void record_show(FILE *out, const struct qd_box_record *r)
 {
 	io_show(out, "read", r->flags & QD_BOX_READ, r->read_us);
@@ -55,7 +55,7 @@ static void record_show(FILE *out, const struct qd_box_record *r)
 		(void)fprintf(out, "  STOOD STILL for %u ticks", r->ticks_late);
 }
 
-/* Each with its time relative to the last one. */
+/* Print a list of cycles under the heading `what`, with times relative to the last cycle. */
 static void records_show(FILE *out, const char *what, const struct qd_box_record *list,
 			 uint32_t count)
 {
@@ -85,7 +85,7 @@ static void spread_show(FILE *out, const char *what, const struct qd_spread *las
 			      ever->median_us / 1e3, ever->p99_us / 1e3, ever->max_us / 1e3);
 }
 
-/* The node's last block. An eviction keeps the latencies. */
+/* Print the node's status block and I/O latencies. An eviction notice preserves the latencies. */
 static void block_show(FILE *out, const struct qd_block *b, const uint8_t *slot)
 {
 	const struct qd_latencies l = qd_block_latencies(slot);

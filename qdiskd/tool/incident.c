@@ -1,11 +1,11 @@
-/* Find what went wrong; see incident.h. */
+/* Divides a timeline into incidents and finds the worst affected node of each; see incident.h. */
 #include "incident.h"
 
 #include <string.h>
 
-#define SAME_CAUSE_MS 10000u /* nodes that are lost within this time probably have one cause */
+#define SAME_CAUSE_MS 10000u /* nodes lost within this time probably share a cause */
 
-/* Events that begin an incident: a node is lost, or has trouble. All others only belong to one. */
+/* The events that can start an incident: the loss of a node, or another failure. */
 #define LOSSES "node-silent node-dead node-evicted node-fenced stopping ended-itself "
 #define TROUBLES                                                                              \
 	"vote-lost fencing-failed disk-slow disk-hangs disk-lost quorum-lost heuristic-down " \
@@ -16,14 +16,19 @@ static bool is_one_of(const struct qd_diary_event *e, const char *names)
 	return qd_text_is_one_of(e->name, strlen(e->name), names);
 }
 
-/* ---- Which events belong together ---- */
+/* ---- Grouping events ---- */
 
-/* It starts without a quorum, as after a boot, was quorate when it was last heard of, and nobody had
- * stopped it. */
+/*
+ * Return true if the event at index `at` is a daemon start that reveals an unrecorded crash, such
+ * as a power failure of the whole cluster. All of these must hold:
+ *   - the node starts without quorum, as it does after a boot;
+ *   - it was quorate at its previous event;
+ *   - no loss of the node was recorded since then, and its previous daemon was not stopped.
+ */
 static bool ended_unseen(const struct story *s, uint32_t at)
 {
 	const uint32_t id = s->event[at].is.writer;
-	const struct qd_diary_event *last = NULL; /* its last word */
+	const struct qd_diary_event *last = NULL; /* the node's previous event in its own log */
 
 	if (!is_one_of(&s->event[at].is, "started ") || s->event[at].is.flags & QD_EVENT_QUORATE)
 		return false;
@@ -46,12 +51,15 @@ static bool is_loss(const struct story *s, uint32_t at)
 	return is_one_of(&s->event[at].is, LOSSES) || ended_unseen(s, at);
 }
 
-/* Is a node lost here for another reason than those from `first` on? Then that was over. */
+/*
+ * Return true if the event at index `at` starts a new incident, because it reports the loss of a
+ * further node more than SAME_CAUSE_MS after the first loss since index `first`.
+ */
 static bool is_another(const struct story *s, uint32_t first, uint32_t at)
 {
 	const struct story_event *now = &s->event[at];
 	uint64_t lost_ms = 0;
-	bool lost = false; /* this one, already */
+	bool lost = false; /* the node is already lost in this incident */
 
 	if (!is_loss(s, at))
 		return false;
@@ -110,6 +118,7 @@ uint64_t incident_lost_ms(const struct incident *i, uint32_t node)
 
 unsigned incident_harm(const struct incident *i, uint32_t node)
 {
+	/* Ordered from the least to the most severe. */
 	static const char *const harms[] = {
 		"node-silent node-dead disk-slow ",
 		"disk-hangs disk-lost disk-lost-for-all corosync-lost heuristic-down stopping ",

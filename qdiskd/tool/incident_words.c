@@ -1,4 +1,4 @@
-/* What an incident means, in plain words; see incident.h. */
+/* Writes the title, the probable cause and the consequences of an incident; see incident.h. */
 #include <string.h>
 
 #include "incident.h"
@@ -8,7 +8,7 @@
 #define DISK_LOST      "disk-hangs disk-lost disk-lost-for-all "
 #define add(text, ...) qd_text_add(text, INCIDENT_TEXT_LEN, __VA_ARGS__)
 
-/* ---- Pieces ---- */
+/* ---- Queries about an incident ---- */
 
 static const char *span_text(uint64_t from_ms, uint64_t to_ms, char text[32])
 {
@@ -17,7 +17,7 @@ static const char *span_text(uint64_t from_ms, uint64_t to_ms, char text[32])
 	return text;
 }
 
-/* When the first of these events came; 0: none did. */
+/* Return the time of the event that incident_event() finds, or 0 if there is none. */
 static uint64_t when(const struct incident *i, uint32_t id, const char *names)
 {
 	const struct story_event *e = incident_event(i, id, names);
@@ -48,7 +48,10 @@ static bool self_fenced_for(const struct incident *i, uint32_t id, enum qd_self_
 	return e && e->is.detail.reason == QD_EVENT_REASON(reason);
 }
 
-/* The last time that the quorum disk did not answer this node, and its end; 0: it did, and there is none. */
+/*
+ * Return the time at which the node last lost access to the quorum disk in this incident, or 0 if
+ * it never did. Set *ret_back_ms to the time at which access returned, or to 0 if it has not.
+ */
 static uint64_t disk_ms(const struct incident *i, uint32_t id, uint64_t *ret_back_ms)
 {
 	uint64_t lost_ms = 0;
@@ -66,13 +69,18 @@ static uint64_t disk_ms(const struct incident *i, uint32_t id, uint64_t *ret_bac
 		} else if ((strcmp(e->is.name, "disk-answers") == 0 ||
 			    strcmp(e->is.name, "vote-back") == 0) &&
 			   lost_ms && !*ret_back_ms) {
-			*ret_back_ms = e->at_ms; /* errors have no other end */
+			/* After I/O errors, "vote-back" is the only sign of recovery. */
+			*ret_back_ms = e->at_ms;
 		}
 	}
 	return lost_ms;
 }
 
-/* When the ring of this node lost members; 0: it has not. Which have it left, and which has it now? */
+/*
+ * Return the time at which the node's corosync membership first lost members in this incident, or
+ * 0 if it lost none. Set *ret_kept to the resulting membership, or to the last known one. *ret_lost
+ * receives the nodes that left, and is valid only if the result is not 0.
+ */
 static uint64_t ring_ms(const struct incident *i, uint32_t id, qd_mask *ret_kept, qd_mask *ret_lost)
 {
 	qd_mask ring = 0;
@@ -98,13 +106,19 @@ static bool was_lost(const struct incident *i, uint32_t id)
 			      "node-fenced fencing-failed node-evicted ended-itself started ");
 }
 
-/* Did this come before the node was lost, or without that? */
+/*
+ * Return true if an event at `at_ms` (0 if there was none) can explain the incident: the node was
+ * not lost, or the event occurred no later than 10 seconds after the loss.
+ */
 static bool before_loss(const struct incident *i, uint32_t id, uint64_t at_ms)
 {
 	return at_ms && (!was_lost(i, id) || at_ms <= incident_lost_ms(i, id) + 10000);
 }
 
-/* Did it all begin with its corosync? Then it cannot say when it lost the quorum. */
+/*
+ * Return true if the node kept running, but lost corosync before it reported any loss of quorum.
+ * The time at which it lost quorum is then unknown.
+ */
 static bool corosync_first(const struct incident *i, uint32_t id)
 {
 	uint64_t corosync_ms = when(i, id, "corosync-lost "),
@@ -113,7 +127,7 @@ static bool corosync_first(const struct incident *i, uint32_t id)
 	return corosync_ms && !was_lost(i, id) && (!quorum_ms || corosync_ms < quorum_ms);
 }
 
-/* Had it lost the quorum when this began? That may have been counted to the incident before. */
+/* Return true if the node had lost quorum before this incident, perhaps in the previous one. */
 static bool began_without_quorum(const struct incident *i, uint32_t id)
 {
 	for (uint32_t at = i->first; at-- > 0;) {
@@ -125,8 +139,11 @@ static bool began_without_quorum(const struct incident *i, uint32_t id)
 	return false;
 }
 
-/* The node was fenced by one that went on without the quorum disk. Since when did that do so, and when had
- * its ring lost the node? 0: it was not so. */
+/*
+ * Check whether the node was fenced by a peer in outage mode, after dropping out of that peer's
+ * membership during the outage. If so, return the time at which the peer entered outage mode, and
+ * set *ret_left_ms to the time of the membership change. Otherwise return 0.
+ */
 static uint64_t fenced_without_disk(const struct incident *i, uint32_t id, uint64_t *ret_left_ms)
 {
 	const struct story_event *fenced = incident_event(i, id, "node-fenced ");
@@ -146,7 +163,10 @@ static uint64_t fenced_without_disk(const struct incident *i, uint32_t id, uint6
 	return *ret_left_ms > since_ms ? since_ms : 0;
 }
 
-/* The names of all nodes that have such an event: those that lived, or those that did not. */
+/*
+ * Format the names of all nodes that have one of these events. With `survivors_only`, omit nodes
+ * that were lost or stopped.
+ */
 static const char *names_with(const struct incident *i, const char *names, bool lived,
 			      char text[STORY_NAMES_LEN])
 {
@@ -160,7 +180,7 @@ static const char *names_with(const struct incident *i, const char *names, bool 
 	return story_names(i->story, nodes, text);
 }
 
-/* ---- What ---- */
+/* ---- The title ---- */
 
 void incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 {
@@ -181,7 +201,7 @@ void incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 		add(text, "%s rebooted itself", who);
 	else if (when(i, id, "started "))
 		add(text, "%s went down unseen",
-		    names_with(i, "started ", /* lived */ false, list));
+		    names_with(i, "started ", /* survivors_only */ false, list));
 	else if (when(i, id, "node-evicted "))
 		add(text, "%s was evicted", who);
 	else if (when(i, id, "stopping "))
@@ -190,7 +210,7 @@ void incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 		add(text, "%s lost its corosync", who);
 	else if (when(i, id, "quorum-lost "))
 		add(text, "%s lost the quorum",
-		    names_with(i, "quorum-lost ", /* lived */ true, list));
+		    names_with(i, "quorum-lost ", /* survivors_only */ true, list));
 	else if (when(i, id, DISK_LOST))
 		add(text, "%s could not use the quorum disk", who);
 	else if (when(i, id, "heuristic-down "))
@@ -203,7 +223,7 @@ void incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 		add(text, "%s was silent on the quorum disk", who);
 }
 
-/* ---- Why ---- */
+/* ---- The cause ---- */
 
 static void why_heuristic(const struct incident *i, uint32_t id, const char *who,
 			  char text[INCIDENT_TEXT_LEN])
@@ -220,7 +240,7 @@ static void why_heuristic(const struct incident *i, uint32_t id, const char *who
 		add(text, " Another node was fitter, so %s gave way to it.", who);
 }
 
-/* Had all that this node's ring lost a reason of their own to leave it? */
+/* Return true if each node in `lost` had failed, stopped or lost corosync by `then_ms`. */
 static bool others_failed(const struct incident *i, qd_mask lost, uint64_t then_ms)
 {
 	for (; lost; lost &= lost - 1) {
@@ -234,7 +254,7 @@ static bool others_failed(const struct incident *i, qd_mask lost, uint64_t then_
 	return true;
 }
 
-/* The ring has lost nodes. What the quorum disk tells besides leads to the probable cause. */
+/* Explain a membership change. Blame the network unless the departed nodes had already failed. */
 static void why_ring(const struct incident *i, uint32_t id, char text[INCIDENT_TEXT_LEN])
 {
 	char at[TOOL_TIME_LEN], one[STORY_NAMES_LEN], other[STORY_NAMES_LEN];
@@ -273,7 +293,10 @@ static void why_silent(const struct incident *i, uint32_t id, const char *who,
 			  "board, and at the end of its log: `journalctl -b -1 -e`.");
 }
 
-/* Neither its last beat nor its diary tells anything then. False: the disk was there. */
+/*
+ * Explain a node that was fenced in outage mode. Its last heartbeat and its event log reveal
+ * nothing then, because the disk was unavailable. Return false if this case does not apply.
+ */
 static bool why_without_disk(const struct incident *i, uint32_t id, const char *who, char text[INCIDENT_TEXT_LEN])
 {
 	char since[TOOL_TIME_LEN], left[TOOL_TIME_LEN];
@@ -287,8 +310,11 @@ static bool why_without_disk(const struct incident *i, uint32_t id, const char *
 	return since_ms != 0;
 }
 
-/* The first that fits: a heuristic fails while all is well else, a cut network leaves the disk.
- * What no event tells, but they let us think, begins with "Probably" and has a "because". */
+/*
+ * Append the first cause that matches. The order matters, because a cause earlier in the list also
+ * produces the symptoms of later ones. A cause that is inferred rather than recorded is introduced
+ * with "Probably", and comes with its evidence.
+ */
 static void why(const struct incident *i, uint32_t id, const char *who,
 		char text[INCIDENT_TEXT_LEN])
 {
@@ -314,7 +340,7 @@ static void why(const struct incident *i, uint32_t id, const char *who,
 		    "Probably the power failed, because nothing was stopped before; the end of "
 		    "each log tells more: `journalctl -b -1 -e`.",
 		    tool_time("%H:%M:%S", unseen_ms, at),
-		    names_with(i, "started ", /* lived */ false, list));
+		    names_with(i, "started ", /* survivors_only */ false, list));
 	} else if (before_loss(i, id, disk) &&
 		   !(was_lost(i, id) && back_ms && back_ms <= lost_ms)) {
 		add(text, "The quorum disk did not answer %s from %s on", who,
@@ -345,7 +371,7 @@ static void why(const struct incident *i, uint32_t id, const char *who,
 	}
 }
 
-/* ---- And then ---- */
+/* ---- The consequences ---- */
 
 static void then_others(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 {
@@ -373,7 +399,7 @@ static void then_others(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 	if (went_on)
 		add(text, " %s stayed quorate all the time.", story_names(i->story, went_on, list));
 	if (stopped &&
-	    (was_lost(i, victim) || corosync_first(i, victim))) /* else it is the title */
+	    (was_lost(i, victim) || corosync_first(i, victim))) /* otherwise the title reports it */
 		add(text, " %s lost the quorum.", story_names(i->story, stopped, list));
 }
 
@@ -386,7 +412,7 @@ static void then_itself(const struct incident *i, uint32_t id, const char *who,
 	qd_mask ring, lost;
 
 	(void)ring_ms(i, id, &ring, &lost);
-	/* what its own word does not cover is not known */
+	/* The quorum state is unknown for any period in which the node could not record it. */
 	if (corosync_first(i, id))
 		add(text, " Whether %s was quorate while corosync did not answer is not known.",
 		    who);

@@ -81,8 +81,9 @@ static enum fence_outcome task_methods(struct fence_session *s)
 	return fence_methods(s);
 }
 
-/* A level with several devices is left to Pacemaker. Reporting a failure makes the daemon try again,
- * and so find Pacemaker's success in its history. */
+/* Fence the node with its wrapped agents. A fencing level with several devices is left to
+ * Pacemaker: reporting a failure makes the daemon retry, and find Pacemaker's success in its
+ * fencing history. */
 static enum fence_outcome task_wrapped(struct fence_session *s)
 {
 	if (wrapped_agents_select(s))
@@ -162,7 +163,8 @@ static enum fence_outcome task_main(struct qd_config *config, const char *name)
 
 /* ---- The test for an administrator ---- */
 
-/* Print a message. `arg` is NULL, or has STATUS_WHY_LEN bytes and keeps the first problem. */
+/* Print a progress message or the reason for a failure. If `arg` is not NULL, it is a buffer of
+ * STATUS_WHY_LEN bytes that receives the first problem reported. */
 static void note_print(void *arg, enum fence_note kind, const char *text)
 {
 	char *problem = arg;
@@ -175,7 +177,8 @@ static void note_print(void *arg, enum fence_note kind, const char *text)
 	(void)fflush(stdout);
 }
 
-/* No device of Pacemaker's carries an agent, or only those that its notices are about. */
+/* Report that there is nothing to test, because no device in the CIB wraps an agent that qdiskd
+ * can use. The configuration's notices explain why a device cannot be used. */
 static int refuse_pacemaker(const struct qd_config *config)
 {
 	for (uint32_t i = 0; i < config->notice_count; i++)
@@ -187,7 +190,7 @@ static int refuse_pacemaker(const struct qd_config *config)
 			     "--list-registered; ask one: stonith_admin --query DEVICE");
 }
 
-/* Does any node have an agent? */
+/* Return true if any node has a fence method. */
 static bool has_agent(const struct qd_config *config)
 {
 	bool found = false;
@@ -207,7 +210,8 @@ static bool node_test(struct qd_config *config, struct qd_config_node *node)
 
 	if (!s)
 		return false;
-	(void)fence_secrets_read(config, node, FENCE_SECRETS_DIR); /* the agent reports a gap */
+	/* If a password is missing, the agent reports the error. */
+	(void)fence_secrets_read(config, node, FENCE_SECRETS_DIR);
 	outcome = fence_test(s);
 	fence_session_free(s);
 	if (outcome == FENCE_UNDEFINED) {

@@ -1,4 +1,4 @@
-/* Put the events of all nodes into one order; see story.h. */
+/* Merges the events of all nodes into one timeline, correcting for clock offsets; see story.h. */
 #include "story.h"
 
 #include <errno.h>
@@ -11,15 +11,15 @@
 #include "status.h"
 #include "text.h"
 
-#define PER_SLOT 8u    /* events that a slot tells, at most */
-#define SAME_MS	 5000u /* the same event, in the diary and in the slot */
+#define PER_SLOT 8u /* upper limit of the events derived from one slot */
+#define SAME_MS	 5000u /* matching events this close in time are duplicates */
 
 static struct qd_diary_event *event_add(struct story *s)
 {
 	return &s->event[s->count++].is;
 }
 
-/* ---- The diaries ---- */
+/* ---- Events from the event logs ---- */
 
 static void diary_take(struct story *s, const struct qd_label *label, const uint8_t *bytes,
 		       uint32_t id)
@@ -37,8 +37,14 @@ static void diary_take(struct story *s, const struct qd_label *label, const uint
 	}
 }
 
-/* ---- The slots: for a LUN without a diary, and for a last event that did not get there ---- */
+/* ---- Events derived from the slots ---- */
 
+/*
+ * The slots are the only source on a disk without an event log. They also supply a node's final
+ * event if the node could not write it to the log.
+ */
+
+/* Return true if the timeline already contains this event. */
 static bool told(const struct story *s, const struct qd_diary_event *e)
 {
 	for (uint32_t i = 0; i < s->count; i++) {
@@ -51,7 +57,7 @@ static bool told(const struct story *s, const struct qd_diary_event *e)
 	return false;
 }
 
-/* `writer` 0: a block that says nothing. */
+/* Add an event derived from a slot, unless it is a duplicate or lacks a valid node ID or time. */
 static void slot_tells(struct story *s, uint32_t writer, uint32_t node, uint64_t wall_s,
 		       const char *name, const char *text, uint8_t reason)
 {
@@ -67,6 +73,7 @@ static void slot_tells(struct story *s, uint32_t writer, uint32_t node, uint64_t
 		*event_add(s) = e;
 }
 
+/* Add a self-fence event if this part of the cycle history ends with one. */
 static void box_end(struct story *s, uint32_t id, const struct qd_box_record *list, uint32_t count)
 {
 	const struct qd_box_record *last = count ? &list[count - 1] : NULL;
@@ -77,7 +84,7 @@ static void box_end(struct story *s, uint32_t id, const struct qd_box_record *li
 			   QD_EVENT_REASON(last->end - 1));
 }
 
-/* Does it give no vote, and not because with master_wins only the master does? */
+/* Return true if the last cycle withdrew the vote for a reason other than master_wins. */
 static bool vote_low(const struct qd_box *box)
 {
 	const struct qd_box_record *last =
@@ -118,7 +125,7 @@ static void slot_take(struct story *s, const uint8_t *slot, uint32_t id)
 
 /* ---- Clocks ---- */
 
-/* What this node says last about its clock. */
+/* Return the node's newest event that contains a clock comparison, or NULL. */
 static const struct qd_diary_event *compared_last(const struct story *s, uint32_t writer)
 {
 	const struct qd_diary_event *last = NULL;
@@ -132,7 +139,10 @@ static const struct qd_diary_event *compared_last(const struct story *s, uint32_
 	return last;
 }
 
-/* Go from clock to clock, until no further one can be compared with ours. */
+/*
+ * Compute each node's offset from the reference clock. An event compares only two clocks, so
+ * follow the comparisons from node to node until no further offset can be derived.
+ */
 static void clocks_compare(struct story *s)
 {
 	const struct qd_diary_event *last[QD_NODE_MAX];
@@ -161,8 +171,11 @@ static void clocks_compare(struct story *s)
 	}
 }
 
-/* The comparison that counts for an event: its own, else that of the next event that has one, or of the
- * last before. The clock may be set at any time, most often soon after a boot. */
+/*
+ * Return the event whose clock comparison applies to `e`: `e` itself if it has one, otherwise the
+ * writer's next event that has one, otherwise its closest earlier one, otherwise NULL. One offset
+ * per node is not enough, because a clock can be set at any time, most often soon after a boot.
+ */
 static const struct qd_diary_event *compared_next(const struct story *s, const struct qd_diary_event *e)
 {
 	const struct qd_diary_event *next = NULL;
@@ -182,7 +195,7 @@ static const struct qd_diary_event *compared_next(const struct story *s, const s
 	return next;
 }
 
-/* The time of an event by the clock that counts. */
+/* Convert an event's time to the reference clock. */
 static uint64_t time_of(const struct story *s, const struct qd_diary_event *e)
 {
 	const struct qd_diary_event *by = compared_next(s, e);
@@ -206,7 +219,7 @@ static int by_time(const void *one, const void *other)
 	return a->is.number < b->is.number ? -1 : a->is.number > b->is.number;
 }
 
-/* ---- All together ---- */
+/* ---- Building and querying the timeline ---- */
 
 int story_make(const struct tool_area *area, const uint8_t *diary, uint32_t nodes, uint32_t me,
 	       struct story *ret)
@@ -240,7 +253,7 @@ int story_make(const struct tool_area *area, const uint8_t *diary, uint32_t node
 	return 0;
 }
 
-/* How many diaries to read: up to the last node that was ever here. */
+/* Return the number of event logs to read: the highest node ID whose slot may have been used. */
 static uint32_t nodes_of(const struct tool_area *area)
 {
 	uint32_t last = 0;

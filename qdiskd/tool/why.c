@@ -1,4 +1,4 @@
-/* See why.h. */
+/* Implements `qdisk-tool why`: selects the quorum disk and the form of output; see why.h. */
 #include "why.h"
 
 #include <errno.h>
@@ -19,9 +19,9 @@
 #include "text.h"
 
 #define TIMEOUT_MS 3000u
-#define PAGE_S	   86400u /* the page is about so long a time */
+#define PAGE_S	   86400u /* the period that the HTML report covers by default */
 #define DATE	   "%A, %-d %B %Y, %H:%M:%S"
-#define BEFORE_S   10u /* what was said so long before it began is told, too */
+#define BEFORE_S   10u /* the event list starts this long before the incident */
 
 /* ---- --since ---- */
 
@@ -51,7 +51,7 @@ bool tool_since(const char *text, uint64_t now_s, uint64_t *ret_s)
 		if (!end || *end)
 			continue;
 		t = mktime(&tm);
-		if (yesterday || (i >= 3 && t > now)) { /* the last such time */
+		if (yesterday || (i >= 3 && t > now)) { /* use the previous day */
 			tm.tm_mday--;
 			tm.tm_isdst = -1;
 			t = mktime(&tm);
@@ -62,9 +62,12 @@ bool tool_since(const char *text, uint64_t now_s, uint64_t *ret_s)
 	return false;
 }
 
-/* ---- The list ---- */
+/* ---- The event list ---- */
 
-/* "2026-12-20 03:12:07.4  n1  node 2 is dead: ...  [node-silent n2]" */
+/*
+ * Print one event: its time, the node that recorded it, the message and, in brackets, the event's
+ * name and the affected node if that is a different one. `width` is that of the node column.
+ */
 static void event_show(const struct story *story, const struct story_event *e, unsigned width,
 		       const struct screen *screen)
 {
@@ -112,11 +115,12 @@ int tool_events_show(const struct story *story, uint64_t since_s, const struct s
 
 /* ---- The last incident ---- */
 
+/* What the user has asked for. */
 struct why {
 	enum { WHY_LAST, WHY_EVENTS, WHY_CYCLES, WHY_PAGE } what;
-	const char *node;	 /* id or name; NULL: any */
-	uint32_t me;		 /* the node that asks; 0 unknown */
-	uint64_t since_s, now_s; /* by its clock */
+	const char *node; /* node ID or name; NULL for all nodes */
+	uint32_t me; /* ID of the local node; 0 if unknown */
+	uint64_t since_s, now_s; /* seconds since the epoch, by the local clock */
 };
 
 static void lines_show(const struct screen *screen, char *text)
@@ -142,7 +146,7 @@ static int last_show(const struct story *story, const struct why *why, uint32_t 
 	char text[INCIDENT_TEXT_LEN], at[TOOL_TIME_LEN];
 	const struct incident *last;
 
-	/* the newest that concerns this node */
+	/* If a node was specified, find the newest incident that affected it. */
 	while (id && count && !incident_harm(&list[count - 1], id))
 		count--;
 	if (count == 0) {
@@ -178,7 +182,7 @@ static int story_show(const struct tool_area *area, const struct why *why, uint3
 		report_make(area, &story, why->since_s, why->now_s);
 	} else if (rc == TOOL_OK) {
 		if (!isatty(STDOUT_FILENO))
-			screen.width = UINT_MAX; /* a line for each event, for grep */
+			screen.width = UINT_MAX; /* keep each event on one line, for grep */
 		rc = why->what == WHY_LAST ? last_show(&story, why, id, &screen)
 					   : tool_events_show(&story, why->since_s, &screen);
 		if (rc != TOOL_OK && why->what == WHY_EVENTS)
@@ -193,7 +197,7 @@ static int story_show(const struct tool_area *area, const struct why *why, uint3
 
 /* ---- The command ---- */
 
-/* history, events and report were commands of their own in 0.1.0. */
+/* Choose the form of output. The commands history, events and report of 0.1.0 still work. */
 static struct why why_of(const struct options *o)
 {
 	const char *name = o->command->name;
@@ -210,8 +214,11 @@ static struct why why_of(const struct options *o)
 	return w;
 }
 
-/* The LUN that the user named, otherwise that of the running daemon, otherwise the only one that
- * there is. `ret_me`: this node; 0 unknown. Returns an exit code. */
+/*
+ * Choose the quorum disk: the one that the user specified, otherwise the running daemon's,
+ * otherwise the only one on this host. Set *ret_local_id to the local node's ID, or to 0 if the
+ * daemon does not respond. Return an exit code.
+ */
 static int lun_find(const struct options *o, char ret_path[QD_PATH_LEN], uint32_t *ret_me)
 {
 	static char reply[STATUS_REPLY_MAX + 1];
@@ -240,7 +247,7 @@ static int area_show(const struct tool_area *area, const struct why *why)
 		       : story_show(area, why, id);
 }
 
-/* False: it was said what is wrong. */
+/* Validate the options and parse --since. Return false after printing a usage error. */
 static bool is_asked_well(const struct options *o, struct why *why)
 {
 	if (why->what == WHY_CYCLES && !o->node)
