@@ -1,97 +1,149 @@
-/* The black box: what a node saw in its last cycles. It lies behind the block in the
- * node's slot, and shows later why the node was fenced.
+/*
+ * The cycle history: a record of what a node observed in each of its most recent cycles. It follows
+ * the status block in the node's slot, so that 'qdisk-tool why -v' can show afterwards why the node
+ * was fenced. No protocol decision depends on it.
  *
- * 3584 bytes at offset 512 of the slot: a head and 55 records of 64 bytes. Each record
- * has its own crc, so that adding one costs little, and a torn write damages only one.
- * The first 47 are a ring of the last cycles. The other 8 are the last ones of the
- * daemon before this one. No decision depends on the box. The table is in
- * qdisk-format(5).
+ * The history occupies 3584 bytes at offset 512 of the slot: a header and 55 records, 64 bytes
+ * each. The first 47 records are a circular buffer of the latest cycles. The other 8 preserve the
+ * last cycles of the previous daemon. Each record has its own CRC, so adding a record is cheap and
+ * a torn write damages only one record. qdisk-format(5) gives the byte layout.
+ *
+ * The functions in this header work on the caller's buffers and perform no I/O.
  */
 #ifndef QD_BOX_H
 #define QD_BOX_H
 
 #include "qd_format.h"
 
-#define QD_BOX_OFFSET 512u	/* in the slot */
+#define QD_BOX_OFFSET 512u	/* byte offset of the history within the slot */
 #define QD_BOX_BYTES (QD_SLOT_BYTES - QD_BOX_OFFSET)
-#define QD_BOX_RECENT 47u
-#define QD_BOX_EARLIER 8u
+#define QD_BOX_RECENT 47u	/* number of records for the current daemon */
+#define QD_BOX_EARLIER 8u	/* number of records kept from the previous daemon */
 
+/** Flags of a history record. The values are stored on the disk. */
 enum {
-	QD_BOX_TICK = 1 << 0,		/* a regular cycle, not an express cycle */
-	QD_BOX_READ = 1 << 1,		/* its read has succeeded */
-	QD_BOX_WROTE = 1 << 2,		/* its write has succeeded */
-	QD_BOX_CONNECTED = 1 << 3,	/* corosync answers */
-	QD_BOX_SYNC = 1 << 4,		/* corosync synchronises a new ring */
-	QD_BOX_QUORATE = 1 << 5,	/* corosync showed quorate */
+	QD_BOX_TICK = 1 << 0,		/* the cycle began at a tick and was not late */
+	QD_BOX_READ = 1 << 1,		/* the cycle's read succeeded */
+	QD_BOX_WROTE = 1 << 2,		/* the cycle's write succeeded */
+	QD_BOX_CONNECTED = 1 << 3,	/* the daemon was connected to corosync */
+	QD_BOX_SYNC = 1 << 4,		/* corosync was in the sync phase */
+	QD_BOX_QUORATE = 1 << 5,	/* corosync reported quorum */
 	QD_BOX_VOTING = 1 << 6,		/* the voting mark was set */
-	QD_BOX_BIDS = 1 << 7,
+	QD_BOX_BIDS = 1 << 7,		/* the node was bidding for the master role */
 };
 
-/* One cycle, after its end. */
+/** A node's state at the end of one cycle, or at a tick at which the cycle was late. */
 struct qd_box_record {
-	uint32_t cycle;			/* number of the cycle; 0: no record */
-	uint64_t now_ms;		/* CLOCK_BOOTTIME of that node */
-	uint32_t wall_s;		/* the same time by the wall clock */
-	uint32_t read_us, write_us;	/* of this cycle's I/O, or the last ones if it failed */
-	uint32_t silence_ms;		/* since the last successful write began; at most 2^24-1 */
+	/* Record number, counted from 1; 0 marks an unused record. */
+	uint32_t cycle;
+	uint64_t now_ms;		/* the writer's CLOCK_BOOTTIME */
+	uint32_t wall_s;		/* the same moment, in seconds since 1970 */
+	uint32_t read_us, write_us;	/* latency of the most recently completed read and write */
+	/* Time since the last successful write began. The disk stores at most 2^24 - 1. */
+	uint32_t silence_ms;
 	uint16_t score, score_max;
-	uint8_t state, vote, why;	/* enum qd_node_state, qd_vote, qd_why */
-	uint8_t flags;			/* QD_BOX_* */
-	uint8_t master;			/* node id, 0 none */
-	uint8_t ack_to;			/* node id of the bidder that was acknowledged; 0 none */
-	uint8_t end;			/* 0: the daemon went on; else 1 + enum qd_self_fence */
-	uint8_t ticks_late;		/* ticks missed before this cycle, at most 255 */
-	qd_mask up;			/* on the LUN */
-	qd_mask members;		/* of the corosync ring */
-	uint8_t ring_node;
-	uint32_t ring_seq;		/* low 32 bits */
+	uint8_t state, vote, why;	/* enum qd_node_state, enum qd_vote, enum qd_why */
+	uint8_t flags;			/* QD_HISTORY_* flags */
+	uint8_t master;			/* node ID of the master; 0 if none */
+	uint8_t ack_to;			/* node ID of the acknowledged bidder; 0 if none */
+	/* 1 + enum qd_self_fence if the node self-fenced at this point; otherwise 0. */
+	uint8_t end;
+	uint8_t ticks_late;		/* ticks missed since the previous record, at most 255 */
+	qd_mask up;			/* nodes that are up according to the quorum disk */
+	qd_mask members;		/* corosync's membership */
+	uint8_t ring_node;		/* node ID part of the ring ID */
+	uint32_t ring_seq;		/* low 32 bits of the ring ID's sequence number */
 };
 
+/** The header of a history, which identifies the daemon that wrote it. */
 struct qd_box_head {
 	uint32_t node_id;
-	uint64_t incarnation;		/* at the start of the daemon */
-	uint64_t start_s;		/* wall clock of that start */
+	uint64_t incarnation;		/* the daemon's first incarnation */
+	uint64_t start_s;		/* when the daemon started, in seconds since 1970 */
 };
 
-/* Write an empty box into `box` (QD_BOX_BYTES). */
+/**
+ * Initialize an empty history.
+ *
+ * @param[out] history  buffer of QD_BOX_BYTES bytes
+ */
 void qd_box_begin(uint8_t *box, const struct qd_box_head *head);
 
-/* Copy the last records of the daemon before us from `found`, the slot as it was read,
- * to the earlier ones. Without a valid box there, nothing. Call it once, after
- * qd_box_begin(). */
+/**
+ * Preserve the previous daemon's last QD_BOX_EARLIER records in a new history.
+ *
+ * Call this once, after qd_box_begin(). It does nothing if `found` is not a valid history of the
+ * same node.
+ *
+ * @param[in,out] history  the new history, QD_BOX_BYTES bytes
+ * @param found            the QD_BOX_BYTES bytes read from offset QD_BOX_OFFSET of the node's slot
+ */
 void qd_box_inherit(uint8_t *box, const uint8_t *found);
 
-/* Put one record into the ring, at the place that record->cycle gives. */
+/**
+ * Store a record at position record->cycle modulo QD_BOX_RECENT, replacing the oldest record.
+ *
+ * @param[in,out] history  buffer of QD_BOX_BYTES bytes, initialized by qd_box_begin()
+ */
 void qd_box_put(uint8_t *box, const struct qd_box_record *record);
 
-/* The readable records: those with a good crc, oldest first, at most QD_BOX_RECENT in
- * `recent` and QD_BOX_EARLIER in `earlier`. False: there is no box of this node. */
+/** A decoded history. Both arrays hold only records with a valid CRC, oldest first. */
 struct qd_box {
 	struct qd_box_head head;
 	uint32_t recent_count, earlier_count;
 	struct qd_box_record recent[QD_BOX_RECENT], earlier[QD_BOX_EARLIER];
 };
+
+/**
+ * Decode a node's history. Unused and damaged records are skipped.
+ *
+ * @param bytes     the QD_BOX_BYTES bytes read from offset QD_BOX_OFFSET of the node's slot
+ * @param[out] ret  the history; both counts are 0 on failure
+ * @return false if the header is invalid, has another version or belongs to another node
+ */
 bool qd_box_read(const uint8_t *bytes, uint32_t node_id, struct qd_box *ret);
 
-/* The version of a box, for a message if qd_box_read() refuses it; 0: this is no box. */
+/** The version of the history format that this program reads and writes. */
 #define QD_BOX_VERSION 1u
+
+/**
+ * Get the format version of a history, to explain why qd_box_read() rejected it.
+ *
+ * @param bytes  the history; only the 64-byte header is read, and its CRC is not checked
+ * @return the version, or 0 if the bytes lack the history's magic number
+ */
 uint32_t qd_box_version(const uint8_t *bytes);
 
-/* The mark of `qdisk-tool test`, in bytes of the head that nothing else reads: so a slot
- * with a mark says the same as without. A node that tests the LUN writes it again and
- * again, and the others see that they share the LUN. */
+/** Size of the host name in a test marker, including the NUL. */
 #define QD_BOX_HOST_LEN 12
+
+/**
+ * The marker that 'qdisk-tool test' writes repeatedly to its node's slot. Tests that run on other
+ * nodes see it change, which proves that the nodes share the disk. The marker occupies otherwise
+ * unused bytes of the history header, so it does not change the meaning of the slot.
+ */
 struct qd_box_mark {
-	uint32_t run;			/* random, one for each test; never 0 */
-	uint32_t count;			/* +1 in each write */
-	qd_mask sees;			/* nodes whose marks this one sees change */
-	char host[QD_BOX_HOST_LEN];	/* cut at 11 */
+	uint32_t run;			/* random ID of this test run; never 0 */
+	uint32_t count;			/* incremented with each write */
+	qd_mask sees;			/* nodes whose markers this test has seen change */
+	char host[QD_BOX_HOST_LEN];	/* the writer's host name, truncated to 11 bytes */
 };
 
+/**
+ * Store a test marker in a history header. If the header was valid, its CRC is updated so that it
+ * stays valid. The slot need not contain a history.
+ *
+ * @param[in,out] history  the bytes at offset QD_BOX_OFFSET of the slot; the first 64 are accessed
+ */
 void qd_box_mark_put(uint8_t *box, const struct qd_box_mark *mark);
 
-/* False: there is none. */
+/**
+ * Read the test marker from a history header.
+ *
+ * @param history   the bytes at offset QD_BOX_OFFSET of the slot; the first 64 are read
+ * @param[out] ret  the marker; unchanged on failure
+ * @return false if there is no valid marker
+ */
 bool qd_box_mark_get(const uint8_t *box, struct qd_box_mark *ret);
 
 #endif

@@ -1,59 +1,94 @@
-/* What corosync shows, as qdiskd/corosync/ saw it last. All 0 while not connected, except
- * `ended`. */
+/*
+ * The state of the local corosync, as last observed by the adapter in qdiskd/corosync/. The engine
+ * passes a snapshot of it to every step of the protocol.
+ */
 #ifndef QD_COROSYNC_H
 #define QD_COROSYNC_H
 
 #include "qd_format.h"
 
+/**
+ * A snapshot of corosync's state. While the daemon is not connected, all members are 0 except
+ * `process_exited` and `disconnect_count`. Times are milliseconds of CLOCK_BOOTTIME.
+ */
 struct qd_corosync {
-	bool connected;		/* false: corosync is gone, and its votes with it */
-	bool ended;		/* not connected, and the corosync that we had is dead */
-	uint32_t lost;		/* how many corosyncs this daemon has lost so far */
-	bool stalled;		/* a call has lasted longer than I: corosync may be gone, but
-				 * it may also still count us */
-	struct qd_ring ring;	/* of the newest membership, known from the start of sync */
-	qd_mask members;	/* of that ring */
-	uint32_t members_dropped; /* members with an id above 64, which the mask cannot hold */
-	bool in_sync;		/* `quorate` and `view` still belong to an older ring */
-	bool quorate;		/* what corosync's clients see */
-	qd_mask view;		/* the member list that clients see with it */
-	uint64_t view_seq;	/* sequence number of the ring of that list */
-	/* From votequorum_getinfo. Read after a callback, after every accepted 0, and
-	 * after an answer that differs from the one before. */
+	bool connected;		/* the daemon has a connection to corosync */
+	/* There is no connection, and the corosync process is known to have exited. Only this
+	 * proves that it no longer reports quorum to its clients. */
+	bool ended;
+	uint32_t lost;		/* how often this daemon has lost its connection to corosync */
+	/* A call into corosync has been blocked for more than one interval. Corosync may be gone,
+	 * but it may also still be counting the vote. */
+	bool stalled;
+
+	/* The newest membership. It is known from the beginning of its sync phase. */
+	struct qd_ring ring;
+	qd_mask members;
+	uint32_t members_dropped; /* number of members whose IDs, above 64, do not fit the mask */
+
+	/* What corosync reports to its clients. During the sync phase, `quorate` and `view` still
+	 * describe an earlier membership. */
+	bool in_sync;		/* corosync is in the sync phase */
+	bool quorate;
+	qd_mask view;		/* the member list that was reported together with `quorate` */
+	uint64_t view_seq;	/* sequence number of that view's ring ID */
+
+	/* From votequorum_getinfo(). These are read again after each callback, after each accepted
+	 * withdrawal, and whenever a vote request has a different outcome than the previous one. */
 	uint32_t quorum, total_votes, expected_votes, device_votes;
-	bool registered;
+	bool registered;	/* the quorum device is registered with votequorum */
 	/* Corosync has disabled the quorum device because its quorum section does not allow one.
 	 * It rejects registration and votes until a reload or a restart fixes that. */
 	bool device_disabled;
-	uint64_t polled_seq;	/* the newest vote request that has an answer */
-	bool polled_accepted;	/* false: refused, or lost with corosync; nothing changed there */
-	bool polled_cast;	/* the vote that corosync got: 0 if a 1 came too late */
-	struct qd_ring polled_ring;
-	/* Does anything still say quorate: votequorum's QUORATE flag, or what clients
-	 * see? Both are read after an accepted 0, and again after each callback. True
-	 * after any other request. False is a proof even if a new ring is about to
-	 * form. */
+
+	/* The outcome of the newest vote request (votequorum_qdevice_poll()) that has completed. */
+	uint64_t polled_seq;	/* the request's sequence number; 0 if there has been none */
+	/* False if corosync rejected the request or the connection was lost. The request has then
+	 * had no effect. */
+	bool polled_accepted;
+	/* True if the vote was cast. A cast that misses its deadline is sent as a withdrawal. */
+	bool polled_cast;
+	struct qd_ring polled_ring;	/* the ring ID for which the request was made */
+	/* After an accepted withdrawal: whether votequorum's QUORATE flag or the view that clients
+	 * see still indicates quorum. Both are read after the withdrawal and again after each
+	 * callback. After any other request, this is true. False proves that the node is not
+	 * quorate, even if a new membership is about to form. */
 	bool polled_quorate;
-	/* The message about a vote is not bound to its ring: qdiskd/corosync/echo.h. */
-	bool stale_one;		/* a 1 of an older ring may still be counted in this one */
-	bool stale_late;	/* such a 1 was carried out late, by a corosync that stood still */
-	bool stale_past;	/* such a 1 may come from the daemon before this one */
-	bool unheard;		/* a vote that was polled may still be on its way */
-	bool unheard_one;	/* such a vote is a 1 */
-	bool unheard_late;	/* such a 1 was carried out late, by a corosync that stood still */
-	/* What the members tell the ring: qdiskd/rules/alive.c. */
-	qd_mask lun_dead;	/* members of `ring` that have said that their LUN is dead */
-	qd_mask daemons;	/* members or lost nodes whose qdiskd was heard and has not ended */
-	qd_mask heard;		/* those of `daemons` that were heard since their node has come into the ring */
-	qd_mask left;		/* nodes whose qdiskd has ended cleanly, with or without its leaving block */
-	qd_mask lun_well;	/* members that say now that their LUN answers; they do while
-				 * they miss a beat of somebody */
-	qd_mask other_lun;	/* members or lost nodes whose last echo has another quorum disk */
-	uint64_t carried_ms;	/* when a message of mine was sent that came back in `ring`; or 0 */
-	uint64_t test_sent_ms;	/* when a test message was sent that has not returned yet; or 0 */
-	uint64_t vouched_ms;	/* another node has vouched for me after this time; 0 none */
-	qd_mask promised;	/* members that say that they are bound to me: qdiskd/rules/outage.c */
-	uint64_t promised_ms;	/* each of them has said so after this time */
+
+	/* Corosync distributes a vote in a message that is not tied to a ring ID, so the vote can
+	 * take effect in a later membership. qdiskd/corosync/echo.h explains how this is
+	 * tracked. */
+	bool stale_one;		/* a cast from an earlier membership may count in this one */
+	bool stale_late;	/* such a cast was executed late, because corosync was stalled */
+	bool stale_past;	/* the previous daemon may have left such a cast behind */
+	bool unheard;		/* the message for a cast or withdrawal may not have arrived yet */
+	bool unheard_one;	/* such a message carries a cast */
+	bool unheard_late;	/* that cast was executed late, because corosync was stalled */
+
+	/* What the daemons report to each other over CPG. See qdiskd/rules/alive.c. */
+	qd_mask lun_dead;	/* members that have reported that their quorum disk has failed */
+	/* Nodes whose qdiskd has sent a message and is not known to have exited. A node that drops
+	 * out of the membership stays in this set. */
+	qd_mask daemons;
+	/* Those `daemons` that have sent a message since their node joined. */
+	qd_mask heard;
+	/* Nodes whose qdiskd has exited cleanly, whether or not it wrote its shutdown record. */
+	qd_mask left;
+	/* Members that currently report a working quorum disk. A node reports this only while it is
+	 * missing a peer's heartbeats. */
+	qd_mask lun_well;
+	/* Current or former members whose latest echo names a different quorum disk. */
+	qd_mask other_lun;
+	/* When this node sent the latest of its messages that has come back to it in the current
+	 * membership; 0 if none has. It proves that corosync's traffic flowed after that time. */
+	uint64_t carried_ms;
+	uint64_t test_sent_ms;	/* when a test message was sent that has not returned; 0 if none */
+	/* A peer has acknowledged this node's liveness at some point after this time; 0 if none
+	 * has. */
+	uint64_t vouched_ms;
+	/* Members that report an outstanding promise to this node. See qdiskd/rules/outage.c. */
+	qd_mask promised;
+	uint64_t promised_ms;	/* each of those members has reported its promise after this time */
 };
 
 #endif

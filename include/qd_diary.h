@@ -1,27 +1,33 @@
-/* The diary: what has happened to each node, in its own words, for the story of a bad night.
+/*
+ * The event log on the quorum disk: each node's own account of significant events, from which
+ * 'qdisk-tool why' reconstructs an incident. No protocol decision depends on it.
  *
- * It lies behind the slots, on a LUN that is large enough and was labelled by our mkqdisk. Each
- * node has 64 KiB, a ring of 256 events, and writes only there. An event is 256 bytes with a crc
- * of its own and the label's UUID, so a torn one damages no other, and a stranger's bytes are
- * no event. No decision depends on the diary. The table is in qdisk-format(5).
+ * The event log follows the slots. It exists only if the disk is large enough and was labeled by
+ * this project's mkqdisk. Each node writes only to its own 64 KiB area, a circular buffer of 256
+ * events. Each 256-byte event has its own CRC, so a torn write damages no other event. It also
+ * contains the label's UUID, so that data from an earlier use of the disk is not taken for an
+ * event. qdisk-format(5) gives the byte layout.
+ *
+ * The functions in this header work on the caller's buffers and perform no I/O.
  */
 #ifndef QD_DIARY_H
 #define QD_DIARY_H
 
 #include "qd_format.h"
 
-#define QD_DIARY_OFFSET (1u << 20)	/* on the LUN */
-#define QD_DIARY_BYTES 65536u		/* of one node */
+#define QD_DIARY_OFFSET (1u << 20) /* byte offset of the event log on the disk */
+#define QD_DIARY_BYTES 65536u /* size of one node's area */
 #define QD_DIARY_END (QD_DIARY_OFFSET + QD_NODE_MAX * QD_DIARY_BYTES)
 #define QD_EVENT_BYTES 256u
 #define QD_DIARY_EVENTS (QD_DIARY_BYTES / QD_EVENT_BYTES)
 #define QD_EVENT_NAME_LEN 20
-#define QD_EVENT_TEXT_LEN 148	/* longer texts are cut */
+#define QD_EVENT_TEXT_LEN 148 /* including the NUL; longer messages are truncated */
 
+/** Flags of an event. The values are stored on the disk. */
 enum {
-	QD_EVENT_CONNECTED = 1 << 0,	/* corosync answers */
-	QD_EVENT_QUORATE = 1 << 1,
-	QD_EVENT_VOTES = 1 << 2,	/* this node gives the quorum disk's votes */
+	QD_EVENT_CONNECTED = 1 << 0,	/* the writer was connected to corosync */
+	QD_EVENT_QUORATE = 1 << 1,	/* its corosync reported quorum */
+	QD_EVENT_VOTES = 1 << 2,	/* the writer was casting the quorum disk's vote */
 };
 
 /** Encode an enum qd_why or enum qd_self_fence as a reason code; 0 is reserved for "none". */
@@ -39,45 +45,75 @@ struct qd_event_detail {
 	uint32_t age_ms;
 };
 
-/* One event, and how its writer saw the cluster at that moment. */
+/** One event, together with the writer's view of the cluster at that moment. */
 struct qd_diary_event {
-	uint32_t number;		/* from 1; the writer's events in their order */
-	uint64_t wall_ms;		/* by the writer's clock, since 1970 */
-	uint8_t writer, node;		/* who tells, and about whom */
-	uint8_t level;			/* of the line in the log, as in syslog(3) */
-	/* How far the writer's clock is ahead of another node's. Node 0: it was not compared.
-	 * 0 s: no more than the comparison can be wrong. */
+	uint32_t number;		/* position in the writer's sequence of events, from 1 */
+	uint64_t wall_ms;		/* milliseconds since 1970, by the writer's clock */
+	uint8_t writer, node;		/* node IDs of the writer and of the event's subject */
+	uint8_t level;			/* priority of the log message, as in syslog(3) */
+	/* The node with whose wall clock the writer compared its own; 0 if it made no
+	 * comparison. */
 	uint8_t clock_node;
+	/* How many seconds the writer's clock is ahead of that node's. The value is 0 if the
+	 * difference is within the error of the comparison. */
 	int32_t ahead_s;
-	uint16_t lost;			/* events that were left out before this one */
+	uint16_t lost;			/* number of events that were dropped before this one */
 	uint16_t score, score_max;
-	uint8_t state, master, flags;	/* enum qd_node_state; node id, 0 none; QD_EVENT_* */
-	uint32_t read_us, write_us;	/* last latencies */
-	qd_mask up, members;		/* on the LUN, and in the corosync ring */
+	/* The writer's enum qd_node_state, the master's node ID (0 if none) and QD_EVENT_*
+	 * flags. */
+	uint8_t state, master, flags;
+	uint32_t read_us, write_us;	/* latency of the most recent read and write */
+	/* The nodes that are up according to the quorum disk, and corosync's membership. */
+	qd_mask up, members;
 	struct qd_event_detail detail;
-	char name[QD_EVENT_NAME_LEN];	/* "node-silent": qdiskd(8), "Events" */
-	char text[QD_EVENT_TEXT_LEN];	/* the line in the log */
+	char name[QD_EVENT_NAME_LEN];	/* such as "node-silent"; see qdiskd(8), "EVENTS" */
+	char text[QD_EVENT_TEXT_LEN];	/* the log message */
 };
 
-/* Has a LUN of this size, with this label, a diary? */
+/**
+ * Check whether a quorum disk has an event log.
+ *
+ * @param disk_bytes  size of the block device
+ * @return true if the label has an extension and the disk holds at least QD_DIARY_END bytes
+ */
 bool qd_diary_fits(uint64_t lun_bytes, const struct qd_label *label);
 
-/* Where on the LUN this node's diary begins. */
+/**
+ * Locate a node's area of the event log.
+ *
+ * @param node_id  1 to QD_NODE_MAX (asserted)
+ * @return the byte offset of the area on the disk
+ */
 uint64_t qd_diary_offset(uint32_t node_id);
 
-/* Write an event into `bytes` (QD_EVENT_BYTES). Texts are cut. */
+/**
+ * Encode an event. Strings that are too long are truncated.
+ *
+ * @param event       the event; `number` and `writer` must not be 0 (asserted)
+ * @param uuid        the UUID in the disk's label
+ * @param[out] bytes  buffer of QD_EVENT_BYTES bytes
+ */
 void qd_event_encode(const struct qd_diary_event *event, const uint8_t uuid[QD_UUID_LEN],
 		     uint8_t *bytes);
 
-/* What lies at a place of a node's diary. */
+/** The result of decoding one entry of a node's event log. */
 enum qd_event_result {
 	QD_EVENT_OK,
-	QD_EVENT_NONE,		/* no event: never written, or other bytes */
-	QD_EVENT_TORN,		/* its crc or a value is wrong */
-	QD_EVENT_FOREIGN,	/* of another label, or of another node */
-	QD_EVENT_NEWER,		/* of a version that this program does not read */
+	QD_EVENT_NONE, /* the entry was never written or holds unrelated data */
+	QD_EVENT_TORN, /* the CRC is wrong or a value is out of range */
+	QD_EVENT_FOREIGN, /* the event belongs to another label or another node */
+	QD_EVENT_NEWER, /* this program does not support the event's format version */
 };
 
+/**
+ * Decode and validate one entry of a node's event log. Its strings are sanitized with
+ * qd_text_clean().
+ *
+ * @param bytes     the entry, QD_EVENT_BYTES bytes
+ * @param uuid      the UUID in the disk's label
+ * @param node_id   the node from whose area the entry was read
+ * @param[out] ret  the event; unchanged unless QD_EVENT_OK is returned
+ */
 enum qd_event_result qd_event_decode(const uint8_t *bytes, const uint8_t uuid[QD_UUID_LEN],
 				     uint32_t node_id, struct qd_diary_event *ret);
 

@@ -1,47 +1,58 @@
-/* Statistics of how long I/O takes: median, p99 and maximum, of the last 64 and of all
- * since the start. Pure. Adding a time needs no allocation and no sorting.
+/*
+ * I/O latency statistics: the median, the 99th percentile (p99) and the maximum, both of the last
+ * 64 samples and of all samples since the start. Adding a sample needs no allocation and no full
+ * sort.
  *
- * p99 is the time that one I/O in a hundred may exceed, and at least one: of the last
- * 64 it is the second longest. So a single slow I/O changes the maximum, but not p99.
- * Of the last 64 all three are exact. Since the start the maximum is exact. Median and
- * p99 since the start come from a histogram: they may be up to a sixteenth too long,
- * never too short.
+ * p99 excludes the slowest one percent of the samples, and at least one sample: among 64 samples it
+ * is the second longest. A single slow I/O therefore changes the maximum, but not p99.
+ *
+ * The statistics of the last 64 samples are exact, as is the maximum of all samples. The median and
+ * p99 of all samples come from a histogram. They may be up to one sixteenth too high, but are never
+ * too low.
  */
 #ifndef QD_LATENCY_H
 #define QD_LATENCY_H
 
 #include "qd_format.h"
 
-#define QD_LATENCY_RECENT 64u
-#define QD_LATENCY_BUCKETS 464u	/* 16 for each power of two, from 16 us on */
+#define QD_LATENCY_RECENT 64u /* number of samples in the sliding window */
+#define QD_LATENCY_BUCKETS 464u /* 1 us wide below 16 us, then 16 per power of two */
 #define QD_LATENCY_POWERS 33u
 
-/* All times since the start, for those who count on. */
+/** A coarse histogram of all samples since the start, for export to monitoring tools. */
 struct qd_latency_times {
 	uint64_t sum_us;
-	uint32_t power[QD_LATENCY_POWERS];	/* at [n]: 2^n us or less, and more than those before */
+	/* Element n counts the samples of at most 2^n microseconds that no earlier element
+	 * counts. */
+	uint32_t power[QD_LATENCY_POWERS];
 };
 
-/* The place of a rank (median or p99) in the histogram. */
+/** The position of a percentile in the histogram. */
 struct qd_latency_rank {
-	uint32_t bucket;	/* the bucket that it lies in */
-	uint32_t below;		/* number of times in the buckets before that one */
+	uint32_t bucket;	/* index of the bucket that contains the percentile */
+	uint32_t below;		/* number of samples in all earlier buckets */
 };
 
-/* All 0: no time has been added. */
+/** The statistics of one kind of I/O. Initialize it by setting it to all zeros. */
 struct qd_latency {
-	uint32_t count;		/* since the start; at 2^32-1 it stops, and `ever` with it */
-	uint32_t oldest;	/* place in `recent` that is overwritten next */
-	uint32_t recent_count;
-	uint32_t recent[QD_LATENCY_RECENT];
-	uint32_t sorted[QD_LATENCY_RECENT];	/* the same times, shortest first */
-	uint32_t bucket[QD_LATENCY_BUCKETS];
-	struct qd_latency_rank median, p99;
+	/* Number of samples since the start. When it reaches UINT32_MAX, the statistics of all
+	 * samples stop being updated. */
+	uint32_t count;
+	uint32_t oldest;	/* index of the element of `recent` that is overwritten next */
+	uint32_t recent_count;	/* number of valid elements in `recent` and in `sorted` */
+	uint32_t recent[QD_LATENCY_RECENT];	/* circular buffer of samples, in microseconds */
+	uint32_t sorted[QD_LATENCY_RECENT];	/* the same samples in ascending order */
+	uint32_t bucket[QD_LATENCY_BUCKETS];	/* histogram of all samples */
+	struct qd_latency_rank median, p99;	/* currently unused */
 	struct qd_latency_times times;
-	struct qd_spread last, ever;	/* results for the last 64, and since the start */
+	struct qd_spread last, ever;	/* results for the last 64 samples and for all samples */
 };
 
-/* Add the time of one I/O. */
+/**
+ * Add one sample, and update the results in l->last and l->ever.
+ *
+ * @param us  the latency of one I/O, in microseconds
+ */
 void qd_latency_add(struct qd_latency *l, uint32_t us);
 
 #endif

@@ -1,22 +1,33 @@
-/* What the rules say, in words. This file is included where a list is made of it, with NOTE() or
- * WHY() defined.
+/*
+ * The texts of the protocol's log messages and vote reasons. This file has no include guard: define
+ * one of the following macros, and include the file to expand the corresponding list.
  *
- * NOTE(id, level in the log, event, line): the event is one of qdiskd(8), "Events"; NULL: it is none.
- * Messages that administrators of cman grep for keep cman's words. Placeholders: %N node, %A %B the
- * note's numbers, %D read or write by the third, %L score as got/max/needed, %C criterion.
- * WHY(id, text): the reason of a vote. */
+ * LOGMSG(id, level, event, text) defines a log message. `level` is a syslog priority without the
+ * prefix LOG_. `event` is a name from qdiskd(8), "EVENTS", or NULL if the message is not an event.
+ * Messages that CMAN's qdiskd also logged keep their wording, because administrators search for
+ * them. The text may contain these placeholders for the members of struct qd_note:
+ *
+ *   %N      node
+ *   %A, %B  a and b
+ *   %C      the description of the enum qd_criterion in a
+ *   %D      "write" if c is nonzero, otherwise "read"
+ *   %L      the score (a), its maximum (high half of b) and the required score (low half of b)
+ *
+ * REASON(id, text) defines a reason for the state of the vote. The position of a reason in the list
+ * is stored on the disk, so add new reasons only at the end.
+ */
 
 #ifdef NOTE
 NOTE(INITIAL_SCORE, INFO, NULL, "Initial score %A/%B")
 NOTE(INITIALIZED, INFO, NULL, "Initialization complete")
 NOTE(SCORE_OK, NOTICE, NULL, "Score sufficient for master operation (%L); upgrading")
-/* the score is too low, and a fit node runs: this node gives way */
+/* This node steps down because its score is insufficient and a higher-ranked node is running. */
 NOTE(SCORE_SHORT, NOTICE, NULL, "Score insufficient for master operation (%L); downgrading")
 NOTE(UNFIT, WARNING, NULL, "Score insufficient (%L), but no other node has a better one: going on")
 NOTE(OUTRANKED, NOTICE, NULL, "the other partition can be quorate, this one cannot: giving way")
 NOTE(PROBING, NOTICE, NULL,
      "the network may be partitioned: probing the network and the fence device of node %N")
-/* a = enum qd_criterion, whose description is %C */
+/* a is the enum qd_criterion that decided. */
 NOTE(BETTER_PARTITION, WARNING, NULL,
      "stepping down as master in favor of node %N, whose partition %C")
 NOTE(NODE_UP, INFO, "node-back", "Node %N is UP")
@@ -29,7 +40,7 @@ NOTE(NODE_MISSED, DEBUG, NULL, "Node %N missed an update (%A/%B)")
 NOTE(NODE_SILENT, NOTICE, "node-silent", "node %N missed %A of %B updates, no longer up")
 NOTE(NODE_DEAD, WARNING, "node-dead",
      "node %N is dead: no update for %A ms, and no other sign of life")
-/* it is evicted, although it may live */
+/* The node is evicted even though it may be alive. */
 NOTE(PATH_DEAD, ERR, "node-dead",
      "node %N has not written to the quorum disk for %A ms (path_timeout), evicting it")
 NOTE(NODE_EVICTED, WARNING, NULL, "Node %N evicted")
@@ -40,15 +51,15 @@ NOTE(KILL, DEBUG, NULL, "Telling CMAN to kill the node %N")
 NOTE(SLOT_BAD, WARNING, NULL, "Error reading node ID block %N")
 NOTE(SLOT_GOOD, NOTICE, NULL, "node %N's block is readable again")
 NOTE(BID, DEBUG, NULL, "Making bid for master (%A)")
-/* a = 0: because of a silence */
+/* a is 0 if the bid was rescinded for another reason, such as this node's heartbeats failing. */
 NOTE(BID_RESCINDED, DEBUG, NULL, "bid for master rescinded (better bidder: %A)")
-/* a = 0: its slot cannot be read */
+/* a is 0 if the node's slot is unreadable; qd_note_format() then uses a different text. */
 NOTE(BID_HELD, NOTICE, NULL,
      "bid for master waits for up to %A ms: node %N may still rule, or be counted in "
      "another partition; if it is off for certain: qdisk-tool fence-ack %N")
 NOTE(ACK, DEBUG, NULL, "node %N's bid for master acknowledged (%A)")
 NOTE(MASTER, INFO, "master", "Assuming master role")
-/* by hand-over from `node` */
+/* `node` is the previous master, which named this node as its successor when it shut down. */
 NOTE(TAKEOVER, INFO, "master", "Assuming master role, handed over by node %N")
 NOTE(MASTER_IS, INFO, "master", "Node %N is the master")
 NOTE(MASTER_LOST, NOTICE, NULL, "master (node %N) is gone")
@@ -57,7 +68,7 @@ NOTE(COUNTED_ELSEWHERE, CRIT, NULL,
      "node %N and the nodes with it are quorate without the quorum disk, by another configuration: "
      "this side gives it up. Give all nodes the same corosync.conf, and reload it")
 NOTE(TWO_MASTERS, CRIT, NULL, "A master exists, but it's not me?! (node %N)")
-/* a = enum qd_vote, b = enum qd_why; the line is made of their texts */
+/* a is an enum qd_vote and b an enum qd_why. The text is composed of their descriptions. */
 NOTE(VOTE, NOTICE, NULL, NULL)
 NOTE(MARK_CLEARED, DEBUG, NULL, "voting mark cleared: corosync counts the quorum device no longer")
 NOTE(STALE_VOTE, CRIT, NULL,
@@ -68,9 +79,10 @@ NOTE(LATE_VOTE, CRIT, NULL,
 NOTE(STALLED_VOTE, CRIT, NULL,
      "corosync does not answer, and may count a vote that the other nodes no longer expect: "
      "killing corosync")
-/* L1; b = 1: writes succeed, but do not read back well */
+/* The heartbeat age has reached withdraw_timeout. b is 1 if the cause is that this node's own slot
+ * is unreadable; qd_note_format() then uses a different text. */
 NOTE(SILENCE, WARNING, NULL, "no write completed for %A ms, vote withdrawn")
-/* L2; b as above */
+/* The heartbeat age has reached heartbeat_timeout. b has the same meaning as above. */
 NOTE(NEW_LIFE, ERR, NULL,
      "no write completed for %A ms, and the other nodes have replaced this one: rejoining")
 NOTE(OWN_SLOT_BAD, ERR, NULL,
@@ -108,7 +120,7 @@ NOTE(HANDED_OVER, INFO, NULL, "mastership handed over to node %N")
 NOTE(STOPPED, INFO, NULL, "stopped")
 NOTE(STOP_UNWRITTEN, WARNING, NULL,
      "stopped without a leaving block: the quorum disk does not answer")
-/* the LUN, as the engine measures it */
+/* The next five messages come from the engine's latency monitor, not from the protocol. */
 NOTE(IO_SLOW, WARNING, "disk-slow",
      "quorum disk is slow: %Ds, p99 of the last 64 is %A us, half the interval is %B us")
 NOTE(IO_WELL, NOTICE, "disk-quick",

@@ -1,70 +1,123 @@
-/* Heuristics and their score. Pure.
+/*
+ * Scheduling of heuristics, and calculation of a node's score from their results.
  *
- * Tells when to run which heuristic, and what the end of a run means for the score.
- * The caller runs the commands, and reports the time and how they ended: in the daemon
- * by runner.h, in the simulator by a simulated one. Rules: qdisk-rules(7), "Heuristics".
+ * This module decides when each heuristic is to run and how a result changes the score. It runs
+ * nothing and reads no clock: the caller executes the commands and reports their outcome. The
+ * daemon uses runner.h for that, and the simulator uses simulated commands. Times are milliseconds
+ * of CLOCK_BOOTTIME. See qdisk-rules(7), "Heuristics".
  */
 #ifndef QD_SCORE_H
 #define QD_SCORE_H
 
 #include "qd_config.h"
 
+/** Whether a heuristic's command is currently running. */
 enum qd_heuristic_phase { QD_HEUR_IDLE, QD_HEUR_RUNNING };
 
+/** The state of one heuristic. */
 struct qd_heuristic_state {
 	enum qd_heuristic_phase phase;
-	bool up;
-	bool proven;		/* it has succeeded since it was loaded */
-	uint32_t misses;	/* failures in a row */
+	bool up;		/* it currently contributes to the score */
+	bool proven;		/* it has succeeded at least once since it was configured */
+	uint32_t misses;	/* number of consecutive failures */
 	uint64_t next_ms;	/* when its next run is due */
-	uint64_t started_ms;
-	uint32_t score, interval_ms, tko, timeout_ms;	/* in force */
+	uint64_t started_ms;	/* when its latest run began */
+	/* The settings of struct qd_heuristic, with the defaults applied. */
+	uint32_t score, interval_ms, tko, timeout_ms;
 };
 
+/** The state of all heuristics, in the order of the configuration. */
 struct qd_score {
 	uint32_t count;
 	struct qd_heuristic_state heuristic[QD_HEURISTICS_MAX];
 };
 
+/**
+ * The effect of a run on its heuristic:
+ *
+ *   QD_HEUR_SAME      there is nothing new to report
+ *   QD_HEUR_UP        the heuristic has come up
+ *   QD_HEUR_DOWN      the heuristic has gone down
+ *   QD_HEUR_MISSED    the run failed, but there have been fewer than tko consecutive failures
+ *   QD_HEUR_UNPROVEN  the heuristic has failed tko times but stays up; see qd_score_ended()
+ */
 enum qd_heuristic_change { QD_HEUR_SAME, QD_HEUR_UP, QD_HEUR_DOWN, QD_HEUR_MISSED, QD_HEUR_UNPROVEN };
 
-/* The time from one start to the next: as configured, or from the laws. */
+/**
+ * Get the time from the start of one run of a heuristic to the start of the next.
+ *
+ * @return the configured interval in milliseconds, or else a default between 100 and 2000. The
+ *         default aims to let a failure move the master role before corosync has formed a new
+ *         membership.
+ */
 uint32_t qd_heuristic_interval_ms(const struct qd_heuristic *heuristic,
 				  const struct qd_params *params);
 
-/* The longest time from a failure of what the heuristic tests until the heuristic is
- * down. */
+/**
+ * Get the worst-case time from a failure of what a heuristic tests until the heuristic is down.
+ *
+ * @return the heuristic's interval * (its tko + 1), in milliseconds
+ */
 uint64_t qd_heuristic_down_ms(const struct qd_heuristic *heuristic, const struct qd_params *params);
 
-/* Begin with the configured heuristics, all down and due now. Without a timeout a run
- * may take its whole interval. */
+/**
+ * Initialize the state from the configured heuristics. All of them begin down and are due at once.
+ * A heuristic's tko defaults to 3, and its timeout defaults to its interval.
+ *
+ * @param[out] score  overwritten completely; it keeps no pointers into `config`
+ */
 void qd_score_init(struct qd_score *score, const struct qd_config *config,
 		   const struct qd_params *params, uint64_t now_ms);
 
-/* Replace the heuristics of `from` by those of `to`. All runs must have been cancelled. A heuristic
- * with the same program keeps its state and its failures in a row. A new one begins up if the node
- * was fit, and down if not. Each is due an interval from now, when cancelled runs have ended. */
+/**
+ * Replace the heuristics after a reload. The caller must have canceled all runs.
+ *
+ * A heuristic whose command is unchanged keeps its state and its count of failures. Every heuristic
+ * is next due one interval from now, which gives the canceled runs time to end.
+ *
+ * @param[in,out] score         the state that belongs to `from`; afterwards it belongs to `to`
+ * @param score_was_sufficient  whether the node's score was sufficient before the reload. New
+ *                              heuristics begin up if it was, and down otherwise.
+ */
 void qd_score_change(struct qd_score *score, const struct qd_config *from,
 		     const struct qd_config *to, const struct qd_params *params, bool was_fit,
 		     uint64_t now_ms);
 
-/* The index of a heuristic to start now, or -1. It then counts as started. Call it
- * until it returns -1. */
+/**
+ * Select a heuristic that is due, and mark it as running. Call this until it returns -1. The caller
+ * must start each selected heuristic and report its outcome with qd_score_ended().
+ *
+ * @return the heuristic's index in the configuration, or -1 if none is due
+ */
 int qd_score_due(struct qd_score *score, uint64_t now_ms);
 
-/* How a run ended. OVERDUE: it took longer than timeout_ms, and its process group was
- * killed. */
+/**
+ * The outcome of a run. QD_RUN_OVERDUE means that the run exceeded its timeout and its process
+ * group was killed; this counts as a failure.
+ */
 enum qd_heuristic_end { QD_RUN_OK, QD_RUN_FAILED, QD_RUN_OVERDUE };
 
-/* A run has ended. One success makes the heuristic up; tko failures in a row make it
- * down, but one that began up and has never succeeded stays so: UNPROVEN, once. */
+/**
+ * Record the outcome of a run.
+ *
+ * One success brings the heuristic up, and tko consecutive failures bring it down. The exception is
+ * a heuristic that began up after a reload and has never succeeded. It stays up, so that a typing
+ * error in its command cannot take nodes down, and QD_HEUR_UNPROVEN is returned once.
+ *
+ * @param index  the index that qd_score_due() returned
+ */
 enum qd_heuristic_change qd_score_ended(struct qd_score *score, unsigned index,
 					enum qd_heuristic_end end, uint64_t now_ms);
 
-/* The sum of the scores of heuristics that are up, and of all. 1/1 without heuristics. */
+/**
+ * Calculate the node's score. If there are no heuristics, both results are 1.
+ *
+ * @param[out] ret_score  the sum of the scores of the heuristics that are up
+ * @param[out] ret_max    the sum of the scores of all heuristics
+ */
 void qd_score_sum(const struct qd_score *score, uint32_t *ret_score, uint32_t *ret_max);
 
-/* The score that a node needs: min_score, or max/2+1. */
+/** Return the lowest sufficient score: min_score, or score_max / 2 + 1 if min_score is 0. */
 uint32_t qd_score_required(uint32_t min_score, uint32_t score_max);
 
 #endif

@@ -25,8 +25,8 @@ void cs_kill_nodes(struct cs *cs, qd_mask nodes, const char *reason)
 				       rc == CS_ERR_NOT_EXIST ? "not a member"
 							      : cs_strerror((cs_error_t)rc));
 	}
-	(void)CS_CALL(&cs->call, corosync_cfg_finalize(handle)); /* the handle is gone, whatever it
-								  * returns */
+	/* The handle is released even if this fails. */
+	(void)CS_CALL(&cs->call, corosync_cfg_finalize(handle));
 }
 
 int cs_link_addresses(uint32_t node_id, struct sockaddr_storage ret_address[CS_LINKS_MAX])

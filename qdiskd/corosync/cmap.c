@@ -1,5 +1,7 @@
-/* The connection to cmap, corosync's map: open, follow changes, close; and reading
- * once with a deadline. */
+/*
+ * The connection to cmap, corosync's configuration database. This file opens and closes it, tracks
+ * changes, and provides a one-time read with a deadline for startup.
+ */
 #include <corosync/cmap.h>
 #include <corosync/corotypes.h>
 #include <errno.h>
@@ -14,7 +16,7 @@
 #include "peer.h"
 #include "system/child.h"
 
-#define CS_STARTING_MS 100 /* pause between two tries while corosync starts */
+#define CS_STARTING_MS 100 /* delay between attempts while corosync is starting */
 
 static void on_change(cmap_handle_t handle, cmap_track_handle_t track, int32_t event,
 		      const char *key, struct cmap_notify_value value, struct cmap_notify_value old,
@@ -29,7 +31,7 @@ static int cmap_failed(struct cs_cmap *cmap, int rc, char *error, size_t size)
 	const char *why = cs_strerror((cs_error_t)rc);
 
 	cs_cmap_close(cmap);
-	/* A message that is cut is good enough. */
+	/* Truncating the message is harmless. */
 	if (cs_gone(rc))
 		(void)snprintf(error, size, "corosync is not running on this node (cmap: %s)", why);
 	else
@@ -72,7 +74,7 @@ int cs_cmap_open(struct cs_cmap *cmap, struct cs_call *call, char *error, size_t
 void cs_cmap_close(struct cs_cmap *cmap)
 {
 	if (cmap->handle)
-		/* the handle is gone, whatever it returns */
+		/* The handle is released even if this fails. */
 		(void)CS_CALL(cmap->call, cmap_finalize(cmap->handle));
 	cmap->handle = 0;
 	cmap->fd = -1;
@@ -87,7 +89,7 @@ int cs_cmap_dispatch(struct cs_cmap *cmap)
 
 /* ---- Reading once, with a deadline ---- */
 
-/* Memory of this process and of the child that reads. */
+/* The result of the read, in memory that is shared with the child process. */
 struct reading {
 	struct qd_facts facts;
 	char error[CS_ERROR_LEN];
@@ -130,7 +132,7 @@ int cs_facts_read(uint32_t deadline_ms, struct qd_facts *ret_facts, char *error,
 	else if (rc == -ETIMEDOUT)
 		(void)snprintf(error, size, "corosync does not answer (within %u ms)", deadline_ms);
 	else
-		(void)snprintf(error, size, "%s", r->error[0] ? r->error : strerror(-rc)); /* cut is good enough */
+		(void)snprintf(error, size, "%s", r->error[0] ? r->error : strerror(-rc));
 out:
 	if (r != MAP_FAILED)
 		(void)munmap(r, sizeof(*r));

@@ -1,7 +1,15 @@
-/* The daemons' group in cpg. It carries echoes, which are messages that come back to
- * their sender round the ring, and the words that the members tell one another. Runs
- * in the helper thread only. Totem delivers the messages of one sender in the order in
- * which they were sent, those of votequorum and of cpg alike. */
+/*
+ * The CPG group that all qdiskd daemons join. This code runs only in the helper thread. The group
+ * carries four kinds of messages:
+ *
+ *  - echoes, whose return to the sender proves that corosync is delivering messages (echo.h);
+ *  - liveness messages (liveness_msg.h);
+ *  - each daemon's effective settings, so that differences can be reported;
+ *  - test messages, which detect stalled traffic.
+ *
+ * Echoes rely on totem delivering all messages of one sender in the order in which they were sent,
+ * whether they come from votequorum or from CPG.
+ */
 #include <corosync/corotypes.h>
 #include <corosync/cpg.h>
 #include <errno.h>
@@ -22,7 +30,7 @@
 
 struct echo_message {
 	uint32_t magic, zero;
-	uint64_t sender;	/* names this process, on any node */
+	uint64_t sender; /* random; identifies the sending process in the cluster */
 	uint64_t number;
 	struct cs_lun lun;
 };
@@ -32,7 +40,10 @@ struct values_message {
 	struct cs_values values;
 };
 
-/* Another daemon speaks. Does it vote by the same quorum disk as I? Each daemon sends an echo in every ring. */
+/*
+ * Handle another daemon's echo, and check that it uses the same quorum disk as this node. Every
+ * daemon sends an echo in every membership.
+ */
 static void daemon_heard(struct cs *cs, uint32_t node_id, struct cs_lun *its)
 {
 	bool known = memcmp(its->uuid, qd_no_uuid, QD_UUID_LEN) != 0 && memcmp(cs->lun.uuid, qd_no_uuid, QD_UUID_LEN) != 0;
@@ -88,7 +99,7 @@ static void on_message(cpg_handle_t handle, const struct cpg_name *group, uint32
 	if (cpg_context_get(handle, &context) != CS_OK || !context)
 		return;
 	cs = context;
-	if (size == sizeof(echo))	/* words may be as long */
+	if (size == sizeof(echo)) /* a liveness message may have the same size */
 		memcpy(&echo, bytes, sizeof(echo));
 	if (size == sizeof(told))
 		memcpy(&told, bytes, sizeof(told));
@@ -102,11 +113,14 @@ static void on_message(cpg_handle_t handle, const struct cpg_name *group, uint32
 		daemon_heard(cs, node_id, &echo.lun);
 	else {
 		cs->vote_proven = cs_echo_back(&cs->echo, echo.number) || cs->vote_proven;
-		cs->info_wanted = true; /* corosync has counted what was polled before */
+		cs->info_wanted = true; /* corosync has now counted all earlier votes */
 	}
 }
 
-/* A daemon has ended, or its node has left the ring: then it may go on, and vote. */
+/*
+ * Handle a change of the group. If a daemon has exited, it no longer votes. If its whole node has
+ * left the membership, however, the daemon may still be running and voting in another partition.
+ */
 static void on_members(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_address *members,
 		       size_t member_count, const struct cpg_address *left, size_t left_count,
 		       const struct cpg_address *joined, size_t joined_count)
@@ -167,7 +181,7 @@ int cs_cpg_open(struct cs *cs)
 void cs_cpg_close(struct cs *cs)
 {
 	if (cs->cpg)
-		/* the handle is gone, whatever it returns */
+		/* The handle is released even if this fails. */
 		(void)CS_CALL(&cs->call, cpg_finalize(cs->cpg));
 	cs->cpg = 0;
 	cs->cpg_fd = -1;
@@ -180,8 +194,10 @@ void cs_cpg_leave(struct cs *cs)
 {
 	const struct cpg_name group = { .length = sizeof(GROUP) - 1, .value = GROUP };
 
+	/* A clean leave tells the peers that the device is unregistered. Without it, they only see
+	 * that the process has ended. */
 	if (cs->cpg_joined && cs->unregistered && !cs->now.registered)
-		(void)CS_CALL(&cs->call, cpg_leave(cs->cpg, &group)); /* else the others see that the process has ended */
+		(void)CS_CALL(&cs->call, cpg_leave(cs->cpg, &group));
 }
 
 void cs_cpg_dispatch(struct cs *cs)
@@ -192,7 +208,7 @@ void cs_cpg_dispatch(struct cs *cs)
 		cs->lost = true;
 }
 
-/* Send a message. False during sync, and while corosync has too much to send: try again later. */
+/* Send a message. Return false on failure, which is normal during the sync phase or under load. */
 static bool message_send(struct cs *cs, void *bytes, size_t size)
 {
 	const struct cpg_name group = { .length = sizeof(GROUP) - 1, .value = GROUP };
@@ -237,7 +253,7 @@ void cs_cpg_values(struct cs *cs, const struct cs_values *values)
 {
 	struct values_message told = { .magic = VALUES_MAGIC, .values = *values };
 
-	(void)message_send(cs, &told, sizeof(told)); /* else it is told again */
+	(void)message_send(cs, &told, sizeof(told)); /* the caller of cs_values() retries */
 }
 
 void cs_cpg_test(struct cs *cs)

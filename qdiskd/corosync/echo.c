@@ -1,26 +1,32 @@
-/* Does the ring carry messages now? See echo.h. */
+/*
+ * Track echoes, which prove that corosync is delivering messages, and votes in flight. See echo.h.
+ */
 #include "echo.h"
 
-/* Corosync's countdown of V starts during the poll. Assume that it ends a little
- * earlier. */
+/*
+ * Corosync starts its device_timeout timer during the poll. Assume that it expires a bit earlier.
+ */
 #define V_MARGIN_MS 10u
 
-/* A poll takes a ms. If it took longer, corosync had stood still. */
+/* A poll normally takes about 1 ms. If it takes longer than this, corosync was stalled. */
 #define POLL_LATE_MS 100u
 
-/* Has corosync forgotten the last vote? V may have become longer since: that poll's is in force. */
+/*
+ * Return true if the last vote may have expired. If device_timeout has changed since that poll, use
+ * the shorter value, because a timer that is running keeps its old timeout.
+ */
 static bool forgotten(const struct cs_echo *p, uint32_t v_ms, uint64_t now_ms)
 {
 	return now_ms - p->polled_ms + V_MARGIN_MS >= (p->v_ms < v_ms ? p->v_ms : v_ms);
 }
 
-/* Would this 1 change what corosync has? Then corosync sends a message about it. */
+/* Return true if a cast would change corosync's state, which makes corosync send a message. */
 static bool changes(const struct cs_echo *p, struct qd_ring ring, uint32_t v_ms, uint64_t now_ms)
 {
 	return !p->one || !qd_ring_equal(p->ring, ring) || forgotten(p, v_ms, now_ms);
 }
 
-/* May a message of an older ring have undone a 1 that was polled in this one? */
+/* Return true if a message from an older membership may have undone a cast in the current one. */
 static bool undone(const struct cs_echo *p)
 {
 	return p->one && (p->stale || p->again);
@@ -133,9 +139,11 @@ bool cs_echo_back(struct cs_echo *p, uint64_t number)
 	return waited;
 }
 
-/* An echo that is out comes back in the new ring, after everything that was sent
- * before it. Corosync itself may have sent the newest message, when V ran out. Only an
- * echo that is sent from now on comes after that one. */
+/*
+ * An echo in flight will return in the new membership, after everything that was sent before it.
+ * That is not enough, because corosync itself may have sent a later message when the vote expired.
+ * Only an echo that is sent from now on is certain to follow that message.
+ */
 void cs_echo_ring(struct cs_echo *p)
 {
 	p->waits = p->again = false;

@@ -1,93 +1,124 @@
-/* Does the ring carry messages now? Pure: qdiskd and the simulator run this same code.
+/*
+ * Track whether corosync is delivering messages, and whether a vote may still be in flight. These
+ * functions are pure; qdiskd and the simulator share them.
  *
- * A poll is valid in one ring only. If it changes the vote, corosync sends a message
- * about it to the other nodes, and that message is not bound to its ring. If it was
- * sent while the token was lost, it is delivered in the next ring, after its sync, and
- * counts there (corosync 3.1.7; tests/model/32_*). Three things follow:
- * - A 1 that would change something waits for an echo, a message of our own that
- *   has come back round the ring.
- * - Until a later echo has come back, the vote's message may still be on its way.
- *   If the ring changes before that, a 1 of the old ring may be counted in the new
- *   one. Only the end of corosync can prevent it.
- * - A 0 of the old ring may undo the 1 that was polled in the new one. It may also
- *   come from corosync itself, when V had run out. So until an echo of the new ring
- *   has come back, even polling the same 1 again may change something.
- * During sync no echo is needed, and none is possible: a message sent then is
- * delivered then.
+ * A poll of the quorum device is valid for one ring ID only. If the poll changes the vote, however,
+ * corosync reports the change to all nodes in a message that has no ring ID. If that message is
+ * sent while the token is lost, it is delivered in the next membership, after the sync phase, and
+ * counts there (corosync 3.1.7; see tests/model/32_*).
+ *
+ * An echo is a CPG message that this node sends to all members, including itself. Its return proves
+ * that all earlier messages of this node have been delivered. Echoes are used in three ways:
+ *
+ *  - A cast that would change corosync's state waits until an echo has returned.
+ *  - The message about a vote may be in flight until a later echo has returned. If the membership
+ *    changes before that, a cast from the old membership may be counted in the new one. Only
+ *    killing corosync can prevent that.
+ *  - A withdrawal from the old membership may undo a cast in the new one. Corosync also sends such
+ *    a withdrawal itself when the vote expires. Until an echo from the new membership has returned,
+ *    even repeating the same cast may therefore change corosync's state.
+ *
+ * During the sync phase, an echo is neither possible nor needed, because a vote's message that is
+ * sent in that phase is also delivered in it.
  */
 #ifndef CS_ECHO_H
 #define CS_ECHO_H
 
 #include "cs.h"
 
+/** The state of echoes and votes. Echoes are numbered from 1. Times are CLOCK_BOOTTIME. */
 struct cs_echo {
-	uint64_t sent, back;	/* numbers of our newest echo that was sent, that came back */
-	bool want;		/* send an echo as soon as corosync accepts it */
-	/* The last vote that corosync accepted. `kept`: it is a 0 that was polled
-	 * while a 1 waits. */
+	uint64_t sent, back; /* numbers of the last echo sent and of the last one returned */
+	bool want;	     /* an echo must be sent as soon as corosync accepts it */
+	/* The last poll that corosync accepted: whether it was a cast, and whether it was a
+	 * withdrawal that only keeps the device alive while a cast is waiting. */
 	bool one, kept;
-	struct qd_ring ring;
-	uint64_t polled_ms;
-	uint32_t v_ms;		/* quorum.device.timeout at that time; 0: unknown, that vote was inherited */
-	/* All messages about votes have been delivered when this echo is back. 0: they
-	 * have been. `unheard_one`: a 1 is among them. */
+	struct qd_ring ring; /* ring ID of that poll */
+	uint64_t polled_ms;  /* time of that poll */
+	uint32_t v_ms; /* quorum.device.timeout at that time; 0 if the vote was inherited */
+	/* Messages about votes may be in flight until the echo with this number has returned; 0 if
+	 * none is in flight. */
 	uint64_t unheard;
-	bool unheard_one;
-	bool unheard_late;	/* corosync had stood still and carried out a 1 when it continued */
-	bool unheard_past;	/* votes of the daemon before this one may be among them */
-	/* Messages of an older ring may be delivered in this one until this echo is
-	 * back. 0: no longer. The other fields as for `unheard`. */
+	bool unheard_one;  /* those messages include a cast */
+	bool unheard_late; /* they include a cast that a stalled corosync executed late */
+	bool unheard_past; /* they may include votes of the previous daemon */
+	/* Messages from an older membership may be delivered in the current one until the echo with
+	 * this number has returned; 0 if that is no longer possible. */
 	uint64_t stale;
-	bool stale_one, stale_late, stale_past;
-	/* such messages may have undone what was polled in this ring: poll `last` once
-	 * more */
+	bool stale_one, stale_late, stale_past; /* like the three flags above, for those messages */
+	/* Those messages may have undone a cast in the current membership, so `last` must be polled
+	 * again. */
 	bool again;
-	struct cs_vote last;
-	/* A 1 waits for an echo: `vote`. */
-	bool waits;
+	struct cs_vote last; /* the last request that corosync accepted */
+	bool waits;	     /* `vote` is a cast that is waiting for an echo */
 	struct cs_vote vote;
 };
 
-/* Corosync is connected: nothing is known of earlier messages. `past`: corosync has the
- * device of an earlier daemon, whose votes may still be on their way. `in_sync`: corosync
- * is synchronising, and may deliver them after that. */
+/**
+ * Reset the state after connecting to corosync, when nothing is known about earlier messages.
+ *
+ * @param predecessor  true if corosync still has the quorum device of an earlier daemon, whose
+ *                     votes may be in flight
+ * @param syncing      true if corosync is in the sync phase, and may deliver those votes after it
+ */
 void cs_echo_begin(struct cs_echo *p, bool past, bool in_sync);
 
-/* After cs_echo_begin(): corosync still has this 1 of the program before this one, polled
- * or has forgotten it: the timeout of then is unknown. The ring has been told. */
+/**
+ * Record that the daemon before a re-exec has cast the vote under `ring`, and that the members have
+ * received that cast. The vote may have expired, because its timeout is unknown. Call this after
+ * cs_echo_begin().
+ */
 void cs_echo_inherit(struct cs_echo *p, struct qd_ring ring);
 
-/* May a vote that was polled still be on its way? */
+/** Return true if the message about any vote may still be in flight. */
 bool cs_echo_unheard(const struct cs_echo *p);
-bool cs_echo_unheard_one(const struct cs_echo *p);	/* is it a 1 of this daemon? */
 
-/* A vote has been requested. True: poll it now. False: it waits, see echo->want.
- * `heard`: corosync is synchronising, or an echo has come back this moment. `v_ms`:
- * quorum.device.timeout, after which corosync forgets a vote; 0 unknown. */
+/** Return true if the message about a cast of this daemon may still be in flight. */
+bool cs_echo_unheard_one(const struct cs_echo *p);
+
+/**
+ * Decide whether a requested vote may be polled now.
+ *
+ * @param delivery_proven    true during the sync phase, or if an echo has just returned
+ * @param device_timeout_ms  quorum.device.timeout, after which a vote expires; 0 if unknown
+ * @return true to poll now; false if the vote must wait. The caller then sends an echo if p->want
+ *         is set.
+ */
 bool cs_echo_vote(struct cs_echo *p, const struct cs_vote *vote, bool heard, uint32_t v_ms,
 		  uint64_t now_ms);
 
-/* A vote waits. True: poll 0 now, so that corosync expects an answer of this device in
- * the next ring too. It loses nothing by that: it has a 0, or has forgotten the vote.
- * False: corosync may have the 1 of this ring, which must stay. */
+/**
+ * Decide whether to keep the quorum device alive while a cast is waiting for an echo.
+ *
+ * @return true if the caller must poll a withdrawal now, so that corosync also waits for this
+ *         device in the next sync phase. No vote is lost, because none counts in this membership.
+ *         False if no cast is waiting, or if corosync may still count a cast that must stay.
+ */
 bool cs_echo_keeps(struct cs_echo *p, uint32_t v_ms, uint64_t now_ms);
 
-/* The outcome of a poll. `before_ms` and `after_ms`: the clock directly before and
- * after the call. In between corosync may have stood still, and forgotten the vote
- * before. */
+/**
+ * Record the result of a poll.
+ *
+ * @param cast                 what was actually polled; false if a cast was no longer valid
+ * @param before_ms, after_ms  the time directly before and after the call. Corosync may have been
+ *                             stalled in between, and the previous vote may have expired.
+ */
 void cs_echo_polled(struct cs_echo *p, const struct cs_vote *vote, bool cast, bool accepted,
 		    uint32_t v_ms, uint64_t before_ms, uint64_t after_ms);
 
-/* cs_echo_next(): the number for an echo that is about to be sent. cs_echo_sent(): it
- * was sent. */
+/** Return the number to put into the next echo. */
 uint64_t cs_echo_next(const struct cs_echo *p);
+
+/** Record that corosync has accepted the echo with the number from cs_echo_next(). */
 void cs_echo_sent(struct cs_echo *p);
 
-/* One of our echoes has come back. True: poll echo->vote now, it no longer waits. */
+/** Record that an echo has returned. Return true if p->vote was waiting and must be polled now. */
 bool cs_echo_back(struct cs_echo *p, uint64_t number);
 
-/* cs_echo_ring(): there is a new ring. cs_echo_synced(): its sync has ended. */
+/** Record that a new membership has formed. A waiting cast is dropped. */
 void cs_echo_ring(struct cs_echo *p);
+
+/** Record that the sync phase has ended, so that an echo can be sent again. */
 void cs_echo_synced(struct cs_echo *p);
 
 #endif

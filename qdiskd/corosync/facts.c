@@ -1,4 +1,4 @@
-/* Read corosync's running configuration from cmap; see cs.h. */
+/* Read corosync's runtime configuration from cmap, and sbd's watchdog timeout. See cs.h. */
 #include <corosync/cmap.h>
 #include <corosync/corotypes.h>
 #include <errno.h>
@@ -13,10 +13,10 @@
 #include "system/host.h"
 
 #define CS_READS_MAX	5
-#define CS_KEYS_MAX	(QD_NODE_MAX * 32) /* keys of a nodelist, with 8 links a node and more */
+#define CS_KEYS_MAX	(QD_NODE_MAX * 32) /* nodelist keys; allows for 8 links per node */
 #define CS_SBD_BYTES	16384
 
-/* One reading: its source, its result, and the error message if it fails. */
+/* The state of one read: its source, its result, and the buffer for an error message. */
 struct facts_reader {
 	struct cs_cmap *cmap;
 	struct qd_facts *f;
@@ -31,15 +31,17 @@ facts_error(struct facts_reader *r, int rc, const char *format, ...)
 	va_list args;
 
 	va_start(args, format);
-	(void)vsnprintf(r->error, r->error_size, format, args); /* a message that is cut is good enough */
+	(void)vsnprintf(r->error, r->error_size, format, args); /* truncation is harmless */
 	va_end(args);
 	return rc;
 }
 
 /* ---- Values ---- */
 
-/* Read a number. 1: read; 0: no such key, `ret_value` untouched; negative errno with a
- * message. */
+/*
+ * Read a number. Return 1 on success, 0 if the key does not exist and *ret_value is unchanged, or
+ * negative errno with a message in r->error.
+ */
 static int number_get(struct facts_reader *r, const char *key, uint32_t *ret_value)
 {
 	cmap_value_types_t type = CMAP_VALUETYPE_BINARY;
@@ -59,7 +61,7 @@ static int number_get(struct facts_reader *r, const char *key, uint32_t *ret_val
 	return 1;
 }
 
-/* Read a text; returns as number_get(). A text that does not fit is refused. */
+/* Read a string, with the same results as number_get(). A string that does not fit is an error. */
 static int text_get(struct facts_reader *r, const char *key, char *ret_text, size_t size)
 {
 	cmap_value_types_t type = CMAP_VALUETYPE_BINARY;
@@ -79,7 +81,7 @@ static int text_get(struct facts_reader *r, const char *key, char *ret_text, siz
 
 /* ---- Groups of values ---- */
 
-/* Note the position of a node when `key` is the first that names it. */
+/* Add the node that `key` belongs to, unless an earlier key has already added it. */
 static int node_note(struct facts_reader *r, const char *key)
 {
 	uint32_t position;
@@ -121,8 +123,10 @@ static int nodes_find(struct facts_reader *r)
 	return found;
 }
 
-/* If corosync.conf has no votes or name for a node, use 1 and ring0_addr, as corosync
- * does. If it has no id, the id stays 0, which the laws refuse. */
+/*
+ * Like corosync, default to one vote and use ring0_addr if the node has no name. A missing ID stays
+ * 0, which parameter validation rejects.
+ */
 static int node_read(struct facts_reader *r, uint32_t i)
 {
 	static const char *const fields[] = { "nodeid", "quorum_votes", "name", "ring0_addr" };
@@ -152,7 +156,7 @@ static int nodes_read(struct facts_reader *r)
 	return rc;
 }
 
-/* Which node are we? votequorum tells; if it does not run, the nodelist does. */
+/* Get this node's ID from votequorum, or from the nodelist if votequorum is not running. */
 static int self_read(struct facts_reader *r)
 {
 	uint32_t position = 0;
@@ -175,7 +179,7 @@ static bool key_exists(const struct facts_reader *r, const char *key)
 	return CS_CALL(r->cmap->call, cmap_get(r->cmap->handle, key, NULL, NULL, NULL)) != CS_ERR_NOT_EXIST;
 }
 
-enum kind { NUMBER, FLAG, TEXT, NEEDED };	/* NEEDED: a number that must be there */
+enum kind { NUMBER, FLAG, TEXT, NEEDED }; /* REQUIRED is a number that must exist */
 
 static int values_read(struct facts_reader *r)
 {
@@ -219,8 +223,10 @@ static int values_read(struct facts_reader *r)
 	return rc < 0 ? rc : 0;
 }
 
-/* What sbd runs with is read once: its file lies on a disk, which may hang later, and with it
- * this node's votes. */
+/*
+ * Once sbd's timeout is known, it is not read again. Its file is on a disk that may hang later,
+ * which would block this thread and thus this node's votes.
+ */
 static int facts_read_once(struct facts_reader *r)
 {
 	const uint32_t sbd_ms = r->f->sbd_watchdog_ms;
@@ -239,8 +245,10 @@ static int facts_read_once(struct facts_reader *r)
 	return rc;
 }
 
-/* A reload of corosync changes the keys one by one, within one turn of its main loop.
- * A reading that met such a change is told of it before it ends. */
+/*
+ * A reload of corosync changes the keys one at a time, but within one iteration of its main loop.
+ * A read that overlaps such a change therefore receives the notification before it ends.
+ */
 int cs_cmap_read(struct cs_cmap *cmap, struct qd_facts *ret_facts, char *error, size_t size)
 {
 	struct facts_reader r = {

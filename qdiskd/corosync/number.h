@@ -1,4 +1,6 @@
-/* Integers in corosync's cmap, which have any type: corosync.conf and cmapctl set different ones. */
+/*
+ * Read a cmap integer of any type, because corosync.conf and corosync-cmapctl use different ones.
+ */
 #ifndef CS_NUMBER_H
 #define CS_NUMBER_H
 
@@ -8,6 +10,7 @@
 
 #include <corosync/cmap.h>
 
+/** One case of the switch in cs_number(). */
 #define CS_NUMBER_CASE(type, as)             \
 	case type: {                         \
 		as value;                    \
@@ -16,7 +19,11 @@
 		break;                       \
 	}
 
-/* Read the number from the first bytes of `raw`. False: it is none, or negative. */
+/**
+ * Convert the cmap value at `raw`, which need not be aligned.
+ *
+ * @return false if the value is not an integer, is negative, or exceeds INT64_MAX
+ */
 static inline bool cs_number(cmap_value_types_t type, const void *raw, uint64_t *ret)
 {
 	int64_t n = -1;

@@ -1,13 +1,19 @@
-/* Is it really corosync that answers? While corosync does not run, any local user can take the names
- * of its sockets. And what corosync says decides what runs here as root. */
+/*
+ * Verify that an IPC connection leads to corosync. While corosync is not running, any local user
+ * can bind its socket names. That would be dangerous, because corosync's answers determine what
+ * runs as root on this node.
+ */
 #ifndef CS_PEER_H
 #define CS_PEER_H
 
 #include <stdbool.h>
 #include <sys/socket.h>
 
-/* `fd`: the connected descriptor of corosync's *_fd_get(). False: the other side is
- * not root, so it is not corosync. */
+/**
+ * Return true if the other end of the connection belongs to root. If not, it cannot be corosync.
+ *
+ * @param fd  a descriptor from one of corosync's *_fd_get() functions
+ */
 static inline bool cs_peer_is_root(int fd)
 {
 	struct ucred peer = { .uid = (uid_t)-1 };

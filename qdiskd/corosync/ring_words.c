@@ -1,10 +1,22 @@
-/* What the members of a ring tell one another; see ring_words.h. A message,
- * big-endian:
- *	 0 u32 magic	 4 u16 version	 6 u16 flags (1: my LUN is dead; 2: I am bound to those I vouch for)
- *	 8 u32 node	12 u32 and 16 u64 ring	24 u64 number
- *	32 u64 mask of the nodes that the sender vouches for
- *	40 u64 for each of them the newest number heard from it, lowest node first
- * In version 1 the mask meant all nodes heard of, and vouched for none. */
+/*
+ * Encode, decode and track liveness messages. See liveness_msg.h.
+ *
+ * The wire format is big-endian:
+ *
+ *   Offset  Type   Content
+ *        0  u32    magic
+ *        4  u16    version
+ *        6  u16    flags: 1 if the sender's quorum disk has failed; 2 if the sender makes an outage
+ *                  promise to the nodes that it acknowledges
+ *        8  u32    sender's node ID
+ *       12  u32    ring ID: node ID
+ *       16  u64    ring ID: sequence number
+ *       24  u64    message number
+ *       32  u64    mask of the nodes whose liveness the sender acknowledges
+ *       40  u64[]  for each of those nodes, by ascending ID, the last message number received
+ *
+ * In version 1, the mask listed all nodes from which a message was received, and acknowledged none.
+ */
 #include "ring_words.h"
 
 #include <endian.h>
@@ -20,7 +32,7 @@
 void ring_words_begin(struct ring_words *w, uint64_t random)
 {
 	memset(w, 0, sizeof(*w));
-	w->number = random >> 1; /* so the number never overflows */
+	w->number = random >> 1; /* leave room, so that the number never overflows */
 }
 
 void ring_words_ring(struct ring_words *w, struct qd_ring ring)
@@ -41,7 +53,7 @@ void ring_words_sent(struct ring_words *w)
 	w->out = w->number;
 }
 
-/* ---- Bytes ---- */
+/* ---- Byte order ---- */
 
 static void put32(uint8_t *bytes, uint32_t value)
 {
@@ -71,7 +83,7 @@ static uint64_t get64(const uint8_t *bytes)
 	return be64toh(value);
 }
 
-/* ---- To the ring ---- */
+/* ---- Sending ---- */
 
 size_t ring_words_put(struct ring_words *w, uint32_t node_id, const struct qd_words *words, uint64_t now_ms,
 		      uint8_t bytes[RING_WORDS_BYTES])
@@ -99,7 +111,7 @@ size_t ring_words_put(struct ring_words *w, uint32_t node_id, const struct qd_wo
 	return size;
 }
 
-/* ---- From the ring ---- */
+/* ---- Receiving ---- */
 
 static uint32_t version(const uint8_t *bytes)
 {
@@ -118,7 +130,7 @@ static bool sound(const struct ring_words *w, uint32_t from, const uint8_t *byte
 	       size == WORD_HEAD + 8u * (size_t)__builtin_popcountll(get64(bytes + 32));
 }
 
-/* When my message with this number was sent. 0: it is not mine, or too old. */
+/* Return when this node sent the message with this number, or 0 if it is unknown or too old. */
 static uint64_t sent_ms(const struct ring_words *w, uint64_t number)
 {
 	if (number > w->number || w->number - number >= RING_WORDS_KEPT)
@@ -131,7 +143,7 @@ static uint64_t later(uint64_t a, uint64_t b)
 	return a > b ? a : b;
 }
 
-/* The number of mine with which this message vouches for me. 0: it does not. */
+/* Return the number of this node's message that `bytes` acknowledges, or 0 if there is none. */
 static uint64_t vouched(const struct ring_words *w, const uint8_t *bytes)
 {
 	qd_mask vouch = get64(bytes + 32), me = qd_bit(w->node_id);

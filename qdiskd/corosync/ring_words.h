@@ -1,71 +1,98 @@
-/* What the members of a ring tell one another: that their LUN is dead, which nodes
- * without a LUN are alive ("vouch"), and that the ring works. Pure: qdiskd and the
- * simulator run this same code.
+/*
+ * Liveness messages, which the daemons exchange over CPG. A message reports whether the sender's
+ * quorum disk has failed, and acknowledges that certain nodes without a disk are alive. Its return
+ * to the sender also proves that corosync is delivering messages. These functions are pure; qdiskd
+ * and the simulator share them.
  *
- * A message may wait in corosync for as long as the token is lost, so its arrival does
- * not tell when its content was true. So every message has a number. A node that
- * vouches for another one names the newest number that it heard from it. The vouching
- * was then sent after that message, and the node that is vouched for knows that
- * message's time by its own clock. For the same reason a node sends its next message
- * only when the last one has come back. Messages of another ring do not count.
+ * A message can wait in corosync for as long as the token is lost, so its arrival time does not
+ * show when its content was true. Each message therefore has a number, and an acknowledgment names
+ * the last number received from the acknowledged node. That node knows by its own clock when it
+ * sent that message, and thus the earliest time at which the acknowledgment can have been made. For
+ * the same reason, a node sends a message only after its previous one has returned. Messages with
+ * another ring ID are ignored.
  */
 #ifndef RING_WORDS_H
 #define RING_WORDS_H
 
 #include "cs.h"
 
-#define RING_WORDS_KEPT 16u /* messages whose time is remembered; an answer to an older one is
-			     * too late */
+/** Number of recent messages whose send time is kept. An acknowledgment of an older one is void. */
+#define RING_WORDS_KEPT 16u
+/** How often a message is repeated per interval. */
 #define RING_WORDS_PER_INTERVAL 4u
-#define RING_WORDS_BYTES (40u + 8u * QD_NODE_MAX) /* of the longest message */
+/** Size of the longest message, in bytes. */
+#define RING_WORDS_BYTES (40u + 8u * QD_NODE_MAX)
 
+/** What has been sent and received in the current membership. Times are CLOCK_BOOTTIME. */
 struct ring_words {
-	uint32_t node_id;	/* of this node; 0: it has not sent anything yet */
-	struct qd_ring ring;	/* the present ring */
-	uint64_t number;	/* of this node's newest message; the first one is random */
-	uint64_t out;		/* this node's message that has not come back yet; 0 none */
-	uint64_t sent_ms[RING_WORDS_KEPT]; /* at [number % RING_WORDS_KEPT]; 0 not sent */
-	uint64_t carried_ms;	/* sending time of the newest message that came back in this
-				 * ring; 0 none */
-	uint64_t vouched_ms;	/* sending time of the newest message for which another node
-				 * has vouched; 0 none */
+	uint32_t node_id;    /* this node's ID; 0 until it has sent a message */
+	struct qd_ring ring; /* the current ring ID */
+	uint64_t number;     /* of this node's last message; the sequence starts at random */
+	uint64_t out;	     /* number of this node's message in flight; 0 if none */
+	uint64_t sent_ms[RING_WORDS_KEPT]; /* at [number % LIVENESS_MSG_KEPT]; 0 if not sent */
+	/* When this node sent the latest of its messages that has returned; 0 if none has. */
+	uint64_t carried_ms;
+	/* When this node sent the latest of its messages that a peer has acknowledged; 0 if
+	 * none. */
+	uint64_t vouched_ms;
+	/* The last message from each peer, at [node ID - 1]. */
 	struct {
-		uint64_t number; /* of the newest message of that node in this ring; 0 none */
-		bool dead;	 /* that message says that its LUN is dead */
-		uint64_t well_ms; /* when it came, if it says the opposite; else 0 */
-		uint64_t promised_ms; /* sending time of my message that it answers with a promise; else 0 */
+		uint64_t number;  /* 0 if there was no message */
+		bool dead;	  /* it reports that the peer's quorum disk has failed */
+		uint64_t well_ms; /* its arrival time if it reports a working disk; otherwise 0 */
+		/* If it makes a promise to this node, the send time of the message that it
+		 * acknowledges; otherwise 0. */
+		uint64_t promised_ms;
 	} heard[QD_NODE_MAX];
 };
 
-/* Begin; nothing is known. `random`: identifies this process. */
+/**
+ * Reset the state. `random` seeds the message numbers, to set them apart from another process's.
+ */
 void ring_words_begin(struct ring_words *word, uint64_t random);
 
-/* A new ring has formed: forget what was heard in the last one. */
+/** Record a new ring ID, and discard everything that was received under the old one. */
 void ring_words_ring(struct ring_words *word, struct qd_ring ring);
 
-/* The daemon of this node has ended: forget what it said. */
+/** Discard the last message of a node whose daemon has left the group. */
 void ring_words_gone(struct ring_words *word, uint32_t node_id);
 
-/* Make the next message, which is about to be sent. `now_ms`: read before sending.
- * Returns its size. */
+/**
+ * Encode the next message. It acknowledges only nodes from which a message has been received.
+ *
+ * @param node_id  this node's ID
+ * @param now_ms   the time, which must be read before the message is sent
+ * @return the size of the message in `bytes`
+ */
 size_t ring_words_put(struct ring_words *word, uint32_t node_id, const struct qd_words *words, uint64_t now_ms,
 		      uint8_t bytes[RING_WORDS_BYTES]);
 
-/* The message was sent. No other one is sent before it has come back (see `out`). */
+/** Record that the message was sent. The caller must not send another while `in_flight` is set. */
 void ring_words_sent(struct ring_words *word);
 
-/* A message has come at `now_ms` from node `from`, as corosync identifies it. False: it was
- * ignored, since it is no such message, or is of another version or ring. */
+/**
+ * Process a message that has arrived at `now_ms`.
+ *
+ * @param from  the sender's node ID, as reported by corosync
+ * @return false if the message was ignored, because it is malformed, has an unknown version, or has
+ *         another ring ID
+ */
 bool ring_words_take(struct ring_words *word, uint32_t from, const void *bytes, size_t size,
 		     uint64_t now_ms);
 
-/* Which of these members have said that their LUN is dead, and not the opposite since. */
+/** Return those of `members` whose last message reports that their quorum disk has failed. */
 qd_mask ring_words_dead(const struct ring_words *word, qd_mask members);
 
-/* Which of these members have said after `since_ms` that their LUN answers. */
+/**
+ * Return those of `members` whose last message arrived after `since_ms` and reports a good disk.
+ */
 qd_mask ring_words_well(const struct ring_words *word, qd_mask members, uint64_t since_ms);
 
-/* Put what the members of `cs` have said into it, for the rules. */
+/**
+ * Fill in the liveness members of `cs` for the protocol, based on cs->members.
+ *
+ * @param ok_since_ms  a report of a working disk counts only if it arrived after this time
+ */
 void ring_words_show(const struct ring_words *word, uint64_t well_since_ms, struct qd_corosync *cs);
 
 #endif

@@ -1,4 +1,4 @@
-/* How callbacks, answers and requests change the snapshot; see state.h. */
+/* Update the snapshot of corosync's state, and parse cmap keys and sbd's settings. See state.h. */
 #include "state.h"
 
 #include <errno.h>
@@ -53,7 +53,7 @@ bool cs_state_polled(struct qd_corosync *s, const struct cs_vote *vote, bool cas
 	s->polled_accepted = accepted;
 	s->polled_cast = cast;
 	s->polled_ring = vote->ring;
-	s->polled_quorate = true; /* until corosync has been asked again */
+	s->polled_quorate = true; /* assume so until corosync has been queried again */
 	return !same;
 }
 
@@ -68,7 +68,7 @@ void cs_state_error(struct cs_news *news, const char *format, ...)
 	va_list args;
 
 	va_start(args, format);
-	(void)vsnprintf(text, sizeof(text), format, args); /* a message that is cut is good enough */
+	(void)vsnprintf(text, sizeof(text), format, args); /* truncation is harmless */
 	va_end(args);
 	if (strcmp(text, news->error) == 0)
 		return;
@@ -123,8 +123,10 @@ int cs_node_position(const char *key, uint32_t *ret_position)
 	return 0;
 }
 
-/* Convert a time as sbd writes it, "5", "5s", "5000ms" or "1m", quoted or not, to ms.
- * 0: not a time. */
+/*
+ * Convert a time in sbd's syntax, such as 5, 5s, 5000ms or 1m, with or without quotes, to
+ * milliseconds. Return 0 if it is invalid.
+ */
 static uint32_t sbd_time_ms(const char *text)
 {
 	static const struct {

@@ -1,59 +1,76 @@
-/* How callbacks, answers and requests change what corosync shows, and the slot. Pure; tested
- * by test_state.c. */
+/*
+ * The mailbox of the helper thread, and the functions that update its snapshot of corosync's state.
+ * The functions are pure, so that test_state.c can test them without corosync.
+ */
 #ifndef CS_STATE_H
 #define CS_STATE_H
 
 #include "cs.h"
 
-/* Words for the ring, from `node_id`. */
+/** A liveness message to send on behalf of node `node_id`, which is this node. */
 struct cs_say {
-	bool waits;	/* send them now */
+	bool waits; /* the message is new and has not been sent yet */
 	uint32_t node_id;
 	struct qd_words words;
 };
 
-/* Requests that the helper has not begun. */
+/** The mailbox: requests that the helper thread has not begun. */
 struct cs_mail {
-	bool vote_waits, unregister, stop;
+	bool vote_waits, unregister, stop; /* which requests are present */
 	struct cs_say say;
 	struct cs_vote vote;
-	struct cs_values values; /* to tell the ring; all 0: none */
-	qd_mask kill;
+	struct cs_values values; /* settings to send; all zero if there are none */
+	qd_mask kill; /* nodes whose corosync is to be killed */
 	char reason[CS_REASON_LEN];
 };
 
-/* Node ids as a mask; `ret_dropped` counts ids outside 1..64. */
+/** Convert `count` node IDs to a mask. *ret_dropped receives the number of IDs outside 1 to 64. */
 qd_mask cs_mask(const uint32_t *ids, uint32_t count, uint32_t *ret_dropped);
 
-/* votequorum's nodelist callback: there is a new ring, and sync begins. */
+/**
+ * Apply votequorum's nodelist callback, which reports a new membership and starts the sync phase.
+ */
 void cs_state_ring(struct qd_corosync *s, struct qd_ring ring, const uint32_t *ids, uint32_t count);
 
-/* libquorum's callback: what clients see from now on. */
+/** Apply libquorum's callback, which reports the view that corosync's clients see from now on. */
 void cs_state_view(struct qd_corosync *s, bool quorate, uint64_t ring_seq, const uint32_t *ids,
 		   uint32_t count);
 
-/* There is an answer to a vote request. True: it differs from the answer before. */
+/**
+ * Record the result of a vote request.
+ *
+ * @param cast  what was actually polled; false if a cast was no longer valid
+ * @return true if the result differs from the previous one
+ */
 bool cs_state_polled(struct qd_corosync *s, const struct cs_vote *vote, bool cast, bool accepted);
 
-/* The connection is gone: clear everything but `ended`. */
+/** Clear the state after a disconnection, except for `ended` and the count of disconnections. */
 void cs_state_reset(struct qd_corosync *s);
 
-/* Set the error text. The counter changes only if the text is new. */
+/** Store an error message for the caller to log. A repetition of the last message is ignored. */
 void cs_state_error(struct cs_news *news, const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
 
-/* Must the caller be woken? True if anything differs except polled_seq and the times of words. */
+/**
+ * Return true if the snapshots differ in a way that must wake the caller. Other changes, such as
+ * polled_seq and the times of liveness messages, can wait until the caller's next cycle.
+ */
 bool cs_state_differs(const struct qd_corosync *a, const struct qd_corosync *b);
 
-/* The vote to cast now: a 1 that is no longer good becomes a 0. qdisk-rules(7), "Vote". */
+/**
+ * Return true if the request is a cast that is still valid at `now_ms` (CLOCK_BOOTTIME). Otherwise
+ * the vote must be withdrawn. See qdisk-rules(7), "Vote".
+ */
 bool cs_vote_due(const struct cs_vote *vote, uint64_t now_ms);
 
-/* Read the position N from a cmap key "nodelist.node.N.<field>". 0; -EINVAL another
- * key. */
+/** Parse the number in a cmap key "nodelist.node.NUMBER.FIELD". Return 0, or -EINVAL otherwise. */
 int cs_node_position(const char *key, uint32_t *ret_position);
 
-/* SBD_WATCHDOG_TIMEOUT from the text of sbd's environment file, in ms; the last one
- * counts. 5000 (sbd's default) if it is not set; 0 if it is not a time. */
+/**
+ * Find the last SBD_WATCHDOG_TIMEOUT in the NUL-terminated text of sbd's environment file.
+ *
+ * @return its value in milliseconds; sbd's default of 5000 if it is not set; or 0 if it is invalid
+ */
 uint32_t cs_sbd_timeout(const char *text);
 
 #endif

@@ -1,4 +1,7 @@
-/* The helper thread: its main loop, the slot, the snapshot, reconnecting. See cs.h. */
+/*
+ * The helper thread's main loop. It connects and reconnects to corosync, executes the requests in
+ * the mailbox, and publishes the snapshot. See cs.h.
+ */
 #include <errno.h>
 #include <string.h>
 #include <sys/epoll.h>
@@ -9,10 +12,9 @@
 #include "system/clock.h"
 #include "system/pidfd.h"
 
-#define CS_CONNECT_MS 1000 /* pause between two tries to connect */
-#define CS_INFO_MAX   4	   /* getinfo calls in a row: each may bring callbacks that need
-			    * another one */
-#define CS_ECHO_MS    5	   /* pause between two tries to send a message */
+#define CS_CONNECT_MS 1000 /* delay between attempts to connect */
+#define CS_INFO_MAX   4	   /* consecutive getinfo calls; callbacks may ask for another each time */
+#define CS_ECHO_MS    5	   /* delay between attempts to send a message */
 
 void cs_call_out(struct cs_call *call)
 {
@@ -29,14 +31,15 @@ void cs_bell_ring(int fd)
 {
 	const uint64_t one = 1;
 
-	(void)!write(fd, &one, sizeof(one));	/* fails only if the counter is full: then it is readable already */
+	/* This fails only if the counter is full, and then the descriptor is already readable. */
+	(void)!write(fd, &one, sizeof(one));
 }
 
-/* ---- The helper's side ---- */
+/* ---- The helper thread ---- */
 
 static void cs_publish(struct cs *cs)
 {
-	/* no lock needed to read what is shown: only this thread writes it */
+	/* Reading the published state needs no lock here, because only this thread writes it. */
 	bool wake = cs_state_differs(&cs->now, &cs->shown) ||
 		    cs->news.facts_changes != cs->news_shown.facts_changes ||
 		    cs->news.error_changes != cs->news_shown.error_changes;
@@ -53,7 +56,7 @@ static void cs_publish(struct cs *cs)
 		cs_bell_ring(cs->event_fd);
 }
 
-/* Hand `pid_fd` (or -1) over to cs_end(). */
+/* Replace the pidfd that cs_kill_local() uses. `pid_fd` may be -1. */
 static void cs_pid_fd_set(struct cs *cs, int pid_fd)
 {
 	int old;
@@ -66,8 +69,7 @@ static void cs_pid_fd_set(struct cs *cs, int pid_fd)
 		(void)close(old); /* an error does not matter: a pidfd has no data */
 }
 
-/* Open a pidfd of the corosync behind a connection: of the process that listens. -1:
- * none. */
+/* Open a pidfd for the corosync process at the other end of a connection. Return -1 on failure. */
 static int cs_pid_fd_open(int fd)
 {
 	struct ucred peer = { .pid = 0 };
@@ -137,16 +139,16 @@ static void cs_connect(struct cs *cs)
 		   cs_watch(cs, cs->cmap.fd, CS_EV_CMAP, EPOLLIN) < 0;
 	if (cs->lost)
 		return;
-	/* Without a pidfd only the end of corosync goes unnoticed. */
+	/* The connection works without a pidfd, but corosync's exit cannot be confirmed then. */
 	cs_pid_fd_set(cs, cs_pid_fd_open(cs->votequorum_fd));
 	if (cs->pid_fd >= 0)
 		(void)cs_watch(cs, cs->pid_fd, CS_EV_ENDED, EPOLLIN | EPOLLONESHOT);
 	cs->now.ended = false;
 	cs->now.connected = true;
-	cs->news.error[0] = '\0'; /* if the same refusal comes again later, it is reported again */
+	cs->news.error[0] = '\0'; /* report the same error again if it recurs */
 	cs->retry_ms = 0;	 /* register at once */
 	cs->info_wanted = true;
-	cs_publish(cs); /* registering may take as long as totem does */
+	cs_publish(cs); /* publish first, because registering may wait for totem */
 	cs_facts_update(cs);
 }
 
@@ -168,7 +170,10 @@ static void cs_vote_take(struct cs *cs, const struct cs_mail *mail)
 		cs_keep_alive(cs, mail->vote.ring);
 }
 
-/* Only after an echo, because the message that kills is not bound to this ring. */
+/*
+ * Kill peers only after an echo has returned. The kill message has no ring ID, so if it were
+ * delayed, it would be delivered in a later membership.
+ */
 static void cs_kill_take(struct cs *cs, const struct cs_mail *mail)
 {
 	if (mail->kill) {
@@ -183,7 +188,7 @@ static void cs_kill_take(struct cs *cs, const struct cs_mail *mail)
 	cs->kill = 0;
 }
 
-/* Are there words to repeat? */
+/* Return true if the liveness message has any content, and must therefore be repeated. */
 static bool cs_speaks(const struct cs *cs)
 {
 	return cs->say.words.lun_dead || cs->say.words.ask || cs->say.words.vouch;
@@ -194,15 +199,18 @@ static bool ring_words_due(const struct cs *cs)
 	return !cs->ring_words.out && (cs->say.waits || (cs_speaks(cs) && clock_now_ms() >= cs->word_ms));
 }
 
-/* Corosync may still have to deliver that the daemon before this one has unregistered its device.
- * If a new one were registered before that, it would lose its name there, and with it its vote,
- * until corosync is restarted. So our first echo must have come back. */
+/*
+ * Return true if the quorum device may be registered. The message that the previous daemon has
+ * unregistered its device may still be in flight. If it arrived after a new registration, it would
+ * erase the device's name, and the vote would be lost until corosync restarts. Registration
+ * therefore waits for the first echo, unless the previous device is still registered.
+ */
 static bool past_unregistered(const struct cs *cs)
 {
 	return cs->echo.back != 0 || cs->echo.unheard_past;
 }
 
-/* All work of the thread, done each time it wakes up, for whatever reason. */
+/* Do all work that is due. This runs after every wakeup, regardless of its cause. */
 static void cs_work(struct cs *cs, struct cs_mail *mail)
 {
 	if (!cs->votequorum && clock_now_ms() >= cs->retry_ms)
@@ -258,7 +266,9 @@ static int cs_until(uint64_t at_ms)
 	return at_ms > now_ms ? (int)(at_ms - now_ms) : 0;
 }
 
-/* How long to sleep: until the next try, or until something happens (-1). */
+/*
+ * Return the timeout for epoll_wait(): milliseconds until the next attempt, or -1 if none is due.
+ */
 static int cs_timeout(const struct cs *cs)
 {
 	bool may_speak = cs->votequorum && !cs->now.in_sync;

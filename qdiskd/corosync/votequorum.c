@@ -1,5 +1,7 @@
-/* votequorum and libquorum: membership, quorum and the device's vote. Runs in the
- * helper thread only. cs.h says which facts it relies on. */
+/*
+ * Use votequorum and libquorum to track membership and quorum, and to register and poll the quorum
+ * device. This code runs only in the helper thread. cs.h lists the behavior that it relies on.
+ */
 #include <corosync/corotypes.h>
 #include <corosync/quorum.h>
 #include <corosync/votequorum.h>
@@ -13,8 +15,8 @@
 
 #define CS_TRY_AGAIN_MAX 5
 #define CS_TRY_AGAIN_MS	 2
-#define CS_REGISTER_MS	 100  /* pause between two tries to register while corosync is busy */
-#define CS_REFUSED_MS	 5000 /* pause after a refusal: corosync logs each one */
+#define CS_REGISTER_MS	 100 /* delay between attempts to register while corosync is busy */
+#define CS_REFUSED_MS	 5000 /* delay after a rejection, because corosync logs each one */
 
 bool cs_gone(int rc)
 {
@@ -26,7 +28,7 @@ static const char *rc_text(int rc)
 	return cs_strerror((cs_error_t)rc);
 }
 
-/* ---- Callbacks: from within votequorum_dispatch() and quorum_dispatch() ---- */
+/* ---- Callbacks, called by votequorum_dispatch() and quorum_dispatch() ---- */
 
 static struct cs *cs_of(votequorum_handle_t handle)
 {
@@ -52,8 +54,7 @@ static void on_nodelist(votequorum_handle_t handle, uint64_t context, votequorum
 		      count);
 }
 
-/* This callback names no ring, libquorum's does. So it only tells that getinfo is out
- * of date. */
+/* Unlike libquorum's callback, this one has no ring ID, so it only triggers a new getinfo call. */
 static void on_votes(votequorum_handle_t handle, uint64_t context, uint32_t quorate, uint32_t count,
 		     votequorum_node_t nodes[])
 {
@@ -81,7 +82,7 @@ static void on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_se
 
 	if (quorum_context_get(handle, &context) != CS_OK || !context)
 		return;
-	cs = (struct cs *)(uintptr_t)context; /* it is our own pointer; the API adds the const */
+	cs = (struct cs *)(uintptr_t)context; /* the API has added the const to this pointer */
 	cs_state_view(&cs->now, quorate != 0, ring_seq, ids, count);
 	if (!cs->now.in_sync)
 		cs_echo_synced(&cs->echo);
@@ -122,7 +123,7 @@ static int votequorum_open(struct cs *cs)
 	return rc == CS_OK ? 0 : open_failed(cs, "votequorum", rc);
 }
 
-/* Connect to libquorum first: it alone says if corosync runs without votequorum. */
+/* Connect to libquorum first, because only it reports whether corosync runs without votequorum. */
 int cs_quorum_open(struct cs *cs)
 {
 	quorum_callbacks_t callbacks = { .quorum_notify_fn = on_quorum };
@@ -157,7 +158,7 @@ int cs_quorum_open(struct cs *cs)
 
 void cs_quorum_close(struct cs *cs)
 {
-	/* The handles are gone, whatever these calls return. */
+	/* The handles are released even if these calls fail. */
 	if (cs->votequorum)
 		(void)CS_CALL(&cs->call, votequorum_finalize(cs->votequorum));
 	if (cs->quorum)
@@ -168,9 +169,11 @@ void cs_quorum_close(struct cs *cs)
 	cs->quorum_fd = -1;
 }
 
-/* Dispatch libquorum first. Corosync sends the nodelist long before the view of the
- * same ring. So when the view has been read, the nodelist is waiting, and the snapshot
- * never shows a view that is newer than the ring. */
+/*
+ * Dispatch libquorum first. Corosync sends the nodelist of a membership long before its view, so
+ * once the view has been read, the nodelist is already waiting. The snapshot therefore never has a
+ * view that is newer than its ring ID.
+ */
 void cs_quorum_dispatch(struct cs *cs)
 {
 	int rc = CS_CALL(&cs->call, quorum_dispatch(cs->quorum, CS_DISPATCH_ALL));
@@ -181,21 +184,27 @@ void cs_quorum_dispatch(struct cs *cs)
 		cs->lost = true;
 }
 
-/* ---- The device ---- */
+/* ---- The quorum device ---- */
 
-/* Does anything still say quorate? During sync votequorum's own flag changes before
- * clients see it. What clients see is in the callbacks that wait to be read by now.
- * Asking for it would hang: during sync corosync answers only votequorum's clients,
- * and a new ring would wait for a vote that this thread could not give. */
+/*
+ * Return true if either votequorum or corosync's clients may still consider this node quorate.
+ *
+ * During the sync phase, votequorum's flag changes before the clients' view does. That view is
+ * taken from the callbacks that are waiting by now. Querying libquorum would hang, because corosync
+ * answers only votequorum's clients during the sync phase, and the new membership would meanwhile
+ * be waiting for a vote from this thread.
+ */
 static bool still_quorate(struct cs *cs, unsigned flags)
 {
 	cs_quorum_dispatch(cs);
 	return cs->now.in_sync || cs->now.quorate || (flags & VOTEQUORUM_INFO_QUORATE);
 }
 
-/* Corosync counts a vote, although our last vote in this ring was 0. This comes from a message of an
- * earlier ring: if it waited while the token was lost, it is delivered in the next ring, after our
- * vote there. No timer removes that vote, so poll the last vote again. */
+/*
+ * Return true if corosync counts the vote although it was withdrawn in this membership. The cause
+ * is a cast from an earlier membership whose message waited while the token was lost, and was
+ * delivered after the withdrawal. No timer expires such a vote, so it must be withdrawn again.
+ */
 static bool vote_is_stale(const struct qd_corosync *s, unsigned flags)
 {
 	return s->polled_accepted && !s->polled_cast && qd_ring_equal(s->polled_ring, s->ring) &&
@@ -208,13 +217,13 @@ static void vote_withdraw_again(struct cs *cs)
 	int rc = CS_CALL(&cs->call, votequorum_qdevice_poll(cs->votequorum, cs->name, 0, ring));
 
 	cs->lost = cs->lost || cs_gone(rc);
-	cs->info_wanted = rc == CS_ERR_TRY_AGAIN; /* otherwise corosync's callback tells when
-						   * it has counted */
+	/* After a successful poll, corosync's callback will report the new count. */
+	cs->info_wanted = rc == CS_ERR_TRY_AGAIN;
 }
 
 static int info_get(struct cs *cs, struct votequorum_info *ret)
 {
-	memset(ret, 0, sizeof(*ret));	/* if getinfo fails, it does not write there */
+	memset(ret, 0, sizeof(*ret)); /* a failed getinfo call leaves it unchanged */
 	return CS_CALL(&cs->call, votequorum_getinfo(cs->votequorum, VOTEQUORUM_QDEVICE_NODEID, ret));
 }
 
@@ -290,8 +299,9 @@ void cs_register(struct cs *cs)
 		register_refused(cs, rc);
 }
 
-/* Corosync refused a poll. An old ring needs no message: the callback with the new one
- * is about to come. */
+/*
+ * Handle a rejected poll. An outdated ring ID is not an error, because the new one is on its way.
+ */
 static void poll_refused(struct cs *cs, int rc)
 {
 	if (rc == CS_ERR_MESSAGE_ERROR)
@@ -300,16 +310,18 @@ static void poll_refused(struct cs *cs, int rc)
 		cs->lost = true;
 		return;
 	}
+	/* These errors mean that another program has unregistered or renamed the device. */
 	if (rc == CS_ERR_NOT_EXIST || rc == CS_ERR_INVALID_PARAM)
-		cs->now.registered = false; /* another program has unregistered or renamed the
-					     * device */
+		cs->now.registered = false;
 	cs_state_error(&cs->news, "vote of quorum device \"%s\" refused by corosync: %s", cs->name,
 		       rc_text(rc));
 }
 
-/* In a sync corosync looks for the device's answer when its token comes by, and an idle token is
- * held for a fifth of its timeout. Any message ends that; this one changes nothing: the
- * device gets the name that it has. */
+/*
+ * Speed up the sync phase. Corosync checks for the device's answer when the token arrives, but an
+ * idle token is held for a fifth of the token timeout. Any message releases it, so send one that
+ * has no effect: rename the device to its current name.
+ */
 static void end_token_hold(struct cs *cs)
 {
 	if (cs->now.in_sync &&
@@ -344,8 +356,9 @@ void cs_poll(struct cs *cs, const struct cs_vote *vote)
 		poll_refused(cs, rc);
 }
 
-/* Poll a 0 while a 1 waits. Otherwise corosync would end its next sync without an
- * answer of this device. */
+/*
+ * Without these polls, corosync would finish its next sync phase without waiting for this device.
+ */
 void cs_keep_alive(struct cs *cs, struct qd_ring ring)
 {
 	votequorum_ring_id_t id = { .nodeid = ring.node_id, .seq = ring.seq };

@@ -1,10 +1,12 @@
-/* Decide which writes must reach the medium before they complete.
+/*
+ * Decide which writes must reach the medium before they complete.
  *
- * A target may acknowledge an ordinary write from a volatile cache and lose it later. The slot then
- * shows an earlier block again. That is harmless only if the earlier block differs from the lost
- * one in nothing but the heartbeat, and if every peer has seen a recent heartbeat. Every other
- * write is durable.
- * See qdisk-safety(7), assumption A2. */
+ * A storage target may acknowledge an ordinary write from a volatile cache and lose it later. The
+ * slot then reverts to an earlier block. That is harmless only if the earlier block differs from
+ * the lost one in nothing but the heartbeat, and if every peer has seen a recent heartbeat. Every
+ * other write is made durable. See the assumption atomic-sector-io in qdisk-safety(7),
+ * "ASSUMPTIONS".
+ */
 #include <string.h>
 
 #include "inner.h"
@@ -62,7 +64,8 @@ static bool block_unchanged(const struct qd_block *before, const struct qd_block
 	       before->has_ext == after->has_ext && ext_unchanged(&before->ext, &after->ext);
 }
 
-/* Returns true if the medium is known to hold what `block` and the current wish would write. */
+/* Return true if the medium is known to hold `block` and the current restart request already, apart
+ * from the heartbeat. */
 static bool medium_is_current(const struct qd_engine *e, const struct qd_block *block)
 {
 	const struct qd_slot *read = &e->slots[e->state.p.node_id - 1];
@@ -81,7 +84,8 @@ static bool medium_is_current(const struct qd_engine *e, const struct qd_block *
 
 /* A peer measures its waits, such as for a lease to expire, from the last heartbeat that it saw. If
  * it is not reading the disk now, a lost cache could hide all later heartbeats from it and end
- * those waits early. A peer that writes heartbeats is reading, because it reads before each write. */
+ * those waits early. A peer that writes heartbeats is reading, because it reads before each
+ * write. */
 static bool all_peers_are_reading(const struct qd_state *s)
 {
 	for_each_node (id, s->p.nodes & ~qd_bit(s->p.node_id)) {

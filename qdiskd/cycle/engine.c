@@ -1,14 +1,19 @@
-/* The order of one cycle; see qd_ports.h. The engine decides nothing about nodes. It
- * knows when an I/O may start, which I/O is late, and when a cycle runs between two
- * ticks. */
+/*
+ * The engine's main logic: it runs the cycles, feeds input to the protocol and carries out the
+ * resulting actions. It decides when an I/O may start, when an I/O is late, and when an immediate
+ * cycle runs. All decisions about nodes are left to the protocol. include/qd_ports.h documents the
+ * interface and the order of a cycle.
+ */
 #include <string.h>
 
 #include "inner.h"
 
+/* The number of immediate cycles after each tick that may run without the usual pause. */
 #define EXPRESS_EAGER 5u
 
 static void engine_cycle_start(struct qd_engine *e, bool tick);
 
+/* Fill in the part of the protocol's input that is common to all input types. */
 static void engine_input(struct qd_engine *e, enum qd_event event, struct qd_input *ret_in)
 {
 	const struct qd_ports *p = e->ports;
@@ -99,9 +104,9 @@ static void engine_perform(struct qd_engine *e, const struct qd_action *a, uint6
 	}
 }
 
-/* Set the alarm to the earliest of the rules' deadlines and the next express cycle. If
- * it is already set to an earlier time, it stays: one needless wake-up in K-1 cycles
- * costs less than moving the alarm in each. */
+/* Set the alarm for the protocol's next deadline or the next immediate cycle, whichever is earlier.
+ * A pending alarm for an earlier time is left alone, because one unnecessary wakeup every tko - 1
+ * cycles is cheaper than moving the alarm in every cycle. */
 static void engine_arm(struct qd_engine *e, uint64_t now_ms)
 {
 	uint64_t at = e->state.wake_ms;
@@ -114,14 +119,15 @@ static void engine_arm(struct qd_engine *e, uint64_t now_ms)
 	e->ports->alarm(e->ports->ctx, at);
 }
 
-/* The pause between two express cycles is I/20; the first few follow at once: the members of a
- * new ring show it within a few ms. */
+/* Return the minimum time from the start of one cycle to the start of an immediate cycle. The first
+ * few follow almost at once, because peers record a new ring ID within a few milliseconds. */
 static uint64_t express_pause_ms(const struct qd_engine *e)
 {
 	return e->express_count < EXPRESS_EAGER ? 1 : e->state.p.t.interval_ms / QD_EXPRESS_PER_TICK;
 }
 
-/* A new ring starts an express cycle at once, whichever event reported it first. */
+/* Schedule an immediate cycle if the last step calls for one. A new ring ID needs one at once,
+ * regardless of which type of input revealed it. */
 static void engine_express(struct qd_engine *e, bool new_ring, uint64_t now_ms)
 {
 	if (e->express_count >= QD_EXPRESS_PER_TICK)
@@ -137,6 +143,7 @@ static void engine_express(struct qd_engine *e, bool new_ring, uint64_t now_ms)
 	}
 }
 
+/* Run one step of the protocol, carry out its actions, and set the alarm. */
 static void engine_step(struct qd_engine *e, const struct qd_input *in)
 {
 	struct qd_ring ring;
@@ -167,7 +174,8 @@ static void engine_event(struct qd_engine *e, enum qd_event event)
 
 /* ---- The cycle ---- */
 
-/* Start the express cycle if it is due, and set the alarm: its I/O may hang. */
+/* Start the scheduled immediate cycle if it is due. Set the alarm in any case, because the
+ * protocol's deadlines must be met even if that cycle's I/O hangs. */
 static void engine_express_run(struct qd_engine *e, uint64_t now_ms)
 {
 	if (e->ended)
@@ -177,16 +185,16 @@ static void engine_express_run(struct qd_engine *e, uint64_t now_ms)
 	engine_arm(e, now_ms);
 }
 
-/* Publish the state: a cycle has ended, or is late. */
+/* Record and publish the state, after a cycle has ended or has been found to be late. */
 static void engine_show(struct qd_engine *e, uint64_t now_ms, uint64_t wall_s)
 {
 	engine_watch_vote(e, now_ms);
-	engine_box_record(e, now_ms, wall_s, /* end */ 0);
+	engine_box_record(e, now_ms, wall_s, /* self_fence */ 0);
 	e->ports->publish(e->ports->ctx, &e->state, now_ms, wall_s);
 }
 
-/* All I/O of the cycle has been reaped. Publish the state, then start what has waited
- * for it. */
+/* End a cycle whose I/O has all completed: publish the state, and start the next cycle if a tick or
+ * an immediate cycle is waiting. */
 static void engine_cycle_end(struct qd_engine *e)
 {
 	uint64_t now_ms, wall_s;
@@ -242,13 +250,15 @@ void qd_engine_tick(struct qd_engine *e, uint32_t missed)
 	engine_input(e, QD_EV_CYCLE, &in);
 	engine_watch_tick(e, in.now_ms);
 	if (!e->tick_pending && in.now_ms - e->cycle_start_ms < e->state.p.t.interval_ms) {
-		e->tick_pending = true;	/* this tick is handled directly after: it is neither
-					 * late nor lost */
+		/* The running cycle is not late yet. This tick gets its cycle directly
+		 * afterwards. */
+		e->tick_pending = true;
 		return;
 	}
 	e->tick_pending = false;
-	e->tick = false;	/* this read can only show that nodes live, not that one is
-				 * silent */
+	/* The running cycle is late. When its read completes, it can still show that peers are
+	 * alive, but it must not count as a missed heartbeat. */
+	e->tick = false;
 	e->express_count = 0;
 	e->late_ticks++;
 	in.tick = true;
@@ -267,7 +277,7 @@ void qd_engine_read_done(struct qd_engine *e, enum qd_io io, const uint8_t *byte
 		return;
 	assert(e->phase == QD_PHASE_READING);
 	e->read_us = latency_us;
-	e->phase = QD_PHASE_WRITING;	/* the step below may write */
+	e->phase = QD_PHASE_WRITING; /* the step below may start writes */
 	if (io == QD_IO_OK)
 		io = engine_decode(e, bytes);
 	e->read_io = io;
@@ -308,7 +318,7 @@ void qd_engine_write_done(struct qd_engine *e, uint32_t slot, enum qd_io io, uin
 		engine_cycle_end(e);
 }
 
-/* ---- Events ---- */
+/* ---- Other input ---- */
 
 void qd_engine_alarm(struct qd_engine *e)
 {
@@ -390,7 +400,7 @@ void qd_engine_grow(struct qd_engine *e, uint32_t slot_count)
 	assert(slot_count >= e->slot_count);
 	assert(slot_count <= QD_NODE_MAX);
 	e->slot_count = slot_count;
-	e->read_bytes = NULL;	/* after a reload that reads more slots there is a new buffer */
+	e->read_bytes = NULL; /* the caller replaces its read buffer with a larger one */
 }
 
 void qd_engine_wish(struct qd_engine *e, const struct qd_wish *wish)
@@ -414,7 +424,7 @@ void qd_engine_init(struct qd_engine *e, const struct qd_ports *ports,
 	memset(e, 0, sizeof(*e));
 	e->ports = ports;
 	e->label = *label;
-	e->label_io = QD_IO_STRANGER;	/* until seen */
+	e->label_io = QD_IO_STRANGER; /* forces the first read to decode the label */
 	e->sector_size = sector_size;
 	e->slot_size = qd_slot_size(sector_size);
 	e->slot_count = slot_count;

@@ -1,4 +1,4 @@
-/* Records for the black box of this node; see qd_box.h. */
+/* Record each cycle in this node's cycle history, whose format include/qd_box.h describes. */
 #include <string.h>
 
 #include "inner.h"
@@ -35,6 +35,7 @@ void engine_box_record(struct qd_engine *e, uint64_t now_ms, uint64_t wall_s, ui
 	uint64_t silence = qd_silence(s, now_ms);
 	bool runs = s->role == QD_STATE_RUN || s->role == QD_STATE_MASTER;
 
+	/* Skip 0 on wraparound, because it marks an unused record. */
 	if (++e->box_cycle == 0)
 		e->box_cycle = 1;
 	qd_box_put(e->own + QD_BOX_OFFSET, &(struct qd_box_record){

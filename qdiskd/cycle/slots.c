@@ -1,9 +1,9 @@
-/* Decode what a cycle reads and encode what it writes. */
+/* Decode the label and slots that a cycle reads, and encode the blocks that it writes. */
 #include <string.h>
 
 #include "inner.h"
 
-/* ---- In ---- */
+/* ---- Decoding ---- */
 
 static bool label_same(const struct qd_label *a, const struct qd_label *b)
 {
@@ -12,7 +12,8 @@ static bool label_same(const struct qd_label *a, const struct qd_label *b)
 	       memcmp(&a->timings, &b->timings, sizeof(a->timings)) == 0;
 }
 
-/* Is this still our LUN? The label is decoded only if its bytes have changed. */
+/* Check that the disk still has the label with which the daemon started. A label that matched last
+ * time is decoded again only if its bytes have changed. */
 static enum qd_io engine_label(struct qd_engine *e, const uint8_t *bytes)
 {
 	struct qd_label now;
@@ -25,8 +26,8 @@ static enum qd_io engine_label(struct qd_engine *e, const uint8_t *bytes)
 	return e->label_io;
 }
 
-/* Our own slot usually holds exactly the bytes that we wrote last. Then no crc is
- * needed. */
+/* Decode one slot. This node's own slot usually holds exactly the bytes that the engine wrote last,
+ * and the CRC checks can then be skipped. */
 static enum qd_corrupt slot_decode(const struct qd_engine *e, uint32_t id, const uint8_t *bytes,
 				   struct qd_block *ret_block)
 {
@@ -56,8 +57,8 @@ enum qd_io engine_decode(struct qd_engine *e, const uint8_t *bytes)
 
 /* ---- Encoding ---- */
 
-/* An eviction is written as one sector, and must not change the victim's black box. If
- * the sector holds a part of the box, that part is written back as it was read. */
+/* An eviction notice is written as one sector, and must not change the victim's cycle history. If
+ * that sector overlaps the history, copy the history into the buffer as it was just read. */
 static void eviction_box(struct qd_engine *e, uint32_t slot)
 {
 	if (e->sector_size <= QD_BOX_OFFSET)
@@ -67,7 +68,7 @@ static void eviction_box(struct qd_engine *e, uint32_t slot)
 	       QD_BOX_BYTES);
 }
 
-/* The victim's own latencies, as they were read from its slot. */
+/* Return the latencies in the victim's slot, so that the eviction notice preserves them. */
 static struct qd_latencies eviction_latencies(const struct qd_engine *e, uint32_t slot)
 {
 	if (!e->read_bytes || e->slots[slot - 1].result != QD_SLOT_OK)

@@ -1,9 +1,9 @@
-/* Warn early of a slow LUN. */
+/* The latency monitor: measure the quorum disk's latency, and warn early if I/O is slow or
+ * hangs. */
 #include "inner.h"
 
-/* The LUN counts as well again only after this many good I/Os, beyond the 64 that the
- * statistics hold. So a LUN that is slow now and then is reported as slow once, not as
- * slow and well in turns. */
+/* The disk is reported as healthy again only after p99 has been within its limit for this many
+ * consecutive I/Os. This hysteresis keeps an intermittently slow disk from flooding the log. */
 #define WELL_AFTER (4u * QD_LATENCY_RECENT)
 
 static void watch_note(struct qd_engine *e, const struct qd_io_watch *w, enum qd_note_id id,
@@ -23,7 +23,8 @@ void engine_watch_end(struct qd_engine *e, struct qd_io_watch *w, bool good, uin
 	w->late_since_ms = 0;
 }
 
-/* T0 a read begins   T1 a tick: the rules count it as late   T2 a tick: it is logged. */
+/* Log an I/O that has been in flight for two intervals. The protocol already treats it as late at
+ * the first tick after it began, but the warning waits for the second. */
 static void watch_out(struct qd_engine *e, struct qd_io_watch *w, uint64_t now_ms)
 {
 	uint64_t out_ms = now_ms - w->since_ms;

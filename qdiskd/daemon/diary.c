@@ -1,6 +1,10 @@
-/* Write this node's events into its diary on the quorum disk, outside the cycle: one sector at a
- * time, and only while the disk answers. No cycle, stop or end of the node waits for it. What
- * cannot be written yet waits in a queue, and what does not fit there is counted. */
+/*
+ * Write this node's events to its event log on the quorum disk.
+ *
+ * The writes are independent of the cycle, cover one sector at a time, and happen only while the
+ * disk responds. No cycle waits for them; a restart or a self-fence waits only for a limited time.
+ * Events wait in a queue until they can be written. If the queue is full, they are only counted.
+ */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,11 +13,11 @@
 #include "daemon.h"
 #include "lun/discover.h"
 
-#define AGAIN_MS 2000u /* after a write that has failed */
+#define AGAIN_MS 2000u /* delay before a failed write is retried */
 
-/* ---- At start ---- */
+/* ---- Startup ---- */
 
-/* Go on behind the newest event. What shares its sector is kept. */
+/* Find the newest event, and load the sector that holds it so that its events are preserved. */
 static void newest_find(struct daemon *d, const uint8_t *area)
 {
 	const uint32_t size = d->lun.device.sector_size;
@@ -50,15 +54,17 @@ out:
 	free(area);
 }
 
-/* ---- Write ---- */
+/* ---- Writing ---- */
 
 static uint32_t place_of(uint32_t number)
 {
 	return number % QD_DIARY_EVENTS * QD_EVENT_BYTES;
 }
 
-/* Behind a request that hangs another one would hang too. And what was labelled anew, or was
- * not read yet, is not ours. */
+/*
+ * Do not write while other I/O hangs, because this write would hang too. Do not write unless the
+ * last read has confirmed the label, because the disk may no longer belong to this cluster.
+ */
 static bool may_write(const struct daemon *d)
 {
 	const struct qd_engine *e = &d->engine;
@@ -66,7 +72,7 @@ static bool may_write(const struct daemon *d)
 	return e->label_io == QD_IO_OK && !e->reads.late_since_ms && !e->writes.late_since_ms;
 }
 
-/* Write as many of the waiting events as lie in one sector. */
+/* Write the oldest queued event, and as many later ones as belong in the same sector. */
 static void write_next(struct daemon *d)
 {
 	const uint32_t size = d->lun.device.sector_size;

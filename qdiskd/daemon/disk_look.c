@@ -1,12 +1,15 @@
-/* Follow the quorum disk when it has another device than the one that is open: it has come back
- * under another name, or multipathd has built its map. Another process looks and opens, see
- * finder.h. Here we ask it, and change over between two cycles.
+/*
+ * Reopen the quorum disk when it appears as another block device. That happens if the disk comes
+ * back under another name, or if multipathd builds a map on top of the open path.
  *
- *	T0	the last write that succeeds; the device is gone, or its path hangs
- *	T0+20 s	at the latest: we ask for the disk, and again every 15 s
- *	T1	it is found. An I/O that is still out on the old device may yet be written, over
- *		newer blocks: so nothing goes to the new one before the kernel has ended it
- *	T2	the next cycle reads from the new one
+ * Opening a dead device can block, so a helper process searches and opens; see
+ * disk/reopen_helper.h. This file queries the helper and switches devices between two cycles:
+ *
+ *  1. Every 15 seconds, the daemon asks the helper to search. While writes succeed, only a
+ *     multipath map is of interest. Otherwise, any device with the same disk will do.
+ *  2. When the helper has found a device, the daemon waits until all I/O on the old one has
+ *     completed. A delayed write could otherwise overwrite newer blocks.
+ *  3. The next cycle reads from the new device.
  */
 #include <stdio.h>
 #include <string.h>
@@ -18,9 +21,9 @@
 
 #define LOST_MS	     3000u
 #define ASK_EVERY_MS 15000u
-#define ANSWER_MS    120000u /* a finder that takes longer hangs */
+#define ANSWER_MS    120000u /* a helper that takes longer is considered hung */
 
-/* Has the disk taken no write for long? At T0 of a path that fails over there is nothing to do. */
+/* Return true if no heartbeat has been written for some time. A short path failover is ignored. */
 static bool disk_is_lost(const struct daemon *d, uint64_t now_ms)
 {
 	uint64_t seen_ms = d->engine.state.alive.seen_ms;
@@ -82,10 +85,15 @@ static void ask(struct daemon *d, bool lost)
 	l->waiting = l->finder.pid && finder_ask(&l->finder, &q) == 0;
 }
 
-/* Somebody has labelled the disk anew while we run, say after a partitioning tool had overwritten it:
- * he must find it free. Nothing of ours is on it any more, so only a new start can use it, and the
- * service manager starts us again. Not before the votes of all nodes are forgotten that were cast by
- * the old label: the new one cannot tell of them. Without any label we wait for one. */
+/*
+ * Handle a label that changes while the daemon runs, for example because a partitioning tool has
+ * overwritten it. The daemon releases the disk, so that an administrator can run mkqdisk on it.
+ *
+ * If a new label with the same name appears, only a new daemon can use the disk. This one exits,
+ * and the service manager restarts it. It first waits until all votes that were cast under the old
+ * label have expired, because the relabeled disk has no record of them. While the disk has no label
+ * or one with another name, the daemon keeps waiting.
+ */
 static void follow_label(struct daemon *d, uint64_t now_ms)
 {
 	const struct qd_engine *e = &d->engine;
@@ -93,7 +101,7 @@ static void follow_label(struct daemon *d, uint64_t now_ms)
 	struct qd_label now;
 
 	if (other && d->lun.hold_fd >= 0) {
-		(void)close(d->lun.hold_fd); /* read only */
+		(void)close(d->lun.hold_fd); /* it is read-only, so closing flushes nothing */
 		d->lun.hold_fd = -1;
 	}
 	if (!other || qd_label_decode(e->label_bytes, e->slot_size, &now) != QD_FINE ||
@@ -135,7 +143,7 @@ void disk_look_take(struct daemon *d)
 		return;
 	}
 	if (aio_move(d->aio, f->device.fd) != 0)
-		return; /* after the next cycle */
+		return; /* I/O is still in flight; try again before the next cycle */
 	log_line(LOG_NOTICE, "quorum disk %s %s %s, which is used from now on", lun->path,
 		 f->map ? "has a multipath map:" : "is found again:", f->path);
 	lun->device = f->device;
@@ -144,7 +152,7 @@ void disk_look_take(struct daemon *d)
 	if (f->id[0])
 		(void)snprintf(lun->id, sizeof(lun->id), "%s", f->id);
 	d->reads_health = d->writes_health = (struct io_health){ 0 };
-	d->snapshot.node_count = 0; /* filled anew */
+	d->snapshot.node_count = 0; /* make snapshot_take() pick up the new path */
 	f->found = false;
 	finder_close(&l->finder, old_fd, old_hold_fd);
 }

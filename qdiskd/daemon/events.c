@@ -1,7 +1,11 @@
-/* Count what the rules note, and tell what happens: to the log, the diary on the quorum disk and
- * the hooks in /etc/qdisk/events.d: qdiskd(8), "Events". One shell at a time runs the hooks, for
- * a bounded time; the rest waits in a short queue, and what does not fit there is counted. The
- * cycle waits for none of it. */
+/*
+ * Turn the protocol's log messages into events, count them for the status, and report them to the
+ * log, the event log on the quorum disk and the hooks in /etc/qdisk/events.d. See qdiskd(8),
+ * "EVENTS".
+ *
+ * One shell at a time runs the hooks, with a deadline. Further events wait in a short queue, and
+ * are only counted if it is full. The cycle never waits for any of this.
+ */
 #include <stdio.h>
 #include <string.h>
 #include <syslog.h>
@@ -9,9 +13,9 @@
 #include "daemon.h"
 
 #define HOOKS_DEADLINE_MS 60000u
-#define NOBODY		  3 /* exit status of HOOKS: there is none */
+#define NOBODY		  3 /* exit status of the HOOKS script if there are no hooks */
 
-/* What others can write to is not run by root. A hook has ten seconds. */
+/* Run each hook for at most ten seconds. Skip hooks that a user other than root could modify. */
 #define HOOKS                                                                                      \
 	"cd /etc/qdisk/events.d 2>/dev/null || exit 3; n=3\n"                                      \
 	"for f in *; do\n"                                                                         \
@@ -29,7 +33,7 @@ static_assert(sizeof(HOOKS) < RUNNER_SHELL_MAX - 100, "the runner puts a line be
 
 /* ---- Counting ---- */
 
-/* A vote of the device was given, and is not any more; or the other way round. */
+/* Return an event name if the vote has changed between cast and withdrawn, and NULL otherwise. */
 static const char *vote_note(struct daemon *d, enum qd_vote vote)
 {
 	if (vote == QD_VOTE_CASTS && !d->events.votes) {
@@ -43,7 +47,7 @@ static const char *vote_note(struct daemon *d, enum qd_vote vote)
 	return "vote-lost";
 }
 
-/* A LUN that answers late, and costs no vote meanwhile, has cost nobody anything. */
+/* Count late I/O. It counts as harmless if the vote was not withdrawn while it was in flight. */
 static const char *late_note(struct daemon *d, bool back)
 {
 	struct status_counts *c = &d->snapshot.counts;
@@ -57,7 +61,7 @@ static const char *late_note(struct daemon *d, bool back)
 	return back ? "disk-answers" : "disk-hangs";
 }
 
-/* Does no other member of the ring have the LUN either? */
+/* Distinguish a disk outage, which all other members report too, from a local loss of the disk. */
 static const char *lost_note(const struct daemon *d)
 {
 	qd_mask others = d->seen.members & ~qd_bit(d->params.node_id);
@@ -65,7 +69,7 @@ static const char *lost_note(const struct daemon *d)
 	return others && (others & ~d->seen.lun_dead) == 0 ? "disk-lost-for-all" : "disk-lost";
 }
 
-/* At start it comes, and is not back. */
+/* Return an event name only for a change. The first connection is not "corosync-back". */
 static const char *corosync_note(struct daemon *d, bool back)
 {
 	bool lost = d->events.corosync_lost;
@@ -170,7 +174,7 @@ static void hooks_start(struct daemon *d)
 	(void)snprintf(at, sizeof(at), "QDISK_TIME=%llu", (unsigned long long)next->wall_s);
 	(void)snprintf(lost, sizeof(lost), "QDISK_LOST=%u", e->lost);
 	if (runner_start(&d->runner, RUNNER_ANY, &c, daemon_now_ms()) < 0)
-		return; /* all agents' slots are taken: with the next event */
+		return; /* for example, no slot is free; retry at the next event */
 	e->running = true;
 	e->lost = 0;
 	e->first = (e->first + 1) % EVENTS_MAX;
@@ -197,11 +201,13 @@ static void hooks_tell(struct daemon *d, const char *name, uint32_t node, const 
 	hooks_start(d);
 }
 
-/* ---- The diary ---- */
+/* ---- The event log ---- */
 
-/* Compare our clock with that of the master, or of the lowest other node: a reader has to put
- * the events of nodes into one order whose clocks differ. A block's time is whole seconds, and
- * as old as an interval. */
+/*
+ * Record how far this node's clock is ahead of the master's, or else of the lowest-numbered peer's.
+ * A reader needs that to merge the events of nodes whose clocks differ. Small offsets are left out,
+ * because the time in a status block is in whole seconds and may be one interval old.
+ */
 static void clock_compare(const struct daemon *d, uint64_t now_ms, struct qd_diary_event *e)
 {
 	const struct qd_state *s = &d->engine.state;
@@ -249,7 +255,7 @@ static void diary_tell(struct daemon *d, int level, const char *name, uint32_t n
 	diary_put(d, &e);
 }
 
-/* ---- All of them ---- */
+/* ---- Reporting to all destinations ---- */
 
 static void note_down(struct daemon *d, int level, const char *name, uint32_t node,
 		      const char *text, struct qd_event_detail detail)
@@ -278,8 +284,9 @@ void events_begin(struct daemon *d, const char *name, const char *text)
 	bool waits = e->hooks != HOOKS_SOME && e->count;
 
 	note_down(d, LOG_INFO, name, d->params.node_id, text, (struct qd_event_detail){ 0 });
+	/* A queued event will find the hooks, too, so a burst of reloads starts few shells. */
 	if (waits)
-		return; /* what waits will look for them, too: a storm of reloads starts few shells */
+		return;
 	if (e->hooks == HOOKS_NONE)
 		e->hooks = HOOKS_UNKNOWN;
 	hooks_tell(d, name, d->params.node_id, text);

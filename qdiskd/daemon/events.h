@@ -1,4 +1,7 @@
-/* Tell what happens: to the log, to the diary on the quorum disk, and to hooks. */
+/*
+ * Report events to the log, to the event log on the quorum disk, and to hooks. All functions run in
+ * the main thread, and only eventlog_open() blocks.
+ */
 #ifndef DAEMON_EVENTS_H
 #define DAEMON_EVENTS_H
 
@@ -9,57 +12,76 @@
 
 struct daemon;
 
+/** Number of events that can wait for the hooks. */
 #define EVENTS_MAX 16u
+/** Size of an event's message in bytes, including the NUL. */
 #define EVENT_TEXT_LEN 256u
 
-/* Something that the hooks are told. */
+/** An event that is waiting for the hooks. */
 struct event {
-	const char *name;
-	uint32_t node;
-	uint64_t wall_s;
-	char text[EVENT_TEXT_LEN];	/* the line in the log */
+	const char *name; /* a static string, such as "vote-lost" */
+	uint32_t node; /* ID of the node that the event is about */
+	uint64_t wall_s; /* wall-clock time, in seconds */
+	char text[EVENT_TEXT_LEN]; /* the log message */
 };
 
-/* What events.c remembers between two notes. */
+/** State of events.c. All zero is the initial state. */
 struct events {
-	struct event queue[EVENTS_MAX];	/* from `first` on */
+	struct event queue[EVENTS_MAX]; /* circular; holds `count` events from index `first` */
 	uint32_t first, count;
-	uint32_t lost;			/* events that found it full, since the last one that was told */
-	bool running;			/* hooks run */
-	enum { HOOKS_UNKNOWN, HOOKS_NONE, HOOKS_SOME } hooks;	/* as their last run has shown */
-	bool votes;			/* the device's votes are given here */
+	uint32_t lost; /* events dropped for a full queue since the hooks were last started */
+	bool running;  /* the hooks are running */
+	enum { HOOKS_UNKNOWN, HOOKS_NONE, HOOKS_SOME } hooks; /* what the last run has found */
+	bool votes; /* this node casts the quorum disk's vote */
 	bool corosync_lost;
-	bool quorate;			/* as told last */
-	qd_mask members;		/* of corosync's ring, as told last */
-	uint32_t votes_lost_before;	/* snapshot.counts.votes_lost when an I/O was late */
+	bool quorate;		    /* as last reported */
+	qd_mask members;	    /* corosync's membership, as last reported */
+	uint32_t votes_lost_before; /* snapshot.counts.votes_lost when the last I/O became late */
 };
 
+/** Number of events that can wait to be written to the quorum disk. */
 #define DIARY_QUEUE 64u
 
-/* This node's part of the diary: diary.c. */
+/** The writer of this node's event log (eventlog.c). */
 struct diary {
-	uint64_t offset;		/* on the LUN; 0: there is none */
-	uint32_t number;		/* of the newest event */
-	uint32_t count, writing;	/* the newest events wait; the first of these are being
-					 * written */
-	uint16_t lost;			/* since the last one that found room */
-	bool failed;			/* it was logged that it cannot be written */
-	uint64_t again_ms;		/* nothing is written before */
-	uint8_t sector[QD_SECTOR_MAX];	/* as written last */
-	uint8_t queue[DIARY_QUEUE][QD_EVENT_BYTES];	/* at [number % DIARY_QUEUE] */
+	uint64_t offset; /* of the event log on the quorum disk, in bytes; 0 if none is kept */
+	uint32_t number; /* sequence number of the newest event */
+	/* The newest `count` events are queued. The oldest `writing` of those are in flight. */
+	uint32_t count, writing;
+	uint16_t lost;	   /* events dropped since the last one that was queued */
+	bool failed;	   /* the current series of write errors has been logged */
+	uint64_t again_ms; /* after an error, the earliest time for the next write */
+	uint8_t sector[QD_SECTOR_MAX];		    /* the sector that was written last */
+	uint8_t queue[DIARY_QUEUE][QD_EVENT_BYTES]; /* encoded, at [number % EVENTLOG_QUEUE] */
 };
 
-/* events.c: count what the rules note, and tell what happens. events_note(): returns the
- * event's name, or NULL: none. events_node(): the node that it is about. events_tell(): the
- * only way to tell of an event: to the log, the diary and the hooks; `name` NULL: only a line
- * in the log. events_begin(): at start and after a reload; looks whether there are hooks.
- * events_end(): this node ends itself; no hook can run any more. events_look(): after each
- * cycle; has corosync's membership or quorum changed? */
+/**
+ * Count a log message of the protocol in the status, and find the event that it stands for.
+ *
+ * @return the static name of the event, or NULL if the message is not an event
+ */
 const char *events_note(struct daemon *d, const struct qd_note *note);
+
+/** Return the ID of the node that a log message of the protocol is about. */
 uint32_t events_node(const struct daemon *d, const struct qd_note *note);
+
+/**
+ * Report an event to the log, the event log and the hooks.
+ *
+ * @param level  syslog priority
+ * @param name   static name of the event, or NULL to write only a log message
+ * @param node   ID of the node that the event is about
+ * @param text   the message; it is copied
+ */
 void events_tell(struct daemon *d, int level, const char *name, uint32_t node, const char *text);
+
+/** Report the event of a start or a reload, and find out again whether any hooks exist. */
 void events_begin(struct daemon *d, const char *name, const char *text);
+
+/** Report that this node is about to self-fence. No hook is run, because there is no time. */
 void events_end(struct daemon *d, enum qd_self_fence reason);
+
+/** Report changes of corosync's membership and of quorum. Call this after each cycle. */
 void events_look(struct daemon *d, const struct qd_state *state);
 
 /** Return the reason code and heartbeat age that the event log records for a protocol message. */
@@ -69,12 +91,19 @@ struct qd_event_detail events_detail(const struct qd_note *note);
 void events_report(struct daemon *d, int level, const char *name, uint32_t node, const char *text,
 		   struct qd_event_detail detail);
 
-/* diary.c: keep events on the LUN. diary_open(): at start; without a diary the others do
- * nothing. diary_put(): never waits. diary_done(): was it a write of ours that has ended?
- * diary_tick(): at each tick, write what could not be written. */
+/**
+ * Read this node's event log at startup, to continue after its newest event. If the disk has no
+ * room for an event log, or the read fails, later events are not written to the disk.
+ */
 void diary_open(struct daemon *d);
+
+/** Assign the next sequence number to `event`, queue a copy, and start a write if possible. */
 void diary_put(struct daemon *d, struct qd_diary_event *event);
+
+/** Handle a completed I/O request. Return false if it was not a write of the event log. */
 bool diary_done(struct daemon *d, const struct aio_done *done);
+
+/** Write queued events that could not be written earlier. Call this at each tick. */
 void diary_tick(struct daemon *d);
 
 #endif

@@ -1,9 +1,11 @@
-/* Allow one instance per node, but start beside a dead one.
+/*
+ * Allow only one daemon per node, but let a new daemon start while a dead one is stuck in exit.
  *
- * The lock ends with the process that holds it. But if a process is killed while its
- * I/O hangs, the kernel keeps its descriptors, and with them the lock, until the LUN
- * answers. So the lock file names its holder. If that process is already exiting, we
- * leave the file to it and lock a new one. */
+ * A file lock normally ends with its process. If a process is killed while its I/O hangs, however,
+ * the kernel keeps its descriptors, and thus the lock, until the disk responds. The lock file
+ * therefore contains the holder's process ID. If that process is already exiting, the new daemon
+ * unlinks the file and locks a new one.
+ */
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -21,7 +23,7 @@
 #define LOCK		RUN_DIR "/daemon.lock"
 #define PROCESS_EXITING 0x4u	/* PF_EXITING in the flags of /proc/PID/stat */
 
-/* The process id in the lock file; 0 if there is none, or not yet. */
+/* Return the process ID in the lock file, or 0 if none has been written yet. */
 static int holder_pid(int fd)
 {
 	char text[16];
@@ -35,7 +37,7 @@ static int holder_pid(int fd)
 	return pid > 0 && pid <= INT_MAX ? (int)pid : 0;
 }
 
-/* Is this process exiting? False if it cannot be seen. */
+/* Return true if the process is exiting, and false if it is running or cannot be inspected. */
 static bool process_exits(int pid)
 {
 	char text[512];
@@ -44,7 +46,7 @@ static bool process_exits(int pid)
 	char state;
 
 	(void)file_read(text, sizeof(text), "/proc/%d/stat", pid);
-	end = strrchr(text, ')');	/* the program's name before it may contain anything */
+	end = strrchr(text, ')'); /* the command name before it may contain anything */
 	return end && sscanf(end + 1, " %c %*d %*d %*d %*d %*d %u", &state, &flags) == 2 &&
 	       (state == 'Z' || state == 'X' || (flags & PROCESS_EXITING));
 }
@@ -54,15 +56,14 @@ static int file_open(const char *path)
 	return open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
 }
 
-/* Lock the file. 0; -EWOULDBLOCK: another instance runs. */
+/* Lock the file. Return 0, -EWOULDBLOCK if another daemon is running, or another negative errno. */
 static int lock_take(int *ret_fd)
 {
 	int fd = file_open(LOCK);
 
 	if (fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) != 0 && process_exits(holder_pid(fd))) {
 		(void)close(fd);
-		(void)unlink(LOCK);	/* the dead process keeps its lock, on a file without a
-					 * name */
+		(void)unlink(LOCK); /* the dead process keeps its lock on the unlinked file */
 		fd = file_open(LOCK);
 	}
 	if (fd < 0)
@@ -77,8 +78,10 @@ static int lock_take(int *ret_fd)
 	return 0;
 }
 
-/* systemd takes the daemon that somebody has started by hand for the service's. Else it would count
- * this end as a failure, and start the next one. */
+/*
+ * Make systemd adopt a manually started daemon as the service's main process. Otherwise systemd
+ * would treat the exit of this process as a failure and start the service again.
+ */
 static void instance_hand_over(void)
 {
 	int fd = file_open(LOCK), pid = fd < 0 ? 0 : holder_pid(fd);
@@ -91,7 +94,7 @@ static void instance_hand_over(void)
 		(void)close(fd);
 }
 
-/* /run is empty after a boot. */
+/* This relies on /run being empty after a boot. */
 bool instance_first(const char *file)
 {
 	int fd = open(file, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
@@ -105,10 +108,11 @@ int instance_lock(struct daemon *d)
 {
 	int error, start_fd;
 
-	(void)mkdir(RUN_DIR, 0755);	/* it may exist; any other error shows when a file is
-					 * opened there */
-	/* Starts run one after the other, because a lock file may be replaced. This
-	 * file can be opened only by root: whoever can open a file can lock it. */
+	/* The directory may exist. Any other error is reported when a file is opened in it. */
+	(void)mkdir(RUN_DIR, 0755);
+
+	/* Serialize concurrent starts, because lock_take() may replace the lock file. Only root
+	 * may open this file, because any user who can open a file can also lock it. */
 	start_fd = file_open(RUN_DIR "/start.lock");
 	if (start_fd >= 0)
 		(void)flock(start_fd, LOCK_EX);
@@ -132,13 +136,13 @@ void instance_name(const struct daemon *d)
 	char text[16];
 	int n = snprintf(text, sizeof(text), "%d\n", (int)getpid());
 
-	/* without the process id a dead holder counts as alive */
+	/* Without the process ID, a later start cannot tell that this daemon has died. */
 	if (ftruncate(d->lun.lock_fd, 0) != 0 || pwrite(d->lun.lock_fd, text, (size_t)n, 0) != n)
 		log_line(LOG_WARNING, "lock file in " RUN_DIR ": %m");
 }
 
 void instance_unlock(const struct daemon *d)
 {
-	(void)flock(d->lun.lock_fd, LOCK_UN);	/* the kernel may keep the descriptor longer
-						 * than this process */
+	/* Unlock explicitly, because the kernel keeps the descriptor open while I/O hangs. */
+	(void)flock(d->lun.lock_fd, LOCK_UN);
 }

@@ -1,11 +1,11 @@
-/* What fails for days is told rarely; see log_backoff.h. */
+/* Limit the log messages and retries of a failure that persists. See log_backoff.h. */
 #include "log_backoff.h"
 
 #include <sys/param.h>
 
 #define PAUSE_MIN_S 60u
 #define PAUSE_MAX_S 3600u
-#define TRIES_TOLD  7u /* after that there is one in a minute */
+#define TRIES_TOLD  7u /* attempts that are always logged; later ones come once a minute */
 
 bool log_backoff_due(struct log_backoff *b, uint64_t at_s)
 {

@@ -1,32 +1,49 @@
-/* What fails for days is told ever more rarely: a start that is refused every 5 s, a fencing that
- * has some eight lines in each minute. */
+/*
+ * Log a persistent failure less and less often. Otherwise a start that fails every 5 seconds, or a
+ * fencing operation that logs about eight lines a minute, could fill the log for days.
+ *
+ * The functions perform no I/O. Times are in seconds of CLOCK_BOOTTIME unless stated otherwise.
+ */
 #ifndef QD_LOG_BACKOFF_H
 #define QD_LOG_BACKOFF_H
 
 #include "qd_format.h"
 #include "qd_note.h"
 
+/** The rate limit of one message. All zero is the initial state. */
 struct log_backoff {
-	uint64_t told_s, pause_s;	/* last told; not again for so long; 0 never */
+	uint64_t told_s, pause_s; /* when it was last logged; the pause since then, or 0 */
 };
 
-/* Shall this failure be told? If so, the next ones are not for a while. Pure. */
+/**
+ * Return true if the message should be logged at time `at_s`, and if so, start the next pause. The
+ * pauses last 1, 5 and 25 minutes, and then one hour.
+ */
 bool log_backoff_due(struct log_backoff *b, uint64_t at_s);
 
-/* Return the pause before the next attempt: first_ms after at most one failure, twice as long after
- * each further consecutive failure, and never more than max_ms. */
+/**
+ * Return the pause before the next attempt: first_ms after at most one failure, twice as long after
+ * each further consecutive failure, and never more than max_ms.
+ */
 uint64_t retry_pause_ms(uint32_t failures, uint32_t first_ms, uint32_t max_ms);
 
+/** The rate limits for messages about repeated fencing attempts. All zero is the initial state. */
 struct fence_words {
 	qd_mask running;	/* nodes that are being fenced */
-	qd_mask quiet;		/* of these, those whose try is not told */
-	struct log_backoff told[QD_NODE_MAX];
+	qd_mask quiet; /* those among them whose current attempt is not logged */
+	struct log_backoff told[QD_NODE_MAX]; /* at [node ID - 1] */
 };
 
-/* A note of the rules: is it one that shall not be told? Pure. */
+/**
+ * Return true if a log message of the protocol should be suppressed. Pass every message to this
+ * function, because it also tracks the start and end of fencing attempts.
+ */
 bool fence_words_hide(struct fence_words *w, const struct qd_note *note, uint64_t at_s);
 
-/* What the agents say is of no certain node: hidden only if no running try is told. */
+/**
+ * Return true if the output of fence agents should be suppressed. That output cannot be attributed
+ * to a node, so it is suppressed only if all running attempts are.
+ */
 static inline bool fence_words_quiet(const struct fence_words *words)
 {
 	return words->running && (words->running & ~words->quiet) == 0;

@@ -1,17 +1,22 @@
-/* Say what nobody would notice until the next failure: a member of corosync's ring that is
- * not on the quorum disk, a quorum disk that stays dead, and nodes whose files differ. Called after
- * each cycle. */
+/*
+ * Log problems that would otherwise go unnoticed until the next failure: a corosync member that
+ * writes no heartbeats, a quorum disk that stays unavailable, and nodes whose settings differ.
+ */
 #include <string.h>
 #include <syslog.h>
 
 #include "daemon.h"
 
+/* How long each problem must persist before it is logged. */
 #define ABSENT_MS 30000u /* longer than a start takes */
-#define DEAD_MS	  60000u /* longer than a path needs to fail over */
-#define DIFFER_MS 10000u /* longer than a change needs that reaches all nodes together */
+#define DEAD_MS	  60000u /* longer than a path failover takes */
+#define DIFFER_MS 10000u /* longer than a reload on all nodes takes */
 #define AGAIN_MS  3600000u
 
-/* Shall it be told that this lasts? After `limit_ms`, then once an hour. */
+/*
+ * Track a condition, which holds at present if `now` is true. Return true if it should be logged:
+ * once it has persisted for `limit_ms`, and then once an hour.
+ */
 static bool lasts(struct lasting *l, bool now, uint32_t limit_ms, uint64_t now_ms)
 {
 	if (!now)
@@ -24,7 +29,7 @@ static bool lasts(struct lasting *l, bool now, uint32_t limit_ms, uint64_t now_m
 	return true;
 }
 
-/* Only the master says it, so that it is said once. */
+/* Return the members that are not up on the disk. Only the master does, to avoid duplicates. */
 static qd_mask absent_members(const struct qd_state *state)
 {
 	if (state->role != QD_STATE_MASTER || !state->cs.connected || state->cs.in_sync)
@@ -32,10 +37,12 @@ static qd_mask absent_members(const struct qd_state *state)
 	return state->cs.members & state->p.nodes & ~state->up & ~qd_bit(state->p.node_id);
 }
 
-/* ---- Nodes whose files differ ---- */
+/* ---- Nodes whose settings differ ---- */
 
-/* Each daemon tells the ring its values in force, in this order, and 1 more: so 0 is not said. A new one
- * comes last. */
+/*
+ * Each daemon sends its effective values to its peers in this order. It adds 1 to each value, so
+ * that 0 means "not reported". Append new values at the end, for compatibility between versions.
+ */
 static const char *const value_name[] = {
 	"token",	"votes",       "expected_votes", "interval",   "tko",	       "tko_up",
 	"upgrade_wait", "master_wait", "path_timeout",	 "timeout",    "sync_timeout", "min_score",

@@ -1,19 +1,24 @@
-/* A move of all nodes to another quorum disk: nobody begins on the next one before they come, nor on the
- * old one afterwards. The next one gives votes when all have beaten there: rules/fresh_disk.c. */
+/*
+ * Guard the migration of all nodes to another quorum disk. No node may start on the new disk before
+ * the migration, or on the old disk after it. The new disk provides no vote until all nodes have
+ * written heartbeats to it; see protocol/fresh_disk.c.
+ */
 #include <inttypes.h>
 
 #include "daemon.h"
 #include "lun/node_slots.h"
 
-/* ---- At a start ---- */
+/* ---- At startup ---- */
 
 int start_moved(struct daemon *d)
 {
 	static struct node_slots now; /* large */
 	int rc;
 
+	/* A coordinated restart may use the reserved disk. It may also return to the old disk if
+	 * the change was reverted, because the new disk provides no vote without this node. */
 	if (d->restarted.why == RESTART_IN_STEP)
-		return EXIT_OK;	/* on the old disk: the move was taken back, and without us the next one has no votes */
+		return EXIT_OK;
 	if (d->lun.label.reserved)
 		return start_refuse(d, EXIT_CONFIG, "nodes that run on another quorum disk are to move to this one, and have "
 				    "not yet; have them read their configuration again (qdisk-tool status tells for whom "
@@ -37,15 +42,15 @@ int start_claim(struct daemon *d)
 	struct qd_label *label = &d->lun.label;
 
 	if (!label->has_ext || (label->cluster[0] && !label->reserved))
-		return EXIT_OK; /* a label of the legacy mkqdisk has no room for it */
+		return EXIT_OK; /* already claimed, or a CMAN label without room for the name */
 	label->reserved = false;
 	(void)snprintf(label->cluster, sizeof(label->cluster), "%.*s", (int)sizeof(label->cluster) - 1, d->facts.cluster);
 	return label_write(d);
 }
 
-/* ---- For a daemon that runs, perhaps on another disk ---- */
+/* ---- In qdiskd -n, on behalf of a running daemon ---- */
 
-/* Only a disk on which no node has beaten yet: old blocks could be taken for nodes that still count. */
+/* The new disk must be unused, because old status blocks could be mistaken for running nodes. */
 int start_wish(struct daemon *d)
 {
 	struct qd_label *label = &d->lun.label;
@@ -62,7 +67,7 @@ int start_wish(struct daemon *d)
 				    label->has_ext ? "has been a quorum disk; if other nodes run on it restart qdiskd here, else"
 						   : "was labelled by the Cluster Suite; to move to it");
 	if (moves && !label->reserved) {
-		label->reserved = true; /* no node begins there alone from now on */
+		label->reserved = true; /* from now on, no node can start on it alone */
 		if (label_write(d) != EXIT_OK)
 			return EXIT_DEVICE;
 	}

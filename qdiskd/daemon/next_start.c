@@ -1,12 +1,14 @@
-/* Would this node start again? What a start refuses may have been there for weeks, and nobody
- * notices before a power failure. So the installed program looks now and then, as it would start,
- * and changes nothing (-n). It looks in a process of its own, with a deadline.
+/*
+ * Check periodically whether qdiskd could start again on this node. A problem that prevents a start
+ * could otherwise go unnoticed for weeks, until a power failure.
  *
- *	T0	the daemon has started
- *	T0+60 s	the first look; then one in 5 minutes
- *	T1	it would be refused. A path that fails over is no reason to say so
- *	T1+20 s	it still would: said in the log and in the status. From now on a look each minute,
- *		until it is mended */
+ * The check runs the installed program with -n, which changes nothing, in a child process with a
+ * deadline. It runs 60 seconds after startup and then every 5 minutes. A failed check is repeated
+ * after 20 seconds, because a path failover is not worth reporting. If that check fails too, the
+ * problem appears in the log and the status, and checks run once a minute until it is fixed.
+ *
+ * Each check also runs qdisk-paths, which reports failed paths to the quorum disk.
+ */
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
@@ -23,8 +25,7 @@
 #define MENDED_MS      60000u
 #define DISK_WELL_MS   5000u
 
-/* The path where this program was started from. Whether another one lies there now is not looked
- * at here: its disk may hang, and this node beats. */
+/* Do not examine the file itself: its disk may hang, and the main loop must keep running. */
 void next_start_program(char path[PATH_MAX])
 {
 	ssize_t n = readlink("/proc/self/exe", path, PATH_MAX - 1);
@@ -35,7 +36,7 @@ void next_start_program(char path[PATH_MAX])
 		path[n - tail] = '\0';
 }
 
-/* The last line, without our name: it says why. */
+/* Extract the last line of the output, which has the reason, without the prefix "qdiskd: ". */
 static void last_line(const char *said, char ret_line[RUNNER_TAIL])
 {
 	const char *before = said[0] ? memrchr(said, '\n', strlen(said) - 1) : NULL;
@@ -46,7 +47,7 @@ static void last_line(const char *said, char ret_line[RUNNER_TAIL])
 	(void)snprintf(ret_line, RUNNER_TAIL, "%.*s", (int)strcspn(line, "\n"), line);
 }
 
-/* ---- The looks ---- */
+/* ---- The checks ---- */
 
 static void would_start(struct daemon *d, const char *beside)
 {
@@ -75,7 +76,7 @@ static void would_be_refused(struct daemon *d, const char *why, uint64_t now_ms)
 	n->refused = true;
 }
 
-/* The installed program has answered: for a restart that is wanted, or for the periodic look. */
+/* Handle the end of a dry run, which was either for a pending restart or a periodic check. */
 static void on_looked(void *arg, const struct runner_result *r)
 {
 	struct daemon *d = arg;
@@ -90,7 +91,8 @@ static void on_looked(void *arg, const struct runner_result *r)
 	d->next_start.looks = false;
 	if (starts)
 		would_start(d, r->code == EXIT_NO ? line : "");
-	else if (r->end == RUNNER_EXITED && r->code != EXIT_COROSYNC) /* else a busy machine */
+	/* A timeout, or no answer from corosync, may only mean that the machine is busy. */
+	else if (r->end == RUNNER_EXITED && r->code != EXIT_COROSYNC)
 		would_be_refused(d, line[0] ? line : "the installed program does not run", r->now_ms);
 }
 
@@ -108,7 +110,7 @@ int next_start_try(struct daemon *d, bool moves)
 	return runner_start(&d->runner, RUNNER_ANY, &c, daemon_now_ms());
 }
 
-/* A path that has failed costs nothing yet, and a start would not mind. */
+/* Report failed paths separately, because they neither affect quorum yet nor prevent a start. */
 static void on_paths(void *arg, const struct runner_result *r)
 {
 	static const char begins[] = "warning path-lost: ";
@@ -143,7 +145,7 @@ static void paths_look(struct daemon *d)
 		(void)runner_start(&d->runner, RUNNER_ANY, &c, daemon_now_ms());
 }
 
-/* While something changes or the disk fails, other lines say so. */
+/* Skip the check during a configuration change or a disk failure, which are reported elsewhere. */
 static bool all_is_well(const struct daemon *d, uint64_t now_ms)
 {
 	return d->pending.phase == PENDING_NONE && !d->reload &&
@@ -160,7 +162,7 @@ void next_start_tick(struct daemon *d)
 	if (n->looks || now_ms < n->look_ms || !all_is_well(d, now_ms))
 		return;
 	n->look_ms = now_ms + EVERY_MS;
-	/* one that still hangs on a dead disk must not get company */
+	/* Do not add another process while an earlier one is still stuck on a dead disk. */
 	if (runner_reap_strays(&d->runner) == 0) {
 		n->looks = next_start_try(d, /* moves */ false) >= 0;
 		paths_look(d);

@@ -92,7 +92,7 @@ static void on_note(void *arg, enum fence_note kind, const char *text)
 	}
 	w->received = true;
 
-	/* The periodic test would go on reporting a repaired device for up to an hour. */
+	/* Retest now, or the status would report a repaired device as failed for up to an hour. */
 	for_each_node (id, failed_before & ~w->survey.cluster.device_failed) {
 		if (d->rehearsal.why[id - 1][0])
 			(void)rehearse_soon(d, id); /* false means that devices are not tested */

@@ -1,18 +1,28 @@
-/* A restart that is wanted. There is one at most. First the installed program says, in a process of its own,
- * whether it would start (-n). Then the daemon goes on as before until the restart costs nobody the quorum:
- *	alone		its watchdog has changed: when the nodes' own votes are a quorum
- *	in step		the disk has changed: the same, and all nodes want it (rules/instep.c)
- *	the program	between two cycles, while nothing else happens: the vote stays
- * In the first two cases it stops cleanly and starts with the new configuration, as an administrator
- * would do by hand. Rules: qdisk(5), "Restart in step"; qdisk-rules(7), "Change of the program". */
+/*
+ * Manage a restart that has been requested but has not happened yet. There is at most one.
+ *
+ * First, a dry run of the installed program (qdiskd -n) checks whether it would start. The daemon
+ * then runs as before until the restart is safe. That depends on the kind of restart:
+ *
+ *  - Local, for a changed watchdog: the nodes' own votes must be a quorum.
+ *  - Coordinated, for another quorum disk or device name: in addition, all nodes must have
+ *    requested the same restart. See protocol/coordinated_restart.c.
+ *  - Re-exec, for a new program: the engine must be between two cycles, with nothing else in
+ *    progress. The vote is kept.
+ *
+ * For the first two kinds, the daemon stops cleanly and starts with the new configuration, as an
+ * administrator would do manually. See qdisk(5), "Restart in step", and qdisk-rules(7), "Change of
+ * the program".
+ */
 #include <syslog.h>
 
 #include "daemon.h"
 #include "format/bytes.h"
 
 #define SAY_EVERY_MS 60000u
-#define PATIENCE_MS  30000u /* for a change of the program */
-#define LEAVE_TICKS  4u	    /* for the others: corosync takes another name for the device when all have left */
+#define PATIENCE_MS  30000u /* how long a re-exec waits for a safe moment */
+/* Intervals to wait for the peers to stop. Until all have, corosync rejects a new device name. */
+#define LEAVE_TICKS  4u
 
 const char *pending_needed(const struct daemon *d, const struct qd_config *next)
 {
@@ -23,7 +33,7 @@ const char *pending_needed(const struct daemon *d, const struct qd_config *next)
 	return strcmp(d->config.watchdog, next->watchdog) != 0 ? "watchdog" : NULL;
 }
 
-/* The same for two configurations that need the same restart. Each text is padded with zeros. */
+/* Return a checksum of the settings that need a restart. Each string is padded with zeros. */
 static uint32_t want_of(const struct qd_config *c)
 {
 	const uint32_t disk = qd_crc(qd_crc(0, c->label, sizeof(c->label)), c->device, sizeof(c->device));
@@ -31,7 +41,7 @@ static uint32_t want_of(const struct qd_config *c)
 	return qd_crc(qd_crc(disk, c->cman_label, sizeof(c->cman_label)), c->watchdog, sizeof(c->watchdog));
 }
 
-/* ---- Given up ---- */
+/* ---- Rejection and cancellation ---- */
 
 static bool refuse(struct daemon *d, const char *why)
 {
@@ -63,14 +73,14 @@ void pending_cancel(struct daemon *d, const char *why)
 	p->phase = PENDING_NONE;
 }
 
-/* After this stop, other nodes must not read in our slot that we move to another LUN. */
+/* Cancel the restart first, so that this node's last block does not announce a disk migration. */
 void daemon_stop(struct daemon *d)
 {
 	pending_cancel(d, "qdiskd stops");
 	qd_engine_stop(&d->engine);
 }
 
-/* ---- Asked for, and tried ---- */
+/* ---- The request and its dry run ---- */
 
 static bool try_it(struct daemon *d)
 {
@@ -91,7 +101,7 @@ void pending_tried(struct daemon *d, bool starts, const char *said)
 	if (!starts || (!program && !wish_hear(said, &p->wish))) {
 		(void)refuse(d, said[0] ? said : "the installed program does not start");
 	} else if (!program && p->wish.digest != qd_wish_digest(d->lun.label.uuid, start_device_name(d))) {
-		p->next.why = RESTART_IN_STEP; /* all must want the same before one of them leaves */
+		p->next.why = RESTART_IN_STEP; /* no node stops until all request the same */
 		qd_engine_wish(&d->engine, &p->wish);
 	}
 }
@@ -118,7 +128,7 @@ bool pending_ask(struct daemon *d, const struct qd_config *next, const struct qd
 	return try_it(d);
 }
 
-/* After an exec the new program answers, so "done" comes from there. */
+/* After the re-exec, the new program receives the requests, so it is the one to reply "done". */
 size_t pending_answer(struct daemon *d, bool begin, char *text, size_t size)
 {
 	struct pending *p = &d->pending;
@@ -144,7 +154,7 @@ size_t pending_answer(struct daemon *d, bool begin, char *text, size_t size)
 	return request_reply(text, size, "done", QD_VERSION);
 }
 
-/* ---- It waits for its moment ---- */
+/* ---- Waiting until the restart is safe ---- */
 
 qd_mask pending_awaited(const struct daemon *d)
 {
@@ -178,7 +188,7 @@ static void config_tick(struct daemon *d, uint64_t now_ms)
 	if (awaited == 0 && qd_instep_may_leave(&d->engine.state)) {
 		log_line(LOG_NOTICE, "restarting with the new configuration (%s)%s", p->what,
 			 p->next.why == RESTART_ALONE ? "" : ", in step with the other nodes");
-		if (p->wish.label[0]) /* another disk */
+		if (p->wish.label[0]) /* the cluster is migrating to another disk */
 			reload_without_disk(d);
 		p->phase = PENDING_LEAVES;
 		qd_engine_stop(&d->engine);

@@ -1,4 +1,7 @@
-/* Connect the engine's ports with the other folders, and report events to the engine. */
+/*
+ * Implement the engine's operations with the daemon's subsystems, open and close those subsystems,
+ * and pass changes of corosync's state to the engine.
+ */
 #include <assert.h>
 #include <stdio.h>
 #include <string.h>
@@ -10,7 +13,7 @@
 
 #include "daemon.h"
 
-/* ---- Time and chance ---- */
+/* ---- Time and random numbers ---- */
 
 static void port_clock(void *ctx, uint64_t *ret_now_ms, uint64_t *ret_wall_s)
 {
@@ -73,7 +76,7 @@ static void port_end_corosync(void *ctx)
 {
 	struct daemon *d = ctx;
 
-	(void)cs_end(d->cs);	/* an error means that corosync is dead, or never ran */
+	(void)cs_end(d->cs); /* fails if it was never connected, or cannot be signaled */
 }
 
 static void port_kill(void *ctx, uint32_t node_id)
@@ -99,7 +102,7 @@ static void on_corosync(int fd, void *data)
 	cs_event_clear(d->cs);
 	qd_engine_ring(&d->engine);
 	snapshot_corosync(d);
-	if (d->snapshot.node_count) /* not while a new configuration waits for its first cycle */
+	if (d->snapshot.node_count) /* 0 while a new configuration awaits its first cycle */
 		ports_status_show(d);
 	cs_news(d->cs, &news);
 	if (news.error_changes != d->cs_errors) {
@@ -112,7 +115,7 @@ static void on_corosync(int fd, void *data)
 	}
 }
 
-/* ---- Notes, status, exit ---- */
+/* ---- Log messages, status and exit ---- */
 
 static void port_note(void *ctx, const struct qd_note *note)
 {
@@ -123,7 +126,7 @@ static void port_note(void *ctx, const struct qd_note *note)
 	char text[EVENT_TEXT_LEN];
 
 	(void)qd_note_format(note, text, sizeof(text));
-	/* a hidden one is no event either: it would fill the diary, and an administrator's mailbox */
+	/* A suppressed message is not an event, or it would flood the event log and the hooks. */
 	events_report(ctx, hidden ? LOG_DEBUG : qd_note_level(note), hidden ? NULL : event, node,
 		      text, events_detail(note));
 }
@@ -146,11 +149,10 @@ static void port_exit(void *ctx, int status)
 {
 	struct daemon *d = ctx;
 
-	if (status != EXIT_OK)	/* a clean stop has withdrawn the vote already */
+	if (status != EXIT_OK) /* a clean stop has already withdrawn the vote */
 		cs_unregister(d->cs);
 	if (qd_vote_outlives(&d->engine.state)) {
-		/* Corosync may count our vote later, and no daemon is left to withdraw
-		 * it. */
+		/* Corosync may still count the vote, and no daemon will be left to withdraw it. */
 		log_line(LOG_CRIT, "corosync %s and may still count the quorum device, ending it",
 			 d->seen.stalled ? "does not answer" : "has a vote on its way");
 		(void)cs_end(d->cs);
@@ -159,7 +161,7 @@ static void port_exit(void *ctx, int status)
 	daemon_exit(d, status);
 }
 
-/* ---- Open, close ---- */
+/* ---- Opening and closing ---- */
 
 void ports_status_file(struct daemon *d)
 {
@@ -174,7 +176,7 @@ void ports_status_file(struct daemon *d)
 			 strerror(-rc));
 }
 
-/* How many slots to read: up to the highest of these nodes. */
+/* Return the number of slots to read, which is the highest ID among `nodes`. */
 static uint32_t slot_count(qd_mask nodes)
 {
 	return nodes ? QD_NODE_MAX - (uint32_t)__builtin_clzll(nodes) : 0;
@@ -196,9 +198,9 @@ static int parts_open(struct daemon *d)
 		rc = fence_open(&d->fence, &d->runner, ports_on_fenced, ports_on_fence_note, d);
 	if (rc == 0)
 		rc = status_open(CONTROL_SOCKET, STATUS_CONTROL, &d->control);
+	/* Capabilities are per thread, so drop them before a second thread exists. */
 	if (rc == 0)
-		rc = privileges_drop();	/* before a second thread exists: each thread has
-					 * privileges of its own */
+		rc = privileges_drop();
 	memcpy(lun.uuid, d->lun.label.uuid, sizeof(lun.uuid));
 	(void)snprintf(lun.label, sizeof(lun.label), "%s", d->lun.label.name);
 	if (rc == 0)
@@ -260,7 +262,7 @@ bool ports_idle(const struct daemon *d)
 	return qd_engine_idle(&d->engine) && aio_busy(d->aio) == 0;
 }
 
-/* One buffer holds the slots of one read. Reading more slots needs a new buffer. */
+/* The read buffer has a fixed size, so reading more slots needs a new AIO context. */
 int ports_grow(struct daemon *d, qd_mask nodes)
 {
 	const struct qd_device *dev = &d->lun.device;
@@ -280,7 +282,7 @@ int ports_grow(struct daemon *d, qd_mask nodes)
 		return rc;
 	aio_learn_from(more, d->aio);
 	loop_remove(&d->loop, aio_fd(d->aio));
-	(void)aio_close(d->aio); /* cannot fail: no I/O is out */
+	(void)aio_close(d->aio); /* cannot fail: no I/O is in flight */
 	d->aio = more;
 	qd_engine_grow(&d->engine, slot_count(nodes));
 	return 0;
@@ -296,6 +298,5 @@ void ports_close(struct daemon *d)
 	runner_close(&d->runner);
 	if (d->look.finder.pid)
 		(void)finder_end(&d->look.finder);
-	(void)aio_close(d->aio);	/* if I/O is out, the kernel waits for it; this process
-					 * does not */
+	(void)aio_close(d->aio); /* this does not wait for I/O that is still in flight */
 }

@@ -1,4 +1,7 @@
-/* Fencing for the engine's port. */
+/*
+ * Connect the engine to the code that runs fence agents. This file tracks which incarnation each
+ * operation is about, and notices fenced nodes that come back.
+ */
 #include <syslog.h>
 
 #include "daemon.h"
@@ -6,7 +9,6 @@
 /* Pacemaker starts after qdiskd, and needs longer than this to join the cluster and probe. */
 #define JUST_BOOTED_MS 5000u
 
-/* The node's name in corosync. NULL: it is not in corosync's nodelist. */
 const char *daemon_node_name(const struct daemon *d, uint32_t id)
 {
 	for (uint32_t i = 0; i < d->facts.node_count; i++) {
@@ -84,7 +86,7 @@ void ports_on_fence(int fd, void *data)
 	fence_dispatch(&d->fence, daemon_now_ms());
 }
 
-/* The life that was fenced has not been followed by another one. */
+/* Return true if the peer's slot still holds the incarnation that was fenced. */
 static bool fenced_still(const struct qd_member *m)
 {
 	return m->known && ((m->fenced && m->fenced_incarnation == m->block.incarnation) ||
@@ -107,7 +109,10 @@ static void request_expire(struct daemon *d, uint32_t id, const struct qd_member
 		*requested = 0;
 }
 
-/* Of a node that is being fenced, or was. */
+/*
+ * Track a node that is being fenced or has been fenced. Drop an operation whose incarnation has
+ * been replaced, and notice if a fenced node leaves and then rejoins corosync's membership.
+ */
 static void fenced_watch(struct daemon *d, uint32_t id, const struct qd_member *m, bool member)
 {
 	if (fence_busy(&d->fence, id) && m->known && m->block.incarnation != d->fencing[id - 1])
@@ -124,7 +129,8 @@ void ports_fence_watch(struct daemon *d, const struct qd_state *state, uint64_t 
 {
 	for_each_node(id, state->p.nodes & ~qd_bit(state->p.node_id)) {
 		const struct qd_member *m = &state->member[id - 1];
-		/* without the disk it may have been fenced, and have come back, since the last beat that we saw */
+		/* During a disk outage, the peer may have been fenced and have rebooted since its
+		 * last heartbeat. Use its last sign of life over corosync if that is newer. */
 		bool by_ring = (state->outage.goes_on || qd_has(state->outage.bound, id)) && m->ring_ms > m->beat_ms;
 
 		fence_beat(&d->beats, id, by_ring ? m->ring_ms : m->beating ? m->beat_ms : 0);

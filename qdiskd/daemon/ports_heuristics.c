@@ -1,4 +1,4 @@
-/* Run the heuristics. */
+/* Run the heuristics when they are due, update the score from their results, and log changes. */
 #include <errno.h>
 #include <string.h>
 #include <syslog.h>
@@ -7,8 +7,6 @@
 
 /* The text that precedes the heuristic's command in the message of an event. */
 #define BEFORE_COMMAND "Heuristic: '"
-
-/* ---- Heuristics ---- */
 
 static void on_heuristic(void *arg, const struct runner_result *r)
 {
@@ -61,7 +59,7 @@ static void heuristic_start(struct daemon *d, uint32_t index, uint64_t now_ms)
 
 	if (rc >= 0)
 		return;
-	if (rc != -EBUSY)	/* the command's last run is still dying */
+	if (rc != -EBUSY) /* EBUSY: the previous run has been killed but has not exited */
 		log_line(LOG_ERR, "Heuristic: '%s' could not be started: %s", c.shell, strerror(-rc));
 	(void)qd_score_ended(&d->score, index, QD_RUN_FAILED, now_ms);
 }

@@ -1,18 +1,18 @@
-/* I/O on the LUN for the engine's ports, and log lines about its errors. */
+/* Submit the engine's reads and writes to the quorum disk, report their results, and log errors. */
 #include <errno.h>
 #include <syslog.h>
 
 #include "daemon.h"
 
-#define WELL_AFTER 64u	/* successful I/Os in a row; with fewer, occasional errors are logged
-			 * only once */
+/* Consecutive successes that end a series of errors. Intermittent errors are thus logged once. */
+#define WELL_AFTER 64u
 
 static enum qd_io io_of(int result)
 {
 	return result == 0 ? QD_IO_OK : result == -EAGAIN ? QD_IO_LATE : QD_IO_ERROR;
 }
 
-/* ---- Log lines ---- */
+/* ---- Logging ---- */
 
 static void failure_say(const struct daemon *d, bool write, int result, uint32_t bytes)
 {
@@ -21,13 +21,15 @@ static void failure_say(const struct daemon *d, bool write, int result, uint32_t
 	if (result == -ENODATA && bytes)
 		log_line(LOG_ERR, "quorum disk %s fails: %s: ended after %u bytes, it has become smaller",
 			 d->lun.path, what, bytes);
-	else /* without a single byte the kernel has removed it */
+	else /* ENODATA without any bytes means that the kernel has removed the device */
 		log_line(LOG_ERR, "quorum disk %s fails: %s: %s", d->lun.path, what,
 			 device_error(result == -ENODATA ? ENXIO : -result));
 }
 
-/* Log the first error and the end of the errors, not one line in each cycle. A LUN
- * that shrinks gives other errors first, until this kernel knows its new size. */
+/*
+ * Log the start and the end of a series of errors, rather than one line per cycle. A disk that has
+ * shrunk is logged separately, because it causes other errors until the kernel learns its new size.
+ */
 static void health(struct daemon *d, bool write, int result, uint32_t bytes)
 {
 	struct io_health *h = write ? &d->writes_health : &d->reads_health;
@@ -48,10 +50,12 @@ static void health(struct daemon *d, bool write, int result, uint32_t bytes)
 	}
 }
 
-/* ---- Submitted ---- */
+/* ---- Submission ---- */
 
-/* Tell the engine of requests that could not be submitted. That waits for the main
- * loop: the engine may not be called from within its own request. */
+/*
+ * Report requests that could not be submitted. This runs from the main loop, because the engine
+ * must not be called from within one of its own operations.
+ */
 static void failures_tell(int fd, void *data)
 {
 	struct daemon *d = data;
@@ -106,7 +110,7 @@ void ports_write(void *ctx, uint32_t slot, const void *bytes, size_t size, bool 
 	failure_queue(d, /* write */ true, rc);
 }
 
-/* ---- Ended ---- */
+/* ---- Completion ---- */
 
 static void on_io(void *arg, const struct aio_done *done)
 {
@@ -127,7 +131,7 @@ static void on_io(void *arg, const struct aio_done *done)
 	else
 		qd_engine_write_done(&d->engine, (uint32_t)(done->offset / d->engine.slot_size), io,
 				     done->latency_us);
-	/* a disk that we may not write to is no better than one that fails */
+	/* A label mismatch counts as a read error, because this node must not write to the disk. */
 	if (done->kind == AIO_READ && io == QD_IO_OK)
 		health(d, /* write */ false, d->engine.label_io == QD_IO_STRANGER ? -ESTALE : 0, 0);
 }

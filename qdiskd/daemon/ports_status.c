@@ -1,4 +1,4 @@
-/* Serve the public status socket and root's control socket, beside the main loop.
+/* Serve the public status socket and root's control socket, outside the main loop.
  *
  * Each socket has its own thread, which runs without real-time priority and answers from a copy of
  * the last cycle's state. The control thread passes all other requests to the main loop, because
@@ -32,18 +32,19 @@ static void await_client(const struct status *server, struct published *from,
 
 /* ---- The control thread ---- */
 
+/* Forward a request to the main loop and wait for the reply. */
 static size_t pass_on(void *arg, const char *request, bool root, char *ret_text, size_t size)
 {
 	struct daemon *d = arg;
 	ssize_t n;
 
 	if (!root)
-		/* refused without reading *d */
+		/* An unprivileged request is only rejected, so it needs no main loop. */
 		return ports_on_request(d, request, root, ret_text, size);
 	if (send(d->asking.fds[0], request, strlen(request), MSG_NOSIGNAL) < 0)
 		return 0;
-	n = recv(d->asking.fds[0], ret_text, size, 0);	/* ends when the loop answers, or with
-							 * the process */
+	/* This blocks until the main loop replies or the process ends. */
+	n = recv(d->asking.fds[0], ret_text, size, 0);
 	return n > 0 ? (size_t)n : 0;
 }
 
@@ -134,7 +135,7 @@ static void *serve_public(void *arg)
 	}
 }
 
-/* ---- The loop ---- */
+/* ---- The main loop's side ---- */
 
 static void on_asked(int fd, void *data)
 {
@@ -145,16 +146,16 @@ static void on_asked(int fd, void *data)
 	if (n <= 0)
 		return;
 	request[n] = '\0';
+	/* The socket cannot be full, because there is only one request at a time. */
 	(void)send(fd, text, ports_on_request(data, request, /* root */ true, text, sizeof(text)),
-		   MSG_DONTWAIT | MSG_NOSIGNAL);	/* cannot be full: there is one request
-							 * at a time */
+		   MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
-/* Never waits for the thread, which may itself have to wait for a processor. */
+/* Never wait for the lock, because the server thread has low priority and may be preempted. */
 static void publish(struct published *to, const struct status_snapshot *snapshot)
 {
 	if (pthread_mutex_trylock(&to->lock) != 0)
-		return;	/* the thread is reading the state: the next cycle's will do */
+		return; /* the thread is copying the snapshot; it gets the next cycle's */
 	to->snapshot = *snapshot;
 	(void)pthread_mutex_unlock(&to->lock);
 }
@@ -173,8 +174,8 @@ void ports_status_renew(struct daemon *d)
 	ports_status_show(d);
 }
 
-/* The thread does not get the daemon's priority, by SCHED_RESET_ON_FORK (see
- * process_priority()). It is never joined, and ends with the process. */
+/* SCHED_RESET_ON_FORK keeps the thread from inheriting real-time priority; see process_priority().
+ * The thread is never joined, and ends with the process. */
 static int server_start(struct daemon *d, void *(*serve)(void *arg))
 {
 	pthread_t thread;

@@ -1,4 +1,4 @@
-/* qdiskd -t: print how a configuration was judged, and the corosync.conf that goes with it. */
+/* Implement qdiskd -t: print the result of validation and the matching corosync.conf. */
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
@@ -20,7 +20,7 @@ static void complain(const char *text)
 
 /* ---- corosync.conf ---- */
 
-/* A symbolic link to the file stays. 0 or negative errno. */
+/* Replace the file atomically, or its target if it is a symbolic link. Return 0 or -errno. */
 static int file_write(const char *file, const char *text, size_t length)
 {
 	char path[PATH_MAX];
@@ -55,7 +55,7 @@ static int corosync_conf_put(const struct daemon *d, const struct corosync_conf 
 	return not_written(d, rc == -EINVAL ? "it is no file" : strerror(-rc));
 }
 
-/* All of corosync.conf if cluster.conf names the nodes, else only the section `quorum`. */
+/* Output all of corosync.conf if cluster.conf lists the nodes, or else only the quorum section. */
 static int corosync_conf_show(const struct daemon *d)
 {
 	static struct corosync_conf conf; /* large */
@@ -80,10 +80,12 @@ static int corosync_conf_show(const struct daemon *d)
 	return corosync_conf_put(d, &conf);
 }
 
-/* ---- All of it ---- */
+/* ---- The report ---- */
 
-/* Print the known mistakes that do not depend on the LUN. The breaches of laws have
- * been printed. */
+/*
+ * Print the common configuration mistakes that can be detected without the quorum disk. Violations
+ * of the timing constraints have already been printed by startup_load_config().
+ */
 static void print_mistakes(const struct daemon *d)
 {
 	const struct hosts_loopback loopback = hosts_loopback_here(&d->config);

@@ -120,8 +120,10 @@ static void probes_start(struct daemon *d, const struct qd_partition *partition)
 	helper_start(d, &p->pacemaker, FENCE_TASK_PROBE_PACEMAKER, d->params.node_id);
 }
 
-/* The protocol counts the daemon's own failures to fence. Pacemaker's are only in its history, which
- * is read for one separated node after the other. */
+/*
+ * The protocol counts the daemon's own failures to fence. Pacemaker's are only in its history,
+ * which is read for one separated node after the other.
+ */
 static void failures_poll(struct daemon *d, qd_mask separated)
 {
 	struct probes *p = &d->probes;

@@ -6,16 +6,16 @@
 #include "fence/task.h"
 #include "qd_core.h"
 
-/* A fence device is probed at most this often within this period, so that an unstable network
+/** A fence device is probed at most this often within this period, so that an unstable network
  * cannot exhaust its sessions or lock its account. */
 #define PROBE_LOGINS_MAX       3u
 #define PROBE_LOGINS_PERIOD_MS 600000u
 
 struct daemon;
 
-/* All zero is the initial state. Times are CLOCK_BOOTTIME. */
+/** State of the probes. All zero is the initial state. Times in ms are CLOCK_BOOTTIME. */
 struct probes {
-	struct qd_probe found;
+	struct qd_probe found; /* the results so far */
 	struct fence_helper device, network, pacemaker, failures;
 	uint64_t begun_s;	  /* wall clock when the probes were started */
 	uint64_t failures_due_ms; /* when to read Pacemaker's fencing history again */

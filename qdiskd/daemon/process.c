@@ -1,4 +1,4 @@
-/* The daemon's process: in the background, its pid file, its scheduling and its memory. */
+/* Manage the daemon's process: daemonizing, systemd notification, PID file, scheduling, memory. */
 #include <errno.h>
 #include <fcntl.h>
 #include <link.h>
@@ -56,13 +56,15 @@ void process_exec(struct daemon *d)
 	(void)sched_setscheduler(0, SCHED_OTHER, &ordinary); /* as at a normal start */
 	(void)close_range(STDERR_FILENO + 1, ~0u, CLOSE_RANGE_CLOEXEC);
 	(void)execv(program, d->argv);
-	(void)execv("/proc/self/exe", d->argv); /* it has been removed since it was tried */
+	(void)execv("/proc/self/exe", d->argv); /* the file was removed after the dry run */
 	_exit(EXIT_DEVICE);
 }
 
-/* Keep stderr for messages of the start, on a descriptor that no program of ours
- * inherits. A program that outlives the start would keep the caller's terminal, or a
- * pipe that he reads to its end. */
+/*
+ * Redirect the standard descriptors to /dev/null, but keep the caller's stderr for startup messages
+ * on a descriptor that child programs do not inherit. A long-lived child would otherwise hold the
+ * caller's terminal open, or a pipe that the caller reads until end of file.
+ */
 static void stderr_keep(struct daemon *d)
 {
 	int fd = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
@@ -71,13 +73,15 @@ static void stderr_keep(struct daemon *d)
 	process_stdio_close();
 	if (!own)
 		return;
-	(void)setvbuf(own, NULL, _IONBF, 0);	/* as stderr is */
+	(void)setvbuf(own, NULL, _IONBF, 0); /* unbuffered, like stderr */
 	d->null_stderr = stderr;
 	stderr = own;
 }
 
-/* Are we the main process of a service that is to say when it is ready? Only then: a
- * script of such a service may start a daemon too, and inherits the variable. */
+/*
+ * Return systemd's notification socket if this is the main process of a service, and NULL if not.
+ * The variable alone is not enough, because a daemon started by a service's script inherits it.
+ */
 static const char *service_socket(void)
 {
 	return getppid() == 1 ? getenv("NOTIFY_SOCKET") : NULL;
@@ -109,8 +113,6 @@ int process_notify(const char *text)
 	return rc;
 }
 
-/* Fork. The parent waits until the child is ready, or ends with its exit code. A service
- * manager that waits for our word gets it from this process. */
 void process_background(struct daemon *d)
 {
 	int pipe_fd[2];
@@ -118,6 +120,8 @@ void process_background(struct daemon *d)
 	char ready;
 	pid_t pid;
 
+	/* A service manager expects the readiness notification from this process, so do not
+	 * fork. */
 	if (service_socket()) {
 		stderr_keep(d);
 		return;
@@ -145,13 +149,13 @@ void process_background(struct daemon *d)
 void process_ready(struct daemon *d)
 {
 	char ok = EXIT_OK;
-	int rc = process_notify("READY=1\nSTATUS=");	/* it may still say what we waited for */
+	int rc = process_notify("READY=1\nSTATUS="); /* clear the status of a failed start */
 
 	if (rc < 0)
 		log_line(LOG_WARNING, "the service manager cannot be told that the start has succeeded: %s",
 			 strerror(-rc));
 	if (d->ready_fd >= 0) {
-		(void)!write(d->ready_fd, &ok, 1);	/* an error does not matter: the parent has gone */
+		(void)!write(d->ready_fd, &ok, 1); /* fails only if the parent has exited */
 		(void)close(d->ready_fd);
 		d->ready_fd = -1;
 	}
@@ -172,9 +176,11 @@ void process_pid_file(void)
 		log_line(LOG_WARNING, "%s: cannot be written: %s", PID_FILE, strerror(-rc));
 }
 
-/* Load and lock the code that decides about this node and ends it, used so far or not:
- * when it is needed, the disk with it may hang. Locking the other libraries too would
- * only double the memory. */
+/*
+ * Load and lock all code that is needed to decide on self-fencing and to perform it, even if it has
+ * not run yet, because the disk that holds it may hang by then. Locking the other libraries would
+ * only double the memory use.
+ */
 static int code_lock(struct dl_phdr_info *object, size_t size, void *unused)
 {
 	static const char *const library[] = { "/libc.so", "/libqb.so" };
@@ -194,9 +200,10 @@ static int code_lock(struct dl_phdr_info *object, size_t size, void *unused)
 	return rc;
 }
 
-/* Real-time scheduling, locked memory, and the last process that the kernel kills for want of memory.
- * A container may forbid each of them, so failures are only logged. The priority is the highest:
- * corosync has the highest too, and spins while it waits for our answer. */
+/*
+ * A container may forbid each of these settings, so failures are only logged. The daemon takes the
+ * highest priority, because corosync has it too and spins while it waits for the daemon's answer.
+ */
 void process_priority(void)
 {
 	const struct sched_param param = { .sched_priority = sched_get_priority_max(SCHED_RR) };
@@ -207,7 +214,7 @@ void process_priority(void)
 	if (mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) != 0 || dl_iterate_phdr(code_lock, NULL) != 0)
 		log_line(LOG_WARNING, "memory cannot be locked: %m");
 	fd = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
-	if (fd < 0 || write(fd, "-1000", 5) != 5)	/* nothing that an administrator must mend */
+	if (fd < 0 || write(fd, "-1000", 5) != 5) /* needs no action, so it is not a warning */
 		log_line(LOG_INFO, "oom_score_adj cannot be set: %m");
 	if (fd >= 0)
 		(void)close(fd);

@@ -12,10 +12,10 @@
 
 #include "daemon.h"
 
-/* Fractions of the test period, which is one hour. */
+/* Delays, as divisors of the test period, which is one hour. */
 #define FIRST	60u  /* from the start to the first test */
 #define NEXT	180u /* between the first tests of two nodes' devices */
-#define OTHER	720u /* from one node's first test to that of the next node id */
+#define OTHER	720u /* between the first tests of nodes with consecutive IDs */
 #define FAILED	12u  /* from the first failure to the next test */
 #define SETTLED 30u  /* from a node's failure to the next test */
 
@@ -111,7 +111,7 @@ void rehearse_stop(struct daemon *d)
 	r->node = 0;
 }
 
-/* No node has died just now, so nobody fences. */
+/* Return true if this node is not fencing, and no node went down recently enough to be fenced. */
 static bool all_is_quiet(const struct daemon *d, uint64_t now_ms)
 {
 	for (uint32_t i = 0; i < d->snapshot.node_count; i++) {

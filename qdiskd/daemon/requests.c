@@ -11,22 +11,24 @@
 
 #include "daemon.h"
 
+/* A parsed request, and the buffer for its reply. */
 struct request {
 	struct daemon *d;
 	const struct word *is;
-	const char *said; /* behind the word */
-	uint32_t id;	  /* of the node that it names; 0: none */
+	const char *said; /* everything after the command word */
+	uint32_t id; /* the node that the request names; 0 if none */
 	const char *rest; /* what follows the node */
 	char *text;
 	size_t size;
 };
 
+/* One entry in the table of commands. */
 struct word {
 	const char *word;
 	size_t (*answer)(const struct request *q);
-	bool begin; /* false: only see how it goes on */
-	bool lun;
-	enum qd_fence_result result;
+	bool begin; /* start the operation; if false, only report its progress */
+	bool lun; /* use poison-pill fencing */
+	enum qd_fence_result result; /* the result to record for an external fencing operation */
 };
 
 size_t request_reply(char *text, size_t size, const char *word, const char *why)
@@ -160,9 +162,9 @@ static size_t reply_rebooted(const struct request *q, enum reboot_evidence evide
 	return reply(q, "runs", "the node appears to have rebooted; waiting for its heartbeats");
 }
 
-/* ---- Fence a node ---- */
+/* ---- Fencing a node ---- */
 
-/* The first word of the reply, for an answer of the rules. */
+/* Return the first word of the reply for a fencing status that the protocol has reported. */
 static const char *answer_word(enum qd_fence_answer answer)
 {
 	switch (answer) {
@@ -189,13 +191,13 @@ static const char *answer_word(enum qd_fence_answer answer)
 	return "refused";
 }
 
-/* For who starts its services elsewhere: the node is dead, or cannot write its data any more. */
+/* Return true if services may start elsewhere, because the node is dead or fabric-fenced. */
 static bool is_fenced(enum qd_fence_answer answer)
 {
 	return answer == QD_ASK_DONE || answer == QD_ASK_LOCKED;
 }
 
-/* We have asked Pacemaker to fence the node, and Pacemaker's device asks us to do it. */
+/* Reject a circular request: qdiskd has asked Pacemaker to fence, and Pacemaker asks qdiskd. */
 static size_t refuse_circle(const struct request *q)
 {
 	static const char why[] =
@@ -207,8 +209,11 @@ static size_t refuse_circle(const struct request *q)
 	return reply(q, "refused", why);
 }
 
-/* Does its fencing run, and can the asker wait for it? One by the LUN, now or at the next tick, depends
- * on no agent. */
+/*
+ * Return true if a fencing operation is running and the client can wait for it without a deadlock.
+ * Poison-pill fencing, whether running or due at the next tick, needs no agent and is always safe.
+ * As a side effect, record the request.
+ */
 static bool may_wait(const struct request *q, enum qd_fence_answer answer)
 {
 	const struct qd_member *m;
@@ -221,7 +226,7 @@ static bool may_wait(const struct request *q, enum qd_fence_answer answer)
 	       (m->fence_wanted && m->fence_wanted_lun);
 }
 
-/* Is it another node's business to fence this one: the master's, or a bidder's? */
+/* Return true if another node, the master or a bidder, is responsible for fencing node `id`. */
 static bool fenced_elsewhere(const struct qd_state *s, uint32_t id, enum qd_fence_answer answer)
 {
 	const struct qd_member *m = qd_has(s->p.nodes, id) ? &s->member[id - 1] : NULL;
@@ -242,7 +247,9 @@ static bool only_the_caller_can_fence(const struct request *q, enum qd_fence_ans
 	return answer == QD_ASK_NOT_MASTER || answer == QD_ASK_NO_MASTER || answer == QD_ASK_UNSEEN;
 }
 
-/* Let the caller run the node's methods, unless that would fence the node twice or without quorum. */
+/*
+ * Let the caller run the node's methods, unless that would fence the node twice or without quorum.
+ */
 static size_t reply_yours(const struct request *q, enum qd_fence_answer answer)
 {
 	const struct qd_state *s = &q->d->engine.state;
@@ -284,8 +291,11 @@ static size_t on_fence(const struct request *q)
 	return reply(q, answer_word(answer), qd_fence_answer_text(answer));
 }
 
-/* Pacemaker's device carries an agent. It joins a fencing that runs. If none does, its agent
- * fences: that is Pacemaker's decision, and counts only where corosync is quorate. */
+/*
+ * Handle a request from fence_qdisk when it wraps another agent. The client joins a running fencing
+ * operation. If there is none, the client may run the wrapped agent, as Pacemaker has decided, but
+ * only if this node is quorate.
+ */
 static size_t on_fence_join(const struct request *q)
 {
 	const struct qd_state *s = &q->d->engine.state;
@@ -307,7 +317,7 @@ static size_t on_fence_join(const struct request *q)
 	return reply(q, "yours", "no fencing of it runs");
 }
 
-/* ---- Whom to fence ---- */
+/* ---- Queries about nodes ---- */
 
 static size_t on_fence_power(const struct request *q)
 {
@@ -326,7 +336,7 @@ static size_t on_fence_power(const struct request *q)
 					     : "it does not beat on the LUN, and was not fenced");
 }
 
-/* One line for each node, as fence agents list the nodes that they can fence. */
+/* Reply with one line per node, in the format of a fence agent's "list" action. */
 static size_t on_fence_list(const struct request *q)
 {
 	const struct qd_facts *facts = &q->d->facts;
@@ -338,8 +348,13 @@ static size_t on_fence_list(const struct request *q)
 	return strlen(q->text);
 }
 
-/* Does this node wait for the end of that one? Its fencing does not work, or has only locked it out; or it
- * is not in the ring, and has neither left nor been fenced; or it has never used a LUN that is new. */
+/*
+ * Return true if this node is waiting for node `id` to be confirmed dead. That is the case if:
+ *
+ *  - fencing the node has failed, or has only cut it off from shared storage;
+ *  - the node is not a member, and has neither shut down nor been fenced; or
+ *  - the quorum disk is fresh, and the node has never written to it.
+ */
 static bool awaited(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_member *m = &s->member[id - 1];
@@ -356,7 +371,7 @@ static bool awaited(const struct qd_state *s, uint32_t id)
 	       qd_has(s->outage.bound, id);
 }
 
-/* Their names, one a line. */
+/* Reply with the names of the nodes that this node is waiting for, one per line. */
 static size_t on_fence_missing(const struct request *q)
 {
 	const struct qd_state *s = &q->d->engine.state;
@@ -369,7 +384,7 @@ static size_t on_fence_missing(const struct request *q)
 	return strlen(q->text);
 }
 
-/* ---- Others have fenced it, or have asked its devices ---- */
+/* ---- Reports of external fencing operations and tests ---- */
 
 /* Record a fencing operation of the node's current incarnation that the daemon has not run itself.
  * The daemon's own operation is no longer needed, and its result is ignored. */
@@ -407,7 +422,8 @@ static size_t on_fence_done(const struct request *q)
 		 daemon_node_name(q->d, q->id));
 	fenced_externally(q);
 
-	/* If the node runs on without its storage, the test of its devices puts that in the status. */
+	/* If the node runs on without its storage, the test of its devices puts that in the
+	 * status. */
 	if (q->is->result == QD_FENCE_LOCKED)
 		rehearse_soon(q->d, q->id);
 	return reply(q, "ok", "it counts as fenced");
@@ -473,7 +489,10 @@ static size_t on_reload(const struct request *q)
 	return reload_answer(q->d, q->is->begin, q->text, q->size);
 }
 
-/* Until a node has read the order it gives others up, and an order of its own could be taken for the older one. */
+/*
+ * Report whether all running nodes have read the maintenance order. Until a node has, it still
+ * declares peers dead, and an order of its own could be mistaken for the older one.
+ */
 static size_t on_maintenance_wait(const struct request *q)
 {
 	const struct qd_state *s = &q->d->engine.state;
@@ -503,7 +522,7 @@ static size_t on_maintenance(const struct request *q)
 			     : "it is over, also for the other nodes");
 }
 
-/* ---- All of them ---- */
+/* ---- Dispatching ---- */
 
 size_t ports_on_request(void *arg, const char *text, bool root, char *ret_text, size_t size)
 {

@@ -1,8 +1,11 @@
-/* Replace this process by a new start of the program: the only place that does it. One environment
- * variable tells the new start why, and what it must know. So a new configuration gets the same start as
- * always, with no state left over and with all privileges, and the process id stays.
+/*
+ * Replace this process with a new instance of the installed program. All restarts go through this
+ * file. One environment variable passes the reason and the inherited state. A new configuration
+ * thus gets an ordinary startup, with no leftover state and with full privileges, and the process
+ * ID stays the same.
  *
- * A service whose start is refused again and again is one of the reasons: qdiskd(8), EXIT STATUS. */
+ * A service that keeps failing to start also retries in this way. See qdiskd(8), "EXIT STATUS".
+ */
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -14,9 +17,10 @@
 #include "daemon.h"
 #include "system/file.h"
 
-#define VARIABLE    "QDISKD_HERITAGE" /* a contract between versions; older ones give five numbers */
+/* Its format must stay compatible between versions. Older versions pass only five numbers. */
+#define VARIABLE    "QDISKD_HERITAGE"
 #define TRY_EVERY_S 5u
-#define LATELY_S    60 /* a start after a longer time is a new one */
+#define LATELY_S    60 /* an older record of failed starts is ignored */
 
 void restart_exec(struct daemon *d, const struct restart *next)
 {
@@ -27,7 +31,7 @@ void restart_exec(struct daemon *d, const struct restart *next)
 		       h->incarnation, h->ring.node_id, h->ring.seq, h->cast_ms, h->alone_ms, (unsigned)next->why);
 	if (setenv(VARIABLE, text, 1) == 0)
 		process_exec(d);
-	_exit(EXIT_DEVICE); /* a service manager starts us again */
+	_exit(EXIT_DEVICE); /* the service manager will start a new daemon */
 }
 
 void restart_recall(struct daemon *d)
@@ -52,17 +56,19 @@ void restart_inherit(struct daemon *d)
 {
 	const struct restart *r = &d->restarted;
 
-	if (r->why == RESTART_IN_STEP) /* on the same disk a slower node still waits to read that we want it */
+	/* Keep advertising the request: on the same disk, a slower peer may not have read it
+	 * yet. */
+	if (r->why == RESTART_IN_STEP)
 		d->engine.wish.digest = qd_wish_digest(d->lun.label.uuid, start_device_name(d));
 	if (r->why == RESTART_PROGRAM)
 		qd_engine_inherit(&d->engine, &r->handed_on);
-	else /* the slot on another disk does not tell that corosync was there before */
+	else /* a slot on another disk cannot show that corosync was already running */
 		d->engine.state.ring.past = r->handed_on.ring;
 }
 
-/* ---- What a start says ---- */
+/* ---- Startup messages ---- */
 
-/* After a restart stderr leads nowhere. */
+/* After a restart in the background, stderr is /dev/null, so use the log. */
 static void tell(struct daemon *d, const char *text)
 {
 	if (d->restarted.why == RESTART_NONE || d->options.foreground)
@@ -82,7 +88,10 @@ void start_say(struct daemon *d, const char *format, ...)
 		tell(d, d->said);
 }
 
-/* For the next start, and for qdisk-tool. Without this file it is told each time. */
+/*
+ * Record a failed start in a file, for the next attempt and for qdisk-tool, and log a summary if
+ * one is due. If the file cannot be written, each attempt logs its errors.
+ */
 static void refusal_keep(struct daemon *d, uint64_t now_s)
 {
 	struct refused_start *r = &d->refused_start;
@@ -109,19 +118,19 @@ int restart_begun(struct daemon *d, int rc)
 	char text[sizeof(d->said) + 32] = "starts now, after ";
 
 	while (waitpid(-1, NULL, WNOHANG) > 0)
-		; /* the child that wrote the log before a restart; it has ended by now */
+		; /* reap the log writer of the daemon before the restart */
 	if (rc == EXIT_OK && since_s && unlink(STATUS_REFUSED) == 0) {
 		qd_text_add_time(text, sizeof(text), 1000 * (now_s - since_s));
 		tell(d, text);
-		restart_exec(d, &d->restarted); /* once more, and not silently: it may have warnings */
+		restart_exec(d, &d->restarted); /* start again, to log any suppressed warnings */
 	}
 	if (rc == EXIT_OK || !process_is_service())
 		return rc;
 	refusal_keep(d, now_s);
 	if (!since_s && d->restarted.why == RESTART_NONE)
-		return rc; /* whoever has started the service waits for it */
+		return rc; /* report the first failure to the caller of systemctl */
 	(void)snprintf(text, sizeof(text), "READY=1\nSTATUS=waits: %s", d->said);
-	(void)process_notify(text); /* else the service manager ends us, and starts us again */
+	(void)process_notify(text); /* otherwise the service manager would kill and restart it */
 	if (process_pause(1000 * TRY_EVERY_S))
 		restart_exec(d, &d->restarted);
 	(void)unlink(STATUS_REFUSED);

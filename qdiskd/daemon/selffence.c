@@ -1,19 +1,23 @@
-/* The only place where a node ends itself.
+/*
+ * Self-fencing: the only code that resets this node.
  *
- * reboot(2) alone is not enough: the kernel stops the watchdog for it, then waits for
- * each disk. While one of them hangs, the node and its services live on. So:
- * - the watchdog gets its shortest timeout, and is not petted any more;
- * - `b` is written to /proc/sysrq-trigger, which waits for no disk;
- * - reboot(2) comes last, if sysrq does not work or is not for us.
- * None of this waits for the last log lines, which may hang too. Two helper threads
- * are ready from the start on, and end the node a moment later, whether the lines are
- * written or not.
+ * reboot(2) alone is not enough. The kernel stops the watchdog and then waits for each disk, so the
+ * node and its services would keep running while a disk hangs. The daemon therefore:
  *
- * With QDISK_REBOOT=deny in the environment (every test outside a rig node) the
- * process prints the reason and exits with 74 instead. If corosync still counts the
- * device, it ends the local corosync too, so that no stale vote counts. If the marker
- * /run/qdisk-node exists, this is a test node. The marker must name our pid namespace:
- * an inode number alone proves nothing. */
+ *  1. gives the watchdog its shortest timeout and stops petting it;
+ *  2. writes "b" to /proc/sysrq-trigger, which resets the machine without waiting for any disk;
+ *  3. calls reboot(2) if sysrq does not work or must not be used, as in a container.
+ *
+ * Writing the last log messages may hang too. Two helper threads, which exist from startup on,
+ * therefore reset the node after a short delay, whether or not the messages have been written.
+ *
+ * With QDISK_REBOOT=deny in the environment, which all tests outside a test node set, the process
+ * prints the reason and exits with status 74 instead. If the node is still quorate, the process
+ * also kills the local corosync, so that no stale vote counts.
+ *
+ * The file /run/qdisk-node marks a test node. It must contain the inode number of this process's
+ * PID namespace. If it names another namespace, reboots are denied as well.
+ */
 #include <fcntl.h>
 #include <poll.h>
 #include <pthread.h>
@@ -35,7 +39,7 @@
 #define STACK_BYTES	    8192u
 #define NODE_MARKER	    "/run/qdisk-node"
 #define SYSRQ		    "/proc/sysrq-trigger"
-#define FIRST_PID_NAMESPACE 0xEFFFFFFCu /* the kernel's PROC_PID_INIT_INO: the same for ever */
+#define FIRST_PID_NAMESPACE 0xEFFFFFFCu /* the kernel's PROC_PID_INIT_INO; it is constant */
 
 enum marker { MARKER_NONE, MARKER_OURS, MARKER_FOREIGN };
 
@@ -71,7 +75,7 @@ bool self_fence_is_test(void)
 	return denied_by_environment() || marker_read() == MARKER_OURS;
 }
 
-/* ---- Last log lines ---- */
+/* ---- Final messages ---- */
 
 /* Write to the kernel's log, which survives this process, and often the machine. */
 static void words_to_kernel(const char *text)
@@ -88,12 +92,13 @@ static void words_to_kernel(const char *text)
 
 static void last_done(void *arg, const struct aio_done *done)
 {
-	(void)diary_done(arg, done);	/* it may have more to write */
+	(void)diary_done(arg, done); /* this may submit the next queued events */
 }
 
-/* Write to the black box, if the LUN answers. Not if I/O of the cycle is out: a write
- * behind a hanging one would hang too. Waits LAST_WORDS_MS at most, for the diary's last
- * event too. */
+/*
+ * Write a final record to the cycle history, unless the cycle has I/O in flight: if that hangs,
+ * this write would hang too. Wait at most FINAL_WRITE_MS for the record and for the event log.
+ */
 static void words_to_lun(struct daemon *d, enum qd_self_fence reason)
 {
 	uint64_t end_ms = daemon_now_ms() + LAST_WORDS_MS, now_ms;
@@ -110,11 +115,13 @@ static void words_to_lun(struct daemon *d, enum qd_self_fence reason)
 		(void)aio_wait(d->aio, (uint32_t)(end_ms - now_ms), last_done, d);
 }
 
-/* ---- The end ---- */
+/* ---- Resetting the node ---- */
 
-/* Would reboot(2) restart the machine, and not a container? The kernel checks the
- * same. A container that shares the machine's processes (docker --pid=host) counts as
- * the machine in both checks. */
+/*
+ * Return true if reboot(2) would restart the machine rather than a container. Like the kernel, this
+ * function checks for the initial PID namespace, so a container that shares that namespace (docker
+ * --pid=host) counts as the machine.
+ */
 static bool machine_is_ours(void)
 {
 	struct stat st;
@@ -128,20 +135,21 @@ static void pause_ms(uint32_t ms)
 	(void)poll(NULL, 0, (int)ms); /* no signal can interrupt it: all are blocked */
 }
 
-/* Returns only if it failed. There is no sync(2): data that this node still holds back
- * must not reach the disks now. */
+/*
+ * Reset the node, and return only on failure. There is deliberately no sync(2), because data that
+ * this node has buffered must not reach shared storage now.
+ */
 static void node_end(const struct node_end *e)
 {
 	if (e->sysrq_fd >= 0)
 		(void)!write(e->sysrq_fd, "b", 1);
-	/* If the kernel has no sysrq, let the watchdog expire before reboot(2) stops
-	 * it. */
+	/* Sysrq did not work. Let the watchdog expire before reboot(2) stops it. */
 	if (e->machine && e->dog_ms)
 		pause_ms(e->dog_ms);
 	(void)reboot(RB_AUTOBOOT);
 }
 
-/* Touch the stack, so that no page must be found when the node ends. */
+/* Touch the stack now, so that resetting the node causes no page fault. */
 static void stack_touch(void)
 {
 	volatile char room[STACK_BYTES];
@@ -150,9 +158,11 @@ static void stack_touch(void)
 		room[i] = 0;
 }
 
-/* There are two helpers, because the kernel prints "Resetting" on the console before
- * it resets, and a serial line may hang. The first one to print writes, the second
- * waits for it, and all later ones continue at once. */
+/*
+ * There are two helper threads, because the kernel prints "Resetting" on the console before it
+ * resets, and a serial console may hang. The first thread that prints writes to the console, and
+ * the second waits for it. Only a third, counting the main thread, is sure to continue at once.
+ */
 static void *helper(void *arg)
 {
 	const struct sched_param highest = { .sched_priority = sched_get_priority_max(SCHED_FIFO) };
@@ -161,7 +171,7 @@ static void *helper(void *arg)
 	(void)sched_setscheduler(0, SCHED_FIFO, &highest); /* a container may forbid it */
 	stack_touch();
 	while (sem_wait(&e->due) != 0)
-		; /* a signal */
+		; /* interrupted by a signal */
 	pause_ms(HELPERS_MS);
 	node_end(e);
 	return NULL;

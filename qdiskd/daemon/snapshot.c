@@ -1,5 +1,7 @@
-/* Collect the state for the status after each cycle, from the rules and the other
- * folders. Values that do not change are filled in once. */
+/*
+ * Collect the status snapshot from the protocol and the daemon's subsystems after each cycle. The
+ * constant parts are filled in only at startup and after a change of the configuration or the disk.
+ */
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -7,7 +9,7 @@
 
 #include "daemon.h"
 
-/* An upgrade replaces the file, and the daemon goes on with the old one. */
+/* Record the program's inode, so that tools can tell if an upgrade has replaced the file. */
 static void program_fill(struct status_snapshot *s)
 {
 	ssize_t n = readlink("/proc/self/exe", s->program, sizeof(s->program) - 1);
@@ -48,7 +50,7 @@ static void fixed_fill(struct daemon *d)
 	}
 }
 
-/* What fails now: no I/O of that kind has succeeded since. */
+/* Report an I/O error only if no request of the same kind has succeeded since. */
 static void failing_fill(struct daemon *d)
 {
 	const struct io_health *r = &d->reads_health, *w = &d->writes_health;
@@ -60,7 +62,10 @@ static void failing_fill(struct daemon *d)
 		d->snapshot.failing = (struct status_failing){ .error = h->error, .write = !reads, .since_ms = h->since_ms };
 }
 
-/* A life that has begun because of the LUN cannot go on without it. */
+/*
+ * A disk failure starts a new incarnation, which cannot finish initializing without the disk. In
+ * that case, name the disk as the reason instead of startup.
+ */
 static const char *vote_why(const struct daemon *d, const struct qd_state *state,
 			    const char **ret_code)
 {
@@ -92,8 +97,9 @@ static void vote_fill(struct daemon *d, const struct qd_state *state)
 
 	s->vote = state->vote.state == QD_VOTE_NONE ? QD_VOTE_CASTS_0 : state->vote.state;
 	s->votes = d->params.votes;
-	if (strcmp(s->why, why) != 0)	/* rarely: formatting costs more than everything else
-					 * here */
+	/* The reason rarely changes, and formatting it costs more than the rest of this
+	 * function. */
+	if (strcmp(s->why, why) != 0)
 		(void)snprintf(s->why, sizeof(s->why), "%s", why);
 	if (strcmp(s->reason, code) != 0)
 		(void)snprintf(s->reason, sizeof(s->reason), "%s", code);
@@ -108,7 +114,7 @@ static void vote_fill(struct daemon *d, const struct qd_state *state)
 	snapshot_corosync(d);
 }
 
-/* The name that an administrator knows for the means of fencing. */
+/* Describe the running fencing operation, using a name that an administrator will recognize. */
 static void fencing_by(struct status_fencing *f, const struct daemon *d, const struct qd_member *m, uint32_t id)
 {
 	const struct fence_job *now = fence_now(&d->fence, id);
@@ -128,8 +134,9 @@ static void fencing_by(struct status_fencing *f, const struct daemon *d, const s
 	}
 }
 
-/* Fill in what this node does, or will try again. Fencings by another master are not
- * known here. */
+/*
+ * Describe this node's running or pending fencing of a peer. Other nodes' operations are unknown.
+ */
 static void fencing_fill(struct status_node *row, const struct daemon *d, const struct qd_state *state)
 {
 	const struct qd_member *m = &state->member[row->id - 1];
@@ -169,7 +176,7 @@ static void me_fill(struct status_node *row, const struct qd_state *state, uint6
 
 static void peer_fill(struct status_node *row, const struct qd_member *m, uint64_t now_ms)
 {
-	const struct qd_block *b = &m->block;	/* all 0 until one was read */
+	const struct qd_block *b = &m->block; /* all zero until a block has been read */
 	const bool fenced = m->fenced && m->fenced_incarnation == b->incarnation;
 
 	state_fill(row, b->state, m->up, now_ms);
@@ -266,7 +273,7 @@ void snapshot_take(struct daemon *d, const struct qd_state *state, uint64_t now_
 	s->late_ticks = d->engine.late_ticks;
 	s->start_ms = d->start_ms;
 	s->wall_s = wall_s;
+	/* If the writer is behind or has exited, this update is skipped. */
 	if (d->status_file.fd >= 0)
-		(void)status_file_publish(&d->status_file, s);	/* if the writer is behind or has
-								 * ended, this text is skipped */
+		(void)status_file_publish(&d->status_file, s);
 }

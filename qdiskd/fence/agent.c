@@ -9,13 +9,13 @@
 #include "config/agent_args.h"
 #include "config/config.h"
 
-#define METADATA_MAX	    262144u /* bytes; the longest metadata of fence-agents has 30,000 */
+#define METADATA_MAX	    262144u /* bytes; the largest in fence-agents is about 30,000 */
 #define METADATA_TIMEOUT_MS 20000u
 
 /* Exit statuses of the fence agent API, and the shell's for a program that it cannot find. */
 enum { AGENT_SUCCESS = 0, AGENT_STATUS_OFF = 2, AGENT_NOT_FOUND = 127 };
 
-/* Start the agent through qdisk-agent. `what` has the agent as its first argument. */
+/* Start the agent through the QDISK_AGENT script. `what` has the agent as its first argument. */
 static void agent_start(struct fence_session *s, struct fence_command *command,
 			struct runner_command what)
 {
@@ -78,7 +78,8 @@ enum fence_effect fence_agent_effect(struct fence_session *s, const char *agent,
 	    is_named(agent, "fence_evacuate"))
 		return FENCE_EFFECT_NONE;
 
-	/* An agent that needs unfencing lets the node run on. So does fence_azure_arm in this mode. */
+	/* The node keeps running if the agent needs unfencing, or with fence_azure_arm's
+	 * network_fencing. */
 	if (metadata->locks_out || fence_agent_uses_keys(s, agent))
 		return FENCE_EFFECT_STORAGE;
 	if (agent_args_get(args, "network_fencing network-fencing", value, sizeof(value)) &&

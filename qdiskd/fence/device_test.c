@@ -18,7 +18,7 @@
 
 #define RECORD_PATH_LEN (QD_PATH_LEN + 2 * QD_NODE_NAME_LEN + 2)
 
-/* How long to wait for the heartbeats that prove a node to be running, and how often to look. */
+/* How long to wait for the heartbeats that prove a node to be running, and how often to poll. */
 #define HEARTBEAT_WAIT_MS 60000u
 #define HEARTBEAT_POLL_MS 100
 
@@ -48,7 +48,7 @@ static void record_create(const struct fence_session *s, const char *node, const
 	int rc;
 
 	record_path(s, node, agent, path);
-	(void)mkdir(s->task.untrusted_dir, 0755); /* an error shows when the file is written */
+	(void)mkdir(s->task.untrusted_dir, 0755); /* on failure, the write below fails too */
 	rc = file_replace(path, 0644, FILE_SYNC, "", 0);
 	if (rc != 0)
 		fence_log(

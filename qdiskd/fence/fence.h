@@ -21,14 +21,16 @@
 #include "system/runner.h"
 #include "task.h"
 
-/* Receives the result of an operation, which is never QD_FENCE_NONE. It is not called from within
+/** Receives the result of an operation, which is never QD_FENCE_NONE. It is not called from within
  * fence_start(), and may itself call fence_start(). */
 typedef void (*fence_done_fn)(void *arg, uint32_t node_id, enum qd_fence_result result);
 
 struct fence;
 
+/** State of a node's fencing operation. */
 enum fence_state { FENCE_IDLE, FENCE_QUEUED, FENCE_RUNNING };
 
+/** The stages of an operation; see the top of this file. */
 enum fence_stage {
 	FENCE_STAGE_LOOK, /* check Pacemaker's history */
 	FENCE_STAGE_JOIN, /* wait for the operation that Pacemaker has started */
@@ -38,7 +40,7 @@ enum fence_stage {
 	FENCE_STAGE_END,
 };
 
-/* The fencing operation for one node. */
+/** The fencing operation for one node. */
 struct fence_job {
 	struct fence *fence;
 	enum fence_state state;
@@ -56,14 +58,15 @@ struct fence_job {
 	uint32_t method, device;      /* the position of that agent, counted from 0 */
 };
 
+/** All fencing operations of the daemon. Use it from the main thread only. */
 struct fence {
 	struct runner *runner;
 	struct fence_task defaults; /* the configuration, this node's ID, the timeout and paths */
-	int event_fd;
+	int event_fd; /* readable while operations are queued */
 	fence_done_fn done;
 	fence_note_fn note;
 	void *arg;
-	struct fence_job job[QD_NODE_MAX]; /* at [node id - 1] */
+	struct fence_job job[QD_NODE_MAX]; /* indexed by node ID - 1 */
 };
 
 /**
@@ -92,31 +95,42 @@ int fence_fd(const struct fence *f);
 /** Begin a few of the operations that fence_start() has queued. `now_ms` is CLOCK_BOOTTIME. */
 void fence_dispatch(struct fence *f, uint64_t now_ms);
 
-/* The last beats by the wall clock. If the clock was ahead and has been set back, the
- * latest time that it ever showed is used. So a fencing from before the beat cannot
- * look newer. */
+/**
+ * The wall-clock time of each node's last heartbeat, for comparison with Pacemaker's fencing
+ * history.
+ *
+ * The times are taken from the highest value that the clock has ever had. If the clock was ahead
+ * and has been set back, a fencing operation from before a heartbeat thus cannot appear newer.
+ */
 struct fence_beats {
-	uint64_t latest_s;
-	uint64_t beat_ms[QD_NODE_MAX], beat_s[QD_NODE_MAX];	/* at [node id - 1]; 0: no beat seen */
+	uint64_t latest_s; /* highest wall-clock time so far, in seconds since the epoch */
+	/* The last heartbeat, as passed to fence_beat() and by the wall clock. Both arrays are
+	 * indexed by node ID - 1, and 0 means that no heartbeat has been seen. */
+	uint64_t beat_ms[QD_NODE_MAX], beat_s[QD_NODE_MAX];
 };
 
-/* Call it at each look at the slots, for each node (1..64) with the time of its last
- * beat (0 never), and then fence_beats_looked() with the wall clock. Pure. */
+/**
+ * Record a node's last heartbeat. After each read of the slots, call this for every node and then
+ * call fence_beats_looked().
+ *
+ * @param node_id       1 to QD_NODE_MAX
+ * @param heartbeat_ms  when the node's last heartbeat was seen; 0 if never
+ */
 static inline void fence_beat(struct fence_beats *b, uint32_t node_id, uint64_t beat_ms)
 {
-	/* Take the time of the look before this one: the node may have died between
-	 * the two. */
+	/* Use the time of the previous read, because the node may have died between the two. */
 	if (beat_ms != b->beat_ms[node_id - 1])
 		b->beat_s[node_id - 1] = beat_ms ? b->latest_s : 0;
 	b->beat_ms[node_id - 1] = beat_ms;
 }
 
+/** Record the wall-clock time, in seconds since the epoch, of the read that was just processed. */
 static inline void fence_beats_looked(struct fence_beats *b, uint64_t wall_s)
 {
 	b->latest_s = wall_s > b->latest_s ? wall_s : b->latest_s;
 }
 
-/* What the daemon knows of a node, apart from its configuration. */
+/** What the daemon knows of a node, apart from its configuration. */
 struct fence_seen {
 	const char *name; /* its name in corosync and Pacemaker; NULL or "": the configured name */
 	uint64_t since_s; /* wall clock at its last heartbeat; 0 if unknown */

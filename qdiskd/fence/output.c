@@ -6,7 +6,10 @@
 
 #define QUOTED_LINES 3u
 
-/* What agents say beside the reason; Python quotes lines of source, with blanks in front. */
+/*
+ * Return true for a line that does not explain the failure: an empty line, a usage hint, a warning,
+ * or an indented line, such as the source code that Python quotes.
+ */
 static bool is_noise(const char *line, size_t size)
 {
 	static const char *const noise[] = { "'-h' for usage", "Parse error: Ignoring",
@@ -19,7 +22,10 @@ static bool is_noise(const char *line, size_t size)
 	return !size || line[0] == ' ';
 }
 
-/* The last lines, as one, into the end of `line`. Returns where they begin there. */
+/*
+ * Join the last QUOTED_LINES relevant lines at the end of `line`, and return their offset in it.
+ * The first `cut` bytes of the output's first line are omitted.
+ */
 static size_t lines_join(const struct runner_result *result, size_t cut, char line[RUNNER_TAIL + 1])
 {
 	const char *all = result->output, *start;
@@ -44,13 +50,14 @@ static size_t lines_join(const struct runner_result *result, size_t cut, char li
 void fence_last_lines(const struct runner_result *result, const char *secrets,
 		      char ret_line[RUNNER_TAIL + 1])
 {
-	/* the output was cut, perhaps within a password: leave its rest out */
+	/* A full tail may begin in the middle of a password, where masking would not recognize it.
+	 * Omit as many bytes as could belong to one. */
 	size_t longest = fence_secret_longest(secrets), used = 0,
 	       cut = result->output_size == RUNNER_TAIL && longest ? longest - 1 : 0;
 	char line[RUNNER_TAIL + 1];
 
 	fence_secret_mask(secrets, line + lines_join(result, cut, line), ret_line, RUNNER_TAIL + 1);
-	/* after masking, because a password may contain a tab, or end with a blank */
+	/* Normalize white space only after masking, because a password may contain some. */
 	for (size_t n = 0; ret_line[n]; n++) {
 		char c =
 			(unsigned char)ret_line[n] < ' ' || ret_line[n] == 0x7f ? ' ' : ret_line[n];

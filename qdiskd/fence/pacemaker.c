@@ -223,8 +223,8 @@ static int request_run(struct fence_session *s, bool leave_off, struct fence_com
 	return fence_command_finish(s, command, limit_ms);
 }
 
-/* The history is read first for two reasons. The node may have been fenced in the meantime, and a
- * Pacemaker that is not running refuses this question at once, but a request only after 18 s. */
+/* The history is read first for two reasons. The node may have been fenced in the meantime. And if
+ * Pacemaker is not running, this query fails at once, whereas a request fails only after 18 s. */
 enum fence_outcome fence_pacemaker_request(struct fence_session *s)
 {
 	struct fence_command command = { .output = NULL };

@@ -1,7 +1,7 @@
 /* Find out how well this node is placed to run the services after a network failure.
  *
  * The daemon starts these probes when corosync's traffic stalls (daemon/probe.c). Each sends its
- * findings as a FENCE_NOTE_RESULT. A probe that cannot find anything out sends nothing. */
+ * findings as a FENCE_NOTE_RESULT. An inconclusive probe sends nothing. */
 #include "session.h"
 
 #include <stdlib.h>
@@ -57,7 +57,8 @@ static bool device_answers_ping(struct fence_session *s, const struct qd_config 
 }
 
 /* All nodes probe at the same moment, and a device that they share may allow only one session. A
- * request that fails early is therefore repeated once. The node is running, so a device that reports
+ * request that fails early is therefore repeated once. The node is running, so a device that
+ * reports
  * it as off would not fence it. An agent that cannot report anything is assumed to work. */
 static bool device_answers_agent(struct fence_session *s, const struct qd_config *config,
 				 const struct qd_fence_device *device)
@@ -83,7 +84,7 @@ static bool turns_something_off(struct fence_session *s, const char *agent, cons
 	       fence_agent_effect(s, agent, args) != FENCE_EFFECT_NONE;
 }
 
-/* A method passes if all of its devices pass that turn something off. */
+/* A method passes if it has devices that turn something off, and all of those pass. */
 static bool method_passes(struct fence_session *s, const struct qd_config *config,
 			  const struct qd_fence_method *method, device_test_fn test)
 {

@@ -4,9 +4,11 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Attributes that may be shown: fence-agents' metadata describes them as a switch, a
- * number, a choice or a name. No metadata marks secrets. So any other attribute counts
- * as secret, and so do all attributes of agents from elsewhere. */
+/*
+ * Parameters whose values may be shown, because the metadata of fence-agents describes them as a
+ * flag, a number, a choice or a name. Metadata does not mark secrets, so every other parameter is
+ * treated as one, including the unknown parameters of third-party agents.
+ */
 static const char harmless[] =
 	" action agent api_path api_type api_version apitimeout apiversion aptpl auth"
 	" baremetalsolution blade boot_option cipher cloud cmd_prompt command_prompt"
@@ -39,8 +41,10 @@ static bool key_is_secret(const char *key, size_t size)
 	return n < 0 || (size_t)n >= sizeof(word) || !strstr(harmless, word);
 }
 
-/* The length of the longest password that `at` begins with, or of the longest of all
- * if `at` is NULL; 0: none. */
+/*
+ * Return the length of the longest secret in `args` that the text at `at` starts with, or of the
+ * longest secret overall if `at` is NULL. Returns 0 if there is none.
+ */
 static size_t secret_at(const char *args, const char *at)
 {
 	size_t longest = 0;

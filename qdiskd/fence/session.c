@@ -13,7 +13,7 @@
 #include "config/config.h"
 #include "system/clock.h"
 
-/* SIGPIPE means that the daemon has died, so that nobody authorizes another attempt. */
+/* SIGPIPE means that the daemon has died and can no longer authorize another attempt. */
 static const int stop_signals[] = { SIGTERM, SIGINT, SIGHUP, SIGPIPE };
 
 struct fence_session *fence_session_new(const struct fence_task *task, const char *path,

@@ -7,9 +7,9 @@
  *	pacemaker.c	ask Pacemaker, through its command-line tools
  *	probe.c		probe this node's surroundings after a network failure
  *	survey_task.c	report Pacemaker's settings and state to the daemon
- *	stored.c	read the passwords that Pacemaker keeps in files
+ *	cib_secrets.c	read the passwords that Pacemaker keeps in files
  *	output.c	quote the output of a failed command
- *	secret.c	keep passwords out of messages
+ *	redact.c	keep passwords out of messages
  *
  * Pacemaker starts services on the strength of a success, so these functions report a failure
  * whenever they are in doubt. The rules are in qdisk-rules(7), "Fencing". */
@@ -23,26 +23,27 @@
 #include "config/metadata.h"
 #include "task.h"
 
-/* The script through which every fence agent is run. */
+/** The script through which every fence agent is run. */
 #define QDISK_AGENT "qdisk-agent"
 
-/* Where Pacemaker keeps passwords that are not in its configuration. */
+/** Where Pacemaker keeps passwords that are not in its configuration. */
 #define FENCE_SECRETS_DIR "/var/lib/pacemaker/lrm/secrets"
 
-/* The last heartbeat that the daemon has read from a running node. */
+/** The last heartbeat that the daemon has read from a running node. */
 struct fence_heartbeat {
 	uint64_t incarnation;
 	uint64_t sequence;
 };
 
-/* Fetch the last heartbeat of the task's node. Return false unless the node is known to be running
+/** Fetch the last heartbeat of the task's node. Return false unless the node is known to be running
  * and has not been fenced. */
 typedef bool (*fence_heartbeat_fn)(const struct fence_task *task, struct fence_heartbeat *ret);
 
+/** The context of a series of fencing commands. Most functions that take it block. */
 struct fence_session {
 	struct fence_task task;	      /* the caller may change it between calls */
 	bool want_args;		      /* also send FENCE_NOTE_ARGS */
-	bool restores_trust;	      /* task.config is in force, so a passed test counts */
+	bool restores_trust; /* task.config is the active one, so a passed test counts */
 	fence_heartbeat_fn heartbeat; /* for fence_test(); NULL if no daemon can be asked */
 	fence_note_fn note;
 	void *arg;
@@ -86,7 +87,7 @@ struct qd_config *fence_session_cib(struct fence_session *s);
 __attribute__((format(printf, 3, 4))) void fence_log(const struct fence_session *s,
 						     enum fence_note kind, const char *format, ...);
 
-/* A command of a session. Initialize it to zero, apart from `output` and `output_max`. */
+/** A command of a session. Initialize it to zero, apart from `output` and `output_max`. */
 struct fence_command {
 	char *output;	    /* the caller's buffer for stdout alone; NULL keeps only the tail */
 	size_t output_max;  /* its size in bytes; further output is dropped */
@@ -107,7 +108,9 @@ struct fence_command {
 void fence_command_start(struct fence_session *s, struct fence_command *command,
 			 struct runner_command what);
 
-/** Wait until the command ends, or until `limit_ms` after its start. Return true if it has ended. */
+/**
+ * Wait until the command ends, or until `limit_ms` after its start. Return true if it has ended.
+ */
 bool fence_command_wait(struct fence_session *s, struct fence_command *command, uint64_t limit_ms);
 
 /** Wait as fence_command_wait() does, and kill the command if it has not ended. Return its exit
@@ -116,7 +119,7 @@ int fence_command_finish(struct fence_session *s, struct fence_command *command,
 
 /* ---- agent.c ---- */
 
-/* What a successful "off" or "reboot" by an agent does to the node. */
+/** What a successful "off" or "reboot" by an agent does to the node. */
 enum fence_effect {
 	FENCE_EFFECT_UNKNOWN, /* the agent's metadata does not say */
 	FENCE_EFFECT_NONE,    /* the agent only checks a condition for the devices after it */
@@ -124,7 +127,7 @@ enum fence_effect {
 	FENCE_EFFECT_POWER,   /* the node stops running */
 };
 
-/* What a device reports about the node. */
+/** What a device reports about the node. */
 enum fence_status {
 	FENCE_STATUS_ON,
 	FENCE_STATUS_OFF,
@@ -189,7 +192,9 @@ enum fence_outcome fence_methods(struct fence_session *s);
  */
 enum fence_outcome fence_unfence(struct fence_session *s, bool leave_to_pacemaker);
 
-/** Return true if the task's node has an <unfence> device that Pacemaker does not unfence itself. */
+/**
+ * Return true if the task's node has an <unfence> device that Pacemaker does not unfence itself.
+ */
 bool fence_unfence_needed(struct fence_session *s);
 
 /* ---- device_test.c ---- */
@@ -203,12 +208,14 @@ bool fence_unfence_needed(struct fence_session *s);
  */
 enum fence_outcome fence_test(struct fence_session *s);
 
-/** Return true if the agent has reported the running node as off, and has not passed a test since. */
+/**
+ * Return true if the agent has reported the running node as off, and has not passed a test since.
+ */
 bool fence_agent_untrusted(const struct fence_session *s, const char *node, const char *agent);
 
 /**
  * Check whether a success of this agent would prove anything for a node. If the agent has failed a
- * test for the node, its status is requested now and must be "on". A refusal is reported.
+ * test for the node, its status is requested now and must be "on". A negative result is logged.
  */
 bool fence_device_trusted(struct fence_session *s, const char *node, const char *agent,
 			  const char *args);
@@ -273,7 +280,9 @@ uint32_t fence_pacemaker_failures(struct fence_session *s);
  * has no method. */
 enum fence_outcome fence_probe_device(struct fence_session *s);
 
-/** Check the carrier of this node's corosync links, and ping its default gateway for up to a second. */
+/**
+ * Check the carrier of this node's corosync links, and ping its default gateway for up to a second.
+ */
 enum fence_outcome fence_probe_network(struct fence_session *s);
 
 /** Check whether this node is active in Pacemaker, and whether it runs services. */
@@ -288,7 +297,7 @@ enum fence_outcome fence_probe_failures(struct fence_session *s);
  * takes at most 15 seconds. See survey.h. */
 enum fence_outcome fence_pacemaker_survey(struct fence_session *s);
 
-/* ---- stored.c, output.c, secret.c ---- */
+/* ---- cib_secrets.c, output.c, redact.c ---- */
 
 /**
  * Replace each "lrm://" in the node's methods by the secret that Pacemaker keeps below `dir`.

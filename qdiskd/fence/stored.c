@@ -1,5 +1,8 @@
-/* Passwords that Pacemaker keeps outside of its configuration: `crm_resource secret`, `crm
- * resource secret`. The configuration says "lrm://", and a file on each node has the value. */
+/*
+ * Lookup of the secrets that Pacemaker keeps outside the CIB, as set with cibsecret or "crm
+ * resource secret". The parameter's value in the CIB is "lrm://", and a file on each node has the
+ * real value.
+ */
 #include "session.h"
 
 #include <errno.h>
@@ -10,7 +13,7 @@
 
 #define STORED "lrm://"
 
-/* Read the file DIR/DEVICE/KEY, without blanks at its end. 0 or negative errno. */
+/* Read the file DIR/DEVICE/KEY and strip trailing white space. Returns 0 or a negative errno. */
 static int value_read(const char *dir, const char *device, const char *key, size_t key_size, char *ret_value,
 		      size_t size)
 {
@@ -32,7 +35,7 @@ static int value_read(const char *dir, const char *device, const char *key, size
 	return memchr(ret_value, '\n', (size_t)n) ? -EINVAL : 0;
 }
 
-/* Copy the lines key=value, with the values that are stored elsewhere in their places. */
+/* Copy the key=value lines, replacing each "lrm://" with the stored secret. */
 static int args_fill(const char *args, const char *device, const char *dir, char *ret_args, size_t size)
 {
 	size_t used = 0;

@@ -9,6 +9,7 @@
 
 #include "config/pacemaker_output.h"
 
+/** The state of the local Pacemaker. */
 enum survey_state {
 	SURVEY_ABSENT,	/* this node has no CIB, so the cluster does not use Pacemaker */
 	SURVEY_PENDING, /* there is a CIB, and the first survey has not ended; never sent */
@@ -17,6 +18,7 @@ enum survey_state {
 	SURVEY_RUNNING,
 };
 
+/** The result of one survey. */
 struct survey {
 	enum survey_state state;
 	bool action_off; /* the CIB file has stonith-action=off */

@@ -17,22 +17,23 @@
 #include "qd_config.h"
 #include "system/runner.h"
 
+/** Name of the helper program. */
 #define QDISK_FENCE "qdisk-fence"
 
-/* The shortest time that any agent is given. This is Pacemaker's default fencing timeout. */
+/** The shortest time that any agent is given. This is Pacemaker's default fencing timeout. */
 #define FENCE_BASE_TIMEOUT_MS 60000u
 
-/* Where the fence devices that have failed their test are recorded. */
+/** Where the fence devices that have failed their test are recorded. */
 #define FENCE_UNTRUSTED_DIR "/var/lib/qdisk/untrusted"
 
-/* This file exists once this node has been unfenced since it booted. */
+/** This file exists once this node has been unfenced since it booted. */
 #define FENCE_UNFENCED_FILE "/run/qdiskd/unfenced"
 
-/* The longest message, in bytes, including the terminating NUL. */
+/** The longest message, in bytes, including the terminating NUL. */
 #define FENCE_NOTE_LEN 1024u
 
-/* The tasks. */
-#define FENCE_TASK_HISTORY	  "history"	 /* look for a fencing operation by Pacemaker */
+/** The names of the tasks, as passed to the helper. */
+#define FENCE_TASK_HISTORY	  "history" /* check for a fencing operation by Pacemaker */
 #define FENCE_TASK_METHODS	  "methods"	 /* fence with the methods of cluster.conf */
 #define FENCE_TASK_WRAPPED	  "wrapped"	 /* fence with the agents that fence_qdisk wraps */
 #define FENCE_TASK_PACEMAKER	  "pacemaker"	 /* ask Pacemaker to fence */
@@ -42,13 +43,13 @@
 #define FENCE_TASK_UNFENCE	  "unfence"	   /* unfence this node */
 #define FENCE_TASK_ACCESS	  "access"	   /* check this node's access to shared storage */
 
-/* The probes by which partitions are ranked. */
+/** The probes by which partitions are ranked. */
 #define FENCE_TASK_PROBE_DEVICE	   "probe-device"
 #define FENCE_TASK_PROBE_NETWORK   "probe-network"
 #define FENCE_TASK_PROBE_PACEMAKER "probe-pacemaker"
 #define FENCE_TASK_PROBE_FAILURES  "probe-failures" /* does Pacemaker's fencing keep failing? */
 
-/* How a task ended. The values start at 10, so that no exit status of a shell or of a program that
+/** How a task ended. The values start at 10, so that no exit status of a shell or of a program that
  * crashed is taken for a success. */
 enum fence_outcome {
 	FENCE_POWERED_OFF = 10, /* fenced by a device that is known to cut the power */
@@ -60,23 +61,23 @@ enum fence_outcome {
 	FENCE_REPORTED_OFF, /* a device reports that a running node is off, or is cut off */
 };
 
-/* The kinds of messages. BEGIN, STEP, ARGS and END have the wording of CMAN's fenced. */
+/** The kinds of messages. BEGIN, STEP, ARGS and END have the wording of CMAN's fenced. */
 enum fence_note {
 	FENCE_NOTE_BEGIN = 'B',	 /* "fencing node n2" */
 	FENCE_NOTE_STEP = 'S',	 /* "fence n2 dev 0.0 agent fence_apc result: success" */
 	FENCE_NOTE_ARGS = 'A',	 /* "agent args: ...", with passwords masked */
-	FENCE_NOTE_WHY = 'W',	 /* the reason for a failure, or a warning */
+	FENCE_NOTE_WHY = 'W', /* the reason for a failure, or a warning */
 	FENCE_NOTE_SURVEY = 'V', /* the result of FENCE_TASK_SURVEY; see survey.h */
 	FENCE_NOTE_END = 'E',	 /* "fence n2 success" */
-	FENCE_NOTE_RESULT = 'R', /* "FLAGS TEXT": a probe's QD_EXT_* flags, and in words */
+	FENCE_NOTE_RESULT = 'R', /* "FLAGS TEXT": a probe's QD_EXT_* flags and a description */
 	FENCE_NOTE_DEVICE = 'D', /* "METHOD DEVICE AGENT": this agent is starting; for the status */
 	FENCE_NOTE_PROBLEM = 'P', /* a short description of a fault; for the status */
 };
 
-/* Receives one message, without a newline. The text is valid only during the call. */
+/** Receives one message, without a newline. The text is valid only during the call. */
 typedef void (*fence_note_fn)(void *arg, enum fence_note kind, const char *text);
 
-/* What a task works on. It owns none of the memory that it points to. */
+/** What a task works on. It owns none of the memory that it points to. */
 struct fence_task {
 	const struct qd_config *config;
 	uint32_t node_id;	   /* the node to fence or test; it need not be in `config` */
@@ -102,10 +103,10 @@ struct fence_task fence_task_of(const struct qd_config *config, uint32_t node_id
  */
 int fence_task_parse(char *text, struct qd_config *ret_config, struct fence_task *ret_task);
 
-/* Receives the outcome of a task. `now_ms` is CLOCK_BOOTTIME. It may start another task. */
+/** Receives the outcome of a task. `now_ms` is CLOCK_BOOTTIME. It may start another task. */
 typedef void (*fence_outcome_fn)(void *arg, enum fence_outcome outcome, uint64_t now_ms);
 
-/* A helper process, as the daemon sees it. The caller sets `note`, `done` and `arg`. */
+/** A helper process, as the daemon sees it. The caller sets `on_message`, `done` and `arg`. */
 struct fence_helper {
 	fence_note_fn note; /* must not call the runner */
 	fence_outcome_fn done;
@@ -119,7 +120,7 @@ struct fence_helper {
 /**
  * Start a helper process. This function does not block.
  *
- * @param helper  must stay at this address until `done` is called or the task is cancelled
+ * @param helper  must stay at this address until `done` is called or the task is canceled
  * @param name    one of FENCE_TASK_*
  * @param task    is copied
  * @param now_ms  CLOCK_BOOTTIME
@@ -135,7 +136,7 @@ void fence_helper_cancel(struct fence_helper *helper, struct runner *runner);
 /** Convert the outcome of a fencing operation to the result that the protocol uses. */
 enum qd_fence_result fence_result_of(enum fence_outcome outcome);
 
-/** Return the last words of CMAN's closing message, such as "success". The text is static. */
+/** Return the result as CMAN's final message spells it, such as "success". The text is static. */
 const char *fence_outcome_text(enum fence_outcome outcome);
 
 #endif

@@ -1,4 +1,4 @@
-/* Encode and decode the black box. Pure. Table: qdisk-format(5). */
+/* Encode and decode the cycle history and the test marker. qdisk-format(5) gives the layout. */
 #include "bytes.h"
 #include "qd_box.h"
 
@@ -8,14 +8,14 @@
 #define SILENCE_MAX_MS 0xFFFFFFu
 
 struct disk_head {
-	qd_be32 crc;		/* of the bytes behind it */
+	qd_be32 crc; /* covers the rest of the header */
 	qd_be32 magic;
 	qd_be16 version;
-	qd_be16 record_size;	/* 64 */
+	qd_be16 record_size; /* always 64 */
 	qd_be32 node_id;
 	uint8_t incarnation[8];
 	qd_be64 start_s;
-	uint8_t mark[32];	/* struct disk_mark; 0: none */
+	uint8_t mark[32]; /* a struct disk_mark, or all zeros */
 };
 static_assert(sizeof(struct disk_head) == BOX_RECORD_BYTES, "head of the black box");
 
@@ -29,7 +29,7 @@ struct disk_mark {
 static_assert(sizeof(struct disk_mark) == 32, "mark in the black box");
 
 struct disk_record {
-	qd_be32 crc;		/* of the bytes behind it */
+	qd_be32 crc; /* covers the rest of the record */
 	qd_be32 cycle;
 	qd_be64 now_ms;
 	qd_be32 wall_s;
@@ -40,7 +40,8 @@ struct disk_record {
 	uint8_t master, ack_to, end, ticks_late;
 	qd_le64 up, members;
 	qd_be32 ring_seq;
-	qd_be32 ring_silence;	/* first byte: the ring's node id; other bytes: silence */
+	/* The high byte is the ring ID's node ID. The low 24 bits are the heartbeat age in ms. */
+	qd_be32 ring_silence;
 };
 static_assert(sizeof(struct disk_record) == BOX_RECORD_BYTES, "record of the black box");
 static_assert(offsetof(struct disk_record, state) == 32, "record, state");
@@ -53,6 +54,7 @@ static_assert((1 + QD_BOX_RECENT + QD_BOX_EARLIER) * BOX_RECORD_BYTES == QD_BOX_
 	FIELD(le64, members) FIELD(be32, ring_seq)
 QD_FIELDS(fields, struct disk_record, struct qd_box_record, RECORD_FIELDS)
 
+/* Return the CRC of a header or record. It excludes the first four bytes, in which it is stored. */
 static uint32_t crc(const void *bytes)
 {
 	return qd_crc(0, (const uint8_t *)bytes + 4, BOX_RECORD_BYTES - 4);
@@ -68,7 +70,7 @@ static const uint8_t *earlier_at(const uint8_t *box, uint32_t index)
 	return recent_at(box, QD_BOX_RECENT + index);
 }
 
-/* ---- Write ---- */
+/* ---- Encoding ---- */
 
 void qd_box_begin(uint8_t *box, const struct qd_box_head *head)
 {
@@ -99,9 +101,9 @@ void qd_box_put(uint8_t *box, const struct qd_box_record *r)
 	memcpy(box + (1 + (size_t)r->cycle % QD_BOX_RECENT) * BOX_RECORD_BYTES, &d, sizeof(d));
 }
 
-/* ---- Read ---- */
+/* ---- Decoding ---- */
 
-/* Decode one record. False: never written, torn, or of another version. */
+/* Decode one record. Return false if it is unused or its CRC is wrong. */
 static bool record_get(const uint8_t *bytes, struct qd_box_record *ret)
 {
 	struct disk_record d;
@@ -133,7 +135,8 @@ static bool head_get(const uint8_t *bytes, struct qd_box_head *ret)
 	return true;
 }
 
-/* Insert a record in the order of the cycles. */
+/* Insert a record into a list that is sorted by cycle number. The comparison allows for
+ * wraparound. */
 static void record_insert(struct qd_box_record *list, uint32_t *count, const struct qd_box_record *r)
 {
 	uint32_t i = (*count)++;
@@ -169,7 +172,7 @@ bool qd_box_read(const uint8_t *bytes, uint32_t node_id, struct qd_box *ret)
 	return true;
 }
 
-/* Copy the newest records of the ring in `from`, without decoding them. */
+/* The records are copied as raw bytes, so that they keep their CRCs. */
 void qd_box_inherit(uint8_t *box, const uint8_t *found)
 {
 	struct qd_box_head mine, theirs;
@@ -190,7 +193,7 @@ void qd_box_inherit(uint8_t *box, const uint8_t *found)
 	}
 }
 
-/* ---- The mark of a test ---- */
+/* ---- The test marker ---- */
 
 void qd_box_mark_put(uint8_t *box, const struct qd_box_mark *mark)
 {

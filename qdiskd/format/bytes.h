@@ -1,8 +1,7 @@
-/* What the codecs of label, status block and black box share. Private to this folder.
- * Pure.
- *
- * Numbers, masks and text as they lie on the LUN, the envelope in front of each
- * payload, and the head of the extension record behind it.
+/*
+ * Helpers shared by the encoders and decoders in this directory: conversion of integers, node masks
+ * and strings, the envelope that precedes each payload, and the header of the extension record that
+ * follows it. This header is private to qdiskd/format/.
  */
 #ifndef QD_FORMAT_BYTES_H
 #define QD_FORMAT_BYTES_H
@@ -13,8 +12,11 @@
 
 #include "qd_format.h"
 
-/* Numbers on the LUN may lie unaligned, so they are copied. That costs one move and
- * one byte swap each: qd_get_be32(v), qd_put_be32(&p, v) and so on. */
+/**
+ * Define the accessors for one type of on-disk integer, such as qd_get_be32(v) and
+ * qd_put_be32(&p, v). They use memcpy() because the integers may be unaligned. Each compiles to a
+ * move and at most one byte swap.
+ */
 #define QD_NUMBER(order, bits)                                                         \
 	static inline uint##bits##_t qd_get_##order##bits(qd_##order##bits v)          \
 	{                                                                              \
@@ -35,7 +37,7 @@ QD_NUMBER(le, 32)
 QD_NUMBER(le, 64)
 #undef QD_NUMBER
 
-/* Node n is bit (n-1)%8 of byte (n-1)/8 in a mask on the LUN. */
+/** Decode a node mask. On the disk, node n is bit (n - 1) % 8 of byte (n - 1) / 8. */
 static inline qd_mask qd_get_mask(const uint8_t b[8])
 {
 	uint64_t x;
@@ -43,14 +45,19 @@ static inline qd_mask qd_get_mask(const uint8_t b[8])
 	memcpy(&x, b, sizeof(x));
 	return le64toh(x);
 }
+
+/** Encode a node mask. */
 static inline void qd_put_mask(uint8_t (*p)[8], qd_mask v)
 {
 	v = htole64(v);
 	memcpy(p, &v, sizeof(v));
 }
 
-/* Two functions for a list of fields that have the same names on the LUN and in the programs: NAME_put()
- * copies them there, NAME_get() back. */
+/**
+ * QD_FIELDS() generates conversions for the fields that have the same name in the on-disk type
+ * `disk` and in the decoded type `host`. It defines name_put(), which encodes them, and name_get(),
+ * which decodes them. `list` is a macro that applies its argument to each pair (encoding, field).
+ */
 #define QD_PUT_FIELD(type, field) qd_put_##type(&d->field, x->field);
 #define QD_GET_FIELD(type, field) x->field = (__typeof__(x->field))qd_get_##type(d->field);
 #define QD_FIELDS(name, disk, host, list)                     \
@@ -63,14 +70,18 @@ static inline void qd_put_mask(uint8_t (*p)[8], qd_mask v)
 		list(QD_GET_FIELD)                            \
 	}
 
-/* Does the text end within its `size` bytes? */
+/** Return true if there is a NUL within the first `size` bytes. */
 static inline bool qd_text_ends(const void *text, size_t size)
 {
 	return memchr(text, 0, size) != NULL;
 }
 
-/* Copy a text from the LUN, cut at size - 1. The rest of `ret` becomes zero: legacy
- * leaves garbage behind the NUL. */
+/**
+ * Decode a string field: truncate it to size - 1 bytes and sanitize it with qd_text_clean(). The
+ * rest of `ret` is zeroed, because CMAN leaves garbage after the NUL.
+ *
+ * @param size  size in bytes of both `ret` and `text`
+ */
 static inline void qd_get_text(char *ret, const uint8_t *text, size_t size)
 {
 	memset(ret, 0, size);
@@ -78,41 +89,76 @@ static inline void qd_get_text(char *ret, const uint8_t *text, size_t size)
 	qd_text_clean(ret);
 }
 
-/* Copy a text to the LUN, cut at size - 1. Every byte is defined. */
+/** Encode a string into a field of `size` bytes: truncate it to size - 1, and pad it with zeros. */
 static inline void qd_put_text(uint8_t *ret, const char *text, size_t size)
 {
 	memset(ret, 0, size);
 	memcpy(ret, text, strnlen(text, size - 1));
 }
 
-/* The crc32 of zlib. `start`: 0, or the crc of the bytes before these. */
+/**
+ * Compute the CRC-32 that zlib uses.
+ *
+ * @param start  0, or the CRC of the preceding bytes to continue a computation
+ */
 static inline uint32_t qd_crc(uint32_t start, const void *bytes, size_t size)
 {
 	return libdeflate_crc32(start, bytes, size);
 }
 
-/* Is this a good envelope for a payload of exactly `length` bytes? The length in it is
- * compared before it is used. Rules: qdisk-format(5). */
-enum qd_corrupt qd_envelope_form(const struct qd_disk_envelope *e, size_t length);	/* but its crcs */
+/**
+ * Check an envelope's magic number and payload length, but not its CRCs.
+ *
+ * @param length  the expected size of the payload in bytes
+ * @return QD_FINE, QD_BAD_ENVELOPE_MAGIC or QD_BAD_LENGTH
+ */
+enum qd_corrupt qd_envelope_form(const struct qd_disk_envelope *e, size_t length);
+
+/**
+ * Validate an envelope, including both CRCs. The length stored in the envelope is only compared
+ * with `length`, so a corrupt value cannot cause a read beyond the payload.
+ *
+ * @param payload  the `length` bytes that follow the envelope
+ * @return QD_FINE, or the reason for rejecting the block
+ */
 enum qd_corrupt qd_envelope_check(const struct qd_disk_envelope *e, const void *payload,
 				  size_t length);
 
-/* Fill the zeroed envelope of a finished payload. A crc of 0 is invalid in this
- * format. If a crc computes to 0 (once in four thousand million blocks), a field that
- * no reader uses is set to 1: for the data crc `zero`, a field of the payload, for the
- * header crc the view. One changed bit always changes a crc32. */
+/**
+ * Fill in the envelope for a complete payload.
+ *
+ * The format does not allow a CRC of 0, which would occur once in about four billion blocks. In
+ * that case the function sets an otherwise unused field to 1, because changing one bit always
+ * changes a CRC-32. It uses `zero` for the data CRC, and the envelope's `view` for the header CRC.
+ *
+ * @param[out] e  the envelope, which must be all zeros on entry
+ * @param wall_s  the time stamp, in seconds since 1970
+ * @param zero    an unused field within the payload, which must be 0 on entry
+ */
 void qd_envelope_put(struct qd_disk_envelope *e, const void *payload, size_t length,
 		     uint64_t wall_s, qd_be32 *zero);
 
-/* Is there an extension record of exactly `length` bytes, and does it belong to this
- * payload? Its crc covers the incarnation (for the label eight zeros) and the data
- * crc, both as they lie on the LUN, then the part of the record that follows the crc. */
-bool qd_ext_form(const struct qd_disk_ext_head *head, size_t length);	/* but its crc */
+/** Check an extension record's magic number, version and exact length, but not its CRC. */
+bool qd_ext_form(const struct qd_disk_ext_head *head, size_t length);
+
+/**
+ * Check that an extension record is intact and belongs to the payload that precedes it.
+ *
+ * The record's CRC also covers the incarnation and the payload's CRC. A record is therefore
+ * rejected if it was left behind when CMAN's qdiskd overwrote the payload.
+ *
+ * @param head         the beginning of the record
+ * @param incarnation  the raw bytes from the payload; eight zeros for the label
+ * @param length       the expected size of the whole record in bytes
+ */
 bool qd_ext_holds(const struct qd_disk_ext_head *head, const uint8_t incarnation[8],
 		  const struct qd_disk_envelope *e, size_t length);
 
-/* Write the head of a finished record. The envelope must be complete. head->zero keeps
- * the crc from being 0. */
+/**
+ * Fill in the header of an extension record, including its CRC. The rest of the record and the
+ * envelope must be complete. If the CRC would be 0, head->zero is set to 1 to change it. The
+ * parameters are those of qd_ext_holds().
+ */
 void qd_ext_seal(struct qd_disk_ext_head *head, const uint8_t incarnation[8],
 		 const struct qd_disk_envelope *e, size_t length);
 

@@ -1,4 +1,4 @@
-/* Encode and decode the events of the diary. Pure. The table is in qdisk-format(5). */
+/* Encode and decode the entries of the event log. qdisk-format(5) gives the layout. */
 #include "bytes.h"
 #include "qd_diary.h"
 
@@ -6,7 +6,7 @@
 #define EVENT_VERSION 1u
 
 struct disk_event {
-	qd_be32 crc; /* of what follows */
+	qd_be32 crc; /* covers the rest of the entry */
 	qd_be32 magic;
 	qd_be16 version, size;
 	qd_be32 number;

@@ -1,5 +1,5 @@
-/* The envelope in front of each payload, and the head of the extension record behind
- * it. Pure. */
+/* Create and validate the envelope that precedes each payload, and the header of the extension
+ * record that follows it. bytes.h documents the interface. */
 #include "bytes.h"
 
 #define EXT_VERSION 1u
@@ -56,6 +56,8 @@ void qd_envelope_put(struct qd_disk_envelope *e, const void *payload, size_t len
 	qd_put_le32(&e->header_crc, header);
 }
 
+/* Compute the CRC of an extension record. The first 16 bytes of input are gathered in one buffer,
+ * because the CRC routine is slower on shorter pieces. */
 static uint32_t ext_crc(const struct qd_disk_ext_head *head, const uint8_t incarnation[8],
 			const struct qd_disk_envelope *e, size_t length)
 {

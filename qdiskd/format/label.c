@@ -1,4 +1,4 @@
-/* Encode and decode the label. Pure. The tables are in qdisk-format(5). */
+/* Encode and decode the label, and identify a disk by it. qdisk-format(5) gives the layout. */
 #include <string.h>
 
 #include "bytes.h"
@@ -24,8 +24,8 @@ bool qd_label_valid(const struct qd_label *label)
 	       sector_size_known(label->sector_size) && (!label->has_ext || label_ext_valid(label));
 }
 
-/* A label of Red Hat Cluster Manager 1.2 has the same envelope. It is refused in any
- * case, so its length and crc do not matter. */
+/* Validate the label's envelope and payload. A label from Red Hat Cluster Manager 1.2 has the same
+ * envelope and is always rejected, so it is reported as such regardless of its length and CRCs. */
 static enum qd_corrupt label_check(const struct qd_disk_envelope *e, const struct qd_disk_label *d)
 {
 	uint32_t magic = qd_get_be32(d->magic);
@@ -51,7 +51,8 @@ static enum qd_corrupt label_check(const struct qd_disk_envelope *e, const struc
 	FIELD(be32, upgrade_wait) FIELD(be32, master_wait)
 QD_FIELDS(timings, struct qd_disk_label_ext, struct qd_timings, TIMINGS)
 
-/* Decode the extension record of the label. `ret` is zero there on entry. */
+/* Decode the label's extension record into `ret`, whose extension members must be 0 on entry. If a
+ * value is invalid, return false and leave `ret` unchanged. */
 static bool label_ext_get(const struct qd_disk_label_ext *d, struct qd_label *ret)
 {
 	struct qd_label label = *ret;
@@ -90,7 +91,7 @@ enum qd_corrupt qd_label_decode(const void *bytes, size_t size, struct qd_label 
 	ret_label->sector_size = qd_get_be32(d->sector_size);
 	if (size >= QD_LABEL_EXT_OFFSET + sizeof(*x) &&
 	    qd_ext_holds(&x->head, no_incarnation, e, sizeof(*x)))
-		(void)label_ext_get(x, ret_label); /* has_ext tells whether there was one */
+		(void)label_ext_get(x, ret_label); /* has_ext reports the outcome */
 	return QD_FINE;
 }
 

@@ -1,11 +1,11 @@
-/* Statistics of how long I/O takes; see qd_latency.h. */
+/* Maintain I/O latency statistics. include/qd_latency.h defines them. */
 #include <assert.h>
 
 #include "qd_latency.h"
 
 static_assert(QD_LATENCY_BUCKETS == (31 - 3) * 16 + 16, "up to 2^32-1 us");
 
-/* The rank of the median among `count` times: counted from 1, shortest first. */
+/* Return the position of the median among `count` samples in ascending order, counted from 1. */
 static uint32_t rank_median(uint32_t count)
 {
 	return count / 2 + count % 2;
@@ -18,13 +18,14 @@ static uint32_t rank_p99(uint32_t count)
 	return rank ? rank : 1;
 }
 
-/* ---- The last 64 ---- */
+/* ---- The last 64 samples ---- */
 
 static void recent_add(struct qd_latency *l, uint32_t us)
 {
 	uint32_t *sorted = l->sorted, i = 0;
 
-	/* The place of the oldest time, or the one behind the last, is free: move those between. */
+	/* Open a gap in the sorted array, at its end or else at the oldest sample. Then move the
+	 * gap to the position at which the new sample belongs. */
 	if (l->recent_count < QD_LATENCY_RECENT)
 		i = l->recent_count++;
 	else
@@ -44,7 +45,7 @@ static void recent_add(struct qd_latency *l, uint32_t us)
 	};
 }
 
-/* ---- Since the start ---- */
+/* ---- All samples since the start ---- */
 
 static uint32_t bucket_of(uint32_t us)
 {
@@ -53,7 +54,7 @@ static uint32_t bucket_of(uint32_t us)
 	return us < 16 ? us : (power - 3) * 16 + (us >> (power - 4)) % 16;
 }
 
-/* The longest time that falls into a bucket. */
+/* Return the largest latency, in microseconds, that falls into a bucket. */
 static uint32_t bucket_longest(uint32_t bucket)
 {
 	uint32_t shift = bucket < 32 ? 0 : bucket / 16 - 1;
@@ -61,7 +62,8 @@ static uint32_t bucket_longest(uint32_t bucket)
 	return bucket < 32 ? bucket : (uint32_t)(((uint64_t)(16 + bucket % 16 + 1) << shift) - 1);
 }
 
-/* The time of this rank: a little longer, as a bucket has only one. */
+/* Estimate the sample at position `rank` in ascending order. The result is the upper limit of the
+ * sample's bucket, capped at the maximum, so it is never too low. */
 static uint32_t ever_at(const struct qd_latency *l, uint32_t rank)
 {
 	uint32_t bucket = bucket_of(l->ever.max_us), us;

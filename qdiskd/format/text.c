@@ -1,4 +1,5 @@
-/* Texts on the LUN, and texts for values there. Pure. */
+/* String helpers: validation and sanitizing of untrusted text, bounded formatting, and descriptions
+ * of on-disk values. include/qd_format.h documents the interface. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -34,7 +35,9 @@ void qd_text_clean(char *text)
 	for (;;) {
 		size_t n;
 
-		while (*text >= ' ' && *text <= '~')	/* nearly all, and up to 128 texts in each cycle */
+		/* Skip printable ASCII quickly: this function runs up to 128 times in each
+		 * cycle. */
+		while (*text >= ' ' && *text <= '~')
 			text++;
 		if (!*text)
 			return;

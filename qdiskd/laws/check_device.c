@@ -1,4 +1,5 @@
-/* What kind of device a LUN is, and what that does to a quorum disk; see check.h. */
+/* Check whether a block device is suitable for a quorum disk: its kind, its multipath settings and
+ * its I/O scheduler. The interface is in qdiskd/laws/check.h. */
 #include "check.h"
 
 #include <string.h>

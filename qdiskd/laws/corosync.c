@@ -1,11 +1,14 @@
-/* The laws about what corosync runs with: nodes, votes, quorum.device. Corosync
- * is the truth; what a cluster.conf says otherwise does not count, and is told. */
+/*
+ * Derive and validate the parameters that come from corosync: the nodes, the totem timeouts, the
+ * votes and the quorum device's settings. If corosync is running, its values apply, and any
+ * different value in cluster.conf is reported.
+ */
 #include <stdio.h>
 
 #include "laws.h"
 
-#define EXPECTED_MAX	255u /* the quorum is a u8 in votequorum */
-#define LEGACY_TOKEN_MS 10000u
+#define EXPECTED_MAX	255u /* votequorum stores the quorum in 8 bits */
+#define LEGACY_TOKEN_MS 10000u /* CMAN's default token timeout */
 
 char *law_next(struct laws *l, enum qd_severity severity)
 {
@@ -46,6 +49,8 @@ static const struct qd_config_node *config_node(const struct qd_config *c, uint3
 	return NULL;
 }
 
+/* Add a node to the parameters. `line` is its line in cluster.conf, or 0 if it comes from
+ * corosync. */
 static void add_node(struct laws *l, uint32_t id, uint32_t votes, const char *name, uint32_t line)
 {
 	struct qd_params *p = l->params;
@@ -71,6 +76,7 @@ static void add_node(struct laws *l, uint32_t id, uint32_t votes, const char *na
 			       (int)sizeof(p->node_name) - 1, name);
 }
 
+/* Warn if cluster.conf disagrees with entry `i` of corosync's nodelist. */
 static void compare_node(struct laws *l, uint32_t i)
 {
 	const struct qd_config *c = l->config;
@@ -157,7 +163,8 @@ void laws_totem(struct laws *l)
 
 /* ---- Votes ---- */
 
-/* Absent: nodes - 1, and every node must have 1. */
+/* Return the default number of votes for the quorum device: one less than the number of nodes, but
+ * at least 1. It is an error to rely on this default unless every node has exactly one vote. */
 static uint32_t default_votes(struct laws *l)
 {
 	const struct qd_params *p = l->params;
@@ -173,6 +180,8 @@ static uint32_t default_votes(struct laws *l)
 	return p->node_count > 1 ? p->node_count - 1 : 1;
 }
 
+/* Set and validate the expected votes. `expected` is the sum of the nodes' and the device's
+ * votes. */
 static void check_expected(struct laws *l, uint32_t expected)
 {
 	const struct qd_config *c = l->config;
@@ -189,7 +198,7 @@ static void check_expected(struct laws *l, uint32_t expected)
 			 c->file, c->expected_votes, expected);
 	l->params->expected = expected;
 	if (!f->known || (f->expected_votes == QD_UNSET && f->device_votes == QD_UNSET))
-		return; /* corosync computes both */
+		return; /* corosync computes both values itself */
 	if (f->expected_votes == QD_UNSET) {
 		law_error(l,
 			  "corosync.conf: quorum.device.votes: %u stands there without "
@@ -242,8 +251,9 @@ void laws_votes(struct laws *l)
 	check_expected(l, node_votes(p, p->nodes) + p->votes);
 }
 
-/* ---- The device ---- */
+/* ---- The quorum device ---- */
 
+/* Report an error if a votequorum option is set that cannot be combined with a quorum device. */
 static void refuse_beside(struct laws *l, bool set, const char *key)
 {
 	if (set)

@@ -1,4 +1,4 @@
-/* cluster.conf to corosync.conf. Sections in a fixed order, quorum last. */
+/* Generate corosync.conf from cluster.conf. The sections have a fixed order, with quorum last. */
 #include "corosync_conf.h"
 
 #include <stdarg.h>
@@ -7,8 +7,8 @@
 
 #include "qd_laws.h"
 
-#define LEGACY_TOKEN_MS 10000u
-#define CMAN_NAME_MAX	16u /* bytes of a cluster's name that libcman can show */
+#define LEGACY_TOKEN_MS 10000u /* CMAN's default token timeout */
+#define CMAN_NAME_MAX	16u /* libcman truncates the cluster name to this many bytes */
 
 struct writer {
 	const struct qd_config *config;
@@ -16,10 +16,10 @@ struct writer {
 	struct corosync_conf *out;
 	char *error;
 	size_t error_size;
-	bool refused, full;
+	bool refused, full; /* a value is invalid; the output buffer has overflowed */
 };
 
-/* ---- Words ---- */
+/* ---- Output and error reporting ---- */
 
 __attribute__((format(printf, 2, 3))) static void line(struct writer *w, const char *format, ...)
 {
@@ -46,13 +46,14 @@ __attribute__((format(printf, 2, 3))) static void remark(struct writer *w, const
 	va_list ap;
 
 	if (out->remark_count == sizeof(out->remark) / sizeof(out->remark[0]))
-		return; /* the reader's, and less than one for each of ours: fits */
+		return; /* not expected: there is room for all notices and as many remarks */
 	va_start(ap, format);
 	(void)vsnprintf(out->remark[out->remark_count], sizeof(out->remark[0]), format, ap);
 	va_end(ap);
 	out->remark_count++;
 }
 
+/* Reject the configuration. Only the first error message is kept. */
 __attribute__((format(printf, 2, 3))) static void refuse(struct writer *w, const char *format, ...)
 {
 	va_list ap;
@@ -65,8 +66,9 @@ __attribute__((format(printf, 2, 3))) static void refuse(struct writer *w, const
 	w->refused = true;
 }
 
-/* A value that corosync's parser would read as something else: it takes a line with a
- * '{' for a section and cuts blanks at both ends. `at`: its line, 0 unknown. */
+/* Reject a value that corosync's parser would misread. The parser takes any line with a '{' for the
+ * start of a section, and strips spaces from both ends of a value. An empty value is rejected too.
+ * `at` is the value's line in cluster.conf, or 0 if that is unknown. */
 static void check_value(struct writer *w, uint32_t at, const char *what, const char *text)
 {
 	size_t length = strlen(text);
@@ -89,7 +91,8 @@ static const char *yes_no(bool yes)
 
 /* ---- totem ---- */
 
-/* How many links every node has; corosync refuses nodes with different ones. */
+/* Return the number of links to configure. Corosync requires the same number on every node, so
+ * links that some nodes lack are left out. */
 static uint32_t count_links(struct writer *w)
 {
 	const struct qd_config *c = w->config;
@@ -115,7 +118,8 @@ static uint32_t count_links(struct writer *w)
 	return least;
 }
 
-/* knet encrypts and signs, or does neither. Legacy took the cluster's name for a key. */
+/* Enable encryption and authentication together, if they are requested; only knet supports them.
+ * CMAN fell back on the cluster name as its key, but corosync 3 needs a key file. */
 static void write_crypto(struct writer *w)
 {
 	const struct qd_totem_config *t = &w->config->totem;
@@ -252,7 +256,7 @@ static uint32_t sum_votes(const struct qd_config *c)
 	return votes;
 }
 
-/* Two nodes, one vote each, one vote is enough. */
+/* Write two_node mode, in which either of two nodes with one vote each is quorate by itself. */
 static void write_two_node(struct writer *w)
 {
 	const struct qd_config *c = w->config;
@@ -280,7 +284,7 @@ static void write_quorum(struct writer *w)
 	char lines[512];
 
 	if (w->params) {
-		(void)qd_corosync_lines(w->params, lines, sizeof(lines)); /* 200 bytes at most */
+		(void)qd_corosync_lines(w->params, lines, sizeof(lines)); /* at most 200 bytes */
 		lines[strlen(lines) - 1] = '\0';
 		line(w, "%s", lines);
 		return;
@@ -296,9 +300,10 @@ static void write_quorum(struct writer *w)
 
 /* ---- libcman ---- */
 
-/* What the old cluster manager kept in its own memory: corosync passes it over, and
- * keeps it in cmap, where libcman looks. So it is with the version: corosync compares
- * totem.config_version when nodes meet, and exits on the one whose file is older. */
+/* Write the settings that CMAN kept in its own memory. Corosync ignores this section but stores it
+ * in cmap, where libcman reads it. The configuration version also goes here and not into
+ * totem.config_version, because that key would make corosync exit on a node that joins with an
+ * older file. */
 static void write_libcman(struct writer *w)
 {
 	const struct qd_config *c = w->config;
@@ -315,7 +320,7 @@ static void write_libcman(struct writer *w)
 	line(w, "}\n");
 }
 
-/* ---- All together ---- */
+/* ---- The interface ---- */
 
 bool corosync_conf_write(const struct qd_config *config, const struct qd_params *params,
 			 struct corosync_conf *ret, char *error, size_t error_size)

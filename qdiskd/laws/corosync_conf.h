@@ -1,9 +1,11 @@
-/* cluster.conf, as read, to the text of corosync.conf (pure).
+/*
+ * Translate a parsed cluster.conf into the text of corosync.conf. This module performs no I/O.
  *
- * What comes out is accepted by corosync 3, or refused here with the reason. Whoever writes it to a
- * file also makes the directories of the log files in it, and sees to the key file: corosync does
- * not start without them. What is written for what: cluster.conf(5), "What becomes of it in
- * corosync.conf". */
+ * A configuration that corosync 3 would not accept is rejected with an explanation. A caller that
+ * installs the text must also create the directories of the log files and provide the key file,
+ * because corosync does not start without them. cluster.conf(5), "WHAT BECOMES OF IT IN
+ * COROSYNC.CONF", describes the translation.
+ */
 #ifndef COROSYNC_CONF_H
 #define COROSYNC_CONF_H
 
@@ -12,20 +14,30 @@
 
 #include "qd_config.h"
 
-#define COROSYNC_CONF_BYTES   262144u /* 64 nodes with 8 links of the longest names */
-#define COROSYNC_CONF_KEYFILE "/etc/corosync/authkey" /* corosync's own */
+#define COROSYNC_CONF_BYTES   262144u /* enough for 64 nodes with 8 links and the longest names */
+#define COROSYNC_CONF_KEYFILE "/etc/corosync/authkey" /* corosync's default */
 
-struct corosync_conf { /* large; the caller's */
-	size_t length; /* of text, without the NUL */
+/** The result of the translation. The caller allocates it; it is too large for the stack. */
+struct corosync_conf {
+	size_t length; /* length of `text`, excluding the NUL */
 	char text[COROSYNC_CONF_BYTES];
-	char keyfile[QD_PATH_LEN]; /* that corosync will need; "" no crypto */
-	uint32_t remark_count;	   /* what has no equivalent, and what was chosen */
+	char keyfile[QD_PATH_LEN]; /* the key file that corosync needs; empty without encryption */
+	/* Remarks for the administrator, about settings that have no equivalent in corosync 3 and
+	 * about choices that the translation has made. */
+	uint32_t remark_count;
 	char remark[QD_NOTICES_MAX * 2][QD_NOTICE_LEN];
 };
 
-/* Write the text. `params`: what qd_config_check() resolved, for the token, the votes
- * and the times of the device; NULL: there is no <quorumd>. Equal input, equal text.
- * False: refused; `error` says in one line why and what would be accepted. Pure. */
+/**
+ * Generate corosync.conf. The same input always produces the same text.
+ *
+ * @param params      the result of qd_config_check(), which supplies the token timeout and the
+ *                    quorum device's votes and timeouts; NULL if the configuration has no <quorumd>
+ * @param[out] ret    the text and the remarks; valid only on success
+ * @param[out] error  buffer of `error_size` bytes. On failure it receives one line that says what
+ *                    is wrong and what would be accepted.
+ * @return false if the configuration cannot be translated
+ */
 bool corosync_conf_write(const struct qd_config *config, const struct qd_params *params,
 			 struct corosync_conf *ret, char *error, size_t error_size);
 

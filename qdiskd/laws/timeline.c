@@ -1,4 +1,4 @@
-/* The worst cases on a time line; see check.h. */
+/* Draw the chart of worst-case timings. The interface is in qdiskd/laws/check.h. */
 #include "check.h"
 
 #include <stdio.h>
@@ -7,6 +7,8 @@
 #define COLUMNS	   60u
 #define EVENTS_MAX 4u
 
+/* A marker on a bar. A list of markers ends after EVENTS_MAX entries, or at one whose letter is
+ * 0. */
 struct event {
 	char letter;
 	uint64_t at_ms;
@@ -16,7 +18,7 @@ struct event {
 struct drawing {
 	const char *prefix;
 	char *text;
-	uint64_t longest_ms;
+	uint64_t longest_ms; /* the time that corresponds to the full width of the chart */
 };
 
 static void put(struct drawing *d, const char *line)
@@ -33,7 +35,7 @@ static uint64_t last_of(const struct event *events)
 	return last_ms;
 }
 
-/* "a node dies  |-----D-------C" and what D and C are. */
+/* Draw the bar for one failure, such as "a node dies  |-----D-------C", and then its legend. */
 static void draw_case(struct drawing *d, const char *name, const struct event *events)
 {
 	size_t end = (size_t)(last_of(events) * COLUMNS / d->longest_ms);
@@ -45,7 +47,7 @@ static void draw_case(struct drawing *d, const char *name, const struct event *e
 		size_t at = (size_t)(events[i].at_ms * COLUMNS / d->longest_ms);
 
 		while (at > 0 && bar[at] != '-')
-			at--; /* two in one column stand beside each other */
+			at--; /* the column is taken, so use the nearest free one to the left */
 		bar[at] = events[i].letter;
 	}
 	(void)snprintf(line, sizeof(line), "%-14s |%s", name, bar);
@@ -57,7 +59,8 @@ static void draw_case(struct drawing *d, const char *name, const struct event *e
 	}
 }
 
-/* A path that hangs, and what becomes of its node. */
+/* Describe what happens to a node whose disk path hangs. The result is a static string or
+ * `buffer`. */
 static const char *path_words(const struct qd_params *p, char *words, size_t size)
 {
 	if (p->path_ms == 0)

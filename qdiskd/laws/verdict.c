@@ -1,4 +1,4 @@
-/* Is this LUN fit for a quorum disk? See verdict.h. */
+/* Evaluate the results of a disk test. The interface is in qdiskd/laws/verdict.h. */
 #include "verdict.h"
 
 #include <stdio.h>
@@ -6,8 +6,8 @@
 #include "laws.h"
 
 #define TOKEN_STEP_MS 500u
-#define TOKEN_MAX_MS  30000u  /* slower than that no service wants to wait for a dead node */
-#define SHORT_S	      5u      /* what those who make multipath advise for a path's own time-out */
+#define TOKEN_MAX_MS  30000u /* no service would want to wait longer for a dead node */
+#define SHORT_S	      5u /* the path timeout that multipath's maintainers recommend */
 #define PATH_MS	      150000u /* the default of path_timeout */
 
 struct judge {
@@ -35,7 +35,7 @@ void verdict_defaults(uint32_t token_ms, struct qd_params *ret_params)
 	};
 }
 
-/* ---- How fast it is ---- */
+/* ---- Latency and I/O errors ---- */
 
 static uint32_t longest_us(const struct verdict_facts *f)
 {
@@ -47,19 +47,21 @@ static uint32_t usual_us(const struct verdict_facts *f)
 	return larger(f->reads.took.p99_us, f->writes.took.p99_us);
 }
 
-/* As qdiskd judges: it calls a LUN slow whose p99 exceeds half an interval. */
+/* Apply qdiskd's own criterion: a disk is slow if its p99 latency exceeds half the interval. */
 static bool is_quick(const struct verdict_facts *f, const struct qd_timings *t)
 {
 	return usual_us(f) <= 500ull * t->interval_ms;
 }
 
-/* An hour has longer ones than a minute: a quarter is kept free. */
+/* Check that even the slowest I/O would not have cost the node its vote. A short test
+ * underestimates the worst case, so the measured latency is increased by a quarter. */
 static bool is_bearable(const struct verdict_facts *f, const struct qd_timings *t)
 {
 	return longest_us(f) / 800ull < qd_law_withdraw_ms(t);
 }
 
-/* The shortest token, from the one in force on, whose timings bear what was measured. */
+/* Return the shortest token timeout, not below the current one, whose timings tolerate the measured
+ * latencies. Return 0 if even TOKEN_MAX_MS is too short. */
 static uint32_t token_find(const struct verdict_facts *f, const struct qd_params *p)
 {
 	struct qd_params other;
@@ -121,7 +123,7 @@ static void judge_failures(struct judge *j)
 		     f->writes.failed, f->writes.count, f->writes.error);
 }
 
-/* ---- When a path fails ---- */
+/* ---- Path failover ---- */
 
 uint32_t verdict_path_s(const struct verdict_paths *p)
 {
@@ -160,7 +162,7 @@ static void judge_paths(struct judge *j)
 	     wait_ms >= j->p->path_ms ? ", and after path_timeout it is evicted" : "");
 }
 
-/* ---- What lies on it ---- */
+/* ---- The disk's contents and label ---- */
 
 static void judge_content(struct judge *j)
 {
@@ -189,7 +191,7 @@ static void judge_content(struct judge *j)
 		     f->again);
 }
 
-/* ---- Who else is there ---- */
+/* ---- Other users of the disk ---- */
 
 static void nodes_text(qd_mask nodes, char text[4 * QD_NODE_MAX])
 {

@@ -1,13 +1,19 @@
-/* Nodes that count otherwise. All nodes count the same votes, but for the time that a change of the
- * configuration takes, and for a node that does not hear of it. A ring that is quorate by its nodes
- * alone, as one of them counts, has no use for the quorum disk. So nobody votes while the nodes
- * outside its ring could be quorate without the disk, by the count of one of them: it may have left
- * the disk, and tells nobody any more when that happens. Where all count alike that cannot be. Rules:
- * qdisk-rules(7), "Nodes that count otherwise". */
+/* Two checks that keep the quorum disk from making a second partition quorate.
+ *
+ * Quorum mismatch. All nodes normally compute the same quorum. They differ while a configuration
+ * change is in progress, or if a node has missed one. A partition that is quorate by its own
+ * configuration does not need the quorum disk, and may have stopped writing to it. Each block
+ * therefore advertises its node's quorum, and no node votes while the nodes outside its
+ * partition could reach a quorum that one of them advertises. With identical configurations this
+ * never blocks a partition that could be quorate. See qdisk-rules(7), "Nodes that count
+ * otherwise".
+ *
+ * Recent restart of corosync: see the second half of this file. */
 #include "rules.h"
 
-/* The smallest number that my corosync may go by: it may have been told another one. `told` is 0 if none
- * is known. */
+/* Return the smallest quorum that the local corosync may use, now or after a reload: the
+ * configured one or the reported one. The argument is the reported quorum, or 0 if it is
+ * unknown. */
 static uint32_t own_quorum(const struct qd_state *s, uint32_t told)
 {
 	uint32_t configured = s->p.expected / 2 + 1;
@@ -15,7 +21,8 @@ static uint32_t own_quorum(const struct qd_state *s, uint32_t told)
 	return told && told < configured ? told : configured;
 }
 
-/* Has corosync said how it counts? Until then what my slot names stands for that. */
+/* Return true if corosync has reported its quorum. Until then, the value in this node's slot is
+ * used instead. */
 static bool is_known(const struct qd_state *s)
 {
 	return s->cs.connected && s->cs.quorum;
@@ -50,11 +57,14 @@ uint32_t count_votes(const struct qd_params *p, qd_mask nodes)
 	return votes;
 }
 
-/* ---- Nodes that others count as they were before ----
- * When corosync starts again on a node, the others go on showing its earlier life as a member, until
- * they have a new ring. Rules: qdisk-rules(7), "A node that has just started". */
+/* ---- Recently restarted corosync ---- */
 
-/* Corosync has started again since the last block of the daemon before this one, or that is unknown. */
+/* When corosync restarts on a node, the other nodes keep counting its previous instance as a
+ * member until they form a new membership. If the network fails in that period, the node is
+ * counted on both sides. See qdisk-rules(7), "A node that has just started".
+ *
+ * Return true unless the first ring ID seen on this connection is the one that the previous
+ * daemon recorded, which proves that corosync kept running. */
 static bool has_restarted(const struct qd_state *s)
 {
 	return s->cs.connected && !qd_ring_equal(s->ring.first, s->ring.past);
@@ -65,14 +75,18 @@ bool count_new(const struct qd_state *s, uint64_t now_ms)
 	return has_restarted(s) && now_ms - s->ring.first_ms < forget_ms(s, NULL);
 }
 
-/* The ring in its block does not tell: its corosync shows the old view until it has synchronised with mine. */
+/* The ring ID in the peer's block proves nothing here: its corosync keeps reporting the old view
+ * until it has completed a sync phase with the local one. */
 bool count_older(const struct qd_state *s, uint32_t id)
 {
 	return has_restarted(s) && !qd_has(s->cs.members | s->ring.met, id);
 }
 
-/* The members of my ring that nobody outside it can count as they were before. One of 2011 does not
- * tell whether its corosync is new, nor does a block that was written before that corosync was there. */
+/* Return the members that no other partition can still be counting from before a restart.
+ *
+ * A missing restart flag is conclusive only in a block that records the current ring ID: CMAN
+ * never sets the flag, and a block may predate its node's corosync. An inconclusive peer is
+ * assumed to have restarted if this node has. */
 static qd_mask members_steady(const struct qd_state *s, uint64_t now_ms)
 {
 	bool new = count_new(s, now_ms);
@@ -92,11 +106,12 @@ uint32_t count_before(const struct qd_state *s, uint64_t now_ms)
 {
 	if (!s->cs.connected || count_votes(&s->p, members_steady(s, now_ms)) + s->p.votes >= count_quorum(s))
 		return 0;
-	/* also one that was fenced before: it may have come back into my last ring, without its daemon */
+	/* Fencing from before the local corosync started does not exempt a node. It may have
+	 * rejoined the previous membership afterward, without running qdiskd. */
 	return qd_lowest(peers(s) & ~s->ring.met & ~s->cs.members);
 }
 
-/* A slot that cannot be read any more counts with what it said last. */
+/* If a slot has become unreadable, its last valid block still counts. */
 uint32_t quorate_elsewhere(const struct qd_state *s)
 {
 	qd_mask outside = peers(s) & ~s->cs.members;
@@ -106,6 +121,8 @@ uint32_t quorate_elsewhere(const struct qd_state *s)
 	for_each_node(id, outside) {
 		const struct qd_member *m = member_see(s, id);
 		const struct qd_status_ext *ext = &m->block.ext;
+
+		/* The peer's membership may include nodes that are not configured here. */
 		qd_mask strangers = ext->members & ~s->p.nodes & ~s->cs.members;
 
 		if (m->known && ext->quorum && count_votes(&s->p, outside | strangers) >= ext->quorum)

@@ -1,12 +1,18 @@
-/* A LUN that is new to the cluster. A node that was moved to it alone would be its master, and vote,
- * while the other nodes go on with the old LUN: after a split both sides would be quorate. So a LUN
- * gives no votes before every configured node has beaten on it once, or was declared off by an
- * administrator. From then on the blocks on it say that it is in use, and a node that is added later
- * changes nothing. Rules: qdisk-rules(7), "A new LUN". */
+/* Withholds the vote of a fresh quorum disk until the whole cluster uses that disk.
+ *
+ * A node that is moved to a new disk alone would become master there, while the other nodes keep
+ * using the old disk. After a network failure both sides would be quorate. A disk therefore
+ * gives no vote until every configured node has written a heartbeat to it or is known to be
+ * fenced, which includes an administrator's confirmation. From then on the blocks carry
+ * QD_EXT_IN_USE, so adding a node later has no effect. See qdisk-rules(7), "A new LUN". */
 #include "rules.h"
 
-/* Older daemons, whose blocks say no D, say it by their votes; those of 2011 by being there. Our own
- * voting mark says nothing: a start may set it without a vote. A read that is torn looks like 2011, once. */
+/* Return true if the block proves that the cluster already uses this disk.
+ *
+ * Older daemons, which advertise no eviction_timeout, do not set the flag, so their voting mark
+ * counts instead. The voting mark of a current daemon does not, because it may be set at startup
+ * without a vote. A block of CMAN counts as such, but only after more than one read, because a
+ * torn read looks the same. */
 static bool shows_use(const struct qd_block *b, const struct qd_member *m)
 {
 	const uint32_t signs = QD_EXT_IN_USE | (b->ext.death_ms ? 0u : QD_EXT_VOTING);

@@ -1,10 +1,11 @@
-/* A restart in step: what cannot change while the daemon runs is changed by all nodes
- * together, by a clean stop of each and a start with the new values. Who still has to
- * ask for it, and when a node may stop. Rules: qdisk(5),
- * "Restart in step". */
+/* Coordinated restart. Settings that cannot be reloaded are changed on all nodes together: each
+ * daemon shuts down cleanly and starts with the new values. This file determines which nodes
+ * have yet to request the restart, and when this node can stop without a loss of quorum. See
+ * qdisk(5), "Restart in step". */
 #include "rules.h"
 
-/* It has ended cleanly, and its corosync counts it no longer; or it never lived. */
+/* Return true if the block's node takes no part: it was fenced, has never used the slot, or has
+ * shut down cleanly and its corosync no longer counts the vote. */
 static bool has_given_up(const struct qd_block *b)
 {
 	if (b->state == QD_STATE_EVICTED)
@@ -20,15 +21,17 @@ static bool beats(const struct qd_member *m)
 	return m->up || (m->beating && !m->silent && !member_evicted(m));
 }
 
-/* So long after its last beat no vote of before counts. Until then a daemon may be about to beat, while its
- * corosync is a member. */
+/* Return true if vote_expiry_wait has passed since the peer's last heartbeat, so that none of
+ * its votes can still count. Until then, a member's daemon may be about to write again. */
 static bool is_forgotten(const struct qd_state *s, const struct qd_member *m, uint64_t now_ms)
 {
 	return now_ms >= m->beat_ms + forget_ms(s, m);
 }
 
-/* Its slot cannot be read, and tells nothing. My ring does: no daemon has run there for so long that no
- * vote counts. Those of 2011 are not heard. */
+/* Return true if corosync shows that no daemon has run on this member for so long that its vote
+ * and any survivor lease have expired. This is the only evidence if the slot is unreadable.
+ * CMAN's daemon sends no messages, so the test does not apply to a node that was last seen
+ * running it. */
 static bool has_no_daemon(const struct qd_state *s, const struct qd_member *m, uint32_t id, uint64_t now_ms)
 {
 	uint64_t since_ms = m->read_ms > s->ring.since_ms ? m->read_ms : s->ring.since_ms;
@@ -61,10 +64,13 @@ bool qd_instep_votes(const struct qd_state *s)
 	return s->cs.connected && votes >= s->cs.quorum && votes >= configured_quorum(&s->p);
 }
 
-/* Is its vote there for sure? Corosync may show a member for a token's time after its
- * death. T0 it dies   T1 it is dead on the LUN, and fenced   T10 the token is lost. So it
- * beats, or has left cleanly, or corosync has heard of it since its last beat: it is a
- * member of a ring that is younger. */
+/* Return true if a member's own vote can be relied on. Corosync keeps listing a dead node until
+ * the token times out, which may be long after the node was evicted and fenced. A peer therefore
+ * counts only if:
+ *   - it has shut down its daemon cleanly;
+ *   - it is still a member vote_expiry_wait after its last heartbeat;
+ *   - it is writing heartbeats; or
+ *   - the current membership was formed after its last heartbeat. */
 static bool vote_is_sure(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_member *m = member_see(s, id);
@@ -75,6 +81,7 @@ static bool vote_is_sure(const struct qd_state *s, uint32_t id)
 	return (beats(m) && m->missed <= 1) || m->beat_ms < s->ring.since_ms;
 }
 
+/* Return true if the members that are certainly alive reach the quorum without the quorum disk. */
 static bool sure_votes_suffice(const struct qd_state *s)
 {
 	qd_mask sure = 0;

@@ -5,6 +5,8 @@
  * nodes need not agree on the suspension. See qdisk-rules(7), "Maintenance". */
 #include "rules.h"
 
+/* Log the end of the maintenance window, if its start was logged. `by` is the node that ended
+ * it. */
 static void over(struct qd_state *s, uint32_t by, struct qd_actions *out)
 {
 	if (s->maintenance.announced)
@@ -12,7 +14,7 @@ static void over(struct qd_state *s, uint32_t by, struct qd_actions *out)
 	s->maintenance.announced = false;
 }
 
-/* The newest order counts, also one that ends the maintenance. */
+/* Adopt a maintenance order, which replaces any earlier one. A duration of 0 ends the window. */
 static void order_take(struct qd_state *s, uint32_t order, uint32_t seconds, uint32_t by, uint64_t now_ms,
 		       struct qd_actions *out)
 {
@@ -30,7 +32,8 @@ void maintenance_order(struct qd_state *s, const struct qd_input *in, struct qd_
 {
 	uint32_t order = (uint32_t)in->wall_s;
 
-	if (order <= s->maintenance.order)	/* another node's clock is ahead */
+	/* Orders are numbered by the wall clock. Stay ahead of a peer whose clock is fast. */
+	if (order <= s->maintenance.order)
 		order = s->maintenance.order + 1;
 	order_take(s, order, in->maintenance_s, s->p.node_id, in->now_ms, out);
 }
@@ -44,8 +47,8 @@ static bool peer_suspends(const struct qd_member *m)
 	       !member_fenced(m) && !member_locked(m);
 }
 
-/* The properties apply to the whole cluster, so the local Pacemaker's word is final. A node on which
- * Pacemaker is stopped, as it often is during maintenance, follows its peers. */
+/* Pacemaker's properties apply to the whole cluster, so the local Pacemaker is authoritative. A
+ * node on which Pacemaker is stopped, as it often is during maintenance, follows its peers. */
 void suspension_take(struct qd_state *s, const struct qd_input *in)
 {
 	if (s->suspension.active)

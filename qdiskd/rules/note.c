@@ -1,4 +1,5 @@
-/* Words for what the rules say; their list is qd_note_list.h. */
+/* Formats the protocol's log messages, and provides the texts for its enumerations. The messages
+ * are listed in include/qd_note_list.h. */
 #include <stdio.h>
 #include <syslog.h>
 
@@ -13,7 +14,9 @@ static const struct {
 #undef NOTE
 };
 
-/* Writes that complete are no beats while this node's own slot cannot be read. */
+/* Return the template of a message, or NULL if it has none. Three messages have a variant for an
+ * unreadable slot. In particular, writes may succeed while this node's own slot is unreadable
+ * and still not count as heartbeats, so the usual text would be misleading. */
 static const char *note_text(const struct qd_note *note)
 {
 	if (note->id == QD_NOTE_SILENCE && note->b)
@@ -150,6 +153,8 @@ static const char *criterion_text(uint64_t criterion)
 	return criterion < QD_CRITERIA ? words[criterion] : "ranks higher";
 }
 
+/* Expand the placeholder with the letter `which`. Return the untruncated length, like
+ * snprintf(). */
 static size_t put_word(char *text, size_t size, char which, const struct qd_note *note)
 {
 	switch (which) {

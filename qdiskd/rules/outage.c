@@ -1,11 +1,19 @@
-/* The quorum disk is away for all nodes. Then the cluster goes on as it would without one: with more than
- * half of its nodes, or of a pair with the master. A node that gets the disk back must not take the
- * silence of the others there for their death. So each promises that first, and is then *bound* to them.
- * Nothing of that is stored: a daemon that starts is bound to all. Rules: qdisk-rules(7), "An outage of
- * the quorum disk". */
+/* Outage mode (without_disk): keeps the cluster quorate while no node can reach the quorum disk.
+ *
+ * The cluster then behaves as it would without a quorum disk. A partition with more than half of
+ * the nodes' votes stays quorate; of two nodes with equal votes (a pair), the master does.
+ *
+ * The danger is a node that regains the disk, sees no heartbeats and concludes that the others
+ * are dead. Before outage mode begins, each node therefore promises its peers not to draw that
+ * conclusion. The promise is outstanding until the peer has shut down, was fenced, or writes
+ * heartbeats that show that it has left outage mode. Promises are not stored: a daemon that
+ * starts assumes that it has made one to every peer. See qdisk-rules(7), "An outage of the
+ * quorum disk". */
 #include "rules.h"
 
-#define FREE_AFTER 3u /* beats; two may be writes that had failed, and complete late */
+/* The number of heartbeats that release a promise. Two are not enough, because they may be
+ * writes from before the outage that were reported as failed and reach the disk late. */
+#define FREE_AFTER 3u
 
 static qd_mask outside(const struct qd_state *s)
 {
@@ -17,13 +25,14 @@ static bool has_disk(const struct qd_state *s)
 	return s->life.completed && !s->alive.words.lun_dead;
 }
 
-/* ---- Which ring goes on ---- */
+/* ---- Which partition stays quorate ---- */
 
 static bool is_majority(const struct qd_state *s)
 {
 	return 2 * node_votes(&s->p, outside(s)) < node_votes(&s->p, s->p.nodes);
 }
 
+/* Return true if the cluster consists of two nodes with equal votes. */
 static bool is_pair(const struct qd_state *s)
 {
 	const uint32_t other = qd_lowest(peers(s));
@@ -31,12 +40,14 @@ static bool is_pair(const struct qd_state *s)
 	return other && peers(s) == qd_bit(other) && s->p.node_votes[other - 1] == s->p.node_votes[s->p.node_id - 1];
 }
 
+/* Return true if this partition takes precedence in an outage: it has the majority, or this node
+ * is the winner of a pair. */
 static bool wins(const struct qd_state *s)
 {
 	return is_majority(s) || (s->outage.goes_on && s->outage.leads);
 }
 
-/* ---- Bound, and free again ---- */
+/* ---- Outstanding promises and their release ---- */
 
 qd_mask qd_outage_bound(const struct qd_state *s)
 {
@@ -45,13 +56,16 @@ qd_mask qd_outage_bound(const struct qd_state *s)
 	for_each_node(id, s->outage.bound) {
 		const struct qd_member *m = member_see(s, id);
 
+		/* A promise matters only if the peer can enter outage mode. If its block has
+		 * never been read, assume that it is configured like this node. */
 		if (m->known ? (m->block.ext.flags & QD_EXT_MAY_GO_ON) != 0 : s->p.without_disk)
 			bound |= qd_bit(id);
 	}
 	return bound;
 }
 
-/* One that counts fewer nodes than I do may win beside my majority. */
+/* A winning partition need not wait for the others, except for a peer that advertises a smaller
+ * quorum. That peer counts fewer nodes, and may consider its own partition the majority. */
 qd_mask qd_outage_awaited(const struct qd_state *s)
 {
 	qd_mask awaited = 0;
@@ -68,8 +82,8 @@ bool outage_has_ended(const struct qd_member *m)
 	return m->readable && m->ended_incarnation && m->ended_incarnation == m->block.incarnation;
 }
 
-/* This node has left or was fenced. It may have freed a third one whose start I have not seen, so I read the
- * disk again before I promise. */
+/* Before it ended, the peer may have released a third node whose start this node has not seen.
+ * Except in a pair, this node must therefore read the disk again before it makes a promise. */
 void outage_ended(struct qd_state *s, uint32_t id)
 {
 	s->outage.ready &= is_pair(s);
@@ -78,12 +92,14 @@ void outage_ended(struct qd_state *s, uint32_t id)
 	s->outage.leads |= s->outage.goes_on && is_pair(s);
 }
 
+/* Update a count of consecutive heartbeats that have none of `flags` set. The count stops at the
+ * number that releases a promise. */
 static uint8_t beats_without(const struct qd_member *m, uint32_t flags, uint8_t so_far)
 {
 	return m->block.ext.flags & flags ? 0 : (uint8_t)(so_far + (m->new_beat && so_far < FREE_AFTER));
 }
 
-/* To go on, a node needs all others bound to it. So one that is bound to nobody frees me of all. */
+/* Release promises according to a peer's block. */
 static void peer_look(struct qd_state *s, uint32_t id)
 {
 	struct qd_member *m = member_of(s, id);
@@ -95,11 +111,15 @@ static void peer_look(struct qd_state *s, uint32_t id)
 	m->free_beats = beats_without(m, QD_EXT_GOES_ON | QD_EXT_BOUND, m->free_beats);
 	if (!(flags & QD_EXT_MAY_GO_ON) || m->plain_beats == FREE_AFTER)
 		s->outage.bound &= ~qd_bit(id);
+
+	/* Outage mode needs the promises of all nodes. If this peer has no outstanding promise,
+	 * no node can be in outage mode, and all of this node's promises are released. */
 	if (m->free_beats == FREE_AFTER && (flags & QD_EXT_MAY_GO_ON))
 		s->outage.bound = 0;
 }
 
-/* Only after a write of mine: of two that start together, one at least sees the other. */
+/* The slots count only after this node has written its own. Of two daemons that start at the
+ * same time, at least one then sees the other. */
 void outage_look(struct qd_state *s, const struct qd_input *in)
 {
 	const struct qd_status_ext *own = &in->slots[s->p.node_id - 1].block.ext;
@@ -117,9 +137,10 @@ void outage_look(struct qd_state *s, const struct qd_input *in)
 	s->outage.ready = ready;
 }
 
-/* ---- The promise ---- */
+/* ---- Making the promise ---- */
 
-/* Whose daemon may run. The next one of the others starts bound. */
+/* Return the peers whose daemon may be running. The others need not promise, because their next
+ * daemon starts with a promise to every node. */
 static qd_mask running(const struct qd_state *s)
 {
 	qd_mask nodes = s->cs.lun_dead & peers(s);
@@ -136,14 +157,20 @@ bool qd_outage_would_go_on(const struct qd_state *s)
 	return s->outage.ready && !(running(s) & outside(s)) && (is_majority(s) || is_pair(s));
 }
 
-/* Not for a disk that is only slow, but early enough for the master, whose time ends at L1. Not while I fence
- * a node: its next life would have the promise, and the success would end that. Nor before I have seen the
- * next life of one that was evicted: the eviction may still stand in its slot, and free whoever starts. */
+/* Return true if this node makes its promise now. Every peer that may be running must be a
+ * member and report a failed disk. */
 static bool promises(const struct qd_state *s, uint64_t now_ms)
 {
+	/* Wait for half of withdraw_timeout. That excludes a disk that is merely slow, and
+	 * leaves time for the exchange before the master must withdraw its vote. */
 	if (!s->outage.ready || !s->alive.words.lun_dead || now_ms - s->alive.seen_ms < s->bound.withdraw_ms / 2 ||
 	    !cs_usable(&s->cs) || s->cs.in_sync || (running(s) & ~(s->cs.members & s->cs.lun_dead)))
 		return false;
+
+	/* Do not promise to a peer that is being fenced: its next incarnation would receive the
+	 * promise, and the success of the fencing would then release it. Do not promise to an
+	 * evicted peer until its next incarnation has been seen: the eviction may still be in
+	 * its slot, where it could release a node that starts. */
 	for_each_node(id, running(s)) {
 		if (member_see(s, id)->fencing || member_evicted(member_see(s, id)))
 			return false;
@@ -151,12 +178,14 @@ static bool promises(const struct qd_state *s, uint64_t now_ms)
 	return true;
 }
 
-/* Of a pair only one is master from before its promise until it has that of the other. */
+/* Make this node's promise, and enter outage mode once all running peers have made theirs. */
 static void promises_exchange(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
 	struct qd_outage *o = &s->outage;
 	qd_mask others;
 
+	/* The winner of a pair is the node that is master, with its vote cast, from before its
+	 * own promise until it has the peer's. At most one node can meet that condition. */
 	if (!o->goes_on)
 		o->leads = s->master == s->p.node_id && s->vote.cast && !s->life.was_silent && (o->leads || !o->bound);
 	o->promises = promises(s, now_ms);
@@ -170,6 +199,9 @@ static void promises_exchange(struct qd_state *s, uint64_t now_ms, struct qd_act
 		member_of(s, id)->ended_incarnation = 0;
 	if (!o->shown_ms)
 		o->shown_ms = now_ms;
+
+	/* Each promise must answer a message that was sent after this node's own promise began.
+	 * An older one may have been released by this node's heartbeats. */
 	if (o->goes_on || (others && ((others & ~s->cs.promised) || s->cs.promised_ms < o->shown_ms)))
 		return;
 	o->leads = is_pair(s) && (o->leads || !others);
@@ -197,8 +229,10 @@ bool outage_votes(const struct qd_state *s, uint64_t now_ms)
 	       !s->cs.other_lun && !s->other_half && !quorate_elsewhere(s) && !count_before(s, now_ms);
 }
 
-/* The disk decides again when it gives my ring its votes, or I have none to lose. Who leads a pair is the last
- * one to rely on that. */
+/* Outage mode ends when no peer reports a failed disk, and leaving does not cost the vote: the
+ * disk provides it again, this node has none to lose, or it should not vote anyway because of
+ * its score or master_wins. The winner of a pair leaves last, after its own promise has been
+ * released. */
 void outage_end(struct qd_state *s, enum qd_why why, struct qd_actions *out)
 {
 	struct qd_outage *o = &s->outage;
@@ -211,6 +245,8 @@ void outage_end(struct qd_state *s, enum qd_why why, struct qd_actions *out)
 		o->goes_on = o->leads = false;
 		note_add(out, QD_NOTE_OUTAGE_OVER, s->p.node_id, 0, 0);
 	}
+
+	/* From now on this node's heartbeats release the peers from their promises. */
 	if (!o->goes_on && settled)
 		o->shown_ms = 0;
 }
@@ -222,7 +258,10 @@ bool qd_without_disk(const struct qd_state *s)
 	return s->outage.goes_on && s->alive.words.lun_dead;
 }
 
-/* The side that wins is first. Where nobody of a pair leads they do not fence each other at once. */
+/* Return how long to wait before fencing a missing peer. The winning partition fences first,
+ * after eviction_timeout; any other waits for vote_expiry_wait. If neither node of a pair was
+ * master, the higher ID waits twice as long, so that they do not fence each other
+ * simultaneously. */
 static uint64_t fence_wait_ms(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_member *m = member_see(s, id);
@@ -232,8 +271,11 @@ static uint64_t fence_wait_ms(const struct qd_state *s, uint32_t id)
 	return forget_ms(s, m) * (!has_disk(s) && id < s->p.node_id && m->block.state != QD_STATE_MASTER ? 2 : 1);
 }
 
-/* Without the disk: all that are missing, unless they may be the majority. With it: those that I wait for,
- * unless one of them is seen to live. */
+/* Return the peers to fence now.
+ *
+ * Without the disk, these are all missing peers, unless they may be the majority. With the disk
+ * and no master, they are the peers that block this node's vote. No peer is fenced until the
+ * wait has passed for all of them, or while the disk suggests that one of them may be alive. */
 static qd_mask to_fence(const struct qd_state *s, uint64_t now_ms)
 {
 	qd_mask nodes = 0;
@@ -253,10 +295,13 @@ static qd_mask to_fence(const struct qd_state *s, uint64_t now_ms)
 	return nodes;
 }
 
+/* Fence missing peers at a tick. There is no master, so the member with the lowest ID does it. */
 static void fence_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
 	const uint64_t now_ms = in->now_ms;
-	bool reads_again = in->read == QD_IO_OK && !s->cycle.read_ok; /* the disk is just back: look first */
+
+	/* If the disk has only just returned, wait until its contents have been evaluated. */
+	bool reads_again = in->read == QD_IO_OK && !s->cycle.read_ok;
 	qd_mask with_me = s->cs.members & (has_disk(s) ? s->up : s->cs.lun_dead);
 	bool first = qd_lowest(with_me | qd_bit(s->p.node_id)) == s->p.node_id;
 	qd_mask nodes =
@@ -272,7 +317,8 @@ static void fence_step(struct qd_state *s, const struct qd_input *in, struct qd_
 
 /* ---- At each step ---- */
 
-/* The disk shows neither that a daemon has left, nor that a node that was fenced is back. */
+/* Without the disk, only corosync shows that a peer's daemon has shut down or that a fenced node
+ * has rejoined. */
 void outage_hear(struct qd_state *s, const struct qd_corosync *cs)
 {
 	for_each_node(id, cs->left & ~s->cs.left & peers(s)) {
@@ -291,6 +337,7 @@ void outage_step(struct qd_state *s, const struct qd_input *in, struct qd_action
 {
 	qd_mask awaited = s->role == QD_STATE_INIT && !qd_without_disk(s) ? 0 : qd_outage_awaited(s);
 
+	/* A disk with another label ends outage mode. Outstanding promises remain. */
 	if (s->cycle.stranger_noted)
 		outage_forget(s);
 	s->outage.ready &= !s->own.unreadable && !s->own.foreign;

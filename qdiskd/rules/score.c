@@ -1,14 +1,18 @@
-/* Heuristics to a score: when to run which, and what its ending means. Running
- * them is the runner's. Rules: qdisk-rules(7), "Heuristics". */
+/* Schedules the heuristics and turns their results into a score. The daemon runs the programs;
+ * this file performs no I/O. See qdisk-rules(7), "Heuristics". */
 #include "rules.h"
 #include "qd_score.h"
 
+/* The default number of consecutive failures after which a heuristic is down. */
 #define TKO 3u
-#define INTERVAL_MAX_MS 2000u	/* to ask less often saves nothing */
 
-/* A split is decided by the score of the time at which corosync has its new ring: by then a
- * heuristic that began to fail with it must be down, that must have stood for score_stable_ms, ten
- * intervals, and another node must have taken over. */
+/* The upper limit of the default interval. Running a heuristic less often saves nothing. */
+#define INTERVAL_MAX_MS 2000u
+
+/* The default interval lets a heuristic decide a network partition. Corosync forms the new
+ * membership after token + consensus. By then, a heuristic that began to fail with the network
+ * must be down, the new score must have been stable for ten intervals, and another node must
+ * have become master. */
 uint32_t qd_heuristic_interval_ms(const struct qd_heuristic *h, const struct qd_params *p)
 {
 	uint32_t ring_ms = p->token_ms + p->consensus_ms;
@@ -48,7 +52,8 @@ void qd_score_init(struct qd_score *score, const struct qd_config *config,
 	}
 }
 
-/* The heuristic of `score`, made of `config`, that runs this program; NULL: none. */
+/* Return the state of the heuristic that runs `program`, or NULL if there is none. `score` must
+ * have been initialized from `config`. */
 static const struct qd_heuristic_state *find_program(const struct qd_score *score,
 						     const struct qd_config *config,
 						     const char *program)
@@ -110,7 +115,10 @@ enum qd_heuristic_change qd_score_ended(struct qd_score *score, unsigned index,
 	h->misses += h->misses < UINT32_MAX;
 	if (h->misses < h->tko)
 		return QD_HEUR_MISSED;
-	if (h->up && !h->proven)	/* a slip in its command, say: that costs no node */
+
+	/* A heuristic that a reload has added stays up until it has succeeded once, so that a
+	 * typo in its command does not take the node down. */
+	if (h->up && !h->proven)
 		return h->misses == h->tko ? QD_HEUR_UNPROVEN : QD_HEUR_SAME;
 	h->up = false;
 	return was_up ? QD_HEUR_DOWN : QD_HEUR_SAME;

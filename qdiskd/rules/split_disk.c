@@ -1,19 +1,25 @@
-/* A quorum disk that is not the same for all: an array has split in two halves, or one path leads
- * to a copy. Each side would give up the other one, and after a split of the network both would be
- * quorate. A member of my ring says that its quorum disk answers, and mine does not show its
- * beats: then I do not vote until mine shows them, or that node was fenced, or its daemon has ended.
- * Rules: qdisk-rules(7), "Vote". */
+/* Detects a split quorum disk: an array whose halves have separated, or a path that leads to a
+ * copy. Each side would declare the other dead, and after a network failure both would be
+ * quorate.
+ *
+ * The symptom is a member that reports a working disk while its heartbeats do not appear here.
+ * This node then withholds its vote until the heartbeats appear, the member is fenced, or its
+ * daemon has ended. See qdisk-rules(7), "Nodes that count otherwise". */
 #include "rules.h"
 
-#define WELL_TICKS 3u /* a node that has stood still says for a moment what was true before */
+/* For this many consecutive ticks the peer must report a working disk. A node that was stalled
+ * briefly repeats what was true before the stall. */
+#define WELL_TICKS 3u
 
 static bool beats_here(const struct qd_member *m)
 {
 	return m->beating && m->missed < 2;
 }
 
-/* Twice the time after which the other one would say that its LUN is dead, by its timings or mine.
- * Only ticks count, each with the interval of its time: while my own LUN hung I saw nobody. */
+/* Return true if the peer keeps reporting a working disk, although its heartbeats have been
+ * missing for half of its heartbeat_timeout and for twice the time after which it would report a
+ * failure. The time is summed over ticks with a successful read, because this node sees no
+ * heartbeats while its own disk hangs. */
 static bool writes_elsewhere(const struct qd_state *s, const struct qd_member *m)
 {
 	struct promise its = promise_of(m, &s->p);
@@ -23,6 +29,8 @@ static bool writes_elsewhere(const struct qd_state *s, const struct qd_member *m
 	       m->unseen_ms >= its.dead_ms / 2 && m->unseen_ms >= 2 * its_ms;
 }
 
+/* Return true if the peer's daemon runs in this membership and its heartbeats are missing, while
+ * this node's own access to the disk is healthy. */
 static bool is_unseen(const struct qd_state *s, const struct qd_member *m, uint32_t id)
 {
 	return qd_has(s->cs.members & s->cs.daemons, id) && m->readable && !member_evicted(m) &&
@@ -32,7 +40,7 @@ static bool is_unseen(const struct qd_state *s, const struct qd_member *m, uint3
 
 void split_disk_look(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
-	/* else the words that others say are those of before it stood still */
+	/* The peers' reports are current only while corosync delivers messages. */
 	bool ring_works = cs_usable(&s->cs) && !s->cs.in_sync &&
 			  now_ms < s->alive.carried_ms + s->p.t.interval_ms;
 

@@ -1,10 +1,10 @@
-/* A daemon that is changed to another program, without a clean stop: corosync goes on
- * counting the 1 that the old one has cast, and the new one does not withdraw it while it
- * starts. Rules: qdisk-rules(7), "Change of the program". */
+/* Re-exec: replaces the running program without a shutdown. Corosync keeps counting the vote
+ * that the old program cast, and the new program holds that vote while it starts. See
+ * qdisk-rules(7), "Change of the program". */
 #include "rules.h"
 
-/* Corosync has the vote that it is to have, and has told the ring. The last request, from
- * the end of this cycle, repeats it. */
+/* Return true if corosync has accepted the intended vote and delivered it to the membership. The
+ * latest request may still be unanswered, because it only repeats that vote. */
 static bool vote_settled(const struct qd_state *s)
 {
 	const struct qd_corosync *cs = &s->cs;
@@ -14,8 +14,8 @@ static bool vote_settled(const struct qd_state *s)
 	       qd_ring_equal(s->vote.ring, cs->ring);
 }
 
-/* It is a member of my ring, and may have died: a new ring is about to come, and the vote in it
- * cannot wait for a start. */
+/* Return true if a member may have died. A new membership is then imminent, and the vote in it
+ * cannot wait for the new program to start. */
 static bool may_have_died(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_member *m = member_see(s, id);
@@ -45,6 +45,8 @@ const char *qd_hand_on_refusal(const struct qd_state *s)
 	return NULL;
 }
 
+/* Return until when no peer can have replaced this node, if it is master and the only member.
+ * Otherwise return 0. */
 static uint64_t alone_until_ms(const struct qd_state *s)
 {
 	uint64_t until_ms = s->life.completed_start_ms + s->bound.withdraw_ms;
@@ -65,10 +67,12 @@ struct qd_handed_on qd_hand_on(const struct qd_state *s, uint64_t cast_ms)
 void qd_state_inherit(struct qd_state *s, const struct qd_handed_on *past)
 {
 	assert(s->role == QD_STATE_INIT);
-	s->life.past_incarnation = past->incarnation; /* whose eviction is mine */
+	s->life.past_incarnation = past->incarnation; /* its eviction still applies */
 	s->upgrade.cast_ms = past->cast_ms;
 	s->vote.cast = past->cast_ms != 0;
 	s->vote.ring = past->ring;
+
+	/* A re-exec is not allowed while a promise is outstanding, so there is none to inherit. */
 	s->outage.bound = 0;
 	s->upgrade.alone_ms = past->alone_ms;
 }
@@ -79,15 +83,18 @@ bool upgrade_holds(const struct qd_state *s, uint64_t now_ms)
 	       now_ms - s->upgrade.cast_ms + s->p.t.interval_ms < s->p.v_ms;
 }
 
-/* The last node has no time to look around and to be elected: with long intervals corosync
- * would forget the vote meanwhile. It goes on as a master does that stood still for a moment. */
+/* A sole survivor has no time for the startup cycles and an election: with a long interval, its
+ * vote would expire first. It resumes like a master that was stalled for a moment. */
 void upgrade_rules_on(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
 	if (s->role != QD_STATE_INIT || now_ms >= s->upgrade.alone_ms || s->stop.wanted ||
 	    s->cs.in_sync || s->cs.members != qd_bit(s->p.node_id) || !cs_usable(&s->cs) ||
 	    !upgrade_holds(s, now_ms))
 		return;
-	s->ring.met = s->p.nodes; /* the program before has voted alone, so it has waited for them: count.c */
+
+	/* The old program voted alone, so it has already waited for all other nodes after
+	 * corosync's start. See qdiskd/rules/count.c. */
+	s->ring.met = s->p.nodes;
 	role_set(s, QD_STATE_NONE);
 	role_set(s, QD_STATE_RUN);
 	master_become(s, now_ms, out, /* leaver */ 0);

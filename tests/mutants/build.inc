@@ -1,18 +1,19 @@
 # shellcheck shell=bash
-# build.inc: the mutants of tests/mutants/*.txt, and a program of the tests with one of them in it.
-# Sourced by mutants.sh, explore.sh and fencing.sh.
+# build.inc: read mutant definitions, apply them to a copy of the sources, and build a test program
+# from that copy. Sourced by mutants.sh, explore.sh and fencing.sh. mutants.sh describes the format.
 
 # The files that define the mutants. A script may replace the list.
 MUTANT_FILES=(tests/mutants/*.txt)
 
-# entry NAME: all that stands there of a mutant.
+# entry NAME: print the complete definition of a mutant.
 entry() { awk -v name="$1:" '/^= / { on = $2 == name } on' "${MUTANT_FILES[@]}"; }
 
-# head_of NAME FIELD: the value of one field.
+# head_of NAME FIELD: print the value of one of the mutant's fields.
 head_of() { entry "$1" | sed -n "/^@@ /q; s/^$2: *//p"; }
 
-# mutate NAME DIR: its changes, and of those that it is with, in the sources below DIR. Prints the
-# files that are changed, or what does not fit.
+# mutate NAME DIR: apply the mutants in the "With:" field, and then NAME itself, to the sources
+# under DIR. Print the names of the changed files. If the lines to be replaced do not occur exactly
+# once, print them and fail.
 mutate() {
 	local also
 	for also in $(head_of "$1" With); do
@@ -38,9 +39,11 @@ mutate() {
 		END { if (!failed && file) change(); exit failed || !file }'
 }
 
-# mutant_build NAME PROGRAM DIR: tests/PROGRAM/ (sim, explore, or unit/rules: all tests of that folder)
-# with that mutant in a copy of the sources, as DIR/NAME-OF-THE-FOLDER. What it changes is compiled,
-# all else is taken from $BUILD.
+# mutant_build NAME PROGRAM DIR: build the sources in tests/PROGRAM with the mutant applied. PROGRAM
+# is the directory of the simulator, the explorer or the protocol's unit tests, which are all linked
+# into one program. DIR is recreated, and the executable in it is named after the last component of
+# PROGRAM. Only changed files are compiled; all other objects come from $BUILD. On failure, print
+# the reason and leave the details in DIR/log.
 mutant_build() {
 	local name=$1 program=$2 dir=$3 touched file objects='' libraries="$BUILD/libqdisk.a -ldeflate -lm"
 	case $program in unit/*) libraries="$BUILD/tests/fixtures.a $libraries -lcmocka" ;; esac
@@ -51,7 +54,9 @@ mutant_build() {
 		echo "$name does not apply"
 		return 1
 	}
-	case $touched in	# a header is seen by all pure folders, and not by the checker
+	# If a header has changed, recompile the I/O-free parts of the daemon.
+	# The simulator's checker keeps the original header.
+	case $touched in
 	*.h*) touched=$(cd "$dir" && printf '%s\n' qdiskd/{format,rules,laws,cycle}/*.c) ;;
 	esac
 	for file in $(sort -u <<<"$touched"); do
@@ -65,7 +70,7 @@ mutant_build() {
 	for file in "tests/$program"/*.c; do
 		[ -e "$dir/${file%.c}.o" ] || objects="$objects $BUILD/obj/${file%.c}.o"
 	done
-	# shellcheck disable=SC2086	# a list of words
+	# shellcheck disable=SC2086	# word splitting is intended
 	${CC:-gcc} -o "$dir/${program##*/}" $objects $libraries >>"$dir/log" 2>&1 || {
 		echo "$name does not link"
 		return 1

@@ -1,14 +1,14 @@
 #!/bin/bash
-# explore.sh: does the explorer find what is planted? TAP.
+# explore.sh: check that the state-space explorer finds deliberately introduced bugs. Prints TAP.
 #
-#   tests/mutants/explore.sh [NAME...]		each mutant must be found
-#   tests/mutants/explore.sh --story NAME	the path to it, in words
+#   tests/mutants/explore.sh [NAME...]      test these mutants (default: all in the table below)
+#   tests/mutants/explore.sh --story NAME   print the events that lead to the violation
 #
-# The mutants are those of mutants.sh (tests/mutants/*.txt). For each the table
-# says what must be reported and where it is looked for: nodes, faults, start.
+# The mutants are defined in tests/mutants/*.txt; see mutants.sh. Each row of the table names a
+# mutant, the property that it must violate, and the explorer's arguments.
 #
-# Environment: BUILD  where the explorer's objects lie (default build/)
-#              CC     compiler (default gcc)
+# Environment: BUILD  the directory with the explorer's objects (default build/)
+#              CC     the compiler (default gcc)
 set -u
 export LC_ALL=C QDISK_REBOOT=deny
 cd "$(dirname "$0")/../.." || exit 99
@@ -19,26 +19,26 @@ export BUILD
 out=$BUILD/explored
 
 table="
-ring_binding		S1	--nodes 3 --faults 1
-mask_without_ring	S1	--nodes 3 --faults 1
-mask_without_membership	S1	--nodes 2 --faults 1
-tko_at_k		S7	--nodes 2 --faults 1
-evict_by_anyone		S3	--nodes 2 --faults 1
-r01_voting_mark		S1	--nodes 3 --faults 1 --start rival --token long
-vote_message		S1	--nodes 2 --faults 1 --start split --token long
+vote_ignores_ring_id		S1	--nodes 3 --faults 1
+quorate_set_ignores_ring_id	S1	--nodes 3 --faults 1
+quorate_set_ignores_membership	S1	--nodes 2 --faults 1
+peer_times_out_early		S7	--nodes 2 --faults 1
+follower_writes_eviction	S3	--nodes 2 --faults 1
+voting_mark_ignored		S1	--nodes 3 --faults 1 --start rival --token long
+cast_without_echo		S1	--nodes 2 --faults 1 --start split --token long
 "
 
-# row NAME: what must be reported, then the explorer's arguments.
+# row NAME: print the expected violation, followed by the explorer's arguments.
 row() {
 	awk -v name="$1" '$1 == name { $1 = ""; print }' <<<"$table"
 }
 
-# run NAME: build and explore; the report on standard output.
+# run NAME: build the explorer with the mutant, run it, and print its report.
 run() {
 	local breaks arguments
 	read -r breaks arguments <<<"$(row "$1")"
 	mutant_build "$1" explore "$out/$1" || return
-	# shellcheck disable=SC2086	# a list of words
+	# shellcheck disable=SC2086	# word splitting is intended
 	(ulimit -c 0 && exec "$out/$1/explore" $arguments --seconds 120 --memory 512) 2>&1
 	echo "expected: $breaks"
 }
@@ -58,7 +58,7 @@ for name in "${names[@]}"; do
 	number=$((number + 1))
 	read -r breaks _ <<<"$(row "$name")"
 	run "$name" >"$out/$name.explored"
-	# found, and its story, told with names as they come, ends in the same
+	# Both the search and the replay of its events must report the violation.
 	if grep -q "VIOLATED $breaks" "$out/$name.explored" && grep -q "^ *$breaks " "$out/$name.explored"; then
 		echo "ok $number - explorer finds mutant $name: $(grep -c '^ *[0-9]*\. ' "$out/$name.explored") events to $breaks"
 	else

@@ -1,5 +1,5 @@
 #!/bin/bash
-# fencing.sh: check that the unit tests find bugs that are planted in the fencing code. TAP.
+# fencing.sh: check that the unit tests find deliberate bugs in the fencing code. Prints TAP.
 #
 #   tests/mutants/fencing.sh [NAME...]
 #

@@ -1,31 +1,44 @@
 #!/bin/bash
-# mutants.sh: does every clause carry weight, and can every invariant fail? TAP.
+# mutants.sh: mutation tests. They show that each check in the protocol is needed, and that the
+# simulator or a unit test notices if it is removed. Prints TAP. The simulator and the unit tests
+# must have been built; root is not needed.
 #
-#   tests/mutants/mutants.sh [NAME...]		each mutant must be found by the simulator
-#   tests/mutants/mutants.sh --table		clause, mutant, invariant, seeds: the last run of each
-#   tests/mutants/mutants.sh --trace NAME	what happened in the first run that it breaks
-#   tests/mutants/mutants.sh --telling NAME	its telling lines; so tests/mutants/legacy.trace is made
-#   tests/mutants/mutants.sh --build NAME	only build it: prints the simulator's path
+#   tests/mutants/mutants.sh [NAME...]        test these mutants (default: all)
+#   tests/mutants/mutants.sh --table          print each mutant's requirement and name, and the
+#                                             result and number of seeds of its last run
+#   tests/mutants/mutants.sh --trace NAME     run one mutant and print the full output
+#   tests/mutants/mutants.sh --telling NAME   print only the key events; this generates legacy.trace
+#   tests/mutants/mutants.sh --build NAME     only build the mutant and print the simulator's path
 #
-# The mutants of qdiskd/rules/vote.c are in vote.txt beside this script, and so on. Each is the
-# production core with one clause taken out, or with that clause and the one that backs it up:
-#	= NAME: the clause, and which page says it
-#	Breaks:		the invariants of which one must be reported; or "assert", where the core
-#			itself notices
-#	Seeds:		arguments of sim; absent: --seeds 1-10000. A law is mutated with --laws:
-#			what it refuses or warns of is not run
-#	Story:		a moment that chance does not hit is staged. Breaks: absent, its own text
-#			does not hold
-#	Test:		it costs no invariant in many seeds: this test of tests/unit/rules fails
-#	Backed by:	what is taken out with it, because each alone is enough
-#	With:		other mutants whose changes belong to this one
-# then in words what goes wrong, and then for each change `@@ FILE` and the lines that go and come,
-# marked with - and +. Lines that stay, marked with a blank, tell a place that is not the only one.
-# Where the lines are no longer there, that is a failed test.
+# A mutant is the production code with one check removed or broken. The mutants are defined in the
+# *.txt files in this directory, which are named after the source files that they mainly change.
+# A definition starts with this line:
 #
-# Environment: BUILD  where the simulator's objects lie (default build/)
-#              CC     compiler (default gcc)
-#              JOBS   mutants at once (default: as many as there are processors)
+#   = NAME: the requirement that the mutant violates; the manual page and section that state it
+#
+# These optional fields follow, one per line:
+#
+#   Breaks:     The properties of which at least one must be reported as violated. "assert" stands
+#               for a failed assertion, and a scenario's name for a failed expectation in it.
+#   Seeds:      Arguments for the simulator. "--seeds 1-10000" is added if there is no --seeds.
+#               A mutant of a timing constraint uses --laws, which skips the configurations that
+#               validation rejects or warns about.
+#   Story:      A scenario to run instead of random seeds, for a situation that they do not reach.
+#               Without "Breaks:", one of the scenario's own expectations must fail.
+#   Test:       A test in tests/unit/rules that must fail. This is for a mutant that violates no
+#               property even in many seeds.
+#   Backed by:  Redundant checks that the mutant removes too, because each alone is sufficient.
+#               This field is only documentation.
+#   With:       Other mutants whose changes are applied first.
+#
+# Next comes a description of what goes wrong. Its lines must not start with "= ", "@@" or a field
+# name. Finally, each change consists of a line "@@ FILE", the lines to remove (prefix "-") and the
+# lines to add (prefix "+"). Context lines (prefix " ") make the location unique. The test fails if
+# the original lines do not occur exactly once in FILE.
+#
+# Environment: BUILD  the directory with the simulator's objects (default build/)
+#              CC     the compiler (default gcc)
+#              JOBS   the number of mutants to test in parallel (default: the number of processors)
 set -u
 export LC_ALL=C QDISK_REBOOT=deny
 cd "$(dirname "$0")/../.." || exit 99
@@ -35,14 +48,14 @@ BUILD=$(readlink -f "${BUILD:-build}")
 export BUILD
 out=$BUILD/mutants
 
-# build NAME: the mutated simulator, at $out/NAME/sim, or the mutated unit tests, at $out/NAME/rules;
-# what went wrong on standard output.
+# build NAME: build the mutated simulator in $out/NAME, or the mutated unit tests if the mutant has
+# a "Test:" field. On failure, print the reason.
 build() { mutant_build "$1" "$([ -n "$(head_of "$1" Test)" ] && echo unit/rules || echo sim)" "$out/$1"; }
 
-# breaks_of NAME: what must be reported.
+# breaks_of NAME: print the properties, scenario or unit test that the mutant must break.
 breaks_of() { head_of "$1" Breaks | grep . || head_of "$1" Story | grep . || head_of "$1" Test; }
 
-# seeds_of NAME: the arguments of its run.
+# seeds_of NAME: print the simulator's arguments for this mutant.
 seeds_of() {
 	local seeds story breaks
 	seeds=$(head_of "$1" Seeds)
@@ -56,7 +69,8 @@ seeds_of() {
 	echo "$seeds --jobs 1 --no-shrink --expect ${breaks// /,}"
 }
 
-# found NAME STATUS: what its run reported: an invariant, "assert", a story, or unit tests.
+# found NAME STATUS: print what failed in the mutant's run, which exited with STATUS: a property,
+# "assert", a scenario or unit tests. Print "nothing" if the simulator found no failure.
 found() {
 	if [ -n "$(head_of "$1" Test)" ]; then
 		sed -n 's/^not ok [0-9]* - //p' "$out/$1/run" | tr '\n' ' '
@@ -68,14 +82,15 @@ found() {
 	fi
 	case $2 in
 	0) echo nothing ;;
-	1)	# an invariant; or a story in which something else did not hold
+	1) # Either a property was violated or a scenario's own expectation failed.
 		grep -q '^VIOLATION' "$out/$1/run" || { sed -n '$s/:.*//p' "$out/$1/run"; return; }
 		sed -n 's/^VIOLATION \([A-Z0-9]*\):.*/\1/p' "$out/$1/run" ;;
 	*) echo "status $2" ;;
 	esac
 }
 
-# one NAME: build it, run it, and leave "VERDICT|NAME|FOUND|SEEDS|SECONDS|WORDS" behind.
+# one NAME: build and run a mutant. Write "VERDICT|NAME|FOUND|SEEDS|SECONDS|DETAILS" to
+# $out/NAME.result.
 one() {
 	local name=$1 breaks status what why word seeds took start=${EPOCHREALTIME/./} verdict=not
 	local result=$out/$1.result
@@ -85,7 +100,7 @@ one() {
 		echo "not|$name|-|-|0|$why: see $out/$name/log" >"$result"
 		return
 	}
-	# shellcheck disable=SC2046	# a list of words
+	# shellcheck disable=SC2046	# word splitting is intended
 	if [ -e "$out/$name/rules" ]; then
 		timeout 300 "$out/$name/rules"
 	else
@@ -102,7 +117,7 @@ one() {
 	echo "$verdict|$name|$what|${seeds:-?}|$((took / 100)).$(printf %02d $((took % 100)))|$breaks expected" >"$result"
 }
 
-# tell NUMBER NAME: one line of TAP.
+# tell NUMBER NAME: print the mutant's result as a TAP line. Fail if it was not detected.
 tell() {
 	local number=$1 verdict name what seeds seconds words
 	IFS='|' read -r verdict name what seeds seconds words <"$out/$2.result"
@@ -132,21 +147,22 @@ trace() {
 	cat "$out/$1/run"
 }
 
-# What is read in NAME's run from the split on: rings, votes, quorum, and how it ends.
+# telling NAME: print the key events of the mutant's run from the network partition onward: changes
+# of membership, vote and quorum, and the final violation.
 telling() {
 	sed -n '/the network splits/,$p' "$out/$1/run" |
 		sed -nE '/the network splits|new ring|vote (cast|held|withdrawn)|casts [01]|corosync: (NOT )?quorate/p
 			/^VIOLATION/ { p; q }'
 }
 
-# The run that legacy.trace tells must still end as it does there: in its first line stand
-# the arguments that have it again, in its last one what is violated.
+# Check that the run recorded in legacy.trace still ends in the same violation. The file's first
+# line has the simulator's arguments, and its last line names the violated property.
 trace_still_true() {
 	local again want
 	again=$(sed -n '1s/^again by: sim //p' tests/mutants/legacy.trace)
 	want=$(sed -n '$s/^VIOLATION \([^:]*\):.*/\1/p' tests/mutants/legacy.trace)
 	[ -n "$again" ] && [ -n "$want" ] || return
-	# shellcheck disable=SC2086	# a list of words
+	# shellcheck disable=SC2086	# word splitting is intended
 	"$out/legacy/sim" $again --no-shrink | grep -q "^VIOLATION $want:"
 }
 

@@ -1,8 +1,8 @@
 #!/bin/bash
-# command.sh: the simulator from outside: one seed is one run in every process, a
-# printed command has a violation again, and many processes do what one does. TAP.
+# Tests the simulator's command line: a seed gives the same run in every process, a printed command
+# reproduces its violation, and parallel workers give the same results as one. The output is TAP.
 #
-# Environment: BUILD  where it lies (default build/)
+# Environment: BUILD  the build directory (default build/)
 set -u
 export LC_ALL=C
 cd "$(dirname "$0")/../.." || exit 99
@@ -11,7 +11,7 @@ out=$(mktemp -d) || exit 99
 trap 'rm -rf "$out"' EXIT
 number=0
 
-# result STATUS NAME: one line of TAP.
+# result STATUS NAME: print one line of TAP.
 result() {
 	number=$((number + 1))
 	if [ "$1" = 0 ]; then echo "ok $number - $2"; else echo "not ok $number - $2"; fi
@@ -19,7 +19,7 @@ result() {
 
 hashes() { "$SIM" "$@" --hash | grep -E '^[0-9]+ [0-9a-f]{16}$' | sort -n; }
 
-# Other addresses, another environment: the same runs.
+# The second process has different addresses and a different environment.
 one_seed_is_one_run_in_every_process() {
 	hashes --seeds 1-40 >"$out/one" &&
 		NOTHING=$(printf '%5000s' x) hashes --seeds 1-40 >"$out/two" &&
@@ -33,7 +33,8 @@ many_workers_run_what_one_runs() {
 	cmp -s "$out/sum1" "$out/sum3"
 }
 
-# A lie breaks many seeds; whoever is quickest, the lowest is told.
+# A deliberate defect (--lie) makes many seeds fail. The lowest one must be reported, whichever
+# worker fails first.
 lowest_seed_that_fails_is_told() {
 	"$SIM" --seeds 20-60 --kind split --lie vote --no-shrink >"$out/one"
 	"$SIM" --seeds 20-60 --kind split --lie vote --no-shrink --jobs 4 >"$out/four"
@@ -42,7 +43,7 @@ lowest_seed_that_fails_is_told() {
 	[ -s "$out/seed1" ] && cmp -s "$out/seed1" "$out/seed4"
 }
 
-# The last command of a violation gives the same violation with the same hash.
+# The last command in a report must give the same violation with the same hash.
 printed_command_has_the_violation_again() {
 	local command
 	"$SIM" --seeds 1-60 --kind chaos --nodes 2 --lie vote >"$out/found"

@@ -1,12 +1,14 @@
-/* Corosync's cpg, and what the daemon's hand does with it: what each node says of its
- * LUN. As qdiskd/corosync/cpg.c and qdiskd/corosync/thread.c, with the same qdiskd/corosync/ring_words.c.
+/* A model of corosync's CPG service, and of how the daemon's corosync thread uses it for liveness
+ * messages. It follows qdiskd/corosync/cpg.c and qdiskd/corosync/thread.c, and uses the production
+ * code in qdiskd/corosync/ring_words.c.
  *
- * A message goes the way of votequorum's: in the order in which it was sent, to every
- * member, when the token comes by; refused during sync, and when much is under way. What
- * was sent while the token was lost is heard in the next ring. */
+ * CPG messages share a queue with those of votequorum: they are delivered to every member, in the
+ * order of sending, while the token circulates. Corosync rejects a message during the sync phase or
+ * if too many are in flight. A message sent while the token is lost is delivered in the next
+ * membership. */
 #include "sim.h"
 
-#define UNDER_WAY_MAX (SIM_INFOS / 2)	/* then it is refused: try again */
+#define UNDER_WAY_MAX (SIM_INFOS / 2)	/* beyond this, the sender must try again */
 #define TRY_AGAIN_US 5000
 
 /* ---- Corosync ---- */
@@ -28,14 +30,14 @@ static bool cpg_send(struct sim_world *w, struct sim_node *n, const uint8_t *byt
 	return true;
 }
 
-/* Its daemon has ended: corosync tells the others. In sync or with much under way there is a
- * new ring soon, and what was said ends with this one. */
+/* Announce that the node's daemon has exited. If corosync rejects the message, a new membership is
+ * imminent, and that invalidates the daemon's liveness messages anyway. */
 void sim_cpg_gone(struct sim_world *w, struct sim_node *n)
 {
 	(void)cpg_send(w, n, NULL, 0);
 }
 
-/* It has come round the ring: each daemon finds it when it looks next. */
+/* Deliver a message to each member's inbox, where its daemon finds it later. */
 void sim_cpg_deliver(struct sim_world *w, struct sim_node *from, const struct sim_info *message)
 {
 	const struct sim_word *word = &from->co.word[message->word];
@@ -48,7 +50,8 @@ void sim_cpg_deliver(struct sim_world *w, struct sim_node *from, const struct si
 			continue;
 		if (word->size)
 			sim_life_heard(w, from, n);
-		if (hand->inbox_count == SIM_INBOX)	/* the oldest says nothing that newer ones do not */
+		/* Drop the oldest, which newer messages supersede. */
+		if (hand->inbox_count == SIM_INBOX)
 			memmove(hand->inbox, hand->inbox + 1, --hand->inbox_count * sizeof(hand->inbox[0]));
 		hand->inbox[hand->inbox_count] = *word;
 		hand->inbox_from[hand->inbox_count] = from->id;
@@ -57,7 +60,7 @@ void sim_cpg_deliver(struct sim_world *w, struct sim_node *from, const struct si
 	}
 }
 
-/* ---- The hand ---- */
+/* ---- The daemon's corosync thread ---- */
 
 void sim_cpg_begin(struct sim_node *n)
 {
@@ -89,7 +92,7 @@ static bool speaks(const struct sim_hand *hand)
 	return hand->words.lun_dead || hand->words.ask || hand->words.vouch;
 }
 
-/* Time to say it again. */
+/* The timer for repeating the liveness message has expired. */
 void sim_cpg_word(struct sim_world *w, struct sim_node *n)
 {
 	n->hand.word_out = false;
@@ -109,7 +112,7 @@ static void daemon_gone(struct sim_hand *hand, uint32_t id, bool left)
 	hand->cs.left |= left ? qd_bit(id) : 0;
 }
 
-/* What has come is taken in. */
+/* Process the received messages. */
 static void inbox_take(struct sim_world *w, struct sim_node *n)
 {
 	struct sim_hand *hand = &n->hand;
@@ -143,7 +146,7 @@ static void word_send(struct sim_world *w, struct sim_node *n, uint64_t now_ms)
 	}
 }
 
-/* The hand has nothing else to do. */
+/* Called when the thread has finished its other work. */
 void sim_cpg_work(struct sim_world *w, struct sim_node *n)
 {
 	struct sim_hand *hand = &n->hand;
@@ -152,7 +155,8 @@ void sim_cpg_work(struct sim_world *w, struct sim_node *n)
 	inbox_take(w, n);
 	if (!hand->cs.in_sync && !hand->ring_words.out && (hand->word_waits || (speaks(hand) && now_ms >= hand->word_ms)))
 		word_send(w, n, now_ms);
-	if (hand->ring_words.out)	/* it comes back, or a new ring does */
+	/* Wait for that message to return, or for a new membership. */
+	if (hand->ring_words.out)
 		return;
 	if (hand->word_waits)
 		word_again(w, n, TRY_AGAIN_US);

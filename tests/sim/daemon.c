@@ -1,6 +1,7 @@
-/* The daemon around the engine: how a file, corosync's values or another program come into force.
- * qdiskd/daemon/reload.c, pending.c, restart.c and move.c run here as they are. These are their
- * ports: files, clock, log, the installed program, and the exec. */
+/* The environment for the daemon code that applies a new configuration, restarts the daemon and
+ * migrates to another disk. The simulator runs qdiskd/daemon/reload.c, qdiskd/daemon/pending.c,
+ * qdiskd/daemon/restart.c and qdiskd/daemon/move.c unchanged. This file provides stubs for what
+ * they call: configuration files, the clock, the log, the installed program and exec. */
 #include <errno.h>
 #include <inttypes.h>
 #include <setjmp.h>
@@ -11,12 +12,12 @@
 #include "lun/discover.h"
 #include "sim.h"
 
-#define HERITAGE "QDISKD_HERITAGE" /* a contract between versions: restart.c */
+#define HERITAGE "QDISKD_HERITAGE" /* must match qdiskd/daemon/restart.c */
 
-/* What the main loop hears. */
+/* Events for the main loop: the argument of SIM_EV_MAIN. */
 enum { READ, TRIED, HANGUP, FACTS };
 
-/* How a process that is to be replaced comes back to us. */
+/* Results of setjmp(): how control returns from a daemon that is about to be replaced. */
 enum { RUNS, PAUSES, EXECS };
 
 struct sim_node *sim_self;
@@ -29,7 +30,7 @@ static void later(struct sim_node *n, uint32_t what, uint64_t low, uint64_t high
 	sim_push(n->world, n->world->now + sim_dice(n->world, low, high), SIM_EV_MAIN, n->index, what, n->life);
 }
 
-/* ---- What main.c has ---- */
+/* ---- Stubs for main.c ---- */
 
 uint64_t daemon_now_ms(void)
 {
@@ -47,7 +48,7 @@ int daemon_log(struct daemon *d)
 	return 0;
 }
 
-/* The timer of the ticks is set anew. */
+/* Apply new parameters, and restart the tick timer if the interval has changed. */
 void daemon_reconfig(struct daemon *d)
 {
 	struct sim_node *n = sim_self;
@@ -87,7 +88,7 @@ size_t request_reply(char *text, size_t size, const char *word, const char *why)
 
 /* ---- Files ---- */
 
-/* Only the head differs between two files here. */
+/* Simulated configurations differ only in the members before `heuristic`. */
 #define HEAD offsetof(struct qd_config, heuristic)
 
 bool config_equal(const struct qd_config *a, const struct qd_config *b)
@@ -152,7 +153,7 @@ bool cs_facts(struct cs *cs, struct qd_facts *ret_facts)
 	return true;
 }
 
-/* Where the laws do not choose the values, they are as they were drawn. */
+/* Runs without simulated configuration files use the drawn parameters without validation. */
 unsigned daemon_params(struct daemon *d, const struct qd_config *config, struct qd_params *ret)
 {
 	if (sim_kind_has_files(sim_self->world->setup.kind))
@@ -253,10 +254,12 @@ void discover_uuid_text(const uint8_t uuid[QD_UUID_LEN], char ret_text[DISCOVER_
 		(void)snprintf(ret_text + 2 * i, 3, "%02x", uuid[i]);
 }
 
-/* Where the tasks are drawn, of sixteen writes one fails, and one lands but is not confirmed. */
+/* In runs with tasks, one write in 16 fails, and another one lands but reports an error. */
 int label_write(struct daemon *d)
 {
-	const uint64_t now = sim_self->world->now;	/* with its seconds: a start is tried again after whole ones */
+	/* The seconds are mixed in below, because a failed start is retried after a whole number of
+	 * seconds. */
+	const uint64_t now = sim_self->world->now;
 	const uint64_t luck = sim_kind_has_files(sim_self->world->setup.kind) ? (now + now / 1000000) % 16 : 2;
 
 	if (luck != 0)
@@ -264,7 +267,7 @@ int label_write(struct daemon *d)
 	return luck > 1 ? EXIT_OK : start_refuse(d, EXIT_DEVICE, "cannot write its label");
 }
 
-/* Find the disk that the file names, as start_lun(). */
+/* Find the disk that the configuration names, like start_lun(). */
 static int disk_find(struct daemon *d)
 {
 	uint32_t disk = strcmp(d->config.label, sim_disks[1]) == 0;
@@ -280,7 +283,7 @@ static int disk_find(struct daemon *d)
 
 /* ---- The installed program ---- */
 
-/* The file server has the programs, or the status_file. */
+/* The file server holds the status_file if one is configured, and the programs otherwise. */
 static bool programs_hang(const struct sim_node *n)
 {
 	return n->world->now < n->files_away_until && !n->file.status_file[0];
@@ -301,7 +304,8 @@ void runner_cancel(struct runner *r, uint32_t slot)
 	sim_self->tried = false;
 }
 
-/* start_twin() finds a node that beats and that the files here do not name. */
+/* Return true if a node that is missing from the local configuration writes heartbeats to this
+ * disk. The real daemon detects this in startup_check_duplicate_id(). */
 static bool has_stranger(const struct daemon *d)
 {
 	for (uint32_t i = 0; i < sim_self->world->setup.nodes; i++) {
@@ -314,13 +318,14 @@ static bool has_stranger(const struct daemon *d)
 	return false;
 }
 
-/* Does a start with this file, or a look before it (-n); an exit code, and d->said. */
+/* Start with the current configuration, or only check whether a start would succeed (-n). Returns
+ * an exit code, and leaves the error message in `d`. */
 static int start(struct daemon *d, bool looks)
 {
 	int rc;
 
 	d->said[0] = '\0';
-	d->refused_start.since_s = 1;	/* so that it prints nothing */
+	d->refused_start.since_s = 1;	/* suppresses output */
 	d->facts = sim_self->facts;
 	config_copy(&d->config, &sim_self->file);
 	rc = daemon_params(d, &d->config, &d->params) ? EXIT_CONFIG : disk_find(d);
@@ -335,7 +340,7 @@ static int start(struct daemon *d, bool looks)
 	return rc;
 }
 
-/* It says whether it would start. */
+/* Deliver the result of the check whether the installed program would start. */
 static void tried(struct sim_node *n)
 {
 	static struct daemon program; /* large */
@@ -395,7 +400,7 @@ bool sim_main_leave(struct sim_world *w, struct sim_node *n, bool idle)
 	}
 }
 
-/* Its beats on another disk are no sign of life on this one. */
+/* Switch the node to a disk. Its heartbeats on the other disk do not count on this one. */
 static void uses_disk(struct sim_node *n, uint32_t disk)
 {
 	struct sim_lun *lun = &n->world->lun;
@@ -447,7 +452,8 @@ bool sim_main_tick(struct sim_node *n)
 	if (pending_tick(&n->d))
 		return true;
 	reload_tick(&n->d);
-	/* the others have moved to a disk, and the administrator does as he is told */
+	/* The peers have migrated to another disk. The administrator follows the advice in the log
+	 * and restarts this daemon. */
 	if (n->world->goal.settled_by && strstr(n->d.refused, "restart qdiskd here") && !n->d.engine.state.stop.wanted)
 		daemon_stop(&n->d);
 	return false;
@@ -482,7 +488,7 @@ void sim_main_stop(struct sim_node *n)
 	daemon_stop(&n->d);
 }
 
-/* ---- What an administrator does ---- */
+/* ---- Administrative actions ---- */
 
 void sim_reload(struct sim_node *n)
 {

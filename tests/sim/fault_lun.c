@@ -1,4 +1,4 @@
-/* What each fault of the LUN, or of a path to it, does. */
+/* Faults of the quorum disk and of the paths to it. */
 #include "sim.h"
 
 static void say(struct sim_world *w, const struct sim_node *n, const char *text)
@@ -6,7 +6,7 @@ static void say(struct sim_world *w, const struct sim_node *n, const char *text)
 	sim_say(w, n->id, text, 0, 0, 0);
 }
 
-/* ---- Slow, hung, dead ---- */
+/* ---- Slow, hung and failed paths ---- */
 
 static void slow(struct sim_world *w, struct sim_node *n)
 {
@@ -43,7 +43,7 @@ static void hangs_for_all(struct sim_world *w, struct sim_node *n)
 		hang(w, &w->node[i], takes + sim_plan_dice(w, 0, w->interval_us));
 }
 
-/* All at once, and for one not as long: it alone has the LUN for a while. */
+/* The disk hangs for all nodes, but recovers earlier for this one. */
 static void one_left(struct sim_world *w, struct sim_node *n)
 {
 	uint64_t takes = sim_cycles(w, w->setup.t.tko) + sim_fault_duration(w);
@@ -55,7 +55,7 @@ static void one_left(struct sim_world *w, struct sim_node *n)
 	}
 }
 
-/* No I/O of it ends any more, until its machine is switched off. */
+/* No I/O of this node completes until its machine is powered off. */
 static void lost(struct sim_world *w, struct sim_node *n)
 {
 	if (!n->on)
@@ -77,8 +77,8 @@ static void errors_end(struct sim_world *w, struct sim_node *n, const struct sim
 	n->error_per_mille = 0;
 }
 
-/* For one, for some or for all, by hanging or by errors, and back at about the
- * same time for each. */
+/* The disk hangs or returns errors for one, some or all nodes, and recovers for all of them at
+ * about the same time. */
 static void dies(struct sim_world *w, struct sim_node *n)
 {
 	uint32_t of_ten = (uint32_t)sim_plan_dice(w, 0, 1) ? 10 : (uint32_t)sim_plan_dice(w, 0, 9);
@@ -101,7 +101,8 @@ static void dies(struct sim_world *w, struct sim_node *n)
 	}
 }
 
-/* For all, and long enough for deaths and boots. It comes back for all at once, or for each at its own time. */
+/* The disk fails for all nodes, long enough for crashes and boots to happen meanwhile. It recovers
+ * for all at once, or for each node at a different time. */
 static void outage(struct sim_world *w, struct sim_node *n)
 {
 	uint64_t dead = sim_cycles(w, w->setup.t.tko), takes = sim_plan_dice(w, dead / 2, 4 * dead);
@@ -184,7 +185,7 @@ static void slot_blind_ends(struct sim_world *w, struct sim_node *n, const struc
 	n->blind = 0;
 }
 
-/* ---- A stranger writes ---- */
+/* ---- Writes from outside the cluster ---- */
 
 static void random_bytes(struct sim_world *w, uint8_t *bytes, size_t size)
 {
@@ -192,9 +193,9 @@ static void random_bytes(struct sim_world *w, uint8_t *bytes, size_t size)
 		bytes[i] = (uint8_t)sim_plan_dice(w, 0, 255);
 }
 
-/* A block whose every crc holds and whose fields no daemon would write. It lies neither about votes
- * nor about beats: who writes good blocks in another's name, with the mark cleared or the beat of
- * that life far ahead, could as well make himself master; against him nothing is promised. */
+/* Build a block with valid checksums and with field values that no daemon would write. It neither
+ * clears the voting mark nor advances the heartbeat. A writer that forges those could just as well
+ * make itself master, and there is no guarantee against that. */
 static bool absurd_block(struct sim_world *w, uint32_t slot, uint8_t *bytes)
 {
 	static const enum qd_node_state states[] = { QD_STATE_NONE, QD_STATE_INIT, QD_STATE_RUN, QD_STATE_MASTER };
@@ -251,15 +252,14 @@ static void slot_rubbish(struct sim_world *w, struct sim_node *n)
 			say(w, n, "a stranger writes an absurd block into its slot");
 		break;
 	}
-	w->lun.completed[n->id] = w->lun.completed_before[n->id]; /* few have seen the last one */
+	/* Most nodes have not read the last heartbeat. */
+	w->lun.completed[n->id] = w->lun.completed_before[n->id];
 }
 
 /* ---- Labels ---- */
 
-/* mkqdisk --force beside running daemons, and another administrator who puts the
- * label back; or the whole LUN is made anew, and stays so. */
-/* With the blocks the voting marks are gone: nobody can know to wait for those whom
- * corosync counts with the device's votes right now. mkqdisk(8) says so. */
+/* Reformatting destroys the voting marks, so no node knows that it must wait for the peers that
+ * currently depend on the disk's vote. Excuse those peers. mkqdisk(8) documents this. */
 static void marks_are_lost(struct sim_world *w)
 {
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
@@ -271,6 +271,8 @@ static void marks_are_lost(struct sim_world *w)
 	}
 }
 
+/* Run mkqdisk --force while daemons are running. Either only the label changes and is restored
+ * later, or the whole disk is reformatted for good. */
 static void relabelled(struct sim_world *w, struct sim_node *n)
 {
 	bool wipe = sim_rng_chance(&w->plan, 500);

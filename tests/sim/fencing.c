@@ -1,9 +1,9 @@
-/* Fencing that is asked for, and what is promised of every fencing: who counts as
- * fenced is dead. */
+/* Fence requests from a resource manager, and the property fenced-is-dead. */
 #include "sim.h"
 
-/* FENCED: the life that a node takes for fenced does not go on, nor begins another one. What an agent lies
- * about, and who is two machines, is nobody's promise. */
+/* fenced-is-dead: an incarnation that a node considers fenced is no longer running, and has not
+ * been followed by another one without a reboot. The property does not cover false successes of an
+ * agent or duplicate node IDs. */
 void sim_check_fenced(struct sim_world *w, const struct sim_node *n, uint32_t victim)
 {
 	uint64_t incarnation = n->d.engine.state.member[victim - 1].fenced_incarnation;
@@ -19,8 +19,8 @@ void sim_check_fenced(struct sim_world *w, const struct sim_node *n, uint32_t vi
 	}
 }
 
-/* The resource manager could not stop what runs on a node: it has it fenced, alive as
- * it is, by the master, if the rules allow. */
+/* Model a resource manager that failed to stop a resource on `n`. It asks the master, or a peer in
+ * outage mode, to fence the live node, provided that the protocol allows it. */
 void sim_fence_asked(struct sim_world *w, struct sim_node *n)
 {
 	struct sim_node *master = sim_master(w);

@@ -1,4 +1,4 @@
-/* Staged scenarios: what the simulator once found, told as what was seen. */
+/* Regression scenarios for bugs that the simulator has found. */
 #include "sim.h"
 
 static bool master_1_knows_3(struct sim_world *w)
@@ -6,9 +6,9 @@ static bool master_1_knows_3(struct sim_world *w)
 	return sim_master(w) == &w->node[0] && qd_has(w->node[0].d.engine.state.up, 3);
 }
 
-/* A ring change starts a cycle between two ticks while the master's LUN is slow:
- * ticks then follow one another closely, and misses must still stand for time.
- * S7 is watched by the checker. */
+/* A membership change starts a cycle between two ticks while the master's disk is slow. Ticks then
+ * follow each other closely, but the count of missed heartbeats must still reflect elapsed time.
+ * The checker verifies no-early-eviction. */
 STORY(ticks_close_together_evict_nobody_early)
 {
 	struct sim_setup s = sim_stage_setup(3);
@@ -26,7 +26,7 @@ STORY(ticks_close_together_evict_nobody_early)
 	}
 }
 
-/* A write that was given up completes late, over a newer block of the same life. */
+/* An abandoned write lands late and overwrites a newer block of the same incarnation. */
 STORY(late_completion_of_an_own_write_is_repaired)
 {
 	uint8_t *slot = w->lun.image + 3 * QD_SLOT_BYTES;
@@ -49,8 +49,9 @@ STORY(late_completion_of_an_own_write_is_repaired)
 	EXPECT(w->node[2].d.engine.state.life.incarnation == life, "it costs the life");
 }
 
-/* A slow write of node 3 completes, and before anybody looks its slot becomes garbage: the
- * misses of the gap that has ended are not held against it. S7 is watched by the checker. */
+/* A slow write of node 3 lands, and its slot becomes unreadable before any peer has read it. The
+ * heartbeats that it missed before that write must not count toward its eviction. The checker
+ * verifies no-early-eviction. */
 STORY(completion_that_nobody_could_see_is_not_held_against_the_node)
 {
 	struct sim_setup s = sim_stage_setup(3);
@@ -79,8 +80,9 @@ static bool evicts_3(struct sim_world *w)
 	return sim_stage_notes(w, QD_NOTE_EVICTION, 1, 3, 0) > 0;
 }
 
-/* The eviction of a node that was silent for K*I does not land, and the node beats on in
- * its old life, as a daemon of 2011 does: it stays evicted, and is evicted again. */
+/* A node times out, but its eviction notice is lost, and it resumes writing heartbeats in the same
+ * incarnation, as CMAN's qdiskd does. The master must still treat it as evicted and must write the
+ * notice again. */
 STORY(eviction_that_did_not_land_is_repeated)
 {
 	struct sim_setup s = sim_stage_setup(3);
@@ -98,13 +100,13 @@ STORY(eviction_that_did_not_land_is_repeated)
 	w->node[0].d.engine.state.p.allow_kill = false;
 	n->hang_until = w->now + 10500000;
 	while (!evicts_3(w) && w->now < n->hang_until)
-		sim_run(w, w->now + 50);	/* its write is still out */
+		sim_run(w, w->now + 50);	/* stop while the eviction is in flight */
 	EXPECT(evicts_3(w), "it is not evicted");
 	for (uint32_t i = 0; i < SIM_WRITES; i++) {
 		if (w->lun.write[i].used && w->lun.write[i].slot == 3 && w->lun.write[i].node == 0)
 			w->lun.write[i].error = w->lun.write[i].cancelled = true;
 	}
-	w->node[0].error_per_mille = 1000;	/* and it cannot try again yet */
+	w->node[0].error_per_mille = 1000;	/* the master cannot retry yet */
 	while (w->now < n->hang_until || w->lun.completed[3] != w->now)
 		sim_run(w, w->now + 1);
 	sim_stage_pass(w, 2500);
@@ -118,9 +120,10 @@ static bool undone_2(struct sim_world *w)
 	return !w->node[1].co.in_sync && w->node[1].co.members == 3 && !w->node[1].co.cast;
 }
 
-/* Node 2 polls 0 while the token is lost, and 1 in the next ring; there the 0 is heard
- * behind the 1. Before its daemon knows, the token is lost again: the 1 that it repeats now
- * would be heard in a ring that has lost. S1 is watched by the checker. */
+/* Node 2 withdraws its vote while the token is lost and casts it in the next membership, where the
+ * withdrawal is delivered after the cast. The token is lost again before the daemon notices. If the
+ * daemon repeated its cast now, that could be delivered in a partition that has lost. The checker
+ * verifies no-split-brain. */
 STORY(vote_undone_by_an_older_message_waits_for_an_echo)
 {
 	struct sim_setup s = sim_stage_setup(3);
@@ -144,20 +147,20 @@ STORY(vote_undone_by_an_older_message_waits_for_an_echo)
 	EXPECT(sim_all_quorate(w, 1), "the master's side is not quorate");
 }
 
-/* Its reads are quick, each write takes 2.25 I: it beats at every third tick, which makes it
- * run and bid, and never up in the eyes of others, who want beats closer together. */
+/* Run with fast reads and with writes that take 2.25 intervals. The node writes a heartbeat at
+ * every third tick. That is enough for it to bid, but too rare for its peers to consider it up. */
 static void slow_writes(struct sim_world *w, struct sim_node *n, uint64_t per_mille)
 {
 	uint64_t end = w->now + w->interval_us * per_mille / 1000;
 
 	while (w->now < end && !w->check.failed) {
-		n->latency = n->read_out ? 450000 : 50000;	/* of what it submits next */
+		n->latency = n->read_out ? 450000 : 50000;	/* applies to its next I/O */
 		sim_run(w, w->now + w->interval_us / 200);
 	}
 }
 
-/* Master 2 gives up its office, and two bid: node 3, and node 1, which is never up. A bid
- * counts all the same: node 3 gives way to it, or both would block the other for as long as
+/* Master 2 steps down, and both node 3 and node 1 bid. Node 1 is never considered up, but its bid
+ * counts all the same. Node 3 must yield to it, or the two would block each other for as long as
  * the writes are slow. */
 STORY(bidder_that_is_never_up_is_given_way_to)
 {
@@ -173,7 +176,8 @@ STORY(bidder_that_is_never_up_is_given_way_to)
 		EXPECT(sim_master(w) == &w->node[1] && n->d.engine.state.role == QD_STATE_RUN, "the stage is not set");
 		while (!n->read_out)
 			slow_writes(w, n, 10);
-		slow_writes(w, n, 2250);	/* its next look is the first after this */
+		/* So that its next read is the first after the score drops. */
+		slow_writes(w, n, 2250);
 		sim_stage_unfit(&w->node[1]);
 		slow_writes(w, n, 20000);
 		EXPECT(!sim_stage_up(w, 1), "the slow bidder is up");
@@ -186,9 +190,9 @@ static bool quorate_2(struct sim_world *w)
 	return sim_all_quorate(w, 2);
 }
 
-/* Node 2 has lost, node 1 dies, and node 3 forms no ring any more. Its daemon is stopped:
- * the 0 that it casts is never heard, and its corosync would go on showing {1,3} as quorate
- * for ever. S1 is watched by the checker. */
+/* Node 2 has lost a split. Then node 1 dies, node 3 can no longer form a membership, and the daemon
+ * of node 3 is stopped. Its withdrawal is never delivered, so its corosync would report {1,3} as
+ * quorate forever. The checker verifies no-split-brain. */
 STORY(clean_stop_where_no_ring_forms_leaves_no_quorate_view)
 {
 	struct sim_setup s = sim_stage_setup(3);
@@ -206,9 +210,9 @@ STORY(clean_stop_where_no_ring_forms_leaves_no_quorate_view)
 	EXPECT(w->node[2].exited && w->node[2].exit_status == 0, "the stop is no clean stop");
 }
 
-/* Node 1 is cut off, and its corosync stands still with a poll 1 in its hands, until V has
- * run out; the 1 is carried out as it goes on, when nobody can hear it. A ring comes soon:
- * the token is short. */
+/* Node 1 is cut off, and its corosync stalls with a cast pending until device_timeout has passed.
+ * When corosync resumes, it executes the cast while the token is lost. The token timeout is short,
+ * so a new membership follows soon. */
 static void late_one(struct sim_world *w)
 {
 	struct sim_setup s = sim_stage_setup(3);
@@ -220,15 +224,15 @@ static void late_one(struct sim_world *w)
 	n->want.allow_kill = n->d.engine.state.p.allow_kill = false;
 	sim_stage_networks(w, "abb");
 	sim_corosync_freeze(w, n);
-	sim_stage_pass(w, 8500);	/* longer, and its daemon ends it */
+	sim_stage_pass(w, 8500);	/* any longer, and the daemon would kill corosync */
 	EXPECT(n->hand.hung && n->hand.inside.cast, "no poll 1 hangs");
 	EXPECT(sim_all_quorate(w, 6), "the others are not quorate");
 	sim_corosync_go(w, n);
 	EXPECT(n->hand.echo.unheard_late && n->co.members == 7, "it is not carried out while the token is lost");
 }
 
-/* Its daemon ends that corosync within two intervals, and before the new ring: it may be
- * dead itself by then. */
+/* The daemon must kill that corosync within two intervals and before the new membership, because
+ * the daemon itself may be dead by then. */
 STORY(one_carried_out_late_ends_corosync_before_the_next_ring)
 {
 	struct sim_node *n = &w->node[0];
@@ -244,8 +248,9 @@ STORY(one_carried_out_late_ends_corosync_before_the_next_ring)
 	EXPECT(sim_all_quorate(w, 6), "the others are not quorate at the end");
 }
 
-/* The daemon is killed before that; the next one starts within the sync of the new ring. What
- * stands in its slot tells what may be counted after that. S1 is watched by the checker. */
+/* The daemon is killed before it can kill corosync, and the next daemon starts during the sync
+ * phase of the new membership. It must conclude from its slot that an old cast may still be
+ * counted. The checker verifies no-split-brain. */
 STORY(daemon_started_within_a_sync_knows_of_the_one_before)
 {
 	struct sim_node *n = &w->node[0];
@@ -265,9 +270,9 @@ STORY(daemon_started_within_a_sync_knows_of_the_one_before)
 	EXPECT(sim_all_quorate(w, 6), "the others are not quorate at the end");
 }
 
-/* Node 1 has died with its voting mark set, and boots again beside the last man. They form
- * a ring directly after its daemon has connected, before its first echo is back. Its
- * corosync is as new as the daemon, so it has no vote of the past, and lives on. */
+/* Node 1 died with its voting mark set, and reboots while node 3 is the sole survivor. They form a
+ * membership just after the daemon of node 1 has connected, before its first echo has returned.
+ * That corosync is as new as the daemon and cannot hold an old vote, so it must not be killed. */
 STORY(node_that_boots_into_a_ring_change_keeps_its_corosync)
 {
 	struct sim_setup s = sim_stage_setup(3);
@@ -294,9 +299,9 @@ STORY(node_that_boots_into_a_ring_change_keeps_its_corosync)
 	}
 }
 
-/* Of three nodes one is off. Another one boots again within corosync's token, where the network does
- * not reach it, and the master's path hangs: the master's corosync still shows a view with the
- * earlier life of that node. S1 is watched by the checker. */
+/* One of three nodes is off. Another one reboots into a separate network within the token timeout,
+ * and the master's path hangs. The master's corosync still reports a view that contains the
+ * rebooted node. The checker verifies no-split-brain. */
 static void boots_beside_a_hanging_master(struct sim_world *w, struct sim_setup s, uint64_t hangs_us)
 {
 	for (uint64_t hang_ms = 1000; hang_ms <= 3000; hang_ms += 250) {
@@ -322,18 +327,21 @@ STORY(node_that_others_may_count_as_before_its_start_has_no_vote_alone)
 	struct sim_setup s = sim_stage_default_times(3);
 
 	boots_beside_a_hanging_master(w, s, 4500000);
-	s.consensus_ms = 9000;	/* the old view outlasts the K*I for which a master is waited for anyway */
+	/* Make the old view outlast heartbeat_timeout, for which a node waits for a master
+	 * anyway. */
+	s.consensus_ms = 9000;
 	boots_beside_a_hanging_master(w, s, 9000000);
 }
 
-/* Is the read out after which its bid is won? */
+/* Return true if the node will win its bid when the read in flight completes. */
 static bool reads_to_win(const struct sim_world *w, const struct sim_node *n)
 {
 	return n->read_out && n->d.engine.state.elect.bid_ticks + 1 == w->setup.t.master_wait;
 }
 
-/* The network is split, and the master is restarted. The other node wins the election, and the write that says
- * so hangs. The daemon that starts sees a bid that does not beat. S1 and S2 are watched by the checker. */
+/* The network is split, and the master's daemon is restarted. The other node wins the election, but
+ * the write that announces this hangs, so the starting daemon sees a bid without new heartbeats.
+ * The checker verifies no-split-brain and single-voting-master. */
 STORY(bidder_whose_write_hangs_is_not_master_beside_a_node_that_starts)
 {
 	struct sim_setup s = sim_stage_default_times(2);

@@ -1,6 +1,6 @@
-/* Traces that are kept: each tale is run, told, and compared byte by byte with the
- * file of its name. `make traces` writes the files; their first paragraph, what to look at, is
- * written by hand. */
+/* Runs each traced scenario and compares its trace, byte for byte, with the file of the same name
+ * in tests/traces. `make traces` rewrites the files. The first paragraph of each file is a
+ * handwritten introduction and is preserved. */
 #include <dirent.h>
 #include <errno.h>
 #include <inttypes.h>
@@ -8,7 +8,7 @@
 
 #include "sim.h"
 
-/* ---- The world of a tale ---- */
+/* ---- Setting up a traced scenario ---- */
 
 struct sim_setup sim_tale_setup(uint32_t nodes)
 {
@@ -53,7 +53,7 @@ void sim_tale_begin(struct sim_world *w, struct sim_setup setup)
 	w->trace.origin_line = w->trace.count;
 }
 
-/* ---- Telling it ---- */
+/* ---- Formatting the trace ---- */
 
 static void put_cast(FILE *to, const struct sim_world *w)
 {
@@ -127,7 +127,8 @@ static char *file_text(const char *folder, const struct sim_story *tale, char pa
 	return text;
 }
 
-/* The whole file, to be freed. Its first paragraph is that of `kept`, which may be NULL. */
+/* Run the scenario and return the content of its trace file, which the caller must free. The first
+ * paragraph is copied from `expected`, which may be NULL. */
 static char *tale_text(struct sim_world *w, const struct sim_story *tale, const char *kept, const char **ret_why)
 {
 	const char *end = kept ? strstr(kept, "\n\n") : NULL;

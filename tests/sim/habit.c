@@ -1,12 +1,13 @@
-/* What goes on around the tasks in a run of the kind "habits": other programs write into corosync's map, a
- * file server is away, a daemon is restarted where a reload would do. task.c has how the files are edited. */
+/* Faults for runs of the kind "habits": another program writes to corosync's cmap, a file server is
+ * down, or the administrator restarts a daemon instead of reloading it. admin_tasks.c models how
+ * the configuration files are edited. */
 #include <errno.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "sim.h"
 
-/* ---- Corosync's map ---- */
+/* ---- Corosync's cmap ---- */
 
 static void foreign_key(struct sim_world *w, struct sim_node *n)
 {
@@ -14,8 +15,8 @@ static void foreign_key(struct sim_world *w, struct sim_node *n)
 	sim_facts(n);
 }
 
-/* RELOAD: a configuration is loaded only where somebody has changed or asked something. Each load begins the
- * fencings anew that are under way. */
+/* no-spurious-reload: the daemon loads its configuration only after a change or a request, because
+ * each load restarts the fencing operations in progress. */
 void fence_configure(struct fence *f, const struct qd_config *config, uint32_t self_id)
 {
 	(void)self_id;
@@ -27,7 +28,7 @@ void fence_configure(struct fence *f, const struct qd_config *config, uint32_t s
 	n->has_news = false;
 }
 
-/* ---- A file server, with the programs or the status_file ---- */
+/* ---- A file server that holds the programs or the status_file ---- */
 
 static void files_away(struct sim_world *w, struct sim_node *n)
 {
@@ -35,8 +36,8 @@ static void files_away(struct sim_world *w, struct sim_node *n)
 	n->files_away_until = w->now + sim_fault_duration(w);
 }
 
-/* PATH: the thread that beats does not wait for the file server. Such a call would not return, and the node
- * would be fenced. */
+/* no-blocking-file-io: the thread that writes heartbeats must not access the file server. The call
+ * could hang, and the node would be fenced. */
 static int path_touched(void)
 {
 	struct sim_node *n = sim_self;
@@ -65,7 +66,7 @@ void ports_status_file(struct daemon *d)
 		(void)status_file_open(d->config.status_file, &d->status_file);
 }
 
-/* The writer of the status_file may wait for the server: nobody waits for it. */
+/* The child that writes the status_file may block, because the daemon does not wait for it. */
 int child_reader(int type, void (*run)(int input, const char *path), const char *path, pid_t *ret_pid)
 {
 	(void)type, (void)run, (void)path;
@@ -78,7 +79,7 @@ void log_line_of_child(int priority, const char *format, ...)
 	(void)priority, (void)format;
 }
 
-/* ---- A restart where a reload would do ---- */
+/* ---- A restart instead of a reload ---- */
 
 static void restarts(struct sim_world *w, struct sim_node *n)
 {

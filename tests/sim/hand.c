@@ -1,5 +1,6 @@
-/* The daemon's corosync hand, as qdiskd/cs_*.c: a mailbox with one slot, a
- * snapshot, and a wake-up when something that matters has changed. */
+/* A model of the daemon's corosync thread (qdiskd/corosync/thread.c). The thread takes requests
+ * from a mailbox that holds one vote, keeps a snapshot of corosync's state, and wakes the engine
+ * when something relevant has changed. */
 #include "corosync/state.h"
 #include "sim.h"
 
@@ -11,13 +12,13 @@ static void wake_up(struct sim_world *w, struct sim_node *n)
 	sim_push(w, w->now + sim_dice(w, 20, 250), SIM_EV_NOTIFY, n->index, 0, n->life);
 }
 
-/* Does anything still say quorate? */
+/* Return true if corosync is quorate, internally or in what it has reported. */
 static bool still_quorate(const struct sim_node *n)
 {
 	return n->co.quorate || n->co.shown_quorate;
 }
 
-/* Not registered, and it ought to be: again. */
+/* Schedule an attempt to register the quorum device, if it should be registered and is not. */
 static void register_later(struct sim_world *w, struct sim_node *n, uint64_t after)
 {
 	if (n->hand.connect_out || (n->hand.unregister && !n->hand.registering) ||
@@ -68,7 +69,7 @@ void sim_hand_start(struct sim_world *w, struct sim_node *n)
 	register_later(w, n, sim_dice(w, 500, 20000));
 }
 
-/* Corosync is gone, and with it what it counted. */
+/* Corosync has exited, and the votes that it counted are gone. */
 void sim_hand_lost(struct sim_world *w, struct sim_node *n)
 {
 	cs_state_reset(&n->hand.cs);
@@ -81,8 +82,8 @@ void sim_hand_lost(struct sim_world *w, struct sim_node *n)
 	register_later(w, n, 1000000);
 }
 
-/* Registering needs the ring: while the token is lost the call hangs, and with it
- * whatever comes behind it. */
+/* Registration needs a circulating token. While the token is lost, the call blocks, and so does
+ * every request behind it. */
 static void register_call(struct sim_world *w, struct sim_node *n)
 {
 	struct sim_hand *hand = &n->hand;
@@ -121,7 +122,7 @@ void sim_hand_connect(struct sim_world *w, struct sim_node *n)
 	wake_up(w, n);
 }
 
-/* Called by corosync at each change that it tells its clients. */
+/* Called for each change that corosync reports to its clients. */
 void sim_hand_changed(struct sim_world *w, struct sim_node *n)
 {
 	if (n->running && n->hand.cs.connected)
@@ -180,7 +181,7 @@ static void polled(struct sim_node *n, bool accepted, uint64_t now_ms)
 		sim_vote_rename(n->world, n);
 }
 
-/* What waited for an echo, or must be said once more. */
+/* Select a vote that has waited for an echo or that must be repeated. */
 static void inside_set(struct sim_hand *hand, const struct cs_vote *vote)
 {
 	hand->inside.seq = vote->seq;
@@ -196,7 +197,7 @@ static void vote_poll(struct sim_world *w, struct sim_node *n)
 
 	if (now_ms > n->hand.inside.good_until_ms && !(w->setup.lies & SIM_LIE_VOTE))
 		n->hand.inside.cast = false;
-	if (n->co.frozen) {	/* the call hangs, and is heard when it goes on */
+	if (n->co.frozen) {	/* the call blocks, and is executed when corosync resumes */
 		n->hand.hung = true;
 		n->hand.hung_since_ms = now_ms;
 		return;
@@ -207,7 +208,8 @@ static void vote_poll(struct sim_world *w, struct sim_node *n)
 	vote_answer(w, n, n->hand.inside.cast, accepted);
 }
 
-/* As qdiskd/corosync/thread.c: the vote that was asked for, or the one that waited for an echo. */
+/* Poll the newly requested vote, or one that has waited for an echo or must be repeated, as
+ * qdiskd/corosync/thread.c does. */
 static void vote_take(struct sim_world *w, struct sim_node *n)
 {
 	struct sim_hand *hand = &n->hand;
@@ -220,7 +222,7 @@ static void vote_take(struct sim_world *w, struct sim_node *n)
 			inside_set(hand, &hand->echo.vote);
 			hand->inside.incarnation = hand->waiting_incarnation;
 		} else if (hand->echo.again && sim_local(n, w->now) / 1000 <= hand->echo.last.good_until_ms) {
-			inside_set(hand, &hand->echo.last);	/* of the same life as `inside` is */
+			inside_set(hand, &hand->echo.last);	/* same incarnation as `current` */
 		} else {
 			return;
 		}
@@ -322,7 +324,7 @@ void sim_hand_call(struct sim_world *w, struct sim_node *n)
 		wake_up(w, n);
 }
 
-/* Corosync goes on: the call that hung is carried out, however late. */
+/* Corosync resumes and executes the blocked call, however late that is. */
 void sim_hand_go(struct sim_world *w, struct sim_node *n)
 {
 	struct sim_hand *hand = &n->hand;
@@ -337,5 +339,5 @@ void sim_hand_go(struct sim_world *w, struct sim_node *n)
 		return;
 	polled(n, accepted, n->hand.hung_since_ms);
 	vote_answer(w, n, hand->inside.cast, accepted);
-	sim_hand_ring(w, n);	/* the thread goes on too */
+	sim_hand_ring(w, n);	/* the thread resumes too */
 }

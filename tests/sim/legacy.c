@@ -1,5 +1,5 @@
-/* Staged scenarios: what the 2011 daemon did wrong. Each is named after its
- * symptom; the world does to our engines what undid that one. */
+/* Scenarios for known bugs of CMAN's qdiskd. Each recreates the conditions of one bug and verifies
+ * that our engine does not have it. */
 #include "sim.h"
 
 static bool all_cast(const struct sim_world *w, sim_set set)
@@ -17,7 +17,7 @@ static bool nobody_evicted(const struct sim_world *w)
 	       sim_stage_notes(w, QD_NOTE_NODE_SILENT, 0, 0, 0) == 0;
 }
 
-/* On the master alone: the others go on at their own pace. */
+/* Only the master receives the events; the other nodes run at their normal pace. */
 STORY(legacy_01_event_storm_evicts_nobody)
 {
 	sim_stage(w, sim_stage_setup(3));
@@ -45,7 +45,7 @@ STORY(legacy_02_corosync_death_evicts_nobody)
 STORY(legacy_03_bad_slot_concerns_its_own_node_only)
 {
 	sim_stage_empty(w, sim_stage_setup(3));
-	w->node[2].id = 7;	/* slots 3..6 belong to nobody */
+	w->node[2].id = 7;	/* slots 3 to 6 are unused */
 	sim_params_init(w);
 	memset(w->lun.image + 3 * QD_SLOT_BYTES, 0xA5, 2 * QD_SLOT_BYTES);
 	for (uint32_t i = 0; i < 3; i++)
@@ -78,7 +78,8 @@ STORY(legacy_04_hung_lun_self_fences_while_it_hangs)
 	       "no self-fence by L2 while the I/O hangs");
 }
 
-/* The same without io_timeout: it wakes, reads first, and never votes in that life. */
+/* The same without io_timeout. When the I/O completes, the node reads first, finds its eviction,
+ * and never votes again in that incarnation. */
 STORY(legacy_04_hung_lun_wakes_and_obeys_its_eviction)
 {
 	struct sim_setup s = sim_stage_setup(3);
@@ -112,14 +113,15 @@ STORY(legacy_05_blocks_of_an_earlier_life_are_nobody)
 	}
 	sim_boot(w, &w->node[0]);
 	sim_stage_pass(w, 60000);
-	sim_run(w, w->now + 1000 * qd_law_forget_ms(&w->node[0].d.params));	/* whoever may still count it as it was */
+	/* Wait until no peer can still count this node from before its boot. */
+	sim_run(w, w->now + 1000 * qd_law_forget_ms(&w->node[0].d.params));
 	EXPECT(sim_master(w) == &w->node[0], "old blocks hinder the election");
 	EXPECT(sim_stage_notes(w, QD_NOTE_EVICTION, 0, 0, 0) == 0, "a node that has not started is evicted");
 	EXPECT(sim_stage_notes(w, QD_NOTE_FENCE_START, 0, 0, 0) == 0, "a node that has not started is fenced");
 	EXPECT(sim_stage_notes(w, QD_NOTE_KILL, 0, 0, 0) == 0, "a node that has not started is killed");
 }
 
-/* Node 1's first bid to its mastership, in cycles. */
+/* Return the number of cycles from node 1's first bid until it is master, or 0 on failure. */
 static uint64_t election_takes(struct sim_world *w, uint32_t lie)
 {
 	struct sim_setup s = sim_stage_setup(3);
@@ -155,7 +157,7 @@ STORY(legacy_11_read_error_in_first_cycle_does_not_reboot)
 	w->node[0].error_per_mille = 1000;
 	sim_boot(w, &w->node[0]);
 	sim_boot(w, &w->node[1]);
-	sim_stage_pass(w, 25000);	/* longer than K after the daemon's start */
+	sim_stage_pass(w, 25000);	/* more than tko intervals after the daemon's start */
 	w->node[0].error_per_mille = 0;
 	EXPECT(!w->node[0].self_fenced && w->node[0].running, "errors at the start end the daemon");
 	EXPECT(sim_stage_until(w, 60, sim_stage_settled), "the cluster does not start");
@@ -168,7 +170,8 @@ STORY(legacy_18_quick_restart_is_a_new_incarnation)
 	sim_stage(w, sim_stage_setup(3));
 	EXPECT(w->node[0].d.engine.state.life.incarnation != w->node[1].d.engine.state.life.incarnation,
 	       "two nodes have one incarnation");
-	for (uint32_t i = 0; i < 4; i++) {	/* all within a second of the wall clock or two */
+	/* All within one or two seconds of wall-clock time. */
+	for (uint32_t i = 0; i < 4; i++) {
 		before = w->node[2].d.engine.state.life.incarnation;
 		sim_daemon_kill(w, &w->node[2]);
 		sim_run(w, w->now + 1000);
@@ -191,7 +194,7 @@ STORY(legacy_21_slow_cycle_keeps_detection_time)
 	sim_stage_pass(w, 10000);
 	sim_power_off(w, &w->node[2], "dies");
 	sim_stage_pass(w, 12000);
-	last = w->lun.completed[3]; /* what was on its way has completed, or not */
+	last = w->lun.completed[3]; /* any write in flight has landed or been lost by now */
 	EXPECT(w->check.evicted[3].count == 1, "the dead node is not evicted");
 	EXPECT(sim_stage_note_at(w, QD_NOTE_EVICTION, 1, 0) - last <= sim_cycles(w, 10) + 90000,
 	       "a slow cycle delays the eviction");
@@ -206,7 +209,7 @@ STORY(legacy_22_wall_clock_step_changes_nothing)
 		EXPECT(all_cast(w, 7), "a step of the wall clock costs a vote");
 	}
 	EXPECT(nobody_evicted(w), "a step of the wall clock evicts somebody");
-	for (uint32_t i = 0; i < 300; i++) {	/* and a clock that stands still */
+	for (uint32_t i = 0; i < 300; i++) {	/* now the wall clock is stopped */
 		w->node[2].wall_s = 1000000 - (int64_t)(w->now / 1000000);
 		sim_stage_pass(w, 200);
 		EXPECT(all_cast(w, 7), "a wall clock that stands still costs a vote");
@@ -269,8 +272,8 @@ STORY(legacy_28_stop_at_any_instant_is_clean)
 	}
 }
 
-/* Put an eviction of node 3's present life into its slot, right behind a beat
- * of it, and let node 3 not see it. Returns that life. */
+/* Write an eviction of node 3 into its slot just after one of its heartbeats, and hide the eviction
+ * from node 3. Returns the evicted incarnation. */
 static uint64_t evict_unseen(struct sim_world *w)
 {
 	struct qd_block block;
@@ -293,7 +296,7 @@ static uint64_t evict_unseen(struct sim_world *w)
 	return block.incarnation;
 }
 
-/* Nobody takes it back until it is a new incarnation. */
+/* No peer accepts the node again until it has a new incarnation. */
 STORY(legacy_35_undead_for_everybody)
 {
 	struct sim_setup s = sim_stage_setup(3);

@@ -1,14 +1,15 @@
-/* Staged scenario: heuristics of the 2011 daemon stopped being run, for hours. */
+/* A scenario for a bug of CMAN's qdiskd, which stopped running heuristics for hours. */
 #include "qd_score.h"
 #include "sim.h"
 
 #define HOURS_13 10000u
 
-/* One node's ticks for 10,000 hours, on a clock that drifts, and what the daemon does
- * with its heuristics at each. Their runs take from nothing to nearly their interval. */
+/* Drive the heuristic scheduler with the ticks of one node for 10,000 hours on a drifting clock.
+ * Each run of a heuristic takes up to 1.9 seconds. */
 STORY(legacy_13_in_10000_hours_no_heuristic_is_late)
 {
-	/* Behind these a run ends where, counted from its end, the next would miss a tick. */
+	/* With these intervals, the next run would miss a tick if it were scheduled from the end of
+	 * the previous run. */
 	static const uint32_t intervals[] = { 4000, 9000, 63500 };
 	struct sim_setup s = sim_stage_setup(2);
 	struct qd_config config = { .heuristic_count = 3 };

@@ -1,5 +1,5 @@
-/* Corosync: who hears whom. A link works both ways or not at all, as knet makes it; that two
- * both hear a third one does not mean that they hear each other. */
+/* Network connectivity between the corosync instances. As with knet, a link works in both
+ * directions or not at all. Connectivity is not transitive. */
 #include "sim.h"
 
 bool sim_totem_alive(const struct sim_node *n)
@@ -7,7 +7,7 @@ bool sim_totem_alive(const struct sim_node *n)
 	return n->on && n->co.up && !n->frozen && !n->co.frozen;
 }
 
-/* Does this one hear that one, and is it heard? */
+/* Return true if the two machines can communicate directly. */
 bool sim_linked(const struct sim_world *w, const struct sim_node *a, const struct sim_node *b)
 {
 	return a == b || (a->group == b->group && a->listed >> b->index & b->listed >> a->index & 1 && !(a->cut >> b->index & 1) &&
@@ -28,7 +28,7 @@ void sim_totem_hear(struct sim_world *w, struct sim_node *n)
 		w->node[i].cut &= ~(1u << n->index);
 }
 
-/* The member behind this one: the token goes round in the order of ids. */
+/* Return the member to which `n` passes the token, which circulates in the order of node IDs. */
 const struct sim_node *sim_successor(const struct sim_world *w, const struct sim_node *n, sim_set ring)
 {
 	sim_set behind = ring & ~((2u << n->index) - 1);
@@ -36,9 +36,9 @@ const struct sim_node *sim_successor(const struct sim_world *w, const struct sim
 	return &w->node[__builtin_ctz(behind ? behind : ring)];
 }
 
-/* Does the token of this node's ring go round? It needs each hop. What two members that are
- * no neighbours do not hear of each other, the others send again: seen with four nodes, the
- * link between 1 and 3 cut, where nothing changed. */
+/* Return true if the token of this node's membership circulates, which requires every hop to work.
+ * A cut link between members that are not neighbors has no effect, because other members retransmit
+ * the messages. This was observed on four real nodes with the link between 1 and 3 cut. */
 bool sim_totem_flows(const struct sim_world *w, const struct sim_node *n)
 {
 	const struct sim_corosync *co = &n->co;
@@ -70,7 +70,7 @@ sim_set sim_heard_by(const struct sim_world *w, const struct sim_node *n)
 	return set;
 }
 
-/* All that hear each other, be it through others. */
+/* Return the machines that are connected to `n`, directly or through others. */
 sim_set sim_component(const struct sim_world *w, const struct sim_node *n)
 {
 	sim_set set = sim_heard_by(w, n), done = 1u << n->index;
@@ -84,7 +84,7 @@ sim_set sim_component(const struct sim_world *w, const struct sim_node *n)
 	return set;
 }
 
-/* Does each of these hear each other one? */
+/* Return true if every pair of machines in the set can communicate directly. */
 bool sim_all_linked(const struct sim_world *w, sim_set set)
 {
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {

@@ -1,22 +1,24 @@
-/* A peer that is a daemon of 2011, as it shows itself on the LUN and to corosync.
+/* A model of a node that runs CMAN's qdiskd, as seen on the disk and by corosync. That daemon:
+ *   - writes 80 bytes of payload followed by leftover memory, here part of another block;
+ *   - uses a time in seconds as its incarnation, and the wall clock as its heartbeat;
+ *   - runs a sequential loop with a sleep, so that a hung disk stops it completely;
+ *   - counts missed heartbeats in loop iterations;
+ *   - bids if it has the lowest ID among the nodes that it sees;
+ *   - needs an ack from every node that it sees, but accepts acks of older bids;
+ *   - polls if it is in the master's quorate set, whatever the membership;
+ *   - never withdraws its vote, but only stops polling.
  *
- * It writes 80 bytes of payload, and behind them whatever its memory held: here a
- * piece of somebody's block that it has read. Its incarnation is a time in whole
- * seconds, its beat the wall clock. It does one thing after the other and sleeps
- * in between; a hung LUN hangs all of it. It counts misses by loops, bids when it
- * is the lowest that it sees, takes any ack for an ack of its present bid, needs
- * one from everybody it sees, polls for a master whose mask has it whatever the
- * ring, and never casts 0: it only stops polling.
+ * In a mixed cluster (kind "legacy"), our nodes keep slot-ownership, encoding-round-trip,
+ * no-vote-after-eviction, bounded-work, no-early-eviction and deterministic-replay. They obey
+ * withdraw_timeout, and stop only when the protocol requires it.
  *
- * What is promised beside it (kind "legacy"): our nodes keep S3 to S7, L1 and D1,
- * and never end but by their rules. S1 and S2 are looked at among our nodes whose
- * last 1 was not cast for an old master: that one shows no ring, so that its mask
- * alone decides, and an old mask outlives a split by a cycle (48 of 6,000 runs
- * have two quorate sides among ours); and old voters have no mark, so that nobody
- * knows to wait for them. P1: the election
- * ends, and all of ours see the same one master. P2 to P4 promise nothing: it
- * takes an old peer as long as it takes.
- */
+ * no-split-brain and single-voting-master are checked only among our nodes whose last cast was not
+ * for a CMAN master. Such a master records no ring ID, so its quorate set alone decides, and that
+ * set outlives a split by one cycle: 48 of 6,000 runs had two quorate partitions among our nodes.
+ * CMAN's nodes also write no voting mark, so their peers cannot know to wait for them.
+ *
+ * Of the liveness properties, only initial-election applies: the election ends, and all of our
+ * nodes see the same master. The others would depend on how long the CMAN nodes take. */
 #include "sim.h"
 
 #define PAYLOAD_END 112u	/* see qd_format.h */
@@ -42,7 +44,7 @@ void sim_old_start(struct sim_world *w, struct sim_node *n)
 	sim_push(w, w->now, SIM_EV_TICK, n->index, 0, n->life);
 }
 
-/* ---- What it sees ---- */
+/* ---- Observing the peers ---- */
 
 static void look(const struct sim_node *n, struct sim_old_seen *seen, const struct qd_block *b)
 {
@@ -101,7 +103,7 @@ static bool all_acked(const struct sim_node *n)
 	return true;
 }
 
-/* The lowest that it sees running, itself included. */
+/* Return the lowest ID among this node and the peers that it sees running. */
 static uint32_t lowest(const struct sim_node *n)
 {
 	for (uint32_t id = 1; id < n->id; id++) {
@@ -139,7 +141,7 @@ static void elect(struct sim_world *w, struct sim_node *n)
 	}
 }
 
-/* ---- What it writes ---- */
+/* ---- Writing ---- */
 
 static void payload_write(struct sim_world *w, struct sim_node *n, const struct qd_block *b)
 {
@@ -195,7 +197,7 @@ static void own_write(struct sim_world *w, struct sim_node *n)
 	payload_write(w, n, &b);
 }
 
-/* For the mask as it was before this cycle's write. */
+/* The poll uses the quorate set from before this cycle's write. */
 static void poll(struct sim_world *w, struct sim_node *n)
 {
 	uint32_t master = master_seen(n);
@@ -222,7 +224,8 @@ static void grow_up(struct sim_node *n)
 		old->state = QD_STATE_NONE;
 }
 
-/* Label and 16 slots one after the other, then the write. */
+/* One iteration sleeps for an interval and does 18 I/Os in sequence: the label, 16 slots and the
+ * write. */
 static uint64_t loop_takes(struct sim_world *w, const struct sim_node *n)
 {
 	uint64_t us = 1000u * (uint64_t)n->d.params.t.interval_ms;
@@ -237,7 +240,7 @@ void sim_old_cycle(struct sim_world *w, struct sim_node *n)
 	struct sim_old *old = &n->old_state;
 	struct qd_block own;
 
-	if (w->now < n->hang_until || n->own_writes) {	/* it hangs in a call */
+	if (w->now < n->hang_until || n->own_writes) {	/* it is blocked in an I/O */
 		sim_push(w, w->now + 50000, SIM_EV_TICK, n->index, 0, n->life);
 		return;
 	}

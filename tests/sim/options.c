@@ -1,4 +1,4 @@
-/* The simulator's command line: read, and written so that a run can be had again. */
+/* Parses the simulator's command line, and prints the options that reproduce a run. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <sys/random.h>
@@ -77,7 +77,7 @@ void sim_options_setup(const struct sim_options *o, uint64_t seed, struct sim_se
 
 /* ---- Options ---- */
 
-/* A start that nobody has run before; small enough to be typed. */
+/* Choose a random first seed. It is limited to 40 bits, so that it can be typed. */
 static bool fresh_seed(uint64_t *ret)
 {
 	uint64_t random;
@@ -197,7 +197,8 @@ static bool story_parse(const char *text, struct sim_options *o)
 	return true;
 }
 
-/* An option with a value; false: it is none, or the value is wrong. */
+/* Parse an option that takes a value. Returns false if the option is unknown or the value is
+ * invalid. */
 static bool value_parse(const char *name, const char *value, struct sim_options *o)
 {
 	static const struct {
@@ -242,7 +243,7 @@ static bool flag_parse(const char *name, struct sim_options *o)
 	return true;
 }
 
-/* Does what was given make sense together? */
+/* Return true if the options make sense together. */
 static bool options_fit(const struct sim_options *o)
 {
 	bool endless = o->planned && !o->heal_at && !o->until;

@@ -1,4 +1,4 @@
-/* The ports of one engine: what the hands are to qdiskd, here the world is. */
+/* The engine's operations (struct qd_engine_ops), implemented on top of the simulator's models. */
 #include "sim.h"
 
 static struct sim_node *node_of(void *ctx)
@@ -26,7 +26,7 @@ static void port_read(void *ctx)
 	sim_lun_read(n->world, n);
 }
 
-/* The lies that stand in a block. */
+/* Apply the lies that alter a block. */
 static void block_lie(struct sim_node *n, uint8_t *bytes)
 {
 	uint32_t lies = n->world->setup.lies;
@@ -109,7 +109,7 @@ static void port_end_corosync(void *ctx)
 	sim_push(n->world, n->world->now + sim_cycles(n->world, 20), SIM_EV_COROSYNC, n->index, 0, n->power);
 }
 
-/* Ends another member's corosync, if the ring still carries the message. */
+/* Kill the corosync of another member, provided that the message can still be delivered. */
 void sim_kill_hit(struct sim_world *w, struct sim_node *n, uint32_t victim)
 {
 	struct sim_node *v = sim_by_id(w, victim);
@@ -121,7 +121,7 @@ void sim_kill_hit(struct sim_world *w, struct sim_node *n, uint32_t victim)
 	sim_push(w, w->now + sim_dice(w, 10, 60) * w->interval_us, SIM_EV_COROSYNC, v->index, 0, v->power);
 }
 
-/* ---- Fencing: takes its time, then works or does not ---- */
+/* ---- Fencing, which succeeds or fails after a random time ---- */
 
 static void port_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 {
@@ -137,7 +137,7 @@ static void port_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 	if (sim_by_id(w, node_id) && !sim_life_judged(w, node_id, incarnation))
 		sim_check_life(w, n, sim_by_id(w, node_id), "is fenced though it lives");
 	f->out = true;
-	f->ends = w->now + takes + 1;	/* one that still runs is cancelled */
+	f->ends = w->now + takes + 1;	/* this cancels an operation that is still in progress */
 	f->incarnation = incarnation;
 	f->result = works && w->setup.fence_locks ? QD_FENCE_LOCKED
 		    : works || lies		  ? QD_FENCE_SUCCESS
@@ -174,7 +174,7 @@ void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t victim)
 	qd_engine_fenced(&n->d.engine, victim, f->incarnation, f->result);
 }
 
-/* ---- The rest ---- */
+/* ---- Other operations ---- */
 
 static void port_score(void *ctx, uint32_t *ret_score, uint32_t *ret_max)
 {
@@ -227,7 +227,8 @@ static void port_exit(void *ctx, int status)
 	if (n->co.up && !n->co.frozen)
 		sim_vote_unregister(n->world, n);
 	if (n->co.up && (qd_vote_outlives(&n->d.engine.state) || (n->d.engine.state.vote.mark && n->co.frozen))) {
-		sim_corosync_stop(n->world, n, /* clean */ false);	/* by its pidfd */
+		/* The daemon kills it through a pidfd. */
+		sim_corosync_stop(n->world, n, /* clean */ false);
 		sim_push(n->world, n->world->now + sim_cycles(n->world, 20), SIM_EV_COROSYNC, n->index, 0, n->power);
 	}
 	sim_daemon_gone(n->world, n);
@@ -236,7 +237,8 @@ static void port_exit(void *ctx, int status)
 			return;
 		status = EXIT_DEVICE;
 	}
-	/* Who meant it to stay away starts it again when everything is healed. */
+	/* Restart a failed daemon if so configured, and a stopped one if the faults have been
+	 * healed. */
 	if ((status ? n->world->setup.restart : n->world->goal.settled_by > 0) && !n->spare)
 		sim_push(n->world, n->world->now + 2000000, SIM_EV_DAEMON, n->index, 0, n->power);
 }

@@ -1,6 +1,8 @@
 #!/bin/bash
-# The format, the rules and the simulator on other processors, emulated: big-endian s390x, or those of
-# PROCESSORS. Each seed means the same there as here. TAP.
+# Runs the unit tests of the disk format, the engine and the protocol on emulated processors, and
+# verifies that each simulator seed gives the same run there as on this machine. PROCESSORS lists
+# the architectures; the default is s390x, which is big-endian. Needs a cross compiler, qemu-user
+# and access to Debian's packages. The output is TAP.
 # shellcheck source=tests/rig/tap.sh
 . "$(dirname "$0")/../rig/tap.sh"
 
@@ -9,7 +11,8 @@ build=$(readlink -f "${BUILD:-build}")
 declare -A gcc=([s390x]=s390x-linux-gnu [arm64]=aarch64-linux-gnu [ppc64el]=powerpc64le-linux-gnu)
 declare -A qemu=([s390x]=s390x [arm64]=aarch64 [ppc64el]=ppc64le)
 
-# libraries PROCESSOR FOLDER: two of Debian's, fetched without telling this machine's apt of another processor
+# libraries PROCESSOR DIRECTORY: download and unpack Debian's libdeflate and cmocka for PROCESSOR,
+# without adding that architecture to this machine's apt configuration.
 libraries() {
 	local apt="apt-get -qq -o APT::Architecture=$1 -o Dir::State::Lists=$2/lists -o Dir::Cache=$2/cache
 		-o Dir::State::status=/dev/null -o Acquire::Languages=none"

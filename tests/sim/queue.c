@@ -1,4 +1,4 @@
-/* Events in order of time, then of age; and the random numbers. */
+/* The random number generator, and the event queue, which orders events by time and then by age. */
 #include "sim.h"
 
 /* ---- Random numbers: splitmix64 to seed, xoshiro256** to draw ---- */

@@ -1,5 +1,5 @@
-/* Staged scenarios in which chance does not hit the moment: each shows what one clause
- * is for. The clause taken out, tests/mutants/mutants.sh sees an invariant violated in them. */
+/* Scenarios for races that random runs do not hit. Each shows why one condition in the code is
+ * needed: tests/mutants/mutants.sh removes the condition and expects a violation here. */
 #include "sim.h"
 
 static struct sim_write *write_out(struct sim_world *w, uint32_t by, uint32_t slot)
@@ -13,7 +13,7 @@ static struct sim_write *write_out(struct sim_world *w, uint32_t by, uint32_t sl
 	return NULL;
 }
 
-/* The time at which `by` writes the eviction of `victim`; 0 never. */
+/* Run until `by` submits the eviction of `victim`. Returns that time, or 0 if it does not. */
 static uint64_t eviction_begins(struct sim_world *w, uint32_t by, uint32_t victim)
 {
 	uint64_t end = w->now + sim_cycles(w, 20);
@@ -23,11 +23,12 @@ static uint64_t eviction_begins(struct sim_world *w, uint32_t by, uint32_t victi
 	return w->now < end ? w->now : 0;
 }
 
-/* ---- R4: any event can be the wake-up ---- */
+/* ---- Any event can be the first one after a pause ---- */
 
-/* The daemon of master 1 stands still. Node 2 is its successor, and its eviction of node 1 is on
- * its way for long. Node 1 wakes by a ring change, reads that its slot is its own, and a second
- * time; then the eviction completes, and then it would cast 1. S5 is watched by the checker. */
+/* The daemon of master 1 is stalled. Node 2 takes over, and its eviction of node 1 stays in flight
+ * for long. A membership change wakes node 1, which reads twice and finds its slot intact. The
+ * eviction then lands just before node 1 would cast. The checker verifies
+ * no-vote-after-eviction. */
 STORY(wake_by_ring_change_while_evicted_casts_nothing)
 {
 	struct sim_setup s = sim_stage_setup(3);
@@ -57,11 +58,12 @@ STORY(wake_by_ring_change_while_evicted_casts_nothing)
 	EXPECT(w->check.evicted[1].count == 1, "its eviction has not completed");
 }
 
-/* ---- R5: L2 has a timer of its own, and a completion does not heal ---- */
+/* ---- heartbeat_timeout has its own timer, and a late write does not undo its expiry ---- */
 
-/* The clock of master 1 is as fast as is assumed at most: it evicts node 2, whose write
- * hangs, between two ticks of node 2. The write completes over its eviction. Node 1's own
- * block, with the mask that has node 2 no more, is slow. S5 is watched by the checker. */
+/* The clock of master 1 runs almost as fast as bounded-clock-drift allows. It evicts node 2, whose
+ * write hangs, between two ticks of node 2. That write then overwrites the eviction, and the
+ * master's block that removes node 2 from the quorate set is delayed. The checker verifies
+ * no-vote-after-eviction. */
 static void hung_past_eviction(struct sim_world *w, uint64_t seed, uint64_t ends, uint64_t *ret_evicted)
 {
 	struct sim_setup s = sim_stage_setup(3);
@@ -72,7 +74,8 @@ static void hung_past_eviction(struct sim_world *w, uint64_t seed, uint64_t ends
 	sim_stage(w, s);
 	w->node[0].drift_ppm = 1000000 / (2 * (int64_t)s.t.tko) * 96 / 100;
 	w->node[0].d.engine.state.p.allow_kill = false;
-	n->latency = 3000;	/* its tick after K*I finds a silence of 3 ms less */
+	/* At its tick after heartbeat_timeout, its heartbeat age is 3 ms short of the timeout. */
+	n->latency = 3000;
 	sim_stage_pass(w, 5000);
 	while (!write_out(w, 2, 2))
 		sim_run(w, w->now + 1);
@@ -103,9 +106,9 @@ STORY(completion_over_an_eviction_does_not_heal)
 	EXPECT(false, "no seed meets the moment");
 }
 
-/* ---- L3: V is at most (K-1)*I ---- */
+/* ---- device-timeout-max: device_timeout must not exceed withdraw_timeout ---- */
 
-/* V as an administrator has set it, if the laws let it through; else as they say. */
+/* Return the requested device_timeout if validation accepts it, and withdraw_timeout otherwise. */
 static uint32_t v_let_through(const struct sim_setup *s, uint32_t v_ms)
 {
 	static struct qd_config config;		/* large */
@@ -140,9 +143,9 @@ static bool quorate_3(struct sim_world *w)
 	return sim_all_quorate(w, 4);
 }
 
-/* No watchdog. Node 3 is cut off; both daemons of the winning side are killed, its
- * corosync lives on. Node 3 rules when they have forgotten their votes, not before. S1 is
- * watched by the checker. */
+/* There is no watchdog, and node 3 is cut off. Both daemons of the winning partition are killed,
+ * but corosync keeps running there. Node 3 must take over only after their votes have expired. The
+ * checker verifies no-split-brain. */
 STORY(daemons_killed_without_watchdog_votes_are_forgotten_in_time)
 {
 	struct sim_setup s = sim_stage_setup(3);

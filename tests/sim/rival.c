@@ -1,12 +1,13 @@
-/* Plans of kind "rival": one side has lost a split, and would be quorate as soon
- * as nobody makes it wait. Then the master of the other side goes, and with it
- * the token, so that what its followers have voted is counted for longer than
- * they vote; and something befalls each of them at that very moment. */
+/* The plan for the kind "rival". One partition has lost a split and will become quorate as soon as
+ * nothing makes it wait. Then the master of the winning partition fails. That can stop the token,
+ * so corosync keeps counting the votes of the remaining members after they have stopped voting. At
+ * about the same moment, further faults hit those members. */
 #include "sim.h"
 
 enum { RIVAL_STRIKE = SIM_FAULTS + 1, RIVAL_FOLLOWER };
 
-/* Sides a and b, each of at least one node; the master is in a. */
+/* Split the network. Group 0 gets the master and at least one follower, and group 1 at least one
+ * rival. */
 void sim_rival_begin(struct sim_world *w)
 {
 	struct sim_node *master = sim_master(w) ? sim_master(w) : &w->node[0];
@@ -51,7 +52,7 @@ static void strike(struct sim_world *w)
 		}
 	}
 	if (master) {
-		/* before or after what befalls the others */
+		/* The master fails before or after its followers. */
 		sim_push(w, w->now + sim_plan_dice(w, 0, sim_cycles(w, 4)), SIM_EV_FAULT, master->index,
 			 RIVAL_FOLLOWER + 1, 0);
 	}

@@ -1,9 +1,9 @@
-/* Rules of qdisk-rules(7) that can be looked at while they are followed, named after
- * what they are about: VOTE, L1, TWIN, STOP; and two promises, P3 and P5. */
+/* Checks of individual rules of qdisk-rules(7), made at the moment when the daemon acts, and of the
+ * properties survivor-quorum and quorum-during-outage. check.c lists the violation codes. */
 #include "sim.h"
 
-#define STOP_LIMIT_MS 4000u	/* then it ends by hand */
-#define L1_SLACK_US 1500u	/* the alarm counts in ms, and the call takes its time */
+#define STOP_LIMIT_MS 4000u	/* after this time the daemon exits regardless */
+#define L1_SLACK_US 1500u	/* alarms have millisecond resolution, and calls take time */
 
 static bool evicted(const struct sim_world *w, const struct sim_node *n)
 {
@@ -14,8 +14,8 @@ static bool evicted(const struct sim_world *w, const struct sim_node *n)
 	return false;
 }
 
-/* A master by its own word that nobody has evicted, as the last read of `n` shows it. One beat
- * after a silence may be a late write. */
+/* Return true if `other` is an unevicted master, and the last read of `n` shows it as a trusted
+ * one. A single heartbeat after a timeout does not suffice, because it may be a delayed write. */
 static bool shows_master(const struct sim_world *w, const struct sim_node *n, const struct sim_node *other)
 {
 	const struct qd_slot *slot = &n->d.engine.slots[other->id - 1];
@@ -27,11 +27,13 @@ static bool shows_master(const struct sim_world *w, const struct sim_node *n, co
 	       n->d.engine.state.member[other->id - 1].beating && !n->d.engine.state.member[other->id - 1].doubt;
 }
 
-/* VOTE: a 1 needs one live master, a seat in its mask, and its block in this ring. */
+/* A cast requires exactly one live master. The node must be in that master's quorate set, and the
+ * master's block must record the same ring ID. */
 void sim_check_vote(struct sim_world *w, struct sim_node *n, struct qd_ring ring, bool cast)
 {
 	const struct qd_state *s = &n->d.engine.state;
-	const struct qd_block *block = &s->member[(s->master ? s->master : n->id) - 1].block;	/* last good */
+	/* The last valid block. */
+	const struct qd_block *block = &s->member[(s->master ? s->master : n->id) - 1].block;
 	uint32_t masters = s->role == QD_STATE_MASTER;
 
 	if (cast && s->vote.why == QD_WHY_OUTAGE) {
@@ -51,23 +53,27 @@ void sim_check_vote(struct sim_world *w, struct sim_node *n, struct qd_ring ring
 		sim_fail(w, "VOTE", n->id, "casts 1 for a master that shows another ring");
 }
 
-/* L1: from (K-1)*I of silence on a daemon withdraws its vote by itself. Without it V
- * takes the vote a little later: it counts from the last poll, not from the last beat. */
+/* A running daemon must withdraw its vote itself at withdraw_timeout. If it does not, corosync
+ * expires the vote a little later, because device_timeout counts from the last poll and not from
+ * the last heartbeat. */
 void sim_check_forgotten(struct sim_world *w, struct sim_node *n)
 {
 	uint64_t withdraw_ms = qd_law_withdraw_ms(&n->d.params.t);
-	bool withdrawn = !n->hand.vote.cast;	/* what it asked for last, refused or not */
+	bool withdrawn = !n->hand.vote.cast;	/* its last request, accepted or not */
 
 	if (w->setup.without & SIM_WITHOUT_RULES || n->old || w->now <= n->leased_until || n->by_promise)
-		return;	/* 2011: it never withdraws */
+		/* CMAN's qdiskd never withdraws, and the lease and outage mode suspend the
+		 * timeout. */
+		return;
 	if (n->co.cast && sim_awake(n) && !n->hand.hung && !withdrawn && w->now - n->stirred_at >= sim_cycles(w, 1) &&
 	    sim_local(n, w->now) >
 		    1000 * (n->d.engine.state.life.completed_start_ms + withdraw_ms) + L1_SLACK_US)
 		sim_fail(w, "L1", n->id, "corosync has to forget a vote that was not withdrawn");
 }
 
-/* P5, at each tick: who has everybody's promise is quorate in a ring that works, if that has more than half of
- * the nodes, or he leads a pair. Not while corosync has just started, or the nodes' files differ. */
+/* quorum-during-outage: a node in outage mode must be quorate if its membership works and has a
+ * majority of the nodes, or if the node is the designated winner of a pair. This does not apply
+ * shortly after corosync has started, or after a task has changed the configuration. */
 void sim_check_goes_on(struct sim_world *w, struct sim_node *n)
 {
 	const struct qd_state *s = &n->d.engine.state;
@@ -89,8 +95,8 @@ void sim_check_answer(struct sim_world *w, struct sim_node *n)
 		sim_fail(w, "P3", n->id, "the winner of a split answers late");
 }
 
-/* TWIN: only where another machine has this node's id does a daemon end for that.
- * STOP: after a clean stop the program can restart at once, which no process with an I/O out can. */
+/* A daemon may exit for a duplicate node ID only if there is one. After a clean stop it must have
+ * no I/O in flight, because that would prevent an immediate restart. */
 void sim_check_exit(struct sim_world *w, struct sim_node *n, int status)
 {
 	const struct qd_engine *e = &n->d.engine;

@@ -1,4 +1,4 @@
-/* Staged scenarios: the worked timeline of qdisk-safety(7), with its times. */
+/* A scenario that replays qdisk-safety(7), "A worked timeline", and verifies its times. */
 #include "sim.h"
 
 static bool master_3(struct sim_world *w)
@@ -6,9 +6,10 @@ static bool master_3(struct sim_world *w)
 	return sim_master(w) && sim_master(w)->id == 3 && sim_all_quorate(w, 1u << 2);
 }
 
-/* Node 3 is cut off. The master dies, and with it the token of {1,2}; node 2 becomes unfit and
- * casts 0, which nothing counts before the next ring. The mark of node 2 makes node 3 wait for just
- * that; then it fences node 1, whose mark would hold it for Z, and rules. */
+/* Node 3 is cut off. The master dies, which stops the token of {1,2}. The score of node 2 drops and
+ * it withdraws its vote, but the withdrawal has no effect before the next membership. The voting
+ * mark of node 2 makes node 3 wait for exactly that long. Node 3 then fences node 1, whose voting
+ * mark would otherwise block it for vote_expiry_wait, and becomes master. */
 STORY(safety_timeline_of_the_manual_page)
 {
 	struct sim_setup s = sim_stage_setup(3);

@@ -1,5 +1,5 @@
-/* Seed after seed, on one core or on all. Workers share nothing but a page of
- * memory: what each has counted, and the lowest seed that violates something. */
+/* Runs a range of seeds in one or more worker processes. The workers share only a memory mapping
+ * with their statistics and the lowest failing seed. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdatomic.h>
@@ -14,14 +14,14 @@
 
 struct worker {
 	struct sim_stats stats;
-	uint64_t seed;		/* under way */
+	uint64_t seed;		/* the seed that is running */
 	pid_t pid;
 };
 
 struct shared {
-	_Atomic uint64_t lowest;	/* that violates something; UINT64_MAX none */
+	_Atomic uint64_t lowest;	/* lowest failing seed; UINT64_MAX if none */
 	_Atomic uint64_t violations;
-	double begin, end;		/* of the real clock; end 0: no limit */
+	double begin, end;		/* real time; end is 0 if there is no limit */
 	struct worker worker[];
 };
 
@@ -29,7 +29,7 @@ double sim_wall(void)
 {
 	struct timespec ts;
 
-	(void)clock_gettime(CLOCK_MONOTONIC, &ts);	/* no clock of the simulation */
+	(void)clock_gettime(CLOCK_MONOTONIC, &ts);	/* never affects a simulated run */
 	return (double)ts.tv_sec + (double)ts.tv_nsec / 1e9;
 }
 
@@ -75,7 +75,7 @@ static void lower(_Atomic uint64_t *lowest, uint64_t seed)
 	uint64_t seen = atomic_load(lowest);
 
 	while (seed < seen && !atomic_compare_exchange_weak(lowest, &seen, seed))
-		;	/* another worker was quicker: look again */
+		;	/* another worker changed it: retry */
 }
 
 static bool goes_on(const struct shared *shared, const struct sim_options *o, uint64_t seed)
@@ -85,7 +85,7 @@ static bool goes_on(const struct shared *shared, const struct sim_options *o, ui
 	return o->keep_going || seed < atomic_load(&shared->lowest);
 }
 
-/* Is it one of those that are looked for? */
+/* Return true if the violation is in the comma-separated list, or if there is no list. */
 static bool is_expected(const struct sim_world *w, const char *names)
 {
 	size_t length = strlen(w->check.name);
@@ -122,13 +122,14 @@ static void work(struct sim_world *w, const struct sim_options *o, struct shared
 	}
 }
 
-/* ---- All of them ---- */
+/* ---- All workers ---- */
 
 static bool workers_start(struct sim_world *w, const struct sim_options *o, struct shared *shared)
 {
-	(void)fflush(stdout);	/* else each worker prints it again */
+	(void)fflush(stdout);	/* or each worker would print the buffered output again */
 	for (uint32_t i = 0; i < o->jobs; i++) {
-		pid_t pid = fork();	/* the child must not write its 0 where the parent looks */
+		/* Use a local variable, because the child must not store its 0 in shared memory. */
+		pid_t pid = fork();
 
 		if (pid < 0) {
 			perror("fork");
@@ -144,7 +145,7 @@ static bool workers_start(struct sim_world *w, const struct sim_options *o, stru
 	return true;
 }
 
-/* False: one of them has not come to its end, and that is told. */
+/* Wait for the workers. Reports each one that crashed, and returns false if any did. */
 static bool workers_wait(const struct sim_options *o, const struct shared *shared)
 {
 	bool good = true;
@@ -194,7 +195,7 @@ static struct shared *shared_map(uint32_t jobs)
 	return NULL;
 }
 
-/* The lowest seed that failed, once more and in full. */
+/* Run the lowest failing seed again and report it in full. */
 static void tell_lowest(struct sim_world *w, const struct sim_options *o, uint64_t seed)
 {
 	struct sim_setup setup;
@@ -237,6 +238,6 @@ int sim_seeds(struct sim_world *w, const struct sim_options *o)
 	if (shared->violations)
 		printf("%" PRIu64 " violations\n", shared->violations);
 	good = good && !shared->violations;
-	(void)munmap(shared, sizeof(*shared) + o->jobs * sizeof(struct worker));	/* at the end */
+	(void)munmap(shared, sizeof(*shared) + o->jobs * sizeof(struct worker));
 	return good ? 0 : 1;
 }

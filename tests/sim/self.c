@@ -1,9 +1,10 @@
-/* The checker can fail: worlds that break each invariant, by lies or by hand. */
+/* Tests of the checker and the shrinker. Each checker scenario violates one property, through a lie
+ * or by manipulating state, and expects the checker to report it. */
 #include <stdlib.h>
 
 #include "sim.h"
 
-/* This very invariant must have been reported. */
+/* Fail unless exactly this property was reported. */
 static void reported(const struct sim_world *w, const char *name)
 {
 	if (!w->check.failed)
@@ -22,7 +23,7 @@ static void lie(struct sim_world *w, uint32_t lies, uint32_t liar, const char *n
 	reported(w, name);
 }
 
-/* Votes ignore the master: the real thing, through real rings and real polls. */
+/* This causes a real split brain, through the models of membership and polling. */
 STORY(checker_votes_that_ignore_the_master_report_S1) { lie(w, SIM_LIE_VOTE, 0, "S1"); }
 
 STORY(checker_two_quorate_views_report_S1)
@@ -59,7 +60,8 @@ STORY(checker_vote_of_an_evicted_life_reports_S5)
 	sim_stage(w, sim_stage_setup(3));
 	w->check.evicted[2].count = 1;
 	w->check.evicted[2].incarnation[0] = w->node[1].d.engine.state.life.incarnation;
-	w->node[0].d.engine.state.member[1].evicted = true;	/* the master's verdict */
+	/* The master knows of the eviction. */
+	w->node[0].d.engine.state.member[1].evicted = true;
 	w->node[0].d.engine.state.member[1].evicted_incarnation = w->node[1].d.engine.state.life.incarnation;
 	sim_stage_pass(w, 2000);
 	reported(w, "S5");
@@ -86,9 +88,9 @@ STORY(checker_late_first_master_reports_P1)
 	sim_stage_empty(w, s);
 	for (uint32_t i = 0; i < 3; i++)
 		sim_boot(w, &w->node[i]);
-	sim_stage_pass(w, 5500);	/* a start is refused where the LUN hangs */
+	sim_stage_pass(w, 5500);	/* let the daemons start, which needs a working disk */
 	for (uint32_t i = 0; i < 3; i++)
-		w->node[i].hang_until = sim_cycles(w, 60);	/* they see nothing until then */
+		w->node[i].hang_until = sim_cycles(w, 60);
 	sim_stage_pass(w, 40000);
 	reported(w, "P1");
 }
@@ -106,7 +108,7 @@ STORY(checker_late_new_master_reports_P2)
 	reported(w, "P2");
 }
 
-/* Two of three die and the last one's LUN hangs: it is not the last man. */
+/* Two of three nodes die while the disk of the third hangs, so it cannot take over. */
 static void promise(struct sim_world *w, const char *name)
 {
 	sim_stage(w, sim_stage_setup(3));
@@ -133,12 +135,12 @@ STORY(checker_run_that_differs_reports_D1)
 	reported(w, "D1");
 }
 
-/* ---- A violation is made small, and can be had again ---- */
+/* ---- Shrinking and reproducing a violation ---- */
 
-#define FAULTS_BEFORE 4u	/* at least, in the run that is shrunk */
+#define FAULTS_BEFORE 4u	/* minimum number of faults before shrinking */
 #define WORDS_MAX 40u
 
-/* Find a chaos run of many faults in which a lie breaks this invariant, from o->first on. */
+/* Starting at seed o->first, find a run with many faults that violates this property. */
 static bool find_broken(struct sim_world *w, struct sim_options *o, const char *name)
 {
 	struct sim_setup s;
@@ -152,7 +154,7 @@ static bool find_broken(struct sim_world *w, struct sim_options *o, const char *
 	return false;
 }
 
-/* Run what stands on a command line; false: it is not understood. */
+/* Run a command line. Returns false if it cannot be parsed. */
 static bool run_command(struct sim_world *w, char *command)
 {
 	char *word[WORDS_MAX] = { NULL };
@@ -174,7 +176,8 @@ static bool run_command(struct sim_world *w, char *command)
 
 static const char too_many[] = "too many faults are left";
 
-/* Shrink it to so many faults at most, and have it again from what is printed. */
+/* Shrink a failing run to at most `most` faults, and reproduce it from the printed command. Returns
+ * NULL on success, or the reason for the failure. */
 static const char *shrink(struct sim_world *w, struct sim_options o, const char *name, uint32_t most)
 {
 	char *command = NULL;
@@ -211,8 +214,8 @@ STORY(violations_of_many_faults_shrink_to_two_nearly_always_and_can_be_had_again
 	};
 	unsigned stubborn = 0;
 
-	/* Faults of several kinds. Where two only matter together, each alone seems to:
-	 * one time in ten more may be left. */
+	/* Try several plans. If some faults matter only in combination, the shrinker cannot remove
+	 * them one at a time, so one result in ten may keep more than two. */
 	for (o.first = 1; o.first < 2000; o.first += 200) {
 		const char *why = shrink(w, o, "S1", 2);
 

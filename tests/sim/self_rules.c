@@ -1,8 +1,8 @@
-/* The checker can fail: daemons that break the rules which are looked at while they are
- * followed, or what their ports ask for does. */
+/* Tests of the checks for protocol rules and for no-false-fencing. Each scenario makes a daemon
+ * break one rule, or calls an engine operation directly, and expects the checker to report it. */
 #include "sim.h"
 
-/* This very invariant must have been reported, for this reason. */
+/* Fail unless this property was reported with a message that contains `text`. */
 static void reported(const struct sim_world *w, const char *name, const char *words)
 {
 	if (!w->check.failed)
@@ -11,7 +11,7 @@ static void reported(const struct sim_world *w, const char *name, const char *wo
 		sim_story_ends(w->check.text);
 }
 
-/* Node 2 casts 1 in this ring, through its port. */
+/* Make node 2 cast the vote with this ring ID, bypassing the protocol. */
 static void cast_1(struct sim_world *w, struct qd_ring ring)
 {
 	struct sim_node *n = &w->node[1];
@@ -20,7 +20,7 @@ static void cast_1(struct sim_world *w, struct qd_ring ring)
 		      sim_local(n, w->now) / 1000 + 1000);
 }
 
-/* ---- L1 and L2 ---- */
+/* ---- withdraw_timeout and vote_lifetime ---- */
 
 static bool withdrawn_2(struct sim_world *w)
 {
@@ -38,7 +38,7 @@ STORY(checker_vote_polled_after_L1_reports_L1)
 	reported(w, "L1", "casts 1");
 }
 
-/* A daemon that exists and does nothing any more: V takes what it has cast. */
+/* The daemon exists but does nothing, so its vote expires after device_timeout. */
 STORY(checker_vote_left_to_be_forgotten_reports_L1)
 {
 	sim_stage(w, sim_stage_setup(3));
@@ -47,8 +47,8 @@ STORY(checker_vote_left_to_be_forgotten_reports_L1)
 	reported(w, "L1", "forget");
 }
 
-/* Node 1's daemon takes its silence for none, and its totem forms no ring: its corosync goes
- * on showing a view that only the device makes quorate. */
+/* The daemon of node 1 is made to believe that its writes still succeed, and its totem forms no
+ * membership. Its corosync keeps reporting a view that is quorate only through the disk's vote. */
 STORY(checker_vote_counted_beyond_B_reports_L2)
 {
 	struct sim_setup s = sim_stage_setup(3);
@@ -67,9 +67,9 @@ STORY(checker_vote_counted_beyond_B_reports_L2)
 	reported(w, "L2", "wait for its vote no longer");
 }
 
-/* ---- K1 ---- */
+/* ---- no-false-fencing ---- */
 
-/* Node 1 is master, and node 2's beats are none to it. */
+/* Node 2 loses its disk and reports that to master 1, which evicts it anyway. */
 STORY(checker_eviction_of_the_living_reports_K1)
 {
 	sim_stage(w, sim_stage_default_times(3));
@@ -110,7 +110,7 @@ STORY(checker_reset_for_nobody_fitter_reports_K1)
 	reported(w, "K1", "nobody is fitter");
 }
 
-/* ---- VOTE and TWIN ---- */
+/* ---- Conditions for a cast; duplicate node ID ---- */
 
 STORY(checker_vote_without_a_master_reports_VOTE)
 {
@@ -124,7 +124,8 @@ STORY(checker_vote_without_a_master_reports_VOTE)
 
 STORY(checker_vote_beside_two_masters_reports_VOTE)
 {
-	struct qd_slot *slot = &w->node[1].d.engine.slots[2];	/* of node 3, as node 2 has read it */
+	/* Node 3's slot, as read by node 2. */
+	struct qd_slot *slot = &w->node[1].d.engine.slots[2];
 
 	sim_stage(w, sim_stage_setup(3));
 	w->node[2].d.engine.state.role = slot->block.state = QD_STATE_MASTER;
@@ -151,7 +152,7 @@ STORY(checker_vote_for_a_master_of_another_ring_reports_VOTE)
 	reported(w, "VOTE", "another ring");
 }
 
-/* Blocks of another life stand in node 3's slot, and there is no machine that wrote them. */
+/* Blocks of another incarnation appear in the slot of node 3, but no machine has written them. */
 STORY(checker_end_for_a_twin_that_is_none_reports_TWIN)
 {
 	struct qd_block block;

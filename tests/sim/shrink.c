@@ -1,6 +1,6 @@
-/* The smallest run that still violates the same invariant: fewer faults, fewer nodes,
- * less of what makes a run uneven, and less time between. Every step is a run of its
- * own, and counts only if that run fails in the same way. */
+/* Reduces a failing run to a smaller one that violates the same property: with fewer faults, fewer
+ * nodes, fewer optional features and shorter gaps. Each candidate is run in full, and is accepted
+ * only if it still fails with the same code. */
 #include "sim.h"
 
 #define RUNS_MAX 2000u
@@ -8,9 +8,9 @@
 
 struct shrink {
 	struct sim_world *w;
-	struct sim_options best;	/* fails */
-	struct sim_setup setup;		/* of the best */
-	const char *name;	/* what it violates */
+	struct sim_options best;	/* the smallest failing run so far */
+	struct sim_setup setup;		/* its setup */
+	const char *name;	/* code of the violated property */
 	uint64_t failed_at;
 	unsigned runs;
 	double end;
@@ -21,7 +21,7 @@ static bool has_effort(const struct shrink *s)
 	return s->runs < RUNS_MAX && sim_wall() < s->end;
 }
 
-/* Does it fail in the same way? Then it is the best so far. */
+/* Run the candidate, and make it the best one if it violates the same property. */
 static bool try(struct shrink *s, const struct sim_options *candidate)
 {
 	struct sim_setup setup;
@@ -50,7 +50,7 @@ static bool try_without_faults(struct shrink *s, uint32_t first, uint32_t count)
 	return try(s, &c);
 }
 
-/* In halves, in quarters, and one by one. */
+/* Try to remove all faults, then each half, each quarter, and so on down to single faults. */
 static bool drop_faults(struct shrink *s)
 {
 	bool better = false;
@@ -68,7 +68,7 @@ static bool drop_faults(struct shrink *s)
 	return better;
 }
 
-/* ---- Nodes, and what makes a run uneven ---- */
+/* ---- Nodes and optional features ---- */
 
 static bool drop_bits(struct shrink *s)
 {
@@ -83,7 +83,7 @@ static bool drop_bits(struct shrink *s)
 	return better;
 }
 
-/* A kind may need more than it was asked for. */
+/* Some kinds of runs use more nodes than requested, so verify the resulting number. */
 static bool drop_nodes(struct shrink *s)
 {
 	for (uint32_t nodes = 2; nodes < s->setup.nodes - s->setup.spares; nodes++) {
@@ -98,7 +98,7 @@ static bool drop_nodes(struct shrink *s)
 
 /* ---- Time ---- */
 
-/* Let everything from fault `first` on, the healing too, come earlier. */
+/* Move fault `first`, all later faults and the healing earlier by `by` microseconds. */
 static bool try_earlier(struct shrink *s, uint32_t first, uint64_t by)
 {
 	struct sim_options c = s->best;
@@ -132,7 +132,7 @@ static bool shorten_gaps(struct shrink *s)
 	return better;
 }
 
-/* Times that can be read. */
+/* Round the times to make them easier to read. */
 static bool round_times(struct shrink *s)
 {
 	for (uint64_t unit = 1000000; unit >= 1000; unit /= 10) {
@@ -148,10 +148,10 @@ static bool round_times(struct shrink *s)
 	return false;
 }
 
-/* ---- All of it ---- */
+/* ---- The main loop ---- */
 
-/* The drawn plan as one that is given. A run that failed before anything went wrong has
- * none, and needs an end. */
+/* Turn the randomly drawn plan into an explicit one. A run that failed before its first fault has
+ * no plan and needs an end time instead. */
 static void plan_take(const struct sim_world *w, struct sim_options *o)
 {
 	if (o->planned || !(sim_kind_draws(w->setup.kind) || sim_kind_has_files(w->setup.kind)))
@@ -164,7 +164,7 @@ static void plan_take(const struct sim_world *w, struct sim_options *o)
 		o->until = w->check.at + w->interval_us;
 }
 
-/* What comes after the violation is no part of it. */
+/* Remove everything that comes after the violation. */
 static void cut(struct shrink *s)
 {
 	struct sim_options c = s->best;
@@ -174,7 +174,8 @@ static void cut(struct shrink *s)
 		c.heal_at = 0;
 	while (c.fault_count && c.fault[c.fault_count - 1].at > s->failed_at)
 		c.fault_count--;
-	(void)try(s, &c);	/* D1 is found at the end only: then as it is */
+	/* This fails for deterministic-replay, which is checked only at the end of a run. */
+	(void)try(s, &c);
 }
 
 static void shrink(struct shrink *s)
@@ -198,11 +199,12 @@ unsigned sim_shrink(struct sim_world *w, struct sim_options *o)
 	struct sim_setup setup;
 
 	plan_take(w, &s.best);
-	if (try(&s, &s.best)) {	/* else not to be had again: as it was */
+	if (try(&s, &s.best)) {	/* otherwise it is not reproducible: keep the options */
 		shrink(&s);
 		*o = s.best;
 	}
 	sim_options_setup(o, o->first, &setup);
-	(void)sim_seed_run(w, &setup, o->twice);	/* exactly what is told and printed */
+	/* Leave the world exactly as the printed command produces it. */
+	(void)sim_seed_run(w, &setup, o->twice);
 	return s.runs;
 }

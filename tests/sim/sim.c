@@ -1,7 +1,6 @@
-/* The simulator; see sim.h, and options.c for its command line.
+/* The simulator's main(). See sim.h for an overview and options.c for the command line.
  *
- * Exit status: 0 nothing is violated, 1 something is, 2 usage.
- */
+ * The exit status is 0 if there is no violation, 1 if there is one, and 2 for a usage error. */
 #include <limits.h>
 #include <malloc.h>
 #include <stdlib.h>
@@ -31,7 +30,8 @@ int main(int argc, char **argv)
 
 	if (!sim_options_parse(argc, argv, &o))
 		return sim_options_usage(argv[0]);
-	/* The heap never shrinks: else a third of the time goes into giving pages back and taking them again. */
+	/* Never shrink the heap. Releasing and reacquiring pages would take a third of the run
+	 * time. */
 	(void)mallopt(M_TRIM_THRESHOLD, INT_MAX);
 	(void)mallopt(M_MMAP_THRESHOLD, INT_MAX);
 	(void)mallopt(M_TOP_PAD, 64 << 20);

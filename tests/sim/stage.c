@@ -1,4 +1,4 @@
-/* What staged scenarios are made of. */
+/* Helper functions for scenarios. */
 #include "sim.h"
 
 struct sim_setup sim_stage_setup(uint32_t nodes)
@@ -15,7 +15,8 @@ struct sim_setup sim_stage_setup(uint32_t nodes)
 		.fence_ok_per_mille = 1000,
 		.fence_min_ms = 400,
 		.fence_max_ms = 2000,
-		.daemon_min_ms = 1000,	/* all at once: node 1 becomes master */
+		/* The daemons start almost together, so node 1 becomes master. */
+		.daemon_min_ms = 1000,
 		.daemon_max_ms = 1040,
 	};
 }
@@ -89,7 +90,7 @@ bool sim_stage_until(struct sim_world *w, uint64_t cycles, bool (*holds)(struct 
 
 void sim_stage_networks(struct sim_world *w, const char *groups)
 {
-	sim_set side[3] = { 0 };	/* told are three, 'a' to 'c' */
+	sim_set side[3] = { 0 };	/* the trace lists only the networks 'a' to 'c' */
 
 	for (uint32_t i = 0; i < w->setup.nodes && groups[i]; i++) {
 		w->node[i].group = (uint32_t)groups[i];

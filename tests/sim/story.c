@@ -1,7 +1,7 @@
-/* Staged scenarios: what an administrator lives through, one reason to fail each. */
+/* Scenarios for basic behavior: startup, failover, clean stops, splits and duplicate node IDs. */
 #include "sim.h"
 
-/* The master is another one than node 1. */
+/* Return true if a node other than node 1 is master. */
 static bool master_moved(struct sim_world *w)
 {
 	return sim_master(w) && sim_master(w)->id != 1;
@@ -16,7 +16,7 @@ static uint32_t quorate_count(const struct sim_world *w)
 	return count;
 }
 
-/* From now on these machines must stay quorate, else P4 is violated. */
+/* From now on, the checker reports a violation if one of these machines loses quorum. */
 static void keep_quorate(struct sim_world *w, sim_set set)
 {
 	w->goal.quorate = set;
@@ -83,7 +83,8 @@ STORY(clean_stop_hands_over_within_two_intervals)
 	}
 }
 
-/* Its disk is dead, so it cannot write that it leaves: a reboot, perhaps. Its ring has heard of it. */
+/* The node's disk hangs, so it cannot write a shutdown record. Its peers learn of the clean stop
+ * through corosync. */
 STORY(clean_stop_with_a_dead_disk_is_no_death)
 {
 	struct sim_setup s = sim_stage_default_times(3);
@@ -99,8 +100,8 @@ STORY(clean_stop_with_a_dead_disk_is_no_death)
 	}
 }
 
-/* What every `systemctl stop corosync` does: the daemon stops, and corosync right after it. Of two
- * nodes only the master votes. */
+/* `systemctl stop corosync` stops the daemon and then corosync immediately afterward. With two
+ * nodes and master_wins, only the master casts the vote. */
 STORY(master_that_stops_with_its_corosync_costs_the_other_no_quorum)
 {
 	struct sim_setup s = sim_stage_default_times(2);
@@ -171,7 +172,7 @@ STORY(hung_lun_on_master_costs_it_the_mastership)
 	EXPECT(sim_stage_notes(w, QD_NOTE_EVICTION, 0, 1, begin) > 0, "the hung master is not evicted");
 }
 
-/* Without a watchdog and without fencing: what the daemon does by itself. */
+/* There is no watchdog and no fencing, so this tests only the daemon's own reaction. */
 STORY(pause_past_eviction_ends_that_life)
 {
 	struct sim_setup s = sim_stage_setup(3);
@@ -206,7 +207,7 @@ STORY(restart_within_an_interval_evicts_nobody)
 	}
 }
 
-/* The token is short: the ring changes while the dead master is being replaced. */
+/* The token timeout is short, so the membership changes while the dead master is replaced. */
 STORY(ring_change_during_election_keeps_quorum)
 {
 	struct sim_setup s = sim_stage_setup(4);
@@ -235,7 +236,8 @@ STORY(one_way_cut_mute_node_loses)
 	EXPECT(sim_stage_notes(w, QD_NOTE_EVICTION, 0, 0, 0) == 0, "somebody is evicted");
 }
 
-/* Its LUN hangs and its totem forms no ring: nothing but itself can end its quorate view. */
+/* The node's disk hangs and its totem forms no membership, so only self-fencing can end its quorate
+ * view. */
 STORY(voter_without_lun_and_ring_ends_itself)
 {
 	struct sim_setup s = sim_stage_setup(3);
@@ -248,7 +250,7 @@ STORY(voter_without_lun_and_ring_ends_itself)
 	w->node[0].mute_until = w->node[0].stuck_until = w->now + sim_cycles(w, 300);
 	w->node[0].hang_until = w->now + sim_cycles(w, 300);
 	sim_totem_change(w, /* clean */ false);
-	sim_stage_pass(w, 54000);	/* V + token + consensus + Y are 55 intervals */
+	sim_stage_pass(w, 54000);	/* vote_lifetime is 55 intervals */
 	EXPECT(!w->node[0].self_fenced, "it ends itself while others wait for its vote");
 	sim_stage_pass(w, 3000);
 	EXPECT(w->node[0].self_fenced && w->node[0].self_fence_reason == QD_FENCED_QUORATE,
@@ -264,14 +266,16 @@ STORY(score_too_low_with_reboot_reboots)
 	s.heuristics = s.reboot = true;
 	sim_stage(w, s);
 	w->node[1].score = 0;
-	sim_stage_pass(w, 18000);	/* it gives way, and then the others must hold */
+	/* It steps down, and then waits until its peers are stable. */
+	sim_stage_pass(w, 18000);
 	EXPECT(!w->node[1].self_fenced, "it reboots before anybody has taken over");
 	sim_stage_pass(w, 6000);
 	EXPECT(w->node[1].self_fenced && w->node[1].self_fence_reason == QD_FENCED_SCORE,
 	       "a node with too low a score does not reboot");
 }
 
-/* One node's old voting mark, in a view without node 1: node 1 waits Z, no less. */
+/* The disk holds an old voting mark of node 2, for a view without node 1. Node 1 must wait for the
+ * full vote_expiry_wait. */
 STORY(voting_mark_found_at_start_is_waited_for)
 {
 	struct qd_block voter = { .node_id = 2, .writer_id = 2, .state = QD_STATE_MASTER, .has_ext = true,
@@ -297,8 +301,8 @@ static bool sees_foreign(const struct sim_node *n)
 	return n->running && n->d.engine.state.own.foreign;
 }
 
-/* Let so many steps of 0.05 I pass. False: who has found another's block in its slot a
- * step ago, and still does, is counted. */
+/* Run for `steps` twentieths of an interval. Returns false if a node still casts the vote one step
+ * after it has found another daemon's block in its slot. */
 static bool foreign_casts_0(struct sim_world *w, uint32_t steps)
 {
 	for (uint32_t i = 0; i < steps; i++) {

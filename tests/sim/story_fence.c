@@ -1,4 +1,4 @@
-/* Staged scenarios: fencing over the LUN, and fencing that is asked for. */
+/* Scenarios for poison-pill fencing, fence requests and fabric fencing. */
 #include "sim.h"
 
 static struct sim_setup lun_setup(void)
@@ -15,8 +15,9 @@ static bool fenced(struct sim_world *w)
 	return sim_stage_notes(w, QD_NOTE_FENCE_OK, 0, 3, 0) > 0;
 }
 
-/* Its watchdog's timeout (here K*I + I) and K*I after its last beat was seen, and in the
- * three cycles after that. */
+/* The node counts as fenced when its watchdog timeout (here heartbeat_timeout plus one interval)
+ * and another heartbeat_timeout have passed since its last heartbeat was seen, or at most three
+ * cycles later. */
 STORY(lun_fencing_counts_when_its_watchdog_must_have_fired)
 {
 	struct sim_setup s = lun_setup();
@@ -34,7 +35,7 @@ STORY(lun_fencing_counts_when_its_watchdog_must_have_fired)
 	EXPECT(w->stats.fences == agents, "an agent is asked");
 }
 
-/* Nothing would reset it: said once, and never counted. */
+/* Nothing would reset the node. The master logs that once and never considers it fenced. */
 STORY(lun_fencing_without_a_watchdog_is_refused)
 {
 	struct sim_setup s = lun_setup();
@@ -47,9 +48,9 @@ STORY(lun_fencing_without_a_watchdog_is_refused)
 	EXPECT(sim_stage_notes(w, QD_NOTE_FENCE_UNARMED, 1, 3, 0) == 1, "it is not said once why not");
 }
 
-/* A write of node 3 completes at once and is answered nearly L1 later: its last pet. Then
- * its daemon dies, and nothing but the watchdog ends the machine. False: this seed's
- * write has not completed early. */
+/* Make a write of node 3 land early but report its completion several intervals later, which causes
+ * a late pet. Then kill the daemon, so that only the watchdog can stop the machine. Returns false
+ * if the write did not land early with this seed. */
 static bool last_pet_is_late(struct sim_world *w, struct sim_node *n)
 {
 	uint32_t usual = n->latency;
@@ -77,24 +78,26 @@ STORY(lun_fencing_waits_for_the_last_pet)
 
 	for (s.seed = 1; s.seed <= 60; s.seed++) {
 		sim_stage(w, s);
-		sim_stage_networks(w, "aab");	/* a ring that works would be a later sign of it */
+		/* corosync traffic would be later evidence that the node is alive. */
+		sim_stage_networks(w, "aab");
 		if (!last_pet_is_late(w, n))
 			continue;
 		staged++;
-		sim_stage_pass(w, 60000);	/* FENCED is watched by the checker */
+		sim_stage_pass(w, 60000);	/* the checker verifies fenced-is-dead */
 		EXPECT(fenced(w) && !n->on, "it is not dead and fenced in the end");
 	}
 	EXPECT(staged >= 3, "no seed shows it");
 }
 
-/* It stops while its LUN hangs, without a leaving block: for the others it has died, and
- * its watchdog sees to it. */
+/* The daemon stops while its disk hangs and cannot write a shutdown record. Its peers consider it
+ * dead, so its watchdog must reset it. */
 STORY(stop_without_a_leaving_block_leaves_the_watchdog_armed)
 {
 	struct sim_setup s = lun_setup();
 	struct sim_node *n = &w->node[2];
 
-	s.t = (struct qd_timings){ 1000, 10, 3, 2, 5 };	/* it gives up before L2 */
+	/* The stop times out before heartbeat_timeout. */
+	s.t = (struct qd_timings){ 1000, 10, 3, 2, 5 };
 	s.token_ms = 20000;
 	s.consensus_ms = 24000;
 	sim_stage(w, s);
@@ -105,7 +108,7 @@ STORY(stop_without_a_leaving_block_leaves_the_watchdog_armed)
 	EXPECT(!n->on && fenced(w), "its watchdog was disarmed");
 }
 
-/* A living node reads its eviction in its next cycle and resets itself. */
+/* A live node reads its eviction in its next cycle and self-fences. */
 STORY(fencing_of_a_living_node_is_obeyed_at_once)
 {
 	struct sim_setup s = lun_setup();
@@ -122,7 +125,8 @@ STORY(fencing_of_a_living_node_is_obeyed_at_once)
 	EXPECT(sim_stage_until(w, 200, sim_stage_settled), "it does not come back");
 }
 
-/* It may live: so its agent ends no wait of the others, but who starts services is told of a success. */
+/* A fabric-fenced node may still be running, so its peers do not stop waiting for its vote. The
+ * resource manager is nevertheless told that fencing has succeeded. */
 STORY(node_locked_out_is_fenced_for_its_services_alone)
 {
 	struct sim_setup s = sim_stage_setup(3);

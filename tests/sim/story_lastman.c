@@ -1,5 +1,5 @@
-/* Staged scenarios: the last node that is left, and whoever comes later. Default settings;
- * qdisk-rules(7), "The last man". S1 is watched by the checker. */
+/* Scenarios for the sole survivor and for nodes that start later, mostly with default settings. See
+ * qdisk-rules(7), "The last man". The checker verifies no-split-brain. */
 #include "sim.h"
 
 #define SECOND 5000u /* in thousandths of an interval of 200 ms */
@@ -9,7 +9,7 @@ static void hangs(struct sim_world *w, struct sim_node *n, uint64_t seconds)
 	n->hang_until = w->now + seconds * 1000000;
 }
 
-/* Node 1 is alone; nobody has fenced, or will. */
+/* Power off all machines except node 1, one after the other. */
 static void alone(struct sim_world *w, struct sim_setup *s)
 {
 	sim_stage(w, *s);
@@ -20,7 +20,7 @@ static void alone(struct sim_world *w, struct sim_setup *s)
 	EXPECT(sim_all_quorate(w, 1), "the last one is not quorate");
 }
 
-/* Seconds for which this machine is quorate without a gap, `limit` at most. */
+/* Return for how many seconds machine `i` stays continuously quorate, up to `limit`. */
 static uint32_t stays_quorate(struct sim_world *w, uint32_t i, uint32_t limit)
 {
 	uint32_t twentieths = 0;
@@ -47,7 +47,7 @@ STORY(last_man_keeps_quorum_while_his_path_hangs_for_30_s)
 	}
 }
 
-/* After its lease it has no more right to the vote than anybody else. */
+/* When the lease has expired, the survivor must withdraw its vote like any other node. */
 STORY(last_man_loses_his_vote_when_his_lease_is_over)
 {
 	struct sim_setup s = sim_stage_default_times(2);
@@ -60,7 +60,7 @@ STORY(last_man_loses_his_vote_when_his_lease_is_over)
 	       "it keeps its vote for another time than its lease");
 }
 
-/* They hear each other: the newcomer makes them quorate without the device. */
+/* The two nodes can communicate, so they are quorate without the disk's vote. */
 STORY(newcomer_in_the_last_mans_ring_costs_him_nothing)
 {
 	struct sim_setup s = sim_stage_default_times(2);
@@ -73,7 +73,8 @@ STORY(newcomer_in_the_last_mans_ring_costs_him_nothing)
 	EXPECT(sim_goal_settled(w), "they do not come together");
 }
 
-/* They do not: the newcomer waits for the lease, and for as long as corosync may count. */
+/* The two nodes cannot communicate. The starting node waits for the lease and then for the
+ * survivor's vote to expire. */
 STORY(newcomer_who_is_cut_off_waits_for_the_lease)
 {
 	struct sim_setup s = sim_stage_default_times(2);
@@ -93,7 +94,8 @@ STORY(newcomer_who_is_cut_off_waits_for_the_lease)
 	}
 }
 
-/* He sees it come, and is no last man any more: his path hangs after that, and nobody waits. */
+/* The survivor sees the other node start and releases its lease. When its path hangs later, the
+ * other node takes over without waiting for a lease. */
 STORY(last_man_gives_his_lease_back_when_somebody_comes)
 {
 	struct sim_setup s = sim_stage_default_times(2);
@@ -110,7 +112,8 @@ STORY(last_man_gives_his_lease_back_when_somebody_comes)
 	}
 }
 
-/* It died, and nobody was there to see it. Where fencing works, that is known soon. */
+/* The survivor dies while no peer is running. A node that starts later can take over sooner if
+ * fencing works. */
 STORY(last_man_who_died_unseen_is_fenced)
 {
 	struct sim_setup s = sim_stage_default_times(2);
@@ -131,8 +134,8 @@ STORY(last_man_who_died_unseen_is_fenced)
 	}
 }
 
-/* An upgrade at night. With the intervals of old, corosync would forget the vote long before a
- * start has looked around and been elected. */
+/* An upgrade while only one node is running. With explicit timings, the vote would expire long
+ * before a normal start had watched the disk and won an election. */
 STORY(last_man_keeps_quorum_while_his_program_is_changed)
 {
 	struct sim_setup s[] = { sim_stage_default_times(2), sim_stage_default_times(3), sim_stage_setup(2) };
@@ -146,7 +149,7 @@ STORY(last_man_keeps_quorum_while_his_program_is_changed)
 	}
 }
 
-/* Two of three are left, one after the other is changed, and both need the device. */
+/* Two of three nodes are left and need the disk's vote. They re-exec one after the other. */
 STORY(two_of_three_keep_quorum_while_their_programs_are_changed)
 {
 	sim_stage(w, sim_stage_default_times(3));

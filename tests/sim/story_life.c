@@ -1,5 +1,5 @@
-/* Staged scenarios: what an ordinary month in a data centre brings, at default settings.
- * Nobody who lives is killed for it. qdisk-safety(7), "Patience". */
+/* Scenarios for the transient faults of an ordinary data center, with default settings. None of
+ * them may get a live node fenced. See qdisk-safety(7), "Patience". */
 #include "sim.h"
 
 #define SECOND 5000u /* in thousandths of an interval of 200 ms */
@@ -20,7 +20,8 @@ static sim_set machines_off(const struct sim_world *w)
 	return set;
 }
 
-/* So long nobody dies, and all of these stay quorate. */
+/* Run for this long, and expect that no node is fenced or reset and that these machines stay
+ * quorate. */
 static void costs_nothing(struct sim_world *w, uint32_t seconds, sim_set machines)
 {
 	sim_set off = machines_off(w);
@@ -34,7 +35,7 @@ static void costs_nothing(struct sim_world *w, uint32_t seconds, sim_set machine
 	EXPECT(w->stats.fences == fences, "somebody is fenced");
 }
 
-/* ---- A path ---- */
+/* ---- A hung path ---- */
 
 STORY(path_that_hangs_for_6_s_costs_nothing)
 {
@@ -82,7 +83,8 @@ STORY(node_with_killed_daemon_is_fenced_only_after_the_vote_lifetime)
 	}
 }
 
-/* The ring is silent for a token's time and more: it proves one death, and no second. */
+/* Corosync traffic stops for longer than the token timeout. One dead node explains that, so it is
+ * no evidence against the second node. */
 STORY(path_that_hangs_beside_a_death_costs_no_second_life)
 {
 	struct sim_setup s = sim_stage_default_times(3);
@@ -98,7 +100,7 @@ STORY(path_that_hangs_beside_a_death_costs_no_second_life)
 	}
 }
 
-/* An old split. Who is in another ring than mine cannot be heard. */
+/* In an established split, liveness messages do not reach the other partition. */
 STORY(paths_of_the_other_side_of_a_split_cost_no_life)
 {
 	struct sim_setup s = sim_stage_default_times(3);
@@ -114,19 +116,20 @@ STORY(paths_of_the_other_side_of_a_split_cost_no_life)
 	}
 }
 
-/* The survivor knows after its own silence, too, whom it has seen alive. */
+/* After its own heartbeat has timed out, the survivor still remembers that it saw the peer
+ * alive. */
 STORY(node_that_dies_while_the_other_path_hangs_is_fenced_afterwards)
 {
 	sim_stage(w, sim_stage_default_times(2));
 	sim_power_off(w, &w->node[0], "dies");
-	sim_stage_pass(w, 1500); /* its last beat has been seen */
+	sim_stage_pass(w, 1500); /* let the survivor read the last heartbeat */
 	w->node[1].hang_until = in_seconds(w, 12);
 	sim_stage_pass(w, 40 * SECOND);
 	EXPECT(sim_stage_notes(w, QD_NOTE_FENCE_OK, 2, 1, 0) == 1, "the dead one is not fenced");
 	EXPECT(sim_all_quorate(w, 2), "the survivor is not quorate");
 }
 
-/* ---- Standing still ---- */
+/* ---- A paused node ---- */
 
 STORY(node_that_stands_still_for_less_than_the_token_costs_nothing)
 {
@@ -139,7 +142,8 @@ STORY(node_that_stands_still_for_less_than_the_token_costs_nothing)
 	}
 }
 
-/* For longer than the token, and nothing can fence it: its successor is elected, and waits. */
+/* The pause is longer than the token timeout, and fencing fails. A successor is elected but has to
+ * wait. */
 STORY(master_that_stands_still_is_not_replaced_before_it_is_fenced)
 {
 	struct sim_setup s = sim_stage_default_times(3);
@@ -171,7 +175,7 @@ STORY(node_that_dies_is_fenced_after_the_token)
 	}
 }
 
-/* ---- A gateway ---- */
+/* ---- A failed gateway, detected by a heuristic ---- */
 
 STORY(gateway_away_for_all_costs_nothing)
 {
@@ -181,13 +185,13 @@ STORY(gateway_away_for_all_costs_nothing)
 	sim_stage(w, s);
 	w->node[0].score = w->node[1].score = 0;
 	costs_nothing(w, 60, 3);
-	w->node[1].score = w->node[1].score_max; /* for one of them first */
+	w->node[1].score = w->node[1].score_max; /* it recovers for one node first */
 	sim_stage_pass(w, SECOND);
 	w->node[0].score = w->node[0].score_max;
 	costs_nothing(w, 20, 3);
 }
 
-/* Node 1 gives way to the one that is fit again, and that is all. */
+/* Node 1 steps down for the node whose score is sufficient again, and nothing else happens. */
 STORY(gateway_back_for_one_first_costs_no_life)
 {
 	struct sim_setup s = sim_stage_default_times(2);
@@ -203,7 +207,8 @@ STORY(gateway_back_for_one_first_costs_no_life)
 	costs_nothing(w, 10, 3);
 }
 
-/* The larger side has lost its gateway. The smaller one is fit, and no quorum with the device. */
+/* The larger partition has lost its gateway. The smaller one has sufficient scores, but would not
+ * be quorate even with the disk's vote. */
 STORY(side_that_is_fit_and_no_quorum_is_not_given_way_to)
 {
 	struct sim_setup s = sim_stage_default_times(5);
@@ -228,8 +233,8 @@ STORY(gateway_away_for_one_moves_the_mastership)
 	EXPECT(sim_master(w) == &w->node[1], "the fit node is not master");
 }
 
-/* The master is cut off from all, and comes back at any time from corosync's new ring on until it
- * has been replaced. */
+/* The master loses both the network and the disk. Its disk recovers at various times between the
+ * new membership and its replacement. */
 STORY(master_that_is_back_when_it_is_replaced_makes_no_second_side)
 {
 	struct sim_setup s = sim_stage_default_times(3);

@@ -1,4 +1,4 @@
-/* Staged scenarios: the LUN, or one path to it, is not what it was. */
+/* Scenarios in which the quorum disk, or a path to it, fails or changes. */
 #include "sim.h"
 
 static bool casts(const struct sim_world *w, uint32_t id)
@@ -6,8 +6,8 @@ static bool casts(const struct sim_world *w, uint32_t id)
 	return w->node[id - 1].co.cast;
 }
 
-/* No I/O of node 3 ends any more: its vote goes by L1, its life by L2, and the
- * others go on. A reboot mends it. */
+/* No I/O of node 3 completes any more. Its vote ends at withdraw_timeout and its incarnation at
+ * heartbeat_timeout, while the other nodes keep their votes. A reboot fixes the path. */
 STORY(lun_hung_for_good_ends_the_life)
 {
 	struct sim_setup s = sim_stage_setup(3);
@@ -34,7 +34,7 @@ STORY(lun_hung_for_good_ends_the_life)
 	EXPECT(sim_stage_until(w, 80, sim_stage_settled), "a reboot does not mend it");
 }
 
-/* Its path leads to a LUN with another label: it reads nothing, completes nothing. */
+/* The node's path leads to a disk with another label, so none of its I/O counts. */
 STORY(lun_reached_by_another_path_ends_the_vote)
 {
 	struct sim_setup s = sim_stage_setup(3);
@@ -54,7 +54,7 @@ STORY(lun_reached_by_another_path_ends_the_vote)
 	EXPECT(sim_stage_until(w, 200, sim_stage_settled), "the way back does not mend it");
 }
 
-/* mkqdisk --force under running daemons: all stop, nobody is killed for it. */
+/* mkqdisk --force is run while the daemons are running. All votes end, but no node is evicted. */
 STORY(lun_relabelled_ends_every_vote_and_evicts_nobody)
 {
 	sim_stage(w, sim_stage_setup(3));
@@ -67,8 +67,9 @@ STORY(lun_relabelled_ends_every_vote_and_evicts_nobody)
 	       "somebody is evicted on the new LUN");
 }
 
-/* The nodes come to a LUN that nobody has used: one that was moved there alone would be quorate
- * by it beside the others. Node 3 is added later, or is declared off. */
+/* A node that was moved to a fresh disk alone could be quorate while the others are quorate
+ * elsewhere. The disk therefore gives no vote until node 3 has used it or has been confirmed to be
+ * off. */
 STORY(lun_that_is_new_gives_no_vote_before_all_nodes_have_used_it)
 {
 	struct sim_setup s = sim_stage_setup(3);
@@ -96,9 +97,9 @@ STORY(lun_that_is_new_gives_no_vote_before_all_nodes_have_used_it)
 	}
 }
 
-/* Node 3 waits for the mark of node 2, whose 0 nothing counts yet. Then whatever
- * it reads of node 2 is torn behind the payload: that must not look like a block
- * of legacy's, which has no mark. S1 is watched by the checker. */
+/* Node 3 waits for the voting mark of node 2, whose withdrawal has not been delivered yet. Then the
+ * block of node 2 is torn after the CMAN payload. It must not be mistaken for a CMAN block, which
+ * has no voting mark. The checker verifies no-split-brain. */
 STORY(lun_torn_block_keeps_its_voting_mark)
 {
 	struct sim_setup s = sim_stage_setup(3);
@@ -122,9 +123,9 @@ STORY(lun_torn_block_keeps_its_voting_mark)
 	}
 }
 
-/* ---- Nobody who lives without its LUN ends itself, as long as others know that ---- */
+/* ---- A node that has lost its disk does not self-fence while its peers know it is alive ---- */
 
-/* Nodes that end themselves when nobody knows that they live. */
+/* Return a setup in which nodes self-fence if no peer knows that they are alive. */
 static struct sim_setup fencing_setup(uint32_t nodes)
 {
 	struct sim_setup s = sim_stage_default_times(nodes);
@@ -134,7 +135,7 @@ static struct sim_setup fencing_setup(uint32_t nodes)
 	return s;
 }
 
-/* The LUN hangs, for each of these machines until then. */
+/* Make the disk hang for these machines until the given time. */
 static void hang_all(struct sim_world *w, sim_set machines, uint64_t until)
 {
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
@@ -154,7 +155,7 @@ static sim_set self_fenced(const struct sim_world *w)
 	return set;
 }
 
-/* For more than a minute nobody ends itself, and everybody stays quorate. */
+/* For more than a minute, no node self-fences and all stay quorate. */
 STORY(lun_dead_for_all_costs_no_life_and_no_quorum)
 {
 	struct sim_setup s = fencing_setup(3);
@@ -170,7 +171,8 @@ STORY(lun_dead_for_all_costs_no_life_and_no_quorum)
 	EXPECT(sim_stage_until(w, 60, sim_stage_settled), "the LUN is back, and the cluster does not come together");
 }
 
-/* Node 2 alone has it again, and vouches for the others until their paths count as dead. */
+/* Only node 2 regains the disk. It acknowledges the liveness of the others until path_timeout
+ * expires. */
 STORY(lun_back_for_one_ends_the_others_after_path_timeout)
 {
 	struct sim_setup s = fencing_setup(3);
@@ -187,7 +189,8 @@ STORY(lun_back_for_one_ends_the_others_after_path_timeout)
 	EXPECT(self_fenced(w) == 5, "nodes 1 and 3 live on, or node 2 has ended itself");
 }
 
-/* A NAS is updated for longer than path_timeout, and answers one node somewhat earlier than the others. */
+/* A NAS is updated, which takes longer than path_timeout, and it answers one node earlier than the
+ * others. */
 STORY(lun_away_for_longer_than_path_timeout_costs_nobody)
 {
 	struct sim_setup s = fencing_setup(3);
@@ -200,8 +203,8 @@ STORY(lun_away_for_longer_than_path_timeout_costs_nobody)
 	EXPECT(!self_fenced(w) && sim_all_quorate(w, 7), "it costs a node, or quorum");
 }
 
-/* As above, in maintenance that one node was told of: they live until another one is told that it
- * is over, and path_timeout begins then. */
+/* Two nodes lose the disk during maintenance. They survive until maintenance is ended, on a
+ * different node than it was started on, and path_timeout starts only then. */
 STORY(maintenance_lets_nobody_be_given_up_until_it_is_over)
 {
 	struct sim_setup s = fencing_setup(3);
@@ -221,8 +224,8 @@ STORY(maintenance_lets_nobody_be_given_up_until_it_is_over)
 	EXPECT(self_fenced(w) == 5 || !(w->node[0].on && w->node[2].on), "maintenance does not end");
 }
 
-/* An array splits in two halves; each side's disk answers. Nobody votes, and nobody is given up: so
- * there are no two quorate sides when the network splits as well. */
+/* An array splits into two halves that both keep working. No node votes and none is declared dead,
+ * so an additional network split cannot make two partitions quorate. */
 STORY(lun_split_in_two_halves_gives_no_votes)
 {
 	struct sim_setup s = fencing_setup(3);
@@ -239,7 +242,7 @@ STORY(lun_split_in_two_halves_gives_no_votes)
 	EXPECT(!casts(w, 1) && !casts(w, 2) && !casts(w, 3), "a node votes by its half, alone");
 }
 
-/* The dead wait for the end of the maintenance that they had announced, and no longer. */
+/* A dead node is spared only until the maintenance that it announced is ended. */
 STORY(maintenance_over_the_dead_are_fenced_at_once)
 {
 	struct sim_setup s = fencing_setup(3);
@@ -256,8 +259,8 @@ STORY(maintenance_over_the_dead_are_fenced_at_once)
 	EXPECT(sim_stage_notes(w, QD_NOTE_FENCE_START, 2, 1, 0) == 1, "the dead node is not fenced");
 }
 
-/* A ring of two of three needs the device: when both have lost it, nobody can know whether
- * somebody else has it. */
+/* Two of three nodes need the disk's vote. When both lose the disk, they cannot know whether the
+ * third node has it. */
 STORY(lun_dead_for_a_ring_that_needs_it_ends_its_nodes)
 {
 	struct sim_setup s = fencing_setup(3);
@@ -273,8 +276,8 @@ STORY(lun_dead_for_a_ring_that_needs_it_ends_its_nodes)
 	EXPECT(self_fenced(w) == 3, "somebody lives on");
 }
 
-/* Four of five need no device where that has one vote; it is one node too many for its
- * cable. What each says is heard in its own ring only. */
+/* If the disk has one vote, four of five nodes are quorate without it. The fifth node is cut off,
+ * so its liveness messages reach no peer and it self-fences. */
 STORY(lun_dead_for_a_ring_that_needs_no_device_costs_nothing_there)
 {
 	struct sim_setup s = fencing_setup(5);
@@ -290,7 +293,8 @@ STORY(lun_dead_for_a_ring_that_needs_no_device_costs_nothing_there)
 	EXPECT(sim_all_quorate(w, 15), "four of five are no longer quorate");
 }
 
-/* Five nodes have lost their LUN, and one dies: the ring is silent until there is a new one. */
+/* All five nodes lose the disk, and one dies. No liveness message is delivered until the new
+ * membership has formed. */
 STORY(lun_dead_for_all_and_a_member_dies_ends_nobody_else)
 {
 	struct sim_setup s = fencing_setup(5);
@@ -304,7 +308,7 @@ STORY(lun_dead_for_all_and_a_member_dies_ends_nobody_else)
 	EXPECT(!self_fenced(w) && sim_all_quorate(w, 15), "the death of one costs others their life, or quorum");
 }
 
-/* The watchdog of the one that is left has no reason to reset it: the power switch does that. */
+/* The cluster has power fencing, so the survivor's watchdog has no reason to reset it. */
 STORY(lun_dead_for_a_pair_with_watchdogs_and_one_dies_leaves_the_other)
 {
 	struct sim_setup s = fencing_setup(2);

@@ -1,5 +1,6 @@
-/* Staged scenarios: the quorum disk is away for all, and then something else fails. Default settings, with
- * watchdogs; qdisk-rules(7), "An outage of the quorum disk". S1 is watched by the checker. */
+/* Scenarios in which something else fails during a disk outage, with default settings and
+ * watchdogs. See qdisk-rules(7), "An outage of the quorum disk". The checker verifies
+ * no-split-brain. */
 #include "sim.h"
 
 #define SECOND 5000u /* in thousandths of an interval of 200 ms */
@@ -12,14 +13,14 @@ static struct sim_setup setup_of(uint32_t nodes)
 	return s;
 }
 
-/* Node 1 is master. */
+/* Start a cluster in which node 1 is master. */
 static void cluster_runs(struct sim_world *w, uint32_t nodes)
 {
 	sim_stage(w, setup_of(nodes));
 	sim_stage_pass(w, 20 * SECOND);
 }
 
-/* These machines have the disk from now on, and the others have not. */
+/* From now on, only these machines can access the disk. */
 static void disk_is_with(struct sim_world *w, sim_set machines)
 {
 	for (uint32_t i = 0; i < w->setup.nodes; i++)
@@ -33,7 +34,8 @@ static void outage(struct sim_world *w, uint32_t nodes)
 	sim_stage_pass(w, 20 * SECOND);
 }
 
-/* The checker sees to it after every event. */
+/* Run for this long, while the checker verifies after every event that these machines are
+ * quorate. */
 static void stay_quorate(struct sim_world *w, sim_set machines, uint64_t seconds)
 {
 	w->goal = (struct sim_goal){ .quorate = machines, .quorate_from = w->now, .quorate_name = "P5" };
@@ -42,7 +44,7 @@ static void stay_quorate(struct sim_world *w, sim_set machines, uint64_t seconds
 	w->goal.quorate = 0;
 }
 
-/* For a minute, and when the disk is back. */
+/* The machines must stay quorate for a minute of the outage and for a minute after it. */
 static void go_on(struct sim_world *w, sim_set machines)
 {
 	stay_quorate(w, machines, 60);
@@ -112,7 +114,8 @@ STORY(outage_while_a_node_is_off_for_repair_costs_nothing)
 	}
 }
 
-/* Nor has it any when it was installed anew, or restored from a backup: nothing is stored. */
+/* This also holds if the node is reinstalled or restored from a backup, because no state is stored
+ * locally. */
 STORY(outage_ends_for_the_loser_who_has_no_vote_in_any_life)
 {
 	for (uint32_t nodes = 2; nodes <= 3; nodes++) {
@@ -187,7 +190,7 @@ STORY(lost_write_cache_with_only_heartbeats_costs_nothing)
 	EXPECT(fencings(w) == 0, "a node was fenced");
 }
 
-/* It is back in the ring, and its daemon waits for the disk. */
+/* The fenced node rejoins the membership while its daemon still waits for the disk. */
 STORY(outage_and_a_node_that_was_fenced_counts_as_fenced_only_until_it_is_back)
 {
 	outage(w, 2);
@@ -202,7 +205,7 @@ STORY(outage_and_a_node_that_was_fenced_counts_as_fenced_only_until_it_is_back)
 	EXPECT(fencings(w) == 1, "it is fenced again, for the time without the disk");
 }
 
-/* Its last beats were written after the survivor had lost the disk. */
+/* Node 2 wrote its last heartbeats after the survivor had lost the disk. */
 STORY(outage_hides_beats_that_do_not_disprove_a_fencing)
 {
 	cluster_runs(w, 2);
@@ -215,7 +218,7 @@ STORY(outage_hides_beats_that_do_not_disprove_a_fencing)
 	EXPECT(!sim_stage_notes(w, QD_NOTE_FENCE_LIED, 0, 0, 0), "the agent is said to have lied");
 }
 
-/* As a daemon that is older. */
+/* Node 2 behaves like an older qdiskd without outage mode. */
 STORY(outage_is_as_before_where_one_node_does_not_take_part)
 {
 	cluster_runs(w, 2);
@@ -238,7 +241,7 @@ STORY(node_that_boots_alone_fences_those_that_may_go_on)
 	EXPECT(sim_all_quorate(w, 4) && fencings(w) == 1, "it does not begin, or fences one that had left");
 }
 
-/* Node 3 could not be fenced, and node 1 knows that it does not go on. */
+/* Node 3 could not be fenced, but node 1 knows that it is not in outage mode. */
 STORY(node_that_starts_beside_a_free_one_is_free)
 {
 	cluster_runs(w, 3);

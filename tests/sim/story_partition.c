@@ -1,7 +1,7 @@
 /* Scenarios in which the network decides whether a node can fence. */
 #include "sim.h"
 
-/* Node 1, the master of a pair, loses its network, and with it the fence devices. */
+/* Node 1, the master of a pair, loses its network and therefore its access to the fence devices. */
 static void master_is_isolated(struct sim_world *w, bool master_wins)
 {
 	struct sim_setup s = sim_stage_default_times(2);

@@ -1,4 +1,5 @@
-/* Kept stories: what the LUN does to a node. */
+/* Traced scenarios for faults of the quorum disk. Each file in tests/traces explains its
+ * scenario. */
 #include "sim.h"
 
 static void hang(struct sim_world *w, struct sim_node *n, uint64_t cycles)
@@ -97,8 +98,7 @@ TALE(duplicate_id)
 	w->setup.nodes = 3;
 }
 
-/* Its path to the LUN shows node 3 an old read of its own slot: it goes on
- * beating after its eviction. */
+/* The reads of node 3 do not show its eviction, so it keeps writing heartbeats. */
 TALE(undead)
 {
 	struct sim_setup s = sim_tale_setup(3);
@@ -111,7 +111,7 @@ TALE(undead)
 	w->setup.liar = 3;
 	for (uint32_t i = 0; i < 3; i++)
 		w->node[i].d.engine.state.p.allow_kill = false;
-	sim_stage_pass(w, 2000);	/* the lie has a block to show */
+	sim_stage_pass(w, 2000);	/* let the lie record a block */
 	while (w->lun.completed[3] != w->now)
 		sim_run(w, w->now + 1);
 	w->trace.origin = w->now;

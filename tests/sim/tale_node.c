@@ -1,4 +1,5 @@
-/* Kept stories: what befalls a machine or its daemon. */
+/* Scenarios for faults of a machine or its daemon. Most are traced, and are explained in their
+ * files in tests/traces. */
 #include "sim.h"
 
 STORY(pause_past_eviction)

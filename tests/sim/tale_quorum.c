@@ -1,4 +1,5 @@
-/* Kept stories: who is master, who has quorum. */
+/* Scenarios for elections and quorum. Most are traced, and are explained in their files in
+ * tests/traces. */
 #include "sim.h"
 
 TALE(start)
@@ -117,7 +118,7 @@ TALE(master_wins_with_two_nodes)
 	EXPECT(!sim_all_quorate(w, 2), "both sides are quorate");
 }
 
-/* A block as it was left on the LUN by an earlier life of a node. */
+/* Write a block as an earlier incarnation of the node would have left it. */
 static void leave_block(struct sim_world *w, uint32_t id, enum qd_node_state state, uint32_t flags, qd_mask view)
 {
 	struct qd_block block = { .node_id = id, .writer_id = id, .state = state, .has_ext = true,

@@ -1,9 +1,9 @@
-/* The simulator as a test program: every story, every trace, and fixed seeds. */
+/* Runs the simulator as a TAP test: all scenarios, all stored traces, and a fixed set of seeds. */
 #include <setjmp.h>
 
 #include "sim.h"
 
-#define SEEDS 2000u		/* half of them chaos */
+#define SEEDS 2000u		/* half of them are of the kind "chaos" */
 
 static unsigned result(unsigned number, bool good, const char *name, const char *why)
 {
@@ -13,7 +13,7 @@ static unsigned result(unsigned number, bool good, const char *name, const char 
 	return good ? 0 : 1;
 }
 
-/* Mostly what people have; sometimes more. */
+/* Mostly common cluster sizes, and sometimes larger ones. */
 static uint32_t nodes_of(unsigned i)
 {
 	static const uint32_t nodes[] = { 3, 2, 4, 5, 2, 3, 6, 3, 4, 2, 5, 3, 8, 2, 3, 4, 12, 3, 5, 2, 4, 3, 16 };
@@ -21,8 +21,8 @@ static uint32_t nodes_of(unsigned i)
 	return nodes[i % (sizeof(nodes) / sizeof(nodes[0]))];
 }
 
-/* Seeds of one kind: all sizes, all timings and, one in five, what the laws let through;
- * one in ten run twice. */
+/* Run the seeds of one kind with various cluster sizes and all predefined timings. One run in five
+ * uses random valid timings, and one in ten is repeated to check determinism. */
 static unsigned seeds_of_kind(struct sim_world *w, const struct sim_options *o, enum sim_kind kind, unsigned number)
 {
 	unsigned count = kind == SIM_CHAOS ? SEEDS / 2 : SEEDS / 2 / (SIM_TASKS - 1);
@@ -32,7 +32,7 @@ static unsigned seeds_of_kind(struct sim_world *w, const struct sim_options *o, 
 	char name[100];
 
 	if (kind == SIM_TASKS)
-		count = SIM_TASKS_MAX * SIM_TASKS_MAX;	/* each pair of them */
+		count = SIM_TASKS_MAX * SIM_TASKS_MAX;	/* each pair of tasks */
 	for (unsigned i = 0; i < count && good; i++) {
 		told.first = 10000 * (kind + 1) + i;
 		told.kind = (int)kind;
@@ -50,7 +50,7 @@ static unsigned seeds_of_kind(struct sim_world *w, const struct sim_options *o, 
 	return good ? 0 : 1;
 }
 
-/* ---- Stories ---- */
+/* ---- Scenarios ---- */
 
 struct sim_story *sim_stories;
 static const char *story_why;

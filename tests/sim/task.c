@@ -1,15 +1,17 @@
-/* What an administrator changes while the cluster runs, as qdisk-changes(7) has it: each task reaches
- * the nodes one by one, in any order, and some of them only when everything is healed. The laws choose
- * the values, and the daemon of each node finds out what to do: daemon.c. */
+/* Tasks: the changes that an administrator makes to a running cluster, as described in
+ * qdisk-changes(7). A task reaches the nodes one by one in any order, and reaches some only when
+ * the faults are healed. The parameters are derived by the production code, and each daemon decides
+ * how to apply them; see daemon.c. */
 #include "sim.h"
 
-/* Runs of other kinds draw nothing here. */
+/* Return true with the given probability in runs of the kind "habits". Other kinds consume no
+ * random number. */
 static bool habit(const struct sim_world *w, struct sim_rng *rng, uint32_t per_mille)
 {
 	return w->setup.kind == SIM_HABITS && sim_rng_chance(rng, per_mille);
 }
 
-/* ---- The files of a node ---- */
+/* ---- A node's configuration files ---- */
 
 static void file_write(const struct sim_conf *conf, struct qd_config *c)
 {
@@ -29,10 +31,10 @@ static void file_write(const struct sim_conf *conf, struct qd_config *c)
 	(void)snprintf(c->label, sizeof(c->label), "%s", sim_disks[conf->disk]);
 }
 
-/* corosync.conf, as `qdiskd -t` writes it for these values. */
+/* Build the corosync.conf that `qdiskd -t` generates for this configuration. */
 static void facts_write(const struct sim_conf *conf, uint32_t id, struct qd_facts *f)
 {
-	static struct qd_findings found; /* large, as the next one */
+	static struct qd_findings found; /* these two are too large for the stack */
 	static struct qd_config c;
 	struct qd_params p;
 
@@ -55,12 +57,12 @@ static void facts_write(const struct sim_conf *conf, uint32_t id, struct qd_fact
 	}
 	memcpy(f->model, "qdisk", sizeof("qdisk"));
 	file_write(conf, &c);
-	(void)qd_config_check(&c, f, &p, &found); /* the timings that it comes to */
+	(void)qd_config_check(&c, f, &p, &found); /* only to obtain the resulting timings */
 	f->device_timeout_ms = (uint32_t)qd_law_withdraw_ms(&p.t);
 	f->device_sync_timeout_ms = (uint32_t)qd_law_sync_ms(&p.t);
 }
 
-/* The same, where a longer token was set by hand afterwards. */
+/* The same, but the token may have been increased manually afterward. */
 static void facts_edited(const struct sim_conf *conf, uint32_t id, struct qd_facts *f)
 {
 	struct sim_conf written = *conf;
@@ -72,7 +74,7 @@ static void facts_edited(const struct sim_conf *conf, uint32_t id, struct qd_fac
 	f->consensus_ms = conf->token_ms * 12 / 10;
 }
 
-/* corosync has read its file. */
+/* Make the node's corosync reload its configuration. */
 static void corosync_loads(struct sim_world *w, struct sim_node *n)
 {
 	const struct qd_facts *f = &n->facts;
@@ -80,7 +82,9 @@ static void corosync_loads(struct sim_world *w, struct sim_node *n)
 	struct qd_facts next;
 
 	facts_edited(&w->conf, n->id, &next);
-	if (n->co.frozen ||	/* or fewer are enough: not told where there is no quorum */
+	/* Retry later if corosync is stalled, or if the change would lower the quorum of an
+	 * inquorate node. */
+	if (n->co.frozen ||
 	    (n->co.up && !n->co.shown_quorate && next.expected_votes / 2 + 1 < n->count.quorum &&
 	     w->now < w->heal_at + 60000000)) {
 		sim_fault_later(w, n, SIM_F_TASK_VOTES, 500000);
@@ -96,7 +100,8 @@ static void corosync_loads(struct sim_world *w, struct sim_node *n)
 	w->setup.token_ms = f->token_ms;
 	w->setup.consensus_ms = f->consensus_ms;
 	sim_vote_counts(w, n, f->expected_votes, f->device_votes);
-	/* nobody can read of it: qdisk-safety(7), A4 */
+	/* The node cannot advertise its smaller quorum, which breaks the assumption
+	 * votequorum-semantics of qdisk-safety(7). */
 	if (n->count.quorum < w->quorum &&
 	    (!n->running || qd_has_left(&n->d.engine.state) || w->now - w->lun.completed[n->id] > 2 * w->interval_us))
 		w->check.lied |= 1u << n->index;
@@ -120,12 +125,13 @@ void sim_tasks_begin(struct sim_world *w)
 	}
 }
 
-/* A cluster that has only a label and a token: all else follows. */
+/* Draw a cluster in which only the label and the token are configured and everything else has its
+ * default. */
 void sim_tasks_draw(struct sim_setup *s, struct sim_rng *rng)
 {
 	struct sim_conf conf = { .nodes = (1u << s->nodes) - 1,
 				 .token_ms = (uint32_t)sim_rng_range(rng, 1, 10) * 1000 };
-	static struct qd_findings found; /* large, as the next one */
+	static struct qd_findings found; /* these two are too large for the stack */
 	static struct qd_config c;
 	struct qd_facts f;
 	struct qd_params p;
@@ -145,7 +151,7 @@ void sim_tasks_draw(struct sim_setup *s, struct sim_rng *rng)
 	s->master_wins = p.master_wins;
 }
 
-/* ---- One node hears of a task ---- */
+/* ---- Applying a task on one node ---- */
 
 static void node_loads(struct sim_world *w, struct sim_node *n)
 {
@@ -157,7 +163,8 @@ static void node_loads(struct sim_world *w, struct sim_node *n)
 	file_write(&w->conf, &n->file);
 	n->has_news = true;
 	if (w->now < w->heal_at && habit(w, &w->rng, 250))
-		sim_fault_later(w, n, SIM_F_NO_RELOAD, sim_dice(w, 10000, 50000));	/* the next command of a script */
+		/* A restart, as the next command of a script. */
+		sim_fault_later(w, n, SIM_F_NO_RELOAD, sim_dice(w, 10000, 50000));
 	else if (!w->conf.one_file)
 		sim_reload(n);
 	if (ours_first)
@@ -169,7 +176,8 @@ static void node_loads(struct sim_world *w, struct sim_node *n)
 static void node_hears(struct sim_world *w, struct sim_node *n, const struct sim_event *event)
 {
 	struct sim_node *spare = &w->node[w->conf.spare];
-	bool out = !(w->conf.nodes >> spare->index & 1);	/* it is taken out: stopped first, and the others hear later */
+	/* A removed node is stopped first, and the others are reconfigured afterward. */
+	bool out = !(w->conf.nodes >> spare->index & 1);
 
 	if (out && n == spare && !n->running && n->co.up)
 		sim_corosync_stop(w, n, /* clean */ true);
@@ -187,7 +195,7 @@ static void node_hears(struct sim_world *w, struct sim_node *n, const struct sim
 	}
 }
 
-/* Has a node left the old disk for the next one, with the others? */
+/* Return true if a node has left the old disk as part of a migration. */
 static bool moved(struct sim_world *w)
 {
 	for (uint32_t i = 0; i < sim_regular(w); i++) {
@@ -201,8 +209,9 @@ static bool moved(struct sim_world *w)
 	return false;
 }
 
-/* As the pages say: who has moved has moved, and else all go back to a disk that still runs. A daemon on
- * the other one is restarted. A disk that nobody uses is labelled anew. */
+/* Finish a migration as the manuals advise. If a node has migrated, all nodes use the new disk;
+ * otherwise they return to a disk that is still in use. Daemons on the other disk are restarted
+ * later. The new disk is relabeled if no node is using it. */
 static void disk_heal(struct sim_world *w)
 {
 	bool runs[2] = { false }, leaves = false;
@@ -220,7 +229,8 @@ static void disk_heal(struct sim_world *w)
 	w->conf.apart = runs[0] && runs[1];
 }
 
-/* The power failed while all moved to the other disk: the administrator types what a start asks for. */
+/* If the power failed during a migration, the daemon refuses to start and asks for the disk to be
+ * relabeled. The administrator does that. */
 void sim_tasks_refused(struct sim_world *w, const char *why)
 {
 	bool runs = false;
@@ -247,7 +257,7 @@ void sim_tasks_heal(struct sim_world *w, struct sim_node *n)
 
 /* ---- The tasks ---- */
 
-/* The nodes hear of it together, one by one, or now and then not at all. */
+/* The task reaches the nodes together or one by one, and sometimes misses a node. */
 void sim_task_tell(struct sim_world *w, enum sim_fault task)
 {
 	uint64_t apart = sim_plan_dice(w, 0, 2);
@@ -256,7 +266,7 @@ void sim_task_tell(struct sim_world *w, enum sim_fault task)
 	w->conf.changed = true;
 	apart *= sim_fault_duration(w);
 	deaf = sim_rng_chance(&w->plan, 300) ? 300 : 0;
-	if (habit(w, &w->plan, 300)) {	/* he tries it on one node first */
+	if (habit(w, &w->plan, 300)) {	/* the administrator tries it on one node first */
 		sim_fault_later(w, &w->node[sim_plan_dice(w, 0, sim_regular(w) - 1)], task, 0);
 		return;
 	}
@@ -302,7 +312,7 @@ static void node_more(struct sim_world *w, struct sim_node *n)
 	w->conf.nodes = (1u << sim_regular(w)) - 1;
 }
 
-/* It is stopped before. */
+/* The node is stopped before it is removed. */
 static void node_less(struct sim_world *w, struct sim_node *n)
 {
 	n = &w->node[w->conf.spare];

@@ -1,4 +1,4 @@
-/* What a violation looks like to the one who has to understand it; and totals. */
+/* Prints reports of violations, and the totals of a series of runs. */
 #include <inttypes.h>
 
 #include "sim.h"
@@ -24,7 +24,7 @@ void sim_tell_name(const struct sim_world *w, const struct sim_options *o, const
 	(void)fflush(stdout);	/* several processes may print */
 }
 
-/* What the run is made of, as far as its kind and dice decide it. */
+/* Print the cluster's size, timings and features. */
 static void tell_setup(const struct sim_setup *s, const char *before)
 {
 	printf("%s%u nodes; I %u ms, K %u, U %u, W %u, M %u; token %u ms, consensus %u ms\n", before, s->nodes,

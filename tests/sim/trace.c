@@ -1,8 +1,8 @@
-/* What happened, kept as numbers and made into words only when somebody reads it.
+/* The trace of a run. Lines are stored as numbers and are formatted only when printed.
  *
- * A line says when (seconds and intervals since the story began), who, and what:
- * of the daemon, in its own log's words, behind "qdiskd:"; of corosync, behind
- * "corosync:"; of the world, as it is. */
+ * Each line gives the time (in seconds and in intervals since the start of the scenario), the node
+ * and the event. Log messages of the protocol are prefixed with "qdiskd:", and corosync's reports
+ * with "corosync:". Other lines describe what happened in the model. */
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -18,11 +18,11 @@ void sim_hash(struct sim_world *w, uint64_t a, uint64_t b)
 	w->trace.hash = h ^ (h >> 31);
 }
 
-/* ---- Words ---- */
+/* ---- Formatting ---- */
 
-enum { MILLISECONDS = 3, MICROSECONDS = 6 };	/* digits of a second */
+enum { MILLISECONDS = 3, MICROSECONDS = 6 };	/* decimal places of a second */
 
-/* A mask as "{1,2}". Returns what it has written; what does not fit is cut. */
+/* Format a node mask as "{1,2}", truncating if necessary. Returns the length written. */
 static size_t put_nodes(char *text, size_t size, uint64_t mask)
 {
 	size_t used = (size_t)snprintf(text, size, "{");
@@ -36,7 +36,7 @@ static size_t put_nodes(char *text, size_t size, uint64_t mask)
 	return used < size ? used : size - 1;
 }
 
-/* %llu: a number; %llx: a mask, told as its nodes. */
+/* Format a simulator message: %llu prints a number, and %llx a set of nodes. */
 static void world_format(const struct sim_line *line, char *text, size_t size)
 {
 	const char *p = line->format;
@@ -62,12 +62,12 @@ static void world_format(const struct sim_line *line, char *text, size_t size)
 static void line_text(const struct sim_line *line, char *text, size_t size)
 {
 	if (line->is_note)
-		(void)qd_note_format(&line->note, text, size); /* a cut line still says it */
+		(void)qd_note_format(&line->note, text, size); /* truncation is harmless */
 	else
 		world_format(line, text, size);
 }
 
-/* `nodes`: who does it; none: the world. */
+/* `nodes` is the mask of the nodes that the line concerns; 0 prints "world". */
 static void line_put(const struct sim_world *w, FILE *to, const struct sim_line *line,
 		     uint64_t nodes, const char *before, int digits)
 {
@@ -139,13 +139,14 @@ void sim_trace_print(const struct sim_world *w, uint32_t lines, const char *befo
 	}
 }
 
-/* Counting up to a verdict; the verdict itself is told. */
+/* Messages about missed heartbeats are left out, because the resulting timeout is logged too. */
 static bool is_counting(const struct sim_line *line)
 {
 	return line->is_note && line->note.id == QD_NOTE_NODE_MISSED;
 }
 
-/* Who else does the same within an interval: it is told once. */
+/* Merge the equal lines that other nodes produce within one interval into line `first`. Marks them
+ * in `merged`, and returns the mask of all their nodes. */
 static uint64_t doers(const struct sim_world *w, uint64_t first, bool *told)
 {
 	const struct sim_line *line = &w->trace.line[first % SIM_LINES], *other;
@@ -178,7 +179,8 @@ void sim_trace_tell(const struct sim_world *w, FILE *to)
 
 		if (is_counting(line) || told[i % SIM_LINES])
 			continue;
-		if (line->at - before >= 2 * w->interval_us)	/* a while later */
+		/* Separate lines that are far apart. */
+		if (line->at - before >= 2 * w->interval_us)
 			fputc('\n', to);
 		before = line->at;
 		line_put(w, to, line, doers(w, i, told), "", MILLISECONDS);

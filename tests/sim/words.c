@@ -1,11 +1,11 @@
-/* Numbers, lists of words, and plans as they stand on the command line. */
+/* Parses and prints the values of command-line options: numbers, lists of flags, and plans. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
 #include "sim.h"
 
-/* ---- Numbers and words ---- */
+/* ---- Numbers and flags ---- */
 
 bool sim_number_parse(const char *text, uint64_t max, uint64_t *ret)
 {
@@ -16,7 +16,8 @@ bool sim_number_parse(const char *text, uint64_t max, uint64_t *ret)
 	return *text >= '0' && *text <= '9' && *end == '\0' && errno == 0 && *ret <= max;
 }
 
-/* "12.345" into microseconds, exactly. Returns the end, or NULL. */
+/* Convert seconds, such as "12.345", to microseconds without rounding. Returns the rest of the
+ * text, or NULL on an error. */
 static const char *seconds_scan(const char *text, uint64_t *ret_us)
 {
 	uint64_t us = 0;
@@ -56,7 +57,6 @@ void sim_put_seconds(FILE *to, uint64_t us)
 	fprintf(to, "%.*s", (int)length, text);
 }
 
-/* Words of a list, with commas between, into bits. */
 bool sim_words_parse(const char *text, const char *const *words, unsigned count, uint32_t *ret_bits)
 {
 	for (*ret_bits = 0; *text;) {
@@ -87,10 +87,10 @@ void sim_put_words(FILE *to, const char *const *words, unsigned count, uint32_t 
 
 /* ---- Plans: "12.3:node-dies#0,15:split#2", or "none" ---- */
 
-/* As on the command line: no blanks. */
+/* Return the fault's name for the command line, with hyphens instead of spaces. */
 static void fault_name(enum sim_fault fault, char *name, size_t size)
 {
-	(void)snprintf(name, size, "%s", sim_fault_text(fault));	/* fits: they are short */
+	(void)snprintf(name, size, "%s", sim_fault_text(fault));	/* all names fit */
 	for (; *name; name++) {
 		if (*name == ' ')
 			*name = '-';
@@ -111,7 +111,7 @@ static bool fault_parse(const char *text, size_t length, enum sim_fault *ret)
 	return false;
 }
 
-/* One fault. Returns what is behind it, or NULL. */
+/* Parse one fault of a plan. Returns the rest of the text, or NULL on an error. */
 static const char *planned_scan(const char *text, struct sim_planned *ret)
 {
 	char *end;
