@@ -1,5 +1,6 @@
-# One Makefile for everything; `make help` lists the targets.
-# build/obj mirrors the tree, programs lie in build/. User CFLAGS, CPPFLAGS, LDFLAGS, DESTDIR, prefix are respected.
+# Builds, tests and installs the whole project; `make help` lists the targets.
+# Objects go to build/obj, which mirrors the source tree, and programs go to build/.
+# CFLAGS, CPPFLAGS, LDFLAGS, DESTDIR and prefix may be set by the user.
 VERSION := 0.2.0
 
 prefix        ?= /usr
@@ -21,7 +22,7 @@ B ?= build
 ifdef SANITIZE
   B := build/$(subst $(comma),-,$(SANITIZE))
 endif
-# the fuzz targets have objects of their own, instrumented by clang
+# The fuzz targets are built in a separate directory, with clang's instrumentation.
 ifdef FUZZ
   override B := build/fuzz$(if $(MEMORY),-memory)
   override CC := clang
@@ -73,7 +74,7 @@ ifdef COVERAGE
 	-fprofile-update=atomic -mllvm -runtime-counter-relocation
 endif
 
-# ---- Programs: the file with main(), the rest out of one archive ----
+# ---- Programs: each is its file with main(), linked against one common archive ----
 
 qdiskd_main := qdiskd/daemon/main.c
 qdisk-tool_main := qdiskd/tool/qdisk_tool.c
@@ -91,7 +92,7 @@ fence_node_main := cman-shim/fence_node.c
 
 programs := qdiskd qdisk-tool check_qdisk fence_qdisk qdisk-readconf qdisk-agents qdisk-fence qdisk-parcel qdisk-setup-helper mkqdisk ccs_config_validate cman_tool fence_node
 scripts := qdisk-setup qdisk-add qdisk-setup-common qdisk-agent qdisk-paths
-old_programs := cman_tool fence_node	# clients of libcman, as those of 2011 were
+old_programs := cman_tool fence_node	# linked against libcman, like their CMAN originals
 
 libcman_src := $(sort $(wildcard cman-shim/libcman/*.c))
 libcman_also := qdiskd/system/thread.c
@@ -102,8 +103,9 @@ obj = $(patsubst %.c,$B/obj/%.o,$(1))
 pkg_libs = $(shell $(PKG_CONFIG) --libs $(1))
 xml_cflags := $(shell $(PKG_CONFIG) --cflags libxml-2.0 2>/dev/null)
 libcman_libs = $(call pkg_libs,libvotequorum libquorum libcmap libcfg libcpg libcorosync_common) -lpthread
-# a program is linked with those of them that it calls. libaio.a: the shared library has another
-# name on Debian 13, and no program built on 12 would start there
+# Because of --as-needed, each program depends only on the libraries that it calls. libaio is linked
+# statically because Debian 13 renamed the shared library, so a program built on Debian 12 would
+# not start there.
 libs = $(libcman_libs) $(call pkg_libs,libqb blkid libdeflate libxml-2.0 json-c libcrypto) -l:libaio.a
 
 .PHONY: all
@@ -114,7 +116,7 @@ $B/obj/%.o: %.c Makefile
 	$(Q)mkdir -p $(@D)
 	$(Q)$(CC) $(all_cppflags) $(all_cflags) $(extra_cppflags) -MMD -MP -c -o $@ $<
 
-# $(call link,LIBRARIES): objects and archives among the prerequisites, then libraries
+# $(call link,LIBRARIES): link the objects and archives among the prerequisites, then LIBRARIES.
 define link
 	$(call say,LD,$@)
 	$(Q)mkdir -p $(@D)
@@ -122,7 +124,8 @@ define link
 endef
 with_libcman := -L$B -lcman -Wl,-rpath,'$$ORIGIN'
 
-# q: two folders may have files of the same name
+# Use "ar q" (append) instead of "r" (replace), because two directories may have files of the same
+# name.
 define archive
 	$(call say,AR,$@)
 	$(Q)mkdir -p $(@D)
@@ -138,7 +141,8 @@ $(programs:%=$B/%): $B/%: $$(call obj,$$($$*_main)) $B/libqdisk.a
 $(old_programs:%=$B/%): | $B/libcman.so.3
 
 $(call obj,$(libcman_src) $(libcman_also)): extra_cppflags = -fPIC -fvisibility=hidden
-# the schema that editors use; its table is in the reader
+# The schema of cluster.conf, for XML editors. It is generated from the configuration reader's
+# table.
 all: $B/cluster.rng
 $B/cluster.rng: $B/ccs_config_validate
 	$(Q)$< -s >$@
@@ -154,9 +158,10 @@ $B/libcman.so.3.0: $(call obj,$(libcman_src) $(libcman_also))
 $B/libcman.so.3: $B/libcman.so.3.0
 	$(Q)ln -sf $(<F) $@ && ln -sf $(<F) $B/libcman.so
 
-# ---- Tests: what is made and run for them ----
+# ---- Tests ----
 
-# what needs root, and nothing else: what is built belongs to who calls make
+# Only the commands that need root run through this wrapper, so build products belong to the user
+# that runs make.
 as_root := tests/tools/root
 include tests/tests.mk tests/fuzz/fuzz.mk
 
@@ -172,7 +177,8 @@ demo-failover:
 	$(Q)$(MAKE) --no-print-directory all $(rig_programs:%=$T/rig/%)
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/demo/failover.sh
 
-# beside its peers. What is finished stays in build/bench: remove that to begin anew
+# Benchmarks against other quorum solutions. Finished results are kept in build/bench and are not
+# measured again; remove that directory to start over.
 .PHONY: bench bench-full bench-cycle
 bench: bench_rounds := 3 power locked cable everyday cost
 bench-full: bench_rounds := 5 power locked cable everyday cost follower fast token1000 overload ticks split many
@@ -183,7 +189,7 @@ bench bench-full: all $(rig_programs:%=$T/rig/%)
 bench-cycle: all $(helpers) $T/sim
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/bench/cycle.sh
 
-# ---- Lint: warnings are errors, two compilers, analysers, sanitizers ----
+# ---- Lint: two compilers with warnings as errors, static analyzers, sanitizers ----
 
 .PHONY: lint lint-run lint-c lint-text lint-sanitize
 lint:
@@ -206,7 +212,7 @@ lint-sanitize:
 	$(Q)$(MAKE) --no-print-directory -j $(cores) SANITIZE=address,undefined tests >/dev/null
 	$(Q)$(MAKE) --no-print-directory SANITIZE=address,undefined check-unit check-sim
 
-# ---- The manual for a browser ----
+# ---- The manual as HTML ----
 
 .PHONY: html
 html:
@@ -261,7 +267,7 @@ include qdiskd/packages/packages.mk
 
 .PHONY: clean help
 clean:
-	rm -rf build 2>/dev/null || $(as_root) rm -rf build	# machines are root's
+	rm -rf build 2>/dev/null || $(as_root) rm -rf build	# root owns the test machines
 help:
 	@echo 'all            build (default)'
 	@echo 'check          install what is missing, then test all promises; ends with "N passed, N failed, N skipped"'

@@ -1,7 +1,9 @@
-/* fence_node: fence or unfence a node by its methods in cluster.conf; fence_node(8).
+/*
+ * fence_node: fences or unfences a node with its methods in cluster.conf. See fence_node(8).
  *
- * Output and exit codes are those of cman's fence_node, and all output goes to stderr,
- * as there. The methods are run by the same code as in qdiskd. */
+ * Output and exit codes are those of CMAN's fence_node, which also wrote everything to stderr. The
+ * methods are run by the same code that qdiskd uses.
+ */
 #include <errno.h>
 #include <getopt.h>
 #include <stdbool.h>
@@ -22,7 +24,7 @@ struct job {
 	bool unfence;
 	unsigned verbose;
 	enum fence_outcome outcome;
-	uint32_t self_id; /* of this node; 0 if unknown */
+	uint32_t self_id; /* ID of the local node; 0 if unknown */
 	char node[CMAN_MAX_NODENAME_LEN + 1];
 };
 
@@ -39,7 +41,10 @@ static void usage(void)
 
 /* ---- The cluster ---- */
 
-/* Check that the cluster runs. With -U and without a name, ask which node this is. */
+/*
+ * Check that corosync is running, and get the local node ID. If no node was named, which is allowed
+ * with -U, use the local node.
+ */
 static bool cluster_ask(struct job *job)
 {
 	cman_handle_t cman = cman_init(NULL);
@@ -63,7 +68,7 @@ static bool cluster_ask(struct job *job)
 
 /* ---- The methods ---- */
 
-/* With -v the steps and reasons are shown, and with -vv the arguments too. */
+/* Print the steps and the reasons for failures with -v, and also the agents' arguments with -vv. */
 static void on_note(void *arg, enum fence_note kind, const char *text)
 {
 	const struct job *job = arg;
@@ -118,7 +123,7 @@ static bool run(struct job *job)
 	return !node || run_devices(job, &config, node->node_id);
 }
 
-/* Log the result with priority err, whatever it is, as cman did. */
+/* Log the result with priority LOG_ERR even if it is a success, as CMAN did. */
 static void log_result(const struct job *job, const char *word)
 {
 	if (job->unfence && job->outcome == FENCE_UNDEFINED)
@@ -151,10 +156,13 @@ static int report(const struct job *job)
 	(void)fprintf(stderr, "%s %s %s\n", job->unfence ? "unfence" : "fence", job->node,
 		      fence_outcome_text(job->outcome));
 	log_result(job, ends[result].word);
-	/* Check the fence agents after a failure, and if results are asked for: then nothing
-	 * urgent waits for it. */
+	/*
+	 * After a failure, check the configuration of the fence agents. Do so only with -v, which
+	 * suggests that nothing urgent is waiting for this program.
+	 */
 	if (code == FENCE_NODE_FAILED && job->verbose)
-		(void)config_agents(config_file(), job->node, on_agents_line, NULL); /* or not */
+		/* If the check cannot be run, the result stays the same. */
+		(void)config_agents(config_file(), job->node, on_agents_line, NULL);
 	return code;
 }
 

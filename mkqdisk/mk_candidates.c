@@ -1,8 +1,10 @@
-/* mkqdisk --candidates: which device could become a quorum disk?
+/*
+ * mkqdisk --candidates: lists the block devices that are large enough for a quorum disk.
  *
- * Lists all block devices that are large enough: first those on which nothing is known,
- * then those with something on them, then those that this host uses. It cannot know what
- * other hosts do with a device, so it only tells, and never chooses. */
+ * Devices without recognized contents come first, then those with contents, those that this host
+ * uses, and those that cannot be read. mkqdisk cannot know how other hosts use a device, so it
+ * leaves the choice to the administrator.
+ */
 #include <errno.h>
 #include <stdio.h>
 
@@ -21,11 +23,11 @@ struct line {
 
 struct lines {
 	const struct mk_options *options;
-	unsigned count, more;
+	unsigned count, more; /* devices listed; devices that did not fit */
 	struct line line[LINES_MAX];
 };
 
-/* What is on the device, in words. False: nothing known. */
+/* Describe the contents of the device. Return false if nothing was recognized. */
 static bool content_text(const struct discover_probe *probe, char ret_text[MK_USE_MAX])
 {
 	struct qd_label label = probe->label;
@@ -45,7 +47,7 @@ static void device_tell(void *arg, const char *path, const struct discover_probe
 	struct line *line = &all->line[all->count];
 
 	if (probe->error == -ENOMEDIUM || probe->error == -ENOSPC)
-		return; /* an empty drive; an extended partition */
+		return; /* a drive without a medium, or an extended partition */
 	if (all->count == LINES_MAX) {
 		all->more++;
 		return;

@@ -1,4 +1,4 @@
-/* mkqdisk -c and -l: ask before anything is destroyed, or refuse. */
+/* mkqdisk -c and -l: checks that a device may be labeled, and asks for confirmation first. */
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -8,7 +8,10 @@
 
 enum answer { ANSWER_YES, ANSWER_NO, ANSWER_NONE };
 
-/* Yes if the first byte of the answer is y. None: the input has ended, as in a script. */
+/*
+ * Ask for confirmation. Any answer that starts with 'y' means yes. Return ANSWER_NONE at the end of
+ * the input, as happens in a script.
+ */
 static enum answer question_ask(const struct mk_options *o)
 {
 	char answer[64];
@@ -22,7 +25,9 @@ static enum answer question_ask(const struct mk_options *o)
 	return answer[0] == 'y' ? ANSWER_YES : ANSWER_NO;
 }
 
-/* Report who uses the device. True: that forbids writing. */
+/*
+ * Report how the device is in use. Return true if that forbids writing, as it does without --force.
+ */
 static bool use_forbids(const struct mk_options *o, const char *who)
 {
 	if (o->force)
@@ -67,7 +72,7 @@ static bool label_fits(const struct mk_options *o)
 	return true;
 }
 
-/* Can the device be read, and is it unused? If not, report why. */
+/* Return true if the device can be read and is not in use. Otherwise print the reason. */
 static bool device_is_available(const struct mk_options *o, const struct discover_probe *p)
 {
 	char why[DISCOVER_WHY_MAX];
@@ -79,8 +84,11 @@ static bool device_is_available(const struct mk_options *o, const struct discove
 	return false;
 }
 
-/* Only an answer on a terminal is given after the contents have been described. A script answers
- * without knowing them, so it may at most repeat its own labeling, as CMAN's scripts do. */
+/*
+ * Decide whether the answer "yes" suffices to destroy the contents. Only a user at a terminal has
+ * seen their description. A script answers blindly, so without --overwrite it may at most rewrite
+ * the same label, as scripts for CMAN do.
+ */
 static bool destruction_is_confirmed(const struct mk_options *o, enum mk_content content)
 {
 	if (content == MK_CONTENT_NONE || o->overwrite)

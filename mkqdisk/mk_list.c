@@ -28,7 +28,7 @@ static void lun_print(const struct mk_options *o, const struct discover_lun *lun
 	       QD_MAGIC_LABEL, label.name, created, label.host, lun->probe.sector_size,
 	       label.sector_size);
 	discover_uuid_text(label.uuid, uuid);
-	if (o->debug && label.has_ext) /* scripts of old read the plain list */
+	if (o->debug && label.has_ext) /* only with -d: scripts for CMAN parse the plain list */
 		printf("\tUUID:                 %s\n", uuid);
 	putchar('\n');
 }
@@ -53,8 +53,10 @@ static void block_print(const struct qd_block *b, const struct qd_latencies *l)
 		l->last_us / 1000000, l->last_us % 1000000, be64toh(b->incarnation));
 }
 
-/* Print the blocks whose state is not none. A block that cannot be read is an error of
- * its own node only. */
+/*
+ * Print each status block whose state is not "none". A corrupt block is reported and does not
+ * affect the others.
+ */
 static void blocks_print(const struct discover_lun *lun)
 {
 	static uint8_t bytes[(QD_NODE_MAX + 1) * QD_SLOT_BYTES];
@@ -78,7 +80,7 @@ static void blocks_print(const struct discover_lun *lun)
 	}
 }
 
-/* Not exactly one LUN was found. That is an answer, not a failed scan. */
+/* Return true if the error means that the scan worked, but did not find exactly one disk. */
 static bool answer_not_one(int error)
 {
 	return error == -ENODEV || error == -ENOTUNIQ || error == -EEXIST || error == -EMLINK;

@@ -1,4 +1,6 @@
-/* Is the device in use? Either by this host, or by nodes on any host that beat on it. */
+/*
+ * Detects whether a device is in use, either by this host or by nodes that write heartbeats to it.
+ */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -12,7 +14,7 @@
 
 #define WATCH_STEP_MS 250u
 
-/* A line of mountinfo: "ID PARENT MAJOR:MINOR ROOT WHERE ..." */
+/* Search mountinfo for the device. Its lines begin with "ID PARENT MAJOR:MINOR ROOT MOUNTPOINT". */
 static bool use_mounted(dev_t rdev, char ret_text[MK_USE_MAX])
 {
 	FILE *f = fopen("/proc/self/mountinfo", "re");
@@ -50,14 +52,14 @@ bool mk_use_local(const struct mk_options *o, const struct discover_probe *probe
 		return false;
 	}
 	if (errno != EBUSY)
-		return false; /* opening it for writing will show the error */
+		return false; /* the error is reported when the device is opened for writing */
 	(void)snprintf(ret_text, MK_USE_MAX,
 		       "it is opened exclusively: mounted in another mount namespace, "
 		       "swap space, a partition of it in use, or another program at work on it");
 	return true;
 }
 
-/* ---- Beats ---- */
+/* ---- Heartbeats ---- */
 
 static void beat_text(const struct qd_slot *slot, uint32_t node_id, char ret_text[MK_USE_MAX])
 {

@@ -1,8 +1,9 @@
-/* Write the label and the status blocks.
+/*
+ * Writes the label and the status blocks of a new quorum disk.
  *
- * The old label is erased first and the new one is written last. So a LUN on which
- * mkqdisk was interrupted has no label. Every slot is written as a whole, with every
- * byte defined, and read back past the page cache.
+ * The old label is erased first and the new one is written last, so an interrupted mkqdisk leaves a
+ * device without a label. Every slot is written in full, with every byte defined, and is then read
+ * back, bypassing the page cache.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -15,7 +16,7 @@
 #include "mkqdisk.h"
 #include "qd_diary.h"
 
-/* 0, or -errno; -EILSEQ: the bytes that were read back differ from those written. */
+/* Write a slot and verify it. Return 0, -EILSEQ if it reads back differently, or another -errno. */
 static int slot_write(const struct qd_device *device, uint32_t slot, const uint8_t *bytes)
 {
 	uint8_t back[QD_SLOT_BYTES];
@@ -29,7 +30,7 @@ static int slot_write(const struct qd_device *device, uint32_t slot, const uint8
 	return error;
 }
 
-/* Write the label's slot, and wait until it is on the medium. */
+/* Write the label's slot and flush it to the medium. */
 static int label_write(const struct qd_device *device, const uint8_t *bytes)
 {
 	int error = slot_write(device, 0, bytes);
@@ -37,7 +38,9 @@ static int label_write(const struct qd_device *device, const uint8_t *bytes)
 	return error == 0 ? device_flush(device) : error;
 }
 
-/* Has a write succeeded? If not, say so. */
+/*
+ * Return true if a write succeeded. Otherwise print the error, with `message` as its description.
+ */
 static bool written(const struct mk_options *o, int error, const char *or_what)
 {
 	if (error < 0)
@@ -69,21 +72,24 @@ static bool blocks_write(const struct mk_options *o, const struct qd_device *dev
 	return written(o, device_flush(device), "the status blocks are not on the medium");
 }
 
-/* Nothing may be left there of an older quorum disk's diary. */
+/* Erase the event log, so that no events of an earlier quorum disk remain. */
 static bool diary_erase(const struct mk_options *o, const struct qd_device *device)
 {
 	static const uint8_t nothing[QD_DIARY_BYTES];
 	int error = 0;
 
 	if (device->size < QD_DIARY_END)
-		return true; /* too small for one */
+		return true; /* the device is too small for an event log */
 	for (uint32_t id = 1; id <= QD_NODE_MAX && error == 0; id++)
 		error = device_write(device, qd_diary_offset(id), nothing, sizeof(nothing));
 	return written(o, error, "the diary cannot be erased");
 }
 
-/* Say which disks this one takes the place of: the one that was here, and the one that this node's
- * cluster uses. By that the other nodes know that it is no stranger's. */
+/*
+ * Record in the label which quorum disks the new one replaces: the one that was on this device, and
+ * the one that this node's cluster uses. This tells the other nodes that the new disk does not
+ * belong to a different cluster.
+ */
 static void replaces_fill(const struct discover_probe *before, struct qd_label *label)
 {
 	struct known_disk known;
@@ -96,7 +102,7 @@ static void replaces_fill(const struct discover_probe *before, struct qd_label *
 		       KNOWN_FILE);
 	if (known.name[0] && !qd_label_replaces(label, known.identity))
 		memcpy(label->replaces[n++], known.identity, QD_UUID_LEN);
-	/* nodes that were off may know only an earlier one */
+	/* Add that disk's predecessors: a node that has been off may know only one of those. */
 	for (unsigned i = 0; n < QD_REPLACES_MAX; i++)
 		memcpy(label->replaces[n++], known.replaces[i], QD_UUID_LEN);
 }
@@ -120,7 +126,7 @@ static int label_make(const struct mk_options *o, const struct qd_device *device
 	return 0;
 }
 
-/* Write everything but the label. The old label must be erased before. */
+/* Erase the old label, and then the signatures of any other contents. */
 static bool device_prepare(const struct mk_options *o, const struct qd_device *device)
 {
 	const uint8_t nothing[QD_SLOT_BYTES] = { 0 };

@@ -1,7 +1,8 @@
-/* mkqdisk: label and list quorum disks.
+/*
+ * mkqdisk: labels and lists quorum disks. See mkqdisk(8).
  *
- * Output and exit codes are those of the 2011 mkqdisk, to the byte. Only stderr has
- * more: it says why something was refused.
+ * Standard output and exit codes are byte for byte those of CMAN's mkqdisk. Only stderr has
+ * additional messages, which explain why a request was rejected.
  */
 #include <err.h>
 #include <stdarg.h>
@@ -37,8 +38,10 @@ void mk_time_text(uint64_t wall_s, char ret_text[MK_TIME_MAX])
 	(void)snprintf(ret_text, MK_TIME_MAX, "%.*s", MK_TIME_MAX - 1, text);
 }
 
-/* getopt returns `--force` and `--help` as option '-'. So no abbreviation of --force
- * works. */
+/*
+ * Handle a long option, which getopt() returns as the argument of the option '-'. Unlike with
+ * getopt_long(), abbreviations are not accepted, so --force must be spelled out.
+ */
 static bool option_long(struct mk_options *o, const char *program, const char *name)
 {
 	bool *flag = strcmp(name, "force") == 0	       ? &o->force
@@ -55,14 +58,14 @@ static bool option_long(struct mk_options *o, const char *program, const char *n
 	return flag;
 }
 
-/* False: an option or an argument was wrong, and getopt has reported it. */
+/* Parse the options. Return false if one is invalid; an error has then been printed. */
 static bool options_parse(int argc, char **argv, struct mk_options *ret)
 {
 	struct mk_options o = { .debug = 0 };
 	bool fine = true;
 	int letter;
 
-	optind = 0; /* getopt begins anew at each call */
+	optind = 0; /* reinitialize getopt() */
 	while ((letter = getopt(argc, argv, "Ldf:c:l:hy-:")) != -1) {
 		o.list |= letter == 'L';
 		o.debug += letter == 'd';
@@ -87,7 +90,10 @@ static int run(int argc, char **argv)
 	struct mk_options o;
 	bool fine;
 
-	/* Parse twice, as the legacy program did: it reports a wrong option twice. */
+	/*
+	 * Parse twice, because CMAN's mkqdisk does so and therefore reports an invalid option
+	 * twice.
+	 */
 	(void)options_parse(argc, argv, &o);
 	fine = options_parse(argc, argv, &o);
 	if (fine && o.help) {
@@ -116,7 +122,7 @@ int main(int argc, char **argv)
 {
 	int code;
 
-	(void)setvbuf(stdout, NULL, _IOLBF, 0); /* in order with stderr */
+	(void)setvbuf(stdout, NULL, _IOLBF, 0); /* keep stdout and stderr in order */
 	printf("mkqdisk v%s\n\n", QD_VERSION);
 	code = run(argc, argv);
 	if ((fflush(stdout) == EOF || ferror(stdout)) && code == 0)

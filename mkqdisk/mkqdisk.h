@@ -1,35 +1,60 @@
-/* What the files of this folder share. */
+/* Declarations shared by the source files of mkqdisk. */
 #ifndef MKQDISK_H
 #define MKQDISK_H
 
 #include "lun/discover.h"
 
-#define MK_EXIT_REFUSED 255	/* every refusal, as in the legacy program */
+/** Exit status for every failure except a usage error, as in CMAN's mkqdisk. */
+#define MK_EXIT_REFUSED 255
+
+/** Size of the buffer for mk_time_text(), in bytes. */
 #define MK_TIME_MAX 32
 
-#define MK_DEBUG_STATUS 4 /* with so many -d, -L and -f print status blocks, too */
+/** Number of -d options from which -L and -f also print the status blocks. */
+#define MK_DEBUG_STATUS 4
 
+/** The parsed command line. Strings are NULL if the option was not given. */
 struct mk_options {
 	bool list, help, yes, force, overwrite, dry_run, candidates;
-	const char *find;	/* -f */
-	const char *device;	/* -c */
-	const char *label;	/* -l */
-	unsigned debug;		/* how many -d */
-	struct discover_roots roots;
+	const char *find; /* -f: the label to search for */
+	const char *device; /* -c: the device to label */
+	const char *label; /* -l: the label to write */
+	unsigned debug; /* number of -d options */
+	struct discover_roots roots; /* where to search for block devices */
 };
 
-/* Print "mkqdisk: ..." on stderr. Returns MK_EXIT_REFUSED. */
+/** Print "mkqdisk: " and the message on stderr. Return MK_EXIT_REFUSED. */
 __attribute__((format(printf, 1, 2))) int mk_say(const char *format, ...);
 
-/* A time as from ctime(3), without its newline; a number if ctime(3) cannot convert it. */
+/**
+ * Format a time, in seconds since the epoch, like ctime(3) but without the newline. A time that
+ * ctime(3) cannot convert is formatted as a number.
+ */
 void mk_time_text(uint64_t wall_s, char ret_text[MK_TIME_MAX]);
 
-/* Each returns the exit code; that of a list is 255 if nothing was found. */
-int mk_list(const struct mk_options *o);       /* -L and -f */
-int mk_candidates(const struct mk_options *o); /* --candidates */
-int mk_label(const struct mk_options *o);      /* -c and -l */
+/**
+ * List all quorum disks (-L), or those with a given label (-f).
+ *
+ * @return the exit status: 0, or MK_EXIT_REFUSED if none was found or the scan failed
+ */
+int mk_list(const struct mk_options *o);
 
-/* What labeling would destroy. The values are the exit statuses of --dry-run. */
+/**
+ * List the block devices that are large enough for a quorum disk (--candidates).
+ *
+ * @return the exit status: 0, or MK_EXIT_REFUSED if there is none or the scan failed
+ */
+int mk_candidates(const struct mk_options *o);
+
+/**
+ * Label o->device with o->label (-c and -l), after the safety checks and a confirmation.
+ *
+ * @return the exit status: 0 if the device was labeled or the user declined; MK_EXIT_REFUSED on
+ *         failure; with --dry-run, an enum mk_content if the device is suitable and not in use
+ */
+int mk_label(const struct mk_options *o);
+
+/** What labeling would destroy. The values are the exit statuses of --dry-run. */
 enum mk_content {
 	MK_CONTENT_NONE = 0,
 	MK_CONTENT_DATA = 2,	   /* anything else, including another quorum disk */
@@ -45,19 +70,38 @@ enum mk_content {
  */
 enum mk_content mk_content_check(const struct mk_options *o, const struct discover_probe *probe);
 
+/** Size of a text that describes how a device is used, in bytes. */
 #define MK_USE_MAX 512
 
-/* Does this host use the device: is it mounted, part of another device, or
- * opened exclusively? The text says how. */
+/**
+ * Check whether this host uses o->device: whether it is mounted, part of another block device, or
+ * opened exclusively.
+ *
+ * @param[out] ret_text  describes the use; set only if true is returned
+ */
 bool mk_use_local(const struct mk_options *o, const struct discover_probe *probe,
 		  char ret_text[MK_USE_MAX]);
 
-/* Do nodes on any host beat on the device? Reads its status blocks twice, max(3 s, 2
- * I) apart, or less if a beat is seen. 0: no; 1: yes, see ret_text; -errno. */
+/**
+ * Check whether a node on any host is writing heartbeats to o->device.
+ *
+ * If a node has ever written to the device, polls the status blocks for 3 seconds or twice the
+ * longest interval recorded there, whichever is longer. Returns as soon as it sees a heartbeat.
+ *
+ * @param[out] ret_text  names the node; set only if 1 is returned
+ * @return 1 if there was a heartbeat, 0 if there was none, or a negative errno
+ */
 int mk_use_beating(const struct mk_options *o, const struct discover_probe *probe,
 		   char ret_text[MK_USE_MAX]);
 
-/* Write the label and the status blocks, and check them. Returns the exit code. */
+/**
+ * Write and verify the label and the status blocks, and erase the event log. This destroys the
+ * contents of o->device; the caller must have done the safety checks.
+ *
+ * @param probe  result of discover_probe(); nothing is written if the path now refers to another
+ *               device
+ * @return the exit status: 0, or MK_EXIT_REFUSED after printing an error
+ */
 int mk_write(const struct mk_options *o, const struct discover_probe *probe);
 
 #endif

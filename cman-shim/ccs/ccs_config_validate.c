@@ -1,5 +1,7 @@
-/* ccs_config_validate: check a cluster.conf. The reader of qdiskd decides if it is
- * valid. Options, messages and exit codes are those of cman's program. */
+/*
+ * ccs_config_validate: validates a cluster.conf with qdiskd's parser. Options, messages and exit
+ * codes are those of the CMAN program of the same name.
+ */
 #include <errno.h>
 #include <getopt.h>
 #include <stdbool.h>
@@ -13,14 +15,14 @@
 
 #define ERRORS_BYTES 65536u
 
-/* Exit codes. The old program returned the last three as -1, -2, -3. */
+/* Exit codes. CMAN's program returned the last three as -3, -2 and -1. */
 enum { VALID = 0, NO_XML = 1, INVALID = 3, NO_VERSION = 253, NOT_NEWER = 254, USAGE = 255 };
 
 struct options {
 	const char *file;
-	unsigned sources; /* of -f, -l, -r, -C */
+	unsigned sources; /* number of -f, -l and -C options, which exclude each other */
 	bool verbose, quiet;
-	unsigned long newer_than; /* -R; 0 no check */
+	unsigned long newer_than; /* -R: config_version must exceed this; 0 disables the check */
 };
 
 static void usage(FILE *to)
@@ -61,7 +63,7 @@ static unsigned long parse_version(const char *text)
 	return version;
 }
 
-/* Exits if nothing is to be validated. */
+/* Parse the command line. Exits on a usage error, and for -s, -h and -V. */
 static void parse_options(int argc, char **argv, struct options *o)
 {
 	int letter;
@@ -117,7 +119,10 @@ static void parse_options(int argc, char **argv, struct options *o)
 		refuse("only one of -f, -l, -r and -C is allowed");
 }
 
-/* Print a refusal, "FILE:LINE: TEXT" or "FILE: TEXT". Scripts know these words and file name. */
+/*
+ * Print a parser error, which has the form "FILE:LINE: TEXT" or "FILE: TEXT", in CMAN's format.
+ * Scripts match its wording, including the file name "tempfile".
+ */
 static void tell_refusal(const char *file, const char *error)
 {
 	char *text = strstr(error + strlen(file), ": ");

@@ -1,12 +1,15 @@
-/* cman_tool: operations that change the running cluster by one call each. */
+/* cman_tool kill, votes, expected and debug: simple operations that change the running cluster. */
 #include "cman_tool.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
-/* Find the node of this name. 0, or -1 with errno. ENOENT is about this node, not ours, so
- * it is printed as cman did: by strerror(). */
+/*
+ * Find a node by name. Return 0, or -1 with errno set. Here ENOENT refers to the named node, not to
+ * the local one, so callers print it with strerror() instead of cman_tool_error_text(), as CMAN
+ * did.
+ */
 static int find_node(cman_handle_t handle, const char *name, cman_node_t *ret_node)
 {
 	memset(ret_node, 0, sizeof(*ret_node));
@@ -14,8 +17,10 @@ static int find_node(cman_handle_t handle, const char *name, cman_node_t *ret_no
 	return cman_get_node(handle, 0, ret_node);
 }
 
-/* If a node cannot be killed, print that and go on. The exit code is still 0: fence
- * scripts rely on it. */
+/*
+ * If a node cannot be killed, print an error and continue with the next one. The exit code is still
+ * 0, because fence scripts rely on that.
+ */
 int cman_tool_kill(cman_handle_t handle, const struct cman_tool_options *o)
 {
 	cman_node_t node;

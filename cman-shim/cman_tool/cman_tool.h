@@ -1,5 +1,7 @@
-/* cman_tool: what its files share. Output, spacing and exit codes are those of the old
- * program, because scripts parse them. They are specified in cman_tool(8). */
+/*
+ * Declarations shared by the source files of cman_tool. Output, spacing and exit codes are those of
+ * CMAN's cman_tool, because scripts parse them. They are specified in cman_tool(8).
+ */
 #ifndef CMAN_TOOL_H
 #define CMAN_TOOL_H
 
@@ -9,13 +11,14 @@
 
 #include "libcman.h"
 
-#define CMAN_TOOL_NAMES_MAX 10		/* options -n */
-#define CMAN_TOOL_NAME_LEN	65	    /* longest name, in bytes */
-#define CMAN_TOOL_ADDRESSES_MAX 8	/* of one node; corosync's limit */
-#define CMAN_TOOL_TIMED_OUT 2		/* exit code: the time of -t ran out */
+#define CMAN_TOOL_NAMES_MAX 10 /* maximum number of -n options */
+#define CMAN_TOOL_NAME_LEN	65 /* longest node name, in bytes */
+#define CMAN_TOOL_ADDRESSES_MAX 8 /* addresses per node; corosync's limit */
+#define CMAN_TOOL_TIMED_OUT 2 /* exit code if the timeout of -t expires */
 
-/* ---- options.c: the command line. Pure but for getopt. ---- */
+/* ---- options.c: the command line ---- */
 
+/** The operation named on the command line. */
 enum cman_tool_operation {
 	OPERATION_NONE,
 	OPERATION_STATUS,
@@ -31,22 +34,24 @@ enum cman_tool_operation {
 	OPERATION_SERVICES,
 };
 
-/* How -D treats a cluster.conf that is not valid. */
+/** How an invalid cluster.conf is treated; selected with -D. */
 enum cman_tool_check {
 	CHECK_FAIL,	/* stop; the default without -D */
-	CHECK_WARN,	/* print the errors, and go on if possible */
+	CHECK_WARN, /* print the errors, and continue if possible */
 	CHECK_NONE,	/* do not check; -D without a value */
 };
 
-/* A parsed command line. Texts point into argv, and are NULL if not given. Numbers are
- * -1 if not given. */
+/**
+ * A parsed command line. Strings point into argv, and are NULL if not given. The numbers votes,
+ * expected, port, node_id and timeout_s are -1 if not given.
+ */
 struct cman_tool_options {
 	enum cman_tool_operation operation;
 	unsigned name_count;
 	const char *names[CMAN_TOOL_NAMES_MAX];	/* -n */
 	bool addresses;				/* -a */
-	const char *columns;			/* -F: words and commas */
-	int debug;				/* -d: mask of cman_set_debuglog(); 0 off */
+	const char *columns; /* -F: comma-separated column names */
+	int debug; /* -d: mask for cman_set_debuglog(); 0 if off */
 	int votes;				/* -v */
 	int expected;				/* -e */
 	bool two_node;				/* -2 */
@@ -65,32 +70,38 @@ struct cman_tool_options {
 	bool leave_removed, leave_forced;	/* "remove" and "force" after `leave` */
 };
 
+/** What the caller of cman_tool_parse() must do next. */
 enum cman_tool_parse {
-	PARSE_RUN,     /* do the operation */
+	PARSE_RUN, /* perform the operation */
 	PARSE_HELP,    /* -h */
 	PARSE_VERSION, /* -V */
 	PARSE_ERROR,   /* an error was printed */
 };
 
-/* Parse a command line: options before or after the one operation. */
+/**
+ * Parse a command line that consists of one operation, with options before or after it. Prints
+ * errors on stderr and resets the state of getopt().
+ */
 enum cman_tool_parse cman_tool_parse(int argc, char **argv, struct cman_tool_options *ret_options);
 
-/* ---- format.c: the output. Pure. ---- */
+/* ---- format.c: output formatting; these functions do not contact corosync ---- */
 
-/* All values that `status` shows. */
+/** The values that `cman_tool status` displays. */
 struct cman_tool_status {
 	cman_version_t version;
 	cman_cluster_t cluster;
-	const cman_extra_info_t *info;	/* followed by its addresses */
+	const cman_extra_info_t *info; /* followed in memory by its addresses */
 	bool has_device;		/* a quorum device is registered */
-	cman_qdev_info_t device;
+	cman_qdev_info_t device; /* valid only if has_device is true */
 	bool quorate;
-	int subsystems;
-	cman_node_t node;		/* this one */
+	int subsystems; /* result of cman_get_subsys_count() */
+	cman_node_t node; /* the local node */
 };
 
-/* All values that `nodes` shows of one node. `extra` and `addresses` are set only if a
- * column or -a needs them. */
+/**
+ * The values that `cman_tool nodes` displays for one node. `extra` and the addresses are filled in
+ * only for -F or -a.
+ */
 struct cman_tool_row {
 	cman_node_t node;
 	cman_node_extra_t extra;
@@ -98,73 +109,135 @@ struct cman_tool_row {
 	struct cman_node_address addresses[CMAN_TOOL_ADDRESSES_MAX];
 };
 
+/** Print the output of `cman_tool status`. */
 void cman_tool_print_status(FILE *out, const struct cman_tool_status *status);
 
-/* Print a row of the plain list, with times in local time. With `addresses`, also the
- * line of addresses below it, if there are any. */
+/**
+ * Print one row of the default node list, with the join time in the local time zone. If `addresses`
+ * is true and the node has any, print them on a second line.
+ */
 void cman_tool_print_row(FILE *out, const struct cman_tool_row *row, bool addresses);
 
-/* Print a row with the columns of -F. An unknown word shows nothing, as in the old program. */
+/** Print one row with the columns of -F. As in CMAN, an unknown column name prints nothing. */
 void cman_tool_print_columns(FILE *out, const struct cman_tool_row *row, const char *columns);
 
-/* Is this "Node<id>", the name of a node that is not configured? */
+/** Return true if the node is named "Node<id>", which means that it is not in the configuration. */
 bool cman_tool_is_placeholder(const cman_node_t *node);
 
-/* The old program's text for an errno. */
+/** Return CMAN's message for a positive errno value. The caller must not free it. */
 const char *cman_tool_error_text(int error);
 
-/* ---- say.c ---- */
+/* ---- messages.c: messages on stderr ---- */
 
-/* Print "<program>: <text>" and a newline to stderr. Returns 1, the exit code of every error. */
+/** Print "<program>: <text>" and a newline on stderr. Return 1, the exit code for errors. */
 __attribute__((format(printf, 1, 2))) int cman_tool_fail(const char *format, ...);
 
-/* The same with "<what>: " and the old program's text for errno. */
+/** Print "<program>: <what>: " and CMAN's message for the current errno. Return 1. */
 int cman_tool_fail_errno(const char *what);
 
-/* Print why there is no connection. `error` is the errno of cman_init(). Scripts
- * compare these texts. Returns 1. */
+/**
+ * Explain why the connection to corosync failed, in CMAN's wording, which scripts match.
+ *
+ * @param error  positive errno from cman_init()
+ * @return 1
+ */
 int cman_tool_fail_open(int error);
 
 /* ---- wait.c: waiting, with a deadline ---- */
 
-/* The end of the time given by -t, on the clock of clock_now_ms(); 0 never. */
+/**
+ * Return the deadline for -t, counted from now on the clock of clock_now_ms(); 0 if there is none.
+ */
 uint64_t cman_tool_deadline(const struct cman_tool_options *o);
 
-/* Wait until this node is a member, or with `quorate` until the cluster is quorate.
- * 0; 2 at the deadline, 1 if corosync has gone, both with a message. */
+/**
+ * Wait until this node is a cluster member or, if `quorate` is true, until it is quorate.
+ *
+ * @param deadline_ms  as returned by cman_tool_deadline()
+ * @return 0; or, after printing a message, CMAN_TOOL_TIMED_OUT at the deadline or 1 if a call to
+ *         corosync fails
+ */
 int cman_tool_await(cman_handle_t handle, bool quorate, uint64_t deadline_ms);
 
 /* ---- service.c: corosync and qdiskd as services ---- */
 
-/* Open the process of the service, "corosync" or "qdiskd", as a descriptor to poll; -ESRCH if it
- * does not run. */
+/**
+ * Find the process of a service through its PID file.
+ *
+ * @param program  "corosync" or "qdiskd"
+ * @return a pidfd, which the caller must close, or -ESRCH if the service is not running
+ */
 int cman_tool_service_find(const char *program);
+
+/** Return true if the service, "corosync" or "qdiskd", is running. */
 bool cman_tool_service_runs(const char *program);
 
-/* Wait until that process has ended. 0, or -ETIMEDOUT after `limit_ms`; -1: for ever. */
+/**
+ * Wait until a process has exited.
+ *
+ * @param limit_ms  timeout in milliseconds; -1 waits forever
+ * @return 0 or -ETIMEDOUT
+ */
 int cman_tool_service_await_end(int pidfd, int limit_ms);
 
-/* Start, stop or reload the service: by systemd if that is the init system, else by
- * running the program itself. 0, or a negative errno after its own message on stderr. */
+/**
+ * Start a service with systemctl or, on a host without systemd, by running the program directly.
+ * Blocks for up to 150 seconds.
+ *
+ * @return 0, or a negative errno after printing a message
+ */
 int cman_tool_service_start(const struct cman_tool_options *o, const char *program);
+
+/**
+ * Stop a service with systemctl if systemd is running. If the process still exists after that, send
+ * it SIGTERM and wait up to 10 seconds for it to exit.
+ *
+ * @return 0, or a negative errno after printing a message
+ */
 int cman_tool_service_stop(const struct cman_tool_options *o, const char *program);
+
+/**
+ * Make qdiskd reload its configuration, and wait up to 70 seconds for the result.
+ *
+ * @return 0, also if qdiskd is not running; or a negative errno after printing a message
+ */
 int cman_tool_reload_qdiskd(const struct cman_tool_options *o);
 
-/* ---- The operations. They get an open client handle, and return the exit code. ---- */
+/* ---- Operations. Each returns the exit code. The first three take a cman_init() handle. ---- */
 
+/** Print the state of the cluster as this node sees it. */
 int cman_tool_status(cman_handle_t handle, const struct cman_tool_options *o);
+
+/** List the nodes and the quorum device. */
 int cman_tool_nodes(cman_handle_t handle, const struct cman_tool_options *o);
+
+/** Wait until this node is a member or, with -q, until it is quorate. */
 int cman_tool_wait(cman_handle_t handle, const struct cman_tool_options *o);
 
-/* Gets no handle, since corosync does not run yet. */
+/**
+ * Generate corosync.conf, and start corosync and, if a quorum disk is configured, qdiskd. Takes no
+ * handle, because corosync is not running yet.
+ */
 int cman_tool_join(const struct cman_tool_options *o);
 
-/* Gets an administrator's handle. */
+/* The remaining operations take a handle from cman_admin_init(). */
+
+/** Print the protocol and configuration versions or, with -r, reload the configuration. */
 int cman_tool_version(cman_handle_t handle, const struct cman_tool_options *o);
+
+/** Kill corosync on the nodes named with -n. Returns 0 even if that fails. */
 int cman_tool_kill(cman_handle_t handle, const struct cman_tool_options *o);
+
+/** Set the votes of the node named with -n, or of this node. */
 int cman_tool_votes(cman_handle_t handle, const struct cman_tool_options *o);
+
+/** Set the cluster's expected votes. */
 int cman_tool_expected(cman_handle_t handle, const struct cman_tool_options *o);
+
+/** Turn corosync's debug logging on or off. */
 int cman_tool_debuglog(cman_handle_t handle, const struct cman_tool_options *o);
+
+/** Stop qdiskd and then corosync on this node. If corosync cannot be stopped, restart qdiskd. */
 int cman_tool_leave(cman_handle_t handle, const struct cman_tool_options *o);
 
 #endif

@@ -1,4 +1,6 @@
-/* cman_tool: its output, exact to the last blank, because scripts parse it. */
+/*
+ * cman_tool: output formatting. It matches CMAN's down to the whitespace, because scripts parse it.
+ */
 #include "cman_tool.h"
 
 #include <arpa/inet.h>
@@ -20,7 +22,9 @@ const char *cman_tool_error_text(int error)
 	return strerror(error);
 }
 
-/* A socket address as numeric text; "" if it is 0.0.0.0: there is none. */
+/*
+ * Format a socket address numerically. The result is "" for 0.0.0.0, which stands for no address.
+ */
 static void address_text(const void *address, char text[INET6_ADDRSTRLEN])
 {
 	struct sockaddr_in in4;
@@ -41,7 +45,7 @@ static void address_text(const void *address, char text[INET6_ADDRSTRLEN])
 /* ---- status ---- */
 
 static const struct {
-	const char *word, *title; /* of nodes -F, of status */
+	const char *word, *title; /* as printed by `nodes -F` and by `status` */
 } states[] = {
 	[CLUSTER_NODESTATE_JOINING] = { "Joining", "Joining" },
 	[CLUSTER_NODESTATE_MEMBER] = { "Member", "Cluster-Member" },
@@ -109,7 +113,7 @@ static void print_ports(FILE *out, const char ports[32])
 	(void)fprintf(out, " \n");
 }
 
-/* Print the addresses from `first` to `end` - 1. They follow the extra information. */
+/* Print the addresses with indexes `first` to `end` - 1, which are stored at the end of `info`. */
 static void print_addresses(FILE *out, const char *title, const cman_extra_info_t *info, int first,
 			    int end)
 {
@@ -158,7 +162,9 @@ static char state_letter(int member)
 	return member == 0 ? 'X' : '?';
 }
 
-/* When the node joined. "" for a node that is no member or whose time is unknown. */
+/*
+ * Format the time at which the node joined. The result is "" for a non-member or an unknown time.
+ */
 static void join_time_text(const cman_node_t *node, char text[TIME_SIZE])
 {
 	struct tm tm;

@@ -1,4 +1,4 @@
-/* cman_tool: find the configured node that this machine is. */
+/* cman_tool: determines which node in cluster.conf is the local machine. */
 #include "conf.h"
 
 #include <ifaddrs.h>
@@ -49,8 +49,10 @@ static socklen_t address_length(const struct sockaddr *a)
 	return a->sa_family == AF_INET ? sizeof(struct sockaddr_in) : sizeof(struct sockaddr_in6);
 }
 
-/* Find a node by an address of this machine: by the address's name, that name cut at
- * its first dot, or the address as text. */
+/*
+ * Find the node that matches a local address. Tries the address's host name, that name up to its
+ * first dot, and the numeric address.
+ */
 static int node_by_address(const struct qd_config *config, const struct sockaddr *a)
 {
 	char text[NI_MAXHOST];

@@ -1,4 +1,4 @@
-/* cman_tool join: write corosync.conf, start corosync and the quorum disk, wait. */
+/* cman_tool join: generates corosync.conf, starts corosync and qdiskd, and optionally waits. */
 #include "conf.h"
 
 #include <errno.h>
@@ -8,11 +8,13 @@
 
 #include "system/clock.h"
 
-/* After its start corosync needs a second to answer, on a busy machine more. */
+/*
+ * corosync needs about a second after its start before it responds, and longer on a busy machine.
+ */
 #define COROSYNC_ANSWERS_MS 20000u
 #define ASK_AGAIN_MS	    100
 
-/* Connect to the corosync that was just started. NULL: it does not answer. */
+/* Connect to the corosync that was just started. Return NULL, with errno set, if that fails. */
 static cman_handle_t await_corosync(uint64_t limit_ms)
 {
 	const uint64_t end_ms = clock_now_ms() + limit_ms;
@@ -38,7 +40,7 @@ static int start(const struct cman_tool_options *o, const struct cman_tool_conf 
 	return EXIT_SUCCESS;
 }
 
-/* Refuse if corosync runs already, or if this user may not start it. */
+/* Fail if corosync is already running, or if this user may not start it. Return the exit code. */
 static int refuse(void)
 {
 	cman_handle_t handle;

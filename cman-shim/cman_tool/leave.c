@@ -7,8 +7,10 @@
 
 #include "system/clock.h"
 
-/* Wait until corosync's process has ended, not only until it stops answering:
- * otherwise a join right after would still find it. */
+/*
+ * With -w, wait until the corosync process (a pidfd) has exited. It is not enough that corosync has
+ * stopped responding, because an immediate `cman_tool join` would still find the process.
+ */
 static int await_end(const struct cman_tool_options *o, int corosync, uint64_t deadline_ms)
 {
 	const uint64_t now_ms = clock_now_ms();
@@ -27,8 +29,11 @@ static int shut_down(cman_handle_t handle, const struct cman_tool_options *o)
 	const bool had_qdiskd = cman_tool_service_runs("qdiskd");
 	int code, flags = o->leave_forced ? CMAN_SHUTDOWN_ANYWAY : 0;
 
-	/* Its daemon hands over and withdraws its vote, so that no other node waits for this one.
-	 * If it does not end, it has given up its vote by then, and the node leaves anyway. */
+	/*
+	 * Stop qdiskd first. It hands over the master role and withdraws its vote, so that no other
+	 * node has to wait for this one. If it fails to exit in time, it has still withdrawn its
+	 * vote, so the node leaves regardless.
+	 */
 	if (had_qdiskd)
 		(void)cman_tool_service_stop(o, "qdiskd");
 	if (o->leave_removed) {
@@ -39,7 +44,7 @@ static int shut_down(cman_handle_t handle, const struct cman_tool_options *o)
 	if (cman_shutdown(handle, flags) == 0)
 		return EXIT_SUCCESS;
 	code = cman_tool_fail_errno("Error leaving cluster");
-	if (had_qdiskd) /* the node stays, so its quorum disk is needed again */
+	if (had_qdiskd) /* the node remains a member, so it needs qdiskd again */
 		(void)cman_tool_service_start(o, "qdiskd");
 	return code;
 }

@@ -1,4 +1,4 @@
-/* cman_tool: the old cluster manager's command, over corosync 3. */
+/* cman_tool: CMAN's administration command, reimplemented for corosync 3. See cman_tool(8). */
 #include "cman_tool.h"
 
 #include <errno.h>
@@ -47,7 +47,7 @@ static void print_usage(void)
 		   "  -V        show the version");
 }
 
-/* Which function does each operation, and with which handle. */
+/* For each operation, the function that opens its handle and the function that performs it. */
 static const struct {
 	cman_handle_t (*open)(void *privdata);
 	int (*run)(cman_handle_t handle, const struct cman_tool_options *o);
@@ -77,7 +77,7 @@ static int run(const struct cman_tool_options *o)
 	if (!handle)
 		return cman_tool_fail_open(errno);
 	code = operations[o->operation].run(handle, o);
-	(void)cman_finish(handle); /* errors do not matter: the process ends */
+	(void)cman_finish(handle); /* errors do not matter: the process is about to exit */
 	return code;
 }
 

@@ -1,4 +1,4 @@
-/* cman_tool nodes: ask, sort and print. */
+/* cman_tool nodes: queries, sorts and prints the list of nodes. */
 #include "cman_tool.h"
 
 #include <errno.h>
@@ -41,8 +41,10 @@ static void resolve_placeholder(cman_node_t *node)
 			       host);
 }
 
-/* Fill in votes and state of the quorum device. Its id is 0, which in other calls
- * means this node, so it is asked for separately. */
+/*
+ * Fill in the votes and state of the quorum device. It needs its own query, because its node ID is
+ * 0, which the other calls take to mean the local node.
+ */
 static int fill_device(cman_handle_t handle, struct cman_tool_row *row)
 {
 	cman_qdev_info_t device = { .qi_state = CLUSTER_NODESTATE_DEAD };
@@ -57,7 +59,7 @@ static int fill_device(cman_handle_t handle, struct cman_tool_row *row)
 	return 0;
 }
 
-/* Ask for the values that the list does not contain. -1 with errno. */
+/* Query the values that cman_get_nodes() does not provide. Return 0, or -1 with errno set. */
 static int fill_row(cman_handle_t handle, struct cman_tool_row *row)
 {
 	const int id = row->node.cn_nodeid;
@@ -90,8 +92,10 @@ static int print_node(cman_handle_t handle, const struct cman_tool_options *o,
 	return 0;
 }
 
-/* All nodes by ascending id, with the quorum disk first. The caller frees it. NULL
- * after an error message. */
+/*
+ * Return all nodes in ascending order of ID, which puts the quorum device first. The caller frees
+ * the array. Return NULL after printing an error.
+ */
 static cman_node_t *read_nodes(cman_handle_t handle, int *ret_count)
 {
 	cman_node_t *nodes;
@@ -102,7 +106,7 @@ static cman_node_t *read_nodes(cman_handle_t handle, int *ret_count)
 		return NULL;
 	}
 	if (count == 0)
-		count = 1; /* the call refuses a list without room */
+		count = 1; /* cman_get_nodes() rejects an array of size 0 */
 	nodes = calloc((size_t)count, sizeof(*nodes));
 	if (!nodes || cman_get_nodes(handle, count, &count, nodes) < 0) {
 		(void)cman_tool_fail_errno("cman_get_nodes failed");

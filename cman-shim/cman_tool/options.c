@@ -1,4 +1,4 @@
-/* cman_tool: the command line. */
+/* cman_tool: parses the command line. */
 #include "cman_tool.h"
 
 #include <ctype.h>
@@ -9,11 +9,12 @@
 #include <string.h>
 
 #define DEBUG_ALL   255
-#define VOTES_MAX   255 /* For all nodes together: corosync's quorum overflows with more. */
+/* For all nodes together; corosync's quorum calculation overflows with more. */
+#define VOTES_MAX   255
 #define PORT_MAX    65535
 #define NODE_ID_MAX 4096
 
-/* All options of the old program are accepted, for any operation. */
+/* The options of CMAN's cman_tool. They are not restricted to particular operations. */
 #define OPTIONS "hVd::n:v:e:2m:p:N:c:k:C:XAPo:D::r::Swqt:aF:i:f"
 
 static const struct {
@@ -56,15 +57,17 @@ static bool set_number(int letter, int max, int *ret_value)
 	return true;
 }
 
-/* -d: a mask, or everything. The old program's debug flags, such as -d1, only make
- * this one print what it does. */
+/*
+ * -d takes an optional mask, and enables everything without one. CMAN's individual flags, such as
+ * -d1, are not distinguished: any nonzero value makes cman_tool print what it does.
+ */
 static bool set_debug(struct cman_tool_options *o)
 {
 	o->debug = DEBUG_ALL;
 	return !optarg || set_number('d', INT_MAX, &o->debug);
 }
 
-/* -D: only the first letter of the word counts. */
+/* -D: only the first letter of the argument is significant. */
 static bool set_check(struct cman_tool_options *o)
 {
 	const int letter = optarg ? tolower((unsigned char)optarg[0]) : 'n';
@@ -83,7 +86,7 @@ static bool set_cluster(struct cman_tool_options *o)
 			       MAX_CLUSTER_NAME_LEN);
 }
 
-/* -r: a number after it is ignored, since the file has one. */
+/* -r: a version number is ignored, because the configuration file has its own. */
 static bool set_reload(struct cman_tool_options *o)
 {
 	o->reload = true;
@@ -95,8 +98,11 @@ static bool set_reload(struct cman_tool_options *o)
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
-/* Store what an option says. False: a message was printed. Others are accepted, and have no effect:
- * there is no openais (-A), no ccs_sync (-S), and -o never had one. */
+/*
+ * Store the value of an option. Return false after printing an error. Three options are accepted
+ * but have no effect: -A (openais) and -S (ccs_sync) concern programs that no longer exist, and -o
+ * had no effect in CMAN either.
+ */
 static bool set_value(struct cman_tool_options *o, int letter)
 {
 	const struct {
@@ -172,7 +178,7 @@ static bool set_operation(struct cman_tool_options *o, const char *word)
 	return !cman_tool_fail("unknown option %s", word);
 }
 
-/* A word after `leave`. */
+/* Handle "remove" and "force", the operands of `leave`. Return false for any other argument. */
 static bool set_leave_word(struct cman_tool_options *o, const char *word)
 {
 	bool removed = strcmp(word, "remove") == 0, forced = strcmp(word, "force") == 0;
@@ -199,7 +205,7 @@ static bool parse_words(struct cman_tool_options *o, int argc, char **argv)
 	return true;
 }
 
-/* Refuse options that contradict each other. */
+/* Reject missing, contradictory or invalid options. Return false after printing an error. */
 static bool check_together(const struct cman_tool_options *o)
 {
 	const char *wrong = NULL;
@@ -225,7 +231,7 @@ enum cman_tool_parse cman_tool_parse(int argc, char **argv, struct cman_tool_opt
 	*ret_options = (struct cman_tool_options){
 		.votes = -1, .expected = -1, .port = -1, .node_id = -1, .timeout_s = -1
 	};
-	optind = 0; /* getopt begins anew at each call */
+	optind = 0; /* reinitialize getopt() */
 	while ((letter = getopt(argc, argv, OPTIONS)) != -1) {
 		enum cman_tool_parse result = parse_option(ret_options, letter);
 

@@ -17,18 +17,24 @@
 
 #define SEARCH_ALSO ":/usr/local/sbin:/usr/sbin:/sbin:/usr/local/bin:/usr/bin:/bin"
 
-/* qdiskd may read the LUN twice, two intervals of up to 60 s apart, to see if other
- * nodes beat with other timings. corosync needs a second. */
+/*
+ * At startup, qdiskd may watch the quorum disk for two intervals of up to 60 s each, to detect
+ * nodes that write heartbeats with other timings. corosync needs only about a second.
+ */
 #define START_LIMIT_MS 150000
-/* A clean stop of qdiskd takes 5 s at most. After 10 s it hangs in the kernel, on a
- * LUN that does not answer, and has given up its vote long before. */
+/*
+ * A clean shutdown of qdiskd takes at most 5 s. After 10 s, qdiskd is blocked in the kernel on an
+ * unresponsive quorum disk, and has long since withdrawn its vote.
+ */
 #define STOP_LIMIT_MS	10000
 #define RELOAD_LIMIT_MS 70000
 
 /* ---- The process ---- */
 
-/* Is this process the service? Checks its name, which any process can have, and that
- * its real user is root. */
+/*
+ * Return true if the process is the given service. Any process can take that name, so its real user
+ * must also be root.
+ */
 static bool is_service(int pid, const char *program)
 {
 	char text[1024], name[32];
@@ -38,8 +44,10 @@ static bool is_service(int pid, const char *program)
 	       strncmp(text, name, (size_t)length) == 0 && strstr(text, "\nUid:\t0\t");
 }
 
-/* The process id may belong to another process by now. So the process is checked when
- * the descriptor is open, which always means the same process. */
+/*
+ * The PID may have been reused. The process is therefore verified after the pidfd has been opened,
+ * because a pidfd always refers to the same process.
+ */
 int cman_tool_service_find(const char *program)
 {
 	char text[32];
@@ -75,8 +83,11 @@ int cman_tool_service_await_end(int pidfd, int limit_ms)
 
 /* ---- Programs ---- */
 
-/* Search beside this program first, where a build tree and an installation have the
- * others, then in PATH and in an administrator's directories. */
+/*
+ * Set PATH so that programs are searched for first in this program's directory, which holds them in
+ * both a build tree and an installation; then in the inherited PATH; then in the system
+ * directories.
+ */
 static int search_here_first(void)
 {
 	const char *path = getenv("PATH");
@@ -94,8 +105,11 @@ static int search_here_first(void)
 	return setenv("PATH", all, 1) == 0 ? 0 : -errno;
 }
 
-/* Run a program with up to two arguments, and wait for its end. Its output goes to our caller.
- * -ECANCELED: it failed and said why; -ETIMEDOUT: it was left running. */
+/*
+ * Run a program with up to two arguments, and wait for it to exit. It inherits stdout and stderr.
+ * Return 0; -ECANCELED if it failed, in which case it has printed its own error; -ETIMEDOUT if it
+ * is still running; or another negative errno.
+ */
 static int run_program(const struct cman_tool_options *o, int limit_ms, const char *program,
 		       const char *first, const char *second)
 {
@@ -158,7 +172,7 @@ int cman_tool_service_stop(const struct cman_tool_options *o, const char *progra
 	return report("stop", program, error);
 }
 
-/* By the program that tells what became of it. */
+/* Use qdisk-tool rather than a signal, because it reports the result of the reload. */
 int cman_tool_reload_qdiskd(const struct cman_tool_options *o)
 {
 	if (!cman_tool_service_runs("qdiskd"))

@@ -1,4 +1,4 @@
-/* cman_tool status: ask and print. */
+/* cman_tool status: queries and prints the state of the cluster. */
 #include "cman_tool.h"
 
 #include <errno.h>
@@ -28,7 +28,7 @@ int cman_tool_status(cman_handle_t handle, const struct cman_tool_options *o)
 		    cman_get_node(handle, CMAN_NODEID_US, &status.node) < 0)
 			wrong = "extra info";
 	}
-	if (wrong) /* the old program prints an empty line after it */
+	if (wrong) /* CMAN prints an empty line after the message */
 		return cman_tool_fail("Error getting %s: %s\n", wrong, cman_tool_error_text(errno));
 	cman_tool_print_status(stdout, &status);
 	return 0;

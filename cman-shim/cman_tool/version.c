@@ -1,4 +1,4 @@
-/* cman_tool version: print it, or reload the configuration. */
+/* cman_tool version: prints the version or, with -r, reloads the configuration. */
 #include "conf.h"
 
 #include <errno.h>
@@ -7,15 +7,17 @@
 
 #include "config/config.h"
 
-/* The quorum disk in the new configuration. */
+/* Whether the new configuration has a quorum disk. */
 enum device {
-	DEVICE_UNKNOWN, /* an administrator writes corosync.conf himself */
+	DEVICE_UNKNOWN, /* corosync.conf is maintained manually */
 	DEVICE_NONE,
 	DEVICE_CONFIGURED,
 };
 
-/* Start qdiskd if a quorum disk was added. If it was removed, corosync has told qdiskd, which
- * stops by itself. */
+/*
+ * Start qdiskd if a quorum disk was added, or else make it reload. If the disk was removed, there
+ * is nothing to do: corosync has notified qdiskd, which then exits.
+ */
 static int tell_qdiskd(const struct cman_tool_options *o, enum device device)
 {
 	if (device == DEVICE_NONE)
@@ -25,8 +27,10 @@ static int tell_qdiskd(const struct cman_tool_options *o, enum device device)
 	return cman_tool_reload_qdiskd(o);
 }
 
-/* Write corosync.conf anew from cluster.conf, if cman_tool wrote it before. An
- * administrator who writes corosync.conf himself has changed it already. */
+/*
+ * Regenerate corosync.conf from cluster.conf, unless corosync.conf is maintained manually. In that
+ * case the administrator has already edited it.
+ */
 static int renew(const struct cman_tool_options *o, const cman_version_t *running,
 		 enum device *ret_device)
 {

@@ -14,7 +14,7 @@ uint64_t cman_tool_deadline(const struct cman_tool_options *o)
 	return o->timeout_s < 0 ? 0 : clock_now_ms() + (uint64_t)o->timeout_s * 1000u;
 }
 
-/* Is the condition met? 1 yes, 0 not yet, -1 with errno. */
+/* Return 1 if the awaited condition is met, 0 if it is not yet, or -1 with errno set. */
 static int is_ready(cman_handle_t handle, bool quorate)
 {
 	int answer = quorate ? cman_is_quorate(handle) : cman_get_node_count(handle);

@@ -5,17 +5,17 @@
 
 #include "private.h"
 
-/* In the log of the killed node, after "killed by node N because". */
+/* Appears in the killed node's log, after "killed by node N because". */
 #define KILL_REASON "we were killed by cman_tool or other application"
 
-/* corosync's key, and the time that corosync itself needs to answer. */
+/* corosync's cmap key for the shutdown timeout, its default, and the largest value accepted. */
 #define SHUTDOWN_TIMEOUT_KEY	"cfg.shutdown_timeout"
 #define SHUTDOWN_TIMEOUT_MS	5000
 #define SHUTDOWN_TIMEOUT_MAX_MS 3600000u
 
 /* ---- Votes ---- */
 
-/* `number`: the votes */
+/* r->number is the number of votes. r->node_id is 0 for the local node. */
 static int set_votes(struct cman_stack *s, const struct cman_request *r)
 {
 	const uint32_t id = r->node_id ? r->node_id : s->node_id;
@@ -74,8 +74,11 @@ CMAN_PUBLIC int cman_kill_node(cman_handle_t handle, int nodeid)
 			   (struct cman_request){ .node_id = (uint32_t)nodeid });
 }
 
-/* How long corosync waits for the programs' answers, in ms: as configured in <cman>, else
- * corosync's value. */
+/*
+ * Return how long corosync will wait for its clients to answer a shutdown request, in milliseconds.
+ * A value configured in <cman> is copied to corosync's key first; otherwise corosync's value
+ * applies.
+ */
 static int shutdown_timeout(struct cman_stack *s, UNUSED const struct cman_request *r)
 {
 	uint64_t ms = 0;
@@ -96,8 +99,10 @@ static int shutdown_timeout(struct cman_stack *s, UNUSED const struct cman_reque
 	return error ? SHUTDOWN_TIMEOUT_MS : (int)ms;
 }
 
-/* `number`: corosync's flag. If corosync ends before it answers, it has done what was
- * asked. */
+/*
+ * r->number is corosync's shutdown flag. If corosync exits before it replies, the request has
+ * succeeded.
+ */
 static int try_shutdown(struct cman_stack *s, const struct cman_request *r)
 {
 	cs_error_t rc = ASK(
@@ -123,7 +128,7 @@ CMAN_PUBLIC int cman_shutdown(cman_handle_t handle, int flags)
 	return handle_call(handle, HANDLE_ADMIN, try_shutdown, r);
 }
 
-/* An error is not returned, as with cman: an answer that is too late has no effect. */
+/* As in CMAN, an error from the reply itself is not returned: a late reply simply has no effect. */
 static int reply(struct cman_stack *s, const struct cman_request *r)
 {
 	int error = facts_settle(s);
@@ -141,7 +146,7 @@ CMAN_PUBLIC int cman_replyto_shutdown(cman_handle_t handle, int yesno)
 			   (struct cman_request){ .number = yesno, .ends = true });
 }
 
-/* Leave without asking the programs. */
+/* Shut corosync down without consulting its clients. */
 static int leave(struct cman_stack *s, const struct cman_request *r)
 {
 	int error = facts_read(s, FACTS_MEMBER);
@@ -162,7 +167,7 @@ CMAN_PUBLIC int cman_leave_cluster(cman_handle_t handle, int reason)
 
 /* ---- Configuration, flags, log ---- */
 
-/* `number`: the wanted version, 0 whatever the file has */
+/* Reload corosync's configuration. r->number is the expected version, or 0 to accept any. */
 static int set_version(struct cman_stack *s, const struct cman_request *r)
 {
 	const unsigned wanted = (unsigned)r->number;
@@ -210,7 +215,7 @@ CMAN_PUBLIC int cman_set_debuglog(cman_handle_t handle, int subsystems)
 			   (struct cman_request){ .number = subsystems });
 }
 
-/* ---- No program is known that needs these: the names stay for the linker ---- */
+/* ---- Stubs. No known program needs them; they exist so that programs still link. ---- */
 
 CMAN_PUBLIC int cman_set_dirty(cman_handle_t handle)
 {

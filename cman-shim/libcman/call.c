@@ -1,4 +1,4 @@
-/* libcman: calls to corosync, each in a thread of its own; see private.h. */
+/* libcman: runs each call to corosync in its own thread, so that it can time out. See private.h. */
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
@@ -7,14 +7,16 @@
 #include "system/clock.h"
 #include "system/thread.h"
 
-/* With a message of corosync on it, 1 MiB; no larger, because the old daemons lock all their
- * memory. */
+/*
+ * The thread's stack must hold a corosync message of 1 MiB. It should not be much larger, because
+ * CMAN's daemons lock all their memory.
+ */
 #define STACK_BYTES (1280 * 1024)
 
 #define AGAIN_PAUSE_MS 10
 #define ALONE_MS       1000
 
-static __thread struct cman_call *current; /* the call that this thread makes */
+static __thread struct cman_call *current; /* the call that this thread is executing */
 
 uint64_t call_limit_ms(uint64_t token_ms)
 {
@@ -80,7 +82,7 @@ bool call_abandon(struct cman_call *c)
 		(void)pthread_join(thread, NULL);
 		return false;
 	}
-	(void)pthread_detach(thread); /* and the call may have gone already */
+	(void)pthread_detach(thread); /* `c` may already have been freed */
 	return true;
 }
 
@@ -115,7 +117,10 @@ bool call_again(cs_error_t rc)
 	return true;
 }
 
-/* Whoever takes longer than ALONE_MS waits for corosync, and no longer changes a table. */
+/*
+ * The wait for the lock is limited to LOCK_WAIT_MS. A thread that holds it for longer is blocked on
+ * corosync, and is no longer modifying a handle table.
+ */
 void call_alone(bool begins)
 {
 	static atomic_bool taken;

@@ -1,4 +1,4 @@
-/* libcman: the cluster as a whole. */
+/* libcman: queries about the cluster as a whole, such as its name, version, votes and quorum. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -7,10 +7,12 @@
 
 #define ADDRESSES_OFFSET offsetof(cman_extra_info_t, ei_addresses)
 
-/* ---- Facts ---- */
+/* ---- Reading from cmap ---- */
 
-/* The configured id, else one computed from the name. An invalid configured id is
- * ignored, so that the caller gets an answer. */
+/*
+ * Get the configured cluster ID, or else compute one from the cluster name. An invalid configured
+ * ID is ignored, so that the call still succeeds.
+ */
 static int cluster_id(struct cman_stack *s, const char *name, uint16_t *ret_id)
 {
 	char hash[8] = "";
@@ -38,7 +40,7 @@ static struct cman_node_address multicast_address(struct cman_stack *s, int i)
 	return text_address(text);
 }
 
-/* Only the transport udp has multicast addresses, and writes them into cmap. */
+/* Only the udp transport has multicast addresses and records them in cmap. */
 static void load_multicast(struct cman_cluster_facts *f, struct cman_stack *s)
 {
 	char text[64] = "";
@@ -65,7 +67,7 @@ int cluster_load(struct cman_cluster_facts *f, struct cman_stack *s)
 	return 0;
 }
 
-/* ---- Answers ---- */
+/* ---- Public functions ---- */
 
 CMAN_PUBLIC int cman_is_quorate(cman_handle_t handle)
 {
@@ -76,7 +78,7 @@ CMAN_PUBLIC int cman_is_quorate(cman_handle_t handle)
 
 CMAN_PUBLIC int cman_is_active(cman_handle_t handle)
 {
-	return facts_ask(handle, 0) ? 1 : -1; /* any answer shows that the stack is up */
+	return facts_ask(handle, 0) ? 1 : -1; /* any reply proves that corosync is running */
 }
 
 CMAN_PUBLIC int cman_get_subsys_count(cman_handle_t handle)
@@ -111,7 +113,7 @@ CMAN_PUBLIC int cman_get_cluster(cman_handle_t handle, cman_cluster_t *clinfo)
 	return 0;
 }
 
-/* Store address number `i` behind the fixed part. */
+/* Store an address at index `i` of the array that follows the fixed part of `info`. */
 static void store_address(cman_extra_info_t *info, int i, struct cman_node_address address)
 {
 	struct sockaddr_storage storage;
@@ -122,7 +124,7 @@ static void store_address(cman_extra_info_t *info, int i, struct cman_node_addre
 	       sizeof(storage));
 }
 
-/* Store as many interfaces as fit, with two addresses each. */
+/* Store the multicast addresses and then the node's addresses, for as many interfaces as fit. */
 static void extra_addresses(const struct cman_stack *s, cman_extra_info_t *info, size_t maxlen)
 {
 	const size_t fit = (maxlen - ADDRESSES_OFFSET) / (2 * sizeof(struct sockaddr_storage));
@@ -148,7 +150,7 @@ static void extra_votes(const struct votequorum_info *votes, cman_extra_info_t *
 	info->ei_quorum = (int)votes->quorum;
 }
 
-/* Port p is bit p%8 of byte p/8. Port 0 is the cluster manager's own, and always bound. */
+/* Port p is bit p%8 of byte p/8. Port 0 belongs to CMAN itself and is always reported as bound. */
 static void extra_ports(const struct cman_stack *s, char ports[32])
 {
 	ports[0] = 1;

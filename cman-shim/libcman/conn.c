@@ -1,7 +1,8 @@
-/* libcman: one connection to one service of corosync.
+/*
+ * libcman: a connection to one corosync service.
  *
- * All libraries of corosync work alike: a 64 bit handle, a descriptor, and a dispatch
- * function that calls callbacks. The table below has their differences.
+ * All of corosync's client libraries have the same structure: a 64-bit handle, a file descriptor,
+ * and a dispatch function that invokes callbacks. The table `services` hides their differences.
  */
 #include <errno.h>
 #include <poll.h>
@@ -16,11 +17,11 @@
 
 /* ---- Callbacks ---- */
 
-/* votequorum reports each count of the votes, changed or not. cman did the same. */
+/* votequorum notifies on every recalculation, even if nothing has changed. CMAN did the same. */
 static void on_votes_quorum(UNUSED votequorum_handle_t handle, uint64_t context, uint32_t quorate,
 			    UNUSED uint32_t count, UNUSED votequorum_node_t nodes[])
 {
-	if (context != CONN_ASKED) /* nothing was counted */
+	if (context != CONN_ASKED) /* a reply to our own query is not an event */
 		notify_event(call_stack(), CMAN_REASON_STATECHANGE, quorate != 0);
 }
 
@@ -59,7 +60,7 @@ static void on_deliver(cpg_handle_t handle, UNUSED const struct cpg_name *group,
 		data_arrives(s, node_id, data, length);
 }
 
-/* ---- What differs ---- */
+/* ---- The services ---- */
 
 static cs_error_t open_votes(uint64_t *handle)
 {
@@ -84,7 +85,7 @@ static cs_error_t open_quorum(uint64_t *handle)
 
 	if (rc != CS_OK || type == QUORUM_SET)
 		return rc;
-	(void)quorum_finalize(*handle); /* of no use */
+	(void)quorum_finalize(*handle); /* the connection is useless */
 	return CS_ERR_NO_SECTIONS;	/* no quorum provider is configured */
 }
 
@@ -124,8 +125,10 @@ static const struct {
 
 /* ---- Opening and closing ---- */
 
-/* Many connections at once fill corosync's short backlog, and then it refuses, as if
- * it did not run. So a refusal counts only after a few tries. */
+/*
+ * Many simultaneous connections overflow corosync's short listen backlog. corosync then refuses
+ * connections as if it were not running, so retry a few times before reporting that.
+ */
 static int open_in_burst(enum cman_service service, uint64_t *ret_handle)
 {
 	cs_error_t rc;
@@ -172,7 +175,7 @@ void conn_close(struct cman_conn *c)
 	if (!c->handle)
 		return;
 	call_alone(true);
-	(void)services[c->service].close(c->handle); /* nobody needs the connection any more */
+	(void)services[c->service].close(c->handle); /* an error does not matter here */
 	call_alone(false);
 	c->handle = 0;
 }

@@ -1,11 +1,14 @@
-/* libcman: data messages and ports, over CPG.
+/*
+ * libcman: data messages and ports, implemented with CPG.
  *
- * A port has two groups. The members of "cman.port.N" are the processes that have
- * bound the port, one on each node. So a node listens if it is in that group.
- * "cman.data.N" carries the messages. CPG demands that a sender is a member too: a
- * process that has not bound the port joins for one message. CPG delivers joins and
- * messages in one order, so a message that is sent after a node was seen to listen
- * reaches it.
+ * Each port has two CPG groups:
+ *  - The members of "cman.port.N" are the processes that have bound the port, at most one per node.
+ *    A node is listening on the port if it is in this group.
+ *  - "cman.data.N" carries the messages. CPG requires a sender to be a member, so a process that
+ *    has not bound the port joins the group for one message.
+ *
+ * CPG delivers joins and messages in a single order. A message that is sent after a node has been
+ * seen listening is therefore sure to reach that node.
  */
 #include <arpa/inet.h>
 #include <errno.h>
@@ -15,26 +18,28 @@
 
 #include "private.h"
 
-#define LEGACY_HEAD_SIZE 28	    /* cman included its header in the returned length */
+#define LEGACY_HEAD_SIZE 28 /* CMAN included its header in the returned length */
 #define DATA_MAGIC	 0x434d4431 /* "CMD1" */
 
-/* In front of the user's bytes. Numbers are big-endian. */
+/* The header that precedes the application's data. Numbers are big-endian. */
 struct data_head {
 	uint32_t magic;
-	uint32_t target; /* node id; 0 all nodes */
-	uint8_t port;	 /* port of the sender; 0 none */
+	uint32_t target; /* node ID; 0 for all nodes */
+	uint8_t port; /* the sender's port; 0 if it has none */
 	uint8_t zeros[3];
 };
 
-/* CPG knows a member by node and process. If a handle sends to a port that another
- * handle of this process has bound, it must use that one's connection. This lock is
- * held while a handle sends or ends. */
+/*
+ * CPG identifies a member by node and process. A handle that sends to a port that another handle in
+ * this process has bound must therefore use that handle's connection. `bound` lists the handles
+ * with a port. The lock protects the list, and is held while sending or closing a data connection.
+ */
 static pthread_mutex_t data_lock = PTHREAD_MUTEX_INITIALIZER;
 static struct cman_stack *bound;
 
 /* ---- Receiving ---- */
 
-/* How many processes of a node are in the list, but for the one with this id? */
+/* Count the processes of a node in the list, excluding the one whose PID is `but_pid`. */
 static unsigned count_of_node(const struct cpg_address *list, size_t count, uint32_t node_id,
 			      uint32_t but_pid)
 {
@@ -54,15 +59,17 @@ void data_port_changes(cpg_handle_t handle, UNUSED const struct cpg_name *group,
 
 	if (handle != s->bound.handle)
 		return;
-	/* At the first membership: have we got the port on this node? The process that joined
-	 * first has it; all see the same order. */
+	/*
+	 * The first membership after our join decides whether we own the port on this node. The
+	 * process that joined first owns it, and all processes see the joins in the same order.
+	 */
 	if (s->port_state == PORT_JOINING) {
 		s->port_state = count_of_node(members, member_count, s->node_id, (uint32_t)getpid())
 					? PORT_TAKEN
 					: PORT_OURS;
 		return;
 	}
-	/* Later: has a node's first process come, or its last one gone? */
+	/* From then on, report when a node's first process joins or its last process leaves. */
 	for (size_t i = 0; i < joined_count; i++) {
 		uint32_t id = joined[i].nodeid;
 
@@ -96,8 +103,10 @@ void data_arrives(struct cman_stack *s, uint32_t node_id, const void *data, size
 
 /* ---- Binding ---- */
 
-/* Connect to CPG and join a group. -EEXIST: another connection of this process is a
- * member. */
+/*
+ * Connect to CPG and join a group. Return -EEXIST if another connection of this process is already
+ * a member.
+ */
 static int open_member(struct cman_conn *c, struct cpg_name name)
 {
 	int error = conn_add(c, SERVICE_CPG);
@@ -118,7 +127,7 @@ static int open_data(struct cman_stack *s, uint8_t port)
 	return error ? error : stack_listen(s, &s->data);
 }
 
-/* Wait until our join is confirmed. That decides who has the port. */
+/* Wait until our join is confirmed, which determines which process owns the port. */
 static int await_port(struct cman_stack *s)
 {
 	int taken = 1;
@@ -155,7 +164,7 @@ void data_close(struct cman_stack *s)
 	conn_close(&s->bound);
 }
 
-/* Join the data group first: a node that sees us listen may send at once. */
+/* Join the data group first, because a node that sees us listening may send immediately. */
 static int bind_port(struct cman_stack *s, uint8_t port)
 {
 	int error = open_data(s, port);
@@ -180,7 +189,7 @@ static int bind_port(struct cman_stack *s, uint8_t port)
 	return 0;
 }
 
-/* `number`: the port; `data`: the callback */
+/* r->number is the port, and r->data points to the callback. */
 static int start_recv_data(struct cman_stack *s, const struct cman_request *r)
 {
 	int error = 0;
@@ -247,7 +256,7 @@ static int send_to_port(uint8_t port, const struct iovec parts[2])
 	return error;
 }
 
-/* `number`: the port; `node_id`: of the receiver */
+/* r->number is the destination port, or 0 for the bound port. r->node_id is the recipient. */
 static int send_data(struct cman_stack *s, const struct cman_request *r)
 {
 	const uint8_t port = r->number ? (uint8_t)r->number : s->port;
@@ -275,7 +284,7 @@ CMAN_PUBLIC int cman_send_data(cman_handle_t handle, const void *buf, int len, i
 		.number = port, .node_id = (uint32_t)nodeid, .data = buf, .length = (size_t)len
 	};
 
-	(void)flags; /* CPG always delivers in one order, so no flag makes a difference */
+	(void)flags; /* CPG always delivers in total order, so the flags make no difference */
 	if (len < 0 || (len && !buf) || nodeid < 0)
 		return handle_fail(-EINVAL);
 	if (len > DATA_MAX)

@@ -1,11 +1,11 @@
-/* libcman: cman_dispatch(), which calls the callbacks for messages. */
+/* libcman: cman_dispatch(), which passes queued messages to the application's callbacks. */
 #include <errno.h>
 #include <poll.h>
 #include <stdlib.h>
 
 #include "private.h"
 
-/* The kinds of messages that stay in the queue. */
+/* Return the mask of message kinds that the flags leave in the queue. */
 static unsigned ignored_kinds(int flags)
 {
 	unsigned ignored = 0;
@@ -28,8 +28,10 @@ static void deliver_confchg(struct cman_handle *h, const struct cman_stack *s,
 		   (int)m->counts[2]);
 }
 
-/* Call the user's callback, if there still is one: it may have been removed since the
- * message came. The callback may end the handle. */
+/*
+ * Invoke the application's callback, unless it has been removed since the message arrived, and free
+ * the message. The callback may close the handle with cman_finish().
+ */
 static void deliver(struct cman_handle *h, struct cman_message *m)
 {
 	const struct cman_stack *s = h->stack;
@@ -52,8 +54,10 @@ static void deliver(struct cman_handle *h, struct cman_message *m)
 	free(m);
 }
 
-/* Read messages from corosync until there is none, or the queue is full. Returns their
- * number. */
+/*
+ * Read messages from corosync until none is left or the queue is full. Return the number read, or a
+ * negative errno if an error occurs before the first one.
+ */
 static int pump(struct cman_stack *s, UNUSED const struct cman_request *r)
 {
 	const struct cman_conn *const sources[] = { &s->quorum, &s->votes, &s->cfg,
@@ -80,7 +84,10 @@ static bool readable(int fd)
 	return poll(&p, 1, 0) == 1;
 }
 
-/* Find the next message for the user. 0 and no message: there is none. */
+/*
+ * Get the next message for the application; `*ret_message` is NULL if there is none. Return 0, or
+ * -1 with errno set.
+ */
 static int next_message(struct cman_handle *h, unsigned ignored, struct cman_message **ret_message)
 {
 	struct cman_stack *s = h->stack;
@@ -112,8 +119,10 @@ static int wait_for_message(const struct cman_stack *s)
 	return ready < 0 ? -1 : 0;
 }
 
-/* Deliver one message. 1: done; 0: there was none; -1 with errno. The handle may be gone
- * afterwards. */
+/*
+ * Deliver one message. Return 1, 0 if there was none, or -1 with errno set. The callback may have
+ * closed the handle.
+ */
 static int dispatch_one(struct cman_handle *h, int flags)
 {
 	struct cman_message *m = NULL;
@@ -129,8 +138,10 @@ static int dispatch_one(struct cman_handle *h, int flags)
 	return 1;
 }
 
-/* May the program have seen the descriptor readable? The ring's answer makes it so for a
- * moment, which another thread may see. */
+/*
+ * Return true if the application may have seen its descriptor become readable. The reply to a
+ * membership query makes it readable for a moment, which another thread can observe.
+ */
 static bool was_readable(struct cman_handle *h)
 {
 	bool asked = h->stack->asked_ring;
@@ -144,9 +155,13 @@ CMAN_PUBLIC int cman_dispatch(cman_handle_t handle, int flags)
 	struct cman_handle *h = handle_find(handle);
 	int nothing = 0, delivered;
 
+	/*
+	 * Programs for CMAN take 0 to mean that the connection is closed, so return 1 after a
+	 * wakeup.
+	 */
 	if (h && h->stack && flags == CMAN_DISPATCH_ONE)
 		nothing =
-			was_readable(h); /* programs of cman take 0 for the end of the connection */
+			was_readable(h);
 	do {
 		if (!h)
 			return -1;

@@ -1,4 +1,7 @@
-/* libcman: what corosync said last, and questions to it; see private.h. */
+/*
+ * libcman: a cache of corosync's state, and the background queries that refresh it. The cache lets
+ * calls return while a membership change blocks corosync. See cache_refresh() in private.h.
+ */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,7 +10,7 @@
 
 #include "private.h"
 
-/* An answer that takes longer may be held up by a ring change. */
+/* A query that takes longer than this may be blocked by a membership change. */
 #define PATIENCE_MS 20
 
 void facts_free(struct cman_facts *f)
@@ -17,7 +20,7 @@ void facts_free(struct cman_facts *f)
 	memset(f, 0, sizeof(*f));
 }
 
-/* ---- In the question's thread ---- */
+/* ---- In the query thread ---- */
 
 static int load_member(struct cman_stack *s, bool *ret_member)
 {
@@ -44,9 +47,9 @@ static int question(struct cman_stack *s, const struct cman_request *r)
 	return error;
 }
 
-/* ---- In the call's thread ---- */
+/* ---- In the call thread ---- */
 
-/* The question has its answer: keep that. Returns the question's error. */
+/* Move the results of a completed query into the cache. Return the query's error code. */
 static int question_end(struct cman_stack *s)
 {
 	const unsigned parts = (unsigned)s->question.request.number;
@@ -71,7 +74,7 @@ static int question_end(struct cman_stack *s)
 	return s->question.result;
 }
 
-/* What is known of a change that corosync has not completed: the members of its ring. */
+/* Update the cached nodes with the new membership, which corosync is still synchronizing. */
 static void facts_adapt(struct cman_stack *s)
 {
 	for (unsigned i = 0; i < s->facts.table.count; i++) {
@@ -86,7 +89,7 @@ static void facts_adapt(struct cman_stack *s)
 int facts_read(struct cman_stack *s, unsigned parts)
 {
 	const struct cman_request r = { .number = (int)(parts | FACTS_MEMBER) };
-	bool old = s->asking; /* a question of an earlier call: its answer would be old */
+	bool old = s->asking; /* an earlier call's query is pending, and its result will be stale */
 	uint64_t patience_ms = old ? 0 : PATIENCE_MS;
 	int error = 0;
 
@@ -94,7 +97,8 @@ int facts_read(struct cman_stack *s, unsigned parts)
 		error = call_begin(&s->question, s, question, &r);
 	s->asking = !error;
 	while (!error) {
-		if (s->question.pid != getpid()) /* the thread is the parent's */
+		/* After a fork, the query thread exists only in the parent. */
+		if (s->question.pid != getpid())
 			return -EHOSTDOWN;
 		if (call_wait(&s->question, call_now_ms() + patience_ms) == 0) {
 			error = question_end(s);
@@ -124,11 +128,12 @@ int facts_settle(struct cman_stack *s)
 		return -EHOSTDOWN;
 	if (call_wait(&s->question, s->call.started_ms + CALL_AGAIN_MS) != 0)
 		return -EAGAIN;
-	(void)question_end(s); /* its error does not matter: who asked has an answer */
+	/* Ignore errors: the call that started the query has already returned. */
+	(void)question_end(s);
 	return 0;
 }
 
-/* ---- In the program's thread ---- */
+/* ---- In the application's thread ---- */
 
 static int ask(struct cman_stack *s, const struct cman_request *r)
 {

@@ -1,4 +1,4 @@
-/* libcman: handles. */
+/* libcman: creates, validates and closes handles, and runs calls on them with a timeout. */
 #include <errno.h>
 #include <stdlib.h>
 #include <sys/epoll.h>
@@ -7,8 +7,10 @@
 
 #include "private.h"
 
-/* A handle is used only if it is in this list. So a finished handle is recognised
- * without touching freed memory. */
+/*
+ * The list of open handles. A handle is used only if it is in this list, so that a closed handle is
+ * detected without accessing freed memory.
+ */
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static struct cman_handle *live;
 
@@ -38,7 +40,7 @@ static int poll_also(const struct cman_handle *h, int fd)
 	return epoll_ctl(h->epoll_fd, EPOLL_CTL_ADD, fd, &event) == 0 ? 0 : -errno;
 }
 
-/* Make a call, and wait for it as long as it may take. */
+/* Run a call and wait for it. If it times out, the handle loses its connections for good. */
 static int make(struct cman_handle *h, call_function *function, const struct cman_request *r)
 {
 	struct cman_stack *s = h->stack;
@@ -49,9 +51,9 @@ static int make(struct cman_handle *h, call_function *function, const struct cma
 		return error;
 	if (call_wait(&s->call, call_now_ms() + limit_ms) == 0 || !call_abandon(&s->call))
 		return s->call.result;
-	h->stack = NULL; /* the thread has it now */
+	h->stack = NULL; /* the abandoned thread now owns it */
 	h->lost_fd = eventfd(1, EFD_CLOEXEC);
-	(void)poll_also(h, h->lost_fd); /* without a descriptor the next call tells */
+	(void)poll_also(h, h->lost_fd); /* if this fails, the next call reports the loss */
 	return r->ends ? 0 : -ETIMEDOUT;
 }
 
@@ -73,14 +75,14 @@ int handle_call(cman_handle_t handle, enum handle_kind kind, call_function *func
 	return result < 0 ? handle_fail(result == -ETIMEDOUT ? -EHOSTDOWN : result) : result;
 }
 
-/* ---- Begin and end ---- */
+/* ---- Opening and closing ---- */
 
 static void handle_free(struct cman_handle *h)
 {
 	if (h->stack)
 		call_end_stack(h->stack);
 	if (h->epoll_fd >= 0)
-		(void)close(h->epoll_fd); /* an error does not matter: no data is in it */
+		(void)close(h->epoll_fd); /* an error cannot lose data */
 	if (h->lost_fd >= 0)
 		(void)close(h->lost_fd);
 	free(h);

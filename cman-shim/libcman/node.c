@@ -1,12 +1,15 @@
-/* libcman: nodes. */
+/* libcman: queries about individual nodes and the list of nodes. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "private.h"
 
-/* Convert a node to the public structure. corosync records neither time nor ring of a
- * join: members show the present ring, and all nodes show time 0. */
+/*
+ * Convert a node to the public structure. corosync records neither when a node joined nor under
+ * which ring ID. So a member's incarnation is the current ring sequence number, and the join time
+ * is always 0.
+ */
 static void node_export(const struct table_node *node, uint64_t ring_seq, cman_node_t *ret_node)
 {
 	memset(ret_node, 0, sizeof(*ret_node));
@@ -55,7 +58,7 @@ CMAN_PUBLIC int cman_get_nodes(cman_handle_t handle, int maxnodes, int *retnodes
 	return 0;
 }
 
-/* cman kept nodes with diverging state apart. corosync has no such nodes. */
+/* CMAN marked nodes with diverging state as disallowed. corosync has no such nodes. */
 CMAN_PUBLIC int cman_get_disallowed_nodes(cman_handle_t handle, int maxnodes, int *retnodes,
 					  cman_node_t *nodes)
 {
@@ -67,7 +70,7 @@ CMAN_PUBLIC int cman_get_disallowed_nodes(cman_handle_t handle, int maxnodes, in
 	return 0;
 }
 
-/* The node that the caller of cman_get_node() means; NULL none. */
+/* Find the node that cman_get_node() asks for: by name if one is set, else by ID. NULL if none. */
 static const struct table_node *node_meant(const struct cman_table *t, uint32_t own_id, int nodeid,
 					   const cman_node_t *node)
 {
@@ -103,8 +106,10 @@ CMAN_PUBLIC int cman_get_node(cman_handle_t handle, int nodeid, cman_node_t *nod
 	return 0;
 }
 
-/* Read the votes of one node. votequorum may never have seen it: then the configuration has
- * them. The answer is in the stack, which outlives the call. */
+/*
+ * Read the votes of one node into s->other, which outlives the call. If votequorum has never seen
+ * the node, use its configured votes.
+ */
 static int read_extra(struct cman_stack *s, const struct cman_request *r)
 {
 	const uint32_t id = r->node_id ? r->node_id : s->node_id;

@@ -14,7 +14,7 @@ void notify_event(struct cman_stack *s, int reason, int argument)
 
 	if (!s->notify) /* notifications have not begun, or have ended */
 		return;
-	if (queue_full(&s->queue)) /* the program asks, but never dispatches */
+	if (queue_full(&s->queue)) /* the application is not dispatching: drop the oldest event */
 		free(queue_take(&s->queue, ~(unsigned)MESSAGE_EVENT));
 	m = queue_push(&s->queue, MESSAGE_EVENT, 0);
 	if (!m)
@@ -30,7 +30,7 @@ static void on_version(UNUSED cmap_handle_t cmap, UNUSED cmap_track_handle_t tra
 {
 	uint64_t version;
 
-	/* Accept any integer type and a text, as cman_get_version() does. */
+	/* Accept any integer type or a string, as cman_get_version() does. */
 	if (stack_decode_number(new_value.type, new_value.data, new_value.len, UINT32_MAX,
 				&version) == 0)
 		notify_event(stack, CMAN_REASON_CONFIG_UPDATE, (int)version);
@@ -46,7 +46,7 @@ void notify_nodes(UNUSED quorum_handle_t handle, UNUSED struct quorum_ring_id ri
 	struct cman_message *m = NULL;
 	unsigned char *at;
 
-	if (s->confchg) /* else nobody wants to know */
+	if (s->confchg) /* otherwise the application has not subscribed */
 		m = queue_push(&s->queue, MESSAGE_CONFCHG,
 			       (member_count + left_count + joined_count) * sizeof(uint32_t));
 	if (!m)
@@ -88,7 +88,7 @@ static int track(struct cman_stack *s)
 	return rc == CS_OK ? conn_take_all(&s->votes) : -text_errno(rc);
 }
 
-/* `data`: the callback */
+/* r->data points to the callback. */
 static int start_notification(struct cman_stack *s, const struct cman_request *r)
 {
 	const bool begins = !s->notify;
@@ -106,7 +106,7 @@ static int start_notification(struct cman_stack *s, const struct cman_request *r
 	if (error)
 		return error;
 	memcpy(&s->notify, r->data, sizeof(s->notify));
-	if (begins && s->port) /* with cman this event was often still on its way */
+	if (begins && s->port) /* with CMAN, this event often arrived only after this call */
 		notify_event(s, CMAN_REASON_PORTOPENED, (int)s->node_id);
 	return 0;
 }
@@ -140,10 +140,10 @@ CMAN_PUBLIC int cman_stop_notification(cman_handle_t handle)
 
 /* ---- Membership changes ---- */
 
-/* `data`: the callback */
+/* r->data points to the callback. */
 static int start_confchg(struct cman_stack *s, const struct cman_request *r)
 {
-	int error = s->confchg ? 0 : conn_take_all(&s->quorum); /* what was before */
+	int error = s->confchg ? 0 : conn_take_all(&s->quorum); /* discard earlier changes */
 
 	if (!error)
 		error = stack_listen(s, &s->quorum);
@@ -159,7 +159,7 @@ CMAN_PUBLIC int cman_start_confchg(cman_handle_t handle, cman_confchgcallback_t 
 
 	if (!h || !callback)
 		return handle_fail(-EINVAL);
-	if (h->admin) /* as with cman: accepted, but nothing is ever delivered */
+	if (h->admin) /* as in CMAN: accepted, but nothing is ever delivered */
 		return 0;
 	return handle_call(handle, HANDLE_ANY, start_confchg, r);
 }

@@ -1,4 +1,4 @@
-/* libcman: which ports are bound, on all nodes. */
+/* libcman: determines which ports are bound on each node, from the members of the CPG groups. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,13 +19,16 @@ CMAN_PUBLIC int cman_is_listening(cman_handle_t handle, int nodeid, uint8_t port
 	if (!node || !node->member)
 		return handle_fail(node ? -ENOTCONN : -ENOENT);
 	if (!port ||
-	    (id == s->node_id && port == s->port)) /* port 0 is the cluster manager's own */
+	    (id == s->node_id && port == s->port)) /* port 0 belongs to CMAN itself */
 		return 1;
 	for (unsigned i = 0; i < s->facts.ports.count; i++) {
 		if (s->facts.ports.list[i].node_id == id && s->facts.ports.list[i].port == port)
 			return 1;
 	}
-	/* If a ring change keeps the question open, it may have come since. */
+	/*
+	 * If a membership change is blocking the query, the port may have been bound in the
+	 * meantime.
+	 */
 	return s->asking ? handle_fail(-EBUSY) : 0;
 }
 
@@ -37,8 +40,10 @@ struct cpg_name port_group_name(const char *kind, unsigned port)
 	return name;
 }
 
-/* The port that this is the group of; 0 none. Other programs may have groups with
- * similar names. */
+/*
+ * Return the port that a CPG group represents, or 0 if it represents none. The name must match
+ * exactly, because other programs may use similar group names.
+ */
 static uint8_t port_of_group(const struct cpg_name *group)
 {
 	char name[CPG_MAX_NAME_LENGTH + 1] = "";
@@ -83,7 +88,7 @@ static int read_ports(struct cman_ports *p, const struct cman_conn *cpg)
 			error = ports_add(
 				p, (struct cman_port){ .node_id = member.nodeid, .port = port });
 	}
-	/* an error does not matter: it ends with the connection */
+	/* An error does not matter: closing the connection also releases the iterator. */
 	(void)ASK_ALONE(cpg_iteration_finalize(iteration));
 	return error || rc == CS_ERR_NO_SECTIONS ? error : -text_errno(rc);
 }

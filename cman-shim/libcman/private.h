@@ -1,8 +1,10 @@
-/* Inside libcman: handles, their connections to corosync, the messages that wait for
- * cman_dispatch(), and the table of nodes.
+/*
+ * Internal declarations of libcman: handles, their connections to corosync, the cache of corosync's
+ * state, and the node table.
  *
- * The functions here return 0 or a count, or a negative errno on failure. Only the
- * public functions set errno.
+ * Unless stated otherwise, these functions return 0 or a count on success and a negative errno on
+ * failure, and do not set errno. Functions that talk to corosync can block indefinitely, so they
+ * must run in a thread that call_begin() has started.
  */
 #ifndef LIBCMAN_PRIVATE_H
 #define LIBCMAN_PRIVATE_H
@@ -23,88 +25,112 @@
 #include "queue.h"
 #include "text.h"
 
-/* Marks exported functions: the library is built with hidden visibility. */
+/** Marks exported functions. The library is built with hidden visibility. */
 #define CMAN_PUBLIC __attribute__((visibility("default")))
 #define UNUSED	    __attribute__((unused))
 
-/* The last cman's protocol version; scripts print it. */
+/** The protocol version of the last CMAN release. Scripts print it. */
 #define CMAN_PROTOCOL_MAJOR 6
 #define CMAN_PROTOCOL_MINOR 2
 #define CMAN_PROTOCOL_PATCH 0
 
-#define CMAN_TABLE_MAX	 1024 /* nodes, configured or seen */
-#define CMAN_LINKS_MAX	 8    /* addresses of a node; corosync's limit */
-#define CMAN_MEMBERS_MAX 384  /* of a ring; corosync's limit */
-#define DATA_MAX	 1492 /* bytes of a data message; cman's limit */
+#define CMAN_TABLE_MAX	 1024 /* nodes in the node table */
+#define CMAN_LINKS_MAX	 8 /* addresses per node; corosync's limit */
+#define CMAN_MEMBERS_MAX 384 /* nodes in a membership; corosync's limit */
+#define DATA_MAX	 1492 /* bytes in a data message; CMAN's limit */
 
 struct cman_stack;
 
-/* ---- call.c: calls to corosync, each in a thread of its own ----
+/*
+ * ---- call.c: calls to corosync, each in its own thread ----
  *
- * No call of corosync's client libraries has a timeout: if corosync is stopped or stuck,
- * they wait for ever. And they keep messages of 1 MiB on the stack, which the threads of old
- * programs do not have. So a thread of the library makes each call, and the program's
- * thread waits for it as long as a call may take. A thread that returns later ends the
- * connections, which nobody uses any more.
+ * corosync's client libraries have no timeouts: if corosync is stopped or hung, they wait forever.
+ * They also put messages of 1 MiB on the stack, for which the threads of programs written for CMAN
+ * have no room. Each call therefore runs in a thread of the library, and the application's thread
+ * waits for it with a timeout. If the call returns after the timeout, its thread closes the
+ * connections, which are no longer in use.
  *
- * These threads get no signals. Between two calls there is none, unless the ring changes
- * (see facts.c), so that a child made by fork(2) can use the handle.
+ * These threads block all signals. None of them exists between two calls, except during a
+ * membership change (see cache_refresh()), so a child process can use the handle after fork(2).
  */
 
-/* The arguments of a call. Each function uses some of them. */
+/** The arguments of a call. Each call function uses only some of them. */
 struct cman_request {
-	int number;
+	int number; /* its meaning depends on the function */
 	uint32_t node_id;
 	const void *data; /* copied before the call begins; at most DATA_MAX bytes */
-	size_t length;
-	int extra_ms; /* how much longer than others this call may take */
-	bool ends;    /* it ends something, which has ended too if corosync does not answer */
+	size_t length; /* of data, in bytes */
+	int extra_ms; /* added to the timeout of this call */
+	bool ends; /* the call only ends something, so a timeout counts as success */
 };
 
+/** A function that runs in a call thread. Returns a nonnegative result or a negative errno. */
 typedef int call_function(struct cman_stack *s, const struct cman_request *r);
 
+/** A call and the thread that executes it. */
 struct cman_call {
 	struct cman_stack *stack;
 	call_function *function;
 	struct cman_request request;
-	unsigned char data[DATA_MAX];
-	uint64_t started_ms;
-	int result;
+	unsigned char data[DATA_MAX]; /* the copy to which request.data points */
+	uint64_t started_ms; /* on the clock of call_now_ms() */
+	int result; /* the function's return value */
 	pthread_t thread;
-	pid_t pid;	  /* the process that has this thread */
-	atomic_flag over; /* it has returned, or nobody waits for it any more */
+	pid_t pid; /* the process that owns the thread; differs from getpid() after a fork */
+	/* Set when the function returns or the waiter gives up, whichever is first. */
+	atomic_flag over;
 };
 
-#define CALL_LIMIT_MS 7500 /* for one call; 10 s are documented */
-#define CALL_SPARE_MS 2000 /* added to the token timeout, if that is long */
-#define CALL_AGAIN_MS 5000 /* see ASK() */
+#define CALL_LIMIT_MS 7500 /* minimum timeout of a call; libcman(3) documents 10 s */
+#define CALL_SPARE_MS 2000 /* added to the token timeout; see call_limit_ms() */
+#define CALL_AGAIN_MS 5000 /* how long CS_RETRY() keeps retrying */
 
-/* How long a call may take with this token timeout. The cluster tolerates a corosync
- * that is silent for less than the token, so its programs must too. Pure. */
+/**
+ * Compute the timeout of a call. The cluster tolerates a corosync that is unresponsive for less
+ * than the token timeout, so its clients must too. See libcman(3), "Time".
+ *
+ * @return token_ms + CALL_SPARE_MS or CALL_LIMIT_MS, whichever is larger
+ */
 uint64_t call_limit_ms(uint64_t token_ms);
 
-/* Monotonic milliseconds. */
+/** Return the time on CLOCK_MONOTONIC, in milliseconds. */
 uint64_t call_now_ms(void);
 
-/* Start the thread. -EAGAIN: there is none. */
+/**
+ * Start a thread that runs `function`. The request and its data are copied into `c`, which must
+ * stay valid until the thread has finished.
+ *
+ * @return 0, or a negative errno such as -EAGAIN if the thread cannot be created
+ */
 int call_begin(struct cman_call *c, struct cman_stack *s, call_function *function,
 	       const struct cman_request *r);
 
-/* Wait for its end. 0: c->result is there; -ETIMEDOUT: it still runs. */
+/**
+ * Wait for a call to finish, and join its thread.
+ *
+ * @param until_ms  deadline, on the clock of call_now_ms()
+ * @return 0 if c->result is valid; -ETIMEDOUT if the call is still running
+ */
 int call_wait(struct cman_call *c, uint64_t until_ms);
 
-/* Leave the call alone. True: it still runs, and ends the stack when it returns. False: it
- * has just returned. */
+/**
+ * Stop waiting for a call.
+ *
+ * @return true if the call is still running. Its thread then owns c->stack and calls stack_end() on
+ *         it, so the caller must not use either again. False if the call has just finished.
+ */
 bool call_abandon(struct cman_call *c);
 
-/* End the stack, in a thread too, and wait for that as long as a call may take. */
+/** Run stack_end() in a thread, and wait for it no longer than the timeout of a call. */
 void call_end_stack(struct cman_stack *s);
 
-/* The stack for which this thread runs. */
+/** Return the stack for which the current thread runs. Valid only in a call thread. */
 struct cman_stack *call_stack(void);
 
-/* Make a call of corosync, and repeat it while corosync asks for that: until 5 s after the
- * program's call began, with pauses of 10 ms. */
+/**
+ * Evaluate a corosync library call, and repeat it every 10 ms while it returns CS_ERR_TRY_AGAIN, up
+ * to CALL_AGAIN_MS after the current libcman call began. Yields the last cs_error_t.
+ */
 #define ASK(call)                        \
 	({                               \
 		cs_error_t rc_;          \
@@ -113,19 +139,31 @@ struct cman_stack *call_stack(void);
 		while (call_again(rc_)); \
 		rc_;                     \
 	})
+
+/**
+ * Return true, after a short pause, if `rc` is CS_ERR_TRY_AGAIN and there is time left to retry.
+ */
 bool call_again(cs_error_t rc);
 
-/* The same for a call that makes or ends a handle of corosync's libraries. They keep these
- * in tables that two threads must not change at once. */
+/**
+ * Like CS_RETRY(), for a call that creates or destroys a handle of a corosync library. The
+ * libraries keep their handles in tables that two threads must not modify concurrently.
+ */
 #define ASK_ALONE(call)                                                              \
 	({                                                                           \
 		cs_error_t alone_;                                                   \
 		ASK((call_alone(true), alone_ = (call), call_alone(false), alone_)); \
 	})
+
+/**
+ * Acquire (true) or release (false) the process-wide lock for those tables. After waiting for about
+ * a second, the caller proceeds without the lock.
+ */
 void call_alone(bool begins);
 
 /* ---- conn.c: one connection to one service of corosync ---- */
 
+/** The corosync services that libcman uses. */
 enum cman_service {
 	SERVICE_CMAP,
 	SERVICE_VOTES,
@@ -134,267 +172,358 @@ enum cman_service {
 	SERVICE_CPG,
 };
 
+/** A connection to one service. */
 struct cman_conn {
 	enum cman_service service;
-	uint64_t handle; /* handle of corosync's library; 0 closed */
+	uint64_t handle; /* handle of the corosync library; 0 if closed */
 	int fd;		 /* readable when there is something to dispatch */
 };
 
-/* Connect. -ECONNREFUSED, -EACCES, -ENOENT (no votequorum), -EAGAIN, -ENOMEM. */
+/**
+ * Connect to a service.
+ *
+ * @return 0; -ECONNREFUSED if corosync is not running, or if the peer is not root; -ENOENT if no
+ *         quorum provider is configured; -EACCES, -EAGAIN, -ENOMEM or -EIO
+ */
 int conn_open(struct cman_conn *c, enum cman_service service);
 
-/* As conn_open(), for a handle that has been open before: -EHOSTDOWN if corosync does
- * not answer. */
+/**
+ * Like conn_open(), for an additional connection of a handle that is already open. Returns
+ * -EHOSTDOWN instead of -ECONNREFUSED.
+ */
 int conn_add(struct cman_conn *c, enum cman_service service);
 
-/* Disconnect. Does nothing if it is not connected. */
+/** Disconnect. Does nothing if the connection is closed. */
 void conn_close(struct cman_conn *c);
 
-/* Has corosync gone? Check this before a call, because within it libqb would notice
- * only every 2 seconds. */
+/**
+ * Return true if corosync has closed the connection. Does not block. Check this before a call,
+ * because during a call libqb checks only every 2 seconds.
+ */
 bool conn_is_dead(const struct cman_conn *c);
 
-/* Read one message, and tell the function below that it is for. 1: done; 0: there was none,
- * or it is not connected; -EHOSTDOWN: corosync is gone. */
+/**
+ * Read one message, if there is one, and pass it to its callback.
+ *
+ * @return 1 if a message was read; 0 if there was none or the connection is closed; -EHOSTDOWN if
+ *         corosync has exited
+ */
 int conn_dispatch(const struct cman_conn *c);
 
-/* Read all waiting messages. 0, -EHOSTDOWN. */
+/** Dispatch all pending messages. Return 0, or an error as conn_dispatch() does. */
 int conn_take_all(const struct cman_conn *c);
 
-/* The context of questions to votequorum, which it answers by messages. */
+/** The context value that distinguishes votequorum's replies to our queries from its events. */
 #define CONN_ASKED 1
 
-/* notify.c: queue an event for the program; nodes came or left */
+/* ---- Handlers for corosync's messages: notify.c and data.c ---- */
+
+/**
+ * Queue an event for the application's notification callback, if it has one. If the queue is full,
+ * the oldest event is dropped.
+ *
+ * @param reason  one of the CMAN_REASON_ constants
+ */
 void notify_event(struct cman_stack *s, int reason, int argument);
+
+/** Callback of the quorum service: queue a membership change if the application has subscribed. */
 void notify_nodes(quorum_handle_t handle, struct quorum_ring_id ring, uint32_t member_count,
 		  const uint32_t *members, uint32_t joined_count, const uint32_t *joined,
 		  uint32_t left_count, const uint32_t *left);
 
-/* data.c: a message, and a change in the group of the bound port */
+/**
+ * Queue a data message from CPG. Messages that are malformed or addressed to another node are
+ * ignored.
+ *
+ * @param node_id  the sender
+ * @param length   size of `data` in bytes, including libcman's header
+ */
 void data_arrives(struct cman_stack *s, uint32_t node_id, const void *data, size_t length);
+
+/**
+ * CPG callback for the group of the bound port. The first change decides whether this process owns
+ * the port. Later ones queue CMAN_REASON_PORTOPENED and CMAN_REASON_PORTCLOSED events.
+ */
 void data_port_changes(cpg_handle_t handle, const struct cpg_name *group,
 		       const struct cpg_address *members, size_t member_count,
 		       const struct cpg_address *left, size_t left_count,
 		       const struct cpg_address *joined, size_t joined_count);
 
-/* ---- table.c: all nodes, configured or seen ---- */
+/* ---- node_table.c: all nodes that are configured or have been members ---- */
 
+/** One entry of the node table. */
 struct table_node {
 	uint32_t id;
-	uint32_t position; /* its position in the nodelist, used while reading that */
-	bool named;	   /* its name is from nodelist.node.N.name, not from an address */
+	uint32_t position; /* index in corosync's nodelist; used only while that is being read */
+	bool named; /* the name is from nodelist.node.N.name, not from ring0_addr */
 	bool member;
-	uint32_t votes; /* configured */
+	uint32_t votes; /* configured votes */
 	char name[CMAN_MAX_NODENAME_LEN + 1];
 	unsigned address_count; /* 0 unless it is a member */
 	struct cman_node_address addresses[CMAN_LINKS_MAX];
 };
 
+/** The node table. */
 struct cman_table {
-	struct table_node *nodes; /* ascending by id */
+	struct table_node *nodes; /* allocated; sorted by ascending ID */
 	unsigned count;
 };
 
-/* Read all nodes. Release nodes with free(), also after a failure. */
+/** Read all nodes from cmap, overwriting `t`. The caller frees t->nodes, even after a failure. */
 int table_load(struct cman_table *t, struct cman_stack *s);
 
-/* Find a node; NULL if there is none. */
+/** Find a node by ID. Return a pointer into the table, or NULL. */
 const struct table_node *table_by_id(const struct cman_table *t, uint32_t id);
+
+/** Find a node by its exact name. Return a pointer into the table, or NULL. */
 const struct table_node *table_by_name(const struct cman_table *t, const char *name);
 
-/* ---- facts.c: what corosync said last ---- */
+/* ---- state_cache.c: the most recent state received from corosync ---- */
 
-/* A program that has bound a port. */
+/** A port that a process on some node has bound. */
 struct cman_port {
 	uint32_t node_id;
 	uint8_t port;
 };
 
+/** The bound ports of all nodes. */
 struct cman_ports {
-	struct cman_port *list;
+	struct cman_port *list; /* allocated; `count` entries */
 	unsigned count;
 };
 
+/** Cluster-wide settings from cmap. */
 struct cman_cluster_facts {
 	char name[256];
 	uint16_t id;
 	unsigned config_version;
-	struct cman_node_address multicast[CMAN_LINKS_MAX]; /* 0.0.0.0: none */
+	struct cman_node_address multicast[CMAN_LINKS_MAX]; /* per link; 0.0.0.0 if there is none */
 };
 
+/** The cached state. */
 struct cman_facts {
-	unsigned known;			   /* parts that corosync has told */
-	bool member;			   /* this node is a member of its cluster */
+	unsigned known; /* mask of the enum cache_part values that have been loaded */
+	bool member; /* this node is a cluster member */
 	struct cman_table table;	   /* FACTS_NODES */
 	struct cman_cluster_facts cluster; /* FACTS_CLUSTER */
 	struct cman_ports ports;	   /* FACTS_PORTS */
 };
 
+/** Parts of the cache, as bits of a mask. */
 enum facts_part {
 	FACTS_NODES = 1,
 	FACTS_CLUSTER = 2,
 	FACTS_PORTS = 4,
-	FACTS_MEMBER = 8, /* -ENOENT if this node is not yet a member of its cluster */
+	FACTS_MEMBER = 8, /* fail with -ENOENT if this node is not yet a cluster member */
 };
 
-/* Bring these parts of s->facts up to date, and the ring, the view and the own votes.
+/**
+ * Refresh the given parts of s->cache, as well as s->membership, s->view and s->own.
  *
- * While the ring changes, corosync serves only votequorum, until the quorum device has
- * voted. If the program that votes asked for anything else, both would wait for each
- * other. So the question is asked by one more thread. If a ring change keeps that waiting,
- * the program gets what corosync said last, and the members of the new ring. What it has
- * never asked for it must wait for. */
+ * During the sync phase of a membership change, corosync serves only votequorum until the quorum
+ * device has voted. If the program that casts that vote waited for any other service, the two would
+ * deadlock. The query therefore runs in an additional thread. If the sync phase blocks it, the
+ * caller gets the cached state, updated with the new membership. The function waits only for parts
+ * that have never been loaded. See libcman(3), "Ring changes".
+ *
+ * @param parts  mask of enum cache_part values
+ */
 int facts_read(struct cman_stack *s, unsigned parts);
 
-/* The same for a program's call: NULL with errno. Valid until the handle's next call. */
+/**
+ * Run cache_refresh() as a call on a handle. To be called from the application's thread.
+ *
+ * @return the handle's stack, whose contents are valid until the next call on the handle; or NULL
+ *         with errno set
+ */
 const struct cman_stack *facts_ask(cman_handle_t handle, unsigned parts);
 
-/* Forget them. */
+/** Free the memory that the cache holds, and mark it as empty. */
 void facts_free(struct cman_facts *f);
 
-/* Wait until no question is open, before the connections are used that it may use: cmap
- * and cfg. -EAGAIN: the ring still changes. */
+/**
+ * Wait until no query is pending. Call this before using the cmap or cfg connection, because the
+ * query thread uses them too.
+ *
+ * @return 0; -EAGAIN if the membership change is still in progress after CALL_AGAIN_MS; -EHOSTDOWN
+ *         if the query was started by the parent process before a fork
+ */
 int facts_settle(struct cman_stack *s);
 
-/* Read one part from corosync: cluster.c, ports.c. Release ports with free(). */
+/** Read the cluster-wide settings from cmap. */
 int cluster_load(struct cman_cluster_facts *f, struct cman_stack *s);
+
+/** Append the bound ports of all nodes to `p`. The caller frees p->list, even after a failure. */
 int ports_load(struct cman_ports *p);
 
-/* ---- stack.c: all that a handle has with corosync ---- */
+/* ---- stack.c: a handle's connections to corosync, and their state ---- */
 
+/** The progress of binding a port: undecided, owned by this process, or owned by another one. */
 enum port_state { PORT_JOINING, PORT_OURS, PORT_TAKEN };
 
+/**
+ * A handle's connections to the cluster stack, and everything that a call thread may access. This
+ * is separate from the handle because a call that has timed out may outlive the handle.
+ */
 struct cman_stack {
-	struct cman_call call; /* of the program */
-	uint64_t limit_ms;     /* for a call */
+	struct cman_call call; /* the application's current call */
+	uint64_t limit_ms; /* timeout of a call */
 	int sources_fd;	       /* epoll descriptor for corosync's connections */
 	struct cman_queue queue;
 
-	/* cmap, cfg and quorum are silent while the ring changes; see facts_read() */
+	/* cmap, cfg and quorum do not respond during the sync phase; see cache_refresh(). */
 	struct cman_conn cmap;
 	struct cman_conn cfg;
 	struct cman_conn quorum;
 	struct cman_conn votes;
-	uint32_t node_id; /* of this node */
+	uint32_t node_id; /* of the local node */
 	struct {
 		struct quorum_ring_id id;
 		unsigned count;
 		uint32_t members[CMAN_MEMBERS_MAX];
-	} ring;		 /* as votequorum said last */
-	bool asked_ring; /* since the last cman_dispatch() */
+	} ring; /* as last reported by votequorum */
+	bool asked_ring; /* the membership has been queried since the last cman_dispatch() */
 	struct {
 		struct quorum_ring_id ring;
 		bool quorate;
-	} view;			      /* what corosync's clients see */
+	} view; /* as last reported by the quorum service, after the sync phase */
 	struct votequorum_info own;   /* votes of this node */
-	struct votequorum_info other; /* of the node that cman_get_node_extra() was asked for */
+	struct votequorum_info other; /* result of the last cman_get_node_extra() */
 
-	/* facts.c */
+	/* Used by state_cache.c. */
 	struct cman_facts facts;
-	struct cman_call question; /* its answer goes to `answer` */
-	bool asking;		   /* there is a question */
-	struct cman_facts answer;
+	struct cman_call question; /* the background query */
+	bool asking; /* a query has been started, and its result has not been collected */
+	struct cman_facts answer; /* written by the query thread, then moved to `cache` */
 
-	/* notify.c */
+	/* Used by notify.c. The callbacks are NULL unless the application has subscribed. */
 	cman_callback_t notify;
 	cman_confchgcallback_t confchg;
-	cmap_track_handle_t version_track[2]; /* of each key */
+	cmap_track_handle_t version_track[2]; /* one for each of the two version keys */
 
-	/* data.c */
-	uint8_t port; /* the bound port; 0 none */
+	/* Used by data.c. */
+	uint8_t port; /* the bound port; 0 if none */
 	cman_datacallback_t receive;
-	struct cman_conn bound;	       /* connection to the group of the port */
-	struct cman_conn data;	       /* connection to the group of the data */
+	struct cman_conn bound; /* member of the group "cman.port.N" */
+	struct cman_conn data; /* member of the group "cman.data.N" */
 	enum port_state port_state;    /* the outcome of binding the port */
-	struct cman_stack *next_bound; /* stack of this process that has a port, too */
+	struct cman_stack *next_bound; /* next stack in this process that has a bound port */
 };
 
-/* A stack without connections; NULL with errno. */
+/**
+ * Allocate an unconnected stack, to be freed with stack_end(). Return NULL with errno on failure.
+ */
 struct cman_stack *stack_new(void);
 
-/* Connect to all services. Errors as conn_open(). */
+/**
+ * Call function that connects to cmap, quorum, votequorum and cfg. Errors are as for conn_open().
+ */
 int stack_open(struct cman_stack *s, const struct cman_request *r);
 
-/* Disconnect, and free it. If a question is open, that does it. */
+/**
+ * Disconnect and free the stack. If a query is still running, its thread does so when it returns.
+ */
 void stack_end(struct cman_stack *s);
 
-/* Make s->sources_fd readable when this connection has messages. This ends with the
- * connection. */
+/** Make s->sources_fd readable whenever the connection has messages, until it is closed. */
 int stack_listen(struct cman_stack *s, const struct cman_conn *c);
 
-/* Read a cmap key that holds a string into `text`, cut at size - 1 bytes.
- * -ENOENT absent, -EINVAL of another type. */
+/**
+ * Read a string from cmap into `text`, truncated to size - 1 bytes.
+ *
+ * @return 0; -ENOENT if the key is missing; -EINVAL if it has another type; or another -errno
+ */
 int stack_get_text(struct cman_stack *s, const char *key, char *text, size_t size);
 
-/* Read a number up to `max`: a text in corosync.conf, or a number in cmap. -ENOENT
- * absent, -EINVAL anything else. */
+/**
+ * Read a number from cmap. The key may have an integer type or be a decimal string, as custom keys
+ * from corosync.conf are.
+ *
+ * @return 0; -ENOENT if the key is missing; -EINVAL if it is not a number from 0 to `max`; or
+ *         another -errno
+ */
 int stack_get_number(struct cman_stack *s, const char *key, uint64_t max, uint64_t *ret_value);
 
-/* As stack_get_number(), for the `length` bytes of `raw`. */
+/** Decode a cmap value of `length` bytes as stack_get_number() does. Return 0 or -EINVAL. */
 int stack_decode_number(cmap_value_types_t type, const void *raw, size_t length, uint64_t max,
 			uint64_t *ret_value);
 
-/* The version of the configuration in force, 0 if corosync.conf names none. */
+/** Read the version of the active configuration. It is 0 if corosync.conf specifies none. */
 int stack_get_version(struct cman_stack *s, uint64_t *ret_version);
 
-/* Keys of corosync.conf that `cman_tool join` writes from the attributes of <cman>. */
+/** Keys that `cman_tool join` writes to corosync.conf from the attributes of <cman>. */
 #define CMAN_KEY_CLUSTER_ID	  "libcman.cluster_id"
 #define CMAN_KEY_HASH		  "libcman.hash_cluster_id"
 #define CMAN_KEY_SHUTDOWN_TIMEOUT "libcman.shutdown_timeout"
 
-/* The version of the configuration: ours, which corosync passes over, and corosync's own,
- * of files that others write, or that we wrote before. The higher one counts: corosync keeps
- * ours when it is gone from the file. */
+/**
+ * The two keys for the configuration version. cman_tool writes the first, which corosync ignores.
+ * The second is corosync's own, and occurs in files from other tools or an earlier cman_tool. The
+ * higher value applies, because corosync keeps the first key in cmap after it has left the file.
+ */
 #define CMAN_KEY_VERSION	  "libcman.config_version"
 #define CMAN_KEY_VERSION_COROSYNC "totem.config_version"
 
-/* Ask votequorum for the ring that this node is in, and for its votes: s->ring, s->own. The
- * ring changes at the beginning of a ring change. Other messages are read as well. */
+/**
+ * Query votequorum for the membership (s->membership) and this node's votes (s->own). votequorum
+ * reports a new membership as soon as the sync phase begins. Also dispatches all other pending
+ * messages of the votequorum and quorum services.
+ */
 int stack_ask_votes(struct cman_stack *s);
 
-/* Does corosync still change to s->ring? Then it serves only votequorum. */
+/** Return true if corosync is in the sync phase for s->membership, and serves only votequorum. */
 bool stack_in_sync(const struct cman_stack *s);
 
-/* Votes and state of a node, from votequorum. -ENOENT: it has never seen the node. */
+/** Get a node's votes and state from votequorum. Return -ENOENT if it has never seen the node. */
 int stack_votes(struct cman_stack *s, uint32_t node_id, struct votequorum_info *ret_info);
 
-/* All addresses of a node, which may be no member, and their number. */
+/** Get the addresses of a node, which need not be a member. Return their number, or -errno. */
 int stack_addresses(struct cman_stack *s, uint32_t node_id,
 		    struct cman_node_address addresses[CMAN_LINKS_MAX]);
 
-/* The quorum device in s->own. False: none is registered. */
+/** Describe the quorum device as recorded in s->own. Return false if none is registered. */
 bool stack_device(const struct cman_stack *s, struct cman_qdev_info *ret_info);
 
-/* ---- handle.c: what the program has ---- */
+/* ---- handle.c: the application's handles ---- */
 
+/** The object to which a cman_handle_t points. */
 struct cman_handle {
-	struct cman_handle *next;
-	void *privdata;
-	bool admin;
-	int epoll_fd;		  /* cman_get_fd(): readable if there is a message, or an end */
-	int lost_fd;		  /* always readable, once corosync did not answer in time */
-	struct cman_stack *stack; /* NULL from then on */
+	struct cman_handle *next; /* in the list of open handles */
+	void *privdata; /* the application's pointer, passed to its callbacks */
+	bool admin; /* created by cman_admin_init() */
+	int epoll_fd; /* for cman_get_fd(); readable on a message or a lost connection */
+	int lost_fd; /* -1 until a call times out; then an eventfd that is always readable */
+	struct cman_stack *stack; /* NULL once a call has timed out */
 };
 
-/* HANDLE_QUEUE: any handle, also if corosync has gone: messages may still wait. */
+/**
+ * The kind of handle that a call requires. HANDLE_QUEUE accepts any handle, even after corosync has
+ * exited, because messages may still be pending.
+ */
 enum handle_kind { HANDLE_ANY, HANDLE_ADMIN, HANDLE_CLIENT, HANDLE_QUEUE };
 
-/* Make a call for the program. Returns the function's result, or -1 with errno if that is
- * negative. Errors before the call: no such handle (EINVAL), wrong kind of handle (EPERM,
- * EINVAL), corosync has gone or did not answer an earlier call in time (EHOSTDOWN). */
+/**
+ * Run `function` in a call thread and wait for it. To be called from the application's thread.
+ *
+ * @return the function's result if it is not negative; otherwise -1 with errno set to the
+ *         function's error or to one of these: EINVAL     the handle is invalid, or is an admin
+ *         handle and `kind` is HANDLE_CLIENT EPERM      `kind` is HANDLE_ADMIN, but the handle is
+ *         not an admin handle EHOSTDOWN  corosync has exited, or this or an earlier call has timed
+ *         out
+ */
 int handle_call(cman_handle_t handle, enum handle_kind kind, call_function *function,
 		struct cman_request r);
 
-/* Find the handle for the user's pointer. NULL with errno EINVAL. */
+/** Validate the application's handle. Return NULL, with errno set to EINVAL, if it is not open. */
 struct cman_handle *handle_find(cman_handle_t handle);
 
-/* Set errno to -`error` (a negative errno) and return -1. */
+/** Set errno to -error, where `error` is a negative errno, and return -1. */
 int handle_fail(int error);
 
-/* data.c: unbind the port. */
+/** Unbind the port, if one is bound, and close its two CPG connections. */
 void data_close(struct cman_stack *s);
 
-/* The CPG group "cman.KIND.PORT". */
+/** Return the name of the CPG group "cman.KIND.PORT". `kind` is "port" or "data". */
 struct cpg_name port_group_name(const char *kind, unsigned port);
 
 #endif

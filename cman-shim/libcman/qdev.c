@@ -1,11 +1,11 @@
-/* libcman: the quorum device. */
+/* libcman: the quorum device functions, implemented with votequorum's qdevice interface. */
 #include <errno.h>
 #include <string.h>
 #include <syslog.h>
 
 #include "private.h"
 
-/* Longest name that votequorum takes, in bytes. */
+/* The longest device name that votequorum accepts, in bytes. */
 #define NAME_MAX_BYTES (VOTEQUORUM_QDEVICE_MAX_NAME_LEN - 1)
 
 CMAN_PUBLIC int cman_get_quorum_device(cman_handle_t handle, struct cman_qdev_info *info)
@@ -19,8 +19,10 @@ CMAN_PUBLIC int cman_get_quorum_device(cman_handle_t handle, struct cman_qdev_in
 	return stack_device(s, info) ? 0 : handle_fail(-ENOENT);
 }
 
-/* `data`: the name; `number`: the votes. corosync's configuration sets these, for all nodes. A
- * program that asks for another number gets an error. */
+/*
+ * r->data is the device's name and r->number its votes. corosync's configuration fixes the votes
+ * for all nodes, so a request for any other number fails.
+ */
 static int register_device(struct cman_stack *s, const struct cman_request *r)
 {
 	int error = facts_read(s, FACTS_MEMBER | FACTS_NODES);
@@ -68,8 +70,10 @@ CMAN_PUBLIC int cman_unregister_quorum_device(cman_handle_t handle)
 	return handle_call(handle, HANDLE_ADMIN, unregister_device, (struct cman_request){ 0 });
 }
 
-/* `number`: is it available? Send the answer for corosync's present ring. If the ring changes
- * before it arrives (CS_ERR_MESSAGE_ERROR), send it once more. */
+/*
+ * Cast the device's vote if r->number is nonzero, otherwise withdraw it. The vote names the current
+ * ring ID. If the membership changes before it arrives (CS_ERR_MESSAGE_ERROR), try once more.
+ */
 static int poll_device(struct cman_stack *s, const struct cman_request *r)
 {
 	cs_error_t rc = CS_ERR_MESSAGE_ERROR;

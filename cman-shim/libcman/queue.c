@@ -1,4 +1,4 @@
-/* Messages that wait for cman_dispatch(); see queue.h. */
+/* libcman: the queue of messages that are waiting for cman_dispatch(). */
 #include "queue.h"
 
 #include <errno.h>
@@ -21,7 +21,7 @@ void queue_done(struct cman_queue *q)
 		return;
 	queue_drop(q, ~0u);
 	if (q->fd >= 0)
-		(void)close(q->fd); /* an error does not matter: no data is in it */
+		(void)close(q->fd); /* an error cannot lose data */
 	memset(q, 0, sizeof(*q));
 }
 
@@ -56,7 +56,7 @@ struct cman_message *queue_take(struct cman_queue *q, unsigned ignored)
 	if (!m->next)
 		q->tail = at;
 	if (--q->count == 0)
-		(void)eventfd_read(q->fd, &value); /* it is 1 */
+		(void)eventfd_read(q->fd, &value); /* cannot fail: the counter is 1 */
 	return m;
 }
 

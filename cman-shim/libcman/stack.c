@@ -1,4 +1,4 @@
-/* libcman: all that a handle has with corosync. */
+/* libcman: opens and closes a handle's connections to corosync, and performs the basic queries. */
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
@@ -37,7 +37,9 @@ int stack_listen(struct cman_stack *s, const struct cman_conn *c)
 	return -errno;
 }
 
-/* Read the token timeout in force, which sets the limit for calls. Without it the limit stays. */
+/*
+ * Derive the timeout of a call from the active token timeout. Keep the default if that is unknown.
+ */
 static int learn_limit(struct cman_stack *s)
 {
 	uint64_t token_ms = 0;
@@ -58,7 +60,7 @@ int stack_open(struct cman_stack *s, UNUSED const struct cman_request *r)
 		error = conn_open(&s->votes, SERVICE_VOTES);
 	if (!error)
 		error = conn_open(&s->cfg, SERVICE_CFG);
-	if (!error) /* follow what corosync's clients see */
+	if (!error) /* track the quorum state that corosync's clients see */
 		error = -text_errno_connect(ASK(
 			quorum_trackstart(s->quorum.handle, CS_TRACK_CURRENT | CS_TRACK_CHANGES)));
 	if (!error)
@@ -66,7 +68,10 @@ int stack_open(struct cman_stack *s, UNUSED const struct cman_request *r)
 			ASK(corosync_cfg_local_get(s->cfg.handle, &s->node_id)));
 	if (!error)
 		error = learn_limit(s);
-	/* votequorum's connection is always listened to, and tells when corosync dies */
+	/*
+	 * Always watch the votequorum connection, so that the application notices if corosync
+	 * exits.
+	 */
 	return error ? error : stack_listen(s, &s->votes);
 }
 
@@ -86,7 +91,7 @@ void stack_end(struct cman_stack *s)
 	facts_free(&s->answer);
 	queue_done(&s->queue);
 	if (s->sources_fd >= 0)
-		(void)close(s->sources_fd); /* an error does not matter: no data is in it */
+		(void)close(s->sources_fd); /* an error cannot lose data */
 	free(s);
 }
 
@@ -97,7 +102,7 @@ int stack_get_text(struct cman_stack *s, const char *key, char *text, size_t siz
 
 	if (error || !value)
 		return error;
-	(void)snprintf(text, size, "%s", value); /* a longer text is cut, see private.h */
+	(void)snprintf(text, size, "%s", value); /* truncation is intended */
 	free(value);
 	return 0;
 }
@@ -109,7 +114,7 @@ int stack_decode_number(cmap_value_types_t type, const void *raw, size_t length,
 	uint64_t value = 0;
 
 	if (type == CMAP_VALUETYPE_STRING) {
-		/* with or without its last byte 0 */
+		/* `raw` may or may not be NUL-terminated. */
 		(void)snprintf(text, sizeof(text), "%.*s",
 			       (int)(length < INT_MAX ? length : INT_MAX), (const char *)raw);
 		errno = 0;
@@ -160,8 +165,10 @@ int stack_ask_votes(struct cman_stack *s)
 
 	s->asked_ring = true;
 	rc = ASK(votequorum_trackstart(s->votes.handle, CONN_ASKED, CS_TRACK_CURRENT));
-	/* Once notifications are on, corosync answers, and calls that an error. The answer
-	 * is queued before the call returns. */
+	/*
+	 * If notifications are already enabled, corosync sends the state but returns CS_ERR_EXIST.
+	 * The reply is queued before the call returns.
+	 */
 	error = rc == CS_ERR_EXIST ? 0 : -text_errno(rc);
 	if (!error)
 		error = conn_take_all(&s->votes);
@@ -185,14 +192,14 @@ int stack_votes(struct cman_stack *s, uint32_t node_id, struct votequorum_info *
 	return error;
 }
 
-/* Convert corosync's socket address: port 0, and zeros behind it. */
+/* Convert a socket address from corosync, clearing the port and the unused bytes. */
 static struct cman_node_address plain_address(const char raw[sizeof(struct sockaddr_in6)])
 {
 	struct cman_node_address address = text_address("");
 	struct sockaddr_in6 in6;
 
 	memcpy(&in6, raw, sizeof(in6));
-	in6.sin6_port = 0; /* sin_port is at the same place */
+	in6.sin6_port = 0; /* sin_port has the same offset */
 	if (in6.sin6_family == AF_INET6)
 		address.cna_addrlen = sizeof(struct sockaddr_in6);
 	else if (in6.sin6_family == AF_INET)

@@ -1,4 +1,4 @@
-/* libcman: the table of all nodes, configured or seen, from cmap. */
+/* libcman: builds the table of all nodes that are configured or have been members, from cmap. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -21,8 +21,10 @@ static struct table_node *table_add(struct cman_table *t)
 	return memset(&nodes[t->count++], 0, sizeof(*nodes));
 }
 
-/* Find the entry for this number, which is a position in the nodelist or an id, or add one. A node
- * that is not configured gets a name that says so. */
+/*
+ * Find or add an entry. `number` is a position in the nodelist if `configured` is true, and a node
+ * ID otherwise. A node that is not configured gets the placeholder name "Node<id>".
+ */
 static struct table_node *table_at(struct cman_table *t, bool configured, uint32_t number)
 {
 	struct table_node *node;
@@ -44,7 +46,9 @@ static struct table_node *table_at(struct cman_table *t, bool configured, uint32
 
 enum kind { NUMBER, TEXT, FIRST_ADDRESS, STATUS, ADDRESSES };
 
-/* The keys that concern us: NUMBER is behind the prefix, and the field behind that. */
+/*
+ * The cmap keys that are read, of the form PREFIX NUMBER "." FIELD, and where each one is stored.
+ */
 static const struct {
 	const char *prefix, *field;
 	enum kind kind;
@@ -60,7 +64,7 @@ static const struct {
 #undef AT
 };
 
-/* Store one value, whose key is of row `i`. */
+/* Read the value of `key`, which matches keys[i], into the node. */
 static int take_value(struct cman_stack *s, const char *key, unsigned i, struct table_node *node)
 {
 	char *at = (char *)node + keys[i].offset, text[512];
@@ -107,7 +111,7 @@ static int take_key(struct cman_table *t, struct cman_stack *s, const char *pref
 	return 0;
 }
 
-/* Take every key below `prefix`. */
+/* Add the information of every cmap key that starts with `prefix` to the table. */
 static int each_key(struct cman_table *t, struct cman_stack *s, const char *prefix)
 {
 	char key[CMAP_KEYNAME_MAXLEN + 1];
@@ -134,8 +138,10 @@ static int each_key(struct cman_table *t, struct cman_stack *s, const char *pref
 	return error;
 }
 
-/* Give this node's entry its id if the nodelist has none. Remove the other entries
- * without an id: only corosync knows which nodes they are. */
+/*
+ * Fill in the local node's ID if the nodelist does not specify it. Remove all other entries without
+ * an ID, because only corosync knows which nodes they are.
+ */
 static void table_settle_ids(struct cman_table *t, struct cman_stack *s)
 {
 	uint64_t own_position = UINT64_MAX;
@@ -159,8 +165,10 @@ static int compare_ids(const void *a, const void *b)
 	return (x->id > y->id) - (x->id < y->id);
 }
 
-/* Read the addresses of the members. corosync finds them in its nodelist. For a member
- * that was removed from it, only the first one is known. */
+/*
+ * Read the addresses of the members, which corosync takes from its nodelist. For a member that has
+ * been removed from the nodelist, only the first address is known.
+ */
 static int table_addresses(struct cman_table *t, struct cman_stack *s)
 {
 	for (unsigned i = 0; i < t->count; i++) {

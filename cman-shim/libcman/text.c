@@ -1,4 +1,4 @@
-/* Convert texts and numbers of corosync to cman's; see text.h. */
+/* libcman: converts corosync's strings, error codes and states to their CMAN equivalents. */
 #include "text.h"
 
 #include <arpa/inet.h>
@@ -97,7 +97,7 @@ int text_errno_connect(cs_error_t rc)
 	return ECONNREFUSED;
 }
 
-/* In the sum bytes are signed, as in corosync: that matters for names in UTF-8. */
+/* The sum treats bytes as signed, as corosync does. This matters for names with non-ASCII bytes. */
 uint16_t text_cluster_id(const char *name, const char *hash)
 {
 	const bool sum =

@@ -8,7 +8,7 @@
 
 #include "qd_config.h"
 
-/* What the configured action of a device does to the node. */
+/** What the configured action of a device does to the node. */
 enum agent_action {
 	AGENT_ACTION_REBOOT, /* "reboot", or no action, which selects the agent's default */
 	AGENT_ACTION_OFF,    /* "off", or an older name for it */

@@ -1,15 +1,17 @@
-/* qdisk-agents: compare what cluster.conf gives to the fence agents with the
- * parameters that they have.
+/*
+ * qdisk-agents: compare the parameters that a configuration passes to the fence agents with
+ * the agents' metadata. qdisk-tool check and fence_node run this program.
  *
  *	qdisk-agents FILE [NODE]
  *
- * Runs each agent that FILE names once, as "AGENT -o metadata", all at the same time,
- * and writes a line for each mistake:
+ * FILE is a cluster.conf or Pacemaker's CIB. The program runs "AGENT -o metadata" once for each
+ * agent, in parallel, and prints one line per problem:
  *
  *	warning agent-attribute: FILE:LINE: node n1, method power, device bmc1: TEXT; remedy: TEXT
  *
- * FILE may be Pacemaker's configuration. It never writes a value, since some are passwords. Exit 0,
- * whatever was found; 2 usage; 3 FILE is refused. It is run by qdisk-tool check and fence_node. */
+ * It never prints a parameter's value, because some are passwords. The exit status is 0 regardless
+ * of the findings, 2 for a usage error, and 3 if FILE cannot be loaded.
+ */
 #include <signal.h>
 #include <stdarg.h>
 #include <stdint.h>
@@ -22,14 +24,14 @@
 #include "config.h"
 #include "metadata.h"
 
-#define AGENTS_MAX   64u     /* agents with different names */
-#define METADATA_MAX 262144u /* bytes; the longest metadata of fence-agents has 30,000 */
+#define AGENTS_MAX   64u /* distinct agents */
+#define METADATA_MAX 262144u /* bytes; the largest in fence-agents is about 30,000 */
 #define DEADLINE_S   "10"
 #define DEVICES_MAX  256u
 #define FINDINGS_MAX 64u
 #define LINE_LEN     700
 
-/* Kinds of findings. An "error" makes a fencing fail. */
+/* Severity and name of each finding. An "error" means that fencing would fail. */
 #define MISSING	  "error agent-missing"
 #define REQUIRED  "error agent-required"
 #define METADATA  "warning agent-metadata"
@@ -42,28 +44,28 @@ enum { AGENTS_DONE = 0, AGENTS_USAGE = 2, AGENTS_CONFIG = 3 };
 
 struct agent {
 	const char *name;
-	FILE *output;	  /* of "-o metadata"; NULL: it could not be started */
-	bool read, known; /* its metadata */
+	FILE *output; /* output of "-o metadata"; NULL if the agent could not be started */
+	bool read, known; /* the output has been read; it was valid metadata */
 	struct clusterconf_agent metadata;
 };
 
-/* One use of an agent in cluster.conf; a finding names it. */
+/* One use of an agent in the configuration. Findings refer to it. */
 struct use {
 	const struct qd_config_node *node;
-	const struct qd_fence_method *method; /* NULL: <unfence> */
+	const struct qd_fence_method *method; /* NULL for <unfence> */
 	const struct qd_fence_device *device;
 };
 
 struct agents { /* large */
 	struct qd_config config;
 	unsigned findings;
-	const char *node; /* only this node; NULL: all */
+	const char *node; /* check only this node; NULL for all */
 	unsigned count;
 	struct agent agent[AGENTS_MAX];
 	struct use use; /* the use that is being checked */
 	unsigned device_count;
 	qd_text device[DEVICES_MAX]; /* <fencedevice>s that have been checked */
-	bool new_device;	     /* the present <fencedevice> has not been checked before */
+	bool new_device; /* the current <fencedevice> has not been checked before */
 };
 
 /* ---- Findings ---- */
@@ -75,7 +77,7 @@ static void show(struct agents *a, char *line)
 		(void)puts(line);
 }
 
-/* Report a finding about the present use of an agent. */
+/* Report a finding about the current use of an agent. */
 __attribute__((format(printf, 4, 5))) static void find(struct agents *a, const char *kind,
 						       const char *remedy, const char *format, ...)
 {
@@ -95,7 +97,7 @@ __attribute__((format(printf, 4, 5))) static void find(struct agents *a, const c
 	show(a, line);
 }
 
-/* ---- Every use of an agent ---- */
+/* ---- Iteration over all uses of agents ---- */
 
 typedef void (*use_fn)(struct agents *a);
 
@@ -125,7 +127,7 @@ static void walk(struct agents *a, use_fn fn)
 	}
 }
 
-/* ---- Asking the agents ---- */
+/* ---- Running the agents ---- */
 
 static struct agent *agent_of(struct agents *a)
 {
@@ -138,7 +140,7 @@ static struct agent *agent_of(struct agents *a)
 	return NULL;
 }
 
-/* Start each agent once, so that all of them run at the same time. */
+/* Start the current device's agent, unless it has been started. Its output is read later. */
 static void ask_here(struct agents *a)
 {
 	struct agent *g;
@@ -154,9 +156,9 @@ static void ask_here(struct agents *a)
 			"re");
 }
 
-/* ---- Judging the answers ---- */
+/* ---- Checking against the metadata ---- */
 
-/* At the first use of an agent: read its metadata, or report that it has none. */
+/* Read and parse an agent's metadata on its first use, or report why that failed. */
 static void agent_read(struct agents *a, struct agent *g)
 {
 	static const char remedy[] = "look at what it says; its attributes were not checked";
@@ -185,7 +187,7 @@ static void agent_read(struct agents *a, struct agent *g)
 		g->known = true;
 }
 
-/* Is this <fencedevice> checked for the first time? */
+/* Record the current <fencedevice> as checked. Returns true if this is its first use. */
 static bool device_is_new(struct agents *a)
 {
 	qd_text device = a->use.device->name;
@@ -270,7 +272,7 @@ static void judge_here(struct agents *a)
 				   on_missing, a);
 }
 
-/* Which devices of Pacemaker are left to it, and why: the notices of their reader. */
+/* Print the CIB reader's notices, which explain why some devices are left to Pacemaker. */
 static void left_to_pacemaker(struct agents *a)
 {
 	char line[LINE_LEN];

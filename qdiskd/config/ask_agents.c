@@ -1,4 +1,4 @@
-/* Run qdisk-agents for a configuration file. */
+/* Invocation of the program that checks the fence agents' parameters; see config_agents(). */
 #include <errno.h>
 
 #include "config.h"

@@ -1,5 +1,7 @@
-/* The attributes of cluster.conf, one row each: what it may be, and where it goes. The readers follow
- * from this table, and so do the check of what the reader sends (valid.c) and the schema (schema.c). */
+/*
+ * The table of cluster.conf attributes, with the allowed values and the destination of each. It
+ * drives the parser, the validation of the reader's reply (validate.c) and the schema (schema.c).
+ */
 
 #include <ctype.h>
 #include <stdio.h>
@@ -17,7 +19,7 @@
 #define LINK(field)	 AT(clusterconf_link, field)
 #define DEVICE(field)	 AT(qd_fence_device, field)
 
-/* What follows the two names in a row. */
+/* Shorthands for the members of a rule that follow the element and attribute names. */
 #define NUMBER(at, min, max)  AS_NUMBER, at, min, max, NULL, NULL
 #define MS(at, min, max)      AS_MS, at, min, max, NULL, NULL
 #define FLAG(at)	      AS_FLAG, at, 0, 1, NULL, NULL
@@ -193,7 +195,7 @@ const struct clusterconf_rule *clusterconf_rule(const char *element,
 	return NULL;
 }
 
-/* Is it kept as a number, for which QD_UNSET says that it is not given? */
+/* Return true if the value is stored as a uint32_t, with QD_UNSET for an absent attribute. */
 static bool is_number(const struct clusterconf_rule *r)
 {
 	return r->kind == AS_NUMBER || r->kind == AS_DELAY || r->kind == AS_MS ||
@@ -210,9 +212,9 @@ void clusterconf_unset(const char *element, void *ret)
 	}
 }
 
-/* ---- Texts to values ---- */
+/* ---- Conversion of values ---- */
 
-/* Convert digits, at most 10. False: another form. */
+/* Parse an unsigned integer of at most 10 digits. Returns false for any other text. */
 static bool parse_whole(const char *text, uint64_t *ret_value)
 {
 	size_t digits = strspn(text, "0123456789");
@@ -221,7 +223,10 @@ static bool parse_whole(const char *text, uint64_t *ret_value)
 	return digits > 0 && digits <= 10 && !text[digits];
 }
 
-/* Convert "1", "0.25", ".5", "2s" or "200ms" to ms. False: another form, or not a whole number of ms. */
+/*
+ * Convert "1", "0.25", ".5", "2s" or "200ms" to milliseconds. Returns false for any other format,
+ * and for a fraction of a millisecond.
+ */
 static bool parse_ms(const char *text, uint64_t *ret_ms)
 {
 	size_t size = strspn(text, "0123456789.");
@@ -238,7 +243,10 @@ static bool parse_ms(const char *text, uint64_t *ret_ms)
 	return ms - (double)*ret_ms < 1e-6 && (double)*ret_ms - ms < 1e-6;
 }
 
-/* Find the text among `words`; case does not matter. Its number, or -1; *ret_word is the list's spelling. */
+/*
+ * Look up `text` in a comma-separated list, ignoring case. Returns its index, or -1. On a match,
+ * *ret_word points to the entry in the list.
+ */
 static int find_word(const char *words, const char *text, const char **ret_word)
 {
 	size_t length = strlen(text);
@@ -255,7 +263,7 @@ static int find_word(const char *words, const char *text, const char **ret_word)
 	return -1;
 }
 
-/* False: the text is no number of this kind. */
+/* Parse a value that is stored as a number. Returns false if the syntax is wrong for the rule. */
 static bool parse_number(const struct clusterconf_rule *r, const char *text, uint64_t *ret_value)
 {
 	const char *word;
@@ -279,7 +287,7 @@ static bool is_uuid(const char *text)
 	return *text == '\0';
 }
 
-/* False: the value is not allowed. */
+/* Validate a value and store it at `ret`. Returns false if it is not allowed. */
 static bool convert(const struct clusterconf_rule *r, const char *text, char *ret)
 {
 	uint64_t value;
@@ -307,7 +315,7 @@ static bool convert(const struct clusterconf_rule *r, const char *text, char *re
 	return true;
 }
 
-/* What would be accepted, for the message. */
+/* Describe the allowed values, for an error message. */
 static const char *allowed(const struct clusterconf_rule *r, const char *text, char ret[128])
 {
 	if (r->kind == AS_FLAG)
@@ -333,7 +341,10 @@ static const char *allowed(const struct clusterconf_rule *r, const char *text, c
 
 /* ---- One element ---- */
 
-/* Legacy ignores a negative delay: "-1", for ever, worked only on its command line. */
+/*
+ * Return true, with a notice, if the value is a negative delay. CMAN ignored those too: -1 meant
+ * "forever" only on the command line.
+ */
 static bool is_passed_over(struct clusterconf *cc, const struct clusterconf_element *e,
 			   const struct clusterconf_rule *r, const char *text, const void *at)
 {
@@ -399,7 +410,7 @@ bool clusterconf_take(struct clusterconf *cc, const struct clusterconf_element *
 	return good;
 }
 
-/* ---- What the reader has sent ---- */
+/* ---- Validation of the values that the reader has sent ---- */
 
 static bool holds(const struct clusterconf_rule *r, const char *at)
 {

@@ -1,4 +1,4 @@
-/* Pacemaker's configuration to struct qd_config: each node with its fence devices; see cib.h. */
+/* Conversion of Pacemaker's CIB to struct qd_config: nodes and their fence devices. See cib.h. */
 #include "cib.h"
 
 #include <stdio.h>
@@ -6,6 +6,7 @@
 #include <string.h>
 #include <strings.h>
 
+/* Add a notice that fencing of the current node is left to Pacemaker. */
 static void leave(const struct cib *c, uint32_t line, const char *device, const char *why)
 {
 	struct qd_config *config = c->cc->config;
@@ -20,7 +21,7 @@ static void leave(const struct cib *c, uint32_t line, const char *device, const 
 
 /* ---- Fencing levels ---- */
 
-/* The node's next level behind the index *last, which becomes that level's. NULL: none. */
+/* Return the node's lowest fencing level with an index above *last, and update *last; or NULL. */
 static const struct clusterconf_element *level_next(const struct cib *c, unsigned long *last)
 {
 	const struct clusterconf_element *all = clusterconf_child(c->top, "fencing-topology"),
@@ -32,7 +33,7 @@ static const struct clusterconf_element *level_next(const struct cib *c, unsigne
 			   *text = clusterconf_get(l, "index");
 		unsigned long index = text ? strtoul(text, NULL, 10) : 0;
 
-		/* without a target it has a pattern or an attribute, and may be meant */
+		/* A level without a target uses a pattern or an attribute, so it may apply. */
 		if ((target && strcasecmp(target, c->node->name) != 0) || index <= *last ||
 		    (found && index >= lowest))
 			continue;
@@ -53,7 +54,10 @@ static bool device_named(const struct cib *c, const char *id, struct cib_device 
 	return false;
 }
 
-/* Why this level is left to Pacemaker; NULL: *ret_device is all of it. */
+/*
+ * Return the reason why this level must be left to Pacemaker. If there is none, return NULL and set
+ * *ret_device to the level's only device.
+ */
 static const char *level_refuse(const struct cib *c, const struct clusterconf_element *level,
 				struct cib_device *ret_device)
 {
@@ -70,7 +74,7 @@ static const char *level_refuse(const struct cib *c, const struct clusterconf_el
 	return cib_device_refuse(c, ret_device);
 }
 
-/* The levels up to the first one that is Pacemaker's. */
+/* Add the node's levels as methods, up to the first one that must be left to Pacemaker. */
 static bool read_levels(const struct cib *c)
 {
 	const struct clusterconf_element *level;
@@ -107,7 +111,7 @@ static bool has_combined_level(const struct cib *c)
 
 /* ---- Devices without levels ---- */
 
-/* Pacemaker takes any of them. So all must be ours. */
+/* Pacemaker may choose any device that targets the node, so qdiskd must be able to run them all. */
 static bool read_devices(const struct cib *c)
 {
 	struct cib_device d = { .primitive = NULL };
@@ -131,7 +135,7 @@ static bool read_devices(const struct cib *c)
 
 /* ---- The nodes ---- */
 
-/* May one of our devices fence this node? If none, there is nothing to say. */
+/* Return true if a wrapped agent may fence this node. If none does, no notice is needed either. */
 static bool is_ours(const struct cib *c)
 {
 	struct cib_device d = { .primitive = NULL };

@@ -1,32 +1,38 @@
-/* Reading Pacemaker's configuration, the CIB, where a cluster.conf is expected. Private to cib.c
- * and cib_device.c.
+/*
+ * Reader for Pacemaker's configuration (the CIB), which is accepted in place of a cluster.conf.
+ * Private to cib.c and cib_device.c.
  *
- * It becomes a configuration with nodes and fence methods only: the agents that Pacemaker's devices
- * fence_qdisk name with agent= (fence_qdisk(8), "With an agent"). qdiskd runs such an agent before
- * Pacemaker knows of the death. Later Pacemaker must choose the same device, which joins: any other
- * one would shoot the node again. So a choice that depends on more than is read here is left to
- * Pacemaker, and a notice tells why, and the way out. */
+ * The result is a configuration that lists the nodes and their fence methods. The methods are the
+ * agents that Pacemaker's fence_qdisk devices wrap with agent=; see fence_qdisk(8), "With an
+ * agent". qdiskd runs such an agent before Pacemaker has noticed the failure. Pacemaker must later
+ * choose the same device, which then joins qdiskd's operation; any other device would fence the
+ * node a second time. If Pacemaker's choice depends on anything that this reader does not evaluate,
+ * fencing of that node is therefore left to Pacemaker, and a notice gives the reason and the
+ * remedy.
+ */
 #ifndef CIB_H
 #define CIB_H
 
 #include "parts.h"
 
+/** State of the CIB reader. */
 struct cib {
 	struct clusterconf *cc;
 	const struct clusterconf_element *top; /* <configuration> */
-	struct qd_config_node *node;	       /* whose devices are sought */
+	struct qd_config_node *node; /* the node whose devices are being looked up */
 };
 
+/** A fence device: a <primitive> of class stonith. */
 struct cib_device {
 	const struct clusterconf_element *primitive,
-		*template; /* has what that does not say; or NULL */
+		*template; /* the <template> that supplies its defaults, or NULL */
 };
 
-/* Pacemaker's spellings of the two boolean values. Case does not matter. */
+/** Pacemaker's spellings of the two boolean values. Case does not matter. */
 #define CIB_TRUE  "true yes on y 1"
 #define CIB_FALSE "false no off n 0"
 
-/* Cluster properties, each with all the names that Pacemaker 2 and 3 accept for it. */
+/** Cluster properties, each with all the names that Pacemaker 2 and 3 accept for it. */
 #define CIB_FENCING_ENABLED "stonith-enabled fencing-enabled"
 #define CIB_FENCING_ACTION  "stonith-action fencing-action"
 #define CIB_FENCING_TIMEOUT "stonith-timeout fencing-timeout"
@@ -56,13 +62,17 @@ void cib_timeouts_read(const struct cib *c, struct qd_cib *ret);
 /** Return true if any entry gives priority-fencing-delay a value other than zero. */
 bool cib_delayed_by_priority(const struct cib *c);
 
-/* Go to the next fence device that is not switched off; begin with one that is all NULL. False:
- * there is none. */
+/**
+ * Advance `d` to the next fence device whose target-role is not Stopped. Start with a zeroed `d`.
+ *
+ * @return false if there is none; another call then starts over
+ */
 bool cib_device_next(const struct cib *c, struct cib_device *d);
 
+/** Return the device's resource ID, or "" if it has none. The string belongs to the XML tree. */
 const char *cib_device_id(const struct cib_device *d);
 
-/* The agent that a device fence_qdisk carries. NULL: none, or another device. */
+/** Return the agent that a fence_qdisk device wraps, or NULL if this is not such a device. */
 const char *cib_device_agent(const struct cib_device *d);
 
 /**
@@ -72,22 +82,35 @@ const char *cib_device_agent(const struct cib_device *d);
  */
 bool cib_device_record(const struct cib *c, const struct cib_device *d);
 
-/* Whether a device fences the node. CIB_FENCES_PERHAPS means that only Pacemaker can tell: it has
- * to ask the agent, or the host list or map uses syntax that this reader does not implement. */
+/**
+ * Whether a device fences the node. CIB_FENCES_PERHAPS means that only Pacemaker can determine it:
+ * it has to ask the agent, or the parameters use syntax that this reader does not implement.
+ */
 enum cib_fences { CIB_FENCES_NOT, CIB_FENCES, CIB_FENCES_PERHAPS };
+
+/** Evaluate pcmk_host_list, pcmk_host_map and pcmk_host_check for the node with this name. */
 enum cib_fences cib_device_fences(const struct cib_device *d, const char *node);
 
-/* Why qdiskd may not choose this device for the node, with the way out. NULL: it may. */
+/**
+ * Check whether qdiskd can safely run this device for c->node ahead of Pacemaker.
+ *
+ * @return NULL if it can; otherwise a static text with the reason and the remedy
+ */
 const char *cib_device_refuse(const struct cib *c, const struct cib_device *d);
 
 /** The result of cib_device_refuse() if agent= does not name a fence agent. Compare by address. */
 extern const char cib_invalid_agent[];
 
-/* Add the device to the node's methods, with what Pacemaker would tell the agent. False: the file
- * is refused. */
+/**
+ * Append the device to c->node's fence methods, with the parameters that Pacemaker would pass to
+ * the agent. The device must have passed cib_device_refuse(). Does nothing if the node already has
+ * QD_METHODS_MAX methods.
+ *
+ * @return false if the file was rejected because the parameters are too large
+ */
 bool cib_device_add(const struct cib *c, const struct cib_device *d);
 
-/* Set the node's probed_device. Call this last, because it uses what is left of the text pool. */
+/** Set the node's probed_device. Call this last, because it uses what is left of the text pool. */
 void cib_probed_device_choose(const struct cib *c);
 
 #endif

@@ -1,4 +1,4 @@
-/* One fence device of Pacemaker's configuration; see cib.h. */
+/* Evaluation of fence devices and cluster properties in Pacemaker's CIB; see cib.h. */
 #include "cib.h"
 #include "config.h"
 
@@ -9,8 +9,8 @@
 #include <sys/param.h>
 
 #define OURS	  "fence_qdisk"
-#define LIST_ENDS " \t,;" /* between the nodes of pcmk_host_list */
-#define MAP_ENDS  " \t;"  /* between those of pcmk_host_map: its values may have commas */
+#define LIST_ENDS " \t,;" /* separators in pcmk_host_list */
+#define MAP_ENDS  " \t;" /* separators in pcmk_host_map, whose values may contain commas */
 
 #define DEVICE_DELAYS "pcmk_delay_base pcmk_delay_max delay"
 
@@ -22,7 +22,7 @@
 
 /* ---- The tree ---- */
 
-/* The value of that name in the sets of `e`, which are elements `set`. NULL: none. */
+/* Return the value of the first <nvpair> with this name in the `set` children of `e`, or NULL. */
 static const char *value_in(const struct clusterconf_element *e, const char *set, const char *name)
 {
 	for_each_child (s, e, set) {
@@ -162,7 +162,7 @@ const char *cib_device_id(const struct cib_device *d)
 	return id ? id : "";
 }
 
-/* Which element says what kind of resource it is? */
+/* Return the element that specifies the resource's class and type. */
 static const struct clusterconf_element *kind_of(const struct cib_device *d)
 {
 	return d->template ? d->template : d->primitive;
@@ -173,7 +173,7 @@ static bool is_stopped(const struct cib *c, const struct cib_device *d)
 	const struct clusterconf_element *defaults = clusterconf_child(c->top, "rsc_defaults");
 	const char *role = NULL;
 
-	/* what it does not say its group or clone may say */
+	/* The primitive may inherit target-role from its group or clone. */
 	for (const struct clusterconf_element *e = d->primitive; !role && e != c->top;
 	     e = e->parent)
 		role = value_in(e, "meta_attributes", "target-role");
@@ -210,10 +210,12 @@ const char *cib_device_agent(const struct cib_device *d)
 	return clusterconf_is(kind_of(d), "type", OURS) ? parameter(d, "agent") : NULL;
 }
 
-/* ---- Does it fence this node? ---- */
+/* ---- Targets of a device ---- */
 
-/* Find the node in a list of "NODE" or "NODE:PLUG". Returns its plug, or its name there, and the
- * length; NULL: it is not in the list. */
+/*
+ * Find the node in a list of "NODE" or "NODE:PLUG" entries. Returns its plug, or its name if the
+ * entry has none, with the length in *ret_size. Returns NULL if the node is not listed.
+ */
 static const char *plug_in(const char *list, const char *ends, const char *node, size_t *ret_size)
 {
 	for (list += strspn(list, ends); *list; list += strspn(list, ends)) {
@@ -301,7 +303,7 @@ enum cib_fences cib_device_fences(const struct cib_device *d, const char *node)
 	return CIB_FENCES_NOT;
 }
 
-/* ---- May we choose it? ---- */
+/* ---- Whether qdiskd may run a device ahead of Pacemaker ---- */
 
 /* Return true if the device inherits parameters from its group or clone. */
 static bool inherits_parameters(const struct cib *c, const struct cib_device *d)
@@ -338,7 +340,7 @@ static bool constrains(const struct cib *c, const struct clusterconf_element *co
 	return false;
 }
 
-/* May Pacemaker be kept from running it on a node that lives when the victim is dead? */
+/* Return true if constraints may ban the device from a node other than the fencing target. */
 static bool is_banned(const struct cib *c, const struct cib_device *d)
 {
 	for_each_child (l, clusterconf_child(c->top, "constraints"), "rsc_location") {
@@ -357,7 +359,7 @@ static bool is_line(const char *text)
 	return qd_text_is_line(text, strlen(text) + 1);
 }
 
-/* Is this a word in one line, not too long for a name? */
+/* Return true if the text is a non-empty name of valid length, without spaces or line breaks. */
 static bool is_word(const char *text)
 {
 	return text[0] && strlen(text) < QD_NODE_NAME_LEN && is_line(text) && !strchr(text, ' ');
@@ -369,7 +371,7 @@ static bool is_agent(const char *name)
 	       !strchr(name, '/');
 }
 
-/* Would each parameter be a line of its own for the agent? */
+/* Return true if every parameter can be passed to the agent as a single key=value line. */
 static bool is_in_lines(const struct clusterconf_element *e)
 {
 	for_each_below (pair, e, "nvpair") {
@@ -454,7 +456,7 @@ const char *cib_device_refuse(const struct cib *c, const struct cib_device *d)
 	return parameters_unclear(c, d);
 }
 
-/* Store a name in the pool. A name that is missing or unfit for a log line is stored as "?". */
+/* Store a name in the pool. A name that is missing or unsafe to log is stored as "?". */
 static bool keep_name(const struct cib *c, const struct cib_device *d, const char *name,
 		      qd_text *ret_text)
 {
@@ -490,9 +492,9 @@ bool cib_device_record(const struct cib *c, const struct cib_device *d)
 	       (!agent || keep_name(c, d, agent, &device->wrapped_agent));
 }
 
-/* ---- What the agent gets ---- */
+/* ---- Arguments of the agent ---- */
 
-/* Tell the agent which node it is, unless a parameter does so for all nodes. */
+/* Add the argument that identifies the target, unless the device sets it statically or has none. */
 static bool add_plug(const struct cib *c, const struct cib_device *d, struct clusterconf_args *args)
 {
 	const char *key = parameter(d, "pcmk_host_argument"), *map = parameter(d, "pcmk_host_map");
@@ -508,8 +510,10 @@ static bool add_plug(const struct cib *c, const struct cib_device *d, struct clu
 	return clusterconf_args_add(c->cc, d->primitive, args, key ? key : "plug", text);
 }
 
-/* The rest is for Pacemaker or for us. A delay is for nodes that race to fence each other; here
- * the quorum disk has decided that. */
+/*
+ * Return false for parameters that Pacemaker or fence_qdisk interprets. A delay is dropped too: it
+ * only serves to decide a fence race, and the quorum disk has already chosen the winner.
+ */
 static bool is_for_agent(const char *name, const char *value)
 {
 	return strncmp(name, "pcmk_", 5) != 0 && strcmp(name, "agent") != 0 &&
@@ -533,8 +537,10 @@ static bool add_parameters(const struct cib *c, const struct clusterconf_element
 	return true;
 }
 
-/* Store the agent and the parameters that Pacemaker would give it. An agent keeps the last of two
- * lines with one key. */
+/*
+ * Store the agent and the parameters that Pacemaker would pass to it. If a key occurs twice, the
+ * agent uses the last value.
+ */
 static bool device_store(const struct cib *c, const struct cib_device *d, const char *agent,
 			 struct qd_fence_device *ret)
 {

@@ -1,5 +1,7 @@
-/* cluster.conf: <cluster>, and in it <cman>, <totem>, <logging>, <fence_daemon> and <quorumd>, each with what
- * the table of attributes cannot say. Meanings: qdisk(5). */
+/*
+ * Readers for <cluster> and its <cman>, <totem>, <logging>, <fence_daemon> and <quorumd> elements.
+ * They implement the rules that the attribute table cannot express. See qdisk(5).
+ */
 
 #include <stdio.h>
 #include <string.h>
@@ -7,9 +9,9 @@
 
 #include "parts.h"
 
-/* ---- What corosync needs: the network, its ports and its key ---- */
+/* ---- Settings for corosync: transport, ports and key ---- */
 
-/* Only corosync 1 had multicast and broadcast. */
+/* Report that any transport other than udpu and knet, such as multicast, is replaced by knet. */
 static void remark_transport(struct clusterconf *cc, const struct clusterconf_element *e)
 {
 	const char *text = clusterconf_get(e, "transport");
@@ -20,7 +22,10 @@ static void remark_transport(struct clusterconf *cc, const struct clusterconf_el
 				   text);
 }
 
-/* Before the cluster got its quorum disk, two_node was right, and demanded expected_votes="1". */
+/*
+ * Ignore two_node, and the expected_votes="1" that it requires. Both are typically left over from
+ * before the cluster had a quorum disk.
+ */
 static void drop_two_node(struct clusterconf *cc, const struct clusterconf_element *cman)
 {
 	struct qd_config *config = cc->config;
@@ -90,7 +95,7 @@ static bool read_totem(struct clusterconf *cc, const struct clusterconf_element 
 
 /* ---- Logging, of qdiskd and of corosync ---- */
 
-/* To corosync "error" is "err". */
+/* Normalize the priority "error" to "err", which is corosync's spelling. */
 static void shorten(char priority[16])
 {
 	if (strcmp(priority, "error") == 0)
@@ -120,7 +125,7 @@ static bool is_daemon(const struct clusterconf_element *e, const char *daemon)
 	return name && strcasecmp(name, daemon) == 0;
 }
 
-/* A <logging_daemon> with subsys= is only for a part of corosync. */
+/* Return true if this <logging_daemon> applies only to one subsystem of corosync. */
 static bool is_part(const struct clusterconf_element *e)
 {
 	return is_daemon(e, "corosync") && clusterconf_get(e, "subsys");
@@ -139,7 +144,7 @@ static bool read_daemon(struct clusterconf *cc, const struct clusterconf_element
 	return true;
 }
 
-/* The settings of the parts of corosync override those of corosync as a whole. */
+/* Read the settings of corosync's subsystems, which override corosync's general ones. */
 static bool read_parts(struct clusterconf *cc, const struct clusterconf_element *logging)
 {
 	struct qd_totem_config *t = &cc->config->totem;

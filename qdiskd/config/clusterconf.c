@@ -1,9 +1,11 @@
-/* cluster.conf: bytes to a tree.
+/*
+ * Reading of a configuration file, and parsing of XML into a tree.
  *
- * libxml2 is used as a SAX parser that fills a tree of our own, so that limits on bytes, depth and
- * memory hold while it reads. A document type ends the reading where it begins. So no entity, no
- * default attribute and no other file can get in. Only the five predefined entities and character
- * references remain. */
+ * libxml2 is used as a SAX parser that fills a tree of our own, so that the limits on size, depth
+ * and memory are enforced during parsing. Parsing stops at a document type declaration, which rules
+ * out custom entities, default attributes and external files. Only the five predefined entities and
+ * character references are expanded.
+ */
 
 #include <assert.h>
 #include <errno.h>
@@ -29,19 +31,21 @@ typedef xmlErrorPtr error_pointer;
 #define DEPTH_MAX  32u
 #define TREE_BYTES 33554432u /* 1 MiB of the shortest elements takes 25 MiB */
 
-/* One tree at a time, used from the front, never given back. */
+/* Arena for the tree. Nothing is freed; each parse starts again at the beginning. */
 static _Alignas(16) char tree[TREE_BYTES];
 
 struct build {
 	struct clusterconf *cc;
 	xmlParserCtxtPtr parser;
 	size_t tree_used;
-	struct clusterconf_element *root, *open; /* the innermost one that is open */
-	unsigned depth;				 /* of open tags */
+	struct clusterconf_element *root, *open; /* `open`: the innermost unclosed element */
+	unsigned depth; /* number of unclosed elements */
 };
 
-/* The line in which the tag that has just been read begins. libxml2 gives the line in
- * which it ends. An attribute's value cannot contain a '<'. */
+/*
+ * Return the line on which the tag that was just parsed begins; libxml2 reports where it ends.
+ * Searching backward for '<' is safe because an attribute value cannot contain one.
+ */
 static uint32_t tag_line(const struct build *b)
 {
 	const xmlParserInput *in = b->parser->input;
@@ -64,7 +68,7 @@ static void *take(struct build *b, size_t size)
 	return at;
 }
 
-/* Copy a name, with the prefix in front if there is one. */
+/* Copy `length` bytes of text into the arena, preceded by "PREFIX:" if there is a prefix. */
 static const char *take_text(struct build *b, const xmlChar *prefix, const xmlChar *text,
 			     size_t length)
 {
@@ -118,7 +122,7 @@ static void keep_element(struct build *b, const xmlChar *prefix, const xmlChar *
 	b->open = e;
 }
 
-/* Attributes that are there by default come only from a document type. */
+/* Defaulted attributes need no handling, because only a document type can declare them. */
 static void on_start(void *data, const xmlChar *name, const xmlChar *prefix,
 		     UNUSED const xmlChar *uri, UNUSED int namespace_count,
 		     UNUSED const xmlChar **namespaces, int attribute_count,
@@ -160,8 +164,10 @@ static void on_doctype(void *data, const xmlChar *name, UNUSED const xmlChar *ex
 	xmlStopParser(b->parser);
 }
 
-/* Does the parser's message quote only the name of an element, of an attribute or of
- * the encoding? Anything else that it quotes may be a part of a password. */
+/*
+ * Return true if libxml2's message quotes only the name of an element, an attribute or the
+ * encoding. Any other quoted text could be part of a password.
+ */
 static bool quotes_name(const xmlError *error)
 {
 	return error->code == XML_ERR_TAG_NAME_MISMATCH ||
@@ -170,8 +176,10 @@ static bool quotes_name(const xmlError *error)
 	       error->code == XML_ERR_UNSUPPORTED_ENCODING;
 }
 
-/* Any error refuses the file, except an undeclared namespace prefix. The parser cannot
- * be stopped from here, so its further errors are ignored. */
+/*
+ * Reject the file on any error except a namespace error, such as an undeclared prefix. The parser
+ * cannot be stopped from this callback, so further errors may follow.
+ */
 static void on_error(void *data, error_pointer error)
 {
 	struct build *b = data;
@@ -204,7 +212,7 @@ static void parse(struct build *b, const char *bytes, size_t size)
 	}
 	*b->parser->sax = handler;
 	b->parser->userData = b;
-	/* no file but the one at hand, no network; NOENT: &amp; and the like arrive as characters */
+	/* NONET forbids network access. NOENT delivers &amp; and the like as plain characters. */
 	(void)xmlCtxtReadMemory(b->parser, bytes, (int)size, b->cc->file, NULL,
 				XML_PARSE_NONET | XML_PARSE_NOENT);
 	if (!b->cc->failed && (!b->parser->wellFormed || !b->root)) {
@@ -214,8 +222,10 @@ static void parse(struct build *b, const char *bytes, size_t size)
 	xmlFreeParserCtxt(b->parser);
 }
 
-/* Refuse encodings in which '<' is not the byte '<': line numbers could not be told.
- * No cluster.conf was ever written in one. */
+/*
+ * Reject empty files and files with NUL bytes. The latter rules out UTF-16 and UTF-32, in which
+ * line numbers could not be determined and which cluster.conf has never used.
+ */
 static bool check_bytes(struct clusterconf *cc, const char *bytes, size_t size)
 {
 	uint32_t line = 1;
@@ -292,8 +302,10 @@ int clusterconf_open(const char *path, char *error, size_t error_size)
 	return status;
 }
 
-/* Read the whole file. Returns the number of bytes, or negative errno. Asks for one
- * byte more than is allowed, to notice a file that has grown since clusterconf_open(). */
+/*
+ * Read the whole file. Returns its size or a negative errno. One byte beyond the limit is
+ * requested, to detect a file that has grown since clusterconf_open().
+ */
 static ssize_t read_all(int fd, char *bytes)
 {
 	size_t used = 0;
@@ -312,7 +324,7 @@ static ssize_t read_all(int fd, char *bytes)
 	return -EFBIG;
 }
 
-/* Is this line of an agent's arguments, or this command, one with a password? */
+/* Return true if the text, such as an agent's arguments, appears to set a password. */
 static bool has_password(const char *text)
 {
 	static const char *const names[] = { "passw", "secret", "community", "token" };
@@ -326,7 +338,7 @@ static bool has_password(const char *text)
 	return false;
 }
 
-/* Passwords that everybody on this node can read. All texts of the configuration are in its pool. */
+/* Add a notice if users other than root can read the file and its text pool has a password. */
 static void check_mode(struct clusterconf *cc, int fd)
 {
 	const struct qd_config *c = cc->config;
@@ -349,7 +361,7 @@ int clusterconf_read(int fd, const char *path, struct qd_config *ret, char *erro
 		     size_t error_size)
 {
 	static char bytes[CLUSTERCONF_BYTES_MAX + 1];
-	static struct qd_config config; /* large, as these are */
+	static struct qd_config config; /* too large for the stack */
 	struct clusterconf cc = {
 		.file = path, .config = &config, .error = error, .error_size = error_size
 	};

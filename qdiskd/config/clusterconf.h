@@ -1,7 +1,10 @@
-/* cluster.conf to struct qd_config.
+/*
+ * Parser that converts cluster.conf to struct qd_config.
  *
- * The only way into libxml2. qdiskd is not linked with it: it runs qdisk-readconf (readconf.c) and
- * gets the result from it (config.c). Elements, attributes, limits and defaults: qdisk(5). */
+ * All use of libxml2 goes through this module. qdiskd is not linked with it: the daemon runs
+ * qdisk-readconf (readconf.c) and receives the result (config.c). For the elements, attributes,
+ * limits and defaults, see qdisk(5). The parser uses static buffers and is not thread-safe.
+ */
 #ifndef CLUSTERCONF_H
 #define CLUSTERCONF_H
 
@@ -10,42 +13,60 @@
 
 #include "qd_config.h"
 
-#define CLUSTERCONF_ERROR_LEN 1024u /* long enough for every refusal */
+/** Buffer size that holds any single error message, in bytes. */
+#define CLUSTERCONF_ERROR_LEN 1024u
+/** Maximum size of a configuration file, in bytes. */
 #define CLUSTERCONF_BYTES_MAX 1048576u
 
-/* Open a file for clusterconf_read(). Never blocks on a fifo, and never makes a
- * terminal the controlling one. Returns a descriptor, which the caller closes, or
- * negative errno and one line in `error`; -EINVAL: not a regular file. */
+/**
+ * Open a file for clusterconf_read(). Does not block on a FIFO or acquire a controlling terminal.
+ *
+ * @param[out] error  a one-line message on failure
+ * @return a descriptor, which the caller must close; -EINVAL if the file is not a regular file or
+ *         is too large; or another negative errno
+ */
 int clusterconf_open(const char *path, char *error, size_t error_size);
 
-/* Read a cluster.conf from a descriptor of clusterconf_open(). `path` is only its name
- * for messages.
+/**
+ * Parse a configuration file: a cluster.conf, Pacemaker's CIB, or corosync.conf.
  *
- * On success *ret holds what the file says. Numbers that are not in the file are QD_UNSET, except
- * these, which hold their default: two_node (0; also if <quorumd> overrides it), a node's votes
- * (1), a heuristic's score (1), post_fail_delay_s (0), post_join_delay_s (6), nice (0), fence
- * (auto) and all of log. quorumd_line 0: there is no <quorumd>; the caller judges that. Notices are
- * in the order of the file's parts.
+ * Numbers that the file does not set are QD_UNSET, except for the following, which get their
+ * defaults: two_node (0, also if <quorumd> overrides it), a node's votes (1), a heuristic's score
+ * (1), post_fail_delay_s (0), post_join_delay_s (6), fence (auto) and all members of `log`.
+ * quorumd_line is 0 if there is no <quorumd>; the caller decides whether that is an error. Notices
+ * are grouped by the part of the file that they concern.
  *
- * Returns 0, -EBADMSG if the file is empty or not well-formed XML, -EINVAL if it is rejected
- * for another reason, -ENOMEM, or the errno of reading. `error` then holds one
- * line with file, line, element, attribute, value and what is allowed, without a
- * newline or control character; *ret is untouched. If it has room for more than
- * CLUSTERCONF_ERROR_LEN bytes, it gets a line for each refusal. */
+ * The function disables core dumps for the process, because the file may contain passwords.
+ *
+ * @param fd          descriptor from clusterconf_open()
+ * @param path        file name for messages. CONFIG_COROSYNC selects the corosync.conf syntax.
+ * @param[out] ret    the configuration; unchanged on failure
+ * @param[out] error  on failure, one line without control characters that gives the file, line,
+ *                    element, attribute, value and allowed values. If `error_size` exceeds
+ *                    CLUSTERCONF_ERROR_LEN, the buffer receives one line per error instead.
+ * @return 0, -EBADMSG if the file is empty or not well-formed XML, -EINVAL if it is rejected for
+ *         another reason, or the negative errno of a failed read
+ */
 int clusterconf_read(int fd, const char *path, struct qd_config *ret, char *error,
 		     size_t error_size);
 
-/* clusterconf_open(), clusterconf_read(), close. */
+/** Open, parse and close a file. Returns as clusterconf_open() and clusterconf_read(). */
 int clusterconf_parse(const char *path, struct qd_config *ret, char *error, size_t error_size);
 
-#define CLUSTERCONF_COROSYNC_FILE "corosync.conf" /* the file's name in messages */
+/** The name under which messages refer to corosync's configuration file. */
+#define CLUSTERCONF_COROSYNC_FILE "corosync.conf"
 
-/* Read the text of corosync.conf, which is changed, where there is no cluster.conf: qdisk(5),
- * "Without cluster.conf". *ret is as clusterconf_read() makes it, with `corosync_conf_only` set and
- * without nodes; undefined if it is refused. Returns as that. */
+/**
+ * Parse corosync.conf, for a cluster without a cluster.conf. See qdisk(5), "WITHOUT CLUSTER.CONF".
+ *
+ * @param text      the NUL-terminated contents of the file; modified during parsing
+ * @param[out] ret  as for clusterconf_read(), but without nodes and with `corosync_conf_only` set;
+ *                  undefined on failure
+ * @return 0, or -EINVAL with a message in `error`
+ */
 int clusterconf_corosync_file(char *text, struct qd_config *ret, char *error, size_t error_size);
 
-/* Write the schema of cluster.conf, in RELAX NG. */
+/** Print the RELAX NG schema of cluster.conf. */
 void clusterconf_schema_print(FILE *f);
 
 #endif

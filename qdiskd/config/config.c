@@ -1,4 +1,4 @@
-/* The daemon's side of reading the configuration file: run qdisk-readconf and take its answer. */
+/* Client side of qdisk-readconf: run the reader and validate its reply. See config.h. */
 
 #include <errno.h>
 #include <fcntl.h>
@@ -19,10 +19,10 @@
 #define QD_LIBEXECDIR "/usr/libexec/qdisk"
 #endif
 
-#define REAP_MS		100  /* for its death, while the cycle runs */
-#define REAP_WAITING_MS 2000 /* at start, when there is nothing else to do */
+#define REAP_MS		100 /* wait for a killed reader during a reload */
+#define REAP_WAITING_MS 2000 /* the same at startup, when a delay is harmless */
 
-/* Make DIR/NAME. False: too long. */
+/* Build the path DIR/NAME. Returns false if it is too long. */
 static bool join(char ret_path[QD_PATH_LEN], const char *dir, size_t dir_length, const char *name)
 {
 	int n = snprintf(ret_path, QD_PATH_LEN, "%.*s/%s", (int)dir_length, dir, name);
@@ -53,7 +53,7 @@ bool config_program(const char *name, char ret_path[QD_PATH_LEN])
 	return (found[0] || helpers_find(found)) && join(ret_path, found, strlen(found), name);
 }
 
-/* Make the file's name an absolute path. 0 or negative errno. */
+/* Make a path absolute. Returns 0 or a negative errno. */
 static int absolute(const char *path, char ret_path[QD_PATH_LEN])
 {
 	char dir[QD_PATH_LEN] = "";
@@ -65,7 +65,7 @@ static int absolute(const char *path, char ret_path[QD_PATH_LEN])
 	return n > 0 && n < QD_PATH_LEN ? 0 : -ENAMETOOLONG;
 }
 
-/* The whole answer. */
+/* The layout of the reader's reply. */
 struct answer {
 	struct config_wire head;
 	union {
@@ -76,7 +76,7 @@ struct answer {
 _Static_assert(offsetof(struct answer, body) == sizeof(struct config_wire),
 	       "the reader writes the body directly after the head");
 
-/* Answer in the place of a reader that cannot be run. */
+/* Write an error reply on behalf of a reader that could not be executed. */
 static void refusal_write(const char *program, int error)
 {
 	const struct config_wire head = { .magic = CONFIG_WIRE_MAGIC,
@@ -87,9 +87,11 @@ static void refusal_write(const char *program, int error)
 		(void)dprintf(STDOUT_FILENO, "cannot run %s: %s", program, strerror(error));
 }
 
-/* Become the reader, in the child of a fork: own process group, no signal blocked or
- * ignored, a small environment, stdin from /dev/null, stdout to our file, which it cannot make larger than an
- * answer. */
+/*
+ * Execute the reader in a forked child. It gets its own process group, default signal handling, a
+ * minimal environment, /dev/null as stdin and stderr, and the memory file as stdout. RLIMIT_FSIZE
+ * keeps it from growing that file beyond the size of a reply.
+ */
 __attribute__((noreturn)) static void reader_run(char *program, char *file, int out)
 {
 	char name[] = CONFIG_READER, path[] = "PATH=/usr/sbin:/usr/bin:/sbin:/bin";
@@ -102,7 +104,7 @@ __attribute__((noreturn)) static void reader_run(char *program, char *file, int 
 	sigset_t none;
 
 	(void)setpgid(0, 0);
-	(void)setrlimit(RLIMIT_FSIZE, &size); /* cannot fail: it is made smaller */
+	(void)setrlimit(RLIMIT_FSIZE, &size); /* lowering a limit cannot fail */
 	for (int number = 1; number < NSIG; number++)
 		(void)signal(number, SIG_DFL); /* fails for SIGKILL and SIGSTOP */
 	(void)sigemptyset(&none);
@@ -122,7 +124,7 @@ int config_start(struct config_reader *ret_reader, const char *path, char *error
 	char program[QD_PATH_LEN];
 	int status;
 
-	(void)prctl(PR_SET_DUMPABLE, 0, 0, 0, 0); /* passwords will come from it: no core file */
+	(void)prctl(PR_SET_DUMPABLE, 0, 0, 0, 0); /* no core dumps: the reply has passwords */
 	memset(r, 0, sizeof(*r));
 	status = absolute(path, r->file);
 	if (status < 0) {
@@ -136,7 +138,7 @@ int config_start(struct config_reader *ret_reader, const char *path, char *error
 		return -ENAMETOOLONG;
 	}
 	r->answer = memfd_create(CONFIG_READER, MFD_CLOEXEC);
-	/* no posix_spawn(): it returns when the program has been read from its disk */
+	/* posix_spawn() would block until the program has been loaded from disk. */
 	status = r->answer < 0 ? -errno : child_fork(&r->child);
 	if (r->answer >= 0 && status == 0)
 		reader_run(program, r->file, r->answer);
@@ -152,7 +154,7 @@ int config_fd(const struct config_reader *reader)
 	return reader->child.fd;
 }
 
-/* The reader sent something invalid, or died. */
+/* Report that the reader died or sent an invalid reply. Returns -EPROTO. */
 static int misbehaved(const struct config_reader *r, const char *what, const char *which,
 		      char *error, size_t error_size)
 {
@@ -174,7 +176,7 @@ void config_copy(struct qd_config *ret, const struct qd_config *config)
 
 bool config_equal(const struct qd_config *a, const struct qd_config *b)
 {
-	/* both were zeroed before they were filled, so padding is equal too */
+	/* Both were zeroed before they were filled in, so their padding is equal too. */
 	return memcmp(a, b, offsetof(struct qd_config, pool)) == 0 && // NOLINT
 	       memcmp(a->pool, b->pool, a->pool_used) == 0;
 }
@@ -204,7 +206,7 @@ static int judge(const struct config_reader *r, struct answer *a, size_t size,
 	if (wrong)
 		return misbehaved(r, "sent an invalid ", wrong, error, error_size);
 	config_copy(ret, config);
-	if (ret->corosync_conf_only) /* its name in messages; the rest of it is zero, too */
+	if (ret->corosync_conf_only) /* name for messages; strncpy() zeroes the rest */
 		(void)strncpy(ret->file, CLUSTERCONF_COROSYNC_FILE, sizeof(ret->file));
 	return 0;
 }

@@ -1,8 +1,10 @@
-/* The keys of corosync.conf that concern us, read from the file itself, to a tree like that of cluster.conf:
- * an attribute means the same in both files.
+/*
+ * Reader for the qdisk settings in corosync.conf. It converts them into the same tree as for
+ * cluster.conf, so that a setting means the same in both files.
  *
- * Not from corosync's map: members of the group haclient may write to that, and what stands here
- * runs as root. The keys are named as in the map. */
+ * The settings are read from the file and not from corosync's cmap, because members of the group
+ * haclient can write to cmap, and heuristics run as root. Keys are named as in cmap.
+ */
 
 #include <errno.h>
 #include <stdio.h>
@@ -29,7 +31,7 @@ struct pair {
 
 struct reading {
 	struct clusterconf *cc;
-	char section[KEY_LEN]; /* "quorum.device." */
+	char section[KEY_LEN]; /* key prefix of the current section, such as "quorum.device." */
 	const char *cluster;
 	uint32_t line, count;
 	struct pair pair[KEYS_MAX];
@@ -38,7 +40,7 @@ struct reading {
 	struct clusterconf_element element[QD_HEURISTICS_MAX + 4];
 };
 
-/* The rest of the key after `prefix`, or NULL. */
+/* Return the rest of the key after `prefix`, or NULL if it does not start with it. */
 static const char *behind(const char *key, const char *prefix)
 {
 	size_t length = strlen(prefix);
@@ -48,7 +50,7 @@ static const char *behind(const char *key, const char *prefix)
 
 /* ---- The file ---- */
 
-/* Cut blanks at both ends. */
+/* Strip leading and trailing white space, in place. */
 static char *trim(char *text)
 {
 	size_t size;
@@ -79,13 +81,14 @@ struct corosync_line corosync_line_parse(char *text)
 				       .value = trim(colon + 1) };
 }
 
+/* Record a key and its value if qdisk uses the key. Returns false if the file was rejected. */
 static bool take(struct reading *r, const char *name, const char *value)
 {
 	struct pair *p = &r->pair[r->count];
 	char key[KEY_LEN];
 
 	if (snprintf(key, sizeof(key), "%s%s", r->section, name) >= (int)sizeof(key))
-		return true; /* corosync knows no such key either */
+		return true; /* too long for any valid corosync key */
 	if (strcmp(key, "totem.cluster_name") == 0)
 		r->cluster = value;
 	if (strcmp(key, VOTES) != 0 && !behind(key, QDISK) && !behind(key, HEURISTICS) &&
@@ -103,7 +106,10 @@ static bool take(struct reading *r, const char *name, const char *value)
 	return true;
 }
 
-/* In the map the settings of a subsystem have its name, which may stand in any line of the section. */
+/*
+ * Find the name of a logger_subsys section by looking ahead. cmap keys include that name, but the
+ * "subsys:" line can be anywhere in the section.
+ */
 static void subsys_name(const char *rest, char ret_name[32])
 {
 	const char *end = strchrnul(rest, '}'), *at = strstr(rest, "subsys:");
@@ -175,8 +181,10 @@ static struct clusterconf_element *add_element(struct reading *r,
 	return e;
 }
 
-/* The first attribute of a name counts, and each one is added in front: so defaults come first, and the
- * last of two lines with one key counts, as for corosync. */
+/*
+ * Prepend an attribute. Lookups return the first match, so the attribute that was added last wins.
+ * Callers therefore add defaults first, and a repeated key has its last value, as in corosync.
+ */
 static void add_attribute(struct reading *r, struct clusterconf_element *e, const char *name,
 			  const char *value)
 {
@@ -186,7 +194,7 @@ static void add_attribute(struct reading *r, struct clusterconf_element *e, cons
 	e->attributes = a;
 }
 
-/* The heuristic of exec_NAME. NULL: there is none. */
+/* Return the heuristic that exec_NAME has defined, or NULL. `name` is "_NAME". */
 static struct clusterconf_element *find_heuristic(struct clusterconf_element *quorumd,
 						  const char *name)
 {
@@ -197,7 +205,10 @@ static struct clusterconf_element *find_heuristic(struct clusterconf_element *qu
 	return e;
 }
 
-/* One key of the section, `word` behind its name. The keys are sorted, so exec_NAME comes first. */
+/*
+ * Handle one key of the heuristics section; `suffix` is the key without the section prefix. The
+ * keys are sorted, so exec_NAME precedes the other keys of the same heuristic.
+ */
 static bool add_heuristic(struct reading *r, struct clusterconf_element *quorumd,
 			  const struct pair *p, const char *word, bool *on)
 {
@@ -263,8 +274,10 @@ static bool add_quorumd(struct reading *r, struct clusterconf_element *root)
 	return good;
 }
 
-/* corosync's settings for syslog hold for us too, except where the section logger_subsys of QDISKD
- * has its own. corosync's log file is not ours. "debug: trace" of corosync counts as on. */
+/*
+ * qdiskd inherits corosync's syslog settings, unless a logger_subsys section for QDISKD overrides
+ * them. It does not use corosync's log file. "debug: trace" is treated as "on".
+ */
 static void add_logging(struct reading *r, struct clusterconf_element *root)
 {
 	struct clusterconf_element *logging = add_element(r, root, "logging", LOGGING, "");

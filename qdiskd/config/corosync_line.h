@@ -2,6 +2,7 @@
 #ifndef QD_COROSYNC_LINE_H
 #define QD_COROSYNC_LINE_H
 
+/** The types of line in corosync.conf. */
 enum corosync_line_kind {
 	COROSYNC_LINE_OTHER, /* blank, a comment, or not understood */
 	COROSYNC_LINE_BEGIN, /* "name {" */
@@ -9,6 +10,7 @@ enum corosync_line_kind {
 	COROSYNC_LINE_VALUE, /* "name: value" */
 };
 
+/** One parsed line. */
 struct corosync_line {
 	enum corosync_line_kind kind;
 	const char *name;  /* of the section or the key; otherwise NULL */

@@ -1,4 +1,4 @@
-/* See hosts.h. The file is read, and no resolver asked: that could wait for a DNS server. */
+/* Check of /etc/hosts; see hosts.h. The resolver is not used, because it could wait for DNS. */
 #include "hosts.h"
 
 #include <string.h>
@@ -14,7 +14,7 @@ static bool is_node(const struct qd_config *c, const char *name)
 {
 	for (uint32_t i = 0; i < c->node_count && i < QD_NODE_MAX; i++) {
 		if (strcasecmp(c->node[i].name, name) == 0)
-			return !c->node[i].address; /* else nobody resolves its name */
+			return !c->node[i].address; /* an explicit address needs no lookup */
 	}
 	return false;
 }

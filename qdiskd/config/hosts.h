@@ -1,4 +1,4 @@
-/* What /etc/hosts says of the nodes. */
+/* Detection of node names that /etc/hosts maps to a loopback address. */
 #ifndef CONFIG_HOSTS_H
 #define CONFIG_HOSTS_H
 
@@ -6,16 +6,21 @@
 
 #include "qd_config.h"
 
+/** A node name and the loopback address that it is mapped to. */
 struct hosts_loopback {
-	char name[QD_NODE_NAME_LEN]; /* "" none */
+	char name[QD_NODE_NAME_LEN]; /* "" if no node is affected */
 	char address[46];
 };
 
-/* The first node whose name the file gives a loopback address, as Debian's installer does with
- * the machine's own name. The file is /etc/hosts, or NULL if it cannot be read. */
+/**
+ * Find the first node whose name is mapped to a loopback address, as Debian's installer does with
+ * the host's own name. Nodes with an explicit address, and single-node clusters, are ignored.
+ *
+ * @param file  a stream in the format of /etc/hosts, or NULL. The caller closes it.
+ */
 struct hosts_loopback hosts_loopback(FILE *file, const struct qd_config *config);
 
-/* The same of /etc/hosts here. */
+/** Call hosts_loopback() on this host's /etc/hosts. */
 struct hosts_loopback hosts_loopback_here(const struct qd_config *config);
 
 #endif

@@ -1,4 +1,4 @@
-/* Compare the parameters of a fence agent with what cluster.conf gives it; see metadata.h. */
+/* Comparison of a fence agent's metadata with its configured parameters; see metadata.h. */
 #include "metadata.h"
 
 #include <errno.h>
@@ -11,7 +11,7 @@
 
 /* ---- The agent's metadata ---- */
 
-/* Cut at the size of a name: no attribute of cluster.conf has a longer one. False: it is absent. */
+/* Copy an attribute's value, truncated to the size of a name. Returns false if it is absent. */
 static bool copy(const struct clusterconf_element *e, const char *name,
 		 char ret_value[CLUSTERCONF_WORD_LEN])
 {
@@ -68,7 +68,7 @@ int clusterconf_agent(const char *xml, size_t size, struct clusterconf_agent *re
 								 : -EBADMSG;
 }
 
-/* ---- What cluster.conf gives ---- */
+/* ---- The configured parameters ---- */
 
 /* The length of the key in a line key=value. */
 static size_t key_size(const char *line)
@@ -92,7 +92,7 @@ static bool given(const char *args, const char *name)
 	return false;
 }
 
-/* fenced gave these itself, or they had the same meaning for all agents. */
+/* Return true for keys that CMAN's fenced supplied itself or that meant the same to all agents. */
 static bool is_of_cman(const char *line)
 {
 	return qd_text_is_one_of(line, key_size(line),
@@ -139,8 +139,9 @@ static void judge_unknown(const struct clusterconf_agent *agent, const char *arg
 	}
 }
 
-/* Is this parameter given: by its name, by its older name, or by another name of the
- * same option? */
+/*
+ * Return true if the parameter is set under its name, its older name, or a synonym of its option.
+ */
 static bool is_given(const struct clusterconf_agent *agent, const struct clusterconf_parameter *p,
 		     const char *args)
 {
@@ -154,8 +155,11 @@ static bool is_given(const struct clusterconf_agent *agent, const struct cluster
 	return false;
 }
 
-/* Does this parameter name the node to fence? An agent may take it from nodename=, if its metadata
- * says so; and so do those of storage, which know a node by its name, as fence_scsi. */
+/*
+ * Return true if this parameter identifies the target and the agent can use nodename= instead. That
+ * holds if the metadata lists nodename, and for storage agents such as fence_scsi, which identify a
+ * node by its name.
+ */
 static bool is_the_node(const struct clusterconf_agent *agent,
 			const struct clusterconf_parameter *p)
 {
@@ -170,7 +174,7 @@ void clusterconf_agent_judge(const struct clusterconf_agent *agent, const char *
 	for (unsigned i = 0; i < agent->count; i++) {
 		const struct clusterconf_parameter *p = &agent->parameter[i];
 
-		/* without an action every agent reboots, or switches off if it cannot reboot */
+		/* The action is optional: agents default to reboot, or to off if they lack it. */
 		if (p->required && !p->deprecated && !p->has_default &&
 		    strcmp(p->name, "action") != 0 && !is_given(agent, p, args) &&
 		    !is_the_node(agent, p))
@@ -178,8 +182,10 @@ void clusterconf_agent_judge(const struct clusterconf_agent *agent, const char *
 	}
 }
 
-/* Does the agent always run this program here? Others are a choice, as ssh or telnet, or run
- * at the other end. */
+/*
+ * Return true if the parameter names a program that the agent always runs locally. Other programs
+ * are alternatives, such as ssh and telnet, or run on the remote device.
+ */
 static bool is_program(const char *parameter)
 {
 	return qd_text_is_one_of(parameter, strlen(parameter),

@@ -1,53 +1,73 @@
-/* The parameters that a fence agent has, compared with what cluster.conf gives it.
+/*
+ * Comparison of a fence agent's metadata with the parameters that cluster.conf passes to it.
  *
- * An agent that is run with -o metadata writes its parameters as XML. It ignores attributes that it
- * does not know. If one that it needs is missing, its fencing fails: without this check nobody
- * notices before a node has died. */
+ * An agent prints its parameters as XML when it is run with "-o metadata". It ignores unknown
+ * parameters, and fails if a required one is missing. Without this check, such a mistake would only
+ * be noticed when a node has to be fenced.
+ */
 #ifndef CLUSTERCONF_AGENT_H
 #define CLUSTERCONF_AGENT_H
 
 #include <stdbool.h>
 #include <stddef.h>
 
+/** Maximum number of parameters of one agent. */
 #define CLUSTERCONF_PARAMETERS_MAX 256u
+/** Buffer size for a parameter's name, option or default value, in bytes. */
 #define CLUSTERCONF_WORD_LEN	   64u
 
+/** One <parameter> of the metadata. */
 struct clusterconf_parameter {
 	char name[CLUSTERCONF_WORD_LEN];
 	char obsoletes[CLUSTERCONF_WORD_LEN]; /* the parameter's older name */
-	char option[CLUSTERCONF_WORD_LEN];    /* option on the command line; names with the
-						 * same option mean the same */
-	char value[CLUSTERCONF_WORD_LEN];     /* the default, cut; "" none */
+	char option[CLUSTERCONF_WORD_LEN];    /* command-line option; shared by synonyms */
+	char value[CLUSTERCONF_WORD_LEN]; /* default value, truncated; "" if none */
 	bool required, has_default, deprecated;
 };
 
-/* Large; the caller owns it. */
+/** The metadata of one agent. The structure is large, and the caller allocates it. */
 struct clusterconf_agent {
-	unsigned count;
+	unsigned count; /* number of entries in `parameter` */
 	bool has_on, has_reboot, has_status, has_monitor; /* the actions that it lists */
 	bool on_target; /* one of its actions must run on the node itself */
-	bool locks_out; /* of the data: a node lives on, and must be let in again */
+	bool locks_out; /* the node stays up and needs unfencing (automatic="1") */
 	struct clusterconf_parameter parameter[CLUSTERCONF_PARAMETERS_MAX];
 };
 
-/* Read the metadata. A document type is refused; no entity and no other file is read. 0; -EBADMSG
- * not well-formed, or not of an agent; -E2BIG too many parameters; -ENOMEM. */
+/**
+ * Parse an agent's metadata. A document type declaration is rejected, so no entity is expanded and
+ * no other file is read.
+ *
+ * @return 0, -EBADMSG if the text is not well-formed agent metadata, or -E2BIG if it has too many
+ *         parameters
+ */
 int clusterconf_agent(const char *xml, size_t size, struct clusterconf_agent *ret_agent);
 
-/* Programs that the agent cannot do without, and that are not there: `missing` is called
- * with the path of each. A distribution may leave them out when it installs the agent. */
+/**
+ * Call `missing` with the path of each program that the agent requires but that is not installed. A
+ * distribution's package may not depend on them. Paths that `args` overrides are not checked.
+ */
 void clusterconf_agent_programs(const struct clusterconf_agent *agent, const char *args,
 				void (*missing)(void *arg, const char *path), void *arg);
 
-/* A finding about one attribute. Unknown: the agent does not have it; `device`: it
- * stands in <device>, else in <fencedevice>. Missing: the agent needs it. `other`:
- * another name for it, or "". */
+/** Types of finding: the agent does not know an attribute, or requires one that is not set. */
 enum clusterconf_wrong { CLUSTERCONF_UNKNOWN_ATTRIBUTE, CLUSTERCONF_MISSING_ATTRIBUTE };
+
+/**
+ * Receives one finding.
+ *
+ * @param device  for an unknown attribute: true if it is in <device>, false if in <fencedevice>
+ * @param other   for a missing attribute: its older name, or ""
+ */
 typedef void (*clusterconf_wrong_fn)(void *arg, enum clusterconf_wrong wrong, bool device,
 				     const char *attribute, const char *other);
 
-/* Compare with what a device is given: key=value lines as in struct qd_fence_device. Values are not
- * looked at. Attributes that cman itself gave, or gave a meaning, are never unknown. */
+/**
+ * Call `report` for each unknown or missing attribute. Values are not checked. Attributes that
+ * CMAN's fenced supplied or interpreted itself are never reported as unknown.
+ *
+ * @param args  key=value lines, as in struct qd_fence_device
+ */
 void clusterconf_agent_judge(const struct clusterconf_agent *agent, const char *args,
 			     clusterconf_wrong_fn tell, void *arg);
 

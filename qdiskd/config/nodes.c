@@ -1,8 +1,10 @@
-/* cluster.conf: <clusternodes>, their fence methods, and <fencedevices>.
+/*
+ * Readers for <clusternodes>, the nodes' fence methods, and <fencedevices>.
  *
- * A fence agent gets the attributes of the node's <device>, then nodename=, then the attributes of
- * the <fencedevice>, each a line key=value, all without name=. Agents keep the last of two lines
- * with one key, so the order is part of the contract. */
+ * A fence agent receives key=value lines in this order: the attributes of the node's <device>, then
+ * nodename=, then the attributes of the <fencedevice>. name= is omitted from both. The order is
+ * part of the interface, because an agent uses the last value of a repeated key.
+ */
 
 #include <stdio.h>
 #include <string.h>
@@ -18,7 +20,7 @@ struct fencedevices {
 	struct qd_fence_device device[FENCEDEVICES_MAX]; /* name and agent */
 };
 
-/* The index of the device with this name; the number of all: there is none. */
+/* Return the index of the device with this name, or all->count if there is none. */
 static unsigned find_device(const struct clusterconf *cc, const struct fencedevices *all,
 			    const char *name)
 {
@@ -73,7 +75,7 @@ static bool args_add_attributes(struct clusterconf *cc, const struct clusterconf
 	return true;
 }
 
-/* Refuse a <device> whose name is no <fencedevice>, and list those that exist: "ipmi, apc". */
+/* Reject a <device> that names no <fencedevice>, and list the names that exist. */
 static bool refuse_device(struct clusterconf *cc, const struct clusterconf_element *e,
 			  const struct fencedevices *all)
 {
@@ -191,7 +193,7 @@ static bool check_twins(struct clusterconf *cc, const struct qd_config_node *nod
 	return true;
 }
 
-/* With a quorum disk, a node's id is also the number of its slot. */
+/* With a quorum disk, a node's ID is also its slot number, which limits the range. */
 static bool check_slot(struct clusterconf *cc, const struct clusterconf_element *e,
 		       const struct qd_config_node *node)
 {
@@ -205,7 +207,7 @@ static bool check_slot(struct clusterconf *cc, const struct clusterconf_element 
 		       node->node_id, QD_NODE_MAX);
 }
 
-/* The further networks of a node: links 1 and up. */
+/* Read the node's additional addresses, which become links 1 and up. */
 static bool read_altnames(struct clusterconf *cc, const struct clusterconf_element *clusternode,
 			  struct qd_config_node *node)
 {
@@ -228,7 +230,7 @@ static bool read_node(struct clusterconf *cc, const struct clusterconf_element *
 
 	if (!clusterconf_room(cc, e, config->node_count, QD_NODE_MAX))
 		return false;
-	memset(node, 0, sizeof(*node)); /* after one that was refused */
+	memset(node, 0, sizeof(*node)); /* a rejected node may have left data here */
 	node->line = e->line;
 	node->votes = 1;
 	if (!clusterconf_take(cc, e, "clusternode", node) || !check_slot(cc, e, node) ||

@@ -9,7 +9,7 @@
 
 #include "qd_config.h"
 
-/* What Pacemaker's fencing history contains for one node. Unfencing is ignored. */
+/** What Pacemaker's fencing history contains for one node. Unfencing is ignored. */
 struct pacemaker_history {
 	bool pending;	   /* a fencing operation is in progress */
 	bool pending_off;  /* that operation turns the node off instead of rebooting it */
@@ -42,7 +42,7 @@ struct pacemaker_history pacemaker_history_read(const char *xml, size_t size, ui
  */
 int pacemaker_device_failed(const char *xml, size_t size, const char *id);
 
-/* The state of the cluster nodes in Pacemaker. Each mask holds corosync node IDs. */
+/** The state of the cluster nodes in Pacemaker. Each mask holds corosync node IDs. */
 struct pacemaker_nodes {
 	qd_mask online;	 /* Pacemaker runs on the node, and the node has joined */
 	qd_mask standby; /* the node is in standby or is shutting down, so it accepts no service */
@@ -61,7 +61,7 @@ struct pacemaker_nodes {
  */
 int pacemaker_nodes_read(const char *xml, size_t size, struct pacemaker_nodes *ret);
 
-/* What a running Pacemaker would do about a failure. Each mask holds corosync node IDs. */
+/** What a running Pacemaker would do about a failure. Each mask holds corosync node IDs. */
 struct pacemaker_cluster {
 	bool maintenance_mode;
 	bool fencing_disabled;

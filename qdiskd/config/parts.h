@@ -1,16 +1,19 @@
-/* What the parts of the cluster.conf reader share. Private to them.
+/*
+ * Internal interfaces of the configuration parser.
  *
- *	clusterconf.c	bytes to a tree, by libxml2
- *	attributes.c	the table of attributes; one element to its values
- *	value.c		refusals, notices, walking in the tree
- *	schema.c	which element may stand where; the schema for editors
- *	cluster.c	cluster, cman, totem, fence_daemon, logging, quorumd and heuristic
- *	nodes.c		clusternodes and fencedevices
- *	cib.c		Pacemaker's configuration in place of a cluster.conf
- *	corosync_file.c	a tree from corosync.conf's keys, for the same readers
+ *	clusterconf.c	parses XML into a tree, with libxml2
+ *	attributes.c	the table of attributes, and conversion of their values
+ *	value.c		errors, notices and tree traversal
+ *	schema.c	checks of element nesting; the RELAX NG schema
+ *	cluster.c	<cluster>, <quorumd> and the other cluster-wide settings
+ *	nodes.c		<clusternodes> and <fencedevices>
+ *	cib.c		Pacemaker's configuration, in place of a cluster.conf
+ *	corosync_file.c	builds the same kind of tree from corosync.conf
  *
- * Functions that can refuse return false after clusterconf_refuse(), so that they chain with &&.
- * The first refusal is the one that is reported. */
+ * A function that rejects the file calls clusterconf_refuse() and returns false, so that calls can
+ * be chained with &&. Only the first error is reported, unless the caller's buffer is large; see
+ * clusterconf_read().
+ */
 #ifndef CLUSTERCONF_PARTS_H
 #define CLUSTERCONF_PARTS_H
 
@@ -18,94 +21,117 @@
 
 #include "clusterconf.h"
 
+/** One attribute of an element. */
 struct clusterconf_attribute {
 	const char *name, *value; /* UTF-8, all references resolved */
 	struct clusterconf_attribute *next;
 };
 
-/* Attributes and children are in the order of the file. */
+/** An element of the tree. Attributes and children are in document order. */
 struct clusterconf_element {
 	const char *name;
-	/* for corosync.conf: the map's key is BEFORE attribute AFTER; NULL: an XML element */
+	/* For a tree built from corosync.conf: the text before and after an attribute's name that
+	 * forms its key, for messages. NULL for an XML element. */
 	const char *key_before, *key_after;
-	uint32_t line; /* where the element's tag begins */
+	uint32_t line; /* line on which the start tag begins */
 	struct clusterconf_attribute *attributes;
 	struct clusterconf_element *parent, *children, *last_child, *next;
 };
 
-/* A reading in progress. */
+/** State of one parse. */
 struct clusterconf {
-	const char *file;	  /* for messages */
-	struct qd_config *config; /* NULL: notices are dropped */
-	char *error;
+	const char *file; /* file name for messages */
+	struct qd_config *config; /* the result; if NULL, notices are dropped */
+	char *error; /* the caller's buffer for error messages */
 	size_t error_size;
-	bool failed;
+	bool failed; /* the file has been rejected */
 	bool malformed; /* the file was rejected because it is empty or not well-formed XML */
 };
 
-/* clusterconf.c: parse XML to a tree, which stands until the next one is read. NULL: it was refused. */
+/**
+ * Parse XML into a tree. There is only one tree, which stays valid until the next call.
+ *
+ * @return the root element, or NULL if the document was rejected
+ */
 const struct clusterconf_element *clusterconf_tree(struct clusterconf *cc, const char *bytes,
 						   size_t size);
 
 /* ---- value.c ---- */
 
-/* Refuse the file: the error becomes "FILE:LINE: TEXT", with control characters as
- * blanks. Line 0: without a line. Returns false. */
+/**
+ * Reject the file with the message "FILE:LINE: TEXT". Control characters become spaces, and a
+ * `line` of 0 is omitted. Always returns false.
+ */
 bool clusterconf_refuse(struct clusterconf *cc, uint32_t line, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 
-/* Refuse the element if its parent has `max` of its kind before it. */
+/** Return true if count < max. Otherwise reject `e` as one element too many in its parent. */
 bool clusterconf_room(struct clusterconf *cc, const struct clusterconf_element *e, uint32_t count,
 		      uint32_t max);
 
-/* How messages name an attribute: "<quorumd> tko=", "quorum.device.qdisk.tko: ". */
+/** Buffer size for clusterconf_place_of(), in bytes. */
 #define CLUSTERCONF_PLACE_LEN 320
+
+/** Format an attribute for a message, as "<quorumd> tko=" or "quorum.device.qdisk.tko: ". */
 const char *clusterconf_place_of(const struct clusterconf_element *e, const char *name,
 				 char text[CLUSTERCONF_PLACE_LEN]);
 
-/* Begin a configuration in which nothing is set. */
+/** Initialize a configuration to the state of an empty file. */
 void clusterconf_init(struct qd_config *config, const char *file);
 
-/* Add a notice, or a remark: a setting without equivalent in corosync.conf, which the program
- * that writes that file shows. If there is no room for more, the last one says so. */
+/**
+ * Add a notice to the configuration. If the list is full, its last entry reports the overflow.
+ *
+ * @param corosync  true for a "remark": a notice about a setting that has no equivalent in
+ *                  corosync.conf, which the program that generates that file displays
+ */
 void clusterconf_note(struct clusterconf *cc, bool corosync, uint32_t line, const char *format, ...)
 	__attribute__((format(printf, 4, 5)));
+/** Add an ordinary notice. */
 #define clusterconf_notice(cc, ...) clusterconf_note(cc, false, __VA_ARGS__)
+/** Add a remark about the conversion to corosync.conf. */
 #define clusterconf_remark(cc, ...) clusterconf_note(cc, true, __VA_ARGS__)
 
-/* Value of an attribute, or NULL. */
+/** Return the value of an attribute, or NULL if it is absent. */
 const char *clusterconf_get(const struct clusterconf_element *e, const char *name);
 
-/* The first child of that name, or NULL. The next element of the same name after `e`, or NULL. */
+/** Return the first child with this name, or NULL. */
 const struct clusterconf_element *clusterconf_child(const struct clusterconf_element *parent,
 						    const char *name);
+
+/** Return the next sibling that has the same name as `e`, or NULL. */
 const struct clusterconf_element *clusterconf_next(const struct clusterconf_element *e);
 
-/* Return true if the element has this attribute with exactly this value. */
+/** Return true if the element has this attribute with exactly this value. */
 bool clusterconf_is(const struct clusterconf_element *e, const char *attribute, const char *value);
 
-/* Return the next element with this name at any depth below `top`, in document order after `e`,
- * or NULL if there is none. If `e` is NULL, return the first such element. */
+/**
+ * Return the next element with this name at any depth below `top`, in document order after `e`, or
+ * NULL if there is none. If `e` is NULL, return the first such element.
+ */
 const struct clusterconf_element *clusterconf_below(const struct clusterconf_element *top,
 						    const struct clusterconf_element *e,
 						    const char *name);
 
+/** Iterate over all descendants of `top` that have this name. `top` may be NULL. */
 #define for_each_below(e, top, name)                                                          \
 	for (const struct clusterconf_element *e = (top) ? clusterconf_below(top, NULL, name) \
 							 : NULL;                              \
 	     e; e = clusterconf_below(top, e, name))
 
-/* A child that may stand once: the first one counts. A notice names each further one
- * as ignored, as legacy did. */
+/**
+ * Return a child that should occur at most once, or NULL. As in CMAN, only the first occurrence is
+ * used. Each further one produces a notice.
+ */
 const struct clusterconf_element *clusterconf_single(struct clusterconf *cc,
 						     const struct clusterconf_element *parent,
 						     const char *name);
 
-/* Store a text in the pool of the configuration. If the pool is full, the error names `e`. */
+/** Copy a string into the configuration's text pool. If the pool is full, reject `e`. */
 bool clusterconf_keep(struct clusterconf *cc, const struct clusterconf_element *e, const char *text,
 		      qd_text *ret_text);
 
-/* Go through the children of `parent` that have this name; NULL has none. */
+/** Iterate over the children of `parent` that have this name. `parent` may be NULL. */
 #define for_each_child(e, parent, name)                                                       \
 	for (const struct clusterconf_element *e = (parent) ? clusterconf_child(parent, name) \
 							    : NULL;                           \
@@ -113,80 +139,106 @@ bool clusterconf_keep(struct clusterconf *cc, const struct clusterconf_element *
 
 /* ---- attributes.c ---- */
 
-/* What an attribute's text becomes. */
+/** The syntax of an attribute and how it is stored. Numeric types are stored as uint32_t. */
 enum clusterconf_kind {
-	AS_NUMBER, /* a whole number, min .. max: uint32_t, as the next four */
-	AS_DELAY,  /* the same; a negative one is passed over, with a notice */
-	AS_MS,	   /* seconds ("1", "0.2", "2s") or milliseconds ("200ms"), min .. max ms; `words`:
-			 * the word for QD_NEVER */
-	AS_FLAG, /* "0", "no", "off" become 0; "1", "yes", "on" become 1; with `words` as AS_UNUSED, too */
-	AS_WORD,   /* one of `words`, of any case: its number, or in an array its text */
-	AS_TEXT,   /* text that fits into its array and is not empty */
-	AS_UUID,   /* the same, as 00112233-4455-6677-8899-aabbccddeeff */
-	AS_PATH,   /* an absolute path, or `words` */
-	AS_KEPT,   /* a name in the pool: qd_text */
-	AS_KNOWN,  /* a reader of its own takes it, or nobody */
-	AS_UNUSED, /* it has no effect, which a notice tells; `words`: what holds instead */
-	AS_GONE,   /* corosync 3 has nothing like it; as AS_UNUSED, in a remark */
+	AS_NUMBER, /* an integer from `min` to `max` */
+	AS_DELAY,  /* like AS_NUMBER, but a negative value is ignored with a notice */
+	/* Seconds ("1", "0.2", "2s") or milliseconds ("200ms"), from `min` to `max` milliseconds.
+	 * `words`, if set, is the keyword for QD_NEVER. */
+	AS_MS,
+	/* "0", "no" or "off" for 0; "1", "yes" or "on" for 1. If `words` is set, the attribute also
+	 * produces the notice of AS_UNUSED. */
+	AS_FLAG,
+	AS_WORD,   /* one of `words`, in any case; stored as its index, or as text in an array */
+	AS_TEXT,   /* non-empty text that fits into its array */
+	AS_UUID,   /* like AS_TEXT, in the format 00112233-4455-6677-8899-aabbccddeeff */
+	AS_PATH,   /* an absolute path, or the literal `words` */
+	AS_KEPT,   /* a name that is stored in the text pool, as a qd_text */
+	AS_KNOWN,  /* accepted here, and either handled by other code or ignored */
+	AS_UNUSED, /* has no effect; `words` completes the notice that reports this */
+	AS_GONE,   /* has no equivalent in corosync 3; `words` completes the remark */
 };
 
+/** One row of the attribute table. */
 struct clusterconf_rule {
 	const char *element, *name;
 	enum clusterconf_kind kind;
-	size_t offset, size; /* its place in what is made of the element, in bytes */
+	size_t offset, size; /* location of the value in the element's structure, in bytes */
 	uint32_t min, max;
-	const char *words;
-	const char *need; /* what belongs there, if it must be given; else NULL */
+	const char *words; /* meaning depends on `kind` */
+	const char *need; /* description for the error if it is missing; NULL if optional */
 };
 
-/* The rules for elements of this name, one after the other. */
+/** Return the rule for `element` that follows `last`, the first if `last` is NULL, or NULL. */
 const struct clusterconf_rule *clusterconf_rule(const char *element,
 						const struct clusterconf_rule *last);
+
+/** Iterate over the rules for the element with this name. */
 #define for_each_rule(r, element)                                                   \
 	for (const struct clusterconf_rule *r = clusterconf_rule(element, NULL); r; \
 	     r = clusterconf_rule(element, r))
 
-/* A network of a node: <interface>, <altname>. */
+/** A corosync link, from <interface> or <altname>. */
 struct clusterconf_link {
-	uint32_t number, port;
+	uint32_t number, port; /* link number; UDP port, or QD_UNSET */
 	qd_text address;
 };
 
+/**
+ * Read an <interface> or <altname> into `link`, and record its port in the totem configuration. The
+ * caller presets link->number. Returns false if the file was rejected.
+ */
 bool clusterconf_link(struct clusterconf *cc, const struct clusterconf_element *e,
 		      struct clusterconf_link *link);
 
-/* Set all numbers of such an element to QD_UNSET. */
+/** Set all numeric fields that this element's rules describe in `ret` to QD_UNSET. */
 void clusterconf_unset(const char *element, void *ret);
 
-/* Convert all attributes of an element by the rules for elements `as`. What is absent stays as it
- * is. False: a value is refused. */
+/**
+ * Convert the attributes of `e` into the structure `ret`, using the rules for the element named
+ * `as`. Fields of absent attributes are left unchanged.
+ *
+ * @return false if a value is invalid or a required attribute is missing
+ */
 bool clusterconf_take(struct clusterconf *cc, const struct clusterconf_element *e, const char *as,
 		      void *ret);
 
-/* The name of the first attribute whose value there is not allowed; NULL: all are good. */
+/**
+ * Validate stored values against the rules. Returns the first invalid attribute's name, or NULL.
+ */
 const char *clusterconf_wrong(const char *element, const void *values);
 
 /* ---- schema.c ---- */
 
-/* Check the names of elements and attributes below `root`, and that no attribute
- * contains a line break or another control character. An unknown name is refused in
- * <quorumd> and <heuristic>; elsewhere a notice names it. */
+/**
+ * Check the names of all elements and attributes, and that no value contains a control character.
+ * An unknown name is an error in <quorumd> and <heuristic>, and at most a notice elsewhere.
+ *
+ * @return false if the file was rejected
+ */
 bool clusterconf_schema(struct clusterconf *cc, const struct clusterconf_element *root);
 
-/* ---- The readers of parts; `root` is <cluster> ---- */
+/* ---- Readers for the parts of the file. Each returns false if it rejects the file. ---- */
 
+/** Read <cluster>, which is `root`, and its <cman>, <totem>, <fence_daemon> and <logging>. */
 bool clusterconf_cluster(struct clusterconf *cc, const struct clusterconf_element *root);
+
+/** Read <quorumd> and its heuristics, if present. `root` is <cluster>. */
 bool clusterconf_quorumd(struct clusterconf *cc, const struct clusterconf_element *root);
+
+/** Read <fencedevices> and <clusternodes>. `root` is <cluster>. */
 bool clusterconf_nodes(struct clusterconf *cc, const struct clusterconf_element *root);
 
-/* `root` is <cib> */
+/** Read Pacemaker's configuration. `root` is <cib>. */
 bool clusterconf_cib(struct clusterconf *cc, const struct clusterconf_element *root);
 
-/* What a fence agent gets, lines key=value, while it is put together. */
+/** Buffer in which a fence agent's key=value lines are assembled. */
 struct clusterconf_args {
-	size_t used;
+	size_t used; /* length of `text` in bytes */
 	char text[QD_FENCE_ARGS_MAX];
 };
+
+/** Append a key=value line. If it does not fit, reject `e` and return false. */
 bool clusterconf_args_add(struct clusterconf *cc, const struct clusterconf_element *e,
 			  struct clusterconf_args *args, const char *key, const char *value);
 

@@ -1,11 +1,16 @@
-/* qdisk-readconf: read cluster.conf for qdiskd, in a process of its own.
+/*
+ * qdisk-readconf: parse a configuration file for qdiskd, in a separate, confined process.
  *
  *	qdisk-readconf FILE
  *
- * Writes struct config_wire and then struct qd_config, or one line of refusal, to stdout. That is a
- * file in the daemon's memory (config.c). The file is opened first. Then this process gives up what
- * it does not need: root's rights, files, memory, time. Exit 0 if an answer was written, also a
- * refusal; 2 usage; 5 no answer could be written. */
+ * The program writes struct config_wire to stdout, followed by either struct qd_config or a
+ * one-line error message. stdout is a memory file of the daemon; see config.c. After opening FILE
+ * and before parsing it, the program drops root privileges and limits its descriptors, memory and
+ * CPU time.
+ *
+ * The exit status is 0 if a reply was written, even an error reply; 2 for a usage error; and 5 if
+ * the reply could not be written.
+ */
 
 #include <errno.h>
 #include <grp.h>
@@ -18,11 +23,13 @@
 #include "config.h"
 #include "clusterconf.h"
 
-/* The user that the reader becomes. No system gives this id to anybody. Processes of
- * one user may kill each other, and many run as nobody (65534). */
+/*
+ * The user and group ID of the reader, which distributions leave unassigned. "nobody" (65534) is
+ * not used because many processes run as that user and could kill the reader.
+ */
 #define READER 65533u
 
-/* The sanitizers reserve terabytes of memory, and look at the process from a thread. */
+/* Sanitizers reserve terabytes of address space and need a thread, so they preclude some limits. */
 #if defined(__SANITIZE_ADDRESS__)
 #define SANITIZED 1
 #elif defined(__has_feature)
@@ -41,8 +48,10 @@ static int limit(__rlimit_resource_t resource, rlim_t soft, rlim_t hard)
 	return setrlimit(resource, &limits) < 0 ? -errno : 0;
 }
 
-/* Give up root's rights and become another user. In a user namespace there may be no
- * other user; there root's rights are small, and stay. */
+/*
+ * Switch from root to the reader's ID. In a user namespace that ID may be unmapped. The reader then
+ * stays root, which has few privileges there.
+ */
 static int drop_root(void)
 {
 	if (geteuid() != 0)
@@ -53,7 +62,7 @@ static int drop_root(void)
 	return limit(RLIMIT_NPROC, 0, 0);
 }
 
-/* Limit what the parser can do, whatever the file makes it do. 0 or negative errno. */
+/* Limit the damage that a compromised parser can do. Returns 0 or a negative errno. */
 static int confine(void)
 {
 	int status;
@@ -71,7 +80,7 @@ static int confine(void)
 	return status < 0 ? status : drop_root();
 }
 
-/* Write the head, then `size` bytes of payload. */
+/* Write the header and `size` bytes of payload. Returns the program's exit status. */
 static int answer(int status, const void *payload, size_t size)
 {
 	const struct config_wire head = {
@@ -97,7 +106,7 @@ static int run(int argc, char **argv)
 				      "qdiskd, writes binary data\n");
 		return 2;
 	}
-	(void)alarm(CONFIG_DEADLINE_MS / 1000); /* even if the daemon no longer waits for it */
+	(void)alarm(CONFIG_DEADLINE_MS / 1000); /* exit even if the daemon has stopped waiting */
 	fd = clusterconf_open(argv[1], error, sizeof(error));
 	if (fd < 0)
 		return answer(fd, error, strlen(error));

@@ -1,4 +1,4 @@
-/* cluster.conf: which element may stand where; and the same as a schema for editors. */
+/* The allowed nesting of cluster.conf elements, and the RELAX NG schema that is derived from it. */
 
 #include <ctype.h>
 #include <stdio.h>
@@ -6,10 +6,11 @@
 
 #include "parts.h"
 
+/* How unknown attributes and children of an element are treated. */
 enum unknown {
-	NOTICED, /* an unknown attribute or element is passed over, with a notice */
-	REFUSED,
-	ALLOWED, /* any attribute, since we do not know them all; elements as NOTICED */
+	NOTICED, /* ignored with a notice */
+	REFUSED, /* rejected */
+	ALLOWED, /* any attribute is accepted silently; children are treated as with NOTICED */
 };
 
 static const struct place {
@@ -42,7 +43,7 @@ static const struct place {
 #define for_each_place(p) \
 	for (const struct place *p = places; p < places + sizeof(places) / sizeof(places[0]); p++)
 
-/* Elements of <cluster> for other programs. */
+/* Children of <cluster> that belong to other programs and are ignored silently. */
 static const char passed[] =
 	"dlm gfs_controld group rm clvmd fence_xvmd event amf aisexec service uidgid";
 
@@ -98,7 +99,7 @@ static bool check_attribute(struct clusterconf *cc, const struct place *place,
 	return true;
 }
 
-/* Check the names below one element that has a place. */
+/* Check the attributes and, recursively, the children of a known element. */
 static bool check_element(struct clusterconf *cc, const struct place *place,
 			  const struct clusterconf_element *e)
 {
@@ -109,7 +110,7 @@ static bool check_element(struct clusterconf *cc, const struct place *place,
 	for (const struct clusterconf_element *c = e->children; c; c = c->next) {
 		const struct place *below = find_place(e->name, c->name);
 
-		/* The places limit the depth: no element can contain itself. */
+		/* The table bounds the recursion, because no element can contain itself. */
 		if (below)
 			good = check_element(cc, below, c) && good;
 		else if (place->unknown == REFUSED)
@@ -130,9 +131,9 @@ bool clusterconf_schema(struct clusterconf *cc, const struct clusterconf_element
 	return check_element(cc, &places[0], root);
 }
 
-/* ---- For editors ---- */
+/* ---- RELAX NG schema, for XML editors ---- */
 
-/* One name more that nothing else may have; the first one begins the list. */
+/* Add a name to an <except> list. The first call opens the list. */
 static void put_except(FILE *f, const char *name, bool *any)
 {
 	(void)fprintf(f, "%s<name>%s</name>", *any ? "" : "<except>", name);
@@ -144,7 +145,7 @@ static bool is_typed(const struct clusterconf_rule *r)
 	return r->kind != AS_KNOWN && r->kind != AS_UNUSED && r->kind != AS_GONE;
 }
 
-/* "on, off" as a pattern: [Oo][Nn]|[Oo][Ff][Ff] */
+/* Print a list such as "on, off" as a case-insensitive pattern: [Oo][Nn]|[Oo][Ff][Ff] */
 static void put_words(FILE *f, const char *words)
 {
 	for (; *words; words++) {
@@ -188,8 +189,11 @@ static void put_type(FILE *f, const struct clusterconf_rule *r)
 	(void)fprintf(f, "</param></data>");
 }
 
-/* All optional attributes of an element that has no others: those of one kind stand together, with the limits
- * of all, since libxml2 takes twice as long for each one by itself that a file has. */
+/*
+ * Print the optional attributes of an element that allows no unknown ones. Attributes of one type
+ * share a single pattern with the union of their limits, because libxml2's validation time doubles
+ * with every separately declared attribute that a file uses.
+ */
 static void put_groups(FILE *f, const char *element)
 {
 	for (enum clusterconf_kind kind = AS_NUMBER; kind <= AS_UNUSED; kind++) {

@@ -1,4 +1,4 @@
-/* cluster.conf: refusals, notices, and walking in the tree. */
+/* Helpers of the configuration parser: errors, notices and tree traversal. */
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -36,7 +36,7 @@ static void one_line(char *text)
 	*end = '\0';
 }
 
-/* Write "FILE:LINE: TEXT", cut at size. */
+/* Format "FILE:LINE: TEXT", truncated to `size` bytes. */
 __attribute__((format(printf, 5, 0))) static void say(const struct clusterconf *cc, uint32_t line,
 						      char *ret_text, size_t size,
 						      const char *format, va_list args)
@@ -120,7 +120,7 @@ const char *clusterconf_get(const struct clusterconf_element *e, const char *nam
 	return NULL;
 }
 
-/* The first element of this name, `e` itself or one after it. */
+/* Return `e` or its first following sibling with this name, or NULL. */
 static const struct clusterconf_element *find(const struct clusterconf_element *e, const char *name)
 {
 	while (e && strcmp(e->name, name) != 0)

@@ -1,4 +1,4 @@
-/* Reads and writes of the LUN through libaio; see aio.h. */
+/* Asynchronous reads and writes of the quorum disk through libaio; see aio.h. */
 #include "aio.h"
 
 #include <assert.h>
@@ -26,10 +26,10 @@ struct request {
 	uint64_t start_us;
 };
 
-/* Whether RWF_NOWAIT works. Known for reads and for writes apart, since their sizes differ. */
+/* Whether RWF_NOWAIT works. Tracked separately for reads and writes, because their sizes differ. */
 struct nowait {
 	bool used, proven;
-	uint32_t refused; /* EAGAINs in a row, none of them followed by a success */
+	uint32_t refused; /* consecutive -EAGAIN completions */
 };
 
 struct aio {
@@ -38,7 +38,7 @@ struct aio {
 	size_t mapped_bytes;
 	uint32_t read_bytes, sector_bytes;
 	struct nowait nowait_read, nowait_write;
-	struct request request[REQUESTS_MAX]; /* one read, one write of our slot, evictions */
+	struct request request[REQUESTS_MAX]; /* read, slot write, single-sector writes */
 };
 
 static_assert(sizeof(struct aio) <= 4 * PAGE, "the buffers start behind it");
@@ -48,7 +48,7 @@ static struct nowait *nowait_of(struct aio *a, enum aio_kind kind)
 	return kind == AIO_READ ? &a->nowait_read : &a->nowait_write;
 }
 
-/* Give each request its part of the memory at `a`. */
+/* Assign each request its buffer. The buffers follow `*a` in the same mapping. */
 static void buffers_place(struct aio *a, uint32_t evict_bytes)
 {
 	uint8_t *p = (uint8_t *)a + 4 * PAGE;
@@ -116,7 +116,7 @@ int aio_open(int fd, uint32_t slot_count, uint32_t slot_size, uint32_t sector_si
 	*ret_aio = a;
 	return 0;
 out:
-	(void)aio_close(a); /* no request is out yet */
+	(void)aio_close(a); /* cannot be busy: nothing has been submitted */
 	return r;
 }
 
@@ -152,8 +152,10 @@ int aio_fd(const struct aio *a)
 	return a->event_fd;
 }
 
-/* Submit a prepared iocb with `rw_flags` and RWF_NOWAIT. Drops RWF_NOWAIT, and no other flag, if the
- * kernel does not know it. */
+/*
+ * Submit a prepared iocb with `rw_flags` and, if enabled, RWF_NOWAIT. If the kernel rejects the
+ * request, retry it without RWF_NOWAIT. No other flag is ever dropped.
+ */
 static int submit(struct aio *a, struct request *r, unsigned rw_flags)
 {
 	struct nowait *n = nowait_of(a, r->kind);
@@ -171,7 +173,7 @@ static int submit(struct aio *a, struct request *r, unsigned rw_flags)
 		r->iocb.aio_rw_flags = rw_flags;
 		ret = io_submit(a->context, 1, &one);
 		if (ret == 1)
-			n->used = false; /* it worked without the flag, so the flag was refused */
+			n->used = false; /* the retry worked, so the flag is unsupported */
 	}
 	if (ret != 1)
 		return ret < 0 ? ret : -EAGAIN;
@@ -237,7 +239,10 @@ int aio_evict(struct aio *a, uint64_t offset, const void *bytes, size_t size,
 	return idle ? write_submit(a, idle, offset, bytes, size, durability) : -ENOBUFS;
 }
 
-/* Learn from a completion whether RWF_NOWAIT works for this kind, see aio.h. */
+/*
+ * Update the RWF_NOWAIT state from a completion; see aio.h. A successful single-sector write does
+ * not count, because it does not prove that the device accepts larger requests.
+ */
 static void nowait_learn(struct nowait *n, const struct request *r, long res)
 {
 	if (!r->nowait || !n->used)
@@ -246,7 +251,7 @@ static void nowait_learn(struct nowait *n, const struct request *r, long res)
 		n->used = false;
 	else if (res == -EAGAIN)
 		n->used = ++n->refused < AIO_NOWAIT_TRIES;
-	else if (res >= 0 && r->kind != AIO_EVICT) /* a sector that passes proves no more */
+	else if (res >= 0 && r->kind != AIO_EVICT)
 		*n = (struct nowait){ .used = true, .proven = true };
 }
 
@@ -290,7 +295,7 @@ int aio_wait(struct aio *a, uint32_t limit_ms, aio_done_fn done, void *arg)
 
 	while ((n = aio_reap(a, done, arg)) == 0 && (now = clock_now_us()) < end_us) {
 		if (poll(&p, 1, (int)((end_us - now) / 1000) + 1) > 0)
-			(void)!read(a->event_fd, &count, sizeof(count)); /* it may be old news */
+			(void)!read(a->event_fd, &count, sizeof(count)); /* may be a stale event */
 	}
 	return n;
 }

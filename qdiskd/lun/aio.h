@@ -1,16 +1,21 @@
-/* Asynchronous I/O of the LUN. The only user of libaio.
+/*
+ * Asynchronous I/O on the quorum disk. This is the only module that uses libaio.
  *
- * At one time there can be one read of the label and all slots, one write of our own slot, and up
- * to 64 other sectors: eviction notices, and one of the diary. No request is ever cancelled, and
- * nothing waits but aio_wait(): submit a request, and aio_fd() tells when one has ended. The caller
- * keeps the deadlines. The buffer of a submitted request belongs to the kernel. It is not touched
- * until its completion has been reaped, however late that is.
+ * The following requests can be in flight at the same time: one read of the label and all slots,
+ * one write of the local slot, and up to 64 single-sector writes (eviction notices and one event
+ * log entry). Requests are never canceled, and the caller enforces its own deadlines. Only
+ * aio_wait() waits for a completion; otherwise the caller polls aio_fd(). The buffer of a submitted
+ * request belongs to the kernel and is not touched until the completion has been reaped, however
+ * long that takes.
  *
- * io_submit() itself can block when a device's queue is full. With RWF_NOWAIT it returns -EAGAIN
- * instead. The flag is dropped for good if the kernel or the device does not know it, and if
- * AIO_NOWAIT_TRIES requests of a kind (reads, writes) in a row all end with -EAGAIN. That happens
- * if a device's largest request is smaller than ours, from the start or since a path or a limit has
- * changed: it refuses every request, and the node would fence itself for want of a LUN. */
+ * io_submit() itself can block if the device's queue is full. Requests therefore carry RWF_NOWAIT,
+ * which makes them fail with -EAGAIN instead. The flag is dropped permanently, for reads and for
+ * writes separately, in two cases:
+ *   - The kernel or the device does not support it.
+ *   - AIO_NOWAIT_TRIES consecutive requests complete with -EAGAIN. This happens if the device's
+ *     maximum request size is smaller than our requests, possibly only after a path or a limit has
+ *     changed. Every request would then fail, and the node would self-fence.
+ */
 #ifndef QD_AIO_H
 #define QD_AIO_H
 
@@ -18,90 +23,146 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/** Maximum number of single-sector writes in flight; see aio_evict(). */
 #define AIO_EVICT_MAX	 64u
-#define AIO_WRITE_BYTES	 4096u /* our own slot is written as a whole */
+/** Maximum size of a write to the local slot, in bytes: the whole slot. */
+#define AIO_WRITE_BYTES	 4096u
+/** Number of consecutive -EAGAIN completions after which RWF_NOWAIT is dropped. */
 #define AIO_NOWAIT_TRIES 3u
 
+/** An AIO context with its buffers. Not thread-safe. */
 struct aio;
 
+/** Request types, submitted by aio_read_slots(), aio_write_block() and aio_evict() respectively. */
 enum aio_kind { AIO_READ, AIO_WRITE, AIO_EVICT };
 
-/* When a write may complete. A durable write is never retried as a cached one: if the kernel
- * rejects RWF_DSYNC (before Linux 4.13), the write fails. No device can reject the flag, because the
- * kernel turns it into FUA, into a cache flush, or into nothing if there is no volatile cache. */
+/**
+ * When a write may complete.
+ *
+ * A durable write is never retried as a cached one: if the kernel rejects RWF_DSYNC (before Linux
+ * 4.13), the write fails. No device can reject the flag, because the kernel turns it into FUA, into
+ * a cache flush, or into nothing if there is no volatile cache.
+ */
 enum aio_durability {
 	AIO_CACHED,  /* as soon as the device has the bytes, possibly in a volatile cache */
 	AIO_DURABLE, /* only when the bytes are on the medium (RWF_DSYNC) */
 };
 
-/* How one request ended. */
+/** The outcome of one request. */
 struct aio_done {
 	enum aio_kind kind;
-	int result;	     /* 0: complete; -EAGAIN: refused, count it as late; -ENODATA:
-				 * ended short, see bytes; else negative errno */
+	/* 0 on success; -EAGAIN if the kernel rejected the request, which the caller should treat
+	 * as late rather than failed; -ENODATA for a short transfer; or another negative errno. */
+	int result;
 	uint32_t bytes;	     /* bytes that were read or written */
 	uint32_t latency_us; /* from submission to reaping */
-	uint64_t offset;     /* as submitted */
+	uint64_t offset; /* byte offset of the request */
 };
 
+/** Completion callback. `done` is valid only during the call. */
 typedef void (*aio_done_fn)(void *arg, const struct aio_done *done);
 
-/* Prepare for the device behind `fd`. It is opened with O_DIRECT, stays the caller's,
- * and must stay open as long as this object. Reads span slots 0..slot_count of
- * slot_size bytes; sector_size (512 or 4096) is the unit of writes. All memory is
- * allocated and touched here, none later. Forked children do not get it: their
- * copy-on-write would take pages from under a running read. 0; -EINVAL sizes; -ENOMEM;
- * -EAGAIN too much AIO on this host (fs.aio-max-nr); other negative errno. */
+/**
+ * Create an AIO context for a quorum disk.
+ *
+ * All memory is allocated and faulted in here. It is not inherited across fork(), because
+ * copy-on-write could otherwise replace pages while a read into them is in flight.
+ *
+ * @param fd            the disk, opened with O_DIRECT. The caller keeps ownership and must keep it
+ *                      open while the context uses it.
+ * @param slot_count    number of node slots that each read covers, in addition to the label
+ * @param slot_size     size of a slot in bytes, a multiple of sector_size
+ * @param sector_size   unit of writes in bytes, a power of two from 512 to 4096
+ * @param[out] ret_aio  the new context; release it with aio_close()
+ * @return 0, -EINVAL for invalid sizes, -ENOMEM, -EAGAIN if fs.aio-max-nr is exhausted, or another
+ *         negative errno
+ */
 int aio_open(int fd, uint32_t slot_count, uint32_t slot_size, uint32_t sector_size,
 	     struct aio **ret_aio);
 
-/* Copy what another object for the same device has learned about RWF_NOWAIT. On some
- * devices the first write passes with the flag, and none after it. */
+/**
+ * Copy the RWF_NOWAIT state from `before`, an earlier context for the same device.
+ *
+ * This avoids repeating the failed requests that detection takes. On some devices the first write
+ * succeeds with the flag and all later ones fail.
+ */
 void aio_learn_from(struct aio *a, const struct aio *before);
 
-/* Use another descriptor from now on, of the same disk by another path. 0; -EBUSY while requests
- * are out: one that hangs may still be written, over a newer one. */
+/**
+ * Switch to another descriptor that reaches the same disk by a different path.
+ *
+ * @return 0, or -EBUSY while requests are in flight. A hung write on the old path could still
+ *         complete and overwrite newer data.
+ */
 int aio_move(struct aio *a, int fd);
 
-/* Release everything. 0; -EBUSY if requests are out: then nothing is released, since
- * waiting for them may take for ever. A process that must end just exits, and the
- * kernel waits for them. NULL is fine. */
+/**
+ * Release the context, which may be NULL. The disk's descriptor is not closed.
+ *
+ * Nothing is released while requests are in flight, because waiting for them could block
+ * indefinitely. A process that must terminate can simply exit; the kernel then waits for them.
+ *
+ * @return 0, -EBUSY if requests are in flight, or the negative errno of munmap(2)
+ */
 int aio_close(struct aio *a);
 
-/* An eventfd for epoll(7) with EPOLLET: at each event call aio_reap(). Nobody reads it, which
- * saves two system calls in each cycle. */
+/**
+ * Return the eventfd that signals completions.
+ *
+ * Register it with EPOLLET and call aio_reap() on each event. Do not read it: edge triggering makes
+ * that unnecessary and saves two system calls per cycle.
+ */
 int aio_fd(const struct aio *a);
 
-/* Submit a read of the label and all slots. 0; -EBUSY one is out already; -EAGAIN refused, count it
- * as late; other negative errno: not submitted, there will be no completion. */
+/**
+ * Submit a read of the label and all slots.
+ *
+ * @return 0, -EBUSY if a read is already in flight, -EAGAIN if the kernel rejected the request
+ *         (treat it as late), or another negative errno. No completion follows an error.
+ */
 int aio_read_slots(struct aio *a);
 
-/* The bytes of the last read, (1 + slot_count) * slot_size of them, until the next
- * aio_read_slots(). NULL while a read is out. Valid only after a read that ended with result 0. */
+/**
+ * Return the buffer of the last read: (1 + slot_count) * slot_size bytes.
+ *
+ * The contents are valid only if that read completed with result 0, and only until the next
+ * aio_read_slots(). Returns NULL while a read is in flight.
+ */
 const uint8_t *aio_slots(const struct aio *a);
 
-/* Write to our own slot: copy `size` bytes (whole sectors, at most AIO_WRITE_BYTES) and submit them
- * at `offset` (in whole sectors). Errors as aio_read_slots(), and -EINVAL for sizes. */
+/**
+ * Submit a write to the local slot. The data is copied.
+ *
+ * @param offset  byte offset on the disk, a multiple of the sector size
+ * @param size    a multiple of the sector size, at most AIO_WRITE_BYTES
+ * @return as aio_read_slots(), or -EINVAL for an invalid offset or size
+ */
 int aio_write_block(struct aio *a, uint64_t offset, const void *bytes, size_t size,
 		    enum aio_durability durability);
 
-/* Write an eviction notice, or an event into the diary: exactly one sector. Errors as
- * aio_write_block(); -EBUSY also if one at the same offset is out; -ENOBUFS if AIO_EVICT_MAX
- * are out. */
+/**
+ * Submit a write of exactly one sector: an eviction notice or an event log entry.
+ *
+ * @return as aio_write_block(). -EBUSY means that such a write to the same offset is in flight,
+ *         and -ENOBUFS that AIO_EVICT_MAX of them are.
+ */
 int aio_evict(struct aio *a, uint64_t offset, const void *bytes, size_t size,
 	      enum aio_durability durability);
 
-/* Take the completions that are there and call `done` for each. Returns how many, or
- * the kernel's negative errno. Never waits. `done` may submit again. */
+/**
+ * Call `done` for each completed request, without blocking. `done` may submit new requests.
+ *
+ * @return the number of completions, or a negative errno
+ */
 int aio_reap(struct aio *a, aio_done_fn done, void *arg);
 
-/* As aio_reap(), but if there is none, wait for one, at most so long. */
+/** Like aio_reap(), but wait up to `limit_ms` for the first completion. Returns 0 on timeout. */
 int aio_wait(struct aio *a, uint32_t limit_ms, aio_done_fn done, void *arg);
 
-/* Which kinds of request are out, as a mask of 1 << enum aio_kind. */
+/** Return the request types that are in flight, as a mask of 1 << enum aio_kind. */
 unsigned aio_busy(const struct aio *a);
 
-/* Do requests of this kind carry RWF_NOWAIT? */
+/** Return true if requests of this type are still submitted with RWF_NOWAIT. */
 bool aio_nowait(const struct aio *a, enum aio_kind kind);
 
 #endif

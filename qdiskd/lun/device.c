@@ -1,4 +1,4 @@
-/* The LUN as a block device; see device.h. */
+/* Synchronous access to the quorum disk's block device; see device.h. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -14,9 +14,9 @@
 #include "device.h"
 #include "system/file.h"
 
-#define SIGNATURES_MAX 64 /* signatures on one device; after so many, erasing gives up */
+#define SIGNATURES_MAX 64 /* maximum number of signatures to erase from one device */
 
-/* Refuse a path that is no block device, without opening it. */
+/* Reject a path that is not a block device, without opening it. */
 static int path_check(const char *path, unsigned flags)
 {
 	struct stat st;
@@ -42,7 +42,7 @@ static int extent_of_block_device(struct qd_device *device, unsigned flags)
 	return read_only && (flags & DEVICE_WRITE) ? -EROFS : 0;
 }
 
-/* Read the sector size and the extent of the opened device, and check them. */
+/* Determine the sector size and the total size of the open device, and validate them. */
 static int extent_check(struct qd_device *device, unsigned flags)
 {
 	struct stat st;
@@ -59,7 +59,7 @@ static int extent_check(struct qd_device *device, unsigned flags)
 		device->sector_size = 512;
 		device->size = (uint64_t)st.st_size;
 	} else {
-		return -ENOTBLK; /* the path was replaced meanwhile */
+		return -ENOTBLK; /* the path was replaced after path_check() */
 	}
 	device->slot_size = qd_slot_size(device->sector_size);
 	if (device->sector_size > QD_SECTOR_MAX)
@@ -108,7 +108,7 @@ uint32_t device_capacity(const struct qd_device *device)
 	return slots - 2 < QD_NODE_MAX ? (uint32_t)(slots - 2) : QD_NODE_MAX;
 }
 
-/* Allocate memory that is aligned for O_DIRECT. NULL: no memory. */
+/* Allocate a zeroed buffer that is aligned for O_DIRECT. Returns NULL if out of memory. */
 static void *bounce_new(size_t size)
 {
 	void *p;
@@ -119,7 +119,7 @@ static void *bounce_new(size_t size)
 	return p;
 }
 
-/* Write `bytes`, or if they are NULL read `ret_bytes`. */
+/* Write `bytes` or, if that is NULL, read into `ret_bytes`, through an aligned buffer. */
 static int transfer(const struct qd_device *device, uint64_t offset, const void *bytes,
 		    void *ret_bytes, size_t size)
 {
@@ -169,10 +169,12 @@ int device_read_label(const struct qd_device *device, enum qd_corrupt *ret_why,
 	return 0;
 }
 
-/* ---- What is on the device ---- */
+/* ---- Content detection with libblkid ---- */
 
-/* Make a probe with a descriptor of its own: libblkid reads unaligned, which O_DIRECT
- * refuses. NULL with errno set. */
+/*
+ * Create a libblkid probe with its own descriptor, because libblkid issues unaligned reads, which
+ * O_DIRECT rejects. On failure, returns NULL and sets errno.
+ */
 static blkid_probe probe_new(const char *path, int mode, int *ret_fd)
 {
 	int fd = open(path, mode | O_CLOEXEC | O_NOCTTY);

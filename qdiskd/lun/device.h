@@ -1,7 +1,10 @@
-/* The LUN as a block device.
+/*
+ * Synchronous access to the block device that holds a quorum disk.
  *
- * Opens it, finds its sector size and extent, and reads and writes it synchronously: for start-up
- * and for mkqdisk. The daemon's cycle uses the same descriptor with libaio (aio.h). */
+ * This module opens the device, determines its sector size and capacity, and provides blocking I/O
+ * for daemon startup, mkqdisk and the helper processes. The daemon's cycle uses the same descriptor
+ * with libaio instead; see aio.h.
+ */
 #ifndef QD_DEVICE_H
 #define QD_DEVICE_H
 
@@ -9,73 +12,109 @@
 
 #include "qd_format.h"
 
-/* The label, 16 slots for nodes and one more: the minimum of the legacy daemon, 72 KiB. */
+/** Minimum size in slots, as in CMAN's qdiskd: the label, 16 node slots and a spare (72 KiB). */
 #define DEVICE_SLOTS_MIN   (QD_NODE_LEGACY + 2u)
+/** Buffer size for the description of a device's content, in bytes. */
 #define DEVICE_CONTENT_MAX 192
 
+/** Flags for device_open(). */
 enum {
 	DEVICE_READ = 0,
 	DEVICE_WRITE = 1 << 0,
 	DEVICE_EXCL = 1 << 1,	    /* -EBUSY if mounted, in use by another device, or swap */
-	DEVICE_ALLOW_FILE = 1 << 2, /* accept a regular file, an image with sectors of 512 bytes */
+	DEVICE_ALLOW_FILE = 1 << 2, /* also accept a regular file, with 512-byte sectors */
 };
 
+/** An open block device or image file. */
 struct qd_device {
-	int fd;		      /* opened with O_DIRECT, O_CLOEXEC; -1: closed */
+	int fd; /* opened with O_DIRECT and O_CLOEXEC; -1 if closed */
 	uint32_t sector_size; /* logical sector size in bytes, from the kernel */
 	uint32_t slot_size;   /* bytes */
 	uint64_t size;	      /* bytes */
-	dev_t rdev;	      /* 0 for a file */
+	dev_t rdev; /* device number; 0 for a regular file */
 };
 
-/* Open `path` and check that it can be a quorum disk. A path that is no block device is refused
- * before it is opened (opening a tape rewinds it). Returns 0, or -ENOTBLK, -ENOSPC too small
- * (ret_device then has the sizes, with fd -1), -EMEDIUMTYPE sectors of more than 4096 bytes,
- * -EROFS, -EBUSY (with DEVICE_EXCL), or the error of open(2). Blocks as long as the device does. */
+/**
+ * Open a device and check that it can hold a quorum disk.
+ *
+ * Anything other than a block device is rejected before it is opened, because opening can have side
+ * effects, such as rewinding a tape. Blocks if the device does not respond.
+ *
+ * @param flags            DEVICE_READ or DEVICE_WRITE, plus DEVICE_EXCL or DEVICE_ALLOW_FILE
+ * @param[out] ret_device  the open device. With -ENOSPC it holds the sizes, and its fd is -1.
+ * @return 0, -ENOTBLK, -ENOSPC if the device is too small, -EMEDIUMTYPE if its sectors exceed 4096
+ *         bytes, -EROFS, -EBUSY (with DEVICE_EXCL), or the negative errno of open(2)
+ */
 int device_open(const char *path, unsigned flags, struct qd_device *ret_device);
 
-/* An error number of a disk's I/O, positive, in the words of the storage where the C library's say nothing. */
+/**
+ * Like strerror(), but describe storage errors in storage terms, such as EBADE as a reservation
+ * conflict.
+ *
+ * @param error  a positive errno value
+ */
 const char *device_error(int error);
 
-/* Close the device. Does nothing if it is closed. */
+/** Close the device. Does nothing if it is already closed. */
 void device_close(struct qd_device *device);
 
-/* Smallest size that holds a quorum disk with this sector size, bytes. */
+/** Return the minimum size, in bytes, of a quorum disk with this sector size. */
 uint64_t device_size_min(uint32_t sector_size);
 
-/* How many slots for nodes a LUN of this extent has: 16..64, without the legacy
- * format's spare slot. */
+/** Return the number of node slots that fit on an open device (16 to 64), without the spare. */
 uint32_t device_capacity(const struct qd_device *device);
 
-/* Read `size` bytes at `offset`, both multiples of the sector size, bypassing the page
- * cache. 0, or -EIO (short reads too), -EINVAL, -ENOMEM, .... */
+/**
+ * Read from the device, bypassing the page cache. Blocks. The buffer need not be aligned.
+ *
+ * `offset` and `size` are in bytes and must be multiples of the sector size.
+ *
+ * @return 0 or a negative errno. A short read is reported as -EIO.
+ */
 int device_read(const struct qd_device *device, uint64_t offset, void *ret_bytes, size_t size);
 
-/* Write `size` bytes at `offset`, as device_read() reads them. 0 only if all were
- * written. Call device_flush() to have them on the medium. */
+/**
+ * Write to the device, with the same constraints as device_read(). The data is not durable until
+ * device_flush() has succeeded.
+ *
+ * @return 0 or a negative errno. A short write is reported as -EIO.
+ */
 int device_write(const struct qd_device *device, uint64_t offset, const void *bytes, size_t size);
 
-/* Wait until all written data is on the medium. 0 or -errno. */
+/** Wait until all written data is on the medium. Returns 0 or a negative errno. */
 int device_flush(const struct qd_device *device);
 
-/* Read and decode the label. 0 with the verdict in *ret_why, and the label if that is
- * QD_FINE; -errno if it could not be read. */
+/**
+ * Read and decode the disk label. Blocks.
+ *
+ * @param[out] ret_corruption  QD_FINE, or the reason why the label is invalid
+ * @param[out] ret_label       valid only with QD_FINE
+ * @return 0 if the read succeeded, even if the label is invalid; otherwise a negative errno
+ */
 int device_read_label(const struct qd_device *device, enum qd_corrupt *ret_why,
 		      struct qd_label *ret_label);
 
-/* What libblkid finds on a device. */
+/** What libblkid finds on a device. */
 struct device_content {
-	bool found;
-	bool raid_member;	       /* of Linux md */
-	char text[DEVICE_CONTENT_MAX]; /* "ext4 filesystem, label 'data', UUID ..."; "" */
+	bool found; /* the device has at least one known signature */
+	bool raid_member; /* it is a member of a Linux md array */
+	char text[DEVICE_CONTENT_MAX]; /* such as "ext4 filesystem, label 'data'", or "" */
 };
 
-/* Let libblkid recognise what is on the device. It reads through a descriptor of its
- * own, read-only. It does not know quorum disks. 0, or -errno. */
+/**
+ * Identify the content of a device with libblkid, which does not recognize quorum disks. Opens the
+ * device separately, read-only, and blocks.
+ *
+ * @return 0 or a negative errno
+ */
 int device_recognise(const char *path, struct device_content *ret_content);
 
-/* Erase every signature that libblkid knows, wherever on the device it lies
- * (a backup partition table or an md superblock is at the end). 0, or -errno. */
+/**
+ * Erase every signature that libblkid recognizes, including those at the end of the device, such as
+ * a backup partition table or an md superblock. Blocks.
+ *
+ * @return 0 or a negative errno
+ */
 int device_erase_signatures(const char *path);
 
 #endif

@@ -1,4 +1,4 @@
-/* Find quorum disks; see discover.h. */
+/* Scanning and probing of block devices for quorum disks; see discover.h. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,7 +9,7 @@
 #include "discover_child.h"
 #include "discover_sys.h"
 
-/* One child's answer, in memory that it shares with us. */
+/* A child's result, in memory that it shares with the parent. */
 struct answer {
 	bool given;
 	struct discover_probe probe;
@@ -20,12 +20,12 @@ struct candidate {
 	dev_t rdev;
 };
 
-/* A child's task. `content`: recognise what is on the device even without a label. */
+/* The device that a child is to probe. */
 struct question {
 	struct answer *answer;
 	const char *path;
-	dev_t rdev; /* 0: any */
-	bool content;
+	dev_t rdev; /* expected device number; 0 accepts any */
+	bool content; /* run libblkid even if the device has no valid label */
 };
 
 /* ---- In the child ---- */
@@ -62,7 +62,7 @@ static void probe_child(int fd, const void *arg)
 	q->answer->given = true;
 }
 
-/* ---- The child's answer ---- */
+/* ---- Validation of a child's result ---- */
 
 static bool is_bool(const bool *b)
 {
@@ -77,8 +77,10 @@ static bool is_sector_size(uint32_t size)
 	return size >= 512 && size <= QD_SECTOR_MAX && (size & (size - 1)) == 0;
 }
 
-/* Check a child's answer: a hostile LUN may have taken control of the child. What
- * passes can be used without another check. */
+/*
+ * Validate a child's result. The child parses untrusted data, so a crafted disk may have
+ * compromised it. A result that passes is safe to use without further checks.
+ */
 static bool probe_sound(const struct discover_probe *p)
 {
 	return p->error <= 0 && p->error > -4096 && p->why >= QD_FINE && p->why <= QD_BAD_SHORT &&
@@ -91,12 +93,12 @@ static bool probe_sound(const struct discover_probe *p)
 
 static void probe_take(const struct answer *a, struct discover_probe *ret_probe)
 {
-	*ret_probe = a->probe; /* first: the child may go on writing */
+	*ret_probe = a->probe; /* copy before validating: the child may still be writing */
 	if (!probe_sound(ret_probe))
 		*ret_probe = (struct discover_probe){ .error = -EBADMSG };
 }
 
-/* Zeros. NULL: no memory. */
+/* Allocate zeroed memory that is shared with future children. Returns NULL on failure. */
 static void *shared_new(size_t size)
 {
 	void *p = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
@@ -106,7 +108,7 @@ static void *shared_new(size_t size)
 
 /* ---- One device ---- */
 
-/* 0: the child has ended. */
+/* Run `fn` in a child. Returns 0 if the child exited before the deadline, or a negative errno. */
 static int ask_one(child_fn *fn, const void *arg)
 {
 	struct child_set *set = malloc(sizeof(*set));
@@ -142,7 +144,7 @@ struct extent {
 	const char *path;
 	uint64_t offset;
 	size_t size;
-	uint8_t *bytes; /* shared, as the error behind them */
+	uint8_t *bytes; /* shared memory: `size` bytes of data, then an int with the result */
 };
 
 static void read_child(int fd, const void *arg)
@@ -169,7 +171,7 @@ int discover_read(const char *path, uint64_t offset, void *ret_bytes, size_t siz
 
 	if (!x.bytes)
 		return -ENOMEM;
-	memcpy(x.bytes + size, &error, sizeof(error)); /* until the child says otherwise */
+	memcpy(x.bytes + size, &error, sizeof(error)); /* the result if the child dies early */
 	error = ask_one(read_child, &x);
 	if (error == 0)
 		memcpy(&error, x.bytes + size, sizeof(error));
@@ -181,7 +183,10 @@ int discover_read(const char *path, uint64_t offset, void *ret_bytes, size_t siz
 
 /* ---- Candidates ---- */
 
-/* Parse a line "major minor kilobytes name". The file's first two lines are no such lines. */
+/*
+ * Parse a line of /proc/partitions: "major minor kilobytes name". Returns false for the two header
+ * lines and for devices that are too small for a quorum disk.
+ */
 static bool partition_parse(const char *line, dev_t *ret_rdev, char ret_name[64])
 {
 	unsigned major_id, minor_id;
@@ -193,8 +198,10 @@ static bool partition_parse(const char *line, dev_t *ret_rdev, char ret_name[64]
 	return kib * 1024 >= device_size_min(512);
 }
 
-/* Read the candidates; `held`: also those that another device holds. 0, with their number
- * and the number beyond the limit. */
+/*
+ * List the devices to probe. If `held` is true, include those that another device holds. *ret_more
+ * counts the devices beyond DISCOVER_CANDIDATES_MAX. Returns 0 or a negative errno.
+ */
 static int candidates_read(const struct discover_roots *roots, bool held, struct candidate *ret,
 			   unsigned *ret_count, unsigned *ret_more)
 {
@@ -250,7 +257,7 @@ bool discover_map(const struct discover_roots *roots, const char *id, dev_t *ret
 
 /* ---- The scan ---- */
 
-/* Where to write why a device was left out. */
+/* Return the buffer for the next skip reason, or the scratch element if the list is full. */
 static char *skip_next(struct discover_list *list)
 {
 	if (list->skip_count < DISCOVER_SKIPS_MAX)
@@ -260,16 +267,20 @@ static char *skip_next(struct discover_list *list)
 }
 #define skip(list, ...) (void)snprintf(skip_next(list), sizeof((list)->skip[0]), __VA_ARGS__)
 
-/* Is this an error of the block layer for storage that cannot be reached? Not so for a
- * drive without a medium, or a device that is no LUN. */
+/*
+ * Return true if the error indicates unreachable storage. A drive without a medium, or a device
+ * that is not a disk, fails with other errors.
+ */
 static bool path_failed(int error)
 {
 	return error == -EIO || error == -ETIMEDOUT || error == -ENOLINK || error == -EREMOTEIO ||
-	       error == -EBADMSG; /* the child's answer was invalid */
+	       error == -EBADMSG; /* the child's result was invalid */
 }
 
-/* Sort an answer: keep a quorum disk, note a device that an administrator may miss,
- * forget the rest. */
+/*
+ * Classify a probe result: add a quorum disk to the list, record a skip reason for a device that an
+ * administrator might expect to see, and ignore everything else.
+ */
 static void answer_sort(void *arg, const char *path, const struct discover_probe *p)
 {
 	struct discover_list *list = arg;
@@ -300,8 +311,10 @@ static void answer_sort(void *arg, const char *path, const struct discover_probe
 	}
 }
 
-/* Ask all candidates, then wait for all at once. `content`: recognise what is on those without a
- * label too. */
+/*
+ * Probe all candidates in parallel. If `content` is true, also run libblkid on those without a
+ * valid label.
+ */
 static int candidates_ask(struct child_set *set, const struct candidate *candidates, unsigned count,
 			  bool content, struct discover_probe *ret_probes)
 {
@@ -331,14 +344,14 @@ static int candidates_ask(struct child_set *set, const struct candidate *candida
 	return error == -ETIMEDOUT ? 0 : error;
 }
 
-/* Memory of the scan that its caller does not need. */
+/* Working memory of a scan, too large for the stack. */
 struct scan {
 	struct child_set set;
 	struct candidate candidates[DISCOVER_CANDIDATES_MAX];
 	struct discover_probe probes[DISCOVER_CANDIDATES_MAX];
 };
 
-/* Look at all devices. `all`: also at those of others, see discover_all(). */
+/* Probe the devices and report each one. `all` selects the behavior of discover_all(). */
 static int scan_run(const struct discover_roots *roots, bool all, discover_tell_fn tell, void *arg,
 		    unsigned *ret_more)
 {

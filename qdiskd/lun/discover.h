@@ -1,133 +1,190 @@
-/* Find quorum disks.
+/*
+ * Discovery of quorum disks among the host's block devices.
  *
- * A child process looks at each candidate, read-only, and one deadline holds for all: a dead device
- * of somebody else costs a scan two seconds, and never prevents the start. A child that is stuck in
- * the kernel is killed and left behind, and no other one opens that device until it has died,
- * whichever program asks. It keeps no descriptor of its parent's. */
+ * Each candidate is probed read-only in a child process, and all children share one deadline. An
+ * unrelated dead device therefore delays a scan by two seconds but never prevents startup. A child
+ * that is stuck in the kernel is sent SIGKILL and abandoned. Until it has exited, a lock keeps the
+ * children of all qdisk programs from opening the same device. Children close the descriptors that
+ * they inherit.
+ */
 #ifndef QD_DISCOVER_H
 #define QD_DISCOVER_H
 
 #include "device.h"
 
+/** Buffer size for a device path, in bytes. */
 #define DISCOVER_PATH_MAX	256
+/** Maximum number of quorum disks in a scan result. */
 #define DISCOVER_LUNS_MAX	128
+/** Maximum number of skipped devices that a scan result describes. */
 #define DISCOVER_SKIPS_MAX	32
+/** Maximum number of names that discover_paths() returns. */
 #define DISCOVER_PATHS_MAX	64
+/** Maximum number of block devices that one scan probes. */
 #define DISCOVER_CANDIDATES_MAX 1024
+/** How long a device may take to respond. */
 #define DISCOVER_DEADLINE_MS	2000
+/** Buffer size for an explanation, in bytes. */
 #define DISCOVER_WHY_MAX	1024
+/** Buffer size for a device identifier, in bytes; see discover_id(). */
 #define DISCOVER_ID_MAX		192
+/** Buffer size for a formatted UUID, in bytes. */
 #define DISCOVER_UUID_MAX	37
 
-/* Where to find the kernel's files; a NULL member means the usual place. */
+/** Overrides for the kernel's paths. A NULL member, or a NULL pointer, selects the default. */
 struct discover_roots {
 	const char *partitions; /* /proc/partitions */
 	const char *dev;	/* /dev */
 	const char *sys;	/* /sys */
 };
 
-/* What a child found out about one device. */
+/** The result of probing one device. */
 struct discover_probe {
 	int error;	      /* 0, -ETIMEDOUT, or the error of device_open() or of a read */
-	uint32_t sector_size; /* as the kernel says, in bytes */
-	uint64_t size;	      /* in bytes; known with -ENOSPC too */
+	uint32_t sector_size; /* logical sector size in bytes, from the kernel */
+	uint64_t size; /* in bytes; also valid if `error` is -ENOSPC */
 	dev_t rdev;
-	enum qd_corrupt why;   /* the label's verdict */
-	struct qd_label label; /* valid if `why` is QD_FINE */
+	enum qd_corrupt why; /* result of decoding the label */
+	struct qd_label label; /* valid if `corruption` is QD_FINE */
 	struct device_content content;
 };
 
-/* One quorum disk. */
+/** A quorum disk that was found. */
 struct discover_lun {
 	char path[DISCOVER_PATH_MAX]; /* /dev/NAME or /dev/mapper/NAME */
-	char wwid[DISCOVER_ID_MAX];   /* as discover_id(); only where that is said */
+	char wwid[DISCOVER_ID_MAX]; /* from discover_id(); not set by discover_scan() */
 	struct discover_probe probe;
 };
 
+/** The result of a scan. It is large, so do not put it on a small stack. */
 struct discover_list {
-	unsigned count, skip_count; /* number of valid entries in `lun` and `skip` */
-	unsigned others;	    /* entries behind those in `lun`: see known_choose() */
-	unsigned more;		    /* candidates, LUNs and skips that did not fit */
-	unsigned nodeless;	    /* disks that the kernel has, without a node in /dev */
-	char nodeless_path[DISCOVER_PATH_MAX]; /* where the first of them should be */
+	unsigned count, skip_count; /* number of valid entries in `disk` and `skip` */
+	unsigned others; /* entries after `count` that known_choose() has ruled out */
+	unsigned more; /* candidates, disks and skipped devices that did not fit */
+	unsigned nodeless; /* devices that the kernel lists but that have no node in /dev */
+	char nodeless_path[DISCOVER_PATH_MAX]; /* expected path of the first of those */
 	struct discover_lun lun[DISCOVER_LUNS_MAX];
-	/* "/dev/sdb did not answer within 2000 ms": devices that the scan left out, and that an administrator
-	 * may look for. The last one is for those that do not fit. */
+	/* Why devices were skipped that an administrator might expect to see, such as "/dev/sdb did
+	 * not answer within 2000 ms". The extra element is scratch space for overflow. */
 	char skip[DISCOVER_SKIPS_MAX + 1][DISCOVER_PATH_MAX + 128];
 };
 
-/* List all quorum disks, in the order of the partitions file. Takes as long as the slowest device,
- * at most DISCOVER_DEADLINE_MS. Devices that belong to another device are left out (a path to its
- * multipath device, a member to its array). 0, or -errno if the scan itself failed. The list is
- * large: do not put it on a small stack. Rules: mkqdisk(8). */
+/**
+ * List all quorum disks, in the order of /proc/partitions.
+ *
+ * Devices that another device holds, such as the paths of a multipath map or the members of an
+ * array, are left out. Blocks until the slowest device has responded, for at most
+ * DISCOVER_DEADLINE_MS. See mkqdisk(8), "Listing".
+ *
+ * @return 0, or a negative errno if the scan itself failed
+ */
 int discover_scan(const struct discover_roots *roots, struct discover_list *ret_list);
 
-/* Scan, and keep only the LUNs with this label, with their WWIDs. Returns as discover_scan(). */
+/** Like discover_scan(), but list only the disks with this label, and fill in their WWIDs. */
 int discover_by_label(const struct discover_roots *roots, const char *label,
 		      struct discover_list *ret_list);
 
-/* Is one LUN in the list? 0: exactly one, list->lun[0]. -ENODEV: none. -ENOTUNIQ: several LUNs.
- * -EEXIST: a LUN and copies of it. -EMLINK: several paths of one LUN, without a multipath device. */
+/**
+ * Check that a list contains exactly one quorum disk.
+ *
+ * @retval 0          it does; the disk is list->disk[0]
+ * @retval -ENODEV    the list is empty
+ * @retval -ENOTUNIQ  it contains different quorum disks
+ * @retval -EEXIST    it contains a disk and copies of it (same label, different WWIDs)
+ * @retval -EMLINK    it contains several paths to one LUN that have no multipath map
+ */
 int discover_single(const struct discover_list *list);
 
-/* Explain an error of discover_by_label() or discover_single() in words: each device concerned, and
- * what to do. One line, cut at `size`. */
+/**
+ * Describe an error of discover_by_label() or discover_single(): the devices concerned and the
+ * remedy. The text is one line, truncated to `size` bytes.
+ */
 void discover_explain(int error, const char *label, const struct discover_list *list,
 		      char *ret_text, size_t size);
 
-/* Name `count` disks from list->lun[first] on: "/dev/sdb (UUID ..., made by 'n1'), ...". Cut at
- * `size`. */
+/**
+ * Format `count` disks, starting at list->disk[first], as "/dev/sdb (UUID ..., made by 'n1'), ...".
+ * The text is truncated to `size` bytes.
+ */
 void discover_luns_text(const struct discover_list *list, unsigned first, unsigned count,
 			char *ret_text, size_t size);
 
-/* "00112233-4455-..." */
+/** Format a UUID in the usual notation, "00112233-4455-...". */
 void discover_uuid_text(const uint8_t uuid[QD_UUID_LEN], char ret_text[DISCOVER_UUID_MAX]);
 
-/* Look at every device that is large enough, also at those that another device holds, and hand each
- * one to `tell`, in the order of the partitions file. `probe->error` is -ETIMEDOUT for a silent
- * one. Takes as long as discover_scan(). 0, or -errno if the scan itself failed. */
+/** Callback of discover_all(). `probe->error` is -ETIMEDOUT if the device did not respond. */
 typedef void (*discover_tell_fn)(void *arg, const char *path, const struct discover_probe *probe);
+
+/**
+ * Probe every device that is large enough for a quorum disk, including those that another device
+ * holds, and call `report` for each in the order of /proc/partitions. Blocks like discover_scan().
+ *
+ * @return 0, or a negative errno if the scan itself failed
+ */
 int discover_all(const struct discover_roots *roots, discover_tell_fn tell, void *arg);
 
-/* Does a stored label match the wanted one? mkqdisk cuts labels at 118 characters, so
- * a stored label of that length matches a longer wanted one that begins with it. */
+/**
+ * Return true if the label stored on a disk matches the wanted one. mkqdisk truncates labels to 118
+ * characters, so a stored label of that length also matches any longer one that starts with it.
+ */
 bool discover_label_matches(const char *stored, const char *wanted);
 
-/* Look at one device by its path, in a child, within the deadline. *ret_probe has the
- * result, or the device's error. 0, or -errno if no child could be started. */
+/**
+ * Probe one device in a child process. Blocks for at most DISCOVER_DEADLINE_MS.
+ *
+ * @return 0, or a negative errno if the child could not be started. Errors of the device, including
+ *         a timeout, are returned in ret_probe->error.
+ */
 int discover_probe(const char *path, struct discover_probe *ret_probe);
 
-/* Say why a device cannot be a quorum disk: `probe->error` is not 0. One line, cut at `size`. */
+/**
+ * Explain why a device cannot be a quorum disk. `probe->error` must not be 0. The text is one line,
+ * truncated to `size` bytes.
+ */
 void discover_probe_text(const char *path, const struct discover_probe *probe, char *ret_text,
 			 size_t size);
 
-/* Read bytes of a device in a child, within the deadline. Offset and size as
- * device_read(). 0, -ETIMEDOUT, or an error of device_open() or device_read(). */
+/**
+ * Read from a device in a child process. Blocks for at most DISCOVER_DEADLINE_MS. `offset` and
+ * `size` are as for device_read().
+ *
+ * @return 0, -ETIMEDOUT, or another negative errno, such as from device_open() or device_read()
+ */
 int discover_read(const char *path, uint64_t offset, void *ret_bytes, size_t size);
 
-/* The name of a device that is built on this one ("dm-3"). False: there is none. */
+/** Get the name, such as "dm-3", of a device stacked on this one. Returns false if none is. */
 bool discover_holder(const struct discover_roots *roots, dev_t rdev, char *ret_name, size_t size);
 
-/* What a device is, whatever it is called: the storage's own identifier (WWID) for a disk, all
- * its paths and its multipath map, with the number for a partition; the device mapper's for
- * any other of its devices; the file of a loop device. "": the kernel knows of none. */
+/**
+ * Get an identifier of a device that does not depend on its name. Reads only sysfs.
+ *
+ * The format is "PARTITION:ID", where PARTITION is 0 for a whole disk. ID is:
+ *   - the storage's WWID for a disk, each of its paths and its multipath map;
+ *   - the device-mapper UUID for any other device-mapper device;
+ *   - the backing file for a loop device.
+ *
+ * @param[out] ret_id  the identifier, or "" if the kernel has none
+ */
 void discover_id(const struct discover_roots *roots, dev_t rdev, char ret_id[DISCOVER_ID_MAX]);
 
-/* Does this device belong to the device mapper? */
+/** Return true if this is a device-mapper device. */
 bool discover_mapped(const struct discover_roots *roots, dev_t rdev);
 
-/* Find the multipath map of the disk with this identifier. Opens no device. */
+/**
+ * Find the multipath map of the disk with this discover_id() identifier. Opens no device.
+ *
+ * @return true if the map exists; only then are the results set
+ */
 bool discover_map(const struct discover_roots *roots, const char *id, dev_t *ret_rdev,
 		  char ret_path[DISCOVER_PATH_MAX]);
 
-/* Every name of a device below /dev, links included, sorted. */
+/** All names of one device under /dev, including symbolic links, sorted. */
 struct discover_paths {
 	unsigned count;
 	char path[DISCOVER_PATHS_MAX][DISCOVER_PATH_MAX];
 };
 
-/* Find all names of a device below /dev. Opens only directories, and stays on the file
- * system of /dev. */
+/** Find all names of a device under /dev. Opens only directories and crosses no mount point. */
 void discover_paths(const struct discover_roots *roots, dev_t rdev,
 		    struct discover_paths *ret_paths);
 

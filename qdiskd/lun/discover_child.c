@@ -1,4 +1,4 @@
-/* Ask a device one question in a child; see discover_child.h. */
+/* Child processes that access block devices; see discover_child.h. */
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -32,8 +32,10 @@ int child_set_open(struct child_set *set)
 	return 0;
 }
 
-/* It must keep no sockets, locks and watchdogs of a daemon and no pipes of a tool. It keeps no
- * privilege but to read: libblkid will read any bytes that are on the device. */
+/*
+ * The child must not keep a daemon's sockets, locks or watchdog open, nor a tool's pipes. It keeps
+ * only the privilege to read, because libblkid parses whatever data is on the device.
+ */
 void child_settle(int fd, pid_t parent)
 {
 	sigset_t none;
@@ -97,14 +99,14 @@ int child_set_wait(struct child_set *set, int deadline_ms)
 	struct pollfd end = { .fd = set->answers, .events = POLLIN };
 	int n;
 
-	fd_close(&set->asked); /* so that the pipe ends when the last child does */
+	fd_close(&set->asked); /* so that the pipe reports EOF when the last child exits */
 	do
 		n = poll(&end, 1, deadline_ms);
 	while (n < 0 && errno == EINTR);
 	return n < 0 ? -errno : n == 0 ? -ETIMEDOUT : 0;
 }
 
-/* Reap the children that have ended. Returns how many are left. */
+/* Reap the children that have exited. Returns how many are left. */
 static unsigned reap(struct child_set *set)
 {
 	unsigned left = 0;
@@ -125,7 +127,7 @@ void child_set_close(struct child_set *set)
 	(void)reap(set);
 	for (unsigned i = 0; i < set->count; i++) {
 		if (set->pid[i] != 0)
-			(void)kill(set->pid[i], SIGKILL); /* fails if the child has just ended */
+			(void)kill(set->pid[i], SIGKILL); /* may fail if it has just exited */
 	}
 	fd_close(&set->answers);
 	fd_close(&set->asked);

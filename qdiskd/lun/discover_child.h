@@ -1,4 +1,7 @@
-/* Ask a device one question in a child. Private to this folder. */
+/*
+ * Child processes that access block devices, so that a hung device cannot block the parent.
+ * Private to this directory.
+ */
 #ifndef QD_DISCOVER_CHILD_H
 #define QD_DISCOVER_CHILD_H
 
@@ -6,39 +9,59 @@
 
 #include "discover.h"
 
-/* Children with one deadline. What they answer they write into shared memory, or into one pipe. */
+/** Children that share one deadline. They return results in shared memory or through one pipe. */
 struct child_set {
-	int answers; /* read end; -1: none */
-	int asked;   /* write end, for children that are still to be started; -1: closed */
+	int answers; /* read end of the pipe; -1 if closed */
+	int asked; /* write end, kept until all children have started; -1 if closed */
 	unsigned count;
-	pid_t pid[DISCOVER_CANDIDATES_MAX]; /* 0: reaped */
+	pid_t pid[DISCOVER_CANDIDATES_MAX]; /* 0 once reaped */
 };
 
-/* What a child does. `fd`, the pipe, is the only descriptor that it has from its parent. */
+/** The function that a child runs. `fd`, the pipe, is its only inherited descriptor. */
 typedef void child_fn(int fd, const void *arg);
 
-/* Give up in a child what its parent has, and keep `fd` alone, as descriptor CHILD_FD. It may
- * be stuck in the kernel for hours. It ends with its parent. */
+/** The number that child_settle() gives to the one descriptor that a child keeps. */
 #define CHILD_FD 3
+
+/**
+ * Isolate a newly forked child, which may later be stuck in the kernel for hours.
+ *
+ * Drops privileges, moves `fd` to CHILD_FD, redirects the standard streams to /dev/null, closes all
+ * other descriptors, and arranges for the child to be killed when `parent` exits. Exits on failure.
+ */
 void child_settle(int fd, pid_t parent);
 
-/* In a child, before it opens the device: wait until no other process asks it. Who hangs on a dead one
- * cannot be killed, and who waits here can: so there is one, however often a device is asked. The lock
- * is that of qdisk-san(8), and is given up at the child's end. */
+/**
+ * Wait for the per-device lock. A child calls this before it opens the device.
+ *
+ * A process that hangs on a dead device cannot be killed, but one that waits for this lock can. At
+ * most one process is therefore stuck per device, however often the device is probed. qdisk-san(8)
+ * uses the same lock. It is released when the child exits. If the lock file cannot be opened, the
+ * function returns without the lock.
+ */
 void child_take_turn(const char *path);
 
-/* Make the pipe. 0 or -errno. */
+/** Initialize an empty set and create its pipe. Returns 0 or a negative errno. */
 int child_set_open(struct child_set *set);
 
-/* Start one more child. 0 or -errno; -EAGAIN when the set is full. */
+/**
+ * Fork a child that runs `fn`. Returns 0, -EAGAIN if the set is full, or another negative errno.
+ */
 int child_set_ask(struct child_set *set, child_fn *fn, const void *arg);
 
-/* All children are started: wait until they have ended, or one has written into the pipe. 0,
- * -ETIMEDOUT or -errno. */
+/**
+ * Wait until all children have exited or one has written to the pipe. No more children can be
+ * started afterwards.
+ *
+ * @param deadline_ms  timeout, relative to now
+ * @return 0, -ETIMEDOUT, or another negative errno
+ */
 int child_set_wait(struct child_set *set, int deadline_ms);
 
-/* Kill and reap the remaining children. A child that is stuck in the kernel is left
- * behind; the process's usual reaper reaps it later. */
+/**
+ * Kill and reap the remaining children, and close the pipe. A child that has not exited after about
+ * 100 ms is stuck in the kernel and is left for the process's regular reaper.
+ */
 void child_set_close(struct child_set *set);
 
 #endif

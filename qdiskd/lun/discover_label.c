@@ -1,4 +1,4 @@
-/* Find the quorum disk with a given label; see discover.h. */
+/* Lookup of a quorum disk by its label, and messages for discovery errors; see discover.h. */
 #include <errno.h>
 #include <string.h>
 
@@ -14,7 +14,11 @@ bool discover_label_matches(const char *stored, const char *wanted)
 	       strncmp(stored, wanted, QD_LABEL_WRITE_MAX) == 0;
 }
 
-/* At a boot multipathd builds its map from the first path, and adds the others a moment later. */
+/*
+ * Remove the individual paths of any LUN whose multipath map is also in the list. At boot,
+ * multipathd builds the map from the first path and adds the others a moment later, so a scan can
+ * see both.
+ */
 static void paths_of_maps_drop(const struct discover_roots *roots, struct discover_list *list)
 {
 	for (unsigned i = list->count; i-- > 0;) {
@@ -145,7 +149,7 @@ void discover_explain(int error, const char *label, const struct discover_list *
 	} else if (error == -ENODEV) {
 		add(ret_text, size, "no device has the label '%s'", label);
 		for (unsigned i = 0; i < list->skip_count;
-		     i++) /* the wanted LUN may be among them */
+		     i++) /* the wanted disk may be one of the skipped devices */
 			add(ret_text, size, "; %s", list->skip[i]);
 		if (list->nodeless)
 			add(ret_text, size,

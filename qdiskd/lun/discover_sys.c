@@ -1,4 +1,4 @@
-/* Names of devices in /dev and /sys: see discover.h and discover_sys.h. */
+/* Lookup of device names and identifiers in /dev and /sys; see discover.h and discover_sys.h. */
 #include <dirent.h>
 #include <fts.h>
 #include <stdio.h>
@@ -21,7 +21,7 @@ const char *discover_root_partitions(const struct discover_roots *roots)
 	return roots && roots->partitions ? roots->partitions : "/proc/partitions";
 }
 
-/* Make the path /sys/dev/block/MAJOR:MINOR/NAME. False: too long. */
+/* Build the path /sys/dev/block/MAJOR:MINOR/NAME. Returns false if it is too long. */
 static bool sys_path(const struct discover_roots *roots, dev_t rdev, const char *name,
 		     char ret_path[DISCOVER_PATH_MAX])
 {
@@ -31,7 +31,7 @@ static bool sys_path(const struct discover_roots *roots, dev_t rdev, const char 
 	return n > 0 && n < DISCOVER_PATH_MAX;
 }
 
-/* The name of the first entry of a directory. */
+/* Get the name of the first entry of a directory. Returns false if there is none. */
 static bool entry_first(const char *path, char *ret_name, size_t size)
 {
 	const struct dirent *entry;
@@ -56,7 +56,7 @@ bool discover_holder(const struct discover_roots *roots, dev_t rdev, char *ret_n
 	return sys_path(roots, rdev, "holders", path) && entry_first(path, ret_name, size);
 }
 
-/* Read the line of DIR/NAME. False: there is none. */
+/* Read the first line of DIR/NAME. Returns false if the file is missing or the line is empty. */
 static bool line_read(const char *dir, const char *name, char ret_line[DISCOVER_ID_MAX])
 {
 	bool found = file_read(ret_line, DISCOVER_ID_MAX, "%s/%s", dir, name);
@@ -65,7 +65,7 @@ static bool line_read(const char *dir, const char *name, char ret_line[DISCOVER_
 	return found && ret_line[0] != 0;
 }
 
-/* ---- What a device is ---- */
+/* ---- Device identifiers ---- */
 
 bool discover_mapped(const struct discover_roots *roots, dev_t rdev)
 {
@@ -74,8 +74,10 @@ bool discover_mapped(const struct discover_roots *roots, dev_t rdev)
 	return sys_path(roots, rdev, "dm", path) && access(path, F_OK) == 0;
 }
 
-/* For a partition and for a multipath map: the directory of the device below it. False: this
- * device has an identifier of its own, or none. */
+/*
+ * For a partition or a multipath map, get the sysfs directory of the underlying device, which
+ * supplies the identifier. Returns false for any other device.
+ */
 static bool dir_below(const char *dir, char ret_dir[DISCOVER_PATH_MAX], unsigned *ret_partition)
 {
 	char text[DISCOVER_ID_MAX], slaves[DISCOVER_PATH_MAX], name[64];
@@ -139,8 +141,10 @@ bool discover_device_path(const struct discover_roots *roots, dev_t rdev, const 
 
 /* ---- All names ---- */
 
-/* Does a link stay below /dev? Other links are not followed: they may lead to a dead
- * file server. */
+/*
+ * Return true if a symbolic link is relative or points into /dev. Other links are not followed,
+ * because they may lead to an unresponsive file server.
+ */
 static bool link_is_local(const char *path)
 {
 	char target[DISCOVER_PATH_MAX];

@@ -1,14 +1,18 @@
-/* Names of devices in /dev and /sys (private to discover*.c). */
+/* Lookup of device names in /dev and /sys. Private to discover*.c. */
 #ifndef QD_DISCOVER_SYS_H
 #define QD_DISCOVER_SYS_H
 
 #include "discover.h"
 
-/* The path of the partitions file: from `roots`, or the usual one. */
+/** Return the path of the partitions file: the override in `roots`, or /proc/partitions. */
 const char *discover_root_partitions(const struct discover_roots *roots);
 
-/* The path of a device in the partitions file: /dev/NAME, or /dev/mapper/MAPPER_NAME
- * for the device mapper's. False: too long. */
+/**
+ * Build the path of a device that the partitions file lists as `name`: /dev/mapper/MAPPER_NAME for
+ * a device-mapper device if that exists, and /dev/NAME otherwise.
+ *
+ * @return false if the path is too long
+ */
 bool discover_device_path(const struct discover_roots *roots, dev_t rdev, const char *name,
 			  char ret_path[DISCOVER_PATH_MAX]);
 

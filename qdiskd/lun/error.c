@@ -1,4 +1,4 @@
-/* What an error of a disk means; see device.h. */
+/* Descriptions of disk I/O errors in storage terms; see device_error() in device.h. */
 #include <errno.h>
 #include <string.h>
 

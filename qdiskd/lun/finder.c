@@ -1,4 +1,4 @@
-/* Find the disk in use behind another device; see finder.h. */
+/* Helper process that reopens the quorum disk through a different block device; see finder.h. */
 #include "finder.h"
 
 #include <errno.h>
@@ -25,7 +25,7 @@ union control {
 	char bytes[CMSG_SPACE(FDS_MAX * sizeof(int))];
 };
 
-/* Descriptors of -1 are left out. */
+/* Send a message together with the descriptors in `fds` that are not -1. */
 static int message_send(int socket, const void *bytes, size_t size, const int fds[FDS_MAX])
 {
 	union control control = { .bytes = { 0 } };
@@ -49,7 +49,7 @@ static int message_send(int socket, const void *bytes, size_t size, const int fd
 	return sendmsg(socket, &m, MSG_NOSIGNAL) < 0 ? -errno : 0;
 }
 
-/* Returns the size of the message; 0: the other side has ended. */
+/* Receive a message and its descriptors. Returns its size, 0 at EOF, or a negative errno. */
 static ssize_t message_take(int socket, void *ret_bytes, size_t size, int ret_fds[FDS_MAX])
 {
 	union control control;
@@ -70,9 +70,11 @@ static ssize_t message_take(int socket, void *ret_bytes, size_t size, int ret_fd
 	return n < 0 ? -errno : n;
 }
 
-/* ---- In the process: hand over one device ---- */
+/* ---- In the helper: open a device and pass it to the daemon ---- */
 
-/* May multipathd still build a map on this device? Then it must find it free. */
+/*
+ * Return true if multipathd may still build a map on this device, which an O_EXCL claim prevents.
+ */
 static bool multipath_may_want(dev_t rdev)
 {
 	return !discover_mapped(NULL, rdev) &&
@@ -85,7 +87,10 @@ int finder_hold(const char *path, dev_t rdev)
 	return multipath_may_want(rdev) ? -1 : open(path, O_RDONLY | O_EXCL | O_CLOEXEC | O_NOCTTY);
 }
 
-/* Does our slot there hold what we wrote last, or newer? Others may have evicted us since. */
+/*
+ * Return true if the local node's slot on this device is up to date: it contains the last block
+ * that the daemon wrote, a newer one, or an eviction notice for the daemon's current incarnation.
+ */
 static bool slot_is_new(const struct qd_device *device, const struct finder_question *q)
 {
 	uint8_t bytes[QD_SLOT_BYTES];
@@ -111,7 +116,7 @@ static bool is_the_disk(const struct qd_device *device, const struct finder_ques
 	       qd_label_same_disk(&label, &q->label) && (q->id[0] || slot_is_new(device, q));
 }
 
-/* In a child of the process. Returns its exit status: 0, it has answered. */
+/* Runs in a child of the helper. Returns the exit status, which is 0 if a reply was sent. */
 static int device_give(const struct finder_question *q, struct finder_answer *a, dev_t rdev)
 {
 	child_take_turn(a->path);
@@ -125,7 +130,7 @@ static int device_give(const struct finder_question *q, struct finder_answer *a,
 			    (const int[FDS_MAX]){ a->device.fd, a->hold_fd }) != 0;
 }
 
-/* Open this device, if it is the disk, and answer with it. False: no answer was given. */
+/* If this device is the quorum disk, send it to the daemon. Returns true if a reply was sent. */
 static bool device_try(const struct finder_question *q, dev_t rdev, const char *path)
 {
 	struct finder_answer a = { .hold_fd = -1 };
@@ -135,7 +140,7 @@ static bool device_try(const struct finder_question *q, dev_t rdev, const char *
 
 	discover_id(NULL, rdev, a.id);
 	if (q->id[0] && strcmp(a.id, q->id) != 0)
-		return false;				    /* a copy */
+		return false; /* another disk or a copy */
 	(void)snprintf(a.path, sizeof(a.path), "%s", path); /* it fits */
 	pid = child_fork(&c);
 	if (pid == 0)
@@ -147,7 +152,7 @@ static bool device_try(const struct finder_question *q, dev_t rdev, const char *
 	return status == 0;
 }
 
-/* ---- In the process: look ---- */
+/* ---- In the helper: search ---- */
 
 static bool map_look(const struct finder_question *q)
 {
@@ -175,8 +180,10 @@ static bool disk_look(const struct finder_question *q)
 	return answered;
 }
 
-/* The last one to close a dead device may hang: that is a child, which ends when our
- * descriptors are closed. */
+/*
+ * Close descriptors without blocking. Only the last close of a dead device can hang, so fork a
+ * child that keeps its copies open until this process has closed its own.
+ */
 static void close_apart(int fds[FDS_MAX])
 {
 	int go[2];
@@ -207,7 +214,7 @@ static void serve(void)
 		struct finder_answer none = { .hold_fd = -1 };
 
 		while (waitpid(-1, NULL, WNOHANG) > 0)
-			; /* children that hung, and those that have closed a device */
+			; /* reap children that had hung or were closing a device */
 		if (fds[0] >= 0)
 			close_apart(fds);
 		if (n != sizeof(q))
@@ -259,7 +266,7 @@ int finder_hear(const struct finder *f, struct finder_answer *ret)
 		return 0;
 	if (n != sizeof(*ret))
 		return n < 0 ? (int)n : -EPIPE;
-	ret->found = ret->found && fds[0] >= 0; /* else this process has too many open */
+	ret->found = ret->found && fds[0] >= 0; /* missing at the descriptor limit */
 	ret->device.fd = fds[0];
 	ret->hold_fd = fds[1];
 	return 1;
@@ -272,7 +279,7 @@ void finder_close(const struct finder *f, int device_fd, int hold_fd)
 	if (f->pid == 0 || message_send(f->fd, "", 1, fds) != 0)
 		return;
 	for (int i = 0; i < FDS_MAX; i++)
-		fd_close(&fds[i]); /* not the last one: the message has another */
+		fd_close(&fds[i]); /* cannot block: the queued message holds another reference */
 }
 
 pid_t finder_end(struct finder *f)

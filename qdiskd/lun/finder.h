@@ -1,63 +1,85 @@
-/* Find the disk that is in use behind another device, in a process of its own.
+/*
+ * Helper process that reopens the active quorum disk through a different block device.
  *
- * The kernel may take a disk away and bring it back under another name: an array restarts, an iSCSI
- * session begins anew. And multipathd may build its map when one of the paths is already in use. To
- * look for it means to open devices, and to open or to close a dead one may take for ever. So this
- * process does both, gives each device two seconds, and hands over descriptors.
+ * The kernel may remove a disk and add it again under another name, for example after an array
+ * restart or a new iSCSI session. multipathd may also build its map after the daemon has started on
+ * one of the paths. Searching for the disk requires opening devices, and opening or closing a dead
+ * device can block indefinitely. The helper therefore does both for the daemon. It allows each
+ * device two seconds and passes open descriptors back over a socket.
  *
- * The same disk has the same label, and the same identifier by the storage (discover_id()): a
- * snapshot or a copy has another one. Where the storage has none, our slot there must hold what we
- * wrote last, or newer. */
+ * A device is accepted if it has the same label and the same storage identifier (discover_id()),
+ * which rules out snapshots and copies. If the storage provides no identifier, the local node's
+ * slot on the device must contain the last block that this daemon wrote, or a newer one.
+ */
 #ifndef QD_FINDER_H
 #define QD_FINDER_H
 
 #include "discover.h"
 
+/** The daemon's handle for the helper process. */
 struct finder {
-	int fd;	   /* readable: call finder_hear() */
-	pid_t pid; /* 0: it does not run */
+	int fd; /* socket; call finder_hear() when it is readable */
+	pid_t pid; /* 0 if the helper is not running */
 };
 
+/** A request to search for the disk that the daemon is using. */
 struct finder_question {
-	bool lost;  /* any other device with the disk will do; else only its multipath map */
-	bool held;  /* we hold the present device for ourselves: finder_hold() */
-	dev_t rdev; /* the present device */
+	bool lost; /* true: accept any other device with the disk; false: only its multipath map */
+	bool held; /* the daemon has claimed the current device with finder_hold() */
+	dev_t rdev; /* the current device */
 	uint32_t sector_size;
 	uint32_t node_id;
-	uint64_t incarnation, beat; /* of our last block that was written; 0: there is none */
-	char id[DISCOVER_ID_MAX];
+	/* From the last block that this daemon wrote; `incarnation` is 0 if it has written none. */
+	uint64_t incarnation, beat;
+	char id[DISCOVER_ID_MAX]; /* discover_id() of the current device; "" if it has none */
 	struct qd_label label;
 };
 
+/** The helper's reply. If `found` is false, only `release_claim` is meaningful. */
 struct finder_answer {
 	bool found;
-	bool let_go;		 /* multipathd needs the present device free, to build its map */
-	bool map;		 /* it is the multipath map of a disk that answers */
-	int hold_fd;		 /* of finder_hold() */
-	struct qd_device device; /* open, for reading and writing */
+	bool let_go; /* multipathd may need the current device unclaimed to build its map */
+	bool map; /* the new device is the multipath map of a disk that was not lost */
+	int hold_fd; /* result of finder_hold() for the new device */
+	struct qd_device device; /* the new device, open for reading and writing */
 	char path[DISCOVER_PATH_MAX];
 	char id[DISCOVER_ID_MAX];
 };
 
-/* Start the process. 0 or -errno. */
+/** Start the helper process. Returns 0 or a negative errno. */
 int finder_start(struct finder *f);
 
-/* Ask. There is one answer, in some seconds. 0 or -errno. Never blocks, nor do the others. */
+/**
+ * Send a search request, without blocking. One reply follows, possibly several seconds later.
+ *
+ * @return 0 or a negative errno
+ */
 int finder_ask(const struct finder *f, const struct finder_question *question);
 
-/* 1: *ret has the answer, and its descriptors are the caller's. 0: there is none yet. -errno:
- * the process has ended. */
+/**
+ * Receive a reply, without blocking. The caller owns the descriptors in it.
+ *
+ * @return 1 if *ret was filled in, 0 if no reply is pending, or a negative errno if the helper has
+ *         exited
+ */
 int finder_hear(const struct finder *f, struct finder_answer *ret);
 
-/* Close a device and its hold, or one of them (else -1): the process does it. Without the
- * process they stay open. */
+/**
+ * Have the helper close a device and its exclusive claim, so that the caller does not block. Either
+ * descriptor may be -1. If the helper cannot be reached, the descriptors stay open.
+ */
 void finder_close(const struct finder *f, int device_fd, int hold_fd);
 
-/* End the process. Returns it, to be reaped: it may hang. */
+/** Kill the helper. Returns its process ID; the caller must reap it later, because it may hang. */
 pid_t finder_end(struct finder *f);
 
-/* Hold a device for ourselves alone: then mkfs, mkswap, wipefs and sfdisk refuse it. -1: not
- * held, since something else holds it, or since multipathd may still build a map on it. */
+/**
+ * Claim a device with O_EXCL, so that mkfs, mkswap, wipefs and sfdisk refuse to overwrite it. Opens
+ * the device in the calling process and may therefore block.
+ *
+ * @return the descriptor that holds the claim, or -1 if the open failed (typically because the
+ *         device is already claimed) or if multipathd may still build a map on the device
+ */
 int finder_hold(const char *path, dev_t rdev);
 
 #endif

@@ -1,4 +1,4 @@
-/* The quorum disk of this node's cluster; see known.h. */
+/* Storage of the quorum disk's identity, and selection among candidate disks; see known.h. */
 #include "known.h"
 
 #include <ctype.h>
@@ -22,7 +22,7 @@ static void uuid_put(char text[TEXT_MAX], const char *word, const uint8_t *uuid)
 	qd_text_add(text, TEXT_MAX, "%s %s\n", word, digits);
 }
 
-/* Hexadecimal digits, perhaps with hyphens between bytes. */
+/* Parse a UUID: hexadecimal digits with optional hyphens between bytes. */
 static bool uuid_get(const char *text, uint8_t ret_uuid[QD_UUID_LEN])
 {
 	for (unsigned i = 0; i < QD_UUID_LEN; i++, text += 2) {
@@ -41,7 +41,7 @@ static bool text_get(const char *text, char *ret_text, size_t size)
 	return n > 0 && (size_t)n < size;
 }
 
-/* One line: a word and its value. */
+/* Parse one "KEY VALUE" line. Blank lines and comments are accepted and ignored. */
 static bool line_get(char *line, struct known_disk *k, unsigned *replaces)
 {
 	const char *word = strsep(&line, " ");
@@ -60,7 +60,7 @@ static bool line_get(char *line, struct known_disk *k, unsigned *replaces)
 		return uuid_get(line, k->identity);
 	if (strcmp(word, "replaces") == 0)
 		return *replaces < QD_REPLACES_MAX && uuid_get(line, k->replaces[(*replaces)++]);
-	return true; /* of a later version */
+	return true; /* ignore keys that a later version has added */
 }
 
 static bool text_parse(char *text, struct known_disk *k)
@@ -96,8 +96,10 @@ int known_read(const char *path, struct known_disk *ret_known)
 	return -EBADMSG;
 }
 
-/* Without fsync: a start that keeps its vote cannot wait for a busy disk, and a file that a power
- * failure has emptied counts as none. */
+/*
+ * The file is not synced, because a daemon that keeps its vote across a restart cannot wait for a
+ * busy local disk. If a power failure leaves the file empty, no disk is remembered.
+ */
 int known_write(const char *path, const struct known_disk *k)
 {
 	char text[TEXT_MAX] = "# The quorum disk of this node's cluster, by which qdiskd knows it "
@@ -122,8 +124,11 @@ static void name_text(const struct known_name *name, char *ret_text, size_t size
 		       name->label[0] ? name->label : name->device); /* it fits */
 }
 
-/* The next label has room for the first ones only. It must still name the disk that the configuration names, or
- * no node that remembers none would take it. */
+/*
+ * Move the configured UUID to the front of the list of replaced disks. The label of the next
+ * replacement disk has room only for the first entries. It must still list the configured UUID, or
+ * nodes that remember no disk would reject it.
+ */
 static void configured_first(struct known_disk *k, const char *configured)
 {
 	uint8_t uuid[QD_UUID_LEN];
@@ -143,7 +148,7 @@ struct known_disk known_of(const struct discover_lun *lun, const struct known_na
 {
 	struct known_disk k;
 
-	memset(&k, 0, sizeof(k)); /* it is compared as a whole */
+	memset(&k, 0, sizeof(k)); /* callers compare the whole structure */
 	name_text(name, k.name, sizeof(k.name));
 	(void)snprintf(k.cluster, sizeof(k.cluster), "%.*s", (int)sizeof(k.cluster) - 1,
 		       name->cluster);
@@ -154,17 +159,17 @@ struct known_disk known_of(const struct discover_lun *lun, const struct known_na
 	return k;
 }
 
-/* ---- The choice ---- */
+/* ---- Selection ---- */
 
 struct choice {
-	const struct known_disk *known; /* NULL: none, or for another name */
+	const struct known_disk *known; /* NULL if nothing is remembered for this name */
 	const char *cluster, *uuid;
 	struct discover_list *list;
 };
 
 typedef bool good_fn(const struct choice *c, const struct discover_lun *lun);
 
-/* Not a test cluster's, say. */
+/* Rule out disks that are labeled for a different cluster, such as a test cluster. */
 static bool of_this_cluster(const struct choice *c, const struct discover_lun *lun)
 {
 	const char *cluster = lun->probe.label.cluster;
@@ -209,8 +214,10 @@ static bool where_it_was(const struct choice *c, const struct discover_lun *lun)
 	return strcmp(lun->wwid, c->known->wwid) == 0;
 }
 
-/* Put the disks that are not good behind the good ones. False: none is good, and nothing has
- * changed. */
+/*
+ * Narrow the list to the disks that satisfy `good`, and move the others behind them. If no disk
+ * does, leave the list unchanged and return false.
+ */
 static bool keep(const struct choice *c, good_fn *good)
 {
 	struct discover_list *list = c->list;
@@ -234,7 +241,10 @@ static bool keep(const struct choice *c, good_fn *good)
 	return true;
 }
 
-/* Is what is left the remembered disk's identity on other LUNs only? Else leave out the copies. */
+/*
+ * Return true if the remaining candidates have the remembered identity but not the remembered WWID,
+ * which makes them copies. If the original is among them, narrow the list to it and return false.
+ */
 static bool copies_only(const struct choice *c)
 {
 	const struct discover_lun *lun = c->list->lun;
@@ -246,8 +256,10 @@ static bool copies_only(const struct choice *c)
 	       lun->wwid[0];
 }
 
-/* What is remembered for this name? NULL: nothing. Whoever has changed the configuration has
- * given an order. */
+/*
+ * Return the remembered disk if it was recorded for this name and cluster, and NULL otherwise. An
+ * administrator who changes the name in the configuration is asking for a different disk.
+ */
 static const struct known_disk *known_for(const struct known_disk *known,
 					  const struct known_name *name)
 {
@@ -271,7 +283,7 @@ int known_choose(const struct known_disk *known, const struct known_name *name,
 
 	if (list->count == 0)
 		return -ENODEV;
-	(void)keep(&c, of_this_cluster); /* all another's: the start says so */
+	(void)keep(&c, of_this_cluster); /* if none matches, startup reports the mismatch */
 	(void)keep(&c, not_replaced);
 	if (c.known && !keep(&c, remembered))
 		return -ESTALE;
@@ -310,20 +322,20 @@ int known_find(const struct known_disk *known, const struct known_name *name,
 	return rc == 0 ? known_choose(known, name, ret_list) : rc;
 }
 
-/* ---- In words ---- */
+/* ---- Messages ---- */
 
 void known_explain(int error, const struct known_disk *known, const struct known_name *name,
 		   const struct discover_list *list, char *ret_text, size_t size)
 {
 	const char *label = name->label[0] ? name->label : list->lun[0].probe.label.name;
 	const struct known_disk *k = known_for(known, name);
-	const char *colon = k ? strchr(k->wwid, ':') : NULL; /* behind the partition's number */
+	const char *colon = k ? strchr(k->wwid, ':') : NULL; /* follows the partition number */
 	char luns[DISCOVER_WHY_MAX], uuid[DISCOVER_UUID_MAX];
 
 	discover_luns_text(list, 0, list->count, luns, sizeof(luns));
 	if (k)
 		discover_uuid_text(k->identity, uuid);
-	/* text that is too long is cut */
+	/* The text may be truncated. */
 	if (k && error == -ESTALE)
 		(void)snprintf(ret_text, size,
 			       "label '%s' is on %s, and not on this cluster's quorum disk, which "
@@ -354,6 +366,6 @@ bool known_others(const struct discover_list *list, char *ret_text, size_t size)
 	(void)snprintf(ret_text, size,
 		       "label '%s' is also on %s: not this cluster's quorum disk, or a copy of it; "
 		       "unmap it",
-		       list->lun[0].probe.label.name, luns); /* text that is too long is cut */
+		       list->lun[0].probe.label.name, luns); /* may be truncated */
 	return true;
 }

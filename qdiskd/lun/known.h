@@ -1,63 +1,91 @@
-/* The quorum disk of this node's cluster, as the node remembers it.
+/*
+ * The remembered identity of the cluster's quorum disk.
  *
- * A label's name tells how to find the disk, and anybody can write it on any device: a guest on its
- * virtual disk, a test cluster, a backup by its snapshot. So a node knows its cluster's disk as ssh
- * knows a host: by an identity that it has seen before. Rules: qdisk-storage(7), "Which disk is
- * taken". */
+ * A label name is enough to find the disk but not to trust it. The same name can appear on a
+ * guest's virtual disk, on the disk of a test cluster, or on a backup snapshot. Each node therefore
+ * records the identity of the disk that it has used, much as ssh records host keys, and checks it
+ * at the next start. See qdisk-storage(7), "Which disk is taken".
+ */
 #ifndef QD_KNOWN_H
 #define QD_KNOWN_H
 
 #include "discover.h"
 #include "qd_config.h"
 
+/** Directory of the identity file. */
 #define KNOWN_DIR  "/var/lib/qdisk"
+/** The file in which the node remembers its quorum disk. */
 #define KNOWN_FILE KNOWN_DIR "/disk"
 
-/* How a configuration names its disk: by label or, if that is "", by device. */
+/** How the configuration specifies the disk: by label or, if `label` is "", by device path. */
 struct known_name {
 	const char *label, *device;
-	const char *cluster; /* "": not known */
-	const char *uuid;    /* counts where no disk is remembered; NULL or "": any */
+	const char *cluster; /* cluster name; "" if unknown */
+	const char *uuid; /* required UUID if no disk is remembered; NULL or "" for any */
 };
 
+/** The contents of the identity file. */
 struct known_disk {
-	char name[QD_PATH_LEN + 8];    /* "label=alpha"; "": no disk is remembered */
-	char cluster[QD_NAME_LEN];     /* cut, as in a label */
-	uint8_t identity[QD_UUID_LEN]; /* as qd_label_identity() */
+	char name[QD_PATH_LEN + 8]; /* such as "label=alpha"; "" if no disk is remembered */
+	char cluster[QD_NAME_LEN]; /* cluster name, truncated as in a disk label */
+	uint8_t identity[QD_UUID_LEN]; /* from qd_label_identity() */
+	/* Identities of the earlier disks that this one replaces; unused entries are zero. */
 	uint8_t replaces[QD_REPLACES_MAX][QD_UUID_LEN];
-	char wwid[DISCOVER_ID_MAX]; /* as discover_id(); "": unknown */
+	char wwid[DISCOVER_ID_MAX]; /* from discover_id(); "" if unknown */
 };
 
-/* Read the file. 0, also if there is none; -EBADMSG: it is damaged; -errno. Then no disk is
- * remembered. */
+/**
+ * Read the identity file. If it is missing or an error occurs, the result's `name` is "".
+ *
+ * @return 0 (also for a missing file), -EBADMSG if it is corrupt, or another negative errno
+ */
 int known_read(const char *path, struct known_disk *ret_known);
 
-/* Write the file, as a whole or not at all. 0 or -errno. */
+/** Replace the identity file atomically, without fsync. Returns 0 or a negative errno. */
 int known_write(const char *path, const struct known_disk *known);
 
-/* Describe a disk that was taken by this name. */
+/** Build the record to remember for a disk that was selected under the configured `name`. */
 struct known_disk known_of(const struct discover_lun *lun, const struct known_name *name);
 
-/* Which of these disks, all found by one name, is the cluster's? 0: list->lun[0], and the others
- * stand behind it. -ENODEV: none. -ESTALE: there are only others than the remembered one, or
- * that of name->uuid.
- * -ENOTUNIQ: several disks, and nothing tells which. -EEXIST: copies of one disk, or only a copy.
- * -EMLINK: several paths of one LUN, without a multipath device. `known`: what is remembered for
- * another name does not count. Pure. */
+/**
+ * Select the cluster's quorum disk among the disks that were found under one name. Performs no I/O.
+ *
+ * @param known         the remembered disk; ignored if it was recorded for another name or cluster
+ * @param[in,out] list  the candidates. Those that are ruled out are moved behind the rest and are
+ *                      counted in `others` instead of `count`.
+ * @retval 0          list->disk[0] is the quorum disk
+ * @retval -ENODEV    there is no candidate
+ * @retval -ESTALE    no candidate is or replaces the remembered disk, or the disk of name->uuid
+ * @retval -ENOTUNIQ  several different disks remain
+ * @retval -EEXIST    several copies of one disk remain, or only a copy of the remembered disk
+ * @retval -EMLINK    several paths to one LUN remain, without a multipath map
+ */
 int known_choose(const struct known_disk *known, const struct known_name *name,
 		 struct discover_list *list);
 
-/* Find the disk that is named so. Returns as known_choose(), or the error of a scan. With a
- * device that is no quorum disk: 0, and its probe tells why. */
+/**
+ * Search for the configured disk and apply known_choose(). Blocks like discover_scan().
+ *
+ * If the disk is configured by device path and that device is unreadable or has no valid label, the
+ * function still returns 0. The caller must check ret_list->disk[0].probe.
+ *
+ * @return as known_choose(), or the error of the scan
+ */
 int known_find(const struct known_disk *known, const struct known_name *name,
 	       struct discover_list *ret_list);
 
-/* Explain an error of known_find() in words: each device concerned, and what to do. One line, cut at
- * `size`. */
+/**
+ * Describe an error of known_find(): the devices concerned and the remedy. The text is one line,
+ * truncated to `size` bytes.
+ */
 void known_explain(int error, const struct known_disk *known, const struct known_name *name,
 		   const struct discover_list *list, char *ret_text, size_t size);
 
-/* Name the disks that known_find() has found and not taken. One line, cut at `size`. False: none. */
+/**
+ * Describe the disks that known_find() found but ruled out, in one line of at most `size` bytes.
+ *
+ * @return false if there are none; the text is then not set
+ */
 bool known_others(const struct discover_list *list, char *ret_text, size_t size);
 
 #endif

@@ -1,3 +1,4 @@
+/* Snapshots of all node slots; see node_slots.h. */
 #include "node_slots.h"
 
 #include <errno.h>
@@ -34,7 +35,7 @@ uint32_t node_slots_watch_ms(const struct node_slots *slots, qd_mask nodes)
 		const struct qd_block *block = &slots->slot[id - 1].block;
 		uint32_t ms = qd_law_watch_ms(block->ext.interval_ms);
 
-		if (block->writer_id != 0 && ms > longest_ms) /* else as mkqdisk wrote it */
+		if (block->writer_id != 0 && ms > longest_ms) /* 0: initialized by mkqdisk */
 			longest_ms = ms;
 	}
 	return longest_ms;

@@ -1,19 +1,30 @@
-/* The slots of all nodes, for who does not beat: a daemon that starts, and mkqdisk. */
+/*
+ * Snapshots of all node slots, for programs that are not running the heartbeat cycle: mkqdisk, and
+ * qdiskd during startup.
+ */
 #ifndef QD_NODE_SLOTS_H
 #define QD_NODE_SLOTS_H
 
 #include "qd_format.h"
 
+/** The decoded slots of all nodes. Both arrays are indexed by node ID - 1. */
 struct node_slots {
-	struct qd_slot slot[QD_NODE_MAX];     /* at [node id - 1] */
-	struct qd_wish left_for[QD_NODE_MAX]; /* the last wish of a node that has left */
+	struct qd_slot slot[QD_NODE_MAX];
+	struct qd_wish left_for[QD_NODE_MAX]; /* last restart request of a node that has left */
 };
 
-/* Read those of nodes 1 to `capacity`, as discover_read() does, and with its results. What cannot be read
- * is all 0. */
+/**
+ * Read and decode the slots of nodes 1 to `capacity`. Blocks like discover_read().
+ *
+ * @param[out] ret  the slots; zeroed on error
+ * @return as discover_read()
+ */
 int node_slots_read(const char *path, uint32_t capacity, struct node_slots *ret);
 
-/* How long to watch for beats of those of these nodes that have written here. 0: there is none. */
+/**
+ * Return how long the slots of `nodes` must be watched to detect a running daemon, in milliseconds.
+ * Returns 0 if none of these slots has been written since mkqdisk initialized it.
+ */
 uint32_t node_slots_watch_ms(const struct node_slots *slots, qd_mask nodes);
 
 #endif

@@ -1,4 +1,4 @@
-/* Try a LUN out as a qdiskd would use it; see trial.h. */
+/* Disk test that reads and writes the quorum disk as qdiskd would; see trial.h. */
 #include "trial.h"
 
 #include <errno.h>
@@ -21,11 +21,11 @@
 struct tester {
 	const struct trial_plan *plan;
 	struct qd_device device;
-	uint8_t *area, *before;	 /* the label and all slots, now and in the last cycle */
-	size_t size;		 /* bytes of each */
-	uint8_t *was;		 /* our slot as it was at the start */
-	bool marked;		 /* it has our mark */
-	struct qd_box_mark mark; /* our last one */
+	uint8_t *area, *before; /* label and all slots, from this cycle and the previous one */
+	size_t size; /* size of each of these buffers, in bytes */
+	uint8_t *was; /* contents of the tested slot at the start */
+	bool marked; /* a marker has been written to that slot */
+	struct qd_box_mark mark; /* the last marker that was written */
 	uint64_t start_ms;
 	struct trial_cycle cycle;
 };
@@ -42,7 +42,7 @@ static const uint8_t *slot_of(const struct tester *t, const uint8_t *area, uint3
 	return area + (size_t)id * t->plan->slot_size;
 }
 
-/* Has this slot's mark been written since the last cycle? */
+/* Return true if the test marker in this slot has changed since the previous cycle. */
 static bool mark_moves(const struct tester *t, uint32_t id, struct qd_box_mark *ret)
 {
 	struct qd_box_mark old;
@@ -52,7 +52,7 @@ static bool mark_moves(const struct tester *t, uint32_t id, struct qd_box_mark *
 		old.run != ret->run || old.count != ret->count);
 }
 
-/* Does our slot hold what was there, with or without a mark of ours? */
+/* Return true if the tested slot has its original contents, apart from this test's own marker. */
 static bool slot_is_ours(const struct tester *t)
 {
 	const uint8_t *slot = slot_of(t, t->area, t->plan->node_id);
@@ -68,7 +68,10 @@ static bool slot_is_ours(const struct tester *t)
 	return memcmp(slot, want, sizeof(want)) == 0;
 }
 
-/* Is it another quorum disk now? A daemon that starts writes its timings into the label. */
+/*
+ * Return true if the disk has been relabeled. Only the identity is compared, because a starting
+ * daemon also updates the label, with its timings.
+ */
 static bool label_is_new(const struct tester *t)
 {
 	struct qd_label now, old;
@@ -78,7 +81,10 @@ static bool label_is_new(const struct tester *t)
 	       now.created_s != old.created_s || memcmp(now.uuid, old.uuid, sizeof(now.uuid)) != 0;
 }
 
-/* Compare what was read with the cycle before: who beats, who tests? */
+/*
+ * Compare this read with the previous one to find the nodes that write heartbeats or run a test of
+ * their own, and decide whether it is still safe to write.
+ */
 static void area_judge(struct tester *t)
 {
 	struct trial_cycle *c = &t->cycle;
@@ -105,7 +111,7 @@ static void area_judge(struct tester *t)
 		memcpy(c->twin, m.host, sizeof(c->twin));
 }
 
-/* Read as a daemon does, and then whatever it takes to see all nodes. */
+/* Time a read of the size that a daemon uses, then read all slots to observe every node. */
 static bool area_read(struct tester *t)
 {
 	struct trial_cycle *c = &t->cycle;
@@ -157,7 +163,7 @@ static void cycle_run(struct tester *t)
 		mark_write(t);
 }
 
-/* Leave the slot as it was, if it may be written at all. */
+/* Restore the original contents of the slot, provided that writing is still safe. */
 static void tester_end(struct tester *t)
 {
 	if (!t->marked || t->cycle.stop != TRIAL_WRITES || !area_read(t))
@@ -167,8 +173,10 @@ static void tester_end(struct tester *t)
 		slot_write(t, t->was);
 }
 
-/* A daemon or a mounted file system holds it. Nothing holds it longer than this look: a
- * qdiskd that starts meanwhile must find it free. */
+/*
+ * Return true if the device is claimed exclusively, for example by a daemon or a mounted file
+ * system. The test releases its own claim at once, so that a starting qdiskd finds the device free.
+ */
 static bool device_held(const char *path)
 {
 	int fd = open(path, O_RDONLY | O_EXCL | O_CLOEXEC | O_NOCTTY);
@@ -206,7 +214,9 @@ static void tester_open(struct tester *t)
 		memcpy(t->was, slot_of(t, t->before, plan->node_id), QD_SLOT_BYTES);
 }
 
-/* The signals that end the test, Ctrl-C among them, are waited for: no cycle is cut short. */
+/*
+ * Block the termination signals. They are accepted only between cycles, so no cycle is cut short.
+ */
 static void signals_settle(sigset_t *ret_ending)
 {
 	(void)sigemptyset(ret_ending); /* these cannot fail */
@@ -218,7 +228,10 @@ static void signals_settle(sigset_t *ret_ending)
 	(void)prctl(PR_SET_PDEATHSIG, SIGTERM);
 }
 
-/* An error means that the parent no longer reads. It is written at once: smaller than PIPE_BUF. */
+/*
+ * Send the cycle's result to the parent. It is smaller than PIPE_BUF, so the write is atomic. An
+ * error only means that the parent has stopped reading.
+ */
 static void cycle_tell(const struct tester *t, int fd)
 {
 	(void)!write(fd, &t->cycle, sizeof(t->cycle));
@@ -257,7 +270,7 @@ int trial_start(struct trial *t, const struct trial_plan *plan)
 
 	if (error == 0)
 		error = child_set_ask(&t->child, tester_run, plan);
-	fd_close(&t->child.asked); /* so that the pipe ends when the child does */
+	fd_close(&t->child.asked); /* so that the pipe reports EOF when the child exits */
 	return error;
 }
 
@@ -269,7 +282,7 @@ int trial_next(const struct trial *t, int wait_ms, struct trial_cycle *ret)
 
 	if (n <= 0)
 		return n < 0 ? -errno : 0;
-	got = read(t->child.answers, ret, sizeof(*ret)); /* written at once: it comes whole */
+	got = read(t->child.answers, ret, sizeof(*ret)); /* the child writes it atomically */
 	return got == (ssize_t)sizeof(*ret) ? 1 : got < 0 ? -errno : -EPIPE;
 }
 
@@ -279,7 +292,7 @@ bool trial_stop(struct trial *t, unsigned wait_ms)
 	bool ended = t->child.count == 0;
 
 	if (!ended) {
-		(void)kill(t->child.pid[0], SIGTERM); /* fails if it has just ended */
+		(void)kill(t->child.pid[0], SIGTERM); /* may fail if it has just exited */
 		while (!ended) {
 			int n = trial_next(t, (int)wait_ms, &last);
 

@@ -1,13 +1,13 @@
-# Packages, from the tree as it is; included by ../../Makefile. They go to build/.
+# Builds Debian and RPM packages from the working tree, in build/. Included by the top Makefile.
 
-# the files of the tree, at $(1); a package is built where nothing else lies
+# $(call tree_copy,DIR): copy the source tree to DIR, so that the package is built in a clean tree.
 define tree_copy
 	$(Q)rm -rf $(1) && mkdir -p $(1)
 	$(Q)tar -c --exclude=./build --exclude=./.git . | tar -x -C $(1)
 endef
 
-# One version for each release of the distribution, so that its upgrade brings the package for
-# the new one.
+# The package version includes the distribution's release, so that a distribution upgrade also
+# installs the package that was built for the new release.
 .PHONY: deb
 deb_dir := build/deb
 deb:
@@ -22,8 +22,8 @@ deb:
 	$(Q)rm -rf $(deb_dir)/qdisk
 	$(Q)ls $(deb_dir)/*.deb
 
-# pcs starts, stops and asks corosync-qdevice for every quorum device, and Proxmox VE asks at its
-# socket. These answer for qdiskd.
+# pcs starts, stops and queries corosync-qdevice for any kind of quorum device, and Proxmox VE
+# queries its socket. These files provide the same interfaces for qdiskd.
 .PHONY: install-pcs
 install-pcs:
 	$(INSTALL) -D -m 644 qdiskd/packages/pcs/corosync-qdevice.service $(DESTDIR)$(unitdir)/corosync-qdevice.service
@@ -33,7 +33,8 @@ install-pcs:
 		>$(DESTDIR)$(unitdir)/corosync-qdevice-status@.service
 	$(INSTALL) -D -m 755 qdiskd/packages/pcs/qdisk-status $(DESTDIR)$(libexecdir)/qdisk-status
 
-# Debian's rpmbuild has neither systemd's macros nor a database of what is installed.
+# On Debian, rpmbuild has neither systemd's macros nor a database of installed packages, so the
+# macros are defined here and the dependency check is skipped.
 .PHONY: rpm
 rpm_dir := $(CURDIR)/build/rpm
 rpm:

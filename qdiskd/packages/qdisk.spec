@@ -1,4 +1,4 @@
-# Built on Debian by `make rpm`, and never run on RHEL.
+# `make rpm` builds this on Debian. The resulting packages have never been tested on RHEL.
 Name:           qdisk
 Version:        @VERSION@
 Release:        1%{?dist}
@@ -64,12 +64,12 @@ Cluster Suite use them.
 
 %install
 %make_install install-pcs libdir=%{_libdir} unitdir=%{_unitdir} CFLAGS="%{optflags}"
-chmod 755 %{buildroot}%{_libdir}/libcman.so.3.0	# else rpm does not see what it provides
+chmod 755 %{buildroot}%{_libdir}/libcman.so.3.0	# rpm generates Provides only for executable files
 install -d %{buildroot}%{_sysconfdir}/cluster %{buildroot}%{_localstatedir}/log/cluster %{buildroot}%{_localstatedir}/lib/qdisk
 
 %post
-# The policy of RHEL still has a label for the quorum disk of cman, which may not speak to
-# corosync. This is the one of corosync and Pacemaker.
+# RHEL's SELinux policy still labels this path as CMAN's qdiskd, which is not allowed to connect to
+# corosync. Use the label of corosync and Pacemaker instead.
 semanage fcontext -a -t cluster_exec_t %{_sbindir}/qdiskd 2>/dev/null || :
 restorecon %{_sbindir}/qdiskd 2>/dev/null || :
 %systemd_post qdiskd.service
@@ -86,7 +86,7 @@ restorecon %{_sbindir}/qdiskd 2>/dev/null || :
 %post pcs
 %systemd_post corosync-qdevice.service
 
-# To stop corosync-qdevice.service means to stop the quorum disk.
+# Only disable corosync-qdevice.service. Stopping it would also stop qdiskd.
 %preun pcs
 [ $1 -ne 0 ] || systemctl --no-reload disable corosync-qdevice.service || :
 %systemd_preun corosync-qdevice-status.socket

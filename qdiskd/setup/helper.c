@@ -84,6 +84,7 @@ static int file_run(int (*command)(FILE *in, char **args), char **args)
 
 /* ---- The running corosync ---- */
 
+/* A snapshot of corosync's runtime configuration and of every node's votes. */
 struct cluster {
 	struct qd_facts config;
 	struct votequorum_info node[QD_NODE_MAX]; /* in the order of config.node */
@@ -98,7 +99,7 @@ static cs_error_t node_query(uint32_t node_id, struct votequorum_info *ret_info)
 	if (rc != CS_OK)
 		return rc;
 	rc = votequorum_getinfo(handle, node_id, ret_info);
-	(void)votequorum_finalize(handle); /* the answer is already here */
+	(void)votequorum_finalize(handle); /* the result has already been received */
 	return rc;
 }
 
@@ -138,14 +139,19 @@ static int startup_options(void)
 	if (info.flags & VOTEQUORUM_INFO_ALLOW_DOWNSCALE)
 		puts("allow_downscale");
 
-	/* If wait_for_all is only implied by two_node, a reload ends it together with two_node. */
+	/*
+	 * If wait_for_all is only implied by two_node, a reload that clears two_node clears it too.
+	 */
 	if ((info.flags & VOTEQUORUM_INFO_WAIT_FOR_ALL) &&
 	    (config.wait_for_all || !(info.flags & VOTEQUORUM_INFO_TWONODE)))
 		puts("wait_for_all");
 	return 0;
 }
 
-/* With master_wins only the master casts the vote, so one node with all votes is enough. */
+/*
+ * Succeed if the quorum device is active on all nodes and its votes are counted. With master_wins
+ * only the master casts the vote, so one node that has all expected votes is enough.
+ */
 static int device_counted(void)
 {
 	static struct cluster c; /* large */
@@ -233,7 +239,7 @@ static bool agent_has_parameter(const struct clusterconf_agent *metadata, const 
 /*
  * Print one of these words:
  *
- *	unfencing	the agent cuts the node off from storage, and must let it in again
+ *	unfencing	the agent cuts the node off from storage, so the node needs unfencing
  *	power		the agent turns the node off, so fence_qdisk can wrap it
  *	power-by-port	the same, but the agent takes its target as "port" and not as "plug"
  *	other		anything else, including an agent that is not installed
@@ -256,7 +262,10 @@ static int agent_kind(struct fence_session *s, const char *agent)
 	return 0;
 }
 
-/* A node that has not joined yet may be turned off, or not be unfenced, so "off" is no failure. */
+/*
+ * Test a fence device with the parameters on standard input. A node that has not joined yet may be
+ * powered off or not yet unfenced, so the status "off" is not a failure.
+ */
 static int agent_test(struct fence_session *s, const char *agent)
 {
 	char args[QD_FENCE_ARGS_MAX] = "", error[RUNNER_TAIL + 1];

@@ -1,20 +1,24 @@
-/* qdisk-parcel: hand a few files to the other nodes over the LUN; for qdisk-setup.
+/*
+ * qdisk-parcel: passes a join bundle, a few small files, to the other nodes through the quorum
+ * disk. It is run by qdisk-setup.
  *
- *	qdisk-parcel put DEVICE		encrypt what stands on stdin, and print its code
- *	qdisk-parcel get DEVICE		read the code from stdin, and print what was put there
- *	qdisk-parcel wipe DEVICE	overwrite it; nothing, if there is none
- *	qdisk-parcel sign DEVICE	read a node's id from stdin, and note that it has the files
- *	qdisk-parcel signed DEVICE	print those ids, one a line
- *	qdisk-parcel uuid DEVICE	print the UUID of the label
+ *	put DEVICE	encrypt standard input, write it as the bundle, and print the join code
+ *	get DEVICE	read the join code from standard input, and print the decrypted contents
+ *	wipe DEVICE	overwrite the bundle with zeros; does nothing if there is no bundle
+ *	sign DEVICE	read a node ID from standard input, and record that this node has the files
+ *	signed DEVICE	print the recorded node IDs, one per line
+ *	uuid DEVICE	print the UUID of the disk label
  *
- * Where it lies: in the spare slot, which follows that of the last node. The format of 2011 wants a
- * disk to have it (72 KiB are the label, 16 nodes and this one), and neither an old nor a new
- * daemon or mkqdisk reads or writes it. So at most 4096 bytes, see qdisk-format(5).
+ * The bundle is stored in the spare slot that follows the last node's slot, so it is limited to
+ * 4096 bytes. CMAN's format requires a disk to have this slot (72 KiB hold the label, 16 node slots
+ * and the spare one), but no qdiskd or mkqdisk, CMAN's or ours, reads or writes it.
+ * See qdisk-format(5).
  *
- * Who may read it: whoever reads the LUN sees the parcel, but it is encrypted with the code.
- * The code has 60 random bits, is made into a key by scrypt, and is never written anywhere
- * but to the terminal. A parcel that was changed, or moved from another LUN, does not open.
- * It is good for 15 minutes; qdisk-setup overwrites it as soon as all nodes have joined. */
+ * Any machine with access to the disk can read the bundle, so it is encrypted. The key is derived
+ * with scrypt from the join code, which has 60 random bits and is written only to the terminal.
+ * A bundle that was modified, or copied from another disk, is rejected. A bundle is valid for
+ * 15 minutes, and qdisk-setup overwrites it as soon as all nodes have joined.
+ */
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
@@ -28,14 +32,15 @@
 #include "lun/discover.h"
 #include "system/clock.h"
 
+/* Exit statuses. */
 enum {
 	PARCEL_OK = 0,
-	PARCEL_CODE = 1, /* wrong code */
+	PARCEL_CODE = 1, /* wrong join code, or the bundle was modified or copied */
 	PARCEL_USAGE = 2,
-	PARCEL_NONE = 3,
-	PARCEL_OLD = 4,
-	PARCEL_DEVICE = 5,
-	PARCEL_SIZE = 6, /* too much to put */
+	PARCEL_NONE = 3, /* no bundle, no quorum disk label, or no UUID in the label */
+	PARCEL_OLD = 4, /* the bundle has expired, or is dated too far in the future */
+	PARCEL_DEVICE = 5, /* an I/O or encryption error */
+	PARCEL_SIZE = 6, /* the input does not fit into a bundle */
 };
 
 #define MAGIC	      "QDPARCL1"
@@ -49,20 +54,21 @@ enum {
 #define SCRYPT_N      32768u /* 32 MiB and a tenth of a second for each guess */
 #define SCRYPT_MEMORY (64u << 20)
 
+/* The on-disk layout. All members before `tag` are authenticated but not encrypted. */
 struct parcel {
 	char magic[8];
-	qd_be64 made_s;
+	qd_be64 made_s; /* creation time, in seconds since the epoch */
 	uint8_t salt[SALT_BYTES];
 	uint8_t nonce[NONCE_BYTES];
 	qd_be32 length;		   /* bytes of `data` that are used */
-	uint8_t uuid[QD_UUID_LEN]; /* of the label; all before `tag` is authenticated */
+	uint8_t uuid[QD_UUID_LEN]; /* UUID of the disk label */
 	uint8_t tag[TAG_BYTES];
 	uint8_t data[QD_SLOT_BYTES - 88];
-	qd_be64 signers; /* a mask of nodes */
+	qd_be64 signers; /* bit mask of the nodes that have the files; not authenticated */
 };
 static_assert(sizeof(struct parcel) == QD_SLOT_BYTES, "a parcel is a slot");
 
-/* The LUN, and where on it the spare slot is. */
+/* The location of the bundle: the quorum disk, the byte offset of its spare slot, and its UUID. */
 struct place {
 	const char *path;
 	uint64_t offset;
@@ -115,7 +121,7 @@ static int parcel_write(const struct place *place, const struct parcel *p)
 	return error == 0 ? PARCEL_OK : complain(PARCEL_DEVICE, place->path, strerror(-error));
 }
 
-/* PARCEL_NONE without a word, if there is none. */
+/* Read the bundle. If there is none, returns PARCEL_NONE and prints no message. */
 static int parcel_read(const struct place *place, struct parcel *ret)
 {
 	int error = discover_read(place->path, place->offset, ret, sizeof(*ret));
@@ -128,9 +134,9 @@ static int parcel_read(const struct place *place, struct parcel *ret)
 		       : PARCEL_NONE;
 }
 
-/* ---- The code ---- */
+/* ---- The join code ---- */
 
-/* Those of Crockford's base 32: none looks like another. */
+/* Crockford's base 32 alphabet, which avoids characters that are easily confused. */
 static const char letters[] = "0123456789abcdefghjkmnpqrstvwxyz";
 
 static bool code_make(char ret_code[CODE_LETTERS + 1])
@@ -145,7 +151,10 @@ static bool code_make(char ret_code[CODE_LETTERS + 1])
 	return true;
 }
 
-/* Read a line with the code as people type it. False: it cannot be one. */
+/*
+ * Read a join code from standard input. Case, hyphens and spaces are ignored; "o" is read as 0, and
+ * "i" and "l" as 1. Returns false if the line is not a well-formed code.
+ */
 static bool code_read(char ret_code[CODE_LETTERS + 1])
 {
 	char line[128] = "";
@@ -175,7 +184,10 @@ static bool key_make(const struct parcel *p, const char *code, uint8_t ret_key[K
 			      SCRYPT_MEMORY, ret_key, KEY_BYTES) == 1;
 }
 
-/* Encrypt or decrypt `data` in place. False: the code is wrong, or a byte was changed. */
+/*
+ * Encrypt or decrypt p->data in place. Returns false if OpenSSL fails or, when decrypting, if the
+ * code is wrong or the bundle was modified.
+ */
 static bool parcel_crypt(struct parcel *p, const char *code, bool encrypt)
 {
 	EVP_CIPHER_CTX *c = EVP_CIPHER_CTX_new();
@@ -251,7 +263,10 @@ static int wipe(const struct place *place)
 	return result == PARCEL_OK ? parcel_write(place, &nothing) : result;
 }
 
-/* A node that signs at the same moment writes over it, so it is read again a while later. */
+/*
+ * Record that a node has received the files. Another node that does the same at the same moment may
+ * overwrite the update, so read the bundle back after a pause and repeat until the bit is set.
+ */
 static int sign(const struct place *place)
 {
 	struct parcel p;
@@ -263,7 +278,7 @@ static int sign(const struct place *place)
 		result = parcel_write(place, &p);
 		clock_pause(SIGN_PAUSE_MS + 50 * (int)id);
 		if (result == PARCEL_OK && parcel_read(place, &p) != PARCEL_OK)
-			break; /* wiped: all have signed */
+			break; /* the bundle was wiped because all nodes have joined */
 	}
 	return result;
 }

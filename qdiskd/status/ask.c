@@ -1,4 +1,4 @@
-/* One request, one reply; see ask.h. */
+/* The client side of the status and control sockets. See client.h. */
 #include "ask.h"
 
 #include <errno.h>
@@ -14,7 +14,7 @@
 
 #include "status.h"
 
-#define REFUSED_LATELY_S 60 /* it is tried every few seconds */
+#define REFUSED_LATELY_S 60 /* a failing start is retried every few seconds */
 
 static int ask(int fd, const struct sockaddr_un *address, const char *request, char *ret_reply,
 	       size_t size)
@@ -85,7 +85,7 @@ const char *tool_ask_error(int error)
 	}
 }
 
-/* What the last start was refused for, if that was lately. */
+/* Read why the daemon's last start failed. Return false if there was no recent failure. */
 static bool refused_why(char *ret_why, size_t size)
 {
 	struct stat st;
@@ -102,7 +102,7 @@ static bool refused_why(char *ret_why, size_t size)
 	if (!f)
 		return false;
 	lately = fscanf(f, "%*u %*u %*u ") == 0 && fgets(ret_why, (int)size, f);
-	(void)fclose(f); /* read only */
+	(void)fclose(f); /* nothing was written */
 	if (lately)
 		ret_why[strcspn(ret_why, "\n")] = '\0';
 	return lately;

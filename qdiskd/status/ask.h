@@ -1,20 +1,29 @@
-/* Send one request to the daemon of this node, and get one reply. */
+/* Send one request to this node's daemon and receive one reply. The tools use these functions. */
 #ifndef QD_TOOL_ASK_H
 #define QD_TOOL_ASK_H
 
 #include <stddef.h>
 
-/* Ask the daemon that listens at `path`. Waits at most `timeout_ms`. Returns the size
- * of the reply, which is NUL-terminated; -ENOENT, -ECONNREFUSED no daemon; -EACCES;
- * -ETIMEDOUT; -EPIPE it closed the connection; -ENAMETOOLONG; other negative errno.
- * If the caller is root and `path` is STATUS_SOCKET, the request goes to CONTROL_SOCKET. */
+/**
+ * Send a request and wait for the reply.
+ *
+ * @param path        the socket. If it is STATUS_SOCKET and the caller is root, CONTROL_SOCKET is
+ *                    used instead.
+ * @param timeout_ms  limit for each of connecting, sending and receiving
+ * @param[out] ret_reply  buffer of `size` bytes for the NUL-terminated reply
+ * @return the length of the reply; -ENOENT or -ECONNREFUSED if no daemon is running; -EPIPE if the
+ *         daemon closed the connection; -EACCES, -ETIMEDOUT, -ENAMETOOLONG or another -errno
+ */
 int tool_ask(const char *path, const char *request, unsigned timeout_ms, char *ret_reply,
 	     size_t size);
 
-/* Explain in words why there is no reply. `error` is negative errno. */
+/** Return a message for a negative errno from tool_ask(). The caller must not free it. */
 const char *tool_ask_error(int error);
 
-/* The same in a line of its own: if the daemon waits since it cannot start, it says why. */
+/**
+ * Store the message of tool_ask_error() in `ret_text`, a buffer of `size` bytes. If the daemon has
+ * recently failed to start, store the reason for that instead.
+ */
 void tool_ask_explain(int error, char *ret_text, size_t size);
 
 #endif

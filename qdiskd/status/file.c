@@ -1,4 +1,4 @@
-/* The status_file: the legacy daemon's text, written by a child. */
+/* Format the status_file as CMAN's qdiskd did, and write it from a child process. See status.h. */
 #include "status.h"
 #include "put.h"
 
@@ -40,7 +40,7 @@ size_t status_text(const struct status_snapshot *snapshot, char *ret_text, size_
 
 	assert(size >= STATUS_TEXT_MAX);
 	if (localtime_r(&wall, &tm))
-		(void)strftime(when, sizeof(when), "%a %b %e %H:%M:%S %Y", &tm); /* ctime's */
+		(void)strftime(when, sizeof(when), "%a %b %e %H:%M:%S %Y", &tm); /* as ctime(3) */
 	put(&o, "Time Stamp: %s\nNode ID: %u\n", when, s->node_id);
 	put(&o, "Score: %u/%u (Minimum required = %u)\n", s->score, s->score_max,
 	    s->score_required);
@@ -59,7 +59,7 @@ size_t status_text(const struct status_snapshot *snapshot, char *ret_text, size_
 
 /* ---- The child ---- */
 
-/* If nobody reads, that is no error: this text is skipped. */
+/* A FIFO without a reader is not an error. The update is skipped. */
 static void fifo_write(const char *path, const char *text, size_t size)
 {
 	int fd = open(path, O_WRONLY | O_NONBLOCK | O_NOFOLLOW | O_CLOEXEC);
@@ -72,10 +72,10 @@ static void fifo_write(const char *path, const char *text, size_t size)
 	(void)close(fd);
 }
 
-/* Write one text to `path`, which may lead to another file by now. 0 or negative errno. */
+/* Write one update. Check the file's type each time, since it may change. Return 0 or -errno. */
 static int child_write(const char *path, const char *text, size_t size)
 {
-	struct stat st = { .st_mode = S_IFREG }; /* what it will be if there is none yet */
+	struct stat st = { .st_mode = S_IFREG }; /* a missing file is created as a regular one */
 
 	if (strcmp(path, "-") == 0)
 		return write(STDOUT_FILENO, text, size) < 0 ? -errno : 0;
@@ -99,7 +99,7 @@ static void child_run(const char *path)
 		n = recv(STDIN_FILENO, text, sizeof(text), 0);
 		if (n <= 0)
 			return;
-		/* If more texts are waiting, only the newest counts. */
+		/* If more updates are waiting, write only the newest. */
 		while ((more = recv(STDIN_FILENO, text, sizeof(text), MSG_DONTWAIT)) > 0)
 			n = more;
 		rc = child_write(path, text, (size_t)n);
@@ -110,8 +110,10 @@ static void child_run(const char *path)
 	} while (more < 0);
 }
 
-/* Runs in the child of a fork: close everything of the daemon's, except stdout if that
- * is the file, and stderr, where the log goes in the foreground. */
+/*
+ * Run in the forked child. Close all of the daemon's descriptors, except stdout if it is the status
+ * file, and stderr, which receives the log if the daemon runs in the foreground.
+ */
 static void child_begin(int fd, const char *path)
 {
 	int null = strcmp(path, "-") == 0 ? -1 : open("/dev/null", O_WRONLY);

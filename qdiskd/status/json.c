@@ -1,20 +1,20 @@
-/* The status snapshot as JSON. qdisk-tool(8) documents the format. */
+/* A small JSON writer, and the status snapshot as JSON. See qdisk-tool(8), "JSON". */
 #include "put.h"
 
 #include "lun/device.h"
 #include "qd_core.h"
 
-/* Limits of texts in the output, in bytes after escaping. With all nodes and
- * heuristics at these limits a reply is 64 KB. */
+/* Limits for strings, in bytes after escaping. They keep a reply within 64 KB even with the maximum
+ * number of nodes and heuristics. */
 #define NAME_MAX_BYTES	256u
-#define NODE_MAX_BYTES	128u /* of a node; there may be 64 */
+#define NODE_MAX_BYTES	128u /* for node names, of which there may be 64 */
 #define TEXT_MAX_BYTES	640u
 #define SHORT_MAX_BYTES 32u
-#define DEVICES_SHOWN	8u /* fence devices that fail; often all have one reason */
+#define DEVICES_SHOWN	8u /* failing fence devices to list; they often share one cause */
 
-/* ---- Pieces ---- */
+/* ---- The JSON writer ---- */
 
-/* A comma, unless this is the first one, and the name. */
+/* Start a member or an element: write a comma unless it is the first, and then the name if any. */
 static void begin(struct out *o, const char *name)
 {
 	char last = o->used ? o->text[o->used - 1] : '{';
@@ -102,7 +102,7 @@ void put_mask(struct out *o, const char *name, qd_mask mask)
 	put_close(o, ']');
 }
 
-/* ---- The parts ---- */
+/* ---- The status ---- */
 
 static const char *state_word(enum qd_node_state state)
 {
@@ -196,7 +196,7 @@ static void put_heuristic(struct out *o, const struct status_heuristic *h)
 	put_close(o, '}');
 }
 
-/* "for_ms": how long the present try has lasted. "next_ms": time until the next one. */
+/* "for_ms" is the duration of the current attempt, and "next_ms" the time until the next one. */
 static void put_fencing(struct out *o, uint32_t node, const struct status_fencing *f,
 			uint64_t now_ms)
 {
@@ -252,7 +252,9 @@ static void put_spread(struct out *o, const struct qd_spread *l)
 		    { "max_us", l->max_us });
 }
 
-/* "powers", at [n]: how many took 2^n us or less, and more than those before. */
+/*
+ * "powers" is a histogram. Element n counts requests that took up to 2^n us and fit no earlier one.
+ */
 static void put_times(struct out *o, const char *name, const struct qd_spread *last,
 		      const struct qd_spread *ever, const struct qd_latency_times *t)
 {
@@ -301,7 +303,7 @@ static void put_counts(struct out *o, const struct status_counts *c)
 	put_close(o, '}');
 }
 
-/* For others to see whether an upgrade or a changed file awaits a restart or a reload. */
+/* Tools use these members to tell whether an upgrade or an edit still needs a restart or reload. */
 static void put_daemon(struct out *o, const struct status_snapshot *s)
 {
 	put_open(o, "daemon", '{');

@@ -1,5 +1,8 @@
-/* What is wrong, and what the next failure would cost, as this node sees it. The daemon says it in
- * its status; qdisk-tool, check_qdisk and the metrics only print it. Pure. */
+/*
+ * Assess the cluster's health as this node sees it: the current problems, and the effect of the
+ * next failure. The daemon includes the result in its status, so that qdisk-tool, check_qdisk and
+ * the metrics only have to print it. All functions are pure.
+ */
 #include <errno.h>
 #include <stdarg.h>
 #include <string.h>
@@ -9,30 +12,32 @@
 #include "service.h"
 #include "status.h"
 
-#define FENCING_MS  10000u /* a fencing may take so long */
-#define NAMES_MAX   4u	   /* more nodes than these are counted */
-#define NAME_LEN    64u	   /* longer names are cut */
+#define FENCING_MS  10000u /* a first fencing attempt that takes longer is a problem */
+#define NAMES_MAX   4u /* nodes to list by name; the rest are only counted */
+#define NAME_LEN    64u /* longer names are truncated */
 #define PROBLEM_LEN 256u
 
 /* ---- The next failure ---- */
 
+/* The single failures that are evaluated. */
 enum loss {
 	LOSS_MASTER,
-	LOSS_NODE,    /* of the others the one whose death would cost most */
-	LOSS_DISK,    /* for all nodes */
-	LOSS_NETWORK, /* each node is alone */
+	LOSS_NODE, /* the node, other than the master, whose failure is worst */
+	LOSS_DISK, /* all nodes lose the quorum disk */
+	LOSS_NETWORK, /* every node is isolated from all others */
 	LOSSES
 };
 
+/* The predicted result of one failure. */
 struct outcome {
-	bool possible;	/* false: there is no such thing to lose */
-	bool waits;	/* those that go on have no quorum until they have fenced it */
-	uint32_t node;	/* the one that dies; 0 none */
-	qd_mask go_on;	/* the nodes that are quorate afterwards; 0: the cluster stops */
-	qd_mask stop;	/* the living ones that are not */
-	uint32_t votes; /* of those that go on; if none does, the most that a side has */
-	bool one_wins;	/* only one node of `go_on` stays quorate, and it is not known which */
-	struct obstacle obstacle; /* what would stop the services although `go_on` is quorate */
+	bool possible; /* false if there is nothing of this kind to lose */
+	bool waits; /* the survivors have no quorum until they have fenced the node */
+	uint32_t node; /* the node that fails; 0 if the failure is not that of a node */
+	qd_mask go_on; /* the nodes that are quorate afterward; 0 if the cluster stops */
+	qd_mask stop; /* the surviving nodes that lose quorum */
+	uint32_t votes; /* votes of the partition that was evaluated */
+	bool one_wins; /* only one node of `quorate` wins, and it is not known which */
+	struct obstacle obstacle; /* what would stop the services despite quorum */
 };
 
 static uint32_t votes_of(const struct status_snapshot *s, qd_mask nodes)
@@ -44,13 +49,13 @@ static uint32_t votes_of(const struct status_snapshot *s, qd_mask nodes)
 	return sum;
 }
 
-/* It says in its ring at once that its disk is dead; `up` it is until it is silent. */
+/* A node reports a disk failure over corosync well before it times out and `up` becomes false. */
 static bool on_disk(const struct status_snapshot *s, const struct status_node *n)
 {
 	return n->up && !qd_has(s->corosync.lun_dead, n->id);
 }
 
-/* The members of the ring that run on the quorum disk, or go on without it. */
+/* Return the members whose qdiskd is running on the quorum disk or in outage mode. */
 static qd_mask running(const struct status_snapshot *s)
 {
 	qd_mask nodes = 0;
@@ -67,14 +72,19 @@ static qd_mask running(const struct status_snapshot *s)
 	return nodes & s->corosync.members;
 }
 
-/* Which of these are quorate, in a ring of their own? `disk`: with its votes for those that run on it. */
+/*
+ * Predict which nodes of `side` would be quorate if they formed a partition. If `disk` is true,
+ * include the quorum disk's votes for the nodes that would cast them.
+ */
 static struct outcome side_judge(const struct status_snapshot *s, qd_mask side, bool disk)
 {
 	uint32_t votes = votes_of(s, side);
 	qd_mask helped = disk && !s->corosync.device_disabled ? side & running(s) : 0;
 	struct outcome o = { .possible = true };
 
-	if (s->outage.now || s->outage.bound) /* more than half of the nodes, or one of two */
+	/* In a disk outage, the vote requires more than half of the node votes, or one of two
+	 * nodes. */
+	if (s->outage.now || s->outage.bound)
 		helped = 2 * votes + (s->node_count == 2) > votes_of(s, UINT64_MAX) ? helped : 0;
 	else if (helped && s->master_wins)
 		helped = qd_has(helped, s->master) ? qd_bit(s->master) : qd_bit(qd_lowest(helped));
@@ -84,7 +94,7 @@ static struct outcome side_judge(const struct status_snapshot *s, qd_mask side, 
 	return o;
 }
 
-/* With unequal votes one of two is a majority, and waits for nobody. */
+/* Two nodes with unequal votes are not a pair: one has a majority and need not wait for fencing. */
 static bool is_pair(const struct status_snapshot *s)
 {
 	return s->node_count == 2 && s->node[0].votes == s->node[1].votes;
@@ -115,6 +125,7 @@ static enum harm harm_of(const struct outcome *o)
 	return o->waits ? HARM_PAUSE : HARM_NONE;
 }
 
+/* Return the worst outcome of the failure of any one of `nodes`. */
 static struct outcome worst_death(const struct status_snapshot *s, qd_mask nodes)
 {
 	struct outcome worst = { 0 };
@@ -209,14 +220,14 @@ bool status_vote_expired(const struct status_snapshot *s, uint64_t now_ms)
 	return s->vote != QD_VOTE_CASTS_0 && s->cast_ms && now_ms - s->cast_ms > s->v_ms;
 }
 
-/* Does this node not see the quorum disk? Then what it knows of others is old. */
+/* Return true if this node cannot access the quorum disk, so its data about peers is outdated. */
 static bool blind(const struct status_snapshot *s, uint64_t now_ms)
 {
 	return s->failing.error || s->outage.now ||
 	       status_out_ms(s, now_ms) > (uint64_t)s->timings.interval_ms * s->timings.tko;
 }
 
-/* Can this node tell what the next failure would cost? */
+/* Return true if this node can predict the effect of the next failure. */
 static bool can_judge(const struct status_snapshot *s, uint64_t now_ms)
 {
 	return quorate(s) && (s->outage.now || !blind(s, now_ms));
@@ -232,7 +243,7 @@ const char *status_disk_word(const struct status_snapshot *s, const struct statu
 										 : "ok";
 }
 
-/* ---- Words ---- */
+/* ---- Descriptions ---- */
 
 static const char *node_name(const struct status_snapshot *s, uint32_t id, char text[NAME_LEN])
 {
@@ -268,7 +279,7 @@ static void add_obstacle(char *text, size_t size, const struct status_snapshot *
 	service_obstacle_add(s, obstacle, names, text, size);
 }
 
-/* "n1 keeps quorum with 2 of 3 votes, n2 stops" */
+/* Describe an outcome, for example as "n1 keeps quorum with 2 of 3 votes, n2 stops". */
 static void outcome_text(const struct status_snapshot *s, const struct outcome *o, char *text,
 			 size_t size)
 {
@@ -300,11 +311,12 @@ static void outcome_text(const struct status_snapshot *s, const struct outcome *
 	}
 }
 
-/* ---- What is wrong ---- */
+/* ---- Problems ---- */
 
 /* A problem is critical if this node is not quorate, or if shared data is not protected. */
 enum level { WARNING, CRITICAL };
 
+/* The list of problems that is being written. `found` counts its entries. */
 struct finder {
 	struct out *o;
 	const struct status_snapshot *s;
@@ -312,6 +324,7 @@ struct finder {
 	unsigned found;
 };
 
+/* Add a problem to the list, unless the list is full. */
 __attribute__((format(printf, 5, 6))) static void find(struct finder *f, enum level level,
 						       const char *name, const char *remedy,
 						       const char *format, ...)
@@ -319,11 +332,11 @@ __attribute__((format(printf, 5, 6))) static void find(struct finder *f, enum le
 	char text[PROBLEM_LEN];
 	va_list ap;
 
-	/* what an announced maintenance may cost for its time is no problem */
+	/* Warnings are expected during a maintenance window, so they are suppressed. */
 	if (f->found == STATUS_PROBLEMS_MAX || (level == WARNING && f->s->maintenance_s))
 		return;
 	va_start(ap, format);
-	(void)vsnprintf(text, sizeof(text), format, ap); /* cut is fine */
+	(void)vsnprintf(text, sizeof(text), format, ap); /* truncation is harmless */
 	va_end(ap);
 	f->found++;
 	put_open(f->o, NULL, '{');
@@ -374,7 +387,7 @@ static void find_fencing(struct finder *f)
 		if (n->state == STATUS_FENCING_NONE ||
 		    (n->state == STATUS_FENCING_RUNS && n->tries < 2 &&
 		     (!n->since_ms || f->now_ms - n->since_ms < FENCING_MS)))
-			continue; /* the first try runs */
+			continue; /* the first attempt is still in progress */
 		(void)snprintf(remedy, sizeof(remedy),
 			       "if it is off for certain: qdisk-tool fence-ack %s",
 			       node_name(s, s->node[i].id, name));
@@ -395,7 +408,7 @@ static void find_fencing(struct finder *f)
 			     "fence --test'",
 			     "a fence device of %s fails: %s", node_name(s, s->node[i].id, name),
 			     s->node[i].device);
-		else if (s->node[i].device[0]) /* on the day that it is needed it would fail */
+		else if (s->node[i].device[0]) /* fencing would fail when it is needed */
 			find(f, WARNING, "fence-device", "mend it; qdisk-tool fence --test",
 			     "a fence device of %s fails: %s", node_name(s, s->node[i].id, name),
 			     s->node[i].device);
@@ -501,7 +514,7 @@ static void find_disk(struct finder *f)
 	}
 }
 
-/* As long as one path is left nothing else tells of the others. */
+/* Report failed paths, which have no other symptom as long as one path still works. */
 static void find_paths(struct finder *f)
 {
 	const char *remedy = strstr(f->s->paths, "; remedy: ");
@@ -513,7 +526,7 @@ static void find_paths(struct finder *f)
 		find(f, WARNING, "path-lost", "", "%s", f->s->paths);
 }
 
-/* In the ring, but it could not go on alone. */
+/* Report corosync members that are not on the quorum disk, and so could not stay quorate alone. */
 static void find_absent(struct finder *f)
 {
 	const struct status_snapshot *s = f->s;
@@ -538,6 +551,7 @@ static const char *loss_name(const struct status_snapshot *s, enum loss loss,
 	return loss == LOSS_DISK ? "the quorum disk" : "the network";
 }
 
+/* Report the failures that would leave no node quorate. */
 static void find_risk(struct finder *f)
 {
 	const struct status_snapshot *s = f->s;
@@ -589,7 +603,7 @@ static void find_no_recovery(struct finder *f)
 	}
 }
 
-/* Only what another line does not explain. */
+/* Report a missing vote, unless it is expected or another problem already explains it. */
 static void find_vote(struct finder *f)
 {
 	const struct status_snapshot *s = f->s;
@@ -638,7 +652,7 @@ static void find_configuration(struct finder *f)
 		     "qdiskd would not start again on this node: %s", s->next_start);
 }
 
-/* ---- All of it ---- */
+/* ---- The assessment ---- */
 
 /* Write one entry of "if_lost", and return what that failure would do to the services. */
 static enum harm put_loss(struct out *o, const struct status_snapshot *s, enum loss loss,

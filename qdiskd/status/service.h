@@ -1,13 +1,15 @@
-/* Decide whether the services would run after a failure that leaves some nodes quorate.
+/*
+ * Decide whether the services would run after a failure that leaves some nodes quorate.
  *
- * Quorum alone is not enough. The nodes that were lost must be fenced, and Pacemaker must be willing
- * to start services on a survivor. All functions are pure. See qdisk-tool(8), "OUTPUT". */
+ * Quorum alone is not enough. The nodes that were lost must be fenced, and Pacemaker must be
+ * willing to start services on a survivor. All functions are pure. See qdisk-tool(8), "OUTPUT".
+ */
 #ifndef STATUS_SERVICE_H
 #define STATUS_SERVICE_H
 
 #include "status.h"
 
-/* What would keep the services from running. */
+/** What would keep the services from running. */
 struct obstacle {
 	enum obstacle_kind {
 		OBSTACLE_NONE,
@@ -25,7 +27,7 @@ struct obstacle {
 	qd_mask nodes; /* the nodes concerned; 0 if the obstacle concerns the whole cluster */
 };
 
-/* A failure, after quorum has been decided. */
+/** A failure, after quorum has been decided. */
 struct aftermath {
 	qd_mask survivors; /* the nodes that stay quorate; not 0 */
 	qd_mask lost;	   /* the nodes that must be fenced; 0 if only the quorum disk has failed */

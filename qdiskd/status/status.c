@@ -1,4 +1,4 @@
-/* The status socket and its clients; see status.h. */
+/* The server side of the status and control sockets. See status.h. */
 #include "status.h"
 
 #include <errno.h>
@@ -19,15 +19,15 @@
 #define KEY_LISTEN	     STATUS_CLIENTS_MAX
 
 struct client {
-	int fd; /* -1: free */
+	int fd; /* -1 if this entry is free */
 	uid_t uid;	/* (uid_t)-1 if unknown */
-	uint64_t since; /* when it connected: the smallest has waited longest */
+	uint64_t since; /* order of connection; the lowest has waited longest */
 };
 
 struct status {
 	enum status_access access;
 	int epoll_fd, listen_fd;
-	int reserve_fd; /* closed for a moment when no descriptors are left */
+	int reserve_fd; /* closed temporarily if the process runs out of descriptors */
 	uint64_t accepted;
 	struct client client[STATUS_CLIENTS_MAX];
 	struct sockaddr_un address;
@@ -38,7 +38,7 @@ struct status {
 
 /* ---- Open, close ---- */
 
-/* Make the socket's directory, and remove the socket that a dead daemon left. */
+/* Create the socket's directory, and remove any socket that a dead daemon has left behind. */
 static int place_clear(const char *path)
 {
 	char dir[sizeof(((struct sockaddr_un *)NULL)->sun_path)];
@@ -105,7 +105,7 @@ int status_open(const char *path, enum status_access access, struct status **ret
 		r = s->epoll_fd < 0 ? -errno : watch(s, s->listen_fd, KEY_LISTEN);
 	}
 	if (r < 0) {
-		if (s->listen_fd < 0) /* the name belongs to another program's file */
+		if (s->listen_fd < 0) /* the path belongs to another file, so do not remove it */
 			s->address.sun_path[0] = '\0';
 		status_close(s);
 		return r;
@@ -163,7 +163,7 @@ static unsigned connections_of(const struct status *s, uid_t uid)
 	return count;
 }
 
-/* Find a free place. If there is none, drop the oldest connection of the user who has the most, so
+/* Find a free entry. If there is none, drop the oldest connection of the user who has the most, so
  * that a user who floods the socket displaces only their own connections. */
 static uint32_t place_find(struct status *s)
 {
@@ -186,8 +186,10 @@ static uint32_t place_find(struct status *s)
 	return victim;
 }
 
-/* No descriptor is left. Accept the client with the reserved one and close it, or the
- * main loop would see it again and again. */
+/*
+ * Reject a client when no descriptor is left, by accepting it with the reserved descriptor and
+ * closing it. Otherwise the listening socket would stay readable, and the thread would spin.
+ */
 static void refuse_one(struct status *s)
 {
 	int fd;
@@ -217,8 +219,7 @@ static void accept_one(struct status *s)
 		fd_close(&s->client[i].fd);
 }
 
-/* Read the client's only request and send the reply. A reply that cannot be sent at
- * once is lost. */
+/* Read the client's single request and reply. A reply that cannot be sent at once is dropped. */
 static void client_serve(struct status *s, struct client *c, const struct status_snapshot *snapshot,
 			 uint64_t now_ms)
 {
@@ -253,7 +254,7 @@ void status_dispatch(struct status *s, const struct status_snapshot *snapshot, u
 	struct epoll_event events[REPLIES_PER_DISPATCH];
 	int n = epoll_wait(s->epoll_fd, events, REPLIES_PER_DISPATCH, 0);
 
-	/* Serve clients before accepting new ones: a flood of new ones may drop them. */
+	/* Serve clients first, because accepting a new connection may drop an existing one. */
 	for (int i = 0; i < n; i++)
 		if (events[i].data.u32 != KEY_LISTEN)
 			client_serve(s, &s->client[events[i].data.u32], snapshot, now_ms);

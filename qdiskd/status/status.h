@@ -1,10 +1,13 @@
-/* What the daemon shows of itself: a status socket that answers with JSON, and the
- * legacy daemon's status_file.
+/*
+ * The daemon's status: a snapshot, a socket that serves it as JSON, and CMAN's status_file.
  *
- * Neither can delay a cycle. For the socket the daemon only fills a struct: the JSON is made when a
- * client asks, and a client that does not take the answer at once loses it. A child writes the
- * status_file, because a file system can hang. The daemon hands it the text in one non-blocking
- * system call. */
+ * Neither output can delay a cycle. For the socket, the main loop only fills in the snapshot. The
+ * JSON is generated when a client asks for it, and a reply that cannot be sent at once is dropped.
+ * The status_file is written by a child process, because a file system can hang. The daemon passes
+ * the text to that child in one non-blocking system call.
+ *
+ * Unless stated otherwise, points in time are CLOCK_BOOTTIME in milliseconds.
+ */
 #ifndef QD_STATUS_H
 #define QD_STATUS_H
 
@@ -19,50 +22,57 @@
 #include "qd_latency.h"
 #include "qd_state.h"
 
+/** The socket on which any user can request the status. */
 #define STATUS_SOCKET "/run/qdiskd/status.sock"
+/** The socket on which root can request the status and control the daemon. */
 #define CONTROL_SOCKET "/run/qdiskd/control.sock"
+/**
+ * This file exists while the service fails to start. It holds the time of the first failure, the
+ * time of the last log message and the pause after it, all in seconds, and then the reason.
+ */
 #define STATUS_REFUSED \
-	"/run/qdiskd/refused"	   /* since when it cannot start, when that was told, why */
-#define STATUS_REPLY_MAX    65536u /* bytes; the longest reply */
-#define STATUS_TEXT_MAX	    16384u /* bytes; the longest status_file */
-#define STATUS_CLIENTS_MAX  16u
-#define STATUS_WHY_LEN	    160
-#define STATUS_PROBLEMS_MAX 12u /* further ones are left out */
+	"/run/qdiskd/refused"
+#define STATUS_REPLY_MAX    65536u /* size of the longest reply, in bytes */
+#define STATUS_TEXT_MAX	    16384u /* size of the longest status_file, in bytes */
+#define STATUS_CLIENTS_MAX  16u	   /* simultaneous connections to one socket */
+#define STATUS_WHY_LEN	    160	   /* size of a reason in bytes, including the NUL */
+#define STATUS_PROBLEMS_MAX 12u	   /* problems in one reply; further ones are omitted */
 
-#define STATUS_FENCE_BY_LEN 32
+#define STATUS_FENCE_BY_LEN 32 /* size of status_fencing.by, including the NUL */
 
-/* What other users than root see in place of a reason that may quote the configuration. */
+/** What users other than root see in place of a reason that may quote the configuration. */
 #define STATUS_REASON_FOR_ROOT "run 'qdisk-tool status' as root to see the reason"
 
-/* The fencing of one node. */
+/** This node's attempts to fence one peer. */
 struct status_fencing {
 	enum { STATUS_FENCING_NONE, STATUS_FENCING_RUNS, STATUS_FENCING_WAITS } state;
-	char by[STATUS_FENCE_BY_LEN]; /* an agent, "Pacemaker" or "lun"; "": not begun */
-	bool has_device;	      /* `method` and `device` are set; both from 0 */
+	char by[STATUS_FENCE_BY_LEN]; /* an agent, "Pacemaker" or "lun"; "" if not started */
+	bool has_device; /* `method` and `device` are valid; both count from 0 */
 	uint32_t method, device;
-	uint64_t since_ms; /* CLOCK_BOOTTIME; 0: decided, but not begun */
-	uint32_t tries;	   /* since the node died, with this one */
-	uint64_t next_ms;  /* time of the next try, if it waits for one */
+	uint64_t since_ms; /* start of this attempt; 0 if it has not started yet */
+	uint32_t tries; /* attempts since the peer died, including this one */
+	uint64_t next_ms; /* time of the next attempt, in STATUS_FENCING_WAITS */
 };
 
+/** The status of one configured node. */
 struct status_node {
 	uint32_t id;
 	char name[QD_NODE_NAME_LEN];
-	char version[QD_VERSION_LEN]; /* of its daemon; "": it has not said */
+	char version[QD_VERSION_LEN]; /* of its qdiskd; "" if not reported */
 	enum qd_node_state state;
-	bool up, voting, evicted;
-	uint32_t missed;	   /* updates missed in a row */
-	uint32_t votes;		   /* its own, in corosync */
-	uint32_t score, score_max; /* as its block says */
-	uint64_t since_ms;	   /* CLOCK_BOOTTIME when `state`, `up` or `evicted` last changed */
+	bool up, voting, evicted; /* `voting` means that its voting mark is set */
+	uint32_t missed; /* consecutive missed heartbeats */
+	uint32_t votes; /* the node's own votes in corosync */
+	uint32_t score, score_max; /* as recorded in its status block */
+	uint64_t since_ms; /* when `state` or `up` last changed */
 	struct status_fencing fencing;
-	char device[STATUS_WHY_LEN]; /* which of its fence devices fails; "" none */
+	char device[STATUS_WHY_LEN]; /* how one of its fence devices fails; "" if none does */
 	bool reported_off; /* that device reports the node as off although it is running */
 	bool finds_device_failing;   /* another node's fence device has failed this node's test */
-	uint32_t device_ms;	     /* in which they have answered; 0: they were not asked */
+	uint32_t device_ms; /* response time of its fence devices; 0 if not tested */
 };
 
-/* This node's access to shared storage, if it has <unfence> devices. */
+/** This node's access to shared storage, if it has <unfence> devices. */
 struct status_storage {
 	enum status_storage_state {
 		STATUS_STORAGE_OK,		/* it has access, or there is nothing to unfence */
@@ -74,181 +84,225 @@ struct status_storage {
 	char why[STATUS_WHY_LEN]; /* what the device reported; "" if nothing */
 };
 
-/* Why Pacemaker's settings suspend fencing. */
+/** Why Pacemaker's settings suspend fencing. */
 enum status_suspension {
 	STATUS_NOT_SUSPENDED,
 	STATUS_SUSPENDED_MAINTENANCE, /* maintenance-mode is true */
 	STATUS_SUSPENDED_DISABLED,    /* stonith-enabled is false */
-	STATUS_SUSPENDED_BY_PEER, /* a peer reports either, and the local Pacemaker reports nothing */
+	STATUS_SUSPENDED_BY_PEER, /* a peer reports either; the local Pacemaker does not */
 };
 
 /** Return a static clause that can follow "because", or "" for STATUS_NOT_SUSPENDED. */
 const char *status_suspension_reason(enum status_suspension suspension);
 
+/** The status of one heuristic. */
 struct status_heuristic {
-	char program[QD_PROGRAM_LEN];
-	uint32_t score, misses, tko;
+	char program[QD_PROGRAM_LEN]; /* the command line */
+	uint32_t score, misses, tko; /* `misses` counts consecutive failures */
 	bool up;
 };
 
-/* An I/O that has failed, and none of its kind has succeeded since. */
+/** A failed read or write, if no request of the same kind has succeeded since. */
 struct status_failing {
-	int error; /* positive errno; 0: nothing fails */
+	int error; /* positive errno; 0 if nothing is failing */
 	bool write;
-	uint64_t since_ms; /* CLOCK_BOOTTIME */
+	uint64_t since_ms; /* time of the first failure */
 };
 
-/* What has happened since the daemon started. */
+/** Counters since the daemon started. */
 struct status_counts {
-	uint32_t fenced, fencings_failed, fencings_impossible; /* by this node */
-	uint32_t votes_lost; /* how often the device's votes were withdrawn here */
-	uint32_t masters;    /* how often a node became master, the first one included */
+	uint32_t fenced, fencings_failed, fencings_impossible; /* this node's operations */
+	uint32_t votes_lost; /* how often this node has withdrawn the vote */
+	uint32_t masters; /* how often a node became master, including the first time */
 	uint32_t io_errors;
-	uint32_t io_late,
-		io_late_harmless; /* I/Os out for two intervals; those that cost no vote */
+	/* Requests that were in flight for two intervals, and those among them during which the
+	 * vote was not withdrawn. */
+	uint32_t io_late, io_late_harmless;
 };
 
-/* All that the status shows. The daemon fills it after each cycle. Texts are
- * NUL-terminated; those from the LUN may contain any bytes. */
+/**
+ * Everything that the status reports. The daemon updates it after each cycle. All strings are
+ * NUL-terminated, but those that come from the quorum disk may contain arbitrary bytes.
+ */
 struct status_snapshot {
 	char cluster[QD_NODE_NAME_LEN];
 	uint32_t node_id;
 	char node_name[QD_NODE_NAME_LEN];
-	char device[QD_PATH_LEN];
+	char device[QD_PATH_LEN]; /* path of the quorum disk's block device */
 	char label[QD_LABEL_LEN];
 	enum qd_node_state state;
 	uint32_t score, score_max, score_required;
-	uint32_t master; /* node id; 0 none */
+	uint32_t master; /* node ID; 0 if there is no master */
 	qd_mask visible, initialising, quorate_set;
 	struct qd_timings timings;
 
 	enum qd_vote vote; /* never QD_VOTE_NONE */
-	uint32_t votes;	   /* the device's */
-	uint64_t cast_ms;  /* when the last 1 was cast */
-	uint32_t v_ms;	   /* how long corosync counts a vote */
-	char why[STATUS_WHY_LEN];
+	uint32_t votes; /* the quorum device's votes */
+	uint64_t cast_ms; /* when the vote was last cast; 0 if it was withdrawn since */
+	uint32_t v_ms; /* how long corosync counts a cast */
+	char why[STATUS_WHY_LEN]; /* the reason for the state of the vote */
 	char reason[32]; /* the fixed code that corresponds to `why`; see qd_why_code() */
 	struct status_outage {
-		bool now;	   /* the cluster goes on without the quorum disk */
-		bool would;	   /* it would, if that went away */
-		bool leads;	   /* of a pair this node goes on after a split */
-		uint64_t since_ms; /* of the last write */
-		qd_mask bound;	   /* nodes outside the ring that may go on without the disk */
+		bool now; /* this node is in outage mode */
+		bool would; /* it would enter outage mode if the disk became unavailable */
+		bool leads; /* if a pair splits in outage mode, this node stays quorate */
+		uint64_t since_ms; /* time of the last successful write */
+		qd_mask bound; /* nodes outside the membership that may be in outage mode */
 	} outage;
-	bool master_wins; /* only the master casts the device's votes */
-	bool mark_voting;
-	qd_mask mark_view;
+	bool master_wins; /* only the master casts the vote */
+	bool mark_voting; /* this node's voting mark is set */
+	qd_mask mark_view; /* the view that the voting mark records */
 
-	struct qd_corosync corosync; /* connected only if it answers */
+	struct qd_corosync corosync; /* `connected` is false while corosync is stalled */
 
 	uint32_t node_count;
 	struct status_node node[QD_NODE_MAX];
 	uint32_t heuristic_count;
 	struct status_heuristic heuristic[QD_HEURISTICS_MAX];
 
-	uint32_t read_us, write_us;    /* latencies of the last read and write of the LUN */
-	struct qd_latencies latencies; /* of the last 64, and since the start */
-	uint64_t io_since_ms;	       /* CLOCK_BOOTTIME when the present I/O began; 0 none */
+	uint32_t read_us, write_us; /* latencies of the last read and the last write */
+	struct qd_latencies latencies; /* of the last 64 requests, and since startup */
+	uint64_t io_since_ms; /* when the I/O in flight began; 0 if there is none */
 	struct status_failing failing;
-	char paths[QD_FINDING_LEN]; /* what is wrong with them, as qdisk-paths says; "" nothing */
-	struct qd_latency_times read_times, write_times;
+	char paths[QD_FINDING_LEN]; /* problem that qdisk-paths reports; "" if none */
+	struct qd_latency_times read_times, write_times; /* histograms */
 	struct status_counts counts;
-	char program[QD_PATH_LEN]; /* the daemon's file, and its inode when it was started */
-	uint64_t program_inode;
-	char file[QD_PATH_LEN];	      /* the configuration; "": corosync.conf alone */
-	uint64_t file_read_s;	      /* wall clock when it was read */
-	uint32_t maintenance_s;	      /* for how long it is still announced; 0: it is not */
-	char refused[QD_FINDING_LEN]; /* why the newest configuration is not in force; "" it is */
-	char next_start[QD_FINDING_LEN]; /* why the daemon would not start again; "" it would */
-	char differs[QD_FINDING_LEN];	 /* values that are others on other nodes; "": none */
-	char restart[80];		 /* reason of a restart in step that waits; "": none */
-	qd_mask restart_awaits;		 /* nodes that do not know of that restart yet */
+	char program[QD_PATH_LEN]; /* path of the daemon's executable */
+	uint64_t program_inode; /* its inode when the daemon started */
+	char file[QD_PATH_LEN]; /* the configuration file; "" if only corosync.conf is used */
+	uint64_t file_read_s; /* wall-clock time at which it was read */
+	uint32_t maintenance_s; /* time left in the maintenance window; 0 if there is none */
+	char refused[QD_FINDING_LEN]; /* why the newest configuration was rejected; "" if not */
+	char next_start[QD_FINDING_LEN]; /* why a new start would fail; "" if it would not */
+	char differs[QD_FINDING_LEN]; /* settings that differ on other nodes; "" if none */
+	char restart[80]; /* the changed setting for which a restart is pending; "" if none */
+	qd_mask restart_awaits; /* nodes that have not requested that restart yet */
 	struct status_storage storage;
 	struct survey pacemaker;
-	uint64_t pacemaker_ms; /* when that survey ended, CLOCK_BOOTTIME */
+	uint64_t pacemaker_ms; /* when that survey ended */
 	enum status_suspension suspension;
 	bool fences;			 /* the daemon is configured to fence failed nodes */
 	bool fences_by_disk;		 /* it does so with a poison pill */
-	uint32_t fence_node;		 /* node id of the last fencing; 0 none */
+	uint32_t fence_node; /* target of the last fencing operation; 0 if none */
 	enum qd_fence_result fence_result;
-	uint64_t fence_ms; /* end of that fencing, CLOCK_BOOTTIME */
+	uint64_t fence_ms; /* when that operation ended */
 	uint64_t cycles, late_ticks;
-	uint64_t start_ms; /* start of the daemon, CLOCK_BOOTTIME */
-	uint64_t wall_s;   /* wall clock at the last cycle, for the status_file */
+	uint64_t start_ms; /* when the daemon started */
+	uint64_t wall_s; /* wall-clock time of the last cycle, for the status_file */
 };
 
 /* ---- The socket ---- */
 
+/** A listening socket and its clients. Only one thread at a time may use it. */
 struct status;
 
+/** Which clients may connect to a socket, and which of them are privileged. */
 enum status_access {
 	STATUS_PUBLIC,	/* mode 0666; no client is privileged, not even root */
 	STATUS_CONTROL, /* mode 0600; a client whose user id is 0 is privileged */
 };
 
-/* Listen at `path` (SOCK_SEQPACKET). Creates the directory with mode 0755 and replaces a socket
- * that a dead daemon left. All memory is allocated here; status_close() frees it. Returns 0,
- * -EADDRINUSE if `path` exists and is not a socket, or another negative errno. */
+/**
+ * Listen on a SOCK_SEQPACKET socket at `path`. The directory is created with mode 0755 if
+ * necessary, and an existing socket is replaced. No memory is allocated after this call.
+ *
+ * @param[out] ret_status  the server; free it with status_close()
+ * @return 0, -EADDRINUSE if `path` exists and is not a socket, or another negative errno
+ */
 int status_open(const char *path, enum status_access access, struct status **ret_status);
 
-/* Drop all clients and remove the socket. NULL is fine. */
+/** Disconnect all clients, remove the socket and free `s`, which may be NULL. */
 void status_close(struct status *s);
 
-/* The descriptor to poll for reading. When it is readable, call status_dispatch(). */
+/** Return a descriptor that becomes readable when status_dispatch() has work to do. */
 int status_fd(const struct status *s);
 
-/* Answers all requests but "status". `root`: the client is privileged. Writes the reply to
- * `text`, which has `size` bytes. Returns its length, or 0: no such request. */
+/**
+ * A handler for all requests other than "status".
+ *
+ * @param root           true if the client is privileged
+ * @param[out] ret_text  buffer of `size` bytes for the reply
+ * @return the length of the reply, or 0 if the request is unknown
+ */
 typedef size_t (*status_request_fn)(void *arg, const char *request, bool root, char *ret_text,
 				    size_t size);
+
+/** Set the handler. status_dispatch() calls it with `arg`. */
 void status_on_request(struct status *s, status_request_fn fn, void *arg);
 
-/* Serve a few clients without waiting. The request "status" gets the snapshot. Other
- * requests get the answer of the function set by status_on_request(), or {"error":
- * ...}. A connection is closed after one reply. If more than STATUS_CLIENTS_MAX have
- * not asked yet, the user with the most connections loses the oldest one. `now_ms`:
- * CLOCK_BOOTTIME, for ages. */
+/**
+ * Serve up to four clients, without waiting for any of them.
+ *
+ * The reply to "status" is the snapshot as JSON. Other requests go to the handler, and unknown ones
+ * get {"error": ...}. Each connection is closed after one reply. If more than STATUS_CLIENTS_MAX
+ * clients are connected, the user with the most connections loses the oldest one.
+ *
+ * @param now_ms  the current time, from which ages are computed
+ */
 void status_dispatch(struct status *s, const struct status_snapshot *snapshot, uint64_t now_ms);
 
-/* Remove every text that may quote the configuration file, which only root may read: the
+/** Remove every text that may quote the configuration file, which only root may read: the
  * arguments of heuristics, and the reasons for rejecting a configuration or a start. */
 void status_redact(struct status_snapshot *snapshot);
 
-/* Shorten a heuristic's NUL-terminated command line, in place, to the part that any user may see:
+/** Shorten a heuristic's NUL-terminated command line, in place, to the part that any user may see:
  * the program, followed by " ..." if anything was removed. If the first word is not a plain path,
  * such as "TOKEN=secret", only "..." remains. */
 void status_redact_command(char command[QD_PROGRAM_LEN]);
 
-/* Write the snapshot as one JSON object, with what is wrong and what the next failure would cost, NUL-terminated, always valid UTF-8. Texts
- * that are too long are cut. `size` must be at least STATUS_REPLY_MAX. Returns its
- * length. Pure. */
+/**
+ * Format the snapshot as one JSON object, including the current problems and the effect of the next
+ * failure. The result is NUL-terminated, valid UTF-8. Long strings are truncated. This function is
+ * pure. See qdisk-tool(8), "JSON".
+ *
+ * @param size  size of `ret_text`; at least STATUS_REPLY_MAX
+ * @return the length of the text
+ */
 size_t status_json(const struct status_snapshot *snapshot, uint64_t now_ms, char *ret_text,
 		   size_t size);
 
 /* ---- status_file ---- */
 
+/** The child process that writes the status_file. */
 struct status_file {
-	int fd;	       /* to the child */
-	pid_t pid;     /* 0: closed */
-	pid_t old_pid; /* the writer before this one, not reaped yet; 0 none */
+	int fd; /* socket to the child */
+	pid_t pid; /* 0 if closed */
+	pid_t old_pid; /* the previous child if it has not been reaped yet; otherwise 0 */
 };
 
-/* Start a child that writes the status_file `path` ("-": standard output). A file is replaced
- * atomically, by a temporary one beside it that is renamed. A FIFO is written only if a reader is
- * there and it has room. The child alone looks at the path, and logs why it cannot write there.
- * Forks: for start and reload only. *f must be closed, or all 0. 0 or negative errno. */
+/**
+ * Start a child process that writes the status_file. This function forks, so call it only at
+ * startup and for a reload.
+ *
+ * A regular file is replaced atomically, by renaming a temporary file in the same directory. A FIFO
+ * is written only if it has a reader and enough room. Only the child accesses the path, and it logs
+ * its own errors.
+ *
+ * @param path  the file, or "-" for standard output
+ * @param f     must be closed or all zero
+ * @return 0 or negative errno
+ */
 int status_file_open(const char *path, struct status_file *f);
 
-/* Hand the present text to the child, in one system call that never waits. 0; -EAGAIN the child has
- * not read the last one, so this one is skipped; -EPIPE the child has ended. */
+/**
+ * Format the snapshot and send it to the child, without blocking.
+ *
+ * @return 0; -EAGAIN if the child is behind and this update is skipped; -EPIPE if it has exited
+ */
 int status_file_publish(const struct status_file *f, const struct status_snapshot *snapshot);
 
-/* End without waiting. The child writes the text that it has, and exits; one that hangs is killed
- * at the next close. The file stays as it is. Does nothing if *f is closed, or all 0. */
+/**
+ * Stop the child without waiting for it. The child writes its last update and exits; if it hangs,
+ * the next call kills it. The file is not removed. `f` may already be closed or all zero.
+ */
 void status_file_close(struct status_file *f);
 
-/* Write the text as the legacy daemon did. Returns its length. `size` must be at least
- * STATUS_TEXT_MAX. Pure, except for the time zone. */
+/**
+ * Format the snapshot as CMAN's qdiskd did. This function is pure, except for the time zone.
+ *
+ * @param size  size of `ret_text`; at least STATUS_TEXT_MAX
+ * @return the length of the text
+ */
 size_t status_text(const struct status_snapshot *snapshot, char *ret_text, size_t size);
 
 #endif

@@ -1,3 +1,4 @@
+/* Child processes that are tracked through a pidfd; see child.h. */
 #include "child.h"
 
 #include <errno.h>
@@ -49,7 +50,7 @@ void child_end(struct child *c, int wait_ms)
 
 	if (c->pid == 0)
 		return;
-	(void)pidfd_kill(c->fd, SIGKILL); /* fails if it is dead already */
+	(void)pidfd_kill(c->fd, SIGKILL); /* may fail if it has already exited */
 	(void)child_wait(c, wait_ms);
 	(void)waitid(P_PIDFD, (id_t)c->fd, &info, WEXITED | WNOHANG);
 	(void)close(c->fd);

@@ -1,28 +1,47 @@
-/* A process of its own for what may hang, or must not be trusted. */
+/* Child processes for work that may hang or that handles untrusted data. */
 #ifndef QD_CHILD_H
 #define QD_CHILD_H
 
 #include <sys/types.h>
 
+/** A child process. */
 struct child {
-	pid_t pid; /* 0: there is none */
-	int fd;	   /* readable when it has ended */
+	pid_t pid; /* 0 if there is no child */
+	int fd; /* pidfd; becomes readable when the child exits */
 };
 
-/* As fork(2): 0 in the child, its pid in the parent; or negative errno, and none is left. */
+/**
+ * Fork a child and open a pidfd for it. `*ret` is set only in the parent.
+ *
+ * @return 0 in the child and its process ID in the parent, or a negative errno. If the pidfd cannot
+ *         be opened, the child is killed.
+ */
 pid_t child_fork(struct child *ret);
 
-/* Wait for its end, at most so long (-1: for ever). Its exit status; -ETIMEDOUT; -EIO: a signal ended
- * it. */
+/**
+ * Wait for the child to exit, without reaping it.
+ *
+ * @param wait_ms  timeout; -1 waits indefinitely
+ * @return the exit status, -ETIMEDOUT, -EIO if a signal killed the child, or another negative errno
+ */
 int child_wait(const struct child *c, int wait_ms);
 
-/* Kill it if it still runs, and reap it. One that a dead device holds cannot die: after `wait_ms` it is
- * left behind. Does nothing if there is none. */
+/**
+ * Kill the child if it is still running, and reap it. A child that is stuck on a dead device cannot
+ * exit and is abandoned after `wait_ms`. Does nothing if there is no child.
+ */
 void child_end(struct child *c, int wait_ms);
 
-/* Fork a child that reads what this process sends through a socket of this type (socketpair(2)). All signals
- * are blocked there, so it ends when its input does, and not when a service manager signals the whole
- * service. The descriptor to send to, or negative errno. */
+/**
+ * Fork a child that consumes data from this process through a socket pair.
+ *
+ * The child starts with all signals blocked. It therefore exits at the end of its input, and not
+ * when a service manager signals every process of the service.
+ *
+ * @param type  socket type, as for socketpair(2)
+ * @param run   runs in the child, with the child's end of the socket and `path`
+ * @return the descriptor to send to, which the caller must close, or a negative errno
+ */
 int child_reader(int type, void (*run)(int input, const char *path), const char *path,
 		 pid_t *ret_pid);
 

@@ -1,5 +1,7 @@
-/* The clock by which qdiskd and its tools measure: it goes on while the machine sleeps, and nobody
- * sets it. */
+/*
+ * The clock with which qdiskd and its tools measure time: CLOCK_BOOTTIME. It cannot be set, and it
+ * keeps running while the machine is suspended.
+ */
 #ifndef SYSTEM_CLOCK_H
 #define SYSTEM_CLOCK_H
 
@@ -7,6 +9,7 @@
 #include <poll.h>
 #include <time.h>
 
+/** Return the time since boot in microseconds. */
 static inline uint64_t clock_now_us(void)
 {
 	struct timespec t;
@@ -15,12 +18,13 @@ static inline uint64_t clock_now_us(void)
 	return (uint64_t)t.tv_sec * 1000000u + (uint64_t)t.tv_nsec / 1000u;
 }
 
+/** Return the time since boot in milliseconds. */
 static inline uint64_t clock_now_ms(void)
 {
 	return clock_now_us() / 1000u;
 }
 
-/* Wait so long; a signal may end it earlier. */
+/** Sleep for `ms` milliseconds. A signal may end the sleep early. */
 static inline void clock_pause(int ms)
 {
 	(void)poll(NULL, 0, ms);

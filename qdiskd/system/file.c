@@ -1,3 +1,4 @@
+/* Reading and atomic replacement of small files; see file.h. */
 #include "file.h"
 
 #include <errno.h>
@@ -23,7 +24,7 @@ bool file_read(char *ret_text, size_t size, const char *path, ...)
 	int fd;
 
 	va_start(ap, path);
-	(void)vsnprintf(name, sizeof(name), path, ap); /* one that is cut is not there */
+	(void)vsnprintf(name, sizeof(name), path, ap); /* a truncated path fails to open */
 	va_end(ap);
 	fd = open(name, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY); /* never blocks on a fifo */
 	n = fd < 0 ? -1 : read(fd, ret_text, size - 1);
@@ -43,7 +44,7 @@ int file_replace(const char *path, mode_t mode, enum file_sync sync, const char 
 	fd = open(beside, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	if (fd < 0)
 		return -errno;
-	errno = ENOSPC; /* what a short write means */
+	errno = ENOSPC; /* reported for a short write, which does not set errno */
 	if (write(fd, text, size) != (ssize_t)size || fchmod(fd, mode) < 0 ||
 	    (sync == FILE_SYNC && fsync(fd) < 0))
 		rc = -errno;
@@ -52,6 +53,6 @@ int file_replace(const char *path, mode_t mode, enum file_sync sync, const char 
 	if (rc == 0 && rename(beside, path) < 0)
 		rc = -errno;
 	if (rc < 0)
-		(void)unlink(beside); /* rc tells what went wrong */
+		(void)unlink(beside); /* best effort; rc has the original error */
 	return rc;
 }

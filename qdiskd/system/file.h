@@ -1,4 +1,4 @@
-/* Small files as a whole: read one, replace one. */
+/* Reading and atomic replacement of small files. */
 #ifndef QD_FILE_H
 #define QD_FILE_H
 
@@ -6,18 +6,29 @@
 #include <stddef.h>
 #include <sys/types.h>
 
-/* The beginning of a file as text, without a newline at its end; the path as for printf(). False: it cannot
- * be read, and the text is "". */
+/**
+ * Read up to size - 1 bytes of a file as a string, and strip one trailing newline.
+ *
+ * @param path  printf() format for the path
+ * @return false if the file cannot be read; the text is then ""
+ */
 __attribute__((format(printf, 3, 4))) bool file_read(char *ret_text, size_t size, const char *path,
 						     ...);
 
-/* Close *fd unless it is -1, and set it to -1. */
+/** Close *fd unless it is negative, and set it to -1. */
 void fd_close(int *fd);
 
+/** Whether file_replace() calls fsync() before the rename. */
 enum file_sync { FILE_NO_SYNC, FILE_SYNC };
 
-/* Write PATH.new, and rename it: whoever reads the file finds the old text or the new one; with FILE_SYNC
- * after a power failure too. A link is replaced, not followed. 0 or negative errno: the old text stays. */
+/**
+ * Replace a file atomically, by writing PATH.new and renaming it.
+ *
+ * Readers see either the old or the new contents. With FILE_SYNC, this also holds after a power
+ * failure. A symbolic link at `path` is replaced, not followed.
+ *
+ * @return 0, or a negative errno, in which case the old file is unchanged
+ */
 int file_replace(const char *path, mode_t mode, enum file_sync sync, const char *text, size_t size);
 
 #endif

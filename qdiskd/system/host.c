@@ -1,10 +1,11 @@
+/* Detection of virtual machines; see host.h. */
 #include "host.h"
 
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
-/* x86 says it among the flags of each processor, others in files of their own. */
+/* x86 reports a hypervisor as a CPU flag. Other platforms use the device tree or sysfs. */
 bool host_is_virtual(void)
 {
 	FILE *file;

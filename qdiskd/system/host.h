@@ -1,10 +1,10 @@
-/* What kind of machine this is. */
+/* Detection of virtual machines. */
 #ifndef QD_HOST_H
 #define QD_HOST_H
 
 #include <stdbool.h>
 
-/* Does it run under a hypervisor? That can stop it together with its watchdog. */
+/** Return true if this host runs under a hypervisor, which can pause it along with its watchdog. */
 bool host_is_virtual(void);
 
 #endif

@@ -1,4 +1,4 @@
-/* Run a program, and read what it writes; see lines.h. */
+/* Run a program and read its output line by line; see lines.h. */
 #include "lines.h"
 
 #include <errno.h>
@@ -24,7 +24,7 @@ static int spawn(const char *program, const char *const argv[], int out, pid_t *
 	error = posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0);
 	if (!error)
 		error = posix_spawn_file_actions_adddup2(&actions, out, 1);
-	if (!error) /* it changes no argument */
+	if (!error) /* the cast is safe: posix_spawnp() does not modify the arguments */
 		error = posix_spawnp(ret_pid, program, &actions, NULL,
 				     (char *const *)(uintptr_t)argv, environ);
 	(void)posix_spawn_file_actions_destroy(&actions); /* cannot fail */
@@ -41,7 +41,7 @@ int lines_of(const char *program, const char *const argv[], lines_fn tell, void 
 	if (pipe2(ends, O_CLOEXEC) < 0)
 		return -errno;
 	error = spawn(program, argv, ends[1], &pid);
-	(void)close(ends[1]); /* the child's */
+	(void)close(ends[1]); /* only the child writes */
 	f = error ? NULL : fdopen(ends[0], "r");
 	if (!f)
 		(void)close(ends[0]); /* an error does not matter: nothing was written */

@@ -1,4 +1,4 @@
-/* Lines to each sink, and to libqb's flight recorder; see log.h. */
+/* Delivery of log messages to each destination ("sink") and to libqb's blackbox; see log.h. */
 #include "log.h"
 #include "child.h"
 #include "file.h"
@@ -30,24 +30,24 @@
 enum sink_kind { SINK_SYSLOG, SINK_FILE, SINK_STDERR, SINK_COUNT };
 
 struct sink {
-	int fd;	       /* -1: off */
-	int priority;  /* as configured, without debug */
-	unsigned lost; /* lines lost since the last one that a sink took */
+	int fd; /* -1 if disabled */
+	int priority; /* configured threshold, ignoring the debug setting */
+	unsigned lost; /* messages dropped since the last one that was delivered */
 };
 
-/* The state of the log; a process has one. */
+/* The state of the process's log. */
 static struct {
 	struct sink sink[SINK_COUNT];
 	struct sockaddr_un syslog, journal;
-	const char *event, *node; /* of the line that is being logged; NULL: it is no event */
+	const char *event, *node; /* journal fields of the current message; event may be NULL */
 	int facility;
 	bool debug_option, debug_config, debug_toggled;
-	pid_t writer, old_writer; /* of the log file's writer; 0 none */
+	pid_t writer, old_writer; /* current and previous log file child; 0 if none */
 	struct qb_log_callsite *site[LOG_DEBUG + 1];
 	char crash_path[QD_PATH_LEN];
 } self;
 
-/* The numbers of names in a configuration, such as "info". -EINVAL: no such name. */
+/* Convert a priority name, such as "info", to its number. Returns -EINVAL if it is unknown. */
 static int priority_of(const char *name)
 {
 	for (const CODE *c = prioritynames; c->c_name; c++) {
@@ -65,16 +65,17 @@ static ssize_t syslog_send(const char *line, size_t size)
 
 	if (n >= 0 || errno == EAGAIN)
 		return n;
-	/* Not connected yet, or the log daemon was restarted: a datagram socket may
-	 * connect again. */
+	/* The socket is not connected yet, or the syslog daemon has restarted. Reconnect. */
 	if (connect(self.sink[SINK_SYSLOG].fd, (const struct sockaddr *)&self.syslog,
 		    sizeof(self.syslog)) < 0)
 		return -1;
 	return send(self.sink[SINK_SYSLOG].fd, line, size, MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
-/* To the journal itself, in its own protocol: NAME=VALUE, a line for each. Not if somebody
- * else listens to syslog: he would not see it. */
+/*
+ * Send an event to the journal in its native protocol, one NAME=VALUE per line. Fails if another
+ * daemon owns the syslog socket, because that daemon would not see the message.
+ */
 static ssize_t journal_send(int priority, const char *text)
 {
 	char fields[LINE_MAX_BYTES + 512];
@@ -82,7 +83,7 @@ static ssize_t journal_send(int priority, const char *text)
 	int n;
 
 	if (lstat(self.syslog.sun_path, &st) != 0 || !S_ISLNK(st.st_mode))
-		return -1; /* the journal's is a link */
+		return -1; /* with journald, /dev/log is a symbolic link */
 	n = snprintf(fields, sizeof(fields),
 		     "PRIORITY=%d\nSYSLOG_FACILITY=%d\nSYSLOG_IDENTIFIER=" IDENT "\nSYSLOG_PID=%d\n"
 		     "QDISK_EVENT=%s\nQDISK_NODE=%.*s\nMESSAGE=%.*s\n",
@@ -94,9 +95,11 @@ static ssize_t journal_send(int priority, const char *text)
 		      (const struct sockaddr *)&self.journal, sizeof(self.journal));
 }
 
-/* A terminal that hangs may have room for part of a line, and write(2) would wait with
- * the rest. So stderr is opened anew, non-blocking. The old descriptor stays as it is
- * for the processes that share it. */
+/*
+ * If stderr is a terminal, reopen it in non-blocking mode. A stalled terminal may have room for
+ * only part of a line, and write(2) would block on the rest. Setting O_NONBLOCK on the original
+ * descriptor would affect the other processes that share it.
+ */
 static int stderr_open(void)
 {
 	int fd = isatty(STDERR_FILENO)
@@ -115,7 +118,7 @@ static ssize_t stderr_write(const char *line, size_t size)
 	return write(p.fd, line, size);
 }
 
-/* Write the line as this sink wants it; return its length. */
+/* Format a message for this sink. Returns its length. */
 static size_t line_make(enum sink_kind kind, int priority, const struct timespec *at,
 			const char *text, char *ret_line, size_t size)
 {
@@ -123,7 +126,7 @@ static size_t line_make(enum sink_kind kind, int priority, const struct timespec
 	struct tm tm;
 	int n;
 
-	/* syslog pads the day with a blank, the legacy file with a zero. */
+	/* syslog pads the day with a space, and CMAN's log file pads it with a zero. */
 	if (localtime_r(&at->tv_sec, &tm))
 		(void)strftime(when, sizeof(when), kind == SINK_SYSLOG ? "%b %e %T" : "%b %d %T",
 			       &tm);
@@ -163,12 +166,12 @@ static void writer_reap(void)
 		self.old_writer = 0;
 }
 
-/* Close the writer's socket: it writes what it has, and exits. */
+/* Close the writer's socket, so that it writes the remaining messages and exits. */
 static void writer_end(void)
 {
 	fd_close(&self.sink[SINK_FILE].fd);
 	writer_reap();
-	if (self.old_writer) /* it has hung since the last reload */
+	if (self.old_writer) /* hung since the previous reload */
 		(void)kill(self.old_writer, SIGKILL);
 	if (self.writer)
 		self.old_writer = self.writer;
@@ -183,7 +186,7 @@ static bool debug_on(void)
 	return (self.debug_option || self.debug_config) != self.debug_toggled;
 }
 
-/* Does a line of this priority go there? Debug lines go to syslog only if there is no file. */
+/* Return true if the sink accepts this priority. syslog gets debug messages only without a file. */
 static bool sink_takes(enum sink_kind kind, int priority)
 {
 	bool debug = debug_on() && (kind != SINK_SYSLOG || self.sink[SINK_FILE].fd < 0);
@@ -198,10 +201,11 @@ bool log_debug_toggle(void)
 	return debug_on();
 }
 
-/* Remove the names of the recorder's memory files. They exist only while libqb opens
- * them, so that nothing stays behind when we are killed. libqb refuses files that
- * exist, so they lie where only root can make one. If the recorder cannot be opened we
- * go on without it: only the report of a crash is lost. */
+/*
+ * Unlink the blackbox's backing files. They need names only while libqb opens them, and removing
+ * the names leaves nothing behind if the daemon is killed. libqb fails if the files already exist,
+ * so they are in a directory that only root can write to.
+ */
 static void recorder_unlink(const char *path)
 {
 	static const char *const parts[] = { "data", "header" };
@@ -214,11 +218,12 @@ static void recorder_unlink(const char *path)
 	}
 }
 
+/* Enable the blackbox. If that fails, continue without it: only the crash report is lost. */
 static int recorder_open(const char *path)
 {
 	int rc;
 
-	/* All lines pass through one callsite per level, so that logging allocates once. */
+	/* Use one call site per priority, so that libqb allocates memory only here. */
 	for (int p = 0; p <= LOG_DEBUG; p++) {
 		self.site[p] = qb_log_callsite_get("log_line", IDENT, "%s", (uint8_t)p,
 						   (uint32_t)p + 1, 0);
@@ -227,7 +232,7 @@ static int recorder_open(const char *path)
 	}
 	(void)qb_log_filter_ctl(QB_LOG_BLACKBOX, QB_LOG_FILTER_ADD, QB_LOG_FILTER_FILE, "*",
 				LOG_DEBUG);
-	recorder_unlink(path); /* left by a daemon that was killed just then */
+	recorder_unlink(path); /* left over if a daemon was killed at this point */
 	(void)qb_log_ctl(QB_LOG_BLACKBOX, QB_LOG_CONF_SIZE, RECORDER_BYTES);
 	rc = qb_log_ctl(QB_LOG_BLACKBOX, QB_LOG_CONF_ENABLED, QB_TRUE);
 	if (rc < 0)
@@ -242,7 +247,7 @@ int log_init(const struct log_options *options)
 	const char *journal = options->journal_path ? options->journal_path : LOG_JOURNAL_PATH;
 	const char *recorder = options->recorder_path ? options->recorder_path : LOG_RECORDER_PATH;
 
-	tzset(); /* reads /etc/localtime now: later its disk may hang */
+	tzset(); /* read /etc/localtime now, because its disk may hang later */
 	memset(&self, 0, sizeof(self));
 	self.facility = LOG_LOCAL4;
 	self.debug_option = options->debug;
@@ -295,7 +300,7 @@ void log_line(int priority, const char *format, ...)
 	if (priority < LOG_EMERG || priority > LOG_DEBUG || !self.site[priority])
 		return;
 	va_start(ap, format);
-	(void)vsnprintf(text, sizeof(text), format, ap); /* cut is fine */
+	(void)vsnprintf(text, sizeof(text), format, ap); /* may be truncated */
 	va_end(ap);
 	qb_log_real_(self.site[priority], text);
 	(void)clock_gettime(CLOCK_REALTIME, &now);
@@ -313,7 +318,7 @@ void log_event(int priority, const char *event, const char *node, const char *te
 	self.event = NULL;
 }
 
-/* Without libqb: its recorder is memory that parent and child share. */
+/* Bypass libqb, because the child shares the blackbox's memory with its parent. */
 void log_line_of_child(int priority, const char *format, ...)
 {
 	char text[QB_LOG_MAX_LEN], line[LINE_MAX_BYTES];
@@ -325,7 +330,7 @@ void log_line_of_child(int priority, const char *format, ...)
 	if (!self.site[priority])
 		return;
 	va_start(ap, format);
-	(void)vsnprintf(text, sizeof(text), format, ap); /* cut is fine */
+	(void)vsnprintf(text, sizeof(text), format, ap); /* may be truncated */
 	va_end(ap);
 	(void)clock_gettime(CLOCK_REALTIME, &now);
 	if (self.sink[SINK_SYSLOG].fd >= 0 && priority <= self.sink[SINK_SYSLOG].priority) {
@@ -340,7 +345,7 @@ void log_line_of_child(int priority, const char *format, ...)
 		(void)!write(STDERR_FILENO, line, size);
 }
 
-/* ---- The flight recorder ---- */
+/* ---- The blackbox ---- */
 
 int log_dump(const char *path)
 {

@@ -1,17 +1,21 @@
-/* The log. The only user of libqb.
+/*
+ * Logging to syslog, a log file, stderr and libqb's blackbox.
  *
- * Lines go through libqb to syslog, a log file, stderr, and the flight recorder
- * (libqb's blackbox: the last lines of every level, in memory, written to a file on
- * request or on a crash). A full or stopped log daemon and a hanging file system must
- * not delay the node's heartbeat, so nothing here ever waits:
- * - syslog gets one datagram on /dev/log, sent non-blocking;
- * - the log file is written by a child, a shell, that reads from a socket;
- * - stderr is written only while poll(2) says that it takes something. A line that a sink does not
- * take is lost. The next line that it takes says how many were lost.
+ * The blackbox keeps the most recent messages of all priorities in memory, and is written to a file
+ * on request or after a crash.
  *
- * Lines of one level look like the legacy daemon's: ident "qdiskd", in the file "Mon DD HH:MM:SS
- * qdiskd TEXT". A process has one log. log_line() may be called from any thread, but libqb drops a
- * line that comes while another thread logs. */
+ * A stalled syslog daemon or a hung file system must not delay the heartbeat, so logging never
+ * blocks:
+ *   - syslog receives one non-blocking datagram on /dev/log;
+ *   - the log file is written by a child shell that reads from a socket;
+ *   - stderr is written only if poll(2) reports that it is writable.
+ * A message that a destination cannot accept is dropped. The next message that it accepts includes
+ * the number of dropped ones.
+ *
+ * The format is that of CMAN's qdiskd: the syslog identifier is "qdiskd", and lines in the file
+ * read "Mon DD HH:MM:SS qdiskd TEXT". There is one log per process. log_line() may be called from
+ * any thread, but libqb drops a message that arrives while another thread is logging.
+ */
 #ifndef QD_LOG_H
 #define QD_LOG_H
 
@@ -19,51 +23,74 @@
 
 #include "qd_config.h"
 
+/** Default syslog socket. */
 #define LOG_SYSLOG_PATH	  "/dev/log"
+/** Default socket for the journal's native protocol. */
 #define LOG_JOURNAL_PATH  "/run/systemd/journal/socket"
-#define LOG_RECORDER_PATH "/run/qdiskd/recorder" /* only root can create files there */
+/** Default prefix of the blackbox's backing files. Only root can create files in that directory. */
+#define LOG_RECORDER_PATH "/run/qdiskd/recorder"
 
+/** Settings that are fixed for the lifetime of the log. */
 struct log_options {
-	bool foreground;	   /* also to stderr */
-	bool debug;		   /* option -d: it stays on, whatever the configuration says */
+	bool foreground; /* also log to stderr */
+	bool debug; /* option -d: enable debug messages regardless of the configuration */
 	const char *syslog_path;   /* NULL: LOG_SYSLOG_PATH */
 	const char *journal_path;  /* NULL: LOG_JOURNAL_PATH */
 	const char *recorder_path; /* NULL: LOG_RECORDER_PATH */
 };
 
-/* Begin to log: to syslog as local4.info (and to stderr), with the flight recorder on.
- * May be called before daemonizing; call log_apply() after it. 0 or negative errno. */
+/**
+ * Start logging to the blackbox and to syslog, with facility local4 and priority info, and also to
+ * stderr if in the foreground. May be called before daemonizing; call log_apply() afterwards.
+ *
+ * @return 0 or a negative errno
+ */
 int log_init(const struct log_options *options);
 
-/* Apply the configuration; called again at each reload, which also opens the log file anew (for
- * logrotate). Its directory is made when missing. With debug the file and stderr take debug lines;
- * syslog does too if there is no file. 0; -EINVAL an unknown facility or priority (nothing changed);
- * other negative errno: no child can be started for the log file (the rest is in force). That child
- * opens the file, and logs a warning if it cannot: so this never waits for a file system. */
+/**
+ * Apply the logging configuration. The daemon also calls this on each reload, which reopens the log
+ * file for logrotate.
+ *
+ * A child process opens the log file, creates its directory if necessary, and logs a warning if it
+ * fails, so this function never waits for a file system. Debug messages, if enabled, go to the file
+ * and to stderr. They go to syslog only if there is no log file.
+ *
+ * @return 0; -EINVAL for an unknown facility or priority, in which case nothing has changed; or
+ *         another negative errno if the child could not be started, in which case the other
+ *         settings are in effect
+ */
 int log_apply(const struct qd_log_config *c);
 
-/* Switch debug on or off (SIGUSR1). Returns the new state. */
+/** Toggle debug messages, as SIGUSR1 requests. Returns true if they are now enabled. */
 bool log_debug_toggle(void);
 
-/* One line. `priority` as in syslog(3), LOG_EMERG to LOG_DEBUG. Cut at 511 bytes. */
+/** Log a message, truncated to 511 bytes. `priority` is LOG_EMERG to LOG_DEBUG, as in syslog(3). */
 void log_line(int priority, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
-/* The same from a child that was forked, and has closed what it has of ours but stderr: to syslog
- * and stderr. */
+/**
+ * Log a message from a forked child that has closed the log's descriptors, except stderr. The
+ * message goes only to syslog and stderr.
+ */
 void log_line_of_child(int priority, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
-/* One line about an event. Where /dev/log is the journal's, it also gets the fields
- * QDISK_EVENT= and QDISK_NODE=. `event` NULL: as log_line(). */
+/**
+ * Log a message about an event. If /dev/log belongs to the journal, the entry also gets the fields
+ * QDISK_EVENT and QDISK_NODE. If `event` is NULL, this is equivalent to log_line().
+ */
 void log_event(int priority, const char *event, const char *node, const char *text);
 
-/* Write the flight recorder to a file (qb-blackbox reads it). 0 or negative errno. */
+/** Write the blackbox to a file for qb-blackbox. May block. Returns 0 or a negative errno. */
 int log_dump(const char *path);
 
-/* On a crash (SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT) write the flight recorder to
- * `path`. Then the process dies of that signal as it would have. */
+/**
+ * Install handlers that write the blackbox to `path` on SIGSEGV, SIGBUS, SIGILL, SIGFPE and
+ * SIGABRT. The process then still dies from the signal.
+ *
+ * @return 0 or a negative errno
+ */
 int log_dump_on_crash(const char *path);
 
-/* End the log. The writer of the log file still writes the lines that it has. */
+/** Shut down logging. The log file's child still writes the messages that it has received. */
 void log_done(void);
 
 #endif

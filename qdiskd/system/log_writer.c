@@ -13,8 +13,11 @@
 
 #include "log.h"
 
-/* Writes line by line to the file $0, and opens it anew when logrotate has renamed it: so no
- * signal is needed, and no line is lost. While it cannot be opened the old one is good enough. */
+/*
+ * Append each input line to the file $0, and reopen the file if logrotate has renamed it. Rotation
+ * thus needs no signal and loses no lines. If the new file cannot be opened, keep using the old
+ * one.
+ */
 static char script[] =
 	"umask 027; while IFS= read -r line || [ -n \"$line\" ]; do [ \"$0\" -ef /proc/self/fd/1 ] "
 	"|| ! { :; } >>\"$0\" || exec >>\"$0\"; printf '%s\\n' \"$line\"; done 2>/dev/null";
@@ -25,7 +28,7 @@ static const char *dir_of(const char *path, char dir[QD_PATH_LEN])
 	return dirname(dir);
 }
 
-/* Others can write to the directory of the file: a link there may lead to any file. */
+/* Return true if other users may write to the file's directory and could plant a symbolic link. */
 static bool dir_is_open(const char *path)
 {
 	char dir[QD_PATH_LEN];
@@ -35,7 +38,7 @@ static bool dir_is_open(const char *path)
 	       (st.st_mode & (S_IWGRP | S_IWOTH));
 }
 
-/* Open the log file. Its descriptor or negative errno. */
+/* Open the log file. Returns its descriptor or a negative errno. */
 static int file_open(const char *path)
 {
 	const int flags = O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC | O_NOCTTY | O_NONBLOCK;
@@ -65,9 +68,9 @@ void log_writer_run(int input, const char *path)
 		log_line_of_child(LOG_WARNING, "log file %s: %s", path, strerror(-fd));
 		fd = open("/dev/null", O_WRONLY | O_CLOEXEC);
 	}
-	/* where a link could be put in its place, the file is not opened again */
+	/* Disable reopening if another user could replace the file with a symbolic link. */
 	(void)snprintf(file, sizeof(file), "%s", dir_is_open(path) ? "/proc/self/fd/1" : path);
-	/* the daemon's stderr may be a pipe that somebody reads to its end */
+	/* Release the daemon's stderr too: it may be a pipe whose reader waits for EOF. */
 	if (dup2(fd, STDOUT_FILENO) < 0 || dup2(fd, STDERR_FILENO) < 0)
 		return;
 	(void)sigemptyset(&stops);

@@ -1,13 +1,22 @@
-/* The child that writes the log file: a file system that hangs stops this child, not
- * the daemon. Private to log.c. */
+/*
+ * The child process that writes the log file, so that a hung file system blocks the child and not
+ * the daemon. Private to log.c.
+ */
 #ifndef QD_LOG_WRITER_H
 #define QD_LOG_WRITER_H
 
-/* In a child of child_reader(): open `path` for appending (mode 0640, its directory made when missing), and
- * become the shell that copies the socket to it. A file that cannot be opened is told in the log, and tried
- * again with each line. It ignores signals and ends with its input: a service manager signals all processes
- * of a service, and the daemon's last lines come after that. It stays in the daemon's session, so that the
- * runner does not kill it as a stray. Returns only if it cannot. */
+/**
+ * Open the log file and exec a shell that appends the lines from `input` to it. Runs in a child of
+ * child_reader(), and returns only on failure.
+ *
+ * The file is created with mode 0640, and its directory is created if missing. If the file cannot
+ * be opened, the child logs a warning, and the shell tries again for each line. The file is never
+ * reopened if other users can write to its directory.
+ *
+ * The shell has SIGTERM, SIGINT and SIGHUP blocked and exits at the end of its input, because a
+ * service manager signals all processes of the service before the daemon has logged its last
+ * messages. It stays in the daemon's session, so that the runner does not kill it as a stray.
+ */
 void log_writer_run(int input, const char *path);
 
 #endif

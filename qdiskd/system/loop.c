@@ -1,3 +1,4 @@
+/* The daemon's epoll-based main loop; see loop.h. */
 #include "loop.h"
 
 #include <assert.h>

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <sys/socket.h>
 
-/* The longest gateway address as text, with "%INTERFACE" and the terminating NUL, in bytes. */
+/** Buffer size for a gateway address as text, including "%INTERFACE" and the NUL, in bytes. */
 #define NETWORK_GATEWAY_LEN (INET6_ADDRSTRLEN + 1 + IF_NAMESIZE)
 
 /**

@@ -1,5 +1,7 @@
-/* Descriptors of processes. glibc has had these calls, and <sys/pidfd.h>, since 2.36; RHEL 9 and
- * Ubuntu 22.04 have an older one. */
+/*
+ * Wrappers for the pidfd system calls. glibc provides them in <sys/pidfd.h> only since 2.36, which
+ * is newer than the versions in RHEL 9 and Ubuntu 22.04.
+ */
 #ifndef QD_PIDFD_H
 #define QD_PIDFD_H
 
@@ -7,13 +9,13 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-/* A descriptor that is readable when the process has ended; -1 and errno. */
+/** Open a descriptor that becomes readable when the process exits, or return -1 and set errno. */
 static inline int pidfd_of(pid_t pid)
 {
 	return (int)syscall(SYS_pidfd_open, pid, 0);
 }
 
-/* 0; -1 and errno. */
+/** Send signal `number` to the process. Returns 0, or -1 with errno set. */
 static inline int pidfd_kill(int pidfd, int number)
 {
 	return (int)syscall(SYS_pidfd_send_signal, pidfd, number, NULL, 0);

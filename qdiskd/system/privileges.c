@@ -1,4 +1,4 @@
-/* See privileges.h. Uses system calls, so that no library for capabilities must be installed. */
+/* Dropping of capabilities; see privileges.h. Raw system calls avoid a dependency on libcap. */
 #include "privileges.h"
 
 #include <errno.h>
@@ -10,14 +10,14 @@
 
 #define BIT(capability) ((uint64_t)1 << (capability))
 
-/* The list stands in qdiskd(8) too: change both. */
+/* Keep this list consistent with qdiskd(8), "PRIVILEGES". */
 static const uint64_t kept =
 	BIT(CAP_SYS_BOOT) |    /* to reboot this node */
-	BIT(CAP_SYS_NICE) |    /* real-time priority of the threads that end the node */
+	BIT(CAP_SYS_NICE) | /* for the real-time priority of the self-fencing threads */
 	BIT(CAP_IPC_LOCK) |    /* without it every new page counts against a limit (MCL_FUTURE) */
-	BIT(CAP_KILL) |	       /* to kill the reader, which runs as nobody, and heuristics
-				 * that changed their user */
-	BIT(CAP_DAC_OVERRIDE); /* logfile and status_file may lie in a directory of another user */
+	BIT(CAP_KILL) |	       /* to kill the configuration reader, which runs as another user,
+				* and heuristics that have changed their user */
+	BIT(CAP_DAC_OVERRIDE); /* logfile and status_file may be in another user's directory */
 
 static int limit_to(uint64_t keep)
 {

@@ -1,15 +1,26 @@
-/* The capabilities that this process keeps. The list, with reasons: qdiskd(8). */
+/*
+ * Dropping of capabilities. qdiskd(8), "PRIVILEGES", lists those that are kept, with the reasons.
+ */
 #ifndef QD_PRIVILEGES_H
 #define QD_PRIVILEGES_H
 
-/* Give up every capability that the daemon does not need while it runs, in this thread
- * and in those that it starts from now on. A program that it executes as root has all
- * capabilities again: a fence agent may need any. 0 or negative errno. */
+/**
+ * Drop the capabilities that the running daemon does not need.
+ *
+ * This affects the calling thread and the threads that it starts later. A program that the daemon
+ * executes as root regains all capabilities, because a fence agent may need any of them.
+ *
+ * @return 0 or a negative errno
+ */
 int privileges_drop(void);
 
-/* Give up all capabilities but reading, for good: for a child that looks at untrusted
- * bytes. No program that it may execute gets them back. Reading stays, since the
- * device may belong to another user. 0 or negative errno. */
+/**
+ * Permanently drop all capabilities except CAP_DAC_READ_SEARCH, in a child that parses untrusted
+ * data. Executing a program does not restore them. The remaining capability is needed because the
+ * device may belong to another user.
+ *
+ * @return 0 or a negative errno
+ */
 int privileges_drop_to_reading(void);
 
 #endif

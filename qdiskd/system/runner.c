@@ -1,4 +1,4 @@
-/* Running commands: their deadlines and their ends. See runner.h. */
+/* Tracking of running commands: deadlines, output and exit statuses. See runner.h. */
 #include "file.h"
 #include "runner_spawn.h"
 
@@ -14,16 +14,19 @@
 
 #define SYSTEM_PATH "/usr/sbin:/usr/bin:/sbin:/bin"
 
-/* The output of a command is read at most once in DRAIN_PAUSE_MS, and at most DRAIN_BYTES then. A
- * command that writes more waits for the daemon; the daemon never waits for it. */
+/*
+ * Read at most DRAIN_BYTES of a command's output every DRAIN_PAUSE_MS. A command that writes faster
+ * blocks on its pipe and cannot keep the daemon busy.
+ */
 #define DRAIN_PAUSE_MS	50u
 #define DRAIN_BYTES	65536u
 #define STRAYS_PAUSE_MS 100u
 #define EVENTS_MAX	16
 
+/* epoll keys. A slot's pidfd uses the slot number, and its output pipe that number | KEY_OUTPUT. */
 #define KEY_TIMER  UINT64_MAX
 #define KEY_BEGUN  (UINT64_MAX - 1)
-#define KEY_OUTPUT 0x100u /* with a slot's number: the key of its output; without: of its pidfd */
+#define KEY_OUTPUT 0x100u
 
 int runner_open(struct runner *r, const char *heuristics_dir)
 {
@@ -53,11 +56,13 @@ out:
 	return error;
 }
 
-/* Kill the command's process group. Keep only what is needed to reap it. One that has not
- * begun yet is killed when it has. */
+/*
+ * Kill the command's process group, and keep only the state that is needed to reap it. If the
+ * process has not been spawned yet, slots_spawned() kills it later.
+ */
 static void slot_kill(struct runner *r, struct runner_slot *s)
 {
-	if (s->pid > 0) /* its leader is not reaped yet, so this is still the command's group */
+	if (s->pid > 0) /* the leader has not been reaped, so the group ID is still valid */
 		(void)kill(-s->pid, SIGKILL);
 	fd_close(&s->output_fd);
 	s->state = RUNNER_DYING;
@@ -133,7 +138,7 @@ static int slot_find(const struct runner *r, uint32_t slot)
 	return -ENOBUFS;
 }
 
-/* Add the descriptors of a started command to our epoll. */
+/* Add the descriptors of a spawned command to the epoll set. */
 static int slot_watch(struct runner *r, uint32_t i)
 {
 	struct runner_slot *s = &r->slot[i];
@@ -148,7 +153,10 @@ static int slot_watch(struct runner *r, uint32_t i)
 	return 0;
 }
 
-/* The thread begins with the first command: by then the daemon has dropped its privileges. */
+/*
+ * Pass a command to the spawn thread. The thread is created on first use, so that it starts after
+ * the daemon has dropped its privileges.
+ */
 static int slot_start(struct runner *r, uint32_t i, const struct runner_command *c)
 {
 	struct epoll_event begun = { .events = EPOLLIN, .data.u64 = KEY_BEGUN };
@@ -164,7 +172,7 @@ static int slot_start(struct runner *r, uint32_t i, const struct runner_command 
 		return rc;
 	start->slot = i;
 	if (write(r->asked_fd, &start, sizeof(void *)) == sizeof(void *))
-		return 0; /* never full: a slot has one */
+		return 0; /* the pipe cannot fill up: it holds at most one request per slot */
 	runner_start_free(start);
 	return -EIO;
 }
@@ -223,7 +231,7 @@ void runner_detach(struct runner *r, uint32_t slot)
 	r->slot[slot].done = NULL;
 }
 
-/* ---- Ending ---- */
+/* ---- Completion ---- */
 
 /* Keep the last RUNNER_TAIL bytes of what has been written so far. */
 static void tail_append(struct runner_slot *s, const char *bytes, size_t size)
@@ -241,7 +249,7 @@ static void tail_append(struct runner_slot *s, const char *bytes, size_t size)
 	s->tail[s->tail_size] = '\0';
 }
 
-/* Read at most DRAIN_BYTES from the pipe. False: the pipe has ended. */
+/* Read at most DRAIN_BYTES from the pipe. Returns false at EOF or on an error. */
 static bool output_take(struct runner_slot *s)
 {
 	char bytes[4096];
@@ -259,7 +267,7 @@ static bool output_take(struct runner_slot *s)
 	return s->output_fd >= 0;
 }
 
-/* Call the callback once. The slot is free by then, so the callback may start another command. */
+/* Call the completion callback once. The output is copied, as the callback may reuse the slot. */
 static void slot_report(struct runner *r, uint32_t i, enum runner_end end, int code,
 			uint64_t now_ms)
 {
@@ -280,7 +288,7 @@ static void slot_report(struct runner *r, uint32_t i, enum runner_end end, int c
 		done(s->arg, &result);
 }
 
-/* There is no process any more. */
+/* Free a slot whose process no longer exists, and report the result. */
 static void slot_end(struct runner *r, uint32_t i, enum runner_end end, int code, uint64_t now_ms)
 {
 	struct runner_slot *s = &r->slot[i];
@@ -294,7 +302,7 @@ static void slot_end(struct runner *r, uint32_t i, enum runner_end end, int code
 	slot_report(r, i, end, code, now_ms);
 }
 
-/* The pidfd is readable: the command has ended. End its group, then reap it. */
+/* The command has exited. Kill the rest of its process group before reaping the leader. */
 static void slot_reap(struct runner *r, uint32_t i, uint64_t now_ms)
 {
 	struct runner_slot *s = &r->slot[i];
@@ -312,6 +320,7 @@ static void slot_reap(struct runner *r, uint32_t i, uint64_t now_ms)
 	slot_end(r, i, end, info.si_status, now_ms);
 }
 
+/* Collect the results of the spawn thread. */
 static void slots_begun(struct runner *r, uint64_t now_ms)
 {
 	struct runner_start *start;
@@ -357,7 +366,7 @@ void runner_expire(struct runner *r, uint32_t slot, uint64_t now_ms)
 		slot_time_out(r, slot, now_ms);
 }
 
-/* Read the output once. EPOLLONESHOT then keeps it silent until drain_ms. */
+/* Read the output once. EPOLLONESHOT then suppresses further events until drain_ms. */
 static void slot_drain(struct runner_slot *s, uint64_t now_ms)
 {
 	if (s->state == RUNNER_RUNNING && output_take(s))
@@ -366,7 +375,7 @@ static void slot_drain(struct runner_slot *s, uint64_t now_ms)
 		fd_close(&s->output_fd);
 }
 
-/* Act on deadlines, and on outputs that may be read again. */
+/* Kill commands that are past their deadline, and resume reading output after its pause. */
 static void slots_due(struct runner *r, uint64_t now_ms)
 {
 	for (uint32_t i = 0; i < RUNNER_SLOTS; i++) {

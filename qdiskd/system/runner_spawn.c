@@ -1,4 +1,4 @@
-/* Start the process of a command, which inherits nothing from the daemon. See runner_spawn.h. */
+/* Spawning of commands in a clean process environment. See runner_spawn.h. */
 #include "runner_spawn.h"
 #include "file.h"
 #include "pidfd.h"
@@ -18,10 +18,10 @@
 
 #include "thread.h"
 
-/* On a line of its own, so that the command reads as if /bin/sh -c had got it alone. */
+/* The prologue is a separate line, so that the shell parses the command as if it stood alone. */
 #define PROLOGUE "echo 0 2>/dev/null >/proc/self/oom_score_adj\n"
 
-/* posix_spawn() gives the child a stack of its own. */
+/* The spawn thread needs little stack, because posix_spawn() gives the child its own. */
 #define STACK_BYTES ((size_t)128 << 10)
 
 static int actions_fill(posix_spawn_file_actions_t *fa, struct runner_fds fds)
@@ -66,7 +66,7 @@ static int attributes_fill(posix_spawnattr_t *attr)
 	return -e;
 }
 
-/* Run argv with env; the new process id, or negative errno. */
+/* Spawn a process. Returns its ID or a negative errno. */
 static int spawn(char *const argv[], char *const env[], struct runner_fds fds)
 {
 	posix_spawn_file_actions_t fa;
@@ -95,7 +95,7 @@ static int spawn(char *const argv[], char *const env[], struct runner_fds fds)
 
 /* ---- The command line ---- */
 
-/* Copy `text` into what is left of the start's own memory; NULL: it does not fit. */
+/* Copy a string into the request's buffer. Returns the copy, or NULL if it does not fit. */
 static char *text_keep(struct runner_start *s, const char *text)
 {
 	size_t size = strlen(text) + 1;
@@ -108,11 +108,11 @@ static char *text_keep(struct runner_start *s, const char *text)
 	return at;
 }
 
-/* Our prologue, then the command. */
+/* Build the argument vector and the environment. The shell runs PROLOGUE, then the command. */
 static int command_keep(struct runner_start *s, const char *path, const struct runner_command *c)
 {
 	char script[sizeof(PROLOGUE) + RUNNER_SHELL_MAX];
-	/* an agent is given passwords, and a core file would contain them */
+	/* Disable core dumps for agents, because their memory contains passwords. */
 	int n = snprintf(script, sizeof(script), PROLOGUE "%s",
 			 c->shell ? c->shell : "ulimit -c 0; exec \"$0\" \"$@\"");
 	const char *argv[4 + RUNNER_ARGS_MAX] = { "/bin/sh", "-c", script,
@@ -140,7 +140,9 @@ static int command_keep(struct runner_start *s, const char *path, const struct r
 	return 0;
 }
 
-/* Make a memory file that holds `text`, positioned at its start. Reading it cannot block. */
+/*
+ * Create a memory file that holds `text`, positioned at its start. Unlike a pipe, it never blocks.
+ */
 static int input_make(const char *text)
 {
 	size_t size = strlen(text), done = 0;
@@ -191,7 +193,7 @@ int runner_start_make(const char *path, const struct runner_command *c,
 	if (!c->shell == !c->agent)
 		return -EINVAL;
 	if (c->agent && (!c->agent[0] || c->agent[0] == '-'))
-		return -EINVAL; /* the shell would take it for an option */
+		return -EINVAL; /* the shell would parse it as an option */
 	s = calloc(1, sizeof(*s));
 	if (!s)
 		return -ENOMEM;
@@ -243,7 +245,7 @@ static void begin(struct runner_start *s)
 	s->pid = -EMFILE;
 }
 
-/* Its descriptors are its own: it may hang when the runner is closed. */
+/* The thread closes its own pipe ends, because it may still be blocked when the runner closes. */
 static void *thread_main(void *arg)
 {
 	const int asked = ((int *)arg)[0], begun = ((int *)arg)[1];

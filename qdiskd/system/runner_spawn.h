@@ -1,7 +1,9 @@
-/* How runner.c starts a process; private to it.
+/*
+ * Process creation for runner.c; private to the runner.
  *
- * posix_spawn() returns when the new process runs its program. That may have to come from a
- * disk that hangs. So a thread of its own does it, and the daemon never waits. */
+ * posix_spawn() returns only when the new process has executed its program, which may have to be
+ * loaded from a hung disk. A separate thread therefore calls it, so that the daemon never blocks.
+ */
 #ifndef QD_RUNNER_SPAWN_H
 #define QD_RUNNER_SPAWN_H
 
@@ -9,34 +11,51 @@
 
 #include "runner.h"
 
-/* The descriptors of a child; -1 stands for /dev/null. */
+/** Standard input and output of a child; -1 stands for /dev/null. */
 struct runner_fds {
 	int input, output;
-	bool discard_stderr;
+	bool discard_stderr; /* send stderr to /dev/null instead of `output` */
 };
 
-/* A process that is to be started, with all that it needs. */
+/** A self-contained request to spawn a process, and its result. */
 struct runner_start {
 	uint32_t slot;
-	pid_t pid;  /* once begun; negative errno: there is no process */
-	int pid_fd; /* of that process; the caller takes it over */
+	pid_t pid; /* set by the spawn thread; a negative errno on failure */
+	int pid_fd; /* pidfd of the process; the runner takes ownership */
 	struct runner_fds fds;
 	char *argv[4 + RUNNER_ARGS_MAX + 1], *env[RUNNER_ENV_MAX + 2];
-	size_t used;
-	char text[4096]; /* of argv and env */
+	size_t used; /* bytes of `text` in use */
+	char text[4096]; /* storage for the strings in `argv` and `env` */
 };
 
-/* Copy `c`, to be started with `path` ("PATH=...") in a new session. With c->keep_output,
- * *ret_output is the non-blocking read end of a pipe that its stdout and stderr go to; else
- * -1. 0; -EINVAL, -E2BIG a bad command; negative errno, and nothing is left. */
+/**
+ * Build a spawn request from a copy of `c`.
+ *
+ * @param path             the "PATH=..." entry of the command's environment
+ * @param[out] ret_start   the request; release it with runner_start_free()
+ * @param[out] ret_output  with c->keep_output, the non-blocking read end of the output pipe, which
+ *                         the caller must close; otherwise -1
+ * @return 0, -EINVAL or -E2BIG for an invalid command, or another negative errno. After an error,
+ *         there is nothing to release.
+ */
 int runner_start_make(const char *path, const struct runner_command *c,
 		      struct runner_start **ret_start, int *ret_output);
-void runner_start_free(struct runner_start *s);
-void runner_start_drop(struct runner_start *s); /* and kill it, if it has begun */
 
-/* Begin the thread. Write a struct runner_start * to `asked_fd`; `begun_fd` is readable when it has
- * begun, or failed, and gives it back. The thread ends when `asked_fd` is closed. 0 or negative
- * errno. */
+/** Free a request and close the descriptors that it still owns. */
+void runner_start_free(struct runner_start *s);
+
+/** Like runner_start_free(), but first kill the process group if the process was spawned. */
+void runner_start_drop(struct runner_start *s);
+
+/**
+ * Start the spawn thread.
+ *
+ * @param[out] ret_request_fd  write a pointer to a request here to have it spawned. Closing this
+ *                             descriptor makes the thread exit.
+ * @param[out] ret_result_fd   non-blocking; returns each pointer once the spawn has succeeded or
+ *                             failed
+ * @return 0 or a negative errno
+ */
 int runner_thread_open(int *ret_asked_fd, int *ret_begun_fd);
 
 #endif

@@ -1,4 +1,4 @@
-/* The processes that commands leave behind. See runner.h. */
+/* Cleanup of stray processes that commands leave behind. See runner.h. */
 #include "runner_spawn.h"
 #include "file.h"
 
@@ -17,9 +17,11 @@ static bool pid_known(const struct runner *r, pid_t pid)
 	return false;
 }
 
-/* The file lists the main thread's children, with the orphans that we adopted: "12 34
- * 56 ". If the list is cut off at the buffer's end, the next look continues it. A
- * kernel without this file lets strays live on, which does us no harm. */
+/*
+ * The "children" file lists the main thread's children, including adopted orphans, as "12 34 56 ".
+ * If the list exceeds the buffer, a later scan finds the rest. On a kernel without this file,
+ * strays keep running, which does not harm the daemon.
+ */
 unsigned runner_reap_strays(const struct runner *r)
 {
 	char text[STRAYS_BYTES + 1], *at = text, *end;

@@ -1,11 +1,14 @@
+/* Thread creation; see thread.h. */
 #include "thread.h"
 
 #include <errno.h>
 #include <sched.h>
 #include <signal.h>
 
-/* Give a new thread the caller's real-time policy by name: SCHED_RESET_ON_FORK would
- * take it away. 0, or errno. */
+/*
+ * Set the caller's real-time policy explicitly, because SCHED_RESET_ON_FORK prevents inheriting it.
+ * Returns 0 or a positive errno.
+ */
 static int attr_inherit_realtime(pthread_attr_t *attr)
 {
 	struct sched_param param;

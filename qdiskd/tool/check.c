@@ -1,4 +1,7 @@
-/* `qdisk-tool check`; see check.h. */
+/*
+ * The command `qdisk-tool check`. Collects the configuration, corosync's runtime configuration and
+ * the state of this host, has them validated, and prints the findings.
+ */
 #include "check.h"
 
 #include <errno.h>
@@ -19,7 +22,7 @@
 #define COROSYNC_MS 3000u
 #define STATUS_MS   3000u
 
-/* Large. */
+/* The inputs and results of a check. Too large for the stack. */
 struct gathered {
 	struct qd_config config;
 	struct qd_facts corosync;
@@ -31,7 +34,10 @@ struct gathered {
 	struct check_report report;
 };
 
-/* The file that qdiskd would choose. NULL: only corosync.conf. */
+/*
+ * Return `file` if it is not NULL, otherwise the configuration file that qdiskd would use. Return
+ * NULL if there is none, in which case the configuration comes from corosync.conf alone.
+ */
 static const char *choose_file(const char *file)
 {
 	if (!file)
@@ -58,7 +64,10 @@ bool tool_params_in_force(struct qd_params *ret_params)
 	return g->params.t.interval_ms && g->params.t.tko >= QD_TKO_MIN;
 }
 
-/* Read the configuration, and corosync's values if it runs. */
+/*
+ * Load the configuration, and corosync's runtime configuration if corosync is running. A running
+ * corosync is required if `file` is NULL. Return TOOL_OK, or TOOL_CONFIG after printing an error.
+ */
 static int read_config(struct gathered *g, const char *file)
 {
 	char error[CONFIG_ERROR_LEN] = "", cs_error[CS_ERROR_LEN] = "";
@@ -86,7 +95,10 @@ static void take_agent_line(void *arg, const char *line)
 		(void)snprintf(agents->line[agents->count++], CHECK_LINE_LEN, "%s", line);
 }
 
-/* Do the fence agents accept what the file gives them, or Pacemaker's devices? */
+/*
+ * Check that the fence agents accept the parameters that are configured in `file`, which is either
+ * cluster.conf or Pacemaker's CIB.
+ */
 static void ask_agents(const char *file, struct check_agents *agents)
 {
 	int rc = config_agents(file, NULL, take_agent_line, agents);
@@ -98,7 +110,10 @@ static void ask_agents(const char *file, struct check_agents *agents)
 			      strerror(-rc));
 }
 
-/* What `qdisk-tool status` finds wrong, if the daemon runs. */
+/*
+ * If qdiskd is running, add the problems that `qdisk-tool status` would display to the report,
+ * together with the response time of each node's fence devices.
+ */
 static void judge_running(struct check_report *report)
 {
 	static char reply[STATUS_REPLY_MAX + 1];
@@ -112,7 +127,7 @@ static void judge_running(struct check_report *report)
 		bool error = strcmp(reply_word(p, "level"), "critical") == 0;
 
 		if (strcmp(reply_word(p, "name"), "path-lost") == 0)
-			continue; /* asked just now */
+			continue; /* tool_check_paths() has just checked this */
 		check_find(report, error ? QD_SEV_ERROR : QD_SEV_WARNING, reply_word(p, "name"),
 			   reply_word(p, "remedy"), "%s", reply_word(p, "text"));
 	}

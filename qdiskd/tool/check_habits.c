@@ -1,5 +1,8 @@
-/* What fails on the day of a fencing although its agent answers: qdisk-setup(7), "Could each node fence
- * the others?". Lines as those of qdisk-agents. */
+/*
+ * Detects settings of this host that interfere with fencing even though the fence agent responds.
+ * Findings are reported as lines in the format of qdisk-agents.
+ * See qdisk-setup(7), "Could each node fence the others?".
+ */
 #include "check.h"
 #include "system/file.h"
 
@@ -7,7 +10,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Is one of these agents configured? Their names stand in the pool. */
+/*
+ * Return true if the configuration's string pool contains one of the given agents. `names` is a
+ * space-separated list of agent names without the prefix "fence_".
+ */
 static bool has_agent(const struct qd_config *c, const char *names)
 {
 	for (uint32_t at = 0; at < c->pool_used; at += (uint32_t)strlen(c->pool + at) + 1) {
@@ -31,7 +37,10 @@ bool tool_check_says(const char *pattern, const char *text)
 	return found;
 }
 
-/* The agent takes its parameters as lines of key=value. It sets APTPL whenever the key is there. */
+/*
+ * Return true for a fence_scsi device without the parameter aptpl. The parameters are lines of
+ * key=value. The value is irrelevant, because the agent sets APTPL whenever the key is present.
+ */
 static bool scsi_lacks_aptpl(const struct qd_config *c, const struct qd_fence_device *device)
 {
 	const char *agent = qd_config_text(c, device->agent);

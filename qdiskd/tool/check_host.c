@@ -1,4 +1,7 @@
-/* Facts about this machine, for `qdisk-tool check`; see check.h. */
+/*
+ * Inspects this host for `qdisk-tool check`: the quorum disk and its storage paths, Pacemaker's
+ * configuration, and the order in which systemd stops services.
+ */
 #include "check.h"
 
 #include <stdlib.h>
@@ -13,11 +16,11 @@
 #include "system/file.h"
 #include "system/lines.h"
 
-/* Read a file of /sys about one block device. */
+/* Read a sysfs attribute of a block device into the array `text`. */
 #define read_sys(text, rdev, name) \
 	file_read(text, sizeof(text), "/sys/dev/block/%u:%u/" name, major(rdev), minor(rdev))
 
-/* ---- What kind of device ---- */
+/* ---- I/O scheduler ---- */
 
 /* Read the I/O scheduler: the name in brackets, as in "none [mq-deadline] kyber". A
  * partition has its disk's scheduler. */
@@ -32,7 +35,7 @@ static void read_scheduler(dev_t rdev, char *ret_name, size_t size)
 		(void)snprintf(ret_name, size, "%.*s", (int)strcspn(begin + 1, "]\n"), begin + 1);
 }
 
-/* ---- Its paths ---- */
+/* ---- Storage paths ---- */
 
 struct paths {
 	struct check_lun *lun;
@@ -40,6 +43,10 @@ struct paths {
 	void *arg;
 };
 
+/*
+ * Handle one line from qdisk-paths. "queue SECONDS" reports how long multipath queues I/O
+ * while no path is available; 0 means forever. Any other line is a finding.
+ */
 static void take_path_line(void *arg, const char *line)
 {
 	const struct paths *p = arg;
@@ -65,7 +72,7 @@ void tool_check_paths(struct check_lun *lun, lines_fn take, void *arg)
 		(void)lines_of(program, argv, take_path_line, &p);
 }
 
-/* ---- All facts about the LUN ---- */
+/* ---- The quorum disk ---- */
 
 void tool_check_device(dev_t rdev, struct check_lun *ret_lun)
 {
@@ -73,7 +80,10 @@ void tool_check_device(dev_t rdev, struct check_lun *ret_lun)
 	read_scheduler(rdev, ret_lun->scheduler, sizeof(ret_lun->scheduler));
 }
 
-/* Is it among the devices=A,B of a fence agent? Their parameters stand in the pool. */
+/*
+ * Return true if the block device is listed in a fence agent's parameter devices=A,B, so that
+ * fabric fencing cuts a node off from it. The parameters are in the configuration's string pool.
+ */
 static bool is_locked(const struct qd_config *config, dev_t rdev)
 {
 	char path[QD_PATH_LEN];
@@ -107,7 +117,7 @@ void tool_check_lun(const struct qd_config *config, struct check_lun *ret_lun)
 	struct known_disk known;
 	int rc;
 
-	(void)known_read(KNOWN_FILE, &known); /* damaged: the start says so */
+	(void)known_read(KNOWN_FILE, &known); /* qdiskd reports a damaged file at startup */
 	rc = known_find(&known, &name, &list);
 	if (rc != 0) {
 		known_explain(rc, &known, &name, &list, ret_lun->error, sizeof(ret_lun->error));
@@ -199,8 +209,11 @@ void tool_check_pacemaker(struct check_facts *facts, lines_fn take, void *arg)
 
 /* ---- systemd ---- */
 
-/* systemctl tells of one unit after the other; ours is the first. A unit stops before those that it
- * is After, so what is active and not among them stops first. */
+/*
+ * Print a finding for each active storage service that is missing from the After= list of
+ * qdiskd.service. systemd stops units in reverse order, so only the services in that list are sure
+ * to outlast qdiskd. systemctl prints one paragraph per unit, and qdiskd.service comes first.
+ */
 #define EARLY_UNITS                                                                              \
 	"systemctl show --property=Id,LoadState,ActiveState,After qdiskd.service iscsi.service " \
 	"iscsid.service open-iscsi.service iscsi-shutdown.service multipathd.service "           \

@@ -1,4 +1,7 @@
-/* check_qdisk: is the quorum disk well? For Icinga, Nagios and their kin. See check_qdisk(8). */
+/*
+ * check_qdisk: a monitoring plugin for Icinga, Nagios and compatible systems that reports the
+ * health of the quorum disk. See check_qdisk(8).
+ */
 #include <getopt.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -35,12 +38,12 @@ static void usage(FILE *out)
 		TIMEOUT_S, STATUS_SOCKET);
 }
 
-/* 0, or -1 with a message printed. Exits for -h and -V. */
+/* Parse the command line. Return 0, or -1 after printing an error. Exits for -h and -V. */
 static int options_read(int argc, char **argv, struct options *o)
 {
 	int c;
 
-	opterr = 0; /* a monitoring system shows standard output */
+	opterr = 0; /* getopt() writes to stderr, but monitoring systems display stdout */
 	while ((c = getopt(argc, argv, "w:c:t:s:hV")) != -1) {
 		const unsigned max = c == 't' ? TIMEOUT_MAX_S : LIMIT_MAX_MS;
 		unsigned *number = c == 't'   ? &o->timeout_s

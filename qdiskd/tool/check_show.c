@@ -1,4 +1,4 @@
-/* Print the findings of `qdisk-tool check`, as text or as JSON; see check.h. */
+/* Prints the result of `qdisk-tool check` as text or as JSON. */
 #include "check.h"
 
 #include "text.h"
@@ -16,7 +16,7 @@ static void show_finding(const struct check_finding *c, FILE *out)
 		(void)fprintf(out, "         remedy: %s\n", c->remedy);
 }
 
-/* Print the values in force, one to a line. */
+/* Print the effective parameters, with one timeout per line. */
 static void show_times(const struct qd_params *p, FILE *out)
 {
 	const struct {

@@ -1,4 +1,6 @@
-/* Requests to the daemon about fencing. See fence_client.h, and daemon/requests.c for the replies. */
+/*
+ * Sends fencing-related requests to qdiskd. The replies are produced in qdiskd/daemon/requests.c.
+ */
 #include "fence_client.h"
 
 #include <inttypes.h>

@@ -1,8 +1,8 @@
 /* Requests to the daemon from the programs that run fence agents themselves.
  *
  * `socket` is the daemon's socket, as for tool_ask(). `node` is a name in corosync.conf or a node
- * ID. Each call waits at most three seconds, and treats a daemon that does not answer as one that
- * knows nothing. */
+ * ID. Each call waits at most three seconds. If the daemon does not reply, the call behaves as if
+ * the daemon had no information. */
 #ifndef TOOL_FENCE_CLIENT_H
 #define TOOL_FENCE_CLIENT_H
 

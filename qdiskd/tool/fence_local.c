@@ -1,4 +1,4 @@
-/* Run a node's methods in cluster.conf on behalf of Pacemaker. See fence_local.h. */
+/* Runs a node's fence methods from cluster.conf on behalf of Pacemaker. See fence_local.h. */
 #include "fence_local.h"
 
 #include <poll.h>
@@ -52,7 +52,10 @@ static enum fence_outcome methods_run(const struct fence_task *task, fence_note_
 	return w.outcome;
 }
 
-/* Corosync's names come first, because Pacemaker uses them, and cluster.conf may have others. */
+/*
+ * Find a node by name or node ID. The names in corosync.conf take precedence, because Pacemaker
+ * uses them and cluster.conf may name the nodes differently.
+ */
 static const struct qd_config_node *node_find(const struct qd_config *config,
 					      const struct qd_facts *corosync, const char *node)
 {
@@ -67,7 +70,7 @@ static const struct qd_config_node *node_find(const struct qd_config *config,
 	return qd_config_node_named(config, node);
 }
 
-/* The configuration that the daemon would have. Large. */
+/* The configuration that qdiskd would use. Too large for the stack. */
 struct cluster {
 	struct qd_config config;
 	struct qd_facts corosync;

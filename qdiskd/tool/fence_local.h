@@ -12,16 +12,17 @@
  * Run a node's fence methods and wait for them. They run in a helper process, which turns the node
  * on again even if Pacemaker kills the caller at its timeout.
  *
- * @param node       the node's name in corosync.conf or cluster.conf, or its node ID
- * @param leave_off  devices without a configured action turn the node off instead of rebooting it
- * @param note       receives the messages, together with `arg`
+ * @param node        the node's name in corosync.conf or cluster.conf, or its node ID
+ * @param leave_off   devices without a configured action turn the node off instead of rebooting it
+ * @param on_message  called with `arg` for each message
  * @return as fence_methods(); FENCE_UNDEFINED also if there is no readable cluster.conf, if its
  *         fence= setting does not allow the methods, or if `node` is this node
  */
 enum fence_outcome fence_local(const char *node, bool leave_off, fence_note_fn note, void *arg);
 
 /**
- * List the nodes for which cluster.conf has fence methods, as lines "NAME,ID" with corosync's names.
+ * List the nodes for which cluster.conf has fence methods, as lines "NAME,ID" with corosync's
+ * names.
  *
  * @param[out] ret_text  `size` bytes for the NUL-terminated list, which is truncated to fit
  * @return false if there is no such node, or if cluster.conf or corosync cannot be read

@@ -1,7 +1,10 @@
-/* The metadata of fence_qdisk.
+/*
+ * Prints the XML metadata of the fence agent fence_qdisk.
  *
- * pcs and crmsh refuse a parameter that an agent does not list. So the list has the parameters of
- * all agents of the project fence-agents, for agent=. */
+ * pcs and crmsh reject any parameter that an agent's metadata does not list. Because agent= can
+ * wrap another agent, the metadata also lists the parameters of all agents of the fence-agents
+ * project.
+ */
 #include "fence_metadata.h"
 
 #include <stdio.h>
@@ -21,6 +24,7 @@ static const char head[] =
 	"<vendor-url>qdisk(5)</vendor-url>\n"
 	"<parameters>\n";
 
+/* The parameters that fence_qdisk itself interprets. */
 static const struct {
 	const char *name, *more, *getopt, *content, *text;
 } own[] = {
@@ -55,8 +59,10 @@ static const char tail[] = "</parameters>\n"
 			   "</actions>\n"
 			   "</resource-agent>\n";
 
-/* Without those that are ours too, and without port, which is the old name of plug: an agent that
- * got both would take either. */
+/*
+ * The parameters of wrapped agents, except for those that fence_qdisk has too. "port" is omitted
+ * because it is the old name of "plug": an agent that received both might use either one.
+ */
 static const char of_agents[] =
 	"access_key amttool_path api_path api_type api_version apikey apitimeout apiversion aptpl "
 	"auth auth_url baremetalsolution boot_option boto3_debug cacert cipher cloud cmd_prompt "

@@ -1,10 +1,10 @@
-/* The metadata of fence_qdisk. */
+/* The XML metadata of the fence agent fence_qdisk. */
 #ifndef QD_TOOL_FENCE_METADATA_H
 #define QD_TOOL_FENCE_METADATA_H
 
 #include <stdbool.h>
 
-/* Write it to stdout. False: that failed. */
+/** Write the metadata to stdout and flush it. Return false on a write error. */
 bool fence_metadata_show(void);
 
 #endif

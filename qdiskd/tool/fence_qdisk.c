@@ -1,14 +1,16 @@
-/* fence_qdisk: a fence agent for Pacemaker that lets qdiskd do the work; fence_qdisk(8).
+/*
+ * fence_qdisk: a fence agent that lets Pacemaker share qdiskd's fencing. See fence_qdisk(8).
  *
- * The master of the quorum disk begins to fence a dead node before corosync has
- * noticed its death. This agent joins that fencing and reports its outcome, so that
- * the node is fenced once and not twice. If no fencing runs, it asks for one. Each
- * question is a request of its own, so a daemon may restart in between.
+ * The master of the quorum disk starts to fence a dead node before corosync has noticed the
+ * failure. This agent joins that operation and reports its outcome, so that the node is fenced only
+ * once. If no operation is in progress, the agent requests one. Every request is independent of the
+ * previous ones, so qdiskd may restart while the agent is waiting.
  *
- * With agent= the device has an agent of its own. qdiskd reads the same device in Pacemaker's
- * configuration, and begins before Pacemaker knows of the death. So this joins that fencing, and
- * runs the agent if there is none. Whatever else Pacemaker wants, the agent does it, as if it were
- * the device itself. */
+ * With the parameter agent=, fence_qdisk wraps another fence agent. qdiskd finds the same fence
+ * device in Pacemaker's configuration and uses it before Pacemaker knows of the failure.
+ * fence_qdisk joins that operation, or runs the wrapped agent if there is none. All other actions
+ * are passed on to the wrapped agent, as if it were configured directly.
+ */
 #include <getopt.h>
 #include <inttypes.h>
 #include <stdbool.h>
@@ -32,8 +34,8 @@
 #define ASK_MS	  3000u
 #define LIST_MS	  1000u /* shorter, because Pacemaker asks for the list before it fences */
 #define PAUSE_MS  100
-#define TIMEOUT_S 60u	/* Pacemaker's default for a device */
-#define SOON_MS	  3000u /* a qdiskd that was killed is back by then, and knows of the quorum */
+#define TIMEOUT_S 60u /* Pacemaker's default timeout for a fence device */
+#define SOON_MS	  3000u /* time for a killed qdiskd to restart and learn the quorum state */
 #define VALUE_MAX 256
 #define LINES_MAX 65536
 
@@ -47,8 +49,10 @@ struct parameters {
 	bool verbose;
 };
 
-/* Print a text that may come from elsewhere: another program than qdiskd may answer at
- * the socket. */
+/*
+ * Print a message on stderr. Both parts are sanitized, because they may contain a reply from a
+ * program other than qdiskd that is listening on the socket.
+ */
 static void say(const char *what, const char *why)
 {
 	(void)fputs("fence_qdisk: ", stderr);
@@ -64,10 +68,13 @@ static int fail(const char *what, const char *why)
 	return FAILED;
 }
 
-/* ---- Asking qdiskd ---- */
+/* ---- Requests to qdiskd ---- */
 
-/* Ask qdiskd. Returns the first word of the reply, and the rest in `ret_why`. "absent"
- * and the reason if there was no reply. */
+/*
+ * Send a request about a node to qdiskd. Return the first word of the reply, and store the rest in
+ * `ret_reason`. If there is no valid reply, return "absent" and store the cause. The next call
+ * overwrites both strings.
+ */
 static const char *ask(const struct parameters *p, const char *word, const char *node,
 		       const char **ret_why)
 {
@@ -102,8 +109,10 @@ static bool is(const char *text, const char *word)
 	return strcmp(text, word) == 0;
 }
 
-/* Ask as ask() does, but first learn which incarnation is meant. If that request gets no answer, no
- * second one is sent, so that a hung daemon delays the fencing only once. */
+/*
+ * Like ask(), but first find out which incarnation of the node is to be fenced. If that request
+ * gets no reply, the second one is not sent, so that a hung daemon delays fencing only once.
+ */
 static const char *ask_with_incarnation(struct parameters *p, const char *word, const char *node,
 					const char **ret_why)
 {
@@ -124,7 +133,9 @@ static void note_print(void *arg, enum fence_note kind, const char *text)
 	say(arg, text);
 }
 
-/* Run the node's methods in this program. Return DONE, FAILED, or -1 if there are none to run. */
+/*
+ * Run the node's fence methods without qdiskd. Return DONE, FAILED, or -1 if there are none to run.
+ */
 static int fence_here(struct parameters *p)
 {
 	const enum fence_outcome outcome =
@@ -147,10 +158,15 @@ static bool daemon_is_gone(const char *said, uint64_t *answered_ms)
 	return clock_now_ms() - *answered_ms >= SOON_MS;
 }
 
-/* Wait until the node is fenced, or until an attempt that was joined or requested has failed. If
- * this node may not fence yet, keep asking, because an election may change that. Unless a timeout
- * was given, an operation that is running is waited for without limit: qdiskd limits its agents,
- * and Pacemaker limits this one. */
+/*
+ * Have qdiskd fence the node. Wait until the node is fenced, or until an attempt that was joined or
+ * requested has failed. If this node may not fence yet, repeat the request, because an election may
+ * change that. If qdiskd is gone, or leaves the operation to the caller (the reply "yours"), run
+ * the fence methods here; that is not possible for poison-pill fencing.
+ *
+ * Unless a timeout was given, the wait for an operation in progress is unlimited: qdiskd has a
+ * timeout for its agents, and Pacemaker has one for this agent.
+ */
 static int fence(struct parameters *p)
 {
 	const bool poison_pill = is(p->method, "lun");
@@ -188,10 +204,10 @@ static int fence(struct parameters *p)
 	}
 }
 
-/* ---- With an agent of its own ---- */
+/* ---- Wrapped agents (agent=) ---- */
 
-/* Run the agent in this process group, which Pacemaker kills at its timeout. Return the agent's exit
- * status. */
+/* Run the agent in this process group, which Pacemaker kills at its timeout. Return the agent's
+ * exit status. */
 static int agent_run(const struct parameters *p, const char *lines)
 {
 	char program[QD_PATH_LEN];
@@ -204,7 +220,8 @@ static int agent_run(const struct parameters *p, const char *lines)
 		agent = popen("exec \"$QDISK_AGENT\" \"$AGENT\"", "we");
 	if (!agent)
 		return fail(p->agent, "cannot be started");
-	(void)signal(SIGPIPE, SIG_IGN); /* an agent that does not read them says why */
+	/* An agent that exits without reading prints its own error. */
+	(void)signal(SIGPIPE, SIG_IGN);
 	(void)fputs(lines, agent);
 	status = pclose(agent);
 	if (WIFEXITED(status) && WEXITSTATUS(status) == 127)
@@ -213,8 +230,11 @@ static int agent_run(const struct parameters *p, const char *lines)
 	return WIFEXITED(status) ? WEXITSTATUS(status) : FAILED;
 }
 
-/* Return how long such a reply may still change. If another node is fencing, half of Pacemaker's
- * timeout is spent on waiting for it, which leaves the other half for running the agent here. */
+/*
+ * Return how long to keep repeating the request while qdiskd gives this answer. If another node is
+ * fencing, half of Pacemaker's timeout is spent on waiting for it, which leaves the other half for
+ * running the agent here.
+ */
 static uint64_t patience_ms(struct fence_session *s, const char *said)
 {
 	const struct qd_config *cib;
@@ -253,7 +273,10 @@ static int agent_fence(struct fence_session *s, const struct parameters *p, cons
 	return DONE;
 }
 
-/* Fence the node: by the fencing that runs or has succeeded, else by the agent. */
+/*
+ * Fence the node. Join an operation of qdiskd that is in progress or has succeeded; if there is
+ * none, run the wrapped agent.
+ */
 static int delegate_fence(struct fence_session *s, struct parameters *p, const char *lines)
 {
 	const uint64_t begun_ms = clock_now_ms();
@@ -272,6 +295,7 @@ static int delegate_fence(struct fence_session *s, struct parameters *p, const c
 	return fence_agent_uses_keys(s, p->agent) ? refuse_keys(p) : agent_fence(s, p, lines);
 }
 
+/* Perform any action on a fence device with agent=. `lines` holds the parameters as received. */
 static int delegate(struct parameters *p, const char *lines)
 {
 	const struct fence_task task =
@@ -297,7 +321,10 @@ static int delegate(struct parameters *p, const char *lines)
 
 /* ---- Other actions ---- */
 
-/* A node that beats is on. Nothing here can switch one on. */
+/*
+ * The actions "status" and "on". A node is considered on if it is writing heartbeats. This agent
+ * cannot power a node on, so "on" succeeds only if the node is on already.
+ */
 static int power(const struct parameters *p)
 {
 	const char *why, *said = ask(p, "fence-power", p->plug, &why);
@@ -312,6 +339,7 @@ static int power(const struct parameters *p)
 	return on ? DONE : OFF;
 }
 
+/* The actions "list" (`show` is true) and "monitor". */
 static int list(const struct parameters *p, bool show)
 {
 	char reply[STATUS_REPLY_MAX + 1];
@@ -354,8 +382,11 @@ static void set(char *value, const char *text)
 	(void)snprintf(value, VALUE_MAX, "%.*s", VALUE_MAX - 1, text);
 }
 
-/* Read lines name=value. Unknown names are reported and ignored, as other agents do, unless they are
- * for an agent. Pacemaker and fenced also send nodename, which is used if there is no plug. */
+/*
+ * Parse lines of the form name=value. As in other fence agents, unknown names are reported and
+ * ignored; they are not reported if they may be meant for a wrapped agent. Pacemaker and CMAN's
+ * fenced also send nodename, which is used if plug is missing.
+ */
 static void lines_read(struct parameters *p, char *lines)
 {
 	bool for_agent = strncmp(lines, "agent=", 6) == 0 || strstr(lines, "\nagent=");
@@ -405,7 +436,7 @@ static void usage(FILE *out)
 		TIMEOUT_S, STATUS_SOCKET);
 }
 
-/* An option is the parameter of the same name. */
+/* Convert each command-line option to a name=value line, as if it had come from standard input. */
 static void command_line_read(int argc, char **argv, char lines[LINES_MAX])
 {
 	static const struct option longs[] = {
@@ -437,7 +468,9 @@ static void command_line_read(int argc, char **argv, char lines[LINES_MAX])
 	}
 }
 
-/* Check the parameters. Returns what is wrong, or NULL. */
+/*
+ * Validate the parameters and set p->timeout_s. Return an error message, or NULL if they are valid.
+ */
 static const char *refuse(struct parameters *p, bool needs_plug)
 {
 	if (p->timeout[0] && !tool_number(p->timeout, 1, 86400, &p->timeout_s))

@@ -1,4 +1,4 @@
-/* Show what `qdisk-tool test` has measured; see lun_test.h. */
+/* Prints the progress and the results of `qdisk-tool test`, as text or as JSON. */
 #include <inttypes.h>
 
 #include "check.h"
@@ -8,7 +8,7 @@
 
 #define LINE_LEN 512
 
-/* A time in three digits or so. */
+/* Format a duration, choosing the unit so that the number stays short. Return `text`. */
 static const char *time_text(uint64_t us, char text[24])
 {
 	if (us < 1000)
@@ -20,7 +20,7 @@ static const char *time_text(uint64_t us, char text[24])
 	return text;
 }
 
-/* ---- While it runs ---- */
+/* ---- Progress ---- */
 
 void tool_lun_progress(const struct lun_measured *m, uint32_t silent_ms, const struct screen *s)
 {
@@ -38,7 +38,7 @@ void tool_lun_progress(const struct lun_measured *m, uint32_t silent_ms, const s
 	(void)fflush(s->out);
 }
 
-/* ---- For people ---- */
+/* ---- Text output ---- */
 
 static void show_device(const struct lun_measured *m, const struct screen *s)
 {
@@ -87,7 +87,7 @@ static void show_spread(const struct screen *s, const char *what, const struct v
 	screen_wrap(s, 0, 2, text);
 }
 
-/* What was measured beside what a node of this cluster bears. */
+/* Print the I/O stall that a node tolerates, next to the stall that a path failure can cause. */
 static void show_times(const struct lun_measured *m, const struct screen *s)
 {
 	const struct qd_params *p = &m->params;
@@ -121,7 +121,7 @@ void tool_lun_show(const struct lun_measured *m, const struct screen *s)
 	show_times(m, s);
 }
 
-/* ---- For programs ---- */
+/* ---- JSON output ---- */
 
 static void put_io(struct out *o, const char *name, const struct verdict_io *io,
 		   const struct qd_latency *l)

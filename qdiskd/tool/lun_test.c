@@ -1,4 +1,7 @@
-/* `qdisk-tool test`; see lun_test.h. */
+/*
+ * The command `qdisk-tool test`. Inspects a block device, runs the disk test on it, collects the
+ * measurements and has them evaluated.
+ */
 #include "lun_test.h"
 
 #include <errno.h>
@@ -13,9 +16,9 @@
 #include "text.h"
 
 #define TOKEN_MS    3000u /* corosync's default */
-#define SILENT_MS   1000u /* from here on the progress tells that there is no answer */
-#define END_MS	    5000u /* for a last answer, and to take the mark away */
-#define TIMED_NODES 2u	  /* slots that a daemon reads, if the nodes are not known */
+#define SILENT_MS   1000u /* report a stall after this long without a completed cycle */
+#define END_MS	    5000u /* time to finish the last I/O and to remove the test marker */
+#define TIMED_NODES 2u /* number of slots that qdiskd is assumed to read if the nodes are unknown */
 
 static volatile sig_atomic_t interrupted;
 
@@ -24,9 +27,9 @@ static void on_signal(int number)
 	interrupted = number;
 }
 
-/* ---- What is there before the test ---- */
+/* ---- Preparation ---- */
 
-/* Is the label on another device too? */
+/* Search for another device with the same label, and record whether it is the same disk. */
 static void again_find(struct verdict_facts *f, dev_t rdev)
 {
 	static struct discover_list list; /* large */
@@ -63,7 +66,11 @@ static void facts_gather(struct lun_measured *m, const char *path, const struct 
 	}
 }
 
-/* The node whose slot may be written: as it was said, or as corosync says. */
+/*
+ * Choose the node whose slot the test may write: the one on the command line, or else corosync's
+ * local node ID. The test only reads if there is no such node, if the device has no label, or if it
+ * also contains other data.
+ */
 static int node_choose(struct lun_measured *m, const char *node)
 {
 	uint32_t capacity =
@@ -100,6 +107,7 @@ static struct trial_plan plan_make(const struct lun_measured *m)
 
 /* ---- The test ---- */
 
+/* Account for one read or write. If `error` and `us` are both 0, the cycle did no such I/O. */
 static void io_add(struct verdict_io *io, struct qd_latency *l, int error, uint32_t us)
 {
 	if (!error && !us)
@@ -130,6 +138,10 @@ static void cycle_add(struct lun_measured *m, const struct trial_cycle *c)
 	memcpy(f->twin, c->twin, sizeof(f->twin));
 }
 
+/*
+ * Collect the results of each cycle until the time is up, a signal arrives or the label is
+ * rewritten. Then stop the test.
+ */
 static void test_watch(struct lun_measured *m, struct trial *t)
 {
 	const struct screen s = screen_of(stderr);
@@ -145,7 +157,10 @@ static void test_watch(struct lun_measured *m, struct trial *t)
 			cycle_add(m, &c);
 			last_ms = clock_now_ms();
 		} else if (n < 0 && n != -EINTR) {
-			break; /* the child could not open the device: it has said so */
+			/*
+			 * The child could not open the device, and has already reported the error.
+			 */
+			break;
 		}
 		now = clock_now_ms();
 		m->seconds = (unsigned)((now - start_ms) / 1000);
@@ -193,7 +208,7 @@ static int device_look(const char *path, struct discover_probe *ret_probe)
 
 int tool_lun_test(const struct options *o)
 {
-	static struct lun_measured measured, *const m = &measured; /* large, as the next */
+	static struct lun_measured measured, *const m = &measured; /* both are large */
 	static struct discover_probe probe;
 	const struct screen s = screen_of(stdout);
 	int code = device_look(o->node, &probe);

@@ -1,4 +1,4 @@
-/* `qdisk-tool metrics`; see metrics.h. */
+/* The command `qdisk-tool metrics`: converts qdiskd's status reply to Prometheus metrics. */
 #include "metrics.h"
 
 #include <errno.h>
@@ -16,10 +16,13 @@
 
 #define PREFIX	    "ha_cluster_qdisk_"
 #define TIMEOUT_MS  3000u
-#define POWER_FIRST 7u	/* buckets from 128 us */
-#define POWER_LAST  25u /* to 33.6 s */
+#define POWER_FIRST 7u /* the first histogram bucket ends at 2^7 us = 128 us */
+#define POWER_LAST  25u /* the last finite bucket ends at 2^25 us = 33.6 s */
 
-/* What is a number or a truth in the daemon's answer. Times are in seconds here. */
+/*
+ * Metrics that each correspond to one number or boolean in the status reply. `value` is its path in
+ * the reply. Values whose path ends in "_ms" are converted to seconds.
+ */
 static const struct {
 	const char *name, *value, *help;
 } rows[] = {
@@ -48,7 +51,7 @@ static const struct {
 	{ "cycles_late_total", "late_ticks", "Cycles that began late." },
 };
 
-/* ---- The format ---- */
+/* ---- Prometheus text format ---- */
 
 static bool ends_with(const char *text, const char *end)
 {
@@ -63,7 +66,10 @@ static void head(FILE *out, const char *name, const char *help)
 		      ends_with(name, "_total") ? "counter" : "gauge");
 }
 
-/* NAME{KEY="WORD",...} VALUE: pairs of a key and a word. */
+/*
+ * Print one sample as NAME{KEY="TEXT",...} VALUE. The arguments after the value are one or more
+ * pairs of a label name and its text.
+ */
 #define series(...) series_put(__VA_ARGS__, (const char *)NULL)
 static void series_put(FILE *out, const char *name, int64_t value, ...)
 {
@@ -91,7 +97,7 @@ static void series_put(FILE *out, const char *name, int64_t value, ...)
 	(void)fprintf(out, "} %" PRId64 "\n", value);
 }
 
-/* ---- The parts ---- */
+/* ---- Groups of metrics ---- */
 
 static void print_rows(FILE *out, json_object *r)
 {
@@ -175,6 +181,7 @@ static void print_nodes(FILE *out, json_object *r)
 	}
 }
 
+/* Print a latency histogram. Prometheus buckets are cumulative; those in the reply are not. */
 static void print_times(FILE *out, json_object *l, const char *io)
 {
 	json_object *powers = reply_get(l, "powers");
@@ -195,7 +202,9 @@ static void print_times(FILE *out, json_object *l, const char *io)
 	(void)fprintf(out, PREFIX "io_seconds_count{io=\"%s\"} %" PRId64 "\n", io, below);
 }
 
-/* All that can be found, also what is not there: so that a rule finds its series. */
+/*
+ * Print every known problem, with 0 if it is absent, so that alerting rules always find a series.
+ */
 static void print_problems(FILE *out, json_object *found)
 {
 	static const char *const names[] = { "corosync",	"quorum",
@@ -246,7 +255,10 @@ void metrics_print(const char *reply, FILE *out)
 
 /* ---- The command ---- */
 
-/* The file as a whole: node_exporter, which is not root, may read at any time. 0 or negative errno. */
+/*
+ * Write the metrics to a file. The file is replaced atomically and is world-readable, because
+ * node_exporter may read it at any time and does not run as root. Return 0 or a negative errno.
+ */
 static int file_write(const char *path, const char *reply)
 {
 	char *text = NULL;
@@ -277,5 +289,5 @@ int tool_metrics(const struct options *o)
 	rc = file_write(o->textfile, asked < 0 ? NULL : reply);
 	if (rc != 0)
 		return tool_complain(TOOL_NO, "%s: %s", o->textfile, strerror(-rc));
-	return TOOL_OK; /* a daemon that does not answer is in the file */
+	return TOOL_OK; /* if qdiskd did not reply, the metric "up" in the file reports that */
 }

@@ -1,4 +1,6 @@
-/* `qdisk-tool metrics`: the daemon's answer in Prometheus' text format 0.0.4. */
+/*
+ * The command `qdisk-tool metrics`: qdiskd's status in the Prometheus text format, version 0.0.4.
+ */
 #ifndef QD_TOOL_METRICS_H
 #define QD_TOOL_METRICS_H
 
@@ -6,13 +8,24 @@
 
 #include "options.h"
 
-/* Print the metrics of this reply. `reply` NULL, or none of qdiskd: only that no daemon
- * answers. Each label stays the same from one scrape to the next, unless the state changes. */
+/**
+ * Print the metrics for a status reply. Label values do not change between scrapes unless the state
+ * of the cluster changes. See qdisk-tool(8), "METRICS".
+ *
+ * @param reply  the JSON text. If it is NULL or not a reply from qdiskd, only the metric "up" is
+ *               printed, with the value 0.
+ */
 void metrics_print(const char *reply, FILE *out);
 
-/* Ask the daemon, and print. With --textfile that file is written beside and renamed, so that
- * nobody reads half of it. A daemon that does not answer is a fact to write, too. Returns an exit
- * code: TOOL_OK; TOOL_NO the file cannot be written; TOOL_COROSYNC no daemon, without a file. */
+/**
+ * Run `qdisk-tool metrics`: request the status from qdiskd and print the metrics.
+ *
+ * With --textfile, the metrics replace that file atomically, so that a reader never sees a partial
+ * file. The file is written even if qdiskd does not reply.
+ *
+ * @return TOOL_OK; TOOL_NO if the file cannot be written; TOOL_COROSYNC if qdiskd does not reply
+ *         and --textfile was not given
+ */
 int tool_metrics(const struct options *o);
 
 #endif

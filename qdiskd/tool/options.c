@@ -1,4 +1,4 @@
-/* See options.h and qdisk-tool(8). */
+/* Parses the command line of qdisk-tool. See qdisk-tool(8). */
 #include "options.h"
 
 #include <errno.h>
@@ -12,7 +12,7 @@
 #include "status.h"
 #include "text.h"
 
-#define SECONDS_MIN 5u /* of test: three of them it only watches who beats */
+#define SECONDS_MIN 5u /* the disk test spends about three seconds just watching for heartbeats */
 #define SECONDS_MAX 86400u
 
 static const char usage[] =
@@ -49,8 +49,10 @@ const struct command *command_find(const char *name)
 	return NULL;
 }
 
-/* Read the words after the options. `given`: the letters of the options. 0, or -EINVAL with a
- * message printed. */
+/*
+ * Parse the command and its operands, and check that the command accepts the options whose letters
+ * are in `given`. Return 0, or -EINVAL after printing an error.
+ */
 static int command_read(int count, char **words, const char *given, struct options *ret)
 {
 	const struct command *c = count ? command_find(words[0]) : NULL;
@@ -112,7 +114,7 @@ int options_read(int argc, char **argv, struct options *ret)
 			exit(TOOL_OK);
 		}
 		if (c == '?')
-			return -EINVAL; /* it was said why */
+			return -EINVAL; /* getopt_long() has printed the error */
 		if (c == 'n' && !tool_number(optarg, SECONDS_MIN, SECONDS_MAX, &ret->seconds)) {
 			(void)tool_complain(TOOL_USAGE, "--seconds %s: expected %u to %u", optarg,
 					    SECONDS_MIN, SECONDS_MAX);

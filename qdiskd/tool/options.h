@@ -1,55 +1,83 @@
-/* The command line of qdisk-tool: its commands, their options, and what is said when one is wrong. */
+/* The command line of qdisk-tool, and the commands that send control requests to qdiskd. */
 #ifndef TOOL_OPTIONS_H
 #define TOOL_OPTIONS_H
 
 #include <stdbool.h>
 
+/** Error message for commands that require a node as their operand. */
 #define NODE_MISSING "a node is missing, its id or name"
 
+/** A parsed command line. The strings point into argv, and are NULL if they were not given. */
 struct options {
 	const struct command *command;
-	const char *socket;
-	const char *node;     /* the first word behind the command; NULL: none given */
-	const char *second;   /* the reason of maintenance, the node of test; NULL: none */
-	unsigned seconds;     /* of test */
-	const char *where;    /* for why, check and fence */
-	const char *textfile; /* of metrics */
-	const char *since;    /* of why */
+	const char *socket; /* --socket; STATUS_SOCKET by default */
+	const char *node; /* first operand: a node, a device or a duration */
+	const char *second; /* second operand: the reason for maintenance, the node for test */
+	unsigned seconds; /* --seconds: duration of the disk test */
+	const char *where; /* -c: a file for check and fence, a device or label for why */
+	const char *textfile; /* --textfile, for metrics */
+	const char *since; /* --since, for why */
 	bool json, watch, verbose, test, html;
-	unsigned yes; /* of fence-ack */
+	unsigned yes; /* number of -y options, for fence-ack */
 };
 
+/** One command of qdisk-tool. */
 struct command {
 	const char *name;
-	const char *options;	   /* letters of those that it knows, beside --socket */
-	unsigned words, words_max; /* behind it, at least and at most */
-	int (*run)(const struct options *o);
-	const char *missing; /* said when a word is */
-	const char *script;  /* which runs it instead, and has options of its own */
+	const char *options; /* letters of the options that it accepts besides --socket */
+	unsigned words, words_max; /* minimum and maximum number of operands */
+	int (*run)(const struct options *o); /* returns the exit status */
+	const char *missing; /* error message for a missing operand */
+	/* If not NULL, a program that implements the command and parses its options. */
+	const char *script;
 };
 
-/* Of qdisk_tool.c; the last one has no name. */
+/** All commands. The array ends with an entry whose name is NULL. */
 extern const struct command commands[];
 
-/* NULL: there is none of this name. */
+/** Return the command with this name, or NULL if there is none. */
 const struct command *command_find(const char *name);
 
-/* ---- requests.c: have the daemon do something; for root. Exit codes: TOOL_OK; TOOL_NO refused, with the
- * reason printed; TOOL_COROSYNC no daemon; TOOL_USAGE ---- */
+/*
+ * ---- Control commands ----
+ *
+ * These commands require root. They return TOOL_OK; TOOL_NO if the request was rejected or did not
+ * complete, after printing the reason; TOOL_COROSYNC if qdiskd does not reply; or TOOL_USAGE.
+ */
 
-/* Read the configuration again, and wait for the verdict. The second also changes to the installed program. */
+/** Make qdiskd reload its configuration, and wait up to about a minute for the result. */
 int tool_reload(const struct options *o);
+
+/**
+ * Reload the configuration, and then make qdiskd re-exec the installed program. Waits up to about
+ * two more minutes for the new program to run.
+ */
 int tool_restart(const struct options *o);
 
-/* For a time as "30m", or the word "end", and a reason. */
+/**
+ * Start or end a maintenance window, and wait up to about ten seconds for the other nodes to read
+ * it. The first operand is a duration such as "30m", or "end". The optional second one is the
+ * reason.
+ */
 int tool_maintenance(const struct options *o);
 
-/* Declare a node fenced, as fence_ack_manual(8) did; and all that this one waits for. */
+/**
+ * Confirm to qdiskd and Pacemaker that a node is powered off, like CMAN's fence_ack_manual(8). Asks
+ * two questions on standard input; each -y skips one.
+ */
 int tool_fence_ack(const struct options *o);
+
+/**
+ * Confirm that all nodes that this node is waiting for are powered off. The administrator must type
+ * their names on standard input.
+ */
 int tool_go(const struct options *o);
 
-/* Read options and command. 0, or -EINVAL with a message printed. Exits for --help and
- * --version. */
+/**
+ * Parse the options, the command and its operands. Exits the process for --help and --version.
+ *
+ * @return 0, or -EINVAL after printing an error
+ */
 int options_read(int argc, char **argv, struct options *ret);
 
 #endif

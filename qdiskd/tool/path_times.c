@@ -1,4 +1,6 @@
-/* What the kernel waits for when a path fails; see check.h. */
+/*
+ * Reads from sysfs the SCSI, iSCSI and Fibre Channel timeouts that apply when a storage path fails.
+ */
 
 #include <glob.h>
 #include <stdio.h>
@@ -17,7 +19,10 @@ struct look {
 	struct verdict_paths *paths;
 };
 
-/* The number in a file; 0: there is none, or it says "off". */
+/*
+ * Read a number from a file, using the caller's buffer `text`. The result is 0 if the file cannot
+ * be read or contains no number, such as "off".
+ */
 #define number_in(...) \
 	(file_read(text, sizeof(text), __VA_ARGS__) ? (uint32_t)strtoul(text, NULL, 10) : 0)
 
@@ -27,7 +32,10 @@ static void keep_longest(uint32_t *longest, uint32_t value)
 		*longest = value;
 }
 
-/* A disk lies in sysfs below its session or its remote port: ".../session3/...". */
+/*
+ * Account for one path. `real` is the disk's canonical sysfs directory, which is below that of its
+ * iSCSI session or Fibre Channel remote port, as in ".../session3/...".
+ */
 static void path_add(const struct look *l, const char *real)
 {
 	const char *session = strstr(real, "/session"), *port = strstr(real, "/rport-");
@@ -59,7 +67,7 @@ static void path_add(const struct look *l, const char *real)
 	}
 }
 
-/* Go down to the disks. */
+/* Descend through stacked block devices. Each device at the bottom counts as one path. */
 static void device_look(const struct look *l, const char *directory, unsigned depth)
 {
 	char below[SYS_PATH_LEN + 16], uuid[16] = "";

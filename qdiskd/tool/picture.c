@@ -1,16 +1,19 @@
-/* Draw; see picture.h. */
+/* Draws the timeline of the HTML report as SVG, with one horizontal lane per node. */
 #include "picture.h"
 
 #include "condition.h"
 #include "text.h"
 
-#define LANE_PX 50u /* a name, and the bar below it */
+#define LANE_PX 50u /* height of a lane: the node's name and the bar below it */
 #define BAR_PX	14u
-#define LABELS	4u /* times below the lanes */
+#define LABELS	4u /* number of labels on the time axis */
 
-/* ---- How a node fares ---- */
+/* ---- Node states ---- */
 
-/* The bar, and lines above and below it. */
+/*
+ * How each state is drawn: the main states fill the bar, and the others are thin lines above or
+ * below it. `class` is a CSS class; `top` and `height` are in pixels, relative to the lane.
+ */
 static const struct {
 	const char *class, *text;
 	unsigned top, height;
@@ -33,7 +36,7 @@ struct lane {
 	const struct story *story;
 	uint64_t from_ms, to_ms;
 	uint32_t node;
-	unsigned top; /* px */
+	unsigned top; /* vertical position of the lane, in pixels */
 };
 
 static double percent(const struct lane *l, uint64_t at_ms)
@@ -58,7 +61,10 @@ static void piece(const struct lane *l, enum condition which, uint64_t from_ms, 
 		      looks[which].height, looks[which].text);
 }
 
-/* What began before its event was told covers what was before it. */
+/*
+ * Draw one node's states on a background of "not known". Each state is drawn when it ends. A state
+ * may have begun before the event that reports it, in which case it covers the previous state.
+ */
 static void lane_conditions(const struct lane *l)
 {
 	struct conditions now = { 0 }, next;

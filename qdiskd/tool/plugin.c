@@ -1,4 +1,4 @@
-/* The answer of check_qdisk; see plugin.h. */
+/* Converts qdiskd's status reply to the output line and exit status of check_qdisk(8). */
 #include "plugin.h"
 
 #include <errno.h>
@@ -18,7 +18,7 @@ static const char *const words[] = {
 	[PLUGIN_UNKNOWN] = "UNKNOWN",
 };
 
-/* A '|' would begin the performance data, and a control character a second line. */
+/* Sanitize the text: a '|' would start the performance data, and a newline a second line. */
 static void line_clean(char *line)
 {
 	qd_text_clean(line);
@@ -34,7 +34,7 @@ static int64_t slowest_us(json_object *r)
 	return read_us > write_us ? read_us : write_us;
 }
 
-/* NAME=VALUE[UNIT];WARNING;CRITICAL;MIN;MAX */
+/* Append the performance data. Each item has the form NAME=VALUE[UNIT];WARNING;CRITICAL;MIN;MAX. */
 static void data_put(json_object *r, const struct plugin_limits *l, char *text, size_t size)
 {
 	qd_text_add(text, size, " | latency=%.6fs;", (double)slowest_us(r) / 1e6);
@@ -58,8 +58,10 @@ static bool passed(int64_t us, uint32_t limit_ms)
 	return limit_ms && us >= 1000 * (int64_t)limit_ms;
 }
 
-/* The worst problem in full, and how many more there are. The daemon's own limit for a slow
- * disk does not count where the user gives one. */
+/*
+ * Describe the first problem, count the others, and return the state for the most severe one. If
+ * the user has set a latency limit (`own_limit`), qdiskd's warning about a slow disk is ignored.
+ */
 static enum plugin_state problems_put(json_object *r, bool own_limit, char *text, size_t size)
 {
 	json_object *all = reply_get(r, "problems"), *first = NULL;

@@ -1,11 +1,11 @@
-/* The answer of check_qdisk(8): one line for a monitoring system. */
+/* The output of check_qdisk(8): one line and an exit status for a monitoring system. */
 #ifndef QD_TOOL_PLUGIN_H
 #define QD_TOOL_PLUGIN_H
 
 #include <stddef.h>
 #include <stdint.h>
 
-/* Exit codes of a monitoring plugin. */
+/** Exit codes of a monitoring plugin. */
 enum plugin_state {
 	PLUGIN_OK = 0,
 	PLUGIN_WARNING = 1,
@@ -13,16 +13,28 @@ enum plugin_state {
 	PLUGIN_UNKNOWN = 3,
 };
 
-/* How slow the quorum disk may be: one I/O in a hundred takes longer. 0: not given. */
+/** Limits for the 99th percentile of the read or write latency. A limit of 0 is not set. */
 struct plugin_limits {
 	uint32_t warning_ms, critical_ms;
 };
 
-/* Judge a reply of the daemon. The line has performance data, and no newline. */
+/**
+ * Evaluate a status reply from qdiskd.
+ *
+ * @param reply          the JSON text; if it is invalid, the result is PLUGIN_UNKNOWN
+ * @param[out] ret_line  `size` bytes for the output line, with performance data and without a
+ *                       newline; truncated to fit
+ */
 enum plugin_state plugin_judge(const char *reply, const struct plugin_limits *limits,
 			       char *ret_line, size_t size);
 
-/* Judge that there is none; `error` is that of tool_ask(). */
+/**
+ * Produce the result for a status request that failed.
+ *
+ * @param error          negative errno from tool_ask()
+ * @param[out] ret_line  `size` bytes for the output line, without a newline
+ * @return PLUGIN_CRITICAL if qdiskd is not running or timed out, otherwise PLUGIN_UNKNOWN
+ */
 enum plugin_state plugin_unanswered(int error, char *ret_line, size_t size);
 
 #endif

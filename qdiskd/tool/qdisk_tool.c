@@ -1,4 +1,7 @@
-/* qdisk-tool: ask a running qdiskd, and read the LUN. See qdisk-tool(8). */
+/*
+ * qdisk-tool, the administration tool: main(), the table of commands, and the polling loop of
+ * `qdisk-tool status`. See qdisk-tool(8).
+ */
 #include <stdio.h>
 #include <unistd.h>
 
@@ -21,7 +24,10 @@
 
 /* ---- The commands ---- */
 
-/* Directly after `systemctl start` it has not asked corosync yet, nor seen any node beat. */
+/*
+ * Return true if qdiskd has only just started, as it has directly after `systemctl start`. Its
+ * status is then misleading, because it has neither queried corosync nor seen any heartbeats.
+ */
 static bool has_just_started(const char *reply)
 {
 	json_object *r = reply_parse(reply);
@@ -31,7 +37,7 @@ static bool has_just_started(const char *reply)
 	return young;
 }
 
-/* Ask the daemon once and print the status. Returns the exit code. */
+/* Request the status from qdiskd and print it once. Return the exit status. */
 static int status_once(const struct options *o)
 {
 	static char reply[STATUS_REPLY_MAX + 1];
@@ -68,6 +74,7 @@ static int status(const struct options *o)
 	}
 }
 
+/* Replace this process with a helper program. Returns only on failure. */
 static int program_run(const char *name, char **argv)
 {
 	char program[QD_PATH_LEN];

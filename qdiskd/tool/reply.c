@@ -1,4 +1,4 @@
-/* Read the daemon's answer; see reply.h. */
+/* Parses qdiskd's JSON status reply, and adds the problems that only a client can detect. */
 #include "reply.h"
 
 #include <stdarg.h>
@@ -8,9 +8,9 @@
 #include <sys/statvfs.h>
 
 #define SHARED	   "/dev/shm"
-#define SHARED_MIB 32u /* corosync and qdiskd need 24 to start, Pacemaker some more */
+#define SHARED_MIB 32u /* corosync and qdiskd need 24 MiB to start, and Pacemaker needs some more */
 
-/* ---- What only this machine's files tell. The daemon touches none that could hang ---- */
+/* ---- Checks of local files, which qdiskd avoids because file I/O could hang ---- */
 
 __attribute__((format(printf, 4, 5))) static void
 problem_add(json_object *r, const char *name, const char *remedy, const char *format, ...)
@@ -21,7 +21,7 @@ problem_add(json_object *r, const char *name, const char *remedy, const char *fo
 	va_list ap;
 
 	va_start(ap, format);
-	(void)vsnprintf(text, sizeof(text), format, ap); /* cut is fine */
+	(void)vsnprintf(text, sizeof(text), format, ap); /* truncation is harmless */
 	va_end(ap);
 	(void)json_object_object_add(p, "level",
 				     json_object_new_string(stops ? "critical" : "warning"));
@@ -31,13 +31,16 @@ problem_add(json_object *r, const char *name, const char *remedy, const char *fo
 	(void)json_object_array_add(reply_get(r, "problems"), p);
 }
 
-/* Every user can fill it. What runs goes on, but nothing that is a client of corosync can start. */
+/*
+ * Report a nearly full /dev/shm, which any user can cause. Running programs are not affected, but
+ * no client of corosync can start.
+ */
 static void shared_memory_look(json_object *r)
 {
 	unsigned long long left;
 	struct statvfs fs;
 
-	if (statvfs(SHARED, &fs) != 0 || fs.f_blocks == 0) /* or without a limit */
+	if (statvfs(SHARED, &fs) != 0 || fs.f_blocks == 0) /* 0 blocks means no size limit */
 		return;
 	left = (unsigned long long)fs.f_bavail * fs.f_frsize >> 20;
 	if (left < SHARED_MIB)
@@ -47,7 +50,7 @@ static void shared_memory_look(json_object *r)
 			    left, SHARED_MIB);
 }
 
-/* Has something been replaced that the daemon read when it started? */
+/* Report if the program or the configuration file has changed since qdiskd loaded it. */
 static void files_look(json_object *r)
 {
 	const char *program = reply_word(r, "daemon.program"), *file = reply_word(r, "daemon.file");

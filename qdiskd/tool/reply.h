@@ -1,5 +1,7 @@
-/* Read the daemon's answer (JSON, see qdisk-tool(8)). A value that is missing or of another
- * type is 0, "" or false, so an older daemon can be asked too. */
+/*
+ * Access to qdiskd's JSON status reply; see qdisk-tool(8), "JSON". A missing value reads as 0, ""
+ * or false, so that the tools also work with an older daemon. All accessors accept a NULL object.
+ */
 #ifndef QD_TOOL_REPLY_H
 #define QD_TOOL_REPLY_H
 
@@ -8,20 +10,42 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Parse a reply, and add to its "problems" what this machine's files tell besides. NULL: it is not
- * one of qdiskd. Release it with json_object_put(). */
+/**
+ * Parse a status reply. Outside a maintenance window, also check local files and append what is
+ * found to "problems": a nearly full /dev/shm, an upgraded program or a changed configuration file.
+ *
+ * @return the reply, which the caller releases with json_object_put(); NULL if `text` is not a
+ *         status reply from qdiskd
+ */
 json_object *reply_parse(const char *text);
 
-/* `name` may lead deeper: "corosync.members". */
+/**
+ * Look up a member. Here and in the functions below, `name` may be a dotted path such as
+ * "corosync.members".
+ *
+ * @return the value, which still belongs to `o`; NULL if it is missing
+ */
 json_object *reply_get(json_object *o, const char *name);
-/* At most 2^53 either way: so 500 can be added, or one multiplied by 1000. */
+
+/** Return an integer, clamped to +/-2^53, so that 500 can be summed or one multiplied by 1000. */
 int64_t reply_number(json_object *o, const char *name);
-int64_t reply_item(json_object *array, size_t index); /* the same, of an array */
-/* As reply_number(), between 0 and 2^31-1: for values that are multiplied. */
+
+/** Return an element of an array, clamped as in reply_number(). `array` must be a JSON array. */
+int64_t reply_item(json_object *array, size_t index);
+
+/** Return an integer, clamped to the range 0 to 2^31-1, so that two can be multiplied safely. */
 int64_t reply_factor(json_object *o, const char *name);
+
+/** Return a boolean, or false if it is missing. */
 bool reply_truth(json_object *o, const char *name);
+
+/** Return a string that is valid as long as `o`, or "" if the member is missing or not a string. */
 const char *reply_word(json_object *o, const char *name);
+
+/** Return the length of an array, or 0 if the value is not an array. */
 size_t reply_count(json_object *array);
+
+/** Return true if the array contains the number. */
 bool reply_has(json_object *array, int64_t number);
 
 #endif

@@ -1,4 +1,4 @@
-/* The page; see report.h. */
+/* Writes the HTML report of `qdisk-tool why --html`. */
 #include "report.h"
 
 #include <stdlib.h>
@@ -15,7 +15,7 @@
 #define CYCLES_BYTES 65536u
 #define DATE	     "%A, %-d %B %Y, %H:%M:%S %Z"
 
-/* Commands stand in `backquotes`. */
+/* Print a line of text, and mark up the commands in `backquotes` as code. */
 static void line_show(FILE *out, char *line)
 {
 	bool code = false;
@@ -24,7 +24,7 @@ static void line_show(FILE *out, char *line)
 		tool_html(out, code ? "<code>%s</code>" : "%s", part);
 }
 
-/* A paragraph for each line. */
+/* Print each line of `text` as a paragraph. Modifies `text`. */
 static void lines_show(FILE *out, char *text, const char *class)
 {
 	for (char *line = strtok(text, "\n"); line; line = strtok(NULL, "\n")) {
@@ -34,7 +34,10 @@ static void lines_show(FILE *out, char *text, const char *class)
 	}
 }
 
-/* How it stands now: who reads this at night asks that first. */
+/*
+ * Print the current state of the cluster, which is the first thing that an administrator on call
+ * wants to know. `again` is true if there has been an incident.
+ */
 static void summary_show(FILE *out, const struct report *r, bool again)
 {
 	char text[SUMMARY_LEN];
@@ -45,7 +48,10 @@ static void summary_show(FILE *out, const struct report *r, bool again)
 	(void)fputs("</div>\n", out);
 }
 
-/* Since when the disk tells what has happened: of the time before nothing is known. */
+/*
+ * Return the start of the period covered: the requested start or the first event, whichever is
+ * later.
+ */
 static uint64_t known_ms(const struct report *r)
 {
 	const uint64_t first_ms = r->story->count ? r->story->event[0].at_ms : r->now_ms;
@@ -97,7 +103,7 @@ static void table_show(FILE *out, const struct report *r)
 	(void)fputs("</tbody>\n</table>\n</section>\n", out);
 }
 
-/* Lines that one may want to read, and may not. */
+/* Print a log as a collapsed section. Print nothing if the log is empty. */
 static void log_show(FILE *out, const char *what, const char *of, FILE *lines)
 {
 	char line[1024];
@@ -112,7 +118,7 @@ static void log_show(FILE *out, const char *what, const char *of, FILE *lines)
 	(void)fputs(count ? "</pre>\n</details>\n" : "", out);
 }
 
-/* What each node saw in its last cycles. */
+/* Print each node's cycle history. */
 static void cycles_show(FILE *out, const struct report *r)
 {
 	char name[QD_NAME_LEN];
@@ -124,7 +130,7 @@ static void cycles_show(FILE *out, const struct report *r)
 		if (!lines)
 			continue;
 		(void)tool_cycles_show(id, tool_area_slot(r->area, id), QD_SLOT_BYTES, lines);
-		rewind(lines); /* cut is fine */
+		rewind(lines); /* truncation is harmless */
 		log_show(out, "The last cycles", story_name(r->story, id, name), lines);
 		(void)fclose(lines);
 	}
@@ -138,7 +144,7 @@ static void foot_show(FILE *out, const struct report *r)
 	(void)fputs("<footer>\n", out);
 	if (lacks) {
 		story_lacks(r->story, r->area, "", lacks);
-		(void)fclose(lacks); /* cut is fine */
+		(void)fclose(lacks); /* truncation is harmless */
 		lines_show(out, text, "");
 	}
 	tool_html(out,
@@ -147,7 +153,9 @@ static void foot_show(FILE *out, const struct report *r)
 		  r->host, tool_time(DATE, r->now_ms, at));
 }
 
-/* The worst one, and of equals the newest. */
+/*
+ * Return the most severe incident, and among equally severe ones the newest. NULL if there is none.
+ */
 static const struct incident *main_of(const struct incident *list, uint32_t count)
 {
 	const struct incident *worst = NULL;
@@ -215,7 +223,7 @@ static FILE *journal_open(uint64_t since_s)
 		"timeout 20 journalctl -q --no-pager -o short-iso --since=@%llu -n %u -t qdiskd -t "
 		"corosync -t pacemakerd -t pacemaker-fenced -t pacemaker-controld 2>/dev/null",
 		(unsigned long long)since_s, JOURNAL_MAX);
-	return popen(command, "re"); // NOLINT: no part of it comes from outside
+	return popen(command, "re"); // NOLINT: the command contains no external input
 }
 
 void report_make(const struct tool_area *area, const struct story *story, uint64_t since_s,
@@ -232,5 +240,6 @@ void report_make(const struct tool_area *area, const struct story *story, uint64
 	(void)gethostname(host, sizeof(host) - 1);
 	report_write(&r, stdout);
 	if (r.journal)
-		(void)pclose(r.journal); /* how it ended does not matter: it has told what it had */
+		/* The journal is optional, so the exit status is ignored. */
+		(void)pclose(r.journal);
 }

@@ -1,22 +1,26 @@
-/* `qdisk-tool why --html`: what happened, to whom and why, as one page of HTML without outside
- * parts. */
+/* The command `qdisk-tool why --html`: describes the incidents on a self-contained HTML page. */
 #ifndef QD_TOOL_REPORT_H
 #define QD_TOOL_REPORT_H
 
 #include "incident.h"
 
+/** The inputs of a report. */
 struct report {
-	const struct tool_area *area;
+	const struct tool_area *area; /* the data read from the quorum disk */
 	const struct story *story;
-	uint64_t since_ms, now_ms; /* by the clock of the node that asks */
-	const char *host;	   /* where it is made */
-	FILE *journal;		   /* lines of this node's log; NULL: none */
+	/* The period covered, in ms since the epoch, by the local clock. */
+	uint64_t since_ms, now_ms;
+	const char *host; /* name of the host that creates the report */
+	FILE *journal; /* this node's log messages; NULL to omit them */
 };
 
-/* Write the page. */
+/** Write the HTML page to `out`. Reads r->journal but does not close it. Not reentrant. */
 void report_write(const struct report *r, FILE *out);
 
-/* The same to standard output, made here and now, with this node's log. */
+/**
+ * Write the HTML page to stdout, with this host's name and its log messages. Runs journalctl, for
+ * at most 20 seconds. `since_s` and `now_s` delimit the period, in seconds since the epoch.
+ */
 void report_make(const struct tool_area *area, const struct story *story, uint64_t since_s,
 		 uint64_t now_s);
 

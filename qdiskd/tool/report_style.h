@@ -1,7 +1,8 @@
-/* How the page of `qdisk-tool why --html` looks: by day, at night, on a telephone and on paper. */
+/* The style sheet of `qdisk-tool why --html`, with variants for dark mode, phones and printing. */
 #ifndef QD_TOOL_REPORT_STYLE_H
 #define QD_TOOL_REPORT_STYLE_H
 
+/** The CSS text. The one-letter classes are used by the charts in picture.c. */
 /* clang-format off */
 static const char report_style[] =
 	":root{--paper:#fff;--ink:#1c2430;--dim:#5d6875;--line:#dfe3e8;--soft:#f4f6f8;--good:#3a9d6a;\n"

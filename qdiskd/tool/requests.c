@@ -1,4 +1,7 @@
-/* Have the daemon do something: the commands reload, restart, maintenance, fence-ack and go. */
+/*
+ * The commands of qdisk-tool that send control requests to qdiskd: reload, restart, maintenance,
+ * fence-ack and go.
+ */
 #include "options.h"
 
 #include <signal.h>
@@ -20,9 +23,12 @@
 #define PID_FILE      "/run/qdiskd.pid"
 #define TIMEOUT_MS    3000u
 #define REPLY_MAX     1024
-#define REQUEST_MAX   300 /* what the daemon takes */
+#define REQUEST_MAX   300 /* the longest request that qdiskd accepts */
 #define LOOK_EVERY_MS 100u
-/* corosync may be about to tell the daemon of its own new values, with which the file fits. */
+/*
+ * A rejected reload is polled for another second. corosync may be about to notify qdiskd of its own
+ * new configuration, with which the file is valid.
+ */
 #define REFUSALS_MAX (1000 / LOOK_EVERY_MS)
 
 static bool begins(const char *reply, const char *word)
@@ -38,7 +44,9 @@ static int tell(FILE *out, const char *command, const char *text, int code)
 	return code;
 }
 
-/* 0, or negative errno as tool_ask(). */
+/*
+ * Send a request, and strip the final newline from the reply. Return 0, or the error of tool_ask().
+ */
 static int ask_quietly(const char *socket, const char *request, char reply[REPLY_MAX])
 {
 	int n = tool_ask(socket, request, TIMEOUT_MS, reply, REPLY_MAX);
@@ -57,7 +65,10 @@ static int ask(const char *socket, const char *request, char reply[REPLY_MAX])
 
 /* ---- reload ---- */
 
-/* While it restarts in step, the daemon answers nobody. The signal waits for it. */
+/*
+ * Request a reload with SIGHUP. qdiskd does not serve its socket during a coordinated restart, but
+ * the signal stays pending until qdiskd can handle it. Return true if the signal was sent.
+ */
 static bool signal_starting(const char *socket)
 {
 	char path[64], program[4096], *name;
@@ -70,7 +81,10 @@ static bool signal_starting(const char *socket)
 		(void)fclose(file);
 	if (fd < 0)
 		return false;
-	/* looked at when it cannot change any more; its comm is another one for a moment after exec */
+	/*
+	 * Verify that the process is qdiskd, now that the pidfd pins its identity. Use exe, because
+	 * comm briefly has a different value after an exec.
+	 */
 	(void)snprintf(path, sizeof(path), "/proc/%d/exe", pid);
 	size = readlink(path, program, sizeof(program) - 1);
 	program[size > 0 ? size : 0] = '\0';
@@ -97,7 +111,10 @@ int tool_reload(const struct options *o)
 		    (!begins(reply, "refused") || refusals++ == REFUSALS_MAX))
 			break;
 		clock_pause(LOOK_EVERY_MS);
-		/* it fits nothing that runs now, or the quorum disk was removed */
+		/*
+		 * qdiskd exits or restarts if the change cannot be applied live or removes the
+		 * disk.
+		 */
 		if (ask_quietly(o->socket, "reload-wait", reply) < 0)
 			return tell(stdout, "reload",
 				    "qdiskd stops, or restarts with it; see its log", TOOL_OK);
@@ -119,7 +136,7 @@ int tool_reload(const struct options *o)
 int tool_restart(const struct options *o)
 {
 	char reply[REPLY_MAX];
-	int r = 0, code = ask(o->socket, "restart-wait", reply); /* it changes nothing */
+	int r = 0, code = ask(o->socket, "restart-wait", reply); /* only queries */
 
 	if (code == TOOL_OK && begins(reply, "{"))
 		return tell(stderr, "restart",
@@ -127,10 +144,10 @@ int tool_restart(const struct options *o)
 			    "node after the other",
 			    TOOL_NO);
 	if (code == TOOL_OK)
-		code = tool_reload(o); /* the new program starts with what is in force */
+		code = tool_reload(o); /* the new program starts with the active configuration */
 	if (code == TOOL_OK)
 		code = ask(o->socket, "restart", reply);
-	/* until the new program runs; meanwhile nobody may answer for a moment */
+	/* Wait until the new program is running. Requests may briefly fail during the re-exec. */
 	for (unsigned ms = 0; code == TOOL_OK && ms < 120000 && (r < 0 || begins(reply, "runs "));
 	     ms += LOOK_EVERY_MS) {
 		clock_pause(LOOK_EVERY_MS);
@@ -183,7 +200,7 @@ int tool_maintenance(const struct options *o)
 
 /* ---- fence-ack, go ---- */
 
-/* The user's answer to what was asked. */
+/* Read one line from standard input, without its newline. The line is empty at end of file. */
 static void answer_read(char line[REPLY_MAX])
 {
 	line[0] = '\0';
@@ -257,7 +274,9 @@ static int declare_off(const char *socket, const char *node)
 		return tell(stderr, request, reply, TOOL_NO);
 	(void)printf("node %s counts as fenced\n", node);
 
-	/* The reply has the node's name. A node without one is known to Pacemaker by its host name. */
+	/*
+	 * The reply has the node's name. A node without one is known to Pacemaker by its host name.
+	 */
 	return pacemaker_confirm(reply[strlen("ok ")] ? reply + strlen("ok ") : node);
 }
 

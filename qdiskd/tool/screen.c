@@ -1,4 +1,4 @@
-/* Text for people; see screen.h. */
+/* Terminal output: colors, word wrapping and table cells. */
 #include "screen.h"
 
 #include <stdlib.h>
@@ -36,7 +36,7 @@ void screen_colour(const struct screen *s, enum screen_colour colour)
 		(void)fputs(codes[colour], s->out);
 }
 
-/* Bytes of the character at `text`, as far as they are there. */
+/* Return the number of bytes in the UTF-8 character at `text`, which may be incomplete. */
 static size_t character(const char *text)
 {
 	size_t n = 1;

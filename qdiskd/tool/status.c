@@ -1,4 +1,4 @@
-/* `qdisk-tool status`; see status.h. */
+/* Formats qdiskd's status reply for `qdisk-tool status`. */
 #include "status.h"
 
 #include <errno.h>
@@ -22,7 +22,7 @@ int tool_refused(const char *path, int error)
 	return tool_complain(TOOL_COROSYNC, "%s: %s", path, why);
 }
 
-/* ---- The first lines: would we survive, and what is wrong? ---- */
+/* ---- Summary and problems ---- */
 
 static void show_verdict(const struct screen *s, json_object *r)
 {
@@ -68,13 +68,13 @@ static void show_problems(const struct screen *s, json_object *all)
 	}
 }
 
-/* ---- The nodes ---- */
+/* ---- Node table ---- */
 
 enum column { COL_NODE, COL_STATE, COL_DISK, COL_RING, COL_VOTE, COL_SCORE, COL_SINCE, COLUMNS };
 
 typedef char row[COLUMNS][CELL_LEN];
 
-/* One row; `node` NULL: the titles. */
+/* Fill in the table row for a node, or the column titles if `node` is NULL. */
 static void row_fill(json_object *r, json_object *node, row cells)
 {
 	static const char *const titles[COLUMNS] = { "NODE", "STATE", "DISK", "RING",
@@ -109,7 +109,10 @@ static void row_fill(json_object *r, json_object *node, row cells)
 	qd_text_add_time(cells[COL_SINCE], CELL_LEN, (uint64_t)reply_number(node, "since_ms"));
 }
 
-/* Columns that do not fit are left out. A name gets what the state leaves of a narrow screen. */
+/*
+ * Print the node table. Columns that do not fit the terminal are omitted. On a narrow terminal, the
+ * names are truncated so that the state stays visible.
+ */
 static void show_nodes(const struct screen *s, json_object *r)
 {
 	static row rows[1 + QD_NODE_MAX]; /* large */
@@ -145,7 +148,7 @@ static void show_nodes(const struct screen *s, json_object *r)
 	}
 }
 
-/* ---- What if it fails now? ---- */
+/* ---- Effect of each possible failure ---- */
 
 static void show_losses(const struct screen *s, json_object *all)
 {
@@ -177,16 +180,16 @@ static void show_losses(const struct screen *s, json_object *all)
 	}
 }
 
-/* ---- All that the daemon says: a line for each member of its answer ---- */
+/* ---- Verbose output: one line for each member of the reply ---- */
 
-/* Is it shown above, or only of use to programs? */
+/* Return true for members that have already been displayed, or that are useful only to programs. */
 static bool is_left_out(const char *name)
 {
 	return qd_text_is_one_of(name, strlen(name),
 				 "version if_lost safe verdict problems powers sum_us reason");
 }
 
-/* The length of a name without its unit. */
+/* Return the length of a member name without a unit suffix such as "_ms" or "_us". */
 static int without_unit(const char *name)
 {
 	size_t length = strlen(name);
@@ -194,7 +197,7 @@ static int without_unit(const char *name)
 	return (int)(length > 3 && strspn(name + length - 3, "_mus") == 3 ? length - 3 : length);
 }
 
-/* 140 of "read_us" is "0.140 ms". */
+/* Print a value in the unit that its name implies: "read_us" with 140 becomes "0.140 ms". */
 static void show_value(FILE *out, const char *name, json_object *value)
 {
 	const char *unit = name + without_unit(name);
@@ -218,13 +221,14 @@ static void show_value(FILE *out, const char *name, json_object *value)
 		(void)fprintf(out, "%s%" PRId64, i ? " " : "", reply_item(value, i));
 }
 
+/* Return true for an object, and for an array of objects. */
 static bool is_object(json_object *value)
 {
 	return json_object_is_type(reply_count(value) ? json_object_array_get_idx(value, 0) : value,
 				   json_type_object);
 }
 
-/* The name of a member is the daemon's, or whoever answers in its place. */
+/* Print a member name. It is sanitized, because the reply may not have come from qdiskd. */
 static void name_show(FILE *out, const char *name, int length)
 {
 	char text[80];
@@ -234,7 +238,10 @@ static void name_show(FILE *out, const char *name, int length)
 	(void)fputs(text, out);
 }
 
-/* "vote:  cast, votes 1, why the master counts this node in": objects in it get lines of their own. */
+/*
+ * Print a member on one line, such as "vote:  cast, votes 1, why ...". Each nested object and each
+ * object in an array gets a line of its own.
+ */
 static void show_member(FILE *out, const char *name, json_object *value)
 {
 	const int width = without_unit(name);
@@ -273,7 +280,7 @@ static void show_member(FILE *out, const char *name, json_object *value)
 	}
 }
 
-/* ---- All of it ---- */
+/* ---- Entry point ---- */
 
 int tool_status_show(const char *reply, const struct screen *screen, bool detail)
 {

@@ -1,4 +1,4 @@
-/* `qdisk-tool status`: ask the daemon, and print the answer. */
+/* The output of `qdisk-tool status`, and the exit codes that the tools share. */
 #ifndef QD_TOOL_STATUS_H
 #define QD_TOOL_STATUS_H
 
@@ -6,26 +6,43 @@
 
 #include "screen.h"
 
-/* Exit codes of all our programs. */
+/** Exit codes. See qdisk-tool(8), "EXIT STATUS". */
 enum {
 	TOOL_OK = 0,
-	TOOL_NO = 1, /* not quorate; no history */
+	TOOL_NO = 1, /* negative result: not quorate, no history, rejected, or a failed check */
 	TOOL_USAGE = 2,
-	TOOL_CONFIG = 3,
-	TOOL_DEVICE = 4,
-	TOOL_COROSYNC = 5, /* no daemon, or it has no corosync */
+	TOOL_CONFIG = 3, /* no usable configuration */
+	TOOL_DEVICE = 4, /* the quorum disk cannot be accessed */
+	TOOL_COROSYNC = 5, /* qdiskd does not reply, or is not connected to corosync */
 };
 
-/* Say why the daemon has not answered. Returns TOOL_COROSYNC. */
+/**
+ * Explain on stderr why qdiskd did not reply.
+ *
+ * @param path   the socket
+ * @param error  negative errno from tool_ask() or tool_status_show()
+ * @return TOOL_COROSYNC
+ */
 int tool_refused(const char *path, int error);
 
-/* The exit code for this reply: TOOL_OK, TOOL_NO or TOOL_COROSYNC; -EBADMSG: not a
- * reply of qdiskd. With `screen`, print the reply for an operator: would the cluster survive
- * the next failure, what is wrong, its nodes, and what each failure would do. With `detail`,
- * print all that the daemon says after that. */
+/**
+ * Display a status reply and derive the exit status from it.
+ *
+ * The output consists of a summary of whether the cluster would survive the next failure, the
+ * current problems, a table of the nodes, and the effect of each possible failure.
+ *
+ * @param reply   the JSON text
+ * @param screen  where to print; NULL to print nothing
+ * @param detail  also print the remaining members of the reply
+ * @return TOOL_OK if the node is quorate; TOOL_NO if it is not; TOOL_COROSYNC if qdiskd is not
+ *         connected to corosync; -EBADMSG if the text is not a status reply from qdiskd
+ */
 int tool_status_show(const char *reply, const struct screen *screen, bool detail);
 
-/* What is wrong, and the way out, which may be empty. Plain: it is only worth knowing. */
+/**
+ * Print a problem and, unless `remedy` is "", its remedy. The color SCREEN_PLAIN marks the entry as
+ * purely informational.
+ */
 void tool_problem_show(const struct screen *s, enum screen_colour colour, const char *text,
 		       const char *remedy);
 

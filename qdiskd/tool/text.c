@@ -1,4 +1,6 @@
-/* Text for a terminal, and for a page; see text.h. */
+/*
+ * Text helpers for the tools: safe output to terminals and HTML, and parsing of numbers and times.
+ */
 #include "text.h"
 
 #include <stdarg.h>
@@ -22,7 +24,7 @@ int tool_complain(int code, const char *format, ...)
 	va_list ap;
 
 	va_start(ap, format);
-	(void)vsnprintf(text, sizeof(text), format, ap); /* cut is fine */
+	(void)vsnprintf(text, sizeof(text), format, ap); /* truncation is harmless */
 	va_end(ap);
 	(void)fputs("qdisk-tool: ", stderr);
 	tool_text_show(stderr, text);
@@ -54,7 +56,7 @@ int64_t tool_seconds(const char *text)
 }
 
 #pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wformat-nonliteral" /* each caller's is checked */
+#pragma GCC diagnostic ignored "-Wformat-nonliteral" /* the format is checked at each call site */
 const char *tool_time(const char *format, uint64_t at_ms, char text[TOOL_TIME_LEN])
 {
 	time_t t = (time_t)(at_ms / 1000);

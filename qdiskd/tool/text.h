@@ -1,4 +1,6 @@
-/* Text for a terminal, and for a page. */
+/*
+ * Text helpers for the tools: safe output to terminals and HTML, and parsing of numbers and times.
+ */
 #ifndef QD_TOOL_TEXT_H
 #define QD_TOOL_TEXT_H
 
@@ -6,25 +8,44 @@
 #include <stdint.h>
 #include <stdio.h>
 
-/* Print a text from elsewhere. Control characters are replaced, so that it cannot
- * control the terminal. */
+/**
+ * Print an untrusted text. Control characters become '?', so that it cannot control the terminal.
+ */
 void tool_text_show(FILE *out, const char *text);
 
-/* Say "qdisk-tool: ..." on standard error. Returns `code`. */
+/** Print "qdisk-tool: ", the sanitized message and a newline on stderr. Return `code`. */
 __attribute__((format(printf, 2, 3))) int tool_complain(int code, const char *format, ...);
 
-/* A whole number from `min` to `max`, in digits alone. False: it is none. */
+/**
+ * Parse a decimal number that consists only of digits.
+ *
+ * @return false, leaving `*ret` unchanged, if the text is not a number from `min` to `max`
+ */
 bool tool_number(const char *text, unsigned min, unsigned max, unsigned *ret);
 
-/* The seconds in "90s", "30m", "2h" or "3d"; -1: it is no such time. */
+/**
+ * Parse a duration such as "90s", "30m", "2h" or "3d". The unit is required.
+ *
+ * @return the duration in seconds; -1 if the text is invalid or the number exceeds 100000
+ */
 int64_t tool_seconds(const char *text);
 
-/* A time in ms since 1970, as strftime(3) formats it here. */
+/** Size of the buffer for tool_time(), in bytes. */
 #define TOOL_TIME_LEN 64
+
+/**
+ * Format a time with strftime(3) in the local time zone. Falls back to the number of seconds.
+ *
+ * @param at_ms  milliseconds since the epoch
+ * @return `text`
+ */
 __attribute__((format(strftime, 1, 0))) const char *tool_time(const char *format, uint64_t at_ms,
 							      char text[TOOL_TIME_LEN]);
 
-/* As fprintf(), with %s, %u and %% alone. Nothing in a %s is markup, or controls anything. */
+/**
+ * Print HTML like fprintf(), but only with the conversions %s, %u and %%. In %s arguments, markup
+ * characters are escaped and control characters become '?'.
+ */
 __attribute__((format(printf, 2, 3))) void tool_html(FILE *out, const char *format, ...);
 
 #endif

@@ -1,5 +1,5 @@
 #!/bin/sh
-# build.sh DIR: the manual for a browser. The page qdisk-guide(7) is its index.
+# build.sh DIR: render the manual pages as HTML in DIR, with qdisk-guide(7) as the index page.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 pages=$(cd "$here/../../../man" && pwd)
@@ -8,7 +8,7 @@ mkdir -p "$1"
 to=$(cd "$1" && pwd)
 cp "$here/style.css" "$to"
 
-cd "$pages"	# mandoc links to the pages that are here, and to Debian's for all others
+cd "$pages"	# mandoc links to pages in this directory locally, and to all others at Debian
 for page in *.[1-8]; do
 	mandoc -T html -O style=style.css,toc,man='%N.%S.html;https://manpages.debian.org/%N.%S' "$page" |
 		sed "s|<html>|<html lang=\"en\">|

@@ -1,5 +1,5 @@
-# Alerts for Prometheus over the metrics of `qdisk-tool metrics`. Copy this file to where its
-# configuration has `rule_files`. Each summary ends with a command to type on that node.
+# Prometheus alerting rules for the metrics of `qdisk-tool metrics`. Add this file to `rule_files`
+# in the Prometheus configuration. Each summary ends with a command to run on the affected node.
 groups:
   - name: qdisk
     rules:
