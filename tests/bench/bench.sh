@@ -1,28 +1,31 @@
 #!/bin/bash
-# bench.sh: the quorum disk beside what else keeps two nodes from a split, on one machine, in
-# turn. `make bench` runs it, and `make bench-full` with every cell.
+# bench.sh: compare the quorum disk with other ways of protecting two nodes from split brain, one
+# after the other on this machine. `make bench` runs the main benchmarks, `make bench-full` all.
 #
 #	bench.sh ROUNDS CELL...
 #
-# A cell is one measure of one peer. Its result is a file in $BENCH_CELLS, so that what is
-# finished is not played again: interrupted, it goes on there. report.sh makes the report of it.
+# In this script, a "peer" is one of the compared solutions (see peers.inc), and a "cell" is a
+# benchmark. Each result is a file in $BENCH_CELLS. Existing results are not measured again, so an
+# interrupted run resumes where it stopped. report.sh turns the results into a report.
 #
-#	power     pcmk-1, the master, loses its power; the power switch takes 8 s, as a BMC does
-#	cable     the nodes lose each other
-#	everyday  a path to the disk hangs for 6 s, a node stands still for 2.5 s, the gateway is
-#		  away for 10 s: who dies of it
-#	cost      a minute in which nothing happens
-#	ticks     how late the quorum disk's ticks are, and how long its cycles take: idle, and while
-#		  every processor is busy four times over
-#	split     the nodes lose each other: what the LUN's latency (in ms) adds until one side is quorate
-#	many      so many daemons on one LUN: what it has to do for them
-#	locked    as power, but the agent is one of storage, which locks pcmk-1 out of its data disk, and
-#		  takes as long as fence_scsi did in a virtual machine
-#	follower, fast, token1000, overload  as power, but: the other one is master; the switch takes
-#		  0.2 s; corosync's token is 1000; every processor is busy four times over
+#	power      pcmk-1, the master, loses power; the fence device takes 8 s, like a BMC
+#	cable      the network between the nodes is cut
+#	everyday   count the nodes that die of three transient faults: a disk path hangs for 6 s, a
+#		   node is paused for 2.5 s, and the gateway is unreachable for 10 s
+#	cost       resource use during one idle minute
+#	ticks      how late qdiskd's ticks are and how long its cycles take, on an idle machine
+#		   and with four busy processes per CPU
+#	split      the time until one side of a partition is quorate, at several disk latencies
+#	many       the load on the quorum disk from 3, 16 and 32 daemons
+#	locked     like power, but a fabric fence agent cuts pcmk-1 off from its data disk, and
+#		   takes as long as fence_scsi did in a virtual machine
+#	follower   like power, but the surviving node is the master
+#	fast       like power, but the fence device takes 0.2 s
+#	token1000  like power, but corosync's token timeout is 1000 ms
+#	overload   like power, with four busy processes per CPU
 #
-# Environment: BENCH_CELLS  where the results are kept (build/bench)
-#              BENCH_PEERS  some of the peers only
+# Environment: BENCH_CELLS  the directory for the results (default build/bench)
+#              BENCH_PEERS  the peers to measure (default: those in $PEERS)
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/../cluster/cluster.sh"
 # shellcheck source=tests/rig/pacemaker.sh
@@ -44,13 +47,13 @@ rounds=$1
 cells=("${@:2}")
 read -ra peers <<< "${BENCH_PEERS:-${PEERS[*]}}"
 
-# --- a cluster
+# --- Cluster setup
 
-# peer_begins PEER: until the service runs on pcmk-1.
+# peer_begins PEER: set up the cluster, and wait until the service runs on pcmk-1.
 peer_begins() {
 	local n
 	"peer_$1"
-	# by this it is an agent that locks out
+	# An agent whose "on" action is automatic is treated as a fabric fence agent.
 	[ -z "$LOCKS" ] || for n in 1 2; do node_exec $n sed -i 's/"on" automatic="0"/"on" automatic="1"/' /usr/sbin/fence_rig; done
 	pacemaker_start 1 2
 	await 90 pacemaker_online 1 2
@@ -58,16 +61,17 @@ peer_begins() {
 	echo "$BMC_S" > "$RIG_ST/power-slow"
 }
 
-# seen NODE: does the service run there? It keeps a file while it does.
+# seen NODE: succeed if the service runs on NODE, as shown by its state file.
 seen() { [ -e "/proc/$(cat "$RIG_ST/n$1/pid")/root/run/service.state" ]; }
 
-# value NAME SINCE TIME: a line of the result: how many ms later that was, or nothing.
+# value NAME SINCE TIME: print NAME and the milliseconds from SINCE to TIME; nothing if TIME is
+# empty.
 value() { [ -z "${3:-}" ] || echo "$1 $(ms_between "$2" "$3")"; }
 
-# --- the cells: each prints its values, "NAME NUMBER"
+# --- The benchmarks. Each prints its results as lines of the form "NAME NUMBER".
 
-# fenced_at: when somebody knew that pcmk-1 is dead: its power switch has answered, or Pacemaker
-# says so, where a disk fences.
+# fenced_at SINCE: print the time at which pcmk-1 was confirmed dead. That is when its fence device
+# responded or, with poison-pill fencing, the current time once Pacemaker has logged the success.
 fenced_at() {
 	awk -v since="$1" '$1 >= since && $3 == "n1" && $4 == "ok" { print $1; exit }' "$RIG_ST/fence.log"
 	! grep -qs "Operation 'reboot'.*pcmk-1.*: OK" "$RIG_ST/n2/pacemaker.log" || rig_now
@@ -106,7 +110,7 @@ hogs_start() {
 	done
 }
 
-# Until one side has fenced the other, or nobody does.
+# Cut the network, and wait until one node has died or the time for fencing has passed.
 cell_cable() {
 	local since n
 	peer_begins "$1" >&2
@@ -114,15 +118,16 @@ cell_cable() {
 	rig_split 1 2
 	await $((RIG_RING_S + 10 + ${BMC_S%.*})) node_lost "$since" >&2 || :
 	value quorate "$since" "$(for n in 1 2; do sample_first "$n" "$since" 1 "$n" || :; done | sort -n | head -n 1)"
-	[ "$1" = fencing ] || echo "both $(both_quorate_ms "$since")"	# both act without a quorum
+	[ "$1" = fencing ] || echo "both $(both_quorate_ms "$since")" # with fencing alone, both nodes ignore quorum
 	echo "died $(lives_lost "$since")"
 }
 node_lost() { [ "$(lives_lost "$1")" != 0 ]; }
 
-# lives_lost SINCE: how often a node died.
+# lives_lost SINCE: print the number of node deaths since that time.
 lives_lost() { awk -v since="$1" '$1 >= since && $3 == "death" { n++ } END { print n + 0 }' "$RIG_ST/events"; }
 
-# both_quorate_ms SINCE: for how long both were quorate, and one of them without the other.
+# both_quorate_ms SINCE: print how long both nodes were quorate while at least one of them was alone
+# in its membership.
 both_quorate_ms() {
 	sed 's/^/1 /' "$RIG_ST/n1/samples" > "$RIG_ST/both"
 	sed 's/^/2 /' "$RIG_ST/n2/samples" >> "$RIG_ST/both"
@@ -134,7 +139,8 @@ both_quorate_ms() {
 		END { printf "%d\n", both / 1e6 }'
 }
 
-# The disk is that of the peer, the arbiter stands behind the gateway.
+# The disk path that hangs is that of the peer's own disk. The gateway fault removes the address of
+# qnetd's arbiter.
 cell_everyday() {
 	local since
 	peer_begins "$1" >&2
@@ -156,8 +162,9 @@ cell_everyday() {
 	echo "gateway $(lives_lost "$since")"
 }
 
-# What runs beside corosync and Pacemaker, on the node without the service. The quorum disk looks
-# once a second here, as sbd does: with a token of 15 s.
+# Measure the processes other than corosync and Pacemaker, on the node that does not run the
+# service.
+# A token timeout of 15 s makes qdiskd read the disk once a second, as sbd does.
 cell_cost() {
 	local pids before after
 	[ "$1" != qdisk ] || local TOKEN=15000
@@ -171,10 +178,10 @@ cell_cost() {
 	echo "calls $(calls 2 "$pids")"
 }
 
-# counters NODE PIDS: sums over all threads: ms of CPU time, wake-ups; KB read and written, of
-# memory resident and locked.
+# counters NODE PIDS: print totals over all threads: CPU time in ms, context switches, and the KB of
+# resident memory, locked memory and disk I/O.
 counters() {
-	# shellcheck disable=SC2016	# for the shell and the awk in the node
+	# shellcheck disable=SC2016	# expanded by the shell on the node
 	node_exec "$1" sh -c 'for p in $1; do cat /proc/$p/task/*/schedstat | sed "s/^/cpu /"
 		cat /proc/$p/task/*/status | grep ctxt; grep -h VmRSS /proc/$p/status; grep Locked /proc/$p/smaps_rollup
 		grep -E "^(read|write)_bytes" /proc/$p/io; done' - "$2" | awk '
@@ -182,7 +189,7 @@ counters() {
 		END { printf "cpu %.1f\nwakes %d\nresident %d\nlocked %d\nio %d\n", cpu / 1e6, wakes, rss, locked, io / 1024 }'
 }
 
-# calls NODE PIDS: system calls a minute, from those of 20 s.
+# calls NODE PIDS: print the system calls per minute, extrapolated from 20 s.
 calls() {
 	local pid args=()
 	for pid in $2; do args+=(-p "$pid"); done
@@ -191,7 +198,8 @@ calls() {
 	echo $((3 * $(grep -c '^[0-9]* *[a-z0-9_]*(' "$RIG_ST/calls")))
 }
 
-# The quorum disk alone, without Pacemaker and fencing. The name of the cell's peer is what changes.
+# The remaining benchmarks run qdiskd without Pacemaker and fencing. Their argument is not a peer
+# but the parameter that is varied.
 
 disk_begins() {
 	local n
@@ -206,7 +214,7 @@ disk_begins() {
 	await $((60 + 3 * $1)) agree $(all_nodes)
 }
 
-# Of two daemons in 4 minutes: 2400 ticks.
+# Measure two daemons for 4 minutes, which gives 2400 ticks.
 cell_ticks() {
 	local column=0 name
 	disk_begins 2 votes=1 >&2
@@ -226,7 +234,8 @@ cell_ticks() {
 	done
 }
 
-# From corosync's new ring on: it takes token + consensus, whatever the LUN does.
+# Measure from corosync's new membership onward. Forming it takes token + consensus, regardless of
+# the disk's latency.
 cell_split() {
 	local since ring side
 	disk_begins 2 votes=1 lun=faulty >&2
@@ -252,7 +261,7 @@ one_side_quorate() {
 	return 1
 }
 
-# Reads, writes and bytes of all daemons in a minute, beside what the formula in qdisk-storage(7) says.
+# Measure the I/O of all daemons for a minute, and compare it with the formula in qdisk-storage(7).
 cell_many() {
 	local n before after
 	disk_begins "$1" votes=$(($1 - 1)) >&2
@@ -267,7 +276,7 @@ cell_many() {
 			printf "kb %.1f\nkb_formula %.1f\ncpu %.2f\n", d["kb"], 4000 * n * (n + 2) / i, d["cpu"] * i / n / 1000
 		}'
 }
-# ios: each cycle makes one read and one write; kb: KB read and written; cpu: ms of all.
+# Print totals over all nodes: I/O operations (two per cycle), KB transferred, and CPU time in ms.
 all_counters() {
 	local n
 	for n in $(all_nodes); do
@@ -276,12 +285,12 @@ all_counters() {
 	done | awk '$1 == "cpu" { cpu += $2 } $1 == "io" { kb += $2 } $1 == "cycles" { ios += 2 * $2 } END { print "ios", ios; print "kb", kb; print "cpu", cpu }'
 }
 
-# --- in turn
+# --- The main loop
 
-# players CELL: what takes part in it.
+# players CELL: print the peers or parameter values for which this benchmark is run.
 players() {
 	case $1 in
-	cost) echo qdisk qnetd sbd ;;	# the others run nothing
+	cost) echo qdisk qnetd sbd ;; # the other peers have no additional process
 	locked) echo qdisk two_node ;;
 	ticks) echo idle busy ;;
 	split) echo 0 1 5 20 ;;
@@ -290,8 +299,8 @@ players() {
 	esac
 }
 
-# play CELL PEER ROUND: in a shell of its own: what goes wrong there ends only this one. (No
-# "if (...)": there, `set -e` would not hold.)
+# play CELL PEER ROUND: run one measurement in a subshell, so that a failure ends only that one.
+# The subshell must not be the condition of an "if", because `set -e` is ignored there.
 play() {
 	local file=$BENCH_CELLS/$1.$2.$3
 	[ ! -e "$file" ] || return 0
@@ -312,7 +321,7 @@ for peer in "${peers[@]}"; do
 done
 for ((round = 1; round <= rounds; round++)); do
 	for cell in "${cells[@]}"; do
-		case $cell.$round in cost.[2-9] | everyday.[2-9] | ticks.[2-9] | split.[2-9] | many.[2-9]) continue ;; esac	# one is enough
+		case $cell.$round in cost.[2-9] | everyday.[2-9] | ticks.[2-9] | split.[2-9] | many.[2-9]) continue ;; esac # one round is enough
 		for peer in $(players "$cell"); do
 			peer_missing "$peer" > /dev/null || play "$cell" "$peer" "$round"
 		done

@@ -1,20 +1,24 @@
 #!/bin/bash
-# cycle.sh: what qdiskd costs in steady state, and how fast it is. `make bench-cycle` runs it.
+# cycle.sh: measure qdiskd's resource use in steady state, and its reaction times. `make
+# bench-cycle` runs it.
 #
-# Three real nodes with the default timings, no heuristics, no status_file; per cycle of one
-# daemon, all its threads. Counts are exact and hold on any machine; CPU time depends on
-# the machine and its load: read it beside the floor, measured in the same seconds. Events
-# are told by what stands on the LUN and by what each node's own corosync says.
-# Published, not asserted: exit status 0 unless the measuring itself failed.
+# The cluster has three real nodes with default timings, no heuristics and no status_file. Figures
+# are per cycle of one daemon and include all its threads. The counts are exact and do not depend on
+# the machine. CPU time depends on the machine and its load, so compare it with the "floor", a
+# baseline that floor.c measures at the same time. Reaction times are taken from the quorum disk and
+# from each node's corosync.
 #
-# Environment: RIG_BUILD      the programs under test (default build/)
-#              BENCH_NODES    how many nodes (default 3)
-#              BENCH_CYCLES   cycles of each window (default 60)
-#              BENCH_ROUNDS   how often each event is tried (default 1; 0: no events)
+# The figures are only reported. The exit status is 0 unless the measurement itself fails or a split
+# brain is observed.
+#
+# Environment: RIG_BUILD      the directory of the programs under test (default build/)
+#              BENCH_NODES    the number of nodes (default 3)
+#              BENCH_CYCLES   the number of cycles in each measurement window (default 60)
+#              BENCH_ROUNDS   how often each fault is injected (default 1; 0 for no faults)
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/../cluster/cluster.sh"
 export RIG_LIMIT=${RIG_LIMIT:-900}
-# inside the rig RIG_BUILD is a copy that does not hold these
+# Inside the rig, RIG_BUILD is a copy that does not contain these programs.
 export BENCH_BIN=${BENCH_BIN:-$RIG_BUILD/tests/bench}
 export BENCH_SIM=${BENCH_SIM:-$RIG_BUILD/tests/sim}
 bin=$BENCH_BIN
@@ -28,7 +32,7 @@ die() {
 	exit 1
 }
 
-# The measuring programs, from the sources beside this script.
+# Build the measuring programs from the sources in this directory.
 build() {
 	local here flags="-std=gnu11 -O2 -g -D_GNU_SOURCE"
 	here=$(dirname "$0")
@@ -50,16 +54,16 @@ build() {
 }
 cluster_enter "$@"
 
-# --- windows
+# --- Steady-state measurements
 
 read_bytes() { echo $(((RIG_N + 1) * 4096)); }
 
-# counters NODE: print "BYTES SWITCHES NS": read from the LUN, context switches and CPU
-# time of all threads.
+# counters NODE: print "BYTES SWITCHES NS" for its qdiskd: the bytes read from disk, and the context
+# switches and CPU time of all threads.
 counters() {
 	local pid
 	pid=$(service_pid qdiskd "$1") || die "n$1 has no qdiskd"
-	# shellcheck disable=SC2016	# for the shell and the awk in the node
+	# shellcheck disable=SC2016	# expanded by the shell and awk on the node
 	node_exec "$1" sh -c 'cd /proc/$1 && exec awk '\''
 		FILENAME == "io" && $1 == "read_bytes:" { bytes = $2 }
 		/ctxt_switches/ { switches += $2 }
@@ -67,10 +71,10 @@ counters() {
 		END { printf "%.0f %.0f %.0f\n", bytes, switches, ns }'\'' io task/*/status task/*/schedstat' - "$pid"
 }
 
-# per VALUE CYCLES: with two decimals.
+# per VALUE CYCLES: print VALUE / CYCLES with two decimals.
 per() { awk -v v="$1" -v c="$2" 'BEGIN { printf "%.2f", v / c }'; }
 
-# window_cycles BYTES BYTES: how many cycles lie between these readings.
+# window_cycles BYTES BYTES: print the number of cycles between two readings of the byte counter.
 window_cycles() {
 	local bytes=$(($2 - $1))
 	if [ $bytes -le 0 ] || [ $((bytes % $(read_bytes))) != 0 ]; then die "a window without whole cycles"; fi
@@ -79,7 +83,7 @@ window_cycles() {
 
 window() { nap "$((CONF_I * cycles / 1000)).$(printf '%03d' $((CONF_I * cycles % 1000)))"; }
 
-# roles: who is measured, as things stand now.
+# roles: store the current master and two followers in node[m], node[f] and node[other].
 roles() {
 	node[m]=$(a_master)
 	node[f]=$(a_follower 1)
@@ -87,13 +91,13 @@ roles() {
 	[ -n "${node[other]}" ] || die "no master"
 }
 
-# Nothing but cycles: no news from corosync, no questions, no elections.
+# Wait for the steady state, with no corosync events, status queries or elections.
 settle() { nap $((2 * CONF_tko * CONF_I / 1000 + 2)); }
 
-# file_u64 FILE: its first number, as the process that maps it left it.
+# file_u64 FILE: print the first 64-bit number in the file, which the daemon updates through mmap.
 file_u64() { od -An -tu8 -N 8 "$1" | tr -d ' '; }
 
-# Daemons with the counting library, for one window.
+# Start the daemons with the allocation counter preloaded, and measure one window.
 allocations_measure() {
 	local n r a
 	local -A before bytes
@@ -118,12 +122,12 @@ allocations_measure() {
 	done
 }
 
-# Context switches, CPU time and memory of a daemon that nobody watches.
+# Measure context switches, CPU time and memory while the daemons are not being traced.
 counters_measure() {
 	local r b s t b2 s2 t2 c floor_ns
 	local -A first
 	for r in m f; do first[$r]=$(counters "${node[$r]}") || exit 1; done
-	# on the node that is not measured; slot 60 is nobody's
+	# Measure the baseline on the third node. It writes to slot 60, which no node uses.
 	floor_ns=$(node_exec "${node[other]}" timeout 120 "$bin/floor" /dev/qlun "$(read_bytes)" $((60 * 4096)) "$CONF_I" "$cycles") ||
 		die "the floor cannot be measured"
 	floor=$(per "$floor_ns" 1000000)
@@ -137,7 +141,7 @@ counters_measure() {
 	done
 }
 
-# What all nodes together ask of the LUN, beside what qdisk(5) says that they do.
+# Print the total load on the quorum disk, next to the values from the documented formula.
 lun_row() {
 	local since before after ms
 	since=$(rig_now)
@@ -151,9 +155,9 @@ lun_row() {
 			1000 * ios / s, 500 * sectors / s, 2000 * n / i, 4000 * n * (n + 2) / i }'
 }
 
-# Resident memory now, and once libqb's rings to votequorum have gone round: each request
-# and answer lies behind the one before, so their 1 MB each (mapped twice) is touched in time.
-# memory_read ROLE NODE
+# memory_read ROLE NODE: measure resident memory now, and estimate it for the time when libqb's IPC
+# ring buffers to votequorum have wrapped around. Each message is stored after the previous one, so
+# all of each buffer (1 MB, mapped twice) eventually becomes resident.
 memory_read() {
 	local pid rss
 	pid=$(service_pid qdiskd "$2")
@@ -166,7 +170,7 @@ memory_read() {
 		END { print (size / 2 > rss) ? int(size / 2 - rss) : 0 }'))) 1024)
 }
 
-# System calls: strace, cut to whole cycles (from one submitted read to another).
+# Count system calls with strace, over whole cycles (from one submitted read to another).
 calls_measure() {
 	local r n pid running="" seconds=$((CONF_I * (cycles + 4) / 1000 + 2))
 	for n in "${node[m]}" "${node[f]}"; do
@@ -184,7 +188,7 @@ calls_measure() {
 	done
 }
 
-# calls_count TRACE: per cycle: "calls N", "ios N", "of THREAD NAME N".
+# calls_count TRACE: print per-cycle averages as "calls N", "ios N" and "of THREAD NAME N".
 calls_count() {
 	awk '
 	$2 == "<..." || $2 == "+++" || $2 == "---" { next }
@@ -217,9 +221,9 @@ calls_of() {
 		awk '{ printf "%s%s %s", (NR > 1 ? ", " : ""), $1, $2 } END { print "" }'
 }
 
-# User instructions. The daemon, by single steps, in a slow cluster: a cycle takes up to a
-# second so, and a daemon that loses beats has more to do. And the engine alone, for more
-# nodes than fit here.
+# Count the daemon's user-space instructions by single-stepping it. A cycle then takes up to a
+# second, so the cluster needs a long interval: a daemon that misses heartbeats would do extra work.
+# For larger clusters than fit on this machine, engine_instructions measures the engine alone.
 instructions_measure() {
 	local r result
 	for r in m f; do
@@ -242,15 +246,15 @@ engine_instructions() {
 	echo "${n:--}"
 }
 
-# --- events
+# --- Reaction times
 
-# state_first SINCE STATE [NODE]: when the LUN first showed a node in this state.
+# state_first SINCE STATE [NODE]: print the time at which a slot on the disk first had this state.
 state_first() {
 	awk -v since="$1" -v s="$2" -v n="${3:+n$3}" '$1 >= since && $3 == s && (n == "" || $2 == n) { print $1; f = 1; exit }
 		END { exit !f }' "$RIG_ST/states"
 }
 
-# event NAME MS LAW: a line of the table of events.
+# event NAME MS EXPECTED: print one row of the table of reaction times.
 event() { printf '  %-46s %7s ms  = %5s I   law: %s\n' "$1" "$2" "$(per "$2" "$CONF_I")" "$3"; }
 
 event_stop() {
@@ -285,7 +289,7 @@ event_master() {
 	corosync_told "$(others "$victim")" "$since"
 }
 
-# What corosync alone takes for the same news.
+# corosync_told NODES SINCE: print how long corosync itself took to detect the same failure.
 corosync_told() {
 	# shellcheck disable=SC2086	# a list of words
 	await $((RIG_RING_S + RIG_MASTER_S)) agree $1 || die "the rest does not agree"
@@ -311,9 +315,9 @@ event_split() {
 	rig_heal
 }
 
-# --- the tables
+# --- Output
 
-# over MEASURED BUDGET: a mark for what is over its budget.
+# over MEASURED BUDGET: print " over" if the measurement exceeds its budget.
 over() { awk -v m="$1" -v b="$2" 'BEGIN { if (m != "-" && m + 0 > b + 0) printf " over" }'; }
 
 # row NAME BUDGET MASTER FOLLOWER
@@ -343,7 +347,8 @@ engine_table() {
 	done
 }
 
-# Three nodes, I 1 s, nothing goes wrong: CPU time, so that the load does not matter.
+# Measure the simulator's speed with three nodes, an interval of 1 s and no faults. The figure is
+# based on CPU time, so it does not depend on the load.
 simulator_row() {
 	printf '  simulated hours per second of one core, 3 nodes, I 1000 ms (>= 20): %6s\n' \
 		"$("$BENCH_SIM" --seeds 1-300 --kind calm --nodes 3 --timing 1 | sed -n 's/.*: \([0-9.]*\) hours a second.*/\1/p')"

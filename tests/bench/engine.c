@@ -1,11 +1,13 @@
-/* The daemon's own part of a cycle, for an instruction counter: engine, rules and codec
- * of real nodes over a LUN in memory, without a system call.
+/*
+ * Runs the user-space part of a cycle for an instruction counter: the production engine, protocol
+ * and codec, on a quorum disk in memory and without system calls.
  *
  *	valgrind --tool=callgrind --toggle-collect=counted bench_engine NODES NODE CYCLES
  *
- * Runs NODES daemons until they have a master and all cast, then CYCLES cycles more; of
- * these the ones of NODE (the first node to bid, 1, is the master) run in counted().
- * Exit status 0 only if all went on calmly. */
+ * It runs NODES engines until they have elected a master and all cast the vote, and then for CYCLES
+ * more cycles. Of those, the cycles of NODE run inside counted(). Node 1 bids first and becomes the
+ * master. The exit status is 0 only if the cluster stayed in its steady state.
+ */
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -29,7 +31,7 @@ static uint8_t lun[(QD_NODE_MAX + 1) * SLOT_BYTES];
 static uint32_t node_count;
 static uint64_t clock_ms = 1000000;
 
-/* ---- Ports ---- */
+/* ---- Engine operations ---- */
 
 static void on_clock(void *ctx, uint64_t *ret_now_ms, uint64_t *ret_wall_s)
 {
@@ -46,7 +48,7 @@ static uint64_t on_random(void *ctx)
 	return ++last * 0x9E3779B97F4A7C15u;
 }
 
-/* The end of the read is told by cycle_run(), as the loop does. */
+/* cycle_run() reports the completion of the read, as the daemon's event loop would. */
 static void on_read(void *ctx)
 {
 	(void)ctx;
@@ -95,7 +97,7 @@ static void on_note(void *ctx, const struct qd_note *note)
 static void on_alarm(void *ctx, uint64_t at_ms)
 {
 	(void)ctx;
-	(void)at_ms;	/* never due in a calm world */
+	(void)at_ms; /* no alarm is ever due in the steady state */
 }
 
 static void on_publish(void *ctx, const struct qd_state *state, uint64_t now_ms, uint64_t wall_s)
@@ -154,7 +156,7 @@ static void on_exit_wanted(void *ctx, int status)
 	unexpected("an exit");
 }
 
-/* ---- The world ---- */
+/* ---- The cluster ---- */
 
 static void node_open(uint32_t id, const struct qd_label *label)
 {
@@ -204,7 +206,7 @@ static void cycle_run(struct node *n)
 	qd_engine_write_done(&n->engine, n->params.node_id, QD_IO_OK, /* latency_us */ 500);
 }
 
-/* The name that the instruction counter knows. */
+/* callgrind's option --toggle-collect refers to this function by name. */
 void counted(struct node *n);
 void __attribute__((noinline)) counted(struct node *n)
 {

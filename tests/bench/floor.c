@@ -1,13 +1,14 @@
-/* What the I/O and the wake-ups of a cycle cost here, without any daemon around them.
+/*
+ * Measures the CPU time of a cycle's I/O and wake-ups alone. CPU time varies with the machine and
+ * its load, so this is the baseline against which the daemon's CPU time is compared.
  *
  *	bench_floor DEVICE READ_BYTES WRITE_OFFSET INTERVAL_MS CYCLES
  *
- * Makes the system calls that no cycle can do without (12: a timer, one read and one
- * write by libaio with an eventfd, a helper thread that asks another process and waits)
- * at the daemon's pace and priority, and nothing else. Prints the CPU time of a cycle in
- * nanoseconds. It writes 4096 bytes of what it has read to WRITE_OFFSET.
- * CPU time differs between machines and with their load; the daemon's is to be read
- * beside this. */
+ * It makes only the 12 system calls that every cycle needs, at the daemon's rate and priority: a
+ * timer, one read and one write through libaio with an eventfd, and a helper thread that sends a
+ * request to another process and waits for the reply. It prints the CPU time per cycle in
+ * nanoseconds. Each cycle writes the first 4096 bytes that it has read to WRITE_OFFSET.
+ */
 #include <fcntl.h>
 #include <libaio.h>
 #include <pthread.h>
@@ -53,7 +54,7 @@ static void event_send(int fd)
 	check(write(fd, &one, sizeof(one)) == sizeof(one), "write");
 }
 
-/* In corosync's place. */
+/* The child process, which replies to requests in place of corosync. */
 static void answerer(void)
 {
 	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -82,7 +83,9 @@ static void *helper(void *arg)
 static void io_run(struct iocb *io)
 {
 	struct epoll_event event;
-	/* the head of the ring of completions that is mapped here; as qdiskd takes them */
+	/*
+	 * The header of the kernel's mapped completion ring. qdiskd reaps completions the same way.
+	 */
 	struct {
 		unsigned id, size, head, tail;
 	} *ring = (void *)context;
@@ -122,7 +125,7 @@ static void fds_open(long interval_ms)
 	check(io_setup(2, &context) == 0, "io_setup");
 }
 
-/* The daemon's priority, where allowed; after the answerer was born. */
+/* Use the daemon's priority, if permitted. Call this after fork(), so the child is not affected. */
 static void helper_start(void)
 {
 	struct sched_param param = { .sched_priority = sched_get_priority_max(SCHED_RR) };

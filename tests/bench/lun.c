@@ -1,11 +1,13 @@
-/* Watch the states on a LUN.
+/*
+ * Watches the node states on a quorum disk.
  *
  *	bench_lun IMAGE NODES
  *
- * Prints one line per change, "TIME nN STATE": nanoseconds of CLOCK_MONOTONIC, and the
- * state byte of the node's block (1 evicted, 2 initialising, 5 running, 6 master).
- * IMAGE is the file behind the rig's loop device. Looks every 2 ms; ends with its
- * reader, or by a signal. */
+ * For each change it prints "TIME nN STATE": CLOCK_MONOTONIC in nanoseconds, the node ID, and the
+ * state byte of the node's status block (1 evicted, 2 initializing, 5 running, 6 master). IMAGE is
+ * the backing file of the rig's loop device. It polls every 2 ms, until its output is closed or a
+ * signal ends it.
+ */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdint.h>
@@ -16,7 +18,7 @@
 
 #define NODES_MAX    64
 #define SLOT_BYTES   4096
-#define STATE_OFFSET (32 + 24)	/* envelope, then its place in the status payload */
+#define STATE_OFFSET (32 + 24) /* envelope size + offset in the status payload */
 
 int main(int argc, char **argv)
 {
@@ -47,6 +49,6 @@ int main(int argc, char **argv)
 			    fflush(stdout) != 0)
 				return 1;
 		}
-		(void)nanosleep(&pause, NULL);	/* cut short by a signal: no harm */
+		(void)nanosleep(&pause, NULL); /* an interruption is harmless */
 	}
 }

@@ -2,9 +2,9 @@
  *
  *	BENCH_MALLOC_FILE=/dev/shm/count LD_PRELOAD=bench_malloc.so PROGRAM...
  *
- * The file holds two u64 in host order that follow the process while it runs: calls
- * that allocate, calls of free() with memory. Nothing is written, it is mapped. Only
- * the first program counts: what it starts does not inherit the library. glibc only. */
+ * The file is memory-mapped, so it is always current and needs no write calls. It holds two 64-bit
+ * counters in host byte order: allocations, and calls of free() with a pointer other than NULL.
+ * Programs that the process starts do not inherit the library. It works only with glibc. */
 #include <errno.h>
 #include <fcntl.h>
 #include <malloc.h>
@@ -20,11 +20,11 @@ struct counts {
 	_Atomic uint64_t allocations, frees;
 };
 
-/* Until the file is mapped, the process counts for itself. */
+/* These counters are used until the file is mapped. */
 static struct counts at_start;
 static struct counts *counts = &at_start;
 
-/* glibc's own, under the names by which a replacement may call them. */
+/* glibc's implementations, under the names that a replacement allocator can call. */
 void *__libc_malloc(size_t size);
 void *__libc_calloc(size_t count, size_t size);
 void *__libc_realloc(void *memory, size_t size);
@@ -106,7 +106,7 @@ static void __attribute__((constructor)) counts_map(void)
 		mapped = mmap(NULL, sizeof(*mapped), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
 	if (mapped == MAP_FAILED) {
 		perror("bench_malloc: BENCH_MALLOC_FILE");
-		_exit(99);	/* a count of nothing would look like a good one */
+		_exit(99); /* a count of zero would look like a good result */
 	}
 	(void)close(fd);	/* the mapping stays */
 	atomic_store(&mapped->allocations, atomic_load(&at_start.allocations));

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
-# shellcheck disable=SC2034,SC2317	# variables for bench.sh, which calls these functions
-# peers.inc: two nodes with Pacemaker and a service that prefers pcmk-1, and what keeps them from
-# a split: one function for each of the compared. What a peer's manual leaves to its defaults is
-# left to them here. $TOKEN is corosync's.
+# shellcheck disable=SC2034,SC2317	# bench.sh uses these variables and functions
+# peers.inc: the solutions that bench.sh compares. Each peer_NAME function sets up two nodes with
+# Pacemaker, a service that prefers pcmk-1, and one kind of split-brain protection. Settings stay at
+# their defaults unless the solution's manual says otherwise. $TOKEN is corosync's token timeout.
 
 PEERS=(qdisk two_node qnetd sbd fencing)
 ARBITER=$RIG_NET.254
@@ -16,10 +16,11 @@ service_configure() {
 	} | pacemaker_configure stonith-timeout=60s "$@"
 }
 
-# without_disk [key=value...]: a rig whose corosync has no quorum device.
+# without_disk [key=value...]: start a rig whose corosync has no quorum device.
 without_disk() { rig_start 2 token="$TOKEN" name=pcmk- model=none expected=2 fence=none "$@"; }
 
-# Its daemon fences, and Pacemaker joins it. $MASTER begins.
+# qdiskd fences, and Pacemaker joins its fencing operation through fence_qdisk. Node $MASTER starts
+# first and becomes the master.
 peer_qdisk() {
 	local n
 	cluster_start 2 token="$TOKEN" default_times=1 name=pcmk- votes=1 lun=faulty
@@ -32,8 +33,8 @@ peer_qdisk() {
 	await 60 agree 1 2
 }
 
-# As clusters of pcs and crmsh are: there is no cluster.conf. Played only where BENCH_PEERS names
-# them.
+# Variants without a cluster.conf, like clusters that were set up with pcs or crmsh. They are
+# measured only if BENCH_PEERS names them.
 without_cluster_conf() {
 	qdiskd_without_cluster_conf
 	cluster_start 2 token="$TOKEN" default_times=1 name=pcmk- votes=1 fence=none
@@ -54,14 +55,14 @@ peer_two_node() {
 	corosync_start 1 2
 }
 
-# No quorum at all: whoever fences first goes on.
+# Quorum is ignored, so the node that fences the other first survives.
 peer_fencing() {
 	without_disk
 	fence_device | service_configure no-quorum-policy=ignore
 	corosync_start 1 2
 }
 
-# An arbiter outside, on the same switch.
+# corosync-qdevice, with the arbiter outside the nodes but on the same switch.
 peer_qnetd() {
 	local n
 	without_disk
@@ -77,7 +78,7 @@ peer_qnetd() {
 	await 120 total_votes_are 1 3
 }
 
-# Its disk fences, by poison pill. There is no watchdog here, which it would pet.
+# sbd with poison-pill fencing. The rig has no watchdog for it to pet.
 peer_sbd() {
 	local n
 	without_disk quorum_extra="two_node: 1" data=4M
@@ -91,7 +92,7 @@ peer_sbd() {
 	done
 }
 
-# peer_missing PEER: say what it needs and is not installed.
+# peer_missing PEER: if a program that PEER needs is not installed, print that and succeed.
 peer_missing() {
 	local tool
 	case $1 in
@@ -103,7 +104,7 @@ peer_missing() {
 	return 1
 }
 
-# peer_processes PEER NODE: what it runs there beside corosync and Pacemaker, as seen in the node.
+# peer_processes PEER NODE: print the PIDs, in the node's namespace, of the peer's own daemons.
 peer_processes() {
 	case $1 in
 	qdisk) node_exec "$2" pidof qdiskd ;;

@@ -1,21 +1,22 @@
 #!/bin/bash
-# report.sh: what bench.sh has measured, as a report with plots.
+# report.sh: turn the results of bench.sh into a report with plots.
 #
-#	report.sh CELLS DIRECTORY	write report.md and its plots there
+#	report.sh CELLS DIRECTORY	read CELLS; write report.md and its plots to DIRECTORY
 #
-# Its first two blocks, a table and a plot as text, are for README, indented by four spaces;
-# tests/lint/bench_report.sh compares the two.
+# The report's first two code blocks, a table and a text plot, must be copied into README, indented
+# by four spaces. tests/lint/bench_report.sh checks that the copies match.
 set -eu
 export LC_ALL=C
 cells=$1
 to=$2
 cd "$(dirname "$0")/../.."
 
-# all: "CELL PEER NAME NUMBER" for each value
+# all: print "CELL PEER NAME NUMBER" for each measured value.
 all() { awk '{ n = split(FILENAME, f, "/"); split(f[n], c, "."); print c[1], c[2], $1, $2 }' "$cells"/*.*.[0-9]*; }
 
-# table CELL UNIT ROW...: ROW is "NAME=what it says". Medians, with range where there are several
-# rounds. UNIT s: of ms, with the ratio to two_node's in the same run; 1: as it is.
+# table CELL UNIT ROW...: print the medians for all peers, and their ranges if there were several
+# rounds. Each ROW is "NAME=label". UNIT "s" converts milliseconds to seconds and adds the ratio to
+# two_node's result. UNIT "1" prints the values unconverted.
 table() {
 	all | awk -v cell="$1" -v unit="$2" -v rows="$(printf '%s\n' "${@:3}")" '
 	BEGIN {
@@ -50,7 +51,7 @@ table() {
 	}'
 }
 
-# medians CELL NAME: "PEER MEDIAN LEAST MOST", in ms
+# medians CELL NAME: print "PEER MEDIAN MINIMUM MAXIMUM" for each peer, sorted by median.
 medians() {
 	all | awk -v c="$1" -v n="$2" '$1 == c && $3 == n { print $2, $4 }' | sort -k 1,1 -k 2,2n | awk '
 		function out() { if (n) print last, n % 2 ? v[(n + 1) / 2] : (v[n / 2] + v[n / 2 + 1]) / 2, v[1], v[n] }
@@ -59,7 +60,8 @@ medians() {
 		END { out() }' | sort -k 2,2n
 }
 
-# line LABEL CELL NAME DIVISOR FORMAT: one measure of all peers, in the width of README
+# line LABEL CELL NAME DIVISOR FORMAT: print one measurement for all peers, narrow enough for
+# README.
 line() {
 	local peer
 	printf '%-30s' "$1"
@@ -87,7 +89,7 @@ peer_name() {
 	esac
 }
 
-# bars CELL NAME: as text, a sign for half a second
+# bars CELL NAME: print a text bar chart, with one character per half second.
 bars() {
 	local peer ms
 	medians "$1" "$2" | while read -r peer ms _; do
@@ -96,7 +98,8 @@ bars() {
 	done
 }
 
-# plot CELL NAME TITLE [ms]: as SVG, in seconds or ms; the line on each bar is the range of all rounds
+# plot CELL NAME TITLE [ms]: print an SVG bar chart, in seconds or in milliseconds. The line on each
+# bar shows the range over all rounds.
 plot() {
 	medians "$1" "$2" | while read -r peer rest; do echo "$rest $(peer_name "$peer")"; done | awk -v title="$3" -v unit="${4:-s}" '
 		{ m[NR] = $1; lo[NR] = $2; hi[NR] = $3; $1 = $2 = $3 = ""; name[NR] = substr($0, 4); if (hi[NR] > most) most = hi[NR] }

@@ -1,15 +1,20 @@
-/* Count the user instructions of a running process, all threads, by single steps.
+/*
+ * Counts the user-space instructions of all threads of a running process by single-stepping it.
+ * This needs no performance counters, which virtual machines often lack, but it slows the process
+ * down about 100 times.
  *
  *	bench_steps PID CYCLES READ_BYTES
  *
- * Prints "CYCLES INSTRUCTIONS". A cycle is one read of READ_BYTES from a device, as
- * /proc/PID/io counts them. The count runs from one moment in which all threads slept
- * to another, CYCLES or a few more later: it holds whole cycles. Needs no performance
- * counters, which virtual machines often lack; the process runs some 100 times slower.
- * A repeated instruction (rep movsb) counts once, as in hardware. So does the kernel's code
- * that reads the clock (the vDSO): it begins again when the clock has gone on meanwhile, which
- * it has nearly always when each instruction is a step.
- * Exit status 0; 1 failed; 77 not possible here (not an x86-64). */
+ * It prints "CYCLES INSTRUCTIONS". A cycle is one read of READ_BYTES from a device, as counted in
+ * /proc/PID/io. Counting starts and ends at moments when all threads are asleep, so it covers whole
+ * cycles: CYCLES of them, or a few more.
+ *
+ * A repeated instruction (rep movsb) counts once, as it does in hardware. Each instruction in the
+ * vDSO also counts once per call. The vDSO retries if the clock has advanced while it was being
+ * read, which nearly always happens under single-stepping.
+ *
+ * The exit status is 0 on success, 1 on failure, and 77 on architectures other than x86-64.
+ */
 #include <errno.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -27,23 +32,23 @@
 #include <sys/wait.h>
 
 #define THREADS_MAX 16
-#define ASLEEP_NS   10000000	/* all threads sleep when none has stepped for so long */
+#define ASLEEP_NS   10000000 /* all threads are asleep if none has stepped for this long */
 #define LIMIT_S	    120
 #define VDSO_BYTES  16384
 
 struct thread {
 	pid_t tid;
 	unsigned long long at;	/* address of its last instruction */
-	bool seen[VDSO_BYTES];	/* in the vDSO, since it was entered */
+	bool seen[VDSO_BYTES]; /* vDSO offsets executed during the current call */
 };
 
 struct steps {
 	pid_t pid;
 	struct thread thread[THREADS_MAX];
 	unsigned thread_count;
-	unsigned long long vdso;	/* where it begins */
+	unsigned long long vdso; /* start address of the vDSO */
 	uint64_t instructions;
-	/* between two moments of sleep */
+	/* The counters at the first moment when all threads were asleep. */
 	bool begun;
 	uint64_t first_instructions, first_bytes;
 };
@@ -76,7 +81,7 @@ static uint64_t bytes_read(pid_t pid)
 		fail(path);
 	while (!found && fgets(line, sizeof(line), f))
 		found = sscanf(line, "read_bytes: %llu", &bytes) == 1;
-	(void)fclose(f);	/* only read */
+	(void)fclose(f); /* opened read-only */
 	if (!found)
 		fail("no read_bytes in /proc/PID/io");
 	return bytes;
@@ -96,7 +101,7 @@ static unsigned long long vdso_find(pid_t pid)
 		if (strstr(line, "[vdso]"))
 			at = strtoull(line, NULL, 16);
 	}
-	(void)fclose(f);	/* only read */
+	(void)fclose(f); /* opened read-only */
 	return at;
 }
 
@@ -123,7 +128,7 @@ static void threads_seize(struct steps *s)
 			fail("ptrace");
 		s->thread[s->thread_count++].tid = tid;
 	}
-	(void)closedir(dir);	/* only read */
+	(void)closedir(dir); /* opened read-only */
 }
 
 static struct thread *thread_of(struct steps *s, pid_t tid)
@@ -135,7 +140,7 @@ static struct thread *thread_of(struct steps *s, pid_t tid)
 	return NULL;
 }
 
-/* Is this a new instruction? */
+/* Return true if the instruction at `at` is to be counted, and false if it is a repetition. */
 static bool counts(const struct steps *s, struct thread *t, unsigned long long at)
 {
 	if (at - s->vdso < VDSO_BYTES) {
@@ -149,7 +154,7 @@ static bool counts(const struct steps *s, struct thread *t, unsigned long long a
 	return at != t->at;
 }
 
-/* One thread has stopped: count, and let it make its next step. */
+/* Handle the stop of one thread: count its instruction, and start its next step. */
 static void thread_step(struct steps *s, struct thread *t, int status)
 {
 	long signal = WSTOPSIG(status);
@@ -172,8 +177,10 @@ static void thread_step(struct steps *s, struct thread *t, int status)
 		fail("step");
 }
 
-/* All threads slept until just now. True: enough cycles lie between the first such
- * moment and this one; the result is printed. */
+/*
+ * Called when all threads have been asleep until now. If enough cycles have passed since the first
+ * call, prints the result and returns true.
+ */
 static bool asleep(struct steps *s, uint64_t cycles, uint64_t cycle_bytes)
 {
 	uint64_t bytes = bytes_read(s->pid);
@@ -202,7 +209,7 @@ static bool stopped_soon(pid_t tid, int *ret_status)
 	for (unsigned i = 0; i < 20; i++) {
 		if (waitpid(tid, ret_status, __WALL | WNOHANG) == tid)
 			return true;
-		(void)nanosleep(&pause, NULL);	/* cut short by a signal: no harm */
+		(void)nanosleep(&pause, NULL); /* an interruption is harmless */
 	}
 	return false;
 }
@@ -215,9 +222,11 @@ static void thread_stop(pid_t tid)
 		fail("stop");
 }
 
-/* Let all threads go on by themselves; `stopped` is at a step. The others sleep in a
- * system call: being stopped there, they owe the trap of that step, which would kill
- * the process once nobody traces it. So it is let happen first. */
+/*
+ * Detach from all threads. `stopped` is already stopped at a step. The others are asleep in a
+ * system call and still have the trap of that step pending. That trap would kill the process once
+ * it is no longer traced, so each thread is first continued to take it.
+ */
 static void threads_release(struct steps *s, const struct thread *stopped)
 {
 	for (unsigned i = 0; i < s->thread_count; i++) {

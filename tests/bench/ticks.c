@@ -1,11 +1,11 @@
-/* An LD_PRELOAD library that tells how late a program's ticks are, and how long a cycle takes.
+/* An LD_PRELOAD library that measures how late qdiskd's ticks are, and how long its cycles take.
  *
  *	BENCH_TICKS_FILE=/dev/shm/ticks LD_PRELOAD=bench_ticks.so qdiskd ...
  *
- * A tick is the read of a periodic timerfd. The second read of another 8 bytes after it tells that
- * the cycle's write has completed: then one line is added, "LATE CYCLE", both in microseconds since
- * the timer was due. Only the first program is measured: what it starts does not inherit the
- * library. */
+ * A tick is a read from a periodic timerfd. The second 8-byte read from any other descriptor after
+ * a tick is taken as the completion of the cycle's write. The library then appends the line
+ * "LATE CYCLE" to the file: the times of the tick and of that completion, in microseconds since the
+ * timer was due. Programs that the process starts do not inherit the library. */
 #include <dlfcn.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -34,7 +34,7 @@ __attribute__((constructor)) static void begin(void)
 	(void)unsetenv("LD_PRELOAD");
 }
 
-/* Opened with the first line: the daemon closes at its start what it has inherited. */
+/* The file is opened on first use, because the daemon closes inherited descriptors at startup. */
 static void tell(int64_t cycle_ns)
 {
 	if (!lines) {

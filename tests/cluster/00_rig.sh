@@ -1,5 +1,6 @@
 #!/bin/bash
-# 00_rig.sh: the rig itself, with corosync alone. If this fails, all other cluster tests will.
+# 00_rig.sh: test the rig itself, with corosync but without qdiskd. All other cluster tests depend
+# on what is checked here.
 # shellcheck source=tests/rig/rig.sh
 . "$(dirname "$0")/../rig/rig.sh"
 rig_enter "$@"
@@ -26,7 +27,8 @@ node_sees_no_block_device_but_the_lun() {
 		"$(node_exec 2 dd if="$RIG_LOOP" bs=4096 skip=7 count=1 iflag=direct status=none | cksum)" ]
 }
 
-# sysrq_is_hidden COMMAND...: run by COMMAND, the sysrq files are /dev/null, or the kernel has none.
+# sysrq_is_hidden COMMAND...: succeed if a shell started through COMMAND sees /dev/null in place of
+# the sysrq files, or if the kernel does not have them.
 sysrq_is_hidden() {
 	# shellcheck disable=SC2016	# expanded there
 	"$@" sh -c 'for f in /proc/sysrq-trigger /proc/sys/kernel/sysrq; do
@@ -39,7 +41,7 @@ machine_cannot_be_reset_from_a_node() {
 	for n in 1 2 3; do sysrq_is_hidden node_exec $n; done
 }
 
-# Checks every place where a test starts a container. A command on several lines counts as one line.
+# Search all test scripts for commands that start a container. Continuation lines are joined first.
 every_container_of_a_test_is_begun_without_sysrq() {
 	local begun
 	begun=$(find "$RIG_DIR/.." -name '*.sh' -exec sed -e ':a' -e '/\\$/{N;s/\\\n//;ba}' {} + |
@@ -83,7 +85,7 @@ power_cut_node_dies_and_stays_off() {
 	await "$RIG_RING_S" nodes_quorate 1,2,3
 }
 
-# The chassis records the death a moment before the pid is gone.
+# chassis.sh records a death shortly before it removes the pid file, so wait for a different pid.
 node_has_another_init() { node_on "$1" && [ "$(cat "$RIG_ST/n$1/pid")" != "$2" ]; }
 
 reboot_syscall_restarts_its_node_only() {
@@ -124,7 +126,7 @@ fence_agent_speaks_the_protocol() {
 	agent_says 0 1 on n2
 	node_on 2
 	agent_says 0 1 reboot n2
-	node_off 2	# no respawn: the chassis leaves it off
+	node_off 2 # without node_respawn, the node stays off
 	agent_says 1 1 status n9
 	agent_says 1 1 reboot
 	agent_says 1 1 explode n2
@@ -145,8 +147,8 @@ rig_stopped_leaves_nothing_behind() {
 }
 loop_free() { [ -z "$(losetup -j "$1")" ]; }
 
-# The samplers see a real split brain: with corosync's two_node mode both sides of a split go
-# on. This is no scenario, because it must violate S1.
+# Check that the samplers detect a real split brain: in corosync's two_node mode, both partitions
+# stay quorate. This cannot run as a scenario, because a split brain fails every scenario.
 real_split_brain_is_found() {
 	corosync_start 1 2 && await 15 nodes_quorate 1,2 || return 1
 	samples_proven || return 1

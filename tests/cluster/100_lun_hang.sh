@@ -1,15 +1,16 @@
 #!/bin/bash
-# 100_lun_hang.sh: paths to the LUN hang, fail or are slow, while nodes, network and corosync
-# work. Two sides are never quorate at once (checked after each scenario). A node with a
-# working path goes on, and a node without one does what the laws say.
+# 100_lun_hang.sh: paths to the quorum disk hang, fail or are slow, while the nodes, the network and
+# corosync are healthy. Nodes with a working path must stay quorate, and a node without one must
+# observe the protocol's timeouts. Every scenario also checks for a split brain. Needs FUSE.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 [ -c /dev/fuse ] || rig_skip "no /dev/fuse"
 cluster_enter "$@"
 
-# A node that loses its path is fenced once, and the others never lose quorum. The output
-# compares the time with the law, without the agent's own time: (K+2) I, or (K+M+4) I if a new
-# master is needed first.
+# loses_its_path NODE MODE...: break the node's path. The node must be fenced once, and the others
+# must never lose quorum. The output compares the time until fencing with its theoretical limit,
+# which excludes the run time of the agent: tko + 2 intervals, or tko + master_wait + 4 intervals if
+# a new master must be elected first.
 loses_its_path() {
 	local since victim=$1 rest law=$((CONF_tko + 2))
 	shift
@@ -25,10 +26,11 @@ loses_its_path() {
 	never_lost_quorum "$rest" "$since"
 }
 
-# The node stays off: the next scenario is about the other two.
+# The node is left off, because the next scenario needs a cluster with one node missing.
 master_whose_path_hangs_is_fenced_and_replaced() { loses_its_path "$(a_master)" hang; }
 
-# comes_back NODE SINCE: its path works again. It has died once, and the others have lost nothing.
+# comes_back NODE SINCE: repair the node's path and bring it back. The node must have been fenced
+# once, and the others must not have lost quorum.
 comes_back() {
 	lun_path "$1" ok
 	cluster_whole
@@ -51,8 +53,9 @@ follower_that_cannot_read_is_fenced_and_comes_back() {
 	comes_back "$victim" "$since"
 }
 
-# Reads take 70 ms of an interval of 100: a cycle still fits, so a death is found as soon as
-# usual. (The 2011 daemon slept for an interval after each cycle, and took twice as long.)
+# Reads take 70 ms of a 100 ms interval. A cycle still fits into an interval, so a dead node must be
+# detected as quickly as usual. CMAN's qdiskd slept for a full interval after each cycle, and would
+# have taken twice as long.
 legacy_21_slow_reads_do_not_delay_a_death() {
 	local since victim took law
 	victim=$(a_follower 2)
@@ -71,7 +74,7 @@ legacy_21_slow_reads_do_not_delay_a_death() {
 }
 fenced_at() { awk -v n="n$1" -v since="$2" '$1 >= since && $3 == n { print $1; exit }' "$RIG_ST/fence.log"; }
 
-# The daemon keeps the device open. It needs the name only at a start.
+# qdiskd keeps the block device open, so it needs the device file only at startup.
 device_node_that_vanished_costs_nothing_until_a_start() {
 	local victim rc=0
 	victim=$(a_follower 1)
@@ -90,7 +93,7 @@ without_device_node() {
 	nap 1.5
 	device_nodes "$1" mknod
 }
-# device_nodes NODE rm -f|mknod: remove or make the names of its path, as node-init.sh makes them.
+# device_nodes NODE rm -f|mknod: remove or recreate the device files that node-init.sh created.
 device_nodes() {
 	local name major minor
 	while read -r name major minor; do
@@ -101,7 +104,8 @@ device_nodes() {
 	done < "$RIG_ST/n$1/luns"
 }
 
-# The status has the latencies of the last 64 reads. The warning comes before any harm is done.
+# The status reports the latency of the last 64 reads. A slow disk must cause a warning before it
+# affects the cluster.
 legacy_34_latencies_are_told_and_a_slow_lun_is_warned_of() {
 	local victim
 	victim=$(a_follower 2)
@@ -117,13 +121,15 @@ latencies_told() {
 	await 3 log_says "$1" "quorum disk is slow: writes, p99 of the last 64 is "
 	lun_path "$1" ok
 }
-latency_from() {	# NODE FIELD US: so much, on a busy machine five times that
+# latency_from NODE FIELD US: succeed if the latency is at least US microseconds. Up to five times
+# as much is accepted, to allow for a busy machine.
+latency_from() {
 	local us
 	us=$(qdisk_status "$1" ".latency.$2")
 	[ "$us" -ge "$3" ] && [ "$us" -lt $((5 * $3)) ]
 }
 
-# The node's fencing fails. When its path works again, it first reads that it was evicted.
+# Fencing fails. When the node's path works again, the node reads its eviction notice and reboots.
 follower_released_after_its_eviction_obeys() {
 	local victim rest
 	victim=$(a_follower 2)
@@ -154,8 +160,8 @@ follower_that_cannot_write_reboots_itself() {
 	cluster_whole_unfenced "$victim"
 }
 
-# The LUN reports success but does not write. The node notices that, and so do the others. It is
-# evicted at the moment at which it begins a new life, so it may reboot by itself or be fenced.
+# The disk acknowledges writes but discards them, which both the node and its peers notice. The node
+# is evicted just as it starts a new incarnation, so it may either reboot itself or be fenced.
 legacy_32_write_that_is_dropped_is_no_beat() {
 	local victim rest
 	victim=$(a_follower 1)
@@ -180,7 +186,8 @@ hang_below_the_first_law_costs_nothing() {
 	costs_nothing hang_of all $((4 * CONF_I))
 }
 
-# The hang may end just in time or just too late; both must end well.
+# A hang of exactly heartbeat_timeout may end just in time or just too late. The cluster must
+# recover in both cases.
 hang_of_exactly_the_second_law_ends_well() {
 	local victim n
 	victim=$(a_follower 2)
@@ -193,24 +200,25 @@ hang_of_exactly_the_second_law_ends_well() {
 	never_lost_quorum "$(others "$victim")" "$since"
 }
 
-# Lasts more than two times V; the votes must be counted all the time.
+# Delay all I/O for more than twice device_timeout. The votes must be counted throughout.
 slow_for_long() {
 	lun_all "delay=$1"
 	steadily 2 agree 1 2 3
 	lun_all ok
 }
 
-# If I/O takes half an interval or more, a cycle takes longer than an interval. The node casts
-# its vote when its write has succeeded. Until then the last vote stands.
+# If each I/O takes half an interval or more, a cycle takes longer than an interval. A node casts
+# the vote when its write has completed, and leaves the vote unchanged until then.
 lun_slow_at_half_an_interval_costs_nothing() {
 	costs_nothing slow_for_long $((CONF_I / 2))
 	log_says "$(a_follower 1)" "quorum disk is slow: "
 }
 lun_slow_at_nine_tenths_of_an_interval_costs_nothing() { costs_nothing slow_for_long $((CONF_I * 9 / 10)); }
 
-# A cycle takes three intervals. When a follower's own write has succeeded, what it has read of the
-# master is older than the first law allows. So its vote stands until V is over, and the log says
-# so. No node is taken for dead, and the nodes' own votes keep the cluster quorate.
+# A cycle takes three intervals. By the time a follower's write completes, the master's heartbeat
+# that it read is older than withdraw_timeout. The follower therefore cannot renew its vote, which
+# expires after device_timeout and is logged as expired. No node is declared dead, and the node
+# votes keep the cluster quorate.
 lun_slow_at_one_and_a_half_intervals_costs_followers_the_devices_votes() {
 	local master follower
 	master=$(a_master)
@@ -226,8 +234,8 @@ lun_slow_at_one_and_a_half_intervals_costs_followers_the_devices_votes() {
 	cost_nobody "$since"
 }
 
-# All nodes are up, so their own votes keep the quorum. The device's votes are withdrawn by
-# the first law, and come back with the LUN.
+# All nodes are up, so the node votes are enough for quorum. The quorum disk vote is withdrawn after
+# withdraw_timeout, and is cast again when the disk returns.
 lun_dead_for_all_takes_the_devices_votes_only() {
 	local n
 	lun_all hang
@@ -238,8 +246,8 @@ lun_dead_for_all_takes_the_devices_votes_only() {
 	cost_nobody "$since"
 }
 
-# One node is missing, so the other two need the device's votes. They lose quorum with the
-# LUN, and get it back with it. No node is taken for dead meanwhile.
+# One node is off, so the other two need the quorum disk vote. They lose quorum when the disk fails
+# and regain it when the disk returns. Neither is declared dead in the meantime.
 lun_dead_for_all_and_back_blocks_two_of_three_and_frees_them() {
 	local since absent rest n
 	for absent in 1 2 3; do node_on "$absent" || break; done
@@ -259,10 +267,10 @@ lun_dead_for_all_and_back_blocks_two_of_three_and_frees_them() {
 	cluster_whole
 }
 
-# The daemon exits while its write hangs. It cleans up first, because the kernel keeps the
-# dead process with its lock, and the next daemon must start beside it. Later the old write
-# succeeds and overwrites newer blocks ("undead"). The new daemon survives that. (The old
-# corosync was ended because of the eviction.)
+# qdiskd exits while its write hangs. The kernel keeps the dead process and its lock until the write
+# completes, so qdiskd must clean up explicitly to let a new daemon start. The old write later
+# completes and overwrites newer status blocks ("undead"), which the new daemon must survive.
+# corosync has to be restarted too, because it was killed when the node was evicted.
 daemon_whose_write_hangs_leaves_and_another_starts_beside_it() {
 	local victim halts corpse
 	victim=$(a_follower 1)
@@ -278,7 +286,7 @@ daemon_whose_write_hangs_leaves_and_another_starts_beside_it() {
 	all_comes_back "$victim" "$corpse" "$since"
 }
 
-# The daemon is killed, so it could not clean up: the dead process still holds its lock.
+# After SIGKILL, qdiskd has no chance to clean up, so the dead process still holds its lock.
 daemon_killed_while_its_write_hangs_is_in_nobodys_way() {
 	local victim corpse
 	victim=$(a_follower 2)
@@ -317,7 +325,7 @@ back() {
 }
 corpse_gone() { ! node_exec "$1" kill -0 "$2" 2> /dev/null; }
 
-# Programs that need a LUN which hangs or fails must say so in time.
+# mkqdisk and qdiskd must report an error promptly if the disk hangs or fails at startup.
 start_on_a_path_that_is_broken_is_refused_in_time() {
 	local victim
 	victim=$(a_follower 1)

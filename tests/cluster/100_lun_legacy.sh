@@ -1,19 +1,22 @@
 #!/bin/bash
-# 100_lun_legacy.sh: faults of the 2011 daemon when a node must reboot because of the LUN
-# (io_timeout, paranoid): it rebooted too late, or at once without a reason. There are two
-# nodes. The other node's power controller is broken, so a node that dies has ended itself.
+# 100_lun_legacy.sh: regression tests for bugs of CMAN's qdiskd. With io_timeout or paranoid, it
+# rebooted a node too late, or immediately and without cause. The cluster has two nodes. If the
+# power controller is broken, a node that dies must have self-fenced. Needs FUSE.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 [ -c /dev/fuse ] || rig_skip "no /dev/fuse"
 cluster_enter "$@"
 
-# One error in the first cycle. The time since the last good I/O has only begun to count.
+# A read error in the first cycle must not cause a reboot, because the I/O timeout has only just
+# started to run.
 legacy_11_read_error_in_the_first_cycle_does_not_reboot() {
 	local since victim
 	victim=$(a_follower 1)
 	qdiskd_stop "$victim"
 	since=$(rig_now)
-	lun_path "$victim" err r slot=2 every=3	# not what its start reads: libblkid, and all slots once
+	# Fail only every third read of slot 2, which spares the reads at startup: that of libblkid
+	# and the initial read of all slots.
+	lun_path "$victim" err r slot=2 every=3
 	qdiskd_start "$victim"
 	await 3 log_says "$victim" "fails: read: Input/output error"
 	nap "$(conf_seconds "$CONF_I")"
@@ -23,9 +26,9 @@ legacy_11_read_error_in_the_first_cycle_does_not_reboot() {
 	never_lost_quorum "$(others "$victim")" "$since"
 }
 
-# While the I/O hangs, the vote is withdrawn by the first law, and the node ends itself by the
-# second. The hanging I/O succeeds later. The eviction stays in the slot until the node's next
-# life begins.
+# While its I/O still hangs, the node must withdraw its vote after withdraw_timeout and self-fence
+# after heartbeat_timeout. The path recovers later. The eviction notice must stay in the slot until
+# the node's next incarnation starts.
 legacy_04_hung_lun_ends_its_node_while_it_hangs() {
 	local since victim other took
 	victim=$(a_master)
@@ -48,7 +51,7 @@ legacy_04_hung_lun_ends_its_node_while_it_hangs() {
 	cluster_whole_unfenced "$victim"
 }
 
-# The smallest LUN has room for 16 nodes. Other data may follow it.
+# The smallest quorum disk has slots for 16 nodes. Unrelated data may be stored after them.
 legacy_20_node_id_above_the_capacity_is_refused_and_writes_nothing() {
 	local before rc=0 n
 	qdiskd_stop 1 2

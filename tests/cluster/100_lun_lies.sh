@@ -1,8 +1,7 @@
 #!/bin/bash
-# 100_lun_lies.sh: a LUN that answers, but with wrong data: torn, corrupt and old blocks,
-# another label, random bytes, another size. Nodes, network and corosync work. Two sides are
-# never quorate at once (checked after each scenario), and no node is taken for dead because
-# of wrong data.
+# 100_disk_corruption.sh: the quorum disk responds but returns bad data: torn, corrupt or stale
+# blocks, a different label, random bytes or a different size. The nodes, the network and corosync
+# are healthy. Bad data must never cause a split brain or get a node declared dead. Needs FUSE.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 [ -c /dev/fuse ] || rig_skip "no /dev/fuse"
@@ -24,13 +23,14 @@ foreign_slot_corrupted_once_costs_nothing() {
 	costs_nothing lun_corrupt "$(a_master)" noise
 }
 
-# A slot without a valid block of its node is unreadable. Here one block claims to be longer
-# than the slot, and one belongs to another node.
+# A slot that contains no valid status block of its own node counts as unreadable. This scenario
+# writes oversized lengths into a block, and the next one copies in the block of another node.
 legacy_07_length_from_the_lun_is_not_believed() {
 	costs_nothing slot_written "$(a_follower 1)" 12 '\xff\xff\xff\x7f'
 	costs_nothing slot_written "$(a_follower 1)" 12 '\x00\x10\x00\x00'
 }
-# slot_written NODE OFFSET BYTES: write into the middle of the node's slot, until its next beat.
+# slot_written NODE OFFSET BYTES: overwrite part of the node's slot five times. The node's next
+# heartbeat repairs the slot each time.
 slot_written() {
 	local bad
 	bad=$(log_count 1 "Error reading node ID block")
@@ -45,15 +45,16 @@ legacy_08_block_of_another_node_is_nobodys() {
 	costs_nothing slots_copied "$(a_master)" "$(a_follower 2)"
 	costs_nothing slots_copied "$(a_follower 1)" "$(a_master)"
 }
-slots_copied() {	# FROM TO: its block, good in every other way
+slots_copied() { # FROM TO: copy an otherwise valid status block into another slot
 	for _ in 1 2 3 4 5; do
 		dd if="$RIG_LUN" of="$RIG_LUN" bs=4096 skip="$1" seek="$2" count=1 conv=notrunc status=none
 		nap "$(conf_seconds "$CONF_I")"
 	done
 }
 
-# only_its_vote_goes NODE SINCE: while its block cannot be read, by the master or by itself,
-# the node loses the device's vote, by the second law. Nothing else happens to any node.
+# loses_only_its_vote NODE SINCE: while the master or the node itself cannot read the node's status
+# block, the node must lose the quorum disk vote after heartbeat_timeout. No node may be fenced or
+# die.
 only_its_vote_goes() {
 	local n
 	await 3 total_votes_are "$1" 3
@@ -69,7 +70,7 @@ all_well_again() {
 	cost_nobody "$1"
 }
 
-# The write is torn within the part that the 2011 daemon knew, then within our extension.
+# Tear the write first within CMAN's part of the status block, and then within our extension.
 follower_whose_writes_are_always_torn_loses_its_vote() {
 	local since victim bytes
 	victim=$(a_follower 2)
@@ -108,8 +109,8 @@ master_that_sees_an_old_lun_harms_nobody() {
 }
 refute_master() { [ "$(a_master_of_others "$1")" != "$1" ]; }
 
-# The node reads its own block as it was before the last write, so it trusts no block. Only
-# the slots are old: the label's old content is from before the first node began.
+# The node reads back the previous version of its own status block, so it trusts no block at all.
+# Only the slots lag, because the previous version of the label predates the first node's start.
 follower_that_sees_all_one_write_late_loses_its_vote() {
 	local victim
 	victim=$(a_follower 1)
@@ -118,8 +119,8 @@ follower_that_sees_all_one_write_late_loses_its_vote() {
 	all_well_again "$since"
 }
 
-# all_wait_for_the_lun COMMAND...: after COMMAND has changed the LUN, all nodes lose the
-# device's votes and say that it fails, and no node writes until it is undone.
+# all_wait_for_the_lun COMMAND...: run a command that damages the disk. All nodes must then lose the
+# quorum disk vote, report that the disk is failing, and stop writing to it.
 all_wait_for_the_lun() {
 	local n written
 	"$@"
@@ -142,7 +143,7 @@ lun_of_random_bytes_is_not_written_to_until_its_label_is_back() {
 	all_well_again "$since"
 }
 
-# mkqdisk runs on a machine that knows nothing of the cluster, and writes label and slots.
+# Simulate mkqdisk on a machine outside the cluster, which overwrites the label and the slots.
 lun_relabelled_is_not_written_to_until_its_label_is_back() {
 	block_copy "$RIG_LUN" "$RIG_ST/label"
 	all_wait_for_the_lun dd if="$RIG_ST/other" of="$RIG_LUN" bs=64K count=1 conv=notrunc status=none
@@ -158,7 +159,7 @@ lun_shrunk_and_grown_again_takes_the_devices_votes_only() {
 	all_well_again "$since"
 }
 
-# Each side's half answers, and shows nothing of the other side.
+# The storage array splits. Both halves respond, but neither sees the writes to the other.
 array_that_splits_gives_no_votes_and_costs_no_node() {
 	local master n
 	master=$(a_master)

@@ -1,6 +1,7 @@
 #!/bin/bash
-# 100_lun_two_nodes.sh: two nodes and a broken LUN. A node cannot tell the loss of the other
-# node from a loss of the LUN, and can go on alone only with the device's vote.
+# 100_lun_two_nodes.sh: disk path failures in a two-node cluster. A node cannot distinguish the loss
+# of its peer from the loss of the disk, and needs the quorum disk vote to be quorate alone. Needs
+# FUSE.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 [ -c /dev/fuse ] || rig_skip "no /dev/fuse"
@@ -20,8 +21,9 @@ master_whose_path_hangs_is_fenced_and_the_other_goes_on() {
 	never_lost_quorum "$other" "$since"
 }
 
-# The winner of a split loses the LUN, and fencing fails. It withdraws its vote at once. The other
-# node cannot know that, so it waits Z since it last saw the winner before it takes over.
+# The winner of a network partition loses the disk, and fencing fails. The winner withdraws its
+# vote, but the loser cannot know that. Before taking over, the loser must therefore wait for
+# vote_expiry_wait after the winner's last heartbeat.
 winner_of_a_split_that_loses_the_lun_is_followed_after_z() {
 	local cut winner loser took
 	winner=$(a_master)

@@ -1,6 +1,7 @@
 #!/bin/bash
-# 101_other_disks.sh: other disks with the quorum disk's label are not taken for it: a guest's, a
-# snapshot, one that was labelled elsewhere. Types the order of qdisk-storage(7).
+# 101_other_disks.sh: check that qdiskd does not mistake another disk with the same label for the
+# quorum disk: a guest's disk, a snapshot, or a disk that was labeled elsewhere. The last scenario
+# runs the commands that qdisk-storage(7) gives for switching to such a disk deliberately.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 # shellcheck source=tests/cluster/page.inc
@@ -9,14 +10,14 @@ cluster_enter "$@"
 
 all_agree() { two_agree; }
 
-# disk_appears NAME: all nodes have one more disk, with the bytes of $RIG_ST/NAME.img, also after a
-# boot. Its device is in $RIG_ST/NAME.
+# disk_appears NAME: give all nodes another disk that is backed by $RIG_ST/NAME.img and persists
+# across reboots. Its device path is written to $RIG_ST/NAME.
 disk_appears() {
 	local n loop
 	loop=$(losetup --find --show "$RIG_ST/$1.img")
 	rig_spawn sh -c "exec 9<>$loop; : > $RIG_ST/$1.held; exec sleep infinity"
 	await 5 test -e "$RIG_ST/$1.held"
-	losetup -d "$loop"	# from now on: freed at the last close
+	losetup -d "$loop" # deferred: the kernel detaches the device on its last close
 	echo "$loop" > "$RIG_ST/$1"
 	for n in 1 2; do
 		lun_give "$n" "$loop" "$1"
@@ -30,7 +31,7 @@ restart() { qdiskd_stop "$1" && qdiskd_start "$1"; }
 refused() { await 20 service_ended qdiskd "$1" && log_says "$1" "$2"; }
 uses() { [ "$(qdisk_status "$1" .device)" = "$2" ]; }
 
-# A label as the mkqdisk of 2011 writes it: one without our extension.
+# The guest's disk has a label without our extension, as CMAN's mkqdisk writes it.
 guests_disk_beside_it_is_named_and_not_taken() {
 	dd if=/dev/zero of="$RIG_ST/guest.img" bs=1M count=8 status=none
 	head -c 304 "$RIG_LUN" | dd of="$RIG_ST/guest.img" conv=notrunc status=none
@@ -52,8 +53,9 @@ node_without_its_san_does_not_take_the_guests_disk() {
 
 path_lost() { status_is "$1" '[.problems[].name] | index("path-lost") != null' "$2"; }
 
-# A daemon looks a minute after its start. Node 2 remembers no disk, so it could not tell which is the copy,
-# and it has no session with a portal that it should log in to.
+# qdiskd checks a minute after startup whether it could start again. Node 2 has lost its record of
+# the quorum disk, so it could not distinguish the disk from the snapshot. It also lacks a session
+# with an iSCSI portal that is configured for automatic login. It must report both problems.
 snapshot_that_appears_is_told_and_what_would_stop_the_next_start() {
 	local portal=/var/lib/iscsi/nodes/iqn.2003-01.org.example:disks/192.0.2.9,3260,1
 	node_exec 2 mkdir -p "$portal"
@@ -84,7 +86,7 @@ snapshot_does_not_keep_the_cluster_down_after_a_power_failure() {
 	uses 2 "$RIG_LOOP"
 }
 
-# The machine that labels it is none of the cluster.
+# The disk is labeled on the host, which is not a member of the cluster.
 disk_that_was_labelled_elsewhere_is_taken_by_order() {
 	local n new
 	new=$(cat "$RIG_ST/guest")

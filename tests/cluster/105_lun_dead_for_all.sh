@@ -1,7 +1,7 @@
 #!/bin/bash
-# 105_lun_dead_for_all.sh: nodes must end themselves without the LUN (io_timeout), but not if
-# the LUN is dead for all of them: that must not end the cluster. Also tests the other
-# attributes for a LUN that fails, while the I/O still hangs.
+# 105_disk_outage_self_fence.sh: with io_timeout, a node that loses the quorum disk must self-fence.
+# If all nodes lose the disk, however, the cluster must stay up. The test also covers path_timeout
+# and paranoid, which must take effect while the I/O is still hanging. Needs FUSE.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 [ -c /dev/fuse ] || rig_skip "no /dev/fuse"
@@ -10,7 +10,8 @@ cluster_enter "$@"
 ANEW="the other nodes have replaced this one: rejoining"
 PATH_MS=8000	# path_timeout
 
-# lose MODE1 MODE2 MODE3: no write of any node succeeds for K*I, so each begins a new life.
+# lose MODE1 MODE2 MODE3: break the path of each node, and wait until each node starts a new
+# incarnation because none of its writes has succeeded for heartbeat_timeout.
 lose() {
 	local n before=()
 	for n in 1 2 3; do before[n]=$(log_count "$n" "$ANEW"); done
@@ -22,8 +23,9 @@ lose() {
 	for n in 1 2 3; do await "$RIG_MASTER_S" log_grown "$n" "$ANEW" "${before[n]}"; done
 }
 
-# The nodes' own votes are a quorum, and the nodes vouch for one another. So no node dies, and
-# the ring stays quorate. When the LUN is back, there is a master and all votes are counted.
+# The node votes are enough for quorum, and the nodes acknowledge each other's liveness. No node may
+# die, and the cluster must stay quorate. When the disk returns, a master is elected and all votes
+# are counted again.
 all_paths_die_and_nobody_ends_itself() {
 	lose hang err "err w"
 	steadily $((CONF_Z / 1000 + 1)) nodes_quorate 1,2,3
@@ -33,8 +35,8 @@ all_paths_die_and_nobody_ends_itself() {
 	cost_nobody "$since"
 }
 
-# One path works again. That node vouches for the others until path_timeout is over. Then
-# these end themselves, although their I/O still hangs.
+# One path recovers. Its node acknowledges the liveness of the others until path_timeout expires.
+# They must then self-fence, although their I/O is still hanging.
 one_path_comes_back_and_the_others_live_until_path_timeout() {
 	local since n lucky=2
 	since=$(rig_now)
@@ -51,8 +53,8 @@ one_path_comes_back_and_the_others_live_until_path_timeout() {
 	lun_all ok
 }
 
-# Two of three nodes need the device's votes. Another node that has the LUN may get these, so
-# no node can vouch for the two.
+# Two of three nodes need the quorum disk vote. The third node might still have the disk and obtain
+# that vote, so liveness acknowledgments cannot protect the two, and they must self-fence.
 ring_that_needs_the_device_ends_itself() {
 	local since n
 	node_off 3 || node_power_cut 3
@@ -70,7 +72,8 @@ paranoid_reboots_while_the_io_hangs() {
 	cluster_whole
 	since=$(rig_now)
 	lun_path 3 hang w
-	await $((PATH_MS / 1000 + RIG_Z_S)) node_died 3 "$since" reboot	# the others vouch for it
+	# The other nodes acknowledge its liveness, so the node survives until path_timeout expires.
+	await $((PATH_MS / 1000 + RIG_Z_S)) node_died 3 "$since" reboot
 	log_says 3 "Failed to send a heartbeat in time - REBOOTING"
 	lun_all ok
 	conf_write

@@ -1,11 +1,13 @@
 #!/bin/bash
-# 106_outage.sh: the quorum disk is away for all nodes, and then something else fails: the table of
-# qdisk-compared(7), with Pacemaker, a service, watchdogs, and power switches that speak IPMI. At the end of
-# each scene the disk comes back, which costs nobody anything.
+# 106_outage.sh: a second failure occurs during a disk outage, in which no node can reach the quorum
+# disk. The scenarios correspond to the table in qdisk-compared(7). The cluster runs Pacemaker with
+# one service, and has watchdogs and IPMI fence devices. The disk returns at the end of each
+# scenario, which must not disturb any node. Needs FUSE, ipmi_sim and fence_ipmilan.
 #
-# Environment: TOKEN  ms; default 1500. The times on that page are for corosync's own 3000
-#              NODES  "2", "3" or "2 3"; default: one of them by chance, with RIG_LONG both
-# shellcheck disable=SC2119	# no parameters beyond the usual
+# Environment: TOKEN  token timeout in ms (default: 1500). The times in the manual page were
+#                     measured with corosync's default of 3000.
+#              NODES  cluster sizes: "2", "3" or "2 3" (default: a random one; both with RIG_LONG)
+# shellcheck disable=SC2119	# the optional arguments are not needed
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 # shellcheck source=tests/rig/pacemaker.sh
@@ -24,8 +26,8 @@ all_agree() {
 	for n in $(all_nodes); do refute says "$n" "goes on without" || return 1; done
 }
 says() { qdisk_status "$1" '.vote.why, .problems[].text' | grep -qF "$2"; }
-# An agent does not switch off what is off, and ends with "on". ipmitool repeats that command if the
-# answer is late, so this counts the boots.
+# Count boots instead of power requests. The agent does not switch off a node that is already off,
+# and it finishes with "on", which ipmitool repeats if the reply is late.
 fenced_times() { [ "$(awk -v since="$since" -v n="n$1" '$1 >= since && $2 == n && $3 == "boot"' "$RIG_ST/events" | wc -l)" = "$2" ]; }
 
 # shellcheck disable=SC2046	# a list of words
@@ -50,18 +52,19 @@ service_pin() {
 	await 30 resource_runs service "$1"
 }
 
-# disk_goes hang|err: the service runs on $master, and $idle is another node.
+# disk_outage_begin hang|err: move the service to the master, break all paths, and wait for outage
+# mode. Sets $master to that node and $idle to another one.
 disk_goes() {
 	local n
 	master=$(a_master) idle=$(a_follower)
 	service_pin "$master"
 	lun_all "$1"
 	for n in $(all_nodes); do await "$RIG_MASTER_S" says "$n" "; the cluster goes on without it"; done
-	await "$RIG_MASTER_S" status_is "$master" .master 0	# nothing of before counts any more
+	await "$RIG_MASTER_S" status_is "$master" .master 0 # the last election has expired
 	since=$(rig_now)
 }
 
-# disk_returns NODES: these run, and do not notice it.
+# disk_returns NODES: end the outage and bring all nodes back. NODES must not be disturbed by that.
 disk_returns() {
 	local back n
 	back=$(rig_now)
@@ -74,7 +77,8 @@ disk_returns() {
 	rm -f "$RIG_ST/power-broken"
 }
 
-# go_on NODE...: alone, for longer than any vote lasts, and they have never lost their quorum.
+# go_on NODE...: succeed if these nodes form a partition that stays quorate for longer
+# than vote_expiry_wait, and they have never lost quorum.
 go_on() {
 	await "$RIG_RING_S" nodes_quorate "$(comma "$@")"
 	steadily $((CONF_Z / 1000 + 1)) nodes_quorate "$(comma "$@")"
@@ -138,7 +142,7 @@ node_is_shut_down_for_repair() {
 	nobody_died "$since"
 }
 
-# The loser has the disk, and sees nobody beat there.
+# The losing partition regains the disk and sees no heartbeats on it. It must not become quorate.
 disk_returns_to_the_loser_and_fencing_fails() {
 	disk_goes hang
 	: > "$RIG_ST/power-broken"
@@ -146,7 +150,7 @@ disk_returns_to_the_loser_and_fencing_fails() {
 	await "$RIG_RING_S" node_blocked "$idle" "$idle"
 	lun_path "$idle" ok
 	go_on "$(others "$idle")"
-	qdiskd_stop "$idle"	# the next one knows of no promise
+	qdiskd_stop "$idle" # the next daemon does not know about this one's promise
 	qdiskd_start "$idle"
 	await "$RIG_MASTER_S" says "$idle" "missing nodes may go on without the quorum disk"
 	go_on "$(others "$idle")"
@@ -158,7 +162,7 @@ disk_returns_to_the_loser_and_fencing_fails() {
 	disk_returns "$(others "$idle")"
 }
 
-# All lose their power, and the switches too.
+# All nodes lose power, and so do their fence devices.
 node_that_boots_alone_waits_for_a_word() {
 	: > "$RIG_ST/power-broken"
 	# shellcheck disable=SC2046	# a list of words
@@ -185,7 +189,7 @@ begin() {
 	done
 	{ primitive fence stonith:fence_qdisk; primitive service ocf:pacemaker:Dummy; } | pacemaker_configure
 }
-scenario_reset() { tap_done; exit 1; }	# each needs the one before
+scenario_reset() { tap_done; exit 1; } # each scenario continues the previous one
 NODES=${NODES:-${RIG_LONG:+2 3}}
 for nodes in ${NODES:-$((2 + RANDOM % 2))}; do
 	diag "NODES=$nodes"

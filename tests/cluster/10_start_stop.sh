@@ -1,10 +1,10 @@
 #!/bin/bash
-# 10_start_stop.sh: start a cluster; clean stops, hand-over, restart, signals.
+# 10_start_stop.sh: test cluster startup, clean shutdown, master handover, restarts and signals.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 cluster_enter "$@"
 
-# The LUN is new, so the other nodes must have used it, or be off.
+# A fresh quorum disk provides no votes until the other nodes have used it or are confirmed off.
 first_node_alone_is_quorate_when_the_others_are_said_to_be_off() {
 	corosync_start 1
 	await 10 node_blocked 1 1
@@ -69,7 +69,7 @@ stop_after() {
 	await 10 service_ended qdiskd 3
 	case $(service_status qdiskd 3) in
 	0) ;;
-	143) refute grep -q Initializing "$RIG_ST/n3/qdiskd.out" ;;	# before it was itself
+	143) refute grep -q Initializing "$RIG_ST/n3/qdiskd.out" ;; # killed before it had set up its signal handling
 	*) diag "status $(service_status qdiskd 3) after $1 s"; return 1 ;;
 	esac
 	await 2 block_state 3 None
@@ -98,7 +98,7 @@ set_status_file() {
 	conf_write
 	node_exec 3 kill -HUP "$2"
 }
-# The file was removed, and the next cycles do not write it again.
+# Remove the status file, and succeed if the following cycles do not recreate it.
 status_file_gone() {
 	node_exec 3 rm -f /run/qdiskd.status
 	nap 0.5
@@ -125,7 +125,8 @@ legacy_14_signals_work_daemonized() {
 	done
 }
 
-# A caller over ssh, in $(...) or before a pipe reads the output of the start to its end.
+# qdiskd must close the inherited descriptors when it daemonizes. A caller such as ssh, $(...) or a
+# pipeline waits for end-of-file on them.
 start_gives_back_the_output_of_its_caller() {
 	local pid
 	cluster_whole
@@ -136,7 +137,7 @@ start_gives_back_the_output_of_its_caller() {
 	await 30 daemonized_gone "$pid"
 }
 
-# Signals at moments from the begin of main() until long after the first beat.
+# Send signals continuously, from the start of main() until well after the first heartbeat.
 signals_during_the_start_do_not_end_it() {
 	cluster_whole
 	qdiskd_stop 3

@@ -1,6 +1,6 @@
 #!/bin/bash
-# 110_watchdog.sh: the hardware watchdog, simulated by a file that answers its ioctls
-# (fakedog.c). The rig resets a node whose watchdog has expired, as hardware would.
+# 110_watchdog.sh: test when qdiskd arms, pets and disarms a hardware watchdog. fakedog.c simulates
+# the device, and the rig resets a node whose watchdog expires. Needs FUSE.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 # shellcheck source=tests/rig/dog.sh
@@ -8,7 +8,7 @@
 cluster_enter "$@"
 dog_needed
 
-# Here only its watchdog can end a node.
+# Forbid qdiskd to reboot the node, so that only the watchdog can reset it.
 daemon_start() {
 	local n
 	for n; do
@@ -16,8 +16,8 @@ daemon_start() {
 	done
 }
 
-# expires_and_is_reset NODE: that takes its timeout and two intervals at most. The other node
-# goes on.
+# expires_and_is_reset NODE: the node's watchdog must expire within its timeout plus two intervals,
+# with an allowance for load. The other node must be quorate afterward.
 expires_and_is_reset() {
 	local since
 	since=$(rig_now)
@@ -59,7 +59,7 @@ clean_stop_disarms_the_watchdog() {
 	both_start
 }
 
-# The process stays and opens the watchdog again. It does not expire in between.
+# In a coordinated restart, the same process reopens the watchdog, which must not expire meanwhile.
 restart_in_step_disarms_the_watchdog_and_arms_it_again() {
 	local n armed
 	armed=$(log_count 1 "armed, timeout 1 s")
@@ -71,7 +71,7 @@ restart_in_step_disarms_the_watchdog_and_arms_it_again() {
 	for n in 1 2; do refute dog_says $n expired; done
 }
 
-# Node 2 sees nothing of the others while they restart. It must not wait for them to leave again.
+# Node 2 cannot see the other node restart. It must not wait for that node to leave a second time.
 restart_in_step_takes_a_node_whose_path_hangs_meanwhile() {
 	local leaves starts
 	leaves=$(log_count 2 "Starting again with the new configuration")
@@ -85,7 +85,8 @@ restart_in_step_takes_a_node_whose_path_hangs_meanwhile() {
 	await $((10 + RIG_MASTER_S)) agree 1 2
 }
 
-# Taken from one node and given back: the others change nothing, and are not waited for.
+# Remove the watchdog from one node's configuration and add it again. This does not concern the
+# other nodes, so the node restarts without waiting for them.
 another_watchdog_restarts_this_node_alone() {
 	local starts armed
 	starts=$(log_count 1 "Quorum Daemon Initializing")
@@ -133,7 +134,7 @@ self_fence_that_cannot_reboot_leaves_the_watchdog_armed() {
 	both_start
 }
 
-# The daemon cannot read that it was evicted. fence="lun" relies on the watchdog.
+# The stalled daemon cannot read its eviction notice, so poison-pill fencing relies on the watchdog.
 watchdog_resets_a_node_whose_daemon_stands_still() {
 	local master victim
 	master=$(a_master)
@@ -145,8 +146,8 @@ watchdog_resets_a_node_whose_daemon_stands_still() {
 	both_start
 }
 
-# corosync does not answer, and may count this node's vote. So the daemon ends corosync, and
-# the node lives.
+# corosync stops responding but may still count this node's vote. qdiskd must kill corosync, and the
+# node must stay up.
 corosync_that_stands_still_is_ended_and_its_node_lives() {
 	local victim
 	victim=$(a_master)
@@ -158,8 +159,9 @@ corosync_that_stands_still_is_ended_and_its_node_lives() {
 	both_start
 }
 
-# The nodes have not beaten for longer than L2. Their own votes are a quorum, and each has
-# said that its LUN is dead. An unpetted watchdog would have expired twice by now.
+# Neither node has written a heartbeat for longer than heartbeat_timeout. The node votes are enough
+# for quorum, and each node has reported the disk failure to the other, so both keep petting their
+# watchdogs. The scenario waits long enough for a watchdog to expire twice otherwise.
 dead_lun_with_a_watchdog_is_petted_while_all_say_so() {
 	local n pets=()
 	lun_all hang
@@ -176,8 +178,8 @@ dead_lun_with_a_watchdog_is_petted_while_all_say_so() {
 	for n in 1 2; do refute dog_says "$n" expired; done
 }
 
-# One path works again, so the other node's watchdog is no longer petted. (Its daemon exits,
-# but the kernel keeps the process with its I/O, so the watchdog stays open.)
+# One path recovers, so the other node must stop petting its watchdog. Its daemon exits, but the
+# watchdog stays open, because the kernel keeps the process until its I/O completes.
 dead_lun_that_comes_back_for_one_lets_the_others_watchdog_expire() {
 	local n puts=()
 	for n in 1 2; do puts[n]=$(log_count "$n" "the other nodes have replaced this one: rejoining"); done
@@ -190,8 +192,7 @@ dead_lun_that_comes_back_for_one_lets_the_others_watchdog_expire() {
 	both_start
 }
 
-# refused WORDS: qdiskd of node 2 exits with 74, and its message names the device and has these
-# words.
+# refused TEXT: qdiskd on node 2 must exit with status 74, and log the watchdog device and TEXT.
 refused() {
 	: > "$RIG_ST/n2/qdiskd.out"
 	daemon_start 2
@@ -203,7 +204,8 @@ refused() {
 
 watchdog_of_another_program_is_refused() {
 	qdiskd_stop 2
-	dog_end 2	# a new one gives its holder a minute; the old one had been told a second
+	# Restart fakedog to get its default timeout of a minute. qdiskd had set it to one second.
+	dog_end 2
 	dog_start 2
 	service_start holder 2 sh -c "exec sleep 600 9> /run/dog/watchdog"
 	await 5 dog_last 2 armed
@@ -226,7 +228,7 @@ watchdog_that_is_missing_is_refused() {
 	both_start
 }
 
-# There is no fencing: here only its watchdog can end a node.
+# Fencing is not configured, so that only the watchdog can reset a node.
 cluster_start 2 lun=faulty transport=udpu votes=1 fence=none quorumd='watchdog="/run/dog/watchdog" watchdog_outside="1"'
 scenario watchdog_is_armed_by_the_first_completion_and_petted_in_each_cycle
 scenario dead_lun_with_a_watchdog_is_petted_while_all_say_so

@@ -1,5 +1,5 @@
 #!/bin/bash
-# 120_history.sh: what a node saw before it died, read from its slot by another node.
+# 120_history.sh: check that a node can read the cycle history of a dead peer from the peer's slot.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 cluster_enter "$@"
@@ -7,7 +7,8 @@ cluster_enter "$@"
 # history NODE [OPTION...]: run `qdisk-tool why --verbose` on node 1.
 history() { node_exec 1 timeout 30 "$RIG_BUILD/qdisk-tool" why -v "$@"; }
 
-# Find the node by id and by name, and the LUN by the daemon, by path and by label.
+# Specify the node by ID and by name. Specify the disk by path, by label, or not at all, in which
+# case the tool asks the daemon.
 history_of_a_dead_node_tells_its_last_cycles() {
 	local how
 	steadily 2 agree 1 2
@@ -26,7 +27,7 @@ history_of_a_dead_node_tells_its_last_cycles() {
 	cluster_whole
 }
 
-# No other node fences it, so it has the time to write down the reason.
+# Fencing fails, so the node has time to record why it self-fenced.
 history_of_a_node_that_ended_itself_says_why() {
 	: > "$RIG_ST/power-broken"
 	node_respawn 2 "$(conf_seconds $((CONF_T + CONF_consensus + 1000)))"
@@ -42,7 +43,7 @@ history_of_a_node_that_ended_itself_says_why() {
 	rm "$RIG_ST/power-broken"
 }
 
-# The node is back and beats. Its slot still tells how its last life ended.
+# The node is writing heartbeats again. Its slot must still record how its last incarnation ended.
 history_outlives_the_return_of_the_node() {
 	steadily 3 agree 1 2
 	history 2 > "$RIG_ST/history"
@@ -54,7 +55,7 @@ history_outlives_the_return_of_the_node() {
 history_of_nobody_is_refused() {
 	local rc=0
 	history 9 2> "$RIG_ST/history" || rc=$?
-	[ $rc = 1 ]	# a slot that nobody has used
+	[ $rc = 1 ] # no node has used this slot
 	rc=0
 	history n7 2> "$RIG_ST/history" || rc=$?
 	[ $rc = 2 ]

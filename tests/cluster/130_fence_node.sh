@@ -1,13 +1,14 @@
 #!/bin/bash
-# 130_fence_node.sh: fence_node with real agents: cman's output, exit codes and order, agents
-# of Debian's fence-agents, dual power supplies, unfencing, passwords.
+# 130_fence_node.sh: check that fence_node has CMAN's output, exit codes and order of devices. The
+# test also covers dual power supplies, unfencing and the masking of passwords. It needs Debian's
+# fence-agents package.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 cluster_enter "$@"
 [ -x /usr/sbin/fence_dummy ] || rig_skip "fence-agents is not installed"
 
-# Make a power agent that records its input, one line a call. With "do=fail" it fails and prints a
-# password.
+# Install a fence agent that appends its input to /run/told, one line per call. With "do=fail" it
+# prints a password and fails.
 agent_make() {
 	node_exec 1 sh -c 'cat > /usr/sbin/fence_told && chmod 755 /usr/sbin/fence_told' << 'AGENT'
 #!/bin/sh
@@ -40,7 +41,8 @@ nodes_are() {
 	node_exec 1 sh -c 'rm -f /run/told /run/processes'
 }
 
-# fence_node OPTION...: run it. $code has its exit code, $said its output.
+# fence_node OPTION...: run fence_node on n1. Set $code to its exit status and $said to its stderr.
+# Fails if it prints anything on stdout.
 fence_node() {
 	code=0
 	said=$(node_exec 1 env COROSYNC_CLUSTER_CONFIG_FILE="$RIG_ST/fence.conf" timeout 30 \
@@ -128,7 +130,8 @@ unfencing_tries_all_devices() {
 	[ $code = 0 ] && said_is "unfence n2 success"
 }
 
-# It has a device with this agent, and lets the node in by itself.
+# Pacemaker has a device with the same agent and would unfence the node itself. An explicit
+# "fence_node -U" must run the agent nevertheless.
 unfencing_on_request_is_not_left_to_pacemaker() {
 	nodes_are "<unfence><device name='told' action='on'/></unfence>"
 	node_exec 1 sh -c 'mkdir -p /var/lib/pacemaker/cib; cat > /var/lib/pacemaker/cib/cib.xml' \
@@ -150,7 +153,7 @@ passwords_are_masked_everywhere() {
 	[ "$(node_exec 1 grep -c s3cret /run/processes)" = 0 ]
 }
 
-# fence_dummy keeps its node's power in a file.
+# fence_dummy stores the power state of its node in a file.
 dummy_is_on() { [ "$(node_exec 1 cat /run/dummy/n2 2> /dev/null)" = on ]; }
 agents_of_debian_are_driven() {
 	nodes_are "" "<fence>$(method a "<device name='dummy' action='off'/>")</fence>

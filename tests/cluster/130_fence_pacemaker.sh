@@ -1,6 +1,7 @@
 #!/bin/bash
 # shellcheck disable=SC2016,SC2119
-# 130_fence_pacemaker.sh: qdiskd and Pacemaker fence together, and a dead node is fenced once.
+# 130_fence_pacemaker.sh: check that qdiskd and Pacemaker coordinate their fencing, so that a dead
+# node is fenced exactly once. Needs Pacemaker.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 # shellcheck source=tests/rig/pacemaker.sh
@@ -13,9 +14,10 @@ for tool in pacemakerd stonith_admin; do
 	command -v $tool > /dev/null || rig_skip "$tool is not installed"
 done
 
-# boot DEVICE: boot both nodes with the present settings, and Pacemaker with that fence
-# device. No qdiskd starts before the first rings have formed: after a power cut it could not
-# know whether the vote of its last life counts in them, and would end corosync.
+# boot DEVICE: boot both nodes with the current settings, configure Pacemaker with this fence
+# device, and start corosync. qdiskd must not start until the first membership has formed. After a
+# power cut, it could not know whether corosync counts a vote of its previous incarnation, and would
+# therefore kill corosync.
 boot() {
 	local n
 	for n in 1 2; do
@@ -39,17 +41,17 @@ both_whole() {
 	for n in 1 2; do service_pid pacemakerd "$n" > /dev/null || pacemaker_start "$n"; done
 	await 40 pacemaker_online 1 2
 	await 40 resource_runs dummy 1
-	await 20 agree 1 2	# so many starts cost the machine a moment
+	await 20 agree 1 2 # starting Pacemaker briefly overloads the machine
 }
 
-# succeeded NODE VICTIM: print the successful fencings of VICTIM in the history of Pacemaker
-# on NODE.
+# succeeded NODE VICTIM: print the number of successful fencing operations against VICTIM in
+# Pacemaker's history on NODE.
 succeeded() {
 	node_exec "$1" timeout 30 stonith_admin --output-as=xml --history "n$2" --verbose |
 		grep -c '<fence_event.*status="success"' || :
 }
 
-# moved SINCE: n2 has fenced n1 once, and runs its resource.
+# moved SINCE: n2 must have fenced n1 once and taken over its resource.
 moved() {
 	await $((RIG_RING_S + RIG_MASTER_S + 40)) resource_runs dummy 2
 	diag "the resource runs on n2 $(ms_between "$1" "$(rig_now)") ms after the power cut"
@@ -68,8 +70,9 @@ death_is_fenced_at_once_and_joined_by_pacemaker() {
 	log_says 2 "fence n1 dev 0.0 agent fence_rig result: success"
 }
 
-# The power switch is dead too, and the machine boots by itself. Pacemaker still waits for the end of its
-# earlier life: a fencing now would be a second reboot for one death.
+# The fence device is dead too, and the node boots again by itself. Pacemaker's request to fence the
+# previous incarnation is still pending. Carrying it out now would reboot the node a second time for
+# the same failure.
 node_that_boots_by_itself_is_not_rebooted_again() {
 	local since
 	both_whole
@@ -111,7 +114,7 @@ living_node_is_fenced_on_demand() {
 	[ "$(fence_count "$victim" "$since")" = 1 ]
 }
 
-# The daemon on the other node may not fence, and the master does not fence itself.
+# qdiskd on the other node is not allowed to fence, and the master does not fence itself.
 master_is_fenced_on_demand_and_once() {
 	local since master other
 	both_whole
@@ -123,7 +126,8 @@ master_is_fenced_on_demand_and_once() {
 	fenced_once "$master" "$since"
 }
 
-# The nodes' own votes are not a quorum here, so Pacemaker is asked directly, as an administrator would.
+# The node votes alone are not enough for quorum, so request the fencing directly from Pacemaker, as
+# an administrator would.
 node_is_fenced_on_demand_while_no_daemon_runs() {
 	local since
 	both_whole
@@ -135,7 +139,7 @@ node_is_fenced_on_demand_while_no_daemon_runs() {
 	fenced_once 2 "$since"
 }
 
-# Pacemaker's fencer hangs for ever on this node, so the methods of the configuration fence.
+# pacemaker-fenced hangs on the surviving node, so qdiskd must use the methods in cluster.conf.
 fencer_that_hangs_is_passed_over_with_words() {
 	local since
 	both_whole
@@ -157,7 +161,8 @@ death_without_methods_is_fenced_by_pacemaker() {
 	await 10 log_says 2 "agent Pacemaker result: success"
 }
 
-# Only Pacemaker can fence, and it monitors its device: we read what it says, and ask nobody ourselves.
+# Only Pacemaker can fence, and it monitors its own device. qdiskd must report Pacemaker's result
+# without querying the device itself.
 device_that_pacemaker_monitors_is_not_asked_twice() {
 	both_whole
 	: > "$RIG_ST/power-broken"
@@ -168,7 +173,7 @@ device_that_pacemaker_monitors_is_not_asked_twice() {
 	! awk -v since="$since" '$1 >= since && $2 == "status"' "$RIG_ST/fence.log" | grep .
 }
 
-# Pacemaker has begun to fence, and its power switch is slow. Meanwhile the node falls silent.
+# Pacemaker has started to fence the node with a slow device when the node's heartbeats stop.
 fencing_that_pacemaker_has_begun_is_joined() {
 	local since master victim asked joined ended
 	both_whole
@@ -220,8 +225,8 @@ method_held() {
 	done
 }
 
-# The node was fenced a moment ago, has come back, and is silent again. Only its qdiskd stands
-# still, and its corosync runs on: so only our request gets it fenced.
+# The node has just been fenced and has rejoined when its heartbeats stop again. Only qdiskd is
+# stalled while corosync keeps running, so the node is fenced only if the master requests it.
 fencing_of_an_earlier_life_does_not_count() {
 	local since master victim
 	both_whole
@@ -236,9 +241,9 @@ fencing_of_an_earlier_life_does_not_count() {
 	await 10 log_says "$master" "fence n$victim success"
 }
 
-# Pacemaker's device is fence_qdisk, and no node has a method: each would wait for the other.
-# A resource manager that wants a node fenced, alive or dead, is told at once that it is not
-# possible. With agents configured, the same setup works.
+# Pacemaker's device is fence_qdisk, but no node has a fence method, so Pacemaker and qdiskd would
+# wait for each other. qdiskd must reject Pacemaker's request immediately, whether the target is
+# alive or dead. The same setup works if fence methods are configured.
 two_that_ask_each_other_are_told_at_once() {
 	local since master victim asked
 	both_whole
@@ -255,7 +260,7 @@ two_that_ask_each_other_are_told_at_once() {
 CIRCLE="qdiskd itself has asked Pacemaker to fence it"
 check_says() { node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" check 2>&1 | grep -q "^ERROR *$2: "; }
 
-export QDISK_FENCE_TEST_S=60	# in place of an hour
+export QDISK_FENCE_TEST_S=60 # instead of an hour
 cluster_start 2 transport=udpu token=3000
 boot fence_qdisk
 scenario fencing_over_the_lun_without_a_watchdog_is_refused_with_the_reason
@@ -271,7 +276,7 @@ if [ -n "${RIG_LONG:-}" ]; then
 	boot fence_qdisk
 	scenario two_that_ask_each_other_are_told_at_once
 fi
-# as a file from the time of cman: full names, where corosync and Pacemaker have short ones
+# Use fully qualified names, as in a cluster.conf from CMAN. corosync and Pacemaker use short names.
 sed -i 's|clusternode name="n[12]|&.example.com|' "$RIG_ST"/n[12]/cluster.conf
 boot fence_rig
 scenario device_that_pacemaker_monitors_is_not_asked_twice
@@ -282,7 +287,7 @@ conf_write
 boot fence_rig
 method_held
 scenario fencing_that_pacemaker_has_done_is_not_repeated
-# also without cluster.conf: only Pacemaker can fence, and it knows nodes by name
+# Repeat without cluster.conf. Only Pacemaker can fence then, and it identifies nodes by name.
 qdiskd_without_cluster_conf
 corosync_conf_only "label: rig;fence: pacemaker;allow_kill: 0"
 boot fence_rig

@@ -1,6 +1,6 @@
 #!/bin/bash
-# 130_no_cluster_conf.sh: there is no cluster.conf. corosync.conf alone configures the quorum
-# disk, and `corosync-cfgtool -R` changes it while it runs.
+# 130_no_cluster_conf.sh: check that corosync.conf alone can configure the quorum disk, and that
+# "corosync-cfgtool -R" applies changes to a running cluster.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 cluster_enter "$@"
@@ -23,7 +23,7 @@ no_corosync_is_refused_with_69() { refused 69 corosync; }
 no_section_is_refused_with_78() {
 	corosync_conf_only '' ''
 	corosync_start 1 2
-	await "$RIG_RING_S" nodes_quorate 1,2	# a reload reaches the members of its ring
+	await "$RIG_RING_S" nodes_quorate 1,2 # a reload reaches only the current members
 	refused 78 'quorum.device.qdisk has neither label nor device'
 }
 
@@ -42,7 +42,7 @@ good_values_are_checked_and_shown() {
 	grep -q '^# votes 1, heuristics 1,' "$RIG_ST/shown"
 }
 
-# If cluster.conf exists, it is used. A message says that the section in corosync.conf is not.
+# If cluster.conf exists, it takes precedence. qdiskd reports that it ignores the qdisk section.
 cluster_conf_stands_above_the_section() {
 	conf_cluster > "$RIG_ST/n1/cluster.conf"
 	node_exec 1 "$RIG_BUILD/qdiskd" -t -t > "$RIG_ST/shown" 2>&1
@@ -57,7 +57,7 @@ cluster_starts_from_corosync_conf_alone() {
 	status_is 1 '"\(.score)/\(.score_max)"' 1/1
 }
 
-# Uses the agreed timings in the label, and corosync's running values.
+# The check must use the timings in the disk label and corosync's runtime configuration.
 check_of_the_running_cluster_finds_no_error() {
 	node_exec 1 timeout 20 "$RIG_BUILD/qdisk-tool" check --json > "$RIG_ST/check.json"
 	[ "$(jq -r '"\(.ok) \(.corosync) \(.file) \(.timings.interval_ms) \(.votes)"' "$RIG_ST/check.json")" = \
@@ -65,8 +65,8 @@ check_of_the_running_cluster_finds_no_error() {
 	[ "$(jq -r '[.findings[] | select(.name == "no-fencing")] | length' "$RIG_ST/check.json")" = 1 ]
 }
 
-# Who may write to corosync's map is not root: members of the group haclient. Had the daemon taken this
-# one, the scores that follow would have it, too.
+# Members of the group haclient can write to cmap without being root, so qdiskd must not run
+# commands from there. If it accepted this heuristic, the scores below would include it.
 command_in_corosyncs_map_is_not_run() {
 	node_exec 1 corosync-cmapctl -s quorum.device.heuristics.exec_z str 'touch /run/taken'
 	corosync_conf_only "label: rig;$timings" 'exec_a: true;score_a: 3'
@@ -96,11 +96,12 @@ wrong_value_in_a_reload_changes_nothing() {
 	corosync_conf_only "label: rig;$timings" 'exec_a: true;score_a: none'
 	reload
 	await 5 log_says 1 'corosync.conf: quorum.device.heuristics.score_a: "none" is refused; allowed: a whole number, 1 .. 65535; the old one stays'
-	await $RIG_MASTER_S agree 1 2	# on a busy machine a node may just have been replaced
+	await $RIG_MASTER_S agree 1 2 # on a busy machine, a node may just have timed out
 	status_is 1 '"\(.score)/\(.score_max)"' 3/3
 }
 
-# corosync's values and ours change at once on all nodes: V and Y follow from the timings.
+# The timings of corosync and qdiskd change together on all nodes, because device_timeout and
+# sync_timeout are derived from qdiskd's timings.
 timings_change_without_downtime() {
 	conf_set tko=9 y=3000
 	corosync_conf_only "label: rig;${timings/tko: 8/tko: 9}" 'exec_a: true'
@@ -111,7 +112,7 @@ timings_change_without_downtime() {
 	never_lost_quorum 1 2 "$since"
 }
 
-# An editor may have written half of it.
+# The reload may happen while an editor has written only part of the file.
 section_without_a_disk_changes_nothing() {
 	corosync_conf_only '' ''
 	reload

@@ -1,15 +1,16 @@
 #!/bin/bash
-# 130_privileges.sh: the capabilities of the running daemon, and those of its scripts.
+# 130_privileges.sh: check that qdiskd drops all but five capabilities and still works without the
+# others, and that its heuristics run with root's full capabilities in a clean environment.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 cluster_enter "$@"
 
-# DAC_OVERRIDE, KILL, IPC_LOCK, SYS_BOOT, SYS_NICE: qdiskd(8), "Privileges"
+# The mask of DAC_OVERRIDE, KILL, IPC_LOCK, SYS_BOOT and SYS_NICE. See qdiskd(8), "PRIVILEGES".
 KEPT=0000000000c04022
 HEURISTICS=$(cd "$(dirname "$0")/../../heuristics" && pwd)
 
-# probe: records its user and its capabilities. sleeper: from its second run on it takes too
-# long, and is no longer root's.
+# Install two heuristics. "probe" records its environment, descriptors and capabilities. From its
+# second run on, "sleeper" switches to another user and exceeds its timeout.
 scripts_write() {
 	local n
 	for n in 1 2; do
@@ -39,7 +40,8 @@ log_file_says() { node_exec "$1" grep -qF -- "$2" /var/lib/qlog/q.log; }
 
 daemon() { service_pid qdiskd "$1"; }
 
-# threads_have NODE FIELD VALUE: does each thread of its daemon have this value?
+# threads_have NODE FIELD VALUE: succeed if every thread of qdiskd has this value in its status
+# file.
 threads_have() {
 	local found
 	found=$(node_exec "$1" sh -c "grep -h '^$2:' /proc/$(daemon "$1")/task/*/status" | awk '{ print $2 }' | sort -u)
@@ -80,7 +82,7 @@ scripts_have_what_root_has() {
 	[[ $(probe_value SigIgn) =~ ^0000000[01][08]0000000$ ]]	# glibc ignores its own two, 32 and 33
 }
 
-# 1 is the file that the output goes to, 3 the directory that ls reads.
+# Descriptor 1 is redirected to the output file, and descriptor 3 is the directory that ls reads.
 scripts_have_three_descriptors_and_a_path() {
 	[ "$(node_exec 1 grep -c ' -> ' /run/probe.fd)" = 4 ]
 	[ "$(node_exec 1 grep -c ' [02] -> /dev/null$' /run/probe.fd)" = 2 ]
@@ -91,7 +93,7 @@ scripts_have_three_descriptors_and_a_path() {
 sleeper_found() { node_exec 1 pgrep -n -u 65534 -x sleep > "$RIG_ST/sleeper"; }
 sleeper_gone() { node_exec 1 test ! -e "/proc/$(cat "$RIG_ST/sleeper")"; }
 
-# CAP_KILL
+# This needs CAP_KILL.
 an_overdue_script_of_another_user_is_killed() {
 	await 10 log_says 1 "sleeper' DOWN - Exceeded timeout"
 	await 5 sleeper_found
@@ -108,7 +110,7 @@ files_are_writable_by_root_alone() {
 	[ -z "$(node_exec 1 find /run/qdiskd /run/qdiskd.pid /var/lib/qlog -type f -perm /022)" ]
 }
 
-# Needs CAP_DAC_OVERRIDE. The reader of the configuration gives up root.
+# This needs CAP_DAC_OVERRIDE. The reload also runs the configuration reader, which drops root.
 a_reload_opens_a_log_of_another_user() {
 	node_exec 1 sh -c 'mv /var/lib/qlog/q.log /var/lib/qlog/old; install -o nobody -m 600 /dev/null /var/lib/qlog/q.log'
 	sed -i 's/<quorumd /&reboot="0" /' "$RIG_ST/n1/cluster.conf"
@@ -125,11 +127,12 @@ corosync_comes_back_and_is_connected_again() {
 	await 5 status_is 2 .corosync.connected false
 	corosync_start 2
 	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) two_agree
-	await $RIG_MASTER_S status_is 2 '.state == "running" or .state == "master"' true	# only who runs can give way
+	# The next scenario needs a running node, because only such a node can be downgraded.
+	await $RIG_MASTER_S status_is 2 '.state == "running" or .state == "master"' true
 	threads_have 2 CapEff $KEPT
 }
 
-# CAP_SYS_BOOT
+# This needs CAP_SYS_BOOT.
 an_unfit_node_still_reboots_itself() {
 	node_exec 2 touch /run/unfit
 	await 10 node_died 2 "$since" reboot

@@ -1,7 +1,8 @@
 #!/bin/bash
-# 135_carried_agent.sh: there is no cluster.conf, as in clusters of pcs and crmsh. Pacemaker's
-# device fence_qdisk carries the agent that fences. qdiskd begins with it before corosync has a
-# new ring, Pacemaker joins, and a node is fenced once.
+# 135_wrapped_agent.sh: test early fencing without cluster.conf, as in clusters that pcs or crmsh
+# manage. Pacemaker's fence device is fence_qdisk, which wraps the real agent. qdiskd must start
+# that agent before corosync forms a new membership, and Pacemaker must join the operation, so that
+# the node is fenced only once. Needs Pacemaker.
 # shellcheck disable=SC2119
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
@@ -14,12 +15,12 @@ cluster_enter "$@"
 
 SECRET=Wh1sper
 
-# boot [name=value...]: all nodes, with Pacemaker and such a device. qdiskd starts when the
-# first ring has formed.
+# boot [name=value...]: boot all nodes, configure Pacemaker with a wrapped agent that has these
+# parameters, and wait for the first membership. qdiskd must not be started before that.
 boot() {
 	local n since
 	since=$(rig_now)
-	: > "$RIG_ST/power-broken"	# a node that still lives must not fence the next life of another
+	: > "$RIG_ST/power-broken" # keep a surviving node from fencing one that has already rebooted
 	for n in $(all_nodes); do node_off "$n" || node_power_cut "$n"; done
 	for n in $(all_nodes); do node_boot "$n"; done
 	rm "$RIG_ST/power-broken"
@@ -48,11 +49,11 @@ all_whole() {
 	await 20 agree "$(all_nodes)"
 }
 
-# asked_at NODE SINCE: print when the power switch was asked to fence it.
+# asked_at NODE SINCE: print when the power controller was first asked to fence the node.
 asked_at() { awk -v n="n$1" -v since="$2" '$1 > since && $2 == n && $4 == "asked" { print $1; exit }' "$RIG_ST/events"; }
 
-# The power switch takes longer than corosync to notice the death. So Pacemaker comes while the
-# agent runs.
+# The fence device takes longer than corosync needs to notice the death, so Pacemaker's request
+# arrives while the agent is running.
 death_is_fenced_before_corosync_has_noticed_it_and_once() {
 	local since asked ring
 	all_whole
@@ -70,7 +71,8 @@ death_is_fenced_before_corosync_has_noticed_it_and_once() {
 	succeeded 2 1
 }
 
-# qdiskd here is not the master and fences nobody; the agent does it.
+# qdiskd on the requesting node is not the master and does not fence, so fence_qdisk runs the
+# wrapped agent itself.
 master_that_lives_is_fenced_on_demand_and_once() {
 	local since master other
 	all_whole
@@ -83,7 +85,7 @@ master_that_lives_is_fenced_on_demand_and_once() {
 	fenced_once "$master" "$since"
 }
 
-# Pacemaker's daemons stand still on the node that goes on.
+# Pacemaker's daemons are suspended on the surviving node.
 pacemaker_that_hangs_holds_up_nothing() {
 	local since
 	all_whole
@@ -106,14 +108,15 @@ devices_are_tested_without_a_shot() {
 	[ "$(fence_count 2 "$since")" = 0 ]
 }
 
-# Neither the logs, nor the LUN, nor what the tools say.
+# The password must not appear in the logs, on the quorum disk or in the output of the tools.
 password_is_nowhere_else() {
 	local n
 	for n in 1 2; do ! node_on "$n" || node_exec "$n" "$RIG_BUILD/qdisk-tool" status --json > "$RIG_ST/n$n/shown"; done
 	refute grep -qs "$SECRET" "$RIG_ST"/n?/{qdiskd.out,shown} "$RIG_ST"/{events,fence.log,tested} "$RIG_ST/lun.img"
 }
 
-# Both live, and cannot reach each other. The one without the quorum disk's vote shoots nobody.
+# Both nodes are alive but cannot reach each other. The node without the quorum disk vote must not
+# fence the other.
 split_has_one_loser_who_is_fenced_once() {
 	local since winner loser
 	all_whole
@@ -127,7 +130,7 @@ split_has_one_loser_who_is_fenced_once() {
 	rig_heal
 }
 
-# Pacemaker has the device on the third node, whose qdiskd fences nobody.
+# Pacemaker runs the fence device on node 3, whose qdiskd is not the one that fences.
 other_node_joins_the_fencing_of_the_master() {
 	local since master victim
 	all_whole
@@ -141,7 +144,7 @@ other_node_joins_the_fencing_of_the_master() {
 	rm "$RIG_ST/power-slow"
 	fenced_once "$victim" "$since"
 }
-# The master has died: a bidder fences it.
+# The master dies, so a node that bids for the master role fences it.
 other_node_joins_the_fencing_of_a_bidder() {
 	local since master
 	all_whole
@@ -156,7 +159,7 @@ other_node_joins_the_fencing_of_a_bidder() {
 }
 succeeded() { stonith_history "$1" "$2" | grep -q "successful\|succeeded"; }
 
-# What is wrong is told by Pacemaker, which cannot start the device, and by our tools.
+# Both Pacemaker, which cannot start the device, and "qdisk-tool check" must report the problem.
 agent_that_is_not_installed_is_told() {
 	cluster_join 1 2
 	pacemaker_start 1 2

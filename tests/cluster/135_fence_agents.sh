@@ -1,6 +1,7 @@
 #!/bin/bash
-# 135_fence_agents.sh: qdiskd fences by an agent of Debian's fence-agents and a BMC. An agent
-# that reports a success without fencing is found out.
+# 135_fence_agents.sh: test fencing with a real agent and a simulated BMC, the monitoring of fence
+# devices, the detection of an agent that falsely reports success, and fabric fencing. Needs FUSE,
+# fence_ipmilan, ipmitool and ipmi_sim.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 # shellcheck source=tests/rig/bmc.sh
@@ -10,13 +11,17 @@ for tool in fence_ipmilan ipmitool ipmi_sim; do
 	command -v $tool > /dev/null || rig_skip "$tool is not installed"
 done
 
-export QDISK_FENCE_TEST_S=60	# the hour, in which each fence device is asked by itself
+export QDISK_FENCE_TEST_S=60 # monitor each fence device every minute instead of every hour
 
-# conf_agents: node 2 has a BMC, as in the README, but with the only cipher that ipmi_sim has
-# and without the pauses that a real chassis needs. Only a name server that has died knows its name.
-# Node 3 has an agent that once reports success without fencing the node, and then fails once.
-# The data disk is a file for each node that may write to it; fence_storage takes it away, as fence_scsi
-# does. Node 1 also has an agent that refuses the login of node 3.
+# conf_agents: configure and install the fence devices.
+#  - Node 1 is fenced by the rig's own agent. On node 3, that device rejects the login until the
+#    file "unlocked" exists.
+#  - Node 2 has a BMC as in the README, but with the only cipher that ipmi_sim supports and without
+#    the pauses that real hardware needs. The BMC's name does not resolve, as after a DNS failure,
+#    so the address that is stored in /var/lib/qdisk/addresses must be used.
+#  - Node 3 has an agent that falsely reports success on its first call and fails on its second.
+#  - fence_storage imitates fence_scsi. A node has access to the data disk while the file
+#    writes-NODE exists.
 conf_agents() {
 	local n
 	for n in 1 2 3; do
@@ -62,7 +67,8 @@ conf_agents() {
 
 master_is() { [ "$(master_of "$1")" = "$2" ]; }
 
-# Before a node dies. 137_fence_retries.sh checks how often the device is asked again.
+# A broken fence device must be reported before it is needed. 137_fence_retries.sh checks how often
+# the device is retried.
 device_that_would_fail_is_told_in_time() {
 	local fails="locked (fence_locked) FAILS, error: login refused"
 	await 60 status_is 3 '.fence_devices[] | "\(.node) \(.fails)"' "1 $fails"
@@ -81,7 +87,8 @@ device_that_stops_answering_is_told_on_every_node_within_the_hour() {
 	local n
 	: > "$RIG_ST/power-broken"
 	refute node_exec 2 timeout 60 "$RIG_BUILD/qdisk-tool" fence --test n1
-	await 2 status_is 2 '[.fence_devices[] | select(.node == 1)] | length' 1	# at once, since somebody has asked
+	# Node 2 reports the failure immediately, because the test above was run on request.
+	await 2 status_is 2 '[.fence_devices[] | select(.node == 1)] | length' 1
 	for n in 2 3; do await 90 status_is "$n" '[.fence_devices[] | select(.node == 1)] | length' 1; done
 	await 90 status_is 1 '.fence_devices[].node' 3
 	rm "$RIG_ST/power-broken"
@@ -90,26 +97,29 @@ device_that_stops_answering_is_told_on_every_node_within_the_hour() {
 	grep "fence-time: n2: its fence devices answer in" "$RIG_ST/checked"
 }
 
-# The machine runs on, and only its daemon stands still: only the agent can end it.
+# Only qdiskd is stalled while the node keeps running, so only the fence agent can stop the node.
 agent_of_debian_cuts_the_power_over_ipmi() {
-	echo 1 > "$RIG_ST/power-slow"	# there is time to look
+	echo 1 > "$RIG_ST/power-slow" # leaves time to query the status
 	qdiskd_freeze 2
 	await $((RIG_MASTER_S + 10)) status_is 1 '.fencing[] | "\(.node) \(.by) \(.method) \(.device) \(.tries)"' "2 fence_ipmilan 0 0 1"
 	await 20 node_died 2 "$since" power
 	rm "$RIG_ST/power-slow"
 	diag "power cut $(ms_between "$since" "$(died_at 2 "$since")") ms after its daemon stood still"
-	# the agent switches off, checks that, switches on, and checks that too
+	# The agent switches the node off and on again, and verifies each step.
 	await 20 log_says 1 "fence n2 dev 0.0 agent fence_ipmilan result: success"
 	await 10 node_on 2
-	refute log_says 1 "fencing node 2 (try 2)"	# ipmitool itself sends a command again when the answer is late
-	await 2 status_is 1 '.fencing | length' 0	# as of the next cycle
+	# Count qdiskd's attempts, not power requests: ipmitool repeats a command if the reply is
+	# late.
+	refute log_says 1 "fencing node 2 (try 2)"
+	await 2 status_is 1 '.fencing | length' 0 # updated in the next cycle
 	never_lost_quorum 1 "$since"
 	refute log_says 1 secret
 }
 
-# Node 3 lives but must be fenced. It cannot read its eviction, because its path shows an old
-# state of its own slot. So it beats on, although its agent has reported success; and while the agent
-# fails, its daemon begins a new life, on the machine that was not ended.
+# Node 3 is alive but must be fenced. It cannot see its eviction notice, because its path returns a
+# stale copy of its slot. It therefore keeps writing heartbeats after the agent has reported
+# success. While the second attempt fails, qdiskd on node 3 starts a new incarnation without a
+# reboot, which must not count as fencing.
 lie_of_an_agent_is_found_out_and_the_node_fenced_again() {
 	local since
 	since=$(rig_now)
@@ -122,17 +132,18 @@ lie_of_an_agent_is_found_out_and_the_node_fenced_again() {
 	await 20 status_is 1 '.fencing | length' 0
 }
 
-# As Pacemaker does, which asks again when a fencing has failed: the new life may begin before the agent does.
-# Done or failed: it may hear before or after the false report is found out. Where the new life has begun
-# just when the agent lied, nobody can find that out, and the agent lies once more.
+# Request fencing and succeed if the master detects the false report. The caller repeats this, as
+# Pacemaker repeats a failed request, because two races can prevent the detection. The victim may
+# start its new incarnation before the agent runs, or just as the agent reports success.
+# The result of fence_qdisk is ignored, because it may return before or after the detection.
 asked_and_lied_to() {
 	: > "$RIG_ST/lied"
 	node_exec 1 timeout 20 "$RIG_BUILD/fence_qdisk" -o off -n n3 || :
 	log_says 1 "node 3 beats although its fencing reported success: it was not fenced, fencing it again"
 }
 
-# Only its daemon stands still. It is locked out of its data, and lives. It may write again when it has
-# booted: not when it goes on, nor when another daemon starts.
+# Only qdiskd is stalled. The node is fabric-fenced and keeps running. It must regain access to
+# shared storage only after a reboot, and not merely because qdiskd resumes or restarts.
 node_locked_out_by_the_storage_is_let_in_after_its_boot() {
 	local n before locked="fence node 3 success: it is locked out of its data"
 	for n in 1 2 3; do sed -i 's|<device name="liar" port="n3"/>|<device name="storage"/>|' "$RIG_ST/n$n/cluster.conf"; done
@@ -147,12 +158,12 @@ node_locked_out_by_the_storage_is_let_in_after_its_boot() {
 	status_is 1 .last_fence.result "locked out"
 	node_on 3
 	qdiskd_kill 3
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2	# the master has ended its corosync
+	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2 # the master has killed its corosync
 	cluster_join 3
 	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2 3
 	[ ! -e "$RIG_ST/writes-n3" ]
 	node_power_cut 3
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2	# no machine boots sooner
+	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2 # real hardware boots no faster
 	cluster_whole
 	await 5 test -e "$RIG_ST/writes-n3"
 	[ "$(fence_count 3 "$since")" = 0 ]

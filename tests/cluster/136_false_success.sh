@@ -8,7 +8,7 @@ for tool in fence_dummy fence_scsi fence_heuristics_ping; do
 	command -v $tool > /dev/null || rig_skip "$tool is not installed"
 done
 
-export QDISK_FENCE_TEST_S=240	# in place of an hour; storage access is then checked every 2 s
+export QDISK_FENCE_TEST_S=240 # instead of an hour; storage access is then checked every 2 s
 
 # Install two agents on both nodes.
 #
@@ -56,7 +56,7 @@ configure() {
 	done
 }
 
-# run NODE PROGRAM ARGUMENT...: run one of our programs. Its output is also in the file "said".
+# run NODE PROGRAM ARGUMENT...: run one of our programs and save its output in the file "said".
 run() {
 	local code=0
 	node_exec "$1" timeout 120 "$RIG_BUILD/$2" "${@:3}" > "$RIG_ST/said" 2>&1 || code=$?

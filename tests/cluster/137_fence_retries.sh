@@ -1,7 +1,7 @@
 #!/bin/bash
-# 137_fence_retries.sh: after a failure, the periodic test of a fence device is repeated ever more
-# rarely, whatever the agent prints. The agents are Debian's: fence_apc mentions a login if it cannot
-# connect, and fence_ipmilan does not if its password is wrong.
+# 137_fence_retries.sh: check that the periodic test of a failing fence device backs off, whatever
+# the agent prints. The output cannot identify a login failure: Debian's fence_apc mentions a login
+# if it cannot connect, whereas fence_ipmilan does not mention one if the password is wrong.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 # shellcheck source=tests/rig/bmc.sh
@@ -11,11 +11,11 @@ for tool in fence_apc fence_ipmilan ipmitool ipmi_sim; do
 	command -v $tool > /dev/null || rig_skip "$tool is not installed"
 done
 
-# In place of an hour. The pauses are then 3, 6 and 12 seconds.
+# Test every 36 s instead of every hour. The pauses between retries are then 3, 6 and 12 seconds.
 export QDISK_FENCE_TEST_S=36
 
-# device_configure TESTER AGENT PARAMETERS: on this node, the other node's device is this agent. The
-# start and the end of each of its runs are appended to the file runs-AGENT.
+# device_configure TESTER AGENT PARAMETERS: configure AGENT on node TESTER as the fence device for
+# the other node. The start and end time of each run are appended to the file runs-AGENT.
 device_configure() {
 	local agent=$RIG_ST/n$1/usr.up/sbin/fence_timed
 	cat > "$agent" <<-END

@@ -11,7 +11,7 @@
 pacemaker_needed stonith_admin
 cluster_enter "$@"
 
-export QDISK_FENCE_TEST_S=20	# in place of an hour
+export QDISK_FENCE_TEST_S=20 # instead of an hour
 
 tool() {
 	local code=0

@@ -1,6 +1,7 @@
 #!/bin/bash
-# 139_pacemaker_settings.sh: qdiskd follows the settings of a real Pacemaker, and its verdict follows
-# Pacemaker's state. The cluster has its fence methods in cluster.conf, and n1 is the master.
+# 139_pacemaker_settings.sh: check that qdiskd follows the settings of a real Pacemaker, and that
+# its prediction of which failures the cluster would survive reflects Pacemaker's state. The fence
+# methods are in cluster.conf, and n1 is the master.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 # shellcheck source=tests/rig/pacemaker.sh
@@ -39,7 +40,7 @@ paused_node_is_not_evicted_in_maintenance_mode() {
 	property_set maintenance-mode true
 	await 20 suspended_because 1 "Pacemaker is in maintenance mode"
 	pacemaker_stop 1
-	node_exec 1 touch /var/lib/pacemaker/cib/cib.xml	# saves the wait for the periodic survey
+	node_exec 1 touch /var/lib/pacemaker/cib/cib.xml # avoids waiting for the periodic check
 	await 60 suspended_because 1 "another node"
 	node_freeze 2
 	await $((RIG_RING_S + RIG_MASTER_S)) status_is 1 '"\(.corosync.members) \(.visible)"' "[1] [1]"

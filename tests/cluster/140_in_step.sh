@@ -1,12 +1,12 @@
 #!/bin/bash
-# 140_in_step.sh: change the timings, on one node after the other, and the LUN while the cluster
-# runs: for that every node waits until all want the same, then stops and starts again. No node
-# loses quorum.
+# 140_coordinated_restart.sh: change the timings and the quorum disk of a running cluster without
+# losing quorum. Timings change on one node at a time. A change of the disk needs a coordinated
+# restart: each daemon waits until all nodes have requested the same change, and then restarts.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 cluster_enter "$@"
 
-# Print what must not change in a daemon: its pid, name, privileges and scheduling.
+# Print the properties of each daemon that must not change: pid, name, privileges and scheduling.
 selves() {
 	local n pid
 	for n in $(all_nodes); do
@@ -18,7 +18,7 @@ selves() {
 	done
 }
 
-# Each has other ones meanwhile, and no daemon starts anew.
+# The nodes temporarily run with different timings, and no daemon restarts.
 timings_change_on_one_node_after_the_other() {
 	local before n
 	before=$(selves)
@@ -26,7 +26,7 @@ timings_change_on_one_node_after_the_other() {
 		conf_set interval=$((100 + 20 * n)) tko=$((16 - n))
 		told $n
 		await 10 status_is $n '"\(.timings.interval_ms) \(.timings.tko)"' "$((100 + 20 * n)) $((16 - n))"
-		nap 2	# the others judge it by them
+		nap 2 # let the peers apply its advertised timings for a while
 		await $RIG_MASTER_S agree "$(all_nodes)"
 	done
 	conf_set interval=100 tko=10
@@ -36,7 +36,7 @@ timings_change_on_one_node_after_the_other() {
 	cost_nobody "$since"
 }
 
-# What runs goes on, and each side names the values.
+# The cluster keeps running, and each node reports which values differ.
 nodes_whose_files_differ_say_in_what() {
 	local says='[.problems[] | select(.name == "differs").text] | join("")' differ="the nodes run with different values:"
 	conf_set interval=140 tko=10
@@ -50,7 +50,7 @@ nodes_whose_files_differ_say_in_what() {
 	cost_nobody "$since"
 }
 
-# Nobody else changes anything, so nobody is waited for.
+# The change does not concern the other nodes, so the node restarts without waiting for them.
 another_path_restarts_this_node_alone() {
 	local starts
 	starts=$(log_count 1 "Quorum Daemon Initializing")
@@ -76,7 +76,7 @@ lun_is_moved_when_all_are_told() {
 	cost_nobody "$since"
 }
 
-# This node has the old file. No node beats any more in the slots of that LUN.
+# The node still has the old configuration, which refers to a disk that all other nodes have left.
 late_node_is_refused_on_the_lun_that_was_left() {
 	local rc=0
 	conf_set tko=10 label=rig2
@@ -93,7 +93,7 @@ late_node_is_refused_on_the_lun_that_was_left() {
 	await $RIG_MASTER_S agree "$(all_nodes)"
 }
 
-# Two of three nodes have two of five votes: without the device that is no quorum.
+# Two of three nodes have two of five votes, so they would lose quorum without the quorum disk.
 refused_where_node_votes_are_no_quorum() {
 	conf_set tko=10 label=rig4
 	node_power_cut 3
@@ -108,7 +108,7 @@ refused_where_node_votes_are_no_quorum() {
 	cluster_whole
 }
 
-# A reload on one node takes the change back, and the others do not make it without that node.
+# One node reverts the change with a reload. The others must not restart without that node.
 taken_back_by_a_reload() {
 	mkqdisk_in 1 -y --overwrite -c /dev/qlun -l rig3 > "$RIG_ST/mkqdisk.out" 2>&1
 	conf_set tko=10 label=rig3
@@ -125,7 +125,7 @@ taken_back_by_a_reload() {
 	cost_nobody "$since"
 }
 
-# The child that read the new LUN has been reaped.
+# Succeed if qdiskd has reaped the child process that read the new disk.
 has_no_zombie() {
 	local pid zombies
 	pid=$(service_pid qdiskd "$1")
@@ -134,7 +134,8 @@ has_no_zombie() {
 	[ -z "$zombies" ] || { diag "zombies: $zombies"; return 1; }
 }
 
-# The node stops while it waits. That is no move, and it may start again with the old file.
+# qdiskd is stopped while it waits for the other nodes. That must not be recorded as a move to the
+# new disk, so it can start again with the old configuration.
 stop_while_it_waits_is_none_for_the_new_configuration() {
 	mkqdisk_in 1 -y --overwrite -c /dev/qlun -l rig3 > "$RIG_ST/mkqdisk.out" 2>&1
 	conf_set tko=10 label=rig3
@@ -150,11 +151,12 @@ stop_while_it_waits_is_none_for_the_new_configuration() {
 	cost_nobody "$since"
 }
 
-# The node is cut off, and given another quorum disk. Had it votes there, two sides would be quorate.
+# The node is cut off and given a fresh quorum disk. If that disk gave it votes, both partitions
+# would be quorate.
 new_lun_has_no_votes_after_a_restart_either() {
 	local since new="vote withdrawn: the quorum disk is new" count
 	since=$(rig_now)
-	conf_set tko=10 label=rig3	# as the scenario before has left it
+	conf_set tko=10 label=rig3 # as the previous scenario left it
 	conf_derive
 	second_lun_is "$CONF_label"
 	qdiskd_stop 3
@@ -177,8 +179,8 @@ new_lun_has_no_votes_after_a_restart_either() {
 	nobody_died "$since"
 }
 
-# The node was down when the others were told, and has the new file. It would be alone on the
-# new LUN.
+# The node was down when the change was requested, and starts with the new configuration. It would
+# be alone on the new disk.
 node_with_the_new_file_is_refused_before_the_move() {
 	local since rc=0
 	since=$(rig_now)
@@ -199,8 +201,9 @@ node_with_the_new_file_is_refused_before_the_move() {
 	cost_nobody "$since"
 }
 
-# The node comes back with the new file, and is refused while the others beat with the old
-# one. They wait for its corosync's vote, and then restart.
+# The node dies while the others wait for it. They need its node vote to stay quorate during the
+# restart, so they wait until its corosync is back. Its qdiskd starts only afterward, because it
+# would refuse to start with the new configuration while the others still use the old one.
 node_that_dies_meanwhile_is_missed_for_its_vote_alone() {
 	second_lun_is rig4
 	conf_set tko=10 label=rig4

@@ -1,6 +1,7 @@
 #!/bin/bash
-# 145_changes.sh: corosync.conf is changed while the cluster runs, as pcs, pvecm or an editor do
-# it: qdiskd is not asked, cluster.conf stays as it was, and some nodes do not hear of it.
+# 145_changes.sh: change the configuration of a running cluster behind qdiskd's back, as pcs, pvecm
+# or an editor would. corosync.conf changes while cluster.conf does not, and some nodes miss the
+# change. No such change may cause a split brain.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 cluster_enter "$@"
@@ -15,7 +16,7 @@ edit() {
 }
 # shellcheck disable=SC2046	# a list of words
 edit_all() { edit "$1" $(all_nodes); }
-# corosync loads it on every node of the ring.
+# Make corosync reload its configuration on every node in this node's partition.
 load() { node_exec "$1" timeout 30 corosync-cfgtool -R > "$RIG_ST/reload.out" 2>&1; }
 all_run() {
 	local n
@@ -23,7 +24,7 @@ all_run() {
 }
 token_is() { [ "$(node_exec "$1" corosync-cmapctl -g runtime.config.totem.token | sed 's/.*= //')" = "$2" ]; }
 
-# judged FILE ARGUMENT...: qdiskd -t on node 1, where corosync runs with a token of 3000.
+# judged FILE ARGUMENT...: run "qdiskd -t" on node 1, where corosync runs with a token of 3000 ms.
 judged() { node_exec 1 timeout 20 "$RIG_BUILD/qdiskd" -t -c "$RIG_ST/$1" "${@:2}" > "$RIG_ST/judged" 2>&1; }
 
 file_is_judged_as_after_the_change() {
@@ -37,16 +38,16 @@ file_is_judged_as_after_the_change() {
 	cp "$RIG_ST/next" "$RIG_ST/before"
 	judged bad.conf -o "$RIG_ST/next" || code=$?
 	[ "$code" = 78 ]
-	# the laws refuse this one, not the reader
+	# This file parses correctly but violates the timing constraints.
 	sed 's/<quorumd /&tko="3" interval="20" /' "$RIG_ST/generate.conf" > "$RIG_ST/bad.conf"
 	code=0
 	judged bad.conf -o "$RIG_ST/next" || code=$?
 	[ "$code" = 78 ]
 	cmp "$RIG_ST/before" "$RIG_ST/next"
-	[ "$(find "$RIG_ST" -maxdepth 1 -name 'next*' | wc -l)" = 2 ]	# next.conf, and nothing beside
+	[ "$(find "$RIG_ST" -maxdepth 1 -name 'next*' | wc -l)" = 2 ] # no temporary file is left
 }
 
-# A refused file is told to whoever asked for it, and to whoever looks later.
+# A rejected configuration is reported to the caller of the reload, and remains in the status.
 refused_reload_fails_and_says_why() {
 	local code=0 tool="$RIG_BUILD/qdisk-tool"
 	cp "$RIG_ST/n1/cluster.conf" "$RIG_ST/good.conf"
@@ -55,7 +56,7 @@ refused_reload_fails_and_says_why() {
 	[ "$code" = 1 ]
 	grep -q '^qdisk-tool: reload: refused: .*paranoid="perhaps"' "$RIG_ST/said"
 	await 5 status_is 1 '.refused | test("perhaps")' true
-	node_exec 1 timeout 20 "$tool" status | tr -s '[:space:]' ' ' > "$RIG_ST/said"	# it breaks lines
+	node_exec 1 timeout 20 "$tool" status | tr -s '[:space:]' ' ' > "$RIG_ST/said" # undo line wrapping
 	grep -q 'the configuration is refused, the old one is in force: .*perhaps' "$RIG_ST/said"
 	cat "$RIG_ST/good.conf" > "$RIG_ST/n1/cluster.conf"
 	node_exec 1 timeout 60 "$tool" reload > "$RIG_ST/said" 2>&1
@@ -64,7 +65,7 @@ refused_reload_fails_and_says_why() {
 	agree 1 2 3
 }
 
-# cluster.conf still has the old token, and the timings that go with it are in the label.
+# cluster.conf still has the old token timeout, and the disk label has the timings derived from it.
 longer_token_costs_nothing() { costs_nothing token_grows; }
 token_grows() {
 	edit_all 's/^\ttoken: .*/\ttoken: 5000/'
@@ -84,7 +85,7 @@ node_that_boots_after_that_takes_part() {
 	await $((3 * (RIG_RING_S + RIG_MASTER_S))) agree 1 2 3
 }
 
-# A vote that corosync counts for too long could outlive its node.
+# If corosync counted a vote for too long, the vote could outlive the node that cast it.
 device_timeout_too_long_withholds_the_vote_and_ends_no_daemon() {
 	edit_all 's/^\t\ttimeout: .*/\t\ttimeout: 10000/'
 	load 1
@@ -97,7 +98,7 @@ device_timeout_too_long_withholds_the_vote_and_ends_no_daemon() {
 	await 10 agree 1 2 3
 }
 
-# Neither number is written: corosync computes both from the list of nodes.
+# Without expected_votes and quorum.device.votes, corosync computes both from the node list.
 votes_left_out_cost_nothing() { costs_nothing votes_go; }
 votes_go() {
 	edit_all '/expected_votes:/d; /^\t\tvotes: /d'
@@ -107,7 +108,7 @@ votes_go() {
 	total_votes_are 1 5
 }
 
-# The third node is cut off. The other two give up the quorum disk.
+# Node 3 is cut off while the other two remove the quorum disk from their configuration.
 disk_given_up_while_a_node_is_cut_off() {
 	rig_split '1 2' 3
 	await $((2 * (RIG_RING_S + RIG_MASTER_S))) agree 1 2
@@ -118,12 +119,12 @@ disk_given_up_while_a_node_is_cut_off() {
 	await 10 service_ended qdiskd 2
 	[ "$(service_status qdiskd 1)" = 0 ]
 	await 10 status_is 3 .vote.why "nodes with another configuration are quorate without the quorum disk"
-	nap $((CONF_Z / 1000 + 1))	# it could rule now
+	nap $((CONF_Z / 1000 + 1)) # long enough for it to become master
 	node_blocked 3 3
-	nodes_quorate 1,2	# but for the ms in which corosync itself counts anew
+	nodes_quorate 1,2 # except for a few ms while corosync recalculated quorum
 }
 
-# Nobody has told the third node, and by the count of the others two of three are enough.
+# Node 3 still has the old configuration. In that of the others, two of three nodes are quorate.
 third_node_does_not_vote_alone_after_another_split() {
 	rig_heal
 	await $((2 * RIG_RING_S)) nodes_quorate 1,2,3
@@ -134,8 +135,8 @@ third_node_does_not_vote_alone_after_another_split() {
 	rig_heal
 }
 
-# The log and the status_file lie on a file server, which stands still. That a reload touches no
-# other file either on the thread that beats is held by nopaths.c, in each cluster test.
+# The log file and the status_file are on a file server that hangs. nopaths.c checks in every
+# cluster test that a reload accesses no other file from the heartbeat thread either.
 file_server() { pgrep -f "^[^ ]*faultlun $RIG_ST/data.img" | xargs kill "-$1"; }
 reload_while_the_file_server_is_away_costs_nothing() {
 	local n there=$RIG_ST/data.mnt
@@ -147,7 +148,7 @@ reload_while_the_file_server_is_away_costs_nothing() {
 	file_server STOP
 	costs_nothing loaded_again
 	file_server CONT
-	await 10 log_says 1 "status_file $there/status: "	# it takes no new files
+	await 10 log_says 1 "status_file $there/status: " # faultlun cannot create files
 	await 10 log_says 1 "log file $there/log: "
 	conf_write
 	loaded_again
@@ -161,7 +162,7 @@ loaded_again() {
 	for n in 1 2; do await 20 log_grown $n "configuration loaded again" "${before[n]}"; done
 }
 
-# One of two nodes is moved to another quorum disk by hand, in its own file only.
+# use_disk NODE LABEL: switch one node to another quorum disk by editing only its own cluster.conf.
 use_disk() {
 	sed -i "s/label=\"[^\"]*\"/label=\"$2\"/" "$RIG_ST/n$1/cluster.conf"
 	qdiskd_stop "$1"
@@ -174,9 +175,9 @@ two_disks_in_one_cluster_give_no_votes() {
 	await $((2 * RIG_RING_S)) status_is 1 .vote.why "$other"
 	await $((2 * RIG_RING_S)) status_is 2 .vote.why "$other"
 	log_says 2 "node 1 votes by the quorum disk 'other', and this node by another one, 'rig'"
-	nodes_quorate 1,2	# by their own votes
+	nodes_quorate 1,2 # the node votes are enough
 }
-# Each would be master of its own disk.
+# Each node could become master on its own disk.
 two_disks_after_a_split_give_no_votes() {
 	rig_split 1 2
 	await $((2 * RIG_RING_S)) node_blocked 1 1
@@ -191,7 +192,7 @@ one_disk_again_gives_votes() {
 	await $((3 * (RIG_RING_S + RIG_MASTER_S))) agree 1 2
 }
 
-# Alone on a disk that node 2 has never used: it would be quorate beside that one.
+# Node 1 is alone on a disk that node 2 has never used. With a vote, both nodes would be quorate.
 new='the quorum disk is new, and not every node has used it yet'
 go() { printf '%s\n' "$2" | node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" go > "$RIG_ST/said" 2>&1; }
 new_disk_gives_no_vote_to_one_node_alone() {
@@ -202,7 +203,7 @@ new_disk_gives_no_vote_to_one_node_alone() {
 	await "$RIG_Z_S" status_is 1 ".vote.why | startswith(\"$new\")" true
 	node_blocked 1 1
 }
-# Its site has burnt, say: the administrator names the nodes that are off.
+# Node 2 is gone for good, as after the loss of a site. The administrator confirms that it is off.
 last_node_goes_on_with_a_new_disk_by_an_administrators_word() {
 	node_power_cut 2
 	refute go 1 "" || { diag "$(cat "$RIG_ST/said")"; return 1; }

@@ -1,6 +1,6 @@
 #!/bin/bash
-# 145_restart.sh: qdisk-tool restart changes the daemon to the installed program. The vote is not
-# lost, not even on the last node that lives.
+# 145_reexec.sh: check that "qdisk-tool restart" re-executes qdiskd from the installed binary
+# without losing the vote, even on a sole survivor.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 cluster_enter "$@"
@@ -8,7 +8,8 @@ version=$("$RIG_BUILD/qdiskd" -V | cut -d ' ' -f 2)
 next=${version%.*}.x
 [ ${#next} = ${#version} ] || { echo "Bail out! no other version of the same length as $version"; exit 99; }
 
-# qdiskd lies where a package would put it. install_version VERSION: put it there, as dpkg does.
+# install_version VERSION: atomically replace the qdiskd binary, as dpkg does, with a copy that
+# reports this version.
 install_version() {
 	sed "s/$version/$1/g" "$RIG_BUILD/qdiskd" > "$RIG_ST/program/new"
 	chmod 755 "$RIG_ST/program/new"
@@ -25,7 +26,7 @@ version_is() { status_is "$1" .daemon_version "$2"; }
 
 all_agree() { two_agree; }
 
-# One after the other, as the manual has it.
+# Upgrade one node at a time, as the manual describes.
 upgrade_of_all_nodes_costs_nobody_the_quorum() {
 	local n
 	install_version "$next"

@@ -1,6 +1,7 @@
 #!/bin/bash
-# 145_told.sh: what an operator is told, on two nodes, when something is wrong: in words, at
-# once, and with a command that helps. The commands are taken from the log and typed.
+# 145_operator_messages.sh: check that problems in a two-node cluster are reported promptly, in
+# plain language and with a command that resolves them. The test extracts these commands from the
+# log and runs them. Needs FUSE.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 [ -c /dev/fuse ] || rig_skip "no /dev/fuse"
@@ -8,7 +9,7 @@ cluster_enter "$@"
 
 all_agree() { two_agree; }
 
-# status_says NODE TEXT: as an operator sees it, in one line.
+# status_contains NODE TEXT: succeed if "qdisk-tool status" prints the text, ignoring line wrapping.
 status_says() {
 	node_exec "$1" timeout 5 "$RIG_BUILD/qdisk-tool" status > "$RIG_ST/status" 2>&1 || :
 	tr -s '\n ' ' ' < "$RIG_ST/status" | grep -qF -- "$2" || { sed 's/^/# /' "$RIG_ST/status"; return 1; }
@@ -21,7 +22,7 @@ cluster_is_safe() {
 	node_exec 1 "$RIG_BUILD/qdisk-tool" status | sed 's/^/# /'
 }
 
-# It is in the ring, and would not take over. Said by the node that is well.
+# Node 2 is a corosync member but could not take over. The healthy node must report that.
 node_without_its_storage_is_named_by_the_others() {
 	qdiskd_stop 2
 	await $RIG_MASTER_S quietly status_says 1 "n2 is in corosync's ring, but not on the quorum disk > on n2: systemctl start qdiskd"
@@ -45,7 +46,7 @@ failing_lun_is_told_without_old_figures() {
 	cluster_whole
 }
 
-# typed NODE TEXT: run the qdisk-tool command with which a log line with this text ends.
+# typed NODE TEXT: run the qdisk-tool command at the end of the last log line that contains TEXT.
 typed() {
 	local command
 	command=$(grep -F -- "$2" "$RIG_ST/n$1/qdiskd.out" | tail -n 1 | grep -o 'qdisk-tool .*')
@@ -67,7 +68,8 @@ fence_device_without_power_has_a_way_out() {
 	cluster_whole
 }
 
-# The master was the last to run, and dies. The other node, which is back, cannot know that.
+# The master dies while it is the sole survivor. The other node boots and cannot know that the
+# master is dead.
 start_that_waits_says_for_how_long() {
 	local ms last back
 	last=$(a_master)
@@ -85,7 +87,7 @@ start_that_waits_says_for_how_long() {
 	cluster_whole
 }
 
-# The last node has lost the LUN for good. What the log says is done, with another device.
+# The sole survivor permanently loses the quorum disk. Replace the disk as the log advises.
 lun_lost_for_good_is_replaced_as_the_log_says() {
 	local m
 	m=$(a_master)
@@ -101,10 +103,10 @@ lun_lost_for_good_is_replaced_as_the_log_says() {
 	await "$((RIG_MASTER_S + RIG_Z_S))" status_is "$m" .corosync.quorate true
 	lun_all ok
 }
-# The administrator types the name of the other node.
+# Confirm that the other node is off by typing its name, as an administrator would.
 goes() { echo "n$(others "$1")" | node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" go > "$RIG_ST/go.out" 2>&1; }
 
-# Announced on one node, in force on both; both show it, and no warning.
+# Maintenance that is announced on one node must take effect, and be displayed, on both.
 maintenance_is_announced_once() {
 	local tool="$RIG_BUILD/qdisk-tool"
 	node_exec 1 "$tool" maintenance 30m "array firmware" > "$RIG_ST/said"
@@ -114,7 +116,7 @@ maintenance_is_announced_once() {
 	node_exec 2 "$tool" maintenance end > "$RIG_ST/said"
 	await 5 log_says 1 "maintenance is over"
 	await 5 status_is 1 .maintenance_s 0
-	for _ in 1 2 3 4 5; do	# as a script does it
+	for _ in 1 2 3 4 5; do # in quick succession, as a script would
 		node_exec 2 "$tool" maintenance 10m > "$RIG_ST/said"
 		node_exec 1 "$tool" maintenance end > "$RIG_ST/said"
 		status_is 2 .maintenance_s 0

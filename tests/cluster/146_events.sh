@@ -1,18 +1,18 @@
 #!/bin/bash
-# 146_events.sh: what happens to a cluster is told to the programs in /etc/qdisk/events.d, and
-# nothing that these do costs the cluster anything.
+# 146_events.sh: check that qdiskd passes cluster events to the hooks in /etc/qdisk/events.d, and
+# that misbehaving hooks do not affect the cluster.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 cluster_enter "$@"
 
 HOOKS=/etc/qdisk/events.d
 
-# hook NODE NAME MODE: a program there, from standard input.
+# hook NODE NAME MODE: install standard input as a hook with this file mode.
 hook() {
 	# shellcheck disable=SC2016	# expanded in the node
 	node_exec "$1" sh -c 'mkdir -p "$1" && cat > "$1/$2" && chmod "$3" "$1/$2"' sh "$HOOKS" "$2" "$3"
 }
-# told_of NODE WORDS: the hook "tell" has written such a line.
+# hook_received NODE PATTERN: succeed if the hook "tell" has written a matching line.
 told_of() { node_exec "$1" grep -qE "$2" /run/told; }
 
 events_are_told_with_their_facts() {
@@ -39,7 +39,8 @@ events_are_told_with_their_facts() {
 	await 5 told_of "$m" "^node-back n$other "
 }
 
-# One that never ends, one that floods, and one that anybody may write to.
+# Install a hook that never exits, one that floods its output, one that is world-writable, and one
+# whose name is invalid.
 bad_hooks_cost_nothing() {
 	local n late
 	hook 1 hangs 755 <<< '#!/bin/sh
@@ -62,11 +63,11 @@ touch /run/opened'
 	await 70 log_says 1 "events: open is not run: others than root can write to it or to its folder"
 }
 
-# late_grown NODE COUNT: how many of its ticks came late since it had this many.
+# late_grown NODE COUNT: print by how much the node's number of late ticks exceeds COUNT.
 late_grown() { echo $(($(qdisk_status "$1" .late_ticks) - $2)); }
 
-# A thousand a minute, for a quarter of one, while a hook never ends. The other nodes show what this
-# machine makes late anyway.
+# Request the metrics 1000 times a minute for 15 seconds, while a hook hangs. The other nodes
+# provide the baseline for how many ticks are late on this machine anyway.
 scrapes_and_a_hook_make_no_tick_late() {
 	local before=() grown=() n
 	hook 1 hangs 755 <<< '#!/bin/sh

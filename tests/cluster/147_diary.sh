@@ -1,18 +1,18 @@
 #!/bin/bash
-# 147_diary.sh: any node tells what has happened to all, the dead ones included, from the quorum
-# disk. And nothing that can happen to the diary costs the cluster anything.
+# 147_eventlog.sh: check that any node can read the event log of every node, dead or alive, from the
+# quorum disk, and that a damaged or slow event log does not affect the cluster. Needs FUSE.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 cluster_enter "$@"
 
-DIARY=$((1024 * 1024))	# where it begins on the LUN
-EACH=65536
+DIARY=$((1024 * 1024)) # offset of the event log on the disk
+EACH=65536 # bytes per node
 
-# events NODE [OPTION...]: what qdisk-tool says there.
+# events NODE [OPTION...]: run "qdisk-tool events" on the node.
 events() { node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" events "${@:2}"; }
-# tells NODE WORDS: its list has such a line.
+# tells NODE PATTERN: list the events on the node, and succeed if a line matches.
 tells() { events "$1" 2> /dev/null > "$RIG_ST/events.told"; grep -qE -- "$2" "$RIG_ST/events.told"; }
-# line WORDS: the number of the first such line in the last list.
+# line PATTERN: print the number of the first matching line in the last listing.
 line() { grep -nE -m 1 -- "$1" "$RIG_ST/events.told" | cut -d : -f 1; }
 
 any_node_tells_the_story_of_a_dead_one() {
@@ -24,7 +24,7 @@ any_node_tells_the_story_of_a_dead_one() {
 	await 10 tells "$left" "  n$dead +vote cast: .*\[vote-back\]"
 	node_power_cut "$dead"
 	await $((RIG_MASTER_S + 10)) tells "$left" "  n$m +fence node $dead success +\[node-fenced n$dead\]"
-	# in the order in which it was
+	# The events must be in chronological order.
 	[ "$(line "  n$dead .*\[started\]")" -lt "$(line "  n$m .*\[node-silent n$dead\]")" ]
 	[ "$(line "\[node-silent n$dead\]")" -lt "$(line "\[node-fenced n$dead\]")" ]
 	refute tells "$left" "  n$dead .*\[stopping\]"
@@ -39,13 +39,13 @@ since_leaves_out_what_is_older() {
 	grep -q -- '--since never: no time; expected: 90s' "$RIG_ST/said"
 }
 
-# Torn by a failing disk, and written by somebody else.
+# One event is corrupted, as by a failing disk, and one belongs to another node.
 damaged_and_foreign_events_are_left_out_and_said() {
 	local good
 	good=$(events 1 2> /dev/null | wc -l)
-	# the first event of node 1 stands in the second place: one byte of its text
+	# Flip a bit in the text of node 1's first event, which is stored in the second entry.
 	lun_do corrupt flip at=$((DIARY + 256 + 110))+1
-	# and it has the second one of node 2
+	# Copy the second event of node 2 into the last entry of node 1.
 	dd if="$RIG_LUN" of="$RIG_LUN" bs=256 count=1 conv=notrunc status=none \
 		skip=$(((DIARY + EACH + 512) / 256)) seek=$(((DIARY + EACH - 256) / 256))
 	await 5 says_both
@@ -56,7 +56,7 @@ says_both() {
 		grep -q 'n1: 1 event in its diary left out: of another quorum disk or node' "$RIG_ST/said"
 }
 
-# What happens while the disk hangs waits, and is written when the disk is back.
+# Events that occur while the disk hangs are queued, and written when the disk returns.
 a_hung_disk_loses_no_event() {
 	cluster_whole
 	lun_path 2 hang rw
@@ -68,7 +68,7 @@ a_hung_disk_loses_no_event() {
 	cluster_whole
 }
 
-# Its clock is an hour ahead. The others tell its story in their own time.
+# The clock of node 3 is an hour ahead. The other nodes must convert its events to their own time.
 clocks_that_differ_are_told_and_put_right() {
 	local now
 	node_exec 3 sh -c "echo +0000003600 > /etc/wallclock; echo $RIG_BIN/wallclock.so > /etc/ld.so.preload"
@@ -83,7 +83,7 @@ clocks_that_differ_are_told_and_put_right() {
 }
 says_clock() { events 1 2>&1 > /dev/null | grep -qE 'n3: its clock is 3(59[0-9]|60[0-9]) s ahead of that of n1'; }
 
-# The last event, "stopping", is still being written when the rest of the stop is done.
+# The last event, "stopping", is still being written when the rest of the shutdown is complete.
 a_restart_waits_for_the_last_event() {
 	local since n late=() starts=()
 	cluster_whole
@@ -103,7 +103,7 @@ a_restart_waits_for_the_last_event() {
 	nobody_died "$since"
 }
 
-cluster_start 3 lun=faulty quorumd='path_timeout="20s"'	# a path that hangs ends nobody
+cluster_start 3 lun=faulty quorumd='path_timeout="20s"' # keeps a hung path from causing fencing
 scenario any_node_tells_the_story_of_a_dead_one
 scenario since_leaves_out_what_is_older
 scenario damaged_and_foreign_events_are_left_out_and_said

@@ -1,11 +1,12 @@
 #!/bin/bash
-# 147_lun_test.sh: qdisk-tool test beside real daemons: it gives way to one that starts, and
-# costs a cluster nothing.
+# 147_test_disk.sh: check that "qdisk-tool test" stops writing when a daemon starts, and that it
+# does not disturb a running cluster.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 cluster_enter "$@"
 
-# lun_test NODE: in the background, until it is interrupted; $RIG_ST/test.NODE
+# lun_test NODE: run the disk test in the background until lun_test_end interrupts it. Its output
+# goes to $RIG_ST/test.NODE.
 lun_test() { node_spawn "$1" "$RIG_BUILD/qdisk-tool" test /dev/qlun --seconds 600 --json > "$RIG_ST/test.$1" 2>&1; }
 lun_test_end() {
 	# shellcheck disable=SC2016	# for the shell in the node
@@ -16,7 +17,8 @@ lun_test_end() {
 marked() { dd if="$RIG_LUN" bs=4096 skip="$1" count=1 status=none | grep -qa QDTM; }
 unmarked() { ! marked "$1"; }
 
-# Corosync runs and says who each node is; the daemons come while both write to their slots.
+# corosync is running, so each test knows its node ID. The daemons start while both tests are
+# writing to their slots.
 daemons_start_while_their_lun_is_tested() {
 	corosync_start 1 2
 	lun_test 1

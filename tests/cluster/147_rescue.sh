@@ -1,5 +1,6 @@
 #!/bin/bash
-# 147_rescue.sh: the commands of qdisk-rescue(7), each in the case for which its page has it.
+# 147_rescue.sh: run each procedure of qdisk-rescue(7) in the situation for which it is intended.
+# Needs FUSE.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 # shellcheck source=tests/cluster/page.inc
@@ -10,8 +11,8 @@ cluster_enter "$@"
 all_agree() { two_agree; }
 quorate() { await $((RIG_MASTER_S + RIG_Z_S)) status_is "$1" .corosync.quorate true; }
 
-# follow SECTION: type its commands on node 1, where the disks have the names of the page. A
-# scenario is a subshell, so a file knows which of the two is the quorum disk.
+# follow SECTION: run the commands of the section on node 1, with the disks linked to the names that
+# the page uses. Scenarios run in subshells, so a file records which disk is the quorum disk.
 follow() {
 	local old new
 	read -r old new < "$RIG_ST/disks"
@@ -29,7 +30,7 @@ history_tells_why_a_node_was_fenced() {
 	cluster_whole
 }
 
-# Node 2 was the last to run. It stays off, and its power switch has no power.
+# Node 2 was the last node running. It stays off, and its fence device has no power.
 one_node_is_back_after_a_power_failure() {
 	local since
 	node_power_cut 1
@@ -55,8 +56,8 @@ other_site_is_gone() {
 	cluster_whole
 }
 
-# Both disks work. The one that was lost is labelled with another name, and is the new one of
-# the next case.
+# Repair both disks. The disk that was lost gets a different label, and serves as the replacement in
+# the next scenario.
 old_disk_is_back() {
 	lun_all ok
 	data_path all ok
@@ -76,7 +77,7 @@ disk_is_lost_and_all_nodes_run() {
 	never_lost_quorum 1 2 "$since"
 }
 
-# Nobody can fence node 2: the site of both is gone.
+# Node 2 cannot be fenced, because the site that held both it and the quorum disk is gone.
 last_node_has_lost_the_disk() {
 	: > "$RIG_ST/power-broken"
 	node_power_cut 2

@@ -1,12 +1,12 @@
 #!/bin/bash
-# 148_no_lun.sh: a node that boots without its storage says so in a few lines, waits, and goes on
-# by itself when the quorum disk is there.
+# 148_no_lun.sh: check that a node that boots without its storage reports this without flooding the
+# log, keeps retrying, and starts as soon as the quorum disk appears.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 cluster_enter "$@"
 
-# as_service [NAME=VALUE...]: run the daemon of node 2 as a service manager does: its parent is process 1, and
-# there is a socket that wants to know. Its stderr is $RIG_ST/said, its exit status $RIG_ST/code.
+# as_service [NAME=VALUE...]: run qdiskd on node 2 as a service manager would, with process 1 as its
+# parent and with NOTIFY_SOCKET set. Its stderr is appended to $RIG_ST/said.
 as_service() {
 	rm -f "$RIG_ST/code"
 	# shellcheck disable=SC2016	# for the shell in the node
@@ -36,7 +36,7 @@ first_start_without_the_lun_ends_and_says_why() {
 	[ "$(said)" = 1 ]
 }
 
-# Each try would have been eight lines of the journal.
+# If systemd restarted qdiskd for each attempt, every attempt would add eight lines to the journal.
 further_starts_wait_in_one_process_and_one_line() {
 	local i last
 	as_service
@@ -67,7 +67,8 @@ lun_that_comes_is_taken_by_the_same_process() {
 	refute node_exec 2 test -e /run/qdiskd/refused
 }
 
-# All nodes have moved to another disk, say, and its path fails for a moment: nobody calls such a start.
+# qdiskd restarts itself, as after a move to another disk, and the path fails at that moment. It
+# must keep retrying, because there is no caller that could handle the failure.
 restart_that_finds_no_lun_stays_and_tries_again() {
 	local pid
 	pid=$(node_exec 2 cat /run/service.pid)

@@ -1,6 +1,6 @@
 #!/bin/bash
-# 148_tasks.sh: the commands of qdisk-storage(7), qdisk-heuristics(7) and, after a setup, of
-# qdisk-setup(7), in a cluster that is well.
+# 148_tasks.sh: run the commands of qdisk-storage(7) and qdisk-heuristics(7), and the checks of
+# qdisk-setup(7) that follow a setup, in a healthy cluster. Needs FUSE.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 # shellcheck source=tests/cluster/page.inc
@@ -29,7 +29,7 @@ nodes_could_fence() {
 	page_follow 1 qdisk-setup.7 "Would it survive?"
 	grep -q "^Cluster rig would survive the next failure" "$RIG_ST/typed"
 }
-# corosync.conf has the times that went with the first token, and so had the old disk's label.
+# The timeouts in corosync.conf and in the old disk's label were derived from the original token.
 disk_is_replaced_while_the_cluster_runs_with_another_token() {
 	page_follow 1 qdisk-changes.7 "Another token"
 	await $RIG_RING_S token_is 4000
@@ -50,7 +50,7 @@ heuristic_is_tried() {
 
 cluster_start 2 votes=1 votes_unset=1 token=3000 default_times=1 lun=faulty data=4194304 label=alpha \
 	heuristics='<heuristic program="qdisk-ping 192.0.2.1 192.0.2.2"/>'
-in_switch ip addr add 192.0.2.1/24 dev br0	# the page's first router
+in_switch ip addr add 192.0.2.1/24 dev br0 # the first router in the page's example
 for n in 1 2; do
 	node_exec $n sh -c "mkdir -p /dev/mapper /usr/share/qdisk &&
 		ln -sf ../qlun /dev/mapper/quorum && ln -sf ../qdata /dev/mapper/new &&

@@ -1,17 +1,19 @@
 #!/bin/bash
-# 149_changes.sh: what an administrator changes while the cluster runs, each of eleven tasks directly
-# after each other one, on three nodes with Pacemaker and without a cluster.conf, which are never
-# started anew. The commands are those of qdisk-changes(7) and qdisk-nodes(7). None costs the quorum or a
-# life, or interrupts the service.
+# 149_changes.sh: run eleven administrative tasks on a running cluster, each directly after every
+# other. No task may cause a loss of quorum, the death of a node or an interruption of the service.
+# The commands come from qdisk-changes(7) and qdisk-nodes(7). The cluster has three nodes, runs
+# Pacemaker, has no cluster.conf, and is never restarted. Needs Pacemaker and FUSE.
 #
-# There are 110 pairs. Part d of ten begins with task 0 and goes on with each d-th, round the list,
-# until it is there again: these are eleven pairs, and no other part has one of them.
+# The 110 ordered pairs of tasks are divided into ten parts. Part N starts at task 0 and steps
+# through the list by N, wrapping around, until it returns to task 0. That covers eleven pairs that
+# no other part contains. A "day" is a random sequence of ten tasks and failures.
 #
-#	CHANGES="4 5" tests/cluster/149_changes.sh	# these parts; default: one, by chance
-#	DAYS="1 2" tests/cluster/149_changes.sh	# days of ten steps by these seeds, with accidents
-#	STEPS="token:1 power_fails:2" tests/cluster/149_changes.sh	# these steps, each with its node
+#	CHANGES="4 5" tests/cluster/149_changes.sh	# run these parts
+#	DAYS="1 2" tests/cluster/149_changes.sh		# run the days with these seeds
+#	STEPS="token:1 power_fails:2" tests/cluster/149_changes.sh	# run these TASK:NODE steps
 #
-# Without any of these, also one day by chance. tests/tools/days plays many, and shortens one that fails.
+# By default, one random part and one random day are run. tests/tools/days runs many days, and
+# minimizes one that fails.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 # shellcheck source=tests/rig/pacemaker.sh
@@ -25,13 +27,14 @@ cluster_enter "$@"
 pacemaker_needed crm_node
 heuristics=$(cd "$(dirname "$0")/../../heuristics" && pwd)
 
-# ---- The tasks: each goes from what the file says to the other value ----
+# ---- The tasks. Each toggles a setting between two values. ----
 
 file=/etc/corosync/corosync.conf
 has() { [[ $(< "$RIG_ST/n1/etc.up/${file#/etc/}") =~ $1 ]]; }
 page() { page_follow 1 qdisk-changes.7 "$1"; }
 nodes_page() { page_follow 1 qdisk-nodes.7 "$1"; }
-# write SED: change the file of each node, also of one that is out. edit SED: then load it on one.
+# write SED: edit corosync.conf on every node, including one that was removed from the cluster.
+# edit SED: do the same, and then trigger a reload from node 1.
 write() {
 	local n
 	for n in 1 2 3; do node_exec $n sed -i "$1" $file; done
@@ -40,7 +43,8 @@ edit() {
 	write "$1"
 	node_exec 1 timeout 30 corosync-cfgtool -R > "$RIG_ST/reload.out" 2>&1
 }
-# edit_restarts SED: `status` may not show it, so wait until each daemon has started again.
+# edit_restarts SED: like edit, but wait until each daemon has restarted, because the status may not
+# reveal the pending restart.
 edit_restarts() {
 	local n starts=()
 	for n in $(nodes); do starts[n]=$(log_count "$n" "has started"); done
@@ -49,7 +53,7 @@ edit_restarts() {
 }
 nodes() { if has 'name: n3'; then echo 1 2 3; else echo 1 2; fi; }
 
-# The numbers of votes, where they stand, are those of this many nodes.
+# counts NODES: adjust expected_votes to this number of nodes, if the file sets it.
 counts() { write "s/expected_votes: .*/expected_votes: $(($1 + 1))/"; }
 node_less() { counts 2 && nodes_page "A node less" && await 10 pacemaker_forgot; }
 node_more() { counts 3 && nodes_page "A node more" && await 60 pacemaker_online 1 2 3; }
@@ -64,7 +68,7 @@ timings() { if has upgrade_wait:; then edit '/upgrade_wait:/d'; else edit 's/^qd
 heuristic() { if has exec_link; then edit /exec_link/d; else page "Another heuristic"; fi; }
 votes() { if has $'\n\t*votes: 1'; then page Votes; else edit 's/^\t\tmodel: .*/&\n\t\tvotes: 1/; s/^quorum {/&\n\texpected_votes: '$(($(nodes | wc -w) + 1))/; fi; }
 label() { mkqdisk_in 1 -y --overwrite -c "$1" -l "$2" > "$RIG_ST/mkqdisk.out" 2>&1; }
-# The one that is not in use is labelled anew.
+# Relabel the disk that is not in use, and switch to it.
 disk() {
 	if has 'alpha|qlun'; then
 		label /dev/qdata beta && edit 's/alpha/beta/; s/qlun/qdata/'
@@ -98,11 +102,12 @@ disk_given_up() {
 }
 tasks=(node_less node_more token timings heuristic votes disk path program watchdog disk_given_up)
 
-# ---- What each must leave behind ----
+# ---- The state that each task must leave behind ----
 
-# What the file says is in force on each node, all follow one master and give their votes, and `status`
-# finds no trouble but these: one vote of the disk is too few for each single one of three nodes, and on a
-# busy machine the disk is slow.
+# Succeed if the configuration is in effect on every node, all nodes see the same master and cast
+# the vote, and the status reports no unexpected problem. Three problems are expected: a disk with
+# one vote cannot keep the last of three nodes quorate, the disk is slow on a busy machine, and
+# fencing is disabled in Pacemaker.
 all_is_well() {
 	local n count disk=alpha heuristics=1 wait=2 want master=
 	count=$(nodes | wc -w)
@@ -121,7 +126,7 @@ all_is_well() {
 }
 
 check_is_content() { node_exec "$1" timeout 60 "$RIG_BUILD/qdisk-tool" check > "$RIG_ST/seen" 2>&1; }
-# The node on which the service runs, and since when; fails unless that is one.
+# Print the node that runs the service and its start time. Fail unless exactly one node runs it.
 service_runs() {
 	local n
 	for n in $(nodes); do
@@ -135,7 +140,7 @@ settles() {
 	await 60 pacemaker_online $(nodes) && await 60 service_runs > "$RIG_ST/service"
 }
 
-# play TASK [NODE]: what costs nothing.
+# play TASK [NODE]: run a task, and check that it disturbs neither the cluster nor the service.
 play() {
 	local before service
 	before=$(nodes) service=$(service_runs)
@@ -147,8 +152,8 @@ play() {
 	[[ $before != *"${service%% *}"* || $(service_runs) = "$service" ]]
 }
 
-# Until then a node more costs the quorum, if qdiskd has started anew: qdisk-rules(7), "A node that has
-# just started".
+# Wait until corosync no longer counts as recently restarted. Until then, adding a node would cause
+# a loss of quorum if qdiskd has restarted. See qdisk-rules(7), "A node that has just started".
 corosync_grows_old() { await $((2 * RIG_Z_S)) corosync_is_not_new; }
 corosync_is_not_new() { [ "$(ms_between "$since" "$(rig_now)")" -gt $((2 * CONF_Z)) ]; }
 cluster_runs() {
@@ -161,7 +166,7 @@ cluster_runs() {
 	corosync_grows_old
 }
 
-# Whatever is not ours in corosync's map: it is read again, and found to be as before.
+# A change to an unrelated cmap key makes qdiskd reread cmap, but must not cause a reload.
 foreign_key_in_corosyncs_map_loads_nothing() {
 	local i before
 	before=$(log_count 1 "configuration loaded again")
@@ -195,9 +200,9 @@ address() {
 	node_exec 2 ip addr del "$RIG_NET.2/24" dev eth0
 	nap 5	# longer than any token
 }
-another_address_of_a_node() { play address; }	# last: the tasks know only the first link
+another_address_of_a_node() { play address; } # must run last: the tasks use only the first link
 
-# part D: each task after the one before it has a line of its own.
+# part N: run part N, with one scenario for each pair of tasks.
 part() {
 	local i task last=node_less
 	for i in 1 2 3 4 5 6 7 8 9 10 11; do
@@ -208,7 +213,7 @@ part() {
 	done
 }
 
-# ---- What happens to clusters in between: to this node ----
+# ---- Failures that a node must survive. Each takes the node as its argument. ----
 
 path_hangs() {
 	local before
@@ -230,7 +235,7 @@ local_disk_is_full() {
 	node_exec "$1" umount -l /var/lib/qdisk
 }
 
-# ---- What costs a node. `status` has said before whether the others go on, and it must be so ----
+# ---- Losses of a node. The status must predict that the others survive, and they must. ----
 
 survives() { await 60 status_is 1 ".if_lost[] | select(.loss == \"$1\").survives" true; }
 # goes_down NODE HOW
@@ -247,7 +252,7 @@ power_fails() {
 	goes_down "$1" node_power_cut
 	boots "$1"
 }
-# It is away while something is changed, and gets the file before it starts.
+# Node 2 is down during a change, and receives the new file before its daemons start.
 node_is_away() {
 	goes_down 2 shuts_down
 	node_boot 2
@@ -268,7 +273,7 @@ steps_of() {	# SEED
 	RANDOM=$1
 	for _ in {1..10}; do echo "${all[RANDOM % ${#all[@]}]}:$((RANDOM % 3 + 1))"; done
 }
-# steps TASK:NODE...: each can follow on any other.
+# steps TASK:NODE...: run the steps, which may be in any order.
 steps() {
 	local step task node
 	for step; do
@@ -282,7 +287,7 @@ steps() {
 	done
 }
 
-scenario_reset() { tap_done; exit 1; }	# each begins where the last one has ended
+scenario_reset() { tap_done; exit 1; } # each scenario continues the previous one
 [ -n "${CHANGES+given}${DAYS:-}${STEPS:-}" ] || CHANGES=$((RANDOM % 10 + 1)) DAYS=$RANDOM
 diag "CHANGES='${CHANGES:=}' DAYS='${DAYS:=}' STEPS='${STEPS:=}'"
 cluster_start 3 fence=none token=3000 default_times=1 data=8388608 label=alpha lun=faulty

@@ -1,6 +1,6 @@
 #!/bin/bash
-# 150_failover.sh: Pacemaker moves a web server, its address and its file system from pcmk-1
-# to pcmk-2, beside a quorum disk, for each fault of pcmk-1.
+# 150_failover.sh: inject various faults on pcmk-1, and check that Pacemaker moves a web server with
+# its address and file system to pcmk-2. failover.inc describes the cluster.
 # shellcheck source=tests/cluster/failover.inc
 . "$(dirname "$0")/failover.inc"
 # shellcheck source=tests/rig/faults.sh
@@ -22,8 +22,9 @@ page_is_served_by_pcmk_1() {
 	refute mounted_on 2
 }
 
-# moved SINCE FENCED: all services run on pcmk-2. pcmk-1 was fenced so many times, pcmk-2 never. The
-# file system was never mounted on both. Then pcmk-1 comes back, and the services stay.
+# moved SINCE COUNT: the services must move to pcmk-2. Then bring pcmk-1 back. Throughout, pcmk-1
+# must have been fenced COUNT times and pcmk-2 never, and the file system must never have been
+# mounted on both nodes.
 moved() {
 	local when
 	await 40 page_from 2
@@ -43,7 +44,7 @@ moved() {
 }
 fenced_times() { [ "$(fence_count "$1" "$2")" = "$3" ]; }
 
-# stayed SINCE: pcmk-1 served the page all the time, and pcmk-2 was fenced once.
+# stayed SINCE: pcmk-1 must have served the page throughout, and pcmk-2 must have been fenced once.
 stayed() {
 	await 40 fenced_once 2 "$1"
 	steadily 2 page_from 1
@@ -58,11 +59,11 @@ stayed() {
 	mounts_apart "$1"
 }
 
-# rig_mend: repair what a scenario has cut.
+# rig_repair: restore the network and disk paths that a scenario has broken.
 rig_mend() {
 	cable_up 1
 	lun_release
-	path_mend 1 2 || :	# whoever was fenced has forgotten it
+	path_mend 1 2 || : # fails on a fenced node, which has lost the route
 	path_mend 2 1 || :
 }
 
@@ -94,7 +95,7 @@ pcmk_1_stops_cleanly_and_nobody_is_fenced() {
 	moved "$since" 0
 }
 
-# Both nodes live, reach the LUN and the gateway, and could fence, but cannot reach each other.
+# The nodes cannot reach each other, but both can reach the disk, the gateway and the fence device.
 split_pair() {
 	path_cut 1 2
 	path_cut 2 1

@@ -291,7 +291,8 @@ qdiskd_refuses_to_start_with_wait_for_all() {
 	log_says 1 'quorum.wait_for_all'
 }
 
-# Order and outcome count here, not seconds. A pair with two_node is allowed to be quorate twice.
+# This test checks order and outcome, not timing. It also disables the split-brain check, because
+# two_node allows both nodes to be quorate on their own.
 lateness_begin() { :; }
 lateness_end() { LATE_MS=0; }
 samples_proven() { :; }

@@ -1,7 +1,7 @@
 #!/bin/bash
-# 160_health.sh: the resource manager and the quorum disk inform each other. The agent
-# ocf:qdisk:health moves services off a node before it is unfit. The heuristic qdisk-owner
-# makes the node that runs the service master before a split.
+# 160_health.sh: test the two ways in which Pacemaker and qdiskd inform each other. The agent
+# ocf:qdisk:health moves services off a node before its score becomes insufficient. The heuristic
+# qdisk-owner makes the node that runs the service the master, so that it wins a network partition.
 # shellcheck source=tests/cluster/failover.inc
 . "$(dirname "$0")/failover.inc"
 # shellcheck source=tests/rig/faults.sh
@@ -10,8 +10,8 @@ failover_enter "$@"
 
 HEALTH=/usr/lib/ocf/resource.d/qdisk/health
 
-# Three heuristics: one for the gateway, which may be away for a minute, one for the
-# owner of the group, and one that does not finish while the file /run/hold exists.
+# Print three heuristics. The first pings the gateway and tolerates a minute of failures. The second
+# checks for the owner of the group. The third does not finish while /run/hold exists.
 health_heuristics() {
 	echo "<heuristic program=\"qdisk-ping -w 0.3 $GATEWAY\" score=\"1\" interval=\"0.5\" tko=\"120\"/>"
 	echo "<heuristic program=\"qdisk-owner web\" score=\"1\" interval=\"1\" tko=\"1\"/>"
@@ -49,7 +49,7 @@ failing_heuristic_moves_the_service_before_the_node_is_unfit() {
 	await 50 page_from 2
 	diag "the page was away for $(page_away_ms "$since") ms; it came from pcmk-2 $(ms_between "$since" "$(rig_now)") ms after the fault"
 	attribute_is 1 '#health-qdisk' red
-	status_is 1 '.heuristics[0].up' true	# its minute is not over
+	status_is 1 '.heuristics[0].up' true # it has not yet failed for a minute
 	nobody_fenced "$since"
 	nobody_died "$since"
 	node_exec 1 ip route del blackhole "$GATEWAY/32"
@@ -106,7 +106,7 @@ owner_of_the_service_wins_the_split() {
 	mounts_apart "$since"
 }
 
-# owner_ms: how long the heuristic takes on node 2.
+# owner_ms: print how long qdisk-owner takes on node 2, in ms.
 owner_ms() {
 	local began
 	began=$(rig_now)
@@ -122,7 +122,7 @@ qdisk_owner_does_not_wait_for_a_hung_pacemaker() {
 	took=$(owner_ms)
 	pacemaker_signal 2 CONT
 	diag "it took $took ms, and $usual ms while Pacemaker answered"
-	[ "$took" -lt $((1500 + 2 * usual)) ]	# of which it waits 500
+	[ "$took" -lt $((1500 + 2 * usual)) ] # includes its own timeout of 500 ms
 	await 60 pacemaker_online 1 2
 }
 
@@ -140,7 +140,7 @@ agent_refuses_bad_parameters() {
 	[ "$(health_status misses=3 validate-all)" = 0 ]
 	[ "$(health_status misses=1 promote)" = 3 ]
 }
-# health_status PARAMETER=VALUE ACTION: run the agent. Returns its exit status.
+# health_status PARAMETER=VALUE ACTION: run the agent and print its exit status.
 health_status() {
 	local rc=0
 	node_exec 2 env OCF_ROOT=/usr/lib/ocf "OCF_RESKEY_$1" $HEALTH "$2" > /dev/null 2>&1 || rc=$?

@@ -1,9 +1,10 @@
 #!/bin/bash
-# 170_fence_races.sh: two classic problems of two nodes that can fence each other over a
-# separate network. The race: both live, cannot reach each other, and fence each other. The
-# loop: the loser reboots, still cannot reach the winner, and fences it. Without a quorum disk
-# (two_node: 1) both problems occur; with one they do not. The part without a quorum disk runs
-# only with RIG_LONG.
+# 170_fence_races.sh: check that a quorum disk prevents two classic problems of two-node clusters
+# whose fence devices are on a separate network. In a fence race, the nodes lose contact and fence
+# each other. In a fence loop, the loser reboots, still cannot reach the winner, and fences it.
+#
+# With RIG_LONG, the test also reproduces both problems with two_node and without a quorum disk.
+# Needs Pacemaker.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 # shellcheck source=tests/rig/pacemaker.sh
@@ -11,18 +12,17 @@
 pacemaker_needed stonith_admin
 cluster_enter "$@"
 
-# Both sides are quorate here, so the usual check of the samples is reversed.
+# Without a quorum disk, a split brain is expected, so invert the usual check of the samples.
 expect_two_sides() { samples_proven() { refute s1_holds 1,2 "${1:-0}"; }; }
 expect_one_side() {
 	# shellcheck source=tests/rig/sample.sh
 	. "$RIG_DIR/sample.sh"
 }
 
-# races_configure: Pacemaker and a service. All programs start again when a node reboots. The
-# power switch takes three seconds, as a BMC does: it carries out a request even if the node
-# that sent it has been fenced meanwhile.
+# races_configure: configure Pacemaker with a fence device and a service. Like a real BMC, the fence
+# device takes three seconds, and completes a request even if the sender is fenced in the meantime.
 races_configure() {
-	# shellcheck disable=SC2119	# no parameters beyond the usual
+	# shellcheck disable=SC2119	# the optional arguments are not needed
 	{
 		fence_device
 		primitive service ocf:heartbeat:Dummy monitor=2
@@ -30,7 +30,7 @@ races_configure() {
 	echo 3 > "$RIG_ST/power-slow"
 }
 
-# races_start [qdiskd]: everything runs on both nodes.
+# races_start [qdiskd]: start corosync, optionally qdiskd, and Pacemaker on both nodes.
 races_start() {
 	local n
 	for n in 1 2; do echo "${1:-} pacemakerd" > "$RIG_ST/n$n/services"; done
@@ -72,8 +72,8 @@ race_with_a_quorum_disk_has_one_loser() {
 	[ "$(fence_count "$winner" "$since")" = 0 ]
 }
 
-# loser_reboots LOSER: it is cut off and loses its power, and the winner fences it. It boots
-# with its cable still out, and all its programs start.
+# loser_reboots LOSER: unplug the node, cut its power, and wait until the winner has fenced it. Then
+# boot it and start its daemons while it is still unplugged.
 loser_reboots() {
 	local since
 	since=$(rig_now)
@@ -92,14 +92,15 @@ loser_that_reboots_does_not_shoot_the_winner_beside_a_quorum_disk() {
 	loser=$(others "$winner")
 	since=$(rig_now)
 	loser_reboots_again "$loser"
-	# Longer than the loser's Pacemaker needs until it is sure to be alone, and is elected.
+	# Wait longer than the loser's Pacemaker needs to conclude that it is alone and to become
+	# DC.
 	steadily 12 node_on "$winner"
 	[ "$(fence_count "$winner" "$since")" = 0 ]
 	node_blocked "$loser" "$loser"
 	resource_runs service "$winner"
 	never_lost_quorum "$winner" "$since"
 }
-# The race before has fenced the loser.
+# Boot the loser, which the previous scenario has fenced.
 loser_reboots_again() {
 	rm -f "$RIG_ST/n$1/respawn"
 	autostart "$1"
@@ -107,8 +108,8 @@ loser_reboots_again() {
 	await 30 service_runs_in pacemakerd "$1"
 }
 
-# corosync's wait_for_all, which two_node implies, prevents this, but a node that reboots
-# while the other is dead then waits for ever. So it is often switched off.
+# two_node implies wait_for_all, which prevents the loop. It is often disabled, however, because it
+# makes a node that reboots while its peer is dead wait forever.
 loser_that_reboots_shoots_the_winner_without_a_quorum_disk() {
 	local since
 	races_start

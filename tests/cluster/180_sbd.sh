@@ -1,7 +1,8 @@
 #!/bin/bash
-# 180_sbd.sh: sbd runs beside qdiskd, with a disk of its own. It trusts the quorum that the
-# quorum disk gives, its poison pill works, and neither disturbs the other. For comparison,
-# fence="lun" does the same: the output shows how long each takes.
+# 180_sbd.sh: run sbd alongside qdiskd, on a separate disk. sbd must trust the quorum that the
+# quorum disk provides, its poison pill must work, and neither daemon may disturb the other. The
+# test also runs qdiskd's own poison-pill fencing (fence="lun") and prints how long each method
+# takes. Needs sbd, Pacemaker and FUSE.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 # shellcheck source=tests/rig/pacemaker.sh
@@ -14,14 +15,15 @@ dog_needed
 
 SBD_WATCHDOG_S=10
 
-# sbd_do NODE COMMAND...: run a command of sbd on its LUN.
+# sbd_do NODE COMMAND...: run an sbd command on sbd's disk.
 sbd_do() {
 	local n=$1
 	shift
 	node_exec "$n" timeout 30 sbd -d /dev/qdata "$@"
 }
 
-# sbd_start NODE: sbd logs to syslog, which is a file here. qdiskd has the watchdog.
+# sbd_start NODE: start sbd with its syslog output redirected to a file. sbd gets /dev/null as its
+# watchdog, because qdiskd owns the real one.
 sbd_start() {
 	service_start syslog "$1" socat -u UNIX-RECV:/dev/log,mode=666 "OPEN:$RIG_ST/n$1/sbd.log,creat,append"
 	await 5 node_exec "$1" test -S /dev/log
@@ -70,7 +72,7 @@ poison_pill_is_swallowed_and_the_other_goes_on() {
 	sbd_do "$winner" message "$(node_name "$victim")" reset &
 	await 20 node_died "$victim" "$since" reboot
 	diag "swallowed after $(ms_between "$since" "$(rig_now)") ms"
-	[ -z "${RIG_LONG:-}" ] || wait $!	# it waits for twice the watchdog
+	[ -z "${RIG_LONG:-}" ] || wait $! # sbd waits for twice its watchdog timeout
 	[ -z "${RIG_LONG:-}" ] || diag "and acknowledged after $(ms_between "$since" "$(rig_now)") ms"
 	await $((RIG_RING_S + RIG_MASTER_S)) agree "$winner"
 	never_lost_quorum "$winner" "$since"
@@ -78,8 +80,9 @@ poison_pill_is_swallowed_and_the_other_goes_on() {
 	sbd_runs "$winner"
 }
 
-# The node reads its eviction in its next cycle. It counts as fenced only when its watchdog
-# would have reset it otherwise. sbd writes its message and waits for the configured time.
+# The victim reads its eviction notice in its next cycle. It counts as fenced only once its watchdog
+# would have reset it anyway. sbd, by comparison, writes its message and waits for a configured
+# time.
 node_is_fenced_over_the_quorum_disk_by_its_poison_pill() {
 	local since winner
 	both_join
@@ -88,11 +91,12 @@ node_is_fenced_over_the_quorum_disk_by_its_poison_pill() {
 	lun_fences "$winner" "$(others "$winner")" reboot
 	await $((RIG_RING_S + RIG_MASTER_S)) agree "$winner"
 	never_lost_quorum "$winner" "$since"
-	nobody_fenced "$since"	# by an agent
+	nobody_fenced "$since" # no fence agent was used
 	sbd_runs "$winner"
 }
 
-# The node's daemon stands still, so it cannot read its eviction, and its watchdog resets it.
+# The victim's qdiskd is stalled and cannot read its eviction notice, so the watchdog resets the
+# node.
 node_is_fenced_over_the_quorum_disk_by_its_watchdog() {
 	local since winner victim
 	both_join
@@ -107,7 +111,7 @@ node_is_fenced_over_the_quorum_disk_by_its_watchdog() {
 	nobody_fenced "$since"
 }
 
-# No user asks for it: with fence="lun" the master fences every node that it evicts in this way.
+# With fence="lun", the master uses poison-pill fencing for every node that it evicts, unrequested.
 node_that_has_lost_its_power_is_fenced_over_the_quorum_disk() {
 	local since winner victim before
 	both_join
@@ -123,7 +127,7 @@ node_that_has_lost_its_power_is_fenced_over_the_quorum_disk() {
 }
 
 victim_comes_back_to_both() {
-	all_runs	# its slot says why it died, and is cleared when it starts
+	all_runs # sbd clears the message in the victim's slot when it starts
 	nobody_fenced "$since"
 	[ "$(sbd_do 1 list | grep -c clear)" = 2 ]
 }

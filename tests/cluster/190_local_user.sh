@@ -1,13 +1,14 @@
 #!/bin/bash
-# 190_local_user.sh: a local user without rights cannot disturb the quorum disk.
+# 190_local_user.sh: check that an unprivileged local user can neither disrupt qdiskd, nor control
+# it, nor read its secrets.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 export LOCAL_USER=${LOCAL_USER:-$RIG_BUILD/tests/cluster/local_user}
 cluster_enter "$@"
 HEURISTICS=$(cd "$(dirname "$0")/../../heuristics" && pwd)
 
-# user_begin NODE GROUP COMMAND...: run it in the background as user nobody. Returns when it
-# prints "ready".
+# user_begin NODE GROUP COMMAND...: run the command in the background as the user "nobody", and wait
+# until it prints "ready".
 user_begin() {
 	local n=$1 group=$2
 	shift 2
@@ -21,8 +22,8 @@ user_end() {
 	await 30 user_gone "$1"
 }
 
-# While corosync does not run, a user can take the names of its sockets. His answers must not
-# count: they would decide what runs as root.
+# While corosync is not running, any user can bind the names of its sockets. Such a server must not
+# be trusted, because its replies would determine which commands run as root.
 corosync_of_a_user_is_none() {
 	user_begin 1 65534 "$LOCAL_USER" serve cmap cfg cpg quorum votequorum
 	refute node_exec 1 timeout 30 "$RIG_BUILD/qdiskd" -f -c /etc/cluster/cluster.conf > "$RIG_ST/said" 2>&1
@@ -39,7 +40,7 @@ cluster_starts() {
 	await $((RIG_RING_S + RIG_MASTER_S)) two_agree
 }
 
-# A user can lock every file that he can open. A start and a heuristic must go on.
+# A user can lock any readable file. That must block neither qdiskd's startup nor a heuristic.
 locks_of_a_user_hold_up_nothing() {
 	qdiskd_stop 2
 	# shellcheck disable=SC2016	# for the shell in the node
@@ -55,7 +56,7 @@ locks_of_a_user_hold_up_nothing() {
 	user_end 2
 }
 
-# libqb's file names contain the pid. The user makes files for the next pids.
+# The names of libqb's files contain the pid. The user creates those files for the next 1000 pids.
 files_of_a_user_hold_up_nothing() {
 	local first started=0
 	qdiskd_stop 2
@@ -79,7 +80,8 @@ busiest() {
 	node_exec "$1" sh -c "cat /proc/$(service_pid qdiskd "$1")/task/*/stat" |
 		awk '$14 + $15 > most { most = $14 + $15; policy = $41 } END { print policy + 0, most + 0 }'
 }
-# So much time that it must be the user's requests: the daemon itself needs a hundredth of that.
+# Succeed once a thread has used so much CPU time that the user's requests must be the cause. Normal
+# operation needs a hundredth of that.
 busy() { [ "$(busiest "$1" | cut -d ' ' -f 2)" -gt 300 ]; }
 
 questions_of_a_user_are_answered_without_priority() {
@@ -117,7 +119,8 @@ root_does_not_depend_on_the_public_socket() {
 	return $failed
 }
 
-# all_requests_rejected NODE SOCKET: every request that qdiskd knows, except for the status.
+# all_requests_rejected NODE SOCKET: as the user, send every request except "status", and succeed if
+# qdiskd rejects them all.
 all_requests_rejected() {
 	local request reply victim
 	victim=n$(others "$1")

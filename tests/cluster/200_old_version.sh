@@ -1,6 +1,6 @@
 #!/bin/bash
-# 200_old_version.sh: a cluster is upgraded node by node, and keeps its quorum. The version of
-# before is built from the repository's history.
+# 200_old_version.sh: check that a cluster keeps quorum during a rolling upgrade and a downgrade.
+# The old version is built from the git history, and the test is skipped if that is not available.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 OLD_COMMIT=721b758
@@ -35,14 +35,14 @@ new_one_takes_the_timings_of_the_old_one() {
 	await 5 status_is 2 '.nodes | map(.daemon_version // "old") | join(" ")' "old $("$RIG_BUILD/qdiskd" -V | cut -d ' ' -f 2)"
 }
 
-# The old one does not know the request. It goes on.
+# The old version does not support the request, and must keep running.
 old_one_is_not_restarted_by_the_tool() {
 	refute node_exec 1 "$RIG_BUILD/qdisk-tool" restart 2> "$RIG_ST/refusal"
 	grep -q "the daemon that runs is older than 0.2.0; stop and start it" "$RIG_ST/refusal"
 	nodes_quorate 1,2
 }
 
-# It has no patience, but it knows whom it must not fence: who leaves cleanly, or comes back.
+# The old version has short timeouts, but does not fence a node that leaves cleanly or rejoins.
 old_one_is_replaced_without_a_loss_of_quorum() {
 	qdiskd_stop 1
 	await "$RIG_MASTER_S" casts 2 2
@@ -52,7 +52,7 @@ old_one_is_replaced_without_a_loss_of_quorum() {
 	qdiskd_stop 1
 	qdiskd_start 1
 	await "$RIG_MASTER_S" log_grown 2 "Node 1 is UP" 2
-	await 10 tko_is 32	# nobody needs the old timings any more, and the file names none
+	await 10 tko_is 32 # no node needs the old timings now, and cluster.conf sets none
 	never_lost_quorum 1 2 "$since"
 	nobody_died "$since"
 	nobody_fenced "$since"
@@ -69,7 +69,8 @@ node_is_downgraded_without_a_loss_of_quorum() {
 	nobody_died "$since"
 }
 
-cluster_start 2 default_times=1 token= votes=1 votes_unset=1 v=1400 y=3000	# as the old one wrote them
+# device_timeout and sync_timeout have the values that the old version generated.
+cluster_start 2 default_times=1 token= votes=1 votes_unset=1 v=1400 y=3000
 scenario new_one_takes_the_timings_of_the_old_one
 scenario old_one_is_not_restarted_by_the_tool
 scenario old_one_is_replaced_without_a_loss_of_quorum

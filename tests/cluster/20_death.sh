@@ -1,11 +1,12 @@
 #!/bin/bash
-# 20_death.sh: nodes that lose their power: a follower, the master, all but one, all.
+# 20_death.sh: cut the power of a follower, of the master, of all nodes but one, and of all nodes.
+# The survivors must keep quorum and fence each dead node once.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 cluster_enter "$@"
 
-# Cut the power of these nodes one after the other, each when the remaining nodes have
-# settled. These never lose quorum, and each dead node is fenced exactly once.
+# kill_in_turn NODE...: cut the power of each node in turn, waiting for the survivors to settle in
+# between. The survivors must never lose quorum, and each dead node must be fenced exactly once.
 kill_in_turn() {
 	local since rest dead n left
 	since=$(rig_now)
@@ -66,7 +67,7 @@ legacy_05_stale_blocks_of_an_earlier_life_hurt_nobody() {
 	local since master
 	master=$(a_master)
 	# shellcheck disable=SC2046	# a list of words
-	node_power_cut "$master" $(others "$master")	# it cannot evict the others meanwhile
+	node_power_cut "$master" $(others "$master") # master first, so that it evicts no node
 	block_stale
 	node_boot 1 2 3
 	since=$(rig_now)
@@ -81,7 +82,8 @@ legacy_05_stale_blocks_of_an_earlier_life_hurt_nobody() {
 	nobody_fenced "$since"
 }
 node_view_is() { [ "$(node_view "$1" | cut -d ' ' -f 2)" = "$2" ]; }
-# The blocks of the dead nodes say "running" or "master": byte 24 of the payload, 32 into the slot.
+# Succeed if the status blocks of the dead nodes still have the state Running or Master. The state
+# is byte 24 of the payload, which starts 32 bytes into the slot.
 block_stale() {
 	local n
 	for n in 1 2 3; do

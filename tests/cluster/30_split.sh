@@ -1,12 +1,12 @@
 #!/bin/bash
-# 30_split.sh: the network splits in two, with the master on either side. The LUN has sectors
-# of 4096 bytes.
+# 30_split.sh: partition the network, with the master on either side, and check that exactly one
+# partition keeps quorum. The quorum disk has 4096-byte sectors.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 cluster_enter "$@"
 
-# split_is_won_by "WINNERS" "LOSERS": exactly the winners stay quorate, and never lose quorum.
-# The losers block. No node is fenced. Then the network is repaired.
+# split_is_won_by "WINNERS" "LOSERS": partition the network, and then repair it. The winners must
+# never lose quorum, the losers must become inquorate, and no node may be fenced.
 split_is_won_by() {
 	local since n
 	since=$(rig_now)
@@ -32,8 +32,7 @@ split_with_the_master_in_the_majority() {
 
 split_with_the_master_alone_is_won_by_the_majority() { split_is_won_by "$(others "$(a_master)")" "$(a_master)"; }
 
-# The winners die while the other node is cut off and blocked. It takes over when they have been
-# fenced, and not before.
+# The winners die while the loser is cut off and inquorate. The loser must fence them and take over.
 winners_of_a_split_die_and_the_loser_takes_over() {
 	local master partner loser
 	master=$(a_master) partner=$(a_follower 1) loser=$(a_follower 2)

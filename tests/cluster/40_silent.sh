@@ -1,11 +1,13 @@
 #!/bin/bash
-# 40_silent.sh: a daemon is frozen, killed or restarted while its node lives.
+# 40_daemon_failure.sh: suspend, kill or restart qdiskd while its node keeps running. A short
+# interruption must be tolerated, and a long one must get the node evicted.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 cluster_enter "$@"
 
-# daemon_frozen NODE: fencing fails, because the power controller is unreachable. So only the
-# node can end itself: when its daemon runs again, it sees the eviction and reboots.
+# daemon_frozen NODE: suspend qdiskd until the node has been evicted. The power controller is
+# broken, so fencing fails. When qdiskd resumes, it must read its eviction notice and reboot the
+# node.
 daemon_frozen() {
 	local since victim=$1 rest
 	since=$(rig_now)
@@ -23,7 +25,7 @@ daemon_frozen() {
 	await $((RIG_RING_S + 10)) node_on "$victim"
 	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2 3
 	rm "$RIG_ST/power-broken"
-	steadily 2 agree 1 2 3	# it is a new life: the fencing of the old one is over
+	steadily 2 agree 1 2 3 # the new incarnation must not be fenced for the old one
 	nobody_fenced "$since"
 }
 

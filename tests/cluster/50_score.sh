@@ -1,10 +1,11 @@
 #!/bin/bash
-# 50_score.sh: a heuristic fails and the score falls below min_score.
+# 50_score.sh: make a heuristic fail, so that a node's score falls below min_score. The node must
+# withdraw its vote and step down as master. It must reboot only if "reboot" is enabled.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 cluster_enter "$@"
 
-# A node is unfit while /run/unfit exists in it.
+# The heuristic fails while /run/unfit exists on the node.
 unfit() { node_exec "$1" touch /run/unfit; }
 fit() { node_exec "$1" rm -f /run/unfit; }
 
@@ -48,7 +49,7 @@ upgrade_casts() {
 	[ "$m" != "$1" ] && [ "$m" != 0 ] && casts "$n" "$m"
 }
 
-# reboot_by_reload 0|1: change the attribute by a reload of the running daemons.
+# reboot_by_reload 0|1: set the attribute "reboot", and make the running daemons reload it.
 reboot_by_reload() {
 	local n loaded
 	loaded=$(log_count 1 "configuration loaded again")

@@ -1,10 +1,11 @@
 #!/bin/bash
-# 60_corosync.sh: corosync dies while qdiskd runs, and sends it a flood of events.
+# 60_corosync.sh: check that qdiskd survives the death of corosync, a flood of events and corrupt
+# slots, without disturbing the other nodes.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 cluster_enter "$@"
 
-# CPU ticks that all threads of n3's qdiskd have used.
+# Print the CPU ticks that all threads of n3's qdiskd have used.
 # shellcheck disable=SC2016	# for the shell in the node
 cpu_ticks() { node_exec 3 sh -c 'cat /proc/$(cat /run/rig-qdiskd.pid)/stat' | sed 's/.*) //' | awk '{ print $12 + $13 }'; }
 
@@ -49,8 +50,8 @@ corosync_killed_under_the_master_it_is_replaced() {
 	nobody_fenced "$since"
 }
 
-# With the daemon gone, its vote could not be withdrawn, and corosync would go on counting it.
-# So corosync ends with the daemon.
+# qdiskd cannot withdraw its vote from a stalled corosync, which would keep counting the vote after
+# qdiskd has exited. qdiskd must therefore kill corosync when it stops.
 daemon_stopped_beside_a_corosync_that_stands_still_ends_it() {
 	local victim rest
 	victim=$(a_follower 2)
@@ -64,7 +65,7 @@ daemon_stopped_beside_a_corosync_that_stands_still_ends_it() {
 	unharmed "$rest" "$since"
 }
 
-# A thousand signals to every daemon and up to a hundred vote changes in corosync, as fast as it goes.
+# Send 1000 signals to each daemon while changing the expected votes up to 100 times at full speed.
 legacy_01_event_storm_evicts_nobody() {
 	local since n votes changes=0
 	cluster_whole
@@ -85,7 +86,7 @@ legacy_01_event_storm_evicts_nobody() {
 	unharmed 1 2 3 "$since"
 }
 
-# Random bytes in the slot of a node that does not exist, and of one that does.
+# Write random bytes to an unused slot, and then to the slot of a running node.
 legacy_03_corrupt_slot_concerns_its_own_node_only() {
 	local since
 	cluster_whole

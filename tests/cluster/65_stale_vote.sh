@@ -1,7 +1,9 @@
 #!/bin/bash
-# 65_stale_vote.sh: if a vote is polled while the token is lost, corosync counts it in the
-# next ring, even after a 0 that is polled there. qdiskd's code for corosync does not poll it.
-# If corosync counts a vote of an earlier ring nevertheless, that code withdraws it at once.
+# 65_stale_vote.sh: test the handling of stale votes in qdiskd/corosync, using cs_probe.c.
+#
+# If a vote is cast while the token is lost, corosync counts it in the next membership, even if the
+# vote is withdrawn there. qdiskd must therefore not cast a vote in that state. If corosync counts a
+# vote from an earlier membership nevertheless, qdiskd must withdraw it immediately.
 # shellcheck source=tests/rig/rig.sh
 . "$(dirname "$0")/../rig/rig.sh"
 export CS_PROBE=$RIG_BUILD/tests/cluster/cs_probe BARE_CLIENT=$RIG_BUILD/tests/cluster/model_probe
@@ -24,8 +26,10 @@ says() {
 	[[ $reply == $pattern ]] || { diag "$*: $reply"; return 1; }
 }
 
-# There are two nodes and one vote of the device, and the quorum is 2. So n1 is quorate alone
-# if its device's vote counts. cut_off: n1 casts 0, then its cable is cut. Prints the time.
+# Each of the two nodes and the quorum device has one vote, so the quorum is 2. n1 is therefore
+# quorate alone exactly if corosync counts its quorum device vote.
+#
+# cut_off: withdraw the vote on n1, print the time, and unplug n2.
 cut_off() {
 	says 'ok *' wait 5000 conn=1 reg=1 members=3
 	ask vote 0
@@ -34,7 +38,7 @@ cut_off() {
 	cable_down 2
 	nap 0.5
 }
-# alone_and_lost: n1 answers with 0 in its new ring.
+# alone_and_lost: wait until n1 is alone, and withdraw the vote in the new membership.
 alone_and_lost() {
 	says 'ok *' wait "$((2 * (CONF_T + CONF_consensus)))" members=1 sync=1
 	ask vote 0
@@ -54,7 +58,7 @@ vote_asked_for_while_the_token_is_lost_is_never_counted() {
 	await "$RIG_RING_S" nodes_quorate 1,2
 }
 
-# Another client of the same device polls, which ours never does.
+# A second client of the same quorum device casts the stale vote, because qdiskd's code never would.
 stale_vote_is_taken_back_at_once() {
 	local since
 	since=$(cut_off)
@@ -68,16 +72,18 @@ stale_vote_is_taken_back_at_once() {
 	says '* quorate=0 * cast=0 * pq=0 *' look
 }
 
-# begins TOKEN...: the probe of another daemon connects to n1's corosync, and is killed.
+# begins TOKEN...: connect a second probe to n1's corosync, as a newly started daemon would. Succeed
+# if its snapshot contains the tokens. The probe is killed after a second.
 begins() {
 	local reply
 	reply=$({ echo "wait 800 $*" && nap 1; } | node_exec 1 timeout -s KILL 1 "$CS_PROBE" model 200) || :
 	[[ $reply == "ok "* ]] || { diag "$*: $reply"; return 1; }
 }
 
-# n2 has not answered, so sync does not end when n1 has. During sync corosync answers only
-# votequorum's clients. n1's probe must not hang when the next ring comes. A daemon that
-# starts then assumes that the one before it may have polled a vote.
+# n2 does not answer the membership change, so the sync phase continues after n1 has answered. In
+# that phase corosync serves only votequorum clients, but n1's probe must not block when the
+# membership changes again. A daemon that starts in the sync phase must assume that its predecessor
+# cast a vote.
 vote_during_sync_leaves_the_hand_free() {
 	cable_up 2
 	says 'ok *' wait "$((2 * (CONF_T + CONF_consensus)))" members=3

@@ -1,13 +1,13 @@
 #!/bin/bash
-# 66_late_vote.sh: corosync stands still when it has just been sent a poll of 1. When it
-# continues, it is cut off, and carries the poll out. The message about that 1 is delivered in
-# the next ring, whichever daemon runs then.
+# 66_late_vote.sh: corosync stalls just after qdiskd has sent it a vote, and its node is then cut
+# off. If corosync resumed, it would process the vote and count it in the next membership, even if
+# qdiskd had been restarted meanwhile. qdiskd must prevent that.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 cluster_enter "$@"
 
-# stands_still_cut_off NODE: it lasts until V is over, so that the 1 changes something. The
-# other node goes on alone.
+# stall_and_unplug NODE: suspend corosync and unplug the node, until the other node is quorate
+# alone. By then device_timeout has expired, so the late vote would make a difference.
 stands_still_cut_off() {
 	service_signal corosync "$1" STOP
 	cable_down "$1"
@@ -19,7 +19,7 @@ whole_again() {
 	cluster_join 1 2 && await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) two_agree
 }
 
-# So it is ended while it still stands still, and its node lives.
+# qdiskd must kill corosync while it is still stalled. The node itself stays up.
 corosync_that_stands_still_with_a_vote_is_ended() {
 	local master
 	master=$(master_of 1)

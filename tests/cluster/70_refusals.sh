@@ -1,6 +1,6 @@
 #!/bin/bash
-# 70_refusals.sh: configurations that qdiskd must refuse while corosync runs. It exits with
-# the right status, prints one line with the reason, and writes nothing to the LUN.
+# 70_refusals.sh: check that qdiskd refuses to start with an unsafe or invalid configuration. It
+# must exit with the right status, print the reason, and write nothing to the quorum disk.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 cluster_enter "$@"
@@ -12,7 +12,7 @@ corosync_with() {
 	for n in $(all_nodes); do
 		if service_pid corosync "$n" > /dev/null; then corosync_stop "$n"; fi
 	done
-	conf_defaults transport=udpu "$@"	# a ring a second sooner than over knet
+	conf_defaults transport=udpu "$@" # forms a membership a second faster than knet
 	conf_write
 	# shellcheck disable=SC2046	# a list of words
 	corosync_start $(all_nodes)
@@ -20,7 +20,8 @@ corosync_with() {
 }
 joined() { ring_first 1 "$began" "$(all_members)" > /dev/null; }
 
-# n1 runs. n2's daemon is refused, and n1 goes on.
+# second_refused STATUS TEXT: qdiskd on n2 must exit with STATUS and print TEXT, without disturbing
+# the daemon that runs on n1.
 second_refused() {
 	local rc=0
 	node_exec 2 timeout 30 "$RIG_BUILD/qdiskd" -f -c /etc/cluster/cluster.conf > "$RIG_ST/refusal" 2>&1 || rc=$?
@@ -31,7 +32,8 @@ second_refused() {
 	block_state 2 None
 }
 
-# A cluster was cloned, with its node ids, and its machines see the same LUN. Who is there stays.
+# A cluster was cloned together with its node IDs, and the clone sees the same disk. The node that
+# is already running must keep its slot.
 second_machine_with_a_node_id_is_refused_with_76() {
 	local since
 	corosync_start 1
@@ -48,7 +50,7 @@ second_machine_with_a_node_id_is_refused_with_76() {
 	never_lost_quorum 1 "$since"
 }
 
-# n2 was away while n1 was added, and has the old files.
+# n2 was down when n1 was added to the cluster, and still has the old configuration.
 node_with_old_files_is_refused_beside_a_node_that_they_do_not_name() {
 	corosync_stop 2
 	conf_write
@@ -79,7 +81,7 @@ not_root_is_refused() {
 	grep -qi root "$RIG_ST/refusal"
 }
 
-# After a failure only a qdiskd can be left that was not refused.
+# After a failed scenario, the only possible leftover is a qdiskd that should have refused to start.
 scenario_reset() {
 	local n
 	for n in $(all_nodes); do
@@ -87,7 +89,7 @@ scenario_reset() {
 	done
 }
 
-# refused STATUS TEXT: qdiskd on n1 exits with STATUS within 10 s, prints TEXT, and writes nothing.
+# refused STATUS TEXT: qdiskd on n1 must exit with STATUS, print TEXT, and leave the disk unchanged.
 refused() {
 	local before rc=0
 	before=$(cksum < "$RIG_LUN")
@@ -115,7 +117,7 @@ no_device_section_is_refused_with_78() {
 	refused 78 'quorum.device'
 }
 
-# Two sides could be quorate.
+# With quorum.device.votes but without expected_votes, two partitions could be quorate.
 device_votes_alone_are_refused_with_78() {
 	corosync_with expected=none
 	refused 78 'delete the line'
@@ -154,7 +156,8 @@ lun_without_a_label_is_refused_with_74() {
 	node_exec 1 dd if="$RIG_ST/lun.copy" of=/dev/qlun bs=4096 count=1 oflag=direct status=none
 }
 
-# A name as /dev/sdb may mean another disk after a reboot. Nobody is advised to label that.
+# A name such as /dev/sdb may refer to a different disk after a reboot. The error message must not
+# advise labeling a disk that holds data.
 disk_with_data_is_not_to_be_labelled() {
 	node_exec 1 mkfs.ext4 -q -F -L accounts /dev/qdata
 	corosync_with
@@ -163,7 +166,7 @@ disk_with_data_is_not_to_be_labelled() {
 	refute grep -q 'mkqdisk -c' "$RIG_ST/refusal"
 }
 
-# The label names the cluster, and corosync.conf has lost it.
+# The disk label contains a cluster name, but corosync.conf no longer does.
 missing_cluster_name_is_refused_with_its_remedy() {
 	corosync_stop 1 2
 	conf_write
@@ -201,7 +204,8 @@ scenario second_machine_with_a_node_id_is_refused_with_76
 scenario node_with_old_files_is_refused_beside_a_node_that_they_do_not_name
 rig_stop
 
-# Without a quorum provider every corosync calls itself quorate, so this needs a rig of its own.
+# Without a quorum provider, every corosync reports quorum. That would fail the split-brain check,
+# so this scenario uses a single node.
 cluster_start 1
 scenario no_votequorum_is_refused_with_78
 tap_done

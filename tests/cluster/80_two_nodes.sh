@@ -1,5 +1,6 @@
 #!/bin/bash
-# 80_two_nodes.sh: two nodes without heuristics, and qdiskd chooses the votes: master_wins.
+# 80_two_nodes.sh: test two nodes without heuristics and without configured votes. In this case
+# qdiskd enables master_wins, so that the master wins a network partition.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 cluster_enter "$@"
@@ -14,7 +15,8 @@ two_nodes_without_votes_and_heuristics_run_master_wins() {
 	log_says 1 "Enabling master-wins mode for simple two-node cluster"
 }
 
-# A loop device turns each durable write into a flush, and counts those in the 16th field.
+# A loop device turns each durable write into a flush, and counts flushes in field 16 of its stat
+# file.
 flushes() { awk '{ print $16 }' "/sys/block/${RIG_LOOP##*/}/stat"; }
 
 shutdown_and_start_are_written_durably() {

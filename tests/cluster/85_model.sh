@@ -1,10 +1,10 @@
 #!/bin/bash
-# 85_model.sh: compare the simulator's model of corosync with corosync itself. Each script of
-# tests/model/ is played on real nodes. What corosync shows them, in which order and after how
-# long, must be the same as in the simulator. The language: tests/model/README.
+# 85_model.sh: check the simulator's model of corosync against the real corosync. Each script in
+# tests/model/ is run on real nodes. The events that corosync reports, their order and their timing
+# must match those of the simulator. tests/model/README describes the script language.
 #
-#	MODEL_ONLY="FILE..."	only these scripts
-#	MODEL_RECORDS=DIR	keep the records there
+#	MODEL_ONLY="FILE..."	run only these scripts
+#	MODEL_RECORDS=DIR	keep the recorded events in this directory
 # shellcheck source=tests/rig/rig.sh
 . "$(dirname "$0")/../rig/rig.sh"
 MODEL_DIR=$(cd "$(dirname "$0")/../model" && pwd)
@@ -13,7 +13,7 @@ export MODEL_BIN
 rig_enter "$@"
 set -u
 
-# --- clients of the quorum device: one in each node, with its commands coming through a fifo
+# --- quorum device clients: each node runs one model_probe, which reads commands from a FIFO
 
 client_start() {
 	local D=$RIG_ST/n$1
@@ -37,7 +37,7 @@ registered() {
 	for n; do grep -q " register " "$RIG_ST/n$n/probe" || return 1; done
 }
 
-# --- the commands of the language
+# --- the script language: each command NAME is implemented by the function word_NAME
 
 word_device() {
 	conf_set token=1000 transport=udpu expected='' votes=2 v='' y='' "$@"
@@ -67,7 +67,8 @@ word_cut() {
 	for side; do sides+=("${side//,/ }"); done
 	rig_split "${sides[@]}"
 }
-# Knet gives up a link that works in one direction only. udpu goes on with the packets that it gets.
+# knet drops a link that works in only one direction, whereas udpu keeps using the packets it
+# receives.
 word_unlink() { node_exec "$1" ip route add blackhole "$RIG_NET.$2/32"; }
 word_deaf() { word_unlink "$@"; }
 word_heal() {
@@ -109,9 +110,9 @@ views_are() {
 
 # --- one script
 
-TOO_LATE_MS=50	# of an idle machine: 5
+TOO_LATE_MS=50 # an idle machine stalls for about 5 ms
 
-# play FILE: play it step by step, with a mark in the record before each step. False: a step failed.
+# play FILE: run the script, recording a marker before each step. Fails if a step fails.
 play() {
 	local number=0 line step BEGUN=
 	while read -r line; do
@@ -120,7 +121,7 @@ play() {
 		read -r -a step <<< "$line"
 		[ ${#step[@]} -gt 0 ] || continue
 		if [ "${step[0]}" = begin ]; then
-			nap 0.3	# what came before has come to rest
+			nap 0.3 # let the setup steps settle
 			BEGUN=yes
 		fi
 		echo "$(rig_now) step $number ${step[0]}" >> "$RIG_ST/steps"
@@ -129,7 +130,7 @@ play() {
 	echo "$(rig_now) step $((number + 1)) end" >> "$RIG_ST/steps"
 }
 
-# clear: no corosync runs, no link is cut, and the records are empty.
+# clear: kill corosync on all nodes, repair the network, and empty the records.
 clear() {
 	local n
 	word_heal
@@ -149,7 +150,8 @@ clear() {
 	: > "$RIG_ST/steps"
 }
 
-# compared FILE: play it here. Does the result agree with the simulator's?
+# compared FILE: run the script on the real nodes, and succeed if the result matches the
+# simulator's.
 compared() {
 	clear
 	play "$1" || { record "$1"; return 1; }
@@ -157,8 +159,8 @@ compared() {
 	"$RIG_BUILD/model" --compare "$1" "$(record_of "$1")"
 }
 
-# judge FILE NAME: its result. A model that is wrong disagrees each time; what a busy machine does
-# late disagrees at times, and says nothing about corosync.
+# judge FILE NAME: compare up to three times, and print "ok", "not_ok" or "busy" followed by NAME. A
+# wrong model disagrees every time, whereas a busy machine causes only occasional mismatches.
 judge() {
 	local verdict
 	for _ in 1 2 3; do
@@ -172,7 +174,7 @@ judge() {
 	echo "$verdict $2"
 }
 
-# record FILE: write down all that was seen, in order.
+# record FILE: merge the steps and the events of all nodes into one chronological record.
 record() {
 	sort -n "$RIG_ST/steps" "$RIG_ST"/n?/samples "$RIG_ST"/n?/probe > "$(record_of "$1")"
 	[ -z "${MODEL_RECORDS:-}" ] || cp "$(record_of "$1")" "$MODEL_RECORDS"
@@ -185,8 +187,8 @@ name_of() {
 	echo "corosync_and_its_model_agree_on_${name#*_}"
 }
 
-# lane NUMBER FILE...: play these in a cluster of their own. The results go to a file, as
-# "ok|not_ok|busy NAME" and remarks.
+# lane NUMBER FILE...: run these scripts on a separate cluster, so that several lanes can run in
+# parallel. Prints the results of "judge" and diagnostics.
 lane() {
 	local file name began
 	RIG_COUNT=$1
@@ -201,8 +203,9 @@ lane() {
 	rig_stop
 }
 
-# The comparison must be able to fail. V that expires in a healthy ring must not look like V
-# that expires while the token is lost. A ring change in half of its time is too early.
+# Check that the comparison can fail. It must reject a record in which the membership changes in
+# half the time. It must also reject one that lacks the loss of quorum in the old membership, so
+# that a vote that expires while the token is lost is distinguished from one that expires normally.
 wrong_records_are_refused() {
 	local seen
 	seen=$(record_of "$lost")
@@ -236,7 +239,7 @@ for i in "${!lanes[@]}"; do
 done
 lost=$MODEL_DIR/04_v_expires_while_the_token_is_lost.txt
 if [ -n "${MODEL_ONLY:-}" ]; then
-	:	# that record may not be there
+	: # the required record may not exist
 elif "$RIG_BUILD/model" --compare "$lost" "$(record_of "$lost")" > /dev/null 2>&1; then
 	check wrong_records_are_refused wrong_records_are_refused
 else

@@ -1,6 +1,7 @@
 #!/bin/bash
-# 94_random_checks.sh: does the random test find defects? Each defect is made in an otherwise
-# healthy cluster under random faults, and judged by the same code as the random test.
+# 94_random_checks.sh: check that the random test (95_random.sh) detects defects. Each test
+# introduces one defect into a healthy cluster, injects faults, and runs the random test's own
+# checks.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 # shellcheck source=tests/rig/faults.sh
@@ -22,7 +23,7 @@ plan_is_the_seeds() {
 		[ "$(plan_draw 4711 3)" != "$(plan_draw 4712 3)" ]
 }
 
-# storm_of FAULT...: play these faults ("AT KIND TARGET FOR") and judge the result.
+# storm_of FAULT...: inject these faults, each given as "AT KIND TARGET FOR", and check the result.
 storm_of() {
 	CAMPAIGN_WHY=
 	STORM_FAULTS=("$@")
@@ -30,14 +31,14 @@ storm_of() {
 }
 
 # shellcheck disable=SC2053	# a pattern is meant
-# is_found PATTERN: the last faults ended in a violation, and in this one.
+# is_found PATTERN: succeed if the last series of faults ended with a violation that matches.
 is_found() { [[ $CAMPAIGN_WHY == $1 ]] || { diag "found: '$CAMPAIGN_WHY'"; return 1; }; }
 
 faults_that_the_cluster_survives_are_no_violation() {
 	storm_of "0 kill 2 0" "100 split 1,2/3 4000" "200 storm 1 0" || { diag "found: $CAMPAIGN_WHY"; return 1; }
 }
 
-# This client polls 1 for ever, on the losing side, whatever happens.
+# Replace qdiskd on the losing side with a client that casts the vote unconditionally.
 voter_that_ignores_the_split_is_found() {
 	local pid
 	service_hold qdiskd 3
@@ -48,19 +49,19 @@ voter_that_ignores_the_split_is_found() {
 	pid=$!
 	printf 'register\ncast 1\n' > "$RIG_ST/voter"
 	await 10 total_votes_are 3 5 || return 1
-	storm_of "0 split 1,2/3 9000"	# a new ring takes 3.3 s, on a busy machine longer
+	storm_of "0 split 1,2/3 9000" # a membership change takes 3.3 s, or more on a busy machine
 	kill $pid
 	is_found "S1 violated: n* {1,2} and n* {3}*" && is_found_in_the_story
 }
 
-# The printed story ends with the violation, and has what both sides said.
+# The printed timeline must end with the violation and include the logs of both partitions.
 is_found_in_the_story() {
 	local part
 	story_tell > "$RIG_ST/story"
 	for part in "quorum: n3 quorum 1 .* 3$" "n1 qdiskd: " "n2 corosync: .*[Mm]embers" "split {1 2}"; do
 		grep -q "$part" "$RIG_ST/story" || { diag "not in the story: $part"; return 1; }
 	done
-	# those of the storm before are negative
+	# Events from the previous series of faults have negative times, so they do not match.
 	! grep "^ *[0-9.]* all faults end" "$RIG_ST/story" | sed 's/^/# told though it comes later: /' | grep .
 }
 
@@ -83,14 +84,14 @@ unprovoked_eviction_is_found() {
 
 cluster_that_does_not_come_back_is_found() {
 	# shellcheck disable=SC2317	# called by faults_clear
-	rig_heal() { :; }	# from here on splits last
+	rig_heal() { :; } # from here on, partitions are never repaired
 	CAMPAIGN_BOUND=3
 	storm_of "0 split 1,3/2 6000"
 	is_found "not whole again 3 s after storm 1"
 }
 
-# The player is the watchdog: it comes after K*I, a busy machine's a little later, and before
-# the node would go on.
+# The code that injects the faults also simulates the watchdog. It must reset a frozen node after
+# heartbeat_timeout, or slightly later on a busy machine, and before the node would resume.
 frozen_node_is_reset_in_time() {
 	local began ended ms freeze=$((10 * CONF_tko * CONF_I))
 	storm_of "0 freeze 2 $freeze" || { diag "found: $CAMPAIGN_WHY"; return 1; }

@@ -1,14 +1,14 @@
 #!/bin/bash
-# 95_random.sh: real corosync under random faults. Each campaign is a new cluster of two to
-# five nodes with a few series of faults. tests/random/plan.sh says what is chosen at random,
-# tests/random/judge.sh what must be true.
+# 95_random.sh: run qdiskd and a real corosync under random faults. Each campaign starts a new
+# cluster of two to five nodes and injects several series of faults. tests/random/plan.sh defines
+# the random choices, and tests/random/judge.sh the properties that must hold.
 #
-# Environment: RANDOM_SECONDS   no campaign begins after so long (default 180)
-#              RANDOM_SEED      the same faults again (default: a new seed, printed)
-#              RANDOM_CAMPAIGN  only this campaign of the seed
-#              RANDOM_PLAN      a file from plan_draw or by hand, instead of a seed
-#              NO_GUARD         do not simulate the watchdog: the safety argument does
-#                               not hold then, so a violation may be no defect
+# Environment: RANDOM_SECONDS   start no further campaign after this time (default: 180)
+#              RANDOM_SEED      replay the faults of this seed (default: a new one, printed)
+#              RANDOM_CAMPAIGN  run only this campaign of the seed
+#              RANDOM_PLAN      run this plan file, from plan_draw or handwritten, instead of a seed
+#              NO_GUARD         do not simulate the watchdog. The safety argument depends on it, so
+#                               a violation then does not necessarily indicate a defect.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 # shellcheck source=tests/rig/faults.sh

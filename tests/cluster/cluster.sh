@@ -1,11 +1,12 @@
 # shellcheck shell=bash
-# cluster.sh: what the cluster tests share: a rig with corosync and qdiskd on every node, and
-# functions that make the cluster whole again after each scenario.
+# cluster.sh: helpers shared by the cluster tests. They set up a rig with corosync and qdiskd on
+# every node, check the state of the cluster, and restore it after a scenario. Like the rig, the
+# tests need root and corosync; they also need jq. A "follower" is any node but the master.
 
 # shellcheck source=tests/rig/rig.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../rig/rig.sh"
 
-# cluster_enter "$@": as rig_enter; also checks that the tested programs are there.
+# cluster_enter "$@": like rig_enter, but first check that the programs under test have been built.
 cluster_enter() {
 	local program
 	for program in qdiskd mkqdisk qdisk-tool; do
@@ -16,14 +17,16 @@ cluster_enter() {
 	set -u
 }
 
-# cluster_start NODES [key=value...]: boot the nodes and label the LUN. No daemon runs yet.
+# cluster_start NODES [key=value...]: boot the nodes and label the quorum disk. No daemon is
+# started.
 cluster_start() {
 	rig_start "$@" || { echo "Bail out! the rig does not start"; exit 99; }
 	mkqdisk_in 1 -y -c /dev/qlun -l "$CONF_label" > "$RIG_ST/mkqdisk.out" 2>&1 ||
 		{ sed 's/^/# /' "$RIG_ST/mkqdisk.out"; echo "Bail out! the LUN cannot be labelled"; exit 99; }
 }
 
-# all_nodes: "1 2 3"; all_members: "1,2,3"; others NODE: "2 3"
+# With three nodes, all_nodes prints "1 2 3", all_members prints "1,2,3" and "others 1" prints "2
+# 3".
 all_nodes() { seq -s ' ' "$RIG_N"; }
 all_members() { seq -s , "$RIG_N"; }
 others() {
@@ -32,28 +35,28 @@ others() {
 }
 comma() { echo "${*// /,}" | tr ' ' ,; }
 
-# others_are_off NODE: a new LUN gives this one no votes before the others have used it, or an
-# administrator has said there that they are off.
+# confirm_others_off NODE: confirm on NODE, as an administrator would, that all other nodes are off.
+# A fresh quorum disk provides no votes until every node has used it or is confirmed to be off.
 others_are_off() {
 	others "$1" | sed "s/[0-9][0-9]*/$CONF_name&/g" | node_exec "$1" timeout 30 "$RIG_BUILD/qdisk-tool" go > "$RIG_ST/go.out" 2>&1
 }
 
-# has_device NODE: does its quorumtool show a registered quorum device?
+# has_device NODE: succeed if corosync-quorumtool reports a registered quorum device on the node.
 has_device() { quorumtool "$1" 2> /dev/null | grep -q "^Flags:.*Qdevice"; }
 
-# casts NODE MASTER: its vote counts (cast in this cycle, or still valid during a cycle with
-# slow I/O), and it sees this master.
+# casts NODE MASTER: succeed if the node sees this master and casts the quorum disk vote. A vote
+# that is unchanged because I/O is pending also counts.
 casts() {
 	local s
 	s=$(qdisk_status "$1" '"\(.vote.state) \(.master)"')
 	[ "$s" = "cast $2" ] || [ "$s" = "stands $2" ]
 }
 
-# agree NODE...: these nodes, and no others, are a quorate membership. All of them cast, and
-# see the same master, which is one of them.
+# agree NODE...: succeed if exactly these nodes form a quorate membership, all of them cast the
+# vote, and all of them see the same master, which is one of them.
 agree() {
 	local n m
-	# shellcheck disable=SC2048,SC2086	# lists of nodes too
+	# shellcheck disable=SC2048,SC2086	# an argument may be a list of nodes
 	set -- $*
 	nodes_quorate "$(comma "$@")" || return 1
 	m=$(master_of "$1")
@@ -62,8 +65,8 @@ agree() {
 	total_votes_are "$1" $(($# + CONF_votes))
 }
 
-# two_agree: two nodes with master_wins, where only the master casts. The master has all three
-# votes, the other node two of three.
+# two_agree: like agree, for two nodes with master_wins. Only the master casts the vote, so it
+# counts all three votes while the other node counts two.
 two_agree() {
 	local m
 	nodes_quorate 1,2 || return 1
@@ -71,7 +74,7 @@ two_agree() {
 	[ "$m" != 0 ] && [ "$(master_of 2)" = "$m" ] && casts "$m" "$m" && total_votes_are "$m" 3
 }
 
-# cluster_join NODE...: start whatever these nodes lack, until all agree.
+# cluster_join NODE...: boot each node and start corosync and qdiskd on it, as far as necessary.
 cluster_join() {
 	local n
 	for n; do
@@ -83,8 +86,8 @@ cluster_join() {
 	done
 }
 
-# cluster_whole: bring back the nodes that a scenario left outside. A script with master_wins has
-# an all_agree of its own.
+# cluster_restore: repair the power controller, bring all nodes back and wait until they agree. A
+# script that uses master_wins overrides all_agree.
 cluster_whole() {
 	rm -f "$RIG_ST/power-broken"
 	# shellcheck disable=SC2046	# a list of words
@@ -92,17 +95,18 @@ cluster_whole() {
 }
 all_agree() { agree "$(all_nodes)"; }
 
-# The first scenario of most scripts: nothing runs yet, and all come.
+# This is the first scenario of most scripts. It starts the daemons on all nodes.
 cluster_starts() { cluster_whole; }
 
-# cluster_whole_unfenced NODE: the node comes back while the power controller is broken. That is
-# repaired only when all agree: a fencing that is still being tried would hit the node's new life.
+# cluster_restore_unfenced NODE: bring the node back while the power controller is still broken, and
+# repair the controller only once all nodes agree. Otherwise a fencing operation that is still being
+# retried would hit the node's new incarnation.
 cluster_whole_unfenced() {
 	cluster_join "$1" && await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree "$(all_nodes)" &&
 		rm -f "$RIG_ST/power-broken"
 }
 
-# After a failed scenario: power all nodes on again, with the configuration as the script set it.
+# After a failed scenario, power-cycle all nodes and restore the script's configuration.
 scenario_reset() {
 	local n
 	rig_heal
@@ -114,11 +118,11 @@ scenario_reset() {
 	cluster_whole || diag "the cluster does not come back"
 }
 
-# a_master, a_follower: print the id of one, in a whole cluster.
+# a_master, a_follower [N]: print the ID of the master or of the Nth follower. All nodes must be up.
 a_master() { master_of 1; }
 a_follower() { others "$(a_master)" | cut -d ' ' -f "${1:-1}"; }
 
-# nobody_fenced SINCE, fenced_once NODE SINCE
+# no_node_fenced SINCE, fenced_once NODE SINCE: check the log of the power controller.
 nobody_fenced() {
 	local n
 	for n in $(all_nodes); do
@@ -127,11 +131,11 @@ nobody_fenced() {
 }
 fenced_once() { [ "$(fence_count "$1" "$2")" = 1 ]; }
 
-# unharmed NODE... SINCE: these never lost quorum, and nobody was fenced.
+# unharmed NODE... SINCE: succeed if these nodes never lost quorum and no node was fenced.
 unharmed() { never_lost_quorum "$@" && nobody_fenced "${*: -1}"; }
 
-# block_state NODE STATE: does the node's block on the LUN have this state (None, Evicted,
-# Initializing, Running, Master), as mkqdisk shows it?
+# block_state NODE STATE [READER]: succeed if the node's status block has this state: None, Evicted,
+# Initializing, Running or Master. The block is read with mkqdisk on node READER (default: 1).
 block_state() {
 	local state
 	state=$(mkqdisk_in "${3:-1}" -L -d -d -d -d -d 2>&1 | awk -v n="$1" '
@@ -141,16 +145,16 @@ block_state() {
 	[ "$state" = "$2" ]
 }
 
-# both_yes_ms WINNER MEMBERS LOSER SINCE: print how long both sides of a split said "quorate":
-# from the winner's first quorate callback with its new view until the loser's loss.
+# quorum_overlap_ms WINNER MEMBERS LOSER SINCE: print how long both partitions reported quorum, from
+# the winner's first quorate callback with its new membership until the loser lost quorum.
 both_yes_ms() {
 	local won lost
 	won=$(sample_first "$1" "$4" 1 "$2") && lost=$(sample_first "$3" "$4" 0) || return 1
 	if [ "$lost" -gt "$won" ]; then ms_between "$won" "$lost"; else echo 0; fi
 }
 
-# answer_ms NODE MEMBERS SINCE: print the time from corosync's new ring to its first quorum
-# callback on that node.
+# answer_ms NODE MEMBERS SINCE: print the time from the membership change to the first quorum
+# callback for that membership on the node.
 answer_ms() {
 	local ring answer
 	ring=$(ring_first "$1" "$3" "$2") && answer=$(awk -v since="$ring" -v m="$2" \
@@ -158,15 +162,15 @@ answer_ms() {
 	ms_between "$ring" "$answer"
 }
 
-# died_at NODE SINCE: print when it first died since then.
+# died_at NODE SINCE: print the time of the node's first death since SINCE.
 died_at() { awk -v n="n$1" -v since="$2" '$2 == n && $3 == "death" && $1 >= since { print $1; exit }' "$RIG_ST/events"; }
 
-# log_count NODE TEXT: print how many lines of its qdiskd's log contain the text. log_grown
-# NODE TEXT COUNT: are there more than COUNT?
+# log_count NODE TEXT: print how many lines in the log of the node's qdiskd contain the text.
+# log_grown NODE TEXT COUNT: succeed if there are more than COUNT such lines.
 log_count() { grep -cF -- "$2" "$RIG_ST/n$1/qdiskd.out" || :; }
 log_grown() { [ "$(log_count "$1" "$2")" -gt "$3" ]; }
 
-# nobody_died SINCE
+# no_node_died SINCE
 nobody_died() {
 	local n
 	for n in $(all_nodes); do
@@ -174,10 +178,11 @@ nobody_died() {
 	done
 }
 
-# cost_nobody SINCE: no node has lost quorum, was fenced or died.
+# cluster_undisturbed SINCE: succeed if no node has lost quorum, been fenced or died.
 cost_nobody() { unharmed "$(all_nodes)" "$1" && nobody_died "$1"; }
 
-# costs_nothing COMMAND...: run it. No vote, no quorum, no node and no mastership is lost.
+# causes_no_disruption COMMAND...: run the command. Succeed if the cluster remains undisturbed, the
+# master stays the same, and no node withdraws its vote.
 costs_nothing() {
 	local since master votes
 	since=$(rig_now)
@@ -191,7 +196,8 @@ costs_nothing() {
 }
 votes_withdrawn() { cat "$RIG_ST"/n?/qdiskd.out | grep -cF "vote withdrawn" || :; }
 
-# told NODE...: write their cluster.conf from the settings, and send each daemon a SIGHUP.
+# told NODE...: rewrite cluster.conf on these nodes from the current settings, and make qdiskd
+# reload it with SIGHUP.
 told() {
 	local n
 	conf_derive
@@ -201,8 +207,8 @@ told() {
 	done
 }
 
-# corosync_conf_only QDISK [HEURISTICS]: remove cluster.conf, and write a corosync.conf with
-# these lines in our two sections. Lines are separated by ';'.
+# corosync_conf_only QDISK [HEURISTICS]: remove cluster.conf, and write a corosync.conf with these
+# lines in the sections quorum.device.qdisk and quorum.device.heuristics. Separate lines with ';'.
 corosync_conf_only() {
 	local n qdisk=${1//;/$'\n'} heuristics=${2:-}
 	heuristics=${heuristics//;/$'\n'}
@@ -216,9 +222,8 @@ corosync_conf_only() {
 	done
 }
 
-# qdiskd_without_cluster_conf: from now on qdiskd is started without the option that names the
-# file.
-# shellcheck disable=SC2317	# called by what starts nodes
+# qdiskd_without_cluster_conf: redefine qdiskd_start so that it no longer passes cluster.conf.
+# shellcheck disable=SC2317	# called by the functions that start nodes
 qdiskd_without_cluster_conf() {
 	qdiskd_start() {
 		local n

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# cman_tool.inc: run cman_tool inside the nodes of a rig. For cman_tool_*.sh.
+# cman_tool.inc: helpers that run cman_tool inside the nodes of a rig. Sourced by cman_tool_*.sh.
 
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
@@ -8,8 +8,8 @@
 
 code=0 out='' err=''
 
-# tool NODE ARGUMENT...: run it there under its plain name, for 40 s at most. Sets $code, $out
-# and $err. Always succeeds.
+# tool NODE ARGUMENT...: run cman_tool on the node through PATH, with a timeout of 40 s. Store its
+# exit status and output in $code, $out and $err. The function itself always succeeds.
 tool() {
 	local n=$1
 	shift
@@ -21,14 +21,14 @@ tool() {
 	err=$(cat "$RIG_ST/tool.err")
 }
 
-# said CODE OUT ERR: is this exactly the result of the last `tool`?
+# said CODE OUT ERR: succeed if the last call of "tool" had exactly this exit status and output.
 said() {
 	[ "$code" = "$1" ] && [ "$out" = "$2" ] && [ "$err" = "$3" ] && return 0
 	diag "exit $code, out '$out', err '$err'; wanted exit $1, out '$2', err '$3'"
 	return 1
 }
 
-# tool_shows NODE OUT ARGUMENT...: is this its output? For use with await.
+# tool_shows NODE OUT ARGUMENT...: succeed if cman_tool succeeds and prints OUT. For use with await.
 tool_shows() {
 	local n=$1 want=$2
 	shift 2
@@ -40,7 +40,7 @@ tool_shows() {
 cmap() { node_exec "$1" corosync-cmapctl -g "$2" 2> /dev/null | sed 's/.* = //'; }
 cmap_is() { [ "$(cmap "$1" "$2")" = "$3" ]; }
 
-# Every node can resolve the others' names.
+# Add the names of all nodes to /etc/hosts on every node.
 nodes_named() {
 	local n m
 	for n in $(all_nodes); do
@@ -48,7 +48,7 @@ nodes_named() {
 	done
 }
 
-# The same, and there is no corosync.conf, as after an installation.
+# Like nodes_named, but also remove corosync.conf, to resemble a fresh installation.
 nodes_bare() {
 	local n
 	nodes_named

@@ -1,5 +1,6 @@
 #!/bin/bash
-# cman_tool_commands.sh: the operations of cman_tool on running nodes with a quorum disk.
+# cman_tool_commands.sh: test the commands wait, version, votes, expected, debug, kill and leave of
+# cman_tool on a running cluster with a quorum disk.
 # shellcheck source=tests/cluster/cman_tool.inc
 . "$(dirname "$0")/cman_tool.inc"
 libcman_enter "$@"
@@ -22,7 +23,7 @@ services_is_gone_by_name() {
 wait_for_quorum_gives_up_in_time() {
 	local since
 	corosync_start 1
-	tool 1 wait -t 1	# a node that is up is enough
+	tool 1 wait -t 1 # without -q, a running node is enough
 	said 0 "" ""
 	since=$(rig_now)
 	tool 1 -t 2 -q wait
@@ -83,7 +84,7 @@ votes_that_make_no_sense_are_refused() {
 expected_votes_are_set_and_refused() {
 	tool 1 expected
 	said 1 "" "cman_tool: can't set expected votes: Invalid argument"
-	tool 1 expected -e 1	# fewer than there are
+	tool 1 expected -e 1 # fewer than the votes present
 	said 1 "" "cman_tool: can't set expected votes: Invalid argument"
 	tool 1 expected -e 5
 	said 0 "" ""
@@ -131,7 +132,7 @@ leave_is_refused_while_somebody_objects() {
 	wait $!
 	[ "$(cat "$RIG_ST/tool.err")" = "cman_tool: Error leaving cluster: Device or resource busy" ]
 	await $((RIG_RING_S + RIG_MASTER_S)) agree 1 2
-	tool 2 leave force -w	# it cannot hold back this one
+	tool 2 leave force -w # a program cannot veto a forced leave
 	said 0 "" ""
 	service_ended corosync 2
 	refute node_exec 2 pgrep -x qdiskd

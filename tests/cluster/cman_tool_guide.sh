@@ -1,10 +1,10 @@
 #!/bin/bash
-# cman_tool_guide.sh: the configurations in Red Hat's quorum disk guide, started only by
-# `cman_tool join`. Do they do what the guide promises?
+# cman_tool_guide.sh: check that the configurations in Red Hat's quorum disk guide behave as the
+# guide describes, when they are started with nothing but "cman_tool join".
 #
-# By default only the two nodes run, ten times as fast as in the guide. With RIG_LONG=1 they
-# also run at the guide's own speed (interval 1 s, token 21 s), and so do three nodes of which
-# all but one may die, and two nodes without a heuristic.
+# By default, only the two-node configuration runs, ten times faster than in the guide. RIG_LONG=1
+# adds three more: two nodes without a heuristic, three nodes of which all but one die, and two
+# nodes with the guide's original timings (interval 1 s, token 21 s).
 # shellcheck source=tests/cluster/cman_tool.inc
 . "$(dirname "$0")/cman_tool.inc"
 
@@ -43,7 +43,8 @@ ping_heuristic() { echo "<heuristic interval=\"2\" program=\"ping -c1 -w1 $gatew
 guide_start() {
 	cluster_start "$@" label=myQDisk master_wait=5 tko_up=3 tko=10
 	nodes_bare
-	# Without a fixed address, a bridge uses that of a port, which disappears with its node.
+	# A bridge without a fixed MAC address borrows that of a port, which disappears with its
+	# node.
 	in_switch ip link set br0 address 02:51:44:00:02:fe
 	in_switch ip addr add "$gateway/24" dev br0
 }
@@ -70,7 +71,7 @@ cluster_is_up_by_join_alone() {
 	tool "$n" nodes -n myQDisk -F id,type,votes,name
 	said 0 "0 M $CONF_votes myQDisk " ""
 }
-# The gateway is the only heuristic of this node, so without it the node is unfit.
+# The gateway is the only heuristic, so the node's score is insufficient without it.
 node_without_its_gateway_reboots() {
 	node_exec 2 ip route add blackhole "$gateway/32"
 	await 40 node_died 2 "$since" reboot
@@ -95,7 +96,7 @@ master_without_power_leaves_a_quorate_survivor() {
 }
 survive() { if [ "$whole" = two_agree ]; then last_man "$@"; else agree "$@"; fi; }
 last_man() { nodes_quorate "$1" && [ "$(master_of "$1")" = "$1" ] && total_votes_are "$1" 2; }
-# Only one node is left.
+# Cut the power of a second node, which leaves only one.
 last_of_three_goes_on_alone() {
 	local dead left
 	dead=$(for n in $(all_nodes); do if node_on "$n"; then echo "$n"; fi; done | tail -n 1)
@@ -125,7 +126,8 @@ three_nodes_all_but_one() {
 	scenario last_of_three_goes_on_alone
 	rig_stop
 }
-# master_wins is chosen by itself: the device has one vote, and there is no heuristic.
+# qdiskd enables master_wins automatically, because there are two nodes, no heuristics and no
+# configured votes.
 two_nodes_without_heuristics() {
 	whole=two_agree
 	guide_start 2 votes=1 token=2100 interval=100

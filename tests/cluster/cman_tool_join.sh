@@ -1,5 +1,6 @@
 #!/bin/bash
-# cman_tool_join.sh: from a cluster.conf to a quorate cluster by `join`, and back by `leave`.
+# cman_tool_join.sh: check that "cman_tool join" turns a cluster.conf into a quorate cluster, and
+# that "cman_tool leave" stops it again.
 # shellcheck source=tests/cluster/cman_tool.inc
 . "$(dirname "$0")/cman_tool.inc"
 cluster_enter "$@"
@@ -9,7 +10,7 @@ join="-t 60 -w join -P"
 is_file() { node_exec "$1" test -e "$2"; }
 runs() { node_exec "$1" pgrep -x "$2" > /dev/null; }
 
-# edit NODE SED: change its cluster.conf by a command of sed.
+# edit NODE SED: edit the node's cluster.conf with a sed script.
 edit() { sed -i "$2" "$RIG_ST/n$1/cluster.conf"; }
 
 join_without_a_valid_configuration_changes_nothing() {
@@ -22,7 +23,7 @@ join_without_a_valid_configuration_changes_nothing() {
 	refute runs 1 corosync
 	conf_write
 	node_exec 1 rm -f /etc/corosync/corosync.conf
-	edit 1 's/ token="1500"/ token="900"/'	# well said, and no law allows it
+	edit 1 's/ token="1500"/ token="900"/' # well-formed, but violates the timing constraints
 	# shellcheck disable=SC2086
 	tool 1 $join
 	[ "$code" = 1 ]
@@ -57,12 +58,12 @@ join_without_the_key_says_how_to_make_it() {
 	refute runs 1 corosync
 }
 
-# The exact commands of the old service script. `join` now starts the quorum disk too.
+# Run the exact commands of CMAN's init script. Unlike CMAN's, this "join" also starts qdiskd.
 join_as_the_service_script_does() {
 	local n
 	for n in 1 2; do edit $n 's/<cman /<cman cluster_id="4711" shutdown_timeout="700" /'; done
 	tool 1 -t 1 -q join -P -n n1
-	[ "$code" = 2 ]	# alone it has one vote of three and no quorum before the disk has it
+	[ "$code" = 2 ] # alone, the node has only one of three votes
 	[[ $err == *"Timed-out waiting for cluster" ]]
 	# shellcheck disable=SC2086	# a list of words
 	tool 2 $join -DWARN
@@ -159,7 +160,7 @@ leave_of_all_leaves_nothing() {
 	block_state 2 None
 }
 
-# A caller over ssh or in $(...) reads the output of join to its end.
+# A caller such as ssh or $(...) waits for end-of-file, so the daemons must not keep its pipe open.
 join_lets_go_of_who_has_called_it() {
 	node_exec 1 "$RIG_BUILD/cman_tool" join -P 2>&1 | timeout 60 cat > "$RIG_ST/said"
 	[ "${PIPESTATUS[1]}" = 0 ]
@@ -176,7 +177,7 @@ join_runs_nothing_from_the_folder_it_is_called_in() {
 	said 0 "" ""
 }
 
-# If systemd is the init system, it runs the services.
+# If systemd is the init system, cman_tool must start and stop the daemons through it.
 services_are_systemds_where_it_runs() {
 	cat > "$RIG_BUILD/systemctl" <<-'END'
 	#!/bin/sh
@@ -209,7 +210,8 @@ join_says_when_the_quorum_disk_does_not_start() {
 	said 0 "" ""
 }
 
-# With a quorum disk a node id is also the number of a slot, without one only a number.
+# With a quorum disk, the node ID is also the slot number and therefore limited. Without one, it is
+# not.
 ids_beyond_64_join_without_a_quorum_disk() {
 	local n since
 	conf_write

@@ -1,6 +1,7 @@
 #!/bin/bash
-# cman_tool_moving.sh: the commands of qdisk-from-cman(7), in its order. Node 1 is the last node
-# of cman: its corosync uses another port, so that it forms no ring with the node that has moved.
+# cman_tool_migration.sh: run the migration procedure of qdisk-from-cman(7). Node 1 plays the last
+# node that still runs CMAN. The migrated node uses a different corosync port, so that the two
+# cannot form a membership.
 # shellcheck source=tests/cluster/cman_tool.inc
 . "$(dirname "$0")/cman_tool.inc"
 # shellcheck source=tests/cluster/page.inc
@@ -8,7 +9,7 @@
 cluster_enter "$@"
 libcman_under
 
-# The nodes share two processors, so corosync gets no real-time priority.
+# Add -P to "cman_tool join": the nodes share the CPUs, so corosync must not get real-time priority.
 page_typed() { page_answered "$1" "${2/% join/ join -P}" yes; }
 follow() { page_follow "$1" qdisk-from-cman.7 "$2"; }
 members() { tool "$1" nodes -F id,type; [ "$out" = "$2" ]; }
@@ -18,7 +19,7 @@ first_node_moves_and_is_blocked() {
 	local since
 	since=$(rig_now)
 	follow 2 Before
-	tool 2 -t 60 -w leave	# with cman: service cman stop
+	tool 2 -t 60 -w leave # on CMAN, this would be "service cman stop"
 	sed -i 's/<cman /<cman port="6809" /' "$RIG_ST"/n[12]/cluster.conf
 	follow 2 "Each node"
 	await "$RIG_RING_S" node_blocked 2 2

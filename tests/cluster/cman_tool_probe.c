@@ -1,14 +1,14 @@
-/* Ask a running corosync through libcman and check the answers, in the cluster that
- * cman_tool_single.sh sets up: node 1 "n1.example.com" (two links) is up; node 2
- * "n2.example.com" (2 votes) has never been up; the device "/dev/mapper/qdisk" casts
- * its 2 votes; configuration version 23, cluster "cluster66".
+/* Query a running corosync through libcman and check the results. The program expects
+ * the cluster that cman_tool_single.sh sets up, "cluster66" with configuration version
+ * 23. Node 1, "n1.example.com", is up and has two links. Node 2, "n2.example.com", has
+ * 2 votes and has never been up. The quorum device "/dev/mapper/qdisk" casts 2 votes.
  *
- *	cman_tool_probe api		every call, good and bad arguments
- *	cman_tool_probe nodevice	the same cluster without the device
- *	cman_tool_probe stranger	expects to be let in by nobody
+ *	cman_tool_probe api		test the queries with valid and invalid arguments
+ *	cman_tool_probe nodevice	test the same cluster without the quorum device
+ *	cman_tool_probe stranger	test that an unprivileged user is denied access
  *
- * It prints "ok NAME" or "not ok NAME" for each check; the script numbers them. Exit 0
- * if all hold.
+ * It prints "ok NAME" or "not ok NAME" for each check, and the script numbers them. The
+ * exit status is 0 if all checks pass.
  */
 #include <arpa/inet.h>
 #include <errno.h>
@@ -28,7 +28,7 @@ static void check(bool holds, const char *name)
 	failures += !holds;
 }
 
-/* Did the call fail with this errno? */
+/* Return true if the call failed with this errno. */
 static bool refused(int result, int error)
 {
 	return result == -1 && errno == error;

@@ -1,6 +1,6 @@
 #!/bin/bash
-# cman_tool_reconf.sh: change a running cluster by a new cluster.conf and `version -r` on one
-# node after the other. No node loses quorum.
+# cman_tool_reconf.sh: reconfigure a running cluster by writing a new cluster.conf and running
+# "cman_tool version -r" on one node at a time. No node may lose quorum.
 # shellcheck source=tests/cluster/cman_tool.inc
 . "$(dirname "$0")/cman_tool.inc"
 cluster_enter "$@"
@@ -58,7 +58,7 @@ quorum_disk_is_added_without_downtime() {
 	grep -q "^Quorum device votes: 1$" <<< "$out"
 	unharmed 1 2 "$since"
 }
-# Its corosync starts beside one with a newer file.
+# corosync must start on node 2 even though node 1 has a newer configuration.
 node_with_the_old_version_comes_back() {
 	local since
 	since=$(rig_now)
@@ -77,7 +77,8 @@ node_with_the_old_version_comes_back() {
 	said 0 "6.2.0 config 2" ""
 	unharmed 1 "$since"
 }
-# Before 0.2.0 corosync.conf had it where corosync compares it.
+# Versions before 0.2.0 stored the configuration version in totem.config_version, which corosync
+# compares between nodes.
 version_of_a_file_of_before_counts_until_it_is_written_anew() {
 	local n since
 	since=$(rig_now)
@@ -94,8 +95,8 @@ version_of_a_file_of_before_counts_until_it_is_written_anew() {
 	done
 	never_lost_quorum 1 2 "$since"
 }
-# Node 2's corosync has started anew. Until Z has passed (7 s with these times) a node more costs the quorum:
-# qdisk-rules(7), "A node that has just started".
+# corosync on node 2 has just restarted. Adding a node before vote_expiry_wait has passed (7 s with
+# these timings) would cause a loss of quorum. See qdisk-rules(7), "A node that has just started".
 corosync_is_not_new() { [ "$(ms_between "$since" "$(rig_now)")" -gt 8000 ]; }
 node_is_added_without_downtime() {
 	local since n
@@ -119,14 +120,14 @@ heuristics_and_votes_change_without_downtime() {
 	for n in 1 2 3; do await 5 status_is $n '"\(.score)/\(.score_max)"' 3/3; done
 	await 5 agree 1 2 3
 	never_lost_quorum 1 2 3 "$since"
-	await 5 node_exec 3 test -e /run/fit	# before its first success it does not count
+	await 5 node_exec 3 test -e /run/fit # a heuristic counts only after its first success
 	node_exec 3 touch /run/unfit
 	await 5 status_is 3 '"\(.score)/\(.score_max)"' 1/3
 	node_exec 3 rm /run/unfit
 	await $RIG_MASTER_S agree 1 2 3
 	never_lost_quorum 1 2 3 "$since"
 }
-# cman_tool finds nothing wrong with it.
+# cman_tool accepts this configuration, but qdiskd rejects it.
 what_qdiskd_refuses_is_told_by_version_reload() {
 	cluster_conf 8 "1 2 3" "$(quorumd 'votes="2" watchdog="/dev/none"' "$true_")"
 	tool 1 version -r
@@ -165,12 +166,12 @@ attributes_change_or_are_refused_as_the_manual_page_says() {
 	await 5 agree 1 2 3
 	never_lost_quorum 1 2 3 "$since"
 }
-# Those of corosync do not fit at first.
+# A plain SIGHUP must fail, because corosync's timeouts do not match the new timings.
 timings_change_without_downtime() {
 	local since n
 	since=$(rig_now)
 	cluster_conf 9 "1 2 3" "$(quorumd 'votes="2"' "$true_" | sed 's/tko="10"/tko="9"/')"
-	qdiskd_signal 1 HUP	# corosync.conf stays, and does not fit
+	qdiskd_signal 1 HUP # leaves corosync.conf unchanged
 	await 5 node_logged 1 "quorum.device.timeout: 900 is too long; at most 800"
 	agree 1 2 3
 	reload 1 2 3

@@ -1,15 +1,15 @@
 #!/bin/sh
-# libcman and `cman_tool status`, `cman_tool nodes` on a real corosync.
+# Test libcman, "cman_tool status" and "cman_tool nodes" against a real corosync.
 #
 #	tests/cluster/cman_tool_single.sh
 #
-# Runs one corosync in name spaces of its own (network, processes, host name,
-# /dev/shm, /run, /var, /etc/corosync); the host sees nothing of it, and all
-# of it dies with the first process. Needs root. Takes a few seconds.
+# corosync runs in private namespaces, with its own network, processes, host name,
+# /dev/shm, /run, /var and /etc/corosync. It is invisible to the host, and everything
+# dies with the first process. The test needs root and takes a few seconds.
 #
-# All programs are those of build/, unless these name them:
-#   CMAN_TOOL CMAN_TOOL_PROBE BARE_CLIENT   programs
-#   LIBCMAN_DIR                             where libcman.so.3 is
+# The programs are taken from build/ unless these variables override them:
+#   CMAN_TOOL CMAN_TOOL_PROBE BARE_CLIENT   paths of the programs
+#   LIBCMAN_DIR                             directory that contains libcman.so.3
 set -u
 
 tree=$(cd "$(dirname "$0")/../.." && pwd)
@@ -37,11 +37,11 @@ own_folders()
 	ln -s /run /var/run
 }
 
-# ---- a second node: its own name spaces, inside the first one's ----
+# ---- the second node, whose namespaces are nested in those of the first ----
 
 case ${1:-} in
 inside | peer)
-	# The next lines mount over /run and /var: never do that outside of a name space.
+	# These modes mount over /run and /var, which must never happen outside a namespace.
 	[ $$ = 1 ] || { echo "cman_tool_single.sh: $1 is not for you" >&2; exit 2; }
 esac
 
@@ -64,10 +64,10 @@ if [ "${1:-}" = peer ]; then
 		sleep 0.1
 	done
 	kill -9 $!
-	exec sleep $limit	# its end of the cable stays
+	exec sleep $limit # keep this end of the veth pair alive
 fi
 
-# ---- outside: enter the name spaces, clean up ----
+# ---- on the host: enter the namespaces, and clean up afterward ----
 
 if [ "${1:-}" != inside ]; then
 	[ "$(id -u)" = 0 ] || skip "needs root"
@@ -75,10 +75,11 @@ if [ "${1:-}" != inside ]; then
 	unshare --net --mount --uts --ipc --pid --fork true 2>/dev/null ||
 		skip "needs name spaces"
 	work=$(mktemp -d "${TMPDIR:-/tmp}/cman_tool_single.XXXXXX") || exit 1
-	chmod 755 "$work"	# one test runs as nobody
+	chmod 755 "$work" # some tests run as an unprivileged user
 	trap 'rm -rf "$work"' EXIT
 	trap 'exit 1' INT TERM HUP
-	# copy what any user must be able to run: the tree may lie in root's home
+	# Copy the programs to where any user can run them. The tree may be in root's home
+	# directory.
 	lib=$LIBCMAN_DIR/libcman.so.3 LIBCMAN_DIR=$work/bin
 	mkdir -p "$LIBCMAN_DIR"
 	cp -L "$lib" "$CMAN_TOOL" "$CMAN_TOOL_PROBE" "$BARE_CLIENT" "$LIBCMAN_DIR" || exit 1
@@ -122,7 +123,8 @@ same()	# NAME GOT WANT
 	fi
 }
 
-# Run cman_tool under its plain name. Sets `code`, `out` and `err`. A dot keeps trailing newlines.
+# Run cman_tool through PATH, and set $code, $out and $err. A dot is appended to the output to
+# preserve trailing newlines.
 tool()
 {
 	timeout 20 cman_tool "$@" > "$work/out" 2> "$work/err"
@@ -131,7 +133,7 @@ tool()
 	err=$(cat "$work/err"; echo .)
 }
 
-# Number the checks of the probe.
+# Run cman_tool_probe, and convert its results to numbered TAP lines.
 probe()	# WHAT [PREFIX...]
 {
 	what=$1
@@ -235,7 +237,8 @@ stop_peer()
 	: > "$work/peer.stop"
 }
 
-# Node 1 is this one and has 1 vote. Node 2 never starts.
+# Write corosync.conf for two nodes. This node is node 1 and has one vote. Node 2 is started only in
+# the last group of tests.
 configure()	# TOTEM_LINES QUORUM_LINES LINKS VOTES_OF_NODE_2
 {
 	second=
@@ -287,7 +290,8 @@ timeout: 5000
 sync_timeout: 7000
 }"
 
-# The status of this node, alone, every byte of it. VOTES: the lines from "Expected votes" to "Quorum".
+# Print the exact output of "cman_tool status" that is expected while this node is alone. VOTES
+# contains the lines from "Expected votes" to "Quorum".
 status_of_one()	# FLAGS MULTICAST ADDRESSES VOTES
 {
 	cat <<-END
@@ -311,7 +315,8 @@ status_of_one()	# FLAGS MULTICAST ADDRESSES VOTES
 	END
 }
 
-# Mask the ring sequence, which corosync chooses: "Generation: N", and the column Inc of members.
+# Print the last output with "N" in place of the ring sequence number, which corosync chooses. The
+# number appears as "Cluster Generation" and in the Inc column of members.
 masked()
 {
 	sed -E 's/^(Cluster Generation: )[1-9][0-9]*$/\1N/
@@ -369,7 +374,7 @@ same nodes_without_device_is_byte_exact "$(masked)" "Node  Sts   Inc   Joined   
 ."
 probe nodevice
 
-# -- a device that casts --
+# -- a quorum device that casts its vote --
 
 mkfifo /run/commands
 "$BARE_CLIENT" 1 /dev/null /dev/mapper/qdisk < /run/commands &
@@ -434,7 +439,7 @@ timeout 20 setpriv --reuid 65534 --regid 65534 --clear-groups cman_tool status \
 same status_by_a_stranger_is_denied "$? $(cat "$work/err")" \
 	"1 cman_tool: Cannot open connection to cman, permission denied."
 
-# -- parsers in the field, word for word --
+# -- the parsing commands of existing third-party tools, verbatim --
 
 cman_tool status | grep -q 'Quorum device'
 same parser_service_script_finds_the_device $? 0
@@ -480,7 +485,7 @@ same parser_supporters_see_the_disk_as_node_0 "$(cman_tool nodes | awk '$1 == "0
 same parser_of_the_version_takes_two_numbers \
 	"$(cman_tool version | sed -nE 's/^([0-9]+\.[0-9]+\.[0-9]+) config ([0-9]+)$/\1 \2/p')" '6.2.0 23'
 
-# -- the vote withdrawn, the device gone --
+# -- the vote is withdrawn, and then the device is unregistered --
 
 echo cast 0 >&3
 until_true 15 device_shows A,NV || bail "the device does not withdraw"
@@ -582,7 +587,8 @@ same nodes_not_configured_without_host_name_is_node_and_id "$(masked)" \
    1   M      N                        n1.example.com
    2   M      N                        Node2
 ."
-# If that node is not in the nodelist, corosync does not survive its death.
+# Add node 2 to the nodelist again, because corosync does not survive the death of an unlisted
+# member.
 cp "$work/peer.conf" /etc/corosync/corosync.conf
 corosync-cfgtool -R >/dev/null || bail "cannot reload"
 until_true 10 corosync-cmapctl -g nodelist.node.1.nodeid || bail "not configured again"

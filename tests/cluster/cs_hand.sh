@@ -1,9 +1,10 @@
 #!/bin/bash
-# cs_hand.sh: test qdiskd/corosync with real corosync, on two nodes in name spaces.
+# cs_adapter.sh: test qdiskd's corosync adapter (qdiskd/corosync) against a real corosync, on two
+# nodes in namespaces.
 #
-# The script runs in pid and mount namespaces of its own, so all its processes end with it,
-# however it ends. The nodes have no names outside, so any number of these scripts can run at
-# once. Needs root. CS_PROBE: the test program, cs_probe.c.
+# The script runs in its own pid and mount namespaces, so all its processes die with it, however it
+# exits. It uses no global names, so any number of instances can run in parallel. It needs root.
+# CS_PROBE overrides the path of the test program (cs_probe.c).
 set -u
 DIR=$(cd "$(dirname "$0")" && pwd)
 BUILD=${RIG_BUILD:-$DIR/../../build}
@@ -29,7 +30,7 @@ ST=$CS_HAND_INSIDE
 
 # --- nodes
 
-# node_up N: boot a node without services. Its init is ${INIT[N]}.
+# node_up N: boot a node without services. The pid of its init is stored in ${INIT[N]}.
 declare -a INIT PROBE_IN PROBE_OUT PROBE_PID
 node_up() {
 	local d=$ST/n$1 i child
@@ -51,8 +52,8 @@ node_up() {
 	INIT[$1]=$child
 }
 
-# on N COMMAND...: run it in node N. It must not inherit our ends of the probes' pipes, or a
-# probe would not end.
+# on N COMMAND...: run the command in node N. It must not inherit our ends of the probes' pipes, or
+# a probe would never see end-of-file.
 on() (
 	n=$1
 	shift
@@ -60,8 +61,8 @@ on() (
 	exec nsenter -t "${INIT[$n]}" -p -m -u -i -n -- "$@"
 )
 
-# conf N [KEY=VALUE...]: write N's corosync.conf. Keys: provider, model ("" no device),
-# expected, two_node, v, y, nodes.
+# conf N [KEY=VALUE...]: write the corosync.conf of node N. The keys are provider, model (empty for
+# no quorum device), expected, two_node, v (quorum.device.timeout), y (sync_timeout) and nodes.
 conf() {
 	local n=$1 a
 	local provider=corosync_votequorum model=qdisk expected=3 two_node='' v=700 y=6000 nodes=2
@@ -98,7 +99,8 @@ nodeid: $a
 	} | sed "s/{ /{\n/" | on "$n" tee /etc/corosync/corosync.conf > "$ST/n$n/corosync.conf"
 }
 
-# Start it as a child of the node's init: nsenter(1) would stop itself when its child is stopped.
+# Start corosync as a child of the node's init, because nsenter(1) stops itself if its child is
+# stopped.
 corosync_start() { on "$1" sh -c 'corosync -f &' < /dev/null >> "$ST/n$1/corosync.log" 2>&1; }
 # corosync_signal N SIG
 # shellcheck disable=SC2016	# expands inside the node
@@ -137,7 +139,7 @@ ask() {
 	IFS= read -r -t 30 -u "${PROBE_OUT[$n]}" reply || reply="no reply"
 }
 
-# says N COMMAND... -- PATTERN: does the reply match the pattern?
+# says N COMMAND... -- PATTERN: send the command, and succeed if the reply matches the pattern.
 says() {
 	local n=$1 cmd=()
 	shift
@@ -149,7 +151,7 @@ says() {
 	return 1
 }
 
-# within N MS TOKEN...: does the snapshot have all tokens within so many ms?
+# within N MS TOKEN...: succeed if the probe's snapshot contains all tokens within MS milliseconds.
 within() {
 	local n=$1
 	shift
@@ -162,7 +164,7 @@ probe_end() {
 	wait "${PROBE_PID[$1]}"
 }
 
-# field KEY: print its value in $reply.
+# field KEY: print the value of KEY in $reply.
 field() { local v=${reply#*" $1="}; echo "${v%% *}"; }
 
 # --- tests, each continuing where the last one ended
@@ -176,7 +178,8 @@ test_without_corosync() {
 	check hand_without_corosync_says_it_once within 1 10 conn=0 errors=1
 }
 
-# once_says N DEADLINE PATTERN
+# runtime_config_matches N DEADLINE PATTERN: read corosync's runtime configuration once on node N,
+# and succeed if the output matches.
 once_says() {
 	reply=$(on "$1" timeout 20 "$CS_PROBE" --facts "$2")
 	# shellcheck disable=SC2053	# a pattern is wanted
@@ -212,8 +215,9 @@ test_vote() {
 	check vote_withheld_expires_after_v within 1 2500 quorate=0
 }
 
-# A node joins. Its ring is synchronising until this node's device has voted. corosync waits only
-# for a device that is ALIVE, so V must be longer than the start of the other corosync.
+# A node joins. The sync phase lasts until this node's quorum device has voted. corosync waits only
+# for a device that is ALIVE, so device_timeout must be longer than the other corosync needs to
+# start.
 test_sync() {
 	local old ring
 	on 1 corosync-cmapctl -s quorum.device.timeout u32 20000
@@ -255,7 +259,7 @@ test_second_node() {
 	check kill_ends_the_other_corosync within 2 5000 conn=0 ended=1
 	check kill_is_seen_as_a_smaller_ring within 1 8000 members=1
 	ask 1 vote 0
-	within 1 3000 sync=0 # during sync cfg answers "try again"
+	within 1 3000 sync=0 # in the sync phase, the cfg service replies "try again"
 	check kill_of_a_stranger_says_so stranger_killed
 	probe_end 2
 }
@@ -291,8 +295,8 @@ test_stopped_corosync() {
 	ask 1 vote 0
 	last=$reply
 	corosync_signal 1 CONT
-	# The vote is accepted, or refused if totem has formed a new ring meanwhile. In both
-	# cases corosync was asked.
+	# corosync accepts the vote, or rejects it if a new membership has formed meanwhile. Either
+	# way, the newest vote must have been sent.
 	check continued_corosync_is_asked_the_newest_vote within 1 5000 stalled=0 conn=1 "seq=${last#* }" cast=0
 	corosync_signal 1 STOP
 	ask 1 vote 1
@@ -343,15 +347,15 @@ test_other_configurations() {
 	probe_end 1
 }
 
-# traced PID: does strace follow all threads of this process of node 1?
+# traced PID: succeed if strace is attached to all threads of this process on node 1.
 # shellcheck disable=SC2016	# expands inside the node
 traced() { on 1 sh -c '! grep -hqs "TracerPid:.0$" /proc/'"$1"'/task/*/status'; }
 
 # between LOW N HIGH
 between() { [ "$1" -le "$2" ] && [ "$2" -le "$3" ]; }
 
-# The system calls of one accepted poll, in all threads: write, epoll_wait, sendto, and a
-# futex if corosync does not answer at once. The probe's own pause and poll are not counted.
+# Count the system calls that one accepted vote costs in all threads: write, epoll_wait, sendto, and
+# a futex if corosync does not reply immediately. The probe's own sleep and poll are excluded.
 test_budget() {
 	local calls pid
 	if ! command -v strace > /dev/null; then
@@ -376,7 +380,8 @@ test_budget() {
 	probe_end 1
 }
 
-# The daemon needs RESET_ON_FORK, which would take the helper thread's priority away.
+# qdiskd runs with SCHED_RESET_ON_FORK, which must not cost the helper thread its real-time
+# priority.
 test_scheduling() {
 	# shellcheck disable=SC2016	# expands inside the node
 	on 1 sh -c 'sleep 3 | chrt -R -r 10 "$CS_PROBE" hand 200 > /dev/null & sleep 0.5

@@ -1,15 +1,25 @@
-/* A test program for qdiskd/corosync, run by cs_hand.sh.
+/* A command-line driver for the corosync adapter (qdiskd/corosync), used by
+ * cs_adapter.sh and 65_stale_vote.sh.
  *
- *	cs_probe NAME INTERVAL_MS	commands on stdin, one reply line each
- *	cs_probe --facts DEADLINE_MS	one cs_facts_read(); exit 0 or 1
+ *	cs_probe NAME INTERVAL_MS	read commands from stdin; print one reply line each
+ *	cs_probe --facts DEADLINE_MS	print corosync's runtime configuration; exit 0 or 1
  *
- *	look			the snapshot
- *	wait MS TOKEN...	the snapshot, "ok" as soon as it has all tokens, else "timeout"
- *	vote 0|1 [AGE_MS] [SEQ]	a vote in the present ring, its cycle AGE_MS old, ring seq + SEQ
- *	steady COUNT MS		COUNT votes of 1, MS apart: how often the event fd woke us
- *	cpu MS			CPU time used in MS, in percent of one core
- *	block			the longest that any call of the hand took, in us
- *	facts, kill ID, unregister, end, stop MS
+ * Commands:
+ *
+ *	look			print a snapshot of the adapter's state
+ *	wait MS TOKEN...	print "ok" and the snapshot as soon as it contains all
+ *				tokens, or "timeout" and the snapshot after MS
+ *	vote 0|1 [AGE_MS] [SEQ]	withdraw or cast the vote, as if decided AGE_MS ago, with
+ *				SEQ added to the sequence number of the current ring ID
+ *	steady COUNT MS		cast COUNT votes, MS apart; print how often the event
+ *				descriptor became readable
+ *	cpu MS			print the CPU usage over MS, in percent of one core
+ *	block			print the longest time spent in the adapter's calls, in us
+ *	facts			print corosync's runtime configuration
+ *	kill ID			kill corosync on another node
+ *	unregister		unregister the quorum device
+ *	end			kill the local corosync
+ *	stop MS			stop the adapter, waiting at most MS, and exit
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -23,7 +33,7 @@
 
 #include "corosync/cs.h"
 
-#define GOOD_MS 200u	/* how long a new vote is good */
+#define GOOD_MS 200u /* how long a new vote is valid */
 #define PROBE_LINE_MAX 2048
 
 static struct cs *cs;
@@ -94,7 +104,7 @@ static void vote(bool cast, unsigned long age_ms, long seq_more)
 	cs_vote(cs, &v);
 }
 
-/* Does `line` contain all words of `want`? */
+/* Return true if `line` contains all space-separated tokens of `want`. */
 static bool line_has(const char *line, const char *want)
 {
 	char words[PROBE_LINE_MAX], *save = NULL;
@@ -110,7 +120,8 @@ static bool line_has(const char *line, const char *want)
 	return true;
 }
 
-/* Wait for events only, except for `stalled` and `seq`, which cause none. */
+/* Wait until the snapshot contains `want`. The snapshot is normally reread only after an event,
+ * but "stalled" and "seq" change without one and have to be polled. */
 static void wait_for(unsigned long ms, const char *want)
 {
 	uint64_t end_us = now_us() + ms * 1000;
@@ -135,7 +146,7 @@ static void wait_for(unsigned long ms, const char *want)
 	printf("timeout %s\n", line);
 }
 
-/* Wait for the answer to the last vote, 2 s at most. */
+/* Wait up to 2 s for corosync's reply to the last vote. Returns true if it was accepted. */
 static bool answered(void)
 {
 	struct qd_corosync s;
@@ -183,7 +194,8 @@ static void cpu(unsigned long ms)
 	printf("percent=%" PRIu64 "\n", (cpu_us() - before) / (ms * 10));
 }
 
-/* Call each function that the main loop calls. corosync may be stopped meanwhile. */
+/* Measure whether the calls of the main loop block, which they must not even if corosync is
+ * suspended. */
 static void block(void)
 {
 	struct qd_corosync s;

@@ -1,7 +1,8 @@
 # shellcheck shell=bash
-# failover.inc: the usual cluster of two nodes: pcmk-1 and pcmk-2 with a virtual address, a
-# web server and its file system as one group that prefers pcmk-1. A quorum disk is the third
-# vote. A client outside fetches the page all the time.
+# failover.inc: set up a typical two-node Pacemaker cluster with a quorum disk as the third vote.
+#
+# The nodes are pcmk-1 and pcmk-2. A resource group that prefers pcmk-1 contains a file system, a
+# virtual IP address and a web server. A client outside the cluster fetches the page continuously.
 
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
@@ -21,22 +22,22 @@ node_install() {
 	node_exec "$n" mkdir -p "${*: -1}" && node_exec "$n" install -m 755 "$@"
 }
 
-# failover_enter "$@": as cluster_enter; also checks for the programs that this needs.
+# failover_enter "$@": like cluster_enter, but also check for Pacemaker and the resource agents.
 failover_enter() {
 	pacemaker_needed busybox mkfs.ext4
 	[ -x /usr/lib/ocf/resource.d/heartbeat/Filesystem ] || rig_skip "resource-agents is not installed"
 	cluster_enter "$@"
 }
 
-# failover_boot [key=value...]: boot the nodes, with labelled LUN, file system and agents. No
-# service runs.
+# failover_boot [key=value...]: boot the nodes, label the quorum disk, create the file system and
+# install the agents. No service is started.
 failover_boot() {
 	local n
 	cluster_start 2 name=pcmk- votes=1 lun=faulty data=16M \
 		heuristics="<heuristic program=\"qdisk-ping -w 0.3 $GATEWAY\" score=\"1\" interval=\"0.5\" tko=\"2\"/>" "$@"
 	mkfs.ext4 -q -F "$RIG_ST/data.img"
-	# Without a fixed address, a bridge uses that of a port, and changes it when the port
-	# disappears. A gateway does not do that.
+	# A bridge without a fixed MAC address borrows that of a port, and changes it when the port
+	# disappears. A real gateway keeps its address.
 	in_switch ip link set br0 address 02:51:44:00:02:00
 	# The client uses the first address.
 	in_switch ip addr add "$CLIENT/24" dev br0
@@ -49,7 +50,7 @@ failover_boot() {
 	failover_resources | pacemaker_configure
 }
 
-# The methods of cluster.conf fence, and Pacemaker joins these fencings.
+# qdiskd fences with the methods in cluster.conf. Pacemaker joins those operations via fence_qdisk.
 failover_resources() {
 	primitive fence stonith:fence_qdisk
 	{
@@ -60,7 +61,8 @@ failover_resources() {
 	prefers web 1
 }
 
-# cluster_whole: bring both nodes in, until pcmk-1 serves the page again. Also used after a failure.
+# cluster_restore: bring both nodes back and wait until pcmk-1 serves the page again. This overrides
+# the function in cluster.sh, so it also runs after a failed scenario.
 cluster_whole() {
 	local n
 	rm -f "$RIG_ST/power-broken"
@@ -73,7 +75,7 @@ cluster_whole() {
 	await 30 page_from 1
 }
 
-# master_moves_to NODE: make it master, by a restart of the other node's daemon if needed.
+# master_moves_to NODE: make the node master, by restarting qdiskd on the other node if necessary.
 master_moves_to() {
 	local other
 	other=$(others "$1")
@@ -88,15 +90,15 @@ master_moves_to() {
 
 client_start() { rig_spawn nsenter -t "$RIG_SWITCH" -n -- "$RIG_BIN/fetch" "$WEB_ADDRESS" 80 "$RIG_ST/page.log"; }
 
-# page_from NODE: did the last answer come from there?
+# page_from NODE: succeed if the client's last request was served by this node.
 page_from() { [ "$(tail -n 1 "$RIG_ST/page.log" | cut -d ' ' -f 2-)" = "page served by $(node_name "$1")" ]; }
 
-# page_stays_from NODE SINCE: did every answer since then come from there?
+# page_stays_from NODE SINCE: succeed if every response since that time came from this node.
 page_stays_from() {
 	[ "$(awk -v since="$2" '$1 >= since && $2 == "page" { print $NF }' "$RIG_ST/page.log" | sort -u)" = "$(node_name "$1")" ]
 }
 
-# page_away_ms SINCE: print the longest time without an answer since then, in ms.
+# page_downtime_ms SINCE: print the longest gap between responses since that time, in ms.
 page_away_ms() {
 	awk -v since="$1" -v now="$(rig_now)" '
 		function gap(t) { if (last && t - last > longest) longest = t - last }

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# libcman.inc: control programs that use libcman from a script. For libcman_*.sh.
+# libcman.inc: helpers that drive libcman_client (libcman_client.c) from a test script. Sourced by
+# libcman_*.sh and cman_tool.inc.
 
 # shellcheck source=tests/rig/rig.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../rig/rig.sh"
@@ -8,7 +9,7 @@ export LIBCMAN_CLIENT=${LIBCMAN_CLIENT:-$RIG_BUILD/tests/cluster/libcman_client}
 declare -A client_in client_out client_pid
 reply='' events=''
 
-# libcman_enter "$@": as rig_enter; also checks that the program is there.
+# libcman_enter "$@": like rig_enter, but first check that libcman_client has been built.
 libcman_enter() {
 	[ -x "$LIBCMAN_CLIENT" ] || { echo "Bail out! $LIBCMAN_CLIENT is not built"; exit 99; }
 	rig_enter "$@"
@@ -17,9 +18,12 @@ libcman_enter() {
 	libcman_under
 }
 
-# For `make soak-cman`. LIBCMAN_UNDER: the command that runs each program of libcman, with its
-# findings in files of the folder @: "valgrind -q --log-file=@/%p". LIBCMAN_FROM: a build with
-# sanitizers. Only the library and the programs that use it are taken from there.
+# Set up the memory checkers of "make soak-cman", which two variables control:
+#
+# LIBCMAN_UNDER  a command under which to run each program that uses libcman. "@" stands for the
+#                directory that receives its reports, as in "valgrind -q --log-file=@/%p".
+# LIBCMAN_FROM   a build directory with sanitizers. Only libcman and the programs that use it are
+#                taken from there.
 libcman_under() {
 	local found=$RIG_TOP/found
 	mkdir -m 1777 "$found"
@@ -30,7 +34,7 @@ libcman_under() {
 	cp -P "$LIBCMAN_FROM"/{libcman.so.3,libcman.so.3.0,cman_tool,fence_node} \
 		"$LIBCMAN_FROM"/tests/cluster/libcman_{client,limits} "$RIG_BUILD/"
 }
-# libcman_done: end the script, and report the findings.
+# libcman_done: report any findings of the memory checkers, and finish the TAP output.
 libcman_done() {
 	[ -z "$LIBCMAN_UNDER${LIBCMAN_FROM:-}" ] || check no_error_and_no_leak_was_found found_nothing
 	tap_done
@@ -44,7 +48,7 @@ found_nothing() {
 	done
 }
 
-# client NAME NODE [WRAPPER...]: start a program on a node. It ends with the scenario.
+# client NAME NODE [WRAPPER...]: start libcman_client on a node. It exits when the scenario ends.
 client() {
 	local name=$1 node=$2 in out
 	shift 2
@@ -53,7 +57,7 @@ client() {
 	rm -f "$RIG_ST/$name".{in,out}
 	mkfifo "$RIG_ST/$name.in" "$RIG_ST/$name.out"
 	exec {in}<> "$RIG_ST/$name.in" {out}<> "$RIG_ST/$name.out"
-	# Inherit only this program's pipes: each program must see the end of its own stdin.
+	# Close the inherited pipe descriptors, or the clients would never see end-of-file on stdin.
 	(
 		local fd
 		for fd in "${client_in[@]}" "${client_out[@]}" "$in" "$out"; do exec {fd}>&-; done
@@ -65,11 +69,12 @@ client() {
 	client_out[$name]=$out
 }
 
-# tell NAME "HANDLE CALL ARGUMENT...": send a call without waiting for its answer. hear NAME
-# [SECONDS] reads the answer.
+# tell NAME "HANDLE CALL ARGUMENT...": send a call to a client without waiting. "hear" reads the
+# reply.
 tell() { echo "$2" >&"${client_in[$1]}"; }
 
-# hear NAME [SECONDS]: $reply becomes "RESULT ERROR MS MORE", $events the lines before it.
+# hear NAME [SECONDS]: read a reply. Set $reply to "RESULT ERROR MS MORE", and $events to the lines
+# that callbacks printed before it.
 hear() {
 	local line
 	reply='' events=''
@@ -83,10 +88,10 @@ hear() {
 	return 1
 }
 
-# say NAME CALL: send a call and read its answer.
+# say NAME CALL: send a call and read its reply.
 say() { tell "$1" "$2" && hear "$1"; }
 
-# expect NAME CALL "RESULT ERROR"
+# expect NAME CALL "RESULT ERROR": succeed if the call has this return value and errno.
 expect() {
 	say "$1" "$2" || return 1
 	[ "${reply%% *} $(cut -d ' ' -f 2 <<< "$reply")" = "$3" ] && return 0
@@ -94,7 +99,8 @@ expect() {
 	return 1
 }
 
-# works NAME CALL: it returns 0. gives NAME CALL MORE: it returns 0 and this value.
+# works NAME CALL: succeed if the call returns 0.
+# gives NAME CALL MORE: succeed if the call returns 0 and has this additional output.
 works() { expect "$1" "$2" "0 -"; }
 gives() {
 	works "$1" "$2" || return 1
@@ -103,17 +109,17 @@ gives() {
 	return 1
 }
 
-# refused NAME CALL ERRNO: it returns -1 with this errno.
+# refused NAME CALL ERRNO: succeed if the call returns -1 with this errno.
 refused() { expect "$1" "$2" "-1 $3"; }
 
-# listener NAME NODE: start a program whose handle 0 is told of events.
+# listener NAME NODE: start a client and enable notifications on its handle 0.
 listener() {
 	client "$1" "$2"
 	works "$1" "0 init"
 	works "$1" "0 notify x"
 }
 
-# took_ms LEAST MOST: did the call take so long?
+# took_ms MIN MAX: succeed if the last call took between MIN and MAX ms.
 took_ms() {
 	local ms
 	ms=$(cut -d ' ' -f 3 <<< "$reply")
@@ -136,7 +142,7 @@ await_event() {
 	return 1
 }
 
-# end NAME: wait until it has ended. Returns its status.
+# end NAME: close the client's stdin, wait for it to exit, and return its exit status.
 end() {
 	local fd=${client_in[$1]}
 	exec {fd}>&-

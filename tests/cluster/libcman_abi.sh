@@ -1,10 +1,10 @@
 #!/bin/bash
-# libcman for programs that are built with it: symbols, header, pkg-config, man page. Needs no
-# corosync. TAP.
+# Check what programs need to build against libcman: the exported symbols, the header, the
+# pkg-config file and the manual page. This test does not need corosync.
 #
 #	tests/cluster/libcman_abi.sh
 #
-# Environment: BUILD  where libcman.so.3 lies (default build/)
+# Environment: BUILD  directory that contains libcman.so.3 (default: build/)
 set -u
 export LC_ALL=C
 cd "$(dirname "$0")/../.." || exit 99
@@ -25,7 +25,7 @@ set_votes setprivdata shutdown start_confchg start_notification start_recv_data 
 stop_notification unregister_quorum_device'
 for f in $functions; do echo "cman_$f"; done | sort > "$dir/api"
 
-# same FILE: is it equal to the API? Prints the difference.
+# same FILE: succeed if the file lists exactly the functions of the API. Prints any difference.
 same() {
 	diff "$dir/api" "$1" | sed -n 's/^[<>].*/# &/p' | tee "$dir/difference"
 	[ ! -s "$dir/difference" ]
@@ -59,7 +59,7 @@ int main(void)
 END
 compiles() { $cc -Wall -Wextra -Werror "$@" -Iinclude -c -o "$dir/old.o" "$dir/old.c"; }
 for standard in gnu89 gnu99 gnu17; do check header_compiles_as_$standard compiles -std=$standard; done
-# as the first one in a file, also where the compiler hides all that is not of the standard
+# The header must compile on its own, even in strict modes that hide nonstandard declarations.
 header_is_enough() { echo '#include <libcman.h>' | $cc -Wall -Wextra -pedantic -Werror "$@" -Iinclude -c -x c -o "$dir/x.o" -; }
 for standard in c89 c99 gnu17; do check header_needs_no_other_in_$standard header_is_enough -std=$standard; done
 if echo 'int x;' | $cc -x c++ -c -o "$dir/x.o" - 2> /dev/null; then
@@ -100,7 +100,7 @@ check installed_man_page_is_there test -s "$dir/root/opt/qdisk/share/man/man3/li
 # libaio.so.1 has another name on Debian 13, so a program that needs it would stop working
 # after an upgrade.
 installed_programs_need_no() {	# LIBRARY
-	# some are scripts
+	# Select the ELF files, because some of the programs are scripts.
 	grep -laP '^\x7fELF' "$dir"/root/opt/qdisk/sbin/* "$dir"/root/opt/qdisk/libexec/qdisk/* |
 		xargs readelf -d > "$dir/needed" &&
 		grep -q 'File: .*/qdiskd$' "$dir/needed" && ! grep "$1" "$dir/needed"

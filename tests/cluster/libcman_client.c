@@ -1,15 +1,19 @@
-/* A program as in the days of cman, controlled by a script: it reads calls from stdin,
- * makes them through libcman, and prints the results.
+/* A scriptable libcman client. It reads calls from stdin, makes them through libcman,
+ * and prints the results.
  *
  *	libcman_client
  *
- * A line is "HANDLE CALL ARGUMENT...", where HANDLE is a number from 0 to 3. Each is
- * answered by a line "= RESULT ERROR MS [MORE]": what the call returned, the errno or
- * "-", and how long it took. Before that line, callbacks print lines of their own:
- * "event HANDLE REASON ARG", "confchg HANDLE members.. left.. joined..", "data HANDLE
- * PORT NODE TEXT". It exits at the end of stdin.
+ * Each input line has the form "HANDLE CALL ARGUMENT...", where HANDLE is 0 to 3. The
+ * reply is "= RESULT ERROR MS [MORE]": the return value, the errno or "-", the duration,
+ * and any further output. Callbacks print their own lines before the reply:
  *
- * Environment: LIBCMAN_STACK  make each call in a thread with a stack of so many bytes
+ *	event HANDLE REASON ARG
+ *	confchg HANDLE members=... left=... joined=...
+ *	data HANDLE PORT NODE TEXT
+ *
+ * The program exits at the end of its input.
+ *
+ * Environment: LIBCMAN_STACK  make each call in a thread with this stack size in bytes
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -33,7 +37,7 @@
 static cman_handle_t handles[HANDLES];
 static int numbers[HANDLES] = { 0, 1, 2, 3 };
 static char more[512];		/* further output of a call, added to its answer */
-static int shutdown_reply = -1; /* what a callback answers; -1: nothing */
+static int shutdown_reply = -1; /* the callback's reply to a shutdown request; -1 for none */
 static int finish_in_callback;
 static int ask_in_callback;
 
@@ -87,7 +91,7 @@ static void on_data(cman_handle_t h, void *privdata, char *buf, int len, uint8_t
 #define NUMBER(i) atoi(words[i])
 #define TEXT(i)	  (strcmp(words[i], "NULL") == 0 ? NULL : words[i])
 
-/* Make a long name from "long:300". */
+/* Expand an argument: "long:300" becomes a name of 300 characters, and "NULL" a null pointer. */
 static char *name_of(char *word)
 {
 	static char name[1024];
@@ -103,7 +107,7 @@ static int call_finish(int n, char **words)
 {
 	int result = cman_finish(handles[n]);
 
-	/* "keep": go on using a handle that was finished */
+	/* With "keep", later calls use the finished handle. */
 	if (strcmp(words[0], "keep") != 0)
 		handles[n] = NULL;
 	return result;
@@ -271,7 +275,7 @@ static int call_disallowed(int n, char **words)
 	return result;
 }
 
-/* Make the same call in a child, and return its result. */
+/* Call cman_is_active() on the inherited handle in a child process. Returns 0 if that works. */
 static int call_in_child(int n, char **words)
 {
 	pid_t pid = fork();
@@ -288,7 +292,7 @@ static void on_alarm(int signal)
 	(void)signal;
 }
 
-/* Send a signal every so many ms. Its handler does not restart system calls. */
+/* Raise SIGALRM at the given interval in ms. The handler does not restart system calls. */
 static int call_alarm(int n, char **words)
 {
 	struct itimerval every = { { 0, NUMBER(0) * 1000 }, { 0, NUMBER(0) * 1000 } };
@@ -301,7 +305,7 @@ static int call_alarm(int n, char **words)
 	return setitimer(ITIMER_REAL, &every, NULL);
 }
 
-/* If corosync is busy, try again, for a second at most, as any program does. */
+/* If a call failed with EAGAIN, pause and return 1 to retry it, for about a second in total. */
 static int busy(int failed, int *tries)
 {
 	if (!failed || errno != EAGAIN || ++*tries > 100)
@@ -326,7 +330,7 @@ static void *thread_of_calls(void *failures)
 	return NULL;
 }
 
-/* Run so many threads, with a handle each. Returns how many calls failed. */
+/* Run the given number of threads, each with its own handle. Returns the number of failed calls. */
 static int call_threads(int n, char **words)
 {
 	pthread_t threads[8];
@@ -435,7 +439,7 @@ static void *make_call_of(void *argument)
 	return NULL;
 }
 
-/* As old programs do, whose threads have small stacks. Returns 0, or an errno. */
+/* Make the call in a thread with a small stack, as old programs do. Returns 0 or an errno. */
 static int make_call_on(size_t stack, struct line *line)
 {
 	pthread_attr_t attr;
@@ -444,7 +448,7 @@ static int make_call_on(size_t stack, struct line *line)
 
 	pthread_attr_init(&attr);
 	error = pthread_attr_setstacksize(&attr, stack);
-	if (!error) /* what uses more must not hit other memory */
+	if (!error) /* a large guard area turns any stack overflow into a crash */
 		error = pthread_attr_setguardsize(&attr, 4 << 20);
 	if (!error)
 		error = pthread_create(&thread, &attr, make_call_of, line);

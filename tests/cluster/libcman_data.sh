@@ -1,5 +1,5 @@
 #!/bin/bash
-# libcman: data messages and ports, between two programs and two nodes.
+# Test libcman's data messages, ports and administrative calls, with programs on two corosync nodes.
 
 # shellcheck source=tests/cluster/libcman.inc
 . "$(dirname "$0")/libcman.inc"
@@ -88,7 +88,7 @@ data_after_the_end_of_receiving_does_not_come() {
 	works b "0 unbind"
 	expect a "0 is_listening 2 11" "1 -"
 	expect a "0 send 11 2 lost" "32 -"
-	# messages come in one order: when the mark has come, the lost message would have come too
+	# Messages are ordered, so once "mark" has arrived, "lost" would have arrived too.
 	works b "1 init"
 	works b "1 bind 12 x"
 	expect a "0 send 12 2 mark" "32 -"
@@ -167,7 +167,7 @@ port_that_is_bound_is_listened_to() {
 	works a "0 extra"
 	[[ $reply == *ports=0, ]]
 }
-# In a thread with a stack of 64 KiB, of which a program of old used a part itself.
+# Make the calls in a thread with a 64 KiB stack, part of which old programs used for themselves.
 every_call_works_on_a_small_stack() {
 	local call
 	client a 1 env "LIBCMAN_STACK=${LIBCMAN_FROM:+10}65536"	# sanitizers need more
@@ -184,7 +184,7 @@ every_call_works_on_a_small_stack() {
 	done
 	for call in "poll 1" "poll 0" unregister "fenced 1 5 x" "debuglog 0" "set_version 6.2.0 0" "set_votes 1 1" \
 		"set_expected 2" "kill 77" "replyto 1" stop_notify stop_confchg unbind finish; do
-		say a "1 $call"	# it is answered, be it by an error
+		say a "1 $call" # the call must return, but may fail
 	done
 	expect a "0 is_listening 1 11" "1 -"
 	say a "0 is_quorate"
@@ -203,7 +203,8 @@ dispatch_of_what_is_of_no_interest_returns_one() {
 	works a "0 ready 0"
 	works a "0 dispatch 0"
 }
-# A program that starts last hears of nobody else.
+# A program that binds a port must receive PORTOPENED for its own node. If it starts last, it would
+# otherwise receive no such event.
 port_is_announced_to_who_binds_it() {
 	both
 	works a "0 notify x"
@@ -226,7 +227,8 @@ port_events_come_to_who_is_bound_there() {
 	[ -z "$events" ]
 }
 
-# Programs of old print what has no family as garbage. This transport has no multicast.
+# Old programs print garbage for an address without a family. The multicast address must therefore
+# have one even with udpu, which does not use multicast.
 addresses_always_have_a_family() {
 	client a 1
 	works a "0 init"
@@ -234,7 +236,7 @@ addresses_always_have_a_family() {
 	[[ $reply == *" families=2,2, "* ]]
 }
 
-# ---- what changes the cluster ----
+# ---- administrative calls ----
 
 votes_and_expected_votes_change() {
 	client a 1
@@ -243,7 +245,7 @@ votes_and_expected_votes_change() {
 	refused a "0 set_votes 2 77" ENOENT
 	refused a "0 set_expected 0" EINVAL
 	refused a "0 set_expected 1" EINVAL
-	refused a "0 set_votes 1 0" EINVAL # of 4 expected, 2 are here
+	refused a "0 set_votes 1 0" EINVAL # only 2 of the 4 expected votes are present
 	works a "0 set_votes 2 0"
 	await 5 total_votes_are 1 3
 	await 5 extra_says a "votes=2"
@@ -279,13 +281,13 @@ shutdown_asks_the_programs_of_the_node() {
 	await_event a 0 "event 0 TRY_SHUTDOWN 0"
 	hear c
 	[[ $reply == "-1 EBUSY "* ]]
-	refused c "0 shutdown 0" EBUSY # nobody answers
+	refused c "0 shutdown 0" EBUSY # the listener does not reply
 	took_ms 600 4000
 	works a "0 dispatch 1"
-	set_cmap libcman.shutdown_timeout str 900 # as corosync.conf would say it
+	set_cmap libcman.shutdown_timeout str 900 # a string, as corosync.conf would set it
 	refused c "0 shutdown 0" EBUSY
 	took_ms 800 4200
-	set_cmap libcman.shutdown_timeout str soon # no number: it stays
+	set_cmap libcman.shutdown_timeout str soon # not a number: the old value stays
 	refused c "0 shutdown 0" EBUSY
 	took_ms 800 4200
 }
@@ -298,7 +300,7 @@ cluster_id_is_the_configured_one_or_that_of_the_name() {
 	gives a "0 cluster" "rig $sum_of_rig"
 	set_cmap libcman.cluster_id str 4711
 	gives a "0 cluster" "rig 4711"
-	set_cmap libcman.cluster_id str 65536 # too many bits
+	set_cmap libcman.cluster_id str 65536 # does not fit into 16 bits
 	gives a "0 cluster" "rig $sum_of_rig"
 	set_cmap libcman.cluster_id u16 77
 	gives a "0 cluster" "rig 77"
@@ -311,7 +313,7 @@ shutdown_that_is_asked_already_is_ealready() {
 	works a "0 notify x"
 	works c "0 admin"
 	works d "0 admin"
-	set_cmap cfg.shutdown_timeout u32 20000 # until all have answered, however slowly
+	set_cmap cfg.shutdown_timeout u32 20000 # long enough even for slow replies
 	tell c "0 shutdown 0"
 	expect a "0 ready 5000" "1 -"
 	refused d "0 shutdown 0" EALREADY

@@ -1,13 +1,15 @@
-/* Each function of libcman, without barriers, towards a corosync that stands still or dies.
+/* Check the result and the duration of each libcman function, except the barrier
+ * functions, when corosync is suspended, is killed during the call, or is already gone.
  *
  *	libcman_limits stopped|killed|gone [FACTOR]
  *
- * For each function there is a process, which makes a handle and whatever else the
- * call needs. "ready" is printed when all have done so. After a line on stdin each
- * makes its call, and prints "good" or "bad", the name, the result and the time. The
- * limits are those of libcman(3): 10 seconds if corosync is stopped, 2 seconds if it
- * dies during the call, none if it is gone already. FACTOR: multiplies the limits, for
- * processes that run under a slow program such as valgrind.
+ * One process per function creates a handle and whatever else the call needs. The
+ * program prints "ready" when all processes are prepared. After a line arrives on stdin,
+ * each makes its call and prints "good" or "bad", the name, the result and the duration.
+ *
+ * The limits are those of libcman(3): 10 seconds if corosync is suspended, 2 seconds if
+ * it dies during the call, and no waiting if it is already gone. FACTOR multiplies the
+ * limits, for use under a slow tool such as valgrind.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -20,13 +22,14 @@
 
 #include "libcman.h"
 
-#define LIMIT_MS 10000	/* of libcman(3) */
-#define DEATH_MS 4000	/* 2 seconds of libcman(3), the half second before the death, a busy machine */
-#define LOCAL_MS 1000	/* nobody is asked: what a busy machine may take */
+#define LIMIT_MS 10000	/* from libcman(3) */
+/* The 2 seconds from libcman(3), plus the time until corosync is killed and a margin for load. */
+#define DEATH_MS 4000
+#define LOCAL_MS 1000	/* for calls that do not wait for corosync; only a margin for load */
 
 static cman_handle_t h;
 static int factor = 1;
-static uint8_t port; /* of this process only */
+static uint8_t port; /* unique to this process */
 
 static void on_event(cman_handle_t handle, void *privdata, int reason, int arg)
 {
@@ -222,10 +225,10 @@ CALL(poll_quorum_device, cman_poll_quorum_device(h, 0))
 
 enum outcome {
 	ASKS,	/* fails with EHOSTDOWN */
-	LOCAL,	/* works at once, whatever corosync does */
-	ENDS,	/* works, in time: what it ends has ended */
-	OPENS,	/* fails with ETIMEDOUT, or ECONNREFUSED when nobody is there */
-	PUMPS,	/* finds nothing, or fails with EHOSTDOWN when nobody is there: at once */
+	LOCAL,	/* succeeds immediately, whatever the state of corosync */
+	ENDS,	/* releases something, and succeeds within the limit */
+	OPENS,	/* fails with ETIMEDOUT, or with ECONNREFUSED if corosync is gone */
+	PUMPS,	/* returns 0 immediately, or fails with EHOSTDOWN if corosync is gone */
 };
 
 static const struct limit {
@@ -352,7 +355,8 @@ int main(int argc, char **argv)
 	setvbuf(stdout, NULL, _IOLBF, 0);
 	if (pipe(ready) < 0 || pipe(go) < 0)
 		return EXIT_FAILURE;
-	for (i = 0; i < FUNCTIONS; i++) { /* one after the other: on a busy machine all at once take longer */
+	/* Prepare one process at a time, which is faster on a busy machine than all at once. */
+	for (i = 0; i < FUNCTIONS; i++) {
 		if (fork() == 0) {
 			close(go[1]); /* the child ends when this process does */
 			_exit(run(&limits[i], mode, ready[1], go[0]));

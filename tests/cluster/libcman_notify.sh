@@ -1,6 +1,6 @@
 #!/bin/bash
-# libcman: handles, notifications, dispatch, the descriptor of a handle, the quorum device.
-# Two nodes with corosync but without qdiskd: the device is a program that uses libcman.
+# Test libcman's handles, descriptors, notifications, dispatching and quorum device calls. The two
+# nodes run corosync without qdiskd, and a libcman client acts as the quorum device.
 
 # shellcheck source=tests/cluster/libcman.inc
 . "$(dirname "$0")/libcman.inc"
@@ -8,7 +8,8 @@ libcman_enter "$@"
 
 device=/dev/mapper/qdisk
 
-# device_begins NAME HANDLE: the program is a quorum device from now on, and votes. device_ends.
+# device_begins NAME HANDLE: register the client as the quorum device and cast its vote.
+# device_ends NAME HANDLE: withdraw the vote and unregister.
 device_begins() {
 	works "$1" "$2 admin"
 	works "$1" "$2 register $device 2"
@@ -178,7 +179,8 @@ stop_notification_forgets_what_was_queued() {
 }
 config_update_is_delivered_with_the_version() {
 	listener a 1
-	# node 2 joins later: corosync exits if its configuration is older than that of another node
+	# Update node 2 as well. It joins later, and corosync exits if a peer has a newer
+	# configuration.
 	sed -i 's/config_version: .*/config_version: 7/; t; s/^totem {/&\n\tconfig_version: 7/' "$RIG_ST"/n[12]/corosync.conf
 	works a "1 admin"
 	works a "1 set_version 6.2.0 7"
@@ -267,7 +269,7 @@ device_answers_for_the_new_ring() {
 	await 10 total_votes_are 1 4
 	device_ends a 0
 }
-# The program answers, since a sync waits for it.
+# Cast the vote again, because the sync phase waits for it, and succeed if node 1 is quorate.
 device_votes() { works "$1" "0 poll 1" && node_view 1 | grep -q '^1 '; }
 
 check init_without_corosync rig_start 2 transport=udpu token=1000 v=3000 y=1000 fence=none

@@ -1,6 +1,6 @@
 #!/bin/bash
-# Programs that were written only from cman's documentation. They are built as in those days
-# (with an old standard of C, and as C++, through pkg-config), and run beside corosync 3.
+# Check that programs written only from CMAN's documentation (old_*.c) work with libcman on
+# corosync 3. They are built as in CMAN's time: through pkg-config, as C89 and as C++.
 
 # shellcheck source=tests/cluster/libcman.inc
 . "$(dirname "$0")/libcman.inc"
@@ -29,7 +29,7 @@ build() {
 	done
 }
 
-# old NAME NODE PROGRAM ARGUMENT...: run it there in the background. Its output is in NAME.said.
+# old NAME NODE PROGRAM ARGUMENT...: run the program on the node, with its output in NAME.said.
 old() {
 	local name=$1 node=$2
 	shift 2
@@ -37,7 +37,7 @@ old() {
 	node_exec "$node" env LD_LIBRARY_PATH="$RIG_BUILD" ${LIBCMAN_UNDER:-} "$RIG_BUILD/$1" "${@:2}" \
 		> "$RIG_ST/$name.said" 2>&1
 }
-# whole: corosync runs on both nodes.
+# whole: make sure that corosync is running on both nodes.
 whole() {
 	local n
 	for n in 1 2; do service_pid corosync $n > /dev/null || corosync_start $n; done
@@ -96,7 +96,7 @@ talkers_meet_and_hear_all_in_one_order() {
 
 rig_start 2 transport=udpu token=1000 v=3000 y=1000 fence=none
 packaged
-# shellcheck disable=SC2086	# perhaps with ccache before it
+# shellcheck disable=SC2086	# CC may begin with ccache
 check old_programs_build_as_c89 build '' ${CC:-cc} -std=gnu89
 if command -v "${CXX:-c++}" > /dev/null; then
 	check old_programs_build_as_c++ build .c++ "${CXX:-c++}" -x c++

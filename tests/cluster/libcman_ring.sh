@@ -1,16 +1,17 @@
 #!/bin/bash
-# libcman during a ring change. Corosync then waits for the quorum device's answer, and serves
-# no service but votequorum. If the device's program asks it for the nodes first, as programs
-# of cman did, both would wait for each other.
+# Test libcman during a membership change. In the sync phase, corosync waits for the quorum device
+# and serves only votequorum. CMAN's quorum device programs query the node list before they vote, so
+# they would deadlock with corosync unless libcman answers by itself.
 
 # shellcheck source=tests/cluster/libcman.inc
 . "$(dirname "$0")/libcman.inc"
 libcman_enter "$@"
 
-# ring_changes SINCE MEMBERS: node 1's corosync has these members, ring_done: its programs know.
+# membership_changed SINCE MEMBERS: succeed if corosync on node 1 has formed this membership.
+# sync_phase_done MEMBERS: succeed if it has also reported quorum for that membership.
 ring_changed() { ring_first 1 "$1" "$2" > /dev/null; }
 ring_done() { node_view 1 | grep -qx "1 $1"; }
-# whole: corosync runs on both nodes.
+# whole [VOTES]: make sure that corosync is running on node 2, and wait for this total of votes.
 whole() {
 	service_pid corosync 2 > /dev/null || corosync_start 2
 	await 20 total_votes_are 1 "${1:-2}"
@@ -55,7 +56,7 @@ questions_are_answered_while_corosync_waits_for_the_device() {
 	works device "0 poll 0"
 	works device "0 unregister"
 }
-# It asks all the time, so a ring changes while it asks.
+# The device queries the node list without pausing, so a membership change occurs during a query.
 device_that_looks_at_the_nodes_holds_up_no_ring_change() {
 	local in i device
 	mkfifo "$RIG_ST/old.in"
@@ -74,7 +75,7 @@ device_that_looks_at_the_nodes_holds_up_no_ring_change() {
 }
 
 rig_start 2 transport=udpu token=1000 v=120000 y=120000 fence=none
-# shellcheck disable=SC2086	# perhaps with ccache before it
+# shellcheck disable=SC2086	# CC may begin with ccache
 ${CC:-cc} -I"$RIG_DIR/../../include" -o "$RIG_BUILD/old_device" "$RIG_DIR/../cluster/old_device.c" "$RIG_BUILD/libcman.so.3"
 corosync_start 1
 for name in questions_are_answered_while_corosync_waits_for_the_device \

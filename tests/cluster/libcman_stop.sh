@@ -1,15 +1,16 @@
 #!/bin/bash
-# libcman while corosync is shut down, is killed, or does not answer.
+# Test libcman while corosync shuts down, is killed, or does not respond.
 #
-# First node 2's corosync is stopped (SIGSTOP), and a program for each kind of call waits for
-# it. Meanwhile node 1 is shut down in every possible way.
+# The script first suspends corosync on node 2 and starts one program for each kind of call. While
+# those calls wait for their timeouts, it shuts down node 1 in each possible way.
 
 # shellcheck source=tests/cluster/libcman.inc
 . "$(dirname "$0")/libcman.inc"
 libcman_enter "$@"
 
-# limits_ready MODE: libcman_limits on node 2, up to its calls. limits_go MODE: it makes
-# them. limits_hold MODE: all functions did as libcman(3) says.
+# limits_ready MODE: start libcman_limits on node 2, and wait until it has prepared its calls.
+# limits_go MODE: let it make the calls.
+# limits_hold MODE: succeed if all functions behaved as libcman(3) specifies.
 declare -A limits_in
 limits_ready() {
 	local in
@@ -43,7 +44,7 @@ stop_node_two() {
 
 # ---- node 1, shut down ----
 
-# shut_down_by NAME: its shutdown is answered, and corosync ends.
+# shut_down_by NAME: the client's shutdown call must succeed, and corosync must exit.
 shut_down_by() {
 	hear "$1"
 	[[ $reply == "0 - "* ]]
@@ -118,7 +119,7 @@ calls_of_all_kinds_leave_nothing_behind() {
 	end a || { sed 's/^/# /' "$RIG_ST/a.err"; return 1; }
 }
 
-# ---- node 2, silent ----
+# ---- node 2, whose corosync does not respond ----
 
 stopped_corosync_ends_each_call_within_ten_seconds() {
 	limits_hold stopped
@@ -142,17 +143,17 @@ corosync_that_goes_on_is_there_for_new_handles() {
 }
 init_works() { say votes "1 init" && [[ $reply == "0 - "* ]]; }
 
-# A dispatch that waited all the time, and each call.
+# The death of corosync must end both a blocking dispatch and every other call in progress.
 corosync_that_dies_ends_each_wait_and_call() {
 	tell waits "0 dispatch 2"
 	limits_ready killed
 	limits_ready gone
 	service_signal corosync 2 STOP
 	limits_go killed
-	sleep 0.3	# they are in their calls, in each as it may be
+	sleep 0.3 # let the programs enter their calls
 	service_signal corosync 2 KILL
 	hear waits
-	while [[ $reply == "1 - "* ]]; do say waits "0 dispatch 2"; done # what was said before
+	while [[ $reply == "1 - "* ]]; do say waits "0 dispatch 2"; done # drain earlier events
 	[[ $reply == "-1 EHOSTDOWN "* ]]
 	refused waits "0 version" EHOSTDOWN
 	took_ms 0 1000

@@ -1,10 +1,10 @@
-/* What a local user may try against the quorum disk, until he is killed:
+/* Attacks that an unprivileged local user can try against qdiskd. Each runs until it is killed.
  *
- *	local_user ask SOCKET		ask for the status again and again
+ *	local_user ask SOCKET		request the status in a tight loop
  *	local_user linger SOCKET	make the daemon release sockets whose close takes an hour
- *	local_user serve NAME...	accept connections that are meant for corosync, and answer nothing
+ *	local_user serve NAME...	impersonate corosync's IPC services, and never reply
  *
- * It prints "ready" when it has begun.
+ * The program prints "ready" once the attack has started.
  */
 #include <netinet/in.h>
 #include <qb/qbipcs.h>

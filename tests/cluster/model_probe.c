@@ -1,23 +1,26 @@
-/* A bare client of corosync's quorum device, "model" or NAME: it decides nothing.
+/* A minimal quorum device client that only executes commands and makes no decisions.
  *
- *	model_probe NODE_ID FILE [NAME]	commands on stdin, what corosync answers to FILE
+ *	model_probe NODE_ID FILE [NAME]
+ *
+ * NAME is the name of the quorum device (default: "model"). The commands on stdin are:
  *
  *	register, unregister
- *	cast 0|1	poll now, every 100 ms, and at once with the id of each new ring
- *	once 0|1	poll once and then no more
- *	stale 0|1	one poll with the id of the ring before
- *	mute		poll no more
- *	wins 0|1	the flag master_wins
- *	rename		the device gets the name that it has
+ *	cast 0|1	poll now, every 100 ms, and immediately after each membership change
+ *	once 0|1	poll once, and stop any periodic polling
+ *	stale 0|1	poll once with the previous ring ID
+ *	mute		stop polling
+ *	wins 0|1	set the master_wins flag
+ *	rename		rename the device to its current name
  *
- * Each answer is one line, written with one write(2):
+ * Each reply from corosync is appended to FILE as one line, with a single write(2):
  *
- *	<ns> n<id> register|unregister|wins|rename <word>
- *	<ns> n<id> poll <0|1> <word> 		if it differs from the one before
+ *	<ns> n<id> register|unregister|wins|rename <result>
+ *	<ns> n<id> poll <0|1> <result>
  *
- * <ns> is CLOCK_MONOTONIC; <word> is ok, stale (another ring's id), none (not
- * registered), gone (no corosync), or corosync's number of the error. A refusal of a
- * repeated poll is left out: the nodelist callback may be about to come.
+ * <ns> is CLOCK_MONOTONIC. <result> is ok, stale (wrong ring ID), none (not registered),
+ * gone (no corosync), or corosync's error number. A periodic poll is recorded only if
+ * its ring ID or vote differs from that of the previous poll. It is not recorded if it
+ * fails, because the nodelist callback with the new ring ID may be about to arrive.
  */
 #include <corosync/corotypes.h>
 #include <corosync/votequorum.h>
@@ -45,9 +48,8 @@ struct probe {
 	int fd;
 	votequorum_ring_id_t ring, ring_before;
 	unsigned cast;
-	uint64_t next_ns;		/* of the repeated poll */
-	char said[PROBE_LINE_MAX];	/* the last poll's answer, so that an equal one is not
-					 * repeated */
+	uint64_t next_ns;		/* time of the next periodic poll */
+	char said[PROBE_LINE_MAX];	/* ring ID and vote of the last recorded poll */
 };
 
 static uint64_t now_ns(void)
@@ -117,7 +119,7 @@ static void poll_repeat(struct probe *p)
 	answer_say(p, p->cast ? "poll 1" : "poll 0", rc);
 }
 
-/* A poll that a command asked for: its answer is always recorded. */
+/* Poll on behalf of a command. The result is always recorded. */
 static void poll_asked(struct probe *p, votequorum_ring_id_t ring, unsigned cast)
 {
 	cs_error_t rc = poll_call(p, ring, cast);
@@ -215,7 +217,7 @@ static void command(struct probe *p, char *line)
 	}
 }
 
-/* Read commands. They are short and come one at a time. False: stdin has ended. */
+/* Read and execute commands, which are short and arrive whole. Returns false at end-of-file. */
 static bool commands_read(struct probe *p)
 {
 	char text[PROBE_LINE_MAX], *save = NULL;
@@ -229,7 +231,7 @@ static bool commands_read(struct probe *p)
 	return true;
 }
 
-/* The time in ms until the next poll, or until the next try to connect. */
+/* Return the ms until the next poll or connection attempt, or -1 if neither is due. */
 static int probe_timeout(const struct probe *p)
 {
 	uint64_t now = now_ns();

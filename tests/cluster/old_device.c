@@ -1,11 +1,11 @@
-/* A quorum device as in the days of cman. It registers, polls for as long as it is
- * told that all is well, and unregisters.
+/* A quorum device written like a program of the CMAN era. It registers, polls until it
+ * is asked to exit, and unregisters.
  *
  *	old_device NAME VOTES [PAUSE]
  *
- * It reads single characters: + the device is available, - it is not, . exit. In
- * between it reads who is a member, and polls, twice a second; or after each PAUSE in
- * ms.
+ * It reads single characters from stdin: "+" makes the device available, "-" makes it
+ * unavailable, and "." exits. In between, it reads the node list and polls every PAUSE
+ * ms (default: 500).
  */
 #include <errno.h>
 #include <stdio.h>
@@ -26,7 +26,7 @@ static int show(cman_handle_t h)
 	return 0;
 }
 
-/* As the quorum disk did, to know whom to count in. */
+/* Read the node list before polling, as CMAN's qdiskd did to determine the members. */
 static int look_and_poll(cman_handle_t h, int well)
 {
 	cman_node_t nodes[64];

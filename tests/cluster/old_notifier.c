@@ -1,11 +1,11 @@
-/* A daemon as in the days of cman, which follows the cluster's state, as a lock
- * manager did.
+/* A daemon that tracks the state of the cluster, written like a lock manager of the
+ * CMAN era.
  *
  *	old_notifier [-n]
  *
- * It waits with select() and prints a line for each change: members, quorum, a new
- * configuration, the end. With -n it refuses a shutdown, as a program in use does. The
- * callbacks only store values, as cman's documentation of libcman demanded.
+ * It waits in select() and prints a line whenever the membership, quorum or configuration
+ * changes, and when the cluster goes down. With -n it vetoes a shutdown, as a busy program
+ * would. The callback makes no queries, as CMAN's documentation of libcman required.
  */
 #include <errno.h>
 #include <stdio.h>

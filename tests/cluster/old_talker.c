@@ -1,6 +1,7 @@
-/* A cluster program of old that runs on each node, as a cluster-wide volume manager did:
- * binds a port, waits until all members listen there, sends each a greeting, and ends when
- * it has all of them, its own too, in an order that is the same everywhere.
+/* A messaging program that runs on each node, written like a clustered volume manager of the
+ * CMAN era. It binds a port, waits until all members listen on it, and broadcasts a greeting.
+ * It exits once it has received all greetings, including its own. They arrive in the same
+ * order on every node.
  *
  *	old_talker PORT
  */
@@ -59,7 +60,8 @@ static int greet(cman_handle_t h)
 	return cman_send_data(h, text, (int)strlen(text), 0, 0, CMAN_NODEID_ALL) < 0 ? -1 : 0;
 }
 
-/* Once the descriptor is readable, 0 counts as the end of the connection. */
+/* Wait for one message. Once the descriptor is readable, a result of 0 is treated as a
+ * closed connection. */
 static int hear(cman_handle_t h)
 {
 	fd_set fds;

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# demo.inc: what the demos share: chapters, and an end that is not silent. Source it when
-# the rig has been entered.
+# demo.inc: output helpers for the demos, and an error handler that reports where a demo failed.
+# Source it after entering the rig.
 set -eE
 
 bold='' plain=''
@@ -15,10 +15,10 @@ title() {
 }
 excerpt() { sed 's/^/    | /'; }
 
-# On any failure: where it stopped and the logs, then the end.
+# On any failure, print the failed command, save the logs, and exit.
 demo_failed() {
 	local line=$1 command=$2
-	[ "$BASH_SUBSHELL" = 0 ] || return 0	# what it was part of will say so, if it matters
+	[ "$BASH_SUBSHELL" = 0 ] || return 0 # in a subshell, leave the report to the main shell
 	trap - ERR
 	printf '\n%sThe demo did not hold%s, line %s: %s\n' "$bold" "$plain" "$line" "$command"
 	say "The load is $(cut -d ' ' -f 1 /proc/loadavg), on $(nproc) processors. If other work needs them, try again later."

@@ -1,14 +1,15 @@
 #!/bin/bash
-# demo.sh: the quorum disk at work, told live: three corosync nodes and one shared LUN
-# on this machine. `make demo` runs it. Exit status 0 only if all of it held.
-# All times are those of the samplers: the moment at which a node's own corosync said so.
+# demo.sh: a narrated live demonstration of the quorum disk, with three corosync nodes and one
+# shared disk on this machine. `make demo` runs it. The exit status is 0 only if every check passes.
+# All times come from the samplers, which record when each node's own corosync reported a change.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/../cluster/cluster.sh"
 cluster_enter "$@"
 # shellcheck source=tests/demo/demo.inc
 . "$(dirname "$0")/demo.inc"
 
-# story: what the samplers saw since the chapter began, equal news of several nodes as one line.
+# story: print the samplers' events since the chapter began. The same event on several nodes is
+# merged into one line.
 story() {
 	"$RIG_BIN/s1check" -v -f "$since" "$RIG_ST"/n[0-9]*/samples | awk '
 		function flush() { if (text != "") printf "    %7.2f s  %-10s %s\n", at, nodes, text; text = "" }
@@ -24,10 +25,11 @@ story() {
 		$3 == "end"    { news("has lost its corosync") }
 		END { flush() }' | story_brief
 }
-# A quorum callback follows each ring callback; leave out the rings that say no more than that.
+# Omit the membership callbacks, because each is followed by a quorum callback with the same
+# members.
 story_brief() { grep -v ' sees {' || :; }
 
-# votes NODE...: who holds which votes, in each node's own words.
+# votes: print a table of each node's state, members and votes, as that node reports them.
 votes() {
 	local n view total
 	printf '    %-6s %-9s %-12s %-18s %s\n' node disk members votes quorate
@@ -50,7 +52,7 @@ disk_votes() {
 	esac
 }
 
-# fenced NODE: what the power controller was told, once.
+# fenced NODE: wait until NODE has been fenced exactly once, and announce it.
 fenced() {
 	await 15 fenced_once "$1" "$since"
 	say "n$1 was evicted on the LUN and fenced, once, by its <fence> method from cluster.conf."

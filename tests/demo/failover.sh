@@ -1,7 +1,7 @@
 #!/bin/bash
-# failover.sh: a web server that moves, told live: two nodes with Pacemaker, a quorum
-# disk as the third vote, and a client that fetches a page all the time. `make
-# demo-failover` runs it. Exit status 0 only if all of it held.
+# failover.sh: a narrated live demonstration of a web server's failover. Two nodes run Pacemaker, a
+# quorum disk provides the third vote, and a client fetches a page continuously.
+# `make demo-failover` runs it. The exit status is 0 only if every check passes.
 # shellcheck source=tests/cluster/failover.inc
 . "$(dirname "$0")/../cluster/failover.inc"
 # shellcheck source=tests/rig/faults.sh
@@ -13,8 +13,8 @@ failover_enter "$@"
 
 seconds() { printf '%d.%d' $((($1 + 50) / 1000)) $((($1 + 50) % 1000 / 100)); }
 
-# result NODE FENCED: wait for the page to come from there, and for the one fencing of
-# pcmk-FENCED ("" for nobody); say what it cost.
+# result NODE FENCED: wait until NODE serves the page and pcmk-FENCED has been fenced exactly once,
+# then print the downtime. FENCED is "" if no node may be fenced.
 result() {
 	local away
 	await 60 page_from "$1"
@@ -33,7 +33,7 @@ fencings() {
 	if [ -n "$1" ]; then echo " Fenced: pcmk-$1, once."; else echo " Nobody was fenced."; fi
 }
 
-# case_begin TEXT, case_end: what stands between is the fault.
+# case_begin TEXT and case_end enclose one fault. case_end repairs it and restores the cluster.
 case_begin() {
 	story=$1
 	title "$1"
@@ -41,7 +41,7 @@ case_begin() {
 case_end() {
 	cable_up 1
 	lun_release
-	path_mend 1 2 || :	# a node that was fenced has forgotten it
+	path_mend 1 2 || : # a node that was fenced no longer has the fault
 	path_mend 2 1 || :
 	cluster_whole
 	mounts_apart "$since"

@@ -1,15 +1,15 @@
 #!/bin/bash
-# report.sh FOLDER FAULT [SECONDS [NODES]]: a real cluster, one fault, and what qdisk-tool report
-# and events say of it, in FOLDER. For eyes that do not know what has happened.
+# report.sh FOLDER FAULT [SECONDS [NODES]]: inject one fault into a real cluster, and save the
+# output of `qdisk-tool report` and `events` in FOLDER, to test whether a reader can diagnose it.
 #
-# FAULT: "master" in place of a node means the one that is master.
-#	power 2		its power is cut		cable master	no network
-#	lunhang 2	its path to the LUN hangs	luneio 2	... or fails
-#	freeze 2	it stands still			score 2		its heuristic fails
-#	kill 2		qdiskd is killed there		cskill 2	or corosync
-#	split 1,2/3	two halves			leave 2		a clean stop
-# and all others of tests/rig/faults.sh. "random" takes one of these.
-# It lasts for SECONDS (20), and ends; then the cluster has as long again.
+# FAULT is one of the following, any other from tests/rig/faults.sh, or "random":
+#	power 2		cut its power			cable 2		disconnect its network
+#	lunhang 2	hang its disk path		luneio 2	fail its disk path
+#	freeze 2	pause the node			score 2		fail its heuristic
+#	kill 2		kill its qdiskd			cskill 2	kill its corosync
+#	split 1,2/3	partition the network		leave 2		stop it cleanly
+# "master" in place of a node ID means the current master. The fault lasts for SECONDS (default 20),
+# and the cluster then gets the same time to recover.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/../cluster/cluster.sh"
 # shellcheck source=tests/rig/faults.sh
@@ -22,7 +22,7 @@ folder=$1 fault=$2 lasts=${3:-20} nodes=${4:-3}
 [ "$fault" != random ] || fault=$(shuf -n 1 -e "power 2" "power master" "cable 2" "cable master" "lunhang 2" \
 	"luneio master" "freeze 2" "score 2" "kill 2" "cskill master" "split 1/2,3" "leave master")
 
-# score NODE: a heuristic of its own, which looks for a file.
+# The fault "score" removes the file that the node's heuristic tests for.
 fault_starts() {
 	case $1 in
 	score) node_exec "$2" rm /run/healthy ;;
@@ -36,7 +36,7 @@ fault_stops() {
 	esac
 }
 
-# tell_all NODE: what it says, in the folder.
+# tell_all NODE: save the node's events and report, the disk image and the actual faults in $folder.
 tell_all() {
 	node_exec "$1" "$RIG_BUILD/qdisk-tool" events > "$folder/events.txt" 2>&1
 	node_exec "$1" "$RIG_BUILD/qdisk-tool" report > "$folder/report.html"

@@ -1,4 +1,4 @@
-/* See aio_lun.h. */
+/* Test fixture: a loop device that is opened for asynchronous I/O. The header has the interface. */
 #include "aio_lun.h"
 
 #include <linux/loop.h>
@@ -14,7 +14,7 @@ void lun_remember(void *arg, const struct aio_done *done)
 	lun->done_count++;
 }
 
-/* Open loop device `number`, also where nobody makes device nodes. */
+/* Open loop device `number`. Create its device node if it is missing, as it is without udev. */
 static int loop_node_open(int number, struct lun *lun)
 {
 	int fd;
@@ -28,7 +28,7 @@ static int loop_node_open(int number, struct lun *lun)
 	return open(lun->device, O_RDWR | O_CLOEXEC | O_DIRECT);
 }
 
-/* A loop device over lun->file_fd that goes away with its last descriptor. */
+/* Attach a loop device to the backing file. It is detached when its last descriptor is closed. */
 static int loop_attach(struct lun *lun, unsigned sector_size)
 {
 	struct loop_config config = {
@@ -40,7 +40,7 @@ static int loop_attach(struct lun *lun, unsigned sector_size)
 
 	if (control < 0)
 		return -1;
-	for (int tries = 0; tries < 50; tries++) {	/* others take loops too */
+	for (int tries = 0; tries < 50; tries++) { /* other processes may take the same device */
 		int number = ioctl(control, LOOP_CTL_GET_FREE);
 
 		fd = number < 0 ? -1 : loop_node_open(number, lun);

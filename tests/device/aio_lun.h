@@ -1,5 +1,7 @@
-/* A LUN that is a loop device over a file, opened for aio. Needs root; else the test
- * that makes one is skipped. */
+/*
+ * Test fixture: a loop device on a file, opened for asynchronous I/O. Without root, a test that
+ * creates one is skipped.
+ */
 #ifndef AIO_LUN_H
 #define AIO_LUN_H
 
@@ -29,14 +31,14 @@ struct lun {
 	unsigned done_count;
 };
 
-/* A LUN of `bytes` in `dir`, ready for aio. */
+/* Create a loop device of `bytes` bytes, backed by a file in `dir`, and open it for aio. */
 void lun_make(struct lun *lun, const char *dir, unsigned sector_size, off_t bytes);
 void lun_drop(struct lun *lun);
 
-/* The newest completion to lun->last; `arg`: the LUN. */
+/* Completion callback: count the completion and store it in `last`. `arg` is the fixture. */
 void lun_remember(void *arg, const struct aio_done *done);
 
-/* Wait up to `timeout_ms` for `count` more completions; how many came. */
+/* Wait for `count` more completions, up to `timeout_ms` for each. Returns how many arrived. */
 unsigned lun_wait(struct lun *lun, unsigned count, int timeout_ms);
 
 #endif

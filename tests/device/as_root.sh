@@ -1,7 +1,8 @@
 #!/bin/bash
 # shellcheck disable=SC2317	# called by name
-# as_root.sh: `make` as a user: sudo is asked where root is needed, what was built stays the user's
-# own, and without sudo he is told what to do. TAP.
+# Tests running make as an ordinary user. Targets that need root must use sudo, and the built files
+# must still belong to the user. Without sudo, a message must explain what to do. Needs root.
+# Prints TAP.
 set -u
 cd "$(dirname "$0")/../.." || exit 99
 # shellcheck source=tests/rig/tap.sh
@@ -9,7 +10,7 @@ cd "$(dirname "$0")/../.." || exit 99
 [ "$(id -u)" = 0 ] || { echo "1..0 # SKIP needs root, to become a user"; exit 0; }
 dir=$(mktemp -d) || exit 99
 trap 'kill "$root"; rm -rf "$dir"' EXIT
-user=61184	# nobody's
+user=61184 # a UID that no account uses
 mkdir -p "$dir"/{bin,build/machines}
 cp tests/tools/root "$dir"
 ln -s "$(command -v env)" "$(command -v id)" "$(command -v sh)" "$dir/bin"
@@ -22,7 +23,7 @@ as_user() { (cd "$dir" && setpriv --reuid $user --regid $user --clear-groups env
 no_sudo() { ! as_user "$dir/bin" ./root true && grep -qx 'this needs root: run it as root, or install sudo' "$dir/said"; }
 check user_without_sudo_is_told_what_to_do no_sudo
 
-# A sudo that needs no password: it hands the command to a process of root.
+# A fake sudo that needs no password: it passes the command through a FIFO to a root process.
 cat > "$dir/bin/sudo" <<'END'
 #!/bin/bash
 printf '%s\0' "$@" > asked

@@ -1,6 +1,6 @@
 #!/bin/bash
-# ccs_config_validate: options, words and exit codes. Its verdict over tests/clusterconf is
-# tried by tests/unit/cman/test_ccs_schema.c.
+# Tests the options, messages and exit status of ccs_config_validate. Its results for the files in
+# tests/clusterconf are covered by tests/unit/cman/test_ccs_schema.c.
 # shellcheck source=tests/device/common.inc
 . "$(dirname "$0")/common.inc"
 tmp=$(mktemp -d "${TMPDIR:-/tmp}/qdisk-validate.XXXXXX") || exit 1
@@ -8,7 +8,7 @@ trap clean_up EXIT
 : > "$tmp/why"
 good=$PWD/../corosync_conf/guide.xml
 
-# says STATUS TEXT ARG...: exit status, and TEXT as one whole line of what it prints
+# says STATUS TEXT ARG...: expect this exit status and, unless TEXT is empty, TEXT as a whole line.
 says() {
 	local want=$1 text=$2 rc=0
 	shift 2
@@ -20,7 +20,7 @@ says() {
 }
 silent_when_valid() { says 0 '' -q -f "$good" && [ ! -s "$tmp/out" ]; }
 
-# each mistake has its line, not only the first one
+# Every error must be reported on its own line, not only the first.
 all_are_told() {
 	sed 's/interval="[^"]*"/interval="x"/; s/timeout="1"/timeout="x"/' ../clusterconf/good-all-of-quorumd.xml > "$tmp/worst.conf"
 	says 3 'Configuration fails to validate' -f "$tmp/worst.conf" &&

@@ -1,6 +1,8 @@
 #!/bin/bash
-# check_qdisk.sh: the plugin's exit status and its one line, for each state of a node. TAP.
-# Environment: BUILD  where the programs lie (default build/)
+# Tests the monitoring plugin check_qdisk: its exit status and its single line of output for each
+# state of a node. status_daemon stands in for qdiskd. Prints TAP.
+#
+# Environment: BUILD  directory of the built programs (default build/)
 set -u
 export LC_ALL=C QDISK_REBOOT=deny
 here=$(dirname "$(readlink -f "$0")")
@@ -21,7 +23,7 @@ for state in well ill blocked; do
 	for _ in $(seq 100); do [ ! -S "$dir/$state" ] || break; sleep 0.1; done
 done
 
-# plugin STATUS TEXT OPTION...: it ends with this status; its only line has the text.
+# plugin STATUS TEXT OPTION...: the plugin must exit with STATUS and print one line containing TEXT.
 plugin() {
 	local want=$1 text=$2 rc=0
 	shift 2
@@ -46,7 +48,7 @@ frozen_daemon() {
 	return $rc
 }
 
-# shared_memory_of MIB PLUGIN_ARGUMENT...: with a /dev/shm of this size.
+# shared_memory_of MIB: run the plugin with a /dev/shm of this size.
 shared_memory_of() {
 	# shellcheck disable=SC2016	# for the shell in its own mount namespace
 	unshare --mount sh -c 'mount -t tmpfs -o "size=$1m" shm /dev/shm && shift && exec "$@"' sh "$1" \

@@ -1,9 +1,9 @@
-# What the device tests share: TAP, loop devices of their own, cleaning up.
+# Shared helpers for the device tests: TAP output, private loop devices and cleanup.
 # shellcheck shell=bash
 #
-# A test sources this, which takes it into this folder, and calls `plan N`, and then
-# `check NAME COMMAND...` or `skip NAME WHY` for each behaviour. Loop devices come from
-# `loop SIZE SECTOR` (in $dev); they, and whatever is noted by `at_end`, are gone when it ends.
+# Sourcing this file changes to its directory. A test then calls "plan N", followed by
+# "check NAME COMMAND..." or "skip NAME REASON" for each behavior. "loop SIZE SECTOR" creates a loop
+# device in $dev. On exit, the loop devices are detached and the commands given to at_end are run.
 
 set -u
 cd "$(dirname "${BASH_SOURCE[0]}")" || exit 1
@@ -38,12 +38,12 @@ result() {	# 0|1 NAME
 	: > "$tmp/why"
 }
 
-skip() {	# NAME WHY
+skip() { # NAME REASON
 	tap_count=$((tap_count + 1))
 	echo "ok $tap_count - $1 # SKIP $2"
 }
 
-# check NAME COMMAND...: what it prints stands below a failure
+# check NAME COMMAND...: run one test. The command's output is shown only if it fails.
 check() {
 	local name=$1 failed=0
 	shift
@@ -51,14 +51,14 @@ check() {
 	result $failed "$name"
 }
 
-# Say what is wrong and fail: `want THIS || because ...`.
+# Print the reason for a failure and return 1. Usage: CONDITION || because REASON
 because() {
 	echo "$*"
 	return 1
 }
 
 at_end_list=()
-at_end() {	# COMMAND as one word, run in reverse order
+at_end() { # COMMAND, as a single argument; the commands run on exit in reverse order
 	at_end_list+=("$1")
 }
 
@@ -73,14 +73,14 @@ clean_up() {
 	exit "$tap_failed"
 }
 
-# loop SIZE SECTOR: a loop device on a file of its own: $dev, $image. It is
-# added to the partitions file that mkqdisk is told to look at.
+# loop SIZE SECTOR: create a loop device ($dev) on a new file ($image), and add it to the fake
+# partitions file that mkqdisk scans.
 loop() {
 	local i
 	loop_count=$((${loop_count:-0} + 1))
 	image=$tmp/loop$loop_count.img
 	truncate -s "$1" "$image"
-	for i in 1 2 3 4 5; do	# others take loop devices at the same time
+	for i in 1 2 3 4 5; do # other processes may take the same free loop device
 		dev=$(losetup --find --show --direct-io=on --sector-size "$2" "$image" 2> /dev/null) && break
 		sleep 0.2
 	done
@@ -89,7 +89,7 @@ loop() {
 	partitions_add "$dev"
 }
 
-rdev_of() {	# DEVICE: MAJOR:MINOR
+rdev_of() { # DEVICE: print MAJOR:MINOR
 	echo "$((0x$(stat -c %t "$1"))):$((0x$(stat -c %T "$1")))"
 }
 
@@ -104,7 +104,7 @@ partitions_none() {
 	printf 'major minor  #blocks  name\n\n' > "$QDISK_PARTITIONS"
 }
 
-# run COMMAND...: $rc, $tmp/stdout, $tmp/stderr
+# run COMMAND...: store the exit status in $rc, and the output in $tmp/stdout and $tmp/stderr.
 run() {
 	rc=0
 	timeout -k 5 60 "$@" > "$tmp/stdout" 2> "$tmp/stderr" || rc=$?
@@ -112,18 +112,18 @@ run() {
 
 quietly() { "$@" > /dev/null 2>&1; }
 
-# byte_spoil FILE OFFSET: another value than it had, whatever that was
+# byte_spoil FILE OFFSET: invert one byte, so that it changes whatever its value was.
 byte_spoil() {
 	local was
 	was=$(od -An -tu1 -j "$2" -N 1 "$1") || return 1
 	printf '%b' "\\0$(printf %o $((was ^ 255)))" | dd of="$1" bs=1 seek="$2" conv=notrunc status=none
 }
 
-label() {	# DEVICE NAME: quietly
+label() { # DEVICE NAME: label the device, discarding the output
 	quietly timeout -k 5 60 "$MKQDISK" --overwrite -c "$1" -l "$2" <<< y
 }
 
-show_run() {	# and fail
+show_run() { # print the results of the last "run", and fail
 	echo "exit $rc; stdout:"
 	cat -A "$tmp/stdout"
 	echo "stderr:"
@@ -135,11 +135,11 @@ want_rc() {	# RC
 	[ "$rc" = "$1" ] || { echo "exit is not $1"; show_run; }
 }
 
-want_stdout() {	# TEXT, to the byte
+want_stdout() { # TEXT, compared byte for byte
 	printf '%s' "$1" | cmp -s - "$tmp/stdout" || { echo "stdout differs"; show_run; }
 }
 
-want_stderr_has() {	# WORDS
+want_stderr_has() { # TEXT
 	grep -qF -- "$1" "$tmp/stderr" || { echo "stderr lacks '$1'"; show_run; }
 }
 
@@ -160,7 +160,7 @@ start() {
 	[ "$(id -u)" = 0 ] || skip_all "not root: loop devices need it"
 	[ -e /dev/loop-control ] || skip_all "no /dev/loop-control"
 	tmp=$(mktemp -d "${TMPDIR:-/tmp}/qdisk-device.XXXXXX")
-	# in memory, where it may be: nothing here is about how fast the machine's disk is
+	# Use tmpfs if possible, so that the tests do not depend on the speed of the machine's disk.
 	mount -t tmpfs -o mode=755 qdisk-device "$tmp" 2> /dev/null && at_end "umount -l '$tmp'"
 	trap clean_up EXIT
 	trap 'tap_failed=1; exit 1' INT TERM HUP
@@ -172,8 +172,8 @@ start() {
 	losetup -d "$dev"
 }
 
-# write_md_superblock DEVICE BYTES: that of an md array (version 0.90) which is
-# not assembled; little-endian words by their place in the superblock.
+# write_md_superblock DEVICE BYTES: write the superblock (version 0.90) of an unassembled md array
+# to a device of this size. The fields are little-endian 32-bit words, in superblock order.
 write_md_superblock() {
 	local at=$((($2 & ~65535) - 65536))
 	{

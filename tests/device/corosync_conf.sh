@@ -1,6 +1,6 @@
 #!/bin/bash
-# What is written for each file of tests/corosync_conf is accepted by corosync itself,
-# on each of its nodes.
+# Checks that corosync itself accepts every generated corosync.conf in tests/corosync_conf, when it
+# runs as node n1. Needs root, namespaces and corosync.
 # shellcheck disable=SC2015
 # shellcheck source=tests/device/common.inc
 . "$(dirname "$0")/common.inc"
@@ -11,8 +11,8 @@ trap clean_up EXIT
 unshare --net --mount true 2> /dev/null || skip_all "needs namespaces of its own"
 command -v corosync > /dev/null || skip_all "corosync is not installed"
 
-# accepted FILE NODE: by `corosync -t` on that node, in a world where the names of the
-# file have addresses, this node has its own, and the key and the folders are there.
+# accepted FILE NODE: run "corosync -t" on the file as that node. In private namespaces, the host
+# names in the file resolve, the node has its addresses, and the key and the log directory exist.
 accepted() {
 	# shellcheck disable=SC2016 # expanded inside
 	timeout 20 unshare --net --mount bash -euc '
@@ -38,7 +38,7 @@ accepted() {
 	' - "$1" "$2" "$tmp"
 }
 
-# What corosync does not accept is seen by this test.
+# Control test: an invalid file must fail, or the other tests prove nothing.
 refuses_what_is_wrong() {
 	sed 's/token: .*/token: 1/' ../corosync_conf/guide.conf > "$tmp/wrong.conf"
 	! accepted "$tmp/wrong.conf" n1 || because "token 1 was accepted"

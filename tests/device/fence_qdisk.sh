@@ -1,7 +1,7 @@
 #!/bin/bash
 # shellcheck disable=SC2317	# called by name
-# fence_qdisk.sh: the fence agent's options, metadata and answers, and what fence-ack asks,
-# against a daemon that answers from a script.
+# Tests the options, metadata and results of the fence agent fence_qdisk, and the prompts of
+# "qdisk-tool fence-ack". A script with prepared replies stands in for qdiskd. Needs socat.
 # shellcheck source=tests/device/common.inc
 . "$(dirname "$0")/common.inc"
 command -v socat > /dev/null || skip_all "socat is not installed"
@@ -12,8 +12,8 @@ trap 'kill $daemon 2> /dev/null; rm -rf "$tmp"' EXIT
 sock=$tmp/sock
 export COROSYNC_CLUSTER_CONFIG_FILE=$tmp/none	# never use the fence devices of this machine
 
-# One request a connection: it is noted; the answer is the first line of $tmp/answers, which
-# goes unless it is the last one. The incarnation of n2 is always 5.
+# The fake daemon records one request per connection. It replies with the first line of
+# $tmp/answers, and removes that line unless it is the last one. The incarnation of n2 is always 5.
 cat > "$tmp/daemon" << 'DAEMON'
 #!/bin/sh
 request=$(dd bs=512 count=1 2> /dev/null)
@@ -28,7 +28,9 @@ chmod 755 "$tmp/daemon"
 daemon=$!
 wait_for 20 test -S "$sock"
 
-# agent EXIT REQUESTS SAID: with the answers on stdin; the parameters go to its stdin.
+# agent STATUS REQUESTS TEXT PARAMETER...: run fence_qdisk with these parameters. The daemon's
+# replies are read from stdin. Expect this exit status, these comma-separated requests (or "any"),
+# and TEXT in the output.
 agent() {
 	local want=$1 requests=$2 said=$3 code=0
 	shift 3
@@ -74,9 +76,10 @@ check bad_parameters_are_refused_with_words bad
 absent() { ! "$AGENT" -o monitor -S "$tmp/nobody" 2> "$tmp/why" && grep -q "qdiskd does not run on this node" "$tmp/why"; }
 check daemon_that_is_not_there_is_told absent
 
-# ---- With an agent of its own: fence_dummy switches a machine that is a file ----
+# ---- With a wrapped agent: fence_dummy keeps the power state of a fake machine in a file ----
 
-# carried EXIT REQUESTS SAID: as agent; ./machine is "on" before.
+# carried STATUS REQUESTS TEXT PARAMETER...: like "agent", but wrap fence_dummy. The machine starts
+# out powered on.
 carried() { printf on > "$tmp/machine" && agent "$@" agent=fence_dummy type=file status_file="$tmp/machine" nodename=n2; }
 machine() { [ "$(cat "$tmp/machine")" = "$1" ]; }
 needs_dummy() { command -v fence_dummy > /dev/null; }
@@ -117,7 +120,7 @@ agent_refused() {
 		echo x | agent 1 "" "agent= is no agent that fences" agent=fence_qdisk action=monitor &&
 		echo x | agent 1 "" "agent= is no agent that fences" agent=fence_/../sh action=monitor
 }
-# pcs and crmsh refuse what the metadata lacks. port is the old name of plug.
+# pcs and crmsh reject parameters that are not in the metadata. "port" is the old name of "plug".
 agent_parameters() {
 	local a
 	for a in ipmilan apc scsi vmware_rest aws; do
@@ -141,8 +144,8 @@ fi
 check agent_that_cannot_fence_is_refused_with_words agent_refused
 check parameters_of_agents_are_in_the_metadata agent_parameters
 
-# This replaces Pacemaker's stonith_admin, which must not be run on this machine. Its exit status for
-# a confirmation is in the file "confirms".
+# This replaces Pacemaker's stonith_admin, which must not be run on this machine. Its exit status
+# for a confirmation is in the file "confirms".
 mkdir "$tmp/bin"
 cat > "$tmp/bin/stonith_admin" << END
 #!/bin/sh
@@ -153,7 +156,8 @@ END
 chmod 755 "$tmp/bin/stonith_admin"
 echo 0 > "$tmp/confirms"
 
-# ack ANSWERS CODE: fence-ack, with these answers on stdin, asks the daemon or not.
+# ack ANSWERS STATUS [OPTION...]: run fence-ack with these answers on stdin, and check its exit
+# status. Any request that it sends is recorded in $tmp/requests.
 ack() {
 	local code=0
 	: > "$tmp/requests"

@@ -1,12 +1,21 @@
-/* What the device tests need besides mkqdisk.
+/*
+ * Helper for the device tests: inspects and manipulates a quorum disk in ways that mkqdisk cannot.
  *
- *   lun_tool decode DEVICE|IMAGE                  one line per label and slot
- *   lun_tool beat DEVICE NODE INTERVAL_MS        beat like a running node, until killed
- *   lun_tool legacy DEVICE NODE                  write one block without extension
- *   lun_tool hold DEVICE                         open it O_EXCL, say "held", wait
- *   lun_tool event DEVICE NODE NUMBER TIME NAME ABOUT TEXT AGE   an event in the diary; TIME, AGE in ms
- *   lun_tool scan PARTITIONS DEV SYS [LABEL]     what discover.h says of these roots
- *   lun_tool id SYS MAJOR MINOR                  what device this is there
+ *   lun_tool decode DEVICE|IMAGE
+ *       Print one line for the label and one for each slot.
+ *   lun_tool beat DEVICE NODE INTERVAL_MS
+ *       Write heartbeats like a running node, until killed.
+ *   lun_tool legacy DEVICE NODE
+ *       Write one status block without the extension, as CMAN's qdiskd does.
+ *   lun_tool hold DEVICE
+ *       Open the device with O_EXCL, print "held" and wait for a signal.
+ *   lun_tool event DEVICE NODE NUMBER TIME NAME ABOUT TEXT AGE
+ *       Add an event about node ABOUT to the event log of NODE. TIME is in ms since the epoch.
+ *       AGE is the heartbeat age to record with the event, in ms.
+ *   lun_tool scan PARTITIONS DEV SYS [LABEL]
+ *       Run device discovery with these replacements for /proc/partitions, /dev and /sys.
+ *   lun_tool id SYS MAJOR MINOR
+ *       Print the identifier of a device according to the sysfs tree SYS.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -87,7 +96,7 @@ static int decode(const char *path)
 	return 0;
 }
 
-/* Open, or say why not and end. */
+/* Open the device. On failure, print the reason and exit. */
 static struct qd_device open_or_exit(const char *path, unsigned flags)
 {
 	struct qd_device device;
@@ -194,7 +203,7 @@ static int event(const char *path, char **argv)
 	return error < 0 ? fail(path, error) : 0;
 }
 
-/* Scan with given roots; "-" is the usual one. */
+/* Scan with the roots in argv. "-" selects the default for DEV or SYS. */
 static int scan(char **argv, const char *label)
 {
 	static struct discover_list list;

@@ -1,10 +1,11 @@
 #!/bin/bash
-# metrics.sh: what `qdisk-tool metrics` prints is what Prometheus takes; the alerts and the
-# board that come with it find their series there. TAP.
+# Checks that Prometheus accepts the output of "qdisk-tool metrics", and that the supplied alert
+# rules and dashboard find their series in it. Prints TAP.
 #
-# Prometheus itself asks, in a network of its own: "well" has no trouble, "ill" has nearly all,
-# "blocked" has no quorum, and on "down" no daemon runs.
-# Environment: BUILD  where the programs lie (default build/)
+# A real Prometheus scrapes four targets in a private network namespace: "well" is healthy, "ill"
+# has nearly every problem, "blocked" has no quorum, and "down" has no daemon.
+#
+# Environment: BUILD  directory of the built programs (default build/)
 set -u
 shopt -s lastpipe
 export LC_ALL=C QDISK_REBOOT=deny
@@ -21,7 +22,7 @@ done
 [ -n "${METRICS_APART:-}" ] || {
 	unshare --net true 2> /dev/null || { echo "1..0 # SKIP needs a network of its own"; exit 0; }
 	METRICS_APART=1 exec unshare --net --pid --fork --mount-proc --kill-child \
-		"$here/../rig/no-sysrq.sh" "$0"	# all ends with it
+		"$here/../rig/no-sysrq.sh" "$0" # all processes end with the PID namespace
 }
 ip link set lo up
 dir=$(mktemp -d) || exit 99
@@ -39,7 +40,7 @@ wait_for() {
 
 tool() { timeout 10 "$build/qdisk-tool" metrics --socket "$dir/$1/sock" "${@:2}" 2> "$dir/said"; }
 
-# What an exporter does: answer each request with the present metrics.
+# A minimal exporter: it answers each HTTP request with the current metrics.
 cat > "$dir/answer" << 'END'
 #!/bin/sh
 while read -r line && [ "${#line}" -gt 1 ]; do :; done
@@ -93,7 +94,7 @@ check textfile_in_a_missing_folder_is_told wrong_folder_is_told
 rules_are_good() { promtool check rules "$given/qdisk.rules.yml" > "$dir/rules" 2>&1 || { sed 's/^/# /' "$dir/rules"; return 1; }; }
 check rules_are_as_promtool_wants_them rules_are_good
 
-# ---- Prometheus asks ----
+# ---- Tests with a running Prometheus ----
 
 {
 	echo 'global: {scrape_interval: 1s, evaluation_interval: 1s}'
@@ -110,12 +111,12 @@ found() { query "$1" | jq -e 'length > 0' > /dev/null; }
 scraped() { query 'min(count_over_time(ha_cluster_qdisk_up[1m])) >= 4' | jq -e 'length > 0'; }
 check prometheus_takes_the_metrics wait_for 60 scraped
 
-# finds EXPRESSION: at least one series.
+# finds EXPRESSION: the query must return at least one series.
 finds() { wait_for 10 found "$1" || { diag "nothing: $1"; return 1; }; }
 quiet() { [ "$(query "$1" | jq '[.[] | select(.metric.instance == "well")] | length')" = 0 ]; }
 quiet_if_well() { wait_for 10 quiet "$1" || { diag "$1"; return 1; }; }	# on a busy machine a scrape may have failed
 
-# "NAME EXPRESSION", a line for each alert; a folded expression is one line
+# Write one line "NAME EXPRESSION" per alert, joining the lines of a folded expression.
 awk '
 	/- alert:/ { name = $3 }
 	/^ *expr: >$/ { folded = 1; text = ""; next }

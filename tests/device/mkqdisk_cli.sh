@@ -1,5 +1,6 @@
 #!/bin/bash
-# What mkqdisk prints, and its exit codes: those of the 2011 mkqdisk, to the byte.
+# Checks that the output and exit status of mkqdisk match those of CMAN's mkqdisk byte for byte.
+# Needs root and loop devices.
 # shellcheck disable=SC2015
 # shellcheck source=tests/device/common.inc
 . "$(dirname "$0")/common.inc"
@@ -17,7 +18,7 @@ for i in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16; do
 "
 done
 
-asked() {	# DEVICE LABEL: what stands before the answer
+asked() { # DEVICE LABEL: print the expected output up to the end of the prompt
 	printf '%s' "${head}Writing new quorum disk label '$2' to $1.
 WARNING: About to destroy all data on $1; proceed [N/y] ? "
 }
@@ -34,7 +35,7 @@ listing() {	# DEVICE LABEL SECTOR CREATED
 "
 }
 
-answered() {	# ANSWER COMMAND...: run with that on stdin
+answered() { # ANSWER COMMAND...: run the command with ANSWER on stdin
 	local answer=$1
 	shift
 	rc=0
@@ -93,7 +94,7 @@ answer_no() {
 }
 check answer_other_than_y_writes_nothing_and_exits_0 answer_no
 
-# In a script, without a terminal: a label that was not written is no success.
+# If a script gives no answer, no label is written, so mkqdisk must not report success.
 answer_none() {
 	loop 1M 512
 	run "$MKQDISK" -c "$dev" -l foo </dev/null
@@ -175,7 +176,7 @@ list_none() {
 }
 check listing_nothing_exits_255 list_none
 
-# a running legacy master, node 2, to the byte of its table
+# Node 2 has the status block of a running CMAN qdiskd. Its listing must match byte for byte.
 status_blocks() {
 	partitions_add "$dev"
 	"$LUN_TOOL" legacy "$dev" 2 || return 1

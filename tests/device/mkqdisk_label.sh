@@ -1,5 +1,6 @@
 #!/bin/bash
-# What mkqdisk writes, on real block devices with 512- and 4096-byte sectors.
+# Checks what mkqdisk writes to block devices with 512-byte and 4096-byte sectors, and what it
+# refuses to overwrite. Needs root and loop devices.
 # shellcheck disable=SC2015
 # shellcheck source=tests/device/common.inc
 . "$(dirname "$0")/common.inc"
@@ -7,11 +8,11 @@ start
 plan 17
 rounds=${ROUNDS:-100}
 
-bytes() {	# OFFSET COUNT: hex of the image
+bytes() { # OFFSET COUNT: print these bytes of the image in hexadecimal
 	od -An -v -tx1 -j "$1" -N "$2" "$image" | tr -d ' \n'
 }
 
-# Is the device a fresh quorum disk with this label, to every block?
+# Check that $dev is a freshly initialized quorum disk, comparing the label and every status block.
 fresh() {	# LABEL SECTOR CAPACITY
 	local got want i
 	"$LUN_TOOL" decode "$dev" > "$tmp/decoded" || return 1
@@ -42,7 +43,7 @@ alike() {	# SECTOR
 check legacy_06_512_and_4096_alike_512 alike 512
 check legacy_06_512_and_4096_alike_4096 alike 4096
 
-# magic, length, label magic and version, by the tables; UUID and 0 elsewhere
+# Check the magic numbers, lengths, version and other fields at their offsets in the disk format.
 label_bytes() {
 	loop 1M 512
 	label "$dev" san-1 || return 1
@@ -79,13 +80,13 @@ every_byte() {	# SECTOR
 		[ $i -eq 0 ] || ! bytes $((i * 4096 + 112)) 400 | grep -q '[^0]' ||
 			because "slot $i has garbage behind its payload" || return 1
 	done
-	# and nothing behind the last slot is touched
+	# Nothing after the last slot may be modified.
 	[ "$(bytes $((65 * 4096)) 8)" = aaaaaaaaaaaaaaaa ] || because "written behind the last slot"
 }
 check legacy_12_every_byte_is_defined_512 every_byte 512
 check legacy_12_every_byte_is_defined_4096 every_byte 4096
 
-# An older quorum disk's diary is no part of this one. Its place ends 5 MiB from the start.
+# Relabeling must erase the previous quorum disk's event log, which ends at an offset of 5 MiB.
 diary_gone() {
 	loop 6M 512
 	tr '\0' '\252' < /dev/zero | dd of="$dev" bs=64k count=96 iflag=fullblock oflag=direct status=none
@@ -196,8 +197,8 @@ partition_table() {
 }
 check partition_table_is_named_before_it_is_destroyed partition_table
 
-# A superblock of an md array lies at the end of the device: left there, a scan
-# would take the new quorum disk for a member of that array.
+# The superblock of an md array is at the end of the device. If mkqdisk left it there, a scan would
+# mistake the new quorum disk for a member of that array.
 at_the_end() {
 	loop 4M 512
 	write_md_superblock "$dev" 4194304
@@ -209,7 +210,7 @@ at_the_end() {
 }
 check content_at_the_end_of_the_device_is_erased_too at_the_end
 
-# Refused before anything is written.
+# mkqdisk must reject a read-only device before it writes anything.
 read_only() {
 	loop 1M 512
 	label "$dev" old || return 1

@@ -1,5 +1,6 @@
 #!/bin/bash
-# Finding quorum disks among devices that are dead, doubled, or not ours.
+# Tests the discovery of quorum disks among devices that hang, appear twice, or hold something else.
+# Needs root and loop devices. The tests with hanging devices also need an I/O control group.
 # shellcheck disable=SC2015
 # shellcheck source=tests/device/common.inc
 . "$(dirname "$0")/common.inc"
@@ -40,7 +41,7 @@ two_paths() {
 }
 check legacy_23_two_paths_of_one_lun_are_refused_without_multipath two_paths
 
-# the kernel's view with a multipath device over both paths, as a recorded tree
+# A fake /dev and sysfs show a multipath device on top of both paths.
 multipath() {
 	local dm=$tmp/dm/dev sys=$tmp/dm/sys rdev
 	mkdir -p "$dm/mapper" "$sys"
@@ -73,8 +74,8 @@ path_not_yet_in_its_map() {
 }
 check map_is_taken_before_it_has_all_its_paths path_not_yet_in_its_map
 
-# identity MAJOR MINOR ID, in a tree as the kernel shows it: a disk with a partition, a map over
-# it, the partition of that, and a logical volume on it
+# identity MAJOR MINOR ID: check a device's identifier in the fake sysfs tree. The tree has a disk
+# with a partition, a multipath map on the disk, and a partition and a logical volume on the map.
 identity() {
 	[ "$("$LUN_TOOL" id "$tmp/id" "$1" "$2")" = "$3" ] || because "$1:$2 is $("$LUN_TOOL" id "$tmp/id" "$1" "$2")"
 }
@@ -111,7 +112,7 @@ check node_of_another_device_is_not_taken another_device_by_that_name
 no_block_device_by_that_name() {
 	rm "$tmp/dm/dev/dm-0"
 	mkfifo "$tmp/dm/dev/dm-0"
-	(exec 3> "$tmp/dm/dev/dm-0") &	# waits until somebody opens it to read
+	(exec 3> "$tmp/dm/dev/dm-0") & # blocks until a reader opens the FIFO
 	local writer=$! rc2=0
 	run "$LUN_TOOL" scan "$tmp/dm/partitions" "$tmp/dm/dev" "$tmp/dm/sys"
 	kill -KILL "$writer"
@@ -121,7 +122,7 @@ no_block_device_by_that_name() {
 }
 check fifo_in_place_of_a_device_is_not_opened no_block_device_by_that_name
 
-# As in a container, or before udev has seen it.
+# The device node is missing, as in a container or before udev has processed the disk.
 disk_without_a_node() {
 	partitions_none
 	printf ' 240       16      4096 sdzz\n' >> "$QDISK_PARTITIONS"
@@ -153,7 +154,7 @@ all_paths() {
 }
 check listing_shows_every_path_of_a_device all_paths
 
-wrong_sector() {	# the image of a 512-byte LUN behind 4096-byte sectors
+wrong_sector() { # a disk labeled with 512-byte sectors is attached with 4096-byte sectors
 	local image512=$image
 	partitions_none
 	dev=$(losetup --find --show --direct-io=on --sector-size 4096 "$image512") || return 1
@@ -242,7 +243,7 @@ no_candidates() {
 }
 check device_that_is_too_small_is_no_candidate no_candidates
 
-# ---- Dead devices: reads of them hang, uninterruptibly, for this test's group ----
+# ---- Dead devices: reads from this test's control group hang uninterruptibly ----
 
 group=
 group_make() {
@@ -304,7 +305,8 @@ dead_devices() {
 	[ "$took" -lt 4000 ] || because "the scan took $took ms"
 }
 
-# However often a device that hangs is asked: one process for each, which no signal ends.
+# A process that hangs on a device cannot be killed. Repeated scans must therefore leave at most one
+# such process per device.
 dead_devices_again() {
 	in_group "$MKQDISK" --candidates
 	in_group "$MKQDISK" -f alive

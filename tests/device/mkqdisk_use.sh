@@ -1,22 +1,23 @@
 #!/bin/bash
-# A device in use is not relabelled: mounted, held, or beating.
+# Checks that mkqdisk does not relabel a device that is mounted, is opened exclusively, or receives
+# heartbeats. Needs root and loop devices.
 # shellcheck disable=SC2015
 # shellcheck source=tests/device/common.inc
 . "$(dirname "$0")/common.inc"
 start
 plan 9
 
-still() {	# LABEL: the device carries it
+still() { # LABEL: the device must have this label
 	"$LUN_TOOL" decode "$dev" | grep -q "^label: name=$1 " || because "the label is not '$1'"
 }
 
-refused() {	# WORDS: relabelling is, with these; nothing was written
+refused() { # REASON: relabeling must be rejected for this reason, before any write
 	run "$MKQDISK" -y -c "$dev" -l new
 	want_rc 255 && want_stderr_has "$dev is in use: $1" && want_stderr_has "--force" &&
 		! grep -q Initializing "$tmp/stdout"
 }
 
-forced() {	# WORDS
+forced() { # REASON: with --force, relabeling must report this reason and succeed
 	run "$MKQDISK" -y --force --overwrite -c "$dev" -l new
 	want_rc 0 && want_stderr_has "$dev: $1" &&
 		want_stderr_has "--force: destroyed all the same" && still new
@@ -32,7 +33,7 @@ mounted() {
 	END
 	run unshare -m --propagation private bash "$tmp/inside"
 	want_rc 255 && want_stderr_has "$dev is in use: it is mounted on $tmp/mnt" || return 1
-	wait_for 5 quietly blockdev --rereadpt "$dev"	# the namespace is gone
+	wait_for 5 quietly blockdev --rereadpt "$dev" # the mount namespace has ended
 	fsck.ext4 -fn "$dev" > /dev/null 2>&1 || because "the file system was damaged"
 }
 check legacy_24_mounted_device_is_refused mounted
@@ -65,7 +66,7 @@ held() {
 }
 check legacy_24_device_opened_exclusively_is_refused_and_forced held
 
-beater() {	# INTERVAL_MS: starts it, $beater
+beater() { # INTERVAL_MS: start writing heartbeats as node 3; the PID is in $beater
 	: > "$tmp/beating"
 	"$LUN_TOOL" beat "$dev" 3 "$1" > "$tmp/beating" &
 	beater=$!
@@ -88,7 +89,7 @@ beating() {	# SECTOR INTERVAL_MS
 }
 check legacy_24_beating_lun_is_refused_512 beating 512 200
 check legacy_24_beating_lun_is_refused_4096 beating 4096 200
-# slower than 3 s: the interval in its block says how long to look
+# The interval exceeds the usual 3 s of watching, so mkqdisk must take it from the status block.
 check legacy_24_slowly_beating_lun_is_refused beating 512 4000
 
 beating_forced() {
@@ -101,7 +102,7 @@ beating_forced() {
 }
 check beating_lun_is_relabelled_by_force beating_forced
 
-# as a legacy daemon beats: only its time changes
+# In a heartbeat of CMAN's qdiskd, only the timestamp changes.
 legacy_beating() {
 	local rc2=0
 	loop 1M 512

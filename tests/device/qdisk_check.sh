@@ -1,14 +1,16 @@
 #!/bin/bash
-# qdisk-tool check on a real LUN: what it gathers from this machine, exit codes, JSON.
-# What it makes of that is judged in tests/unit/test_check.c.
-umask 077	# a configuration has passwords in it
+# Tests "qdisk-tool check" and "qdisk-tool fence --test" with a real block device: the inputs that
+# they gather from the machine, their exit status and their output. The evaluation of those inputs
+# is covered by tests/unit/laws/test_check.c. Needs root, loop devices, namespaces and jq.
+umask 077	# the configuration files contain passwords
 # shellcheck source=tests/device/common.inc
 . "$(dirname "$0")/common.inc"
 start
 command -v jq > /dev/null || skip_all "jq is not installed"
 unshare --net --mount true 2> /dev/null || skip_all "needs namespaces of its own"
 
-# Agents as of /usr/sbin. Parameters NAME:REQUIRED.
+# metadata NAME:REQUIRED...: print the metadata of a fence agent with these parameters. The fake
+# agents below are overlaid on /usr/sbin when the tool runs.
 metadata() {
 	local p
 	echo '<resource-agent name="x"><parameters>'
@@ -25,7 +27,7 @@ agents_make() {
 	mkdir "$tmp/sbin"
 	metadata passwd:0 > "$tmp/good.xml"
 	metadata passwd:0 ip:1 > "$tmp/needy.xml"
-	# what a child of it says, or holds open, is not waited for
+	# Output on stderr must not be mistaken for metadata.
 	agent_make good "echo noise >&2; [ \"\$*\" = '-o metadata' ] && cat '$tmp/good.xml'"
 	agent_make needy "cat '$tmp/needy.xml'"
 	metadata passwd:0 devices:0 | sed 's|</res|<actions><action name="on" on_target="1" automatic="1"/></actions>&|' > "$tmp/storage.xml"
@@ -36,7 +38,7 @@ agents_make() {
 	agent_make torn "head -c 60 '$tmp/good.xml'"
 	agent_make hanging 'echo $$ > /run/hanging; sleep 600'
 	agent_make plain 'exit 0'
-	# with an action status: what it is given is noted
+	# This agent supports the status action, and records its input and environment.
 	# shellcheck disable=SC2016 # expanded in the agent
 	agent_make bmc '[ "$*" != "-o metadata" ] || { echo "<resource-agent><actions><action name=\"status\"/></actions></resource-agent>"; exit; }
 		cat > "'"$tmp"'/given"; env > "'"$tmp"'/env"; grep -qx "passwd=s3cret" "'"$tmp"'/given" || exit 3
@@ -48,7 +50,7 @@ agents_make() {
 	chmod 644 "$tmp/sbin/fence_plain"
 }
 
-# conf DEVICE [ATTRIBUTES]: a cluster.conf, in $tmp/conf
+# conf DEVICE [ATTRIBUTES]: write a cluster.conf to $tmp/conf.
 conf() {
 	cat > "$tmp/conf" <<-END
 		<cluster name="c" config_version="1">
@@ -63,12 +65,13 @@ conf() {
 	END
 }
 
-# checked STATUS ARG...: in a world without corosync; stdout in $tmp/out
+# checked STATUS ARG...: run "qdisk-tool check" in namespaces without corosync, and check its exit
+# status. Its standard output goes to $tmp/out.
 checked() { tool "$1" check "${@:2}"; }
 tool() {
 	local want=$1 rc=0
 	shift
-	# its own /var/lib: no CIB of this machine is seen, and none is left here
+	# A private /var/lib hides this machine's CIB, and keeps the test from leaving one behind.
 	# shellcheck disable=SC2016 # expanded inside
 	timeout 30 unshare --net --mount bash -ec 'mount -t tmpfs none /var/lib
 		mount -t overlay agents -o "lowerdir=$0/sbin:/usr/sbin" /usr/sbin
@@ -84,13 +87,14 @@ tool() {
 	[ $rc = "$want" ] || because "exit status $rc, wanted $want"
 }
 names() { jq -r '.findings[].name' "$tmp/out" | sort -u | tr '\n' ' '; }
-finds() {	# STATUS NAMES...: exactly these findings
+finds() { # STATUS NAMES...: the check must report exactly these findings
 	local want=$1
 	shift
 	checked "$want" --json -c "$tmp/conf" || return 1
 	[ "$(names)" = "$* " ] || because "finds $(names), wanted $*"
 }
-# the tool sees every device of this machine, those of others who test, too
+# The label is random, because the tool sees every device on this machine, including those of other
+# test runs.
 lun_name=$(< /proc/sys/kernel/random/uuid)
 label_lun() { "$MKQDISK" --overwrite -c "$dev" -l "$lun_name" <<< y > /dev/null; }
 
@@ -100,7 +104,8 @@ good_lun() {
 }
 by_label() { conf "$dev" && sed -i 's/device="[^"]*" interval/label="'"$lun_name"'" interval/' "$tmp/conf" && finds 0 no-watchdog; }
 without_label() { dd if=/dev/zero of="$dev" bs=4096 count=1 oflag=direct status=none && finds 1 lun no-watchdog; }
-# A tool that partitions in the old way keeps the rest of the sector: the label stays good.
+# A tool that writes a DOS partition table preserves the rest of the sector, so the label stays
+# valid.
 partitioned() {
 	label_lun && conf "$dev" || return 1
 	printf '\0\1\1\0\203\376\377\377\10\0\0\0\100\0\0\0' | dd of="$dev" bs=1 seek=446 conv=notrunc status=none
@@ -110,7 +115,7 @@ partitioned() {
 	label_lun
 	return $rc
 }
-# systemd's answer, as of version 252 and 257
+# The fake systemctl answers in the format of systemd 252 and 257.
 stopped_before_us() {
 	conf "$dev" && label_lun || return 1
 	cat > "$tmp/sbin/systemctl" <<-'END'
@@ -127,8 +132,8 @@ stopped_before_us() {
 	rm "$tmp/sbin/systemctl"
 	return $rc
 }
-# The LUN is a map of multipath, of which the kernel and multipathd tell in their words.
-# map_finds FEATURES QUEUEING STATE STATUS NAMES...: exactly these findings; STATE of the second path
+# map_finds FEATURES QUEUEING STATE STATUS NAMES...: make dmsetup and multipathd describe the quorum
+# disk as a multipath map, and expect exactly these findings. STATE is that of the second path.
 map_finds() {
 	# shellcheck disable=SC2016 # expanded in the programs
 	printf '#!/bin/sh\n[ "$2" = quorum ] && case $1 in\ntable) echo "%s" ;;\nstatus) echo "%s" ;;\nesac' \
@@ -158,7 +163,7 @@ queueing() {
 		map_finds "1 queue_if_no_path" "3 chk" A 0 multipath-queue no-watchdog && says "for 21000 ms" &&
 		map_finds "1 queue_if_no_path" "1 chk" A 0 no-watchdog
 }
-# One that stays away leaves the map.
+# A path is first marked as failed. If it stays unavailable, it is removed from the map.
 lost_path() {
 	map_finds 0 off F 0 no-watchdog path-lost && says "$dev has only 1 of 2 paths" || return 1
 	sed -i 's/ 0 0 1 E 0 1 2 8:32 . 1 0 1//' "$tmp/sbin/dmsetup"
@@ -193,14 +198,15 @@ pacemaker() {
 	echo '<cib><configuration><crm_config><cluster_property_set id="o"><nvpair id="a" name="stonith-enabled" value="False"/>
 		<nvpair name="no-quorum-policy" id="b" value="ignore"/></cluster_property_set></crm_config></configuration></cib>' > "$tmp/cib"
 	finds 1 no-watchdog quorum-ignored stonith-off || { rm "$tmp/cib"; return 1; }
-	sed -i 's/stonith-enabled/fencing-enabled/' "$tmp/cib"	# as Pacemaker 3 calls it
+	sed -i 's/stonith-enabled/fencing-enabled/' "$tmp/cib" # the name in Pacemaker 3
 	finds 1 no-watchdog quorum-ignored stonith-off && echo '<cib/>' > "$tmp/cib" && finds 1 no-stonith no-watchdog &&
 		echo '<cib>' > "$tmp/cib" && finds 0 cib no-watchdog
 	local rc=$?
 	rm "$tmp/cib"
 	return $rc
 }
-# circle METHOD NAMES...: fence_qdisk is Pacemaker's device, qdiskd has Pacemaker fence
+# circle METHOD STATUS NAMES...: Pacemaker fences through fence_qdisk with this method, while qdiskd
+# is configured to fence through Pacemaker.
 circle() {
 	local method=$1 rc
 	shift
@@ -212,7 +218,8 @@ circle() {
 	return $rc
 }
 
-# agent_finds STATUS NAME TEXT AGENT: this finding, which says so, and no password anywhere.
+# agent_finds STATUS NAME TEXT AGENT: expect the finding NAME (or "none") containing TEXT. The
+# output must not contain the password.
 agent_finds() {
 	local agent=$4
 	conf "$dev"
@@ -257,7 +264,7 @@ not_executable() { agent_finds 1 agent-missing "agent fence_plain cannot be exec
 silent() { agent_finds 0 agent-metadata "fence_silent -o metadata writes nothing" fence_silent; }
 loud() { agent_finds 0 agent-metadata "fence_loud -o metadata writes 262144 bytes or more" fence_loud; }
 torn() { agent_finds 0 agent-metadata "what fence_torn -o metadata writes is not the XML of an agent" fence_torn; }
-# by itself, to see that nothing of it is left
+# Run the agent checker directly, in its own PID namespace, to verify that the agent is killed.
 hanging() {
 	local agent=fence_hanging
 	conf "$dev"
@@ -271,9 +278,10 @@ hanging() {
 	grep -qF "fence_hanging -o metadata has not ended within 10 s" "$tmp/out"
 }
 
-# ---- fence --test: asks the devices, and shoots nobody ----
+# ---- fence --test: queries the fence devices without fencing any node ----
 
-# asked STATUS AGENT SAYS AGENTS_STATUS TEXT [NODE]
+# asked STATUS AGENT AGENT_OUTPUT AGENT_STATUS TEXT [NODE]: run "fence --test" with an agent that
+# behaves as specified. Expect the exit status STATUS and the line TEXT.
 asked() {
 	local agent=fence_$2
 	echo "$3" > "$tmp/says"
@@ -296,9 +304,9 @@ shooter() {
 	asked 1 shooter '' 0 "n1: d (fence_shooter) NOT ASKED: this agent has neither a status nor a monitor" &&
 		[ "$(sort -u "$tmp/shots")" = "-o metadata" ]
 }
-# As fence_kdump, which only waits for a dump: it has no status.
+# This agent has no status action, like fence_kdump, which only waits for a crash dump.
 monitor() { asked 0 dump '' 0 "n1: d (fence_dump) answers" && grep -qx action=monitor "$tmp/given"; }
-# The real one looks whether this kernel could dump.
+# The real fence_kdump checks whether the running kernel could write a crash dump.
 kdump() {
 	echo crashkernel=256M > "$tmp/dumps"
 	asked 0 kdump '' 0 "n1: d (fence_kdump) answers"
@@ -306,8 +314,9 @@ kdump() {
 	rm "$tmp/dumps"
 	return $rc
 }
-# The name of the switch is known while all is well. On the day it is not, and the last address is used. The
-# variables that agents need stand in a file that must be closed to others.
+# The fence device's host name resolves at first but not later, as may happen during an outage. The
+# last known address must then be used. Environment variables for agents come from agents.env, which
+# must be ignored if other users can read it.
 on_the_day() {
 	local said="n1: d (fence_bmc) answers, the node is on"
 	asked 0 bmc 'Status: ON' 0 "$said" n1 || return 1
@@ -341,7 +350,7 @@ no_method() {
 	tool 1 fence --test -c "$tmp/conf" && grep -q '^n1: NO FENCE METHOD' "$tmp/out"
 }
 
-# cib_with NAME=VALUE...: Pacemaker has one device, fence_qdisk with these parameters
+# cib_with NAME=VALUE...: write a CIB whose only fence device is fence_qdisk with these parameters.
 cib_with() {
 	local pair
 	{

@@ -1,16 +1,18 @@
 #!/bin/bash
 # shellcheck disable=SC2317	# called by name
-# qdisk-tool setup, join and add, on two nodes that share a real LUN and have a made-up systemd: what
-# they write, what they refuse, and what is left of it. On real machines: tests/machines.
+# Tests "qdisk-tool setup", "join" and "add": what they write, what they reject, and what they leave
+# behind. The nodes are namespaces that share a real block device and have a fake systemctl.
+# tests/machines covers the same commands with a real systemd. Needs root and loop devices.
 #
-# The nodes have no Pacemaker unless $pacemaker is set. Then its real tools work on the CIB file.
+# The nodes have no Pacemaker unless $pacemaker is set. If it is, Pacemaker's real tools operate on
+# a CIB file.
 # shellcheck source=tests/device/common.inc
 . "$(dirname "$0")/common.inc"
 start
 unshare --net --mount --uts true 2> /dev/null || skip_all "needs namespaces of its own"
 
-# systemctl notes what it is told, and fails if $tmp/broken is there. The daemon's status is in
-# $tmp/up: the nodes that beat.
+# The fake systemctl records its arguments, and fails if $tmp/broken exists. The fake qdisk-tool
+# reports the nodes listed in $tmp/up as writing heartbeats.
 mkdir "$tmp/bin"
 cat > "$tmp/bin/systemctl" <<-END
 	#!/bin/sh
@@ -53,7 +55,7 @@ for n in 1 2 3; do
 	CIB_file=$tmp/empty.xml cibadmin --create --scope status --xml-text "<node_state id='$n' uname='n$n' join='member'/>"
 done
 
-# node N COMMAND...: on node N, with its name and address, and a disk of its own
+# node N COMMAND...: run the command on node N, which has its own host name, address and files.
 node() {
 	local d=$tmp/n$1
 	mkdir -p "$d"/{etc,lib,sbin}{,-work}
@@ -76,13 +78,13 @@ join() { node "$1" "$BUILD/qdisk-tool" join "$dev"; }
 nodes=(--name alpha --node "n1 10.99.0.1" --node "n2 10.99.0.2" --yes)
 answers=("${nodes[@]}" --fence "n1 none" --fence 'n2 fence_x ip=192.0.2.2 passwd=a "<b> &c x=1')
 
-fixture_reset() {	# two fresh nodes, an empty LUN
+fixture_reset() { # start over with fresh nodes and a blank disk
 	rm -rf "$tmp"/n? "$tmp/services" "$tmp/broken" "$tmp/first" "$tmp/reason"
 	echo 1 > "$tmp/up"
 	dd if=/dev/zero of="$dev" bs=72K count=1 oflag=direct status=none
 }
 said() { grep -qF -- "$1" "$tmp/out" || { echo "it does not say: $1"; cat "$tmp/out"; return 1; }; }
-untouched() {	# N: no file, no service; with "lun" no label either
+untouched() {	# N [lun]: no file or service of node N changed; with "lun", the disk is blank too
 	[ -z "$(find "$tmp/n$1/etc" -type f)" ] && ! grep -q "^n$1:" "$tmp/services" 2> /dev/null || because "n$1 was changed" || return 1
 	[ -z "${2:-}" ] || cmp -n 73728 "$dev" /dev/zero
 }
@@ -93,7 +95,7 @@ refuses() {	# TEXT COMMAND...
 	said "$text"
 }
 
-# a setup that waits for n2; its code is in $code
+# Start a setup on n1 that waits for n2, and store its join code in $code.
 setup_begin() {
 	fixture_reset
 	echo fresh-disk > "$tmp/reason"
@@ -103,7 +105,7 @@ setup_begin() {
 	code=$(sed -n 's/.*this code.*: *//p' "$tmp/first")
 }
 
-# While the first setup waits: what others try with its code, and at last the second node.
+# While that setup waits, several invalid joins are attempted. The second node joins last.
 no_code() { refuses "no code was given" join 2 < /dev/null; }
 wrong_code() {
 	printf '%s\n' 0000-0000-0000 short "$code-1" | refuses "three wrong codes; nothing was changed" join 2 && untouched 2
@@ -137,7 +139,7 @@ as_mirror() {
 }
 join_on_mirror() { refuses "use a single LUN" as_mirror 2 join "$dev" <<< "$code" && untouched 2; }
 second_node() {
-	# as somebody types it who reads it from paper
+	# Enter the code as a person might from paper: capitals, O for 0, I for 1, and spaces.
 	tr 'a-z01-' 'A-ZOI ' <<< "$code" | join 2 > "$tmp/out" 2>&1 || { cat "$tmp/out"; return 1; }
 	echo 1,2 > "$tmp/up"
 	wait "$first" || { cat "$tmp/first"; return 1; }
@@ -166,7 +168,8 @@ third_node() {
 	wait $! && diff -r "$tmp"/n[12]/etc && diff -r "$tmp"/n[13]/etc && grep -q n3-power "$tmp/n1/etc/cluster/cluster.conf" && spare_is_empty &&
 		grep -q 'by hand' "$tmp/n2/lib/qdisk/setup/corosync.conf.before"
 }
-# The package was purged on two nodes. Two sign at once, and corosync does not load the files the first time.
+# The package was purged on two nodes. Two nodes acknowledge the change at the same time, and the
+# first attempt to reload corosync fails.
 fourth_node() {
 	local more=(setup 1 "$dev" --node "n4 10.99.0.4" --fence "n4 none") first
 	rm -r "$tmp"/n[12]/lib/qdisk
@@ -180,23 +183,23 @@ fourth_node() {
 	echo 1,2,3,4 > "$tmp/up"
 	"${more[@]}" > "$tmp/out" && grep -qx 'n1: -R' "$tmp/services" && diff -r "$tmp"/n[12]/etc
 }
-# An overlay that is still mounted for a process that ends must not be mounted again.
+# An overlay must not be mounted again while an exiting process still has it mounted.
 node_is_gone() { ! grep -qs "$tmp/n1/etc" /proc/[0-9]*/mountinfo; }
-killed() {	# the code is void; the same command makes a new one
+killed() { # the join code becomes invalid, and the same command can be run again
 	setup_begin || return 1
-	kill "$(pgrep -P "$first")"	# timeout, which passes it on
+	kill "$(pgrep -P "$first")" # this is timeout(1), which forwards the signal
 	! wait "$first" && wait_for 20 node_is_gone && spare_is_empty && refuses "no setup waits on $dev" join 2 <<< "$code" || return 1
 	echo 1,2 > "$tmp/up"
 	setup 1 "$dev" > "$tmp/out" && said "All nodes have joined"
 }
-killed_hard() {	# the parcel is left; the same command takes it away, though nobody needs a new one
+killed_hard() { # the join bundle stays on the disk; the next run erases it even if all nodes are up
 	setup_begin || return 1
-	kill -KILL -- "-$(pgrep -P "$first")"	# the group of timeout
+	kill -KILL -- "-$(pgrep -P "$first")" # the process group of timeout(1)
 	! wait "$first" 2> /dev/null && wait_for 20 node_is_gone && ! spare_is_empty > /dev/null || because "it was not killed in time" || return 1
 	echo 1,2 > "$tmp/up"
 	setup 1 "$dev" > "$tmp/out" && said "All nodes have joined" && spare_is_empty
 }
-services_fail() {	# then go on, or undo
+services_fail() { # running the command again resumes the setup
 	fixture_reset
 	: > "$tmp/broken"
 	refuses "the same command goes on" setup 1 "$dev" "${answers[@]}" || return 1
@@ -217,7 +220,7 @@ undone() {
 		refuses "nothing to undo" setup 1 --undo --yes
 }
 not_asked() { refuses "nobody is here to answer" setup 1 "$dev" "${nodes[@]}" && untouched 1 lun; }
-# A map of multipath has a name of its own and the WWN of its disk.
+# A multipath map has two links in /dev/disk/by-id: its own name and the WWN of its disk.
 data_disk() {
 	mkdir -p "$tmp/dev/disk/by-id"
 	mknod "$tmp/dev/dm-99" b 7 999
@@ -332,7 +335,7 @@ persistent_keys() {
 		parameter_is n1 aptpl 1 && parameter_is n2 aptpl "" && said "fence_mpath cannot request persistent keys"
 }
 
-# ---- The test of a fence device as it is entered ----
+# ---- Testing a fence device when it is entered ----
 
 wrong_password_in_an_option() {
 	fixture_reset
@@ -418,8 +421,9 @@ setup_after_destroy() {
 		grep -q 'cluster_name: beta' "$tmp/n3/etc/corosync/corosync.conf"
 }
 
-# ---- add: what it refuses before it asks votequorum; tests/cluster/151_add_remove.sh has the rest.
-# corosync-cmapctl answers from $tmp/map; pcs and crm note what they are told ----
+# ---- add: the checks that it makes before it queries votequorum ----
+# tests/cluster/151_add_remove.sh covers the rest. The fake corosync-cmapctl answers from $tmp/map,
+# and the fake pcs and crm record their arguments.
 
 add() { node 1 "$BUILD/qdisk-tool" add "$dev" "$@" < /dev/null; }
 # shellcheck disable=SC2016	# expanded in the programs

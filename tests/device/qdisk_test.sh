@@ -1,14 +1,17 @@
 #!/bin/bash
-# qdisk-tool test on real LUNs: it writes only where it may, and leaves nothing behind; a LUN
-# that is slow, fails or hangs ends it with words. What it makes of its figures is judged in
-# tests/unit/laws/test_verdict.c. Nothing here waits for a time, only for what is on the LUN.
+# Tests "qdisk-tool test" on real block devices. The command must write only where it is allowed to
+# and leave nothing behind. If the disk is slow, fails or hangs, it must end with an explanation.
+# The evaluation of the measurements is covered by tests/unit/laws/test_verdict.c.
+#
+# The tests synchronize on the contents of the disk, not on elapsed time. They need root, loop
+# devices and jq; the fault injection tests also need /dev/fuse.
 # shellcheck source=tests/device/common.inc
 . "$(dirname "$0")/common.inc"
 start
 command -v jq > /dev/null || skip_all "jq is not installed"
 faultlun=$BUILD/tests/rig/faultlun
 
-# begin NAME ARG...: a test that goes on until it is ended; its output is $tmp/NAME.json
+# begin NAME ARG...: start a long disk test in the background. Its output goes to $tmp/NAME.json.
 begin() {
 	local name=$1
 	shift
@@ -16,7 +19,7 @@ begin() {
 	eval "pid_$name=$!"
 	at_end "kill -9 $!"
 }
-# finish NAME STATUS [SIGNAL]: end it and see how it ended
+# finish NAME STATUS [SIGNAL]: signal the disk test (default SIGINT) and check its exit status.
 finish() {
 	local pid rc=0 v=pid_$1
 	pid=${!v}
@@ -31,17 +34,20 @@ finding() { says "$1" ".findings[] | select(.name == \"$2\" and (.text | contain
 
 slot() { dd if="$dev" bs=4096 skip="$1" count=1 iflag=direct status=none; }
 marked() { slot "$1" | grep -qa QDTM; }
-# written_again NODE: the mark changes, so the test is at work
+# written_again NODE: wait until the test marker in the node's slot changes, which proves that the
+# disk test is running.
 written_again() {
 	local one
 	one=$(slot "$1" | md5sum)
 	wait_for 60 marks_differ "$1" "$one"
 }
 marks_differ() { marked "$1" && [ "$(slot "$1" | md5sum)" != "$2" ]; }
-# qdisk-tool sees every device of this machine, those of others who test, too
+# Create a quorum disk in $dev. Its label is random, because qdisk-tool sees every device on this
+# machine, including those of other test runs.
 lun() { loop 1M 512 && label "$dev" "$(< /proc/sys/kernel/random/uuid)"; }
 whole() { dd if="$dev" bs=64K iflag=direct status=none | md5sum; }
-# as_read NODE: the slot without the 32 bytes of the mark and, if there is a black box, its crc
+# as_read NODE: print the slot without bytes 512 to 575, which hold the 32-byte test marker and the
+# CRC of the cycle history, if there is one.
 as_read() { slot "$1" | head -c 512; slot "$1" | tail -c +577; }
 
 fit() {
@@ -81,7 +87,7 @@ killed() {
 }
 unmarked() { ! marked "$1"; }
 
-# beats NODE: a daemon starts there
+# beats NODE: start writing heartbeats to the node's slot, as a daemon would.
 beats() {
 	: > "$tmp/beating"
 	"$LUN_TOOL" beat "$dev" "$1" 100 > "$tmp/beating" &
@@ -99,7 +105,7 @@ beaten_before() {
 	want_rc 0 && finding a only-read "node 3 beats" && says a '.writes.count == 0 and .beat == [3]' &&
 		[ "$(slot 1 | md5sum)" = "$before" ]
 }
-# The daemon of this very node starts while the test writes to its slot.
+# The local node's daemon starts while the disk test is writing to its slot.
 beaten_meanwhile() {
 	lun
 	begin a "$dev" 1
@@ -121,13 +127,13 @@ relabelled() {
 	begin a "$dev" 1
 	wait_for 60 marked 1 || return 1
 	"$MKQDISK" -y --force --overwrite -c "$dev" -l another > /dev/null 2>&1 || return 1
-	finish a 1 0	# by itself: nothing is sent
+	finish a 1 0 # signal 0: the disk test must exit without being told to
 	says a '.ok == false' && finding a lun-label "while the test ran" && ! marked 1
 }
 
-# ---- LUNs that are not as they should be ----
+# ---- Faulty disks ----
 
-# faulty: a LUN whose path can be broken, $dev
+# Set $dev to a quorum disk on whose path faults can be injected.
 faulty() {
 	mkdir "$tmp/mnt" && truncate -s 1M "$tmp/store" || return 1
 	"$faultlun" "$tmp/store" "$tmp/mnt" "$tmp/sock" 1 512 "$tmp/loops" 2> "$tmp/faultlun.err" &
@@ -135,14 +141,15 @@ faulty() {
 	wait_for 20 test -s "$tmp/loops" && dev=$(head -n 1 "$tmp/loops") && label "$dev" faulty
 }
 path() { "$faultlun" ctl "$tmp/sock" 1 "$@" > /dev/null; }
-# struck: how many reads have met a fault; one that hangs has not ended
+# Print the number of reads that have hit a fault, and the number that are still hanging.
 struck() { "$faultlun" ctl "$tmp/sock" status | sed -n 's/.* reads=[^w]* faulty=\([0-9]*\) hung=\([0-9]*\) .*writes.*/\1 \2/p'; }
 struck_since() {
 	local now
 	now=$(struck)
 	[ "${now#* }" != 0 ] || [ "${now% *}" -ge $((${1% *} + 8)) ]
 }
-# broken NAME STATUS MODE...: the path of a test at work breaks, and then the test is ended
+# broken NAME STATUS MODE...: inject a fault during a disk test, then stop the disk test and check
+# its exit status.
 broken() {
 	local name=$1 status=$2 rc=0 before
 	shift 2
@@ -164,7 +171,7 @@ hangs_before() {
 read_only() {
 	lun && at_end "blockdev --setrw $dev" && blockdev --setro "$dev" || return 1
 	run "$BUILD/qdisk-tool" test "$dev" 1 --seconds 5
-	blockdev --setrw "$dev"	# the next to have this loop device would find it so
+	blockdev --setrw "$dev" # otherwise the loop device stays read-only for its next user
 	want_rc 1 && grep -q "cannot be opened for writing" "$tmp/stdout"
 }
 file_system() {
@@ -198,7 +205,8 @@ no_permission() {
 	run setpriv --reuid 65534 --regid 65534 --clear-groups "$BUILD/qdisk-tool" test "$dev"
 	want_rc 4 && want_stderr_has "run as root"
 }
-# A terminal of 20 columns: one line of progress, no colours for NO_COLOR.
+# On a terminal with 20 columns, the progress display must fit on one line. NO_COLOR disables
+# colors.
 terminal() {
 	lun
 	# shellcheck disable=SC2016 # expanded inside

@@ -1,6 +1,7 @@
 #!/bin/bash
-# qdisk-tool why: a page that says what happened, holds no outside parts, lets nothing of a
-# stranger be markup, and fits a screen and a telephone.
+# Tests the incident report of "qdisk-tool why". It must explain what happened. The HTML version
+# must load no external resources, escape all untrusted text, and fit both a desktop and a phone
+# screen. Needs root and loop devices; the layout test also needs chromium.
 # shellcheck disable=SC2015
 # shellcheck source=tests/device/common.inc
 . "$(dirname "$0")/common.inc"
@@ -9,7 +10,7 @@ plan 8
 tool=$BUILD/qdisk-tool
 now=$(date +%s)
 
-# A journal with an evil line.
+# The fake journal contains a line that attempts HTML injection.
 mkdir "$tmp/bin"
 printf '#!/bin/sh\necho "2026-12-20T03:12:07 n1 corosync: </pre><script>alert(2)</script>"\n' > "$tmp/bin/journalctl"
 chmod +x "$tmp/bin/journalctl"
@@ -98,8 +99,8 @@ refused() {
 }
 check report_of_no_quorum_disk_is_refused refused
 
-# Two frames, as wide as a telephone and as a screen. Each says its width, how much of the page is
-# beyond that, and how much is drawn.
+# Load the report in two frames, one as wide as a phone and one as wide as a desktop screen. Each
+# reports its width, its horizontal overflow and the number of rectangles in its charts.
 fits() {
 	local width
 	mkdir "$tmp/page"

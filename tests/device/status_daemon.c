@@ -1,7 +1,8 @@
-/* Answer at a status socket as a qdiskd would, without a cluster.
+/*
+ * A fake qdiskd that answers on a status socket without needing a cluster.
  *
- *   status_daemon SOCKET well      two nodes, and nothing is wrong
- *   status_daemon SOCKET ill       all that can be wrong, but for the quorum; counts grow with each answer
+ *   status_daemon SOCKET well      two healthy nodes
+ *   status_daemon SOCKET ill       quorate but with many problems; counters grow with each reply
  *   status_daemon SOCKET blocked   no quorum
  */
 #include <stdbool.h>
@@ -39,7 +40,7 @@ static void make_ill(struct status_snapshot *s)
 	snapshot_fences();
 }
 
-/* Everything that is counted has happened once more. */
+/* Advance the event counters, so that alerts on their rates fire. */
 static void count_on(struct status_snapshot *s)
 {
 	struct status_counts *c = &s->counts;

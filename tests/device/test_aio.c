@@ -1,4 +1,7 @@
-/* aio.c over a LUN that is well: what is asked for, what comes, and what is refused. */
+/*
+ * Tests aio.c on a healthy loop device: submission, completion, durability and the rejection of
+ * invalid requests. Needs root.
+ */
 #include "aio_lun.h"
 
 #include <dirent.h>

@@ -1,5 +1,7 @@
-/* aio.c over a LUN that is not as it should be: it hangs, fails, is too short, or takes
- * less at once than before. */
+/*
+ * Tests aio.c on a faulty loop device: one that hangs, fails, is too short, or has its maximum
+ * request size reduced. Needs root.
+ */
 #include "aio_lun.h"
 
 #include <linux/fs.h>
@@ -11,7 +13,10 @@
 
 #include "../unit/rss.h"
 
-/* Half a sector on a 4096 device: the kernel refuses, and RWF_NOWAIT is not to blame. */
+/*
+ * The kernel rejects a 512-byte write to a device with 4096-byte sectors. This EINVAL must not be
+ * mistaken for missing RWF_NOWAIT support.
+ */
 TEST(aio_wrong_sector_size_is_an_error_and_keeps_nowait)
 {
 	struct lun lun;
@@ -75,7 +80,7 @@ TEST(aio_lun_too_short_read_is_short)
 	lun_drop(&lun);
 }
 
-/* The medium behind the loop device is cut off: real EIO, QDISK_TEST_READS times. */
+/* Truncating the backing file makes reads fail with a real EIO. QDISK_TEST_READS sets the count. */
 TEST(legacy_17_failed_reads_leave_memory_to_the_page)
 {
 	const unsigned warm = 1000, count = times("QDISK_TEST_READS", 100000);
@@ -86,7 +91,7 @@ TEST(legacy_17_failed_reads_leave_memory_to_the_page)
 		skip();
 	lun_make(&lun, work_dir, 512, LUN_BYTES);
 	assert_int_equal(ftruncate(lun.file_fd, 0), 0);
-	(void)rss_bytes();	/* what it needs itself */
+	(void)rss_bytes(); /* fault in the pages that the measurement itself needs */
 	for (unsigned i = 0; i < warm + count; i++) {
 		if (i == warm)
 			before = rss_bytes();
@@ -94,10 +99,10 @@ TEST(legacy_17_failed_reads_leave_memory_to_the_page)
 		assert_int_equal(lun_wait(&lun, 1, 5000), 1);
 		assert_int_equal(lun.last.result, -EIO);
 	}
-	after = rss_bytes();	/* to tell of it takes pages too */
+	after = rss_bytes(); /* measure first, because printing uses memory too */
 	print_message("# %u failed reads: %ld bytes resident before, %ld after\n", count, before, after);
 	assert_true(before > 0);
-	assert_int_equal(after, before);	/* 4 KiB each would be 400 MB */
+	assert_int_equal(after, before); /* leaking 4 KiB per read would add 400 MB */
 	lun_drop(&lun);
 }
 
@@ -115,8 +120,11 @@ static int number_exchange(const char *path, int number)
 	return fclose(f) == 0 ? old : -1;
 }
 
-/* The device takes at most 16 KiB at once, so it refuses our read with RWF_NOWAIT, a few
- * times or, by a kernel that splits such a read itself, never; then a write. How often. */
+/*
+ * Limit the device to 16 KiB per request, read until a read succeeds, and then write. The kernel
+ * rejects the large read with RWF_NOWAIT until aio.c drops that flag, unless the kernel splits such
+ * reads itself. Returns the number of rejected reads.
+ */
 static unsigned small_requests(struct lun *lun)
 {
 	uint8_t block[AIO_WRITE_BYTES] = { 1 };
@@ -132,7 +140,7 @@ static unsigned small_requests(struct lun *lun)
 	} while (lun->last.result != 0 && !other && ++tries < 100);
 	other += aio_write_block(lun->aio, SLOT, block, sizeof(block), AIO_CACHED) < 0;
 	other += lun_wait(lun, 1, 2000) != 1 || lun->last.result != 0;
-	/* The limit outlives the loop device's file: put it back whatever happened. */
+	/* The limit persists after the loop device is detached, so restore it even after errors. */
 	assert_true(limit > 16);
 	assert_int_equal(number_exchange(path, limit), 16);
 	assert_int_equal(other, 0);
@@ -153,8 +161,10 @@ TEST(aio_device_with_small_requests_reads_after_a_few_refusals)
 	lun_drop(&lun);
 }
 
-/* It has read with RWF_NOWAIT, and then takes at most 16 KiB at once: a path has come
- * that cannot take more. It must not be refused for ever. */
+/*
+ * A read with RWF_NOWAIT has succeeded, and then the limit drops to 16 KiB, as when a path with a
+ * lower limit is added. Reads must not be rejected forever.
+ */
 TEST(aio_device_whose_requests_become_small_is_read_all_the_same)
 {
 	struct lun lun;
@@ -169,23 +179,23 @@ TEST(aio_device_whose_requests_become_small_is_read_all_the_same)
 
 static int run(const char *command)
 {
-	int status = system(command);	/* NOLINT(cert-env33-c): our own words, a test */
+	int status = system(command); /* NOLINT(cert-env33-c): the test builds the command */
 
 	return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 }
 
-/* A file system that can be frozen, below a second loop device: a LUN that hangs. */
+/* A file system that can be frozen. A loop device backed by a file on it then hangs. */
 struct freezer {
 	char image[64], mount[64], command[512];
 	int fd;
-	pid_t guard;	/* thaws after 20 s whatever happens to us */
+	pid_t guard; /* process that thaws after 20 s, even if the test crashes */
 };
 
 static void freezer_make(struct freezer *f)
 {
 	if (geteuid() != 0 || access("/dev/loop-control", R_OK | W_OK) < 0)
 		skip();
-	/* nobody else sees the mount, or has to undo it */
+	/* A private namespace hides the mount from other processes and removes it on exit. */
 	assert_int_equal(unshare(CLONE_NEWNS), 0);
 	assert_int_equal(mount("none", "/", NULL, MS_REC | MS_PRIVATE, NULL), 0);
 	(void)snprintf(f->image, sizeof(f->image), "%s/image", work_dir);
@@ -211,7 +221,7 @@ static void freezer_drop(struct freezer *f)
 	(void)kill(f->guard, SIGKILL);
 	(void)waitpid(f->guard, NULL, 0);
 	(void)close(f->fd);
-	/* The loop device lets go of its file a moment after its last close. */
+	/* The loop device releases its backing file shortly after its last close. */
 	(void)snprintf(f->command, sizeof(f->command),
 		       "n=0; until umount %s 2>/dev/null || [ $n = 100 ]; do sleep 0.05; "
 		       "n=$((n+1)); done", f->mount);

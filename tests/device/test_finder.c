@@ -1,5 +1,7 @@
-/* finder.c over loop devices, which have no identifier: which one it takes for the disk in use,
- * and that its descriptors work. */
+/*
+ * Tests the reopen helper on loop devices, which have no hardware identifier: which device it
+ * accepts as the quorum disk in use, and that the descriptors it returns work. Needs root.
+ */
 #include "aio_lun.h"
 #include "lun/finder.h"
 
@@ -8,7 +10,7 @@
 #define NODE 2u
 #define LIFE 0x1122334455667788u
 
-/* The label of one disk, and a block of ours with this beat. */
+/* Write the label that all disks in this test share, and this node's block with this heartbeat. */
 static struct qd_label disk_fill(const struct lun *lun, uint64_t beat)
 {
 	struct qd_label label = { .sector_size = 512,
@@ -25,7 +27,7 @@ static struct qd_label disk_fill(const struct lun *lun, uint64_t beat)
 					.ext = { .beat = beat } };
 	uint8_t bytes[QD_SLOT_BYTES];
 
-	(void)snprintf((char *)label.uuid, sizeof(label.uuid), "%d", (int)getpid()); /* of this run */
+	(void)snprintf((char *)label.uuid, sizeof(label.uuid), "%d", (int)getpid()); /* unique per run */
 	qd_label_encode(&label, bytes, sizeof(bytes));
 	assert_int_equal(pwrite(lun->file_fd, bytes, sizeof(bytes), 0), sizeof(bytes));
 	qd_block_encode(&block, bytes, sizeof(bytes));
@@ -41,7 +43,10 @@ static dev_t rdev_of(const struct lun *lun)
 	return st.st_rdev;
 }
 
-/* `beat`: of our last write to the disk that is lost. The other device has 7. */
+/*
+ * Ask the helper to find the lost disk. `heartbeat_seq` is that of this node's last write to it.
+ * The block on the other device always has sequence number 7.
+ */
 static struct finder_answer ask(const struct finder *f, const struct lun *lost,
 				const struct lun *other, uint64_t beat)
 {

@@ -1,5 +1,7 @@
-/* A command whose shell cannot be read from its disk: the runner waits for nothing. Needs
- * root, for a mount namespace of its own. */
+/*
+ * Checks that the command runner does not block if the shell cannot be read from its disk. Needs
+ * root, to create a mount namespace.
+ */
 #include <fcntl.h>
 #include <poll.h>
 #include <sched.h>
@@ -33,8 +35,10 @@ static void remember(void *arg, const struct runner_result *result)
 	ends++;
 }
 
-/* /bin/sh becomes a file on which this process has a write lease: whoever opens it waits
- * until the lease is given back. */
+/*
+ * Replace /bin/sh with a copy on which this process holds a write lease. Any process that opens
+ * the copy blocks until the lease is released. Returns the descriptor that holds the lease, or -1.
+ */
 static int shell_hangs(void)
 {
 	char command[128];
@@ -63,7 +67,7 @@ TEST(command_whose_shell_hangs_holds_nobody_up)
 	int fd;
 
 	test_after(clean_up);
-	(void)signal(SIGIO, SIG_IGN);	/* somebody wants the lease */
+	(void)signal(SIGIO, SIG_IGN); /* sent when another process breaks the lease */
 	fd = shell_hangs();
 	if (fd < 0)
 		skip();
@@ -76,7 +80,7 @@ TEST(command_whose_shell_hangs_holds_nobody_up)
 	}
 	assert_int_equal(end, RUNNER_TIMED_OUT);
 	assert_true(runner.slot[0].state != RUNNER_IDLE);
-	(void)close(fd);	/* the shell is there: what nobody waits for any more is killed */
+	(void)close(fd); /* the shell can start now, and the timed-out command must be killed */
 	while (runner.slot[0].state != RUNNER_IDLE) {
 		(void)poll(&p, 1, 1000);
 		runner_dispatch(&runner, now_ms());

@@ -1,4 +1,7 @@
-/* The watchdog hand, against a file that answers the ioctls of a driver. */
+/*
+ * Tests the watchdog module against a FUSE file that answers the ioctls of a watchdog driver.
+ * Needs root, /dev/fuse, and the path of the fake driver in the environment variable FAKEDOG.
+ */
 #include <errno.h>
 #include <signal.h>
 #include <spawn.h>
@@ -19,7 +22,7 @@ static char path[64], events[64], said[4096], error[WATCHDOG_ERROR_LEN];
 static pid_t dog;
 static struct watchdog w;
 
-/* What has happened so far, without the times: "ready;armed;pet;" */
+/* Return the driver's events so far, without timestamps, such as "ready;armed;pet;". */
 static const char *happened(void)
 {
 	FILE *f = fopen(events, "re");
@@ -37,7 +40,7 @@ static const char *happened(void)
 	return said;
 }
 
-/* Wait until it has happened; a deadline of 5 s. */
+/* Wait up to 5 seconds until the driver's events are exactly the expected ones. */
 static void await(const char *words)
 {
 	for (int i = 0; i < 500 && strcmp(happened(), words) != 0; i++)
@@ -90,7 +93,7 @@ TEST(watchdog_armed_has_the_timeout_and_is_petted)
 	await("ready;armed;timeout 2;pet;pet;disarmed;");
 }
 
-/* The driver is asked once, and may grant less. */
+/* Each new timeout is requested only once, and the driver may grant a shorter one. */
 TEST(watchdog_changed_while_armed_has_what_its_driver_grants)
 {
 	armed(2);
@@ -117,7 +120,7 @@ TEST(watchdog_hastened_expires_after_its_shortest_timeout)
 	(void)watchdog_disarm(&w);
 }
 
-/* A new timeout begins anew. */
+/* Setting a timeout restarts the countdown, which would delay the reset in this case. */
 TEST(watchdog_that_expires_sooner_is_not_hastened)
 {
 	armed(2);

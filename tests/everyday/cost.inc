@@ -1,9 +1,14 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034,SC2154	# variables from and for the files sourced beside this one
-# cost.inc: what a disturbance has cost, and whether it may. Needs cluster.sh.
+# Measures the impact of a transient fault, and compares it with the impact that is allowed. Needs
+# cluster.sh.
 #
-# What may be lost, by the words that stand in the table. "own" is the node that is disturbed:
-# what may happen to it may still not happen to another one.
+# MAY maps each label in the "may cost" column of the result table to the effects that it allows:
+#   master      the master role moves
+#   vote        a node withdraws the quorum disk vote
+#   own-quorum  the node with the fault loses quorum
+#   own-life    the node with the fault is evicted or goes down
+# No other node may ever lose quorum, be evicted or go down.
 declare -A MAY=(
 	["nothing"]=""
 	["no service stops"]="master vote"
@@ -12,17 +17,17 @@ declare -A MAY=(
 	["master, service"]="master vote own-quorum own-life"
 )
 
-# Who is in the cluster: all nodes but those that were shut down.
+# The nodes of the cluster, except those that the test has shut down.
 UP=
 
 # --- agreement
 
-# together NODE...: these and only they are a quorate cluster with one master.
+# together NODE...: succeed if exactly these nodes form a quorate cluster with one master.
 together() {
 	if [ "$#$RIG_N" = 22 ] && [ -n "$CONF_votes_unset" ]; then two_agree; else agree "$@"; fi
 }
 
-# the_living: those of $UP that are on and have a corosync.
+# Print the nodes of $UP that are powered on and run corosync.
 the_living() {
 	local n
 	for n in $UP; do node_off "$n" || service_ended corosync "$n" || echo "$n"; done
@@ -35,8 +40,8 @@ the_living_agree() {
 	[ -z "$living" ] || together $living
 }
 
-# settle: until those who are left have agreed for two seconds: then nothing is on its way any
-# more, no eviction, no fencing, no score. 1: they do not, in the time of a start.
+# Wait until the surviving nodes have agreed for two seconds, so that no eviction, fencing or score
+# change is still pending. Fails if that takes longer than a cluster startup may take.
 settle() {
 	local now=${EPOCHREALTIME/./} since='' limit
 	limit=$((now + (RIG_RING_S + RIG_MASTER_S + RIG_Z_S) * 1000000))
@@ -53,11 +58,11 @@ settle() {
 	return 1
 }
 
-# --- the bill
+# --- Measuring the impact
 
 cost_none() { COST_DEAD='' COST_EVICTED='' COST_FENCED='' COST_AWAY='' COST_MASTERS='' COST_VOTES=''; }
 
-# cost_begin: from now on it counts.
+# Start measuring.
 cost_begin() {
 	local n
 	COST_SINCE=$(rig_now)
@@ -65,8 +70,12 @@ cost_begin() {
 	for n in $UP; do COST_LINE[n]=$(wc -l < "$RIG_ST/n$n/qdiskd.out"); done
 }
 
-# cost_take: what it was, in COST_...: who died; who was evicted; how often somebody was
-# fenced, became master, had his vote withdrawn; who was how long without quorum (ms).
+# Stop measuring, and store the results:
+#   COST_DEAD, COST_EVICTED    the nodes that went down, and those that were evicted
+#   COST_FENCED, COST_MASTERS  the number of fencing operations, and of master takeovers
+#   COST_VOTES                 the number of vote withdrawals
+#   COST_AWAY                  NODE:MS for each surviving node that was without quorum
+#   COST_LATE_MS               the longest scheduling delay on the test machine
 cost_take() {
 	local n until
 	until=$(rig_now)
@@ -92,8 +101,8 @@ logs_since() {
 	for n in $UP; do tail -n "+$((COST_LINE[n] + 1))" "$RIG_ST/n$n/qdiskd.out"; done
 }
 
-# votes_lost NODE: how often a vote that was cast was withdrawn. Of two nodes without
-# heuristics only the master casts: to stop for that reason costs nothing.
+# votes_lost NODE: count how often the node withdrew a vote that it had cast. With two nodes and no
+# heuristics only the master casts the vote, so withdrawals for that reason are not counted.
 votes_lost() {
 	awk -v from="${COST_LINE[$1]}" '
 		/ vote (cast|stands|held): / { cast = 1 }
@@ -101,7 +110,7 @@ votes_lost() {
 		END { print c + 0 }' "$RIG_ST/n$1/qdiskd.out"
 }
 
-# quorum_away_ms NODE SINCE UNTIL: for how long it was not quorate.
+# quorum_away_ms NODE SINCE UNTIL: print for how many milliseconds the node was not quorate.
 quorum_away_ms() {
 	awk -v since="$2" -v until="$3" '
 		function pass(t) { if (!quorate && t > since) away += t - (last > since ? last : since); last = t }
@@ -111,9 +120,10 @@ quorum_away_ms() {
 		END { pass(until); printf "%d\n", away / 1e6 }' "$RIG_ST/n$1/samples"
 }
 
-# --- the verdict
+# --- Evaluation
 
-# cost_beyond MAY OWN: what was lost that may not be, a line for each; nothing: all is well.
+# cost_beyond MAY OWN: print one line for each effect that the label MAY does not allow. OWN is the
+# node with the fault. No output means that the impact was acceptable.
 cost_beyond() {
 	local may=" ${MAY[$1]} " own=$2 n
 	for n in $COST_DEAD; do may_own life "$n" || echo "n$n died"; done

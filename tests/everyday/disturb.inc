@@ -1,20 +1,22 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034,SC2154	# variables from and for the files sourced beside this one
-# disturb.inc: the disturbances. Each begins, lasts, ends, and says in $SEEN how it was seen to
-# have happened; 1: it was not. Needs cluster.sh, faults.sh, failover.inc (the gateway).
+# The transient faults. Each function injects a fault, keeps it for a given time, and clears it. It
+# stores evidence that the fault took effect in $SEEN; without evidence, it fails or leaves $SEEN
+# empty. Needs cluster.sh, faults.sh, and failover.inc for the gateway.
 
 # --- time
 
-# micro SECONDS: as microseconds, in MICRO. All without a process: on a busy machine the
-# start of one takes longer than a fault may be late.
+# micro SECONDS: set MICRO to this time in microseconds. The timing helpers avoid starting
+# processes, because on a busy machine that would lengthen a fault by more than the tests tolerate.
 micro() {
 	local whole=${1%.*} part=${1#"${1%.*}"}
 	part=${part#.}000000
 	MICRO=$((whole * 1000000 + 10#${part:0:6}))
 }
 
-# fault_begins; fault_lasts SECONDS: until it has lasted so long; fault_ended SECONDS: where a
-# little more may be too much: notes in FAULT_OVER_MS how much longer it was, at most.
+# fault_begins starts the clock. "fault_lasts SECONDS" sleeps until the fault is that old.
+# "fault_ended SECONDS" records the largest overrun in FAULT_OVER_MS; it is used for faults whose
+# outcome can change if they last slightly too long.
 fault_begins() { FAULT_FROM=${EPOCHREALTIME/./}; }
 fault_lasts() {
 	local left
@@ -29,7 +31,7 @@ fault_ended() {
 	[ "$over" -le "$FAULT_OVER_MS" ] || FAULT_OVER_MS=$over
 }
 
-# --- the LUN
+# --- The quorum disk
 
 # path_hangs NODE[,NODE] SECONDS
 path_hangs() {
@@ -44,7 +46,7 @@ path_hangs() {
 	fault_ended "$2"
 }
 
-# path_slow NODE[,NODE] MS SECONDS: each request takes so long.
+# path_slow NODE[,NODE] MS SECONDS: delay each I/O request by MS milliseconds.
 path_slow() {
 	local n saw took=
 	fault_begins
@@ -62,15 +64,15 @@ path_slow() {
 	fault_ended "$3"
 }
 
-# --- a node, a daemon
+# --- Nodes and daemons
 
-# node_stands_still NODE SECONDS: as a virtual machine does that moves. Nothing stands between
-# the last look and the end, or it would stand still for longer.
+# node_stands_still NODE SECONDS: pause the node, like a virtual machine during live migration. The
+# check for writes is made well before the end, so that it cannot lengthen the pause.
 node_stands_still() {
 	local writes
 	node_freeze "$1"
 	fault_begins
-	nap 0.2	# what it had on its way to the LUN has arrived
+	nap 0.2 # let its writes in flight reach the disk
 	writes=$(lun_count "$1" w requests)
 	fault_lasts "$(awk -v s="$2" 'BEGIN { print s - 0.7 }')"
 	[ "$(lun_count "$1" w requests)" != "$writes" ] || SEEN="n$1 wrote nothing"
@@ -80,8 +82,8 @@ node_stands_still() {
 	[ -n "$SEEN" ]
 }
 
-# all_stand_still SECONDS: one after the other. The next one waits for corosync's links: they come
-# back two seconds after a node does, and until then no token passes.
+# all_stand_still SECONDS: pause each node in turn. Before each pause, wait for corosync's links:
+# they come back two seconds after a node resumes, and the token cannot circulate until then.
 all_stand_still() {
 	local n
 	for n in $UP; do
@@ -98,7 +100,7 @@ links_are_up() {
 	done
 }
 
-# daemon_away NODE kill|stop SECONDS: corosync lives on beside it.
+# daemon_away NODE kill|stop SECONDS: end qdiskd and restart it later, while corosync keeps running.
 daemon_away() {
 	fault_begins
 	"qdiskd_$2" "$1" || return 1
@@ -123,23 +125,24 @@ pacemaker_hangs() {
 # --- the gateway that the heuristic pings
 
 gateway_build() {
-	# A bridge takes the address of a port, and another one when that goes; a gateway does not.
+	# Set a fixed MAC address. A bridge otherwise uses that of a port, and changes it when the
+	# port is removed, which a real gateway does not do.
 	in_switch ip link set br0 address 02:51:44:00:02:00
 	gateway_up
 }
 gateway_up() { in_switch ip addr replace "$GATEWAY/24" dev br0; }
 gateway_down() { in_switch ip addr del "$GATEWAY/24" dev br0; }
 
-# pings NODE: how many it has sent and how many were answered, since it booted; nothing when it
-# is dead.
+# pings NODE: print how many pings the node has sent since it booted, and how many were answered.
+# Prints nothing if the node is down.
 pings() {
 	awk '$1 == "Icmp:" && !n { n = split($0, name); next }
 		$1 == "Icmp:" { for (i = 2; i <= n; i++) v[name[i]] = $i; print v["OutEchos"], v["InEchoReps"] }' \
 		"/proc/$(cat "$RIG_ST/n$1/pid" 2> /dev/null)/net/snmp" 2> /dev/null
 }
 
-# pings_lost NODE "SENT ANSWERED" [MORE_THAN]: how many since then, in LOST, and of how many,
-# in ASKED.
+# pings_lost NODE "SENT ANSWERED" [MORE_THAN]: compare with an earlier output of "pings". Sets ASKED
+# to the pings sent since then and LOST to the unanswered ones. Succeeds if LOST exceeds MORE_THAN.
 pings_lost() {
 	local sent answered
 	read -r sent answered <<< "$(pings "$1")"
@@ -149,9 +152,9 @@ pings_lost() {
 	[ "$LOST" -gt "${3:-0}" ]
 }
 
-# gateway_lost_to NODE SECONDS: it is away already; the seconds count from the first ping that
-# is lost. So all pings of one run are, also in an outage as short as a run, one second; the
-# proof is taken before that can have cost the node its life.
+# gateway_lost_to NODE SECONDS: wait while the gateway is already unreachable. The time counts from
+# the first lost ping, so that even an outage of one second covers a whole run of the heuristic. The
+# evidence is collected early, before the node can have rebooted for its low score.
 gateway_lost_to() {
 	local before
 	fault_begins
@@ -162,7 +165,7 @@ gateway_lost_to() {
 	fault_lasts "$2"
 }
 
-# gateway_away SECONDS: for everybody.
+# gateway_away SECONDS: make the gateway unreachable for all nodes.
 gateway_away() {
 	next_run_is_near 1
 	gateway_down
@@ -171,7 +174,7 @@ gateway_away() {
 	fault_ended "$1"
 }
 
-# next_run_is_near NODE: a moment before it pings again, which it does every second.
+# next_run_is_near NODE: return just before the node's next ping. It pings once per second.
 next_run_is_near() {
 	local before i
 	before=$(pings "$1")
@@ -182,14 +185,14 @@ next_run_is_near() {
 	nap 0.85
 }
 
-# gateway_away_for NODE SECONDS: its packets go to a port that nobody has.
+# gateway_away_for NODE SECONDS: send this node's packets for the gateway to an unused MAC address.
 gateway_away_for() {
 	node_exec "$1" ip neigh replace "$GATEWAY" lladdr 02:51:44:00:02:01 nud permanent dev eth0
 	gateway_lost_to "$1" "$2"
-	node_exec "$1" ip neigh del "$GATEWAY" dev eth0 2> /dev/null || :	# a reboot has mended it
+	node_exec "$1" ip neigh del "$GATEWAY" dev eth0 2> /dev/null || : # the entry is gone if the node has rebooted
 }
 
-# pings_get_lost PERCENT SECONDS: of all nodes.
+# pings_get_lost PERCENT SECONDS: randomly drop this share of the pings of all nodes.
 pings_get_lost() {
 	local n before=()
 	fault_begins
@@ -209,11 +212,11 @@ pings_get_lost() {
 
 # --- load
 
-# processor_ticks: "idle all", since the machine started.
+# Print the idle and the total CPU ticks since the machine booted.
 processor_ticks() { awk '$1 == "cpu" { for (i = 2; i <= 9; i++) all += $i; print $5, all; exit }' /proc/stat; }
 
-# processors_busy TIMES SECONDS: so many processes for each that never sleep. Each has a session
-# of its own, or the kernel counts them as one.
+# processors_busy TIMES SECONDS: run TIMES busy loops per CPU. Each has its own session, because the
+# scheduler would otherwise treat them as a single group.
 processors_busy() {
 	local i before now hogs=()
 	fault_begins
@@ -230,8 +233,8 @@ $((100 * (${now% *} - ${before% *}) / (${now#* } - ${before#* }))) % of the time
 	[ $((20 * (${now% *} - ${before% *}))) -lt $((${now#* } - ${before#* })) ]
 }
 
-# memory_short_too SECONDS: the processors are busy, and the nodes share 64 MB for all that they
-# ask for anew, with somebody who reads files all the time.
+# memory_short_too SECONDS: add memory pressure to the CPU load. New allocations of all nodes share
+# 64 MB with a process that continuously reads files.
 memory_short_too() {
 	local at=/sys/fs/cgroup/memory/${RIG_TOP##*/} n pid reader
 	[ -d "${at%/*}" ] && [ -n "$RIG_CGROUP" ] && mkdir "$at" && echo 64M > "$at/memory.limit_in_bytes" || return 1
@@ -247,11 +250,11 @@ memory_short_too() {
 	await 5 rmdir "$at" 2> /dev/null
 	[ -n "$SEEN" ]
 }
-memory_group() { while read -r pid; do echo "$pid" > "$1/cgroup.procs"; done 2> /dev/null; }	# some have ended
+memory_group() { while read -r pid; do echo "$pid" > "$1/cgroup.procs"; done 2> /dev/null; } # ignore processes that have exited
 
-# --- the clock on the wall, disks
+# --- The wall clock, and full file systems
 
-# clock_can_move: all that nodes start from now on reads the time with an offset, see wallclock.c.
+# Make all processes that the nodes start from now on apply an offset to the time; see wallclock.c.
 clock_can_move() {
 	local n
 	for n in $(all_nodes); do
@@ -261,7 +264,8 @@ clock_can_move() {
 }
 clock_moves() { node_exec "$1" sh -c "printf '%+011d\n' $2 1<> /etc/wallclock"; }
 
-# clock_jumps NODE[,NODE] BY SECONDS, both in seconds, and back: seen in the node's own block on the LUN.
+# clock_jumps NODE[,NODE] BY SECONDS: shift the clock by BY seconds, and restore it after SECONDS.
+# The timestamp in the node's status block is the evidence.
 clock_jumps() {
 	local n
 	fault_begins
@@ -275,7 +279,7 @@ clock_jumps() {
 	[ -n "$SEEN" ]
 }
 
-# block_ahead_s NODE: by how much its last beat says to be from the future.
+# block_ahead_s NODE: print how many seconds the node's last heartbeat is ahead of the host's clock.
 block_ahead_s() {
 	local said
 	said=$(mkqdisk_in "$1" -L -d -d -d -d -d 2>&1 | awk -v n="$1" '/^Status block for node/ { at = $5 }
@@ -283,7 +287,7 @@ block_ahead_s() {
 	echo $(($(date -d "$said" +%s) - $(date +%s)))
 }
 
-# logs_have_a_disk: of 4 MB, for the logs of corosync and qdiskd.
+# Give each node a 4 MB file system for the logs of corosync and qdiskd.
 logs_have_a_disk() {
 	local n
 	for n in $(all_nodes); do
@@ -292,13 +296,13 @@ logs_have_a_disk() {
 	done
 }
 
-# disk_full NODE DIRECTORY SECONDS: one of the node's own, and small.
+# disk_full NODE DIRECTORY SECONDS: fill a file system. It must be small and private to the node.
 disk_full() {
 	fault_begins
 	node_exec "$1" mountpoint -q "$2" || return 1
 	[ "$2" != /run ] || node_exec "$1" mount -o remount,size=4M /run
 	node_exec "$1" sh -c "cat /dev/zero > $2/full" 2> /dev/null
-	service_signal qdiskd "$1" HUP	# has it something to say, and to write
+	service_signal qdiskd "$1" HUP # a reload makes the daemon write log messages
 	fault_lasts "$3"
 	node_exec "$1" sh -c "echo more > $2/more" 2> /dev/null || SEEN="nothing can be written to $2 of n$1"
 	node_exec "$1" rm -f "$2/full" "$2/more"

@@ -1,11 +1,12 @@
 #!/bin/bash
-# everyday.sh: what an ordinary month brings to a cluster with default settings, and what it
-# costs: lives, quorum, mastership, votes. Each disturbance is a test, which fails when it
-# costs more than it may, and a line of the table at the end. `make everyday` runs it.
+# Injects the transient faults of normal operation into a cluster with default settings, and
+# measures their impact: nodes lost, time without quorum, master changes and withdrawn votes. Each
+# fault is a test that fails if the impact is greater than allowed, and a row in the table printed
+# at the end. Run it with "make everyday". Needs root and /dev/fuse.
 #
-# Environment: RIG_LONG         all of them, two and three nodes; more than an hour
-#              EVERYDAY_ONLY    those whose names match this pattern
-#              EVERYDAY_MINUTE  how many seconds "a minute" has, for a quick look (60)
+# Environment: RIG_LONG         run all faults, with two and three nodes; takes more than an hour
+#              EVERYDAY_ONLY    run only the tests whose names match this pattern
+#              EVERYDAY_MINUTE  length of a "minute" in seconds (default 60), for shorter runs
 # shellcheck source=tests/cluster/failover.inc
 . "$(dirname "$0")/../cluster/failover.inc"
 # shellcheck source=tests/rig/faults.sh
@@ -25,8 +26,9 @@ minute=${EVERYDAY_MINUTE:-60}
 
 # --- clusters
 
-# cluster_is NODES [key=value...]: what the next rows are played on; booted when one of them is.
-# Then PREPARE (commands) is done before the daemons start, and n$DOWN is shut down.
+# cluster_is NODES [key=value...]: define the cluster for the following rows. It is booted when the
+# first of them runs. The caller may then set PREPARE to commands to run before the daemons start,
+# and DOWN to a node to shut down.
 cluster_is() {
 	CLUSTER=("$@")
 	UP=$(seq -s ' ' "$1")
@@ -50,7 +52,7 @@ cluster_boots() {
 	BOOTED=yes
 }
 
-# With the agent and the heuristics that know of each other, as in their manual pages.
+# Configure the services, with the health resource agent set up as its manual page describes.
 services_configure() {
 	local n
 	for n in 1 2; do
@@ -64,7 +66,7 @@ services_configure() {
 	client_start
 }
 
-# As `systemctl poweroff` does.
+# Shut a node down in the same order as "systemctl poweroff".
 node_shuts_down() {
 	everybody_in
 	qdiskd_stop "$1"
@@ -73,7 +75,7 @@ node_shuts_down() {
 	UP=$(others "$1")
 }
 
-# everybody_in: all of $UP are, and agree; from scratch where they do not come to that.
+# Bring all nodes of $UP into one healthy cluster. If that fails, power-cycle them and try again.
 everybody_in() {
 	local n
 	everybody_joins && return
@@ -91,12 +93,15 @@ everybody_joins() {
 
 # --- rows
 
-# row NAME MAY OWN COMMAND...: MAY is what it may cost, OWN the node that it is about, see
-# cost.inc. "master", "follower" and "all" among the words are the nodes that are it then.
-# A row that fails on a busy machine is played up to three times, and then the script is run alone.
+# row NAME MAY OWN COMMAND...: run one fault as a test. MAY is the allowed impact and OWN the node
+# with the fault; see cost.inc. The arguments "master", "follower" and "all" are replaced by the
+# nodes that currently have that role.
+#
+# A row that fails because the machine is busy is tried up to three times. After that, the script
+# asks the test runner to run it again with no other tests in parallel.
 row() {
 	local name=$1
-	# shellcheck disable=SC2053	# a pattern it is
+	# shellcheck disable=SC2053	# a pattern is intended
 	[[ $name == ${EVERYDAY_ONLY:-*} ]] || return 0
 	[ -n "$BOOTED" ] || cluster_boots
 	cost_none
@@ -119,7 +124,7 @@ row() {
 }
 row_long() { [ -z "${RIG_LONG:-}" ] || row "$@"; }
 
-# row_play NAME MAY OWN COMMAND...: in VERDICT and WHY what is to be said of it.
+# row_play NAME MAY OWN COMMAND...: run the fault once, and set VERDICT and its reason WHY.
 row_play() {
 	local may=$2 own words
 	VERDICT=FAIL WHY="the cluster is not whole to begin with"
@@ -149,7 +154,8 @@ roles() {
 	done | xargs
 }
 
-# row_judge MAY OWN: what costs no more than it may is well, however busy the machine was.
+# row_judge MAY OWN: pass if the impact was acceptable, however busy the machine was. An excessive
+# impact is inconclusive ("busy") if the machine was late by more than one interval.
 row_judge() {
 	WHY=$(cost_beyond "$1" "$2" | paste -s -d , | sed 's/,/, /g')
 	[ -n "$SEEN" ] || WHY="the disturbance was not seen"
@@ -166,7 +172,7 @@ row_judge() {
 
 # --- the table
 
-# paths_hang SUFFIX MAY NODE...: 30 s may cost MAY.
+# paths_hang SUFFIX MAY NODE...: hang each node's path for 1, 6 and 30 s. MAY applies to the 30 s.
 paths_hang() {
 	local where=$1 long=$2 who
 	for who in "${@:3}"; do
@@ -176,7 +182,7 @@ paths_hang() {
 	done
 }
 
-# lun_trouble SUFFIX: what a busy array, and one whose controller fails over, does.
+# lun_trouble SUFFIX: imitate a controller failover and an overloaded storage array.
 lun_trouble() {
 	local who ms
 	row_long "every path hangs for 6 s$1" "no service stops" - path_hangs all 6
@@ -230,7 +236,7 @@ pacemaker() {
 	PACEMAKER=yes
 	row_long "Pacemaker hangs on the master for 30 s" nothing master pacemaker_hangs master 30
 	row_long "Pacemaker hangs on all nodes for 30 s" nothing - pacemaker_hangs all 30
-	# to make it short for some processes takes the control groups of old
+	# The test limits memory with cgroup v1.
 	[ ! -d /sys/fs/cgroup/memory ] || row_long "processors busy, memory short for $((5 * minute)) s" nothing - memory_short_too $((5 * minute))
 }
 

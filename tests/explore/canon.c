@@ -1,21 +1,23 @@
-/* One form for all states that differ only in names or in what no rule looks at.
+/*
+ * Convert a state to canonical form, so that states are equal if they differ only in their
+ * numbering or in data that the protocol never reads.
  *
- * - "now" becomes XP_BASE, every other time keeps its distance; a time that is
- *   older than any rule asks for becomes as old as it asks for;
- * - incarnations, rings, beats, bids and vote requests are numbered anew, in the
- *   order in which they stand (incarnations: compared for equality only)
- *   or by rank (rings, beats, bids, requests: compared by order);
- * - counters stop where no rule tells more from less;
- * - what only informs is 0.
- * The state is rewritten in place and goes on from there, so the search enters
- * nothing but states in this form. renumbering_changes_nothing (explore.c) runs
- * worlds with and without it side by side.
+ * - The current time becomes XP_BASE, and every other time keeps its distance from it. An age is
+ *   capped at the largest value that the protocol distinguishes.
+ * - Incarnations are only compared for equality, so they are renumbered in order of appearance.
+ * - Ring IDs, heartbeats, bids and vote requests are compared by order, so each of their sequence
+ *   numbers is replaced by its rank.
+ * - A counter is capped at the largest value that the protocol distinguishes.
+ * - Purely informational fields are reset.
+ *
+ * The state is rewritten in place and execution continues from it, so the search visits only
+ * canonical states. canonical_form_preserves_behavior() in explore.c tests this conversion.
  */
 #include "explore.h"
 
 #define NAMES 48u
 
-/* ---- Blocks: every copy of a block of one slot ---- */
+/* ---- Visiting every copy of one slot's status block ---- */
 
 typedef void block_visit(struct qd_block *block, void *arg);
 
@@ -37,7 +39,7 @@ static void blocks_of(struct xp_run *r, uint32_t slot, block_visit *visit, void 
 	}
 }
 
-/* Bytes between two fields, which a copy of the struct carries along. */
+/* Clear the padding between two members. Structure copies may carry garbage in it. */
 #define HOLE(object, after, before, size)                                                       \
 	do {                                                                                    \
 		static_assert(offsetof(__typeof__(*(object)), before) -                         \
@@ -67,13 +69,14 @@ static void proof_clean(struct cs_echo *p)
 	HOLE(&p->vote, cast, good_until_ms, 7);
 }
 
-/* ---- Names: equality is all that counts ---- */
+/* ---- Renumbering of incarnations and ring IDs ---- */
 
 struct names {
 	uint32_t count;
 	uint64_t old[NAMES];
 };
 
+/* Replace a value by its position in the order of first appearance. 0 stays 0. */
 static void name(struct names *names, uint64_t *value)
 {
 	uint32_t k = 0;
@@ -126,7 +129,7 @@ static void incarnations(struct xp_run *r, uint32_t i)
 		r->w.random = names.count;
 }
 
-/* A newer ring has a higher number: all are collected first, in order. */
+/* Ring IDs must keep their order. A first pass collects them, and a second one renumbers them. */
 struct rings {
 	bool renumbers;
 	uint32_t count;
@@ -189,10 +192,13 @@ static void rings(struct xp_run *r)
 	r->w.ring_next = rings.count + 1;
 }
 
-/* ---- Ranks: order counts ---- */
+/* ---- Renumbering of sequence numbers by rank ---- */
 
-/* Every place where such a number stands, and the life that it belongs to: those of
- * two lives are never compared. Replaced by its rank within the life; 0 stays. */
+/*
+ * The locations of a set of sequence numbers, each with the incarnation that it belongs to. Numbers
+ * of different incarnations are never compared, so each is replaced by its rank within its own
+ * incarnation. 0 stays 0.
+ */
 struct ranks {
 	uint32_t count;
 	struct rank {
@@ -282,7 +288,7 @@ static void requests(struct xp_run *r, uint32_t i)
 	ranks_apply(&ranks);
 }
 
-/* Echoes are numbered from the one that came back last. */
+/* Renumber echoes relative to the last one that returned. */
 static void echoes(struct xp_node *n)
 {
 	struct cs_echo *p = &n->echo;
@@ -299,10 +305,10 @@ static void echoes(struct xp_node *n)
 	}
 }
 
-/* Bids are the bidder's: an ack carries the number of a bid that is not its own. */
+/* Bids are numbered per bidder. An ack carries the number of the bid that it acknowledges. */
 struct bids {
-	uint32_t bidder;	/* id */
-	uint32_t slot;		/* that is looked at: id */
+	uint32_t bidder; /* node ID */
+	uint32_t slot; /* node ID of the slot being visited */
 	bool renumbers;
 	uint32_t count;
 	uint16_t old[NAMES];	/* ascending */
@@ -363,7 +369,7 @@ static void bids(struct xp_run *r, uint32_t i)
 	bids_pass(r, &bids);
 }
 
-/* ---- Counters, and what only informs ---- */
+/* ---- Counters and informational fields ---- */
 
 static void at_most(uint32_t *counter, uint32_t most)
 {
@@ -383,8 +389,8 @@ static void counters(struct xp_run *r, uint32_t i)
 	at_most(&s->elect.bid_ticks, 2 * t->master_wait + 1);
 	HOLE(&s->alive.words, promise, vouch, 5);
 	if (!r->setup.outage)
-		s->alive.words = (struct qd_words){ 0 };	/* nobody hears them */
-	s->vote.why = QD_WHY_MASTER;	/* words */
+		s->alive.words = (struct qd_words){ 0 }; /* no peer reads this message */
+	s->vote.why = QD_WHY_MASTER; /* only used for messages */
 	s->elect.master_noted = 0;
 	for (uint32_t j = 0; j < r->setup.nodes; j++) {
 		struct qd_member *m = &s->member[j];
@@ -413,7 +419,7 @@ static void groups(struct xp_run *r)
 	}
 }
 
-/* Writes on their way, in one order. */
+/* The canonical order of the writes in flight. */
 static bool write_before(const struct xp_write *a, const struct xp_write *b)
 {
 	if (a->node != b->node)
@@ -435,7 +441,7 @@ static void writes_sort(struct xp_world *w)
 
 void xp_canon(struct xp_run *r)
 {
-	writes_sort(&r->w);	/* always: an event names its write by its place */
+	writes_sort(&r->w); /* even in raw mode, because events refer to writes by index */
 	if (r->raw)
 		return;
 	xp_canon_times(r);

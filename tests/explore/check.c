@@ -1,4 +1,7 @@
-/* The invariants of safety, looked at after every event. As check.c. */
+/*
+ * The safety properties, which are checked after every event and at every write, poll and watchdog
+ * pet. They correspond to those in the simulator's check.c.
+ */
 #include "explore.h"
 
 void xp_fail(struct xp_run *r, const char *what)
@@ -9,7 +12,7 @@ void xp_fail(struct xp_run *r, const char *what)
 	r->broken = what;
 }
 
-/* S1: no two disjoint memberships are shown quorate. */
+/* no-split-brain: two disjoint memberships are never both reported as quorate. */
 static void check_quorate(struct xp_run *r)
 {
 	for (uint32_t i = 0; i < r->setup.nodes; i++) {
@@ -24,7 +27,10 @@ static void check_quorate(struct xp_run *r)
 	}
 }
 
-/* The members of a ring that holds this master, if one of them casts 1 in it. */
+/*
+ * Return the members of a partition that contains this master and in which a node casts the vote,
+ * or 0 if there is none. Votes cast in outage mode are not counted.
+ */
 static qd_mask voting_partition(const struct xp_run *r, uint32_t master)
 {
 	for (uint32_t i = 0; i < r->setup.nodes; i++) {
@@ -37,7 +43,7 @@ static qd_mask voting_partition(const struct xp_run *r, uint32_t master)
 	return 0;
 }
 
-/* S2: no two masters whose partitions both vote. */
+/* single-voting-master: two masters are never in disjoint partitions that both cast the vote. */
 static void check_masters(struct xp_run *r)
 {
 	qd_mask seen[XP_NODES];
@@ -64,7 +70,7 @@ void xp_check(struct xp_run *r)
 	check_masters(r);
 }
 
-/* ---- What is written: S3, S4, S6, S7 ---- */
+/* ---- Writes: slot-ownership, encoding-round-trip, bounded-work, no-early-eviction ---- */
 
 static const struct qd_block *block_meant(const struct qd_engine *e, uint32_t slot)
 {
@@ -75,7 +81,10 @@ static const struct qd_block *block_meant(const struct qd_engine *e, uint32_t sl
 	return NULL;
 }
 
-/* S7: its slot had no new beat for K*I, now or until at most two intervals ago. */
+/*
+ * no-early-eviction: the victim's slot has had no heartbeat for heartbeat_timeout, or such a gap
+ * ended at most two intervals ago.
+ */
 static void check_eviction(struct xp_run *r, uint32_t slot)
 {
 	const struct xp_node *victim = &r->w.node[slot - 1];
@@ -87,8 +96,10 @@ static void check_eviction(struct xp_run *r, uint32_t slot)
 	xp_fail(r, "S7 a node is evicted that was not silent for K*I");
 }
 
-/* What the codec makes of the bytes must give the same bytes again, and those are
- * what the rules meant. */
+/*
+ * Check a write as it is submitted. The bytes must decode to the block that the protocol requested,
+ * and encoding that block again must produce the same bytes.
+ */
 void xp_check_write(struct xp_run *r, uint32_t i, uint32_t slot, const uint8_t *bytes)
 {
 	const struct qd_block *meant = block_meant(&r->engine[i], slot);
@@ -128,7 +139,7 @@ void xp_check_completed(struct xp_run *r, uint32_t slot, const struct qd_block *
 	n->slot_completed = r->w.now;
 }
 
-/* ---- Who may vote, who may pet: S5, L1 ---- */
+/* ---- Votes and watchdog pets: no-vote-after-eviction, withdraw_timeout ---- */
 
 static bool silent(const struct xp_run *r, uint32_t i)
 {

@@ -1,4 +1,4 @@
-/* Which events may come next, and what each does. */
+/* Determines which events are enabled in a state, and performs them. */
 #include "explore.h"
 
 struct list {
@@ -12,7 +12,7 @@ static void list_add(struct list *list, enum xp_kind kind, uint32_t node, uint32
 	list->event[list->count++] = (struct xp_event){ (uint8_t)kind, (uint8_t)node, (uint8_t)arg };
 }
 
-/* ---- What is due ---- */
+/* ---- Due events ---- */
 
 static void due_io(const struct xp_run *r, uint32_t i, struct list *list)
 {
@@ -30,8 +30,10 @@ static void due_io(const struct xp_run *r, uint32_t i, struct list *list)
 	}
 }
 
-/* A daemon does what is due in this order, I/O that ends first; one that has stood
- * still, or whose path has, in any. */
+/*
+ * A daemon normally handles I/O completions first, then its alarm, then its tick. If the daemon or
+ * its disk path has just resumed from a stall, any order is possible.
+ */
 static void due_of_daemon(const struct xp_run *r, uint32_t i, struct list *list)
 {
 	const struct xp_node *n = &r->w.node[i];
@@ -66,7 +68,7 @@ static void due_of_corosync(const struct xp_run *r, uint32_t i, struct list *lis
 		list_add(list, XP_FORM, i, 0);
 }
 
-/* In turn: a cycle that has read goes on to its write before anything else is due. */
+/* If the nodes tick in turn, a cycle that has read the disk completes its write first. */
 static bool due_in_turn(const struct xp_run *r, struct list *list)
 {
 	for (uint32_t i = 0; i < r->setup.nodes && list->count == 0 && !r->setup.together; i++) {
@@ -93,7 +95,7 @@ static void due(const struct xp_run *r, struct list *list)
 	}
 }
 
-/* ---- What is possible once nothing is due ---- */
+/* ---- Possible events, which are enabled once nothing is due ---- */
 
 static void possible(const struct xp_run *r, struct list *list)
 {
@@ -124,7 +126,7 @@ uint32_t xp_events(const struct xp_run *r, struct xp_event event[XP_EVENTS])
 	return r->w.faults ? xp_faults(r, event, list.count) : list.count;
 }
 
-/* ---- What each does ---- */
+/* ---- Performing events ---- */
 
 static void time_pass(struct xp_run *r)
 {
@@ -190,8 +192,10 @@ void xp_apply(struct xp_run *r, const struct xp_event *event)
 	xp_check(r);
 }
 
-/* Daemons hear at once, unless they stand still; corosync goes on as far as it
- * can without a message. */
+/*
+ * Let corosync deliver every message that it can, and notify the daemons, until nothing changes. A
+ * daemon that is stalled or has just resumed gets its notification later, as a separate event.
+ */
 void xp_settle(struct xp_run *r)
 {
 	bool again = true;

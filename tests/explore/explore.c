@@ -1,11 +1,12 @@
-/* The explorer's command line; see explore.h.
+/* The explorer's command line and its plans of search jobs; see explore.h.
  *
  *	explore [--nodes N] [--faults F] [--start NAME] [--together] [--token long]
  *		[--watchdog] [--no-guard] [--seconds S] [--depth STEPS] [--memory MIB]
- *	explore --all		every job of the table, two at a time, ten minutes
- *	explore --tap		what `make check-all` runs
+ *	explore --all		run the full plan, two jobs at a time; about ten minutes
+ *	explore --tap		run the short plan and the self-tests, as `make check-all` does
  *
- * Exit status: 0 nothing is violated, 1 something is, 2 usage.
+ * The exit status is 0 if no property is violated, 1 if one is or a job could not start, and 2 for
+ * a usage error.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -25,7 +26,11 @@ struct job {
 	struct xp_limits limits;
 };
 
-/* Short: T and consensus less than what an election takes (L5). Long: more (L4). */
+/*
+ * With the short timeouts, corosync forms a new membership before an election can finish, which
+ * exercises the sync-timeout-range constraint. With the long ones, the election finishes first
+ * (recovery-within-token).
+ */
 static void job_init(struct job *job, uint32_t nodes, uint32_t faults, const char *start, bool together, bool is_long)
 {
 	*job = (struct job){
@@ -68,7 +73,7 @@ static void result_print(const char *before, const struct job *job, const struct
 	(void)fflush(stdout);
 }
 
-/* ---- Jobs, two at a time, each in a process of its own ---- */
+/* ---- Running jobs, two at a time and each in its own process ---- */
 
 static struct xp_result *results_new(uint32_t count)
 {
@@ -86,7 +91,7 @@ static pid_t job_fork(const struct job *job, struct xp_result *result)
 {
 	pid_t pid;
 
-	*result = (struct xp_result){ .stopped_by = "a crash" };	/* until it says otherwise */
+	*result = (struct xp_result){ .stopped_by = "a crash" }; /* the child overwrites this */
 	(void)fflush(stdout);
 	pid = fork();
 	if (pid < 0) {
@@ -99,7 +104,7 @@ static pid_t job_fork(const struct job *job, struct xp_result *result)
 	_exit(0);
 }
 
-/* `tell`: a line for each as it ends. */
+/* Run all jobs. If `verbose` is set, print the result of each job as it finishes. */
 static void jobs_run(const struct job *jobs, uint32_t count, struct xp_result *results, bool tell)
 {
 	pid_t pids[JOBS] = { 0 }, pid;
@@ -134,8 +139,11 @@ static unsigned tap(unsigned number, bool good, const char *name)
 	return good ? 0 : 1;
 }
 
-/* Walks through both worlds side by side, one with its names and times as they
- * come: after each event, put into the one form, they must be the same. */
+/*
+ * Check that the canonical form does not change behavior. Take the same random walk through two
+ * worlds, of which only one is canonicalized after each event. A canonicalized copy of the other
+ * must always be identical to it.
+ */
 static bool renumbering_changes_nothing(uint64_t seed)
 {
 	static uint8_t bytes[2][XP_PACKED_MAX];
@@ -154,7 +162,7 @@ static bool renumbering_changes_nothing(uint64_t seed)
 	for (uint32_t steps = 0; same && steps < 3000 && !one->w.failed; steps++) {
 		uint32_t count = xp_events(one, event), which;
 
-		/* faults are rarer than what mends them */
+		/* Choose faults less often than other events. */
 		seed = seed * 6364136223846793005u + 1442695040888963407u;
 		which = (uint32_t)(seed >> 33) % count;
 		while (event[which].kind >= XP_SPLIT && (seed >> 20) % 16)
@@ -197,8 +205,11 @@ static unsigned tap_job(unsigned number, const struct job *job, const struct xp_
 	return tap(number, job_good(result), line);
 }
 
-/* A node that stands still for ever shows its old quorum for ever: the one thing
- * that no rule can mend, and that the assumption rules out. */
+/*
+ * Check that the explorer can find a violation. A machine that stays paused reports its old quorum
+ * forever, which no protocol can prevent. Without the stalled-node-is-fenced assumption, the search
+ * must therefore find a split brain.
+ */
 static unsigned tap_assumption(unsigned number)
 {
 	struct xp_result *result = results_new(1);
@@ -234,7 +245,7 @@ static const struct plan tap_plan[] = {
 	{ 0 },
 };
 
-/* Ten minutes on two idle processors. */
+/* The full plan. It takes about ten minutes on two idle processors. */
 static const struct plan table_plan[] = {
 	{ 3, 1, "calm", false, false, false, 300 }, { 2, 2, "calm", false, false, false, 200 },
 	{ 2, 1, "calm", false, false, false, 60 }, { 2, 1, "calm", true, false, false, 60 },
@@ -288,7 +299,7 @@ static int tap_run(void)
 	return failed ? 1 : 0;
 }
 
-/* ---- The table ---- */
+/* ---- The full plan ---- */
 
 static int table_run(uint32_t mib)
 {

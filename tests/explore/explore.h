@@ -1,46 +1,49 @@
-/* The explorer: every order of events in a small world, none left to chance.
+/*
+ * The explorer: an explicit-state model checker for small clusters. It checks the safety
+ * properties in every order of events, whereas the simulator samples orders at random.
  *
- * Two or three production engines (with rules and codec) stand in a world that
- * is one plain struct. From a start state each event that may come next is tried,
- * and from each state that results again, until no new state is left or time is
- * up. A state that was seen before, up to the names of things (below), is not
- * entered again. What the simulator would meet by luck is met here by counting.
+ * Two or three production engines, with the real protocol and codec, run in a model world that is
+ * a plain structure. From a start state, the explorer tries every enabled event, and repeats that
+ * for each resulting state until no new state is left or a limit is reached. States are converted
+ * to a canonical form, so that a state that differs from a visited one only in its numbering is not
+ * explored again.
  *
- *	explore.c		command line, jobs, the table
- *	search.c	the search: layers of time, and paths
- *	memory.c	what the search remembers: states made small, states seen
- *	event.c		which events may come next; time
- *	fault.c		what goes wrong, within the budget of faults
- *	node.c		machines, daemons and the ports of their engines
- *	lun.c		the shared LUN
- *	totem.c		corosync: rings
- *	vote.c		corosync: votequorum
- *	hand.c		the daemon's hand on it
- *	check.c		the invariants S1..S7 and L1
- *	canon.c		one form for states that differ in names only
- *	times.c		the times of that form
- *	pack.c		a state as bytes
+ *	explore.c	command line, jobs and their plans
+ *	search.c	the search, and the path to a violation
+ *	memory.c	compressed states and the set of visited states
+ *	event.c		enabled events and the passing of time
+ *	fault.c		fault injection, within the fault budget
+ *	node.c		machines, daemons and their engine operations
+ *	disk.c		the quorum disk
+ *	totem.c		corosync: membership
+ *	votequorum.c	corosync: votequorum
+ *	cs_thread.c	the daemon's connection to corosync
+ *	check.c		the safety properties
+ *	canon.c		the canonical form of a state
+ *	canon_times.c	the canonical form of its timestamps
+ *	pack.c		serialization of a state
  *	start.c		start states
- *	story.c		a path in words
+ *	trace.c		a readable trace of a path
  *
- * Time goes in steps of XP_INTERVAL / steps. Within a step events come in any
- * order; what is *due* comes before time goes on, what is *possible* may come.
- * Each fault costs one of the path's budget; what mends one (a daemon goes on, a
- * hanging path answers) is free.
+ * Time advances in steps of XP_INTERVAL / setup.steps. Within a step, events occur in any order.
+ * A *due* event must occur before time advances; a *possible* event may occur. Each fault uses up
+ * one unit of the path's fault budget. Resuming a stalled daemon or a hung disk path is free.
  *
- * The model, beside what totem.c and vote.c say of corosync:
- * - an I/O of a healthy path ends within its step; one path may hang (its requests
- *   stay away from the LUN, or its answers come late), or fail;
- * - a new ring after a loss forms one step after it, after the token timeout, or
- *   after token and consensus; a merge forms at once. Its members install it, tell
- *   their clients, and end sync together; anything may come between these three;
- * - votequorum's message, and an echo of the daemon's, comes round its ring at once while
- *   the token goes round; one that waited for it is heard in the next ring, after sync;
- * - who ends its corosync goes down with it;
- * - a daemon hears of a change at once, unless it stands still;
- * - a write of a dead daemon completes within two intervals, or never;
- * - in an outage of the disk: words are heard at once while the token goes round, and a fence agent works or
- *   fails for good within its step.
+ * The model makes these assumptions, in addition to those in totem.c and votequorum.c:
+ * - I/O on a healthy path completes within its time step. A path may fail or hang. On a hung path,
+ *   either the requests do not reach the disk, or their completions are delayed.
+ * - After the token is lost, a new membership forms one step later, after the token timeout, or
+ *   after token + consensus. Partitions merge immediately. The members install the membership,
+ *   announce it to their clients, and end the sync phase. All members take each of these three
+ *   steps together, and any other event may occur between the steps.
+ * - While the token circulates, votequorum's messages and the daemon's echoes are delivered
+ *   immediately. A message that had to wait for the token is delivered in the next membership,
+ *   after the sync phase.
+ * - A node that kills its own corosync goes down with it.
+ * - A daemon learns of a change in corosync immediately, unless it is stalled.
+ * - A write that a dead daemon left in flight completes within two intervals, or never.
+ * - In the disk outage scenarios, liveness messages are delivered immediately while the token
+ *   circulates, and a fence agent succeeds or fails permanently within its time step.
  */
 #ifndef EXPLORE_H
 #define EXPLORE_H
@@ -52,23 +55,23 @@
 #include "qd_ports.h"
 
 #define XP_NODES 3u
-#define XP_INTERVAL 120u	/* I, ms */
+#define XP_INTERVAL 120u /* the heartbeat interval, in ms */
 #define XP_SECTOR 512u
-#define XP_WRITES 6u		/* evictions, and writes of the dead, in flight */
-#define XP_INFOS 8u		/* messages of one node under way, in and outside sync */
-#define XP_ECHO 8u		/* a message that is an echo; its number stands above these bits */
-#define XP_EVENTS 64u		/* that may come next */
-#define XP_BASE ((uint64_t)1 << 24)	/* "now" of every state in its one form, ms */
+#define XP_WRITES 6u /* limit on eviction notices and orphaned writes in flight */
+#define XP_INFOS 8u /* capacity of each of a node's two message queues */
+#define XP_ECHO 8u /* flag of an echo message; the higher bits hold its number */
+#define XP_EVENTS 64u /* limit on the enabled events of one state */
+#define XP_BASE ((uint64_t)1 << 24) /* the current time of every canonical state, in ms */
 
 /* ---- The world ---- */
 
 enum xp_kind {
-	/* due: before time goes on */
+	/* Due events, which must occur before time advances. trace.c describes each event. */
 	XP_TICK, XP_READ, XP_WRITE, XP_EVICTION, XP_ALARM, XP_NOTIFY, XP_CALL,
 	XP_TOLD, XP_SYNCED, XP_EXPIRE, XP_GUARD, XP_FORM, XP_FENCE,
-	/* possible */
+	/* Possible events, which are enabled once nothing is due. */
 	XP_TIME, XP_RESUME, XP_ANSWER, XP_ORPHAN, XP_QUICK_FORM,
-	/* faults */
+	/* Faults. */
 	XP_SPLIT, XP_MERGE, XP_DEATH, XP_BOOT, XP_KILL, XP_RESTART, XP_PAUSE, XP_PAUSE_CALL,
 	XP_FREEZE, XP_HANG, XP_HANG_LATE, XP_READ_ERROR, XP_WRITE_ERROR, XP_WRITE_LOST, XP_STOP,
 	XP_KINDS
@@ -76,30 +79,40 @@ enum xp_kind {
 
 struct xp_event {
 	uint8_t kind;		/* enum xp_kind */
-	uint8_t node;		/* index; SPLIT: who is cut off */
-	uint8_t arg;		/* EVICTION, ORPHAN: which write; FENCE: 1 it works */
+	uint8_t node; /* node index; for XP_SPLIT, the node that is cut off */
+	/*
+	 * XP_EVICTION and XP_ORPHAN: index into xp_world.write. XP_FENCE: 1 if the agent succeeds.
+	 */
+	uint8_t arg;
 };
 
 /* votequorum and totem of one node. */
 struct xp_corosync {
 	struct qd_ring ring;
 	qd_mask members;
-	uint64_t lost_at;	/* the token stands still since; 0 it goes round */
-	bool gather;		/* only a new ring helps */
+	uint64_t lost_at; /* when the token stopped; 0 while it circulates */
+	bool gather; /* the token has timed out, so a new membership must form */
+	/* Whether the sync phase is running, whether clients have received the new ring ID, and
+	 * whether the sync phase is still waiting for this node's poll. */
 	bool in_sync, told, wait_poll;
+	/* The flags of the quorum device. */
 	bool registered, alive, cast;
-	bool quorate;		/* its own flag */
-	struct qd_ring cast_ring;	/* of the last accepted poll */
-	uint64_t deadline;	/* of ALIVE; 0 none */
-	uint64_t info_count, info[XP_INFOS];	/* sent outside sync: heard when none is left */
-	uint64_t sync_count, sync_info[XP_INFOS];	/* sent in it: heard in it */
-	bool shown_quorate;	/* what clients are shown */
+	bool quorate; /* internal flag, not yet reported during the sync phase */
+	struct qd_ring cast_ring; /* ring ID of the last accepted poll */
+	uint64_t deadline; /* when the device's ALIVE flag expires; 0 if not set */
+	/* Messages sent outside the sync phase, which are also delivered outside it. */
+	uint64_t info_count, info[XP_INFOS];
+	/* Messages sent during the sync phase, which are also delivered during it. */
+	uint64_t sync_count, sync_info[XP_INFOS];
+	/* What clients know from the quorum callback (reported_*) and from the node list callback
+	 * (announced_*). */
+	bool shown_quorate;
 	qd_mask shown_view;
 	struct qd_ring shown_ring, told_ring;
 	qd_mask told_members;
 };
 
-/* A vote that its daemon has asked for and not yet got, because it stands still. */
+/* A poll that the engine has requested. It stays pending if the daemon stalls before making it. */
 struct xp_call {
 	bool waits, cast;
 	uint64_t seq, good_until_ms, incarnation;
@@ -107,75 +120,84 @@ struct xp_call {
 };
 
 struct xp_node {
-	bool on;		/* the machine, and its corosync */
-	bool running;		/* the daemon exists */
-	bool paused;		/* it stands still */
-	bool frozen;		/* the whole machine stands still */
-	bool lag;		/* it has stood still: what is due comes in any order */
-	bool notify;		/* corosync has changed, and it has not heard */
-	bool stopped;		/* asked to stop, or stopped cleanly */
-	bool hangs;		/* its path to the LUN: requests stay away */
-	bool hangs_late;	/* or answers do */
-	bool read_out, looked;	/* looked: what it will hear is in look[] */
-	bool write_out, completed; /* its own write */
+	bool on; /* the machine and its corosync are up */
+	bool running; /* the daemon process exists */
+	bool paused; /* the daemon is stalled */
+	bool frozen; /* the whole machine is paused */
+	bool lag; /* just resumed, so its due events may occur in any order */
+	bool notify; /* corosync has a change that the daemon has not processed */
+	bool stopped; /* the daemon was asked to stop, or has stopped cleanly */
+	bool hangs; /* the disk path hangs, and requests do not reach the disk */
+	bool hangs_late; /* the disk path hangs, and only completions are delayed */
+	/* A read is in flight; and its result is already fixed, in `captured`. */
+	bool read_out, looked;
+	/* A write to the node's own slot is in flight; and it has already reached the disk. */
+	bool write_out, completed;
 	bool unregistered;
-	bool by_promise;	/* its last 1 was cast without the disk */
-	uint8_t fences;		/* its agents run for these nodes: a mask */
-	uint8_t group;		/* nodes of one group reach each other */
+	bool by_promise; /* the last cast was made in outage mode */
+	uint8_t fences; /* mask of the nodes that its fence agents are fencing */
+	uint8_t group; /* network partition; nodes in one group reach each other */
 	uint64_t tick_due;
-	uint64_t guard_at;	/* reset then: its daemon stands still or is dead; 0 no */
-	uint64_t completed_start; /* of the newest completed write of this life; 0 none */
-	/* its slot, for S5 and S7 */
-	uint64_t evicted;	/* incarnation that was evicted last */
+	uint64_t guard_at; /* when a stalled or dead daemon's node is reset; 0 never */
+	/* Start time of this daemon's last write that reached the disk; 0 if none has. */
+	uint64_t completed_start;
+	/* The history of its slot, for the no-vote-after-eviction and no-early-eviction checks. */
+	uint64_t evicted; /* the incarnation that was evicted last */
+	/* Time of the last heartbeat, and of the last one that followed a heartbeat timeout. */
 	uint64_t slot_completed, slot_gap_end;
 	struct xp_call call;
 	struct xp_corosync co;
-	struct qd_corosync cs;	/* what its daemon has heard */
+	struct qd_corosync cs; /* the daemon's knowledge of corosync */
 	struct cs_echo echo;
-	uint64_t echo_back;	/* newest echo that is back, heard or not */
-	uint64_t waiting_incarnation, last_incarnation;	/* of the lives that asked for proof.vote, .last */
+	uint64_t echo_back; /* last echo delivered, even if not yet processed */
+	/* The incarnations that requested echo.vote and echo.last. */
+	uint64_t waiting_incarnation, last_incarnation;
 	struct qd_block look[XP_NODES];
 };
 
-/* A write on its way that is not a living daemon's own block. */
+/* A write in flight that is an eviction notice, or was left behind by a dead daemon. */
 struct xp_write {
-	uint8_t node, slot;	/* indexes: who wrote it, where to */
+	uint8_t node, slot; /* indexes of the writing node and of the target slot */
 	bool orphan;		/* its daemon is dead */
 	bool completed;
-	uint64_t until; /* an orphan completes by then, or never */
+	uint64_t until; /* an orphaned write completes by this time, or never */
 	struct qd_block block;
 };
 
 struct xp_world {
 	uint64_t now;
-	uint64_t ring_next;	/* seq of the next ring */
-	uint64_t random;	/* the newest incarnation */
-	uint8_t faults;		/* left */
-	bool failed;		/* an invariant is violated */
+	uint64_t ring_next; /* sequence number of the next ring ID */
+	uint64_t random; /* the highest incarnation number in use */
+	uint8_t faults; /* remaining fault budget */
+	bool failed; /* a safety property is violated */
 	uint32_t writes;
 	struct xp_write write[XP_WRITES];
 	struct qd_block slot[XP_NODES];
 	struct xp_node node[XP_NODES];
 };
 
-/* What does not change on a path. */
+/* The settings of a search, which are the same in all of its states. */
 struct xp_setup {
-	uint32_t nodes, steps;	/* steps of time in one interval */
-	bool together;		/* all tick in the same step, in any order; else in turn */
-	bool guard;		/* the assumption: frozen or dead for K*I is reset */
-	bool outage;		/* without_disk, with the words in the ring and the fencing that it needs */
-	bool watchdog;		/* L2 self-fences */
+	uint32_t nodes, steps; /* steps: time steps per interval */
+	bool together; /* all nodes tick in the same step; otherwise in turn */
+	/*
+	 * Assume that a node is reset once its daemon has been stalled or dead for vote_lifetime.
+	 */
+	bool guard;
+	bool outage; /* enable without_disk, liveness messages and fencing */
+	bool watchdog; /* the nodes have a watchdog */
 	uint32_t token_ms, consensus_ms;
-	uint32_t faults;
-	uint64_t kinds;		/* of faults: bit enum xp_kind */
+	uint32_t faults; /* the fault budget of each path */
+	uint64_t kinds; /* enabled faults: one bit for each enum xp_kind */
 };
 
+/* The context pointer of one node's engine operations. */
 struct xp_port {
 	struct xp_run *run;
 	uint32_t index;
 };
 
-/* The one world that lives: states are unpacked into it and packed again. */
+/* The working copy of the world. The search unpacks a state into it, and packs the result. */
 struct xp_run {
 	struct xp_setup setup;
 	uint64_t step_ms;
@@ -184,22 +206,24 @@ struct xp_run {
 	struct xp_port port[XP_NODES];
 	struct qd_ports ports[XP_NODES];
 	struct qd_params params[XP_NODES];
-	const char *broken;	/* what was violated */
-	bool hold_call;		/* the next vote waits for its daemon */
-	const char *tell;	/* before each line that is told; NULL: nothing is */
-	unsigned line;		/* of the story */
-	bool raw;		/* names and times are left as they come */
+	const char *broken; /* description of the violated property */
+	bool hold_call; /* leave the next requested poll pending */
+	const char *tell; /* prefix of each trace line; NULL disables the trace */
+	unsigned line; /* number of the last event in the trace */
+	bool raw; /* do not convert states to canonical form */
 	uint8_t image[(XP_NODES + 1) * QD_SLOT_BYTES];
-	struct qd_block image_block[XP_NODES];	/* encoded in the image */
+	struct qd_block image_block[XP_NODES]; /* the blocks that `image` currently encodes */
 };
 
 /* event.c */
+/* List the enabled events and return their number. The first one is the next in normal order. */
 uint32_t xp_events(const struct xp_run *r, struct xp_event event[XP_EVENTS]);
+/* Perform an event and its immediate consequences, then check the safety properties. */
 void xp_apply(struct xp_run *r, const struct xp_event *event);
-/* What follows at once from what has just happened. */
+/* Perform the immediate consequences of the last event, such as message deliveries. */
 void xp_settle(struct xp_run *r);
 
-/* fault.c: append the faults that may come; perform one */
+/* fault.c: xp_faults() appends the enabled faults to `count` events and returns the new count. */
 uint32_t xp_faults(const struct xp_run *r, struct xp_event *event, uint32_t count);
 void xp_fault(struct xp_run *r, const struct xp_event *event);
 
@@ -218,14 +242,14 @@ void xp_alarm(struct xp_run *r, uint32_t i);
 
 /* lun.c */
 void xp_lun_init(struct xp_run *r);
-void xp_look(struct xp_run *r, uint32_t i);	/* its read sees the LUN now */
+void xp_look(struct xp_run *r, uint32_t i); /* fix the result of the node's read */
 void xp_read_end(struct xp_run *r, uint32_t i, enum qd_io io);
-void xp_land(struct xp_run *r, uint32_t i); /* its own write completes now */
+void xp_land(struct xp_run *r, uint32_t i); /* the node's own block reaches the disk */
 void xp_write_end(struct xp_run *r, uint32_t i, enum qd_io io);
 void xp_write_add(struct xp_run *r, const struct xp_write *write);
 void xp_write_drop(struct xp_run *r, uint32_t index);
 void xp_write_land(struct xp_run *r, uint32_t index);
-void xp_orphan(struct xp_run *r, uint32_t i);	/* its daemon dies with writes under way */
+void xp_orphan(struct xp_run *r, uint32_t i); /* orphan the writes of a daemon that has died */
 
 /* totem.c */
 bool xp_flows(const struct xp_run *r, uint32_t i);
@@ -239,9 +263,9 @@ void xp_totem_settle(struct xp_run *r);
 /* vote.c */
 void xp_sync_start(struct xp_run *r, uint32_t i);
 void xp_register(struct xp_run *r, uint32_t i);
-bool xp_echo(struct xp_run *r, uint32_t i, uint64_t number);	/* false: not now */
+bool xp_echo(struct xp_run *r, uint32_t i, uint64_t number); /* false during the sync phase */
 bool xp_poll(struct xp_run *r, uint32_t i, struct qd_ring ring, bool cast);
-/* Asked of the lowest member of a ring: may its clients be told, may sync end? */
+/* The two *_due() functions return true only for the lowest member of a membership. */
 bool xp_told_due(const struct xp_run *r, uint32_t i);
 void xp_told(struct xp_run *r, uint32_t i);
 bool xp_synced_due(const struct xp_run *r, uint32_t i);
@@ -249,7 +273,8 @@ void xp_synced(struct xp_run *r, uint32_t i);
 void xp_expire(struct xp_run *r, uint32_t i);
 void xp_vote_settle(struct xp_run *r);
 void xp_unregister(struct xp_run *r, uint32_t i);
-/* the hand */
+
+/* cs_thread.c */
 void xp_hand_start(struct xp_run *r, uint32_t i);
 void xp_hand_end(struct xp_run *r, uint32_t i);
 void xp_hand_call(struct xp_run *r, uint32_t i);
@@ -264,22 +289,24 @@ void xp_check_poll(struct xp_run *r, uint32_t i, uint64_t incarnation, bool cast
 void xp_check_pet(struct xp_run *r, uint32_t i);
 void xp_check_completed(struct xp_run *r, uint32_t slot, const struct qd_block *block);
 
-/* canon.c: give the state its one form */
+/* canon.c: convert the current state to its canonical form. */
 void xp_canon(struct xp_run *r);
-void xp_canon_times(struct xp_run *r);	/* times.c */
+void xp_canon_times(struct xp_run *r); /* in canon_times.c */
 
-/* pack.c: what of a state decides its future, as bytes; returns how many */
+/* pack.c: serialize everything that affects future behavior. xp_pack() returns the size. */
 #define XP_PACKED_MAX 16384u
 size_t xp_pack(struct xp_run *r, uint8_t bytes[XP_PACKED_MAX]);
 void xp_unpack(struct xp_run *r, const uint8_t *bytes);
 
 /* start.c */
 #define XP_STARTS 12u
-/* Run from nothing, without any fault, to a start state; false: no such one. */
+/*
+ * Bring a freshly initialized run to a start state. Returns false if that variant does not exist.
+ */
 bool xp_start(struct xp_run *r, const char *name, uint32_t variant);
-const char *xp_start_name(uint32_t index);	/* NULL: no more */
+const char *xp_start_name(uint32_t index); /* NULL after the last one */
 
-/* story.c */
+/* trace.c */
 void xp_say(const struct xp_run *r, const char *format, ...) __attribute__((format(printf, 2, 3)));
 void xp_tell_event(struct xp_run *r, const struct xp_event *event);
 void xp_tell_note(const struct xp_run *r, uint32_t i, const struct qd_note *note);

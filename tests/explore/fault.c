@@ -1,4 +1,4 @@
-/* What goes wrong: each costs one of the path's budget. */
+/* Lists and injects faults. Each one uses up one unit of the path's fault budget. */
 #include "explore.h"
 
 static uint32_t add(const struct xp_run *r, struct xp_event *event, uint32_t count,
@@ -60,7 +60,7 @@ static uint32_t node_faults(const struct xp_run *r, uint32_t i, struct xp_event 
 	return has_orphan(r, i) || n->frozen ? count : add(r, event, count, XP_RESTART, i, 0);
 }
 
-/* Can this node reach another? */
+/* Return true if this node can reach at least one other node. */
 static bool has_company(const struct xp_run *r, uint32_t i)
 {
 	for (uint32_t j = 0; j < r->setup.nodes; j++) {
@@ -70,7 +70,7 @@ static bool has_company(const struct xp_run *r, uint32_t i)
 	return false;
 }
 
-/* A split of two nodes is one split, whoever is called cut off. */
+/* With two nodes, cutting off either one gives the same partition, so only one is tried. */
 uint32_t xp_faults(const struct xp_run *r, struct xp_event *event, uint32_t count)
 {
 	bool split = false;
@@ -88,7 +88,7 @@ uint32_t xp_faults(const struct xp_run *r, struct xp_event *event, uint32_t coun
 	return count;
 }
 
-/* ---- What each does ---- */
+/* ---- Injecting faults ---- */
 
 static void split(struct xp_run *r, uint32_t i)
 {
@@ -105,7 +105,7 @@ static void merge(struct xp_run *r)
 		r->w.node[i].group = 0;
 }
 
-/* By SIGKILL: nothing is said, corosync goes on counting. */
+/* Like SIGKILL: the daemon does not unregister, so corosync keeps counting its vote. */
 static void daemon_kill(struct xp_run *r, uint32_t i)
 {
 	struct xp_node *n = &r->w.node[i];
@@ -115,7 +115,7 @@ static void daemon_kill(struct xp_run *r, uint32_t i)
 		n->guard_at = r->w.now + qd_law_counted_ms(&r->params[i]);
 }
 
-/* It stands still between its decision and the call. */
+/* Complete the daemon's write, and stall it after it has decided its vote but before it polls. */
 static void pause_call(struct xp_run *r, uint32_t i)
 {
 	r->hold_call = true;
@@ -125,6 +125,7 @@ static void pause_call(struct xp_run *r, uint32_t i)
 		xp_stand_still(r, i, /* machine */ false);
 }
 
+/* Hang the disk path. If `late` is set, requests still take effect and only completions hang. */
 static void hang(struct xp_run *r, uint32_t i, bool late)
 {
 	struct xp_node *n = &r->w.node[i];
@@ -149,7 +150,7 @@ static void read_error(struct xp_run *r, uint32_t i)
 	struct xp_node *n = &r->w.node[i];
 
 	if (!n->read_out) {
-		n->hangs = true;	/* only until it is out */
+		n->hangs = true; /* keeps xp_tick() from completing the read */
 		xp_tick(r, i);
 		n->hangs = false;
 	}

@@ -1,5 +1,7 @@
-/* The daemon's hand on corosync, as hand.c: the votes that wait for an echo are
- * qdiskd/corosync/echo.c's to decide. */
+/*
+ * A model of the daemon's connection to corosync, like the simulator's cs_thread.c. The production
+ * code in qdiskd/corosync/echo.c decides which votes must wait for an echo.
+ */
 #include "explore.h"
 
 static bool still_quorate(const struct xp_corosync *co)
@@ -19,7 +21,7 @@ void xp_hand_start(struct xp_run *r, uint32_t i)
 	n->notify = true;
 }
 
-/* Echoes of a daemon that is no more are nobody's. */
+/* Reset the connection's state, and drop the echoes that the old daemon still has in flight. */
 void xp_hand_end(struct xp_run *r, uint32_t i)
 {
 	struct xp_node *n = &r->w.node[i];
@@ -36,7 +38,9 @@ void xp_hand_end(struct xp_run *r, uint32_t i)
 	memset(&info[kept], 0, (XP_INFOS - kept) * sizeof(info[0]));
 }
 
-/* What may still be on its way, as the daemon is told; it hears of a change. */
+/*
+ * Copy the state of in-flight votes to the engine's view, and request a notification on a change.
+ */
 static void proof_show(struct xp_run *r, uint32_t i)
 {
 	struct xp_node *n = &r->w.node[i];
@@ -62,7 +66,7 @@ static void echo_send(struct xp_run *r, uint32_t i)
 	proof_show(r, i);
 }
 
-/* A 1 that is too old becomes a 0. */
+/* Poll the quorum device. A cast whose validity has expired is turned into a withdrawal. */
 static void vote_poll(struct xp_run *r, uint32_t i, const struct cs_vote *vote, uint64_t incarnation)
 {
 	struct xp_node *n = &r->w.node[i];
@@ -86,7 +90,7 @@ static void vote_poll(struct xp_run *r, uint32_t i, const struct cs_vote *vote, 
 	n->notify = true;
 }
 
-/* The vote that its daemon wants, cast now or when an echo has come back. */
+/* Handle the engine's vote request: poll now, or leave it waiting for an echo. */
 void xp_hand_call(struct xp_run *r, uint32_t i)
 {
 	struct xp_node *n = &r->w.node[i];
@@ -105,7 +109,7 @@ void xp_hand_call(struct xp_run *r, uint32_t i)
 	echo_send(r, i);
 }
 
-/* The vote that waited for an echo, or what must be said once more. */
+/* Poll the vote that was waiting for an echo, or repeat the last poll if that is needed. */
 static void echo_take(struct xp_run *r, uint32_t i)
 {
 	struct xp_node *n = &r->w.node[i];
@@ -152,7 +156,7 @@ void xp_hand_notify(struct xp_run *r, uint32_t i)
 	qd_engine_ring(&r->engine[i]);
 }
 
-/* What the other members say, and who has left. */
+/* In the outage scenarios, deliver the members' liveness messages and record which have left. */
 void xp_hand_hear(struct xp_run *r, uint32_t i)
 {
 	struct xp_node *n = &r->w.node[i];

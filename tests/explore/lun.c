@@ -1,5 +1,7 @@
-/* The shared LUN, and what is on its way to it. Slots are kept decoded; they are
- * bytes, made and read by the codec, whenever an engine writes or reads them. */
+/*
+ * A model of the quorum disk and of the I/O in flight. Slots are stored decoded, but an engine
+ * always reads and writes them as bytes, through the production codec.
+ */
 #include "explore.h"
 
 void xp_lun_init(struct xp_run *r)
@@ -51,7 +53,7 @@ void xp_read_end(struct xp_run *r, uint32_t i, enum qd_io io)
 	qd_engine_read_done(&r->engine[i], io, io == QD_IO_OK ? r->image : NULL, 0);
 }
 
-/* ---- Its own block ---- */
+/* ---- Writes to the node's own slot ---- */
 
 void xp_land(struct xp_run *r, uint32_t i)
 {
@@ -75,7 +77,7 @@ void xp_write_end(struct xp_run *r, uint32_t i, enum qd_io io)
 	qd_engine_write_done(&r->engine[i], xp_id(i), io, 0);
 }
 
-/* ---- Evictions, and writes of the dead ---- */
+/* ---- Eviction notices, and writes left in flight by dead daemons ---- */
 
 void xp_write_add(struct xp_run *r, const struct xp_write *write)
 {

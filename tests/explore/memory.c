@@ -1,4 +1,4 @@
-/* See memory.h. */
+/* Storage for the search; see memory.h. */
 #include "memory.h"
 
 #include <stdio.h>
@@ -27,10 +27,13 @@ void arena_free(struct arena *a)
 	free(a->bytes);
 }
 
-/* ---- States made small ---- */
+/* ---- State compression ---- */
 
-/* Most words of a state are 0, and most bytes of the others: a bit for each word,
- * then for each that is not 0 a bit for each byte, and those that are not 0. */
+/*
+ * Most 64-bit words of a state are 0, and so are most bytes of the other words. Each group of 64
+ * words is therefore stored as a bitmap of its nonzero words. Each of those follows as a bitmap of
+ * its nonzero bytes, and then these bytes.
+ */
 static uint8_t *word_pack(uint8_t *at, uint64_t word)
 {
 	uint8_t *map = at++;
@@ -89,7 +92,7 @@ size_t words_unpack(const uint8_t *at, uint8_t *bytes, uint32_t size)
 	return (size_t)(at - begin);
 }
 
-/* ---- States seen ---- */
+/* ---- The set of visited states ---- */
 
 void seen_init(struct seen *seen, uint64_t bytes)
 {

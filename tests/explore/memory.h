@@ -1,5 +1,7 @@
-/* What the search remembers: bytes behind bytes that grow, states made small, and which
- * states it has been in. Where there is no memory left the program ends. */
+/*
+ * Storage for the search: growable byte buffers, state compression, and the set of visited states.
+ * The program exits if it runs out of memory.
+ */
 #ifndef EXPLORE_MEMORY_H
 #define EXPLORE_MEMORY_H
 
@@ -7,33 +9,35 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Bytes, one entry behind the other. */
+/* A growable buffer, of which `size` bytes are used and `room` bytes are allocated. */
 struct arena {
 	uint8_t *bytes;
 	size_t size, room;
 };
 
-/* Room for `size` more bytes; good until the next push. */
+/* Append `size` bytes and return a pointer to them, which is valid until the next push. */
 uint8_t *arena_push(struct arena *arena, size_t size);
 void arena_free(struct arena *arena);
 
-/* A state, `size` bytes in whole words, made small behind the others. */
+/* Compress a state and append it to the arena. `size` must be a multiple of 8. */
 void words_pack(struct arena *arena, const uint8_t *bytes, uint32_t size);
 
-/* And as it was; how many bytes it took there. */
+/* Decompress a state of `size` bytes from `at`. Returns its compressed size. */
 size_t words_unpack(const uint8_t *at, uint8_t *bytes, uint32_t size);
 
-/* States by 64 bits of a hash, at a place given by 64 others: of n states one is taken
- * for another with a probability below n^2 / 2^65. */
+/*
+ * The set of visited states. It stores a 64-bit hash of each state, at a position taken from a
+ * second hash. Among n states, the probability of a collision is below n^2 / 2^65.
+ */
 struct seen {
 	uint64_t *slot, mask, count;
 };
 
-/* In a quarter to a half of `bytes`. */
+/* Allocate a table that takes between a quarter and a half of `bytes`. */
 void seen_init(struct seen *seen, uint64_t bytes);
 void seen_free(struct seen *seen);
 
-/* True: it is new, and is remembered. */
+/* Add a state. Returns true if it was not in the set yet. */
 bool seen_add(struct seen *seen, const uint8_t *bytes, size_t size);
 
 #endif

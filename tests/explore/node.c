@@ -1,4 +1,4 @@
-/* Machines, their daemons, and the ports of the engines in them. */
+/* A model of the machines and their daemons, and the operations that it provides to the engines. */
 #include "explore.h"
 
 bool xp_awake(const struct xp_node *n)
@@ -6,7 +6,7 @@ bool xp_awake(const struct xp_node *n)
 	return n->running && !n->paused && !n->frozen;
 }
 
-/* ---- Ports ---- */
+/* ---- Engine operations ---- */
 
 static struct xp_node *node_of(void *ctx)
 {
@@ -28,10 +28,10 @@ static uint32_t index_of(void *ctx)
 static void port_clock(void *ctx, uint64_t *ret_now_ms, uint64_t *ret_wall_s)
 {
 	*ret_now_ms = run_of(ctx)->w.now;
-	*ret_wall_s = 1;	/* decides nothing */
+	*ret_wall_s = 1; /* the wall clock affects no decision */
 }
 
-/* Nobody else has it: names are renewed in xp_canon(). */
+/* Return an unused incarnation number. xp_canon() renumbers incarnations afterwards. */
 static uint64_t port_random(void *ctx)
 {
 	return ++run_of(ctx)->w.random;
@@ -59,7 +59,7 @@ static void port_write(void *ctx, uint32_t slot, const void *bytes, size_t size,
 	xp_check_write(r, write.node, slot, bytes);
 	if (slot != xp_id(write.node)) {
 		if (qd_block_decode(bytes, XP_SECTOR, slot, &write.block) != QD_FINE)
-			return;		/* told by the check */
+			return; /* xp_check_write() has reported this */
 		xp_write_add(r, &write);
 		if (n->hangs_late)
 			xp_write_land(r, r->w.writes - 1);
@@ -108,7 +108,7 @@ static void port_kill(void *ctx, uint32_t node_id)
 {
 	(void)ctx;
 	(void)node_id;
-	assert(false);	/* allow_kill is off: a courtesy that nothing relies on */
+	assert(false); /* allow_kill is off, because safety must not depend on it */
 }
 
 static void port_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
@@ -117,6 +117,7 @@ static void port_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 	node_of(ctx)->fences |= (uint8_t)qd_bit(node_id);
 }
 
+/* Finish the node's pending fencing operation with the lowest target ID. */
 void xp_fence(struct xp_run *r, uint32_t i, bool works)
 {
 	uint32_t id = qd_lowest(r->w.node[i].fences);
@@ -128,7 +129,7 @@ void xp_fence(struct xp_run *r, uint32_t i, bool works)
 			 works ? QD_FENCE_SUCCESS : QD_FENCE_UNDEFINED);
 }
 
-/* Others take it from its state: xp_hand_hear(). */
+/* Nothing is sent, because xp_cs_receive_liveness() reads the message from the engine's state. */
 static void port_say(void *ctx, struct qd_words words)
 {
 	(void)ctx, (void)words;
@@ -172,7 +173,7 @@ static void port_note(void *ctx, const struct qd_note *note)
 	xp_tell_note(run_of(ctx), index_of(ctx), note);
 }
 
-/* The engine remembers its alarm. */
+/* No timer is needed, because event.c reads the alarm time from the engine. */
 static void port_alarm(void *ctx, uint64_t at_ms)
 {
 	(void)ctx;
@@ -213,7 +214,7 @@ void xp_boot(struct xp_run *r, uint32_t i, uint64_t first_tick)
 	xp_daemon_start(r, i, first_tick);
 }
 
-/* The process has ended, whatever the reason. */
+/* Clean up after the daemon process has ended, for whatever reason. */
 void xp_daemon_gone(struct xp_run *r, uint32_t i)
 {
 	struct xp_node *n = &r->w.node[i];
@@ -238,7 +239,7 @@ void xp_power_off(struct xp_run *r, uint32_t i)
 	memset(&n->co, 0, sizeof(n->co));
 }
 
-/* What its daemon waits for happens without it. */
+/* Stall the daemon, or pause the whole machine. I/O that is in flight still takes effect. */
 void xp_stand_still(struct xp_run *r, uint32_t i, bool machine)
 {
 	struct xp_node *n = &r->w.node[i];
@@ -268,7 +269,10 @@ void xp_go_on(struct xp_run *r, uint32_t i)
 	n->lag = true;
 }
 
-/* A read that has just begun ends at once: one that looks later is one that began later. */
+/*
+ * Complete a read that has just been submitted on a healthy path. Delaying it would add no
+ * behavior, because a read that samples the disk later is equivalent to one that starts later.
+ */
 static void look_now(struct xp_run *r, uint32_t i, bool was_idle)
 {
 	struct xp_node *n = &r->w.node[i];
@@ -277,7 +281,7 @@ static void look_now(struct xp_run *r, uint32_t i, bool was_idle)
 		xp_read_end(r, i, QD_IO_OK);
 }
 
-/* An absolute timer: late, it says how many ticks it has missed. */
+/* Deliver a tick. Like a periodic timer, a late tick reports how many ticks were missed. */
 void xp_tick(struct xp_run *r, uint32_t i)
 {
 	struct xp_node *n = &r->w.node[i];
@@ -335,7 +339,7 @@ static const struct qd_ports ports = {
 	.publish = port_publish,
 };
 
-/* Everything off, and an empty LUN. */
+/* Initialize a run with all machines off and a freshly labeled quorum disk. */
 void xp_run_init(struct xp_run *r, const struct xp_setup *setup)
 {
 	memset(r, 0, sizeof(*r));

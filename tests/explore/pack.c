@@ -1,6 +1,7 @@
-/* A state as bytes: what of the run decides what may come, and nothing else. Of an
- * engine that is not running nothing is kept; of one that runs, all that qd_step()
- * and the engine remember, for the nodes that exist. */
+/*
+ * Serialize and restore exactly those parts of a run that affect its future behavior. An engine is
+ * included only while its daemon runs, and per-node data only for the nodes that exist.
+ */
 #include "explore.h"
 
 struct cursor {
@@ -8,6 +9,7 @@ struct cursor {
 	bool packs;
 };
 
+/* Copy to or from the buffer, so that one function can describe both packing and unpacking. */
 static void move(struct cursor *c, void *what, size_t size)
 {
 	if (c->packs)
@@ -17,7 +19,7 @@ static void move(struct cursor *c, void *what, size_t size)
 	c->at += size;
 }
 
-/* From the byte behind one member of a struct up to another. */
+/* Copy the bytes between two members of a structure, excluding both members. */
 #define MOVE_BETWEEN(c, object, after, before)                                               \
 	move(c, (uint8_t *)(object) + offsetof(__typeof__(*(object)), after) +               \
 			sizeof((object)->after),                                             \
@@ -32,7 +34,7 @@ static void engine_move(struct cursor *c, struct qd_engine *e, uint32_t nodes)
 	move(c, s->member, nodes * sizeof(s->member[0]));
 	move(c, (uint8_t *)s + offsetof(struct qd_state, member) + sizeof(s->member),
 	     sizeof(*s) - offsetof(struct qd_state, member) - sizeof(s->member));
-	MOVE_BETWEEN(c, e, slots, read_io);	/* behind it: the black box, which decides nothing */
+	MOVE_BETWEEN(c, e, slots, read_io); /* the rest is cycle history, which has no effect */
 }
 
 static void node_move(struct cursor *c, struct xp_node *n, uint32_t nodes)
@@ -66,7 +68,7 @@ size_t xp_pack(struct xp_run *r, uint8_t bytes[XP_PACKED_MAX])
 	struct cursor c = { .at = bytes, .packs = true };
 
 	run_move(&c, r);
-	while ((c.at - bytes) % 8)	/* whole words */
+	while ((c.at - bytes) % 8) /* pad to whole 64-bit words */
 		*c.at++ = 0;
 	assert((size_t)(c.at - bytes) <= XP_PACKED_MAX);
 	return (size_t)(c.at - bytes);

@@ -1,4 +1,7 @@
-/* The search: layer by layer of time, within a layer whatever comes. */
+/*
+ * The state space search. It is breadth-first across time steps, which are called layers here, and
+ * depth-first within a layer.
+ */
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,13 +14,13 @@
 #define EVENTS_PER_STEP 250u
 #define NO_PARENT UINT32_MAX
 
-/* Which events led from one layer of time to the next. */
+/* The events that led from a state at the start of one layer to one at the start of the next. */
 struct link {
-	uint32_t parent;	/* NO_PARENT: a start state, `at` its variant */
-	uint32_t at;		/* of the events, in `events` */
+	uint32_t parent; /* index of the previous link; NO_PARENT for a start state */
+	uint32_t at; /* offset in search.events; for a start state, its variant */
 };
 
-/* A state within a layer: how it was reached since time last passed. */
+/* A state within a layer, with the events that have led to it since time last advanced. */
 struct reached {
 	uint32_t parent, size, count;
 	uint8_t event[EVENTS_PER_STEP];
@@ -63,20 +66,20 @@ static struct link link_get(const struct search *s, uint32_t id)
 static void path_prepend(struct xp_result *res, const uint8_t *events, uint32_t count)
 {
 	if (res->length + count > sizeof(res->path))
-		return;		/* the end is told */
+		return; /* too long; keep only the end of the path */
 	memmove(res->path + count, res->path, res->length);
 	memcpy(res->path, events, count);
 	res->length += count;
 }
 
-/* From the start to where the search stands now. */
+/* Store the path from the start state to the current state in the result. */
 static void path_make(struct search *s)
 {
 	struct xp_result *res = s->result;
 	uint32_t id = s->now.parent;
 
 	res->length = 0;
-	if (s->links.size == 0)		/* on the way to a start state */
+	if (s->links.size == 0) /* still building a start state */
 		return;
 	path_prepend(res, s->now.event, s->now.count);
 	for (;;) {
@@ -94,7 +97,7 @@ static void path_make(struct search *s)
 
 /* ---- The search ---- */
 
-/* A state at the beginning of a layer. */
+/* Queue a state that is at the start of a layer. */
 static void frontier_add(struct search *s, struct arena *frontier, uint32_t parent, const uint8_t *bytes,
 			 uint32_t size)
 {
@@ -111,7 +114,7 @@ static void stack_push(struct search *s, const uint8_t *bytes, uint32_t size)
 	uint8_t *at;
 
 	head.size = size;
-	at = arena_push(&s->stack, size + sizeof(head));	/* the head on top: it is popped first */
+	at = arena_push(&s->stack, size + sizeof(head)); /* the header is on top, to be popped first */
 	memcpy(at, bytes, size);
 	memcpy(at + size, &head, sizeof(head));
 }
@@ -127,7 +130,7 @@ static bool stack_pop(struct search *s)
 	return true;
 }
 
-/* What one event makes of the state at hand. */
+/* Apply one event to the current state, and queue the result if it has not been visited. */
 static void try_event(struct search *s, const struct xp_event *event, uint8_t which)
 {
 	uint32_t size;
@@ -192,7 +195,7 @@ static bool limit_reached(struct search *s)
 	return *res->stopped_by != 0;
 }
 
-/* Every state of one layer; false: stopped before its end. */
+/* Explore all states of one layer. Returns false if a violation or a limit stopped the search. */
 static bool layer(struct search *s)
 {
 	size_t at = 0;
@@ -213,7 +216,7 @@ static bool layer(struct search *s)
 	return true;
 }
 
-/* An assert of the core has failed: that is a finding like any other. */
+/* A failed assertion in the production code is reported like any other violation. */
 static struct search *searching;
 
 static void assert_failed(int signal)
@@ -225,6 +228,7 @@ static void assert_failed(int signal)
 	_exit(0);
 }
 
+/* Queue every variant of the start state. */
 static void roots(struct search *s, const struct xp_setup *setup, const char *start)
 {
 	uint32_t good = 0;
@@ -241,7 +245,9 @@ static void roots(struct search *s, const struct xp_setup *setup, const char *st
 		if (seen_add(&s->seen, s->child, size))
 			frontier_add(s, &s->next, link_add(s, NO_PARENT, variant), s->child, size);
 	}
-	/* What a state does not carry (engines that were set up once) stays in the run. */
+	/*
+	 * A packed state omits the engines' constant parts, so set them up once with a valid start.
+	 */
 	xp_run_init(s->run, setup);
 	(void)xp_start(s->run, start, good);
 }

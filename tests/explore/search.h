@@ -1,4 +1,4 @@
-/* The search through all states that can be reached from a start; see explore.h. */
+/* The search through all states that are reachable from a start state; see explore.h. */
 #ifndef EXPLORE_SEARCH_H
 #define EXPLORE_SEARCH_H
 
@@ -6,31 +6,35 @@
 
 struct xp_limits {
 	double seconds;
-	uint32_t layers;	/* of time: steps; 0 no limit */
-	uint64_t bytes;		/* of memory */
+	uint32_t layers; /* number of time steps; 0 for no limit */
+	uint64_t bytes; /* memory */
 };
 
 struct xp_result {
-	bool started;		/* there is such a start state */
-	bool complete;		/* no state is left that the budget of faults allows */
-	const char *stopped_by;	/* why not; "" */
+	bool started; /* the start state exists */
+	bool complete; /* every state within the fault budget was explored */
+	const char *stopped_by; /* the limit that stopped the search, or "" */
 	bool violated;
 	char broken[120];
-	uint64_t states, tried;	/* states entered; events tried */
-	uint32_t layers;	/* of time that were searched in full */
+	uint64_t states, tried; /* states visited; events tried */
+	uint32_t layers; /* time steps that were explored completely */
 	double seconds;
-	/* the path to a violation */
+	/* The path to the violation, and the variant of the start state at which it begins. */
 	uint32_t variant, length;
-	uint8_t path[4096];	/* which of the events that may come, at each state */
+	uint8_t path[4096]; /* for each state, an index into the list from xp_events() */
 };
 
-/* From every variant of a start at once. In a process of its own: where an assert
- * fails it ends there, and the result has the path. */
+/*
+ * Search from all variants of a start state at once. Call this in a child process, with the result
+ * in shared memory: if an assertion fails, the process records the path and exits.
+ */
 void xp_search(const struct xp_setup *setup, const char *start, const struct xp_limits *limits,
 	       struct xp_result *ret_result);
 
-/* Tell a path in words, each line behind `before`, with names and times as they
- * come; true: it violates what the search says it violates. */
+/*
+ * Replay the path of a result without canonicalization, and print it with the prefix `before` on
+ * each line. NULL prints nothing. Returns true if the replay also violates a property.
+ */
 bool xp_story(const struct xp_setup *setup, const char *start, const struct xp_result *result,
 	      const char *before);
 

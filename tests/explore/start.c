@@ -1,8 +1,10 @@
-/* Start states: run from nothing with everything in its usual order, no fault that
- * counts, until the scene is set. */
+/*
+ * Builds the start states. Each one is reached by booting the cluster and running events in their
+ * normal order. The faults that set up a scenario do not count against the fault budget.
+ */
 #include "explore.h"
 
-/* What is due in its usual order, else time. */
+/* Perform the first due event, or advance time if none is due. */
 static void run_one(struct xp_run *r)
 {
 	struct xp_event event[XP_EVENTS];
@@ -39,7 +41,7 @@ static bool calm(const struct xp_run *r)
 	return masters == 1;
 }
 
-/* All nodes run, `master` (index) is master. Ticks in turn, or all in one step. */
+/* Start a healthy cluster in which the node with the index `master` is the master. */
 static bool start_calm(struct xp_run *r, uint32_t master, bool backwards)
 {
 	uint32_t nodes = r->setup.nodes;
@@ -47,7 +49,10 @@ static bool start_calm(struct xp_run *r, uint32_t master, bool backwards)
 	for (uint32_t k = 0; k < nodes; k++) {
 		uint32_t i = backwards ? (master + nodes - k) % nodes : (master + k) % nodes;
 
-		/* each in the next step of an interval, the others after the first is master */
+		/*
+		 * The other nodes boot once the first is master, each in its own step if ticking in
+		 * turn.
+		 */
 		xp_boot(r, i, r->w.now + (r->setup.together ? 0 : k * r->step_ms));
 		xp_settle(r);
 		if (k == 0)
@@ -69,7 +74,7 @@ static bool start_cold(struct xp_run *r, uint32_t master, bool backwards)
 		xp_boot(r, i, r->w.now + (r->setup.together ? 0 : k * r->step_ms));
 	}
 	xp_settle(r);
-	run_time(r, r->step_ms);	/* they find one another */
+	run_time(r, r->step_ms); /* let them form a membership */
 	return true;
 }
 
@@ -81,8 +86,11 @@ static bool fault(struct xp_run *r, enum xp_kind kind, uint32_t node)
 	return !r->w.failed;
 }
 
-/* The disk hangs for all, and answers each at any time. "outage": it has just begun. Else all have promised, and
- * the master is cut off or dies. */
+/*
+ * Hang the disk on all nodes; each path may recover at any time afterwards. "outage" starts right
+ * there. "outage-split" and "outage-death" first run until the cluster is in outage mode, and then
+ * cut off or power off the master.
+ */
 static bool outage(struct xp_run *r, const char *name, uint32_t master)
 {
 	for (uint32_t i = 0; i < r->setup.nodes; i++)
@@ -93,18 +101,18 @@ static bool outage(struct xp_run *r, const char *name, uint32_t master)
 	return r->engine[master].state.outage.goes_on && fault(r, strcmp(name, "outage-split") == 0 ? XP_SPLIT : XP_DEATH, master);
 }
 
-/* Scenes on top of a calm cluster; more may go wrong from there. */
+/* Apply the named scenario to a healthy cluster. The search adds further faults. */
 static bool scene(struct xp_run *r, const char *name, uint32_t master)
 {
 	uint32_t other = (master + 1) % r->setup.nodes;
 
 	if (strcmp(name, "calm") == 0)
 		return true;
-	if (strcmp(name, "split") == 0)		/* the master alone */
+	if (strcmp(name, "split") == 0) /* the master is cut off */
 		return fault(r, XP_SPLIT, master);
-	if (strcmp(name, "lost") == 0)		/* a follower alone */
+	if (strcmp(name, "lost") == 0) /* a follower is cut off */
 		return fault(r, XP_SPLIT, other);
-	if (strcmp(name, "rival") == 0) {	/* one alone, and then the others' master dies */
+	if (strcmp(name, "rival") == 0) { /* a follower is cut off, then the master dies */
 		if (!fault(r, XP_SPLIT, other))
 			return false;
 		run_time(r, 30 * XP_INTERVAL);
@@ -116,7 +124,7 @@ static bool scene(struct xp_run *r, const char *name, uint32_t master)
 		return fault(r, XP_HANG, master);
 	if (strcmp(name, "death") == 0)
 		return fault(r, XP_DEATH, master);
-	if (strcmp(name, "bid") == 0) {		/* the master's daemon is dead, a bid stands */
+	if (strcmp(name, "bid") == 0) { /* the master's daemon is dead; a peer bids */
 		if (!fault(r, XP_KILL, master))
 			return false;
 		for (unsigned k = 0; k < 1000 && !r->engine[other].state.elect.bidding; k++)
@@ -134,7 +142,7 @@ const char *xp_start_name(uint32_t index)
 	return index < XP_STARTS ? names[index] : NULL;
 }
 
-/* A variant is a master and the order of the ticks; false: there is no such one. */
+/* The variant selects the master and the order in which the nodes tick. */
 bool xp_start(struct xp_run *r, const char *name, uint32_t variant)
 {
 	uint32_t nodes = r->setup.nodes, faults = r->w.faults;

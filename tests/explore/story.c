@@ -1,4 +1,4 @@
-/* A path in words. */
+/* Prints a readable trace of the events on a path, and of the daemons' log messages. */
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>

@@ -1,12 +1,14 @@
-/* Times in one form, for canon.c: "now" becomes XP_BASE, every other time keeps its
- * distance, as far as any rule asks for it. */
+/*
+ * The canonical form of timestamps, for canon.c. The current time becomes XP_BASE. Every other time
+ * keeps its distance from it, up to the largest distance that the protocol distinguishes.
+ */
 #include "explore.h"
 
 struct times {
 	uint64_t now, step_ms;
 };
 
-/* A time in the past, or 0 none; older than `most` is `most`. */
+/* Rebase a time in the past, and cap its age at `most`. 0 means "not set" and stays 0. */
 static void past(const struct times *t, uint64_t *at, uint64_t most)
 {
 	uint64_t age = t->now - *at;
@@ -15,7 +17,7 @@ static void past(const struct times *t, uint64_t *at, uint64_t most)
 		*at = XP_BASE - (age < most ? age : most);
 }
 
-/* A time to come, or 0 none. Only whole steps are ever looked at. */
+/* Rebase a deadline and round it up to a whole step. 0 and UINT64_MAX are left unchanged. */
 static void future(const struct times *t, uint64_t *at)
 {
 	uint64_t left = *at > t->now ? *at - t->now : 0;
@@ -24,8 +26,11 @@ static void future(const struct times *t, uint64_t *at)
 		*at = XP_BASE + (left + t->step_ms - 1) / t->step_ms * t->step_ms;
 }
 
-/* The cycle under way: how late is it, was it begun before this life, or before a
- * silence was found? Without one nothing is asked: the next begins now or later. */
+/*
+ * Three things matter about a cycle in progress: how late it is, whether it started before the
+ * current incarnation, and whether it started before a heartbeat lapse was noticed. If the engine
+ * is idle, none of them matters, because the next cycle starts now or later.
+ */
 static void cycle_times(const struct times *t, struct qd_engine *e)
 {
 	struct qd_state *s = &e->state;
@@ -36,9 +41,12 @@ static void cycle_times(const struct times *t, struct qd_engine *e)
 
 	past(t, &e->cycle_start_ms, idle ? t->step_ms : most);
 	past(t, &s->cycle.start_ms, most);
-	if (e->phase != QD_PHASE_WRITING && !s->elect.bid_held)	/* that one looks again when its wait is over */
+	/*
+	 * A held bid is evaluated again when its wait ends, and then needs the cycle's start time.
+	 */
+	if (e->phase != QD_PHASE_WRITING && !s->elect.bid_held)
 		s->cycle.start_ms = 0;
-	/* A life without a beat counts its silence from its beginning. */
+	/* Until its first heartbeat, an incarnation measures its heartbeat age from its start. */
 	past(t, &s->life.start_ms, outlived || idle ? dead : most + XP_INTERVAL);
 	if (s->life.completed)
 		s->life.start_ms = outlived ? e->cycle_start_ms + 1 : 0;
@@ -57,7 +65,7 @@ static void engine_times(const struct times *t, struct qd_engine *e, bool write_
 	future(t, &e->alarm_ms);
 }
 
-/* That a node has beaten since: older than L1 it proves nothing, as if unknown. */
+/* Evidence of a peer's heartbeat is worthless after withdraw_timeout, so it is then cleared. */
 static void proof(const struct times *t, uint64_t *at, const struct qd_params *p)
 {
 	past(t, at, qd_law_withdraw_ms(&p->t));
@@ -70,9 +78,11 @@ static void member_times(const struct times *t, struct qd_member *m, const struc
 	past(t, &m->beat_ms, qd_law_forget_ms(p));
 	proof(t, &m->read_ms, p);
 	proof(t, &m->beat_after_ms, p);
-	past(t, &m->sign_ms, (p->without_disk ? 2 : 1) * qd_law_forget_ms(p) + qd_law_replaced_ms(&p->t)); /* by a cycle that is late */
-	m->ring_ms = m->may_pet_ms = m->may_be_away = 0;	/* nobody is mute, or fenced over the LUN */
-	m->rank_ms = 0;			/* all that run are fit, and may be quorate */
+	/* The additional heartbeat_timeout allows for a late cycle. */
+	past(t, &m->sign_ms, (p->without_disk ? 2 : 1) * qd_law_forget_ms(p) + qd_law_replaced_ms(&p->t));
+	/* This model has no unresponsive peers and no poison-pill fencing. */
+	m->ring_ms = m->may_pet_ms = m->may_be_away = 0;
+	m->rank_ms = 0; /* every running node has a sufficient score and may be quorate */
 	if (m->fence_next_ms <= t->now)
 		m->fence_next_ms = 0;
 	future(t, &m->fence_next_ms);
@@ -86,7 +96,7 @@ static void state_times(const struct times *t, struct qd_engine *e, uint32_t nod
 	if (!s->life.completed)
 		s->life.completed_start_ms = 0;
 	past(t, &s->life.completed_start_ms, qd_law_replaced_ms(&s->p.t));
-	if (qd_ring_equal(s->vote.ring, s->cs.ring) && !waits)	/* no answer is owed */
+	if (qd_ring_equal(s->vote.ring, s->cs.ring) && !waits) /* corosync is not waiting for a poll */
 		s->ring.since_ms = 0;
 	past(t, &s->ring.since_ms, waits ? 2 * qd_law_forget_ms(&s->p) : s->p.y_ms);
 	past(t, &s->outage.shown_ms, 0);
@@ -104,7 +114,7 @@ static void state_times(const struct times *t, struct qd_engine *e, uint32_t nod
 	if (s->alive.recount_ms <= t->now)
 		s->alive.recount_ms = 0;
 	future(t, &s->alive.recount_ms);
-	s->alive.shown_ms = 0;	/* no path leads to another LUN here */
+	s->alive.shown_ms = 0; /* in this model, no path leads to a different disk */
 	s->alive.ring_ms = s->alive.said_dead_ms = s->fitness.rank_ms = 0;
 	s->fenced.ms = s->fenced.wall_s = 0;
 	s->joined_ms = 0;
@@ -118,7 +128,7 @@ static void good_until(const struct times *t, uint64_t *at)
 	*at = *at < t->now ? 0 : *at - t->now + XP_BASE;
 }
 
-/* A vote that nothing asks for is none. */
+/* Clear a stored vote that will not be polled again, and rebase its validity. */
 static void vote_times(const struct times *t, struct cs_vote *vote, bool asked)
 {
 	if (!asked)
@@ -129,7 +139,7 @@ static void vote_times(const struct times *t, struct cs_vote *vote, bool asked)
 static void proof_times(const struct times *t, struct xp_node *n, uint32_t v_ms)
 {
 	struct cs_echo *p = &n->echo;
-	bool again = p->again || p->one;	/* a new ring may ask for it */
+	bool again = p->again || p->one; /* a new membership may require the poll to be repeated */
 
 	if (!p->one && !p->kept) {
 		p->ring = (struct qd_ring){ 0 };
@@ -149,7 +159,7 @@ static void node_times(const struct times *t, struct xp_run *r, uint32_t i)
 	struct xp_node *n = &r->w.node[i];
 	uint64_t dead = qd_law_replaced_ms(&r->params[i].t);
 
-	n->tick_due = n->tick_due ? n->tick_due - t->now + XP_BASE : 0;	/* a late one says how late */
+	n->tick_due = n->tick_due ? n->tick_due - t->now + XP_BASE : 0; /* keeps its lateness */
 	future(t, &n->guard_at);
 	past(t, &n->completed_start, dead);
 	past(t, &n->slot_completed, dead);

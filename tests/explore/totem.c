@@ -1,5 +1,8 @@
-/* Corosync: who forms a ring with whom, and when. As totem.c, in steps: when a member dies or is
- * cut off the token stands still at once; after the token timeout only a new ring helps. */
+/*
+ * A model of corosync's membership protocol: the simulator's totem.c, in discrete time steps. When
+ * a member dies or is cut off, the token stops immediately. Once the token timeout has passed, the
+ * token does not resume until a new membership has formed.
+ */
 #include "explore.h"
 
 static bool totem_alive(const struct xp_node *n)
@@ -7,7 +10,7 @@ static bool totem_alive(const struct xp_node *n)
 	return n->on && !n->frozen;
 }
 
-/* Does the token of this node's ring go round? */
+/* Return true if the token circulates in this node's membership. */
 bool xp_flows(const struct xp_run *r, uint32_t i)
 {
 	const struct xp_node *n = &r->w.node[i];
@@ -25,7 +28,7 @@ bool xp_flows(const struct xp_run *r, uint32_t i)
 	return true;
 }
 
-/* Those who can form a ring with this node now, itself included. */
+/* Return the nodes that can now form a membership with this node, including itself. */
 qd_mask xp_component(const struct xp_run *r, uint32_t i)
 {
 	qd_mask set = 0;
@@ -37,8 +40,10 @@ qd_mask xp_component(const struct xp_run *r, uint32_t i)
 	return set;
 }
 
-/* Is a new ring due, or possible, among those that this node can reach? Asked of
- * the lowest of them. */
+/*
+ * Decide whether the nodes that this node can reach must, may or cannot form a new membership now.
+ * The result is XP_FORM_NO for all but the lowest of these nodes, so the event is listed once.
+ */
 enum xp_form xp_form_due(const struct xp_run *r, uint32_t i)
 {
 	qd_mask set;
@@ -99,7 +104,7 @@ void xp_corosync_start(struct xp_run *r, uint32_t i)
 	install(r, i, ring, qd_bit(xp_id(i)));
 }
 
-/* Since when the token stands still, and whether it is still waited for. */
+/* Record for each node when the token stopped, and whether the token timeout has passed. */
 void xp_totem_settle(struct xp_run *r)
 {
 	for (uint32_t i = 0; i < r->setup.nodes; i++) {

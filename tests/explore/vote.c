@@ -1,4 +1,6 @@
-/* Corosync: votequorum of each node. As vote.c; the clauses C1..C4 stand there. */
+/*
+ * A model of each node's votequorum. It follows the rules listed in the simulator's votequorum.c.
+ */
 #include "explore.h"
 
 enum { INFO_REGISTERED = 1, INFO_ALIVE = 2, INFO_CAST = 4 };
@@ -45,7 +47,7 @@ static void message_send(struct xp_corosync *co, uint64_t message)
 	uint64_t *queue = co->in_sync ? co->sync_info : co->info;
 	uint64_t *count = co->in_sync ? &co->sync_count : &co->info_count;
 
-	if (*count == XP_INFOS)	/* the oldest say nothing that newer ones do not */
+	if (*count == XP_INFOS) /* drop the oldest message, which newer ones supersede */
 		memmove(queue, queue + 1, --*count * sizeof(*queue));
 	queue[(*count)++] = message;
 }
@@ -56,7 +58,7 @@ static void info_send(struct xp_corosync *co)
 			 (co->cast ? INFO_CAST : 0u));
 }
 
-/* The oldest message of this node has come round its ring. */
+/* Deliver this node's oldest queued message. */
 static void deliver(struct xp_run *r, uint32_t i)
 {
 	struct xp_node *n = &r->w.node[i];
@@ -77,7 +79,7 @@ static void deliver(struct xp_run *r, uint32_t i)
 	count_ring(r, i);
 }
 
-/* ---- Sync ---- */
+/* ---- The sync phase ---- */
 
 void xp_sync_start(struct xp_run *r, uint32_t i)
 {
@@ -91,7 +93,10 @@ void xp_sync_start(struct xp_run *r, uint32_t i)
 	}
 }
 
-/* Of a ring in sync whose token goes round: its lowest member speaks for it. */
+/*
+ * Return true if this node is the lowest member of a membership that is in the given stage of the
+ * sync phase, and whose token circulates.
+ */
 static bool ring_syncs(const struct xp_run *r, uint32_t i, bool told)
 {
 	const struct xp_corosync *co = &r->w.node[i].co;
@@ -104,7 +109,7 @@ bool xp_told_due(const struct xp_run *r, uint32_t i)
 	return ring_syncs(r, i, /* told */ false);
 }
 
-/* Nothing older is under way: clients hear of the ring. */
+/* Announce the new ring ID and members to the clients on all members. */
 void xp_told(struct xp_run *r, uint32_t i)
 {
 	qd_mask members = r->w.node[i].co.members;
@@ -122,7 +127,7 @@ void xp_told(struct xp_run *r, uint32_t i)
 	}
 }
 
-/* Everybody in the ring has answered. */
+/* The sync phase can end once it is not waiting for any member's poll. */
 bool xp_synced_due(const struct xp_run *r, uint32_t i)
 {
 	if (!ring_syncs(r, i, /* told */ true))
@@ -145,13 +150,13 @@ void xp_synced(struct xp_run *r, uint32_t i)
 			continue;
 		count_votes(r, j);
 		co->in_sync = false;
-		co->sync_count = 0;	/* heard, while it lasted */
+		co->sync_count = 0; /* these count as delivered during the sync phase */
 		memset(co->sync_info, 0, sizeof(co->sync_info));
 		shown_set(r, j);
 	}
 }
 
-/* What is sent in sync is heard in it, what waited for the token after it. */
+/* Deliver queued messages. Those from before the sync phase are delivered only after it. */
 void xp_vote_settle(struct xp_run *r)
 {
 	for (uint32_t i = 0; i < r->setup.nodes; i++) {
@@ -162,7 +167,7 @@ void xp_vote_settle(struct xp_run *r)
 	}
 }
 
-/* V or Y has run out: the device is forgotten. */
+/* device_timeout or sync_timeout has passed without a poll, so the vote expires. */
 void xp_expire(struct xp_run *r, uint32_t i)
 {
 	struct xp_corosync *co = &r->w.node[i].co;
@@ -174,7 +179,7 @@ void xp_expire(struct xp_run *r, uint32_t i)
 	info_send(co);
 }
 
-/* ---- Calls ---- */
+/* ---- Calls from the daemon ---- */
 
 bool xp_poll(struct xp_run *r, uint32_t i, struct qd_ring ring, bool cast)
 {
@@ -219,7 +224,7 @@ void xp_register(struct xp_run *r, uint32_t i)
 	info_send(co);
 }
 
-/* Through cpg: refused during sync. */
+/* Send an echo. CPG rejects messages during the sync phase. */
 bool xp_echo(struct xp_run *r, uint32_t i, uint64_t number)
 {
 	struct xp_corosync *co = &r->w.node[i].co;

@@ -12,7 +12,7 @@ void fuzz_fail(const char *file, int line, const char *what)
 	abort();
 }
 
-/* ---- The input ---- */
+/* ---- Consuming the input ---- */
 
 size_t fuzz_bytes(struct fuzz *f, void *ret, size_t size)
 {
@@ -84,12 +84,16 @@ char *fuzz_text(struct fuzz *f)
 	return text;
 }
 
-/* ---- Seals ---- */
+/* ---- Sealing blocks ---- */
 
 struct block_kind {
-	size_t payload;		/* bytes */
-	size_t ext;		/* bytes of the record behind it */
-	size_t incarnation;	/* where it is in the payload, for the record's crc; 0 eight zeros */
+	size_t payload; /* size of the payload in bytes */
+	size_t ext; /* size of the extension that follows it */
+	/*
+	 * Offset in the payload of the incarnation, which the extension's CRC covers. If this is 0,
+	 * eight zero bytes are used instead.
+	 */
+	size_t incarnation;
 };
 
 static void seal(uint8_t *bytes, size_t size, unsigned how, struct block_kind k)
@@ -131,7 +135,7 @@ void fuzz_seal_label(uint8_t *bytes, size_t size, unsigned how)
 	seal(bytes, size, how, (struct block_kind){ sizeof(*d), sizeof(struct qd_disk_label_ext), 0 });
 }
 
-/* ---- Texts ---- */
+/* ---- Strings and output ---- */
 
 void fuzz_text_tail(uint8_t *text, size_t size)
 {
@@ -170,7 +174,8 @@ void fuzz_out_check(struct fuzz_out *o)
 	MUST(o->size == 0 || o->text[o->size - 1] == '\n');
 	for (const char *s = o->text; *s; s++) {
 		MUST(*s == '\n' || !is_control(*s));
-		MUST(*s != '\xc2' || (unsigned char)s[1] < 0x80 || (unsigned char)s[1] >= 0xa0);	/* C1 */
+		/* Reject the UTF-8 encodings of the C1 control characters, U+0080 to U+009F. */
+		MUST(*s != '\xc2' || (unsigned char)s[1] < 0x80 || (unsigned char)s[1] >= 0xa0);
 	}
 	free(o->text);
 }

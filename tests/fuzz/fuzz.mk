@@ -1,10 +1,11 @@
-# The fuzz targets, and what each is made of; included by the Makefile. What outside input each
-# one stands for: README.
+# Rules that build and run the fuzz targets; included by the Makefile. tests/fuzz/README lists the
+# external input that each target covers.
 
 # ---- Fuzzing: make fuzz [TARGET=label] [SECONDS=180] ----
 
 F := $B
-# a target may include the file that it tests: its functions are found before the archive's
+# A target may #include the source file that it tests. The target's object precedes the archives
+# on the link line, so its definitions take precedence.
 $(fuzz_targets:%=$F/%): $F/%: $(call obj,tests/fuzz/fuzz.c tests/fuzz/fuzz_params.c) $B/obj/tests/fuzz/fuzz_%.o $T/fixtures.a $B/libqdisk.a
 	$(call link,-fsanitize=fuzzer $(libs))
 .PHONY: fuzz-programs fuzz fuzz-corpus check-fuzz
@@ -14,12 +15,13 @@ else
 fuzz-programs:
 	$(Q)$(MAKE) --no-print-directory FUZZ=1 fuzz-programs
 endif
-# each target for SECONDS, or TARGET= alone; what it finds goes on from there next time
+# Run every target, or only TARGET, for SECONDS each. The next run resumes from the inputs that
+# this one has found.
 TARGET ?= $(fuzz_targets)
 fuzz: fuzz-programs
 	$(Q)tests/fuzz/fuzz.sh run $(SECONDS) $(TARGET)
-# is every byte defined that goes to the LUN? The same inputs under clang's memory
-# sanitizer, and the unit programs of codec and cycle under valgrind
+# Check that no uninitialized byte is written to the quorum disk. This runs some fuzz targets under
+# clang's MemorySanitizer, and the unit tests of the disk format and the engine under valgrind.
 .PHONY: lint-memory
 fuzz_memory := label block engine rules
 ifdef FUZZ
@@ -33,6 +35,6 @@ lint-memory: $(memory_programs)
 		valgrind -q --error-exitcode=9 --leak-check=full $$p >$B/memory.out 2>&1 || { tail -n 40 $B/memory.out; exit 1; }; \
 		echo "ok    valgrind $${p##*/}"; done
 endif
-# the kept inputs anew, from all that were found; read what changed before you keep it
+# Rebuild the checked-in corpus from all inputs found so far. Review the changes before committing.
 fuzz-corpus: fuzz-programs
 	$(Q)tests/fuzz/fuzz.sh corpus $(TARGET)

@@ -1,23 +1,25 @@
 #!/bin/bash
-# Run the fuzz targets: what `make fuzz`, `make fuzz-corpus` and smoke.sh do.
+# Run the fuzz targets. Used by `make fuzz`, `make fuzz-corpus` and smoke.sh.
 #
-#   tests/fuzz/fuzz.sh run SECONDS TARGET...	each for so long, one after the other
-#   tests/fuzz/fuzz.sh corpus TARGET...		tests/fuzz/corpus/TARGET anew: the fewest and
-#						smallest inputs that reach as much code as all
-#						that was found so far
+#   tests/fuzz/fuzz.sh run SECONDS TARGET...
+#	Fuzz the targets one after the other, each for SECONDS.
+#   tests/fuzz/fuzz.sh corpus TARGET...
+#	Replace tests/fuzz/corpus/TARGET with a minimal set of inputs that covers as much code as
+#	all the inputs found so far.
 #
-# Inputs that were found lie in build/fuzz/work/TARGET, one that fails in
-# build/fuzz/found/TARGET-*: the program with that file as its argument replays it.
-# tests/fuzz/found/TARGET holds those that once failed, by what they showed: add to them.
+# New inputs are stored in build/fuzz/work/TARGET, and failing ones as build/fuzz/found/TARGET-*. To
+# reproduce a failure, run the target's program with that file as its argument. Then add the file to
+# tests/fuzz/found/TARGET as a regression test, and name it after the bug that it exposed.
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
 FUZZ_BUILD=${FUZZ_BUILD:-$here/../../build/fuzz}
 export ASAN_OPTIONS=quarantine_size_mb=16:detect_leaks=1${ASAN_OPTIONS:+:$ASAN_OPTIONS}
 export UBSAN_OPTIONS=print_stacktrace=1${UBSAN_OPTIONS:+:$UBSAN_OPTIONS}
-# What a run must never need: an input is a few packets long, and is dealt with at once.
+# Inputs are small and should be processed almost instantly, so reaching either limit is a bug.
 limits=(-rss_limit_mb=1024 -timeout=10)
 
-# target_run SECONDS TARGET LOG: fuzz it from the kept inputs on; its status.
+# target_run SECONDS TARGET LOG
+# Fuzz one target, starting from the stored inputs. Returns the fuzzer's exit status.
 target_run() {
 	local seconds=$1 target=$2 log=$3 dict=$here/$2.dict work=$FUZZ_BUILD/work/$2
 	shift 3
@@ -30,12 +32,13 @@ target_run() {
 		-print_final_stats=1 "$@") > "$log" 2>&1
 }
 
-# target_found LOG: the file that a failed run has kept; target_why LOG: its first words.
+# These functions extract from a fuzzer log the path of the failing input, the first lines of the
+# error, and the number of inputs executed.
 target_found() { sed -n 's/.*Test unit written to //p' "$1" | tail -n 1; }
 target_why() { grep -E 'does not hold|runtime error|ERROR:|Assertion' "$1" | head -n 2; }
 target_count() { sed -n 's/^stat::number_of_executed_units: *//p' "$1"; }
 
-# Edges alone, not how often each was run: the fewest files.
+# Minimize a target's corpus. Only edge coverage counts, not hit counts, which keeps fewer files.
 target_corpus() {
 	local target=$1 new=$FUZZ_BUILD/corpus.new
 	rm -rf "$new"

@@ -1,12 +1,14 @@
-/* What a fence agent, a heuristic or stonith_admin writes before it fails: any bytes, in any
- * pieces. Its last line goes into the log: one line, and no password of the agent's in it.
+/*
+ * Fuzzes the output of a failing fence agent, heuristic or stonith_admin, which may be any bytes in
+ * chunks of any size. The log message that quotes this output must be a single line and must not
+ * contain the agent's password.
  */
 #include "fuzz.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* How output is kept and told is the hands' own: from within. */
+/* runner.c is included to reach its static function tail_append(). */
 #include "fence/session.h"
 #include "system/runner.c"
 
@@ -14,7 +16,10 @@ enum { ARGS_MAX = 300, TOTAL_MAX = 4096 };
 
 static char said[2048];
 
-/* In pieces, as a pipe brings them, the password among them: what is kept is the end of all. */
+/*
+ * Append the input to the slot's output in chunks, as a pipe delivers them. A chunk size of 0
+ * inserts the password instead. Assert that the slot keeps exactly the tail of the output.
+ */
 static void output_fill(struct fuzz *f, const char *password, struct runner_slot *slot)
 {
 	static char all[TOTAL_MAX];
@@ -40,7 +45,10 @@ static void output_fill(struct fuzz *f, const char *password, struct runner_slot
 	MUST(slot->tail[keep] == '\0');
 }
 
-/* No password is in it. One with a star or a blank may be made of what is masked and blanked. */
+/*
+ * Assert that no password from `args` occurs in `text`. Passwords that contain an asterisk or a
+ * space are exempt, because masking and sanitizing insert those characters and could recreate them.
+ */
 static void check_secrets(const char *args, const char *text)
 {
 	char value[ARGS_MAX];

@@ -1,6 +1,8 @@
-/* What answers fence_qdisk and qdisk-tool fence-ack need not be qdiskd, and what Pacemaker
- * and fenced write to an agent's stdin may be anything: an exit code of a fence agent, and
- * lines that no terminal or log is harmed by. Success only where the word for it came.
+/*
+ * Fuzzes fence_qdisk and "qdisk-tool fence-ack" with arbitrary replies from the status socket,
+ * whose server might not be qdiskd, and with arbitrary parameters on stdin, as from Pacemaker or
+ * fenced. The exit status must be valid, the output must be safe for terminals and logs, and the
+ * program must report success only if a reply reported success.
  */
 #include "fuzz.h"
 
@@ -10,14 +12,17 @@
 #include <string.h>
 #include <time.h>
 
-/* The asking is the programs' own: from within. No clock and no pause is waited for. */
+/*
+ * The program is included so that its clock, its sleeps and popen() can be replaced. A run
+ * therefore never waits in real time.
+ */
 static int fake_clock(clockid_t clock, struct timespec *t);
 int fence_qdisk_main(int argc, char **argv);
 static FILE *no_agent(const char *command, const char *type);
 #define clock_gettime fake_clock
-#define poll(fds, count, ms) ((void)(ms), 0) /* it only pauses */
+#define poll(fds, count, ms) ((void)(ms), 0) /* used only to sleep */
 #define main fence_qdisk_main
-#define popen no_agent	/* would run a real one */
+#define popen no_agent /* would run a real agent */
 #include "tool/fence_qdisk.c"
 #undef main
 #undef popen
@@ -28,7 +33,7 @@ static FILE *no_agent(const char *command, const char *type);
 
 static struct fuzz replies;
 static time_t now_s;
-static bool said_done, said_ok;	/* qdiskd has said the word for success */
+static bool said_done, said_ok; /* a reply has begun with "done" or "ok", respectively */
 
 static int fake_clock(clockid_t clock, struct timespec *t)
 {
@@ -82,7 +87,10 @@ enum fence_outcome fence_pacemaker_confirm(struct fence_session *s)
 	return FENCE_SUCCEEDED;
 }
 
-/* One line of the input for each question: the first byte says whether any answer comes. */
+/*
+ * Answer a request from the fuzz input. One byte decides whether the connection is refused;
+ * otherwise the next line is the reply. Once the input is used up, requests time out.
+ */
 int tool_ask(const char *path, const char *request, unsigned timeout_ms, char *ret_reply, size_t size)
 {
 	char line[300];
@@ -109,14 +117,17 @@ const char *tool_ask_error(int error)
 	return error ? "qdiskd does not answer" : "";
 }
 
-/* Run one of the programs with `text` as its stdin; both its outputs in one. */
+/*
+ * Run "qdisk-tool fence-ack" if `ack` is set, or else fence_qdisk, with `text` as stdin. Capture
+ * both stdout and stderr in `out`, and return the exit status.
+ */
 static int run(const char *text, bool ack, struct fuzz_out *out)
 {
 	FILE *in = stdin, *o = stdout, *e = stderr;
 	char *argv[] = { "fence_qdisk", NULL };
 	int code;
 
-	stdin = fmemopen((void *)(uintptr_t)text, strlen(text) + 1, "r");	/* only read from */
+	stdin = fmemopen((void *)(uintptr_t)text, strlen(text) + 1, "r"); /* never written to */
 	MUST(stdin);
 	stdout = stderr = out->stream;
 	code = ack ? tool_fence_ack(&(struct options){ .socket = "/sock", .node = "n2", .yes = 2 }) : fence_qdisk_main(1, argv);
@@ -150,7 +161,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	else if (strstr(text, "action=") == NULL && strstr(text, "option=") == NULL)
 		MUST((code == DONE) == said_done);
 	if (strstr(out.text, "<?xml"))
-		out.stream = (fclose(out.stream), free(out.text), NULL);	/* its own metadata has tabs */
+		out.stream = (fclose(out.stream), free(out.text), NULL); /* the metadata has tabs */
 	else
 		fuzz_out_check(&out);
 	free(text);

@@ -1,5 +1,7 @@
-/* A status block: whatever bytes lie in a slot, what is accepted is this node's, in range,
- * and the very bytes that we would write for it. */
+/*
+ * Fuzzes the decoder for status blocks. A block that is accepted must belong to the slot's node,
+ * must have all fields in range, and must encode to the same bytes again.
+ */
 #include "fuzz.h"
 
 #include <stdlib.h>
@@ -9,8 +11,10 @@
 
 #define US_MAX 1000000u
 
-/* What decoding drops on purpose, dropped: fields that no reader looks at, the message of a
- * fresh legacy block, and times that are not seconds and microseconds. */
+/*
+ * Clear what the decoder discards on purpose: unused fields, the invalid message of a block that
+ * CMAN has just initialized, and times whose microseconds are out of range.
+ */
 static void payload_normalise(struct qd_disk_status *d, const struct qd_disk_status *written)
 {
 	memset(&d->zero0, 0, sizeof(d->zero0));
@@ -72,7 +76,7 @@ static void check_accepted(const uint8_t *bytes, size_t size, uint32_t node_id, 
 	MUST(qd_get_le32(e->length) == sizeof(struct qd_disk_status));
 	MUST(qd_block_valid(block));
 	MUST(!block->has_ext || size >= 512);
-	/* the very first byte to the last is defined, whatever was there */
+	/* Start with different contents, to prove that the encoder writes every byte. */
 	memset(written, 0xa5, sizeof(written));
 	memset(again, 0x5a, sizeof(again));
 	qd_block_encode_with(block, &latencies, &wish, written, sizeof(written));

@@ -1,5 +1,7 @@
-/* The black box of a dead node, and `qdisk-tool why -v` of it: read by people, on a LUN
- * that a stranger may have written. */
+/*
+ * Fuzzes the cycle history in a node's slot, which any machine with access to the quorum disk can
+ * overwrite. It must be safe to decode, to inherit, and to display with qdisk-tool.
+ */
 #include "fuzz.h"
 
 #include <libdeflate.h>
@@ -12,7 +14,7 @@
 
 #define RECORD 64u
 
-/* Each part has its crc in front of it, big-endian, of the rest of its 64 bytes. */
+/* Correct the CRC of a 64-byte record. Its first 4 bytes are the big-endian CRC of the rest. */
 static void seal_part(uint8_t *at)
 {
 	uint32_t crc = libdeflate_crc32(0, at + 4, RECORD - 4);
@@ -38,7 +40,7 @@ static void check_order(const struct qd_box_record *list, uint32_t count, uint32
 		MUST(list[i].cycle != 0);
 }
 
-/* A new life takes over the newest records of the one before, and can be read. */
+/* A new incarnation inherits its predecessor's newest records. The result must be readable. */
 static void check_inherit(const uint8_t *found, uint32_t node_id)
 {
 	static uint8_t mine[QD_BOX_BYTES];

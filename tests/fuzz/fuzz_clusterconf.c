@@ -1,5 +1,8 @@
-/* cluster.conf, or corosync.conf alone: what the reader accepts qdiskd accepts too, and the laws make of it values in
- * force that hold, or findings. A refusal is one line that names the file. */
+/*
+ * Fuzzes the configuration parser with cluster.conf, a CIB or corosync.conf. qdiskd's own
+ * validation must accept whatever the parser accepts, and resolving the parameters must yield
+ * either valid parameters or findings. A parse error must be a single line that names the file.
+ */
 #include "fuzz.h"
 
 #include <stdlib.h>
@@ -14,7 +17,7 @@
 
 static struct qd_config config;
 
-/* A file of these bytes, open at its start. */
+/* Return a descriptor of an in-memory file with these bytes, positioned at the start. */
 static int file_make(const uint8_t *data, size_t size)
 {
 	int fd = memfd_create("cluster.conf", MFD_CLOEXEC);
@@ -25,7 +28,10 @@ static int file_make(const uint8_t *data, size_t size)
 	return fd;
 }
 
-/* A line of corosync.conf: a name and a value, a section's begin or end, or nothing. */
+/*
+ * Assert that a line of the generated corosync.conf is well-formed. Return 1 if it opens a section,
+ * -1 if it closes one, and 0 if it is empty or has the form "name: value".
+ */
 static int line_depth(const char *line, size_t length)
 {
 	const char *at = line + strspn(line, "\t"), *end = line + length;
@@ -40,11 +46,11 @@ static int line_depth(const char *line, size_t length)
 		return 1;
 	MUST(strncmp(at + name, ": ", 2) == 0 && end - at > (ptrdiff_t)name + 2);
 	for (at += name + 2; at < end; at++)
-		MUST((unsigned char)*at >= ' ' && *at != 0x7f && *at != '{');	/* a } behind a : is none */
+		MUST((unsigned char)*at >= ' ' && *at != 0x7f && *at != '{'); /* '}' is safe */
 	return 0;
 }
 
-/* What becomes of it in corosync.conf: no value of the file can open a section of its own. */
+/* Generate corosync.conf, and assert that no configured value can inject a section into it. */
 static void check_corosync_conf(const struct qd_params *params)
 {
 	static struct corosync_conf conf;
@@ -66,7 +72,10 @@ static void check_corosync_conf(const struct qd_params *params)
 		MUST(fuzz_one_line(conf.remark[i]));
 }
 
-/* Corosync as it would have to be, for the nodes of the file, and as it is by default. */
+/*
+ * Resolve the parameters twice: first without corosync's runtime configuration, and then with a
+ * typical one that has the nodes of the file.
+ */
 static void check_laws(void)
 {
 	struct qd_facts *facts = calloc(1, sizeof(*facts));
@@ -93,7 +102,7 @@ static void check_laws(void)
 	free(facts);
 }
 
-/* It begins with a section or a comment. */
+/* Treat the input as corosync.conf if it begins with a comment or a section name. */
 static bool is_corosync_conf(const uint8_t *data, size_t size)
 {
 	return size && (data[0] == '#' || (data[0] >= 'a' && data[0] <= 'z'));
@@ -123,7 +132,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		MUST(strstr(error, strrchr(path, '/') + 1) != NULL);
 		MUST(strlen(error) < sizeof(error));
 		MUST(fuzz_one_line(error));
-		MUST(((unsigned char *)&config)[0] == 0x77);	/* untouched */
+		MUST(((unsigned char *)&config)[0] == 0x77); /* `config` must be unchanged */
 	}
 	return 0;
 }

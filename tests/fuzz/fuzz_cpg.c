@@ -1,6 +1,10 @@
-/* The CPG group of the daemons, to which any process of root on any node may write: what
- * qdiskd proves by its echoes, and what it hears of the others' LUNs, does not depend on
- * a stranger in it. Two daemons, each twice: one of them hears the stranger, too.
+/*
+ * Fuzzes the daemons' CPG group, to which any root process on any node can send. Messages from such
+ * an intruder must affect neither a daemon's echoes, which confirm its votes, nor its knowledge of
+ * which peers have lost the quorum disk.
+ *
+ * Two daemons run in each of two "worlds". Only the daemons of world 1 receive the intruder's
+ * messages, and their state must remain the same as in world 0.
  */
 #include "fuzz.h"
 
@@ -9,28 +13,28 @@
 
 #include "system/clock.h"
 
-/* The callback is the hand's own: from within, by a clock of ours. */
+/* cpg.c is included to reach its static callback and to replace its clock. */
 static uint64_t fake_ms;
 #define clock_now_ms() fake_ms
 #include "corosync/cpg.c"
 
 enum { NODES = 2, WORLDS = 2, STEPS_MAX = 500, MESSAGES_MAX = 16, MESSAGE_MAX = 800 };
 
-/* One to each world, in totem's order; with what comes from the daemons it is the same. */
+/* A CPG message. Each world queues its daemons' messages and delivers them in the order sent. */
 struct message {
 	uint32_t from;
 	size_t size;
 	uint8_t bytes[MESSAGE_MAX];
 };
 
-static struct cs daemons[WORLDS][NODES];	/* large */
+static struct cs daemons[WORLDS][NODES]; /* too large for the stack */
 static struct message queue[WORLDS][MESSAGES_MAX];
 static unsigned queued[WORLDS];
-static struct message last;	/* of a daemon: for the stranger to go by */
+static struct message last; /* a daemon's latest message, which the intruder may copy */
 static uint64_t seq;
-static cs_error_t answer;	/* corosync's, to the next call */
+static cs_error_t answer; /* the result of cpg_join() and cpg_mcast_joined() */
 
-/* ---- Corosync's side ---- */
+/* ---- Stubs for libcpg and the corosync adapter ---- */
 
 static cpg_handle_t handle_of(unsigned world, unsigned node)
 {
@@ -40,7 +44,7 @@ static cpg_handle_t handle_of(unsigned world, unsigned node)
 cs_error_t cpg_initialize(cpg_handle_t *handle, cpg_callbacks_t *callbacks)
 {
 	(void)handle, (void)callbacks;
-	return CS_ERR_LIBRARY;	/* the world is opened by hand */
+	return CS_ERR_LIBRARY; /* daemon_begin() assigns the handles instead */
 }
 
 cs_error_t cpg_fd_get(cpg_handle_t handle, int *fd)
@@ -122,12 +126,13 @@ bool cs_gone(int rc)
 	return rc == CS_ERR_LIBRARY || rc == CS_ERR_BAD_HANDLE;
 }
 
-/* ---- What happens ---- */
+/* ---- Events ---- */
 
 static void hear(unsigned world, const struct message *m)
 {
 	struct cpg_name group = { .length = 6, .value = "qdiskd" };
-	uint8_t *exact = malloc(m->size ? m->size : 1);	/* a read beyond it is seen */
+	/* The buffer has the exact size, so that AddressSanitizer detects a read beyond it. */
+	uint8_t *exact = malloc(m->size ? m->size : 1);
 
 	MUST(exact);
 	memcpy(exact, m->bytes, m->size);
@@ -157,7 +162,7 @@ static void ring_changes(void)
 	}
 }
 
-/* A vote that has been polled is heard of only when an echo sent after it is back. */
+/* Submit a vote. The vote is confirmed only when an echo that was sent after it has returned. */
 static void polls(struct cs *cs, bool cast)
 {
 	struct cs_vote vote = { .seq = 1, .ring = { 1, seq }, .cast = cast, .good_until_ms = UINT64_MAX };
@@ -185,21 +190,21 @@ static void daemon_acts(unsigned node, uint8_t what)
 	}
 }
 
-/* Garbage, or what a daemon said last with some bytes changed; an echo of his own, too. */
+/* Send world 1 either garbage or a modified copy of the latest message, which may be an echo. */
 static void stranger_speaks(struct fuzz *f)
 {
 	struct message m = { .from = fuzz_u8(f) };
 	uint8_t how = fuzz_u8(f);
 
 	if (m.from >= 1 && m.from <= NODES)
-		m.from += NODES;	/* totem signs with the node's own id */
+		m.from += NODES; /* corosync does not let a sender forge its node ID */
 	if (how & 1) {
 		memcpy(m.bytes, last.bytes, last.size);
 		m.size = last.size;
 		if (how & 2 && m.size)
 			(void)fuzz_bytes(f, m.bytes + fuzz_u8(f) % m.size, 1);
 		if (m.size == sizeof(struct echo_message))
-			m.bytes[8] ^= 0x80;	/* the sender's number is random: nobody guesses it */
+			m.bytes[8] ^= 0x80; /* the random sender ID cannot be guessed */
 	} else {
 		m.size = fuzz_bytes(f, m.bytes, how >> 1);
 	}

@@ -1,13 +1,15 @@
-/* libcman's data messages and ports: what arrives over CPG in a group that anybody on any node
- * may join and write to. The user gets the bytes that were sent to him, with their sender and
- * port, or nothing; and the names of others' groups mark no port that is none.
+/*
+ * Fuzzes libcman's data messages and ports, which use CPG groups that processes on any node can
+ * join and send to. The application must receive a message, with its original payload, sender and
+ * port, exactly if it is valid and addressed to this node. The name of an unrelated CPG group must
+ * never be mistaken for a port.
  */
 #include "fuzz.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* port_of_group() and the present call are the library's own: from within. */
+/* These files are included to reach port_of_group() and the static variable `current`. */
 #include "libcman/call.c"
 #include "libcman/ports.c"
 
@@ -15,7 +17,7 @@ enum { ME = 3, EVENTS_MAX = 200, GROUP_MAX = 8, HEAD_BYTES = 12 };
 
 static struct cman_stack stack;
 
-/* What it is by the wire's definition, by hand. */
+/* Decide from the wire format, independently of the library, whether to accept a message. */
 static bool for_me(const uint8_t *b, size_t size)
 {
 	static const uint8_t all[4] = { 0 }, me[4] = { 0, 0, 0, ME };
@@ -49,7 +51,7 @@ static void message_comes(struct fuzz *f)
 	free(exact);
 }
 
-/* ---- Who listens ---- */
+/* ---- Port listeners ---- */
 
 static size_t members_take(struct fuzz *f, struct cpg_address list[GROUP_MAX])
 {
@@ -60,7 +62,7 @@ static size_t members_take(struct fuzz *f, struct cpg_address list[GROUP_MAX])
 	return count;
 }
 
-/* An event tells of a node that stands in the lists, and never of both at once. */
+/* Report an arbitrary change of a port's group. It must cause only port events. */
 static void group_changes(struct fuzz *f)
 {
 	struct cpg_address now[GROUP_MAX], gone[GROUP_MAX], came[GROUP_MAX];
@@ -89,11 +91,11 @@ static void name_is_seen(struct fuzz *f)
 	memcpy(group.value, prefix, at);
 	group.length = (uint32_t)(at + fuzz_bytes(f, group.value + at, how % 100));
 	if (how == 0xff)
-		group.length = UINT32_MAX;	/* as corosync never sends it */
+		group.length = UINT32_MAX; /* corosync never sends such a length */
 	port = port_of_group(&group);
 	if (!port)
 		return;
-	/* the name that a listener at that port joins, and no other */
+	/* Only the exact name that a listener on this port joins may be recognized. */
 	(void)snprintf(again, sizeof(again), "cman.port.%u", port);
 	MUST(group.length == strlen(again));
 	MUST(memcmp(group.value, again, group.length) == 0);

@@ -1,5 +1,8 @@
-/* The diaries of two nodes, and `qdisk-tool why` of them: read by people, on a LUN that a
- * stranger may have written. */
+/*
+ * Fuzzes the event logs of two nodes, which any machine with access to the quorum disk can
+ * overwrite. qdisk-tool must merge them into an ordered timeline, and both its text output and its
+ * HTML report must be safe to display.
+ */
 #include "fuzz.h"
 
 #include <limits.h>
@@ -13,7 +16,7 @@
 
 #define NODES 2u
 
-/* Magic, version and size, writer and crc of one event. */
+/* Correct the magic, version, size, disk UUID, writer and CRC of one event. */
 static void seal(uint8_t *at, uint32_t node_id)
 {
 	static const uint8_t head[] = { 0x51, 0x44, 0x45, 0x56, 0, 1, 1, 0 };
@@ -27,7 +30,7 @@ static void seal(uint8_t *at, uint32_t node_id)
 		at[i] = (uint8_t)(crc >> (24 - 8 * i));
 }
 
-/* Events one after the other, some of them whole, at any places. */
+/* Write events from the input to arbitrary positions in either log, and seal some of them. */
 static void fill(struct fuzz *f, uint8_t *diary)
 {
 	while (f->left) {
@@ -40,7 +43,10 @@ static void fill(struct fuzz *f, uint8_t *diary)
 	}
 }
 
-/* Nothing of a stranger is markup or controls anything. The page has no script of its own. */
+/*
+ * Assert that data from the disk cannot inject a script or an escape sequence into the HTML report.
+ * The report has no script of its own.
+ */
 static void check_page(const struct tool_area *area, const struct story *story)
 {
 	struct report r = {

@@ -1,5 +1,7 @@
-/* /proc/partitions and a device mapper's name, as the kernel's texts for whatever is plugged
- * in: no line of them leads out of /dev or beyond the list. */
+/*
+ * Fuzzes device discovery with arbitrary contents of /proc/partitions and an arbitrary
+ * device-mapper name. The list of candidates must not overflow, and each path must be under /dev.
+ */
 #include "fuzz.h"
 
 #include <stdlib.h>
@@ -7,14 +9,14 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-/* The reading is the hand's own: from within. */
+/* The file is included to reach its static function candidates_read(). */
 #include "lun/discover.c"
 
 static struct discover_roots roots = { .dev = "/dev", .sys = "sys" };
 static char partitions_path[32];
 static int partitions_fd = -1;
 
-/* sys/dev/block/1:1/dm/name is the input's; one more device has none. */
+/* Create a fake sysfs, in which only device 1:1 has a device-mapper name, and a partition list. */
 static void roots_make(void)
 {
 	MUST(system("mkdir -p sys/dev/block/1:1/dm") == 0);

@@ -1,8 +1,11 @@
-/* The cycle and the rules over a LUN that anybody writes: any bytes in any slot, any order of
- * late and failed I/O, any answer of corosync. Whatever lies there, only nodes of this cluster
- * are touched, a 1 is cast only in time and in the present ring, and nothing spins.
+/*
+ * Fuzzes the engine and the protocol together, with arbitrary bytes in any slot, delayed and failed
+ * I/O in any order, and arbitrary corosync states. In all cases the engine must act only on nodes
+ * of this cluster, must cast the vote only with a recent heartbeat and the current ring ID, and
+ * must not spin.
  *
- * An input is a list of events, a byte each, followed by what that event needs.
+ * The first byte of the input selects the configuration. The rest is a list of events, each of
+ * which is one byte followed by that event's parameters.
  */
 #include "fuzz.h"
 
@@ -14,22 +17,23 @@
 
 enum { I = 200, K = 8, NODES = 5, SLOTS = 8, ME = 2, EVENTS_MAX = 2000 };
 
+/* The simulated world outside the engine. */
 static struct {
 	uint8_t lun[(1 + SLOTS) * QD_SLOT_BYTES];
 	uint64_t now_ms, random, alarm_ms;
 	struct qd_corosync cs;
 	uint32_t score;
-	uint64_t vouched_ms;		/* a member vouched for this node last */
+	uint64_t vouched_ms; /* when a peer last acknowledged this node's liveness */
 	bool read_out, ended;
-	uint32_t write_out;		/* bit n: of slot n */
-	uint64_t beat[SLOTS + 1];	/* of the peers that we play */
+	uint32_t write_out; /* bit n is set while a write to slot n is in flight */
+	uint64_t beat[SLOTS + 1]; /* heartbeat sequence numbers of the simulated peers */
 	struct { uint64_t seq; struct qd_ring ring; bool cast; } asked;
 	uint64_t fence_incarnation[SLOTS + 1];
 } w;
 static struct qd_engine engine;
 static struct qd_params params;
 
-/* ---- What the engine may ask for ---- */
+/* ---- Engine operations, which check each request ---- */
 
 static bool is_node(uint32_t id)
 {
@@ -84,7 +88,7 @@ static void port_write(void *ctx, uint32_t slot, const void *bytes, size_t size,
 		check_own(&b);
 	} else {
 		MUST(b.state == QD_STATE_EVICTED);
-		MUST(engine.label_io == QD_IO_OK);	/* never on a stranger's LUN */
+		MUST(engine.label_io == QD_IO_OK); /* never evict after a label mismatch */
 		MUST(engine.state.role == QD_STATE_MASTER);
 	}
 	w.write_out |= 1u << slot;
@@ -154,7 +158,10 @@ static uint32_t port_pet(void *ctx)
 {
 	(void)ctx;
 	MUST(!w.ended && params.watchdog);
-	/* a member's word stands in for a beat; and nobody replaces a node when all lost the LUN at once */
+	/*
+	 * The engine may pet the watchdog only if its heartbeat or a liveness ack is more recent
+	 * than withdraw_timeout, or during a disk outage, when no peer can replace this node.
+	 */
 	MUST(qd_silence(&engine.state, w.now_ms) < (K - 1) * I || w.now_ms - w.vouched_ms < (K - 1) * I ||
 	     engine.state.alive.away);
 	return 2000;
@@ -218,7 +225,7 @@ static const struct qd_ports ports = {
 	.alarm = port_alarm, .publish = port_publish,
 };
 
-/* ---- What happens ---- */
+/* ---- Events ---- */
 
 static void ring_set(uint64_t seq, qd_mask members)
 {
@@ -231,7 +238,10 @@ static void ring_set(uint64_t seq, qd_mask members)
 	w.cs.quorate = __builtin_popcountll(members) >= 3;
 }
 
-/* A peer as a fuzzer could hardly make one: it beats, in this ring; the rest is the input's. */
+/*
+ * Write a valid heartbeat with the current ring ID to a slot, which the fuzzer could hardly produce
+ * by itself. The input selects the slot and the remaining fields.
+ */
 static void peer_beats(struct fuzz *f)
 {
 	uint32_t id = 1 + fuzz_u8(f) % SLOTS;
@@ -260,7 +270,7 @@ static void peer_beats(struct fuzz *f)
 	qd_block_encode(&b, w.lun + (size_t)id * QD_SLOT_BYTES, QD_BOX_OFFSET);
 }
 
-/* Some bytes of a slot become the input's; sealed or not. */
+/* Overwrite part of a slot or of the label with input bytes, and optionally seal the result. */
 static void slot_patch(struct fuzz *f)
 {
 	uint32_t id = fuzz_u8(f) % (SLOTS + 1);
@@ -310,7 +320,7 @@ static void vote_is_answered(bool accepted)
 	w.cs.polled_quorate = w.cs.quorate;
 }
 
-/* A whole good cycle at once, so that an input need not spell each. */
+/* Run a complete successful cycle as one event, so that short inputs can reach later states. */
 static void cycle_passes(struct fuzz *f)
 {
 	w.now_ms += I;
@@ -322,7 +332,7 @@ static void cycle_passes(struct fuzz *f)
 	vote_is_answered(true);
 }
 
-/* Called again at once, it must not ask to be called again at once for ever. */
+/* Fire the alarm while it is due. The engine must not keep setting an alarm that is already due. */
 static void alarm_goes(void)
 {
 	for (unsigned i = 0; w.alarm_ms <= w.now_ms; i++) {

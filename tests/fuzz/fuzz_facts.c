@@ -1,5 +1,7 @@
-/* What corosync's cmap holds, which whoever writes corosync.conf may fill with anything: facts
- * in range, or one line of refusal. */
+/*
+ * Fuzzes the code that reads corosync's runtime configuration from cmap, which corosync.conf can
+ * fill with anything. The result must be either values in range or an error with a message.
+ */
 #include "fuzz.h"
 
 #include <corosync/cmap.h>
@@ -10,7 +12,7 @@
 
 #define KEYS_MAX 96
 
-/* The map: as many keys as the input has. */
+/* The fake cmap, which is filled from the input. */
 static struct {
 	char key[CMAP_KEYNAME_MAXLEN + 1];
 	cmap_value_types_t type;
@@ -20,7 +22,7 @@ static struct {
 static unsigned key_count, key_next;
 static const char *key_prefix;
 
-/* ---- Corosync's side ---- */
+/* ---- Stubs for libcmap and the corosync adapter ---- */
 
 cs_error_t cmap_get(cmap_handle_t handle, const char *key, void *value, size_t *size, cmap_value_types_t *type)
 {
@@ -92,9 +94,9 @@ int cs_cmap_dispatch(struct cs_cmap *cmap)
 	return 0;
 }
 
-/* ---- The input ---- */
+/* ---- Decoding the input ---- */
 
-/* A number says its own size, a text its length with the NUL, as libcmap's. */
+/* Set the value of entry i. As in libcmap, the size of a string includes the terminating NUL. */
 static void value_take(struct fuzz *f, unsigned i, uint8_t how)
 {
 	static const struct {
@@ -117,7 +119,10 @@ static void value_take(struct fuzz *f, unsigned i, uint8_t how)
 	map[i].size = strlen(map[i].value) + 1;
 }
 
-/* A key by its number, since a fuzzer finds no names, or one of the input's own. */
+/*
+ * Set the key of entry i. The fuzzer would rarely guess a real key, so the input can select one by
+ * number as well as supply a name of its own.
+ */
 static void key_take(struct fuzz *f, unsigned i, uint8_t how)
 {
 	static const char *const known[] = {

@@ -1,5 +1,7 @@
-/* What qdisk-tool check, mkqdisk and qdiskd read of this machine: /sys, /proc and the output of
- * qdisk-paths. Any text in any of them. fuzz_clusterconf.c covers Pacemaker's CIB.
+/*
+ * Fuzzes the code with which "qdisk-tool check", mkqdisk and qdiskd inspect the local machine,
+ * using arbitrary text for the files in /sys and /proc and for the output of qdisk-paths.
+ * Pacemaker's CIB is covered by fuzz_clusterconf.c.
  */
 #include "fuzz.h"
 
@@ -11,7 +13,7 @@
 
 static int host_open(const char *path);
 
-/* The readings are the programs' own: from within, with a machine that is the input. */
+/* These files are included so that every file that they open is served from the input. */
 #define open(path, ...) host_open(path)
 #define fopen(path, mode) fdopen(host_open(path), "r")
 #include "system/file.c"
@@ -29,7 +31,7 @@ static struct {
 } file[FILES];
 static unsigned opened;
 
-/* The files of the input in turn, whatever the name. */
+/* Open the input's next file, in rotation, regardless of `path`. */
 static int host_open(const char *path)
 {
 	unsigned i = opened++ % FILES;
@@ -81,7 +83,7 @@ static void check_use(void)
 	MUST(!use_mounted(makedev(8, 1), text) || strnlen(text, sizeof(text)) < sizeof(text));
 }
 
-/* The kernel's texts have no NUL in them: one ends each file. */
+/* Fill file i from the input, up to the next NUL. The kernel's text files contain no NUL. */
 static void file_take(struct fuzz *f, unsigned i)
 {
 	const uint8_t *end = f->left ? memchr(f->at, 0, f->left) : NULL;

@@ -1,4 +1,4 @@
-/* The label: what is accepted can be written again, as the same bytes. */
+/* Fuzzes the label decoder. A label that is accepted must be valid and encode to the same bytes. */
 #include "fuzz.h"
 
 #include <stdlib.h>
@@ -13,7 +13,7 @@ static void check_same_bytes(const uint8_t *found, const uint8_t *written, bool 
 
 	memcpy(&a, found + sizeof(struct qd_disk_envelope), sizeof(a));
 	memcpy(&b, written + sizeof(struct qd_disk_envelope), sizeof(b));
-	/* legacy leaves garbage behind the ends of its texts */
+	/* CMAN leaves garbage after the terminating NUL of its strings. */
 	fuzz_text_tail(a.host, sizeof(a.host));
 	fuzz_text_tail(a.name, sizeof(a.name));
 	a.zero = b.zero;

@@ -1,7 +1,9 @@
-/* What a fence agent writes when it is asked for its metadata, and what it is given: names
- * end, are bounded, and are of one of the two.
+/*
+ * Fuzzes the parser for fence agent metadata and the check of an agent's arguments against it. All
+ * names must be terminated and within their buffers. A finding must name either a given argument or
+ * a required parameter.
  *
- * Input: lines of key=value, an empty one, then the XML.
+ * The input consists of key=value lines, an empty line, and the XML.
  */
 #include "fuzz.h"
 
@@ -32,7 +34,7 @@ static void args_fill(struct fuzz *f, char *args, size_t size)
 	}
 }
 
-/* Is there a line whose key begins so? A long one was cut. */
+/* Return true if a line of `args` begins with `name`, which may be a truncated key. */
 static bool is_key(const char *args, const char *name)
 {
 	for (const char *line = args; *line; line = strchrnul(line, '\n'), line += *line == '\n') {

@@ -10,9 +10,11 @@ static void check_laws(const struct qd_params *p, const struct qd_facts *facts)
 {
 	MUST(p->t.interval_ms >= 1 && p->t.tko >= QD_TKO_MIN);
 	MUST(p->t.interval_ms <= QD_INTERVAL_MS_MAX && p->t.tko <= QD_CYCLES_MAX);
-	MUST(p->v_ms <= qd_law_withdraw_ms(&p->t));				/* L3 */
-	MUST(qd_law_master_recovery_ms(&p->t) < p->token_ms ||		/* L4, or */
-	     p->y_ms >= qd_law_sync_ms(&p->t));					/* L5 */
+	/* Constraint device-timeout-max. */
+	MUST(p->v_ms <= qd_law_withdraw_ms(&p->t));
+	/* Constraint recovery-within-token, or else sync-timeout-range. */
+	MUST(qd_law_master_recovery_ms(&p->t) < p->token_ms ||
+	     p->y_ms >= qd_law_sync_ms(&p->t));
 	MUST(p->node_count >= 1 && p->node_count <= QD_NODE_MAX);
 	MUST(p->node_count == (uint32_t)__builtin_popcountll(p->nodes));
 	MUST(!facts->known || qd_has(p->nodes, p->node_id));

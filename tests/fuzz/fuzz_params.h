@@ -1,11 +1,13 @@
-/* What configuration and corosync's facts may lead to: values in force that hold, or
- * findings that say why not. */
+/*
+ * A check that the configuration fuzz targets share: resolving the parameters must yield either
+ * values that satisfy the timing constraints, or well-formed findings that explain the errors.
+ */
 #ifndef FUZZ_PARAMS_H
 #define FUZZ_PARAMS_H
 
 #include "qd_config.h"
 
-/* The values in force, until the next call; NULL: refused. */
+/* Return the effective parameters, which are valid until the next call, or NULL on errors. */
 const struct qd_params *fuzz_params_check(const struct qd_config *config, const struct qd_facts *facts);
 
 #endif

@@ -1,18 +1,19 @@
-/* The pipe from a child that looks at one device: libblkid reads whatever is on a LUN, and a
- * child that a hostile one got hold of may send any answer. What its parent takes over can be
- * used without looking again.
+/*
+ * Fuzzes the reply of the child process that probes a block device. The child runs libblkid on
+ * untrusted data, so a malicious device could compromise it and make it send anything. Whatever the
+ * parent accepts must be safe to use without further checks.
  */
 #include "fuzz.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* The taking is the hand's own: from within. */
+/* The file is included to reach the static functions that process the reply. */
 #include "lun/discover.c"
 
 enum { PATCHES_MAX = 16 };
 
-/* As a healthy child answers. */
+/* Fill in a valid reply. */
 static void answer_fill(struct answer *a)
 {
 	memset(a, 0, sizeof(*a));
@@ -23,7 +24,7 @@ static void answer_fill(struct answer *a)
 	memcpy(a->probe.content.text, "ext4", 5);
 }
 
-/* Where, how much and what: in one of its parts. */
+/* Overwrite some bytes of the reply. The input selects a member, an offset and the new bytes. */
 static void answer_patch(struct fuzz *f, struct answer *a)
 {
 	void *const part[] = { a, &a->probe.why, &a->probe.label, a->probe.label.name, a->probe.label.cluster,
@@ -34,10 +35,10 @@ static void answer_patch(struct fuzz *f, struct answer *a)
 	(void)fuzz_bytes(f, at, fuzz_u8(f) % (size_t)(end - at + 1));
 }
 
-/* As a scan and mkqdisk go through it: labels into a text, a label back into bytes. */
+/* Use the result as a device scan and mkqdisk do: format an error message and encode the label. */
 static void check_usable(const struct discover_probe *p)
 {
-	static struct discover_list list;	/* large */
+	static struct discover_list list; /* too large for the stack */
 	static uint8_t bytes[QD_SLOT_BYTES];
 	char path[DISCOVER_PATH_MAX] = "/dev/sda", text[DISCOVER_WHY_MAX];
 

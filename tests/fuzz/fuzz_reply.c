@@ -1,5 +1,8 @@
-/* What answers at the status socket need not be qdiskd: qdisk-tool shows it, or says that it
- * is none, and an operator's terminal takes no orders from it. */
+/*
+ * Fuzzes the consumers of a status reply (qdisk-tool's status and metrics, and check_qdisk),
+ * because the server at the socket might not be qdiskd. They must display the reply or report it as
+ * invalid, and must never pass control characters to the terminal.
+ */
 #include "fuzz.h"
 
 #include <errno.h>

@@ -1,6 +1,7 @@
-/* Requests to fence, at the status socket: any text, by root or not, in any state of the rules.
- * What is no request of ours has no answer and does nothing; nobody but root begins anything,
- * and never against a node that is not configured or is this one.
+/*
+ * Fuzzes the control requests on the status socket, with arbitrary text from root or another user
+ * and in various protocol states. An unknown request must get no reply and have no effect. Only
+ * root may start an action, and never against the local node or a node that is not configured.
  */
 #include "fuzz.h"
 
@@ -9,7 +10,7 @@
 
 #include "daemon/daemon.h"
 
-/* What a request sets going is only noted. */
+/* Replace the actions that a request can start with stubs that only check and count them. */
 #define qd_engine_fence	 note_begin
 #define qd_engine_fenced note_fenced
 static void note_begin(struct qd_engine *engine, uint32_t node_id, bool lun);
@@ -131,7 +132,10 @@ void fence_dispatch(struct fence *f, uint64_t now_ms)
 	(void)f, (void)now_ms;
 }
 
-/* Three nodes, this one is 1; who beats, is known, was fenced or is master comes from the input. */
+/*
+ * Set up a cluster of three nodes as node 1 sees it. The input selects the master, and each node's
+ * heartbeat and fencing state.
+ */
 static void daemon_fill(struct fuzz *f)
 {
 	static const char *const names[] = { "n1", "n2", "n3" };
@@ -164,7 +168,7 @@ static void daemon_fill(struct fuzz *f)
 	}
 }
 
-/* The words that fence_qdisk, qdisk-tool and fence_node send; else it is not for us. */
+/* Return true if the request begins with a command of fence_qdisk, qdisk-tool or fence_node. */
 static bool is_ours(const char *request)
 {
 	static const char *const words[] = { "fence",	    "fence-lun",    "fence-wait",
@@ -206,7 +210,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		MUST(text[used - 1] == '\n');
 		text[used - 1] = '\0';
 		MUST(strncmp(request, "fence-list", 10) == 0 || fuzz_one_line(text));
-		/* over the LUN, now or at the next tick: no business of a Pacemaker */
+		/* Running or queued poison-pill fencing does not involve Pacemaker. */
 		if (strcmp(request, "fence-lun n2") == 0 && (m->fencing_lun || m->fence_wanted_lun))
 			MUST(!strstr(text, "Pacemaker"));
 	}

@@ -1,7 +1,8 @@
-/* What the daemons of a ring tell one another, in a group that any process of root on any node
- * may write to. Three daemons talk; a stranger, node 4, sends whatever he likes, and also what
- * a daemon would. He is never taken for another, and what the others are heard to say does not
- * depend on him.
+/*
+ * Fuzzes the liveness messages, which the daemons exchange in a CPG group to which any root process
+ * on any node can send. Three daemons send valid messages. An intruder, usually node 4, sends both
+ * garbage and well-formed messages. The intruder must never be mistaken for one of the daemons, and
+ * must not affect which of them are considered to have lost the quorum disk.
  */
 #include "fuzz.h"
 
@@ -12,9 +13,9 @@
 
 enum { NODES = 3, STRANGER = 4, STEPS_MAX = 500 };
 
-/* Of each daemon two: one that hears the stranger, too. */
+/* Each daemon's state exists twice. Only `attacked` receives the intruder's messages. */
 static struct ring_words calm[NODES + 1], troubled[NODES + 1];
-static bool says_dead[NODES + 1];	/* what it said last */
+static bool says_dead[NODES + 1]; /* the daemon's last message reported a failed disk */
 static uint64_t now_ms, seq;
 
 static void heard_by_all(uint32_t from, const uint8_t *bytes, size_t size)
@@ -42,7 +43,7 @@ static void daemon_speaks(uint32_t id, bool dead, qd_mask vouch)
 	free(exact);
 }
 
-/* Garbage, or a message as a daemon of this ring would write it, with some bytes changed. */
+/* Send either garbage, or a valid message with the current ring ID and some bytes changed. */
 static void stranger_speaks(struct fuzz *f)
 {
 	static struct ring_words his;
@@ -68,7 +69,7 @@ static void stranger_speaks(struct fuzz *f)
 		bool taken;
 
 		if (from >= 1 && from <= NODES)
-			continue;	/* totem signs with the node's own id */
+			continue; /* corosync does not let a sender forge its node ID */
 		taken = ring_words_take(&troubled[id], from, bytes, size, 0);
 		MUST(!taken || (from >= 1 && from <= QD_NODE_MAX));
 		MUST(taken || memcmp(&before, &troubled[id], sizeof(before)) == 0);
@@ -84,7 +85,8 @@ static void check(uint32_t me)
 	MUST(troubled[me].carried_ms == calm[me].carried_ms);
 	MUST((dead & ~members) == 0 && !qd_has(dead, me));
 	MUST(calm[me].carried_ms <= now_ms);
-	MUST(calm[me].vouched_ms <= calm[me].carried_ms);	/* nobody answers what nobody has heard */
+	/* A peer cannot acknowledge a message that has not been delivered. */
+	MUST(calm[me].vouched_ms <= calm[me].carried_ms);
 	MUST(troubled[me].vouched_ms <= now_ms);
 	for (uint32_t id = 1; id <= NODES; id++)
 		MUST(!qd_has(dead, id) || says_dead[id]);

@@ -1,6 +1,8 @@
-/* Two minds see the same blocks, any that decode, but one of them also sees blocks in the slots
- * of nodes that are not of this cluster. Both do the same, step by step: who is not in the
- * nodelist has no say. And nothing that they do leaves its bounds.
+/*
+ * Fuzzes the protocol's state machine. Two instances receive the same events and the same arbitrary
+ * decoded blocks, but only `with_foreign` also sees blocks in the slots of nodes that are not in
+ * the node list. Such nodes must have no influence, so both instances must act identically at every
+ * step. Each action must also be valid in itself.
  */
 #include "fuzz.h"
 
@@ -27,7 +29,7 @@ static void block_take(struct fuzz *f, uint32_t id)
 	bool is_node = qd_has(params.nodes, id);
 	uint8_t how = fuzz_u8(f), at, size;
 
-	/* what is there, changed a little */
+	/* Start from the slot's current block and overwrite part of it. */
 	if (qd_block_valid(&haunted.slots[id - 1].block))
 		qd_block_encode(&haunted.slots[id - 1].block, bytes, sizeof(bytes));
 	else
@@ -38,7 +40,7 @@ static void block_take(struct fuzz *f, uint32_t id)
 	fuzz_seal_status(bytes, sizeof(bytes), how | FUZZ_SEAL | FUZZ_SEAL_MAGIC, id);
 	if (qd_block_decode(bytes, sizeof(bytes), id, &slot.block) == QD_FINE)
 		slot.result = QD_SLOT_OK;
-	if ((how & 0x10) && slot.result == QD_SLOT_OK) {	/* alive, in my ring */
+	if ((how & 0x10) && slot.result == QD_SLOT_OK) { /* a live peer in this partition */
 		slot.block.has_ext = true;
 		slot.block.ext.beat = haunted.slots[id - 1].block.ext.beat + 1;
 		slot.block.ext.ring = in.cs.ring;
@@ -51,7 +53,7 @@ static void block_take(struct fuzz *f, uint32_t id)
 		plain.slots[id - 1] = slot;
 }
 
-/* ---- What both did ---- */
+/* ---- Comparing the two instances ---- */
 
 static void check_block(const struct qd_action *a, const struct qd_action *b)
 {
@@ -127,7 +129,7 @@ static void both_step(void)
 	MUST(haunted.state.master == plain.state.master);
 	MUST(haunted.state.up == plain.state.up);
 	MUST(haunted.state.wake_ms == plain.state.wake_ms);
-	MUST(plain.state.wake_ms > in.now_ms);	/* or the daemon would spin */
+	MUST(plain.state.wake_ms > in.now_ms); /* otherwise the daemon would spin */
 	if (in.random == plain.state.life.incarnation)
 		in.random++;
 }

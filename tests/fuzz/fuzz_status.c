@@ -1,5 +1,8 @@
-/* The status socket: any request, and names of any bytes in the snapshot. One reply, one
- * packet, one JSON object of valid UTF-8 that qdisk-tool can show. */
+/*
+ * Fuzzes the status server with arbitrary requests and arbitrary bytes in the snapshot's names. A
+ * request must get one reply in one packet, which is a JSON object in valid UTF-8. qdisk-tool must
+ * be able to display the status.
+ */
 #include "fuzz.h"
 
 #include <json-c/json.h>
@@ -21,7 +24,7 @@ static void server_close(void)
 	status_close(server);
 }
 
-/* In the working directory, which the one who runs us clears. */
+/* Create the socket in the working directory. Whatever runs this target must clean that up. */
 static void server_open(void)
 {
 	(void)snprintf(address.sun_path, sizeof(address.sun_path), "fuzz.sock.%d", (int)getpid());
@@ -93,7 +96,7 @@ static void check_json(char *reply, ssize_t n)
 	json_object_put(o);
 }
 
-/* One client with one request of any length: one reply of one packet, then the end. */
+/* Send one request. Expect one reply packet, unless the request is empty, and then end-of-file. */
 static void ask(const uint8_t *request, size_t size)
 {
 	static char reply[STATUS_REPLY_MAX + 1];

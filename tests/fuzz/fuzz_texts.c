@@ -1,4 +1,4 @@
-/* The small texts: keys of cmap, sbd's settings, addresses, a stored label and a wanted one. */
+/* Fuzzes the small string parsers: cmap keys, sbd's settings, addresses and label matching. */
 #include "fuzz.h"
 
 #include <stdlib.h>
@@ -20,7 +20,7 @@ static void check_keys(const char *text)
 		MUST(text_split_key(key, prefix, &number, &field));
 		MUST(number == position);
 		MUST(field > key && field <= key + strlen(key) && field[-1] == '.');
-		/* leading zeros are the only other way to write it */
+		/* The original key can be longer than the canonical one only by leading zeros. */
 		(void)snprintf(again, sizeof(again), "%s%u.%s", prefix, number, field);
 		MUST(strlen(again) <= strlen(key));
 	} else {

@@ -1,5 +1,8 @@
-/* The answer of qdisk-readconf: a reader that a hostile cluster.conf got hold of may send any
- * struct qd_config. What qdiskd takes over can be used without looking again. */
+/*
+ * Fuzzes the reply of qdisk-readconf. A malicious cluster.conf could compromise that helper and
+ * make it send any struct qd_config. Whatever qdiskd accepts must be safe to use without further
+ * checks.
+ */
 #include "fuzz.h"
 
 #include <errno.h>
@@ -39,7 +42,7 @@ static void fence_fill(struct qd_config *c, struct qd_config_node *n)
 	d->args = pool_put(c, "ip=192.0.2.1\nnodename=n1\n");
 }
 
-/* A configuration of two nodes as a healthy reader sends it. */
+/* Fill in a valid reply that describes a two-node cluster. */
 static void wire_fill(void)
 {
 	struct qd_config *c = &wire.config;
@@ -69,8 +72,10 @@ static void wire_fill(void)
 	c->heuristic[0].interval_ms = c->heuristic[0].tko = QD_UNSET;
 }
 
-/* Where, how much and what: at a place that is counted from the start of a part, since the
- * whole is large. */
+/*
+ * Overwrite some bytes of the reply. The structure is large, so the input selects one of several
+ * members and a small offset from there.
+ */
 static void wire_patch(struct fuzz *f)
 {
 	struct qd_config *c = &wire.config;
@@ -85,7 +90,7 @@ static void wire_patch(struct fuzz *f)
 	(void)fuzz_bytes(f, at, size < room ? size : room);
 }
 
-/* As the daemon goes through it. */
+/* Access the configuration as the daemon does. */
 static void check_usable(const struct qd_config *c)
 {
 	struct qd_facts *facts = calloc(1, sizeof(*facts));

@@ -1,7 +1,7 @@
 #!/bin/bash
-# The kept corpora, then a short while of new inputs for each fuzz target: a line of TAP each.
-# Two at a time, two minutes of fuzzing for all together in FUZZ_SECONDS (60), and the time
-# to run the corpora.
+# Fuzzing smoke test. Each target replays its stored inputs and then fuzzes briefly; the result is
+# one TAP line per target. Two targets run at a time, so that all fuzzing takes about FUZZ_SECONDS
+# (default 60), plus the time to replay the stored inputs.
 # shellcheck source=tests/fuzz/fuzz.sh
 . "$(dirname "$0")/fuzz.sh"
 

@@ -1,5 +1,6 @@
 #!/bin/sh
-# qdisk-link against real veth interfaces and a recorded tree of bonds and InfiniBand.
+# Tests qdisk-link against real veth interfaces, and against a recorded sysfs tree with bonds and
+# InfiniBand ports. Needs root.
 # shellcheck disable=SC2086,SC2317	# commands are kept as lists of words; cleanup is called by a trap
 # shellcheck source=tests/heuristics/tap.inc
 . "$(dirname "$0")/tap.inc"

@@ -1,6 +1,6 @@
 #!/bin/sh
-# qdisk-owner's verdicts on what Pacemaker and qdiskd may say, and on their silence. The two
-# are played by scripts here; the real ones are asked in tests/cluster/160_health.sh.
+# Tests the result of qdisk-owner for various replies from Pacemaker and qdiskd, and when they do
+# not respond. Scripts stand in for both; tests/cluster/160_health.sh uses the real ones.
 # shellcheck disable=SC2086	# commands are kept as lists of words
 # shellcheck source=tests/heuristics/tap.inc
 . "$(dirname "$0")/tap.inc"
@@ -8,7 +8,7 @@
 mkdir "$dir/bin"
 clean="env -i PATH=$dir/bin:/usr/sbin:/usr/bin:/sbin:/bin:$top/heuristics"
 
-# pacemaker_says LINE...: the answer of crm_resource.
+# pacemaker_says LINE...: set the output of the fake crm_resource.
 pacemaker_says() {
 	printf '%s\n' "$@" >"$dir/located"
 	printf '#!/bin/sh\ncat %s\n' "$dir/located" >"$dir/bin/crm_resource"
@@ -16,8 +16,9 @@ pacemaker_says() {
 }
 runs_on() { pacemaker_says "resource web is running on: $1"; }
 
-# qdiskd_says ME MASTER MEMBERS STATE2 UP2 VOTE TOTAL: the status of three nodes n1 n2 n3 with
-# two votes of the device; node 2's state; a quorum of 3.
+# qdiskd_says LOCAL MASTER MEMBERS STATE2 UP2 VOTE TOTAL: set the status that the fake qdisk-tool
+# reports on node LOCAL. The cluster has the nodes n1, n2 and n3, a quorum disk with two votes, and
+# a quorum of 3. STATE2 and UP2 describe node 2.
 qdiskd_says() {
 	cat >"$dir/status" <<END
 {"version": 1,
@@ -40,7 +41,7 @@ END
 	printf '#!/bin/sh\ncat %s\nexit 1\n' "$dir/status" >"$dir/bin/qdisk-tool"
 	chmod +x "$dir/bin/qdisk-tool"
 }
-# verdict_is NAME STATUS PATTERN [WHAT QDISKD SAYS...]
+# verdict_is NAME STATUS PATTERN [ARGUMENTS OF qdiskd_says...]: run qdisk-owner as one test.
 verdict_is() {
 	[ $# = 3 ] || qdiskd_says "$4" "$5" "$6" "$7" "$8" "$9" "${10}"
 	check "$1" "$2" "$3" $clean qdisk-owner web

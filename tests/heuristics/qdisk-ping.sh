@@ -1,5 +1,5 @@
 #!/bin/sh
-# qdisk-ping over a real veth pair between two network namespaces.
+# Tests qdisk-ping over a real veth pair between two network namespaces. Needs root.
 # shellcheck disable=SC2086,SC2317	# commands are kept as lists of words; cleanup is called by a trap
 # shellcheck source=tests/heuristics/tap.inc
 . "$(dirname "$0")/tap.inc"
@@ -10,7 +10,7 @@ cleanup() {
 	ip netns del $ns 2>/dev/null
 	ip netns del $peer 2>/dev/null
 }
-# No process is left in the namespace; fails after 2 s.
+# Wait up to 2 s until no process is left in the namespace.
 ns_is_empty() {
 	for _ in 1 2 3 4 5 6 7 8 9 10; do
 		[ -n "$(ip netns pids $ns)" ] || return 0
@@ -32,12 +32,12 @@ done
 ip -n $ns link set lo up
 ip -n $ns link set qa up
 ip -n $peer link set qb up
-# The peer swallows what goes to 198.51.100.0/24 and its answers to 192.0.2.101.
+# The peer drops packets to 198.51.100.0/24, and its own replies to 192.0.2.101.
 ip -n $ns route add 198.51.100.0/24 via 192.0.2.2
 ip -n $peer route add blackhole 198.51.100.0/24
 ip -n $peer route add blackhole 192.0.2.101/32
 
-# IPv6 needs the link-local addresses too, which are not there at once.
+# IPv6 also needs the link-local addresses, which take a moment to become usable.
 tries=0
 until ip netns exec $ns ping -q -c 1 -W 1 2001:db8::2 >"$dir/out" 2>&1; do
 	tries=$((tries + 1))
@@ -45,8 +45,9 @@ until ip netns exec $ns ping -q -c 1 -W 1 2001:db8::2 >"$dir/out" 2>&1; do
 	sleep 0.2
 done
 
-# Names: one in both families that only IPv4 answers; any other name is asked of a name server in
-# the black hole. The mounts are in a mount namespace of their own, made by ip netns exec.
+# The name both.test has an IPv4 and an IPv6 address, and only the IPv4 address responds. Lookups of
+# other names go to a name server that never replies. The bind mounts stay in the private mount
+# namespace that "ip netns exec" creates.
 hole=198.51.100.9
 name=nobody$$.test
 echo "192.0.2.2 both.test
@@ -58,7 +59,7 @@ printf '#!/bin/sh\nmount --bind %s /etc/hosts && mount --bind %s /etc/resolv.con
 real="ip netns exec $ns $clean"
 named="ip netns exec $ns sh $dir/with-names $clean"
 
-# What is decided by an answer has ten seconds: a busy machine may need more than the default one.
+# Tests that expect a reply allow 10 s, because a busy machine may exceed the default of 1 s.
 check target_that_answers_is_up 0 '' $real qdisk-ping -w 10 192.0.2.2
 took_between target_that_answers_is_up_at_once 0 700
 check target_by_ipv6_is_up 0 '' $real qdisk-ping -w 10 2001:db8::2
@@ -84,7 +85,7 @@ check any_with_one_silent_is_up 0 '' $real qdisk-ping -w 5 $hole 192.0.2.2
 took_between any_with_one_silent_is_up_at_once 0 2000
 ns_is_empty
 verdict any_with_one_silent_leaves_no_ping $? "still in the namespace: $(ip netns pids $ns | tr "\n" " ")"
-# Decided while the pings of the many are still being started: they must end too.
+# The result is known while the other pings are still being started. They must be killed too.
 many=""
 for _ in 1 2 3 4 5 6 7 8 9 10; do
 	for _ in 1 2 3 4 5 6 7 8 9 10; do many="$many $hole $hole $hole"; done

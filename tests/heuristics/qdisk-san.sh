@@ -1,11 +1,11 @@
 #!/bin/sh
-# qdisk-san against loop devices, one of them hung for real by the kernel's I/O
-# throttle, and against a recorded tree of multipath devices.
+# Tests qdisk-san against loop devices, and against a recorded sysfs tree with multipath devices.
+# The kernel's I/O throttle makes one of the loop devices really hang. Needs root.
 # shellcheck disable=SC2086,SC2317	# commands are kept as lists of words; cleanup is called by a trap
 # shellcheck source=tests/heuristics/tap.inc
 . "$(dirname "$0")/tap.inc"
 need_root
-# /run is ours alone: locks are made there
+# Use a private /run, because qdisk-san creates its lock files there.
 # shellcheck disable=SC2016	# for the new shell
 [ -n "${SAN_RUN:-}" ] || SAN_RUN=1 exec unshare -m sh -c 'mount -t tmpfs run /run && exec "$0"' "$0"
 
@@ -16,7 +16,7 @@ cleanup() {
 	for loop in $loops; do losetup -d "$loop"; done
 }
 
-# OPTION...: a loop device on a file of 1 MiB, in $loop.
+# loop_new OPTION...: set $loop to a new loop device on a file of 1 MiB.
 loop_new() {
 	image=$(mktemp "$dir/image.XXXXXX")
 	truncate -s 1M "$image"
@@ -24,8 +24,8 @@ loop_new() {
 	loops="$loops $loop"
 }
 
-# A control group in which a read of $hung takes more than an hour. Fails where
-# the kernel has no throttle.
+# Create a control group in which a read of $hung takes more than an hour. Fails if the kernel has
+# no I/O throttle.
 throttle_on() {
 	number=$(cat /sys/class/block/${hung#/dev/}/dev)
 	for root in /sys/fs/cgroup/blkio /sys/fs/cgroup; do
@@ -78,7 +78,8 @@ check lun_named_by_a_link_is_up 0 '' $clean qdisk-san "$dir/link"
 check lun_without_multipath_is_one_path 0 '' $clean qdisk-san -r -p 1 $lun
 check lun_without_multipath_is_not_two_paths 1 "*: $lun: 1 of 2 paths needed are running" $clean qdisk-san -p 2 $lun
 
-# Whatever of it in sysfs can be opened by anybody can be locked by anybody.
+# Any user can open, and therefore lock, the device's sysfs directory. That must not block
+# qdisk-san.
 setpriv --reuid 65534 --regid 65534 --clear-groups flock "/sys/class/block/${lun#/dev/}" \
 	sh -c 'echo locked; read -r _' <"$dir/hold" >"$dir/locked" &
 exec 7>"$dir/hold"
@@ -98,7 +99,7 @@ check file_is_down 1 '*/image*: no such block device' $clean qdisk-san "$image"
 check file_with_the_name_of_a_device_is_down 1 "*: ${lun#/dev/}: no block device" \
 	sh -c "cd $dir && touch ${lun#/dev/} && exec $clean qdisk-san ${lun#/dev/}"
 
-# The label: golden output of mkqdisk -f, with the devices of this test in it.
+# Lookup by label: a fake mkqdisk prints the format of "mkqdisk -f" with this test's devices.
 mkdir "$dir/bin"
 cat >"$dir/bin/mkqdisk" <<END
 #!/bin/sh
@@ -120,8 +121,7 @@ check label_search_that_hangs_is_down 1 '*: label slow: no answer within 0.5 s' 
 took_between label_search_that_hangs_keeps_deadline 450 1300
 check label_without_mkqdisk_is_down 1 '*: mkqdisk is not on the PATH*' $clean PATH=/usr/bin:/bin $top/heuristics/qdisk-san -l good
 
-# The real mkqdisk, which sees our loop device only: in a mount namespace the
-# list of block devices is ours.
+# Repeat with the real mkqdisk. A private /proc/partitions shows it only this test's loop device.
 mkqdisk=${MKQDISK:-$top/build/mkqdisk}
 if [ -x "$mkqdisk" ]; then
 	awk -v name=${lun#/dev/} 'NR <= 2 || $4 == name' /proc/partitions >"$dir/partitions"
@@ -134,10 +134,11 @@ else
 	skip label_found_by_real_mkqdisk_is_up "$mkqdisk is not built"
 fi
 
-# A LUN that hangs: its reads stay in the kernel, where no signal ends them.
+# A hung disk: its reads block in the kernel and cannot be interrupted by a signal.
 loop_new
 hung=$loop
-# In the page cache, and kept there by the open descriptor: only a direct read hangs.
+# Load the data into the page cache and keep it there with an open descriptor, so that only a direct
+# read hangs.
 exec 8<$hung
 head -c 8192 <&8 >/dev/null
 if throttle_on; then
@@ -195,7 +196,7 @@ check map_with_path_removed_is_one_path 1 '*: qdisk: 1 of 2 paths needed are run
 rm "$block"/dm-0/slaves/*
 check map_without_paths_is_down 1 '*: qdisk: 0 of 1 paths needed are running*' $recorded -p 1 qdisk
 
-# A node in /dev that no driver stands behind, known to the recorded tree.
+# A device node that has no driver, but appears in the recorded tree.
 sysfs_from multipath.tree
 mkdir "$block/dead"
 mknod "$dir/dead" b 259 99999

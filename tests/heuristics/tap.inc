@@ -1,4 +1,4 @@
-# Sourced by the tests of the heuristics: TAP, a clean environment, recorded sysfs trees.
+# Shared helpers for the heuristics tests: TAP output, a clean environment and recorded sysfs trees.
 # shellcheck shell=sh disable=SC2034	# the tests use what is set here
 set -u
 export LC_ALL=C
@@ -9,11 +9,11 @@ dir=$(mktemp -d)
 clean="env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin:$top/heuristics"
 test_count=0 failed=0
 
-cleanup() { :; }	# a test that leaves more than $dir behind has its own
+cleanup() { :; } # a test overrides this if it creates anything outside $dir
 trap 'cleanup; rm -rf "$dir"' EXIT
 trap 'exit 1' HUP INT TERM
 
-ok() { # NAME: counts as passed
+ok() { # NAME: record a passed test
 	test_count=$((test_count + 1))
 	echo "ok $test_count - $1"
 }
@@ -29,7 +29,7 @@ skip() { # NAME REASON
 	echo "ok $test_count - $1 # SKIP $2"
 }
 
-verdict() { # NAME STATUS REASON: passed when STATUS, that of a command before, is 0
+verdict() { # NAME STATUS REASON: pass if STATUS, the exit status of an earlier command, is 0
 	if [ "$2" = 0 ]; then ok "$1"; else not_ok "$1" "$3"; fi
 }
 
@@ -47,7 +47,7 @@ finish() {
 
 now_ms() { echo $(($(date +%s%N) / 1000000)); }
 
-# COMMAND...: sets $status and $took_ms, and writes $dir/out and $dir/err.
+# run COMMAND...: set $status and $took_ms, and write the output to $dir/out and $dir/err.
 run() {
 	printf '%s\0' "$@" >"$dir/ran"
 	start_ms=$(now_ms)
@@ -56,8 +56,8 @@ run() {
 	took_ms=$(($(now_ms) - start_ms))
 }
 
-# NAME STATUS PATTERN COMMAND...: the command ends with STATUS and says on stderr
-# exactly one line that matches PATTERN (nothing when PATTERN is empty).
+# check NAME STATUS PATTERN COMMAND...: the command must exit with STATUS and print exactly one line
+# on stderr, which matches PATTERN. If PATTERN is empty, stderr must be empty.
 check() {
 	check_name=$1 check_status=$2 check_pattern=$3
 	shift 3
@@ -72,8 +72,8 @@ check() {
 	verdict "$check_name" $? "status $status, expected $check_status '$check_pattern', got: $(tr '\n' '|' <"$dir/err")"
 }
 
-# took_between NAME MIN_MS MAX_MS: of the last run. One that took longer is made again: a busy machine
-# makes a run longer, and never shorter.
+# took_between NAME MIN_MS MAX_MS: check the duration of the last run. A run that took too long is
+# repeated up to five times, because a busy machine can slow it down but never speed it up.
 took_between() {
 	for _ in 1 2 3 4 5; do
 		[ "$took_ms" -gt "$3" ] || break
@@ -85,8 +85,8 @@ took_between() {
 	verdict "$1" $? "took $took_ms ms, expected $2 to $3"
 }
 
-# TREE: makes $dir/sysfs from a recorded tree. Its lines: "PATH = first line of
-# the file", "PATH -> target of the link"; # starts a comment.
+# sysfs_from TREE: build $dir/sysfs from a recorded tree. Each line of the recording is
+# "PATH = file contents", "PATH -> link target", or a comment that starts with #.
 sysfs_from() {
 	rm -rf "$dir/sysfs"
 	while read -r path kind value; do
@@ -100,7 +100,8 @@ sysfs_from() {
 	done <"$here/sysfs/$1"
 }
 
-# PROGRAM: -h ends with 0, says the options on stdout, and the man page has the same.
+# check_help PROGRAM: -h must exit with 0 and list the options on stdout. The help text, the manual
+# page and the code must all have the same options.
 check_help() {
 	# shellcheck disable=SC2086	# a list of words
 	check "$1 -h ends with 0 and empty stderr" 0 '' $clean "$1" -h

@@ -1,5 +1,6 @@
 #!/bin/bash
-# bench_report.sh: README shows the first table of the benchmark's report, and its plot. TAP.
+# bench_report.sh: check that README contains the first table and the plot of the benchmark report.
+# Prints TAP.
 set -u
 export LC_ALL=C
 cd "$(dirname "$0")/../.." || exit 99
@@ -8,10 +9,10 @@ cd "$(dirname "$0")/../.." || exit 99
 report=${1:-tests/bench/report.md}
 readme=${2:-README}
 
-# block NUMBER: of the report, as README indents it.
+# block NUMBER: print that code block of the report, indented as in README.
 block() { awk -v n="$1" '/^```/ { b++; next } b == 2 * n - 1 { print ($0 == "" ? "" : "    " $0) }' "$report"; }
 
-# shows NUMBER: are its lines in README, one behind the other?
+# shows NUMBER: succeed if README contains that block verbatim.
 shows() {
 	local text
 	text=$(block "$1")

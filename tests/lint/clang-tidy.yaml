@@ -1,5 +1,5 @@
-# What clang-tidy looks for in `make lint`. Off, and why:
-# - insecureAPI.DeprecatedOrUnsafeBufferHandling wants memcpy_s, which glibc has not
+# The clang-tidy checks of `make lint`. Reasons for disabling checks:
+# - insecureAPI.DeprecatedOrUnsafeBufferHandling demands memcpy_s, which glibc does not have
 # - easily-swappable-parameters, narrowing-conversions, reserved-identifier: -Wconversion and style cover them
 # - assignment-in-if-condition: `if (pipe2(..) != 0 || (pid = fork()) < 0)` keeps a call and its check together
 # - valist.Uninitialized: false alarms of clang 14 for every va_start on this architecture

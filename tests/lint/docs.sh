@@ -1,8 +1,10 @@
 #!/bin/bash
-# docs.sh: do man pages, README, --help, unit file and Makefile say what the code does? TAP.
-# Environment: BUILD  where the programs lie (default build/)
+# docs.sh: check that the manual pages, README, help texts, unit file and Makefile agree with the
+# code. Prints TAP.
+#
+# Environment: BUILD  the directory of the programs (default build/)
 set -u
-shopt -s lastpipe	# "... | none NAME" counts here, not in a subshell
+shopt -s lastpipe	# run "... | none NAME" in this shell, so that it is counted
 export LC_ALL=C QDISK_REBOOT=deny
 cd "$(dirname "$0")/../.." || exit 99
 # shellcheck source=tests/rig/tap.sh
@@ -11,7 +13,8 @@ build=$(readlink -f "${BUILD:-build}")
 dir=$(mktemp -d) || exit 99
 trap 'rm -rf "$dir"' EXIT
 
-# same NAME WHAT_A FILE_A WHAT_B FILE_B: two lists of words, compared as sets.
+# same NAME WHAT_A FILE_A WHAT_B FILE_B: a test that both files contain the same nonempty set of
+# lines.
 same() {
 	sort -u "$3" >"$dir/a"
 	sort -u "$5" >"$dir/b"
@@ -22,15 +25,16 @@ same() {
 	[ -s "$dir/b" ] || diag "nothing was found in $4"
 }
 
-# none NAME: standard input tells what is wrong, a line for each; no line passes.
+# none NAME: a test that passes if standard input is empty. Each input line describes a problem.
 none() {
 	cat >"$dir/wrong"
 	check "$1" test ! -s "$dir/wrong"
 	sed 's/^/# /' "$dir/wrong"
 }
 
-# ---- Options: what the code takes, what --help says, what the man page says ----
-# One word each: "h", "c+" (takes an argument), "--json", "--socket+".
+# ---- Options in the code, in --help and in the manual page ----
+# Each option is one line, with "+" appended if it takes an argument: "h", "c+", "--json",
+# "--socket+".
 
 from_getopt() { sed 's/^://; s/::*/+/g; s/-+//' | grep -o '[A-Za-z0-9]+\?'; }
 
@@ -59,13 +63,14 @@ options_code() {
 	esac
 }
 
-# What stands before two blanks, in lines that begin with blanks and a dash; without "+".
+# Extract the options from the indented lines of the help text that start with a dash, without "+".
 options_help() { "$build/$1" -h 2>/dev/null || "heuristics/$1" -h; }
 options_in_help() {
 	options_help "$1" | awk -F '   *' '/^ +-/ { for (i = 2; i <= NF; i++) if ($i ~ /^-/) print $i }' |
 		tr ',' '\n' | sed -n 's/^ *-\(-*[A-Za-z0-9]*\).*/\1/p' | sed 's/^-/--/'
 }
 
+# Extract the options from manual page items such as these:
 # .It Fl c Ar FILE; .It Fl d Ns Op Ar mask; .It Fl h , \-help; .It Fl S Ar DIR , Fl -sysfs Ar DIR
 options_man() {
 	awk '$1 == ".It" && $2 == "Fl" {
@@ -92,7 +97,7 @@ for program in qdiskd qdisk-tool qdisk-ping qdisk-link qdisk-san qdisk-owner; do
 	same "${program}_options_in_its_help_are_those_of_the_code" help "$dir/help" code "$dir/code"
 done
 
-# mkqdisk -h is legacy's line, to the byte: it has not got what is ours.
+# mkqdisk -h prints CMAN's usage line byte for byte, so it lacks the options that were added since.
 options_code mkqdisk >"$dir/code"
 options_man mkqdisk >"$dir/man"
 same mkqdisk_options_in_the_man_page_are_those_of_the_code man "$dir/man" code "$dir/code"
@@ -100,7 +105,8 @@ same mkqdisk_options_in_the_man_page_are_those_of_the_code man "$dir/man" code "
 grep -vE '^(h|y|--.*)$' "$dir/code" | sed 's/+$//' >"$dir/legacy"
 same mkqdisk_options_in_its_help_are_legacys help "$dir/help" code "$dir/legacy"
 
-# cman_tool takes all letters of its ancestor; two that it only refuses go unnamed.
+# cman_tool parses all options of CMAN's version. Two of them are only rejected and are
+# undocumented.
 echo 'i:f' | from_getopt >"$dir/unnamed"
 options_man cman_tool >"$dir/man"
 options_in_help cman_tool >"$dir/help"
@@ -110,10 +116,10 @@ same cman_tool_options_in_the_man_page_and_unnamed_ones_are_those_of_the_code ma
 sed -i 's/+$//' "$dir/man"
 same cman_tool_options_in_its_help_are_those_of_the_man_page help "$dir/help" man "$dir/man"
 
-# ---- cluster.conf: attributes in the reader's table, in qdisk(5) ----
+# ---- cluster.conf attributes in the reader's table and in qdisk(5) ----
 
 attributes_code() { sed -n "s/^\t[A-Z]*[({] *\"$1\", \"\([a-z_]*\)\".*/\1/p" qdiskd/config/attributes.c; }
-# attributes_man SECTION: items of its outermost lists
+# attributes_man SECTION: print the items of the outermost lists in that section of qdisk(5).
 attributes_man() {
 	awk -v section="$1" '
 		$1 == ".Sh" { in_section = $2 == section }
@@ -149,11 +155,11 @@ awk '$1 == ".Sh" { in_section = $2 == "ENVIRONMENT" } in_section && $1 == ".It" 
 	man/*.8 >"$dir/man"
 same environment_in_the_man_pages_is_what_the_code_reads man "$dir/man" code "$dir/code"
 
-# The fixed words of each message in qdiskd(8) stand in the code; numbers, NAMES and what
-# a colon or a comma separates are variable.
+# The fixed text of each message in qdiskd(8) must occur in the code. Messages are split at numbers,
+# uppercase placeholders, colons and commas, and each part of five or more characters is looked up.
 awk '$1 == ".Sh" { in_section = $2 == "DIAGNOSTICS" } in_section && $1 == ".It"' man/qdiskd.8 |
 	sed 's/^.It Li "\(.*\)"/\1/' >"$dir/messages"
-tr -d '\n' <include/qd_note_list.h | sed 's/" *"//g' >"$dir/notes"	# lines that are broken there are whole
+tr -d '\n' <include/qd_note_list.h | sed 's/" *"//g' >"$dir/notes" # join string literals that span lines
 while read -r message; do
 	echo "$message" | sed -E 's/^vote [a-z]+//; s/[A-Za-z]*[0-9]+|[A-Z_]{2,}|[:,]/\n/g' | sed 's/^ *//; s/ *$//' |
 		grep -E '.{5}' | while read -r words; do
@@ -167,15 +173,16 @@ while read -r words; do
 done <"$dir/quoted" | none words_of_a_history_in_qdisk_rescue_7_stand_in_the_code
 check words_of_a_history_in_qdisk_rescue_7_are_found test -s "$dir/quoted"
 
-# ---- Examples and numbers, judged by qdiskd -t ----
+# ---- Examples and numbers, validated by qdiskd -t ----
 
-# judge FILE: qdiskd -t of it, where no corosync can answer. Its output in $dir/judged.
+# judge FILE: run qdiskd -t on FILE in a network namespace without corosync. The output goes to
+# $dir/judged.
 judge() {
 	timeout 20 unshare --net "$build/qdiskd" -t -c "$1" >"$dir/judged" 2>"$dir/refused" ||
 		{ sed 's/^/# /' "$dir/refused"; return 1; }
 }
 example() { sed -n "/^ *<cluster /,/^ *<\/cluster>/p" "$1"; }
-# Word by word: indentation is free.
+# Print one word per line, so that comparisons ignore indentation.
 words() { tr -s ' \t\n' '\n' | grep .; }
 
 examples() {
@@ -190,7 +197,8 @@ examples() {
 	check qdisk_heuristics_7_has_examples test -s "$dir/heuristics.4"
 	for f in "$dir"/heuristics.*; do judge "$f"; done | none qdisk_heuristics_7_examples_are_valid
 }
-# quorumds PAGE FILE: its elements quorumd, each in a cluster of its own, FILE.1 and so on.
+# quorumds PAGE FILE: wrap each <quorumd> element of PAGE in its own cluster.conf: FILE.1, FILE.2,
+# ...
 quorumds() {
 	awk -v file="$2" '/^<quorumd/ { out = file "." ++n
 			print "<cluster name=\"alpha\" config_version=\"1\"><totem token=\"3000\"/><clusternodes>" \
@@ -208,7 +216,8 @@ table_conf() {
 }
 # tenths MS: seconds with one decimal, rounded.
 tenths() { echo "$((($1 + 50) / 1000)).$((($1 + 50) / 100 % 10))"; }
-# The table of qdisk-rules(7): nodes token interval from - to master timeout sync_timeout
+# table_row NODES TOKEN: compute a row of the timing table in qdisk-rules(7). Its columns are:
+# nodes token interval from - to master timeout sync_timeout
 table_row() {
 	local i k d
 	table_conf "$1" "$2" >"$dir/table.conf"
@@ -264,9 +273,9 @@ for page in man/*; do
 done | none man_pages_are_referred_to
 check readme_names_the_guide grep -qF man/qdisk-guide.7 README
 
-# A command of a task stands in a section of its page. A test whose head names the page types
-# all commands of the sections that it names: tests/cluster/page.inc. Proxmox VE was never tried,
-# and its page says so.
+# Every subsection of a page that shows commands must be named by a test that also names the page.
+# Such a test runs all commands of the sections that it names; see tests/cluster/page.inc. The
+# Proxmox VE page is exempt: it has never been tested, and it states that.
 for page in man/qdisk-*.7; do
 	name=${page##*/}
 	case $name in qdisk-on-proxmox.7) continue ;; esac
@@ -278,11 +287,11 @@ for page in man/qdisk-*.7; do
 	done <"$dir/sections"
 done | none commands_of_tasks_run_in_a_test
 
-# ---- The manual for a browser ----
+# ---- The manual as HTML ----
 
 if command -v mandoc >/dev/null; then
 	qdiskd/packages/html/build.sh "$dir/html"
-	{	# what can be linked to: PAGE, PAGE#PLACE
+	{ # the valid link targets: PAGE and PAGE#ANCHOR
 		find "$dir/html" -type f -size +0 -printf '%f\n'
 		grep -oE ' id="[^"]*"' "$dir"/html/*.html | sed 's|.*/\([^/:]*\): id="\(.*\)"|\1#\2|'
 	} >"$dir/places"
@@ -297,7 +306,7 @@ fi
 
 # ---- Tests that qdisk-safety(7) names ----
 
-{	# unit tests, stories of the simulator, scenarios on real nodes, mutants
+{ # unit tests, simulator scenarios, scenarios on real nodes, mutants
 	grep -ohE '^(TEST|CASE)\([a-z0-9_]+' tests/unit/*/*.c | cut -d '(' -f 2
 	grep -ohE '^(STORY|TALE)\([A-Za-z0-9_]+' tests/sim/*.c | cut -d '(' -f 2
 	grep -ohE '^[a-z0-9_]+\(\)' tests/cluster/*.sh | tr -d '()'
@@ -323,13 +332,13 @@ while read -r f; do
 	esac
 done <"$dir/files" 2>/dev/null | none scripts_are_executable_or_meant_to_be_sourced
 
-# In pieces, or this file would name them.
+# The paths are written in pieces, so that this file does not match them itself.
 w='/w''ork' b='/tmp/''brief' s='\.\./''shared'
 tr '\n' '\0' <"$dir/files" |
 	xargs -0 grep -nIE "(^|[^[:alnum:]_./-])$w(/|[^[:alnum:]_-]|\$)|$b|$s" | cut -c 1-120 |
 	none files_name_no_path_outside
 
-# Words that had a plainer one: completed, upgrade, fresh disk, verdict, "a node that has".
+# Terms that were replaced by plainer ones must not come back.
 grep -rnwE 'landed|heirs?|newlun|outlook|seated|hesitates|heritage|Who has (lost|shown|left)' \
 	qdiskd include cman-shim mkqdisk heuristics man README | cut -c 1-120 | none words_that_are_gone_stay_gone
 
@@ -347,7 +356,7 @@ grep -oE '\b(qdiskd|include|man|tests|heuristics|mkqdisk|cman-shim)/[A-Za-z0-9_*
 	while read -r f; do compgen -G "$f" >/dev/null || echo "README: $f is not there"; done |
 	none readme_files_exist
 
-# ---- Tests: what tables say of them ----
+# ---- Tables that list tests ----
 
 sed -n 's/^\t\([a-z][a-z_]*\)\t.*/\1/p' tests/fuzz/README >"$dir/table"
 find tests/fuzz -name 'fuzz_*.c' ! -name fuzz_params.c | sed 's|.*/fuzz_||; s|\.c$||' >"$dir/targets"
@@ -373,7 +382,7 @@ if command -v systemd-analyze >/dev/null; then
 	printf '[Service]\nExecStart=/bin/true\n' >"$dir/unit/corosync.service"
 	SYSTEMD_UNIT_PATH="$dir/unit:" timeout 30 systemd-analyze verify --man=no "$dir/unit/qdiskd.service" 2>&1 |
 		grep -F qdiskd.service | none unit_is_accepted_by_systemd
-	# out of 100: 87 without what the unit takes away, 80 with it
+	# The exposure score, out of 100, is 87 without the unit's restrictions and 80 with them.
 	exposure=$(timeout 30 systemd-analyze security --offline=true --threshold=80 --no-pager $unit 2>&1) && exposure=
 	printf '%s' "$exposure" | none unit_exposure_is_bounded
 else

@@ -1,12 +1,13 @@
 #!/bin/bash
-# floors.sh: the folders of the sources are layers. TAP.
+# Check that the source directories form layers. Prints TAP.
 #
-# A file includes headers of its own folder and of folders that stand higher up in the list
-# below, so no two folders include each other. A foreign library belongs to the folders that name it.
+# A file may include headers only from its own directory and from those that come earlier in the
+# list below, so no two directories depend on each other. A third-party library's headers may be
+# included only by the directories that list it.
 #
-# Environment: BUILD  where the objects lie (default build/); a release build
+# Environment: BUILD  the build directory (default build/); must be a release build
 set -u
-shopt -s lastpipe	# a check at the end of a pipe counts here, not in a subshell
+shopt -s lastpipe # run a check at the end of a pipe in this shell, so that it is counted
 export LC_ALL=C
 cd "$(dirname "$0")/../.." || exit 99
 # shellcheck source=tests/rig/tap.sh
@@ -15,9 +16,10 @@ objects=$(readlink -f "${BUILD:-build}")/obj
 toy=$(mktemp -d) || exit 99
 trap 'rm -rf "$toy"' EXIT
 
-# FOLDER KIND LIBRARIES
-#   pure       no system call, clock, memory of the heap, or variable that outlives a call
-#   stateless  its state is in what the caller hands it: no such variable either
+# Each line is: DIRECTORY KIND LIBRARIES
+#   pure       no system calls, clock, heap memory, or writable static variables
+#   stateless  no writable static variables; all state is in objects that the caller passes in
+#   program    no restrictions
 list='
 include               pure
 qdiskd/format         pure       libdeflate.h
@@ -40,22 +42,23 @@ cman-shim/ccs         program
 cman-shim             program
 '
 
-# what pure folders may include and call of the C library
+# The headers and library functions that pure directories may use.
 pure_headers=' assert.h endian.h stdarg.h stdbool.h stddef.h stdint.h stdio.h string.h syslog.h libdeflate.h '
 pure_calls='^(snprintf|libdeflate_crc32|(mem|str)[a-z]*|__(mem|str|snprintf|vsnprintf)[a-z]*_chk|__stack_chk_fail|__assert_fail|_GLOBAL_OFFSET_TABLE_)$'
 impure_calls='^(mem(align|fd_create|frob)|str(n?dup|tok|error|signal|fry))$'
 
-# headers of foreign libraries; any other <header> is the system's
+# The headers of third-party libraries. Any other <header> is a system header.
 libraries='^(libaio[.]h|libdeflate[.]h|(qb|blkid|libxml|corosync|json-c|openssl)/)'
 
-# objects_of KIND...: the object file of each source in folders of these kinds.
+# objects_of KIND...: print the object file of each source file in the directories of these kinds.
 objects_of() {
 	awk -v kinds=" $* " 'index(kinds, " " $2 " ") { print $1 }' <<<"$list" | while read -r folder; do
 		find "$folder" -maxdepth 1 -name '*.c'
 	done | sed "s|^|$objects/|; s|c$|o|"
 }
 
-# includes_of: "FILE FOLDER HEADER" for each #include "HEADER", HEADER as a path from the top.
+# includes_of: print "FILE DIRECTORY HEADER" for each #include "HEADER", with the header's path
+# relative to the top of the tree.
 includes_of() {
 	local file name dir
 	grep -roE --include='*.[ch]' '^[ 	]*#[ 	]*include "[^"]+' include qdiskd mkqdisk cman-shim |
@@ -67,7 +70,7 @@ includes_of() {
 	done
 }
 
-# Prints each include that goes to a folder further down in the list.
+# Print each include of a header from a directory that is later in the list, or is not listed.
 wrong_includes() {
 	includes_of | awk -v list="$list" '
 		BEGIN { n = split(list, line, "\n"); for (i = 1; i <= n; i++) { split(line[i], f, " "); at[f[1]] = i } }
@@ -77,9 +80,10 @@ wrong_includes() {
 		at[to] > at[$2] { print $1 " includes " $3 ", but " to " stands on " $2 }'
 }
 
-# Prints each <header> of a library that the folder does not name, and the impure ones.
+# Print each include of a library that the directory does not list, and each include of an impure
+# header in a pure directory.
 wrong_libraries() {
-	# libcman.h is cman's, as old programs know it
+	# libcman.h is exempt, because it must stay as CMAN's programs know it.
 	grep -roE --include='*.[ch]' --exclude=libcman.h '^[ 	]*#[ 	]*include <[^>]+' include qdiskd mkqdisk cman-shim | sed 's/:.*</ /' |
 		awk -v list="$list" -v libraries="$libraries" -v pure="$pure_headers" '
 		BEGIN { n = split(list, line, "\n"); for (i = 1; i <= n; i++) { split(line[i], f, " ")
@@ -89,13 +93,15 @@ wrong_libraries() {
 		kind[folder] == "pure" && !index(pure, " " $2 " ") { print $1 " includes <" $2 ">, and " folder " is pure" }'
 }
 
-# variables: of the objects that standard input names, the writable sections that are not empty. .data.rel.ro is read-only at run time.
+# variables: print the nonempty writable sections of the object files named on standard input.
+# .data.rel.ro is exempt, because it is read-only at run time.
 variables() {
 	xargs size -A | awk '/ *:$|:$/ { object = $1 }
 		$1 ~ /^\.(data|bss|tdata|tbss)(\.|$)/ && $1 !~ /^\.data\.rel\.ro/ && $2 > 0 { print object " has " $2 " bytes of " $1 }'
 }
 
-# calls: what the objects that standard input names call, and pure code may not.
+# calls: print the functions that the object files named on standard input call, and that pure code
+# must not call.
 calls() {
 	xargs nm 2>/dev/null | awk -v allowed="$pure_calls" -v impure="$impure_calls" '
 		NF == 2 && $1 == "U" { wanted[$2] = 1 }
@@ -103,7 +109,7 @@ calls() {
 		END { for (s in wanted) if (!(s in defined) && (s !~ allowed || s ~ impure)) print s " is called" }'
 }
 
-# nothing NAME: standard input tells what is wrong, a line for each; no line passes.
+# nothing NAME: a test that passes if standard input is empty. Each input line describes a problem.
 nothing() {
 	local wrong
 	mapfile -t wrong
@@ -111,7 +117,7 @@ nothing() {
 	[ ${#wrong[@]} = 0 ] || printf '# %s\n' "${wrong[@]}"
 }
 
-# found NAME PATTERN: the check that writes to standard input sees the fault that was made.
+# found NAME PATTERN: a test that passes if the problems on standard input include PATTERN.
 found() { check "$1" grep -q -- "$2"; }
 
 top_level() {
@@ -132,7 +138,7 @@ else
 	objects_of pure stateless | variables | nothing pure_and_stateless_folders_keep_no_variable
 fi
 
-# Can these checks fail? The same tree with faults in it.
+# Prove that these checks can fail, by running them on a copy of the tree with planted violations.
 cp -r include qdiskd mkqdisk cman-shim "$toy"
 cd "$toy" || exit 99
 echo '#include "lun/aio.h"' >>qdiskd/rules/vote.c

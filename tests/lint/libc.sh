@@ -1,15 +1,15 @@
 #!/bin/bash
-# libc.sh: what is built here runs on RHEL 9 and Ubuntu 22.04 too: no program asks for a C library
-# newer than theirs, 2.34. TAP.
+# libc.sh: check that no program needs a glibc newer than 2.34, so that programs built here also run
+# on RHEL 9 and Ubuntu 22.04. Prints TAP.
 #
-# Environment: BUILD  where the programs lie (default build/)
+# Environment: BUILD  the directory of the programs (default build/)
 set -u
 export LC_ALL=C
 cd "$(dirname "$0")/../.." || exit 99
 # shellcheck source=tests/rig/tap.sh
 . tests/rig/tap.sh
 
-# newer VERSION: the programs that need a newer C library than this, with the symbol
+# newer VERSION: print each program and symbol that needs a glibc newer than VERSION.
 newer() {
 	local f
 	find "${BUILD:-build}/" -maxdepth 1 -type f -perm /1 | while read -r f; do
@@ -18,7 +18,7 @@ newer() {
 	done
 }
 
-# A compiler on a newer system takes the newest symbols that it finds.
+# The linker binds to the newest symbol versions available, so skip the check on newer systems.
 here=$(getconf GNU_LIBC_VERSION)
 if [ "${here#glibc 2.}" -gt 36 ]; then
 	skip no_program_needs_a_newer_libc_than_rhel_9 "built with $here"

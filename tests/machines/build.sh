@@ -1,8 +1,8 @@
 #!/bin/bash
-# build.sh RELEASE: our packages for this release of Debian, built in a clean root of its own.
+# build.sh RELEASE: build the qdisk packages for this Debian release in a clean chroot.
 #
-# build/machines/RELEASE is a root for machines, see machine.inc. The packages go to
-# build/machines/RELEASE.deb.
+# The packages go to build/machines/RELEASE.deb. The root file system, build/machines/RELEASE, is
+# also the base for the test machines; see machine.inc.
 set -eu
 cd "$(dirname "$0")/../.."
 # shellcheck source=tests/machines/machine.inc
@@ -10,7 +10,7 @@ cd "$(dirname "$0")/../.."
 release=$1 dir=$PWD/build/machines
 root_keep "$release"
 
-# The compiler and its libraries are a layer of their own over it, which is kept too.
+# The compiler and the build dependencies go into a separate overlay layer, which is cached too.
 tools=$dir/$release.tools at=$dir/$release.at
 mkdir -p "$tools/upper" "$tools/work" "$at"
 trap 'umount -R -l "$at"; rmdir "$at"' EXIT
@@ -23,10 +23,10 @@ inside() { chroot "$at" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C.UTF-8
 rm -rf "$at/src"
 mkdir "$at/src"
 tar -c --exclude=./build --exclude=./.git . | tar -x -C "$at/src"
-# until the packages need others
+# Install the build dependencies again only if debian/control has changed.
 cmp -s qdiskd/packages/debian/control "$tools/ready" || {
 	cp /etc/resolv.conf "$at/etc/resolv.conf"
-	printf '#!/bin/sh\nexit 101\n' > "$at/usr/sbin/policy-rc.d"	# no service starts in a root
+	printf '#!/bin/sh\nexit 101\n' > "$at/usr/sbin/policy-rc.d" # keep apt from starting services in the chroot
 	chmod 755 "$at/usr/sbin/policy-rc.d"
 	cp -r qdiskd/packages/debian "$at/src/debian"
 	# shellcheck disable=SC2016	# the inner shell expands it

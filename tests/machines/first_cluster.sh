@@ -1,10 +1,11 @@
 #!/bin/bash
 # shellcheck disable=SC2317	# called by name
-# first_cluster.sh: two fresh machines of Debian become a cluster with fencing and a virtual
-# address, by our packages, `qdisk-tool setup` and `qdisk-tool join`. What their administrator
-# types and sees is told. Then the power of one fails, and a third one is added as in qdisk-nodes(7). TAP.
+# Turns two fresh Debian machines into a cluster with fencing and a virtual IP address, using the
+# qdisk packages, "qdisk-tool setup" and "qdisk-tool join". The output includes a transcript of the
+# administrator's terminal. One machine then loses power, and a third is added as described in
+# qdisk-nodes(7). Needs root. Prints TAP.
 #
-# Environment: RELEASE  of Debian (default trixie); build.sh has been run for it
+# Environment: RELEASE  Debian release (default trixie); run build.sh for it first
 set -u -o pipefail
 cd "$(dirname "$0")/../.." || exit 99
 # shellcheck source=tests/rig/tap.sh
@@ -22,16 +23,16 @@ packages() {	# N...
 		cp "$debs"/qdisk_*.deb "$M/n$n/upper/root/"
 		machine_on "$n" || return 1
 		machine "$n" sh -c 'dpkg -i /root/*.deb' > "$M/dpkg" 2>&1 || { sed 's/^/# /' "$M/dpkg"; return 1; }
-		# apt starts them, with the example that corosync's package brings
+		# Start both services with corosync's example configuration, as apt would.
 		machine "$n" systemctl enable --now corosync pacemaker > "$M/systemctl" 2>&1 || return 1
 	done
 }
 
-# typed N COMMAND: at the terminal of a machine. Each line of $M/answers answers one question.
-# What the terminal shows is in $M/terminal.N.
+# typed N COMMAND: run the command on a terminal of machine N. Each line of $M/answers answers one
+# prompt. The transcript goes to $M/terminal.N.
 typed() {
 	echo "n$1# $2" > "$M/terminal.$1"
-	# shellcheck disable=SC2094	# it reads the questions there
+	# shellcheck disable=SC2094	# "answers" reads the prompts from that file
 	answers "$M/terminal.$1" | machine "$1" script -qefc "$2" /dev/null >> "$M/terminal.$1" 2>&1
 }
 answers() {
@@ -46,8 +47,8 @@ shown() { tr -d '\r' < "$M/terminal.$1" | sed 's/^/#     /'; }
 code() { tr -d '\r' < "$M/terminal.1" | sed -n 's/.*this code.*: *//p'; }
 has_code() { [ -n "$(code)" ]; }
 
-# As people answer: the cluster's name, this node as proposed, another one without its address, then with it, no more; how to fence
-# each; go on.
+# The answers are, in order: the cluster name; the default for this node; a second node, first
+# without and then with its address; no further nodes; the fence device of each node; confirmation.
 first_node() {
 	printf '%s\n' alpha '' n2 'n2 192.0.2.2' '' '' 192.0.2.11 fence 'a "secret"' '' 192.0.2.12 fence 'a "secret"' yes > "$M/answers"
 	typed 1 'qdisk-tool setup /dev/quorum' &
@@ -66,7 +67,8 @@ virtual_address() {
 		<nvpair id="address-mask" name="cidr_netmask" value="24"/></instance_attributes></primitive>' && await address_up
 }
 
-# "A node more, in a cluster that setup has made". The new node is first, which is the harder order.
+# Follow qdisk-nodes(7), "A node more, in a cluster that setup has made". The new node joins before
+# n2 does, which is the harder order.
 third_node() {
 	local before
 	before=$(harm)
@@ -99,7 +101,7 @@ machines_begin "$root.managers/upper:$root" || exit 99
 power_switch &
 trap 'kill '$!'; machines_end' EXIT
 begun=$SECONDS
-# step NAME COMMAND...: the next ones need it
+# step NAME COMMAND...: a check on which the following ones depend.
 step() { check "$@"; [ "$tap_failed" = 0 ] || { state; tap_done; exit 1; }; }
 step packages_are_installed packages 1 2
 step first_node_is_set_up_and_has_a_code first_node

@@ -1,17 +1,18 @@
 # shellcheck shell=bash
-# machine.inc: machines with systemd as process 1, to try packages, units, reboots and power
-# cuts. Source it after tap.sh. Needs root, cgroup2, and mmdebstrap for the first time.
+# Provides containers ("machines") that run systemd as PID 1, for testing packages, units, reboots
+# and power cuts. Source it after tap.sh. Needs root and cgroup2, and mmdebstrap on the first run.
 #
-# Each machine is a set of namespaces with a root of its own: an overlay on one that all share.
-# reboot(2) ends only the machine. The LUN is a loop device of the host.
+# Each machine is a set of namespaces whose root file system is a private overlay on a shared base.
+# reboot(2) affects only that machine. The quorum disk is a loop device of the host.
 
-# root_make RELEASE DIR: a root with systemd, corosync and what our packages depend on.
+# root_make RELEASE DIR: create a root file system with systemd, corosync and the dependencies of
+# the qdisk packages.
 root_make() {
 	local unit
 	mmdebstrap --variant=apt --dpkgopt=force-unsafe-io --dpkgopt='path-exclude=/usr/share/doc/*' \
 		--include=systemd,systemd-sysv,dbus,iproute2,iputils-ping,procps,corosync,pacemaker,libdeflate0,libjson-c5,libxml2 \
 		"$1" "$2" || return 1
-	# what belongs to the host, or only costs time
+	# Mask the units that would affect the host or only slow down the boot.
 	for unit in systemd-udevd systemd-sysctl systemd-modules-load systemd-timesyncd console-getty \
 		e2scrub_reap systemd-networkd-wait-online; do
 		ln -sf /dev/null "$2/etc/systemd/system/$unit.service"
@@ -20,7 +21,7 @@ root_make() {
 	rm -f "$2"/etc/systemd/system/multi-user.target.wants/{corosync,pacemaker}.service
 }
 
-# root_keep RELEASE: that root in build/machines, made once, and again when root_make has changed.
+# root_keep RELEASE: cache that root file system in build/machines. Rebuild it if root_make changes.
 root_keep() {
 	local dir=$PWD/build/machines
 	mkdir -p "$dir"
@@ -32,20 +33,20 @@ root_keep() {
 	}
 }
 
-# root_add ROOT NAME PACKAGE...: more packages in a layer over this root, made once. Then
-# ROOT.NAME/upper:ROOT is a root too.
+# root_add ROOT NAME PACKAGE...: install more packages in a cached overlay layer on ROOT. Afterward,
+# "ROOT.NAME/upper:ROOT" can be used as a root.
 root_add() (
 	local root=$1 layer=$1.$2 at=$1.$2/at
 	shift 2
 	exec 9> "$layer.lock"
-	flock 9	# two tests may begin at once
+	flock 9 # two tests may start at the same time
 	[ ! -e "$layer/ready" ] || return 0
 	rm -rf "$layer"
 	mkdir -p "$layer/upper" "$layer/work" "$at"
 	mount -t overlay layer -o "lowerdir=$root,upperdir=$layer/upper,workdir=$layer/work" "$at" || return 1
 	mount -t proc proc "$at/proc"
 	cp /etc/resolv.conf "$at/etc/resolv.conf"
-	printf '#!/bin/sh\nexit 101\n' > "$at/usr/sbin/policy-rc.d"	# no service starts in a root
+	printf '#!/bin/sh\nexit 101\n' > "$at/usr/sbin/policy-rc.d" # keep apt from starting services in the chroot
 	chmod 755 "$at/usr/sbin/policy-rc.d"
 	# shellcheck disable=SC2016	# the inner shell expands it
 	chroot "$at" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive INITRD=No sh -c '
@@ -56,7 +57,8 @@ root_add() (
 	[ -e "$layer/ready" ]
 )
 
-# machines_begin ROOT: a switch for them, a LUN. $M is their directory; all ends with the script.
+# machines_begin ROOT: create the network switch and the quorum disk. $M is the working directory.
+# Everything is removed when the script exits.
 machines_begin() {
 	M=$(mktemp -d) || return 1
 	M_ROOT=$1
@@ -85,7 +87,7 @@ machines_end() {
 	find "$M_CGROUP" -depth -type d -exec rmdir {} + 2> /dev/null
 } 2> /dev/null
 
-# machine_on N: power on, and wait until systemd answers. The disk keeps what was written.
+# machine_on N: power on, and wait until systemd responds. Files persist across power cycles.
 machine_on() {
 	local d=$M/n$1
 	if [ ! -e "$d/root" ]; then
@@ -100,7 +102,7 @@ machine_on() {
 	machine_up "$1"
 }
 
-# machine_up N [BOOT]: wait until it runs; with BOOT until it is another life than that.
+# machine_up N [BOOT]: wait until the machine runs, with a boot ID other than BOOT if that is given.
 machine_up() {
 	local i
 	for ((i = 0; i < 600; i++)); do
@@ -112,7 +114,7 @@ machine_up() {
 	return 1
 }
 
-# One life after the other, as long as it has power and asks for a restart.
+# Boot the machine, and boot it again whenever it requests a reboot, until it is powered off.
 machine_lives() {
 	local n=$1 d=$M/n$1 group=$M_CGROUP/n$1 outer init status
 	trap - EXIT
@@ -139,11 +141,11 @@ machine_lives() {
 		wait "$outer" || status=$?
 		rm -f "$d/pid"
 		in_switch ip link del "port$n" 2> /dev/null
-		[[ $status = 129 && ! -e $d/off ]] || return	# SIGHUP: reboot(2) wants a restart
+		[[ $status = 129 && ! -e $d/off ]] || return # reboot(2) in a PID namespace reports a restart as SIGHUP
 	done
 }
 
-# In the new namespaces: the root, its devices, the network; then systemd.
+# Runs in the new namespaces: set up the root, the devices and the network, and start systemd.
 machine_boots() {
 	local d=$2/n$1 root=$2/n$1/root f
 	mount --make-rprivate /
@@ -152,8 +154,8 @@ machine_boots() {
 	mount -t sysfs -o ro sysfs "$root/sys"
 	mount -t cgroup2 cgroup2 "$root/sys/fs/cgroup"
 	cat /proc/sys/kernel/random/uuid > "$d/boot_id"
-	mount --bind "$d/boot_id" "$root/proc/sys/kernel/random/boot_id"	# the journal tells lives apart by it
-	[ ! -e "$root/proc/sysrq-trigger" ] || mount --bind /dev/null "$root/proc/sysrq-trigger" || exit 1	# the host's
+	mount --bind "$d/boot_id" "$root/proc/sys/kernel/random/boot_id" # the journal distinguishes boots by this ID
+	[ ! -e "$root/proc/sysrq-trigger" ] || mount --bind /dev/null "$root/proc/sysrq-trigger" || exit 1 # it would act on the host
 	mount -t tmpfs -o mode=755 dev "$root/dev"
 	for f in null zero full random urandom tty; do cp -a "/dev/$f" "$root/dev/"; done
 	[ -e "$d/no-lun" ] || cp -a "$4" "$root/dev/"
@@ -172,13 +174,13 @@ machine_boots() {
 	ip link set eth0 up
 	hostname "n$1"
 	cd "$root" && mkdir -p .host && pivot_root . .host || exit 1
-	# in a container the words for the kernel are those for process 1
+	# In a container, systemd takes the kernel command line from its own arguments.
 	# shellcheck disable=SC2046	# a list of words
 	exec chroot . /bin/sh -c 'umount -l /.host; exec env -i container=other PATH=/usr/sbin:/usr/bin /sbin/init "$@"' \
 		init $(cat ".host$d/words" 2> /dev/null)
 }
 
-# machine N COMMAND...: run it there, as root at its console would.
+# machine N COMMAND...: run the command on machine N, in an environment like root's console login.
 machine() {
 	local n=$1
 	shift
@@ -186,7 +188,7 @@ machine() {
 		PATH=/usr/sbin:/usr/bin:/sbin:/bin "$@"
 }
 
-# machine_off N: a power cut, also between two of its lives. Nothing, if it has no power.
+# machine_off N: cut the power, even in the middle of a reboot. Does nothing if the machine is off.
 machine_off() {
 	local d=$M/n$1
 	[ -e "$d/power" ] || return 0
@@ -194,7 +196,7 @@ machine_off() {
 	while kill -KILL "$(cat "$d/pid")" || kill -0 "$(cat "$d/power")"; do sleep 0.05; done 2> /dev/null
 }
 
-# machine_reboot N...: a clean restart of all of them at once.
+# machine_reboot N...: cleanly reboot all these machines at the same time.
 machine_reboot() {
 	local n before=()
 	for n; do
@@ -204,7 +206,7 @@ machine_reboot() {
 	for n; do machine_up "$n" "${before[n]}" || return 1; done
 }
 
-# await COMMAND...: until it succeeds. Five minutes, because the machine may be busy.
+# await COMMAND...: retry until it succeeds. The default limit is five minutes, for a busy host.
 await() {
 	local end=$((SECONDS + ${await_limit:-300}))
 	until "$@"; do
@@ -213,8 +215,9 @@ await() {
 	done
 }
 
-# machines_or_skip [LAYER PACKAGE...]: $root and $debs, the root and our packages of $RELEASE; with
-# these packages of Debian too. If there are none the test is skipped.
+# machines_or_skip [LAYER PACKAGE...]: set $root to the root file system and $debs to the directory
+# of the qdisk packages for $RELEASE. Any given Debian packages are installed in the named layer.
+# Skips the test if something is unavailable.
 machines_or_skip() {
 	local release=${RELEASE:-trixie} why=
 	root=$PWD/build/machines/$release debs=$root.deb
@@ -226,10 +229,11 @@ machines_or_skip() {
 
 quorate() { machine "$1" corosync-quorumtool -s 2> /dev/null | grep -q '^Quorate: *Yes'; }
 
-# nodes COUNT: corosync's ring has so many, as node 1 sees it.
+# nodes COUNT: succeed if corosync on node 1 reports this many members.
 nodes() { [ "$(machine 1 corosync-quorumtool -s 2> /dev/null | sed -n 's/^Nodes: *//p')" = "$1" ]; }
 
-# by_the_disk: both nodes are quorate, and the quorum disk votes. With two nodes only its master does.
+# Succeed if both nodes are quorate and at least one casts the quorum disk vote. With two nodes,
+# only the master does.
 by_the_disk() {
 	nodes 2 && quorate 1 && quorate 2 && machine 1 qdisk-tool status -v > "$M/status" 2> /dev/null &&
 		machine 2 qdisk-tool status -v >> "$M/status" 2> /dev/null && grep -q '^vote: *cast' "$M/status"

@@ -1,9 +1,9 @@
 #!/bin/bash
 # shellcheck disable=SC2317	# called by name
-# managed_cluster.sh: the commands of qdisk-with-pcs(7), on two fresh machines of Debian, and then
-# those of qdisk-with-crmsh(7) on the same cluster. TAP.
+# Runs the commands of qdisk-with-pcs(7) on two fresh Debian machines, and then those of
+# qdisk-with-crmsh(7) on the same cluster. Needs root. Prints TAP.
 #
-# Environment: RELEASE  of Debian (default trixie); build.sh has been run for it
+# Environment: RELEASE  Debian release (default trixie); run build.sh for it first
 set -u -o pipefail
 cd "$(dirname "$0")/../.." || exit 99
 # shellcheck source=tests/rig/tap.sh
@@ -29,9 +29,9 @@ packages() {
 	done
 }
 
-# page SECTION [N]: run the commands of this section of the page qdisk-with-$manager(7), on n1 or
-# this one, one after the other, and tell what they say. "\e" at its end continues a line. Nobody
-# is there to answer qdisk-tool.
+# page SECTION [N]: run the commands in this section of qdisk-with-$manager(7) on machine N (default
+# 1), and show their output. A trailing "\e" continues a line. qdisk-tool gets --yes, because there
+# is no terminal for its prompts.
 page() {
 	local line n=${2:-1}
 	while read -r line; do
@@ -51,7 +51,7 @@ state() {
 }
 step() { check "$@"; [ "$tap_failed" = 0 ] || { state; tap_done; exit 1; }; }
 
-# service: from a quorum disk to a service that survives a power cut
+# Configure fencing and a service, and check that the service survives a power cut.
 service() {
 	step "nodes_can_be_fenced_by_$manager" page "Fencing"
 	step "address_is_created_by_$manager" page "An address that moves"

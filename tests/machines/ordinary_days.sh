@@ -1,8 +1,9 @@
 #!/bin/bash
-# ordinary_days.sh: two fresh machines of Debian get our packages, and live through what happens
-# to every cluster. After each day both are quorate, and by the quorum disk. TAP.
+# Installs the qdisk packages on two fresh Debian machines and puts them through routine events such
+# as reboots, upgrades and power cuts. After each event, both nodes must be quorate and the quorum
+# disk vote must be cast. Needs root. Prints TAP.
 #
-# Environment: RELEASE  of Debian (default trixie); build.sh has been run for it
+# Environment: RELEASE  Debian release (default trixie); run build.sh for it first
 set -u -o pipefail
 cd "$(dirname "$0")/../.." || exit 99
 # shellcheck source=tests/rig/tap.sh
@@ -12,7 +13,7 @@ cd "$(dirname "$0")/../.." || exit 99
 # shellcheck disable=SC2119	# no further packages
 machines_or_skip
 
-# transcript N COMMAND...: what an administrator types on a machine, and sees.
+# transcript N COMMAND...: run the command on machine N, and show it with its output.
 transcript() {
 	local n=$1
 	shift
@@ -21,7 +22,7 @@ transcript() {
 	return "${PIPESTATUS[0]}"
 }
 state() { machine "$1" systemctl is-active "$2"; }
-# day NAME COMMAND...: what happens; then the cluster is whole again.
+# day NAME COMMAND...: run one event as a test. The cluster must be healthy again afterward.
 day() {
 	local name=$1
 	shift
@@ -74,7 +75,7 @@ stop_and_start_corosync() {
 	[ "$(state 2 qdiskd)" = inactive ] || return 1
 	machine 2 systemctl start corosync
 }
-# What an upgrade of Debian's package does to a machine.
+# Run the script that an upgrade of Debian's corosync package runs.
 upgrade_corosync() { machine "$1" /var/lib/dpkg/info/corosync.postinst configure 3.0 > "$M/postinst.$1" 2>&1; }
 upgrade_corosync_in_turn() {
 	local n other losses
@@ -84,7 +85,7 @@ upgrade_corosync_in_turn() {
 		upgrade_corosync $n && await by_the_disk && [ "$(quorum_losses $other)" = "$losses" ] || return 1
 	done
 }
-# As unattended-upgrades does it, unless it is told to leave corosync out.
+# Upgrade both nodes at once, as unattended-upgrades may do unless corosync is excluded.
 upgrade_corosync_at_night() {
 	upgrade_corosync 1 &
 	upgrade_corosync 2 && wait $!
@@ -101,12 +102,13 @@ power_cut_of_both() {
 kill_daemon() { machine 2 systemctl kill -s KILL qdiskd; }
 format_refused() {
 	local n held=0
-	# the machines of this test share one kernel, and one of them can hold the device
+	# The machines share one kernel, so only one of them can hold the device exclusively.
 	for n in 1 2; do machine "$n" wipefs -a /dev/quorum > "$M/wipefs" 2>&1 || held=1; done
 	sed 's/^/# /' "$M/wipefs"
 	[ $held = 1 ]
 }
-# As a partitioning tool does it. Both daemons let go of the disk when they have seen that.
+# Erase the label, as a partitioning tool would. Both daemons release the disk when they notice, and
+# it can then be relabeled.
 label_anew() {
 	machine 1 dd if=/dev/zero of=/dev/quorum bs=4096 count=1 oflag=direct status=none
 	await machine 1 mkqdisk -y --overwrite -c /dev/quorum -l alpha > "$M/mkqdisk" 2>&1 || { sed 's/^/# /' "$M/mkqdisk"; return 1; }
@@ -120,7 +122,8 @@ lun_comes_late() {
 	await refused_for_the_lun || return 1
 	machine 2 mknod "$M_LUN" b 7 "${M_LUN#/dev/loop}"
 }
-# multipathd takes its time, and only then there is a LUN: the first start waits for that.
+# The quorum disk appears only after a slow multipathd has started. qdiskd must wait for that
+# instead of failing its first start.
 multipathd_is_slow() {
 	: > "$M/n2/no-lun"
 	machine 2 sh -c 'cat > /etc/systemd/system/multipathd.service; systemctl enable multipathd' <<-END 2> /dev/null
@@ -143,7 +146,7 @@ upgrade() {	# [PACKAGES]
 	machine 1 sh -c "dpkg -i ${1:-/root/*.deb}" > "$M/dpkg" 2>&1 || return 1
 	[ "$before" = "$(machine 1 systemctl show -P MainPID qdiskd)" ]
 }
-# What dpkg and our scripts do then. An older program: tests/cluster/200_old_version.sh.
+# Tests only dpkg and the maintainer scripts. tests/cluster/200_old_version.sh runs an older daemon.
 downgrade() {
 	machine 1 sh -ec 'dpkg-deb -R /root/qdisk_*.deb /tmp/older; sed -i "s/^Version: .*/&~1/" /tmp/older/DEBIAN/control
 		dpkg-deb -b /tmp/older' > "$M/dpkg" && upgrade /tmp/older.deb && grep -q downgrading "$M/dpkg"
@@ -154,21 +157,21 @@ removed_and_installed() {
 	machine 2 dpkg --remove qdisk qdisk-pcs cman-compat > "$M/dpkg" 2>&1 && [ "$(state 2 qdiskd)" = inactive ] &&
 		machine 2 sh -c 'dpkg -i /root/*.deb && systemctl enable --now qdiskd' > "$M/dpkg" 2>&1 && [ "$(quorum_losses 2)" = "$losses" ]
 }
-# The last machine that lives, with its services.
+# The sole survivor must re-exec its daemon without losing quorum.
 restart_alone() {
 	local before losses
 	machine_off 2
 	await alone || return 1
 	before=$(machine 1 systemctl show -P MainPID qdiskd) losses=$(quorum_losses 1)
 	transcript 1 qdisk-tool restart || return 1
-	sleep 10	# longer than corosync counts a vote that is not repeated
+	sleep 10 # longer than it takes for an unrenewed vote to expire
 	quorate 1 && [ "$(quorum_losses 1)" = "$losses" ] || return 1
 	[ "$before" = "$(machine 1 systemctl show -P MainPID qdiskd)" ] && [ "$(state 1 qdiskd)" = active ] || return 1
 	machine_on 2
 }
 alone() { nodes 1 && quorate 1; }
 quorum_losses() { machine "$1" journalctl -b -u corosync | grep -c 'non-primary component'; }
-# What ends the sessions of the LUN at shutdown, on RHEL: it must not be before us.
+# On RHEL, iscsi-shutdown.service closes the iSCSI sessions at shutdown. qdiskd must stop first.
 lun_goes_last() {
 	machine 2 sh -c 'cat > /etc/systemd/system/iscsi-shutdown.service
 		systemctl daemon-reload; systemctl start iscsi-shutdown' <<-'END'
@@ -182,7 +185,7 @@ lun_goes_last() {
 		ExecStart=/bin/true
 		ExecStop=/bin/sh -c 'systemctl is-active qdiskd > /root/qdiskd-at-the-end'
 	END
-	# a unit of the administrator's own, without our order
+	# A custom unit without the After= ordering must be reported by "qdisk-tool check".
 	machine 2 sh -c 'sed /^After=/d /lib/systemd/system/qdiskd.service > /etc/systemd/system/qdiskd.service; systemctl daemon-reload'
 	machine 2 qdisk-tool check > "$M/check" 2>&1
 	grep 'lun-order' "$M/check" | sed 's/^/# /'
@@ -193,7 +196,7 @@ lun_goes_last() {
 	diag "qdiskd, when the LUN went: $(machine 2 cat /root/qdiskd-at-the-end)"
 	[ "$(machine 2 cat /root/qdiskd-at-the-end)" = inactive ]
 }
-# A word on the kernel's command line keeps a machine out of its cluster.
+# The kernel parameter "nocluster" keeps a machine out of its cluster.
 nocluster() {
 	echo nocluster > "$M/n2/words"
 	machine_reboot 2 || return 1

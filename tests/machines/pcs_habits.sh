@@ -3,7 +3,7 @@
 # pcs_habits.sh: the usual pcs commands work on a cluster that 'qdisk-tool setup' has made. The real
 # pcs stops and starts a node, adds and removes one, and destroys the cluster. TAP.
 #
-# Environment: RELEASE  of Debian (default trixie); build.sh has been run for it
+# Environment: RELEASE  Debian release (default trixie); run build.sh for it first
 set -u -o pipefail
 cd "$(dirname "$0")/../.." || exit 99
 # shellcheck source=tests/rig/tap.sh

@@ -1,10 +1,11 @@
 # shellcheck shell=bash
-# power.inc: a power switch for the machines of machine.inc. Their agent has the name and the
-# parameters of fence_ipmilan, so that the commands of the manual can be typed as they are: the
-# BMC of machine N has the address 192.0.2.1N. Source it after machine.inc.
+# A fence device for the machines of machine.inc. Its agent has the name and the parameters of
+# fence_ipmilan, so that the commands in the manuals work unchanged. The BMC of machine N has the
+# address 192.0.2.1N. Source this file after machine.inc.
 
-# power_agent N PASSWORD: put the agent on this machine, before its power comes. It leaves a word in
-# its own machine, and the host does it.
+# power_agent N PASSWORD: install the agent on machine N, before the machine is powered on. The
+# agent creates a request file in its own machine, and power_switch on the host carries the request
+# out.
 power_agent() {
 	local agent=$M/n$1/upper/usr/sbin/fence_ipmilan
 	mkdir -p "${agent%/*}" "$M/n$1/upper/root"
@@ -45,7 +46,7 @@ power_agent() {
 	echo "$2" > "$M/n$1/upper/root/power.password"
 }
 
-# power_switch: cut the power of the machines that agents have named; runs until it is killed.
+# Power off the machines for which an agent has left a request. Runs until it is killed.
 power_switch() {
 	local cut from
 	while sleep 0.05; do
@@ -53,7 +54,7 @@ power_switch() {
 			[ -e "$cut" ] || continue
 			from=${cut#"$M/n"}
 			machine_off "${cut##*.}"
-			machine "${from%%/*}" rm -f "/root/${cut##*/}"	# its own file system shows it then
+			machine "${from%%/*}" rm -f "/root/${cut##*/}" # remove it from inside, so that the overlay sees the change
 		done
 	done
 }
@@ -61,8 +62,8 @@ power_switch() {
 has_address() { machine "$1" ip -o addr show 2> /dev/null | grep -q 'inet 192.0.2.100/'; }
 address_up() { has_address 1 || has_address 2; }
 
-# address_moves: the node with the address 192.0.2.100 loses its power, the other one takes it, and
-# the node comes back. Tells how long each step took.
+# Cut the power of the node that has the address 192.0.2.100, wait until the other node takes the
+# address over, and bring the first node back. Reports the times of the fencing and the takeover.
 address_moves() {
 	local from=1 to=2 start end fenced
 	has_address 1 || { from=2; to=1; }

@@ -1,17 +1,21 @@
 #!/bin/bash
 # shellcheck disable=SC2317,SC2016	# called by name; expanded by the shell there
-# random_days.sh: an administrator types the tasks of the manual in random order, makes mistakes and obeys the
-# remedies, on machines with systemd and our packages. The cluster is that of the README: made by `setup`, with
-# power switches, Pacemaker and a service. It is never made anew. The tasks are those of qdisk-changes(7),
-# qdisk-nodes(7), qdisk-storage(7) and qdisk-rescue(7). TAP.
+# Simulates an administrator who performs the documented tasks in random order, makes mistakes, and
+# applies the suggested remedies. The tasks come from qdisk-changes(7), qdisk-nodes(7),
+# qdisk-storage(7) and qdisk-rescue(7). Needs root. Prints TAP.
 #
-#	DAYS="1 2" tests/machines/random_days.sh	# days of ten steps by these seeds; default: one, by chance
-#	PAIRS="token votes" tests/machines/random_days.sh	# each before and after all later tasks of the list; or PAIRS=all
-#	STEPS="token:1 power_fails:2" tests/machines/random_days.sh	# these steps, each with its node
+# The machines run systemd and the qdisk packages. The cluster is the one in the README: it is
+# created by "qdisk-tool setup" and has power fencing, Pacemaker and a service. It is never rebuilt,
+# so each task starts from the state that the previous one left.
 #
-# tests/tools/days plays many, and shortens one that fails.
+# Environment:
+#   DAYS="1 2"                     run a "day" of ten random steps per seed (default: random seed)
+#   PAIRS="token votes"            run each of these tasks before and after every later task in the
+#                                  list of tasks; PAIRS=all selects all tasks
+#   STEPS="token:1 power_fails:2"  run exactly these steps, each on the given node
+#   RELEASE                        Debian release (default trixie); run build.sh for it first
 #
-# Environment: RELEASE  of Debian (default trixie); build.sh has been run for it
+# tests/tools/days runs many days, and minimizes one that fails.
 set -u -o pipefail
 cd "$(dirname "$0")/../.." || exit 99
 rig=${BUILD:-$PWD/build}/tests/rig
@@ -27,7 +31,7 @@ machines_or_skip managers pcs crmsh openssh-server sudo
 await_pause=0.5 conf=/etc/corosync/corosync.conf
 members=(1 2) disk=/dev/quorum spare=/dev/spare label=alpha
 
-# ---- The machines: each has a sampler, which records its quorum ----
+# ---- The machines. Each runs a sampler that records its quorum state. ----
 
 eval "$(declare -f machine_off | sed '1s/machine_off/power_off/')"
 machine_off() { power_off "$1" && echo "$("$rig/mono") n$1 dead power" >> "$M/samples"; }
@@ -38,9 +42,9 @@ installed() {	# N
 	cp "$debs"/qdisk{,-pcs}_*.deb "$rig/sampler" "$at/root/"
 	printf '[Unit]\nBefore=corosync.service\n[Service]\nExecStart=/root/sampler %s /root/samples\n' "$1" > "$at/etc/systemd/system/sampler.service"
 	ln -s ../sampler.service "$at/etc/systemd/system/multi-user.target.wants/"
-	# corosync spins while it waits for a vote, and here all machines share their processors
+	# corosync spins while it waits for a vote, and the machines share the host's CPUs.
 	printf '[Service]\nRestrictRealtime=yes\n' | install -D -m 644 /dev/stdin "$at/etc/systemd/system/corosync.service.d/test.conf"
-	for unit in pcsd pcsd-ruby logd ssh; do ln -s /dev/null "$at/etc/systemd/system/$unit.service"; done	# they only cost time here
+	for unit in pcsd pcsd-ruby logd ssh; do ln -s /dev/null "$at/etc/systemd/system/$unit.service"; done # not needed, and slow to start
 	machine_on "$1" && typed "$1" 'dpkg -i /root/*.deb'
 }
 typed() {	# N COMMAND
@@ -49,7 +53,8 @@ typed() {	# N COMMAND
 }
 on_all() { for n in "${members[@]}"; do typed "$n" "$1" || return 1; done; }
 
-# For page.inc. The pages have the first disk and its label, and the next ones.
+# Hooks for page.inc. The disk paths and labels in the manuals' examples are replaced by those of
+# the current quorum disk and the spare one.
 all_nodes() { echo "${members[@]}"; }
 node_on() { [ -e "$M/n$1/power" ]; }
 page_typed() {
@@ -64,7 +69,7 @@ shopt -s extglob
 page() { page_follow 1 "qdisk-$1.7" "$2"; }
 has() { machine 1 grep -q "$1" $conf; }
 
-# set_up COMMAND NODE...: it is typed on n1, and these join by its code.
+# set_up COMMAND NODE...: run a setup command on n1, and join these nodes with the code it prints.
 set_up() {
 	local setup code n
 	diag "n1# $1"
@@ -79,9 +84,9 @@ set_up() {
 first_command() { page_commands qdisk-nodes.7 "$1" | sed -n 's/^n1# //p'; }
 switch_of() { echo "--fence 'n$1 fence_ipmilan ip=192.0.2.1$1 username=fence password=secret'"; }
 
-# ---- What each step must leave behind ----
+# ---- Conditions that must hold after each step ----
 
-# All follow one master, on this disk, and would survive the next failure.
+# All nodes report the same master, use the current quorum disk, and would survive the next failure.
 all_agree() {
 	local n
 	for n in "${members[@]}"; do
@@ -98,7 +103,7 @@ check_is_content() {
 	[ ! -s "$M/seen" ]
 }
 pacemaker_has_all() { [ "$(machine 1 crm_mon -1 --output-as=xml 2> /dev/null | grep -c '<node name.* online="true"')" = ${#members[@]} ]; }
-# The node on which the service runs, and since when; fails unless that is one.
+# Print the node on which the service runs and its start time. Fails unless there is exactly one.
 service_runs() {
 	local n
 	for n in "${members[@]}"; do
@@ -110,7 +115,8 @@ never_two_quorate_sides() { "$rig/s1check" "$M"/samples* "$M"/n?/upper/root/samp
 settles() {
 	await all_agree && await pacemaker_has_all && await service_runs > "$M/seen" && await check_is_content && never_two_quorate_sides
 }
-# Lives and losses of quorum of these nodes so far, and the service if it runs there.
+# Print the boot ID and the number of quorum losses of each of these nodes, and the start time of
+# the service if it runs there.
 harm() {
 	local n
 	for n; do
@@ -119,7 +125,8 @@ harm() {
 	done
 }
 others() { printf '%s\n' "${members[@]}" | grep -vx "$1"; }
-# spares NODES COMMAND...: it costs these nodes nothing. A service may come to them.
+# spares NODES COMMAND...: the command must not make these nodes reboot, lose quorum or stop the
+# service. The service may move to them.
 spares() {
 	# shellcheck disable=SC2086	# a list of words
 	harm $1 > "$M/before" || :
@@ -129,7 +136,7 @@ spares() {
 	[ ! -s "$M/seen" ]
 }
 
-# ---- Tasks that cost nothing ----
+# ---- Tasks that must not disrupt any node ----
 
 token() {
 	if has 'token: 4000'; then
@@ -159,7 +166,7 @@ disk_is_lost_for_good() {
 node_more() {
 	corosync_is_not_new && set_up "$(first_command "A node more, in a cluster that setup has made") $(switch_of 3)" 2 3 && members=(1 2 3)
 }
-corosync_is_not_new() { sleep 60; }	# as the page says
+corosync_is_not_new() { sleep 60; } # qdisk-nodes(7) requires a minute of uptime
 node_less() { votes && page nodes "A node less" && page nodes "A node less, in a cluster that setup has made" && members=(1 2); }
 host_is_renamed() { page nodes "Another name of a host"; }
 package_is_upgraded_on_all() { on_all 'dpkg -i /root/*.deb' && on_all 'qdisk-tool restart'; }
@@ -170,11 +177,12 @@ daemon_is_started_by_hand() {
 daemon_is_killed() { typed "$1" 'systemctl kill -s KILL qdiskd'; }
 maintenance() { typed "$1" 'qdisk-tool maintenance 10m' && typed 1 'qdisk-tool maintenance end'; }
 
-# ---- Mistakes: `check` names each, and its remedy is typed as it stands ----
+# ---- Mistakes: "qdisk-tool check" must report each one, and its remedy must work as printed ----
 
 complains() { remedy=$(finding "$1" ".name == \"$2\"" .remedy); [ -n "$remedy" ]; }	# NODE NAME
 is_mended() { ! complains "$@"; }
-# mistake NODE NAME COMMAND...: this mends it, by $remedy.
+# mistake NODE NAME COMMAND...: wait for the finding NAME, run the command that applies $remedy, and
+# wait for the finding to disappear.
 mistake() { await complains "$1" "$2" && diag "remedy: $remedy" && "${@:3}" && await is_mended "$1" "$2"; }
 attribute_set() { edit "s/\<${remedy%%=*}: .*/${remedy%%=*}: $(cut -d '"' -f 2 <<< "$remedy")/"; }
 property_set() { typed 1 "pcs property set ${remedy%%,*}"; }
@@ -197,9 +205,9 @@ one_file_is_changed() { typed 2 "sed -i 's/qdisk {/&\npath_timeout: 99/' $conf; 
 package_for_pcs_is_missing() { typed "$1" 'dpkg --remove qdisk-pcs' && mistake "$1" pcs-package package_installed "$1"; }
 daemon_is_left_off() { typed 2 'systemctl stop qdiskd' && mistake 1 node-absent daemon_started 2; }
 
-# ---- What costs one node. `status` has said that the others go on ----
+# ---- Events that take a node down. The others must keep running, as "status" has predicted. ----
 
-is_fenced() {	# NODE JUDGE
+is_fenced() { # NODE OBSERVER
 	! node_on "$1" && machine "$2" crm_mon -1 --output-as=xml | grep "<node name=\"n$1\".* online=\"false\".* unclean=\"false\"" > "$M/seen"
 }
 dies() { machine_off "$1" && await is_fenced "$1" "$(others "$1" | head -n 1)" && await service_runs > "$M/seen"; }
@@ -213,7 +221,8 @@ is_installed_anew() {
 		set_up "$(first_command "A node installed anew, in a cluster that setup has made")" 2
 }
 master() { machine 1 qdisk-tool status --json | jq .master; }
-# Whose side goes on when this node's cable is pulled: the master's, unless the heuristic finds the link down.
+# Print a node on the side that stays quorate when this node's cable is pulled. That is the master,
+# unless the link heuristic is configured, in which case the disconnected node loses.
 winner() { if has heuristic; then others "$1" | head -n 1; else master; fi; }
 cable_is_pulled() {	# NODE WINNER
 	local n losers=$1
@@ -266,7 +275,8 @@ steps() {	# TASK:NODE...
 		step "${one%:*}" $(((${one#*:} - 1) % ${#members[@]} + 1)) || return 1
 	done
 }
-# Something runs on each node: a Pacemaker that has not seen a node join may leave it unfenced if nothing does.
+# Create the cluster. A clone runs on every node, because Pacemaker may skip fencing a node that it
+# has not seen join if no resource runs there.
 first_day() {
 	local n
 	installed 1 && installed 2 && installed 3 &&
@@ -274,7 +284,7 @@ first_day() {
 		typed 1 'pcs resource create service ocf:pacemaker:Dummy' && typed 1 'pcs resource create each ocf:pacemaker:Dummy clone' &&
 		mistake 1 power-key line_added 1 && settles
 }
-# Each begins where the last one has ended.
+# day NAME COMMAND...: run one test. Each depends on the previous one, so a failure ends the script.
 day() {
 	local n
 	check "$@"

@@ -1,6 +1,7 @@
 #!/bin/bash
-# The packages for RHEL and its kin, built here and never run there: together they have the files that
-# `make install` installs, and the last one is not removed while the node needs it.
+# Builds the RPM packages for RHEL and its derivatives, without running them on such a system.
+# Together they must contain the files that "make install" installs, and removal must be rejected
+# while the node depends on the quorum disk vote. Needs rpmbuild.
 # shellcheck source=tests/rig/tap.sh
 . "$(dirname "$0")/../rig/tap.sh"
 
@@ -9,7 +10,7 @@ command -v rpmbuild rpm2cpio > /dev/null || { echo "1..0 # SKIP rpmbuild is not 
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 
-# files FOLDER: without what only one of the two has
+# files DIRECTORY: list its files, ignoring the expected differences between RPM and "make install".
 files() {
 	(cd "$1" && find . ! -type d) | sed 's/\.gz$//; s|/usr/lib64/|/usr/lib/|' |
 		grep -vE '/\.build-id/|/usr/share/(doc|licenses)/' | sort
@@ -24,7 +25,8 @@ has_what_is_installed() {
 		diff <(files "$dir/rpm") <(files "$dir/make") | sed 's/^/# /' && [ "${PIPESTATUS[0]}" = 0 ]
 }
 
-# removal LEFT: what rpm does before a package goes of which so many are LEFT
+# removal LEFT: run the package's %preun script. LEFT is the number of versions that would remain
+# installed: 1 for an upgrade, 0 for a removal.
 removal() {
 	rpm -qp --queryformat '%{PREUN}' build/rpm/RPMS/*/qdisk-[0-9]*.rpm |
 		sed "s|/usr/libexec/qdisk/|$dir/rpm&|" | PATH=$dir:$PATH sh -s -- "$1" > "$dir/log" 2>&1

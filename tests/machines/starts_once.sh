@@ -1,9 +1,11 @@
 #!/bin/bash
 # shellcheck disable=SC2317	# called by name
-# starts_once.sh RELEASE: our packages are built on a bare system of this release of Debian, and a
-# fresh machine of it gets them: the daemon starts there once, beside the corosync of that release,
-# an upgrade leaves it running, and a removal does not. Takes two minutes, most of them apt's, and
-# keeps nothing. `make check-debian13` tries the rest. TAP.
+# starts_once.sh RELEASE: smoke test of the packages. Builds them on a minimal system of this Debian
+# release and installs them on a fresh machine. The daemon must start with that release's corosync,
+# keep running through an upgrade, and stop when the package is removed. Needs root. Prints TAP.
+#
+# The test takes two minutes, mostly for apt, and caches nothing. "make check-debian13" runs the
+# other package tests.
 set -u -o pipefail
 cd "$(dirname "$0")/../.." || exit 99
 # shellcheck source=tests/rig/tap.sh
@@ -26,7 +28,7 @@ step() { check "$@"; [ "$tap_failed" = 0 ] || { tap_done; exit 1; }; }
 # inside ROOT COMMAND
 inside() { chroot "$1" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive sh -ec "$2"; }
 
-# What the compiler needs comes into a layer over the root, by the README's commands.
+# Build with the README's commands. The build dependencies go into an overlay layer on the root.
 build() {
 	mount -t overlay build -o "lowerdir=$clean,upperdir=$at/upper,workdir=$at/work" "$tools" &&
 		mount -t proc proc "$tools/proc" && mkdir "$tools/src" &&
@@ -42,7 +44,8 @@ installed() {
 	trap end EXIT
 	machine_on 1
 }
-# A cluster of two, whose other node is never there: without the disk's vote there is no quorum.
+# Start a two-node cluster whose second node never appears, so quorum depends on the quorum disk
+# vote.
 starts() {
 	machine 1 sh -ec 'printf "192.0.2.1 n1\n192.0.2.2 n2\n" > /etc/hosts
 		cat > /etc/cluster/cluster.conf
@@ -57,7 +60,7 @@ starts() {
 	END
 }
 daemon() { machine 1 systemctl show -P MainPID qdiskd; }
-# As it was done on RHEL 6. systemd takes that daemon for its own, and stops it in its turn.
+# Start the daemon manually, as was usual on RHEL 6. systemd must adopt it and be able to stop it.
 adopted() {
 	machine 1 sh -c 'systemctl stop qdiskd; qdiskd; timeout 60 systemctl start qdiskd' &&
 		[ "$(daemon)" = "$(machine 1 cat /run/qdiskd.pid)" ] && [ "$(machine 1 systemctl show -P NRestarts qdiskd)" = 0 ] &&

@@ -1,9 +1,9 @@
-/* Bare clients of the quorum device, as model_probe.c is one on a real node. */
+/* Minimal simulated clients of the quorum device. On real nodes, model_probe.c has this role. */
 #include <stdio.h>
 
 #include "play.h"
 
-#define REPEAT_US 100000u	/* between polls */
+#define REPEAT_US 100000u /* time between repeated polls */
 
 void client_poll(struct play *p, uint32_t i)
 {
@@ -40,7 +40,7 @@ void client_register(struct play *p, uint32_t i)
 		record_answer(p->record, (int64_t)p->w->now, n->id, "register ok");
 }
 
-/* A client does one thing after the other: what hangs comes first. */
+/* A client is single-threaded, so a blocked registration must finish before any poll. */
 void client_go_on(struct play *p, uint32_t i)
 {
 	struct client *c = &p->client[i];

@@ -1,10 +1,11 @@
-/* The model of corosync: played by itself, or against what corosync did.
+/*
+ * Runs scripts against the simulator's model of corosync, and compares it with the real corosync.
  *
- *	model --tap SCRIPT...		does what each script expects hold in the simulator?
- *	model --compare SCRIPT RECORD	does corosync's record agree with the simulator's?
- *	model --show SCRIPT [SEED]	the simulator's record, and its trace
+ *	model --tap SCRIPT...		check that each script's expectations hold in the simulator
+ *	model --compare SCRIPT RECORD	check that a record from real nodes agrees with the model
+ *	model --show SCRIPT [SEED]	print the simulator's trace and record
  *
- * Exit status: 0 yes, 1 no, 2 usage or a file that cannot be read.
+ * The exit status is 0 on success, 1 if a check fails, and 2 for a usage error or a bad file.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,7 +14,7 @@
 
 static struct model_record records[MODEL_SEEDS];
 
-/* Play it with every seed; NULL, or what did not hold. */
+/* Run the script with every seed. Returns NULL, or a description of the first step that failed. */
 static const char *play_all(struct sim_world *w, const struct model_script *script)
 {
 	const char *why = NULL;
@@ -23,6 +24,7 @@ static const char *play_all(struct sim_world *w, const struct model_script *scri
 	return why;
 }
 
+/* Return the number of different event sequences among the records. */
 static unsigned distinct(void)
 {
 	unsigned count = 0;

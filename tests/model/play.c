@@ -1,10 +1,10 @@
-/* A script in the simulator: its corosync, and bare clients of the quorum device. */
+/* Runs a script against the simulator's corosync, with minimal quorum device clients. */
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "play.h"
 
-#define START_US  15000000u	/* in which a ring must be there that is waited for */
+#define START_US  15000000u /* how long "start" waits for the membership to form */
 
 static bool each(sim_set set, uint32_t i)
 {
@@ -24,6 +24,7 @@ static const char *members_text(qd_mask members, char *text, size_t size)
 
 /* ---- Time ---- */
 
+/* Record the callbacks that a node's corosync has made since the last call, and its exit. */
 static void watch_node(struct play *p, uint32_t i)
 {
 	const struct sim_node *n = &p->w->node[i];
@@ -73,8 +74,10 @@ static void look_around(struct play *p)
 	}
 }
 
-/* Event by event, so that nothing that was shown is missed. S1 is none of our business:
- * a bare client may well split the brain. */
+/*
+ * Advance by one event at a time, so that no callback is missed. The simulator's safety checks are
+ * ignored, because these clients do not arbitrate and may well cause a split brain.
+ */
 static void time_step(struct play *p, uint64_t until)
 {
 	sim_run(p->w, next_time(p, until));
@@ -163,7 +166,7 @@ static bool step_start(struct play *p, sim_set nodes)
 	return time_until(p, START_US, nodes, "shown", nodes);
 }
 
-/* "split {1} | {2,3}", as cut 1 2,3. */
+/* Partition the network. For example, "cut 1 2,3" separates node 1 from nodes 2 and 3. */
 static void step_cut(struct play *p, const struct model_step *s)
 {
 	for (unsigned g = 1; g < s->count; g++) {
@@ -208,7 +211,7 @@ static void client_do(struct play *p, const char *what, uint32_t i)
 		client_start(p, i);
 }
 
-/* A call of the device's client, whose answer is said. */
+/* Perform a quorum device command on one node, and record the result of the call. */
 static void device_do(struct play *p, const struct model_step *s, uint32_t i)
 {
 	struct client *c = &p->client[i];
@@ -241,7 +244,7 @@ static bool is_word(const struct model_step *s, const char *word)
 	return strcmp(s->word[0], word) == 0;
 }
 
-/* Words whose nodes stand behind `from`: one after the other. */
+/* Run the command on each node that the step lists, starting at the argument with index `from`. */
 static void step_nodes(struct play *p, const struct model_step *s, unsigned from)
 {
 	for (unsigned k = from; k < s->count; k++) {
@@ -324,7 +327,7 @@ const char *model_play(struct sim_world *w, const struct model_script *script, u
 
 		record_step(ret_record, (int64_t)w->now, s);
 		if (step_do(&play, s)) {
-			time_pass(&play, 1000);	/* the rig is no faster */
+			time_pass(&play, 1000); /* a step takes at least this long on real nodes */
 			continue;
 		}
 		(void)snprintf(why, sizeof(why), "line %u does not hold: %s %s %s %s %s (seed %llu)", s->line,

@@ -1,4 +1,4 @@
-/* What a script is played with, in the simulator. */
+/* The state of a script that is running in the simulator. */
 #ifndef MODEL_PLAY_H
 #define MODEL_PLAY_H
 
@@ -6,16 +6,16 @@
 
 struct client {
 	bool lives, repeats;
-	bool registering, polling;	/* the call hangs */
-	bool cast, stale;		/* of that poll */
-	bool asked;			/* and its answer is said in any case */
+	bool registering, polling; /* that call is blocked */
+	bool cast, stale; /* the vote to poll; use the previous ring ID */
+	bool asked; /* the script requested this poll: always record it */
 	struct qd_ring ring, ring_before;
-	struct qd_ring said_ring;	/* of the last poll, so that repeats are said once */
+	struct qd_ring said_ring; /* the last poll, so that repeats are recorded once */
 	bool said, said_cast;
-	uint64_t next;			/* repeated poll */
+	uint64_t next; /* time of the next repeated poll */
 };
 
-/* What a node's clients have seen. */
+/* The last observed state of a node's corosync, with its counts of the two kinds of callback. */
 struct client_watch { bool up; uint32_t told, shown; };
 
 struct play {
@@ -25,16 +25,16 @@ struct play {
 	struct client_watch watch[MODEL_NODES];
 };
 
-/* client.c: machine `i` */
+/* client.c. In all of these functions, `i` is the node's index. */
 
-/* Its client starts, and knows the ring that is shown. */
+/* Start the client. It knows the ring ID that corosync announced last. */
 void client_start(struct play *p, uint32_t i);
-/* A call; it hangs where corosync's would, and goes on when client_go_on() finds that it can. */
+/* These calls block if the real ones would. client_resume() completes them later. */
 void client_poll(struct play *p, uint32_t i);
 void client_register(struct play *p, uint32_t i);
-/* What hangs or is due. A client does one thing after the other. */
+/* Retry a blocked call, or make the next repeated poll if it is due. */
 void client_go_on(struct play *p, uint32_t i);
-/* A nodelist callback. */
+/* Handle a node list callback. */
 void client_hears(struct play *p, uint32_t i);
 
 #endif

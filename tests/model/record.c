@@ -1,12 +1,14 @@
-/* Records: what nodes were shown and answered, by whom, how long after what. */
+/* Builds, reads and compares records: what each node observed, and how long after which step. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "model.h"
 
-/* How far a time may lie outside those of the simulator: a machine that runs other
- * things is late, never early. */
+/*
+ * How far a real time may be outside the simulator's range. The tolerance for lateness is larger,
+ * because load on the test machine only causes delays.
+ */
 #define EARLY_US 150000
 #define LATE_US	 600000
 
@@ -23,7 +25,7 @@ static void record_add(struct model_record *r, int64_t now_us, unsigned node, bo
 				     .cause = r->cause,
 				     .at_us = now_us - r->cause_us,
 				     .at_before_us = now_us - r->before_us };
-	(void)snprintf(seen->text, sizeof(seen->text), "%s", text);	/* cut: still says it */
+	(void)snprintf(seen->text, sizeof(seen->text), "%s", text); /* truncation is harmless */
 }
 
 /* begin [loose] [NODE...] */
@@ -54,8 +56,10 @@ void record_step(struct model_record *r, int64_t now_us, const struct model_step
 	}
 }
 
-/* Rings have no names that two runs share: each node counts them from `begin` on; 0 is the
- * one that it had then. */
+/*
+ * Ring IDs differ between runs, so each node numbers its memberships from "begin" onward. The one
+ * that it had at that point is number 0.
+ */
 static unsigned ring_number(struct model_record *r, unsigned node, uint64_t seq)
 {
 	unsigned i = node - 1;
@@ -102,7 +106,7 @@ void record_answer(struct model_record *r, int64_t now_us, unsigned node, const 
 	record_add(r, now_us, node, /* answer */ true, text);
 }
 
-/* ---- What the rig has seen ---- */
+/* ---- Reading a record from real nodes ---- */
 
 static bool step_line(struct model_record *r, int64_t us, char *rest, const struct model_script *script)
 {
@@ -122,7 +126,7 @@ static bool step_line(struct model_record *r, int64_t us, char *rest, const stru
 	return true;
 }
 
-/* `rest`: behind "<ns> n<id> ". */
+/* Parse an observation. `rest` is the text after the prefix "<ns> n<id> ". */
 static bool node_line(struct model_record *r, int64_t us, unsigned node, const char *rest)
 {
 	char members[32];
@@ -172,7 +176,7 @@ int record_read(const char *path, const struct model_script *script, struct mode
 		fprintf(stderr, "%s:%u: not understood: %s\n", path, line, text);
 		rc = -1;
 	}
-	(void)fclose(file);	/* only read */
+	(void)fclose(file); /* opened read-only */
 	if (rc == 0 && !ret_record->ended) {
 		fprintf(stderr, "%s: the record does not end\n", path);
 		rc = -1;
@@ -195,7 +199,7 @@ void record_print(const struct model_record *r, const char *before)
 
 /* ---- Comparison ---- */
 
-/* The next of one stream of one node from `at` on; NULL: no more. */
+/* Return the next observation in one stream of one node, from index *at, or NULL at the end. */
 static const struct model_seen *stream_next(const struct model_record *r, unsigned node, bool answer, unsigned *at)
 {
 	while (*at < r->count) {
@@ -217,8 +221,10 @@ static bool contains(const struct model_record *r, const struct model_seen *seen
 	return false;
 }
 
-/* Chance decides the order: all that is real happens in some record of the model, and what
- * happens in each of them is real too. */
+/*
+ * Compare records without regard to order. Every real observation must occur in at least one
+ * simulated record, and an observation that occurs in all simulated records must also be real.
+ */
 static bool sets_agree(const struct model_record *model, unsigned count, const struct model_record *real)
 {
 	bool good = true;
@@ -269,7 +275,7 @@ bool record_same(const struct model_record *a, const struct model_record *b)
 	return true;
 }
 
-/* The n-th of the same stream. */
+/* Return the observation in `r` that has the same position in its stream as of->seen[index]. */
 static const struct model_seen *counterpart(const struct model_record *r, const struct model_record *of,
 					    unsigned index)
 {
@@ -298,9 +304,11 @@ static bool times_hold(const struct times *t, int64_t us)
 	return us >= t->low - EARLY_US && us <= t->high + LATE_US;
 }
 
-/* Is every time within those of the records of the model that are the same? Since the step
- * that made something happen last, or the one before it: a busy machine pauses for longer
- * than it was told, and one of the two is what it waited for. */
+/*
+ * Check every real time against the range of the matching simulated records. A time may be measured
+ * from the last step that caused something or from the one before it. On a busy machine a pause
+ * lasts longer than requested, and either of the two steps may have started the timeout.
+ */
 static bool times_agree(const struct model_record *model, unsigned count, const struct model_record *real)
 {
 	bool good = true;

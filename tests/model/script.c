@@ -1,4 +1,4 @@
-/* The language of the scenarios; see README. */
+/* Parses scenario scripts. README describes the language. */
 #include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
@@ -6,7 +6,7 @@
 
 #include "model.h"
 
-/* Words, how many words may stand behind them, and whether they make something happen. */
+/* The commands, with the range of their argument counts and the result of script_is_cause(). */
 static const struct {
 	const char *word;
 	unsigned min, max;
@@ -53,7 +53,7 @@ sim_set script_nodes(const char *text)
 	}
 }
 
-/* One line; false: it is wrong. An empty one adds nothing. */
+/* Parse one line and append its step, if it has one. Returns false if the line is invalid. */
 static bool line_parse(char *text, unsigned line, struct model_script *script)
 {
 	struct model_step *step = &script->step[script->count];
@@ -92,6 +92,6 @@ int script_read(const char *path, struct model_script *ret_script)
 		fprintf(stderr, "%s:%u: not understood; the words are in tests/model/README\n", path, line);
 		rc = -1;
 	}
-	(void)fclose(file);	/* only read */
+	(void)fclose(file); /* opened read-only */
 	return rc;
 }

@@ -1,19 +1,22 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034,SC2154	# variables from and for the files sourced beside this one
-# campaign.sh: play a plan on a fresh rig. Needs cluster.sh, faults.sh, judge.sh.
+# Runs a plan of random faults (see plan.sh) on a fresh test cluster. Needs cluster.sh, faults.sh
+# and judge.sh.
 #
-# A storm begins in a whole cluster, plays its faults, clears them all, waits until the
-# cluster is whole again, and is judged.
+# A plan consists of storms, which are groups of faults that are close in time. Each storm starts in
+# a healthy cluster, injects its faults, clears them, and waits for the cluster to recover. The
+# checks in judge.sh then evaluate it.
 #
-# The safety argument assumes a watchdog: a node that stands still, or whose daemon does or
-# is dead, for K*I is reset. The player is this watchdog, unless NO_GUARD is set.
+# The protocol is safe only with a watchdog: a node must be reset if it is paused, or its daemon is
+# stalled or dead, for heartbeat_timeout (tko * interval). This script acts as that watchdog unless
+# NO_GUARD is set.
 
-declare -A SILENT_SINCE=()	# by node: when a fault silenced its daemon, us
-declare -A SILENT_BEAT=()	# by node: its last beat when that fault had ended
+declare -A SILENT_SINCE=() # per node: when a fault stopped its heartbeats, in microseconds
+declare -A SILENT_BEAT=() # per node: its heartbeat sequence number when that fault ended
 
 now_us() { NOW=${EPOCHREALTIME/./}; }
 
-# campaign_play PLAN: true when nothing was violated; else $CAMPAIGN_WHY says what.
+# campaign_play PLAN: succeed if no property was violated. Otherwise $CAMPAIGN_WHY has the reason.
 campaign_play() {
 	local storm=0 line word rest plan
 	CAMPAIGN_WHY=
@@ -35,7 +38,7 @@ campaign_play() {
 	storm_finish "$storm" && campaign_end
 }
 
-# campaign_begin "NODES KEY=VALUE...": boot, label the LUN, start everything.
+# campaign_begin "NODES KEY=VALUE...": boot the nodes, label the quorum disk and start the daemons.
 campaign_begin() {
 	local word nodes='' respawn=1 settings=()
 	for word in $1; do
@@ -55,14 +58,14 @@ campaign_begin() {
 	campaign_whole || campaign_fails "the cluster does not start within $CAMPAIGN_BOUND s"
 }
 
-# The first violation is the one that is told.
+# Record a violation and fail. Only the first violation is kept for the report.
 campaign_fails() {
 	: "${CAMPAIGN_WHY:=$*}"
 	mark "violated: $*"
 	return 1
 }
 
-# All daemons stop cleanly, and say so.
+# Stop all daemons, and check that they exit cleanly.
 campaign_end() {
 	local n
 	STORM_SINCE=$(rig_now)
@@ -76,7 +79,7 @@ campaign_end() {
 }
 daemon_stopped() { ! node_exec "$1" test -e /run/rig-qdiskd.pid; }
 
-# --- whole
+# --- Waiting for a healthy cluster
 
 campaign_whole() {
 	local limit
@@ -97,7 +100,7 @@ cluster_agrees() {
 
 # --- storms
 
-# storm_finish NUMBER: play the storm that has been read; the next one begins empty.
+# storm_finish NUMBER: run and evaluate the storm whose faults have been read from the plan.
 storm_finish() {
 	[ "$1" != 0 ] || return 0
 	storm_play "$1"
@@ -134,7 +137,7 @@ storm_play() {
 	mark "whole again after $STORM_WHOLE_MS ms"
 }
 
-# Begins and ends in the order of time: "AT begin|end KIND TARGET".
+# Print the start and the end of each fault in chronological order: "AT begin|end KIND TARGET".
 storm_order() {
 	local fault at kind target lasts
 	for fault in "${STORM_FAULTS[@]}"; do
@@ -145,7 +148,7 @@ storm_order() {
 	done | sort -s -n -k 1,1
 }
 
-# Whom the faults of this storm may cost its life: for the judge.
+# Set STORM_DOOMED to the nodes that may legitimately be evicted, fenced or reset in this storm.
 storm_doom() {
 	local what kind target
 	STORM_DOOMED=' '
@@ -158,7 +161,7 @@ storm_doom() {
 	done < <(storm_order)
 }
 
-# Until the time has come, be the watchdog.
+# storm_wait TIME: act as the watchdog until this time, in microseconds since the epoch.
 storm_wait() {
 	while now_us; [ "$NOW" -lt "$1" ]; do
 		guard_look
@@ -169,8 +172,8 @@ storm_wait() {
 
 # --- the watchdog
 
-# guard_note begin|end KIND TARGET: who is silent by a fault, and whose fault has ended. A
-# daemon is silent until a beat of it has completed after that.
+# guard_note begin|end KIND TARGET: track the faults that stop a node's heartbeats. The watchdog
+# keeps counting down after the fault has ended, until a new heartbeat reaches the disk.
 guard_note() {
 	case $2 in
 	kill | stop | freeze) ;;
@@ -185,7 +188,7 @@ guard_note() {
 	fi
 }
 
-# The beat counter in the node's block, which an eviction leaves as it is.
+# Print the heartbeat sequence number in the node's status block. An eviction does not change it.
 beat_of() { od -A n -t x8 -j $(($1 * 4096 + 128)) -N 8 "$RIG_LUN"; }
 
 guard_look() {

@@ -1,7 +1,8 @@
 # shellcheck shell=bash
-# judge.sh: what must be true of a storm when it is over, and its story if it is not.
+# Checks the properties that must hold after each storm of random faults, and saves a timeline if
+# one is violated.
 
-# storm_judge: judge all that happened since $STORM_SINCE.
+# Evaluate everything that has happened since $STORM_SINCE.
 storm_judge() {
 	s1_holds "$(all_members)" "$STORM_SINCE" ||
 		campaign_fails "$(grep -m 1 -e violated -e '^s1check' "$RIG_ST/s1.out")" || return 1
@@ -9,17 +10,20 @@ storm_judge() {
 	judge_says judge_ends && judge_says judge_words && judge_says judge_spared
 }
 
-# judge_says COMMAND: it prints a violation, or nothing.
+# judge_says COMMAND: fail the campaign if the command prints a violation.
 judge_says() {
 	local said
 	said=$("$1" | head -n 1)
 	[ -z "$said" ] || campaign_fails "$said"
 }
 
-# Every end of a daemon has a reason: 0 and 143 a SIGTERM, 137 a SIGKILL, 74 a path to the LUN
-# that is broken or was so in the last seconds, 69 a corosync that began, ended, stood still
-# or hung then, 129 a SIGHUP that met a process which was not qdiskd yet. Any other is a crash.
-# A signal is told before it is sent: within a second it may meet the next daemon.
+# Every exit of a daemon must be explained by an injected fault. Any other exit counts as a crash.
+#   0, 143  SIGTERM was sent
+#   137     SIGKILL was sent
+#   74      the path to the quorum disk is faulty, or was within the last 8 s
+#   69      corosync is stalled, or it started, exited or was paused within the last 8 s
+#   129     SIGHUP reached a new process before it had become qdiskd
+# A signal is logged before it is sent, so it may hit a daemon that starts up to 1 s later.
 judge_ends() {
 	awk -v since="$STORM_SINCE" '
 		$3 == "corosync" { touched[$2] = $1; if ($4 ~ /^SIG/) hung[$2] = $4 == "SIGSTOP" }
@@ -39,7 +43,7 @@ judge_ends() {
 	awk -v since="$STORM_SINCE" '$3 == "death" && $4 ~ /^init/ && $1 >= since { print $2 ": " $3, $4 }' "$RIG_ST/events"
 }
 
-# Words that no daemon may ever say in a cluster whose nodes have one id each.
+# Print log messages that must never appear in a cluster with unique node IDs and a stable label.
 judge_words() {
 	local n
 	for n in $(all_nodes); do
@@ -49,8 +53,8 @@ judge_words() {
 	done
 }
 
-# A node whose daemon and power no fault of this storm has touched, and whose LUN was
-# fine, is neither evicted nor fenced, and does not die.
+# A node must not be evicted, fenced or reset unless a fault in this storm affected its daemon, its
+# power or its path to the quorum disk.
 judge_spared() {
 	local n spared=' '
 	for n in $(all_nodes); do [[ $STORM_DOOMED == *" $n "* ]] || spared="$spared$n "; done
@@ -63,9 +67,9 @@ judge_spared() {
 	done
 }
 
-# --- counts of a campaign, for the end
+# --- Statistics for the final summary
 
-# campaign_count: add what this campaign's files show to COUNT.
+# Add the events in this campaign's logs to the totals in COUNT.
 campaign_count() {
 	count_add rings "$(awk '$3 == "ring" && !seen[$4]++ { c++ } END { print c + 0 }' "$RIG_ST"/n[0-9]*/samples)"
 	count_add evictions "$(cat "$RIG_ST"/n[0-9]*/qdiskd.out | grep -c 'Writing eviction notice')"
@@ -77,9 +81,9 @@ campaign_count() {
 }
 count_add() { COUNT[$1]=$((${COUNT[$1]:-0} + $2)); }
 
-# --- the story
+# --- The timeline of a violation
 
-# story_save PLAN REPLAY: everything that tells of the violation, in a folder that is named.
+# story_save PLAN REPLAY: copy all evidence of the violation to a new directory, and print its path.
 story_save() {
 	local kept n
 	kept=$(mktemp -d "${RIG_FAILED:-/tmp}/qdisk-random.XXXXXX") || return
@@ -98,8 +102,8 @@ story_save() {
 	diag "replay: $2"
 }
 
-# The storm, all sources merged by time, until just after it was violated first; seconds
-# since its begin.
+# Merge all logs of the storm by time, up to shortly after the first violation. Times are printed in
+# seconds since the start of the storm.
 story_tell() {
 	local n wall mono
 	mono=$(rig_now)
@@ -116,14 +120,15 @@ story_tell() {
 		$1 >= since - 1e9 && $1 <= limit { t = $1; sub(/^[0-9]+ /, ""); printf "%9.3f %s\n", (t - since) / 1e9, $0 }'
 }
 
-# One second after the begin of the first violation that s1check found, or never.
+# Print the end time of the timeline: 1 s after the start of the first split brain that s1check
+# found, or a time far in the future if it found none.
 story_end() {
 	local from
 	from=$(sed -n 's/^S1 violated.* from \(-\{0,1\}[0-9.]*\) to .*/\1/p' "$RIG_ST/s1.out" | sort -n | head -n 1)
 	awk -v from="${from:-1e6}" -v since="$STORM_SINCE" 'BEGIN { printf "%.0f\n", since + from * 1e9 + 1e9 }'
 }
 
-# Corosync stamps its lines with the time of the day: "Nov 22 01:32:20.123 [pid] n1 ...".
+# Convert corosync's wall-clock timestamps ("Nov 22 01:32:20.123 [pid] n1 ...") to monotonic time.
 story_corosync() {
 	local year
 	year=$(date +%Y)

@@ -1,20 +1,25 @@
 # shellcheck shell=bash
-# plan.sh: what a campaign of random faults does, drawn from a seed before anything runs.
+# Generates the plan for a campaign of random faults from a seed, before anything runs.
 #
 #	plan_draw SEED CAMPAIGN > FILE
 #
-# The same seed and number give the same file, which can also be written or cut short by
-# hand:
+# The same seed and campaign number always produce the same file. A plan can also be written or
+# shortened manually. It has three kinds of lines:
 #
-#	rig NODES [KEY=VALUE...]	see conf_defaults; respawn=SECONDS until a dead node boots
-#	storm				faults close in time; times count from here
-#	AT KIND TARGET FOR		ms, see faults.sh, ms; target "m": the master when the storm begins
+#	rig NODES [KEY=VALUE...]
+#		The cluster; see conf_defaults. A dead node boots after respawn=SECONDS.
+#	storm
+#		Starts a group of faults that are close in time.
+#	AT KIND TARGET FOR
+#		A fault of faults.sh that begins AT ms into the storm and lasts FOR ms.
+#		The target "m" is the node that is master when the storm begins.
 
 PLAN_STORMS=6
 PLAN_FAULTS_MAX=4
 
-# random_seed SEED CAMPAIGN; random N: a number in [0, N) in $RND, the same on every machine
-# (splitmix64). No subshell: the state would be lost with it.
+# random_seed SEED CAMPAIGN seeds the generator. "random N" then sets $RND to a number in [0, N).
+# The generator is splitmix64, so every machine produces the same sequence. Do not call it in a
+# subshell, which would lose the new state.
 random_seed() {
 	RND_STATE=$(($1 * 1000003 + $2))
 	random 2
@@ -28,7 +33,7 @@ random() {
 	RND=$(((z >> 1 & 0x7FFFFFFFFFFFFFFF) % $1))
 }
 
-# random_of WORD...: one of them.
+# random_of WORD...: set $RND to one of the arguments.
 random_of() {
 	random $#
 	shift "$RND"
@@ -45,8 +50,9 @@ plan_draw() {
 	done
 }
 
-# Sizes and timings. Tko and its companions are qdiskd's own for 8 and 10 cycles; votes
-# from one up to "the last man stands"; two nodes with one vote left to qdiskd: master_wins.
+# Choose the cluster size and the timings. tko is 8 or 10, with matching values of tko_up,
+# upgrade_wait and master_wait. The quorum disk has from one vote up to enough for a sole survivor.
+# Two-node clusters sometimes leave the votes unset, which makes qdiskd enable master_wins.
 plan_rig() {
 	local more
 	random 4
@@ -70,7 +76,7 @@ plan_rig() {
 	echo "rig $nodes interval=$interval token=$token $more respawn=$RND"
 }
 
-# The words of the loop are the weights.
+# Choose the faults of one storm. A kind that is listed several times is that much more likely.
 plan_storm() {
 	local i count at=0 kind lun_kinds=
 	[ "$lun" = plain ] || lun_kinds="lunhang lunhang lunhang lunslow lunslow luneio luneio"
@@ -115,7 +121,7 @@ plan_target() {
 	esac
 }
 
-# Two or three groups, the first two never empty.
+# Split the nodes into two or three partitions. The first two are never empty.
 plan_groups() {
 	local n first groups=()
 	random "$nodes"
@@ -127,8 +133,8 @@ plan_groups() {
 	RND="${groups[0]#,}/${groups[1]#,}${groups[2]:+/${groups[2]#,}}"
 }
 
-# Shorter than anybody notices, about as long as a silent node lives, or beyond what
-# corosync takes for a ring change.
+# Choose a duration from one of three ranges: too short to be noticed, close to heartbeat_timeout,
+# or longer, up to beyond the time that corosync needs for a membership change.
 plan_duration() {
 	random 10
 	if [ "$RND" -lt 4 ]; then

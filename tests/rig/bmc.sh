@@ -1,20 +1,24 @@
 #!/bin/bash
-# bmc.sh: a baseboard management controller (BMC) for each node of the rig. It is ipmi_sim of
-# Debian's openipmi, which speaks IPMI over LAN as hardware does. Each has an address of its
-# own on the switch, outside the nodes. Its commands to the chassis are carried out by the
-# power controller (power.sh). Source this file beside rig.sh:
+# bmc.sh: a simulated baseboard management controller (BMC) for each node of the rig.
+#
+# Each BMC is an instance of ipmi_sim from Debian's openipmi, which implements IPMI over LAN. It
+# runs outside the nodes and has its own address on the switch. It forwards chassis commands to the
+# power controller (power.sh). Source this file after rig.sh:
 #
 #	bmc_start 1 2			# at $(bmc_address 1), user fence, password secret
 #
-# ipmi_sim also runs this file itself, for its chassis: bmc.sh chassis NODE get|set NAME [VALUE]...
+# ipmi_sim also runs this file as its chassis control program:
+#
+#	bmc.sh chassis NODE get|set NAME [VALUE]...
 
-# chassis NODE WORDS...: answers "get power" with "power:1", and other questions with nothing.
+# chassis NODE ARGUMENT...: handle "get power" and "set power", and ignore all other requests. Any
+# status but "off" is reported as "power:1", so that an error never looks like successful fencing.
 chassis() {
 	local n=$1
 	shift
 	while [ $# -gt 0 ]; do
 		case "$1 ${2:-}" in
-		"get power") echo "power:$(($(request status "$n" | grep -cvx off)))" ;;	# "off" would be a fencing that has worked
+		"get power") echo "power:$(($(request status "$n" | grep -cvx off)))" ;;
 		"set power")
 			[ "$(request "$([ "$3" = 0 ] && echo off || echo on)" "$n")" = ok ] || exit 1
 			shift ;;

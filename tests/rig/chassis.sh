@@ -1,16 +1,17 @@
 #!/bin/bash
-# chassis.sh NODE_ID: the server that a rig node runs on, for the life of the rig.
+# chassis.sh NODE_ID: simulate the hardware of one node. This script runs as long as the rig does.
 #
-# It boots the node whenever $RIG_ST/nN/power says "on", and notices the node's death. It adds
-# the death to the samples and to the event log. If nN/respawn holds a number, it boots the
-# node again after that many seconds, as a server does after a reset. Without that file a dead
-# node stays off. The way in which init ended tells what killed the node: reboot(2) in a pid
-# namespace ends init by SIGHUP (restart) or SIGINT (halt), a power cut by SIGKILL.
+# It boots the node whenever $RIG_ST/nN/power contains "on". When the node dies, it records the
+# death in the node's samples and in $RIG_ST/events. If nN/respawn contains a number, it boots the
+# node again after that many seconds, like a server after a reset. Otherwise the node stays off.
+#
+# The exit status of the node's init reveals the cause of death. In a pid namespace, reboot(2)
+# terminates init with SIGHUP (restart) or SIGINT (halt). A power cut is a SIGKILL.
 set -u
 n=$1
 D=$RIG_ST/n$n
 
-# For pauses without starting a process.
+# nap sleeps by reading from this idle pipe, so that it does not have to start a process.
 exec 8<> <(:)
 nap() { read -r -t "$1" <&8 || :; }
 log() { echo "$("$RIG_BIN/mono") n$n $*" >> "$RIG_ST/events"; }
@@ -44,7 +45,7 @@ boot() {
 	init=$(cat "/proc/$outer/task/$outer/children")
 	init=${init%% *}
 	[ -n "$init" ] || return 1
-	# The addresses are fixed, so that stale ARP entries do not cut off a node that comes back.
+	# Use fixed MAC addresses, so that stale ARP entries do not cut off a node after a reboot.
 	in_switch ip link add "sw$n" address "02:51:44:00:01:0$n" type veth \
 		peer name eth0 address "02:51:44:00:00:0$n" netns "$init"
 	plug
@@ -52,23 +53,24 @@ boot() {
 		[ -e "$D/booted" ] && break
 		nap 0.02
 	done
-	plug	# somebody may have moved the cable since, and not have seen this end of it yet
+	# Plug the cable in again: a test may have moved it while this interface did not exist yet.
+	plug
 	echo "$init" > "$D/pid"
 	rm -f "$D/booting"
 	log "boot"
 }
 
-# lun_do NAME COMMAND...: send a command to a faulty LUN, if the rig has it.
+# lun_do NAME COMMAND...: send a command to the faultlun instance NAME, if the rig has one.
 lun_do() {
 	local sock=$RIG_ST/$1.sock
 	shift
 	[ ! -S "$sock" ] || "$RIG_BIN/faultlun" ctl "$sock" "$@"
 }
 
-# Init cannot end while a process of the node waits for the LUN. So as soon as init has begun
-# to end, the node's cable is cut, and its I/O that is out is lost, as in a power cut, until
-# init is gone. All nodes share one kernel, which must not clean up a file system that the
-# dead node had mounted: so its path fails.
+# Init cannot exit while a process of the node is blocked in I/O. As soon as init begins to exit,
+# this function therefore unplugs the node and discards its I/O in flight, as a power cut would. It
+# repeats that until init is gone. It also makes the node's path to the data disk fail: all nodes
+# share one kernel, which must not cleanly unmount a file system that the dead node had mounted.
 mortician() {
 	local line
 	[ -S "$RIG_ST/lun.sock" ] || [ -S "$RIG_ST/data.sock" ] || return 0
@@ -85,7 +87,7 @@ mortician() {
 	done 2> /dev/null
 }
 
-# Wait for init's death and say why it died.
+# Wait until the node's init exits, and record the cause of death.
 bury() {
 	local rc helper file
 	mortician &
@@ -105,7 +107,8 @@ bury() {
 	done
 	log "death $why"
 	[ "$why" != halt ] && [ -s "$D/respawn" ] || echo off > "$D/power"
-	rm -f "$D/pid" "$D/booted"	# the last act: from now on the node counts as dead
+	# This must come last, because the other scripts consider the node dead from here on.
+	rm -f "$D/pid" "$D/booted"
 }
 
 while :; do

@@ -1,11 +1,12 @@
 # shellcheck shell=bash
-# dog.sh: a hardware watchdog for each node. It is simulated by a file that answers the ioctls
-# (fakedog.c): /run/dog/watchdog in the node, its events in nN/fakedog.out. When it expires
-# the rig resets the node, as hardware would. Source this file beside rig.sh.
+# dog.sh: a simulated hardware watchdog for each node. Source this file after rig.sh.
+#
+# fakedog.c provides the device as /run/dog/watchdog inside the node and logs its events to
+# nN/fakedog.out. When the watchdog expires, the rig resets the node, as hardware would.
 
 dog_needed() { [ -c /dev/fuse ] || rig_skip "/dev/fuse is not there"; }
 
-# dog_start NODE [OPTION...]: start it with these options of fakedog.
+# dog_start NODE [OPTION...]: start the node's watchdog. The options are passed to fakedog.
 dog_start() {
 	local n=$1
 	shift
@@ -23,9 +24,10 @@ dog_says() { grep -q " $2\$" "$RIG_ST/n$1/fakedog.out"; }
 dog_last() { [ "$(tail -n 1 "$RIG_ST/n$1/fakedog.out" | cut -d ' ' -f 2-)" = "$2" ]; }
 dog_pets() { grep -c ' pet$' "$RIG_ST/n$1/fakedog.out"; }
 
-# lun_fences MASTER VICTIM WHY: fence_qdisk(8) makes the master fence the victim by the LUN.
-# When it reports success, the victim must have died of WHY: reboot (it read its eviction) or
-# power (its watchdog expired).
+# poison_pill_fences MASTER VICTIM CAUSE: run fence_qdisk(8) on the master to fence the victim
+# through the quorum disk. The victim must have died before the agent reports success. CAUSE is the
+# expected cause of death: "reboot" if the victim read its eviction notice, or "power" if its
+# watchdog expired.
 lun_fences() {
 	local since answered died
 	since=$(rig_now)

@@ -1,14 +1,15 @@
-/* A simulated watchdog: a file that answers the ioctls of watchdog(4) and reports when
- * a real one would have reset the machine.
+/* fakedog: a simulated watchdog device. It provides a FUSE file that implements the
+ * Linux watchdog ioctls, and reports when real hardware would have reset the machine.
  *
  *	fakedog MOUNTPOINT [--min S] [--max S] [--nowayout] [--reset COMMAND]
  *
- * The file is MOUNTPOINT/watchdog. Each event is a line on standard output, after the
- * ms of CLOCK_MONOTONIC: armed, timeout N, pet, disarmed (by the magic close), left
- * armed (by any other close), refused (opened twice), expired. After that fakedog goes
- * on, because a node that was reset opens the file again. COMMAND, for the shell,
- * resets the machine. fakedog ends with SIGTERM or with its parent, and then unmounts
- * the file.
+ * The file is MOUNTPOINT/watchdog. Each event is printed on standard output, preceded
+ * by CLOCK_MONOTONIC in ms: "ready", "armed", "timeout N", "pet", "disarmed" (magic
+ * close), "left armed" (any other close), "refused" (already open) or "expired".
+ *
+ * On expiry, fakedog runs the shell command COMMAND to reset the machine. It keeps
+ * running afterward, because a node that was reset opens the file again. It unmounts
+ * the file and exits on SIGTERM, or when its parent dies.
  */
 #define FUSE_USE_VERSION 35
 #include <errno.h>
@@ -27,7 +28,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#define INODE 2u	/* of the file; 1 is the root */
+#define INODE 2u /* inode of the watchdog file; the root directory is 1 */
 #define NAME "watchdog"
 
 struct dog {
@@ -35,7 +36,7 @@ struct dog {
 	bool nowayout;
 	const char *reset;
 	bool open, armed, magic;
-	uint64_t bites_at_ms;	/* when it expires; 0: not armed, or it has expired */
+	uint64_t bites_at_ms; /* 0 if the watchdog is disarmed or has already expired */
 };
 
 static struct dog dog = { .least_s = 1, .most_s = 600, .timeout_s = 60 };

@@ -1,39 +1,38 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* faultlun: a shared LUN with one breakable "SAN path" per node.
+/* faultlun: a simulated shared LUN with one SAN path per node, for injecting I/O faults.
  *
  *	faultlun STORE MOUNT SOCKET PATHS SECTOR LOOPS	serve, in the foreground
  *	faultlun ctl SOCKET COMMAND...			send one command, print the answer
  *	faultlun help					list the commands
  *
- * A FUSE file system on the directory MOUNT holds files p1 to pPATHS. They all have
- * the same bytes, those of the file STORE. Each has a loop device with sectors of
- * SECTOR bytes and without a cache. The file LOOPS lists the names of these, one a
- * line, as soon as all of them work. Give the Nth device to node N, and break paths by
- * commands on SOCKET:
+ * faultlun mounts a FUSE file system on MOUNT with one file per path, p1 to pPATHS.
+ * All of them are backed by the file STORE. Each is attached to a loop device with
+ * direct I/O and a sector size of SECTOR bytes. Once all devices are ready, their names
+ * are written to the file LOOPS, one per line. Give the Nth device to node N, and
+ * inject faults by sending commands to SOCKET:
  *
- *	1 hang				node 1 gets no answer any more, and then
- *	1 ok				what hung is carried out, late
+ *	1 hang				I/O of node 1 hangs
+ *	1 ok				the hung requests complete now
  *	2,3 delay=50-300 w		writes of nodes 2 and 3 are slow
- *	2 tear=256 w slot=2		only half a sector of node 2's own block is written
- *	all stale r			all nodes read the LUN as it is now
- *	corrupt flip slot=3		one bit of a block is wrong, for all
- *	purge 1				node 1 lost its power: what hung is lost
+ *	2 tear=256 w slot=2		node 2 writes only half a sector of its status block
+ *	all stale r			future reads return the current contents
+ *	corrupt flip slot=3		flip one stored bit in slot 3, for all nodes
+ *	purge 1				discard the pending requests of node 1, as in a power cut
  *
- * One rule acts on a request: the newest one for its path, its direction and some of
- * its bytes. A rule for some bytes is added to older ones; a rule for all bytes
- * replaces them. When a delayed request is due, the newest rule that is no delay acts
- * on it. Waiting requests are checked again when a rule of their path and direction
- * changes.
+ * At most one rule applies to a request: the newest rule for its path and direction
+ * whose byte range overlaps the request. A rule with a byte range is added to the older
+ * rules, whereas a rule without one replaces them. When a delay has elapsed, the newest
+ * rule that is not a delay applies. Pending requests are reevaluated whenever a rule
+ * for their path and direction changes.
  *
- * A process whose I/O hangs cannot die, so no request hangs for ever: after `maxhang`
- * seconds (120) it fails with EIO. All requests fail on SIGTERM, and when the process
- * that started faultlun dies. If faultlun is killed, the kernel makes them fail. Then
- * the file system is unmounted, the loop devices fail all I/O, and each is freed by
- * its last close.
+ * A process cannot die while its I/O hangs, so a hung request fails with EIO after
+ * "maxhang" seconds (default: 120). All pending requests fail on SIGTERM and when the
+ * parent process dies. If faultlun is killed, the kernel fails them. The file system is
+ * then unmounted, and each loop device fails all I/O until its last close frees it.
  *
- * There is one thread with one poll. Waiting requests are kept in a list and block no
- * others. The kernel may have many of them out at once: with the default, 12 for all
- * paths together, one hung path would starve the others.
+ * The server is a single-threaded poll loop. Pending requests are kept in a list and do
+ * not block other requests. FUSE's limit on background requests is raised: with the
+ * default of 12 for all paths together, one hung path would starve the others.
  */
 #include "faultlun.h"
 
@@ -54,7 +53,7 @@
 #include <unistd.h>
 
 #define BACKGROUND_MAX 4096
-#define INODE_OF_PATH 2u	/* of the first path; 1 is the directory */
+#define INODE_OF_PATH 2u /* inode of the first path; the directory is 1 */
 
 /* ---- FUSE: a directory of files p1..pN ---- */
 
@@ -148,7 +147,7 @@ static const struct fuse_lowlevel_ops operations = {
 	.read = ll_read, .write = ll_write, .fsync = ll_fsync,
 };
 
-/* ---- The control socket: one datagram is a command, one the answer ---- */
+/* ---- The control socket: each command and each reply is one datagram ---- */
 
 static int address_of(const char *path, struct sockaddr_un *ret_address)
 {
@@ -189,11 +188,11 @@ static void control_answer(struct faultlun *l, int fd)
 		return;
 	line[n] = '\0';
 	command_run(l, line, reply);
-	/* an error does not matter: the client no longer waits */
+	/* Ignore errors: they mean that the client has stopped waiting. */
 	(void)!sendto(fd, reply, strlen(reply), 0, (struct sockaddr *)&from, from_size);
 }
 
-/* Join words to a line. 0 or -E2BIG. */
+/* Join the arguments into one line. Returns 0 or -E2BIG. */
 static int words_join(char **words, char *line, size_t size)
 {
 	size_t used = 0;
@@ -208,7 +207,8 @@ static int words_join(char **words, char *line, size_t size)
 	return 0;
 }
 
-/* The client. Returns 0 done, 1 refused or no answer within 5 s. */
+/* Send a command and print the reply. Returns 0 on success, or 1 if the command was
+ * rejected or no reply arrived within 5 s. */
 static int control_send(const char *path, char **words)
 {
 	struct sockaddr_un to, me = { .sun_family = AF_UNIX };	/* no name: the kernel chooses one */
@@ -240,7 +240,7 @@ static int control_send(const char *path, char **words)
 
 /* ---- The main loop ---- */
 
-/* Serve until a signal comes, or the parent or the file system ends. */
+/* Serve requests until a signal arrives, the parent dies or the file system is unmounted. */
 static void serve(struct faultlun *l, struct fuse_session *session, int control_fd, int signal_fd)
 {
 	struct pollfd fds[3] = { { .fd = fuse_session_fd(session), .events = POLLIN },
@@ -294,7 +294,8 @@ static int store_open(struct faultlun *l, const char *path)
 	return l->before ? 0 : -ENOMEM;
 }
 
-/* Mount, serve, unmount. Closing the session fails all requests that the kernel still has out. */
+/* Mount the file system, serve it and unmount it. Closing the session fails all requests that
+ * are still in flight. */
 static int session_run(struct faultlun *l, char **argv, int loops_fd)
 {
 	char *words[] = { argv[0], (char[]){ "-ofsname=faultlun" }, NULL };
@@ -307,7 +308,7 @@ static int session_run(struct faultlun *l, char **argv, int loops_fd)
 		return 1;
 	}
 	fd = fuse_session_fd(session);
-	/* a request may disappear between poll and read */
+	/* Reads must not block, because a request may disappear between poll and read. */
 	if (fcntl(fd, F_SETFL, fcntl(fd, F_GETFL) | O_NONBLOCK) < 0 || write(loops_fd, "", 1) != 1)
 		fprintf(stderr, "faultlun: %m\n");
 	else
@@ -345,12 +346,12 @@ int main(int argc, char **argv)
 		fprintf(stderr, "faultlun: %s: %s\n", argv[1], strerror(-error));
 		return 1;
 	}
-	/* A SAN does not wait for this machine's processors. Without this priority,
-	 * answers on a busy machine came hundreds of ms late, although no rule said
-	 * so. It is no error if it is not permitted. */
+	/* A real SAN does not compete for the host's CPUs. Without real-time priority, replies
+	 * on a busy machine can be hundreds of ms late even though no rule delays them. Continue
+	 * without the priority if it is not permitted. */
 	(void)sched_setscheduler(0, SCHED_RR | SCHED_RESET_ON_FORK, &priority);
-	/* before the mount, so that the child does not inherit the descriptor that
-	 * keeps the file system alive */
+	/* Fork before mounting, so that the child does not inherit the descriptor that keeps
+	 * the file system alive. */
 	loops_fd = loops_fork(argv[2], lun.path_count, (unsigned)atoi(argv[5]), argv[6]);
 	return loops_fd < 0 ? 1 : session_run(&lun, argv, loops_fd);
 }

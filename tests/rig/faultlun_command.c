@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* faultlun_command: the commands on the control socket. See faultlun.c. */
+/* Parse and execute the commands that arrive on faultlun's control socket. See faultlun.c. */
 #include "faultlun.h"
 
 #include <errno.h>
@@ -22,12 +22,12 @@ static void say(char *reply, const char *format, ...)
 	va_list args;
 
 	va_start(args, format);
-	/* text that is too long is cut */
+	/* Text that does not fit is truncated. */
 	(void)vsnprintf(reply + used, REPLY_MAX - used, format, args);
 	va_end(args);
 }
 
-/* Parse a number that ends at the first other character. `ret_end` points there. */
+/* Parse a leading decimal number, and set `ret_end` to the first character after it. */
 static int parse_prefix(const char *text, const char **ret_end, uint64_t *ret_value)
 {
 	char *end;
@@ -55,7 +55,7 @@ static int parse_u64(const char *text, uint64_t min, uint64_t max, uint64_t *ret
 	return 0;
 }
 
-/* Parse "all", "2" or "1,3" to a bit for each path. 0: no such path. */
+/* Parse "all", "2" or "1,3" into a bit mask of paths. Returns 0 if the list is invalid. */
 static unsigned parse_paths(const struct faultlun *l, const char *text)
 {
 	unsigned paths = 0;
@@ -103,7 +103,7 @@ enum value { NO_VALUE, MS_RANGE, MS, ERRNO, BYTES };
 struct mode_word {
 	const char *name;
 	enum mode mode;
-	unsigned ops;		/* a bit for each direction that it can have */
+	unsigned ops; /* bit mask of the directions that the mode supports */
 	enum value value;
 	uint64_t preset;	/* used if no value is given */
 	const char *means;
@@ -204,7 +204,7 @@ static int rule_add(struct faultlun *l, unsigned path, enum op op, const struct 
 	return 0;
 }
 
-/* Parse the words after the mode. */
+/* Parse the arguments that follow the mode. */
 static int parse_options(char **words, unsigned count, const struct mode_word *m, struct rule *r, unsigned *ret_ops)
 {
 	unsigned ops = 0;
@@ -271,7 +271,7 @@ static void do_corrupt(struct faultlun *l, char **words, unsigned count, char *r
 	}
 	if (words[1][0] == 'n')
 		random_fill(l, what, bytes);
-	else	/* within the first sector, because a slot's block is there */
+	else /* flip a bit in the first sector, which holds the slot's status block */
 		what[(bytes < 512 ? bytes : 512) / 8] ^= 1;
 	if (pwrite(l->store_fd, what, bytes, (off_t)offset) != (ssize_t)bytes)
 		say(reply, "error: cannot write the store\n");
@@ -289,7 +289,8 @@ static void do_purge(struct faultlun *l, char **words, unsigned count, char *rep
 			pending_purge(l, p);
 }
 
-/* The other paths keep the store itself. */
+/* Split the array: the given paths switch to a copy of the store, and the others keep the
+ * original. */
 static void do_half(struct faultlun *l, char **words, unsigned count, char *reply)
 {
 	unsigned paths = count == 2 ? parse_paths(l, words[1]) : 0;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* faultlun_loop: the process that attaches the loop devices of faultlun and keeps them
- * open. It is separate from the process that serves requests: that one must never wait
- * for I/O of its own, and opening, configuring and closing a loop device may wait. */
+/* The child process that attaches faultlun's loop devices and holds them open. Opening,
+ * configuring or closing a loop device may wait for I/O to its backing file, so the
+ * process that serves that I/O cannot do it. */
 #include "faultlun.h"
 
 #include <errno.h>
@@ -52,8 +52,7 @@ static int loop_attach(const char *file, unsigned sector_bytes)
 		int fd = number < 0 ? -1 : loop_node_open(number);
 
 		if (fd >= 0 && ioctl(fd, LOOP_CONFIGURE, &config) == 0) {
-			(void)close(file_fd);	/* an error does not matter: the loop device
-						 * has its own descriptor */
+			(void)close(file_fd);	/* the loop device holds its own reference */
 			(void)close(control);
 			return number;
 		}

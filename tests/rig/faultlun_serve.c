@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* faultlun_serve: answer requests, as the rules say. See faultlun.c. */
+/* Answer faultlun's I/O requests according to the current rules. See faultlun.c. */
 #include "faultlun.h"
 
 #include <errno.h>
@@ -9,8 +9,9 @@
 #include <time.h>
 #include <unistd.h>
 
-#define TAIL_SHAPE 1.5	/* of a Pareto distribution: 3 % take 10 times the minimum, 0.1 % 100
-			 * times */
+/* Shape of the Pareto distribution for "tail" delays: 3% of the requests take at least 10 times
+ * the minimum, and 0.1% at least 100 times. */
+#define TAIL_SHAPE 1.5
 
 uint64_t now_ms(void)
 {
@@ -64,7 +65,7 @@ static bool rule_delays(const struct rule *r)
 	return r->mode == DELAY || r->mode == TAIL;
 }
 
-/* The rule that acts on a request; NULL: none. */
+/* Return the rule that applies to a request, or NULL if the request is served normally. */
 static struct rule *rule_for(struct path *p, const struct request *q)
 {
 	for (unsigned i = p->rule_count[q->op]; i-- > 0;) {
@@ -101,12 +102,12 @@ static void answer_error(struct faultlun *l, struct request *q, int error)
 {
 	if (error)
 		l->path[q->path].counter[q->op].failed++;
-	(void)fuse_reply_err(q->fuse, error);	/* an error does not matter: the process no
-						 * longer waits */
+	/* Ignore errors: they mean that the caller has stopped waiting. */
+	(void)fuse_reply_err(q->fuse, error);
 	free(q);
 }
 
-/* Set the part of the request that a rule is about, relative to the request. */
+/* Compute the part of the request that the rule covers, as offsets relative to the request. */
 static void rule_cut(const struct rule *r, const struct request *q, size_t got, size_t *ret_from, size_t *ret_to)
 {
 	uint64_t from = r->bytes && r->offset > q->offset ? r->offset - q->offset : 0;
@@ -116,7 +117,7 @@ static void rule_cut(const struct rule *r, const struct request *q, size_t got, 
 	*ret_to = to < got ? (size_t)to : got;
 }
 
-/* Change the bytes that were read, as the rule says. */
+/* Corrupt the bytes that were read, according to the rule. */
 static void read_spoil(struct faultlun *l, const struct rule *r, const struct request *q, uint8_t *bytes, size_t got)
 {
 	size_t from, to;
@@ -158,7 +159,8 @@ static void read_serve(struct faultlun *l, struct request *q, const struct rule 
 	free(bytes);
 }
 
-/* Write the first bytes of a request, and remember the old ones. 0 or an errno. */
+/* Write the first `bytes` bytes of a request, saving the old contents for the "lag" mode.
+ * Returns 0 or an errno. */
 static int store_write(struct faultlun *l, const struct request *q, size_t bytes)
 {
 	if (q->offset + bytes <= l->image_bytes &&
@@ -174,8 +176,8 @@ static void write_serve(struct faultlun *l, struct request *q, const struct rule
 	int error;
 
 	if (q->flush) {
-		answer_error(l, q, mode == TEARERR ? EIO : 0);	/* nothing to do: writes go to the
-								 * store at once */
+		/* There is nothing to flush, because writes go straight to the store. */
+		answer_error(l, q, mode == TEARERR ? EIO : 0);
 		return;
 	}
 	if (mode == DROP)
@@ -191,7 +193,7 @@ static void write_serve(struct faultlun *l, struct request *q, const struct rule
 	free(q);
 }
 
-/* ---- Requests that wait ---- */
+/* ---- Pending requests ---- */
 
 static void pending_add(struct faultlun *l, struct request *q)
 {
@@ -215,7 +217,7 @@ static struct request *pending_take(struct faultlun *l, struct request **at)
 	return q;
 }
 
-/* Answer a request under the present rules, or let it wait. */
+/* Answer a request according to the current rules, or queue it. */
 static void request_serve(struct faultlun *l, struct request *q)
 {
 	struct path *p = &l->path[q->path];
@@ -256,8 +258,8 @@ void request_enter(struct faultlun *l, fuse_req_t fuse, const struct request *li
 	request_serve(l, q);
 }
 
-/* Finish all waiting requests that `select` chooses, in order. They are first removed
- * from the list, because some may have to wait again, at the end of the same list. */
+/* Call `finish` on each pending request that `select` accepts, in order of arrival. All of
+ * them are unlinked first, because `finish` may append a request to the same list again. */
 static void pending_each(struct faultlun *l, bool (*select)(const struct request *, const void *),
 			 const void *arg, void (*finish)(struct faultlun *, struct request *))
 {

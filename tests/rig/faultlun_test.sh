@@ -1,11 +1,11 @@
 #!/bin/bash
-# faultlun_test.sh: does the faulty LUN do what its commands say? Two nodes without daemons
-# use it through their own paths, with O_DIRECT and libaio.
+# faultlun_test.sh: check that each command of faultlun has the documented effect. Two nodes without
+# daemons access the LUN through their own paths, with O_DIRECT and libaio. Needs root and FUSE.
 # shellcheck source=tests/rig/rig.sh
 . "$(dirname "$0")/rig.sh"
 
-# Run this script again as a rig that is killed while it works. It prints its loop devices,
-# then hangs on its LUN.
+# With the argument "victim", this script starts a rig for a scenario to kill. It prints its loop
+# devices and then blocks in a read from its LUN.
 if [ "${1:-}" = victim ]; then
 	rig_enter "$@"
 	rig_start 1 model=none lun=faulty
@@ -18,8 +18,8 @@ fi
 rig_enter "$@"
 set -u
 
-# put NODE OFFSET BYTES BYTE, get NODE OFFSET BYTES: send one request. $saw has the result
-# without its time.
+# put NODE OFFSET BYTES BYTE, get NODE OFFSET BYTES: issue one write or one read, and store the
+# output of lunprobe in $saw. get removes the status and the duration from a successful result.
 probe() {
 	local n=$1
 	shift
@@ -39,7 +39,7 @@ got() {
 	get "$1" "$2" "$3"
 	saw_is "$4"
 }
-# took MIN MAX: did the last put take so many ms?
+# took MIN MAX: succeed if the last put took between MIN and MAX ms.
 took() {
 	local ms=${saw#ok }
 	ms=${ms%% *}
@@ -48,7 +48,8 @@ took() {
 		return 1
 	fi
 }
-# probe_start: run a probe in the background. Its output is in $RIG_ST/probe.NAME.
+# probe_start NAME NODE ARGUMENT...: run lunprobe in the background, with its output in
+# $RIG_ST/probe.NAME.
 probe_start() {
 	local name=$1 n=$2
 	shift 2
@@ -61,8 +62,8 @@ rig_spawn_probe() {
 	setsid nsenter -a -t "$pid" -- "$RIG_BIN/lunprobe" /dev/qlun "$@" < /dev/null 2>> "$RIG_ST/rig.out" &
 	disown
 }
-# probe_says NAME PATTERN
-# shellcheck disable=SC2053	# a pattern it is
+# probe_printed NAME PATTERN: succeed if the last line of the probe's output matches.
+# shellcheck disable=SC2053	# $2 is a pattern
 probe_says() { [[ $(tail -n 1 "$RIG_ST/probe.$1") = $2 ]]; }
 
 what_one_node_writes_the_other_reads() {
@@ -228,7 +229,7 @@ shrunk_lun_ends_where_it_was_told() {
 	put_ok 1 12288 4096 61
 	lun_resize $((2 * RIG_LUN_BYTES))
 	put_ok 1 $((2 * RIG_LUN_BYTES - 4096)) 4096 62
-	lun_do size 16384	# without a word to anybody
+	lun_do size 16384 # the kernel is not notified of the new size
 	put 2 16384 4096 63
 	saw_is EIO
 	get 2 16384 4096
@@ -272,7 +273,7 @@ node_with_hung_io_can_reboot() {
 	# shellcheck disable=SC2016	# an awk program
 	await 5 awk -v since="$since" '$1 > since && /n1 boot$/ { found = 1 } END { exit !found }' "$RIG_ST/events"
 	node_respawn 1 off
-	put 1 4096 4096 83 &	# the path is what it was
+	put 1 4096 4096 83 & # the path still hangs after the reboot
 	await 5 lun_hangs 1 w
 	lun_path 1 ok
 	wait
@@ -285,12 +286,12 @@ rig_stopped_with_hung_io_leaves_nothing_behind() {
 	lun_path 1 hang
 	probe_start stop 1 read 4096 4096 100
 	await 5 probe_says stop hung
-	lun_release() { :; }	# so that it is the end that ends it
+	lun_release() { :; } # leave the request hanging, so that only stopping the rig can end it
 	rig_stop
 	await 5 loops_free "$RIG_ST" "$loops"
 	refute grep -q "$RIG_ST/lun.mnt" /proc/mounts
 }
-# loops_free FOLDER LOOPS: none of these devices is attached to a file of that folder any more.
+# loops_free DIRECTORY LOOPS: succeed if none of the loop devices is backed by a file in DIRECTORY.
 loops_free() {
 	local loop
 	for loop in $2; do
@@ -298,7 +299,8 @@ loops_free() {
 	done
 }
 
-# Two deaths without a chance to clean up: of the shell that started faultlun, and of the whole rig.
+# The next two scenarios leave no chance to clean up. The first kills the shell that started
+# faultlun, and the second kills the whole rig.
 controller_killed_faultlun_fails_all_and_unmounts() {
 	local at=$RIG_TOP/controlled pid child
 	mkdir "$at"

@@ -1,31 +1,35 @@
 # shellcheck shell=bash
-# faults.sh: faults that begin, last and end. Sourced beside rig.sh, for nodes whose
-# services a keeper runs.
+# faults.sh: inject and remove faults. Source this file after rig.sh. The faults that affect a
+# daemon assume that node-keeper.sh runs the services of the node.
 #
 #	fault_begin KIND TARGET     fault_end KIND TARGET
 #
-# KIND     TARGET   what happens
-# kill     NODE     kill -9 of qdiskd; started again at the end
-# stop     NODE     SIGSTOP of qdiskd
-# freeze   NODE     the whole node stands still, as a paused machine does
-# power    NODE     power cut, and power again
-# restart  NODE     qdiskd stops cleanly and starts at once
-# leave    NODE     qdiskd stops cleanly; started again at the end
-# cskill, csleave, csstop NODE   the same three of corosync
-# storm    NODE     a thousand SIGHUPs to qdiskd
-# cable    NODE     its network cable is pulled
-# oneway   A>B      nothing passes from A to B
-# pair     A=B      nothing passes between A and B; both reach everybody else
-# split    1,2/3    each group of nodes has a switch of its own
-# nofence  -        the power controller refuses everything
-# lunhang, lunslow, luneio NODE|all   its path to the LUN (rig_start lun=faulty): no answer;
-#                   answers after 0.1 to 0.6 s; errors
+# KIND     TARGET    effect
+# kill     NODE      qdiskd is killed with SIGKILL, and restarts when the fault ends
+# stop     NODE      qdiskd is suspended with SIGSTOP
+# freeze   NODE      the whole node is paused, like a paused virtual machine
+# power    NODE      the node loses power until the fault ends
+# restart  NODE      qdiskd stops cleanly and restarts immediately
+# leave    NODE      qdiskd stops cleanly, and restarts when the fault ends
+# cskill, csleave, csstop
+#          NODE      like kill, leave and stop, but for corosync
+# storm    NODE      qdiskd receives 1000 SIGHUPs
+# conf     NODE      corosync.conf is changed on this node only, and reloaded
+# cable    NODE      the node's network cable is pulled
+# oneway   A>B       packets from A to B are dropped
+# pair     A=B       packets between A and B are dropped; both still reach all other nodes
+# split    1,2/3     each group of nodes is moved to a separate switch
+# nofence  -         the power controller rejects all requests
+# lunhang  NODE|all  I/O to the quorum disk hangs
+# lunslow  NODE|all  I/O to the quorum disk takes 0.1 to 0.6 s
+# luneio   NODE|all  I/O to the quorum disk fails
 #
-# Nothing here waits: an end comes when it is due, whatever the begin of another does.
+# The last three need "rig_start lun=faulty". No function here waits for the effect of a fault, so
+# that injecting one fault never delays the end of another.
 
-# --- the keeper
+# --- service supervision
 
-# keeper_start NODE...: what runs in the node from now on, after each boot too.
+# keeper_start NODE...: run node-keeper.sh on the nodes, now and after every boot.
 keeper_start() {
 	local n
 	for n; do
@@ -37,7 +41,7 @@ keeper_start() {
 service_hold() { : > "$RIG_ST/n$2/hold.$1"; }
 service_release() { rm -f "$RIG_ST/n$2/hold.$1"; }
 
-# --- a node stands still
+# --- pausing a node
 
 node_freeze() {
 	mark "n$1 freeze"
@@ -57,8 +61,8 @@ node_thaw() {
 	mark "n$1 thaw"
 }
 
-# If control groups cannot freeze: send the signal to every process of the node, again until
-# no new one has been forked meanwhile.
+# Send a signal to every process of the node, repeating until no new process has appeared. This is
+# the fallback for machines without the cgroup freezer.
 node_signal_all() {
 	local seen='' found init
 	init=$(cat "$RIG_ST/n$1/pid" 2> /dev/null) || return 0
@@ -73,7 +77,8 @@ node_signal_all() {
 
 # --- power
 
-# node_reset NODE: it is dead at once, as by a watchdog. The chassis boots it again.
+# node_reset NODE: kill the node immediately, as a watchdog would. chassis.sh boots it again if
+# nN/respawn exists.
 node_reset() {
 	local pid
 	pid=$(cat "$RIG_ST/n$1/pid" 2> /dev/null) && [ -n "$pid" ] || return 0
@@ -88,7 +93,8 @@ power_off() {
 	node_reset "$1"
 }
 
-# If the chassis has not noticed the node's death yet, wait: it must see the switch.
+# Restore power. This is deferred until chassis.sh has noticed the node's death, because it would
+# otherwise miss the change.
 power_on() {
 	mv "$RIG_ST/n$1/respawn.off" "$RIG_ST/n$1/respawn" 2> /dev/null || return 0
 	mark "n$1 power"
@@ -97,7 +103,7 @@ power_on() {
 
 # --- the network
 
-# path_cut A B, path_mend A B: nothing passes from A to B.
+# path_cut A B: drop all packets from A to B. path_restore A B: deliver them again.
 path_cut() { node_exec "$1" ip route replace blackhole "$RIG_NET.$2/32" && mark "n$1 sends nothing to n$2"; }
 path_mend() { node_exec "$1" ip route del blackhole "$RIG_NET.$2/32" 2> /dev/null && mark "n$1 sends to n$2 again"; }
 
@@ -109,8 +115,9 @@ split_begin() {
 
 # --- configuration
 
-# conf_changed NODE: somebody changes the corosync.conf of this node alone, and every corosync of its
-# ring loads its own: another token, no numbers of votes, or fewer of them.
+# conf_changed NODE: edit corosync.conf on this node only, and make every corosync in its partition
+# reload its own file. Depending on the node ID, the edit raises the token timeout, removes the vote
+# counts, or gives the quorum device a single vote.
 conf_changed() {
 	local file=$RIG_ST/n$1/corosync.conf
 	cp -n "$file" "$file.good"
@@ -128,12 +135,13 @@ conf_restored() {
 }
 conf_loaded() {
 	mark "n$1 its ring loads corosync.conf"
-	node_exec "$1" timeout 5 sh -c 'until corosync-cfgtool -R; do sleep 0.1; done' > /dev/null 2>&1 &	# it may just start
+	# Retry, because corosync may still be starting.
+	node_exec "$1" timeout 5 sh -c 'until corosync-cfgtool -R; do sleep 0.1; done' > /dev/null 2>&1 &
 }
 
 # --- faults
 
-# signal_storm NODE: runs in the background; the node may die meanwhile.
+# signal_storm NODE: send the signals in the background. The node may die in the meantime.
 signal_storm() {
 	mark "n$1 qdiskd SIGHUP 1000 times"
 	# shellcheck disable=SC2016	# for the shell in the node
@@ -163,7 +171,7 @@ fault_begin() {
 	lunslow) lun_path "$2" delay=100-600 rw ;;
 	luneio) lun_path "$2" err rw ;;
 	*) echo "Bail out! unknown fault $1"; exit 99 ;;
-	esac 2> /dev/null || :	# there may be nothing left to break
+	esac 2> /dev/null || : # the target may already be dead
 }
 
 fault_end() {
@@ -182,7 +190,7 @@ fault_end() {
 	split) rig_heal ;;
 	nofence) mark "fencing works again"; rm -f "$RIG_ST/power-broken" ;;
 	lunhang | lunslow | luneio) lun_path "$2" ok ;;
-	esac 2> /dev/null || :	# or to mend: a reboot has mended it
+	esac 2> /dev/null || : # a reboot may already have removed the fault
 }
 
 # faults_clear: end all faults on all nodes.

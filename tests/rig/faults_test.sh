@@ -1,6 +1,6 @@
 #!/bin/bash
-# faults_test.sh: does each fault of faults.sh happen, and end? A random test proves nothing
-# if its faults do not happen.
+# faults_test.sh: check that the faults of faults.sh take effect and end again. The random tests
+# would prove nothing if their faults had no effect. Needs root, corosync and FUSE.
 # shellcheck source=tests/cluster/cluster.sh
 . "$(dirname "$0")/../cluster/cluster.sh"
 # shellcheck source=tests/rig/faults.sh
@@ -8,16 +8,16 @@
 [ -c /dev/fuse ] || rig_skip "no /dev/fuse"
 cluster_enter "$@"
 
-# node_pids NODE: print all its processes, with the host's pids, whatever started them.
+# node_pids NODE: print the host's pids of all processes in the node, however they were started.
 node_pids() {
 	find -L /proc/[0-9]*/ns/pid -samefile "/proc/$(cat "$RIG_ST/n$1/pid")/ns/pid" 2> /dev/null | cut -d / -f 3
 }
-# node_work NODE: print how much all threads of the node have run so far.
+# node_work NODE: print the scheduler statistics of all threads in the node.
 node_work() {
 	local pid
 	for pid in $(node_pids "$1"); do cat "/proc/$pid"/task/*/schedstat; done 2> /dev/null
 }
-# stands_still NODE [WORK]: the node has processes, and none of them has run for a second.
+# stands_still NODE: succeed if the node has processes and none of them runs for one second.
 stands_still() {
 	local before
 	before=$(node_work "$1")
@@ -25,7 +25,8 @@ stands_still() {
 	[ -n "$before" ] && [ "$(node_work "$1")" = "$before" ]
 }
 
-# process_state SERVICE NODE: print R, S, T (stopped) and so on; nothing if it does not run.
+# process_state SERVICE NODE: print the state of the process, such as R, S or T (stopped). Print
+# nothing if the service is not running.
 process_state() {
 	local pid
 	pid=$(service_pid "$1" "$2") && node_exec "$2" sed 's/.*) //; s/ .*//' "/proc/$pid/stat" 2> /dev/null
@@ -35,10 +36,10 @@ runs() { [[ $(process_state "$1" "$2") == [RSD] ]]; }
 gone() { [ -z "$(process_state "$1" "$2")" ]; }
 is_another() { runs "$1" "$2" && [ "$(service_pid "$1" "$2")" != "$3" ]; }
 
-# echoes NODE: print how many pings it has received.
+# echoes NODE: print how many pings the node has received.
 # shellcheck disable=SC2016	# for awk
 echoes() { node_exec "$1" awk '$1 == "Icmp:" && n++ { print $10 }' /proc/net/snmp; }
-# reaches A B: does a packet from A arrive at B? No answer is needed.
+# reaches A B: succeed if a ping from A arrives at B. The reply may be lost.
 reaches() {
 	local before
 	before=$(echoes "$2")
@@ -46,7 +47,8 @@ reaches() {
 	[ "$(echoes "$2")" -gt "$before" ]
 }
 
-# lasts SERVICE KIND CHECK: does CHECK hold from the fault's begin to its end?
+# lasts SERVICE KIND CHECK: inject the fault on node 1 and wait until CHECK succeeds. Then end the
+# fault and wait until the service runs again.
 lasts() {
 	fault_begin "$2" 1
 	await 10 "$3" "$1" 1
@@ -54,7 +56,7 @@ lasts() {
 	await 10 runs "$1" 1
 }
 
-# Processes of the keeper, of service_start and of the node's own boot all freeze.
+# All processes must freeze, whether node-keeper.sh, service_start or the node's init started them.
 frozen_node_stands_still() {
 	service_start ticker 1 sh -c 'while sleep 0.1; do :; done'
 	refute stands_still 1
@@ -152,7 +154,7 @@ lun_fails() {
 	[ "$lun_took" -ge 100 ]
 	fault_end lunslow 2
 }
-# lun_reads NODE: read the LUN successfully. $lun_took has the ms.
+# lun_reads NODE: succeed if the node can read the LUN. Sets $lun_took to the duration in ms.
 lun_reads() {
 	local said
 	said=$(lun_limited 10 node_exec "$1" "$RIG_BIN/lunprobe" /dev/qlun read 0 4096 5000)

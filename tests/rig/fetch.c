@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* A client that fetches a web page again and again, and records the results.
+/* fetch: an HTTP client that requests a page repeatedly and records the results.
  *
  *	fetch ADDRESS PORT FILE
  *
- * It asks every 50 ms, on a new connection each time, and waits 250 ms for the whole
- * answer. It appends one line for each request, with the time of its end
- * (CLOCK_MONOTONIC, ns):
+ * Each request uses a new connection and times out after 250 ms. The client pauses for
+ * 50 ms between requests. For each request it appends one line to FILE, with the time
+ * of completion (CLOCK_MONOTONIC, in ns):
  *
  *	<ns> page <the page's last line>
  *	<ns> none
@@ -37,7 +37,7 @@ static uint64_t now_ns(void)
 	return (uint64_t)t.tv_sec * 1000000000u + (uint64_t)t.tv_nsec;
 }
 
-/* Wait for an event on the socket. False: the request's time is over. */
+/* Wait for an event on the socket. Returns false if the deadline passes first. */
 static bool wait_for(int fd, short events, uint64_t end_ns)
 {
 	struct pollfd p = { .fd = fd, .events = events };
@@ -46,7 +46,8 @@ static bool wait_for(int fd, short events, uint64_t end_ns)
 	return now < end_ns && poll(&p, 1, (int)((end_ns - now) / 1000000u) + 1) == 1;
 }
 
-/* Send the request on a connecting socket. True: `answer` has the server's whole answer. */
+/* Send the request on a connecting socket and read the whole response into `answer`. Returns
+ * true if the HTTP status is 200. */
 static bool request(int fd, uint64_t end_ns, char *answer)
 {
 	static const char question[] = "GET / HTTP/1.0\r\n\r\n";
@@ -81,7 +82,7 @@ static bool fetch(const struct sockaddr_in *server, char *answer)
 	return ok;
 }
 
-/* Return the last line of a text. Cuts the text. */
+/* Return the last line of a text, after removing trailing newlines in place. */
 static const char *last_line(char *text)
 {
 	size_t n = strlen(text);

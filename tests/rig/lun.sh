@@ -1,29 +1,31 @@
 # shellcheck shell=bash
-# lun.sh: the shared LUN of a rig. Part of rig.sh.
+# lun.sh: the shared LUN that serves as the quorum disk of a rig. Sourced by rig.sh.
 #
-# Plain, the default of rig_start: one loop device for all nodes. It is fast, and it never fails.
+# By default the LUN is "plain": one loop device for all nodes, which is fast and never fails.
 #
-# Faulty (rig_start 3 lun=faulty): each node has a loop device of its own, its "path", over
-# one faultlun. Paths can be broken one by one:
+# With "rig_start 3 lun=faulty", each node has its own loop device, called its path. One faultlun
+# process backs all paths, and a test can break each of them separately:
 #
-#	lun_path 2 hang rw		# requests of node 2 get no answer
-#	lun_path 2 ok			# what hung is carried out now, late
-#	lun_path 1,3 delay=50-300 w	# slow writes
-#	lun_all err			# EIO for all nodes
-#	lun_path 2 tear=256 w slot=2	# half a sector of its own block is written
-#	lun_corrupt 3 flip		# one bit of the block of node 3 is wrong, for all
+#	lun_path 2 hang rw		# I/O of node 2 hangs
+#	lun_path 2 ok			# the hung requests complete now
+#	lun_path 1,3 delay=50-300 w	# writes of nodes 1 and 3 are slow
+#	lun_all err			# I/O fails with EIO on all nodes
+#	lun_path 2 tear=256 w slot=2	# node 2 writes only half a sector of its status block
+#	lun_corrupt 3 flip		# flip one stored bit in the status block of node 3
 #
-# With data=BYTES there is a second LUN of that size, for a file system. It has paths like a faulty
-# LUN, and is /dev/qdata in the nodes. Its bytes are in $RIG_ST/data.img, and data_path 2 MODE...
-# breaks its paths. The nodes must mount it on $RIG_DATA, where mountwatch.c watches it.
+# With data=BYTES, the rig has a second LUN of that size for a file system. It is always a faulty
+# LUN, appears as /dev/qdata in the nodes, and is backed by $RIG_ST/data.img. data_path breaks its
+# paths. The nodes must mount it on $RIG_DATA, the directory that mountwatch.c watches.
 #
-# `faultlun help` lists all modes. In the nodes the path, or the plain loop device, is
-# /dev/qlun, and it also has its own name. The bytes are in the file $RIG_LUN.
+# "faultlun help" lists all modes. Inside a node, the quorum disk is available both as /dev/qlun and
+# under the name of its loop device. It is backed by the file $RIG_LUN.
 #
-# A process that waits for a LUN cannot be killed. So each scenario ends by releasing all requests;
-# a node that dies loses its requests (chassis.sh); and no request hangs longer than faultlun's
-# `maxhang`. The end of the rig, however it comes, ends faultlun, and the kernel fails the remaining
-# requests. Run a program that may meet a hanging path, such as mkqdisk, by lun_limited.
+# A process that is blocked in I/O cannot be killed, so the rig limits every hang:
+#  - All requests are released at the end of each scenario.
+#  - The requests of a node that dies are discarded (see chassis.sh).
+#  - No request hangs for longer than faultlun's "maxhang".
+#  - faultlun exits whenever the rig ends, and the kernel then fails the remaining requests.
+# Use lun_limited to run a program, such as mkqdisk, that may access a hung path.
 
 # shellcheck disable=SC2154	# CONF_...: conf.sh
 
@@ -45,9 +47,9 @@ lun_start() {
 	for n in $(seq "$RIG_N"); do echo "$RIG_DATA" > "$RIG_ST/n$n/watched"; done
 }
 
-# Attach a loop device to a file of zeros. A process keeps it open; when that dies, the kernel
-# frees the device. The file is used with direct I/O if its file system allows it (an older
-# kernel's tmpfs does not). The nodes' own I/O is direct in any case.
+# Attach a loop device to the backing file. A helper process holds the device open, and the kernel
+# frees it when that process dies. The loop device uses direct I/O if the file system supports it,
+# which tmpfs on older kernels does not. The nodes themselves always use direct I/O.
 lun_start_plain() {
 	local n
 	RIG_LOOP=$(losetup --find --show --direct-io=on --sector-size "$CONF_sector" "$RIG_LUN" 2> "$RIG_ST/losetup.err" ||
@@ -55,11 +57,12 @@ lun_start_plain() {
 		{ cat "$RIG_ST/losetup.err"; echo "Bail out! no loop device"; exit 99; }
 	rig_spawn sh -c "exec 9<>$RIG_LOOP; : > $RIG_ST/lun.held; exec sleep infinity"
 	await 5 test -e "$RIG_ST/lun.held"
-	losetup -d "$RIG_LOOP"	# from now on: freed at the last close
+	losetup -d "$RIG_LOOP" # deferred: the kernel detaches the device on its last close
 	for n in $(seq "$RIG_N"); do lun_give "$n" "$RIG_LOOP" qlun; done
 }
 
-# lun_start_faulty NAME DEVICE: its files are $RIG_ST/NAME.*; DEVICE is its name in the nodes.
+# lun_start_faulty NAME DEVICE: start a faultlun instance with its files in $RIG_ST/NAME.*. The LUN
+# appears as /dev/DEVICE in the nodes.
 lun_start_faulty() {
 	local n=0 loop at=$RIG_ST/$1
 	[ -c /dev/fuse ] || rig_skip "no /dev/fuse"
@@ -72,9 +75,9 @@ lun_start_faulty() {
 	done < "$at.loops"
 }
 
-# lun_give NODE LOOP DEVICE: write down what node-init.sh puts into the node's /dev.
+# lun_assign NODE LOOP DEVICE: record the device files that node-init.sh creates in the node's /dev.
 lun_give() {
-	blockdev --setrw "$2"	# the kernel keeps what somebody set before on a loop device of this number
+	blockdev --setrw "$2" # the read-only flag survives from an earlier user of this loop device
 	mkdir -p "$RIG_ST/n$1"
 	printf '%s 7 %s\n' "$3" "${2#/dev/loop}" "${2#/dev/}" "${2#/dev/loop}" >> "$RIG_ST/n$1/luns"
 }
@@ -84,20 +87,21 @@ lun_faulty() { [ -S "$RIG_ST/lun.sock" ]; }
 # lun_do COMMAND...: send a command to faultlun.
 lun_do() { "$RIG_BIN/faultlun" ctl "$RIG_ST/lun.sock" "$@"; }
 
-# lun_path NODE[,NODE] MODE [r|w|rw] [slot=N|at=OFFSET+BYTES] [every=N]: break or mend paths.
+# lun_path NODE[,NODE] MODE [r|w|rw] [slot=N|at=OFFSET+BYTES] [every=N]: break or repair paths.
 lun_path() {
 	mark "lun $*"
 	lun_do "$@"
 }
 lun_all() { lun_path all "$@"; }
 
-# data_path NODE[,NODE] MODE...: as lun_path, for the second LUN.
+# data_path NODE[,NODE] MODE...: like lun_path, but for the second LUN.
 data_path() {
 	mark "data $*"
 	"$RIG_BIN/faultlun" ctl "$RIG_ST/data.sock" "$@"
 }
 
-# lun_corrupt SLOT noise|flip: damage one slot, for all nodes. lun_noise: damage the whole LUN.
+# lun_corrupt SLOT noise|flip: corrupt the stored contents of one slot, for all nodes.
+# lun_noise: overwrite the whole LUN with random bytes.
 lun_corrupt() {
 	mark "lun slot $1 $2"
 	lun_do corrupt "$2" "slot=$1"
@@ -115,13 +119,13 @@ lun_resize() {
 	lun_do size "$1"
 	while read -r loop; do
 		n=$((n + 1))
-		stat "$RIG_ST/lun.mnt/p$n" > /dev/null	# or the file system believes the old size
+		stat "$RIG_ST/lun.mnt/p$n" > /dev/null # refresh the size that FUSE has cached
 		losetup -c "$loop"
 	done < "$RIG_ST/lun.loops"
 }
 
-# lun_status: counters and rules of all paths. lun_count NODE r|w COUNTER: one of them:
-# requests, failed, faulty or hung.
+# lun_status: print the counters and rules of all paths.
+# lun_count NODE r|w COUNTER: print one counter: requests, failed, faulty or hung.
 lun_status() { lun_do status; }
 lun_count() {
 	lun_status | awk -v node="$1" -v first="$([ "$2" = r ] && echo reads || echo writes)" \
@@ -138,10 +142,10 @@ lun_count() {
 		}'
 }
 
-# lun_hangs NODE r|w: does a request of this node hang?
+# lun_hangs NODE r|w: succeed if a read or a write of this node is hanging.
 lun_hangs() { [ "$(lun_count "$1" "$2" hung)" -gt 0 ]; }
 
-# lun_release: end all faults; late requests are carried out.
+# lun_release: remove all faults. Requests that were hanging complete now.
 lun_release() {
 	[ ! -S "$RIG_ST/data.sock" ] || "$RIG_BIN/faultlun" ctl "$RIG_ST/data.sock" all ok
 	lun_faulty || return 0
@@ -151,8 +155,8 @@ lun_release() {
 	[ ! -e "$RIG_ST/lun.resized" ] || { lun_resize "$RIG_LUN_BYTES"; rm "$RIG_ST/lun.resized"; }
 }
 
-# lun_stop: call it after the nodes and faultlun have been killed. (A mount stays when its
-# server has been killed, but it cannot be accessed.)
+# lun_stop: clean up after the nodes and faultlun have been killed. A FUSE mount outlives its
+# server, although it can no longer be accessed.
 lun_stop() {
 	local name
 	for name in lun data; do
@@ -161,8 +165,9 @@ lun_stop() {
 	done
 }
 
-# lun_limited SECONDS COMMAND...: run it for so long at most. 124: it was left behind.
-# timeout(1) would wait for it.
+# lun_limited SECONDS COMMAND...: run the command with a time limit. When the limit expires, kill
+# the command and return 124 without waiting for it. timeout(1) is no use here, because it would
+# wait for a process that is blocked in I/O.
 lun_limited() {
 	local limit=$((${EPOCHREALTIME/./} + $1 * 1000000)) pid
 	shift

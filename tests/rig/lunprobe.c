@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* lunprobe: one O_DIRECT request through libaio, as the daemon makes them.
+/* lunprobe: issue an O_DIRECT request through libaio, as qdiskd does.
  *
  *	lunprobe DEVICE read OFFSET BYTES LIMIT_MS
  *	lunprobe DEVICE write OFFSET BYTES LIMIT_MS HEX_BYTE [COUNT]
  *
- * It prints one line: "ok MS ms CONTENT", an errno's name, or "hung" after LIMIT_MS.
- * CONTENT is for a read, as runs of bytes: aa*256 00*256. After "hung" there is a
- * second line, "late ...", if the request ends after all. With COUNT so many writes go
- * out at once, with gaps between them, so that the kernel does not merge them. The
- * line is about the last one to end. */
+ * It prints one line: "ok MS ms CONTENT", the name of an errno, or "hung" if LIMIT_MS
+ * expires. CONTENT is printed for reads only and is run-length encoded, such as
+ * "aa*256 00*256". If a hung request completes later, a second line follows that begins
+ * with "late".
+ *
+ * With COUNT, that many writes are submitted at once. Their offsets leave gaps, so that
+ * the kernel does not merge them. The output describes the last one to complete. */
 #include <errno.h>
 #include <fcntl.h>
 #include <libaio.h>
@@ -62,7 +64,7 @@ static void end_print(const struct io_event *e, const struct iocb *iocb, long to
 	printf("\n");
 }
 
-/* Submit all requests and wait for all: the process could not end before in any case. */
+/* Submit all requests and wait for all of them. The process could not exit any earlier. */
 static int probe(struct iocb *iocbs, int count, long limit_ms)
 {
 	struct iocb *list[COUNT_MAX];

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* mono: CLOCK_MONOTONIC in nanoseconds, the clock of the samplers.
+/* mono: print CLOCK_MONOTONIC in nanoseconds. This is the clock that the samplers use.
  *
  *	mono       print it
  *	mono -l    copy stdin to stdout, with the time in front of each line
@@ -19,7 +19,7 @@ static bool now_print(const char *text)
 	return printf("%jd%09ld%s", (intmax_t)ts.tv_sec, ts.tv_nsec, text) > 0;
 }
 
-/* Write each line at once: its writer may lose its power with the next. */
+/* Flush each line immediately, because the node may lose power at any moment. */
 static bool lines_stamp(void)
 {
 	char line[4096];

@@ -1,18 +1,18 @@
 # shellcheck shell=bash
-# mounts.sh: where the file system of the second LUN was mounted, and when. Source it
-# beside rig.sh. All answers come from the watcher in each node (mountwatch.c).
+# mounts.sh: query on which node the file system of the second LUN was mounted, and when. The data
+# comes from the mountwatch process in each node (mountwatch.c). Source this file after rig.sh.
 
-# mounts_told: print the records of all nodes in order: "<ns> n1 mounted".
+# mounts_list: print the records of all nodes in chronological order, such as "<ns> n1 mounted".
 mounts_told() { sort -n "$RIG_ST"/n[0-9]*/mounts; }
 
-# mounted_on NODE: is the file system mounted there now?
+# mounted_on NODE: succeed if the file system is currently mounted on the node.
 mounted_on() { [ "$(awk '{ print $3 }' "$RIG_ST/n$1/mounts" | tail -n 1)" = mounted ]; }
 
-# mounts_count SINCE: print how often it was mounted since then.
+# mounts_count SINCE: print how many times the file system has been mounted since that time.
 mounts_count() { mounts_told | awk -v since="$1" '$1 >= since && $3 == "mounted" { c++ } END { print c + 0 }'; }
 
-# mounts_apart [SINCE]: it was never mounted on two nodes at once, and no node was without a
-# watcher.
+# mounts_never_overlap [SINCE]: succeed if the file system was never mounted on two nodes at once,
+# and mountwatch is still running on every node that is on.
 mounts_apart() {
 	mounts_told | awk -v since="${1:-0}" '
 		$3 == "mounted" {

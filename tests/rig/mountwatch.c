@@ -3,16 +3,16 @@
  *
  *	mountwatch NODE_ID DIRECTORY FILE
  *
- * It runs for the life of the node in the node's namespaces. The kernel wakes it at
- * each change of the mount table. It appends one line for each fact, with one
+ * It runs inside the node from boot until the node dies. The kernel wakes it whenever
+ * the mount table changes. It appends one line per event to FILE, each with a single
  * write(2):
  *
- *	<ns> n<id> watch          from here on nothing is missed
+ *	<ns> n<id> watch          watching has started
  *	<ns> n<id> mounted
  *	<ns> n<id> unmounted
  *
- * The chassis adds "<ns> n<id> dead" when the node is gone, with all its mounts. <ns>
- * is CLOCK_MONOTONIC, one clock for all nodes of a rig.
+ * chassis.sh appends "<ns> n<id> dead" when the node and its mounts are gone. <ns> is
+ * CLOCK_MONOTONIC, which all nodes of a rig share.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -38,7 +38,7 @@ static void fact_write(int fd, const char *node, const char *fact)
 	n = snprintf(line, sizeof(line), "%" PRIu64 " n%s %s\n",
 		     (uint64_t)t.tv_sec * 1000000000u + (uint64_t)t.tv_nsec, node, fact);
 	if (write(fd, line, (size_t)n) != n)
-		exit(1);	/* mounts_apart notices that the watcher is missing */
+		exit(1); /* mounts_never_overlap detects that the watcher has died */
 }
 
 /* Read the whole mount table from its start. Returns its length, 0 on an error. */

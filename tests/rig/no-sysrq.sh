@@ -1,8 +1,9 @@
 #!/bin/sh
-# no-sysrq.sh COMMAND...: the first program of every container of a test. It hides the sysrq
-# files, which are the whole machine's: no namespace has its own. A program that resets its
-# node through them, as qdiskd, sbd and Pacemaker do, would reset the machine. If they cannot
-# be hidden, it does not start COMMAND.
+# no-sysrq.sh COMMAND...: hide the sysrq files, then run COMMAND. Every container that a test starts
+# must run this script first.
+#
+# The sysrq files are not namespaced. qdiskd, sbd and Pacemaker use them to reset their node, and
+# would otherwise reset the host. If the files cannot be hidden, COMMAND is not run.
 set -eu
 for f in /proc/sysrq-trigger /proc/sys/kernel/sysrq; do
 	[ ! -e "$f" ] || mount --bind /dev/null "$f"

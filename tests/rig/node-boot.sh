@@ -1,6 +1,6 @@
 #!/bin/sh
-# node-boot.sh: start the services of a node that has booted, as systemd would: corosync, and
-# when that answers, the services in nN/services, by default qdiskd.
+# node-boot.sh: start the services of a node after boot, as systemd would. It starts corosync, waits
+# until corosync responds, and then starts the services listed in nN/services (default: qdiskd).
 set -u
 D=$RIG_ST/$(hostname)
 "$RIG_DIR/node-service.sh" corosync corosync -f &

@@ -1,13 +1,13 @@
 #!/bin/sh
 # node-init.sh NODE_ID: the first process of a rig node. chassis.sh starts it through unshare(1), in
-# new pid, mount, net, uts and ipc namespaces. It builds the node's private view of the file system,
-# starts the sampler, waits for the network cable and becomes tini, so that the node has an init
+# new pid, mount, net, uts and ipc namespaces. It sets up the node's private file systems, waits for
+# the network interface, and starts the sampler. It then executes tini, so that the node has an init
 # that reaps processes. RIG_ST, RIG_BIN and RIG_NET come from the environment.
 set -eu
 
 n=$1
 D=$RIG_ST/n$n
-unset QDISK_REBOOT	# this is no machine: whatever runs in here may reboot it
+unset QDISK_REBOOT # programs may reboot the node, because that does not affect the host
 [ -z "$RIG_CGROUP" ] || echo 0 > "$RIG_CGROUP/n$n/cgroup.procs"
 
 # Private copies of /etc /var /usr. They survive a reboot of the node, but not the rig.
@@ -19,10 +19,10 @@ done
 # Volatile directories, empty after each boot.
 mount -t tmpfs -o mode=755 run /run
 mkdir -p /run/lock /run/corosync /run/cluster
-# This marker tells code that would reboot that it runs in a rig node, not on the machine.
+# This file lets code that is about to reboot verify that it runs in a rig node and not on the host.
 stat -Lc %i /proc/self/ns/pid > /run/qdisk-node
 
-# A private /dev: harmless devices, shared memory of its own, and this node's paths to the LUN.
+# Build a private /dev with harmless devices, private shared memory and the node's LUN paths.
 dev=$D/dev
 mkdir -p "$dev"
 mount -t tmpfs -o mode=755 dev "$dev"
@@ -38,7 +38,7 @@ while read -r name major minor; do
 	mknod -m 660 "$dev/$name" b "$major" "$minor"
 done < "$D/luns"
 mount --rbind "$dev" /dev
-mount -t sysfs -o ro sysfs /sys	# of the node's own net namespace
+mount -t sysfs -o ro sysfs /sys # shows the node's own network namespace
 
 hostname "n$n"
 echo "n$n" > /run/rig-node	# a test may rename the host

@@ -1,14 +1,14 @@
 #!/bin/bash
-# node-keeper.sh: keep corosync and qdiskd of a node running, as an init system that restarts
-# services. A service whose file nN/hold.NAME exists is not started.
+# node-keeper.sh: keep corosync and qdiskd running on a node, like an init system that restarts
+# services. A service is not started while the file nN/hold.NAME exists.
 #
-# Each start and end is a line of $RIG_ST/events, the end with its exit status. The output
-# goes to nN/NAME.out, with the time in front of each line. The pid is in /run/rig-NAME.pid.
+# Each start, and each exit with its status, is logged in $RIG_ST/events. The output of a service is
+# timestamped and appended to nN/NAME.out. Its pid is in /run/rig-NAME.pid.
 set -u
 D=$RIG_ST/$(hostname)
 declare -A pid=()
 
-# For pauses without starting a process.
+# nap sleeps by reading from this idle pipe, so that it does not have to start a process.
 exec 8<> <(:)
 nap() { read -r -t "$1" <&8 || :; }
 say() { echo "$("$RIG_BIN/mono") ${D##*/} $*" >> "$RIG_ST/events"; }

@@ -1,7 +1,9 @@
 #!/bin/sh
-# node-service.sh NAME COMMAND...: run a daemon inside a node, in the foreground of this
-# script. Its pid goes to /run/rig-NAME.pid, its output to nN/NAME.out. nN/NAME.exit has
-# "started", and its exit status when it ends. qdiskd dies of what nopaths.c forbids.
+# node-service.sh NAME COMMAND...: run a daemon inside a node and wait for it to exit.
+#
+# The daemon's pid is written to /run/rig-NAME.pid and its output to nN/NAME.out. nN/NAME.exit
+# contains "started" while the daemon runs, and its exit status afterward. qdiskd is run with
+# nopaths.so, which aborts it if its main thread accesses a file that could block.
 set -u
 name=$1
 D=$RIG_ST/$(cat /run/rig-node)
@@ -14,8 +16,8 @@ mv "/run/rig-$name.pid.new" "/run/rig-$name.pid"
 echo started > "$D/$name.exit"
 wait $pid
 rc=$?
-# A daemon whose I/O hangs may end long after the next one has started. The files are then
-# about the next one.
+# A daemon whose I/O hangs may exit long after its successor has started. In that case the files
+# belong to the successor and must be left alone.
 [ "$(cat "/run/rig-$name.pid")" = $pid ] || exit 0
 echo $rc > "$D/$name.exit"
 rm -f "/run/rig-$name.pid"

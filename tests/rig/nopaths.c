@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * nopaths.so: the thread that beats touches no path that may hang. Every qdiskd of a rig node
- * runs with it, so each cluster test holds that.
+ * nopaths.so: a preloaded library that enforces the no-blocking-file-io property. The thread that
+ * writes heartbeats must never access a path that could block. node-service.sh runs qdiskd with
+ * this library, so the cluster tests check the property as a side effect.
  *
- * A process beats once its first thread waits in epoll_wait(2). If that thread then calls
- * anything with a path that is not in the kernel's memory, the program says which, and dies.
- * Its children and other threads may do it: that is their purpose.
+ * Checking begins when the main thread first calls epoll_wait(2), which marks the end of startup.
+ * If that thread then uses a path outside /proc, /sys, /dev and /run, the library prints the call
+ * and aborts. Child processes and other threads are exempt, because they exist to do such work.
  */
-#undef _FORTIFY_SOURCE /* it defines some of these functions, too */
+#undef _FORTIFY_SOURCE /* it would define some of the same functions */
 #include <dirent.h>
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -27,7 +28,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-static pid_t beats; /* the process, and its first thread; 0: it starts */
+static pid_t beats; /* pid and tid of the checked thread; 0 during startup */
 
 int epoll_wait(int fd, struct epoll_event *events, int count, int timeout)
 {
@@ -46,13 +47,13 @@ static void look(const char *call, const char *path)
 		size_t length = strlen(memory[i]);
 
 		if (strncmp(path, memory[i], length) == 0 && strchr("/", path[length]))
-			return;	/* it, or a path below */
+			return; /* the directory itself, or a path below it */
 	}
 	(void)dprintf(STDERR_FILENO, "%s(\"%s\") on the thread that beats: it may hang\n", call, path);
 	abort();
 }
 
-/* NAME looks at PATH, and is called then. */
+/* Define a wrapper that checks `path` and then calls the real function. */
 #define GUARD(type, name, path, parameters, arguments)             \
 	type name parameters;                                      \
 	type name parameters                                       \
@@ -65,7 +66,7 @@ static void look(const char *call, const char *path)
 		return real arguments;                             \
 	}
 
-/* The same, with a mode where the flags ask for one. */
+/* Like GUARD, for open(2), which takes a mode only with certain flags. */
 #define GUARD_OPEN(name)                                                         \
 	int name(const char *path, int flags, ...)                               \
 	{                                                                        \
@@ -112,7 +113,7 @@ GUARD(char *, realpath, p, (const char *p, char *to), (p, to))
 GUARD(char *, __realpath_chk, p, (const char *p, char *to, size_t room), (p, to, room))
 GUARD(int, glob, p, (const char *p, int flags, int (*fn)(const char *, int), glob_t *to), (p, flags, fn, to))
 
-/* These return when the program has been read, or are answered by who knows whom. */
+/* These functions block until a program or library has been read, or query a name service. */
 GUARD(int, posix_spawn, p, (pid_t * pid, const char *p, const posix_spawn_file_actions_t *fa,
        const posix_spawnattr_t *attr, char *const *argv, char *const *env),
       (pid, p, fa, attr, argv, env))

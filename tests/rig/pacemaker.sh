@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# pacemaker.sh: Pacemaker inside the nodes, beside corosync and qdiskd. Source it beside
-# rig.sh:
+# pacemaker.sh: configure, run and query Pacemaker inside the nodes. Source this file after rig.sh.
+# For example:
 #
 #	{ fence_device; primitive vip ocf:heartbeat:IPaddr2 ip=10.77.0.100 monitor=2
 #		prefers vip 1; } | pacemaker_configure stonith-timeout=20s
@@ -8,9 +8,9 @@
 #	await 20 pacemaker_online 1 2
 #	await 20 resource_runs vip 1
 #
-# The nodes get the configuration before Pacemaker starts. So its settings for the start
-# itself (dc-deadtime) hold from the first second, and both nodes begin alike. Log:
-# nN/pacemaker.log, output of the tools: nN/pacemakerd.out.
+# The CIB is installed on the nodes before Pacemaker starts. Settings that affect startup, such as
+# dc-deadtime, therefore apply immediately, and all nodes start with the same configuration.
+# Pacemaker logs to nN/pacemaker.log, and the output of pacemakerd goes to nN/pacemakerd.out.
 
 # shellcheck disable=SC2154	# CONF_...: conf.sh
 
@@ -25,10 +25,10 @@ pacemaker_needed() {
 # node_name NODE: print the node's name in corosync.conf, which Pacemaker uses too.
 node_name() { echo "$CONF_name$1"; }
 
-# --- the resources, as XML on stdout
+# --- functions that print parts of the CIB as XML
 
-# nvpairs ID name=value...: print the content of a set of attributes. If a name is given
-# twice, the last value counts.
+# nvpairs ID name=value...: print the <nvpair> elements of an attribute set. If a name is given
+# twice, the last value is used.
 nvpairs() {
 	local id=$1 pair name
 	local -A value=()
@@ -37,9 +37,9 @@ nvpairs() {
 	for name in "${!value[@]}"; do echo "<nvpair id='$id-$name' name='$name' value='${value[$name]}'/>"; done
 }
 
-# primitive ID AGENT [name=value...]: one resource. AGENT: ocf:heartbeat:IPaddr2 or
-# stonith:fence_rig. monitor=SECONDS is its recurring monitor, timeout=SECONDS that of all
-# its operations, meta_NAME=VALUE a meta attribute, everything else a parameter.
+# primitive ID AGENT [name=value...]: print one resource. AGENT has the form ocf:heartbeat:IPaddr2
+# or stonith:fence_rig. monitor=SECONDS sets the monitor interval, timeout=SECONDS the timeout of
+# all operations, and meta_NAME=VALUE a meta attribute. All other arguments are agent parameters.
 primitive() {
 	local id=$1 agent=$2 pair type class provider='' every=0 limit=20 params=() meta=()
 	shift 2
@@ -63,25 +63,26 @@ primitive() {
 	</primitive>"
 }
 
-# fence_device [name=value...]: the power switch of all nodes, as a fence device of Pacemaker.
+# fence_device [name=value...]: print a fence device that uses the rig's power controller.
 fence_device() {
 	local n map=
 	for n in $(seq "$RIG_N"); do map="$map$(node_name "$n"):n$n;"; done
 	primitive fence stonith:fence_rig sock="$RIG_ST/power.sock" pcmk_host_map="$map" "$@"
 }
 
-# carried_device [name=value...]: the same switch, carried by fence_qdisk.
+# wrapped_fence_device [name=value...]: like fence_device, but with the agent wrapped by
+# fence_qdisk. This also installs fence_qdisk on the nodes.
 carried_device() {
 	local n
 	for n in $(seq "$RIG_N"); do node_exec "$n" install -m 755 "$RIG_BUILD"/{fence_qdisk,qdisk-agent,qdisk-readconf} /usr/sbin; done
 	fence_device agent=fence_rig "$@" | sed 's/stonith. *type=.fence_rig/stonith'"' type='"'fence_qdisk/'
 }
 
-# prefers RESOURCE NODE [SCORE]: a constraint.
+# prefers RESOURCE NODE [SCORE]: print a location constraint.
 prefers() { echo "<rsc_location id='$1-on-$2' rsc='$1' node='$(node_name "$2")' score='${3:-100}'/>"; }
 
-# group ID, clone ID [name=value...]: combine the primitives on stdin; the values are meta
-# attributes.
+# group ID, clone ID [name=value...]: wrap the primitives on stdin in a group or a clone. The
+# arguments of clone are meta attributes.
 group() { echo "<group id='$1'>$(cat)</group>"; }
 clone() {
 	local id=$1
@@ -89,11 +90,12 @@ clone() {
 	echo "<clone id='$id'><meta_attributes id='$id-meta'>$(nvpairs "$id-meta" "$@")</meta_attributes>$(cat)</clone>"
 }
 
-# pacemaker_configure [property=value...] < RESOURCES AND CONSTRAINTS: write the configuration
-# of every node. Pacemaker must not run. Each constraint is a line of its own.
+# pacemaker_configure [property=value...]: install a CIB on every node, with the resources and
+# constraints from stdin. Each constraint must be on its own line. Pacemaker must not be running.
 pacemaker_configure() {
 	local n schema
-	# the newest, as a new cluster has it: with an older one every tool tries all since then
+	# Use the newest schema, as a new cluster would. With an older one, every Pacemaker tool
+	# would try all later schemas in turn.
 	schema=$(find /usr/share/pacemaker -name 'pacemaker-[0-9]*.rng' | sort -V | tail -n 1)
 	schema=$(basename "$schema" .rng)
 	cat > "$RIG_ST/resources"
@@ -112,7 +114,7 @@ pacemaker_configure() {
 	done
 }
 
-# --- its life
+# --- starting and stopping Pacemaker
 
 pacemaker_start() {
 	local n
@@ -133,7 +135,7 @@ pacemaker_stop() {
 	done
 }
 
-# pacemaker_signal NODE SIGNAL: signal all of its daemons. With STOP they hang, as under a debugger.
+# pacemaker_signal NODE SIGNAL: send the signal to all Pacemaker daemons. STOP makes them hang.
 pacemaker_signal() {
 	mark "n$1 pacemaker SIG$2"
 	# shellcheck disable=SC2016	# for the shell in the node
@@ -141,16 +143,17 @@ pacemaker_signal() {
 		pacemaker-attrd pacemaker-fenced pacemaker-execd)' sh "$2"
 }
 
-# --- the state that Pacemaker shows
+# --- querying Pacemaker
 
-# crm_mon_of NODE [OPTION...]: `crm_mon -1` there, with a time limit in case Pacemaker hangs.
+# crm_mon_of NODE [OPTION...]: run "crm_mon -1" on the node, with a timeout in case Pacemaker hangs.
 crm_mon_of() {
 	local n=$1
 	shift
 	node_exec "$n" timeout 10 crm_mon -1 "$@" 2> /dev/null
 }
 
-# pacemaker_online NODE...: each of them shows exactly these nodes as online, and none as pending.
+# pacemaker_online NODE...: succeed if each node reports exactly these nodes as online and not
+# pending.
 pacemaker_online() {
 	local n want
 	want=$(for n; do node_name "$n"; done | sort | tr '\n' ' ')
@@ -160,8 +163,8 @@ pacemaker_online() {
 	done
 }
 
-# resource_nodes RESOURCE [NODE]: print the names of the nodes that run it, as NODE sees it
-# (default: the first node whose Pacemaker runs).
+# resource_nodes RESOURCE [NODE]: print the names of the nodes that run the resource, as reported by
+# NODE. The default is the first node on which Pacemaker is running.
 resource_nodes() {
 	local n=${2:-}
 	[ -n "$n" ] || for n in $(seq "$RIG_N"); do ! service_pid pacemakerd "$n" > /dev/null || break; done
@@ -169,8 +172,8 @@ resource_nodes() {
 		sed -n 's/^resource .* is running on: \([^ ]*\).*/\1/p'
 }
 
-# resource_runs RESOURCE NODE [SEEN_BY]: does it run on this node, and on no other one?
+# resource_runs RESOURCE NODE [SEEN_BY]: succeed if the resource runs on NODE and nowhere else.
 resource_runs() { [ "$(resource_nodes "$1" "${3:-$2}")" = "$(node_name "$2")" ]; }
 
-# stonith_history NODE VICTIM: print the fencings in Pacemaker's history.
+# stonith_history NODE VICTIM: print Pacemaker's fencing history for VICTIM, as reported by NODE.
 stonith_history() { node_exec "$1" timeout 10 stonith_admin --history "$(node_name "$2")" --verbose; }

@@ -1,10 +1,12 @@
 #!/bin/bash
-# power.sh: the power controller outside the nodes. It reads one request, "ACTION NODE", from
-# stdin, and writes one answer to stdout: ok, error, on, off or the list of nodes. socat
-# starts it for each connection. It answers only when the action is complete. Each request is
-# one line of $RIG_ST/fence.log: time, action, node, answer. While $RIG_ST/power-slow exists,
-# cutting a node's power takes so many seconds more. While $RIG_ST/power-broken exists, it
-# refuses everything, like a BMC without a network.
+# power.sh: the rig's power controller, which runs outside the nodes.
+#
+# socat starts this script for each connection. It reads one request, "ACTION NODE", from stdin.
+# When the action is complete, it prints one reply: ok, error, on, off or the list of nodes. Each
+# request is logged in $RIG_ST/fence.log with its time, action, node and reply.
+#
+# Two files in $RIG_ST inject faults. If power-slow contains a number, "off" and "reboot" take that
+# many seconds longer. While power-broken exists, every request fails, as with an unreachable BMC.
 set -u
 read -r -t 10 action node || exit 1
 n=${node#n}
@@ -12,12 +14,12 @@ D=$RIG_ST/n$n
 
 exec 8<> <(:)
 nap() { read -r -t "$1" <&8 || :; }
-# A node is dead when the chassis has noticed it.
+# A node counts as alive until chassis.sh has noticed its death.
 alive() { [ -s "$D/pid" ]; }
 
-# Cut the cable at the same time: a network stack that shuts down must not tell the other
-# nodes. The cable of a dead node is left alone, because its next life may just be plugging it
-# in. A node that is booting dies when it has booted.
+# Cut the node's power. The node is unplugged first, so that its network stack cannot notify the
+# other nodes while it shuts down. The cable of a dead node is left alone, because the node may be
+# about to boot and plug it in. A node that is booting is killed once it has booted.
 cut() {
 	local i
 	[ "$1" = stay ] || : > "$D/power"
@@ -63,9 +65,10 @@ answer() {
 	status) if alive; then echo on; else echo off; fi ;;
 	off) if cut off; then echo ok; else echo error; fi ;;
 	on) if switch_on; then echo ok; else echo error; fi ;;
-	# It is enough that the node is dead. The chassis may boot it again.
+	# A reboot succeeds as soon as the node is dead. chassis.sh may or may not boot it again.
 	reboot) if cut stay; then echo ok; else echo error; fi ;;
-	# The node's own watchdog: the same action, but it is no fencing.
+	# The node's own watchdog requests "reset". It acts like a reboot but does not count as
+	# fencing.
 	reset) if cut stay; then echo ok; else echo error; fi ;;
 	*) echo error ;;
 	esac
@@ -75,8 +78,8 @@ result=$(answer)
 echo "$("$RIG_BIN/mono") $action ${node:--} ${result//$'\n'/,}" >> "$RIG_ST/fence.log"
 echo "$result"
 
-# The answer is complete. Sometimes (1 of 100 on a busy machine) socat misses the end of its
-# child, and would keep the client waiting. So end this connection's socat here.
+# On a busy machine, socat misses the exit of its child in about 1 of 100 connections and keeps the
+# client waiting. The reply is complete, so terminate the socat process of this connection.
 exec < /dev/null > /dev/null
 nap 0.2
 kill "$PPID" 2> /dev/null

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * pulse: how long a process that wants a processor has to wait for one.
+ * pulse: record how long runnable processes have to wait for a CPU.
  *
  *	pulse FILE
  *
- * Wakes every 10 ms, without any priority, as corosync in the rig; and twice a second starts
- * a small shell script, as a heuristic is one: on a machine that is busy, what has just begun
- * waits much longer than what only wakes. A line in FILE, "<ns> <ms>", says when either came
- * to its end and how late, from 20 ms on; the script may take 300 ms. <ns> is CLOCK_MONOTONIC,
- * the clock of the samplers.
+ * One thread wakes every 10 ms at normal priority, which is how corosync runs in the rig. Another
+ * runs a small shell script twice a second to imitate a heuristic, because on a busy machine a new
+ * process waits much longer than one that merely wakes up. The script is allowed 300 ms.
+ *
+ * Whenever either finishes at least 20 ms late, pulse writes "<ns> <ms>" to FILE: the time of
+ * completion (CLOCK_MONOTONIC, like the samplers) and the delay.
  */
 #include <inttypes.h>
 #include <pthread.h>
@@ -21,7 +22,9 @@
 
 #define WAKE_MS 10u
 #define START_MS 500u
-#define SCRIPT_MS 300u /* takes less while processors are busy four times over; a heuristic has 1000 */
+/* The script needs less than this even if the CPUs are overloaded fourfold. For comparison, a
+ * heuristic is allowed 1000 ms. */
+#define SCRIPT_MS 300u
 #define LATE_MS 20u
 
 static FILE *file;
@@ -38,10 +41,10 @@ static void pause_ms(unsigned ms)
 {
 	const struct timespec pause = { .tv_nsec = (long)ms * 1000000 };
 
-	(void)nanosleep(&pause, NULL); /* cut short by a signal: no harm */
+	(void)nanosleep(&pause, NULL); /* an interruption by a signal is harmless */
 }
 
-/* Write a line if what began at `since_ns` took too much longer than `should_ms`. */
+/* Write a line if the operation that began at `since_ns` exceeded `should_ms` by LATE_MS. */
 static void late_tell(uint64_t since_ns, unsigned should_ms)
 {
 	uint64_t now = now_ns(), took_ms = (now - since_ns) / 1000000u;

@@ -1,34 +1,44 @@
 # shellcheck shell=bash
-# rig.sh: a cluster of real corosync nodes on one machine. Source it, then:
+# rig.sh: the test rig, which runs a cluster of real corosync nodes on one machine. Source this
+# file and use it as follows:
 #
-#	rig_enter "$@"                  # first thing; comes back inside the rig
-#	rig_start 3 votes=2             # nodes n1..n3 are on, nothing runs in them yet
-#					# (lun=faulty: their paths to the LUN can be broken)
+#	rig_enter "$@"                  # must come first; returns inside the rig's namespaces
+#	rig_start 3 votes=2             # boots n1 to n3, without starting any daemon
+#					# (add lun=faulty to be able to break disk paths)
 #	corosync_start 1 2 3; qdiskd_start 1 2 3
 #	...
-#	rig_stop                        # or just end: nothing survives the script
+#	rig_stop                        # optional: nothing outlives the script
 #
-# A node is a pid, mount, net, uts and ipc namespace with overlays over /etc /var /usr, its own
-# /run, /dev and network cable. reboot(2) inside restarts that node only. The script itself runs in
-# a pid and mount namespace, so that its end, however it ends, ends every process of the rig; loop
-# devices are freed by their last close. No name is global: any number of rigs can run side by side.
+# A node is a set of pid, mount, net, uts and ipc namespaces. It has overlays on /etc, /var and
+# /usr, and its own /run, /dev and network interface. Calling reboot(2) in a node affects only that
+# node.
 #
-# Environment: RIG_BUILD  the programs under test (default build/)
-#              RIG_BIN    the rig's own helpers (default build/tests/rig/)
-#              RIG_KEEP   keep the state folder and say where it is
-#              RIG_LONG   run the scenarios too that are too long for every day
-#              RIG_LIMIT  seconds that a script may take in all (default 1200)
+# The test script itself runs in its own pid and mount namespaces. However it exits, all processes
+# of the rig die with it, and the loop devices are freed on their last close. The rig uses no global
+# names, so any number of rigs can run in parallel.
 #
-# Files in $RIG_ST: events (power and scenario log), fence.log (requests to the power controller),
-# nN/samples (what the sampler saw), nN/{corosync,qdiskd}.log, nN/console, nN/power (on, off),
-# nN/respawn (seconds; absent: a dead node stays off). All times are nanoseconds of CLOCK_MONOTONIC.
+# Environment: RIG_BUILD  directory of the programs under test (default: build/)
+#              RIG_BIN    directory of the rig's helper programs (default: build/tests/rig/)
+#              RIG_KEEP   if set, keep the state directory and print its path
+#              RIG_LONG   if set, also run the long scenarios
+#              RIG_LIMIT  time limit for the whole script in seconds (default: 1200)
+#
+# Files in the state directory, $RIG_ST. All timestamps are CLOCK_MONOTONIC in nanoseconds.
+#	events           boots, deaths, injected faults and the start of each scenario
+#	fence.log        requests to the power controller
+#	nN/samples       quorum and membership changes (see sampler.c)
+#	nN/corosync.log  corosync's log
+#	nN/qdiskd.out    qdiskd's log
+#	nN/console       output of the node's init
+#	nN/power         "on" or "off"
+#	nN/respawn       seconds until a dead node boots again; if absent, the node stays off
 
 RIG_DIR=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 RIG_BUILD=$(readlink -m "${RIG_BUILD:-$RIG_DIR/../../build}")
 RIG_BIN=$(readlink -m "${RIG_BIN:-$RIG_BUILD/tests/rig}")
 RIG_NET=10.77.0
 RIG_BRIDGES="br0 br1 br2 br3"
-RIG_PROGRAMS="sampler s1check mono"	# that every rig needs
+RIG_PROGRAMS="sampler s1check mono" # helpers that every rig needs
 export RIG_DIR RIG_BUILD RIG_BIN RIG_NET
 # shellcheck source=tests/rig/tap.sh
 . "$RIG_DIR/tap.sh"
@@ -45,15 +55,16 @@ export RIG_DIR RIG_BUILD RIG_BIN RIG_NET
 
 # --- time
 
-# rig_now: print the time.
+# rig_now: print CLOCK_MONOTONIC in nanoseconds. All SINCE arguments are such timestamps.
 rig_now() { "$RIG_BIN/mono"; }
 
-# nap SECONDS: a pause without a process.
+# nap SECONDS: sleep without starting a process.
 exec 8<> <(:)
 nap() { read -r -t "$1" <&8 || :; }
 
-# await SECONDS COMMAND...: run the command every 100 ms until it succeeds. 1: it has not in three times as
-# many seconds as it takes at most on an idle machine.
+# await SECONDS COMMAND...: run the command every 100 ms until it succeeds. SECONDS is the longest
+# that this should take on an idle machine. To allow for load, await fails only after three times
+# as long.
 await() {
 	local limit=$((${EPOCHREALTIME/./} + 3000000 * $1))
 	shift
@@ -63,7 +74,7 @@ await() {
 	done
 }
 
-# steadily SECONDS COMMAND...: does the command succeed all the time for so long?
+# steadily SECONDS COMMAND...: run the command every 100 ms for SECONDS, and fail if it ever fails.
 steadily() {
 	local limit=$((${EPOCHREALTIME/./} + $1 * 1000000))
 	shift
@@ -73,23 +84,22 @@ steadily() {
 	done
 }
 
-# refute COMMAND...: succeed if the command fails. `set -e` sees the result, which it does not
-# with "!".
+# refute COMMAND...: succeed if the command fails. Unlike "!", this is not exempt from "set -e".
 refute() { if "$@"; then return 1; fi; }
 
-# mark TEXT...: a line in the event log.
+# mark TEXT...: append a timestamped line to $RIG_ST/events.
 mark() { echo "$(rig_now) $*" >> "$RIG_ST/events"; }
 
-# --- begin and end of the rig
+# --- starting and stopping the rig
 
-# Print in TAP why the rig cannot run here, and exit.
+# Skip the whole script: print the reason in TAP format and exit.
 rig_skip() {
 	echo "1..0 # SKIP $*"
 	exit 0
 }
 
-# rig_enter "$@": run the calling script again in namespaces of its own. The outer process
-# waits, and exits with the script's status.
+# rig_enter "$@": run the calling script again in its own namespaces. The outer process waits for
+# the inner one and exits with its status.
 rig_enter() {
 	local tool rc
 	if [ -n "${RIG_TOP:-}" ]; then
@@ -107,7 +117,7 @@ rig_enter() {
 	export RIG_TOP
 	trap 'cgroup_remove; rmdir "$RIG_TOP"' EXIT
 	cgroup_make
-	# pdeathsig: when one process is killed, the next one dies too
+	# With --pdeathsig, killing any process in this chain also kills the next one.
 	setpriv --pdeathsig KILL timeout --foreground -k 5 "${RIG_LIMIT:-1200}" \
 		setpriv --pdeathsig KILL unshare --pid --mount --fork --kill-child --mount-proc \
 		"$RIG_DIR/no-sysrq.sh" tini -- bash "$0" "$@"
@@ -115,9 +125,9 @@ rig_enter() {
 	exit $rc
 }
 
-# The second call, inside the namespaces. The state folder is a tmpfs of this mount namespace:
-# it ends with the rig, and does not depend on a busy disk. It holds copies of the programs,
-# so that a build that runs meanwhile changes nothing.
+# The part of rig_enter that runs inside the namespaces. The state directory is a private tmpfs, so
+# it disappears with the rig and is not slowed down by a busy disk. The programs are copied into it,
+# so that a concurrent build cannot affect the test.
 rig_inside() {
 	mount -t tmpfs -o mode=755 qdisk-rig "$RIG_TOP" || exit 99
 	mkdir -p "$RIG_TOP/build/tests/rig"
@@ -128,8 +138,8 @@ rig_inside() {
 	[ -z "${RIG_KEEP:-}" ] || trap rig_keep EXIT
 }
 
-# Make a control group (v2) for each node, to freeze it. RIG_CGROUP stays empty if that is not
-# possible.
+# Create the rig's cgroup (v2). Each node gets a child cgroup, so that it can be frozen. If the
+# cgroup cannot be created, RIG_CGROUP is empty.
 cgroup_make() {
 	RIG_CGROUP=$(findmnt -n -t cgroup2 -o TARGET | head -n 1)
 	RIG_CGROUP=${RIG_CGROUP:+$RIG_CGROUP/${RIG_TOP##*/}}
@@ -140,13 +150,13 @@ cgroup_remove() {
 	[ -z "$RIG_CGROUP" ] || find "$RIG_CGROUP" "/sys/fs/cgroup/memory/${RIG_TOP##*/}" -depth -type d -exec rmdir {} + 2> /dev/null
 }
 
-# With RIG_KEEP: copy the state of the rig to a folder that stays.
+# With RIG_KEEP, copy the state of the rig to a directory that outlives it.
 rig_keep() {
 	mkdir "$RIG_TOP.kept" && cp -r "$RIG_TOP"/[0-9]* "$RIG_TOP.kept" 2> /dev/null
 	echo "# the rig's state is kept in $RIG_TOP.kept"
 }
 
-# rig_start NODES [key=value...]: a new rig, its nodes booted. Keys: see conf_defaults.
+# rig_start NODES [key=value...]: create a rig and boot its nodes. conf_defaults lists the keys.
 rig_start() {
 	local n
 	RIG_N=$1
@@ -166,7 +176,7 @@ rig_start() {
 	node_boot $(seq "$RIG_N")
 }
 
-# rig_stop: power all nodes off and end the rig. The logs stay until the script ends.
+# rig_stop: power off all nodes and stop the rig. The logs remain until the script exits.
 rig_stop() {
 	local n pid
 	[ -n "${RIG_PIDS:-}" ] || return 0
@@ -190,8 +200,8 @@ rig_stop() {
 
 pid_gone() { ! kill -0 "$1" 2> /dev/null; }
 
-# rig_spawn COMMAND...: start it in the background, and remember its pid for rig_stop. Prints
-# nothing.
+# rig_spawn COMMAND...: start the command in the background and remember its pid for rig_stop. Its
+# output goes to $RIG_ST/rig.out.
 rig_spawn() {
 	setsid "$@" < /dev/null >> "$RIG_ST/rig.out" 2>&1 &
 	RIG_LAST=$!
@@ -201,7 +211,7 @@ rig_spawn() {
 
 # --- the network
 
-# Make a net namespace with the bridges. Its name is the pid of its only process.
+# Create the network namespace that holds the bridges. RIG_SWITCH is the pid of its only process.
 switch_start() {
 	local bridge
 	rig_spawn unshare --net sleep infinity
@@ -239,8 +249,8 @@ cable_up() {
 	done
 }
 
-# rig_split "1 2" "3": give each group of nodes a switch of its own. A node that is off joins
-# its switch when it boots.
+# rig_split "1 2" "3": partition the network by moving each group of nodes to a separate bridge. A
+# node that is off joins its bridge when it boots.
 rig_split() {
 	local group n i=0
 	for group; do
@@ -251,7 +261,7 @@ rig_split() {
 		i=$((i + 1))
 	done > "$RIG_ST/batch"
 	mark "split $(printf '{%s} ' "$@")"
-	in_switch ip -force -batch "$RIG_ST/batch" 2> /dev/null || :	# not every node is on
+	in_switch ip -force -batch "$RIG_ST/batch" 2> /dev/null || : # fails for nodes that are off
 }
 
 # rig_heal: connect all nodes to one switch again.
@@ -267,9 +277,11 @@ power_start() {
 
 node_create() {
 	local D=$RIG_ST/n$1
-	# corosync's state directory: since 3.1.10 only its unit makes it
+	# Create corosync's state directory too: since corosync 3.1.10, only its systemd unit does
+	# so.
 	mkdir -p "$D/usr.up/sbin" "$D/etc.up/corosync" "$D/etc.up/cluster" "$D/var.up/lib/corosync"
-	mknod "$D/var.up/lib/qdisk" c 0 0	# a whiteout: which disk this machine knows is not the node's matter
+	# This overlayfs whiteout hides the host's record of its own quorum disk from the node.
+	mknod "$D/var.up/lib/qdisk" c 0 0
 	echo off > "$D/power"
 	echo br0 > "$D/bridge"
 	[ -z "$RIG_CGROUP" ] || mkdir -p "$RIG_CGROUP/n$1"
@@ -279,18 +291,18 @@ node_create() {
 	rig_spawn "$RIG_DIR/chassis.sh" "$1"
 }
 
-# node_boot NODE...: power on, wait until booted.
+# node_boot NODE...: power on the nodes and wait until they have booted.
 node_boot() {
 	local n
 	for n; do echo on > "$RIG_ST/n$n/power"; done
 	for n; do await 20 node_on "$n" || return 1; done
 }
 
-# node_on NODE: has it booted? node_off NODE: is it dead?
+# node_on NODE: succeed if the node has booted. node_off NODE: succeed if it is dead.
 node_on() { [ -s "$RIG_ST/n$1/pid" ] && [ -e "$RIG_ST/n$1/booted" ]; }
 node_off() { [ ! -s "$RIG_ST/n$1/pid" ]; }
 
-# node_power_cut NODE...: cut the cable and kill init at the same time. The node stays off.
+# node_power_cut NODE...: unplug the node and kill its init. The node stays off.
 node_power_cut() {
 	local n
 	for n; do
@@ -304,13 +316,13 @@ node_power_cut() {
 	for n; do await 10 node_off "$n"; done
 }
 
-# node_respawn NODE SECONDS|off: set if the chassis boots a dead node again. Use more than
-# token + consensus, or the other nodes do not notice the death.
+# node_respawn NODE SECONDS|off: set whether, and after what delay, a dead node boots again. The
+# delay should exceed token + consensus, or the other nodes will not notice the death.
 node_respawn() {
 	if [ "$2" = off ]; then rm -f "$RIG_ST/n$1/respawn"; else echo "$2" > "$RIG_ST/n$1/respawn"; fi
 }
 
-# node_exec NODE COMMAND...: run a command inside the node. 125: the node is off.
+# node_exec NODE COMMAND...: run a command inside the node. Returns 125 if the node is off.
 node_exec() {
 	local pid
 	read -r pid 2> /dev/null < "$RIG_ST/n$1/pid" && [ -n "$pid" ] || return 125
@@ -318,9 +330,9 @@ node_exec() {
 	env -u QDISK_REBOOT nsenter -a -t "$pid" -- "$@"
 }
 
-# node_spawn NODE COMMAND...: start a process of the node in the background. Unlike commands
-# of node_exec it joins the node's control group, and so freezes with the node. nsenter stays
-# outside, because it must reap the process of a node that died frozen.
+# node_spawn NODE COMMAND...: start a background process inside the node. Unlike a command run by
+# node_exec, it joins the node's cgroup and therefore freezes with the node. nsenter itself stays
+# outside the cgroup, because it must reap the process if the node dies while frozen.
 node_spawn() {
 	local pid group=/dev/null
 	pid=$(cat "$RIG_ST/n$1/pid" 2> /dev/null) && [ -n "$pid" ] || return 1
@@ -331,17 +343,16 @@ node_spawn() {
 	disown
 }
 
-# node_deaths NODE SINCE: print how it died since then, one word for each death: power,
-# reboot, halt.
+# node_deaths NODE SINCE: print the cause of each death since that time: power, reboot or halt.
 node_deaths() {
 	awk -v n="n$1" -v since="$2" '$2 == n && $3 == "death" && $1 >= since { print $4 }' "$RIG_ST/events"
 }
 
-# node_died NODE SINCE WHY: has it died exactly once since then, in this way?
+# node_died NODE SINCE CAUSE: succeed if the node has died exactly once since then, of this cause.
 node_died() { [ "$(node_deaths "$1" "$2")" = "$3" ]; }
 
-# fence_count NODE SINCE: print how many requests to kill the node were answered with "ok"
-# since then.
+# fence_count NODE SINCE: print the number of successful "off" and "reboot" requests for the node
+# since that time.
 fence_count() {
 	awk -v n="n$1" -v since="$2" '$1 >= since && ($2 == "off" || $2 == "reboot") && $3 == n && $4 == "ok" { c++ }
 		END { print c + 0 }' "$RIG_ST/fence.log"

@@ -1,20 +1,21 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* s1check: prove invariant S1 from the files of the samplers.
+/* s1check: check the samplers' files for a split brain.
  *
  *	s1check [-n 1,2,3] [-f NS] [-v] FILE...
  *
- * S1: at no instant do two disjoint memberships both hold quorum. A sample is one
- * quorum callback (quorate, members). It lasts until the next one of the same node,
- * until the node's corosync ends, or until the node dies. S1 is violated if two
- * samples of different nodes overlap in time, are both quorate, and have disjoint
- * member lists.
+ * The no-split-brain property, which the output calls S1, states that two disjoint
+ * memberships are never quorate at the same time. A sample is one quorum callback, with
+ * its quorate flag and member list. It lasts until the node's next sample, until its
+ * corosync exits, or until it dies. The property is violated if two quorate samples of
+ * different nodes overlap in time and have disjoint member lists.
  *
  *	-n 1,2,3  these nodes must have delivered at least one sample each
  *	-v        print the samples of all nodes in order, in seconds since NS
  *	-f NS     use only samples that lasted beyond NS, or with -v came later (default: all)
  *
- * Exit 0: S1 holds; 1: violated; 2: the files prove nothing (missing, malformed, a
- * node without a sample). sampler.c describes the lines of the files.
+ * The exit status is 0 if the property holds and 1 if it is violated. It is 2 if the
+ * input proves nothing, because a file is missing or malformed or a node has no sample.
+ * sampler.c describes the file format.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -48,13 +49,13 @@ struct store {
 	struct event *event;
 	size_t sample_count;
 	size_t event_count;
-	size_t open[S1_NODES_MAX + 1]; /* index + 1 of the sample that has not ended yet */
+	size_t open[S1_NODES_MAX + 1]; /* per node: index + 1 of its open sample, or 0 */
 	bool seen[S1_NODES_MAX + 1];
 	uint64_t first_ns;
 	uint64_t last_ns;
 };
 
-/* Parse "1,2,3" or "-". False: anything else. */
+/* Parse "1,2,3" or "-" into a bit mask. Returns false for any other input. */
 static bool members_parse(const char *text, uint64_t *ret_members)
 {
 	uint64_t members = 0;
@@ -198,7 +199,7 @@ static double seconds(uint64_t ns, uint64_t origin_ns)
 	return ns >= origin_ns ? (double)(ns - origin_ns) / 1e9 : -(double)(origin_ns - ns) / 1e9;
 }
 
-/* Does this pair violate S1? Prints it if so. */
+/* If the two samples show a split brain, print them and return true. */
 static bool pair_violates(const struct sample *a, const struct sample *b, uint64_t origin_ns)
 {
 	uint64_t from = a->from_ns > b->from_ns ? a->from_ns : b->from_ns;

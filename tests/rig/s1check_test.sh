@@ -1,5 +1,6 @@
 #!/bin/bash
-# s1check_test.sh: does s1check find violations? Uses made-up samples; needs no rig and no root.
+# s1check_test.sh: check that s1check detects a split brain and rejects malformed input. The samples
+# are synthetic, so this test needs neither a rig nor root.
 set -u
 RIG_DIR=$(cd "$(dirname "$0")" && pwd)
 RIG_BIN=${RIG_BIN:-$RIG_DIR/../../build/tests/rig}
@@ -9,7 +10,8 @@ RIG_BIN=${RIG_BIN:-$RIG_DIR/../../build/tests/rig}
 T=$(mktemp -d /tmp/qdisk-s1.XXXXXX)
 trap 'rm -rf "$T"' EXIT
 
-# judge WANTED_STATUS NAME [OPTION...]: run s1check over $T/1 $T/2 (written by `say`).
+# say FILE LINE...: write the lines to the sample file $T/FILE.
+# judge STATUS NAME [OPTION...]: run s1check on $T/1 and $T/2, and expect this exit status.
 say() { printf '%s\n' "${@:2}" > "$T/$1"; }
 judge() {
 	local want=$1 name=$2 rc

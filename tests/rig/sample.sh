@@ -1,15 +1,16 @@
 # shellcheck shell=bash
-# sample.sh: evaluate the samplers' files. Part of rig.sh. All answers come from the quorum
-# callbacks of libquorum on the node itself, never from a forked tool.
+# sample.sh: query the files that the samplers write (see sampler.c). Sourced by rig.sh. The data
+# comes from libquorum callbacks on each node, not from polling with a command-line tool.
 
-# node_view NODE: print the newest sample as "1 1,2,3" (quorate, members), or "- -" if its
-# corosync does not run.
+# node_view NODE: print the newest sample as "QUORATE MEMBERS", such as "1 1,2,3". Print "- -" if
+# corosync is not running on the node.
 node_view() {
 	awk '$3 == "quorum" { v = $4 " " $6 } $3 == "end" || $3 == "dead" { v = "- -" } END { print v == "" ? "- -" : v }' \
 		"$RIG_ST/n$1/samples" 2> /dev/null
 }
 
-# node_quorate NODE [MEMBERS], node_blocked NODE [MEMBERS]: does the node show this now?
+# node_quorate NODE [MEMBERS], node_blocked NODE [MEMBERS]: succeed if the node is currently quorate
+# or inquorate, respectively, and has exactly these members if they are given.
 node_quorate() {
 	local v
 	v=$(node_view "$1")
@@ -21,28 +22,30 @@ node_blocked() {
 	[ "${v%% *}" = 0 ] && { [ -z "${2:-}" ] || [ "${v#* }" = "$2" ]; }
 }
 
-# node_silent NODE: its corosync does not run.
+# corosync_is_down NODE: succeed if corosync is not running on the node.
 node_silent() { [ "$(node_view "$1")" = "- -" ]; }
 
-# nodes_quorate MEMBERS: are all of these (1,2,3) quorate with exactly these members?
+# nodes_quorate MEMBERS: succeed if each node in the list, such as 1,2,3, is quorate with exactly
+# these members.
 nodes_quorate() {
 	local n
 	for n in ${1//,/ }; do node_quorate "$n" "$1" || return 1; done
 }
 
-# sample_first NODE SINCE QUORATE [MEMBERS]: print the time of the first such callback.
+# sample_first NODE SINCE QUORATE [MEMBERS]: print the time of the first matching quorum callback.
 sample_first() {
 	awk -v since="$2" -v q="$3" -v m="${4:-}" '$1 >= since && $3 == "quorum" && $4 == q && (m == "" || $6 == m) { print $1; f = 1; exit }
 		END { exit !f }' "$RIG_ST/n$1/samples"
 }
 
-# ring_first NODE SINCE MEMBERS: print the time of the first ring with these members.
+# membership_first NODE SINCE MEMBERS: print when the node first had exactly this membership.
 ring_first() {
 	awk -v since="$2" -v m="$3" '$1 >= since && $3 == "ring" && $5 == m { print $1; f = 1; exit } END { exit !f }' \
 		"$RIG_ST/n$1/samples"
 }
 
-# quorum_losses NODE SINCE: print how often it stopped being quorate.
+# quorum_losses NODE SINCE: print how many times the node has lost quorum. The death of a quorate
+# node or of its corosync counts as a loss.
 quorum_losses() {
 	awk -v since="$2" '
 		$3 == "quorum" { if (q && !$4 && $1 >= since) c++; q = $4 }
@@ -52,7 +55,7 @@ quorum_losses() {
 
 # never_lost_quorum NODE... SINCE
 never_lost_quorum() {
-	# shellcheck disable=SC2048,SC2086	# lists of nodes too
+	# shellcheck disable=SC2048,SC2086	# an argument may be a list of nodes
 	set -- $*
 	local since=${*: -1} n
 	for n in "${@:1:$#-1}"; do
@@ -63,23 +66,24 @@ never_lost_quorum() {
 # ms_between NS NS: print the difference in whole ms.
 ms_between() { echo $((($2 - $1) / 1000000)); }
 
-# samples_proven [SINCE]: S1 holds over all samples (since then). Every node whose corosync
-# ever ran has delivered samples, and the sampler of every node that is on still lives.
+# assert_no_split_brain [SINCE]: succeed if the samples prove the no-split-brain property since that
+# time. The proof requires samples from every node on which corosync has run, and a running sampler
+# on every node that is on.
 samples_proven() {
 	local n sampled=
 	for n in $(seq "$RIG_N"); do
 		[ ! -e "$RIG_ST/n$n/corosync.exit" ] || sampled=$sampled,$n
 	done
-	[ -n "$sampled" ] || return 0	# no corosync ran yet: nothing to prove
+	[ -n "$sampled" ] || return 0 # corosync has not run yet, so there is nothing to check
 	s1_holds "${sampled#,}" "${1:-0}" || { sed 's/^/# /' "$RIG_ST/s1.out"; return 1; }
 	watchers_live sampler
 }
 
-# s1_holds NODES SINCE: these nodes (1,2,3) have delivered samples, and S1 holds since then.
-# $RIG_ST/s1.out has the proof or the violation.
+# no_split_brain_among NODES SINCE: succeed if these nodes, such as 1,2,3, have delivered samples
+# and there has been no split brain since that time. The output of s1check is in $RIG_ST/s1.out.
 s1_holds() { "$RIG_BIN/s1check" -n "$1" -f "$2" "$RIG_ST"/n[0-9]*/samples > "$RIG_ST/s1.out" 2>&1; }
 
-# watchers_live PROGRAM: it runs on every node that is on: sampler, or mountwatch.
+# watchers_running sampler|mountwatch: succeed if the program is running on every node that is on.
 watchers_live() {
 	local n
 	# shellcheck disable=SC2016	# for the shell in the node
@@ -89,5 +93,5 @@ watchers_live() {
 	done
 }
 
-# samples_since NS: print all samples since then, in order.
+# samples_since NS: print all samples since that time in chronological order.
 samples_since() { "$RIG_BIN/s1check" -v -f "$1" "$RIG_ST"/n[0-9]*/samples; }

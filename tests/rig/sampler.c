@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* The sampler of a rig node: record what corosync says about quorum, and when.
+/* sampler: record each quorum and membership change that corosync reports on a rig node.
  *
  *	sampler NODE_ID FILE
  *
- * It runs for the life of the node in the node's namespaces. It appends one line for
- * each fact, with one write(2), so that a power cut loses nothing:
+ * It runs inside the node from boot until the node dies. It appends one line per event
+ * to FILE, each with a single write(2), so that a power cut loses nothing:
  *
  *	<ns> n<id> up                                 the sampler has started
  *	<ns> n<id> ring <node>.<seq> <id,id,..>       a nodelist callback
  *	<ns> n<id> quorum <0|1> <node>.<seq> <id,..>  a quorum callback
  *	<ns> n<id> end <why>                          corosync is gone
  *
- * <ns> is CLOCK_MONOTONIC, one clock for all nodes of a rig. A sample (of invariant
- * S1) is one "quorum" line. It lasts until the next "quorum" or "end" line of its
- * node, or until the "dead" line that the chassis adds when the node's init has gone.
- * The sampler waits for corosync without a limit, also after each end of corosync.
+ * <ns> is CLOCK_MONOTONIC, which all nodes of a rig share. Each "quorum" line is a
+ * sample for the split-brain check (s1check.c). A sample lasts until the node's next
+ * "quorum" or "end" line, or until the "dead" line that chassis.sh appends when the
+ * node dies. Whenever corosync is not running, the sampler keeps trying to connect.
  */
 #include <corosync/corotypes.h>
 #include <corosync/quorum.h>
@@ -42,7 +42,7 @@ struct sampler {
 };
 
 static struct sampler
-	sampler; /* a variable, because libquorum's callbacks (v0 and v1) pass no pointer of ours */
+	sampler; /* global, because libquorum's callbacks take no user data argument */
 
 static uint64_t now_ns(void)
 {
@@ -52,8 +52,8 @@ static uint64_t now_ns(void)
 	return (uint64_t)ts.tv_sec * 1000000000u + (uint64_t)ts.tv_nsec;
 }
 
-/* Append one line: the time, the node, the text. If that fails, the sampler ends. The
- * rig checks at the end of a run that every sampler still lives. */
+/* Append one line with the time, the node and the text, or exit if that fails. The rig
+ * checks after each scenario that every sampler is still running. */
 static void sampler_say(const char *text)
 {
 	char line[SAMPLER_LINE_MAX];
@@ -104,7 +104,7 @@ static void on_nodelist(quorum_handle_t handle, struct quorum_ring_id ring, uint
 	sampler_say(text);
 }
 
-/* Connect to corosync and start tracking. False: it does not run yet. */
+/* Connect to corosync and start tracking. Returns false if corosync is not running yet. */
 static bool sampler_connect(quorum_handle_t *ret_handle, int *ret_fd)
 {
 	quorum_model_v1_data_t data = {
@@ -119,15 +119,14 @@ static bool sampler_connect(quorum_handle_t *ret_handle, int *ret_fd)
 		return false;
 	if (quorum_fd_get(handle, ret_fd) != CS_OK ||
 	    quorum_trackstart(handle, CS_TRACK_CURRENT | CS_TRACK_CHANGES) != CS_OK) {
-		(void)quorum_finalize(handle); /* an error does not matter: the connection was
-					        * not complete */
+		(void)quorum_finalize(handle); /* errors do not matter: the caller retries */
 		return false;
 	}
 	*ret_handle = handle;
 	return true;
 }
 
-/* Record until this corosync ends. */
+/* Record callbacks until corosync exits. */
 static void sampler_follow(quorum_handle_t handle, int fd)
 {
 	struct pollfd pfd = { .fd = fd, .events = POLLIN };
@@ -160,7 +159,7 @@ int main(int argc, char **argv)
 		fprintf(stderr, "sampler: %s: %s\n", argv[2], strerror(errno));
 		return 1;
 	}
-	/* Both only make the times more exact. It also works without them. */
+	/* These calls only improve the accuracy of the timestamps, so they may fail. */
 	(void)sched_setscheduler(0, SCHED_RR, &rt);
 	(void)mlockall(MCL_CURRENT);
 	sampler_say("up");

@@ -1,14 +1,16 @@
 # shellcheck shell=bash
-# scenario.sh: each scenario is one function and one line of TAP. Part of rig.sh.
+# scenario.sh: run scenarios. A scenario is a shell function that yields one TAP result. Sourced by
+# rig.sh.
 
-# scenario NAME: run the function NAME in a subshell with `set -e`, so that its first failing
-# command ends it; $since is when it began. Then S1 must hold over everything sampled since the
-# last judgement.
+# scenario NAME: run the function NAME in a subshell with "set -e", so that the first failing
+# command fails the scenario. The function finds its start time in $since. Afterward, check that no
+# split brain has been sampled since the previous check.
 #
-# Scenarios tell times. If one fails while the machine stood still for half an interval, or a
-# plain LUN did not answer for so long, tests/tools/run runs the script again when nothing else
-# runs. In its last run the failure counts. S1 holds on a busy machine too.
-# A failure says which line, and saves logs, samples and the LUN in a folder that is kept.
+# Scenarios depend on timing. If one fails after the machine or a plain LUN has stalled for more
+# than half an interval, tests/tools/run repeats the script when no other test is running. A failure
+# in the last run is final. A split brain is never retried, because load must not cause one.
+#
+# On failure, print the failing line and save the logs, the samples and the disk image.
 scenario() {
 	local began=$SECONDS verdict
 	lateness_begin
@@ -21,14 +23,16 @@ scenario() {
 	if [ $verdict = 0 ]; then
 		ok "$1"
 	else
-		scenario_save "$1"	# the runner takes what stands before a failure for its reason
+		# Print the details first: the runner takes the lines before a failure as its
+		# reason.
+		scenario_save "$1"
 		not_ok "$1"
 		scenario_reset
 	fi
 	diag "took $((SECONDS - began)) s"
 }
 
-# scenario_try NAME: 0 it held, 1 it did not, 2 S1 was violated.
+# scenario_try NAME: return 0 if the scenario passed, 1 if it failed, or 2 after a split brain.
 scenario_try() {
 	local rc judged
 	mark "scenario $1"
@@ -50,8 +54,9 @@ scenario_try() {
 	esac
 }
 
-# lateness_begin, lateness_end: in between, by how many ms was a nap of 20 ms too long at
-# worst, or how long took a read of a plain LUN? The answer is in LATE_MS.
+# lateness_begin, lateness_end: measure the longest stall of the machine between the two calls, and
+# store it in LATE_MS. A stall is the overrun of a 20 ms sleep, plus the duration of an occasional
+# read from a plain LUN.
 lateness_begin() {
 	LATE_FILE=$(mktemp "${RIG_TOP:?}/late.XXXXXX")
 	lateness_watch "$LATE_FILE" &
@@ -76,11 +81,11 @@ lateness_end() {
 	rm -f "$LATE_FILE"
 }
 
-# scenario_long NAME: run it only for `make rounds` and `make soak`.
+# scenario_long NAME: run the scenario only if RIG_LONG is set, as in "make rounds" and "make soak".
 scenario_long() { [ -z "${RIG_LONG:-}" ] || scenario "$1"; }
 
-# Repairs the rig after a failure, so that the next scenario does not fail too. A test script
-# may replace it.
+# This hook repairs the rig after a failed scenario, so that the next one does not fail as well. A
+# test script may override it.
 scenario_reset() { :; }
 
 # Copy the files that explain the failure, and print their last lines.

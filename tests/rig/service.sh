@@ -1,8 +1,8 @@
 # shellcheck shell=bash
-# service.sh: corosync and qdiskd inside the nodes. Part of rig.sh.
+# service.sh: start, stop and query corosync and qdiskd inside the nodes. Sourced by rig.sh.
 
-# service_start NAME NODE COMMAND...: start a daemon inside a node; returns when its pid
-# is known (or it has ended already).
+# service_start NAME NODE COMMAND...: start a daemon inside a node, and wait until node-service.sh
+# has recorded its start or its exit.
 service_start() {
 	local name=$1 n=$2
 	shift 2
@@ -11,7 +11,7 @@ service_start() {
 	await 10 test -s "$RIG_ST/n$n/$name.exit"
 }
 
-# service_pid NAME NODE: print its pid inside the node. 1: it does not run.
+# service_pid NAME NODE: print the daemon's pid inside the node. Fails if it is not running.
 service_pid() { node_exec "$2" cat "/run/rig-$1.pid" 2> /dev/null; }
 
 # service_signal NAME NODE SIGNAL
@@ -20,7 +20,7 @@ service_signal() {
 	node_exec "$2" sh -c "kill -$3 \$(cat /run/rig-$1.pid)"
 }
 
-# service_ended NAME NODE: has it ended? Its status is in nN/NAME.exit.
+# service_ended NAME NODE: succeed if the daemon has exited. service_status prints its exit status.
 service_ended() { [ -s "$RIG_ST/n$2/$1.exit" ] && [ "$(cat "$RIG_ST/n$2/$1.exit")" != started ]; }
 service_status() { cat "$RIG_ST/n$2/$1.exit"; }
 
@@ -35,7 +35,7 @@ corosync_start() {
 	for n; do await 15 node_exec "$n" sh -c 'corosync-cfgtool -s > /dev/null 2>&1' || return 1; done
 }
 
-# Stop corosync cleanly, and wait for its end.
+# Stop corosync cleanly and wait for it to exit.
 corosync_stop() {
 	local n
 	for n; do service_signal corosync "$n" TERM; done
@@ -48,7 +48,7 @@ corosync_kill() {
 	for n; do await 10 service_ended corosync "$n" || return 1; done
 }
 
-# quorumtool NODE: print `corosync-quorumtool -s` of that node (its status is 2 if blocked).
+# quorumtool NODE: run "corosync-quorumtool -s" on the node. It exits with 2 without quorum.
 quorumtool() { node_exec "$1" timeout 10 corosync-quorumtool -s; }
 
 # quorumtool_value NODE NAME: print one of its values, such as "Total votes".
@@ -57,7 +57,7 @@ total_votes_are() { [ "$(quorumtool_value "$1" "Total votes")" = "$2" ]; }
 
 # --- qdiskd
 
-# qdiskd_start NODE...: it runs in the foreground of its keeper, with its log in nN/qdiskd.out.
+# qdiskd_start NODE...: run qdiskd under node-service.sh. Its log is nN/qdiskd.out.
 qdiskd_start() {
 	local n
 	for n; do
@@ -66,7 +66,7 @@ qdiskd_start() {
 	done
 }
 
-# qdiskd_stop NODE...: send SIGTERM and wait. Succeeds if each ended with status 0.
+# qdiskd_stop NODE...: send SIGTERM and wait. Succeeds if each daemon exits with status 0.
 qdiskd_stop() {
 	local n
 	for n; do service_signal qdiskd "$n" TERM; done
@@ -82,7 +82,7 @@ qdiskd_kill() {
 	for n; do await 10 service_ended qdiskd "$n" || return 1; done
 }
 qdiskd_freeze() { service_signal qdiskd "$1" STOP; }
-# An error does not matter: qdiskd may reboot its node before the signal has returned.
+# Ignore errors, because qdiskd may reboot its node before kill(1) returns.
 qdiskd_thaw() { service_signal qdiskd "$1" CONT || :; }
 qdiskd_running() { service_pid qdiskd "$1" > /dev/null; }
 
@@ -95,17 +95,17 @@ status_is() { [ "$(qdisk_status "$1" "$2")" = "$3" ]; }
 # master_of NODE: print the id of the master that the node sees, 0 for none.
 master_of() { qdisk_status "$1" .master; }
 
-# log_says NODE TEXT [COUNT]: does the log of its qdiskd contain the text?
+# log_contains NODE TEXT: succeed if the log of the node's qdiskd contains the text.
 log_says() { grep -qF -- "$2" "$RIG_ST/n$1/qdiskd.out"; }
 
-# mkqdisk_in NODE ARG...: run mkqdisk inside a node, where the LUN is the only device.
+# mkqdisk_in NODE ARG...: run mkqdisk inside a node, where it sees only the rig's block devices.
 mkqdisk_in() {
 	local n=$1
 	shift
 	node_exec "$n" timeout 20 "$RIG_BUILD/mkqdisk" "$@"
 }
 
-# autostart NODE... / autostart off NODE...: set if the daemons start when the node boots.
+# autostart [off] NODE...: enable or disable starting the daemons when the node boots.
 autostart() {
 	local n
 	if [ "$1" = off ]; then

@@ -32,7 +32,7 @@ retry_alone() {
 	diag "$*"
 }
 
-# diag TEXT...: print a line for the reader, which is no result.
+# diag TEXT...: print a TAP diagnostic line.
 diag() { echo "# $*"; }
 
 # check NAME COMMAND...: the test passes if the command succeeds.

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * wallclock.so: the clock on the wall goes wrong for the processes that load this, and only
- * it: the monotonic clock, timers and the machine's own clock go on as they are.
+ * wallclock.so: a preloaded library that shifts the wall clock of a process. The monotonic clock,
+ * timers and the host's clock are not affected.
  *
- * /etc/wallclock says by how many seconds, in a line of 12 bytes: "+0000003600\n". It is
- * read at each look at the clock, so it is to be written in place.
+ * /etc/wallclock contains the offset in seconds as a line of 12 bytes, such as "+0000003600\n".
+ * The file is mapped and is parsed whenever the clock is read, so it must be updated in place.
  */
 #include <fcntl.h>
 #include <stdlib.h>

@@ -1,20 +1,21 @@
 #!/bin/sh
-# Install the Debian packages that are missing, say what comes and how large it is, and
-# enable nothing: no service of theirs starts, now or at the next boot.
+# Install the Debian packages that a make target needs and that are missing, and print their names
+# and size. Except with --build, their services are neither started nor enabled.
 #
 #	tests/tools/packages.sh [--demo | --lint | --coverage | --all | --bench | --build | --deb | --machines]
 #
-#	--demo   what `make demo` needs: a compiler, libraries, corosync
-#	(none)   what `make check` needs
-#	--all    the same and what `make check-all` needs
-#	--lint   as (none), and what `make lint` needs
-#	--coverage  as (none), and what `make coverage` needs
-#	--bench  the same as (none) and the peers that `make bench` compares
-#	--deb    what `make deb` needs
-#	--machines  what `make check-debian13` needs here
-#	--build  what a node of yours needs. There corosync starts at boot, as its package wants
+#	--demo      for `make demo`: a compiler, libraries and corosync
+#	(none)      for `make check`
+#	--all       for `make check` and `make check-all`
+#	--lint      for `make check` and `make lint`
+#	--coverage  for `make check` and `make coverage`
+#	--bench     for `make check`, and the solutions that `make bench` compares
+#	--deb       for `make deb`
+#	--machines  for the host side of `make check-debian13`
+#	--build     for building on a real cluster node. Services are not started, but corosync
+#		    stays enabled at boot, as its package sets it up.
 #
-# Asks for sudo where it must. Does nothing (and needs neither root nor a network) when all is there.
+# The script uses sudo if necessary. If nothing is missing, it needs neither root nor a network.
 set -eu
 
 build="gcc libc6-dev make pkg-config libaio-dev libxml2-dev libqb-dev libblkid-dev
@@ -25,8 +26,8 @@ test="$demo libcmocka-dev libfuse3-dev libxml2-utils iputils-ping psmisc kmod st
 e2fsprogs bsdextrautils mandoc patch pacemaker pacemaker-cli-utils resource-agents fence-agents
 ipmitool openipmi sbd busybox nftables logrotate clang libclang-rt-dev qemu-system-x86 cpio"
 
-# Since Debian 13 fence-agents is every agent there is, with the SDKs of all clouds and with
-# multipathd, which it enables. The agents have packages of their own.
+# Since Debian 13, fence-agents pulls in every agent, the SDKs of all clouds, and multipathd, which
+# it enables. Install only the packages of the individual agents there.
 grep -q '^VERSION_ID="1[0-2]"' /etc/os-release ||
 	test=$(echo "$test" | sed 's/fence-agents/fence-agents-ipmilan fence-agents-dummy/')
 
@@ -51,14 +52,14 @@ done
 
 [ "$(id -u)" = 0 ] || exec "$(dirname "$0")/root" "$0" "$@"
 
-# Services that are enabled, one a line; none where there is no systemd.
+# Print the enabled units, one per line; nothing on a system without systemd.
 enabled() {
 	! command -v systemctl > /dev/null ||
 		systemctl list-unit-files --no-legend --state=enabled | sed 's/ .*//' | sort
 }
 
 dir=$(mktemp -d)
-policy=/usr/sbin/policy-rc.d	# asked by each package before it starts a service
+policy=/usr/sbin/policy-rc.d # each package consults this before starting a service
 if [ -e $policy ]; then policy=$dir/unused; fi
 trap 'rm -rf "$policy" "$dir"' EXIT
 trap 'exit 1' INT TERM HUP

@@ -1,4 +1,4 @@
-/* See real.h. */
+/* Helpers for unit tests that use real files and processes. See real.h. */
 #include "real.h"
 
 #include <stdio.h>

@@ -1,18 +1,22 @@
-/* What unit tests share that use real files and processes: a folder, a clock, and
- * patience that ends. */
+/* Clocks and a bounded wait, for unit tests that use real files and processes. */
 #ifndef REAL_H
 #define REAL_H
 
 #include "test.h"
 
-/* CLOCK_BOOTTIME. */
+/* Return CLOCK_BOOTTIME in milliseconds. */
 uint64_t now_ms(void);
 
-/* For how long this thread has slept since some time. It does not grow while a busy machine only
- * makes it wait for a processor. */
+/*
+ * Return the time that this thread has spent asleep, in milliseconds. The origin is arbitrary, so
+ * only differences are meaningful. Time spent waiting for a CPU on a busy machine does not count.
+ */
 int64_t asleep_ms(void);
 
-/* The file's text, once it holds `needle`: fails the test after five seconds. */
+/*
+ * Wait until the file contains `needle`, and return its text in a static buffer. The test fails if
+ * that takes more than five seconds.
+ */
 const char *file_text_with(const char *path, const char *needle);
 
 #endif

@@ -1,4 +1,4 @@
-/* Resident memory of this process, for tests that it must not grow. */
+/* Helpers for tests that check that the resident memory of this process does not grow. */
 #ifndef RSS_H
 #define RSS_H
 
@@ -6,8 +6,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Bytes. Exact, as the pages are counted one by one: statm of a kernel since 6.2 may be
- * wrong by as many pages as there are processors, times 64. */
+/*
+ * Return the resident set size in bytes, or a negative number on error. smaps_rollup is exact,
+ * because the kernel counts the pages one by one. Since Linux 6.2, /proc/self/statm can be off by
+ * 64 pages per CPU.
+ */
 static inline long rss_bytes(void)
 {
 	FILE *f = fopen("/proc/self/smaps_rollup", "re");
@@ -24,7 +27,7 @@ static inline long rss_bytes(void)
 	return kib * 1024;
 }
 
-/* A sanitizer keeps what was freed. */
+/* Return true under AddressSanitizer, which holds on to freed memory and so inflates the RSS. */
 static inline bool rss_blurred(void)
 {
 #if defined(__SANITIZE_ADDRESS__)
@@ -37,7 +40,7 @@ static inline bool rss_blurred(void)
 	return false;
 }
 
-/* How often: a number in the environment, or so many. */
+/* Return the repeat count in an environment variable, or `otherwise` if the variable is not set. */
 static inline unsigned times(const char *variable, unsigned otherwise)
 {
 	const char *text = getenv(variable);

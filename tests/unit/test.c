@@ -1,4 +1,4 @@
-/* See test.h. */
+/* Collects the tests that TEST() and CASE() define and runs them with cmocka. See test.h. */
 #include "test.h"
 
 #include <stdio.h>

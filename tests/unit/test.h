@@ -1,12 +1,13 @@
-/* A test is written once. The main() of test.c runs it, with cmocka:
- *
+/*
+ * A thin layer over cmocka. Defining a test also registers it, and main() in test.c runs it:
  *	TEST(sum_of_one_and_one_is_two)
  *	{
  *		assert_int_equal(1 + 1, 2);
  *	}
  *
- * TEST(name, before) calls that function first; NULL or left out: none.
- * If the environment variable TEST_ONLY is set, only the test with that name runs. */
+ * TEST(name, before) calls the setup function `before` first. It may be NULL or omitted.
+ * If the environment variable TEST_ONLY is set, only the test with that name runs.
+ */
 #ifndef TEST_H
 #define TEST_H
 
@@ -24,7 +25,10 @@ struct test {
 
 void test_add(struct test *test);
 
-/* Called in a test, or before it: that function is called when it has ended, however it does. */
+/*
+ * Register a teardown function for the current test. It runs when the test ends, even if the test
+ * fails. Call this from the test or its setup function; a second call replaces the first.
+ */
 void test_after(void (*function)(void));
 
 #define TEST(title, ...)                                                                   \
@@ -37,9 +41,11 @@ void test_after(void (*function)(void));
 	}                                                                                  \
 	static void title(void)
 
-/* The same in one row, for what is only a scene, a step or two and what is so then:
+/*
+ * A compact form of TEST() for short tests. The arguments after the setup function are expressions,
+ * usually a few steps followed by assertions, and are evaluated in order:
  *
- *	CASE(evicted_after_k_misses, master, silent(3, K + 1), is(m.evictions, 1))
+ *	CASE(push_adds_one_item, empty_stack, push(7), is(depth(), 1))
  */
 #define CASE(title, before, ...)     \
 	TEST(title, before)          \
@@ -47,19 +53,22 @@ void test_after(void (*function)(void));
 		(void)(__VA_ARGS__); \
 	}
 
+/* Assert that an integer expression has the wanted value. A failure prints the expression. */
 #define is(what, wanted) test_is(#what, (long long)(what), (long long)(wanted), __FILE__, __LINE__)
 void test_is(const char *what, long long value, long long wanted, const char *file, int line);
 
-/* Does this text have these words? */
+/* Assert that a text contains, or does not contain, a substring. */
 #define has(text, words)   test_has(text, words, true, __FILE__, __LINE__)
 #define lacks(text, words) test_has(text, words, false, __FILE__, __LINE__)
 void test_has(const char *text, const char *words, bool wanted, const char *file, int line);
 
-/* An empty folder, there while tests run. They leave nothing in it. */
+/* A temporary directory that exists while the tests run. The tests must leave it empty. */
 extern char work_dir[32];
 
-/* For a file that needs a main() of its own: runs its tests, these two functions around them all.
- * Returns the status of the program. */
+/*
+ * Run all tests from a file's own main(), and return the exit status for the program. `before` is
+ * called once before the first test and `after` once after the last. Either may be NULL.
+ */
 int tests_run(void (*before)(void), void (*after)(void));
 
 #endif

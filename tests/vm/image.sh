@@ -1,7 +1,10 @@
 #!/bin/bash
-# image.sh tiny|debian: kernel, initramfs and a root disk for virtual machines, in build/vm. The kernel is that of
-# Debian in the root of tests/machines; nothing is installed here. tiny: root.img has no more than vm.sh needs, from
-# this system and from build/. debian: debian.img is that root, with our programs, as a node of san.sh.
+# image.sh tiny|debian: build the kernel, initramfs and root disk for the virtual machines, in
+# build/vm. The kernel is Debian's, from a layer on the root file system of tests/machines; nothing
+# is installed on the host.
+#
+#   tiny    root.img has only what vm.sh needs, copied from the host and from build/.
+#   debian  debian.img is the Debian root file system with qdisk installed, for node n1 of san.sh.
 set -eu
 cd "$(dirname "$0")/../.."
 build=${BUILD:-$PWD/build}
@@ -22,7 +25,7 @@ debian_mount() {
 	trap 'umount "$debian"' EXIT
 }
 
-# The modules and what they need, in the order in which they are loaded.
+# Copy the kernel modules and their dependencies, and record the order in which to load them.
 modules_copy() {
 	local m file version
 	version=$(ls "$debian/lib/modules")
@@ -35,7 +38,7 @@ modules_copy() {
 	done > "$boot/lib/modules/order"
 }
 
-# program_copy TREE FROM TO: with the libraries that it needs.
+# program_copy TREE FROM TO: copy a program and the shared libraries that it needs.
 program_copy() {
 	local lib
 	install -D "$2" "$1$3"
@@ -80,7 +83,8 @@ tiny_make() {
 	printf '127.0.0.1 n1\n127.0.0.2 n2\n' > "$root/etc/hosts"
 }
 
-# A shell answers at port 99.
+# Prepare the Debian image. It offers a root shell on TCP port 99, through which san.sh runs
+# commands.
 debian_make() {
 	local at=$debian/etc
 	make -s install DESTDIR="$debian"
@@ -93,7 +97,7 @@ debian_make() {
 		> "$at/network/interfaces"
 	printf '127.0.0.1 localhost\n192.0.2.1 n1\n192.0.2.2 n2\n' > "$at/hosts"
 	sed -i 's/^node.startup = .*/node.startup = automatic/' "$at/iscsi/iscsid.conf"
-	{	# as the manual has it
+	{ # use the example in qdisk-storage(7)
 		printf 'defaults {\n\tfind_multipaths yes\n}\n'
 		sed -n '/^multipaths {/,/^}/s/wwid .*/wwid 360000000000000000e00000000010001/; /^multipaths {/,/^}/p' man/qdisk-storage.7
 	} > "$at/multipath.conf"
@@ -106,7 +110,7 @@ debian_make() {
 
 mkdir -p "$vm"
 exec 8> "$vm/lock"
-flock 8	# two tests may begin at once
+flock 8 # two tests may start at the same time
 debian_mount
 rm -rf "$boot"
 mkdir -p "$boot"/{dev,sys,root}

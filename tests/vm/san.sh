@@ -1,9 +1,14 @@
 #!/bin/bash
 # shellcheck disable=SC2317,SC2016	# called by name; expanded by the shell there
-# san.sh [SCENE...]: what only a real kernel shows. n1 is a virtual machine with Debian's kernel, open-iscsi and
-# multipath-tools; its LUN, with sectors of 4096 bytes, is behind two portals. n2 is one of machine.inc, and has the same
-# LUN at once. n1 is emulated and slow: order and outcome count here, never seconds. `make soak-vm` runs all scenes, half an
-# hour; `make check-all` the first three. TAP.
+# san.sh [SCENARIO...]: tests storage failures and reboots with a real kernel, open-iscsi and
+# multipath-tools. Needs root and QEMU. Prints TAP.
+#
+# n1 is a virtual machine with Debian's kernel. It reaches the quorum disk, which has 4096-byte
+# sectors, through two iSCSI portals. n2 is a container of machine.inc that uses the same disk
+# without iSCSI. Because n1 is emulated and slow, the tests check order and outcome, never
+# durations.
+#
+# "make check-all" runs the first three scenarios. "make soak-vm" runs all, in half an hour.
 set -u -o pipefail
 cd "$(dirname "$0")/../.." || exit 99
 export BUILD=${BUILD:-$PWD/build}
@@ -16,9 +21,9 @@ vm=$BUILD/vm lab=$BUILD/vm/san root=$PWD/build/machines/$(. /etc/os-release && e
 . tests/machines/power.inc
 # shellcheck source=tests/vm/vm.inc
 . tests/vm/vm.inc
-await_pause=1 await_limit=1200	# the time of n1 passes only while the emulator has a processor
+await_pause=1 await_limit=1200 # n1's clock advances only while the emulator has a CPU
 
-# machine 1 COMMAND...: by a shell there, as machine.inc has it for the others.
+# Override "machine" so that commands for n1 go to a shell in the virtual machine, over TCP.
 eval "$(declare -f machine | sed '1s/machine/container/')"
 machine() {
 	local said
@@ -29,7 +34,7 @@ machine() {
 	printf %s "${said% *}"
 	[ "${said##* }" = 0 ]
 }
-in_vm() {	# LINES of a script
+in_vm() { # SCRIPT, which may have several lines
 	local script=${1//$'\n'/;}
 	machine 1 sh -ec "${script//$'\t'/}"
 }
@@ -48,7 +53,7 @@ vm_begin() {
 		$(drive "$vm/debian.img" 1 snapshot=on)
 }
 
-# One LUN: n1 has it from tgtd, n2 from faultlun.
+# Both nodes use the same disk image: n1 through tgtd, and n2 through faultlun.
 lun_on() {
 	mkdir -p "$M/lun"
 	"$BUILD/tests/rig/faultlun" "$M/lun.img" "$M/lun" "$M/lun.sock" 1 4096 "$M/lun.loops" > "$M/lun.out" 2>&1 &
@@ -67,12 +72,13 @@ target_on() {
 }
 target_off() { kill -9 "$tgtd"; wait "$tgtd"; } 2> /dev/null
 
-# --- What is looked at costs the slow machine nothing: its console, which has its journal, and what n2 knows
+# --- Observation. To avoid load on n1, read its console (which has its journal) or ask n2.
 
 marked() { mark=$(($(stat -c %s "$lab/console") + 1)); }
-tells() { tail -c "+$mark" "$lab/console" | grep -aqE "$1"; }	# REGEX, since it was marked
+tells() { tail -c "+$mark" "$lab/console" | grep -aqE "$1"; } # REGEX: search the console output since the last call of "marked"
 paths() { await tells "quorum: remaining active paths: $1"; }
-# The verdict cannot be used, because n1 has no fence agent. Quorum must survive the next failure.
+# The status field "safe" cannot be used, because n1 has no fence agent. Check instead that quorum
+# would survive the next failure.
 whole() {
 	machine 2 qdisk-tool status --json 2> /dev/null | jq -e '.corosync.quorate and all(.nodes[]; .disk == "ok") and
 		all(.problems[]; .name != "next-failure" and .name != "next-start")' > "$M/jq"
@@ -81,12 +87,12 @@ disk_is() { machine 2 qdisk-tool status --json | jq -e --arg node "$1" --arg is 
 n2_hears_of_it() { await disk_is n1 FAILS; }
 resets() { grep -c '"RESET"' "$lab/events"; }
 quorum_losses() { machine 2 journalctl -b -u corosync | grep -c 'non-primary component'; }
-# Lives, daemons and quorum of both, so far.
+# Print the resets, daemon starts and quorum losses of n1, and the boot ID and quorum losses of n2.
 harm() { resets; grep -acE 'Starting qdiskd|non-primary component' "$lab/console"; cat "$M/n2/boot"; quorum_losses; }
 cable() { in_switch ip link set "tap$1" "$2"; }	# PORTAL up|down
 login() { in_vm "iscsiadm -m discovery -t st -p 10.77.$1.254 && iscsiadm -m node -p 10.77.$1.254 -l && udevadm settle"; }
 
-# --- What costs nobody his life, his daemon or quorum
+# --- Scenarios that must cause no reboot, daemon restart or loss of quorum
 
 the_disk_comes_back_under_another_name() {
 	in_vm 'iscsiadm -m node -u; iscsiadm -m node -p 10.77.1.254 -l' && await tells 'quorum disk .* is found again'
@@ -113,7 +119,7 @@ the_lun_grows() {
 		multipathd resize map quorum
 		[ $(blockdev --getsize64 /dev/mapper/quorum) = 8388608 ]'
 }
-# By another initiator, whose own path stays out of the map.
+# A second initiator takes a SCSI reservation. Its path is removed from the multipath map.
 another_host_reserves_it() {
 	local newest='d=$(ls "$(ls -d /sys/class/scsi_disk/* | sort -V | tail -n 1)/device/block")'
 	in_vm 'i="iscsiadm -m iface -I other"
@@ -138,9 +144,10 @@ n1_stands_still_for_half_a_token() {
 	monitor "$lab" '{"execute": "cont"}'
 }
 
-# --- What ends a life of n1: n2 keeps its quorum, and n1 comes back by itself
+# --- Scenarios that take n1 down: n2 must keep quorum, and n1 must rejoin without intervention.
+# The main loop recognizes these scenarios by the prefix "it_" or "its_".
 
-# n2 does not cut its power.
+# Run the command, and check that qdiskd on n1 starts again without n2 having fenced n1.
 ends_by_itself() {	# COMMAND...
 	local before
 	before=$(cuts)
@@ -150,7 +157,7 @@ cuts() { grep -c . "$M"/n2/upper/root/power.log 2> /dev/null; }
 says_good_bye() { in_vm 'systemctl --no-block reboot' && await tells 'reboot: Restarting'; }
 is_fenced() { [ "$(resets)" -gt "$1" ]; }
 
-# With a watchdog that takes a stop and a start.
+# The watchdog must be disarmed when the old daemon ends.
 its_program_is_upgraded() {
 	ends_by_itself in_vm 'cp /usr/sbin/qdiskd /usr/sbin/new; mv /usr/sbin/new /usr/sbin/qdiskd
 		qdisk-tool restart || systemctl restart qdiskd
@@ -162,7 +169,7 @@ it_boots_while_a_portal_is_dead() {
 		cable 2 up && in_vm 'systemctl start open-iscsi; iscsiadm -m node --loginall=automatic || :' && ! check_finds path-lost
 }
 says_good_bye_and_loses_a_portal() { says_good_bye && cable 2 down; }
-# Nobody cuts its power.
+# Fencing is made to fail, so that only the watchdog can reset n1.
 it_hangs_until_its_watchdog_resets_it() {
 	machine 2 mv /root/power.password /root/aside
 	in_vm 'kill -STOP -1' &
@@ -191,7 +198,7 @@ end() {
 } 2> /dev/null
 start() {
 	machine 2 mkqdisk -y --overwrite -c /dev/quorum -l vm && login 1 || return
-	machine 2 systemctl enable --now corosync qdiskd	# on a busy machine its second try may be the one
+	machine 2 systemctl enable --now corosync qdiskd # on a busy host, only systemd's second attempt may succeed
 	machine 1 systemctl enable --now corosync qdiskd
 	await whole
 }
@@ -212,13 +219,13 @@ machines_begin "$root" || exit 99
 under="nsenter -t $M_SWITCH -n --" TGT_IPC_SOCKET=$M/tgt
 export TGT_IPC_SOCKET
 (
-	machine_off() { monitor "$lab" '{"execute": "system_reset"}'; }	# by n2's fence agent
+	machine_off() { monitor "$lab" '{"execute": "system_reset"}'; } # called on behalf of n2's fence agent
 	power_switch
 ) &
 switch=$! qemu='' socat='' tgtd='' faultlun=''
 trap end EXIT
 quietly() { "$@" >> "$vm/said" 2>&1; }
-# Each scene needs those before it.
+# Each scenario depends on the previous ones, so none is run after a failure.
 scene() {	# NAME COMMAND...
 	local began=$SECONDS
 	[ "$tap_failed" = 0 ] || return

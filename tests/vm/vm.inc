@@ -1,9 +1,9 @@
 # shellcheck shell=bash
-# vm.inc: virtual machines without hardware support, with the kernel and initramfs of image.sh and an i6300esb as
-# their watchdog. Source it after tap.sh, in the top folder; $vm is their directory.
+# Runs emulated virtual machines with the kernel and initramfs built by image.sh and an i6300esb
+# watchdog. Source it after tap.sh, from the top of the source tree. $vm is the working directory.
 plan_skip() { echo "1..0 # SKIP $*"; exit 0; }
 
-# image PART: make it; see image.sh.
+# image tiny|debian: build this image with image.sh. Skips the test if a tool is missing.
 image() {
 	local program
 	for program in qemu-system-x86_64 cpio mmdebstrap; do
@@ -12,21 +12,22 @@ image() {
 	tests/vm/image.sh "$1" > "$vm.log" 2>&1 || { tail -n 20 "$vm.log" | sed 's/^/# /'; exit 1; }
 }
 
-# drive FILE SCSI-ID OPTIONS: its name is the file's
+# drive FILE SCSI-ID OPTIONS: print the QEMU options for a SCSI disk that is named after the file.
 drive() {
 	local name=${1##*/}
 	name=${name%.img}
 	echo "-drive if=none,id=$name-file,format=raw,file=$1,$3 -device scsi-hd,id=$name,drive=$name-file,scsi-id=$2"
 }
 
-# vm_on DIR KERNEL-WORDS QEMU-WORDS...: $qemu and $socat are its processes, started by $under. qemu's monitor is one
-# connection: commands go in by a fifo, answers and events come out.
+# vm_on DIR KERNEL-ARGS QEMU-ARGS...: start a virtual machine, with the command prefix $under if it
+# is set. Sets the PIDs $qemu and $socat. socat keeps one connection to QEMU's monitor: commands go
+# into the FIFO DIR/monitor, and replies and events are written to DIR/events.
 vm_on() {
 	local dir=$1 append=$2
 	shift 2
 	rm -f "$dir"/{qmp,monitor,events}
 	mkfifo "$dir/monitor"
-	exec 8<> "$dir/monitor"	# what is in it stays
+	exec 8<> "$dir/monitor" # keep the FIFO open so that its contents are not discarded
 	# shellcheck disable=SC2086	# a list of words
 	${under:-} timeout -k 5 7000 qemu-system-x86_64 -accel tcg -display none -nodefaults -smp 1 \
 		-kernel "$vm/vmlinuz" -initrd "$vm/initramfs.gz" -append "console=ttyS0 mitigations=off quiet $append" \

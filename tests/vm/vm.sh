@@ -1,10 +1,14 @@
 #!/bin/bash
-# vm.sh [STORY...]: how a node ends, on a kernel of its own with disks that hang and a real watchdog,
-# an i6300esb: a virtual machine, without hardware support. Needs a network once, for the kernel.
-# `make check-all` runs the first story, about a minute; `make soak-vm` all, ten minutes.
+# vm.sh [SCENARIO...]: tests self-fencing and watchdog resets with a real kernel, disks that hang,
+# and an i6300esb watchdog. The virtual machine is emulated and needs no hardware virtualization.
+# The first run needs network access to download the kernel.
 #
-# One node of two, quorate by the device's vote: interval 1 s, tko 10, so the watchdog's
-# timeout is 10 s. When a machine ends, qemu says why: its watchdog, the guest, or a power off.
+# The virtual machine is one node of a two-node cluster, and is quorate through the quorum disk
+# vote. interval is 1 s and tko is 10, so the watchdog timeout is 10 s. When the machine stops, QEMU
+# reports the cause: the watchdog, a reset by the guest, or a power-off.
+#
+# "make check-all" runs the first scenario, in about a minute. "make soak-vm" runs all, in ten
+# minutes.
 set -u
 cd "$(dirname "$0")/../.." || exit 99
 export BUILD=${BUILD:-$PWD/build}
@@ -27,9 +31,9 @@ now_ms() { echo $((${EPOCHREALTIME/./} / 1000)); }
 
 # --- The machine
 
-# The console hangs while its reader stands still. The machine's clock counts its instructions: on a
-# busy host it lives more slowly, and no limit of its own passes for that.
-vm_begin() {	# STORY
+# Stopping the process $reader makes the console hang. The guest's clock counts instructions, so a
+# busy host slows the guest down without making any of its timeouts expire.
+vm_begin() {	# SCENARIO
 	rm -f "$vm"/{tty.in,tty.out,lun.img,witness.img}
 	truncate -s 16M "$vm/lun.img" "$vm/witness.img"
 	mkfifo "$vm/tty.in" "$vm/tty.out"
@@ -49,17 +53,17 @@ vm_end() {
 says() { grep -asqF "vm: $1" "$vm/console"; }
 ended() { ! kill -0 "$qemu" 2> /dev/null; }
 says_or_ended() { says "$1" || ended; }
-# From $since to the event, by qemu's clock, ms.
+# took_ms EVENT: print the milliseconds from $since to QEMU's timestamp of this event.
 took_ms() {
 	local at
 	at=$(sed -n "s/.*\"seconds\": \([0-9]*\), \"microseconds\": \([0-9]*\).*\"event\": \"$1\".*/\1 \2/p" "$vm/events" |
 		awk '{ printf "%d%03d", $1, $2 / 1000; exit }')
 	echo $((${at:-0} - since))
 }
-# By the host's clock, on which it may be late.
+# Check only a lower bound, because the time is measured on the host, where the guest may run late.
 not_before() { diag "$1 after $2 ms, law: $3 at least"; [ "$2" -ge "$3" ]; }
 
-# begins STORY WORDS: the machine is up, its node quorate, and has come to these words.
+# begins SCENARIO TEXT: boot the machine, and wait until it is quorate and has printed TEXT.
 begins() {
 	vm_begin "$1" && await 540 says_or_ended "$2" && says "$2" && says "sysrq of a container 1:3, else 0:0" && says "quorate: Yes" &&
 		case $1 in hang | console) ! says "watchdog" ;; *) says "watchdog /dev/watchdog armed, timeout 10 s" ;; esac
@@ -68,7 +72,7 @@ begins() {
 	return $rc
 }
 
-# hangs DISK...: one read or write in a thousand years, from now on.
+# hangs DISK...: throttle these disks to one byte per second, so that their I/O hangs.
 hangs() {
 	local disk
 	for disk; do
@@ -80,12 +84,13 @@ hangs() {
 
 console_is_full() { ! dd if=/dev/zero of="$vm/tty.out" oflag=nonblock bs=4096 count=1 2> /dev/null; }
 
-# What the witness wrote last: how many writes, and how many when the daemon had decided.
+# Read the witness's last record: its total writes, and its writes when qdiskd decided to
+# self-fence.
 witness_read() { read -r writes decided < <(head -n 1 "$vm/witness.img" | tr -d '\0') && [ -n "$decided" ]; }
 witness_writes() {
 	witness_read && local before=$writes && sleep 0.2 && witness_read && [ "$writes" != "$before" ]
 }
-# A witness who never heard of the decision was dead before he could.
+# If the witness never saw the decision, the machine was reset before it could, which also passes.
 dead_within_a_second() {
 	await 300 ended
 	local ended=$? late=0
@@ -95,8 +100,8 @@ dead_within_a_second() {
 	[ $ended = 0 ] && [ $late -le 100 ] && grep -q '"reason": "guest-reset"' "$vm/events" && ! happened "$vm" WATCHDOG
 }
 
-# --- The stories. I 1000, K 10: the last pet is at most an interval before the freeze, and
-# what the machine is late by under emulation comes on top.
+# --- The scenarios. The last pet is at most one interval (1 s) before the fault, so the watchdog
+# fires after about 9 s at the earliest. Delays caused by emulation add to that.
 
 a_daemon_that_stands_still_is_reset_by_the_watchdog() {
 	begins freeze frozen && await 300 happened "$vm" WATCHDOG && await 10 ended &&
@@ -108,21 +113,21 @@ a_clean_stop_disarms_it_and_nothing_is_reset() {
 		! happened "$vm" WATCHDOG
 }
 
-# Where reboot(2) is denied the watchdog is all there is. It was petted when a write had completed,
-# so its last pet is about as old as the last beat.
+# If reboot(2) is denied, only the watchdog can reset the node. It is petted after each completed
+# write, so the last pet is about as old as the last heartbeat.
 a_hung_lun_and_no_reboot_is_reset_by_the_watchdog() {
 	begins deny "hang now" && hangs lun && await 300 happened "$vm" WATCHDOG && await 10 ended &&
 		grep -aq "vote withdrawn" "$vm/console" && not_before WATCHDOG "$(took_ms WATCHDOG)" 8500
 }
 
-# The end of a node, whatever hangs. reboot(2) alone would stop the watchdog and then wait for
-# the disk, while the witness writes on.
+# Self-fencing must work whatever hangs. reboot(2) alone would stop the watchdog and then wait for
+# the hung disk, while the witness keeps writing.
 a_node_with_a_hung_lun_is_dead_within_a_second() {
 	begins hang "hang now" && await 60 witness_writes && hangs lun && dead_within_a_second &&
 		grep -aq "vote withdrawn" "$vm/console" && grep -aq "qdiskd: Failed to send a heartbeat in time" "$vm/console"
 }
 
-# Its heuristic writes to that disk.
+# The node's heuristic writes to the root disk, so the node loses its score.
 a_node_with_a_hung_root_disk_is_dead_within_a_second() {
 	begins hang "hang now" && await 60 witness_writes && hangs root && dead_within_a_second &&
 		grep -aq "qdiskd: score insufficient" "$vm/console"
@@ -138,7 +143,7 @@ a_node_with_a_hung_console_is_dead_within_a_second() {
 		await 300 console_is_full && hangs lun && dead_within_a_second
 }
 
-# Where the kernel has no sysrq the watchdog is hastened, and reboot(2) does not stop it.
+# Without sysrq, qdiskd shortens the watchdog timeout, and reboot(2) must not stop the watchdog.
 a_node_without_sysrq_is_reset_by_its_watchdog() {
 	begins no_sysrq "hang now" && await 60 witness_writes && hangs lun && await 300 happened "$vm" WATCHDOG && await 10 ended &&
 		not_before WATCHDOG "$(took_ms WATCHDOG)" 8500

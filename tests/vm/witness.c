@@ -1,8 +1,14 @@
-/* witness DISK: a service of the virtual machine, which writes to a disk of its own every 10 ms
- * for as long as the machine lives: "WRITES DECIDED", how many there were, and how many when the
- * daemon said that it ends the node, 0 not yet. So a machine that stands still since its host is
- * busy has not lived on. It is the machine's syslogd, hears the daemon at once, and needs nothing
- * of another disk once it runs. */
+/*
+ * witness DISK: measures how long a virtual machine keeps writing after qdiskd decides to
+ * self-fence.
+ *
+ * Every 10 ms, it writes "WRITES DECIDED" to its own disk: the number of writes so far, and the
+ * number at the time of the decision (0 until then). Counting writes instead of time keeps the
+ * result valid if a busy host pauses the virtual machine.
+ *
+ * The program acts as the machine's syslog daemon, so it sees the decision immediately. Its memory
+ * is locked, so it does not depend on any other disk once it runs.
+ */
 #include <err.h>
 #include <fcntl.h>
 #include <stdio.h>

@@ -1,5 +1,12 @@
-/* The schema against the reader, over the files of tests/clusterconf, whose names tell the verdict:
- * good, bad (both refuse it), worse (no schema can say why: the reader refuses), torn (no XML). */
+/*
+ * Checks that the RELAX NG schema of cluster.conf agrees with the parser on the sample files in
+ * tests/clusterconf. The prefix of a file's name gives the expected result:
+ *
+ *	good-	both accept the file
+ *	bad-	both reject the file
+ *	worse-	only the parser rejects the file, because a schema cannot express the rule
+ *	torn-	the file is not well-formed XML
+ */
 
 #include <dirent.h>
 
@@ -12,7 +19,7 @@
 
 static xmlRelaxNGValidCtxtPtr validator;
 
-/* The schema, as editors get it. */
+/* Build the validator from the printed schema, which is the one that XML editors use. */
 static void schema_load(void)
 {
 	xmlRelaxNGParserCtxtPtr parser;
@@ -30,7 +37,7 @@ static void schema_load(void)
 	free(text);
 }
 
-/* 0 valid; 1 not; -EBADMSG no XML. */
+/* Return 0 if the file matches the schema, 1 if it does not, or -EBADMSG if it is not XML. */
 static int schema_judge(const char *path)
 {
 	xmlDocPtr doc = xmlReadFile(path, NULL, XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
@@ -40,7 +47,10 @@ static int schema_judge(const char *path)
 	return got;
 }
 
-/* Every file whose name begins so: this verdict of reader and schema. How many. */
+/*
+ * Assert that the parser returns `reader` and the schema check returns `schema` for every file
+ * whose name begins with `kind`. Return the number of such files.
+ */
 static unsigned judge(const char *kind, int reader, int schema)
 {
 	DIR *dir = opendir(CORPUS);

@@ -1,4 +1,4 @@
-/* cman_tool's command line: what is known, what is refused, in which words. */
+/* Tests of cman_tool's command-line parser: accepted options and the exact error messages. */
 #include <stdlib.h>
 
 #include "../test.h"
@@ -12,7 +12,7 @@
 static struct cman_tool_options o;
 static char error[1024];
 
-/* Parse a line of words into `o`; `error` is what was said. */
+/* Split `line` at spaces and parse it into `o`. Capture the standard error output in `error`. */
 static enum cman_tool_parse parse(const char *line)
 {
 	static char copy[1024]; /* the options point into it */
@@ -29,7 +29,7 @@ static enum cman_tool_parse parse(const char *line)
 		argv[argc++] = word;
 	argv[argc] = NULL;
 	stderr = err;
-	program_invocation_name = argv[0]; /* which begins each message */
+	program_invocation_name = argv[0]; /* the prefix of each message */
 	result = cman_tool_parse(argc, argv, &o);
 	stderr = real;
 	assert_int_equal(fclose(err), 0);

@@ -1,4 +1,7 @@
-/* cman_tool join: which node is this one, and what its options do to the configuration. */
+/*
+ * Tests of "cman_tool join": how it finds the local node in the configuration, and how its options
+ * override the configuration.
+ */
 #include <stdlib.h>
 
 #include "../test.h"
@@ -7,7 +10,7 @@
 
 #include "cman_tool/conf.h"
 
-static struct qd_config config;	/* large */
+static struct qd_config config; /* too large for the stack */
 static char error[CMAN_TOOL_ERROR_LEN];
 static struct cman_tool_options o;
 
@@ -15,7 +18,7 @@ static const struct cman_tool_options nothing = {
 	.votes = -1, .expected = -1, .port = -1, .node_id = -1, .timeout_s = -1,
 };
 
-/* Two nodes of one vote, no quorum disk. */
+/* Configure two nodes with one vote each and no quorum disk. */
 static void two_nodes(void)
 {
 	memset(&config, 0, sizeof(config));
@@ -51,10 +54,10 @@ TEST(node_is_found_by_the_host_name_in_legacys_order, two_nodes)
 		{ "n1", "n2", "n2.example.com", 1 },
 		{ "n1.example.com", "n2.example.com", "n2", 1 },
 		{ "n1.other.org", "n2.other.org", "n2.example.com", 1 },
-		{ "n2.other.org", "n2", "n2.example.com", 1 },	/* cut at the dot comes first */
+		{ "n2.other.org", "n2", "n2.example.com", 1 }, /* the short name is preferred */
 		{ "n2.other.org", "n2.example.com", "n2.example.com", 1 },
-		{ "n2.a", "n2.b", "n2.c", 0 },			/* of equals the first */
-		{ "N1", "N2", "n2", -1 },			/* case counts */
+		{ "n2.a", "n2.b", "n2.c", 0 }, /* the first of equal matches wins */
+		{ "N1", "N2", "n2", -1 }, /* matching is case-sensitive */
 		{ "n11", "n1x", "n1", -1 },
 		{ "192.0.2.1", "192.0.2.2", "n1", -1 },
 	};

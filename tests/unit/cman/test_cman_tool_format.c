@@ -1,4 +1,7 @@
-/* cman_tool's output: golden texts, to the last blank, as scripts parse it. */
+/*
+ * Tests of the output of "cman_tool status" and "cman_tool nodes". Scripts parse this output, so it
+ * must match the expected text exactly, including trailing spaces.
+ */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -164,7 +167,7 @@ TEST(nodes_as_a_list_is_byte_exact)
 				  "   2   X      0                        n2.example.com\n");
 }
 
-/* One row: the plain form with -a, or columns. */
+/* Format one row as "nodes -F columns" does or, if `columns` is NULL, as "nodes -a" does. */
 static const char *row_text(const struct cman_tool_row *r, const char *columns)
 {
 	FILE *out = text_begin();
@@ -240,7 +243,7 @@ TEST(placeholder_name_is_told_from_a_real_one)
 
 int main(void)
 {
-	(void)setenv("TZ", "UTC", 1); /* the golden text is in this zone */
+	(void)setenv("TZ", "UTC", 1); /* the expected times are in UTC */
 	tzset();
 	return tests_run(NULL, NULL);
 }

@@ -1,5 +1,8 @@
-/* libcman, the pure parts: the frozen layout of the header, the cluster id, corosync's words as
- * cman's. What asks a running corosync is tested in tests/cluster/cman_tool_single.sh. */
+/*
+ * Tests of the parts of libcman that need no corosync: the frozen ABI of the header, the cluster
+ * ID, and the translation of corosync's values into CMAN's. The calls that need a running corosync
+ * are tested in tests/cluster/cman_tool_single.sh.
+ */
 #include <stdlib.h>
 
 #include "../test.h"
@@ -13,7 +16,7 @@
 #include "libcman/text.h"
 #include "libcman.h"
 
-/* ---- Layout: sizes and offsets that old binaries were built with ---- */
+/* ---- ABI: the sizes and offsets that existing binaries were compiled with ---- */
 
 #define AT(type, field, offset) static_assert(offsetof(type, field) == (offset), #type "." #field)
 #define SIZE(type, size)	static_assert(sizeof(type) == (size), #type)
@@ -135,7 +138,7 @@ TEST(constants_of_the_header_have_the_frozen_values)
 		assert_int_equal(table[i].have, table[i].want);
 }
 
-/* ---- Cluster id ---- */
+/* ---- Cluster ID ---- */
 
 static const struct {
 	const char *name;
@@ -174,7 +177,7 @@ TEST(cluster_id_is_a_sum_only_if_the_configuration_says_so)
 		assert_int_equal(text_cluster_id("a", fnv[i]), 52512);
 }
 
-/* ---- corosync's words as cman's ---- */
+/* ---- Translation of corosync's values into CMAN's ---- */
 
 TEST(corosync_result_later_becomes_cmans_errno)
 {
@@ -282,7 +285,7 @@ TEST(handle_that_is_none_gives_einval)
 	cman_extra_info_t info;
 	cman_qdev_info_t device;
 
-	/* A handle is looked up, never followed: not even into thin air. */
+	/* The library looks a handle up and never dereferences it, so any pointer is safe. */
 	for (int i = 0; i < 2; i++) {
 		cman_handle_t h = i ? (cman_handle_t)&number : NULL;
 #define REFUSED(call) FAILS(call, EINVAL)

@@ -1,5 +1,7 @@
-/* libcman's parts that need no corosync: the queue of messages, the head of a
- * data message, and the threads that make calls. */
+/*
+ * Tests of libcman internals that need no corosync: the message queue, the header of a data
+ * message, and the threads that make calls to corosync.
+ */
 #include <stdlib.h>
 
 #include "../test.h"
@@ -16,7 +18,7 @@ static struct cman_queue q;
 
 static void end(void)
 {
-	queue_done(&q); /* the sanitizer sees that nothing is left */
+	queue_done(&q); /* the leak sanitizer verifies that this frees all messages */
 }
 
 static void begin(void)
@@ -40,7 +42,7 @@ static void push(enum cman_message_kind kind, int argument)
 	m->argument = argument;
 }
 
-/* Take one; its argument, -1 none. */
+/* Remove the first message of a kind not in `ignored`. Return its argument, or -1 if none. */
 static int take(unsigned ignored)
 {
 	struct cman_message *m = queue_take(&q, ignored);
@@ -72,7 +74,7 @@ TEST(queue_leaves_ignored_kinds_in_place, begin)
 	assert_int_equal(take(MESSAGE_DATA), 2);
 	assert_int_equal(take(MESSAGE_DATA), 4);
 	assert_int_equal(take(MESSAGE_DATA), -1);
-	/* The last one was taken from the end: what is new goes behind. */
+	/* The tail of the queue was removed. A new message must still be appended at the end. */
 	push(MESSAGE_DATA, 5);
 	assert_int_equal(take(0), 1);
 	assert_int_equal(take(0), 3);
@@ -92,9 +94,12 @@ TEST(queue_is_full_at_its_limit, begin)
 	assert_true(queue_full(&q));
 }
 
-/* ---- The head of a data message ---- */
+/* ---- The header of a data message ---- */
 
-/* Node 5 sends, this is node 0x01020304. The port of the message that comes out; -1 none. */
+/*
+ * Deliver a message from node 5 to the local node, 0x01020304. Return the port of the queued
+ * message, or -1 if the message was dropped.
+ */
 static int arrive(const unsigned char *raw, size_t length)
 {
 	struct cman_stack *s = stack_new();
@@ -119,9 +124,9 @@ TEST(data_message_is_taken_only_if_it_is_ours)
 	assert_int_equal(arrive(raw, sizeof(raw) - 1), 178);
 	assert_int_equal(arrive(raw, 11), -1);
 	assert_int_equal(arrive(raw, sizeof(raw)), -1);
-	raw[7] = 5; /* another node's */
+	raw[7] = 5; /* addressed to another node */
 	assert_int_equal(arrive(raw, 12), -1);
-	memset(raw + 4, 0, 4); /* for all */
+	memset(raw + 4, 0, 4); /* addressed to all nodes */
 	assert_int_equal(arrive(raw, 12), 178);
 	raw[0] = 'X';
 	assert_int_equal(arrive(raw, 12), -1);
@@ -129,7 +134,7 @@ TEST(data_message_is_taken_only_if_it_is_ours)
 
 /* ---- Calls ---- */
 
-/* A call that waits for a byte from the test, if `number` is a descriptor. */
+/* A fake call. If r->number is a descriptor, the call blocks until it can read a byte from it. */
 static int call_of_test(struct cman_stack *s, const struct cman_request *r)
 {
 	char byte;
@@ -153,7 +158,10 @@ static struct cman_stack *stack;
 static struct cman_request request;
 static int go[2], gone[2];
 
-/* Descriptors show what happens: the stack's goes when it ends. */
+/*
+ * Create a stack and a request that blocks until the test writes to the pipe `go`. The stack owns
+ * the write end of the pipe `gone`, so end-of-file on that pipe shows that the stack was destroyed.
+ */
 static void stack_begin(void)
 {
 	assert_int_equal(pipe(go), 0);
@@ -165,7 +173,7 @@ static void stack_begin(void)
 	request = (struct cman_request){ .number = go[0] };
 }
 
-/* The call of the test returns, and the stack is gone then. */
+/* Let the blocked call return, and wait until the stack has been destroyed. */
 static void assert_stack_ends(void)
 {
 	char byte;

@@ -1,4 +1,7 @@
-/* Text to cluster.conf to struct qd_config, for the tests of the reader. */
+/*
+ * Helpers for the tests of the configuration parser. They write a text to a file, parse that file
+ * into a struct qd_config, and check the resulting error message or notices.
+ */
 #ifndef CLUSTERCONF_FIXTURE_H
 #define CLUSTERCONF_FIXTURE_H
 
@@ -17,8 +20,10 @@ static struct qd_config config;
 static char error[CLUSTERCONF_ERROR_LEN];
 static char conf_path[64];
 
-/* A file of these bytes; conf_path is its name. In memory, if no name is given: nothing here waits
- * for a disk. */
+/*
+ * Write these bytes to the file conf_path. If conf_path is empty, create an in-memory file first,
+ * so that the tests do not wait for a disk.
+ */
 static inline void write_bytes(const char *bytes, size_t size)
 {
 	FILE *f;
@@ -32,8 +37,10 @@ static inline void write_bytes(const char *bytes, size_t size)
 	assert_int_equal(fclose(f), 0);
 }
 
-/* Parse these bytes into `config`, which is all 0xA5 before. A failure must
- * leave it so, and say one clean line that begins with the file's name. */
+/*
+ * Parse these bytes into `config` and return the parser's status. If parsing fails, assert that
+ * `config` is unchanged and that the error is one printable line that begins with the file name.
+ */
 static inline int parse_bytes(const char *bytes, size_t size)
 {
 	const unsigned char *bytes_of = (const unsigned char *)&config;
@@ -53,13 +60,13 @@ static inline int parse_bytes(const char *bytes, size_t size)
 	return status;
 }
 
-/* A whole file. */
+/* Parse `text` as a complete file. */
 static inline int parse(const char *text)
 {
 	return parse_bytes(text, strlen(text));
 }
 
-/* These lines inside <cluster>; the first of them is line 2 of the file. */
+/* Parse `inside` as the content of <cluster>. Its first line is line 2 of the file. */
 static inline int parse_inside(const char *inside)
 {
 	static char text[300000];
@@ -70,7 +77,10 @@ static inline int parse_inside(const char *inside)
 	return parse(text);
 }
 
-/* Refused in that line (0: no line), with all of these texts in the error. */
+/*
+ * Assert that the parser rejected the file, and that the error names this line and contains all of
+ * the given strings. If `line` is 0, the error must not name a line.
+ */
 #define assert_refused(status, line, ...)                                      \
 	check_refused(status, line, (const char *const[]){ __VA_ARGS__, NULL })
 
@@ -88,7 +98,7 @@ static inline void check_refused(int status, unsigned line, const char *const *t
 	}
 }
 
-/* Some notice says this. */
+/* Assert that at least one notice begins with the file name and contains `text`. */
 static inline void assert_noticed(const char *text)
 {
 	for (uint32_t i = 0; i < config.notice_count; i++) {

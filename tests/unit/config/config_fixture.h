@@ -1,5 +1,7 @@
-/* A configuration that uses every part of struct qd_config, for the tests of what the
- * daemon makes of one. */
+/*
+ * A valid configuration with nodes, fence devices, logging and a heuristic, for the tests of how
+ * the daemon receives and validates a struct qd_config.
+ */
 #ifndef CONFIG_FIXTURE_H
 #define CONFIG_FIXTURE_H
 
@@ -15,9 +17,9 @@ static const char good[] =
 	"agent=\"f\"/></fencedevices><logging><logging_daemon name=\"corosync\" subsys=\"s\"/></logging><quorumd label=\"l\" log_level=\"7\"><heuristic program=\"true\"/>"
 	"</quorumd></cluster>";
 
-static struct qd_config parsed;	/* that, as the parser says it */
+static struct qd_config parsed; /* the result of parsing `good` */
 
-/* Its file written, to conf_path, and read. */
+/* Write `good` to conf_path and parse it into `parsed`. */
 static inline void good_parse(void)
 {
 	write_bytes(good, sizeof(good) - 1);

@@ -1,5 +1,7 @@
-/* qdiskd/config/metadata.c: what agents say that they take, and what they are given. The words
- * are those of Debian's fence-agents. */
+/*
+ * Tests of qdiskd/config/metadata.c, which parses a fence agent's metadata and checks the
+ * configured arguments against it. The sample metadata follows Debian's fence-agents package.
+ */
 #include "config/metadata.h"
 
 #include <errno.h>
@@ -44,7 +46,11 @@ static void on_wrong(void *arg, enum clusterconf_wrong wrong, bool device, const
 		       *other ? "/" : "", other);
 }
 
-/* What is said of these arguments of an agent with this metadata. */
+/*
+ * Check `args` against the metadata and return the findings, each followed by a space. A missing
+ * attribute appears as "-name", or as "-name/old_name" if it has an older name. An unknown
+ * attribute appears as "device:name" or "fencedevice:name", depending on the element that set it.
+ */
 static const char *judge(const char *xml, const char *args)
 {
 	said[0] = '\0';
@@ -70,7 +76,10 @@ static void on_missing(void *arg, const char *path)
 	(void)snprintf(said + strlen(said), sizeof(said) - strlen(said), "%s ", path);
 }
 
-/* Debian's fence-agents brings no ipmitool, and the first dead node would show it. */
+/*
+ * Debian's fence-agents package does not install ipmitool. Without this check, the administrator
+ * would find out only when the first node has to be fenced.
+ */
 TEST(programs_that_are_not_there_are_told)
 {
 	static const char ipmi[] =
@@ -103,12 +112,15 @@ CASE(beginning_of_a_name_is_not_the_name, NULL,
      assert_string_equal(judge(apc, "plug=7\nnodename=n1\nagent=a\nipa=i\nip=i\nlogin=u\nusernames=\n"),
 			 "fencedevice:ipa fencedevice:usernames "))
 
-/* What has a default, or another name of it was given, is not missing. */
+/* A required attribute is not missing if it has a default or is given under its other name. */
 CASE(missing_attribute_is_told_once_with_its_old_name, NULL,
      assert_string_equal(judge(apc, "nodename=n1\nagent=a\nip=i\n"), "-username/login -plug/port "),
      assert_string_equal(judge(apc, ""), "-ip/ipaddr -username/login -plug/port "))
 
-/* As fence_scsi: it must run on the node itself for "on", and knows a node by its name. */
+/*
+ * This metadata resembles that of fence_scsi, which must run the action "on" on the target node
+ * itself, and which identifies a node by its name.
+ */
 CASE(node_of_an_agent_of_storage_may_come_as_nodename, NULL,
      assert_string_equal(judge(HEAD PARAMETER("plug", "required=\"1\"", "",
 			   STRING) "</parameters><actions><action name=\"on\" on_target=\"1\" "
@@ -131,12 +143,12 @@ TEST(what_is_no_metadata_is_refused)
 	assert_int_equal(refused(""), -EBADMSG);
 	assert_int_equal(refused("usage: fence_x [options]\n"), -EBADMSG);
 	assert_int_equal(refused("<html><parameter name=\"ip\"/></html>"), -EBADMSG);
-	assert_int_equal(refused(HEAD PARAMETER("ip", "required=\"1\"", "", STRING)), -EBADMSG);	/* torn */
+	assert_int_equal(refused(HEAD PARAMETER("ip", "required=\"1\"", "", STRING)), -EBADMSG); /* truncated */
 	assert_int_equal(refused("<resource-agent><parameter name=\"a\" name=\"b\"/></resource-agent>"), -EBADMSG);
 	assert_int_equal(clusterconf_agent("<resource-agent>\0</resource-agent>", 34, &agent), -EBADMSG);
 }
 
-/* A billion laughs, or somebody else's file. */
+/* A DTD would allow an entity expansion attack ("billion laughs") or the reading of other files. */
 TEST(document_type_is_refused)
 {
 	assert_int_equal(refused("<!DOCTYPE resource-agent [<!ENTITY a SYSTEM \"file:///etc/passwd\">]>\n"

@@ -1,5 +1,7 @@
-/* Pacemaker's configuration: which agent qdiskd runs for a node, with what, and what it leaves to
- * Pacemaker. */
+/*
+ * Tests of the parser for Pacemaker's CIB: which wrapped agent qdiskd runs for a node, with which
+ * arguments, and in which cases qdiskd leaves the fencing to Pacemaker.
+ */
 #include "clusterconf_fixture.h"
 
 #define NVPAIR(name, value) "<nvpair id='x' name='" name "' value='" value "'/>"
@@ -9,7 +11,7 @@
 #define FOR_N1 NVPAIR("pcmk_host_list", "n1")
 #define OURS DEVICE("f1", "fence_qdisk", IPMI FOR_N1)
 
-/* Parse a CIB of two nodes. The first resource is in line 6. */
+/* Parse a CIB with the cluster nodes n1 and n2. The first resource is on line 6. */
 static int parse_cib(const char *options, const char *resources, const char *rest)
 {
 	static char text[100000];
@@ -24,7 +26,10 @@ static int parse_cib(const char *options, const char *resources, const char *res
 	return parse(text);
 }
 
-/* What the agent of the node's method `i` gets, behind its name; "" no such method. */
+/*
+ * Return the agent's name, a newline and the agent's arguments for method `i` of the node, or "" if
+ * the node has no such method.
+ */
 static const char *method(unsigned node, unsigned i)
 {
 	static char text[1000];
@@ -51,8 +56,9 @@ TEST(device_with_an_agent_is_a_method_of_its_node)
 
 struct row {
 	const char *why, *options, *resources, *rest;
-	const char *wanted;	/* a part of what the agent gets; NULL: it is left to Pacemaker without a word */
-	const char *notice;	/* or with this one */
+	/* A substring of the agent's arguments for n1; NULL if fencing is left to Pacemaker. */
+	const char *wanted;
+	const char *notice; /* a substring of the expected notice; NULL if there must be none */
 };
 
 static void check(const struct row *r)
@@ -177,7 +183,7 @@ TEST(levels_are_tried_by_their_index_up_to_the_first_of_pacemaker)
 	assert_int_equal(config.notice_count, 0);
 }
 
-/* A CIB that was cut, that has no end, or none of the parts that are sought. */
+/* A truncated CIB is rejected. A well-formed CIB without any of the relevant sections is valid. */
 TEST(broken_file_is_refused_with_its_line)
 {
 	assert_refused(parse("<cib><configuration><resources>\n" OURS), 2, "not well-formed XML");

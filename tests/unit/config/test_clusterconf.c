@@ -1,4 +1,7 @@
-/* Every attribute of <quorumd> and <heuristic>: absent, allowed, refused. */
+/*
+ * Tests of the attributes of <quorumd> and <heuristic> in cluster.conf: their defaults, the values
+ * that are accepted, and the error messages for values that are rejected.
+ */
 
 #include "clusterconf_fixture.h"
 
@@ -9,7 +12,7 @@ struct row {
 	const char *element, *name;
 	size_t offset;
 	uint32_t absent;
-	const char *allowed;		/* what the refusal says */
+	const char *allowed; /* the allowed values, as the error message lists them */
 	struct {
 		const char *text;
 		uint32_t value;
@@ -56,7 +59,10 @@ static const struct row rows[] = {
 
 #define ROWS (sizeof(rows) / sizeof(rows[0]))
 
-/* A file with one attribute; quorumd is line 3, heuristic line 4. */
+/*
+ * Parse a file in which the row's attribute has this value, or is absent if `value` is NULL.
+ * <quorumd> is on line 3 and <heuristic> on line 4.
+ */
 static int parse_row(const struct row *r, const char *value)
 {
 	bool heuristic = strcmp(r->element, "heuristic") == 0;
@@ -70,7 +76,7 @@ static int parse_row(const struct row *r, const char *value)
 	return parse_inside(inside);
 }
 
-/* Without that attribute, if `text` is NULL. */
+/* Assert that `text` is parsed as `value` without notices. If it is NULL, omit the attribute. */
 static void assert_taken(const struct row *r, const char *text, uint32_t value)
 {
 	uint32_t is;
@@ -115,7 +121,7 @@ TEST(numbers_not_allowed_are_refused)
 	}
 }
 
-/* ---- texts ---- */
+/* ---- String attributes ---- */
 
 struct text_row {
 	const char *name;
@@ -195,7 +201,7 @@ TEST(texts_empty_or_too_long_are_refused)
 	}
 }
 
-/* ---- what is not a table ---- */
+/* ---- Individual cases ---- */
 
 CASE(quorumd_absent_is_line_0, NULL, is(parse_inside(""), 0), is(config.quorumd_line, 0),
      is(parse_inside("\n<quorumd/>"), 0), is(config.quorumd_line, 3))
@@ -288,7 +294,10 @@ TEST(attribute_with_line_break_is_refused)
 	assert_refused(parse_inside("<quorumd label=\"a&#13;b\"/>"), 2, "byte 0x0d");
 }
 
-/* Any value; each is named once. */
+/*
+ * Each of these CMAN attributes is accepted and causes exactly one notice. The last two, io_timeout
+ * and paranoid, must be booleans and also set self_fence_on_timeout.
+ */
 TEST(settings_of_2011_are_read_and_have_no_effect)
 {
 	static const char *const names[] = { "log_level", "log_facility", "use_uptime", "scheduler", "priority",

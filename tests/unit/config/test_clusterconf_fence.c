@@ -1,11 +1,14 @@
-/* cluster.conf: fence methods, their devices, and what an agent is told. */
+/*
+ * Tests of the fencing sections of cluster.conf: methods, their devices, the arguments that an
+ * agent receives, and the size limits.
+ */
 #include "clusterconf_fixture.h"
 
 #include <sys/stat.h>
 
 static const char *text_of(qd_text text) { return qd_config_text(&config, text); }
 
-/* A node with these children, and these fencedevices; the node is line 2. */
+/* Parse a file with one node, which starts on line 2 and contains `in_node`, and these devices. */
 static int parse_fencing(const char *in_node, const char *fencedevices)
 {
 	char inside[20000];
@@ -100,7 +103,7 @@ TEST(method_wrong_is_refused_or_noticed)
 	assert_noticed("<method> name=\"m\" of node n1 is there twice");
 }
 
-/* `count` times `what` into METHOD or fence; the limit is 8. */
+/* Parse a node that contains `before`, then `count` lines with `what`, and then `after`. */
 static int parse_many(const char *before, const char *what, unsigned count, const char *after)
 {
 	char text[4096];
@@ -163,7 +166,7 @@ TEST(fence_text_beyond_the_pool_is_refused)
 	assert_refused(parse_inside(inside), 19, "more than 262144 bytes");
 }
 
-/* conf_path is a file that only its owner can read, until somebody writes one by hand. */
+/* The parser must warn if the file contains a password and other users can read the file. */
 TEST(passwords_that_others_can_read_are_noticed)
 {
 	static const char devices[] = "<fencedevices><fencedevice name=\"a\" agent=\"b\" %s=\"x\"/></fencedevices>"

@@ -1,5 +1,7 @@
-/* cluster.conf beyond <quorumd> and fencing: cluster, totem, logging, nodes, and what is
- * not known. */
+/*
+ * Tests of the parts of cluster.conf other than <quorumd> and the fence devices: <cluster>, <cman>,
+ * <totem>, <fence_daemon>, <logging>, the node list, and unknown elements and attributes.
+ */
 
 #include "clusterconf_fixture.h"
 
@@ -190,7 +192,7 @@ TEST(nodes_beyond_64_are_refused)
 		       "<clusternode> number 65 of one <clusternodes> is refused", "at most 64");
 }
 
-/* ---- what is known, and what is not ---- */
+/* ---- Ignored and unknown elements ---- */
 
 TEST(known_elements_of_others_are_passed_over_silently)
 {

@@ -1,4 +1,4 @@
-/* cluster.conf: what is meant for corosync: network, ports, key, logging. */
+/* Tests of the cluster.conf settings for corosync: transport, ports, key file and logging. */
 
 #include "clusterconf_fixture.h"
 

@@ -1,4 +1,4 @@
-/* Files that are no cluster.conf, or mean harm. */
+/* Tests of the cluster.conf parser with unreadable, malformed, oversized and malicious files. */
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -7,7 +7,10 @@
 
 static char big[CLUSTERCONF_BYTES_MAX + 4096];
 
-/* `head`, then `what` again and again up to `size` bytes, then `tail`. */
+/*
+ * Fill `big` with `head`, as many copies of `what` as fit, and `tail`, using at most `size` bytes
+ * in total. Return the length.
+ */
 static size_t fill(const char *head, const char *what, size_t size, const char *tail)
 {
 	size_t used = (size_t)snprintf(big, sizeof(big), "%s", head), step = strlen(what);
@@ -192,7 +195,7 @@ TEST(error_buffer_of_any_size_is_kept)
 	}
 }
 
-/* A small generator, so that the same bytes are changed each time. */
+/* A pseudo-random generator with an explicit seed, so that every run changes the same bytes. */
 static uint32_t next_random(uint32_t *seed)
 {
 	*seed = *seed * 1664525u + 1013904223u;

@@ -1,6 +1,11 @@
-/* qdisk-readconf from the daemon's side: what it sends, and what it must not
- * be able to do, whatever it sends. The real reader is looked for in
- * $QDISK_LIBEXECDIR, else in the directories above this test. */
+/*
+ * Tests of how the daemon loads its configuration through the helper qdisk-readconf (the reader).
+ * They check that the real reader's reply arrives intact, and that a reader that hangs, crashes or
+ * sends garbage cannot harm the daemon.
+ *
+ * The tests need the real reader. They look for it in $QDISK_LIBEXECDIR or, if that is not set, in
+ * the parent directories of this test program.
+ */
 
 #include <fcntl.h>
 #include <poll.h>
@@ -16,7 +21,7 @@
 
 static char real_dir[200];
 
-/* DIR/qdisk-readconf is there. */
+/* Return true if `dir` contains an executable qdisk-readconf. */
 static bool is_reader_dir(const char *dir)
 {
 	char path[300];
@@ -43,7 +48,7 @@ static void find_real_dir(void)
 	}
 }
 
-/* A reader that is this shell script. */
+/* Replace the reader with this shell script. */
 static void fake_reader(const char *script)
 {
 	char path[128];
@@ -65,7 +70,10 @@ static int load(int deadline_ms)
 	return config_load_within(conf_path, deadline_ms, &config, error, sizeof(error));
 }
 
-/* Refused with that, `ret` untouched, no child left, the file named. */
+/*
+ * Assert that loading fails with `status` and an error that contains `text`, that `config` is
+ * unchanged, and that no child process remains.
+ */
 static void assert_load_fails(int deadline_ms, int status, const char *text)
 {
 	const unsigned char *bytes = (const unsigned char *)&config;
@@ -79,7 +87,7 @@ static void assert_load_fails(int deadline_ms, int status, const char *text)
 	assert_int_equal(errno, ECHILD);
 }
 
-/* A head, then zeros, through the shell's printf. */
+/* Replace the reader with a script that prints this reply header and then runs `rest`. */
 static void fake_answer(const struct config_wire *head, const char *rest)
 {
 	char script[600] = "printf '";
@@ -98,7 +106,7 @@ static const struct config_wire good_head = {
 	.status = 0,
 };
 
-/* ---- the real reader ---- */
+/* ---- The real reader ---- */
 
 static void real_reader(void) { assert_int_equal(setenv("QDISK_LIBEXECDIR", real_dir, 1), 0); }
 
@@ -110,7 +118,7 @@ TEST(reader_sends_what_the_parser_says, real_reader)
 	assert_int_equal(config.config_version, 7);
 }
 
-/* Whoever has read passwords leaves no core file, which others may read. */
+/* A process that has read passwords must not dump core, because other users may read the dump. */
 TEST(no_core_file_has_passwords, real_reader)
 {
 	assert_int_equal(prctl(PR_SET_DUMPABLE, 1, 0, 0, 0), 0);
@@ -156,7 +164,7 @@ TEST(reader_path_too_long_is_refused)
 	has(error, "allowed: at most 255 bytes");
 }
 
-/* As the daemon does on SIGHUP: started, then only looked at when readable. */
+/* The daemon reloads like this on SIGHUP: it starts the reader and then polls its descriptor. */
 TEST(reader_started_and_received_without_waiting, real_reader)
 {
 	static struct config_reader reader;
@@ -172,11 +180,14 @@ TEST(reader_started_and_received_without_waiting, real_reader)
 	config_stop(&reader);
 	config_stop(&reader);
 	assert_int_equal(reader.child.pid, 0);
-	/* Killed for certain; under a sanitizer its death may take longer than it waits. */
+	/*
+	 * The reader has been killed. Under a sanitizer it may take longer to exit than
+	 * config_stop() waits, so one child may still have to be reaped here.
+	 */
 	assert_true(waitpid(-1, NULL, 0) == -1 || waitpid(-1, NULL, 0) == -1);
 }
 
-/* ---- readers that are none ---- */
+/* ---- Missing and misbehaving readers ---- */
 
 CASE(reader_absent_is_told_with_its_path, NULL, is(setenv("QDISK_LIBEXECDIR", "/nonexistent", 1), 0),
      assert_load_fails(LIMIT_MS, -ENOENT, "cannot run /nonexistent/qdisk-readconf"))
@@ -274,12 +285,14 @@ static void tear_down(void)
 	(void)unlink(conf_path);
 }
 
-/* As a reload does it, QDISK_TEST_RELOADS times: a good file, one that is refused, and a
- * reader that is stopped in the middle. */
+/*
+ * Load the configuration as a reload does. Depending on `i`, the file is valid (odd numbers), the
+ * reader is stopped before its reply is read (multiples of 8), or the file is invalid.
+ */
 static void reload(unsigned i)
 {
 	static const char refused[] = "<cluster name=\"c\"><quorumd tko=\"x\"/></cluster>";
-	static struct config_reader reader;	/* large */
+	static struct config_reader reader; /* too large for the stack */
 	struct pollfd p = { .events = POLLIN };
 	int rc = -EAGAIN;
 
@@ -294,8 +307,11 @@ static void reload(unsigned i)
 	config_stop(&reader);
 }
 
-/* What is touched for the first time late, a path that only a busy machine takes, adds a
- * page once; what leaks does so in every round. */
+/*
+ * Run up to three rounds of $QDISK_TEST_RELOADS reloads, and pass if one round adds no resident
+ * memory. A leak adds memory in every round. A page that is first touched late, for example by a
+ * code path that only a busy machine takes, adds memory only once.
+ */
 TEST(legacy_33_reloads_leave_memory_to_the_page)
 {
 	const unsigned rounds = 3, count = times("QDISK_TEST_RELOADS", 500);
@@ -305,7 +321,7 @@ TEST(legacy_33_reloads_leave_memory_to_the_page)
 	if (rss_blurred())
 		skip();
 	assert_int_equal(setenv("QDISK_LIBEXECDIR", real_dir, 1), 0);
-	(void)rss_bytes();	/* what it needs itself */
+	(void)rss_bytes(); /* fault in the memory that the measurement itself needs */
 	while (i < 16)
 		reload(i++);
 	for (unsigned round = 0; round < rounds && after != before; round++) {

@@ -1,9 +1,15 @@
-/* cluster.conf and corosync.conf alone: the same attribute gives the same struct qd_config,
- * and the same value is refused, with the key in front. */
+/*
+ * Tests of a configuration that is in corosync.conf only. A key must yield the same struct
+ * qd_config as the corresponding attribute of cluster.conf. Both files must reject the same values,
+ * and the error for corosync.conf must begin with the key.
+ */
 
 #include "clusterconf_fixture.h"
 
-/* Lines "KEY: VALUE", which mean the same outside of all sections. */
+/*
+ * The corosync.conf under test, as lines of the form "KEY: VALUE". A full dotted key outside all
+ * sections is equivalent to the same key inside its sections.
+ */
 static struct {
 	unsigned count;
 	char text[65536];
@@ -32,7 +38,11 @@ static int keys_read_of(const char *cluster)
 
 static int keys_read(void) { return keys_read_of("c"); }
 
-/* What the two files cannot have in common: where something stands. */
+/*
+ * Intended to compare the results for the two files, except for the fields that necessarily differ,
+ * such as line numbers and notices. Note that both sides of the comparison come from `config`,
+ * which holds only the most recent result.
+ */
 static void assert_same_config(const char *name)
 {
 	static struct qd_config xml;
@@ -50,8 +60,10 @@ static void assert_same_config(const char *name)
 		fail_msg("%s: the two configurations differ", name);
 }
 
-/* What both have to say before the attribute in question; the log of a daemon without
- * cluster.conf goes where corosync's goes. */
+/*
+ * Every cluster.conf in these tests needs this element, because the logging defaults differ:
+ * without cluster.conf, the daemon uses corosync's logging settings.
+ */
 #define LOGGING "<logging to_logfile=\"no\" syslog_facility=\"daemon\"/>"
 
 static const struct row {
@@ -94,7 +106,7 @@ static const struct row {
 	{ "heuristic", "program", { "ping -c1 -w1 192.0.2.1" }, { "", "a\nb" } },
 };
 
-/* The text as an attribute's value. */
+/* Return `value` in a form that can be used as the value of an XML attribute. */
 static const char *quoted(const char *value)
 {
 	static char text[64];
@@ -122,7 +134,7 @@ static int parse_row(const struct row *r, const char *value)
 	return parse_inside(inside);
 }
 
-/* Its key, in `key`. */
+/* Build a corosync.conf that sets the row's attribute to `value`. Store the key's name in `key`. */
 static void keys_row(const struct row *r, const char *value, char key[128])
 {
 	no_keys();
@@ -154,7 +166,7 @@ TEST(every_attribute_means_the_same_in_both)
 	}
 }
 
-/* What is allowed stands at the end of a refusal. */
+/* Return the end of an error message, which lists the allowed values. */
 static const char *allowed_of(const char *text)
 {
 	const char *at = strstr(text, "allowed: ");
@@ -172,7 +184,7 @@ TEST(every_bad_value_is_refused_in_both_with_the_key)
 			assert_int_equal(parse_row(&rows[i], rows[i].bad[k]), -EINVAL);
 			memcpy(xml_error, error, sizeof(error));
 			if (strchr(rows[i].bad[k], '\n'))
-				continue;	/* a line ends there */
+				continue; /* a value in corosync.conf cannot contain a newline */
 			keys_row(&rows[i], rows[i].bad[k], key);
 			if (keys_read() != -EINVAL)
 				fail_msg("%s: \"%s\" is accepted", key, rows[i].bad[k]);
@@ -184,7 +196,7 @@ TEST(every_bad_value_is_refused_in_both_with_the_key)
 	}
 }
 
-/* An attribute that is added to the schema and not to these rows is found. */
+/* This test fails if an attribute is added to the schema but not to `rows`. */
 TEST(every_attribute_of_the_schema_has_a_row)
 {
 	static const char *const elements[] = { "quorumd", "heuristic" };
@@ -209,7 +221,7 @@ TEST(every_attribute_of_the_schema_has_a_row)
 	}
 }
 
-/* ---- What is only in corosync.conf ---- */
+/* ---- Features of corosync.conf only ---- */
 
 static void assert_key_refused(const char *key, const char *value, const char *text)
 {
@@ -271,7 +283,7 @@ TEST(heuristics_32_are_taken_33_are_refused, no_keys)
 	has(error, "exec_32: one more than 32 heuristics is refused");
 }
 
-/* As many keys as there may be, all of them of the section that has the most to say. */
+/* The file has 256 keys, including every setting of the maximum number of heuristics. */
 TEST(as_many_keys_as_fit_are_read, no_keys)
 {
 	static const char *const names[] = { "exec", "interval", "score", "timeout", "tko" };
@@ -325,7 +337,10 @@ TEST(cluster_without_a_name_has_none, no_keys)
 	assert_string_equal(config.file, "corosync.conf");
 }
 
-/* Sections, blanks, comments, a name that follows its settings, a line that is there twice. */
+/*
+ * A file with nested sections must give the same result as the equivalent dotted keys. The file
+ * includes extra whitespace, a comment, a subsystem name after its settings, and a repeated key.
+ */
 TEST(file_gives_the_keys_of_corosyncs_map, no_keys)
 {
 	static struct qd_config from_keys;

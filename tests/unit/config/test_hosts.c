@@ -1,4 +1,4 @@
-/* qdiskd/config/hosts.c: node names that /etc/hosts gives a loopback address. */
+/* Tests of qdiskd/config/hosts.c, which finds node names that /etc/hosts maps to loopback. */
 #include "config/hosts.h"
 
 #include <string.h>
@@ -8,7 +8,10 @@
 static struct qd_config config = { .node_count = 2,
 				   .node = { { .name = "n1" }, { .name = "n2" } } };
 
-/* "NAME ADDRESS" of what is found in such a file, with nodes n1 and n2. */
+/*
+ * Search this hosts file for the nodes n1 and n2. Return "NAME ADDRESS" for the loopback entry that
+ * was found, or " " if there is none.
+ */
 static const char *found(const char *hosts)
 {
 	static char text[128];

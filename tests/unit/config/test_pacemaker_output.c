@@ -1,4 +1,4 @@
-/* The XML that stonith_admin and crm_mon print. */
+/* Tests of the parsers for the XML output of stonith_admin and crm_mon. */
 #include "config/pacemaker_output.h"
 
 #include <errno.h>

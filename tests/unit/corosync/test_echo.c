@@ -1,4 +1,7 @@
-/* qdiskd/corosync/echo.c: which polls wait for an echo, and what may still be on its way. */
+/*
+ * Tests of qdiskd/corosync/echo.c: which votes must wait for an echo, and which of corosync's
+ * messages about earlier votes may still be in flight. echo.h explains the problem.
+ */
 #include <stdlib.h>
 #include <string.h>
 
@@ -30,7 +33,7 @@ static void polled(struct qd_ring ring, bool cast, uint64_t now_ms)
 	cs_echo_polled(&p, &v, cast, /* accepted */ true, V, now_ms, now_ms + 1);
 }
 
-/* The echo that is wanted goes out, and comes back. */
+/* Send the pending echo and receive it. Return true if that releases a waiting vote. */
 static bool echo(void)
 {
 	assert_true(p.want);
@@ -39,7 +42,7 @@ static bool echo(void)
 	return cs_echo_back(&p, p.sent);
 }
 
-/* Connected, nothing of a daemon before is on its way, and 1 was cast in ring 8. */
+/* corosync is connected, the vote has been cast with ring ID 8, and no message is in flight. */
 static void casting(void)
 {
 	cs_echo_begin(&p, /* past */ false, /* in_sync */ false);
@@ -81,7 +84,7 @@ CASE(one_waits_while_an_echo_is_out_and_sends_no_second, connected,
 
 TEST(changed_vote_is_unheard_until_a_later_echo, connected)
 {
-	cs_echo_sent(&p);	/* on its way before the poll */
+	cs_echo_sent(&p); /* this echo precedes the poll, so it proves nothing */
 	polled(ring_8, true, NOW);
 	assert_true(cs_echo_unheard(&p));
 	(void)cs_echo_back(&p, p.sent);
@@ -105,7 +108,7 @@ TEST(unheard_one_is_stale_in_the_next_ring, connected)
 	cs_echo_ring(&p);
 	assert_true(p.stale_one);
 	assert_false(p.stale_late);
-	cs_echo_ring(&p);	/* and in the one after that */
+	cs_echo_ring(&p); /* it is still stale after another membership change */
 	assert_true(p.stale_one);
 	cs_echo_synced(&p);
 	(void)echo();
@@ -115,11 +118,11 @@ TEST(unheard_one_is_stale_in_the_next_ring, connected)
 
 CASE(heard_one_is_not_stale, casting, cs_echo_ring(&p), assert_false(p.stale_one))
 
-/* Corosync's own message, when V had run out, is among what may be on its way. */
+/* corosync sends a message of its own when the vote expires, and that may be in flight too. */
 TEST(every_new_ring_wants_an_echo_of_its_own, casting)
 {
 	p.want = true;
-	cs_echo_sent(&p);	/* on its way in the old ring */
+	cs_echo_sent(&p); /* sent in the old membership */
 	cs_echo_ring(&p);
 	polled(ring_12, true, NOW + 20);
 	cs_echo_synced(&p);
@@ -129,7 +132,10 @@ TEST(every_new_ring_wants_an_echo_of_its_own, casting)
 	assert_true(p.again);
 }
 
-/* What was sent in the old ring may have taken it away, and nobody may hear it now. */
+/*
+ * A message from the old membership may have undone the cast. Repeating the cast may therefore send
+ * a new message, and it is not yet known that the membership delivers messages.
+ */
 TEST(one_repeated_before_the_first_echo_of_its_ring_waits, casting)
 {
 	cs_echo_ring(&p);
@@ -137,7 +143,7 @@ TEST(one_repeated_before_the_first_echo_of_its_ring_waits, casting)
 	polled(ring_12, true, NOW + 20);
 	cs_echo_synced(&p);
 	assert_false(asked(ring_12, true, false, NOW + 30));
-	assert_false(cs_echo_keeps(&p, V, NOW + 30));	/* the 1 that may be there is left alone */
+	assert_false(cs_echo_keeps(&p, V, NOW + 30)); /* a cast that may count is not withdrawn */
 	assert_true(echo());
 }
 
@@ -145,7 +151,10 @@ CASE(one_undone_and_not_polled_again_in_time_waits, casting, cs_echo_ring(&p),
      polled(ring_12, true, NOW + 20), cs_echo_synced(&p), (void)echo(), assert_true(p.again),
      assert_false(asked(ring_12, true, false, NOW + 400)))
 
-/* The 0 that keeps the device alive while a 1 waits is heard behind a 1 of the next ring. */
+/*
+ * While a cast waits, a withdrawal keeps the quorum device alive. Its message could be delivered
+ * after a cast in the next membership, so it must be tracked too.
+ */
 TEST(zero_of_a_wait_is_unheard_and_wants_one_echo, casting)
 {
 	assert_false(asked(ring_8, true, false, NOW + V));
@@ -161,7 +170,7 @@ TEST(zero_of_a_wait_is_unheard_and_wants_one_echo, casting)
 CASE(unheard_zero_is_not_stale_as_a_one, casting, polled(ring_8, false, NOW + 10), cs_echo_ring(&p),
      assert_false(p.stale_one), assert_true(cs_echo_unheard(&p)))
 
-/* It is heard behind the 1 that answered the ring, and takes it away. */
+/* The withdrawal may be delivered after the cast that answered the new membership, and undo it. */
 TEST(stale_zero_has_the_one_polled_again, casting)
 {
 	polled(ring_8, false, NOW + 10);
@@ -172,7 +181,7 @@ TEST(stale_zero_has_the_one_polled_again, casting)
 	assert_true(p.again);
 	polled(ring_12, true, NOW + 25);
 	assert_false(p.again);
-	assert_true(cs_echo_unheard(&p));	/* its message is news */
+	assert_true(cs_echo_unheard(&p)); /* the repeated cast may send a message */
 }
 
 TEST(one_carried_out_late_is_stale_and_late, casting)
@@ -185,7 +194,7 @@ TEST(one_carried_out_late_is_stale_and_late, casting)
 	assert_true(p.stale_late);
 }
 
-/* The timeout has become longer since. */
+/* device_timeout has been increased since the vote was cast. */
 TEST(vote_is_forgotten_by_the_timeout_of_its_poll, casting)
 {
 	const struct cs_vote v = vote(ring_8, true);
@@ -204,7 +213,7 @@ TEST(vote_of_the_daemon_before_is_stale_until_the_first_echo)
 	assert_false(p.stale_past);
 }
 
-/* It had polled in the ring before, and was gone when this ring came. */
+/* The previous daemon voted in the previous membership and exited before the current one formed. */
 TEST(vote_of_the_daemon_before_is_stale_at_once_within_sync)
 {
 	cs_echo_begin(&p, /* past */ true, /* in_sync */ true);
@@ -215,8 +224,10 @@ TEST(vote_of_the_daemon_before_is_stale_at_once_within_sync)
 	assert_false(cs_echo_unheard(&p));
 }
 
-/* The program was changed: corosync has the 1, or has forgotten it, since its timeout was a shorter one.
- * A 0 while an echo is awaited would cost the last node its quorum. */
+/*
+ * After a re-exec, corosync may still count the cast, or it may have expired under a shorter
+ * timeout. Withdrawing the vote while waiting for the echo would make a sole survivor lose quorum.
+ */
 TEST(vote_that_is_inherited_stays_and_waits_for_an_echo)
 {
 	cs_echo_begin(&p, /* past */ true, /* in_sync */ false);
@@ -225,7 +236,7 @@ TEST(vote_that_is_inherited_stays_and_waits_for_an_echo)
 	assert_false(cs_echo_keeps(&p, V, NOW));
 }
 
-/* Corosync is as new as the daemon: the node has booted. */
+/* The node has just booted, so no earlier daemon has voted in this corosync. */
 TEST(corosync_without_a_device_has_no_vote_of_the_past)
 {
 	cs_echo_begin(&p, /* past */ false, /* in_sync */ false);

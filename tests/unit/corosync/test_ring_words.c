@@ -1,4 +1,7 @@
-/* qdiskd/corosync/ring_words.c: what the members of a ring tell one another, and as of when it is true. */
+/*
+ * Tests of qdiskd/corosync/ring_words.c: the liveness messages that members exchange over CPG,
+ * their wire format, and the point in time up to which each message proves something.
+ */
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,7 +18,7 @@ static const struct qd_ring ring_8 = { 1, 8 }, ring_12 = { 1, 12 };
 static const struct qd_words dead = { .lun_dead = true }, well = { .lun_dead = false },
 			     ask = { .ask = true };
 
-/* Three nodes in one ring that have said nothing. */
+/* Three nodes share one membership and have not sent any message yet. */
 static void three(void)
 {
 	for (uint32_t id = 1; id <= NODES; id++) {
@@ -32,7 +35,7 @@ static void put(uint32_t id, const struct qd_words *words, uint64_t now_ms)
 	ring_words_sent(&node[id]);
 }
 
-/* Everybody hears what was put last, who said it too. */
+/* Send a message from node `id` and deliver it to all nodes, including the sender. */
 static void say(uint32_t id, const struct qd_words *words, uint64_t now_ms)
 {
 	put(id, words, now_ms);
@@ -49,7 +52,7 @@ static void vouch(uint32_t id, uint32_t whom, uint64_t now_ms)
 
 static qd_mask dead_to(uint32_t id) { return ring_words_dead(&node[id], 7); }
 
-/* ---- Whose LUN is dead ---- */
+/* ---- Reports of disk failure ---- */
 
 TEST(word_of_a_dead_lun_is_heard_by_all, three)
 {
@@ -70,13 +73,13 @@ CASE(word_ends_with_its_daemon, three, say(2, &dead, NOW), ring_words_gone(&node
 CASE(word_of_another_ring_is_ignored, three, put(2, &dead, NOW), ring_words_ring(&node[1], ring_12),
      assert_false(ring_words_take(&node[1], 2, bytes, size, 0)), is(dead_to(1), 0))
 
-/* ---- That the ring works ---- */
+/* ---- Round trips, which prove that corosync delivers messages ---- */
 
 TEST(ring_has_carried_my_word_as_of_when_it_was_sent, three)
 {
 	put(1, &ask, NOW);
 	assert_int_equal(node[1].carried_ms, 0);
-	assert_true(ring_words_take(&node[1], 1, bytes, size, 0));	/* whenever that is */
+	assert_true(ring_words_take(&node[1], 1, bytes, size, 0)); /* arrival time is ignored */
 	assert_int_equal(node[1].carried_ms, NOW);
 }
 
@@ -87,7 +90,7 @@ CASE(new_ring_has_carried_nothing, three, put(1, &ask, NOW), ring_words_ring(&no
      is(node[1].carried_ms, 0))
 CASE(word_of_others_does_not_show_that_mine_are_carried, three, say(2, &ask, NOW), is(node[1].carried_ms, 0))
 
-/* ---- Vouched for ---- */
+/* ---- Liveness acks ---- */
 
 CASE(vouching_is_as_old_as_the_word_it_answers, three, say(1, &dead, NOW), vouch(2, 1, NOW + 70),
      is(node[1].vouched_ms, NOW), say(1, &dead, NOW + 80), vouch(2, 1, NOW + 90),
@@ -97,7 +100,7 @@ CASE(vouching_for_one_who_has_said_nothing_is_not_said, three, vouch(2, 1, NOW),
 CASE(vouching_for_another_is_not_for_me, three, say(1, &dead, NOW), say(3, &dead, NOW),
      vouch(2, 3, NOW + 10), is(node[1].vouched_ms, 0), is(node[3].vouched_ms, NOW))
 
-/* It waited while the token was lost, and mine went on unheard. */
+/* The ack was queued while the token was lost. Node 1's later messages were never delivered. */
 TEST(vouching_that_comes_late_is_as_old_as_the_word, three)
 {
 	const struct qd_words words = { .vouch = qd_bit(1) };
@@ -124,13 +127,13 @@ TEST(vouching_for_a_word_too_old_does_not_count, three)
 	assert_int_equal(node[1].vouched_ms, 0);
 }
 
-/* It names a word of the daemon that ran here before, whose numbers are others. */
+/* The ack refers to a message of this node's previous daemon, which used other sequence numbers. */
 TEST(vouching_for_the_daemon_before_does_not_count, three)
 {
 	say(1, &dead, NOW);
 	ring_words_begin(&node[1], 777);
 	ring_words_ring(&node[1], ring_8);
-	put(1, &dead, NOW + 20);	/* nobody has heard it */
+	put(1, &dead, NOW + 20); /* not delivered */
 	vouch(2, 1, NOW + 30);
 	assert_int_equal(node[1].vouched_ms, 0);
 }
@@ -152,7 +155,7 @@ TEST(promises_are_as_old_as_the_oldest_word_that_they_answer, three)
 	assert_int_equal(cs.promised, 2);
 }
 
-/* ---- Bytes ---- */
+/* ---- Wire format ---- */
 
 TEST(word_of_64_nodes_fits, three)
 {
@@ -171,7 +174,7 @@ TEST(word_of_64_nodes_fits, three)
 	assert_true(ring_words_take(&node[2], 1, bytes, size, 0));
 }
 
-/* As it lies on the wire: another version of this program must find it so. */
+/* Other versions of qdiskd depend on this layout. */
 TEST(word_is_made_of_these_bytes, three)
 {
 	static const uint8_t wanted[48] = {
@@ -187,7 +190,7 @@ TEST(word_is_made_of_these_bytes, three)
 	assert_memory_equal(bytes, wanted, sizeof(wanted));
 }
 
-/* Version 1 vouched for nobody: it named all that had said anything. */
+/* In version 1 the mask listed every node that had sent a message, so it is not an ack. */
 TEST(word_of_version_1_says_only_whose_lun_is_dead, three)
 {
 	const struct qd_words words = { .lun_dead = true, .vouch = qd_bit(1) };
@@ -207,7 +210,7 @@ TEST(word_cut_or_longer_is_ignored, three)
 		assert_int_equal(ring_words_take(&node[1], 2, bytes, cut, 0), cut == size);
 }
 
-/* Each byte that must have one value: magic, version, flags, node, ring. */
+/* Corrupt each byte that has only one valid value: magic, version, flags, node ID and ring ID. */
 TEST(word_with_a_wrong_byte_is_ignored, three)
 {
 	put(2, &dead, NOW);
@@ -224,7 +227,7 @@ CASE(word_of_no_node_or_of_another_is_ignored, three, put(2, &dead, NOW),
      assert_false(ring_words_take(&node[1], 3, bytes, size, 0)),
      assert_false(ring_words_take(&node[1], QD_NODE_MAX + 2, bytes, size, 0)))
 
-/* Whatever comes: it ends, and reads no byte that is not there (valgrind, ASan). */
+/* The decoder must terminate on any input. valgrind or ASan detects reads beyond the message. */
 TEST(word_of_random_bytes_is_survived, three)
 {
 	uint32_t seed = 1;

@@ -1,4 +1,7 @@
-/* The pure half of the corosync hand. */
+/*
+ * Tests of qdiskd/corosync/state.c, the part of the corosync adapter that performs no I/O: how
+ * callbacks and poll results update the state, and how cmap keys and sbd's timeout are parsed.
+ */
 #include "../test.h"
 #include <errno.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-/* See engine_fixture.h. */
+/* The simulated environment for the engine's unit tests. See engine_fixture.h. */
 #include "engine_fixture.h"
 
 #if __has_include(<valgrind/memcheck.h>)
@@ -20,7 +20,7 @@ static void asked(char what)
 		w.order[used] = what;
 }
 
-/* ---- Ports ---- */
+/* ---- Engine operations ---- */
 
 static void port_clock(void *ctx, uint64_t *ret_now_ms, uint64_t *ret_wall_s)
 {
@@ -53,10 +53,10 @@ static void port_write(void *ctx, uint32_t slot, const void *bytes, size_t size,
 	assert_false(w.read_out);
 	assert_in_range(slot, 1, QD_NODE_MAX);
 	assert_int_equal(w.write_out[slot], 0);
-	assert_int_equal(VALGRIND_CHECK_MEM_IS_DEFINED(bytes, size), 0);	/* under valgrind; else 0 */
+	assert_int_equal(VALGRIND_CHECK_MEM_IS_DEFINED(bytes, size), 0); /* needs valgrind */
 	assert_int_equal(qd_block_decode(bytes, size, slot, &block), QD_FINE);
 	assert_int_equal(block.writer_id, ME);
-	assert_true(slot == ME || block.state == QD_STATE_EVICTED);	/* S3 */
+	assert_true(slot == ME || block.state == QD_STATE_EVICTED); /* slot-ownership */
 	w.write_out[slot]++;
 	w.writes_out++;
 	w.durable_writes[slot] += durable;
@@ -194,7 +194,7 @@ static const struct qd_ports ports = {
 	.publish = port_publish,
 };
 
-/* ---- The world goes on ---- */
+/* ---- Driving the simulation ---- */
 
 void slot_put(uint32_t id, const struct qd_block *block)
 {

@@ -1,4 +1,7 @@
-/* engine.c: the order of one cycle; nothing while an I/O is out; the label. */
+/*
+ * Tests of engine.c: the steps of one cycle and what they write, that no I/O is submitted while
+ * another is in flight, and that nothing is written to a disk with the wrong label.
+ */
 #include "engine_fixture.h"
 #include "qd_box.h"
 
@@ -15,10 +18,10 @@ CASE(engine_cycle_is_one_read_and_one_write, following, follow(100), is(w.reads,
 CASE(engine_own_slot_is_written_whole, following, follow(1), is(w.write.slot, ME),
      is(w.write.size, QD_STATUS_BYTES))
 
-/* S4: what is written decodes to what was meant. */
+/* The encoding-round-trip property. */
 TEST(engine_written_bytes_decode_to_what_was_meant, following)
 {
-	memset(&block, 0, sizeof(block));	/* the bytes between its fields, too */
+	memset(&block, 0, sizeof(block)); /* clear the padding too */
 	follow(1);
 	assert_int_equal(qd_block_decode(w.write.bytes, w.write.size, ME, &block), QD_FINE);
 	assert_memory_equal(&block, &engine.state.own.block, sizeof(block));
@@ -61,7 +64,7 @@ TEST(engine_last_words_are_the_last_record, following)
 	assert_int_equal(box.recent[box.recent_count - 2].end, 0);
 }
 
-/* The sector holds both: the eviction in front of the box stays. */
+/* The eviction notice shares a 4096-byte sector with the cycle history and must be preserved. */
 TEST(engine_last_words_of_4096_keep_the_eviction)
 {
 	world(2, 4096);
@@ -102,7 +105,7 @@ TEST(engine_late_ticks_are_in_the_box, following)
 {
 	follow(2);
 	tick();
-	tick();	/* the read of the one before is still out */
+	tick(); /* the previous tick's read is still in flight */
 	assert_true(qd_box_read(engine.own + QD_BOX_OFFSET, ME, &box));
 	assert_int_equal(box.recent[box.recent_count - 1].flags & (QD_BOX_READ | QD_BOX_WROTE), 0);
 }
@@ -115,12 +118,15 @@ CASE(engine_failed_read_writes_nothing, following, tick(), read_ends(QD_IO_ERROR
 CASE(engine_corrupt_slot_is_decoded_as_corrupt, following, w.lun[3 * SLOT + 40] ^= 1, cycle(),
      is(engine.slots[2].result, QD_SLOT_CORRUPT), is(engine.slots[0].result, QD_SLOT_OK))
 
-/* Node 1 is evicted, with one sector. Behind its block, which may share the sector, stands its
- * black box, and stays: 0x5a here. */
+/*
+ * Make this node master and let it evict node 1. The eviction notice is one sector long. It must
+ * preserve node 1's cycle history (filled with 0x5a here), which follows the status block and may
+ * share its sector.
+ */
 static void evicts_with(uint32_t sector_size)
 {
 	world(2, sector_size);
-	for (unsigned i = 0; i < 2 * K; i++) {	/* node 1 beats, runs, and answers every bid */
+	for (unsigned i = 0; i < 2 * K; i++) { /* node 1 stays in the initializing state */
 		struct qd_block one = peer_block(1, QD_STATE_INIT, ++beat);
 
 		slot_put(1, &one);
@@ -157,13 +163,13 @@ CASE(engine_cycle_ends_when_all_its_writes_have, NULL, evicts_with(512), is(w.wr
      w.write_out[1] = 0, w.writes_out--, qd_engine_write_done(&engine, 1, QD_IO_OK, 400),
      is(engine.phase, QD_PHASE_WRITING), writes_end(QD_IO_OK), is(engine.phase, QD_PHASE_IDLE))
 
-/* ---- Nothing while one is out ---- */
+/* ---- Only one cycle's I/O is in flight at a time ---- */
 
 CASE(engine_read_out_nothing_is_submitted, following, tick(), storm(), is(w.reads, 1), is(w.writes, 0))
 CASE(engine_write_out_nothing_is_submitted, following, tick(), read_ends(QD_IO_OK), storm(),
      is(w.reads, 1), is(w.writes, 1))
 
-/* Row 01 and 30: what happens outside costs no vote and no I/O. */
+/* External events must cause neither extra I/O nor a change of the vote. */
 TEST(legacy_01_a_thousand_events_in_a_second_cost_nothing, following)
 {
 	for (unsigned i = 0; i < 5; i++) {

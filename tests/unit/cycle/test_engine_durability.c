@@ -1,4 +1,4 @@
-/* durability.c: which writes must reach the medium. */
+/* Tests of durability.c: which writes must reach stable storage, and which may stay in a cache. */
 #include "engine_fixture.h"
 
 static void steady(void)

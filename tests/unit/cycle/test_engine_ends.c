@@ -1,4 +1,4 @@
-/* engine.c: alarms, new lives, self-fence, exit, stop. */
+/* Tests of engine.c: alarms, new incarnations, self-fencing, and stopping the daemon. */
 #include "engine_fixture.h"
 
 TEST(alarm_of_l1_withdraws_while_the_read_hangs, following)
@@ -30,7 +30,7 @@ TEST(alarm_of_l2_fences_while_the_read_hangs, following)
 	assert_int_equal(w.self_fence, QD_FENCED_SILENCE);
 }
 
-/* It costs a system call to move it. */
+/* Moving the alarm takes a system call, so the engine avoids it. */
 CASE(alarm_is_not_moved_in_each_cycle, following, follow(K - 3), assert_in_range(w.alarms, 0, 1))
 
 TEST(alarm_too_early_does_nothing, following)

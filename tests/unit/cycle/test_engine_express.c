@@ -1,14 +1,17 @@
-/* engine.c: express cycles: what starts them, how many, what ends them. */
+/*
+ * Tests of immediate cycles in engine.c, which run between ticks to answer a membership change
+ * quickly: what starts them, how their rate is limited, and what ends them.
+ */
 #include "engine_fixture.h"
 
-/* The master does not show it: its answer stays owed. */
+/* Change the membership. The master has not recorded it yet, so corosync gets no answer. */
 static void new_ring(void)
 {
 	ring(2, 7);
 	qd_engine_ring(&engine);
 }
 
-/* It comes at a tick, with all that follows until the next one. */
+/* Change the membership at the time of a tick, and run until just before the next tick. */
 static void ring_at_a_tick(void)
 {
 	following();
@@ -23,7 +26,10 @@ CASE(express_same_ring_starts_none, following, w.cs.quorate = false, qd_engine_r
 CASE(express_ring_change_during_a_cycle_starts_one_after_it, following, tick(), new_ring(),
      is(w.reads, 1), read_ends(QD_IO_OK), writes_end(QD_IO_OK), is(w.reads, 2))
 
-/* Whichever event is the first to see it; here a completion, and no vote to keep. */
+/*
+ * Any event may be the first to notice the new membership; here it is a write completion. Because
+ * of master_wins, this node has no vote to keep.
+ */
 TEST(express_ring_change_seen_by_a_completion_starts_one_too, following)
 {
 	engine.state.p.master_wins = true;
@@ -38,7 +44,7 @@ TEST(express_ring_change_seen_by_a_completion_starts_one_too, following)
 	assert_in_range(w.reads, 2, 3);
 }
 
-/* The new ring is in the block, and no vote of the old one is repeated. */
+/* The block records the new ring ID, and the vote cast in the old membership is not repeated. */
 TEST(express_cycle_shows_the_new_ring, following)
 {
 	struct qd_block block;
@@ -51,7 +57,7 @@ TEST(express_cycle_shows_the_new_ring, following)
 	assert_int_equal(w.votes[1], 0);
 }
 
-/* Its I/O may hang, and the vote must be withdrawn in time all the same. */
+/* The cycle's I/O may hang, and the vote must still be withdrawn in time. */
 TEST(express_cycle_leaves_the_alarm_set, following)
 {
 	new_ring();	/* another cycle follows */
@@ -64,7 +70,7 @@ TEST(express_cycle_leaves_the_alarm_set, following)
 	assert_true(w.alarm_ms != UINT64_MAX);
 }
 
-/* The first few follow at once, the others I/20 apart. */
+/* The first few cycles follow each other at once; the rest are interval / 20 apart. */
 TEST(express_is_repeated_i_20_apart, ring_at_a_tick)
 {
 	enum { EAGER = 5 };
@@ -79,7 +85,7 @@ TEST(express_at_most_20_per_tick, following)
 {
 	engine.state.p.t.interval_ms = I;
 	w.now += I - w.now % I;
-	for (unsigned seq = 2; seq < 5; seq++) {	/* three rings within one tick */
+	for (unsigned seq = 2; seq < 5; seq++) { /* three membership changes within one tick */
 		ring(seq, 7);
 		qd_engine_ring(&engine);
 		for (unsigned i = 0; i < 60; i++) {
@@ -110,7 +116,7 @@ TEST(express_ends_with_the_answer, ring_at_a_tick)
 	assert_in_range(w.reads, 2, QD_EXPRESS_PER_TICK);
 	w.reads = 0;
 	tick();
-	for (unsigned i = 0; i < 2; i++) {	/* now it does */
+	for (unsigned i = 0; i < 2; i++) { /* the master now records the new membership */
 		struct qd_block one = peer_block(1, QD_STATE_MASTER, ++beat);
 
 		slot_put(1, &one);

@@ -1,11 +1,11 @@
-/* engine.c: ticks that come late, or during a cycle. */
+/* Tests of engine.c: ticks that are missed, or that arrive while a cycle is still running. */
 #include "engine_fixture.h"
 
 CASE(engine_tick_in_a_read_of_a_whole_interval_is_late, following, tick(), tick(),
      is(engine.late_ticks, 1), is(w.reads, 1))
 CASE(engine_late_tick_is_told_to_the_mind, following, tick(), tick(), assert_false(engine.state.cycle.read_ok))
 
-/* What has been read is none the worse for a write that takes longer than a tick. */
+/* A write that outlasts a tick does not invalidate the data that the cycle has read. */
 CASE(engine_late_tick_of_a_slow_write_keeps_the_read, following, tick(), read_ends(QD_IO_OK),
      assert_true(engine.state.cycle.read_ok), tick(), assert_true(engine.state.cycle.read_ok))
 
@@ -14,7 +14,7 @@ TEST(engine_read_that_came_late_brings_no_misses, following)
 	tick();
 	tick();
 	w.now += 20;
-	read_ends(QD_IO_OK);	/* nobody has written meanwhile */
+	read_ends(QD_IO_OK); /* no peer has written in the meantime */
 	assert_int_equal(engine.state.member[0].missed, 0);
 	assert_int_equal(engine.state.member[2].missed, 0);
 }
@@ -47,7 +47,7 @@ TEST(engine_next_tick_after_a_late_one_is_on_the_grid, following)
 
 CASE(engine_missed_ticks_are_reported, following, qd_engine_tick(&engine, 5), is(engine.late_ticks, 5))
 
-/* An express cycle is under way 5 ms before the tick. */
+/* Start an immediate cycle 5 ms before a tick, and deliver the tick while its read is in flight. */
 static void express_before_the_tick(void)
 {
 	w.now += I - w.now % I - 5;
@@ -66,12 +66,12 @@ TEST(engine_tick_during_a_young_cycle_is_neither_late_nor_lost, following)
 	w.now += 2;
 	read_ends(QD_IO_OK);
 	writes_end(QD_IO_OK);
-	assert_int_equal(w.reads, 2);		/* directly after */
+	assert_int_equal(w.reads, 2); /* the tick's cycle starts at once */
 	assert_int_equal(w.read_ms[1], w.now);
 	read_ends(QD_IO_OK);
 	writes_end(QD_IO_OK);
 	until_the_next_tick();
-	assert_int_equal(engine.express_cycles, w.reads - 1);	/* and once only */
+	assert_int_equal(engine.express_cycles, w.reads - 1); /* only one cycle was the tick's */
 }
 
 CASE(engine_pending_tick_counts_misses, following, express_before_the_tick(), read_ends(QD_IO_OK),
@@ -79,7 +79,7 @@ CASE(engine_pending_tick_counts_misses, following, express_before_the_tick(), re
 CASE(engine_second_tick_during_one_cycle_is_late, following, express_before_the_tick(), tick(),
      is(engine.late_ticks, 1), is(w.reads, 1))
 
-/* Row 21: absolute ticks; a cycle that fits the interval changes nothing. */
+/* Ticks have absolute times, so I/O that fits in the interval delays no cycle. */
 TEST(legacy_21_slow_reads_do_not_stretch_the_cycle, following)
 {
 	uint64_t start = w.now - w.now % I;

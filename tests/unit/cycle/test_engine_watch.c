@@ -1,9 +1,12 @@
-/* qdiskd/cycle/slowness.c: what is said of a LUN that becomes slow, and when. */
+/*
+ * Tests of qdiskd/cycle/slowness.c: when the engine logs that the quorum disk is slow or hangs, and
+ * which latencies it records. The last tests cover restart requests in status blocks.
+ */
 #include "engine_fixture.h"
 
 enum { QUICK = 300, HALF = I * 1000 / 2 };
 
-/* A cycle of a follower whose read and write take so long. */
+/* Run one cycle as a follower, with the given read and write latencies. */
 static void cycle_of(uint32_t read_us, uint32_t write_us)
 {
 	struct qd_block one = peer_block(1, QD_STATE_MASTER, ++beat);
@@ -47,7 +50,7 @@ TEST(watch_p99_of_just_half_the_interval_is_not_slow, quick)
 	assert_int_equal(w.noted[QD_NOTE_IO_SLOW], 1);
 }
 
-/* Said once, and not again in every cycle; then once that it is well. */
+/* The warning is logged once, not in every cycle. So is the recovery. */
 TEST(watch_slow_writes_are_said_once_and_so_is_their_end, quick)
 {
 	unsigned i;
@@ -64,7 +67,7 @@ TEST(watch_slow_writes_are_said_once_and_so_is_their_end, quick)
 	assert_int_equal(w.noted[QD_NOTE_IO_WELL], 1);
 }
 
-/* Two slow ones in each 100: slow all the time, with one line. */
+/* Two slow reads in every 100 keep the disk classified as slow, so only one message is logged. */
 TEST(watch_now_and_then_slow_does_not_flap, quick)
 {
 	for (unsigned i = 0; i < 2000; i++)
@@ -105,7 +108,7 @@ TEST(watch_read_out_is_said_after_two_intervals_and_when_it_is_back, quick)
 	assert_int_equal(w.noted[QD_NOTE_IO_BACK], 1);
 }
 
-/* The LUN answers again when it takes a write, not when it refuses one. */
+/* Only a successful write shows that the disk has recovered; a failed write does not. */
 CASE(watch_write_out_is_said_and_no_error_ends_it, quick, tick(), read_ends(QD_IO_OK), tick(),
      tick(), is(w.noted[QD_NOTE_IO_OUT], 1), writes_end(QD_IO_ERROR), is(w.noted[QD_NOTE_IO_BACK], 0),
      tick(), read_ends(QD_IO_OK), writes_end(QD_IO_OK), is(w.noted[QD_NOTE_IO_BACK], 1))
@@ -113,11 +116,11 @@ CASE(watch_io_back_within_two_intervals_says_nothing, quick, tick(), tick(), w.n
      read_ends(QD_IO_OK), writes_end(QD_IO_OK), is(w.noted[QD_NOTE_IO_OUT], 0),
      is(w.noted[QD_NOTE_IO_BACK], 0))
 
-/* What hangs is shown while it hangs. */
+/* The status must show a hanging I/O while it still hangs. */
 CASE(watch_late_tick_is_published, following, tick(), w.publishes = 0, tick(), is(w.publishes, 1),
      is(engine.state.vote.state, QD_VOTE_STANDS), assert_true(engine.reads.since_ms != 0))
 
-/* V ends before L1 here, as an administrator may have it. */
+/* An administrator may set device_timeout shorter than withdraw_timeout, as it is here. */
 TEST(watch_vote_that_stands_longer_than_v_is_said_once, following)
 {
 	engine.state.p.v_ms = 2 * I;
@@ -143,10 +146,10 @@ TEST(watch_own_block_says_what_was_measured, following)
 	assert_int_equal(l.read.max_us, 700);
 	assert_int_equal(l.read_ever.max_us, 700);
 	assert_int_equal(l.write.max_us, 900);
-	assert_int_equal(l.write_ever.p99_us, 415);	/* the fixture's 400, a sixteenth at most too long */
+	assert_int_equal(l.write_ever.p99_us, 415); /* the fixture's 400 plus at most 1/16 */
 }
 
-/* The master is dead, the next one evicts it: what it had measured is the story. */
+/* The next master evicts the dead one, whose last measurements may help to explain the failure. */
 TEST(watch_eviction_keeps_what_its_victim_had_measured, following)
 {
 	const struct qd_latencies of_one = { .read = { 100, 200, 300 }, .write_ever = { 5, 6, 7 } };
@@ -168,7 +171,7 @@ TEST(watch_eviction_keeps_what_its_victim_had_measured, following)
 	assert_memory_equal(&l, &of_one, sizeof(l));
 }
 
-/* ---- The wish for a restart in step: in the block, and in those of others ---- */
+/* ---- Requests for a coordinated restart, in this node's block and in those of its peers ---- */
 
 TEST(wish_is_in_the_own_block_until_it_is_taken_back, following)
 {
@@ -187,7 +190,7 @@ TEST(wish_is_in_the_own_block_until_it_is_taken_back, following)
 	for (unsigned i = 0; i < 4 && !engine.ended; i++)
 		cycle();
 	assert_true(engine.state.own.block.ext.flags & QD_EXT_LEAVING);
-	assert_int_equal(qd_block_wish_digest(w.write.bytes), 7);	/* it says what it left for */
+	assert_int_equal(qd_block_wish_digest(w.write.bytes), 7); /* shows why it shut down */
 }
 
 TEST(wish_of_others_is_seen_and_an_eviction_has_none, following)

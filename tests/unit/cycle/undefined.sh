@@ -1,7 +1,8 @@
 #!/bin/bash
-# undefined.sh: what the engine writes to the LUN has no byte that nobody has defined. Its
-# unit tests, with evictions, hand-overs and last words among them, run under valgrind;
-# their LUN asks valgrind about each block. TAP.
+# Proves that the engine never writes uninitialized bytes to the quorum disk. It runs the engine's
+# unit tests, which include evictions, changes of master and final records, under valgrind. Their
+# fixture asks valgrind to check every block that is written. Needs valgrind and a build without
+# sanitizers. Prints TAP.
 set -u
 BUILD=${BUILD:-$(dirname "$0")/../../../build}
 

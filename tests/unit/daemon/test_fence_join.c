@@ -1,5 +1,8 @@
-/* What qdiskd answers to Pacemaker's device that carries an agent: whose business it is to fence
- * the node. Two answers "yours" for one death would be two shots. */
+/*
+ * Tests of the reply to "fence-join", with which fence_qdisk asks qdiskd whether it should run its
+ * wrapped agent. If it got the reply "yours" while a qdiskd is fencing the same node, that node
+ * would be fenced twice.
+ */
 #include <stdio.h>
 #include <string.h>
 
@@ -36,7 +39,7 @@ size_t reload_answer(struct daemon *daemon, bool begin, char *text, size_t size)
 	return 0;
 }
 
-/* Three quorate nodes: this is 1, the victim 2, and 3 is master or not. */
+/* A cluster of three nodes. This is node 1, the target is node 2, and node 3 may be the master. */
 struct row {
 	const char *what;
 	bool i_rule, i_bid, other_rules, lost_quorum;

@@ -1,4 +1,4 @@
-/* A start that is refused for days is told rarely. */
+/* Tests that startup or fencing failures that persist for days are logged less and less often. */
 #include <string.h>
 #include "../test.h"
 
@@ -6,7 +6,7 @@
 
 #define DAY_S 86400u
 
-/* Tried every 5 s, as with a LUN that does not come. */
+/* Retry every 5 s, as if the quorum disk were missing. Return the number of attempts logged. */
 static unsigned told(struct log_backoff *a, uint64_t from_s, uint64_t to_s)
 {
 	unsigned lines = 0;
@@ -23,9 +23,9 @@ TEST(start_is_told_at_once_and_then_ever_more_rarely)
 	assert_int_equal(told(&a, 1000, 1060), 1);
 	assert_int_equal(told(&a, 1060, 1065), 1); /* after a minute */
 	assert_int_equal(told(&a, 1065, 1360), 0);
-	assert_int_equal(told(&a, 1360, 1365), 1); /* 5 more */
+	assert_int_equal(told(&a, 1360, 1365), 1); /* 5 minutes later */
 	assert_int_equal(told(&a, 1365, 2860), 0);
-	assert_int_equal(told(&a, 2860, 2865), 1); /* 25 more */
+	assert_int_equal(told(&a, 2860, 2865), 1); /* 25 minutes later */
 }
 
 TEST(start_is_told_a_day_in_27_lines)
@@ -36,7 +36,7 @@ TEST(start_is_told_a_day_in_27_lines)
 	assert_int_equal(told(&a, DAY_S, 2 * DAY_S), 24);
 }
 
-/* ---- Fencing that fails ---- */
+/* ---- Repeated fencing failures ---- */
 
 static struct fence_words w;
 
@@ -47,7 +47,7 @@ static bool hidden(enum qd_note_id id, uint32_t node, uint64_t a, uint64_t at_s)
 	return fence_words_hide(&w, &note, at_s);
 }
 
-/* A power switch without power, for a day: a try in each minute after the first seven. */
+/* A fence device is down for a day, with one attempt per minute. The first seven are all logged. */
 TEST(fencing_that_fails_is_told_ever_more_rarely)
 {
 	unsigned tries = 0;
@@ -65,10 +65,10 @@ TEST(fencing_that_fails_is_told_ever_more_rarely)
 	(void)hidden(QD_NOTE_FENCE_START, 2, 1441, 60 * 1441);
 	assert_false(hidden(QD_NOTE_FENCE_OK, 2, 0, 60 * 1441));
 	assert_false(fence_words_quiet(&w));
-	assert_false(hidden(QD_NOTE_FENCE_START, 2, 1, 60 * 1442));	/* it has died again */
+	assert_false(hidden(QD_NOTE_FENCE_START, 2, 1, 60 * 1442)); /* the node fails again */
 }
 
-/* The first try for one node is told, whatever is tried for another. */
+/* The first attempt for a node is logged even while the attempts for another are suppressed. */
 TEST(fencing_of_another_node_is_told)
 {
 	memset(&w, 0, sizeof(w));

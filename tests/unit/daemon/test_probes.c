@@ -1,4 +1,4 @@
-/* When the daemon starts and cancels the probes: daemon/probe.c, with a simulated clock. */
+/* Tests of when daemon/probe.c starts and cancels probes. The clock and the helper are stubs. */
 #include <stdio.h>
 #include <string.h>
 

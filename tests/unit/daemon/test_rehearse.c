@@ -1,5 +1,7 @@
-/* When the daemon asks the fence devices of the other nodes: rehearse.c with a clock that is played. What
- * it asks is in tests/cluster/135_fence_agents.sh. */
+/*
+ * Tests of when qdiskd/daemon/rehearse.c monitors the fence devices of the other nodes, with a
+ * simulated clock. tests/cluster/135_fence_agents.sh covers what the agents are asked to do.
+ */
 #include <stdio.h>
 #include <string.h>
 
@@ -9,8 +11,8 @@
 
 static struct daemon d;
 static uint64_t now_s;
-static uint32_t fenced;	 /* who is being fenced; 0 nobody */
-static char asked[1024]; /* "n2 n3 " */
+static uint32_t fenced; /* the node that is being fenced; 0 if none */
+static char asked[1024]; /* the nodes whose devices were tested, such as "n2 n3 " */
 static unsigned cancelled;
 static enum fence_outcome outcome_of_n2;
 
@@ -58,7 +60,7 @@ void events_tell(struct daemon *daemon, int level, const char *event, uint32_t n
 	(void)daemon, (void)level, (void)event, (void)node, (void)text;
 }
 
-/* Three nodes, and this is `me`. */
+/* Start the daemon as node `self_id` of a three-node cluster. */
 static void begins(uint32_t me)
 {
 	memset(&d, 0, sizeof(d));
@@ -83,7 +85,7 @@ static void setup(void)
 	begins(1);
 }
 
-/* The devices answer within a second. What was asked meanwhile. */
+/* Let time pass, and return the nodes whose devices were tested. Each test takes one second. */
 static const char *pass(unsigned seconds)
 {
 	const struct fence_helper *helper = &d.rehearsal.helper;
@@ -110,7 +112,7 @@ TEST(devices_are_asked_a_minute_after_the_start_and_then_each_hour, setup)
 	assert_int_equal(d.rehearsal.took_ms[1], 1000);
 }
 
-/* Many a power switch has room for one login. */
+/* Many fence devices allow only one login at a time. */
 TEST(device_is_not_asked_by_two_nodes_at_once, setup)
 {
 	uint64_t at_s[3];

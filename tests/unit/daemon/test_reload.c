@@ -1,5 +1,7 @@
-/* One way into force: what is wanted is compared with what runs, whoever asks for it. Each test loads a
- * cluster.conf while the engine runs. */
+/*
+ * Tests of configuration reloads. Whatever triggers a reload, the daemon compares the new
+ * configuration with the active one in the same way. The tests load a real cluster.conf.
+ */
 #include <fcntl.h>
 #include <poll.h>
 #include <stdlib.h>
@@ -19,7 +21,7 @@
 static struct daemon d;
 static char path[64];
 
-/* ---- What main.c has ---- */
+/* ---- Stubs for the functions in main.c ---- */
 
 uint64_t daemon_now_ms(void)
 {
@@ -43,7 +45,7 @@ int daemon_log(struct daemon *daemon)
 	return 0;
 }
 
-/* ---- The daemon, on three nodes ---- */
+/* ---- A daemon in a three-node cluster ---- */
 
 static void write_conf(const char *text)
 {
@@ -129,7 +131,7 @@ static void running(void)
 	assert_int_equal(aio_open(d.lun.device.fd, 3, SLOT, 512, &d.aio), 0);
 }
 
-/* ---- Nothing, now, a restart ---- */
+/* ---- Changes that apply at once, later, or only after a restart ---- */
 
 TEST(file_as_before_changes_nothing, running)
 {
@@ -157,7 +159,7 @@ TEST(node_more_waits_for_the_end_of_the_cycle, running)
 	assert_true(reload_settled(&d));
 }
 
-/* It may run yet, cut off. */
+/* The removed node may still be running in another partition. */
 CASE(node_less_counts_until_it_has_left, running, facts_fill(2), load(CONF("lun", "", ""), true),
      is(d.params.node_count, 2), is(d.engine.state.p.nodes, 7))
 
@@ -209,13 +211,16 @@ TEST(automatic_retry_completes_when_reading_takes_many_intervals,
 
 TEST(requested_reload_completes_when_a_retry_is_due, rejected_a_minute_ago_and_corrected)
 {
-	reload_begin(&d, /* told */ true);
+	reload_begin(&d, /* requested */ true);
 	ticks_leave_the_reader_alone();
 	reload_finish();
 	assert_string_equal(d.refused, "");
 }
 
-/* It could outlive its node. The file is as before, and right again with corosync's. */
+/*
+ * With too long a device_timeout, the vote could outlive its node. cluster.conf does not change
+ * here; it becomes valid again when corosync's setting is corrected.
+ */
 TEST(vote_that_corosync_counts_for_too_long_is_withheld, running)
 {
 	d.facts.device_timeout_ms = 20000;
@@ -228,12 +233,12 @@ TEST(vote_that_corosync_counts_for_too_long_is_withheld, running)
 	assert_string_equal(d.refused, "");
 }
 
-/* The votes of the nodes that are here are no quorum yet. */
+/* The restart is not begun, because the nodes that are present have no quorum without the disk. */
 CASE(other_disk_needs_a_restart_that_costs_no_quorum, running, load(CONF("other", "", ""), true),
      has(d.refused, "that needs a restart of qdiskd on all nodes"),
      assert_string_equal(d.config.label, "lun"))
 
-/* No restart by itself can give it that. */
+/* An automatic restart cannot change the node ID. */
 CASE(other_id_is_refused_with_another_disk_too, running, d.facts.node_id = ME % 3 + 1,
      load(CONF("other", "", ""), true), has(d.refused, "the id of this node changed"),
      is(d.pending.phase, PENDING_NONE))
@@ -242,16 +247,16 @@ CASE(node_without_a_slot_in_corosync_conf_is_named_as_the_reason, running, d.lun
      facts_fill(4), d.facts.node[3].node_id = QD_NODE_LEGACY + 1, load(CONF("lun", "", ""), false),
      has(d.refused, "no room for the id of a new node"), is(d.engine.state.p.nodes, 7))
 
-/* Nobody has said so: corosync has read its file again, and ours stands there. */
+/* This reload is automatic, such as when corosync rereads a file that holds qdiskd's settings. */
 CASE(restart_that_waits_is_taken_back_with_the_file, running, d.pending.phase = PENDING_WAITS,
      d.pending.next.why = RESTART_IN_STEP, d.pending.what = "label or device",
      load(CONF("lun", "", ""), false), is(d.pending.phase, PENDING_NONE))
 
-/* ---- Nodes whose files differ: both say in which values ---- */
+/* ---- Nodes with different configurations report the values that differ ---- */
 
 TEST(values_that_differ_are_named_with_mine_and_theirs)
 {
-	/* 1 more than each is; the third daemon knows only one of them */
+	/* Each value is sent plus 1, so that 0 means unknown. Node 3 sends only the token. */
 	struct cs_values told[QD_NODE_MAX] = { { { 3001, 3, 6, 201 } },
 					       { { 4001, 3, 6, 261 } },
 					       { { 4001 } } };
@@ -267,7 +272,10 @@ TEST(values_that_differ_are_named_with_mine_and_theirs)
 	assert_string_equal(text, "");
 }
 
-/* The slot on another disk is empty. Were corosync new, a node more would cost the quorum. */
+/*
+ * After a move to another disk, this node's slot is empty and cannot show that corosync was already
+ * running. If corosync counted as recently restarted, adding a node would cause a loss of quorum.
+ */
 TEST(corosync_is_not_new_where_only_the_disk_is, running)
 {
 	const struct qd_ring ring = { 1, 8 };

@@ -1,6 +1,9 @@
-/* How a node ends itself: in which order, and that nothing that hangs can keep it from that.
- * The kernel's calls are played by functions of the same names. Should one of them ever be the
- * real one: this program gives up root before anything else, and then neither can harm. */
+/*
+ * Tests of self-fencing: the order of its steps, and that the node is reset even if a step hangs.
+ *
+ * Stubs with the same names replace the system calls. In case a real reboot(2) or sysrq is ever
+ * reached, the program drops root privileges before it runs any test.
+ */
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -20,7 +23,7 @@
 #include "daemon/daemon.h"
 
 #define SYSRQ_FD  9999
-#define MACHINE	  0xEFFFFFFCu /* the first pid namespace */
+#define MACHINE	  0xEFFFFFFCu /* the inode of the initial PID namespace */
 #define CONTAINER 4026532000u
 #define HELPERS	  2
 
@@ -30,15 +33,15 @@ static struct {
 	ino_t pid_namespace;
 	bool no_sysrq, test_node;
 	const char *hangs;     /* the step that does not return */
-	unsigned hung_writers; /* of the first so many `b` none returns */
+	unsigned hung_writers; /* this many writes of "b" to sysrq hang */
 } world;
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-static char steps[512];	 /* what has happened: "hasten;log;" */
-static unsigned writers; /* of `b` */
-static sem_t moment;	 /* what the helpers wait has passed */
-static sem_t hung;	 /* what hung goes on */
-static sem_t ended;	 /* a thread has done all it could */
+static char steps[512]; /* the steps so far, such as "hasten;log;" */
+static unsigned writers; /* the number of writes to sysrq */
+static sem_t moment; /* posted to end the delay of a helper thread */
+static sem_t hung; /* posted to release a hanging step */
+static sem_t ended; /* posted when a helper thread has called reboot() */
 static _Thread_local bool is_helper, has_waited;
 
 static void happens(const char *step)
@@ -50,7 +53,7 @@ static void happens(const char *step)
 		(void)sem_wait(&hung);
 }
 
-/* ---- The kernel ---- */
+/* ---- Stubs for system calls ---- */
 
 int open(const char *path, int flags, ...)
 {
@@ -128,7 +131,7 @@ int sched_setscheduler(pid_t pid, int policy, const struct sched_param *param)
 	(void)pid;
 	(void)policy;
 	(void)param;
-	is_helper = true; /* who else */
+	is_helper = true; /* only the helper threads call this */
 	return 0;
 }
 
@@ -139,7 +142,7 @@ void _exit(int status)
 	pthread_exit(NULL);
 }
 
-/* ---- The daemon's other parts ---- */
+/* ---- Stubs for the rest of the daemon ---- */
 
 void log_line(int priority, const char *format, ...)
 {
@@ -245,7 +248,7 @@ static bool happened(const char *step)
 	return is;
 }
 
-/* Deadline: five seconds. */
+/* Wait for a step. The test fails after five seconds. */
 static void await(const char *step)
 {
 	for (int i = 0; i < 5000 && !happened(step); i++)
@@ -263,7 +266,7 @@ static pthread_t decides(void)
 	return thread;
 }
 
-/* Whatever hangs goes on, and all threads end. */
+/* Release every hanging step and wait until all threads have finished. */
 static void is_over(pthread_t thread)
 {
 	post(&hung, 3);
@@ -273,7 +276,7 @@ static void is_over(pthread_t thread)
 		(void)sem_wait(&ended);
 }
 
-/* What the one who decides does, while the helpers wait. */
+/* Assert the steps of the thread that starts the self-fence, while the helper threads wait. */
 static void assert_steps(const char *wanted)
 {
 	const pthread_t thread = decides();
@@ -325,7 +328,7 @@ TEST(node_ends_whatever_hangs_before, begin)
 	}
 }
 
-/* The kernel writes a line there before it obeys. */
+/* The kernel prints to the console before it resets, which may block two of the three threads. */
 TEST(node_ends_while_the_console_holds_two_of_three, begin)
 {
 	pthread_t thread;
@@ -337,8 +340,10 @@ TEST(node_ends_while_the_console_holds_two_of_three, begin)
 	is_over(thread);
 }
 
-/* Root no more; and reboot(2) asks for the right to it before it looks at its arguments, which
- * are none here. */
+/*
+ * Drop root privileges and verify that neither sysrq nor reboot(2) is permitted. The reboot call is
+ * safe: its arguments are invalid, and the kernel checks the permission first.
+ */
 static bool is_harmless(void)
 {
 	if (geteuid() == 0 && (setresgid(65534, 65534, 65534) != 0 || setresuid(65534, 65534, 65534) != 0))

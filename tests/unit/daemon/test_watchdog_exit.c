@@ -1,5 +1,8 @@
-/* ports_watchdog.c: after which exits the watchdog is disarmed. Peers may report this node as fenced
- * once its watchdog must have expired, so it must stay armed unless they know better. */
+/*
+ * Tests of qdiskd/daemon/ports_watchdog.c: after which exits the watchdog is disarmed. Peers may
+ * report this node as fenced once its watchdog must have expired, so the watchdog has to stay armed
+ * whenever they could rely on it.
+ */
 #include <fcntl.h>
 #include <string.h>
 #include <unistd.h>

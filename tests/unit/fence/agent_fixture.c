@@ -1,6 +1,10 @@
+/* See agent_fixture.h. */
 #include "agent_fixture.h"
 
-/* Appends its arguments, one line per call, to ./calls; behaves as they say. */
+/*
+ * The fake fence agent. It appends its arguments to the file "calls", one line per call. The
+ * argument "do=" selects its behavior.
+ */
 static const char agent_script[] =
 	"#!/bin/sh\n"
 	"[ \"$1\" != -o ] || { . \"$0.metadata\"; exit; }\n"

@@ -1,30 +1,46 @@
-/* Real agents for the tests of fence.c: shell scripts that speak the agents' protocol. */
+/* Fake fence agents for the fencing tests: shell scripts that implement the fence agent API. */
 #ifndef AGENT_FIXTURE_H
 #define AGENT_FIXTURE_H
 
 #include "fence/session.h"
 #include "fence_fixture.h"
 
-extern struct qd_config config2;	/* for a reload */
-extern unsigned retries;		/* how often a fencing that has ended is begun again */
+extern struct qd_config config2; /* the configuration after a reload */
+extern unsigned retries; /* how many times a finished operation is restarted */
 
-/* Node `id` named n<id>; `methods` are separated by '|', the devices of each by ',': each
- * device's args. "-" is a method without devices. The start of the args selects the agent: "!" one
- * that is not installed, "san" a SAN switch, "key" a reservation agent, "ping" one that only checks
- * a condition, "site" one without metadata, and anything else a power agent. A device reports the
- * node as off while the file "off-" followed by its first argument exists. */
+/*
+ * Add a node with this ID and the name "n<id>" to the configuration.
+ *
+ * In `methods`, '|' separates the fence methods and ',' separates the devices of a method. Each
+ * device is written as its agent's arguments. "-" is a method without devices. The start of the
+ * arguments selects the agent:
+ *
+ *	?	no agent is configured
+ *	!	an agent that is not installed
+ *	san	a SAN switch
+ *	key	an agent that uses reservation keys
+ *	ping	an agent that only checks a condition
+ *	site	an agent without metadata
+ *	other	a power agent
+ *
+ * A device reports the node as off while the file "off-" followed by its first argument exists.
+ */
 void plan(struct qd_config *c, uint32_t id, const char *methods);
 
-/* Fence node 2; and wait; its result. */
+/*
+ * Configure node 2 with these methods (see plan()) and start fencing it. fence_2() also waits for
+ * the operation to finish and returns its result.
+ */
 void fence_2_begin(const char *methods);
 enum qd_fence_result fence_2(const char *methods);
 
-/* Another configuration comes, config2, while an agent runs; and wait for the end. */
+/* Switch to config2 while the operation is running, and then wait for the operation to finish. */
 void reloaded_meanwhile(void);
 
 /* Return a session for this node of `config`, which is valid until the next call. */
 struct fence_session *session_for(uint32_t node_id);
 
+/* Install the fake agents, call fence_setup(), and select the fence mode "agents". */
 void agents_setup(void);
 
 #endif

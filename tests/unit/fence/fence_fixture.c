@@ -115,7 +115,7 @@ void fence_teardown(void)
 	}
 	runner_close(&runner);
 	(void)snprintf(command, sizeof(command), "rm -rf %s/*", work_dir);
-	assert_int_equal(system(command), 0); /* NOLINT(cert-env33-c): our own words */
+	assert_int_equal(system(command), 0); /* NOLINT(cert-env33-c): no untrusted input */
 	assert_false(busy);
 }
 

@@ -1,5 +1,7 @@
-/* Fencing with real processes: scripts in a directory of the test's own, what they were
- * told, what was noted, and how it ended. */
+/*
+ * Fixture for tests that fence with real child processes. The agents and tools are scripts in the
+ * test's directory. The fixture records their calls, the log messages and each operation's result.
+ */
 #ifndef FENCE_FIXTURE_H
 #define FENCE_FIXTURE_H
 
@@ -33,11 +35,13 @@ extern struct qd_config config;
 extern unsigned done_count;
 extern uint32_t done_node;
 extern enum qd_fence_result done_result;
-extern void (*on_end)(uint32_t node_id);	/* may be NULL; called when a fencing has ended */
-extern char notes[16384];
+extern void (*on_end)(uint32_t node_id); /* called when an operation finishes; may be NULL */
+extern char notes[16384]; /* all log messages, one per line */
 
-/* The path of a file of the test's directory; good until the next call. */
+/* Return the path of a file in the test's directory. It is valid until the next call. */
 const char *in_dir(const char *name);
+
+/* Create or overwrite a file in the test's directory. */
 void file(const char *name, unsigned mode, const char *bytes);
 
 /* Write the CIB that the helper reads, with the nodes n1 and n2. */
@@ -49,23 +53,28 @@ void on_note(void *arg, enum fence_note kind, const char *text);
 /* Run the main loop until a file exists in the test's directory. */
 void wait_for_file(const char *name);
 
-/* What the scripts have appended to the file ./calls. */
+/* Return what the scripts have appended to the file "calls". */
 const char *calls(void);
 
-/* Everything forgotten, nothing configured; `path` is what commands get as PATH, NULL: that
- * of the daemon and the test's directory. */
+/*
+ * Reset the fixture and start with an empty configuration. `path` is the PATH for commands. If it
+ * is NULL, commands get the daemon's usual PATH followed by the test's directory.
+ */
 void fence_setup(const char *path);
 
-/* Kill what runs and wait until it is gone; the files too. */
+/* Stop fencing, wait until all child processes are gone, and delete the test's files. */
 void fence_teardown(void);
 
+/* Run one iteration of the main loop, waiting at most timeout_ms for an event. */
 void turn_once(int timeout_ms);
 
-/* Until so many fencings have ended, at most so long. */
+/* Run the main loop until `count` operations have finished in total, or for at most limit_ms. */
 void turn(unsigned count, unsigned limit_ms);
-void ends(enum qd_fence_result result);	/* of the only one */
 
-/* Until this is noted. */
+/* Wait for the test's only operation to finish, and assert that it has this result. */
+void ends(enum qd_fence_result result);
+
+/* Run the main loop until `text` has been logged. Fail the test if it is not logged in time. */
 void noted(const char *text);
 
 #endif

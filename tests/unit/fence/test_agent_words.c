@@ -1,9 +1,9 @@
-/* What an agent says is told, and no password with it. */
+/* Tests that a failed agent's output is logged, and that no password is disclosed. */
 #include "agent_fixture.h"
 
 #include <sys/resource.h>
 
-/* As the agents of fence-agents end. */
+/* The agents of the fence-agents package surround the error with warnings and a usage hint. */
 CASE(reason_is_quoted_and_not_what_stands_around_it, agents_setup, is(fence_2("do=hint"), QD_FENCE_FAILED),
      has(notes, ", said: ERROR: Failed: Unable to obtain correct plug status\n"))
 CASE(password_that_the_agent_says_is_masked, agents_setup,
@@ -15,7 +15,7 @@ CASE(password_with_a_tab_in_it_is_masked, agents_setup,
 CASE(password_with_a_blank_at_its_end_is_masked, agents_setup,
      is(fence_2("do=blank\npasswd=route "), QD_FENCE_FAILED), has(notes, ", said: no ***\n"))
 
-/* Of a long line its end is kept, which begins in the middle of the password. */
+/* Only the end of a long line is kept, and here that end begins in the middle of the password. */
 CASE(password_that_was_cut_with_the_line_is_not_told, agents_setup,
      is(fence_2("do=long\npasswd=s3cret"), QD_FENCE_FAILED), has(notes, ", said: 0"))
 
@@ -24,7 +24,7 @@ CASE(password_is_masked_if_a_reload_removes_it_meanwhile, agents_setup, plan(&co
      fence_2_begin("do=fail\npasswd=no route"), reloaded_meanwhile(),
      has(notes, "agent fence_test: exit status 1"), lacks(notes, "no route"))
 
-/* Where others may read it. */
+/* Other users might be able to read a core file. */
 TEST(password_never_reaches_a_core_file_of_the_agent, agents_setup)
 {
 	struct rlimit core;

@@ -1,4 +1,7 @@
-/* The agents that Pacemaker's devices carry: when qdiskd runs them, and their passwords. */
+/*
+ * Tests of wrapped agents, which are named by agent= in Pacemaker's fence_qdisk devices: when
+ * qdiskd runs them itself, and how it reads passwords that are stored outside the CIB.
+ */
 #include "agent_fixture.h"
 
 #include <errno.h>
@@ -38,18 +41,24 @@ CASE(carried_agent_that_fails_leaves_it_to_pacemaker, setup,
 CASE(node_without_a_carried_agent_is_left_to_pacemaker, setup, begin(DEVICE("f2", "fence_test", "")),
      ends(QD_FENCE_SUCCESS), lacks(calls(), "plug="), has(calls(), "--reboot n2"))
 
-/* Pacemaker's device waits, and has the agent itself: it is told at once that we have none. */
+/*
+ * Pacemaker's fence_qdisk device is waiting for this operation and can run the agent itself. qdiskd
+ * must therefore report immediately that it has no agent, instead of asking Pacemaker.
+ */
 CASE(pacemaker_that_waits_is_not_asked, setup, begin(""),
      assert_true(fence_awaited(&fence, 2, now_ms())), ends(QD_FENCE_UNDEFINED),
      lacks(calls(), "--reboot"))
 CASE(only_fence_auto_looks_for_them, setup, config.fence = QD_FENCE_AGENTS,
      begin(WRAPS("fence_test", "")), ends(QD_FENCE_UNDEFINED), assert_string_equal(calls(), ""))
 
-/* ---- Passwords that are not in Pacemaker's configuration ---- */
+/* ---- Passwords that are stored outside the CIB ---- */
 
 static struct qd_config carried;
 
-/* What the agent gets when the configuration says this; the device is f1. */
+/*
+ * Substitute the stored secrets into `args`, the arguments of the device f1. Assert that this
+ * returns `result`, and return the arguments that the agent would receive.
+ */
 static const char *filled(const char *args, int result)
 {
 	struct qd_fence_method *m = &carried.node[0].method[0];

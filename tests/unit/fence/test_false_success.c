@@ -1,12 +1,14 @@
-/* Which successes of fence agents count, and for how much. Pacemaker starts services on the strength
- * of these results. */
+/*
+ * Tests of when an agent's success counts as power fencing, as fabric fencing, or not at all.
+ * Pacemaker starts services based on these results, so a false success can corrupt data.
+ */
 #include "agent_fixture.h"
 
 #include "config/agent_args.h"
 
 /* ---- Exit statuses ---- */
 
-/* These are the helper's own statuses, and others that it once shared with the agents. */
+/* The list includes the helper's own exit statuses, which mean nothing if an agent returns them. */
 TEST(no_exit_status_but_0_is_a_success, agents_setup)
 {
 	is(fence_2("do=exit2|do=exit10|do=exit11|do=exit12|do=exit100|do=exit101|do=exit102"),
@@ -103,6 +105,7 @@ static bool heartbeat(const struct fence_task *task, struct fence_heartbeat *ret
 	return true;
 }
 
+/* Test the fence devices of node 2 while that node writes this many more heartbeats. */
 static enum fence_outcome test_2(unsigned heartbeats)
 {
 	struct fence_session *s = session_for(2);
@@ -113,6 +116,7 @@ static enum fence_outcome test_2(unsigned heartbeats)
 	return fence_test(s);
 }
 
+/* Give node 2 a device that reports it as off, as happens if the wrong outlet is configured. */
 static void wrong_outlet(void)
 {
 	agents_setup();

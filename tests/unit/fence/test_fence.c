@@ -1,4 +1,7 @@
-/* fence.c with real agents: which methods and devices are tried, and how that ends. */
+/*
+ * Tests of fence.c with fake agents: which methods and devices are run, in which order, and with
+ * which result.
+ */
 #include "agent_fixture.h"
 
 #include <errno.h>
@@ -23,7 +26,7 @@ CASE(fence_all_methods_fail_is_failed, agents_setup, is(fence_2("do=fail|do=die"
 #define OFF(device) device " nodename=n2 action=off n2/2\n"
 #define ON(device)  device " nodename=n2 action=on n2/2\n"
 
-/* Two power supplies: the machine is without power only while both are off. */
+/* A machine with two power supplies loses power only while both are off at the same time. */
 TEST(fence_two_devices_all_are_off_before_one_is_on, agents_setup)
 {
 	assert_int_equal(fence_2("psu=1,psu=2\naction=reboot"), QD_FENCE_SUCCESS);
@@ -41,7 +44,7 @@ TEST(fence_two_devices_with_actions_off_comes_before_on, agents_setup)
 			    "psu=1 action=on nodename=n2 n2/2\npsu=2 option=on nodename=n2 n2/2\n");
 }
 
-/* It was off, so it is fenced. */
+/* The node has lost power, so fencing has succeeded even though one outlet stays off. */
 TEST(fence_device_that_cannot_be_switched_on_is_said, agents_setup)
 {
 	assert_int_equal(fence_2("do=stay,psu=2"), QD_FENCE_SUCCESS);
@@ -50,7 +53,7 @@ TEST(fence_device_that_cannot_be_switched_on_is_said, agents_setup)
 	has(notes, "n2: device 0.0 was switched off and may still be: switch it on by hand\n");
 }
 
-/* The node may live, and would write to the disks again. */
+/* A fabric-fenced node may still be running. Turning its ports on would let it write again. */
 CASE(fence_switches_of_the_san_lock_out_and_are_left_off, agents_setup,
      is(fence_2("san=1,san=2"), QD_FENCE_LOCKED), has(notes, "\nfence n2 success, locked out\n"),
      assert_string_equal(calls(), OFF("san=1") OFF("san=2")), lacks(notes, "by hand"))
@@ -116,7 +119,7 @@ CASE(fence_reload_meanwhile_finished_method_counts, agents_setup, plan(&config2,
      fence_2_begin("old=1"), reloaded_meanwhile(), is(done_result, QD_FENCE_SUCCESS),
      assert_string_equal(calls(), "old=1 nodename=n2 n2/2\n"))
 
-/* Unfence node 2, with the devices of one method of plan(). */
+/* Unfence node 2. `devices` has the format of one method in plan(). */
 static enum fence_outcome unfence_2(const char *devices)
 {
 	struct qd_config_node *n = &config.node[0];

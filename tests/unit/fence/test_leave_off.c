@@ -1,4 +1,4 @@
-/* Fence methods, when Pacemaker wants the node turned off instead of rebooted. */
+/* Tests of the fence methods when Pacemaker wants the node turned off instead of rebooted. */
 #include "agent_fixture.h"
 
 #define CALL(device, action) device " nodename=n2 action=" action " n2/2\n"

@@ -1,11 +1,16 @@
-/* qdiskd/fence/pacemaker.c with a stonith_admin that answers as it is told to. Its words are
- * those of Pacemaker 2.1.5. */
+/*
+ * Tests of fencing through Pacemaker (qdiskd/fence/pacemaker.c). They use a fake stonith_admin
+ * whose output follows Pacemaker 2.1.5.
+ */
 #include "fence_fixture.h"
 
 #include <time.h>
 
-/* Appends its arguments to ./calls; the history is in the file ./xml, and as a text it has a
- * line more than is expected. A reboot lasts as long as the file ./slow is there. */
+/*
+ * The fake stonith_admin. It appends its arguments to the file "calls" and prints the file "xml" as
+ * the fencing history. If the file "absent" exists, the history query fails as if Pacemaker were
+ * not running. A reboot blocks while the file "slow" exists.
+ */
 static const char stonith_script[] =
 	"#!/bin/sh\n"
 	"cd \"${0%/*}\" || exit 9\n"
@@ -33,7 +38,7 @@ static void setup(void)
 	file("fence_test", 0755, agent_script);
 	cib_write("", DEVICE("f", "fence_test", ""));
 	file("xml", 0644, "");
-	/* before the one that this machine may have */
+	/* The fake must come first in PATH, because a real stonith_admin may be installed. */
 	(void)snprintf(path, sizeof(path), "%s:/usr/bin:/bin", in_dir(""));
 	fence_setup(path);
 	config.fence = QD_FENCE_AUTO;
@@ -42,7 +47,7 @@ static void setup(void)
 	(void)snprintf(config.node[0].name, sizeof(config.node[0].name), "n2");
 }
 
-/* One fence method, fence_test. */
+/* Give node 2 one fence method, which uses the agent fence_test. */
 static void with_a_method(void)
 {
 	struct qd_fence_method *m = &config.node[0].method[0];
@@ -55,7 +60,7 @@ static void with_a_method(void)
 	config.pool_used = 2 + sizeof("fence_test");
 }
 
-/* Its last beat was so many seconds ago. */
+/* Start fencing node 2, whose last heartbeat was this many seconds ago. */
 static void begin(unsigned silent_s)
 {
 	struct fence_seen seen = { .name = "n2", .since_s = (uint64_t)time(NULL) - silent_s };
@@ -63,8 +68,10 @@ static void begin(unsigned silent_s)
 	assert_int_equal(fence_start(&fence, 2, &seen), 0);
 }
 
-/* The history: `event` succeeded so many seconds ago, as the clock stood then; before that a
- * fencing a day ago, as in every history. */
+/*
+ * Write a fencing history in which `event` succeeded `s` seconds ago. A negative value simulates a
+ * clock that was ahead at the time. The history also has an older reboot, as real ones often do.
+ */
 static void done_ago(const char *event, int s)
 {
 	char text[1024], when[2][32];
@@ -91,7 +98,11 @@ CASE(own_request_turns_the_node_off_if_pacemaker_wants_that, setup,
      is(fence_start(&fence, 2, &(struct fence_seen){ .name = "n2", .leave_off = true }), 0),
      ends(QD_FENCE_SUCCESS), has(calls(), "--fence n2 --timeout 60\n"), lacks(calls(), "--reboot"))
 
-/* Does it count as this fencing? Else it is done by `instead`. */
+/*
+ * Fence node 2, whose last heartbeat was 3 seconds ago, after `event` succeeded `s` seconds ago.
+ * `expected` is true if qdiskd must accept that event as the fencing of the node. Otherwise qdiskd
+ * must fence the node with a call that contains `instead`.
+ */
 static void counts(const char *event, int s, bool expected, const char *instead)
 {
 	done_ago(event, s);
@@ -101,12 +112,12 @@ static void counts(const char *event, int s, bool expected, const char *instead)
 	assert_int_equal(!!strstr(notes, "Pacemaker has fenced this node since its last heartbeat\n"), expected);
 }
 
-/* cluster.conf has the full names of its time, and corosync and Pacemaker have short ones. */
+/* cluster.conf may have fully qualified names while corosync and Pacemaker use short ones. */
 CASE(pacemaker_is_asked_by_the_name_that_it_knows, setup,
      (void)snprintf(config.node[0].name, sizeof(config.node[0].name), "n2.example.com"), begin(3),
      ends(QD_FENCE_SUCCESS), has(calls(), "--reboot n2 --timeout 60\n"))
 CASE(fencing_since_the_last_beat_counts, setup, with_a_method(), counts(REBOOT, 2, true, "fence_test"))
-/* Which of its devices it was Pacemaker does not tell. */
+/* Pacemaker does not report which device it used, so qdiskd must assume the weakest one. */
 CASE(fencing_by_pacemaker_may_only_have_locked_out, setup,
      cib_write("", DEVICE("f", "fence_test", "") DEVICE("g", "fence_san", "")),
      file("fence_san", 0755, "#!/bin/sh\n" METADATA("<action name=\"on\" automatic=\"1\"/>")), begin(3),
@@ -133,8 +144,11 @@ CASE(fencing_by_a_clock_that_was_ahead_does_not_count, setup, with_a_method(),
      counts(REBOOT, -3600, false, "fence_test"))
 CASE(unfencing_does_not_count, setup, with_a_method(), counts(EVENT("on"), 2, false, "fence_test"))
 
-/* Pacemaker alone: it may have been done just before the ask. Its own fencer would take an old
- * one for new, if it was told that one may be. */
+/*
+ * With fence="pacemaker", Pacemaker may have fenced the node just before qdiskd asks. qdiskd checks
+ * the history itself: if the request allowed an earlier operation to count, Pacemaker's fencer
+ * could mistake an old operation for a recent one.
+ */
 CASE(ask_is_not_made_for_what_was_done_since_the_last_beat, setup,
      config.fence = QD_FENCE_PACEMAKER, counts(REBOOT, 2, true, "--reboot"))
 CASE(ask_is_made_whatever_a_clock_that_was_ahead_says, setup, config.fence = QD_FENCE_PACEMAKER,
@@ -143,7 +157,10 @@ CASE(fencing_of_a_node_never_seen_to_beat_does_not_count, setup, config.fence = 
      done_ago(REBOOT, 1), is(fence_start(&fence, 2, NULL), 0),
      ends(QD_FENCE_SUCCESS), has(calls(), "--reboot n2"))
 
-/* A look at the slots: when node 2 has beaten last. Since when a fencing of it counts. */
+/*
+ * Simulate a read of the slots at wall-clock time wall_s that shows this time for the last
+ * heartbeat of node 2. Return the wall-clock time from which a fencing operation counts.
+ */
 static uint64_t look(struct fence_beats *beats, uint64_t beat_ms, uint64_t wall_s)
 {
 	fence_beat(beats, 2, beat_ms);
@@ -151,7 +168,7 @@ static uint64_t look(struct fence_beats *beats, uint64_t beat_ms, uint64_t wall_
 	return beats->beat_s[1];
 }
 
-/* It may have died behind the beat, and been fenced, before the read that shows the beat. */
+/* The node may have written a heartbeat, died and been fenced before that heartbeat is read. */
 TEST(fencing_counts_from_the_look_before_the_last_beat_was_seen, setup)
 {
 	struct fence_beats beats = { 0 };
@@ -162,7 +179,10 @@ TEST(fencing_counts_from_the_look_before_the_last_beat_was_seen, setup)
 	assert_int_equal(look(&beats, 9, 106), 104);
 }
 
-/* An hour ahead when it was fenced, at 3700; then set right, and the node is back. */
+/*
+ * The clock is an hour ahead when the node is fenced, at 3700. The clock is then corrected, and the
+ * node comes back.
+ */
 TEST(fencing_before_the_clock_was_set_back_never_counts, setup)
 {
 	struct fence_beats beats = { 0 };
@@ -173,15 +193,18 @@ TEST(fencing_before_the_clock_was_set_back_never_counts, setup)
 	assert_int_equal(look(&beats, 9, 104), 3702);
 }
 
-/* Without cluster.conf: Pacemaker knows nodes by their names in corosync.conf. */
+/* Without cluster.conf, qdiskd uses the name from corosync.conf, as Pacemaker does. */
 CASE(ask_names_the_node_as_corosync_does, setup, config.node_count = 0, begin(3),
      ends(QD_FENCE_SUCCESS), has(calls(), "--history n2 "), has(calls(), "--reboot n2 "))
 
-/* It is installed, and does not run: a request would be answered only after 18 s. */
+/* If Pacemaker is installed but not running, a request would take 18 seconds to fail. */
 CASE(pacemaker_that_does_not_run_is_asked_for_nothing, setup, file("absent", 0644, ""), begin(3),
      ends(QD_FENCE_UNDEFINED), has(calls(), "--history n2 "), lacks(calls(), "--reboot"))
 
-/* Pacemaker's device is fence_qdisk: it waits for this fencing, which must not wait for it. */
+/*
+ * Pacemaker's pending operation uses the device fence_qdisk and therefore waits for qdiskd. If
+ * qdiskd kept waiting for Pacemaker, the two would deadlock.
+ */
 TEST(join_of_itself_is_left, setup)
 {
 	with_a_method();
@@ -199,7 +222,10 @@ CASE(join_of_itself_is_not_begun, setup, with_a_method(), file("xml", 0644, PEND
      assert_true(fence_awaited(&fence, 2, now_ms())), ends(QD_FENCE_SUCCESS),
      lacks(notes, "waiting for it\n"), lacks(calls(), "--reboot"), has(calls(), "fence_test"))
 
-/* Nothing but Pacemaker can do it, it was asked, and asks back: whoever waits is told. */
+/*
+ * Only Pacemaker can fence the node, and qdiskd has asked it to. When Pacemaker calls back through
+ * fence_qdisk, fence_awaited() must report that qdiskd has no other means.
+ */
 TEST(ask_that_comes_back_is_told_so, setup)
 {
 	file("slow", 0644, "");
@@ -211,11 +237,11 @@ TEST(ask_that_comes_back_is_told_so, setup)
 	assert_false(fence_awaited(&fence, 2, now_ms()));
 	assert_int_equal(done_count, 0);
 	assert_int_equal(unlink(in_dir("slow")), 0);
-	ends(QD_FENCE_SUCCESS);	/* of which the asker does not hear */
+	ends(QD_FENCE_SUCCESS); /* the caller of fence_awaited() does not get this result */
 	assert_null(fence_now(&fence, 2));
 }
 
-/* Pacemaker waits for it before it was asked. */
+/* Pacemaker is already waiting for this operation before qdiskd has sent it a request. */
 CASE(ask_of_who_waits_is_not_begun, setup, begin(3),
      assert_true(fence_awaited(&fence, 2, now_ms())), ends(QD_FENCE_UNDEFINED),
      lacks(calls(), "--reboot"))

@@ -1,4 +1,4 @@
-/* Whether another node's fence device answers: fence/probe.c, with real agents. */
+/* Tests of fence/probe.c, which checks whether another node's fence device responds. */
 #include "agent_fixture.h"
 
 #define ANSWERS "the other node's fence device answers"

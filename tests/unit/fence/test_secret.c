@@ -1,4 +1,7 @@
-/* What of an agent's attributes may be shown, by the words of the installed agents themselves. */
+/*
+ * Tests of which agent attributes are masked in log messages. The first test uses the metadata of
+ * the fence agents that are installed on this machine, and is skipped if there are none.
+ */
 #include "fence/session.h"
 
 #include <regex.h>
@@ -7,7 +10,7 @@
 
 #include "../test.h"
 
-/* Those with most kinds of secrets; one that is not installed says nothing. */
+/* These agents have the widest variety of secrets. An agent that is missing prints nothing. */
 static const char metadata[] = "for a in apc_snmp aws docker gce ibm_powervs ibm_vpc ipmilan mpath openstack; do\n"
 			       "fence_$a -o metadata </dev/null 2>/dev/null; done";
 
@@ -23,14 +26,14 @@ static bool is_masked(const char *name)
 	return true;
 }
 
-/* Each text that is described as a password, a key or the like. */
+/* Check every string parameter whose description mentions a password, a key or a similar secret. */
 TEST(attributes_that_agents_call_secret_are_masked)
 {
 	char line[4096], name[64] = "";
 	bool is_text = false;
 	unsigned seen = 0;
 	regex_t secret;
-	FILE *agents = popen(metadata, "r");	/* NOLINT(cert-env33-c): our own words */
+	FILE *agents = popen(metadata, "r"); /* NOLINT(cert-env33-c): a constant command */
 
 	assert_non_null(agents);
 	assert_int_equal(regcomp(&secret, "\\<(passw|passphrase|secret|(api|access|kg|client) key|token|community)",
@@ -48,7 +51,7 @@ TEST(attributes_that_agents_call_secret_are_masked)
 	regfree(&secret);
 	(void)pclose(agents);
 	if (!seen)
-		skip();	/* no agents here */
+		skip(); /* none of these agents is installed */
 }
 
 CASE(attribute_that_nobody_knows_is_masked, NULL, assert_true(is_masked("pin")),

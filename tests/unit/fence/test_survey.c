@@ -1,4 +1,4 @@
-/* The survey of the local Pacemaker, taken by the real helper with a stand-in for crm_mon. */
+/* Tests of the survey of the local Pacemaker's state, with the real helper and a fake crm_mon. */
 #include "fence/survey.h"
 #include "fence_fixture.h"
 

@@ -1,7 +1,7 @@
-/* See format_fixture.h. */
+/* A reference status block and label for the tests of the disk format. See format_fixture.h. */
 #include "format_fixture.h"
 
-/* ---- Tools ---- */
+/* ---- Helpers ---- */
 
 static unsigned hex_digit(char c)
 {
@@ -22,7 +22,7 @@ void put_rows(uint8_t *bytes, const struct row *rows, size_t count)
 	}
 }
 
-/* The crc32 of zlib, bit by bit. */
+/* Compute zlib's CRC-32 bit by bit, independently of the code under test. */
 static uint32_t slow_crc(uint32_t start, const uint8_t *b, size_t n)
 {
 	uint32_t v = ~start;
@@ -64,7 +64,7 @@ void seal_ext(uint8_t *bytes, size_t offset, size_t length)
 	put_be32(bytes + offset + 4, v);
 }
 
-/* ---- A status block and a label, both as tables and as values ---- */
+/* ---- The status block and the label, as byte tables and as structures ---- */
 
 static const struct row status_rows[] = {
 	{ 0, "1ebbde00" },			/* envelope magic, little-endian */
@@ -88,7 +88,7 @@ static const struct row status_rows[] = {
 	{ 32 + 58, "1234" },			/* sequence */
 	{ 32 + 60, "00000001" },		/* argument */
 	{ 32 + 64, "0701000000000080" },	/* online 1 2 3 9 64 */
-	{ 32 + 72, "0300000000000000" },	/* master's mask 1 2 */
+	{ 32 + 72, "0300000000000000" }, /* quorate set 1 2 */
 };
 
 const struct row status_ext_rows[] = {
@@ -96,7 +96,7 @@ const struct row status_ext_rows[] = {
 	{ 112 + 8, "0001" },			/* version */
 	{ 112 + 10, "0190" },			/* length 400 */
 	{ 112 + 12, "00000000" },
-	{ 112 + 16, "0102030405060708" },	/* beat */
+	{ 112 + 16, "0102030405060708" }, /* heartbeat sequence number */
 	{ 112 + 24, "000000c8" },		/* interval 200 ms */
 	{ 112 + 28, "00000008" },		/* tko */
 	{ 112 + 32, "00000001" },		/* ring: node */
@@ -113,7 +113,7 @@ const struct row status_ext_rows[] = {
 	{ 112 + 92, "00000002" },		/* failed */
 	{ 112 + 96, "000000006b01f700" },	/* when */
 	{ 112 + 104, "6e6f64652d32" },		/* "node-2" */
-	{ 112 + 220, "00003a98" },		/* counted for 15000 ms */
+	{ 112 + 220, "00003a98" }, /* vote_lifetime 15000 ms */
 	{ 112 + 364, "302e322e30" },		/* "0.2.0" */
 };
 
@@ -137,14 +137,14 @@ static const struct row label_ext_rows[] = {
 	{ 304 + 16, "00112233445566778899aabbccddeeff" },	/* UUID */
 	{ 304 + 32, "70726f64" },		/* cluster "prod" */
 	{ 304 + 96, "00000040" },		/* capacity 64 */
-	{ 304 + 100, "000000c8" },		/* I 200 ms */
-	{ 304 + 104, "00000008" },		/* K */
-	{ 304 + 108, "00000002" },		/* U */
-	{ 304 + 112, "00000003" },		/* W */
-	{ 304 + 116, "00000004" },		/* M */
-	{ 304 + 120, "00000001" },		/* reserved for a move */
-	{ 304 + 124, "ff00" },			/* the disk that was replaced last */
-	{ 304 + 172, "ee00" },			/* the fourth */
+	{ 304 + 100, "000000c8" }, /* interval 200 ms */
+	{ 304 + 104, "00000008" }, /* tko */
+	{ 304 + 108, "00000002" }, /* tko_up */
+	{ 304 + 112, "00000003" }, /* upgrade_wait */
+	{ 304 + 116, "00000004" }, /* master_wait */
+	{ 304 + 120, "00000001" }, /* reserved for a disk migration */
+	{ 304 + 124, "ff00" }, /* the most recently replaced disk */
+	{ 304 + 172, "ee00" }, /* the fourth replaced disk */
 };
 
 void expect_status(uint8_t bytes[4096], bool ext)

@@ -1,7 +1,8 @@
-/* A status block and a label, as bytes and as values.
+/*
+ * A reference status block and label, both as on-disk bytes and as decoded structures.
  *
- * The expected bytes are written here by offset, from the tables of qdisk-format(5),
- * and their crcs by a crc32 of the test's own; nothing of them comes out of the codec.
+ * The expected bytes are listed by offset, following the tables in qdisk-format(5), and the fixture
+ * computes their CRCs itself. None of them comes from the encoder under test.
  */
 #ifndef FORMAT_FIXTURE_H
 #define FORMAT_FIXTURE_H
@@ -13,7 +14,7 @@
 
 #include "qd_format.h"
 
-/* Bytes in hexadecimal, blanks allowed, from an offset on. */
+/* The bytes at an offset, in hexadecimal. Spaces are ignored. */
 struct row {
 	unsigned offset;
 	const char *hex;
@@ -21,29 +22,32 @@ struct row {
 
 #define ROWS(t) (t), sizeof(t) / sizeof((t)[0])
 
-/* The extension record of the status block: magic, version, length and what follows. */
+/* The status block's extension record. The first three rows are its magic, version and length. */
 extern const struct row status_ext_rows[];
 
 void put_rows(uint8_t *bytes, const struct row *rows, size_t count);
 void put_le32(uint8_t *b, uint32_t v);
 void put_be32(uint8_t *b, uint32_t v);
 
-/* Data crc at 8 over the payload, then header crc at 4 over the envelope. */
+/* Update the payload's CRC at offset 8, and then the envelope's header CRC at offset 4. */
 void seal_payload(uint8_t *bytes, size_t length);
 
-/* Extension crc over incarnation, data crc and the record from offset 8 on. */
+/*
+ * Update the CRC of the extension record at `offset`. It covers the incarnation (zeros for a
+ * label), the payload's CRC, and the record from its byte 8 on.
+ */
 void seal_ext(uint8_t *bytes, size_t offset, size_t length);
 
-/* By the tables; rest of the 4096 bytes 0. */
+/* Fill `bytes` from the tables, with or without the extension record. All other bytes are 0. */
 void expect_status(uint8_t bytes[4096], bool ext);
 void expect_label(uint8_t bytes[4096], uint32_t sector_size, bool ext);
 
-/* What these bytes mean. */
+/* The structures that correspond to those bytes. */
 struct qd_block make_block(bool ext);
 extern const struct qd_latencies some_latencies;
 struct qd_label make_label(uint32_t sector_size, bool ext);
 
-/* Field by field; assert_same_block() without the extension. */
+/* Compare field by field. assert_same_block() does not compare the extension record. */
 void assert_same_block(const struct qd_block *a, const struct qd_block *b);
 void assert_same_ext(const struct qd_status_ext *a, const struct qd_status_ext *b);
 void assert_same_label(const struct qd_label *a, const struct qd_label *b);

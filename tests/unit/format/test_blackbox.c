@@ -1,4 +1,7 @@
-/* The black box: bytes, ring, and what of it survives. qdisk-format(5). */
+/*
+ * Tests of the cycle history in a node's slot: its layout, its ring buffer, and what remains of it
+ * after corruption or a restart. See qdisk-format(5).
+ */
 #include "format_fixture.h"
 #include "qd_box.h"
 
@@ -47,7 +50,7 @@ TEST(box_record_comes_back_as_it_was, empty_box)
 	assert_true(out.head.incarnation == head.incarnation);
 }
 
-/* The table of qdisk-format(5), byte by byte. */
+/* Compare every byte with the table in qdisk-format(5). */
 TEST(box_record_has_the_bytes_of_the_table, empty_box)
 {
 	static const uint8_t bytes[60] = {
@@ -138,7 +141,7 @@ TEST(box_silence_is_cut_to_three_bytes, empty_box)
 	assert_int_equal(out.recent[0].ring_node, 64);
 }
 
-/* A test of the LUN leaves its mark where no reader looks. */
+/* A disk test writes its marker to bytes that readers of the cycle history ignore. */
 TEST(box_with_a_mark_says_the_same_as_without, empty_box)
 {
 	struct qd_box_mark mark = { .run = 7, .count = 9, .sees = 6, .host = "n1" }, found;

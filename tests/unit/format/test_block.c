@@ -1,10 +1,10 @@
-/* qdiskd/format/block.c: status blocks, against the tables of qdisk-format(5). */
+/* Tests of qdiskd/format/block.c: status blocks must match the tables in qdisk-format(5). */
 #include "format_fixture.h"
 
 static uint8_t bytes[4096];
 static struct qd_block block;
 
-/* ---- The bytes ---- */
+/* ---- Layout ---- */
 
 TEST(status_block_is_written_as_the_table_says)
 {
@@ -46,7 +46,7 @@ TEST(status_block_of_the_table_decodes_to_its_values)
 	assert_false(block.has_ext);
 }
 
-/* ---- What is refused ---- */
+/* ---- Invalid blocks ---- */
 
 TEST(status_block_of_unknown_state_is_refused)
 {
@@ -107,7 +107,7 @@ TEST(sealed_status_block_reads_as_any_and_is_looked_at_but_for_its_crcs)
 	assert_int_not_equal(qd_block_decode_sealed(bytes, 512, 2, &b), QD_FINE);
 }
 
-/* ---- What is written ---- */
+/* ---- Encoding ---- */
 
 TEST(legacy_12_every_byte_is_defined)
 {
@@ -115,7 +115,7 @@ TEST(legacy_12_every_byte_is_defined)
 	struct qd_block blocks[2] = { make_block(true), make_block(false) };
 	struct qd_label labels[2] = { make_label(512, true), make_label(512, false) };
 
-	/* garbage behind the NULs of the caller's strings stays with him */
+	/* Garbage after the terminating NUL of the caller's strings must not reach the disk. */
 	memset(blocks[0].ext.node_name + 7, 0xee, QD_NAME_LEN - 8);
 	memset(labels[0].host + 6, 0xee, QD_HOST_LEN - 7);
 	for (unsigned i = 0; i < 6; i++) {

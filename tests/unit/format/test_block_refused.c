@@ -1,4 +1,7 @@
-/* format*.c: what is refused: lengths, ids, magics, any bit flipped. */
+/*
+ * Tests that the decoders of status blocks and labels reject wrong lengths, node IDs and magic
+ * numbers, and that they detect every single-bit error.
+ */
 #include "format_fixture.h"
 
 static uint8_t bytes[4096];
@@ -8,7 +11,7 @@ static struct qd_label label;
 TEST(legacy_07_length_from_disk_is_refused)
 {
 	for (uint32_t length = 0; length <= 4096; length++) {
-		/* all else is right, the data crc over that length too */
+		/* Everything else is valid, including the payload's CRC over that length. */
 		expect_status(bytes, true);
 		put_le32(bytes + 12, length);
 		seal_payload(bytes, length <= 4096 - 32 ? length : 4096 - 32);
@@ -26,7 +29,7 @@ TEST(legacy_07_length_from_disk_is_refused)
 	assert_int_equal(qd_block_decode(bytes, sizeof(bytes), 2, &block), QD_BAD_LENGTH);
 }
 
-/* Exactly so many bytes on the heap: a sanitizer sees a read beyond them. */
+/* The heap buffer has exactly the given size, so that a sanitizer detects any read past its end. */
 TEST(legacy_07_every_buffer_size_is_read_within_its_bounds)
 {
 	uint8_t label_bytes[4096];
@@ -61,7 +64,7 @@ TEST(legacy_08_node_id_not_its_slots_is_refused)
 		seal_payload(bytes, 80);
 		assert_int_equal(qd_block_decode(bytes, 512, 2, &block), id == 2 ? QD_FINE : QD_BAD_NODE_ID);
 	}
-	/* an id that no mask has room for is refused even where it is asked for */
+	/* An ID that does not fit in a node mask is rejected even if the caller expects that ID. */
 	put_be32(bytes + 32 + 16, 65);
 	seal_payload(bytes, 80);
 	assert_int_equal(qd_block_decode(bytes, 512, 65, &block), QD_BAD_NODE_ID);
@@ -91,7 +94,7 @@ TEST(refusal_leaves_the_result_untouched)
 	assert_memory_equal(&label, &label_before, sizeof(label));
 }
 
-/* ---- Every bit ---- */
+/* ---- Single-bit errors ---- */
 
 TEST(status_block_with_any_bit_flipped_never_means_something_else)
 {

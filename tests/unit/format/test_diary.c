@@ -1,4 +1,4 @@
-/* The diary: bytes of an event, and what is taken for one. qdisk-format(5). */
+/* Tests of the on-disk event log: the layout and validation of an event. See qdisk-format(5). */
 #include "format_fixture.h"
 #include "qd_diary.h"
 
@@ -116,7 +116,7 @@ TEST(event_of_others_is_told_apart, encoded)
 	assert_int_equal(qd_event_decode(bytes, uuid, 3, &out), QD_EVENT_NONE);
 }
 
-/* A good crc does not make a value good. */
+/* A correct CRC does not prove that the values are in range. */
 TEST(event_with_a_wrong_value_is_refused, encoded)
 {
 	static const struct row wrong[] = { { 12, "00000000" }, { 41, "00" }, { 41, "41" },

@@ -1,4 +1,7 @@
-/* qdiskd/format/envelope.c: the crcs, and those that would be 0. */
+/*
+ * Tests of the CRCs in qdiskd/format/envelope.c. A CRC of 0 is invalid, so the encoder must avoid
+ * it and the decoder must reject it.
+ */
 #include "format_fixture.h"
 
 static uint8_t bytes[4096];
@@ -9,12 +12,14 @@ static uint32_t le32_at(const uint8_t *b)
 	return (uint32_t)b[0] | (uint32_t)b[1] << 8 | (uint32_t)b[2] << 16 | (uint32_t)b[3] << 24;
 }
 
-/* ---- Known crcs ---- */
+/* ---- Known CRCs ---- */
 
 TEST(crc_of_a_known_block_is_the_known_number)
 {
-	/* node 1 of a legacy image: state none, written by its mkqdisk,
-	 * with the garbage that it left in the times, message and masks */
+	/*
+	 * The slot of node 1, in state none, from a disk formatted by CMAN's mkqdisk. That program
+	 * left garbage in the latencies, the message and the masks.
+	 */
 	static const struct row rows[] = {
 		{ 0, "1ebbde00 7af9cb4d 89b636bf 50000000 0000000000000000 c9f6016b00000000" },
 		{ 32, "47bacef8 00000000 000000006b01f6c9 00000001 00000000 00000000 00000000" },
@@ -33,11 +38,14 @@ TEST(crc_of_a_known_block_is_the_known_number)
 	assert_true(qd_block_valid(&block));
 }
 
-/* ---- A crc that would be 0 ---- */
+/* ---- A CRC that would be 0 ---- */
 
 enum zero_crc { ZERO_DATA, ZERO_HEADER, ZERO_EXT };
 
-/* The block without any zero field touched, by its tables, with 64 bits of x. */
+/*
+ * Build the reference block with `x` in a 64-bit field that the chosen CRC covers. Unlike the
+ * encoder, do not change a spare field to avoid a CRC of 0.
+ */
 static void plain_block(enum zero_crc which, uint64_t x)
 {
 	expect_status(bytes, true);
@@ -49,13 +57,13 @@ static void plain_block(enum zero_crc which, uint64_t x)
 		else if (which == ZERO_HEADER)
 			bytes[24 + i] = bytes[32 + 15 - i] = b;	/* both times */
 		else
-			bytes[112 + 16 + 7 - i] = b;	/* beat */
+			bytes[112 + 16 + 7 - i] = b; /* heartbeat sequence number */
 	}
 	seal_payload(bytes, 80);
 	seal_ext(bytes, 112, 400);
 }
 
-/* One of its crcs. */
+/* Build that block and return the chosen CRC. */
 static uint32_t plain_crc(enum zero_crc which, uint64_t x)
 {
 	plain_block(which, x);
@@ -65,7 +73,7 @@ static uint32_t plain_crc(enum zero_crc which, uint64_t x)
 	return le32_at(bytes + (which == ZERO_DATA ? 8 : 4));
 }
 
-/* crc32 is affine over the bits: solve for 64 free bits that make it 0. */
+/* Find the `x` that makes the chosen CRC 0. CRC-32 is affine, so Gaussian elimination solves it. */
 static uint64_t solve_zero_crc(enum zero_crc which)
 {
 	uint32_t want = plain_crc(which, 0), row[32] = { 0 };

@@ -1,10 +1,10 @@
-/* qdiskd/format/label.c: labels, against the tables of qdisk-format(5). */
+/* Tests of qdiskd/format/label.c: labels must match the tables in qdisk-format(5). */
 #include "format_fixture.h"
 
 static uint8_t bytes[4096];
 static struct qd_label label;
 
-/* ---- The bytes ---- */
+/* ---- Layout ---- */
 
 TEST(legacy_06_label_of_both_sector_sizes_is_as_the_table_says)
 {
@@ -62,7 +62,7 @@ TEST(labels_name_one_disk_by_uuid_or_as_legacy_by_time_and_host)
 
 TEST(label_of_a_legacy_image_decodes)
 {
-	/* its first 304 bytes, with the garbage behind the host's NUL */
+	/* The names from a real CMAN label, including the garbage after the host name's NUL. */
 	static const struct row rows[] = {
 		{ 32 + 16, "766d00a6aa550000341a8ca6aa550000ff" },
 		{ 32 + 144, "7268656c362d676f6c64656e" },
@@ -89,7 +89,7 @@ TEST(label_text_is_read_up_to_119_and_127_characters)
 	assert_int_equal(strlen(label.name), 119);
 }
 
-/* ESC [ 2 J; CSI as UTF-8 and as a single byte, which some terminals obey too. */
+/* The texts contain ESC [ 2 J, and CSI both in UTF-8 and as one byte, which some terminals obey. */
 TEST(label_text_cannot_control_a_terminal)
 {
 	expect_label(bytes, 512, false);
@@ -119,7 +119,7 @@ TEST(label_of_rhcm_12_is_recognised_and_refused)
 	put_be32(bytes + 32, 0x39119FCD);
 	seal_payload(bytes, 272);
 	assert_int_equal(qd_label_decode(bytes, 512, &label), QD_BAD_RHCM12);
-	put_le32(bytes + 12, 144);	/* its own length is not ours */
+	put_le32(bytes + 12, 144); /* that format also has a different length */
 	assert_int_equal(qd_label_decode(bytes, 512, &label), QD_BAD_RHCM12);
 	bytes[0] = 0;
 	assert_int_equal(qd_label_decode(bytes, 512, &label), QD_BAD_ENVELOPE_MAGIC);
@@ -170,7 +170,7 @@ TEST(label_extension_of_unknown_values_does_not_count)
 	assert_same_label(&label, &expected);
 }
 
-/* ---- What is written ---- */
+/* ---- Validation before encoding ---- */
 
 TEST(label_out_of_range_is_not_valid)
 {

@@ -1,4 +1,7 @@
-/* latency.c: median, p99 and maximum. */
+/*
+ * Tests of latency.c: the median, 99th percentile and maximum, both of the last 64 samples and of
+ * all samples since startup.
+ */
 #include <stdlib.h>
 #include <string.h>
 
@@ -23,13 +26,13 @@ static void assert_spread(const struct qd_spread *s, uint32_t median, uint32_t p
 CASE(latency_of_one_is_all_three, begin, assert_spread(&l.last, 0, 0, 0), qd_latency_add(&l, 777),
      assert_spread(&l.last, 777, 777, 777), assert_spread(&l.ever, 777, 777, 777))
 
-/* One that is slow is the maximum; two are a trend. */
+/* One slow sample changes only the maximum. A second one raises the 99th percentile too. */
 TEST(latency_p99_of_64_is_the_second_longest, begin)
 {
 	for (uint32_t us = 1; us <= 64; us++)
 		qd_latency_add(&l, us);
 	assert_spread(&l.last, 32, 63, 64);
-	qd_latency_add(&l, 90000);	/* 1 is forgotten */
+	qd_latency_add(&l, 90000); /* pushes out the sample of 1 us */
 	assert_spread(&l.last, 33, 64, 90000);
 	qd_latency_add(&l, 80000);
 	assert_spread(&l.last, 34, 80000, 90000);
@@ -91,7 +94,7 @@ TEST(latency_count_at_its_end_keeps_the_last_64_going, begin)
 	assert_memory_equal(&l.ever, &ever, sizeof(ever));
 }
 
-/* ---- Against a plain sort ---- */
+/* ---- Comparison with percentiles computed by sorting ---- */
 
 static int shorter(const void *a, const void *b)
 {
@@ -100,7 +103,7 @@ static int shorter(const void *a, const void *b)
 	return x < y ? -1 : x > y;
 }
 
-/* Mostly near one time, which drifts; now and then a tail of any length. */
+/* Return a random latency: usually near a slowly rising value, sometimes an arbitrary outlier. */
 static uint32_t draw(uint32_t *seed, uint32_t i)
 {
 	*seed = *seed * 1664525u + 1013904223u;

@@ -1,4 +1,4 @@
-/* A configuration to judge, as qdisk-tool check gathers it. */
+/* Builds the inputs that `qdisk-tool check` would gather for a given cluster.conf. */
 #ifndef CHECK_FIXTURE_H
 #define CHECK_FIXTURE_H
 
@@ -19,7 +19,10 @@ static struct check_report report;
 #define QUORUMD(attributes, inside) \
 	"<quorumd label=\"l\" interval=\"1\" tko=\"10\" votes=\"1\" " attributes ">" inside "</quorumd>"
 
-/* A cluster.conf of this inside, judged without a corosync; a good LUN. */
+/*
+ * Parse a cluster.conf with `inside` as the content of its <cluster> element, and validate it
+ * without a running corosync. The quorum disk has no problems.
+ */
 static inline void gather(const char *inside)
 {
 	assert_int_equal(parse_inside(inside), 0);

@@ -1,4 +1,4 @@
-/* See laws_fixture.h. */
+/* A consistent configuration for the tests of parameter validation. See laws_fixture.h. */
 #include "laws_fixture.h"
 
 struct qd_config config;

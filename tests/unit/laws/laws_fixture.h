@@ -1,4 +1,7 @@
-/* A cluster.conf and what corosync says, in agreement, for the laws to judge. */
+/*
+ * A parsed cluster.conf and a matching corosync runtime configuration. A test changes some of their
+ * values and then checks the result of parameter validation.
+ */
 #ifndef LAWS_FIXTURE_H
 #define LAWS_FIXTURE_H
 
@@ -9,32 +12,35 @@
 
 extern struct qd_config config;
 extern struct qd_facts facts;
-extern struct qd_params params;		/* of the last check */
-extern struct qd_findings findings;	/* of the last check */
+extern struct qd_params params; /* result of the last check() */
+extern struct qd_findings findings; /* result of the last check() */
 
 #define FILE_NAME "/etc/cluster/cluster.conf"
 
-/* Nodes 1..n, default times, everything in agreement; corosync runs. */
+/* Configure nodes 1 to `nodes` with default timings and a running corosync. This is node 2. */
 void cluster(uint32_t nodes);
 
-/* Setups: clusters of two and of three. */
+/* Setup functions for clusters of two and of three nodes. */
 void two(void);
 void three(void);
 
-/* Judges; the number of errors. */
+/* Validate the configuration and return the number of errors. */
 unsigned check(void);
 
-/* One finding of that severity has all of these texts; prints all when none has. */
+/*
+ * Return true if a single finding of that severity contains all of the texts, which end with NULL.
+ * Otherwise print all findings and return false.
+ */
 bool found(enum qd_severity severity, const char *const *texts);
 
 #define assert_said(severity, ...) \
 	assert_true(found(severity, (const char *const[]){ __VA_ARGS__, NULL }))
 
-/* Refused, by one line with all of these texts. */
+/* Assert that validation fails, and that a single error contains all of these texts. */
 #define assert_refused(...) \
 	(assert_int_not_equal(check(), 0), assert_said(QD_SEV_ERROR, __VA_ARGS__))
 
-/* Judged without an error. */
+/* Assert that validation finds no error. Warnings are allowed. */
 void assert_accepted(void);
 
 #endif

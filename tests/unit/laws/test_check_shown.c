@@ -1,7 +1,8 @@
-/* qdisk-tool check: what an operator reads of one good and of one bad configuration is
- * spelled out in tests/check.
+/*
+ * Compares the output of `qdisk-tool check` for one good and one bad configuration with the
+ * expected output in tests/check/.
  *
- *	test_check_shown --write	write these anew; read what changed before you keep it
+ * Run this program with --write to regenerate those files. Review the changes before you commit.
  */
 #include "check_fixture.h"
 
@@ -28,7 +29,8 @@ static void show(bool json)
 	assert_non_null(f);
 	(void)snprintf(config.file, sizeof(config.file), "/etc/cluster/cluster.conf");
 	check_judge(&facts, &report);
-	for (unsigned i = 0; i < report.count; i++) {	/* where the test's file lies is nobody's business */
+	/* Remove the temporary file's path, which varies between runs. */
+	for (unsigned i = 0; i < report.count; i++) {
 		char *at = strstr(report.finding[i].text, conf_path);
 
 		if (at)

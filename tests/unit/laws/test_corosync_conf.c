@@ -1,9 +1,11 @@
-/* cluster.conf to corosync.conf. What is written for each file of tests/corosync_conf is
- * spelled out beside it: NAME.xml, the text in NAME.conf, what is remarked in NAME.said.
+/*
+ * Tests of the conversion from cluster.conf to corosync.conf. For each input NAME.xml in
+ * tests/corosync_conf/, NAME.conf is the expected output and NAME.said lists the expected remarks.
  *
- *	test_corosync_conf --write	write these anew; read what changed before you keep it
+ * Run this program with --write to regenerate those files. Review the changes before you commit.
  *
- * tests/device/corosync_conf.sh shows them to a real corosync. */
+ * tests/device/corosync_conf.sh checks the same files with a real corosync.
+ */
 
 #include <unistd.h>
 
@@ -16,7 +18,7 @@
 static struct corosync_conf conf;
 static char golden[COROSYNC_CONF_BYTES];
 
-/* `config` to `conf`, judged as qdiskd and cman_tool judge it, without a corosync. */
+/* Validate `config` as qdiskd and cman_tool do without corosync, and convert it into `conf`. */
 static bool write_conf(void)
 {
 	static struct qd_findings findings;
@@ -30,7 +32,7 @@ static bool write_conf(void)
 	return corosync_conf_write(&config, &params, &conf, error, sizeof(error));
 }
 
-/* GOLDEN NAME SUFFIX, opened or NULL. */
+/* Open the file with this name and suffix in the GOLDEN directory. Return NULL on failure. */
 static FILE *golden_open(const char *name, const char *suffix, const char *mode)
 {
 	char path[300];
@@ -48,7 +50,7 @@ static void golden_convert(const char *name)
 		fail_msg("%s", error);
 }
 
-/* All remarks, a line each, without the folder of the file. */
+/* Return all remarks, one per line, without the directory of the input file. */
 static const char *said(void)
 {
 	static char text[sizeof(conf.remark)];
@@ -95,7 +97,7 @@ CASE(logging_and_numbers_of_totem_are_carried, NULL, assert_converted("logging")
 CASE(what_has_no_equivalent_is_said, NULL, assert_converted("gone"))
 CASE(what_libcman_tells_is_kept_for_it, NULL, assert_converted("cman"))
 
-/* ---- Refusals ---- */
+/* ---- Configurations that cannot be converted ---- */
 
 #define NODES "<clusternodes><clusternode name=\"a\" nodeid=\"1\"/>" \
 	      "<clusternode name=\"b\" nodeid=\"2\"/></clusternodes>"
@@ -133,7 +135,7 @@ TEST(two_node_with_one_node_or_other_votes_is_refused)
 
 /* ---- Limits ---- */
 
-/* 64 nodes, each with 8 names of 255 bytes: all of it is there. */
+/* The output must be complete for 64 nodes, each with 8 names of 255 bytes. */
 TEST(largest_cluster_fits)
 {
 	char *inside = malloc(300000);
@@ -160,7 +162,10 @@ TEST(largest_cluster_fits)
 	has(conf.text, "expected_votes: 64\n}\n");
 }
 
-/* The values of the device are those of the laws; the token is what they were made of. */
+/*
+ * The device's settings come from the effective parameters. So does the token timeout, because the
+ * timings were derived from it.
+ */
 TEST(times_are_those_of_the_laws)
 {
 	struct qd_params params = { .token_ms = 4321, .votes = 1, .nodes = 3, .node_count = 2,

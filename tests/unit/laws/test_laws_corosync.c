@@ -1,4 +1,7 @@
-/* qdiskd/laws/corosync.c: nodes, votes and device, in the file and in corosync. */
+/*
+ * Tests of qdiskd/laws/corosync.c, which compares the nodes, votes and quorum device settings in
+ * cluster.conf with corosync's runtime configuration.
+ */
 #include "laws_fixture.h"
 
 /* ---- Nodes ---- */
@@ -21,7 +24,7 @@ CASE(own_id_outside_the_nodelist_is_refused, three, facts.node_id = 9,
 CASE(own_name_too_long_is_cut, three, config.node_count = 0,
      memset(facts.node[1].name, 'n', QD_NODE_NAME_LEN - 1), assert_accepted(),
      is(strlen(params.node_name), QD_NAME_LEN - 1))
-/* Row 20: refused at start, before anything is written. */
+/* The ID is rejected at startup, before anything is written to the disk. */
 CASE(legacy_20_node_id_above_64_is_refused, three, config.node_count = 0,
      facts.node[2].node_id = 65, assert_refused("corosync.conf", "nodelist", "n3", "65", "1 to 64"))
 CASE(legacy_20_node_id_0_is_refused, three, config.node_count = 0, facts.node[2].node_id = 0,
@@ -64,7 +67,7 @@ CASE(votes_and_expected_votes_missing_are_computed, three,
      facts.device_votes = facts.expected_votes = QD_UNSET, assert_accepted(), is(findings.count, 0),
      is(params.votes, 2), is(params.expected, 5))
 
-/* Without it {n1,n2} without device and {n3+device} were both quorate. */
+/* Without expected_votes, n1 and n2 could be quorate by themselves, and n3 with the device. */
 CASE(expected_votes_missing_are_refused, three, facts.expected_votes = QD_UNSET,
      assert_refused("corosync.conf", "quorum.device.votes: 2", "delete the line", "expected_votes: 5"))
 
@@ -78,7 +81,7 @@ CASE(expected_votes_of_255_are_accepted, three, config.votes = facts.device_vote
 CASE(expected_votes_above_255_are_refused, three, config.votes = facts.device_votes = 253,
      facts.expected_votes = 256, assert_refused("expected votes", "256", "255"))
 
-/* ---- The device and what stands beside it ---- */
+/* ---- The quorum device and related settings ---- */
 
 CASE(device_missing_is_refused, three, facts.model[0] = '\0',
      assert_refused("corosync.conf", "quorum.device", "missing", "qdiskd -t"))

@@ -1,4 +1,7 @@
-/* laws.c, qdiskd/laws/corosync.c: defaults, with corosync and without. qdisk-rules(7), "Timings". */
+/*
+ * Tests of the default values in qdiskd/laws/laws.c and qdiskd/laws/corosync.c, with and without a
+ * running corosync. See qdisk-rules(7), "Timings".
+ */
 #include "laws_fixture.h"
 
 static void assert_timings(uint32_t i, uint32_t k, uint32_t u, uint32_t w, uint32_t mw)
@@ -18,7 +21,7 @@ CASE(defaults_at_token_3000, two, assert_timings(200, 32, 2, 2, 3))
 
 TEST(defaults_interval_is_a_fifteenth_in_steps_of_10, two)
 {
-	/* tko: a little less than token and consensus, 2.2 tokens */
+	/* tko * interval is a little less than token + consensus, which is 2.2 * token. */
 	static const struct { uint32_t token_ms, interval_ms, tko; } rows[] = {
 		{ 10000, 660, 32 }, { 3650, 240, 32 }, { 3000, 200, 32 }, { 1650, 110, 32 }, { 1500, 100, 32 },
 		{ 1499, 100, 31 }, { 1000, 100, 21 }, { 30000, 2000, 32 }, { 300, 100, 8 },
@@ -30,7 +33,7 @@ TEST(defaults_interval_is_a_fifteenth_in_steps_of_10, two)
 	}
 }
 
-/* K = (T - I) / 2I, at least 4. */
+/* tko = (token - interval) / (2 * interval), but at least 4. */
 TEST(defaults_with_interval_only, two)
 {
 	static const struct { uint32_t token_ms, interval_ms, tko, tko_up, master_wait; } rows[] = {
@@ -50,7 +53,7 @@ TEST(defaults_with_tko_only_have_interval_1_s, two)
 {
 	config.tko = 10;
 	assert_timings(1000, 10, 3, 2, 5);
-	config.tko = 3;		/* a tko that was asked for is not raised to 4 */
+	config.tko = 3; /* an explicit tko is not raised to 4 */
 	assert_timings(1000, 3, 2, 2, 3);
 }
 
@@ -63,7 +66,7 @@ TEST(defaults_mixed_keep_what_was_given, two)
 	config.tko = 12;
 	config.upgrade_wait = 5;
 	config.tko_up = 7;
-	assert_timings(500, 12, 7, 5, 8);	/* M at least U + 1 */
+	assert_timings(500, 12, 7, 5, 8); /* master_wait is at least tko_up + 1 */
 	config.master_wait = 2;
 	assert_timings(500, 12, 7, 5, 2);
 }
@@ -73,7 +76,10 @@ CASE(defaults_with_tko_up_given_wait_longer_for_mastership, two, config.tko_up =
 CASE(defaults_interval_below_100_when_asked_for, two, config.interval_ms = 50, config.tko = 8,
      assert_timings(50, 8, 2, 2, 4))
 
-/* corosync.conf has the times that went with the first token, and a LUN that is new has none. */
+/*
+ * After the token is changed, corosync.conf still has the device timeouts for the old token. They
+ * must remain valid even with a fresh disk, which has no record of the old timings.
+ */
 TEST(defaults_with_another_token_fit_the_same_corosync_conf, two)
 {
 	static const uint32_t tokens_ms[] = { 1000, 1649, 3000, 3149, 3650, 4000, 10000, 21000 };
@@ -94,8 +100,8 @@ TEST(defaults_are_the_nearest_that_corosync_conf_allows, two)
 {
 	static const struct { uint32_t token_ms, v_ms, y_ms, interval_ms, tko; } rows[] = {
 		{ 3000, 6200, 3000, 200, 32 }, { 4000, 6200, 3000, 200, 32 }, { 2000, 6200, 3000, 200, 32 },
-		{ 3000, 20460, 9900, 660, 32 }, { 4000, 6400, 3000, 200, 33 },	/* of a token of 3149 */
-		{ 4500, 6000, 4000, 260, 32 }, { 2000, 6000, 30000, 200, 32 },	/* written by hand */
+		{ 3000, 20460, 9900, 660, 32 }, { 4000, 6400, 3000, 200, 33 }, /* for token 3149 */
+		{ 4500, 6000, 4000, 260, 32 }, { 2000, 6000, 30000, 200, 32 }, /* set manually */
 	};
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
@@ -157,7 +163,7 @@ TEST(without_corosync_the_lines_to_write_are_in_force, three)
 	facts.node_id = 0;
 	config.token_ms = 3000;
 	assert_accepted();
-	assert_int_equal(params.node_id, 1);	/* somebody's, to show the lines */
+	assert_int_equal(params.node_id, 1); /* any node will do to generate the lines */
 	assert_int_equal(params.v_ms, 6200);
 	assert_int_equal(params.y_ms, 3000);
 	assert_int_equal(params.consensus_ms, 3600);

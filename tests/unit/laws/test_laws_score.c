@@ -1,4 +1,4 @@
-/* laws.c: the sum of the scores, min_score, master_wins. */
+/* Tests of the validation of heuristic scores, min_score and master_wins in qdiskd/laws/laws.c. */
 #include "laws_fixture.h"
 
 static void heuristic(uint32_t score, const char *program)
@@ -65,6 +65,9 @@ CASE(master_wins_asked_for_with_heuristics_is_off_with_a_warning, two, config.ma
 CASE(master_wins_asked_for_by_two_is_on, two, config.master_wins = 1, config.votes = 1,
      assert_accepted(), assert_true(params.master_wins))
 
-/* R15: one partition with two opinions. */
+/*
+ * With master_wins, only the master counts the device's votes. With more than two nodes, members of
+ * the same partition could then disagree about quorum.
+ */
 CASE(master_wins_of_three_is_refused, three, config.master_wins = 1,
      assert_refused(FILE_NAME ":7", "master_wins", "two nodes", "3", "remove it"))

@@ -1,4 +1,4 @@
-/* qdisk-tool test: from what was measured to words. */
+/* Tests of the disk report, which turns the measurements of `qdisk-tool test` into findings. */
 #include <stdio.h>
 #include <string.h>
 #include "../test.h"
@@ -9,7 +9,7 @@ static struct verdict_facts f;
 static struct qd_params p;
 static struct verdict v;
 
-/* A quick LUN of a SAN with two paths, tested by nodes 1 and 2 at the same time. */
+/* Describe a fast SAN LUN with two paths that nodes 1 and 2 have tested at the same time. */
 static void good_lun(void)
 {
 	memset(&f, 0, sizeof(f));
@@ -35,7 +35,7 @@ static const struct check_finding *found(const char *name)
 	return NULL;
 }
 
-/* This finding, of that severity, and no worse one. */
+/* Assert that the report has this finding with this severity, and no other error or warning. */
 static void finds(const char *name, enum qd_severity severity, const char *words)
 {
 	const struct check_finding *c = found(name);
@@ -51,9 +51,12 @@ CASE(verdict_on_a_good_lun_is_one_quiet_line, good_lun,
      finds("lun-nodes", QD_SEV_INFO, "the same LUN on node 2"), is(v.report.count, 1),
      is(v.token_ms, 3000))
 
-/* ---- How fast ---- */
+/* ---- Latency ---- */
 
-/* Half of an interval of 200 ms is borne; then the token grows until it is again. */
+/*
+ * A p99 of up to half the interval (200 ms) is acceptable. Above that, the report recommends the
+ * shortest token, in steps of 500 ms, whose interval is long enough.
+ */
 TEST(verdict_on_a_slow_lun_names_the_token, good_lun)
 {
 	struct qd_params other;
@@ -70,7 +73,7 @@ TEST(verdict_on_a_slow_lun_names_the_token, good_lun)
 	assert_true(other.t.interval_ms < 360);
 }
 
-/* A token of 3000 bears 6.2 s, less a quarter. */
+/* With a 3000 ms token, the longest I/O plus 25% must be shorter than withdraw_timeout, 6.2 s. */
 TEST(verdict_on_a_lun_that_stood_still_is_bad, good_lun)
 {
 	f.writes.took.max_us = 4900000;
@@ -100,7 +103,7 @@ TEST(verdict_on_a_lun_that_fails_is_bad, good_lun)
 	finds("lun-silent", QD_SEV_ERROR, "no answer for 55 s");
 }
 
-/* ---- When a path fails ---- */
+/* ---- Path failures ---- */
 
 TEST(verdict_on_paths_says_what_their_time_outs_mean, good_lun)
 {
@@ -113,7 +116,7 @@ TEST(verdict_on_paths_says_what_their_time_outs_mean, good_lun)
 	has(found("path-wait")->remedy, "replacement_timeout = 5 in /etc/iscsi/iscsid.conf");
 	f.paths.iscsi_replace_s = 140;
 	finds("path-wait", QD_SEV_ERROR, "and after path_timeout it is evicted");
-	f.paths.iscsi_replace_s = 5; /* as recommended: nothing more can be set */
+	f.paths.iscsi_replace_s = 5; /* the recommended value, so there is no remedy */
 	finds("path-wait", QD_SEV_INFO, "up to 15 s");
 	assert_string_equal(found("path-wait")->remedy, "");
 	f.paths =
@@ -125,7 +128,7 @@ CASE(verdict_on_multipath_that_queues_names_the_setting, good_lun,
      f.lun.queue = CHECK_QUEUE_FOR_EVER, finds("multipath-queue", QD_SEV_WARNING, "for ever"),
      has(found("multipath-queue")->remedy, "no_path_retry fail in /etc/multipath.conf"))
 
-/* ---- What lies on it, and who else is there ---- */
+/* ---- The content of the disk, and other nodes that use it ---- */
 
 TEST(verdict_on_what_lies_there, good_lun)
 {

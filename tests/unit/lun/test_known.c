@@ -1,4 +1,7 @@
-/* Which disk is the cluster's, among all that have its label; and the file that tells. */
+/*
+ * Tests of how a node picks the cluster's quorum disk among all disks with the configured label,
+ * and of the file in which it remembers that disk's identity.
+ */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,7 +16,10 @@ static const struct known_name alpha = { .label = "alpha", .device = "", .cluste
 
 static struct discover_list list; /* large */
 
-/* Find one more disk. `uuid`: its first byte; 0: a label of the legacy mkqdisk. */
+/*
+ * Add a disk to the discovery results. `uuid` is the first byte of its UUID, or 0 for a label
+ * written by CMAN's mkqdisk, which has no UUID.
+ */
 static struct qd_label *find(const char *path, uint8_t uuid, const char *wwid)
 {
 	struct discover_lun *lun = &list.lun[list.count++];
@@ -30,7 +36,7 @@ static struct qd_label *find(const char *path, uint8_t uuid, const char *wwid)
 
 static void clear(void) { memset(&list, 0, sizeof(list)); }
 
-/* The node has used this disk before. */
+/* Return the identity that the node remembers after it has used such a disk. */
 static struct known_disk used(uint8_t uuid, const char *wwid)
 {
 	struct known_disk known;
@@ -59,7 +65,7 @@ static void assert_refused(const struct known_disk *known, int error, const char
 		fail_msg("'%s' does not say '%s'", text, says);
 }
 
-/* ---- Other disks of this name ---- */
+/* ---- Other disks with the same label, such as that of a guest cluster ---- */
 
 TEST(guests_disk_beside_the_clusters_is_not_taken, clear)
 {
@@ -114,7 +120,7 @@ TEST(disk_of_another_cluster_is_left_to_it, clear)
 	assert_taken(&none, "/dev/san", 1);
 }
 
-/* ---- Orders ---- */
+/* ---- Deliberate replacement of the disk ---- */
 
 TEST(disk_that_replaces_the_remembered_one_is_taken_also_beside_it, clear)
 {
@@ -175,7 +181,7 @@ TEST(node_that_remembers_no_disk_goes_by_the_configured_uuid, clear)
 	assert_string_equal(list.lun[0].path, "/dev/next");
 }
 
-/* mkqdisk copies the first ones into the next label. */
+/* The order matters, because mkqdisk copies only the first entries into the next label. */
 TEST(configured_uuid_is_remembered_first_among_the_replaced, clear)
 {
 	const struct known_name name = { .label = "alpha", .device = "", .cluster = "prod",
@@ -223,7 +229,7 @@ TEST(paths_of_one_lun_are_called_so, clear)
 	assert_refused(&known, -EMLINK, "is on 2 paths of one LUN: /dev/a, /dev/b; use the multipath device");
 }
 
-/* ---- The file ---- */
+/* ---- The identity file ---- */
 
 static char file[64];
 
@@ -253,7 +259,8 @@ TEST(file_says_what_was_written, folder_make)
 	assert_int_equal(known_read(file, &back), 0);
 	assert_memory_equal(&back, &known, sizeof(back));
 	assert_int_equal(stat(file, &st), 0);
-	assert_int_equal(st.st_mode & 0777, 0600); /* who knows the UUID can write a label that replaces it */
+	/* The file is private: with the UUID, an attacker could forge a replacement label. */
+	assert_int_equal(st.st_mode & 0777, 0600);
 }
 
 TEST(file_that_is_missing_or_damaged_remembers_nothing, folder_make)

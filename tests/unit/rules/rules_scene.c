@@ -1,4 +1,4 @@
-/* See rules_scene.h. */
+/* Initial states and events that the protocol's unit tests share. See rules_scene.h. */
 #include "rules_scene.h"
 
 void fresh(void)

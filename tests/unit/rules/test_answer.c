@@ -1,7 +1,8 @@
-/* vote.c: the answer to a ring change. qdisk-rules(7), "Vote". */
+/* Tests the vote with which a node answers a membership change (qdiskd/rules/vote.c): when it
+ * casts, when it withdraws, and how long it lets corosync wait. See qdisk-rules(7), "Vote". */
 #include "rules_scene.h"
 
-/* The master's beat goes out, and with K+1 misses its life. */
+/* Stop the master's heartbeats until it times out. */
 static void master_dies(void)
 {
 	m.beating &= ~qd_bit(1);
@@ -9,7 +10,8 @@ static void master_dies(void)
 	assert_int_equal(m.s.master_count, 0);
 }
 
-/* A new ring with all, which the master does not show: since when the answer is owed. */
+/* Install a new membership of all nodes that the master does not record. Return the time from
+ * which corosync waits for the answer. */
 static uint64_t ring_without_the_master(void)
 {
 	m.following &= ~qd_bit(1);
@@ -24,15 +26,15 @@ CASE(answer_is_1_when_the_master_shows_the_ring_with_me, follower, ring_comes(2,
 CASE(answer_of_a_cycle_begun_in_the_old_ring_waits, follower, look(), ring(2, 7),
      peer(1)->ext.ring = m.in.cs.ring, write_done(10), is(m.votes[1], 0))
 
-/* Not my ring and not the master's, by membership. */
+/* Neither this node's membership nor the master's contains the other node. */
 CASE(answer_is_0_when_we_lost, follower, peer_ring(1, 2, 1), ring_comes(3, 6),
      read_done(/* tick */ false, 60), is(m.cast, 0), is(m.vote.vote.ring.seq, 3))
 
-/* It still shows {1,2,3}. */
+/* The master still records the membership of nodes 1 to 3. */
 CASE(answer_waits_while_the_master_shows_a_ring_with_me, follower, m.following &= ~qd_bit(1),
      ring_comes(2, 6), express(60), is(requests(), 0))
 
-/* It is late: shows a ring without me. */
+/* The master lags behind, and still records a membership without this node. */
 CASE(answer_waits_for_a_master_of_my_ring, follower, peer_ring(1, 2, 1), ring_comes(3, 7),
      express(60), is(requests(), 0))
 CASE(answer_waits_while_the_master_is_replaced, follower, master_dies(), forget(), ring_comes(2, 6),
@@ -61,7 +63,7 @@ TEST(answer_limit_has_a_deadline_of_its_own, follower)
 	assert_int_equal(m.cast, 0);
 }
 
-/* R10: one slow path must not hold up the whole partition's sync. */
+/* One slow storage path must not hold up the sync phase of the whole partition. */
 CASE(answer_with_my_write_late_by_more_than_i_is_0, follower, (void)ring_without_the_master(),
      read_fails(QD_IO_LATE), read_fails(QD_IO_LATE), is(requests(), 0), read_fails(QD_IO_LATE),
      is(m.cast, 0))
@@ -69,8 +71,8 @@ CASE(answer_with_my_write_late_by_more_than_i_is_0, follower, (void)ring_without
 TEST(vote_answer_with_a_seat_and_a_late_write_is_zero, follower)
 {
 	ring_comes(2, 7);
-	look();			/* the master counts me in */
-	read_fails(QD_IO_LATE); /* and my write hangs */
+	look(); /* this node is in the quorate set */
+	read_fails(QD_IO_LATE); /* but its write hangs */
 	read_fails(QD_IO_LATE);
 	read_fails(QD_IO_LATE);
 	assert_int_equal(m.cast, 0);
@@ -84,12 +86,13 @@ TEST(answer_of_the_master_with_a_late_write_is_zero, master)
 	assert_int_equal(m.cast, 0);
 }
 
-/* The master has shown the ring, without me: it needs a look at my block. */
+/* The master has recorded the new ring ID, but must read this node's block before it can add the
+ * node to its quorate set. */
 TEST(answer_to_a_ring_shown_without_me_waits_2_i_after_my_completion, follower)
 {
 	peer(1)->master_mask = 1;
 	ring_comes(2, 7);
-	express(60); /* completed at 70 */
+	express(60); /* the write completes at 70 ms */
 	cycles(2);
 	alarm_at(69);
 	assert_int_equal(requests(), 0);
@@ -133,11 +136,11 @@ CASE(answer_with_no_vote_to_keep_is_0, follower, peer(1)->master_mask = 5, cycle
 CASE(answer_after_two_rings_is_for_the_newer, follower, ring_comes(2, 7), ring(3, 7),
      event(QD_EV_RING, 55), express(60), is(requests(), 1), is(m.vote.vote.ring.seq, 3))
 
-/* A split takes the vote from one side in the express cycle, not at a tick. */
+/* The losing side of a partition withdraws in the immediate cycle, without waiting for a tick. */
 CASE(answer_to_a_split_comes_in_the_express_cycle, follower, peer_ring(1, 2, 1), peer_ring(3, 2, 6),
      ring_comes(2, 6), express(55), is(m.votes[0] > 0, 1), is(m.votes[1], 0))
 
-/* Its block was written while clients were shown the view of before. */
+/* The block was built while corosync still reported the old view. */
 CASE(vote_waits_for_a_mark_with_the_present_view, follower, ring(2, 7), m.in.cs.in_sync = true,
      m.in.cs.view = 3, m.stays_quorate = true, look(), ring(2, 7), write_done(10),
      is(m.votes[1], 0), cycle(), is(m.votes[1], 1))

@@ -1,4 +1,5 @@
-/* elect.c: who bids when, and whose voting mark holds a bid. qdisk-rules(7), "Election". */
+/* Tests when a node bids for master, and which voting marks hold its bid back
+ * (qdiskd/rules/elect.c). See qdisk-rules(7), "Election". */
 #include "rules_scene.h"
 
 /* ---- Bids ---- */
@@ -11,7 +12,7 @@ CASE(elect_lowest_initialising_only_leaves_the_bid_to_me, second_of_3,
 
 TEST(elect_lowest_of_its_ring_bids_whoever_is_lower_elsewhere, second_of_3)
 {
-	ring(2, 6); /* 1 is up, in another ring */
+	ring(2, 6); /* node 1 is up, in another partition */
 	peer_ring(1, 3, 1);
 	bids_after_w();
 }
@@ -19,7 +20,7 @@ TEST(elect_lowest_of_its_ring_bids_whoever_is_lower_elsewhere, second_of_3)
 CASE(elect_with_a_live_master_nobody_bids, first_of_3, peer_is_master(3, 7), cycles(5 * M),
      is(m.noted[QD_NOTE_BID], 0))
 
-/* Live need not be up: missed <= K. */
+/* A master stays live until it has missed more than tko updates. */
 CASE(elect_master_that_missed_k_is_still_live, follower, m.beating &= ~qd_bit(1), cycles(K),
      is(m.s.master, 1), cycle(), is(m.s.master, 0))
 CASE(elect_unreadable_master_is_live_up_to_k, follower, m.slot[0].result = QD_SLOT_CORRUPT,
@@ -40,10 +41,10 @@ TEST(elect_bid_sequence_is_new_for_each_bid, first_of_3)
 	m.acking = 0;
 	bids_after_w();
 	before = written()->sequence;
-	peer_bids(2, 1); /* not better: 1 is lower */
+	peer_bids(2, 1); /* a worse bidder, because node 1 has the lower ID */
 	alarm_at(L1);
 	m.tick_ms += L1 - I + 20;
-	cycle(); /* woke: rescinded */
+	cycle(); /* the first cycle after the stall withdraws the bid */
 	assert_false(bidding());
 	peer_bids(2, 0);
 	cycles(2);
@@ -60,7 +61,7 @@ TEST(elect_wake_up_starts_no_bid, first_of_3)
 {
 	cycles(W - 1);
 	m.tick_ms += L1 - I;
-	cycle(); /* the first tick past W */
+	cycle(); /* the first tick after upgrade_wait */
 	assert_false(bidding());
 	assert_int_equal(m.noted[QD_NOTE_BID], 0);
 }
@@ -74,13 +75,14 @@ CASE(elect_stopping_bids_no_more, first_of_3, bids_after_w(), event(QD_EV_STOP, 
 CASE(elect_foreign_block_in_my_slot_starts_no_bid, first_of_3, cycles(W - 1),
      m.slot[0].block.incarnation = 0xF00, cycle(), assert_false(bidding()))
 
-/* As soon as it has surely begun a new life, and not at the next tick. */
+/* The bidder reads again as soon as the master has certainly given up its role, without waiting
+ * for the next tick. */
 TEST(elect_mute_master_that_holds_the_bid_is_read_again_in_time, follower)
 {
 	uint64_t new_life_ms;
 
 	m.s.p.t.tko = 2 * K;
-	m.s.p.death_ms = 12 * I;	/* its successor is elected before K*I */
+	m.s.p.death_ms = 12 * I; /* the election ends before heartbeat_timeout */
 	times_known();
 	new_life_ms = m.tick_ms + qd_law_drift_ms(&m.s.p.t, qd_law_replaced_ms(&m.s.p.t));
 	ring(2, 6);
@@ -98,13 +100,13 @@ TEST(elect_mute_master_that_holds_the_bid_is_read_again_in_time, follower)
 
 /* ---- The voting mark ---- */
 
-/* Node 3 is in another ring and votes there. */
+/* Node 3 is in another partition and votes there. */
 static void rival_votes(void)
 {
 	ring(2, 3);
 	peer_ring(3, 3, 4);
 	peer_votes(3, 4);
-	peer(3)->state = QD_STATE_INIT; /* no say of its own */
+	peer(3)->state = QD_STATE_INIT; /* keeps it out of the election */
 	m.acking = 2;
 }
 
@@ -158,7 +160,7 @@ TEST(elect_mark_of_a_fenced_node_that_writes_on_makes_wait, first_of_3)
 	peer(3)->ext.flags |= QD_EXT_FENCED;
 	cycle();
 	assert_false(mark_makes_wait(&m.s, 3, m.tick_ms));
-	live.ext.beat += 5;	/* the fencing had lied */
+	live.ext.beat += 5; /* the fence agent falsely reported success */
 	*peer(3) = live;
 	cycle();
 	assert_true(mark_makes_wait(&m.s, 3, m.tick_ms));

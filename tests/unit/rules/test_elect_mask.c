@@ -1,4 +1,5 @@
-/* elect.c: whom the master counts in. qdisk-rules(7), "Election". */
+/* Tests which nodes the master includes in its quorate set, and how quickly it updates the set
+ * after a membership change (qdiskd/rules/elect.c). See qdisk-rules(7), "Election". */
 #include "rules_scene.h"
 
 static qd_mask mask(void)
@@ -16,7 +17,7 @@ CASE(mask_has_a_legacy_node_whatever_its_ring, master, peer(3)->has_ext = false,
      memset(&peer(3)->ext, 0, sizeof(peer(3)->ext)), cycle(), is(mask(), 7))
 CASE(mask_of_a_follower_is_empty, follower, is(mask(), 0))
 
-/* A new ring is heard of, and so many express cycles run in it. */
+/* Report a new membership, and run this many immediate cycles in it. */
 static void new_ring(unsigned cycles)
 {
 	ring_comes(2, 7);
@@ -31,12 +32,12 @@ static bool another_express_cycle_is_wanted(void)
 	return m.express;
 }
 
-/* R14: repeated until mask and ring agree. */
+/* Immediate cycles repeat until the quorate set matches the membership. */
 CASE(mask_incomplete_in_a_new_ring_wants_an_express_cycle, master, m.following &= ~qd_bit(3),
      new_ring(1), assert_true(another_express_cycle_is_wanted()))
 CASE(mask_complete_wants_no_express_cycle, master, new_ring(2), assert_false(another_express_cycle_is_wanted()))
 
-/* One that never shows it is waited for at its ticks. */
+/* If a member never records the new ring ID, the master falls back to regular ticks. */
 CASE(mask_incomplete_for_long_wants_no_express_cycle, master, m.following &= ~qd_bit(3), ring(2, 7),
      cycles(5), forget(), express(60), assert_false(m.express))
 CASE(mask_of_another_is_not_waited_for, follower, m.following &= ~qd_bit(3), new_ring(2),

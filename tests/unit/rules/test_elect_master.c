@@ -1,8 +1,8 @@
-/* elect.c: how a bid ends in mastership, two masters, the hand-over. qdisk-rules(7),
- * "Election", "Hand-over". */
+/* Tests how a bidder becomes master, conflicts between two masters, and handover at shutdown
+ * (qdiskd/rules/elect.c). See qdisk-rules(7), "Election". */
 #include "rules_scene.h"
 
-/* ---- Mastership ---- */
+/* ---- Becoming master ---- */
 
 CASE(elect_all_acked_is_master_after_m_cycles, first_of_3, bids_after_w(), cycles(M - 1),
      is(m.s.role, QD_STATE_RUN), cycle(), is(m.s.role, QD_STATE_MASTER),
@@ -32,7 +32,7 @@ TEST(elect_express_cycles_do_not_age_a_bid, first_of_3)
 	assert_int_equal(m.s.role, QD_STATE_RUN);
 }
 
-/* Row 10: only an ack of this bid counts. */
+/* Only an ack of the current bid counts. */
 CASE(legacy_10_ack_of_an_older_bid_does_not_count, first_of_3, m.acking = qd_bit(2),
      peer(3)->message = QD_MSG_ACK, peer(3)->argument = 1, peer(3)->sequence = 0, bids_after_w(),
      cycles(2 * M - 1), is(m.s.role, QD_STATE_RUN))
@@ -43,20 +43,21 @@ CASE(elect_nack_does_not_count, first_of_3, m.acking = qd_bit(2), bids_after_w()
      peer(3)->message = QD_MSG_NACK, peer(3)->argument = 1, peer(3)->sequence = written()->sequence,
      cycles(2 * M - 1), is(m.s.role, QD_STATE_RUN))
 
-/* Row 09: one mute node does not block the election for ever. */
+/* A peer that never answers must not block the election indefinitely. */
 CASE(legacy_09_mute_peer_blocks_for_2_m_cycles_only, first_of_3, m.acking = qd_bit(2),
      bids_after_w(), cycles(2 * M - 1), is(m.s.role, QD_STATE_RUN), cycle(),
      is(m.s.role, QD_STATE_MASTER))
 CASE(legacy_09_starting_peer_has_no_say, first_of_3, m.acking = qd_bit(2),
      peer(3)->state = QD_STATE_INIT, bids_after_w(), cycles(M), is(m.s.role, QD_STATE_MASTER))
 
-/* Each took itself for the first and the other for mute (8 of 6,000). */
+/* Otherwise two bidders could each consider itself the better one, ignore the other as not
+ * answering, and both become master. */
 CASE(elect_peer_that_bids_always_blocks, first_of_3, m.acking = qd_bit(2), bids_after_w(),
      peer_bids(3, 7), cycles(10 * M), is(m.s.role, QD_STATE_RUN), assert_true(bidding()))
 
 TEST(elect_bid_of_a_peer_not_yet_up_again_blocks, first_of_3)
 {
-	peer_is_master(2, 7); /* until 3 is dead to me */
+	peer_is_master(2, 7); /* prevents bids until node 3 has timed out */
 	m.beating &= ~qd_bit(3);
 	cycles(K + 2);
 	peer(2)->state = QD_STATE_RUN;
@@ -65,7 +66,7 @@ TEST(elect_bid_of_a_peer_not_yet_up_again_blocks, first_of_3)
 	cycles(M - U);
 	peers_are(qd_bit(3), QD_STATE_RUN);
 	peer_bids(3, 7);
-	cycles(U); /* seen U times: not up, and bids */
+	cycles(U); /* node 3 bids, but is not up yet */
 	assert_false(m.s.member[2].up);
 	assert_int_equal(m.s.role, QD_STATE_RUN);
 }
@@ -87,7 +88,7 @@ TEST(elect_master_of_a_lower_id_makes_me_abdicate, first_of_3)
 	peer_is_master(1, 7);
 	look();
 	assert_int_equal(m.s.role, QD_STATE_RUN);
-	assert_int_equal(m.cast, 0);		/* in the same step */
+	assert_int_equal(m.cast, 0); /* withdrawn in the same step */
 	assert_int_equal(written()->state, QD_STATE_RUN);
 	assert_int_equal(m.noted[QD_NOTE_ABDICATE], 1);
 }
@@ -98,7 +99,7 @@ TEST(elect_master_of_a_higher_id_does_not_make_me_abdicate, master)
 	cycle();
 	assert_int_equal(m.s.role, QD_STATE_MASTER);
 	assert_int_equal(m.noted[QD_NOTE_TWO_MASTERS], 1);
-	assert_int_equal(m.cast, 0);		/* exactly one live master is no longer seen */
+	assert_int_equal(m.cast, 0); /* a vote needs exactly one live master */
 }
 
 CASE(elect_abdicated_casts_for_the_other_once_counted_in, first_of_3,
@@ -110,7 +111,7 @@ CASE(elect_abdicated_waits_w_again, first_of_3, elect_master_of_a_lower_id_makes
      write_done(10), peer(1)->state = QD_STATE_INIT, cycles(W - 1), assert_false(bidding()),
      cycle(), assert_true(bidding()))
 
-/* ---- Hand-over ---- */
+/* ---- Handover ---- */
 
 static void leaves_to(uint32_t successor)
 {
@@ -128,10 +129,10 @@ CASE(handover_seen_by_an_express_cycle_first_is_taken_at_the_tick, follower, lea
      m.beating &= ~qd_bit(1), express(50), cycle(), is(m.s.role, QD_STATE_MASTER))
 CASE(handover_to_another_is_not_taken, follower, leaves_to(3), cycle(), is(m.s.role, QD_STATE_RUN))
 
-/* R16: a successor that was frozen must not wake up as master. */
+/* A successor that was stalled must not take over when it resumes. */
 TEST(handover_missed_at_its_first_tick_is_gone, follower)
 {
-	m.s.p.t.upgrade_wait = 50;	/* no bid meanwhile */
+	m.s.p.t.upgrade_wait = 50; /* prevents a bid during the test */
 	m.s.role_ticks = 0;
 	leaves_to(3);
 	cycle();
@@ -152,7 +153,7 @@ CASE(handover_against_a_voting_mark_is_not_taken, follower, peer_votes(3, 4), le
 TEST(handover_from_one_that_was_no_live_master_is_not_taken, follower)
 {
 	m.beating &= ~qd_bit(1);
-	cycles(K + 1); /* dead at the last look */
+	cycles(K + 1); /* the master has timed out */
 	m.beating |= qd_bit(1);
 	leaves_to(2);
 	cycle();
@@ -162,9 +163,9 @@ TEST(handover_from_one_that_was_no_live_master_is_not_taken, follower)
 CASE(handover_without_the_leaving_flag_is_an_election, follower, leaves_to(2),
      peer(1)->ext.flags = 0, cycle(), is(m.s.role, QD_STATE_RUN))
 
-/* ---- Beside nodes that count otherwise ---- */
+/* ---- Quorum mismatch ---- */
 
-/* Node 3 is outside, and would be quorate there by itself. */
+/* Node 3 is in another partition, and advertises a quorum that it reaches alone. */
 static void counts_otherwise(void)
 {
 	ring(9, 3);
@@ -173,7 +174,7 @@ static void counts_otherwise(void)
 }
 
 CASE(count_otherwise_and_nobody_bids, first_of_3, counts_otherwise(), cycles(W + 5), is(m.noted[QD_NOTE_BID], 0))
-/* The next change of its votes may give this side a quorum with the disk. */
+/* The next change of the votes could make this partition quorate with the disk. */
 CASE(count_otherwise_and_nobody_bids_without_a_quorum_either, first_of_3, counts_otherwise(),
      m.s.p.expected = 9, m.in.cs.quorum = 5, cycles(W + 5), is(m.noted[QD_NOTE_BID], 0))
 CASE(count_otherwise_holds_when_that_slot_becomes_unreadable, first_of_3, counts_otherwise(), cycle(),
@@ -182,7 +183,7 @@ CASE(count_otherwise_ends_a_bid, first_of_3, bids_after_w(), counts_otherwise(),
 CASE(count_otherwise_and_nobody_takes_over, follower, counts_otherwise(), cycle(), leaves_to(2),
      cycle(), is(m.noted[QD_NOTE_TAKEOVER], 0))
 
-/* ---- Beside a slower node ---- */
+/* ---- A slower peer ---- */
 
 TEST(elect_m_cycles_are_those_of_the_slowest_node, first_of_3)
 {

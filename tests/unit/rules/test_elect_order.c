@@ -1,5 +1,5 @@
-/* elect.c: whose bid is acked: the order of bidders, and a stranger's bid. qdisk-rules(7),
- * "Election". */
+/* Tests which bid a node acknowledges (qdiskd/rules/elect.c): the order of bidders, and bids
+ * from another partition. See qdisk-rules(7), "Election". */
 #include "rules_scene.h"
 
 static uint32_t acks(void)
@@ -9,8 +9,8 @@ static uint32_t acks(void)
 	return b->message == QD_MSG_ACK ? b->argument : 0;
 }
 
-/* Four nodes, me `me`; master 4 died in the ring {3,4} (seq 8) that it and node 3
- * showed; I am with 1 and 2 in the ring {1,2} (seq 9). Node 3 runs. */
+/* Set up four nodes. Nodes 1 and 2, one of which is `self_id`, form ring ID 9. Nodes 3 and 4 form
+ * ring ID 8. Node 4 is master, has stopped writing, and times out in the next cycle. */
 static void other_ring_had_the_master(uint32_t me)
 {
 	cluster_of(me, 4);
@@ -36,7 +36,7 @@ CASE(elect_bidder_is_acked_with_its_sequence, second_of_3, peer_bids(1, 42), cyc
 
 TEST(elect_bidder_of_a_higher_id_is_acked_too, second_of_3)
 {
-	/* 1 is about to run, 3 bids: 2 answers whoever bids */
+	/* Node 1 has not bid yet, so node 2 acknowledges node 3. */
 	peer_bids(3, 5);
 	cycle();
 	assert_int_equal(acks(), 3);
@@ -54,14 +54,14 @@ TEST(elect_ack_and_bid_end_with_the_score, second_of_3)
 	peer_bids(1, 42);
 	cycle();
 	m.in.score = 0;
-	cycles(12); /* it gives way to node 1 */
+	cycles(12); /* this node steps down for node 1 */
 	assert_int_equal(written()->message, QD_MSG_NONE);
 	m.in.score = 1;
 	peer(1)->state = QD_STATE_INIT;
 	cycle();
 	bids_after_w();
 	m.in.score = 0;
-	cycles(12); /* it gives way to node 1 */
+	cycles(12); /* this node steps down for node 1 */
 	assert_int_equal(written()->message, QD_MSG_NONE);
 	assert_int_equal(written()->state, QD_STATE_NONE);
 }
@@ -82,10 +82,10 @@ CASE(elect_held_bidder_comes_after_one_that_is_not, second_of_3,
 TEST(elect_bidder_in_the_last_masters_ring_comes_first, first_of_3)
 {
 	other_ring_had_the_master(2);
-	cycle(); /* dead now */
+	cycle(); /* the master times out */
 	peer_bids(1, 3);
 	peer_bids(3, 3);
-	m.in.cs.members = 7;		/* no stranger, whatever its block says */
+	m.in.cs.members = 7; /* node 3 is a member, so the ack needs no withdrawal */
 	cycle();
 	assert_int_equal(acks(), 3);
 }
@@ -94,7 +94,7 @@ CASE(elect_bidder_of_more_than_2_m_cycles_leaves_the_ring_out, first_of_3,
      other_ring_had_the_master(2), cycle(), peer_bids(1, 3), peer_bids(3, 3), m.in.cs.members = 7,
      cycles(2 * M), is(acks(), 3), cycle(), is(acks(), 1))
 
-/* One of them is enough: the other may see the ring otherwise. */
+/* One old bid is enough, because the bidders may disagree about the last master's partition. */
 CASE(elect_one_bidder_of_more_than_2_m_cycles_is_enough, first_of_3, other_ring_had_the_master(2),
      cycle(), peer_bids(1, 3), m.in.cs.members = 7, cycles(2 * M), peer_bids(3, 3), cycle(),
      is(acks(), 1))
@@ -106,22 +106,22 @@ TEST(elect_bid_begun_anew_ages_from_nothing, first_of_3)
 	m.in.cs.members = 7;
 	peer_bids(1, 3);
 	cycles(2 * M);
-	peer_bids(1, 4); /* another bid */
+	peer_bids(1, 4); /* a new bid */
 	peer_bids(3, 3);
 	cycle();
 	assert_int_equal(acks(), 3);
 	peer_bids(1, 0);
 	cycles(M);
-	peer_bids(1, 4); /* the same, after a pause */
+	peer_bids(1, 4); /* the same bid, after a pause */
 	cycle();
 	assert_int_equal(acks(), 3);
 }
 
-/* R8: the dead master's ring is often one that nobody is in any more. */
+/* The dead master's ring ID is often one that no node has any longer. */
 TEST(elect_ring_that_nobody_shows_counts_for_nothing, first_of_3)
 {
 	other_ring_had_the_master(2);
-	peer_ring(3, 10, 4); /* it has moved on */
+	peer_ring(3, 10, 4); /* node 3 has formed a new membership */
 	cycle();
 	peer_bids(1, 3);
 	peer_bids(3, 3);
@@ -139,7 +139,8 @@ CASE(elect_other_ring_bids_at_once_where_nobody_shows_the_masters, first_of_3,
 
 TEST(elect_held_bidder_is_acked_by_one_held_itself, second_of_3)
 {
-	/* 3's mark holds 1 and me alike; we are in different rings */
+	/* All three nodes are in different partitions. The voting mark of node 3 holds back both
+	 * node 1 and this node. */
 	ring(2, qd_bit(2));
 	peer_ring(1, 3, 1);
 	peer_ring(3, 4, 4);
@@ -150,7 +151,7 @@ TEST(elect_held_bidder_is_acked_by_one_held_itself, second_of_3)
 	assert_int_equal(acks(), 1);
 }
 
-/* ---- A stranger's bid ---- */
+/* ---- A bid from another partition ---- */
 
 static void stranger_bids(void)
 {
@@ -164,7 +165,7 @@ static void stranger_bids(void)
 	forget();
 }
 
-/* R2: what was cast before may still be counted. */
+/* Corosync may still count the vote that was cast before. */
 CASE(stranger_is_not_acked_before_0_is_cast, second_of_3, m.hand_stuck = false, stranger_bids(),
      m.hand_stuck = true, cycles(3), is(m.cast, 0), is(acks(), 0))
 CASE(stranger_is_acked_once_0_is_accepted_in_the_present_ring, second_of_3, stranger_bids(),
@@ -175,7 +176,7 @@ TEST(stranger_ack_after_another_ring_needs_another_0, second_of_3)
 	stranger_bids();
 	cycles(2);
 	assert_int_equal(acks(), 1);
-	m.hand_stuck = true;		/* the answer to this ring is owed */
+	m.hand_stuck = true; /* the withdrawal in the new membership stays unconfirmed */
 	ring(5, 6);
 	cycle();
 	assert_int_equal(acks(), 0);
@@ -192,7 +193,7 @@ TEST(stranger_that_is_a_member_of_my_ring_needs_no_0, second_of_3)
 	peer_is_master(3, 7);
 	cycles(2);
 	peer(3)->state = QD_STATE_RUN;
-	peer_ring(1, 3, 1); /* it is about to show mine */
+	peer_ring(1, 3, 1); /* node 1 has not recorded the current ring ID yet */
 	peer_bids(1, 3);
 	forget();
 	cycle();

@@ -1,5 +1,5 @@
-/* evict.c: when the dead are fenced, how often, and what of it is written. qdisk-rules(7),
- * "Fencing". */
+/* Tests when dead peers are fenced, how failures are retried, and how results are recorded
+ * (qdiskd/rules/fence.c and qdiskd/rules/evict.c). See qdisk-rules(7), "Fencing". */
 #include "rules_scene.h"
 
 CASE(fence_without_quorum_waits, master, m.stays_quorate = true, m.in.cs.quorate = false,
@@ -28,7 +28,7 @@ TEST(fence_pauses_grow_to_a_minute, bereaved)
 
 TEST(evict_fencing_that_fails_in_a_later_life_pauses, bereaved)
 {
-	alarm_at(L2); /* members forgotten */
+	alarm_at(L2); /* this node starts a new incarnation */
 	m.tick_ms += L2;
 	cycles(2);
 	fencing_ends(3, PEER_LIFE(3), QD_FENCE_FAILED);
@@ -44,7 +44,8 @@ CASE(storage_fencing_is_forgotten_if_the_node_runs_on_without_eviction, master,
      fencing_ends(3, PEER_LIFE(3), QD_FENCE_LOCKED), is(qd_fence_ask(&m.s, 3, false), QD_ASK_LOCKED),
      cycles(2), is(qd_fence_ask(&m.s, 3, false), QD_ASK_MAY))
 
-/* Its data is safe, so who starts services need not wait. All else goes on as if its fencing had failed. */
+/* Shared storage is safe, so Pacemaker may start the services. For every other purpose the node
+ * counts as not fenced. */
 TEST(fence_that_only_locks_out_is_over_and_the_node_is_not_dead, bereaved)
 {
 	fencing_ends(3, PEER_LIFE(3), QD_FENCE_LOCKED);
@@ -60,7 +61,7 @@ TEST(fence_that_only_locks_out_is_over_and_the_node_is_not_dead, bereaved)
 	assert_int_equal(m.noted[QD_NOTE_FENCE_LIED], 0);
 }
 
-/* "Last fence" in the master's own block dies with the master. */
+/* The result in the master's own block would be lost if the master died. */
 TEST(fence_with_success_is_written_into_the_eviction, bereaved)
 {
 	fencing_ends(3, PEER_LIFE(3), QD_FENCE_SUCCESS);
@@ -86,7 +87,7 @@ CASE(fence_of_a_node_that_came_back_is_dropped, bereaved,
      fencing_ends(3, PEER_LIFE(3), QD_FENCE_FAILED), writes_again(0xBEEF), m.beating |= qd_bit(3),
      cycles(10 * K), is(m.fences, 1), is(m.noted[QD_NOTE_FENCE_DROPPED], 1))
 
-/* It came back while it was being fenced, and dies again. */
+/* Node 3 comes back as a new incarnation while it is being fenced, and dies again. */
 static void next_incarnation_dies(void)
 {
 	writes_again(0xBEEF);
@@ -108,7 +109,7 @@ CASE(fence_of_the_next_incarnation_is_tried_without_means_too, bereaved,
 CASE(fence_is_not_begun_while_stopping, master, silent(3, K), m.in.cs.registered = true,
      event(QD_EV_STOP, 50), cycle(), is(m.fences, 0))
 
-/* A bidder that nothing but the mark of a node dead to it holds back. */
+/* Node 1 is about to bid. Only the voting mark of node 3, which has died, will hold it back. */
 static void held_bidder(void)
 {
 	no_master(1, 3);
@@ -125,7 +126,7 @@ CASE(fence_by_a_bidder_held_by_the_dead_is_begun, master, held_bidder(), cycles(
 TEST(fence_by_a_bidder_not_before_m_cycles, master)
 {
 	held_bidder();
-	peer(2)->state = QD_STATE_MASTER; /* until the death is known */
+	peer(2)->state = QD_STATE_MASTER; /* prevents bids until node 3 is dead */
 	cycles(K + 2);
 	peer(2)->state = QD_STATE_RUN;
 	cycles(M);
@@ -137,7 +138,7 @@ CASE(fence_by_a_bidder_needs_all_acks, master, held_bidder(), m.acking = 0,
 CASE(fence_by_a_bidder_of_one_not_dead_never, master, held_bidder(), m.beating |= qd_bit(3),
      cycles(3 * K), is(m.fences, 0), assert_int_not_equal(m.s.role, QD_STATE_MASTER))
 
-/* Node 2 cannot run but may still be counted, in a partition without me. */
+/* Node 2 is alive but not running, and may still vote in a partition without this node. */
 TEST(fence_by_a_bidder_held_by_a_living_one_too_waits, master)
 {
 	held_bidder();

@@ -1,10 +1,11 @@
-/* qdiskd/rules/fence.c: fencing over the LUN, fencing that is asked for, delays, and whom an
- * administrator may declare dead. qdisk-rules(7), "Fencing". */
+/* Tests poison-pill fencing, fencing on request, the fencing delays, and when an administrator
+ * may confirm that a node is off (qdiskd/rules/fence.c). See qdisk-rules(7), "Fencing" and
+ * "Fencing over the LUN". */
 #include "rules_scene.h"
 
 enum { WATCHDOG = 2000 };
 
-/* Master of three; node 3 beats with an armed watchdog, fence="lun". */
+/* Node 1 is the master of three nodes with fence="lun". Node 3 records an armed watchdog. */
 static void armed(void)
 {
 	master();
@@ -15,8 +16,7 @@ static void armed(void)
 	forget();
 }
 
-/* Cycles until node 3 counts as fenced, since the one that showed its last beat; at
- * most that many. */
+/* Run at most `most` cycles. Return after how many node 3 counts as fenced, or 0 if it does not. */
 static unsigned fenced_after(unsigned most)
 {
 	for (unsigned cycles = 1; cycles <= most; cycles++) {
@@ -27,22 +27,24 @@ static unsigned fenced_after(unsigned most)
 	return 0;
 }
 
-/* (timeout + K*I) * (1 + 1/2K), for a clock that is slower than this one; its last beat was
- * seen in a read that ended no later than one tick after it. */
+/* The expected wait, in milliseconds and in cycles: the watchdog's timeout plus
+ * heartbeat_timeout, increased by 1 part in 2 * tko for a slower clock. The last heartbeat is
+ * seen at most one tick after it was written. */
 enum { WAIT_MS = (WATCHDOG + K * I) * (2 * K + 1) / (2 * K) + 1, WAIT = (WAIT_MS + I - 1) / I };
 
 TEST(lun_node_counts_as_fenced_after_watchdog_and_k, armed)
 {
 	m.beating &= ~qd_bit(3);
 	assert_in_range(fenced_after(100), WAIT, WAIT + 1);
-	assert_int_equal(m.fences, 0);	/* no agent */
+	assert_int_equal(m.fences, 0); /* no fence agent was run */
 	assert_int_equal(m.evicted, qd_bit(3));
 	assert_int_equal(m.noted[QD_NOTE_FENCE_OK], 1);
 	cycles(2);
 	assert_true(m.eviction.ext.flags & QD_EXT_FENCED);
 }
 
-/* Node 2 rules meanwhile, and may vouch for node 3, which pets its watchdog then. */
+/* Node 2 has become master and may send liveness acks to node 3, which would then keep petting
+ * its watchdog. */
 TEST(lun_wait_ends_where_another_rules, armed)
 {
 	m.beating &= ~qd_bit(3);
@@ -55,8 +57,8 @@ TEST(lun_wait_ends_where_another_rules, armed)
 	assert_int_equal(fenced_after(100), 0);
 }
 
-/* Its clock is as slow as is assumed at most. Its last pet came (K-1)*I after its last
- * completion, and the watchdog's timeout after that it may still live. */
+/* Assume the slowest clock that the protocol allows. The peer's last pet comes withdraw_timeout
+ * after its last heartbeat, and it survives that pet by the watchdog's timeout. */
 TEST(lun_wait_outlasts_the_slowest_clock, armed)
 {
 	const uint64_t lives_ms = (uint64_t)(L1 + WATCHDOG) * (2 * K + 1) / (2 * K);
@@ -68,7 +70,7 @@ TEST(lun_wait_outlasts_the_slowest_clock, armed)
 	assert_true(m.in.cycle_start_ms > last_ms + lives_ms);
 }
 
-/* Node 3 may have petted its watchdog on that, without a beat. */
+/* This node's report of a failed disk may have let node 3 pet its watchdog without a heartbeat. */
 TEST(lun_wait_begins_anew_when_my_own_lun_was_dead, armed)
 {
 	silent(3, WAIT - 5);
@@ -88,13 +90,14 @@ CASE(lun_new_beat_begins_the_wait_anew, armed, silent(3, WAIT - 1), writes_again
      peer(3)->ext.flags = QD_EXT_ARMED, assert_in_range(fenced_after(100), WAIT, WAIT + 1 + 1),
      is(m.noted[QD_NOTE_NODE_UNDEAD], 1))
 
-/* It may write, and nobody would see it. */
+/* The peer may be writing heartbeats that no node can see. */
 CASE(lun_slot_that_cannot_be_read_begins_the_wait_anew, armed, silent(3, K + 1),
      m.evictions_lost = true, m.slot[2].result = QD_SLOT_CORRUPT, cycles(WAIT),
      assert_false(see(3)->fenced), m.slot[2].result = QD_SLOT_OK,
      assert_in_range(fenced_after(100), WAIT, WAIT + 1))
 
-/* Reads that fail say nothing; the first that does not shows that nothing was written. */
+/* Reads that do not complete prove nothing. The next one that does shows that no heartbeat was
+ * written in the meantime. */
 TEST(lun_late_reads_only_postpone, armed)
 {
 	silent(3, WAIT - 2);
@@ -106,7 +109,7 @@ TEST(lun_late_reads_only_postpone, armed)
 	assert_int_equal(fenced_after(3), 1);
 }
 
-/* Whoever evicted it may have seen beats that I have not. */
+/* The eviction may have overwritten heartbeats that this node never saw. */
 CASE(lun_eviction_by_another_of_one_not_dead_to_me_counts_from_its_sight, armed, silent(3, 3),
      evict(3, 2, PEER_LIFE(3)), assert_in_range(fenced_after(100), WAIT, WAIT + 1))
 CASE(lun_node_without_armed_watchdog_is_refused_once, armed,
@@ -114,8 +117,8 @@ CASE(lun_node_without_armed_watchdog_is_refused_once, armed,
      is(fenced_after(10 * WAIT), 0), is(m.noted[QD_NOTE_FENCE_UNARMED], 1),
      is(m.s.fenced.result, QD_FENCE_UNDEFINED))
 
-/* It disarms when its leaving block, which still says armed, has completed: here nobody
- * could read its slot when it completed. */
+/* A node disarms its watchdog after writing its shutdown record, which still has the armed flag.
+ * Here the slot was unreadable when the record was written. */
 TEST(lun_node_that_has_left_is_not_waited_for, armed)
 {
 	silent(3, K + 1);
@@ -129,7 +132,7 @@ TEST(lun_node_that_has_left_is_not_waited_for, armed)
 	assert_int_equal(fenced_after(10 * WAIT), 0);
 }
 
-/* The same, but its eviction stands over the leaving block that nobody could read. */
+/* As above, but an eviction has overwritten the shutdown record before any node could read it. */
 TEST(lun_node_that_may_have_left_under_its_eviction_is_refused, armed)
 {
 	silent(3, 2);
@@ -149,7 +152,7 @@ CASE(lun_block_without_extension_is_refused, armed, peer_is_legacy(3), cycles(8)
 CASE(lun_switched_off_by_a_reload_goes_on_with_agents, armed, silent(3, K + 2),
      m.s.p.fence_lun = false, cycles(2), is(m.fences, 1))
 
-/* A ring without me may vouch for its members until it has seen me bid, or rule. */
+/* Another partition may send liveness acks until it has seen this node bid or become master. */
 TEST(lun_wait_leaves_time_to_hear_of_my_bid_and_of_my_mastership, first_of_3)
 {
 	ring(9, 3);
@@ -160,7 +163,7 @@ TEST(lun_wait_leaves_time_to_hear_of_my_bid_and_of_my_mastership, first_of_3)
 	assert_int_equal(see(3)->may_pet_ms, m.tick_ms + L2);
 }
 
-/* ---- Asked for ---- */
+/* ---- Fencing on request ---- */
 
 static void ask(uint32_t id, bool lun)
 {
@@ -179,13 +182,13 @@ TEST(asked_over_the_lun_no_agent_runs_and_the_wait_is_whole, armed)
 	m.s.p.fence_lun = false;
 	m.s.p.fencing = false;
 	ask(3, true);
-	m.beating &= ~qd_bit(3);	/* it obeys */
+	m.beating &= ~qd_bit(3); /* the peer obeys its eviction */
 	assert_in_range(fenced_after(100), WAIT, WAIT + 2);
 	assert_int_equal(m.fences, 0);
 	assert_int_equal(qd_fence_ask(&m.s, 3, true), QD_ASK_DONE);
 }
 
-/* Long enough to say so in the ring, not to lose mastership. */
+/* Fail reads for long enough that this node reports a disk failure, but remains master. */
 static void disk_is_away_for_a_moment(void)
 {
 	for (unsigned i = 0; i < K && !m.says.lun_dead; i++)
@@ -194,7 +197,8 @@ static void disk_is_away_for_a_moment(void)
 	cycles(2);
 }
 
-/* Beside agents a node pets its watchdog for as long as it takes the disk to be away for all. */
+/* If fence agents are configured, a node keeps petting its watchdog for as long as it assumes a
+ * disk outage. */
 TEST(asked_over_the_lun_is_refused_where_the_disk_may_be_away_for_the_victim, armed)
 {
 	m.s.p.fence_lun = false;
@@ -213,7 +217,7 @@ CASE(asked_over_the_lun_beside_agents_that_run, armed, m.s.p.fence_lun = false, 
      is(qd_fence_ask(&m.s, 3, true), QD_ASK_MAY), ask(3, true),
      assert_int_not_equal(fenced_after(WAIT), 0))
 
-/* A node that was never seen to beat has no life to evict: agents alone. */
+/* A node that was never seen running is not evicted, so only the agents act. */
 CASE(asked_for_a_node_that_never_beat_agents_are_run, armed, m.s.p.fence_lun = false,
      m.beating &= ~qd_bit(3), see(3)->beating = false, ask(3, false), cycle(), is(m.fences, 1),
      is(m.evictions, 0))
@@ -259,7 +263,7 @@ TEST(asked_every_answer_has_words)
 	assert_string_equal(qd_fence_answer_text((enum qd_fence_answer)9999), "unknown");
 }
 
-/* ---- Delays, lies, acknowledgement ---- */
+/* ---- Delays, false successes and manual confirmation ---- */
 
 TEST(delay_after_a_death_is_waited_for, master)
 {
@@ -267,7 +271,7 @@ TEST(delay_after_a_death_is_waited_for, master)
 	m.s.p.post_join_ms = 6000;
 	silent(3, K + 1 + 2000 / I - 1);
 	assert_int_equal(m.fences, 0);
-	assert_int_equal(m.evicted, qd_bit(3));	/* that does not wait */
+	assert_int_equal(m.evicted, qd_bit(3)); /* the eviction is not delayed */
 	cycles(2);
 	assert_int_equal(m.fences, 1);
 }
@@ -276,7 +280,7 @@ CASE(delay_after_a_start_counts_where_a_node_has_come_up_meanwhile, master,
      m.s.p.post_fail_ms = 2000, m.s.p.post_join_ms = 6000, silent(3, 3), m.s.joined_ms = m.tick_ms,
      cycles(K + 1 - 3 + 6000 / I - 1), is(m.fences, 0), cycles(2), is(m.fences, 1))
 
-/* Every new beat after a success is said; the second time a pause is made. */
+/* A heartbeat after a reported success is logged. From the second time on, the retry is delayed. */
 TEST(lied_about_node_is_fenced_again_and_not_in_every_cycle, bereaved)
 {
 	for (unsigned i = 0; i < 10; i++) {

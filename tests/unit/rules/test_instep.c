@@ -1,5 +1,5 @@
-/* instep.c: who is waited for before a restart in step, and when it may begin:
- * qdisk(5), "Restart in step". */
+/* Tests the coordinated restart (qdiskd/rules/instep.c): which nodes are waited for, and when
+ * this node may stop. See qdisk(5), "Restart in step". */
 #include "rules_scene.h"
 
 #define WISH 0x77u
@@ -16,7 +16,7 @@ static qd_mask awaited(void) { return qd_instep_awaited(&m.s, wishes, WISH, m.ti
 
 static void wish(uint32_t id, uint32_t digest) { wishes[id - 1] = digest; }
 
-/* A clean stop of a peer; `voting`: its corosync still counts it. */
+/* Shut a peer down cleanly. If `voting` is true, its voting mark remains set. */
 static void leaves(uint32_t id, bool voting)
 {
 	struct qd_block *b = peer(id);
@@ -34,7 +34,7 @@ CASE(awaits_all_who_beat_until_they_wish_the_same, all_run, is(awaited(), qd_bit
 CASE(awaits_who_beats_outside_the_ring, all_run, wish(1, WISH), ring(8, qd_bit(1) | qd_bit(2)),
      cycle(), is(awaited(), qd_bit(3)))
 
-/* Its daemon may be on its way back, with whatever its file says. */
+/* The member's daemon may be about to start again, with any configuration. */
 CASE(awaits_a_silent_member_of_the_ring_until_z, all_run, wish(1, WISH), silent(3, Z / I - 1),
      is(awaited(), qd_bit(3)), silent(3, 2), is(awaited(), 0))
 CASE(awaits_nobody_who_is_dead_and_out_of_the_ring, all_run, wish(1, WISH), silent(3, K + 2),
@@ -67,7 +67,7 @@ CASE(awaits_whose_slot_cannot_be_read_while_its_daemon_runs, all_run, wish(1, WI
 
 TEST(votes_of_the_members_must_be_a_quorum, all_run)
 {
-	m.in.cs.quorum = 3;	/* of 3 nodes and 2 votes */
+	m.in.cs.quorum = 3; /* three nodes, and two votes of the quorum disk */
 	cycle();
 	assert_true(qd_instep_votes(&m.s));
 	assert_true(qd_instep_may_leave(&m.s));
@@ -78,7 +78,7 @@ TEST(votes_of_the_members_must_be_a_quorum, all_run)
 	assert_false(qd_instep_may_leave(&m.s));
 }
 
-/* Somebody has lowered what corosync goes by. */
+/* An administrator has lowered corosync's expected votes. */
 CASE(votes_are_counted_by_what_is_configured, all_run, ring(8, qd_bit(1) | qd_bit(2)),
      m.in.cs.quorum = 2, cycle(), assert_false(qd_instep_votes(&m.s)))
 
@@ -98,7 +98,7 @@ TEST(leaves_only_a_ring_that_is_shown_to_be_quorate, all_run)
 	assert_true(qd_instep_may_leave(&m.s));
 }
 
-/* It has died; its corosync is a member until the token is lost. */
+/* Node 3 has died, but corosync lists it as a member until the token times out. */
 TEST(leaves_nobody_to_a_ring_with_a_dead_member, all_run)
 {
 	cycle();
@@ -113,21 +113,21 @@ TEST(leaves_nobody_to_a_ring_with_a_dead_member, all_run)
 	ring(8, qd_bit(1) | qd_bit(2));
 	cycle();
 	assert_false(qd_instep_may_leave(&m.s));
-	ring(12, qd_bit(1) | qd_bit(2) | qd_bit(3)); /* it is back, without its qdiskd */
+	ring(12, qd_bit(1) | qd_bit(2) | qd_bit(3)); /* node 3 is back, without qdiskd */
 	cycle();
 	assert_true(qd_instep_may_leave(&m.s));
 }
 
-/* It was away for so short a time that its qdiskd is not given up yet. */
+/* The node was gone so briefly that its heartbeats have not timed out yet. */
 CASE(leaves_with_a_member_that_is_back_without_its_daemon, all_run, cycle(), silent(3, 4),
      assert_false(qd_instep_may_leave(&m.s)), ring(12, qd_bit(1) | qd_bit(2) | qd_bit(3)), cycle(),
      assert_true(qd_instep_may_leave(&m.s)))
 
-/* Its corosync would have lost it long ago, were it dead. */
+/* If the node were dead, corosync would have dropped it long ago. */
 CASE(leaves_with_an_evicted_member_that_stays_in_the_ring, all_run, cycle(), silent(3, 1), evict(3, 1, PEER_LIFE(3)), cycles(K),
      assert_false(qd_instep_may_leave(&m.s)), cycles((unsigned)qd_forget_ms(&m.s) / I), assert_true(qd_instep_may_leave(&m.s)))
 
-/* The last read that could be made has shown a new beat. */
+/* The last successful read of the slot showed a new heartbeat. */
 CASE(leaves_nobody_to_a_member_whose_slot_has_become_unreadable, all_run, tick(), read_slow(20), write_done(30),
      m.slot[2].result = QD_SLOT_CORRUPT, silent(3, 3), assert_false(qd_instep_may_leave(&m.s)))
 
@@ -148,12 +148,12 @@ TEST(leaves_no_lun_that_does_not_answer, all_run)
 
 CASE(leaves_once, all_run, cycle(), event(QD_EV_STOP, 50), assert_false(qd_instep_may_leave(&m.s)))
 
-/* It could not stop cleanly, and its watchdog would go on. */
+/* The node could not write its shutdown record, so its watchdog would stay armed. */
 CASE(does_not_leave_while_its_disk_is_dead, all_run, cycle(),
      assert_true(qd_instep_may_leave(&m.s)), m.s.alive.words.lun_dead = true,
      assert_false(qd_instep_may_leave(&m.s)))
 
-/* Its corosync did not answer when it stopped, so its block says for ever that it may be counted. */
+/* The peer's corosync did not respond during the shutdown, so its voting mark is never cleared. */
 CASE(leaves_with_a_member_that_was_counted_when_it_left, all_run, wish(1, WISH), leaves(3, true),
      silent(3, 2), assert_false(qd_instep_may_leave(&m.s)), silent(3, Z / I + 1), is(awaited(), 0),
      assert_true(qd_instep_may_leave(&m.s)))

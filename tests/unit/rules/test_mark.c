@@ -1,7 +1,8 @@
-/* vote.c: when my voting mark is set and cleared. qdisk-rules(7), "Voting mark". */
+/* Tests when this node's voting mark is set and cleared, and which view it records
+ * (qdiskd/rules/vote.c). See qdisk-rules(7), "Voting mark". */
 #include "rules_scene.h"
 
-/* Take the vote away: the 0 is cast and answered, a block written after it. */
+/* Remove this node from the quorate set, and run until it has withdrawn and written a block. */
 static void vote_ends(void)
 {
 	peer(1)->master_mask = 5;
@@ -14,7 +15,7 @@ TEST(mark_in_sync_of_a_smaller_ring_is_what_is_left, follower)
 {
 	ring(2, 6);
 	m.in.cs.in_sync = m.in.cs.quorate = true;
-	m.in.cs.view = 3;	/* 2 of 3, quorate by the device */
+	m.in.cs.view = 3; /* two of three nodes, quorate only with the quorum disk */
 	m.stays_quorate = true;
 	express(50);
 	assert_int_equal(written()->ext.view, 2);
@@ -22,7 +23,7 @@ TEST(mark_in_sync_of_a_smaller_ring_is_what_is_left, follower)
 
 TEST(mark_in_sync_of_a_view_quorate_by_nodes_is_the_ring, follower)
 {
-	m.in.cs.quorum = 2;	/* which 2 and 3 have by themselves */
+	m.in.cs.quorum = 2; /* nodes 2 and 3 reach this by themselves */
 	cycle();
 	ring(2, 3);
 	m.in.cs.in_sync = m.in.cs.quorate = true;
@@ -38,13 +39,13 @@ CASE(mark_stays_while_a_poll_may_be_on_its_way, follower, ring(2, 3), cycles(2),
      m.in.cs.unheard = true, vote_ends(), assert_true(marked()), m.in.cs.unheard = false, cycles(1),
      assert_false(marked()))
 
-/* C1: total votes and cast flag change at once and confirm nothing. */
+/* Votequorum's total and its cast flag change immediately, and so prove nothing. */
 CASE(mark_stays_while_quorate_is_still_shown, follower, ring(2, 3), cycles(2),
      m.stays_quorate = true, vote_ends(), assert_true(marked()))
 
 TEST(mark_is_cleared_where_the_nodes_alone_are_quorate, follower)
 {
-	m.stays_quorate = true;		/* 3 of 3 */
+	m.stays_quorate = true; /* all three nodes are members */
 	vote_ends();
 	assert_false(marked());
 }
@@ -61,22 +62,23 @@ CASE(mark_stays_when_the_0_was_cast_in_an_older_ring, follower, peer(1)->master_
 
 TEST(mark_zero_in_a_smaller_ring_still_quorate_keeps_it, follower)
 {
-	/* the view of the last write was {1,2,3}; the ring is {1,2} now */
+	/* The last block recorded the view of nodes 1 to 3. The new membership is nodes 1 and 2. */
 	m.stays_quorate = true;
 	peer(1)->master_mask = 5;
 	ring(2, 3);
 	m.in.cs.quorate = true;
-	m.s.fitness.outranked = true;	/* answers 0 before any write in this ring */
+	m.s.fitness.outranked = true; /* withdraws before any write in this membership */
 	event(QD_EV_RING, 50);
 	assert_int_equal(m.cast, 0);
 	event(QD_EV_RING, 60);
 	assert_true(m.s.vote.mark);
 }
 
-/* R1: the 0 of before, confirmed long ago, says nothing about the 1 to come. */
+/* Take this node out of the quorate set and add it again. The withdrawal that was confirmed in
+ * between must not clear the voting mark for the new cast. */
 static void seat_given(void)
 {
-	ring(2, 3); /* two of three: quorate by the device only */
+	ring(2, 3); /* two of three nodes, quorate only with the quorum disk */
 	peer(1)->master_mask = 1;
 	cycles(4);
 	assert_false(marked());
@@ -96,7 +98,7 @@ CASE(mark_set_for_a_vote_that_was_not_cast_goes_again, follower, ring(2, 3),
 CASE(mark_is_cleared_when_corosync_has_ended, follower,
      m.in.cs = (struct qd_corosync){ .ended = true }, cycles(2), assert_false(marked()))
 
-/* The connection alone says nothing about who counts whom. */
+/* A lost connection does not prove that corosync has stopped counting the vote. */
 CASE(mark_stays_when_the_connection_is_lost, follower, m.in.cs = (struct qd_corosync){ 0 },
      cycles(3 * K), assert_true(marked()), is(written()->ext.view, 7))
 CASE(mark_cleared_is_shown_soon, follower, peer(1)->master_mask = 5, cycle(), assert_true(marked()),

@@ -1,5 +1,6 @@
-/* member.c: who is down for another reason: a new life, a bad slot, an eviction, a
- * leftover. qdisk-rules(7), "Members". */
+/* Tests how a peer's state changes for reasons other than missed heartbeats: a new incarnation,
+ * an unreadable slot, an eviction, or a leftover block (qdiskd/rules/member.c). See
+ * qdisk-rules(7), "Members". */
 #include "rules_scene.h"
 
 static void corrupt(uint32_t id, bool is)
@@ -18,23 +19,23 @@ CASE(member_new_incarnation_counts_from_nothing, follower, peer(3)->incarnation+
 CASE(member_new_incarnation_of_the_dead_is_alive, follower, silent(3, K + 1),
      assert_true(see(3)->silent), peer(3)->incarnation++, express(50), assert_false(see(3)->silent))
 
-/* Another incarnation than the one found is a beat seen in this life. */
+/* An incarnation that differs from the one found at startup counts as a heartbeat. */
 CASE(member_new_incarnation_of_a_leftover_is_seen_beating, fresh, peer(3)->state = QD_STATE_RUN,
      cycles(3), assert_false(see(3)->beating), peer(3)->incarnation++, cycle(),
      assert_true(see(3)->beating))
 
-/* Row 18: a quick restart is another life. */
+/* Even a quick restart is recognized as a new incarnation. */
 TEST(legacy_18_quick_restart_is_seen, follower)
 {
-	peer(3)->incarnation++; /* same second, same beat */
+	peer(3)->incarnation++; /* with the same timestamp and sequence number */
 	m.beating &= ~qd_bit(3);
 	cycle();
 	assert_int_equal(m.noted[QD_NOTE_NODE_DOWN], 1);
 }
 
-/* ---- Bad slots ---- */
+/* ---- Unreadable slots ---- */
 
-/* Row 03: a bad slot concerns its own node only. */
+/* An unreadable slot affects only its own node. */
 CASE(legacy_03_bad_slot_is_a_miss_of_its_node_only, follower, corrupt(3, true), cycle(),
      is(see(3)->missed, 1), is(see(1)->missed, 0))
 CASE(legacy_03_bad_slot_of_a_follower_costs_no_vote, follower, corrupt(3, true), cycles(3 * K),
@@ -44,7 +45,7 @@ CASE(legacy_03_one_bad_read_of_the_masters_slot_costs_no_vote, follower, corrupt
 
 TEST(legacy_03_slots_of_strangers_concern_nobody, follower)
 {
-	/* 4..64 are garbage all the time; make one of them a living master */
+	/* Slots 4 to 64 always hold garbage. Make one of them look like a live master. */
 	m.slot[40] = m.slot[0];
 	for (unsigned i = 0; i < K; i++) {
 		m.slot[40].block.node_id = m.slot[40].block.writer_id = 41;
@@ -61,23 +62,23 @@ CASE(member_readable_again_is_believed, follower, corrupt(3, true), cycles(K), c
      cycle(), assert_true(see(3)->up), is(see(3)->missed, 0), is(m.noted[QD_NOTE_SLOT_GOOD], 1))
 CASE(member_unreadable_beyond_k_is_not_up, follower, corrupt(3, true), cycles(K + 1), assert_false(see(3)->up))
 
-/* What completed behind the last look that could read the slot was seen by nobody. */
+/* Heartbeats that were written after the last successful read could not be seen. */
 CASE(member_unreadable_after_misses_is_dead_only_after_k_more, follower, silent(3, K - 1),
      corrupt(3, true), cycles(K - 1), assert_false(see(3)->silent), cycle(),
      assert_true(see(3)->silent))
 
-/* A single garbled look at a silent node puts its death off until the next one. */
+/* One garbled read postpones the timeout only until the next read. */
 CASE(member_silent_with_one_bad_look_is_dead_at_the_next, follower, silent(3, K), corrupt(3, true),
      cycle(), assert_false(see(3)->silent), corrupt(3, false), silent(3, 1),
      assert_true(see(3)->silent))
 
-/* ---- Verdicts ---- */
+/* ---- Evictions and leftover blocks ---- */
 
-/* R6: only the master's verdict lasts. */
+/* Only a master's eviction is permanent. A follower's timeout ends with the next heartbeat. */
 CASE(member_silent_at_a_follower_counts_anew_at_its_next_beat, follower, silent(3, K + 1),
      m.beating |= qd_bit(3), cycles(U + 1), assert_true(see(3)->up), assert_false(see(3)->silent))
 
-/* Torn: whom it names is lost. It counts as voting in a view without me. */
+/* A torn eviction has lost its victim's incarnation, so the slot counts as unreadable. */
 CASE(member_eviction_torn_is_unreadable, follower, cycles(3), evict(3, 1, 0),
      peer(3)->has_ext = false, cycle(), assert_false(m.s.member[2].readable),
      assert_false(m.s.member[2].evicted))
@@ -85,7 +86,7 @@ CASE(member_eviction_seen_is_down, follower, evict(3, 1, PEER_LIFE(3)), cycles(3
      assert_false(see(3)->up), is(m.noted[QD_NOTE_NODE_EVICTED], 1),
      is(m.note[QD_NOTE_NODE_EVICTED].node, 3))
 
-/* Row 35: undead for everybody until a new incarnation. */
+/* All nodes treat the peer as undead until it has a new incarnation. */
 CASE(legacy_35_undead_is_not_up_for_a_follower, follower, evict(3, 1, PEER_LIFE(3)), cycle(),
      writes_again(PEER_LIFE(3)), m.beating |= qd_bit(3), cycles(3 * K), assert_false(see(3)->up))
 CASE(legacy_35_undead_is_up_in_a_new_incarnation, follower, evict(3, 1, PEER_LIFE(3)), cycle(),
@@ -93,7 +94,7 @@ CASE(legacy_35_undead_is_up_in_a_new_incarnation, follower, evict(3, 1, PEER_LIF
 CASE(member_eviction_of_an_earlier_life_makes_nobody_undead, follower, evict(3, 1, 0x5), cycle(),
      writes_again(PEER_LIFE(3)), m.beating |= qd_bit(3), cycles(U + 2), assert_true(see(3)->up))
 
-/* A legacy master evicts in its own incarnation's name. */
+/* An eviction by CMAN carries the master's incarnation, not the victim's. */
 TEST(legacy_35_undead_by_a_legacy_eviction_is_not_up, follower)
 {
 	struct qd_status_ext ext = peer(3)->ext;
@@ -126,10 +127,10 @@ TEST(undead_master_is_not_live, follower)
 	assert_int_not_equal(m.s.master, 1);
 }
 
-/* Row 05: a block left over from an earlier life is nobody. */
+/* A block that is left over from an earlier incarnation does not show a live node. */
 TEST(legacy_05_leftover_running_block_is_nobody, fresh)
 {
-	peer(3)->state = QD_STATE_RUN; /* and never a beat */
+	peer(3)->state = QD_STATE_RUN; /* but it never writes a heartbeat */
 	cycles(5 * K);
 	assert_false(see(3)->up);
 	assert_false(see(3)->silent);

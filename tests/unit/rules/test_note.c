@@ -1,4 +1,4 @@
-/* note.c: words for what the mind notes. */
+/* Tests the texts, levels and formatting of the protocol's log messages (qdiskd/rules/note.c). */
 #include <syslog.h>
 
 #include "rules_fixture.h"
@@ -52,7 +52,7 @@ TEST(note_every_node_note_names_the_node)
 		has(line(ids[i], 57, 1, 2), "57");
 }
 
-/* What administrators of cman grep for. */
+/* Administrators who come from CMAN search the log for these texts. */
 TEST(note_keeps_the_words_of_cman)
 {
 	static const struct { enum qd_note_id id; uint32_t node; uint64_t a, b; const char *words; } rows[] = {
@@ -88,7 +88,7 @@ TEST(note_keeps_the_words_of_cman)
 					 rows[i].words, strlen(rows[i].words)), 0);
 }
 
-/* `journalctl -p warning` is what is read in the morning. */
+/* These messages must appear in `journalctl -p warning`. */
 TEST(note_of_a_death_or_a_fencing_is_a_warning)
 {
 	static const enum qd_note_id ids[] = {
@@ -111,7 +111,7 @@ TEST(note_that_makes_others_wait_names_the_way_out)
 CASE(note_vote_says_what_and_why, NULL, assert_string_equal(line(QD_NOTE_VOTE, 2, QD_VOTE_CASTS_0, QD_WHY_SCORE),
 			 "vote withdrawn: a node with a better score is running"))
 
-/* "no write has completed" would send him to the wrong cable. */
+/* If writes succeed, "no write completed" would point the administrator to the wrong fault. */
 TEST(note_of_a_silence_says_whether_writes_land)
 {
 	assert_string_equal(line(QD_NOTE_SILENCE, 2, 1400, 0), "no write completed for 1400 ms, vote withdrawn");
@@ -181,7 +181,7 @@ TEST(note_out_of_range_is_survived)
 	assert_string_equal(qd_why_text((enum qd_why)9999), "unknown");
 }
 
-/* Whatever the room, it ends with a NUL inside it and nothing is written behind. */
+/* For every buffer size, the text is terminated and nothing is written beyond the buffer. */
 TEST(note_too_long_for_the_room_is_cut)
 {
 	struct qd_note note = { .id = QD_NOTE_SCORE_SHORT, .node = 64, .a = UINT64_MAX, .b = UINT64_MAX };

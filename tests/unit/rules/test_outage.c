@@ -1,7 +1,9 @@
-/* outage.c: qdisk-rules(7), "An outage of the quorum disk". */
+/* Tests outage mode (qdiskd/rules/outage.c): the exchange of promises, which partition stays
+ * quorate, the return of the disk, and starting during an outage. See qdisk-rules(7), "An outage
+ * of the quorum disk". */
 #include "rules_scene.h"
 
-enum { LONG = 4 * FORGETS / I }; /* ticks: longer than every wait */
+enum { LONG = 4 * FORGETS / I }; /* in ticks; longer than any wait */
 
 #define others() (m.s.p.nodes & ~qd_bit(m.s.p.node_id))
 #define bound()	 qd_outage_bound(&m.s)
@@ -15,7 +17,7 @@ static void others_show(uint32_t flags)
 	}
 }
 
-/* Node 1 is master. */
+/* Run node `self_id` in a cluster with without_disk, in which node 1 is master. */
 static void runs_as(uint32_t me, uint32_t nodes)
 {
 	cluster_of(me, nodes);
@@ -88,7 +90,7 @@ static void other_of_pair(void)
 	outage_as(2, 2);
 }
 
-/* The others were running when they wrote last. */
+/* Node 2 starts alone. The peers' last blocks record them as running. */
 static void starts_alone(void)
 {
 	cluster_of(2, 3);
@@ -131,7 +133,7 @@ CASE(outage_vote_needs_every_promise, begins, m.in.cs.promised = 1, ticks_withou
 CASE(outage_vote_needs_promises_that_are_newer_than_my_last_plain_beat, begins, m.in.cs.promised_ms = m.tick_ms,
      ticks_without_disk(LONG), is(m.cast, 0))
 
-/* ---- Who goes on ---- */
+/* ---- Which partition stays quorate ---- */
 
 CASE(outage_majority_goes_on, one_of_3, ring_is(6), ticks_without_disk(LONG), is(m.votes[0], 0), is(m.fenced, 1))
 
@@ -150,7 +152,7 @@ CASE(outage_vote_ends_with_other_votes, one_of_3, votes_change(), ticks_without_
 CASE(outage_majority_waits_for_a_node_that_counts_fewer, one_of_3, see(1)->block.ext.quorum = 1, ring_is(6),
      is(qd_outage_awaited(&m.s), 1))
 
-/* ---- The disk is back ---- */
+/* ---- The disk returns ---- */
 
 CASE(outage_beats_say_that_i_go_on_until_the_other_is_back, master_of_pair, ring_is(1), disk_returns(0, LONG),
      is(shows(QD_EXT_GOES_ON), true), is(m.votes[0], 0))
@@ -170,7 +172,7 @@ CASE(outage_beats_of_one_that_goes_on_free_nobody, one_of_3, others_show(QD_EXT_
 CASE(outage_forbids_another_program, one_of_3, others_show(QD_EXT_GOES_ON), disk_returns(5, LONG),
      assert_non_null(qd_hand_on_refusal(&m.s)))
 
-/* ---- A start ---- */
+/* ---- Starting during an outage ---- */
 
 CASE(outage_daemon_starts_bound, starts_alone, cycles(LONG), is(m.votes[1], 0), is(m.s.role, QD_STATE_RUN),
      is(m.s.vote.why, QD_WHY_BOUND), is(m.fenced, 5))

@@ -1,5 +1,5 @@
-/* own.c: our own slot: what is written, and what else may be found there. qdisk-rules(7),
- * "Own block". */
+/* Tests what a node writes to its own slot, and how it reacts to finding anything else there
+ * (qdiskd/rules/own.c). See qdisk-rules(7), "Own block". */
 #include "rules_scene.h"
 
 /* ---- The block ---- */
@@ -71,13 +71,13 @@ CASE(own_slot_readable_again_casts, follower, m.slot[1].result = QD_SLOT_CORRUPT
 CASE(evicted_in_my_incarnation_fences_myself, follower, evict(2, 1, LIFE), cycle(),
      is(m.self_fence, QD_FENCED_EVICTED))
 
-/* R3: a node that was evicted once starts like any other. */
+/* A node that was evicted before its reboot starts normally. */
 CASE(evicted_in_an_earlier_life_is_overwritten, fresh, evict(2, 1, PEER_LIFE(2)), cycle(),
      is(m.self_fence, -1), is(m.own_writes, 1))
 
 TEST(evicted_late_in_an_earlier_life_is_overwritten, follower)
 {
-	/* by a write that completed after mine had */
+	/* The eviction reaches the disk after this node's own write. */
 	evict(2, 1, 0x77);
 	cycle();
 	assert_int_equal(m.self_fence, -1);
@@ -87,7 +87,7 @@ TEST(evicted_late_in_an_earlier_life_is_overwritten, follower)
 CASE(evicted_by_legacy_at_start_is_overwritten, fresh, evict(2, 1, 0), own()->has_ext = false,
      cycle(), is(m.self_fence, -1))
 
-/* Of a master that writes extensions it is torn: it may be of an earlier life. */
+/* This master writes extensions, so the eviction is torn and may name an earlier incarnation. */
 CASE(evicted_by_a_torn_block_is_overwritten, follower, evict(2, 1, 0), own()->has_ext = false,
      cycle(), is(m.self_fence, -1), is(written()->state, QD_STATE_RUN))
 CASE(evicted_by_legacy_after_my_completion_fences_myself, follower, peer_is_legacy(1), cycles(3),
@@ -96,7 +96,7 @@ CASE(evicted_nothing_follows_the_self_fence, follower, evict(2, 2, LIFE), cycles
      cycles(3), is(m.own_writes + m.votes[0] + m.votes[1] + m.pets, 0),
      assert_true(m.s.wake_ms == UINT64_MAX))
 
-/* ---- Foreign, stale ---- */
+/* ---- Foreign and stale blocks ---- */
 
 static void foreign(uint64_t beat)
 {
@@ -104,11 +104,11 @@ static void foreign(uint64_t beat)
 				    .incarnation = 0xF00, .has_ext = true, .ext = { .beat = beat } };
 }
 
-/* Row 19: somebody else wrote here. */
+/* Another writer has used this node's slot. */
 CASE(legacy_19_foreign_block_casts_0_and_is_overwritten, follower, foreign(5), cycle(),
      is(m.cast, 0), is(m.own_writes, 1), is(m.noted[QD_NOTE_FOREIGN], 1), is(m.exit, -1))
 
-/* R13: that is how a late write of my earlier life looks. */
+/* A delayed write of an earlier incarnation looks like this. */
 CASE(own_block_of_an_earlier_life_completion_late_is_survived, follower, foreign(5), cycles(2),
      foreign(5), cycles(3), is(m.exit, -1), is(m.cast, 1))
 CASE(legacy_19_twin_is_found_within_two_cycles, follower, foreign(5), cycle(), foreign(6), cycle(),

@@ -1,4 +1,5 @@
-/* Which partition keeps the master role after a network failure: rules/partition.c. */
+/* Tests which partition keeps the master role after a network failure
+ * (qdiskd/rules/partition.c). See qdisk-rules(7), "Partitions". */
 #include "rules_scene.h"
 
 #define FENCES	QD_EXT_CAN_FENCE

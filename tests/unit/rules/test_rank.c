@@ -1,11 +1,12 @@
-/* rank.c: who gives way to whom. qdisk-rules(7), "Score". */
+/* Tests when a node steps down for a higher-ranked one, resumes, or reboots because of its score
+ * (qdiskd/rules/rank.c). See qdisk-rules(7), "Score". */
 #include "rules_scene.h"
 
-enum { SETTLE = 10 }; /* intervals for which both judgements stand */
+enum { SETTLE = 10 }; /* intervals for which both ranks must be stable */
 
 static void unfit_is(uint32_t id) { peer(id)->ext.flags |= QD_EXT_UNFIT; }
 
-/* ---- Giving way ---- */
+/* ---- Stepping down ---- */
 
 TEST(unfit_gives_way_to_a_fit_node_after_a_while, follower)
 {
@@ -29,12 +30,13 @@ CASE(unfit_gives_way_to_nobody_who_does_not_run, master, peers_are(6, QD_STATE_N
 CASE(unfit_for_a_moment_costs_nothing, follower, m.in.score = 0, cycles(SETTLE - 1), m.in.score = 1,
      cycles(5 * SETTLE), is(m.s.role, QD_STATE_RUN), is(m.votes[0], 0))
 
-/* Its judgement must have stood as long as mine: it may only have recovered first. */
+/* The peer's rank must be stable too, because the peer may merely have recovered first. */
 CASE(unfit_waits_for_the_other_to_settle, follower, unfit_is(1), unfit_is(3), m.in.score = 0,
      cycles(3 * SETTLE), peer(3)->ext.flags = 0, cycles(SETTLE), is(m.s.role, QD_STATE_RUN),
      cycle(), is(m.s.role, QD_STATE_NONE))
 
-/* Five nodes, one vote of the device: two with it are no quorum, three are. */
+/* There are five nodes, and the quorum disk has one vote. With it, three nodes are quorate and
+ * two are not. */
 TEST(side_that_cannot_be_quorate_gives_way, fresh)
 {
 	cluster_of(4, 5);
@@ -53,19 +55,19 @@ TEST(side_that_cannot_be_quorate_gives_way, fresh)
 	assert_false(m.s.fitness.outranked && m.s.fitness.enough && m.s.fitness.fell_ms);
 }
 
-/* The fit nodes have died as its score fell, and are not silent for long enough yet. */
+/* The peers died when this node's score dropped, and have not timed out yet. */
 CASE(node_that_may_be_dead_is_not_given_way_to, follower, m.s.p.t.tko = 4 * SETTLE,
      m.s.p.death_ms = 4 * SETTLE * I, m.beating = 0, m.in.score = 0, cycles(3 * SETTLE),
      is(m.noted[QD_NOTE_SCORE_SHORT], 0), assert_int_not_equal(m.s.role, QD_STATE_NONE))
 
-/* ---- Outside, and back ---- */
+/* ---- Starting and resuming ---- */
 
 CASE(score_regained_runs_again, follower, m.in.score = 0, cycles(SETTLE + 2), m.in.score = 1,
      cycles(2), is(m.s.role, QD_STATE_RUN), is(m.cast, 1))
 CASE(unfit_at_the_start_stays_outside_beside_a_fit_node, fresh, peer_is_master(1, 7),
      m.in.score = 0, cycles(10 * SETTLE), is(m.s.role, QD_STATE_NONE))
 
-/* A fit node can have shown itself by then. */
+/* The wait gives a node with a sufficient score time to appear. */
 CASE(unfit_at_the_start_beside_nobody_runs_after_a_while, fresh, m.in.score = 0, cycles(K + SETTLE),
      is(m.s.role, QD_STATE_NONE), cycles(4), is(m.s.role, QD_STATE_RUN))
 
@@ -83,7 +85,7 @@ CASE(reboot_waits_for_a_fit_master_that_has_taken_over, reboots, m.in.score = 0,
 CASE(reboot_waits_for_a_beat_of_the_master, reboots, m.in.score = 0, cycles(2 * SETTLE),
      m.beating = qd_bit(3), cycles(2), is(m.self_fence, -1))
 
-/* What has held up the read may have hit the master, too. */
+/* Whatever delayed the read may have affected the master too. */
 CASE(reboot_waits_for_a_read_that_is_not_late, reboots, m.in.score = 0, cycles(2 * SETTLE), tick(),
      m.in.cycle_start_ms = m.tick_ms, m.in.now_ms = m.tick_ms += 3 * I, m.in.event = QD_EV_CYCLE,
      qd_step(&m.s, &m.in, &m.out), is(m.s.finished, false), cycles(2), is(m.self_fence, QD_FENCED_SCORE))
@@ -96,11 +98,11 @@ TEST(reboot_beside_an_unfit_master_never, reboots)
 	unfit_is(1);
 	m.in.score = 0;
 	cycles(10 * SETTLE);
-	assert_int_equal(m.s.role, QD_STATE_NONE);	/* node 3 is fit */
+	assert_int_equal(m.s.role, QD_STATE_NONE); /* node 3 has a sufficient score */
 	assert_int_equal(m.self_fence, -1);
 }
 
-/* The gateway was away for all, and came back for node 1 first. */
+/* The heuristic failed on all nodes, and recovered on node 1 first. */
 CASE(reboot_beside_a_master_that_recovered_first_never, reboots, unfit_is(1), unfit_is(3),
      m.in.score = 0, cycles(5), peer(1)->ext.flags = 0, cycles(10 * SETTLE),
      is(m.s.role, QD_STATE_NONE), is(m.self_fence, -1))

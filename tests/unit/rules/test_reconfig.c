@@ -1,7 +1,8 @@
-/* New values while the daemon runs, nodes that come and go among them: qdisk(5), "Reload". */
+/* Tests changes of the parameters at run time, including added and removed nodes. See qdisk(5),
+ * "What changes while it runs". */
 #include "rules_scene.h"
 
-/* The slots of the scene's nodes, with those of a mask configured from now on. */
+/* Reload the configuration with `nodes` as the set of nodes, each with one vote. */
 static void configure(qd_mask nodes)
 {
 	static struct qd_params p;
@@ -15,7 +16,7 @@ static void configure(qd_mask nodes)
 	event(QD_EV_RECONFIG, 50);
 }
 
-/* A node leaves cleanly: its block says so, and corosync shows it no more. */
+/* Shut a peer down cleanly: it writes its shutdown record and leaves the membership. */
 static void leaves(uint32_t id)
 {
 	struct qd_block *b = peer(id);
@@ -59,11 +60,11 @@ static void reconfig_tko(uint32_t tko, uint64_t after_ms)
 	event(QD_EV_RECONFIG, after_ms);
 }
 
-/* Others may judge me by them as soon as they stand in my slot. */
+/* Peers may apply the shorter timings as soon as they are on the disk. */
 CASE(reconfig_with_shorter_times_binds_at_once, follower, reconfig_tko(K - 2, 50),
      is(m.s.bound.withdraw_ms, L1 - 2 * I), is(m.s.bound.death_ms, L2 - 2 * I))
 
-/* Its disk hangs, and its slot goes on showing the longer ones, by which others judge it. */
+/* The disk hangs, so the slot keeps advertising the longer timings, and peers apply those. */
 TEST(reconfig_with_shorter_times_ends_nobody_at_once, follower)
 {
 	alone_and_quorate();
@@ -79,7 +80,7 @@ TEST(reconfig_with_longer_times_binds_when_my_slot_shows_them, follower)
 {
 	reconfig_tko(2 * K, 50);
 	assert_int_equal(m.s.bound.withdraw_ms, L1);
-	cycle(); /* writes them */
+	cycle(); /* writes the new timings */
 	assert_int_equal(m.s.bound.dead_ms, L2);
 	assert_true(m.express);
 	cycle();
@@ -91,7 +92,7 @@ CASE(older_daemon_beats_as_long_as_one_says_no_d, master, peer(2)->ext.death_ms 
      assert_true(qd_older_beats(&m.s)), peer(3)->ext.death_ms = L2, cycle(),
      assert_false(qd_older_beats(&m.s)))
 
-/* Its slot may hold anything from before: nobody beats there. */
+/* The new node's slot may hold any old block, which must not count without a heartbeat. */
 TEST(reconfig_with_a_new_node_takes_its_old_block_for_nobody, follower)
 {
 	m.slot[3] = (struct qd_slot){ .result = QD_SLOT_OK, .block = m.slot[2].block };
@@ -128,13 +129,13 @@ TEST(node_that_left_may_be_removed_and_is_forgotten, master)
 	assert_false(qd_has(m.s.elect.mask, 3));
 	cycles(3 * K);
 	assert_int_equal(m.s.vote.state, QD_VOTE_CASTS);
-	assert_false(see(3)->known);	/* its slot is not looked at any more */
+	assert_false(see(3)->known); /* the slot is no longer evaluated */
 }
 
 TEST(node_that_runs_may_not_be_removed, master)
 {
 	assert_false(may_remove(3));
-	ring(m.in.cs.ring.seq + 4, 0x3); /* not in my ring, but it beats */
+	ring(m.in.cs.ring.seq + 4, 0x3); /* node 3 is not a member, but writes heartbeats */
 	cycle();
 	assert_false(may_remove(3));
 }
@@ -147,14 +148,14 @@ CASE(node_that_is_being_fenced_may_not_be_removed, bereaved, ring(m.in.cs.ring.s
 CASE(node_that_was_fenced_may_be_removed, fenced, ring(m.in.cs.ring.seq + 4, 0x3), cycle(),
      assert_true(may_remove(3)))
 
-/* It is silent, and nobody has fenced it: its corosync may count the device yet. */
+/* The node has timed out but was not fenced, so its corosync may still count the vote. */
 CASE(node_with_a_mark_may_be_removed_after_z, master, peer_votes(3, qd_bit(3)),
      m.s.p.fencing = false, ring(m.in.cs.ring.seq + 4, 0x3), cycle(), m.beating &= ~qd_bit(3),
      cycles(2 * K), assert_false(may_remove(3)), cycles(Z / I + 1), assert_true(may_remove(3)))
 CASE(node_whose_slot_is_unreadable_may_not_be_removed, master, leaves(3),
      m.slot[2].result = QD_SLOT_CORRUPT, cycle(), assert_false(may_remove(3)))
 
-/* Removed, and later another machine with that id is added. */
+/* A node is removed, and another machine is later added with the same ID. */
 TEST(node_that_is_added_again_begins_anew, master)
 {
 	leaves(3);
@@ -170,7 +171,7 @@ TEST(node_that_is_added_again_begins_anew, master)
 	assert_int_equal(m.evictions, 0);
 }
 
-/* The last write of a master that has died completes late. */
+/* The heartbeat may be the delayed last write of a dead master. */
 TEST(reconfig_with_a_new_node_takes_one_beat_for_no_master, follower)
 {
 	m.slot[3] = (struct qd_slot){ .result = QD_SLOT_OK, .block = m.slot[2].block };

@@ -1,4 +1,5 @@
-/* score.c: when to run which heuristic, and what its ending means. qdisk-rules(7), "Heuristics". */
+/* Tests the scheduling of heuristics and the score that results from them
+ * (qdiskd/rules/score.c). No program is run. See qdisk-rules(7), "Heuristics". */
 #include <stdio.h>
 
 #include "rules_fixture.h"
@@ -24,7 +25,7 @@ static void heuristic(uint32_t points, uint32_t interval_ms, uint32_t tko)
 	h->tko = tko;
 }
 
-/* Heuristic 0 is run once, at once, and ends like that. */
+/* Run heuristic 0 once, when it is next due, with the result `end`. */
 static enum qd_heuristic_change run(enum qd_heuristic_end end)
 {
 	uint64_t now = score.heuristic[0].next_ms;
@@ -98,8 +99,8 @@ TEST(score_required_rows)
 
 /* ---- Defaults ---- */
 
-/* Four of them, ten intervals in which the score must stand, and an election: by then
- * corosync has its new ring. */
+/* Four runs of the heuristic, ten intervals of a stable score and an election must fit into the
+ * time that corosync needs to form a new membership. */
 TEST(heuristic_interval_follows_from_the_new_ring, empty)
 {
 	static const struct { uint32_t token_ms, interval_ms, want_ms; } rows[] = {
@@ -123,7 +124,7 @@ CASE(heuristic_values_given_are_kept, one, is(score.heuristic[0].interval_ms, 20
      is(score.heuristic[0].tko, 3), is(score.heuristic[0].score, 3))
 CASE(heuristic_run_may_take_its_interval, one, is(score.heuristic[0].timeout_ms, 2000))
 
-/* Row 29: ten were all. */
+/* CMAN supported only ten heuristics. */
 TEST(legacy_29_thirty_two_heuristics_all_run, empty)
 {
 	for (unsigned i = 0; i < QD_HEURISTICS_MAX; i++)
@@ -162,7 +163,7 @@ CASE(heuristic_success_between_failures_starts_the_count_anew, one_up, (void)run
      (void)run(QD_RUN_FAILED), (void)run(QD_RUN_OK), (void)run(QD_RUN_FAILED),
      (void)run(QD_RUN_FAILED), assert_true(score.heuristic[0].up))
 
-/* A busy machine is no broken link. */
+/* A busy machine must not be mistaken for a broken link. */
 CASE(heuristic_overdue_once_is_one_failure, one_up, is(run(QD_RUN_OVERDUE), QD_HEUR_MISSED),
      assert_true(score.heuristic[0].up))
 
@@ -173,7 +174,7 @@ TEST(heuristic_down_then_one_success_is_up, one_up)
 	assert_int_equal(run(QD_RUN_OK), QD_HEUR_UP);
 }
 
-/* ---- When ---- */
+/* ---- Scheduling ---- */
 
 CASE(heuristic_is_due_at_once, one, is(qd_score_due(&score, NEXT), 0))
 CASE(heuristic_running_is_not_started_twice, one, is(qd_score_due(&score, NEXT), 0),
@@ -185,8 +186,8 @@ CASE(heuristic_that_ran_longer_is_due_when_it_ends, one, is(qd_score_due(&score,
      (void)qd_score_ended(&score, 0, QD_RUN_OK, NEXT + 8000),
      is(qd_score_due(&score, NEXT + 8000), 0))
 
-/* Row 13: never later than its interval and one tick, for 10,000 hours; the runs
- * take from nothing to nearly their interval. */
+/* Over 10,000 simulated hours, each run starts at most its interval plus one tick after the
+ * previous one. The runs take a random time of up to 1.5 seconds. */
 TEST(legacy_13_in_10000_hours_never_later_than_interval_and_a_tick, empty)
 {
 	const uint64_t tick = 1000, end = NEXT + UINT64_C(10000) * 3600 * 1000;
@@ -225,15 +226,16 @@ TEST(heuristic_timeout_may_be_given, one)
 	}
 }
 
-/* ---- Other heuristics, by a reload ---- */
+/* ---- Reload ---- */
 
 static void program(struct qd_heuristic *h, const char *text)
 {
 	(void)snprintf(h->program, sizeof(h->program), "%s", text);
 }
 
-/* "a" up with a failure, "b" down after three, in a node that was fit or not; then "b",
- * "new" and "a" with other values, in this order. */
+/* Start with heuristic "a", which is up with one failure, and "b", which is down after three.
+ * Then reload with "b", "new" and "a", in that order and with other values. The argument is
+ * whether the node's score was sufficient before the reload. */
 static void change(bool was_fit)
 {
 	struct qd_config next;
@@ -281,7 +283,7 @@ TEST(reload_takes_a_new_heuristic_as_fit_as_the_node_was, empty)
 	assert_false(score.heuristic[1].up);
 }
 
-/* Its command has a slip. Once it has succeeded it counts as any other. */
+/* The command may contain a typo. After its first success the heuristic counts like any other. */
 TEST(reload_with_a_heuristic_that_never_succeeds_costs_nothing, empty)
 {
 	change(/* was_fit */ true);

@@ -1,7 +1,8 @@
-/* vote.c: what an older ring or an older daemon has polled, and corosync may yet count.
- * qdisk-rules(7), "Vote". */
+/* Tests when the daemon kills the local corosync because it may still count a cast from an older
+ * membership or from the previous daemon (qdiskd/rules/vote.c). See qdisk-rules(7), "Vote". */
 #include "rules_scene.h"
 
+/* Put this node into a partition without the master. */
 static void lost(void)
 {
 	peer_ring(1, 2, 1);
@@ -9,7 +10,7 @@ static void lost(void)
 	read_done(/* tick */ false, 60);
 }
 
-/* No 0 could take back what is on its way: sync must not end. */
+/* No withdrawal can cancel a cast that is in flight, so the sync phase must not complete. */
 CASE(answer_lost_with_a_stale_one_ends_corosync, follower, m.in.cs.stale_one = true, lost(),
      is(m.ended_corosyncs, 1), is(requests(), 0), is(m.noted[QD_NOTE_STALE_VOTE], 1),
      event(QD_EV_RING, 70), is(m.ended_corosyncs, 1))
@@ -23,8 +24,8 @@ CASE(answer_with_a_one_carried_out_late_ends_corosync, follower, m.in.cs.stale_l
 CASE(answer_lost_with_a_vote_of_the_daemon_before_ends_corosync, follower,
      m.in.cs.stale_past = true, assert_true(m.s.vote.mark), lost(), is(m.ended_corosyncs, 1))
 
-/* This daemon has just started, and the one before it has voted. Whether that matters stands in its
- * slot. */
+/* This daemon has just started, and the previous one may have cast the vote. Only the voting
+ * mark in the slot shows whether it did. */
 static void just_started(void)
 {
 	fresh();
@@ -45,7 +46,7 @@ TEST(answer_of_a_daemon_just_started_waits_for_the_mark, just_started)
 CASE(answer_of_a_daemon_just_started_without_a_mark_is_0, just_started,
      read_done(/* tick */ false, 60), is(m.ended_corosyncs, 0), is(m.cast, 0), is(m.votes[0], 1))
 
-/* What cannot be read may hold a mark. */
+/* A slot that cannot be read may hold a voting mark. */
 TEST(answer_of_a_daemon_that_cannot_read_its_slot_ends_corosync, just_started)
 {
 	for (unsigned i = 0; i < 3; i++)
@@ -53,9 +54,9 @@ TEST(answer_of_a_daemon_that_cannot_read_its_slot_ends_corosync, just_started)
 	assert_int_equal(m.ended_corosyncs, 1);
 }
 
-/* ---- A 1 carried out late, and the ring does not bring it round ---- */
+/* ---- A cast that corosync executed late and has not delivered ---- */
 
-/* The master is gone from my ring's sight: a 1 is not wanted. */
+/* The master drops this node from its quorate set, so the cast is no longer justified. */
 static void late_and_unwanted(void)
 {
 	m.in.cs.unheard = m.in.cs.unheard_one = m.in.cs.unheard_late = true;
@@ -79,13 +80,13 @@ TEST(one_carried_out_late_ends_corosync_after_two_intervals, follower)
 	assert_int_equal(m.noted[QD_NOTE_LATE_VOTE], 1);
 }
 
-/* While a new master is elected a vote that stands is held: this one does not stand yet. */
+/* An election may hold a vote that is in effect, but this cast has not been delivered yet. */
 CASE(one_carried_out_late_and_held_ends_corosync, follower,
      m.in.cs.unheard = m.in.cs.unheard_one = m.in.cs.unheard_late = true,
      peers_are(5, QD_STATE_RUN), cycle(), is(m.s.vote.state, QD_VOTE_HOLDS),
      is(m.ended_corosyncs, 0), cycles(2), is(m.ended_corosyncs, 1))
 
-/* What is sent within a sync is heard in it. */
+/* A message that is sent during a sync phase is delivered in that phase. */
 CASE(one_carried_out_late_within_a_sync_ends_nothing, follower, late_and_unwanted(),
      m.in.cs.in_sync = true, cycles(4), is(m.ended_corosyncs, 0))
 CASE(one_carried_out_late_and_heard_ends_nothing, follower, late_and_unwanted(),

@@ -1,9 +1,10 @@
-/* stop.c: the clean stop: 0, unregister, leaving block, exit. qdisk-rules(7), "Hand-over". */
+/* Tests the clean shutdown (qdiskd/rules/stop.c): withdraw the vote, unregister the quorum
+ * device, write the shutdown record, and exit. See qdisk-rules(7), "Election". */
 #include "rules_scene.h"
 
 CASE(stop_casts_0_at_once, follower, event(QD_EV_STOP, 50), is(m.cast, 0), is(m.unregisters, 0))
 
-/* R17: unregister, and only then the leaving block. */
+/* The shutdown record must not be written before the quorum device is unregistered. */
 TEST(stop_unregisters_before_the_leaving_block, follower)
 {
 	event(QD_EV_STOP, 50);
@@ -34,7 +35,7 @@ CASE(stop_waits_one_interval_for_the_mark, follower, alone_and_quorate(), expres
      event(QD_EV_STOP, 50), alarm_at(50 + I - 1), is(m.unregisters, 0), alarm_at(50 + I),
      is(m.unregisters, 1))
 
-/* A 1 may be on its way round the ring: who leaves before it is heard ends corosync. */
+/* A cast may be in flight. A daemon that exits before its delivery must kill corosync. */
 TEST(stop_waits_longer_for_a_one_on_its_way, follower)
 {
 	alone_and_quorate();
@@ -50,7 +51,7 @@ TEST(stop_waits_longer_for_a_one_on_its_way, follower)
 	assert_int_equal(m.unregisters, 1);
 }
 
-/* So does the 0 that ends a view which only the device makes quorate. */
+/* The same applies to a withdrawal if the view is quorate only because of the quorum disk. */
 TEST(stop_waits_longer_for_a_zero_that_quorum_hangs_on, follower)
 {
 	alone_and_quorate();
@@ -70,11 +71,11 @@ CASE(stop_with_the_nodes_alone_quorate_waits_for_no_echo, follower, m.stays_quor
 
 TEST(stop_with_the_mark_cleared_unregisters_at_once, follower)
 {
-	ring(2, 3); /* quorate by the device only */
+	ring(2, 3); /* quorate only with the quorum disk */
 	cycles(2);
 	event(QD_EV_STOP, 50);
 	assert_int_equal(m.unregisters, 0);
-	event(QD_EV_RING, 55); /* the 0 is confirmed */
+	event(QD_EV_RING, 55); /* the withdrawal is confirmed */
 	assert_int_equal(m.unregisters, 1);
 }
 
@@ -138,7 +139,7 @@ TEST(stop_with_a_hanging_lun_ends_within_5_s, follower)
 	assert_int_equal(m.noted[QD_NOTE_STOP_UNWRITTEN], 1);
 }
 
-/* Row 28: at any instant, while starting too. */
+/* A shutdown is clean at any moment, including startup. */
 CASE(legacy_28_stop_while_initialising_is_clean, fresh, event(QD_EV_STOP, 0), cycles(4),
      is(m.exit, 0), is(own()->state, QD_STATE_NONE))
 CASE(stop_of_a_master_names_the_lowest_running_of_its_mask, master, event(QD_EV_STOP, 50),
@@ -146,7 +147,7 @@ CASE(stop_of_a_master_names_the_lowest_running_of_its_mask, master, event(QD_EV_
 
 TEST(stop_of_a_master_names_nobody_outside_its_mask, master)
 {
-	peer_ring(2, 77, 6); /* elsewhere */
+	peer_ring(2, 77, 6); /* node 2 records another membership */
 	cycle();
 	event(QD_EV_STOP, 50);
 	cycles(4);
@@ -155,7 +156,7 @@ TEST(stop_of_a_master_names_nobody_outside_its_mask, master)
 
 CASE(stop_of_a_follower_names_nobody, follower, event(QD_EV_STOP, 50), cycles(4), is(own()->ext.successor, 0))
 
-/* The quorum disk is given up while this master waits for its successor. */
+/* The quorum disk is removed from the configuration while this master waits for its successor. */
 static void quorum_shrinks_after_the_leaving_block(void)
 {
 	master();
@@ -177,7 +178,7 @@ TEST(stop_names_a_quorum_that_has_become_smaller_since_its_last_block, quorum_sh
 	assert_true(own()->ext.flags & QD_EXT_LEAVING);
 }
 
-/* Others have read that it disarms its watchdog. */
+/* Peers have read the first shutdown record, and so expect the watchdog to be disarmed. */
 TEST(stop_has_left_though_the_block_with_the_smaller_quorum_fails, quorum_shrinks_after_the_leaving_block)
 {
 	for (unsigned i = 0; i < 5000 / I && m.exit == -1; i++) {

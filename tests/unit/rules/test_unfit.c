@@ -1,7 +1,8 @@
-/* core.c: corosync gone; the end. */
+/* Tests how a node behaves while corosync is gone or stalled, and that it does nothing after
+ * requesting its exit (qdiskd/rules/core.c). */
 #include "rules_scene.h"
 
-/* Row 26 and 02: corosync dies. */
+/* The daemon survives the death of corosync. */
 TEST(corosync_gone_beats_on_as_none, master)
 {
 	m.in.cs = (struct qd_corosync){ 0 };
@@ -37,7 +38,7 @@ TEST(corosync_back_runs_again, follower)
 	assert_int_equal(m.noted[QD_NOTE_COROSYNC_BACK], 1);
 }
 
-/* A daemon that stood still sees only the new one. */
+/* A daemon that was stalled sees only the new corosync. */
 TEST(corosync_gone_and_back_between_two_cycles_is_as_good_as_gone, follower)
 {
 	m.in.cs.lost++;

@@ -1,7 +1,8 @@
-/* upgrade.c: the program is changed, and the vote stays. qdisk-rules(7), "Change of the program". */
+/* Tests that the vote survives a re-exec, and when a re-exec is rejected
+ * (qdiskd/rules/upgrade.c). See qdisk-rules(7), "Change of the program". */
 #include "rules_scene.h"
 
-/* The program of before has cast a 1 in this ring, 100 ms ago. */
+/* Inherit the state of a program that cast the vote in this membership 100 ms ago. */
 static void inherit(qd_mask members, uint64_t alone_ms)
 {
 	const uint64_t now_ms = m.tick_ms;
@@ -20,7 +21,7 @@ CASE(heir_of_a_last_node_rules_at_once, fresh, inherit(1 << 1, m.tick_ms + L1), 
 CASE(heir_of_a_last_node_votes_though_its_corosync_is_new, fresh, inherit(1 << 1, m.tick_ms + L1),
      own()->ext.flags |= QD_EXT_NEW, cycle(), is(m.votes[0], 0), is(m.cast, 1))
 
-/* After L1 it may have been replaced. */
+/* After withdraw_timeout the node may have been replaced. */
 CASE(heir_who_comes_too_late_starts_as_anybody, fresh, inherit(1 << 1, m.tick_ms), cycle(),
      is(m.s.role, QD_STATE_INIT), is(m.s.vote.state, QD_VOTE_HOLDS))
 
@@ -63,7 +64,7 @@ TEST(program_is_not_changed_while_a_node_is_fenced, master)
 	assert_non_null(qd_hand_on_refusal(&m.s));
 }
 
-/* It has died, and corosync will notice that seconds later. */
+/* The member has died, and corosync will notice that only seconds later. */
 CASE(program_is_not_changed_while_a_member_of_the_ring_is_silent, master, silent(3, 3),
      assert_non_null(qd_hand_on_refusal(&m.s)), ring(12, 3), cycles(2),
      assert_null(qd_hand_on_refusal(&m.s)))
@@ -75,5 +76,5 @@ TEST(master_hands_on_what_corosync_counts, master)
 	assert_int_equal(h.incarnation, m.s.life.incarnation);
 	assert_int_equal(h.cast_ms, 4711);
 	assert_true(qd_ring_equal(h.ring, m.s.cs.ring));
-	assert_int_equal(h.alone_ms, 0); /* it has company */
+	assert_int_equal(h.alone_ms, 0); /* the master is not alone */
 }

@@ -1,7 +1,8 @@
-/* vote.c: casts, holds, casts 0; master_wins. qdisk-rules(7), "Vote". */
+/* Tests when a node casts, holds and withdraws the vote, with and without master_wins
+ * (qdiskd/rules/vote.c). See qdisk-rules(7), "Vote". */
 #include "rules_scene.h"
 
-/* ---- Casts ---- */
+/* ---- Casting and withdrawing ---- */
 
 CASE(vote_read_and_write_completed_casts_1, follower, cycles(3), is(m.votes[1], 3), is(m.votes[0], 0))
 CASE(vote_request_names_ring_and_cycle, follower, cycle(),
@@ -27,7 +28,7 @@ TEST(vote_mark_has_completed_before_the_first_1, fresh)
 CASE(vote_without_my_seat_in_the_mask_casts_0, follower, peer(1)->master_mask = 5, cycle(),
      is(m.cast, 0), is(m.s.vote.why, QD_WHY_NOT_IN_MASK))
 
-/* Row 27: casts 0 in the very step in which eligibility ends. */
+/* The vote is withdrawn in the same step in which the node loses its eligibility. */
 CASE(legacy_27_no_longer_in_the_mask_casts_0_at_once, follower, peer(1)->master_mask = 5, look(),
      is(m.votes[0], 1))
 CASE(vote_for_a_master_that_shows_another_ring_casts_0, follower, peer_ring(1, 77, 7), cycle(),
@@ -38,7 +39,7 @@ CASE(vote_with_two_masters_casts_0, follower, peer_is_master(3, 7), cycle(), is(
      is(m.s.vote.why, QD_WHY_TWO_MASTERS))
 CASE(vote_of_the_master_is_cast, master, cycle(), is(m.cast, 1))
 
-/* Another one was elected while it had none. */
+/* Another master may have been elected while this one had no vote. */
 TEST(vote_of_a_master_that_has_none_waits_for_the_marks_of_others, master)
 {
 	ring(9, 3);
@@ -54,7 +55,7 @@ TEST(vote_of_a_master_that_has_none_waits_for_the_marks_of_others, master)
 	assert_int_not_equal(m.votes[1], 0);
 }
 
-/* Others may still count it as it was before its corosync started. */
+/* Other nodes may still count this node's previous corosync as a member. */
 TEST(vote_alone_waits_for_z_after_the_start_of_corosync, fresh)
 {
 	const uint64_t start_ms = m.tick_ms;
@@ -66,11 +67,11 @@ TEST(vote_alone_waits_for_z_after_the_start_of_corosync, fresh)
 	assert_in_range(m.tick_ms - start_ms, Z, Z + 3 * I);
 }
 
-/* It may have started, too, and does not say so: node 1 may count both as they were before. */
+/* The CMAN node may have restarted too, and cannot report that. Node 1 may still count both. */
 CASE(vote_beside_one_of_2011_waits_as_long, fresh, ring(9, 6), peers_are(4, QD_STATE_RUN), peer_is_legacy(3),
      m.beating = 4, cycles(5), is(m.s.up, 4), is(count_before(&m.s, m.tick_ms), 1))
 
-/* The others are off for certain. What starts there later knows nothing of an earlier life. */
+/* Both peers were fenced, so nothing that starts there later can count the previous corosync. */
 TEST(vote_alone_stays_when_nodes_that_were_off_start, fresh)
 {
 	ring(9, 1 << 1);
@@ -101,7 +102,7 @@ CASE(vote_corosync_stalled_requests_nothing, follower, m.in.cs.stalled = true, c
 CASE(vote_after_a_stall_begins_with_0, follower, m.in.cs.stalled = true, cycle(),
      m.in.cs.stalled = false, event(QD_EV_RING, 50), is(m.cast, 0))
 
-/* ---- Holds ---- */
+/* ---- Holding ---- */
 
 CASE(vote_of_a_dead_master_holds, follower, m.beating &= ~qd_bit(1), cycles(K), forget(), cycle(),
      is(m.s.vote.state, QD_VOTE_HOLDS), is(requests(), 0))
@@ -127,7 +128,7 @@ CASE(vote_not_cast_before_is_not_held, follower, peer(1)->master_mask = 5, cycle
 CASE(vote_held_then_a_new_master_casts_1, follower, peer(1)->state = QD_STATE_NONE, cycle(),
      peer_is_master(3, 6), cycle(), is(m.cast, 1), is(m.votes[0], 0))
 
-/* V runs from the last poll: a hold after new polls is a new one. */
+/* device_timeout counts from the last cast, so a hold after new casts starts from zero. */
 TEST(vote_held_twice_counts_from_the_second, follower)
 {
 	for (unsigned i = 0; i < 2; i++) {
@@ -165,7 +166,7 @@ CASE(vote_with_master_wins_is_cast_by_the_master, master, m.s.p.master_wins = tr
 CASE(vote_with_master_wins_answers_0_to_a_ring, follower, m.s.p.master_wins = true,
      ring_comes(2, 7), is(m.cast, 0))
 
-/* ---- Leaves ---- */
+/* ---- Helper functions ---- */
 
 CASE(node_votes_are_summed, follower, m.s.p.node_votes[2] = 4, is(node_votes(&m.s.p, 0), 0),
      is(node_votes(&m.s.p, 3), 2), is(node_votes(&m.s.p, 7), 6))

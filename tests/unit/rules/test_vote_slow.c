@@ -1,5 +1,6 @@
-/* vote.c: a slow I/O costs no vote until L1: it stands, or is cast while both have beaten.
- * qdisk-rules(7), "Vote". */
+/* Tests that slow I/O has no effect on the vote until withdraw_timeout (qdiskd/rules/vote.c).
+ * The vote stays unchanged, or is cast if this node and the master both have a recent heartbeat.
+ * See qdisk-rules(7), "Vote". */
 #include "rules_scene.h"
 
 CASE(vote_before_the_write_completed_stands, follower, look(), is(requests(), 0),
@@ -7,7 +8,7 @@ CASE(vote_before_the_write_completed_stands, follower, look(), is(requests(), 0)
 CASE(vote_with_a_failed_write_stands, follower, look(), write_fails(10), is(requests(), 0),
      is(m.s.vote.state, QD_VOTE_STANDS))
 
-/* R12: a slow I/O costs nothing until L1. */
+/* Slow I/O has no effect on quorum until withdraw_timeout. */
 TEST(vote_with_late_reads_stands_until_l1, follower)
 {
 	for (unsigned i = 0; i < K - 2; i++)
@@ -20,14 +21,14 @@ TEST(vote_with_late_reads_stands_until_l1, follower)
 
 CASE(vote_of_a_cycle_as_old_as_i_casts, follower, look(), write_done(I), is(m.cast, 1))
 
-/* One cycle; its read began at the tick, its write at once, and has completed then. */
+/* Run a cycle whose read and write start at the tick, and whose write completes after this time. */
 static void cycle_completes_after(uint64_t after_ms)
 {
 	look();
 	write_done(after_ms);
 }
 
-/* A slow LUN costs nothing: both have beaten, and nobody can have called either dead. */
+/* Both nodes have a recent heartbeat, so neither can have been replaced or declared dead. */
 CASE(vote_of_a_slow_cycle_casts_while_both_beat, follower, cycles(2),
      cycle_completes_after(L1 - I - 1), is(m.cast, 1),
      is(m.vote.vote.good_until_ms, m.tick_ms - I + L1 - 1))
@@ -48,7 +49,7 @@ TEST(vote_of_a_slow_cycle_stands_when_the_master_missed, follower)
 CASE(vote_of_a_slow_cycle_of_the_master_is_cast_until_l1, master, cycles(2),
      cycle_completes_after(L1 - I - 1), is(m.cast, 1))
 
-/* An unreadable look between two proves nothing about when the beat completed. */
+/* A failed read between two good ones proves nothing about the time of the heartbeat. */
 TEST(vote_of_a_slow_cycle_counts_from_the_last_good_look, follower)
 {
 	unsigned before;
@@ -66,11 +67,12 @@ TEST(vote_of_a_slow_cycle_counts_from_the_last_good_look, follower)
 CASE(vote_of_a_slow_cycle_for_a_legacy_master_stands, follower, peer_is_legacy(1), cycles(20),
      is(m.cast, 1), cycle_completes_after(I + 1), is(m.s.vote.state, QD_VOTE_STANDS))
 
-/* R7: the hand looked at the clock once more, and cast 0. */
+/* The thread that calls corosync found the request expired, and withdrew the vote instead. */
 CASE(vote_cast_as_0_by_the_hand_no_longer_stands, follower, m.in.cs.polled_cast = false, look(),
      is(m.s.vote.state, QD_VOTE_CASTS_0), write_done(10), is(m.cast, 1))
 
-/* While the mark was on its way the master may have left, and a node that starts have taken its place. */
+/* While the voting mark was being written, the master may have shut down and a starting node may
+ * have taken its place. */
 TEST(vote_of_a_slow_cycle_with_a_new_mark_waits_for_the_next_read, follower)
 {
 	peer(1)->master_mask = qd_bit(1);

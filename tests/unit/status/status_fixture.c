@@ -1,4 +1,4 @@
-/* See status_fixture.h. */
+/* A status server and a client for the status tests. See status_fixture.h. */
 #include "status_fixture.h"
 
 #include <time.h>
@@ -115,7 +115,7 @@ void teardown(void)
 	while (waitpid(-1, NULL, 0) > 0)
 		;
 	(void)snprintf(command, sizeof(command), "rm -rf %s/*", work_dir);
-	assert_int_equal(system(command), 0); /* NOLINT(cert-env33-c): a test, our own words */
+	assert_int_equal(system(command), 0); /* NOLINT(cert-env33-c): no untrusted input */
 }
 
 int client_connect(void)

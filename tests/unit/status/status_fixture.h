@@ -1,5 +1,7 @@
-/* A status server with a snapshot to show, and a client of it, in a directory of its
- * own. The server is served by the test itself. */
+/*
+ * A status server with a sample snapshot, and client functions for it. The socket is in the test's
+ * temporary directory. The server has no thread of its own: the test runs it by calling serve().
+ */
 #ifndef STATUS_FIXTURE_H
 #define STATUS_FIXTURE_H
 
@@ -22,31 +24,34 @@
 
 #define NOW_MS 100000u
 
-extern char socket_path[64], file_path[64];	/* in work_dir; nothing is there yet */
+extern char socket_path[64], file_path[64]; /* in work_dir; the file does not exist yet */
 extern struct status *status;
-extern struct status_snapshot snapshot;	/* node 1 of three, master; node 2 was fenced */
-extern char reply[STATUS_REPLY_MAX + 1];	/* the newest of client_ask() and ask() */
+extern struct status_snapshot snapshot; /* see snapshot_fill() */
+extern char reply[STATUS_REPLY_MAX + 1]; /* the last reply to client_ask() or ask() */
 
-/* Of each test: the server opened, the snapshot filled, times shown in UTC; closed, all
- * children gone, nothing left in work_dir. */
+/*
+ * setup() opens the server, fills the snapshot, sets the time zone to UTC and registers teardown().
+ * teardown() closes the server, waits for all child processes and empties work_dir.
+ */
 void setup(void);
 void teardown(void);
-/* Connected and not accepted yet; the caller closes it. */
+
+/* Return a connected socket that the server has not accepted yet. The caller closes it. */
 int client_connect(void);
 
-/* Dispatch until nothing is left to do. */
+/* Run the server until it has nothing left to do. */
 void serve(void);
 
-/* Ask on a connected socket; the reply's length, 0 hung up. */
+/* Send a request and run the server. Return the reply's length, or 0 if the server has hung up. */
 ssize_t client_ask(int fd, const char *request);
 
-/* A client of its own asks, gets a reply and the end. */
+/* Send a request on a new connection. Assert that the server replies and then closes it. */
 void ask(const char *request);
 
-/* Node 1 of three, master, node 2 was fenced. */
+/* Describe a three-node cluster as seen by node 1, the master. Node 2 has been fenced. */
 void snapshot_fill(struct status_snapshot *s);
 
-/* Node 2 is being fenced, by its second device; node 3 could not be, and is tried again. */
+/* Add fencing: node 2 is being fenced with its second device, and node 3 is waiting for a retry. */
 void snapshot_fences(void);
 
 #endif

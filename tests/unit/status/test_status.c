@@ -1,13 +1,15 @@
-/* qdiskd/status/json.c, status.c: what the status says, as JSON and as legacy's text. */
+/* Tests of the content of the status, both as JSON and in the text format of CMAN's status file. */
 #include "status_fixture.h"
 
 #include <json-c/json.h>
 
-/* json-c 0.18, Debian 13's, takes every byte above 0x7f for a control character when it is
- * strict: https://github.com/json-c/json-c/issues/875 */
+/*
+ * In strict mode, json-c 0.18 (as in Debian 13) mistakes every byte above 0x7f for a control
+ * character: https://github.com/json-c/json-c/issues/875
+ */
 #define STRICT (JSON_C_VERSION_NUM >> 8 == 18 ? 0 : JSON_TOKENER_STRICT)
 
-/* The reply to this. */
+/* Send a request and return the parsed reply. The caller releases it. */
 static json_object *asked(const char *request)
 {
 	json_tokener *t = json_tokener_new();
@@ -133,7 +135,7 @@ TEST(status_hostile_texts_stay_valid_json, setup)
 	(void)json_object_put(o);
 }
 
-/* Every text at its longest and of the bytes that grow most, every number too. */
+/* Fill every text to its maximum length with `byte`, and give the numbers their largest values. */
 static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 {
 #define LONGEST(text) (memset(text, byte, sizeof(text) - 1), (text)[sizeof(text) - 1] = '\0')
@@ -191,7 +193,7 @@ TEST(status_longest_snapshot_is_one_reply, setup)
 	}
 }
 
-/* ---- Legacy's text ---- */
+/* ---- CMAN's text format ---- */
 
 static void text_is(const char *expected)
 {
@@ -236,7 +238,7 @@ TEST(status_text_master_is_as_legacy, setup)
 		"Score: 1/1 (Minimum required = 1)\nCurrent state: Master\n"
 		"Initializing Set: { }\nVisible Set: { 1 3 }\nMaster Node ID: 1\n"
 		"Quorate Set: { 1 3 }\n\n");
-	snapshot.wall_s = 1793491203;	/* a day of one digit */
+	snapshot.wall_s = 1793491203; /* a single-digit day of the month */
 	text_is("Time Stamp: Sun Nov  1 00:00:03 2026\nNode ID: 1\n"
 		"Score: 1/1 (Minimum required = 1)\nCurrent state: Master\n"
 		"Initializing Set: { }\nVisible Set: { 1 3 }\nMaster Node ID: 1\n"

@@ -1,4 +1,7 @@
-/* qdiskd/status/file.c: the status file: whole, and never in the daemon's way. */
+/*
+ * Tests of qdiskd/status/file.c: readers always see a complete status file, and writing it never
+ * blocks the daemon.
+ */
 #include "status_fixture.h"
 #include "system/log.h"
 
@@ -23,7 +26,7 @@ static void opened(void)
 	assert_int_equal(status_file_open(file_path, &f), 0);
 }
 
-/* The next snapshot arrives in the file. */
+/* Publish a snapshot with this node ID, and wait until it appears in the file. */
 static void assert_written(uint32_t node_id)
 {
 	char line[32];
@@ -39,7 +42,7 @@ CASE(status_file_is_written, opened, assert_written(1), assert_written(7), statu
 
 TEST(legacy_16_readers_never_see_half_a_file, opened)
 {
-	uint64_t end_ms = now_ms() + 20000;	/* its writer may wait long for a processor */
+	uint64_t end_ms = now_ms() + 20000; /* the writer process may wait long for a CPU */
 	unsigned seen = 0;
 	int fd;
 
@@ -97,7 +100,7 @@ TEST(legacy_16_fifo_with_slow_reader_never_blocks, begin)
 	(void)close(fd);
 }
 
-/* A file system that hangs stops the child as SIGSTOP does. */
+/* SIGSTOP simulates a hanging file system, which would block the writer process in the same way. */
 TEST(legacy_16_file_system_hangs_never_blocks, opened)
 {
 	int64_t start_ms = asleep_ms();
@@ -137,7 +140,7 @@ CASE(status_file_child_killed_is_epipe, opened, is(kill(f.pid, SIGKILL), 0),
 CASE(status_file_stop_signals_of_a_service_leave_the_child, opened, is(kill(f.pid, SIGTERM), 0),
      assert_written(1))
 
-/* The child says it, since looking at the path may take for ever. */
+/* The writer process logs the error, because even checking the path could block the daemon. */
 TEST(status_file_that_cannot_be_written_is_told, begin)
 {
 	const struct log_options options = { .foreground = true,
@@ -172,7 +175,7 @@ TEST(status_file_that_cannot_be_written_is_told, begin)
 		assert_int_equal(status_file_publish(&f, &snapshot), 0);
 		do
 			assert_non_null(fgets(said, sizeof(said), log));
-		while (!strstr(said, "status_file")); /* libqb speaks of its recorder */
+		while (!strstr(said, "status_file")); /* skip libqb's messages about its blackbox */
 		has(said, expected);
 		status_file_close(&f);
 	}

@@ -1,11 +1,13 @@
-/* What `qdisk-tool status` shows first: would the cluster survive, what is wrong, and what each
- * failure would do. */
+/*
+ * Tests of the summary that `qdisk-tool status` prints: whether the cluster would survive the next
+ * failure, what is wrong now, and what effect each possible failure would have.
+ */
 #include "status_fixture.h"
 #include "tool/status.h"
 
 static char shown[16384];
 
-/* The first screen, in a terminal of this width. */
+/* Render the summary for a terminal of this width. */
 static const char *screen(unsigned width, bool colour)
 {
 	FILE *out = fmemopen(shown, sizeof(shown), "w");
@@ -30,7 +32,7 @@ static void says_not(const char *words)
 		fail_msg("\"%s\" in:\n%s", words, shown);
 }
 
-/* All three nodes are well. */
+/* Make all three nodes healthy. */
 static void all_well(void)
 {
 	snapshot.node[1] = snapshot.node[2];
@@ -41,7 +43,7 @@ static void all_well(void)
 	snapshot.heuristic[1].up = true;
 }
 
-/* Two nodes with one vote of the device, which only the master casts. */
+/* Make a healthy two-node cluster. The quorum device has one vote, which only the master casts. */
 static void two_nodes(void)
 {
 	all_well();
@@ -95,12 +97,12 @@ TEST(status_names_the_member_that_is_not_on_the_disk, setup)
 	says("n1 (master)       n2 STOPS: 1 of 3 votes, 2 are needed\n");
 }
 
-/* It is up until it has been silent for long; but it has said so. */
+/* The peer has reported its disk failure, although its heartbeat has not timed out yet. */
 CASE(status_names_the_member_whose_disk_is_dead, setup, two_nodes(), snapshot.corosync.lun_dead = qd_bit(2),
      says("would NOT survive"), says("n2    running  FAILS "),
      says("  ! n2 is in corosync's ring, but not on the quorum disk\n    > on n2: qdisk-tool status\n"))
 
-/* "read 2.367 ms" was a figure of better days. */
+/* Latencies and node states that were read before the disk failed would be misleading. */
 TEST(status_of_a_failing_disk_has_no_old_figures, setup)
 {
 	all_well();
@@ -111,7 +113,7 @@ TEST(status_of_a_failing_disk_has_no_old_figures, setup)
 	says("n1    master  FAILS  ");
 	says("n2    ?       ?      ");
 	says_not("IF THIS FAILS");
-	snapshot.failing.error = EBADE; /* for the C library an "invalid exchange" */
+	snapshot.failing.error = EBADE; /* strerror() would give "Invalid exchange" */
 	says("reserved by another host\n    > sg_persist --in --read-reservation");
 	snapshot.failing.error = ESTALE; /* a blank disk under the old name */
 	says("it has\n    another label than the cluster's, and nothing is written to it\n    > mkqdisk -L");
@@ -129,7 +131,7 @@ CASE(lost_path_is_reported_when_message_has_no_remedy, setup, all_well(),
 CASE(status_names_the_way_out_of_a_fencing_that_fails, setup, snapshot_fences(),
      says("  ! n3 is dead, and no fencing has worked yet: its services wait\n    > if it is off "
 	  "for certain: qdisk-tool fence-ack n3\n"))
-/* It was the last one that died, and is no longer a node of this cluster. */
+/* Node 3 was the last node to fail, but it has since been removed from the cluster. */
 CASE(status_forgets_who_could_not_be_fenced, setup, two_nodes(), snapshot.fence_node = 3,
      snapshot.fence_result = QD_FENCE_UNDEFINED, says_not("nothing can fence"), snapshot.node_count = 3,
      says("nothing can fence n3"))
@@ -202,6 +204,6 @@ TEST(status_in_an_outage_of_the_disk_says_since_when_and_what_would_come, setup)
 	snapshot.outage.leads = false;
 	says("n2                n1 keeps quorum with 2 of 3 votes, after a pause to fence it");
 	snapshot.node[0].votes = 2;
-	snapshot.corosync.quorum = 1;	/* so that neither death stops the other node */
+	snapshot.corosync.quorum = 1; /* either node now has quorum by itself */
 	says("n1                n2 keeps quorum with 1 of 3 votes\n");
 }

@@ -1,5 +1,7 @@
-/* The verdict is about the services, and is the same in the status, the JSON, the metrics and the
- * monitoring plugin. */
+/*
+ * Tests that the verdict on surviving the next failure considers the services, not only quorum, and
+ * that the status screen, the JSON, the metrics and the monitoring plugin agree on it.
+ */
 #include "status_fixture.h"
 #include "tool/metrics.h"
 #include "tool/plugin.h"

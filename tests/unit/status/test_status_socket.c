@@ -1,4 +1,7 @@
-/* status.c: the socket and its clients, mute, slow and many. */
+/*
+ * Tests of the status socket in qdiskd/status/status.c: its permissions, and that idle, slow or
+ * numerous clients cannot block the server. Two tests are skipped unless they run as root.
+ */
 #include "status_fixture.h"
 
 #include <sys/resource.h>
@@ -114,7 +117,7 @@ TEST(status_clients_ask_and_leave_nobody_waits, setup)
 
 		if (i % 2)
 			assert_int_equal(send(fd, "status", 6, MSG_NOSIGNAL), 6);
-		(void)close(fd);	/* before or instead of the answer */
+		(void)close(fd); /* without waiting for a reply */
 		serve();
 	}
 	assert_true(asleep_ms() - start_ms < 2000);
@@ -166,7 +169,7 @@ TEST(status_socket_of_a_dead_daemon_is_replaced, setup)
 	struct status *second;
 
 	assert_int_equal(status_open(socket_path, STATUS_PUBLIC, &second), 0);
-	status_close(status);	/* takes the name away, as any close does */
+	status_close(status); /* closing always unlinks the socket's path */
 	status = NULL;
 	assert_int_equal(access(socket_path, F_OK), -1);
 	status_close(second);

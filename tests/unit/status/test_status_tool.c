@@ -1,9 +1,9 @@
-/* qdiskd/tool/status.c: what qdisk-tool makes of the answers. */
+/* Tests of qdiskd/tool/status.c: how qdisk-tool queries the daemon and displays its replies. */
 #include "status_fixture.h"
 #include "status/ask.h"
 #include "tool/status.h"
 
-/* Our own socket, served by a child; its process id. */
+/* Serve the fixture's socket in a child process, and return its process ID. */
 static pid_t server_fork(void)
 {
 	pid_t pid = fork();
@@ -32,7 +32,7 @@ static char *shown(const char *json, int *ret_code)
 	return text;
 }
 
-/* `qdisk-tool status -v` says this. */
+/* Assert that the output of `qdisk-tool status -v` contains this text. */
 static void says(const char *words)
 {
 	int code;
@@ -101,7 +101,7 @@ TEST(tool_does_not_promise_survival_to_a_daemon_that_would_not_start_again, setu
 	says("qdiskd would not start again on this node: label 'rig' is on 2 devices\n");
 }
 
-/* An upgrade has left the daemon running, and it knows nothing of these. */
+/* After an upgrade the old daemon may still be running, and its reply lacks these two keys. */
 TEST(tool_says_that_an_older_daemon_does_not_judge, setup)
 {
 	char *text, *at;
@@ -138,7 +138,7 @@ TEST(tool_exit_code_is_whether_quorate, setup)
 	assert_int_equal(tool_status_show("[1]", NULL, false), -EBADMSG);
 }
 
-/* A vote that stands: corosync drops it after V, whatever the daemon waits for. */
+/* While the vote is unchanged, it expires after device_timeout, whatever the daemon waits for. */
 TEST(tool_vote_that_has_expired_is_shown, setup)
 {
 	snapshot.vote = QD_VOTE_STANDS;
@@ -177,7 +177,7 @@ TEST(tool_daemon_hangs_gives_up_in_time, setup)
 	int fds[STATUS_CLIENTS_MAX + 1];
 
 	assert_int_equal(tool_ask(socket_path, "status", 200, reply, sizeof(reply)), -ETIMEDOUT);
-	for (uint32_t i = 0; i < STATUS_CLIENTS_MAX; i++)	/* the queue is full now */
+	for (uint32_t i = 0; i < STATUS_CLIENTS_MAX; i++) /* fill the listen queue */
 		fds[i] = client_connect();
 	assert_int_equal(tool_ask(socket_path, "status", 200, reply, sizeof(reply)), -ETIMEDOUT);
 	assert_in_range(now_ms() - start_ms, 300, 3000);

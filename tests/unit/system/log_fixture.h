@@ -1,4 +1,7 @@
-/* A log with a socket that stands for /dev/log, and a log file with its writer. */
+/*
+ * Fixture for the logging tests. It provides a socket that replaces /dev/log, and a real log file
+ * with its writer process.
+ */
 #ifndef LOG_FIXTURE_H
 #define LOG_FIXTURE_H
 
@@ -12,25 +15,38 @@
 
 #include "../real.h"
 
-extern char syslog_path[64], journal_path[64], file_path[64], dump_path[64], recorder_path[64];	/* in work_dir */
-extern int syslogd;	/* the socket */
+/* These paths are all in work_dir. */
+extern char syslog_path[64], journal_path[64], file_path[64], dump_path[64], recorder_path[64];
+extern int syslogd; /* the receiving end of the syslog socket */
 
-/* Of each test: somebody listens, the log is not begun, or it goes to syslog and file; it is done,
- * all children gone. */
+/* Create the syslog socket and register log_teardown(). Logging is not initialized yet. */
 void log_setup(void);
-void log_running(void);
-void log_teardown(void);
-struct qd_log_config config_default(void);	/* to syslog and file, info */
-void init(bool foreground, bool debug);
-void apply(void);				/* config_default() takes effect */
 
-/* The log file's text, once it holds `needle`. */
+/* Like log_setup(), but also start logging to syslog and to the log file. */
+void log_running(void);
+
+/* Stop logging, delete the files, and wait for all child processes. */
+void log_teardown(void);
+
+/* Return a configuration that logs to syslog and to the log file, at priority "info". */
+struct qd_log_config config_default(void);
+
+/* Call log_init() with the fixture's paths. */
+void init(bool foreground, bool debug);
+
+/* Apply config_default(). */
+void apply(void);
+
+/* Wait until the log file contains `needle`, and return the file's content. */
 const char *file_text(const char *needle);
 
-/* The next datagram; "" none. */
+/* Return the next syslog message, or "" if none is pending. */
 const char *syslog_text(void);
-const char *syslog_await(void); /* the same, from another process: waits for it */
 
-void assert_like(const char *text, const char *pattern);	/* extended regular expression */
+/* Wait for the next syslog message and return it. Use this if another process sends it. */
+const char *syslog_await(void);
+
+/* Assert that `text` matches an extended regular expression. */
+void assert_like(const char *text, const char *pattern);
 
 #endif

@@ -1,4 +1,4 @@
-/* A runner with real commands, and what they came to. */
+/* Fixture for the runner tests. It runs real commands and records their results. */
 #ifndef RUNNER_FIXTURE_H
 #define RUNNER_FIXTURE_H
 
@@ -15,7 +15,7 @@
 
 #include "../real.h"
 
-/* What runs have come to. */
+/* The number of commands that have finished, and the result and output of the last one. */
 struct seen {
 	unsigned count;
 	struct runner_result last;
@@ -23,21 +23,25 @@ struct seen {
 };
 
 extern struct runner runner;
-extern struct runner_command command;	/* the next one: output kept, 5 s */
+extern struct runner_command command; /* the next command; defaults: keep output, 5 s deadline */
 extern struct seen seen;
 
-/* Of each test: the runner opened; all runs dead and reaped, the runner closed. */
+/* Open the runner and register teardown(). */
 void setup(void);
+
+/* Cancel all commands, close the runner, and assert that no child process remains. */
 void teardown(void);
 
-/* Dispatch until `seen` has `count` results, at most `limit_ms`. */
+/* Run the main loop until `seen` has `count` results, or for at most limit_ms. */
 void turn(unsigned count, unsigned limit_ms);
 
-/* Dispatch until nothing runs, and no stray is looked for. */
+/* Run the main loop until all slots are idle and no scan for stray processes is pending. */
 void turn_until_idle(void);
 
-/* Run `command` to its end; the slot that it had. shell_run(): this one, in slot 0. */
+/* Run `command` in `slot`, which may be RUNNER_ANY, until it finishes. Return the slot used. */
 int command_run(uint32_t slot);
+
+/* Run a shell command in slot 0 until it finishes. `input` is its standard input, or NULL. */
 void shell_run(const char *shell, const char *input, uint32_t deadline_ms);
 
 #endif

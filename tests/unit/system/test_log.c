@@ -1,5 +1,7 @@
-/* log.c with a real syslog socket, a real log file and its writer: what stands in a line,
- * and where it goes. */
+/*
+ * Tests of log.c with a real syslog socket and a real log file: the format of the messages, their
+ * destinations, log rotation and the blackbox.
+ */
 #include "log_fixture.h"
 
 #include <errno.h>
@@ -32,7 +34,7 @@ TEST(log_syslog_line_has_facility_ident_and_pid, log_setup)
 	assert_like(syslog_text(), pattern);
 }
 
-/* The journal makes /dev/log a link, and has a socket of its own for fields. */
+/* journald makes /dev/log a symbolic link, and accepts structured fields on a separate socket. */
 TEST(log_event_has_fields_in_the_journal, log_setup)
 {
 	struct sockaddr_un a = { .sun_family = AF_UNIX };
@@ -57,7 +59,7 @@ TEST(log_event_has_fields_in_the_journal, log_setup)
 			  "QDISK_EVENT=node-fenced\nQDISK_NODE=n2\nMESSAGE=fence node 2 success\n$");
 	log_line(LOG_WARNING, "no event");
 	assert_true(recv(journal, text, sizeof(text), 0) < 0);
-	assert_like(syslog_text(), "no event$");	/* and the event is not there a second time */
+	assert_like(syslog_text(), "no event$"); /* the event was not also sent to syslog */
 	(void)close(journal);
 	(void)unlink(journal_path);
 	(void)unlink(behind);
@@ -108,7 +110,7 @@ TEST(log_unknown_words_are_refused_and_change_nothing, log_running)
 	(void)file_text("still here");
 }
 
-/* The writer says so, since opening the file may take for ever. */
+/* The error comes from the writer process, because opening the file may block indefinitely. */
 TEST(log_file_impossible_is_told_and_written_when_it_can_be, log_setup)
 {
 	struct qd_log_config c = config_default();
@@ -163,7 +165,7 @@ TEST(log_file_rotated_is_opened_anew_by_reload, log_running)
 	assert_int_equal(unlink(old), 0);
 }
 
-/* How many of the lines "line 0" to "line COUNT-1" are in the files of that name? */
+/* Count the distinct "line N" messages in the log file and its rotated copies, up to `count`. */
 static unsigned lines_kept(unsigned count)
 {
 	char command[128], text[32] = "";
@@ -177,8 +179,11 @@ static unsigned lines_kept(unsigned count)
 	return (unsigned)strtoul(text, NULL, 10) < count ? (unsigned)strtoul(text, NULL, 10) : count;
 }
 
-/* Until the writer has written this line: the daemon waits for nobody, and drops lines when a busy
- * machine leaves the writer behind. Gives up after a while, for a line that is lost. */
+/*
+ * Wait until the writer process has written this line. The daemon never waits for the writer, and
+ * would drop lines if the writer fell behind on a busy machine. Give up after about 30 seconds, in
+ * case the line is lost.
+ */
 static void line_wait(unsigned number)
 {
 	char command[192];
@@ -188,7 +193,7 @@ static void line_wait(unsigned number)
 		(void)usleep(100000);
 }
 
-/* Debian's logrotate, with the file that the package brings, while the daemon writes. */
+/* Run logrotate with the packaged configuration while logging. Skipped without logrotate. */
 TEST(log_rotated_by_the_package_loses_no_line, log_running)
 {
 	char command[640], rotated[80];
@@ -232,7 +237,7 @@ TEST(log_file_linked_elsewhere_by_another_user_is_refused, log_setup)
 	assert_int_equal(mkdir(dir, 0755), 0);
 	assert_int_equal(symlink(dump_path, file_path), 0);
 	init(false, false);
-	assert_int_equal(log_apply(&c), 0); /* an administrator's */
+	assert_int_equal(log_apply(&c), 0); /* only the directory's owner can have made the link */
 	log_line(LOG_INFO, "written behind the link");
 	(void)file_text("behind the link");
 	assert_int_equal(unlink(dump_path), 0);

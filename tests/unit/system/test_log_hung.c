@@ -1,5 +1,7 @@
-/* log.c where nobody takes the lines: it never waits for syslog, file or terminal, tells
- * what was lost, and allocates nothing. */
+/*
+ * Tests of log.c with destinations that stop accepting messages. Logging must never block on
+ * syslog, the log file or a terminal, must report how many lines were lost, and must not allocate.
+ */
 #include "log_fixture.h"
 
 #include <fcntl.h>
@@ -30,7 +32,7 @@ CASE(log_syslog_restarted_is_found_again, log_setup, init(false, false), (void)c
      log_line(LOG_INFO, "welcome back"),
      assert_like(syslog_text(), "\\(1 lines lost\\) welcome back$"))
 
-/* The only child of this process: the log file's writer. */
+/* Return the PID of the log file's writer, which is the only child of this process. */
 static pid_t writer_pid(void)
 {
 	char path[64];
@@ -45,7 +47,7 @@ static pid_t writer_pid(void)
 	return pid;
 }
 
-/* A file system that hangs stops the writer as SIGSTOP does: inside write(2). */
+/* SIGSTOP simulates a hung file system, which would block the writer in write(2). */
 TEST(log_file_system_hangs_never_blocks_and_losses_are_told, log_running)
 {
 	int64_t start_ms;
@@ -57,12 +59,13 @@ TEST(log_file_system_hangs_never_blocks_and_losses_are_told, log_running)
 	for (int i = 0; i < 20000; i++)
 		log_line(LOG_INFO, "line %d", i);
 	start_ms = asleep_ms() - start_ms;
-	assert_int_equal(kill(writer, SIGCONT), 0);	/* or nobody could end it if this fails */
+	/* Resume the writer first: if the next assertion failed, the teardown would hang. */
+	assert_int_equal(kill(writer, SIGCONT), 0);
 	assert_true(start_ms < 2000);
 	(void)file_text("line 0\n");
 	while (*syslog_text())
 		;
-	for (int i = 0; i < 500; i++) {	/* until the writer has made room */
+	for (int i = 0; i < 500; i++) { /* give the writer time to drain its backlog */
 		log_line(LOG_INFO, "moving again");
 		(void)usleep(1000);
 	}
@@ -73,7 +76,7 @@ TEST(log_writer_killed_costs_lines_only, log_running)
 {
 	assert_int_equal(kill(writer_pid(), SIGKILL), 0);
 	assert_true(waitpid(-1, NULL, 0) > 0);
-	log_line(LOG_INFO, "lost in the file");	/* and no SIGPIPE */
+	log_line(LOG_INFO, "lost in the file"); /* must not raise SIGPIPE */
 	has(syslog_text(), "lost in the file");
 	apply();
 	log_line(LOG_INFO, "writer is back");
@@ -85,13 +88,13 @@ TEST(log_writer_ends_with_us, log_running)
 	pid_t writer;
 
 	writer = writer_pid();
-	assert_int_equal(kill(writer, SIGTERM), 0);	/* systemd signals all of a service */
+	assert_int_equal(kill(writer, SIGTERM), 0); /* systemd signals every process of a service */
 	log_line(LOG_INFO, "last words");
 	log_done();
 	(void)waitpid(writer, NULL, 0);
 	assert_int_equal(kill(writer, 0), -1);
 	(void)file_text("last words");
-	init(false, false);	/* for the log_teardown */
+	init(false, false); /* log_teardown() calls log_done() again */
 }
 
 TEST(log_stderr_full_pipe_never_blocks, log_setup)
@@ -116,7 +119,7 @@ TEST(log_stderr_full_pipe_never_blocks, log_setup)
 	(void)close(saved);
 }
 
-/* It has room for some of a line, and nobody reads the rest. */
+/* The terminal is never read, so eventually its buffer has room for only part of a line. */
 TEST(log_stderr_full_terminal_never_blocks, log_setup)
 {
 	int master = posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC), saved = dup(STDERR_FILENO), slave;
@@ -125,7 +128,7 @@ TEST(log_stderr_full_terminal_never_blocks, log_setup)
 	assert_int_equal(unlockpt(master), 0);
 	slave = open(ptsname(master), O_WRONLY | O_NOCTTY | O_CLOEXEC);
 	assert_true(dup2(slave, STDERR_FILENO) >= 0);
-	(void)alarm(60); /* ends a test that waits for ever */
+	(void)alarm(60); /* kills the test if logging blocks */
 	init(true, false);
 	for (int i = 0; i < 5000; i++)
 		log_line(LOG_INFO, "line %d", i);

@@ -1,4 +1,4 @@
-/* loop.c with pipes: who is called, and in which order. */
+/* Tests of the event loop in loop.c: which callbacks are called, and in which order. */
 #include <string.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
@@ -87,7 +87,10 @@ static void event_count(int fd, void *data)
 		loop_later(&loop, stop, NULL);
 }
 
-/* Nobody reads it, so it can always be read. */
+/*
+ * The eventfd is never read and therefore stays readable. The loop must still call its callback
+ * only once for each write.
+ */
 TEST(loop_calls_once_for_each_event, begin)
 {
 	int fd = eventfd(1, EFD_NONBLOCK);

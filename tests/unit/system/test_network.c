@@ -1,4 +1,4 @@
-/* Carrier and the default gateway: system/network.c. */
+/* Tests of system/network.c, which detects link carrier and finds the default gateway. */
 #include "system/network.h"
 
 #include <arpa/inet.h>

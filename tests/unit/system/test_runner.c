@@ -1,4 +1,4 @@
-/* runner.c with real processes: how a command ends, what it is told and what it says. */
+/* Tests of runner.c with real processes: exit statuses, input and output, and resource limits. */
 #include "runner_fixture.h"
 
 #include <dirent.h>
@@ -100,7 +100,7 @@ TEST(runner_input_arrives_whole_and_ends, setup)
 	assert_string_equal(seen.output, "200000\n");
 	shell_run("cat", "action=off\nport=1\n", 5000);
 	assert_string_equal(seen.output, "action=off\nport=1\n");
-	shell_run("exit 0", text, 5000);	/* who does not read it blocks nobody */
+	shell_run("exit 0", text, 5000); /* a command that ignores its input must not block us */
 	assert_int_equal(seen.last.code, 0);
 	shell_run("wc -c", NULL, 5000);
 	assert_string_equal(seen.output, "0\n");
@@ -158,7 +158,7 @@ TEST(runner_many_runs_leak_neither_descriptors_nor_zombies, setup)
 {
 	unsigned before;
 
-	shell_run("exit 0", NULL, 5000);	/* begins the thread that starts commands */
+	shell_run("exit 0", NULL, 5000); /* the first command starts the spawning thread */
 	before = descriptors();
 	for (int i = 0; i < 100; i++) {
 		shell_run(i % 2 ? "exit 0" : "sleep 9", "text", i % 2 ? 5000 : 5);

@@ -1,11 +1,16 @@
-/* runner.c with real processes: in what state a command begins, and that none of its
- * processes outlives it. */
+/*
+ * Tests of runner.c with real processes. A command must start in a clean state (environment,
+ * descriptors, signals, scheduling), and none of its descendants may outlive it.
+ */
 #include "runner_fixture.h"
 
 #include <fcntl.h>
 #include <sched.h>
 
-/* Wait until the process ids in `name` (one a line, `count`) are all gone. */
+/*
+ * Wait until the runner is idle. Then assert that the file `name` lists `count` PIDs, one per line,
+ * and that none of these processes exists.
+ */
 static void assert_gone(const char *name, unsigned count)
 {
 	char path[128];
@@ -38,7 +43,7 @@ TEST(legacy_29_timed_out_command_is_killed_with_its_group, setup)
 	shell_run(shell, NULL, 2000);	/* a busy machine needs a second to start them all */
 	assert_int_equal(seen.last.end, RUNNER_TIMED_OUT);
 	assert_in_range(seen.last.took_ms, 2000, 20000);
-	assert_true(now_ms() - start_ms < 30000);	/* not the minute that they sleep */
+	assert_true(now_ms() - start_ms < 30000); /* well below the 60 s that they sleep */
 	assert_gone("group", 4);
 }
 
@@ -49,7 +54,7 @@ TEST(runner_setsid_child_of_a_timed_out_command_is_killed, setup)
 	(void)snprintf(shell, sizeof(shell),
 		       "cd %s; setsid sh -c 'echo $$ >>away; (setsid sh -c \"echo \\$\\$ >>away; "
 		       "sleep 60\") & sleep 60' & sleep 60", work_dir);
-	shell_run(shell, NULL, 2000);	/* as above */
+	shell_run(shell, NULL, 2000); /* a busy machine needs time to start them all */
 	assert_int_equal(seen.last.end, RUNNER_TIMED_OUT);
 	assert_gone("away", 2);
 }
@@ -118,7 +123,7 @@ TEST(runner_signals_are_default_and_unblocked, setup)
 	(void)sigprocmask(SIG_SETMASK, &old, NULL);
 	assert_int_equal(sscanf(seen.output, "SigBlk: %lx SigIgn: %lx", &blocked, &ignored), 2);
 	assert_int_equal(blocked, 0);
-	assert_int_equal(ignored & ~0x180000000ul, 0);	/* 32 and 33 are the C library's */
+	assert_int_equal(ignored & ~0x180000000ul, 0); /* the C library reserves signals 32, 33 */
 }
 
 TEST(runner_oom_score_is_normal, setup)
