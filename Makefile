@@ -64,10 +64,10 @@ ifdef SANITIZE
   HARDEN += -fsanitize=$(SANITIZE) -fno-sanitize-recover=all -fno-omit-frame-pointer
   LDFLAGS += -fsanitize=$(SANITIZE)
 endif
-# See tests/tools/coverage. The path is compiled in, because qdiskd clears its children's environment.
+# See tests/lib/tools/coverage. The path is compiled in, because qdiskd clears its children's environment.
 ifdef COVERAGE
   profile := -fprofile-instr-generate=$(CURDIR)/$B/profiles/%m%c.profraw
-  override LDFLAGS += $(profile) tests/tools/no_profile.c
+  override LDFLAGS += $(profile) tests/lib/tools/no_profile.c
   # Some tests run under valgrind, which cannot read clang's default, DWARF 5, before version 3.20.
   override CFLAGS += -gdwarf-4
   $B/obj/qdiskd/%.o $B/obj/mkqdisk/%.o $B/obj/cman-shim/%.o: HARDEN += $(profile) -fcoverage-mapping \
@@ -77,13 +77,13 @@ endif
 # ---- Programs: each is its file with main(), linked against one common archive ----
 
 qdiskd_main := qdiskd/daemon/main.c
-qdisk-tool_main := qdiskd/tool/qdisk_tool.c
-check_qdisk_main := qdiskd/tool/check_qdisk.c
-fence_qdisk_main := qdiskd/tool/fence_qdisk.c
+qdisk-tool_main := qdiskd/tool/main.c
+check_qdisk_main := qdiskd/agents/check_qdisk.c
+fence_qdisk_main := qdiskd/agents/fence_qdisk.c
 qdisk-readconf_main := qdiskd/config/readconf.c
-qdisk-agents_main := qdiskd/config/agents.c
-qdisk-fence_main := qdiskd/tool/qdisk_fence.c
-qdisk-parcel_main := qdiskd/setup/parcel.c
+qdisk-agents_main := qdiskd/config/check_agents.c
+qdisk-fence_main := qdiskd/agents/fence_helper.c
+qdisk-parcel_main := qdiskd/setup/bundle.c
 qdisk-setup-helper_main := qdiskd/setup/helper.c
 mkqdisk_main := mkqdisk/mkqdisk.c
 ccs_config_validate_main := cman-shim/ccs/ccs_config_validate.c
@@ -162,18 +162,18 @@ $B/libcman.so.3: $B/libcman.so.3.0
 
 # Only the commands that need root run through this wrapper, so build products belong to the user
 # that runs make.
-as_root := tests/tools/root
+as_root := tests/lib/tools/root
 include tests/tests.mk tests/fuzz/fuzz.mk
 
 .PHONY: demo
 demo:
-	$(Q)tests/tools/packages.sh --demo
+	$(Q)tests/lib/tools/packages.sh --demo
 	$(Q)$(MAKE) --no-print-directory -s -j $(cores) all $(addprefix $T/rig/,sampler s1check mono nodereboot)
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/demo/demo.sh
 
 .PHONY: demo-failover
 demo-failover:
-	$(Q)tests/tools/packages.sh
+	$(Q)tests/lib/tools/packages.sh
 	$(Q)$(MAKE) --no-print-directory all $(rig_programs:%=$T/rig/%)
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/demo/failover.sh
 
@@ -183,7 +183,7 @@ demo-failover:
 bench: bench_rounds := 3 power locked cable everyday cost
 bench-full: bench_rounds := 5 power locked cable everyday cost follower fast token1000 overload ticks split many
 bench bench-full: all $(rig_programs:%=$T/rig/%)
-	$(Q)tests/tools/packages.sh --bench
+	$(Q)tests/lib/tools/packages.sh --bench
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/bench/bench.sh $(bench_rounds)
 	$(Q)tests/bench/report.sh $B/bench tests/bench
 bench-cycle: all $(helpers) $T/sim
@@ -193,7 +193,7 @@ bench-cycle: all $(helpers) $T/sim
 
 .PHONY: lint lint-run lint-c lint-text lint-sanitize
 lint:
-	$(Q)tests/tools/packages.sh --lint
+	$(Q)tests/lib/tools/packages.sh --lint
 	$(Q)$(MAKE) --no-print-directory lint-run
 lint-run: lint-c lint-text lint-sanitize
 c_files = $(archive_src) $(libcman_src) $(foreach p,$(programs),$($p_main))
@@ -206,7 +206,7 @@ lint-c:
 	$(Q)printf '%s\n' $(c_files) | xargs -P $(cores) -n 12 clang-tidy --quiet --config-file=tests/lint/clang-tidy.yaml \
 		$(addprefix --extra-arg=,-std=gnu11 $(all_cppflags)) 2>/dev/null
 lint-text:
-	$(Q)printf '%s\n' $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/rig/fence_rig tests/rig/ocf_web tests/rig/manager_stand_in tests/rig/systemctl_stand_in heuristics/* qdiskd/setup/qdisk-* qdiskd/packages/html/build.sh qdiskd/packages/qdisk-before-removal)) tests/tools/run tests/tools/coverage tests/tools/days tests/tools/root .ci/run | xargs -P $(cores) -n 8 shellcheck -x
+	$(Q)printf '%s\n' $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/lib/rig/fence_rig tests/lib/rig/ocf_web tests/lib/rig/manager_stand_in tests/lib/rig/systemctl_stand_in heuristics/* qdiskd/setup/qdisk-* qdiskd/packages/html/build.sh qdiskd/packages/qdisk-before-removal)) tests/lib/tools/run tests/lib/tools/coverage tests/lib/tools/days tests/lib/tools/root .ci/run | xargs -P $(cores) -n 8 shellcheck -x
 	$(Q)mandoc -T lint -W warning $(sort $(wildcard man/*))
 lint-sanitize:
 	$(Q)$(MAKE) --no-print-directory -j $(cores) SANITIZE=address,undefined tests >/dev/null
@@ -216,7 +216,7 @@ lint-sanitize:
 
 .PHONY: html
 html:
-	$(Q)command -v mandoc >/dev/null || tests/tools/packages.sh --lint
+	$(Q)command -v mandoc >/dev/null || tests/lib/tools/packages.sh --lint
 	$(Q)qdiskd/packages/html/build.sh $B/html
 	@echo $(CURDIR)/$B/html/index.html
 
@@ -275,7 +275,7 @@ help:
 	@echo 'coverage       run check on an instrumented build and print line coverage by directory; COVERAGE_OF= some tests'
 	@echo 'check-unit     pure tests, no root; under a minute'
 	@echo 'check-sim      the engine in a simulated world: fixed seeds and named stories'
-	@echo 'traces         write tests/traces anew, the stories that check-sim compares'
+	@echo 'traces         write tests/sim/traces anew, the stories that check-sim compares'
 	@echo 'check-mutants  the core with one clause broken at a time: simulator or explorer must find each'
 	@echo 'check-fuzz     every fuzz target for a few seconds, from the kept corpora'
 	@echo 'fuzz           fuzz each target for SECONDS=180, or TARGET= alone; fuzz-corpus keeps what was found'

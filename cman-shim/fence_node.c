@@ -14,8 +14,8 @@
 
 #include "config/config.h"
 #include "fence/session.h"
-#include "status/status.h"
-#include "tool/fence_client.h"
+#include "status/server.h"
+#include "agents/fence_client.h"
 #include "libcman.h"
 
 enum { FENCE_NODE_DONE = 0, FENCE_NODE_FAILED = 1, FENCE_NODE_UNDEFINED = 2 };

@@ -65,7 +65,7 @@ struct qd_corosync {
 	bool unheard_one;	/* such a message carries a cast */
 	bool unheard_late;	/* that cast was executed late, because corosync was stalled */
 
-	/* What the daemons report to each other over CPG. See qdiskd/rules/alive.c. */
+	/* What the daemons report to each other over CPG. See qdiskd/protocol/liveness.c. */
 	qd_mask lun_dead;	/* members that have reported that their quorum disk has failed */
 	/* Nodes whose qdiskd has sent a message and is not known to have exited. A node that drops
 	 * out of the membership stays in this set. */
@@ -86,7 +86,7 @@ struct qd_corosync {
 	/* A peer has acknowledged this node's liveness at some point after this time; 0 if none
 	 * has. */
 	uint64_t vouched_ms;
-	/* Members that report an outstanding promise to this node. See qdiskd/rules/outage.c. */
+	/* Members that report an outstanding promise to this node. See qdiskd/protocol/outage.c. */
 	qd_mask promised;
 	uint64_t promised_ms;	/* each of those members has reported its promise after this time */
 };

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "mkqdisk.h"
-#include "qd_diary.h"
+#include "qd_eventlog.h"
 
 #define CHUNK_BYTES 65536u
 

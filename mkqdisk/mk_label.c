@@ -3,7 +3,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lun/kind.h"
+#include "disk/kind.h"
 #include "mkqdisk.h"
 
 enum answer { ANSWER_YES, ANSWER_NO, ANSWER_NONE };

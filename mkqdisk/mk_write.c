@@ -12,9 +12,9 @@
 #include <unistd.h>
 #include <sys/random.h>
 
-#include "lun/known.h"
+#include "disk/identity.h"
 #include "mkqdisk.h"
-#include "qd_diary.h"
+#include "qd_eventlog.h"
 
 /* Write a slot and verify it. Return 0, -EILSEQ if it reads back differently, or another -errno. */
 static int slot_write(const struct qd_device *device, uint32_t slot, const uint8_t *bytes)

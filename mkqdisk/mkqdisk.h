@@ -2,7 +2,7 @@
 #ifndef MKQDISK_H
 #define MKQDISK_H
 
-#include "lun/discover.h"
+#include "disk/discover.h"
 
 /** Exit status for every failure except a usage error, as in CMAN's mkqdisk. */
 #define MK_EXIT_REFUSED 255

@@ -13,20 +13,20 @@ $T/fixtures.a: $(call obj,$(sort $(filter-out $(unit_src),$(wildcard tests/unit/
 	$(archive)
 $(unit_programs): $T/%: $B/obj/tests/%.o $$(call obj,$$(wildcard tests/$$(*D)/*_fixture.c)) $T/fixtures.a $B/libqdisk.a
 	$(call link,-lcmocka $(libs))
-$T/unit/config/test_config $T/unit/config/test_valid: | $B/qdisk-readconf
+$T/unit/config/test_config $T/unit/config/test_validate: | $B/qdisk-readconf
 $(filter $T/unit/fence/%,$(unit_programs)): | $B/qdisk-fence $B/qdisk-agent $B/qdisk-readconf
 
 # ---- The simulator, its model of corosync, the explorer ----
 
 sim_libs = $(call pkg_libs,libdeflate) -lm
-$T/sim.a: $(call obj,$(sort $(filter-out tests/sim/sim.c,$(wildcard tests/sim/*.c))))
+$T/sim.a: $(call obj,$(sort $(filter-out tests/sim/sim.c,$(wildcard tests/sim/*.c tests/sim/scenarios/*.c))))
 	$(archive)
 # its objects, not the archive: nobody calls a story by its name
-$T/sim: $(call obj,$(sort $(wildcard tests/sim/*.c))) $B/libqdisk.a
+$T/sim: $(call obj,$(sort $(wildcard tests/sim/*.c tests/sim/scenarios/*.c))) $B/libqdisk.a
 	$(call link,$(sim_libs))
-$T/model: $(call obj,$(sort $(wildcard tests/model/*.c))) $T/sim.a $B/libqdisk.a
+$T/model: $(call obj,$(sort $(wildcard tests/sim/model/*.c))) $T/sim.a $B/libqdisk.a
 	$(call link,$(sim_libs))
-$T/explore: $(call obj,$(sort $(wildcard tests/explore/*.c))) $B/libqdisk.a
+$T/explore: $(call obj,$(sort $(wildcard tests/sim/explore/*.c))) $B/libqdisk.a
 	$(call link,$(sim_libs))
 
 # which commit a failing seed was found with: only the file that prints it is built again
@@ -35,14 +35,14 @@ $B/commit.h: FORCE
 	$(Q)mkdir -p $(@D); commit=$$(test -e .git && git describe --always --dirty 2>/dev/null) || commit=unknown; \
 		echo "#define SIM_COMMIT \"$$commit\"" >$@.new; \
 		if cmp -s $@.new $@; then rm $@.new; else mv $@.new $@; fi
-$B/obj/tests/sim/tell.o: $B/commit.h
-$B/obj/tests/sim/tell.o: extra_cppflags = -include $B/commit.h
+$B/obj/tests/sim/report.o: $B/commit.h
+$B/obj/tests/sim/report.o: extra_cppflags = -include $B/commit.h
 
 # ---- Programs that the shell tests use ----
 
 rig_programs := sampler s1check mono nodereboot faultlun lunprobe fakedog mountwatch fetch pulse
 cluster_programs := cs_probe cman_tool_probe libcman_client libcman_limits local_user model_probe
-device_programs := test_aio test_aio_trouble test_finder test_runner_hung test_watchdog lun_tool status_daemon
+device_programs := test_aio test_aio_errors test_reopen_helper test_runner_hung test_watchdog lun_tool status_daemon
 helpers := $T/vm/witness $T/rig/wallclock.so $T/rig/nopaths.so $(rig_programs:%=$T/rig/%) $(cluster_programs:%=$T/cluster/%) \
 	$(device_programs:%=$T/device/%) $T/model
 
@@ -52,54 +52,54 @@ tests: tests-short $T/explore $T/vm/witness
 tests-short: all $(unit_programs) $T/sim $(filter-out $T/vm/witness,$(helpers))
 
 with_fuse := faultlun fakedog
-faultlun_src := $(wildcard tests/rig/faultlun*.c)
-$(call obj,$(faultlun_src) tests/rig/fakedog.c): extra_cppflags = $(shell $(PKG_CONFIG) --cflags fuse3)
+faultlun_src := $(wildcard tests/lib/rig/faultlun*.c)
+$(call obj,$(faultlun_src) tests/lib/rig/fakedog.c): extra_cppflags = $(shell $(PKG_CONFIG) --cflags fuse3)
 $T/rig/faultlun: $(call obj,$(faultlun_src))
-$(rig_programs:%=$T/rig/%): $T/rig/%: $B/obj/tests/rig/%.o
+$(rig_programs:%=$T/rig/%): $T/rig/%: $B/obj/tests/lib/rig/%.o
 	$(call link,$(if $(filter $*,$(with_fuse)),$(call pkg_libs,fuse3)) $(libs) -lm)
 
 # goes into whatever a node runs
-$(call obj,tests/rig/wallclock.c tests/rig/nopaths.c): extra_cppflags = -fPIC
-$T/rig/wallclock.so $T/rig/nopaths.so: $T/rig/%.so: $B/obj/tests/rig/%.o
+$(call obj,tests/lib/rig/wallclock.c tests/lib/rig/nopaths.c): extra_cppflags = -fPIC
+$T/rig/wallclock.so $T/rig/nopaths.so: $T/rig/%.so: $B/obj/tests/lib/rig/%.o
 	$(call say,LD,$@)
 	$(Q)mkdir -p $(@D); $(CC) -shared -o $@ $<
 
-$(device_programs:%=$T/device/%): $T/device/%: $B/obj/tests/device/%.o $(call obj,tests/device/aio_lun.c) $T/fixtures.a $B/libqdisk.a
+$(device_programs:%=$T/device/%): $T/device/%: $B/obj/tests/integration/device/%.o $(call obj,tests/integration/device/aio_lun.c) $T/fixtures.a $B/libqdisk.a
 	$(call link,-lcmocka $(libs))
 
-$T/vm/witness: $B/obj/tests/vm/witness.o
+$T/vm/witness: $B/obj/tests/system/vm/witness.o
 	$(call link)
-$T/cluster/cs_probe $T/cluster/local_user $T/cluster/model_probe: $T/cluster/%: $B/obj/tests/cluster/%.o $B/libqdisk.a
+$T/cluster/cs_probe $T/cluster/local_user $T/cluster/model_probe: $T/cluster/%: $B/obj/tests/integration/cluster/%.o $B/libqdisk.a
 	$(call link,$(libs))
-$T/cluster/cman_tool_probe: $B/obj/tests/cluster/cman_tool_probe.o $B/libcman.so.3
+$T/cluster/cman_tool_probe: $B/obj/tests/integration/cluster/cman_tool_probe.o $B/libcman.so.3
 	$(call link,$(libs) -L$B -lcman -Wl$(comma)-rpath$(comma)$(CURDIR)/$B)
 # as a program of old was built: no more than -Wall, and -lcman
-$T/cluster/libcman_client $T/cluster/libcman_limits: $T/cluster/%: tests/cluster/%.c include/libcman.h $B/libcman.so.3
+$T/cluster/libcman_client $T/cluster/libcman_limits: $T/cluster/%: tests/integration/cluster/%.c include/libcman.h $B/libcman.so.3
 	$(call say,CC,$<)
 	$(Q)mkdir -p $(@D)
 	$(Q)$(CC) -Wall $(if $(WERROR),-Werror) $(CFLAGS) -Iinclude -o $@ $< $(LDFLAGS) -L$B -lcman -Wl$(comma)-rpath$(comma)$(CURDIR)/$B
 
 # ---- What is run ----
 
-check_unit := $(unit_programs) tests/unit/cycle/undefined.sh tests/tools/run_test.sh
-check_text := $(patsubst %,tests/lint/%.sh,floors libc docs bench_report)
+check_unit := $(unit_programs) tests/unit/engine/undefined.sh tests/lib/tools/run_test.sh
+check_text := $(patsubst %,tests/lint/%.sh,layers libc docs bench_report)
 short_sim := $T/sim-check $T/model-check
 check_sim := $(short_sim) tests/sim/command.sh $T/explore-check
-check_mutants := tests/mutants/mutants.sh tests/mutants/explore.sh tests/mutants/fencing.sh
-check_heuristics := $(sort $(wildcard tests/heuristics/*.sh))
-check_device := $(filter $T/device/test_%,$(device_programs:%=$T/device/%)) $(sort $(wildcard tests/device/*.sh))
-fuzz_targets := label block box diary engine rules clusterconf wire facts reply status request answer agent metadata \
-	discover probe host texts ring_words cpg data
+check_mutants := tests/sim/mutants/mutants.sh tests/sim/mutants/explore.sh tests/sim/mutants/fencing.sh
+check_heuristics := $(sort $(wildcard tests/integration/heuristics/*.sh))
+check_device := $(filter $T/device/test_%,$(device_programs:%=$T/device/%)) $(sort $(wildcard tests/integration/device/*.sh))
+fuzz_targets := label block history eventlog engine protocol clusterconf wire runtime_config reply status request answer agent metadata \
+	discover probe host texts liveness_msg cpg data
 check_fuzz := tests/fuzz/smoke.sh
-check_elsewhere := tests/machines/rpm.sh tests/sim/processors.sh
-check_vm := tests/vm/san.sh tests/vm/vm.sh
-check_everyday := tests/everyday/everyday.sh
-check_cman := $(sort $(wildcard tests/cluster/cman_tool_*.sh tests/cluster/libcman_*.sh))
-check_cluster := tests/rig/s1check_test.sh tests/rig/faultlun_test.sh tests/rig/faults_test.sh \
-	tests/service/service.sh tests/service/cable.sh \
-	$(filter-out tests/cluster/cluster.sh $(check_cman),$(sort $(wildcard tests/cluster/*.sh)))
+check_elsewhere := tests/system/machines/rpm.sh tests/sim/processors.sh
+check_vm := tests/system/vm/san.sh tests/system/vm/vm.sh
+check_everyday := tests/integration/transient_faults/everyday.sh
+check_cman := $(sort $(wildcard tests/integration/cluster/cman_tool_*.sh tests/integration/cluster/libcman_*.sh))
+check_cluster := tests/lib/rig/s1check_test.sh tests/lib/rig/faultlun_test.sh tests/lib/rig/faults_test.sh \
+	tests/integration/service/service.sh tests/integration/service/cable.sh \
+	$(filter-out tests/integration/cluster/cluster.sh $(check_cman),$(sort $(wildcard tests/integration/cluster/*.sh)))
 # one script for each promise of the README, on real corosync; the longest first
-check_promises := $(patsubst %,tests/cluster/%.sh,136_false_success 110_watchdog 20_death 190_local_user 80_two_nodes 30_split \
+check_promises := $(patsubst %,tests/integration/cluster/%.sh,136_false_success 110_watchdog 20_death 190_local_user 80_two_nodes 30_split \
 	libcman_data cman_tool_single)
 # these mostly wait, and how long is no matter
 pairs := -j 2
@@ -109,20 +109,20 @@ lanes := -j 3
 run := CMAN_TOOL=$(CURDIR)/$B/cman_tool CMAN_TOOL_PROBE=$(CURDIR)/$T/cluster/cman_tool_probe \
 	BARE_CLIENT=$(CURDIR)/$T/cluster/model_probe LIBCMAN_DIR=$(CURDIR)/$B \
 	MKQDISK=$(CURDIR)/$B/mkqdisk LUN_TOOL=$(CURDIR)/$T/device/lun_tool \
-	FAKEDOG=$(CURDIR)/$T/rig/fakedog RIG_BUILD=$(CURDIR)/$B BUILD=$(CURDIR)/$B QDISK_LIBEXECDIR=$(CURDIR)/$B FUZZ_TARGETS="$(fuzz_targets)" tests/tools/run
+	FAKEDOG=$(CURDIR)/$T/rig/fakedog RIG_BUILD=$(CURDIR)/$B BUILD=$(CURDIR)/$B QDISK_LIBEXECDIR=$(CURDIR)/$B FUZZ_TARGETS="$(fuzz_targets)" tests/lib/tools/run
 
 cores := $(shell nproc)
 # `check` is for people: five minutes on two processors. `check-all` is whatever fits into an hour.
 # Both install what is missing.
 .PHONY: check check-all check-short check-whole check-unit check-sim check-mutants check-fuzz check-device check-cluster
 check check-all:
-	$(Q)tests/tools/packages.sh $(if $(filter check-all,$@),--all)
+	$(Q)tests/lib/tools/packages.sh $(if $(filter check-all,$@),--all)
 	$(Q)$(MAKE) --no-print-directory -j $(cores) $(if $(filter check-all,$@),tests fuzz-programs,tests-short)
 	$(Q)$(MAKE) --no-print-directory $(if $(filter check,$@),check-short,check-whole)
 # All beside each other, since the clusters mostly wait. The longest test comes first; what keeps all
 # processors busy is left to check-all.
 check-short: tests-short
-	$(Q)$(as_root) ROUNDS=3 EVERYDAY_ONLY='!(processors*)' $(run) -j 5 $(check_everyday) tests/service/cable.sh $(short_sim) $(check_unit) \
+	$(Q)$(as_root) ROUNDS=3 EVERYDAY_ONLY='!(processors*)' $(run) -j 5 $(check_everyday) tests/integration/service/cable.sh $(short_sim) $(check_unit) \
 		$(check_promises) $(check_heuristics) $(check_device)
 check-whole: tests fuzz-programs
 	$(Q)$(as_root) $(run) $(pairs) $(check_unit) $(check_text) $(check_device) $(check_heuristics) $(check_cman) -j 1 \
@@ -143,21 +143,21 @@ check-cluster: all $(helpers)
 # Line coverage of `make check`, or of the test programs in COVERAGE_OF, with a build of its own.
 .PHONY: coverage coverage-run check-some
 coverage:
-	$(Q)tests/tools/packages.sh --coverage
+	$(Q)tests/lib/tools/packages.sh --coverage
 	$(Q)$(MAKE) --no-print-directory -j $(cores) COVERAGE=1 tests-short
 	$(Q)$(MAKE) --no-print-directory COVERAGE=1 coverage-run
 coverage-run:
-	$(Q)tests/tools/coverage $B $(MAKE) --no-print-directory $(if $(COVERAGE_OF),check-some,check-short)
+	$(Q)tests/lib/tools/coverage $B $(MAKE) --no-print-directory $(if $(COVERAGE_OF),check-some,check-short)
 check-some:
 	$(Q)$(as_root) $(run) $(COVERAGE_OF)
 
 # the simulator as one test program, its model of corosync as another, and the explorer
 tests check-sim: $(check_sim)
 tests-short: $(short_sim)
-$T/model-check: $T/model tests/tests.mk $(wildcard tests/model/*.txt)
-	$(Q)printf '#!/bin/sh\nexec %s --tap %s\n' '$(CURDIR)/$T/model' '$(sort $(wildcard $(CURDIR)/tests/model/*.txt))' > $@ && chmod +x $@
+$T/model-check: $T/model tests/tests.mk $(wildcard tests/sim/model/*.txt)
+	$(Q)printf '#!/bin/sh\nexec %s --tap %s\n' '$(CURDIR)/$T/model' '$(sort $(wildcard $(CURDIR)/tests/sim/model/*.txt))' > $@ && chmod +x $@
 $T/sim-check: $T/sim tests/tests.mk
-	$(Q)printf '#!/bin/sh\nexec %s --tap --traces %s\n' '$(CURDIR)/$T/sim' '$(CURDIR)/tests/traces' > $@ && chmod +x $@
+	$(Q)printf '#!/bin/sh\nexec %s --tap --traces %s\n' '$(CURDIR)/$T/sim' '$(CURDIR)/tests/sim/traces' > $@ && chmod +x $@
 
 $T/explore-check: $T/explore tests/tests.mk
 	$(Q)printf '#!/bin/sh\nexec %s --tap\n' '$(CURDIR)/$T/explore' > $@ && chmod +x $@
@@ -170,25 +170,25 @@ explore: $T/explore
 # write the traces anew that check-sim compares; read what changed before you keep it
 .PHONY: traces
 traces: $T/sim
-	$(Q)$T/sim --write-traces tests/traces
+	$(Q)$T/sim --write-traces tests/sim/traces
 
 # random faults on real corosync for so many seconds; SEED=, CAMPAIGN= and PLAN= replay
 SECONDS ?= 180
 random := RIG_BUILD=$(CURDIR)/$B RANDOM_SEED=$(SEED) RANDOM_CAMPAIGN=$(CAMPAIGN) RANDOM_PLAN=$(PLAN) \
-	tests/cluster/95_random.sh
+	tests/integration/cluster/95_random.sh
 .PHONY: random soak soak-vm rounds everyday
 random: all $(helpers)
 	$(Q)$(as_root) RANDOM_SECONDS=$(SECONDS) $(random)
 soak: all $(helpers) soak-sim soak-memory soak-cman soak-vm explore
 	$(Q)$(as_root) RANDOM_SECONDS=1800 $(random)
-	$(Q)$(as_root) CHANGES="1 2 3 4 5 6 7 8 9 10" RIG_LIMIT=7000 $(run) -t 7100 tests/cluster/149_changes.sh
-	$(Q)$(as_root) tests/tools/days 20
+	$(Q)$(as_root) CHANGES="1 2 3 4 5 6 7 8 9 10" RIG_LIMIT=7000 $(run) -t 7100 tests/integration/cluster/149_changes.sh
+	$(Q)$(as_root) tests/lib/tools/days 20
 	$(Q)$(MAKE) --no-print-directory everyday
-	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/service/service.sh pairs 20
+	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/integration/service/service.sh pairs 20
 	$(Q)$(MAKE) --no-print-directory rounds ROUNDS=1
-	$(Q)$(MAKE) --no-print-directory rounds ROUNDS_OF="$(wildcard tests/cluster/1[5-8]0_*.sh)"
+	$(Q)$(MAKE) --no-print-directory rounds ROUNDS_OF="$(wildcard tests/integration/cluster/1[5-8]0_*.sh)"
 	$(Q)$(MAKE) --no-print-directory check-debian13
-	$(Q)$(as_root) PAIRS=all tests/tools/days 10 tests/machines/random_days.sh
+	$(Q)$(as_root) PAIRS=all tests/lib/tools/days 10 tests/system/machines/random_days.sh
 	$(Q)$(MAKE) --no-print-directory check-debian12
 
 # our packages on fresh machines with systemd, for this release of Debian; the first time takes
@@ -197,36 +197,36 @@ soak: all $(helpers) soak-sim soak-memory soak-cman soak-vm explore
 check-debian12: export RELEASE := bookworm
 check-debian13: export RELEASE := trixie
 check-debian12 check-debian13:
-	$(Q)tests/tools/packages.sh --machines
-	$(Q)$(as_root) tests/machines/build.sh $$RELEASE
-	$(Q)$(as_root) RELEASE=$$RELEASE TESTS_TELL=1 $(run) -j 2 $(addprefix tests/machines/,managed_cluster.sh first_cluster.sh pcs_habits.sh ordinary_days.sh)
+	$(Q)tests/lib/tools/packages.sh --machines
+	$(Q)$(as_root) tests/system/machines/build.sh $$RELEASE
+	$(Q)$(as_root) RELEASE=$$RELEASE TESTS_TELL=1 $(run) -j 2 $(addprefix tests/system/machines/,managed_cluster.sh first_cluster.sh pcs_habits.sh ordinary_days.sh)
 
 # the package for Debian 13 is built, installed and started once: two minutes
 .PHONY: check-package13
 check-package13:
-	$(Q)tests/tools/packages.sh --machines
-	$(Q)$(as_root) tests/machines/starts_once.sh trixie
+	$(Q)tests/lib/tools/packages.sh --machines
+	$(Q)$(as_root) tests/system/machines/starts_once.sh trixie
 
-# Does a service survive what it survives without a quorum disk? See tests/service/service.sh.
+# Does a service survive what it survives without a quorum disk? See tests/integration/service/service.sh.
 .PHONY: service
 service:
-	$(Q)tests/tools/packages.sh --all
+	$(Q)tests/lib/tools/packages.sh --all
 	$(Q)$(MAKE) --no-print-directory -j $(cores) all $(helpers)
-	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B SERVICE_RESULTS=$(CURDIR)/$B/service tests/service/service.sh $(or $(CASES),all)
+	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B SERVICE_RESULTS=$(CURDIR)/$B/service tests/integration/service/service.sh $(or $(CASES),all)
 
 # what an ordinary month brings, every line in full; more than an hour
 everyday: all $(helpers)
-	$(Q)$(as_root) RIG_LONG=1 RIG_BUILD=$(CURDIR)/$B tests/everyday/everyday.sh
+	$(Q)$(as_root) RIG_LONG=1 RIG_BUILD=$(CURDIR)/$B tests/integration/transient_faults/everyday.sh
 
 # a million failed reads and ten thousand reloads, and no page more than before; minutes
 .PHONY: soak-memory
-soak-memory: all $T/device/test_aio_trouble $T/unit/config/test_config
-	$(Q)$(as_root) QDISK_TEST_READS=1000000 QDISK_TEST_RELOADS=10000 $(run) $T/device/test_aio_trouble $T/unit/config/test_config
+soak-memory: all $T/device/test_aio_errors $T/unit/config/test_config
+	$(Q)$(as_root) QDISK_TEST_READS=1000000 QDISK_TEST_RELOADS=10000 $(run) $T/device/test_aio_errors $T/unit/config/test_config
 
 # whatever hangs, the node ends; and what storage does to it: on a kernel of its own, in an emulated machine
 soak-vm: all $(helpers)
-	$(Q)tests/tools/packages.sh --all
-	$(Q)$(as_root) RIG_LONG=1 BUILD=$(CURDIR)/$B tests/tools/run -t 7000 $(check_vm)
+	$(Q)tests/lib/tools/packages.sh --all
+	$(Q)$(as_root) RIG_LONG=1 BUILD=$(CURDIR)/$B tests/lib/tools/run -t 7000 $(check_vm)
 
 # libcman and the programs over it: under valgrind, where waiting is all they do; then built
 # with sanitizers, beside a corosync and a qdiskd that are not
@@ -234,10 +234,10 @@ soak-vm: all $(helpers)
 memcheck := valgrind -q --vgdb=no --leak-check=full --show-leak-kinds=definite --errors-for-leak-kinds=definite
 soak-cman: all $(helpers)
 	$(Q)$(as_root) LIBCMAN_UNDER="$(memcheck) --log-file=@/%p" $(run) $(filter %_data.sh %_notify.sh %_stop.sh %_old.sh,$(check_cman))
-	$(Q)$(as_root) LIBCMAN_UNDER="$(memcheck) --error-exitcode=9" $(run) tests/device/ccs_config_validate.sh
+	$(Q)$(as_root) LIBCMAN_UNDER="$(memcheck) --error-exitcode=9" $(run) tests/integration/device/ccs_config_validate.sh
 	$(Q)$(MAKE) --no-print-directory SANITIZE=address,undefined LIBCMAN_BESIDE=$(CURDIR)/$B soak-cman-sanitized
 soak-cman-sanitized: $B/cman_tool $B/fence_node $B/ccs_config_validate $B/qdisk-readconf $(cluster_programs:%=$T/cluster/%)
-	$(Q)$(as_root) $(run) tests/device/ccs_config_validate.sh
+	$(Q)$(as_root) $(run) tests/integration/device/ccs_config_validate.sh
 	$(Q)$(as_root) LIBCMAN_FROM=$(CURDIR)/$B LIBCMAN_CLIENT=$(CURDIR)/$T/cluster/libcman_client \
 		$(subst RIG_BUILD=$(CURDIR)/$B,RIG_BUILD=$(LIBCMAN_BESIDE),$(run)) $(filter-out %_abi.sh %_old.sh,$(check_cman))
 

@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "config/config.h"
-#include "qd_laws.h"
+#include "qd_params.h"
 #include "system/file.h"
 
 #define COROSYNC_CONF	   "/etc/corosync/corosync.conf"

@@ -8,7 +8,7 @@
 #include <poll.h>
 #include <string.h>
 
-#include "corosync/peer.h"
+#include "corosync/ipc_auth.h"
 #include "private.h"
 #include "system/clock.h"
 

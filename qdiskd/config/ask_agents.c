@@ -2,7 +2,7 @@
 #include <errno.h>
 
 #include "config.h"
-#include "system/lines.h"
+#include "system/command_output.h"
 
 int config_agents(const char *path, const char *node, config_agents_fn tell, void *arg)
 {

@@ -9,7 +9,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "parts.h"
+#include "internal.h"
 
 #define AT(type, field)	 offsetof(struct type, field), sizeof(((struct type *)NULL)->field)
 #define CONFIG(field)	 AT(qd_config, field)

@@ -13,7 +13,7 @@
 #ifndef CIB_H
 #define CIB_H
 
-#include "parts.h"
+#include "internal.h"
 
 /** State of the CIB reader. */
 struct cib {

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "parts.h"
+#include "internal.h"
 
 /* ---- Settings for corosync: transport, ports and key ---- */
 

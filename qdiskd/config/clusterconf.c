@@ -16,7 +16,7 @@
 #include <unistd.h>
 
 #include "config.h"
-#include "parts.h"
+#include "internal.h"
 #include "system/file.h"
 
 #include <libxml/parser.h>

@@ -12,7 +12,7 @@
 #include <string.h>
 
 #include "corosync_line.h"
-#include "parts.h"
+#include "internal.h"
 
 #define KEY_LEN	    256
 #define KEYS_MAX    256u

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "agent_args.h"
-#include "parts.h"
+#include "internal.h"
 
 #define FENCEDEVICES_MAX 256u
 

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "parts.h"
+#include "internal.h"
 
 /* Return the element of this name directly below the root, or NULL. */
 static const struct clusterconf_element *section(const struct clusterconf_element *root,

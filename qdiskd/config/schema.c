@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "parts.h"
+#include "internal.h"
 
 /* How unknown attributes and children of an element are treated. */
 enum unknown {

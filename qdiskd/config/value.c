@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "parts.h"
+#include "internal.h"
 
 void clusterconf_init(struct qd_config *config, const char *file)
 {

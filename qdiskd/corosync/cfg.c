@@ -5,7 +5,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "inner.h"
+#include "internal.h"
 
 void cs_kill_nodes(struct cs *cs, qd_mask nodes, const char *reason)
 {

@@ -11,9 +11,9 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "inner.h"
+#include "internal.h"
 #include "system/clock.h"
-#include "peer.h"
+#include "ipc_auth.h"
 #include "system/child.h"
 
 #define CS_STARTING_MS 100 /* delay between attempts while corosync is starting */

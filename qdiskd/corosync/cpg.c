@@ -16,9 +16,9 @@
 #include <string.h>
 #include <sys/uio.h>
 
-#include "inner.h"
+#include "internal.h"
 #include "system/clock.h"
-#include "peer.h"
+#include "ipc_auth.h"
 
 #define GROUP "qdiskd"
 #define ECHO_MAGIC 0x71646563u	/* "qdec" */

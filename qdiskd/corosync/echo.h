@@ -5,7 +5,7 @@
  * A poll of the quorum device is valid for one ring ID only. If the poll changes the vote, however,
  * corosync reports the change to all nodes in a message that has no ring ID. If that message is
  * sent while the token is lost, it is delivered in the next membership, after the sync phase, and
- * counts there (corosync 3.1.7; see tests/model/32_*).
+ * counts there (corosync 3.1.7; see tests/sim/model/32_*).
  *
  * An echo is a CPG message that this node sends to all members, including itself. Its return proves
  * that all earlier messages of this node have been delivered. Echoes are used in three ways:

@@ -8,7 +8,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "inner.h"
+#include "internal.h"
 #include "system/clock.h"
 #include "system/pidfd.h"
 

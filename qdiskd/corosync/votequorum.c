@@ -9,9 +9,9 @@
 #include <string.h>
 #include <time.h>
 
-#include "inner.h"
+#include "internal.h"
 #include "system/clock.h"
-#include "peer.h"
+#include "ipc_auth.h"
 
 #define CS_TRY_AGAIN_MAX 5
 #define CS_TRY_AGAIN_MS	 2

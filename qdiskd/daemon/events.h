@@ -5,10 +5,10 @@
 #ifndef DAEMON_EVENTS_H
 #define DAEMON_EVENTS_H
 
-#include "lun/aio.h"
-#include "qd_core.h"
-#include "qd_diary.h"
-#include "qd_note.h"
+#include "disk/aio.h"
+#include "qd_protocol.h"
+#include "qd_eventlog.h"
+#include "qd_logmsg.h"
 
 struct daemon;
 

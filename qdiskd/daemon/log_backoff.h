@@ -8,7 +8,7 @@
 #define QD_LOG_BACKOFF_H
 
 #include "qd_format.h"
-#include "qd_note.h"
+#include "qd_logmsg.h"
 
 /** The rate limit of one message. All zero is the initial state. */
 struct log_backoff {

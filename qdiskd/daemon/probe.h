@@ -1,10 +1,10 @@
 /* Run the probes by which partitions are ranked, when the protocol asks for them. The ranking is in
- * rules/partition.c, and the probes themselves are in fence/probe.c. Nothing here blocks. */
+ * protocol/partition.c, and the probes themselves are in fence/probe.c. Nothing here blocks. */
 #ifndef DAEMON_PROBE_H
 #define DAEMON_PROBE_H
 
 #include "fence/task.h"
-#include "qd_core.h"
+#include "qd_protocol.h"
 
 /** A fence device is probed at most this often within this period, so that an unstable network
  * cannot exhaust its sessions or lock its account. */

@@ -20,7 +20,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "config/metadata.h"
+#include "config/agent_metadata.h"
 #include "task.h"
 
 /** The script through which every fence agent is run. */

@@ -11,7 +11,7 @@ endef
 .PHONY: deb
 deb_dir := build/deb
 deb:
-	$(Q)tests/tools/packages.sh --deb
+	$(Q)tests/lib/tools/packages.sh --deb
 	$(call tree_copy,$(deb_dir)/qdisk)
 	$(Q)rm -f $(deb_dir)/*.deb
 	$(Q)cp -r qdiskd/packages/debian $(deb_dir)/qdisk/debian

@@ -29,8 +29,8 @@
 
 #include "corosync/cs.h"
 #include "fence/session.h"
-#include "lun/discover.h"
-#include "lun/kind.h"
+#include "disk/discover.h"
+#include "disk/kind.h"
 #include "quorum_file.h"
 
 #define COROSYNC_TIMEOUT_MS 10000u

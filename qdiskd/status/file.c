@@ -1,6 +1,6 @@
-/* Format the status_file as CMAN's qdiskd did, and write it from a child process. See status.h. */
-#include "status.h"
-#include "put.h"
+/* Format the status_file as CMAN's qdiskd did, and write it from a child process. See server.h. */
+#include "server.h"
+#include "writer.h"
 
 #include <assert.h>
 #include <errno.h>

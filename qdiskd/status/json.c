@@ -1,8 +1,8 @@
 /* A small JSON writer, and the status snapshot as JSON. See qdisk-tool(8), "JSON". */
-#include "put.h"
+#include "writer.h"
 
-#include "lun/device.h"
-#include "qd_core.h"
+#include "disk/device.h"
+#include "qd_protocol.h"
 
 /* Limits for strings, in bytes after escaping. They keep a reply within 64 KB even with the maximum
  * number of nodes and heuristics. */

@@ -1,5 +1,5 @@
-/* Remove possible secrets from the status before an unprivileged user sees it; see status.h. */
-#include "status.h"
+/* Remove possible secrets from the status before an unprivileged user sees it; see server.h. */
+#include "server.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -7,7 +7,7 @@
 #ifndef STATUS_SERVICE_H
 #define STATUS_SERVICE_H
 
-#include "status.h"
+#include "server.h"
 
 /** What would keep the services from running. */
 struct obstacle {

@@ -2,7 +2,7 @@
  * Inspects this host for `qdisk-tool check`: the quorum disk and its storage paths, Pacemaker's
  * configuration, and the order in which systemd stops services.
  */
-#include "check.h"
+#include "cmd_check.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -11,10 +11,10 @@
 #include <unistd.h>
 
 #include "config/config.h"
-#include "lun/kind.h"
-#include "lun/known.h"
+#include "disk/kind.h"
+#include "disk/identity.h"
 #include "system/file.h"
-#include "system/lines.h"
+#include "system/command_output.h"
 
 /* Read a sysfs attribute of a block device into the array `text`. */
 #define read_sys(text, rdev, name) \

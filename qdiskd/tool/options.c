@@ -7,10 +7,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "status/status.h"
-#include "lun_test.h"
-#include "status.h"
-#include "text.h"
+#include "status/server.h"
+#include "cmd_test_disk.h"
+#include "client/exit_status.h"
+#include "client/text.h"
 
 #define SECONDS_MIN 5u /* the disk test spends about three seconds just watching for heartbeats */
 #define SECONDS_MAX 86400u

@@ -26,14 +26,14 @@
 #
 # Environment: BENCH_CELLS  the directory for the results (default build/bench)
 #              BENCH_PEERS  the peers to measure (default: those in $PEERS)
-# shellcheck source=tests/cluster/cluster.sh
-. "$(dirname "$0")/../cluster/cluster.sh"
-# shellcheck source=tests/rig/pacemaker.sh
+# shellcheck source=tests/integration/cluster/cluster.sh
+. "$(dirname "$0")/../integration/cluster/cluster.sh"
+# shellcheck source=tests/lib/rig/pacemaker.sh
 . "$RIG_DIR/pacemaker.sh"
-# shellcheck source=tests/rig/faults.sh
+# shellcheck source=tests/lib/rig/faults.sh
 . "$RIG_DIR/faults.sh"
 # shellcheck source=tests/bench/peers.inc
-. "$RIG_DIR/../bench/peers.inc"
+. "$RIG_DIR/../../bench/peers.inc"
 export RIG_LIMIT=${RIG_LIMIT:-14400} BENCH_CELLS=${BENCH_CELLS:-$RIG_BUILD/bench}
 export BENCH_BIN=${BENCH_BIN:-$RIG_BUILD/tests/bench}
 pacemaker_needed stonith_admin strace

@@ -15,8 +15,8 @@
 #              BENCH_NODES    the number of nodes (default 3)
 #              BENCH_CYCLES   the number of cycles in each measurement window (default 60)
 #              BENCH_ROUNDS   how often each fault is injected (default 1; 0 for no faults)
-# shellcheck source=tests/cluster/cluster.sh
-. "$(dirname "$0")/../cluster/cluster.sh"
+# shellcheck source=tests/integration/cluster/cluster.sh
+. "$(dirname "$0")/../integration/cluster/cluster.sh"
 export RIG_LIMIT=${RIG_LIMIT:-900}
 # Inside the rig, RIG_BUILD is a copy that does not contain these programs.
 export BENCH_BIN=${BENCH_BIN:-$RIG_BUILD/tests/bench}

@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "qd_ports.h"
+#include "qd_engine.h"
 
 #define SETTLE_CYCLES 60
 #define SLOT_BYTES    4096

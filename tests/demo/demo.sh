@@ -2,8 +2,8 @@
 # demo.sh: a narrated live demonstration of the quorum disk, with three corosync nodes and one
 # shared disk on this machine. `make demo` runs it. The exit status is 0 only if every check passes.
 # All times come from the samplers, which record when each node's own corosync reported a change.
-# shellcheck source=tests/cluster/cluster.sh
-. "$(dirname "$0")/../cluster/cluster.sh"
+# shellcheck source=tests/integration/cluster/cluster.sh
+. "$(dirname "$0")/../integration/cluster/cluster.sh"
 cluster_enter "$@"
 # shellcheck source=tests/demo/demo.inc
 . "$(dirname "$0")/demo.inc"

@@ -2,9 +2,9 @@
 # failover.sh: a narrated live demonstration of a web server's failover. Two nodes run Pacemaker, a
 # quorum disk provides the third vote, and a client fetches a page continuously.
 # `make demo-failover` runs it. The exit status is 0 only if every check passes.
-# shellcheck source=tests/cluster/failover.inc
-. "$(dirname "$0")/../cluster/failover.inc"
-# shellcheck source=tests/rig/faults.sh
+# shellcheck source=tests/integration/cluster/failover.inc
+. "$(dirname "$0")/../integration/cluster/failover.inc"
+# shellcheck source=tests/lib/rig/faults.sh
 . "$RIG_DIR/faults.sh"
 export RIG_LIMIT=${RIG_LIMIT:-400}
 failover_enter "$@"

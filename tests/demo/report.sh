@@ -2,7 +2,7 @@
 # report.sh FOLDER FAULT [SECONDS [NODES]]: inject one fault into a real cluster, and save the
 # output of `qdisk-tool report` and `events` in FOLDER, to test whether a reader can diagnose it.
 #
-# FAULT is one of the following, any other from tests/rig/faults.sh, or "random":
+# FAULT is one of the following, any other from tests/lib/rig/faults.sh, or "random":
 #	power 2		cut its power			cable 2		disconnect its network
 #	lunhang 2	hang its disk path		luneio 2	fail its disk path
 #	freeze 2	pause the node			score 2		fail its heuristic
@@ -10,10 +10,10 @@
 #	split 1,2/3	partition the network		leave 2		stop it cleanly
 # "master" in place of a node ID means the current master. The fault lasts for SECONDS (default 20),
 # and the cluster then gets the same time to recover.
-# shellcheck source=tests/cluster/cluster.sh
-. "$(dirname "$0")/../cluster/cluster.sh"
-# shellcheck source=tests/rig/faults.sh
-. "$(dirname "$0")/../rig/faults.sh"
+# shellcheck source=tests/integration/cluster/cluster.sh
+. "$(dirname "$0")/../integration/cluster/cluster.sh"
+# shellcheck source=tests/lib/rig/faults.sh
+. "$(dirname "$0")/../lib/rig/faults.sh"
 export RIG_LIMIT=${RIG_LIMIT:-300}
 [ $# -ge 2 ] || { sed -n '2,13s/^# \?//p' "$0"; exit 2; }
 cluster_enter "$@"

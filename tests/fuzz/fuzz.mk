@@ -23,12 +23,12 @@ fuzz: fuzz-programs
 # Check that no uninitialized byte is written to the quorum disk. This runs some fuzz targets under
 # clang's MemorySanitizer, and the unit tests of the disk format and the engine under valgrind.
 .PHONY: lint-memory
-fuzz_memory := label block engine rules
+fuzz_memory := label block engine protocol
 ifdef FUZZ
 lint-memory: $(fuzz_memory:%=$F/%)
 	$(Q)FUZZ_BUILD=$(CURDIR)/$B tests/fuzz/fuzz.sh run 10 $(fuzz_memory)
 else
-memory_programs := $(filter $T/unit/format/% $T/unit/cycle/%,$(unit_programs))
+memory_programs := $(filter $T/unit/format/% $T/unit/engine/%,$(unit_programs))
 lint-memory: $(memory_programs)
 	$(Q)$(MAKE) --no-print-directory FUZZ=1 MEMORY=1 lint-memory
 	$(Q)for p in $(memory_programs); do \

@@ -23,13 +23,13 @@ static FILE *no_agent(const char *command, const char *type);
 #define poll(fds, count, ms) ((void)(ms), 0) /* used only to sleep */
 #define main fence_qdisk_main
 #define popen no_agent /* would run a real agent */
-#include "tool/fence_qdisk.c"
+#include "agents/fence_qdisk.c"
 #undef main
 #undef popen
 #undef clock_gettime
 #undef poll
 #include "tool/options.h"
-#include "tool/status.h"
+#include "client/exit_status.h"
 
 static struct fuzz replies;
 static time_t now_s;

@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "config/clusterconf.h"
-#include "laws/corosync_conf.h"
+#include "params/corosync_conf.h"
 #include "config/config.h"
 #include "fuzz_params.h"
 

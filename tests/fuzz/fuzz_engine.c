@@ -12,8 +12,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "qd_box.h"
-#include "qd_ports.h"
+#include "qd_history.h"
+#include "qd_engine.h"
 
 enum { I = 200, K = 8, NODES = 5, SLOTS = 8, ME = 2, EVENTS_MAX = 2000 };
 

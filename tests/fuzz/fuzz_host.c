@@ -17,7 +17,7 @@ static int host_open(const char *path);
 #define open(path, ...) host_open(path)
 #define fopen(path, mode) fdopen(host_open(path), "r")
 #include "system/file.c"
-#include "../../mkqdisk/mk_use.c"
+#include "../../mkqdisk/mk_in_use.c"
 #include "tool/check_host.c"
 #include "system/watchdog.c"
 #undef open

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/metadata.h"
+#include "config/agent_metadata.h"
 
 enum { ARGS_MAX = 2048, ARG_MAX = 200 };
 

@@ -9,7 +9,7 @@
 #include <string.h>
 
 /* The file is included to reach the static functions that process the reply. */
-#include "lun/discover.c"
+#include "disk/discover.c"
 
 enum { PATCHES_MAX = 16 };
 

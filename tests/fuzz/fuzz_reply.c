@@ -9,9 +9,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tool/metrics.h"
-#include "tool/plugin.h"
-#include "tool/status.h"
+#include "tool/cmd_metrics.h"
+#include "agents/check_qdisk_output.h"
+#include "tool/cmd_status.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {

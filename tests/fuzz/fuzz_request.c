@@ -22,7 +22,7 @@ static void note_maintenance(struct qd_engine *engine, uint32_t seconds);
 #define reload_answer  note_reload
 static size_t note_renewal(struct daemon *daemon, bool begin, char *text, size_t size);
 static size_t note_reload(struct daemon *daemon, bool begin, char *text, size_t size);
-#include "daemon/requests.c"
+#include "daemon/control.c"
 
 static struct daemon d;
 static bool by_root, pacemaker_waits_for_others;

@@ -12,8 +12,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "status/status.h"
-#include "tool/status.h"
+#include "status/server.h"
+#include "tool/cmd_status.h"
 
 static struct status_snapshot snapshot;
 static struct status *server;

@@ -6,7 +6,7 @@
 
 #include "libcman/text.h"
 #include "corosync/state.h"
-#include "lun/discover.h"
+#include "disk/discover.h"
 
 static void check_keys(const char *text)
 {

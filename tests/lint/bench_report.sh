@@ -4,8 +4,8 @@
 set -u
 export LC_ALL=C
 cd "$(dirname "$0")/../.." || exit 99
-# shellcheck source=tests/rig/tap.sh
-. tests/rig/tap.sh
+# shellcheck source=tests/lib/rig/tap.sh
+. tests/lib/rig/tap.sh
 report=${1:-tests/bench/report.md}
 readme=${2:-README}
 

@@ -7,8 +7,8 @@ set -u
 shopt -s lastpipe	# run "... | none NAME" in this shell, so that it is counted
 export LC_ALL=C QDISK_REBOOT=deny
 cd "$(dirname "$0")/../.." || exit 99
-# shellcheck source=tests/rig/tap.sh
-. tests/rig/tap.sh
+# shellcheck source=tests/lib/rig/tap.sh
+. tests/lib/rig/tap.sh
 build=$(readlink -f "${BUILD:-build}")
 dir=$(mktemp -d) || exit 99
 trap 'rm -rf "$dir"' EXIT
@@ -146,7 +146,7 @@ sed -n 's/^\tEXIT_[A-Z]* = \([0-9]*\),.*/\1/p' qdiskd/daemon/daemon.h >"$dir/cod
 sed -n 's/.*exit_with(s, out, \([0-9]*\)).*/\1/p' qdiskd/daemon/*.c >>"$dir/code"
 codes_man qdiskd.8 >"$dir/man"
 same qdiskd_exit_codes_in_the_man_page_are_those_of_the_code man "$dir/man" code "$dir/code"
-sed -n 's/^\tTOOL_[A-Z]* = \([0-9]*\),.*/\1/p' qdiskd/tool/status.h >"$dir/code"
+sed -n 's/^\tTOOL_[A-Z]* = \([0-9]*\),.*/\1/p' qdiskd/client/exit_status.h >"$dir/code"
 codes_man qdisk-tool.8 >"$dir/man"
 same qdisk_tool_exit_codes_in_the_man_page_are_those_of_the_code man "$dir/man" code "$dir/code"
 
@@ -159,7 +159,7 @@ same environment_in_the_man_pages_is_what_the_code_reads man "$dir/man" code "$d
 # uppercase placeholders, colons and commas, and each part of five or more characters is looked up.
 awk '$1 == ".Sh" { in_section = $2 == "DIAGNOSTICS" } in_section && $1 == ".It"' man/qdiskd.8 |
 	sed 's/^.It Li "\(.*\)"/\1/' >"$dir/messages"
-tr -d '\n' <include/qd_note_list.h | sed 's/" *"//g' >"$dir/notes" # join string literals that span lines
+tr -d '\n' <include/qd_logmsg_list.h | sed 's/" *"//g' >"$dir/notes" # join string literals that span lines
 while read -r message; do
 	echo "$message" | sed -E 's/^vote [a-z]+//; s/[A-Za-z]*[0-9]+|[A-Z_]{2,}|[:,]/\n/g' | sed 's/^ *//; s/ *$//' |
 		grep -E '.{5}' | while read -r words; do
@@ -274,7 +274,7 @@ done | none man_pages_are_referred_to
 check readme_names_the_guide grep -qF man/qdisk-guide.7 README
 
 # Every subsection of a page that shows commands must be named by a test that also names the page.
-# Such a test runs all commands of the sections that it names; see tests/cluster/page.inc. The
+# Such a test runs all commands of the sections that it names; see tests/integration/cluster/page.inc. The
 # Proxmox VE page is exempt: it has never been tested, and it states that.
 for page in man/qdisk-*.7; do
 	name=${page##*/}
@@ -282,7 +282,7 @@ for page in man/qdisk-*.7; do
 	awk '/^\.S[sh] / { at = $1 == ".Ss" ? substr($0, 5) : "" } at && /^[a-z0-9]*# / { print at }' "$page" | sort -u >"$dir/sections"
 	# shellcheck disable=SC2046	# a list of files
 	while read -r section; do
-		grep -qF -- "$section" $(grep -lF "${name%.7}(7)" tests/cluster/*.sh tests/machines/*.sh) /dev/null ||
+		grep -qF -- "$section" $(grep -lF "${name%.7}(7)" tests/integration/cluster/*.sh tests/system/machines/*.sh) /dev/null ||
 			echo "$name, $section: no test types its commands"
 	done <"$dir/sections"
 done | none commands_of_tasks_run_in_a_test
@@ -308,9 +308,9 @@ fi
 
 { # unit tests, simulator scenarios, scenarios on real nodes, mutants
 	grep -ohE '^(TEST|CASE)\([a-z0-9_]+' tests/unit/*/*.c | cut -d '(' -f 2
-	grep -ohE '^(STORY|TALE)\([A-Za-z0-9_]+' tests/sim/*.c | cut -d '(' -f 2
-	grep -ohE '^[a-z0-9_]+\(\)' tests/cluster/*.sh | tr -d '()'
-	sed -n 's/^= \([a-z0-9_]*\): .*/mutant_\1/p' tests/mutants/*.txt
+	grep -ohE '^(STORY|TALE)\([A-Za-z0-9_]+' tests/sim/scenarios/*.c | cut -d '(' -f 2
+	grep -ohE '^[a-z0-9_]+\(\)' tests/integration/cluster/*.sh | tr -d '()'
+	sed -n 's/^= \([a-z0-9_]*\): .*/mutant_\1/p' tests/sim/mutants/*.txt
 } >"$dir/tests"
 sed -n 's/^\.Bq Li //p' man/qdisk-safety.7 | tr ',' '\n' | sed 's/^ *\(Li \)\?//; s/ *$//' | grep . | sort -u >"$dir/cited"
 check safety_page_cites_tests test "$(wc -l <"$dir/cited")" -gt 60
@@ -318,7 +318,7 @@ grep -vxFf "$dir/tests" "$dir/cited" | none safety_page_cites_tests_that_exist
 
 sed -n 's/^\.It Li \(mutant_[a-z0-9_]*\) :.*/\1/p' man/qdisk-safety.7 >"$dir/told"
 grep '^mutant_' "$dir/tests" >"$dir/mutants"
-same safety_page_lists_the_mutants "the page" "$dir/told" tests/mutants "$dir/mutants"
+same safety_page_lists_the_mutants "the page" "$dir/told" tests/sim/mutants "$dir/mutants"
 
 # ---- Scripts, paths, README ----
 
@@ -361,7 +361,7 @@ grep -oE '\b(qdiskd|include|man|tests|heuristics|mkqdisk|cman-shim)/[A-Za-z0-9_*
 sed -n 's/^\t\([a-z][a-z_]*\)\t.*/\1/p' tests/fuzz/README >"$dir/table"
 find tests/fuzz -name 'fuzz_*.c' ! -name fuzz_params.c | sed 's|.*/fuzz_||; s|\.c$||' >"$dir/targets"
 same fuzz_targets_are_in_the_table tests/fuzz/README "$dir/table" tests/fuzz "$dir/targets"
-awk -F '\t+' 'NF > 2 { print $NF }' tests/cluster/lun.txt | grep -oE '[a-z0-9_]{20,}' | sort -u >"$dir/table"
+awk -F '\t+' 'NF > 2 { print $NF }' tests/integration/cluster/lun.txt | grep -oE '[a-z0-9_]{20,}' | sort -u >"$dir/table"
 [ -s "$dir/table" ] || echo none >"$dir/table"
 grep -rohwFf "$dir/table" --include='*.sh' --include='*.c' tests | sort -u | comm -23 "$dir/table" - |
 	sed 's/^/tests\/cluster\/lun.txt: there is no test /' | none tests_of_the_lun_table_are_there

@@ -6,8 +6,8 @@
 set -u
 export LC_ALL=C
 cd "$(dirname "$0")/../.." || exit 99
-# shellcheck source=tests/rig/tap.sh
-. tests/rig/tap.sh
+# shellcheck source=tests/lib/rig/tap.sh
+. tests/lib/rig/tap.sh
 
 # newer VERSION: print each program and symbol that needs a glibc newer than VERSION.
 newer() {

@@ -1,6 +1,6 @@
 /* A model of corosync's CPG service, and of how the daemon's corosync thread uses it for liveness
  * messages. It follows qdiskd/corosync/cpg.c and qdiskd/corosync/thread.c, and uses the production
- * code in qdiskd/corosync/ring_words.c.
+ * code in qdiskd/corosync/liveness_msg.c.
  *
  * CPG messages share a queue with those of votequorum: they are delivered to every member, in the
  * order of sending, while the token circulates. Corosync rejects a message during the sync phase or

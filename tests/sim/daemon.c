@@ -1,6 +1,6 @@
 /* The environment for the daemon code that applies a new configuration, restarts the daemon and
- * migrates to another disk. The simulator runs qdiskd/daemon/reload.c, qdiskd/daemon/pending.c,
- * qdiskd/daemon/restart.c and qdiskd/daemon/move.c unchanged. This file provides stubs for what
+ * migrates to another disk. The simulator runs qdiskd/daemon/reload.c, qdiskd/daemon/restart_pending.c,
+ * qdiskd/daemon/restart_exec.c and qdiskd/daemon/disk_migration.c unchanged. This file provides stubs for what
  * they call: configuration files, the clock, the log, the installed program and exec. */
 #include <errno.h>
 #include <inttypes.h>
@@ -9,10 +9,10 @@
 #include <stdlib.h>
 #include <syslog.h>
 
-#include "lun/discover.h"
+#include "disk/discover.h"
 #include "sim.h"
 
-#define HERITAGE "QDISKD_HERITAGE" /* must match qdiskd/daemon/restart.c */
+#define HERITAGE "QDISKD_HERITAGE" /* must match qdiskd/daemon/restart_exec.c */
 
 /* Events for the main loop: the argument of SIM_EV_MAIN. */
 enum { READ, TRIED, HANGUP, FACTS };

@@ -2,7 +2,7 @@
 #ifndef SIM_EVENT_H
 #define SIM_EVENT_H
 
-#include "qd_note.h"
+#include "qd_logmsg.h"
 
 /* Capacity of the queue, including superseded alarms. An overflow is a bug. */
 #define SIM_EVENTS 16384u

@@ -1,5 +1,5 @@
 /* Runs each traced scenario and compares its trace, byte for byte, with the file of the same name
- * in tests/traces. `make traces` rewrites the files. The first paragraph of each file is a
+ * in tests/sim/traces. `make traces` rewrites the files. The first paragraph of each file is a
  * handwritten introduction and is preserved. */
 #include <dirent.h>
 #include <errno.h>

@@ -254,7 +254,7 @@ static bool options_fit(const struct sim_options *o)
 bool sim_options_parse(int argc, char **argv, struct sim_options *ret)
 {
 	*ret = (struct sim_options){ .kind = -1, .timing = -1, .first = 1, .last = 0, .jobs = 1,
-				     .program = argv[0], .traces = "tests/traces" };
+				     .program = argv[0], .traces = "tests/sim/traces" };
 	for (int i = 1; i < argc; i++) {
 		if (flag_parse(argv[i], ret))
 			continue;

@@ -3,8 +3,8 @@
 # verifies that each simulator seed gives the same run there as on this machine. PROCESSORS lists
 # the architectures; the default is s390x, which is big-endian. Needs a cross compiler, qemu-user
 # and access to Debian's packages. The output is TAP.
-# shellcheck source=tests/rig/tap.sh
-. "$(dirname "$0")/../rig/tap.sh"
+# shellcheck source=tests/lib/rig/tap.sh
+. "$(dirname "$0")/../lib/rig/tap.sh"
 
 cd "$(dirname "$0")/../.." || exit 1
 build=$(readlink -f "${BUILD:-build}")
@@ -38,7 +38,7 @@ seeds_mean_the_same() {
 		<("$build/tests/sim" --seeds 1-60 --hash | head -n 60) | sed 's/^/# /' && [ "${PIPESTATUS[0]}" = 0 ]
 }
 
-programs=(tests/unit/{format,cycle,rules}/test_*.c)
+programs=(tests/unit/{format,engine,protocol}/test_*.c)
 programs=("${programs[@]%.c}")
 for processor in ${PROCESSORS:-s390x}; do
 	at=$build/$processor
@@ -49,7 +49,7 @@ for processor in ${PROCESSORS:-s390x}; do
 	make -s -j "$(nproc)" B="$at" CC="${gcc[$processor]}-gcc" AR="${gcc[$processor]}-ar" libs=-ldeflate \
 		LDFLAGS="-L$at/debian/usr/lib/${gcc[$processor]}" "$at/tests/sim" "${programs[@]/#/$at/}" > "$at/make.log" 2>&1 ||
 		{ tail -n 20 "$at/make.log" | sed 's/^/# /'; not_ok "$processor: build"; continue; }
-	check "$processor: format, cycle and rules pass their unit tests" unit_tests_pass "$processor"
+	check "$processor: format, engine and protocol pass their unit tests" unit_tests_pass "$processor"
 	check "$processor: a seed means the same" seeds_mean_the_same "$processor"
 done
 tap_done

@@ -1,6 +1,6 @@
 /*
  * Checks that the RELAX NG schema of cluster.conf agrees with the parser on the sample files in
- * tests/clusterconf. The prefix of a file's name gives the expected result:
+ * tests/unit/data/clusterconf. The prefix of a file's name gives the expected result:
  *
  *	good-	both accept the file
  *	bad-	both reject the file
@@ -15,7 +15,7 @@
 
 #include "../config/clusterconf_fixture.h"
 
-#define CORPUS TESTS "/clusterconf/"
+#define CORPUS TESTS "/unit/data/clusterconf/"
 
 static xmlRelaxNGValidCtxtPtr validator;
 

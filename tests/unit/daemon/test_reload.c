@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "../cycle/engine_fixture.h"
+#include "../engine/engine_fixture.h"
 #include "daemon/daemon.h"
-#include "lun/aio.h"
+#include "disk/aio.h"
 
 #define CONF(label, quorumd, more)                                                             \
 	"<cluster name=\"alpha\" config_version=\"1\"><clusternodes><clusternode name=\"n1\" " \

@@ -1,5 +1,5 @@
 /* When the daemon unfences its own node and checks its storage access, with a simulated clock and
- * helper. tests/cluster/136_false_success.sh tests the same with real processes. */
+ * helper. tests/integration/cluster/136_false_success.sh tests the same with real processes. */
 #include <string.h>
 
 #include "../test.h"

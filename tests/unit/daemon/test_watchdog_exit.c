@@ -1,5 +1,5 @@
 /*
- * Tests of qdiskd/daemon/ports_watchdog.c: after which exits the watchdog is disarmed. Peers may
+ * Tests of qdiskd/daemon/watchdog.c: after which exits the watchdog is disarmed. Peers may
  * report this node as fenced once its watchdog must have expired, so the watchdog has to stay armed
  * whenever they could rely on it.
  */

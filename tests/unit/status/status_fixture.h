@@ -5,7 +5,7 @@
 #ifndef STATUS_FIXTURE_H
 #define STATUS_FIXTURE_H
 
-#include "status/status.h"
+#include "status/server.h"
 
 #include <errno.h>
 #include <fcntl.h>

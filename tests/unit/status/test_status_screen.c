@@ -3,7 +3,7 @@
  * failure, what is wrong now, and what effect each possible failure would have.
  */
 #include "status_fixture.h"
-#include "tool/status.h"
+#include "tool/cmd_status.h"
 
 static char shown[16384];
 

@@ -1,5 +1,5 @@
 /*
- * Tests of the status socket in qdiskd/status/status.c: its permissions, and that idle, slow or
+ * Tests of the status socket in qdiskd/status/server.c: its permissions, and that idle, slow or
  * numerous clients cannot block the server. Two tests are skipped unless they run as root.
  */
 #include "status_fixture.h"

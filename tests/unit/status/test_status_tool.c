@@ -1,7 +1,7 @@
-/* Tests of qdiskd/tool/status.c: how qdisk-tool queries the daemon and displays its replies. */
+/* Tests of qdiskd/tool/cmd_status.c: how qdisk-tool queries the daemon and displays its replies. */
 #include "status_fixture.h"
-#include "status/ask.h"
-#include "tool/status.h"
+#include "status/client.h"
+#include "tool/cmd_status.h"
 
 /* Serve the fixture's socket in a child process, and return its process ID. */
 static pid_t server_fork(void)

@@ -1,0 +1,333 @@
+/*
+ * The engine, which drives the protocol and connects it to the outside world.
+ *
+ * A periodic timer, the tick, starts one cycle in each interval:
+ *
+ *   1. Read the label and all slots in a single I/O, and decode them.
+ *   2. Call qd_step() with QD_EV_CYCLE.
+ *   3. Write this node's slot, and any eviction notices.
+ *   4. Call qd_step() with QD_EV_WRITTEN, which normally casts the vote and pets the watchdog.
+ *   5. Publish the state.
+ *
+ * A membership change, or a request from the protocol, starts an immediate cycle between two ticks.
+ *
+ * The engine never blocks. It starts each I/O through struct qd_ports, and its caller reports the
+ * completion by calling a function in this header. qdiskd implements the operations with corosync,
+ * the quorum disk and so on (qdiskd/daemon/engine_ops.c). The simulator (tests/sim) runs the same engine
+ * in a simulated cluster.
+ *
+ * The engine has no locks, so all calls must come from one thread. Times are milliseconds of
+ * CLOCK_BOOTTIME, except for wall_s, which is in seconds since 1970.
+ */
+#ifndef QD_PORTS_H
+#define QD_PORTS_H
+
+#include "qd_protocol.h"
+#include "qd_latency.h"
+
+/**
+ * The maximum number of immediate cycles between two ticks. The first few run back to back; later
+ * ones are spaced by the interval divided by this number.
+ */
+#define QD_EXPRESS_PER_TICK 20u
+
+/**
+ * The operations that the engine needs from its environment. All of them are required. An operation
+ * must not block and must not call the engine; the result of asynchronous work is reported later.
+ */
+struct qd_ports {
+	void *ctx;	/* passed to each operation */
+	/** Read the monotonic clock and the wall clock. */
+	void (*clock)(void *ctx, uint64_t *ret_now_ms, uint64_t *ret_wall_s);
+	/** Return a random number other than 0. */
+	uint64_t (*random)(void *ctx);
+	/**
+	 * Start one read of the label and of slots 1 to slot_count. Report its completion with
+	 * qd_engine_read_done().
+	 */
+	void (*read)(void *ctx);
+	/**
+	 * Start a write at the beginning of a slot, copying the bytes before returning. Report its
+	 * completion with qd_engine_write_done(). If `durable` is true, success may be reported
+	 * only after the bytes have reached the medium.
+	 */
+	void (*write)(void *ctx, uint32_t slot, const void *bytes, size_t size, bool durable);
+	/** Return the latest snapshot of corosync's state. */
+	void (*corosync)(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs);
+	/**
+	 * Cast or withdraw the vote for the given ring ID. A cast that cannot be passed to corosync
+	 * by good_until_ms must be sent as a withdrawal. The outcome appears, together with `seq`,
+	 * in the polled_* members of struct qd_corosync.
+	 */
+	void (*vote)(void *ctx, uint64_t seq, struct qd_ring ring, bool cast,
+		     uint64_t good_until_ms);
+	/** Unregister the quorum device. */
+	void (*unregister)(void *ctx);
+	/** Kill the local corosync immediately. */
+	void (*end_corosync)(void *ctx);
+	/** Ask a peer's corosync to exit. This is best effort, and no result is reported. */
+	void (*kill)(void *ctx, uint32_t node_id);
+	/** Start fencing a node. Report the result and `incarnation` with qd_engine_fenced(). */
+	void (*fence)(void *ctx, uint32_t node_id, uint64_t incarnation);
+	/** Return the current score and its maximum, as qd_score_sum() does. */
+	void (*score)(void *ctx, uint32_t *ret_score, uint32_t *ret_max);
+	/**
+	 * Pet the watchdog, arming it if necessary. Return its timeout in ms, or 0 if not armed.
+	 */
+	uint32_t (*pet)(void *ctx);
+	/**
+	 * Send a liveness message to the other members, and repeat it until the next call. A
+	 * message whose members are all 0 ends the repetition.
+	 */
+	void (*say)(void *ctx, struct qd_words words);
+	/** Self-fence. As an exception, this operation may call qd_engine_last_words(). */
+	void (*self_fence)(void *ctx, enum qd_self_fence reason);
+	/** Make the daemon exit with this status. */
+	void (*exit)(void *ctx, int status);
+	/** Log a message. The pointer is valid only during the call. */
+	void (*note)(void *ctx, const struct qd_note *note);
+	/** Arrange for qd_engine_alarm() to be called at this time, replacing any earlier alarm. */
+	void (*alarm)(void *ctx, uint64_t at_ms);
+	/**
+	 * Publish the state for status queries. The engine calls this after each cycle, and at a
+	 * tick at which a cycle is late. The times are those that clock() has just returned.
+	 */
+	void (*publish)(void *ctx, const struct qd_state *state, uint64_t now_ms, uint64_t wall_s);
+};
+
+/** The progress of the current cycle. QD_PHASE_IDLE means that no I/O is in flight. */
+enum qd_engine_phase { QD_PHASE_IDLE, QD_PHASE_READING, QD_PHASE_WRITING };
+
+/** The latency monitor's state for one direction of I/O: either reads or writes. */
+struct qd_io_watch {
+	struct qd_latency latency;	/* statistics of the successful I/Os */
+	uint64_t since_ms;		/* when the I/O in flight began; 0 if there is none */
+	/* The start time of an I/O that has been logged as overdue; 0 if there is none, or if an
+	 * I/O has succeeded since. */
+	uint64_t late_since_ms;
+	bool slow;			/* high latency has been logged, but not yet its end */
+	uint32_t calm;			/* consecutive I/Os after which p99 was within its limit */
+};
+
+/** The state of the engine. The caller allocates it and initializes it with qd_engine_init(). */
+struct qd_engine {
+	const struct qd_ports *ports;
+	struct qd_state state;		/* the protocol's state */
+	struct qd_actions out;		/* the actions from the latest step */
+
+	/* The quorum disk. The sizes are in bytes; slot_count is the highest node ID that is
+	 * read. */
+	uint32_t sector_size, slot_size, slot_count;
+	struct qd_label label;		/* the label with which the daemon started */
+	/* The label as last read. It is decoded again only if these bytes change. */
+	uint8_t label_bytes[512];
+	enum qd_io label_io;		/* QD_IO_OK if it matches `label`, else QD_IO_STRANGER */
+	struct qd_slot slots[QD_NODE_MAX];	/* as last read, indexed by node ID - 1 */
+	struct qd_wish wish;		/* the restart request to be published in the next write */
+	/* The digest of each node's restart request as last read, indexed by node ID - 1; 0 if
+	 * none. */
+	uint32_t wishes[QD_NODE_MAX];
+	/* Passed to every step. The caller sets this member directly, between calls to the
+	 * engine. */
+	struct qd_fencing_input fencing;
+
+	/* The current cycle. */
+	enum qd_engine_phase phase;
+	bool tick;			/* the cycle began at a tick and is not late */
+	/* A tick arrived when this cycle was less than one interval old. The cycle for that tick
+	 * starts as soon as this one ends. */
+	bool tick_pending;
+	/* When the read, and the write of this node's slot, were submitted. */
+	uint64_t cycle_start_ms, write_start_ms;
+	uint32_t writes_out;		/* including writes of eviction notices */
+
+	/* Immediate cycles. */
+	bool express_wanted;		/* one is scheduled */
+	uint32_t express_count;		/* how many have run since the last tick */
+	uint64_t express_ms;		/* the earliest time at which the scheduled one may start */
+
+	uint64_t alarm_ms;		/* when the alarm is due; UINT64_MAX if none is set */
+	uint64_t fresh;			/* a random number, kept ready for a new incarnation */
+	struct qd_probe probe;		/* as last reported by qd_engine_probed() */
+
+	/* Measurements. The write statistics cover this node's slot only, and include failures. */
+	uint32_t read_us, write_us;	/* latency of the most recently completed read and write */
+	uint64_t write_us_sum;		/* total latency of the write_count writes */
+	uint32_t watchdog_ms;		/* timeout of the armed watchdog; 0 if it is not armed */
+	uint64_t write_count;
+	/* Totals since the start. `cycles` includes the immediate ones. `late_ticks` counts the
+	 * ticks that were skipped or that found the previous cycle late. */
+	uint64_t cycles, express_cycles, late_ticks;
+	bool stepping;			/* a step is in progress; detects reentrant calls */
+	/* The engine ignores all further input, because the node self-fences, exits or re-execs. */
+	bool ended;
+
+	/* For the cycle history and the latency monitor. */
+	enum qd_io read_io, write_io;	/* this cycle's results; QD_IO_LATE until completion */
+	struct qd_io_watch reads, writes;
+	uint64_t cast_ms;		/* when the vote was last cast; 0 if it is withdrawn */
+	bool forgotten;			/* that vote has expired, and this has been logged */
+	uint32_t ticks_missed;		/* ticks skipped since the last history record */
+	uint32_t box_cycle;		/* number of the last history record */
+	bool box_inherited;		/* the previous daemon's history has been copied */
+	/* The caller's read buffer while qd_engine_read_done() runs; otherwise NULL. */
+	const uint8_t *read_bytes;
+	uint8_t other[QD_STATUS_BYTES];	/* buffer for encoding an eviction notice */
+	uint8_t own[QD_STATUS_BYTES];	/* this node's slot: status block and cycle history */
+
+	/* The latest write to this node's slot. See qdiskd/engine/durability.c. */
+	struct {
+		struct qd_block block;
+		struct qd_wish wish;
+		bool succeeded; /* false while it is in flight, and before the first one */
+	} last_write;
+};
+
+/**
+ * Initialize the engine and the protocol's state. No I/O starts until the first tick.
+ *
+ * @param[out] engine  overwritten completely
+ * @param ops          must stay valid for as long as the engine is used
+ * @param params       validated parameters, which are copied
+ * @param label        the label that was read at startup, which is copied. Each cycle verifies that
+ *                     the disk still has this label.
+ * @param sector_size  the disk's logical sector size in bytes
+ * @param slot_count   the highest node ID whose slot is read: from params->node_id to QD_NODE_MAX
+ */
+void qd_engine_init(struct qd_engine *engine, const struct qd_ports *ports,
+		    const struct qd_params *params, const struct qd_label *label,
+		    uint32_t sector_size, uint32_t slot_count);
+
+/** Restore the state that was saved before a re-exec. Call this directly after qd_engine_init(). */
+void qd_engine_inherit(struct qd_engine *engine, const struct qd_handed_on *past);
+
+/**
+ * Halt the engine for a re-exec. It starts no further cycle and ignores all further input. The
+ * engine must be idle (asserted), and qd_hand_on_refusal() must have returned NULL.
+ *
+ * @return the state that the new program must pass to qd_engine_inherit()
+ */
+struct qd_handed_on qd_engine_hand_on(struct qd_engine *engine);
+
+/**
+ * Report a tick of the periodic timer.
+ *
+ * If the engine is idle, this starts a cycle. If a cycle is running that is less than one interval
+ * old, the new cycle starts when that one ends. Otherwise the running cycle is reported to the
+ * protocol as late.
+ *
+ * @param missed  number of ticks that the timer skipped before this one
+ */
+void qd_engine_tick(struct qd_engine *engine, uint32_t missed);
+
+/**
+ * Report the completion of the read that the `read` operation started.
+ *
+ * @param io     QD_IO_OK or QD_IO_ERROR
+ * @param bytes  the label and the slots, (slot_count + 1) * slot_size bytes; NULL if the read
+ *               failed. The buffer is used only during this call.
+ */
+void qd_engine_read_done(struct qd_engine *engine, enum qd_io io, const uint8_t *bytes,
+			 uint32_t latency_us);
+
+/**
+ * Report the completion of a write that the `write` operation started. The cycle ends when all of
+ * its writes have completed.
+ *
+ * @param slot  the slot that was passed to the operation
+ * @param io    QD_IO_OK or QD_IO_ERROR
+ */
+void qd_engine_write_done(struct qd_engine *engine, uint32_t slot, enum qd_io io,
+			  uint32_t latency_us);
+
+/**
+ * Report the results of the probes so far. The next cycle records them in this node's status block.
+ * Results of probes that the protocol no longer wants are ignored.
+ */
+void qd_engine_probed(struct qd_engine *engine, struct qd_probe probe);
+
+/**
+ * Add a final record to the cycle history that states why this node self-fences. The caller writes
+ * the result to this node's slot.
+ *
+ * The status block that precedes the history may be an eviction notice, which must be preserved.
+ * With 512-byte sectors, the result therefore excludes the block. With larger sectors, it includes
+ * the block as just read or, if no read is being processed, as this node last encoded it.
+ *
+ * @param[out] ret_offset  byte offset within the slot at which to write
+ * @param[out] ret_size    number of bytes to write, a multiple of the sector size
+ * @return a pointer to these bytes, which belong to the engine
+ */
+const uint8_t *qd_engine_last_words(struct qd_engine *engine, enum qd_self_fence reason,
+				    uint32_t *ret_offset, uint32_t *ret_size);
+
+/** Return this node's current read and write latencies, as published in its status block. */
+struct qd_latencies qd_engine_latencies(const struct qd_engine *engine);
+
+/**
+ * Set the restart request that this node publishes, beginning with its next write.
+ *
+ * @param request  the request, which is copied; NULL cancels the current request
+ */
+void qd_engine_wish(struct qd_engine *engine, const struct qd_wish *wish);
+
+/** Report that the time set with the `alarm` operation has come. An early call is harmless. */
+void qd_engine_alarm(struct qd_engine *engine);
+
+/**
+ * Report that corosync's state has changed. The engine fetches the new state with the `corosync`
+ * operation, and starts an immediate cycle if the ring ID has changed.
+ */
+void qd_engine_ring(struct qd_engine *engine);
+
+/**
+ * Report the result of a fencing operation.
+ *
+ * @param incarnation  the value that was passed to the `fence` operation. If the node has begun a
+ *                     new incarnation since, the result is recorded but has no other effect.
+ */
+void qd_engine_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incarnation,
+		      enum qd_fence_result result);
+
+/**
+ * Submit a request to fence a node. The caller must have checked that the user is authorized. The
+ * request is ignored unless qd_fence_ask() returns QD_ASK_MAY.
+ *
+ * @param poison_pill  true to use poison-pill fencing, regardless of the fence= setting
+ */
+void qd_engine_fence(struct qd_engine *engine, uint32_t node_id, bool lun);
+
+/**
+ * Begin or end a maintenance window. The peers learn of it from this node's status block.
+ *
+ * @param seconds  length of the window from now, at most QD_MAINTENANCE_MAX_S; 0 ends it
+ */
+void qd_engine_maintenance(struct qd_engine *engine, uint32_t seconds);
+
+/**
+ * Apply new parameters after a reload.
+ *
+ * @param params  validated parameters, which are copied. The node ID must be unchanged. Each
+ *                removed node must satisfy qd_may_remove(), and an added node may require
+ *                qd_engine_grow().
+ */
+void qd_engine_reconfig(struct qd_engine *engine, const struct qd_params *params);
+
+/** Return true if the engine is between two cycles, so that none of its I/O is in flight. */
+bool qd_engine_idle(const struct qd_engine *engine);
+
+/**
+ * Increase the number of slots that each cycle reads. Call this before qd_engine_reconfig() adds a
+ * node whose ID exceeds the current slot count. The engine must be idle (asserted).
+ *
+ * @param slot_count  from the current slot count to QD_NODE_MAX
+ */
+void qd_engine_grow(struct qd_engine *engine, uint32_t slot_count);
+
+/**
+ * Begin a clean shutdown: withdraw the vote, unregister the quorum device and write the shutdown
+ * record. The caller must keep driving the engine until it calls the `exit` operation.
+ */
+void qd_engine_stop(struct qd_engine *engine);
+
+#endif

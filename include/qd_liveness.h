@@ -1,0 +1,25 @@
+/*
+ * The liveness message, which a node sends over CPG to the other members of its partition. It lets
+ * them distinguish a node that has lost the quorum disk from a node that is dead.
+ *
+ * qdisk-rules(7), "Death", specifies when it is sent. qdiskd/corosync/liveness_msg.c encodes it.
+ */
+#ifndef QD_WORDS_H
+#define QD_WORDS_H
+
+#include "qd_format.h"
+
+/** The content of a liveness message. If all members are 0, the node has nothing to report. */
+struct qd_words {
+	bool lun_dead;	/* the sender cannot write heartbeats to the quorum disk */
+	/* The sender is missing a peer's heartbeats, and sends messages to test whether corosync's
+	 * traffic still flows. */
+	bool ask;
+	/* The sender makes an outage promise to the nodes in `acked`. See qdiskd/protocol/outage.c. */
+	bool promise;
+	/* The nodes whose liveness the sender acknowledges: they are alive without the quorum disk,
+	 * and no node has fenced them. */
+	qd_mask vouch;
+};
+
+#endif

@@ -1,0 +1,466 @@
+/*
+ * The interface of the quorum disk protocol, which decides how a node reacts to what it observes on
+ * the quorum disk and in corosync.
+ *
+ * The protocol is a deterministic state machine. qd_step() takes the current state and one input,
+ * updates the state and returns a list of actions, which the engine (include/qd_engine.h) carries
+ * out. The protocol itself performs no I/O, reads no clock, generates no random numbers and
+ * allocates no memory, so the simulator can run the same code as the daemon. No function in this
+ * header blocks or takes a lock; those that take a const state only query it.
+ *
+ * Times are milliseconds of CLOCK_BOOTTIME unless a name says otherwise. The main terms are:
+ *
+ *   heartbeat      a successful write of a node's own status block
+ *   heartbeat age  the time since the write of the last heartbeat began
+ *   incarnation    a random ID for one period of a node's participation; a node chooses a new one
+ *                  when its daemon starts and when its heartbeat age reaches heartbeat_timeout
+ *   view           the member list of a corosync membership
+ *   voting mark    a flag that a node writes to its slot before it casts the vote, and clears only
+ *                  when corosync provably no longer counts that vote
+ *
+ * qdisk-rules(7) specifies the protocol; its section "Why" gives the rationale. Each source file in
+ * qdiskd/protocol/ begins by stating what it decides. include/qd_params.h derives the parameters.
+ */
+#ifndef QD_CORE_H
+#define QD_CORE_H
+
+#include "qd_logmsg.h"
+#include "qd_state.h"
+
+/* ---- Input ---- */
+
+/** What has caused a step. Each value names the members of struct qd_input that belong to it. */
+enum qd_event {
+	/* A cycle's read has completed, or its I/O is still in flight at the next tick: `read`. */
+	QD_EV_CYCLE,
+	QD_EV_WRITTEN,	/* the write of this node's status block has completed: `wrote` */
+	QD_EV_RING,	/* corosync's state has changed */
+	QD_EV_TIMER,	/* the time qd_state.wake_ms has been reached */
+	QD_EV_FENCED,	/* a fencing operation has finished: `fenced` */
+	/* An authorized user requests that a node be fenced: `fenced_node`, `poison_pill`. */
+	QD_EV_FENCE,
+	/* New parameters take effect: `params`. They may add any node, but may remove only nodes
+	 * for which qd_may_remove() returns true. */
+	QD_EV_RECONFIG,
+	QD_EV_STOP,	/* an administrator requests a clean shutdown */
+	/* An administrator begins or ends a maintenance window: `maintenance_s`. */
+	QD_EV_MAINTENANCE,
+};
+
+/** The outcome of a read from or a write to the quorum disk. */
+enum qd_io {
+	QD_IO_OK,
+	QD_IO_ERROR,	/* the I/O has completed with an error */
+	/* The I/O has not completed, or this input does not report on it. This is no evidence about
+	 * any node. */
+	QD_IO_LATE,
+	/* The read succeeded, but the label is not the one with which the daemon started. */
+	QD_IO_STRANGER,
+};
+
+/**
+ * The number of failed fencing operations by the daemon after which a master reconsiders which
+ * partition should win. For Pacemaker's fencing, see fence_probe_failures().
+ */
+#define QD_FENCE_FAILURES_MAX 2u
+
+/** The results so far of the probes that the protocol requests in struct qd_partition. */
+struct qd_probe {
+	uint32_t id; /* the qd_partition.probe_id for which the probes were started */
+	uint32_t results; /* flags among QD_EXT_PROBE_RESULTS */
+};
+
+/** Whether the Pacemaker on this node wants failed nodes to be fenced. */
+enum qd_pacemaker_fencing {
+	QD_PACEMAKER_ABSENT, /* Pacemaker does not run on this node */
+	QD_PACEMAKER_FENCES,
+	QD_PACEMAKER_SUSPENDS, /* it is in maintenance, or has fencing disabled */
+};
+
+/** What the daemon has learned about fencing from outside the protocol. */
+struct qd_fencing_input {
+	enum qd_pacemaker_fencing pacemaker;
+	/* A peer's fence device has failed its test; only for the status block. */
+	bool device_fails;
+};
+
+/** The input of one step. The first group of members must be set for every type of input. */
+struct qd_input {
+	enum qd_event event;
+	/* The current time; all decisions of this step use this one value. */
+	uint64_t now_ms;
+	/* Seconds since 1970, for time stamps and for numbering maintenance orders. No timeout is
+	 * measured with it. */
+	uint64_t wall_s;
+	uint64_t random;	/* a nonzero random number, in case a new incarnation begins */
+	struct qd_corosync cs;
+	uint32_t score, score_max;	/* from the heuristics; both are 1 if there are none */
+	struct qd_probe probe;
+	struct qd_fencing_input fencing;
+
+	/* For QD_EV_CYCLE. */
+	/* True if this input stands for a tick. It is false for an immediate cycle, and for the
+	 * completion of a read that has already been reported as late. */
+	bool tick;
+	uint64_t cycle_start_ms;	/* when the read was submitted; also for QD_EV_WRITTEN */
+	enum qd_io read;
+	/* QD_NODE_MAX decoded slots, indexed by node ID - 1. Valid only if `read` is QD_IO_OK. */
+	const struct qd_slot *slots;
+	/* The armed watchdog's timeout, to be recorded in the status block; 0 if not armed. */
+	uint32_t watchdog_ms;
+
+	/* For QD_EV_WRITTEN. */
+	enum qd_io wrote;
+	uint64_t write_start_ms;	/* when the write was submitted */
+
+	/* For QD_EV_FENCED: the target, as given in QD_ACT_FENCE, and the result. */
+	uint32_t fenced_node;
+	uint64_t fenced_incarnation;
+	enum qd_fence_result fenced;
+
+	/* For QD_EV_FENCE, whose target is `fenced_node`. */
+	bool fence_lun;		/* use poison-pill fencing, regardless of the fence= setting */
+
+	/* For QD_EV_MAINTENANCE: the length of the window, at most QD_MAINTENANCE_MAX_S. 0 ends the
+	 * current window. */
+	uint32_t maintenance_s;
+
+	/* For QD_EV_RECONFIG: the new parameters, which are copied. The node ID must not change. */
+	const struct qd_params *params;
+};
+
+/* ---- Output ---- */
+
+/**
+ * The reason for which a node self-fences. The values are stored on the disk and must not change.
+ * See qdisk-rules(7), "Self-fence".
+ */
+enum qd_self_fence {
+	/* With reboot="1": the score is insufficient, and a master with a sufficient score runs. */
+	QD_FENCED_SCORE,
+	QD_FENCED_EVICTED,	/* the node has read an eviction notice for its own incarnation */
+	/* With io_timeout or a watchdog: no peer has had evidence for too long that the node is
+	 * alive. */
+	QD_FENCED_SILENCE,
+	/* The peers have stopped waiting for this node's vote to expire, but its corosync is still
+	 * quorate because of the quorum device. */
+	QD_FENCED_QUORATE,
+};
+
+/** What the engine must do. Each value names the members of struct qd_action that belong to it. */
+enum qd_action_type {
+	QD_ACT_NOTE,		/* log the message `logmsg` */
+	QD_ACT_WRITE,		/* write `block` to the slot of `node` */
+	QD_ACT_VOTE,		/* cast or withdraw the vote: `vote` */
+	QD_ACT_UNREGISTER,	/* unregister the quorum device */
+	QD_ACT_END_COROSYNC,	/* kill the local corosync immediately */
+	/* Ask the corosync of `node` to exit. This is best effort, and no substitute for
+	 * fencing. */
+	QD_ACT_KILL,
+	QD_ACT_FENCE,		/* start fencing `incarnation` of `node` */
+	QD_ACT_PET,		/* pet the watchdog; the first pet arms it */
+	/* Send the message `liveness` to the peers, and repeat it until another one replaces it. */
+	QD_ACT_SAY,
+	QD_ACT_SELF_FENCE,	/* self-fence because of `reason`; no further actions follow */
+	QD_ACT_EXIT,		/* exit with `status`; no further actions follow */
+};
+
+/** One action. `type` selects the member of the union. */
+struct qd_action {
+	enum qd_action_type type;
+	uint32_t node;		/* ID of the target node; 0 if the action has none */
+	union {
+		struct qd_note note;
+		struct qd_block block;	/* this node's status block, or an eviction notice */
+		struct {
+			uint64_t seq;	/* incremented with each request */
+			struct qd_ring ring;	/* the membership for which the request is made */
+			bool cast;	/* true casts the vote, false withdraws it */
+			/* A cast that cannot be passed to corosync by this time must be sent as a
+			 * withdrawal instead. */
+			uint64_t good_until_ms;
+		} vote;
+		uint64_t incarnation;	/* the incarnation to be fenced */
+		struct qd_words say;
+		enum qd_self_fence reason;
+		int status;		/* exit status of the process */
+	};
+};
+
+/**
+ * The exit status if another node uses this node's ID. It is the only nonzero status that the
+ * protocol requests; qdiskd(8), "EXIT STATUS", lists them all.
+ */
+#define QD_EXIT_TWIN 76
+
+/**
+ * Upper bound on the number of actions from one step. It allows a write, a kill, a fencing
+ * operation and nine log messages for each node, plus 32 actions that concern this node itself.
+ */
+#define QD_ACTIONS_MAX (QD_NODE_MAX * 12 + 32)
+
+/** The output of one step. The actions must be carried out in order. */
+struct qd_actions {
+	uint32_t count;
+	bool want_express; /* run another cycle soon, without waiting for the next tick */
+	struct qd_action action[QD_ACTIONS_MAX];
+};
+
+/**
+ * Initialize the state and begin the first incarnation, in the role QD_STATE_INIT.
+ *
+ * @param[out] state   overwritten completely
+ * @param params       validated parameters, which are copied; params->nodes must contain this node
+ * @param incarnation  a random number other than 0
+ */
+void qd_state_init(struct qd_state *state, const struct qd_params *params, uint64_t incarnation,
+		   uint64_t now_ms);
+
+/**
+ * Advance the protocol by one input.
+ *
+ * The function cannot fail, runs in bounded time and keeps no pointers into `in`. Afterwards the
+ * caller must carry out the actions and arrange for another step no later than state->wake_ms. Once
+ * a step has returned QD_ACT_SELF_FENCE or QD_ACT_EXIT, further steps do nothing.
+ *
+ * @param[in,out] state  initialized by qd_state_init()
+ * @param[out] out       the actions; previous contents are discarded
+ */
+void qd_step(struct qd_state *state, const struct qd_input *in, struct qd_actions *out);
+
+/**
+ * Check whether QD_EV_RECONFIG may remove a node from the configuration. Adding a node needs no
+ * such check, because the protocol holds no state about it.
+ *
+ * @param node_id  1 to QD_NODE_MAX
+ * @return true if the node is a peer and all of the following hold:
+ *         - it is in neither corosync's membership nor its view;
+ *         - its slot has been read, and it has not been seen writing heartbeats, or has timed out,
+ *           been evicted or become inactive;
+ *         - it is not being fenced;
+ *         - its voting mark does not block a takeover;
+ *         - this node has no outstanding promise to it.
+ */
+bool qd_may_remove(const struct qd_state *state, uint32_t node_id, uint64_t now_ms);
+
+/* ---- Disk outages: qdisk-rules(7), "An outage of the quorum disk" ---- */
+
+/**
+ * Check whether this node is running in outage mode.
+ *
+ * @return true if the quorum disk failed for all nodes, is still unavailable to this node, and the
+ *         peers have promised to let this node continue without it
+ */
+bool qd_without_disk(const struct qd_state *state);
+
+/** Return true if the cluster could enter outage mode, should the disk fail for all nodes now. */
+bool qd_outage_would_go_on(const struct qd_state *state);
+
+/**
+ * Get the peers to which this node has an outstanding promise. They may be running in outage mode,
+ * so their missing heartbeats do not show that they have lost quorum.
+ */
+qd_mask qd_outage_bound(const struct qd_state *state);
+
+/**
+ * Get the nodes outside this partition that may be quorate in outage mode. Until they have rejoined
+ * or been fenced, this node neither casts the vote nor acts as master.
+ *
+ * @return the set of these nodes; empty while the daemon is not connected to corosync
+ */
+qd_mask qd_outage_awaited(const struct qd_state *state);
+
+/* ---- Re-exec: qdisk-rules(7), "Change of the program" ---- */
+
+/** The state that a daemon passes to the program that replaces it in the same process. */
+struct qd_handed_on {
+	uint64_t incarnation;	/* the old program's incarnation; 0 if there is no saved state */
+	struct qd_ring ring;	/* the ring ID of its last vote request */
+	uint64_t cast_ms;	/* when it cast the vote that corosync is counting; 0 if none */
+	/* If the node is master and the only member of its partition: the time until which no other
+	 * node can have replaced it. Otherwise 0. */
+	uint64_t alone_ms;
+};
+
+/**
+ * Check whether the daemon may re-exec now. The caller must also wait until no cycle is running.
+ *
+ * @return NULL if it may, or else a static string that gives the administrator the reason
+ */
+const char *qd_hand_on_refusal(const struct qd_state *state);
+
+/**
+ * Extract the state that must survive a re-exec. qd_hand_on_refusal() must have returned NULL.
+ *
+ * @param cast_ms  when the vote was last cast; ignored if it has been withdrawn since
+ */
+struct qd_handed_on qd_hand_on(const struct qd_state *state, uint64_t cast_ms);
+
+/**
+ * Restore the state that was saved before a re-exec, so that the new program does not withdraw the
+ * old program's vote while it starts. Call this directly after qd_state_init().
+ */
+void qd_state_inherit(struct qd_state *state, const struct qd_handed_on *past);
+
+/* ---- Coordinated restart: qdisk(5), "Restart in step" ---- */
+
+/**
+ * Get the peers that must still publish a restart request before this node may stop for it.
+ *
+ * The request is needed from each peer that writes heartbeats or is in corosync's membership. A
+ * peer is exempt if it has shut down and its vote no longer counts, has been fenced, or has written
+ * no heartbeat for vote_expiry_wait. A peer whose slot is unreadable is waited for, unless it has
+ * been a member without a running qdiskd for so long that it cannot have a vote or a lease.
+ *
+ * @param digests  the digest of each node's restart request, indexed by node ID - 1, from the same
+ *                 read as the status blocks in `state`
+ * @param digest   the digest of this node's restart request
+ * @return the set of these peers; empty if all agree
+ */
+qd_mask qd_instep_awaited(const struct qd_state *state, const uint32_t wishes[QD_NODE_MAX],
+			  uint32_t digest, uint64_t now_ms);
+
+/** Return true if the members' own votes reach quorum without the quorum device's votes. */
+bool qd_instep_votes(const struct qd_state *state);
+
+/**
+ * Check whether this node can stop its daemon now without the partition losing quorum.
+ *
+ * Only the votes of members that are certainly alive are counted, because corosync may list a dead
+ * member until the token times out. In addition, corosync must report quorum, this node's
+ * heartbeats must be succeeding, and no shutdown may have begun.
+ */
+bool qd_instep_may_leave(const struct qd_state *state);
+
+/**
+ * Get vote_expiry_wait for the whole cluster: the time after a node's last heartbeat by which its
+ * vote has certainly expired. It is based on the longest timings that any node has advertised.
+ *
+ * @return the time in milliseconds
+ */
+uint64_t qd_forget_ms(const struct qd_state *state);
+
+/* ---- Shutdown ---- */
+
+/**
+ * Return true if this node has successfully written its shutdown record. From then on, its peers do
+ * not expect heartbeats from it.
+ */
+bool qd_has_left(const struct qd_state *state);
+
+/**
+ * Check, at the end of a shutdown, whether the watchdog may be disarmed.
+ *
+ * @return true if no peer can still rely on the watchdog for poison-pill fencing, because the
+ *         shutdown record has been written or the node is stopping in outage mode
+ */
+bool qd_may_disarm(const struct qd_state *state);
+
+/**
+ * Check whether corosync could keep counting the vote if the daemon exited now. Nothing would be
+ * left to withdraw that vote, so in this case the caller must kill corosync before it exits.
+ */
+bool qd_vote_outlives(const struct qd_state *state);
+
+/* ---- Fencing on request ---- */
+
+/**
+ * Whether a request to fence a node would be accepted, and if not, why. The values that report a
+ * completed or running operation refer to the target's current incarnation.
+ */
+enum qd_fence_answer {
+	QD_ASK_MAY,		/* QD_EV_FENCE would start the operation */
+	QD_ASK_DONE,		/* the node has already been fenced */
+	/* The node may still be running, but is cut off from shared storage. That is sufficient for
+	 * taking over its services. */
+	QD_ASK_LOCKED,
+	QD_ASK_RUNS,		/* the node is being fenced */
+	QD_ASK_MASTER_DOES,	/* another node is master, has evicted the node and fences it */
+	QD_ASK_NOT_MASTER,	/* another node is master and must be asked instead */
+	QD_ASK_NO_MASTER,	/* no master has been elected yet */
+	/* This node is not quorate, is stopping, or has not recovered from a lapse of its
+	 * heartbeats. */
+	QD_ASK_NO_QUORUM,
+	QD_ASK_NO_SUCH_NODE,	/* the node is not configured */
+	QD_ASK_MYSELF,		/* the target is this node */
+	QD_ASK_UNSEEN,		/* no valid block has been read from the node's slot */
+	QD_ASK_OFF,		/* fencing is disabled by fence="none" or fence="kill" */
+	QD_ASK_UNDEFINED,	/* the node has no fence method */
+	/* Poison-pill fencing is impossible, because the node's watchdog is not known to be
+	 * armed. */
+	QD_ASK_UNARMED,
+};
+
+/**
+ * Check whether this node would accept a request to fence another node now.
+ * See qdisk-rules(7), "Fencing".
+ *
+ * @param node_id      the target; any value is allowed
+ * @param poison_pill  true to ask for poison-pill fencing, regardless of the fence= setting
+ */
+enum qd_fence_answer qd_fence_ask(const struct qd_state *state, uint32_t node_id, bool lun);
+
+/**
+ * Check whether a peer may still be running, in which case an administrator must not confirm that
+ * it is powered off.
+ *
+ * @param node_id  1 to QD_NODE_MAX
+ * @return true if the peer has written to its slot and has not yet been seen to miss heartbeats for
+ *         its heartbeat_timeout; in outage mode, true if it is in corosync's membership
+ */
+bool qd_fence_still_beats(const struct qd_state *state, uint32_t node_id);
+
+/* ---- Other queries ---- */
+
+/** Return the remaining length of the maintenance window in seconds, rounded up; 0 if none. */
+uint32_t qd_maintenance_s(const struct qd_state *state, uint64_t now_ms);
+
+/**
+ * Check whether this node must leave failed nodes alone, because of a maintenance window or of
+ * Pacemaker's settings. It then declares no node dead, fences only on request, and does not reboot
+ * because of its score. See qdisk-rules(7), "Maintenance".
+ */
+bool qd_fencing_suspended(const struct qd_state *state, uint64_t now_ms);
+
+/**
+ * Return true if the block's state is active (initializing, running or master) and its writer is
+ * too old to advertise an eviction_timeout. CMAN's qdiskd is such a daemon.
+ */
+bool qd_block_older(const struct qd_block *b);
+
+/** Return true if a peer that runs such an older daemon is currently writing heartbeats. */
+bool qd_older_beats(const struct qd_state *state);
+
+/**
+ * Get the timeout that the watchdog must have now, in milliseconds. After a reload, a longer
+ * timeout takes effect only once this node has read the new timings back from its slot.
+ */
+uint32_t qd_watchdog_ms(const struct qd_state *state);
+
+/**
+ * Get this node's heartbeat age: the milliseconds since its last successful write began, or since
+ * its incarnation began if no write has succeeded yet.
+ */
+uint64_t qd_silence(const struct qd_state *state, uint64_t now_ms);
+
+/* ---- Descriptions: each function returns a static string, "unknown" for an invalid value ---- */
+
+/** Describe the reason for the state of the vote, such as "no master". */
+const char *qd_why_text(enum qd_why why);
+
+/** Name the state of the vote in one word, such as "cast" or "withdrawn". */
+const char *qd_vote_text(enum qd_vote vote);
+
+/** Describe the reason for self-fencing, such as "evicted by the master". */
+const char *qd_self_fence_text(enum qd_self_fence reason);
+
+/** Describe the result of qd_fence_ask() to an administrator. */
+const char *qd_fence_answer_text(enum qd_fence_answer answer);
+
+/**
+ * Return the fixed code of a vote's reason, such as "no-master", or "unknown" if `why` is out of
+ * range. Scripts and metrics depend on these codes; qdisk-tool(8) lists them.
+ */
+const char *qd_why_code(enum qd_why why);
+
+#endif

@@ -1,0 +1,94 @@
+/*
+ * check_qdisk: a monitoring plugin for Icinga, Nagios and compatible systems that reports the
+ * health of the quorum disk. See check_qdisk(8).
+ */
+#include <getopt.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "check_qdisk_output.h"
+#include "status/client.h"
+#include "status/server.h"
+#include "client/text.h"
+
+#define TIMEOUT_S     10u
+#define TIMEOUT_MAX_S 300u
+#define LIMIT_MAX_MS  600000u
+
+struct options {
+	const char *socket;
+	unsigned timeout_s;
+	struct plugin_limits limits;
+};
+
+static void usage(FILE *out)
+{
+	(void)fprintf(
+		out,
+		"usage: check_qdisk [-w MS] [-c MS] [-t SECONDS] [-s SOCKET]\n"
+		"\n"
+		"  -w MS       warning if one read or write in a hundred takes so long;\n"
+		"              without -w and -c: half an interval of the quorum disk\n"
+		"  -c MS       critical if it takes so long\n"
+		"  -t SECONDS  wait so long for an answer (default %u)\n"
+		"  -s SOCKET   ask there instead of %s\n"
+		"  -h, -V      this text, the version\n"
+		"\n"
+		"exit: 0 all is well, 1 there is still something to lose, 2 no quorum, 3 unknown\n",
+		TIMEOUT_S, STATUS_SOCKET);
+}
+
+/* Parse the command line. Return 0, or -1 after printing an error. Exits for -h and -V. */
+static int options_read(int argc, char **argv, struct options *o)
+{
+	int c;
+
+	opterr = 0; /* getopt() writes to stderr, but monitoring systems display stdout */
+	while ((c = getopt(argc, argv, "w:c:t:s:hV")) != -1) {
+		const unsigned max = c == 't' ? TIMEOUT_MAX_S : LIMIT_MAX_MS;
+		unsigned *number = c == 't'   ? &o->timeout_s
+				   : c == 'w' ? &o->limits.warning_ms
+					      : &o->limits.critical_ms;
+
+		if (c == 'h' || c == 'V') {
+			if (c == 'h')
+				usage(stdout);
+			else
+				(void)printf("check_qdisk %s\n", QD_VERSION);
+			exit(PLUGIN_OK);
+		}
+		if (c == 's') {
+			o->socket = optarg;
+		} else if (c == '?') {
+			(void)printf("QDISK UNKNOWN - -%c: unknown, or its value is missing; try: "
+				     "check_qdisk -h\n",
+				     optopt);
+			return -1;
+		} else if (!tool_number(optarg, 1, max, number)) {
+			(void)printf("QDISK UNKNOWN - -%c %s: not a number from 1 to %u\n", c,
+				     optarg, max);
+			return -1;
+		}
+	}
+	if (optind == argc)
+		return 0;
+	(void)printf("QDISK UNKNOWN - %s: unexpected; try: check_qdisk -h\n", argv[optind]);
+	return -1;
+}
+
+int main(int argc, char **argv)
+{
+	static char reply[STATUS_REPLY_MAX + 1];
+	struct options o = { .socket = STATUS_SOCKET, .timeout_s = TIMEOUT_S };
+	enum plugin_state state;
+	char line[2048];
+	int n;
+
+	if (options_read(argc, argv, &o) < 0)
+		return PLUGIN_UNKNOWN;
+	n = tool_ask(o.socket, "status", o.timeout_s * 1000, reply, sizeof(reply));
+	state = n < 0 ? plugin_unanswered(n, line, sizeof(line))
+		      : plugin_judge(reply, &o.limits, line, sizeof(line));
+	(void)puts(line);
+	return (int)state;
+}

@@ -1,0 +1,118 @@
+/*
+ * Prints the XML metadata of the fence agent fence_qdisk.
+ *
+ * pcs and crmsh reject any parameter that an agent's metadata does not list. Because agent= can
+ * wrap another agent, the metadata also lists the parameters of all agents of the fence-agents
+ * project.
+ */
+#include "fence_metadata.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "status/server.h"
+
+static const char head[] =
+	"<?xml version=\"1.0\" ?>\n"
+	"<resource-agent name=\"fence_qdisk\" shortdesc=\"Fencing by the master of the quorum "
+	"disk\">\n"
+	"<longdesc>fence_qdisk has the master of the quorum disk fence a node: it joins the "
+	"fencing that runs or has just succeeded, and asks for one otherwise. With method=lun the "
+	"node gets its poison pill over the quorum disk, and counts as fenced when its watchdog "
+	"must have reset it. With agent=, as agent=fence_ipmilan, that agent fences, and has the "
+	"other parameters, as its own metadata describes them.</longdesc>\n"
+	"<vendor-url>qdisk(5)</vendor-url>\n"
+	"<parameters>\n";
+
+/* The parameters that fence_qdisk itself interprets. */
+static const struct {
+	const char *name, *more, *getopt, *content, *text;
+} own[] = {
+	{ "action", "required=\"1\"", "-o, --action=[action]",
+	  "type=\"string\" default=\"reboot\" /", "Fencing action: off and reboot are one" },
+	{ "plug", "required=\"1\" obsoletes=\"port\"", "-n, --plug=[node]", "type=\"string\" /",
+	  "Node to act on, its name in corosync.conf or its id" },
+	{ "agent", "required=\"0\"", NULL, "type=\"string\" /",
+	  "Agent that fences, with the parameters that it has; as fence_ipmilan" },
+	{ "method", "required=\"0\"", "-m, --method=[method]",
+	  "type=\"select\" default=\"configured\">\n\t\t\t<option value=\"configured\" />\n"
+	  "\t\t\t<option value=\"lun\" />\n\t\t</content",
+	  "As qdiskd is configured, or over the LUN" },
+	{ "timeout", "required=\"0\"", "-t, --timeout=[seconds]", "type=\"second\" /",
+	  "How long to wait for the outcome; by default, as long as qdiskd is fencing" },
+	{ "socket_path", "required=\"0\"", "-S, --socket-path=[path]",
+	  "type=\"string\" default=\"" STATUS_SOCKET "\" /", "Where qdiskd answers" },
+	{ "verbose", "required=\"0\"", "-v, --verbose", "type=\"boolean\" /",
+	  "Say what qdiskd answers" },
+};
+
+static const char tail[] = "</parameters>\n"
+			   "<actions>\n"
+			   "\t<action name=\"on\" automatic=\"0\" />\n"
+			   "\t<action name=\"off\" />\n"
+			   "\t<action name=\"reboot\" />\n"
+			   "\t<action name=\"status\" />\n"
+			   "\t<action name=\"list\" />\n"
+			   "\t<action name=\"monitor\" />\n"
+			   "\t<action name=\"metadata\" />\n"
+			   "\t<action name=\"validate-all\" />\n"
+			   "</actions>\n"
+			   "</resource-agent>\n";
+
+/*
+ * The parameters of wrapped agents, except for those that fence_qdisk has too. "port" is omitted
+ * because it is the old name of "plug": an agent that received both might use either one.
+ */
+static const char of_agents[] =
+	"access_key amttool_path api_path api_type api_version apikey apitimeout apiversion aptpl "
+	"auth auth_url baremetalsolution boot_option boto3_debug cacert cipher cloud cmd_prompt "
+	"command_prompt community compute_domain connect_retries connect_timeout cookie_file "
+	"corosync_cmap_path crn crosscableip debug debug_file delay devices disable_http_filter "
+	"disable_ssl disable_timeout domain drac_version earlyexit email endpoint_type "
+	"errortimeout exec family filter force gnutlscli_path graceful hexadecimal_kg hidden_page "
+	"hmc_version host_os identity_file inet4_only inet6_only insecure instance "
+	"instance_filtering ip ipaddr ipmitool_path ipmitool_timeout ipport key key_value "
+	"kubeconfig lanplus limit load_on_activate logfile login login_timeout managed "
+	"missing_as_off mpathpersist_path msi namespace network_fencing no_shared_storage "
+	"node_name notls openrc openstack_path operation_timeout page passwd passwd_script "
+	"password password_script ping_count ping_good_count ping_interval ping_maxfail "
+	"ping_targets ping_timeout plug_separator plugzonemap port_as_ip power_timeout power_wait "
+	"powerman_path privlvl project project_domain project_domain_name project_name proxy "
+	"proxyhost proxyport pve_node pve_node_auto quiet ram_role random_sleep_range read_retries "
+	"read_timeout readonly record_only redfish_uri region region_name resourceGroup retries "
+	"retry_on retrysleep ribcl ribcl_version runonfail runonwarn sbd_path secret_key secure "
+	"serial_port serviceaccount session_url sg_persist_path sg_turs_path shell_timeout "
+	"snmp_auth_prot snmp_priv_passwd snmp_priv_passwd_script snmp_priv_prot snmp_sec_level "
+	"snmp_version snmpget_path snmpset_path snmpwalk_path ssh ssh_options ssh_path ssl "
+	"ssl_insecure ssl_secure stackdriver_logging status_file stonith_status_sleep store_path "
+	"suborg subscriptionId sudo sudo_path suppress_errors switch systems_uri target "
+	"telnet_path tenant_name tenantId tls1.0 tlscacert tlscert tlskey token token_file type "
+	"use_cookies use_sudo user_domain user_domain_name username uuid vboxmanage_path "
+	"verbose_level vgs_path vmtype vmware_datacenter vmware_type warntimeout zone";
+
+static void parameter_show(const char *name, int size, const char *more, const char *getopt,
+			   const char *content, const char *text)
+{
+	(void)printf("\t<parameter name=\"%.*s\" unique=\"0\" %s>\n", size, name, more);
+	if (getopt)
+		(void)printf("\t\t<getopt mixed=\"%s\" />\n", getopt);
+	(void)printf(
+		"\t\t<content %s>\n\t\t<shortdesc lang=\"en\">%s</shortdesc>\n\t</parameter>\n",
+		content, text);
+}
+
+bool fence_metadata_show(void)
+{
+	(void)fputs(head, stdout);
+	for (size_t i = 0; i < sizeof(own) / sizeof(own[0]); i++)
+		parameter_show(own[i].name, (int)strlen(own[i].name), own[i].more, own[i].getopt,
+			       own[i].content, own[i].text);
+	for (const char *at = of_agents; *at; at += strspn(at, " ")) {
+		int size = (int)strcspn(at, " ");
+
+		parameter_show(at, size, "required=\"0\"", NULL, "type=\"string\" /", "For agent=");
+		at += size;
+	}
+	(void)fputs(tail, stdout);
+	return fflush(stdout) == 0 && !ferror(stdout);
+}

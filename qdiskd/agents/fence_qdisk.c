@@ -1,0 +1,515 @@
+/*
+ * fence_qdisk: a fence agent that lets Pacemaker share qdiskd's fencing. See fence_qdisk(8).
+ *
+ * The master of the quorum disk starts to fence a dead node before corosync has noticed the
+ * failure. This agent joins that operation and reports its outcome, so that the node is fenced only
+ * once. If no operation is in progress, the agent requests one. Every request is independent of the
+ * previous ones, so qdiskd may restart while the agent is waiting.
+ *
+ * With the parameter agent=, fence_qdisk wraps another fence agent. qdiskd finds the same fence
+ * device in Pacemaker's configuration and uses it before Pacemaker knows of the failure.
+ * fence_qdisk joins that operation, or runs the wrapped agent if there is none. All other actions
+ * are passed on to the wrapped agent, as if it were configured directly.
+ */
+#include <getopt.h>
+#include <inttypes.h>
+#include <stdbool.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <time.h>
+
+#include "config/config.h"
+#include "fence/session.h"
+#include "fence_client.h"
+#include "fence_local.h"
+#include "fence_metadata.h"
+#include "status/server.h"
+#include "status/client.h"
+#include "system/clock.h"
+#include "client/text.h"
+
+#define ASK_MS	  3000u
+#define LIST_MS	  1000u /* shorter, because Pacemaker asks for the list before it fences */
+#define PAUSE_MS  100
+#define TIMEOUT_S 60u /* Pacemaker's default timeout for a fence device */
+#define SOON_MS	  3000u /* time for a killed qdiskd to restart and learn the quorum state */
+#define VALUE_MAX 256
+#define LINES_MAX 65536
+
+enum { DONE = 0, FAILED = 1, OFF = 2 }; /* exit codes of fence agents */
+
+struct parameters {
+	char action[VALUE_MAX], plug[VALUE_MAX], method[VALUE_MAX], socket[VALUE_MAX];
+	char timeout[VALUE_MAX], nodename[VALUE_MAX], agent[VALUE_MAX];
+	unsigned timeout_s;   /* 0 if `timeout` was not given */
+	uint64_t incarnation; /* of the node to fence; 0 if it is not known */
+	bool verbose;
+};
+
+/*
+ * Print a message on stderr. Both parts are sanitized, because they may contain a reply from a
+ * program other than qdiskd that is listening on the socket.
+ */
+static void say(const char *what, const char *why)
+{
+	(void)fputs("fence_qdisk: ", stderr);
+	tool_text_show(stderr, what);
+	(void)fputs(": ", stderr);
+	tool_text_show(stderr, why);
+	(void)fputc('\n', stderr);
+}
+
+static int fail(const char *what, const char *why)
+{
+	say(what, why);
+	return FAILED;
+}
+
+/* ---- Requests to qdiskd ---- */
+
+/*
+ * Send a request about a node to qdiskd. Return the first word of the reply, and store the rest in
+ * `ret_reason`. If there is no valid reply, return "absent" and store the cause. The next call
+ * overwrites both strings.
+ */
+static const char *ask(const struct parameters *p, const char *word, const char *node,
+		       const char **ret_why)
+{
+	static char reply[STATUS_REPLY_MAX + 1];
+	char request[VALUE_MAX + 64];
+	int r;
+
+	(void)snprintf(request, sizeof(request), "%s %s", word, node);
+	if (p->incarnation)
+		qd_text_add(request, sizeof(request), " %" PRIu64, p->incarnation);
+	if (strcmp(word, "fence") == 0 && strcmp(p->action, "off") == 0)
+		qd_text_add(request, sizeof(request), " off");
+	r = tool_ask(p->socket, request, ASK_MS, reply, sizeof(reply));
+	*ret_why = tool_ask_error(r);
+	if (r < 0)
+		return "absent";
+	reply[strcspn(reply, "\n")] = '\0';
+	if (p->verbose)
+		say(request, reply);
+	*ret_why = strchr(reply, ' ');
+	if (!*ret_why) {
+		*ret_why = "no qdiskd of this version answers there";
+		return "absent";
+	}
+	reply[*ret_why - reply] = '\0';
+	++*ret_why;
+	return reply;
+}
+
+static bool is(const char *text, const char *word)
+{
+	return strcmp(text, word) == 0;
+}
+
+/*
+ * Like ask(), but first find out which incarnation of the node is to be fenced. If that request
+ * gets no reply, the second one is not sent, so that a hung daemon delays fencing only once.
+ */
+static const char *ask_with_incarnation(struct parameters *p, const char *word, const char *node,
+					const char **ret_why)
+{
+	if (!p->incarnation) {
+		const char *said = ask(p, "fence-incarnation", node, ret_why);
+
+		if (is(said, "absent"))
+			return said;
+		if (is(said, "ok"))
+			p->incarnation = strtoull(*ret_why, NULL, 10);
+	}
+	return ask(p, word, node, ret_why);
+}
+
+static void note_print(void *arg, enum fence_note kind, const char *text)
+{
+	(void)kind;
+	say(arg, text);
+}
+
+/*
+ * Run the node's fence methods without qdiskd. Return DONE, FAILED, or -1 if there are none to run.
+ */
+static int fence_here(struct parameters *p)
+{
+	const enum fence_outcome outcome =
+		fence_local(p->plug, is(p->action, "off"), note_print, p->plug);
+
+	if (outcome == FENCE_UNDEFINED)
+		return -1;
+	if (fence_result_of(outcome) == QD_FENCE_FAILED)
+		return fail(p->plug, "all of its fence methods have failed");
+	fence_client_fenced(p->socket, p->plug, p->incarnation, outcome);
+	return DONE;
+}
+
+/* Return true if qdiskd has not answered for longer than it needs for a restart. `*answered_ms` is
+ * when it last answered, or when the first request was sent. */
+static bool daemon_is_gone(const char *said, uint64_t *answered_ms)
+{
+	if (!is(said, "absent"))
+		*answered_ms = clock_now_ms();
+	return clock_now_ms() - *answered_ms >= SOON_MS;
+}
+
+/*
+ * Have qdiskd fence the node. Wait until the node is fenced, or until an attempt that was joined or
+ * requested has failed. If this node may not fence yet, repeat the request, because an election may
+ * change that. If qdiskd is gone, or leaves the operation to the caller (the reply "yours"), run
+ * the fence methods here; that is not possible for poison-pill fencing.
+ *
+ * Unless a timeout was given, the wait for an operation in progress is unlimited: qdiskd has a
+ * timeout for its agents, and Pacemaker has one for this agent.
+ */
+static int fence(struct parameters *p)
+{
+	const bool poison_pill = is(p->method, "lun");
+	const char *begin = poison_pill ? "fence-lun" : "fence";
+	const uint64_t limit_ms = 1000u * (uint64_t)(p->timeout_s ? p->timeout_s : TIMEOUT_S);
+	uint64_t end_ms = clock_now_ms() + limit_ms, answered_ms = clock_now_ms();
+	bool joined = false;
+
+	for (;;) {
+		const char *why, *said;
+
+		said = joined ? ask(p, "fence-wait", p->plug, &why)
+			      : ask_with_incarnation(p, begin, p->plug, &why);
+		if (is(said, "done"))
+			return DONE;
+		if (is(said, "refused"))
+			return fail(p->plug, why);
+		if (joined && is(said, "may"))
+			return fail(p->plug, "its fencing has failed, see the log of qdiskd");
+		if (!poison_pill && (is(said, "yours") || daemon_is_gone(said, &answered_ms))) {
+			int rc = fence_here(p);
+
+			if (rc >= 0)
+				return rc;
+			if (is(said, "yours"))
+				return fail(p->plug, why);
+			answered_ms = clock_now_ms();
+		}
+		joined = is(said, "runs") || is(said, "may");
+		if (joined && !p->timeout_s)
+			end_ms = clock_now_ms() + limit_ms;
+		if (clock_now_ms() >= end_ms)
+			return fail(p->plug, why);
+		clock_pause(PAUSE_MS);
+	}
+}
+
+/* ---- Wrapped agents (agent=) ---- */
+
+/* Run the agent in this process group, which Pacemaker kills at its timeout. Return the agent's
+ * exit status. */
+static int agent_run(const struct parameters *p, const char *lines)
+{
+	char program[QD_PATH_LEN];
+	FILE *agent = NULL;
+	int status;
+
+	if (config_program(QDISK_AGENT, program) && setenv("QDISK_AGENT", program, 1) == 0 &&
+	    setenv("AGENT", p->agent, 1) == 0 &&
+	    setenv("PATH", "/usr/sbin:/usr/bin:/sbin:/bin", 1) == 0)
+		agent = popen("exec \"$QDISK_AGENT\" \"$AGENT\"", "we");
+	if (!agent)
+		return fail(p->agent, "cannot be started");
+	/* An agent that exits without reading prints its own error. */
+	(void)signal(SIGPIPE, SIG_IGN);
+	(void)fputs(lines, agent);
+	status = pclose(agent);
+	if (WIFEXITED(status) && WEXITSTATUS(status) == 127)
+		return fail(p->agent,
+			    "this agent is not installed on this node; install it on every node");
+	return WIFEXITED(status) ? WEXITSTATUS(status) : FAILED;
+}
+
+/*
+ * Return how long to keep repeating the request while qdiskd gives this answer. If another node is
+ * fencing, half of Pacemaker's timeout is spent on waiting for it, which leaves the other half for
+ * running the agent here.
+ */
+static uint64_t patience_ms(struct fence_session *s, const char *said)
+{
+	const struct qd_config *cib;
+
+	if (is(said, "runs"))
+		return UINT64_MAX;
+	if (!is(said, "elsewhere"))
+		return is(said, "absent") || is(said, "refused") ? SOON_MS : 0;
+	cib = fence_session_cib(s);
+	return (cib ? cib->cib.shortest_timeout_ms : 1000u * TIMEOUT_S) / 2;
+}
+
+/* A reservation agent must unfence on the node itself, and its success must be verified with this
+ * node's own key. A wrapped agent can do neither. */
+static int refuse_keys(const struct parameters *p)
+{
+	return fail(p->agent,
+		    "fence_qdisk cannot wrap an agent that uses reservation keys; configure "
+		    "the agent itself as the fence device, with meta provides=unfencing");
+}
+
+/* Run the agent to fence the node, and report a success to qdiskd. If qdiskd misses the report, it
+ * finds the operation in Pacemaker's history. */
+static int agent_fence(struct fence_session *s, const struct parameters *p, const char *lines)
+{
+	const enum fence_effect effect = fence_agent_effect(s, p->agent, lines);
+
+	if (!fence_device_trusted(s, p->nodename, p->agent, lines) || agent_run(p, lines) != DONE)
+		return FAILED;
+
+	/* If other devices of the same level follow, the node is not fenced yet. */
+	if (effect != FENCE_EFFECT_NONE && !fence_pacemaker_combines_devices(s))
+		fence_client_fenced(p->socket, p->nodename, p->incarnation,
+				    effect == FENCE_EFFECT_POWER ? FENCE_POWERED_OFF
+								 : FENCE_CUT_OFF);
+	return DONE;
+}
+
+/*
+ * Fence the node. Join an operation of qdiskd that is in progress or has succeeded; if there is
+ * none, run the wrapped agent.
+ */
+static int delegate_fence(struct fence_session *s, struct parameters *p, const char *lines)
+{
+	const uint64_t begun_ms = clock_now_ms();
+	const char *why, *said;
+
+	for (;;) {
+		said = ask_with_incarnation(p, "fence-join", p->nodename, &why);
+		if (clock_now_ms() - begun_ms >= patience_ms(s, said))
+			break;
+		clock_pause(PAUSE_MS);
+	}
+	if (is(said, "done"))
+		return DONE;
+	if (is(said, "refused"))
+		return fail(p->nodename, "this node is not quorate, and fences nobody");
+	return fence_agent_uses_keys(s, p->agent) ? refuse_keys(p) : agent_fence(s, p, lines);
+}
+
+/* Perform any action on a fence device with agent=. `lines` holds the parameters as received. */
+static int delegate(struct parameters *p, const char *lines)
+{
+	const struct fence_task task =
+		fence_task_of(NULL, /* node_id */ 0, /* self_id */ 0, p->nodename);
+	struct fence_session *s;
+	int rc;
+
+	if (strncmp(p->agent, "fence_", 6) != 0 || strchr(p->agent, '/') ||
+	    is(p->agent, "fence_qdisk"))
+		return fail(
+			p->agent,
+			"agent= is no agent that fences; expected: fence_ipmilan, or another one");
+	s = fence_session_new(&task, NULL, note_print, p->agent);
+	if (!s)
+		return fail(p->agent, "cannot be started");
+	if (p->nodename[0] && (is(p->action, "reboot") || is(p->action, "off")))
+		rc = delegate_fence(s, p, lines);
+	else
+		rc = fence_agent_uses_keys(s, p->agent) ? refuse_keys(p) : agent_run(p, lines);
+	fence_session_free(s);
+	return rc;
+}
+
+/* ---- Other actions ---- */
+
+/*
+ * The actions "status" and "on". A node is considered on if it is writing heartbeats. This agent
+ * cannot power a node on, so "on" succeeds only if the node is on already.
+ */
+static int power(const struct parameters *p)
+{
+	const char *why, *said = ask(p, "fence-power", p->plug, &why);
+	bool on = is(said, "on");
+
+	if (is(p->action, "on") && !on)
+		return fail(p->plug,
+			    "it does not beat on the LUN, and this agent cannot switch it on");
+	if (!on && !is(said, "off"))
+		return fail(p->plug, why);
+	(void)printf("Status: %s\n", on ? "ON" : "OFF");
+	return on ? DONE : OFF;
+}
+
+/* The actions "list" (`show` is true) and "monitor". */
+static int list(const struct parameters *p, bool show)
+{
+	char reply[STATUS_REPLY_MAX + 1];
+	int r = tool_ask(p->socket, "fence-list", LIST_MS, reply, sizeof(reply));
+
+	/* Pacemaker uses a device only for the nodes that it lists, also while qdiskd is down. */
+	if (r < 0 && (is(p->method, "lun") || !fence_local_list(reply, sizeof(reply)))) {
+		r = tool_ask(p->socket, "fence-list", ASK_MS - LIST_MS, reply, sizeof(reply));
+		if (r < 0)
+			return fail(p->socket, tool_ask_error(r));
+	}
+	/* A list starts with "NAME,". An error starts with a code and a space. */
+	if (reply[strcspn(reply, " ,")] != ',') {
+		reply[strcspn(reply, "\n")] = '\0';
+		return fail(p->socket, reply);
+	}
+	for (char *rest = reply, *line; show && (line = strsep(&rest, "\n")) && *line;) {
+		tool_text_show(stdout, line);
+		(void)putchar('\n');
+	}
+	return DONE;
+}
+
+/* ---- Parameters ---- */
+
+static char *value_of(struct parameters *p, const char *name)
+{
+	return is(name, "action") || is(name, "option") ? p->action
+	       : is(name, "plug") || is(name, "port")	? p->plug
+	       : is(name, "method")			? p->method
+	       : is(name, "timeout")			? p->timeout
+	       : is(name, "nodename")			? p->nodename
+	       : is(name, "agent")			? p->agent
+	       : strncmp(name, "socket", 6) == 0	? p->socket
+							: NULL;
+}
+
+static void set(char *value, const char *text)
+{
+	(void)snprintf(value, VALUE_MAX, "%.*s", VALUE_MAX - 1, text);
+}
+
+/*
+ * Parse lines of the form name=value. As in other fence agents, unknown names are reported and
+ * ignored; they are not reported if they may be meant for a wrapped agent. Pacemaker and CMAN's
+ * fenced also send nodename, which is used if plug is missing.
+ */
+static void lines_read(struct parameters *p, char *lines)
+{
+	bool for_agent = strncmp(lines, "agent=", 6) == 0 || strstr(lines, "\nagent=");
+	char *line;
+
+	while ((line = strsep(&lines, "\r\n"))) {
+		char *value = strchr(line, '=');
+
+		if (!value || line[0] == '#')
+			continue;
+		*value++ = '\0';
+		if (value_of(p, line))
+			set(value_of(p, line), value);
+		else if (is(line, "verbose"))
+			p->verbose = qd_text_is_one_of(value, strlen(value), "1 yes true on");
+		else if (!for_agent)
+			say(line, "unknown parameter, ignored");
+	}
+	if (!p->plug[0])
+		set(p->plug, p->nodename);
+}
+
+static void usage(FILE *out)
+{
+	(void)fprintf(
+		out,
+		"usage: fence_qdisk [-o ACTION] [-n NODE] [-m configured|lun] [-t SECONDS]\n"
+		"                   [-S SOCKET] [-v] [-h] [-V]\n"
+		"\n"
+		"  -o, --action=ACTION  reboot (default) or off: have the node fenced; on;\n"
+		"                       status, list, monitor, metadata, validate-all\n"
+		"  -n, --plug=NODE      the node, its name or id\n"
+		"  -m, --method=METHOD  configured (default): as qdiskd is configured;\n"
+		"                       lun: a poison pill over the quorum disk\n"
+		"  -t, --timeout=SECONDS\n"
+		"                       how long to wait for the outcome (default: as long as\n"
+		"                       qdiskd is fencing, otherwise %u)\n"
+		"  -S, --socket-path=PATH\n"
+		"                       where qdiskd answers (%s)\n"
+		"  -v, --verbose        say what qdiskd answers\n"
+		"  -h, --help           this text\n"
+		"  -V, --version        the version\n"
+		"\n"
+		"Without options they are read from standard input, one name=value a line. There\n"
+		"agent=AGENT, as fence_ipmilan, names the agent that fences, with its "
+		"parameters.\n",
+		TIMEOUT_S, STATUS_SOCKET);
+}
+
+/* Convert each command-line option to a name=value line, as if it had come from standard input. */
+static void command_line_read(int argc, char **argv, char lines[LINES_MAX])
+{
+	static const struct option longs[] = {
+		{ "action", required_argument, NULL, 'o' },
+		{ "plug", required_argument, NULL, 'n' },
+		{ "method", required_argument, NULL, 'm' },
+		{ "timeout", required_argument, NULL, 't' },
+		{ "socket-path", required_argument, NULL, 'S' },
+		{ "verbose", no_argument, NULL, 'v' },
+		{ "help", no_argument, NULL, 'h' },
+		{ "version", no_argument, NULL, 'V' },
+		{ NULL, 0, NULL, 0 },
+	};
+	const struct option *o;
+	int c;
+
+	while ((c = getopt_long(argc, argv, "o:n:m:t:S:vhV", longs, NULL)) != -1) {
+		for (o = longs; o->name && o->val != c;)
+			o++;
+		if (c == 'V') {
+			(void)printf("fence_qdisk %s\n", QD_VERSION);
+			exit(DONE);
+		}
+		if (c == 'h' || !o->name) {
+			usage(c == 'h' ? stdout : stderr);
+			exit(c == 'h' ? DONE : FAILED);
+		}
+		qd_text_add(lines, LINES_MAX, "%s=%s\n", o->name, optarg ? optarg : "1");
+	}
+}
+
+/*
+ * Validate the parameters and set p->timeout_s. Return an error message, or NULL if they are valid.
+ */
+static const char *refuse(struct parameters *p, bool needs_plug)
+{
+	if (p->timeout[0] && !tool_number(p->timeout, 1, 86400, &p->timeout_s))
+		return "timeout: expected are whole seconds, 1 to 86400";
+	if (!is(p->method, "configured") && !is(p->method, "lun"))
+		return "method: expected: configured, lun";
+	if (needs_plug && !p->plug[0])
+		return "plug: the name of the node is missing";
+	return NULL;
+}
+
+int main(int argc, char **argv)
+{
+	struct parameters p = { .action = "reboot",
+				.method = "configured",
+				.socket = STATUS_SOCKET };
+	static char lines[LINES_MAX], given[LINES_MAX];
+	const char *why;
+	bool fences;
+
+	if (argc > 1)
+		command_line_read(argc, argv, lines);
+	else if (fread(lines, 1, sizeof(lines) - 1, stdin) == sizeof(lines) - 1)
+		return fail("standard input", "too many parameters");
+	memcpy(given, lines, sizeof(given));
+	lines_read(&p, lines);
+	if (is(p.action, "metadata"))
+		return fence_metadata_show() ? DONE : FAILED;
+	if (p.agent[0])
+		return delegate(&p, given);
+	fences = is(p.action, "off") || is(p.action, "reboot");
+	why = refuse(&p, fences || is(p.action, "on") || is(p.action, "status"));
+	if (why)
+		return fail(p.action, why);
+	if (is(p.action, "validate-all"))
+		return DONE;
+	if (is(p.action, "list") || is(p.action, "monitor"))
+		return list(&p, is(p.action, "list"));
+	if (is(p.action, "on") || is(p.action, "status"))
+		return power(&p);
+	return fences ? fence(&p) : fail(p.action, "unknown action");
+}

@@ -1,0 +1,148 @@
+/*
+ * The configuration check behind 'qdisk-tool check', and the chart of worst-case timings.
+ *
+ * The caller (qdiskd/tool/cmd_check.c) gathers the inputs; the functions in this header only evaluate
+ * them and perform no I/O. The report begins with the findings of qd_config_check(), followed by
+ * common mistakes of administrators, each with a remedy. Every finding has a stable name, which is
+ * listed in qdisk-tool(8), "CHECK".
+ */
+#ifndef QD_CHECK_H
+#define QD_CHECK_H
+
+#include "qd_protocol.h"
+#include "qd_params.h"
+
+/** The kind of block device on which a quorum disk resides. Only CHECK_DISK is suitable. */
+enum check_kind {
+	CHECK_DISK, /* a disk, or a multipath device */
+	CHECK_DRBD,
+	CHECK_MD, /* a redundant Linux md array */
+	CHECK_MIRROR, /* an LVM mirror or RAID volume */
+	CHECK_NETWORK_FILE, /* a loop device without direct I/O on a network file system */
+};
+
+/**
+ * Explain why a kind of block device cannot be a quorum disk.
+ *
+ * @return a static text that continues "DEVICE is ...", or NULL for CHECK_DISK
+ */
+const char *check_kind_problem(enum check_kind kind);
+
+/**
+ * Tell the administrator what to do about an unsuitable kind of block device.
+ *
+ * @return a static text; meaningless for CHECK_DISK
+ */
+const char *check_kind_remedy(enum check_kind kind);
+
+/**
+ * For how long multipath queues I/O while no path is available: unknown, not at all, indefinitely,
+ * or for check_lun.queue_ms.
+ */
+enum check_queue { CHECK_QUEUE_UNKNOWN, CHECK_QUEUE_NO, CHECK_QUEUE_FOR_EVER, CHECK_QUEUE_FOR };
+
+/** What the caller has found out about the quorum disk and its block device. */
+struct check_lun {
+	bool known; /* false if the disk was not searched for, or was not found */
+	char path[QD_PATH_LEN];
+	char error[256]; /* why the disk was not found; empty if it was not searched for */
+	struct qd_label label;
+	enum check_kind kind;
+	char scheduler[32];	/* the active I/O scheduler; empty if the device has none */
+	enum check_queue queue;
+	uint32_t queue_ms;	/* valid only with CHECK_QUEUE_FOR */
+	char content[256];	/* description of other data on the device; empty if none */
+	bool locked;		/* the disk is among the devices= of a fabric fence agent */
+};
+
+#define CHECK_AGENT_LINES 64u
+#define CHECK_LINE_LEN	  700
+
+/**
+ * Output of helpers such as qdisk-agents. Each line has the form "error NAME: TEXT; remedy:
+ * REMEDY", or the same with "warning".
+ */
+struct check_agents {
+	unsigned count;
+	char line[CHECK_AGENT_LINES][CHECK_LINE_LEN];
+};
+
+/** The inputs of the configuration check. The caller owns everything that the pointers refer to. */
+struct check_facts {
+	const struct qd_config *config;
+	const struct qd_facts *corosync;
+	const struct qd_params *params;	  /* the results of qd_config_check() */
+	const struct qd_findings *laws;	  /* likewise */
+	struct check_lun lun;
+	/* A node name that /etc/hosts maps to a loopback address, and that address. The name is
+	 * NULL or empty if there is none. */
+	const char *loopback_name,
+		*loopback_address;
+	bool pacemaker;			  /* this node has a Pacemaker CIB */
+	/* The CIB sets stonith-enabled=false, or no-quorum-policy=ignore. */
+	bool stonith_off, quorum_ignored;
+	bool fence_qdisk; /* the CIB has a fence_qdisk device other than for poison-pill fencing */
+	bool fence_agent; /* such a device has a wrapped agent */
+	bool fence_late;  /* the CIB has only other fence devices, so only Pacemaker fences */
+	bool fence_none;  /* Pacemaker has fencing enabled, but neither a fence device nor sbd */
+	const struct check_agents *agents; /* NULL if the fence agents were not checked */
+};
+
+#define CHECK_FINDINGS_MAX 160
+#define CHECK_NAME_LEN	   24
+#define CHECK_REMEDY_LEN   256
+
+/** One finding of the check. */
+struct check_finding {
+	enum qd_severity severity; /* QD_SEV_ERROR if something would break */
+	char name[CHECK_NAME_LEN]; /* stable identifier, such as "no-fencing" */
+	char text[QD_FINDING_LEN];
+	char remedy[CHECK_REMEDY_LEN]; /* empty if there is none apart from the text */
+};
+
+/** A list of findings. The caller allocates it; it is too large for the stack. */
+struct check_report {
+	/* `errors` and `warnings` include the findings that did not fit into the array. */
+	unsigned count, errors, warnings;
+	struct check_finding finding[CHECK_FINDINGS_MAX];
+};
+
+/**
+ * Run all checks. If the timings are invalid, only the findings of parameter validation and the
+ * parser's notices are reported.
+ *
+ * @param[out] ret_report  the findings, grouped by subject; previous contents are discarded
+ */
+void check_judge(const struct check_facts *facts, struct check_report *ret_report);
+
+/**
+ * Append a finding with a printf-style text. All strings are copied, and truncated if necessary. If
+ * the report is full, the finding is only counted.
+ *
+ * @param remedy  "" if there is no separate remedy; must not be NULL
+ */
+void check_find(struct check_report *r, enum qd_severity severity, const char *name,
+		const char *remedy, const char *format, ...) __attribute__((format(printf, 5, 6)));
+
+/**
+ * Check whether a block device is suitable for a quorum disk. This may append the findings
+ * "lun-kind", "multipath-queue" and "lun-scheduler" to the report.
+ *
+ * @param t  the timings with which multipath's queueing time is compared
+ */
+void check_judge_device(struct check_report *r, const struct check_lun *lun,
+			const struct qd_timings *t);
+
+/** Size of the buffer for the timing chart. */
+#define CHECK_DRAWING_BYTES 4096u
+
+/**
+ * Draw a text chart of the worst-case timing of each kind of failure. Each failure gets a bar on a
+ * common time axis, followed by its legend.
+ *
+ * @param prefix     string with which every line begins
+ * @param[out] text  the chart, NUL-terminated and truncated if necessary
+ */
+void check_draw(const struct qd_params *params, const char *prefix, char text[CHECK_DRAWING_BYTES]);
+
+#endif

@@ -1,0 +1,128 @@
+/* Draw the chart of worst-case timings. The interface is in qdiskd/check/config_check.h. */
+#include "config_check.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define COLUMNS	   60u
+#define EVENTS_MAX 4u
+
+/* A marker on a bar. A list of markers ends after EVENTS_MAX entries, or at one whose letter is
+ * 0. */
+struct event {
+	char letter;
+	uint64_t at_ms;
+	const char *words;
+};
+
+struct drawing {
+	const char *prefix;
+	char *text;
+	uint64_t longest_ms; /* the time that corresponds to the full width of the chart */
+};
+
+static void put(struct drawing *d, const char *line)
+{
+	qd_text_add(d->text, CHECK_DRAWING_BYTES, "%s%s\n", d->prefix, line);
+}
+
+static uint64_t last_of(const struct event *events)
+{
+	uint64_t last_ms = 0;
+
+	for (unsigned i = 0; i < EVENTS_MAX && events[i].letter; i++)
+		last_ms = events[i].at_ms > last_ms ? events[i].at_ms : last_ms;
+	return last_ms;
+}
+
+/* Draw the bar for one failure, such as "a node dies  |-----D-------C", and then its legend. */
+static void draw_case(struct drawing *d, const char *name, const struct event *events)
+{
+	size_t end = (size_t)(last_of(events) * COLUMNS / d->longest_ms);
+	char bar[COLUMNS + 2], line[160];
+
+	memset(bar, '-', end + 1);
+	bar[end + 1] = '\0';
+	for (unsigned i = 0; i < EVENTS_MAX && events[i].letter; i++) {
+		size_t at = (size_t)(events[i].at_ms * COLUMNS / d->longest_ms);
+
+		while (at > 0 && bar[at] != '-')
+			at--; /* the column is taken, so use the nearest free one to the left */
+		bar[at] = events[i].letter;
+	}
+	(void)snprintf(line, sizeof(line), "%-14s |%s", name, bar);
+	put(d, line);
+	for (unsigned i = 0; i < EVENTS_MAX && events[i].letter; i++) {
+		(void)snprintf(line, sizeof(line), "%-14s  %c %6llu ms  %s", "", events[i].letter,
+			       (unsigned long long)events[i].at_ms, events[i].words);
+		put(d, line);
+	}
+}
+
+/* Describe what happens to a node whose disk path hangs. The result is a static string or
+ * `buffer`. */
+static const char *path_words(const struct qd_params *p, char *words, size_t size)
+{
+	if (p->path_ms == 0)
+		return "the others see it dead and fence it";
+	if (p->path_ms == UINT64_MAX)
+		return "the others replace it; it lives";
+	(void)snprintf(words, size, "the others replace it; it lives, for path_timeout, %llu s",
+		       (unsigned long long)(p->path_ms / 1000));
+	return words;
+}
+
+void check_draw(const struct qd_params *p, const char *prefix, char text[CHECK_DRAWING_BYTES])
+{
+	const struct qd_timings *t = &p->t;
+	uint64_t i_ms = t->interval_ms, ring_ms = (uint64_t)p->token_ms + p->consensus_ms;
+	uint64_t dead_ms = p->death_ms + 2 * i_ms,
+		 master_ms = (uint64_t)(t->tko + t->master_wait + 4) * i_ms;
+	char words[80];
+	const struct event node[EVENTS_MAX] = {
+		{ 'D', dead_ms, "no sign of life: evicted, its fencing begins" },
+		{ 'C', ring_ms, "corosync's new membership" },
+	};
+	const struct event master[EVENTS_MAX] = {
+		{ 'D', dead_ms, "no sign of life: fenced, and replaced when that has worked" },
+		{ 'M', master_ms, "replaced at the latest; quorum holds meanwhile" },
+		{ 'C', ring_ms, "corosync's new membership" },
+	};
+	const struct event split[EVENTS_MAX] = {
+		{ 'C', ring_ms, "corosync's new memberships on both sides" },
+		{ 'A', ring_ms + i_ms, "answered by the LUN: one side is quorate, the other not" },
+		{ 'Y', ring_ms + p->y_ms, "at the very latest: sync_timeout" },
+	};
+	const struct event hang[EVENTS_MAX] = {
+		{ 'F', (t->tko - 2) * i_ms, "a path that comes back by now costs nothing" },
+		{ 'W', qd_law_withdraw_ms(t), "the vote is withdrawn" },
+		{ 'D', (t->tko + 2) * i_ms, path_words(p, words, sizeof(words)) },
+	};
+	const struct event still[EVENTS_MAX] = {
+		{ 'S', p->death_ms > i_ms ? p->death_ms - i_ms : 0,
+		  "a standstill that ends by now costs no life" },
+	};
+	const struct event router[EVENTS_MAX] = {
+		{ 'G', p->score_stable_ms,
+		  "after its score fell short a node gives way, if another one is fit;" },
+		{ 'R', 2 * (uint64_t)p->score_stable_ms,
+		  "with reboot it ends itself then. Away for all: nothing happens" },
+	};
+	const struct {
+		const char *name;
+		const struct event *events;
+	} cases[] = {
+		{ "a node dies", node }, { "master dies", master }, { "network splits", split },
+		{ "LUN hangs", hang },	 { "stands still", still }, { "router is away", router },
+	};
+	const size_t count = sizeof(cases) / sizeof(cases[0]) - (p->heuristic_count == 0);
+	struct drawing d = { .prefix = prefix, .text = text, .longest_ms = 1 };
+
+	text[0] = '\0';
+	for (size_t i = 0; i < count; i++)
+		d.longest_ms = last_of(cases[i].events) > d.longest_ms ? last_of(cases[i].events)
+								       : d.longest_ms;
+	put(&d, "worst cases, from the moment it happens:");
+	for (size_t i = 0; i < count; i++)
+		draw_case(&d, cases[i].name, cases[i].events);
+}

@@ -1,0 +1,314 @@
+/*
+ * qdisk-agents: compare the parameters that a configuration passes to the fence agents with
+ * the agents' metadata. qdisk-tool check and fence_node run this program.
+ *
+ *	qdisk-agents FILE [NODE]
+ *
+ * FILE is a cluster.conf or Pacemaker's CIB. The program runs "AGENT -o metadata" once for each
+ * agent, in parallel, and prints one line per problem:
+ *
+ *	warning agent-attribute: FILE:LINE: node n1, method power, device bmc1: TEXT; remedy: TEXT
+ *
+ * It never prints a parameter's value, because some are passwords. The exit status is 0 regardless
+ * of the findings, 2 for a usage error, and 3 if FILE cannot be loaded.
+ */
+#include <signal.h>
+#include <stdarg.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+
+#include "agent_args.h"
+#include "config.h"
+#include "agent_metadata.h"
+
+#define AGENTS_MAX   64u /* distinct agents */
+#define METADATA_MAX 262144u /* bytes; the largest in fence-agents is about 30,000 */
+#define DEADLINE_S   "10"
+#define DEVICES_MAX  256u
+#define FINDINGS_MAX 64u
+#define LINE_LEN     700
+
+/* Severity and name of each finding. An "error" means that fencing would fail. */
+#define MISSING	  "error agent-missing"
+#define REQUIRED  "error agent-required"
+#define METADATA  "warning agent-metadata"
+#define ATTRIBUTE "warning agent-attribute"
+#define UNFENCE	  "warning agent-unfence"
+#define ACTION	  "error fence-action"
+#define LATE	  "warning fence-late"
+
+enum { AGENTS_DONE = 0, AGENTS_USAGE = 2, AGENTS_CONFIG = 3 };
+
+struct agent {
+	const char *name;
+	FILE *output; /* output of "-o metadata"; NULL if the agent could not be started */
+	bool read, known; /* the output has been read; it was valid metadata */
+	struct clusterconf_agent metadata;
+};
+
+/* One use of an agent in the configuration. Findings refer to it. */
+struct use {
+	const struct qd_config_node *node;
+	const struct qd_fence_method *method; /* NULL for <unfence> */
+	const struct qd_fence_device *device;
+};
+
+struct agents { /* large */
+	struct qd_config config;
+	unsigned findings;
+	const char *node; /* check only this node; NULL for all */
+	unsigned count;
+	struct agent agent[AGENTS_MAX];
+	struct use use; /* the use that is being checked */
+	unsigned device_count;
+	qd_text device[DEVICES_MAX]; /* <fencedevice>s that have been checked */
+	bool new_device; /* the current <fencedevice> has not been checked before */
+};
+
+/* ---- Findings ---- */
+
+static void show(struct agents *a, char *line)
+{
+	qd_text_clean(line);
+	if (a->findings++ < FINDINGS_MAX)
+		(void)puts(line);
+}
+
+/* Report a finding about the current use of an agent. */
+__attribute__((format(printf, 4, 5))) static void find(struct agents *a, const char *kind,
+						       const char *remedy, const char *format, ...)
+{
+	const char *method = a->use.method ? qd_config_text(&a->config, a->use.method->name) : "";
+	const char *what = a->config.pacemaker ? "" : a->use.method ? "method " : "unfence";
+	char text[300], line[LINE_LEN];
+	va_list ap;
+
+	va_start(ap, format);
+	(void)vsnprintf(text, sizeof(text), format, ap);
+	va_end(ap);
+	(void)snprintf(line, sizeof(line),
+		       "%s: %.100s:%u: node %.40s, %s%.40s%sdevice %.40s: %s; remedy: %s", kind,
+		       a->config.file, a->use.node->line, a->use.node->name, what,
+		       *what ? method : "", *what ? ", " : "",
+		       qd_config_text(&a->config, a->use.device->name), text, remedy);
+	show(a, line);
+}
+
+/* ---- Iteration over all uses of agents ---- */
+
+typedef void (*use_fn)(struct agents *a);
+
+static void devices_walk(struct agents *a, const struct qd_fence_device *device, uint32_t count,
+			 use_fn fn)
+{
+	for (uint32_t i = 0; i < count && i < QD_DEVICES_MAX; i++) {
+		a->use.device = &device[i];
+		fn(a);
+	}
+}
+
+static void walk(struct agents *a, use_fn fn)
+{
+	for (uint32_t i = 0; i < a->config.node_count && i < QD_NODE_MAX; i++) {
+		const struct qd_config_node *n = &a->config.node[i];
+
+		if (a->node && strcmp(a->node, n->name) != 0)
+			continue;
+		a->use.node = n;
+		for (uint32_t m = 0; m < n->method_count && m < QD_METHODS_MAX; m++) {
+			a->use.method = &n->method[m];
+			devices_walk(a, a->use.method->device, a->use.method->device_count, fn);
+		}
+		a->use.method = NULL;
+		devices_walk(a, n->unfence, n->unfence_count, fn);
+	}
+}
+
+/* ---- Running the agents ---- */
+
+static struct agent *agent_of(struct agents *a)
+{
+	const char *name = qd_config_text(&a->config, a->use.device->agent);
+
+	for (unsigned i = 0; i < a->count; i++) {
+		if (strcmp(a->agent[i].name, name) == 0)
+			return &a->agent[i];
+	}
+	return NULL;
+}
+
+/* Start the current device's agent, unless it has been started. Its output is read later. */
+static void ask_here(struct agents *a)
+{
+	struct agent *g;
+
+	if (agent_of(a) || a->count == AGENTS_MAX)
+		return;
+	g = &a->agent[a->count++];
+	g->name = qd_config_text(&a->config, a->use.device->agent);
+	if (setenv("AGENT", g->name, 1) == 0)
+		g->output = popen(
+			"exec env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin timeout -k 1 " DEADLINE_S
+			" \"$AGENT\" -o metadata 2>/dev/null </dev/null",
+			"re");
+}
+
+/* ---- Checking against the metadata ---- */
+
+/* Read and parse an agent's metadata on its first use, or report why that failed. */
+static void agent_read(struct agents *a, struct agent *g)
+{
+	static const char remedy[] = "look at what it says; its attributes were not checked";
+	static char xml[METADATA_MAX];
+	size_t n = g->output ? fread(xml, 1, sizeof(xml), g->output) : 0;
+	int status = g->output ? pclose(g->output) : -1, code = WEXITSTATUS(status);
+
+	g->read = true;
+	if (n == sizeof(xml))
+		find(a, METADATA, remedy, "%.60s -o metadata writes %u bytes or more", g->name,
+		     METADATA_MAX);
+	else if (code == 124 || code == 137 || (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL))
+		find(a, METADATA, remedy, "%.60s -o metadata has not ended within " DEADLINE_S " s",
+		     g->name);
+	else if (code == 127)
+		find(a, MISSING, "install it on every node",
+		     "agent %.60s is not in /usr/sbin, /usr/bin, /sbin or /bin", g->name);
+	else if (code == 126)
+		find(a, MISSING, "chmod 755", "agent %.60s cannot be executed", g->name);
+	else if (n == 0)
+		find(a, METADATA, remedy, "%.60s -o metadata writes nothing", g->name);
+	else if (clusterconf_agent(xml, n, &g->metadata) != 0)
+		find(a, METADATA, remedy,
+		     "what %.60s -o metadata writes is not the XML of an agent", g->name);
+	else
+		g->known = true;
+}
+
+/* Record the current <fencedevice> as checked. Returns true if this is its first use. */
+static bool device_is_new(struct agents *a)
+{
+	qd_text device = a->use.device->name;
+
+	for (unsigned i = 0; i < a->device_count; i++) {
+		if (a->device[i] == device)
+			return false;
+	}
+	if (a->device_count < DEVICES_MAX)
+		a->device[a->device_count++] = device;
+	return true;
+}
+
+static void on_wrong(void *arg, enum clusterconf_wrong wrong, bool device, const char *attribute,
+		     const char *other)
+{
+	struct agents *a = arg;
+	const char *agent = qd_config_text(&a->config, a->use.device->agent);
+	char remedy[320];
+
+	(void)snprintf(remedy, sizeof(remedy), "%.60s -o metadata lists what it takes", agent);
+	switch (wrong) {
+	case CLUSTERCONF_UNKNOWN_ATTRIBUTE:
+		if (device || a->new_device)
+			find(a, ATTRIBUTE, remedy,
+			     "%.60s does not know the attribute %s%s, and passes it over", agent,
+			     attribute,
+			     a->config.pacemaker ? ""
+			     : device		 ? " of <device>"
+						 : " of <fencedevice>");
+		break;
+	case CLUSTERCONF_MISSING_ATTRIBUTE:
+		find(a, REQUIRED, remedy, "%.60s needs the attribute %s%s%s", agent, attribute,
+		     *other ? ", or by its old name " : "", other);
+		break;
+	}
+}
+
+static void on_missing(void *arg, const char *path)
+{
+	struct agents *a = arg;
+
+	if (a->new_device)
+		find(a, MISSING,
+		     "install it on every node: the package of the agent does not bring it",
+		     "%.60s needs %.64s, which is not there",
+		     qd_config_text(&a->config, a->use.device->agent), path);
+}
+
+static void judge_here(struct agents *a)
+{
+	struct agent *g = agent_of(a);
+
+	a->new_device = device_is_new(a);
+	if (a->use.method && a->use.device == a->use.method->device &&
+	    !agent_method_fences(&a->config, a->use.method))
+		find(a, ACTION, "remove the action, or set it to reboot or off",
+		     "no device of this method reboots or turns off the node");
+	if (!g) {
+		find(a, METADATA, "fewer agents", "not checked: more than %u agents", AGENTS_MAX);
+		return;
+	}
+	if (!g->read)
+		agent_read(a, g);
+	if (!g->known)
+		return;
+	if (a->config.pacemaker && g->metadata.locks_out && g->metadata.on_target)
+		find(a, "error agent-unfence",
+		     "the agent itself as Pacemaker's device, with meta provides=unfencing",
+		     "%.60s uses reservation keys, so fence_qdisk refuses to run it", g->name);
+	else if (g->metadata.locks_out && !a->use.node->unfence_count)
+		find(a, UNFENCE,
+		     a->config.pacemaker ? "the agent itself as Pacemaker's device, with meta "
+					   "provides=unfencing"
+					 : "<unfence> with this device and action=\"on\"",
+		     "%.60s locks the node out of its data, and nothing lets it in again after its "
+		     "reboot",
+		     g->name);
+	clusterconf_agent_judge(&g->metadata, qd_config_text(&a->config, a->use.device->args),
+				on_wrong, a);
+	clusterconf_agent_programs(&g->metadata, qd_config_text(&a->config, a->use.device->args),
+				   on_missing, a);
+}
+
+/* Print the CIB reader's notices, which explain why some devices are left to Pacemaker. */
+static void left_to_pacemaker(struct agents *a)
+{
+	char line[LINE_LEN];
+
+	for (uint32_t i = 0;
+	     a->config.pacemaker && i < a->config.notice_count && i < QD_NOTICES_MAX; i++) {
+		const char *text = a->config.notice[i].text,
+			   *kind = a->config.notice[i].invalid_agent ? MISSING : LATE;
+
+		(void)snprintf(line, sizeof(line), "%s: %s", kind, text);
+		show(a, line);
+	}
+}
+
+/* ---- The program ---- */
+
+int main(int argc, char **argv)
+{
+	static struct agents all, *const a = &all; /* large */
+	char error[CONFIG_ERROR_LEN] = "";
+
+	if (argc < 2 || argc > 3 || argv[1][0] == '-') {
+		(void)fprintf(stderr, "usage: qdisk-agents FILE [NODE]; run by qdisk-tool check "
+				      "and fence_node\n");
+		return AGENTS_USAGE;
+	}
+	if (config_load(argv[1], &a->config, error, sizeof(error)) != 0) {
+		(void)fprintf(stderr, "qdisk-agents: %s\n", error);
+		return AGENTS_CONFIG;
+	}
+	a->node = argv[2];
+	walk(a, ask_here);
+	walk(a, judge_here);
+	left_to_pacemaker(a);
+	if (a->findings > FINDINGS_MAX)
+		(void)printf("%s: %.100s: %u more mistakes like these; remedy: mend those above\n",
+			     ATTRIBUTE, a->config.file, a->findings - FINDINGS_MAX);
+	return AGENTS_DONE;
+}

@@ -1,0 +1,184 @@
+/*
+ * Declarations that are private to this directory. Functions that call corosync may block, and run
+ * only in the helper thread or in a child process. All times are CLOCK_BOOTTIME.
+ */
+#ifndef CS_INNER_H
+#define CS_INNER_H
+
+#include <pthread.h>
+#include <stdatomic.h>
+
+#include "echo.h"
+#include "state.h"
+#include "liveness_msg.h"
+
+/** Tracks a call into corosync, to detect a stall. Only the calling thread writes it. */
+struct cs_call {
+	_Atomic uint64_t since_ms; /* when the current call began; 0 if there is none */
+};
+
+/** Main function of the helper thread. `cs` is a struct cs. */
+void *cs_thread_main(void *cs);
+
+/** Make an eventfd readable. Any thread may call this. */
+void cs_bell_ring(int fd);
+
+/** The source of an event in the helper thread's epoll set. */
+enum { CS_EV_BELL, CS_EV_VOTEQUORUM, CS_EV_QUORUM, CS_EV_CMAP, CS_EV_CPG, CS_EV_ENDED, CS_EV_COUNT };
+
+/** Record the start of a call. Use CS_CALL() instead of calling this directly. */
+void cs_call_out(struct cs_call *call);
+
+/** Record the end of a call, and return `rc`. */
+int cs_call_back(struct cs_call *call, int rc);
+
+/** Call corosync and track the call in `call`. The result is the cs_error_t, as an int. */
+#define CS_CALL(call, expression) (cs_call_out(call), cs_call_back((call), (int)(expression)))
+
+/** A connection to cmap. */
+struct cs_cmap {
+	uint64_t handle; /* 0 if not open */
+	int fd;
+	bool changed; /* a tracked key has changed since the last read */
+	struct cs_call *call;
+};
+
+/**
+ * Connect to cmap and track the keys of the runtime configuration.
+ *
+ * @return 0; or -EAGAIN, -EACCES or -ENOTCONN with a message in `error`, a buffer of `size` bytes
+ */
+int cs_cmap_open(struct cs_cmap *cmap, struct cs_call *call, char *error, size_t size);
+
+/** Close the connection if it is open. */
+void cs_cmap_close(struct cs_cmap *cmap);
+
+/** Process notifications, which set cmap->changed. Return 0, or -ENOTCONN if corosync is gone. */
+int cs_cmap_dispatch(struct cs_cmap *cmap);
+
+/**
+ * Read the runtime configuration. If a key changes meanwhile, read it again, up to five times in
+ * all, to get consistent values.
+ *
+ * @param[in,out] ret_config  must be all zero or the result of the previous read
+ * @return 0, or an error as for cs_config_read()
+ */
+int cs_cmap_read(struct cs_cmap *cmap, struct qd_facts *ret_facts, char *error, size_t size);
+
+/** The connection to corosync. The members are grouped by the threads that may use them. */
+struct cs {
+	/* Constant after cs_start(), except for the atomic interval. */
+	char name[CS_NAME_MAX + 1]; /* of the quorum device */
+	_Atomic uint32_t interval_ms;
+	int event_fd; /* wakes the caller */
+	int bell_fd;  /* wakes the helper thread; edge-triggered and never read */
+	int exit_fd;  /* readable when the helper thread has ended */
+	int epoll_fd;
+	pthread_t thread;
+
+	/* Used by both threads without the lock. */
+	struct cs_call call;
+
+	/* Used by both threads under the lock, which is never held during a call that can block. */
+	pthread_mutex_t lock;
+	struct cs_mail mail;
+	struct qd_corosync shown;  /* the last published copy of `now` */
+	struct cs_news news_shown; /* the last published copy of `updates` */
+	struct qd_facts facts;	   /* the last configuration that was read successfully */
+	struct cs_values told[QD_NODE_MAX]; /* each daemon's settings, at [node ID - 1] */
+	int pid_fd;			    /* pidfd of corosync, or -1 */
+
+	/* Used only by the helper thread. */
+	struct qd_ring past; /* from cs_start(); cleared at the first connection */
+	struct cs_lun lun;
+	struct qd_corosync now; /* corosync's current state */
+	struct cs_news news;
+	uint64_t votequorum, quorum; /* handles; 0 if not open */
+	int votequorum_fd, quorum_fd;
+	uint64_t cpg; /* handle; 0 if not open */
+	int cpg_fd;
+	bool cpg_joined;
+	uint64_t sender; /* random; identifies this process in its echoes */
+	struct cs_echo echo;
+	bool vote_proven; /* the echo that echo.vote was waiting for has returned */
+	struct ring_words ring_words;
+	struct cs_say say;	    /* the liveness message that is being repeated */
+	uint64_t word_ms;	    /* when to send it again */
+	uint64_t test_delivered_ms; /* when the last test message of any node arrived */
+	qd_mask kill;		    /* nodes to kill once echo number `kill_after` has returned */
+	uint64_t kill_after;
+	char kill_reason[CS_REASON_LEN];
+	struct cs_cmap cmap;
+	struct qd_facts facts_new; /* the helper thread's own copy of the configuration */
+	bool lost;		   /* the connection has failed and must be closed */
+	bool info_wanted;	   /* the results of votequorum_getinfo() are out of date */
+	bool unregistered; /* the caller has unregistered the device; never register it again */
+	uint64_t retry_ms; /* do not connect or register before this time */
+};
+
+/* ---- votequorum.c. The functions set cs->lost if they find that corosync is gone. ---- */
+
+/** Connect to libquorum and votequorum. Return 0 or -ENOTCONN; see cs->updates.error. */
+int cs_quorum_open(struct cs *cs);
+
+/** Close both connections if they are open. */
+void cs_quorum_close(struct cs *cs);
+
+/** Run all waiting callbacks, which update cs->now. */
+void cs_quorum_dispatch(struct cs *cs);
+
+/** Return true if corosync has a registered quorum device, such as that of an earlier daemon. */
+bool cs_device_known(struct cs *cs);
+
+/** Try to register the quorum device, and set cs->retry_ms for the next attempt. */
+void cs_register(struct cs *cs);
+
+/** Cast or withdraw the vote, and record the result in cs->now and cs->echo. */
+void cs_poll(struct cs *cs, const struct cs_vote *vote);
+
+/**
+ * Poll a withdrawal while a cast is waiting for an echo. The caller of cs_vote() sees no result.
+ */
+void cs_keep_alive(struct cs *cs, struct qd_ring ring);
+
+/** Update the vote counts in cs->now, and withdraw the vote again if a stale cast is counted. */
+void cs_info(struct cs *cs);
+
+/** Unregister the quorum device permanently. */
+void cs_drop_device(struct cs *cs);
+
+/* ---- cpg.c ---- */
+
+/** Connect to CPG and reset the echo and liveness state. Return 0, or -ENOTCONN with a message. */
+int cs_cpg_open(struct cs *cs);
+
+/** Leave the group cleanly, but only if the quorum device has been unregistered. */
+void cs_cpg_leave(struct cs *cs);
+
+/** Close the connection if it is open, and clear the echo state. */
+void cs_cpg_close(struct cs *cs);
+
+/** Process all delivered messages and changes of the group. */
+void cs_cpg_dispatch(struct cs *cs);
+
+/** Send the next echo. If that fails, cs->echo.want stays set. */
+void cs_cpg_echo(struct cs *cs);
+
+/** Send the liveness message, and schedule its repetition. */
+void cs_cpg_word(struct cs *cs);
+
+/** Send a message that tests whether traffic flows, if one is due. */
+void cs_cpg_test(struct cs *cs);
+
+/** Send this node's settings to all daemons. A failure is not retried. */
+void cs_cpg_values(struct cs *cs, const struct cs_values *values);
+
+/* ---- cfg.c ---- */
+
+/** Ask corosync to kill the corosync on each of `nodes`. Errors are stored in cs->updates. */
+void cs_kill_nodes(struct cs *cs, qd_mask nodes, const char *reason);
+
+/** Return true if this cs_error_t means that the connection to corosync is lost. */
+bool cs_gone(int rc);
+
+#endif

@@ -1,0 +1,137 @@
+/* Implement qdiskd -t: print the result of validation and the matching corosync.conf. */
+#include <errno.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "config/hosts.h"
+#include "daemon.h"
+#include "check/config_check.h"
+#include "params/corosync_conf.h"
+#include "system/file.h"
+
+static void complain(const char *text)
+{
+	fprintf(stderr, "qdiskd: %s\n", text);
+}
+
+/* ---- corosync.conf ---- */
+
+/* Replace the file atomically, or its target if it is a symbolic link. Return 0 or -errno. */
+static int file_write(const char *file, const char *text, size_t length)
+{
+	char path[PATH_MAX];
+	struct stat now = { .st_mode = 0644 };
+
+	if (!realpath(file, path))
+		return errno == ENOENT ? file_replace(file, 0644, FILE_SYNC, text, length) : -errno;
+	if (stat(path, &now) < 0 || !S_ISREG(now.st_mode))
+		return -EINVAL;
+	return file_replace(path, now.st_mode & 0777, FILE_SYNC, text, length);
+}
+
+static int not_written(const struct daemon *d, const char *why)
+{
+	fprintf(stderr, "qdiskd: %s is not written: %s\n", d->options.output, why);
+	return EXIT_CONFIG;
+}
+
+static int corosync_conf_put(const struct daemon *d, const struct corosync_conf *conf)
+{
+	int rc;
+
+	if (!d->options.output) {
+		printf("# corosync.conf, the same on all nodes:\n%s", conf->text);
+		return EXIT_OK;
+	}
+	if (d->findings.errors)
+		return not_written(d, "the configuration is refused, see above");
+	rc = file_write(d->options.output, conf->text, conf->length);
+	if (rc == 0)
+		return EXIT_OK;
+	return not_written(d, rc == -EINVAL ? "it is no file" : strerror(-rc));
+}
+
+/* Output all of corosync.conf if cluster.conf lists the nodes, or else only the quorum section. */
+static int corosync_conf_show(const struct daemon *d)
+{
+	static struct corosync_conf conf; /* large */
+	char error[CONFIG_ERROR_LEN] = "";
+	char lines[512];
+
+	if (d->config.node_count == 0 && d->options.output)
+		return not_written(
+			d, "without <clusternodes> only the section quorum is known; qdiskd -t "
+			   "prints it");
+	if (d->config.node_count == 0) {
+		(void)qd_corosync_lines(&d->params, lines, sizeof(lines));
+		printf("# lines for corosync.conf, the same on all nodes:\n%s", lines);
+		return EXIT_OK;
+	}
+	if (!corosync_conf_write(&d->config, &d->params, &conf, error, sizeof(error))) {
+		complain(error);
+		return EXIT_CONFIG;
+	}
+	for (uint32_t i = 0; i < conf.remark_count; i++)
+		complain(conf.remark[i]);
+	return corosync_conf_put(d, &conf);
+}
+
+/* ---- The report ---- */
+
+/*
+ * Print the common configuration mistakes that can be detected without the quorum disk. Violations
+ * of the timing constraints have already been printed by startup_load_config().
+ */
+static void print_mistakes(const struct daemon *d)
+{
+	const struct hosts_loopback loopback = hosts_loopback_here(&d->config);
+	const struct check_facts facts = { .config = &d->config,
+					   .corosync = &d->facts,
+					   .params = &d->params,
+					   .laws = &d->findings,
+					   .loopback_name = loopback.name,
+					   .loopback_address = loopback.address };
+	static struct check_report report; /* large */
+
+	check_judge(&facts, &report);
+	for (unsigned i = 0; i < report.count; i++) {
+		const struct check_finding *c = &report.finding[i];
+
+		if (c->severity != QD_SEV_INFO && c->remedy[0])
+			fprintf(stderr, "qdiskd: %s; remedy: %s\n", c->text, c->remedy);
+	}
+}
+
+int start_print(const struct daemon *d)
+{
+	const struct qd_params *p = &d->params;
+	char drawing[CHECK_DRAWING_BYTES];
+
+	print_mistakes(d);
+	check_draw(p, "# ", drawing);
+	printf("# %s: %s\n", d->config.file, d->findings.errors ? "refused, see above" : "valid");
+	printf("# token %u ms, consensus %u ms%s\n", p->token_ms, p->consensus_ms,
+	       d->facts.known ? " (corosync runs with these)" : " (corosync was not asked)");
+	printf("# interval %u ms, tko %u, tko_up %u, upgrade_wait %u, master_wait %u\n",
+	       p->t.interval_ms, p->t.tko, p->t.tko_up, p->t.upgrade_wait, p->t.master_wait);
+	printf("# a silent node withdraws its vote after %llu ms and is replaced after %llu ms; "
+	       "without any sign "
+	       "of life it is dead after %u ms\n",
+	       (unsigned long long)qd_law_withdraw_ms(&p->t),
+	       (unsigned long long)qd_law_replaced_ms(&p->t), p->death_ms);
+	printf("# votes %u, heuristics %u, min_score %u, master_wins %d, reboot %d, allow_kill "
+	       "%d\n",
+	       p->votes, p->heuristic_count, p->min_score, p->master_wins, p->reboot,
+	       p->allow_kill);
+	printf("# ends itself when nobody knows that it lives %d, fencing %d\n", p->ends_itself, p->fencing);
+	if (d->config.quorum_dev_poll_ms != QD_UNSET)
+		printf("# quorum_dev_poll %u is not used: quorum.device.timeout below replaces "
+		       "it\n",
+		       d->config.quorum_dev_poll_ms);
+	fputs(drawing, stdout);
+	return corosync_conf_show(d);
+}

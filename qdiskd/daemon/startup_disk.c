@@ -1,0 +1,132 @@
+/*
+ * Startup steps that access the quorum disk: writing its label, and finding out which other nodes
+ * use it. A peer that does not advertise its timings affects this node's parameters. A duplicate
+ * node ID or an unconfigured node prevents the start.
+ */
+#include <errno.h>
+#include <stdlib.h>
+#include <sys/param.h>
+#include <sys/prctl.h>
+#include <unistd.h>
+
+#include "daemon.h"
+#include "disk/node_slots.h"
+#include "system/child.h"
+#include "system/clock.h"
+
+/*
+ * Write the label and return 0 or a positive errno, which becomes the child's exit code. If the
+ * write hangs, only the child is stuck in the kernel.
+ */
+static int label_write_in_child(const struct daemon *d)
+{
+	const struct qd_device *dev = &d->lun.device;
+	uint8_t bytes[QD_SECTOR_MAX] = { 0 };
+	int rc;
+
+	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);	/* cannot fail: a valid signal */
+	(void)close(d->lun.lock_fd);
+	(void)close_range(STDIN_FILENO, STDERR_FILENO, 0);
+	qd_label_encode(&d->lun.label, bytes, dev->sector_size);
+	rc = device_write(dev, 0, bytes, dev->sector_size);
+	return -(rc == 0 ? device_flush(dev) : rc);
+}
+
+int label_write(struct daemon *d)
+{
+	static struct discover_probe back;	/* large */
+	struct child c = { 0 };
+	int rc = child_fork(&c);
+
+	if (rc == 0)
+		_exit(label_write_in_child(d));
+	if (rc > 0)
+		rc = -abs(child_wait(&c, DISCOVER_DEADLINE_MS));
+	child_end(&c, 0);
+	if (rc == 0 && (discover_probe(d->lun.path, &back) != 0 || back.error || back.why != QD_FINE ||
+			back.label.reserved != d->lun.label.reserved))
+		rc = back.error ? back.error : -EIO;
+	if (rc != 0)
+		return start_refuse(d, EXIT_DEVICE, "cannot write its label: %s",
+				    rc == -ETIMEDOUT ? "it does not answer; check the path to the storage" : device_error(-rc));
+	d->lun.label = back.label;
+	return EXIT_OK;
+}
+
+/*
+ * ---- Peers that do not advertise their timings ----
+ *
+ * Such a peer applies its own timeouts to all nodes, so this node must adapt to them. They are
+ * taken from the label. If the label has none, the timings in effect are assumed.
+ */
+
+unsigned daemon_params(struct daemon *d, const struct qd_config *config, struct qd_params *ret)
+{
+	d->facts.older = (struct qd_timings){ 0 };
+	if (d->older)
+		d->facts.older = d->lun.label.timings.interval_ms ? d->lun.label.timings : d->params.t;
+	return qd_config_check(config, &d->facts, ret, &d->findings);
+}
+
+static void older_take(struct daemon *d, const struct node_slots *now)
+{
+	struct qd_params params;
+
+	for_each_node(id, ~qd_bit(d->params.node_id))
+		d->older |= qd_block_older(&now->slot[id - 1].block);
+	if (d->older && daemon_params(d, &d->config, &params) == 0)
+		d->params = params;
+}
+
+/* ---- Duplicate node IDs and unconfigured nodes ---- */
+
+/*
+ * Return those of `nodes` whose slots record an active state. If `before` is not NULL, a node must
+ * also have written a heartbeat since that earlier read.
+ */
+static qd_mask living(qd_mask nodes, const struct node_slots *before, const struct node_slots *now)
+{
+	for_each_node(id, nodes) {
+		const struct qd_slot *slot = &now->slot[id - 1];
+
+		if (slot->block.state == QD_STATE_NONE || slot->block.state == QD_STATE_EVICTED ||
+		    (before && !qd_slot_beaten(&before->slot[id - 1], slot)))
+			nodes &= ~qd_bit(id);
+	}
+	return nodes;
+}
+
+static int refuse_stranger(struct daemon *d, const struct qd_block *b)
+{
+	const char *name = b->ext.node_name[0] ? b->ext.node_name : "without a name";
+
+	if (b->node_id == d->params.node_id)
+		return start_refuse(d, EXIT_TWIN, "another machine, %s, beats as node %u, which this one, %s, is configured "
+				    "to be; give each node an id of its own in corosync.conf, or a cloned cluster another "
+				    "quorum disk", name, b->node_id, d->params.node_name);
+	return start_refuse(d, EXIT_CONFIG, "node %u (%s) runs on it, and corosync.conf here does not name that node: "
+			    "copy the file from there; or stop qdiskd there, if it was taken out", b->node_id, name);
+}
+
+/* A failed read counts as no activity. The first cycle will report the disk error. */
+int start_twin(struct daemon *d)
+{
+	static struct node_slots now, before;	/* large */
+	uint32_t wait_ms;
+	qd_mask beating;
+
+	(void)node_slots_read(d->lun.path, qd_label_capacity(&d->lun.label), &now);
+	older_take(d, &now);
+	if (d->restarted.why == RESTART_PROGRAM)
+		return EXIT_OK; /* the daemon before the re-exec has checked this */
+	beating = living(~d->params.nodes | qd_bit(d->params.node_id), NULL, &now);
+	wait_ms = MAX(3 * d->params.t.interval_ms, node_slots_watch_ms(&now, beating & ~qd_bit(d->params.node_id)));
+	/* Require two heartbeats, because one may be a delayed write of the previous daemon. */
+	for (unsigned beats = 0; beating && beats < 2; beats++) {
+		before = now;
+		clock_pause((int)wait_ms);
+		(void)node_slots_read(d->lun.path, qd_label_capacity(&d->lun.label), &now);
+		beating = living(beating, &before, &now);
+	}
+	return beating ? refuse_stranger(d, &now.slot[qd_lowest(beating) - 1].block) : EXIT_OK;
+}

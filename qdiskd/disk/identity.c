@@ -1,0 +1,371 @@
+/* Storage of the quorum disk's identity, and selection among candidate disks; see identity.h. */
+#include "identity.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "system/file.h"
+
+#define TEXT_MAX 2048u
+
+/* ---- The file ---- */
+
+static void uuid_put(char text[TEXT_MAX], const char *word, const uint8_t *uuid)
+{
+	char digits[DISCOVER_UUID_MAX];
+
+	discover_uuid_text(uuid, digits);
+	qd_text_add(text, TEXT_MAX, "%s %s\n", word, digits);
+}
+
+/* Parse a UUID: hexadecimal digits with optional hyphens between bytes. */
+static bool uuid_get(const char *text, uint8_t ret_uuid[QD_UUID_LEN])
+{
+	for (unsigned i = 0; i < QD_UUID_LEN; i++, text += 2) {
+		text += *text == '-';
+		if (!isxdigit((unsigned char)text[0]) || !isxdigit((unsigned char)text[1]) ||
+		    sscanf(text, "%2hhx", &ret_uuid[i]) != 1)
+			return false;
+	}
+	return *text == '\0';
+}
+
+static bool text_get(const char *text, char *ret_text, size_t size)
+{
+	int n = snprintf(ret_text, size, "%s", text);
+
+	return n > 0 && (size_t)n < size;
+}
+
+/* Parse one "KEY VALUE" line. Blank lines and comments are accepted and ignored. */
+static bool line_get(char *line, struct known_disk *k, unsigned *replaces)
+{
+	const char *word = strsep(&line, " ");
+
+	if (word[0] == '\0' || word[0] == '#')
+		return true;
+	if (!line)
+		return false;
+	if (strcmp(word, "name") == 0)
+		return text_get(line, k->name, sizeof(k->name));
+	if (strcmp(word, "cluster") == 0)
+		return text_get(line, k->cluster, sizeof(k->cluster));
+	if (strcmp(word, "wwid") == 0)
+		return text_get(line, k->wwid, sizeof(k->wwid));
+	if (strcmp(word, "uuid") == 0)
+		return uuid_get(line, k->identity);
+	if (strcmp(word, "replaces") == 0)
+		return *replaces < QD_REPLACES_MAX && uuid_get(line, k->replaces[(*replaces)++]);
+	return true; /* ignore keys that a later version has added */
+}
+
+static bool text_parse(char *text, struct known_disk *k)
+{
+	unsigned replaces = 0;
+	char *line;
+
+	while ((line = strsep(&text, "\n")) != NULL) {
+		if (!line_get(line, k, &replaces))
+			return false;
+	}
+	return k->name[0] && memcmp(k->identity, qd_no_uuid, QD_UUID_LEN) != 0;
+}
+
+int known_read(const char *path, struct known_disk *ret_known)
+{
+	char text[TEXT_MAX];
+	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK), rc;
+	ssize_t n;
+
+	*ret_known = (struct known_disk){ .name = "" };
+	if (fd < 0)
+		return errno == ENOENT ? 0 : -errno;
+	n = read(fd, text, sizeof(text) - 1);
+	rc = -errno;
+	(void)close(fd); /* read only */
+	if (n < 0)
+		return rc;
+	text[n] = '\0';
+	if (strlen(text) == (size_t)n && text_parse(text, ret_known))
+		return 0;
+	*ret_known = (struct known_disk){ .name = "" };
+	return -EBADMSG;
+}
+
+/*
+ * The file is not synced, because a daemon that keeps its vote across a restart cannot wait for a
+ * busy local disk. If a power failure leaves the file empty, no disk is remembered.
+ */
+int known_write(const char *path, const struct known_disk *k)
+{
+	char text[TEXT_MAX] = "# The quorum disk of this node's cluster, by which qdiskd knows it "
+			      "again: qdisk-storage(7).\n"
+			      "# To have the next start take another one, remove this file.\n";
+
+	qd_text_add(text, sizeof(text), "name %s\n", k->name);
+	if (k->cluster[0])
+		qd_text_add(text, sizeof(text), "cluster %s\n", k->cluster);
+	uuid_put(text, "uuid", k->identity);
+	if (k->wwid[0])
+		qd_text_add(text, sizeof(text), "wwid %s\n", k->wwid);
+	for (unsigned i = 0; i < QD_REPLACES_MAX && memcmp(k->replaces[i], qd_no_uuid, QD_UUID_LEN) != 0;
+	     i++)
+		uuid_put(text, "replaces", k->replaces[i]);
+	return file_replace(path, 0600, FILE_NO_SYNC, text, strlen(text));
+}
+
+static void name_text(const struct known_name *name, char *ret_text, size_t size)
+{
+	(void)snprintf(ret_text, size, "%s=%s", name->label[0] ? "label" : "device",
+		       name->label[0] ? name->label : name->device); /* it fits */
+}
+
+/*
+ * Move the configured UUID to the front of the list of replaced disks. The label of the next
+ * replacement disk has room only for the first entries. It must still list the configured UUID, or
+ * nodes that remember no disk would reject it.
+ */
+static void configured_first(struct known_disk *k, const char *configured)
+{
+	uint8_t uuid[QD_UUID_LEN];
+
+	if (!configured || !uuid_get(configured, uuid))
+		return;
+	for (unsigned i = 1; i < QD_REPLACES_MAX; i++) {
+		if (memcmp(k->replaces[i], uuid, QD_UUID_LEN) == 0) {
+			memmove(k->replaces + 1, k->replaces, (size_t)i * QD_UUID_LEN);
+			memcpy(k->replaces[0], uuid, QD_UUID_LEN);
+			return;
+		}
+	}
+}
+
+struct known_disk known_of(const struct discover_lun *lun, const struct known_name *name)
+{
+	struct known_disk k;
+
+	memset(&k, 0, sizeof(k)); /* callers compare the whole structure */
+	name_text(name, k.name, sizeof(k.name));
+	(void)snprintf(k.cluster, sizeof(k.cluster), "%.*s", (int)sizeof(k.cluster) - 1,
+		       name->cluster);
+	qd_label_identity(&lun->probe.label, k.identity);
+	memcpy(k.replaces, lun->probe.label.replaces, sizeof(k.replaces));
+	configured_first(&k, name->uuid);
+	(void)snprintf(k.wwid, sizeof(k.wwid), "%s", lun->wwid);
+	return k;
+}
+
+/* ---- Selection ---- */
+
+struct choice {
+	const struct known_disk *known; /* NULL if nothing is remembered for this name */
+	const char *cluster, *uuid;
+	struct discover_list *list;
+};
+
+typedef bool good_fn(const struct choice *c, const struct discover_lun *lun);
+
+/* Rule out disks that are labeled for a different cluster, such as a test cluster. */
+static bool of_this_cluster(const struct choice *c, const struct discover_lun *lun)
+{
+	const char *cluster = lun->probe.label.cluster;
+
+	return !c->cluster[0] || !cluster[0] || strncmp(cluster, c->cluster, QD_NAME_LEN - 1) == 0;
+}
+
+static bool not_replaced(const struct choice *c, const struct discover_lun *lun)
+{
+	uint8_t identity[QD_UUID_LEN];
+
+	qd_label_identity(&lun->probe.label, identity);
+	for (unsigned i = 0; i < c->list->count; i++) {
+		if (qd_label_replaces(&c->list->lun[i].probe.label, identity))
+			return false;
+	}
+	return true;
+}
+
+static bool is_or_replaces(const struct discover_lun *lun, const uint8_t wanted[QD_UUID_LEN])
+{
+	uint8_t identity[QD_UUID_LEN];
+
+	qd_label_identity(&lun->probe.label, identity);
+	return memcmp(identity, wanted, QD_UUID_LEN) == 0 || qd_label_replaces(&lun->probe.label, wanted);
+}
+
+static bool remembered(const struct choice *c, const struct discover_lun *lun)
+{
+	return is_or_replaces(lun, c->known->identity);
+}
+
+static bool configured(const struct choice *c, const struct discover_lun *lun)
+{
+	uint8_t uuid[QD_UUID_LEN];
+
+	return uuid_get(c->uuid, uuid) && is_or_replaces(lun, uuid);
+}
+
+static bool where_it_was(const struct choice *c, const struct discover_lun *lun)
+{
+	return strcmp(lun->wwid, c->known->wwid) == 0;
+}
+
+/*
+ * Narrow the list to the disks that satisfy `good`, and move the others behind them. If no disk
+ * does, leave the list unchanged and return false.
+ */
+static bool keep(const struct choice *c, good_fn *good)
+{
+	struct discover_list *list = c->list;
+	bool is_good[DISCOVER_LUNS_MAX];
+	unsigned kept = 0;
+
+	for (unsigned i = 0; i < list->count; i++)
+		is_good[i] = good(c, &list->lun[i]);
+	for (unsigned i = 0; i < list->count; i++) {
+		const struct discover_lun lun = list->lun[i];
+
+		if (!is_good[i])
+			continue;
+		list->lun[i] = list->lun[kept];
+		list->lun[kept++] = lun;
+	}
+	if (kept == 0)
+		return false;
+	list->others += list->count - kept;
+	list->count = kept;
+	return true;
+}
+
+/*
+ * Return true if the remaining candidates have the remembered identity but not the remembered WWID,
+ * which makes them copies. If the original is among them, narrow the list to it and return false.
+ */
+static bool copies_only(const struct choice *c)
+{
+	const struct discover_lun *lun = c->list->lun;
+	uint8_t identity[QD_UUID_LEN];
+
+	qd_label_identity(&lun->probe.label, identity);
+	return c->known && c->known->wwid[0] &&
+	       memcmp(identity, c->known->identity, QD_UUID_LEN) == 0 && !keep(c, where_it_was) &&
+	       lun->wwid[0];
+}
+
+/*
+ * Return the remembered disk if it was recorded for this name and cluster, and NULL otherwise. An
+ * administrator who changes the name in the configuration is asking for a different disk.
+ */
+static const struct known_disk *known_for(const struct known_disk *known,
+					  const struct known_name *name)
+{
+	char text[sizeof(known->name)];
+
+	name_text(name, text, sizeof(text));
+	return known->name[0] && strcmp(text, known->name) == 0 &&
+			       (!name->cluster[0] ||
+				strncmp(name->cluster, known->cluster, QD_NAME_LEN - 1) == 0)
+		       ? known
+		       : NULL;
+}
+
+int known_choose(const struct known_disk *known, const struct known_name *name,
+		 struct discover_list *list)
+{
+	const struct choice c = { .known = known_for(known, name),
+				  .cluster = name->cluster,
+				  .uuid = name->uuid,
+				  .list = list };
+
+	if (list->count == 0)
+		return -ENODEV;
+	(void)keep(&c, of_this_cluster); /* if none matches, startup reports the mismatch */
+	(void)keep(&c, not_replaced);
+	if (c.known && !keep(&c, remembered))
+		return -ESTALE;
+	if (!known->name[0] && c.uuid && c.uuid[0] && !keep(&c, configured))
+		return -ESTALE;
+	return copies_only(&c) ? -EEXIST : discover_single(list);
+}
+
+/* ---- The search ---- */
+
+static void probe_device(const char *path, struct discover_lun *lun)
+{
+	int rc = discover_probe(path, &lun->probe);
+
+	if (rc != 0)
+		lun->probe.error = rc;
+	(void)snprintf(lun->path, sizeof(lun->path), "%s", path);
+	if (lun->probe.error == 0)
+		discover_id(NULL, lun->probe.rdev, lun->wwid);
+}
+
+int known_find(const struct known_disk *known, const struct known_name *name,
+	       struct discover_list *ret_list)
+{
+	int rc = 0;
+
+	if (name->label[0]) {
+		rc = discover_by_label(NULL, name->label, ret_list);
+	} else {
+		memset(ret_list, 0, sizeof(*ret_list));
+		probe_device(name->device, &ret_list->lun[0]);
+		ret_list->count = 1;
+		if (ret_list->lun[0].probe.error || ret_list->lun[0].probe.why != QD_FINE)
+			return 0;
+	}
+	return rc == 0 ? known_choose(known, name, ret_list) : rc;
+}
+
+/* ---- Messages ---- */
+
+void known_explain(int error, const struct known_disk *known, const struct known_name *name,
+		   const struct discover_list *list, char *ret_text, size_t size)
+{
+	const char *label = name->label[0] ? name->label : list->lun[0].probe.label.name;
+	const struct known_disk *k = known_for(known, name);
+	const char *colon = k ? strchr(k->wwid, ':') : NULL; /* follows the partition number */
+	char luns[DISCOVER_WHY_MAX], uuid[DISCOVER_UUID_MAX];
+
+	discover_luns_text(list, 0, list->count, luns, sizeof(luns));
+	if (k)
+		discover_uuid_text(k->identity, uuid);
+	/* The text may be truncated. */
+	if (k && error == -ESTALE)
+		(void)snprintf(ret_text, size,
+			       "label '%s' is on %s, and not on this cluster's quorum disk, which "
+			       "has UUID %s; has that been replaced by it? then: rm " KNOWN_FILE,
+			       label, luns, uuid);
+	else if (error == -ESTALE)
+		(void)snprintf(ret_text, size,
+			       "label '%s' is on %s, and the configuration names UUID %s; has that disk been "
+			       "replaced by it? then write the new uuid there, on all nodes",
+			       label, luns, name->uuid);
+	else if (k && error == -EEXIST && k->wwid[0])
+		(void)snprintf(ret_text, size,
+			       "label '%s' is on %s, and that is a copy, as a snapshot is: this "
+			       "cluster's quorum disk has WWID %s; is the copy to take its place? "
+			       "then: rm " KNOWN_FILE,
+			       label, luns, colon ? colon + 1 : k->wwid);
+	else
+		discover_explain(error, label, list, ret_text, size);
+}
+
+bool known_others(const struct discover_list *list, char *ret_text, size_t size)
+{
+	char luns[DISCOVER_WHY_MAX];
+
+	if (list->others == 0)
+		return false;
+	discover_luns_text(list, list->count, list->others, luns, sizeof(luns));
+	(void)snprintf(ret_text, size,
+		       "label '%s' is also on %s: not this cluster's quorum disk, or a copy of it; "
+		       "unmap it",
+		       list->lun[0].probe.label.name, luns); /* may be truncated */
+	return true;
+}

@@ -1,0 +1,42 @@
+/* Snapshots of all node slots; see node_slots.h. */
+#include "node_slots.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "discover.h"
+#include "qd_params.h"
+
+int node_slots_read(const char *path, uint32_t capacity, struct node_slots *ret)
+{
+	const size_t size = (size_t)capacity * QD_SLOT_BYTES;
+	uint8_t(*bytes)[QD_SLOT_BYTES] = malloc(size);
+	int error = bytes ? discover_read(path, QD_SLOT_BYTES, bytes, size) : -ENOMEM;
+
+	memset(ret, 0, sizeof(*ret));
+	for (uint32_t i = 0; error == 0 && i < capacity; i++) {
+		struct qd_slot *slot = &ret->slot[i];
+		enum qd_corrupt why = qd_block_decode(bytes[i], QD_SLOT_BYTES, i + 1, &slot->block);
+
+		slot->result = why == QD_FINE ? QD_SLOT_OK : QD_SLOT_CORRUPT;
+		if (slot->block.ext.flags & QD_EXT_LEAVING)
+			ret->left_for[i] = qd_block_wish(bytes[i]);
+	}
+	free(bytes);
+	return error;
+}
+
+uint32_t node_slots_watch_ms(const struct node_slots *slots, qd_mask nodes)
+{
+	uint32_t longest_ms = 0;
+
+	for_each_node(id, nodes) {
+		const struct qd_block *block = &slots->slot[id - 1].block;
+		uint32_t ms = qd_law_watch_ms(block->ext.interval_ms);
+
+		if (block->writer_id != 0 && ms > longest_ms) /* 0: initialized by mkqdisk */
+			longest_ms = ms;
+	}
+	return longest_ms;
+}

@@ -1,0 +1,293 @@
+/* Helper process that reopens the quorum disk through a different block device; see reopen_helper.h. */
+#include "reopen_helper.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "discover_child.h"
+#include "system/child.h"
+#include "system/file.h"
+
+#define FDS_MAX 2
+
+/* ---- Messages with descriptors ---- */
+
+union control {
+	struct cmsghdr head; /* for its alignment */
+	char bytes[CMSG_SPACE(FDS_MAX * sizeof(int))];
+};
+
+/* Send a message together with the descriptors in `fds` that are not -1. */
+static int message_send(int socket, const void *bytes, size_t size, const int fds[FDS_MAX])
+{
+	union control control = { .bytes = { 0 } };
+	struct iovec part = { .iov_base = (void *)(uintptr_t)bytes, .iov_len = size };
+	struct msghdr m = { .msg_iov = &part, .msg_iovlen = 1 };
+	int given[FDS_MAX];
+	size_t count = 0;
+
+	for (int i = 0; i < FDS_MAX; i++) {
+		if (fds[i] >= 0)
+			given[count++] = fds[i];
+	}
+	if (count) {
+		m.msg_control = control.bytes;
+		m.msg_controllen = CMSG_SPACE(count * sizeof(int));
+		control.head = (struct cmsghdr){ .cmsg_level = SOL_SOCKET,
+						 .cmsg_type = SCM_RIGHTS,
+						 .cmsg_len = CMSG_LEN(count * sizeof(int)) };
+		memcpy(CMSG_DATA(&control.head), given, count * sizeof(int));
+	}
+	return sendmsg(socket, &m, MSG_NOSIGNAL) < 0 ? -errno : 0;
+}
+
+/* Receive a message and its descriptors. Returns its size, 0 at EOF, or a negative errno. */
+static ssize_t message_take(int socket, void *ret_bytes, size_t size, int ret_fds[FDS_MAX])
+{
+	union control control;
+	struct iovec part = { .iov_base = ret_bytes, .iov_len = size };
+	struct msghdr m = { .msg_iov = &part,
+			    .msg_iovlen = 1,
+			    .msg_control = control.bytes,
+			    .msg_controllen = sizeof(control.bytes) };
+	ssize_t n;
+
+	ret_fds[0] = ret_fds[1] = -1;
+	do
+		n = recvmsg(socket, &m, MSG_CMSG_CLOEXEC);
+	while (n < 0 && errno == EINTR);
+	if (n > 0 && m.msg_controllen >= CMSG_LEN(sizeof(int)) &&
+	    control.head.cmsg_type == SCM_RIGHTS)
+		memcpy(ret_fds, CMSG_DATA(&control.head), control.head.cmsg_len - CMSG_LEN(0));
+	return n < 0 ? -errno : n;
+}
+
+/* ---- In the helper: open a device and pass it to the daemon ---- */
+
+/*
+ * Return true if multipathd may still build a map on this device, which an O_EXCL claim prevents.
+ */
+static bool multipath_may_want(dev_t rdev)
+{
+	return !discover_mapped(NULL, rdev) &&
+	       (access("/run/multipathd.pid", F_OK) == 0 ||
+		access("/run/multipathd/multipathd.pid", F_OK) == 0);
+}
+
+int finder_hold(const char *path, dev_t rdev)
+{
+	return multipath_may_want(rdev) ? -1 : open(path, O_RDONLY | O_EXCL | O_CLOEXEC | O_NOCTTY);
+}
+
+/*
+ * Return true if the local node's slot on this device is up to date: it contains the last block
+ * that the daemon wrote, a newer one, or an eviction notice for the daemon's current incarnation.
+ */
+static bool slot_is_new(const struct qd_device *device, const struct finder_question *q)
+{
+	uint8_t bytes[QD_SLOT_BYTES];
+	struct qd_block b;
+
+	if (q->incarnation == 0 ||
+	    device_read(device, (uint64_t)q->node_id * device->slot_size, bytes, sizeof(bytes)) <
+		    0 ||
+	    qd_block_decode(bytes, sizeof(bytes), q->node_id, &b) != QD_FINE)
+		return false;
+	if (b.state == QD_STATE_EVICTED)
+		return b.has_ext && b.ext.victim_incarnation == q->incarnation;
+	return b.incarnation == q->incarnation && qd_block_beat(&b) >= q->beat;
+}
+
+static bool is_the_disk(const struct qd_device *device, const struct finder_question *q)
+{
+	enum qd_corrupt why;
+	struct qd_label label;
+
+	return device->sector_size == q->sector_size &&
+	       device_read_label(device, &why, &label) == 0 && why == QD_FINE &&
+	       qd_label_same_disk(&label, &q->label) && (q->id[0] || slot_is_new(device, q));
+}
+
+/* Runs in a child of the helper. Returns the exit status, which is 0 if a reply was sent. */
+static int device_give(const struct finder_question *q, struct finder_answer *a, dev_t rdev)
+{
+	child_take_turn(a->path);
+	if (device_open(a->path, DEVICE_WRITE, &a->device) != 0 || a->device.rdev != rdev ||
+	    !is_the_disk(&a->device, q))
+		return 1;
+	a->found = true;
+	a->map = !q->lost;
+	a->hold_fd = finder_hold(a->path, rdev);
+	return message_send(CHILD_FD, a, sizeof(*a),
+			    (const int[FDS_MAX]){ a->device.fd, a->hold_fd }) != 0;
+}
+
+/* If this device is the quorum disk, send it to the daemon. Returns true if a reply was sent. */
+static bool device_try(const struct finder_question *q, dev_t rdev, const char *path)
+{
+	struct finder_answer a = { .hold_fd = -1 };
+	struct child c;
+	int status;
+	pid_t pid;
+
+	discover_id(NULL, rdev, a.id);
+	if (q->id[0] && strcmp(a.id, q->id) != 0)
+		return false; /* another disk or a copy */
+	(void)snprintf(a.path, sizeof(a.path), "%s", path); /* it fits */
+	pid = child_fork(&c);
+	if (pid == 0)
+		_exit(device_give(q, &a, rdev));
+	if (pid < 0)
+		return false;
+	status = child_wait(&c, DISCOVER_DEADLINE_MS);
+	child_end(&c, 0);
+	return status == 0;
+}
+
+/* ---- In the helper: search ---- */
+
+static bool map_look(const struct finder_question *q)
+{
+	char path[DISCOVER_PATH_MAX];
+	dev_t rdev;
+
+	return q->id[0] && !discover_mapped(NULL, q->rdev) &&
+	       discover_map(NULL, q->id, &rdev, path) && device_try(q, rdev, path);
+}
+
+static bool disk_look(const struct finder_question *q)
+{
+	struct discover_list *list = malloc(sizeof(*list)); /* large */
+	bool answered = false;
+
+	if (list && discover_scan(NULL, list) != 0)
+		list->count = 0;
+	for (unsigned i = 0; list && i < list->count && !answered; i++) {
+		const struct discover_lun *lun = &list->lun[i];
+
+		if (lun->probe.rdev != q->rdev && qd_label_same_disk(&lun->probe.label, &q->label))
+			answered = device_try(q, lun->probe.rdev, lun->path);
+	}
+	free(list);
+	return answered;
+}
+
+/*
+ * Close descriptors without blocking. Only the last close of a dead device can hang, so fork a
+ * child that keeps its copies open until this process has closed its own.
+ */
+static void close_apart(int fds[FDS_MAX])
+{
+	int go[2];
+	pid_t pid;
+	char none;
+
+	if (pipe2(go, O_CLOEXEC) < 0)
+		return; /* they stay open */
+	pid = fork();
+	if (pid == 0) {
+		(void)close(go[1]);
+		_exit(read(go[0], &none, 1) != 0);
+	}
+	for (int i = 0; i < FDS_MAX && pid > 0; i++)
+		fd_close(&fds[i]);
+	(void)close(go[0]);
+	(void)close(go[1]);
+}
+
+static void serve(void) __attribute__((noreturn));
+static void serve(void)
+{
+	struct finder_question q;
+	int fds[FDS_MAX];
+	ssize_t n;
+
+	while ((n = message_take(CHILD_FD, &q, sizeof(q), fds)) > 0) {
+		struct finder_answer none = { .hold_fd = -1 };
+
+		while (waitpid(-1, NULL, WNOHANG) > 0)
+			; /* reap children that had hung or were closing a device */
+		if (fds[0] >= 0)
+			close_apart(fds);
+		if (n != sizeof(q))
+			continue;
+		none.let_go = q.held && multipath_may_want(q.rdev);
+		if (!(q.lost ? disk_look(&q) : map_look(&q)))
+			(void)message_send(CHILD_FD, &none, sizeof(none),
+					   (const int[FDS_MAX]){ -1, -1 });
+	}
+	_exit(0);
+}
+
+/* ---- In the daemon ---- */
+
+int finder_start(struct finder *f)
+{
+	pid_t parent = getpid(), pid;
+	int ends[2];
+
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) < 0)
+		return -errno;
+	(void)fcntl(ends[0], F_SETFL, O_NONBLOCK); /* cannot fail on our own socket */
+	pid = fork();
+	if (pid == 0) {
+		child_settle(ends[1], parent);
+		(void)prctl(PR_SET_NAME, "qdiskd-finder");
+		serve();
+	}
+	(void)close(ends[1]);
+	if (pid < 0) {
+		(void)close(ends[0]);
+		return -EAGAIN;
+	}
+	*f = (struct finder){ .fd = ends[0], .pid = pid };
+	return 0;
+}
+
+int finder_ask(const struct finder *f, const struct finder_question *question)
+{
+	return message_send(f->fd, question, sizeof(*question), (const int[FDS_MAX]){ -1, -1 });
+}
+
+int finder_hear(const struct finder *f, struct finder_answer *ret)
+{
+	int fds[FDS_MAX];
+	ssize_t n = message_take(f->fd, ret, sizeof(*ret), fds);
+
+	if (n == -EAGAIN)
+		return 0;
+	if (n != sizeof(*ret))
+		return n < 0 ? (int)n : -EPIPE;
+	ret->found = ret->found && fds[0] >= 0; /* missing at the descriptor limit */
+	ret->device.fd = fds[0];
+	ret->hold_fd = fds[1];
+	return 1;
+}
+
+void finder_close(const struct finder *f, int device_fd, int hold_fd)
+{
+	int fds[FDS_MAX] = { device_fd, hold_fd };
+
+	if (f->pid == 0 || message_send(f->fd, "", 1, fds) != 0)
+		return;
+	for (int i = 0; i < FDS_MAX; i++)
+		fd_close(&fds[i]); /* cannot block: the queued message holds another reference */
+}
+
+pid_t finder_end(struct finder *f)
+{
+	pid_t pid = f->pid;
+
+	(void)close(f->fd);
+	(void)kill(pid, SIGKILL);
+	f->pid = 0;
+	return pid;
+}

@@ -1,0 +1,93 @@
+/* Functions that the engine's source files share. This header is private to their directory. */
+#ifndef CYCLE_INNER_H
+#define CYCLE_INNER_H
+
+#include "qd_history.h"
+#include "qd_engine.h"
+
+/* ---- The cycle history ----
+ * The history is kept in the buffer of this node's slot, so it is written with each status
+ * block. */
+
+/**
+ * Start an empty history.
+ *
+ * @param wall_s  the daemon's start time, in seconds since 1970
+ */
+void engine_box_begin(struct qd_engine *e, uint64_t wall_s);
+
+/**
+ * Preserve the last records of the previous daemon. Call this after each successful read; only the
+ * first call has an effect.
+ *
+ * @param slot  this node's slot as it was read, at least QD_SLOT_BYTES bytes
+ */
+void engine_box_inherit(struct qd_engine *e, const uint8_t *slot);
+
+/**
+ * Append a record of the current state, at the end of a cycle or at a tick at which it is late.
+ *
+ * @param self_fence  1 + enum qd_self_fence if the node is about to self-fence; otherwise 0
+ */
+void engine_box_record(struct qd_engine *e, uint64_t now_ms, uint64_t wall_s, uint8_t end);
+
+/* ---- Decoding and encoding of slots ---- */
+
+/**
+ * Verify the label, and decode the slots of all configured nodes into e->slots and
+ * e->restart_digests.
+ *
+ * @param bytes  the label and the slots, (slot_count + 1) * slot_size bytes
+ * @return QD_IO_OK, or QD_IO_STRANGER if the label is not the one with which the daemon started. In
+ *         that case no slot is decoded.
+ */
+enum qd_io engine_decode(struct qd_engine *e, const uint8_t *bytes);
+
+/**
+ * Encode this node's status block, or an eviction notice for another node's slot.
+ *
+ * This node's slot also carries its latencies, its restart request and its cycle history. An
+ * eviction notice preserves the victim's latencies and history as they were just read.
+ *
+ * @return the bytes to write. They belong to the engine, and the next call may overwrite them.
+ */
+const uint8_t *engine_encode(struct qd_engine *e, uint32_t slot, const struct qd_block *block);
+
+/* ---- Durability ---- */
+
+/**
+ * Record that a block is about to be written, and decide whether the write must be durable. Call
+ * this only after a successful read.
+ *
+ * @return true if the write must reach the medium before it completes
+ */
+bool engine_write_begin(struct qd_engine *e, uint32_t slot, const struct qd_block *block);
+
+/* ---- The latency monitor ----
+ * It warns of a slow quorum disk before a timeout is reached, once per episode and not in every
+ * cycle. It only logs, and has no effect on the protocol. `w` is either &e->reads or &e->writes. */
+
+/**
+ * Record that a cycle's read, or the last of its writes, has completed. If an I/O had been logged
+ * as overdue and this one succeeded, log the recovery.
+ */
+void engine_watch_end(struct qd_engine *e, struct qd_io_watch *w, bool good, uint64_t now_ms);
+
+/**
+ * Add the latency of a successful read, or of a successful write to this node's slot. Log a warning
+ * if p99 of the last 64 I/Os exceeds half the interval, and a notice once it has recovered.
+ *
+ * @param us  the latency in microseconds
+ */
+void engine_watch_took(struct qd_engine *e, struct qd_io_watch *w, uint32_t us);
+
+/** At a tick during a cycle, log a warning if an I/O has been in flight for two intervals. */
+void engine_watch_tick(struct qd_engine *e, uint64_t now_ms);
+
+/**
+ * Log a warning if the vote has expired while it was waiting for I/O. Corosync drops a vote that is
+ * not renewed within device_timeout, and nothing else would report that.
+ */
+void engine_watch_vote(struct qd_engine *e, uint64_t now_ms);
+
+#endif

@@ -1,0 +1,81 @@
+/* The latency monitor: measure the quorum disk's latency, and warn early if I/O is slow or
+ * hangs. */
+#include "internal.h"
+
+/* The disk is reported as healthy again only after p99 has been within its limit for this many
+ * consecutive I/Os. This hysteresis keeps an intermittently slow disk from flooding the log. */
+#define WELL_AFTER (4u * QD_LATENCY_RECENT)
+
+static void watch_note(struct qd_engine *e, const struct qd_io_watch *w, enum qd_note_id id,
+		       uint64_t a, uint64_t b)
+{
+	const struct qd_note note = { .id = id, .a = a, .b = b, .c = w == &e->writes };
+
+	e->ports->note(e->ports->ctx, &note);
+}
+
+void engine_watch_end(struct qd_engine *e, struct qd_io_watch *w, bool good, uint64_t now_ms)
+{
+	w->since_ms = 0;
+	if (!w->late_since_ms || !good)
+		return;
+	watch_note(e, w, QD_NOTE_IO_BACK, now_ms - w->late_since_ms, 0);
+	w->late_since_ms = 0;
+}
+
+/* Log an I/O that has been in flight for two intervals. The protocol already treats it as late at
+ * the first tick after it began, but the warning waits for the second. */
+static void watch_out(struct qd_engine *e, struct qd_io_watch *w, uint64_t now_ms)
+{
+	uint64_t out_ms = now_ms - w->since_ms;
+
+	if (w->since_ms == 0 || w->late_since_ms || out_ms < 2 * (uint64_t)e->state.p.t.interval_ms)
+		return;
+	w->late_since_ms = w->since_ms;
+	watch_note(e, w, QD_NOTE_IO_OUT, out_ms, e->state.p.t.interval_ms);
+}
+
+void engine_watch_tick(struct qd_engine *e, uint64_t now_ms)
+{
+	watch_out(e, &e->reads, now_ms);
+	watch_out(e, &e->writes, now_ms);
+}
+
+void engine_watch_took(struct qd_engine *e, struct qd_io_watch *w, uint32_t us)
+{
+	uint64_t half_us = (uint64_t)e->state.p.t.interval_ms * 500;
+	bool slow;
+
+	qd_latency_add(&w->latency, us);
+	slow = w->latency.last.p99_us > half_us;
+	w->calm = slow ? 0 : w->calm + 1;
+	if (slow && !w->slow) {
+		w->slow = true;
+		watch_note(e, w, QD_NOTE_IO_SLOW, w->latency.last.p99_us, half_us);
+	} else if (w->slow && w->calm >= WELL_AFTER) {
+		w->slow = false;
+		watch_note(e, w, QD_NOTE_IO_WELL, w->latency.last.p99_us, half_us);
+	}
+}
+
+void engine_watch_vote(struct qd_engine *e, uint64_t now_ms)
+{
+	bool forgotten = e->state.vote.state == QD_VOTE_STANDS && e->cast_ms &&
+			 now_ms - e->cast_ms > e->state.p.v_ms;
+	const struct qd_note note = { .id = QD_NOTE_VOTE_FORGOTTEN, .a = now_ms - e->cast_ms,
+				      .b = e->state.p.v_ms };
+
+	if (forgotten && !e->forgotten)
+		e->ports->note(e->ports->ctx, &note);
+	e->forgotten = forgotten;
+}
+
+struct qd_latencies qd_engine_latencies(const struct qd_engine *e)
+{
+	return (struct qd_latencies){
+		.average_us = e->write_count ? e->write_us_sum / e->write_count : 0,
+		.last_us = e->write_us, .read_us = e->read_us, .write_us = e->write_us,
+		.read = e->reads.latency.last, .read_ever = e->reads.latency.ever,
+		.write = e->writes.latency.last, .write_ever = e->writes.latency.ever,
+	};
+}

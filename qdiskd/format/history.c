@@ -1,0 +1,231 @@
+/* Encode and decode the cycle history and the test marker. qdisk-format(5) gives the layout. */
+#include "bytes.h"
+#include "qd_history.h"
+
+#define BOX_MAGIC 0x51444242u	/* "QDBB" */
+#define MARK_MAGIC 0x5144544du	/* "QDTM" */
+#define BOX_RECORD_BYTES 64u
+#define SILENCE_MAX_MS 0xFFFFFFu
+
+struct disk_head {
+	qd_be32 crc; /* covers the rest of the header */
+	qd_be32 magic;
+	qd_be16 version;
+	qd_be16 record_size; /* always 64 */
+	qd_be32 node_id;
+	uint8_t incarnation[8];
+	qd_be64 start_s;
+	uint8_t mark[32]; /* a struct disk_mark, or all zeros */
+};
+static_assert(sizeof(struct disk_head) == BOX_RECORD_BYTES, "head of the black box");
+
+struct disk_mark {
+	qd_be32 magic;
+	qd_be32 run;
+	qd_be32 count;
+	qd_le64 sees;
+	uint8_t host[QD_BOX_HOST_LEN];
+};
+static_assert(sizeof(struct disk_mark) == 32, "mark in the black box");
+
+struct disk_record {
+	qd_be32 crc; /* covers the rest of the record */
+	qd_be32 cycle;
+	qd_be64 now_ms;
+	qd_be32 wall_s;
+	qd_be32 read_us;
+	qd_be32 write_us;
+	qd_be16 score, score_max;
+	uint8_t state, vote, why, flags;
+	uint8_t master, ack_to, end, ticks_late;
+	qd_le64 up, members;
+	qd_be32 ring_seq;
+	/* The high byte is the ring ID's node ID. The low 24 bits are the heartbeat age in ms. */
+	qd_be32 ring_silence;
+};
+static_assert(sizeof(struct disk_record) == BOX_RECORD_BYTES, "record of the black box");
+static_assert(offsetof(struct disk_record, state) == 32, "record, state");
+static_assert(offsetof(struct disk_record, ring_seq) == 56, "record, ring");
+static_assert((1 + QD_BOX_RECENT + QD_BOX_EARLIER) * BOX_RECORD_BYTES == QD_BOX_BYTES, "black box");
+
+#define RECORD_FIELDS(FIELD)                                                                \
+	FIELD(be32, cycle) FIELD(be64, now_ms) FIELD(be32, wall_s) FIELD(be32, read_us)     \
+	FIELD(be32, write_us) FIELD(be16, score) FIELD(be16, score_max) FIELD(le64, up)     \
+	FIELD(le64, members) FIELD(be32, ring_seq)
+QD_FIELDS(fields, struct disk_record, struct qd_box_record, RECORD_FIELDS)
+
+/* Return the CRC of a header or record. It excludes the first four bytes, in which it is stored. */
+static uint32_t crc(const void *bytes)
+{
+	return qd_crc(0, (const uint8_t *)bytes + 4, BOX_RECORD_BYTES - 4);
+}
+
+static const uint8_t *recent_at(const uint8_t *box, uint32_t index)
+{
+	return box + (size_t)(1 + index) * BOX_RECORD_BYTES;
+}
+
+static const uint8_t *earlier_at(const uint8_t *box, uint32_t index)
+{
+	return recent_at(box, QD_BOX_RECENT + index);
+}
+
+/* ---- Encoding ---- */
+
+void qd_box_begin(uint8_t *box, const struct qd_box_head *head)
+{
+	struct disk_head d = { 0 };
+
+	qd_put_be32(&d.magic, BOX_MAGIC);
+	qd_put_be16(&d.version, QD_BOX_VERSION);
+	qd_put_be16(&d.record_size, BOX_RECORD_BYTES);
+	qd_put_be32(&d.node_id, head->node_id);
+	memcpy(d.incarnation, &head->incarnation, 8);
+	qd_put_be64(&d.start_s, head->start_s);
+	qd_put_be32(&d.crc, crc(&d));
+	memset(box, 0, QD_BOX_BYTES);
+	memcpy(box, &d, sizeof(d));
+}
+
+void qd_box_put(uint8_t *box, const struct qd_box_record *r)
+{
+	uint32_t silence = r->silence_ms < SILENCE_MAX_MS ? r->silence_ms : SILENCE_MAX_MS;
+	struct disk_record d = {
+		.state = r->state, .vote = r->vote, .why = r->why, .flags = r->flags, .master = r->master,
+		.ack_to = r->ack_to, .end = r->end, .ticks_late = r->ticks_late,
+	};
+
+	fields_put(&d, r);
+	qd_put_be32(&d.ring_silence, (uint32_t)r->ring_node << 24 | silence);
+	qd_put_be32(&d.crc, crc(&d));
+	memcpy(box + (1 + (size_t)r->cycle % QD_BOX_RECENT) * BOX_RECORD_BYTES, &d, sizeof(d));
+}
+
+/* ---- Decoding ---- */
+
+/* Decode one record. Return false if it is unused or its CRC is wrong. */
+static bool record_get(const uint8_t *bytes, struct qd_box_record *ret)
+{
+	struct disk_record d;
+
+	memcpy(&d, bytes, sizeof(d));
+	if (qd_get_be32(d.cycle) == 0 || qd_get_be32(d.crc) != crc(&d))
+		return false;
+	*ret = (struct qd_box_record){
+		.silence_ms = qd_get_be32(d.ring_silence) & SILENCE_MAX_MS,
+		.state = d.state, .vote = d.vote, .why = d.why, .flags = d.flags,
+		.master = d.master, .ack_to = d.ack_to, .end = d.end, .ticks_late = d.ticks_late,
+		.ring_node = (uint8_t)(qd_get_be32(d.ring_silence) >> 24),
+	};
+	fields_get(&d, ret);
+	return true;
+}
+
+static bool head_get(const uint8_t *bytes, struct qd_box_head *ret)
+{
+	struct disk_head d;
+
+	memcpy(&d, bytes, sizeof(d));
+	if (qd_get_be32(d.magic) != BOX_MAGIC || qd_get_be16(d.version) != QD_BOX_VERSION ||
+	    qd_get_be16(d.record_size) != BOX_RECORD_BYTES || qd_get_be32(d.crc) != crc(&d))
+		return false;
+	ret->node_id = qd_get_be32(d.node_id);
+	ret->start_s = qd_get_be64(d.start_s);
+	memcpy(&ret->incarnation, d.incarnation, 8);
+	return true;
+}
+
+/* Insert a record into a list that is sorted by cycle number. The comparison allows for
+ * wraparound. */
+static void record_insert(struct qd_box_record *list, uint32_t *count, const struct qd_box_record *r)
+{
+	uint32_t i = (*count)++;
+
+	for (; i > 0 && (int32_t)(list[i - 1].cycle - r->cycle) > 0; i--)
+		list[i] = list[i - 1];
+	list[i] = *r;
+}
+
+uint32_t qd_box_version(const uint8_t *bytes)
+{
+	struct disk_head d;
+
+	memcpy(&d, bytes, sizeof(d));
+	return qd_get_be32(d.magic) == BOX_MAGIC ? qd_get_be16(d.version) : 0;
+}
+
+bool qd_box_read(const uint8_t *bytes, uint32_t node_id, struct qd_box *ret)
+{
+	struct qd_box_record r;
+
+	ret->recent_count = ret->earlier_count = 0;
+	if (!head_get(bytes, &ret->head) || ret->head.node_id != node_id)
+		return false;
+	for (uint32_t i = 0; i < QD_BOX_RECENT; i++) {
+		if (record_get(recent_at(bytes, i), &r))
+			record_insert(ret->recent, &ret->recent_count, &r);
+	}
+	for (uint32_t i = 0; i < QD_BOX_EARLIER; i++) {
+		if (record_get(earlier_at(bytes, i), &r))
+			record_insert(ret->earlier, &ret->earlier_count, &r);
+	}
+	return true;
+}
+
+/* The records are copied as raw bytes, so that they keep their CRCs. */
+void qd_box_inherit(uint8_t *box, const uint8_t *found)
+{
+	struct qd_box_head mine, theirs;
+	uint32_t newest = 0;
+	struct qd_box_record r;
+
+	if (!head_get(box, &mine) || !head_get(found, &theirs) || mine.node_id != theirs.node_id)
+		return;
+	for (uint32_t i = 0; i < QD_BOX_RECENT; i++) {
+		if (record_get(recent_at(found, i), &r) && (newest == 0 || (int32_t)(r.cycle - newest) > 0))
+			newest = r.cycle;
+	}
+	for (uint32_t i = 0; i < QD_BOX_EARLIER && newest > i; i++) {
+		uint32_t index = (newest - i) % QD_BOX_RECENT;
+
+		memcpy(box + (1 + QD_BOX_RECENT + (size_t)i) * BOX_RECORD_BYTES, recent_at(found, index),
+		       BOX_RECORD_BYTES);
+	}
+}
+
+/* ---- The test marker ---- */
+
+void qd_box_mark_put(uint8_t *box, const struct qd_box_mark *mark)
+{
+	struct disk_mark m = { 0 };
+	struct qd_box_head head;
+	struct disk_head d;
+	bool sealed = head_get(box, &head);
+
+	qd_put_be32(&m.magic, MARK_MAGIC);
+	qd_put_be32(&m.run, mark->run);
+	qd_put_be32(&m.count, mark->count);
+	qd_put_le64(&m.sees, mark->sees);
+	memcpy(m.host, mark->host, sizeof(m.host));
+	memcpy(&d, box, sizeof(d));
+	memcpy(d.mark, &m, sizeof(m));
+	if (sealed)
+		qd_put_be32(&d.crc, crc(&d));
+	memcpy(box, &d, sizeof(d));
+}
+
+bool qd_box_mark_get(const uint8_t *box, struct qd_box_mark *ret)
+{
+	struct disk_mark m;
+
+	memcpy(&m, box + offsetof(struct disk_head, mark), sizeof(m));
+	if (qd_get_be32(m.magic) != MARK_MAGIC || m.host[sizeof(m.host) - 1] != 0)
+		return false;
+	*ret = (struct qd_box_mark){
+		.run = qd_get_be32(m.run),
+		.count = qd_get_be32(m.count),
+		.sees = qd_get_le64(m.sees),
+	};
+	memcpy(ret->host, m.host, sizeof(ret->host));
+	return true;
+}

@@ -1,0 +1,134 @@
+/* Formats a node's status block and cycle history; see history.h. */
+#include "history.h"
+
+#include "qd_protocol.h"
+#include "client/exit_status.h"
+#include "client/text.h"
+
+static const char *date_of(uint64_t wall_s, char text[TOOL_TIME_LEN])
+{
+	return tool_time("%Y-%m-%d %H:%M:%S", wall_s * 1000, text);
+}
+
+static void nodes_show(FILE *out, qd_mask nodes)
+{
+	(void)fputc('{', out);
+	for (qd_mask rest = nodes; rest; rest &= rest - 1)
+		(void)fprintf(out, "%s%u", rest == nodes ? "" : ",", qd_lowest(rest));
+	(void)fputc('}', out);
+}
+
+static void io_show(FILE *out, const char *what, bool done, uint32_t us)
+{
+	if (done)
+		(void)fprintf(out, "  %s %6.2f ms", what, us / 1e3);
+	else
+		(void)fprintf(out, "  %s     NONE", what);
+}
+
+/* Print one cycle. A newer daemon may have recorded values for which this program has no text. */
+static void record_show(FILE *out, const struct qd_box_record *r)
+{
+	io_show(out, "read", r->flags & QD_BOX_READ, r->read_us);
+	io_show(out, "write", r->flags & QD_BOX_WROTE, r->write_us);
+	(void)fprintf(out, "  %-12s score %u/%u  master %u  up ",
+		      qd_state_text((enum qd_node_state)r->state), r->score, r->score_max,
+		      r->master);
+	nodes_show(out, r->up);
+	if (r->flags & QD_BOX_CONNECTED) {
+		(void)fprintf(out, "  ring %u.%x ", r->ring_node, r->ring_seq);
+		nodes_show(out, r->members);
+		(void)fprintf(out, "%s%s", r->flags & QD_BOX_QUORATE ? " quorate" : " NOT QUORATE",
+			      r->flags & QD_BOX_SYNC ? ", synchronising" : "");
+	} else {
+		(void)fputs("  NO COROSYNC", out);
+	}
+	(void)fprintf(out, "  vote %s: %s", qd_vote_text((enum qd_vote)r->vote),
+		      qd_why_text((enum qd_why)r->why));
+	if (r->flags & QD_BOX_BIDS)
+		(void)fputs("  bids", out);
+	if (r->ack_to)
+		(void)fprintf(out, "  acknowledges node %u", r->ack_to);
+	if (r->silence_ms >= 1000)
+		(void)fprintf(out, "  SILENT for %.1f s", r->silence_ms / 1e3);
+	if (r->ticks_late)
+		(void)fprintf(out, "  STOOD STILL for %u ticks", r->ticks_late);
+}
+
+/* Print a list of cycles under the heading `what`, with times relative to the last cycle. */
+static void records_show(FILE *out, const char *what, const struct qd_box_record *list,
+			 uint32_t count)
+{
+	char text[TOOL_TIME_LEN];
+
+	if (count)
+		(void)fprintf(out, "%s, until %s:\n", what, date_of(list[count - 1].wall_s, text));
+	for (uint32_t i = 0; i < count; i++) {
+		(void)fprintf(out, "  %8.3f s",
+			      -(double)(list[count - 1].now_ms - list[i].now_ms) / 1000);
+		record_show(out, &list[i]);
+		(void)fputc('\n', out);
+		if (list[i].end)
+			(void)fprintf(out, "  ENDED ITSELF: %s\n",
+				      qd_self_fence_text((enum qd_self_fence)(list[i].end - 1)));
+	}
+}
+
+static void spread_show(FILE *out, const char *what, const struct qd_spread *last,
+			const struct qd_spread *ever)
+{
+	if (last->max_us)
+		(void)fprintf(out,
+			      "its %s: median %.2f, p99 %.2f, longest %.2f ms of the last 64; "
+			      "since the start %.2f, %.2f, %.2f ms\n",
+			      what, last->median_us / 1e3, last->p99_us / 1e3, last->max_us / 1e3,
+			      ever->median_us / 1e3, ever->p99_us / 1e3, ever->max_us / 1e3);
+}
+
+/* Print the node's status block and I/O latencies. An eviction notice preserves the latencies. */
+static void block_show(FILE *out, const struct qd_block *b, const uint8_t *slot)
+{
+	const struct qd_latencies l = qd_block_latencies(slot);
+	char text[TOOL_TIME_LEN];
+
+	(void)fprintf(out, "node %u (", b->node_id);
+	tool_text_show(out, b->ext.node_name);
+	(void)fprintf(out, "): %s", qd_state_text(b->state));
+	if (b->state == QD_STATE_EVICTED)
+		(void)fprintf(out, " by node %u", b->writer_id);
+	(void)fprintf(out, ", %s%s%s\n", date_of(b->wall_s, text),
+		      b->ext.flags & QD_EXT_FENCED ? ", fenced with success" : "",
+		      b->ext.flags & QD_EXT_LEAVING ? ", left by a clean stop" : "");
+	if (!b->has_ext)
+		return;
+	spread_show(out, "reads", &l.read, &l.read_ever);
+	spread_show(out, "writes", &l.write, &l.write_ever);
+}
+
+int tool_cycles_show(uint32_t node_id, const uint8_t *slot, size_t size, FILE *out)
+{
+	static struct qd_box box; /* large */
+	uint32_t version = size < QD_SLOT_BYTES ? 0 : qd_box_version(slot + QD_BOX_OFFSET);
+	struct qd_block block;
+	char text[TOOL_TIME_LEN];
+
+	if (qd_block_decode(slot, size, node_id, &block) == QD_FINE)
+		block_show(out, &block, slot);
+	else
+		(void)fprintf(out, "node %u: its block cannot be read\n", node_id);
+	if (version && version != QD_BOX_VERSION) {
+		(void)fprintf(
+			out,
+			"its cycles are recorded in version %u, this program reads version %u\n",
+			version, QD_BOX_VERSION);
+		return TOOL_NO;
+	}
+	if (!version || !qd_box_read(slot + QD_BOX_OFFSET, node_id, &box)) {
+		(void)fputs("no cycle is recorded here\n", out);
+		return TOOL_NO;
+	}
+	records_show(out, "the daemon before", box.earlier, box.earlier_count);
+	(void)fprintf(out, "the daemon started %s\n", date_of(box.head.start_s, text));
+	records_show(out, "its last cycles", box.recent, box.recent_count);
+	return TOOL_OK;
+}

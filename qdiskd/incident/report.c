@@ -1,0 +1,245 @@
+/* Writes the HTML report of `qdisk-tool why --html`. */
+#include "report.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "node_state.h"
+#include "history.h"
+#include "chart.h"
+#include "report_style.h"
+#include "client/text.h"
+
+#define JOURNAL_MAX  600u /* lines */
+#define CYCLES_BYTES 65536u
+#define DATE	     "%A, %-d %B %Y, %H:%M:%S %Z"
+
+/* Print a line of text, and mark up the commands in `backquotes` as code. */
+static void line_show(FILE *out, char *line)
+{
+	bool code = false;
+
+	for (char *part; (part = strsep(&line, "`")); code = !code)
+		tool_html(out, code ? "<code>%s</code>" : "%s", part);
+}
+
+/* Print each line of `text` as a paragraph. Modifies `text`. */
+static void lines_show(FILE *out, char *text, const char *class)
+{
+	for (char *line = strtok(text, "\n"); line; line = strtok(NULL, "\n")) {
+		(void)fprintf(out, "<p%s>", class);
+		line_show(out, line + strspn(line, " "));
+		(void)fputs("</p>\n", out);
+	}
+}
+
+/*
+ * Print the current state of the cluster, which is the first thing that an administrator on call
+ * wants to know. `again` is true if there has been an incident.
+ */
+static void summary_show(FILE *out, const struct report *r, bool again)
+{
+	char text[SUMMARY_LEN];
+	bool well = summary_tell(r->story, r->now_ms, again, text);
+
+	tool_html(out, "<div class=\"now%s\">\n", well ? "" : " ill");
+	lines_show(out, text, "");
+	(void)fputs("</div>\n", out);
+}
+
+/*
+ * Return the start of the period covered: the requested start or the first event, whichever is
+ * later.
+ */
+static uint64_t known_ms(const struct report *r)
+{
+	const uint64_t first_ms = r->story->count ? r->story->event[0].at_ms : r->now_ms;
+
+	return first_ms > r->since_ms ? first_ms : r->since_ms;
+}
+
+static void incident_show(FILE *out, const struct report *r, const struct incident *i, bool first)
+{
+	uint64_t edge_ms = (i->to_ms - i->from_ms) / 12 + 1000;
+	char text[INCIDENT_TEXT_LEN], at[TOOL_TIME_LEN];
+
+	incident_title(i, text);
+	tool_html(out, first ? "<h1>%s</h1>\n" : "<section>\n<h2>%s</h2>\n", text);
+	tool_html(out, "<p class=\"when\">%s</p>\n", tool_time(DATE, i->from_ms, at));
+	if (first)
+		summary_show(out, r, /* again */ true);
+	incident_tell(i, text);
+	lines_show(out, text, first ? " class=\"lead\"" : "");
+	picture_lanes(out, i->story, i->from_ms - edge_ms, i->to_ms + edge_ms);
+	(void)fputs(first ? "" : "</section>\n", out);
+}
+
+static void table_show(FILE *out, const struct report *r)
+{
+	char text[TOOL_TIME_LEN], day[TOOL_TIME_LEN] = "";
+
+	(void)fputs("<section>\n<h2>All events</h2>\n<table>\n<tbody>\n", out);
+	for (uint32_t i = 0; i < r->story->count; i++) {
+		const struct story_event *e = &r->story->event[i];
+
+		if (e->at_ms < r->since_ms)
+			continue;
+		if (strcmp(tool_time("%A, %-d %B", e->at_ms, text), day) != 0) {
+			memcpy(day, text, sizeof(day));
+			tool_html(out, "<tr><th colspan=\"3\">%s</th></tr>\n", day);
+		}
+		tool_html(out, "<tr class=\"%s\"><td><time>%s.%u</time></td>",
+			  e->is.level <= 3   ? "bad"
+			  : e->is.level == 4 ? "warn"
+					     : "",
+			  tool_time("%H:%M:%S", e->at_ms, text), (unsigned)(e->at_ms % 1000 / 100));
+		tool_html(out, "<td>%s</td><td>%s", story_name(r->story, e->is.writer, text),
+			  e->is.text);
+		if (e->is.lost)
+			tool_html(out, " (%u events before it are missing)", e->is.lost);
+		(void)fputs("</td></tr>\n", out);
+	}
+	(void)fputs("</tbody>\n</table>\n</section>\n", out);
+}
+
+/* Print a log as a collapsed section. Print nothing if the log is empty. */
+static void log_show(FILE *out, const char *what, const char *of, FILE *lines)
+{
+	char line[1024];
+	unsigned count = 0;
+
+	while (count < JOURNAL_MAX && fgets(line, sizeof(line), lines)) {
+		line[strcspn(line, "\n")] = '\0';
+		if (count++ == 0)
+			tool_html(out, "<details>\n<summary>%s of %s</summary>\n<pre>\n", what, of);
+		tool_html(out, "%s\n", line);
+	}
+	(void)fputs(count ? "</pre>\n</details>\n" : "", out);
+}
+
+/* Print each node's cycle history. */
+static void cycles_show(FILE *out, const struct report *r)
+{
+	char name[QD_NAME_LEN];
+
+	for (uint32_t id = 1; id <= r->area->slots; id++) {
+		FILE *lines =
+			story_tells_of(r->story, id) ? fmemopen(NULL, CYCLES_BYTES, "w+") : NULL;
+
+		if (!lines)
+			continue;
+		(void)tool_cycles_show(id, tool_area_slot(r->area, id), QD_SLOT_BYTES, lines);
+		rewind(lines); /* truncation is harmless */
+		log_show(out, "The last cycles", story_name(r->story, id, name), lines);
+		(void)fclose(lines);
+	}
+}
+
+static void foot_show(FILE *out, const struct report *r)
+{
+	char text[8192] = "", at[TOOL_TIME_LEN];
+	FILE *lacks = fmemopen(text, sizeof(text), "w");
+
+	(void)fputs("<footer>\n", out);
+	if (lacks) {
+		story_lacks(r->story, r->area, "", lacks);
+		(void)fclose(lacks); /* truncation is harmless */
+		lines_show(out, text, "");
+	}
+	tool_html(out,
+		  "<p>Made by qdisk-tool " QD_VERSION
+		  " on %s, %s.</p>\n</footer>\n</main>\n</body>\n</html>\n",
+		  r->host, tool_time(DATE, r->now_ms, at));
+}
+
+/*
+ * Return the most severe incident, and among equally severe ones the newest. NULL if there is none.
+ */
+static const struct incident *main_of(const struct incident *list, uint32_t count)
+{
+	const struct incident *worst = NULL;
+	unsigned most = 0;
+
+	for (uint32_t i = 0; i < count; i++) {
+		unsigned harm = incident_harm(&list[i], list[i].victim);
+
+		worst = harm >= most ? &list[i] : worst;
+		most = harm >= most ? harm : most;
+	}
+	return worst;
+}
+
+void report_write(const struct report *r, FILE *out)
+{
+	static struct incident list[INCIDENTS_MAX]; /* large */
+	uint32_t count = incidents_find(r->story, r->since_ms, list);
+	const struct incident *main = main_of(list, count);
+	char title[INCIDENT_TEXT_LEN] = "Nothing went wrong", at[TOOL_TIME_LEN];
+
+	if (main)
+		incident_title(main, title);
+	tool_html(out,
+		  "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
+		  "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
+		  "<meta name=\"color-scheme\" content=\"light dark\">\n<title>%s \xe2\x80\x93 "
+		  "%s</title>\n",
+		  title, r->area->label.cluster);
+	(void)fprintf(out, "<style>\n%s</style>\n</head>\n<body>\n<main>\n", report_style);
+	tool_html(out, "<p class=\"cluster\">Cluster %s</p>\n", r->area->label.cluster);
+	if (main) {
+		incident_show(out, r, main, /* first */ true);
+	} else {
+		tool_html(out, "<h1>%s</h1>\n<p class=\"when\">since %s</p>\n", title,
+			  tool_time(DATE, known_ms(r), at));
+		if (r->story->count) {
+			summary_show(out, r, /* again */ false);
+			picture_lanes(out, r->story, known_ms(r), r->now_ms);
+		}
+	}
+	if (r->story->count)
+		picture_legend(out);
+	for (uint32_t i = 0; i < count; i++) {
+		if (&list[i] != main)
+			incident_show(out, r, &list[i], /* first */ false);
+	}
+	table_show(out, r);
+	(void)fputs("<section>\n", out);
+	cycles_show(out, r);
+	if (r->journal)
+		log_show(out, "The log", r->host, r->journal);
+	(void)fputs("</section>\n", out);
+	foot_show(out, r);
+}
+
+/* ---- The command ---- */
+
+static FILE *journal_open(uint64_t since_s)
+{
+	char command[256];
+
+	(void)snprintf(
+		command, sizeof(command),
+		"timeout 20 journalctl -q --no-pager -o short-iso --since=@%llu -n %u -t qdiskd -t "
+		"corosync -t pacemakerd -t pacemaker-fenced -t pacemaker-controld 2>/dev/null",
+		(unsigned long long)since_s, JOURNAL_MAX);
+	return popen(command, "re"); // NOLINT: the command contains no external input
+}
+
+void report_make(const struct tool_area *area, const struct story *story, uint64_t since_s,
+		 uint64_t now_s)
+{
+	char host[QD_HOST_LEN] = "";
+	struct report r = { .area = area,
+			    .story = story,
+			    .since_ms = since_s * 1000,
+			    .now_ms = now_s * 1000,
+			    .host = host,
+			    .journal = journal_open(since_s) };
+
+	(void)gethostname(host, sizeof(host) - 1);
+	report_write(&r, stdout);
+	if (r.journal)
+		/* The journal is optional, so the exit status is ignored. */
+		(void)pclose(r.journal);
+}

@@ -1,0 +1,383 @@
+/* Merges the events of all nodes into one timeline, correcting for clock offsets; see timeline.h. */
+#include "timeline.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "disk/discover.h"
+#include "qd_history.h"
+#include "qd_protocol.h"
+#include "client/exit_status.h"
+#include "client/text.h"
+
+#define PER_SLOT 8u /* upper limit of the events derived from one slot */
+#define SAME_MS	 5000u /* matching events this close in time are duplicates */
+
+static struct qd_diary_event *event_add(struct story *s)
+{
+	return &s->event[s->count++].is;
+}
+
+/* ---- Events from the event logs ---- */
+
+static void diary_take(struct story *s, const struct qd_label *label, const uint8_t *bytes,
+		       uint32_t id)
+{
+	struct story_node *n = &s->node[id - 1];
+
+	for (uint32_t i = 0; i < QD_DIARY_EVENTS; i++) {
+		struct qd_diary_event e;
+		enum qd_event_result found =
+			qd_event_decode(bytes + (size_t)i * QD_EVENT_BYTES, label->uuid, id, &e);
+
+		n->found[found]++;
+		if (found == QD_EVENT_OK)
+			*event_add(s) = e;
+	}
+}
+
+/* ---- Events derived from the slots ---- */
+
+/*
+ * The slots are the only source on a disk without an event log. They also supply a node's final
+ * event if the node could not write it to the log.
+ */
+
+/* Return true if the timeline already contains this event. */
+static bool told(const struct story *s, const struct qd_diary_event *e)
+{
+	for (uint32_t i = 0; i < s->count; i++) {
+		const struct qd_diary_event *o = &s->event[i].is;
+
+		if (o->writer == e->writer && o->node == e->node && strcmp(o->name, e->name) == 0 &&
+		    o->wall_ms + SAME_MS > e->wall_ms && e->wall_ms + SAME_MS > o->wall_ms)
+			return true;
+	}
+	return false;
+}
+
+/* Add an event derived from a slot, unless it is a duplicate or lacks a valid node ID or time. */
+static void slot_tells(struct story *s, uint32_t writer, uint32_t node, uint64_t wall_s,
+		       const char *name, const char *text, uint8_t reason)
+{
+	struct qd_diary_event e = { .writer = (uint8_t)writer,
+				    .node = (uint8_t)node,
+				    .level = 5,
+				    .detail.reason = reason,
+				    .wall_ms = wall_s * 1000 };
+
+	(void)snprintf(e.name, sizeof(e.name), "%s", name);
+	(void)snprintf(e.text, sizeof(e.text), "%s", text);
+	if (qd_bit(writer) && qd_bit(node) && wall_s && !told(s, &e))
+		*event_add(s) = e;
+}
+
+/* Add a self-fence event if this part of the cycle history ends with one. */
+static void box_end(struct story *s, uint32_t id, const struct qd_box_record *list, uint32_t count)
+{
+	const struct qd_box_record *last = count ? &list[count - 1] : NULL;
+
+	if (last && last->end)
+		slot_tells(s, id, id, last->wall_s, "ended-itself",
+			   qd_self_fence_text((enum qd_self_fence)(last->end - 1)),
+			   QD_EVENT_REASON(last->end - 1));
+}
+
+/* Return true if the last cycle withdrew the vote for a reason other than master_wins. */
+static bool vote_low(const struct qd_box *box)
+{
+	const struct qd_box_record *last =
+		box->recent_count ? &box->recent[box->recent_count - 1] : NULL;
+
+	return last && last->vote == QD_VOTE_CASTS_0 && last->why != QD_WHY_MASTER_WINS;
+}
+
+static void slot_take(struct story *s, const uint8_t *slot, uint32_t id)
+{
+	static struct qd_box box; /* large */
+	struct qd_block b;
+	bool fenced;
+
+	if (qd_block_decode(slot, QD_SLOT_BYTES, id, &b) != QD_FINE)
+		return;
+	(void)snprintf(s->node[id - 1].name, sizeof(s->node[id - 1].name), "%s", b.ext.node_name);
+	if (b.writer_id == id) {
+		s->node[id - 1].beat_ms = b.wall_s * 1000;
+		s->node[id - 1].score_low = b.score < b.score_max;
+	}
+	fenced = b.ext.fence_result == QD_FENCE_SUCCESS;
+	if (b.state == QD_STATE_EVICTED)
+		slot_tells(s, b.writer_id, id, b.wall_s, "node-evicted", "this node was evicted", 0);
+	else if (b.ext.fence_victim)
+		slot_tells(s, id, b.ext.fence_victim, b.ext.fence_wall_s,
+			   fenced ? "node-fenced" : "fencing-failed",
+			   fenced ? "it was fenced with success" : "it could not be fenced", 0);
+	if (b.ext.flags & QD_EXT_LEAVING)
+		slot_tells(s, id, id, b.wall_s, "stopping", "it has left by a clean stop", 0);
+	if (!qd_box_read(slot + QD_BOX_OFFSET, id, &box))
+		return;
+	s->node[id - 1].vote_low = vote_low(&box);
+	slot_tells(s, id, id, box.head.start_s, "started", "qdiskd has started", 0);
+	box_end(s, id, box.earlier, box.earlier_count);
+	box_end(s, id, box.recent, box.recent_count);
+}
+
+/* ---- Clocks ---- */
+
+/* Return the node's newest event that contains a clock comparison, or NULL. */
+static const struct qd_diary_event *compared_last(const struct story *s, uint32_t writer)
+{
+	const struct qd_diary_event *last = NULL;
+
+	for (uint32_t i = 0; i < s->count; i++) {
+		const struct qd_diary_event *e = &s->event[i].is;
+
+		if (e->writer == writer && e->clock_node && (!last || e->number > last->number))
+			last = e;
+	}
+	return last;
+}
+
+/*
+ * Compute each node's offset from the reference clock. An event compares only two clocks, so
+ * follow the comparisons from node to node until no further offset can be derived.
+ */
+static void clocks_compare(struct story *s)
+{
+	const struct qd_diary_event *last[QD_NODE_MAX];
+	bool more = s->clock_node != 0;
+
+	for (uint32_t id = 1; id <= QD_NODE_MAX; id++)
+		last[id - 1] = compared_last(s, id);
+	if (more)
+		s->node[s->clock_node - 1].clock_known = true;
+	while (more) {
+		more = false;
+		for (uint32_t i = 0; i < QD_NODE_MAX; i++) {
+			struct story_node *mine = &s->node[i];
+			struct story_node *other =
+				last[i] ? &s->node[last[i]->clock_node - 1] : mine;
+
+			if (mine->clock_known == other->clock_known)
+				continue;
+			more = true;
+			if (other->clock_known)
+				mine->ahead_s = other->ahead_s + last[i]->ahead_s;
+			else
+				other->ahead_s = mine->ahead_s - last[i]->ahead_s;
+			mine->clock_known = other->clock_known = true;
+		}
+	}
+}
+
+/*
+ * Return the event whose clock comparison applies to `e`: `e` itself if it has one, otherwise the
+ * writer's next event that has one, otherwise its closest earlier one, otherwise NULL. One offset
+ * per node is not enough, because a clock can be set at any time, most often soon after a boot.
+ */
+static const struct qd_diary_event *compared_next(const struct story *s, const struct qd_diary_event *e)
+{
+	const struct qd_diary_event *next = NULL;
+	uint32_t least = UINT32_MAX;
+
+	if (e->clock_node)
+		return e;
+	for (uint32_t i = 0; e->number && i < s->count; i++) {
+		const struct qd_diary_event *o = &s->event[i].is;
+		uint32_t apart = o->number > e->number ? o->number - e->number : INT32_MAX + e->number - o->number;
+
+		if (o->writer == e->writer && o->clock_node && apart < least) {
+			next = o;
+			least = apart;
+		}
+	}
+	return next;
+}
+
+/* Convert an event's time to the reference clock. */
+static uint64_t time_of(const struct story *s, const struct qd_diary_event *e)
+{
+	const struct qd_diary_event *by = compared_next(s, e);
+	int64_t ahead_s = s->node[e->writer - 1].ahead_s;
+
+	if (e->writer == s->clock_node)
+		return e->wall_ms;
+	if (by && s->node[by->clock_node - 1].clock_known)
+		ahead_s = (int64_t)s->node[by->clock_node - 1].ahead_s + by->ahead_s;
+	return e->wall_ms - (uint64_t)(ahead_s * 1000);
+}
+
+static int by_time(const void *one, const void *other)
+{
+	const struct story_event *a = one, *b = other;
+
+	if (a->at_ms != b->at_ms)
+		return a->at_ms < b->at_ms ? -1 : 1;
+	if (a->is.writer != b->is.writer)
+		return a->is.writer < b->is.writer ? -1 : 1;
+	return a->is.number < b->is.number ? -1 : a->is.number > b->is.number;
+}
+
+/* ---- Building and querying the timeline ---- */
+
+int story_make(const struct tool_area *area, const uint8_t *diary, uint32_t nodes, uint32_t me,
+	       struct story *ret)
+{
+	struct story *s = ret;
+
+	*s = (struct story){ .count = 0 };
+	s->event = calloc(1 + (size_t)area->slots * PER_SLOT + (size_t)nodes * QD_DIARY_EVENTS,
+			  sizeof(*s->event));
+	if (!s->event)
+		return -ENOMEM;
+	for (uint32_t id = 1; id <= nodes && diary; id++)
+		diary_take(s, &area->label, diary + (size_t)(id - 1) * QD_DIARY_BYTES, id);
+	for (uint32_t id = 1; id <= area->slots; id++)
+		slot_take(s, tool_area_slot(area, id), id);
+	for (uint32_t i = 0; i < s->count; i++) {
+		uint32_t writer = s->event[i].is.writer;
+
+		if (writer == me || s->clock_node == 0 ||
+		    (s->clock_node != me && writer < s->clock_node))
+			s->clock_node = writer;
+	}
+	clocks_compare(s);
+	for (uint32_t i = 0; i < s->count; i++)
+		s->event[i].at_ms = time_of(s, &s->event[i].is);
+	for (uint32_t i = 0; i < QD_NODE_MAX; i++) {
+		if (s->node[i].beat_ms)
+			s->node[i].beat_ms -= (uint64_t)(s->node[i].ahead_s * 1000);
+	}
+	qsort(s->event, s->count, sizeof(*s->event), by_time);
+	return 0;
+}
+
+/* Return the number of event logs to read: the highest node ID whose slot may have been used. */
+static uint32_t nodes_of(const struct tool_area *area)
+{
+	uint32_t last = 0;
+	struct qd_block b;
+
+	for (uint32_t id = 1; id <= area->slots; id++) {
+		if (qd_block_decode(tool_area_slot(area, id), QD_SLOT_BYTES, id, &b) != QD_FINE ||
+		    b.has_ext || b.state != QD_STATE_NONE)
+			last = id;
+	}
+	return last;
+}
+
+int story_read(const struct tool_area *area, uint32_t me, struct story *ret)
+{
+	uint32_t nodes = qd_diary_fits(area->size, &area->label) ? nodes_of(area) : 0;
+	uint8_t *diary = nodes ? malloc((size_t)nodes * QD_DIARY_BYTES) : NULL;
+	int rc = nodes && !diary ? -ENOMEM : 0;
+
+	*ret = (struct story){ .event = NULL };
+	if (rc == 0 && nodes)
+		rc = discover_read(area->path, QD_DIARY_OFFSET, diary,
+				   (size_t)nodes * QD_DIARY_BYTES);
+	if (rc == 0)
+		rc = story_make(area, diary, nodes, me, ret);
+	free(diary);
+	if (rc == 0)
+		return TOOL_OK;
+	return tool_complain(TOOL_DEVICE, "%s: the diary cannot be read: %s", area->path,
+			     strerror(-rc));
+}
+
+void story_free(struct story *story)
+{
+	free(story->event);
+	story->event = NULL;
+}
+
+const char *story_name(const struct story *story, uint32_t node_id, char text[QD_NAME_LEN])
+{
+	if (qd_bit(node_id) && story->node[node_id - 1].name[0])
+		return story->node[node_id - 1].name;
+	(void)snprintf(text, QD_NAME_LEN, "node %u", node_id);
+	return text;
+}
+
+const char *story_names(const struct story *s, qd_mask nodes, char text[STORY_NAMES_LEN])
+{
+	char name[QD_NAME_LEN];
+
+	text[0] = '\0';
+	for (qd_mask rest = nodes; rest; rest &= rest - 1)
+		qd_text_add(text, STORY_NAMES_LEN, "%s%s",
+			    rest == nodes	? ""
+			    : rest & (rest - 1) ? ", "
+						: " and ",
+			    story_name(s, qd_lowest(rest), name));
+	return text;
+}
+
+bool story_tells_of(const struct story *story, uint32_t node_id)
+{
+	for (uint32_t i = 0; i < story->count; i++) {
+		if (story->event[i].is.writer == node_id || story->event[i].is.node == node_id)
+			return true;
+	}
+	return false;
+}
+
+uint64_t story_since(const struct story_event *e)
+{
+	uint64_t ms = e->is.detail.age_ms;
+
+	return ms < e->at_ms ? e->at_ms - ms : e->at_ms;
+}
+
+static void lacks_of(const struct story_node *n, const char *name, const char *before, FILE *out)
+{
+	static const char *const what[] = { [QD_EVENT_TORN] = "damaged",
+					    [QD_EVENT_FOREIGN] = "of another quorum disk or node",
+					    [QD_EVENT_NEWER] = "of a newer version" };
+
+	for (int i = QD_EVENT_TORN; i <= QD_EVENT_NEWER; i++) {
+		if (n->found[i] == 0)
+			continue;
+		(void)fputs(before, out);
+		tool_text_show(out, name);
+		(void)fprintf(out, ": %u event%s in its diary left out: %s\n", n->found[i],
+			      n->found[i] > 1 ? "s" : "", what[i]);
+	}
+}
+
+static void clock_of(const struct story *s, const struct story_node *n, const char *name,
+		     const char *before, FILE *out)
+{
+	char text[QD_NAME_LEN];
+
+	if (!n->clock_known || n->ahead_s == 0)
+		return;
+	(void)fputs(before, out);
+	tool_text_show(out, name);
+	(void)fprintf(out, ": its clock is %lld s %s that of ", (long long)llabs(n->ahead_s),
+		      n->ahead_s > 0 ? "ahead of" : "behind");
+	tool_text_show(out, story_name(s, s->clock_node, text));
+	(void)fputs(", by which all times are told\n", out);
+}
+
+void story_lacks(const struct story *story, const struct tool_area *area, const char *before,
+		 FILE *out)
+{
+	char text[QD_NAME_LEN];
+
+	if (!area->label.has_ext)
+		(void)fprintf(out,
+			      "%s%s was labelled by the Cluster Suite and has no diary: only the "
+			      "last events are known\n",
+			      before, area->path);
+	else if (!qd_diary_fits(area->size, &area->label))
+		(void)fprintf(out,
+			      "%s%s is smaller than %u MiB and has no diary: only the last events "
+			      "are known\n",
+			      before, area->path, QD_DIARY_END >> 20);
+	for (uint32_t id = 1; id <= QD_NODE_MAX; id++) {
+		lacks_of(&story->node[id - 1], story_name(story, id, text), before, out);
+		clock_of(story, &story->node[id - 1], story_name(story, id, text), before, out);
+	}
+}

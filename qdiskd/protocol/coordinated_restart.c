@@ -1,0 +1,103 @@
+/* Coordinated restart. Settings that cannot be reloaded are changed on all nodes together: each
+ * daemon shuts down cleanly and starts with the new values. This file determines which nodes
+ * have yet to request the restart, and when this node can stop without a loss of quorum. See
+ * qdisk(5), "Restart in step". */
+#include "internal.h"
+
+/* Return true if the block's node takes no part: it was fenced, has never used the slot, or has
+ * shut down cleanly and its corosync no longer counts the vote. */
+static bool has_given_up(const struct qd_block *b)
+{
+	if (b->state == QD_STATE_EVICTED)
+		return b->has_ext && (b->ext.flags & QD_EXT_FENCED);
+	if (b->state != QD_STATE_NONE)
+		return false;
+	return b->incarnation == 0 ||
+	       (b->has_ext && (b->ext.flags & QD_EXT_LEAVING) && !(b->ext.flags & QD_EXT_VOTING));
+}
+
+static bool beats(const struct qd_member *m)
+{
+	return m->up || (m->beating && !m->silent && !member_evicted(m));
+}
+
+/* Return true if vote_expiry_wait has passed since the peer's last heartbeat, so that none of
+ * its votes can still count. Until then, a member's daemon may be about to write again. */
+static bool is_forgotten(const struct qd_state *s, const struct qd_member *m, uint64_t now_ms)
+{
+	return now_ms >= m->beat_ms + forget_ms(s, m);
+}
+
+/* Return true if corosync shows that no daemon has run on this member for so long that its vote
+ * and any survivor lease have expired. This is the only evidence if the slot is unreadable.
+ * CMAN's daemon sends no messages, so the test does not apply to a node that was last seen
+ * running it. */
+static bool has_no_daemon(const struct qd_state *s, const struct qd_member *m, uint32_t id, uint64_t now_ms)
+{
+	uint64_t since_ms = m->read_ms > s->ring.since_ms ? m->read_ms : s->ring.since_ms;
+
+	return qd_has(s->cs.members & ~s->cs.heard, id) && (m->block.has_ext || !state_lives(m->block.state)) &&
+	       now_ms - since_ms >= forget_ms(s, m) + QD_LEASE_MS;
+}
+
+qd_mask qd_instep_awaited(const struct qd_state *s, const uint32_t wishes[QD_NODE_MAX], uint32_t digest,
+			  uint64_t now_ms)
+{
+	qd_mask awaited = 0;
+
+	for_each_node(id, peers(s)) {
+		const struct qd_member *m = member_see(s, id);
+
+		if (!m->looked || !m->readable)
+			awaited |= has_no_daemon(s, m, id, now_ms) ? 0 : qd_bit(id);
+		else if (wishes[id - 1] != digest && !has_given_up(&m->block) &&
+			 !is_forgotten(s, m, now_ms) && (beats(m) || qd_has(s->cs.members, id)))
+			awaited |= qd_bit(id);
+	}
+	return awaited;
+}
+
+bool qd_instep_votes(const struct qd_state *s)
+{
+	uint32_t votes = node_votes(&s->p, s->cs.members);
+
+	return s->cs.connected && votes >= s->cs.quorum && votes >= configured_quorum(&s->p);
+}
+
+/* Return true if a member's own vote can be relied on. Corosync keeps listing a dead node until
+ * the token times out, which may be long after the node was evicted and fenced. A peer therefore
+ * counts only if:
+ *   - it has shut down its daemon cleanly;
+ *   - it is still a member vote_expiry_wait after its last heartbeat;
+ *   - it is writing heartbeats; or
+ *   - the current membership was formed after its last heartbeat. */
+static bool vote_is_sure(const struct qd_state *s, uint32_t id)
+{
+	const struct qd_member *m = member_see(s, id);
+	const struct qd_block *b = &m->block;
+
+	if (id == s->p.node_id || (b->state == QD_STATE_NONE && has_given_up(b)) || is_forgotten(s, m, m->read_ms))
+		return true;
+	return (beats(m) && m->missed <= 1) || m->beat_ms < s->ring.since_ms;
+}
+
+/* Return true if the members that are certainly alive reach the quorum without the quorum disk. */
+static bool sure_votes_suffice(const struct qd_state *s)
+{
+	qd_mask sure = 0;
+	uint32_t votes;
+
+	for_each_node(id, s->cs.members & s->p.nodes) {
+		if (vote_is_sure(s, id))
+			sure |= qd_bit(id);
+	}
+	votes = node_votes(&s->p, sure);
+	return votes >= s->cs.quorum && votes >= configured_quorum(&s->p);
+}
+
+bool qd_instep_may_leave(const struct qd_state *s)
+{
+	return ring_suffices(s) && sure_votes_suffice(s) && cs_usable(&s->cs) &&
+	       s->life.completed && !s->life.was_silent && !s->alive.words.lun_dead &&
+	       !s->stop.wanted;
+}

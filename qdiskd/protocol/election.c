@@ -1,0 +1,520 @@
+/* Election of the master: bids, acks, conflicts between masters, and handover at shutdown.
+ *
+ * If no live master is seen, the running node with the lowest ID in a partition writes a bid to
+ * its block, and the other running nodes acknowledge the best bidder in theirs. The bidder
+ * becomes master when it has the acks, master_wait cycles have passed, and no peer can still be
+ * master or quorate in another partition. The master publishes the quorate set, which lists the
+ * nodes that may cast the vote. See qdisk-rules(7), "Election". */
+#include "internal.h"
+
+/* The properties by which bidders are ordered. */
+struct bidder {
+	uint32_t id;
+	bool held; /* its bid is held back, for example by a voting mark */
+	struct qd_ring ring; /* the ring ID that it records */
+	uint32_t ticks; /* the age of its bid, in local ticks */
+};
+
+static struct bidder bidder_of(const struct qd_state *s, uint32_t id)
+{
+	const struct qd_member *m = member_see(s, id);
+
+	if (id == s->p.node_id)
+		return (struct bidder){ id, s->elect.bid_held, s->cs.ring, s->elect.bid_ticks };
+	return (struct bidder){ id, (m->block.ext.flags & QD_EXT_HELD_BACK) != 0,
+				m->block.ext.ring, m->bid_ticks };
+}
+
+/* Return true if bidder `a` takes precedence over `b`. The criteria are, in this order:
+ *   - not being held back, since such a bidder can take over immediately;
+ *   - being in the last master's partition;
+ *   - the lower node ID.
+ *
+ * Two bidders may disagree about the last master's partition. To break that deadlock, the second
+ * criterion is dropped once either bid is older than 2 * master_wait cycles. */
+static bool bidder_before(const struct qd_state *s, const struct bidder *a, const struct bidder *b)
+{
+	uint32_t patience = slow_ticks(s, 2 * s->p.t.master_wait);
+	bool use_ring = s->elect.last_master && a->ticks <= patience && b->ticks <= patience;
+	bool a_in = qd_ring_equal(a->ring, s->elect.last_master_ring);
+	bool b_in = qd_ring_equal(b->ring, s->elect.last_master_ring);
+
+	if (a->held != b->held)
+		return b->held;
+	if (use_ring && a_in != b_in)
+		return a_in;
+	return a->id < b->id;
+}
+
+/* ---- Masters ---- */
+
+/* Return true if nodes outside this partition may be quorate without the quorum disk, because of
+ * a quorum mismatch or outage mode. This node must then neither bid nor be master. */
+static bool must_not_rule(const struct qd_state *s)
+{
+	return quorate_elsewhere(s) || qd_outage_awaited(s);
+}
+
+/* The last master's partition has the first turn in an election, unless the master has passed that
+ * turn to a successor. */
+static void successor_prefer(struct qd_state *s)
+{
+	const uint32_t id = partition_successor(s);
+
+	if (id)
+		s->elect.last_master_ring =
+			id == s->p.node_id ? s->cs.ring : member_see(s, id)->block.ext.ring;
+}
+
+void masters_find(struct qd_state *s, struct qd_actions *out)
+{
+	s->master = 0;
+	s->master_count = 0;
+	if (s->role == QD_STATE_MASTER) {
+		s->master = s->p.node_id;
+		s->master_count = 1;
+		s->elect.last_master_ring = s->cs.ring;
+	}
+	for_each_node(id, peers(s)) {
+		const struct qd_member *m = member_see(s, id);
+
+		if (!member_live_master(m))
+			continue;
+		s->master_count++;
+		if (s->master == 0) {
+			s->master = id;
+			s->elect.last_master_ring = m->block.ext.ring;
+		}
+	}
+	if (s->master)
+		s->elect.last_master = s->master;
+	else
+		successor_prefer(s);
+	if (s->master_count > 1)
+		s->master = 0;
+	else if (s->master == s->elect.master_noted)
+		return;
+	else if (s->master == 0)
+		note_add(out, QD_NOTE_MASTER_LOST, s->elect.master_noted, 0, 0);
+	else if (s->master != s->p.node_id)
+		note_add(out, QD_NOTE_MASTER_IS, s->master, 0, 0);
+	if (s->master_count <= 1)
+		s->elect.master_noted = s->master;
+}
+
+/* Recompute the master's quorate set: this node, and the members that are running and record the
+ * same ring ID. CMAN records no ring ID, so its membership is enough. */
+static void mask_update(struct qd_state *s)
+{
+	s->elect.mask = s->cs.members & qd_bit(s->p.node_id);
+	for_each_node(id, s->up & peers(s) & s->cs.members) {
+		const struct qd_block *b = &member_see(s, id)->block;
+		bool runs = b->state == QD_STATE_RUN || b->state == QD_STATE_MASTER;
+
+		if (runs && (!b->has_ext || qd_ring_equal(b->ext.ring, s->cs.ring)))
+			s->elect.mask |= qd_bit(id);
+	}
+}
+
+/* Another partition may keep sending liveness acks, and its members may keep petting their
+ * watchdogs, until it sees this node bid or become master. Allow the longest heartbeat_timeout
+ * for that before the wait of poison-pill fencing starts. */
+static void outsiders_may_pet(struct qd_state *s, uint64_t now_ms)
+{
+	for_each_node(id, peers(s) & ~s->cs.members)
+		member_of(s, id)->may_pet_ms = now_ms + s->longest_ms;
+}
+
+void master_become(struct qd_state *s, uint64_t now_ms, struct qd_actions *out, uint32_t leaver)
+{
+	note_add(out, leaver ? QD_NOTE_TAKEOVER : QD_NOTE_MASTER, leaver, 0, 0);
+	elect_withdraw(s);
+	role_set(s, QD_STATE_MASTER);
+	outsiders_may_pet(s, now_ms);
+	s->partition.successor = 0;
+	masters_find(s, out);
+}
+
+/* Give up the master role. vote_step() withdraws the vote in the same step. */
+static void step_down(struct qd_state *s, struct qd_actions *out)
+{
+	role_set(s, QD_STATE_RUN);
+	s->elect.abdicated = true;
+	s->elect.mask = 0;
+	masters_find(s, out);
+}
+
+static void abdicate(struct qd_state *s, enum qd_note_id why, uint32_t other,
+		     struct qd_actions *out)
+{
+	note_add(out, why, other, 0, 0);
+	step_down(s, out);
+}
+
+/* Run one cycle as master. Step down if a better partition was chosen, if another partition may
+ * be quorate without the disk, or if a second master has a lower node ID. Otherwise update the
+ * quorate set. */
+static void master_step(struct qd_state *s, struct qd_actions *out)
+{
+	uint32_t elsewhere = quorate_elsewhere(s);
+
+	if (s->partition.successor) {
+		step_down(s, out);
+		return;
+	}
+	if (elsewhere) {
+		abdicate(s, QD_NOTE_COUNTED_ELSEWHERE, elsewhere, out);
+		return;
+	}
+	if (qd_outage_awaited(s)) {
+		s->outage.noted = qd_bit(qd_lowest(qd_outage_awaited(s)));
+		abdicate(s, QD_NOTE_OUTAGE_WAITS, qd_lowest(s->outage.noted), out);
+		return;
+	}
+	for_each_node(id, s->master_count > 1 ? peers(s) : 0) {
+		if (!member_live_master(member_see(s, id)))
+			continue;
+		if (id > s->p.node_id) {
+			note_add(out, QD_NOTE_TWO_MASTERS, id, 0, 0);
+			continue;
+		}
+		abdicate(s, QD_NOTE_ABDICATE, id, out);
+		return;
+	}
+	mask_update(s);
+}
+
+/* ---- Bids ---- */
+
+void elect_withdraw(struct qd_state *s)
+{
+	s->elect.bidding = false;
+	s->elect.bid_held = false;
+	s->elect.bid_ticks = 0;
+	s->elect.ack_to = 0;
+	s->elect.ack_other_partition = false;
+}
+
+void elect_forget(struct qd_state *s)
+{
+	elect_withdraw(s);
+	s->master = 0;
+	s->master_count = 0;
+	s->elect.last_master = 0;
+	s->elect.leaver_seen = 0;
+	s->elect.mask = 0;
+	s->elect.quiet_ticks = 0;
+}
+
+/* Advance the age of each peer's bid, and count the ticks without a master in which no node of
+ * the last master's partition has bid. */
+static void bids_count(struct qd_state *s)
+{
+	bool quiet = true;
+
+	for_each_node(id, peers(s)) {
+		struct qd_member *m = member_of(s, id);
+
+		if (!member_bids(m)) {
+			m->bid_ticks = 0;
+			continue;
+		}
+		if (m->bid_sequence != m->block.sequence)
+			m->bid_ticks = 0;
+		m->bid_sequence = m->block.sequence;
+		m->bid_ticks++;
+		if (qd_ring_equal(m->block.ext.ring, s->elect.last_master_ring))
+			quiet = false;
+	}
+	s->elect.quiet_ticks = quiet && s->master_count == 0 ? s->elect.quiet_ticks + 1 : 0;
+}
+
+/* Return the best bidder among the peers, or 0 if no peer bids. */
+static uint32_t bidder_first(const struct qd_state *s)
+{
+	struct bidder best = { 0 };
+
+	for_each_node(id, peers(s)) {
+		struct bidder b = bidder_of(s, id);
+
+		if (member_bids(member_see(s, id)) && (best.id == 0 || bidder_before(s, &b, &best)))
+			best = b;
+	}
+	return best.id;
+}
+
+/* Return for how many ticks the other partitions wait for a bid from the preferred one. A successor
+ * cannot bid before its corosync has formed the new membership. */
+static uint32_t first_turn_ticks(const struct qd_state *s)
+{
+	const uint32_t ticks = slow_ticks(s, 2 * s->p.t.master_wait);
+
+	if (!partition_successor(s))
+		return ticks;
+	return ticks + (s->p.token_ms + s->p.consensus_ms) / s->p.t.interval_ms;
+}
+
+/* Return true if this node may start a bid. */
+static bool may_bid(const struct qd_state *s)
+{
+	bool ring_up = false;
+
+	/* This node must be healthy and have been running for upgrade_wait cycles. */
+	if (s->life.was_silent || s->stop.wanted || s->own.foreign ||
+	    s->role_ticks < slow_ticks(s, s->p.t.upgrade_wait) || must_not_rule(s))
+		return false;
+	for_each_node(id, s->up & peers(s)) {
+		const struct qd_member *m = member_see(s, id);
+
+		if (id < s->p.node_id && qd_has(s->cs.members, id) && member_runs(m))
+			return false; /* only the lowest running ID of a partition bids */
+		if (qd_ring_equal(m->block.ext.ring, s->elect.last_master_ring))
+			ring_up = true;
+	}
+
+	/* The last master's partition has the first turn. Other partitions bid if no peer that
+	 * is up records that ring ID, or if the turn has passed without a bid. */
+	return s->elect.last_master == 0 || qd_ring_equal(s->cs.ring, s->elect.last_master_ring) ||
+	       !ring_up || s->elect.quiet_ticks >= first_turn_ticks(s);
+}
+
+/* Return true if the peer acknowledges the current bid. An ack of an earlier bid does not count. */
+static bool acked(const struct qd_state *s, const struct qd_member *m)
+{
+	return m->block.message == QD_MSG_ACK && m->block.argument == s->p.node_id &&
+	       m->block.sequence == s->elect.bid_sequence;
+}
+
+/* Return true if this node has won the election, leaving aside peers that hold the bid back.
+ *
+ * The bid must be master_wait cycles old, so that competing bids have had time to appear, and
+ * every running peer must have acknowledged it. A peer that does not answer is ignored after 2 *
+ * master_wait cycles. A peer that bids is never ignored, or both bidders could win. */
+static bool bid_acked(const struct qd_state *s)
+{
+	if (!s->elect.bidding || s->elect.bid_ticks < slow_ticks(s, s->p.t.master_wait))
+		return false;
+	for_each_node(id, s->up & peers(s)) {
+		const struct qd_member *m = member_see(s, id);
+
+		if (member_runs(m) && !acked(s, m) && s->elect.bid_ticks < slow_ticks(s, 2 * s->p.t.master_wait))
+			return false;
+	}
+	for_each_node(id, peers(s)) {
+		if (member_bids(member_see(s, id)))
+			return false;
+	}
+	return true;
+}
+
+/* Return the time by which the peer, if it is alive, has certainly reached its heartbeat_timeout
+ * and given up the master role and its bid, allowing for clock drift. Any later read that shows
+ * no new heartbeat proves this; it need not be the read of a tick. */
+static uint64_t new_life_ms(const struct qd_state *s, const struct qd_member *m)
+{
+	return m->beat_ms + qd_law_drift_ms(&s->p.t, promise_of(m, &s->p).dead_ms);
+}
+
+/* Return true if the peer's block records a master or a bid, but this node has never seen a
+ * heartbeat from it. The peer may just have won, and the write of its voting mark may be in
+ * flight. */
+static bool may_be_winning(const struct qd_member *m)
+{
+	return m->known && !m->beating && m->block.has_ext && !member_evicted(m) && !member_fenced(m) &&
+	       (m->block.state == QD_STATE_MASTER || (m->block.state == QD_STATE_RUN && m->block.message == QD_MSG_BID));
+}
+
+/* Return true if a peer that is not trusted as master may nevertheless be acting as one. An
+ * unreadable slot may hide its heartbeats, so the wait does not end while the slot is
+ * unreadable. */
+static bool may_still_rule(const struct qd_state *s, uint32_t id)
+{
+	const struct qd_member *m = member_see(s, id);
+
+	return (member_may_rule(m) || may_be_winning(m)) && (!m->readable || s->cycle.start_ms < new_life_ms(s, m));
+}
+
+bool holds_bid(const struct qd_state *s, uint32_t id, uint64_t now_ms)
+{
+	return mark_makes_wait(s, id, now_ms) || may_still_rule(s, id) || count_before(s, now_ms) == id;
+}
+
+bool elect_look_due(struct qd_state *s, uint64_t now_ms)
+{
+	if (!s->elect.bidding || !s->elect.bid_held)
+		return false;
+	for_each_node(id, peers(s)) {
+		const struct qd_member *m = member_see(s, id);
+
+		if (m->readable && may_still_rule(s, id) && due(s, new_life_ms(s, m), now_ms))
+			return true;
+	}
+	return false;
+}
+
+/* Return the first peer that holds back this node's bid, or 0 if there is none. */
+static uint32_t bid_held_by(const struct qd_state *s, uint64_t now_ms)
+{
+	for_each_node(id, peers(s)) {
+		if (holds_bid(s, id, now_ms))
+			return id;
+	}
+	return 0;
+}
+
+/* Log which peer holds back the bid, and for how many more milliseconds at most. The time is 0,
+ * meaning unknown, while the peer's slot is unreadable. */
+static void bid_held_note(const struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out)
+{
+	const struct qd_member *m = member_see(s, id);
+	uint64_t until_ms = new_life_ms(s, m);
+
+	if (mark_makes_wait(s, id, now_ms))
+		until_ms = m->beat_ms + forget_ms(s, m) + lastman_wait_ms(s, &m->block);
+	else if (count_before(s, now_ms) == id)
+		until_ms = s->ring.first_ms + forget_ms(s, NULL);
+	note_add(out, QD_NOTE_BID_HELD, id, !m->readable ? 0 : until_ms > now_ms ? until_ms - now_ms : 1, 0);
+}
+
+bool elect_won_but_held(const struct qd_state *s)
+{
+	return s->elect.bid_held && bid_acked(s);
+}
+
+static void bid_start(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
+{
+	uint32_t holder = bid_held_by(s, now_ms);
+
+	s->elect.bidding = true;
+	s->elect.bid_ticks = 0;
+	s->elect.ack_to = 0;
+
+	/* Each bid has its own nonzero sequence number, so that old acks do not count for it. */
+	s->elect.bid_sequence++;
+	if (s->elect.bid_sequence == 0)
+		s->elect.bid_sequence = 1;
+	s->elect.bid_held = holder != 0;
+	outsiders_may_pet(s, now_ms);
+	note_add(out, QD_NOTE_BID, s->p.node_id, s->elect.bid_sequence, 0);
+	if (holder)
+		bid_held_note(s, holder, now_ms, out);
+}
+
+/* Withdraw the bid. `better` is the bidder that takes precedence, or 0 for any other reason. */
+static void bid_rescind(struct qd_state *s, uint32_t better, struct qd_actions *out)
+{
+	elect_withdraw(s);
+	note_add(out, QD_NOTE_BID_RESCINDED, s->p.node_id, better, 0);
+}
+
+/* Advance the current bid, and become master if it has won. */
+static void bid_go_on(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
+{
+	uint32_t holder = bid_held_by(s, in->now_ms);
+	bool shown = s->own.completed && s->own.block.message == QD_MSG_BID &&
+		     s->own.block.sequence == s->elect.bid_sequence;
+
+	if (holder && !s->elect.bid_held)
+		bid_held_note(s, holder, in->now_ms, out);
+	s->elect.bid_held = holder != 0;
+
+	/* The bid ages only while it is on the disk, where peers can see it. */
+	if (in->tick && shown)
+		s->elect.bid_ticks++;
+	if (!s->elect.bid_held && bid_acked(s))
+		master_become(s, in->now_ms, out, /* leaver */ 0);
+}
+
+/* Acknowledge a bid. A bidder in another partition is acknowledged only after corosync has
+ * accepted a withdrawal in the current membership, because an earlier cast may still count here. */
+static void ack(struct qd_state *s, uint32_t id, struct qd_actions *out)
+{
+	uint16_t sequence = member_see(s, id)->block.sequence;
+
+	s->elect.ack_other_partition = !qd_has(s->cs.members, id);
+	if (s->elect.ack_other_partition && !vote_zero_confirmed(s)) {
+		s->elect.ack_to = 0;
+		return;
+	}
+	if (s->elect.ack_to != id || s->elect.ack_sequence != sequence)
+		note_add(out, QD_NOTE_ACK, id, sequence, 0);
+	s->elect.ack_to = id;
+	s->elect.ack_sequence = sequence;
+}
+
+/* ---- Handover ---- */
+
+/* Return the ID of a master that has shut down and named this node as its successor, if this
+ * node may take over without an election. Otherwise return 0. */
+static uint32_t handed_over(const struct qd_state *s, const struct qd_input *in)
+{
+	const struct qd_member *m;
+
+	/* The offer is valid only at the first tick after the master was last seen live. A
+	 * successor that was stalled could otherwise take over long after the others have
+	 * elected a master. */
+	if (!in->tick || s->elect.leaver_seen == 0 || s->life.was_silent || s->stop.wanted)
+		return 0;
+	m = member_see(s, s->elect.leaver_seen);
+	if (m->block.state != QD_STATE_NONE || !(m->block.ext.flags & QD_EXT_LEAVING) ||
+	    m->block.ext.successor != s->p.node_id ||
+	    !qd_ring_equal(m->block.ext.ring, s->cs.ring))
+		return 0;
+
+	/* An election that has begun takes precedence, and the usual safety waits apply. */
+	if (s->elect.bidding || bidder_first(s) || bid_held_by(s, in->now_ms) ||
+	    must_not_rule(s))
+		return 0;
+	return s->elect.leaver_seen;
+}
+
+/* Run one cycle as a running node that sees no master: take over, bid, or acknowledge a bidder. */
+static void candidate_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
+{
+	uint32_t first = bidder_first(s);
+	uint32_t leaver = handed_over(s, in);
+	struct bidder me = bidder_of(s, s->p.node_id);
+	struct bidder other = { 0 };
+
+	if (!s->elect.bidding)
+		me.held = bid_held_by(s, in->now_ms) != 0; /* as if it were bidding */
+	if (leaver) {
+		master_become(s, in->now_ms, out, leaver);
+		return;
+	}
+	if (first)
+		other = bidder_of(s, first);
+	if (s->elect.bidding && (s->life.was_silent || s->stop.wanted || must_not_rule(s)))
+		bid_rescind(s, 0, out);
+	else if (s->elect.bidding && first && bidder_before(s, &other, &me))
+		bid_rescind(s, first, out);
+	else if (s->elect.bidding)
+		bid_go_on(s, in, out);
+	else if (in->tick && may_bid(s) && (!first || bidder_before(s, &me, &other)))
+		bid_start(s, in->now_ms, out);
+	if (s->elect.bidding || s->role != QD_STATE_RUN)
+		return;
+	if (first && !s->life.was_silent)
+		ack(s, first, out);
+	else
+		elect_withdraw(s);
+}
+
+void elect_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
+{
+	if (s->stop.leaving)
+		return; /* this node is only waiting for its successor */
+	masters_find(s, out);
+	if (in->tick)
+		bids_count(s);
+	if (s->role == QD_STATE_RUN && s->master_count == 0)
+		candidate_step(s, in, out);
+	else
+		elect_withdraw(s);
+	if (s->role == QD_STATE_MASTER)
+		master_step(s, out);
+	else
+		s->elect.mask = 0;
+	if (in->tick)
+		s->elect.leaver_seen = s->master != s->p.node_id ? s->master : 0;
+}

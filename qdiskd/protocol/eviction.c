@@ -1,0 +1,140 @@
+/* Eviction. The master writes an eviction into the slot of a dead node, which self-fences if it
+ * reads it, and can ask corosync to kill the node. Fencing follows in qdiskd/protocol/fence.c. See
+ * qdisk-rules(7), "Death" and "Evictions". */
+#include "internal.h"
+
+/* Intervals of the victim between its eviction and the kill request. A victim that can read the
+ * disk has self-fenced by then. */
+#define KILL_AFTER 2u
+
+/* Request the write of an eviction. It is a copy of the victim's last valid block, so that the
+ * voting mark, its view and the ring ID survive: the victim's corosync may still count the vote. */
+static void eviction_write(struct qd_state *s, uint32_t id, uint64_t wall_s, struct qd_actions *out)
+{
+	const struct qd_member *m = member_see(s, id);
+	struct qd_action *a = action_add(out, QD_ACT_WRITE);
+	struct qd_status_ext *ext = &a->block.ext;
+
+	a->node = id;
+	a->block = m->block;
+	a->block.state = QD_STATE_EVICTED;
+	a->block.node_id = id;
+	a->block.writer_id = s->p.node_id;
+	a->block.wall_s = wall_s;
+	a->block.message = QD_MSG_NONE;
+	a->block.has_ext = true;
+	ext->victim_incarnation = m->block.incarnation;
+	ext->flags &= QD_EXT_VOTING | QD_EXT_ARMED | QD_EXT_WAITS | QD_EXT_ALONE | QD_EXT_IN_USE | QD_EXT_MAY_GO_ON |
+		      QD_EXT_GOES_ON | QD_EXT_BOUND;
+	ext->successor = 0;
+
+	/* An unreadable slot may hide a voting mark. An empty view makes every bidder wait for
+	 * it. */
+	if (!m->readable) {
+		ext->flags |= QD_EXT_VOTING;
+		ext->view = 0;
+	}
+	if (member_fenced(m))
+		ext->flags |= QD_EXT_FENCED;
+}
+
+static void evict(struct qd_state *s, uint32_t id, uint64_t wall_s, struct qd_actions *out)
+{
+	struct qd_member *m = member_of(s, id);
+
+	eviction_write(s, id, wall_s, out);
+	m->evicted = true;
+	m->evicted_incarnation = m->block.incarnation;
+	m->up = false;
+	m->seen = 0;
+	s->up &= ~qd_bit(id);
+
+	/* Do not wait for the next read: a delayed write of the victim may overwrite the
+	 * eviction. */
+	s->elect.mask &= ~qd_bit(id);
+	m->kill_in = (uint8_t)(KILL_AFTER * look_ticks(m, &s->p));
+}
+
+/* Count down to the kill request, and send it if the victim is still a member and not fenced.
+ *
+ * The request is delayed because a victim that reads its eviction resets itself. The message
+ * would then stay queued in the local corosync until the next membership, where it could kill
+ * the corosync of the rebooted node. */
+static void kill_step(struct qd_state *s, uint32_t id, struct qd_actions *out)
+{
+	struct qd_member *m = member_of(s, id);
+
+	if (!m->kill_in || --m->kill_in || !s->p.allow_kill || !member_evicted(m) || !cs_usable(&s->cs) ||
+	    !qd_has(s->cs.members, id) || member_fenced(m))
+		return;
+	note_add(out, QD_NOTE_KILL, id, 0, 0);
+	action_add(out, QD_ACT_KILL)->node = id;
+}
+
+/* Return true if the slot became unreadable less than two intervals ago. A block that is being
+ * written at this moment can look the same, so the peer may be alive. */
+static bool may_beat_now(const struct qd_state *s, const struct qd_member *m)
+{
+	return !m->readable && s->cycle.start_ms - m->read_ms < 2 * (uint64_t)s->p.t.interval_ms;
+}
+
+/* A running node resets itself when it reads its eviction. If the node is in another partition and
+ * its fence device then fails, neither partition could run the services. Such a node is therefore
+ * evicted only after its fence agent has succeeded. */
+static bool eviction_requested(const struct qd_state *s, uint32_t id)
+{
+	const struct qd_member *m = member_see(s, id);
+	const bool elsewhere = m->up && !qd_has(s->cs.members, id);
+	const bool agent_first = elsewhere && fences_by_agents(s) && !m->fence_wanted_lun;
+
+	return m->evict_next_tick || (m->fence_wanted && !agent_first);
+}
+
+/* Evict a peer if necessary, or repair its eviction. The master calls this at each tick. */
+static void evict_peer(struct qd_state *s, uint32_t id, uint64_t wall_s, struct qd_actions *out)
+{
+	struct qd_member *m = member_of(s, id);
+	bool written = m->readable && m->block.state == QD_STATE_EVICTED;
+
+	/* A block without an observed heartbeat may be left over from long ago. */
+	if (!m->known || !m->beating)
+		return;
+	if (!member_evicted(m)) {
+		if (!state_lives(m->block.state) ||
+		    (!eviction_requested(s, id) && (!m->dead || may_beat_now(s, m))))
+			return;
+		note_add(out, QD_NOTE_EVICTION, id, m->missed, 0);
+		evict(s, id, wall_s, out);
+	} else if (m->readable && !written && m->missed == 0) {
+		/* The evicted incarnation has overwritten its eviction: it is undead. */
+		note_add(out, QD_NOTE_NODE_UNDEAD, id, 0, 0);
+		note_add(out, QD_NOTE_EVICTION_AGAIN, id, 0, 0);
+		m->fence_undefined = false;
+		evict(s, id, wall_s, out);
+	} else if (!written && (m->readable || m->dead)) {
+		eviction_write(s, id, wall_s, out); /* the eviction is not on the disk yet */
+	} else if (written && member_fenced(m) && !(m->block.ext.flags & QD_EXT_FENCED)) {
+		eviction_write(s, id, wall_s, out); /* record the successful fencing */
+	}
+}
+
+void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
+{
+	if (!in->tick)
+		return;
+	for_each_node(id, peers(s)) {
+		struct qd_member *m = member_of(s, id);
+
+		if (!m->dead && !m->evicted && !m->fence_wanted && !m->evict_next_tick &&
+		    !m->fencing_lun && !s->elect.bid_held)
+			continue; /* nothing to do for this peer */
+		kill_step(s, id, out);
+
+		/* Only a quorate master with a current heartbeat evicts. A bidder may only
+		 * fence. */
+		if (s->role == QD_STATE_MASTER && !s->life.was_silent && !s->stop.leaving && s->cs.connected && s->cs.quorate)
+			evict_peer(s, id, in->wall_s, out);
+		m->evict_next_tick = false;
+		evict_fence(s, id, in, out);
+	}
+}

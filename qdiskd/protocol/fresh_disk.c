@@ -1,0 +1,38 @@
+/* Withholds the vote of a fresh quorum disk until the whole cluster uses that disk.
+ *
+ * A node that is moved to a new disk alone would become master there, while the other nodes keep
+ * using the old disk. After a network failure both sides would be quorate. A disk therefore
+ * gives no vote until every configured node has written a heartbeat to it or is known to be
+ * fenced, which includes an administrator's confirmation. From then on the blocks carry
+ * QD_EXT_IN_USE, so adding a node later has no effect. See qdisk-rules(7), "A new LUN". */
+#include "internal.h"
+
+/* Return true if the block proves that the cluster already uses this disk.
+ *
+ * Older daemons, which advertise no eviction_timeout, do not set the flag, so their voting mark
+ * counts instead. The voting mark of a current daemon does not, because it may be set at startup
+ * without a vote. A block of CMAN counts as such, but only after more than one read, because a
+ * torn read looks the same. */
+static bool shows_use(const struct qd_block *b, const struct qd_member *m)
+{
+	const uint32_t signs = QD_EXT_IN_USE | (b->ext.death_ms ? 0u : QD_EXT_VOTING);
+
+	return b->has_ext ? (b->ext.flags & signs) != 0 : m->readable && (m->missed || m->beating);
+}
+
+void fresh_disk_look(struct qd_state *s, const struct qd_slot *slots)
+{
+	bool missing = false;
+
+	if (s->lun_in_use)
+		return;
+	for_each_node(id, s->p.nodes) {
+		const struct qd_slot *slot = &slots[id - 1];
+		bool beaten = slot->result == QD_SLOT_OK && slot->block.incarnation != 0;
+
+		s->lun_in_use = s->lun_in_use || (beaten && shows_use(&slot->block, member_see(s, id)));
+		missing = missing ||
+			  (id != s->p.node_id && !beaten && !member_fenced(member_see(s, id)));
+	}
+	s->lun_in_use = s->lun_in_use || !missing;
+}

@@ -1,0 +1,261 @@
+/* This node's own slot. Checks the slot before every write, to detect evictions, stale reads and
+ * duplicate node IDs, and builds the status block that is written to it. See qdisk-rules(7),
+ * "Own block". */
+#include "internal.h"
+
+static const char version[QD_VERSION_LEN] = QD_VERSION;
+
+/* On the first read, take over the previous daemon's voting mark, advertised quorum and ring ID,
+ * because corosync may still count that daemon's vote.
+ *
+ * The slot does not show how that daemon voted if it is unreadable, torn, written by CMAN or
+ * unused (the daemon may have used another disk), or if the daemon may have been in outage mode.
+ * In those cases, assume a vote in an empty view, which makes every bidder wait. */
+static void mark_take(struct qd_state *s, const struct qd_slot *slot)
+{
+	const bool tells = slot->result == QD_SLOT_OK && slot->block.has_ext && slot->block.incarnation;
+	const uint32_t ended = slot->block.ext.flags & (QD_EXT_LEAVING | QD_EXT_FENCED);
+
+	if (s->own.mark_taken)
+		return;
+	s->own.mark_taken = true;
+	if (s->outage.bound && (tells ? (slot->block.ext.flags & QD_EXT_MAY_GO_ON) && !ended : s->p.without_disk))
+		s->outage.shown_ms = s->life.start_ms;
+	if (!tells || s->outage.shown_ms) {
+		s->vote.mark = true;
+		s->vote.view = 0;
+	} else if (slot->block.ext.flags & QD_EXT_VOTING) {
+		s->vote.mark = true;
+		s->vote.view = slot->block.ext.view;
+	}
+	if (tells) {
+		s->own.shown_quorum = slot->block.ext.quorum;
+
+		/* Finding this ring ID again proves a long-running corosync only if the block
+		 * does not itself report a recent restart. */
+		if (!(slot->block.ext.flags & QD_EXT_NEW))
+			s->ring.past = slot->block.ext.ring;
+	}
+}
+
+/* Return true if the writer of an eviction may be CMAN. Only CMAN writes evictions without an
+ * extension; from any other writer such a block is torn, and its victim is unknown. */
+static bool writer_may_be_legacy(const struct qd_state *s, const struct qd_block *b)
+{
+	const struct qd_member *writer;
+
+	if (!qd_has(s->p.nodes, b->writer_id) || b->writer_id == s->p.node_id)
+		return false;
+	writer = member_see(s, b->writer_id);
+	return !(writer->known && writer->block.has_ext);
+}
+
+/* Return true if this node must obey the eviction in its slot.
+ *
+ * An eviction applies if it names the current incarnation. Until that incarnation has completed
+ * a write, one that names the previous incarnation of this process applies too, so that a
+ * stalled daemon cannot escape by starting over. Older evictions are ignored; otherwise the node
+ * would self-fence after every boot. An eviction by CMAN names no incarnation, and applies once
+ * this process has completed a write. */
+static bool eviction_is_mine(const struct qd_state *s, const struct qd_block *b)
+{
+	uint64_t victim = b->ext.victim_incarnation;
+
+	if (!b->has_ext)
+		return (s->life.completed || s->life.past_incarnation) &&
+		       writer_may_be_legacy(s, b);
+	return victim == s->life.incarnation || (!s->life.completed && s->life.past_incarnation &&
+						 victim == s->life.past_incarnation);
+}
+
+/* Exit because another node uses this node's ID. */
+static enum own own_twin(struct qd_state *s, const struct qd_block *b, struct qd_actions *out)
+{
+	note_add(out, QD_NOTE_TWIN, s->p.node_id, b->incarnation, 0);
+	exit_with(s, out, QD_EXIT_TWIN);
+	return OWN_END;
+}
+
+/* Handle a foreign block that appears after this incarnation has completed a write. Return false
+ * if the daemon must exit.
+ *
+ * A single such block may be a delayed write of an earlier incarnation, so it only withdraws the
+ * vote. A new heartbeat of the same foreign incarnation, after this node has overwritten the
+ * first, proves a duplicate node ID. */
+static bool own_foreign(struct qd_state *s, const struct qd_block *b, struct qd_actions *out)
+{
+	bool again = s->own.foreign_incarnation == b->incarnation;
+
+	if (again && s->own.foreign_written && s->own.foreign_beat != qd_block_beat(b)) {
+		(void)own_twin(s, b, out);
+		return false;
+	}
+	if (!again || !s->own.foreign)
+		note_add(out, QD_NOTE_FOREIGN, s->p.node_id, b->writer_id, (uint64_t)b->state);
+	if (!again || s->own.foreign_beat != qd_block_beat(b))
+		s->own.foreign_written = false;
+	s->own.foreign = true;
+	s->own.foreign_incarnation = b->incarnation;
+	s->own.foreign_beat = qd_block_beat(b);
+	return true;
+}
+
+/* Handle a block of this incarnation that is older than its last completed write.
+ *
+ * Either the storage path returns stale data, or a write that was reported as failed has
+ * overwritten a newer one. Stale data could hide an eviction, so the whole read is discarded.
+ * Writing again repairs the second case, but does not count as a heartbeat. */
+static enum own own_stale(struct qd_state *s, const struct qd_block *b, struct qd_actions *out)
+{
+	if (!s->vote.stale_noted)
+		note_add(out, QD_NOTE_OWN_STALE, s->p.node_id, qd_block_beat(b),
+			 s->life.completed_beat);
+	s->vote.stale_noted = true;
+	s->own.unreadable = true;
+	return OWN_BLIND;
+}
+
+/* This daemon always writes an extension, so a block of this incarnation without one is torn. */
+static bool own_torn(const struct qd_state *s, const struct qd_block *b)
+{
+	return b->incarnation == s->life.incarnation && !b->has_ext && b->state != QD_STATE_EVICTED;
+}
+
+void own_forget(struct qd_state *s)
+{
+	s->own.completed = false;
+	s->own.foreign = false;
+	s->own.foreign_incarnation = 0;
+}
+
+enum own own_check(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
+{
+	const struct qd_slot *slot = &in->slots[s->p.node_id - 1];
+	const struct qd_block *b = &slot->block;
+
+	s->cycle.read_ok = false;
+	if (slot->result == QD_SLOT_OK)
+		promise_read(s, b);
+	mark_take(s, slot);
+	if (slot->result != QD_SLOT_OK || own_torn(s, b)) {
+		if (!s->own.unreadable)
+			note_add(out, QD_NOTE_OWN_SLOT_BAD, s->p.node_id, 0, 0);
+		s->own.unreadable = true;
+		return OWN_FINE;
+	}
+	if (s->own.unreadable && !s->vote.stale_noted)
+		note_add(out, QD_NOTE_SLOT_GOOD, s->p.node_id, 0, 0);
+	s->own.unreadable = false;
+	if (b->state == QD_STATE_EVICTED) {
+		if (eviction_is_mine(s, b)) {
+			self_fence(s, out, QD_FENCED_EVICTED);
+			return OWN_END;
+		}
+	} else if (b->incarnation == s->life.incarnation && b->writer_id == s->p.node_id) {
+		/* This daemon never wrote such a high sequence number. The machine was restored
+		 * from a memory snapshot, so leave the slot to the instance that kept running. */
+		if (b->has_ext && b->ext.beat > s->life.beat)
+			return own_twin(s, b, out);
+		if (s->life.completed && qd_block_beat(b) < s->life.completed_beat)
+			return own_stale(s, b, out);
+		s->vote.stale_noted = false;
+		s->own.foreign = false;
+	} else if (s->life.completed && !own_foreign(s, b, out)) {
+		return OWN_END;
+	}
+	s->cycle.read_ok = true;
+	return OWN_FINE;
+}
+
+/* Fill in the block's election message: a bid, an ack or none. */
+static void own_message(const struct qd_state *s, struct qd_block *b)
+{
+	if (s->elect.bidding) {
+		b->message = QD_MSG_BID;
+		b->sequence = s->elect.bid_sequence;
+		b->argument = s->p.node_id;
+	} else if (s->elect.ack_to) {
+		b->message = QD_MSG_ACK;
+		b->sequence = s->elect.ack_sequence;
+		b->argument = s->elect.ack_to;
+	} else {
+		b->sequence = s->elect.bid_sequence;
+	}
+}
+
+/* Fill in the block's extension, and advance the heartbeat sequence number. */
+static void own_ext(struct qd_state *s, const struct qd_input *in, struct qd_status_ext *ext)
+{
+	/* During a disk outage the watchdog is petted indefinitely, so peers must not rely on
+	 * it. */
+	const bool armed = in->watchdog_ms && !(s->alive.away && fences_by_agents(s));
+
+	*ext = (struct qd_status_ext){
+		.beat = ++s->life.beat,
+		.interval_ms = s->p.t.interval_ms,
+		.tko = s->p.t.tko,
+		.death_ms = s->p.death_ms,
+		.counted_ms = (uint32_t)qd_law_counted_ms(&s->p),
+		.ring = s->cs.ring,
+		.members = s->cs.members,
+		.flags = (s->vote.mark ? QD_EXT_VOTING : 0u) |
+			 (s->stop.leaving ? QD_EXT_LEAVING : 0u) |
+			 (s->elect.bidding && s->elect.bid_held ? QD_EXT_HELD_BACK : 0u) |
+			 (armed ? QD_EXT_ARMED : 0u) | (s->fitness.enough ? 0u : QD_EXT_UNFIT) |
+			 QD_EXT_WAITS | (lastman_alone(s) ? QD_EXT_ALONE : 0u) |
+			 (s->lun_in_use ? QD_EXT_IN_USE : 0u) |
+			 (count_new(s, in->now_ms) ? QD_EXT_NEW : 0u) |
+			 (s->booted ? QD_EXT_BOOTED : 0u) | outage_flags(s) | s->partition.results,
+		.view = s->vote.mark ? s->vote.view : 0,
+		.successor = s->stop.leaving ? s->stop.successor : s->partition.successor,
+		.quorum = count_show(s),
+		.watchdog_ms = in->watchdog_ms && in->watchdog_ms < qd_law_watchdog_ms(&s->p)
+				       ? 1000 * qd_law_watchdog_s(&s->p)
+				       : in->watchdog_ms,
+		.fence_victim = s->fenced.victim,
+		/* Older versions reject a block that contains an unknown result. */
+		.fence_result =
+			s->fenced.result == QD_FENCE_LOCKED ? QD_FENCE_SUCCESS : s->fenced.result,
+		.fence_wall_s = s->fenced.wall_s,
+		.maintenance_order = s->maintenance.order,
+		.maintenance_s = qd_maintenance_s(s, in->now_ms),
+	};
+	memcpy(ext->node_name, s->p.node_name, sizeof(ext->node_name));
+	memcpy(ext->version, version, sizeof(ext->version));
+	ext->flags |= fencing_input_flags(in);
+}
+
+void own_write(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
+{
+	bool scored = s->p.heuristic_count > 0;
+	struct qd_action *a;
+	struct qd_block *b;
+
+	/* The shutdown record is the last block, unless the quorum has dropped since it was
+	 * written. */
+	if (qd_has_left(s) && !count_shrunk(s))
+		return;
+	a = action_add(out, QD_ACT_WRITE);
+	b = &a->block;
+	*b = (struct qd_block){
+		.node_id = s->p.node_id,
+		.writer_id = s->p.node_id,
+		.wall_s = in->wall_s,
+		.state = s->stop.leaving ? QD_STATE_NONE : s->role,
+		/* Like CMAN, record a score of 0/0 if there are no heuristics. */
+		.score = (uint16_t)(scored ? s->fitness.score : 0),
+		.score_max = (uint16_t)(scored ? s->fitness.score_max : 0),
+		.incarnation = s->life.incarnation,
+		.online = s->stop.leaving ? 0 : s->up | qd_bit(s->p.node_id),
+		.master_mask = s->role == QD_STATE_MASTER && !s->stop.leaving ? s->elect.mask : 0,
+		.has_ext = true,
+	};
+	if (!s->stop.leaving)
+		own_message(s, b);
+	own_ext(s, in, &b->ext);
+	a->node = s->p.node_id;
+	s->own.block = *b;
+	lastman_writes(s, in->now_ms);
+	s->own.completed = false;
+	s->cycle.write_out = true;
+}

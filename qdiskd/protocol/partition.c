@@ -1,0 +1,315 @@
+/* Choose the partition that keeps quorum when the network fails.
+ *
+ * When corosync's traffic stalls while all nodes keep writing heartbeats, each node probes its
+ * surroundings once (daemon/probe.c) and records the results in its block. Corosync needs several
+ * seconds to form the new membership. At that moment, and before it casts the vote there, the master
+ * ranks the partitions. If another partition ranks higher, the master steps down and names a
+ * successor, whose partition gets the first turn in the election. Corosync waits for the votes
+ * meanwhile, so the winning partition does not lose quorum.
+ *
+ * Only the master decides, so the nodes need not agree on the ranking. This file affects who is
+ * elected and nothing else: the voting marks alone keep two partitions from being quorate.
+ * See qdisk-rules(7), "Partitions". */
+#include "internal.h"
+
+/* Traffic counts as stalled when a test message has been under way for this fraction of the token
+ * timeout. A message normally returns within milliseconds. */
+#define STALL_TOKEN_FRACTION 4u
+
+/* A peer that has missed more heartbeats than this may be dead, and is not offered the master role. */
+#define MISSED_MAX 2u
+
+static bool is_running(const struct qd_state *s)
+{
+	return s->role == QD_STATE_RUN || s->role == QD_STATE_MASTER;
+}
+
+/* Return the peers that could become master. CMAN's daemons report no membership and no results. */
+static qd_mask eligible_peers(const struct qd_state *s)
+{
+	qd_mask eligible = 0;
+
+	for_each_node (id, s->up & peers(s)) {
+		const struct qd_member *m = member_see(s, id);
+
+		if (!m->block.has_ext || m->missed > MISSED_MAX)
+			continue;
+		if (m->fencing || member_fenced(m) || member_locked(m))
+			continue;
+		if (member_runs(m) || member_live_master(m))
+			eligible |= qd_bit(id);
+	}
+	return eligible;
+}
+
+/* Each node probes the fence device of the next node, in the cyclic order of their IDs. Each node's
+ * device then sees one login, and every partition has a node that probes a device of another partition. */
+static uint32_t probe_target(qd_mask nodes, uint32_t id)
+{
+	return qd_next(nodes, id);
+}
+
+/* ---- The probes ---- */
+
+static void probes_begin(struct qd_state *s, qd_mask members, struct qd_actions *out)
+{
+	struct qd_partition *p = &s->partition;
+
+	p->nodes = members & (s->up | qd_bit(s->p.node_id));
+	p->ring = s->cs.ring;
+	p->probe_id++;
+	p->probe_target = probe_target(p->nodes, s->p.node_id);
+	p->fence_failures = 0;
+	p->reconsidered = false;
+	note_add(out, QD_NOTE_PROBING, p->probe_target, 0, 0);
+}
+
+/* The time must also be long enough for a dead peer to miss more than MISSED_MAX heartbeats. */
+static uint32_t stall_ms(const struct qd_state *s)
+{
+	const uint32_t token_ms = s->p.token_ms / STALL_TOKEN_FRACTION,
+		       heartbeats_ms = (MISSED_MAX + 2) * s->slowest_ms;
+
+	return token_ms > heartbeats_ms ? token_ms : heartbeats_ms;
+}
+
+static bool traffic_stalled(const struct qd_state *s, uint64_t now_ms)
+{
+	return s->cs.test_sent_ms && !s->cs.in_sync && now_ms >= s->cs.test_sent_ms + stall_ms(s);
+}
+
+/* A dead node stalls the traffic too. Probing would then only get in the way of its fencing. */
+static bool all_members_write_heartbeats(const struct qd_state *s)
+{
+	const qd_mask eligible = s->cs.members & eligible_peers(s);
+
+	for_each_node (id, s->cs.members & peers(s) & ~eligible) {
+		const struct qd_member *m = member_see(s, id);
+
+		if (m->beating && m->block.state != QD_STATE_NONE)
+			return false;
+	}
+	return eligible != 0;
+}
+
+static void probes_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
+{
+	struct qd_partition *p = &s->partition;
+	const bool stalled = traffic_stalled(s, in->now_ms);
+	const bool begun = p->nodes && qd_ring_equal(p->ring, s->cs.ring);
+
+	if (stalled)
+		p->stalled_ms = in->now_ms;
+	if (stalled && !begun && all_members_write_heartbeats(s))
+		probes_begin(s, s->cs.members, out);
+
+	/* Corosync may deliver the test message just before it announces the new membership, so the
+	 * results outlast the stall for a moment. */
+	if (!p->separated && in->now_ms - p->stalled_ms >= stall_ms(s))
+		p->nodes = 0;
+	p->results = p->nodes && in->probe.id == p->probe_id
+			     ? in->probe.results & QD_EXT_PROBE_RESULTS
+			     : 0;
+	if (p->nodes && p->fence_failures >= QD_FENCE_FAILURES_MAX)
+		p->results |= QD_EXT_FENCING_FAILS;
+}
+
+/* ---- The ranking ---- */
+
+static uint32_t flags_of(const struct qd_state *s, uint32_t id)
+{
+	if (id != s->p.node_id)
+		return member_see(s, id)->block.ext.flags;
+	return s->partition.results | (s->fitness.enough ? 0u : QD_EXT_UNFIT);
+}
+
+/* Return the nodes among `nodes` whose blocks have this flag. */
+static qd_mask nodes_with(const struct qd_state *s, qd_mask nodes, uint32_t flag)
+{
+	qd_mask found = 0;
+
+	for_each_node (id, nodes)
+		found |= flags_of(s, id) & flag ? qd_bit(id) : 0;
+	return found;
+}
+
+static bool is_majority(const struct qd_state *s, uint32_t votes)
+{
+	return 2 * votes > node_votes(&s->p, s->p.nodes);
+}
+
+/* A majority of the nodes would keep quorum without the quorum disk. It must not lose because a single
+ * probe is slow, so it counts as able to fence until its fencing has failed. */
+static bool can_fence_others(const struct qd_state *s, qd_mask members, qd_mask running)
+{
+	if (nodes_with(s, running, QD_EXT_FENCING_FAILS))
+		return false;
+	if (is_majority(s, node_votes(&s->p, members)))
+		return true;
+	for_each_node (id, nodes_with(s, running, QD_EXT_CAN_FENCE)) {
+		if (!qd_has(members, probe_target(s->partition.nodes, id)))
+			return true;
+	}
+	return false;
+}
+
+/* A node that runs the services and can fence may still be cut off from its clients, if it reaches
+ * the fence devices over another network. Its services therefore count only if something speaks for
+ * them, or if they could not be taken over anyway. */
+static bool keeps_services(const struct qd_state *s, qd_mask running, bool can_fence)
+{
+	const qd_mask serving = nodes_with(s, running, QD_EXT_SERVING);
+
+	return can_fence ? nodes_with(s, serving, QD_EXT_KEEP_SERVICES) != 0 : serving != 0;
+}
+
+/* The value of a partition by each criterion, at [enum qd_criterion]. More is better. */
+struct ranking {
+	uint32_t value[QD_CRITERIA];
+};
+
+static struct ranking ranking_of(const struct qd_state *s, qd_mask members)
+{
+	const qd_mask running = members & (eligible_peers(s) | qd_bit(s->p.node_id));
+	const uint32_t votes = node_votes(&s->p, members);
+	const bool can_fence = can_fence_others(s, members, running);
+
+	return (struct ranking){ {
+		[QD_BY_QUORUM] = votes + s->p.votes >= configured_quorum(&s->p),
+		[QD_BY_HEURISTICS] = nodes_with(s, running, QD_EXT_UNFIT) != running,
+		[QD_BY_FENCING] = can_fence,
+		[QD_BY_NETWORK] = nodes_with(s, running, QD_EXT_NO_NETWORK) != running,
+		[QD_BY_VOTES] = votes,
+		[QD_BY_PACEMAKER] = nodes_with(s, running, QD_EXT_ACTIVE) != 0,
+		[QD_BY_SERVICES] = keeps_services(s, running, can_fence),
+	} };
+}
+
+/* Return the criterion by which `a` outranks `b`, or QD_CRITERIA if it does not. */
+static enum qd_criterion outranks(const struct ranking *a, const struct ranking *b)
+{
+	for (enum qd_criterion c = 0; c < QD_CRITERIA; c++) {
+		if (a->value[c] != b->value[c])
+			return a->value[c] > b->value[c] ? c : QD_CRITERIA;
+	}
+	return QD_CRITERIA;
+}
+
+/* Return the partition of a separated node. The other side may form its membership a little later
+ * than this one. Until then, all separated nodes that have not formed one are assumed to be together. */
+static qd_mask partition_of(const struct qd_state *s, uint32_t id)
+{
+	qd_mask undecided = 0;
+
+	if (!qd_has(member_see(s, id)->block.ext.members, s->p.node_id))
+		return (member_see(s, id)->block.ext.members & peers(s) & ~s->cs.members) |
+		       qd_bit(id);
+	for_each_node (other, s->partition.separated) {
+		if (qd_has(member_see(s, other)->block.ext.members, s->p.node_id))
+			undecided |= qd_bit(other);
+	}
+	return undecided;
+}
+
+/* Return the reason for the log. A majority may not have reached any fence device. */
+static enum qd_criterion reason_of(const struct qd_state *s, const struct ranking *winner,
+				   const struct ranking *loser)
+{
+	const enum qd_criterion c = outranks(winner, loser);
+
+	return c == QD_BY_FENCING && is_majority(s, winner->value[QD_BY_VOTES]) ? QD_BY_VOTES : c;
+}
+
+/* Name a successor if one of these nodes is in a better partition than this node. If `must_fence` is
+ * true, only a partition that can fence is considered. */
+static void successor_choose(struct qd_state *s, qd_mask candidates, bool must_fence,
+			     struct qd_actions *out)
+{
+	const struct ranking own = ranking_of(s, s->cs.members);
+	struct ranking best = own;
+
+	for_each_node (id, candidates & eligible_peers(s)) {
+		const struct ranking other = ranking_of(s, partition_of(s, id));
+
+		if (!other.value[QD_BY_QUORUM] || (must_fence && !other.value[QD_BY_FENCING]))
+			continue;
+		if (outranks(&other, &best) != QD_CRITERIA) {
+			best = other;
+			s->partition.successor = id;
+		}
+	}
+	if (s->partition.successor)
+		note_add(out, QD_NOTE_BETTER_PARTITION, s->partition.successor,
+			 reason_of(s, &best, &own), 0);
+}
+
+/* A master that has cast the vote may have begun to fence, so a late probe result does not depose
+ * it. It reconsiders once, after repeated failures and between two attempts, so that its fencing
+ * cannot cross that of the other partition. */
+static bool must_reconsider(const struct qd_state *s)
+{
+	if (s->partition.reconsidered || !(s->partition.results & QD_EXT_FENCING_FAILS))
+		return false;
+	for_each_node (id, peers(s)) {
+		if (member_see(s, id)->fencing)
+			return false;
+	}
+	return true;
+}
+
+/* ---- The interface ---- */
+
+/* Update the set of separated nodes, and return those that have left since the previous cycle. A
+ * node that has stopped, restarted or been fenced is no longer a rival. */
+static qd_mask separated_update(struct qd_state *s)
+{
+	struct qd_partition *p = &s->partition;
+	const qd_mask left = p->members & ~s->cs.members & s->up;
+
+	p->separated = (p->separated | left) & s->up & ~s->cs.members;
+	for_each_node (id, p->separated) {
+		if (member_fenced(member_see(s, id)) || member_locked(member_see(s, id)))
+			p->separated &= ~qd_bit(id);
+	}
+	return left;
+}
+
+void partition_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
+{
+	struct qd_partition *p = &s->partition;
+	qd_mask left;
+
+	if (!is_running(s) || s->stop.wanted) {
+		*p = (struct qd_partition){ .probe_id = p->probe_id };
+		return;
+	}
+	left = separated_update(s);
+	if (!p->nodes && (p->separated & eligible_peers(s)))
+		probes_begin(s, p->members | p->separated, out); /* no stall was noticed */
+	p->members = s->cs.members;
+	probes_step(s, in, out);
+	if (!qd_has(p->separated, p->successor) || (s->role != QD_STATE_MASTER && s->master_count))
+		p->successor = 0;
+	if (s->role != QD_STATE_MASTER)
+		return;
+	if (left) {
+		successor_choose(s, left, /* must_fence */ false, out);
+	} else if (must_reconsider(s)) {
+		/* Stepping down stops the services, so the successor must be able to fence. */
+		const bool serving = nodes_with(s, s->cs.members & s->p.nodes, QD_EXT_SERVING) != 0;
+
+		successor_choose(s, p->separated, /* must_fence */ serving, out);
+		p->reconsidered = p->successor != 0;
+	}
+}
+
+uint32_t partition_successor(const struct qd_state *s)
+{
+	uint32_t named = s->partition.successor;
+
+	for_each_node (id, named ? 0 : s->up & peers(s)) {
+		if (!named && member_runs(member_see(s, id)))
+			named = member_see(s, id)->block.ext.successor;
+	}
+	return named && qd_has(eligible_peers(s) | qd_bit(s->p.node_id), named) ? named : 0;
+}

@@ -1,0 +1,132 @@
+/* Two checks that keep the quorum disk from making a second partition quorate.
+ *
+ * Quorum mismatch. All nodes normally compute the same quorum. They differ while a configuration
+ * change is in progress, or if a node has missed one. A partition that is quorate by its own
+ * configuration does not need the quorum disk, and may have stopped writing to it. Each block
+ * therefore advertises its node's quorum, and no node votes while the nodes outside its
+ * partition could reach a quorum that one of them advertises. With identical configurations this
+ * never blocks a partition that could be quorate. See qdisk-rules(7), "Nodes that count
+ * otherwise".
+ *
+ * Recent restart of corosync: see the second half of this file. */
+#include "internal.h"
+
+/* Return the smallest quorum that the local corosync may use, now or after a reload: the
+ * configured one or the reported one. The argument is the reported quorum, or 0 if it is
+ * unknown. */
+static uint32_t own_quorum(const struct qd_state *s, uint32_t told)
+{
+	uint32_t configured = s->p.expected / 2 + 1;
+
+	return told && told < configured ? told : configured;
+}
+
+/* Return true if corosync has reported its quorum. Until then, the value in this node's slot is
+ * used instead. */
+static bool is_known(const struct qd_state *s)
+{
+	return s->cs.connected && s->cs.quorum;
+}
+
+bool count_shrunk(const struct qd_state *s)
+{
+	return count_show(s) < s->own.shown_quorum;
+}
+
+bool count_unshown(const struct qd_state *s)
+{
+	return is_known(s) && count_shrunk(s);
+}
+
+uint32_t count_quorum(const struct qd_state *s)
+{
+	return s->cs.quorum > s->own.shown_quorum ? s->cs.quorum : s->own.shown_quorum;
+}
+
+uint32_t count_show(const struct qd_state *s)
+{
+	return own_quorum(s, is_known(s) ? s->cs.quorum : s->own.shown_quorum);
+}
+
+uint32_t count_votes(const struct qd_params *p, qd_mask nodes)
+{
+	uint32_t votes = 0;
+
+	for_each_node(id, nodes)
+		votes += qd_has(p->nodes, id) ? p->node_votes[id - 1] : 1;
+	return votes;
+}
+
+/* ---- Recently restarted corosync ---- */
+
+/* When corosync restarts on a node, the other nodes keep counting its previous instance as a
+ * member until they form a new membership. If the network fails in that period, the node is
+ * counted on both sides. See qdisk-rules(7), "A node that has just started".
+ *
+ * Return true unless the first ring ID seen on this connection is the one that the previous
+ * daemon recorded, which proves that corosync kept running. */
+static bool has_restarted(const struct qd_state *s)
+{
+	return s->cs.connected && !qd_ring_equal(s->ring.first, s->ring.past);
+}
+
+bool count_new(const struct qd_state *s, uint64_t now_ms)
+{
+	return has_restarted(s) && now_ms - s->ring.first_ms < forget_ms(s, NULL);
+}
+
+/* The ring ID in the peer's block proves nothing here: its corosync keeps reporting the old view
+ * until it has completed a sync phase with the local one. */
+bool count_older(const struct qd_state *s, uint32_t id)
+{
+	return has_restarted(s) && !qd_has(s->cs.members | s->ring.met, id);
+}
+
+/* Return the members that no other partition can still be counting from before a restart.
+ *
+ * A missing restart flag is conclusive only in a block that records the current ring ID: CMAN
+ * never sets the flag, and a block may predate its node's corosync. An inconclusive peer is
+ * assumed to have restarted if this node has. */
+static qd_mask members_steady(const struct qd_state *s, uint64_t now_ms)
+{
+	bool new = count_new(s, now_ms);
+	qd_mask steady = new ? 0 : qd_bit(s->p.node_id);
+
+	for_each_node(id, peers(s) & s->cs.members) {
+		const struct qd_block *b = &member_see(s, id)->block;
+		const bool tells = b->has_ext && qd_has(s->up, id) && qd_ring_equal(b->ext.ring, s->cs.ring);
+
+		if (!(b->ext.flags & QD_EXT_NEW) && (!new || tells))
+			steady |= qd_bit(id);
+	}
+	return steady;
+}
+
+uint32_t count_before(const struct qd_state *s, uint64_t now_ms)
+{
+	if (!s->cs.connected || count_votes(&s->p, members_steady(s, now_ms)) + s->p.votes >= count_quorum(s))
+		return 0;
+	/* Fencing from before the local corosync started does not exempt a node. It may have
+	 * rejoined the previous membership afterward, without running qdiskd. */
+	return qd_lowest(peers(s) & ~s->ring.met & ~s->cs.members);
+}
+
+/* If a slot has become unreadable, its last valid block still counts. */
+uint32_t quorate_elsewhere(const struct qd_state *s)
+{
+	qd_mask outside = peers(s) & ~s->cs.members;
+
+	if (!s->cs.connected)
+		return 0;
+	for_each_node(id, outside) {
+		const struct qd_member *m = member_see(s, id);
+		const struct qd_status_ext *ext = &m->block.ext;
+
+		/* The peer's membership may include nodes that are not configured here. */
+		qd_mask strangers = ext->members & ~s->p.nodes & ~s->cs.members;
+
+		if (m->known && ext->quorum && count_votes(&s->p, outside | strangers) >= ext->quorum)
+			return id;
+	}
+	return 0;
+}

@@ -1,0 +1,143 @@
+/* Schedules the heuristics and turns their results into a score. The daemon runs the programs;
+ * this file performs no I/O. See qdisk-rules(7), "Heuristics". */
+#include "internal.h"
+#include "qd_score.h"
+
+/* The default number of consecutive failures after which a heuristic is down. */
+#define TKO 3u
+
+/* The upper limit of the default interval. Running a heuristic less often saves nothing. */
+#define INTERVAL_MAX_MS 2000u
+
+/* The default interval lets a heuristic decide a network partition. Corosync forms the new
+ * membership after token + consensus. By then, a heuristic that began to fail with the network
+ * must be down, the new score must have been stable for ten intervals, and another node must
+ * have become master. */
+uint32_t qd_heuristic_interval_ms(const struct qd_heuristic *h, const struct qd_params *p)
+{
+	uint32_t ring_ms = p->token_ms + p->consensus_ms;
+	uint32_t moves_ms = (10 + p->t.master_wait + 2) * p->t.interval_ms;
+	uint32_t ms = ring_ms > moves_ms ? (ring_ms - moves_ms) / (TKO + 1) / 100 * 100 : 0;
+
+	if (h->interval_ms != QD_UNSET)
+		return h->interval_ms;
+	return ms < 100 ? 100 : ms < INTERVAL_MAX_MS ? ms : INTERVAL_MAX_MS;
+}
+
+static uint32_t heuristic_tko(const struct qd_heuristic *h)
+{
+	return h->tko == QD_UNSET || h->tko == 0 ? TKO : h->tko;
+}
+
+uint64_t qd_heuristic_down_ms(const struct qd_heuristic *h, const struct qd_params *p)
+{
+	return (heuristic_tko(h) + UINT64_C(1)) * qd_heuristic_interval_ms(h, p);
+}
+
+void qd_score_init(struct qd_score *score, const struct qd_config *config,
+		   const struct qd_params *p, uint64_t now_ms)
+{
+	memset(score, 0, sizeof(*score));
+	score->count = config->heuristic_count;
+	assert(score->count <= QD_HEURISTICS_MAX);
+	for (uint32_t i = 0; i < score->count; i++) {
+		const struct qd_heuristic *c = &config->heuristic[i];
+		struct qd_heuristic_state *h = &score->heuristic[i];
+
+		h->score = c->score;
+		h->interval_ms = qd_heuristic_interval_ms(c, p);
+		h->tko = heuristic_tko(c);
+		h->timeout_ms = c->timeout_ms == QD_UNSET || c->timeout_ms == 0 ? h->interval_ms : c->timeout_ms;
+		h->next_ms = now_ms;
+	}
+}
+
+/* Return the state of the heuristic that runs `program`, or NULL if there is none. `score` must
+ * have been initialized from `config`. */
+static const struct qd_heuristic_state *find_program(const struct qd_score *score,
+						     const struct qd_config *config,
+						     const char *program)
+{
+	for (uint32_t i = 0; i < score->count; i++) {
+		if (strcmp(config->heuristic[i].program, program) == 0)
+			return &score->heuristic[i];
+	}
+	return NULL;
+}
+
+void qd_score_change(struct qd_score *score, const struct qd_config *from, const struct qd_config *to,
+		     const struct qd_params *p, bool was_fit, uint64_t now_ms)
+{
+	const struct qd_score old = *score;
+
+	qd_score_init(score, to, p, now_ms);
+	for (uint32_t i = 0; i < score->count; i++) {
+		const struct qd_heuristic_state *before = find_program(&old, from, to->heuristic[i].program);
+		struct qd_heuristic_state *h = &score->heuristic[i];
+
+		h->up = before ? before->up : was_fit;
+		h->proven = before && before->proven;
+		h->misses = before ? before->misses : 0;
+		h->next_ms = now_ms + h->interval_ms;
+	}
+}
+
+int qd_score_due(struct qd_score *score, uint64_t now_ms)
+{
+	for (uint32_t i = 0; i < score->count; i++) {
+		struct qd_heuristic_state *h = &score->heuristic[i];
+
+		if (h->phase != QD_HEUR_IDLE || now_ms < h->next_ms)
+			continue;
+		h->phase = QD_HEUR_RUNNING;
+		h->started_ms = now_ms;
+		h->next_ms = now_ms + h->interval_ms;
+		return (int)i;
+	}
+	return -1;
+}
+
+enum qd_heuristic_change qd_score_ended(struct qd_score *score, unsigned index,
+					enum qd_heuristic_end end, uint64_t now_ms)
+{
+	struct qd_heuristic_state *h = &score->heuristic[index];
+	bool was_up = h->up;
+
+	assert(index < score->count);
+	h->phase = QD_HEUR_IDLE;
+	if (h->next_ms < now_ms)
+		h->next_ms = now_ms;
+	if (end == QD_RUN_OK) {
+		h->misses = 0;
+		h->up = h->proven = true;
+		return was_up ? QD_HEUR_SAME : QD_HEUR_UP;
+	}
+	h->misses += h->misses < UINT32_MAX;
+	if (h->misses < h->tko)
+		return QD_HEUR_MISSED;
+
+	/* A heuristic that a reload has added stays up until it has succeeded once, so that a
+	 * typo in its command does not take the node down. */
+	if (h->up && !h->proven)
+		return h->misses == h->tko ? QD_HEUR_UNPROVEN : QD_HEUR_SAME;
+	h->up = false;
+	return was_up ? QD_HEUR_DOWN : QD_HEUR_SAME;
+}
+
+void qd_score_sum(const struct qd_score *score, uint32_t *ret_score, uint32_t *ret_max)
+{
+	uint32_t sum = 0, max = 0;
+
+	for (uint32_t i = 0; i < score->count; i++) {
+		max += score->heuristic[i].score;
+		if (score->heuristic[i].up)
+			sum += score->heuristic[i].score;
+	}
+	*ret_score = score->count ? sum : 1;
+	*ret_max = score->count ? max : 1;
+}
+
+uint32_t qd_score_required(uint32_t min_score, uint32_t score_max)
+{
+	return min_score ? min_score : score_max / 2 + 1;
+}

@@ -1,0 +1,323 @@
+/*
+ * qdisk-parcel: passes a join bundle, a few small files, to the other nodes through the quorum
+ * disk. It is run by qdisk-setup.
+ *
+ *	put DEVICE	encrypt standard input, write it as the bundle, and print the join code
+ *	get DEVICE	read the join code from standard input, and print the decrypted contents
+ *	wipe DEVICE	overwrite the bundle with zeros; does nothing if there is no bundle
+ *	sign DEVICE	read a node ID from standard input, and record that this node has the files
+ *	signed DEVICE	print the recorded node IDs, one per line
+ *	uuid DEVICE	print the UUID of the disk label
+ *
+ * The bundle is stored in the spare slot that follows the last node's slot, so it is limited to
+ * 4096 bytes. CMAN's format requires a disk to have this slot (72 KiB hold the label, 16 node slots
+ * and the spare one), but no qdiskd or mkqdisk, CMAN's or ours, reads or writes it.
+ * See qdisk-format(5).
+ *
+ * Any machine with access to the disk can read the bundle, so it is encrypted. The key is derived
+ * with scrypt from the join code, which has 60 random bits and is written only to the terminal.
+ * A bundle that was modified, or copied from another disk, is rejected. A bundle is valid for
+ * 15 minutes, and qdisk-setup overwrites it as soon as all nodes have joined.
+ */
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+#include <openssl/crypto.h>
+#include <openssl/evp.h>
+#include <openssl/rand.h>
+
+#include "format/bytes.h"
+#include "disk/discover.h"
+#include "system/clock.h"
+
+/* Exit statuses. */
+enum {
+	PARCEL_OK = 0,
+	PARCEL_CODE = 1, /* wrong join code, or the bundle was modified or copied */
+	PARCEL_USAGE = 2,
+	PARCEL_NONE = 3, /* no bundle, no quorum disk label, or no UUID in the label */
+	PARCEL_OLD = 4, /* the bundle has expired, or is dated too far in the future */
+	PARCEL_DEVICE = 5, /* an I/O or encryption error */
+	PARCEL_SIZE = 6, /* the input does not fit into a bundle */
+};
+
+#define MAGIC	      "QDPARCL1"
+#define KEY_BYTES     32
+#define SALT_BYTES    16
+#define NONCE_BYTES   12
+#define TAG_BYTES     16
+#define CODE_LETTERS  12u
+#define GOOD_S	      900u
+#define SIGN_PAUSE_MS 2000
+#define SCRYPT_N      32768u /* 32 MiB and a tenth of a second for each guess */
+#define SCRYPT_MEMORY (64u << 20)
+
+/* The on-disk layout. All members before `tag` are authenticated but not encrypted. */
+struct parcel {
+	char magic[8];
+	qd_be64 made_s; /* creation time, in seconds since the epoch */
+	uint8_t salt[SALT_BYTES];
+	uint8_t nonce[NONCE_BYTES];
+	qd_be32 length;		   /* bytes of `data` that are used */
+	uint8_t uuid[QD_UUID_LEN]; /* UUID of the disk label */
+	uint8_t tag[TAG_BYTES];
+	uint8_t data[QD_SLOT_BYTES - 88];
+	qd_be64 signers; /* bit mask of the nodes that have the files; not authenticated */
+};
+static_assert(sizeof(struct parcel) == QD_SLOT_BYTES, "a parcel is a slot");
+
+/* The location of the bundle: the quorum disk, the byte offset of its spare slot, and its UUID. */
+struct place {
+	const char *path;
+	uint64_t offset;
+	uint8_t uuid[QD_UUID_LEN];
+};
+
+static int complain(int code, const char *path, const char *text)
+{
+	(void)fprintf(stderr, "%s: %s\n", path, text);
+	return code;
+}
+
+static uint64_t wall_s(void)
+{
+	struct timespec t;
+
+	(void)clock_gettime(CLOCK_REALTIME, &t); /* cannot fail */
+	return (uint64_t)t.tv_sec;
+}
+
+static int place_find(const char *path, struct place *ret)
+{
+	struct discover_probe probe;
+	int error = discover_probe(path, &probe);
+
+	if (error == 0)
+		error = probe.error;
+	if (error < 0)
+		return complain(PARCEL_DEVICE, path, strerror(-error));
+	if (probe.why != QD_FINE)
+		return complain(PARCEL_NONE, path, "it is no quorum disk");
+	*ret = (struct place){ .path = path };
+	ret->offset =
+		(uint64_t)(qd_label_capacity(&probe.label) + 1) * qd_slot_size(probe.sector_size);
+	memcpy(ret->uuid, probe.label.uuid, sizeof(ret->uuid));
+	return PARCEL_OK;
+}
+
+static int parcel_write(const struct place *place, const struct parcel *p)
+{
+	struct qd_device device;
+	int error = device_open(place->path, DEVICE_WRITE, &device);
+
+	if (error == 0) {
+		error = device_write(&device, place->offset, p, sizeof(*p));
+		if (error == 0)
+			error = device_flush(&device);
+		device_close(&device);
+	}
+	return error == 0 ? PARCEL_OK : complain(PARCEL_DEVICE, place->path, strerror(-error));
+}
+
+/* Read the bundle. If there is none, returns PARCEL_NONE and prints no message. */
+static int parcel_read(const struct place *place, struct parcel *ret)
+{
+	int error = discover_read(place->path, place->offset, ret, sizeof(*ret));
+
+	if (error < 0)
+		return complain(PARCEL_DEVICE, place->path, strerror(-error));
+	return memcmp(ret->magic, MAGIC, sizeof(ret->magic)) == 0 &&
+			       qd_get_be32(ret->length) <= sizeof(ret->data)
+		       ? PARCEL_OK
+		       : PARCEL_NONE;
+}
+
+/* ---- The join code ---- */
+
+/* Crockford's base 32 alphabet, which avoids characters that are easily confused. */
+static const char letters[] = "0123456789abcdefghjkmnpqrstvwxyz";
+
+static bool code_make(char ret_code[CODE_LETTERS + 1])
+{
+	uint8_t random[CODE_LETTERS];
+
+	if (RAND_bytes(random, sizeof(random)) != 1)
+		return false;
+	for (unsigned i = 0; i < CODE_LETTERS; i++)
+		ret_code[i] = letters[random[i] % 32];
+	ret_code[CODE_LETTERS] = '\0';
+	return true;
+}
+
+/*
+ * Read a join code from standard input. Case, hyphens and spaces are ignored; "o" is read as 0, and
+ * "i" and "l" as 1. Returns false if the line is not a well-formed code.
+ */
+static bool code_read(char ret_code[CODE_LETTERS + 1])
+{
+	char line[128] = "";
+	unsigned count = 0;
+
+	if (!fgets(line, sizeof(line), stdin))
+		return false;
+	for (const char *c = line; *c && *c != '\n'; c++) {
+		char letter = (char)(*c >= 'A' && *c <= 'Z' ? *c + 32 : *c);
+
+		letter = letter == 'o' ? '0' : letter == 'i' || letter == 'l' ? '1' : letter;
+		if (letter == '-' || letter == ' ')
+			continue;
+		if (!strchr(letters, letter) || count == CODE_LETTERS)
+			return false;
+		ret_code[count++] = letter;
+	}
+	ret_code[count] = '\0';
+	return count == CODE_LETTERS;
+}
+
+/* ---- Encryption: AES-256-GCM with a key made by scrypt ---- */
+
+static bool key_make(const struct parcel *p, const char *code, uint8_t ret_key[KEY_BYTES])
+{
+	return EVP_PBE_scrypt(code, CODE_LETTERS, p->salt, sizeof(p->salt), SCRYPT_N, 8, 1,
+			      SCRYPT_MEMORY, ret_key, KEY_BYTES) == 1;
+}
+
+/*
+ * Encrypt or decrypt p->data in place. Returns false if OpenSSL fails or, when decrypting, if the
+ * code is wrong or the bundle was modified.
+ */
+static bool parcel_crypt(struct parcel *p, const char *code, bool encrypt)
+{
+	EVP_CIPHER_CTX *c = EVP_CIPHER_CTX_new();
+	int length = (int)qd_get_be32(p->length), done;
+	uint8_t key[KEY_BYTES];
+	bool good =
+		c && key_make(p, code, key) &&
+		EVP_CipherInit_ex(c, EVP_aes_256_gcm(), NULL, key, p->nonce, encrypt) == 1 &&
+		EVP_CipherUpdate(c, NULL, &done, (const uint8_t *)p,
+				 offsetof(struct parcel, tag)) == 1 &&
+		EVP_CipherUpdate(c, p->data, &done, p->data, length) == 1 &&
+		(encrypt || EVP_CIPHER_CTX_ctrl(c, EVP_CTRL_GCM_SET_TAG, TAG_BYTES, p->tag) == 1) &&
+		EVP_CipherFinal_ex(c, p->data + done, &done) == 1 &&
+		(!encrypt || EVP_CIPHER_CTX_ctrl(c, EVP_CTRL_GCM_GET_TAG, TAG_BYTES, p->tag) == 1);
+
+	OPENSSL_cleanse(key, sizeof(key));
+	EVP_CIPHER_CTX_free(c);
+	return good;
+}
+
+/* ---- The commands ---- */
+
+static int put(const struct place *place)
+{
+	struct parcel p = { .magic = MAGIC };
+	size_t length = fread(p.data, 1, sizeof(p.data), stdin);
+	char code[CODE_LETTERS + 1];
+	int result;
+
+	if (fgetc(stdin) != EOF)
+		return complain(PARCEL_SIZE, place->path,
+				"the configuration is too long for the other nodes' parcel");
+	qd_put_be32(&p.length, (uint32_t)length);
+	qd_put_be64(&p.made_s, wall_s());
+	memcpy(p.uuid, place->uuid, sizeof(p.uuid));
+	if (!code_make(code) || RAND_bytes(p.salt, sizeof(p.salt)) != 1 ||
+	    RAND_bytes(p.nonce, sizeof(p.nonce)) != 1 || !parcel_crypt(&p, code, true))
+		return complain(PARCEL_DEVICE, place->path, "nothing can be encrypted here");
+	result = parcel_write(place, &p);
+	if (result == PARCEL_OK)
+		(void)printf("%.4s-%.4s-%.4s\n", code, code + 4, code + 8);
+	return result;
+}
+
+static int get(const struct place *place)
+{
+	uint64_t now_s = wall_s(), made_s;
+	char code[CODE_LETTERS + 1];
+	struct parcel p;
+	int result = parcel_read(place, &p);
+
+	if (result != PARCEL_OK)
+		return result;
+	made_s = qd_get_be64(p.made_s);
+	if (now_s > made_s + GOOD_S || made_s > now_s + GOOD_S)
+		return PARCEL_OLD;
+	if (!code_read(code) || memcmp(p.uuid, place->uuid, sizeof(p.uuid)) != 0 ||
+	    !parcel_crypt(&p, code, false))
+		return PARCEL_CODE;
+	return fwrite(p.data, qd_get_be32(p.length), 1, stdout) == 1 && fflush(stdout) == 0
+		       ? PARCEL_OK
+		       : PARCEL_DEVICE;
+}
+
+static int wipe(const struct place *place)
+{
+	static const struct parcel nothing;
+	struct parcel p;
+	int result = parcel_read(place, &p);
+
+	if (result == PARCEL_NONE)
+		return PARCEL_OK;
+	return result == PARCEL_OK ? parcel_write(place, &nothing) : result;
+}
+
+/*
+ * Record that a node has received the files. Another node that does the same at the same moment may
+ * overwrite the update, so read the bundle back after a pause and repeat until the bit is set.
+ */
+static int sign(const struct place *place)
+{
+	struct parcel p;
+	unsigned id;
+	int result = scanf("%u", &id) == 1 && qd_bit(id) ? parcel_read(place, &p) : PARCEL_USAGE;
+
+	while (result == PARCEL_OK && !qd_has(qd_get_be64(p.signers), id)) {
+		qd_put_be64(&p.signers, qd_get_be64(p.signers) | qd_bit(id));
+		result = parcel_write(place, &p);
+		clock_pause(SIGN_PAUSE_MS + 50 * (int)id);
+		if (result == PARCEL_OK && parcel_read(place, &p) != PARCEL_OK)
+			break; /* the bundle was wiped because all nodes have joined */
+	}
+	return result;
+}
+
+static int signers(const struct place *place)
+{
+	struct parcel p;
+	int result = parcel_read(place, &p);
+
+	for_each_node(id, result == PARCEL_OK ? qd_get_be64(p.signers) : 0)
+		(void)printf("%u\n", id);
+	return result;
+}
+
+static int uuid(const struct place *place)
+{
+	char text[DISCOVER_UUID_MAX];
+
+	discover_uuid_text(place->uuid, text);
+	return memcmp(place->uuid, qd_no_uuid, QD_UUID_LEN) != 0 && puts(text) >= 0 ? PARCEL_OK : PARCEL_NONE;
+}
+
+int main(int argc, char **argv)
+{
+	static const struct {
+		const char *name;
+		int (*run)(const struct place *place);
+	} commands[] = { { "put", put }, { "get", get }, { "wipe", wipe }, { "sign", sign }, { "signed", signers },
+			 { "uuid", uuid } };
+
+	for (size_t i = 0; argc == 3 && i < sizeof(commands) / sizeof(commands[0]); i++) {
+		struct place place;
+		int result;
+
+		if (strcmp(argv[1], commands[i].name) != 0)
+			continue;
+		result = place_find(argv[2], &place);
+		return result == PARCEL_OK ? commands[i].run(&place) : result;
+	}
+	(void)fprintf(stderr, "usage: qdisk-parcel put|get|wipe|sign|signed|uuid DEVICE; run by qdisk-tool\n");
+	return PARCEL_USAGE;
+}

@@ -1,0 +1,120 @@
+/* The client side of the status and control sockets. See client.h. */
+#include "client.h"
+
+#include <errno.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/time.h>
+#include <sys/un.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "server.h"
+
+#define REFUSED_LATELY_S 60 /* a failing start is retried every few seconds */
+
+static int ask(int fd, const struct sockaddr_un *address, const char *request, char *ret_reply,
+	       size_t size)
+{
+	ssize_t n;
+
+	if (connect(fd, (const struct sockaddr *)address, sizeof(*address)) < 0)
+		return -errno;
+	if (send(fd, request, strlen(request), MSG_NOSIGNAL) < 0)
+		return -errno;
+	n = recv(fd, ret_reply, size - 1, 0);
+	if (n < 0)
+		return -errno;
+	ret_reply[n] = '\0';
+	return n == 0 ? -EPIPE : (int)n;
+}
+
+/* Root uses the control socket, which no other user can reach or delay. Only a daemon of an earlier
+ * version has a status socket without one: qdiskd creates the control socket first and removes it
+ * last. */
+static const char *socket_for_caller(const char *path)
+{
+	if (geteuid() != 0 || strcmp(path, STATUS_SOCKET) != 0)
+		return path;
+	if (access(STATUS_SOCKET, F_OK) == 0 && access(CONTROL_SOCKET, F_OK) != 0)
+		return path;
+	return CONTROL_SOCKET;
+}
+
+int tool_ask(const char *path, const char *request, unsigned timeout_ms, char *ret_reply,
+	     size_t size)
+{
+	const char *const chosen = socket_for_caller(path);
+	struct sockaddr_un address = { .sun_family = AF_UNIX };
+	const struct timeval limit = { .tv_sec = timeout_ms / 1000,
+				       .tv_usec = (timeout_ms % 1000) * 1000 };
+	int fd, r, n = snprintf(address.sun_path, sizeof(address.sun_path), "%s", chosen);
+
+	if (n < 0 || (size_t)n >= sizeof(address.sun_path))
+		return -ENAMETOOLONG;
+	fd = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
+	if (fd < 0)
+		return -errno;
+	/* connect() obeys the send timeout; it waits if a stopped daemon's queue is full. */
+	if (setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof(limit)) < 0 ||
+	    setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof(limit)) < 0)
+		r = -errno;
+	else
+		r = ask(fd, &address, request, ret_reply, size);
+	(void)close(fd);
+	return r == -EAGAIN ? -ETIMEDOUT : r;
+}
+
+const char *tool_ask_error(int error)
+{
+	switch (error) {
+	case -ENOENT:
+	case -ECONNREFUSED:
+		return "qdiskd does not run on this node: systemctl start qdiskd; journalctl -u "
+		       "qdiskd";
+	case -ETIMEDOUT:
+		return "qdiskd does not answer";
+	case -EPIPE:
+	case -EBADMSG:
+		return "no qdiskd of this version answers there";
+	default:
+		return strerror(-error); /* NOLINT(concurrency-mt-unsafe): one thread */
+	}
+}
+
+/* Read why the daemon's last start failed. Return false if there was no recent failure. */
+static bool refused_why(char *ret_why, size_t size)
+{
+	struct stat st;
+	bool lately;
+	FILE *f;
+
+	if (stat(STATUS_REFUSED, &st) != 0 || time(NULL) - st.st_mtime >= REFUSED_LATELY_S)
+		return false;
+	f = fopen(STATUS_REFUSED, "re");
+	if (!f && errno == EACCES) {
+		(void)snprintf(ret_why, size, STATUS_REASON_FOR_ROOT);
+		return true;
+	}
+	if (!f)
+		return false;
+	lately = fscanf(f, "%*u %*u %*u ") == 0 && fgets(ret_why, (int)size, f);
+	(void)fclose(f); /* nothing was written */
+	if (lately)
+		ret_why[strcspn(ret_why, "\n")] = '\0';
+	return lately;
+}
+
+void tool_ask_explain(int error, char *ret_text, size_t size)
+{
+	char why[512];
+
+	if ((error == -ENOENT || error == -ECONNREFUSED) && refused_why(why, sizeof(why)))
+		(void)snprintf(ret_text, size,
+			       "qdiskd cannot start on this node, and tries again: %s", why);
+	else
+		(void)snprintf(ret_text, size, "%s", tool_ask_error(error));
+}

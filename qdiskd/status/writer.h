@@ -1,0 +1,95 @@
+/*
+ * Build a text in a fixed buffer, for the status_file and for the JSON of the daemon and the tools.
+ * All inputs have a bounded size, so running out of space is a bug and fails an assertion.
+ */
+#ifndef STATUS_PUT_H
+#define STATUS_PUT_H
+
+#include <assert.h>
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "server.h"
+
+/** An output buffer. Initialize `text` and `size`, and set the other members to 0. */
+struct out {
+	char *text;
+	size_t used, size; /* in bytes; `used` excludes the terminating NUL */
+	unsigned depth; /* number of open JSON objects and arrays */
+};
+
+/** Append formatted text. */
+__attribute__((format(printf, 2, 3))) static inline void put(struct out *o, const char *format, ...)
+{
+	va_list ap;
+	int n;
+
+	va_start(ap, format);
+	n = vsnprintf(o->text + o->used, o->size - o->used, format, ap);
+	va_end(ap);
+	assert(n >= 0);
+	assert((size_t)n < o->size - o->used);
+	o->used += (size_t)n;
+}
+
+/*
+ * ---- json.c ----
+ *
+ * Each function that takes a `name` adds a member to the open object. If `name` is NULL, it adds an
+ * element to the open array. Names are not escaped.
+ */
+
+/** Open an object or an array. `bracket` is '{' or '['. */
+void put_open(struct out *o, const char *name, char bracket);
+
+/** Close the innermost object or array. `bracket` is '}' or ']'. */
+void put_close(struct out *o, char bracket);
+
+/** Add an unsigned integer. */
+void put_number(struct out *o, const char *name, uint64_t n);
+
+/** One argument of put_numbers(). */
+struct put_number {
+	const char *name;
+	uint64_t n;
+};
+
+/** Add several integers, as in put_numbers(o, { "score", s->score }, { "master", s->master }). */
+#define put_numbers(o, ...) \
+	put_number_list(o, (const struct put_number[]){ __VA_ARGS__, { NULL, 0 } })
+
+/** Add the integers of `list`, which ends with an entry whose name is NULL. */
+void put_number_list(struct out *o, const struct put_number *list);
+
+/** Add a boolean. */
+void put_flag(struct out *o, const char *name, bool is);
+
+/**
+ * Add a string, replacing invalid UTF-8 with U+FFFD. The string is truncated between two characters
+ * to at most `max` bytes after escaping.
+ */
+void put_text(struct out *o, const char *name, const char *text, size_t max);
+
+/** Add a set of nodes as an array of node IDs. */
+void put_mask(struct out *o, const char *name, qd_mask mask);
+
+/* ---- health.c. The functions are pure, and `now_ms` is CLOCK_BOOTTIME. ---- */
+
+/** Add "if_lost", "safe", "verdict" and "problems": the effect of a failure, and what is wrong. */
+void put_judgement(struct out *o, const struct status_snapshot *s, uint64_t now_ms);
+
+/** Return how long the current I/O has been in flight, in milliseconds; 0 if there is none. */
+uint64_t status_out_ms(const struct status_snapshot *s, uint64_t now_ms);
+
+/**
+ * Return a static string that describes a node's access to the quorum disk. For this node, it is
+ * "ok", "FAILS" or "HANGS". For a peer, it is "ok", "FAILS" if the peer reports a disk failure,
+ * "DOWN", or "?" if this node cannot read the disk itself.
+ */
+const char *status_disk_word(const struct status_snapshot *s, const struct status_node *n,
+			     uint64_t now_ms);
+
+/** Return true if the vote was not withdrawn, but its last cast is older than device_timeout. */
+bool status_vote_expired(const struct status_snapshot *s, uint64_t now_ms);
+
+#endif

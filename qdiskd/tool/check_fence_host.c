@@ -1,0 +1,87 @@
+/*
+ * Detects settings of this host that interfere with fencing even though the fence agent responds.
+ * Findings are reported as lines in the format of qdisk-agents.
+ * See qdisk-setup(7), "Could each node fence the others?".
+ */
+#include "cmd_check.h"
+#include "system/file.h"
+
+#include <glob.h>
+#include <stdlib.h>
+#include <string.h>
+
+/*
+ * Return true if the configuration's string pool contains one of the given agents. `names` is a
+ * space-separated list of agent names without the prefix "fence_".
+ */
+static bool has_agent(const struct qd_config *c, const char *names)
+{
+	for (uint32_t at = 0; at < c->pool_used; at += (uint32_t)strlen(c->pool + at) + 1) {
+		if (strncmp(c->pool + at, "fence_", 6) == 0 && strstr(names, c->pool + at + 6))
+			return true;
+	}
+	return false;
+}
+
+bool tool_check_says(const char *pattern, const char *text)
+{
+	char content[4096];
+	glob_t files = { 0 };
+	bool found = false;
+
+	(void)glob(pattern, GLOB_BRACE, NULL, &files); /* an error leaves the list empty */
+	for (size_t i = 0; i < files.gl_pathc; i++)
+		found |= file_read(content, sizeof(content), "%s", files.gl_pathv[i]) &&
+			 strstr(content, text);
+	globfree(&files);
+	return found;
+}
+
+/*
+ * Return true for a fence_scsi device without the parameter aptpl. The parameters are lines of
+ * key=value. The value is irrelevant, because the agent sets APTPL whenever the key is present.
+ */
+static bool scsi_lacks_aptpl(const struct qd_config *c, const struct qd_fence_device *device)
+{
+	const char *agent = qd_config_text(c, device->agent);
+	const char *args = qd_config_text(c, device->args);
+
+	return strcmp(basename(agent), "fence_scsi") == 0 &&
+	       strncmp(args, "aptpl=", strlen("aptpl=")) != 0 && !strstr(args, "\naptpl=");
+}
+
+/* Keys are registered by unfencing, so only the devices in <unfence> matter. */
+static bool has_volatile_scsi_keys(const struct qd_config *c)
+{
+	for (uint32_t n = 0; n < c->node_count; n++) {
+		for (uint32_t i = 0; i < c->node[n].unfence_count; i++) {
+			if (scsi_lacks_aptpl(c, &c->node[n].unfence[i]))
+				return true;
+		}
+	}
+	return false;
+}
+
+void tool_check_habits(const struct qd_config *c, lines_fn take, void *arg)
+{
+	bool board = has_agent(c, "ipmilan idrac ilo ilo2 ilo3 ilo4 ilo5 ilo_moonshot imm redfish");
+
+	if (board && tool_check_says("/etc/systemd/logind.conf", "[Login]") &&
+	    !tool_check_says("/etc/systemd/logind.conf{,.d/*.conf}", "\nHandlePowerKey=ignore"))
+		take(arg, "warning power-key: a board that presses the power button shuts this "
+			  "machine down cleanly, for minutes; remedy: HandlePowerKey=ignore in "
+			  "/etc/systemd/logind.conf");
+	if (board && tool_check_says("/sys/kernel/kexec_crash_loaded", "1") &&
+	    !has_agent(c, "kdump"))
+		take(arg, "warning crash-dump: this machine writes a crash dump, and its fencing "
+			  "cuts that off; remedy: fence_kdump as the first method");
+	if (has_volatile_scsi_keys(c))
+		take(arg, "warning scsi-aptpl: fence_scsi registers its keys without aptpl, so a "
+			  "restart of the storage drops them and fencing has no effect; remedy: "
+			  "add aptpl=\"1\" to the <fencedevice>, and restart each node");
+	if (getenv("https_proxy") &&
+	    has_agent(c, "aliyun aws azure_arm gce ibm_vpc ibm_powervs openstack") &&
+	    !tool_check_says("/etc/qdisk/agents.env", "https_proxy="))
+		take(arg, "warning proxy: https_proxy is set here, and fence agents do not get it; "
+			  "remedy: write it into /etc/qdisk/agents.env");
+}

@@ -1,0 +1,177 @@
+/*
+ * The command `qdisk-tool check`. Collects the configuration, corosync's runtime configuration and
+ * the state of this host, has them validated, and prints the findings.
+ */
+#include "cmd_check.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "config/config.h"
+#include "config/hosts.h"
+#include "corosync/cs.h"
+#include "client/status_reply.h"
+#include "client/exit_status.h"
+#include "status/client.h"
+#include "status/server.h"
+#include "system/host.h"
+#include "client/text.h"
+
+#define COROSYNC_MS 3000u
+#define STATUS_MS   3000u
+
+/* The inputs and results of a check. Too large for the stack. */
+struct gathered {
+	struct qd_config config;
+	struct qd_facts corosync;
+	struct qd_params params;
+	struct qd_findings laws;
+	struct check_facts facts;
+	struct check_agents agents;
+	struct hosts_loopback loopback;
+	struct check_report report;
+};
+
+/*
+ * Return `file` if it is not NULL, otherwise the configuration file that qdiskd would use. Return
+ * NULL if there is none, in which case the configuration comes from corosync.conf alone.
+ */
+static const char *choose_file(const char *file)
+{
+	if (!file)
+		file = getenv("COROSYNC_CLUSTER_CONFIG_FILE");
+	if (!file && (access(CONFIG_FILE, F_OK) == 0 || errno != ENOENT))
+		file = CONFIG_FILE;
+	return file;
+}
+
+bool tool_params_in_force(struct qd_params *ret_params)
+{
+	static struct gathered all, *const g = &all;
+	const char *file = choose_file(NULL);
+	char text[CONFIG_ERROR_LEN];
+
+	if ((cs_facts_read(COROSYNC_MS, &g->corosync, text, sizeof(text)) == 0 || file) &&
+	    config_load(file ? file : CONFIG_COROSYNC, &g->config, text, sizeof(text)) == 0) {
+		(void)qd_config_check(&g->config, &g->corosync, &g->params, &g->laws);
+	} else {
+		g->params.node_id = g->corosync.node_id;
+		g->params.token_ms = g->corosync.token_ms;
+	}
+	*ret_params = g->params;
+	return g->params.t.interval_ms && g->params.t.tko >= QD_TKO_MIN;
+}
+
+/*
+ * Load the configuration, and corosync's runtime configuration if corosync is running. A running
+ * corosync is required if `file` is NULL. Return TOOL_OK, or TOOL_CONFIG after printing an error.
+ */
+static int read_config(struct gathered *g, const char *file)
+{
+	char error[CONFIG_ERROR_LEN] = "", cs_error[CS_ERROR_LEN] = "";
+	int rc = cs_facts_read(COROSYNC_MS, &g->corosync, cs_error, sizeof(cs_error));
+
+	if (rc != 0 && !file)
+		return tool_complain(TOOL_CONFIG, "%s", cs_error);
+	if (rc != 0) {
+		(void)fprintf(stderr, "qdisk-tool: %s; judging the file alone\n", cs_error);
+		memset(&g->corosync, 0, sizeof(g->corosync));
+		g->corosync.sbd_watchdog_ms = cs_sbd_read();
+		g->corosync.virtual_machine = host_is_virtual();
+	}
+	rc = config_load(file ? file : CONFIG_COROSYNC, &g->config, error, sizeof(error));
+	if (rc == 0)
+		rc = config_names_device(&g->config, error, sizeof(error));
+	return rc == 0 ? TOOL_OK : tool_complain(TOOL_CONFIG, "%s", error);
+}
+
+static void take_agent_line(void *arg, const char *line)
+{
+	struct check_agents *agents = arg;
+
+	if (agents->count < CHECK_AGENT_LINES)
+		(void)snprintf(agents->line[agents->count++], CHECK_LINE_LEN, "%s", line);
+}
+
+/*
+ * Check that the fence agents accept the parameters that are configured in `file`, which is either
+ * cluster.conf or Pacemaker's CIB.
+ */
+static void ask_agents(const char *file, struct check_agents *agents)
+{
+	int rc = config_agents(file, NULL, take_agent_line, agents);
+
+	if (rc < 0)
+		(void)fprintf(stderr,
+			      "qdisk-tool: " CONFIG_AGENTS
+			      " cannot be run: %s; the fence agents are not checked\n",
+			      strerror(-rc));
+}
+
+/*
+ * If qdiskd is running, add the problems that `qdisk-tool status` would display to the report,
+ * together with the response time of each node's fence devices.
+ */
+static void judge_running(struct check_report *report)
+{
+	static char reply[STATUS_REPLY_MAX + 1];
+	json_object *r = tool_ask(STATUS_SOCKET, "status", STATUS_MS, reply, sizeof(reply)) > 0
+				 ? reply_parse(reply)
+				 : NULL;
+	json_object *all = reply_get(r, "problems");
+
+	for (size_t i = 0; i < reply_count(all); i++) {
+		json_object *p = json_object_array_get_idx(all, i);
+		bool error = strcmp(reply_word(p, "level"), "critical") == 0;
+
+		if (strcmp(reply_word(p, "name"), "path-lost") == 0)
+			continue; /* tool_check_paths() has just checked this */
+		check_find(report, error ? QD_SEV_ERROR : QD_SEV_WARNING, reply_word(p, "name"),
+			   reply_word(p, "remedy"), "%s", reply_word(p, "text"));
+	}
+	all = reply_get(r, "nodes");
+	for (size_t i = 0; i < reply_count(all); i++) {
+		json_object *n = json_object_array_get_idx(all, i);
+		long long ms = reply_number(n, "fence_devices_ms");
+
+		if (ms > 0)
+			check_find(report, QD_SEV_INFO, "fence-time", "",
+				   "%s: its fence devices answer in %lld ms, fencing takes longer",
+				   reply_word(n, "name"), ms);
+	}
+	(void)json_object_put(r);
+}
+
+int tool_check(const struct options *o)
+{
+	static struct gathered all, *const g = &all;
+	int rc = read_config(g, choose_file(o->where));
+
+	if (rc != TOOL_OK)
+		return rc;
+	g->facts = (struct check_facts){ .config = &g->config,
+					 .corosync = &g->corosync,
+					 .params = &g->params,
+					 .laws = &g->laws,
+					 .agents = &g->agents };
+	(void)qd_config_check(&g->config, &g->corosync, &g->params, &g->laws);
+	tool_check_lun(&g->config, &g->facts.lun);
+	tool_check_paths(&g->facts.lun, take_agent_line, &g->agents);
+	tool_check_pacemaker(&g->facts, take_agent_line, &g->agents);
+	if (!g->config.corosync_conf_only)
+		ask_agents(g->config.file, &g->agents);
+	if (g->facts.fence_agent)
+		ask_agents(CONFIG_CIB, &g->agents);
+	tool_check_habits(&g->config, take_agent_line, &g->agents);
+	tool_check_units(take_agent_line, &g->agents);
+	g->loopback = hosts_loopback_here(&g->config);
+	g->facts.loopback_name = g->loopback.name;
+	g->facts.loopback_address = g->loopback.address;
+	check_judge(&g->facts, &g->report);
+	if (!o->where)
+		judge_running(&g->report);
+	(o->json ? tool_check_json : tool_check_show)(&g->facts, &g->report, stdout);
+	return g->report.errors ? TOOL_NO : TOOL_OK;
+}

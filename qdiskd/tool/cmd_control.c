@@ -1,0 +1,326 @@
+/*
+ * The commands of qdisk-tool that send control requests to qdiskd: reload, restart, maintenance,
+ * fence-ack and go.
+ */
+#include "options.h"
+
+#include <signal.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "fence/session.h"
+#include "qd_format.h"
+#include "client/exit_status.h"
+#include "status/client.h"
+#include "status/server.h"
+#include "system/clock.h"
+#include "system/pidfd.h"
+#include "client/text.h"
+
+#define PID_FILE      "/run/qdiskd.pid"
+#define TIMEOUT_MS    3000u
+#define REPLY_MAX     1024
+#define REQUEST_MAX   300 /* the longest request that qdiskd accepts */
+#define LOOK_EVERY_MS 100u
+/*
+ * A rejected reload is polled for another second. corosync may be about to notify qdiskd of its own
+ * new configuration, with which the file is valid.
+ */
+#define REFUSALS_MAX (1000 / LOOK_EVERY_MS)
+
+static bool begins(const char *reply, const char *word)
+{
+	return strncmp(reply, word, strlen(word)) == 0;
+}
+
+static int tell(FILE *out, const char *command, const char *text, int code)
+{
+	(void)fprintf(out, "qdisk-tool: %s: ", command);
+	tool_text_show(out, text);
+	(void)fputc('\n', out);
+	return code;
+}
+
+/*
+ * Send a request, and strip the final newline from the reply. Return 0, or the error of tool_ask().
+ */
+static int ask_quietly(const char *socket, const char *request, char reply[REPLY_MAX])
+{
+	int n = tool_ask(socket, request, TIMEOUT_MS, reply, REPLY_MAX);
+
+	if (n > 0 && reply[n - 1] == '\n')
+		reply[n - 1] = '\0';
+	return n < 0 ? n : 0;
+}
+
+static int ask(const char *socket, const char *request, char reply[REPLY_MAX])
+{
+	int r = ask_quietly(socket, request, reply);
+
+	return r < 0 ? tell(stderr, socket, tool_ask_error(r), TOOL_COROSYNC) : TOOL_OK;
+}
+
+/* ---- reload ---- */
+
+/*
+ * Request a reload with SIGHUP. qdiskd does not serve its socket during a coordinated restart, but
+ * the signal stays pending until qdiskd can handle it. Return true if the signal was sent.
+ */
+static bool signal_starting(const char *socket)
+{
+	char path[64], program[4096], *name;
+	FILE *file = strcmp(socket, STATUS_SOCKET) == 0 ? fopen(PID_FILE, "re") : NULL;
+	int pid = 0, fd = file && fscanf(file, "%d", &pid) == 1 && pid > 0 ? pidfd_of(pid) : -1;
+	bool sent = false;
+	ssize_t size;
+
+	if (file)
+		(void)fclose(file);
+	if (fd < 0)
+		return false;
+	/*
+	 * Verify that the process is qdiskd, now that the pidfd pins its identity. Use exe, because
+	 * comm briefly has a different value after an exec.
+	 */
+	(void)snprintf(path, sizeof(path), "/proc/%d/exe", pid);
+	size = readlink(path, program, sizeof(program) - 1);
+	program[size > 0 ? size : 0] = '\0';
+	name = strrchr(program, '/');
+	if (name && begins(name, "/qdiskd")) /* " (deleted)" may follow */
+		sent = pidfd_kill(fd, SIGHUP) == 0;
+	(void)close(fd);
+	return sent;
+}
+
+int tool_reload(const struct options *o)
+{
+	char reply[REPLY_MAX] = "";
+	unsigned refusals = 0;
+	int r = ask_quietly(o->socket, "reload", reply);
+
+	if (r < 0)
+		return signal_starting(o->socket)
+			       ? tell(stdout, "reload",
+				      "qdiskd starts, and reads it then; see its log", TOOL_OK)
+			       : tell(stderr, "reload", tool_ask_error(r), TOOL_COROSYNC);
+	for (unsigned ms = 0; ms < 60000; ms += LOOK_EVERY_MS) {
+		if (!begins(reply, "runs") &&
+		    (!begins(reply, "refused") || refusals++ == REFUSALS_MAX))
+			break;
+		clock_pause(LOOK_EVERY_MS);
+		/*
+		 * qdiskd exits or restarts if the change cannot be applied live or removes the
+		 * disk.
+		 */
+		if (ask_quietly(o->socket, "reload-wait", reply) < 0)
+			return tell(stdout, "reload",
+				    "qdiskd stops, or restarts with it; see its log", TOOL_OK);
+	}
+	if (begins(reply, "done"))
+		return TOOL_OK;
+	if (begins(reply, "waits "))
+		return tell(stdout, "reload", reply, TOOL_OK);
+	return tell(stderr, "reload",
+		    begins(reply, "{")
+			    ? "the daemon that runs is older; send it SIGHUP, and see its log"
+		    : begins(reply, "runs") ? "the configuration is still being read; see the log"
+					    : reply,
+		    TOOL_NO);
+}
+
+/* ---- restart ---- */
+
+int tool_restart(const struct options *o)
+{
+	char reply[REPLY_MAX];
+	int r = 0, code = ask(o->socket, "restart-wait", reply); /* only queries */
+
+	if (code == TOOL_OK && begins(reply, "{"))
+		return tell(stderr, "restart",
+			    "the daemon that runs is older than 0.2.0; stop and start it, on one "
+			    "node after the other",
+			    TOOL_NO);
+	if (code == TOOL_OK)
+		code = tool_reload(o); /* the new program starts with the active configuration */
+	if (code == TOOL_OK)
+		code = ask(o->socket, "restart", reply);
+	/* Wait until the new program is running. Requests may briefly fail during the re-exec. */
+	for (unsigned ms = 0; code == TOOL_OK && ms < 120000 && (r < 0 || begins(reply, "runs "));
+	     ms += LOOK_EVERY_MS) {
+		clock_pause(LOOK_EVERY_MS);
+		r = ask_quietly(o->socket, "restart-wait", reply);
+	}
+	if (code != TOOL_OK)
+		return code;
+	if (r < 0)
+		return tell(stderr, "restart", tool_ask_error(r), TOOL_COROSYNC);
+	if (!begins(reply, "done "))
+		return tell(stderr, "restart",
+			    begins(reply, "runs ")
+				    ? "the new program has no master yet; see its log"
+				    : reply,
+			    TOOL_NO);
+	(void)printf("qdiskd %s runs\n", reply + strlen("done "));
+	return TOOL_OK;
+}
+
+/* ---- maintenance ---- */
+
+int tool_maintenance(const struct options *o)
+{
+	char request[REQUEST_MAX], reply[REPLY_MAX];
+	int64_t seconds = strcmp(o->node, "end") == 0 ? 0 : tool_seconds(o->node);
+	int code;
+
+	if (seconds < 0 || seconds > (int64_t)QD_MAINTENANCE_MAX_S)
+		return tool_complain(TOOL_USAGE,
+				     "maintenance: %s: expected a time of at most 24h, such as "
+				     "30m, 90s or 2h, or the word end",
+				     o->node);
+	(void)snprintf(request, sizeof(request), "maintenance %d %.200s", (int)seconds,
+		       o->second ? o->second : "");
+	code = ask(o->socket, request, reply);
+	if (code != TOOL_OK)
+		return code;
+	if (!begins(reply, "ok "))
+		return tell(stderr, "maintenance", reply, TOOL_NO);
+	tool_text_show(stdout, reply + 3);
+	(void)putchar('\n');
+	for (unsigned ms = 0; ask_quietly(o->socket, "maintenance-wait", reply) >= 0 && begins(reply, "runs ");
+	     ms += LOOK_EVERY_MS) {
+		if (ms >= 10000)
+			return tool_complain(TOOL_NO, "maintenance: %s has not read it yet; see its status", reply + 5);
+		clock_pause(LOOK_EVERY_MS);
+	}
+	return TOOL_OK;
+}
+
+/* ---- fence-ack, go ---- */
+
+/* Read one line from standard input, without its newline. The line is empty at end of file. */
+static void answer_read(char line[REPLY_MAX])
+{
+	line[0] = '\0';
+	(void)fflush(stdout);
+	if (!fgets(line, REPLY_MAX, stdin))
+		(void)putchar('\n');
+	line[strcspn(line, "\n")] = '\0';
+}
+
+static bool answered(const char *question, const char *wanted)
+{
+	char line[REPLY_MAX];
+
+	(void)printf("%s [NO/%s]? ", question, wanted);
+	answer_read(line);
+	return strcmp(line, wanted) == 0;
+}
+
+static int nothing_done(void)
+{
+	(void)printf("Nothing was done.\n");
+	return TOOL_NO;
+}
+
+static void note_print(void *arg, enum fence_note kind, const char *text)
+{
+	(void)arg;
+	(void)kind;
+	(void)tell(stderr, "fence-ack", text, TOOL_NO);
+}
+
+/* Pacemaker waits for the same confirmation before it recovers the node's resources. */
+static int pacemaker_confirm(const char *node)
+{
+	const struct fence_task task = fence_task_of(NULL, /* node_id */ 0, /* self_id */ 0, node);
+	const char *inherited = getenv("PATH");
+	enum fence_outcome outcome = FENCE_FAILED;
+	struct fence_session *s;
+	char path[512];
+
+	(void)snprintf(path, sizeof(path), "%.480s:/usr/sbin:/sbin",
+		       inherited ? inherited : "/usr/bin");
+	s = fence_session_new(&task, path, note_print, NULL);
+	if (s)
+		outcome = fence_pacemaker_confirm(s);
+	fence_session_free(s);
+	if (outcome == FENCE_SUCCEEDED)
+		(void)puts("Pacemaker has accepted the confirmation.");
+	else if (outcome == FENCE_PENDING)
+		(void)puts(
+			"Pacemaker is not running on this node. If it waits for the node after it "
+			"has started, run 'qdisk-tool fence-ack' for that node again.");
+	else if (outcome != FENCE_UNDEFINED)
+		return tell(stderr, "fence-ack",
+			    "qdiskd has accepted the confirmation, but Pacemaker has not; run the "
+			    "command again, or 'stonith_admin --confirm NODE'",
+			    TOOL_NO);
+	return TOOL_OK;
+}
+
+static int declare_off(const char *socket, const char *node)
+{
+	char request[REQUEST_MAX], reply[REPLY_MAX];
+	int code;
+
+	(void)snprintf(request, sizeof(request), "fence-ack %s", node);
+	code = ask(socket, request, reply);
+	if (code != TOOL_OK)
+		return code;
+	if (!begins(reply, "ok "))
+		return tell(stderr, request, reply, TOOL_NO);
+	(void)printf("node %s counts as fenced\n", node);
+
+	/*
+	 * The reply has the node's name. A node without one is known to Pacemaker by its host name.
+	 */
+	return pacemaker_confirm(reply[strlen("ok ")] ? reply + strlen("ok ") : node);
+}
+
+int tool_fence_ack(const struct options *o)
+{
+	if (strlen(o->node) > 255)
+		return tell(stderr, "fence-ack", "no node has a name that long", TOOL_NO);
+	if (o->yes < 2)
+		(void)printf("Declaring node %s fenced while it runs can destroy all data that it "
+			     "shares with others.\nIt must be switched off, or cut from all "
+			     "storage, and stay so.\n",
+			     o->node);
+	if ((o->yes < 1 && !answered("Have you switched it off", "yes")) ||
+	    (o->yes < 2 && !answered("Continue", "absolutely")))
+		return nothing_done();
+	return declare_off(o->socket, o->node);
+}
+
+int tool_go(const struct options *o)
+{
+	char reply[REPLY_MAX], line[REPLY_MAX], copy[REPLY_MAX], *rest, *name;
+	int code = ask(o->socket, "fence-missing", reply);
+
+	if (code != TOOL_OK)
+		return code;
+	if (!begins(reply, "ok"))
+		return tell(stderr, "go", reply, TOOL_NO);
+	if (strlen(reply) <= strlen("ok\n")) {
+		(void)printf("qdiskd is not waiting for any node. If Pacemaker shows a node as "
+			     "UNCLEAN, and you "
+			     "have verified that it is off, run 'qdisk-tool fence-ack NODE'.\n");
+		return TOOL_OK;
+	}
+	(void)printf("This node waits for these, which may run and write elsewhere:\n%s\n"
+		     "It can go on without them if each is switched off, or cut from all storage, "
+		     "and stays so.\nType their names if that is so: ",
+		     reply + strlen("ok\n"));
+	answer_read(line);
+	(void)snprintf(copy, sizeof(copy), "%s", reply + strlen("ok\n"));
+	for (rest = copy; (name = strsep(&rest, "\n"));) {
+		if (!qd_text_is_one_of(name, strlen(name), line))
+			return nothing_done();
+	}
+	for (rest = reply + strlen("ok\n"); code == TOOL_OK && (name = strsep(&rest, "\n"));)
+		code = declare_off(o->socket, name);
+	return code;
+}

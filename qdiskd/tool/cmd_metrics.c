@@ -1,0 +1,293 @@
+/* The command `qdisk-tool metrics`: converts qdiskd's status reply to Prometheus metrics. */
+#include "cmd_metrics.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "client/status_reply.h"
+#include "client/exit_status.h"
+#include "status/client.h"
+#include "status/server.h"
+#include "system/file.h"
+#include "client/text.h"
+
+#define PREFIX	    "ha_cluster_qdisk_"
+#define TIMEOUT_MS  3000u
+#define POWER_FIRST 7u /* the first histogram bucket ends at 2^7 us = 128 us */
+#define POWER_LAST  25u /* the last finite bucket ends at 2^25 us = 33.6 s */
+
+/*
+ * Metrics that each correspond to one number or boolean in the status reply. `value` is its path in
+ * the reply. Values whose path ends in "_ms" are converted to seconds.
+ */
+static const struct {
+	const char *name, *value, *help;
+} rows[] = {
+	{ "quorate", "corosync.quorate", "Whether this node is quorate." },
+	{ "votes", "corosync.total_votes", "Votes that corosync counts here." },
+	{ "votes_expected", "corosync.expected_votes", "Votes that corosync expects." },
+	{ "votes_needed", "corosync.quorum", "Votes that make a quorum." },
+	{ "safe", "safe", "Whether the cluster would survive the next failure, whatever it is." },
+	{ "score", "score", "Score of this node." },
+	{ "score_required", "score_required", "Score that a fit node has." },
+	{ "io_out_seconds", "latency.out_ms",
+	  "Age of the oldest read or write that has not returned." },
+	{ "io_failing_seconds", "latency.failing.for_ms",
+	  "For how long reads or writes have failed." },
+	{ "interval_seconds", "timings.interval_ms", "Time between two cycles." },
+	{ "maintenance_seconds", "maintenance_s", "For how long maintenance is still announced." },
+	{ "uptime_seconds", "uptime_ms", "For how long the daemon has run." },
+	{ "io_errors_total", "counts.io_errors", "Reads and writes that failed." },
+	{ "io_late_total", "counts.io_late", "Reads and writes that were out for two intervals." },
+	{ "faults_harmless_total", "counts.io_late_harmless",
+	  "Of these, those that cost nobody anything." },
+	{ "votes_lost_total", "counts.votes_lost",
+	  "How often this node withdrew the quorum disk's votes." },
+	{ "masters_total", "counts.masters", "How often a node became master." },
+	{ "cycles_total", "cycles", "Cycles of the daemon." },
+	{ "cycles_late_total", "late_ticks", "Cycles that began late." },
+};
+
+/* ---- Prometheus text format ---- */
+
+static bool ends_with(const char *text, const char *end)
+{
+	size_t length = strlen(text), size = strlen(end);
+
+	return length >= size && strcmp(text + length - size, end) == 0;
+}
+
+static void head(FILE *out, const char *name, const char *help)
+{
+	(void)fprintf(out, "# HELP " PREFIX "%s %s\n# TYPE " PREFIX "%s %s\n", name, help, name,
+		      ends_with(name, "_total") ? "counter" : "gauge");
+}
+
+/*
+ * Print one sample as NAME{KEY="TEXT",...} VALUE. The arguments after the value are one or more
+ * pairs of a label name and its text.
+ */
+#define series(...) series_put(__VA_ARGS__, (const char *)NULL)
+static void series_put(FILE *out, const char *name, int64_t value, ...)
+{
+	const char *key, *comma = "{";
+	va_list ap;
+
+	(void)fprintf(out, PREFIX "%s", name);
+	va_start(ap, value);
+	while ((key = va_arg(ap, const char *))) {
+		const char *word = va_arg(ap, const char *);
+
+		(void)fprintf(out, "%s%s=\"", comma, key);
+		for (size_t n; *word; word += n ? n : 1) {
+			char one[8];
+
+			n = qd_utf8_length(word);
+			(void)snprintf(one, sizeof(one), "%.*s", n ? (int)n : 1, word);
+			(void)fputs(*word == '"' || *word == '\\' ? "\\" : "", out);
+			tool_text_show(out, one);
+		}
+		(void)fputc('"', out);
+		comma = ",";
+	}
+	va_end(ap);
+	(void)fprintf(out, "} %" PRId64 "\n", value);
+}
+
+/* ---- Groups of metrics ---- */
+
+static void print_rows(FILE *out, json_object *r)
+{
+	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		int64_t n = reply_number(r, rows[i].value);
+
+		head(out, rows[i].name, rows[i].help);
+		if (ends_with(rows[i].value, "_ms"))
+			(void)fprintf(out, PREFIX "%s %.3f\n", rows[i].name,
+				      (double)(n < 0 ? 0 : n) / 1e3);
+		else
+			(void)fprintf(out, PREFIX "%s %" PRId64 "\n", rows[i].name, n);
+	}
+	head(out, "info", "Names of this cluster, node and quorum disk.");
+	series(out, "info", 1, "cluster", reply_word(r, "cluster"), "node",
+	       reply_word(r, "node_name"), "device", reply_word(r, "device"), "disk",
+	       reply_word(r, "label"));
+	head(out, "fencings_total", "Fencings by this node, by their result.");
+	series(out, "fencings_total", reply_number(r, "counts.fenced"), "result", "success");
+	series(out, "fencings_total", reply_number(r, "counts.fencings_failed"), "result",
+	       "failed");
+	series(out, "fencings_total", reply_number(r, "counts.fencings_impossible"), "result",
+	       "undefined");
+}
+
+static void print_vote(FILE *out, json_object *r)
+{
+	static const char *const states[] = { "cast", "stands", "held", "withdrawn" };
+	json_object *losses = reply_get(r, "if_lost");
+	const char *reason = reply_word(r, "vote.reason"); /* an older daemon sends none */
+
+	head(out, "vote", "What this node does with the quorum disk's votes.");
+	for (size_t i = 0; i < sizeof(states) / sizeof(states[0]); i++)
+		series(out, "vote", strcmp(reply_word(r, "vote.state"), states[i]) == 0, "state",
+		       states[i]);
+	head(out, "vote_reason", "Why.");
+	series(out, "vote_reason", 1, "reason", *reason ? reason : "unknown");
+	head(out, "survives", "Whether the services would run after this loss.");
+	for (size_t i = 0; i < reply_count(losses); i++) {
+		json_object *loss = json_object_array_get_idx(losses, i);
+
+		series(out, "survives", reply_truth(loss, "survives"), "loss",
+		       reply_word(loss, "loss"));
+	}
+}
+
+static void print_nodes(FILE *out, json_object *r)
+{
+	static const char *const names[] = { "node_up", "node_member", "node_master" };
+	static const char *const help[] = { "Whether this node beats on the quorum disk.",
+					    "Whether this node is in corosync's ring.",
+					    "Whether this node is master." };
+	json_object *nodes = reply_get(r, "nodes"), *heuristics = reply_get(r, "heuristics");
+	char number[24];
+
+	for (int k = 0; k < 3; k++) {
+		head(out, names[k], help[k]);
+		for (size_t i = 0; i < reply_count(nodes); i++) {
+			json_object *n = json_object_array_get_idx(nodes, i);
+			int64_t id = reply_number(n, "id");
+			bool is[] = { reply_truth(n, "up") && !reply_truth(n, "evicted"),
+				      reply_has(reply_get(r, "corosync.members"), id),
+				      reply_number(r, "master") == id };
+
+			(void)snprintf(number, sizeof(number), "%" PRId64, id);
+			series(out, names[k], is[k], "node_id", number, "node",
+			       reply_word(n, "name"));
+		}
+	}
+	head(out, "heuristic_up", "Whether this heuristic succeeds.");
+	for (size_t i = 0; i < reply_count(heuristics); i++) {
+		json_object *h = json_object_array_get_idx(heuristics, i);
+		char program[QD_PROGRAM_LEN];
+
+		/* Metrics are public even if root collects them. */
+		(void)snprintf(program, sizeof(program), "%s", reply_word(h, "program"));
+		status_redact_command(program);
+		(void)snprintf(number, sizeof(number), "%zu", i + 1);
+		series(out, "heuristic_up", reply_truth(h, "up"), "number", number, "program",
+		       program);
+	}
+}
+
+/* Print a latency histogram. Prometheus buckets are cumulative; those in the reply are not. */
+static void print_times(FILE *out, json_object *l, const char *io)
+{
+	json_object *powers = reply_get(l, "powers");
+	int64_t below = 0;
+
+	for (size_t i = 0; i < reply_count(powers); i++) {
+		below += reply_item(powers, i);
+		if (i >= POWER_FIRST && i <= POWER_LAST)
+			(void)fprintf(out,
+				      PREFIX "io_seconds_bucket{io=\"%s\",le=\"%.6f\"} %" PRId64
+					     "\n",
+				      io, (double)(INT64_C(1) << i) / 1e6, below);
+	}
+	(void)fprintf(out, PREFIX "io_seconds_bucket{io=\"%s\",le=\"+Inf\"} %" PRId64 "\n", io,
+		      below);
+	(void)fprintf(out, PREFIX "io_seconds_sum{io=\"%s\"} %.6f\n", io,
+		      (double)reply_number(l, "sum_us") / 1e6);
+	(void)fprintf(out, PREFIX "io_seconds_count{io=\"%s\"} %" PRId64 "\n", io, below);
+}
+
+/*
+ * Print every known problem, with 0 if it is absent, so that alerting rules always find a series.
+ */
+static void print_problems(FILE *out, json_object *found)
+{
+	static const char *const names[] = { "corosync",	"quorum",
+					     "lun-fails",	"lun-hangs",
+					     "lun-slow",	"vote",
+					     "fence-device",	"node-absent",
+					     "fencing",		"heuristic",
+					     "shared-memory",	"restart",
+					     "old-program",	"old-configuration",
+					     "refused",		"differs",
+					     "next-start",	"next-failure",
+					     "path-lost",	"without-disk",
+					     "device-disabled", "unfencing",
+					     "storage-access",	"fencing-suspended",
+					     "pacemaker",	"no-recovery" };
+
+	head(out, "problem", "Whether qdisk-tool status shows this problem.");
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+		bool there = false;
+
+		for (size_t k = 0; k < reply_count(found); k++)
+			there |= strcmp(reply_word(json_object_array_get_idx(found, k), "name"),
+					names[i]) == 0;
+		series(out, "problem", there, "problem", names[i]);
+	}
+}
+
+void metrics_print(const char *reply, FILE *out)
+{
+	json_object *r = reply ? reply_parse(reply) : NULL;
+
+	head(out, "up", "Whether the quorum disk daemon answers on this node.");
+	(void)fprintf(out, PREFIX "up %d\n", r != NULL);
+	if (!r)
+		return;
+	print_rows(out, r);
+	print_vote(out, r);
+	print_nodes(out, r);
+	(void)fputs("# HELP " PREFIX
+		    "io_seconds How long reads and writes of the quorum disk took.\n"
+		    "# TYPE " PREFIX "io_seconds histogram\n",
+		    out);
+	print_times(out, reply_get(r, "latency.read"), "read");
+	print_times(out, reply_get(r, "latency.write"), "write");
+	print_problems(out, reply_get(r, "problems"));
+	(void)json_object_put(r);
+}
+
+/* ---- The command ---- */
+
+/*
+ * Write the metrics to a file. The file is replaced atomically and is world-readable, because
+ * node_exporter may read it at any time and does not run as root. Return 0 or a negative errno.
+ */
+static int file_write(const char *path, const char *reply)
+{
+	char *text = NULL;
+	size_t size = 0;
+	FILE *out = open_memstream(&text, &size);
+	int rc = -ENOMEM;
+
+	if (!out)
+		return rc;
+	metrics_print(reply, out);
+	if (fclose(out) == 0)
+		rc = file_replace(path, 0644, FILE_NO_SYNC, text, size);
+	free(text);
+	return rc;
+}
+
+int tool_metrics(const struct options *o)
+{
+	static char reply[STATUS_REPLY_MAX + 1];
+	int asked = tool_ask(o->socket, "status", TIMEOUT_MS, reply, sizeof(reply)), rc;
+
+	if (asked < 0)
+		(void)fprintf(stderr, "qdisk-tool: %s: %s\n", o->socket, tool_ask_error(asked));
+	if (!o->textfile) {
+		metrics_print(asked < 0 ? NULL : reply, stdout);
+		return asked < 0 ? TOOL_COROSYNC : TOOL_OK;
+	}
+	rc = file_write(o->textfile, asked < 0 ? NULL : reply);
+	if (rc != 0)
+		return tool_complain(TOOL_NO, "%s: %s", o->textfile, strerror(-rc));
+	return TOOL_OK; /* if qdiskd did not reply, the metric "up" in the file reports that */
+}

@@ -1,0 +1,310 @@
+/* Formats qdiskd's status reply for `qdisk-tool status`. */
+#include "cmd_status.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <string.h>
+
+#include "qd_config.h"
+#include "client/status_reply.h"
+#include "status/client.h"
+#include "client/text.h"
+
+#define CELL_LEN 64u
+#define GAP	 2u /* between two columns */
+#define KEY	 20 /* column in which the values of -v begin */
+
+int tool_refused(const char *path, int error)
+{
+	char why[640];
+
+	tool_ask_explain(error, why, sizeof(why));
+	return tool_complain(TOOL_COROSYNC, "%s: %s", path, why);
+}
+
+/* ---- Summary and problems ---- */
+
+static void show_verdict(const struct screen *s, json_object *r)
+{
+	char text[512], left[32] = "";
+
+	(void)snprintf(text, sizeof(text), "Cluster %.100s %.200s", reply_word(r, "cluster"),
+		       reply_word(r, "verdict"));
+	screen_colour(s, reply_truth(r, "safe") ? SCREEN_GOOD : SCREEN_BAD);
+	screen_wrap(s, 0, 0, text);
+	screen_colour(s, SCREEN_PLAIN);
+	if (reply_number(r, "maintenance_s")) {
+		qd_text_add_time(left, sizeof(left),
+				 1000 * (uint64_t)reply_factor(r, "maintenance_s"));
+		(void)snprintf(
+			text, sizeof(text),
+			"Maintenance for another %s: no node is given up, and no warning is shown.",
+			left);
+		screen_wrap(s, 0, 0, text);
+	}
+}
+
+void tool_problem_show(const struct screen *s, enum screen_colour colour, const char *text,
+		       const char *remedy)
+{
+	screen_colour(s, colour);
+	(void)fputs(colour == SCREEN_PLAIN ? "  - " : "  ! ", s->out);
+	screen_wrap(s, 4, 4, text);
+	screen_colour(s, SCREEN_PLAIN);
+	if (!*remedy)
+		return;
+	(void)fputs("    > ", s->out);
+	screen_wrap(s, 6, 6, remedy);
+}
+
+static void show_problems(const struct screen *s, json_object *all)
+{
+	for (size_t i = 0; i < reply_count(all); i++) {
+		json_object *p = json_object_array_get_idx(all, i);
+		bool critical = strcmp(reply_word(p, "level"), "critical") == 0;
+
+		tool_problem_show(s, critical ? SCREEN_BAD : SCREEN_WARN, reply_word(p, "text"),
+				  reply_word(p, "remedy"));
+	}
+}
+
+/* ---- Node table ---- */
+
+enum column { COL_NODE, COL_STATE, COL_DISK, COL_RING, COL_VOTE, COL_SCORE, COL_SINCE, COLUMNS };
+
+typedef char row[COLUMNS][CELL_LEN];
+
+/* Fill in the table row for a node, or the column titles if `node` is NULL. */
+static void row_fill(json_object *r, json_object *node, row cells)
+{
+	static const char *const titles[COLUMNS] = { "NODE", "STATE", "DISK", "RING",
+						     "VOTE", "SCORE", "SINCE" };
+	const char *state = reply_word(node, "state"), *disk = reply_word(node, "disk");
+	bool none = strcmp(state, "none") == 0, up = reply_truth(node, "up");
+	bool member = reply_has(reply_get(r, "corosync.members"), reply_number(node, "id"));
+	bool spare = up && member && strcmp(state, "running") == 0 && reply_truth(r, "vote.master_wins");
+	const char *words[COLUMNS] = {
+		[COL_NODE] = reply_word(node, "name"),
+		[COL_STATE] = strcmp(disk, "?") == 0	     ? "?"
+			      : reply_truth(node, "evicted") ? "evicted"
+			      : up			     ? (none ? "unfit" : state)
+							     : (none ? "off" : "SILENT"),
+		[COL_DISK] = disk,
+		[COL_RING] = member ? "member" : "-",
+		[COL_VOTE] = reply_truth(node, "voting") ? "yes" : spare ? "spare" : "no",
+		[COL_SCORE] = "-",
+		[COL_SINCE] = "",
+	};
+
+	for (int c = 0; c < COLUMNS; c++)
+		(void)snprintf(cells[c], CELL_LEN, "%s", node ? words[c] : titles[c]);
+	if (!node)
+		return;
+	if (!cells[COL_NODE][0])
+		(void)snprintf(cells[COL_NODE], CELL_LEN, "node %" PRId64,
+			       reply_number(node, "id"));
+	if (reply_count(reply_get(r, "heuristics")) && reply_number(node, "score_max"))
+		(void)snprintf(cells[COL_SCORE], CELL_LEN, "%" PRId64 "/%" PRId64,
+			       reply_number(node, "score"), reply_number(node, "score_max"));
+	qd_text_add_time(cells[COL_SINCE], CELL_LEN, (uint64_t)reply_number(node, "since_ms"));
+}
+
+/*
+ * Print the node table. Columns that do not fit the terminal are omitted. On a narrow terminal, the
+ * names are truncated so that the state stays visible.
+ */
+static void show_nodes(const struct screen *s, json_object *r)
+{
+	static row rows[1 + QD_NODE_MAX]; /* large */
+	json_object *nodes = reply_get(r, "nodes");
+	size_t count = 1 + (reply_count(nodes) < QD_NODE_MAX ? reply_count(nodes) : QD_NODE_MAX);
+	unsigned width[COLUMNS] = { 0 };
+
+	for (size_t i = 0; i < count; i++) {
+		row_fill(r, i ? json_object_array_get_idx(nodes, i - 1) : NULL, rows[i]);
+		for (int c = 0; c < COLUMNS; c++) {
+			if (screen_columns(rows[i][c]) > width[c])
+				width[c] = screen_columns(rows[i][c]);
+		}
+	}
+	if (width[COL_STATE] > s->width / 2)
+		width[COL_STATE] = s->width / 2;
+	if (width[COL_NODE] + GAP + width[COL_STATE] > s->width)
+		width[COL_NODE] = s->width - GAP - width[COL_STATE];
+	(void)fputc('\n', s->out);
+	for (size_t i = 0; i < count; i++) {
+		unsigned used = width[0], left = 0;
+
+		screen_colour(s, i == 0					? SCREEN_DIM
+				 : strcmp(rows[i][COL_DISK], "ok") != 0 ? SCREEN_WARN
+									: SCREEN_PLAIN);
+		for (int c = 0; c < COLUMNS && used <= s->width;
+		     used += GAP + (++c < COLUMNS ? width[c] : 0)) {
+			(void)fprintf(s->out, "%*s", c ? (int)(left + GAP) : 0, "");
+			left = screen_cell(s, rows[i][c], width[c]);
+		}
+		(void)fputc('\n', s->out);
+		screen_colour(s, SCREEN_PLAIN);
+	}
+}
+
+/* ---- Effect of each possible failure ---- */
+
+static void show_losses(const struct screen *s, json_object *all)
+{
+	unsigned column = s->width < 2 * SCREEN_WIDTH_MIN ? 2 : 18;
+	bool any = false;
+
+	for (size_t i = 0; i < reply_count(all); i++) {
+		json_object *loss = json_object_array_get_idx(all, i);
+
+		if (!reply_get(loss, "then"))
+			continue;
+		if (!any) {
+			(void)fputc('\n', s->out);
+			screen_colour(s, SCREEN_DIM);
+			screen_wrap(s, 0, 0, "IF THIS FAILS NOW");
+			screen_colour(s, SCREEN_PLAIN);
+		}
+		any = true;
+		if (column > 2)
+			(void)fprintf(s->out, "%*s",
+				      (int)screen_cell(s, reply_word(loss, "what"), column - 1) + 1,
+				      "");
+		else
+			(void)screen_cell(s, reply_word(loss, "what"), s->width),
+				(void)fputs("\n  ", s->out);
+		screen_colour(s, reply_truth(loss, "survives") ? SCREEN_PLAIN : SCREEN_BAD);
+		screen_wrap(s, column, column, reply_word(loss, "then"));
+		screen_colour(s, SCREEN_PLAIN);
+	}
+}
+
+/* ---- Verbose output: one line for each member of the reply ---- */
+
+/* Return true for members that have already been displayed, or that are useful only to programs. */
+static bool is_left_out(const char *name)
+{
+	return qd_text_is_one_of(name, strlen(name),
+				 "version if_lost safe verdict problems powers sum_us reason");
+}
+
+/* Return the length of a member name without a unit suffix such as "_ms" or "_us". */
+static int without_unit(const char *name)
+{
+	size_t length = strlen(name);
+
+	return (int)(length > 3 && strspn(name + length - 3, "_mus") == 3 ? length - 3 : length);
+}
+
+/* Print a value in the unit that its name implies: "read_us" with 140 becomes "0.140 ms". */
+static void show_value(FILE *out, const char *name, json_object *value)
+{
+	const char *unit = name + without_unit(name);
+	int64_t n = reply_count(value) ? 0 : json_object_get_int64(value);
+	char text[32] = "";
+
+	if (!value || (json_object_is_type(value, json_type_array) && !reply_count(value)))
+		(void)snprintf(text, sizeof(text), "none");
+	else if (json_object_is_type(value, json_type_boolean))
+		(void)snprintf(text, sizeof(text), "%s", n ? "yes" : "no");
+	else if (strcmp(unit, "_us") == 0)
+		(void)snprintf(text, sizeof(text), "%.3f ms", (double)n / 1e3);
+	else if (strcmp(unit, "_ms") == 0 && n < 10000)
+		(void)snprintf(text, sizeof(text), "%" PRId64 " ms", n);
+	else if (strcmp(unit, "_ms") == 0)
+		qd_text_add_time(text, sizeof(text), (uint64_t)n);
+	tool_text_show(out, text[0]		 ? text
+			    : reply_count(value) ? ""
+						 : json_object_get_string(value));
+	for (size_t i = 0; i < reply_count(value); i++)
+		(void)fprintf(out, "%s%" PRId64, i ? " " : "", reply_item(value, i));
+}
+
+/* Return true for an object, and for an array of objects. */
+static bool is_object(json_object *value)
+{
+	return json_object_is_type(reply_count(value) ? json_object_array_get_idx(value, 0) : value,
+				   json_type_object);
+}
+
+/* Print a member name. It is sanitized, because the reply may not have come from qdiskd. */
+static void name_show(FILE *out, const char *name, int length)
+{
+	char text[80];
+
+	(void)snprintf(text, sizeof(text), "%.*s", length, name);
+	qd_text_clean(text);
+	(void)fputs(text, out);
+}
+
+/*
+ * Print a member on one line, such as "vote:  cast, votes 1, why ...". Each nested object and each
+ * object in an array gets a line of its own.
+ */
+static void show_member(FILE *out, const char *name, json_object *value)
+{
+	const int width = without_unit(name);
+	char deeper[64];
+	const char *comma = "";
+
+	for (size_t i = 0; is_object(value) && i < reply_count(value); i++)
+		show_member(out, name, json_object_array_get_idx(value, i));
+	if (is_object(value) && reply_count(value))
+		return;
+	name_show(out, name, width);
+	(void)fprintf(out, ":%*s", width + 2 < KEY ? KEY - 1 - width : 1, "");
+	if (!is_object(value)) {
+		show_value(out, name, value);
+		(void)fputc('\n', out);
+		return;
+	}
+	json_object_object_foreach(value, key, member)
+	{
+		if (is_object(member) || is_left_out(key))
+			continue;
+		(void)fputs(comma, out);
+		if (strcmp(key, "state") != 0) {
+			name_show(out, key, without_unit(key));
+			(void)fputc(' ', out);
+		}
+		show_value(out, key, member);
+		comma = ", ";
+	}
+	(void)fputc('\n', out);
+	json_object_object_foreach(value, key2, member2)
+	{
+		(void)snprintf(deeper, sizeof(deeper), "%.30s.%.30s", name, key2);
+		if (is_object(member2))
+			show_member(out, deeper, member2);
+	}
+}
+
+/* ---- Entry point ---- */
+
+int tool_status_show(const char *reply, const struct screen *screen, bool detail)
+{
+	json_object *r = reply_parse(reply);
+	int code = TOOL_COROSYNC;
+
+	if (!r)
+		return -EBADMSG;
+	if (screen) {
+		show_verdict(screen, r);
+		show_problems(screen, reply_get(r, "problems"));
+		show_nodes(screen, r);
+		show_losses(screen, reply_get(r, "if_lost"));
+	}
+	if (screen && detail) {
+		(void)fputc('\n', screen->out);
+		json_object_object_foreach(r, key, value)
+		{
+			if (!is_left_out(key))
+				show_member(screen->out, key, value);
+		}
+	}
+	if (reply_truth(r, "corosync.connected"))
+		code = reply_truth(r, "corosync.quorate") ? TOOL_OK : TOOL_NO;
+	(void)json_object_put(r);
+	return code;
+}

@@ -1,0 +1,136 @@
+/*
+ * qdisk-tool, the administration tool: main(), the table of commands, and the polling loop of
+ * `qdisk-tool status`. See qdisk-tool(8).
+ */
+#include <stdio.h>
+#include <unistd.h>
+
+#include "config/config.h"
+#include "status/client.h"
+#include "status/server.h"
+#include "system/clock.h"
+#include "cmd_check.h"
+#include "cmd_test_disk.h"
+#include "cmd_metrics.h"
+#include "options.h"
+#include "client/status_reply.h"
+#include "cmd_status.h"
+#include "cmd_why.h"
+#include "client/text.h"
+
+#define TIMEOUT_MS 3000u
+#define WATCH_S	   1u
+#define START_MS   1000
+
+/* ---- The commands ---- */
+
+/*
+ * Return true if qdiskd has only just started, as it has directly after `systemctl start`. Its
+ * status is then misleading, because it has neither queried corosync nor seen any heartbeats.
+ */
+static bool has_just_started(const char *reply)
+{
+	json_object *r = reply_parse(reply);
+	const bool young = r && !reply_truth(r, "corosync.connected") && reply_number(r, "uptime_ms") < START_MS;
+
+	(void)json_object_put(r);
+	return young;
+}
+
+/* Request the status from qdiskd and print it once. Return the exit status. */
+static int status_once(const struct options *o)
+{
+	static char reply[STATUS_REPLY_MAX + 1];
+	const struct screen screen = screen_of(stdout);
+	int r = tool_ask(o->socket, "status", TIMEOUT_MS, reply, sizeof(reply));
+
+	if (r >= 0 && has_just_started(reply)) {
+		clock_pause(START_MS);
+		r = tool_ask(o->socket, "status", TIMEOUT_MS, reply, sizeof(reply));
+	}
+	if (r < 0)
+		return tool_refused(o->socket, r);
+	r = tool_status_show(reply, o->json ? NULL : &screen, o->verbose);
+	if (r < 0)
+		return tool_refused(o->socket, r);
+	if (o->json)
+		(void)fputs(reply, stdout);
+	return r;
+}
+
+static int status(const struct options *o)
+{
+	for (;;) {
+		int code;
+
+		if (o->watch && !o->json && isatty(STDOUT_FILENO))
+			(void)fputs("\033[H\033[2J", stdout);
+		code = status_once(o);
+		if (fflush(stdout) != 0)
+			return TOOL_NO; /* the reader of our output has gone */
+		if (!o->watch)
+			return code;
+		(void)sleep(WATCH_S);
+	}
+}
+
+/* Replace this process with a helper program. Returns only on failure. */
+static int program_run(const char *name, char **argv)
+{
+	char program[QD_PATH_LEN];
+
+	if (config_program(name, program)) {
+		argv[0] = program;
+		(void)execv(program, argv);
+	}
+	return tool_complain(TOOL_NO, "%s cannot be run: %m", name);
+}
+
+static int fence(const struct options *o)
+{
+	char program[QD_PATH_LEN];
+
+	if (!o->test)
+		return tool_complain(TOOL_USAGE, "fence needs --test; fence_node shoots");
+	if (config_program("qdisk-fence", program))
+		(void)execl(program, program, "-t", o->where ? o->where : "", o->node,
+			    (char *)NULL);
+	return tool_complain(TOOL_NO, "qdisk-fence cannot be run: %m");
+}
+
+const struct command commands[] = {
+	{ "setup", .script = "qdisk-setup" },
+	{ "join", .script = "qdisk-setup" },
+	{ "add", .script = "qdisk-add" },
+	{ "remove", .script = "qdisk-add" },
+	{ "status", "jwv", 0, 0, status, NULL, NULL },
+	{ "why", "cSHv", 0, 1, tool_why, NULL, NULL },
+	{ "history", "c", 1, 1, tool_why, NODE_MISSING, NULL },
+	{ "events", "cS", 0, 0, tool_why, NULL, NULL },
+	{ "report", "cS", 0, 0, tool_why, NULL, NULL },
+	{ "check", "cj", 0, 0, tool_check, NULL, NULL },
+	{ "test", "jn", 1, 2, tool_lun_test, "the path of a device is missing", NULL },
+	{ "metrics", "o", 0, 0, tool_metrics, NULL, NULL },
+	{ "fence", "ct", 0, 1, fence, NULL, NULL },
+	{ "fence-ack", "y", 1, 1, tool_fence_ack, NODE_MISSING, NULL },
+	{ "go", "", 0, 0, tool_go, NULL, NULL },
+	{ "maintenance", "", 1, 2, tool_maintenance,
+	  "a time is missing, such as 30m, or the word end", NULL },
+	{ "reload", "", 0, 0, tool_reload, NULL, NULL },
+	{ "restart", "", 0, 0, tool_restart, NULL, NULL },
+	{ .name = NULL },
+};
+
+int main(int argc, char **argv)
+{
+	const struct command *first = argc > 1 ? command_find(argv[1]) : NULL;
+	struct options options;
+
+	if (first && first->script)
+		return program_run(first->script, argv);
+	if (options_read(argc, argv, &options) < 0) {
+		(void)fprintf(stderr, "Try: qdisk-tool --help\n");
+		return TOOL_USAGE;
+	}
+	return options.command->run(&options);
+}

@@ -1,0 +1,136 @@
+#!/bin/bash
+# 145_operator_messages.sh: check that problems in a two-node cluster are reported promptly, in
+# plain language and with a command that resolves them. The test extracts these commands from the
+# log and runs them. Needs FUSE.
+# shellcheck source=tests/integration/cluster/cluster.sh
+. "$(dirname "$0")/cluster.sh"
+[ -c /dev/fuse ] || rig_skip "no /dev/fuse"
+cluster_enter "$@"
+
+all_agree() { two_agree; }
+
+# status_contains NODE TEXT: succeed if "qdisk-tool status" prints the text, ignoring line wrapping.
+status_says() {
+	node_exec "$1" timeout 5 "$RIG_BUILD/qdisk-tool" status > "$RIG_ST/status" 2>&1 || :
+	tr -s '\n ' ' ' < "$RIG_ST/status" | grep -qF -- "$2" || { sed 's/^/# /' "$RIG_ST/status"; return 1; }
+}
+quietly() { "$@" > /dev/null; }
+
+cluster_is_safe() {
+	cluster_whole
+	await 5 quietly status_says 1 "Cluster rig would survive the next failure."
+	node_exec 1 "$RIG_BUILD/qdisk-tool" status | sed 's/^/# /'
+}
+
+# Node 2 is a corosync member but could not take over. The healthy node must report that.
+node_without_its_storage_is_named_by_the_others() {
+	qdiskd_stop 2
+	await $RIG_MASTER_S quietly status_says 1 "n2 is in corosync's ring, but not on the quorum disk > on n2: systemctl start qdiskd"
+	status_says 1 "Cluster rig would NOT survive the next failure."
+	node_exec 1 timeout 30 "$RIG_BUILD/qdisk-tool" check --json 2> /dev/null |
+		jq -e '.findings[] | select(.name == "node-absent" and .severity == "warning")' > /dev/null
+	await 45 log_says 1 "node 2 (n2) is in corosync's ring, but has not been on the quorum disk for 30 s"
+	qdiskd_start 2
+	await $((RIG_MASTER_S + RIG_Z_S)) log_says 1 "node 2 (n2) is on the quorum disk again"
+}
+
+failing_lun_is_told_without_old_figures() {
+	cluster_whole
+	lun_all err
+	await 5 quietly status_says 1 "the quorum disk fails on this node for"
+	await "$RIG_Z_S" log_says 1 "$ANEW"
+	status_says 1 ": Input/output error"
+	await 5 status_is 1 .vote.why "the quorum disk fails"
+	await 5 status_is 1 .vote.reason disk-failing
+	lun_all ok
+	cluster_whole
+}
+
+# typed NODE TEXT: run the qdisk-tool command at the end of the last log line that contains TEXT.
+typed() {
+	local command
+	command=$(grep -F -- "$2" "$RIG_ST/n$1/qdiskd.out" | tail -n 1 | grep -o 'qdisk-tool .*')
+	diag "typed on n$1: $command"
+	# shellcheck disable=SC2086	# a command line
+	node_exec "$1" "$RIG_BUILD"/$command -y -y
+}
+
+fence_device_without_power_has_a_way_out() {
+	local m other
+	m=$(a_master)
+	other=$(others "$m")
+	: > "$RIG_ST/power-broken"
+	node_power_cut "$other"
+	await $RIG_MASTER_S log_says "$m" "fence node $other failed, next try in"
+	await 5 quietly status_says "$m" "if it is off for certain: qdisk-tool fence-ack n$other"
+	await "$RIG_RING_S" typed "$m" "fence node $other failed, next try in"
+	await 5 status_is "$m" '.fencing | length' 0
+	cluster_whole
+}
+
+# The master dies while it is the sole survivor. The other node boots and cannot know that the
+# master is dead.
+start_that_waits_says_for_how_long() {
+	local ms last back
+	last=$(a_master)
+	back=$(others "$last")
+	node_power_cut "$back"
+	await $((RIG_RING_S + RIG_MASTER_S)) agree "$last"
+	node_power_cut "$last"
+	cluster_join "$back"
+	await $RIG_MASTER_S log_says "$back" "bid for master waits for up to"
+	ms=$(sed -n "s/.*bid for master waits for up to \([0-9]*\) ms: node $last .*/\1/p" "$RIG_ST/n$back/qdiskd.out" | tail -n 1)
+	diag "$ms ms"
+	[ "$ms" -gt 0 ] && [ "$ms" -le $((CONF_Z + 45000)) ]
+	await "$RIG_Z_S" typed "$back" "bid for master waits for up to"
+	await $RIG_MASTER_S status_is "$back" .corosync.quorate true
+	cluster_whole
+}
+
+# The sole survivor permanently loses the quorum disk. Replace the disk as the log advises.
+lun_lost_for_good_is_replaced_as_the_log_says() {
+	local m
+	m=$(a_master)
+	node_power_cut "$(others "$m")"
+	await $((RIG_RING_S + RIG_MASTER_S)) agree "$m"
+	lun_all err
+	await 90 log_says "$m" "if it is lost for good: mkqdisk -c DEVICE -l rig"
+	lun_limited 20 mkqdisk_in "$m" -y --overwrite -c /dev/qdata -l rig > "$RIG_ST/mkqdisk.out" 2>&1
+	qdiskd_kill "$m"
+	qdiskd_start "$m"
+	await "$RIG_Z_S" log_says "$m" "if one is off for certain: qdisk-tool go"
+	await "$RIG_MASTER_S" goes "$m"
+	await "$((RIG_MASTER_S + RIG_Z_S))" status_is "$m" .corosync.quorate true
+	lun_all ok
+}
+# Confirm that the other node is off by typing its name, as an administrator would.
+goes() { echo "n$(others "$1")" | node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" go > "$RIG_ST/go.out" 2>&1; }
+
+# Maintenance that is announced on one node must take effect, and be displayed, on both.
+maintenance_is_announced_once() {
+	local tool="$RIG_BUILD/qdisk-tool"
+	node_exec 1 "$tool" maintenance 30m "array firmware" > "$RIG_ST/said"
+	log_says 1 "maintenance: array firmware"
+	await 5 log_says 2 "maintenance for 1800 s, announced by node 1"
+	await 5 quietly status_says 2 "Maintenance for another 30 min"
+	node_exec 2 "$tool" maintenance end > "$RIG_ST/said"
+	await 5 log_says 1 "maintenance is over"
+	await 5 status_is 1 .maintenance_s 0
+	for _ in 1 2 3 4 5; do # in quick succession, as a script would
+		node_exec 2 "$tool" maintenance 10m > "$RIG_ST/said"
+		node_exec 1 "$tool" maintenance end > "$RIG_ST/said"
+		status_is 2 .maintenance_s 0
+	done
+	refute node_exec 1 "$tool" maintenance 25h > "$RIG_ST/said" 2>&1
+}
+
+ANEW="the other nodes have replaced this one: rejoining"
+cluster_start 2 votes=1 votes_unset=1 lun=faulty data=4194304 quorumd='reboot="0" fence="agents"'
+scenario cluster_is_safe
+scenario maintenance_is_announced_once
+scenario node_without_its_storage_is_named_by_the_others
+scenario failing_lun_is_told_without_old_figures
+scenario fence_device_without_power_has_a_way_out
+scenario start_that_waits_says_for_how_long
+scenario lun_lost_for_good_is_replaced_as_the_log_says
+tap_done

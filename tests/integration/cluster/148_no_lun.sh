@@ -1,0 +1,92 @@
+#!/bin/bash
+# 148_no_lun.sh: check that a node that boots without its storage reports this without flooding the
+# log, keeps retrying, and starts as soon as the quorum disk appears.
+# shellcheck source=tests/integration/cluster/cluster.sh
+. "$(dirname "$0")/cluster.sh"
+cluster_enter "$@"
+
+# as_service [NAME=VALUE...]: run qdiskd on node 2 as a service manager would, with process 1 as its
+# parent and with NOTIFY_SOCKET set. Its stderr is appended to $RIG_ST/said.
+as_service() {
+	rm -f "$RIG_ST/code"
+	# shellcheck disable=SC2016	# for the shell in the node
+	node_exec 2 env NOTIFY_SOCKET=/run/notify.sock "$@" bash -c '
+		(exec > /dev/null 2>> "$1/said" < /dev/null
+		pid=$BASHPID
+		until grep -q "^PPid:.1$" /proc/$pid/status; do sleep 0.1; done
+		exec "$0" -c /etc/cluster/cluster.conf) &
+		echo $! > /run/service.pid' "$RIG_BUILD/qdiskd" "$RIG_ST"
+}
+# shellcheck disable=SC2016	# for the shell in the node
+service_runs() { node_exec 2 bash -c 'kill -0 "$(cat /run/service.pid)" 2> /dev/null'; }
+service_gone() { ! service_runs; }
+said() { grep -c . "$RIG_ST/said"; }
+tries() { node_exec 2 stat -c %y /run/qdiskd/refused; }
+tried_since() { [ "$(tries)" != "$1" ]; }
+notified() { grep -qa "$1" "$RIG_ST/notified"; }
+
+first_start_without_the_lun_ends_and_says_why() {
+	corosync_start 1 2
+	dd if=/dev/zero of="$RIG_LUN" bs=4096 count=1 conv=notrunc,fsync status=none
+	node_spawn 2 socat -u UNIX-RECV:/run/notify.sock "CREATE:$RIG_ST/notified"
+	await 10 node_exec 2 test -S /run/notify.sock
+	as_service
+	await 30 service_gone
+	grep -q "^qdiskd: no device has the label 'rig'" "$RIG_ST/said"
+	[ "$(said)" = 1 ]
+}
+
+# If systemd restarted qdiskd for each attempt, every attempt would add eight lines to the journal.
+further_starts_wait_in_one_process_and_one_line() {
+	local i last
+	as_service
+	await 30 notified "READY=1"
+	notified "STATUS=waits: no device has the label"
+	for i in 1 2 3 4; do
+		last=$(tries)
+		await 30 tried_since "$last"
+	done
+	service_runs
+	[ "$(said)" -le 2 ] || { diag "$(cat "$RIG_ST/said")"; return 1; }
+	grep -q "tried every 5 s, told again in 60.0 s" "$RIG_ST/said"
+}
+
+tools_say_why_there_is_no_daemon() {
+	refute node_exec 2 "$RIG_BUILD/qdisk-tool" status 2> "$RIG_ST/told"
+	grep -q "qdiskd cannot start on this node, and tries again: no device has the label 'rig'" "$RIG_ST/told"
+	refute node_exec 2 "$RIG_BUILD/check_qdisk" > "$RIG_ST/told"
+	grep -q "CRITICAL - qdiskd cannot start on this node, and tries again: no device" "$RIG_ST/told"
+}
+
+lun_that_comes_is_taken_by_the_same_process() {
+	mkqdisk_in 1 -y --overwrite -c /dev/qlun -l rig
+	qdiskd_start 1
+	await $((20 + RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2
+	service_runs
+	grep -q "^qdiskd: starts now, after" "$RIG_ST/said"
+	refute node_exec 2 test -e /run/qdiskd/refused
+}
+
+# qdiskd restarts itself, as after a move to another disk, and the path fails at that moment. It
+# must keep retrying, because there is no caller that could handle the failure.
+restart_that_finds_no_lun_stays_and_tries_again() {
+	local pid
+	pid=$(node_exec 2 cat /run/service.pid)
+	node_exec 2 kill "$pid"
+	await 20 service_gone
+	qdiskd_stop 1
+	dd if=/dev/zero of="$RIG_LUN" bs=4096 count=1 conv=notrunc,fsync status=none
+	as_service QDISKD_HERITAGE="0 0 0 0 0 2 0 0"
+	await 30 node_exec 2 grep -q "no device has the label 'rig'" /run/qdiskd/refused
+	service_runs
+	mkqdisk_in 1 -y --overwrite -c /dev/qlun -l rig
+	await 30 status_is 2 .label rig
+}
+
+cluster_start 2 label=rig
+scenario first_start_without_the_lun_ends_and_says_why
+scenario further_starts_wait_in_one_process_and_one_line
+scenario tools_say_why_there_is_no_daemon
+scenario lun_that_comes_is_taken_by_the_same_process
+scenario restart_that_finds_no_lun_stays_and_tries_again
+tap_done

@@ -1,0 +1,110 @@
+#!/bin/bash
+# 60_corosync.sh: check that qdiskd survives the death of corosync, a flood of events and corrupt
+# slots, without disturbing the other nodes.
+# shellcheck source=tests/integration/cluster/cluster.sh
+. "$(dirname "$0")/cluster.sh"
+cluster_enter "$@"
+
+# Print the CPU ticks that all threads of n3's qdiskd have used.
+# shellcheck disable=SC2016	# for the shell in the node
+cpu_ticks() { node_exec 3 sh -c 'cat /proc/$(cat /run/rig-qdiskd.pid)/stat' | sed 's/.*) //' | awk '{ print $12 + $13 }'; }
+
+legacy_26_corosync_killed_the_daemon_stays_as_none() {
+	[ "$(a_master)" != 3 ]
+	corosync_kill 3
+	await 5 status_is 3 '"\(.state) \(.corosync.connected)"' "none false"
+	await 5 block_state 3 None
+	await $((RIG_RING_S + RIG_MASTER_S)) agree 1 2
+	qdiskd_running 3
+	unharmed 1 2 "$since"
+}
+
+legacy_02_corosync_death_does_not_spin() {
+	local before after hz
+	hz=$(getconf CLK_TCK)
+	before=$(cpu_ticks)
+	steadily 3 qdiskd_running 3
+	after=$(cpu_ticks)
+	diag "CPU $(((after - before) * 100 / (3 * hz))) % of a core in 3 s"
+	[ $(((after - before) * 100)) -lt $((2 * 3 * hz)) ]
+}
+
+corosync_back_the_same_daemon_votes_again() {
+	local pid
+	pid=$(service_pid qdiskd 3)
+	corosync_start 3
+	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2 3
+	[ "$(service_pid qdiskd 3)" = "$pid" ]
+	unharmed 1 2 "$since"
+}
+
+corosync_killed_under_the_master_it_is_replaced() {
+	local old rest
+	old=$(a_master)
+	rest=$(others "$old")
+	corosync_kill "$old"
+	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree "$rest"
+	never_lost_quorum "$rest" "$since"
+	corosync_start "$old"
+	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2 3
+	nobody_fenced "$since"
+}
+
+# qdiskd cannot withdraw its vote from a stalled corosync, which would keep counting the vote after
+# qdiskd has exited. qdiskd must therefore kill corosync when it stops.
+daemon_stopped_beside_a_corosync_that_stands_still_ends_it() {
+	local victim rest
+	victim=$(a_follower 2)
+	rest=$(others "$victim")
+	service_signal corosync "$victim" STOP
+	nap "$(conf_seconds $((3 * CONF_I)))"
+	qdiskd_stop "$victim"
+	log_says "$victim" "corosync does not answer and may still count the quorum device, ending it"
+	await 2 service_ended corosync "$victim"
+	await $((RIG_RING_S + RIG_MASTER_S)) agree "$rest"
+	unharmed "$rest" "$since"
+}
+
+# Send 1000 signals to each daemon while changing the expected votes up to 100 times at full speed.
+legacy_01_event_storm_evicts_nobody() {
+	local since n votes changes=0
+	cluster_whole
+	since=$(rig_now)
+	# shellcheck disable=SC2016	# for the shell in the node
+	for n in 1 2 3; do
+		node_exec "$n" bash -c 'for ((i = 0; i < 1000; i++)); do kill -USR1 $(< /run/rig-qdiskd.pid); done' &
+	done
+	while [ "$changes" -lt 100 ] && [ "$(ms_between "$since" "$(rig_now)")" -lt 20000 ]; do
+		for votes in 6 5; do
+			node_exec 1 timeout 60 corosync-quorumtool -e "$votes" > /dev/null
+			changes=$((changes + 1))
+		done
+	done
+	wait
+	diag "storm of $changes changes lasted $(ms_between "$since" "$(rig_now)") ms"
+	steadily 2 agree 1 2 3
+	unharmed 1 2 3 "$since"
+}
+
+# Write random bytes to an unused slot, and then to the slot of a running node.
+legacy_03_corrupt_slot_concerns_its_own_node_only() {
+	local since
+	cluster_whole
+	since=$(rig_now)
+	node_exec 1 dd if=/dev/urandom of=/dev/qlun bs=4096 seek=9 count=1 oflag=direct status=none
+	steadily 2 agree 1 2 3
+	node_exec 1 dd if=/dev/urandom of=/dev/qlun bs=4096 seek=2 count=1 oflag=direct status=none
+	steadily 2 agree 1 2 3
+	unharmed 1 2 3 "$since"
+}
+
+cluster_start 3
+scenario cluster_starts
+scenario legacy_26_corosync_killed_the_daemon_stays_as_none
+scenario legacy_02_corosync_death_does_not_spin
+scenario corosync_back_the_same_daemon_votes_again
+scenario corosync_killed_under_the_master_it_is_replaced
+scenario daemon_stopped_beside_a_corosync_that_stands_still_ends_it
+scenario legacy_01_event_storm_evicts_nobody
+scenario legacy_03_corrupt_slot_concerns_its_own_node_only
+tap_done

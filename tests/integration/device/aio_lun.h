@@ -1,0 +1,44 @@
+/*
+ * Test fixture: a loop device on a file, opened for asynchronous I/O. Without root, a test that
+ * creates one is skipped.
+ */
+#ifndef AIO_LUN_H
+#define AIO_LUN_H
+
+#include "disk/aio.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "../../unit/real.h"
+
+#define SLOT 4096u
+#define SLOTS 16u
+#define LUN_BYTES ((1 + SLOTS) * SLOT)
+
+struct lun {
+	char file[64];
+	char device[32];
+	int file_fd, fd;
+	struct aio *aio;
+	struct aio_done last;
+	unsigned done_count;
+};
+
+/* Create a loop device of `bytes` bytes, backed by a file in `dir`, and open it for aio. */
+void lun_make(struct lun *lun, const char *dir, unsigned sector_size, off_t bytes);
+void lun_drop(struct lun *lun);
+
+/* Completion callback: count the completion and store it in `last`. `arg` is the fixture. */
+void lun_remember(void *arg, const struct aio_done *done);
+
+/* Wait for `count` more completions, up to `timeout_ms` for each. Returns how many arrived. */
+unsigned lun_wait(struct lun *lun, unsigned count, int timeout_ms);
+
+#endif

@@ -1,0 +1,50 @@
+#!/bin/bash
+# shellcheck disable=SC2317	# called by name
+# Tests running make as an ordinary user. Targets that need root must use sudo, and the built files
+# must still belong to the user. Without sudo, a message must explain what to do. Needs root.
+# Prints TAP.
+set -u
+cd "$(dirname "$0")/../../.." || exit 99
+# shellcheck source=tests/lib/rig/tap.sh
+. tests/lib/rig/tap.sh
+[ "$(id -u)" = 0 ] || { echo "1..0 # SKIP needs root, to become a user"; exit 0; }
+dir=$(mktemp -d) || exit 99
+trap 'kill "$root"; rm -rf "$dir"' EXIT
+user=61184 # a UID that no account uses
+mkdir -p "$dir"/{bin,build/machines}
+cp tests/lib/tools/root "$dir"
+ln -s "$(command -v env)" "$(command -v id)" "$(command -v sh)" "$dir/bin"
+mkfifo "$dir"/{asked,answer}
+chown -R $user:$user "$dir"
+
+# as_user PATH COMMAND...
+as_user() { (cd "$dir" && setpriv --reuid $user --regid $user --clear-groups env -i PATH="$1" "${@:2}") > "$dir/said" 2>&1; }
+
+no_sudo() { ! as_user "$dir/bin" ./root true && grep -qx 'this needs root: run it as root, or install sudo' "$dir/said"; }
+check user_without_sudo_is_told_what_to_do no_sudo
+
+# A fake sudo that needs no password: it passes the command through a FIFO to a root process.
+cat > "$dir/bin/sudo" <<'END'
+#!/bin/bash
+printf '%s\0' "$@" > asked
+exit "$(cat answer)"
+END
+chmod 755 "$dir/bin/sudo"
+cd "$dir" && while mapfile -d '' -t words < asked; do "${words[@]}"; echo $? > answer; done &
+root=$!
+
+with_sudo() {
+	# shellcheck disable=SC2016	# the inner shell expands it
+	as_user "$dir/bin:$PATH" ./root WORD='two words' sh -c '{ id -u; echo "$WORD"; } > build/new; : > build/machines/new; exit 7'
+	[ $? = 7 ] && [ "$(cat "$dir/build/new")" = $'0\ntwo words' ]
+}
+check user_with_sudo_runs_it_as_root with_sudo
+owners() { [ "$(stat -c %u "$dir"/build/{new,machines/new} | xargs)" = "$user 0" ]; }
+check what_root_built_is_the_users_own_but_for_the_machines owners
+
+targets() {
+	env -u MAKEFLAGS make -n demo check-short check-device check-cluster 2> /dev/null | grep -E 'tests/(lib/tools/run|demo/)' > "$dir/lines"
+	[ "$(grep -c '^tests/lib/tools/root ' "$dir/lines")" = 4 ] && ! grep -v '^tests/lib/tools/root ' "$dir/lines" | sed 's/^/# /' | grep .
+}
+check what_needs_root_is_run_by_it targets
+tap_done

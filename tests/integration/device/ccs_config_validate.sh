@@ -1,0 +1,56 @@
+#!/bin/bash
+# Tests the options, messages and exit status of ccs_config_validate. Its results for the files in
+# tests/unit/data/clusterconf are covered by tests/unit/cman/test_ccs_schema.c.
+# shellcheck source=tests/integration/device/common.inc
+. "$(dirname "$0")/common.inc"
+tmp=$(mktemp -d "${TMPDIR:-/tmp}/qdisk-validate.XXXXXX") || exit 1
+trap clean_up EXIT
+: > "$tmp/why"
+good=$PWD/../../unit/data/corosync_conf/guide.xml
+
+# says STATUS TEXT ARG...: expect this exit status and, unless TEXT is empty, TEXT as a whole line.
+says() {
+	local want=$1 text=$2 rc=0
+	shift 2
+	# shellcheck disable=SC2086	# a list of words
+	timeout 20 ${LIBCMAN_UNDER:-} "$BUILD/ccs_config_validate" "$@" > "$tmp/out" 2>&1 || rc=$?
+	cat "$tmp/out"
+	[ $rc = "$want" ] || because "exit status $rc, wanted $want" || return 1
+	[ -z "$text" ] || grep -qxF -- "$text" "$tmp/out" || because "does not say: $text"
+}
+silent_when_valid() { says 0 '' -q -f "$good" && [ ! -s "$tmp/out" ]; }
+
+# Every error must be reported on its own line, not only the first.
+all_are_told() {
+	sed 's/interval="[^"]*"/interval="x"/; s/timeout="1"/timeout="x"/' ../../unit/data/clusterconf/good-all-of-quorumd.xml > "$tmp/worst.conf"
+	says 3 'Configuration fails to validate' -f "$tmp/worst.conf" &&
+		grep -q '^tempfile:[0-9]*: Relax-NG validity error : <quorumd> interval="x"' "$tmp/out" &&
+		grep -q '^tempfile:[0-9]*: Relax-NG validity error : <heuristic> timeout="x"' "$tmp/out"
+}
+version_0() { sed 's/config_version="5"/config_version="0"/' "$good" > "$tmp/0.conf"; says 253 '' -R 1 -f "$tmp/0.conf"; }
+
+plan 18
+check valid_file_is_valid says 0 'Configuration validates' -f "$good"
+check valid_file_loaded_is_valid says 0 'Configuration validates' -l "$good"
+check quiet_says_nothing_of_a_valid_file silent_when_valid
+check verbose_says_what_is_passed_over says 0 \
+	"../../unit/data/clusterconf/good-others-are-passed-over.xml:3: <clusternodes> note=\"***\" is not known and passed over" \
+	-v -f ../../unit/data/clusterconf/good-others-are-passed-over.xml
+check missing_file_is_1 says 1 'Configuration fails to validate' -f /nonexistent
+check torn_file_is_1 says 1 'Configuration fails to validate' -f ../../unit/data/clusterconf/torn-end.xml
+check bad_value_is_3_with_its_line says 3 \
+	'tempfile:2: Relax-NG validity error : <totem> token="10" is refused; allowed: a whole number, 30 .. 3600000' \
+	-f ../../unit/data/clusterconf/bad-token.xml
+check id_twice_is_3_with_its_line says 3 \
+	'tempfile:3: Relax-NG validity error : <clusternode> nodeid="1" is refused: a in line 2 has it too; allowed: an id of its own' \
+	-f ../../unit/data/clusterconf/worse-nodeid-twice.xml
+check document_type_is_3 says 3 'Configuration fails to validate' -f ../../unit/data/clusterconf/worse-entity.xml
+check newer_version_is_0 says 0 'Configuration validates' -R 4 -f "$good"
+check same_version_is_254 says 254 'Error: Configuration version is older than running config!' -R 5 -f "$good"
+check version_0_is_253 version_0
+check verbose_and_quiet_are_255 says 255 '' -v -q -f "$good"
+check two_sources_are_255 says 255 '' -f "$good" -l "$good"
+check running_configuration_is_255 says 255 '' -r
+check unknown_option_is_255 says 255 '' -x
+check version_is_shown says 0 '' -V
+check all_mistakes_are_told all_are_told

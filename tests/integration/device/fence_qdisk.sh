@@ -1,0 +1,189 @@
+#!/bin/bash
+# shellcheck disable=SC2317	# called by name
+# Tests the options, metadata and results of the fence agent fence_qdisk, and the prompts of
+# "qdisk-tool fence-ack". A script with prepared replies stands in for qdiskd. Needs socat.
+# shellcheck source=tests/integration/device/common.inc
+. "$(dirname "$0")/common.inc"
+command -v socat > /dev/null || skip_all "socat is not installed"
+AGENT=$(realpath "${BUILD:-build}/fence_qdisk")
+TOOL=$(realpath "${BUILD:-build}/qdisk-tool")
+tmp=$(mktemp -d)
+trap 'kill $daemon 2> /dev/null; rm -rf "$tmp"' EXIT
+sock=$tmp/sock
+export COROSYNC_CLUSTER_CONFIG_FILE=$tmp/none	# never use the fence devices of this machine
+
+# The fake daemon records one request per connection. It replies with the first line of
+# $tmp/answers, and removes that line unless it is the last one. The incarnation of n2 is always 5.
+cat > "$tmp/daemon" << 'DAEMON'
+#!/bin/sh
+request=$(dd bs=512 count=1 2> /dev/null)
+case $request in "fence-incarnation n2") exec echo ok 5 ;; esac
+echo "$request" >> requests
+answer=$(head -n 1 answers)
+[ "$(wc -l < answers)" = 1 ] || sed -i 1d answers
+echo "$answer"
+DAEMON
+chmod 755 "$tmp/daemon"
+(cd "$tmp" && exec socat "UNIX-LISTEN:$sock,type=5,fork" EXEC:./daemon) &
+daemon=$!
+wait_for 20 test -S "$sock"
+
+# agent STATUS REQUESTS TEXT PARAMETER...: run fence_qdisk with these parameters. The daemon's
+# replies are read from stdin. Expect this exit status, these comma-separated requests (or "any"),
+# and TEXT in the output.
+agent() {
+	local want=$1 requests=$2 said=$3 code=0
+	shift 3
+	cat > "$tmp/answers"
+	: > "$tmp/requests"
+	printf '%s\n' "socket_path=$sock" "$@" | "$AGENT" > "$tmp/said" 2>&1 || code=$?
+	{ echo "exit $code, said:"; cat "$tmp/said"; echo "asked:"; cat "$tmp/requests"; } > "$tmp/why"
+	[ "$code" = "$want" ] && { [ "$requests" = any ] || [ "$(paste -sd, "$tmp/requests")" = "$requests" ]; } &&
+		{ [ -z "$said" ] || grep -qF -- "$said" "$tmp/said"; }
+}
+
+plan 26
+metadata_is_xml() { "$AGENT" -o metadata > "$tmp/xml" && { ! command -v xmllint > /dev/null || xmllint --noout "$tmp/xml"; } && grep -q '<action name="validate-all"' "$tmp/xml"; }
+check metadata_is_xml metadata_is_xml
+joins() { printf 'runs x\ndone x\n' | agent 0 "fence n2 5,fence-wait n2 5" "" action=reboot plug=n2; }
+check fencing_that_runs_is_joined joins
+over() { echo 'done x' | agent 0 "fence n2 5" "" nodename=n2; }
+check fencing_that_is_over_is_success_at_once over
+failed() { printf 'runs x\nmay x\n' | agent 1 "fence n2 5 off,fence-wait n2 5" "its fencing has failed" action=off port=n2; }
+check fencing_that_fails_is_told failed
+refused() { echo 'refused the master is n1' | agent 1 "fence n2 5" "n2: the master is n1" plug=n2; }
+check refusal_is_told_at_once refused
+later() { printf 'later no master\nruns x\ndone x\n' | agent 0 "fence n2 5,fence n2 5,fence-wait n2 5" "" plug=n2; }
+check election_is_waited_for later
+pill() { printf 'runs x\ndone x\n' | agent 0 "fence-lun n2 5,fence-wait n2 5" "" plug=n2 method=lun; }
+check method_lun_asks_for_the_poison_pill pill
+timed_out() { echo 'runs it is being fenced' | agent 1 any "fence_qdisk: n2: it is being fenced" plug=n2 timeout=1; }
+check outcome_that_does_not_come_is_a_failure timed_out
+power() { echo 'on x' | agent 0 "fence-power n2" "Status: ON" action=status plug=n2 &&
+	echo 'off x' | agent 2 "fence-power n2" "Status: OFF" action=status plug=n2 &&
+	echo 'unknown silent' | agent 1 "fence-power n2" "silent" action=status plug=n2; }
+check status_is_that_of_fence_agents power
+list() { echo 'n1,1' | agent 0 "fence-list" "n1,1" action=list && echo 'n1,1' | agent 0 "fence-list" "" action=monitor; }
+check nodes_are_listed list
+list_error() { echo 'denied any text, with a comma' | agent 1 "fence-list" "" action=monitor; }
+check error_with_a_comma_is_not_taken_for_a_node_list list_error
+bad() { echo x | agent 1 "" "plug: the name of the node is missing" action=off &&
+	echo x | agent 1 "" "method: expected: configured, lun" method=hammer plug=n2 &&
+	echo x | agent 1 "" "timeout: expected" timeout=soon plug=n2 &&
+	echo x | agent 1 "" "unknown action" action=dance &&
+	echo 'done x' | agent 0 "fence n2 5" "colour: unknown parameter, ignored" colour=red plug=n2; }
+check bad_parameters_are_refused_with_words bad
+absent() { ! "$AGENT" -o monitor -S "$tmp/nobody" 2> "$tmp/why" && grep -q "qdiskd does not run on this node" "$tmp/why"; }
+check daemon_that_is_not_there_is_told absent
+
+# ---- With a wrapped agent: fence_dummy keeps the power state of a fake machine in a file ----
+
+# carried STATUS REQUESTS TEXT PARAMETER...: like "agent", but wrap fence_dummy. The machine starts
+# out powered on.
+carried() { printf on > "$tmp/machine" && agent "$@" agent=fence_dummy type=file status_file="$tmp/machine" nodename=n2; }
+machine() { [ "$(cat "$tmp/machine")" = "$1" ]; }
+needs_dummy() { command -v fence_dummy > /dev/null; }
+agent_joins() { printf 'runs x\nelsewhere x\ndone x\n' | carried 0 "fence-join n2 5,fence-join n2 5,fence-join n2 5" "" action=off && machine on; }
+agent_fences() { printf 'yours x\nok x\n' | carried 0 "fence-join n2 5,fence-done n2 5" "" action=off && machine off; }
+agent_not_quorate() { echo 'refused x' | carried 1 any "n2: this node is not quorate" action=off && machine on; }
+agent_alone() { echo x | carried 0 "" "Status: ON" action=status && echo x | carried 0 "" "" action=monitor; }
+# stand_in NAME METADATA_OF STATUS: install an agent that has the metadata of a real one, and exits
+# with this status. It is visible only to commands that run under with_stand_ins.
+stand_in() {
+	mkdir -p "$tmp/sbin"
+	# shellcheck disable=SC2016	# expanded by the agent
+	printf '#!/bin/sh\n[ "$1" != -o ] || exec %s "$@"\nexit %s\n' "$2" "$3" > "$tmp/sbin/$1"
+	chmod 755 "$tmp/sbin/$1"
+}
+with_stand_ins() {
+	local real=$AGENT
+	local AGENT=$tmp/with-stand-ins
+	printf '#!/bin/sh\nexec unshare --mount sh -ec "mount -t overlay agents -o lowerdir=%s/sbin:/usr/sbin /usr/sbin; exec %s"\n' \
+		"$tmp" "$real" > "$AGENT"
+	chmod 755 "$AGENT"
+	"$@"
+}
+agent_exits_102() {
+	stand_in fence_site fence_dummy 102
+	echo 'yours x' | with_stand_ins agent 1 "fence-join n2 5" "" agent=fence_site nodename=n2 action=reboot
+}
+agent_only_checks() {
+	echo 'yours x' | agent 0 "fence-join n2 5" "" agent=fence_heuristics_ping nodename=n2 action=off \
+		ping_targets=127.0.0.1 ping_count=1 ping_good_count=1
+}
+agent_uses_keys() {
+	stand_in fence_keys fence_scsi 0
+	echo 'yours x' | with_stand_ins agent 1 "fence-join n2 5" "provides=unfencing" agent=fence_keys nodename=n2 action=off
+}
+agent_refused() {
+	echo x | agent 1 "" "fence_nobody: this agent is not installed" agent=fence_nobody action=monitor &&
+		echo x | agent 1 "" "agent= is no agent that fences" agent=fence_qdisk action=monitor &&
+		echo x | agent 1 "" "agent= is no agent that fences" agent=fence_/../sh action=monitor
+}
+# pcs and crmsh reject parameters that are not in the metadata. "port" is the old name of "plug".
+agent_parameters() {
+	local a
+	for a in ipmilan apc scsi vmware_rest aws; do
+		! command -v "fence_$a" > /dev/null || "fence_$a" -o metadata 2> /dev/null
+	done | grep -o '<parameter name="[^"]*"' | grep -v -e - -e '"port"' -e '"help"' -e '"version"' -e '"separator"' |
+		sort -u > "$tmp/wanted"
+	"$AGENT" -o metadata | grep -o '<parameter name="[^"]*"' | sort -u | comm -13 - "$tmp/wanted" > "$tmp/why"
+	[ ! -s "$tmp/why" ]
+}
+if needs_dummy; then
+	check carried_agent_is_not_run_while_qdiskd_fences agent_joins
+	check carried_agent_fences_when_qdiskd_does_not agent_fences
+	check carried_agent_does_not_fence_without_quorum agent_not_quorate
+	check carried_agent_answers_for_its_device agent_alone
+	check wrapped_agent_that_exits_with_102_has_failed agent_exits_102
+	check wrapped_agent_that_only_checks_a_condition_is_not_reported_as_fencing agent_only_checks
+	check wrapped_agent_that_uses_reservation_keys_is_rejected agent_uses_keys
+else
+	for name in joins fences quorate answers exits checks keys; do skip "carried_agent_$name" "fence_dummy is not installed"; done
+fi
+check agent_that_cannot_fence_is_refused_with_words agent_refused
+check parameters_of_agents_are_in_the_metadata agent_parameters
+
+# This replaces Pacemaker's stonith_admin, which must not be run on this machine. Its exit status
+# for a confirmation is in the file "confirms".
+mkdir "$tmp/bin"
+cat > "$tmp/bin/stonith_admin" << END
+#!/bin/sh
+[ "\$1" = --confirm ] || exit 0
+echo "\$*" > $tmp/confirmed
+exit "\$(cat $tmp/confirms)"
+END
+chmod 755 "$tmp/bin/stonith_admin"
+echo 0 > "$tmp/confirms"
+
+# ack ANSWERS STATUS [OPTION...]: run fence-ack with these answers on stdin, and check its exit
+# status. Any request that it sends is recorded in $tmp/requests.
+ack() {
+	local code=0
+	: > "$tmp/requests"
+	printf '%b' "$1" | PATH=$tmp/bin:$PATH "$TOOL" fence-ack n2 --socket "$sock" "${@:3}" > "$tmp/said" 2>&1 || code=$?
+	[ "$code" = "$2" ]
+}
+ack_twice() {
+	echo 'ok x' > "$tmp/answers"
+	ack 'yes\nabsolutely\n' 0 && grep -q '^fence-ack n2$' "$tmp/requests" && ack '' 0 -y -y && ack 'absolutely\n' 0 -y &&
+		ack 'yes\nyes\n' 1 && [ ! -s "$tmp/requests" ] && ack '' 1 -y && [ ! -s "$tmp/requests" ]
+}
+check fence_ack_asks_twice ack_twice
+ack_refused() {
+	echo 'refused its last heartbeat is too recent' > "$tmp/answers"
+	rm -f "$tmp/confirmed"
+	ack '' 1 -y -y && grep -q "its last heartbeat is too recent" "$tmp/said" && [ ! -e "$tmp/confirmed" ]
+}
+ack_confirms() {
+	echo 'ok n2.example.com' > "$tmp/answers"
+	ack '' 0 -y -y && [ "$(cat "$tmp/confirmed")" = "--confirm n2.example.com" ]
+}
+ack_not_confirmed() {
+	echo 1 > "$tmp/confirms"
+	ack '' 1 -y -y && grep -q "stonith_admin --confirm" "$tmp/said"
+}
+check fence_ack_confirms_to_pacemaker_with_the_name_in_corosync ack_confirms
+check fence_ack_fails_if_pacemaker_rejects_the_confirmation ack_not_confirmed
+check fence_ack_tells_a_refusal ack_refused
+exit "$tap_failed"

@@ -1,0 +1,255 @@
+/*
+ * Helper for the device tests: inspects and manipulates a quorum disk in ways that mkqdisk cannot.
+ *
+ *   lun_tool decode DEVICE|IMAGE
+ *       Print one line for the label and one for each slot.
+ *   lun_tool beat DEVICE NODE INTERVAL_MS
+ *       Write heartbeats like a running node, until killed.
+ *   lun_tool legacy DEVICE NODE
+ *       Write one status block without the extension, as CMAN's qdiskd does.
+ *   lun_tool hold DEVICE
+ *       Open the device with O_EXCL, print "held" and wait for a signal.
+ *   lun_tool event DEVICE NODE NUMBER TIME NAME ABOUT TEXT AGE
+ *       Add an event about node ABOUT to the event log of NODE. TIME is in ms since the epoch.
+ *       AGE is the heartbeat age to record with the event, in ms.
+ *   lun_tool scan PARTITIONS DEV SYS [LABEL]
+ *       Run device discovery with these replacements for /proc/partitions, /dev and /sys.
+ *   lun_tool id SYS MAJOR MINOR
+ *       Print the identifier of a device according to the sysfs tree SYS.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/sysmacros.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "disk/discover.h"
+#include "qd_eventlog.h"
+
+static int fail(const char *what, int error)
+{
+	fprintf(stderr, "lun_tool: %s: %s\n", what, strerror(-error));
+	return 1;
+}
+
+static void label_show(const struct qd_device *device)
+{
+	enum qd_corrupt why;
+	struct qd_label l;
+	int error = device_read_label(device, &why, &l);
+
+	if (error < 0) {
+		printf("label: %s\n", strerror(-error));
+		return;
+	}
+	if (why != QD_FINE) {
+		printf("label: %s\n", qd_corrupt_text(why));
+		return;
+	}
+	printf("label: name=%s host=%s created=%" PRIu64 " sector=%u ext=%d capacity=%u interval=%u\n",
+	       l.name, l.host, l.created_s, l.sector_size, l.has_ext, qd_label_capacity(&l),
+	       l.timings.interval_ms);
+}
+
+static void block_show(uint32_t id, const uint8_t *slot, size_t size)
+{
+	const struct qd_latencies l = qd_block_latencies(slot);
+	struct qd_block b;
+	uint8_t incarnation[8];
+	enum qd_corrupt why = qd_block_decode(slot, size, id, &b);
+
+	if (why != QD_FINE) {
+		printf("node %u: %s\n", id, qd_corrupt_text(why));
+		return;
+	}
+	memcpy(incarnation, &b.incarnation, 8);
+	printf("node %u: upd=%u ts=%" PRIu64 " state=%s fl=%x score=%u/%u ca=%" PRIu64 " lc=%" PRIu64
+	       " inc=",
+	       id, b.writer_id, b.wall_s, qd_state_text(b.state), b.flags, b.score, b.score_max,
+	       l.average_us, l.last_us);
+	for (unsigned i = 0; i < 8; i++)
+		printf("%02x", incarnation[i]);
+	printf(" msg=%d seq=%u arg=%u mask=%" PRIx64 " mm=%" PRIx64 " ext=%d beat=%" PRIu64 "\n",
+	       (int)b.message, b.sequence, b.argument, b.online, b.master_mask, b.has_ext,
+	       b.ext.beat);
+}
+
+static int decode(const char *path)
+{
+	struct qd_device device;
+	uint8_t slot[QD_SLOT_BYTES];
+	int error = device_open(path, DEVICE_ALLOW_FILE, &device);
+
+	if (error < 0)
+		return fail(path, error);
+	label_show(&device);
+	for (uint32_t id = 1; id <= device_capacity(&device); id++) {
+		error = device_read(&device, (uint64_t)id * device.slot_size, slot, sizeof(slot));
+		if (error < 0)
+			return fail(path, error);
+		block_show(id, slot, sizeof(slot));
+	}
+	device_close(&device);
+	return 0;
+}
+
+/* Open the device. On failure, print the reason and exit. */
+static struct qd_device open_or_exit(const char *path, unsigned flags)
+{
+	struct qd_device device;
+	int error = device_open(path, flags, &device);
+
+	if (error < 0)
+		exit(fail(path, error));
+	return device;
+}
+
+static int block_put(const struct qd_device *device, const struct qd_block *b)
+{
+	uint8_t slot[QD_SLOT_BYTES];
+
+	qd_block_encode(b, slot, sizeof(slot));
+	return device_write(device, (uint64_t)b->node_id * device->slot_size, slot, sizeof(slot));
+}
+
+static struct qd_block block_make(uint32_t node_id)
+{
+	return (struct qd_block){
+		.node_id = node_id,
+		.writer_id = node_id,
+		.wall_s = (uint64_t)time(NULL),
+		.state = QD_STATE_RUN,
+		.incarnation = 0x1122334455667788,
+	};
+}
+
+static int beat(const char *path, uint32_t node_id, uint32_t interval_ms)
+{
+	struct qd_device device = open_or_exit(path, DEVICE_WRITE);
+	struct timespec pause = { .tv_sec = interval_ms / 1000,
+				  .tv_nsec = (long)(interval_ms % 1000) * 1000000 };
+	struct qd_block b = block_make(node_id);
+
+	b.has_ext = true;
+	b.ext.interval_ms = interval_ms;
+	b.ext.tko = 8;
+	(void)snprintf(b.ext.node_name, sizeof(b.ext.node_name), "beater");
+	for (;;) {
+		int error = block_put(&device, &b);
+
+		if (error < 0)
+			return fail(path, error);
+		if (b.ext.beat++ == 0)
+			printf("beating\n");
+		if (fflush(stdout) == EOF)
+			return 1;
+		(void)nanosleep(&pause, NULL);
+	}
+}
+
+static int legacy(const char *path, uint32_t node_id)
+{
+	struct qd_device device = open_or_exit(path, DEVICE_WRITE);
+	struct qd_block b = block_make(node_id);
+	int error = block_put(&device, &b);
+
+	device_close(&device);
+	return error < 0 ? fail(path, error) : 0;
+}
+
+static int hold(const char *path)
+{
+	struct qd_device device = open_or_exit(path, DEVICE_EXCL);
+
+	printf("held\n");
+	if (fflush(stdout) == EOF)
+		return 1;
+	(void)pause();
+	device_close(&device);
+	return 0;
+}
+
+static int event(const char *path, char **argv)
+{
+	struct qd_device device = open_or_exit(path, DEVICE_WRITE);
+	struct qd_diary_event e = {
+		.writer = (uint8_t)strtoul(argv[0], NULL, 10),
+		.number = (uint32_t)strtoul(argv[1], NULL, 10),
+		.wall_ms = strtoull(argv[2], NULL, 10),
+		.node = (uint8_t)strtoul(argv[4], NULL, 10),
+		.level = 4,
+		.detail.age_ms = (uint32_t)strtoul(argv[6], NULL, 10),
+		.flags = strstr(argv[3], "lost") ? 0 : QD_EVENT_CONNECTED | QD_EVENT_QUORATE,
+	};
+	uint64_t at = qd_diary_offset(e.writer) + e.number % QD_DIARY_EVENTS * QD_EVENT_BYTES;
+	uint64_t sector = at / device.sector_size * device.sector_size;
+	uint8_t bytes[QD_SECTOR_MAX];
+	enum qd_corrupt why;
+	struct qd_label label;
+	int error = device_read_label(&device, &why, &label);
+
+	(void)snprintf(e.name, sizeof(e.name), "%s", argv[3]);
+	(void)snprintf(e.text, sizeof(e.text), "%s", argv[5]);
+	if (error == 0)
+		error = device_read(&device, sector, bytes, device.sector_size);
+	if (error == 0) {
+		qd_event_encode(&e, label.uuid, bytes + (at - sector));
+		error = device_write(&device, sector, bytes, device.sector_size);
+	}
+	device_close(&device);
+	return error < 0 ? fail(path, error) : 0;
+}
+
+/* Scan with the roots in argv. "-" selects the default for DEV or SYS. */
+static int scan(char **argv, const char *label)
+{
+	static struct discover_list list;
+	const struct discover_roots roots = {
+		.partitions = argv[0],
+		.dev = strcmp(argv[1], "-") == 0 ? NULL : argv[1],
+		.sys = strcmp(argv[2], "-") == 0 ? NULL : argv[2],
+	};
+	char text[DISCOVER_WHY_MAX];
+	int error = label ? discover_by_label(&roots, label, &list) : discover_scan(&roots, &list);
+
+	for (unsigned i = 0; i < list.count; i++)
+		printf("%s %s\n", list.lun[i].path, list.lun[i].probe.label.name);
+	for (unsigned i = 0; i < list.skip_count; i++)
+		printf("skipped: %s\n", list.skip[i]);
+	if (label && error == 0)
+		error = discover_single(&list);
+	if (label) {
+		discover_explain(error, label, &list, text, sizeof(text));
+		printf("%s\n", text);
+	}
+	return error < 0;
+}
+
+int main(int argc, char **argv)
+{
+	if (argc == 3 && strcmp(argv[1], "decode") == 0)
+		return decode(argv[2]);
+	if (argc == 3 && strcmp(argv[1], "hold") == 0)
+		return hold(argv[2]);
+	if (argc == 4 && strcmp(argv[1], "legacy") == 0)
+		return legacy(argv[2], (uint32_t)strtoul(argv[3], NULL, 10));
+	if (argc == 5 && strcmp(argv[1], "beat") == 0)
+		return beat(argv[2], (uint32_t)strtoul(argv[3], NULL, 10), (uint32_t)strtoul(argv[4], NULL, 10));
+	if (argc == 10 && strcmp(argv[1], "event") == 0)
+		return event(argv[2], argv + 3);
+	if ((argc == 5 || argc == 6) && strcmp(argv[1], "scan") == 0)
+		return scan(argv + 2, argv[5]);
+	if (argc == 5 && strcmp(argv[1], "id") == 0) {
+		char id[DISCOVER_ID_MAX];
+
+		discover_id(&(struct discover_roots){ .sys = argv[2] },
+			    makedev((unsigned)atoi(argv[3]), (unsigned)atoi(argv[4])), id);
+		return puts(id) == EOF;
+	}
+	fprintf(stderr, "usage: lun_tool decode DEVICE | beat DEVICE NODE INTERVAL_MS | "
+			"legacy DEVICE NODE | hold DEVICE | event ... | scan PARTITIONS DEV SYS [LABEL] | id SYS MAJOR MINOR\n");
+	return 2;
+}

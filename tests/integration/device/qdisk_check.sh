@@ -1,0 +1,442 @@
+#!/bin/bash
+# Tests "qdisk-tool check" and "qdisk-tool fence --test" with a real block device: the inputs that
+# they gather from the machine, their exit status and their output. The evaluation of those inputs
+# is covered by tests/unit/check/test_config_check.c. Needs root, loop devices, namespaces and jq.
+umask 077	# the configuration files contain passwords
+# shellcheck source=tests/integration/device/common.inc
+. "$(dirname "$0")/common.inc"
+start
+command -v jq > /dev/null || skip_all "jq is not installed"
+unshare --net --mount true 2> /dev/null || skip_all "needs namespaces of its own"
+
+# metadata NAME:REQUIRED...: print the metadata of a fence agent with these parameters. The fake
+# agents below are overlaid on /usr/sbin when the tool runs.
+metadata() {
+	local p
+	echo '<resource-agent name="x"><parameters>'
+	for p; do echo "<parameter name=\"${p%:*}\" required=\"${p#*:}\"><getopt mixed=\"--${p%:*}\"/></parameter>"; done
+	echo '</parameters></resource-agent>'
+}
+agent_make() {
+	local name=$1
+	shift
+	printf '#!/bin/sh\n%s\n' "$*" > "$tmp/sbin/fence_$name"
+	chmod 755 "$tmp/sbin/fence_$name"
+}
+agents_make() {
+	mkdir "$tmp/sbin"
+	metadata passwd:0 > "$tmp/good.xml"
+	metadata passwd:0 ip:1 > "$tmp/needy.xml"
+	# Output on stderr must not be mistaken for metadata.
+	agent_make good "echo noise >&2; [ \"\$*\" = '-o metadata' ] && cat '$tmp/good.xml'"
+	agent_make needy "cat '$tmp/needy.xml'"
+	metadata passwd:0 devices:0 | sed 's|</res|<actions><action name="on" on_target="1" automatic="1"/></actions>&|' > "$tmp/storage.xml"
+	agent_make storage "cat '$tmp/storage.xml'"
+	agent_make ignorant "echo '<resource-agent/>'"
+	agent_make silent 'exit 0'
+	agent_make loud 'yes "<parameter/>" | head -c 50000000'
+	agent_make torn "head -c 60 '$tmp/good.xml'"
+	agent_make hanging 'echo $$ > /run/hanging; sleep 600'
+	agent_make plain 'exit 0'
+	# This agent supports the status action, and records its input and environment.
+	# shellcheck disable=SC2016 # expanded in the agent
+	agent_make bmc '[ "$*" != "-o metadata" ] || { echo "<resource-agent><actions><action name=\"status\"/></actions></resource-agent>"; exit; }
+		cat > "'"$tmp"'/given"; env > "'"$tmp"'/env"; grep -qx "passwd=s3cret" "'"$tmp"'/given" || exit 3
+		cat "'"$tmp"'/says"; exit "$(cat "'"$tmp"'/status")"'
+	sed 's|status\\"|monitor\\"|' "$tmp/sbin/fence_bmc" > "$tmp/sbin/fence_dump"
+	chmod 755 "$tmp/sbin/fence_dump"
+	# shellcheck disable=SC2016
+	agent_make shooter 'echo "$*" >> "'"$tmp"'/shots"; echo "<action name=\"reboot\"/>"'
+	chmod 644 "$tmp/sbin/fence_plain"
+}
+
+# conf DEVICE [ATTRIBUTES]: write a cluster.conf to $tmp/conf.
+conf() {
+	cat > "$tmp/conf" <<-END
+		<cluster name="c" config_version="1">
+		  <totem token="21000"/>
+		  <clusternodes>
+		    <clusternode name="n1" nodeid="1"><fence><method name="1"><device name="d"/></method></fence></clusternode>
+		    <clusternode name="n2" nodeid="2"><fence><method name="1"><device name="d"/></method></fence></clusternode>
+		  </clusternodes>
+		  <fencedevices><fencedevice name="d" agent="${agent:-fence_good}" passwd="s3cret"/></fencedevices>
+		  <quorumd device="$1" interval="1" tko="10" votes="1" ${2:-}><heuristic program="true"/></quorumd>
+		</cluster>
+	END
+}
+
+# checked STATUS ARG...: run "qdisk-tool check" in namespaces without corosync, and check its exit
+# status. Its standard output goes to $tmp/out.
+checked() { tool "$1" check "${@:2}"; }
+tool() {
+	local want=$1 rc=0
+	shift
+	# A private /var/lib hides this machine's CIB, and keeps the test from leaving one behind.
+	# shellcheck disable=SC2016 # expanded inside
+	timeout 30 unshare --net --mount bash -ec 'mount -t tmpfs none /var/lib
+		mount -t overlay agents -o "lowerdir=$0/sbin:/usr/sbin" /usr/sbin
+		[ ! -e "$0/sbin/systemctl" ] || { mount -t tmpfs none /run; mkdir -p /run/systemd/system; }
+		[ ! -e "$0/logind.conf" ] || { mount -t tmpfs none /etc/systemd; cp "$0/logind.conf" /etc/systemd; }
+		[ ! -e "$0/dumps" ] || { mount -t tmpfs none /sys/kernel; echo 1 > /sys/kernel/kexec_crash_loaded
+			mount --bind "$0/dumps" /proc/cmdline; }
+		[ ! -e "$0/sys" ] || { mount --bind "$0/sys" /sys/dev/block; mount --bind "$0/run" /run; }
+		[ ! -e "$0/nodes" ] || { mkdir /var/lib/iscsi; cp -r "$0/nodes" /var/lib/iscsi; }
+		[ ! -e "$0/cib" ] || { mkdir -p /var/lib/pacemaker/cib; cp "$0/cib" /var/lib/pacemaker/cib/cib.xml; }
+		exec "$@"' "$tmp" "$BUILD/qdisk-tool" "$@" > "$tmp/out" 2> "$tmp/err" || rc=$?
+	cat "$tmp/out" "$tmp/err"
+	[ $rc = "$want" ] || because "exit status $rc, wanted $want"
+}
+names() { jq -r '.findings[].name' "$tmp/out" | sort -u | tr '\n' ' '; }
+finds() { # STATUS NAMES...: the check must report exactly these findings
+	local want=$1
+	shift
+	checked "$want" --json -c "$tmp/conf" || return 1
+	[ "$(names)" = "$* " ] || because "finds $(names), wanted $*"
+}
+# The label is random, because the tool sees every device on this machine, including those of other
+# test runs.
+lun_name=$(< /proc/sys/kernel/random/uuid)
+label_lun() { "$MKQDISK" --overwrite -c "$dev" -l "$lun_name" <<< y > /dev/null; }
+
+good_lun() {
+	label_lun && conf "$dev" && finds 0 no-watchdog && [ "$(jq .ok "$tmp/out")" = true ] &&
+		checked 0 -c "$tmp/conf" && grep -q '^worst cases' "$tmp/out" && grep -q '^0 errors' "$tmp/out"
+}
+by_label() { conf "$dev" && sed -i 's/device="[^"]*" interval/label="'"$lun_name"'" interval/' "$tmp/conf" && finds 0 no-watchdog; }
+without_label() { dd if=/dev/zero of="$dev" bs=4096 count=1 oflag=direct status=none && finds 1 lun no-watchdog; }
+# A tool that writes a DOS partition table preserves the rest of the sector, so the label stays
+# valid.
+partitioned() {
+	label_lun && conf "$dev" || return 1
+	printf '\0\1\1\0\203\376\377\377\10\0\0\0\100\0\0\0' | dd of="$dev" bs=1 seek=446 conv=notrunc status=none
+	printf '\125\252' | dd of="$dev" bs=1 seek=510 conv=notrunc,fsync status=none
+	finds 1 lun-shared no-watchdog && jq -r '.findings[].text' "$tmp/out" | grep -q 'over it dos partition table'
+	local rc=$?
+	label_lun
+	return $rc
+}
+# The fake systemctl answers in the format of systemd 252 and 257.
+stopped_before_us() {
+	conf "$dev" && label_lun || return 1
+	cat > "$tmp/sbin/systemctl" <<-'END'
+		#!/bin/sh
+		[ "$1" = show ] || exit 1
+		printf 'Id=qdiskd.service\nAfter=%s iscsi.service\nLoadState=%s\nActiveState=inactive\n' "$(printf 'a%.0s ' $(seq 900))" loaded
+		for unit in iscsi.service:active multipathd.service:active fcoe.service:inactive; do
+			printf '\nId=%s\nAfter=basic.target\nLoadState=loaded\nActiveState=%s\n' "${unit%:*}" "${unit#*:}"
+		done
+	END
+	chmod 755 "$tmp/sbin/systemctl"
+	finds 1 lun-order no-watchdog && [ "$(jq .errors "$tmp/out")" = 1 ] && grep -q 'After=multipathd.service' "$tmp/out"
+	local rc=$?
+	rm "$tmp/sbin/systemctl"
+	return $rc
+}
+# map_finds FEATURES QUEUEING STATE STATUS NAMES...: make dmsetup and multipathd describe the quorum
+# disk as a multipath map, and expect exactly these findings. STATE is that of the second path.
+map_finds() {
+	# shellcheck disable=SC2016 # expanded in the programs
+	printf '#!/bin/sh\n[ "$2" = quorum ] && case $1 in\ntable) echo "%s" ;;\nstatus) echo "%s" ;;\nesac' \
+		"0 2048 multipath $1 0 2 1 service-time 0 1 2 8:16 1 1 service-time 0 1 2 8:32 1 1" \
+		"0 2048 multipath 2 0 0 0 2 1 A 0 1 2 8:16 A 0 0 1 E 0 1 2 8:32 $3 1 0 1" > "$tmp/sbin/dmsetup"
+	# shellcheck disable=SC2016
+	printf '#!/bin/sh\ncase $1 in\n*maps*) printf "%%s\\n" "data 9 chk" "quorum %s" ;;\n*config) printf "defaults {\\n\\tpolling_interval 7\\n" ;;\nesac' \
+		"$2" > "$tmp/sbin/multipathd"
+	chmod 755 "$tmp/sbin/dmsetup" "$tmp/sbin/multipathd"
+	finds "${@:4}" || because "with $*: finds $(names)"
+}
+says() { jq -r '.findings[].text' "$tmp/out" | grep -qF -- "$1" || because "it does not say $1"; }
+as_a_map() {
+	local map=$tmp/sys/7:${dev#/dev/loop} rc
+	conf "$dev" && label_lun
+	mkdir -p "$map/dm" "$tmp/run/qdiskd"
+	echo mpath-3600a0980 > "$map/dm/uuid"
+	echo quorum > "$map/dm/name"
+	"$@"
+	rc=$?
+	rm -r "$tmp/sys" "$tmp/run" "$tmp/sbin/dmsetup" "$tmp/sbin/multipathd"
+	return $rc
+}
+queueing() {
+	map_finds 0 off A 0 no-watchdog && map_finds "0" "9 chk" A 0 no-watchdog &&
+		map_finds "1 queue_if_no_path" on A 0 multipath-queue no-watchdog && says "for ever" &&
+		map_finds "1 queue_if_no_path" "3 chk" A 0 multipath-queue no-watchdog && says "for 21000 ms" &&
+		map_finds "1 queue_if_no_path" "1 chk" A 0 no-watchdog
+}
+# A path is first marked as failed. If it stays unavailable, it is removed from the map.
+lost_path() {
+	map_finds 0 off F 0 no-watchdog path-lost && says "$dev has only 1 of 2 paths" || return 1
+	sed -i 's/ 0 0 1 E 0 1 2 8:32 . 1 0 1//' "$tmp/sbin/dmsetup"
+	finds 0 no-watchdog path-lost && says "$dev has only 1 of 2 paths"
+}
+lost_portal() {
+	local target=iqn.2003-01.org.example:disks portal rc
+	conf "$dev" && label_lun
+	for portal in 10.0.1.9 10.0.1.90 10.0.2.9; do
+		mkdir -p "$tmp/nodes/$target/$portal,3260,1"
+		echo 'node.startup = automatic' > "$tmp/nodes/$target/$portal,3260,1/default"
+	done
+	echo 'node.startup = manual' > "$tmp/nodes/$target/10.0.2.9,3260,1/default"
+	printf '#!/bin/sh\necho "tcp: [1] 10.0.1.90:3260,1 %s (non-flash)"' $target > "$tmp/sbin/iscsiadm"
+	chmod 755 "$tmp/sbin/iscsiadm"
+	finds 0 no-watchdog path-lost && says "no session with 10.0.1.9, a portal of $target" &&
+		rm -r "$tmp/nodes/$target/10.0.1.9,3260,1" && finds 0 no-watchdog
+	rc=$?
+	rm -r "$tmp/nodes" "$tmp/sbin/iscsiadm"
+	return $rc
+}
+no_device() { conf /dev/nonexistent && finds 1 lun no-watchdog; }
+not_well_formed() { echo '<cluster' > "$tmp/conf"; checked 3 -c "$tmp/conf" && grep -q 'not well-formed' "$tmp/err"; }
+nothing() { checked 3 && grep -q corosync "$tmp/err"; }
+law_broken() {
+	conf "$dev" && sed -i 's/21000/9000/' "$tmp/conf" && checked 1 --json -c "$tmp/conf" &&
+		jq -e '.findings[] | select(.severity == "error" and .name == "law")' "$tmp/out" > /dev/null
+}
+usage() { checked 2 --watch && checked 2 extra; }
+pacemaker() {
+	conf "$dev" && label_lun
+	echo '<cib><configuration><crm_config><cluster_property_set id="o"><nvpair id="a" name="stonith-enabled" value="False"/>
+		<nvpair name="no-quorum-policy" id="b" value="ignore"/></cluster_property_set></crm_config></configuration></cib>' > "$tmp/cib"
+	finds 1 no-watchdog quorum-ignored stonith-off || { rm "$tmp/cib"; return 1; }
+	sed -i 's/stonith-enabled/fencing-enabled/' "$tmp/cib" # the name in Pacemaker 3
+	finds 1 no-watchdog quorum-ignored stonith-off && echo '<cib/>' > "$tmp/cib" && finds 1 no-stonith no-watchdog &&
+		echo '<cib>' > "$tmp/cib" && finds 0 cib no-watchdog
+	local rc=$?
+	rm "$tmp/cib"
+	return $rc
+}
+# circle METHOD STATUS NAMES...: Pacemaker fences through fence_qdisk with this method, while qdiskd
+# is configured to fence through Pacemaker.
+circle() {
+	local method=$1 rc
+	shift
+	conf "$dev" 'fence="pacemaker"'
+	cib_with "method=$method"
+	finds "$@"
+	rc=$?
+	rm "$tmp/cib"
+	return $rc
+}
+
+# agent_finds STATUS NAME TEXT AGENT: expect the finding NAME (or "none") containing TEXT. The
+# output must not contain the password.
+agent_finds() {
+	local agent=$4
+	conf "$dev"
+	if [ "$2" = none ]; then finds "$1" no-watchdog; else finds "$1" "$2" no-watchdog; fi || return 1
+	! grep -q s3cret "$tmp/out" "$tmp/err" || because "a password is shown"
+	[ "$2" = none ] || jq -r '.findings[].text' "$tmp/out" | grep -qF -- "$3" || because "it does not say $3"
+}
+device_and_method() { agent_finds 0 agent-attribute "$tmp/conf:4: node n1, method 1, device d: fence_ignorant does not know the attribute passwd of <fencedevice>" fence_ignorant && told_once; }
+told_once() { [ "$(jq '[.findings[] | select(.name == "agent-attribute")] | length' "$tmp/out")" = 1 ]; }
+needy() { agent_finds 1 agent-required "fence_needy needs the attribute ip" fence_needy && [ "$(jq .errors "$tmp/out")" = 2 ]; }
+storage() {
+	local agent=fence_storage
+	label_lun && conf "$dev" && sed -i "s|passwd=|devices=\"/dev/null,$dev\" &|" "$tmp/conf" && finds 1 agent-unfence lun-locked no-watchdog || return 1
+	sed -i 's|</fence>|&<unfence><device name="d" action="on"/></unfence>|; s|,/dev[^"]*||' "$tmp/conf" && finds 0 no-watchdog
+}
+volatile_keys() {
+	local agent=fence_scsi
+	sed 's|<parameters>|&<parameter name="aptpl"/>|' "$tmp/storage.xml" > "$tmp/scsi.xml"
+	agent_make scsi "cat '$tmp/scsi.xml'"
+	label_lun && conf "$dev" && sed -i 's|</fence>|&<unfence><device name="d" action="on"/></unfence>|' "$tmp/conf" &&
+		finds 0 no-watchdog scsi-aptpl || return 1
+	sed -i 's|passwd=|aptpl="1" &|' "$tmp/conf" && finds 0 no-watchdog
+}
+habits() {
+	local agent=fence_ipmilan https_proxy=http://10.0.0.1:3128
+	export https_proxy
+	cp "$tmp/sbin/fence_good" "$tmp/sbin/fence_ipmilan" && cp "$tmp/sbin/fence_good" "$tmp/sbin/fence_aws" && label_lun && conf "$dev" || return 1
+	printf '[Login]\n#HandlePowerKey=ignore\n' > "$tmp/logind.conf"
+	echo crashkernel=256M > "$tmp/dumps"
+	checked 0 --json -c "$tmp/conf" && [[ " $(names)" == *" crash-dump "*" power-key "* && $(names) != *proxy* ]] || because "finds $(names)" || return 1
+	agent=fence_aws conf "$dev" && finds 0 no-watchdog proxy
+	local rc=$?
+	rm "$tmp/logind.conf" "$tmp/dumps"
+	return $rc
+}
+only_turns_on() {
+	label_lun && conf "$dev" && sed -i 's|<device name="d"|& action="on"|' "$tmp/conf" &&
+		checked 1 --json -c "$tmp/conf" && [[ " $(names)" == *" fence-action "* ]]
+}
+missing() { agent_finds 1 agent-missing "agent fence_nobody is not in /usr/sbin" fence_nobody; }
+not_executable() { agent_finds 1 agent-missing "agent fence_plain cannot be executed" fence_plain; }
+silent() { agent_finds 0 agent-metadata "fence_silent -o metadata writes nothing" fence_silent; }
+loud() { agent_finds 0 agent-metadata "fence_loud -o metadata writes 262144 bytes or more" fence_loud; }
+torn() { agent_finds 0 agent-metadata "what fence_torn -o metadata writes is not the XML of an agent" fence_torn; }
+# Run the agent checker directly, in its own PID namespace, to verify that the agent is killed.
+hanging() {
+	local agent=fence_hanging
+	conf "$dev"
+	# shellcheck disable=SC2016 # expanded inside
+	timeout 20 unshare --mount --pid --fork --mount-proc ../../lib/rig/no-sysrq.sh bash -ec 'mount -t tmpfs none /run
+		mount -t overlay agents -o "lowerdir=$0/sbin:/usr/sbin" /usr/sbin
+		"$1" "$0/conf"
+		[ -s /run/hanging ]
+		! kill -0 "$(cat /run/hanging)" 2> /dev/null' "$tmp" "$BUILD/qdisk-agents" > "$tmp/out" ||
+		because "exit status $?, or it lives on"
+	grep -qF "fence_hanging -o metadata has not ended within 10 s" "$tmp/out"
+}
+
+# ---- fence --test: queries the fence devices without fencing any node ----
+
+# asked STATUS AGENT AGENT_OUTPUT AGENT_STATUS TEXT [NODE]: run "fence --test" with an agent that
+# behaves as specified. Expect the exit status STATUS and the line TEXT.
+asked() {
+	local agent=fence_$2
+	echo "$3" > "$tmp/says"
+	echo "$4" > "$tmp/status"
+	rm -f "$tmp/shots" "$tmp/given"
+	conf /dev/null
+	tool "$1" fence --test -c "$tmp/conf" "${@:6}" || return 1
+	! grep -q s3cret "$tmp/out" || because "a password is shown" || return 1
+	grep -qxF -- "$5" "$tmp/out" || because "it does not say $5"
+}
+bmc_on() {
+	asked 0 bmc 'Status: ON' 0 "n2: d (fence_bmc) answers, the node is on" && [ "$(wc -l < "$tmp/out")" = 2 ] &&
+		grep -qx action=status "$tmp/given" && grep -qx nodename=n2 "$tmp/given" &&
+		asked 0 bmc 'Status: ON' 0 "n1: d (fence_bmc) answers, the node is on" n1 && [ "$(wc -l < "$tmp/out")" = 1 ]
+}
+bmc_off() { asked 0 bmc 'Status: OFF' 2 "n2: d (fence_bmc) answers, the node is off (qdiskd does not see the node running; test again when it runs)"; }
+bmc_wrong() { asked 1 bmc 'x
+login s3cret refused' 1 "n2: d (fence_bmc) FAILS, error: x login *** refused"; }
+shooter() {
+	asked 1 shooter '' 0 "n1: d (fence_shooter) NOT ASKED: this agent has neither a status nor a monitor" &&
+		[ "$(sort -u "$tmp/shots")" = "-o metadata" ]
+}
+# This agent has no status action, like fence_kdump, which only waits for a crash dump.
+monitor() { asked 0 dump '' 0 "n1: d (fence_dump) answers" && grep -qx action=monitor "$tmp/given"; }
+# The real fence_kdump checks whether the running kernel could write a crash dump.
+kdump() {
+	echo crashkernel=256M > "$tmp/dumps"
+	asked 0 kdump '' 0 "n1: d (fence_kdump) answers"
+	local rc=$?
+	rm "$tmp/dumps"
+	return $rc
+}
+# The fence device's host name resolves at first but not later, as may happen during an outage. The
+# last known address must then be used. Environment variables for agents come from agents.env, which
+# must be ignored if other users can read it.
+on_the_day() {
+	local said="n1: d (fence_bmc) answers, the node is on"
+	asked 0 bmc 'Status: ON' 0 "$said" n1 || return 1
+	sed -i 's/agent="fence_bmc"/& ip="bmc.example"/' "$tmp/conf"
+	mkdir -p "$tmp/etc/qdisk"
+	echo '192.0.2.7 bmc.example' > "$tmp/etc/hosts"
+	printf '# for all agents\nhttps_proxy="http://192.0.2.80:3128"\nno good=x\nAWS_REGION=a b' > "$tmp/etc/qdisk/agents.env"
+	# shellcheck disable=SC2016 # expanded inside
+	timeout 60 unshare --net --mount bash -ec 'mount -t tmpfs none /var/lib
+		mount -t overlay agents -o "lowerdir=$0/sbin:/usr/sbin" /usr/sbin
+		mount -t overlay etc -o "lowerdir=$0/etc:/etc" /etc
+		"$@"
+		grep -qx "https_proxy=http://192.0.2.80:3128" "$0/env"
+		grep -qx "AWS_REGION=a b" "$0/env"
+		[ "$(grep -c ^ip= "$0/given")" = 1 ]
+		: > "$0/etc/hosts"
+		chmod 644 "$0/etc/qdisk/agents.env"
+		"$@"
+		! grep -q https_proxy "$0/env"
+		[ "$(grep ^ip= "$0/given" | tail -n 1)" = ip=192.0.2.7 ]
+		rm -r /var/lib/qdisk
+		echo 1 > "$0/status"
+		! "$@"' "$tmp" "$BUILD/qdisk-tool" fence --test -c "$tmp/conf" n1 > "$tmp/out" 2>&1 || because "$(cat "$tmp/out")" || return 1
+	grep -q "FAILS, error: .*agents.env is not used: .* bmc.example does not resolve, and none of its addresses is remembered$" "$tmp/out" ||
+		because "$(cat "$tmp/out")"
+}
+agent_away() { asked 1 nobody '' 0 "n1: d (fence_nobody) FAILS, error: the agent is not installed"; }
+no_method() {
+	conf /dev/null
+	sed -i 's|<fence>.*</fence>||' "$tmp/conf"
+	tool 1 fence --test -c "$tmp/conf" && grep -q '^n1: NO FENCE METHOD' "$tmp/out"
+}
+
+# cib_with NAME=VALUE...: write a CIB whose only fence device is fence_qdisk with these parameters.
+cib_with() {
+	local pair
+	{
+		echo '<cib><configuration><nodes><node id="1" uname="n1"/></nodes><resources>'
+		echo '<primitive id="f1" class="stonith" type="fence_qdisk"><instance_attributes id="a">'
+		for pair; do echo "<nvpair id=\"a-${pair%%=*}\" name=\"${pair%%=*}\" value=\"${pair#*=}\"/>"; done
+		echo '</instance_attributes></primitive></resources></configuration></cib>'
+	} > "$tmp/cib"
+}
+carried() {
+	conf "$dev" && label_lun && sed -i '/<fencedevice/d; s/<fence>.*<.fence>//' "$tmp/conf"
+	cib_with agent=fence_good pcmk_host_list=n1 && finds 0 no-watchdog &&
+		cib_with agent=fence_nobody pcmk_host_list=n1 && finds 1 agent-missing no-watchdog &&
+		cib_with agent=fence_qdisk pcmk_host_list=n1 && finds 1 agent-missing no-watchdog &&
+		cib_with agent=fence_good && finds 0 fence-late no-watchdog &&
+		jq -r '.findings[].remedy' "$tmp/out" | grep -q pcmk_host_list
+}
+delays() {
+	local delay device=(agent=fence_good pcmk_host_list=n1)
+	for delay in pcmk_delay_max=30s 'pcmk_delay_base=n1:0;n2:5' delay=5; do
+		cib_with "${device[@]}" "$delay" && finds 0 fence-delay no-watchdog || return 1
+	done
+	cib_with "${device[@]}" pcmk_delay_max=0s && finds 0 no-watchdog || return 1
+	sed -i 's|<nodes>|<crm_config><cluster_property_set id="o"><nvpair id="p" name="priority-fencing-delay" value="60"/></cluster_property_set></crm_config>&|' "$tmp/cib"
+	finds 0 fence-delay no-watchdog || return 1
+	sed -i 's/priority-fencing-delay/qdisk-saved-&/' "$tmp/cib"
+	finds 0 no-watchdog
+}
+carried_asked() {
+	echo 'Status: ON' > "$tmp/says"
+	echo 0 > "$tmp/status"
+	rm -f "$tmp/shots" "$tmp/given"
+	cib_with agent=fence_bmc pcmk_host_list=n1 passwd=s3cret && tool 0 fence --test &&
+		grep -qxF "n1: f1 (fence_bmc) answers, the node is on" "$tmp/out" && [ ! -e "$tmp/shots" ] &&
+		grep -qx action=status "$tmp/given" && grep -qx passwd=s3cret "$tmp/given" &&
+		cib_with agent=fence_qdisk pcmk_host_list=n1 && tool 3 fence --test && grep -q 'remedy: agent=fence_ipmilan' "$tmp/err"
+	local rc=$?
+	rm "$tmp/cib"
+	return $rc
+}
+fence_without_file() { tool 3 fence --test && grep -q 'only Pacemaker can fence here' "$tmp/err"; }
+fence_usage() { tool 2 fence -c "$tmp/conf" && tool 2 fence --test n1 n2 && tool 2 check --test && tool 1 fence --test -c "$tmp/conf" n9; }
+
+plan 42
+agents_make
+loop 1M 512
+check good_lun_passes good_lun
+check lun_is_found_by_its_label by_label
+check lun_without_a_label_fails without_label
+check missing_device_fails no_device
+check lun_with_a_partition_table_over_its_label_fails partitioned
+check service_that_is_stopped_before_us_is_told stopped_before_us
+check multipath_that_holds_io_is_known_from_the_kernel as_a_map queueing
+check path_that_failed_is_told as_a_map lost_path
+check portal_that_was_dead_at_boot_is_told lost_portal
+check broken_law_fails law_broken
+check torn_file_is_3 not_well_formed
+check no_configuration_is_3 nothing
+check usage_is_2 usage
+check pacemakers_cib_is_read pacemaker
+check pacemaker_and_qdiskd_that_ask_each_other_are_told circle configured 1 fence-circle no-watchdog
+check fence_qdisk_over_the_lun_asks_nobody circle lun 0 no-watchdog
+check agent_that_knows_what_it_gets_is_fine agent_finds 0 none "" fence_good
+check agent_attribute_that_is_not_known_is_told device_and_method
+check agent_that_locks_out_must_let_in_again_and_leave_the_quorum_disk storage
+check fence_scsi_without_aptpl_is_a_warning volatile_keys
+check habits_that_make_fencing_fail_on_the_day_are_told habits
+check method_that_only_turns_on_is_an_error only_turns_on
+check agent_that_is_missing_is_told missing
+check agent_that_cannot_be_executed_is_told not_executable
+check agent_without_what_it_needs_is_told_for_each_node needy
+check agent_that_says_nothing_is_told silent
+check agent_that_says_megabytes_is_told loud
+check agent_that_says_no_xml_is_told torn
+check agent_that_hangs_is_told_and_ended hanging
+check fence_devices_are_asked_for_the_status bmc_on
+check node_that_is_off_is_an_answer bmc_off
+check fence_device_that_fails_is_told_without_its_password bmc_wrong
+check agent_without_a_status_is_not_run shooter
+check agent_without_a_status_but_a_monitor_is_content monitor
+if command -v fence_kdump > /dev/null; then check fence_kdump_is_content kdump; else skip fence_kdump_is_content "fence-agents is not installed"; fi
+check what_an_agent_needs_on_the_day_is_there on_the_day
+check fence_agent_that_is_missing_is_told agent_away
+check node_without_a_fence_method_is_told no_method
+check fence_without_test_is_2 fence_usage
+check agents_that_pacemaker_has_are_checked carried
+check fence_delays_are_reported_unless_they_are_zero delays
+check fence_test_asks_agents_that_pacemaker_has carried_asked
+check fence_test_without_a_file_names_pacemaker fence_without_file

@@ -1,0 +1,508 @@
+#!/bin/bash
+# shellcheck disable=SC2317	# called by name
+# Tests "qdisk-tool setup", "join" and "add": what they write, what they reject, and what they leave
+# behind. The nodes are namespaces that share a real block device and have a fake systemctl.
+# tests/system/machines covers the same commands with a real systemd. Needs root and loop devices.
+#
+# The nodes have no Pacemaker unless $pacemaker is set. If it is, Pacemaker's real tools operate on
+# a CIB file.
+# shellcheck source=tests/integration/device/common.inc
+. "$(dirname "$0")/common.inc"
+start
+unshare --net --mount --uts true 2> /dev/null || skip_all "needs namespaces of its own"
+
+# The fake systemctl records its arguments, and fails if $tmp/broken exists. The fake qdisk-tool
+# reports the nodes listed in $tmp/up as writing heartbeats.
+mkdir "$tmp/bin"
+cat > "$tmp/bin/systemctl" <<-END
+	#!/bin/sh
+	echo "\$(uname -n): \$*" >> "$tmp/services"
+	[ ! -e "$tmp/broken" ] || exit 1
+	case \$* in *"--now pacemaker") ;; *) exit 0 ;; esac
+	[ -e "\$CIB_file" ] || { cp "$tmp/empty.xml" "\$CIB_file" && ln -f "\$CIB_file" /var/lib/pacemaker/cib/cib.xml; }
+END
+cat > "$tmp/bin/qdisk-tool" <<-END
+	#!/bin/sh
+	[ "\$1" != fence ] || { echo "tested \$3"; exit; }
+	# If $tmp/reason exists, the node is not quorate, and the file contains the reason code.
+	[ "\$2" = --json ] || { [ "\$1" != status ] || [ ! -e "$tmp/reason" ]; exit; }
+	echo "{ \"visible\": [\$(cat "$tmp/up")], \"x\": [9],"
+	echo "\"vote\": {\"state\": \"cast\", \"reason\": \"\$(cat "$tmp/reason")\", \"why\": \"any text\"}}"
+END
+chmod 755 "$tmp/bin"/*
+
+# The fence agents. They reject the password "wrong", and quote it. Except for fence_ipmilan, they
+# need unfencing, as fence_scsi does.
+mkdir "$tmp/sbin"
+cat > "$tmp/sbin/fence_x" <<-'END'
+	#!/bin/sh
+	case $0 in *ipmilan) unfence=0 ;; *) unfence=1 ;; esac
+	if [ $# = 0 ]; then
+		! grep -x password=wrong >&2
+		exit
+	fi
+	echo "<resource-agent name='x'><parameters><parameter name='plug'/></parameters><actions>
+		<action name='on' automatic='$unfence'/><action name='reboot'/><action name='status'/></actions></resource-agent>"
+END
+chmod 755 "$tmp/sbin/fence_x"
+for agent in ipmilan scsi mpath; do cp "$tmp/sbin/fence_x" "$tmp/sbin/fence_$agent"; done
+cp "$BUILD/fence_qdisk" "$tmp/sbin"
+
+# The CIB of a new cluster in which three nodes have joined.
+cibadmin --empty > "$tmp/empty.xml"
+for n in 1 2 3; do
+	CIB_file=$tmp/empty.xml cibadmin --create --scope nodes --xml-text "<node id='$n' uname='n$n'/>"
+	CIB_file=$tmp/empty.xml cibadmin --create --scope status --xml-text "<node_state id='$n' uname='n$n' join='member'/>"
+done
+
+# node N COMMAND...: run the command on node N, which has its own host name, address and files.
+node() {
+	local d=$tmp/n$1
+	mkdir -p "$d"/{etc,lib,sbin}{,-work}
+	# shellcheck disable=SC2016 # expanded inside
+	timeout -k 5 600 unshare --net --mount --uts bash -ec 'd=$0 n=$1; shift
+		hostname "${name:-n$n}"
+		ip link set lo up
+		ip addr add "10.99.0.$n/24" dev lo
+		mount -t overlay etc -o "lowerdir=/etc,upperdir=$d/etc,workdir=$d/etc-work${read_only:+,ro}" /etc
+		mount -t overlay lib -o "lowerdir=/var/lib,upperdir=$d/lib,workdir=$d/lib-work" /var/lib
+		mount -t overlay sbin -o "lowerdir=$d/../sbin:/usr/sbin,upperdir=$d/sbin,workdir=$d/sbin-work" /usr/sbin
+		[ -n "${pacemaker:-}" ] || rm -f /usr/sbin/pacemakerd
+		export CIB_file=/var/lib/pacemaker/cib/running.xml	# a link; in cib.xml the tools drop the status
+		mount -t tmpfs log /var/log
+		mkdir /var/log/cluster /var/log/corosync
+		PATH='"$tmp/bin:$BUILD"':$PATH exec "$@"' "$d" "$1" "${@:2}"
+}
+setup() { node "$1" "$BUILD/qdisk-tool" setup "${@:2}" < /dev/null; }
+join() { node "$1" "$BUILD/qdisk-tool" join "$dev"; }
+nodes=(--name alpha --node "n1 10.99.0.1" --node "n2 10.99.0.2" --yes)
+answers=("${nodes[@]}" --fence "n1 none" --fence 'n2 fence_x ip=192.0.2.2 passwd=a "<b> &c x=1')
+
+fixture_reset() { # start over with fresh nodes and a blank disk
+	rm -rf "$tmp"/n? "$tmp/services" "$tmp/broken" "$tmp/first" "$tmp/reason"
+	echo 1 > "$tmp/up"
+	dd if=/dev/zero of="$dev" bs=72K count=1 oflag=direct status=none
+}
+said() { grep -qF -- "$1" "$tmp/out" || { echo "it does not say: $1"; cat "$tmp/out"; return 1; }; }
+untouched() {	# N [lun]: no file or service of node N changed; with "lun", the disk is blank too
+	[ -z "$(find "$tmp/n$1/etc" -type f)" ] && ! grep -q "^n$1:" "$tmp/services" 2> /dev/null || because "n$1 was changed" || return 1
+	[ -z "${2:-}" ] || cmp -n 73728 "$dev" /dev/zero
+}
+refuses() {	# TEXT COMMAND...
+	local text=$1
+	shift
+	! "$@" > "$tmp/out" 2>&1 || because "it is not refused" || return 1
+	said "$text"
+}
+
+# Start a setup on n1 that waits for n2, and store its join code in $code.
+setup_begin() {
+	fixture_reset
+	echo fresh-disk > "$tmp/reason"
+	setup 1 "$dev" "${answers[@]}" > "$tmp/first" 2>&1 &
+	first=$!
+	wait_for 20 grep -qs 'this code' "$tmp/first" || { cat "$tmp/first"; return 1; }
+	code=$(sed -n 's/.*this code.*: *//p' "$tmp/first")
+}
+
+# While that setup waits, several invalid joins are attempted. The second node joins last.
+no_code() { refuses "no code was given" join 2 < /dev/null; }
+wrong_code() {
+	printf '%s\n' 0000-0000-0000 short "$code-1" | refuses "three wrong codes; nothing was changed" join 2 && untouched 2
+}
+old_code() {
+	mkdir -p "$tmp/n2/etc"
+	echo +0000000901 > "$tmp/n2/etc/wallclock"
+	LD_PRELOAD=$BUILD/tests/rig/wallclock.so refuses "older than 15 minutes" join 2 <<< "$code"
+	local rc=$?
+	rm "$tmp/n2/etc/wallclock"
+	[ $rc = 0 ] && untouched 2
+}
+twin() {	# another machine with the address of the first node
+	mv "$tmp/n1" "$tmp/real"
+	refuses "n1 has set the cluster up, and this is another machine with its address" join 1 <<< "$code"
+	local rc=$?
+	rm -r "$tmp/n1"
+	mv "$tmp/real" "$tmp/n1"
+	return $rc
+}
+stranger() {
+	refuses "no node of this cluster has an address of this machine" join 3 <<< "$code" && untouched 3 &&
+		name=n1 refuses "this machine is called n1, and has the address of n2" join 2 <<< "$code" && untouched 2
+}
+# as_mirror N ARG...: run qdisk-tool on node N, where sysfs shows $dev as an md mirror.
+as_mirror() {
+	mkdir -p "$tmp/sys/$(rdev_of "$dev")/md"
+	echo raid1 > "$tmp/sys/$(rdev_of "$dev")/md/level"
+	# shellcheck disable=SC2016 # expanded inside
+	node "$1" sh -c 'mount --bind "$0" /sys/dev/block && exec "$@"' "$tmp/sys" "$BUILD/qdisk-tool" "${@:2}"
+}
+join_on_mirror() { refuses "use a single LUN" as_mirror 2 join "$dev" <<< "$code" && untouched 2; }
+second_node() {
+	# Enter the code as a person might from paper: capitals, O for 0, I for 1, and spaces.
+	tr 'a-z01-' 'A-ZOI ' <<< "$code" | join 2 > "$tmp/out" 2>&1 || { cat "$tmp/out"; return 1; }
+	echo 1,2 > "$tmp/up"
+	wait "$first" || { cat "$tmp/first"; return 1; }
+	said "This is n2 of cluster alpha" || return 1
+	for f in cluster/cluster.conf corosync/corosync.conf corosync/authkey; do
+		cmp "$tmp/n1/etc/$f" "$tmp/n2/etc/$f" || return 1
+	done
+	grep -q 'ring0_addr: 10.99.0.2' "$tmp/n2/etc/corosync/corosync.conf" && [ "$(stat -c %a "$tmp/n2/etc/cluster/cluster.conf")" = 600 ] &&
+		grep -q 'ip="192.0.2.2" passwd="a &quot;&lt;b&gt; &amp;c" x="1"' "$tmp/n2/etc/cluster/cluster.conf" || because "$(cat "$tmp/n2/etc/cluster/cluster.conf")" || return 1
+	grep -q '<unfence><device name="n2-power" action="on"/></unfence>' "$tmp/n2/etc/cluster/cluster.conf" || because "nothing lets n2 in again" || return 1
+	grep -q "<quorumd label=.alpha. uuid=.$(uuid)./>" "$tmp/n2/etc/cluster/cluster.conf" || because "the disk has no uuid there" || return 1
+	grep -qx 'n2: start qdiskd' "$tmp/services" && spare_is_empty && refuses "has joined already" join 2
+}
+uuid() { "$BUILD/qdisk-parcel" uuid "$dev"; }
+spare_is_empty() { cmp -i 69632:0 -n 4096 "$dev" /dev/zero; }
+third_node() {
+	cp "$tmp/bin/systemctl" "$tmp/bin/corosync-cfgtool"
+	echo '# by hand' >> "$tmp/n2/etc/corosync/corosync.conf"
+	refuses "another node has the address 10.99.0.2" setup 1 "$dev" --node "n3 10.99.0.2" || return 1
+	setup 1 "$dev" --node "n3 10.99.0.3" --fence "n3 fence_x ip=192.0.2.3" > "$tmp/more" 2>&1 &
+	wait_for 20 grep -qs 'this code' "$tmp/more" && grep -q 'Now run on n2 n3,' "$tmp/more" || because "$(cat "$tmp/more")" || return 1
+	code=$(sed -n 's/.*this code.*: *//p' "$tmp/more")
+	join 3 <<< "$code" > "$tmp/out" && ! grep -qx 'n1: -R' "$tmp/services" || because "it is loaded without n2" || return 1
+	join 2 <<< "$code" > "$tmp/out" && wait_for 20 grep -qx 'n1: -R' "$tmp/services" || return 1
+	echo 1,2,3 > "$tmp/up"
+	wait $! && diff -r "$tmp"/n[12]/etc && diff -r "$tmp"/n[13]/etc && grep -q n3-power "$tmp/n1/etc/cluster/cluster.conf" && spare_is_empty &&
+		grep -q 'by hand' "$tmp/n2/lib/qdisk/setup/corosync.conf.before"
+}
+# The package was purged on two nodes. Two nodes acknowledge the change at the same time, and the
+# first attempt to reload corosync fails.
+fourth_node() {
+	local more=(setup 1 "$dev" --node "n4 10.99.0.4" --fence "n4 none") first
+	rm -r "$tmp"/n[12]/lib/qdisk
+	"${more[@]}" > "$tmp/fourth" 2>&1 &
+	first=$!
+	wait_for 20 grep -qs 'this code' "$tmp/fourth" && : > "$tmp/broken" || return 1
+	code=$(sed -n 's/.*this code.*: *//p' "$tmp/fourth")
+	join 2 <<< "$code" > "$tmp/out" &
+	join 3 <<< "$code" > "$tmp/out" && wait $! && ! wait "$first" && grep -q 'does not load' "$tmp/fourth" || because "$(cat "$tmp/fourth")" || return 1
+	rm "$tmp/broken" "$tmp/services"
+	echo 1,2,3,4 > "$tmp/up"
+	"${more[@]}" > "$tmp/out" && grep -qx 'n1: -R' "$tmp/services" && diff -r "$tmp"/n[12]/etc
+}
+# An overlay must not be mounted again while an exiting process still has it mounted.
+node_is_gone() { ! grep -qs "$tmp/n1/etc" /proc/[0-9]*/mountinfo; }
+killed() { # the join code becomes invalid, and the same command can be run again
+	setup_begin || return 1
+	kill "$(pgrep -P "$first")" # this is timeout(1), which forwards the signal
+	! wait "$first" && wait_for 20 node_is_gone && spare_is_empty && refuses "no setup waits on $dev" join 2 <<< "$code" || return 1
+	echo 1,2 > "$tmp/up"
+	setup 1 "$dev" > "$tmp/out" && said "All nodes have joined"
+}
+killed_hard() { # the join bundle stays on the disk; the next run erases it even if all nodes are up
+	setup_begin || return 1
+	kill -KILL -- "-$(pgrep -P "$first")" # the process group of timeout(1)
+	! wait "$first" 2> /dev/null && wait_for 20 node_is_gone && ! spare_is_empty > /dev/null || because "it was not killed in time" || return 1
+	echo 1,2 > "$tmp/up"
+	setup 1 "$dev" > "$tmp/out" && said "All nodes have joined" && spare_is_empty
+}
+services_fail() { # running the command again resumes the setup
+	fixture_reset
+	: > "$tmp/broken"
+	refuses "the same command goes on" setup 1 "$dev" "${answers[@]}" || return 1
+	rm "$tmp/broken"
+	echo 1,2 > "$tmp/up"
+	setup 1 "$dev" > "$tmp/out" && said "Going on with the setup that was interrupted" && said "All nodes have joined" || return 1
+	[ -e "$tmp/n1/etc/cluster/cluster.conf" ]
+}
+undone() {
+	fixture_reset
+	mkdir -p "$tmp/n1/etc/corosync"
+	echo 'totem { }' > "$tmp/n1/etc/corosync/corosync.conf"
+	echo 1,2 > "$tmp/up"
+	setup 1 "$dev" "${answers[@]}" > "$tmp/out" && grep -q alpha "$tmp/n1/etc/corosync/corosync.conf" || return 1
+	refuses "nobody is here to answer" setup 1 --undo || return 1
+	setup 1 --undo --yes > "$tmp/out" && [ "$(cat "$tmp/n1/etc/corosync/corosync.conf")" = 'totem { }' ] &&
+		[ ! -f "$tmp/n1/etc/corosync/authkey" ] && grep -q 'disable --now qdiskd' "$tmp/services" &&
+		refuses "nothing to undo" setup 1 --undo --yes
+}
+not_asked() { refuses "nobody is here to answer" setup 1 "$dev" "${nodes[@]}" && untouched 1 lun; }
+# A multipath map has two links in /dev/disk/by-id: its own name and the WWN of its disk.
+data_disk() {
+	mkdir -p "$tmp/dev/disk/by-id"
+	mknod "$tmp/dev/dm-99" b 7 999
+	ln -s ../../dm-99 "$tmp/dev/disk/by-id/dm-uuid-mpath-a"
+	ln -s ../../dm-99 "$tmp/dev/disk/by-id/wwn-0xa"
+	printf '#!/bin/sh\necho "Write Exclusive, registrants only: 1"\n' > "$tmp/bin/sg_persist"
+	chmod 755 "$tmp/bin/sg_persist"
+	# shellcheck disable=SC2016 # expanded inside
+	refuses "nobody is here to answer" node 1 bash -ec 'mount -t overlay dev -o "lowerdir=$0:/dev" /dev; exec "$@"' "$tmp/dev" \
+		"$BUILD/qdisk-tool" setup "$dev" "${nodes[@]}" < /dev/null && grep -q 'fence_mpath: /dev/disk/by-id/dm-uuid-mpath-a$' "$tmp/out"
+}
+twice() {
+	refuses "two nodes are called n1" setup 1 "$dev" --node "n1 10.99.0.1" --node "n1 10.99.0.2" &&
+		refuses "n1 and n2 have one address, 10.99.0.1" setup 1 "$dev" --node "n1 10.99.0.1" --node "n2 10.99.0.1" &&
+		refuses "only the node itself reaches" setup 1 "$dev" --node "n1 127.0.1.1" &&
+		refuses "fence n3: there is no such node" setup 1 "$dev" "${answers[@]}" --fence "n3 none" &&
+		refuses "fence n1: $dev is the quorum disk" setup 1 "$dev" "${answers[@]}" --fence "n1 fence_x devices=/dev/null,$dev" && untouched 1 lun
+}
+content() {
+	label "$dev" theirs || return 1
+	refuses "holds a quorum disk labelled 'theirs'" setup 1 "$dev" "${answers[@]}" && said "add --overwrite" && untouched 1 &&
+		"$MKQDISK" -f theirs > /dev/null
+	local rc=$?
+	fixture_reset
+	return $rc
+}
+member() {
+	mkdir -p "$tmp/n1/etc/corosync"
+	printf 'nodelist {\n node {\n ring0_addr: old1\n }\n node {\n ring0_addr: old2\n }\n}\n' > "$tmp/n1/etc/corosync/corosync.conf"
+	refuses "this node is in a cluster already: /etc/corosync/corosync.conf has old1 old2" setup 1 "$dev" "${answers[@]}"
+	local rc=$?
+	fixture_reset
+	return $rc
+}
+read_only() { read_only=1 refuses "cannot be written; nothing was changed" setup 1 "$dev" "${answers[@]}" && untouched 1 lun; }
+no_device() {
+	refuses "/dev/nowhere is no block device here" setup 1 /dev/nowhere && refuses "which device?" setup 1 && said "$dev" &&
+		refuses "no setup waits on $dev" join 2 <<< x
+}
+
+# ---- What setup and add refuse to label ----
+
+has_ext4() { [ "$(blkid -p -o value -s TYPE "$data")" = ext4 ] || because "the file system on $data is gone"; }
+data_make() { mkfs.ext4 -qF -L production "$data"; }
+setup_keeps_data() {
+	fixture_reset
+	data_make
+	refuses "add --overwrite" setup 1 "$data" "${answers[@]}" && has_ext4 && untouched 1 || return 1
+	echo 1,2 > "$tmp/up"
+	setup 1 "$data" "${answers[@]}" --overwrite > "$tmp/out" && "$BUILD/qdisk-parcel" uuid "$data"
+}
+setup_after_failed_join() {
+	local status=0
+	data_make
+	setup_begin || return 1
+	: > "$tmp/broken"
+	refuses "they do not start" join 2 <<< "$code" && refuses "$data is not a quorum disk" setup 2 "$data" || status=1
+	has_ext4 || status=1
+	echo 1,2 > "$tmp/up"
+	wait "$first" && return $status
+}
+setup_on_disk_of_another_cluster() {
+	label "$data" alpha && refuses "$data is not the quorum disk of cluster alpha" setup 1 "$data"
+}
+add_keeps_data() {
+	cluster_runs pcs
+	data_make
+	refuses "add --overwrite" node 1 "$BUILD/qdisk-tool" add "$data" --yes < /dev/null
+	local status=$?
+	has_ext4 && nothing_run && return $status
+}
+mirror_refused() {
+	fixture_reset
+	echo 1,2 > "$tmp/up"
+	refuses "use a single LUN" as_mirror 1 setup "$dev" "${answers[@]}" --overwrite < /dev/null && untouched 1 lun || return 1
+	cluster_runs pcs
+	refuses "use a single LUN" as_mirror 1 add "$dev" --yes < /dev/null && nothing_run
+}
+
+# ---- Parameters of fence devices ----
+
+parameter_is() {	# NODE KEY VALUE
+	local found
+	found=$(xmllint --xpath "string(//fencedevice[@name='$1-power']/@$2)" "$tmp/n1/etc/cluster/cluster.conf")
+	[ "$found" = "$3" ] || because "$2 of $1 is '$found', not '$3'"
+}
+password_with_equals_sign() {
+	fixture_reset
+	echo 1,2 > "$tmp/up"
+	setup 1 "$dev" "${nodes[@]}" --fence "n1 fence_x passwd=c2VjcmV0cHc=" --fence "n2 fence_x passwd==a== ip=b" > "$tmp/out" &&
+		parameter_is n1 passwd c2VjcmV0cHc= && parameter_is n2 passwd =a==
+}
+# shellcheck disable=SC2016 # the dollar sign is part of the password
+awkward=' a\b "<&> c=d $x master_wins= '
+password_in_answers_file() {
+	fixture_reset
+	echo 1,2 > "$tmp/up"
+	printf 'fence n1 none\nfence n2 fence_x\nfence-option n2 passwd=%s' "$awkward" > "$tmp/answers"	# no final newline
+	setup 1 "$dev" "${nodes[@]}" --answers "$tmp/answers" > "$tmp/out" && parameter_is n2 passwd "$awkward"
+}
+password_on_a_terminal() {
+	fixture_reset
+	echo 1,2 > "$tmp/up"
+	printf '%s\n' fence_ipmilan 192.0.2.12 admin "$awkward" |
+		node 1 script -qec "$(printf '%q ' "$BUILD/qdisk-tool" setup "$dev" "${nodes[@]}" --fence "n1 none")" /dev/null > "$tmp/out"
+	parameter_is n2 password "$awkward"
+}
+persistent_keys() {
+	fixture_reset
+	echo 1,2 > "$tmp/up"
+	setup 1 "$dev" "${nodes[@]}" --fence "n1 fence_scsi devices=$data" --fence "n2 fence_mpath devices=$data key=2" > "$tmp/out" &&
+		parameter_is n1 aptpl 1 && parameter_is n2 aptpl "" && said "fence_mpath cannot request persistent keys"
+}
+
+# ---- Testing a fence device when it is entered ----
+
+wrong_password_in_an_option() {
+	fixture_reset
+	echo 1,2 > "$tmp/up"
+	refuses "the fence device of n2 does not work" setup 1 "$dev" "${nodes[@]}" --fence "n1 none" --fence "n2 fence_ipmilan password=wrong" &&
+		said "password=***" && untouched 1 lun || return 1
+	# A node often cannot reach its own BMC.
+	setup 1 "$dev" "${nodes[@]}" --fence "n1 fence_ipmilan password=wrong" --fence "n2 none" > "$tmp/out" && said "the test FAILED"
+}
+wrong_password_on_a_terminal() {
+	fixture_reset
+	echo 1,2 > "$tmp/up"
+	printf '%s\n' fence_ipmilan 192.0.2.12 admin wrong yes fence_ipmilan 192.0.2.12 admin right |
+		node 1 script -qec "$(printf '%q ' "$BUILD/qdisk-tool" setup "$dev" "${nodes[@]}" --fence "n1 none")" /dev/null > "$tmp/out"
+	said "the test FAILED" && said "it responds" && parameter_is n2 password right
+}
+
+# ---- With Pacemaker. Each of these tests continues with the cluster of the one before. ----
+
+with_pacemaker() { pacemaker=1 "$@"; }
+cib=$tmp/n1/lib/pacemaker/cib/cib.xml
+cib_value_is() {	# XPATH VALUE
+	local found
+	found=$(xmllint --xpath "string($1)" "$cib")
+	[ "$found" = "$2" ] || because "$1 is '$found', not '$2'"
+}
+device_has() { cib_value_is "//primitive[@id='fence-$1']//nvpair[@name='$2']/@value" "$3"; }	# NODE NAME VALUE
+device_type_is() { cib_value_is "//primitive[@id='fence-$1']/@type" "$2"; }
+setting_is() { [ "$("$BUILD/qdisk-setup-helper" get "$tmp/n2/etc/corosync/corosync.conf" "$1")" = "$2" ] || because "$1 is not '$2'"; }
+power_answers=("${nodes[@]}" --fence "n1 fence_ipmilan port=7" --fence "n2 fence_ipmilan" --fence-option "n2 password=$awkward")
+
+# The first attempt fails, so the fence devices must survive until the second, which has no answers.
+pacemaker_setup_resumes() {
+	fixture_reset
+	mkdir -p "${cib%/*}"
+	echo '<cib epoch="99"/>' > "$cib"
+	: > "$tmp/broken"
+	refuses "run the same command again" setup 1 "$dev" "${power_answers[@]}" || return 1
+	rm "$tmp/broken"
+	setup 1 "$dev" > "$tmp/first" 2>&1 &
+	first=$!
+	wait_for 20 grep -qs 'this code' "$tmp/first" || because "$(cat "$tmp/first")" || return 1
+	code=$(sed -n 's/.*this code.*: *//p' "$tmp/first")
+	cib_value_is 'count(//primitive)' 0	# Pacemaker would fence n2
+}
+join_without_pacemaker() {
+	refuses "Pacemaker, which is not installed on this node" join 2 <<< "$code" && untouched 2 && rm -r "$tmp/n2"
+}
+# shellcheck disable=SC2016 # $x is part of the password
+pacemaker_cluster() {
+	join 2 <<< "$code" > "$tmp/out" || return 1
+	echo 1,2 > "$tmp/up"
+	wait "$first" && grep -qx 'tested n2' "$tmp/first" || because "$(cat "$tmp/first")" || return 1
+	[ -z "$(find "$tmp"/n[12] -name cluster.conf)" ] && diff -r "$tmp"/n[12]/etc &&
+		setting_is quorum.device.qdisk.uuid "$(uuid)" && setting_is quorum.device.qdisk.without_disk 1 &&
+		setting_is quorum.expected_votes "" && device_type_is n1 fence_qdisk && device_type_is n2 fence_qdisk &&
+		device_has n2 agent fence_ipmilan && device_has n2 pcmk_host_list n2 && device_has n2 password "$awkward" &&
+		device_has n1 pcmk_host_argument port && ! grep -rF '$x' "$tmp/n1/lib/qdisk" "$tmp/n2" "$tmp/first" &&
+		node 1 qdisk-fence -t "" n1 && node 1 qdisk-fence -t "" n2	# these fail unless qdiskd would use the device
+}
+# n2 has no record of a join, like a node that pcs has added.
+pacemaker_third_node() {
+	rm -r "$tmp/n2/lib/qdisk"
+	sed -i '/^#/d' "$tmp/n2/etc/corosync/corosync.conf"
+	setup 1 "$dev" --node "n3 10.99.0.3" --fence "n3 fence_scsi devices=$data" > "$tmp/third" 2>&1 &
+	first=$!
+	wait_for 20 grep -qs 'this code' "$tmp/third" || because "$(cat "$tmp/third")" || return 1
+	code=$(sed -n 's/.*this code.*: *//p' "$tmp/third")
+	join 3 <<< "$code" > "$tmp/out" && join 2 <<< "$code" > "$tmp/out" && wait_for 20 grep -qx 'n1: -R' "$tmp/services" || return 1
+	echo 1,2,3 > "$tmp/up"
+	wait "$first" || because "$(cat "$tmp/third")" || return 1
+	cmp "$tmp"/n[12]/etc/corosync/corosync.conf && cmp "$tmp"/n[13]/etc/corosync/corosync.conf &&
+		device_type_is n3 fence_scsi && device_has n3 provides unfencing && device_has n3 aptpl 1
+}
+# shellcheck disable=SC2016 # $x is part of the password
+pacemaker_undo() {
+	setup 1 --undo --yes > "$tmp/out" && [ "$(cat "$cib")" = '<cib epoch="99"/>' ] && ! grep -rF '$x' "$tmp/n1"
+}
+# "pcs cluster destroy" deletes these files.
+setup_after_destroy() {
+	node 3 sh -c 'rm /etc/corosync/corosync.conf /etc/corosync/authkey /var/lib/pacemaker/cib/*'
+	setup 3 "$dev" --name beta --node "n3 10.99.0.3" --node "n2 10.99.0.2" --fence "n2 none" --fence "n3 none" --yes --overwrite > "$tmp/out" &&
+		grep -q 'cluster_name: beta' "$tmp/n3/etc/corosync/corosync.conf"
+}
+
+# ---- add: the checks that it makes before it queries votequorum ----
+# tests/integration/cluster/151_add_remove.sh covers the rest. The fake corosync-cmapctl answers from $tmp/map,
+# and the fake pcs and crm record their arguments.
+
+add() { node 1 "$BUILD/qdisk-tool" add "$dev" "$@" < /dev/null; }
+# shellcheck disable=SC2016	# expanded in the programs
+cluster_runs() {	# MANAGER
+	fixture_reset
+	mkdir -p "$tmp/n1/etc/corosync" "$tmp/n1/lib/pcsd"
+	printf 'quorum {\n}\n' > "$tmp/n1/etc/corosync/corosync.conf"
+	printf '%s\n' 'nodelist.node.0.nodeid (u32) = 1' 'nodelist.node.1.nodeid (u32) = 2' 'totem.cluster_name (str) = old' \
+		'runtime.members.1.status (str) = joined' 'runtime.members.2.status (str) = joined' \
+		'runtime.config.totem.token (u32) = 3000' > "$tmp/map"
+	printf '#!/bin/sh\n[ "$1" != -g ] || shift\ngrep -F "$1" %s\n' "$tmp/map" > "$tmp/bin/corosync-cmapctl"
+	printf '#!/bin/sh\necho "${0##*/} $*" >> %s\n' "$tmp/services" | tee "$tmp/bin/pcs" "$tmp/bin/corosync-qdevice-tool" > "$tmp/bin/crm"
+	chmod 755 "$tmp/bin"/*
+	case $1 in
+	pcs) echo x > "$tmp/n1/lib/pcsd/known-hosts" ;;
+	nobody) rm "$tmp/bin/pcs" "$tmp/bin/crm" ;;
+	esac
+}
+nothing_run() { [ ! -e "$tmp/services" ] && cmp -n 73728 "$dev" /dev/zero; }
+add_while_one_is_away() {
+	cluster_runs pcs
+	sed -i 's/2.status (str) = joined/2.status (str) = left/' "$tmp/map"
+	refuses "1 of 2 nodes are in the cluster" add --yes && nothing_run
+}
+add_refused() {
+	cluster_runs crmsh
+	echo 'quorum.device.model (str) = net' >> "$tmp/map"
+	refuses "has a quorum device already, model net" add --yes || return 1
+	cluster_runs nobody
+	partitions_none
+	loop 1M 512
+	label "$dev" old || return 1
+	dev=$first_dev
+	refuses "another quorum disk is called 'old'" add --yes && nothing_run && : > "$tmp/map" && refuses "no corosync runs on this node" add
+}
+
+plan 40
+loop 4M 512
+data=$dev
+loop 72K 512
+first_dev=$dev
+fixture_reset
+check answers_without_a_terminal_are_options not_asked
+check data_disk_behind_multipath_is_offered_once data_disk
+check two_nodes_of_one_name_or_address_are_refused twice
+check disk_with_something_on_it_is_not_overwritten_without_a_word content
+check node_of_a_cluster_is_refused member
+check read_only_etc_changes_nothing read_only
+check device_that_is_not_there_is_told no_device
+check setup_waits_with_a_code setup_begin
+check no_code_is_no_answer no_code
+check three_wrong_codes_end_it wrong_code
+check code_is_good_for_15_minutes old_code
+check machine_with_the_address_of_another_does_not_join twin
+check machine_that_is_no_node_does_not_join stranger
+check join_refuses_a_mirror join_on_mirror
+check second_node_needs_the_code_and_nothing_else second_node
+check node_more_is_loaded_when_all_that_run_have_the_files third_node
+check node_more_goes_on_where_it_was_interrupted fourth_node
+check killed_setup_leaves_nothing_on_the_disk killed
+check setup_killed_hard_is_cleaned_up_by_the_next_one killed_hard
+check setup_whose_services_fail_goes_on services_fail
+check setup_is_undone undone
+check password_keeps_its_equals_signs password_with_equals_sign
+check password_in_a_fence_option_is_verbatim password_in_answers_file
+check password_typed_on_a_terminal_is_verbatim password_on_a_terminal
+check fence_scsi_gets_persistent_keys persistent_keys
+check setup_refuses_a_failing_fence_device_of_another_node wrong_password_in_an_option
+check setup_asks_again_for_a_failing_fence_device wrong_password_on_a_terminal
+check setup_with_pacemaker_resumes_and_creates_no_device_before_the_join with_pacemaker pacemaker_setup_resumes
+check join_refuses_a_node_that_lacks_pacemaker join_without_pacemaker
+check setup_with_pacemaker_writes_corosync_conf_and_one_device_per_node with_pacemaker pacemaker_cluster
+check added_node_with_fence_scsi_gets_a_native_device with_pacemaker pacemaker_third_node
+check undo_restores_the_previous_cib with_pacemaker pacemaker_undo
+check setup_starts_over_after_pcs_cluster_destroy with_pacemaker setup_after_destroy
+check setup_destroys_a_file_system_only_with_overwrite setup_keeps_data
+check setup_after_a_failed_join_labels_nothing setup_after_failed_join
+check setup_refuses_the_quorum_disk_of_another_cluster setup_on_disk_of_another_cluster
+check add_with_yes_keeps_a_file_system add_keeps_data
+check setup_and_add_refuse_a_mirror mirror_refused
+check votes_do_not_change_while_a_node_is_away add_while_one_is_away
+check second_quorum_device_or_label_is_refused add_refused

@@ -1,0 +1,126 @@
+#!/bin/bash
+# Tests the incident report of "qdisk-tool why". It must explain what happened. The HTML version
+# must load no external resources, escape all untrusted text, and fit both a desktop and a phone
+# screen. Needs root and loop devices; the layout test also needs chromium.
+# shellcheck disable=SC2015
+# shellcheck source=tests/integration/device/common.inc
+. "$(dirname "$0")/common.inc"
+start
+plan 8
+tool=$BUILD/qdisk-tool
+now=$(date +%s)
+
+# The fake journal contains a line that attempts HTML injection.
+mkdir "$tmp/bin"
+printf '#!/bin/sh\necho "2026-12-20T03:12:07 n1 corosync: </pre><script>alert(2)</script>"\n' > "$tmp/bin/journalctl"
+chmod +x "$tmp/bin/journalctl"
+PATH=$tmp/bin:$PATH
+
+number=0
+event() {	# NODE SECONDS-AGO NAME ABOUT TEXT [AGE-MS]
+	number=$((number + 1))
+	"$LUN_TOOL" event "$dev" "$1" $number $(((now - $2) * 1000)) "$3" "$4" "$5" "${6:-0}"
+}
+night() {
+	event 1 300 master 1 "Assuming master role" && event 1 299 quorum-back 1 "this node is quorate" &&
+		event 2 299 quorum-back 2 "this node is quorate" &&
+		event 2 120 disk-hangs 2 "quorum disk does not answer: read, out for 480 ms" &&
+		event 2 113 vote-lost 2 "vote withdrawn: writes to the quorum disk do not complete" &&
+		event 1 100 node-dead 2 "node 2 is dead: no update for 20000 ms" 20000 &&
+		event 1 99 node-evicted 2 "Writing eviction notice for node 2" &&
+		event 1 98 node-fenced 2 "fence node 2 success <script>alert(1)</script> & \"'"
+}
+lines() { sed 's/<[^>]*>//g' "$tmp/report.html"; }
+
+first_lines() {
+	loop 8M 512
+	label "$dev" san-1 && "$LUN_TOOL" legacy "$dev" 1 && "$LUN_TOOL" legacy "$dev" 2 && night || return 1
+	run "$tool" why --html -c "$dev"
+	cp "$tmp/stdout" "$tmp/report.html"
+	want_rc 0 && want_stderr_empty || return 1
+	lines | grep -qx 'node 2 was fenced by node 1' || because "no title: $(lines | head -40)" || return 1
+	lines | grep -q '^node 2 is off, or its qdiskd is stopped (since ..:..:..)\.$' || because "no standing" || return 1
+	lines | grep -q '^The quorum disk did not answer node 2 from ..:..:.. on\.' || because "no cause" || return 1
+	lines | grep -q 'node 2 has not been quorate since\.$' || because "no end"
+}
+check report_says_first_what_happened_to_whom_and_why first_lines
+
+in_words() {
+	run "$tool" why "node 2" -c "$dev"
+	want_rc 2 && want_stderr_has "no node of this name" || return 1
+	run "$tool" why 2 -c "$dev"
+	want_rc 0 || return 1
+	[ "$(head -n 1 "$tmp/stdout")" = "node 2 was fenced by node 1" ] &&
+		grep -q '^The quorum disk did not answer node 2 from ' "$tmp/stdout" &&
+		grep -q '^Now: node 2 is off, or its qdiskd is stopped ' "$tmp/stdout" &&
+		grep -q 'node 2  quorum disk does not answer: .* \[disk-hangs\]$' "$tmp/stdout" ||
+		because "$(cat "$tmp/stdout")" || return 1
+	run "$tool" why 3 -c "$dev"
+	want_rc 1 && grep -qx 'Nothing has gone wrong on 3.' "$tmp/stdout" || because "$(cat "$tmp/stdout")"
+}
+check why_tells_the_last_incident_in_words in_words
+
+nothing_from_outside() {
+	! grep -noE '(https?:|//|src=|href=|url\(|@import|<script|<link|<img|<iframe)' "$tmp/report.html" || return 1
+	grep -q '&#60;script&#62;alert(1)&#60;/script&#62; &#38; &#34;&#39;' "$tmp/report.html" || because "no event" || return 1
+	grep -q 'corosync: &#60;/pre&#62;&#60;script&#62;alert(2)' "$tmp/report.html" || because "no journal"
+}
+check report_has_no_outside_parts_and_escapes_all_text nothing_from_outside
+
+quiet() {
+	run "$tool" why --html -c "$dev" --since 30s
+	want_rc 0 && grep -q '<h1>Nothing went wrong</h1>' "$tmp/stdout" || because "$(head -c 4000 "$tmp/stdout")" || return 1
+	grep -q '<p>node 2 is off, ' "$tmp/stdout" || because "what went wrong before, and still is, is not told"
+}
+check report_of_a_quiet_time_says_so quiet
+
+full_disk() {
+	rc=0
+	"$tool" why --html -c "$dev" > /dev/full 2> "$tmp/stderr" || rc=$?
+	[ $rc = 1 ] && want_stderr_has "the answer could not be written whole: No space left on device"
+}
+check report_on_a_full_disk_says_so full_disk
+
+small() {
+	local small
+	loop 1M 4096
+	small=$dev
+	label "$small" san-2 || return 1
+	run "$tool" why --html -c "$small"
+	want_rc 0 && grep -q "$small is smaller than 5 MiB and has no diary" "$tmp/stdout" || because "not said"
+}
+check report_of_a_small_disk_says_what_it_lacks small
+
+refused() {
+	run "$tool" why --html -c /dev/null
+	want_rc 4 && want_stderr_has "/dev/null: " || return 1
+	run "$tool" why --since tomorrow
+	want_rc 2 && want_stderr_has "--since tomorrow: no time; expected: "
+}
+check report_of_no_quorum_disk_is_refused refused
+
+# Load the report in two frames, one as wide as a phone and one as wide as a desktop screen. Each
+# reports its width, its horizontal overflow and the number of rectangles in its charts.
+fits() {
+	local width
+	mkdir "$tmp/page"
+	sed 's|</body>|<script>const d=document.documentElement;onload=()=>parent.postMessage([innerWidth,d.scrollWidth-d.clientWidth,d.querySelectorAll("svg rect").length].join(" "),"*")</script>&|' \
+		"$tmp/report.html" > "$tmp/page/report.html"
+	cat > "$tmp/page/frames.html" <<- 'END'
+		<!DOCTYPE html><body><p id="said"></p>
+		<script>onmessage=e=>{said.textContent+="["+e.data+"]"}</script>
+		<iframe src="report.html" width="360" height="800" frameborder="0"></iframe>
+		<iframe src="report.html" width="1200" height="800" frameborder="0"></iframe>
+	END
+	timeout -k 5 120 chromium --headless --no-sandbox --disable-gpu --user-data-dir="$tmp/chromium" \
+		--virtual-time-budget=5000 --dump-dom "file://$tmp/page/frames.html" > "$tmp/dom" 2> "$tmp/chromium.err" ||
+		because "chromium: $(tail -n 3 "$tmp/chromium.err")" || return 1
+	for width in 360 1200; do
+		grep -qE "\[$width 0 [1-9][0-9]*\]" "$tmp/dom" || because "at $width: $(grep said "$tmp/dom" | head -2)" || return 1
+	done
+}
+if command -v chromium > /dev/null; then
+	check report_fits_a_telephone_and_a_screen fits
+else
+	skip report_fits_a_telephone_and_a_screen "chromium is not installed"
+fi

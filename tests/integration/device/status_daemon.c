@@ -1,0 +1,76 @@
+/*
+ * A fake qdiskd that answers on a status socket without needing a cluster.
+ *
+ *   status_daemon SOCKET well      two healthy nodes
+ *   status_daemon SOCKET ill       quorate but with many problems; counters grow with each reply
+ *   status_daemon SOCKET blocked   no quorum
+ */
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "../../unit/status/status_fixture.h"
+
+static void two_nodes(struct status_snapshot *s)
+{
+	s->node[1] = s->node[2];
+	s->node[1].id = 2;
+	(void)snprintf(s->node[1].name, sizeof(s->node[1].name), "n2");
+	s->node_count = 2;
+	s->votes = 1;
+	s->master_wins = true;
+	s->visible = s->corosync.members = s->quorate_set = 3;
+	s->corosync.total_votes = s->corosync.expected_votes = 3;
+	s->corosync.quorum = 2;
+	s->heuristic[1].up = true;
+	s->fence_node = 0;
+	s->io_since_ms = 0;
+	s->counts = (struct status_counts){ .masters = 1 };
+	for (uint32_t i = 8; i < 12; i++)
+		s->read_times.power[i] = s->write_times.power[i] = 1000;
+	s->read_times.sum_us = s->write_times.sum_us = 4000000;
+}
+
+static void make_ill(struct status_snapshot *s)
+{
+	s->heuristic[1].up = false;
+	s->node[1].up = false;
+	s->vote = QD_VOTE_CASTS_0;
+	s->latencies.read.p99_us = 150000;
+	snapshot_fences();
+}
+
+/* Advance the event counters, so that alerts on their rates fire. */
+static void count_on(struct status_snapshot *s)
+{
+	struct status_counts *c = &s->counts;
+
+	c->fenced++, c->fencings_failed++, c->fencings_impossible++, c->votes_lost++, c->masters++;
+	c->io_errors++, c->io_late++, c->io_late_harmless++;
+	s->late_ticks++;
+	s->read_times.power[18] += 10;
+	s->read_times.sum_us += 2600000;
+}
+
+int main(int argc, char **argv)
+{
+	bool ill = argc == 3 && strcmp(argv[2], "ill") == 0;
+
+	if (argc != 3 || status_open(argv[1], STATUS_PUBLIC, &status) != 0)
+		return 2;
+	(void)setenv("TZ", "UTC", 1);
+	snapshot_fill(&snapshot);
+	two_nodes(&snapshot);
+	if (ill)
+		make_ill(&snapshot);
+	snapshot.corosync.quorate = strcmp(argv[2], "blocked") != 0;
+	for (;;) {
+		struct pollfd asked = { .fd = status_fd(status), .events = POLLIN };
+
+		(void)poll(&asked, 1, -1);
+		status_dispatch(status, &snapshot, NOW_MS);
+		snapshot.cycles++;
+		if (ill)
+			count_on(&snapshot);
+	}
+}

@@ -1,0 +1,257 @@
+/*
+ * Tests aio.c on a faulty loop device: one that hangs, fails, is too short, or has its maximum
+ * request size reduced. Needs root.
+ */
+#include "aio_lun.h"
+
+#include <linux/fs.h>
+#include <sched.h>
+#include <signal.h>
+#include <sys/ioctl.h>
+#include <sys/mount.h>
+#include <sys/stat.h>
+
+#include "../../unit/rss.h"
+
+/*
+ * The kernel rejects a 512-byte write to a device with 4096-byte sectors. This EINVAL must not be
+ * mistaken for missing RWF_NOWAIT support.
+ */
+TEST(aio_wrong_sector_size_is_an_error_and_keeps_nowait)
+{
+	struct lun lun;
+	struct aio *a;
+	uint8_t block[512] = { 1 };
+	int r;
+
+	lun_make(&lun, work_dir, 4096, LUN_BYTES);
+	assert_int_equal(aio_open(lun.fd, SLOTS, SLOT, 512, &a), 0);
+	r = aio_write_block(a, SLOT, block, sizeof(block), AIO_CACHED);
+	if (r == 0) {
+		assert_int_equal(aio_wait(a, 2000, lun_remember, &lun), 1);
+		r = lun.last.result;
+	}
+	assert_int_equal(r, -EINVAL);
+	assert_true(aio_nowait(a, AIO_WRITE));
+	assert_int_equal(aio_close(a), 0);
+	lun_drop(&lun);
+}
+
+TEST(legacy_32_write_cut_short_does_not_count)
+{
+	struct lun lun;
+	uint8_t block[AIO_WRITE_BYTES] = { 1 };
+
+	lun_make(&lun, work_dir, 512, LUN_BYTES + 512);
+	assert_int_equal(aio_write_block(lun.aio, LUN_BYTES, block, sizeof(block), AIO_CACHED), 0);
+	assert_int_equal(lun_wait(&lun, 1, 2000), 1);
+	assert_int_equal(lun.last.result, -ENODATA);
+	assert_int_equal(lun.last.bytes, 512);
+	lun_drop(&lun);
+}
+
+TEST(aio_write_to_readonly_descriptor_is_an_error)
+{
+	struct lun lun;
+	struct aio *a;
+	uint8_t block[AIO_WRITE_BYTES] = { 1 };
+	int fd;
+
+	lun_make(&lun, work_dir, 512, LUN_BYTES);
+	fd = open(lun.device, O_RDONLY | O_DIRECT | O_CLOEXEC);
+	assert_true(fd >= 0);
+	assert_int_equal(aio_open(fd, SLOTS, SLOT, 512, &a), 0);
+	assert_int_equal(aio_write_block(a, SLOT, block, sizeof(block), AIO_CACHED), -EBADF);
+	assert_int_equal(aio_busy(a), 0);
+	assert_int_equal(aio_close(a), 0);
+	assert_int_equal(close(fd), 0);
+	lun_drop(&lun);
+}
+
+TEST(aio_lun_too_short_read_is_short)
+{
+	struct lun lun;
+
+	lun_make(&lun, work_dir, 512, 5 * SLOT);
+	assert_int_equal(aio_read_slots(lun.aio), 0);
+	assert_int_equal(lun_wait(&lun, 1, 2000), 1);
+	assert_int_equal(lun.last.result, -ENODATA);
+	assert_int_equal(lun.last.bytes, 5 * SLOT);
+	lun_drop(&lun);
+}
+
+/* Truncating the backing file makes reads fail with a real EIO. QDISK_TEST_READS sets the count. */
+TEST(legacy_17_failed_reads_leave_memory_to_the_page)
+{
+	const unsigned warm = 1000, count = times("QDISK_TEST_READS", 100000);
+	struct lun lun;
+	long before = 0, after;
+
+	if (rss_blurred())
+		skip();
+	lun_make(&lun, work_dir, 512, LUN_BYTES);
+	assert_int_equal(ftruncate(lun.file_fd, 0), 0);
+	(void)rss_bytes(); /* fault in the pages that the measurement itself needs */
+	for (unsigned i = 0; i < warm + count; i++) {
+		if (i == warm)
+			before = rss_bytes();
+		assert_int_equal(aio_read_slots(lun.aio), 0);
+		assert_int_equal(lun_wait(&lun, 1, 5000), 1);
+		assert_int_equal(lun.last.result, -EIO);
+	}
+	after = rss_bytes(); /* measure first, because printing uses memory too */
+	print_message("# %u failed reads: %ld bytes resident before, %ld after\n", count, before, after);
+	assert_true(before > 0);
+	assert_int_equal(after, before); /* leaking 4 KiB per read would add 400 MB */
+	lun_drop(&lun);
+}
+
+static int number_exchange(const char *path, int number)
+{
+	FILE *f = fopen(path, "r+e");
+	int old = -1;
+
+	if (!f)
+		return -1;
+	if (fscanf(f, "%d", &old) == 1) {
+		rewind(f);
+		(void)fprintf(f, "%d", number);
+	}
+	return fclose(f) == 0 ? old : -1;
+}
+
+/*
+ * Limit the device to 16 KiB per request, read until a read succeeds, and then write. The kernel
+ * rejects the large read with RWF_NOWAIT until aio.c drops that flag, unless the kernel splits such
+ * reads itself. Returns the number of rejected reads.
+ */
+static unsigned small_requests(struct lun *lun)
+{
+	uint8_t block[AIO_WRITE_BYTES] = { 1 };
+	unsigned refused = 0, other = 0, tries = 0;
+	char path[128];
+	int limit;
+
+	(void)snprintf(path, sizeof(path), "/sys/block/%s/queue/max_sectors_kb", lun->device + 5);
+	limit = number_exchange(path, 16);
+	do {
+		other += aio_read_slots(lun->aio) < 0 || lun_wait(lun, 1, 2000) != 1;
+		refused += lun->last.result == -EAGAIN;
+	} while (lun->last.result != 0 && !other && ++tries < 100);
+	other += aio_write_block(lun->aio, SLOT, block, sizeof(block), AIO_CACHED) < 0;
+	other += lun_wait(lun, 1, 2000) != 1 || lun->last.result != 0;
+	/* The limit persists after the loop device is detached, so restore it even after errors. */
+	assert_true(limit > 16);
+	assert_int_equal(number_exchange(path, limit), 16);
+	assert_int_equal(other, 0);
+	print_message("# this kernel refused %u\n", refused);
+	assert_true(refused == 0 || refused == AIO_NOWAIT_TRIES);
+	return refused;
+}
+
+TEST(aio_device_with_small_requests_reads_after_a_few_refusals)
+{
+	struct lun lun;
+	unsigned refused;
+
+	lun_make(&lun, work_dir, 512, LUN_BYTES);
+	refused = small_requests(&lun);
+	assert_int_equal(aio_nowait(lun.aio, AIO_READ), refused == 0);
+	assert_true(aio_nowait(lun.aio, AIO_WRITE));
+	lun_drop(&lun);
+}
+
+/*
+ * A read with RWF_NOWAIT has succeeded, and then the limit drops to 16 KiB, as when a path with a
+ * lower limit is added. Reads must not be rejected forever.
+ */
+TEST(aio_device_whose_requests_become_small_is_read_all_the_same)
+{
+	struct lun lun;
+
+	lun_make(&lun, work_dir, 512, LUN_BYTES);
+	assert_int_equal(aio_read_slots(lun.aio), 0);
+	assert_int_equal(lun_wait(&lun, 1, 2000), 1);
+	assert_int_equal(lun.last.result, 0);
+	(void)small_requests(&lun);
+	lun_drop(&lun);
+}
+
+static int run(const char *command)
+{
+	int status = system(command); /* NOLINT(cert-env33-c): the test builds the command */
+
+	return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+}
+
+/* A file system that can be frozen. A loop device backed by a file on it then hangs. */
+struct freezer {
+	char image[64], mount[64], command[512];
+	int fd;
+	pid_t guard; /* process that thaws after 20 s, even if the test crashes */
+};
+
+static void freezer_make(struct freezer *f)
+{
+	if (geteuid() != 0 || access("/dev/loop-control", R_OK | W_OK) < 0)
+		skip();
+	/* A private namespace hides the mount from other processes and removes it on exit. */
+	assert_int_equal(unshare(CLONE_NEWNS), 0);
+	assert_int_equal(mount("none", "/", NULL, MS_REC | MS_PRIVATE, NULL), 0);
+	(void)snprintf(f->image, sizeof(f->image), "%s/image", work_dir);
+	(void)snprintf(f->mount, sizeof(f->mount), "%s/mount", work_dir);
+	assert_int_equal(mkdir(f->mount, 0700), 0);
+	(void)snprintf(f->command, sizeof(f->command),
+		       "truncate -s 32M %s && mkfs.ext4 -q %s && mount -o loop %s %s", f->image,
+		       f->image, f->image, f->mount);
+	if (run(f->command) != 0)
+		skip();
+	f->fd = open(f->mount, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	assert_true(f->fd >= 0);
+	f->guard = fork();
+	if (f->guard == 0) {
+		(void)sleep(20);
+		(void)ioctl(f->fd, FITHAW, 0);
+		_exit(0);
+	}
+}
+
+static void freezer_drop(struct freezer *f)
+{
+	(void)kill(f->guard, SIGKILL);
+	(void)waitpid(f->guard, NULL, 0);
+	(void)close(f->fd);
+	/* The loop device releases its backing file shortly after its last close. */
+	(void)snprintf(f->command, sizeof(f->command),
+		       "n=0; until umount %s 2>/dev/null || [ $n = 100 ]; do sleep 0.05; "
+		       "n=$((n+1)); done", f->mount);
+	assert_int_equal(run(f->command), 0);
+	assert_int_equal(rmdir(f->mount), 0);
+	assert_int_equal(unlink(f->image), 0);
+}
+
+TEST(aio_lun_hangs_write_stays_out_and_completes_late)
+{
+	struct freezer f = { .fd = -1 };
+	struct lun lun;
+	uint8_t first[AIO_WRITE_BYTES], second[AIO_WRITE_BYTES];
+
+	memset(first, 1, sizeof(first));
+	memset(second, 2, sizeof(second));
+	freezer_make(&f);
+	lun_make(&lun, f.mount, 512, LUN_BYTES);
+	assert_int_equal(ioctl(f.fd, FIFREEZE, 0), 0);
+	assert_int_equal(aio_write_block(lun.aio, SLOT, first, sizeof(first), AIO_CACHED), 0);
+	assert_int_equal(lun_wait(&lun, 1, 300), 0);
+	assert_int_equal(aio_write_block(lun.aio, SLOT, second, sizeof(second), AIO_CACHED), -EBUSY);
+	assert_int_equal(aio_close(lun.aio), -EBUSY);
+	assert_int_equal(ioctl(f.fd, FITHAW, 0), 0);
+	assert_int_equal(lun_wait(&lun, 1, 5000), 1);
+	assert_int_equal(lun.last.result, 0);
+	assert_true(lun.last.latency_us >= 300000);
+	assert_int_equal(aio_read_slots(lun.aio), 0);
+	assert_int_equal(lun_wait(&lun, 1, 5000), 1);
+	assert_memory_equal(aio_slots(lun.aio) + SLOT, first, sizeof(first));
+	lun_drop(&lun);
+	freezer_drop(&f);
+}

@@ -1,0 +1,161 @@
+#!/bin/bash
+# observe.sh: inject one fault into one cluster, and print what happened to the service.
+#
+#	observe.sh KIND CASE
+#
+# KIND is none, add, setup or conf (clusters.inc), and CASE is as in service.sh. The last line is
+#
+#	result LOST TWICE RESTARTS RESETS UNFENCED DOWNTIME PREDICTION
+#
+#	LOST      1 if the client gets no page at the end, otherwise 0
+#	TWICE     1 if the service ever ran on two nodes at once
+#	RESTARTS  1 if the service was stopped on a healthy node
+#	RESETS    the number of healthy nodes that were reset
+#	UNFENCED  1 if a node that the administrator asked to fence was not reset
+#	DOWNTIME  the seconds for which the client got no page
+#	PREDICTION  'survives' or 'fails', as 'qdisk-tool status' said before the fault; otherwise '-'
+#
+# If the cluster or the fault cannot be produced, there is no such line.
+# shellcheck source=tests/integration/cluster/cluster.sh
+. "$(dirname "$0")/../cluster/cluster.sh"
+# shellcheck source=tests/lib/rig/pacemaker.sh
+. "$RIG_DIR/pacemaker.sh"
+# shellcheck source=tests/lib/rig/faults.sh
+. "$RIG_DIR/faults.sh"
+# shellcheck source=tests/lib/rig/bmc.sh
+. "$RIG_DIR/bmc.sh"
+# shellcheck source=tests/integration/service/clusters.inc
+. "$RIG_DIR/../../integration/service/clusters.inc"
+# shellcheck source=tests/integration/service/faults.inc
+. "$RIG_DIR/../../integration/service/faults.inc"
+RIG_PROGRAMS+=" fetch"
+cluster_enter "$@"
+
+# The observation lasts until the service has been up and the cluster at rest for STABLE_S, but at
+# least until every timeout has had its effect. A service that is down at LIMIT_S is lost.
+AT_LEAST_S=40 STABLE_S=12 LIMIT_S=150
+
+# server_pid_read NODE: set server_pid to the pid of the web server, or fail. It is read from the
+# node's file system, because Pacemaker may be wrong about it, and the node may be paused. This runs
+# five times a second in each of many clusters, so it starts no process.
+server_pid_read() {
+	local init
+	server_pid=''
+	read -r init < "$RIG_ST/n$1/pid" && read -r server_pid < "/proc/$init/root/run/rig-web.pid"
+} 2> /dev/null
+
+# cluster_at_rest NODE: has this node's Pacemaker quorum, and nothing left to fence or recover?
+cluster_at_rest() {
+	local state
+	state=$(crm_mon_of "$1") && grep -q 'with quorum' <<< "$state" && ! grep -qE 'UNCLEAN|FAILED|Pending' <<< "$state"
+}
+
+# Sets twice and restarts.
+servers_look() {
+	local n running=0
+	for ((n = 1; n <= RIG_N; n++)); do
+		! server_pid_read "$n" || running=$((running + 1))
+		[ "$n" != "$home" ] || [[ " $faulty " == *" $n "* ]] || [ "$server_pid" = "$home_pid" ] || restarts=1
+	done
+	[ $running -lt 2 ] || twice=1
+}
+
+# answers_read: read the client's new answers from descriptor 7. Set serving to the node that sent
+# the last page, or to nothing after eight failures in a row. A single request that the client loses
+# on a busy machine does not count as an outage.
+answers_read() {
+	local answer
+	while read -r answer <&7; do
+		case $answer in
+		*' page served by n'*) serving=${answer##*n} failures=0 ;;
+		*) [ $((++failures)) -lt 8 ] || serving='' ;;
+		esac
+	done
+}
+
+observe() {
+	local began=$SECONDS stable_since=$SECONDS
+	exec 7< "$RIG_ST/page.log"
+	while [ $((SECONDS - began)) -lt $LIMIT_S ]; do
+		servers_look
+		answers_read
+		[ -n "$serving" ] || stable_since=$SECONDS
+		if [ $((SECONDS - began)) -ge $AT_LEAST_S ] && [ $((SECONDS - stable_since)) -ge $STABLE_S ]; then
+			! cluster_at_rest "$serving" || return 0
+			stable_since=$SECONDS
+		fi
+		nap 0.2
+	done
+}
+
+downtime_s() {
+	awk -v since="$1" '$1 >= since && $2 == "none" { down += $1 - last } { last = $1 }
+		END { printf "%.1f\n", down / 1e9 }' "$RIG_ST/page.log"
+}
+
+report() {	# SINCE
+	local n lost=0 resets=0 unfenced=0
+	[ -n "$serving" ] || lost=1
+	for n in $(all_nodes); do
+		[[ " $faulty " == *" $n "* ]] || [ -z "$(node_deaths "$n" "$1")" ] || resets=$((resets + 1))
+	done
+	[ -z "$must_die" ] || [ -n "$(node_deaths "$must_die" "$1")" ] || unfenced=1
+	echo "result $lost $twice $restarts $resets $unfenced $(downtime_s "$1") $prediction"
+}
+
+# predict FAULT TARGET: print what a node that the fault does not hit expects.
+predict() {
+	local loss answer
+	loss=$(loss_of "$1")
+	if [ "$kind" = none ] || [ -z "$loss" ]; then
+		echo -
+		return
+	fi
+	[ "$loss:$2" != node:1 ] || loss=master
+	answer=$(qdisk_status "$(another_node "$2")" ".if_lost[] | select(.loss == \"$loss\") | .survives")
+	case $answer in
+	true) echo survives ;;
+	false) echo fails ;;
+	*) return 1 ;;
+	esac
+}
+
+# second_fault FAULT@NODE: inject it a little later, unless that node has been reset already.
+second_fault() {
+	nap 2
+	has_died "${1#*@}" || "fault_${1%@*}" "${1#*@}"
+}
+
+logs_print() {
+	tail -n 25 "$RIG_ST"/{events,fence.log} "$RIG_ST"/n?/{console,{qdiskd,tool,add,request}.out} 2> /dev/null
+	grep -sE ' (notice|warning|error|crit): ' "$RIG_ST"/n?/pacemaker.log | cut -c "$((${#RIG_ST} + 2))-300" | tail -n 80
+}
+
+run() {
+	local kind=$1 fault second target home count device since home_pid prediction=- n
+	local faulty='' must_die='' twice=0 restarts=0 server_pid serving='' failures=0
+	IFS=: read -r fault target home count device <<< "$2"
+	IFS=+ read -r fault second <<< "$fault"
+	POWER_WAIT=0
+	[ "$device" = fast ] || POWER_WAIT=4
+	cluster_make "$kind" "$count" "$home"
+	! declare -F "prepare_$fault" > /dev/null || "prepare_$fault" "$target"
+	await 10 served_by "$home"
+	refute grep death "$RIG_ST/events"
+	server_pid_read "$home"
+	home_pid=$server_pid
+	[ -n "$second" ] || prediction=$(predict "$fault" "$target")
+	since=$(rig_now)
+	"fault_$fault" "$target"
+	[ -z "$second" ] || second_fault "$second"
+	observe
+	answers_read
+	report "$since" > "$RIG_ST/result"
+	for n in $faulty $target; do node_thaw "$n"; done
+}
+
+set -eE
+trap 'echo "failed: $BASH_COMMAND"; logs_print' ERR
+run "$@"
+logs_print || :
+cat "$RIG_ST/result"

@@ -1,0 +1,160 @@
+#!/bin/bash
+# service.sh: check that a service survives whatever it survives without a quorum disk. TAP.
+#
+#	service.sh CASE...	run these cases
+#	service.sh all		run all single faults, which takes hours
+#	service.sh pairs COUNT	run that many random pairs of faults
+#	service.sh		run one single fault, chosen by the seed
+#	service.sh --list	print all single faults
+#
+# A case is FAULT:TARGET:SERVICE:NODES:DEVICE, such as cable:1:2:2:fast. The fault (faults.inc) hits
+# node TARGET while the service runs on node SERVICE. Node 1 is the master of the quorum disk. DEVICE
+# is fast, or slow for a fence device that needs 8 seconds more. FAULT+SECOND@NODE adds a second fault
+# two seconds later.
+#
+# Each case is run on a cluster without a quorum disk, and on each kind of cluster with one
+# (clusters.inc). The latter fails if any count in observe.sh is higher than without the disk, or if
+# 'qdisk-tool status' has predicted the wrong outcome. Downtime is only reported.
+#
+# Environment: SERVICE_RESULTS  a directory that keeps logs and results, so that an interrupted run
+#                               can be resumed; remove it after changing the code
+#              SERVICE_JOBS     the number of clusters that run at once (default 4)
+#              SERVICE_KINDS    the kinds of cluster with a quorum disk (default "setup add conf")
+#              SERVICE_SEED     a number. By default it is derived from the source tree for a single
+#                               fault, so that each commit tests another one, and random for pairs.
+set -u
+here=$(cd "$(dirname "$0")" && pwd)
+# shellcheck source=tests/lib/rig/tap.sh
+. "$here/../../lib/rig/tap.sh"
+# shellcheck source=tests/integration/service/faults.inc
+. "$here/faults.inc"
+
+kinds=${SERVICE_KINDS:-setup add conf}
+
+# With two nodes, each role is hit with the service on each node. Any two choices of role, service
+# node, cluster size and device occur together in at least one of these places.
+PLACES="1:1:2:fast 1:2:2:slow 2:1:2:slow 2:2:2:fast 1:2:3:fast 2:1:3:slow"
+
+# A service cannot fail to stop where it does not run, and does not run on a node in standby.
+all_cases() {
+	local fault place
+	for fault in $FAULTS; do
+		for place in $PLACES; do
+			case $fault:$place in
+			failed_stop:1:2:* | failed_stop:2:1:* | standby:1:1:* | standby:2:2:* | switch:2:*) ;;
+			*) echo "$fault:$place" ;;
+			esac
+		done
+	done
+	tr -s ' \t' '\n' <<< "$SPECIAL_CASES"
+}
+
+pick() { picked=${*:RANDOM % $# + 1:1}; }
+
+# random_pairs COUNT: print cases in which a node or its Pacemaker fails during a network fault.
+random_pairs() {
+	local i nodes fault
+	RANDOM=$seed
+	for ((i = 0; i < $1; i++)); do
+		nodes=$((2 + RANDOM % 2))
+		pick cable port cluster_traffic
+		fault=$picked
+		pick power pause corosync pacemaker controller
+		fault+=+$picked@$((1 + RANDOM % nodes))
+		pick fast slow
+		echo "$fault:$((1 + RANDOM % nodes)):$((1 + RANDOM % nodes)):$nodes:$picked"
+	done
+}
+
+is_case() {
+	[[ $1 =~ ^([a-z_]+)(\+([a-z_]+)@[1-3])?:[1-3]:[1-3]:[23]:(fast|slow)$ ]] &&
+		declare -F "fault_${BASH_REMATCH[1]}" "fault_${BASH_REMATCH[3]:-cable}" > /dev/null
+}
+
+tree_seed() {
+	local tree
+	tree=$(git -C "$here" rev-parse 'HEAD^{tree}' 2> /dev/null) || tree=0
+	echo $((16#${tree:0:6}))
+}
+
+# result KIND CASE: print the counts of a finished run, or nothing.
+result() { tail -n 1 "$results/$2.$1.log" 2> /dev/null | sed -n 's/^result //p'; }
+
+run_missing() {
+	local case kind
+	# shellcheck disable=SC2016	# expanded by the inner shell
+	for case; do
+		for kind in none $kinds; do
+			[ -n "$(result "$kind" "$case")" ] || echo "$kind $case"
+		done
+	done | xargs -r -P "${SERVICE_JOBS:-4}" -L 1 sh -c '"$0" "$2" "$3" > "$1/$3.$2.log" 2>&1; :' "$here/observe.sh" "$results"
+}
+
+describe() {
+	local lost twice restarts resets unfenced downtime prediction text
+	read -r lost twice restarts resets unfenced downtime prediction <<< "$1"
+	text="down for $downtime s"
+	[ "$lost" = 0 ] || text="LOST"
+	[ "$twice" = 0 ] || text+=", ran TWICE"
+	[ "$restarts" = 0 ] || text+=", stopped on a healthy node"
+	[ "$resets" = 0 ] || text+=", healthy nodes reset: $resets"
+	[ "$unfenced" = 0 ] || text+=", node not fenced"
+	[ "$prediction" = - ] || text+=" (predicted: $prediction)"
+	echo "$text"
+}
+
+# is_no_worse KIND CASE
+is_no_worse() {
+	local ours without i kind
+	read -ra ours <<< "$(result "$1" "$2")"
+	read -ra without <<< "$(result none "$2")"
+	for kind in "$1" none; do
+		[ -z "$(result "$kind" "$2")" ] || continue
+		tail -n 60 "$results/$2.$kind.log" | sed 's/^/# /'
+		diag "the run on the cluster '$kind' has no result"
+		return 1
+	done
+	diag "$2: $1: $(describe "${ours[*]}"); without a quorum disk: $(describe "${without[*]}")"
+	case ${ours[0]}:${ours[6]} in 1:survives | 0:fails) return 1 ;; esac
+	case $(documented_cost "$2") in
+	restarts) ours[2]=0 ;;
+	resets) ours[3]=0 ;;
+	esac
+
+	# A service may run twice only if the administrator has switched fencing off.
+	[ "${2%%:*}" = pause_without_fencing ] || without[1]=0
+	for i in 0 1 2 3 4; do [ "${ours[i]}" -le "${without[i]}" ] || return 1; done
+}
+
+case ${1:-} in
+--list) all_cases; exit ;;
+all) mapfile -t cases < <(all_cases) ;;
+pairs)
+	seed=${SERVICE_SEED:-$RANDOM}
+	diag "SERVICE_SEED=$seed"
+	mapfile -t cases < <(random_pairs "${2:-10}")
+	;;
+'')
+	seed=${SERVICE_SEED:-$(tree_seed)}
+	diag "SERVICE_SEED=$seed"
+	mapfile -t cases < <(all_cases)
+	cases=("${cases[seed % ${#cases[@]}]}")
+	;;
+*) cases=("$@") ;;
+esac
+for case in "${cases[@]}"; do
+	is_case "$case" || { echo "Bail out! $case is not a case; see $0 --list"; exit 99; }
+done
+[ "$(id -u)" = 0 ] || { echo "1..0 # SKIP the rig needs root"; exit 0; }
+for tool in pacemakerd fence_ipmilan ipmi_sim ipmitool busybox; do
+	command -v $tool > /dev/null || { echo "1..0 # SKIP $tool is not installed"; exit 0; }
+done
+results=${SERVICE_RESULTS:-$(mktemp -d)}
+[ -n "${SERVICE_RESULTS:-}" ] || trap 'rm -rf "$results"' EXIT
+mkdir -p "$results"
+
+run_missing "${cases[@]}"
+for case in "${cases[@]}"; do
+	for kind in $kinds; do check "$case is no worse with $kind" is_no_worse "$kind" "$case"; done
+done
+tap_done

@@ -1,0 +1,180 @@
+#!/bin/bash
+# faults_test.sh: check that the faults of faults.sh take effect and end again. The random tests
+# would prove nothing if their faults had no effect. Needs root, corosync and FUSE.
+# shellcheck source=tests/integration/cluster/cluster.sh
+. "$(dirname "$0")/../../integration/cluster/cluster.sh"
+# shellcheck source=tests/lib/rig/faults.sh
+. "$RIG_DIR/faults.sh"
+[ -c /dev/fuse ] || rig_skip "no /dev/fuse"
+cluster_enter "$@"
+
+# node_pids NODE: print the host's pids of all processes in the node, however they were started.
+node_pids() {
+	find -L /proc/[0-9]*/ns/pid -samefile "/proc/$(cat "$RIG_ST/n$1/pid")/ns/pid" 2> /dev/null | cut -d / -f 3
+}
+# node_work NODE: print the scheduler statistics of all threads in the node.
+node_work() {
+	local pid
+	for pid in $(node_pids "$1"); do cat "/proc/$pid"/task/*/schedstat; done 2> /dev/null
+}
+# stands_still NODE: succeed if the node has processes and none of them runs for one second.
+stands_still() {
+	local before
+	before=$(node_work "$1")
+	nap 1
+	[ -n "$before" ] && [ "$(node_work "$1")" = "$before" ]
+}
+
+# process_state SERVICE NODE: print the state of the process, such as R, S or T (stopped). Print
+# nothing if the service is not running.
+process_state() {
+	local pid
+	pid=$(service_pid "$1" "$2") && node_exec "$2" sed 's/.*) //; s/ .*//' "/proc/$pid/stat" 2> /dev/null
+}
+stopped() { [ "$(process_state "$1" "$2")" = T ]; }
+runs() { [[ $(process_state "$1" "$2") == [RSD] ]]; }
+gone() { [ -z "$(process_state "$1" "$2")" ]; }
+is_another() { runs "$1" "$2" && [ "$(service_pid "$1" "$2")" != "$3" ]; }
+
+# echoes NODE: print how many pings the node has received.
+# shellcheck disable=SC2016	# for awk
+echoes() { node_exec "$1" awk '$1 == "Icmp:" && n++ { print $10 }' /proc/net/snmp; }
+# reaches A B: succeed if a ping from A arrives at B. The reply may be lost.
+reaches() {
+	local before
+	before=$(echoes "$2")
+	node_exec "$1" ping -q -c 1 -W 1 "$RIG_NET.$2" > /dev/null 2>&1 || :
+	[ "$(echoes "$2")" -gt "$before" ]
+}
+
+# lasts SERVICE KIND CHECK: inject the fault on node 1 and wait until CHECK succeeds. Then end the
+# fault and wait until the service runs again.
+lasts() {
+	fault_begin "$2" 1
+	await 10 "$3" "$1" 1
+	fault_end "$2" 1
+	await 10 runs "$1" 1
+}
+
+# All processes must freeze, whether node-keeper.sh, service_start or the node's init started them.
+frozen_node_stands_still() {
+	service_start ticker 1 sh -c 'while sleep 0.1; do :; done'
+	refute stands_still 1
+	fault_begin freeze 1
+	await 10 stands_still 1
+	refute stands_still 2
+	fault_end freeze 1
+	refute stands_still 1
+}
+
+frozen_node_stands_still_after_a_boot() {
+	fault_begin power 1
+	await 10 node_off 1
+	fault_end power 1
+	await 20 runs qdiskd 1
+	frozen_node_stands_still
+}
+
+daemons_end_and_stop() {
+	lasts qdiskd kill gone
+	lasts qdiskd stop stopped
+	lasts qdiskd leave gone
+	lasts corosync csstop stopped
+	lasts corosync cskill gone
+	lasts corosync csleave gone
+}
+
+daemon_is_restarted() {
+	local before
+	await 10 runs qdiskd 1
+	before=$(service_pid qdiskd 1)
+	fault_begin restart 1
+	await 10 is_another qdiskd 1 "$before"
+}
+
+signals_arrive() {
+	local before
+	await 10 status_is 1 .node_id 1 # until its handlers are installed, SIGHUP kills the daemon
+	before=$(log_count 1 "configuration loaded")
+	fault_begin storm 1
+	await 10 log_grown 1 "configuration loaded" "$before"
+}
+
+cable_carries_nothing() {
+	reaches 1 2
+	fault_begin cable 1
+	refute reaches 1 2
+	refute reaches 2 1
+	fault_end cable 1
+	await 10 reaches 1 2
+}
+
+cut_is_one_way() {
+	fault_begin oneway "1>2"
+	refute reaches 1 2
+	reaches 2 1
+	fault_end oneway "1>2"
+	await 10 reaches 1 2
+}
+
+cuts_are_between_two_nodes() {
+	fault_begin pair "1=2"
+	refute reaches 1 2
+	refute reaches 2 1
+	reaches 1 3
+	fault_end pair "1=2"
+	fault_begin split 1,3/2
+	refute reaches 1 2
+	await 10 reaches 1 3
+	fault_end split 1,3/2
+	await 10 reaches 1 2
+}
+
+fencing_is_refused() {
+	fault_begin nofence -
+	refute fence_asks
+	node_on 3
+	fault_end nofence -
+	fence_asks
+	node_off 3
+}
+fence_asks() { printf 'action=off\nport=n3\nsock=%s\n' "$RIG_ST/power.sock" | node_exec 1 fence_rig > /dev/null 2>&1; }
+
+lun_fails() {
+	fault_begin lunhang 2
+	await 10 lun_hangs 2 r
+	fault_end lunhang 2
+	[ "$(lun_count 2 r hung)" = 0 ]
+	fault_begin luneio 2
+	refute lun_reads 2
+	fault_end luneio 2
+	lun_reads 2
+	fault_begin lunslow 2
+	lun_reads 2
+	[ "$lun_took" -ge 100 ]
+	fault_end lunslow 2
+}
+# lun_reads NODE: succeed if the node can read the LUN. Sets $lun_took to the duration in ms.
+lun_reads() {
+	local said
+	said=$(lun_limited 10 node_exec "$1" "$RIG_BIN/lunprobe" /dev/qlun read 0 4096 5000)
+	said=${said#ok }
+	lun_took=${said%% *}
+	[[ $lun_took == [0-9]* ]]
+}
+
+# shellcheck disable=SC2317	# called by scenario
+scenario_reset() { faults_clear; }
+
+# The timings are long, so that no node is evicted because of these faults.
+cluster_start 3 lun=faulty interval=500 tko=40 token=30000
+for n in $(all_nodes); do node_respawn "$n" 1; done
+# shellcheck disable=SC2046	# a list of words
+keeper_start $(all_nodes)
+for n in $(all_nodes); do await 20 runs qdiskd "$n"; done
+for name in frozen_node_stands_still frozen_node_stands_still_after_a_boot daemons_end_and_stop \
+	daemon_is_restarted signals_arrive cable_carries_nothing cut_is_one_way cuts_are_between_two_nodes \
+	fencing_is_refused lun_fails; do
+	scenario $name
+done
+tap_done

@@ -1,0 +1,110 @@
+# shellcheck shell=bash
+# scenario.sh: run scenarios. A scenario is a shell function that yields one TAP result. Sourced by
+# rig.sh.
+
+# scenario NAME: run the function NAME in a subshell with "set -e", so that the first failing
+# command fails the scenario. The function finds its start time in $since. Afterward, check that no
+# split brain has been sampled since the previous check.
+#
+# Scenarios depend on timing. If one fails after the machine or a plain LUN has stalled for more
+# than half an interval, tests/lib/tools/run repeats the script when no other test is running. A failure
+# in the last run is final. A split brain is never retried, because load must not cause one.
+#
+# On failure, print the failing line and save the logs, the samples and the disk image.
+scenario() {
+	local began=$SECONDS verdict
+	lateness_begin
+	scenario_try "$1"
+	verdict=$?
+	lateness_end
+	if [ $verdict = 1 ] && [ "$LATE_MS" -gt $((${CONF_I:-100} / 2)) ]; then
+		retry_alone "$1: the machine stood still for $LATE_MS ms"
+	fi
+	if [ $verdict = 0 ]; then
+		ok "$1"
+	else
+		# Print the details first: the runner takes the lines before a failure as its
+		# reason.
+		scenario_save "$1"
+		not_ok "$1"
+		scenario_reset
+	fi
+	diag "took $((SECONDS - began)) s"
+}
+
+# scenario_try NAME: return 0 if the scenario passed, 1 if it failed, or 2 after a split brain.
+scenario_try() {
+	local rc judged
+	mark "scenario $1"
+	(
+		set -eE
+		trap 'rc=$?; trap - ERR; [ "$BASH_SUBSHELL" -gt 1 ] || diag "failed: ${FUNCNAME[0]:-} line $LINENO: $BASH_COMMAND (status $rc)"' ERR
+		since=$(rig_now)
+		"$1"
+	)
+	rc=$?
+	lun_release
+	judged=$(rig_now)
+	samples_proven "${SCENARIO_JUDGED:-0}" || rc=S1
+	SCENARIO_JUDGED=$judged
+	case $rc in
+	0) return 0 ;;
+	S1) return 2 ;;
+	*) return 1 ;;
+	esac
+}
+
+# lateness_begin, lateness_end: measure the longest stall of the machine between the two calls, and
+# store it in LATE_MS. A stall is the overrun of a 20 ms sleep, plus the duration of an occasional
+# read from a plain LUN.
+lateness_begin() {
+	LATE_FILE=$(mktemp "${RIG_TOP:?}/late.XXXXXX")
+	lateness_watch "$LATE_FILE" &
+	LATE_WATCHER=$!
+	disown
+}
+lateness_watch() {
+	local since late worst=0 turn=0
+	while :; do
+		since=${EPOCHREALTIME/./}
+		nap 0.02
+		[ $((turn++ % 5)) != 0 ] || [ -z "${RIG_LOOP:-}" ] ||
+			dd if="$RIG_LOOP" of=/dev/null iflag=direct bs=4096 count=1 status=none
+		late=$(((${EPOCHREALTIME/./} - since) / 1000 - 20))
+		[ $late -le $worst ] || { worst=$late; echo $worst > "$1"; }
+	done
+}
+lateness_end() {
+	kill "$LATE_WATCHER"
+	LATE_MS=$(cat "$LATE_FILE")
+	LATE_MS=${LATE_MS:-0}
+	rm -f "$LATE_FILE"
+}
+
+# scenario_long NAME: run the scenario only if RIG_LONG is set, as in "make rounds" and "make soak".
+scenario_long() { [ -z "${RIG_LONG:-}" ] || scenario "$1"; }
+
+# This hook repairs the rig after a failed scenario, so that the next one does not fail as well. A
+# test script may override it.
+scenario_reset() { :; }
+
+# Copy the files that explain the failure, and print their last lines.
+scenario_save() {
+	local kept n
+	kept=$(mktemp -d "${RIG_FAILED:-/tmp}/qdisk-failed.$1.XXXXXX") || return
+	chmod 755 "$kept"
+	cp "$RIG_ST"/{events,fence.log,rig.out,lun.img,lun.status} "$kept/" 2> /dev/null
+	samples_since 0 > "$kept/samples" 2>&1
+	for n in $(seq "$RIG_N"); do
+		mkdir "$kept/n$n"
+		cp -L "$RIG_ST/n$n"/{*.log,*.out,*.conf,samples,console,power} "$kept/n$n/" 2> /dev/null
+		if node_on "$n"; then
+			quorumtool "$n" > "$kept/n$n/quorumtool" 2>&1
+			[ ! -x "$RIG_BUILD/qdisk-tool" ] || node_exec "$n" timeout 5 "$RIG_BUILD/qdisk-tool" status --json > "$kept/n$n/status.json" 2>&1
+		fi
+		[ ! -s "$kept/n$n/qdiskd.out" ] || tail -n 12 "$kept/n$n/qdiskd.out" | sed "s/^/# n$n qdiskd: /"
+	done
+	tail -n 12 "$kept/samples" | sed 's/^/# /'
+	tail -n 8 "$kept/events" | sed 's/^/# /'
+	diag "everything else is in $kept"
+}

@@ -1,0 +1,49 @@
+# shellcheck shell=bash
+# tap.sh: TAP output for shell tests. Source it, call ok/not_ok/check, end with tap_done.
+
+tap_count=0 tap_failed=0
+
+# ok NAME...: print a passed test.
+ok() {
+	tap_count=$((tap_count + 1))
+	echo "ok $tap_count - $*"
+}
+
+# not_ok NAME...: print a failed test.
+not_ok() {
+	tap_count=$((tap_count + 1))
+	tap_failed=$((tap_failed + 1))
+	echo "not ok $tap_count - $*"
+}
+
+# skip NAME WHY: print a test that cannot run here.
+skip() {
+	tap_count=$((tap_count + 1))
+	echo "ok $tap_count - $1 # SKIP $2"
+}
+
+# retry_alone REASON...: a test has failed, possibly because the machine was busy. If tests/lib/tools/run
+# will run this script again alone, end it. Otherwise return: the caller must report the failure.
+retry_alone() {
+	if [ -n "${TESTS_MAY_RETRY:-}" ] && [ "$tap_failed" = 0 ]; then
+		echo "Bail out! $*"
+		exit 75
+	fi
+	diag "$*"
+}
+
+# diag TEXT...: print a TAP diagnostic line.
+diag() { echo "# $*"; }
+
+# check NAME COMMAND...: the test passes if the command succeeds.
+check() {
+	local name=$1
+	shift
+	if "$@"; then ok "$name"; else not_ok "$name"; fi
+}
+
+# tap_done: print the plan. Returns the exit status of the script.
+tap_done() {
+	echo "1..$tap_count"
+	[ "$tap_failed" = 0 ]
+}

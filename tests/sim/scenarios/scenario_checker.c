@@ -1,0 +1,239 @@
+/* Tests of the checker and the shrinker. Each checker scenario violates one property, through a lie
+ * or by manipulating state, and expects the checker to report it. */
+#include <stdlib.h>
+
+#include "../sim.h"
+
+/* Fail unless exactly this property was reported. */
+static void reported(const struct sim_world *w, const char *name)
+{
+	if (!w->check.failed)
+		sim_story_ends("nothing is reported");
+	if (strcmp(w->check.name, name) != 0)
+		sim_story_ends(w->check.name);
+}
+
+static void lie(struct sim_world *w, uint32_t lies, uint32_t liar, const char *name)
+{
+	sim_stage(w, sim_stage_setup(3));
+	w->setup.lies = lies;
+	w->setup.liar = liar;
+	sim_stage_networks(w, "abb");
+	sim_stage_pass(w, 60000);
+	reported(w, name);
+}
+
+/* This causes a real split brain, through the models of membership and polling. */
+STORY(checker_votes_that_ignore_the_master_report_S1) { lie(w, SIM_LIE_VOTE, 0, "S1"); }
+
+STORY(checker_two_quorate_views_report_S1)
+{
+	sim_stage(w, sim_stage_setup(3));
+	w->node[0].co.shown_view = 1;
+	w->node[1].co.shown_view = w->node[2].co.shown_view = 6;
+	sim_check_event(w);
+	reported(w, "S1");
+}
+
+STORY(checker_two_voting_masters_report_S2)
+{
+	sim_stage(w, sim_stage_setup(4));
+	sim_stage_networks(w, "aabb");
+	sim_stage_pass(w, 50000);
+	EXPECT(true, "");
+	for (uint32_t i = 0; i < 4; i++) {
+		w->node[i].co.cast = w->node[i].co.cast_one = true;
+		w->node[i].co.cast_ring = w->node[i].co.ring;
+	}
+	sim_check_event(w);
+	EXPECT(true, "");
+	w->node[2].d.engine.state.role = QD_STATE_MASTER;
+	sim_check_event(w);
+	reported(w, "S2");
+}
+
+STORY(checker_write_into_a_foreign_slot_reports_S3) { lie(w, SIM_LIE_SLOT, 0, "S3"); }
+STORY(checker_flipped_bit_reports_S4) { lie(w, SIM_LIE_BYTES, 0, "S4"); }
+
+STORY(checker_vote_of_an_evicted_life_reports_S5)
+{
+	sim_stage(w, sim_stage_setup(3));
+	w->check.evicted[2].count = 1;
+	w->check.evicted[2].incarnation[0] = w->node[1].d.engine.state.life.incarnation;
+	/* The master knows of the eviction. */
+	w->node[0].d.engine.state.member[1].evicted = true;
+	w->node[0].d.engine.state.member[1].evicted_incarnation = w->node[1].d.engine.state.life.incarnation;
+	sim_stage_pass(w, 2000);
+	reported(w, "S5");
+}
+
+STORY(checker_second_write_in_flight_reports_S6) { lie(w, SIM_LIE_TWICE, 0, "S6"); }
+STORY(checker_eviction_of_a_beating_node_reports_S7) { lie(w, SIM_LIE_STALE, 2, "S7"); }
+
+STORY(checker_pet_after_L1_reports_L1)
+{
+	sim_stage(w, sim_stage_setup(3));
+	w->node[1].hang_until = w->now + sim_cycles(w, 20);
+	sim_stage_pass(w, 7500);
+	EXPECT(true, "");
+	sim_check_pet(w, &w->node[1]);
+	reported(w, "L1");
+}
+
+STORY(checker_late_first_master_reports_P1)
+{
+	struct sim_setup s = sim_stage_setup(3);
+
+	s.kind = SIM_CALM;
+	sim_stage_empty(w, s);
+	for (uint32_t i = 0; i < 3; i++)
+		sim_boot(w, &w->node[i]);
+	sim_stage_pass(w, 5500);	/* let the daemons start, which needs a working disk */
+	for (uint32_t i = 0; i < 3; i++)
+		w->node[i].hang_until = sim_cycles(w, 60);
+	sim_stage_pass(w, 40000);
+	reported(w, "P1");
+}
+
+STORY(checker_late_new_master_reports_P2)
+{
+	sim_stage(w, sim_stage_setup(3));
+	for (uint32_t i = 0; i < 3; i++)
+		w->node[i].hang_until = w->now + sim_cycles(w, 30);
+	sim_power_off(w, &w->node[0], "dies");
+	w->goal.master_by = w->now + sim_cycles(w, 15);
+	w->goal.master_name = "P2";
+	sim_push(w, w->goal.master_by, SIM_EV_LOOK, 0, 1, 0);
+	sim_stage_pass(w, 40000);
+	reported(w, "P2");
+}
+
+/* Two of three nodes die while the disk of the third hangs, so it cannot take over. */
+static void promise(struct sim_world *w, const char *name)
+{
+	sim_stage(w, sim_stage_setup(3));
+	w->goal.quorate = 4;
+	w->goal.quorate_from = w->now + sim_cycles(w, 15);
+	w->goal.quorate_name = name;
+	w->node[2].hang_until = w->now + sim_cycles(w, 200);
+	sim_power_off(w, &w->node[0], "dies");
+	sim_power_off(w, &w->node[1], "dies");
+	sim_stage_pass(w, 100000);
+	reported(w, name);
+}
+
+STORY(checker_last_man_without_quorum_reports_P3) { promise(w, "P3"); }
+STORY(checker_quorum_lost_with_the_master_reports_P4) { promise(w, "P4"); }
+
+STORY(checker_run_that_differs_reports_D1)
+{
+	struct sim_setup s;
+
+	sim_setup_draw(&s, 7, SIM_CALM, 3, 0);
+	s.lies = SIM_LIE_DICE;
+	(void)sim_seed_run(w, &s, /* twice */ true);
+	reported(w, "D1");
+}
+
+/* ---- Shrinking and reproducing a violation ---- */
+
+#define FAULTS_BEFORE 4u	/* minimum number of faults before shrinking */
+#define WORDS_MAX 40u
+
+/* Starting at seed o->first, find a run with many faults that violates this property. */
+static bool find_broken(struct sim_world *w, struct sim_options *o, const char *name)
+{
+	struct sim_setup s;
+
+	for (o->last = o->first + 200; o->first < o->last; o->first++) {
+		sim_options_setup(o, o->first, &s);
+		if (!sim_seed_run(w, &s, /* twice */ false) && w->fault_count >= FAULTS_BEFORE &&
+		    strcmp(w->check.name, name) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* Run a command line. Returns false if it cannot be parsed. */
+static bool run_command(struct sim_world *w, char *command)
+{
+	char *word[WORDS_MAX] = { NULL };
+	struct sim_options o;
+	struct sim_setup s;
+	int count = 0;
+	char *rest;
+
+	for (char *next = strtok_r(command, " ", &rest); next; next = strtok_r(NULL, " ", &rest)) {
+		assert(count < (int)WORDS_MAX);
+		word[count++] = next;
+	}
+	if (!sim_options_parse(count, word, &o))
+		return false;
+	sim_options_setup(&o, o.first, &s);
+	(void)sim_seed_run(w, &s, o.twice);
+	return true;
+}
+
+static const char too_many[] = "too many faults are left";
+
+/* Shrink a failing run to at most `most` faults, and reproduce it from the printed command. Returns
+ * NULL on success, or the reason for the failure. */
+static const char *shrink(struct sim_world *w, struct sim_options o, const char *name, uint32_t most)
+{
+	char *command = NULL;
+	uint64_t hash;
+	size_t size;
+	FILE *to;
+	bool good;
+
+	if (!find_broken(w, &o, name))
+		return "the lie breaks nothing";
+	(void)sim_shrink(w, &o);
+	if (!w->check.failed || strcmp(w->check.name, name) != 0)
+		return "what is left violates something else";
+	if (w->fault_count > most)
+		return too_many;
+	hash = w->trace.hash;
+	to = open_memstream(&command, &size);
+	assert(to);
+	fprintf(to, "sim ");
+	sim_options_put(to, &o);
+	good = fclose(to) == 0 && run_command(w, command);
+	free(command);
+	if (!good)
+		return "the printed command is not understood";
+	if (!w->check.failed || strcmp(w->check.name, name) != 0)
+		return "the printed command violates something else";
+	return w->trace.hash == hash ? NULL : "the printed command gives another run";
+}
+
+STORY(violations_of_many_faults_shrink_to_two_nearly_always_and_can_be_had_again)
+{
+	struct sim_options o = {
+		.kind = SIM_CHAOS, .timing = -1, .nodes = 2, .lies = SIM_LIE_VOTE
+	};
+	unsigned stubborn = 0;
+
+	/* Try several plans. If some faults matter only in combination, the shrinker cannot remove
+	 * them one at a time, so one result in ten may keep more than two. */
+	for (o.first = 1; o.first < 2000; o.first += 200) {
+		const char *why = shrink(w, o, "S1", 2);
+
+		if (why && (why != too_many || stubborn++))
+			sim_story_ends(why);
+	}
+}
+
+STORY(violation_that_needs_no_fault_shrinks_to_none_and_can_be_had_again)
+{
+	const struct sim_options o = { .kind = SIM_CHAOS,
+				       .timing = -1,
+				       .nodes = 4,
+				       .first = 1,
+				       .lies = SIM_LIE_STALE,
+				       .liar = 2 };
+	const char *why = shrink(w, o, "P1", 0);
+
+	if (why || w->setup.nodes != 2)
+		sim_story_ends(why ? why : "more than two nodes are left");
+}

@@ -1,0 +1,167 @@
+/* Scenarios for the sole survivor and for nodes that start later, mostly with default settings. See
+ * qdisk-rules(7), "The last man". The checker verifies no-split-brain. */
+#include "../sim.h"
+
+#define SECOND 5000u /* in thousandths of an interval of 200 ms */
+
+static void hangs(struct sim_world *w, struct sim_node *n, uint64_t seconds)
+{
+	n->hang_until = w->now + seconds * 1000000;
+}
+
+/* Power off all machines except node 1, one after the other. */
+static void alone(struct sim_world *w, struct sim_setup *s)
+{
+	sim_stage(w, *s);
+	for (uint32_t i = s->nodes - 1; i > 0; i--) {
+		sim_power_off(w, &w->node[i], "is shut down");
+		sim_stage_pass(w, 30 * SECOND);
+	}
+	EXPECT(sim_all_quorate(w, 1), "the last one is not quorate");
+}
+
+/* Return for how many seconds machine `i` stays continuously quorate, up to `limit`. */
+static uint32_t stays_quorate(struct sim_world *w, uint32_t i, uint32_t limit)
+{
+	uint32_t twentieths = 0;
+
+	while (twentieths < limit * 20 && !w->check.failed && sim_all_quorate(w, 1u << i)) {
+		sim_stage_pass(w, SECOND / 20);
+		twentieths++;
+	}
+	return twentieths / 20;
+}
+
+STORY(last_man_keeps_quorum_while_his_path_hangs_for_30_s)
+{
+	struct sim_setup s = sim_stage_default_times(2);
+
+	for (s.nodes = 2; s.nodes <= 3; s.nodes++) {
+		for (unsigned watched = 0; watched < 2; watched++) {
+			s.watchdog = watched;
+			alone(w, &s);
+			hangs(w, &w->node[0], 30);
+			EXPECT(stays_quorate(w, 0, 60) == 60, "its services stop");
+			EXPECT(w->node[0].on && !w->node[0].self_fenced, "it ends itself");
+		}
+	}
+}
+
+/* When the lease has expired, the survivor must withdraw its vote like any other node. */
+STORY(last_man_loses_his_vote_when_his_lease_is_over)
+{
+	struct sim_setup s = sim_stage_default_times(2);
+	uint32_t seconds;
+
+	alone(w, &s);
+	hangs(w, &w->node[0], 600);
+	seconds = stays_quorate(w, 0, 100);
+	EXPECT(seconds >= QD_LEASE_MS / 1000 - 2 && seconds <= QD_LEASE_MS / 1000,
+	       "it keeps its vote for another time than its lease");
+}
+
+/* The two nodes can communicate, so they are quorate without the disk's vote. */
+STORY(newcomer_in_the_last_mans_ring_costs_him_nothing)
+{
+	struct sim_setup s = sim_stage_default_times(2);
+
+	alone(w, &s);
+	hangs(w, &w->node[0], 30);
+	sim_stage_pass(w, 5 * SECOND);
+	sim_boot(w, &w->node[1]);
+	EXPECT(stays_quorate(w, 0, 60) == 60, "it costs the last man his quorum");
+	EXPECT(sim_goal_settled(w), "they do not come together");
+}
+
+/* The two nodes cannot communicate. The starting node waits for the lease and then for the
+ * survivor's vote to expire. */
+STORY(newcomer_who_is_cut_off_waits_for_the_lease)
+{
+	struct sim_setup s = sim_stage_default_times(2);
+	uint32_t seconds = 0;
+
+	s.fencing = false;
+	for (s.seed = 1; s.seed <= 20; s.seed++) {
+		alone(w, &s);
+		sim_stage_networks(w, "abb");
+		hangs(w, &w->node[0], 600);
+		sim_stage_pass(w, sim_dice(w, 0, 30) * SECOND);
+		sim_boot(w, &w->node[1]);
+		for (seconds = 0; seconds < 90 && !sim_all_quorate(w, 2); seconds++)
+			sim_stage_pass(w, SECOND);
+		EXPECT(!sim_all_quorate(w, 1), "both sides are quorate");
+		EXPECT(seconds < 70, "the newcomer waits for ever");
+	}
+}
+
+/* The survivor sees the other node start and releases its lease. When its path hangs later, the
+ * other node takes over without waiting for a lease. */
+STORY(last_man_gives_his_lease_back_when_somebody_comes)
+{
+	struct sim_setup s = sim_stage_default_times(2);
+
+	s.fencing = false;
+	for (s.seed = 1; s.seed <= 10; s.seed++) {
+		alone(w, &s);
+		sim_stage_networks(w, "abb");
+		sim_boot(w, &w->node[1]);
+		sim_stage_pass(w, 8 * SECOND);
+		hangs(w, &w->node[0], 600);
+		sim_stage_pass(w, 30 * SECOND);
+		EXPECT(sim_all_quorate(w, 2) && !sim_all_quorate(w, 1), "the newcomer waits for a lease that is over");
+	}
+}
+
+/* The survivor dies while no peer is running. A node that starts later can take over sooner if
+ * fencing works. */
+STORY(last_man_who_died_unseen_is_fenced)
+{
+	struct sim_setup s = sim_stage_default_times(2);
+
+	for (unsigned fenced = 0; fenced < 2; fenced++) {
+		uint32_t seconds = 0;
+
+		s.fencing = fenced;
+		alone(w, &s);
+		sim_power_off(w, &w->node[0], "dies");
+		sim_stage_pass(w, 10 * SECOND);
+		sim_boot(w, &w->node[1]);
+		while (seconds < 90 && !sim_all_quorate(w, 2)) {
+			sim_stage_pass(w, SECOND);
+			seconds++;
+		}
+		EXPECT(s.fencing ? seconds <= 25 : seconds >= 40 && seconds <= 65, "it waits for another time than it must");
+	}
+}
+
+/* An upgrade while only one node is running. With explicit timings, the vote would expire long
+ * before a normal start had watched the disk and won an election. */
+STORY(last_man_keeps_quorum_while_his_program_is_changed)
+{
+	struct sim_setup s[] = { sim_stage_default_times(2), sim_stage_default_times(3), sim_stage_setup(2) };
+
+	for (unsigned i = 0; i < sizeof(s) / sizeof(s[0]); i++) {
+		alone(w, &s[i]);
+		sim_stage_pass(w, 30 * SECOND);
+		EXPECT(sim_program_change(&w->node[0]), "it may not be changed");
+		EXPECT(stays_quorate(w, 0, 60) == 60, "its services stop");
+		EXPECT(w->node[0].d.restarted.why == RESTART_PROGRAM, "its program is not changed");
+	}
+}
+
+/* Two of three nodes are left and need the disk's vote. They re-exec one after the other. */
+STORY(two_of_three_keep_quorum_while_their_programs_are_changed)
+{
+	sim_stage(w, sim_stage_default_times(3));
+	sim_power_off(w, &w->node[2], "is shut down");
+	sim_stage_pass(w, 30 * SECOND);
+	for (uint32_t i = 0; i < 2; i++) {
+		EXPECT(sim_all_quorate(w, 3), "they are not quorate");
+		EXPECT(sim_program_change(&w->node[i]), "it may not be changed");
+		for (uint32_t t = 0; t < 400; t++) {
+			sim_stage_pass(w, SECOND / 20);
+			EXPECT(sim_all_quorate(w, 3), "services stop");
+		}
+		EXPECT(w->node[i].d.restarted.why == RESTART_PROGRAM, "its program is not changed");
+	}
+}

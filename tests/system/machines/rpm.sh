@@ -1,0 +1,42 @@
+#!/bin/bash
+# Builds the RPM packages for RHEL and its derivatives, without running them on such a system.
+# Together they must contain the files that "make install" installs, and removal must be rejected
+# while the node depends on the quorum disk vote. Needs rpmbuild.
+# shellcheck source=tests/lib/rig/tap.sh
+. "$(dirname "$0")/../../lib/rig/tap.sh"
+
+cd "$(dirname "$0")/../../.." || exit 1
+command -v rpmbuild rpm2cpio > /dev/null || { echo "1..0 # SKIP rpmbuild is not installed: tests/lib/tools/packages.sh --all"; exit 0; }
+dir=$(mktemp -d)
+trap 'rm -rf "$dir"' EXIT
+
+# files DIRECTORY: list its files, ignoring the expected differences between RPM and "make install".
+files() {
+	(cd "$1" && find . ! -type d) | sed 's/\.gz$//; s|/usr/lib64/|/usr/lib/|' |
+		grep -vE '/\.build-id/|/usr/share/(doc|licenses)/' | sort
+}
+
+has_what_is_installed() {
+	make rpm > "$dir/log" 2>&1 || { sed 's/^/# /' "$dir/log"; return 1; }
+	for package in build/rpm/RPMS/*/*.rpm; do
+		rpm2cpio "$package" | (mkdir -p "$dir/rpm" && cd "$dir/rpm" && cpio -idm --quiet) || return
+	done
+	make -s install install-pcs DESTDIR="$dir/make" > "$dir/log" 2>&1 &&
+		diff <(files "$dir/rpm") <(files "$dir/make") | sed 's/^/# /' && [ "${PIPESTATUS[0]}" = 0 ]
+}
+
+# removal LEFT: run the package's %preun script. LEFT is the number of versions that would remain
+# installed: 1 for an upgrade, 0 for a removal.
+removal() {
+	rpm -qp --queryformat '%{PREUN}' build/rpm/RPMS/*/qdisk-[0-9]*.rpm |
+		sed "s|/usr/libexec/qdisk/|$dir/rpm&|" | PATH=$dir:$PATH sh -s -- "$1" > "$dir/log" 2>&1
+}
+removal_asks_first() {
+	printf '#!/bin/sh\nprintf "Total votes: 2\\nQuorum: 2\\n 0 1 Qdevice\\n"\n' > "$dir/corosync-quorumtool"
+	chmod 755 "$dir/corosync-quorumtool"
+	removal 1 && ! removal 0 && grep -q "has quorum only by the vote" "$dir/log"
+}
+
+check packages_have_what_make_install_installs has_what_is_installed
+check package_that_the_node_needs_is_not_removed removal_asks_first
+tap_done

@@ -1,0 +1,258 @@
+#!/bin/bash
+# shellcheck disable=SC2317,SC2016	# called by name; expanded by the shell there
+# san.sh [SCENARIO...]: tests storage failures and reboots with a real kernel, open-iscsi and
+# multipath-tools. Needs root and QEMU. Prints TAP.
+#
+# n1 is a virtual machine with Debian's kernel. It reaches the quorum disk, which has 4096-byte
+# sectors, through two iSCSI portals. n2 is a container of machine.inc that uses the same disk
+# without iSCSI. Because n1 is emulated and slow, the tests check order and outcome, never
+# durations.
+#
+# "make check-all" runs the first three scenarios. "make soak-vm" runs all, in half an hour.
+set -u -o pipefail
+cd "$(dirname "$0")/../../.." || exit 99
+export BUILD=${BUILD:-$PWD/build}
+vm=$BUILD/vm lab=$BUILD/vm/san root=$PWD/build/machines/$(. /etc/os-release && echo "$VERSION_CODENAME")
+# shellcheck source=tests/lib/rig/tap.sh
+. tests/lib/rig/tap.sh
+# shellcheck source=tests/system/machines/machine.inc
+. tests/system/machines/machine.inc
+# shellcheck source=tests/system/machines/power.inc
+. tests/system/machines/power.inc
+# shellcheck source=tests/system/vm/vm.inc
+. tests/system/vm/vm.inc
+await_pause=1 await_limit=1200 # n1's clock advances only while the emulator has a CPU
+
+# Override "machine" so that commands for n1 go to a shell in the virtual machine, over TCP.
+eval "$(declare -f machine | sed '1s/machine/container/')"
+machine() {
+	local said
+	[ "$1" = 1 ] || { container "$@"; return; }
+	shift
+	said=$(printf '%s < /dev/null; echo " $?"\n' "${*@Q}" |
+		in_switch timeout "${limit:-300}" socat -t 300 - TCP:192.0.2.1:99,connect-timeout=10 2> /dev/null)
+	printf %s "${said% *}"
+	[ "${said##* }" = 0 ]
+}
+in_vm() { # SCRIPT, which may have several lines
+	local script=${1//$'\n'/;}
+	machine 1 sh -ec "${script//$'\t'/}"
+}
+vm_begin() {
+	local i words=()
+	rm -rf "$lab"
+	mkdir -p "$lab"
+	for i in 0 1 2; do
+		in_switch ip tuntap add "tap$i" mode tap && in_switch ip link set "tap$i" master "br$i" up || return 1
+		words+=(-netdev "tap,id=net$i,ifname=tap$i,script=no,downscript=no")
+		words+=(-device "virtio-net-pci,netdev=net$i,mac=52:54:00:77:00:0$i,romfile=")
+	done
+	# shellcheck disable=SC2046	# a list of words
+	vm_on "$lab" "net.ifnames=0 init_on_alloc=0 cryptomgr.notests audit=0 apparmor=0 systemd.hostname=n1 systemd.journald.forward_to_console=1" \
+		-icount shift=1,sleep=on -cpu max,-erms,-fsrm -M pc -m 768 "${words[@]}" -serial "file:$lab/console" \
+		$(drive "$vm/debian.img" 1 snapshot=on)
+}
+
+# Both nodes use the same disk image: n1 through tgtd, and n2 through faultlun.
+lun_on() {
+	mkdir -p "$M/lun"
+	"$BUILD/tests/rig/faultlun" "$M/lun.img" "$M/lun" "$M/lun.sock" 1 4096 "$M/lun.loops" > "$M/lun.out" 2>&1 &
+	faultlun=$!
+	await test -s "$M/lun.loops" && M_LUN=$(cat "$M/lun.loops") && lun_do maxhang 600
+}
+lun_do() { "$BUILD/tests/rig/faultlun" ctl "$M/lun.sock" "$@" > "$M/lun.said"; }
+target_on() {
+	# shellcheck disable=SC2086	# a list of words
+	$under tgtd -f --iscsi "portal=10.77.1.254:3260,portal=10.77.2.254:3260" > "$lab/tgtd" 2>&1 &
+	tgtd=$!
+	await tgtadm --mode sys --op show > "$lab/tgtadm" 2>&1 &&
+		tgtadm --lld iscsi --mode target --op new --tid 1 -T iqn.2026-12.test:quorum &&
+		tgtadm --lld iscsi --mode logicalunit --op new --tid 1 --lun 1 -b "$M/lun.img" --blocksize 4096 &&
+		tgtadm --lld iscsi --mode target --op bind --tid 1 -I ALL
+}
+target_off() { kill -9 "$tgtd"; wait "$tgtd"; } 2> /dev/null
+
+# --- Observation. To avoid load on n1, read its console (which has its journal) or ask n2.
+
+marked() { mark=$(($(stat -c %s "$lab/console") + 1)); }
+tells() { tail -c "+$mark" "$lab/console" | grep -aqE "$1"; } # REGEX: search the console output since the last call of "marked"
+paths() { await tells "quorum: remaining active paths: $1"; }
+# The status field "safe" cannot be used, because n1 has no fence agent. Check instead that quorum
+# would survive the next failure.
+whole() {
+	machine 2 qdisk-tool status --json 2> /dev/null | jq -e '.corosync.quorate and all(.nodes[]; .disk == "ok") and
+		all(.problems[]; .name != "next-failure" and .name != "next-start")' > "$M/jq"
+}
+disk_is() { machine 2 qdisk-tool status --json | jq -e --arg node "$1" --arg is "$2" '.safe == false and (.nodes[] | select(.name == $node)).disk == $is'; }
+n2_hears_of_it() { await disk_is n1 FAILS; }
+resets() { grep -c '"RESET"' "$lab/events"; }
+quorum_losses() { machine 2 journalctl -b -u corosync | grep -c 'non-primary component'; }
+# Print the resets, daemon starts and quorum losses of n1, and the boot ID and quorum losses of n2.
+harm() { resets; grep -acE 'Starting qdiskd|non-primary component' "$lab/console"; cat "$M/n2/boot"; quorum_losses; }
+cable() { in_switch ip link set "tap$1" "$2"; }	# PORTAL up|down
+login() { in_vm "iscsiadm -m discovery -t st -p 10.77.$1.254 && iscsiadm -m node -p 10.77.$1.254 -l && udevadm settle"; }
+
+# --- Scenarios that must cause no reboot, daemon restart or loss of quorum
+
+the_disk_comes_back_under_another_name() {
+	in_vm 'iscsiadm -m node -u; iscsiadm -m node -p 10.77.1.254 -l' && await tells 'quorum disk .* is found again'
+}
+a_map_comes_after_the_start() { login 2 && await tells 'quorum disk .* has a multipath map: /dev/mapper/quorum'; }
+path_fails() { cable "$1" down && paths 1 && sleep 30 && cable "$1" up && paths 2; }
+a_path_fails() { path_fails 1; }
+the_other_path_fails() { path_fails 2; }
+check_asks_the_kernel_whether_multipath_queues() {
+	in_vm 'dmsetup message quorum 0 queue_if_no_path' && check_finds multipath-queue &&
+		in_vm 'dmsetup message quorum 0 fail_if_no_path' && ! check_finds multipath-queue
+}
+check_finds() { in_vm "qdisk-tool check | grep -q '$1'"; }
+both_paths_fail() { cable 1 down && cable 2 down && n2_hears_of_it && sleep 10 && cable 1 up && cable 2 up; }
+the_target_restarts() { target_off; n2_hears_of_it && target_on; }
+the_nas_reboots_for_three_minutes() {
+	target_off
+	lun_do all hang && await tells 'the cluster goes on without it' && sleep 180 && lun_do all ok && target_on
+}
+the_lun_grows() {
+	target_off
+	truncate -s 8M "$M/lun.img"
+	n2_hears_of_it && target_on && await in_vm 'iscsiadm -m session --rescan
+		multipathd resize map quorum
+		[ $(blockdev --getsize64 /dev/mapper/quorum) = 8388608 ]'
+}
+# A second initiator takes a SCSI reservation. Its path is removed from the multipath map.
+another_host_reserves_it() {
+	local newest='d=$(ls "$(ls -d /sys/class/scsi_disk/* | sort -V | tail -n 1)/device/block")'
+	in_vm 'i="iscsiadm -m iface -I other"
+		$i -o new
+		$i -o update -n iface.initiatorname -v iqn.2026-12.test:other
+		iscsiadm -m discovery -t st -p 10.77.1.254 -I other
+		iscsiadm -m node -p 10.77.1.254 -I other -l
+		udevadm settle
+		'"$newest"'
+		multipathd del path $d
+		sg_persist --out --register --param-sark=7 /dev/$d
+		sg_persist --out --reserve --param-rk=7 --prout-type=1 /dev/$d' &&
+		await tells 'reserved by another host' && n2_hears_of_it &&
+		in_vm "$newest"'
+			sg_persist --out --clear --param-rk=7 /dev/$d
+			iscsiadm -m node -I other -u
+			iscsiadm -m node -I other -o delete'
+}
+n1_stands_still_for_half_a_token() {
+	monitor "$lab" '{"execute": "stop"}'
+	sleep 15
+	monitor "$lab" '{"execute": "cont"}'
+}
+
+# --- Scenarios that take n1 down: n2 must keep quorum, and n1 must rejoin without intervention.
+# The main loop recognizes these scenarios by the prefix "it_" or "its_".
+
+# Run the command, and check that qdiskd on n1 starts again without n2 having fenced n1.
+ends_by_itself() {	# COMMAND...
+	local before
+	before=$(cuts)
+	"$@" && await tells 'Starting qdiskd' && [ "$(cuts)" = "$before" ]
+}
+cuts() { grep -c . "$M"/n2/upper/root/power.log 2> /dev/null; }
+says_good_bye() { in_vm 'systemctl --no-block reboot' && await tells 'reboot: Restarting'; }
+is_fenced() { [ "$(resets)" -gt "$1" ]; }
+
+# The watchdog must be disarmed when the old daemon ends.
+its_program_is_upgraded() {
+	ends_by_itself in_vm 'cp /usr/sbin/qdiskd /usr/sbin/new; mv /usr/sbin/new /usr/sbin/qdiskd
+		qdisk-tool restart || systemctl restart qdiskd
+		[ "/proc/$(systemctl show -P MainPID qdiskd)/exe" -ef /usr/sbin/qdiskd ]' && tells 'watchdog .* disarmed'
+}
+it_is_rebooted() { ends_by_itself says_good_bye && await tells 'Started qdiskd' && ! tells 'paths of one LUN.*/dev/(dm|mapper)'; }
+it_boots_while_a_portal_is_dead() {
+	ends_by_itself says_good_bye_and_loses_a_portal && await whole && check_finds 'no session with 10.77.2.254' &&
+		cable 2 up && in_vm 'systemctl start open-iscsi; iscsiadm -m node --loginall=automatic || :' && ! check_finds path-lost
+}
+says_good_bye_and_loses_a_portal() { says_good_bye && cable 2 down; }
+# Fencing is made to fail, so that only the watchdog can reset n1.
+it_hangs_until_its_watchdog_resets_it() {
+	machine 2 mv /root/power.password /root/aside
+	in_vm 'kill -STOP -1' &
+	await happened "$lab" WATCHDOG && await whole_again && machine 2 mv /root/aside /root/power.password
+}
+whole_again() { tells 'Starting qdiskd' && whole; }
+it_is_rebooted_while_its_disk_is_dead() { target_off; n2_hears_of_it && ends_by_itself says_good_bye_and_has_a_disk; }
+says_good_bye_and_has_a_disk() { says_good_bye && tells 'watchdog .* disarmed' && target_on; }
+its_disk_comes_after_it() { ends_by_itself says_good_bye_and_has_a_disk_later; }
+says_good_bye_and_has_a_disk_later() { says_good_bye && target_off; await tells 'open-iscsi' && sleep 30 && target_on; }
+it_is_restarted_without_a_word() { in_vm 'reboot -f' & await tells 'reboot: Restarting'; }
+its_kernel_panics() { in_vm 'echo c > /proc/sysrq-trigger' & await tells 'sysrq: Trigger a crash'; }
+it_stands_still_for_three_tokens() {
+	local before
+	before=$(resets)
+	monitor "$lab" '{"execute": "stop"}'
+	await is_fenced "$before"
+	monitor "$lab" '{"execute": "cont"}'
+}
+
+end() {
+	kill "$switch" "$qemu" "$socat"
+	kill -9 "$tgtd"
+	kill "$faultlun"
+	machines_end
+} 2> /dev/null
+start() {
+	machine 2 mkqdisk -y --overwrite -c /dev/quorum -l vm && login 1 || return
+	machine 2 systemctl enable --now corosync qdiskd # on a busy host, only systemd's second attempt may succeed
+	machine 1 systemctl enable --now corosync qdiskd
+	await whole
+}
+begin() {
+	local i
+	in_switch ip addr add 192.0.2.254/24 dev br0 || return 1
+	for i in 1 2; do
+		in_switch ip link add "br$i" type bridge && in_switch ip addr add "10.77.$i.254/24" dev "br$i" &&
+			in_switch ip link set "br$i" up || return 1
+	done
+	losetup -d "$M_LUN" && lun_on && vm_begin && target_on &&
+		power_agent 2 secret && mkdir -p "$M/n2/upper/var/log/cluster" && make -s install DESTDIR="$M/n2/upper" > "$M/make" 2>&1 && cp -r "$vm"/etc/* "$M/n2/upper/etc/" && machine_on 2 &&
+		machine 2 sh -c 'sed -i "s/ watchdog=.*\"//" /etc/cluster/cluster.conf; printf "192.0.2.1 n1\n192.0.2.2 n2\n" > /etc/hosts' || return 1
+	until in_vm true; do kill -0 "$qemu" || return 1; done
+}
+image debian
+machines_begin "$root" || exit 99
+under="nsenter -t $M_SWITCH -n --" TGT_IPC_SOCKET=$M/tgt
+export TGT_IPC_SOCKET
+(
+	machine_off() { monitor "$lab" '{"execute": "system_reset"}'; } # called on behalf of n2's fence agent
+	power_switch
+) &
+switch=$! qemu='' socat='' tgtd='' faultlun=''
+trap end EXIT
+quietly() { "$@" >> "$vm/said" 2>&1; }
+# Each scenario depends on the previous ones, so none is run after a failure.
+scene() {	# NAME COMMAND...
+	local began=$SECONDS
+	[ "$tap_failed" = 0 ] || return
+	[ ! -e "$lab/console" ] || marked
+	check "$1" quietly "${@:2}"
+	diag "took $((SECONDS - began)) s"
+}
+costs_nothing() {
+	local before
+	before=$(harm)
+	"$@" && await whole && [ "$(harm)" = "$before" ]
+}
+costs_a_life() {
+	local losses
+	losses=$(quorum_losses)
+	"$@" && await tells 'Starting qdiskd' && await whole && [ "$(quorum_losses)" = "$losses" ]
+}
+scene the_machines_boot begin
+scene one_session_is_enough_to_start start
+[ $# -gt 0 ] || set -- the_disk_comes_back_under_another_name a_map_comes_after_the_start a_path_fails ${RIG_LONG:+
+	the_other_path_fails check_asks_the_kernel_whether_multipath_queues its_program_is_upgraded
+	both_paths_fail the_target_restarts the_nas_reboots_for_three_minutes the_lun_grows another_host_reserves_it
+	n1_stands_still_for_half_a_token it_is_rebooted it_is_rebooted_while_its_disk_is_dead its_disk_comes_after_it
+	it_boots_while_a_portal_is_dead it_hangs_until_its_watchdog_resets_it
+	it_is_restarted_without_a_word its_kernel_panics it_stands_still_for_three_tokens}
+for name; do
+	case $name in it_* | its_*) scene "$name" costs_a_life "$name" ;; *) scene "$name" costs_nothing "$name" ;; esac
+done
+[ "$tap_failed" = 0 ] || { tail -n 40 "$lab/console"; machine 2 journalctl -b -u qdiskd -n 20; } | tr -d '\r' | sed 's/^/# /'
+tap_done

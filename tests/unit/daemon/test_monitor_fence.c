@@ -1,0 +1,178 @@
+/*
+ * Tests of when qdiskd/daemon/monitor_fence.c monitors the fence devices of the other nodes, with a
+ * simulated clock. tests/integration/cluster/135_fence_agents.sh covers what the agents are asked to do.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "../test.h"
+
+#include "daemon/daemon.h"
+
+static struct daemon d;
+static uint64_t now_s;
+static uint32_t fenced; /* the node that is being fenced; 0 if none */
+static char asked[1024]; /* the nodes whose devices were tested, such as "n2 n3 " */
+static unsigned cancelled;
+static enum fence_outcome outcome_of_n2;
+
+uint64_t daemon_now_ms(void)
+{
+	return 1000 * now_s;
+}
+
+const char *daemon_node_name(const struct daemon *daemon, uint32_t id)
+{
+	(void)daemon, (void)id;
+	return "n2";
+}
+
+bool fence_busy(const struct fence *f, uint32_t node_id)
+{
+	(void)f;
+	return node_id == fenced;
+}
+
+struct fence_task fence_task_of(const struct qd_config *config, uint32_t node_id, uint32_t self_id,
+				const char *name)
+{
+	return (struct fence_task){ .config = config, .node_id = node_id, .self_id = self_id, .name = name };
+}
+
+int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
+		       const struct fence_task *task, uint64_t now_ms)
+{
+	(void)helper, (void)runner, (void)now_ms;
+	assert_string_equal(name, FENCE_TASK_TEST_METHODS);
+	qd_text_add(asked, sizeof(asked), "n%u ", task->node_id);
+	return 0;
+}
+
+void fence_helper_cancel(struct fence_helper *helper, struct runner *runner)
+{
+	(void)helper, (void)runner;
+	cancelled++;
+}
+
+void events_tell(struct daemon *daemon, int level, const char *event, uint32_t node,
+		 const char *text)
+{
+	(void)daemon, (void)level, (void)event, (void)node, (void)text;
+}
+
+/* Start the daemon as node `self_id` of a three-node cluster. */
+static void begins(uint32_t me)
+{
+	memset(&d, 0, sizeof(d));
+	asked[0] = '\0';
+	cancelled = fenced = 0;
+	d.params.node_id = me;
+	d.params.nodes = 7;
+	d.config.node_count = d.snapshot.node_count = 3;
+	for (uint32_t i = 0; i < 3; i++) {
+		d.config.node[i].node_id = d.snapshot.node[i].id = i + 1;
+		d.config.node[i].method_count = 1;
+		(void)snprintf(d.config.node[i].name, sizeof(d.config.node[i].name), "n%u", i + 1);
+		d.snapshot.node[i].up = true;
+	}
+	rehearse_anew(&d);
+}
+
+static void setup(void)
+{
+	now_s = 1000000;
+	outcome_of_n2 = FENCE_SUCCEEDED;
+	begins(1);
+}
+
+/* Let time pass, and return the nodes whose devices were tested. Each test takes one second. */
+static const char *pass(unsigned seconds)
+{
+	const struct fence_helper *helper = &d.rehearsal.helper;
+
+	asked[0] = '\0';
+	while (seconds--) {
+		now_s++;
+		if (d.rehearsal.node) {
+			helper->note(helper->arg, FENCE_NOTE_STEP, "the device answers");
+			helper->done(helper->arg, d.rehearsal.node == 2 ? outcome_of_n2 : FENCE_SUCCEEDED,
+				     daemon_now_ms());
+		}
+		rehearse_tick(&d);
+	}
+	return asked;
+}
+
+TEST(devices_are_asked_a_minute_after_the_start_and_then_each_hour, setup)
+{
+	assert_string_equal(pass(60), "");
+	assert_string_equal(pass(60), "n2 n3 ");
+	assert_string_equal(pass(3400), "");
+	assert_string_equal(pass(200), "n2 n3 ");
+	assert_int_equal(d.rehearsal.took_ms[1], 1000);
+}
+
+/* Many fence devices allow only one login at a time. */
+TEST(device_is_not_asked_by_two_nodes_at_once, setup)
+{
+	uint64_t at_s[3];
+
+	for (uint32_t me = 1; me <= 2; me++) {
+		setup();
+		begins(me);
+		while (!strstr(asked, "n3"))
+			(void)pass(1);
+		at_s[me] = now_s;
+	}
+	assert_true(at_s[2] >= at_s[1] + 5);
+}
+
+TEST(nobody_is_asked_while_a_node_is_being_fenced, setup)
+{
+	while (!d.rehearsal.node)
+		(void)pass(1);
+	fenced = 3;
+	rehearse_tick(&d);
+	assert_int_equal(cancelled, 1);
+	assert_string_equal(pass(7200), "");
+	fenced = 0;
+	has(pass(120), "n2 ");
+}
+
+CASE(nobody_is_asked_just_after_a_death, setup, (void)pass(60), d.snapshot.node[2].up = false,
+     d.snapshot.node[2].since_ms = daemon_now_ms(), assert_string_equal(pass(119), ""),
+     has(pass(10), "n2 "))
+
+/* Return the whole minutes until the next test of n2 starts. */
+static unsigned minutes_until_n2_is_tested(void)
+{
+	unsigned seconds = 1;
+
+	while (!strstr(pass(1), "n2"))
+		assert_true(++seconds < 86400);
+	return seconds / 60;
+}
+
+TEST(pause_doubles_after_each_failure_and_the_test_never_stops, setup)
+{
+	static const unsigned minutes[] = { 1, 5, 10, 20, 40, 60, 60, 60 };
+
+	outcome_of_n2 = FENCE_FAILED;
+	for (size_t i = 0; i < sizeof(minutes) / sizeof(minutes[0]); i++)
+		is(minutes_until_n2_is_tested(), minutes[i]);
+}
+
+TEST(success_resets_the_pause, setup)
+{
+	(void)pass(200);
+	for (int i = 0; i < 4; i++)
+		rehearse_told(&d, 2, FENCE_FAILED, "login denied");
+	rehearse_told(&d, 2, FENCE_SUCCEEDED, "");
+	assert_string_equal(d.rehearsal.why[1], "");
+	rehearse_told(&d, 2, FENCE_FAILED, "login denied");
+	is(minutes_until_n2_is_tested(), 5);
+}
+
+CASE(problem_stays_if_a_test_learns_nothing, setup, rehearse_told(&d, 2, FENCE_REPORTED_OFF, "off"),
+     rehearse_told(&d, 2, FENCE_UNDEFINED, ""), is(d.rehearsal.reported_off, qd_bit(2)),
+     assert_string_equal(d.rehearsal.why[1], "off"))

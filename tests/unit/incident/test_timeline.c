@@ -1,0 +1,198 @@
+/* qdiskd/incident/timeline.c and cmd_why.c: one story out of several diaries. */
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "../test.h"
+
+#include "qd_history.h"
+#include "qd_protocol.h"
+#include "tool/cmd_why.h"
+#include "client/exit_status.h"
+
+#define NODES 3u
+#define NIGHT 1700000000u
+
+static struct tool_area area;
+static struct story story;
+static uint8_t diary[NODES * QD_DIARY_BYTES];
+static uint32_t numbers[NODES];
+static char *text;
+
+static void end(void)
+{
+	story_free(&story);
+	tool_area_free(&area);
+	free(text);
+	text = NULL;
+}
+
+static void begin(void)
+{
+	test_after(end);
+	setenv("TZ", "UTC", 1);
+	memset(diary, 0, sizeof(diary));
+	memset(numbers, 0, sizeof(numbers));
+	area = (struct tool_area){ .path = "/dev/quorum",
+				   .size = 8 << 20,
+				   .label = { .has_ext = true, .capacity = 16 },
+				   .slots = 16 };
+	area.bytes = calloc(17, QD_SLOT_BYTES);
+	assert_true(area.bytes);
+}
+
+/* `clock_node` and `ahead_s`: what the writer says of its clock. */
+static void put(uint32_t writer, uint32_t at_s, const char *name, uint32_t clock_node, int32_t ahead_s)
+{
+	struct qd_diary_event e = { .number = ++numbers[writer - 1],
+				    .writer = (uint8_t)writer,
+				    .node = (uint8_t)writer,
+				    .wall_ms = (uint64_t)at_s * 1000,
+				    .clock_node = (uint8_t)clock_node,
+				    .ahead_s = ahead_s };
+
+	(void)snprintf(e.name, sizeof(e.name), "%s", name);
+	(void)snprintf(e.text, sizeof(e.text), "%s", name);
+	qd_event_encode(&e, area.label.uuid, diary + (writer - 1) * QD_DIARY_BYTES +
+				e.number % QD_DIARY_EVENTS * QD_EVENT_BYTES);
+}
+
+/* The names of all events, in their order. */
+static void assert_story(uint32_t me, const char *wanted)
+{
+	char all[512] = "";
+
+	story_free(&story);
+	assert_int_equal(story_make(&area, diary, NODES, me, &story), 0);
+	for (uint32_t i = 0; i < story.count; i++)
+		(void)snprintf(all + strlen(all), sizeof(all) - strlen(all), "%s%s", i ? " " : "",
+			       story.event[i].is.name);
+	assert_string_equal(all, wanted);
+}
+
+static void show(uint64_t since_s, int wanted)
+{
+	size_t size = 0;
+	struct screen screen = { .out = open_memstream(&text, &size), .width = UINT_MAX };
+
+	assert_non_null(screen.out);
+	assert_int_equal(tool_events_show(&story, since_s, &screen), wanted);
+	story_lacks(&story, &area, "! ", screen.out);
+	(void)fclose(screen.out);
+}
+
+CASE(story_is_in_the_order_of_time, begin, put(1, NIGHT + 3, "c", 2, 0),
+     put(2, NIGHT + 1, "a", 1, 0), put(1, NIGHT + 4, "d", 2, 0), put(2, NIGHT + 2, "b", 1, 0),
+     assert_story(1, "a b c d"))
+
+/* Node 3 compares itself with node 2 only, whose clock is wrong, too. */
+TEST(clocks_are_compared_over_others, begin)
+{
+	put(1, NIGHT + 1, "a", 0, 0);
+	put(2, NIGHT + 100 + 2, "b", 1, 100);
+	put(3, NIGHT + 40 + 3, "c", 2, -60);
+	put(1, NIGHT + 4, "d", 0, 0);
+	assert_story(1, "a b c d");
+	show(0, TOOL_OK);
+	has(text, "2023-11-14 22:13:22.0  node 2  b [b]\n");
+	has(text, "! node 3: its clock is 40 s ahead of that of node 1, by "
+		  "which all times are told\n");
+	assert_int_equal(story.event[2].at_ms, (NIGHT + 3) * 1000ull);
+}
+
+CASE(story_is_told_by_the_clock_of_the_node_that_asks, begin, put(1, NIGHT + 1, "a", 0, 0),
+     put(2, NIGHT + 100 + 2, "b", 1, 100), assert_story(2, "a b"),
+     is(story.event[1].at_ms, (NIGHT + 102) * 1000ull),
+     is(story.event[0].at_ms, (NIGHT + 101) * 1000ull))
+
+/* It booted in another year, and has the right time since. */
+CASE(clock_that_was_set_leaves_the_events_of_before_in_their_place, begin, put(2, NIGHT + 1, "a", 1, 0),
+     put(1, NIGHT + 2, "b", 2, 0), put(2, NIGHT - 900000 + 3, "c", 0, 0),
+     put(2, NIGHT - 900000 + 4, "d", 1, -900000), put(1, NIGHT + 5, "e", 2, 900000), put(2, NIGHT + 6, "f", 1, 0),
+     assert_story(1, "a b c d e f"))
+
+/* Three hundred events: the oldest are gone, and the rest has its order. */
+TEST(ring_tells_the_last_events, begin)
+{
+	for (uint32_t i = 1; i <= 300; i++)
+		put(1, NIGHT + i, "x", 0, 0);
+	assert_int_equal(story_make(&area, diary, NODES, 1, &story), 0);
+	assert_int_equal(story.count, QD_DIARY_EVENTS);
+	assert_int_equal(story.event[0].is.number, 300 - QD_DIARY_EVENTS + 1);
+}
+
+/* It died before the diary had its last event; the black box has it. */
+TEST(last_words_come_from_the_slot, begin)
+{
+	const struct qd_block block = { .node_id = 2,
+					.writer_id = 1,
+					.wall_s = NIGHT + 9,
+					.state = QD_STATE_EVICTED,
+					.has_ext = true,
+					.ext = { .node_name = "<b>n2\033" } };
+	uint8_t *slot = area.bytes + 2 * QD_SLOT_BYTES;
+
+	qd_block_encode(&block, slot, QD_SLOT_BYTES);
+	qd_box_begin(slot + QD_BOX_OFFSET, &(struct qd_box_head){ .node_id = 2, .incarnation = 1, .start_s = NIGHT });
+	qd_box_put(slot + QD_BOX_OFFSET, &(struct qd_box_record){ .cycle = 5,
+								  .wall_s = NIGHT + 10,
+								  .end = 1 + QD_FENCED_EVICTED });
+	put(2, NIGHT + 1, "started", 1, 0); /* the slot has it too */
+	assert_story(1, "started node-evicted ended-itself");
+	is(story.event[2].is.detail.reason, QD_EVENT_REASON(QD_FENCED_EVICTED));
+	show(NIGHT + 10, TOOL_OK);
+	has(text, "  <b>n2?  evicted by the master [ended-itself]\n");
+	lacks(text, "[started]");
+	put(2, NIGHT + 10, "ended-itself", 1, 0);
+	assert_story(1, "started node-evicted ended-itself");
+}
+
+TEST(damaged_and_foreign_events_are_counted, begin)
+{
+	put(1, NIGHT, "a", 0, 0);
+	put(1, NIGHT, "b", 0, 0);
+	diary[QD_EVENT_BYTES + 120] ^= 1;
+	memcpy(diary + QD_DIARY_BYTES, diary + 2 * QD_EVENT_BYTES, QD_EVENT_BYTES);
+	assert_story(1, "b");
+	show(0, TOOL_OK);
+	has(text, "! node 1: 1 event in its diary left out: damaged\n");
+	has(text, "! node 2: 1 event in its diary left out: of another quorum disk or node\n");
+}
+
+CASE(small_disk_says_that_it_has_no_diary, begin, area.size = 4 << 20,
+     is(story_make(&area, NULL, 0, 1, &story), 0), show(0, TOOL_NO),
+     assert_string_equal(text, "! /dev/quorum is smaller than 5 MiB and has no diary: only the "
+			       "last events are known\n"))
+
+TEST(since_takes_what_its_message_names)
+{
+	const uint64_t now = 1700000000; /* 2023-11-14 22:13:20 */
+	static const struct {
+		const char *text;
+		uint64_t is;
+	} good[] = {
+		{ "90s", 1699999910 },
+		{ "30m", 1699998200 },
+		{ "2h", 1699992800 },
+		{ "3d", 1699740800 },
+		{ "03:00", 1699930800 },
+		{ "23:00", 1699916400 },
+		{ "yesterday", 1699833600 },
+		{ "2023-11-14", 1699920000 },
+		{ "2023-11-14 03:00", 1699930800 },
+		{ "2023-11-14 03:00:07", 1699930807 },
+	};
+	static const char *const bad[] = {
+		"",	 "2",	  "h",	       "-2h",	     "2 h",
+		"2h30m", "25:00", "tomorrow",  "2023-13-01", "999999999999d"
+	};
+	uint64_t s;
+
+	setenv("TZ", "UTC", 1);
+	for (unsigned i = 0; i < sizeof(good) / sizeof(good[0]); i++) {
+		assert_true(tool_since(good[i].text, now, &s));
+		assert_int_equal(s, good[i].is);
+	}
+	for (unsigned i = 0; i < sizeof(bad) / sizeof(bad[0]); i++)
+		assert_false(tool_since(bad[i], now, &s));
+}

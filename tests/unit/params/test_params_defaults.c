@@ -1,0 +1,220 @@
+/*
+ * Tests of the default values in qdiskd/params/params.c and qdiskd/params/corosync_checks.c, with and without a
+ * running corosync. See qdisk-rules(7), "Timings".
+ */
+#include "params_fixture.h"
+
+static void assert_timings(uint32_t i, uint32_t k, uint32_t u, uint32_t w, uint32_t mw)
+{
+	struct qd_timings t = laws_timings(&config, facts.token_ms);
+
+	assert_int_equal(t.interval_ms, i);
+	assert_int_equal(t.tko, k);
+	assert_int_equal(t.tko_up, u);
+	assert_int_equal(t.upgrade_wait, w);
+	assert_int_equal(t.master_wait, mw);
+}
+
+/* ---- Defaults ---- */
+
+CASE(defaults_at_token_3000, two, assert_timings(200, 32, 2, 2, 3))
+
+TEST(defaults_interval_is_a_fifteenth_in_steps_of_10, two)
+{
+	/* tko * interval is a little less than token + consensus, which is 2.2 * token. */
+	static const struct { uint32_t token_ms, interval_ms, tko; } rows[] = {
+		{ 10000, 660, 32 }, { 3650, 240, 32 }, { 3000, 200, 32 }, { 1650, 110, 32 }, { 1500, 100, 32 },
+		{ 1499, 100, 31 }, { 1000, 100, 21 }, { 30000, 2000, 32 }, { 300, 100, 8 },
+	};
+
+	for (unsigned i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		facts.token_ms = rows[i].token_ms;
+		assert_timings(rows[i].interval_ms, rows[i].tko, 2, 2, 3);
+	}
+}
+
+/* tko = (token - interval) / (2 * interval), but at least 4. */
+TEST(defaults_with_interval_only, two)
+{
+	static const struct { uint32_t token_ms, interval_ms, tko, tko_up, master_wait; } rows[] = {
+		{ 10000, 1000, 4, 2, 3 }, { 21000, 1000, 10, 3, 5 }, { 54000, 2000, 13, 4, 6 },
+		{ 3000, 200, 7, 2, 3 }, { 3000, 1000, 4, 2, 3 }, { 1000, 1000, 4, 2, 3 },
+		{ 500, 1000, 4, 2, 3 }, { 41000, 1000, 20, 6, 10 },
+	};
+
+	for (unsigned i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		facts.token_ms = rows[i].token_ms;
+		config.interval_ms = rows[i].interval_ms;
+		assert_timings(rows[i].interval_ms, rows[i].tko, rows[i].tko_up, 2, rows[i].master_wait);
+	}
+}
+
+TEST(defaults_with_tko_only_have_interval_1_s, two)
+{
+	config.tko = 10;
+	assert_timings(1000, 10, 3, 2, 5);
+	config.tko = 3; /* an explicit tko is not raised to 4 */
+	assert_timings(1000, 3, 2, 2, 3);
+}
+
+CASE(defaults_with_both_keep_both, two, config.interval_ms = 500, config.tko = 12,
+     assert_timings(500, 12, 4, 2, 6))
+
+TEST(defaults_mixed_keep_what_was_given, two)
+{
+	config.interval_ms = 500;
+	config.tko = 12;
+	config.upgrade_wait = 5;
+	config.tko_up = 7;
+	assert_timings(500, 12, 7, 5, 8); /* master_wait is at least tko_up + 1 */
+	config.master_wait = 2;
+	assert_timings(500, 12, 7, 5, 2);
+}
+
+CASE(defaults_with_tko_up_given_wait_longer_for_mastership, two, config.tko_up = 5,
+     assert_timings(200, 32, 5, 2, 6))
+CASE(defaults_interval_below_100_when_asked_for, two, config.interval_ms = 50, config.tko = 8,
+     assert_timings(50, 8, 2, 2, 4))
+
+/*
+ * After the token is changed, corosync.conf still has the device timeouts for the old token. They
+ * must remain valid even with a fresh disk, which has no record of the old timings.
+ */
+TEST(defaults_with_another_token_fit_the_same_corosync_conf, two)
+{
+	static const uint32_t tokens_ms[] = { 1000, 1649, 3000, 3149, 3650, 4000, 10000, 21000 };
+	const size_t count = sizeof(tokens_ms) / sizeof(tokens_ms[0]);
+
+	for (size_t i = 0; i < count * count; i++) {
+		struct qd_timings first = laws_timings(&config, tokens_ms[i / count]);
+
+		facts.token_ms = tokens_ms[i % count];
+		facts.consensus_ms = facts.token_ms / 5 * 6;
+		facts.device_timeout_ms = (uint32_t)qd_law_withdraw_ms(&first);
+		facts.device_sync_timeout_ms = (uint32_t)qd_law_sync_ms(&first);
+		assert_accepted();
+	}
+}
+
+TEST(defaults_are_the_nearest_that_corosync_conf_allows, two)
+{
+	static const struct { uint32_t token_ms, v_ms, y_ms, interval_ms, tko; } rows[] = {
+		{ 3000, 6200, 3000, 200, 32 }, { 4000, 6200, 3000, 200, 32 }, { 2000, 6200, 3000, 200, 32 },
+		{ 3000, 20460, 9900, 660, 32 }, { 4000, 6400, 3000, 200, 33 }, /* for token 3149 */
+		{ 4500, 6000, 4000, 260, 32 }, { 2000, 6000, 30000, 200, 32 }, /* set manually */
+	};
+
+	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		facts.token_ms = rows[i].token_ms;
+		facts.consensus_ms = facts.token_ms / 5 * 6;
+		facts.device_timeout_ms = rows[i].v_ms;
+		facts.device_sync_timeout_ms = rows[i].y_ms;
+		assert_accepted();
+		assert_int_equal(params.t.interval_ms, rows[i].interval_ms);
+		assert_int_equal(params.t.tko, rows[i].tko);
+	}
+}
+
+CASE(defaults_of_policy, three, assert_accepted(), assert_true(params.reboot),
+     assert_true(params.allow_kill), assert_true(params.fencing), assert_false(params.ends_itself),
+     assert_false(params.master_wins), is(params.min_score, 0))
+
+TEST(defaults_of_policy_can_be_switched, three)
+{
+	config.reboot = config.allow_kill = 0;
+	config.ends_itself = 1;
+	config.fence = QD_FENCE_OFF;
+	assert_accepted();
+	assert_false(params.reboot);
+	assert_false(params.allow_kill);
+	assert_false(params.fencing);
+	assert_true(params.ends_itself);
+}
+
+TEST(fence_lun_without_a_watchdog_is_refused, three)
+{
+	config.fence = QD_FENCE_LUN;
+	assert_refused("<quorumd>: attribute fence: lun needs a watchdog", "/dev/watchdog");
+	memcpy(config.watchdog, "/dev/watchdog", sizeof("/dev/watchdog"));
+	assert_accepted();
+	assert_true(params.fencing);
+	assert_true(params.fence_lun);
+}
+
+TEST(fence_lun_in_a_virtual_machine_needs_a_watchdog_outside, three)
+{
+	config.fence = QD_FENCE_LUN;
+	memcpy(config.watchdog, "/dev/watchdog", sizeof("/dev/watchdog"));
+	facts.virtual_machine = true;
+	assert_refused("<quorumd>: attribute fence: lun is not safe in a virtual machine", "watchdog_outside=\"1\"");
+	config.watchdog_outside = 1;
+	assert_accepted();
+}
+
+CASE(fence_delays_are_seconds, three, config.post_fail_delay_s = 3, config.post_join_delay_s = 20,
+     assert_accepted(), is(params.post_fail_ms, 3000), is(params.post_join_ms, 20000))
+
+/* ---- Without corosync ---- */
+
+TEST(without_corosync_the_lines_to_write_are_in_force, three)
+{
+	facts.known = false;
+	facts.device_timeout_ms = facts.device_sync_timeout_ms = 0;
+	facts.node_id = 0;
+	config.token_ms = 3000;
+	assert_accepted();
+	assert_int_equal(params.node_id, 1); /* any node will do to generate the lines */
+	assert_int_equal(params.v_ms, 6200);
+	assert_int_equal(params.y_ms, 3000);
+	assert_int_equal(params.consensus_ms, 3600);
+	assert_int_equal(params.nodes, 7);
+}
+
+CASE(without_corosync_and_token_it_is_legacys_10_s, three, facts.known = false, assert_accepted(),
+     is(params.token_ms, 10000), is(params.t.interval_ms, 660))
+
+TEST(lines_of_corosync_conf_are_spelled_out, three)
+{
+	char text[400];
+	size_t size;
+
+	assert_accepted();
+	size = qd_corosync_lines(&params, text, sizeof(text));
+	assert_int_equal(size, strlen(text));
+	assert_string_equal(text, "quorum {\n"
+			    "\tprovider: corosync_votequorum\n"
+			    "\texpected_votes: 5\n"
+			    "\tdevice {\n"
+			    "\t\tmodel: qdisk\n"
+			    "\t\tvotes: 2\n"
+			    "\t\ttimeout: 6200\n"
+			    "\t\tsync_timeout: 3000\n"
+			    "\t}\n"
+			    "}\n");
+}
+
+TEST(lines_of_corosync_conf_too_long_are_cut, three)
+{
+	char text[64];
+
+	assert_accepted();
+	memset(text, 'x', sizeof(text));
+	assert_true(qd_corosync_lines(&params, text, 20) > 20);
+	assert_int_equal(strlen(text), 19);
+	assert_int_equal(text[20], 'x');
+}
+
+TEST(defaults_go_on_without_the_disk_where_each_node_has_a_power_switch, two)
+{
+	config.without_disk = QD_UNSET;
+	for (uint32_t i = 0; i < 3; i++) {
+		config.node[0].method_count = 1;
+		config.node[1].method_count = i > 0;
+		config.node[1].unfence_count = i > 1;
+		assert_accepted();
+		assert_int_equal(params.without_disk, i == 1);
+	}
+}
+
+CASE(without_disk_needs_fencing, two, config.without_disk = 1, config.fence = QD_FENCE_OFF,
+     assert_refused("without_disk", "needs fencing"))

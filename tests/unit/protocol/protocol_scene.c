@@ -1,0 +1,114 @@
+/* Initial states and events that the protocol's unit tests share. See protocol_scene.h. */
+#include "protocol_scene.h"
+
+void fresh(void)
+{
+	cluster_of(2, 3);
+}
+
+void follower(void)
+{
+	cluster_of(2, 3);
+	peer_is_master(1, 7);
+	peers_are(qd_bit(3), QD_STATE_RUN);
+	until_it_runs();
+	cycles(3);
+	assert_int_equal(m.s.vote.state, QD_VOTE_CASTS);
+	assert_int_equal(m.cast, 1);
+	forget();
+}
+
+void master(void)
+{
+	cluster_of(1, 3);
+	peers_are(6, QD_STATE_RUN);
+	m.acking = 6;
+	until_it_runs();
+	for (unsigned i = 0; i < 20 && m.s.role != QD_STATE_MASTER; i++)
+		cycle();
+	assert_int_equal(m.s.role, QD_STATE_MASTER);
+	cycles(3);
+	assert_int_equal(m.s.vote.state, QD_VOTE_CASTS);
+	forget();
+}
+
+void no_master(uint32_t me, uint32_t nodes)
+{
+	cluster_of(me, nodes);
+	peers_are(m.s.p.nodes & ~qd_bit(me), QD_STATE_RUN);
+	until_it_runs();
+	forget();
+}
+
+void first_of_3(void)
+{
+	no_master(1, 3);
+	m.acking = 6;
+}
+
+void second_of_3(void)
+{
+	no_master(2, 3);
+}
+
+void ring_comes(uint64_t seq, qd_mask members)
+{
+	ring(seq, members);
+	event(QD_EV_RING, 50);
+}
+
+void alone_and_quorate(void)
+{
+	m.stays_quorate = true;
+	ring(2, qd_bit(m.s.p.node_id));
+	m.in.cs.quorate = true;
+}
+
+void silent(uint32_t id, unsigned ticks)
+{
+	m.beating &= ~qd_bit(id);
+	cycles(ticks);
+}
+
+void evict(uint32_t id, uint32_t writer, uint64_t victim)
+{
+	m.beating &= ~qd_bit(id);
+	peer(id)->state = QD_STATE_EVICTED;
+	peer(id)->writer_id = writer;
+	peer(id)->ext.victim_incarnation = victim;
+}
+
+void writes_again(uint64_t incarnation)
+{
+	struct qd_block *b = peer(3);
+
+	b->state = QD_STATE_RUN;
+	b->writer_id = 3;
+	b->incarnation = incarnation;
+	b->ext.flags = 0;
+	b->ext.victim_incarnation = 0;
+	b->ext.beat++;
+}
+
+void bereaved(void)
+{
+	master();
+	silent(3, K + 1);
+	assert_int_equal(m.fences, 1);
+}
+
+void fenced(void)
+{
+	bereaved();
+	fencing_ends(3, PEER_LIFE(3), QD_FENCE_SUCCESS);
+	cycles(2);
+	forget();
+}
+
+void bids_after_w(void)
+{
+	for (unsigned i = 0; i < W + 1 && !bidding(); i++)
+		cycle();
+	assert_true(bidding());
+	forget();
+}

@@ -1,0 +1,189 @@
+/* Test harness for the protocol. One node runs qd_step() directly, without the engine or any
+ * I/O. The test scripts the peers' blocks, corosync's state and the clock.
+ *
+ * Sets of nodes are bit masks in which node 1 is bit 0: for example, 7 is nodes 1 to 3, and 6 is
+ * nodes 2 and 3. `after_ms` is always the time since the last tick. */
+#ifndef RULES_SCENE_H
+#define RULES_SCENE_H
+
+#include "protocol_fixture.h"
+
+/** The node under test, its simulated environment, and a record of its actions. */
+struct rules {
+	struct qd_state s;
+	struct qd_input in; /* input of the next step; `cs` is corosync's current state */
+	struct qd_actions out; /* actions of the last step */
+	struct qd_slot slot[QD_NODE_MAX]; /* the quorum disk, indexed by node ID - 1 */
+	uint64_t tick_ms; /* time of the last tick */
+	/* Behavior of the environment. */
+	qd_mask beating; /* peers that write a heartbeat at every tick */
+	qd_mask following; /* peers that record this node's membership */
+	qd_mask acking; /* peers that acknowledge this node's bid in the next cycle */
+	bool hand_stuck; /* corosync does not answer vote requests */
+	bool stays_quorate; /* the quorate flag is frozen, as if a withdrawal were not delivered */
+	bool evictions_lost; /* evictions do not reach the disk */
+	bool unregister_stuck; /* corosync ignores the request to unregister */
+	/* Actions since the last reset. The kills of the local corosync are never reset. */
+	unsigned noted[QD_NOTE_COUNT]; /* number of log messages of each type */
+	struct qd_note note[QD_NOTE_COUNT]; /* the latest message of each type */
+	unsigned votes[2]; /* number of withdrawals [0] and casts [1] */
+	unsigned words[2]; /* liveness messages that report a working [0] or failed [1] disk */
+	int cast; /* the latest vote: 1 cast, 0 withdrawn, -1 none */
+	struct qd_action vote; /* the latest vote request; survives a reset */
+	struct qd_words says; /* the latest liveness message; survives a reset */
+	qd_mask evicted, killed, fenced;
+	unsigned evictions, kills, fences, pets, own_writes, unregisters, ended_corosyncs;
+	struct qd_block eviction; /* the latest eviction; survives a reset */
+	uint64_t fenced_incarnation; /* target of the latest fencing request; survives a reset */
+	int self_fence, exit; /* the reason and the exit status; -1 if not requested */
+	bool express; /* an immediate cycle was requested */
+};
+extern struct rules m;
+
+/**
+ * Start node `self_id` in a cluster of nodes 1 to `nodes`, all in one membership. Each node has one
+ * vote, and the quorum disk has `nodes` - 1. Every node's slot holds a valid block in the state
+ * "none".
+ */
+void cluster_of(uint32_t me, uint32_t nodes);
+
+/** Reset the record of actions. */
+void forget(void);
+
+/**
+ * Pretend that the timings in the node's parameters have been in effect on all nodes for a long
+ * time. Call this after changing them directly.
+ */
+void times_known(void);
+
+/** Return a node's block on the disk, for modification. */
+struct qd_block *peer(uint32_t id);
+
+/** From now on, these peers are in `state`, write heartbeats and record this node's membership. */
+void peers_are(qd_mask peers, enum qd_node_state state);
+
+/** Make a peer an active master whose quorate set is `mask`. */
+void peer_is_master(uint32_t id, qd_mask mask);
+
+/** The incarnation of a peer that runs CMAN's qdiskd. */
+#define LEGACY_LIFE(id) (0xB000u + (id))
+
+/** Restart a peer as CMAN's qdiskd, which writes no extension. */
+void peer_is_legacy(uint32_t id);
+
+/** Set a peer's voting mark, with this view. */
+void peer_votes(uint32_t id, qd_mask view);
+
+/** Make a peer record this membership instead of following the local one. */
+void peer_ring(uint32_t id, uint64_t seq, qd_mask members);
+
+/** Make a peer bid, or withdraw its bid if `sequence` is 0. Returns the peer's block. */
+struct qd_block *peer_bids(uint32_t id, uint16_t sequence);
+
+/** Install a new membership whose sync phase is complete. The next step sees it. */
+void ring(uint64_t seq, qd_mask members);
+
+/** Step: a read starts and succeeds at this time. */
+void read_done(bool tick, uint64_t after_ms);
+
+/** Advance to the next tick, and step with a read that has failed with `io`. */
+void read_fails(enum qd_io io);
+
+/** Step: a read that began at the last tick succeeds too late to count as that tick. */
+void read_late(uint64_t after_ms);
+
+/** Step: a read that began at the last tick succeeds slowly, but counts as that tick. */
+void read_slow(uint64_t after_ms);
+
+/** Step: the write of this node's latest block succeeds. */
+void write_done(uint64_t after_ms);
+
+/** Step: that write fails. */
+void write_fails(uint64_t after_ms);
+
+/** Step with an input of this type. */
+void event(enum qd_event event, uint64_t after_ms);
+
+/** Step with a timer input. */
+#define alarm_at(after_ms) event(QD_EV_TIMER, after_ms)
+
+/** Step: a fencing operation ends, 50 ms after the last tick. */
+void fencing_ends(uint32_t node, uint64_t incarnation, enum qd_fence_result result);
+
+/** Advance the clock to the next tick and let the peers write, without a step. */
+void tick(void);
+
+/** Run the first half of a cycle: the tick and its read. The write does not complete. */
+void look(void);
+
+/** Run a whole cycle: the tick, the read, and a write that completes 10 ms later. */
+void cycle(void);
+
+/** Run `count` whole cycles. */
+void cycles(unsigned count);
+
+/** Run an immediate cycle that starts at this time. */
+void express(uint64_t after_ms);
+
+/** Run cycles until the node is in the state "running". */
+void until_it_runs(void);
+
+/* ---- Initial states ---- */
+
+/** Node 2 of three has just started. */
+void fresh(void);
+
+/** Node 2 of three casts the vote, and node 1 is master. */
+void follower(void);
+
+/** Node 1 is the master of three nodes and casts the vote. */
+void master(void);
+
+/** Node `self_id` runs without a master. The peers run, but neither bid nor acknowledge. */
+void no_master(uint32_t me, uint32_t nodes);
+
+/** Node 1 of three is running without a master. Nodes 2 and 3 run and acknowledge its bid. */
+void first_of_3(void);
+
+/** Node 2 of three is running without a master. Nodes 1 and 3 run. */
+void second_of_3(void);
+
+/** Node 1 is master. Node 3 has died and was evicted, and its fencing is in progress. */
+void bereaved(void);
+
+/** Node 1 is master. Node 3 has died and was fenced, and its eviction records that. */
+void fenced(void);
+
+/* ---- Observations ---- */
+
+#define written()  ((const struct qd_block *)&m.s.own.block) /* this node's latest block */
+#define own()	   peer(m.s.p.node_id) /* this node's slot on the disk */
+#define see(id)	   (&m.s.member[(id)-1]) /* this node's state for a peer */
+#define marked()   ((written()->ext.flags & QD_EXT_VOTING) != 0)
+#define bidding()  (written()->message == QD_MSG_BID)
+#define requests() (m.votes[0] + m.votes[1]) /* withdrawals and casts */
+
+/* ---- Events ---- */
+
+/** Install a new membership, and step with the notification 50 ms after the last tick. */
+void ring_comes(uint64_t seq, qd_mask members);
+
+/**
+ * Leave this node alone in a membership that is quorate only because of the quorum disk. Corosync
+ * keeps reporting quorum even after a withdrawal.
+ */
+void alone_and_quorate(void);
+
+/** Stop one peer's heartbeats, and run `ticks` cycles. The peer does not resume by itself. */
+void silent(uint32_t id, unsigned ticks);
+
+/** Put an eviction of incarnation `victim` into a node's slot, and stop that node's heartbeats. */
+void evict(uint32_t id, uint32_t writer, uint64_t victim);
+
+/** Let node 3 overwrite its eviction once, as a running node with this incarnation. */
+void writes_again(uint64_t incarnation);
+
+/** Run cycles until this node bids after upgrade_wait, and reset the record of actions. */
+void bids_after_w(void);
+
+#endif

@@ -1,0 +1,308 @@
+/* Tests which partition keeps the master role after a network failure
+ * (qdiskd/protocol/partition.c). See qdisk-rules(7), "Partitions". */
+#include "protocol_scene.h"
+
+#define FENCES	QD_EXT_CAN_FENCE
+#define ACTIVE	QD_EXT_ACTIVE
+#define SERVING (QD_EXT_ACTIVE | QD_EXT_SERVING)
+#define KEEP	QD_EXT_KEEP_SERVICES
+
+/* Node 1 is the master of `nodes` nodes. */
+static void master_of(uint32_t nodes)
+{
+	no_master(1, nodes);
+	m.acking = m.s.p.nodes & ~qd_bit(1);
+	cycles(20);
+	is(m.s.role, QD_STATE_MASTER);
+	forget();
+}
+
+static void master_of_pair(void)
+{
+	master_of(2);
+}
+
+static void traffic_stalls(void)
+{
+	m.in.cs.test_sent_ms = m.tick_ms;
+	cycles(5);
+}
+
+static void finds(uint32_t id, uint32_t results)
+{
+	if (id == m.s.p.node_id)
+		m.in.probe = (struct qd_probe){ .id = m.s.partition.probe_id, .results = results };
+	else
+		peer(id)->ext.flags = (peer(id)->ext.flags & ~(uint32_t)QD_EXT_PROBE_RESULTS) | results;
+}
+
+/* This node's corosync forms a membership of `members`. The other nodes still show the old one. */
+static void separates(qd_mask members)
+{
+	for_each_node (id, m.s.p.nodes & ~members)
+		peer_ring(id, 1, m.s.p.nodes);
+	m.in.cs.test_sent_ms = 0;
+	ring(2, members);
+	cycle();
+}
+
+/* Return the node that is to be master after a partition of a pair with these probe results. */
+static uint32_t winner_of_pair(uint32_t master_finds, uint32_t follower_finds)
+{
+	master_of_pair();
+	traffic_stalls();
+	finds(1, master_finds);
+	finds(2, follower_finds);
+	separates(qd_bit(1));
+	is(m.cast, m.s.role == QD_STATE_MASTER);
+	return m.s.role == QD_STATE_MASTER ? 1 : written()->ext.successor;
+}
+
+/* ---- The probes ---- */
+
+TEST(probes_begin_once_when_traffic_stalls, master)
+{
+	traffic_stalls();
+	cycles(20);
+	is(m.noted[QD_NOTE_PROBING], 1);
+	is(m.s.partition.probe_target, 2);
+	finds(1, FENCES);
+	cycle();
+	is(written()->ext.flags & QD_EXT_PROBE_RESULTS, FENCES);
+}
+
+TEST(probes_do_not_begin_when_a_dead_node_stalls_the_traffic, master)
+{
+	m.in.cs.test_sent_ms = m.tick_ms;
+	silent(3, 3 * K);
+	is(m.noted[QD_NOTE_PROBING], 0);
+}
+
+TEST(results_are_dropped_when_traffic_resumes_and_do_not_count_for_the_next_stall, master)
+{
+	traffic_stalls();
+	finds(1, FENCES);
+	m.in.cs.test_sent_ms = 0;
+	cycles(5);
+	is(m.s.role, QD_STATE_MASTER);
+	is(written()->ext.flags & QD_EXT_PROBE_RESULTS, 0);
+	traffic_stalls();
+	is(m.noted[QD_NOTE_PROBING], 2);
+	is(written()->ext.flags & QD_EXT_PROBE_RESULTS, 0);
+}
+
+TEST(results_survive_a_test_message_that_returns_just_before_the_new_membership, master_of_pair)
+{
+	traffic_stalls();
+	finds(1, FENCES);
+	finds(2, FENCES);
+	m.in.cs.test_sent_ms = 0;
+	cycle();
+	separates(qd_bit(1));
+	is(m.s.role, QD_STATE_MASTER);
+}
+
+/* ---- The ranking ---- */
+
+TEST(incumbent_wins_a_tie)
+{
+	is(winner_of_pair(0, 0), 1);
+	is(winner_of_pair(FENCES | ACTIVE, FENCES | ACTIVE), 1);
+}
+
+TEST(reaching_a_fence_device_outranks_the_network_and_pacemaker)
+{
+	is(winner_of_pair(SERVING | KEEP, FENCES | QD_EXT_NO_NETWORK), 2);
+	is(m.note[QD_NOTE_BETTER_PARTITION].a, QD_BY_FENCING);
+	is(winner_of_pair(FENCES | QD_EXT_NO_NETWORK, SERVING | KEEP), 1);
+}
+
+TEST(working_network_outranks_pacemaker)
+{
+	is(winner_of_pair(FENCES | SERVING | KEEP | QD_EXT_NO_NETWORK, FENCES), 2);
+}
+
+TEST(node_in_standby_loses)
+{
+	is(winner_of_pair(FENCES, FENCES | ACTIVE), 2);
+}
+
+TEST(services_decide_only_if_something_speaks_for_them_or_they_cannot_move)
+{
+	is(winner_of_pair(FENCES | ACTIVE, FENCES | SERVING), 1);
+	is(winner_of_pair(FENCES | ACTIVE | KEEP, FENCES | SERVING | KEEP), 2);
+	is(winner_of_pair(ACTIVE, SERVING), 2);
+}
+
+TEST(heuristics_outrank_everything, master_of_pair)
+{
+	traffic_stalls();
+	finds(2, FENCES | SERVING | KEEP | QD_EXT_UNFIT);
+	separates(qd_bit(1));
+	is(m.s.role, QD_STATE_MASTER);
+}
+
+TEST(more_votes_outrank_the_services, master)
+{
+	traffic_stalls();
+	finds(1, FENCES | SERVING | KEEP);
+	separates(qd_bit(1));
+	is(written()->ext.successor, 2);
+	is(m.note[QD_NOTE_BETTER_PARTITION].a, QD_BY_VOTES);
+}
+
+TEST(nodes_that_are_known_to_be_apart_do_not_add_their_votes, master)
+{
+	traffic_stalls();
+	peer_ring(2, 3, qd_bit(2));
+	peer_ring(3, 4, qd_bit(3));
+	ring(2, qd_bit(1));
+	cycle();
+	is(m.s.role, QD_STATE_MASTER);
+}
+
+/* Node 3 probes the device of node 4, which is on its own side. */
+TEST(device_of_the_same_partition_does_not_count)
+{
+	master_of(4);
+	traffic_stalls();
+	finds(3, FENCES);
+	separates(qd_bit(1) | qd_bit(2));
+	is(m.s.role, QD_STATE_MASTER);
+}
+
+TEST(majority_does_not_lose_because_its_probe_is_slow, master)
+{
+	traffic_stalls();
+	finds(3, FENCES);
+	separates(qd_bit(1) | qd_bit(2));
+	is(m.s.role, QD_STATE_MASTER);
+}
+
+TEST(node_that_has_stopped_writing_heartbeats_is_not_named, master_of_pair)
+{
+	traffic_stalls();
+	finds(2, FENCES);
+	silent(2, 4);
+	separates(qd_bit(1));
+	is(m.s.role, QD_STATE_MASTER);
+}
+
+/* ---- After the decision ---- */
+
+/* The master of a pair has won a tie. It is quorate, and both nodes reach a fence device. */
+static void winner(void)
+{
+	is(winner_of_pair(FENCES, FENCES), 1);
+	peer_ring(2, 3, qd_bit(2));
+	m.stays_quorate = m.in.cs.quorate = true;
+	cycles(2);
+	forget();
+}
+
+static void fencing_is_requested(void)
+{
+	m.in.fenced_node = 2;
+	event(QD_EV_FENCE, 50);
+	cycle();
+}
+
+static void fencing_is_requested_and_ends(enum qd_fence_result result)
+{
+	fencing_is_requested();
+	fencing_ends(2, PEER_LIFE(2), result);
+	cycle();
+}
+
+TEST(late_result_does_not_depose_a_master_that_has_cast_the_vote, winner)
+{
+	finds(1, 0);
+	finds(2, FENCES | SERVING | KEEP);
+	cycles(20);
+	is(m.s.role, QD_STATE_MASTER);
+}
+
+TEST(master_steps_down_after_the_second_failure_and_has_evicted_no_node, winner)
+{
+	fencing_is_requested_and_ends(QD_FENCE_FAILED);
+	is(m.s.role, QD_STATE_MASTER);
+	fencing_is_requested_and_ends(QD_FENCE_FAILED);
+	is(written()->ext.successor, 2);
+	is(m.cast, 0);
+	is(m.fences, 2);
+	is(m.evictions, 0);
+}
+
+TEST(master_stays_after_failures_if_the_other_partition_cannot_fence_either, winner)
+{
+	finds(1, FENCES | QD_EXT_FENCING_FAILS);
+	finds(2, 0);
+	cycles(5);
+	is(m.s.role, QD_STATE_MASTER);
+}
+
+TEST(running_services_are_not_given_up_for_a_partition_that_cannot_fence, winner)
+{
+	finds(1, SERVING | QD_EXT_NO_NETWORK | QD_EXT_FENCING_FAILS);
+	finds(2, ACTIVE);
+	cycles(5);
+	is(m.s.role, QD_STATE_MASTER);
+}
+
+TEST(node_that_has_restarted_in_another_partition_is_not_evicted_before_its_agent_succeeds, winner)
+{
+	peer(2)->incarnation++;
+	cycles(U + 3);
+	fencing_is_requested();
+	is(m.fences, 1);
+	is(m.evictions, 0);
+}
+
+TEST(master_waits_for_its_agent_before_it_steps_down, winner)
+{
+	fencing_is_requested();
+	finds(1, FENCES | QD_EXT_FENCING_FAILS);
+	cycles(5);
+	is(m.s.role, QD_STATE_MASTER);
+	fencing_ends(2, PEER_LIFE(2), QD_FENCE_FAILED);
+	cycle();
+	is(written()->ext.successor, 2);
+}
+
+TEST(separated_node_is_evicted_after_its_agent_has_succeeded, winner)
+{
+	fencing_is_requested();
+	fencing_ends(2, PEER_LIFE(2), QD_FENCE_SUCCESS);
+	is(qd_fence_ask(&m.s, 2, false), QD_ASK_RUNS);
+	cycle();
+	is(qd_fence_ask(&m.s, 2, false), QD_ASK_DONE);
+	is(m.evictions, 1);
+	is(m.noted[QD_NOTE_FENCE_LIED], 0);
+}
+
+TEST(fencing_is_reported_without_an_eviction_if_the_disk_fails, winner)
+{
+	fencing_is_requested();
+	fencing_ends(2, PEER_LIFE(2), QD_FENCE_SUCCESS);
+	for (unsigned i = 0; i < 6; i++)
+		read_fails(QD_IO_ERROR);
+	is(qd_fence_ask(&m.s, 2, false), QD_ASK_DONE);
+	is(m.evictions, 0);
+}
+
+TEST(separated_node_is_evicted_after_it_was_cut_off_from_storage, winner)
+{
+	fencing_is_requested_and_ends(QD_FENCE_LOCKED);
+	is(m.evictions, 1);
+	is(qd_fence_ask(&m.s, 2, false), QD_ASK_LOCKED);
+}
+
+TEST(former_master_bids_again_only_if_its_successor_does_not)
+{
+	is(winner_of_pair(0, FENCES), 2);
+	cycles((TOKEN + CONSENSUS) / I);
+	is(m.noted[QD_NOTE_BID], 0);
+	cycles(8 * M);
+	is(m.s.role, QD_STATE_MASTER);
+	is(written()->ext.successor, 0);
+}

@@ -1,0 +1,306 @@
+/* Tests the scheduling of heuristics and the score that results from them
+ * (qdiskd/protocol/score.c). No program is run. See qdisk-rules(7), "Heuristics". */
+#include <stdio.h>
+
+#include "protocol_fixture.h"
+#include "qd_score.h"
+
+static struct qd_config config;
+static struct qd_score score;
+static const struct qd_params tko_10 = { .t = { 1000, 10, 3, 2, 5 }, .token_ms = 21000, .consensus_ms = 25200 };
+#define NEXT UINT64_C(5000000)
+
+static void empty(void)
+{
+	memset(&config, 0, sizeof(config));
+	memset(&score, 0xA5, sizeof(score));
+}
+
+static void heuristic(uint32_t points, uint32_t interval_ms, uint32_t tko)
+{
+	struct qd_heuristic *h = &config.heuristic[config.heuristic_count++];
+
+	h->score = points;
+	h->interval_ms = interval_ms;
+	h->tko = tko;
+}
+
+/* Run heuristic 0 once, when it is next due, with the result `end`. */
+static enum qd_heuristic_change run(enum qd_heuristic_end end)
+{
+	uint64_t now = score.heuristic[0].next_ms;
+
+	assert_int_equal(qd_score_due(&score, now), 0);
+	return qd_score_ended(&score, 0, end, now + 10);
+}
+
+static void one(void)
+{
+	empty();
+	heuristic(3, 2000, 3);
+	qd_score_init(&score, &config, &tko_10, NEXT);
+}
+
+static void one_up(void)
+{
+	one();
+	(void)run(QD_RUN_OK);
+}
+
+/* ---- Sum ---- */
+
+TEST(score_without_heuristics_is_1_of_1, empty)
+{
+	uint32_t got, max;
+
+	qd_score_init(&score, &config, &tko_10, NEXT);
+	qd_score_sum(&score, &got, &max);
+	assert_int_equal(got, 1);
+	assert_int_equal(max, 1);
+}
+
+TEST(score_is_the_sum_of_those_up, empty)
+{
+	uint32_t got, max;
+
+	heuristic(1, 2000, 3);
+	heuristic(2, 2000, 3);
+	heuristic(4, 2000, 3);
+	qd_score_init(&score, &config, &tko_10, NEXT);
+	for (int i = 0; i < 3; i++)
+		assert_int_equal(qd_score_due(&score, NEXT), i);
+	(void)qd_score_ended(&score, 0, QD_RUN_OK, NEXT + 1);
+	(void)qd_score_ended(&score, 1, QD_RUN_FAILED, NEXT + 1);
+	(void)qd_score_ended(&score, 2, QD_RUN_OK, NEXT + 1);
+	qd_score_sum(&score, &got, &max);
+	assert_int_equal(got, 5);
+	assert_int_equal(max, 7);
+}
+
+TEST(score_before_the_first_run_is_0, one)
+{
+	uint32_t got, max;
+
+	qd_score_sum(&score, &got, &max);
+	assert_int_equal(got, 0);
+	assert_int_equal(max, 3);
+}
+
+TEST(score_required_rows)
+{
+	static const struct { uint32_t min, max, required; } rows[] = {
+		{ 0, 1, 1 }, { 0, 2, 2 }, { 0, 3, 2 }, { 0, 4, 3 }, { 0, 10, 6 },
+		{ 1, 10, 1 }, { 10, 10, 10 }, { 11, 10, 11 }, { 0, 65535, 32768 },
+	};
+
+	for (unsigned i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
+		assert_int_equal(qd_score_required(rows[i].min, rows[i].max), rows[i].required);
+}
+
+/* ---- Defaults ---- */
+
+/* Four runs of the heuristic, ten intervals of a stable score and an election must fit into the
+ * time that corosync needs to form a new membership. */
+TEST(heuristic_interval_follows_from_the_new_ring, empty)
+{
+	static const struct { uint32_t token_ms, interval_ms, want_ms; } rows[] = {
+		{ 3000, 200, 900 }, { 3650, 240, 1100 }, { 1500, 100, 400 }, { 1000, 100, 100 }, { 500, 100, 100 },
+		{ 10000, 660, 2000 }, { 21000, 1000, 2000 },
+	};
+
+	heuristic(1, QD_UNSET, QD_UNSET);
+	for (unsigned i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		struct qd_params p = { .t = { rows[i].interval_ms, 32, 2, 2, 3 }, .token_ms = rows[i].token_ms,
+				       .consensus_ms = rows[i].token_ms * 6 / 5 };
+
+		qd_score_init(&score, &config, &p, NEXT);
+		assert_int_equal(score.heuristic[0].interval_ms, rows[i].want_ms);
+		assert_int_equal(score.heuristic[0].tko, 3);
+		assert_int_equal(qd_heuristic_down_ms(&config.heuristic[0], &p), 4 * rows[i].want_ms);
+	}
+}
+
+CASE(heuristic_values_given_are_kept, one, is(score.heuristic[0].interval_ms, 2000),
+     is(score.heuristic[0].tko, 3), is(score.heuristic[0].score, 3))
+CASE(heuristic_run_may_take_its_interval, one, is(score.heuristic[0].timeout_ms, 2000))
+
+/* CMAN supported only ten heuristics. */
+TEST(legacy_29_thirty_two_heuristics_all_run, empty)
+{
+	for (unsigned i = 0; i < QD_HEURISTICS_MAX; i++)
+		heuristic(1, 2000, 1);
+	qd_score_init(&score, &config, &tko_10, NEXT);
+	for (int i = 0; i < QD_HEURISTICS_MAX; i++)
+		assert_int_equal(qd_score_due(&score, NEXT), i);
+	assert_int_equal(qd_score_due(&score, NEXT), -1);
+}
+
+TEST(legacy_29_limits_are_defined_for_every_timing, empty)
+{
+	heuristic(1, QD_UNSET, QD_UNSET);
+	for (uint32_t i_ms = 20; i_ms <= 60000; i_ms = i_ms * 3 / 2) {
+		for (uint32_t tko = 3; tko <= 1000; tko++) {
+			struct qd_params p = { .t = { i_ms, tko, 2, 2, 3 }, .token_ms = 3 * i_ms,
+					       .consensus_ms = 4 * i_ms };
+
+			qd_score_init(&score, &config, &p, NEXT);
+			assert_in_range(score.heuristic[0].interval_ms, 100, 2000);
+			assert_int_equal(score.heuristic[0].timeout_ms, score.heuristic[0].interval_ms);
+		}
+	}
+}
+
+/* ---- Up and down ---- */
+
+CASE(heuristic_one_success_is_up, one, is(run(QD_RUN_OK), QD_HEUR_UP),
+     assert_true(score.heuristic[0].up), is(run(QD_RUN_OK), QD_HEUR_SAME))
+CASE(heuristic_fewer_failures_than_tko_is_still_up, one_up, is(run(QD_RUN_FAILED), QD_HEUR_MISSED),
+     is(run(QD_RUN_FAILED), QD_HEUR_MISSED), assert_true(score.heuristic[0].up))
+CASE(heuristic_tko_failures_in_a_row_is_down, one_up, (void)run(QD_RUN_FAILED),
+     (void)run(QD_RUN_FAILED), is(run(QD_RUN_FAILED), QD_HEUR_DOWN),
+     assert_false(score.heuristic[0].up), is(run(QD_RUN_FAILED), QD_HEUR_SAME))
+CASE(heuristic_success_between_failures_starts_the_count_anew, one_up, (void)run(QD_RUN_FAILED),
+     (void)run(QD_RUN_FAILED), (void)run(QD_RUN_OK), (void)run(QD_RUN_FAILED),
+     (void)run(QD_RUN_FAILED), assert_true(score.heuristic[0].up))
+
+/* A busy machine must not be mistaken for a broken link. */
+CASE(heuristic_overdue_once_is_one_failure, one_up, is(run(QD_RUN_OVERDUE), QD_HEUR_MISSED),
+     assert_true(score.heuristic[0].up))
+
+TEST(heuristic_down_then_one_success_is_up, one_up)
+{
+	for (unsigned i = 0; i < 3; i++)
+		(void)run(QD_RUN_OVERDUE);
+	assert_int_equal(run(QD_RUN_OK), QD_HEUR_UP);
+}
+
+/* ---- Scheduling ---- */
+
+CASE(heuristic_is_due_at_once, one, is(qd_score_due(&score, NEXT), 0))
+CASE(heuristic_running_is_not_started_twice, one, is(qd_score_due(&score, NEXT), 0),
+     is(qd_score_due(&score, NEXT + 100000), -1))
+CASE(heuristic_is_due_one_interval_after_its_start, one, is(qd_score_due(&score, NEXT), 0),
+     (void)qd_score_ended(&score, 0, QD_RUN_OK, NEXT + 500),
+     is(qd_score_due(&score, NEXT + 1999), -1), is(qd_score_due(&score, NEXT + 2000), 0))
+CASE(heuristic_that_ran_longer_is_due_when_it_ends, one, is(qd_score_due(&score, NEXT), 0),
+     (void)qd_score_ended(&score, 0, QD_RUN_OK, NEXT + 8000),
+     is(qd_score_due(&score, NEXT + 8000), 0))
+
+/* Over 10,000 simulated hours, each run starts at most its interval plus one tick after the
+ * previous one. The runs take a random time of up to 1.5 seconds. */
+TEST(legacy_13_in_10000_hours_never_later_than_interval_and_a_tick, empty)
+{
+	const uint64_t tick = 1000, end = NEXT + UINT64_C(10000) * 3600 * 1000;
+	uint64_t started[2] = { NEXT, NEXT }, ends[2] = { 0, 0 }, runs = 0, random = 1;
+
+	heuristic(1, 2500, 3);
+	heuristic(1, 7000, 1);
+	qd_score_init(&score, &config, &tko_10, NEXT);
+	for (uint64_t now = NEXT; now < end; now += tick) {
+		for (unsigned i = 0; i < 2; i++) {
+			if (ends[i] && ends[i] <= now) {
+				(void)qd_score_ended(&score, i, QD_RUN_FAILED, ends[i]);
+				ends[i] = 0;
+			}
+		}
+		for (int i; (i = qd_score_due(&score, now)) >= 0; runs++) {
+			assert_true(now - started[i] <= config.heuristic[i].interval_ms + tick);
+			started[i] = now;
+			random = random * UINT64_C(6364136223846793005) + 1442695040888963407u;
+			ends[i] = now + (random >> 33) % 1500;
+		}
+	}
+	assert_true(runs > 2 * (end - NEXT) / 7000);
+}
+
+TEST(heuristic_timeout_may_be_given, one)
+{
+	static const struct { uint32_t timeout_ms, want_ms; } rows[] = {
+		{ 500, 500 }, { 9000, 9000 }, { QD_UNSET, 2000 },
+	};
+
+	for (unsigned i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		config.heuristic[0].timeout_ms = rows[i].timeout_ms;
+		qd_score_init(&score, &config, &tko_10, NEXT);
+		assert_int_equal(score.heuristic[0].timeout_ms, rows[i].want_ms);
+	}
+}
+
+/* ---- Reload ---- */
+
+static void program(struct qd_heuristic *h, const char *text)
+{
+	(void)snprintf(h->program, sizeof(h->program), "%s", text);
+}
+
+/* Start with heuristic "a", which is up with one failure, and "b", which is down after three.
+ * Then reload with "b", "new" and "a", in that order and with other values. The argument is
+ * whether the node's score was sufficient before the reload. */
+static void change(bool was_fit)
+{
+	struct qd_config next;
+
+	heuristic(1, 2000, 3);
+	heuristic(1, 2000, 3);
+	program(&config.heuristic[0], "a");
+	program(&config.heuristic[1], "b");
+	qd_score_init(&score, &config, &tko_10, NEXT);
+	score.heuristic[0].up = true;
+	score.heuristic[0].misses = 1;
+	score.heuristic[0].phase = QD_HEUR_RUNNING;
+	score.heuristic[1].misses = 3;
+	next = config;
+	next.heuristic_count = 3;
+	program(&next.heuristic[0], "b");
+	program(&next.heuristic[1], "new");
+	next.heuristic[1].score = 5;
+	next.heuristic[1].interval_ms = 4000;
+	program(&next.heuristic[2], "a");
+	next.heuristic[2].score = 7;
+	next.heuristic[2].interval_ms = 1000;
+	qd_score_change(&score, &config, &next, &tko_10, was_fit, NEXT + 100);
+}
+
+TEST(reload_keeps_what_a_program_has_shown, empty)
+{
+	change(/* was_fit */ true);
+	assert_int_equal(score.count, 3);
+	assert_false(score.heuristic[0].up);
+	assert_int_equal(score.heuristic[0].misses, 3);
+	assert_true(score.heuristic[2].up);
+	assert_int_equal(score.heuristic[2].misses, 1);
+	assert_int_equal(score.heuristic[2].score, 7);
+	assert_int_equal(score.heuristic[2].phase, QD_HEUR_IDLE);
+}
+
+TEST(reload_takes_a_new_heuristic_as_fit_as_the_node_was, empty)
+{
+	change(/* was_fit */ true);
+	assert_true(score.heuristic[1].up);
+	assert_int_equal(score.heuristic[1].misses, 0);
+	empty();
+	change(/* was_fit */ false);
+	assert_false(score.heuristic[1].up);
+}
+
+/* The command may contain a typo. After its first success the heuristic counts like any other. */
+TEST(reload_with_a_heuristic_that_never_succeeds_costs_nothing, empty)
+{
+	change(/* was_fit */ true);
+	for (int i = 0; i < 9; i++)
+		assert_int_equal(qd_score_ended(&score, 1, QD_RUN_FAILED, NEXT), i < 2 ? QD_HEUR_MISSED : i == 2 ? QD_HEUR_UNPROVEN : QD_HEUR_SAME);
+	assert_true(score.heuristic[1].up);
+	(void)qd_score_ended(&score, 1, QD_RUN_OK, NEXT);
+	for (int i = 0; i < 3; i++)
+		(void)qd_score_ended(&score, 1, QD_RUN_FAILED, NEXT);
+	assert_false(score.heuristic[1].up);
+}
+
+TEST(reload_runs_each_one_interval_later, empty)
+{
+	change(/* was_fit */ true);
+	assert_int_equal(qd_score_due(&score, NEXT + 1099), -1);
+	assert_int_equal(qd_score_due(&score, NEXT + 1100), 2);
+	assert_int_equal(qd_score_due(&score, NEXT + 2100), 0);
+	assert_int_equal(qd_score_due(&score, NEXT + 4100), 1);
+}

@@ -1,0 +1,166 @@
+/* qdisk-tool test: the time-outs of the paths as sysfs tells them, and what is shown. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include "../test.h"
+
+#include "tool/cmd_test_disk.h"
+#include "tool/cmd_check.h"
+
+/* ---- sysfs: a multipath device over two disks, and what the kernel says of their sessions ---- */
+
+static char sys[] = "/tmp/qdisk-sys.XXXXXX";
+static struct verdict_paths paths;
+
+static void shell(const char *command)
+{
+	assert_int_equal(chdir(sys), 0);
+	assert_int_equal(system(command), 0);
+	assert_int_equal(chdir("/"), 0);
+}
+
+static void sys_remove(void)
+{
+	char command[64];
+
+	(void)snprintf(command, sizeof(command), "rm -rf %s", sys);
+	(void)memcpy(sys + sizeof(sys) - 7, "XXXXXX", 6);
+	assert_int_equal(system(command), 0);
+}
+
+static void sys_make(void)
+{
+	test_after(sys_remove);
+	assert_true(mkdtemp(sys));
+}
+
+/* put VALUE FILE */
+#define PUT "put() { mkdir -p \"${2%/*}\"; echo \"$1\" > \"$2\"; }; "
+#define MAP                                                                                 \
+	"mkdir -p dev/block devices/dm-3/slaves; put mpath-36001405 devices/dm-3/dm/uuid; " \
+	"ln -s ../../devices/dm-3 dev/block/253:3; "
+
+TEST(paths_of_iscsi_take_what_the_session_says, sys_make)
+{
+	shell(PUT MAP "for n in 1 2; do d=devices/platform/host$n/session$n/target/$n:0:0:0; "
+		      "put 30 $d/timeout; mkdir -p $d/block/sd$n; ln -s ../../../$n:0:0:0 "
+		      "$d/block/sd$n/device; "
+		      "ln -s $PWD/$d/block/sd$n devices/dm-3/slaves/sd$n; "
+		      "put $((n * 60)) class/iscsi_session/session$n/recovery_tmo; "
+		      "put 5 class/iscsi_connection/connection$n:0/recv_tmo; "
+		      "put 6 class/iscsi_connection/connection$n:0/ping_tmo; done");
+	tool_path_times(sys, makedev(253, 3), &paths);
+	assert_int_equal(paths.count, 2);
+	assert_true(paths.multipath);
+	assert_int_equal(paths.iscsi_replace_s, 120);
+	assert_int_equal(paths.iscsi_notice_s, 11);
+	assert_int_equal(paths.scsi_s, 30);
+	assert_int_equal(verdict_path_s(&paths), 131);
+}
+
+TEST(paths_of_fibre_channel_take_what_the_port_says, sys_make)
+{
+	shell(PUT MAP
+	      "for n in 1 2; do d=devices/pci/host$n/rport-$n:0-4/target/$n:0:0:0; "
+	      "mkdir -p $d/block/sd$n; ln -s $PWD/$d/block/sd$n devices/dm-3/slaves/sd$n; done; "
+	      "put 5 class/fc_remote_ports/rport-1:0-4/fast_io_fail_tmo; "
+	      "put off class/fc_remote_ports/rport-2:0-4/fast_io_fail_tmo; "
+	      "put 60 class/fc_remote_ports/rport-2:0-4/dev_loss_tmo");
+	tool_path_times(sys, makedev(253, 3), &paths);
+	assert_int_equal(paths.count, 2);
+	assert_int_equal(verdict_path_s(&paths), 60);
+}
+
+TEST(paths_of_a_plain_disk_are_one, sys_make)
+{
+	shell("mkdir -p dev/block devices/sda; ln -s ../../devices/sda dev/block/8:0");
+	tool_path_times(sys, makedev(8, 0), &paths);
+	assert_int_equal(paths.count, 1);
+	assert_false(paths.multipath);
+	assert_int_equal(verdict_path_s(&paths), 0);
+	tool_path_times(sys, makedev(8, 16), &paths);
+	assert_int_equal(paths.count, 0);
+}
+
+/* ---- What is shown ---- */
+
+static struct lun_measured m;
+static char shown[16384];
+
+static void measure(void)
+{
+	memset(&m, 0, sizeof(m));
+	m.size = 4194304;
+	m.seconds = m.wanted = 60;
+	m.facts.sector_size = m.facts.lun.label.sector_size = 512;
+	m.facts.labelled = true;
+	(void)snprintf(m.facts.lun.path, sizeof(m.facts.lun.path), "/dev/mapper/quorum");
+	(void)snprintf(m.facts.lun.label.name, sizeof(m.facts.lun.label.name), "al\033[2Jpha");
+	for (uint32_t i = 0; i < 300; i++) {
+		qd_latency_add(&m.reads, 300 + i);
+		qd_latency_add(&m.writes, 500 + 200 * i);
+	}
+	m.facts.reads = (struct verdict_io){ .count = 300, .took = m.reads.ever };
+	m.facts.writes = (struct verdict_io){ .count = 300, .took = m.writes.ever };
+	m.facts.node_id = 1;
+	m.facts.tests = m.facts.seen_by = 2;
+	verdict_defaults(3000, &m.params);
+	verdict_find(&m.facts, &m.params, &m.verdict);
+}
+
+/* `silent_ms` -1: the verdict, else the progress. */
+static void show(unsigned width, int silent_ms)
+{
+	FILE *out = fmemopen(shown, sizeof(shown), "w");
+	const struct screen s = { .out = out, .width = width };
+
+	assert_non_null(out);
+	if (silent_ms < 0)
+		tool_lun_show(&m, &s);
+	else
+		tool_lun_progress(&m, (uint32_t)silent_ms, &s);
+	(void)fclose(out);
+}
+
+static unsigned longest_line(void)
+{
+	unsigned longest = 0, n = 0;
+
+	for (const char *c = shown; *c; c++) {
+		n = *c == '\n' || *c == '\r' ? 0 : n + 1;
+		longest = n > longest ? n : longest;
+	}
+	return longest;
+}
+
+TEST(shown_lun_fits_its_terminal)
+{
+	measure();
+	show(80, -1);
+	has(shown, "This LUN is fit for a quorum disk.");
+	has(shown, "quorum disk 'al?[2Jpha'");
+	has(shown, "\nreads: median ");
+	assert_null(strchr(shown, '\033'));
+	assert_true(longest_line() <= 80);
+	show(40, -1);
+	assert_true(longest_line() <= 40);
+	show(SCREEN_WIDTH_MIN, -1); /* a word that is longer stays whole */
+	assert_true(longest_line() <= SCREEN_WIDTH_MIN);
+}
+
+TEST(shown_progress_is_one_line_of_one_length)
+{
+	measure();
+	m.seconds = 30;
+	show(80, 0);
+	assert_memory_equal(shown, "\r30 of 60 s, reads 567 us, writes 54 ms  ", 41);
+	assert_int_equal(strlen(shown), 80);
+	show(80, 7000);
+	assert_memory_equal(shown, "\r30 of 60 s, NO ANSWER for 7 s  ", 32);
+	assert_int_equal(strlen(shown), 80);
+	show(SCREEN_WIDTH_MIN, 0);
+	assert_string_equal(shown, "\r30 of 60 s, reads 5");
+}
