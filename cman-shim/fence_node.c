@@ -45,23 +45,23 @@ static void usage(void)
  * Check that corosync is running, and get the local node ID. If no node was named, which is allowed
  * with -U, use the local node.
  */
-static bool cluster_ask(struct job *job)
+static bool cluster_query(struct job *job)
 {
 	cman_handle_t cman = cman_init(NULL);
-	cman_node_t me = { .cn_nodeid = 0 };
+	cman_node_t self = { .cn_nodeid = 0 };
 	bool good;
 
 	if (!cman) {
 		(void)fprintf(stderr, "cannot connect to cman\n");
 		return false;
 	}
-	if (cman_get_node(cman, CMAN_NODEID_US, &me) == 0)
-		job->self_id = (uint32_t)me.cn_nodeid;
+	if (cman_get_node(cman, CMAN_NODEID_US, &self) == 0)
+		job->self_id = (uint32_t)self.cn_nodeid;
 	good = job->node[0] || job->self_id;
 	if (!good)
 		(void)fprintf(stderr, "cannot find local node name\n");
 	else if (!job->node[0])
-		(void)snprintf(job->node, sizeof(job->node), "%s", me.cn_name);
+		(void)snprintf(job->node, sizeof(job->node), "%s", self.cn_name);
 	(void)cman_finish(cman);
 	return good;
 }
@@ -69,11 +69,11 @@ static bool cluster_ask(struct job *job)
 /* ---- The methods ---- */
 
 /* Print the steps and the reasons for failures with -v, and also the agents' arguments with -vv. */
-static void on_note(void *arg, enum fence_note kind, const char *text)
+static void on_log(void *arg, enum fence_msg kind, const char *text)
 {
 	const struct job *job = arg;
 
-	if (kind != FENCE_NOTE_DEVICE && job->verbose >= (kind == FENCE_NOTE_ARGS ? 2u : 1u))
+	if (kind != FENCE_MSG_DEVICE && job->verbose >= (kind == FENCE_MSG_ARGS ? 2u : 1u))
 		(void)fprintf(stderr, "%s\n", text);
 }
 
@@ -95,7 +95,7 @@ static enum fence_outcome fence(struct fence_session *s)
 static bool run_devices(struct job *job, const struct qd_config *config, uint32_t node_id)
 {
 	const struct fence_task task = fence_task_of(config, node_id, job->self_id, job->node);
-	struct fence_session *s = fence_session_new(&task, NULL, on_note, job);
+	struct fence_session *s = fence_session_new(&task, NULL, on_log, job);
 
 	if (!s) {
 		(void)fprintf(stderr, "%s: fence agents cannot be run: %m\n",
@@ -146,7 +146,7 @@ static int report(const struct job *job)
 		int code;
 	} ends[] = {
 		[QD_FENCE_SUCCESS] = { "success", FENCE_NODE_DONE },
-		[QD_FENCE_LOCKED] = { "success", FENCE_NODE_DONE },
+		[QD_FENCE_FABRIC] = { "success", FENCE_NODE_DONE },
 		[QD_FENCE_UNDEFINED] = { "undefined", FENCE_NODE_UNDEFINED },
 		[QD_FENCE_FAILED] = { "failed", FENCE_NODE_FAILED },
 	};
@@ -199,7 +199,7 @@ int main(int argc, char **argv)
 			      program_invocation_name);
 		return FENCE_NODE_FAILED;
 	}
-	if (!cluster_ask(&job) || !run(&job))
+	if (!cluster_query(&job) || !run(&job))
 		return FENCE_NODE_FAILED;
 	return report(&job);
 }

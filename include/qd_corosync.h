@@ -15,20 +15,20 @@ struct qd_corosync {
 	bool connected;		/* the daemon has a connection to corosync */
 	/* There is no connection, and the corosync process is known to have exited. Only this
 	 * proves that it no longer reports quorum to its clients. */
-	bool ended;
-	uint32_t lost;		/* how often this daemon has lost its connection to corosync */
+	bool process_exited;
+	uint32_t disconnect_count;		/* how often this daemon has lost its connection to corosync */
 	/* A call into corosync has been blocked for more than one interval. Corosync may be gone,
 	 * but it may also still be counting the vote. */
 	bool stalled;
 
 	/* The newest membership. It is known from the beginning of its sync phase. */
-	struct qd_ring ring;
+	struct qd_ring_id ring;
 	qd_mask members;
 	uint32_t members_dropped; /* number of members whose IDs, above 64, do not fit the mask */
 
 	/* What corosync reports to its clients. During the sync phase, `quorate` and `view` still
 	 * describe an earlier membership. */
-	bool in_sync;		/* corosync is in the sync phase */
+	bool syncing;		/* corosync is in the sync phase */
 	bool quorate;
 	qd_mask view;		/* the member list that was reported together with `quorate` */
 	uint64_t view_seq;	/* sequence number of that view's ring ID */
@@ -48,7 +48,7 @@ struct qd_corosync {
 	bool polled_accepted;
 	/* True if the vote was cast. A cast that misses its deadline is sent as a withdrawal. */
 	bool polled_cast;
-	struct qd_ring polled_ring;	/* the ring ID for which the request was made */
+	struct qd_ring_id polled_ring;	/* the ring ID for which the request was made */
 	/* After an accepted withdrawal: whether votequorum's QUORATE flag or the view that clients
 	 * see still indicates quorum. Both are read after the withdrawal and again after each
 	 * callback. After any other request, this is true. False proves that the node is not
@@ -58,36 +58,36 @@ struct qd_corosync {
 	/* Corosync distributes a vote in a message that is not tied to a ring ID, so the vote can
 	 * take effect in a later membership. qdiskd/corosync/echo.h explains how this is
 	 * tracked. */
-	bool stale_one;		/* a cast from an earlier membership may count in this one */
-	bool stale_late;	/* such a cast was executed late, because corosync was stalled */
-	bool stale_past;	/* the previous daemon may have left such a cast behind */
-	bool unheard;		/* the message for a cast or withdrawal may not have arrived yet */
-	bool unheard_one;	/* such a message carries a cast */
-	bool unheard_late;	/* that cast was executed late, because corosync was stalled */
+	bool stale_cast;		/* a cast from an earlier membership may count in this one */
+	bool stale_cast_late;	/* such a cast was executed late, because corosync was stalled */
+	bool stale_cast_inherited;	/* the previous daemon may have left such a cast behind */
+	bool vote_in_flight;		/* the message for a cast or withdrawal may not have arrived yet */
+	bool cast_in_flight;	/* such a message carries a cast */
+	bool late_cast_in_flight;	/* that cast was executed late, because corosync was stalled */
 
 	/* What the daemons report to each other over CPG. See qdiskd/protocol/liveness.c. */
-	qd_mask lun_dead;	/* members that have reported that their quorum disk has failed */
+	qd_mask disk_failed;	/* members that have reported that their quorum disk has failed */
 	/* Nodes whose qdiskd has sent a message and is not known to have exited. A node that drops
 	 * out of the membership stays in this set. */
 	qd_mask daemons;
 	/* Those `daemons` that have sent a message since their node joined. */
-	qd_mask heard;
+	qd_mask daemons_since_join;
 	/* Nodes whose qdiskd has exited cleanly, whether or not it wrote its shutdown record. */
 	qd_mask left;
 	/* Members that currently report a working quorum disk. A node reports this only while it is
 	 * missing a peer's heartbeats. */
-	qd_mask lun_well;
+	qd_mask disk_ok;
 	/* Current or former members whose latest echo names a different quorum disk. */
-	qd_mask other_lun;
+	qd_mask other_disk;
 	/* When this node sent the latest of its messages that has come back to it in the current
 	 * membership; 0 if none has. It proves that corosync's traffic flowed after that time. */
-	uint64_t carried_ms;
+	uint64_t round_trip_sent_ms;
 	uint64_t test_sent_ms;	/* when a test message was sent that has not returned; 0 if none */
 	/* A peer has acknowledged this node's liveness at some point after this time; 0 if none
 	 * has. */
-	uint64_t vouched_ms;
+	uint64_t liveness_acked_ms;
 	/* Members that report an outstanding promise to this node. See qdiskd/protocol/outage.c. */
-	qd_mask promised;
+	qd_mask promised_by;
 	uint64_t promised_ms;	/* each of those members has reported its promise after this time */
 };
 

@@ -4,14 +4,14 @@
  * A periodic timer, the tick, starts one cycle in each interval:
  *
  *   1. Read the label and all slots in a single I/O, and decode them.
- *   2. Call qd_step() with QD_EV_CYCLE.
+ *   2. Call qd_step() with QD_INPUT_CYCLE.
  *   3. Write this node's slot, and any eviction notices.
- *   4. Call qd_step() with QD_EV_WRITTEN, which normally casts the vote and pets the watchdog.
+ *   4. Call qd_step() with QD_INPUT_WRITTEN, which normally casts the vote and pets the watchdog.
  *   5. Publish the state.
  *
  * A membership change, or a request from the protocol, starts an immediate cycle between two ticks.
  *
- * The engine never blocks. It starts each I/O through struct qd_ports, and its caller reports the
+ * The engine never blocks. It starts each I/O through struct qd_engine_ops, and its caller reports the
  * completion by calling a function in this header. qdiskd implements the operations with corosync,
  * the quorum disk and so on (qdiskd/daemon/engine_ops.c). The simulator (tests/sim) runs the same engine
  * in a simulated cluster.
@@ -19,8 +19,8 @@
  * The engine has no locks, so all calls must come from one thread. Times are milliseconds of
  * CLOCK_BOOTTIME, except for wall_s, which is in seconds since 1970.
  */
-#ifndef QD_PORTS_H
-#define QD_PORTS_H
+#ifndef QD_ENGINE_H
+#define QD_ENGINE_H
 
 #include "qd_protocol.h"
 #include "qd_latency.h"
@@ -29,13 +29,13 @@
  * The maximum number of immediate cycles between two ticks. The first few run back to back; later
  * ones are spaced by the interval divided by this number.
  */
-#define QD_EXPRESS_PER_TICK 20u
+#define QD_IMMEDIATE_CYCLES_PER_TICK 20u
 
 /**
  * The operations that the engine needs from its environment. All of them are required. An operation
  * must not block and must not call the engine; the result of asynchronous work is reported later.
  */
-struct qd_ports {
+struct qd_engine_ops {
 	void *ctx;	/* passed to each operation */
 	/** Read the monotonic clock and the wall clock. */
 	void (*clock)(void *ctx, uint64_t *ret_now_ms, uint64_t *ret_wall_s);
@@ -59,14 +59,14 @@ struct qd_ports {
 	 * by good_until_ms must be sent as a withdrawal. The outcome appears, together with `seq`,
 	 * in the polled_* members of struct qd_corosync.
 	 */
-	void (*vote)(void *ctx, uint64_t seq, struct qd_ring ring, bool cast,
+	void (*vote)(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast,
 		     uint64_t good_until_ms);
 	/** Unregister the quorum device. */
 	void (*unregister)(void *ctx);
 	/** Kill the local corosync immediately. */
-	void (*end_corosync)(void *ctx);
+	void (*kill_local_corosync)(void *ctx);
 	/** Ask a peer's corosync to exit. This is best effort, and no result is reported. */
-	void (*kill)(void *ctx, uint32_t node_id);
+	void (*kill_peer_corosync)(void *ctx, uint32_t node_id);
 	/** Start fencing a node. Report the result and `incarnation` with qd_engine_fenced(). */
 	void (*fence)(void *ctx, uint32_t node_id, uint64_t incarnation);
 	/** Return the current score and its maximum, as qd_score_sum() does. */
@@ -79,13 +79,13 @@ struct qd_ports {
 	 * Send a liveness message to the other members, and repeat it until the next call. A
 	 * message whose members are all 0 ends the repetition.
 	 */
-	void (*say)(void *ctx, struct qd_words words);
-	/** Self-fence. As an exception, this operation may call qd_engine_last_words(). */
+	void (*send_liveness)(void *ctx, struct qd_liveness_msg msg);
+	/** Self-fence. As an exception, this operation may call qd_engine_final_record(). */
 	void (*self_fence)(void *ctx, enum qd_self_fence reason);
 	/** Make the daemon exit with this status. */
 	void (*exit)(void *ctx, int status);
 	/** Log a message. The pointer is valid only during the call. */
-	void (*note)(void *ctx, const struct qd_note *note);
+	void (*log_message)(void *ctx, const struct qd_logmsg *msg);
 	/** Arrange for qd_engine_alarm() to be called at this time, replacing any earlier alarm. */
 	void (*alarm)(void *ctx, uint64_t at_ms);
 	/**
@@ -106,12 +106,12 @@ struct qd_io_watch {
 	 * I/O has succeeded since. */
 	uint64_t late_since_ms;
 	bool slow;			/* high latency has been logged, but not yet its end */
-	uint32_t calm;			/* consecutive I/Os after which p99 was within its limit */
+	uint32_t fast_in_a_row;			/* consecutive I/Os after which p99 was within its limit */
 };
 
 /** The state of the engine. The caller allocates it and initializes it with qd_engine_init(). */
 struct qd_engine {
-	const struct qd_ports *ports;
+	const struct qd_engine_ops *ops;
 	struct qd_state state;		/* the protocol's state */
 	struct qd_actions out;		/* the actions from the latest step */
 
@@ -121,12 +121,12 @@ struct qd_engine {
 	struct qd_label label;		/* the label with which the daemon started */
 	/* The label as last read. It is decoded again only if these bytes change. */
 	uint8_t label_bytes[512];
-	enum qd_io label_io;		/* QD_IO_OK if it matches `label`, else QD_IO_STRANGER */
+	enum qd_io label_io;		/* QD_IO_OK if it matches `label`, else QD_IO_LABEL_MISMATCH */
 	struct qd_slot slots[QD_NODE_MAX];	/* as last read, indexed by node ID - 1 */
-	struct qd_wish wish;		/* the restart request to be published in the next write */
+	struct qd_restart_request restart_request;		/* the restart request to be published in the next write */
 	/* The digest of each node's restart request as last read, indexed by node ID - 1; 0 if
 	 * none. */
-	uint32_t wishes[QD_NODE_MAX];
+	uint32_t restart_digests[QD_NODE_MAX];
 	/* Passed to every step. The caller sets this member directly, between calls to the
 	 * engine. */
 	struct qd_fencing_input fencing;
@@ -139,15 +139,15 @@ struct qd_engine {
 	bool tick_pending;
 	/* When the read, and the write of this node's slot, were submitted. */
 	uint64_t cycle_start_ms, write_start_ms;
-	uint32_t writes_out;		/* including writes of eviction notices */
+	uint32_t writes_in_flight;		/* including writes of eviction notices */
 
 	/* Immediate cycles. */
-	bool express_wanted;		/* one is scheduled */
-	uint32_t express_count;		/* how many have run since the last tick */
-	uint64_t express_ms;		/* the earliest time at which the scheduled one may start */
+	bool immediate_wanted;		/* one is scheduled */
+	uint32_t immediate_count;		/* how many have run since the last tick */
+	uint64_t immediate_at_ms;		/* the earliest time at which the scheduled one may start */
 
 	uint64_t alarm_ms;		/* when the alarm is due; UINT64_MAX if none is set */
-	uint64_t fresh;			/* a random number, kept ready for a new incarnation */
+	uint64_t next_incarnation;			/* a random number, kept ready for a new incarnation */
 	struct qd_probe probe;		/* as last reported by qd_engine_probed() */
 
 	/* Measurements. The write statistics cover this node's slot only, and include failures. */
@@ -157,7 +157,7 @@ struct qd_engine {
 	uint64_t write_count;
 	/* Totals since the start. `cycles` includes the immediate ones. `late_ticks` counts the
 	 * ticks that were skipped or that found the previous cycle late. */
-	uint64_t cycles, express_cycles, late_ticks;
+	uint64_t cycles, immediate_cycles, late_ticks;
 	bool stepping;			/* a step is in progress; detects reentrant calls */
 	/* The engine ignores all further input, because the node self-fences, exits or re-execs. */
 	bool ended;
@@ -166,19 +166,19 @@ struct qd_engine {
 	enum qd_io read_io, write_io;	/* this cycle's results; QD_IO_LATE until completion */
 	struct qd_io_watch reads, writes;
 	uint64_t cast_ms;		/* when the vote was last cast; 0 if it is withdrawn */
-	bool forgotten;			/* that vote has expired, and this has been logged */
+	bool vote_expired;			/* that vote has expired, and this has been logged */
 	uint32_t ticks_missed;		/* ticks skipped since the last history record */
-	uint32_t box_cycle;		/* number of the last history record */
-	bool box_inherited;		/* the previous daemon's history has been copied */
+	uint32_t history_cycle;		/* number of the last history record */
+	bool history_inherited;		/* the previous daemon's history has been copied */
 	/* The caller's read buffer while qd_engine_read_done() runs; otherwise NULL. */
 	const uint8_t *read_bytes;
-	uint8_t other[QD_STATUS_BYTES];	/* buffer for encoding an eviction notice */
-	uint8_t own[QD_STATUS_BYTES];	/* this node's slot: status block and cycle history */
+	uint8_t eviction_bytes[QD_STATUS_BYTES];	/* buffer for encoding an eviction notice */
+	uint8_t own_slot_bytes[QD_STATUS_BYTES];	/* this node's slot: status block and cycle history */
 
 	/* The latest write to this node's slot. See qdiskd/engine/durability.c. */
 	struct {
 		struct qd_block block;
-		struct qd_wish wish;
+		struct qd_restart_request restart_request;
 		bool succeeded; /* false while it is in flight, and before the first one */
 	} last_write;
 };
@@ -194,20 +194,20 @@ struct qd_engine {
  * @param sector_size  the disk's logical sector size in bytes
  * @param slot_count   the highest node ID whose slot is read: from params->node_id to QD_NODE_MAX
  */
-void qd_engine_init(struct qd_engine *engine, const struct qd_ports *ports,
+void qd_engine_init(struct qd_engine *engine, const struct qd_engine_ops *ops,
 		    const struct qd_params *params, const struct qd_label *label,
 		    uint32_t sector_size, uint32_t slot_count);
 
 /** Restore the state that was saved before a re-exec. Call this directly after qd_engine_init(). */
-void qd_engine_inherit(struct qd_engine *engine, const struct qd_handed_on *past);
+void qd_engine_reexec_restore(struct qd_engine *engine, const struct qd_reexec_state *saved);
 
 /**
  * Halt the engine for a re-exec. It starts no further cycle and ignores all further input. The
- * engine must be idle (asserted), and qd_hand_on_refusal() must have returned NULL.
+ * engine must be idle (asserted), and qd_reexec_blocker() must have returned NULL.
  *
- * @return the state that the new program must pass to qd_engine_inherit()
+ * @return the state that the new program must pass to qd_engine_reexec_restore()
  */
-struct qd_handed_on qd_engine_hand_on(struct qd_engine *engine);
+struct qd_reexec_state qd_engine_reexec_save(struct qd_engine *engine);
 
 /**
  * Report a tick of the periodic timer.
@@ -258,7 +258,7 @@ void qd_engine_probed(struct qd_engine *engine, struct qd_probe probe);
  * @param[out] ret_size    number of bytes to write, a multiple of the sector size
  * @return a pointer to these bytes, which belong to the engine
  */
-const uint8_t *qd_engine_last_words(struct qd_engine *engine, enum qd_self_fence reason,
+const uint8_t *qd_engine_final_record(struct qd_engine *engine, enum qd_self_fence reason,
 				    uint32_t *ret_offset, uint32_t *ret_size);
 
 /** Return this node's current read and write latencies, as published in its status block. */
@@ -269,7 +269,7 @@ struct qd_latencies qd_engine_latencies(const struct qd_engine *engine);
  *
  * @param request  the request, which is copied; NULL cancels the current request
  */
-void qd_engine_wish(struct qd_engine *engine, const struct qd_wish *wish);
+void qd_engine_set_restart_request(struct qd_engine *engine, const struct qd_restart_request *request);
 
 /** Report that the time set with the `alarm` operation has come. An early call is harmless. */
 void qd_engine_alarm(struct qd_engine *engine);
@@ -278,7 +278,7 @@ void qd_engine_alarm(struct qd_engine *engine);
  * Report that corosync's state has changed. The engine fetches the new state with the `corosync`
  * operation, and starts an immediate cycle if the ring ID has changed.
  */
-void qd_engine_ring(struct qd_engine *engine);
+void qd_engine_corosync_changed(struct qd_engine *engine);
 
 /**
  * Report the result of a fencing operation.
@@ -291,11 +291,11 @@ void qd_engine_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incar
 
 /**
  * Submit a request to fence a node. The caller must have checked that the user is authorized. The
- * request is ignored unless qd_fence_ask() returns QD_ASK_MAY.
+ * request is ignored unless qd_fence_check() returns QD_FENCE_STATUS_ALLOWED.
  *
  * @param poison_pill  true to use poison-pill fencing, regardless of the fence= setting
  */
-void qd_engine_fence(struct qd_engine *engine, uint32_t node_id, bool lun);
+void qd_engine_fence(struct qd_engine *engine, uint32_t node_id, bool poison_pill);
 
 /**
  * Begin or end a maintenance window. The peers learn of it from this node's status block.

@@ -10,16 +10,16 @@
  *
  * The functions in this header work on the caller's buffers and perform no I/O.
  */
-#ifndef QD_DIARY_H
-#define QD_DIARY_H
+#ifndef QD_EVENTLOG_H
+#define QD_EVENTLOG_H
 
 #include "qd_format.h"
 
-#define QD_DIARY_OFFSET (1u << 20) /* byte offset of the event log on the disk */
-#define QD_DIARY_BYTES 65536u /* size of one node's area */
-#define QD_DIARY_END (QD_DIARY_OFFSET + QD_NODE_MAX * QD_DIARY_BYTES)
+#define QD_EVENTLOG_OFFSET (1u << 20) /* byte offset of the event log on the disk */
+#define QD_EVENTLOG_BYTES 65536u /* size of one node's area */
+#define QD_EVENTLOG_END (QD_EVENTLOG_OFFSET + QD_NODE_MAX * QD_EVENTLOG_BYTES)
 #define QD_EVENT_BYTES 256u
-#define QD_DIARY_EVENTS (QD_DIARY_BYTES / QD_EVENT_BYTES)
+#define QD_EVENTLOG_EVENTS (QD_EVENTLOG_BYTES / QD_EVENT_BYTES)
 #define QD_EVENT_NAME_LEN 20
 #define QD_EVENT_TEXT_LEN 148 /* including the NUL; longer messages are truncated */
 
@@ -30,12 +30,12 @@ enum {
 	QD_EVENT_VOTES = 1 << 2,	/* the writer was casting the quorum disk's vote */
 };
 
-/** Encode an enum qd_why or enum qd_self_fence as a reason code; 0 is reserved for "none". */
+/** Encode an enum qd_vote_reason or enum qd_self_fence as a reason code; 0 is reserved for "none". */
 #define QD_EVENT_REASON(value) ((uint8_t)((value) + 1))
 
 /** The facts of an event that programs evaluate, so that none of them has to parse its text. */
 struct qd_event_detail {
-	/* QD_EVENT_REASON() of an enum qd_self_fence for "ended-itself", and of an enum qd_why
+	/* QD_EVENT_REASON() of an enum qd_self_fence for "ended-itself", and of an enum qd_vote_reason
 	 * for "vote-lost", "vote-back", "disk-lost" and "disk-lost-for-all". Otherwise 0. */
 	uint8_t reason;
 	/* For "heuristic-up" and "heuristic-down": the position of the heuristic's command in
@@ -46,7 +46,7 @@ struct qd_event_detail {
 };
 
 /** One event, together with the writer's view of the cluster at that moment. */
-struct qd_diary_event {
+struct qd_eventlog_event {
 	uint32_t number;		/* position in the writer's sequence of events, from 1 */
 	uint64_t wall_ms;		/* milliseconds since 1970, by the writer's clock */
 	uint8_t writer, node;		/* node IDs of the writer and of the event's subject */
@@ -74,9 +74,9 @@ struct qd_diary_event {
  * Check whether a quorum disk has an event log.
  *
  * @param disk_bytes  size of the block device
- * @return true if the label has an extension and the disk holds at least QD_DIARY_END bytes
+ * @return true if the label has an extension and the disk holds at least QD_EVENTLOG_END bytes
  */
-bool qd_diary_fits(uint64_t lun_bytes, const struct qd_label *label);
+bool qd_eventlog_fits(uint64_t disk_bytes, const struct qd_label *label);
 
 /**
  * Locate a node's area of the event log.
@@ -84,7 +84,7 @@ bool qd_diary_fits(uint64_t lun_bytes, const struct qd_label *label);
  * @param node_id  1 to QD_NODE_MAX (asserted)
  * @return the byte offset of the area on the disk
  */
-uint64_t qd_diary_offset(uint32_t node_id);
+uint64_t qd_eventlog_offset(uint32_t node_id);
 
 /**
  * Encode an event. Strings that are too long are truncated.
@@ -93,7 +93,7 @@ uint64_t qd_diary_offset(uint32_t node_id);
  * @param uuid        the UUID in the disk's label
  * @param[out] bytes  buffer of QD_EVENT_BYTES bytes
  */
-void qd_event_encode(const struct qd_diary_event *event, const uint8_t uuid[QD_UUID_LEN],
+void qd_event_encode(const struct qd_eventlog_event *event, const uint8_t uuid[QD_UUID_LEN],
 		     uint8_t *bytes);
 
 /** The result of decoding one entry of a node's event log. */
@@ -115,6 +115,6 @@ enum qd_event_result {
  * @param[out] ret  the event; unchanged unless QD_EVENT_OK is returned
  */
 enum qd_event_result qd_event_decode(const uint8_t *bytes, const uint8_t uuid[QD_UUID_LEN],
-				     uint32_t node_id, struct qd_diary_event *ret);
+				     uint32_t node_id, struct qd_eventlog_event *ret);
 
 #endif

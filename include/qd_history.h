@@ -10,44 +10,44 @@
  *
  * The functions in this header work on the caller's buffers and perform no I/O.
  */
-#ifndef QD_BOX_H
-#define QD_BOX_H
+#ifndef QD_HISTORY_H
+#define QD_HISTORY_H
 
 #include "qd_format.h"
 
-#define QD_BOX_OFFSET 512u	/* byte offset of the history within the slot */
-#define QD_BOX_BYTES (QD_SLOT_BYTES - QD_BOX_OFFSET)
-#define QD_BOX_RECENT 47u	/* number of records for the current daemon */
-#define QD_BOX_EARLIER 8u	/* number of records kept from the previous daemon */
+#define QD_HISTORY_OFFSET 512u	/* byte offset of the history within the slot */
+#define QD_HISTORY_BYTES (QD_SLOT_BYTES - QD_HISTORY_OFFSET)
+#define QD_HISTORY_RECENT 47u	/* number of records for the current daemon */
+#define QD_HISTORY_EARLIER 8u	/* number of records kept from the previous daemon */
 
 /** Flags of a history record. The values are stored on the disk. */
 enum {
-	QD_BOX_TICK = 1 << 0,		/* the cycle began at a tick and was not late */
-	QD_BOX_READ = 1 << 1,		/* the cycle's read succeeded */
-	QD_BOX_WROTE = 1 << 2,		/* the cycle's write succeeded */
-	QD_BOX_CONNECTED = 1 << 3,	/* the daemon was connected to corosync */
-	QD_BOX_SYNC = 1 << 4,		/* corosync was in the sync phase */
-	QD_BOX_QUORATE = 1 << 5,	/* corosync reported quorum */
-	QD_BOX_VOTING = 1 << 6,		/* the voting mark was set */
-	QD_BOX_BIDS = 1 << 7,		/* the node was bidding for the master role */
+	QD_HISTORY_TICK = 1 << 0,		/* the cycle began at a tick and was not late */
+	QD_HISTORY_READ = 1 << 1,		/* the cycle's read succeeded */
+	QD_HISTORY_WROTE = 1 << 2,		/* the cycle's write succeeded */
+	QD_HISTORY_CONNECTED = 1 << 3,	/* the daemon was connected to corosync */
+	QD_HISTORY_SYNC = 1 << 4,		/* corosync was in the sync phase */
+	QD_HISTORY_QUORATE = 1 << 5,	/* corosync reported quorum */
+	QD_HISTORY_VOTING = 1 << 6,		/* the voting mark was set */
+	QD_HISTORY_BIDS = 1 << 7,		/* the node was bidding for the master role */
 };
 
 /** A node's state at the end of one cycle, or at a tick at which the cycle was late. */
-struct qd_box_record {
+struct qd_history_record {
 	/* Record number, counted from 1; 0 marks an unused record. */
 	uint32_t cycle;
 	uint64_t now_ms;		/* the writer's CLOCK_BOOTTIME */
 	uint32_t wall_s;		/* the same moment, in seconds since 1970 */
 	uint32_t read_us, write_us;	/* latency of the most recently completed read and write */
 	/* Time since the last successful write began. The disk stores at most 2^24 - 1. */
-	uint32_t silence_ms;
+	uint32_t heartbeat_age_ms;
 	uint16_t score, score_max;
-	uint8_t state, vote, why;	/* enum qd_node_state, enum qd_vote, enum qd_why */
+	uint8_t state, vote, reason;	/* enum qd_node_state, enum qd_vote, enum qd_vote_reason */
 	uint8_t flags;			/* QD_HISTORY_* flags */
 	uint8_t master;			/* node ID of the master; 0 if none */
 	uint8_t ack_to;			/* node ID of the acknowledged bidder; 0 if none */
 	/* 1 + enum qd_self_fence if the node self-fenced at this point; otherwise 0. */
-	uint8_t end;
+	uint8_t self_fence;
 	uint8_t ticks_late;		/* ticks missed since the previous record, at most 255 */
 	qd_mask up;			/* nodes that are up according to the quorum disk */
 	qd_mask members;		/* corosync's membership */
@@ -56,7 +56,7 @@ struct qd_box_record {
 };
 
 /** The header of a history, which identifies the daemon that wrote it. */
-struct qd_box_head {
+struct qd_history_head {
 	uint32_t node_id;
 	uint64_t incarnation;		/* the daemon's first incarnation */
 	uint64_t start_s;		/* when the daemon started, in seconds since 1970 */
@@ -65,85 +65,85 @@ struct qd_box_head {
 /**
  * Initialize an empty history.
  *
- * @param[out] history  buffer of QD_BOX_BYTES bytes
+ * @param[out] history  buffer of QD_HISTORY_BYTES bytes
  */
-void qd_box_begin(uint8_t *box, const struct qd_box_head *head);
+void qd_history_begin(uint8_t *history, const struct qd_history_head *head);
 
 /**
- * Preserve the previous daemon's last QD_BOX_EARLIER records in a new history.
+ * Preserve the previous daemon's last QD_HISTORY_EARLIER records in a new history.
  *
- * Call this once, after qd_box_begin(). It does nothing if `found` is not a valid history of the
+ * Call this once, after qd_history_begin(). It does nothing if `found` is not a valid history of the
  * same node.
  *
- * @param[in,out] history  the new history, QD_BOX_BYTES bytes
- * @param found            the QD_BOX_BYTES bytes read from offset QD_BOX_OFFSET of the node's slot
+ * @param[in,out] history  the new history, QD_HISTORY_BYTES bytes
+ * @param found            the QD_HISTORY_BYTES bytes read from offset QD_HISTORY_OFFSET of the node's slot
  */
-void qd_box_inherit(uint8_t *box, const uint8_t *found);
+void qd_history_inherit(uint8_t *history, const uint8_t *found);
 
 /**
- * Store a record at position record->cycle modulo QD_BOX_RECENT, replacing the oldest record.
+ * Store a record at position record->cycle modulo QD_HISTORY_RECENT, replacing the oldest record.
  *
- * @param[in,out] history  buffer of QD_BOX_BYTES bytes, initialized by qd_box_begin()
+ * @param[in,out] history  buffer of QD_HISTORY_BYTES bytes, initialized by qd_history_begin()
  */
-void qd_box_put(uint8_t *box, const struct qd_box_record *record);
+void qd_history_put(uint8_t *history, const struct qd_history_record *record);
 
 /** A decoded history. Both arrays hold only records with a valid CRC, oldest first. */
-struct qd_box {
-	struct qd_box_head head;
+struct qd_history {
+	struct qd_history_head head;
 	uint32_t recent_count, earlier_count;
-	struct qd_box_record recent[QD_BOX_RECENT], earlier[QD_BOX_EARLIER];
+	struct qd_history_record recent[QD_HISTORY_RECENT], earlier[QD_HISTORY_EARLIER];
 };
 
 /**
  * Decode a node's history. Unused and damaged records are skipped.
  *
- * @param bytes     the QD_BOX_BYTES bytes read from offset QD_BOX_OFFSET of the node's slot
+ * @param bytes     the QD_HISTORY_BYTES bytes read from offset QD_HISTORY_OFFSET of the node's slot
  * @param[out] ret  the history; both counts are 0 on failure
  * @return false if the header is invalid, has another version or belongs to another node
  */
-bool qd_box_read(const uint8_t *bytes, uint32_t node_id, struct qd_box *ret);
+bool qd_history_read(const uint8_t *bytes, uint32_t node_id, struct qd_history *ret);
 
 /** The version of the history format that this program reads and writes. */
-#define QD_BOX_VERSION 1u
+#define QD_HISTORY_VERSION 1u
 
 /**
- * Get the format version of a history, to explain why qd_box_read() rejected it.
+ * Get the format version of a history, to explain why qd_history_read() rejected it.
  *
  * @param bytes  the history; only the 64-byte header is read, and its CRC is not checked
  * @return the version, or 0 if the bytes lack the history's magic number
  */
-uint32_t qd_box_version(const uint8_t *bytes);
+uint32_t qd_history_version(const uint8_t *bytes);
 
 /** Size of the host name in a test marker, including the NUL. */
-#define QD_BOX_HOST_LEN 12
+#define QD_TEST_MARKER_HOST_LEN 12
 
 /**
  * The marker that 'qdisk-tool test' writes repeatedly to its node's slot. Tests that run on other
  * nodes see it change, which proves that the nodes share the disk. The marker occupies otherwise
  * unused bytes of the history header, so it does not change the meaning of the slot.
  */
-struct qd_box_mark {
+struct qd_test_marker {
 	uint32_t run;			/* random ID of this test run; never 0 */
 	uint32_t count;			/* incremented with each write */
 	qd_mask sees;			/* nodes whose markers this test has seen change */
-	char host[QD_BOX_HOST_LEN];	/* the writer's host name, truncated to 11 bytes */
+	char host[QD_TEST_MARKER_HOST_LEN];	/* the writer's host name, truncated to 11 bytes */
 };
 
 /**
  * Store a test marker in a history header. If the header was valid, its CRC is updated so that it
  * stays valid. The slot need not contain a history.
  *
- * @param[in,out] history  the bytes at offset QD_BOX_OFFSET of the slot; the first 64 are accessed
+ * @param[in,out] history  the bytes at offset QD_HISTORY_OFFSET of the slot; the first 64 are accessed
  */
-void qd_box_mark_put(uint8_t *box, const struct qd_box_mark *mark);
+void qd_test_marker_put(uint8_t *history, const struct qd_test_marker *marker);
 
 /**
  * Read the test marker from a history header.
  *
- * @param history   the bytes at offset QD_BOX_OFFSET of the slot; the first 64 are read
+ * @param history   the bytes at offset QD_HISTORY_OFFSET of the slot; the first 64 are read
  * @param[out] ret  the marker; unchanged on failure
  * @return false if there is no valid marker
  */
-bool qd_box_mark_get(const uint8_t *box, struct qd_box_mark *ret);
+bool qd_test_marker_get(const uint8_t *history, struct qd_test_marker *ret);
 
 #endif

@@ -45,7 +45,7 @@ struct qd_latency {
 	uint32_t bucket[QD_LATENCY_BUCKETS];	/* histogram of all samples */
 	struct qd_latency_rank median, p99;	/* currently unused */
 	struct qd_latency_times times;
-	struct qd_spread last, ever;	/* results for the last 64 samples and for all samples */
+	struct qd_percentiles last, ever;	/* results for the last 64 samples and for all samples */
 };
 
 /**

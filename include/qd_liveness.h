@@ -4,22 +4,22 @@
  *
  * qdisk-rules(7), "Death", specifies when it is sent. qdiskd/corosync/liveness_msg.c encodes it.
  */
-#ifndef QD_WORDS_H
-#define QD_WORDS_H
+#ifndef QD_LIVENESS_H
+#define QD_LIVENESS_H
 
 #include "qd_format.h"
 
 /** The content of a liveness message. If all members are 0, the node has nothing to report. */
-struct qd_words {
-	bool lun_dead;	/* the sender cannot write heartbeats to the quorum disk */
+struct qd_liveness_msg {
+	bool disk_failed;	/* the sender cannot write heartbeats to the quorum disk */
 	/* The sender is missing a peer's heartbeats, and sends messages to test whether corosync's
 	 * traffic still flows. */
-	bool ask;
+	bool probe;
 	/* The sender makes an outage promise to the nodes in `acked`. See qdiskd/protocol/outage.c. */
 	bool promise;
 	/* The nodes whose liveness the sender acknowledges: they are alive without the quorum disk,
 	 * and no node has fenced them. */
-	qd_mask vouch;
+	qd_mask acked;
 };
 
 #endif

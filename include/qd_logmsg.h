@@ -3,36 +3,36 @@
  * arguments, so that the protocol does no formatting. The daemon logs the messages, and the
  * simulator traces them. include/qd_logmsg_list.h lists the messages and their texts.
  */
-#ifndef QD_NOTE_H
-#define QD_NOTE_H
+#ifndef QD_LOGMSG_H
+#define QD_LOGMSG_H
 
 #include <stddef.h>
 #include <stdint.h>
 
 /** The ID of a log message. */
-enum qd_note_id {
-#define NOTE(id, level, event, text) QD_NOTE_##id,
+enum qd_logmsg_id {
+#define LOGMSG(id, level, event, text) QD_LOGMSG_##id,
 #include "qd_logmsg_list.h"
-#undef NOTE
-	QD_NOTE_COUNT
+#undef LOGMSG
+	QD_LOGMSG_COUNT
 };
 
 /** A log message with the arguments for the placeholders in its text. */
-struct qd_note {
-	enum qd_note_id id;
+struct qd_logmsg {
+	enum qd_logmsg_id id;
 	uint32_t node;		/* ID of the node that the message is about; 0 if none */
 	uint64_t a, b, c;	/* numbers whose meaning depends on `id` */
 };
 
 /** Return the message's syslog(3) priority, 0 to 7. An invalid ID has the priority LOG_ERR. */
-int qd_note_level(const struct qd_note *note);
+int qd_logmsg_level(const struct qd_logmsg *msg);
 
 /**
  * Get the name of the event that a message reports. See qdiskd(8), "EVENTS".
  *
  * @return a static string such as "node-dead", or NULL if the message is not an event
  */
-const char *qd_note_event(const struct qd_note *note);
+const char *qd_logmsg_event(const struct qd_logmsg *msg);
 
 /**
  * Format a message as one line without a newline. The line is truncated if necessary.
@@ -41,6 +41,6 @@ const char *qd_note_event(const struct qd_note *note);
  * @param size       must not be 0
  * @return the length of the line. If the line was truncated, the value is at least size - 1.
  */
-size_t qd_note_format(const struct qd_note *note, char *text, size_t size);
+size_t qd_logmsg_format(const struct qd_logmsg *msg, char *text, size_t size);
 
 #endif

@@ -5,7 +5,7 @@
  * LOGMSG(id, level, event, text) defines a log message. `level` is a syslog priority without the
  * prefix LOG_. `event` is a name from qdiskd(8), "EVENTS", or NULL if the message is not an event.
  * Messages that CMAN's qdiskd also logged keep their wording, because administrators search for
- * them. The text may contain these placeholders for the members of struct qd_note:
+ * them. The text may contain these placeholders for the members of struct qd_logmsg:
  *
  *   %N      node
  *   %A, %B  a and b
@@ -17,162 +17,162 @@
  * is stored on the disk, so add new reasons only at the end.
  */
 
-#ifdef NOTE
-NOTE(INITIAL_SCORE, INFO, NULL, "Initial score %A/%B")
-NOTE(INITIALIZED, INFO, NULL, "Initialization complete")
-NOTE(SCORE_OK, NOTICE, NULL, "Score sufficient for master operation (%L); upgrading")
+#ifdef LOGMSG
+LOGMSG(INITIAL_SCORE, INFO, NULL, "Initial score %A/%B")
+LOGMSG(INITIALIZED, INFO, NULL, "Initialization complete")
+LOGMSG(SCORE_OK, NOTICE, NULL, "Score sufficient for master operation (%L); upgrading")
 /* This node steps down because its score is insufficient and a higher-ranked node is running. */
-NOTE(SCORE_SHORT, NOTICE, NULL, "Score insufficient for master operation (%L); downgrading")
-NOTE(UNFIT, WARNING, NULL, "Score insufficient (%L), but no other node has a better one: going on")
-NOTE(OUTRANKED, NOTICE, NULL, "the other partition can be quorate, this one cannot: giving way")
-NOTE(PROBING, NOTICE, NULL,
+LOGMSG(SCORE_INSUFFICIENT, NOTICE, NULL, "Score insufficient for master operation (%L); downgrading")
+LOGMSG(SCORE_LOW_BUT_BEST, WARNING, NULL, "Score insufficient (%L), but no other node has a better one: going on")
+LOGMSG(OUTRANKED, NOTICE, NULL, "the other partition can be quorate, this one cannot: giving way")
+LOGMSG(PROBING, NOTICE, NULL,
      "the network may be partitioned: probing the network and the fence device of node %N")
 /* a is the enum qd_criterion that decided. */
-NOTE(BETTER_PARTITION, WARNING, NULL,
+LOGMSG(BETTER_PARTITION, WARNING, NULL,
      "stepping down as master in favor of node %N, whose partition %C")
-NOTE(NODE_UP, INFO, "node-back", "Node %N is UP")
-NOTE(NODE_OLDER, WARNING, NULL,
+LOGMSG(NODE_UP, INFO, "node-back", "Node %N is UP")
+LOGMSG(NODE_OLDER, WARNING, NULL,
      "node %N runs an older version of qdiskd, which has a node fenced that is silent on "
      "the LUN for %A ms: upgrade it")
-NOTE(NODE_DOWN, INFO, NULL, "Node %N DOWN")
-NOTE(NODE_SHUTDOWN, INFO, NULL, "Node %N shutdown")
-NOTE(NODE_MISSED, DEBUG, NULL, "Node %N missed an update (%A/%B)")
-NOTE(NODE_SILENT, NOTICE, "node-silent", "node %N missed %A of %B updates, no longer up")
-NOTE(NODE_DEAD, WARNING, "node-dead",
+LOGMSG(NODE_DOWN, INFO, NULL, "Node %N DOWN")
+LOGMSG(NODE_SHUTDOWN, INFO, NULL, "Node %N shutdown")
+LOGMSG(NODE_MISSED, DEBUG, NULL, "Node %N missed an update (%A/%B)")
+LOGMSG(NODE_TIMED_OUT, NOTICE, "node-silent", "node %N missed %A of %B updates, no longer up")
+LOGMSG(NODE_DEAD, WARNING, "node-dead",
      "node %N is dead: no update for %A ms, and no other sign of life")
 /* The node is evicted even though it may be alive. */
-NOTE(PATH_DEAD, ERR, "node-dead",
+LOGMSG(PATH_TIMEOUT, ERR, "node-dead",
      "node %N has not written to the quorum disk for %A ms (path_timeout), evicting it")
-NOTE(NODE_EVICTED, WARNING, NULL, "Node %N evicted")
-NOTE(EVICTION, NOTICE, "node-evicted", "Writing eviction notice for node %N")
-NOTE(EVICTION_AGAIN, ALERT, NULL, "Writing eviction notice (again) for node %N")
-NOTE(NODE_UNDEAD, CRIT, NULL, "Node %N is undead.")
-NOTE(KILL, DEBUG, NULL, "Telling CMAN to kill the node %N")
-NOTE(SLOT_BAD, WARNING, NULL, "Error reading node ID block %N")
-NOTE(SLOT_GOOD, NOTICE, NULL, "node %N's block is readable again")
-NOTE(BID, DEBUG, NULL, "Making bid for master (%A)")
+LOGMSG(NODE_EVICTED, WARNING, NULL, "Node %N evicted")
+LOGMSG(EVICTION, NOTICE, "node-evicted", "Writing eviction notice for node %N")
+LOGMSG(EVICTION_AGAIN, ALERT, NULL, "Writing eviction notice (again) for node %N")
+LOGMSG(NODE_UNDEAD, CRIT, NULL, "Node %N is undead.")
+LOGMSG(KILL, DEBUG, NULL, "Telling CMAN to kill the node %N")
+LOGMSG(SLOT_BAD, WARNING, NULL, "Error reading node ID block %N")
+LOGMSG(SLOT_GOOD, NOTICE, NULL, "node %N's block is readable again")
+LOGMSG(BID, DEBUG, NULL, "Making bid for master (%A)")
 /* a is 0 if the bid was rescinded for another reason, such as this node's heartbeats failing. */
-NOTE(BID_RESCINDED, DEBUG, NULL, "bid for master rescinded (better bidder: %A)")
-/* a is 0 if the node's slot is unreadable; qd_note_format() then uses a different text. */
-NOTE(BID_HELD, NOTICE, NULL,
+LOGMSG(BID_RESCINDED, DEBUG, NULL, "bid for master rescinded (better bidder: %A)")
+/* a is 0 if the node's slot is unreadable; qd_logmsg_format() then uses a different text. */
+LOGMSG(BID_HELD, NOTICE, NULL,
      "bid for master waits for up to %A ms: node %N may still rule, or be counted in "
      "another partition; if it is off for certain: qdisk-tool fence-ack %N")
-NOTE(ACK, DEBUG, NULL, "node %N's bid for master acknowledged (%A)")
-NOTE(MASTER, INFO, "master", "Assuming master role")
+LOGMSG(ACK, DEBUG, NULL, "node %N's bid for master acknowledged (%A)")
+LOGMSG(MASTER, INFO, "master", "Assuming master role")
 /* `node` is the previous master, which named this node as its successor when it shut down. */
-NOTE(TAKEOVER, INFO, "master", "Assuming master role, handed over by node %N")
-NOTE(MASTER_IS, INFO, "master", "Node %N is the master")
-NOTE(MASTER_LOST, NOTICE, NULL, "master (node %N) is gone")
-NOTE(ABDICATE, WARNING, NULL, "Master conflict: abdicating (node %N is master too)")
-NOTE(COUNTED_ELSEWHERE, CRIT, NULL,
+LOGMSG(TAKEOVER, INFO, "master", "Assuming master role, handed over by node %N")
+LOGMSG(MASTER_IS, INFO, "master", "Node %N is the master")
+LOGMSG(MASTER_LOST, NOTICE, NULL, "master (node %N) is gone")
+LOGMSG(ABDICATE, WARNING, NULL, "Master conflict: abdicating (node %N is master too)")
+LOGMSG(QUORUM_MISMATCH, CRIT, NULL,
      "node %N and the nodes with it are quorate without the quorum disk, by another configuration: "
      "this side gives it up. Give all nodes the same corosync.conf, and reload it")
-NOTE(TWO_MASTERS, CRIT, NULL, "A master exists, but it's not me?! (node %N)")
-/* a is an enum qd_vote and b an enum qd_why. The text is composed of their descriptions. */
-NOTE(VOTE, NOTICE, NULL, NULL)
-NOTE(MARK_CLEARED, DEBUG, NULL, "voting mark cleared: corosync counts the quorum device no longer")
-NOTE(STALE_VOTE, CRIT, NULL,
+LOGMSG(TWO_MASTERS, CRIT, NULL, "A master exists, but it's not me?! (node %N)")
+/* a is an enum qd_vote and b an enum qd_vote_reason. The text is composed of their descriptions. */
+LOGMSG(VOTE, NOTICE, NULL, NULL)
+LOGMSG(MARK_CLEARED, DEBUG, NULL, "voting mark cleared: corosync counts the quorum device no longer")
+LOGMSG(STALE_VOTE, CRIT, NULL,
      "an old vote could make this losing partition quorate: killing corosync")
-NOTE(LATE_VOTE, CRIT, NULL,
+LOGMSG(LATE_VOTE, CRIT, NULL,
      "corosync stalled while voting, and that vote could count in the next membership: "
      "killing corosync")
-NOTE(STALLED_VOTE, CRIT, NULL,
+LOGMSG(STALLED_VOTE, CRIT, NULL,
      "corosync does not answer, and may count a vote that the other nodes no longer expect: "
      "killing corosync")
 /* The heartbeat age has reached withdraw_timeout. b is 1 if the cause is that this node's own slot
- * is unreadable; qd_note_format() then uses a different text. */
-NOTE(SILENCE, WARNING, NULL, "no write completed for %A ms, vote withdrawn")
+ * is unreadable; qd_logmsg_format() then uses a different text. */
+LOGMSG(HEARTBEAT_OVERDUE, WARNING, NULL, "no write completed for %A ms, vote withdrawn")
 /* The heartbeat age has reached heartbeat_timeout. b has the same meaning as above. */
-NOTE(NEW_LIFE, ERR, NULL,
+LOGMSG(NEW_INCARNATION, ERR, NULL,
      "no write completed for %A ms, and the other nodes have replaced this one: rejoining")
-NOTE(OWN_SLOT_BAD, ERR, NULL,
+LOGMSG(OWN_SLOT_BAD, ERR, NULL,
      "this node's own slot (node %N) is unreadable; until it can be read no write counts")
-NOTE(OWN_STALE, ERR, NULL,
+LOGMSG(OWN_STALE, ERR, NULL,
      "quorum disk shows an old block of this node (beat %A, written %B); what it shows is "
      "not believed")
-NOTE(STRANGER, ERR, NULL,
+LOGMSG(LABEL_MISMATCH, ERR, NULL,
      "label of the quorum disk has changed while the daemon runs, nothing is written any more")
-NOTE(FOREIGN, ERR, NULL,
+LOGMSG(FOREIGN, ERR, NULL,
      "this node's own slot (node %N) was written by node %A with state %B, vote withdrawn")
-NOTE(TWIN, CRIT, NULL, "another node uses node id %N on this quorum disk, exiting")
-NOTE(COROSYNC_GONE, ERR, NULL, "corosync is gone, heartbeating as state none until it is back")
-NOTE(COROSYNC_BACK, NOTICE, NULL, "corosync is back")
-NOTE(COROSYNC_STALLED, ERR, NULL,
+LOGMSG(DUPLICATE_ID, CRIT, NULL, "another node uses node id %N on this quorum disk, exiting")
+LOGMSG(COROSYNC_GONE, ERR, NULL, "corosync is gone, heartbeating as state none until it is back")
+LOGMSG(COROSYNC_BACK, NOTICE, NULL, "corosync is back")
+LOGMSG(COROSYNC_STALLED, ERR, NULL,
      "corosync does not answer, heartbeating as state none until it does")
-NOTE(FENCE_WANTED, NOTICE, NULL, "fencing of node %N was asked for")
-NOTE(FENCE_START, WARNING, NULL, "fencing node %N (try %A)")
-NOTE(FENCE_OK, WARNING, "node-fenced", "fence node %N success")
-NOTE(FENCE_LOCKED, WARNING, "node-fenced",
+LOGMSG(FENCE_WANTED, NOTICE, NULL, "fencing of node %N was asked for")
+LOGMSG(FENCE_START, WARNING, NULL, "fencing node %N (try %A)")
+LOGMSG(FENCE_OK, WARNING, "node-fenced", "fence node %N success")
+LOGMSG(FENCE_FABRIC, WARNING, "node-fenced",
      "fence node %N success: it is locked out of its data, and may still run; its votes are waited "
      "for")
-NOTE(FENCE_FAILED, ERR, "fencing-failed",
+LOGMSG(FENCE_FAILED, ERR, "fencing-failed",
      "fence node %N failed, next try in %A ms; if it is off for certain: qdisk-tool fence-ack %N")
-NOTE(FENCE_UNDEFINED, WARNING, "fencing-failed",
+LOGMSG(FENCE_UNDEFINED, WARNING, "fencing-failed",
      "fence node %N undefined: there is no fence method for it, data is not protected")
-NOTE(FENCE_UNARMED, ERR, "fencing-failed",
+LOGMSG(FENCE_UNARMED, ERR, "fencing-failed",
      "fence node %N over the LUN refused: it was not seen with an armed watchdog, or may pet it "
      "since the quorum disk was away; nothing would reset it")
-NOTE(FENCE_LIED, ALERT, NULL,
+LOGMSG(FENCE_FALSE_SUCCESS, ALERT, NULL,
      "node %N beats although its fencing reported success: it was not fenced, fencing it again")
-NOTE(FENCE_DROPPED, NOTICE, NULL, "node %N came back as a new incarnation, no more fencing")
-NOTE(STOPPING, INFO, "stopping", "stopping: withdrawing the vote")
-NOTE(HANDED_OVER, INFO, NULL, "mastership handed over to node %N")
-NOTE(STOPPED, INFO, NULL, "stopped")
-NOTE(STOP_UNWRITTEN, WARNING, NULL,
+LOGMSG(FENCE_DROPPED, NOTICE, NULL, "node %N came back as a new incarnation, no more fencing")
+LOGMSG(STOPPING, INFO, "stopping", "stopping: withdrawing the vote")
+LOGMSG(HANDED_OVER, INFO, NULL, "mastership handed over to node %N")
+LOGMSG(STOPPED, INFO, NULL, "stopped")
+LOGMSG(STOP_UNWRITTEN, WARNING, NULL,
      "stopped without a leaving block: the quorum disk does not answer")
 /* The next five messages come from the engine's latency monitor, not from the protocol. */
-NOTE(IO_SLOW, WARNING, "disk-slow",
+LOGMSG(IO_SLOW, WARNING, "disk-slow",
      "quorum disk is slow: %Ds, p99 of the last 64 is %A us, half the interval is %B us")
-NOTE(IO_WELL, NOTICE, "disk-quick",
+LOGMSG(IO_LATENCY_OK, NOTICE, "disk-quick",
      "quorum disk latency is back to normal: %Ds, p99 of the last 64 is %A us, half the "
      "interval is %B us")
-NOTE(IO_OUT, WARNING, NULL, "quorum disk does not answer: %D, out for %A ms, the interval is %B ms")
-NOTE(IO_BACK, NOTICE, NULL, "quorum disk answers again: %D, back after %A ms")
-NOTE(VOTE_FORGOTTEN, WARNING, NULL,
+LOGMSG(IO_IN_FLIGHT, WARNING, NULL, "quorum disk does not answer: %D, out for %A ms, the interval is %B ms")
+LOGMSG(IO_RECOVERED, NOTICE, NULL, "quorum disk answers again: %D, back after %A ms")
+LOGMSG(VOTE_EXPIRED, WARNING, NULL,
      "the vote that stands was cast %A ms ago, corosync counts it for %B ms")
-NOTE(MAINTENANCE, NOTICE, "maintenance",
+LOGMSG(MAINTENANCE, NOTICE, "maintenance",
      "maintenance for %A s, announced by node %N: meanwhile no node is given up")
-NOTE(MAINTENANCE_OVER, NOTICE, "maintenance-over", "maintenance is over")
-NOTE(OUTAGE, WARNING, "disk-lost-for-all", "the quorum disk is away for all nodes: the cluster goes on without it")
-NOTE(OUTAGE_OVER, NOTICE, "disk-decides", "the quorum disk decides again")
-NOTE(OUTAGE_WAITS, WARNING, NULL,
+LOGMSG(MAINTENANCE_OVER, NOTICE, "maintenance-over", "maintenance is over")
+LOGMSG(OUTAGE, WARNING, "disk-lost-for-all", "the quorum disk is away for all nodes: the cluster goes on without it")
+LOGMSG(OUTAGE_OVER, NOTICE, "disk-decides", "the quorum disk decides again")
+LOGMSG(OUTAGE_WAITS, WARNING, NULL,
      "node %N may go on without the quorum disk: no vote here until it is back or fenced; if it is "
      "off for certain: qdisk-tool go")
-NOTE(OTHER_HALF, CRIT, "disk-split",
+LOGMSG(SPLIT_DISK, CRIT, "disk-split",
      "the quorum disk answers on node %N, and does not show its writes here: the array has "
      "split in two, or a path leads to a copy; this side has no vote until both see one "
      "disk; if that node is off for certain: qdisk-tool fence-ack %N")
 #endif
 
-#ifdef WHY
-WHY(MASTER, "the master counts this node in")
-WHY(IO_OUT, "this cycle's I/O has not completed yet")
-WHY(ELECTION, "a new master is being elected")
-WHY(MASTER_SLOW, "the master has not shown the new ring yet")
-WHY(NOT_CONNECTED, "corosync does not answer")
-WHY(STOPPING, "stopping")
-WHY(STARTING, "still starting")
-WHY(SCORE, "a node with a better score is running")
-WHY(SILENCE, "writes to the quorum disk do not complete")
-WHY(NO_MASTER, "no master")
-WHY(TWO_MASTERS, "more than one master")
-WHY(NOT_IN_MASK, "the master does not count this node in")
-WHY(OTHER_RING, "the master is in another partition")
-WHY(MASTER_WINS, "only the master votes (master_wins)")
-WHY(ACK_OTHER_PARTITION, "a node of another partition bids for master")
-WHY(BETTER_PARTITION, "another partition is better placed to run the services")
-WHY(FOREIGN, "somebody else writes this node's block")
-WHY(COUNTED_ELSEWHERE, "nodes with another configuration are quorate without the quorum disk")
-WHY(WITHHELD, "quorum.device.timeout in corosync.conf is too long for a vote")
-WHY(OTHER_LUN, "another node votes by another quorum disk")
-WHY(OTHER_HALF, "the quorum disk does not show what another node writes; is it off for certain? "
+#ifdef REASON
+REASON(MASTER, "the master counts this node in")
+REASON(IO_IN_FLIGHT, "this cycle's I/O has not completed yet")
+REASON(ELECTION, "a new master is being elected")
+REASON(MASTER_SLOW, "the master has not shown the new ring yet")
+REASON(NOT_CONNECTED, "corosync does not answer")
+REASON(STOPPING, "stopping")
+REASON(STARTING, "still starting")
+REASON(SCORE, "a node with a better score is running")
+REASON(HEARTBEAT_OVERDUE, "writes to the quorum disk do not complete")
+REASON(NO_MASTER, "no master")
+REASON(TWO_MASTERS, "more than one master")
+REASON(NOT_IN_QUORATE_SET, "the master does not count this node in")
+REASON(OTHER_PARTITION, "the master is in another partition")
+REASON(MASTER_WINS, "only the master votes (master_wins)")
+REASON(ACK_OTHER_PARTITION, "a node of another partition bids for master")
+REASON(BETTER_PARTITION, "another partition is better placed to run the services")
+REASON(FOREIGN, "somebody else writes this node's block")
+REASON(QUORUM_MISMATCH, "nodes with another configuration are quorate without the quorum disk")
+REASON(VOTE_DISABLED, "quorum.device.timeout in corosync.conf is too long for a vote")
+REASON(OTHER_DISK, "another node votes by another quorum disk")
+REASON(SPLIT_DISK, "the quorum disk does not show what another node writes; is it off for certain? "
 		"qdisk-tool fence-ack")
-WHY(NEW_LUN, "the quorum disk is new, and not every node has used it yet; if one is off for "
+REASON(FRESH_DISK, "the quorum disk is new, and not every node has used it yet; if one is off for "
 	     "certain: qdisk-tool go")
-WHY(MAY_BE_QUORATE, "another partition may still be quorate; if it is off for certain: qdisk-tool "
+REASON(MAY_BE_QUORATE, "another partition may still be quorate; if it is off for certain: qdisk-tool "
 		    "fence-ack")
-WHY(UNKNOWN, "a node that runs names other nodes: load the new corosync.conf on all")
-WHY(OUTAGE, "the cluster goes on without the quorum disk")
-WHY(BOUND, "missing nodes may go on without the quorum disk, and must be fenced first; if a minute passes, "
+REASON(NODE_LIST_MISMATCH, "a node that runs names other nodes: load the new corosync.conf on all")
+REASON(OUTAGE, "the cluster goes on without the quorum disk")
+REASON(OUTAGE_PROMISE, "missing nodes may go on without the quorum disk, and must be fenced first; if a minute passes, "
 	   "and they are off for certain: qdisk-tool go")
 #endif

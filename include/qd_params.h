@@ -5,11 +5,11 @@
  * defined once, as a function in this header, so that all code uses the same one. qdisk-rules(7),
  * "Timings", explains the timeouts and the constraints between them.
  *
- * The functions perform no I/O and allocate nothing. Except for qd_config_check(), they expect
+ * The functions perform no I/O and allocate nothing. Except for qd_params_resolve(), they expect
  * validated values (tko >= QD_TKO_MIN).
  */
-#ifndef QD_LAWS_H
-#define QD_LAWS_H
+#ifndef QD_PARAMS_H
+#define QD_PARAMS_H
 
 #include "qd_config.h"
 
@@ -21,9 +21,9 @@
  *
  * @return (tko - 1) * interval, in milliseconds
  */
-static inline uint64_t qd_law_withdraw_ms(const struct qd_timings *t)
+static inline uint64_t qd_withdraw_timeout_ms(const struct qd_timings *timings)
 {
-	return (uint64_t)(t->tko - 1) * t->interval_ms;
+	return (uint64_t)(timings->tko - 1) * timings->interval_ms;
 }
 
 /**
@@ -34,9 +34,9 @@ static inline uint64_t qd_law_withdraw_ms(const struct qd_timings *t)
  *
  * @return tko * interval, in milliseconds
  */
-static inline uint64_t qd_law_replaced_ms(const struct qd_timings *t)
+static inline uint64_t qd_heartbeat_timeout_ms(const struct qd_timings *timings)
 {
-	return (uint64_t)t->tko * t->interval_ms;
+	return (uint64_t)timings->tko * timings->interval_ms;
 }
 
 /**
@@ -54,11 +54,11 @@ static inline uint64_t qd_law_replaced_ms(const struct qd_timings *t)
  *                     disk and may be any value, so it is capped at QD_INTERVAL_MS_MAX.
  * @return two intervals, but at least 3 seconds, in milliseconds
  */
-static inline uint32_t qd_law_watch_ms(uint32_t interval_ms)
+static inline uint32_t qd_activity_watch_ms(uint32_t interval_ms)
 {
-	uint32_t i_ms = interval_ms < QD_INTERVAL_MS_MAX ? interval_ms : QD_INTERVAL_MS_MAX;
+	uint32_t capped_ms = interval_ms < QD_INTERVAL_MS_MAX ? interval_ms : QD_INTERVAL_MS_MAX;
 
-	return i_ms > 1500 ? 2 * i_ms : 3000;
+	return capped_ms > 1500 ? 2 * capped_ms : 3000;
 }
 
 /**
@@ -70,15 +70,15 @@ static inline uint32_t qd_law_watch_ms(uint32_t interval_ms)
  *
  * @return eviction_timeout + 2 * interval, in milliseconds
  */
-static inline uint32_t qd_law_watchdog_ms(const struct qd_params *p)
+static inline uint32_t qd_watchdog_timeout_ms(const struct qd_params *params)
 {
-	return p->death_ms + 2 * p->t.interval_ms;
+	return params->eviction_timeout_ms + 2 * params->timings.interval_ms;
 }
 
-/** Return qd_law_watchdog_ms() rounded up to whole seconds, the unit of watchdog devices. */
-static inline uint32_t qd_law_watchdog_s(const struct qd_params *p)
+/** Return qd_watchdog_timeout_ms() rounded up to whole seconds, the unit of watchdog devices. */
+static inline uint32_t qd_watchdog_timeout_s(const struct qd_params *params)
 {
-	return (qd_law_watchdog_ms(p) + 999) / 1000;
+	return (qd_watchdog_timeout_ms(params) + 999) / 1000;
 }
 
 /**
@@ -86,9 +86,9 @@ static inline uint32_t qd_law_watchdog_s(const struct qd_params *p)
  *
  * @return tko, but at most 8
  */
-static inline uint32_t qd_law_look_cycles(const struct qd_timings *t)
+static inline uint32_t qd_startup_cycles(const struct qd_timings *timings)
 {
-	return t->tko < 8 ? t->tko : 8;
+	return timings->tko < 8 ? timings->tko : 8;
 }
 
 /**
@@ -96,9 +96,9 @@ static inline uint32_t qd_law_look_cycles(const struct qd_timings *t)
  *
  * @return interval * (tko + master_wait + upgrade_wait), in milliseconds
  */
-static inline uint64_t qd_law_master_recovery_ms(const struct qd_timings *t)
+static inline uint64_t qd_master_recovery_ms(const struct qd_timings *timings)
 {
-	return (uint64_t)t->interval_ms * (t->tko + t->master_wait + t->upgrade_wait);
+	return (uint64_t)timings->interval_ms * (timings->tko + timings->master_wait + timings->upgrade_wait);
 }
 
 /**
@@ -109,10 +109,10 @@ static inline uint64_t qd_law_master_recovery_ms(const struct qd_timings *t)
  *
  * @return interval * (min(tko, 8) + master_wait + upgrade_wait + 2), in milliseconds
  */
-static inline uint64_t qd_law_sync_ms(const struct qd_timings *t)
+static inline uint64_t qd_min_sync_timeout_ms(const struct qd_timings *timings)
 {
-	return (uint64_t)t->interval_ms *
-	       (qd_law_look_cycles(t) + t->master_wait + t->upgrade_wait + 2u);
+	return (uint64_t)timings->interval_ms *
+	       (qd_startup_cycles(timings) + timings->master_wait + timings->upgrade_wait + 2u);
 }
 
 /**
@@ -126,7 +126,7 @@ static inline uint64_t qd_law_sync_ms(const struct qd_timings *t)
  * @param interval_ms  the interval to use, which may be that of a slower peer
  * @return max(10, 2 * (master_wait + 1)) intervals, in milliseconds
  */
-uint64_t qd_law_least_death_ms(const struct qd_timings *t, uint32_t interval_ms);
+uint64_t qd_min_eviction_timeout_ms(const struct qd_timings *timings, uint32_t interval_ms);
 
 /**
  * Extend a duration by the worst-case clock drift between two nodes.
@@ -137,9 +137,9 @@ uint64_t qd_law_least_death_ms(const struct qd_timings *t, uint32_t interval_ms)
  * @param ms  a duration as measured by one node
  * @return the longest duration that another node can measure for it, in milliseconds
  */
-static inline uint64_t qd_law_drift_ms(const struct qd_timings *t, uint64_t ms)
+static inline uint64_t qd_with_drift_ms(const struct qd_timings *timings, uint64_t ms)
 {
-	return ms + ms / (2u * t->tko) + 1;
+	return ms + ms / (2u * timings->tko) + 1;
 }
 
 /**
@@ -148,20 +148,20 @@ static inline uint64_t qd_law_drift_ms(const struct qd_timings *t, uint64_t ms)
  *
  * @return device_timeout + token + consensus + sync_timeout, in milliseconds
  */
-static inline uint64_t qd_law_counted_ms(const struct qd_params *p)
+static inline uint64_t qd_vote_lifetime_ms(const struct qd_params *params)
 {
-	return (uint64_t)p->v_ms + p->token_ms + p->consensus_ms + p->y_ms;
+	return (uint64_t)params->device_timeout_ms + params->token_ms + params->consensus_ms + params->sync_timeout_ms;
 }
 
 /**
  * Get vote_expiry_wait, the time that a node must wait until a peer's vote has certainly expired.
- * This assumes that the peer has the same parameters; see also qd_forget_ms().
+ * This assumes that the peer has the same parameters; see also qd_cluster_vote_expiry_wait_ms().
  *
  * @return vote_lifetime + clock drift + 2 * interval, in milliseconds
  */
-static inline uint64_t qd_law_forget_ms(const struct qd_params *p)
+static inline uint64_t qd_vote_expiry_wait_ms(const struct qd_params *params)
 {
-	return qd_law_drift_ms(&p->t, qd_law_counted_ms(p)) + 2u * (uint64_t)p->t.interval_ms;
+	return qd_with_drift_ms(&params->timings, qd_vote_lifetime_ms(params)) + 2u * (uint64_t)params->timings.interval_ms;
 }
 
 /**
@@ -177,7 +177,7 @@ static inline uint64_t qd_law_forget_ms(const struct qd_params *p)
  * @param[out] findings    errors, warnings and notices; previous contents are discarded
  * @return the number of errors (not an errno). Warnings are not counted.
  */
-unsigned qd_config_check(const struct qd_config *config, const struct qd_facts *facts,
+unsigned qd_params_resolve(const struct qd_config *config, const struct qd_cs_config *cs_config,
 			 struct qd_params *ret_params, struct qd_findings *findings);
 
 /**

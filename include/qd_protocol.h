@@ -21,8 +21,8 @@
  * qdisk-rules(7) specifies the protocol; its section "Why" gives the rationale. Each source file in
  * qdiskd/protocol/ begins by stating what it decides. include/qd_params.h derives the parameters.
  */
-#ifndef QD_CORE_H
-#define QD_CORE_H
+#ifndef QD_PROTOCOL_H
+#define QD_PROTOCOL_H
 
 #include "qd_logmsg.h"
 #include "qd_state.h"
@@ -30,21 +30,21 @@
 /* ---- Input ---- */
 
 /** What has caused a step. Each value names the members of struct qd_input that belong to it. */
-enum qd_event {
+enum qd_input_type {
 	/* A cycle's read has completed, or its I/O is still in flight at the next tick: `read`. */
-	QD_EV_CYCLE,
-	QD_EV_WRITTEN,	/* the write of this node's status block has completed: `wrote` */
-	QD_EV_RING,	/* corosync's state has changed */
-	QD_EV_TIMER,	/* the time qd_state.wake_ms has been reached */
-	QD_EV_FENCED,	/* a fencing operation has finished: `fenced` */
+	QD_INPUT_CYCLE,
+	QD_INPUT_WRITTEN,	/* the write of this node's status block has completed: `wrote` */
+	QD_INPUT_COROSYNC,	/* corosync's state has changed */
+	QD_INPUT_TIMER,	/* the time qd_state.wake_ms has been reached */
+	QD_INPUT_FENCE_RESULT,	/* a fencing operation has finished: `fenced` */
 	/* An authorized user requests that a node be fenced: `fenced_node`, `poison_pill`. */
-	QD_EV_FENCE,
+	QD_INPUT_FENCE_REQUEST,
 	/* New parameters take effect: `params`. They may add any node, but may remove only nodes
 	 * for which qd_may_remove() returns true. */
-	QD_EV_RECONFIG,
-	QD_EV_STOP,	/* an administrator requests a clean shutdown */
+	QD_INPUT_RECONFIG,
+	QD_INPUT_STOP,	/* an administrator requests a clean shutdown */
 	/* An administrator begins or ends a maintenance window: `maintenance_s`. */
-	QD_EV_MAINTENANCE,
+	QD_INPUT_MAINTENANCE,
 };
 
 /** The outcome of a read from or a write to the quorum disk. */
@@ -55,7 +55,7 @@ enum qd_io {
 	 * any node. */
 	QD_IO_LATE,
 	/* The read succeeded, but the label is not the one with which the daemon started. */
-	QD_IO_STRANGER,
+	QD_IO_LABEL_MISMATCH,
 };
 
 /**
@@ -86,7 +86,7 @@ struct qd_fencing_input {
 
 /** The input of one step. The first group of members must be set for every type of input. */
 struct qd_input {
-	enum qd_event event;
+	enum qd_input_type event;
 	/* The current time; all decisions of this step use this one value. */
 	uint64_t now_ms;
 	/* Seconds since 1970, for time stamps and for numbering maintenance orders. No timeout is
@@ -98,34 +98,34 @@ struct qd_input {
 	struct qd_probe probe;
 	struct qd_fencing_input fencing;
 
-	/* For QD_EV_CYCLE. */
+	/* For QD_INPUT_CYCLE. */
 	/* True if this input stands for a tick. It is false for an immediate cycle, and for the
 	 * completion of a read that has already been reported as late. */
 	bool tick;
-	uint64_t cycle_start_ms;	/* when the read was submitted; also for QD_EV_WRITTEN */
+	uint64_t cycle_start_ms;	/* when the read was submitted; also for QD_INPUT_WRITTEN */
 	enum qd_io read;
 	/* QD_NODE_MAX decoded slots, indexed by node ID - 1. Valid only if `read` is QD_IO_OK. */
 	const struct qd_slot *slots;
 	/* The armed watchdog's timeout, to be recorded in the status block; 0 if not armed. */
 	uint32_t watchdog_ms;
 
-	/* For QD_EV_WRITTEN. */
+	/* For QD_INPUT_WRITTEN. */
 	enum qd_io wrote;
 	uint64_t write_start_ms;	/* when the write was submitted */
 
-	/* For QD_EV_FENCED: the target, as given in QD_ACT_FENCE, and the result. */
+	/* For QD_INPUT_FENCE_RESULT: the target, as given in QD_ACT_FENCE, and the result. */
 	uint32_t fenced_node;
 	uint64_t fenced_incarnation;
 	enum qd_fence_result fenced;
 
-	/* For QD_EV_FENCE, whose target is `fenced_node`. */
-	bool fence_lun;		/* use poison-pill fencing, regardless of the fence= setting */
+	/* For QD_INPUT_FENCE_REQUEST, whose target is `fenced_node`. */
+	bool poison_pill;		/* use poison-pill fencing, regardless of the fence= setting */
 
-	/* For QD_EV_MAINTENANCE: the length of the window, at most QD_MAINTENANCE_MAX_S. 0 ends the
+	/* For QD_INPUT_MAINTENANCE: the length of the window, at most QD_MAINTENANCE_MAX_S. 0 ends the
 	 * current window. */
 	uint32_t maintenance_s;
 
-	/* For QD_EV_RECONFIG: the new parameters, which are copied. The node ID must not change. */
+	/* For QD_INPUT_RECONFIG: the new parameters, which are copied. The node ID must not change. */
 	const struct qd_params *params;
 };
 
@@ -137,30 +137,30 @@ struct qd_input {
  */
 enum qd_self_fence {
 	/* With reboot="1": the score is insufficient, and a master with a sufficient score runs. */
-	QD_FENCED_SCORE,
-	QD_FENCED_EVICTED,	/* the node has read an eviction notice for its own incarnation */
+	QD_SELF_FENCE_SCORE,
+	QD_SELF_FENCE_EVICTED,	/* the node has read an eviction notice for its own incarnation */
 	/* With io_timeout or a watchdog: no peer has had evidence for too long that the node is
 	 * alive. */
-	QD_FENCED_SILENCE,
+	QD_SELF_FENCE_HEARTBEAT,
 	/* The peers have stopped waiting for this node's vote to expire, but its corosync is still
 	 * quorate because of the quorum device. */
-	QD_FENCED_QUORATE,
+	QD_SELF_FENCE_QUORATE,
 };
 
 /** What the engine must do. Each value names the members of struct qd_action that belong to it. */
 enum qd_action_type {
-	QD_ACT_NOTE,		/* log the message `logmsg` */
+	QD_ACT_LOG,		/* log the message `logmsg` */
 	QD_ACT_WRITE,		/* write `block` to the slot of `node` */
 	QD_ACT_VOTE,		/* cast or withdraw the vote: `vote` */
 	QD_ACT_UNREGISTER,	/* unregister the quorum device */
-	QD_ACT_END_COROSYNC,	/* kill the local corosync immediately */
+	QD_ACT_KILL_LOCAL_COROSYNC,	/* kill the local corosync immediately */
 	/* Ask the corosync of `node` to exit. This is best effort, and no substitute for
 	 * fencing. */
-	QD_ACT_KILL,
+	QD_ACT_KILL_PEER_COROSYNC,
 	QD_ACT_FENCE,		/* start fencing `incarnation` of `node` */
 	QD_ACT_PET,		/* pet the watchdog; the first pet arms it */
 	/* Send the message `liveness` to the peers, and repeat it until another one replaces it. */
-	QD_ACT_SAY,
+	QD_ACT_SEND_LIVENESS,
 	QD_ACT_SELF_FENCE,	/* self-fence because of `reason`; no further actions follow */
 	QD_ACT_EXIT,		/* exit with `status`; no further actions follow */
 };
@@ -170,18 +170,18 @@ struct qd_action {
 	enum qd_action_type type;
 	uint32_t node;		/* ID of the target node; 0 if the action has none */
 	union {
-		struct qd_note note;
+		struct qd_logmsg logmsg;
 		struct qd_block block;	/* this node's status block, or an eviction notice */
 		struct {
 			uint64_t seq;	/* incremented with each request */
-			struct qd_ring ring;	/* the membership for which the request is made */
+			struct qd_ring_id ring;	/* the membership for which the request is made */
 			bool cast;	/* true casts the vote, false withdraws it */
 			/* A cast that cannot be passed to corosync by this time must be sent as a
 			 * withdrawal instead. */
 			uint64_t good_until_ms;
 		} vote;
 		uint64_t incarnation;	/* the incarnation to be fenced */
-		struct qd_words say;
+		struct qd_liveness_msg liveness;
 		enum qd_self_fence reason;
 		int status;		/* exit status of the process */
 	};
@@ -191,7 +191,7 @@ struct qd_action {
  * The exit status if another node uses this node's ID. It is the only nonzero status that the
  * protocol requests; qdiskd(8), "EXIT STATUS", lists them all.
  */
-#define QD_EXIT_TWIN 76
+#define QD_EXIT_DUPLICATE_ID 76
 
 /**
  * Upper bound on the number of actions from one step. It allows a write, a kill, a fencing
@@ -202,7 +202,7 @@ struct qd_action {
 /** The output of one step. The actions must be carried out in order. */
 struct qd_actions {
 	uint32_t count;
-	bool want_express; /* run another cycle soon, without waiting for the next tick */
+	bool want_immediate_cycle; /* run another cycle soon, without waiting for the next tick */
 	struct qd_action action[QD_ACTIONS_MAX];
 };
 
@@ -229,7 +229,7 @@ void qd_state_init(struct qd_state *state, const struct qd_params *params, uint6
 void qd_step(struct qd_state *state, const struct qd_input *in, struct qd_actions *out);
 
 /**
- * Check whether QD_EV_RECONFIG may remove a node from the configuration. Adding a node needs no
+ * Check whether QD_INPUT_RECONFIG may remove a node from the configuration. Adding a node needs no
  * such check, because the protocol holds no state about it.
  *
  * @param node_id  1 to QD_NODE_MAX
@@ -251,16 +251,16 @@ bool qd_may_remove(const struct qd_state *state, uint32_t node_id, uint64_t now_
  * @return true if the quorum disk failed for all nodes, is still unavailable to this node, and the
  *         peers have promised to let this node continue without it
  */
-bool qd_without_disk(const struct qd_state *state);
+bool qd_in_outage_mode(const struct qd_state *state);
 
 /** Return true if the cluster could enter outage mode, should the disk fail for all nodes now. */
-bool qd_outage_would_go_on(const struct qd_state *state);
+bool qd_outage_mode_possible(const struct qd_state *state);
 
 /**
  * Get the peers to which this node has an outstanding promise. They may be running in outage mode,
  * so their missing heartbeats do not show that they have lost quorum.
  */
-qd_mask qd_outage_bound(const struct qd_state *state);
+qd_mask qd_outage_promised_to(const struct qd_state *state);
 
 /**
  * Get the nodes outside this partition that may be quorate in outage mode. Until they have rejoined
@@ -268,18 +268,18 @@ qd_mask qd_outage_bound(const struct qd_state *state);
  *
  * @return the set of these nodes; empty while the daemon is not connected to corosync
  */
-qd_mask qd_outage_awaited(const struct qd_state *state);
+qd_mask qd_outage_blockers(const struct qd_state *state);
 
 /* ---- Re-exec: qdisk-rules(7), "Change of the program" ---- */
 
 /** The state that a daemon passes to the program that replaces it in the same process. */
-struct qd_handed_on {
+struct qd_reexec_state {
 	uint64_t incarnation;	/* the old program's incarnation; 0 if there is no saved state */
-	struct qd_ring ring;	/* the ring ID of its last vote request */
+	struct qd_ring_id ring;	/* the ring ID of its last vote request */
 	uint64_t cast_ms;	/* when it cast the vote that corosync is counting; 0 if none */
 	/* If the node is master and the only member of its partition: the time until which no other
 	 * node can have replaced it. Otherwise 0. */
-	uint64_t alone_ms;
+	uint64_t sole_master_until_ms;
 };
 
 /**
@@ -287,20 +287,20 @@ struct qd_handed_on {
  *
  * @return NULL if it may, or else a static string that gives the administrator the reason
  */
-const char *qd_hand_on_refusal(const struct qd_state *state);
+const char *qd_reexec_blocker(const struct qd_state *state);
 
 /**
- * Extract the state that must survive a re-exec. qd_hand_on_refusal() must have returned NULL.
+ * Extract the state that must survive a re-exec. qd_reexec_blocker() must have returned NULL.
  *
  * @param cast_ms  when the vote was last cast; ignored if it has been withdrawn since
  */
-struct qd_handed_on qd_hand_on(const struct qd_state *state, uint64_t cast_ms);
+struct qd_reexec_state qd_reexec_save(const struct qd_state *state, uint64_t cast_ms);
 
 /**
  * Restore the state that was saved before a re-exec, so that the new program does not withdraw the
  * old program's vote while it starts. Call this directly after qd_state_init().
  */
-void qd_state_inherit(struct qd_state *state, const struct qd_handed_on *past);
+void qd_reexec_restore(struct qd_state *state, const struct qd_reexec_state *saved);
 
 /* ---- Coordinated restart: qdisk(5), "Restart in step" ---- */
 
@@ -317,11 +317,11 @@ void qd_state_inherit(struct qd_state *state, const struct qd_handed_on *past);
  * @param digest   the digest of this node's restart request
  * @return the set of these peers; empty if all agree
  */
-qd_mask qd_instep_awaited(const struct qd_state *state, const uint32_t wishes[QD_NODE_MAX],
+qd_mask qd_coord_restart_awaited(const struct qd_state *state, const uint32_t digests[QD_NODE_MAX],
 			  uint32_t digest, uint64_t now_ms);
 
 /** Return true if the members' own votes reach quorum without the quorum device's votes. */
-bool qd_instep_votes(const struct qd_state *state);
+bool qd_coord_restart_votes_suffice(const struct qd_state *state);
 
 /**
  * Check whether this node can stop its daemon now without the partition losing quorum.
@@ -330,7 +330,7 @@ bool qd_instep_votes(const struct qd_state *state);
  * member until the token times out. In addition, corosync must report quorum, this node's
  * heartbeats must be succeeding, and no shutdown may have begun.
  */
-bool qd_instep_may_leave(const struct qd_state *state);
+bool qd_coord_restart_may_leave(const struct qd_state *state);
 
 /**
  * Get vote_expiry_wait for the whole cluster: the time after a node's last heartbeat by which its
@@ -338,7 +338,7 @@ bool qd_instep_may_leave(const struct qd_state *state);
  *
  * @return the time in milliseconds
  */
-uint64_t qd_forget_ms(const struct qd_state *state);
+uint64_t qd_cluster_vote_expiry_wait_ms(const struct qd_state *state);
 
 /* ---- Shutdown ---- */
 
@@ -346,7 +346,7 @@ uint64_t qd_forget_ms(const struct qd_state *state);
  * Return true if this node has successfully written its shutdown record. From then on, its peers do
  * not expect heartbeats from it.
  */
-bool qd_has_left(const struct qd_state *state);
+bool qd_shutdown_recorded(const struct qd_state *state);
 
 /**
  * Check, at the end of a shutdown, whether the watchdog may be disarmed.
@@ -360,7 +360,7 @@ bool qd_may_disarm(const struct qd_state *state);
  * Check whether corosync could keep counting the vote if the daemon exited now. Nothing would be
  * left to withdraw that vote, so in this case the caller must kill corosync before it exits.
  */
-bool qd_vote_outlives(const struct qd_state *state);
+bool qd_vote_outlives_daemon(const struct qd_state *state);
 
 /* ---- Fencing on request ---- */
 
@@ -368,27 +368,27 @@ bool qd_vote_outlives(const struct qd_state *state);
  * Whether a request to fence a node would be accepted, and if not, why. The values that report a
  * completed or running operation refer to the target's current incarnation.
  */
-enum qd_fence_answer {
-	QD_ASK_MAY,		/* QD_EV_FENCE would start the operation */
-	QD_ASK_DONE,		/* the node has already been fenced */
+enum qd_fence_status {
+	QD_FENCE_STATUS_ALLOWED,		/* QD_INPUT_FENCE_REQUEST would start the operation */
+	QD_FENCE_STATUS_DONE,		/* the node has already been fenced */
 	/* The node may still be running, but is cut off from shared storage. That is sufficient for
 	 * taking over its services. */
-	QD_ASK_LOCKED,
-	QD_ASK_RUNS,		/* the node is being fenced */
-	QD_ASK_MASTER_DOES,	/* another node is master, has evicted the node and fences it */
-	QD_ASK_NOT_MASTER,	/* another node is master and must be asked instead */
-	QD_ASK_NO_MASTER,	/* no master has been elected yet */
+	QD_FENCE_STATUS_FABRIC_FENCED,
+	QD_FENCE_STATUS_IN_PROGRESS,		/* the node is being fenced */
+	QD_FENCE_STATUS_MASTER_FENCES,	/* another node is master, has evicted the node and fences it */
+	QD_FENCE_STATUS_NOT_MASTER,	/* another node is master and must be asked instead */
+	QD_FENCE_STATUS_NO_MASTER,	/* no master has been elected yet */
 	/* This node is not quorate, is stopping, or has not recovered from a lapse of its
 	 * heartbeats. */
-	QD_ASK_NO_QUORUM,
-	QD_ASK_NO_SUCH_NODE,	/* the node is not configured */
-	QD_ASK_MYSELF,		/* the target is this node */
-	QD_ASK_UNSEEN,		/* no valid block has been read from the node's slot */
-	QD_ASK_OFF,		/* fencing is disabled by fence="none" or fence="kill" */
-	QD_ASK_UNDEFINED,	/* the node has no fence method */
+	QD_FENCE_STATUS_NO_QUORUM,
+	QD_FENCE_STATUS_NO_SUCH_NODE,	/* the node is not configured */
+	QD_FENCE_STATUS_SELF,		/* the target is this node */
+	QD_FENCE_STATUS_UNSEEN,		/* no valid block has been read from the node's slot */
+	QD_FENCE_STATUS_OFF,		/* fencing is disabled by fence="none" or fence="kill" */
+	QD_FENCE_STATUS_UNDEFINED,	/* the node has no fence method */
 	/* Poison-pill fencing is impossible, because the node's watchdog is not known to be
 	 * armed. */
-	QD_ASK_UNARMED,
+	QD_FENCE_STATUS_UNARMED,
 };
 
 /**
@@ -398,7 +398,7 @@ enum qd_fence_answer {
  * @param node_id      the target; any value is allowed
  * @param poison_pill  true to ask for poison-pill fencing, regardless of the fence= setting
  */
-enum qd_fence_answer qd_fence_ask(const struct qd_state *state, uint32_t node_id, bool lun);
+enum qd_fence_status qd_fence_check(const struct qd_state *state, uint32_t node_id, bool poison_pill);
 
 /**
  * Check whether a peer may still be running, in which case an administrator must not confirm that
@@ -408,7 +408,7 @@ enum qd_fence_answer qd_fence_ask(const struct qd_state *state, uint32_t node_id
  * @return true if the peer has written to its slot and has not yet been seen to miss heartbeats for
  *         its heartbeat_timeout; in outage mode, true if it is in corosync's membership
  */
-bool qd_fence_still_beats(const struct qd_state *state, uint32_t node_id);
+bool qd_peer_may_be_running(const struct qd_state *state, uint32_t node_id);
 
 /* ---- Other queries ---- */
 
@@ -426,27 +426,27 @@ bool qd_fencing_suspended(const struct qd_state *state, uint64_t now_ms);
  * Return true if the block's state is active (initializing, running or master) and its writer is
  * too old to advertise an eviction_timeout. CMAN's qdiskd is such a daemon.
  */
-bool qd_block_older(const struct qd_block *b);
+bool qd_block_from_older_daemon(const struct qd_block *b);
 
 /** Return true if a peer that runs such an older daemon is currently writing heartbeats. */
-bool qd_older_beats(const struct qd_state *state);
+bool qd_older_daemon_is_running(const struct qd_state *state);
 
 /**
  * Get the timeout that the watchdog must have now, in milliseconds. After a reload, a longer
  * timeout takes effect only once this node has read the new timings back from its slot.
  */
-uint32_t qd_watchdog_ms(const struct qd_state *state);
+uint32_t qd_enforced_watchdog_ms(const struct qd_state *state);
 
 /**
  * Get this node's heartbeat age: the milliseconds since its last successful write began, or since
  * its incarnation began if no write has succeeded yet.
  */
-uint64_t qd_silence(const struct qd_state *state, uint64_t now_ms);
+uint64_t qd_heartbeat_age_ms(const struct qd_state *state, uint64_t now_ms);
 
 /* ---- Descriptions: each function returns a static string, "unknown" for an invalid value ---- */
 
 /** Describe the reason for the state of the vote, such as "no master". */
-const char *qd_why_text(enum qd_why why);
+const char *qd_vote_reason_text(enum qd_vote_reason reason);
 
 /** Name the state of the vote in one word, such as "cast" or "withdrawn". */
 const char *qd_vote_text(enum qd_vote vote);
@@ -454,13 +454,13 @@ const char *qd_vote_text(enum qd_vote vote);
 /** Describe the reason for self-fencing, such as "evicted by the master". */
 const char *qd_self_fence_text(enum qd_self_fence reason);
 
-/** Describe the result of qd_fence_ask() to an administrator. */
-const char *qd_fence_answer_text(enum qd_fence_answer answer);
+/** Describe the result of qd_fence_check() to an administrator. */
+const char *qd_fence_status_text(enum qd_fence_status status);
 
 /**
  * Return the fixed code of a vote's reason, such as "no-master", or "unknown" if `why` is out of
  * range. Scripts and metrics depend on these codes; qdisk-tool(8) lists them.
  */
-const char *qd_why_code(enum qd_why why);
+const char *qd_why_code(enum qd_vote_reason reason);
 
 #endif

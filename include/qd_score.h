@@ -80,7 +80,7 @@ void qd_score_init(struct qd_score *score, const struct qd_config *config,
  *                              heuristics begin up if it was, and down otherwise.
  */
 void qd_score_change(struct qd_score *score, const struct qd_config *from,
-		     const struct qd_config *to, const struct qd_params *params, bool was_fit,
+		     const struct qd_config *to, const struct qd_params *params, bool score_was_sufficient,
 		     uint64_t now_ms);
 
 /**

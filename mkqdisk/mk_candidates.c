@@ -32,15 +32,15 @@ static bool content_text(const struct discover_probe *probe, char ret_text[MK_US
 {
 	struct qd_label label = probe->label;
 
-	if (probe->why == QD_FINE)
+	if (probe->corruption == QD_CORRUPT_NONE)
 		(void)snprintf(ret_text, MK_USE_MAX, "quorum disk '%s', made by %s", label.name,
 			       label.host);
 	else
 		(void)snprintf(ret_text, MK_USE_MAX, "%s", probe->content.text);
-	return probe->why == QD_FINE || probe->content.found;
+	return probe->corruption == QD_CORRUPT_NONE || probe->content.found;
 }
 
-static void device_tell(void *arg, const char *path, const struct discover_probe *probe)
+static void on_device(void *arg, const char *path, const struct discover_probe *probe)
 {
 	struct lines *all = arg;
 	struct mk_options o = *all->options;
@@ -110,14 +110,14 @@ int mk_candidates(const struct mk_options *o)
 	int error;
 
 	all = (struct lines){ .options = o };
-	error = discover_all(&o->roots, device_tell, &all);
+	error = discover_all(&o->roots, on_device, &all);
 	if (error < 0)
-		return mk_say("devices cannot be listed: %s", device_error(-error));
+		return mk_warn("devices cannot be listed: %s", device_error(-error));
 	for (enum kind kind = KIND_EMPTY; kind < KIND_COUNT; kind++)
 		lines_print(&all, kind);
 	if (all.more > 0)
-		mk_say("%u more devices than can be listed", all.more);
+		mk_warn("%u more devices than can be listed", all.more);
 	if (all.count == 0)
-		mk_say("no block device of 72 KiB or more is here");
+		mk_warn("no block device of 72 KiB or more is here");
 	return all.count > 0 ? 0 : MK_EXIT_REFUSED;
 }

@@ -15,7 +15,7 @@ static int area_is_blank(const struct qd_device *device)
 	static const uint8_t zeros[CHUNK_BYTES];
 	static uint8_t bytes[CHUNK_BYTES];
 	const uint64_t readable = device->size - device->size % device->sector_size;
-	const uint64_t end = readable < QD_DIARY_END ? readable : QD_DIARY_END;
+	const uint64_t end = readable < QD_EVENTLOG_END ? readable : QD_EVENTLOG_END;
 
 	for (uint64_t offset = 0; offset < end; offset += CHUNK_BYTES) {
 		size_t size = end - offset < CHUNK_BYTES ? (size_t)(end - offset) : CHUNK_BYTES;
@@ -42,9 +42,9 @@ static enum mk_content unrecognized_content(const struct mk_options *o)
 	if (result == 1)
 		return MK_CONTENT_NONE;
 	if (result == 0)
-		mk_say("%s holds data of an unknown format", o->device);
+		mk_warn("%s holds data of an unknown format", o->device);
 	else
-		mk_say("%s may hold data: it cannot be read: %s", o->device, device_error(-result));
+		mk_warn("%s may hold data: it cannot be read: %s", o->device, device_error(-result));
 	return MK_CONTENT_DATA;
 }
 
@@ -52,16 +52,16 @@ enum mk_content mk_content_check(const struct mk_options *o, const struct discov
 {
 	char created[MK_TIME_MAX];
 
-	if (probe->why == QD_FINE) {
+	if (probe->corruption == QD_CORRUPT_NONE) {
 		mk_time_text(probe->label.created_s, created);
-		mk_say("%s holds a quorum disk labelled '%s', made by %s on %s", o->device,
+		mk_warn("%s holds a quorum disk labelled '%s', made by %s on %s", o->device,
 		       probe->label.name, probe->label.host, created);
 	}
 	if (probe->content.found) {
-		mk_say("%s holds %s", o->device, probe->content.text);
+		mk_warn("%s holds %s", o->device, probe->content.text);
 		return MK_CONTENT_DATA;
 	}
-	if (probe->why != QD_FINE)
+	if (probe->corruption != QD_CORRUPT_NONE)
 		return unrecognized_content(o);
 	return discover_label_matches(probe->label.name, o->label) ? MK_CONTENT_SAME_LABEL
 								   : MK_CONTENT_DATA;

@@ -61,7 +61,7 @@ bool mk_use_local(const struct mk_options *o, const struct discover_probe *probe
 
 /* ---- Heartbeats ---- */
 
-static void beat_text(const struct qd_slot *slot, uint32_t node_id, char ret_text[MK_USE_MAX])
+static void heartbeat_text(const struct qd_slot *slot, uint32_t node_id, char ret_text[MK_USE_MAX])
 {
 	const char *name = slot->block.ext.node_name;
 
@@ -72,7 +72,7 @@ static void beat_text(const struct qd_slot *slot, uint32_t node_id, char ret_tex
 			       name[0] ? " " : "", name, qd_state_text(slot->block.state));
 }
 
-int mk_use_beating(const struct mk_options *o, const struct discover_probe *probe,
+int mk_use_heartbeats(const struct mk_options *o, const struct discover_probe *probe,
 		   char ret_text[MK_USE_MAX])
 {
 	static struct node_slots before, now; /* large */
@@ -84,15 +84,15 @@ int mk_use_beating(const struct mk_options *o, const struct discover_probe *prob
 	bool last = wait_ms == 0;
 
 	if (!last)
-		mk_say("%s: nodes have written here; watching for beats for %u.%u s", o->device,
+		mk_warn("%s: nodes have written here; watching for beats for %u.%u s", o->device,
 		       wait_ms / 1000, wait_ms % 1000 / 100);
 	while (!last && !error) {
 		clock_pause(WATCH_STEP_MS);
 		last = clock_now_ms() >= end_ms;
 		error = node_slots_read(o->device, capacity, &now);
 		for (uint32_t i = 0; !error && i < capacity; i++) {
-			if (qd_slot_beaten(&before.slot[i], &now.slot[i])) {
-				beat_text(&now.slot[i], i + 1, ret_text);
+			if (qd_slot_has_new_heartbeat(&before.slot[i], &now.slot[i])) {
+				heartbeat_text(&now.slot[i], i + 1, ret_text);
 				return 1;
 			}
 		}

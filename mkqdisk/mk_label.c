@@ -28,27 +28,27 @@ static enum answer question_ask(const struct mk_options *o)
 /*
  * Report how the device is in use. Return true if that forbids writing, as it does without --force.
  */
-static bool use_forbids(const struct mk_options *o, const char *who)
+static bool use_forbids(const struct mk_options *o, const char *usage)
 {
 	if (o->force)
-		return !mk_say("%s: %s; --force: destroyed all the same", o->device, who);
-	return mk_say("%s is in use: %s; nothing was written; free it first, or destroy what is "
+		return !mk_warn("%s: %s; --force: destroyed all the same", o->device, usage);
+	return mk_warn("%s is in use: %s; nothing was written; free it first, or destroy what is "
 		      "there with --force --overwrite",
-		      o->device, who);
+		      o->device, usage);
 }
 
 static bool device_free_to_write(const struct mk_options *o, const struct discover_probe *p)
 {
-	char who[MK_USE_MAX];
-	int beating;
+	char usage[MK_USE_MAX];
+	int heartbeats;
 
-	if (mk_use_local(o, p, who) && use_forbids(o, who))
+	if (mk_use_local(o, p, usage) && use_forbids(o, usage))
 		return false;
-	beating = mk_use_beating(o, p, who);
-	if (beating < 0)
-		return !mk_say("%s: status blocks cannot be read: %s", o->device,
-			       device_error(-beating));
-	return beating == 0 || !use_forbids(o, who);
+	heartbeats = mk_use_heartbeats(o, p, usage);
+	if (heartbeats < 0)
+		return !mk_warn("%s: status blocks cannot be read: %s", o->device,
+			       device_error(-heartbeats));
+	return heartbeats == 0 || !use_forbids(o, usage);
 }
 
 /* No option overrides this check: a quorum disk on such a device allows two quorate partitions. */
@@ -58,29 +58,29 @@ static bool device_is_suitable(const struct mk_options *o, const struct discover
 
 	if (kind == CHECK_DISK)
 		return true;
-	mk_say("%s is %s; nothing was written; %s", o->device, check_kind_problem(kind),
+	mk_warn("%s is %s; nothing was written; %s", o->device, check_kind_problem(kind),
 	       check_kind_remedy(kind));
 	return false;
 }
 
-static bool label_fits(const struct mk_options *o)
+static bool label_is_valid(const struct mk_options *o)
 {
 	if (o->label[0] == 0)
-		return !mk_say("label '' is empty; give 1 to %u characters", QD_LABEL_WRITE_MAX);
+		return !mk_warn("label '' is empty; give 1 to %u characters", QD_LABEL_WRITE_MAX);
 	if (strlen(o->label) > QD_LABEL_WRITE_MAX)
-		mk_say("label '%s' is cut to its first %u bytes", o->label, QD_LABEL_WRITE_MAX);
+		mk_warn("label '%s' is cut to its first %u bytes", o->label, QD_LABEL_WRITE_MAX);
 	return true;
 }
 
 /* Return true if the device can be read and is not in use. Otherwise print the reason. */
 static bool device_is_available(const struct mk_options *o, const struct discover_probe *p)
 {
-	char why[DISCOVER_WHY_MAX];
+	char reason[DISCOVER_REASON_MAX];
 
 	if (p->error == 0)
 		return device_free_to_write(o, p);
-	discover_probe_text(o->device, p, why, sizeof(why));
-	mk_say("%s", why);
+	discover_probe_text(o->device, p, reason, sizeof(reason));
+	mk_warn("%s", reason);
 	return false;
 }
 
@@ -105,7 +105,7 @@ static int confirm_and_write(const struct mk_options *o, const struct discover_p
 		return 0;
 	case ANSWER_NONE:
 		printf("\n");
-		return mk_say("nobody has answered, nothing was written; a script needs -y");
+		return mk_warn("nobody has answered, nothing was written; a script needs -y");
 	case ANSWER_YES:
 		break;
 	}
@@ -113,7 +113,7 @@ static int confirm_and_write(const struct mk_options *o, const struct discover_p
 		return MK_EXIT_REFUSED;
 
 	if (!destruction_is_confirmed(o, content))
-		return mk_say("%s is not blank; nothing was written; check that it is the right "
+		return mk_warn("%s is not blank; nothing was written; check that it is the right "
 			      "device, and add --overwrite to destroy its contents",
 			      o->device);
 	return mk_write(o, probe);
@@ -125,13 +125,13 @@ int mk_label(const struct mk_options *o)
 	struct discover_probe probe;
 	int error;
 
-	if (!label_fits(o))
+	if (!label_is_valid(o))
 		return MK_EXIT_REFUSED;
 	if (!o->dry_run)
 		printf("Writing new quorum disk label '%s' to %s.\n", o->label, o->device);
 	error = discover_probe(o->device, &probe);
 	if (error < 0)
-		return mk_say("%s cannot be examined: %s", o->device, device_error(-error));
+		return mk_warn("%s cannot be examined: %s", o->device, device_error(-error));
 	if (!device_is_suitable(o, &probe))
 		return MK_EXIT_REFUSED;
 	if (probe.error == 0)

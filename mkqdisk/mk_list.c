@@ -7,25 +7,25 @@
 
 #include "mkqdisk.h"
 
-static void lun_print(const struct mk_options *o, const struct discover_lun *lun)
+static void disk_print(const struct mk_options *o, const struct discover_disk *disk)
 {
 	static struct discover_paths paths; /* large */
-	struct qd_label label = lun->probe.label;
+	struct qd_label label = disk->probe.label;
 	char created[MK_TIME_MAX], uuid[DISCOVER_UUID_MAX];
 
 	mk_time_text(label.created_s, created);
-	discover_paths(&o->roots, lun->probe.rdev, &paths);
+	discover_paths(&o->roots, disk->probe.rdev, &paths);
 	for (unsigned i = 0; i < paths.count; i++)
 		printf("%s:\n", paths.path[i]);
 	if (paths.count == 0)
-		printf("%s:\n", lun->path);
+		printf("%s:\n", disk->path);
 	printf("\tMagic:                %08x\n"
 	       "\tLabel:                %s\n"
 	       "\tCreated:              %s\n"
 	       "\tHost:                 %s\n"
 	       "\tKernel Sector Size:   %u\n"
 	       "\tRecorded Sector Size: %u\n",
-	       QD_MAGIC_LABEL, label.name, created, label.host, lun->probe.sector_size,
+	       QD_MAGIC_LABEL, label.name, created, label.host, disk->probe.sector_size,
 	       label.sector_size);
 	discover_uuid_text(label.uuid, uuid);
 	if (o->debug && label.has_ext) /* only with -d: scripts for CMAN parse the plain list */
@@ -57,31 +57,31 @@ static void block_print(const struct qd_block *b, const struct qd_latencies *l)
  * Print each status block whose state is not "none". A corrupt block is reported and does not
  * affect the others.
  */
-static void blocks_print(const struct discover_lun *lun)
+static void blocks_print(const struct discover_disk *disk)
 {
 	static uint8_t bytes[(QD_NODE_MAX + 1) * QD_SLOT_BYTES];
-	const uint32_t capacity = qd_label_capacity(&lun->probe.label);
+	const uint32_t capacity = qd_label_capacity(&disk->probe.label);
 	const size_t size = (size_t)(capacity + 1) * QD_SLOT_BYTES;
-	int error = size <= lun->probe.size ? discover_read(lun->path, 0, bytes, size) : -ENOSPC;
+	int error = size <= disk->probe.size ? discover_read(disk->path, 0, bytes, size) : -ENOSPC;
 
 	if (error < 0)
-		mk_say("%s: status blocks cannot be read: %s", lun->path, device_error(-error));
+		mk_warn("%s: status blocks cannot be read: %s", disk->path, device_error(-error));
 	for (uint32_t id = 1; error == 0 && id <= capacity; id++) {
 		const uint8_t *slot = &bytes[id * QD_SLOT_BYTES];
 		const struct qd_latencies latencies = qd_block_latencies(slot);
 		struct qd_block block;
-		enum qd_corrupt why = qd_block_decode(slot, QD_SLOT_BYTES, id, &block);
+		enum qd_corrupt reason = qd_block_decode(slot, QD_SLOT_BYTES, id, &block);
 
-		if (why != QD_FINE)
-			mk_say("%s: status block of node %u: %s", lun->path, id,
-			       qd_corrupt_text(why));
+		if (reason != QD_CORRUPT_NONE)
+			mk_warn("%s: status block of node %u: %s", disk->path, id,
+			       qd_corrupt_text(reason));
 		else if (block.state != QD_STATE_NONE)
 			block_print(&block, &latencies);
 	}
 }
 
 /* Return true if the error means that the scan worked, but did not find exactly one disk. */
-static bool answer_not_one(int error)
+static bool is_match_count_error(int error)
 {
 	return error == -ENODEV || error == -ENOTUNIQ || error == -EEXIST || error == -EMLINK;
 }
@@ -91,28 +91,28 @@ int mk_list(const struct mk_options *o)
 	static struct discover_list all, *const list = &all; /* large */
 	int error = o->find ? discover_by_label(&o->roots, o->find, list)
 			    : discover_scan(&o->roots, list);
-	char why[DISCOVER_WHY_MAX];
+	char reason[DISCOVER_REASON_MAX];
 
 	if (error == 0 && o->find)
 		error = discover_single(list);
-	if (error < 0 && !(o->find && answer_not_one(error)))
-		return mk_say("devices cannot be listed from %s: %s",
+	if (error < 0 && !(o->find && is_match_count_error(error)))
+		return mk_warn("devices cannot be listed from %s: %s",
 			      o->roots.partitions ? o->roots.partitions : "/proc/partitions",
 			      device_error(-error));
 	for (unsigned i = 0; i < list->count; i++) {
-		lun_print(o, &list->lun[i]);
+		disk_print(o, &list->disk[i]);
 		if (o->debug >= MK_DEBUG_STATUS)
-			blocks_print(&list->lun[i]);
+			blocks_print(&list->disk[i]);
 	}
 	for (unsigned i = 0; i < list->skip_count; i++)
-		mk_say("%s; not listed", list->skip[i]);
+		mk_warn("%s; not listed", list->skip[i]);
 	if (error < 0) {
-		discover_explain(error, o->find, list, why, sizeof(why));
-		mk_say("%s", why);
+		discover_explain(error, o->find, list, reason, sizeof(reason));
+		mk_warn("%s", reason);
 	}
 	if (!o->find && list->count == 0)
-		mk_say("no quorum disk found");
+		mk_warn("no quorum disk found");
 	if (list->more > 0)
-		mk_say("%u more devices than can be listed", list->more);
+		mk_warn("%u more devices than can be listed", list->more);
 	return list->count > 0 ? 0 : MK_EXIT_REFUSED;
 }

@@ -41,10 +41,10 @@ static int label_write(const struct qd_device *device, const uint8_t *bytes)
 /*
  * Return true if a write succeeded. Otherwise print the error, with `message` as its description.
  */
-static bool written(const struct mk_options *o, int error, const char *or_what)
+static bool written(const struct mk_options *o, int error, const char *message)
 {
 	if (error < 0)
-		mk_say("%s: %s: %s; it has no valid label now", o->device, or_what,
+		mk_warn("%s: %s: %s; it has no valid label now", o->device, message,
 		       error == -EILSEQ ? "what was read back is not what was written"
 					: device_error(-error));
 	return error == 0;
@@ -60,7 +60,7 @@ static bool blocks_write(const struct mk_options *o, const struct qd_device *dev
 	for (uint32_t id = 1; id <= capacity; id++) {
 		struct qd_block block = { .node_id = id, .wall_s = wall_s, .state = QD_STATE_NONE };
 
-		if (id <= QD_NODE_LEGACY)
+		if (id <= QD_NODE_MAX_CMAN)
 			printf("Initializing status block for node %u...\n", id);
 		qd_block_encode(&block, bytes, sizeof(bytes));
 		error = slot_write(device, id, bytes);
@@ -73,15 +73,15 @@ static bool blocks_write(const struct mk_options *o, const struct qd_device *dev
 }
 
 /* Erase the event log, so that no events of an earlier quorum disk remain. */
-static bool diary_erase(const struct mk_options *o, const struct qd_device *device)
+static bool eventlog_erase(const struct mk_options *o, const struct qd_device *device)
 {
-	static const uint8_t nothing[QD_DIARY_BYTES];
+	static const uint8_t nothing[QD_EVENTLOG_BYTES];
 	int error = 0;
 
-	if (device->size < QD_DIARY_END)
+	if (device->size < QD_EVENTLOG_END)
 		return true; /* the device is too small for an event log */
 	for (uint32_t id = 1; id <= QD_NODE_MAX && error == 0; id++)
-		error = device_write(device, qd_diary_offset(id), nothing, sizeof(nothing));
+		error = device_write(device, qd_eventlog_offset(id), nothing, sizeof(nothing));
 	return written(o, error, "the diary cannot be erased");
 }
 
@@ -92,19 +92,19 @@ static bool diary_erase(const struct mk_options *o, const struct qd_device *devi
  */
 static void replaces_fill(const struct discover_probe *before, struct qd_label *label)
 {
-	struct known_disk known;
+	struct disk_identity current;
 	unsigned n = 0;
 
-	if (before->why == QD_FINE)
+	if (before->corruption == QD_CORRUPT_NONE)
 		qd_label_identity(&before->label, label->replaces[n++]);
-	if (known_read(KNOWN_FILE, &known) < 0)
-		mk_say("%s cannot be read: the label does not say which disk it replaces",
-		       KNOWN_FILE);
-	if (known.name[0] && !qd_label_replaces(label, known.identity))
-		memcpy(label->replaces[n++], known.identity, QD_UUID_LEN);
+	if (disk_identity_read(DISK_IDENTITY_FILE, &current) < 0)
+		mk_warn("%s cannot be read: the label does not say which disk it replaces",
+		       DISK_IDENTITY_FILE);
+	if (current.name[0] && !qd_label_replaces(label, current.identity))
+		memcpy(label->replaces[n++], current.identity, QD_UUID_LEN);
 	/* Add that disk's predecessors: a node that has been off may know only one of those. */
 	for (unsigned i = 0; n < QD_REPLACES_MAX; i++)
-		memcpy(label->replaces[n++], known.replaces[i], QD_UUID_LEN);
+		memcpy(label->replaces[n++], current.replaces[i], QD_UUID_LEN);
 }
 
 /* Make a label with a random UUID as in RFC 4122. */
@@ -133,7 +133,7 @@ static bool device_prepare(const struct mk_options *o, const struct qd_device *d
 	int error = label_write(device, nothing);
 
 	if (error < 0)
-		return !mk_say("%s: the old label cannot be erased: %s", o->device,
+		return !mk_warn("%s: the old label cannot be erased: %s", o->device,
 			       error == -EILSEQ ? "it is still there" : device_error(-error));
 	return written(o, device_erase_signatures(o->device), "what was on it cannot be erased");
 }
@@ -147,8 +147,8 @@ static int device_write_all(const struct mk_options *o, const struct qd_device *
 	int error = label_make(o, device, before, wall_s, &label);
 
 	if (error < 0)
-		return mk_say("%s: no label can be made: %s", o->device, device_error(-error));
-	if (!device_prepare(o, device) || !diary_erase(o, device) ||
+		return mk_warn("%s: no label can be made: %s", o->device, device_error(-error));
+	if (!device_prepare(o, device) || !eventlog_erase(o, device) ||
 	    !blocks_write(o, device, wall_s))
 		return MK_EXIT_REFUSED;
 	qd_label_encode(&label, bytes, sizeof(bytes));
@@ -164,14 +164,14 @@ int mk_write(const struct mk_options *o, const struct discover_probe *probe)
 	int code;
 
 	if (error < 0)
-		return mk_say("%s cannot be opened for writing: %s; nothing was written", o->device,
+		return mk_warn("%s cannot be opened for writing: %s; nothing was written", o->device,
 			      device_error(-error));
 	if (device.rdev != probe->rdev) {
-		code = mk_say("%s is another device now; nothing was written", o->device);
+		code = mk_warn("%s is another device now; nothing was written", o->device);
 	} else {
-		if (probe->why == QD_FINE)
+		if (probe->corruption == QD_CORRUPT_NONE)
 			printf("Warning: Initializing previously initialized partition\n");
-		else if (probe->why == QD_BAD_RHCM12)
+		else if (probe->corruption == QD_BAD_RHCM12)
 			printf("Warning: Red Hat Cluster Manager 1.2.x header found\n");
 		code = device_write_all(o, &device, probe);
 	}

@@ -14,7 +14,7 @@
 
 #include "mkqdisk.h"
 
-int mk_say(const char *format, ...)
+int mk_warn(const char *format, ...)
 {
 	va_list args;
 
@@ -62,7 +62,7 @@ static bool option_long(struct mk_options *o, const char *program, const char *n
 static bool options_parse(int argc, char **argv, struct mk_options *ret)
 {
 	struct mk_options o = { .debug = 0 };
-	bool fine = true;
+	bool valid = true;
 	int letter;
 
 	optind = 0; /* reinitialize getopt() */
@@ -78,34 +78,34 @@ static bool options_parse(int argc, char **argv, struct mk_options *ret)
 		else if (letter == 'l')
 			o.label = optarg;
 		else if (letter == '?' || (letter == '-' && !option_long(&o, argv[0], optarg)))
-			fine = false;
+			valid = false;
 	}
 	*ret = o;
-	return fine;
+	return valid;
 }
 
 static int run(int argc, char **argv)
 {
 	static const char usage[] = "usage: mkqdisk -L | -f <label> | -c <device> -l <label>";
 	struct mk_options o;
-	bool fine;
+	bool valid;
 
 	/*
 	 * Parse twice, because CMAN's mkqdisk does so and therefore reports an invalid option
 	 * twice.
 	 */
 	(void)options_parse(argc, argv, &o);
-	fine = options_parse(argc, argv, &o);
-	if (fine && o.help) {
+	valid = options_parse(argc, argv, &o);
+	if (valid && o.help) {
 		printf("%s [-d]\n", usage);
 		return 0;
 	}
-	if (!fine || (!o.list && !o.find && !o.candidates && !o.device && !o.label)) {
+	if (!valid || (!o.list && !o.find && !o.candidates && !o.device && !o.label)) {
 		printf("%s\n", usage);
 		return 1;
 	}
 	for (int i = optind; i < argc; i++)
-		mk_say("argument '%s' belongs to no option and is ignored", argv[i]);
+		mk_warn("argument '%s' belongs to no option and is ignored", argv[i]);
 	o.roots.partitions = getenv("QDISK_PARTITIONS");
 	if (o.candidates)
 		return mk_candidates(&o);
@@ -126,6 +126,6 @@ int main(int argc, char **argv)
 	printf("mkqdisk v%s\n\n", QD_VERSION);
 	code = run(argc, argv);
 	if ((fflush(stdout) == EOF || ferror(stdout)) && code == 0)
-		return mk_say("cannot write to standard output: %m");
+		return mk_warn("cannot write to standard output: %m");
 	return code;
 }

@@ -1,6 +1,6 @@
 /* Declarations shared by the source files of mkqdisk. */
-#ifndef MKQDISK_H
-#define MKQDISK_H
+#ifndef QD_MKQDISK_MKQDISK_H
+#define QD_MKQDISK_MKQDISK_H
 
 #include "disk/discover.h"
 
@@ -24,7 +24,7 @@ struct mk_options {
 };
 
 /** Print "mkqdisk: " and the message on stderr. Return MK_EXIT_REFUSED. */
-__attribute__((format(printf, 1, 2))) int mk_say(const char *format, ...);
+__attribute__((format(printf, 1, 2))) int mk_warn(const char *format, ...);
 
 /**
  * Format a time, in seconds since the epoch, like ctime(3) but without the newline. A time that
@@ -91,7 +91,7 @@ bool mk_use_local(const struct mk_options *o, const struct discover_probe *probe
  * @param[out] ret_text  names the node; set only if 1 is returned
  * @return 1 if there was a heartbeat, 0 if there was none, or a negative errno
  */
-int mk_use_beating(const struct mk_options *o, const struct discover_probe *probe,
+int mk_use_heartbeats(const struct mk_options *o, const struct discover_probe *probe,
 		   char ret_text[MK_USE_MAX]);
 
 /**

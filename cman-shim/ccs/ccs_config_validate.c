@@ -45,7 +45,7 @@ static void usage(FILE *to)
 		    to);
 }
 
-static _Noreturn void refuse(const char *text)
+static _Noreturn void usage_error(const char *text)
 {
 	(void)fprintf(stderr, "ccs_config_validate: %s\n", text);
 	exit(USAGE);
@@ -59,7 +59,7 @@ static unsigned long parse_version(const char *text)
 	errno = 0;
 	version = strtoul(text, &end, 10);
 	if (errno || end == text || *end || text[0] == '-')
-		refuse("-R needs a number; allowed: a config_version, or 0 for none");
+		usage_error("-R needs a number; allowed: a config_version, or 0 for none");
 	return version;
 }
 
@@ -93,11 +93,11 @@ static void parse_options(int argc, char **argv, struct options *o)
 			break;
 		case 'C':
 			if (strcmp(optarg, "xmlconfig") != 0)
-				refuse("-C: allowed: xmlconfig");
+				usage_error("-C: allowed: xmlconfig");
 			o->sources++;
 			break;
 		case 'r':
-			refuse("-r: corosync 3 does not hold cluster.conf; validate the file: -f "
+			usage_error("-r: corosync 3 does not hold cluster.conf; validate the file: -f "
 			       "FILE");
 		case 'R':
 			o->newer_than = parse_version(optarg);
@@ -112,18 +112,18 @@ static void parse_options(int argc, char **argv, struct options *o)
 		}
 	}
 	if (optind < argc)
-		refuse("an argument without an option; the file is named with -f");
+		usage_error("an argument without an option; the file is named with -f");
 	if (o->verbose && o->quiet)
-		refuse("-v and -q exclude each other");
+		usage_error("-v and -q exclude each other");
 	if (o->sources > 1)
-		refuse("only one of -f, -l, -r and -C is allowed");
+		usage_error("only one of -f, -l, -r and -C is allowed");
 }
 
 /*
  * Print a parser error, which has the form "FILE:LINE: TEXT" or "FILE: TEXT", in CMAN's format.
  * Scripts match its wording, including the file name "tempfile".
  */
-static void tell_refusal(const char *file, const char *error)
+static void print_validity_error(const char *file, const char *error)
 {
 	char *text = strstr(error + strlen(file), ": ");
 	unsigned long line = strtoul(error + strlen(file) + 1, NULL, 10);
@@ -133,7 +133,7 @@ static void tell_refusal(const char *file, const char *error)
 }
 
 /* Check the version: a valid file may still be too old. */
-static int judge_version(const struct options *o, const struct qd_config *config)
+static int check_version(const struct options *o, const struct qd_config *config)
 {
 	if (o->newer_than == 0)
 		return VALID;
@@ -153,7 +153,7 @@ static int fail(const struct options *o, int status, char *errors)
 
 	while ((line = strsep(&errors, "\n"))) {
 		if (status == -EINVAL || status == -EBADMSG)
-			tell_refusal(o->file, line);
+			print_validity_error(o->file, line);
 		else
 			(void)puts(line);
 	}
@@ -178,5 +178,5 @@ int main(int argc, char **argv)
 		(void)puts(config.notice[i].text);
 	if (!o.quiet)
 		(void)puts("Configuration validates");
-	return judge_version(&o, &config);
+	return check_version(&o, &config);
 }

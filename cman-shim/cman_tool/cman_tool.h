@@ -2,8 +2,8 @@
  * Declarations shared by the source files of cman_tool. Output, spacing and exit codes are those of
  * CMAN's cman_tool, because scripts parse them. They are specified in cman_tool(8).
  */
-#ifndef CMAN_TOOL_H
-#define CMAN_TOOL_H
+#ifndef QD_CMAN_TOOL_CMAN_TOOL_H
+#define QD_CMAN_TOOL_CMAN_TOOL_H
 
 #include <stdbool.h>
 #include <stdint.h>

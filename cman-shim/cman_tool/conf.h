@@ -1,8 +1,8 @@
 /*
  * cman_tool: identifies the local node in cluster.conf, and generates corosync.conf from that file.
  */
-#ifndef CMAN_TOOL_CONF_H
-#define CMAN_TOOL_CONF_H
+#ifndef QD_CMAN_TOOL_CONF_H
+#define QD_CMAN_TOOL_CONF_H
 
 #include "cman_tool.h"
 #include "params/corosync_conf.h"
@@ -39,7 +39,7 @@ int cman_tool_node_by_host(const struct qd_config *config, const char *host);
  *
  * @return the node's index in config->node, or -1 with CMAN's message in `error`
  */
-int cman_tool_node_here(const struct cman_tool_options *o, const struct qd_config *config,
+int cman_tool_local_node(const struct cman_tool_options *o, const struct qd_config *config,
 			char *error, size_t error_size);
 
 /**

@@ -86,7 +86,7 @@ static void print_flags(FILE *out, int flags)
 	static const struct {
 		int flag;
 		const char *word;
-	} words[] = {
+	} flag_names[] = {
 		{ CMAN_EXTRA_FLAG_2NODE, "2node" },
 		{ CMAN_EXTRA_FLAG_SHUTDOWN, "Shutdown" },
 		{ CMAN_EXTRA_FLAG_ERROR, "Error" },
@@ -96,9 +96,9 @@ static void print_flags(FILE *out, int flags)
 	};
 
 	(void)fprintf(out, "Flags:");
-	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
-		if (flags & words[i].flag)
-			(void)fprintf(out, " %s", words[i].word);
+	for (size_t i = 0; i < sizeof(flag_names) / sizeof(flag_names[0]); i++) {
+		if (flags & flag_names[i].flag)
+			(void)fprintf(out, " %s", flag_names[i].word);
 	}
 	(void)fprintf(out, " \n");
 }
@@ -194,24 +194,24 @@ void cman_tool_print_row(FILE *out, const struct cman_tool_row *row, bool addres
 	(void)fprintf(out, "\n");
 }
 
-static void print_column(FILE *out, const struct cman_tool_row *row, const char *word)
+static void print_column(FILE *out, const struct cman_tool_row *row, const char *column)
 {
 	const int state = row->extra.cnx_state;
 	char text[INET6_ADDRSTRLEN];
 
-	if (strcmp(word, "id") == 0) {
+	if (strcmp(column, "id") == 0) {
 		(void)fprintf(out, "%u ", (unsigned)row->node.cn_nodeid);
-	} else if (strcmp(word, "name") == 0) {
+	} else if (strcmp(column, "name") == 0) {
 		(void)fprintf(out, "%s ", row->node.cn_name);
-	} else if (strcmp(word, "type") == 0) {
+	} else if (strcmp(column, "type") == 0) {
 		(void)fprintf(out, "%c ", state_letter(row->node.cn_member));
-	} else if (strcmp(word, "votes") == 0) {
+	} else if (strcmp(column, "votes") == 0) {
 		(void)fprintf(out, "%d ", row->extra.cnx_votes);
-	} else if (strcmp(word, "exp") == 0) {
+	} else if (strcmp(column, "exp") == 0) {
 		(void)fprintf(out, "%d ", row->extra.cnx_expected_votes);
-	} else if (strcmp(word, "state") == 0) {
+	} else if (strcmp(column, "state") == 0) {
 		(void)fprintf(out, "%s ", is_state(state) ? states[state].word : "Unknown");
-	} else if (strcmp(word, "addr") == 0) {
+	} else if (strcmp(column, "addr") == 0) {
 		for (int i = 0; i < row->address_count; i++) {
 			address_text(row->addresses[i].cna_address, text);
 			(void)fprintf(out, "%s%s", i ? "," : "", text);
@@ -222,13 +222,13 @@ static void print_column(FILE *out, const struct cman_tool_row *row, const char 
 
 void cman_tool_print_columns(FILE *out, const struct cman_tool_row *row, const char *columns)
 {
-	char word[8];
+	char column[8];
 
 	for (; *columns; columns += *columns == ',') {
 		const size_t length = strcspn(columns, ",");
 
-		(void)snprintf(word, sizeof(word), "%.*s", (int)length, columns);
-		print_column(out, row, word);
+		(void)snprintf(column, sizeof(column), "%.*s", (int)length, columns);
+		print_column(out, row, column);
 		columns += length;
 	}
 	(void)fprintf(out, "\n");

@@ -11,8 +11,8 @@
 /*
  * corosync needs about a second after its start before it responds, and longer on a busy machine.
  */
-#define COROSYNC_ANSWERS_MS 20000u
-#define ASK_AGAIN_MS	    100
+#define COROSYNC_START_TIMEOUT_MS 20000u
+#define POLL_INTERVAL_MS	    100
 
 /* Connect to the corosync that was just started. Return NULL, with errno set, if that fails. */
 static cman_handle_t await_corosync(uint64_t limit_ms)
@@ -22,7 +22,7 @@ static cman_handle_t await_corosync(uint64_t limit_ms)
 
 	while (!(handle = cman_admin_init(NULL)) && errno == ECONNREFUSED &&
 	       clock_now_ms() < end_ms)
-		clock_pause(ASK_AGAIN_MS);
+		clock_pause(POLL_INTERVAL_MS);
 	return handle;
 }
 
@@ -31,7 +31,7 @@ static int start(const struct cman_tool_options *o, const struct cman_tool_conf 
 {
 	if (cman_tool_service_start(o, "corosync") != 0)
 		return EXIT_FAILURE;
-	*ret_handle = await_corosync(COROSYNC_ANSWERS_MS);
+	*ret_handle = await_corosync(COROSYNC_START_TIMEOUT_MS);
 	if (!*ret_handle)
 		return cman_tool_fail("corosync does not answer: %s; its log says why",
 				      cman_tool_error_text(errno));
@@ -41,7 +41,7 @@ static int start(const struct cman_tool_options *o, const struct cman_tool_conf 
 }
 
 /* Fail if corosync is already running, or if this user may not start it. Return the exit code. */
-static int refuse(void)
+static int check_can_join(void)
 {
 	cman_handle_t handle;
 
@@ -61,7 +61,7 @@ int cman_tool_join(const struct cman_tool_options *o)
 	static struct cman_tool_conf conf; /* large */
 	const uint64_t deadline_ms = cman_tool_deadline(o);
 	cman_handle_t handle = NULL;
-	int code = refuse();
+	int code = check_can_join();
 
 	if (code != EXIT_SUCCESS)
 		return code;

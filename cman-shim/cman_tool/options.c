@@ -179,7 +179,7 @@ static bool set_operation(struct cman_tool_options *o, const char *word)
 }
 
 /* Handle "remove" and "force", the operands of `leave`. Return false for any other argument. */
-static bool set_leave_word(struct cman_tool_options *o, const char *word)
+static bool set_leave_operand(struct cman_tool_options *o, const char *word)
 {
 	bool removed = strcmp(word, "remove") == 0, forced = strcmp(word, "force") == 0;
 
@@ -188,18 +188,18 @@ static bool set_leave_word(struct cman_tool_options *o, const char *word)
 	return removed || forced;
 }
 
-static bool parse_words(struct cman_tool_options *o, int argc, char **argv)
+static bool parse_operands(struct cman_tool_options *o, int argc, char **argv)
 {
-	const char *leave_word = NULL;
+	const char *leave_operand = NULL;
 
 	for (int i = optind; i < argc; i++) {
-		if (set_leave_word(o, argv[i]))
-			leave_word = argv[i];
+		if (set_leave_operand(o, argv[i]))
+			leave_operand = argv[i];
 		else if (!set_operation(o, argv[i]))
 			return false;
 	}
-	if (leave_word && o->operation != OPERATION_LEAVE)
-		return !cman_tool_fail("unknown option %s", leave_word);
+	if (leave_operand && o->operation != OPERATION_LEAVE)
+		return !cman_tool_fail("unknown option %s", leave_operand);
 	if (o->operation == OPERATION_NONE)
 		return !cman_tool_fail("no operation specified");
 	return true;
@@ -238,6 +238,6 @@ enum cman_tool_parse cman_tool_parse(int argc, char **argv, struct cman_tool_opt
 		if (result != PARSE_RUN)
 			return result;
 	}
-	return parse_words(ret_options, argc, argv) && check_together(ret_options) ? PARSE_RUN
+	return parse_operands(ret_options, argc, argv) && check_together(ret_options) ? PARSE_RUN
 										   : PARSE_ERROR;
 }

@@ -18,7 +18,7 @@ enum device {
  * Start qdiskd if a quorum disk was added, or else make it reload. If the disk was removed, there
  * is nothing to do: corosync has notified qdiskd, which then exits.
  */
-static int tell_qdiskd(const struct cman_tool_options *o, enum device device)
+static int update_qdiskd(const struct cman_tool_options *o, enum device device)
 {
 	if (device == DEVICE_NONE)
 		return 0;
@@ -31,7 +31,7 @@ static int tell_qdiskd(const struct cman_tool_options *o, enum device device)
  * Regenerate corosync.conf from cluster.conf, unless corosync.conf is maintained manually. In that
  * case the administrator has already edited it.
  */
-static int renew(const struct cman_tool_options *o, const cman_version_t *running,
+static int regenerate_conf(const struct cman_tool_options *o, const cman_version_t *running,
 		 enum device *ret_device)
 {
 	static struct cman_tool_conf conf; /* large */
@@ -58,12 +58,12 @@ static int reload(cman_handle_t handle, const struct cman_tool_options *o,
 	cman_version_t wanted = *running;
 	enum device device = DEVICE_UNKNOWN;
 
-	if (renew(o, running, &device) != EXIT_SUCCESS)
+	if (regenerate_conf(o, running, &device) != EXIT_SUCCESS)
 		return EXIT_FAILURE;
 	wanted.cv_config = 0;
 	if (cman_set_version(handle, &wanted) < 0)
 		return cman_tool_fail_errno("can't set version");
-	return tell_qdiskd(o, device) == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+	return update_qdiskd(o, device) == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
 int cman_tool_version(cman_handle_t handle, const struct cman_tool_options *o)

@@ -7,7 +7,7 @@
 
 #include "system/clock.h"
 
-#define ASK_AGAIN_MS 250
+#define POLL_INTERVAL_MS 250
 
 uint64_t cman_tool_deadline(const struct cman_tool_options *o)
 {
@@ -33,7 +33,7 @@ int cman_tool_await(cman_handle_t handle, bool quorate, uint64_t deadline_ms)
 			(void)fputs("Timed-out waiting for cluster\n", stderr);
 			return CMAN_TOOL_TIMED_OUT;
 		}
-		clock_pause(ASK_AGAIN_MS);
+		clock_pause(POLL_INTERVAL_MS);
 	}
 	return ready > 0 ? EXIT_SUCCESS : cman_tool_fail_errno("cman_get_node_count failed");
 }

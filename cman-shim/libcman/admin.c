@@ -20,14 +20,14 @@ static int set_votes(struct cman_stack *s, const struct cman_request *r)
 {
 	const uint32_t id = r->node_id ? r->node_id : s->node_id;
 	const struct table_node *node;
-	int error = r->number <= 0 ? -EINVAL : facts_read(s, FACTS_NODES);
+	int error = r->number <= 0 ? -EINVAL : cache_refresh(s, CACHE_NODES);
 
 	if (error)
 		return error;
-	node = table_by_id(&s->facts.table, id);
+	node = table_by_id(&s->cache.table, id);
 	if (!node || !node->member)
 		return node ? -ENOTCONN : -ENOENT;
-	return -text_errno(ASK(votequorum_setvotes(s->votes.handle, id, (unsigned)r->number)));
+	return -text_errno(CS_RETRY(votequorum_setvotes(s->votes.handle, id, (unsigned)r->number)));
 }
 
 CMAN_PUBLIC int cman_set_votes(cman_handle_t handle, int votes, int nodeid)
@@ -38,11 +38,11 @@ CMAN_PUBLIC int cman_set_votes(cman_handle_t handle, int votes, int nodeid)
 
 static int set_expected(struct cman_stack *s, const struct cman_request *r)
 {
-	int error = r->number <= 0 ? -EINVAL : facts_read(s, FACTS_MEMBER);
+	int error = r->number <= 0 ? -EINVAL : cache_refresh(s, CACHE_MEMBER);
 
 	if (error)
 		return error;
-	return -text_errno(ASK(votequorum_setexpected(s->votes.handle, (unsigned)r->number)));
+	return -text_errno(CS_RETRY(votequorum_setexpected(s->votes.handle, (unsigned)r->number)));
 }
 
 CMAN_PUBLIC int cman_set_expected_votes(cman_handle_t handle, int expected_votes)
@@ -55,17 +55,17 @@ CMAN_PUBLIC int cman_set_expected_votes(cman_handle_t handle, int expected_votes
 
 static int kill_node(struct cman_stack *s, const struct cman_request *r)
 {
-	int error = (int)r->node_id > 0 ? facts_read(s, FACTS_MEMBER | FACTS_NODES) : -EINVAL;
+	int error = (int)r->node_id > 0 ? cache_refresh(s, CACHE_MEMBER | CACHE_NODES) : -EINVAL;
 	const struct table_node *node;
 
 	if (!error)
-		error = facts_settle(s);
+		error = cache_wait_for_query(s);
 	if (error)
 		return error;
-	node = table_by_id(&s->facts.table, r->node_id);
+	node = table_by_id(&s->cache.table, r->node_id);
 	if (!node || !node->member)
 		return -EINVAL;
-	return -text_errno(ASK(corosync_cfg_kill_node(s->cfg.handle, r->node_id, KILL_REASON)));
+	return -text_errno(CS_RETRY(corosync_cfg_kill_node(s->cfg.handle, r->node_id, KILL_REASON)));
 }
 
 CMAN_PUBLIC int cman_kill_node(cman_handle_t handle, int nodeid)
@@ -82,7 +82,7 @@ CMAN_PUBLIC int cman_kill_node(cman_handle_t handle, int nodeid)
 static int shutdown_timeout(struct cman_stack *s, UNUSED const struct cman_request *r)
 {
 	uint64_t ms = 0;
-	int error = facts_settle(s);
+	int error = cache_wait_for_query(s);
 
 	if (!error)
 		error = stack_get_number(s, CMAN_KEY_SHUTDOWN_TIMEOUT, SHUTDOWN_TIMEOUT_MAX_MS,
@@ -91,7 +91,7 @@ static int shutdown_timeout(struct cman_stack *s, UNUSED const struct cman_reque
 		return error;
 	if (ms)
 		error = -text_errno(
-			ASK(cmap_set_uint32(s->cmap.handle, SHUTDOWN_TIMEOUT_KEY, (uint32_t)ms)));
+			CS_RETRY(cmap_set_uint32(s->cmap.handle, SHUTDOWN_TIMEOUT_KEY, (uint32_t)ms)));
 	else
 		error = stack_get_number(s, SHUTDOWN_TIMEOUT_KEY, INT_MAX, &ms);
 	if (error && error != -ENOENT)
@@ -105,7 +105,7 @@ static int shutdown_timeout(struct cman_stack *s, UNUSED const struct cman_reque
  */
 static int try_shutdown(struct cman_stack *s, const struct cman_request *r)
 {
-	cs_error_t rc = ASK(
+	cs_error_t rc = CS_RETRY(
 		corosync_cfg_try_shutdown(s->cfg.handle, (corosync_cfg_shutdown_flags_t)r->number));
 
 	if (rc == CS_ERR_LIBRARY)
@@ -131,7 +131,7 @@ CMAN_PUBLIC int cman_shutdown(cman_handle_t handle, int flags)
 /* As in CMAN, an error from the reply itself is not returned: a late reply simply has no effect. */
 static int reply(struct cman_stack *s, const struct cman_request *r)
 {
-	int error = facts_settle(s);
+	int error = cache_wait_for_query(s);
 
 	if (!error)
 		(void)corosync_cfg_replyto_shutdown(s->cfg.handle,
@@ -149,10 +149,10 @@ CMAN_PUBLIC int cman_replyto_shutdown(cman_handle_t handle, int yesno)
 /* Shut corosync down without consulting its clients. */
 static int leave(struct cman_stack *s, const struct cman_request *r)
 {
-	int error = facts_read(s, FACTS_MEMBER);
+	int error = cache_refresh(s, CACHE_MEMBER);
 
 	if (!error)
-		error = facts_settle(s);
+		error = cache_wait_for_query(s);
 	if (!error)
 		error = try_shutdown(s, r);
 	return error == -ENOENT ? -ENOTCONN : error;
@@ -173,17 +173,17 @@ static int set_version(struct cman_stack *s, const struct cman_request *r)
 	const unsigned wanted = (unsigned)r->number;
 	uint64_t running = 0;
 	cs_error_t rc;
-	int error = facts_read(s, FACTS_MEMBER);
+	int error = cache_refresh(s, CACHE_MEMBER);
 
 	if (!error)
-		error = facts_settle(s);
+		error = cache_wait_for_query(s);
 	if (!error)
 		error = stack_get_version(s, &running);
 	if (error || (wanted && wanted == running))
 		return error;
 	if (wanted && wanted < running)
 		return -EPERM;
-	rc = ASK(corosync_cfg_reload_config(s->cfg.handle));
+	rc = CS_RETRY(corosync_cfg_reload_config(s->cfg.handle));
 	error = rc == CS_ERR_INVALID_PARAM ? -ENOENT : -text_errno(rc);
 	if (!error)
 		error = stack_get_version(s, &running);
@@ -203,10 +203,10 @@ CMAN_PUBLIC int cman_set_version(cman_handle_t handle, const cman_version_t *ver
 static int set_debuglog(struct cman_stack *s, const struct cman_request *r)
 {
 	const char *debug = r->number > CMAN_DEBUGLOG_NONE ? "on" : "off";
-	int error = facts_settle(s);
+	int error = cache_wait_for_query(s);
 
 	return error ? error
-		     : -text_errno(ASK(cmap_set_string(s->cmap.handle, "logging.debug", debug)));
+		     : -text_errno(CS_RETRY(cmap_set_string(s->cmap.handle, "logging.debug", debug)));
 }
 
 CMAN_PUBLIC int cman_set_debuglog(cman_handle_t handle, int subsystems)

@@ -14,7 +14,7 @@
 #define STACK_BYTES (1280 * 1024)
 
 #define AGAIN_PAUSE_MS 10
-#define ALONE_MS       1000
+#define LOCK_WAIT_MS       1000
 
 static __thread struct cman_call *current; /* the call that this thread is executing */
 
@@ -66,7 +66,7 @@ int call_begin(struct cman_call *c, struct cman_stack *s, call_function *functio
 	c->started_ms = call_now_ms();
 	c->pid = getpid();
 	atomic_flag_clear(&c->over);
-	return thread_begin(STACK_BYTES, call_thread, c, &c->thread);
+	return thread_start(STACK_BYTES, call_thread, c, &c->thread);
 }
 
 int call_wait(struct cman_call *c, uint64_t until_ms)
@@ -97,7 +97,7 @@ void call_end_stack(struct cman_stack *s)
 	const uint64_t until_ms = call_now_ms() + s->limit_ms;
 	pthread_t thread;
 
-	if (thread_begin(STACK_BYTES, end_thread, s, &thread) != 0)
+	if (thread_start(STACK_BYTES, end_thread, s, &thread) != 0)
 		stack_end(s);
 	else if (join(thread, until_ms) != 0)
 		(void)pthread_detach(thread);
@@ -121,12 +121,12 @@ bool call_again(cs_error_t rc)
  * The wait for the lock is limited to LOCK_WAIT_MS. A thread that holds it for longer is blocked on
  * corosync, and is no longer modifying a handle table.
  */
-void call_alone(bool begins)
+void call_table_lock(bool acquire)
 {
 	static atomic_bool taken;
 
-	for (unsigned ms = 0; begins && atomic_exchange(&taken, true) && ms < ALONE_MS; ms++)
+	for (unsigned ms = 0; acquire && atomic_exchange(&taken, true) && ms < LOCK_WAIT_MS; ms++)
 		clock_pause(1);
-	if (!begins)
+	if (!acquire)
 		taken = false;
 }

@@ -41,7 +41,7 @@ static struct cman_node_address multicast_address(struct cman_stack *s, int i)
 }
 
 /* Only the udp transport has multicast addresses and records them in cmap. */
-static void load_multicast(struct cman_cluster_facts *f, struct cman_stack *s)
+static void load_multicast(struct cman_cluster_settings *f, struct cman_stack *s)
 {
 	char text[64] = "";
 	const bool any = stack_get_text(s, "totem.transport", text, sizeof(text)) == 0 &&
@@ -51,7 +51,7 @@ static void load_multicast(struct cman_cluster_facts *f, struct cman_stack *s)
 		f->multicast[i] = any ? multicast_address(s, i) : text_address("");
 }
 
-int cluster_load(struct cman_cluster_facts *f, struct cman_stack *s)
+int cluster_load(struct cman_cluster_settings *f, struct cman_stack *s)
 {
 	uint64_t version = 0;
 	int error = stack_get_text(s, "totem.cluster_name", f->name, sizeof(f->name));
@@ -71,14 +71,14 @@ int cluster_load(struct cman_cluster_facts *f, struct cman_stack *s)
 
 CMAN_PUBLIC int cman_is_quorate(cman_handle_t handle)
 {
-	const struct cman_stack *s = facts_ask(handle, 0);
+	const struct cman_stack *s = cache_get(handle, 0);
 
 	return s ? s->view.quorate : -1;
 }
 
 CMAN_PUBLIC int cman_is_active(cman_handle_t handle)
 {
-	return facts_ask(handle, 0) ? 1 : -1; /* any reply proves that corosync is running */
+	return cache_get(handle, 0) ? 1 : -1; /* any reply proves that corosync is running */
 }
 
 CMAN_PUBLIC int cman_get_subsys_count(cman_handle_t handle)
@@ -88,28 +88,28 @@ CMAN_PUBLIC int cman_get_subsys_count(cman_handle_t handle)
 
 CMAN_PUBLIC int cman_get_version(cman_handle_t handle, cman_version_t *version)
 {
-	const struct cman_stack *s = facts_ask(handle, FACTS_CLUSTER);
+	const struct cman_stack *s = cache_get(handle, CACHE_CLUSTER);
 
 	if (!s || !version)
 		return s ? handle_fail(-EINVAL) : -1;
 	version->cv_major = CMAN_PROTOCOL_MAJOR;
 	version->cv_minor = CMAN_PROTOCOL_MINOR;
 	version->cv_patch = CMAN_PROTOCOL_PATCH;
-	version->cv_config = s->facts.cluster.config_version;
+	version->cv_config = s->cache.cluster.config_version;
 	return 0;
 }
 
 CMAN_PUBLIC int cman_get_cluster(cman_handle_t handle, cman_cluster_t *clinfo)
 {
-	const struct cman_stack *s = facts_ask(handle, FACTS_CLUSTER);
-	const char *name = s ? s->facts.cluster.name : "";
+	const struct cman_stack *s = cache_get(handle, CACHE_CLUSTER);
+	const char *name = s ? s->cache.cluster.name : "";
 
 	if (!s || !clinfo)
 		return s ? handle_fail(-EINVAL) : -1;
 	memset(clinfo, 0, sizeof(*clinfo));
 	memcpy(clinfo->ci_name, name, strnlen(name, MAX_CLUSTER_NAME_LEN));
-	clinfo->ci_number = s->facts.cluster.id;
-	clinfo->ci_generation = (uint32_t)s->ring.id.seq;
+	clinfo->ci_number = s->cache.cluster.id;
+	clinfo->ci_generation = (uint32_t)s->membership.id.seq;
 	return 0;
 }
 
@@ -128,13 +128,13 @@ static void store_address(cman_extra_info_t *info, int i, struct cman_node_addre
 static void extra_addresses(const struct cman_stack *s, cman_extra_info_t *info, size_t maxlen)
 {
 	const size_t fit = (maxlen - ADDRESSES_OFFSET) / (2 * sizeof(struct sockaddr_storage));
-	const struct table_node *own = table_by_id(&s->facts.table, s->node_id);
+	const struct table_node *own = table_by_id(&s->cache.table, s->node_id);
 	int count = own ? (int)own->address_count : 0;
 
 	if ((size_t)count > fit)
 		count = (int)fit;
 	for (int i = 0; i < count; i++) {
-		store_address(info, i, s->facts.cluster.multicast[i]);
+		store_address(info, i, s->cache.cluster.multicast[i]);
 		store_address(info, count + i, own->addresses[i]);
 	}
 	info->ei_num_addresses = count;
@@ -154,8 +154,8 @@ static void extra_votes(const struct votequorum_info *votes, cman_extra_info_t *
 static void extra_ports(const struct cman_stack *s, char ports[32])
 {
 	ports[0] = 1;
-	for (unsigned i = 0; i < s->facts.ports.count; i++) {
-		const struct cman_port *p = &s->facts.ports.list[i];
+	for (unsigned i = 0; i < s->cache.ports.count; i++) {
+		const struct cman_port *p = &s->cache.ports.list[i];
 
 		if (p->node_id == s->node_id)
 			ports[p->port / 8] = (char)(ports[p->port / 8] | 1 << p->port % 8);
@@ -165,7 +165,7 @@ static void extra_ports(const struct cman_stack *s, char ports[32])
 CMAN_PUBLIC int cman_get_extra_info(cman_handle_t handle, cman_extra_info_t *info, int maxlen)
 {
 	const struct cman_stack *s =
-		facts_ask(handle, FACTS_MEMBER | FACTS_NODES | FACTS_CLUSTER | FACTS_PORTS);
+		cache_get(handle, CACHE_MEMBER | CACHE_NODES | CACHE_CLUSTER | CACHE_PORTS);
 
 	if (!s)
 		return -1;
@@ -173,8 +173,8 @@ CMAN_PUBLIC int cman_get_extra_info(cman_handle_t handle, cman_extra_info_t *inf
 		return handle_fail(-EINVAL);
 	memset(info, 0, (size_t)maxlen);
 	extra_votes(&s->own, info);
-	for (unsigned i = 0; i < s->facts.table.count; i++)
-		info->ei_members += s->facts.table.nodes[i].member;
+	for (unsigned i = 0; i < s->cache.table.count; i++)
+		info->ei_members += s->cache.table.nodes[i].member;
 	extra_ports(s, info->ei_ports);
 	extra_addresses(s, info, (size_t)maxlen);
 	return 0;

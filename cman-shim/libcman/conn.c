@@ -21,26 +21,26 @@
 static void on_votes_quorum(UNUSED votequorum_handle_t handle, uint64_t context, uint32_t quorate,
 			    UNUSED uint32_t count, UNUSED votequorum_node_t nodes[])
 {
-	if (context != CONN_ASKED) /* a reply to our own query is not an event */
+	if (context != CONN_QUERY_CONTEXT) /* a reply to our own query is not an event */
 		notify_event(call_stack(), CMAN_REASON_STATECHANGE, quorate != 0);
 }
 
-static void on_votes_ring(UNUSED votequorum_handle_t handle, UNUSED uint64_t context,
-			  votequorum_ring_id_t ring, uint32_t member_count, uint32_t members[])
+static void on_votes_membership(UNUSED votequorum_handle_t handle, UNUSED uint64_t context,
+			  votequorum_ring_id_t ring_id, uint32_t peer_count, uint32_t members[])
 {
 	struct cman_stack *s = call_stack();
 
-	s->ring.id = (struct quorum_ring_id){ .nodeid = ring.nodeid, .seq = ring.seq };
-	s->ring.count = member_count < CMAN_MEMBERS_MAX ? member_count : CMAN_MEMBERS_MAX;
-	memcpy(s->ring.members, members, s->ring.count * sizeof(members[0]));
+	s->membership.id = (struct quorum_ring_id){ .nodeid = ring_id.nodeid, .seq = ring_id.seq };
+	s->membership.count = peer_count < CMAN_MEMBERS_MAX ? peer_count : CMAN_MEMBERS_MAX;
+	memcpy(s->membership.members, members, s->membership.count * sizeof(members[0]));
 }
 
-static void on_quorum(UNUSED quorum_handle_t handle, uint32_t quorate, struct quorum_ring_id ring,
-		      UNUSED uint32_t member_count, UNUSED const uint32_t *members)
+static void on_quorum(UNUSED quorum_handle_t handle, uint32_t quorate, struct quorum_ring_id ring_id,
+		      UNUSED uint32_t peer_count, UNUSED const uint32_t *members)
 {
 	struct cman_stack *s = call_stack();
 
-	s->view.ring = ring;
+	s->view.ring_id = ring_id;
 	s->view.quorate = quorate != 0;
 }
 
@@ -66,7 +66,7 @@ static cs_error_t open_votes(uint64_t *handle)
 {
 	votequorum_callbacks_t callbacks = {
 		.votequorum_quorum_notify_fn = on_votes_quorum,
-		.votequorum_nodelist_notify_fn = on_votes_ring,
+		.votequorum_nodelist_notify_fn = on_votes_membership,
 	};
 
 	return votequorum_initialize(handle, &callbacks);
@@ -134,7 +134,7 @@ static int open_in_burst(enum cman_service service, uint64_t *ret_handle)
 	cs_error_t rc;
 
 	for (unsigned tries = 0;; tries++) {
-		rc = ASK_ALONE(services[service].open(ret_handle));
+		rc = CS_RETRY_LOCKED(services[service].open(ret_handle));
 		if (rc == CS_OK)
 			return 0;
 		if (rc == CS_ERR_NO_SECTIONS)
@@ -174,9 +174,9 @@ void conn_close(struct cman_conn *c)
 {
 	if (!c->handle)
 		return;
-	call_alone(true);
+	call_table_lock(true);
 	(void)services[c->service].close(c->handle); /* an error does not matter here */
-	call_alone(false);
+	call_table_lock(false);
 	c->handle = 0;
 }
 
@@ -200,7 +200,7 @@ int conn_dispatch(const struct cman_conn *c)
 	return rc == CS_ERR_TRY_AGAIN ? 0 : -text_errno(rc);
 }
 
-int conn_take_all(const struct cman_conn *c)
+int conn_dispatch_all(const struct cman_conn *c)
 {
 	int taken;
 

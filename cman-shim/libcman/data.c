@@ -18,7 +18,7 @@
 
 #include "private.h"
 
-#define LEGACY_HEAD_SIZE 28 /* CMAN included its header in the returned length */
+#define CMAN_HEADER_SIZE 28 /* CMAN included its header in the returned length */
 #define DATA_MAGIC	 0x434d4431 /* "CMD1" */
 
 /* The header that precedes the application's data. Numbers are big-endian. */
@@ -51,7 +51,7 @@ static unsigned count_of_node(const struct cpg_address *list, size_t count, uint
 }
 
 void data_port_changes(cpg_handle_t handle, UNUSED const struct cpg_name *group,
-		       const struct cpg_address *members, size_t member_count,
+		       const struct cpg_address *members, size_t peer_count,
 		       const struct cpg_address *left, size_t left_count,
 		       const struct cpg_address *joined, size_t joined_count)
 {
@@ -64,7 +64,7 @@ void data_port_changes(cpg_handle_t handle, UNUSED const struct cpg_name *group,
 	 * process that joined first owns it, and all processes see the joins in the same order.
 	 */
 	if (s->port_state == PORT_JOINING) {
-		s->port_state = count_of_node(members, member_count, s->node_id, (uint32_t)getpid())
+		s->port_state = count_of_node(members, peer_count, s->node_id, (uint32_t)getpid())
 					? PORT_TAKEN
 					: PORT_OURS;
 		return;
@@ -73,12 +73,12 @@ void data_port_changes(cpg_handle_t handle, UNUSED const struct cpg_name *group,
 	for (size_t i = 0; i < joined_count; i++) {
 		uint32_t id = joined[i].nodeid;
 
-		if (count_of_node(members, member_count, id, 0) ==
+		if (count_of_node(members, peer_count, id, 0) ==
 		    count_of_node(joined, joined_count, id, 0))
 			notify_event(s, CMAN_REASON_PORTOPENED, (int)id);
 	}
 	for (size_t i = 0; i < left_count; i++) {
-		if (count_of_node(members, member_count, left[i].nodeid, 0) == 0)
+		if (count_of_node(members, peer_count, left[i].nodeid, 0) == 0)
 			notify_event(s, CMAN_REASON_PORTCLOSED, (int)left[i].nodeid);
 	}
 }
@@ -114,7 +114,7 @@ static int open_member(struct cman_conn *c, struct cpg_name name)
 
 	if (error)
 		return error;
-	rc = ASK(cpg_join(c->handle, &name));
+	rc = CS_RETRY(cpg_join(c->handle, &name));
 	if (rc != CS_OK)
 		conn_close(c);
 	return rc == CS_ERR_EXIST ? -EEXIST : -text_errno(rc);
@@ -251,7 +251,7 @@ static int send_to_port(uint8_t port, const struct iovec parts[2])
 		error = open_member(&guest, port_group_name("data", port));
 	if (!error)
 		error = -text_errno(
-			ASK(cpg_mcast_joined(c->handle, CPG_TYPE_AGREED, parts, count)));
+			CS_RETRY(cpg_mcast_joined(c->handle, CPG_TYPE_AGREED, parts, count)));
 	conn_close(&guest); /* the message is sent before the leave */
 	return error;
 }
@@ -274,7 +274,7 @@ static int send_data(struct cman_stack *s, const struct cman_request *r)
 	(void)pthread_mutex_lock(&data_lock);
 	error = send_to_port(port, parts);
 	(void)pthread_mutex_unlock(&data_lock);
-	return error ? error : (int)r->length + LEGACY_HEAD_SIZE;
+	return error ? error : (int)r->length + CMAN_HEADER_SIZE;
 }
 
 CMAN_PUBLIC int cman_send_data(cman_handle_t handle, const void *buf, int len, int flags,

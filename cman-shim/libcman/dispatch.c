@@ -144,23 +144,23 @@ static int dispatch_one(struct cman_handle *h, int flags)
  */
 static bool was_readable(struct cman_handle *h)
 {
-	bool asked = h->stack->asked_ring;
+	bool queried = h->stack->membership_queried;
 
-	h->stack->asked_ring = false;
-	return asked || readable(h->epoll_fd);
+	h->stack->membership_queried = false;
+	return queried || readable(h->epoll_fd);
 }
 
 CMAN_PUBLIC int cman_dispatch(cman_handle_t handle, int flags)
 {
 	struct cman_handle *h = handle_find(handle);
-	int nothing = 0, delivered;
+	int empty_result = 0, delivered;
 
 	/*
 	 * Programs for CMAN take 0 to mean that the connection is closed, so return 1 after a
 	 * wakeup.
 	 */
 	if (h && h->stack && flags == CMAN_DISPATCH_ONE)
-		nothing =
+		empty_result =
 			was_readable(h);
 	do {
 		if (!h)
@@ -171,6 +171,6 @@ CMAN_PUBLIC int cman_dispatch(cman_handle_t handle, int flags)
 		flags &= ~CMAN_DISPATCH_BLOCKING; /* wait only for the first message */
 	} while ((flags & CMAN_DISPATCH_ALL) && delivered > 0 && (h = handle_find(handle)));
 	if (delivered == 0)
-		return nothing;
+		return empty_result;
 	return (flags & CMAN_DISPATCH_ALL) && delivered > 0 ? 0 : delivered;
 }

@@ -12,7 +12,7 @@
  * detected without accessing freed memory.
  */
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-static struct cman_handle *live;
+static struct cman_handle *open_handles;
 
 int handle_fail(int error)
 {
@@ -25,7 +25,7 @@ struct cman_handle *handle_find(cman_handle_t handle)
 	struct cman_handle *h;
 
 	(void)pthread_mutex_lock(&lock); /* cannot fail: a plain mutex */
-	for (h = live; h && h != handle; h = h->next)
+	for (h = open_handles; h && h != handle; h = h->next)
 		;
 	(void)pthread_mutex_unlock(&lock);
 	if (!h)
@@ -41,7 +41,7 @@ static int poll_also(const struct cman_handle *h, int fd)
 }
 
 /* Run a call and wait for it. If it times out, the handle loses its connections for good. */
-static int make(struct cman_handle *h, call_function *function, const struct cman_request *r)
+static int run_call(struct cman_handle *h, call_function *function, const struct cman_request *r)
 {
 	struct cman_stack *s = h->stack;
 	const uint64_t limit_ms = s->limit_ms + (unsigned)r->extra_ms;
@@ -71,7 +71,7 @@ int handle_call(cman_handle_t handle, enum handle_kind kind, call_function *func
 		return handle_fail(-EINVAL);
 	if (!h->stack || (kind != HANDLE_QUEUE && conn_is_dead(&h->stack->votes)))
 		return handle_fail(-EHOSTDOWN);
-	result = make(h, function, &r);
+	result = run_call(h, function, &r);
 	return result < 0 ? handle_fail(result == -ETIMEDOUT ? -EHOSTDOWN : result) : result;
 }
 
@@ -100,7 +100,7 @@ static int handle_open(struct cman_handle *h)
 	error = poll_also(h, h->stack->queue.fd);
 	if (!error)
 		error = poll_also(h, h->stack->sources_fd);
-	return error ? error : make(h, stack_open, &r);
+	return error ? error : run_call(h, stack_open, &r);
 }
 
 static cman_handle_t handle_new(void *privdata, bool admin)
@@ -120,8 +120,8 @@ static cman_handle_t handle_new(void *privdata, bool admin)
 		return NULL;
 	}
 	(void)pthread_mutex_lock(&lock);
-	h->next = live;
-	live = h;
+	h->next = open_handles;
+	open_handles = h;
 	(void)pthread_mutex_unlock(&lock);
 	return h;
 }
@@ -146,7 +146,7 @@ CMAN_PUBLIC int cman_finish(cman_handle_t handle)
 	struct cman_handle *h;
 
 	(void)pthread_mutex_lock(&lock);
-	for (at = &live; *at && *at != handle; at = &(*at)->next)
+	for (at = &open_handles; *at && *at != handle; at = &(*at)->next)
 		;
 	h = *at;
 	if (h)

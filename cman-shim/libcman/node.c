@@ -33,16 +33,16 @@ static void device_export(const struct cman_qdev_info *device, cman_node_t *ret_
 
 CMAN_PUBLIC int cman_get_node_count(cman_handle_t handle)
 {
-	const struct cman_stack *s = facts_ask(handle, FACTS_MEMBER | FACTS_NODES);
+	const struct cman_stack *s = cache_get(handle, CACHE_MEMBER | CACHE_NODES);
 	struct cman_qdev_info device;
 
-	return s ? (int)s->facts.table.count + stack_device(s, &device) : -1;
+	return s ? (int)s->cache.table.count + stack_device(s, &device) : -1;
 }
 
 CMAN_PUBLIC int cman_get_nodes(cman_handle_t handle, int maxnodes, int *retnodes,
 			       cman_node_t *nodes)
 {
-	const struct cman_stack *s = facts_ask(handle, FACTS_MEMBER | FACTS_NODES);
+	const struct cman_stack *s = cache_get(handle, CACHE_MEMBER | CACHE_NODES);
 	struct cman_qdev_info device;
 	int count = 0;
 
@@ -50,8 +50,8 @@ CMAN_PUBLIC int cman_get_nodes(cman_handle_t handle, int maxnodes, int *retnodes
 		return -1;
 	if (!retnodes || !nodes || maxnodes < 1)
 		return handle_fail(-EINVAL);
-	for (unsigned i = 0; i < s->facts.table.count && count < maxnodes; i++)
-		node_export(&s->facts.table.nodes[i], s->ring.id.seq, &nodes[count++]);
+	for (unsigned i = 0; i < s->cache.table.count && count < maxnodes; i++)
+		node_export(&s->cache.table.nodes[i], s->membership.id.seq, &nodes[count++]);
 	if (count < maxnodes && stack_device(s, &device))
 		device_export(&device, &nodes[count++]);
 	*retnodes = count;
@@ -62,7 +62,7 @@ CMAN_PUBLIC int cman_get_nodes(cman_handle_t handle, int maxnodes, int *retnodes
 CMAN_PUBLIC int cman_get_disallowed_nodes(cman_handle_t handle, int maxnodes, int *retnodes,
 					  cman_node_t *nodes)
 {
-	if (!facts_ask(handle, FACTS_MEMBER))
+	if (!cache_get(handle, CACHE_MEMBER))
 		return -1;
 	if (!retnodes || !nodes || maxnodes < 1)
 		return handle_fail(-EINVAL);
@@ -85,7 +85,7 @@ static const struct table_node *node_meant(const struct cman_table *t, uint32_t 
 
 CMAN_PUBLIC int cman_get_node(cman_handle_t handle, int nodeid, cman_node_t *node)
 {
-	const struct cman_stack *s = facts_ask(handle, FACTS_MEMBER | FACTS_NODES);
+	const struct cman_stack *s = cache_get(handle, CACHE_MEMBER | CACHE_NODES);
 	const struct table_node *found;
 	struct cman_qdev_info device;
 
@@ -99,10 +99,10 @@ CMAN_PUBLIC int cman_get_node(cman_handle_t handle, int nodeid, cman_node_t *nod
 		device_export(&device, node);
 		return 0;
 	}
-	found = node_meant(&s->facts.table, s->node_id, nodeid, node);
+	found = node_meant(&s->cache.table, s->node_id, nodeid, node);
 	if (!found)
 		return handle_fail(-ENOENT);
-	node_export(found, s->ring.id.seq, node);
+	node_export(found, s->membership.id.seq, node);
 	return 0;
 }
 
@@ -114,14 +114,14 @@ static int read_extra(struct cman_stack *s, const struct cman_request *r)
 {
 	const uint32_t id = r->node_id ? r->node_id : s->node_id;
 	const struct table_node *node;
-	int error = facts_read(s, FACTS_MEMBER | FACTS_NODES);
+	int error = cache_refresh(s, CACHE_MEMBER | CACHE_NODES);
 
 	if (error)
 		return error;
 	error = stack_votes(s, id, &s->other);
 	if (error != -ENOENT)
 		return error;
-	node = table_by_id(&s->facts.table, id);
+	node = table_by_id(&s->cache.table, id);
 	if (!node)
 		return -EINVAL;
 	s->other = (struct votequorum_info){ .node_id = id,
@@ -152,8 +152,8 @@ CMAN_PUBLIC int cman_get_node_extra(cman_handle_t handle, int nodeid, cman_node_
 CMAN_PUBLIC int cman_get_node_addrs(cman_handle_t handle, int nodeid, int max_addrs, int *num_addrs,
 				    struct cman_node_address *addrs)
 {
-	const struct cman_stack *s = facts_ask(handle, FACTS_NODES);
-	const struct table_node *node = s ? table_by_id(&s->facts.table, (uint32_t)nodeid) : NULL;
+	const struct cman_stack *s = cache_get(handle, CACHE_NODES);
+	const struct table_node *node = s ? table_by_id(&s->cache.table, (uint32_t)nodeid) : NULL;
 	int count;
 
 	if (!s)

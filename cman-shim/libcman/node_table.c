@@ -65,7 +65,7 @@ static const struct {
 };
 
 /* Read the value of `key`, which matches keys[i], into the node. */
-static int take_value(struct cman_stack *s, const char *key, unsigned i, struct table_node *node)
+static int load_value(struct cman_stack *s, const char *key, unsigned i, struct table_node *node)
 {
 	char *at = (char *)node + keys[i].offset, text[512];
 	uint64_t number;
@@ -92,7 +92,7 @@ static int take_value(struct cman_stack *s, const char *key, unsigned i, struct 
 	return 0;
 }
 
-static int take_key(struct cman_table *t, struct cman_stack *s, const char *prefix, const char *key)
+static int load_key(struct cman_table *t, struct cman_stack *s, const char *prefix, const char *key)
 {
 	const bool configured = strcmp(prefix, NODELIST) == 0;
 	struct table_node *node;
@@ -106,35 +106,35 @@ static int take_key(struct cman_table *t, struct cman_stack *s, const char *pref
 		return -ENOMEM;
 	for (unsigned i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
 		if (strcmp(keys[i].prefix, prefix) == 0 && strcmp(keys[i].field, field) == 0)
-			return take_value(s, key, i, node);
+			return load_value(s, key, i, node);
 	}
 	return 0;
 }
 
 /* Add the information of every cmap key that starts with `prefix` to the table. */
-static int each_key(struct cman_table *t, struct cman_stack *s, const char *prefix)
+static int load_keys(struct cman_table *t, struct cman_stack *s, const char *prefix)
 {
 	char key[CMAP_KEYNAME_MAXLEN + 1];
 	cmap_iter_handle_t iter;
 	cmap_value_types_t type;
 	size_t length;
-	cs_error_t rc = ASK_ALONE(cmap_iter_init(s->cmap.handle, prefix, &iter));
+	cs_error_t rc = CS_RETRY_LOCKED(cmap_iter_init(s->cmap.handle, prefix, &iter));
 	int error = 0;
 
 	if (rc != CS_OK)
 		return -text_errno(rc);
 	while (!error) {
-		rc = ASK(cmap_iter_next(s->cmap.handle, iter, key, &length, &type));
+		rc = CS_RETRY(cmap_iter_next(s->cmap.handle, iter, key, &length, &type));
 		if (rc != CS_OK)
 			break;
-		error = take_key(t, s, prefix, key);
+		error = load_key(t, s, prefix, key);
 		/* The key may have been deleted meanwhile, or have an unexpected type. */
 		if (error == -ENOENT || error == -EINVAL)
 			error = 0;
 	}
 	if (!error && rc != CS_ERR_NO_SECTIONS)
 		error = -text_errno(rc);
-	(void)ASK_ALONE(cmap_iter_finalize(s->cmap.handle, iter)); /* an error does not matter */
+	(void)CS_RETRY_LOCKED(cmap_iter_finalize(s->cmap.handle, iter)); /* an error does not matter */
 	return error;
 }
 
@@ -189,11 +189,11 @@ int table_load(struct cman_table *t, struct cman_stack *s)
 	int error;
 
 	memset(t, 0, sizeof(*t));
-	error = each_key(t, s, NODELIST);
+	error = load_keys(t, s, NODELIST);
 	if (error)
 		return error;
 	table_settle_ids(t, s);
-	error = each_key(t, s, MEMBERS);
+	error = load_keys(t, s, MEMBERS);
 	if (!error)
 		error = table_addresses(t, s);
 	if (error)

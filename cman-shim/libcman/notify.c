@@ -37,18 +37,18 @@ static void on_version(UNUSED cmap_handle_t cmap, UNUSED cmap_track_handle_t tra
 }
 
 void notify_nodes(UNUSED quorum_handle_t handle, UNUSED struct quorum_ring_id ring,
-		  uint32_t member_count, const uint32_t *members, uint32_t joined_count,
+		  uint32_t peer_count, const uint32_t *members, uint32_t joined_count,
 		  const uint32_t *joined, uint32_t left_count, const uint32_t *left)
 {
 	const uint32_t *const lists[] = { members, left, joined };
-	const uint32_t counts[] = { member_count, left_count, joined_count };
+	const uint32_t counts[] = { peer_count, left_count, joined_count };
 	struct cman_stack *s = call_stack();
 	struct cman_message *m = NULL;
 	unsigned char *at;
 
 	if (s->confchg) /* otherwise the application has not subscribed */
 		m = queue_push(&s->queue, MESSAGE_CONFCHG,
-			       (member_count + left_count + joined_count) * sizeof(uint32_t));
+			       (peer_count + left_count + joined_count) * sizeof(uint32_t));
 	if (!m)
 		return;
 	at = m->body;
@@ -69,7 +69,7 @@ static void untrack(struct cman_stack *s)
 	(void)corosync_cfg_trackstop(s->cfg.handle);
 	for (unsigned i = 0; i < 2; i++) {
 		if (s->version_track[i])
-			(void)ASK_ALONE(cmap_track_delete(s->cmap.handle, s->version_track[i]));
+			(void)CS_RETRY_LOCKED(cmap_track_delete(s->cmap.handle, s->version_track[i]));
 		s->version_track[i] = 0;
 	}
 }
@@ -77,22 +77,22 @@ static void untrack(struct cman_stack *s)
 static int track(struct cman_stack *s)
 {
 	static const char *const key[] = { CMAN_KEY_VERSION, CMAN_KEY_VERSION_COROSYNC };
-	cs_error_t rc = ASK(votequorum_trackstart(s->votes.handle, 0, CS_TRACK_CHANGES));
+	cs_error_t rc = CS_RETRY(votequorum_trackstart(s->votes.handle, 0, CS_TRACK_CHANGES));
 
 	if (rc == CS_OK)
-		rc = ASK(corosync_cfg_trackstart(s->cfg.handle, 0));
+		rc = CS_RETRY(corosync_cfg_trackstart(s->cfg.handle, 0));
 	for (unsigned i = 0; rc == CS_OK && i < 2; i++)
-		rc = ASK_ALONE(cmap_track_add(s->cmap.handle, key[i],
+		rc = CS_RETRY_LOCKED(cmap_track_add(s->cmap.handle, key[i],
 					      CMAP_TRACK_ADD | CMAP_TRACK_MODIFY, on_version, s,
 					      &s->version_track[i]));
-	return rc == CS_OK ? conn_take_all(&s->votes) : -text_errno(rc);
+	return rc == CS_OK ? conn_dispatch_all(&s->votes) : -text_errno(rc);
 }
 
 /* r->data points to the callback. */
 static int start_notification(struct cman_stack *s, const struct cman_request *r)
 {
 	const bool begins = !s->notify;
-	int error = begins ? facts_settle(s) : 0;
+	int error = begins ? cache_wait_for_query(s) : 0;
 
 	if (begins && !error) {
 		error = track(s);
@@ -122,7 +122,7 @@ CMAN_PUBLIC int cman_start_notification(cman_handle_t handle, cman_callback_t ca
 
 static int stop_notification(struct cman_stack *s, UNUSED const struct cman_request *r)
 {
-	int error = s->notify ? facts_settle(s) : 0;
+	int error = s->notify ? cache_wait_for_query(s) : 0;
 
 	if (error || !s->notify)
 		return error;
@@ -143,7 +143,7 @@ CMAN_PUBLIC int cman_stop_notification(cman_handle_t handle)
 /* r->data points to the callback. */
 static int start_confchg(struct cman_stack *s, const struct cman_request *r)
 {
-	int error = s->confchg ? 0 : conn_take_all(&s->quorum); /* discard earlier changes */
+	int error = s->confchg ? 0 : conn_dispatch_all(&s->quorum); /* discard earlier changes */
 
 	if (!error)
 		error = stack_listen(s, &s->quorum);

@@ -10,9 +10,9 @@
 
 CMAN_PUBLIC int cman_is_listening(cman_handle_t handle, int nodeid, uint8_t port)
 {
-	const struct cman_stack *s = facts_ask(handle, FACTS_MEMBER | FACTS_NODES | FACTS_PORTS);
+	const struct cman_stack *s = cache_get(handle, CACHE_MEMBER | CACHE_NODES | CACHE_PORTS);
 	const uint32_t id = s && nodeid == CMAN_NODEID_US ? s->node_id : (uint32_t)nodeid;
-	const struct table_node *node = s ? table_by_id(&s->facts.table, id) : NULL;
+	const struct table_node *node = s ? table_by_id(&s->cache.table, id) : NULL;
 
 	if (!s)
 		return -1;
@@ -21,15 +21,15 @@ CMAN_PUBLIC int cman_is_listening(cman_handle_t handle, int nodeid, uint8_t port
 	if (!port ||
 	    (id == s->node_id && port == s->port)) /* port 0 belongs to CMAN itself */
 		return 1;
-	for (unsigned i = 0; i < s->facts.ports.count; i++) {
-		if (s->facts.ports.list[i].node_id == id && s->facts.ports.list[i].port == port)
+	for (unsigned i = 0; i < s->cache.ports.count; i++) {
+		if (s->cache.ports.list[i].node_id == id && s->cache.ports.list[i].port == port)
 			return 1;
 	}
 	/*
 	 * If a membership change is blocking the query, the port may have been bound in the
 	 * meantime.
 	 */
-	return s->asking ? handle_fail(-EBUSY) : 0;
+	return s->query_pending ? handle_fail(-EBUSY) : 0;
 }
 
 struct cpg_name port_group_name(const char *kind, unsigned port)
@@ -75,7 +75,7 @@ static int read_ports(struct cman_ports *p, const struct cman_conn *cpg)
 {
 	struct cpg_iteration_description_t member;
 	cpg_iteration_handle_t iteration;
-	cs_error_t rc = ASK_ALONE(
+	cs_error_t rc = CS_RETRY_LOCKED(
 		cpg_iteration_initialize(cpg->handle, CPG_ITERATION_ALL, NULL, &iteration));
 	int error = 0;
 
@@ -89,7 +89,7 @@ static int read_ports(struct cman_ports *p, const struct cman_conn *cpg)
 				p, (struct cman_port){ .node_id = member.nodeid, .port = port });
 	}
 	/* An error does not matter: closing the connection also releases the iterator. */
-	(void)ASK_ALONE(cpg_iteration_finalize(iteration));
+	(void)CS_RETRY_LOCKED(cpg_iteration_finalize(iteration));
 	return error || rc == CS_ERR_NO_SECTIONS ? error : -text_errno(rc);
 }
 

@@ -6,8 +6,8 @@
  * failure, and do not set errno. Functions that talk to corosync can block indefinitely, so they
  * must run in a thread that call_begin() has started.
  */
-#ifndef LIBCMAN_PRIVATE_H
-#define LIBCMAN_PRIVATE_H
+#ifndef QD_LIBCMAN_PRIVATE_H
+#define QD_LIBCMAN_PRIVATE_H
 
 #include <pthread.h>
 #include <stdatomic.h>
@@ -131,7 +131,7 @@ struct cman_stack *call_stack(void);
  * Evaluate a corosync library call, and repeat it every 10 ms while it returns CS_ERR_TRY_AGAIN, up
  * to CALL_AGAIN_MS after the current libcman call began. Yields the last cs_error_t.
  */
-#define ASK(call)                        \
+#define CS_RETRY(call)                        \
 	({                               \
 		cs_error_t rc_;          \
 		do                       \
@@ -149,17 +149,17 @@ bool call_again(cs_error_t rc);
  * Like CS_RETRY(), for a call that creates or destroys a handle of a corosync library. The
  * libraries keep their handles in tables that two threads must not modify concurrently.
  */
-#define ASK_ALONE(call)                                                              \
+#define CS_RETRY_LOCKED(call)                                                              \
 	({                                                                           \
 		cs_error_t alone_;                                                   \
-		ASK((call_alone(true), alone_ = (call), call_alone(false), alone_)); \
+		CS_RETRY((call_table_lock(true), alone_ = (call), call_table_lock(false), alone_)); \
 	})
 
 /**
  * Acquire (true) or release (false) the process-wide lock for those tables. After waiting for about
  * a second, the caller proceeds without the lock.
  */
-void call_alone(bool begins);
+void call_table_lock(bool acquire);
 
 /* ---- conn.c: one connection to one service of corosync ---- */
 
@@ -211,10 +211,10 @@ bool conn_is_dead(const struct cman_conn *c);
 int conn_dispatch(const struct cman_conn *c);
 
 /** Dispatch all pending messages. Return 0, or an error as conn_dispatch() does. */
-int conn_take_all(const struct cman_conn *c);
+int conn_dispatch_all(const struct cman_conn *c);
 
 /** The context value that distinguishes votequorum's replies to our queries from its events. */
-#define CONN_ASKED 1
+#define CONN_QUERY_CONTEXT 1
 
 /* ---- Handlers for corosync's messages: notify.c and data.c ---- */
 
@@ -227,7 +227,7 @@ int conn_take_all(const struct cman_conn *c);
 void notify_event(struct cman_stack *s, int reason, int argument);
 
 /** Callback of the quorum service: queue a membership change if the application has subscribed. */
-void notify_nodes(quorum_handle_t handle, struct quorum_ring_id ring, uint32_t member_count,
+void notify_nodes(quorum_handle_t handle, struct quorum_ring_id ring, uint32_t peer_count,
 		  const uint32_t *members, uint32_t joined_count, const uint32_t *joined,
 		  uint32_t left_count, const uint32_t *left);
 
@@ -245,7 +245,7 @@ void data_arrives(struct cman_stack *s, uint32_t node_id, const void *data, size
  * the port. Later ones queue CMAN_REASON_PORTOPENED and CMAN_REASON_PORTCLOSED events.
  */
 void data_port_changes(cpg_handle_t handle, const struct cpg_name *group,
-		       const struct cpg_address *members, size_t member_count,
+		       const struct cpg_address *members, size_t peer_count,
 		       const struct cpg_address *left, size_t left_count,
 		       const struct cpg_address *joined, size_t joined_count);
 
@@ -293,7 +293,7 @@ struct cman_ports {
 };
 
 /** Cluster-wide settings from cmap. */
-struct cman_cluster_facts {
+struct cman_cluster_settings {
 	char name[256];
 	uint16_t id;
 	unsigned config_version;
@@ -301,20 +301,20 @@ struct cman_cluster_facts {
 };
 
 /** The cached state. */
-struct cman_facts {
-	unsigned known; /* mask of the enum cache_part values that have been loaded */
+struct cman_cache {
+	unsigned loaded_parts; /* mask of the enum cache_part values that have been loaded */
 	bool member; /* this node is a cluster member */
-	struct cman_table table;	   /* FACTS_NODES */
-	struct cman_cluster_facts cluster; /* FACTS_CLUSTER */
-	struct cman_ports ports;	   /* FACTS_PORTS */
+	struct cman_table table;	   /* CACHE_NODES */
+	struct cman_cluster_settings cluster; /* CACHE_CLUSTER */
+	struct cman_ports ports;	   /* CACHE_PORTS */
 };
 
 /** Parts of the cache, as bits of a mask. */
-enum facts_part {
-	FACTS_NODES = 1,
-	FACTS_CLUSTER = 2,
-	FACTS_PORTS = 4,
-	FACTS_MEMBER = 8, /* fail with -ENOENT if this node is not yet a cluster member */
+enum cache_part {
+	CACHE_NODES = 1,
+	CACHE_CLUSTER = 2,
+	CACHE_PORTS = 4,
+	CACHE_MEMBER = 8, /* fail with -ENOENT if this node is not yet a cluster member */
 };
 
 /**
@@ -328,7 +328,7 @@ enum facts_part {
  *
  * @param parts  mask of enum cache_part values
  */
-int facts_read(struct cman_stack *s, unsigned parts);
+int cache_refresh(struct cman_stack *s, unsigned parts);
 
 /**
  * Run cache_refresh() as a call on a handle. To be called from the application's thread.
@@ -336,10 +336,10 @@ int facts_read(struct cman_stack *s, unsigned parts);
  * @return the handle's stack, whose contents are valid until the next call on the handle; or NULL
  *         with errno set
  */
-const struct cman_stack *facts_ask(cman_handle_t handle, unsigned parts);
+const struct cman_stack *cache_get(cman_handle_t handle, unsigned parts);
 
 /** Free the memory that the cache holds, and mark it as empty. */
-void facts_free(struct cman_facts *f);
+void cache_free(struct cman_cache *f);
 
 /**
  * Wait until no query is pending. Call this before using the cmap or cfg connection, because the
@@ -348,10 +348,10 @@ void facts_free(struct cman_facts *f);
  * @return 0; -EAGAIN if the membership change is still in progress after CALL_AGAIN_MS; -EHOSTDOWN
  *         if the query was started by the parent process before a fork
  */
-int facts_settle(struct cman_stack *s);
+int cache_wait_for_query(struct cman_stack *s);
 
 /** Read the cluster-wide settings from cmap. */
-int cluster_load(struct cman_cluster_facts *f, struct cman_stack *s);
+int cluster_load(struct cman_cluster_settings *f, struct cman_stack *s);
 
 /** Append the bound ports of all nodes to `p`. The caller frees p->list, even after a failure. */
 int ports_load(struct cman_ports *p);
@@ -381,20 +381,20 @@ struct cman_stack {
 		struct quorum_ring_id id;
 		unsigned count;
 		uint32_t members[CMAN_MEMBERS_MAX];
-	} ring; /* as last reported by votequorum */
-	bool asked_ring; /* the membership has been queried since the last cman_dispatch() */
+	} membership; /* as last reported by votequorum */
+	bool membership_queried; /* the membership has been queried since the last cman_dispatch() */
 	struct {
-		struct quorum_ring_id ring;
+		struct quorum_ring_id ring_id;
 		bool quorate;
 	} view; /* as last reported by the quorum service, after the sync phase */
 	struct votequorum_info own;   /* votes of this node */
 	struct votequorum_info other; /* result of the last cman_get_node_extra() */
 
 	/* Used by state_cache.c. */
-	struct cman_facts facts;
-	struct cman_call question; /* the background query */
-	bool asking; /* a query has been started, and its result has not been collected */
-	struct cman_facts answer; /* written by the query thread, then moved to `cache` */
+	struct cman_cache cache;
+	struct cman_call query; /* the background query */
+	bool query_pending; /* a query has been started, and its result has not been collected */
+	struct cman_cache query_result; /* written by the query thread, then moved to `cache` */
 
 	/* Used by notify.c. The callbacks are NULL unless the application has subscribed. */
 	cman_callback_t notify;
@@ -469,10 +469,10 @@ int stack_get_version(struct cman_stack *s, uint64_t *ret_version);
  * reports a new membership as soon as the sync phase begins. Also dispatches all other pending
  * messages of the votequorum and quorum services.
  */
-int stack_ask_votes(struct cman_stack *s);
+int stack_query_votes(struct cman_stack *s);
 
 /** Return true if corosync is in the sync phase for s->membership, and serves only votequorum. */
-bool stack_in_sync(const struct cman_stack *s);
+bool stack_is_syncing(const struct cman_stack *s);
 
 /** Get a node's votes and state from votequorum. Return -ENOENT if it has never seen the node. */
 int stack_votes(struct cman_stack *s, uint32_t node_id, struct votequorum_info *ret_info);

@@ -10,7 +10,7 @@
 
 CMAN_PUBLIC int cman_get_quorum_device(cman_handle_t handle, struct cman_qdev_info *info)
 {
-	const struct cman_stack *s = facts_ask(handle, FACTS_MEMBER);
+	const struct cman_stack *s = cache_get(handle, CACHE_MEMBER);
 
 	if (!s)
 		return -1;
@@ -25,11 +25,11 @@ CMAN_PUBLIC int cman_get_quorum_device(cman_handle_t handle, struct cman_qdev_in
  */
 static int register_device(struct cman_stack *s, const struct cman_request *r)
 {
-	int error = facts_read(s, FACTS_MEMBER | FACTS_NODES);
+	int error = cache_refresh(s, CACHE_MEMBER | CACHE_NODES);
 
 	if (error)
 		return error;
-	if (table_by_name(&s->facts.table, r->data))
+	if (table_by_name(&s->cache.table, r->data))
 		return -EALREADY;
 	if (r->number < 0 || (unsigned)r->number != s->own.qdevice_votes) {
 		syslog(LOG_ERR,
@@ -38,7 +38,7 @@ static int register_device(struct cman_stack *s, const struct cman_request *r)
 		       r->number, s->own.qdevice_votes);
 		return -EINVAL;
 	}
-	return -text_errno(ASK(votequorum_qdevice_register(s->votes.handle, r->data)));
+	return -text_errno(CS_RETRY(votequorum_qdevice_register(s->votes.handle, r->data)));
 }
 
 CMAN_PUBLIC int cman_register_quorum_device(cman_handle_t handle, char *name, int votes)
@@ -54,7 +54,7 @@ CMAN_PUBLIC int cman_register_quorum_device(cman_handle_t handle, char *name, in
 static int unregister_device(struct cman_stack *s, UNUSED const struct cman_request *r)
 {
 	struct cman_qdev_info device;
-	int error = stack_ask_votes(s);
+	int error = stack_query_votes(s);
 
 	if (error)
 		return error;
@@ -62,7 +62,7 @@ static int unregister_device(struct cman_stack *s, UNUSED const struct cman_requ
 		return -EINVAL;
 	if (device.qi_state == CLUSTER_NODESTATE_MEMBER)
 		return -EBUSY;
-	return -text_errno(ASK(votequorum_qdevice_unregister(s->votes.handle, device.qi_name)));
+	return -text_errno(CS_RETRY(votequorum_qdevice_unregister(s->votes.handle, device.qi_name)));
 }
 
 CMAN_PUBLIC int cman_unregister_quorum_device(cman_handle_t handle)
@@ -80,16 +80,16 @@ static int poll_device(struct cman_stack *s, const struct cman_request *r)
 
 	for (int i = 0; i < 2 && rc == CS_ERR_MESSAGE_ERROR; i++) {
 		struct cman_qdev_info device;
-		int error = stack_ask_votes(s);
+		int error = stack_query_votes(s);
 
 		if (error)
 			return error;
 		if (!stack_device(s, &device))
 			return -EINVAL;
-		rc = ASK(
+		rc = CS_RETRY(
 			votequorum_qdevice_poll(s->votes.handle, device.qi_name, r->number != 0,
-						(votequorum_ring_id_t){ .nodeid = s->ring.id.nodeid,
-									.seq = s->ring.id.seq }));
+						(votequorum_ring_id_t){ .nodeid = s->membership.id.nodeid,
+									.seq = s->membership.id.seq }));
 	}
 	return rc == CS_ERR_MESSAGE_ERROR ? -EAGAIN : -text_errno(rc);
 }

@@ -2,8 +2,8 @@
  * The queue of messages that are waiting for cman_dispatch(). Its eventfd is readable while the
  * queue is not empty. The queue has no locking of its own.
  */
-#ifndef LIBCMAN_QUEUE_H
-#define LIBCMAN_QUEUE_H
+#ifndef QD_LIBCMAN_QUEUE_H
+#define QD_LIBCMAN_QUEUE_H
 
 #include <stdbool.h>
 #include <stddef.h>

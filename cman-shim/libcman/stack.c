@@ -40,7 +40,7 @@ int stack_listen(struct cman_stack *s, const struct cman_conn *c)
 /*
  * Derive the timeout of a call from the active token timeout. Keep the default if that is unknown.
  */
-static int learn_limit(struct cman_stack *s)
+static int load_call_timeout(struct cman_stack *s)
 {
 	uint64_t token_ms = 0;
 	int error = stack_get_number(s, "runtime.config.totem.token", UINT32_MAX, &token_ms);
@@ -61,13 +61,13 @@ int stack_open(struct cman_stack *s, UNUSED const struct cman_request *r)
 	if (!error)
 		error = conn_open(&s->cfg, SERVICE_CFG);
 	if (!error) /* track the quorum state that corosync's clients see */
-		error = -text_errno_connect(ASK(
+		error = -text_errno_connect(CS_RETRY(
 			quorum_trackstart(s->quorum.handle, CS_TRACK_CURRENT | CS_TRACK_CHANGES)));
 	if (!error)
 		error = -text_errno_connect(
-			ASK(corosync_cfg_local_get(s->cfg.handle, &s->node_id)));
+			CS_RETRY(corosync_cfg_local_get(s->cfg.handle, &s->node_id)));
 	if (!error)
-		error = learn_limit(s);
+		error = load_call_timeout(s);
 	/*
 	 * Always watch the votequorum connection, so that the application notices if corosync
 	 * exits.
@@ -77,18 +77,18 @@ int stack_open(struct cman_stack *s, UNUSED const struct cman_request *r)
 
 void stack_end(struct cman_stack *s)
 {
-	const bool asking = s->asking && s->question.pid == getpid();
+	const bool query_pending = s->query_pending && s->query.pid == getpid();
 
-	s->asking = false;
-	if (asking && call_abandon(&s->question))
+	s->query_pending = false;
+	if (query_pending && call_abandon(&s->query))
 		return;
 	data_close(s);
 	conn_close(&s->cfg);
 	conn_close(&s->votes);
 	conn_close(&s->quorum);
 	conn_close(&s->cmap);
-	facts_free(&s->facts);
-	facts_free(&s->answer);
+	cache_free(&s->cache);
+	cache_free(&s->query_result);
 	queue_done(&s->queue);
 	if (s->sources_fd >= 0)
 		(void)close(s->sources_fd); /* an error cannot lose data */
@@ -98,7 +98,7 @@ void stack_end(struct cman_stack *s)
 int stack_get_text(struct cman_stack *s, const char *key, char *text, size_t size)
 {
 	char *value = NULL;
-	int error = -text_errno(ASK(cmap_get_string(s->cmap.handle, key, &value)));
+	int error = -text_errno(CS_RETRY(cmap_get_string(s->cmap.handle, key, &value)));
 
 	if (error || !value)
 		return error;
@@ -136,7 +136,7 @@ int stack_get_number(struct cman_stack *s, const char *key, uint64_t max, uint64
 	unsigned char raw[24];
 	size_t length = 0;
 	int error = -text_errno(
-		ASK((length = sizeof(raw), cmap_get(s->cmap.handle, key, raw, &length, &type))));
+		CS_RETRY((length = sizeof(raw), cmap_get(s->cmap.handle, key, raw, &length, &type))));
 
 	return error ? error : stack_decode_number(type, raw, length, max, ret_value);
 }
@@ -158,34 +158,34 @@ int stack_get_version(struct cman_stack *s, uint64_t *ret_version)
 	return 0;
 }
 
-int stack_ask_votes(struct cman_stack *s)
+int stack_query_votes(struct cman_stack *s)
 {
 	cs_error_t rc;
 	int error;
 
-	s->asked_ring = true;
-	rc = ASK(votequorum_trackstart(s->votes.handle, CONN_ASKED, CS_TRACK_CURRENT));
+	s->membership_queried = true;
+	rc = CS_RETRY(votequorum_trackstart(s->votes.handle, CONN_QUERY_CONTEXT, CS_TRACK_CURRENT));
 	/*
 	 * If notifications are already enabled, corosync sends the state but returns CS_ERR_EXIST.
 	 * The reply is queued before the call returns.
 	 */
 	error = rc == CS_ERR_EXIST ? 0 : -text_errno(rc);
 	if (!error)
-		error = conn_take_all(&s->votes);
+		error = conn_dispatch_all(&s->votes);
 	if (!error)
-		error = conn_take_all(&s->quorum);
+		error = conn_dispatch_all(&s->quorum);
 	return error ? error : stack_votes(s, s->node_id, &s->own);
 }
 
-bool stack_in_sync(const struct cman_stack *s)
+bool stack_is_syncing(const struct cman_stack *s)
 {
-	return s->view.ring.seq != s->ring.id.seq || s->view.ring.nodeid != s->ring.id.nodeid;
+	return s->view.ring_id.seq != s->membership.id.seq || s->view.ring_id.nodeid != s->membership.id.nodeid;
 }
 
 int stack_votes(struct cman_stack *s, uint32_t node_id, struct votequorum_info *ret_info)
 {
 	struct votequorum_info info = { 0 }; /* a call that fails leaves garbage in it */
-	int error = -text_errno(ASK(votequorum_getinfo(s->votes.handle, node_id, &info)));
+	int error = -text_errno(CS_RETRY(votequorum_getinfo(s->votes.handle, node_id, &info)));
 
 	if (!error)
 		*ret_info = info;
@@ -215,7 +215,7 @@ int stack_addresses(struct cman_stack *s, uint32_t node_id,
 	int count = 0, error;
 
 	memset(raw, 0, sizeof(raw));
-	error = -text_errno(ASK(
+	error = -text_errno(CS_RETRY(
 		corosync_cfg_get_node_addrs(s->cfg.handle, node_id, CMAN_LINKS_MAX, &count, raw)));
 	if (error)
 		return error;

@@ -11,9 +11,9 @@
 #include "private.h"
 
 /* A query that takes longer than this may be blocked by a membership change. */
-#define PATIENCE_MS 20
+#define QUERY_WAIT_MS 20
 
-void facts_free(struct cman_facts *f)
+void cache_free(struct cman_cache *f)
 {
 	free(f->table.nodes);
 	free(f->ports.list);
@@ -33,16 +33,16 @@ static int load_member(struct cman_stack *s, bool *ret_member)
 	return error == -ENOENT ? 0 : error;
 }
 
-static int question(struct cman_stack *s, const struct cman_request *r)
+static int run_query(struct cman_stack *s, const struct cman_request *r)
 {
-	struct cman_facts *f = &s->answer;
+	struct cman_cache *f = &s->query_result;
 	int error = load_member(s, &f->member);
 
-	if (!error && (r->number & FACTS_NODES))
+	if (!error && (r->number & CACHE_NODES))
 		error = table_load(&f->table, s);
-	if (!error && (r->number & FACTS_CLUSTER))
+	if (!error && (r->number & CACHE_CLUSTER))
 		error = cluster_load(&f->cluster, s);
-	if (!error && (r->number & FACTS_PORTS))
+	if (!error && (r->number & CACHE_PORTS))
 		error = ports_load(&f->ports);
 	return error;
 }
@@ -50,99 +50,99 @@ static int question(struct cman_stack *s, const struct cman_request *r)
 /* ---- In the call thread ---- */
 
 /* Move the results of a completed query into the cache. Return the query's error code. */
-static int question_end(struct cman_stack *s)
+static int query_finish(struct cman_stack *s)
 {
-	const unsigned parts = (unsigned)s->question.request.number;
-	struct cman_facts *f = &s->facts, old = s->facts;
+	const unsigned parts = (unsigned)s->query.request.number;
+	struct cman_cache *f = &s->cache, old = s->cache;
 
-	s->asking = false;
-	if (!s->question.result) {
-		f->known |= parts;
-		f->member = s->answer.member;
-		if (parts & FACTS_CLUSTER)
-			f->cluster = s->answer.cluster;
-		if (parts & FACTS_NODES) {
-			f->table = s->answer.table;
-			s->answer.table = old.table;
+	s->query_pending = false;
+	if (!s->query.result) {
+		f->loaded_parts |= parts;
+		f->member = s->query_result.member;
+		if (parts & CACHE_CLUSTER)
+			f->cluster = s->query_result.cluster;
+		if (parts & CACHE_NODES) {
+			f->table = s->query_result.table;
+			s->query_result.table = old.table;
 		}
-		if (parts & FACTS_PORTS) {
-			f->ports = s->answer.ports;
-			s->answer.ports = old.ports;
+		if (parts & CACHE_PORTS) {
+			f->ports = s->query_result.ports;
+			s->query_result.ports = old.ports;
 		}
 	}
-	facts_free(&s->answer);
-	return s->question.result;
+	cache_free(&s->query_result);
+	return s->query.result;
 }
 
 /* Update the cached nodes with the new membership, which corosync is still synchronizing. */
-static void facts_adapt(struct cman_stack *s)
+static void cache_apply_membership(struct cman_stack *s)
 {
-	for (unsigned i = 0; i < s->facts.table.count; i++) {
-		struct table_node *node = &s->facts.table.nodes[i];
+	for (unsigned i = 0; i < s->cache.table.count; i++) {
+		struct table_node *node = &s->cache.table.nodes[i];
 
 		node->member = false;
-		for (unsigned k = 0; k < s->ring.count; k++)
-			node->member |= s->ring.members[k] == node->id;
+		for (unsigned k = 0; k < s->membership.count; k++)
+			node->member |= s->membership.members[k] == node->id;
 	}
 }
 
-int facts_read(struct cman_stack *s, unsigned parts)
+int cache_refresh(struct cman_stack *s, unsigned parts)
 {
-	const struct cman_request r = { .number = (int)(parts | FACTS_MEMBER) };
-	bool old = s->asking; /* an earlier call's query is pending, and its result will be stale */
-	uint64_t patience_ms = old ? 0 : PATIENCE_MS;
+	const struct cman_request r = { .number = (int)(parts | CACHE_MEMBER) };
+	bool old = s->query_pending; /* an earlier call's query is pending, and its result will be stale */
+	uint64_t wait_ms = old ? 0 : QUERY_WAIT_MS;
 	int error = 0;
 
 	if (!old)
-		error = call_begin(&s->question, s, question, &r);
-	s->asking = !error;
+		error = call_begin(&s->query, s, run_query, &r);
+	s->query_pending = !error;
 	while (!error) {
 		/* After a fork, the query thread exists only in the parent. */
-		if (s->question.pid != getpid())
+		if (s->query.pid != getpid())
 			return -EHOSTDOWN;
-		if (call_wait(&s->question, call_now_ms() + patience_ms) == 0) {
-			error = question_end(s);
+		if (call_wait(&s->query, call_now_ms() + wait_ms) == 0) {
+			error = query_finish(s);
 			if (old)
-				return facts_read(s, parts);
+				return cache_refresh(s, parts);
 			if (!error)
-				error = stack_ask_votes(s);
+				error = stack_query_votes(s);
 			break;
 		}
-		error = stack_ask_votes(s);
-		if (!error && stack_in_sync(s) && !((unsigned)r.number & ~s->facts.known)) {
-			facts_adapt(s);
+		error = stack_query_votes(s);
+		if (!error && stack_is_syncing(s) && !((unsigned)r.number & ~s->cache.loaded_parts)) {
+			cache_apply_membership(s);
 			break;
 		}
-		patience_ms = PATIENCE_MS;
+		wait_ms = QUERY_WAIT_MS;
 	}
-	if (!error && (parts & FACTS_MEMBER) && !s->facts.member)
+	if (!error && (parts & CACHE_MEMBER) && !s->cache.member)
 		error = -ENOENT;
 	return error;
 }
 
-int facts_settle(struct cman_stack *s)
+int cache_wait_for_query(struct cman_stack *s)
 {
-	if (!s->asking)
+	if (!s->query_pending)
 		return 0;
-	if (s->question.pid != getpid())
+	if (s->query.pid != getpid())
 		return -EHOSTDOWN;
-	if (call_wait(&s->question, s->call.started_ms + CALL_AGAIN_MS) != 0)
+	if (call_wait(&s->query, s->call.started_ms + CALL_AGAIN_MS) != 0)
 		return -EAGAIN;
 	/* Ignore errors: the call that started the query has already returned. */
-	(void)question_end(s);
+	(void)query_finish(s);
 	return 0;
 }
 
 /* ---- In the application's thread ---- */
 
-static int ask(struct cman_stack *s, const struct cman_request *r)
+static int refresh_call(struct cman_stack *s, const struct cman_request *r)
 {
-	return facts_read(s, (unsigned)r->number);
+	return cache_refresh(s, (unsigned)r->number);
 }
 
-const struct cman_stack *facts_ask(cman_handle_t handle, unsigned parts)
+const struct cman_stack *cache_get(cman_handle_t handle, unsigned parts)
 {
 	const struct cman_request r = { .number = (int)parts };
 
-	return handle_call(handle, HANDLE_ANY, ask, r) < 0 ? NULL : handle_find(handle)->stack;
+	return handle_call(handle, HANDLE_ANY, refresh_call, r) < 0 ? NULL : handle_find(handle)->stack;
 }

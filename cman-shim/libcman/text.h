@@ -2,8 +2,8 @@
  * Parses the strings in corosync's cmap, and converts corosync's error codes and states to their
  * CMAN equivalents. These functions perform no I/O.
  */
-#ifndef LIBCMAN_TEXT_H
-#define LIBCMAN_TEXT_H
+#ifndef QD_LIBCMAN_TEXT_H
+#define QD_LIBCMAN_TEXT_H
 
 #include <stdbool.h>
 #include <stdint.h>

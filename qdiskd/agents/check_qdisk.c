@@ -88,7 +88,7 @@ int main(int argc, char **argv)
 		return PLUGIN_UNKNOWN;
 	n = tool_ask(o.socket, "status", o.timeout_s * 1000, reply, sizeof(reply));
 	state = n < 0 ? plugin_unanswered(n, line, sizeof(line))
-		      : plugin_judge(reply, &o.limits, line, sizeof(line));
+		      : plugin_evaluate(reply, &o.limits, line, sizeof(line));
 	(void)puts(line);
 	return (int)state;
 }

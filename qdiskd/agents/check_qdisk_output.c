@@ -11,7 +11,7 @@
 #include "client/status_reply.h"
 #include "status/client.h"
 
-static const char *const words[] = {
+static const char *const state_names[] = {
 	[PLUGIN_OK] = "OK",
 	[PLUGIN_WARNING] = "WARNING",
 	[PLUGIN_CRITICAL] = "CRITICAL",
@@ -53,7 +53,7 @@ static void data_put(json_object *r, const struct plugin_limits *l, char *text, 
 		    reply_number(r, "late_ticks"));
 }
 
-static bool passed(int64_t us, uint32_t limit_ms)
+static bool limit_reached(int64_t us, uint32_t limit_ms)
 {
 	return limit_ms && us >= 1000 * (int64_t)limit_ms;
 }
@@ -71,19 +71,19 @@ static enum plugin_state problems_put(json_object *r, bool own_limit, char *text
 	for (size_t i = 0; i < reply_count(all); i++) {
 		json_object *p = json_object_array_get_idx(all, i);
 
-		if (own_limit && strcmp(reply_word(p, "name"), "lun-slow") == 0)
+		if (own_limit && strcmp(reply_string(p, "name"), "lun-slow") == 0)
 			continue;
 		first = count++ ? first : p;
-		if (strcmp(reply_word(p, "level"), "critical") == 0)
+		if (strcmp(reply_string(p, "level"), "critical") == 0)
 			state = PLUGIN_CRITICAL;
 		else if (state == PLUGIN_OK)
 			state = PLUGIN_WARNING;
 	}
 	if (!first)
 		return state;
-	(void)snprintf(text, size, "%s", reply_word(first, "text"));
-	if (*reply_word(first, "remedy"))
-		qd_text_add(text, size, " (%s)", reply_word(first, "remedy"));
+	(void)snprintf(text, size, "%s", reply_string(first, "text"));
+	if (*reply_string(first, "remedy"))
+		qd_text_add(text, size, " (%s)", reply_string(first, "remedy"));
 	if (count > 1)
 		qd_text_add(text, size, ", and %u more: qdisk-tool status", count - 1);
 	return state;
@@ -93,18 +93,18 @@ static enum plugin_state problems_put(json_object *r, bool own_limit, char *text
  * 'qdisk-tool status'. A problem replaces a good verdict, and follows a bad one. */
 static enum plugin_state summary_put(json_object *r, bool own_limit, char *text, size_t size)
 {
-	const char *verdict = reply_word(r, "verdict");
+	const char *verdict = reply_string(r, "verdict");
 	const size_t length = strnlen(verdict, 200);
-	const bool safe = reply_truth(r, "safe"), in_window = reply_number(r, "maintenance_s") != 0;
+	const bool safe = reply_bool(r, "safe"), in_window = reply_number(r, "maintenance_s") != 0;
 	char problem[640] = "";
 	const enum plugin_state state = problems_put(r, own_limit, problem, sizeof(problem));
 
 	/* Without quorum the verdict would only repeat the problem. */
-	if (problem[0] && (safe || !reply_truth(r, "corosync.quorate"))) {
+	if (problem[0] && (safe || !reply_bool(r, "corosync.quorate"))) {
 		(void)snprintf(text, size, "%s", problem);
 		return state;
 	}
-	(void)snprintf(text, size, "cluster %.100s %.*s", reply_word(r, "cluster"),
+	(void)snprintf(text, size, "cluster %.100s %.*s", reply_string(r, "cluster"),
 		       (int)(length && verdict[length - 1] == '.' ? length - 1 : length), verdict);
 	if (problem[0])
 		qd_text_add(text, size, "; %s", problem);
@@ -113,7 +113,7 @@ static enum plugin_state summary_put(json_object *r, bool own_limit, char *text,
 	return state == PLUGIN_OK && !safe && !in_window ? PLUGIN_WARNING : state;
 }
 
-enum plugin_state plugin_judge(const char *reply, const struct plugin_limits *limits,
+enum plugin_state plugin_evaluate(const char *reply, const struct plugin_limits *limits,
 			       char *ret_line, size_t size)
 {
 	json_object *r = reply_parse(reply);
@@ -124,17 +124,17 @@ enum plugin_state plugin_judge(const char *reply, const struct plugin_limits *li
 	if (!r)
 		return plugin_unanswered(-EBADMSG, ret_line, size);
 	state = summary_put(r, limits->warning_ms || limits->critical_ms, text, sizeof(text));
-	if (passed(us, limits->critical_ms))
+	if (limit_reached(us, limits->critical_ms))
 		state = PLUGIN_CRITICAL;
-	else if (passed(us, limits->warning_ms) && state == PLUGIN_OK)
+	else if (limit_reached(us, limits->warning_ms) && state == PLUGIN_OK)
 		state = PLUGIN_WARNING;
-	if (passed(us, limits->critical_ms) || passed(us, limits->warning_ms))
+	if (limit_reached(us, limits->critical_ms) || limit_reached(us, limits->warning_ms))
 		(void)snprintf(slow, sizeof(slow),
 			       "the quorum disk is slow, one I/O in a hundred takes %" PRId64
 			       " ms; ",
 			       us / 1000);
 	line_clean(text);
-	(void)snprintf(ret_line, size, "QDISK %s - %s%s", words[state], slow, text);
+	(void)snprintf(ret_line, size, "QDISK %s - %s%s", state_names[state], slow, text);
 	data_put(r, limits, ret_line, size);
 	(void)json_object_put(r);
 	return state;
@@ -144,9 +144,9 @@ enum plugin_state plugin_unanswered(int error, char *ret_line, size_t size)
 {
 	bool dead = error == -ENOENT || error == -ECONNREFUSED || error == -ETIMEDOUT;
 	enum plugin_state state = dead ? PLUGIN_CRITICAL : PLUGIN_UNKNOWN;
-	char why[640];
+	char reason[640];
 
-	tool_ask_explain(error, why, sizeof(why));
-	(void)snprintf(ret_line, size, "QDISK %s - %s", words[state], why);
+	tool_ask_explain(error, reason, sizeof(reason));
+	(void)snprintf(ret_line, size, "QDISK %s - %s", state_names[state], reason);
 	return state;
 }

@@ -1,6 +1,6 @@
 /* The output of check_qdisk(8): one line and an exit status for a monitoring system. */
-#ifndef QD_TOOL_PLUGIN_H
-#define QD_TOOL_PLUGIN_H
+#ifndef QD_AGENTS_CHECK_QDISK_OUTPUT_H
+#define QD_AGENTS_CHECK_QDISK_OUTPUT_H
 
 #include <stddef.h>
 #include <stdint.h>
@@ -25,7 +25,7 @@ struct plugin_limits {
  * @param[out] ret_line  `size` bytes for the output line, with performance data and without a
  *                       newline; truncated to fit
  */
-enum plugin_state plugin_judge(const char *reply, const struct plugin_limits *limits,
+enum plugin_state plugin_evaluate(const char *reply, const struct plugin_limits *limits,
 			       char *ret_line, size_t size);
 
 /**

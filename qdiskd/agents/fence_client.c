@@ -55,7 +55,7 @@ void fence_client_fenced(const char *socket, const char *node, uint64_t incarnat
 	const enum qd_fence_result result = fence_result_of(outcome);
 	char reply[MESSAGE_LEN];
 
-	if (incarnation == 0 || (result != QD_FENCE_SUCCESS && result != QD_FENCE_LOCKED))
+	if (incarnation == 0 || (result != QD_FENCE_SUCCESS && result != QD_FENCE_FABRIC))
 		return;
 	ask(socket, reply, "%s %s %" PRIu64,
 	    result == QD_FENCE_SUCCESS ? "fence-done" : "fence-locked", node, incarnation);

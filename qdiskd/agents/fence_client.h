@@ -3,8 +3,8 @@
  * `socket` is the daemon's socket, as for tool_ask(). `node` is a name in corosync.conf or a node
  * ID. Each call waits at most three seconds. If the daemon does not reply, the call behaves as if
  * the daemon had no information. */
-#ifndef TOOL_FENCE_CLIENT_H
-#define TOOL_FENCE_CLIENT_H
+#ifndef QD_AGENTS_FENCE_CLIENT_H
+#define QD_AGENTS_FENCE_CLIENT_H
 
 #include <stdbool.h>
 #include <stdint.h>

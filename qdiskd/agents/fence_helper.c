@@ -33,20 +33,20 @@ static bool heartbeat_fetch(const struct fence_task *task, struct fence_heartbea
 }
 
 static struct fence_session *session_new(const struct fence_task *task, const char *path,
-					 fence_note_fn note, void *arg)
+					 fence_msg_fn note, void *arg)
 {
 	struct fence_session *s = fence_session_new(task, path, note, arg);
 
 	if (s)
 		s->heartbeat = heartbeat_fetch;
 	else
-		(void)tool_complain(TOOL_NO, "fence agents cannot be run: %m");
+		(void)tool_error(TOOL_NO, "fence agents cannot be run: %m");
 	return s;
 }
 
 /* ---- Tasks of the daemon ---- */
 
-static void note_send(void *arg, enum fence_note kind, const char *text)
+static void note_send(void *arg, enum fence_msg kind, const char *text)
 {
 	(void)arg;
 	(void)printf("%c %s\n", (char)kind, text);
@@ -63,7 +63,7 @@ static bool wrapped_agents_select(struct fence_session *s)
 	if (!node || !node->method_count)
 		return false;
 	if (fence_secrets_read(cib, &cib->node[node - cib->node], FENCE_SECRETS_DIR) != 0) {
-		fence_log(s, FENCE_NOTE_WHY,
+		fence_log(s, FENCE_MSG_REASON,
 			  "fence %s: a password is not in " FENCE_SECRETS_DIR
 			  " on this node, leaving it to Pacemaker",
 			  s->task.name);
@@ -135,7 +135,7 @@ static enum fence_outcome task_run(struct fence_session *s, const char *name)
 		if (strcmp(tasks[i].name, name) == 0)
 			return tasks[i].run(s);
 	}
-	fence_log(s, FENCE_NOTE_PROBLEM, QDISK_FENCE " does not know the task '%s'", name);
+	fence_log(s, FENCE_MSG_PROBLEM, QDISK_FENCE " does not know the task '%s'", name);
 	return FENCE_FAILED;
 }
 
@@ -151,7 +151,7 @@ static enum fence_outcome task_main(struct qd_config *config, const char *name)
 	    fence_task_parse(description, config, &task) == 0)
 		s = session_new(&task, getenv("PATH"), note_send, NULL);
 	else
-		note_send(NULL, FENCE_NOTE_PROBLEM, QDISK_FENCE " cannot parse its task");
+		note_send(NULL, FENCE_MSG_PROBLEM, QDISK_FENCE " cannot parse its task");
 	if (s) {
 		s->restores_trust = true;
 		outcome = task_run(s, name);
@@ -164,14 +164,14 @@ static enum fence_outcome task_main(struct qd_config *config, const char *name)
 /* ---- The test for an administrator ---- */
 
 /* Print a progress message or the reason for a failure. If `arg` is not NULL, it is a buffer of
- * STATUS_WHY_LEN bytes that receives the first problem reported. */
-static void note_print(void *arg, enum fence_note kind, const char *text)
+ * STATUS_REASON_LEN bytes that receives the first problem reported. */
+static void note_print(void *arg, enum fence_msg kind, const char *text)
 {
 	char *problem = arg;
 
-	if (kind == FENCE_NOTE_PROBLEM && problem && !problem[0])
-		(void)snprintf(problem, STATUS_WHY_LEN, "%s", text);
-	if (kind != FENCE_NOTE_STEP && kind != FENCE_NOTE_WHY)
+	if (kind == FENCE_MSG_PROBLEM && problem && !problem[0])
+		(void)snprintf(problem, STATUS_REASON_LEN, "%s", text);
+	if (kind != FENCE_MSG_STEP && kind != FENCE_MSG_REASON)
 		return;
 	(void)puts(text);
 	(void)fflush(stdout);
@@ -179,11 +179,11 @@ static void note_print(void *arg, enum fence_note kind, const char *text)
 
 /* Report that there is nothing to test, because no device in the CIB wraps an agent that qdiskd
  * can use. The configuration's notices explain why a device cannot be used. */
-static int refuse_pacemaker(const struct qd_config *config)
+static int report_no_wrapped_agents(const struct qd_config *config)
 {
 	for (uint32_t i = 0; i < config->notice_count; i++)
 		(void)fprintf(stderr, "qdisk-tool: %s\n", config->notice[i].text);
-	return tool_complain(TOOL_CONFIG,
+	return tool_error(TOOL_CONFIG,
 			     "there is no " CONFIG_FILE
 			     ", and no device of Pacemaker's is fence_qdisk with agent=: only "
 			     "Pacemaker can fence here. Its devices: stonith_admin "
@@ -204,7 +204,7 @@ static bool has_agent(const struct qd_config *config)
 static bool node_test(struct qd_config *config, struct qd_config_node *node)
 {
 	const struct fence_task task = fence_task_of(config, node->node_id, 0, node->name);
-	char problem[STATUS_WHY_LEN] = "", id[16];
+	char problem[STATUS_REASON_LEN] = "", id[16];
 	struct fence_session *s = session_new(&task, NULL, note_print, problem);
 	enum fence_outcome outcome;
 
@@ -216,10 +216,10 @@ static bool node_test(struct qd_config *config, struct qd_config_node *node)
 	fence_session_free(s);
 	if (outcome == FENCE_UNDEFINED) {
 		(void)printf("%s: NO FENCE METHOD in the file: %s\n", node->name,
-			     config->fence == QD_FENCE_LUN
+			     config->fence == QD_FENCE_POISON_PILL
 				     ? "fence=\"lun\" needs none"
 				     : "it is fenced only if Pacemaker can do it");
-		return config->fence == QD_FENCE_LUN;
+		return config->fence == QD_FENCE_POISON_PILL;
 	}
 	(void)snprintf(id, sizeof(id), "%u", node->node_id);
 	fence_client_tested(STATUS_SOCKET, config->pacemaker ? node->name : id, outcome, problem);
@@ -236,11 +236,11 @@ static int test_main(struct qd_config *config, const char *file, const char *nod
 	if (!file)
 		file = access(CONFIG_FILE, F_OK) != 0 ? CONFIG_CIB : CONFIG_FILE;
 	if (strcmp(file, CONFIG_CIB) == 0 && access(file, F_OK) != 0)
-		return refuse_pacemaker(config);
+		return report_no_wrapped_agents(config);
 	if (config_load(file, config, error, sizeof(error)) != 0)
-		return tool_complain(TOOL_CONFIG, "%s", error);
+		return tool_error(TOOL_CONFIG, "%s", error);
 	if (config->pacemaker && !has_agent(config))
-		return refuse_pacemaker(config);
+		return report_no_wrapped_agents(config);
 	for (uint32_t i = 0; i < config->node_count; i++) {
 		if (node && strcmp(node, config->node[i].name) != 0)
 			continue;
@@ -271,7 +271,7 @@ static bool any_node_unfences(const struct qd_config *config)
 /* Return true unless it is certain that qdiskd has nothing to unfence on this node. */
 static bool unfencing_expected(const struct qd_config *config)
 {
-	static struct qd_facts corosync; /* large */
+	static struct qd_cs_config corosync; /* large */
 	char error[CS_ERROR_LEN];
 	struct fence_task task;
 	struct fence_session *s;
@@ -279,7 +279,7 @@ static bool unfencing_expected(const struct qd_config *config)
 
 	if (config->quorumd_line == 0 || !any_node_unfences(config))
 		return false;
-	if (cs_facts_read(COROSYNC_TIMEOUT_MS, &corosync, error, sizeof(error)) != 0)
+	if (cs_config_read(COROSYNC_TIMEOUT_MS, &corosync, error, sizeof(error)) != 0)
 		return true;
 	task = fence_task_of(config, corosync.node_id, corosync.node_id, "");
 	s = session_new(&task, NULL, note_print, NULL);

@@ -14,17 +14,17 @@
 #define COROSYNC_TIMEOUT_MS 3000u
 
 struct waiter {
-	fence_note_fn note;
+	fence_msg_fn on_message;
 	void *arg;
 	enum fence_outcome outcome;
 };
 
-static void on_note(void *arg, enum fence_note kind, const char *text)
+static void on_log(void *arg, enum fence_msg kind, const char *text)
 {
 	const struct waiter *w = arg;
 
-	if (kind != FENCE_NOTE_DEVICE)
-		w->note(w->arg, kind, text);
+	if (kind != FENCE_MSG_DEVICE)
+		w->on_message(w->arg, kind, text);
 }
 
 static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
@@ -33,17 +33,17 @@ static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 	((struct waiter *)arg)->outcome = outcome;
 }
 
-static enum fence_outcome methods_run(const struct fence_task *task, fence_note_fn note, void *arg)
+static enum fence_outcome methods_run(const struct fence_task *task, fence_msg_fn on_message, void *arg)
 {
 	static struct runner runner; /* large */
-	struct waiter w = { .note = note, .arg = arg, .outcome = FENCE_FAILED };
-	struct fence_helper helper = { .note = on_note, .done = on_done, .arg = &w };
+	struct waiter w = { .on_message = on_message, .arg = arg, .outcome = FENCE_FAILED };
+	struct fence_helper helper = { .on_message = on_log, .done = on_done, .arg = &w };
 	int rc = runner_open(&runner, NULL);
 
 	if (rc == 0)
 		rc = fence_helper_start(&helper, &runner, FENCE_TASK_METHODS, task, clock_now_ms());
 	if (rc != 0)
-		note(arg, FENCE_NOTE_WHY, QDISK_FENCE " cannot be started");
+		on_message(arg, FENCE_MSG_REASON, QDISK_FENCE " cannot be started");
 	while (helper.running) {
 		(void)poll(&(struct pollfd){ .fd = runner_fd(&runner), .events = POLLIN }, 1, -1);
 		runner_dispatch(&runner, clock_now_ms());
@@ -57,7 +57,7 @@ static enum fence_outcome methods_run(const struct fence_task *task, fence_note_
  * uses them and cluster.conf may name the nodes differently.
  */
 static const struct qd_config_node *node_find(const struct qd_config *config,
-					      const struct qd_facts *corosync, const char *node)
+					      const struct qd_cs_config *corosync, const char *node)
 {
 	unsigned id;
 
@@ -73,7 +73,7 @@ static const struct qd_config_node *node_find(const struct qd_config *config,
 /* The configuration that qdiskd would use. Too large for the stack. */
 struct cluster {
 	struct qd_config config;
-	struct qd_facts corosync;
+	struct qd_cs_config corosync;
 };
 
 /* Return the configuration, which the caller frees. Return NULL if it cannot be read, with the
@@ -84,13 +84,13 @@ static struct cluster *cluster_read(char ret_error[CONFIG_ERROR_LEN])
 
 	ret_error[0] = '\0';
 	if (c && config_load(config_file(), &c->config, ret_error, CONFIG_ERROR_LEN) == 0 &&
-	    cs_facts_read(COROSYNC_TIMEOUT_MS, &c->corosync, ret_error, CONFIG_ERROR_LEN) == 0)
+	    cs_config_read(COROSYNC_TIMEOUT_MS, &c->corosync, ret_error, CONFIG_ERROR_LEN) == 0)
 		return c;
 	free(c);
 	return NULL;
 }
 
-enum fence_outcome fence_local(const char *node, bool leave_off, fence_note_fn note, void *arg)
+enum fence_outcome fence_local(const char *node, bool leave_off, fence_msg_fn on_message, void *arg)
 {
 	char error[CONFIG_ERROR_LEN];
 	struct cluster *c = cluster_read(error);
@@ -98,14 +98,14 @@ enum fence_outcome fence_local(const char *node, bool leave_off, fence_note_fn n
 	enum fence_outcome outcome = FENCE_UNDEFINED;
 
 	if (!c && error[0])
-		note(arg, FENCE_NOTE_WHY, error);
+		on_message(arg, FENCE_MSG_REASON, error);
 	if (victim && victim->node_id != c->corosync.node_id &&
 	    qd_config_fences_with_methods(&c->config, victim->node_id)) {
 		struct fence_task task =
 			fence_task_of(&c->config, victim->node_id, c->corosync.node_id, node);
 
 		task.leave_off = leave_off;
-		outcome = methods_run(&task, note, arg);
+		outcome = methods_run(&task, on_message, arg);
 	}
 	free(c);
 	return outcome;

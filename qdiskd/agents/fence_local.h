@@ -3,8 +3,8 @@
  * Pacemaker must be able to fence any node. The daemon cannot fence the master of the quorum disk,
  * and it cannot fence at all while it is stopped or hung. In those cases fence_qdisk runs the
  * node's methods in cluster.conf itself, as any other fence device of Pacemaker's would. */
-#ifndef TOOL_FENCE_LOCAL_H
-#define TOOL_FENCE_LOCAL_H
+#ifndef QD_AGENTS_FENCE_LOCAL_H
+#define QD_AGENTS_FENCE_LOCAL_H
 
 #include "fence/task.h"
 
@@ -18,7 +18,7 @@
  * @return as fence_methods(); FENCE_UNDEFINED also if there is no readable cluster.conf, if its
  *         fence= setting does not allow the methods, or if `node` is this node
  */
-enum fence_outcome fence_local(const char *node, bool leave_off, fence_note_fn note, void *arg);
+enum fence_outcome fence_local(const char *node, bool leave_off, fence_msg_fn on_message, void *arg);
 
 /**
  * List the nodes for which cluster.conf has fence methods, as lines "NAME,ID" with corosync's

@@ -27,7 +27,7 @@ static const char head[] =
 /* The parameters that fence_qdisk itself interprets. */
 static const struct {
 	const char *name, *more, *getopt, *content, *text;
-} own[] = {
+} own_parameters[] = {
 	{ "action", "required=\"1\"", "-o, --action=[action]",
 	  "type=\"string\" default=\"reboot\" /", "Fencing action: off and reboot are one" },
 	{ "plug", "required=\"1\" obsoletes=\"port\"", "-n, --plug=[node]", "type=\"string\" /",
@@ -63,7 +63,7 @@ static const char tail[] = "</parameters>\n"
  * The parameters of wrapped agents, except for those that fence_qdisk has too. "port" is omitted
  * because it is the old name of "plug": an agent that received both might use either one.
  */
-static const char of_agents[] =
+static const char wrapped_agent_parameters[] =
 	"access_key amttool_path api_path api_type api_version apikey apitimeout apiversion aptpl "
 	"auth auth_url baremetalsolution boot_option boto3_debug cacert cipher cloud cmd_prompt "
 	"command_prompt community compute_domain connect_retries connect_timeout cookie_file "
@@ -104,10 +104,10 @@ static void parameter_show(const char *name, int size, const char *more, const c
 bool fence_metadata_show(void)
 {
 	(void)fputs(head, stdout);
-	for (size_t i = 0; i < sizeof(own) / sizeof(own[0]); i++)
-		parameter_show(own[i].name, (int)strlen(own[i].name), own[i].more, own[i].getopt,
-			       own[i].content, own[i].text);
-	for (const char *at = of_agents; *at; at += strspn(at, " ")) {
+	for (size_t i = 0; i < sizeof(own_parameters) / sizeof(own_parameters[0]); i++)
+		parameter_show(own_parameters[i].name, (int)strlen(own_parameters[i].name), own_parameters[i].more, own_parameters[i].getopt,
+			       own_parameters[i].content, own_parameters[i].text);
+	for (const char *at = wrapped_agent_parameters; *at; at += strspn(at, " ")) {
 		int size = (int)strcspn(at, " ");
 
 		parameter_show(at, size, "required=\"0\"", NULL, "type=\"string\" /", "For agent=");

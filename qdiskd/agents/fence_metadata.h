@@ -1,6 +1,6 @@
 /* The XML metadata of the fence agent fence_qdisk. */
-#ifndef QD_TOOL_FENCE_METADATA_H
-#define QD_TOOL_FENCE_METADATA_H
+#ifndef QD_AGENTS_FENCE_METADATA_H
+#define QD_AGENTS_FENCE_METADATA_H
 
 #include <stdbool.h>
 

@@ -31,11 +31,11 @@
 #include "system/clock.h"
 #include "client/text.h"
 
-#define ASK_MS	  3000u
+#define REQUEST_TIMEOUT_MS	  3000u
 #define LIST_MS	  1000u /* shorter, because Pacemaker asks for the list before it fences */
 #define PAUSE_MS  100
 #define TIMEOUT_S 60u /* Pacemaker's default timeout for a fence device */
-#define SOON_MS	  3000u /* time for a killed qdiskd to restart and learn the quorum state */
+#define DAEMON_RESTART_MS	  3000u /* time for a killed qdiskd to restart and learn the quorum state */
 #define VALUE_MAX 256
 #define LINES_MAX 65536
 
@@ -53,18 +53,18 @@ struct parameters {
  * Print a message on stderr. Both parts are sanitized, because they may contain a reply from a
  * program other than qdiskd that is listening on the socket.
  */
-static void say(const char *what, const char *why)
+static void print_message(const char *what, const char *reason)
 {
 	(void)fputs("fence_qdisk: ", stderr);
 	tool_text_show(stderr, what);
 	(void)fputs(": ", stderr);
-	tool_text_show(stderr, why);
+	tool_text_show(stderr, reason);
 	(void)fputc('\n', stderr);
 }
 
-static int fail(const char *what, const char *why)
+static int fail(const char *what, const char *reason)
 {
-	say(what, why);
+	print_message(what, reason);
 	return FAILED;
 }
 
@@ -75,62 +75,62 @@ static int fail(const char *what, const char *why)
  * `ret_reason`. If there is no valid reply, return "absent" and store the cause. The next call
  * overwrites both strings.
  */
-static const char *ask(const struct parameters *p, const char *word, const char *node,
-		       const char **ret_why)
+static const char *ask(const struct parameters *p, const char *keyword, const char *node,
+		       const char **ret_reason)
 {
 	static char reply[STATUS_REPLY_MAX + 1];
 	char request[VALUE_MAX + 64];
 	int r;
 
-	(void)snprintf(request, sizeof(request), "%s %s", word, node);
+	(void)snprintf(request, sizeof(request), "%s %s", keyword, node);
 	if (p->incarnation)
 		qd_text_add(request, sizeof(request), " %" PRIu64, p->incarnation);
-	if (strcmp(word, "fence") == 0 && strcmp(p->action, "off") == 0)
+	if (strcmp(keyword, "fence") == 0 && strcmp(p->action, "off") == 0)
 		qd_text_add(request, sizeof(request), " off");
-	r = tool_ask(p->socket, request, ASK_MS, reply, sizeof(reply));
-	*ret_why = tool_ask_error(r);
+	r = tool_ask(p->socket, request, REQUEST_TIMEOUT_MS, reply, sizeof(reply));
+	*ret_reason = tool_ask_error(r);
 	if (r < 0)
 		return "absent";
 	reply[strcspn(reply, "\n")] = '\0';
 	if (p->verbose)
-		say(request, reply);
-	*ret_why = strchr(reply, ' ');
-	if (!*ret_why) {
-		*ret_why = "no qdiskd of this version answers there";
+		print_message(request, reply);
+	*ret_reason = strchr(reply, ' ');
+	if (!*ret_reason) {
+		*ret_reason = "no qdiskd of this version answers there";
 		return "absent";
 	}
-	reply[*ret_why - reply] = '\0';
-	++*ret_why;
+	reply[*ret_reason - reply] = '\0';
+	++*ret_reason;
 	return reply;
 }
 
-static bool is(const char *text, const char *word)
+static bool is(const char *text, const char *keyword)
 {
-	return strcmp(text, word) == 0;
+	return strcmp(text, keyword) == 0;
 }
 
 /*
  * Like ask(), but first find out which incarnation of the node is to be fenced. If that request
  * gets no reply, the second one is not sent, so that a hung daemon delays fencing only once.
  */
-static const char *ask_with_incarnation(struct parameters *p, const char *word, const char *node,
-					const char **ret_why)
+static const char *ask_with_incarnation(struct parameters *p, const char *keyword, const char *node,
+					const char **ret_reason)
 {
 	if (!p->incarnation) {
-		const char *said = ask(p, "fence-incarnation", node, ret_why);
+		const char *answer = ask(p, "fence-incarnation", node, ret_reason);
 
-		if (is(said, "absent"))
-			return said;
-		if (is(said, "ok"))
-			p->incarnation = strtoull(*ret_why, NULL, 10);
+		if (is(answer, "absent"))
+			return answer;
+		if (is(answer, "ok"))
+			p->incarnation = strtoull(*ret_reason, NULL, 10);
 	}
-	return ask(p, word, node, ret_why);
+	return ask(p, keyword, node, ret_reason);
 }
 
-static void note_print(void *arg, enum fence_note kind, const char *text)
+static void log_print(void *arg, enum fence_msg kind, const char *text)
 {
 	(void)kind;
-	say(arg, text);
+	print_message(arg, text);
 }
 
 /*
@@ -139,7 +139,7 @@ static void note_print(void *arg, enum fence_note kind, const char *text)
 static int fence_here(struct parameters *p)
 {
 	const enum fence_outcome outcome =
-		fence_local(p->plug, is(p->action, "off"), note_print, p->plug);
+		fence_local(p->plug, is(p->action, "off"), log_print, p->plug);
 
 	if (outcome == FENCE_UNDEFINED)
 		return -1;
@@ -151,11 +151,11 @@ static int fence_here(struct parameters *p)
 
 /* Return true if qdiskd has not answered for longer than it needs for a restart. `*answered_ms` is
  * when it last answered, or when the first request was sent. */
-static bool daemon_is_gone(const char *said, uint64_t *answered_ms)
+static bool daemon_is_gone(const char *answer, uint64_t *answered_ms)
 {
-	if (!is(said, "absent"))
+	if (!is(answer, "absent"))
 		*answered_ms = clock_now_ms();
-	return clock_now_ms() - *answered_ms >= SOON_MS;
+	return clock_now_ms() - *answered_ms >= DAEMON_RESTART_MS;
 }
 
 /*
@@ -176,30 +176,30 @@ static int fence(struct parameters *p)
 	bool joined = false;
 
 	for (;;) {
-		const char *why, *said;
+		const char *reason, *answer;
 
-		said = joined ? ask(p, "fence-wait", p->plug, &why)
-			      : ask_with_incarnation(p, begin, p->plug, &why);
-		if (is(said, "done"))
+		answer = joined ? ask(p, "fence-wait", p->plug, &reason)
+			      : ask_with_incarnation(p, begin, p->plug, &reason);
+		if (is(answer, "done"))
 			return DONE;
-		if (is(said, "refused"))
-			return fail(p->plug, why);
-		if (joined && is(said, "may"))
+		if (is(answer, "refused"))
+			return fail(p->plug, reason);
+		if (joined && is(answer, "may"))
 			return fail(p->plug, "its fencing has failed, see the log of qdiskd");
-		if (!poison_pill && (is(said, "yours") || daemon_is_gone(said, &answered_ms))) {
+		if (!poison_pill && (is(answer, "yours") || daemon_is_gone(answer, &answered_ms))) {
 			int rc = fence_here(p);
 
 			if (rc >= 0)
 				return rc;
-			if (is(said, "yours"))
-				return fail(p->plug, why);
+			if (is(answer, "yours"))
+				return fail(p->plug, reason);
 			answered_ms = clock_now_ms();
 		}
-		joined = is(said, "runs") || is(said, "may");
+		joined = is(answer, "runs") || is(answer, "may");
 		if (joined && !p->timeout_s)
 			end_ms = clock_now_ms() + limit_ms;
 		if (clock_now_ms() >= end_ms)
-			return fail(p->plug, why);
+			return fail(p->plug, reason);
 		clock_pause(PAUSE_MS);
 	}
 }
@@ -235,21 +235,21 @@ static int agent_run(const struct parameters *p, const char *lines)
  * fencing, half of Pacemaker's timeout is spent on waiting for it, which leaves the other half for
  * running the agent here.
  */
-static uint64_t patience_ms(struct fence_session *s, const char *said)
+static uint64_t retry_timeout_ms(struct fence_session *s, const char *answer)
 {
 	const struct qd_config *cib;
 
-	if (is(said, "runs"))
+	if (is(answer, "runs"))
 		return UINT64_MAX;
-	if (!is(said, "elsewhere"))
-		return is(said, "absent") || is(said, "refused") ? SOON_MS : 0;
+	if (!is(answer, "elsewhere"))
+		return is(answer, "absent") || is(answer, "refused") ? DAEMON_RESTART_MS : 0;
 	cib = fence_session_cib(s);
 	return (cib ? cib->cib.shortest_timeout_ms : 1000u * TIMEOUT_S) / 2;
 }
 
 /* A reservation agent must unfence on the node itself, and its success must be verified with this
  * node's own key. A wrapped agent can do neither. */
-static int refuse_keys(const struct parameters *p)
+static int reject_reservation_agent(const struct parameters *p)
 {
 	return fail(p->agent,
 		    "fence_qdisk cannot wrap an agent that uses reservation keys; configure "
@@ -280,19 +280,19 @@ static int agent_fence(struct fence_session *s, const struct parameters *p, cons
 static int delegate_fence(struct fence_session *s, struct parameters *p, const char *lines)
 {
 	const uint64_t begun_ms = clock_now_ms();
-	const char *why, *said;
+	const char *reason, *answer;
 
 	for (;;) {
-		said = ask_with_incarnation(p, "fence-join", p->nodename, &why);
-		if (clock_now_ms() - begun_ms >= patience_ms(s, said))
+		answer = ask_with_incarnation(p, "fence-join", p->nodename, &reason);
+		if (clock_now_ms() - begun_ms >= retry_timeout_ms(s, answer))
 			break;
 		clock_pause(PAUSE_MS);
 	}
-	if (is(said, "done"))
+	if (is(answer, "done"))
 		return DONE;
-	if (is(said, "refused"))
+	if (is(answer, "refused"))
 		return fail(p->nodename, "this node is not quorate, and fences nobody");
-	return fence_agent_uses_keys(s, p->agent) ? refuse_keys(p) : agent_fence(s, p, lines);
+	return fence_agent_uses_keys(s, p->agent) ? reject_reservation_agent(p) : agent_fence(s, p, lines);
 }
 
 /* Perform any action on a fence device with agent=. `lines` holds the parameters as received. */
@@ -308,13 +308,13 @@ static int delegate(struct parameters *p, const char *lines)
 		return fail(
 			p->agent,
 			"agent= is no agent that fences; expected: fence_ipmilan, or another one");
-	s = fence_session_new(&task, NULL, note_print, p->agent);
+	s = fence_session_new(&task, NULL, log_print, p->agent);
 	if (!s)
 		return fail(p->agent, "cannot be started");
 	if (p->nodename[0] && (is(p->action, "reboot") || is(p->action, "off")))
 		rc = delegate_fence(s, p, lines);
 	else
-		rc = fence_agent_uses_keys(s, p->agent) ? refuse_keys(p) : agent_run(p, lines);
+		rc = fence_agent_uses_keys(s, p->agent) ? reject_reservation_agent(p) : agent_run(p, lines);
 	fence_session_free(s);
 	return rc;
 }
@@ -327,14 +327,14 @@ static int delegate(struct parameters *p, const char *lines)
  */
 static int power(const struct parameters *p)
 {
-	const char *why, *said = ask(p, "fence-power", p->plug, &why);
-	bool on = is(said, "on");
+	const char *reason, *answer = ask(p, "fence-power", p->plug, &reason);
+	bool on = is(answer, "on");
 
 	if (is(p->action, "on") && !on)
 		return fail(p->plug,
 			    "it does not beat on the LUN, and this agent cannot switch it on");
-	if (!on && !is(said, "off"))
-		return fail(p->plug, why);
+	if (!on && !is(answer, "off"))
+		return fail(p->plug, reason);
 	(void)printf("Status: %s\n", on ? "ON" : "OFF");
 	return on ? DONE : OFF;
 }
@@ -347,7 +347,7 @@ static int list(const struct parameters *p, bool show)
 
 	/* Pacemaker uses a device only for the nodes that it lists, also while qdiskd is down. */
 	if (r < 0 && (is(p->method, "lun") || !fence_local_list(reply, sizeof(reply)))) {
-		r = tool_ask(p->socket, "fence-list", ASK_MS - LIST_MS, reply, sizeof(reply));
+		r = tool_ask(p->socket, "fence-list", REQUEST_TIMEOUT_MS - LIST_MS, reply, sizeof(reply));
 		if (r < 0)
 			return fail(p->socket, tool_ask_error(r));
 	}
@@ -403,7 +403,7 @@ static void lines_read(struct parameters *p, char *lines)
 		else if (is(line, "verbose"))
 			p->verbose = qd_text_is_one_of(value, strlen(value), "1 yes true on");
 		else if (!for_agent)
-			say(line, "unknown parameter, ignored");
+			print_message(line, "unknown parameter, ignored");
 	}
 	if (!p->plug[0])
 		set(p->plug, p->nodename);
@@ -471,7 +471,7 @@ static void command_line_read(int argc, char **argv, char lines[LINES_MAX])
 /*
  * Validate the parameters and set p->timeout_s. Return an error message, or NULL if they are valid.
  */
-static const char *refuse(struct parameters *p, bool needs_plug)
+static const char *parameters_validate(struct parameters *p, bool needs_plug)
 {
 	if (p->timeout[0] && !tool_number(p->timeout, 1, 86400, &p->timeout_s))
 		return "timeout: expected are whole seconds, 1 to 86400";
@@ -488,7 +488,7 @@ int main(int argc, char **argv)
 				.method = "configured",
 				.socket = STATUS_SOCKET };
 	static char lines[LINES_MAX], given[LINES_MAX];
-	const char *why;
+	const char *reason;
 	bool fences;
 
 	if (argc > 1)
@@ -502,9 +502,9 @@ int main(int argc, char **argv)
 	if (p.agent[0])
 		return delegate(&p, given);
 	fences = is(p.action, "off") || is(p.action, "reboot");
-	why = refuse(&p, fences || is(p.action, "on") || is(p.action, "status"));
-	if (why)
-		return fail(p.action, why);
+	reason = parameters_validate(&p, fences || is(p.action, "on") || is(p.action, "status"));
+	if (reason)
+		return fail(p.action, reason);
 	if (is(p.action, "validate-all"))
 		return DONE;
 	if (is(p.action, "list") || is(p.action, "monitor"))

@@ -6,12 +6,12 @@
 #include <stdio.h>
 #include <string.h>
 
-struct judge {
-	const struct check_facts *f;
+struct checker {
+	const struct check_inputs *f;
 	struct check_report *report;
 };
 
-void check_find(struct check_report *r, enum qd_severity severity, const char *name,
+void check_add_finding(struct check_report *r, enum qd_severity severity, const char *name,
 		const char *remedy, const char *format, ...)
 {
 	struct check_finding *c = &r->finding[r->count];
@@ -30,19 +30,19 @@ void check_find(struct check_report *r, enum qd_severity severity, const char *n
 	r->count++;
 }
 
-#define find(j, ...)	check_find((j)->report, __VA_ARGS__)
+#define find(j, ...)	check_add_finding((j)->report, __VA_ARGS__)
 #define error(j, ...)	find(j, QD_SEV_ERROR, __VA_ARGS__)
 #define warning(j, ...) find(j, QD_SEV_WARNING, __VA_ARGS__)
 #define info(j, ...)	find(j, QD_SEV_INFO, __VA_ARGS__)
 
 /* Copy the findings of parameter validation, and the parser's notices, into the report. */
-static void judge_laws(struct judge *j)
+static void copy_findings(struct checker *j)
 {
-	const struct qd_findings *laws = j->f->laws;
+	const struct qd_findings *findings = j->f->findings;
 	const struct qd_config *c = j->f->config;
 
-	for (uint32_t i = 0; i < laws->count; i++)
-		find(j, laws->finding[i].severity, "law", "", "%s", laws->finding[i].text);
+	for (uint32_t i = 0; i < findings->count; i++)
+		find(j, findings->finding[i].severity, "law", "", "%s", findings->finding[i].text);
 	for (uint32_t i = 0; i < c->notice_count; i++) {
 		if (!c->notice[i].corosync)
 			info(j, "notice", "", "%s", c->notice[i].text);
@@ -51,7 +51,7 @@ static void judge_laws(struct judge *j)
 
 /* ---- Votes ---- */
 
-static void judge_votes(struct judge *j)
+static void check_votes(struct checker *j)
 {
 	const struct qd_params *p = j->f->params;
 	uint32_t votes = 0;
@@ -78,11 +78,11 @@ static void judge_votes(struct judge *j)
 
 /* ---- Timings ---- */
 
-static void judge_timings(struct judge *j)
+static void check_token_guideline(struct checker *j)
 {
 	const struct qd_params *p = j->f->params;
 	const struct qd_config *c = j->f->config;
-	uint64_t twice_ms = 2 * qd_law_replaced_ms(&p->t);
+	uint64_t twice_ms = 2 * qd_heartbeat_timeout_ms(&p->timings);
 
 	if ((c->interval_ms != QD_UNSET || c->tko != QD_UNSET) && p->token_ms <= twice_ms)
 		info(j, "token-guide", "token above 2 * interval * tko, if your vendor asks for it",
@@ -114,7 +114,7 @@ static bool is_ping(const char *command)
 	       (length == 4 || command[length - 5] == '/');
 }
 
-static void judge_ping(struct judge *j, const char *command)
+static void check_ping(struct checker *j, const char *command)
 {
 	if (!is_ping(command))
 		return;
@@ -148,7 +148,7 @@ static bool has_methods(const struct qd_config *c)
 	return false;
 }
 
-static bool fences_by_methods(const struct check_facts *f)
+static bool fences_by_methods(const struct check_inputs *f)
 {
 	return !f->pacemaker &&
 	       (f->config->fence == QD_FENCE_AUTO || f->config->fence == QD_FENCE_AGENTS);
@@ -156,29 +156,29 @@ static bool fences_by_methods(const struct check_facts *f)
 
 /* Convert a line of the form "SEVERITY NAME: TEXT; remedy: REMEDY" into a finding. A line in any
  * other form becomes a warning with the whole line as its text. */
-static void judge_agent_line(struct judge *j, const char *line)
+static void add_agent_line(struct checker *j, const char *line)
 {
 	bool is_error = strncmp(line, "error ", 6) == 0;
 	const char *name = strchr(line, ' '), *text = name ? strstr(name, ": ") : NULL;
 	const char *remedy = text ? strstr(text, "; remedy: ") : NULL;
-	char word[CHECK_NAME_LEN];
+	char finding_name[CHECK_NAME_LEN];
 
 	if (!text || (!is_error && strncmp(line, "warning ", 8) != 0)) {
 		warning(j, "agent-metadata", "", "%s", line);
 		return;
 	}
-	(void)snprintf(word, sizeof(word), "%.*s", (int)(text - name - 1), name + 1);
-	find(j, is_error ? QD_SEV_ERROR : QD_SEV_WARNING, word, remedy ? remedy + 10 : "", "%.*s",
+	(void)snprintf(finding_name, sizeof(finding_name), "%.*s", (int)(text - name - 1), name + 1);
+	find(j, is_error ? QD_SEV_ERROR : QD_SEV_WARNING, finding_name, remedy ? remedy + 10 : "", "%.*s",
 	     (int)(remedy ? (size_t)(remedy - text - 2) : strlen(text + 2)), text + 2);
 }
 
-static void judge_methods(struct judge *j)
+static void check_fence_methods(struct checker *j)
 {
 	const struct qd_config *c = j->f->config;
 	const struct check_agents *a = j->f->agents;
 
 	for (unsigned i = 0; a && i < a->count && i < CHECK_AGENT_LINES; i++)
-		judge_agent_line(j, a->line[i]);
+		add_agent_line(j, a->line[i]);
 	for (uint32_t i = 0; i < c->node_count && fences_by_methods(j->f); i++) {
 		if (!node_has_method(&c->node[i]))
 			warning(j, "no-fencing", "a <fence> with a <method> for each node",
@@ -189,9 +189,9 @@ static void judge_methods(struct judge *j)
 
 /* ---- Settings that are always a mistake ---- */
 
-static void judge_mistakes(struct judge *j)
+static void check_common_mistakes(struct checker *j)
 {
-	const struct check_facts *f = j->f;
+	const struct check_inputs *f = j->f;
 	const struct qd_config *c = f->config;
 	const bool sbd = f->corosync->sbd_watchdog_ms,
 		   automatic = c->fence == QD_FENCE_AUTO && !has_methods(c);
@@ -255,62 +255,62 @@ static void judge_mistakes(struct judge *j)
 
 /* ---- The quorum disk ---- */
 
-static void judge_label(struct judge *j)
+static void check_disk_label(struct checker *j)
 {
-	const struct qd_label *l = &j->f->lun.label;
-	const struct qd_facts *cs = j->f->corosync;
+	const struct qd_label *l = &j->f->disk.label;
+	const struct qd_cs_config *cs = j->f->corosync;
 	uint32_t capacity = qd_label_capacity(l);
 
 	if (cs->known && l->cluster[0] &&
 	    strncmp(l->cluster, cs->cluster, sizeof(l->cluster) - 1) != 0)
 		error(j, "lun-cluster", "another LUN, or a new label if that cluster is gone",
-		      "%s belongs to cluster '%s', this is '%s'", j->f->lun.path, l->cluster,
+		      "%s belongs to cluster '%s', this is '%s'", j->f->disk.path, l->cluster,
 		      cs->cluster);
 	for (uint32_t id = capacity + 1; id <= QD_NODE_MAX; id++) {
 		if (qd_has(j->f->params->nodes, id))
 			error(j, "lun-capacity", "mkqdisk on a larger LUN",
 			      "%s has room for node ids 1 to %u, node %u is configured",
-			      j->f->lun.path, capacity, id);
+			      j->f->disk.path, capacity, id);
 	}
 }
 
-static void judge_lun(struct judge *j)
+static void check_quorum_disk(struct checker *j)
 {
-	const struct check_lun *lun = &j->f->lun;
+	const struct check_disk_info *disk = &j->f->disk;
 
-	if (!lun->known && lun->error[0])
+	if (!disk->known && disk->error[0])
 		error(j, "lun", "mkqdisk -L lists the quorum disks that this node sees", "%s",
-		      lun->error);
-	if (!lun->known)
+		      disk->error);
+	if (!disk->known)
 		return;
-	if (lun->content[0])
+	if (disk->content[0])
 		error(j, "lun-shared",
 		      "a LUN that only this cluster sees; look for the machine that writes to this "
 		      "one",
 		      "%s has the label of a quorum disk, and over it %s: another machine uses it",
-		      lun->path, lun->content);
-	if (lun->locked)
+		      disk->path, disk->content);
+	if (disk->is_fence_target)
 		error(j, "lun-locked", "devices= with the disks of the services alone",
 		      "%s is among the devices= of a fence agent: a node that is locked out of the "
 		      "quorum disk cannot read its eviction",
-		      lun->path);
-	judge_label(j);
-	check_judge_device(j->report, lun, &j->f->params->t);
+		      disk->path);
+	check_disk_label(j);
+	check_block_device(j->report, disk, &j->f->params->timings);
 }
 
-void check_judge(const struct check_facts *facts, struct check_report *ret_report)
+void check_configuration(const struct check_inputs *inputs, struct check_report *ret_report)
 {
-	struct judge j = { .f = facts, .report = ret_report };
+	struct checker j = { .f = inputs, .report = ret_report };
 
 	ret_report->count = ret_report->errors = ret_report->warnings = 0;
-	judge_laws(&j);
-	if (facts->params->t.interval_ms == 0 || facts->params->t.tko < QD_TKO_MIN)
+	copy_findings(&j);
+	if (inputs->params->timings.interval_ms == 0 || inputs->params->timings.tko < QD_TKO_MIN)
 		return; /* the remaining checks need valid timings */
-	judge_votes(&j);
-	judge_timings(&j);
-	for (uint32_t i = 0; i < facts->config->heuristic_count; i++)
-		judge_ping(&j, facts->config->heuristic[i].program);
-	judge_mistakes(&j);
-	judge_methods(&j);
-	judge_lun(&j);
+	check_votes(&j);
+	check_token_guideline(&j);
+	for (uint32_t i = 0; i < inputs->config->heuristic_count; i++)
+		check_ping(&j, inputs->config->heuristic[i].program);
+	check_common_mistakes(&j);
+	check_fence_methods(&j);
+	check_quorum_disk(&j);
 }

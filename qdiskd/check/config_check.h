@@ -2,12 +2,12 @@
  * The configuration check behind 'qdisk-tool check', and the chart of worst-case timings.
  *
  * The caller (qdiskd/tool/cmd_check.c) gathers the inputs; the functions in this header only evaluate
- * them and perform no I/O. The report begins with the findings of qd_config_check(), followed by
+ * them and perform no I/O. The report begins with the findings of qd_params_resolve(), followed by
  * common mistakes of administrators, each with a remedy. Every finding has a stable name, which is
  * listed in qdisk-tool(8), "CHECK".
  */
-#ifndef QD_CHECK_H
-#define QD_CHECK_H
+#ifndef QD_CHECK_CONFIG_CHECK_H
+#define QD_CHECK_CONFIG_CHECK_H
 
 #include "qd_protocol.h"
 #include "qd_params.h"
@@ -37,12 +37,12 @@ const char *check_kind_remedy(enum check_kind kind);
 
 /**
  * For how long multipath queues I/O while no path is available: unknown, not at all, indefinitely,
- * or for check_lun.queue_ms.
+ * or for check_disk_info.queue_ms.
  */
-enum check_queue { CHECK_QUEUE_UNKNOWN, CHECK_QUEUE_NO, CHECK_QUEUE_FOR_EVER, CHECK_QUEUE_FOR };
+enum check_queue { CHECK_QUEUE_UNKNOWN, CHECK_QUEUE_NO, CHECK_QUEUE_FOREVER, CHECK_QUEUE_LIMITED };
 
 /** What the caller has found out about the quorum disk and its block device. */
-struct check_lun {
+struct check_disk_info {
 	bool known; /* false if the disk was not searched for, or was not found */
 	char path[QD_PATH_LEN];
 	char error[256]; /* why the disk was not found; empty if it was not searched for */
@@ -50,9 +50,9 @@ struct check_lun {
 	enum check_kind kind;
 	char scheduler[32];	/* the active I/O scheduler; empty if the device has none */
 	enum check_queue queue;
-	uint32_t queue_ms;	/* valid only with CHECK_QUEUE_FOR */
+	uint32_t queue_ms;	/* valid only with CHECK_QUEUE_LIMITED */
 	char content[256];	/* description of other data on the device; empty if none */
-	bool locked;		/* the disk is among the devices= of a fabric fence agent */
+	bool is_fence_target;		/* the disk is among the devices= of a fabric fence agent */
 };
 
 #define CHECK_AGENT_LINES 64u
@@ -68,12 +68,12 @@ struct check_agents {
 };
 
 /** The inputs of the configuration check. The caller owns everything that the pointers refer to. */
-struct check_facts {
+struct check_inputs {
 	const struct qd_config *config;
-	const struct qd_facts *corosync;
-	const struct qd_params *params;	  /* the results of qd_config_check() */
-	const struct qd_findings *laws;	  /* likewise */
-	struct check_lun lun;
+	const struct qd_cs_config *corosync;
+	const struct qd_params *params;	  /* the results of qd_params_resolve() */
+	const struct qd_findings *findings;	  /* likewise */
+	struct check_disk_info disk;
 	/* A node name that /etc/hosts maps to a loopback address, and that address. The name is
 	 * NULL or empty if there is none. */
 	const char *loopback_name,
@@ -113,7 +113,7 @@ struct check_report {
  *
  * @param[out] ret_report  the findings, grouped by subject; previous contents are discarded
  */
-void check_judge(const struct check_facts *facts, struct check_report *ret_report);
+void check_configuration(const struct check_inputs *inputs, struct check_report *ret_report);
 
 /**
  * Append a finding with a printf-style text. All strings are copied, and truncated if necessary. If
@@ -121,7 +121,7 @@ void check_judge(const struct check_facts *facts, struct check_report *ret_repor
  *
  * @param remedy  "" if there is no separate remedy; must not be NULL
  */
-void check_find(struct check_report *r, enum qd_severity severity, const char *name,
+void check_add_finding(struct check_report *r, enum qd_severity severity, const char *name,
 		const char *remedy, const char *format, ...) __attribute__((format(printf, 5, 6)));
 
 /**
@@ -130,11 +130,11 @@ void check_find(struct check_report *r, enum qd_severity severity, const char *n
  *
  * @param t  the timings with which multipath's queueing time is compared
  */
-void check_judge_device(struct check_report *r, const struct check_lun *lun,
+void check_block_device(struct check_report *r, const struct check_disk_info *disk,
 			const struct qd_timings *t);
 
 /** Size of the buffer for the timing chart. */
-#define CHECK_DRAWING_BYTES 4096u
+#define CHECK_CHART_BYTES 4096u
 
 /**
  * Draw a text chart of the worst-case timing of each kind of failure. Each failure gets a bar on a
@@ -143,6 +143,6 @@ void check_judge_device(struct check_report *r, const struct check_lun *lun,
  * @param prefix     string with which every line begins
  * @param[out] text  the chart, NUL-terminated and truncated if necessary
  */
-void check_draw(const struct qd_params *params, const char *prefix, char text[CHECK_DRAWING_BYTES]);
+void check_timing_chart(const struct qd_params *params, const char *prefix, char text[CHECK_CHART_BYTES]);
 
 #endif

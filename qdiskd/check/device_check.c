@@ -29,42 +29,42 @@ const char *check_kind_remedy(enum check_kind kind)
 	return "use a single LUN that all nodes access directly";
 }
 
-static void judge_kind(struct check_report *r, const struct check_lun *lun)
+static void check_device_kind(struct check_report *r, const struct check_disk_info *disk)
 {
-	if (lun->kind != CHECK_DISK)
-		check_find(r, QD_SEV_ERROR, "lun-kind", check_kind_remedy(lun->kind), "%s is %s",
-			   lun->path, check_kind_problem(lun->kind));
+	if (disk->kind != CHECK_DISK)
+		check_add_finding(r, QD_SEV_ERROR, "lun-kind", check_kind_remedy(disk->kind), "%s is %s",
+			   disk->path, check_kind_problem(disk->kind));
 }
 
-static void judge_multipath(struct check_report *r, const struct check_lun *lun,
+static void check_multipath(struct check_report *r, const struct check_disk_info *disk,
 			    const struct qd_timings *t)
 {
-	uint64_t bearable_ms = (uint64_t)(t->tko - 2) * t->interval_ms;
+	uint64_t tolerated_ms = (uint64_t)(t->tko - 2) * t->interval_ms;
 
-	if (lun->queue == CHECK_QUEUE_FOR_EVER)
-		check_find(r, QD_SEV_WARNING, "multipath-queue",
+	if (disk->queue == CHECK_QUEUE_FOREVER)
+		check_add_finding(r, QD_SEV_WARNING, "multipath-queue",
 			   "no_path_retry fail in /etc/multipath.conf",
 			   "%s: multipath holds I/O for ever while there is no path: the node "
 			   "hangs where it could say that its LUN is dead",
-			   lun->path);
-	if (lun->queue == CHECK_QUEUE_FOR && lun->queue_ms > bearable_ms)
-		check_find(r, QD_SEV_WARNING, "multipath-queue",
+			   disk->path);
+	if (disk->queue == CHECK_QUEUE_LIMITED && disk->queue_ms > tolerated_ms)
+		check_add_finding(r, QD_SEV_WARNING, "multipath-queue",
 			   "no_path_retry fail in /etc/multipath.conf",
 			   "%s: multipath holds I/O for %u ms while there is no path; after (tko - "
 			   "2) * interval = %llu ms the vote goes",
-			   lun->path, lun->queue_ms, (unsigned long long)bearable_ms);
+			   disk->path, disk->queue_ms, (unsigned long long)tolerated_ms);
 }
 
-void check_judge_device(struct check_report *r, const struct check_lun *lun,
+void check_block_device(struct check_report *r, const struct check_disk_info *disk,
 			const struct qd_timings *t)
 {
-	judge_kind(r, lun);
-	judge_multipath(r, lun, t);
-	if (lun->scheduler[0] && strcmp(lun->scheduler, "mq-deadline") != 0 &&
-	    strcmp(lun->scheduler, "none") != 0)
-		check_find(r, QD_SEV_WARNING, "lun-scheduler",
+	check_device_kind(r, disk);
+	check_multipath(r, disk, t);
+	if (disk->scheduler[0] && strcmp(disk->scheduler, "mq-deadline") != 0 &&
+	    strcmp(disk->scheduler, "none") != 0)
+		check_add_finding(r, QD_SEV_WARNING, "lun-scheduler",
 			   "mq-deadline or none, by a udev rule",
 			   "%s: its I/O scheduler is %s: beside much other I/O a beat can wait for "
 			   "seconds",
-			   lun->path, lun->scheduler);
+			   disk->path, disk->scheduler);
 }

@@ -7,18 +7,18 @@
 
 #define TOKEN_STEP_MS 500u
 #define TOKEN_MAX_MS  30000u /* no service would want to wait longer for a dead node */
-#define SHORT_S	      5u /* the path timeout that multipath's maintainers recommend */
-#define PATH_MS	      150000u /* the default of path_timeout */
+#define RECOMMENDED_PATH_TIMEOUT_S	      5u /* the path timeout that multipath's maintainers recommend */
+#define PATH_TIMEOUT_DEFAULT_MS	      150000u /* the default of path_timeout */
 
-struct judge {
-	const struct verdict_facts *f;
+struct evaluation {
+	const struct disk_report_inputs *f;
 	const struct qd_params *p;
-	struct verdict *v;
+	struct disk_report *v;
 };
 
-#define find(j, ...) check_find(&(j)->v->report, __VA_ARGS__)
+#define find(j, ...) check_add_finding(&(j)->v->report, __VA_ARGS__)
 
-void verdict_defaults(uint32_t token_ms, struct qd_params *ret_params)
+void disk_report_defaults(uint32_t token_ms, struct qd_params *ret_params)
 {
 	static const struct qd_config nothing = {
 		.interval_ms = QD_UNSET,
@@ -30,57 +30,57 @@ void verdict_defaults(uint32_t token_ms, struct qd_params *ret_params)
 
 	*ret_params = (struct qd_params){
 		.token_ms = token_ms,
-		.t = laws_timings(&nothing, token_ms),
-		.path_ms = PATH_MS,
+		.timings = resolve_timings(&nothing, token_ms),
+		.path_timeout_ms = PATH_TIMEOUT_DEFAULT_MS,
 	};
 }
 
 /* ---- Latency and I/O errors ---- */
 
-static uint32_t longest_us(const struct verdict_facts *f)
+static uint32_t longest_us(const struct disk_report_inputs *f)
 {
-	return larger(f->reads.took.max_us, f->writes.took.max_us);
+	return larger(f->reads.latency.max_us, f->writes.latency.max_us);
 }
 
-static uint32_t usual_us(const struct verdict_facts *f)
+static uint32_t worst_p99_us(const struct disk_report_inputs *f)
 {
-	return larger(f->reads.took.p99_us, f->writes.took.p99_us);
+	return larger(f->reads.latency.p99_us, f->writes.latency.p99_us);
 }
 
 /* Apply qdiskd's own criterion: a disk is slow if its p99 latency exceeds half the interval. */
-static bool is_quick(const struct verdict_facts *f, const struct qd_timings *t)
+static bool p99_acceptable(const struct disk_report_inputs *f, const struct qd_timings *t)
 {
-	return usual_us(f) <= 500ull * t->interval_ms;
+	return worst_p99_us(f) <= 500ull * t->interval_ms;
 }
 
 /* Check that even the slowest I/O would not have cost the node its vote. A short test
  * underestimates the worst case, so the measured latency is increased by a quarter. */
-static bool is_bearable(const struct verdict_facts *f, const struct qd_timings *t)
+static bool max_latency_acceptable(const struct disk_report_inputs *f, const struct qd_timings *t)
 {
-	return longest_us(f) / 800ull < qd_law_withdraw_ms(t);
+	return longest_us(f) / 800ull < qd_withdraw_timeout_ms(t);
 }
 
 /* Return the shortest token timeout, not below the current one, whose timings tolerate the measured
  * latencies. Return 0 if even TOKEN_MAX_MS is too short. */
-static uint32_t token_find(const struct verdict_facts *f, const struct qd_params *p)
+static uint32_t token_find(const struct disk_report_inputs *f, const struct qd_params *p)
 {
 	struct qd_params other;
 
-	if (is_quick(f, &p->t) && is_bearable(f, &p->t))
+	if (p99_acceptable(f, &p->timings) && max_latency_acceptable(f, &p->timings))
 		return p->token_ms;
 	for (uint32_t ms = p->token_ms / TOKEN_STEP_MS * TOKEN_STEP_MS + TOKEN_STEP_MS;
 	     ms <= TOKEN_MAX_MS; ms += TOKEN_STEP_MS) {
-		verdict_defaults(ms, &other);
-		if (is_quick(f, &other.t) && is_bearable(f, &other.t))
+		disk_report_defaults(ms, &other);
+		if (p99_acceptable(f, &other.timings) && max_latency_acceptable(f, &other.timings))
 			return ms;
 	}
 	return 0;
 }
 
-static void judge_speed(struct judge *j)
+static void check_latency(struct evaluation *j)
 {
-	const struct verdict_facts *f = j->f;
-	const struct qd_timings *t = &j->p->t;
+	const struct disk_report_inputs *f = j->f;
+	const struct qd_timings *t = &j->p->timings;
 	const char *remedy = "another LUN, or this one without what else keeps the storage busy";
 	char text[CHECK_REMEDY_LEN];
 
@@ -94,53 +94,53 @@ static void judge_speed(struct judge *j)
 			       j->v->token_ms);
 		remedy = text;
 	}
-	if (!is_bearable(f, t))
+	if (!max_latency_acceptable(f, t))
 		find(j, QD_SEV_ERROR, "lun-slow", remedy,
 		     "the longest read or write took %u ms: after %llu ms without one a node loses "
 		     "its vote",
-		     longest_us(f) / 1000, (unsigned long long)qd_law_withdraw_ms(t));
+		     longest_us(f) / 1000, (unsigned long long)qd_withdraw_timeout_ms(t));
 	else
 		find(j, QD_SEV_WARNING, "lun-slow", remedy,
 		     "one read or write in a hundred takes %u ms or more: more than half the "
 		     "interval of %u ms",
-		     usual_us(f) / 1000, t->interval_ms);
+		     worst_p99_us(f) / 1000, t->interval_ms);
 }
 
-static void judge_failures(struct judge *j)
+static void check_io_errors(struct evaluation *j)
 {
-	static const char look[] =
+	static const char remedy[] =
 		"look for the reason: dmesg; multipath -ll; iscsiadm -m session -P 1";
-	const struct verdict_facts *f = j->f;
+	const struct disk_report_inputs *f = j->f;
 
-	if (f->silent_ms)
-		find(j, QD_SEV_ERROR, "lun-silent", look,
-		     "the last read or write has had no answer for %u s", f->silent_ms / 1000);
+	if (f->hung_ms)
+		find(j, QD_SEV_ERROR, "lun-silent", remedy,
+		     "the last read or write has had no answer for %u s", f->hung_ms / 1000);
 	if (f->reads.failed)
-		find(j, QD_SEV_ERROR, "lun-fails", look, "%u of %u reads failed: %s",
+		find(j, QD_SEV_ERROR, "lun-fails", remedy, "%u of %u reads failed: %s",
 		     f->reads.failed, f->reads.count, f->reads.error);
 	if (f->writes.failed)
-		find(j, QD_SEV_ERROR, "lun-fails", look, "%u of %u writes failed: %s",
+		find(j, QD_SEV_ERROR, "lun-fails", remedy, "%u of %u writes failed: %s",
 		     f->writes.failed, f->writes.count, f->writes.error);
 }
 
 /* ---- Path failover ---- */
 
-uint32_t verdict_path_s(const struct verdict_paths *p)
+uint32_t disk_report_path_s(const struct disk_report_paths *p)
 {
 	if (p->iscsi_replace_s)
 		return p->iscsi_notice_s + p->iscsi_replace_s;
 	return p->fc_fail_s;
 }
 
-static void judge_paths(struct judge *j)
+static void check_paths(struct evaluation *j)
 {
-	const struct verdict_paths *paths = &j->f->paths;
-	uint64_t wait_ms = 1000 * (uint64_t)verdict_path_s(paths),
-		 vote_ms = qd_law_withdraw_ms(&j->p->t);
-	const char *remedy = paths->iscsi_replace_s > SHORT_S
+	const struct disk_report_paths *paths = &j->f->paths;
+	uint64_t wait_ms = 1000 * (uint64_t)disk_report_path_s(paths),
+		 vote_ms = qd_withdraw_timeout_ms(&j->p->timings);
+	const char *remedy = paths->iscsi_replace_s > RECOMMENDED_PATH_TIMEOUT_S
 				     ? "node.session.timeo.replacement_timeout = 5 in "
 				       "/etc/iscsi/iscsid.conf, and log in anew"
-			     : !paths->iscsi_replace_s && paths->fc_fail_s > SHORT_S
+			     : !paths->iscsi_replace_s && paths->fc_fail_s > RECOMMENDED_PATH_TIMEOUT_S
 				     ? "fast_io_fail_tmo 5 in /etc/multipath.conf, section defaults"
 				     : "";
 
@@ -150,7 +150,7 @@ static void judge_paths(struct judge *j)
 	if (!paths->multipath || wait_ms <= vote_ms)
 		return;
 	find(j,
-	     wait_ms >= j->p->path_ms ? QD_SEV_ERROR
+	     wait_ms >= j->p->path_timeout_ms ? QD_SEV_ERROR
 	     : wait_ms > QD_LEASE_MS  ? QD_SEV_WARNING
 				      : QD_SEV_INFO,
 	     "path-wait", remedy,
@@ -159,36 +159,36 @@ static void judge_paths(struct judge *j)
 	     (unsigned long long)wait_ms / 1000, (unsigned long long)vote_ms / 1000,
 	     (unsigned long long)vote_ms % 1000 / 100,
 	     wait_ms > QD_LEASE_MS ? ", after 40 s the last node stops" : "",
-	     wait_ms >= j->p->path_ms ? ", and after path_timeout it is evicted" : "");
+	     wait_ms >= j->p->path_timeout_ms ? ", and after path_timeout it is evicted" : "");
 }
 
 /* ---- The disk's contents and label ---- */
 
-static void judge_content(struct judge *j)
+static void check_content(struct evaluation *j)
 {
-	const struct verdict_facts *f = j->f;
-	const struct check_lun *lun = &f->lun;
+	const struct disk_report_inputs *f = j->f;
+	const struct check_disk_info *disk = &f->disk;
 
-	if (lun->content[0] && f->labelled)
+	if (disk->content[0] && f->labeled)
 		find(j, QD_SEV_ERROR, "lun-shared", "a LUN that only this cluster sees",
-		     "over its label lies %s: another machine uses it", lun->content);
-	else if (lun->content[0])
+		     "over its label lies %s: another machine uses it", disk->content);
+	else if (disk->content[0])
 		find(j, QD_SEV_ERROR, "lun-content",
 		     "another LUN; mkqdisk --candidates lists what is empty",
-		     "it holds %s; mkqdisk would destroy that", lun->content);
-	if (f->labelled && lun->label.sector_size != f->sector_size)
+		     "it holds %s; mkqdisk would destroy that", disk->content);
+	if (f->labeled && disk->label.sector_size != f->sector_size)
 		find(j, QD_SEV_ERROR, "lun-sector", "mkqdisk on it again, when no node uses it",
 		     "its label was made for sectors of %u bytes, the kernel says %u",
-		     lun->label.sector_size, f->sector_size);
-	if (f->again[0] && f->again_same)
+		     disk->label.sector_size, f->sector_size);
+	if (f->duplicate_path[0] && f->duplicate_is_same_lun)
 		find(j, QD_SEV_ERROR, "lun-twice", "multipath, and its device",
 		     "%s is another path to this LUN: without multipath a node uses one of them, "
 		     "and loses it",
-		     f->again);
-	else if (f->again[0])
+		     f->duplicate_path);
+	else if (f->duplicate_path[0])
 		find(j, QD_SEV_ERROR, "lun-twice", "another label for one of them",
 		     "%s has the same label, and is another LUN: nodes may take different ones",
-		     f->again);
+		     f->duplicate_path);
 }
 
 /* ---- Other users of the disk ---- */
@@ -199,59 +199,59 @@ static void nodes_text(qd_mask nodes, char text[4 * QD_NODE_MAX])
 	qd_text_add_nodes(text, 4 * QD_NODE_MAX, nodes);
 }
 
-static void judge_written(struct judge *j)
+static void report_write_status(struct evaluation *j)
 {
-	const struct verdict_facts *f = j->f;
+	const struct disk_report_inputs *f = j->f;
 	char nodes[4 * QD_NODE_MAX];
 
-	nodes_text(f->beats, nodes);
+	nodes_text(f->heartbeat_nodes, nodes);
 	switch (f->stop) {
-	case TRIAL_WRITES:
+	case DISK_TEST_WROTE:
 		break;
-	case TRIAL_READS:
+	case DISK_TEST_NO_NODE_ID:
 		find(j, QD_SEV_INFO, "only-read",
 		     "qdisk-tool test DEVICE NODE, with the id of this node",
 		     "it was only read: which node this is was not said, and corosync does not "
 		     "run");
 		break;
-	case TRIAL_BARE:
-		if (!f->lun.content[0])
+	case DISK_TEST_NO_LABEL:
+		if (!f->disk.content[0])
 			find(j, QD_SEV_INFO, "only-read",
 			     "mkqdisk -c DEVICE -l LABEL, and test it again",
 			     "it was only read, since it has no label of a quorum disk");
 		break;
-	case TRIAL_HELD:
+	case DISK_TEST_BUSY:
 		find(j, QD_SEV_INFO, "only-read", "",
 		     "it was only read, since this machine uses it: qdiskd, or a mount");
 		break;
-	case TRIAL_BEATEN:
+	case DISK_TEST_HEARTBEATS_SEEN:
 		find(j, QD_SEV_INFO, "only-read", "",
 		     "it was not written%s, since a cluster uses it%s%s%s",
 		     f->writes.count ? " any more" : "", nodes[0] ? ": node " : "", nodes,
 		     nodes[0] ? " beats" : "");
 		break;
-	case TRIAL_TWIN:
+	case DISK_TEST_DUPLICATE_ID:
 		find(j, QD_SEV_ERROR, "node-twice", "on each machine the id of its own node",
-		     "%s%swrites to the slot of node %u too", f->twin,
-		     f->twin[0] ? " " : "another machine ", f->node_id);
+		     "%s%swrites to the slot of node %u too", f->duplicate_host,
+		     f->duplicate_host[0] ? " " : "another machine ", f->node_id);
 		break;
-	case TRIAL_LABELLED:
+	case DISK_TEST_RELABELED:
 		find(j, QD_SEV_ERROR, "lun-label", "test it again",
 		     "its label was written while the test ran");
 		break;
-	case TRIAL_REFUSED:
+	case DISK_TEST_READ_ONLY:
 		find(j, QD_SEV_ERROR, "lun-read-only", "write access for this node, in the storage",
 		     "it cannot be opened for writing: %s", f->writes.error);
 		break;
 	}
 }
 
-static void judge_sharing(struct judge *j)
+static void check_sharing(struct evaluation *j)
 {
-	const struct verdict_facts *f = j->f;
+	const struct disk_report_inputs *f = j->f;
 	char nodes[4 * QD_NODE_MAX];
 
-	if (f->stop != TRIAL_WRITES || f->writes.count == 0)
+	if (f->stop != DISK_TEST_WROTE || f->writes.count == 0)
 		return;
 	if (f->tests == 0)
 		find(j, QD_SEV_INFO, "lun-nodes", "qdisk-tool test on all nodes at the same time",
@@ -267,17 +267,17 @@ static void judge_sharing(struct judge *j)
 		     "node %s writes to it, but has not seen what this node writes", nodes);
 }
 
-void verdict_find(const struct verdict_facts *facts, const struct qd_params *params,
-		  struct verdict *ret)
+void disk_report_evaluate(const struct disk_report_inputs *inputs, const struct qd_params *params,
+		  struct disk_report *ret)
 {
-	struct judge j = { .f = facts, .p = params, .v = ret };
+	struct evaluation j = { .f = inputs, .p = params, .v = ret };
 
 	ret->report.count = ret->report.errors = ret->report.warnings = 0;
-	judge_failures(&j);
-	judge_speed(&j);
-	judge_content(&j);
-	check_judge_device(&ret->report, &facts->lun, &params->t);
-	judge_paths(&j);
-	judge_written(&j);
-	judge_sharing(&j);
+	check_io_errors(&j);
+	check_latency(&j);
+	check_content(&j);
+	check_block_device(&ret->report, &inputs->disk, &params->timings);
+	check_paths(&j);
+	report_write_status(&j);
+	check_sharing(&j);
 }

@@ -15,15 +15,15 @@ struct event {
 	const char *words;
 };
 
-struct drawing {
+struct chart {
 	const char *prefix;
 	char *text;
 	uint64_t longest_ms; /* the time that corresponds to the full width of the chart */
 };
 
-static void put(struct drawing *d, const char *line)
+static void put(struct chart *d, const char *line)
 {
-	qd_text_add(d->text, CHECK_DRAWING_BYTES, "%s%s\n", d->prefix, line);
+	qd_text_add(d->text, CHECK_CHART_BYTES, "%s%s\n", d->prefix, line);
 }
 
 static uint64_t last_of(const struct event *events)
@@ -36,7 +36,7 @@ static uint64_t last_of(const struct event *events)
 }
 
 /* Draw the bar for one failure, such as "a node dies  |-----D-------C", and then its legend. */
-static void draw_case(struct drawing *d, const char *name, const struct event *events)
+static void draw_case(struct chart *d, const char *name, const struct event *events)
 {
 	size_t end = (size_t)(last_of(events) * COLUMNS / d->longest_ms);
 	char bar[COLUMNS + 2], line[160];
@@ -61,45 +61,45 @@ static void draw_case(struct drawing *d, const char *name, const struct event *e
 
 /* Describe what happens to a node whose disk path hangs. The result is a static string or
  * `buffer`. */
-static const char *path_words(const struct qd_params *p, char *words, size_t size)
+static const char *path_hang_text(const struct qd_params *p, char *buffer, size_t size)
 {
-	if (p->path_ms == 0)
+	if (p->path_timeout_ms == 0)
 		return "the others see it dead and fence it";
-	if (p->path_ms == UINT64_MAX)
+	if (p->path_timeout_ms == UINT64_MAX)
 		return "the others replace it; it lives";
-	(void)snprintf(words, size, "the others replace it; it lives, for path_timeout, %llu s",
-		       (unsigned long long)(p->path_ms / 1000));
-	return words;
+	(void)snprintf(buffer, size, "the others replace it; it lives, for path_timeout, %llu s",
+		       (unsigned long long)(p->path_timeout_ms / 1000));
+	return buffer;
 }
 
-void check_draw(const struct qd_params *p, const char *prefix, char text[CHECK_DRAWING_BYTES])
+void check_timing_chart(const struct qd_params *p, const char *prefix, char text[CHECK_CHART_BYTES])
 {
-	const struct qd_timings *t = &p->t;
-	uint64_t i_ms = t->interval_ms, ring_ms = (uint64_t)p->token_ms + p->consensus_ms;
-	uint64_t dead_ms = p->death_ms + 2 * i_ms,
-		 master_ms = (uint64_t)(t->tko + t->master_wait + 4) * i_ms;
-	char words[80];
+	const struct qd_timings *t = &p->timings;
+	uint64_t interval_ms = t->interval_ms, membership_ms = (uint64_t)p->token_ms + p->consensus_ms;
+	uint64_t failure_ms = p->eviction_timeout_ms + 2 * interval_ms,
+		 master_ms = (uint64_t)(t->tko + t->master_wait + 4) * interval_ms;
+	char buffer[80];
 	const struct event node[EVENTS_MAX] = {
-		{ 'D', dead_ms, "no sign of life: evicted, its fencing begins" },
-		{ 'C', ring_ms, "corosync's new membership" },
+		{ 'D', failure_ms, "no sign of life: evicted, its fencing begins" },
+		{ 'C', membership_ms, "corosync's new membership" },
 	};
 	const struct event master[EVENTS_MAX] = {
-		{ 'D', dead_ms, "no sign of life: fenced, and replaced when that has worked" },
+		{ 'D', failure_ms, "no sign of life: fenced, and replaced when that has worked" },
 		{ 'M', master_ms, "replaced at the latest; quorum holds meanwhile" },
-		{ 'C', ring_ms, "corosync's new membership" },
+		{ 'C', membership_ms, "corosync's new membership" },
 	};
 	const struct event split[EVENTS_MAX] = {
-		{ 'C', ring_ms, "corosync's new memberships on both sides" },
-		{ 'A', ring_ms + i_ms, "answered by the LUN: one side is quorate, the other not" },
-		{ 'Y', ring_ms + p->y_ms, "at the very latest: sync_timeout" },
+		{ 'C', membership_ms, "corosync's new memberships on both sides" },
+		{ 'A', membership_ms + interval_ms, "answered by the LUN: one side is quorate, the other not" },
+		{ 'Y', membership_ms + p->sync_timeout_ms, "at the very latest: sync_timeout" },
 	};
 	const struct event hang[EVENTS_MAX] = {
-		{ 'F', (t->tko - 2) * i_ms, "a path that comes back by now costs nothing" },
-		{ 'W', qd_law_withdraw_ms(t), "the vote is withdrawn" },
-		{ 'D', (t->tko + 2) * i_ms, path_words(p, words, sizeof(words)) },
+		{ 'F', (t->tko - 2) * interval_ms, "a path that comes back by now costs nothing" },
+		{ 'W', qd_withdraw_timeout_ms(t), "the vote is withdrawn" },
+		{ 'D', (t->tko + 2) * interval_ms, path_hang_text(p, buffer, sizeof(buffer)) },
 	};
-	const struct event still[EVENTS_MAX] = {
-		{ 'S', p->death_ms > i_ms ? p->death_ms - i_ms : 0,
+	const struct event stall[EVENTS_MAX] = {
+		{ 'S', p->eviction_timeout_ms > interval_ms ? p->eviction_timeout_ms - interval_ms : 0,
 		  "a standstill that ends by now costs no life" },
 	};
 	const struct event router[EVENTS_MAX] = {
@@ -113,10 +113,10 @@ void check_draw(const struct qd_params *p, const char *prefix, char text[CHECK_D
 		const struct event *events;
 	} cases[] = {
 		{ "a node dies", node }, { "master dies", master }, { "network splits", split },
-		{ "LUN hangs", hang },	 { "stands still", still }, { "router is away", router },
+		{ "LUN hangs", hang },	 { "stands still", stall }, { "router is away", router },
 	};
 	const size_t count = sizeof(cases) / sizeof(cases[0]) - (p->heuristic_count == 0);
-	struct drawing d = { .prefix = prefix, .text = text, .longest_ms = 1 };
+	struct chart d = { .prefix = prefix, .text = text, .longest_ms = 1 };
 
 	text[0] = '\0';
 	for (size_t i = 0; i < count; i++)

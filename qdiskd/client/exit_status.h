@@ -1,6 +1,6 @@
 /* The exit codes that qdisk-tool and the helper programs share. */
-#ifndef QD_EXIT_STATUS_H
-#define QD_EXIT_STATUS_H
+#ifndef QD_CLIENT_EXIT_STATUS_H
+#define QD_CLIENT_EXIT_STATUS_H
 
 /** Exit codes. See qdisk-tool(8), "EXIT STATUS". */
 enum {

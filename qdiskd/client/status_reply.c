@@ -16,7 +16,7 @@ __attribute__((format(printf, 4, 5))) static void
 problem_add(json_object *r, const char *name, const char *remedy, const char *format, ...)
 {
 	json_object *p = json_object_new_object();
-	bool stops = !reply_truth(r, "corosync.quorate");
+	bool stops = !reply_bool(r, "corosync.quorate");
 	char text[512];
 	va_list ap;
 
@@ -35,7 +35,7 @@ problem_add(json_object *r, const char *name, const char *remedy, const char *fo
  * Report a nearly full /dev/shm, which any user can cause. Running programs are not affected, but
  * no client of corosync can start.
  */
-static void shared_memory_look(json_object *r)
+static void shared_memory_check(json_object *r)
 {
 	unsigned long long left;
 	struct statvfs fs;
@@ -51,16 +51,16 @@ static void shared_memory_look(json_object *r)
 }
 
 /* Report if the program or the configuration file has changed since qdiskd loaded it. */
-static void files_look(json_object *r)
+static void files_check(json_object *r)
 {
-	const char *program = reply_word(r, "daemon.program"), *file = reply_word(r, "daemon.file");
+	const char *program = reply_string(r, "daemon.program"), *file = reply_string(r, "daemon.file");
 	struct stat st;
 
 	if (*program == '/' && stat(program, &st) == 0 &&
 	    (int64_t)st.st_ino != json_object_get_int64(reply_get(r, "daemon.inode")))
 		problem_add(r, "old-program", "qdisk-tool restart, one node after the other",
 			    "qdiskd was upgraded, and the old one still runs");
-	if (*file == '/' && !*reply_word(r, "refused") && stat(file, &st) == 0 &&
+	if (*file == '/' && !*reply_string(r, "refused") && stat(file, &st) == 0 &&
 	    st.st_mtime > reply_number(r, "daemon.read_s"))
 		problem_add(r, "old-configuration",
 			    "systemctl reload qdiskd; journalctl -u qdiskd | tail",
@@ -83,8 +83,8 @@ json_object *reply_parse(const char *text)
 			r, "old-program", "qdisk-tool restart, one node after the other",
 			"the qdiskd that runs is an older one, which does not say what is wrong");
 	} else if (!reply_number(r, "maintenance_s")) {
-		shared_memory_look(r);
-		files_look(r);
+		shared_memory_check(r);
+		files_check(r);
 	}
 	return r;
 }
@@ -129,12 +129,12 @@ int64_t reply_factor(json_object *o, const char *name)
 	return n < 0 ? 0 : n > INT32_MAX ? INT32_MAX : n;
 }
 
-bool reply_truth(json_object *o, const char *name)
+bool reply_bool(json_object *o, const char *name)
 {
 	return json_object_get_boolean(reply_get(o, name));
 }
 
-const char *reply_word(json_object *o, const char *name)
+const char *reply_string(json_object *o, const char *name)
 {
 	json_object *value = reply_get(o, name);
 

@@ -2,8 +2,8 @@
  * Access to qdiskd's JSON status reply; see qdisk-tool(8), "JSON". A missing value reads as 0, ""
  * or false, so that the tools also work with an older daemon. All accessors accept a NULL object.
  */
-#ifndef QD_TOOL_REPLY_H
-#define QD_TOOL_REPLY_H
+#ifndef QD_CLIENT_STATUS_REPLY_H
+#define QD_CLIENT_STATUS_REPLY_H
 
 #include <json-c/json.h>
 #include <stdbool.h>
@@ -37,10 +37,10 @@ int64_t reply_item(json_object *array, size_t index);
 int64_t reply_factor(json_object *o, const char *name);
 
 /** Return a boolean, or false if it is missing. */
-bool reply_truth(json_object *o, const char *name);
+bool reply_bool(json_object *o, const char *name);
 
 /** Return a string that is valid as long as `o`, or "" if the member is missing or not a string. */
-const char *reply_word(json_object *o, const char *name);
+const char *reply_string(json_object *o, const char *name);
 
 /** Return the length of an array, or 0 if the value is not an array. */
 size_t reply_count(json_object *array);

@@ -12,19 +12,19 @@
 
 struct screen screen_of(FILE *out)
 {
-	const char *no_colour = getenv("NO_COLOR"), *term = getenv("TERM");
+	const char *no_color = getenv("NO_COLOR"), *term = getenv("TERM");
 	struct winsize size = { 0 };
 	struct screen s = { .out = out, .width = SCREEN_WIDTH };
 
 	if (!isatty(fileno(out)))
 		return s;
-	s.colour = !(no_colour && *no_colour) && term && strcmp(term, "dumb") != 0;
+	s.color = !(no_color && *no_color) && term && strcmp(term, "dumb") != 0;
 	if (ioctl(fileno(out), TIOCGWINSZ, &size) == 0 && size.ws_col)
 		s.width = size.ws_col < SCREEN_WIDTH_MIN ? SCREEN_WIDTH_MIN : size.ws_col;
 	return s;
 }
 
-void screen_colour(const struct screen *s, enum screen_colour colour)
+void screen_color(const struct screen *s, enum screen_color color)
 {
 	static const char *const codes[] = {
 		[SCREEN_PLAIN] = "\033[0m",  [SCREEN_GOOD] = "\033[1;32m",
@@ -32,8 +32,8 @@ void screen_colour(const struct screen *s, enum screen_colour colour)
 		[SCREEN_DIM] = "\033[2m",
 	};
 
-	if (s->colour)
-		(void)fputs(codes[colour], s->out);
+	if (s->color)
+		(void)fputs(codes[color], s->out);
 }
 
 /* Return the number of bytes in the UTF-8 character at `text`, which may be incomplete. */

@@ -1,6 +1,6 @@
 /* Terminal output that adapts to the terminal's width and uses colors if they are supported. */
-#ifndef QD_TOOL_SCREEN_H
-#define QD_TOOL_SCREEN_H
+#ifndef QD_CLIENT_TERMINAL_H
+#define QD_CLIENT_TERMINAL_H
 
 #include <stdbool.h>
 #include <stdio.h>
@@ -15,11 +15,11 @@
 struct screen {
 	FILE *out;
 	unsigned width; /* columns */
-	bool colour; /* true if color escape sequences may be used */
+	bool color; /* true if color escape sequences may be used */
 };
 
 /** Text styles: default, bold green, bold red, yellow and dim. */
-enum screen_colour { SCREEN_PLAIN, SCREEN_GOOD, SCREEN_BAD, SCREEN_WARN, SCREEN_DIM };
+enum screen_color { SCREEN_PLAIN, SCREEN_GOOD, SCREEN_BAD, SCREEN_WARN, SCREEN_DIM };
 
 /**
  * Determine the capabilities of a stream. Colors are used only on a terminal, and only if NO_COLOR
@@ -28,7 +28,7 @@ enum screen_colour { SCREEN_PLAIN, SCREEN_GOOD, SCREEN_BAD, SCREEN_WARN, SCREEN_
 struct screen screen_of(FILE *out);
 
 /** Switch to a color for the following output. Does nothing if colors are disabled. */
-void screen_colour(const struct screen *s, enum screen_colour colour);
+void screen_color(const struct screen *s, enum screen_color color);
 
 /** Return the width of a UTF-8 text in columns, counting one column per character. */
 unsigned screen_columns(const char *text);

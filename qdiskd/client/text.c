@@ -13,12 +13,12 @@
 void tool_text_show(FILE *out, const char *text)
 {
 	for (size_t n; *text; text += n ? n : 1) {
-		n = qd_text_part(text);
+		n = qd_printable_length(text);
 		(void)fprintf(out, "%.*s", n ? (int)n : 1, n ? text : "?");
 	}
 }
 
-int tool_complain(int code, const char *format, ...)
+int tool_error(int code, const char *format, ...)
 {
 	char text[1024];
 	va_list ap;

@@ -1,8 +1,8 @@
 /*
  * Text helpers for the tools: safe output to terminals and HTML, and parsing of numbers and times.
  */
-#ifndef QD_TOOL_TEXT_H
-#define QD_TOOL_TEXT_H
+#ifndef QD_CLIENT_TEXT_H
+#define QD_CLIENT_TEXT_H
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -14,7 +14,7 @@
 void tool_text_show(FILE *out, const char *text);
 
 /** Print "qdisk-tool: ", the sanitized message and a newline on stderr. Return `code`. */
-__attribute__((format(printf, 2, 3))) int tool_complain(int code, const char *format, ...);
+__attribute__((format(printf, 2, 3))) int tool_error(int code, const char *format, ...);
 
 /**
  * Parse a decimal number that consists only of digits.

@@ -1,7 +1,7 @@
 /* Read the arguments of a fence device: a NUL-terminated text of key=value lines, as in struct
  * qd_fence_device. All functions are pure. */
-#ifndef CONFIG_AGENT_ARGS_H
-#define CONFIG_AGENT_ARGS_H
+#ifndef QD_CONFIG_AGENT_ARGS_H
+#define QD_CONFIG_AGENT_ARGS_H
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -39,7 +39,7 @@ static int read_agent(const struct clusterconf_element *root, struct clusterconf
 		ret->has_status |= strcmp(name, "status") == 0;
 		ret->has_monitor |= strcmp(name, "monitor") == 0;
 		ret->on_target |= is_true(e, "on_target");
-		ret->locks_out |= is_true(e, "automatic");
+		ret->fabric_fencing |= is_true(e, "automatic");
 	}
 	for_each_child (e, clusterconf_child(root, "parameters"), "parameter") {
 		struct clusterconf_parameter *p = &ret->parameter[ret->count];
@@ -93,7 +93,7 @@ static bool given(const char *args, const char *name)
 }
 
 /* Return true for keys that CMAN's fenced supplied itself or that meant the same to all agents. */
-static bool is_of_cman(const char *line)
+static bool is_cman_key(const char *line)
 {
 	return qd_text_is_one_of(line, key_size(line),
 				 "name agent nodename action option port plug delay");
@@ -123,8 +123,8 @@ static bool takes(const struct clusterconf_agent *agent, const char *line)
 	return false;
 }
 
-static void judge_unknown(const struct clusterconf_agent *agent, const char *args,
-			  clusterconf_wrong_fn tell, void *arg)
+static void report_unknown(const struct clusterconf_agent *agent, const char *args,
+			  clusterconf_finding_fn report, void *arg)
 {
 	bool device = true; /* attributes of <device> come first, up to nodename= */
 	char name[CLUSTERCONF_WORD_LEN];
@@ -132,10 +132,10 @@ static void judge_unknown(const struct clusterconf_agent *agent, const char *arg
 	for (const char *line = args; *line; line = agent_args_next(line)) {
 		if (is_key(line, "nodename"))
 			device = false;
-		if (is_of_cman(line) || takes(agent, line))
+		if (is_cman_key(line) || takes(agent, line))
 			continue;
 		(void)snprintf(name, sizeof(name), "%.*s", (int)key_size(line), line);
-		tell(arg, CLUSTERCONF_UNKNOWN_ATTRIBUTE, device, name, "");
+		report(arg, CLUSTERCONF_UNKNOWN_ATTRIBUTE, device, name, "");
 	}
 }
 
@@ -167,10 +167,10 @@ static bool is_the_node(const struct clusterconf_agent *agent,
 	       (agent->on_target || takes(agent, "nodename"));
 }
 
-void clusterconf_agent_judge(const struct clusterconf_agent *agent, const char *args,
-			     clusterconf_wrong_fn tell, void *arg)
+void clusterconf_agent_check(const struct clusterconf_agent *agent, const char *args,
+			     clusterconf_finding_fn report, void *arg)
 {
-	judge_unknown(agent, args, tell, arg);
+	report_unknown(agent, args, report, arg);
 	for (unsigned i = 0; i < agent->count; i++) {
 		const struct clusterconf_parameter *p = &agent->parameter[i];
 
@@ -178,7 +178,7 @@ void clusterconf_agent_judge(const struct clusterconf_agent *agent, const char *
 		if (p->required && !p->deprecated && !p->has_default &&
 		    strcmp(p->name, "action") != 0 && !is_given(agent, p, args) &&
 		    !is_the_node(agent, p))
-			tell(arg, CLUSTERCONF_MISSING_ATTRIBUTE, false, p->name, p->obsoletes);
+			report(arg, CLUSTERCONF_MISSING_ATTRIBUTE, false, p->name, p->obsoletes);
 	}
 }
 

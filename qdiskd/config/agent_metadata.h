@@ -5,8 +5,8 @@
  * parameters, and fails if a required one is missing. Without this check, such a mistake would only
  * be noticed when a node has to be fenced.
  */
-#ifndef CLUSTERCONF_AGENT_H
-#define CLUSTERCONF_AGENT_H
+#ifndef QD_CONFIG_AGENT_METADATA_H
+#define QD_CONFIG_AGENT_METADATA_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -30,7 +30,7 @@ struct clusterconf_agent {
 	unsigned count; /* number of entries in `parameter` */
 	bool has_on, has_reboot, has_status, has_monitor; /* the actions that it lists */
 	bool on_target; /* one of its actions must run on the node itself */
-	bool locks_out; /* the node stays up and needs unfencing (automatic="1") */
+	bool fabric_fencing; /* the node stays up and needs unfencing (automatic="1") */
 	struct clusterconf_parameter parameter[CLUSTERCONF_PARAMETERS_MAX];
 };
 
@@ -59,7 +59,7 @@ enum clusterconf_wrong { CLUSTERCONF_UNKNOWN_ATTRIBUTE, CLUSTERCONF_MISSING_ATTR
  * @param device  for an unknown attribute: true if it is in <device>, false if in <fencedevice>
  * @param other   for a missing attribute: its older name, or ""
  */
-typedef void (*clusterconf_wrong_fn)(void *arg, enum clusterconf_wrong wrong, bool device,
+typedef void (*clusterconf_finding_fn)(void *arg, enum clusterconf_wrong kind, bool device,
 				     const char *attribute, const char *other);
 
 /**
@@ -68,7 +68,7 @@ typedef void (*clusterconf_wrong_fn)(void *arg, enum clusterconf_wrong wrong, bo
  *
  * @param args  key=value lines, as in struct qd_fence_device
  */
-void clusterconf_agent_judge(const struct clusterconf_agent *agent, const char *args,
-			     clusterconf_wrong_fn tell, void *arg);
+void clusterconf_agent_check(const struct clusterconf_agent *agent, const char *args,
+			     clusterconf_finding_fn report, void *arg);
 
 #endif

@@ -4,11 +4,11 @@
 #include "config.h"
 #include "system/command_output.h"
 
-int config_agents(const char *path, const char *node, config_agents_fn tell, void *arg)
+int config_agents(const char *path, const char *node, config_agents_fn report, void *arg)
 {
 	const char *const argv[] = { CONFIG_AGENTS, path, node, NULL };
 	char program[QD_PATH_LEN];
 
-	return config_program(CONFIG_AGENTS, program) ? lines_of(program, argv, tell, arg)
+	return config_program(CONFIG_AGENTS, program) ? command_output_read(program, argv, report, arg)
 						      : -ENAMETOOLONG;
 }

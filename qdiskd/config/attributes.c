@@ -28,7 +28,7 @@
 #define WORD(at, last, words) AS_WORD, at, 0, last, words, NULL
 #define KNOWN		      AS_KNOWN, 0, 0, 0, 0, NULL, NULL
 #define UNUSED(instead)	      AS_UNUSED, 0, 0, 0, 0, instead, NULL
-#define GONE(instead)	      AS_GONE, 0, 0, 0, 0, instead, NULL
+#define GONE(instead)	      AS_OBSOLETE, 0, 0, 0, 0, instead, NULL
 
 #define TRANSPORTS "udp, udpb, udpu, rdma, iba, knet"
 #define FACILITIES                                                                       \
@@ -100,16 +100,16 @@ static const struct clusterconf_rule rules[] = {
 	  "a whole number, 1 .. 4096" },
 	{ "clusternode", "votes", NUMBER(NODE(votes), 0, QD_VOTES_MAX) },
 	{ "clusternode", "weight", KNOWN },
-	{ "clusternode", "address", AS_KEPT, NODE(address), 0, 0, NULL, NULL },
-	{ "altname", "name", AS_KEPT, LINK(address), 0, 0, NULL,
+	{ "clusternode", "address", AS_POOL_NAME, NODE(address), 0, 0, NULL, NULL },
+	{ "altname", "name", AS_POOL_NAME, LINK(address), 0, 0, NULL,
 	  "a name or an address of the node" },
 	{ "altname", "port", NUMBER(LINK(port), 1, PORT_MAX) },
 	{ "altname", "mcast", GONE(EACH_NODE) },
-	{ "method", "name", AS_KEPT, AT(qd_fence_method, name), 0, 0, NULL, "a name for messages" },
+	{ "method", "name", AS_POOL_NAME, AT(qd_fence_method, name), 0, 0, NULL, "a name for messages" },
 	{ "device", "name", AS_KNOWN, 0, 0, 0, 0, NULL, "the name of a <fencedevice>" },
-	{ "fencedevice", "name", AS_KEPT, DEVICE(name), 0, 0, NULL,
+	{ "fencedevice", "name", AS_POOL_NAME, DEVICE(name), 0, 0, NULL,
 	  "a name that <device name=> uses" },
-	{ "fencedevice", "agent", AS_KEPT, DEVICE(agent), 0, 0, NULL,
+	{ "fencedevice", "agent", AS_POOL_NAME, DEVICE(agent), 0, 0, NULL,
 	  "a program, e.g. fence_ipmilan" },
 
 	{ "fence_daemon", "post_join_delay", AS_DELAY, CONFIG(post_join_delay_s), 0, QD_DELAY_S_MAX,
@@ -150,7 +150,7 @@ static const struct clusterconf_rule rules[] = {
 	{ "quorumd", "allow_kill", FLAG(CONFIG(allow_kill)) },
 	{ "quorumd", "without_disk", FLAG(CONFIG(without_disk)) },
 	{ "quorumd", "master_wins", FLAG(CONFIG(master_wins)) },
-	{ "quorumd", "io_timeout", AS_FLAG, CONFIG(ends_itself), 0, 1,
+	{ "quorumd", "io_timeout", AS_FLAG, CONFIG(self_fence_on_timeout), 0, 1,
 	  " on the vote, which never outlasts a disk that hangs; 1 ends the node when no other one "
 	  "knows any more that it lives",
 	  NULL },
@@ -335,7 +335,7 @@ static const char *allowed(const struct clusterconf_rule *r, const char *text, c
 		(void)snprintf(ret, 128, "a whole number, %u .. %u", r->min, r->max);
 	else
 		(void)snprintf(ret, 128, "1 .. %u bytes of text",
-			       (r->kind == AS_KEPT ? QD_NODE_NAME_LEN : (unsigned)r->size) - 1);
+			       (r->kind == AS_POOL_NAME ? QD_NODE_NAME_LEN : (unsigned)r->size) - 1);
 	return ret;
 }
 
@@ -345,7 +345,7 @@ static const char *allowed(const struct clusterconf_rule *r, const char *text, c
  * Return true, with a notice, if the value is a negative delay. CMAN ignored those too: -1 meant
  * "forever" only on the command line.
  */
-static bool is_passed_over(struct clusterconf *cc, const struct clusterconf_element *e,
+static bool is_ignored_delay(struct clusterconf *cc, const struct clusterconf_element *e,
 			   const struct clusterconf_rule *r, const char *text, const void *at)
 {
 	uint32_t value;
@@ -360,38 +360,38 @@ static bool is_passed_over(struct clusterconf *cc, const struct clusterconf_elem
 	return true;
 }
 
-static bool refuse_absent(struct clusterconf *cc, const struct clusterconf_element *e,
+static bool reject_missing(struct clusterconf *cc, const struct clusterconf_element *e,
 			  const struct clusterconf_rule *r)
 {
 	char place[CLUSTERCONF_PLACE_LEN];
 
 	return e->key_before
-		       ? clusterconf_refuse(cc, 0, "%s missing; allowed: %s",
+		       ? clusterconf_reject(cc, 0, "%s missing; allowed: %s",
 					    clusterconf_place_of(e, r->name, place), r->need)
-		       : clusterconf_refuse(cc, e->line, "<%s> needs an attribute %s=; allowed: %s",
+		       : clusterconf_reject(cc, e->line, "<%s> needs an attribute %s=; allowed: %s",
 					    e->name, r->name, r->need);
 }
 
-static bool take(struct clusterconf *cc, const struct clusterconf_element *e,
+static bool read_attribute(struct clusterconf *cc, const struct clusterconf_element *e,
 		 const struct clusterconf_rule *r, void *ret)
 {
 	const char *text = clusterconf_get(e, r->name);
 	char place[CLUSTERCONF_PLACE_LEN], text_allowed[128];
 
 	if (!text)
-		return !r->need || refuse_absent(cc, e, r);
-	if (r->kind == AS_KNOWN || is_passed_over(cc, e, r, text, ret))
+		return !r->need || reject_missing(cc, e, r);
+	if (r->kind == AS_KNOWN || is_ignored_delay(cc, e, r, text, ret))
 		return true;
-	if (r->kind == AS_GONE) {
+	if (r->kind == AS_OBSOLETE) {
 		clusterconf_remark(cc, e->line,
 				   "<%s> %s=\"%.64s\" has no equivalent in corosync 3: %s", e->name,
 				   r->name, text, r->words);
 		return true;
 	}
-	if (r->kind == AS_KEPT && text[0] && strlen(text) < QD_NODE_NAME_LEN)
-		return clusterconf_keep(cc, e, text, ret);
-	if (r->kind != AS_UNUSED && (r->kind == AS_KEPT || !convert(r, text, ret)))
-		return clusterconf_refuse(cc, e->line, "%s\"%.100s\" is refused; allowed: %s",
+	if (r->kind == AS_POOL_NAME && text[0] && strlen(text) < QD_NODE_NAME_LEN)
+		return clusterconf_store_text(cc, e, text, ret);
+	if (r->kind != AS_UNUSED && (r->kind == AS_POOL_NAME || !convert(r, text, ret)))
+		return clusterconf_reject(cc, e->line, "%s\"%.100s\" is refused; allowed: %s",
 					  clusterconf_place_of(e, r->name, place), text,
 					  allowed(r, text, text_allowed));
 	if (r->kind == AS_UNUSED || (r->kind == AS_FLAG && r->words))
@@ -400,19 +400,19 @@ static bool take(struct clusterconf *cc, const struct clusterconf_element *e,
 	return true;
 }
 
-bool clusterconf_take(struct clusterconf *cc, const struct clusterconf_element *e, const char *as,
+bool clusterconf_read_attributes(struct clusterconf *cc, const struct clusterconf_element *e, const char *as,
 		      void *ret)
 {
 	bool good = true;
 
 	for_each_rule (r, as)
-		good = take(cc, e, r, (char *)ret + r->offset) && good;
+		good = read_attribute(cc, e, r, (char *)ret + r->offset) && good;
 	return good;
 }
 
 /* ---- Validation of the values that the reader has sent ---- */
 
-static bool holds(const struct clusterconf_rule *r, const char *at)
+static bool stored_value_valid(const struct clusterconf_rule *r, const char *at)
 {
 	uint32_t value;
 
@@ -431,7 +431,7 @@ static bool holds(const struct clusterconf_rule *r, const char *at)
 const char *clusterconf_wrong(const char *element, const void *values)
 {
 	for_each_rule (r, element) {
-		if (!holds(r, (const char *)values + r->offset))
+		if (!stored_value_valid(r, (const char *)values + r->offset))
 			return r->name;
 	}
 	return NULL;

@@ -70,7 +70,7 @@ struct agents { /* large */
 
 /* ---- Findings ---- */
 
-static void show(struct agents *a, char *line)
+static void finding_print(struct agents *a, char *line)
 {
 	qd_text_clean(line);
 	if (a->findings++ < FINDINGS_MAX)
@@ -78,7 +78,7 @@ static void show(struct agents *a, char *line)
 }
 
 /* Report a finding about the current use of an agent. */
-__attribute__((format(printf, 4, 5))) static void find(struct agents *a, const char *kind,
+__attribute__((format(printf, 4, 5))) static void finding_report(struct agents *a, const char *kind,
 						       const char *remedy, const char *format, ...)
 {
 	const char *method = a->use.method ? qd_config_text(&a->config, a->use.method->name) : "";
@@ -94,7 +94,7 @@ __attribute__((format(printf, 4, 5))) static void find(struct agents *a, const c
 		       a->config.file, a->use.node->line, a->use.node->name, what,
 		       *what ? method : "", *what ? ", " : "",
 		       qd_config_text(&a->config, a->use.device->name), text, remedy);
-	show(a, line);
+	finding_print(a, line);
 }
 
 /* ---- Iteration over all uses of agents ---- */
@@ -141,7 +141,7 @@ static struct agent *agent_of(struct agents *a)
 }
 
 /* Start the current device's agent, unless it has been started. Its output is read later. */
-static void ask_here(struct agents *a)
+static void agent_start(struct agents *a)
 {
 	struct agent *g;
 
@@ -168,20 +168,20 @@ static void agent_read(struct agents *a, struct agent *g)
 
 	g->read = true;
 	if (n == sizeof(xml))
-		find(a, METADATA, remedy, "%.60s -o metadata writes %u bytes or more", g->name,
+		finding_report(a, METADATA, remedy, "%.60s -o metadata writes %u bytes or more", g->name,
 		     METADATA_MAX);
 	else if (code == 124 || code == 137 || (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL))
-		find(a, METADATA, remedy, "%.60s -o metadata has not ended within " DEADLINE_S " s",
+		finding_report(a, METADATA, remedy, "%.60s -o metadata has not ended within " DEADLINE_S " s",
 		     g->name);
 	else if (code == 127)
-		find(a, MISSING, "install it on every node",
+		finding_report(a, MISSING, "install it on every node",
 		     "agent %.60s is not in /usr/sbin, /usr/bin, /sbin or /bin", g->name);
 	else if (code == 126)
-		find(a, MISSING, "chmod 755", "agent %.60s cannot be executed", g->name);
+		finding_report(a, MISSING, "chmod 755", "agent %.60s cannot be executed", g->name);
 	else if (n == 0)
-		find(a, METADATA, remedy, "%.60s -o metadata writes nothing", g->name);
+		finding_report(a, METADATA, remedy, "%.60s -o metadata writes nothing", g->name);
 	else if (clusterconf_agent(xml, n, &g->metadata) != 0)
-		find(a, METADATA, remedy,
+		finding_report(a, METADATA, remedy,
 		     "what %.60s -o metadata writes is not the XML of an agent", g->name);
 	else
 		g->known = true;
@@ -201,7 +201,7 @@ static bool device_is_new(struct agents *a)
 	return true;
 }
 
-static void on_wrong(void *arg, enum clusterconf_wrong wrong, bool device, const char *attribute,
+static void on_finding(void *arg, enum clusterconf_wrong wrong, bool device, const char *attribute,
 		     const char *other)
 {
 	struct agents *a = arg;
@@ -212,7 +212,7 @@ static void on_wrong(void *arg, enum clusterconf_wrong wrong, bool device, const
 	switch (wrong) {
 	case CLUSTERCONF_UNKNOWN_ATTRIBUTE:
 		if (device || a->new_device)
-			find(a, ATTRIBUTE, remedy,
+			finding_report(a, ATTRIBUTE, remedy,
 			     "%.60s does not know the attribute %s%s, and passes it over", agent,
 			     attribute,
 			     a->config.pacemaker ? ""
@@ -220,7 +220,7 @@ static void on_wrong(void *arg, enum clusterconf_wrong wrong, bool device, const
 						 : " of <fencedevice>");
 		break;
 	case CLUSTERCONF_MISSING_ATTRIBUTE:
-		find(a, REQUIRED, remedy, "%.60s needs the attribute %s%s%s", agent, attribute,
+		finding_report(a, REQUIRED, remedy, "%.60s needs the attribute %s%s%s", agent, attribute,
 		     *other ? ", or by its old name " : "", other);
 		break;
 	}
@@ -231,43 +231,43 @@ static void on_missing(void *arg, const char *path)
 	struct agents *a = arg;
 
 	if (a->new_device)
-		find(a, MISSING,
+		finding_report(a, MISSING,
 		     "install it on every node: the package of the agent does not bring it",
 		     "%.60s needs %.64s, which is not there",
 		     qd_config_text(&a->config, a->use.device->agent), path);
 }
 
-static void judge_here(struct agents *a)
+static void device_check(struct agents *a)
 {
 	struct agent *g = agent_of(a);
 
 	a->new_device = device_is_new(a);
 	if (a->use.method && a->use.device == a->use.method->device &&
 	    !agent_method_fences(&a->config, a->use.method))
-		find(a, ACTION, "remove the action, or set it to reboot or off",
+		finding_report(a, ACTION, "remove the action, or set it to reboot or off",
 		     "no device of this method reboots or turns off the node");
 	if (!g) {
-		find(a, METADATA, "fewer agents", "not checked: more than %u agents", AGENTS_MAX);
+		finding_report(a, METADATA, "fewer agents", "not checked: more than %u agents", AGENTS_MAX);
 		return;
 	}
 	if (!g->read)
 		agent_read(a, g);
 	if (!g->known)
 		return;
-	if (a->config.pacemaker && g->metadata.locks_out && g->metadata.on_target)
-		find(a, "error agent-unfence",
+	if (a->config.pacemaker && g->metadata.fabric_fencing && g->metadata.on_target)
+		finding_report(a, "error agent-unfence",
 		     "the agent itself as Pacemaker's device, with meta provides=unfencing",
 		     "%.60s uses reservation keys, so fence_qdisk refuses to run it", g->name);
-	else if (g->metadata.locks_out && !a->use.node->unfence_count)
-		find(a, UNFENCE,
+	else if (g->metadata.fabric_fencing && !a->use.node->unfence_count)
+		finding_report(a, UNFENCE,
 		     a->config.pacemaker ? "the agent itself as Pacemaker's device, with meta "
 					   "provides=unfencing"
 					 : "<unfence> with this device and action=\"on\"",
 		     "%.60s locks the node out of its data, and nothing lets it in again after its "
 		     "reboot",
 		     g->name);
-	clusterconf_agent_judge(&g->metadata, qd_config_text(&a->config, a->use.device->args),
-				on_wrong, a);
+	clusterconf_agent_check(&g->metadata, qd_config_text(&a->config, a->use.device->args),
+				on_finding, a);
 	clusterconf_agent_programs(&g->metadata, qd_config_text(&a->config, a->use.device->args),
 				   on_missing, a);
 }
@@ -283,7 +283,7 @@ static void left_to_pacemaker(struct agents *a)
 			   *kind = a->config.notice[i].invalid_agent ? MISSING : LATE;
 
 		(void)snprintf(line, sizeof(line), "%s: %s", kind, text);
-		show(a, line);
+		finding_print(a, line);
 	}
 }
 
@@ -304,8 +304,8 @@ int main(int argc, char **argv)
 		return AGENTS_CONFIG;
 	}
 	a->node = argv[2];
-	walk(a, ask_here);
-	walk(a, judge_here);
+	walk(a, agent_start);
+	walk(a, device_check);
 	left_to_pacemaker(a);
 	if (a->findings > FINDINGS_MAX)
 		(void)printf("%s: %.100s: %u more mistakes like these; remedy: mend those above\n",

@@ -7,16 +7,16 @@
 #include <strings.h>
 
 /* Add a notice that fencing of the current node is left to Pacemaker. */
-static void leave(const struct cib *c, uint32_t line, const char *device, const char *why)
+static void leave_to_pacemaker(const struct cib *c, uint32_t line, const char *device, const char *reason)
 {
 	struct qd_config *config = c->cc->config;
 	const uint32_t index = config->notice_count;
 
 	clusterconf_notice(c->cc, line,
 			   "Pacemaker alone fences node %.64s, and begins late: device %.64s: %s",
-			   c->node->name, device, why);
+			   c->node->name, device, reason);
 	if (index < config->notice_count)
-		config->notice[index].invalid_agent = why == cib_invalid_agent;
+		config->notice[index].invalid_agent = reason == cib_invalid_agent;
 }
 
 /* ---- Fencing levels ---- */
@@ -58,7 +58,7 @@ static bool device_named(const struct cib *c, const char *id, struct cib_device 
  * Return the reason why this level must be left to Pacemaker. If there is none, return NULL and set
  * *ret_device to the level's only device.
  */
-static const char *level_refuse(const struct cib *c, const struct clusterconf_element *level,
+static const char *level_unusable_reason(const struct cib *c, const struct clusterconf_element *level,
 				struct cib_device *ret_device)
 {
 	const char *devices = clusterconf_get(level, "devices");
@@ -71,7 +71,7 @@ static const char *level_refuse(const struct cib *c, const struct clusterconf_el
 		       "remedy: none";
 	if (!device_named(c, devices, ret_device))
 		return "it is not there, or switched off; remedy: a level with a device that is";
-	return cib_device_refuse(c, ret_device);
+	return cib_device_unusable_reason(c, ret_device);
 }
 
 /* Add the node's levels as methods, up to the first one that must be left to Pacemaker. */
@@ -83,11 +83,11 @@ static bool read_levels(const struct cib *c)
 	while ((level = level_next(c, &index))) {
 		const char *devices = clusterconf_get(level, "devices");
 		struct cib_device d;
-		const char *why = level_refuse(c, level, &d);
+		const char *reason = level_unusable_reason(c, level, &d);
 
-		if (why && c->node->method_count == 0)
-			leave(c, level->line, devices ? devices : "", why);
-		if (why)
+		if (reason && c->node->method_count == 0)
+			leave_to_pacemaker(c, level->line, devices ? devices : "", reason);
+		if (reason)
 			return true;
 		if (!cib_device_add(c, &d))
 			return false;
@@ -117,12 +117,12 @@ static bool read_devices(const struct cib *c)
 	struct cib_device d = { .primitive = NULL };
 
 	while (cib_device_next(c, &d)) {
-		const char *why = cib_device_fences(&d, c->node->name) == CIB_FENCES_NOT
+		const char *reason = cib_device_fences(&d, c->node->name) == CIB_FENCES_NOT
 					  ? NULL
-					  : cib_device_refuse(c, &d);
+					  : cib_device_unusable_reason(c, &d);
 
-		if (why) {
-			leave(c, d.primitive->line, cib_device_id(&d), why);
+		if (reason) {
+			leave_to_pacemaker(c, d.primitive->line, cib_device_id(&d), reason);
 			return true;
 		}
 	}
@@ -136,7 +136,7 @@ static bool read_devices(const struct cib *c)
 /* ---- The nodes ---- */
 
 /* Return true if a wrapped agent may fence this node. If none does, no notice is needed either. */
-static bool is_ours(const struct cib *c)
+static bool has_wrapped_agent(const struct cib *c)
 {
 	struct cib_device d = { .primitive = NULL };
 
@@ -184,7 +184,7 @@ static bool read_node(struct cib *c, const struct clusterconf_element *e)
 	(void)snprintf(c->node->name, sizeof(c->node->name), "%s", name);
 	if (has_combined_level(c))
 		config->cib.combined_levels |= qd_bit(c->node->node_id);
-	if ((enabled && config->cib.fencing_disabled) || !is_ours(c))
+	if ((enabled && config->cib.fencing_disabled) || !has_wrapped_agent(c))
 		return true;
 	return level_next(c, &index) ? read_levels(c) : read_devices(c);
 }

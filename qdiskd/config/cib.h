@@ -10,8 +10,8 @@
  * fencing of that node is therefore left to Pacemaker, and a notice gives the reason and the
  * remedy.
  */
-#ifndef CIB_H
-#define CIB_H
+#ifndef QD_CONFIG_CIB_H
+#define QD_CONFIG_CIB_H
 
 #include "internal.h"
 
@@ -96,14 +96,14 @@ enum cib_fences cib_device_fences(const struct cib_device *d, const char *node);
  *
  * @return NULL if it can; otherwise a static text with the reason and the remedy
  */
-const char *cib_device_refuse(const struct cib *c, const struct cib_device *d);
+const char *cib_device_unusable_reason(const struct cib *c, const struct cib_device *d);
 
-/** The result of cib_device_refuse() if agent= does not name a fence agent. Compare by address. */
+/** The result of cib_device_unusable_reason() if agent= does not name a fence agent. Compare by address. */
 extern const char cib_invalid_agent[];
 
 /**
  * Append the device to c->node's fence methods, with the parameters that Pacemaker would pass to
- * the agent. The device must have passed cib_device_refuse(). Does nothing if the node already has
+ * the agent. The device must have passed cib_device_unusable_reason(). Does nothing if the node already has
  * QD_METHODS_MAX methods.
  *
  * @return false if the file was rejected because the parameters are too large

@@ -8,7 +8,7 @@
 #include <strings.h>
 #include <sys/param.h>
 
-#define OURS	  "fence_qdisk"
+#define WRAPPER_AGENT	  "fence_qdisk"
 #define LIST_ENDS " \t,;" /* separators in pcmk_host_list */
 #define MAP_ENDS  " \t;" /* separators in pcmk_host_map, whose values may contain commas */
 
@@ -207,7 +207,7 @@ bool cib_device_next(const struct cib *c, struct cib_device *d)
 
 const char *cib_device_agent(const struct cib_device *d)
 {
-	return clusterconf_is(kind_of(d), "type", OURS) ? parameter(d, "agent") : NULL;
+	return clusterconf_is(kind_of(d), "type", WRAPPER_AGENT) ? parameter(d, "agent") : NULL;
 }
 
 /* ---- Targets of a device ---- */
@@ -367,7 +367,7 @@ static bool is_word(const char *text)
 
 static bool is_agent(const char *name)
 {
-	return is_word(name) && strncmp(name, "fence_", 6) == 0 && strcmp(name, OURS) != 0 &&
+	return is_word(name) && strncmp(name, "fence_", 6) == 0 && strcmp(name, WRAPPER_AGENT) != 0 &&
 	       !strchr(name, '/');
 }
 
@@ -437,7 +437,7 @@ static const char *parameters_unclear(const struct cib *c, const struct cib_devi
 const char cib_invalid_agent[] =
 	"its agent= is no agent that fences; remedy: agent=fence_ipmilan, or another one";
 
-const char *cib_device_refuse(const struct cib *c, const struct cib_device *d)
+const char *cib_device_unusable_reason(const struct cib *c, const struct cib_device *d)
 {
 	const char *agent = cib_device_agent(d);
 
@@ -460,7 +460,7 @@ const char *cib_device_refuse(const struct cib *c, const struct cib_device *d)
 static bool keep_name(const struct cib *c, const struct cib_device *d, const char *name,
 		      qd_text *ret_text)
 {
-	return clusterconf_keep(c->cc, d->primitive, name && is_word(name) ? name : "?", ret_text);
+	return clusterconf_store_text(c->cc, d->primitive, name && is_word(name) ? name : "?", ret_text);
 }
 
 static bool may_be_on(const char *value)
@@ -474,10 +474,10 @@ bool cib_device_record(const struct cib *c, const struct cib_device *d)
 	const char *method = parameter(d, "method"), *agent = cib_device_agent(d);
 	struct qd_cib_device *device;
 
-	if (!clusterconf_room(c->cc, d->primitive, config->cib.device_count, QD_CIB_DEVICES_MAX))
+	if (!clusterconf_check_count(c->cc, d->primitive, config->cib.device_count, QD_CIB_DEVICES_MAX))
 		return false;
 	device = &config->cib.device[config->cib.device_count++];
-	device->poison_pill = clusterconf_is(kind_of(d), "type", OURS) && !agent && method &&
+	device->poison_pill = clusterconf_is(kind_of(d), "type", WRAPPER_AGENT) && !agent && method &&
 			      strcmp(method, "lun") == 0;
 	device->network_fencing = may_be_on(parameter(d, "network_fencing")) ||
 				  may_be_on(parameter(d, "network-fencing"));
@@ -550,9 +550,9 @@ static bool device_store(const struct cib *c, const struct cib_device *d, const 
 	       clusterconf_args_add(c->cc, d->primitive, &args, "action", action_of(c, d)) &&
 	       clusterconf_args_add(c->cc, d->primitive, &args, "nodename", c->node->name) &&
 	       add_parameters(c, d->template, &args) && add_parameters(c, d->primitive, &args) &&
-	       clusterconf_keep(c->cc, d->primitive, cib_device_id(d), &ret->name) &&
-	       clusterconf_keep(c->cc, d->primitive, agent, &ret->agent) &&
-	       clusterconf_keep(c->cc, d->primitive, args.text, &ret->args);
+	       clusterconf_store_text(c->cc, d->primitive, cib_device_id(d), &ret->name) &&
+	       clusterconf_store_text(c->cc, d->primitive, agent, &ret->agent) &&
+	       clusterconf_store_text(c->cc, d->primitive, args.text, &ret->args);
 }
 
 bool cib_device_add(const struct cib *c, const struct cib_device *d)
@@ -585,7 +585,7 @@ void cib_probed_device_choose(const struct cib *c)
 {
 	char error[CONFIG_ERROR_LEN];
 	struct clusterconf quiet = *c->cc;
-	const struct cib trial = { .cc = &quiet, .top = c->top, .node = c->node };
+	const struct cib quiet_cib = { .cc = &quiet, .top = c->top, .node = c->node };
 	struct cib_device d = { .primitive = NULL };
 
 	/* A device that is too large to be stored is no reason to reject the CIB. */
@@ -596,7 +596,7 @@ void cib_probed_device_choose(const struct cib *c)
 							 : clusterconf_get(kind_of(&d), "type");
 		struct qd_fence_device device;
 
-		if (may_probe(c, &d, agent) && device_store(&trial, &d, agent, &device))
+		if (may_probe(c, &d, agent) && device_store(&quiet_cib, &d, agent, &device))
 			c->node->probed_device = device;
 	}
 }

@@ -48,7 +48,7 @@ static bool read_cman(struct clusterconf *cc, const struct clusterconf_element *
 
 	if (!cman)
 		return true;
-	if (!clusterconf_take(cc, cman, "cman", cc->config))
+	if (!clusterconf_read_attributes(cc, cman, "cman", cc->config))
 		return false;
 	for (uint32_t i = 1; port[0] != QD_UNSET && i < QD_LINKS_MAX; i++)
 		port[i] = port[0] + i;
@@ -71,7 +71,7 @@ bool clusterconf_link(struct clusterconf *cc, const struct clusterconf_element *
 		      struct clusterconf_link *link)
 {
 	link->port = QD_UNSET;
-	if (!clusterconf_take(cc, e, e->name, link))
+	if (!clusterconf_read_attributes(cc, e, e->name, link))
 		return false;
 	if (link->port != QD_UNSET)
 		cc->config->totem.port[link->number] = link->port;
@@ -81,7 +81,7 @@ bool clusterconf_link(struct clusterconf *cc, const struct clusterconf_element *
 static bool read_totem(struct clusterconf *cc, const struct clusterconf_element *root)
 {
 	const struct clusterconf_element *totem = clusterconf_single(cc, root, "totem");
-	bool good = !totem || clusterconf_take(cc, totem, "totem", cc->config);
+	bool good = !totem || clusterconf_read_attributes(cc, totem, "totem", cc->config);
 
 	for_each_child (e, totem, "interface") {
 		struct clusterconf_link link = { .number = 0 };
@@ -105,7 +105,7 @@ static void shorten(char priority[16])
 static bool read_log(struct clusterconf *cc, const struct clusterconf_element *e,
 		     struct qd_log_config *log)
 {
-	if (!clusterconf_take(cc, e, "logging", log))
+	if (!clusterconf_read_attributes(cc, e, "logging", log))
 		return false;
 	shorten(log->priority);
 	shorten(log->logfile_priority);
@@ -126,7 +126,7 @@ static bool is_daemon(const struct clusterconf_element *e, const char *daemon)
 }
 
 /* Return true if this <logging_daemon> applies only to one subsystem of corosync. */
-static bool is_part(const struct clusterconf_element *e)
+static bool is_subsys(const struct clusterconf_element *e)
 {
 	return is_daemon(e, "corosync") && clusterconf_get(e, "subsys");
 }
@@ -138,29 +138,29 @@ static bool read_daemon(struct clusterconf *cc, const struct clusterconf_element
 	if (!read_log(cc, logging, log))
 		return false;
 	for_each_child (e, logging, "logging_daemon") {
-		if (is_daemon(e, daemon) && !is_part(e))
+		if (is_daemon(e, daemon) && !is_subsys(e))
 			return read_log(cc, e, log);
 	}
 	return true;
 }
 
 /* Read the settings of corosync's subsystems, which override corosync's general ones. */
-static bool read_parts(struct clusterconf *cc, const struct clusterconf_element *logging)
+static bool read_subsystems(struct clusterconf *cc, const struct clusterconf_element *logging)
 {
 	struct qd_totem_config *t = &cc->config->totem;
 
 	for_each_child (e, logging, "logging_daemon") {
-		struct qd_subsys_config *part = &t->subsys[t->subsys_count];
+		struct qd_subsys_config *subsys = &t->subsys[t->subsys_count];
 
-		if (!is_part(e))
+		if (!is_subsys(e))
 			continue;
-		if (!clusterconf_room(cc, e, t->subsys_count, QD_SUBSYS_MAX))
+		if (!clusterconf_check_count(cc, e, t->subsys_count, QD_SUBSYS_MAX))
 			return false;
-		part->log = t->log;
-		if (!clusterconf_take(cc, e, "logging_daemon", part) ||
-		    !read_log(cc, e, &part->log))
+		subsys->log = t->log;
+		if (!clusterconf_read_attributes(cc, e, "logging_daemon", subsys) ||
+		    !read_log(cc, e, &subsys->log))
 			return false;
-		apply_debug(&part->log);
+		apply_debug(&subsys->log);
 		t->subsys_count++;
 	}
 	return true;
@@ -182,7 +182,7 @@ static bool read_logging(struct clusterconf *cc, const struct clusterconf_elemen
 		       "/var/log/cluster/corosync.log");
 	if (logging &&
 	    (!read_daemon(cc, logging, "qdiskd", log) ||
-	     !read_daemon(cc, logging, "corosync", corosync) || !read_parts(cc, logging)))
+	     !read_daemon(cc, logging, "corosync", corosync) || !read_subsystems(cc, logging)))
 		return false;
 	apply_debug(log);
 	apply_debug(corosync);
@@ -193,10 +193,10 @@ bool clusterconf_cluster(struct clusterconf *cc, const struct clusterconf_elemen
 {
 	const struct clusterconf_element *fence_daemon =
 		clusterconf_single(cc, root, "fence_daemon");
-	bool good = clusterconf_take(cc, root, "cluster", cc->config);
+	bool good = clusterconf_read_attributes(cc, root, "cluster", cc->config);
 
 	good = read_cman(cc, root) && good;
-	good = (!fence_daemon || clusterconf_take(cc, fence_daemon, "fence_daemon", cc->config)) &&
+	good = (!fence_daemon || clusterconf_read_attributes(cc, fence_daemon, "fence_daemon", cc->config)) &&
 	       good;
 	good = read_totem(cc, root) && good;
 	return read_logging(cc, root) && good;
@@ -211,16 +211,16 @@ static bool read_heuristic(struct clusterconf *cc, const struct clusterconf_elem
 	struct qd_heuristic *h = &config->heuristic[config->heuristic_count];
 	char place[CLUSTERCONF_PLACE_LEN];
 
-	if (!clusterconf_room(cc, e, config->heuristic_count, QD_HEURISTICS_MAX))
+	if (!clusterconf_check_count(cc, e, config->heuristic_count, QD_HEURISTICS_MAX))
 		return false;
 	clusterconf_unset("heuristic", h);
 	h->line = e->line;
 	h->score = 1;
-	if (!clusterconf_take(cc, e, "heuristic", h))
+	if (!clusterconf_read_attributes(cc, e, "heuristic", h))
 		return false;
 	*sum += h->score;
 	if (*sum > QD_SCORE_MAX)
-		return clusterconf_refuse(cc, e->line,
+		return clusterconf_reject(cc, e->line,
 					  "%s\"%u\" is refused: the sum of all scores is %u; "
 					  "allowed: a sum of at most %u",
 					  clusterconf_place_of(e, "score", place), h->score, *sum,
@@ -238,9 +238,9 @@ bool clusterconf_quorumd(struct clusterconf *cc, const struct clusterconf_elemen
 	if (!quorumd)
 		return true;
 	cc->config->quorumd_line = quorumd->line;
-	good = clusterconf_take(cc, quorumd, "quorumd", cc->config);
+	good = clusterconf_read_attributes(cc, quorumd, "quorumd", cc->config);
 	if (cc->config->paranoid == 1)
-		cc->config->ends_itself = 1;
+		cc->config->self_fence_on_timeout = 1;
 	for_each_child (e, quorumd, "heuristic")
 		good = read_heuristic(cc, e, &sum) && good;
 	return good;

@@ -58,7 +58,7 @@ static uint32_t tag_line(const struct build *b)
 	return line > 0 ? (uint32_t)line : 1;
 }
 
-static void *take(struct build *b, size_t size)
+static void *arena_alloc(struct build *b, size_t size)
 {
 	void *at = tree + b->tree_used;
 
@@ -69,11 +69,11 @@ static void *take(struct build *b, size_t size)
 }
 
 /* Copy `length` bytes of text into the arena, preceded by "PREFIX:" if there is a prefix. */
-static const char *take_text(struct build *b, const xmlChar *prefix, const xmlChar *text,
+static const char *arena_copy_text(struct build *b, const xmlChar *prefix, const xmlChar *text,
 			     size_t length)
 {
 	size_t before = prefix ? strlen((const char *)prefix) + 1 : 0;
-	char *copy = take(b, before + length + 1);
+	char *copy = arena_alloc(b, before + length + 1);
 
 	if (prefix) {
 		memcpy(copy, prefix, before - 1);
@@ -91,11 +91,11 @@ static void keep_attributes(struct build *b, struct clusterconf_element *e, int 
 	struct clusterconf_attribute **tail = &e->attributes;
 
 	for (int i = 0; i < count; i++, from += 5) {
-		struct clusterconf_attribute *a = take(b, sizeof(*a));
+		struct clusterconf_attribute *a = arena_alloc(b, sizeof(*a));
 
 		memset(a, 0, sizeof(*a));
-		a->name = take_text(b, from[1], from[0], strlen((const char *)from[0]));
-		a->value = take_text(b, NULL, from[3], (size_t)(from[4] - from[3]));
+		a->name = arena_copy_text(b, from[1], from[0], strlen((const char *)from[0]));
+		a->value = arena_copy_text(b, NULL, from[3], (size_t)(from[4] - from[3]));
 		*tail = a;
 		tail = &a->next;
 	}
@@ -104,12 +104,12 @@ static void keep_attributes(struct build *b, struct clusterconf_element *e, int 
 static void keep_element(struct build *b, const xmlChar *prefix, const xmlChar *name, int count,
 			 const xmlChar **attributes)
 {
-	struct clusterconf_element *e = take(b, sizeof(*e));
+	struct clusterconf_element *e = arena_alloc(b, sizeof(*e));
 
 	memset(e, 0, sizeof(*e));
 	e->line = tag_line(b);
 	e->parent = b->open;
-	e->name = take_text(b, prefix, name, strlen((const char *)name));
+	e->name = arena_copy_text(b, prefix, name, strlen((const char *)name));
 	keep_attributes(b, e, count, attributes);
 	if (!b->open)
 		b->root = e;
@@ -133,7 +133,7 @@ static void on_start(void *data, const xmlChar *name, const xmlChar *prefix,
 	if (b->cc->failed)
 		return;
 	if (++b->depth > DEPTH_MAX) {
-		(void)clusterconf_refuse(b->cc, tag_line(b),
+		(void)clusterconf_reject(b->cc, tag_line(b),
 					 "<%.64s> is nested deeper than %u elements",
 					 (const char *)name, DEPTH_MAX);
 		xmlStopParser(b->parser);
@@ -158,7 +158,7 @@ static void on_doctype(void *data, const xmlChar *name, UNUSED const xmlChar *ex
 {
 	struct build *b = data;
 
-	(void)clusterconf_refuse(b->cc, tag_line(b),
+	(void)clusterconf_reject(b->cc, tag_line(b),
 				 "a document type (<!DOCTYPE %.64s) is refused; allowed: none",
 				 (const char *)name);
 	xmlStopParser(b->parser);
@@ -190,7 +190,7 @@ static void on_error(void *data, error_pointer error)
 	if (error->level < XML_ERR_ERROR || error->domain == XML_FROM_NAMESPACE)
 		return;
 	b->cc->malformed = true;
-	(void)clusterconf_refuse(b->cc, error->line > 0 ? (uint32_t)error->line : 1,
+	(void)clusterconf_reject(b->cc, error->line > 0 ? (uint32_t)error->line : 1,
 				 "not well-formed XML: %.*s%s%.100s",
 				 quote ? (int)(quote - text) : 200, text, quote ? "***" : "", rest);
 }
@@ -207,7 +207,7 @@ static void parse(struct build *b, const char *bytes, size_t size)
 
 	b->parser = xmlNewParserCtxt();
 	if (!b->parser) {
-		(void)clusterconf_refuse(b->cc, 0, "no memory for the XML parser");
+		(void)clusterconf_reject(b->cc, 0, "no memory for the XML parser");
 		return;
 	}
 	*b->parser->sax = handler;
@@ -217,7 +217,7 @@ static void parse(struct build *b, const char *bytes, size_t size)
 				XML_PARSE_NONET | XML_PARSE_NOENT);
 	if (!b->cc->failed && (!b->parser->wellFormed || !b->root)) {
 		b->cc->malformed = true;
-		(void)clusterconf_refuse(b->cc, 1, "not well-formed XML");
+		(void)clusterconf_reject(b->cc, 1, "not well-formed XML");
 	}
 	xmlFreeParserCtxt(b->parser);
 }
@@ -232,11 +232,11 @@ static bool check_bytes(struct clusterconf *cc, const char *bytes, size_t size)
 
 	if (size == 0) {
 		cc->malformed = true;
-		return clusterconf_refuse(cc, 0, "the file is empty; allowed: XML with <cluster>");
+		return clusterconf_reject(cc, 0, "the file is empty; allowed: XML with <cluster>");
 	}
 	for (size_t i = 0; i < size; i++) {
 		if (bytes[i] == '\0')
-			return clusterconf_refuse(
+			return clusterconf_reject(
 				cc, line,
 				"the file holds a zero byte: it is no text, or in UTF-16 or "
 				"UTF-32; allowed: UTF-8, or an encoding like ISO-8859-1 that the "
@@ -276,7 +276,7 @@ static bool parse_bytes(struct clusterconf *cc, const char *bytes, size_t size)
 		return read_cluster(cc, root);
 	if (strcmp(root->name, "cib") == 0)
 		return clusterconf_cib(cc, root);
-	return clusterconf_refuse(
+	return clusterconf_reject(
 		cc, root->line, "the outermost element is <%.64s>; allowed: <cluster>", root->name);
 }
 
@@ -289,11 +289,11 @@ int clusterconf_open(const char *path, char *error, size_t error_size)
 
 	if (fd < 0 || fstat(fd, &st) < 0) {
 		status = -errno;
-		(void)clusterconf_refuse(&cc, 0, "cannot read: %s", strerror(errno));
+		(void)clusterconf_reject(&cc, 0, "cannot read: %s", strerror(errno));
 	} else if (!S_ISREG(st.st_mode)) {
-		(void)clusterconf_refuse(&cc, 0, "not a regular file");
+		(void)clusterconf_reject(&cc, 0, "not a regular file");
 	} else if (st.st_size > (off_t)CLUSTERCONF_BYTES_MAX) {
-		(void)clusterconf_refuse(&cc, 0, "the file has %lld bytes; allowed: at most %u",
+		(void)clusterconf_reject(&cc, 0, "the file has %lld bytes; allowed: at most %u",
 					 (long long)st.st_size, CLUSTERCONF_BYTES_MAX);
 	} else {
 		return fd;
@@ -370,7 +370,7 @@ int clusterconf_read(int fd, const char *path, struct qd_config *ret, char *erro
 	(void)prctl(PR_SET_DUMPABLE, 0, 0, 0, 0); /* the file contains passwords: no core file */
 	size = read_all(fd, bytes);
 	if (size < 0) {
-		(void)clusterconf_refuse(&cc, 0, "cannot read: %s", strerror((int)-size));
+		(void)clusterconf_reject(&cc, 0, "cannot read: %s", strerror((int)-size));
 		return (int)size;
 	}
 	if (strcmp(path, CONFIG_COROSYNC) == 0) {

@@ -5,8 +5,8 @@
  * qdisk-readconf (readconf.c) and receives the result (config.c). For the elements, attributes,
  * limits and defaults, see qdisk(5). The parser uses static buffers and is not thread-safe.
  */
-#ifndef CLUSTERCONF_H
-#define CLUSTERCONF_H
+#ifndef QD_CONFIG_CLUSTERCONF_H
+#define QD_CONFIG_CLUSTERCONF_H
 
 #include <stddef.h>
 #include <stdio.h>

@@ -66,18 +66,18 @@ static int absolute(const char *path, char ret_path[QD_PATH_LEN])
 }
 
 /* The layout of the reader's reply. */
-struct answer {
+struct reply {
 	struct config_wire head;
 	union {
 		struct qd_config config;
 		char text[CONFIG_ERROR_LEN];
 	} body;
 };
-_Static_assert(offsetof(struct answer, body) == sizeof(struct config_wire),
+_Static_assert(offsetof(struct reply, body) == sizeof(struct config_wire),
 	       "the reader writes the body directly after the head");
 
 /* Write an error reply on behalf of a reader that could not be executed. */
-static void refusal_write(const char *program, int error)
+static void error_reply_write(const char *program, int error)
 {
 	const struct config_wire head = { .magic = CONFIG_WIRE_MAGIC,
 					  .config_size = (uint32_t)sizeof(struct qd_config),
@@ -98,8 +98,8 @@ __attribute__((noreturn)) static void reader_run(char *program, char *file, int 
 	char locale[] = "LC_ALL=C";
 	char *const argv[] = { name, file, NULL };
 	char *const envp[] = { path, locale, NULL };
-	const struct rlimit size = { .rlim_cur = sizeof(struct answer),
-				     .rlim_max = sizeof(struct answer) };
+	const struct rlimit size = { .rlim_cur = sizeof(struct reply),
+				     .rlim_max = sizeof(struct reply) };
 	int null = open("/dev/null", O_RDWR | O_CLOEXEC);
 	sigset_t none;
 
@@ -114,7 +114,7 @@ __attribute__((noreturn)) static void reader_run(char *program, char *file, int 
 		_exit(1);
 	(void)close_range(STDERR_FILENO + 1, ~0u, 0); /* before anything that may hang */
 	(void)execve(program, argv, envp);
-	refusal_write(program, errno);
+	error_reply_write(program, errno);
 	_exit(1);
 }
 
@@ -137,15 +137,15 @@ int config_start(struct config_reader *ret_reader, const char *path, char *error
 		(void)snprintf(error, error_size, "the path of " CONFIG_READER " is too long");
 		return -ENAMETOOLONG;
 	}
-	r->answer = memfd_create(CONFIG_READER, MFD_CLOEXEC);
+	r->reply_fd = memfd_create(CONFIG_READER, MFD_CLOEXEC);
 	/* posix_spawn() would block until the program has been loaded from disk. */
-	status = r->answer < 0 ? -errno : child_fork(&r->child);
-	if (r->answer >= 0 && status == 0)
-		reader_run(program, r->file, r->answer);
+	status = r->reply_fd < 0 ? -errno : child_fork(&r->child);
+	if (r->reply_fd >= 0 && status == 0)
+		reader_run(program, r->file, r->reply_fd);
 	if (status > 0)
 		return 0;
 	(void)snprintf(error, error_size, "cannot run %s: %s", program, strerror(-status));
-	fd_close(&r->answer);
+	fd_close(&r->reply_fd);
 	return status;
 }
 
@@ -181,7 +181,7 @@ bool config_equal(const struct qd_config *a, const struct qd_config *b)
 	       memcmp(a->pool, b->pool, a->pool_used) == 0;
 }
 
-static int judge(const struct config_reader *r, struct answer *a, size_t size,
+static int reply_check(const struct config_reader *r, struct reply *a, size_t size,
 		 struct qd_config *ret, char *error, size_t error_size)
 {
 	struct qd_config *config = &a->body.config;
@@ -214,16 +214,16 @@ static int judge(const struct config_reader *r, struct answer *a, size_t size,
 int config_receive(struct config_reader *reader, struct qd_config *ret, char *error,
 		   size_t error_size)
 {
-	struct answer *a;
+	struct reply *a;
 	ssize_t size;
 	int status;
 
 	if (reader->child.pid && child_wait(&reader->child, 0) == -ETIMEDOUT)
 		return -EAGAIN;
 	a = calloc(1, sizeof(*a)); /* large */
-	size = a ? pread(reader->answer, a, sizeof(*a), 0) : -1;
+	size = a ? pread(reader->reply_fd, a, sizeof(*a), 0) : -1;
 	status = size < 0 ? misbehaved(reader, strerror(errno), "", error, error_size)
-			  : judge(reader, a, (size_t)size, ret, error, error_size);
+			  : reply_check(reader, a, (size_t)size, ret, error, error_size);
 	free(a);
 	return status;
 }
@@ -231,8 +231,8 @@ int config_receive(struct config_reader *reader, struct qd_config *ret, char *er
 static void stop_within(struct config_reader *reader, int wait_ms)
 {
 	if (reader->child.pid)
-		(void)close(reader->answer); /* an error does not matter: it was only read */
-	child_end(&reader->child, wait_ms);
+		(void)close(reader->reply_fd); /* an error does not matter: it was only read */
+	child_kill(&reader->child, wait_ms);
 }
 
 void config_stop(struct config_reader *reader)

@@ -41,7 +41,7 @@ struct reading {
 };
 
 /* Return the rest of the key after `prefix`, or NULL if it does not start with it. */
-static const char *behind(const char *key, const char *prefix)
+static const char *after_prefix(const char *key, const char *prefix)
 {
 	size_t length = strlen(prefix);
 
@@ -82,7 +82,7 @@ struct corosync_line corosync_line_parse(char *text)
 }
 
 /* Record a key and its value if qdisk uses the key. Returns false if the file was rejected. */
-static bool take(struct reading *r, const char *name, const char *value)
+static bool pair_record(struct reading *r, const char *name, const char *value)
 {
 	struct pair *p = &r->pair[r->count];
 	char key[KEY_LEN];
@@ -91,11 +91,11 @@ static bool take(struct reading *r, const char *name, const char *value)
 		return true; /* too long for any valid corosync key */
 	if (strcmp(key, "totem.cluster_name") == 0)
 		r->cluster = value;
-	if (strcmp(key, VOTES) != 0 && !behind(key, QDISK) && !behind(key, HEURISTICS) &&
-	    (!behind(key, LOGGING) || (behind(key, SUBSYS) && !behind(key, OUR_LOGGING))))
+	if (strcmp(key, VOTES) != 0 && !after_prefix(key, QDISK) && !after_prefix(key, HEURISTICS) &&
+	    (!after_prefix(key, LOGGING) || (after_prefix(key, SUBSYS) && !after_prefix(key, OUR_LOGGING))))
 		return true;
 	if (r->count == KEYS_MAX)
-		return clusterconf_refuse(
+		return clusterconf_reject(
 			r->cc, r->line,
 			"%s is one key too many for the quorum disk; allowed: at most %u", key,
 			KEYS_MAX);
@@ -135,7 +135,7 @@ static void section_end(struct reading *r)
 {
 	char *dot;
 
-	if (behind(r->section, SUBSYS))
+	if (after_prefix(r->section, SUBSYS))
 		r->section[sizeof(SUBSYS) - 1] = '\0';
 	if (r->section[0])
 		r->section[strlen(r->section) - 1] = '\0';
@@ -156,7 +156,7 @@ static bool read_lines(struct reading *r, char *text)
 		else if (line.kind == COROSYNC_LINE_END)
 			section_end(r);
 		else if (line.kind == COROSYNC_LINE_VALUE)
-			good = take(r, line.name, line.value);
+			good = pair_record(r, line.name, line.value);
 	}
 	return good;
 }
@@ -210,16 +210,16 @@ static struct clusterconf_element *find_heuristic(struct clusterconf_element *qu
  * keys are sorted, so exec_NAME precedes the other keys of the same heuristic.
  */
 static bool add_heuristic(struct reading *r, struct clusterconf_element *quorumd,
-			  const struct pair *p, const char *word, bool *on)
+			  const struct pair *p, const char *suffix, bool *on)
 {
 	static const char *const names[] = { "score", "interval", "tko", "timeout" };
-	const char *name = behind(word, "exec");
+	const char *name = after_prefix(suffix, "exec");
 	struct clusterconf_element *e;
 
-	if (strcmp(word, "mode") == 0) {
+	if (strcmp(suffix, "mode") == 0) {
 		*on = strcmp(p->value, "off") != 0;
 		return !*on || strcmp(p->value, "on") == 0 || strcmp(p->value, "sync") == 0 ||
-		       clusterconf_refuse(
+		       clusterconf_reject(
 			       r->cc, 0,
 			       "%s: \"%.64s\" is refused; allowed: on, sync (the same), off",
 			       p->key, p->value);
@@ -227,7 +227,7 @@ static bool add_heuristic(struct reading *r, struct clusterconf_element *quorumd
 	if (name && name[0] == '_' && name[1]) {
 		e = find_heuristic(quorumd, name);
 		if (!e && r->element_count == sizeof(r->element) / sizeof(r->element[0]))
-			return clusterconf_refuse(
+			return clusterconf_reject(
 				r->cc, 0,
 				"%s: one more than %u heuristics is refused; allowed: at most %u",
 				p->key, QD_HEURISTICS_MAX, QD_HEURISTICS_MAX);
@@ -236,14 +236,14 @@ static bool add_heuristic(struct reading *r, struct clusterconf_element *quorumd
 		return true;
 	}
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-		name = behind(word, names[i]);
+		name = after_prefix(suffix, names[i]);
 		e = name ? find_heuristic(quorumd, name) : NULL;
 		if (!e)
 			continue;
 		add_attribute(r, e, names[i], p->value);
 		return true;
 	}
-	return clusterconf_refuse(
+	return clusterconf_reject(
 		r->cc, 0,
 		"%s: \"%.64s\" is refused: there is no such key; allowed: mode, exec_NAME, and for "
 		"a NAME with exec_NAME score_NAME, interval_NAME, tko_NAME, timeout_NAME",
@@ -256,18 +256,18 @@ static bool add_quorumd(struct reading *r, struct clusterconf_element *root)
 	bool on = true, good = true;
 
 	for (const struct pair *p = r->pair; good && p < r->pair + r->count; p++) {
-		const char *name = behind(p->key, QDISK), *word = behind(p->key, HEURISTICS);
+		const char *name = after_prefix(p->key, QDISK), *suffix = after_prefix(p->key, HEURISTICS);
 
 		if (name && strcmp(name, "votes") == 0)
-			return clusterconf_refuse(
+			return clusterconf_reject(
 				r->cc, 0,
 				"%s: \"%.64s\" is refused: there is no such key; allowed: " VOTES
 				", which corosync reads",
 				p->key, p->value);
 		if (name || strcmp(p->key, VOTES) == 0)
 			add_attribute(r, quorumd, name ? name : "votes", p->value);
-		else if (word)
-			good = add_heuristic(r, quorumd, p, word, &on);
+		else if (suffix)
+			good = add_heuristic(r, quorumd, p, suffix, &on);
 	}
 	if (!on)
 		quorumd->children = NULL;
@@ -288,12 +288,12 @@ static void add_logging(struct reading *r, struct clusterconf_element *root)
 	add_attribute(r, logging, "syslog_facility", "daemon");
 	add_attribute(r, ours, "name", "qdiskd");
 	for (const struct pair *p = r->pair; p < r->pair + r->count; p++) {
-		const char *name = behind(p->key, OUR_LOGGING);
+		const char *name = after_prefix(p->key, OUR_LOGGING);
 		const char *value = strcmp(p->value, "trace") == 0 ? "on" : p->value;
 
 		if (name && strcmp(name, "subsys") != 0)
 			add_attribute(r, ours, name, value);
-		name = behind(p->key, LOGGING);
+		name = after_prefix(p->key, LOGGING);
 		if (name && qd_text_is_one_of(name, strlen(name),
 					      "to_syslog syslog_facility syslog_priority debug"))
 			add_attribute(r, logging, name, value);

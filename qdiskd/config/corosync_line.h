@@ -1,6 +1,6 @@
 /* The syntax of one line of corosync.conf. */
-#ifndef QD_COROSYNC_LINE_H
-#define QD_COROSYNC_LINE_H
+#ifndef QD_CONFIG_COROSYNC_LINE_H
+#define QD_CONFIG_COROSYNC_LINE_H
 
 /** The types of line in corosync.conf. */
 enum corosync_line_kind {

@@ -42,7 +42,7 @@ struct hosts_loopback hosts_loopback(FILE *file, const struct qd_config *config)
 	return found;
 }
 
-struct hosts_loopback hosts_loopback_here(const struct qd_config *config)
+struct hosts_loopback hosts_loopback_local(const struct qd_config *config)
 {
 	FILE *file = fopen(HOSTS, "re");
 	const struct hosts_loopback found = hosts_loopback(file, config);

@@ -1,6 +1,6 @@
 /* Detection of node names that /etc/hosts maps to a loopback address. */
-#ifndef CONFIG_HOSTS_H
-#define CONFIG_HOSTS_H
+#ifndef QD_CONFIG_HOSTS_H
+#define QD_CONFIG_HOSTS_H
 
 #include <stdio.h>
 
@@ -21,6 +21,6 @@ struct hosts_loopback {
 struct hosts_loopback hosts_loopback(FILE *file, const struct qd_config *config);
 
 /** Call hosts_loopback() on this host's /etc/hosts. */
-struct hosts_loopback hosts_loopback_here(const struct qd_config *config);
+struct hosts_loopback hosts_loopback_local(const struct qd_config *config);
 
 #endif

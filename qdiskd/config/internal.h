@@ -10,12 +10,12 @@
  *	cib.c		Pacemaker's configuration, in place of a cluster.conf
  *	corosync_file.c	builds the same kind of tree from corosync.conf
  *
- * A function that rejects the file calls clusterconf_refuse() and returns false, so that calls can
+ * A function that rejects the file calls clusterconf_reject() and returns false, so that calls can
  * be chained with &&. Only the first error is reported, unless the caller's buffer is large; see
  * clusterconf_read().
  */
-#ifndef CLUSTERCONF_PARTS_H
-#define CLUSTERCONF_PARTS_H
+#ifndef QD_CONFIG_INTERNAL_H
+#define QD_CONFIG_INTERNAL_H
 
 #include <stdbool.h>
 
@@ -62,11 +62,11 @@ const struct clusterconf_element *clusterconf_tree(struct clusterconf *cc, const
  * Reject the file with the message "FILE:LINE: TEXT". Control characters become spaces, and a
  * `line` of 0 is omitted. Always returns false.
  */
-bool clusterconf_refuse(struct clusterconf *cc, uint32_t line, const char *format, ...)
+bool clusterconf_reject(struct clusterconf *cc, uint32_t line, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 
 /** Return true if count < max. Otherwise reject `e` as one element too many in its parent. */
-bool clusterconf_room(struct clusterconf *cc, const struct clusterconf_element *e, uint32_t count,
+bool clusterconf_check_count(struct clusterconf *cc, const struct clusterconf_element *e, uint32_t count,
 		      uint32_t max);
 
 /** Buffer size for clusterconf_place_of(), in bytes. */
@@ -128,7 +128,7 @@ const struct clusterconf_element *clusterconf_single(struct clusterconf *cc,
 						     const char *name);
 
 /** Copy a string into the configuration's text pool. If the pool is full, reject `e`. */
-bool clusterconf_keep(struct clusterconf *cc, const struct clusterconf_element *e, const char *text,
+bool clusterconf_store_text(struct clusterconf *cc, const struct clusterconf_element *e, const char *text,
 		      qd_text *ret_text);
 
 /** Iterate over the children of `parent` that have this name. `parent` may be NULL. */
@@ -153,10 +153,10 @@ enum clusterconf_kind {
 	AS_TEXT,   /* non-empty text that fits into its array */
 	AS_UUID,   /* like AS_TEXT, in the format 00112233-4455-6677-8899-aabbccddeeff */
 	AS_PATH,   /* an absolute path, or the literal `words` */
-	AS_KEPT,   /* a name that is stored in the text pool, as a qd_text */
+	AS_POOL_NAME,   /* a name that is stored in the text pool, as a qd_text */
 	AS_KNOWN,  /* accepted here, and either handled by other code or ignored */
 	AS_UNUSED, /* has no effect; `words` completes the notice that reports this */
-	AS_GONE,   /* has no equivalent in corosync 3; `words` completes the remark */
+	AS_OBSOLETE,   /* has no equivalent in corosync 3; `words` completes the remark */
 };
 
 /** One row of the attribute table. */
@@ -200,7 +200,7 @@ void clusterconf_unset(const char *element, void *ret);
  *
  * @return false if a value is invalid or a required attribute is missing
  */
-bool clusterconf_take(struct clusterconf *cc, const struct clusterconf_element *e, const char *as,
+bool clusterconf_read_attributes(struct clusterconf *cc, const struct clusterconf_element *e, const char *as,
 		      void *ret);
 
 /**

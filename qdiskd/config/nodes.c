@@ -34,17 +34,17 @@ static unsigned find_device(const struct clusterconf *cc, const struct fencedevi
 static bool read_fencedevice(struct clusterconf *cc, const struct clusterconf_element *e,
 			     struct fencedevices *all)
 {
-	unsigned twin;
+	unsigned duplicate;
 
-	if (!clusterconf_room(cc, e, all->count, FENCEDEVICES_MAX) ||
-	    !clusterconf_take(cc, e, "fencedevice", &all->device[all->count]))
+	if (!clusterconf_check_count(cc, e, all->count, FENCEDEVICES_MAX) ||
+	    !clusterconf_read_attributes(cc, e, "fencedevice", &all->device[all->count]))
 		return false;
-	twin = find_device(cc, all, clusterconf_get(e, "name"));
-	if (twin < all->count)
-		return clusterconf_refuse(cc, e->line,
+	duplicate = find_device(cc, all, clusterconf_get(e, "name"));
+	if (duplicate < all->count)
+		return clusterconf_reject(cc, e->line,
 					  "<fencedevice> name=\"%.100s\" is refused: line %u has "
 					  "it too; allowed: a name of its own",
-					  clusterconf_get(e, "name"), all->element[twin]->line);
+					  clusterconf_get(e, "name"), all->element[duplicate]->line);
 	all->element[all->count++] = e;
 	return true;
 }
@@ -56,7 +56,7 @@ bool clusterconf_args_add(struct clusterconf *cc, const struct clusterconf_eleme
 	int n = snprintf(args->text + args->used, room, "%s=%s\n", key, value);
 
 	if (n < 0 || (size_t)n >= room)
-		return clusterconf_refuse(
+		return clusterconf_reject(
 			cc, e->line,
 			"<%s> %.64s= is too much: what the fence agent gets is more than %u bytes",
 			e->name, key, QD_FENCE_ARGS_MAX - 1);
@@ -76,7 +76,7 @@ static bool args_add_attributes(struct clusterconf *cc, const struct clusterconf
 }
 
 /* Reject a <device> that names no <fencedevice>, and list the names that exist. */
-static bool refuse_device(struct clusterconf *cc, const struct clusterconf_element *e,
+static bool reject_device(struct clusterconf *cc, const struct clusterconf_element *e,
 			  const struct fencedevices *all)
 {
 	char names[200] = "";
@@ -84,7 +84,7 @@ static bool refuse_device(struct clusterconf *cc, const struct clusterconf_eleme
 	for (unsigned i = 0; i < all->count; i++)
 		qd_text_add(names, sizeof(names), "%s%s", i ? ", " : "",
 			    qd_config_text(cc->config, all->device[i].name));
-	return clusterconf_refuse(
+	return clusterconf_reject(
 		cc, e->line,
 		"<device> name=\"%.100s\" is refused: no <fencedevice> has this name; allowed: %s",
 		clusterconf_get(e, "name"), names[0] ? names : "none is there");
@@ -97,18 +97,18 @@ static bool read_device(struct clusterconf *cc, const struct clusterconf_element
 	struct clusterconf_args args = { .used = 0 };
 	unsigned d;
 
-	if (!clusterconf_take(cc, e, "device", ret))
+	if (!clusterconf_read_attributes(cc, e, "device", ret))
 		return false;
 	d = find_device(cc, all, clusterconf_get(e, "name"));
 	if (d == all->count)
-		return refuse_device(cc, e, all);
+		return reject_device(cc, e, all);
 	if (!args_add_attributes(cc, e, &args) ||
 	    (!strstr(args.text, "nodename=") &&
 	     !clusterconf_args_add(cc, e, &args, "nodename", victim)) ||
 	    !args_add_attributes(cc, all->element[d], &args))
 		return false;
 	*ret = all->device[d];
-	return clusterconf_keep(cc, e, args.text, &ret->args);
+	return clusterconf_store_text(cc, e, args.text, &ret->args);
 }
 
 /* Read all <device> elements of a <method> or an <unfence>. */
@@ -119,7 +119,7 @@ static bool read_devices(struct clusterconf *cc, const struct clusterconf_elemen
 	uint32_t count = 0;
 
 	for_each_child (e, parent, "device") {
-		if (!clusterconf_room(cc, e, count, QD_DEVICES_MAX) ||
+		if (!clusterconf_check_count(cc, e, count, QD_DEVICES_MAX) ||
 		    !read_device(cc, e, all, victim, &ret[count]))
 			return false;
 		count++;
@@ -138,8 +138,8 @@ static bool read_method(struct clusterconf *cc, const struct clusterconf_element
 	struct qd_fence_method *m = &node->method[node->method_count];
 	const char *name;
 
-	if (!clusterconf_room(cc, e, node->method_count, QD_METHODS_MAX) ||
-	    !clusterconf_take(cc, e, "method", m))
+	if (!clusterconf_check_count(cc, e, node->method_count, QD_METHODS_MAX) ||
+	    !clusterconf_read_attributes(cc, e, "method", m))
 		return false;
 	name = clusterconf_get(e, "name");
 	for (uint32_t i = 0; i < node->method_count; i++) {
@@ -175,17 +175,17 @@ static bool read_node_fencing(struct clusterconf *cc, const struct clusterconf_e
 	       read_devices(cc, unfence, all, node->name, node->unfence, &node->unfence_count);
 }
 
-static bool check_twins(struct clusterconf *cc, const struct qd_config_node *node)
+static bool check_duplicates(struct clusterconf *cc, const struct qd_config_node *node)
 {
 	for (const struct qd_config_node *n = cc->config->node; n < node; n++) {
 		if (n->node_id == node->node_id)
-			return clusterconf_refuse(
+			return clusterconf_reject(
 				cc, node->line,
 				"<clusternode> nodeid=\"%u\" is refused: %.100s in line %u has it "
 				"too; allowed: an id of its own",
 				node->node_id, n->name, n->line);
 		if (strcmp(n->name, node->name) == 0)
-			return clusterconf_refuse(cc, node->line,
+			return clusterconf_reject(cc, node->line,
 						  "<clusternode> name=\"%.100s\" is refused: line "
 						  "%u has it too; allowed: a name of its own",
 						  node->name, n->line);
@@ -200,7 +200,7 @@ static bool check_slot(struct clusterconf *cc, const struct clusterconf_element 
 	const struct clusterconf_element *root = e->parent->parent;
 
 	return node->node_id <= QD_NODE_MAX || !clusterconf_child(root, "quorumd") ||
-	       clusterconf_refuse(
+	       clusterconf_reject(
 		       cc, e->line,
 		       "<clusternode> nodeid=\"%u\" is refused: with <quorumd> it is the number of "
 		       "the node's slot on the quorum disk; allowed: 1 .. %u",
@@ -214,7 +214,7 @@ static bool read_altnames(struct clusterconf *cc, const struct clusterconf_eleme
 	for_each_child (e, clusternode, "altname") {
 		struct clusterconf_link link = { .number = node->altname_count + 1 };
 
-		if (!clusterconf_room(cc, e, node->altname_count, QD_LINKS_MAX - 1) ||
+		if (!clusterconf_check_count(cc, e, node->altname_count, QD_LINKS_MAX - 1) ||
 		    !clusterconf_link(cc, e, &link))
 			return false;
 		node->altname[node->altname_count++] = link.address;
@@ -228,13 +228,13 @@ static bool read_node(struct clusterconf *cc, const struct clusterconf_element *
 	struct qd_config *config = cc->config;
 	struct qd_config_node *node = &config->node[config->node_count];
 
-	if (!clusterconf_room(cc, e, config->node_count, QD_NODE_MAX))
+	if (!clusterconf_check_count(cc, e, config->node_count, QD_NODE_MAX))
 		return false;
 	memset(node, 0, sizeof(*node)); /* a rejected node may have left data here */
 	node->line = e->line;
 	node->votes = 1;
-	if (!clusterconf_take(cc, e, "clusternode", node) || !check_slot(cc, e, node) ||
-	    !check_twins(cc, node) || !read_altnames(cc, e, node) ||
+	if (!clusterconf_read_attributes(cc, e, "clusternode", node) || !check_slot(cc, e, node) ||
+	    !check_duplicates(cc, node) || !read_altnames(cc, e, node) ||
 	    !read_node_fencing(cc, e, all, node))
 		return false;
 	config->node_count++;

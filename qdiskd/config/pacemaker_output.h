@@ -1,7 +1,7 @@
 /* Parse the XML that Pacemaker's command-line tools print. These functions use the XML reader's
  * only tree, so they must not be called while another document is being read. */
-#ifndef CONFIG_PACEMAKER_OUTPUT_H
-#define CONFIG_PACEMAKER_OUTPUT_H
+#ifndef QD_CONFIG_PACEMAKER_OUTPUT_H
+#define QD_CONFIG_PACEMAKER_OUTPUT_H
 
 #include <stdbool.h>
 #include <stddef.h>

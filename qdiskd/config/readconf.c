@@ -81,7 +81,7 @@ static int confine(void)
 }
 
 /* Write the header and `size` bytes of payload. Returns the program's exit status. */
-static int answer(int status, const void *payload, size_t size)
+static int reply_write(int status, const void *payload, size_t size)
 {
 	const struct config_wire head = {
 		.magic = CONFIG_WIRE_MAGIC,
@@ -109,15 +109,15 @@ static int run(int argc, char **argv)
 	(void)alarm(CONFIG_DEADLINE_MS / 1000); /* exit even if the daemon has stopped waiting */
 	fd = clusterconf_open(argv[1], error, sizeof(error));
 	if (fd < 0)
-		return answer(fd, error, strlen(error));
+		return reply_write(fd, error, strlen(error));
 	status = confine();
 	if (status < 0)
 		(void)snprintf(error, sizeof(error), "%s: cannot confine the reader: %s", argv[1],
 			       strerror(-status));
 	else
 		status = clusterconf_read(fd, argv[1], &config, error, sizeof(error));
-	return status < 0 ? answer(status, error, strlen(error))
-			  : answer(0, &config, sizeof(config));
+	return status < 0 ? reply_write(status, error, strlen(error))
+			  : reply_write(0, &config, sizeof(config));
 }
 
 /* Exit without the libraries' exit handlers: there is nothing to save. */

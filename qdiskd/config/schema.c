@@ -9,7 +9,7 @@
 /* How unknown attributes and children of an element are treated. */
 enum unknown {
 	NOTICED, /* ignored with a notice */
-	REFUSED, /* rejected */
+	REJECTED, /* rejected */
 	ALLOWED, /* any attribute is accepted silently; children are treated as with NOTICED */
 };
 
@@ -36,15 +36,15 @@ static const struct place {
 	{ "cluster", "fence_daemon", NOTICED },
 	{ "cluster", "logging", NOTICED },
 	{ "logging", "logging_daemon", NOTICED },
-	{ "cluster", "quorumd", REFUSED },
-	{ "quorumd", "heuristic", REFUSED },
+	{ "cluster", "quorumd", REJECTED },
+	{ "quorumd", "heuristic", REJECTED },
 };
 
 #define for_each_place(p) \
 	for (const struct place *p = places; p < places + sizeof(places) / sizeof(places[0]); p++)
 
 /* Children of <cluster> that belong to other programs and are ignored silently. */
-static const char passed[] =
+static const char foreign_elements[] =
 	"dlm gfs_controld group rm clvmd fence_xvmd event amf aisexec service uidgid";
 
 static const struct place *find_place(const char *parent, const char *name)
@@ -66,14 +66,14 @@ static bool is_known(const char *element, const char *attribute)
 }
 
 /* The message does not quote the value: it may be a password= in the wrong element. */
-static bool refuse_attribute(struct clusterconf *cc, const struct clusterconf_element *e,
+static bool reject_attribute(struct clusterconf *cc, const struct clusterconf_element *e,
 			     const char *name)
 {
 	char place[CLUSTERCONF_PLACE_LEN], allowed[400] = "";
 
 	for_each_rule (r, e->name)
 		qd_text_add(allowed, sizeof(allowed), " %s", r->name);
-	return clusterconf_refuse(
+	return clusterconf_reject(
 		cc, e->line, "%s\"***\" is refused: there is no such %s; allowed:%s",
 		clusterconf_place_of(e, name, place), e->key_before ? "key" : "attribute", allowed);
 }
@@ -84,7 +84,7 @@ static bool check_attribute(struct clusterconf *cc, const struct place *place,
 {
 	for (const char *c = a->value; *c; c++) {
 		if ((unsigned char)*c < ' ' || *c == 0x7f)
-			return clusterconf_refuse(
+			return clusterconf_reject(
 				cc, e->line,
 				"<%s> %.64s= holds a line break or another control character (byte "
 				"%#04x); allowed: text in one line",
@@ -92,8 +92,8 @@ static bool check_attribute(struct clusterconf *cc, const struct place *place,
 	}
 	if (place->unknown == ALLOWED || is_known(e->name, a->name))
 		return true;
-	if (place->unknown == REFUSED)
-		return refuse_attribute(cc, e, a->name);
+	if (place->unknown == REJECTED)
+		return reject_attribute(cc, e, a->name);
 	clusterconf_notice(cc, e->line, "<%s> %.64s=\"***\" is not known and passed over", e->name,
 			   a->name);
 	return true;
@@ -113,12 +113,12 @@ static bool check_element(struct clusterconf *cc, const struct place *place,
 		/* The table bounds the recursion, because no element can contain itself. */
 		if (below)
 			good = check_element(cc, below, c) && good;
-		else if (place->unknown == REFUSED)
-			good = clusterconf_refuse(
+		else if (place->unknown == REJECTED)
+			good = clusterconf_reject(
 				cc, c->line, "<%.64s> is refused inside <%s>; allowed: %s", c->name,
 				e->name,
 				strcmp(e->name, "quorumd") == 0 ? "<heuristic>" : "no element");
-		else if (place != places || !qd_text_is_one_of(c->name, strlen(c->name), passed))
+		else if (place != places || !qd_text_is_one_of(c->name, strlen(c->name), foreign_elements))
 			clusterconf_notice(cc, c->line,
 					   "<%.64s> inside <%s> is not known and passed over",
 					   c->name, e->name);
@@ -142,7 +142,7 @@ static void put_except(FILE *f, const char *name, bool *any)
 
 static bool is_typed(const struct clusterconf_rule *r)
 {
-	return r->kind != AS_KNOWN && r->kind != AS_UNUSED && r->kind != AS_GONE;
+	return r->kind != AS_KNOWN && r->kind != AS_UNUSED && r->kind != AS_OBSOLETE;
 }
 
 /* Print a list such as "on, off" as a case-insensitive pattern: [Oo][Nn]|[Oo][Ff][Ff] */
@@ -182,8 +182,8 @@ static void put_type(FILE *f, const struct clusterconf_rule *r)
 	else if (r->kind == AS_PATH)
 		(void)fprintf(f, "/.{0,%zu}%s%s", r->size - 2, r->words ? "|" : "",
 			      r->words ? r->words : "");
-	else if (r->kind == AS_TEXT || r->kind == AS_KEPT)
-		(void)fprintf(f, ".{1,%zu}", (r->kind == AS_KEPT ? QD_NODE_NAME_LEN : r->size) - 1);
+	else if (r->kind == AS_TEXT || r->kind == AS_POOL_NAME)
+		(void)fprintf(f, ".{1,%zu}", (r->kind == AS_POOL_NAME ? QD_NODE_NAME_LEN : r->size) - 1);
 	else
 		(void)fprintf(f, ".*");
 	(void)fprintf(f, "</param></data>");
@@ -223,14 +223,14 @@ static void put_attributes(FILE *f, const struct place *p)
 	bool any = false;
 
 	for_each_rule (r, p->name) {
-		if (!r->need && (p->unknown == REFUSED || !is_typed(r)))
+		if (!r->need && (p->unknown == REJECTED || !is_typed(r)))
 			continue;
 		(void)fprintf(f, "\t%s<attribute name=\"%s\">", r->need ? "" : "<optional>",
 			      r->name);
 		put_type(f, r);
 		(void)fprintf(f, "</attribute>%s\n", r->need ? "" : "</optional>");
 	}
-	if (p->unknown == REFUSED) {
+	if (p->unknown == REJECTED) {
 		put_groups(f, p->name);
 		return;
 	}
@@ -251,7 +251,7 @@ static void put_children(FILE *f, const struct place *p)
 		if (strcmp(c->parent, p->name) == 0)
 			(void)fprintf(f, "<ref name=\"%s\"/>", c->name);
 	}
-	if (p->unknown != REFUSED) {
+	if (p->unknown != REJECTED) {
 		(void)fprintf(f, "<element><anyName>");
 		for_each_place (c) {
 			if (strcmp(c->parent, p->name) == 0)

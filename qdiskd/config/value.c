@@ -37,7 +37,7 @@ static void one_line(char *text)
 }
 
 /* Format "FILE:LINE: TEXT", truncated to `size` bytes. */
-__attribute__((format(printf, 5, 0))) static void say(const struct clusterconf *cc, uint32_t line,
+__attribute__((format(printf, 5, 0))) static void message_format(const struct clusterconf *cc, uint32_t line,
 						      char *ret_text, size_t size,
 						      const char *format, va_list args)
 {
@@ -49,7 +49,7 @@ __attribute__((format(printf, 5, 0))) static void say(const struct clusterconf *
 	one_line(ret_text);
 }
 
-bool clusterconf_refuse(struct clusterconf *cc, uint32_t line, const char *format, ...)
+bool clusterconf_reject(struct clusterconf *cc, uint32_t line, const char *format, ...)
 {
 	size_t used = cc->failed && cc->error_size ? strlen(cc->error) + 1 : 0; /* with a newline */
 	va_list args;
@@ -58,18 +58,18 @@ bool clusterconf_refuse(struct clusterconf *cc, uint32_t line, const char *forma
 		if (cc->failed)
 			cc->error[used - 1] = '\n';
 		va_start(args, format);
-		say(cc, line, cc->error + used, cc->error_size - used, format, args);
+		message_format(cc, line, cc->error + used, cc->error_size - used, format, args);
 		va_end(args);
 	}
 	cc->failed = true;
 	return false;
 }
 
-bool clusterconf_room(struct clusterconf *cc, const struct clusterconf_element *e, uint32_t count,
+bool clusterconf_check_count(struct clusterconf *cc, const struct clusterconf_element *e, uint32_t count,
 		      uint32_t max)
 {
 	return count < max ||
-	       clusterconf_refuse(cc, e->line,
+	       clusterconf_reject(cc, e->line,
 				  "<%s> number %u of one <%s> is refused; allowed: at most %u",
 				  e->name, max + 1, e->parent->name, max);
 }
@@ -106,7 +106,7 @@ void clusterconf_note(struct clusterconf *cc, bool corosync, uint32_t line, cons
 	}
 	n->corosync = corosync;
 	va_start(args, format);
-	say(cc, line, n->text, sizeof(n->text), format, args);
+	message_format(cc, line, n->text, sizeof(n->text), format, args);
 	va_end(args);
 	config->notice_count++;
 }
@@ -153,14 +153,14 @@ const struct clusterconf_element *clusterconf_single(struct clusterconf *cc,
 	return first;
 }
 
-bool clusterconf_keep(struct clusterconf *cc, const struct clusterconf_element *e, const char *text,
+bool clusterconf_store_text(struct clusterconf *cc, const struct clusterconf_element *e, const char *text,
 		      qd_text *ret_text)
 {
 	struct qd_config *config = cc->config;
 	size_t size = strlen(text) + 1;
 
 	if (size > QD_POOL_BYTES - config->pool_used)
-		return clusterconf_refuse(cc, e->line,
+		return clusterconf_reject(cc, e->line,
 					  "<%s> is too much: the text of all fence devices and "
 					  "altnames is more than %u bytes",
 					  e->name, QD_POOL_BYTES);

@@ -28,14 +28,14 @@ static void on_change(cmap_handle_t handle, cmap_track_handle_t track, int32_t e
 
 static int cmap_failed(struct cs_cmap *cmap, int rc, char *error, size_t size)
 {
-	const char *why = cs_strerror((cs_error_t)rc);
+	const char *reason = cs_strerror((cs_error_t)rc);
 
 	cs_cmap_close(cmap);
 	/* Truncating the message is harmless. */
 	if (cs_gone(rc))
-		(void)snprintf(error, size, "corosync is not running on this node (cmap: %s)", why);
+		(void)snprintf(error, size, "corosync is not running on this node (cmap: %s)", reason);
 	else
-		(void)snprintf(error, size, "no connection to corosync's cmap: %s", why);
+		(void)snprintf(error, size, "no connection to corosync's cmap: %s", reason);
 	return rc == CS_ERR_TRY_AGAIN ? -EAGAIN : rc == CS_ERR_ACCESS ? -EACCES : -ENOTCONN;
 }
 
@@ -91,12 +91,12 @@ int cs_cmap_dispatch(struct cs_cmap *cmap)
 
 /* The result of the read, in memory that is shared with the child process. */
 struct reading {
-	struct qd_facts facts;
+	struct qd_cs_config config;
 	char error[CS_ERROR_LEN];
 	int rc;
 };
 
-static void facts_read(struct reading *r, uint64_t until_ms)
+static void read_in_child(struct reading *r, uint64_t until_ms)
 {
 	struct cs_call call = { 0 };
 	struct cs_cmap cmap;
@@ -105,10 +105,10 @@ static void facts_read(struct reading *r, uint64_t until_ms)
 	       clock_now_ms() + CS_STARTING_MS < until_ms)
 		clock_pause(CS_STARTING_MS);
 	if (r->rc == 0)
-		r->rc = cs_cmap_read(&cmap, &r->facts, r->error, sizeof(r->error));
+		r->rc = cs_cmap_read(&cmap, &r->config, r->error, sizeof(r->error));
 }
 
-int cs_facts_read(uint32_t deadline_ms, struct qd_facts *ret_facts, char *error, size_t size)
+int cs_config_read(uint32_t deadline_ms, struct qd_cs_config *ret_config, char *error, size_t size)
 {
 	const uint64_t until_ms = clock_now_ms() + deadline_ms;
 	struct reading *r = mmap(NULL, sizeof(*r), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
@@ -116,7 +116,7 @@ int cs_facts_read(uint32_t deadline_ms, struct qd_facts *ret_facts, char *error,
 	int rc = r == MAP_FAILED ? -errno : child_fork(&c);
 
 	if (r != MAP_FAILED && rc == 0) {
-		facts_read(r, until_ms);
+		read_in_child(r, until_ms);
 		_exit(0);
 	}
 	if (rc < 0) {
@@ -124,11 +124,11 @@ int cs_facts_read(uint32_t deadline_ms, struct qd_facts *ret_facts, char *error,
 		goto out;
 	}
 	rc = child_wait(&c, deadline_ms > INT32_MAX ? -1 : (int)deadline_ms);
-	child_end(&c, CS_STARTING_MS);
+	child_kill(&c, CS_STARTING_MS);
 	if (rc == 0)
 		rc = r->rc;
 	if (rc == 0)
-		*ret_facts = r->facts;
+		*ret_config = r->config;
 	else if (rc == -ETIMEDOUT)
 		(void)snprintf(error, size, "corosync does not answer (within %u ms)", deadline_ms);
 	else

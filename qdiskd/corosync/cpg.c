@@ -32,7 +32,7 @@ struct echo_message {
 	uint32_t magic, zero;
 	uint64_t sender; /* random; identifies the sending process in the cluster */
 	uint64_t number;
-	struct cs_lun lun;
+	struct cs_disk disk;
 };
 
 struct values_message {
@@ -44,30 +44,30 @@ struct values_message {
  * Handle another daemon's echo, and check that it uses the same quorum disk as this node. Every
  * daemon sends an echo in every membership.
  */
-static void daemon_heard(struct cs *cs, uint32_t node_id, struct cs_lun *its)
+static void peer_echo_received(struct cs *cs, uint32_t node_id, struct cs_disk *peer_disk)
 {
-	bool known = memcmp(its->uuid, qd_no_uuid, QD_UUID_LEN) != 0 && memcmp(cs->lun.uuid, qd_no_uuid, QD_UUID_LEN) != 0;
+	bool known = memcmp(peer_disk->uuid, qd_no_uuid, QD_UUID_LEN) != 0 && memcmp(cs->disk.uuid, qd_no_uuid, QD_UUID_LEN) != 0;
 
 	cs->now.daemons |= qd_bit(node_id);
-	cs->now.heard |= qd_bit(node_id);
+	cs->now.daemons_since_join |= qd_bit(node_id);
 	cs->now.left &= ~qd_bit(node_id);
-	if (!known || memcmp(its->uuid, cs->lun.uuid, QD_UUID_LEN) == 0) {
-		cs->now.other_lun &= ~qd_bit(node_id);
+	if (!known || memcmp(peer_disk->uuid, cs->disk.uuid, QD_UUID_LEN) == 0) {
+		cs->now.other_disk &= ~qd_bit(node_id);
 		return;
 	}
-	its->label[sizeof(its->label) - 1] = '\0';
-	if (!qd_has(cs->now.other_lun, node_id))
-		cs_state_error(&cs->news, "node %u votes by the quorum disk '%s', and this node by another one, '%s': "
+	peer_disk->label[sizeof(peer_disk->label) - 1] = '\0';
+	if (!qd_has(cs->now.other_disk, node_id))
+		cs_state_error(&cs->updates, "node %u votes by the quorum disk '%s', and this node by another one, '%s': "
 			       "neither has a vote until both have the same; move a cluster to another disk by a "
-			       "reload on all nodes, never by a restart", node_id, its->label, cs->lun.label);
-	cs->now.other_lun |= qd_bit(node_id);
+			       "reload on all nodes, never by a restart", node_id, peer_disk->label, cs->disk.label);
+	cs->now.other_disk |= qd_bit(node_id);
 }
 
-static void values_heard(struct cs *cs, uint32_t node_id, const struct cs_values *values)
+static void values_received(struct cs *cs, uint32_t node_id, const struct cs_values *values)
 {
 	(void)pthread_mutex_lock(&cs->lock);
 	if (qd_bit(node_id))
-		cs->told[node_id - 1] = *values;
+		cs->reported[node_id - 1] = *values;
 	(void)pthread_mutex_unlock(&cs->lock);
 }
 
@@ -83,7 +83,7 @@ static bool is_test_message(const void *bytes, size_t size)
 static void test_delivered(struct cs *cs, uint32_t node_id)
 {
 	cs->test_delivered_ms = clock_now_ms();
-	if (node_id == cs->facts_new.node_id)
+	if (node_id == cs->local_config.node_id)
 		cs->now.test_sent_ms = 0;
 }
 
@@ -91,7 +91,7 @@ static void on_message(cpg_handle_t handle, const struct cpg_name *group, uint32
 		       void *bytes, size_t size)
 {
 	struct echo_message echo = { .magic = 0 };
-	struct values_message told = { .magic = 0 };
+	struct values_message settings = { .magic = 0 };
 	void *context = NULL;
 	struct cs *cs;
 
@@ -101,18 +101,18 @@ static void on_message(cpg_handle_t handle, const struct cpg_name *group, uint32
 	cs = context;
 	if (size == sizeof(echo)) /* a liveness message may have the same size */
 		memcpy(&echo, bytes, sizeof(echo));
-	if (size == sizeof(told))
-		memcpy(&told, bytes, sizeof(told));
+	if (size == sizeof(settings))
+		memcpy(&settings, bytes, sizeof(settings));
 	if (is_test_message(bytes, size))
 		test_delivered(cs, node_id);
-	else if (told.magic == VALUES_MAGIC)
-		values_heard(cs, node_id, &told.values);
+	else if (settings.magic == VALUES_MAGIC)
+		values_received(cs, node_id, &settings.values);
 	else if (echo.magic != ECHO_MAGIC)
-		(void)ring_words_take(&cs->ring_words, node_id, bytes, size, clock_now_ms());
+		(void)liveness_msg_receive(&cs->liveness_msg, node_id, bytes, size, clock_now_ms());
 	else if (echo.sender != cs->sender)
-		daemon_heard(cs, node_id, &echo.lun);
+		peer_echo_received(cs, node_id, &echo.disk);
 	else {
-		cs->vote_proven = cs_echo_back(&cs->echo, echo.number) || cs->vote_proven;
+		cs->vote_proven = cs_echo_returned(&cs->echo, echo.number) || cs->vote_proven;
 		cs->info_wanted = true; /* corosync has now counted all earlier votes */
 	}
 }
@@ -122,25 +122,25 @@ static void on_message(cpg_handle_t handle, const struct cpg_name *group, uint32
  * left the membership, however, the daemon may still be running and voting in another partition.
  */
 static void on_members(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_address *members,
-		       size_t member_count, const struct cpg_address *left, size_t left_count,
+		       size_t peer_count, const struct cpg_address *left, size_t left_count,
 		       const struct cpg_address *joined, size_t joined_count)
 {
 	void *context = NULL;
 	struct cs *cs;
 
-	(void)group, (void)members, (void)member_count, (void)joined, (void)joined_count;
+	(void)group, (void)members, (void)peer_count, (void)joined, (void)joined_count;
 	if (cpg_context_get(handle, &context) != CS_OK || !context)
 		return;
 	cs = context;
 	(void)pthread_mutex_lock(&cs->lock);
-	memset(cs->told, 0, sizeof(cs->told));
+	memset(cs->reported, 0, sizeof(cs->reported));
 	(void)pthread_mutex_unlock(&cs->lock);
 	for (size_t i = 0; i < left_count; i++) {
-		ring_words_gone(&cs->ring_words, left[i].nodeid);
-		cs->now.heard &= ~qd_bit(left[i].nodeid);
+		liveness_msg_gone(&cs->liveness_msg, left[i].nodeid);
+		cs->now.daemons_since_join &= ~qd_bit(left[i].nodeid);
 		if (left[i].reason == CPG_REASON_NODEDOWN)
 			continue;
-		cs->now.other_lun &= ~qd_bit(left[i].nodeid);
+		cs->now.other_disk &= ~qd_bit(left[i].nodeid);
 		cs->now.daemons &= ~qd_bit(left[i].nodeid);
 		cs->now.left |= left[i].reason == CPG_REASON_LEAVE ? qd_bit(left[i].nodeid) : 0;
 	}
@@ -148,7 +148,7 @@ static void on_members(cpg_handle_t handle, const struct cpg_name *group, const 
 
 static int failed(struct cs *cs, const char *what, int rc)
 {
-	cs_state_error(&cs->news, "corosync: %s: %s", what, cs_strerror((cs_error_t)rc));
+	cs_state_error(&cs->updates, "corosync: %s: %s", what, cs_strerror((cs_error_t)rc));
 	cs_cpg_close(cs);
 	return -ENOTCONN;
 }
@@ -169,12 +169,12 @@ int cs_cpg_open(struct cs *cs)
 	if (rc == CS_OK)
 		rc = (int)cpg_context_set(handle, cs);
 	known = cs_device_known(cs);
-	cs_echo_begin(&cs->echo, known, cs->now.in_sync);
-	if (known && cs->past.seq)
-		cs_echo_inherit(&cs->echo, cs->past);
-	cs->past.seq = 0;
-	ring_words_begin(&cs->ring_words, cs->sender);
-	ring_words_ring(&cs->ring_words, cs->now.ring);
+	cs_echo_begin(&cs->echo, known, cs->now.syncing);
+	if (known && cs->inherited_ring.seq)
+		cs_echo_inherit(&cs->echo, cs->inherited_ring);
+	cs->inherited_ring.seq = 0;
+	liveness_msg_begin(&cs->liveness_msg, cs->sender);
+	liveness_msg_new_membership(&cs->liveness_msg, cs->now.ring);
 	return rc == CS_OK ? 0 : failed(cs, "cpg_fd_get", rc);
 }
 
@@ -223,37 +223,37 @@ static bool message_send(struct cs *cs, void *bytes, size_t size)
 	if (cs_gone(rc))
 		cs->lost = true;
 	else if (rc != CS_OK && rc != CS_ERR_TRY_AGAIN)
-		cs_state_error(&cs->news, "corosync: cpg: %s", cs_strerror((cs_error_t)rc));
+		cs_state_error(&cs->updates, "corosync: cpg: %s", cs_strerror((cs_error_t)rc));
 	return rc == CS_OK;
 }
 
 void cs_cpg_echo(struct cs *cs)
 {
 	struct echo_message echo = { .magic = ECHO_MAGIC, .sender = cs->sender,
-			     .number = cs_echo_next(&cs->echo), .lun = cs->lun };
+			     .number = cs_echo_next(&cs->echo), .disk = cs->disk };
 
 	if (message_send(cs, &echo, sizeof(echo)))
 		cs_echo_sent(&cs->echo);
 }
 
-void cs_cpg_word(struct cs *cs)
+void cs_cpg_liveness(struct cs *cs)
 {
-	uint8_t bytes[RING_WORDS_BYTES];
+	uint8_t bytes[LIVENESS_MSG_BYTES];
 	uint64_t now_ms = clock_now_ms();
-	size_t size = ring_words_put(&cs->ring_words, cs->say.node_id, &cs->say.words, now_ms, bytes);
+	size_t size = liveness_msg_encode(&cs->liveness_msg, cs->liveness.node_id, &cs->liveness.message, now_ms, bytes);
 
 	if (message_send(cs, bytes, size)) {
-		ring_words_sent(&cs->ring_words);
-		cs->say.waits = false;
+		liveness_msg_sent(&cs->liveness_msg);
+		cs->liveness.pending = false;
 	}
-	cs->word_ms = now_ms + cs->interval_ms / RING_WORDS_PER_INTERVAL;
+	cs->liveness_due_ms = now_ms + cs->interval_ms / LIVENESS_MSG_PER_INTERVAL;
 }
 
 void cs_cpg_values(struct cs *cs, const struct cs_values *values)
 {
-	struct values_message told = { .magic = VALUES_MAGIC, .values = *values };
+	struct values_message settings = { .magic = VALUES_MAGIC, .values = *values };
 
-	(void)message_send(cs, &told, sizeof(told)); /* the caller of cs_values() retries */
+	(void)message_send(cs, &settings, sizeof(settings)); /* the caller of cs_values() retries */
 }
 
 void cs_cpg_test(struct cs *cs)
@@ -263,7 +263,7 @@ void cs_cpg_test(struct cs *cs)
 	uint32_t magic = TEST_MAGIC;
 
 	if (!has_peers || !cs->cpg_joined || cs->now.test_sent_ms ||
-	    now_ms - cs->test_delivered_ms < cs->facts_new.token_ms / TEST_TOKEN_FRACTION)
+	    now_ms - cs->test_delivered_ms < cs->local_config.token_ms / TEST_TOKEN_FRACTION)
 		return;
 	if (message_send(cs, &magic, sizeof(magic)))
 		cs->now.test_sent_ms = now_ms;

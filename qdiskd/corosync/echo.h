@@ -21,34 +21,34 @@
  * During the sync phase, an echo is neither possible nor needed, because a vote's message that is
  * sent in that phase is also delivered in it.
  */
-#ifndef CS_ECHO_H
-#define CS_ECHO_H
+#ifndef QD_COROSYNC_ECHO_H
+#define QD_COROSYNC_ECHO_H
 
 #include "cs.h"
 
 /** The state of echoes and votes. Echoes are numbered from 1. Times are CLOCK_BOOTTIME. */
 struct cs_echo {
-	uint64_t sent, back; /* numbers of the last echo sent and of the last one returned */
+	uint64_t sent, returned; /* numbers of the last echo sent and of the last one returned */
 	bool want;	     /* an echo must be sent as soon as corosync accepts it */
 	/* The last poll that corosync accepted: whether it was a cast, and whether it was a
 	 * withdrawal that only keeps the device alive while a cast is waiting. */
-	bool one, kept;
-	struct qd_ring ring; /* ring ID of that poll */
+	bool cast, keep_alive;
+	struct qd_ring_id ring; /* ring ID of that poll */
 	uint64_t polled_ms;  /* time of that poll */
-	uint32_t v_ms; /* quorum.device.timeout at that time; 0 if the vote was inherited */
+	uint32_t device_timeout_ms; /* quorum.device.timeout at that time; 0 if the vote was inherited */
 	/* Messages about votes may be in flight until the echo with this number has returned; 0 if
 	 * none is in flight. */
-	uint64_t unheard;
-	bool unheard_one;  /* those messages include a cast */
-	bool unheard_late; /* they include a cast that a stalled corosync executed late */
-	bool unheard_past; /* they may include votes of the previous daemon */
+	uint64_t in_flight;
+	bool cast_in_flight;  /* those messages include a cast */
+	bool late_in_flight; /* they include a cast that a stalled corosync executed late */
+	bool predecessor_in_flight; /* they may include votes of the previous daemon */
 	/* Messages from an older membership may be delivered in the current one until the echo with
 	 * this number has returned; 0 if that is no longer possible. */
 	uint64_t stale;
-	bool stale_one, stale_late, stale_past; /* like the three flags above, for those messages */
+	bool stale_cast, stale_late, stale_past; /* like the three flags above, for those messages */
 	/* Those messages may have undone a cast in the current membership, so `last` must be polled
 	 * again. */
-	bool again;
+	bool repoll;
 	struct cs_vote last; /* the last request that corosync accepted */
 	bool waits;	     /* `vote` is a cast that is waiting for an echo */
 	struct cs_vote vote;
@@ -61,20 +61,20 @@ struct cs_echo {
  *                     votes may be in flight
  * @param syncing      true if corosync is in the sync phase, and may deliver those votes after it
  */
-void cs_echo_begin(struct cs_echo *p, bool past, bool in_sync);
+void cs_echo_begin(struct cs_echo *p, bool predecessor, bool syncing);
 
 /**
  * Record that the daemon before a re-exec has cast the vote under `ring`, and that the members have
  * received that cast. The vote may have expired, because its timeout is unknown. Call this after
  * cs_echo_begin().
  */
-void cs_echo_inherit(struct cs_echo *p, struct qd_ring ring);
+void cs_echo_inherit(struct cs_echo *p, struct qd_ring_id ring);
 
 /** Return true if the message about any vote may still be in flight. */
-bool cs_echo_unheard(const struct cs_echo *p);
+bool cs_echo_vote_in_flight(const struct cs_echo *p);
 
 /** Return true if the message about a cast of this daemon may still be in flight. */
-bool cs_echo_unheard_one(const struct cs_echo *p);
+bool cs_echo_cast_in_flight(const struct cs_echo *p);
 
 /**
  * Decide whether a requested vote may be polled now.
@@ -84,7 +84,7 @@ bool cs_echo_unheard_one(const struct cs_echo *p);
  * @return true to poll now; false if the vote must wait. The caller then sends an echo if p->want
  *         is set.
  */
-bool cs_echo_vote(struct cs_echo *p, const struct cs_vote *vote, bool heard, uint32_t v_ms,
+bool cs_echo_vote(struct cs_echo *p, const struct cs_vote *vote, bool delivery_proven, uint32_t device_timeout_ms,
 		  uint64_t now_ms);
 
 /**
@@ -94,7 +94,7 @@ bool cs_echo_vote(struct cs_echo *p, const struct cs_vote *vote, bool heard, uin
  *         device in the next sync phase. No vote is lost, because none counts in this membership.
  *         False if no cast is waiting, or if corosync may still count a cast that must stay.
  */
-bool cs_echo_keeps(struct cs_echo *p, uint32_t v_ms, uint64_t now_ms);
+bool cs_echo_keep_alive(struct cs_echo *p, uint32_t device_timeout_ms, uint64_t now_ms);
 
 /**
  * Record the result of a poll.
@@ -104,7 +104,7 @@ bool cs_echo_keeps(struct cs_echo *p, uint32_t v_ms, uint64_t now_ms);
  *                             stalled in between, and the previous vote may have expired.
  */
 void cs_echo_polled(struct cs_echo *p, const struct cs_vote *vote, bool cast, bool accepted,
-		    uint32_t v_ms, uint64_t before_ms, uint64_t after_ms);
+		    uint32_t device_timeout_ms, uint64_t before_ms, uint64_t after_ms);
 
 /** Return the number to put into the next echo. */
 uint64_t cs_echo_next(const struct cs_echo *p);
@@ -113,10 +113,10 @@ uint64_t cs_echo_next(const struct cs_echo *p);
 void cs_echo_sent(struct cs_echo *p);
 
 /** Record that an echo has returned. Return true if p->vote was waiting and must be polled now. */
-bool cs_echo_back(struct cs_echo *p, uint64_t number);
+bool cs_echo_returned(struct cs_echo *p, uint64_t number);
 
 /** Record that a new membership has formed. A waiting cast is dropped. */
-void cs_echo_ring(struct cs_echo *p);
+void cs_echo_new_membership(struct cs_echo *p);
 
 /** Record that the sync phase has ended, so that an echo can be sent again. */
 void cs_echo_synced(struct cs_echo *p);

@@ -2,8 +2,8 @@
  * Declarations that are private to this directory. Functions that call corosync may block, and run
  * only in the helper thread or in a child process. All times are CLOCK_BOOTTIME.
  */
-#ifndef CS_INNER_H
-#define CS_INNER_H
+#ifndef QD_COROSYNC_INTERNAL_H
+#define QD_COROSYNC_INTERNAL_H
 
 #include <pthread.h>
 #include <stdatomic.h>
@@ -21,19 +21,19 @@ struct cs_call {
 void *cs_thread_main(void *cs);
 
 /** Make an eventfd readable. Any thread may call this. */
-void cs_bell_ring(int fd);
+void cs_wake(int fd);
 
 /** The source of an event in the helper thread's epoll set. */
-enum { CS_EV_BELL, CS_EV_VOTEQUORUM, CS_EV_QUORUM, CS_EV_CMAP, CS_EV_CPG, CS_EV_ENDED, CS_EV_COUNT };
+enum { CS_EV_WAKEUP, CS_EV_VOTEQUORUM, CS_EV_QUORUM, CS_EV_CMAP, CS_EV_CPG, CS_EV_ENDED, CS_EV_COUNT };
 
 /** Record the start of a call. Use CS_CALL() instead of calling this directly. */
-void cs_call_out(struct cs_call *call);
+void cs_call_begin(struct cs_call *call);
 
 /** Record the end of a call, and return `rc`. */
-int cs_call_back(struct cs_call *call, int rc);
+int cs_call_end(struct cs_call *call, int rc);
 
 /** Call corosync and track the call in `call`. The result is the cs_error_t, as an int. */
-#define CS_CALL(call, expression) (cs_call_out(call), cs_call_back((call), (int)(expression)))
+#define CS_CALL(call, expression) (cs_call_begin(call), cs_call_end((call), (int)(expression)))
 
 /** A connection to cmap. */
 struct cs_cmap {
@@ -63,7 +63,7 @@ int cs_cmap_dispatch(struct cs_cmap *cmap);
  * @param[in,out] ret_config  must be all zero or the result of the previous read
  * @return 0, or an error as for cs_config_read()
  */
-int cs_cmap_read(struct cs_cmap *cmap, struct qd_facts *ret_facts, char *error, size_t size);
+int cs_cmap_read(struct cs_cmap *cmap, struct qd_cs_config *ret_config, char *error, size_t size);
 
 /** The connection to corosync. The members are grouped by the threads that may use them. */
 struct cs {
@@ -71,7 +71,7 @@ struct cs {
 	char name[CS_NAME_MAX + 1]; /* of the quorum device */
 	_Atomic uint32_t interval_ms;
 	int event_fd; /* wakes the caller */
-	int bell_fd;  /* wakes the helper thread; edge-triggered and never read */
+	int wakeup_fd;  /* wakes the helper thread; edge-triggered and never read */
 	int exit_fd;  /* readable when the helper thread has ended */
 	int epoll_fd;
 	pthread_t thread;
@@ -81,18 +81,18 @@ struct cs {
 
 	/* Used by both threads under the lock, which is never held during a call that can block. */
 	pthread_mutex_t lock;
-	struct cs_mail mail;
-	struct qd_corosync shown;  /* the last published copy of `now` */
-	struct cs_news news_shown; /* the last published copy of `updates` */
-	struct qd_facts facts;	   /* the last configuration that was read successfully */
-	struct cs_values told[QD_NODE_MAX]; /* each daemon's settings, at [node ID - 1] */
+	struct cs_mailbox mailbox;
+	struct qd_corosync published;  /* the last published copy of `now` */
+	struct cs_updates published_updates; /* the last published copy of `updates` */
+	struct qd_cs_config config;	   /* the last configuration that was read successfully */
+	struct cs_values reported[QD_NODE_MAX]; /* each daemon's settings, at [node ID - 1] */
 	int pid_fd;			    /* pidfd of corosync, or -1 */
 
 	/* Used only by the helper thread. */
-	struct qd_ring past; /* from cs_start(); cleared at the first connection */
-	struct cs_lun lun;
+	struct qd_ring_id inherited_ring; /* from cs_start(); cleared at the first connection */
+	struct cs_disk disk;
 	struct qd_corosync now; /* corosync's current state */
-	struct cs_news news;
+	struct cs_updates updates;
 	uint64_t votequorum, quorum; /* handles; 0 if not open */
 	int votequorum_fd, quorum_fd;
 	uint64_t cpg; /* handle; 0 if not open */
@@ -101,15 +101,15 @@ struct cs {
 	uint64_t sender; /* random; identifies this process in its echoes */
 	struct cs_echo echo;
 	bool vote_proven; /* the echo that echo.vote was waiting for has returned */
-	struct ring_words ring_words;
-	struct cs_say say;	    /* the liveness message that is being repeated */
-	uint64_t word_ms;	    /* when to send it again */
+	struct liveness_msg liveness_msg;
+	struct cs_send_liveness liveness;	    /* the liveness message that is being repeated */
+	uint64_t liveness_due_ms;	    /* when to send it again */
 	uint64_t test_delivered_ms; /* when the last test message of any node arrived */
 	qd_mask kill;		    /* nodes to kill once echo number `kill_after` has returned */
 	uint64_t kill_after;
 	char kill_reason[CS_REASON_LEN];
 	struct cs_cmap cmap;
-	struct qd_facts facts_new; /* the helper thread's own copy of the configuration */
+	struct qd_cs_config local_config; /* the helper thread's own copy of the configuration */
 	bool lost;		   /* the connection has failed and must be closed */
 	bool info_wanted;	   /* the results of votequorum_getinfo() are out of date */
 	bool unregistered; /* the caller has unregistered the device; never register it again */
@@ -139,7 +139,7 @@ void cs_poll(struct cs *cs, const struct cs_vote *vote);
 /**
  * Poll a withdrawal while a cast is waiting for an echo. The caller of cs_vote() sees no result.
  */
-void cs_keep_alive(struct cs *cs, struct qd_ring ring);
+void cs_keep_alive(struct cs *cs, struct qd_ring_id ring);
 
 /** Update the vote counts in cs->now, and withdraw the vote again if a stale cast is counted. */
 void cs_info(struct cs *cs);
@@ -165,7 +165,7 @@ void cs_cpg_dispatch(struct cs *cs);
 void cs_cpg_echo(struct cs *cs);
 
 /** Send the liveness message, and schedule its repetition. */
-void cs_cpg_word(struct cs *cs);
+void cs_cpg_liveness(struct cs *cs);
 
 /** Send a message that tests whether traffic flows, if one is due. */
 void cs_cpg_test(struct cs *cs);

@@ -3,8 +3,8 @@
  * can bind its socket names. That would be dangerous, because corosync's answers determine what
  * runs as root on this node.
  */
-#ifndef CS_PEER_H
-#define CS_PEER_H
+#ifndef QD_COROSYNC_IPC_AUTH_H
+#define QD_COROSYNC_IPC_AUTH_H
 
 #include <stdbool.h>
 #include <sys/socket.h>

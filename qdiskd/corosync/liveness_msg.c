@@ -22,35 +22,35 @@
 #include <endian.h>
 #include <string.h>
 
-#define WORD_MAGIC     0x51444C57u /* "QDLW" */
-#define WORD_VERSION   2u
-#define WORD_VERSION_1 1u
-#define WORD_DEAD      1u
-#define WORD_PROMISE   2u
-#define WORD_HEAD      40u
+#define MESSAGE_MAGIC     0x51444C57u /* "QDLW" */
+#define MESSAGE_VERSION   2u
+#define MESSAGE_VERSION_1 1u
+#define FLAG_DISK_FAILED      1u
+#define FLAG_PROMISE   2u
+#define HEADER_BYTES      40u
 
-void ring_words_begin(struct ring_words *w, uint64_t random)
+void liveness_msg_begin(struct liveness_msg *w, uint64_t random)
 {
 	memset(w, 0, sizeof(*w));
 	w->number = random >> 1; /* leave room, so that the number never overflows */
 }
 
-void ring_words_ring(struct ring_words *w, struct qd_ring ring)
+void liveness_msg_new_membership(struct liveness_msg *w, struct qd_ring_id ring)
 {
 	w->ring = ring;
-	w->out = w->carried_ms = w->vouched_ms = 0;
+	w->in_flight = w->round_trip_sent_ms = w->liveness_acked_ms = 0;
 	memset(w->heard, 0, sizeof(w->heard));
 }
 
-void ring_words_gone(struct ring_words *w, uint32_t node_id)
+void liveness_msg_gone(struct liveness_msg *w, uint32_t node_id)
 {
 	if (qd_bit(node_id))
 		memset(&w->heard[node_id - 1], 0, sizeof(w->heard[0]));
 }
 
-void ring_words_sent(struct ring_words *w)
+void liveness_msg_sent(struct liveness_msg *w)
 {
-	w->out = w->number;
+	w->in_flight = w->number;
 }
 
 /* ---- Byte order ---- */
@@ -85,29 +85,29 @@ static uint64_t get64(const uint8_t *bytes)
 
 /* ---- Sending ---- */
 
-size_t ring_words_put(struct ring_words *w, uint32_t node_id, const struct qd_words *words, uint64_t now_ms,
-		      uint8_t bytes[RING_WORDS_BYTES])
+size_t liveness_msg_encode(struct liveness_msg *w, uint32_t node_id, const struct qd_liveness_msg *message, uint64_t now_ms,
+		      uint8_t bytes[LIVENESS_MSG_BYTES])
 {
-	qd_mask vouch = 0;
-	size_t size = WORD_HEAD;
+	qd_mask acked = 0;
+	size_t size = HEADER_BYTES;
 
 	w->node_id = node_id;
 	w->number++;
-	w->sent_ms[w->number % RING_WORDS_KEPT] = now_ms;
+	w->sent_ms[w->number % LIVENESS_MSG_KEPT] = now_ms;
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++) {
-		if (!qd_has(words->vouch, id) || !w->heard[id - 1].number)
+		if (!qd_has(message->acked, id) || !w->heard[id - 1].number)
 			continue;
-		vouch |= qd_bit(id);
+		acked |= qd_bit(id);
 		put64(bytes + size, w->heard[id - 1].number);
 		size += 8;
 	}
-	put32(bytes, WORD_MAGIC);
-	put32(bytes + 4, WORD_VERSION << 16 | (words->lun_dead ? WORD_DEAD : 0) | (words->promise ? WORD_PROMISE : 0));
+	put32(bytes, MESSAGE_MAGIC);
+	put32(bytes + 4, MESSAGE_VERSION << 16 | (message->disk_failed ? FLAG_DISK_FAILED : 0) | (message->promise ? FLAG_PROMISE : 0));
 	put32(bytes + 8, node_id);
 	put32(bytes + 12, w->ring.node_id);
 	put64(bytes + 16, w->ring.seq);
 	put64(bytes + 24, w->number);
-	put64(bytes + 32, vouch);
+	put64(bytes + 32, acked);
 	return size;
 }
 
@@ -118,24 +118,24 @@ static uint32_t version(const uint8_t *bytes)
 	return get32(bytes + 4) >> 16;
 }
 
-static bool sound(const struct ring_words *w, uint32_t from, const uint8_t *bytes, size_t size)
+static bool is_valid(const struct liveness_msg *w, uint32_t from, const uint8_t *bytes, size_t size)
 {
-	const struct qd_ring ring = { .node_id = size < WORD_HEAD ? 0 : get32(bytes + 12),
-				      .seq = size < WORD_HEAD ? 0 : get64(bytes + 16) };
+	const struct qd_ring_id ring = { .node_id = size < HEADER_BYTES ? 0 : get32(bytes + 12),
+				      .seq = size < HEADER_BYTES ? 0 : get64(bytes + 16) };
 
-	return size >= WORD_HEAD && get32(bytes) == WORD_MAGIC && qd_bit(from) &&
-	       (version(bytes) == WORD_VERSION || version(bytes) == WORD_VERSION_1) &&
-	       !(get32(bytes + 4) & 0xFFFFu & ~(WORD_DEAD | WORD_PROMISE)) && get32(bytes + 8) == from && ring.seq &&
-	       qd_ring_equal(ring, w->ring) && get64(bytes + 24) != 0 &&
-	       size == WORD_HEAD + 8u * (size_t)__builtin_popcountll(get64(bytes + 32));
+	return size >= HEADER_BYTES && get32(bytes) == MESSAGE_MAGIC && qd_bit(from) &&
+	       (version(bytes) == MESSAGE_VERSION || version(bytes) == MESSAGE_VERSION_1) &&
+	       !(get32(bytes + 4) & 0xFFFFu & ~(FLAG_DISK_FAILED | FLAG_PROMISE)) && get32(bytes + 8) == from && ring.seq &&
+	       qd_ring_id_equal(ring, w->ring) && get64(bytes + 24) != 0 &&
+	       size == HEADER_BYTES + 8u * (size_t)__builtin_popcountll(get64(bytes + 32));
 }
 
 /* Return when this node sent the message with this number, or 0 if it is unknown or too old. */
-static uint64_t sent_ms(const struct ring_words *w, uint64_t number)
+static uint64_t sent_ms(const struct liveness_msg *w, uint64_t number)
 {
-	if (number > w->number || w->number - number >= RING_WORDS_KEPT)
+	if (number > w->number || w->number - number >= LIVENESS_MSG_KEPT)
 		return 0;
-	return w->sent_ms[number % RING_WORDS_KEPT];
+	return w->sent_ms[number % LIVENESS_MSG_KEPT];
 }
 
 static uint64_t later(uint64_t a, uint64_t b)
@@ -144,71 +144,71 @@ static uint64_t later(uint64_t a, uint64_t b)
 }
 
 /* Return the number of this node's message that `bytes` acknowledges, or 0 if there is none. */
-static uint64_t vouched(const struct ring_words *w, const uint8_t *bytes)
+static uint64_t acked_number(const struct liveness_msg *w, const uint8_t *bytes)
 {
-	qd_mask vouch = get64(bytes + 32), me = qd_bit(w->node_id);
+	qd_mask acked = get64(bytes + 32), self = qd_bit(w->node_id);
 
-	if (!(vouch & me) || version(bytes) == WORD_VERSION_1)
+	if (!(acked & self) || version(bytes) == MESSAGE_VERSION_1)
 		return 0;
-	return get64(bytes + WORD_HEAD + 8u * (size_t)__builtin_popcountll(vouch & (me - 1)));
+	return get64(bytes + HEADER_BYTES + 8u * (size_t)__builtin_popcountll(acked & (self - 1)));
 }
 
-bool ring_words_take(struct ring_words *w, uint32_t from, const void *data, size_t size, uint64_t now_ms)
+bool liveness_msg_receive(struct liveness_msg *w, uint32_t from, const void *data, size_t size, uint64_t now_ms)
 {
 	const uint8_t *bytes = data;
-	bool dead;
+	bool failed;
 
-	if (!sound(w, from, bytes, size))
+	if (!is_valid(w, from, bytes, size))
 		return false;
 	if (from == w->node_id) {
-		if (get64(bytes + 24) == w->out)
-			w->out = 0;
-		w->carried_ms = later(w->carried_ms, sent_ms(w, get64(bytes + 24)));
+		if (get64(bytes + 24) == w->in_flight)
+			w->in_flight = 0;
+		w->round_trip_sent_ms = later(w->round_trip_sent_ms, sent_ms(w, get64(bytes + 24)));
 		return true;
 	}
-	dead = get32(bytes + 4) & WORD_DEAD;
-	w->heard[from - 1].well_ms = dead ? 0 : now_ms;
+	failed = get32(bytes + 4) & FLAG_DISK_FAILED;
+	w->heard[from - 1].disk_ok_ms = failed ? 0 : now_ms;
 	w->heard[from - 1].number = get64(bytes + 24);
-	w->heard[from - 1].dead = dead;
-	w->heard[from - 1].promised_ms = get32(bytes + 4) & WORD_PROMISE ? sent_ms(w, vouched(w, bytes)) : 0;
-	w->vouched_ms = later(w->vouched_ms, sent_ms(w, vouched(w, bytes)));
+	w->heard[from - 1].disk_failed = failed;
+	w->heard[from - 1].promised_ms = get32(bytes + 4) & FLAG_PROMISE ? sent_ms(w, acked_number(w, bytes)) : 0;
+	w->liveness_acked_ms = later(w->liveness_acked_ms, sent_ms(w, acked_number(w, bytes)));
 	return true;
 }
 
-qd_mask ring_words_dead(const struct ring_words *w, qd_mask members)
+qd_mask liveness_msg_disk_failed(const struct liveness_msg *w, qd_mask members)
 {
-	qd_mask dead = 0;
+	qd_mask failed = 0;
 
 	for_each_node(id, members) {
-		if (w->heard[id - 1].dead)
-			dead |= qd_bit(id);
+		if (w->heard[id - 1].disk_failed)
+			failed |= qd_bit(id);
 	}
-	return dead;
+	return failed;
 }
 
-qd_mask ring_words_well(const struct ring_words *w, qd_mask members, uint64_t since_ms)
+qd_mask liveness_msg_disk_ok(const struct liveness_msg *w, qd_mask members, uint64_t since_ms)
 {
-	qd_mask well = 0;
+	qd_mask healthy = 0;
 
 	for_each_node(id, members) {
-		if (w->heard[id - 1].well_ms > since_ms)
-			well |= qd_bit(id);
+		if (w->heard[id - 1].disk_ok_ms > since_ms)
+			healthy |= qd_bit(id);
 	}
-	return well;
+	return healthy;
 }
 
-void ring_words_show(const struct ring_words *w, uint64_t well_since_ms, struct qd_corosync *cs)
+void liveness_msg_export(const struct liveness_msg *w, uint64_t ok_since_ms, struct qd_corosync *cs)
 {
-	cs->lun_dead = ring_words_dead(w, cs->members);
-	cs->lun_well = ring_words_well(w, cs->members, well_since_ms);
-	cs->carried_ms = w->carried_ms;
-	cs->vouched_ms = w->vouched_ms;
-	cs->promised = cs->promised_ms = 0;
-	for_each_node(id, cs->lun_dead) {
+	cs->disk_failed = liveness_msg_disk_failed(w, cs->members);
+	cs->disk_ok = liveness_msg_disk_ok(w, cs->members, ok_since_ms);
+	cs->round_trip_sent_ms = w->round_trip_sent_ms;
+	cs->liveness_acked_ms = w->liveness_acked_ms;
+	cs->promised_by = cs->promised_ms = 0;
+	for_each_node(id, cs->disk_failed) {
 		uint64_t at_ms = w->heard[id - 1].promised_ms;
 
-		if (at_ms && (!cs->promised || at_ms < cs->promised_ms))
+		if (at_ms && (!cs->promised_by || at_ms < cs->promised_ms))
 			cs->promised_ms = at_ms;
-		cs->promised |= at_ms ? qd_bit(id) : 0;
+		cs->promised_by |= at_ms ? qd_bit(id) : 0;
 	}
 }

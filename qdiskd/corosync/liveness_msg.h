@@ -11,35 +11,35 @@
  * the same reason, a node sends a message only after its previous one has returned. Messages with
  * another ring ID are ignored.
  */
-#ifndef RING_WORDS_H
-#define RING_WORDS_H
+#ifndef QD_COROSYNC_LIVENESS_MSG_H
+#define QD_COROSYNC_LIVENESS_MSG_H
 
 #include "cs.h"
 
 /** Number of recent messages whose send time is kept. An acknowledgment of an older one is void. */
-#define RING_WORDS_KEPT 16u
+#define LIVENESS_MSG_KEPT 16u
 /** How often a message is repeated per interval. */
-#define RING_WORDS_PER_INTERVAL 4u
+#define LIVENESS_MSG_PER_INTERVAL 4u
 /** Size of the longest message, in bytes. */
-#define RING_WORDS_BYTES (40u + 8u * QD_NODE_MAX)
+#define LIVENESS_MSG_BYTES (40u + 8u * QD_NODE_MAX)
 
 /** What has been sent and received in the current membership. Times are CLOCK_BOOTTIME. */
-struct ring_words {
+struct liveness_msg {
 	uint32_t node_id;    /* this node's ID; 0 until it has sent a message */
-	struct qd_ring ring; /* the current ring ID */
+	struct qd_ring_id ring; /* the current ring ID */
 	uint64_t number;     /* of this node's last message; the sequence starts at random */
-	uint64_t out;	     /* number of this node's message in flight; 0 if none */
-	uint64_t sent_ms[RING_WORDS_KEPT]; /* at [number % LIVENESS_MSG_KEPT]; 0 if not sent */
+	uint64_t in_flight;	     /* number of this node's message in flight; 0 if none */
+	uint64_t sent_ms[LIVENESS_MSG_KEPT]; /* at [number % LIVENESS_MSG_KEPT]; 0 if not sent */
 	/* When this node sent the latest of its messages that has returned; 0 if none has. */
-	uint64_t carried_ms;
+	uint64_t round_trip_sent_ms;
 	/* When this node sent the latest of its messages that a peer has acknowledged; 0 if
 	 * none. */
-	uint64_t vouched_ms;
+	uint64_t liveness_acked_ms;
 	/* The last message from each peer, at [node ID - 1]. */
 	struct {
 		uint64_t number;  /* 0 if there was no message */
-		bool dead;	  /* it reports that the peer's quorum disk has failed */
-		uint64_t well_ms; /* its arrival time if it reports a working disk; otherwise 0 */
+		bool disk_failed;	  /* it reports that the peer's quorum disk has failed */
+		uint64_t disk_ok_ms; /* its arrival time if it reports a working disk; otherwise 0 */
 		/* If it makes a promise to this node, the send time of the message that it
 		 * acknowledges; otherwise 0. */
 		uint64_t promised_ms;
@@ -49,13 +49,13 @@ struct ring_words {
 /**
  * Reset the state. `random` seeds the message numbers, to set them apart from another process's.
  */
-void ring_words_begin(struct ring_words *word, uint64_t random);
+void liveness_msg_begin(struct liveness_msg *state, uint64_t random);
 
 /** Record a new ring ID, and discard everything that was received under the old one. */
-void ring_words_ring(struct ring_words *word, struct qd_ring ring);
+void liveness_msg_new_membership(struct liveness_msg *state, struct qd_ring_id ring);
 
 /** Discard the last message of a node whose daemon has left the group. */
-void ring_words_gone(struct ring_words *word, uint32_t node_id);
+void liveness_msg_gone(struct liveness_msg *state, uint32_t node_id);
 
 /**
  * Encode the next message. It acknowledges only nodes from which a message has been received.
@@ -64,11 +64,11 @@ void ring_words_gone(struct ring_words *word, uint32_t node_id);
  * @param now_ms   the time, which must be read before the message is sent
  * @return the size of the message in `bytes`
  */
-size_t ring_words_put(struct ring_words *word, uint32_t node_id, const struct qd_words *words, uint64_t now_ms,
-		      uint8_t bytes[RING_WORDS_BYTES]);
+size_t liveness_msg_encode(struct liveness_msg *state, uint32_t node_id, const struct qd_liveness_msg *message, uint64_t now_ms,
+		      uint8_t bytes[LIVENESS_MSG_BYTES]);
 
 /** Record that the message was sent. The caller must not send another while `in_flight` is set. */
-void ring_words_sent(struct ring_words *word);
+void liveness_msg_sent(struct liveness_msg *state);
 
 /**
  * Process a message that has arrived at `now_ms`.
@@ -77,22 +77,22 @@ void ring_words_sent(struct ring_words *word);
  * @return false if the message was ignored, because it is malformed, has an unknown version, or has
  *         another ring ID
  */
-bool ring_words_take(struct ring_words *word, uint32_t from, const void *bytes, size_t size,
+bool liveness_msg_receive(struct liveness_msg *state, uint32_t from, const void *bytes, size_t size,
 		     uint64_t now_ms);
 
 /** Return those of `members` whose last message reports that their quorum disk has failed. */
-qd_mask ring_words_dead(const struct ring_words *word, qd_mask members);
+qd_mask liveness_msg_disk_failed(const struct liveness_msg *state, qd_mask members);
 
 /**
  * Return those of `members` whose last message arrived after `since_ms` and reports a good disk.
  */
-qd_mask ring_words_well(const struct ring_words *word, qd_mask members, uint64_t since_ms);
+qd_mask liveness_msg_disk_ok(const struct liveness_msg *state, qd_mask members, uint64_t since_ms);
 
 /**
  * Fill in the liveness members of `cs` for the protocol, based on cs->members.
  *
  * @param ok_since_ms  a report of a working disk counts only if it arrived after this time
  */
-void ring_words_show(const struct ring_words *word, uint64_t well_since_ms, struct qd_corosync *cs);
+void liveness_msg_export(const struct liveness_msg *state, uint64_t ok_since_ms, struct qd_corosync *cs);
 
 #endif

@@ -1,8 +1,8 @@
 /*
  * Read a cmap integer of any type, because corosync.conf and corosync-cmapctl use different ones.
  */
-#ifndef CS_NUMBER_H
-#define CS_NUMBER_H
+#ifndef QD_COROSYNC_NUMBER_H
+#define QD_COROSYNC_NUMBER_H
 
 #include <stdbool.h>
 #include <stdint.h>

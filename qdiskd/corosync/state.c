@@ -24,13 +24,13 @@ qd_mask cs_mask(const uint32_t *ids, uint32_t count, uint32_t *ret_dropped)
 	return mask;
 }
 
-void cs_state_ring(struct qd_corosync *s, struct qd_ring ring, const uint32_t *ids, uint32_t count)
+void cs_state_membership(struct qd_corosync *s, struct qd_ring_id ring, const uint32_t *ids, uint32_t count)
 {
-	if (!qd_ring_equal(s->ring, ring))
+	if (!qd_ring_id_equal(s->ring, ring))
 		s->test_sent_ms = 0; /* the stall has ended with the old membership */
 	s->ring = ring;
 	s->members = cs_mask(ids, count, &s->members_dropped);
-	s->in_sync = s->ring.seq != s->view_seq;
+	s->syncing = s->ring.seq != s->view_seq;
 }
 
 void cs_state_view(struct qd_corosync *s, bool quorate, uint64_t ring_seq, const uint32_t *ids,
@@ -41,13 +41,13 @@ void cs_state_view(struct qd_corosync *s, bool quorate, uint64_t ring_seq, const
 	s->quorate = quorate;
 	s->view = cs_mask(ids, count, &dropped);
 	s->view_seq = ring_seq;
-	s->in_sync = s->ring.seq != s->view_seq;
+	s->syncing = s->ring.seq != s->view_seq;
 }
 
 bool cs_state_polled(struct qd_corosync *s, const struct cs_vote *vote, bool cast, bool accepted)
 {
 	bool same = s->polled_seq && s->polled_accepted == accepted && s->polled_cast == cast &&
-		    qd_ring_equal(s->polled_ring, vote->ring);
+		    qd_ring_id_equal(s->polled_ring, vote->ring);
 
 	s->polled_seq = vote->seq;
 	s->polled_accepted = accepted;
@@ -59,10 +59,10 @@ bool cs_state_polled(struct qd_corosync *s, const struct cs_vote *vote, bool cas
 
 void cs_state_reset(struct qd_corosync *s)
 {
-	*s = (struct qd_corosync){ .ended = s->ended, .lost = s->lost + s->connected };
+	*s = (struct qd_corosync){ .process_exited = s->process_exited, .disconnect_count = s->disconnect_count + s->connected };
 }
 
-void cs_state_error(struct cs_news *news, const char *format, ...)
+void cs_state_error(struct cs_updates *updates, const char *format, ...)
 {
 	char text[CS_ERROR_LEN];
 	va_list args;
@@ -70,32 +70,32 @@ void cs_state_error(struct cs_news *news, const char *format, ...)
 	va_start(args, format);
 	(void)vsnprintf(text, sizeof(text), format, args); /* truncation is harmless */
 	va_end(args);
-	if (strcmp(text, news->error) == 0)
+	if (strcmp(text, updates->error) == 0)
 		return;
-	memcpy(news->error, text, sizeof(text));
-	news->error_changes++;
+	memcpy(updates->error, text, sizeof(text));
+	updates->error_changes++;
 }
 
 static bool cs_polled_differs(const struct qd_corosync *a, const struct qd_corosync *b)
 {
 	return a->polled_accepted != b->polled_accepted || a->polled_cast != b->polled_cast ||
 	       a->polled_quorate != b->polled_quorate ||
-	       !qd_ring_equal(a->polled_ring, b->polled_ring);
+	       !qd_ring_id_equal(a->polled_ring, b->polled_ring);
 }
 
 bool cs_state_differs(const struct qd_corosync *a, const struct qd_corosync *b)
 {
-	return a->connected != b->connected || a->ended != b->ended ||
-	       !qd_ring_equal(a->ring, b->ring) || a->members != b->members ||
-	       a->members_dropped != b->members_dropped || a->in_sync != b->in_sync ||
+	return a->connected != b->connected || a->process_exited != b->process_exited ||
+	       !qd_ring_id_equal(a->ring, b->ring) || a->members != b->members ||
+	       a->members_dropped != b->members_dropped || a->syncing != b->syncing ||
 	       a->quorate != b->quorate || a->view != b->view || a->view_seq != b->view_seq ||
 	       a->quorum != b->quorum || a->total_votes != b->total_votes ||
 	       a->expected_votes != b->expected_votes || a->device_votes != b->device_votes ||
 	       a->registered != b->registered || a->device_disabled != b->device_disabled ||
-	       cs_polled_differs(a, b) || a->stale_one != b->stale_one ||
-	       a->stale_past != b->stale_past || a->stale_late != b->stale_late ||
-	       a->unheard != b->unheard || a->unheard_one != b->unheard_one ||
-	       a->unheard_late != b->unheard_late || a->lun_dead != b->lun_dead ||
+	       cs_polled_differs(a, b) || a->stale_cast != b->stale_cast ||
+	       a->stale_cast_inherited != b->stale_cast_inherited || a->stale_cast_late != b->stale_cast_late ||
+	       a->vote_in_flight != b->vote_in_flight || a->cast_in_flight != b->cast_in_flight ||
+	       a->late_cast_in_flight != b->late_cast_in_flight || a->disk_failed != b->disk_failed ||
 	       a->left != b->left;
 }
 

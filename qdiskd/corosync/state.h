@@ -2,22 +2,22 @@
  * The mailbox of the helper thread, and the functions that update its snapshot of corosync's state.
  * The functions are pure, so that test_state.c can test them without corosync.
  */
-#ifndef CS_STATE_H
-#define CS_STATE_H
+#ifndef QD_COROSYNC_STATE_H
+#define QD_COROSYNC_STATE_H
 
 #include "cs.h"
 
 /** A liveness message to send on behalf of node `node_id`, which is this node. */
-struct cs_say {
-	bool waits; /* the message is new and has not been sent yet */
+struct cs_send_liveness {
+	bool pending; /* the message is new and has not been sent yet */
 	uint32_t node_id;
-	struct qd_words words;
+	struct qd_liveness_msg message;
 };
 
 /** The mailbox: requests that the helper thread has not begun. */
-struct cs_mail {
-	bool vote_waits, unregister, stop; /* which requests are present */
-	struct cs_say say;
+struct cs_mailbox {
+	bool vote_pending, unregister, stop; /* which requests are present */
+	struct cs_send_liveness liveness;
 	struct cs_vote vote;
 	struct cs_values values; /* settings to send; all zero if there are none */
 	qd_mask kill; /* nodes whose corosync is to be killed */
@@ -30,7 +30,7 @@ qd_mask cs_mask(const uint32_t *ids, uint32_t count, uint32_t *ret_dropped);
 /**
  * Apply votequorum's nodelist callback, which reports a new membership and starts the sync phase.
  */
-void cs_state_ring(struct qd_corosync *s, struct qd_ring ring, const uint32_t *ids, uint32_t count);
+void cs_state_membership(struct qd_corosync *s, struct qd_ring_id ring, const uint32_t *ids, uint32_t count);
 
 /** Apply libquorum's callback, which reports the view that corosync's clients see from now on. */
 void cs_state_view(struct qd_corosync *s, bool quorate, uint64_t ring_seq, const uint32_t *ids,
@@ -48,7 +48,7 @@ bool cs_state_polled(struct qd_corosync *s, const struct cs_vote *vote, bool cas
 void cs_state_reset(struct qd_corosync *s);
 
 /** Store an error message for the caller to log. A repetition of the last message is ignored. */
-void cs_state_error(struct cs_news *news, const char *format, ...)
+void cs_state_error(struct cs_updates *updates, const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
 
 /**

@@ -16,18 +16,18 @@
 #define CS_INFO_MAX   4	   /* consecutive getinfo calls; callbacks may ask for another each time */
 #define CS_ECHO_MS    5	   /* delay between attempts to send a message */
 
-void cs_call_out(struct cs_call *call)
+void cs_call_begin(struct cs_call *call)
 {
 	atomic_store(&call->since_ms, clock_now_ms());
 }
 
-int cs_call_back(struct cs_call *call, int rc)
+int cs_call_end(struct cs_call *call, int rc)
 {
 	atomic_store(&call->since_ms, 0);
 	return rc;
 }
 
-void cs_bell_ring(int fd)
+void cs_wake(int fd)
 {
 	const uint64_t one = 1;
 
@@ -40,20 +40,20 @@ void cs_bell_ring(int fd)
 static void cs_publish(struct cs *cs)
 {
 	/* Reading the published state needs no lock here, because only this thread writes it. */
-	bool wake = cs_state_differs(&cs->now, &cs->shown) ||
-		    cs->news.facts_changes != cs->news_shown.facts_changes ||
-		    cs->news.error_changes != cs->news_shown.error_changes;
+	bool wake = cs_state_differs(&cs->now, &cs->published) ||
+		    cs->updates.config_changes != cs->published_updates.config_changes ||
+		    cs->updates.error_changes != cs->published_updates.error_changes;
 
-	if (!wake && cs->now.polled_seq == cs->shown.polled_seq && cs->now.carried_ms == cs->shown.carried_ms &&
-	    cs->now.vouched_ms == cs->shown.vouched_ms)
+	if (!wake && cs->now.polled_seq == cs->published.polled_seq && cs->now.round_trip_sent_ms == cs->published.round_trip_sent_ms &&
+	    cs->now.liveness_acked_ms == cs->published.liveness_acked_ms)
 		return;
 	(void)pthread_mutex_lock(&cs->lock);
-	cs->shown = cs->now;
+	cs->published = cs->now;
 	if (wake)
-		cs->news_shown = cs->news;
+		cs->published_updates = cs->updates;
 	(void)pthread_mutex_unlock(&cs->lock);
 	if (wake)
-		cs_bell_ring(cs->event_fd);
+		cs_wake(cs->event_fd);
 }
 
 /* Replace the pidfd that cs_kill_local() uses. `pid_fd` may be -1. */
@@ -83,7 +83,7 @@ static int cs_pid_fd_open(int fd)
 static void cs_disconnect(struct cs *cs)
 {
 	if (cs->now.connected)
-		cs_state_error(&cs->news, "connection to corosync lost");
+		cs_state_error(&cs->updates, "connection to corosync lost");
 	cs_state_reset(&cs->now);
 	cs_publish(cs); /* publish before closing, which may take a moment */
 	cs_cmap_close(&cs->cmap);
@@ -102,20 +102,20 @@ static int cs_watch(struct cs *cs, int fd, uint32_t what, uint32_t events)
 	return epoll_ctl(cs->epoll_fd, EPOLL_CTL_ADD, fd, &event) < 0 ? -errno : 0;
 }
 
-static void cs_facts_update(struct cs *cs)
+static void cs_config_update(struct cs *cs)
 {
 	char error[CS_ERROR_LEN];
-	int rc = cs_cmap_read(&cs->cmap, &cs->facts_new, error, sizeof(error));
+	int rc = cs_cmap_read(&cs->cmap, &cs->local_config, error, sizeof(error));
 
 	if (rc < 0) {
 		cs->lost = cs->lost || rc == -ENOTCONN;
-		cs_state_error(&cs->news, "%s", error);
+		cs_state_error(&cs->updates, "%s", error);
 		return;
 	}
 	(void)pthread_mutex_lock(&cs->lock);
-	cs->facts = cs->facts_new;
+	cs->config = cs->local_config;
 	(void)pthread_mutex_unlock(&cs->lock);
-	cs->news.facts_changes++;
+	cs->updates.config_changes++;
 	cs->info_wanted = true;
 }
 
@@ -132,7 +132,7 @@ static void cs_connect(struct cs *cs)
 	}
 	cs->lost = cs_cmap_open(&cs->cmap, &cs->call, error, sizeof(error)) < 0;
 	if (cs->lost)
-		cs_state_error(&cs->news, "%s", error);
+		cs_state_error(&cs->updates, "%s", error);
 	cs->lost = cs->lost || cs_cpg_open(cs) < 0 || cs_watch(cs, cs->cpg_fd, CS_EV_CPG, EPOLLIN) < 0 ||
 		   cs_watch(cs, cs->votequorum_fd, CS_EV_VOTEQUORUM, EPOLLIN) < 0 ||
 		   cs_watch(cs, cs->quorum_fd, CS_EV_QUORUM, EPOLLIN) < 0 ||
@@ -143,60 +143,60 @@ static void cs_connect(struct cs *cs)
 	cs_pid_fd_set(cs, cs_pid_fd_open(cs->votequorum_fd));
 	if (cs->pid_fd >= 0)
 		(void)cs_watch(cs, cs->pid_fd, CS_EV_ENDED, EPOLLIN | EPOLLONESHOT);
-	cs->now.ended = false;
+	cs->now.process_exited = false;
 	cs->now.connected = true;
-	cs->news.error[0] = '\0'; /* report the same error again if it recurs */
+	cs->updates.error[0] = '\0'; /* report the same error again if it recurs */
 	cs->retry_ms = 0;	 /* register at once */
 	cs->info_wanted = true;
 	cs_publish(cs); /* publish first, because registering may wait for totem */
-	cs_facts_update(cs);
+	cs_config_update(cs);
 }
 
-static void cs_vote_take(struct cs *cs, const struct cs_mail *mail)
+static void cs_vote_apply(struct cs *cs, const struct cs_mailbox *mailbox)
 {
 	bool proven = cs->vote_proven;
 
 	cs->vote_proven = false;
-	if (!mail->vote_waits && proven)
+	if (!mailbox->vote_pending && proven)
 		cs_poll(cs, &cs->echo.vote);
-	else if (!mail->vote_waits && cs->echo.again && cs_vote_due(&cs->echo.last, clock_now_ms()))
+	else if (!mailbox->vote_pending && cs->echo.repoll && cs_vote_due(&cs->echo.last, clock_now_ms()))
 		cs_poll(cs, &cs->echo.last);
-	if (!mail->vote_waits)
+	if (!mailbox->vote_pending)
 		return;
-	if (cs_echo_vote(&cs->echo, &mail->vote, proven || cs->now.in_sync,
-			 cs->facts_new.device_timeout_ms, clock_now_ms()))
-		cs_poll(cs, &mail->vote);
-	else if (cs_echo_keeps(&cs->echo, cs->facts_new.device_timeout_ms, clock_now_ms()))
-		cs_keep_alive(cs, mail->vote.ring);
+	if (cs_echo_vote(&cs->echo, &mailbox->vote, proven || cs->now.syncing,
+			 cs->local_config.device_timeout_ms, clock_now_ms()))
+		cs_poll(cs, &mailbox->vote);
+	else if (cs_echo_keep_alive(&cs->echo, cs->local_config.device_timeout_ms, clock_now_ms()))
+		cs_keep_alive(cs, mailbox->vote.ring);
 }
 
 /*
  * Kill peers only after an echo has returned. The kill message has no ring ID, so if it were
  * delayed, it would be delivered in a later membership.
  */
-static void cs_kill_take(struct cs *cs, const struct cs_mail *mail)
+static void cs_kill_apply(struct cs *cs, const struct cs_mailbox *mailbox)
 {
-	if (mail->kill) {
-		cs->kill |= mail->kill;
+	if (mailbox->kill) {
+		cs->kill |= mailbox->kill;
 		cs->kill_after = cs_echo_next(&cs->echo);
-		memcpy(cs->kill_reason, mail->reason, sizeof(cs->kill_reason));
+		memcpy(cs->kill_reason, mailbox->reason, sizeof(cs->kill_reason));
 		cs->echo.want = true;
 	}
-	if (!cs->kill || cs->echo.back < cs->kill_after)
+	if (!cs->kill || cs->echo.returned < cs->kill_after)
 		return;
 	cs_kill_nodes(cs, cs->kill, cs->kill_reason);
 	cs->kill = 0;
 }
 
 /* Return true if the liveness message has any content, and must therefore be repeated. */
-static bool cs_speaks(const struct cs *cs)
+static bool cs_has_liveness(const struct cs *cs)
 {
-	return cs->say.words.lun_dead || cs->say.words.ask || cs->say.words.vouch;
+	return cs->liveness.message.disk_failed || cs->liveness.message.probe || cs->liveness.message.acked;
 }
 
-static bool ring_words_due(const struct cs *cs)
+static bool liveness_msg_due(const struct cs *cs)
 {
-	return !cs->ring_words.out && (cs->say.waits || (cs_speaks(cs) && clock_now_ms() >= cs->word_ms));
+	return !cs->liveness_msg.in_flight && (cs->liveness.pending || (cs_has_liveness(cs) && clock_now_ms() >= cs->liveness_due_ms));
 }
 
 /*
@@ -205,57 +205,57 @@ static bool ring_words_due(const struct cs *cs)
  * erase the device's name, and the vote would be lost until corosync restarts. Registration
  * therefore waits for the first echo, unless the previous device is still registered.
  */
-static bool past_unregistered(const struct cs *cs)
+static bool may_register(const struct cs *cs)
 {
-	return cs->echo.back != 0 || cs->echo.unheard_past;
+	return cs->echo.returned != 0 || cs->echo.predecessor_in_flight;
 }
 
 /* Do all work that is due. This runs after every wakeup, regardless of its cause. */
-static void cs_work(struct cs *cs, struct cs_mail *mail)
+static void cs_work(struct cs *cs, struct cs_mailbox *mailbox)
 {
 	if (!cs->votequorum && clock_now_ms() >= cs->retry_ms)
 		cs_connect(cs);
-	if (mail->unregister)
+	if (mailbox->unregister)
 		cs->unregistered = true;
-	if (mail->say.waits)
-		cs->say = mail->say;
+	if (mailbox->liveness.pending)
+		cs->liveness = mailbox->liveness;
 	if (cs->votequorum && !cs->lost && !cs->now.registered && !cs->unregistered &&
-	    past_unregistered(cs) && clock_now_ms() >= cs->retry_ms)
+	    may_register(cs) && clock_now_ms() >= cs->retry_ms)
 		cs_register(cs);
 	if (cs->votequorum && !cs->lost)
-		cs_vote_take(cs, mail);
-	if (cs->votequorum && !cs->lost && mail->unregister)
+		cs_vote_apply(cs, mailbox);
+	if (cs->votequorum && !cs->lost && mailbox->unregister)
 		cs_drop_device(cs);
 	for (unsigned i = 0; i < CS_INFO_MAX && cs->votequorum && !cs->lost && cs->info_wanted; i++)
 		cs_info(cs);
-	cs->now.stale_one = cs->echo.stale_one;
-	cs->now.stale_late = cs->echo.stale_late;
-	cs->now.stale_past = cs->echo.stale_past;
-	cs->now.unheard = cs_echo_unheard(&cs->echo);
-	cs->now.unheard_one = cs_echo_unheard_one(&cs->echo);
-	cs->now.unheard_late = cs->echo.unheard_late;
-	ring_words_show(&cs->ring_words, clock_now_ms() - cs->interval_ms, &cs->now);
+	cs->now.stale_cast = cs->echo.stale_cast;
+	cs->now.stale_cast_late = cs->echo.stale_late;
+	cs->now.stale_cast_inherited = cs->echo.stale_past;
+	cs->now.vote_in_flight = cs_echo_vote_in_flight(&cs->echo);
+	cs->now.cast_in_flight = cs_echo_cast_in_flight(&cs->echo);
+	cs->now.late_cast_in_flight = cs->echo.late_in_flight;
+	liveness_msg_export(&cs->liveness_msg, clock_now_ms() - cs->interval_ms, &cs->now);
 	cs_publish(cs);
 	if (cs->votequorum && !cs->lost)
-		cs_kill_take(cs, mail);
-	if (cs->votequorum && !cs->lost && cs->echo.want && !cs->now.in_sync)
+		cs_kill_apply(cs, mailbox);
+	if (cs->votequorum && !cs->lost && cs->echo.want && !cs->now.syncing)
 		cs_cpg_echo(cs);
-	if (cs->votequorum && !cs->lost && ring_words_due(cs) && !cs->now.in_sync)
-		cs_cpg_word(cs);
-	if (cs->votequorum && !cs->lost && mail->values.value[0] && !cs->now.in_sync)
-		cs_cpg_values(cs, &mail->values);
-	if (cs->votequorum && !cs->lost && !cs->now.in_sync)
+	if (cs->votequorum && !cs->lost && liveness_msg_due(cs) && !cs->now.syncing)
+		cs_cpg_liveness(cs);
+	if (cs->votequorum && !cs->lost && mailbox->values.value[0] && !cs->now.syncing)
+		cs_cpg_values(cs, &mailbox->values);
+	if (cs->votequorum && !cs->lost && !cs->now.syncing)
 		cs_cpg_test(cs);
 	if (cs->lost)
 		cs_disconnect(cs);
 	cs_publish(cs);
 }
 
-static void cs_mail_take(struct cs *cs, struct cs_mail *ret_mail)
+static void cs_mailbox_fetch(struct cs *cs, struct cs_mailbox *ret_mailbox)
 {
 	(void)pthread_mutex_lock(&cs->lock);
-	*ret_mail = cs->mail;
-	memset(&cs->mail, 0, sizeof(cs->mail));
+	*ret_mailbox = cs->mailbox;
+	memset(&cs->mailbox, 0, sizeof(cs->mailbox));
 	(void)pthread_mutex_unlock(&cs->lock);
 }
 
@@ -271,13 +271,13 @@ static int cs_until(uint64_t at_ms)
  */
 static int cs_timeout(const struct cs *cs)
 {
-	bool may_speak = cs->votequorum && !cs->now.in_sync;
+	bool may_send = cs->votequorum && !cs->now.syncing;
 
-	if (may_speak && (cs->echo.want || (cs->say.waits && !cs->ring_words.out)))
+	if (may_send && (cs->echo.want || (cs->liveness.pending && !cs->liveness_msg.in_flight)))
 		return CS_ECHO_MS;
-	if (may_speak && cs_speaks(cs) && !cs->ring_words.out)
-		return cs_until(cs->word_ms);
-	if (cs->votequorum && (cs->now.registered || cs->unregistered || !past_unregistered(cs)))
+	if (may_send && cs_has_liveness(cs) && !cs->liveness_msg.in_flight)
+		return cs_until(cs->liveness_due_ms);
+	if (cs->votequorum && (cs->now.registered || cs->unregistered || !may_register(cs)))
 		return -1;
 	return cs_until(cs->retry_ms);
 }
@@ -288,7 +288,7 @@ static void cs_dispatch(struct cs *cs, const struct epoll_event *events, int cou
 
 	for (int i = 0; i < count; i++) {
 		if (events[i].data.u32 == CS_EV_ENDED)
-			cs->now.ended = hangup = true;
+			cs->now.process_exited = hangup = true;
 		quorum = quorum || events[i].data.u32 == CS_EV_VOTEQUORUM ||
 			 events[i].data.u32 == CS_EV_QUORUM;
 		cmap = cmap || events[i].data.u32 == CS_EV_CMAP;
@@ -305,28 +305,28 @@ static void cs_dispatch(struct cs *cs, const struct epoll_event *events, int cou
 		cs_cpg_dispatch(cs);
 	cs->lost = cs->lost || hangup;
 	if (!cs->lost && cs->cmap.changed)
-		cs_facts_update(cs);
+		cs_config_update(cs);
 }
 
 void *cs_thread_main(void *arg)
 {
 	struct cs *cs = arg;
 	struct epoll_event events[CS_EV_COUNT];
-	struct cs_mail mail;
+	struct cs_mailbox mailbox;
 
 	for (;;) {
 		int count = epoll_wait(cs->epoll_fd, events, CS_EV_COUNT, cs_timeout(cs));
 
 		cs_dispatch(cs, events, count);
-		cs_mail_take(cs, &mail);
-		if (mail.stop)
+		cs_mailbox_fetch(cs, &mailbox);
+		if (mailbox.stop)
 			break;
-		cs_work(cs, &mail);
+		cs_work(cs, &mailbox);
 	}
 	cs_cmap_close(&cs->cmap);
 	cs_cpg_leave(cs);
 	cs_cpg_close(cs);
 	cs_quorum_close(cs);
-	cs_bell_ring(cs->exit_fd);
+	cs_wake(cs->exit_fd);
 	return NULL;
 }

@@ -46,11 +46,11 @@ static void on_nodelist(votequorum_handle_t handle, uint64_t context, votequorum
 	if (!cs)
 		return;
 	if (ring.seq != cs->now.ring.seq) {
-		cs_echo_ring(&cs->echo);
-		ring_words_ring(&cs->ring_words, (struct qd_ring){ .node_id = ring.nodeid, .seq = ring.seq });
+		cs_echo_new_membership(&cs->echo);
+		liveness_msg_new_membership(&cs->liveness_msg, (struct qd_ring_id){ .node_id = ring.nodeid, .seq = ring.seq });
 		cs->kill = 0;
 	}
-	cs_state_ring(&cs->now, (struct qd_ring){ .node_id = ring.nodeid, .seq = ring.seq }, ids,
+	cs_state_membership(&cs->now, (struct qd_ring_id){ .node_id = ring.nodeid, .seq = ring.seq }, ids,
 		      count);
 }
 
@@ -84,7 +84,7 @@ static void on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_se
 		return;
 	cs = (struct cs *)(uintptr_t)context; /* the API has added the const to this pointer */
 	cs_state_view(&cs->now, quorate != 0, ring_seq, ids, count);
-	if (!cs->now.in_sync)
+	if (!cs->now.syncing)
 		cs_echo_synced(&cs->echo);
 	cs->info_wanted = true;
 }
@@ -93,7 +93,7 @@ static void on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_se
 
 static int open_failed(struct cs *cs, const char *what, int rc)
 {
-	cs_state_error(&cs->news, "%s (%s: %s)", cs_gone(rc) ? "corosync is not running on this node" :
+	cs_state_error(&cs->updates, "%s (%s: %s)", cs_gone(rc) ? "corosync is not running on this node" :
 		       "no connection to corosync", what, rc_text(rc));
 	cs_quorum_close(cs);
 	return -ENOTCONN;
@@ -136,7 +136,7 @@ int cs_quorum_open(struct cs *cs)
 		return open_failed(cs, "quorum", rc);
 	cs->quorum = handle;
 	if (type != QUORUM_SET) {
-		cs_state_error(&cs->news, "corosync runs without votequorum: corosync.conf needs "
+		cs_state_error(&cs->updates, "corosync runs without votequorum: corosync.conf needs "
 					 "\"provider: corosync_votequorum\" in its quorum section");
 		cs_quorum_close(cs);
 		return -ENOTCONN;
@@ -197,7 +197,7 @@ void cs_quorum_dispatch(struct cs *cs)
 static bool still_quorate(struct cs *cs, unsigned flags)
 {
 	cs_quorum_dispatch(cs);
-	return cs->now.in_sync || cs->now.quorate || (flags & VOTEQUORUM_INFO_QUORATE);
+	return cs->now.syncing || cs->now.quorate || (flags & VOTEQUORUM_INFO_QUORATE);
 }
 
 /*
@@ -207,7 +207,7 @@ static bool still_quorate(struct cs *cs, unsigned flags)
  */
 static bool vote_is_stale(const struct qd_corosync *s, unsigned flags)
 {
-	return s->polled_accepted && !s->polled_cast && qd_ring_equal(s->polled_ring, s->ring) &&
+	return s->polled_accepted && !s->polled_cast && qd_ring_id_equal(s->polled_ring, s->ring) &&
 	       (flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE);
 }
 
@@ -262,17 +262,17 @@ static void register_refused(struct cs *cs, int rc)
 	struct votequorum_info info;
 
 	if (rc == CS_ERR_EXIST && info_get(cs, &info) == CS_OK)
-		cs_state_error(&cs->news,
+		cs_state_error(&cs->updates,
 			       "quorum device \"%s\" refused by corosync: the name registered in "
 			       "this cluster is \"%s\", and it must be the same on all nodes",
 			       cs->name, info.qdevice_name);
 	else if (rc == CS_ERR_ACCESS)
-		cs_state_error(&cs->news,
+		cs_state_error(&cs->updates,
 			       "quorum device \"%s\" refused by corosync: its quorum section "
 			       "does not go with a device, see corosync's log",
 			       cs->name);
 	else
-		cs_state_error(&cs->news, "quorum device \"%s\" refused by corosync: %s", cs->name,
+		cs_state_error(&cs->updates, "quorum device \"%s\" refused by corosync: %s", cs->name,
 			       rc_text(rc));
 }
 
@@ -313,7 +313,7 @@ static void poll_refused(struct cs *cs, int rc)
 	/* These errors mean that another program has unregistered or renamed the device. */
 	if (rc == CS_ERR_NOT_EXIST || rc == CS_ERR_INVALID_PARAM)
 		cs->now.registered = false;
-	cs_state_error(&cs->news, "vote of quorum device \"%s\" refused by corosync: %s", cs->name,
+	cs_state_error(&cs->updates, "vote of quorum device \"%s\" refused by corosync: %s", cs->name,
 		       rc_text(rc));
 }
 
@@ -324,7 +324,7 @@ static void poll_refused(struct cs *cs, int rc)
  */
 static void end_token_hold(struct cs *cs)
 {
-	if (cs->now.in_sync &&
+	if (cs->now.syncing &&
 	    cs_gone(CS_CALL(&cs->call, votequorum_qdevice_update(cs->votequorum, cs->name, cs->name))))
 		cs->lost = true;
 }
@@ -346,7 +346,7 @@ void cs_poll(struct cs *cs, const struct cs_vote *vote)
 		clock_pause(CS_TRY_AGAIN_MS);
 	}
 	disabled_update(cs, rc);
-	cs_echo_polled(&cs->echo, vote, cast, rc == CS_OK, cs->facts_new.device_timeout_ms, now_ms,
+	cs_echo_polled(&cs->echo, vote, cast, rc == CS_OK, cs->local_config.device_timeout_ms, now_ms,
 		       clock_now_ms());
 	if (cs_state_polled(&cs->now, vote, cast, rc == CS_OK) || (rc == CS_OK && !cast))
 		cs->info_wanted = true;
@@ -359,7 +359,7 @@ void cs_poll(struct cs *cs, const struct cs_vote *vote)
 /*
  * Without these polls, corosync would finish its next sync phase without waiting for this device.
  */
-void cs_keep_alive(struct cs *cs, struct qd_ring ring)
+void cs_keep_alive(struct cs *cs, struct qd_ring_id ring)
 {
 	votequorum_ring_id_t id = { .nodeid = ring.node_id, .seq = ring.seq };
 
@@ -386,7 +386,7 @@ void cs_drop_device(struct cs *cs)
 	if (rc == CS_OK || rc == CS_ERR_NOT_EXIST)
 		cs->now.registered = false;
 	else
-		cs_state_error(&cs->news,
+		cs_state_error(&cs->updates,
 			       "unregistering quorum device \"%s\" refused by corosync: %s",
 			       cs->name, rc_text(rc));
 }

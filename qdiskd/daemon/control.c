@@ -14,8 +14,8 @@
 /* A parsed request, and the buffer for its reply. */
 struct request {
 	struct daemon *d;
-	const struct word *is;
-	const char *said; /* everything after the command word */
+	const struct word *command;
+	const char *arguments; /* everything after the command word */
 	uint32_t id; /* the node that the request names; 0 if none */
 	const char *rest; /* what follows the node */
 	char *text;
@@ -25,27 +25,27 @@ struct request {
 /* One entry in the table of commands. */
 struct word {
 	const char *word;
-	size_t (*answer)(const struct request *q);
+	size_t (*handler)(const struct request *q);
 	bool begin; /* start the operation; if false, only report its progress */
-	bool lun; /* use poison-pill fencing */
+	bool poison_pill; /* use poison-pill fencing */
 	enum qd_fence_result result; /* the result to record for an external fencing operation */
 };
 
-size_t request_reply(char *text, size_t size, const char *word, const char *why)
+size_t request_reply(char *text, size_t size, const char *word, const char *reason)
 {
-	int n = snprintf(text, size, "%s %s\n", word, why);
+	int n = snprintf(text, size, "%s %s\n", word, reason);
 
 	return n < 0 ? 0 : (size_t)n < size ? (size_t)n : size - 1;
 }
 
-static size_t reply(const struct request *q, const char *word, const char *why)
+static size_t reply(const struct request *q, const char *word, const char *reason)
 {
-	return request_reply(q->text, q->size, word, why);
+	return request_reply(q->text, q->size, word, reason);
 }
 
-static size_t refuse(const struct request *q, enum qd_fence_answer why)
+static size_t refuse(const struct request *q, enum qd_fence_status reason)
 {
-	return reply(q, "refused", qd_fence_answer_text(why));
+	return reply(q, "refused", qd_fence_status_text(reason));
 }
 
 /* Return the ID of the node that the first word of `text` names, by name or by ID; 0 if none. */
@@ -55,11 +55,11 @@ static uint32_t node_named(const struct daemon *d, const char *text)
 	char *end;
 	unsigned long id;
 
-	for (uint32_t i = 0; i < d->facts.node_count; i++) {
-		const char *name = d->facts.node[i].name;
+	for (uint32_t i = 0; i < d->cs_config.node_count; i++) {
+		const char *name = d->cs_config.node[i].name;
 
 		if (size > 0 && strlen(name) == size && strncmp(name, text, size) == 0)
-			return d->facts.node[i].node_id;
+			return d->cs_config.node[i].node_id;
 	}
 	id = *text >= '0' && *text <= '9' ? strtoul(text, &end, 10) : 0;
 	return id && end == text + size && id <= QD_NODE_MAX ? (uint32_t)id : 0;
@@ -68,11 +68,11 @@ static uint32_t node_named(const struct daemon *d, const char *text)
 /* ---- Incarnations ---- */
 
 /* Return the peer that the request names, or NULL if it names this node or no node. */
-static const struct qd_member *peer_named(const struct request *q)
+static const struct qd_peer *peer_named(const struct request *q)
 {
 	const struct qd_state *s = &q->d->engine.state;
 
-	return qd_has(s->p.nodes, q->id) && q->id != s->p.node_id ? &s->member[q->id - 1] : NULL;
+	return qd_has(s->params.nodes, q->id) && q->id != s->params.node_id ? &s->peer[q->id - 1] : NULL;
 }
 
 /* Return the incarnation that the request names, or 0 if it names none. */
@@ -86,13 +86,13 @@ static uint64_t incarnation_named(const struct request *q)
  * repetition is still about the incarnation that failed. */
 static size_t on_fence_incarnation(const struct request *q)
 {
-	const struct qd_member *m = peer_named(q);
-	uint64_t incarnation = m && m->known ? m->block.incarnation : 0;
+	const struct qd_peer *m = peer_named(q);
+	uint64_t incarnation = m && m->block_valid ? m->block.incarnation : 0;
 	char text[32];
 
-	if (!qd_has(q->d->engine.state.p.nodes, q->id))
-		return reply(q, "unknown", qd_fence_answer_text(QD_ASK_NO_SUCH_NODE));
-	if (m && q->d->fence_requested[q->id - 1] && ports_fence_just_booted(m))
+	if (!qd_has(q->d->engine.state.params.nodes, q->id))
+		return reply(q, "unknown", qd_fence_status_text(QD_FENCE_STATUS_NO_SUCH_NODE));
+	if (m && q->d->fence_requested[q->id - 1] && fencing_peer_just_booted(m))
 		incarnation = q->d->fence_requested[q->id - 1];
 	(void)snprintf(text, sizeof(text), "%" PRIu64, incarnation);
 	return reply(q, "ok", text);
@@ -102,14 +102,14 @@ static size_t on_fence_incarnation(const struct request *q)
 static size_t on_fence_heartbeat(const struct request *q)
 {
 	const struct qd_state *s = &q->d->engine.state;
-	const struct qd_member *m = peer_named(q);
+	const struct qd_peer *m = peer_named(q);
 	const struct qd_block *block = m ? &m->block : &s->own.block;
 	char text[64];
 
-	if (m ? !m->up || m->dead : q->id != s->p.node_id || s->life.was_silent)
+	if (m ? !m->up || m->dead : q->id != s->params.node_id || s->self.heartbeat_lapsed)
 		return reply(q, "unknown", "the node is not writing heartbeats");
 	(void)snprintf(text, sizeof(text), "%" PRIu64 " %" PRIu64, block->incarnation,
-		       (uint64_t)qd_block_beat(block));
+		       (uint64_t)qd_block_heartbeat_seq(block));
 	return reply(q, "ok", text);
 }
 
@@ -118,7 +118,7 @@ static size_t on_fence_heartbeat(const struct request *q)
  * qdiskd, so that a later start of qdiskd would look like a boot. */
 static void request_record(const struct request *q)
 {
-	const struct qd_member *m = peer_named(q);
+	const struct qd_peer *m = peer_named(q);
 
 	if (m && incarnation_named(q) == m->block.incarnation && m->block.state != QD_STATE_NONE)
 		q->d->fence_requested[q->id - 1] = m->block.incarnation;
@@ -127,7 +127,7 @@ static void request_record(const struct request *q)
 /* Remember the action of the request for the node's current incarnation. */
 static void action_record(const struct request *q)
 {
-	const struct qd_member *m = peer_named(q);
+	const struct qd_peer *m = peer_named(q);
 	const char *action = q->rest + strspn(q->rest, " 0123456789");
 
 	if (m)
@@ -142,12 +142,12 @@ enum reboot_evidence { NOT_REBOOTED, PERHAPS_REBOOTED, REBOOTED };
  * as fencing, and spares the node a second reboot. A restart of qdiskd alone does not count. */
 static enum reboot_evidence reboot_evidence(const struct request *q)
 {
-	const struct qd_member *m = peer_named(q);
+	const struct qd_peer *m = peer_named(q);
 	const uint64_t named = incarnation_named(q);
 
 	if (!m || named == 0 || named != q->d->fence_requested[q->id - 1])
 		return NOT_REBOOTED;
-	if (named == m->block.incarnation || !ports_fence_just_booted(m) || m->dead || m->silent)
+	if (named == m->block.incarnation || !fencing_peer_just_booted(m) || m->dead || m->timed_out)
 		return NOT_REBOOTED;
 
 	/* A single block may be a late write of an older incarnation. Only one that keeps writing
@@ -165,48 +165,48 @@ static size_t reply_rebooted(const struct request *q, enum reboot_evidence evide
 /* ---- Fencing a node ---- */
 
 /* Return the first word of the reply for a fencing status that the protocol has reported. */
-static const char *answer_word(enum qd_fence_answer answer)
+static const char *answer_word(enum qd_fence_status answer)
 {
 	switch (answer) {
-	case QD_ASK_MAY:
+	case QD_FENCE_STATUS_ALLOWED:
 		return "may";
-	case QD_ASK_DONE:
-	case QD_ASK_LOCKED:
+	case QD_FENCE_STATUS_DONE:
+	case QD_FENCE_STATUS_FABRIC_FENCED:
 		return "done";
-	case QD_ASK_RUNS:
-	case QD_ASK_MASTER_DOES:
+	case QD_FENCE_STATUS_IN_PROGRESS:
+	case QD_FENCE_STATUS_MASTER_FENCES:
 		return "runs";
-	case QD_ASK_NO_MASTER:
-	case QD_ASK_NO_QUORUM:
+	case QD_FENCE_STATUS_NO_MASTER:
+	case QD_FENCE_STATUS_NO_QUORUM:
 		return "later";
-	case QD_ASK_NOT_MASTER:
-	case QD_ASK_NO_SUCH_NODE:
-	case QD_ASK_MYSELF:
-	case QD_ASK_UNSEEN:
-	case QD_ASK_OFF:
-	case QD_ASK_UNDEFINED:
-	case QD_ASK_UNARMED:
+	case QD_FENCE_STATUS_NOT_MASTER:
+	case QD_FENCE_STATUS_NO_SUCH_NODE:
+	case QD_FENCE_STATUS_SELF:
+	case QD_FENCE_STATUS_UNSEEN:
+	case QD_FENCE_STATUS_OFF:
+	case QD_FENCE_STATUS_UNDEFINED:
+	case QD_FENCE_STATUS_UNARMED:
 		break;
 	}
 	return "refused";
 }
 
 /* Return true if services may start elsewhere, because the node is dead or fabric-fenced. */
-static bool is_fenced(enum qd_fence_answer answer)
+static bool is_fenced(enum qd_fence_status answer)
 {
-	return answer == QD_ASK_DONE || answer == QD_ASK_LOCKED;
+	return answer == QD_FENCE_STATUS_DONE || answer == QD_FENCE_STATUS_FABRIC_FENCED;
 }
 
 /* Reject a circular request: qdiskd has asked Pacemaker to fence, and Pacemaker asks qdiskd. */
-static size_t refuse_circle(const struct request *q)
+static size_t reject_circular(const struct request *q)
 {
-	static const char why[] =
+	static const char reason[] =
 		"qdiskd itself has asked Pacemaker to fence it, and cannot be Pacemaker's "
 		"device for it: give it fence methods in cluster.conf, or Pacemaker another device";
 
 	log_line(LOG_ERR, "fence %s: fence_qdisk asks for it, but %s",
-		 daemon_node_name(q->d, q->id), why);
-	return reply(q, "refused", why);
+		 daemon_node_name(q->d, q->id), reason);
+	return reply(q, "refused", reason);
 }
 
 /*
@@ -214,81 +214,81 @@ static size_t refuse_circle(const struct request *q)
  * Poison-pill fencing, whether running or due at the next tick, needs no agent and is always safe.
  * As a side effect, record the request.
  */
-static bool may_wait(const struct request *q, enum qd_fence_answer answer)
+static bool may_wait(const struct request *q, enum qd_fence_status answer)
 {
-	const struct qd_member *m;
+	const struct qd_peer *m;
 
-	if (answer != QD_ASK_RUNS)
+	if (answer != QD_FENCE_STATUS_IN_PROGRESS)
 		return false;
-	m = &q->d->engine.state.member[q->id - 1];
+	m = &q->d->engine.state.peer[q->id - 1];
 	request_record(q);
-	return fence_awaited(&q->d->fence, q->id, daemon_now_ms()) || m->fencing_lun ||
-	       (m->fence_wanted && m->fence_wanted_lun);
+	return fence_awaited(&q->d->fence, q->id, daemon_now_ms()) || m->poison_pill_active ||
+	       (m->fence_wanted && m->poison_pill_wanted);
 }
 
 /* Return true if another node, the master or a bidder, is responsible for fencing node `id`. */
-static bool fenced_elsewhere(const struct qd_state *s, uint32_t id, enum qd_fence_answer answer)
+static bool fenced_elsewhere(const struct qd_state *s, uint32_t id, enum qd_fence_status answer)
 {
-	const struct qd_member *m = qd_has(s->p.nodes, id) ? &s->member[id - 1] : NULL;
+	const struct qd_peer *m = qd_has(s->params.nodes, id) ? &s->peer[id - 1] : NULL;
 
-	return answer == QD_ASK_MASTER_DOES ||
-	       (m && m->known && m->dead && s->role != QD_STATE_MASTER && !s->elect.bidding);
+	return answer == QD_FENCE_STATUS_MASTER_FENCES ||
+	       (m && m->block_valid && m->dead && s->role != QD_STATE_MASTER && !s->elect.bidding);
 }
 
 /* Return true if the daemon cannot fence the node, although the node's methods could. */
-static bool only_the_caller_can_fence(const struct request *q, enum qd_fence_answer answer)
+static bool only_the_caller_can_fence(const struct request *q, enum qd_fence_status answer)
 {
-	if (q->is->lun || !qd_config_fences_with_methods(&q->d->config, q->id))
+	if (q->command->poison_pill || !qd_config_fences_with_methods(&q->d->config, q->id))
 		return false;
 
 	/* The node has rejoined corosync without qdiskd, so it has no incarnation to evict. */
 	if (is_fenced(answer))
 		return qd_has(q->d->fence_returned, q->id);
-	return answer == QD_ASK_NOT_MASTER || answer == QD_ASK_NO_MASTER || answer == QD_ASK_UNSEEN;
+	return answer == QD_FENCE_STATUS_NOT_MASTER || answer == QD_FENCE_STATUS_NO_MASTER || answer == QD_FENCE_STATUS_UNSEEN;
 }
 
 /*
  * Let the caller run the node's methods, unless that would fence the node twice or without quorum.
  */
-static size_t reply_yours(const struct request *q, enum qd_fence_answer answer)
+static size_t reply_caller_fences(const struct request *q, enum qd_fence_status answer)
 {
 	const struct qd_state *s = &q->d->engine.state;
 
 	if (!is_fenced(answer) && fenced_elsewhere(s, q->id, answer))
 		return reply(q, "later", "another node is about to fence it");
 	if (!s->cs.connected || !s->cs.quorate)
-		return reply(q, "later", qd_fence_answer_text(QD_ASK_NO_QUORUM));
-	return reply(q, "yours", qd_fence_answer_text(answer));
+		return reply(q, "later", qd_fence_status_text(QD_FENCE_STATUS_NO_QUORUM));
+	return reply(q, "yours", qd_fence_status_text(answer));
 }
 
 static size_t on_fence(const struct request *q)
 {
 	struct qd_engine *engine = &q->d->engine;
-	enum qd_fence_answer answer = qd_fence_ask(&engine->state, q->id, q->is->lun);
-	char why[QD_NODE_NAME_LEN + 200];
+	enum qd_fence_status answer = qd_fence_check(&engine->state, q->id, q->command->poison_pill);
+	char reason[QD_NODE_NAME_LEN + 200];
 
 	if (reboot_evidence(q) != NOT_REBOOTED)
 		return reply_rebooted(q, reboot_evidence(q));
 	if (only_the_caller_can_fence(q, answer))
-		return reply_yours(q, answer);
+		return reply_caller_fences(q, answer);
 	if (is_fenced(answer) && qd_has(q->d->fence_returned, q->id))
 		return reply(q, "refused",
 			     "it was fenced, and has come back into corosync's membership "
 			     "without its qdiskd: it has no life on the LUN that could be fenced");
-	if (answer == QD_ASK_NOT_MASTER) {
-		(void)snprintf(why, sizeof(why), "%s; the master is %s",
-			       qd_fence_answer_text(answer),
+	if (answer == QD_FENCE_STATUS_NOT_MASTER) {
+		(void)snprintf(reason, sizeof(reason), "%s; the master is %s",
+			       qd_fence_status_text(answer),
 			       daemon_node_name(q->d, engine->state.master));
-		return reply(q, "refused", why);
+		return reply(q, "refused", reason);
 	}
-	if (answer == QD_ASK_MAY && q->is->begin) {
+	if (answer == QD_FENCE_STATUS_ALLOWED && q->command->begin) {
 		action_record(q);
-		qd_engine_fence(engine, q->id, q->is->lun);
-		answer = qd_fence_ask(&engine->state, q->id, q->is->lun);
+		qd_engine_fence(engine, q->id, q->command->poison_pill);
+		answer = qd_fence_check(&engine->state, q->id, q->command->poison_pill);
 	}
-	if (answer == QD_ASK_RUNS && !may_wait(q, answer))
-		return refuse_circle(q);
-	return reply(q, answer_word(answer), qd_fence_answer_text(answer));
+	if (answer == QD_FENCE_STATUS_IN_PROGRESS && !may_wait(q, answer))
+		return reject_circular(q);
+	return reply(q, answer_word(answer), qd_fence_status_text(answer));
 }
 
 /*
@@ -299,21 +299,21 @@ static size_t on_fence(const struct request *q)
 static size_t on_fence_join(const struct request *q)
 {
 	const struct qd_state *s = &q->d->engine.state;
-	enum qd_fence_answer answer = qd_fence_ask(s, q->id, false);
+	enum qd_fence_status answer = qd_fence_check(s, q->id, false);
 	bool waits = may_wait(q, answer);
 
 	if (reboot_evidence(q) != NOT_REBOOTED)
 		return reply_rebooted(q, reboot_evidence(q));
 	if (is_fenced(answer) && !qd_has(q->d->fence_returned, q->id))
-		return reply(q, "done", qd_fence_answer_text(answer));
+		return reply(q, "done", qd_fence_status_text(answer));
 	if (waits)
-		return reply(q, "runs", qd_fence_answer_text(answer));
+		return reply(q, "runs", qd_fence_status_text(answer));
 	if (fenced_elsewhere(s, q->id, answer)) {
 		request_record(q);
-		return reply(q, "elsewhere", qd_fence_answer_text(answer));
+		return reply(q, "elsewhere", qd_fence_status_text(answer));
 	}
 	if (!s->cs.connected || !s->cs.quorate)
-		return refuse(q, QD_ASK_NO_QUORUM);
+		return refuse(q, QD_FENCE_STATUS_NO_QUORUM);
 	return reply(q, "yours", "no fencing of it runs");
 }
 
@@ -322,29 +322,29 @@ static size_t on_fence_join(const struct request *q)
 static size_t on_fence_power(const struct request *q)
 {
 	const struct qd_state *s = &q->d->engine.state;
-	enum qd_fence_answer answer = qd_fence_ask(s, q->id, false);
+	enum qd_fence_status answer = qd_fence_check(s, q->id, false);
 
-	if (answer == QD_ASK_NO_SUCH_NODE)
+	if (answer == QD_FENCE_STATUS_NO_SUCH_NODE)
 		return refuse(q, answer);
-	if (answer == QD_ASK_MYSELF ||
-	    (s->member[q->id - 1].beating && qd_fence_still_beats(s, q->id)))
+	if (answer == QD_FENCE_STATUS_SELF ||
+	    (s->peer[q->id - 1].heartbeat_seen && qd_peer_may_be_running(s, q->id)))
 		return reply(q, "on", "it beats on the LUN");
-	if (answer == QD_ASK_DONE && !qd_has(q->d->fence_returned, q->id))
+	if (answer == QD_FENCE_STATUS_DONE && !qd_has(q->d->fence_returned, q->id))
 		return reply(q, "off", "it was fenced, and has not come back");
 	return reply(q, "unknown",
-		     answer == QD_ASK_LOCKED ? qd_fence_answer_text(answer)
+		     answer == QD_FENCE_STATUS_FABRIC_FENCED ? qd_fence_status_text(answer)
 					     : "it does not beat on the LUN, and was not fenced");
 }
 
 /* Reply with one line per node, in the format of a fence agent's "list" action. */
 static size_t on_fence_list(const struct request *q)
 {
-	const struct qd_facts *facts = &q->d->facts;
+	const struct qd_cs_config *cs_config = &q->d->cs_config;
 
 	q->text[0] = '\0';
-	for (uint32_t i = 0; i < facts->node_count; i++)
-		qd_text_add(q->text, q->size, "%s,%u\n", facts->node[i].name,
-			    facts->node[i].node_id);
+	for (uint32_t i = 0; i < cs_config->node_count; i++)
+		qd_text_add(q->text, q->size, "%s,%u\n", cs_config->node[i].name,
+			    cs_config->node[i].node_id);
 	return strlen(q->text);
 }
 
@@ -357,18 +357,18 @@ static size_t on_fence_list(const struct request *q)
  */
 static bool awaited(const struct qd_state *s, uint32_t id)
 {
-	const struct qd_member *m = &s->member[id - 1];
+	const struct qd_peer *m = &s->peer[id - 1];
 	const struct qd_block *b = &m->block;
 
-	if (id == s->p.node_id ||
-	    (qd_fence_ask(s, id, false) == QD_ASK_DONE &&
-	     (s->cs.quorate || qd_has(s->ring.met, id))) ||
+	if (id == s->params.node_id ||
+	    (qd_fence_check(s, id, false) == QD_FENCE_STATUS_DONE &&
+	     (s->cs.quorate || qd_has(s->membership.met, id))) ||
 	    (qd_has(s->cs.members, id) && !m->fence_attempts))
 		return false;
 	if (b->incarnation == 0)
-		return !s->lun_in_use;
+		return !s->disk_in_use;
 	return b->state != QD_STATE_NONE || (b->ext.flags & QD_EXT_VOTING) != 0 ||
-	       qd_has(s->outage.bound, id);
+	       qd_has(s->outage.promised_to, id);
 }
 
 /* Reply with the names of the nodes that this node is waiting for, one per line. */
@@ -377,7 +377,7 @@ static size_t on_fence_missing(const struct request *q)
 	const struct qd_state *s = &q->d->engine.state;
 
 	(void)snprintf(q->text, q->size, "ok\n");
-	for_each_node (id, s->p.nodes) {
+	for_each_node (id, s->params.nodes) {
 		if (awaited(s, id))
 			qd_text_add(q->text, q->size, "%s\n", daemon_node_name(q->d, id));
 	}
@@ -394,19 +394,19 @@ static void fenced_externally(const struct request *q)
 
 	fence_drop(&q->d->fence, q->id);
 	q->d->fencing[q->id - 1] = q->d->fencing_next[q->id - 1] = 0;
-	qd_engine_fenced(engine, q->id, engine->state.member[q->id - 1].block.incarnation,
-			 q->is->result);
-	ports_status_renew(q->d);
+	qd_engine_fenced(engine, q->id, engine->state.peer[q->id - 1].block.incarnation,
+			 q->command->result);
+	status_refresh(q->d);
 }
 
 /* Return the reason for which the node cannot be recorded as fenced, or NULL if it can. */
 static const char *peer_refusal(const struct request *q)
 {
-	if (!qd_has(q->d->engine.state.p.nodes, q->id))
-		return qd_fence_answer_text(QD_ASK_NO_SUCH_NODE);
+	if (!qd_has(q->d->engine.state.params.nodes, q->id))
+		return qd_fence_status_text(QD_FENCE_STATUS_NO_SUCH_NODE);
 	if (!peer_named(q))
 		return "this is the node itself";
-	return peer_named(q)->known ? NULL : qd_fence_answer_text(QD_ASK_UNSEEN);
+	return peer_named(q)->block_valid ? NULL : qd_fence_status_text(QD_FENCE_STATUS_UNSEEN);
 }
 
 /* fence_qdisk or fence_node has run an agent with success. */
@@ -424,8 +424,8 @@ static size_t on_fence_done(const struct request *q)
 
 	/* If the node runs on without its storage, the test of its devices puts that in the
 	 * status. */
-	if (q->is->result == QD_FENCE_LOCKED)
-		rehearse_soon(q->d, q->id);
+	if (q->command->result == QD_FENCE_FABRIC)
+		fence_monitor_test_soon(q->d, q->id);
 	return reply(q, "ok", "it counts as fenced");
 }
 
@@ -433,11 +433,11 @@ static size_t on_fence_done(const struct request *q)
 static size_t on_fence_ack(const struct request *q)
 {
 	const struct qd_state *s = &q->d->engine.state;
-	char why[QD_NODE_NAME_LEN + 200];
+	char reason[QD_NODE_NAME_LEN + 200];
 
 	if (peer_refusal(q))
 		return reply(q, "refused", peer_refusal(q));
-	if (qd_fence_still_beats(s, q->id))
+	if (qd_peer_may_be_running(s, q->id))
 		return reply(q, "refused",
 			     "its last heartbeat on the quorum disk is too recent, so it may be "
 			     "running");
@@ -446,10 +446,10 @@ static size_t on_fence_ack(const struct request *q)
 			q, "refused",
 			"corosync still lists it as a member, so it may be running; if it has just "
 			"failed, try again in a few seconds");
-	if (s->master && s->master != s->p.node_id) {
-		(void)snprintf(why, sizeof(why), "only the master's word counts; the master is %s",
+	if (s->master && s->master != s->params.node_id) {
+		(void)snprintf(reason, sizeof(reason), "only the master's word counts; the master is %s",
 			       daemon_node_name(q->d, s->master));
-		return reply(q, "refused", why);
+		return reply(q, "refused", reason);
 	}
 	log_line(LOG_NOTICE, "fence %s overridden by administrator intervention",
 		 daemon_node_name(q->d, q->id));
@@ -464,16 +464,16 @@ static size_t on_fence_tested(const struct request *q)
 	unsigned long outcome = strtoul(q->rest, &problem, 10);
 
 	if (!qd_has(q->d->params.nodes, q->id))
-		return refuse(q, QD_ASK_NO_SUCH_NODE);
+		return refuse(q, QD_FENCE_STATUS_NO_SUCH_NODE);
 	if (outcome != FENCE_SUCCEEDED && outcome != FENCE_FAILED && outcome != FENCE_REPORTED_OFF)
 		return reply(q, "refused", "this is not the outcome of a test");
 
 	/* The administrator has tested the file, which the daemon may not have loaded. A success
 	 * therefore only makes the daemon test its own configuration. */
-	if (outcome == FENCE_SUCCEEDED && q->d->rehearsal.why[q->id - 1][0] &&
-	    q->id != q->d->params.node_id && rehearse_soon(q->d, q->id))
+	if (outcome == FENCE_SUCCEEDED && q->d->fence_monitor.problem[q->id - 1][0] &&
+	    q->id != q->d->params.node_id && fence_monitor_test_soon(q->d, q->id))
 		return reply(q, "ok", "qdiskd repeats the test");
-	rehearse_told(q->d, q->id, (enum fence_outcome)outcome, problem + strspn(problem, " "));
+	fence_monitor_record(q->d, q->id, (enum fence_outcome)outcome, problem + strspn(problem, " "));
 	return reply(q, "ok", "it is in the status");
 }
 
@@ -481,12 +481,12 @@ static size_t on_fence_tested(const struct request *q)
 
 static size_t on_restart(const struct request *q)
 {
-	return pending_answer(q->d, q->is->begin, q->text, q->size);
+	return pending_reexec_reply(q->d, q->command->begin, q->text, q->size);
 }
 
 static size_t on_reload(const struct request *q)
 {
-	return reload_answer(q->d, q->is->begin, q->text, q->size);
+	return reload_reply(q->d, q->command->begin, q->text, q->size);
 }
 
 /*
@@ -498,7 +498,7 @@ static size_t on_maintenance_wait(const struct request *q)
 	const struct qd_state *s = &q->d->engine.state;
 
 	for_each_node (id, s->up) {
-		if (s->member[id - 1].block.ext.maintenance_order < s->maintenance.order)
+		if (s->peer[id - 1].block.ext.maintenance_order < s->maintenance.order)
 			return reply(q, "runs", daemon_node_name(q->d, id));
 	}
 	return reply(q, "done", "all nodes have read it");
@@ -508,9 +508,9 @@ static size_t on_maintenance_wait(const struct request *q)
 static size_t on_maintenance(const struct request *q)
 {
 	char *reason;
-	unsigned long seconds = strtoul(q->said, &reason, 10);
+	unsigned long seconds = strtoul(q->arguments, &reason, 10);
 
-	if (reason == q->said || seconds > QD_MAINTENANCE_MAX_S)
+	if (reason == q->arguments || seconds > QD_MAINTENANCE_MAX_S)
 		return reply(q, "refused", "at most 24 hours");
 	reason += strspn(reason, " ");
 	if (*reason)
@@ -524,44 +524,44 @@ static size_t on_maintenance(const struct request *q)
 
 /* ---- Dispatching ---- */
 
-size_t ports_on_request(void *arg, const char *text, bool root, char *ret_text, size_t size)
+size_t control_handle_request(void *arg, const char *text, bool root, char *ret_text, size_t size)
 {
 	static const struct word all[] = {
-		{ .word = "fence", .answer = on_fence, .begin = true },
-		{ .word = "fence-wait", .answer = on_fence },
-		{ .word = "fence-lun", .answer = on_fence, .begin = true, .lun = true },
-		{ .word = "fence-join", .answer = on_fence_join, .begin = true },
-		{ .word = "fence-incarnation", .answer = on_fence_incarnation },
-		{ .word = "fence-heartbeat", .answer = on_fence_heartbeat },
-		{ .word = "fence-power", .answer = on_fence_power },
-		{ .word = "fence-list", .answer = on_fence_list },
-		{ .word = "fence-missing", .answer = on_fence_missing },
-		{ .word = "fence-ack", .answer = on_fence_ack, .result = QD_FENCE_SUCCESS },
-		{ .word = "fence-done", .answer = on_fence_done, .result = QD_FENCE_SUCCESS },
-		{ .word = "fence-locked", .answer = on_fence_done, .result = QD_FENCE_LOCKED },
-		{ .word = "fence-tested", .answer = on_fence_tested },
-		{ .word = "restart", .answer = on_restart, .begin = true },
-		{ .word = "restart-wait", .answer = on_restart },
-		{ .word = "reload", .answer = on_reload, .begin = true },
-		{ .word = "reload-wait", .answer = on_reload },
-		{ .word = "maintenance", .answer = on_maintenance },
-		{ .word = "maintenance-wait", .answer = on_maintenance_wait },
+		{ .word = "fence", .handler = on_fence, .begin = true },
+		{ .word = "fence-wait", .handler = on_fence },
+		{ .word = "fence-lun", .handler = on_fence, .begin = true, .poison_pill = true },
+		{ .word = "fence-join", .handler = on_fence_join, .begin = true },
+		{ .word = "fence-incarnation", .handler = on_fence_incarnation },
+		{ .word = "fence-heartbeat", .handler = on_fence_heartbeat },
+		{ .word = "fence-power", .handler = on_fence_power },
+		{ .word = "fence-list", .handler = on_fence_list },
+		{ .word = "fence-missing", .handler = on_fence_missing },
+		{ .word = "fence-ack", .handler = on_fence_ack, .result = QD_FENCE_SUCCESS },
+		{ .word = "fence-done", .handler = on_fence_done, .result = QD_FENCE_SUCCESS },
+		{ .word = "fence-locked", .handler = on_fence_done, .result = QD_FENCE_FABRIC },
+		{ .word = "fence-tested", .handler = on_fence_tested },
+		{ .word = "restart", .handler = on_restart, .begin = true },
+		{ .word = "restart-wait", .handler = on_restart },
+		{ .word = "reload", .handler = on_reload, .begin = true },
+		{ .word = "reload-wait", .handler = on_reload },
+		{ .word = "maintenance", .handler = on_maintenance },
+		{ .word = "maintenance-wait", .handler = on_maintenance_wait },
 	};
 	const size_t size_of_word = strcspn(text, " ");
-	const char *said = text + size_of_word + (text[size_of_word] == ' ');
+	const char *arguments = text + size_of_word + (text[size_of_word] == ' ');
 
 	for (size_t i = 0; i < sizeof(all) / sizeof(all[0]); i++) {
 		struct request q = { .d = arg,
-				     .is = &all[i],
-				     .said = said,
-				     .id = node_named(arg, said),
-				     .rest = said + strcspn(said, " "),
+				     .command = &all[i],
+				     .arguments = arguments,
+				     .id = node_named(arg, arguments),
+				     .rest = arguments + strcspn(arguments, " "),
 				     .text = ret_text,
 				     .size = size };
 
 		if (strlen(all[i].word) == size_of_word &&
 		    strncmp(all[i].word, text, size_of_word) == 0)
-			return root ? all[i].answer(&q)
+			return root ? all[i].handler(&q)
 				    : reply(&q, "refused", "only root may ask for it");
 	}
 	return 0;

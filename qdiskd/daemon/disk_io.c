@@ -5,7 +5,7 @@
 #include "daemon.h"
 
 /* Consecutive successes that end a series of errors. Intermittent errors are thus logged once. */
-#define WELL_AFTER 64u
+#define HEALTHY_AFTER 64u
 
 static enum qd_io io_of(int result)
 {
@@ -14,15 +14,15 @@ static enum qd_io io_of(int result)
 
 /* ---- Logging ---- */
 
-static void failure_say(const struct daemon *d, bool write, int result, uint32_t bytes)
+static void failure_log(const struct daemon *d, bool write, int result, uint32_t bytes)
 {
 	const char *what = write ? "write" : "read";
 
 	if (result == -ENODATA && bytes)
 		log_line(LOG_ERR, "quorum disk %s fails: %s: ended after %u bytes, it has become smaller",
-			 d->lun.path, what, bytes);
+			 d->disk.path, what, bytes);
 	else /* ENODATA without any bytes means that the kernel has removed the device */
-		log_line(LOG_ERR, "quorum disk %s fails: %s: %s", d->lun.path, what,
+		log_line(LOG_ERR, "quorum disk %s fails: %s: %s", d->disk.path, what,
 			 device_error(result == -ENODATA ? ENXIO : -result));
 }
 
@@ -30,21 +30,21 @@ static void failure_say(const struct daemon *d, bool write, int result, uint32_t
  * Log the start and the end of a series of errors, rather than one line per cycle. A disk that has
  * shrunk is logged separately, because it causes other errors until the kernel learns its new size.
  */
-static void health(struct daemon *d, bool write, int result, uint32_t bytes)
+static void health_update(struct daemon *d, bool write, int result, uint32_t bytes)
 {
 	struct io_health *h = write ? &d->writes_health : &d->reads_health;
 
 	if (io_of(result) == QD_IO_ERROR) {
-		if (h->failures == 0 || h->well)
+		if (h->failures == 0 || h->successes)
 			h->since_ms = daemon_now_ms();
 		h->error = -result;
 		d->snapshot.counts.io_errors++;
 		if (h->failures++ == 0 || (result == -ENODATA && !h->shrunk))
-			failure_say(d, write, result, bytes);
+			failure_log(d, write, result, bytes);
 		h->shrunk |= result == -ENODATA;
-		h->well = 0;
-	} else if (io_of(result) == QD_IO_OK && h->failures && ++h->well == WELL_AFTER) {
-		log_line(LOG_NOTICE, "quorum disk %s works again: %s, %u had failed", d->lun.path,
+		h->successes = 0;
+	} else if (io_of(result) == QD_IO_OK && h->failures && ++h->successes == HEALTHY_AFTER) {
+		log_line(LOG_NOTICE, "quorum disk %s works again: %s, %u had failed", d->disk.path,
 			 write ? "write" : "read", h->failures);
 		*h = (struct io_health){ 0 };
 	}
@@ -56,7 +56,7 @@ static void health(struct daemon *d, bool write, int result, uint32_t bytes)
  * Report requests that could not be submitted. This runs from the main loop, because the engine
  * must not be called from within one of its own operations.
  */
-static void failures_tell(int fd, void *data)
+static void failures_report(int fd, void *data)
 {
 	struct daemon *d = data;
 	qd_mask slots = d->write_failed;
@@ -74,19 +74,19 @@ static void failures_tell(int fd, void *data)
 
 static void failure_queue(struct daemon *d, bool write, int result)
 {
-	health(d, write, result, 0);
+	health_update(d, write, result, 0);
 	if (!d->failure_queued)
-		loop_later(&d->loop, failures_tell, d);
+		loop_later(&d->loop, failures_report, d);
 	d->failure_queued = true;
 }
 
-void ports_read(void *ctx)
+void disk_io_read(void *ctx)
 {
 	struct daemon *d = ctx;
 	int rc;
 
-	if (d->look.found.found)
-		disk_look_take(d);
+	if (d->reopen.found.found)
+		disk_reopen_apply(d);
 	rc = aio_read_slots(d->aio);
 	if (rc == 0)
 		return;
@@ -95,7 +95,7 @@ void ports_read(void *ctx)
 	failure_queue(d, /* write */ false, rc);
 }
 
-void ports_write(void *ctx, uint32_t slot, const void *bytes, size_t size, bool durable)
+void disk_io_write(void *ctx, uint32_t slot, const void *bytes, size_t size, bool durable)
 {
 	struct daemon *d = ctx;
 	uint64_t offset = (uint64_t)slot * d->engine.slot_size;
@@ -117,13 +117,13 @@ static void on_io(void *arg, const struct aio_done *done)
 	struct daemon *d = arg;
 	enum qd_io io = io_of(done->result);
 
-	if (diary_done(d, done))
+	if (eventlog_done(d, done))
 		return;
 	if (done->kind != AIO_READ || io != QD_IO_OK)
-		health(d, done->kind != AIO_READ, done->result, done->bytes);
+		health_update(d, done->kind != AIO_READ, done->result, done->bytes);
 	if (done->kind == AIO_WRITE && io == QD_IO_OK) {
-		d->look.incarnation = d->engine.state.own.block.incarnation;
-		d->look.beat = d->engine.state.own.block.ext.beat;
+		d->reopen.incarnation = d->engine.state.own.block.incarnation;
+		d->reopen.heartbeat_seq = d->engine.state.own.block.ext.heartbeat_seq;
 	}
 	if (done->kind == AIO_READ)
 		qd_engine_read_done(&d->engine, io, io == QD_IO_OK ? aio_slots(d->aio) : NULL,
@@ -133,10 +133,10 @@ static void on_io(void *arg, const struct aio_done *done)
 				     done->latency_us);
 	/* A label mismatch counts as a read error, because this node must not write to the disk. */
 	if (done->kind == AIO_READ && io == QD_IO_OK)
-		health(d, /* write */ false, d->engine.label_io == QD_IO_STRANGER ? -ESTALE : 0, 0);
+		health_update(d, /* write */ false, d->engine.label_io == QD_IO_LABEL_MISMATCH ? -ESTALE : 0, 0);
 }
 
-void ports_on_aio(int fd, void *data)
+void disk_io_on_event(int fd, void *data)
 {
 	struct daemon *d = data;
 
@@ -144,7 +144,7 @@ void ports_on_aio(int fd, void *data)
 	(void)aio_reap(d->aio, on_io, d);
 }
 
-bool ports_io_ended(struct daemon *d, uint32_t limit_ms)
+bool disk_io_drain(struct daemon *d, uint32_t limit_ms)
 {
 	const uint64_t end_ms = daemon_now_ms() + limit_ms;
 

@@ -10,50 +10,50 @@
 
 /* ---- At startup ---- */
 
-int start_moved(struct daemon *d)
+int startup_check_migration(struct daemon *d)
 {
 	static struct node_slots now; /* large */
 	int rc;
 
 	/* A coordinated restart may use the reserved disk. It may also return to the old disk if
 	 * the change was reverted, because the new disk provides no vote without this node. */
-	if (d->restarted.why == RESTART_IN_STEP)
+	if (d->restarted.kind == RESTART_COORDINATED)
 		return EXIT_OK;
-	if (d->lun.label.reserved)
-		return start_refuse(d, EXIT_CONFIG, "nodes that run on another quorum disk are to move to this one, and have "
+	if (d->disk.label.reserved)
+		return startup_fail(d, EXIT_CONFIG, "nodes that run on another quorum disk are to move to this one, and have "
 				    "not yet; have them read their configuration again (qdisk-tool status tells for whom "
 				    "they wait), or, if none runs, label this one anew with mkqdisk -c");
-	rc = node_slots_read(d->lun.path, qd_label_capacity(&d->lun.label), &now);
+	rc = node_slots_read(d->disk.path, qd_label_capacity(&d->disk.label), &now);
 	if (rc != 0)
-		return start_refuse(d, EXIT_DEVICE, "cannot read the slots: %s", device_error(-rc));
+		return startup_fail(d, EXIT_DEVICE, "cannot read the slots: %s", device_error(-rc));
 	for (uint32_t i = 0; i < QD_NODE_MAX; i++) {
-		const struct qd_wish *next = &now.left_for[i];
+		const struct qd_restart_request *next = &now.restart_request[i];
 
-		if (memcmp(next->uuid, qd_no_uuid, QD_UUID_LEN) != 0 && memcmp(next->uuid, d->lun.label.uuid, QD_UUID_LEN) != 0)
-			return start_refuse(d, EXIT_CONFIG, "node %u (%s) has moved from this quorum disk to the one labelled "
+		if (memcmp(next->uuid, qd_no_uuid, QD_UUID_LEN) != 0 && memcmp(next->uuid, d->disk.label.uuid, QD_UUID_LEN) != 0)
+			return startup_fail(d, EXIT_CONFIG, "node %u (%s) has moved from this quorum disk to the one labelled "
 					    "'%s'; use that one, or label this one anew with mkqdisk -c",
 					    i + 1, now.slot[i].block.ext.node_name, next->label);
 	}
 	return EXIT_OK;
 }
 
-int start_claim(struct daemon *d)
+int startup_claim_disk(struct daemon *d)
 {
-	struct qd_label *label = &d->lun.label;
+	struct qd_label *label = &d->disk.label;
 
 	if (!label->has_ext || (label->cluster[0] && !label->reserved))
 		return EXIT_OK; /* already claimed, or a CMAN label without room for the name */
 	label->reserved = false;
-	(void)snprintf(label->cluster, sizeof(label->cluster), "%.*s", (int)sizeof(label->cluster) - 1, d->facts.cluster);
+	(void)snprintf(label->cluster, sizeof(label->cluster), "%.*s", (int)sizeof(label->cluster) - 1, d->cs_config.cluster);
 	return label_write(d);
 }
 
 /* ---- In qdiskd -n, on behalf of a running daemon ---- */
 
 /* The new disk must be unused, because old status blocks could be mistaken for running nodes. */
-int start_wish(struct daemon *d)
+int startup_prepare_migration(struct daemon *d)
 {
-	struct qd_label *label = &d->lun.label;
+	struct qd_label *label = &d->disk.label;
 	uint8_t identity[QD_UUID_LEN];
 	char now[DISCOVER_UUID_MAX];
 	uint64_t uuid[2] = { 0 };
@@ -61,9 +61,9 @@ int start_wish(struct daemon *d)
 
 	qd_label_identity(label, identity);
 	discover_uuid_text(identity, now);
-	moves = strcmp(now, d->options.leaves) != 0;
+	moves = strcmp(now, d->options.current_uuid) != 0;
 	if (moves && (!label->has_ext || label->cluster[0]))
-		return start_refuse(d, EXIT_CONFIG, "%s label it anew with mkqdisk -c",
+		return startup_fail(d, EXIT_CONFIG, "%s label it anew with mkqdisk -c",
 				    label->has_ext ? "has been a quorum disk; if other nodes run on it restart qdiskd here, else"
 						   : "was labelled by the Cluster Suite; to move to it");
 	if (moves && !label->reserved) {
@@ -73,19 +73,19 @@ int start_wish(struct daemon *d)
 	}
 	if (moves)
 		memcpy(uuid, label->uuid, sizeof(uuid));
-	start_say(d, "wish %" PRIx32 " %" PRIx64 " %" PRIx64 " %s", qd_wish_digest(label->uuid, start_device_name(d)),
+	startup_log(d, "wish %" PRIx32 " %" PRIx64 " %" PRIx64 " %s", qd_restart_request_digest(label->uuid, quorum_device_name(d)),
 		  uuid[0], uuid[1], moves ? label->name : "");
 	return EXIT_OK;
 }
 
-bool wish_hear(const char *said, struct qd_wish *ret)
+bool restart_request_parse(const char *output, struct qd_restart_request *ret)
 {
 	uint64_t uuid[2];
 	int at = 0;
 
-	if (sscanf(said, "wish %" SCNx32 " %" SCNx64 " %" SCNx64 " %n", &ret->digest, &uuid[0], &uuid[1], &at) != 3)
+	if (sscanf(output, "wish %" SCNx32 " %" SCNx64 " %" SCNx64 " %n", &ret->digest, &uuid[0], &uuid[1], &at) != 3)
 		return false;
 	memcpy(ret->uuid, uuid, sizeof(ret->uuid));
-	(void)snprintf(ret->label, sizeof(ret->label), "%s", said + at);
+	(void)snprintf(ret->label, sizeof(ret->label), "%s", output + at);
 	return true;
 }

@@ -15,14 +15,14 @@
 
 /* ---- Time and random numbers ---- */
 
-static void port_clock(void *ctx, uint64_t *ret_now_ms, uint64_t *ret_wall_s)
+static void op_clock(void *ctx, uint64_t *ret_now_ms, uint64_t *ret_wall_s)
 {
 	(void)ctx;
 	*ret_now_ms = daemon_now_ms();
 	*ret_wall_s = (uint64_t)time(NULL);
 }
 
-static uint64_t port_random(void *ctx)
+static uint64_t op_random(void *ctx)
 {
 	uint64_t value = 0;
 
@@ -34,7 +34,7 @@ static uint64_t port_random(void *ctx)
 	return value;
 }
 
-static void port_alarm(void *ctx, uint64_t at_ms)
+static void op_alarm(void *ctx, uint64_t at_ms)
 {
 	struct daemon *d = ctx;
 	struct itimerspec at = { .it_value = { .tv_sec = (time_t)(at_ms / 1000),
@@ -47,15 +47,15 @@ static void port_alarm(void *ctx, uint64_t at_ms)
 
 /* ---- Corosync ---- */
 
-static void port_corosync(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs)
+static void op_corosync(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs)
 {
 	struct daemon *d = ctx;
 
-	cs_look(d->cs, now_ms, &d->seen);
-	*ret_cs = d->seen;
+	cs_get_state(d->cs, now_ms, &d->cs_state);
+	*ret_cs = d->cs_state;
 }
 
-static void port_vote(void *ctx, uint64_t seq, struct qd_ring ring, bool cast,
+static void op_vote(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast,
 		      uint64_t good_until_ms)
 {
 	struct daemon *d = ctx;
@@ -64,7 +64,7 @@ static void port_vote(void *ctx, uint64_t seq, struct qd_ring ring, bool cast,
 					  .good_until_ms = good_until_ms });
 }
 
-static void port_unregister(void *ctx)
+static void op_unregister(void *ctx)
 {
 	struct daemon *d = ctx;
 
@@ -72,98 +72,98 @@ static void port_unregister(void *ctx)
 	cs_unregister(d->cs);
 }
 
-static void port_end_corosync(void *ctx)
+static void op_kill_local_corosync(void *ctx)
 {
 	struct daemon *d = ctx;
 
-	(void)cs_end(d->cs); /* fails if it was never connected, or cannot be signaled */
+	(void)cs_kill_local(d->cs); /* fails if it was never connected, or cannot be signaled */
 }
 
-static void port_kill(void *ctx, uint32_t node_id)
+static void op_kill_peer_corosync(void *ctx, uint32_t node_id)
 {
 	struct daemon *d = ctx;
 
-	cs_kill(d->cs, node_id, "evicted by qdiskd");
+	cs_kill_peer(d->cs, node_id, "evicted by qdiskd");
 }
 
-static void port_say(void *ctx, struct qd_words words)
+static void op_send_liveness(void *ctx, struct qd_liveness_msg message)
 {
 	struct daemon *d = ctx;
 
-	cs_say(d->cs, d->params.node_id, &words);
+	cs_send_liveness(d->cs, d->params.node_id, &message);
 }
 
 static void on_corosync(int fd, void *data)
 {
 	struct daemon *d = data;
-	struct cs_news news;
+	struct cs_updates updates;
 
 	(void)fd;
 	cs_event_clear(d->cs);
-	qd_engine_ring(&d->engine);
+	qd_engine_corosync_changed(&d->engine);
 	snapshot_corosync(d);
 	if (d->snapshot.node_count) /* 0 while a new configuration awaits its first cycle */
-		ports_status_show(d);
-	cs_news(d->cs, &news);
-	if (news.error_changes != d->cs_errors) {
-		d->cs_errors = news.error_changes;
-		log_line(LOG_ERR, "corosync: %s", news.error);
+		status_publish(d);
+	cs_updates(d->cs, &updates);
+	if (updates.error_changes != d->cs_errors) {
+		d->cs_errors = updates.error_changes;
+		log_line(LOG_ERR, "corosync: %s", updates.error);
 	}
-	if (news.facts_changes != d->facts_changes) {
-		d->facts_changes = news.facts_changes;
-		reload_facts(d);
+	if (updates.config_changes != d->cs_config_changes) {
+		d->cs_config_changes = updates.config_changes;
+		reload_cs_config(d);
 	}
 }
 
 /* ---- Log messages, status and exit ---- */
 
-static void port_note(void *ctx, const struct qd_note *note)
+static void op_log_message(void *ctx, const struct qd_logmsg *msg)
 {
-	const char *event = events_note(ctx, note);
-	uint32_t node = events_node(ctx, note);
+	const char *event = events_classify(ctx, msg);
+	uint32_t node = events_node(ctx, msg);
 	struct daemon *d = ctx;
-	bool hidden = fence_words_hide(&d->fence_words, note, daemon_now_ms() / 1000);
+	bool hidden = fence_log_limit_hides(&d->fence_log_limit, msg, daemon_now_ms() / 1000);
 	char text[EVENT_TEXT_LEN];
 
-	(void)qd_note_format(note, text, sizeof(text));
+	(void)qd_logmsg_format(msg, text, sizeof(text));
 	/* A suppressed message is not an event, or it would flood the event log and the hooks. */
-	events_report(ctx, hidden ? LOG_DEBUG : qd_note_level(note), hidden ? NULL : event, node,
-		      text, events_detail(note));
+	events_report(ctx, hidden ? LOG_DEBUG : qd_logmsg_level(msg), hidden ? NULL : event, node,
+		      text, events_detail(msg));
 }
 
-static void port_publish(void *ctx, const struct qd_state *state, uint64_t now_ms, uint64_t wall_s)
+static void op_publish(void *ctx, const struct qd_state *state, uint64_t now_ms, uint64_t wall_s)
 {
 	snapshot_take(ctx, state, now_ms, wall_s);
-	ports_status_show(ctx);
-	ports_fence_watch(ctx, state, wall_s);
-	missing_look(ctx, state, now_ms);
-	events_look(ctx, state);
+	status_publish(ctx);
+	fencing_track_peers(ctx, state, wall_s);
+	cluster_monitor_check(ctx, state, now_ms);
+	events_check_corosync(ctx, state);
 }
 
-static void port_self_fence(void *ctx, enum qd_self_fence reason)
+static void op_self_fence(void *ctx, enum qd_self_fence reason)
 {
 	self_fence_now(ctx, reason);
 }
 
-static void port_exit(void *ctx, int status)
+static void op_exit(void *ctx, int status)
 {
 	struct daemon *d = ctx;
 
 	if (status != EXIT_OK) /* a clean stop has already withdrawn the vote */
 		cs_unregister(d->cs);
-	if (qd_vote_outlives(&d->engine.state)) {
+	if (qd_vote_outlives_daemon(&d->engine.state)) {
 		/* Corosync may still count the vote, and no daemon will be left to withdraw it. */
 		log_line(LOG_CRIT, "corosync %s and may still count the quorum device, ending it",
-			 d->seen.stalled ? "does not answer" : "has a vote on its way");
-		(void)cs_end(d->cs);
+			 d->cs_state.stalled ? "does not answer" : "has a vote on its way");
+		(void)cs_kill_local(d->cs);
 	}
-	ports_watchdog_leave(d);
+	daemon_watchdog_release(d);
 	daemon_exit(d, status);
 }
 
 /* ---- Opening and closing ---- */
 
-void ports_status_file(struct daemon *d)
+void daemon_status_file_open(struct daemon *d)
 {
 	int rc;
 
@@ -184,8 +184,8 @@ static uint32_t slot_count(qd_mask nodes)
 
 static int parts_open(struct daemon *d)
 {
-	struct cs_lun lun = { .uuid = { 0 } };
-	const struct qd_device *dev = &d->lun.device;
+	struct cs_disk disk = { .uuid = { 0 } };
+	const struct qd_device *dev = &d->disk.device;
 	int rc;
 
 	d->status_file.fd = -1;
@@ -195,41 +195,41 @@ static int parts_open(struct daemon *d)
 	if (rc == 0)
 		rc = runner_open(&d->runner, QD_HEURISTICSDIR);
 	if (rc == 0)
-		rc = fence_open(&d->fence, &d->runner, ports_on_fenced, ports_on_fence_note, d);
+		rc = fence_open(&d->fence, &d->runner, fencing_on_result, fencing_on_message, d);
 	if (rc == 0)
 		rc = status_open(CONTROL_SOCKET, STATUS_CONTROL, &d->control);
 	/* Capabilities are per thread, so drop them before a second thread exists. */
 	if (rc == 0)
 		rc = privileges_drop();
-	memcpy(lun.uuid, d->lun.label.uuid, sizeof(lun.uuid));
-	(void)snprintf(lun.label, sizeof(lun.label), "%s", d->lun.label.name);
+	memcpy(disk.uuid, d->disk.label.uuid, sizeof(disk.uuid));
+	(void)snprintf(disk.label, sizeof(disk.label), "%s", d->disk.label.name);
 	if (rc == 0)
-		rc = cs_start(start_device_name(d), d->params.t.interval_ms,
-			      d->restarted.handed_on.cast_ms ? d->restarted.handed_on.ring
-							     : (struct qd_ring){ 0 },
-			      &lun, &d->cs);
+		rc = cs_start(quorum_device_name(d), d->params.timings.interval_ms,
+			      d->restarted.inherited.cast_ms ? d->restarted.inherited.ring
+							     : (struct qd_ring_id){ 0 },
+			      &disk, &d->cs);
 	if (rc != 0)
 		return rc;
 	fence_configure(&d->fence, &d->config, d->params.node_id);
-	rehearse_anew(d);
-	ports_status_file(d);
+	fence_monitor_reset(d);
+	daemon_status_file_open(d);
 	return 0;
 }
 
 static int parts_watch(struct daemon *d)
 {
-	int rc = loop_add(&d->loop, aio_fd(d->aio), LOOP_FIRST | LOOP_EVENT, ports_on_aio, d);
+	int rc = loop_add(&d->loop, aio_fd(d->aio), LOOP_FIRST | LOOP_EVENT, disk_io_on_event, d);
 
 	if (rc == 0)
 		rc = loop_add(&d->loop, cs_fd(d->cs), LOOP_FIRST, on_corosync, d);
 	if (rc == 0)
-		rc = loop_add(&d->loop, runner_fd(&d->runner), LOOP_LAST, ports_on_runner, d);
+		rc = loop_add(&d->loop, runner_fd(&d->runner), LOOP_LAST, daemon_on_runner, d);
 	if (rc == 0)
-		rc = loop_add(&d->loop, fence_fd(&d->fence), LOOP_LAST, ports_on_fence, d);
+		rc = loop_add(&d->loop, fence_fd(&d->fence), LOOP_LAST, fencing_on_event, d);
 	return rc;
 }
 
-int ports_open(struct daemon *d)
+int engine_ops_open(struct daemon *d)
 {
 	int rc = parts_open(d);
 
@@ -237,44 +237,44 @@ int ports_open(struct daemon *d)
 		rc = parts_watch(d);
 	if (rc != 0)
 		return rc;
-	d->ports = (struct qd_ports){
-		.ctx = d, .clock = port_clock, .random = port_random, .read = ports_read,
-		.write = ports_write, .corosync = port_corosync, .vote = port_vote,
-		.unregister = port_unregister, .end_corosync = port_end_corosync, .kill = port_kill, .fence = ports_fence,
-		.score = ports_score, .pet = ports_pet, .say = port_say, .self_fence = port_self_fence, .exit = port_exit,
-		.note = port_note, .alarm = port_alarm, .publish = port_publish,
+	d->ops = (struct qd_engine_ops){
+		.ctx = d, .clock = op_clock, .random = op_random, .read = disk_io_read,
+		.write = disk_io_write, .corosync = op_corosync, .vote = op_vote,
+		.unregister = op_unregister, .kill_local_corosync = op_kill_local_corosync, .kill_peer_corosync = op_kill_peer_corosync, .fence = fencing_request,
+		.score = heuristics_score, .pet = daemon_watchdog_pet, .send_liveness = op_send_liveness, .self_fence = op_self_fence, .exit = op_exit,
+		.log_message = op_log_message, .alarm = op_alarm, .publish = op_publish,
 	};
 	d->start_ms = daemon_now_ms();
 	qd_score_init(&d->score, &d->config, &d->params, d->start_ms);
-	qd_engine_init(&d->engine, &d->ports, &d->params, &d->lun.label, d->lun.device.sector_size,
+	qd_engine_init(&d->engine, &d->ops, &d->params, &d->disk.label, d->disk.device.sector_size,
 		       slot_count(d->params.nodes));
-	d->engine.state.booted = instance_first(RUN_DIR "/has-run");
+	d->engine.state.booted = instance_first_since_boot(RUN_DIR "/has-run");
 	pacemaker_watch_begin(d);
 	unfence_begin(d);
 	restart_inherit(d);
 	snapshot_take(d, &d->engine.state, d->start_ms, (uint64_t)time(NULL));
 	events_begin(d, "started", "qdiskd " QD_VERSION " has started");
-	return ports_status_begin(d);
+	return status_threads_start(d);
 }
 
-bool ports_idle(const struct daemon *d)
+bool daemon_io_idle(const struct daemon *d)
 {
 	return qd_engine_idle(&d->engine) && aio_busy(d->aio) == 0;
 }
 
 /* The read buffer has a fixed size, so reading more slots needs a new AIO context. */
-int ports_grow(struct daemon *d, qd_mask nodes)
+int disk_io_grow(struct daemon *d, qd_mask nodes)
 {
-	const struct qd_device *dev = &d->lun.device;
+	const struct qd_device *dev = &d->disk.device;
 	struct aio *more;
 	int rc;
 
 	if (slot_count(nodes) <= d->engine.slot_count)
 		return 0;
-	assert(ports_idle(d));
+	assert(daemon_io_idle(d));
 	rc = aio_open(dev->fd, slot_count(nodes), dev->slot_size, dev->sector_size, &more);
 	if (rc == 0) {
-		rc = loop_add(&d->loop, aio_fd(more), LOOP_FIRST | LOOP_EVENT, ports_on_aio, d);
+		rc = loop_add(&d->loop, aio_fd(more), LOOP_FIRST | LOOP_EVENT, disk_io_on_event, d);
 		if (rc != 0)
 			(void)aio_close(more);
 	}
@@ -288,7 +288,7 @@ int ports_grow(struct daemon *d, qd_mask nodes)
 	return 0;
 }
 
-void ports_close(struct daemon *d)
+void engine_ops_close(struct daemon *d)
 {
 	/* The threads still answer clients that are connected. tool_ask() relies on this order. */
 	(void)unlink(STATUS_SOCKET);
@@ -296,7 +296,7 @@ void ports_close(struct daemon *d)
 	status_file_close(&d->status_file);
 	fence_close(&d->fence);
 	runner_close(&d->runner);
-	if (d->look.finder.pid)
-		(void)finder_end(&d->look.finder);
+	if (d->reopen.helper.pid)
+		(void)reopen_helper_kill(&d->reopen.helper);
 	(void)aio_close(d->aio); /* this does not wait for I/O that is still in flight */
 }

@@ -13,42 +13,42 @@
 #include "daemon.h"
 #include "disk/discover.h"
 
-#define AGAIN_MS 2000u /* delay before a failed write is retried */
+#define RETRY_MS 2000u /* delay before a failed write is retried */
 
 /* ---- Startup ---- */
 
 /* Find the newest event, and load the sector that holds it so that its events are preserved. */
-static void newest_find(struct daemon *d, const uint8_t *area)
+static void find_newest(struct daemon *d, const uint8_t *area)
 {
-	const uint32_t size = d->lun.device.sector_size;
-	struct diary *y = &d->diary;
-	struct qd_diary_event e;
+	const uint32_t size = d->disk.device.sector_size;
+	struct eventlog_writer *writer = &d->eventlog;
+	struct qd_eventlog_event e;
 
-	for (uint32_t i = 0; i < QD_DIARY_EVENTS; i++) {
-		if (qd_event_decode(area + (size_t)i * QD_EVENT_BYTES, d->lun.label.uuid,
+	for (uint32_t i = 0; i < QD_EVENTLOG_EVENTS; i++) {
+		if (qd_event_decode(area + (size_t)i * QD_EVENT_BYTES, d->disk.label.uuid,
 				    d->params.node_id, &e) == QD_EVENT_OK &&
-		    e.number > y->number)
-			y->number = e.number;
+		    e.number > writer->number)
+			writer->number = e.number;
 	}
-	memcpy(y->sector, area + (size_t)y->number % QD_DIARY_EVENTS * QD_EVENT_BYTES / size * size,
+	memcpy(writer->sector, area + (size_t)writer->number % QD_EVENTLOG_EVENTS * QD_EVENT_BYTES / size * size,
 	       size);
 }
 
-void diary_open(struct daemon *d)
+void eventlog_open(struct daemon *d)
 {
-	const uint64_t offset = qd_diary_offset(d->params.node_id);
-	uint8_t *area = malloc(QD_DIARY_BYTES);
+	const uint64_t offset = qd_eventlog_offset(d->params.node_id);
+	uint8_t *area = malloc(QD_EVENTLOG_BYTES);
 	int rc = area ? 0 : -ENOMEM;
 
-	if (rc == 0 && !qd_diary_fits(d->lun.device.size, &d->lun.label))
+	if (rc == 0 && !qd_eventlog_fits(d->disk.device.size, &d->disk.label))
 		goto out;
 	if (rc == 0)
-		rc = discover_read(d->lun.path, offset, area, QD_DIARY_BYTES);
+		rc = discover_read(d->disk.path, offset, area, QD_EVENTLOG_BYTES);
 	if (rc == 0) {
-		newest_find(d, area);
-		d->diary.offset = offset;
+		find_newest(d, area);
+		d->eventlog.offset = offset;
 	} else {
-		start_say(d, "%s: the diary cannot be read, and is not kept: %s", d->lun.path, device_error(-rc));
+		startup_log(d, "%s: the diary cannot be read, and is not kept: %s", d->disk.path, device_error(-rc));
 	}
 out:
 	free(area);
@@ -56,9 +56,9 @@ out:
 
 /* ---- Writing ---- */
 
-static uint32_t place_of(uint32_t number)
+static uint32_t offset_of(uint32_t number)
 {
-	return number % QD_DIARY_EVENTS * QD_EVENT_BYTES;
+	return number % QD_EVENTLOG_EVENTS * QD_EVENT_BYTES;
 }
 
 /*
@@ -75,67 +75,67 @@ static bool may_write(const struct daemon *d)
 /* Write the oldest queued event, and as many later ones as belong in the same sector. */
 static void write_next(struct daemon *d)
 {
-	const uint32_t size = d->lun.device.sector_size;
-	struct diary *y = &d->diary;
-	uint32_t number = y->number + 1 - y->count, sector = place_of(number) / size;
+	const uint32_t size = d->disk.device.sector_size;
+	struct eventlog_writer *writer = &d->eventlog;
+	uint32_t number = writer->number + 1 - writer->count, sector = offset_of(number) / size;
 
-	if (y->count == 0 || y->writing || !may_write(d))
+	if (writer->count == 0 || writer->writing || !may_write(d))
 		return;
-	if (place_of(number) % size == 0)
-		memset(y->sector, 0, size);
-	for (; y->writing < y->count && place_of(number) / size == sector; number++, y->writing++)
-		memcpy(y->sector + place_of(number) % size, y->queue[number % DIARY_QUEUE],
+	if (offset_of(number) % size == 0)
+		memset(writer->sector, 0, size);
+	for (; writer->writing < writer->count && offset_of(number) / size == sector; number++, writer->writing++)
+		memcpy(writer->sector + offset_of(number) % size, writer->queue[number % EVENTLOG_QUEUE],
 		       QD_EVENT_BYTES);
-	if (aio_evict(d->aio, y->offset + (uint64_t)sector * size, y->sector, size, AIO_CACHED) ==
+	if (aio_evict(d->aio, writer->offset + (uint64_t)sector * size, writer->sector, size, AIO_CACHED) ==
 	    0)
 		return;
-	y->writing = 0;
-	y->again_ms = daemon_now_ms() + AGAIN_MS;
+	writer->writing = 0;
+	writer->retry_ms = daemon_now_ms() + RETRY_MS;
 }
 
-bool diary_done(struct daemon *d, const struct aio_done *done)
+bool eventlog_done(struct daemon *d, const struct aio_done *done)
 {
-	struct diary *y = &d->diary;
+	struct eventlog_writer *writer = &d->eventlog;
 
-	if (done->kind != AIO_EVICT || done->offset < QD_DIARY_OFFSET)
+	if (done->kind != AIO_EVICT || done->offset < QD_EVENTLOG_OFFSET)
 		return false;
 	if (done->result == 0) {
-		y->count -= y->writing;
-		y->failed = false;
+		writer->count -= writer->writing;
+		writer->failed = false;
 	} else {
-		if (!y->failed && done->result != -EAGAIN)
+		if (!writer->failed && done->result != -EAGAIN)
 			log_line(LOG_WARNING, "the diary on the quorum disk cannot be written: %s",
 				 device_error(-done->result));
-		y->failed |= done->result != -EAGAIN;
-		y->again_ms = daemon_now_ms() + AGAIN_MS;
+		writer->failed |= done->result != -EAGAIN;
+		writer->retry_ms = daemon_now_ms() + RETRY_MS;
 	}
-	y->writing = 0;
+	writer->writing = 0;
 	if (done->result == 0)
 		write_next(d);
 	return true;
 }
 
-void diary_tick(struct daemon *d)
+void eventlog_tick(struct daemon *d)
 {
-	if (d->diary.count && !d->diary.writing && daemon_now_ms() >= d->diary.again_ms)
+	if (d->eventlog.count && !d->eventlog.writing && daemon_now_ms() >= d->eventlog.retry_ms)
 		write_next(d);
 }
 
-void diary_put(struct daemon *d, struct qd_diary_event *event)
+void eventlog_put(struct daemon *d, struct qd_eventlog_event *event)
 {
-	struct diary *y = &d->diary;
+	struct eventlog_writer *writer = &d->eventlog;
 
-	if (y->offset == 0)
+	if (writer->offset == 0)
 		return;
-	if (y->count == DIARY_QUEUE) {
-		y->lost = y->lost < UINT16_MAX ? (uint16_t)(y->lost + 1) : UINT16_MAX;
+	if (writer->count == EVENTLOG_QUEUE) {
+		writer->lost = writer->lost < UINT16_MAX ? (uint16_t)(writer->lost + 1) : UINT16_MAX;
 		return;
 	}
-	event->number = ++y->number;
-	event->lost = y->lost;
-	y->lost = 0;
-	qd_event_encode(event, d->lun.label.uuid, y->queue[event->number % DIARY_QUEUE]);
-	y->count++;
-	if (daemon_now_ms() >= y->again_ms)
+	event->number = ++writer->number;
+	event->lost = writer->lost;
+	writer->lost = 0;
+	qd_event_encode(event, d->disk.label.uuid, writer->queue[event->number % EVENTLOG_QUEUE]);
+	writer->count++;
+	if (daemon_now_ms() >= writer->retry_ms)
 		write_next(d);
 }

@@ -13,7 +13,7 @@
 #include "daemon.h"
 
 #define HOOKS_DEADLINE_MS 60000u
-#define NOBODY		  3 /* exit status of the HOOKS script if there are no hooks */
+#define NO_HOOKS		  3 /* exit status of the HOOKS script if there are no hooks */
 
 /* Run each hook for at most ten seconds. Skip hooks that a user other than root could modify. */
 #define HOOKS                                                                                      \
@@ -34,13 +34,13 @@ static_assert(sizeof(HOOKS) < RUNNER_SHELL_MAX - 100, "the runner puts a line be
 /* ---- Counting ---- */
 
 /* Return an event name if the vote has changed between cast and withdrawn, and NULL otherwise. */
-static const char *vote_note(struct daemon *d, enum qd_vote vote)
+static const char *vote_event(struct daemon *d, enum qd_vote vote)
 {
-	if (vote == QD_VOTE_CASTS && !d->events.votes) {
+	if (vote == QD_VOTE_CAST && !d->events.votes) {
 		d->events.votes = true;
 		return "vote-back";
 	}
-	if (vote != QD_VOTE_CASTS_0 || !d->events.votes)
+	if (vote != QD_VOTE_WITHDRAWN || !d->events.votes)
 		return NULL;
 	d->events.votes = false;
 	d->snapshot.counts.votes_lost++;
@@ -48,7 +48,7 @@ static const char *vote_note(struct daemon *d, enum qd_vote vote)
 }
 
 /* Count late I/O. It counts as harmless if the vote was not withdrawn while it was in flight. */
-static const char *late_note(struct daemon *d, bool back)
+static const char *late_io_event(struct daemon *d, bool back)
 {
 	struct status_counts *c = &d->snapshot.counts;
 
@@ -62,15 +62,15 @@ static const char *late_note(struct daemon *d, bool back)
 }
 
 /* Distinguish a disk outage, which all other members report too, from a local loss of the disk. */
-static const char *lost_note(const struct daemon *d)
+static const char *disk_lost_event(const struct daemon *d)
 {
-	qd_mask others = d->seen.members & ~qd_bit(d->params.node_id);
+	qd_mask others = d->cs_state.members & ~qd_bit(d->params.node_id);
 
-	return others && (others & ~d->seen.lun_dead) == 0 ? "disk-lost-for-all" : "disk-lost";
+	return others && (others & ~d->cs_state.disk_failed) == 0 ? "disk-lost-for-all" : "disk-lost";
 }
 
 /* Return an event name only for a change. The first connection is not "corosync-back". */
-static const char *corosync_note(struct daemon *d, bool back)
+static const char *corosync_event(struct daemon *d, bool back)
 {
 	bool lost = d->events.corosync_lost;
 
@@ -78,50 +78,50 @@ static const char *corosync_note(struct daemon *d, bool back)
 	return lost == !back ? NULL : back ? "corosync-back" : "corosync-lost";
 }
 
-const char *events_note(struct daemon *d, const struct qd_note *note)
+const char *events_classify(struct daemon *d, const struct qd_logmsg *msg)
 {
 	struct status_counts *c = &d->snapshot.counts;
 
-	if (note->id == QD_NOTE_VOTE)
-		return vote_note(d, (enum qd_vote)note->a);
-	if (note->id == QD_NOTE_IO_OUT || note->id == QD_NOTE_IO_BACK)
-		return late_note(d, note->id == QD_NOTE_IO_BACK);
-	if (note->id == QD_NOTE_SILENCE)
-		return lost_note(d);
-	if (note->id == QD_NOTE_COROSYNC_GONE || note->id == QD_NOTE_COROSYNC_STALLED ||
-	    note->id == QD_NOTE_COROSYNC_BACK)
-		return corosync_note(d, note->id == QD_NOTE_COROSYNC_BACK);
-	if (note->id == QD_NOTE_MASTER || note->id == QD_NOTE_TAKEOVER || note->id == QD_NOTE_MASTER_IS)
+	if (msg->id == QD_LOGMSG_VOTE)
+		return vote_event(d, (enum qd_vote)msg->a);
+	if (msg->id == QD_LOGMSG_IO_IN_FLIGHT || msg->id == QD_LOGMSG_IO_RECOVERED)
+		return late_io_event(d, msg->id == QD_LOGMSG_IO_RECOVERED);
+	if (msg->id == QD_LOGMSG_HEARTBEAT_OVERDUE)
+		return disk_lost_event(d);
+	if (msg->id == QD_LOGMSG_COROSYNC_GONE || msg->id == QD_LOGMSG_COROSYNC_STALLED ||
+	    msg->id == QD_LOGMSG_COROSYNC_BACK)
+		return corosync_event(d, msg->id == QD_LOGMSG_COROSYNC_BACK);
+	if (msg->id == QD_LOGMSG_MASTER || msg->id == QD_LOGMSG_TAKEOVER || msg->id == QD_LOGMSG_MASTER_IS)
 		c->masters++;
-	else if (note->id == QD_NOTE_FENCE_OK || note->id == QD_NOTE_FENCE_LOCKED)
+	else if (msg->id == QD_LOGMSG_FENCE_OK || msg->id == QD_LOGMSG_FENCE_FABRIC)
 		c->fenced++;
-	else if (note->id == QD_NOTE_FENCE_FAILED)
+	else if (msg->id == QD_LOGMSG_FENCE_FAILED)
 		c->fencings_failed++;
-	else if (note->id == QD_NOTE_FENCE_UNDEFINED || note->id == QD_NOTE_FENCE_UNARMED)
+	else if (msg->id == QD_LOGMSG_FENCE_UNDEFINED || msg->id == QD_LOGMSG_FENCE_UNARMED)
 		c->fencings_impossible++;
-	return qd_note_event(note);
+	return qd_logmsg_event(msg);
 }
 
-uint32_t events_node(const struct daemon *d, const struct qd_note *note)
+uint32_t events_node(const struct daemon *d, const struct qd_logmsg *msg)
 {
-	bool mine = note->id == QD_NOTE_VOTE || note->id == QD_NOTE_MASTER ||
-		    note->id == QD_NOTE_TAKEOVER || note->node == 0;
+	bool local = msg->id == QD_LOGMSG_VOTE || msg->id == QD_LOGMSG_MASTER ||
+		    msg->id == QD_LOGMSG_TAKEOVER || msg->node == 0;
 
-	return mine ? d->params.node_id : note->node;
+	return local ? d->params.node_id : msg->node;
 }
 
-struct qd_event_detail events_detail(const struct qd_note *note)
+struct qd_event_detail events_detail(const struct qd_logmsg *msg)
 {
 	struct qd_event_detail detail = { 0 };
 
-	if (note->id == QD_NOTE_VOTE)
-		detail.reason = QD_EVENT_REASON(note->b);
-	else if (note->id == QD_NOTE_SILENCE)
-		detail.reason = QD_EVENT_REASON(QD_WHY_SILENCE);
-	else if (note->id == QD_NOTE_OUTAGE)
-		detail.reason = QD_EVENT_REASON(QD_WHY_OUTAGE);
-	else if (note->id == QD_NOTE_NODE_DEAD || note->id == QD_NOTE_PATH_DEAD)
-		detail.age_ms = note->a < UINT32_MAX ? (uint32_t)note->a : UINT32_MAX;
+	if (msg->id == QD_LOGMSG_VOTE)
+		detail.reason = QD_EVENT_REASON(msg->b);
+	else if (msg->id == QD_LOGMSG_HEARTBEAT_OVERDUE)
+		detail.reason = QD_EVENT_REASON(QD_REASON_HEARTBEAT_OVERDUE);
+	else if (msg->id == QD_LOGMSG_OUTAGE)
+		detail.reason = QD_EVENT_REASON(QD_REASON_OUTAGE);
+	else if (msg->id == QD_LOGMSG_NODE_DEAD || msg->id == QD_LOGMSG_PATH_TIMEOUT)
+		detail.age_ms = msg->a < UINT32_MAX ? (uint32_t)msg->a : UINT32_MAX;
 	return detail;
 }
 
@@ -135,7 +135,7 @@ static void on_hooks(void *arg, const struct runner_result *r)
 	struct events *e = &d->events;
 
 	e->running = false;
-	e->hooks = r->end == RUNNER_EXITED && r->code == NOBODY ? HOOKS_NONE : HOOKS_SOME;
+	e->hooks = r->end == RUNNER_EXITED && r->code == NO_HOOKS ? HOOKS_NONE : HOOKS_SOME;
 	if (r->end == RUNNER_TIMED_OUT)
 		log_line(LOG_WARNING, "events: the hooks have not ended within %u s, killed",
 			 HOOKS_DEADLINE_MS / 1000);
@@ -169,7 +169,7 @@ static void hooks_start(struct daemon *d)
 	(void)snprintf(name, sizeof(name), "QDISK_EVENT=%s", next->name);
 	(void)snprintf(node, sizeof(node), "QDISK_NODE_ID=%u", next->node);
 	(void)snprintf(node_name, sizeof(node_name), "QDISK_NODE=%s", daemon_node_name(d, next->node));
-	(void)snprintf(cluster, sizeof(cluster), "QDISK_CLUSTER=%s", d->facts.cluster);
+	(void)snprintf(cluster, sizeof(cluster), "QDISK_CLUSTER=%s", d->cs_config.cluster);
 	(void)snprintf(message, sizeof(message), "QDISK_MESSAGE=%s", next->text);
 	(void)snprintf(at, sizeof(at), "QDISK_TIME=%llu", (unsigned long long)next->wall_s);
 	(void)snprintf(lost, sizeof(lost), "QDISK_LOST=%u", e->lost);
@@ -181,7 +181,7 @@ static void hooks_start(struct daemon *d)
 	e->count--;
 }
 
-static void hooks_tell(struct daemon *d, const char *name, uint32_t node, const char *text)
+static void hooks_enqueue(struct daemon *d, const char *name, uint32_t node, const char *text)
 {
 	struct events *e = &d->events;
 	struct event *last = &e->queue[(e->first + e->count) % EVENTS_MAX];
@@ -208,32 +208,32 @@ static void hooks_tell(struct daemon *d, const char *name, uint32_t node, const 
  * A reader needs that to merge the events of nodes whose clocks differ. Small offsets are left out,
  * because the time in a status block is in whole seconds and may be one interval old.
  */
-static void clock_compare(const struct daemon *d, uint64_t now_ms, struct qd_diary_event *e)
+static void clock_compare(const struct daemon *d, uint64_t now_ms, struct qd_eventlog_event *e)
 {
 	const struct qd_state *s = &d->engine.state;
-	qd_mask others = s->up & ~qd_bit(s->p.node_id);
+	qd_mask others = s->up & ~qd_bit(s->params.node_id);
 	uint32_t id = qd_has(others, s->master) ? s->master : qd_lowest(others);
-	const struct qd_member *m = id ? &s->member[id - 1] : NULL;
+	const struct qd_peer *m = id ? &s->peer[id - 1] : NULL;
 	int64_t ahead_ms;
 
-	if (!m || !m->known)
+	if (!m || !m->block_valid)
 		return;
-	ahead_ms = (int64_t)(e->wall_ms - (now_ms - m->beat_ms)) - (int64_t)m->block.wall_s * 1000;
+	ahead_ms = (int64_t)(e->wall_ms - (now_ms - m->last_heartbeat_ms)) - (int64_t)m->block.wall_s * 1000;
 	e->clock_node = (uint8_t)id;
-	if (ahead_ms < -1000 || ahead_ms > 2000 + (int64_t)s->p.t.interval_ms)
+	if (ahead_ms < -1000 || ahead_ms > 2000 + (int64_t)s->params.timings.interval_ms)
 		e->ahead_s = (int32_t)(ahead_ms / 1000);
 }
 
-static void diary_tell(struct daemon *d, int level, const char *name, uint32_t node,
+static void record_on_disk(struct daemon *d, int level, const char *name, uint32_t node,
 		       const char *text, struct qd_event_detail detail)
 {
 	const struct qd_state *s = &d->engine.state;
-	struct qd_diary_event e = {
-		.writer = (uint8_t)s->p.node_id,
+	struct qd_eventlog_event e = {
+		.writer = (uint8_t)s->params.node_id,
 		.node = (uint8_t)node,
 		.level = (uint8_t)level,
-		.score = (uint16_t)s->fitness.score,
-		.score_max = (uint16_t)s->fitness.score_max,
+		.score = (uint16_t)s->ranking.score,
+		.score_max = (uint16_t)s->ranking.score_max,
 		.state = (uint8_t)s->role,
 		.master = (uint8_t)s->master,
 		.read_us = d->engine.read_us,
@@ -252,20 +252,20 @@ static void diary_tell(struct daemon *d, int level, const char *name, uint32_t n
 	clock_compare(d, daemon_now_ms(), &e);
 	(void)snprintf(e.name, sizeof(e.name), "%s", name);
 	(void)snprintf(e.text, sizeof(e.text), "%s", text);
-	diary_put(d, &e);
+	eventlog_put(d, &e);
 }
 
 /* ---- Reporting to all destinations ---- */
 
-static void note_down(struct daemon *d, int level, const char *name, uint32_t node,
+static void record_event(struct daemon *d, int level, const char *name, uint32_t node,
 		      const char *text, struct qd_event_detail detail)
 {
 	log_event(level, name, name ? daemon_node_name(d, node) : "", text);
 	if (name)
-		diary_tell(d, level, name, node, text, detail);
+		record_on_disk(d, level, name, node, text, detail);
 }
 
-void events_tell(struct daemon *d, int level, const char *name, uint32_t node, const char *text)
+void event_emit(struct daemon *d, int level, const char *name, uint32_t node, const char *text)
 {
 	events_report(d, level, name, node, text, (struct qd_event_detail){ 0 });
 }
@@ -273,9 +273,9 @@ void events_tell(struct daemon *d, int level, const char *name, uint32_t node, c
 void events_report(struct daemon *d, int level, const char *name, uint32_t node, const char *text,
 		   struct qd_event_detail detail)
 {
-	note_down(d, level, name, node, text, detail);
+	record_event(d, level, name, node, text, detail);
 	if (name)
-		hooks_tell(d, name, node, text);
+		hooks_enqueue(d, name, node, text);
 }
 
 void events_begin(struct daemon *d, const char *name, const char *text)
@@ -283,46 +283,46 @@ void events_begin(struct daemon *d, const char *name, const char *text)
 	struct events *e = &d->events;
 	bool waits = e->hooks != HOOKS_SOME && e->count;
 
-	note_down(d, LOG_INFO, name, d->params.node_id, text, (struct qd_event_detail){ 0 });
+	record_event(d, LOG_INFO, name, d->params.node_id, text, (struct qd_event_detail){ 0 });
 	/* A queued event will find the hooks, too, so a burst of reloads starts few shells. */
 	if (waits)
 		return;
 	if (e->hooks == HOOKS_NONE)
 		e->hooks = HOOKS_UNKNOWN;
-	hooks_tell(d, name, d->params.node_id, text);
+	hooks_enqueue(d, name, d->params.node_id, text);
 }
 
-void events_end(struct daemon *d, enum qd_self_fence reason)
+void events_self_fence(struct daemon *d, enum qd_self_fence reason)
 {
 	char text[EVENT_TEXT_LEN];
 
 	(void)snprintf(text, sizeof(text), "%s - REBOOTING", qd_self_fence_text(reason));
-	note_down(d, LOG_EMERG, "ended-itself", d->params.node_id, text,
+	record_event(d, LOG_EMERG, "ended-itself", d->params.node_id, text,
 		  (struct qd_event_detail){ .reason = QD_EVENT_REASON(reason) });
 }
 
-static void ring_tell(struct daemon *d, qd_mask members)
+static void report_membership(struct daemon *d, qd_mask members)
 {
 	char text[EVENT_TEXT_LEN] = "corosync's ring has the nodes";
 
 	for_each_node(id, members)
 		qd_text_add(text, sizeof(text), " %s", daemon_node_name(d, id));
-	events_tell(d, LOG_INFO, "ring", d->params.node_id, text);
+	event_emit(d, LOG_INFO, "ring", d->params.node_id, text);
 }
 
-void events_look(struct daemon *d, const struct qd_state *state)
+void events_check_corosync(struct daemon *d, const struct qd_state *state)
 {
 	const struct qd_corosync *cs = &state->cs;
 	struct events *e = &d->events;
 
-	if (!cs->connected || cs->in_sync)
+	if (!cs->connected || cs->syncing)
 		return;
 	if (cs->members != e->members)
-		ring_tell(d, cs->members);
+		report_membership(d, cs->members);
 	if (cs->quorate && !e->quorate)
-		events_tell(d, LOG_INFO, "quorum-back", d->params.node_id, "this node is quorate");
+		event_emit(d, LOG_INFO, "quorum-back", d->params.node_id, "this node is quorate");
 	else if (!cs->quorate && e->quorate)
-		events_tell(d, LOG_WARNING, "quorum-lost", d->params.node_id, "this node is no longer quorate");
+		event_emit(d, LOG_WARNING, "quorum-lost", d->params.node_id, "this node is no longer quorate");
 	e->members = cs->members;
 	e->quorate = cs->quorate;
 }

@@ -2,8 +2,8 @@
  * Report events to the log, to the event log on the quorum disk, and to hooks. All functions run in
  * the main thread, and only eventlog_open() blocks.
  */
-#ifndef DAEMON_EVENTS_H
-#define DAEMON_EVENTS_H
+#ifndef QD_DAEMON_EVENTS_H
+#define QD_DAEMON_EVENTS_H
 
 #include "disk/aio.h"
 #include "qd_protocol.h"
@@ -40,19 +40,19 @@ struct events {
 };
 
 /** Number of events that can wait to be written to the quorum disk. */
-#define DIARY_QUEUE 64u
+#define EVENTLOG_QUEUE 64u
 
 /** The writer of this node's event log (eventlog.c). */
-struct diary {
+struct eventlog_writer {
 	uint64_t offset; /* of the event log on the quorum disk, in bytes; 0 if none is kept */
 	uint32_t number; /* sequence number of the newest event */
 	/* The newest `count` events are queued. The oldest `writing` of those are in flight. */
 	uint32_t count, writing;
 	uint16_t lost;	   /* events dropped since the last one that was queued */
 	bool failed;	   /* the current series of write errors has been logged */
-	uint64_t again_ms; /* after an error, the earliest time for the next write */
+	uint64_t retry_ms; /* after an error, the earliest time for the next write */
 	uint8_t sector[QD_SECTOR_MAX];		    /* the sector that was written last */
-	uint8_t queue[DIARY_QUEUE][QD_EVENT_BYTES]; /* encoded, at [number % EVENTLOG_QUEUE] */
+	uint8_t queue[EVENTLOG_QUEUE][QD_EVENT_BYTES]; /* encoded, at [number % EVENTLOG_QUEUE] */
 };
 
 /**
@@ -60,10 +60,10 @@ struct diary {
  *
  * @return the static name of the event, or NULL if the message is not an event
  */
-const char *events_note(struct daemon *d, const struct qd_note *note);
+const char *events_classify(struct daemon *d, const struct qd_logmsg *msg);
 
 /** Return the ID of the node that a log message of the protocol is about. */
-uint32_t events_node(const struct daemon *d, const struct qd_note *note);
+uint32_t events_node(const struct daemon *d, const struct qd_logmsg *msg);
 
 /**
  * Report an event to the log, the event log and the hooks.
@@ -73,21 +73,21 @@ uint32_t events_node(const struct daemon *d, const struct qd_note *note);
  * @param node   ID of the node that the event is about
  * @param text   the message; it is copied
  */
-void events_tell(struct daemon *d, int level, const char *name, uint32_t node, const char *text);
+void event_emit(struct daemon *d, int level, const char *name, uint32_t node, const char *text);
 
 /** Report the event of a start or a reload, and find out again whether any hooks exist. */
 void events_begin(struct daemon *d, const char *name, const char *text);
 
 /** Report that this node is about to self-fence. No hook is run, because there is no time. */
-void events_end(struct daemon *d, enum qd_self_fence reason);
+void events_self_fence(struct daemon *d, enum qd_self_fence reason);
 
 /** Report changes of corosync's membership and of quorum. Call this after each cycle. */
-void events_look(struct daemon *d, const struct qd_state *state);
+void events_check_corosync(struct daemon *d, const struct qd_state *state);
 
 /** Return the reason code and heartbeat age that the event log records for a protocol message. */
-struct qd_event_detail events_detail(const struct qd_note *note);
+struct qd_event_detail events_detail(const struct qd_logmsg *msg);
 
-/** Report an event as events_tell() does, and store `detail` with it in the event log. */
+/** Report an event as event_emit() does, and store `detail` with it in the event log. */
 void events_report(struct daemon *d, int level, const char *name, uint32_t node, const char *text,
 		   struct qd_event_detail detail);
 
@@ -95,15 +95,15 @@ void events_report(struct daemon *d, int level, const char *name, uint32_t node,
  * Read this node's event log at startup, to continue after its newest event. If the disk has no
  * room for an event log, or the read fails, later events are not written to the disk.
  */
-void diary_open(struct daemon *d);
+void eventlog_open(struct daemon *d);
 
 /** Assign the next sequence number to `event`, queue a copy, and start a write if possible. */
-void diary_put(struct daemon *d, struct qd_diary_event *event);
+void eventlog_put(struct daemon *d, struct qd_eventlog_event *event);
 
 /** Handle a completed I/O request. Return false if it was not a write of the event log. */
-bool diary_done(struct daemon *d, const struct aio_done *done);
+bool eventlog_done(struct daemon *d, const struct aio_done *done);
 
 /** Write queued events that could not be written earlier. Call this at each tick. */
-void diary_tick(struct daemon *d);
+void eventlog_tick(struct daemon *d);
 
 #endif

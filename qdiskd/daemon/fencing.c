@@ -11,9 +11,9 @@
 
 const char *daemon_node_name(const struct daemon *d, uint32_t id)
 {
-	for (uint32_t i = 0; i < d->facts.node_count; i++) {
-		if (d->facts.node[i].node_id == id)
-			return d->facts.node[i].name;
+	for (uint32_t i = 0; i < d->cs_config.node_count; i++) {
+		if (d->cs_config.node[i].node_id == id)
+			return d->cs_config.node[i].name;
 	}
 	return "";
 }
@@ -30,7 +30,7 @@ static bool leaves_off(const struct daemon *d, uint32_t node_id, uint64_t incarn
 static void fencing_start(struct daemon *d, uint32_t node_id, uint64_t incarnation)
 {
 	const struct fence_seen seen = { .name = daemon_node_name(d, node_id),
-					 .since_s = d->beats.beat_s[node_id - 1],
+					 .since_s = d->heartbeats.heartbeat_s[node_id - 1],
 					 .leave_off = leaves_off(d, node_id, incarnation) };
 
 	d->fencing[node_id - 1] = incarnation;
@@ -38,11 +38,11 @@ static void fencing_start(struct daemon *d, uint32_t node_id, uint64_t incarnati
 		log_line(LOG_ERR, "fencing node %u could not be started", node_id);
 }
 
-void ports_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
+void fencing_request(void *ctx, uint32_t node_id, uint64_t incarnation)
 {
 	struct daemon *d = ctx;
 
-	rehearse_stop(d);
+	fence_monitor_stop(d);
 	if (!fence_busy(&d->fence, node_id)) {
 		fencing_start(d, node_id, incarnation);
 		return;
@@ -54,10 +54,10 @@ void ports_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 	d->fencing_next[node_id - 1] = incarnation;
 }
 
-void ports_on_fenced(void *arg, uint32_t node_id, enum qd_fence_result result)
+void fencing_on_result(void *arg, uint32_t node_id, enum qd_fence_result result)
 {
 	struct daemon *d = arg;
-	const struct qd_member *m = &d->engine.state.member[node_id - 1];
+	const struct qd_peer *m = &d->engine.state.peer[node_id - 1];
 	const uint64_t fenced = d->fencing[node_id - 1], next = d->fencing_next[node_id - 1];
 
 	d->fencing_next[node_id - 1] = 0;
@@ -65,20 +65,20 @@ void ports_on_fenced(void *arg, uint32_t node_id, enum qd_fence_result result)
 		fencing_start(d, node_id, next);
 	else if (fenced != 0)
 		qd_engine_fenced(&d->engine, node_id, fenced, result);
-	ports_status_renew(d);
+	status_refresh(d);
 }
 
-void ports_on_fence_note(void *arg, enum fence_note kind, const char *text)
+void fencing_on_message(void *arg, enum fence_msg kind, const char *text)
 {
 	const struct daemon *d = arg;
 
-	log_line(fence_words_quiet(&d->fence_words)			? LOG_DEBUG
-		 : kind == FENCE_NOTE_WHY || kind == FENCE_NOTE_PROBLEM ? LOG_WARNING
+	log_line(fence_log_limit_hides_agents(&d->fence_log_limit)			? LOG_DEBUG
+		 : kind == FENCE_MSG_REASON || kind == FENCE_MSG_PROBLEM ? LOG_WARNING
 									: LOG_NOTICE,
 		 "%s", text);
 }
 
-void ports_on_fence(int fd, void *data)
+void fencing_on_event(int fd, void *data)
 {
 	struct daemon *d = data;
 
@@ -87,25 +87,25 @@ void ports_on_fence(int fd, void *data)
 }
 
 /* Return true if the peer's slot still holds the incarnation that was fenced. */
-static bool fenced_still(const struct qd_member *m)
+static bool fenced_still(const struct qd_peer *m)
 {
-	return m->known && ((m->fenced && m->fenced_incarnation == m->block.incarnation) ||
-			    m->locked_incarnation == m->block.incarnation);
+	return m->block_valid && ((m->fenced && m->fenced_incarnation == m->block.incarnation) ||
+			    m->fabric_fenced_incarnation == m->block.incarnation);
 }
 
-bool ports_fence_just_booted(const struct qd_member *m)
+bool fencing_peer_just_booted(const struct qd_peer *m)
 {
 	return (m->block.ext.flags & QD_EXT_BOOTED) && m->block.state != QD_STATE_EVICTED &&
-	       m->block.ext.beat * m->block.ext.interval_ms < JUST_BOOTED_MS;
+	       m->block.ext.heartbeat_seq * m->block.ext.interval_ms < JUST_BOOTED_MS;
 }
 
 /* Forget Pacemaker's request once it has been met, or once a later incarnation may have started
  * resources. From then on, a boot proves nothing about what Pacemaker wants fenced. */
-static void request_expire(struct daemon *d, uint32_t id, const struct qd_member *m)
+static void request_expire(struct daemon *d, uint32_t id, const struct qd_peer *m)
 {
 	uint64_t *requested = &d->fence_requested[id - 1];
 
-	if (*requested == m->block.incarnation ? fenced_still(m) : !ports_fence_just_booted(m))
+	if (*requested == m->block.incarnation ? fenced_still(m) : !fencing_peer_just_booted(m))
 		*requested = 0;
 }
 
@@ -113,9 +113,9 @@ static void request_expire(struct daemon *d, uint32_t id, const struct qd_member
  * Track a node that is being fenced or has been fenced. Drop an operation whose incarnation has
  * been replaced, and notice if a fenced node leaves and then rejoins corosync's membership.
  */
-static void fenced_watch(struct daemon *d, uint32_t id, const struct qd_member *m, bool member)
+static void fenced_watch(struct daemon *d, uint32_t id, const struct qd_peer *m, bool member)
 {
-	if (fence_busy(&d->fence, id) && m->known && m->block.incarnation != d->fencing[id - 1])
+	if (fence_busy(&d->fence, id) && m->block_valid && m->block.incarnation != d->fencing[id - 1])
 		fence_drop(&d->fence, id);
 	if (!fenced_still(m))
 		d->fence_left &= ~qd_bit(id), d->fence_returned &= ~qd_bit(id);
@@ -125,19 +125,19 @@ static void fenced_watch(struct daemon *d, uint32_t id, const struct qd_member *
 		d->fence_returned |= qd_bit(id);
 }
 
-void ports_fence_watch(struct daemon *d, const struct qd_state *state, uint64_t wall_s)
+void fencing_track_peers(struct daemon *d, const struct qd_state *state, uint64_t wall_s)
 {
-	for_each_node(id, state->p.nodes & ~qd_bit(state->p.node_id)) {
-		const struct qd_member *m = &state->member[id - 1];
+	for_each_node(id, state->params.nodes & ~qd_bit(state->params.node_id)) {
+		const struct qd_peer *m = &state->peer[id - 1];
 		/* During a disk outage, the peer may have been fenced and have rebooted since its
 		 * last heartbeat. Use its last sign of life over corosync if that is newer. */
-		bool by_ring = (state->outage.goes_on || qd_has(state->outage.bound, id)) && m->ring_ms > m->beat_ms;
+		bool by_corosync = (state->outage.active || qd_has(state->outage.promised_to, id)) && m->last_traffic_ms > m->last_heartbeat_ms;
 
-		fence_beat(&d->beats, id, by_ring ? m->ring_ms : m->beating ? m->beat_ms : 0);
+		fence_heartbeats_record(&d->heartbeats, id, by_corosync ? m->last_traffic_ms : m->heartbeat_seen ? m->last_heartbeat_ms : 0);
 		request_expire(d, id, m);
-		if (m->fenced || m->locked_incarnation || d->fencing[id - 1] ||
+		if (m->fenced || m->fabric_fenced_incarnation || d->fencing[id - 1] ||
 		    qd_has(d->fence_left, id))
 			fenced_watch(d, id, m, qd_has(state->cs.members, id));
 	}
-	fence_beats_looked(&d->beats, wall_s);
+	fence_heartbeats_read_done(&d->heartbeats, wall_s);
 }

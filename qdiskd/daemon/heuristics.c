@@ -64,15 +64,15 @@ static void heuristic_start(struct daemon *d, uint32_t index, uint64_t now_ms)
 	(void)qd_score_ended(&d->score, index, QD_RUN_FAILED, now_ms);
 }
 
-void ports_heuristics(struct daemon *d, const struct qd_config *next)
+void heuristics_replace(struct daemon *d, const struct qd_config *next)
 {
 	for (uint32_t i = 0; i < d->score.count; i++)
 		runner_cancel(&d->runner, i);
-	qd_score_change(&d->score, &d->config, next, &d->params, d->engine.state.fitness.enough,
+	qd_score_change(&d->score, &d->config, next, &d->params, d->engine.state.ranking.score_sufficient,
 			daemon_now_ms());
 }
 
-void ports_tick(struct daemon *d)
+void heuristics_tick(struct daemon *d)
 {
 	uint64_t now_ms = daemon_now_ms();
 	int due;
@@ -81,14 +81,14 @@ void ports_tick(struct daemon *d)
 		heuristic_start(d, (uint32_t)due, now_ms);
 }
 
-void ports_score(void *ctx, uint32_t *ret_score, uint32_t *ret_max)
+void heuristics_score(void *ctx, uint32_t *ret_score, uint32_t *ret_max)
 {
 	struct daemon *d = ctx;
 
 	qd_score_sum(&d->score, ret_score, ret_max);
 }
 
-void ports_on_runner(int fd, void *data)
+void daemon_on_runner(int fd, void *data)
 {
 	struct daemon *d = data;
 

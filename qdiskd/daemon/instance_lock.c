@@ -95,7 +95,7 @@ static void instance_hand_over(void)
 }
 
 /* This relies on /run being empty after a boot. */
-bool instance_first(const char *file)
+bool instance_first_since_boot(const char *file)
 {
 	int fd = open(file, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 
@@ -116,13 +116,13 @@ int instance_lock(struct daemon *d)
 	start_fd = file_open(RUN_DIR "/start.lock");
 	if (start_fd >= 0)
 		(void)flock(start_fd, LOCK_EX);
-	error = lock_take(&d->lun.lock_fd);
+	error = lock_take(&d->disk.lock_fd);
 	if (start_fd >= 0)
 		(void)close(start_fd);
 	if (error == 0)
 		return EXIT_OK;
 	if (error != -EWOULDBLOCK) {
-		start_say(d, LOCK ": %s", strerror(-error));
+		startup_log(d, LOCK ": %s", strerror(-error));
 		return EXIT_DEVICE;
 	}
 	puts("QDisk services already running");
@@ -131,18 +131,18 @@ int instance_lock(struct daemon *d)
 	exit(EXIT_OK);
 }
 
-void instance_name(const struct daemon *d)
+void instance_write_pid(const struct daemon *d)
 {
 	char text[16];
 	int n = snprintf(text, sizeof(text), "%d\n", (int)getpid());
 
 	/* Without the process ID, a later start cannot tell that this daemon has died. */
-	if (ftruncate(d->lun.lock_fd, 0) != 0 || pwrite(d->lun.lock_fd, text, (size_t)n, 0) != n)
+	if (ftruncate(d->disk.lock_fd, 0) != 0 || pwrite(d->disk.lock_fd, text, (size_t)n, 0) != n)
 		log_line(LOG_WARNING, "lock file in " RUN_DIR ": %m");
 }
 
 void instance_unlock(const struct daemon *d)
 {
 	/* Unlock explicitly, because the kernel keeps the descriptor open while I/O hangs. */
-	(void)flock(d->lun.lock_fd, LOCK_UN);
+	(void)flock(d->disk.lock_fd, LOCK_UN);
 }

@@ -4,15 +4,15 @@
  *
  * The functions perform no I/O. Times are in seconds of CLOCK_BOOTTIME unless stated otherwise.
  */
-#ifndef QD_LOG_BACKOFF_H
-#define QD_LOG_BACKOFF_H
+#ifndef QD_DAEMON_LOG_BACKOFF_H
+#define QD_DAEMON_LOG_BACKOFF_H
 
 #include "qd_format.h"
 #include "qd_logmsg.h"
 
 /** The rate limit of one message. All zero is the initial state. */
 struct log_backoff {
-	uint64_t told_s, pause_s; /* when it was last logged; the pause since then, or 0 */
+	uint64_t logged_s, pause_s; /* when it was last logged; the pause since then, or 0 */
 };
 
 /**
@@ -28,25 +28,25 @@ bool log_backoff_due(struct log_backoff *b, uint64_t at_s);
 uint64_t retry_pause_ms(uint32_t failures, uint32_t first_ms, uint32_t max_ms);
 
 /** The rate limits for messages about repeated fencing attempts. All zero is the initial state. */
-struct fence_words {
+struct fence_log_limit {
 	qd_mask running;	/* nodes that are being fenced */
 	qd_mask quiet; /* those among them whose current attempt is not logged */
-	struct log_backoff told[QD_NODE_MAX]; /* at [node ID - 1] */
+	struct log_backoff backoff[QD_NODE_MAX]; /* at [node ID - 1] */
 };
 
 /**
  * Return true if a log message of the protocol should be suppressed. Pass every message to this
  * function, because it also tracks the start and end of fencing attempts.
  */
-bool fence_words_hide(struct fence_words *w, const struct qd_note *note, uint64_t at_s);
+bool fence_log_limit_hides(struct fence_log_limit *w, const struct qd_logmsg *msg, uint64_t at_s);
 
 /**
  * Return true if the output of fence agents should be suppressed. That output cannot be attributed
  * to a node, so it is suppressed only if all running attempts are.
  */
-static inline bool fence_words_quiet(const struct fence_words *words)
+static inline bool fence_log_limit_hides_agents(const struct fence_log_limit *limit)
 {
-	return words->running && (words->running & ~words->quiet) == 0;
+	return limit->running && (limit->running & ~limit->quiet) == 0;
 }
 
 #endif

@@ -9,32 +9,32 @@
 
 /* How long each problem must persist before it is logged. */
 #define ABSENT_MS 30000u /* longer than a start takes */
-#define DEAD_MS	  60000u /* longer than a path failover takes */
+#define UNAVAILABLE_MS	  60000u /* longer than a path failover takes */
 #define DIFFER_MS 10000u /* longer than a reload on all nodes takes */
-#define AGAIN_MS  3600000u
+#define REPEAT_MS  3600000u
 
 /*
  * Track a condition, which holds at present if `now` is true. Return true if it should be logged:
  * once it has persisted for `limit_ms`, and then once an hour.
  */
-static bool lasts(struct lasting *l, bool now, uint32_t limit_ms, uint64_t now_ms)
+static bool should_log(struct persistent_condition *l, bool now, uint32_t limit_ms, uint64_t now_ms)
 {
 	if (!now)
-		*l = (struct lasting){ 0 };
+		*l = (struct persistent_condition){ 0 };
 	else if (!l->since_ms)
 		l->since_ms = now_ms;
-	if (!now || now_ms - l->since_ms < limit_ms || (l->said_ms && now_ms - l->said_ms < AGAIN_MS))
+	if (!now || now_ms - l->since_ms < limit_ms || (l->logged_ms && now_ms - l->logged_ms < REPEAT_MS))
 		return false;
-	l->said_ms = now_ms;
+	l->logged_ms = now_ms;
 	return true;
 }
 
 /* Return the members that are not up on the disk. Only the master does, to avoid duplicates. */
 static qd_mask absent_members(const struct qd_state *state)
 {
-	if (state->role != QD_STATE_MASTER || !state->cs.connected || state->cs.in_sync)
+	if (state->role != QD_STATE_MASTER || !state->cs.connected || state->cs.syncing)
 		return 0;
-	return state->cs.members & state->p.nodes & ~state->up & ~qd_bit(state->p.node_id);
+	return state->cs.members & state->params.nodes & ~state->up & ~qd_bit(state->params.node_id);
 }
 
 /* ---- Nodes whose settings differ ---- */
@@ -53,69 +53,69 @@ static const char *const value_name[] = {
 
 static struct cs_values values_of(const struct qd_params *p)
 {
-	struct cs_values v = { { p->token_ms, p->votes, p->expected, p->t.interval_ms, p->t.tko,
-				 p->t.tko_up, p->t.upgrade_wait, p->t.master_wait,
-				 (uint32_t)p->path_ms, p->v_ms, p->y_ms, p->min_score,
+	struct cs_values v = { { p->token_ms, p->votes, p->expected, p->timings.interval_ms, p->timings.tko,
+				 p->timings.tko_up, p->timings.upgrade_wait, p->timings.master_wait,
+				 (uint32_t)p->path_timeout_ms, p->device_timeout_ms, p->sync_timeout_ms, p->min_score,
 				 p->heuristic_count, p->master_wins, p->reboot, p->allow_kill, p->without_disk,
-				 p->fencing, p->fence_lun } };
+				 p->fencing, p->poison_pill } };
 
 	for (unsigned i = 0; i < VALUES; i++)
 		v.value[i]++;
 	return v;
 }
 
-void values_differ(const struct cs_values told[QD_NODE_MAX], uint32_t me, char *text, size_t size)
+void values_differ(const struct cs_values reported[QD_NODE_MAX], uint32_t self_id, char *text, size_t size)
 {
 	text[0] = '\0';
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++) {
 		for (unsigned i = 0; i < VALUES; i++) {
-			const uint32_t mine = told[me - 1].value[i], its = told[id - 1].value[i];
+			const uint32_t local = reported[self_id - 1].value[i], remote = reported[id - 1].value[i];
 
-			if (mine && its && its != mine)
+			if (local && remote && remote != local)
 				qd_text_add(text, size, "%s%s %u here, %u on node %u",
-					    text[0] ? "; " : "", value_name[i], mine - 1, its - 1,
+					    text[0] ? "; " : "", value_name[i], local - 1, remote - 1,
 					    id);
 		}
 	}
 }
 
-static void values_look(struct daemon *d, uint64_t now_ms)
+static void values_check(struct daemon *d, uint64_t now_ms)
 {
-	const struct cs_values mine = values_of(&d->params);
-	struct cs_values told[QD_NODE_MAX];
+	const struct cs_values local = values_of(&d->params);
+	struct cs_values reported[QD_NODE_MAX];
 	char text[sizeof(d->snapshot.differs)] = "";
 	bool same;
 
-	cs_values(d->cs, d->params.node_id, &mine, told);
-	values_differ(told, d->params.node_id, text, sizeof(text));
+	cs_values(d->cs, d->params.node_id, &local, reported);
+	values_differ(reported, d->params.node_id, text, sizeof(text));
 	same = strcmp(text, d->snapshot.differs) == 0;
 	memcpy(d->snapshot.differs, text, sizeof(text));
-	if (lasts(&d->differs, text[0] && same, DIFFER_MS, now_ms))
+	if (should_log(&d->differs, text[0] && same, DIFFER_MS, now_ms))
 		log_line(LOG_WARNING, "the nodes run with different values: %s", text);
 }
 
-void missing_look(struct daemon *d, const struct qd_state *state, uint64_t now_ms)
+void cluster_monitor_check(struct daemon *d, const struct qd_state *state, uint64_t now_ms)
 {
-	const uint64_t dead_ms = now_ms - (state->alive.seen_ms ? state->alive.seen_ms : d->start_ms);
+	const uint64_t heartbeat_age_ms = now_ms - (state->liveness.last_write_ms ? state->liveness.last_write_ms : d->start_ms);
 	const qd_mask absent = absent_members(state);
 
-	values_look(d, now_ms);
-	for_each_node(id, state->p.nodes) {
-		struct lasting *l = &d->absent[id - 1];
-		const bool told = l->said_ms;
+	values_check(d, now_ms);
+	for_each_node(id, state->params.nodes) {
+		struct persistent_condition *l = &d->absent[id - 1];
+		const bool reported = l->logged_ms;
 
-		if (lasts(l, qd_has(absent, id), ABSENT_MS, now_ms))
+		if (should_log(l, qd_has(absent, id), ABSENT_MS, now_ms))
 			log_line(LOG_WARNING,
 				 "node %u (%s) is in corosync's ring, but has not been on the quorum disk for %llu s: "
 				 "it cannot take over when others die; on that node: systemctl status qdiskd",
 				 id, daemon_node_name(d, id), (unsigned long long)((now_ms - l->since_ms) / 1000));
-		else if (told && !l->said_ms && qd_has(state->up, id))
+		else if (reported && !l->logged_ms && qd_has(state->up, id))
 			log_line(LOG_NOTICE, "node %u (%s) is on the quorum disk again", id,
 				 daemon_node_name(d, id));
 	}
-	if (lasts(&d->dead, dead_ms >= DEAD_MS, 0, now_ms))
+	if (should_log(&d->disk_unavailable, heartbeat_age_ms >= UNAVAILABLE_MS, 0, now_ms))
 		log_line(LOG_ERR,
 			 "quorum disk %s has taken no write for %llu s; if it is lost for good: "
 			 "mkqdisk -c DEVICE -l %s, on another one, then systemctl restart qdiskd on each node",
-			 d->lun.path, (unsigned long long)(dead_ms / 1000), d->lun.label.name);
+			 d->disk.path, (unsigned long long)(heartbeat_age_ms / 1000), d->disk.label.name);
 }

@@ -19,25 +19,25 @@
 #define FAILED	12u  /* from the first failure to the next test */
 #define SETTLED 30u  /* from a node's failure to the next test */
 
-void rehearse_told(struct daemon *d, uint32_t id, enum fence_outcome outcome, const char *problem)
+void fence_monitor_record(struct daemon *d, uint32_t id, enum fence_outcome outcome, const char *problem)
 {
-	struct rehearsal *r = &d->rehearsal;
+	struct fence_monitor *r = &d->fence_monitor;
 	const bool failed = outcome == FENCE_FAILED || outcome == FENCE_REPORTED_OFF;
-	const bool failed_before = r->why[id - 1][0];
-	char text[STATUS_WHY_LEN + QD_NODE_NAME_LEN + 40];
+	const bool failed_before = r->problem[id - 1][0];
+	char text[STATUS_REASON_LEN + QD_NODE_NAME_LEN + 40];
 
 	/* A device that answers "off" has accepted the login, so the pause need not grow. */
 	r->failures[id - 1] = outcome == FENCE_FAILED ? r->failures[id - 1] + 1 : 0;
 	r->due_ms[id - 1] =
 		daemon_now_ms() +
-		retry_pause_ms(r->failures[id - 1], r->hour_ms / (failed ? FAILED : 1), r->hour_ms);
+		retry_pause_ms(r->failures[id - 1], r->period_ms / (failed ? FAILED : 1), r->period_ms);
 	if (outcome == FENCE_UNDEFINED && failed_before)
 		return; /* nothing was learned, so the problem stays */
 	if (outcome == FENCE_REPORTED_OFF)
 		r->reported_off |= qd_bit(id);
 	else if (!failed)
 		r->reported_off &= ~qd_bit(id);
-	(void)snprintf(r->why[id - 1], STATUS_WHY_LEN, "%s",
+	(void)snprintf(r->problem[id - 1], STATUS_REASON_LEN, "%s",
 		       !failed	    ? ""
 		       : problem[0] ? problem
 				    : "the test gave no reason");
@@ -46,30 +46,30 @@ void rehearse_told(struct daemon *d, uint32_t id, enum fence_outcome outcome, co
 	(void)snprintf(text, sizeof(text),
 		       failed ? "a fence device of %s fails: %s"
 			      : "the fence devices of %s answer again%s",
-		       daemon_node_name(d, id), r->why[id - 1]);
-	events_tell(d, failed ? LOG_WARNING : LOG_NOTICE,
+		       daemon_node_name(d, id), r->problem[id - 1]);
+	event_emit(d, failed ? LOG_WARNING : LOG_NOTICE,
 		    failed ? "fence-device-down" : "fence-device-up", id, text);
 }
 
-static void on_note(void *arg, enum fence_note kind, const char *text)
+static void on_message(void *arg, enum fence_msg kind, const char *text)
 {
-	struct rehearsal *r = &((struct daemon *)arg)->rehearsal;
+	struct fence_monitor *r = &((struct daemon *)arg)->fence_monitor;
 
-	r->agent_ran |= kind == FENCE_NOTE_STEP;
-	if (kind == FENCE_NOTE_PROBLEM && !r->first_problem[0])
+	r->agent_ran |= kind == FENCE_MSG_STEP;
+	if (kind == FENCE_MSG_PROBLEM && !r->first_problem[0])
 		(void)snprintf(r->first_problem, sizeof(r->first_problem), "%s", text);
-	log_line(kind == FENCE_NOTE_WHY ? LOG_WARNING : LOG_DEBUG, "%s", text);
+	log_line(kind == FENCE_MSG_REASON ? LOG_WARNING : LOG_DEBUG, "%s", text);
 }
 
 static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 {
 	struct daemon *d = arg;
-	struct rehearsal *r = &d->rehearsal;
+	struct fence_monitor *r = &d->fence_monitor;
 	const uint32_t id = r->node;
 
 	r->node = 0;
 	r->took_ms[id - 1] = r->agent_ran ? (uint32_t)(now_ms - r->started_ms) : 0;
-	rehearse_told(d, id, outcome, r->first_problem);
+	fence_monitor_record(d, id, outcome, r->first_problem);
 }
 
 static void test(struct daemon *d, uint32_t id, uint64_t now_ms)
@@ -78,10 +78,10 @@ static void test(struct daemon *d, uint32_t id, uint64_t now_ms)
 	const bool methods = node && node->method_count && d->config.fence != QD_FENCE_PACEMAKER;
 	const struct fence_task task =
 		fence_task_of(&d->config, id, d->params.node_id, daemon_node_name(d, id));
-	struct rehearsal *r = &d->rehearsal;
+	struct fence_monitor *r = &d->fence_monitor;
 
-	r->due_ms[id - 1] = now_ms + r->hour_ms / FAILED; /* in case the helper cannot be started */
-	r->helper = (struct fence_helper){ .note = on_note, .done = on_done, .arg = d };
+	r->due_ms[id - 1] = now_ms + r->period_ms / FAILED; /* in case the helper cannot be started */
+	r->helper = (struct fence_helper){ .on_message = on_message, .done = on_done, .arg = d };
 	if (fence_helper_start(&r->helper, &d->runner,
 			       methods ? FENCE_TASK_TEST_METHODS : FENCE_TASK_TEST_PACEMAKER, &task,
 			       now_ms) != 0)
@@ -92,22 +92,22 @@ static void test(struct daemon *d, uint32_t id, uint64_t now_ms)
 	r->first_problem[0] = '\0';
 }
 
-bool rehearse_soon(struct daemon *d, uint32_t id)
+bool fence_monitor_test_soon(struct daemon *d, uint32_t id)
 {
-	if (d->rehearsal.due_ms[id - 1] == UINT64_MAX)
+	if (d->fence_monitor.due_ms[id - 1] == UINT64_MAX)
 		return false;
-	d->rehearsal.due_ms[id - 1] = 0;
+	d->fence_monitor.due_ms[id - 1] = 0;
 	return true;
 }
 
-void rehearse_stop(struct daemon *d)
+void fence_monitor_stop(struct daemon *d)
 {
-	struct rehearsal *r = &d->rehearsal;
+	struct fence_monitor *r = &d->fence_monitor;
 
 	if (!r->node)
 		return;
 	fence_helper_cancel(&r->helper, &d->runner);
-	r->due_ms[r->node - 1] = daemon_now_ms() + r->hour_ms / SETTLED;
+	r->due_ms[r->node - 1] = daemon_now_ms() + r->period_ms / SETTLED;
 	r->node = 0;
 }
 
@@ -118,19 +118,19 @@ static bool all_is_quiet(const struct daemon *d, uint64_t now_ms)
 		const struct status_node *n = &d->snapshot.node[i];
 
 		if (fence_busy(&d->fence, n->id) ||
-		    (!n->up && now_ms - n->since_ms < d->rehearsal.hour_ms / SETTLED))
+		    (!n->up && now_ms - n->since_ms < d->fence_monitor.period_ms / SETTLED))
 			return false;
 	}
 	return true;
 }
 
-void rehearse_tick(struct daemon *d)
+void fence_monitor_tick(struct daemon *d)
 {
-	const struct rehearsal *r = &d->rehearsal;
+	const struct fence_monitor *r = &d->fence_monitor;
 	uint64_t now_ms = daemon_now_ms();
 
 	if (!all_is_quiet(d, now_ms)) {
-		rehearse_stop(d);
+		fence_monitor_stop(d);
 		return;
 	}
 	for (uint32_t id = 1; id <= QD_NODE_MAX && !r->node; id++) {
@@ -140,7 +140,7 @@ void rehearse_tick(struct daemon *d)
 	}
 }
 
-void rehearse_anew(struct daemon *d)
+void fence_monitor_reset(struct daemon *d)
 {
 	bool fences = d->config.fence == QD_FENCE_AUTO || d->config.fence == QD_FENCE_AGENTS ||
 		      d->config.fence == QD_FENCE_PACEMAKER;
@@ -149,11 +149,11 @@ void rehearse_anew(struct daemon *d)
 	uint32_t hour_ms = 1000u * (hour_s && hour_s < 3600 ? (uint32_t)hour_s : 3600u);
 	uint64_t at_ms = daemon_now_ms() + hour_ms / FIRST + hour_ms / OTHER * d->params.node_id;
 
-	rehearse_stop(d); /* a running test has the previous configuration */
-	d->rehearsal.hour_ms = hour_ms;
+	fence_monitor_stop(d); /* a running test has the previous configuration */
+	d->fence_monitor.period_ms = hour_ms;
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++) {
-		d->rehearsal.failures[id - 1] = 0;
-		d->rehearsal.due_ms[id - 1] = fences ? at_ms : UINT64_MAX;
+		d->fence_monitor.failures[id - 1] = 0;
+		d->fence_monitor.due_ms[id - 1] = fences ? at_ms : UINT64_MAX;
 		if (qd_has(d->params.nodes, id))
 			at_ms += hour_ms / NEXT;
 	}

@@ -21,12 +21,12 @@
 #define DEADLINE_MS    20000u
 #define FIRST_AFTER_MS 60000u
 #define EVERY_MS       300000u
-#define AGAIN_MS       20000u
-#define MENDED_MS      60000u
-#define DISK_WELL_MS   5000u
+#define CONFIRM_MS       20000u
+#define FAILING_PERIOD_MS      60000u
+#define DISK_HEALTHY_MS   5000u
 
 /* Do not examine the file itself: its disk may hang, and the main loop must keep running. */
-void next_start_program(char path[PATH_MAX])
+void installed_program_path(char path[PATH_MAX])
 {
 	ssize_t n = readlink("/proc/self/exe", path, PATH_MAX - 1);
 	ssize_t tail = (ssize_t)strlen(DELETED);
@@ -37,10 +37,10 @@ void next_start_program(char path[PATH_MAX])
 }
 
 /* Extract the last line of the output, which has the reason, without the prefix "qdiskd: ". */
-static void last_line(const char *said, char ret_line[RUNNER_TAIL])
+static void last_line(const char *output, char ret_line[RUNNER_TAIL])
 {
-	const char *before = said[0] ? memrchr(said, '\n', strlen(said) - 1) : NULL;
-	const char *line = before ? before + 1 : said;
+	const char *before = output[0] ? memrchr(output, '\n', strlen(output) - 1) : NULL;
+	const char *line = before ? before + 1 : output;
 
 	if (strncmp(line, "qdiskd: ", 8) == 0)
 		line += 8;
@@ -49,46 +49,46 @@ static void last_line(const char *said, char ret_line[RUNNER_TAIL])
 
 /* ---- The checks ---- */
 
-static void would_start(struct daemon *d, const char *beside)
+static void would_start(struct daemon *d, const char *duplicate_warning)
 {
-	struct next_start *n = &d->next_start;
+	struct startup_monitor *n = &d->startup_monitor;
 
-	if (n->why[0])
-		events_tell(d, LOG_NOTICE, "would-start", d->params.node_id, "qdiskd would start again on this node");
-	n->why[0] = '\0';
-	n->refused = false;
-	if (beside[0] && strcmp(beside, n->beside) != 0)
-		log_line(LOG_WARNING, "%s", beside);
-	(void)snprintf(n->beside, sizeof(n->beside), "%s", beside);
+	if (n->reason[0])
+		event_emit(d, LOG_NOTICE, "would-start", d->params.node_id, "qdiskd would start again on this node");
+	n->reason[0] = '\0';
+	n->failed = false;
+	if (duplicate_warning[0] && strcmp(duplicate_warning, n->duplicate_warning) != 0)
+		log_line(LOG_WARNING, "%s", duplicate_warning);
+	(void)snprintf(n->duplicate_warning, sizeof(n->duplicate_warning), "%s", duplicate_warning);
 }
 
-static void would_be_refused(struct daemon *d, const char *why, uint64_t now_ms)
+static void would_be_refused(struct daemon *d, const char *reason, uint64_t now_ms)
 {
-	struct next_start *n = &d->next_start;
+	struct startup_monitor *n = &d->startup_monitor;
 	char text[RUNNER_TAIL + 64];
 
-	n->look_ms = now_ms + (n->refused ? MENDED_MS : AGAIN_MS);
-	if (n->refused && strcmp(n->why, why) != 0) {
-		(void)snprintf(text, sizeof(text), "qdiskd would not start again on this node: %s", why);
-		events_tell(d, LOG_WARNING, "would-not-start", d->params.node_id, text);
-		(void)snprintf(n->why, sizeof(n->why), "%.*s", (int)sizeof(n->why) - 1, why);
+	n->due_ms = now_ms + (n->failed ? FAILING_PERIOD_MS : CONFIRM_MS);
+	if (n->failed && strcmp(n->reason, reason) != 0) {
+		(void)snprintf(text, sizeof(text), "qdiskd would not start again on this node: %s", reason);
+		event_emit(d, LOG_WARNING, "would-not-start", d->params.node_id, text);
+		(void)snprintf(n->reason, sizeof(n->reason), "%.*s", (int)sizeof(n->reason) - 1, reason);
 	}
-	n->refused = true;
+	n->failed = true;
 }
 
 /* Handle the end of a dry run, which was either for a pending restart or a periodic check. */
-static void on_looked(void *arg, const struct runner_result *r)
+static void on_dry_run_done(void *arg, const struct runner_result *r)
 {
 	struct daemon *d = arg;
 	const bool starts = r->end == RUNNER_EXITED && (r->code == EXIT_OK || r->code == EXIT_NO);
 	char line[RUNNER_TAIL];
 
 	last_line(r->output, line);
-	if (d->pending.phase == PENDING_TRIED && r->slot == d->pending.slot) {
-		pending_tried(d, starts, line);
+	if (d->pending.phase == PENDING_DRY_RUN && r->slot == d->pending.slot) {
+		pending_dry_run_done(d, starts, line);
 		return;
 	}
-	d->next_start.looks = false;
+	d->startup_monitor.running = false;
 	if (starts)
 		would_start(d, r->code == EXIT_NO ? line : "");
 	/* A timeout, or no answer from corosync, may only mean that the machine is busy. */
@@ -96,16 +96,16 @@ static void on_looked(void *arg, const struct runner_result *r)
 		would_be_refused(d, line[0] ? line : "the installed program does not run", r->now_ms);
 }
 
-int next_start_try(struct daemon *d, bool moves)
+int startup_monitor_dry_run(struct daemon *d, bool prepare_restart)
 {
-	char program[PATH_MAX], leaves[DISCOVER_UUID_MAX + 16] = LEAVES_VARIABLE "=";
-	const char *file = d->options.config_file, *const env[] = { moves ? leaves : NULL, NULL };
+	char program[PATH_MAX], leaves[DISCOVER_UUID_MAX + 16] = CURRENT_DISK_VARIABLE "=";
+	const char *file = d->options.config_file, *const env[] = { prepare_restart ? leaves : NULL, NULL };
 	const struct runner_command c = { .agent = program, .args = { "-n", file ? "-c" : NULL, file }, .env = env,
-					  .deadline_ms = DEADLINE_MS, .keep_output = true, .done = on_looked, .arg = d };
+					  .deadline_ms = DEADLINE_MS, .keep_output = true, .done = on_dry_run_done, .arg = d };
 	uint8_t identity[QD_UUID_LEN];
 
-	next_start_program(program);
-	qd_label_identity(&d->lun.label, identity);
+	installed_program_path(program);
+	qd_label_identity(&d->disk.label, identity);
 	discover_uuid_text(identity, leaves + strlen(leaves));
 	return runner_start(&d->runner, RUNNER_ANY, &c, daemon_now_ms());
 }
@@ -114,7 +114,7 @@ int next_start_try(struct daemon *d, bool moves)
 static void on_paths(void *arg, const struct runner_result *r)
 {
 	static const char begins[] = "warning path-lost: ";
-	struct next_start *n = &((struct daemon *)arg)->next_start;
+	struct startup_monitor *n = &((struct daemon *)arg)->startup_monitor;
 	char line[RUNNER_TAIL], *text = line;
 
 	last_line(r->output, line);
@@ -131,11 +131,11 @@ static void on_paths(void *arg, const struct runner_result *r)
 	(void)snprintf(n->paths, sizeof(n->paths), "%.*s", (int)sizeof(n->paths) - 1, text);
 }
 
-static void paths_look(struct daemon *d)
+static void paths_check(struct daemon *d)
 {
 	char program[QD_PATH_LEN];
 	const struct runner_command c = { .agent = program,
-					  .args = { d->lun.path },
+					  .args = { d->disk.path },
 					  .deadline_ms = DEADLINE_MS,
 					  .keep_output = true,
 					  .done = on_paths,
@@ -146,25 +146,25 @@ static void paths_look(struct daemon *d)
 }
 
 /* Skip the check during a configuration change or a disk failure, which are reported elsewhere. */
-static bool all_is_well(const struct daemon *d, uint64_t now_ms)
+static bool may_check(const struct daemon *d, uint64_t now_ms)
 {
 	return d->pending.phase == PENDING_NONE && !d->reload &&
-	       !d->refused[0] && now_ms - d->engine.state.alive.seen_ms < DISK_WELL_MS;
+	       !d->reject_reason[0] && now_ms - d->engine.state.liveness.last_write_ms < DISK_HEALTHY_MS;
 }
 
-void next_start_tick(struct daemon *d)
+void startup_monitor_tick(struct daemon *d)
 {
-	struct next_start *n = &d->next_start;
+	struct startup_monitor *n = &d->startup_monitor;
 	const uint64_t now_ms = daemon_now_ms();
 
-	if (n->look_ms == 0)
-		n->look_ms = now_ms + FIRST_AFTER_MS;
-	if (n->looks || now_ms < n->look_ms || !all_is_well(d, now_ms))
+	if (n->due_ms == 0)
+		n->due_ms = now_ms + FIRST_AFTER_MS;
+	if (n->running || now_ms < n->due_ms || !may_check(d, now_ms))
 		return;
-	n->look_ms = now_ms + EVERY_MS;
+	n->due_ms = now_ms + EVERY_MS;
 	/* Do not add another process while an earlier one is still stuck on a dead disk. */
 	if (runner_reap_strays(&d->runner) == 0) {
-		n->looks = next_start_try(d, /* moves */ false) >= 0;
-		paths_look(d);
+		n->running = startup_monitor_dry_run(d, /* moves */ false) >= 0;
+		paths_check(d);
 	}
 }

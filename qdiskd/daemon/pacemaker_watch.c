@@ -80,13 +80,13 @@ static void missing_watch_log(struct pacemaker_watch *w)
 
 /* ---- Surveys ---- */
 
-static void on_note(void *arg, enum fence_note kind, const char *text)
+static void on_message(void *arg, enum fence_msg kind, const char *text)
 {
 	struct daemon *d = arg;
 	struct pacemaker_watch *w = &d->pacemaker;
 	const qd_mask failed_before = w->survey.cluster.device_failed;
 
-	if (kind != FENCE_NOTE_SURVEY || !survey_parse(text, &w->survey)) {
+	if (kind != FENCE_MSG_SURVEY || !survey_parse(text, &w->survey)) {
 		log_line(LOG_DEBUG, "%s", text);
 		return;
 	}
@@ -94,8 +94,8 @@ static void on_note(void *arg, enum fence_note kind, const char *text)
 
 	/* Retest now, or the status would report a repaired device as failed for up to an hour. */
 	for_each_node (id, failed_before & ~w->survey.cluster.device_failed) {
-		if (d->rehearsal.why[id - 1][0])
-			(void)rehearse_soon(d, id); /* false means that devices are not tested */
+		if (d->fence_monitor.problem[id - 1][0])
+			(void)fence_monitor_test_soon(d, id); /* false means that devices are not tested */
 	}
 }
 
@@ -135,7 +135,7 @@ static void survey_start(struct daemon *d, uint64_t now_ms)
 	struct pacemaker_watch *w = &d->pacemaker;
 
 	w->outdated = w->received = false;
-	w->helper = (struct fence_helper){ .note = on_note, .done = on_done, .arg = d };
+	w->helper = (struct fence_helper){ .on_message = on_message, .done = on_done, .arg = d };
 	if (fence_helper_start(&w->helper, &d->runner, FENCE_TASK_SURVEY, &task, now_ms) != 0)
 		on_done(d, FENCE_FAILED, now_ms);
 }
@@ -152,7 +152,7 @@ static enum qd_pacemaker_fencing fencing_of(const struct survey *survey)
 static bool peer_device_fails(const struct daemon *d)
 {
 	for_each_node (id, d->params.nodes & ~qd_bit(d->params.node_id)) {
-		if (d->rehearsal.why[id - 1][0])
+		if (d->fence_monitor.problem[id - 1][0])
 			return true;
 	}
 	return false;
@@ -180,7 +180,7 @@ static void suspension_update(struct daemon *d)
 		return;
 	d->pacemaker.suspension = suspension;
 	if (suspension == STATUS_NOT_SUSPENDED) {
-		events_tell(d, LOG_NOTICE, "fencing-resumed", d->params.node_id,
+		event_emit(d, LOG_NOTICE, "fencing-resumed", d->params.node_id,
 			    "Pacemaker's settings no longer suspend fencing");
 		return;
 	}
@@ -188,7 +188,7 @@ static void suspension_update(struct daemon *d)
 		       "fencing is suspended because %s; failed nodes are fenced only on request, "
 		       "but a node still self-fences if safety requires it",
 		       status_suspension_reason(suspension));
-	events_tell(d, LOG_WARNING, "fencing-suspended", d->params.node_id, text);
+	event_emit(d, LOG_WARNING, "fencing-suspended", d->params.node_id, text);
 }
 
 void pacemaker_watch_tick(struct daemon *d)
@@ -196,9 +196,9 @@ void pacemaker_watch_tick(struct daemon *d)
 	struct pacemaker_watch *w = &d->pacemaker;
 	const uint64_t now_ms = daemon_now_ms();
 
-	if (w->members != d->seen.members && w->survey.state != SURVEY_ABSENT)
+	if (w->members != d->cs_state.members && w->survey.state != SURVEY_ABSENT)
 		change_record(w, now_ms);
-	w->members = d->seen.members;
+	w->members = d->cs_state.members;
 	if (!w->helper.running && survey_due(w, now_ms))
 		survey_start(d, now_ms);
 	d->engine.fencing = (struct qd_fencing_input){ .pacemaker = fencing_of(&w->survey),

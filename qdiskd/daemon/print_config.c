@@ -88,16 +88,16 @@ static int corosync_conf_show(const struct daemon *d)
  */
 static void print_mistakes(const struct daemon *d)
 {
-	const struct hosts_loopback loopback = hosts_loopback_here(&d->config);
-	const struct check_facts facts = { .config = &d->config,
-					   .corosync = &d->facts,
+	const struct hosts_loopback loopback = hosts_loopback_local(&d->config);
+	const struct check_inputs inputs = { .config = &d->config,
+					   .corosync = &d->cs_config,
 					   .params = &d->params,
-					   .laws = &d->findings,
+					   .findings = &d->findings,
 					   .loopback_name = loopback.name,
 					   .loopback_address = loopback.address };
 	static struct check_report report; /* large */
 
-	check_judge(&facts, &report);
+	check_configuration(&inputs, &report);
 	for (unsigned i = 0; i < report.count; i++) {
 		const struct check_finding *c = &report.finding[i];
 
@@ -106,28 +106,28 @@ static void print_mistakes(const struct daemon *d)
 	}
 }
 
-int start_print(const struct daemon *d)
+int print_config_report(const struct daemon *d)
 {
 	const struct qd_params *p = &d->params;
-	char drawing[CHECK_DRAWING_BYTES];
+	char drawing[CHECK_CHART_BYTES];
 
 	print_mistakes(d);
-	check_draw(p, "# ", drawing);
+	check_timing_chart(p, "# ", drawing);
 	printf("# %s: %s\n", d->config.file, d->findings.errors ? "refused, see above" : "valid");
 	printf("# token %u ms, consensus %u ms%s\n", p->token_ms, p->consensus_ms,
-	       d->facts.known ? " (corosync runs with these)" : " (corosync was not asked)");
+	       d->cs_config.known ? " (corosync runs with these)" : " (corosync was not asked)");
 	printf("# interval %u ms, tko %u, tko_up %u, upgrade_wait %u, master_wait %u\n",
-	       p->t.interval_ms, p->t.tko, p->t.tko_up, p->t.upgrade_wait, p->t.master_wait);
+	       p->timings.interval_ms, p->timings.tko, p->timings.tko_up, p->timings.upgrade_wait, p->timings.master_wait);
 	printf("# a silent node withdraws its vote after %llu ms and is replaced after %llu ms; "
 	       "without any sign "
 	       "of life it is dead after %u ms\n",
-	       (unsigned long long)qd_law_withdraw_ms(&p->t),
-	       (unsigned long long)qd_law_replaced_ms(&p->t), p->death_ms);
+	       (unsigned long long)qd_withdraw_timeout_ms(&p->timings),
+	       (unsigned long long)qd_heartbeat_timeout_ms(&p->timings), p->eviction_timeout_ms);
 	printf("# votes %u, heuristics %u, min_score %u, master_wins %d, reboot %d, allow_kill "
 	       "%d\n",
 	       p->votes, p->heuristic_count, p->min_score, p->master_wins, p->reboot,
 	       p->allow_kill);
-	printf("# ends itself when nobody knows that it lives %d, fencing %d\n", p->ends_itself, p->fencing);
+	printf("# ends itself when nobody knows that it lives %d, fencing %d\n", p->self_fence_on_timeout, p->fencing);
 	if (d->config.quorum_dev_poll_ms != QD_UNSET)
 		printf("# quorum_dev_poll %u is not used: quorum.device.timeout below replaces "
 		       "it\n",

@@ -16,11 +16,11 @@ static void results_add(struct daemon *d, uint32_t flags)
 	qd_engine_probed(&d->engine, d->probes.found);
 }
 
-static void on_note(void *arg, enum fence_note kind, const char *text)
+static void on_message(void *arg, enum fence_msg kind, const char *text)
 {
 	char *finding;
 
-	if (kind != FENCE_NOTE_RESULT) {
+	if (kind != FENCE_MSG_RESULT) {
 		log_line(LOG_DEBUG, "%s", text);
 		return;
 	}
@@ -29,13 +29,13 @@ static void on_note(void *arg, enum fence_note kind, const char *text)
 }
 
 /* The probe of the fence device may report twice, and its later result replaces the earlier one. */
-static void on_device_note(void *arg, enum fence_note kind, const char *text)
+static void on_device_message(void *arg, enum fence_msg kind, const char *text)
 {
 	struct daemon *d = arg;
 
-	if (kind == FENCE_NOTE_RESULT)
+	if (kind == FENCE_MSG_RESULT)
 		d->probes.found.results &= ~(uint32_t)QD_EXT_CAN_FENCE;
-	on_note(arg, kind, text);
+	on_message(arg, kind, text);
 }
 
 static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
@@ -52,7 +52,7 @@ static void helper_start(struct daemon *d, struct fence_helper *helper, const ch
 
 	task.since_s = d->probes.begun_s;
 	*helper = (struct fence_helper){
-		.note = helper == &d->probes.device ? on_device_note : on_note,
+		.on_message = helper == &d->probes.device ? on_device_message : on_message,
 		.done = on_done,
 		.arg = d,
 	};
@@ -83,10 +83,10 @@ static void device_probe_start(struct daemon *d, uint32_t id)
 {
 	const char *name = daemon_node_name(d, id);
 
-	if (d->rehearsal.failures[id - 1] > 0) {
+	if (d->fence_monitor.failures[id - 1] > 0) {
 		log_line(LOG_NOTICE,
 			 "probe result: the fence device of %s has failed its last test", name);
-	} else if (!d->params.fencing || d->params.fence_lun) {
+	} else if (!d->params.fencing || d->params.poison_pill) {
 		results_add(d, QD_EXT_CAN_FENCE);
 	} else if (!login_take(&d->probes)) {
 		results_add(d, QD_EXT_CAN_FENCE);
@@ -95,7 +95,7 @@ static void device_probe_start(struct daemon *d, uint32_t id)
 			 "stalled more than %u times in %u minutes; check the cluster network",
 			 name, PROBE_LOGINS_MAX, PROBE_LOGINS_PERIOD_MS / 60000u);
 	} else {
-		rehearse_stop(d); /* many devices allow only one login */
+		fence_monitor_stop(d); /* many devices allow only one login */
 		helper_start(d, &d->probes.device, FENCE_TASK_PROBE_DEVICE, id);
 	}
 }
@@ -140,8 +140,8 @@ void probes_tick(struct daemon *d)
 {
 	const struct qd_state *s = &d->engine.state;
 	const struct qd_partition *partition = &s->partition;
-	const bool stalled = s->cs.test_sent_ms && qd_ring_equal(partition->ring, s->cs.ring);
-	const bool has_won = partition->separated && !stalled && !s->cs.in_sync && s->cs.quorate;
+	const bool stalled = s->cs.test_sent_ms && qd_ring_id_equal(partition->ring, s->cs.ring);
+	const bool has_won = partition->separated && !stalled && !s->cs.syncing && s->cs.quorate;
 
 	if (!partition->nodes) {
 		probes_cancel(d);

@@ -1,7 +1,7 @@
 /* Run the probes by which partitions are ranked, when the protocol asks for them. The ranking is in
  * protocol/partition.c, and the probes themselves are in fence/probe.c. Nothing here blocks. */
-#ifndef DAEMON_PROBE_H
-#define DAEMON_PROBE_H
+#ifndef QD_DAEMON_PROBE_H
+#define QD_DAEMON_PROBE_H
 
 #include "fence/task.h"
 #include "qd_protocol.h"

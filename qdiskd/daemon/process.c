@@ -50,7 +50,7 @@ void process_exec(struct daemon *d)
 	const struct sched_param ordinary = { .sched_priority = 0 };
 	char program[PATH_MAX];
 
-	next_start_program(program);
+	installed_program_path(program);
 	if (d->log_started)
 		log_done();
 	(void)sched_setscheduler(0, SCHED_OTHER, &ordinary); /* as at a normal start */

@@ -20,36 +20,36 @@
 /* Its format must stay compatible between versions. Older versions pass only five numbers. */
 #define VARIABLE    "QDISKD_HERITAGE"
 #define TRY_EVERY_S 5u
-#define LATELY_S    60 /* an older record of failed starts is ignored */
+#define RECENT_S    60 /* an older record of failed starts is ignored */
 
 void restart_exec(struct daemon *d, const struct restart *next)
 {
-	const struct qd_handed_on *h = &next->handed_on;
+	const struct qd_reexec_state *h = &next->inherited;
 	char text[256];
 
 	(void)snprintf(text, sizeof(text), "%" PRIx64 " %u %" PRIu64 " %" PRIu64 " %" PRIu64 " %u",
-		       h->incarnation, h->ring.node_id, h->ring.seq, h->cast_ms, h->alone_ms, (unsigned)next->why);
+		       h->incarnation, h->ring.node_id, h->ring.seq, h->cast_ms, h->sole_master_until_ms, (unsigned)next->kind);
 	if (setenv(VARIABLE, text, 1) == 0)
 		process_exec(d);
 	_exit(EXIT_DEVICE); /* the service manager will start a new daemon */
 }
 
-void restart_recall(struct daemon *d)
+void restart_load_state(struct daemon *d)
 {
 	struct refused_start *r = &d->refused_start;
-	struct qd_handed_on h = { 0 };
-	unsigned why = RESTART_PROGRAM;
+	struct qd_reexec_state h = { 0 };
+	unsigned kind = RESTART_REEXEC;
 	const char *given = getenv(VARIABLE);
 	char text[128];
 	struct stat st;
 
 	if (given && sscanf(given, "%" SCNx64 " %u %" SCNu64 " %" SCNu64 " %" SCNu64 " %u", &h.incarnation,
-			    &h.ring.node_id, &h.ring.seq, &h.cast_ms, &h.alone_ms, &why) >= 5 && why <= RESTART_PROGRAM)
-		d->restarted = (struct restart){ .why = why, .handed_on = h };
+			    &h.ring.node_id, &h.ring.seq, &h.cast_ms, &h.sole_master_until_ms, &kind) >= 5 && kind <= RESTART_REEXEC)
+		d->restarted = (struct restart){ .kind = kind, .inherited = h };
 	(void)unsetenv(VARIABLE);
 	if (!d->options.check && process_is_service() && stat(STATUS_REFUSED, &st) == 0 &&
-	    time(NULL) - st.st_mtime < LATELY_S && file_read(text, sizeof(text), STATUS_REFUSED))
-		(void)sscanf(text, "%" SCNu64 " %" SCNu64 " %" SCNu64, &r->since_s, &r->told.told_s, &r->told.pause_s);
+	    time(NULL) - st.st_mtime < RECENT_S && file_read(text, sizeof(text), STATUS_REFUSED))
+		(void)sscanf(text, "%" SCNu64 " %" SCNu64 " %" SCNu64, &r->since_s, &r->backoff.logged_s, &r->backoff.pause_s);
 }
 
 void restart_inherit(struct daemon *d)
@@ -58,78 +58,78 @@ void restart_inherit(struct daemon *d)
 
 	/* Keep advertising the request: on the same disk, a slower peer may not have read it
 	 * yet. */
-	if (r->why == RESTART_IN_STEP)
-		d->engine.wish.digest = qd_wish_digest(d->lun.label.uuid, start_device_name(d));
-	if (r->why == RESTART_PROGRAM)
-		qd_engine_inherit(&d->engine, &r->handed_on);
+	if (r->kind == RESTART_COORDINATED)
+		d->engine.restart_request.digest = qd_restart_request_digest(d->disk.label.uuid, quorum_device_name(d));
+	if (r->kind == RESTART_REEXEC)
+		qd_engine_reexec_restore(&d->engine, &r->inherited);
 	else /* a slot on another disk cannot show that corosync was already running */
-		d->engine.state.ring.past = r->handed_on.ring;
+		d->engine.state.membership.past = r->inherited.ring;
 }
 
 /* ---- Startup messages ---- */
 
 /* After a restart in the background, stderr is /dev/null, so use the log. */
-static void tell(struct daemon *d, const char *text)
+static void startup_emit(struct daemon *d, const char *text)
 {
-	if (d->restarted.why == RESTART_NONE || d->options.foreground)
+	if (d->restarted.kind == RESTART_NONE || d->options.foreground)
 		fprintf(stderr, "qdiskd: %s\n", text);
 	else if (daemon_log(d) == 0)
 		log_line(LOG_ERR, "%s", text);
 }
 
-void start_say(struct daemon *d, const char *format, ...)
+void startup_log(struct daemon *d, const char *format, ...)
 {
 	va_list ap;
 
 	va_start(ap, format);
-	(void)vsnprintf(d->said, sizeof(d->said), format, ap);
+	(void)vsnprintf(d->startup_message, sizeof(d->startup_message), format, ap);
 	va_end(ap);
 	if (!d->refused_start.since_s)
-		tell(d, d->said);
+		startup_emit(d, d->startup_message);
 }
 
 /*
  * Record a failed start in a file, for the next attempt and for qdisk-tool, and log a summary if
  * one is due. If the file cannot be written, each attempt logs its errors.
  */
-static void refusal_keep(struct daemon *d, uint64_t now_s)
+static void failure_record(struct daemon *d, uint64_t now_s)
 {
 	struct refused_start *r = &d->refused_start;
-	char text[sizeof(d->said) + 128] = "no start for ";
+	char text[sizeof(d->startup_message) + 128] = "no start for ";
 
 	if (!r->since_s) {
 		r->since_s = now_s;
-	} else if (log_backoff_due(&r->told, now_s)) {
+	} else if (log_backoff_due(&r->backoff, now_s)) {
 		qd_text_add_time(text, sizeof(text), 1000 * (now_s - r->since_s));
-		qd_text_add(text, sizeof(text), ": %s; tried every %u s, told again in ", d->said, TRY_EVERY_S);
-		qd_text_add_time(text, sizeof(text), 1000 * r->told.pause_s);
-		tell(d, text);
+		qd_text_add(text, sizeof(text), ": %s; tried every %u s, told again in ", d->startup_message, TRY_EVERY_S);
+		qd_text_add_time(text, sizeof(text), 1000 * r->backoff.pause_s);
+		startup_emit(d, text);
 	}
-	(void)snprintf(text, sizeof(text), "%" PRIu64 " %" PRIu64 " %" PRIu64 " %s\n", r->since_s, r->told.told_s,
-		       r->told.pause_s, d->said);
+	(void)snprintf(text, sizeof(text), "%" PRIu64 " %" PRIu64 " %" PRIu64 " %s\n", r->since_s, r->backoff.logged_s,
+		       r->backoff.pause_s, d->startup_message);
 	(void)mkdir(RUN_DIR, 0755); /* it may exist */
 	/* Only root may read the reason, because it may quote the configuration. */
 	(void)file_replace(STATUS_REFUSED, 0600, FILE_NO_SYNC, text, strlen(text));
 }
 
-int restart_begun(struct daemon *d, int rc)
+int restart_finish_startup(struct daemon *d, int rc)
 {
 	const uint64_t now_s = daemon_now_ms() / 1000, since_s = d->refused_start.since_s;
-	char text[sizeof(d->said) + 32] = "starts now, after ";
+	char text[sizeof(d->startup_message) + 32] = "starts now, after ";
 
 	while (waitpid(-1, NULL, WNOHANG) > 0)
 		; /* reap the log writer of the daemon before the restart */
 	if (rc == EXIT_OK && since_s && unlink(STATUS_REFUSED) == 0) {
 		qd_text_add_time(text, sizeof(text), 1000 * (now_s - since_s));
-		tell(d, text);
+		startup_emit(d, text);
 		restart_exec(d, &d->restarted); /* start again, to log any suppressed warnings */
 	}
 	if (rc == EXIT_OK || !process_is_service())
 		return rc;
-	refusal_keep(d, now_s);
-	if (!since_s && d->restarted.why == RESTART_NONE)
+	failure_record(d, now_s);
+	if (!since_s && d->restarted.kind == RESTART_NONE)
 		return rc; /* report the first failure to the caller of systemctl */
-	(void)snprintf(text, sizeof(text), "READY=1\nSTATUS=waits: %s", d->said);
+	(void)snprintf(text, sizeof(text), "READY=1\nSTATUS=waits: %s", d->startup_message);
 	(void)process_notify(text); /* otherwise the service manager would kill and restart it */
 	if (process_pause(1000 * TRY_EVERY_S))
 		restart_exec(d, &d->restarted);

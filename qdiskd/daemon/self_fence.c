@@ -32,10 +32,10 @@
 
 #include "daemon.h"
 
-#define LAST_WORDS_MS	    100u
-#define HELPERS_MS	    (2 * LAST_WORDS_MS)
+#define FINAL_WRITE_MS	    100u
+#define HELPERS_MS	    (2 * FINAL_WRITE_MS)
 #define HELPERS		    2u
-#define DOG_LATE_MS	    1000u /* how late a watchdog may expire */
+#define WATCHDOG_LATE_MS	    1000u /* how late a watchdog may expire */
 #define STACK_BYTES	    8192u
 #define NODE_MARKER	    "/run/qdisk-node"
 #define SYSRQ		    "/proc/sysrq-trigger"
@@ -78,7 +78,7 @@ bool self_fence_is_test(void)
 /* ---- Final messages ---- */
 
 /* Write to the kernel's log, which survives this process, and often the machine. */
-static void words_to_kernel(const char *text)
+static void log_to_kernel(const char *text)
 {
 	char line[200];
 	int n = snprintf(line, sizeof(line), "<0>qdiskd: %s\n", text);
@@ -92,24 +92,24 @@ static void words_to_kernel(const char *text)
 
 static void last_done(void *arg, const struct aio_done *done)
 {
-	(void)diary_done(arg, done); /* this may submit the next queued events */
+	(void)eventlog_done(arg, done); /* this may submit the next queued events */
 }
 
 /*
  * Write a final record to the cycle history, unless the cycle has I/O in flight: if that hangs,
  * this write would hang too. Wait at most FINAL_WRITE_MS for the record and for the event log.
  */
-static void words_to_lun(struct daemon *d, enum qd_self_fence reason)
+static void write_final_record(struct daemon *d, enum qd_self_fence reason)
 {
-	uint64_t end_ms = daemon_now_ms() + LAST_WORDS_MS, now_ms;
+	uint64_t end_ms = daemon_now_ms() + FINAL_WRITE_MS, now_ms;
 	uint32_t offset, size;
-	const uint8_t *words;
+	const uint8_t *record;
 
 	if (aio_busy(d->aio) & (1u << AIO_READ | 1u << AIO_WRITE))
 		return;
-	words = qd_engine_last_words(&d->engine, reason, &offset, &size);
+	record = qd_engine_final_record(&d->engine, reason, &offset, &size);
 	offset += d->params.node_id * d->engine.slot_size;
-	if (aio_write_block(d->aio, offset, words, size, AIO_CACHED) != 0)
+	if (aio_write_block(d->aio, offset, record, size, AIO_CACHED) != 0)
 		return;
 	while (aio_busy(d->aio) && (now_ms = daemon_now_ms()) < end_ms)
 		(void)aio_wait(d->aio, (uint32_t)(end_ms - now_ms), last_done, d);
@@ -144,8 +144,8 @@ static void node_end(const struct node_end *e)
 	if (e->sysrq_fd >= 0)
 		(void)!write(e->sysrq_fd, "b", 1);
 	/* Sysrq did not work. Let the watchdog expire before reboot(2) stops it. */
-	if (e->machine && e->dog_ms)
-		pause_ms(e->dog_ms);
+	if (e->machine && e->watchdog_wait_ms)
+		pause_ms(e->watchdog_wait_ms);
 	(void)reboot(RB_AUTOBOOT);
 }
 
@@ -177,7 +177,7 @@ static void *helper(void *arg)
 	return NULL;
 }
 
-static int end_prepare(struct node_end *e)
+static int reset_prepare(struct node_end *e)
 {
 	pthread_t thread;
 	int rc = 0;
@@ -201,11 +201,11 @@ static void helpers_wake(struct node_end *e)
 		(void)sem_post(&e->due);
 }
 
-int self_fence_ready(struct daemon *d)
+int self_fence_prepare(struct daemon *d)
 {
-	int rc = end_prepare(&d->end);
+	int rc = reset_prepare(&d->self_fence);
 
-	if (d->end.machine && d->end.sysrq_fd < 0 && !d->params.watchdog)
+	if (d->self_fence.machine && d->self_fence.sysrq_fd < 0 && !d->params.watchdog)
 		log_line(LOG_WARNING,
 			 "%s cannot be opened: this node cannot end itself while a disk hangs; "
 			 "configure watchdog=\"/dev/watchdog\"",
@@ -216,22 +216,22 @@ int self_fence_ready(struct daemon *d)
 void self_fence_now(struct daemon *d, enum qd_self_fence reason)
 {
 	const char *text = qd_self_fence_text(reason);
-	const uint32_t dog_ms = ports_watchdog_left_ms(d);
+	const uint32_t watchdog_left_ms = daemon_watchdog_left_ms(d);
 
-	d->end.dog_ms = d->watchdog.fd >= 0 ? dog_ms + DOG_LATE_MS : 0;
-	helpers_wake(&d->end); /* from here on any call may hang */
-	watchdog_hasten(&d->watchdog, dog_ms);
-	if (!d->end.denied)
-		events_end(d, reason);
-	words_to_lun(d, reason);
-	words_to_kernel(text);
-	if (!d->end.denied) {
-		node_end(&d->end);
+	d->self_fence.watchdog_wait_ms = d->watchdog.fd >= 0 ? watchdog_left_ms + WATCHDOG_LATE_MS : 0;
+	helpers_wake(&d->self_fence); /* from here on any call may hang */
+	watchdog_hasten(&d->watchdog, watchdog_left_ms);
+	if (!d->self_fence.denied)
+		events_self_fence(d, reason);
+	write_final_record(d, reason);
+	log_to_kernel(text);
+	if (!d->self_fence.denied) {
+		node_end(&d->self_fence);
 		log_line(LOG_EMERG, "reboot failed: %m");
 	}
 	log_line(LOG_EMERG, "%s - reboot denied, exiting", text);
 	fprintf(stderr, "qdiskd: self-fence denied: %s\n", text);
-	if (d->cs && (reason == QD_FENCED_QUORATE || d->snapshot.corosync.quorate))
-		(void)cs_end(d->cs);
+	if (d->cs && (reason == QD_SELF_FENCE_QUORATE || d->snapshot.corosync.quorate))
+		(void)cs_kill_local(d->cs);
 	_exit(EXIT_DEVICE);
 }

@@ -20,14 +20,14 @@
  */
 static int label_write_in_child(const struct daemon *d)
 {
-	const struct qd_device *dev = &d->lun.device;
+	const struct qd_device *dev = &d->disk.device;
 	uint8_t bytes[QD_SECTOR_MAX] = { 0 };
 	int rc;
 
 	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);	/* cannot fail: a valid signal */
-	(void)close(d->lun.lock_fd);
+	(void)close(d->disk.lock_fd);
 	(void)close_range(STDIN_FILENO, STDERR_FILENO, 0);
-	qd_label_encode(&d->lun.label, bytes, dev->sector_size);
+	qd_label_encode(&d->disk.label, bytes, dev->sector_size);
 	rc = device_write(dev, 0, bytes, dev->sector_size);
 	return -(rc == 0 ? device_flush(dev) : rc);
 }
@@ -42,14 +42,14 @@ int label_write(struct daemon *d)
 		_exit(label_write_in_child(d));
 	if (rc > 0)
 		rc = -abs(child_wait(&c, DISCOVER_DEADLINE_MS));
-	child_end(&c, 0);
-	if (rc == 0 && (discover_probe(d->lun.path, &back) != 0 || back.error || back.why != QD_FINE ||
-			back.label.reserved != d->lun.label.reserved))
+	child_kill(&c, 0);
+	if (rc == 0 && (discover_probe(d->disk.path, &back) != 0 || back.error || back.corruption != QD_CORRUPT_NONE ||
+			back.label.reserved != d->disk.label.reserved))
 		rc = back.error ? back.error : -EIO;
 	if (rc != 0)
-		return start_refuse(d, EXIT_DEVICE, "cannot write its label: %s",
+		return startup_fail(d, EXIT_DEVICE, "cannot write its label: %s",
 				    rc == -ETIMEDOUT ? "it does not answer; check the path to the storage" : device_error(-rc));
-	d->lun.label = back.label;
+	d->disk.label = back.label;
 	return EXIT_OK;
 }
 
@@ -62,19 +62,19 @@ int label_write(struct daemon *d)
 
 unsigned daemon_params(struct daemon *d, const struct qd_config *config, struct qd_params *ret)
 {
-	d->facts.older = (struct qd_timings){ 0 };
-	if (d->older)
-		d->facts.older = d->lun.label.timings.interval_ms ? d->lun.label.timings : d->params.t;
-	return qd_config_check(config, &d->facts, ret, &d->findings);
+	d->cs_config.older_timings = (struct qd_timings){ 0 };
+	if (d->peer_without_timings)
+		d->cs_config.older_timings = d->disk.label.timings.interval_ms ? d->disk.label.timings : d->params.timings;
+	return qd_params_resolve(config, &d->cs_config, ret, &d->findings);
 }
 
-static void older_take(struct daemon *d, const struct node_slots *now)
+static void check_peers_without_timings(struct daemon *d, const struct node_slots *now)
 {
 	struct qd_params params;
 
 	for_each_node(id, ~qd_bit(d->params.node_id))
-		d->older |= qd_block_older(&now->slot[id - 1].block);
-	if (d->older && daemon_params(d, &d->config, &params) == 0)
+		d->peer_without_timings |= qd_block_from_older_daemon(&now->slot[id - 1].block);
+	if (d->peer_without_timings && daemon_params(d, &d->config, &params) == 0)
 		d->params = params;
 }
 
@@ -84,49 +84,49 @@ static void older_take(struct daemon *d, const struct node_slots *now)
  * Return those of `nodes` whose slots record an active state. If `before` is not NULL, a node must
  * also have written a heartbeat since that earlier read.
  */
-static qd_mask living(qd_mask nodes, const struct node_slots *before, const struct node_slots *now)
+static qd_mask active_nodes(qd_mask nodes, const struct node_slots *before, const struct node_slots *now)
 {
 	for_each_node(id, nodes) {
 		const struct qd_slot *slot = &now->slot[id - 1];
 
 		if (slot->block.state == QD_STATE_NONE || slot->block.state == QD_STATE_EVICTED ||
-		    (before && !qd_slot_beaten(&before->slot[id - 1], slot)))
+		    (before && !qd_slot_has_new_heartbeat(&before->slot[id - 1], slot)))
 			nodes &= ~qd_bit(id);
 	}
 	return nodes;
 }
 
-static int refuse_stranger(struct daemon *d, const struct qd_block *b)
+static int refuse_unexpected_node(struct daemon *d, const struct qd_block *b)
 {
 	const char *name = b->ext.node_name[0] ? b->ext.node_name : "without a name";
 
 	if (b->node_id == d->params.node_id)
-		return start_refuse(d, EXIT_TWIN, "another machine, %s, beats as node %u, which this one, %s, is configured "
+		return startup_fail(d, EXIT_DUPLICATE, "another machine, %s, beats as node %u, which this one, %s, is configured "
 				    "to be; give each node an id of its own in corosync.conf, or a cloned cluster another "
 				    "quorum disk", name, b->node_id, d->params.node_name);
-	return start_refuse(d, EXIT_CONFIG, "node %u (%s) runs on it, and corosync.conf here does not name that node: "
+	return startup_fail(d, EXIT_CONFIG, "node %u (%s) runs on it, and corosync.conf here does not name that node: "
 			    "copy the file from there; or stop qdiskd there, if it was taken out", b->node_id, name);
 }
 
 /* A failed read counts as no activity. The first cycle will report the disk error. */
-int start_twin(struct daemon *d)
+int startup_check_duplicate_id(struct daemon *d)
 {
 	static struct node_slots now, before;	/* large */
 	uint32_t wait_ms;
-	qd_mask beating;
+	qd_mask active;
 
-	(void)node_slots_read(d->lun.path, qd_label_capacity(&d->lun.label), &now);
-	older_take(d, &now);
-	if (d->restarted.why == RESTART_PROGRAM)
+	(void)node_slots_read(d->disk.path, qd_label_capacity(&d->disk.label), &now);
+	check_peers_without_timings(d, &now);
+	if (d->restarted.kind == RESTART_REEXEC)
 		return EXIT_OK; /* the daemon before the re-exec has checked this */
-	beating = living(~d->params.nodes | qd_bit(d->params.node_id), NULL, &now);
-	wait_ms = MAX(3 * d->params.t.interval_ms, node_slots_watch_ms(&now, beating & ~qd_bit(d->params.node_id)));
+	active = active_nodes(~d->params.nodes | qd_bit(d->params.node_id), NULL, &now);
+	wait_ms = MAX(3 * d->params.timings.interval_ms, node_slots_watch_ms(&now, active & ~qd_bit(d->params.node_id)));
 	/* Require two heartbeats, because one may be a delayed write of the previous daemon. */
-	for (unsigned beats = 0; beating && beats < 2; beats++) {
+	for (unsigned heartbeats = 0; active && heartbeats < 2; heartbeats++) {
 		before = now;
 		clock_pause((int)wait_ms);
-		(void)node_slots_read(d->lun.path, qd_label_capacity(&d->lun.label), &now);
-		beating = living(beating, &before, &now);
+		(void)node_slots_read(d->disk.path, qd_label_capacity(&d->disk.label), &now);
+		active = active_nodes(active, &before, &now);
 	}
-	return beating ? refuse_stranger(d, &now.slot[qd_lowest(beating) - 1].block) : EXIT_OK;
+	return active ? refuse_unexpected_node(d, &now.slot[qd_lowest(active) - 1].block) : EXIT_OK;
 }

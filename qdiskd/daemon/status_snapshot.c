@@ -27,15 +27,15 @@ static void fixed_fill(struct daemon *d)
 		program_fill(s);
 	(void)snprintf(s->file, sizeof(s->file), "%s", d->config.corosync_conf_only ? "" : d->config.file);
 	s->file_read_s = d->config_read_s;
-	(void)snprintf(s->cluster, sizeof(s->cluster), "%s", d->facts.cluster);
+	(void)snprintf(s->cluster, sizeof(s->cluster), "%s", d->cs_config.cluster);
 	(void)snprintf(s->node_name, sizeof(s->node_name), "%s", daemon_node_name(d, d->params.node_id));
-	(void)snprintf(s->device, sizeof(s->device), "%s", d->lun.path);
-	(void)snprintf(s->label, sizeof(s->label), "%s", d->lun.label.name);
+	(void)snprintf(s->device, sizeof(s->device), "%s", d->disk.path);
+	(void)snprintf(s->label, sizeof(s->label), "%s", d->disk.label.name);
 	s->node_id = d->params.node_id;
-	s->timings = d->params.t;
+	s->timings = d->params.timings;
 	s->master_wins = d->params.master_wins;
 	s->fences = d->params.fencing;
-	s->fences_by_disk = d->params.fence_lun;
+	s->fences_by_disk = d->params.poison_pill;
 	s->heuristic_count = d->score.count;
 	for (uint32_t i = 0; i < d->score.count; i++)
 		memcpy(s->heuristic[i].program, d->config.heuristic[i].program, QD_PROGRAM_LEN);
@@ -54,7 +54,7 @@ static void fixed_fill(struct daemon *d)
 static void failing_fill(struct daemon *d)
 {
 	const struct io_health *r = &d->reads_health, *w = &d->writes_health;
-	bool reads = r->failures && !r->well, writes = w->failures && !w->well;
+	bool reads = r->failures && !r->successes, writes = w->failures && !w->successes;
 	const struct io_health *h = reads ? r : w;
 
 	d->snapshot.failing = (struct status_failing){ 0 };
@@ -66,71 +66,71 @@ static void failing_fill(struct daemon *d)
  * A disk failure starts a new incarnation, which cannot finish initializing without the disk. In
  * that case, name the disk as the reason instead of startup.
  */
-static const char *vote_why(const struct daemon *d, const struct qd_state *state,
+static const char *vote_reason_text(const struct daemon *d, const struct qd_state *state,
 			    const char **ret_code)
 {
-	if (state->vote.why == QD_WHY_STARTING && d->snapshot.failing.error) {
+	if (state->vote.reason == QD_REASON_STARTING && d->snapshot.failing.error) {
 		*ret_code = "disk-failing";
 		return "the quorum disk fails";
 	}
-	if (state->vote.why == QD_WHY_STARTING && (d->engine.reads.late_since_ms || d->engine.writes.late_since_ms)) {
+	if (state->vote.reason == QD_REASON_STARTING && (d->engine.reads.late_since_ms || d->engine.writes.late_since_ms)) {
 		*ret_code = "disk-unresponsive";
 		return "the quorum disk does not answer";
 	}
-	*ret_code = qd_why_code(state->vote.why);
-	return qd_why_text(state->vote.why);
+	*ret_code = qd_why_code(state->vote.reason);
+	return qd_vote_reason_text(state->vote.reason);
 }
 
 void snapshot_corosync(struct daemon *d)
 {
 	struct qd_corosync *c = &d->snapshot.corosync;
 
-	*c = d->seen;
-	c->connected = d->seen.connected && !d->seen.stalled;
-	c->quorate = d->seen.quorate && d->seen.connected;
+	*c = d->cs_state;
+	c->connected = d->cs_state.connected && !d->cs_state.stalled;
+	c->quorate = d->cs_state.quorate && d->cs_state.connected;
 }
 
 static void vote_fill(struct daemon *d, const struct qd_state *state)
 {
 	struct status_snapshot *s = &d->snapshot;
-	const char *code, *why = vote_why(d, state, &code);
+	const char *code, *reason = vote_reason_text(d, state, &code);
 
-	s->vote = state->vote.state == QD_VOTE_NONE ? QD_VOTE_CASTS_0 : state->vote.state;
+	s->vote = state->vote.state == QD_VOTE_NONE ? QD_VOTE_WITHDRAWN : state->vote.state;
 	s->votes = d->params.votes;
 	/* The reason rarely changes, and formatting it costs more than the rest of this
 	 * function. */
-	if (strcmp(s->why, why) != 0)
-		(void)snprintf(s->why, sizeof(s->why), "%s", why);
+	if (strcmp(s->vote_reason, reason) != 0)
+		(void)snprintf(s->vote_reason, sizeof(s->vote_reason), "%s", reason);
 	if (strcmp(s->reason, code) != 0)
 		(void)snprintf(s->reason, sizeof(s->reason), "%s", code);
 	s->cast_ms = d->engine.cast_ms;
-	s->v_ms = d->params.v_ms;
-	s->mark_voting = state->vote.mark;
+	s->device_timeout_ms = d->params.device_timeout_ms;
+	s->mark_voting = state->vote.voting_mark;
 	s->mark_view = state->vote.view;
 	s->outage = (struct status_outage){
-		.now = qd_without_disk(state), .would = qd_outage_would_go_on(state), .leads = state->outage.leads,
-		.since_ms = state->alive.seen_ms, .bound = qd_outage_bound(state) & ~state->cs.members,
+		.active = qd_in_outage_mode(state), .possible = qd_outage_mode_possible(state), .pair_winner = state->outage.pair_winner,
+		.since_ms = state->liveness.last_write_ms, .promised_to = qd_outage_promised_to(state) & ~state->cs.members,
 	};
 	snapshot_corosync(d);
 }
 
 /* Describe the running fencing operation, using a name that an administrator will recognize. */
-static void fencing_by(struct status_fencing *f, const struct daemon *d, const struct qd_member *m, uint32_t id)
+static void fencing_by(struct status_fencing *f, const struct daemon *d, const struct qd_peer *m, uint32_t id)
 {
-	const struct fence_job *now = fence_now(&d->fence, id);
+	const struct fence_job *now = fence_running_job(&d->fence, id);
 
-	if (m->fencing_lun) {
+	if (m->poison_pill_active) {
 		(void)snprintf(f->by, sizeof(f->by), "lun");
-		f->since_ms = m->beat_ms;
+		f->since_ms = m->last_heartbeat_ms;
 	} else if (now) {
 		f->has_device = now->agent[0] != '\0';
 		if (f->has_device)
 			(void)snprintf(f->by, sizeof(f->by), "%.31s", now->agent);
-		else if (now->stage == FENCE_STAGE_JOIN || now->stage == FENCE_STAGE_ASK)
+		else if (now->stage == FENCE_STAGE_JOIN || now->stage == FENCE_STAGE_PACEMAKER)
 			(void)snprintf(f->by, sizeof(f->by), "Pacemaker");
 		f->method = now->method;
 		f->device = now->device;
-		f->since_ms = now->begun_ms;
+		f->since_ms = now->started_ms;
 	}
 }
 
@@ -139,12 +139,12 @@ static void fencing_by(struct status_fencing *f, const struct daemon *d, const s
  */
 static void fencing_fill(struct status_node *row, const struct daemon *d, const struct qd_state *state)
 {
-	const struct qd_member *m = &state->member[row->id - 1];
+	const struct qd_peer *m = &state->peer[row->id - 1];
 	bool done = (m->fenced && m->fenced_incarnation == m->block.incarnation) ||
-		    m->locked_incarnation == m->block.incarnation;
-	bool waits = m->known && m->fence_attempts && !done && !m->fence_undefined &&
+		    m->fabric_fenced_incarnation == m->block.incarnation;
+	bool waits = m->block_valid && m->fence_attempts && !done && !m->fence_undefined &&
 		     ((m->block.state == QD_STATE_EVICTED && state->role == QD_STATE_MASTER) ||
-		      qd_has(d->snapshot.outage.bound, row->id));
+		      qd_has(d->snapshot.outage.promised_to, row->id));
 
 	row->fencing.state = STATUS_FENCING_NONE;
 	if (!m->fencing && !waits)
@@ -165,16 +165,16 @@ static void state_fill(struct status_node *row, enum qd_node_state state, bool u
 	row->up = up;
 }
 
-static void me_fill(struct status_node *row, const struct qd_state *state, uint64_t now_ms)
+static void self_fill(struct status_node *row, const struct qd_state *state, uint64_t now_ms)
 {
 	state_fill(row, state->role, /* up */ true, now_ms);
-	row->score = state->fitness.score;
-	row->score_max = state->fitness.score_max;
-	row->voting = state->vote.mark;
+	row->score = state->ranking.score;
+	row->score_max = state->ranking.score_max;
+	row->voting = state->vote.voting_mark;
 	memcpy(row->version, state->own.block.ext.version, sizeof(row->version));
 }
 
-static void peer_fill(struct status_node *row, const struct qd_member *m, uint64_t now_ms)
+static void peer_fill(struct status_node *row, const struct qd_peer *m, uint64_t now_ms)
 {
 	const struct qd_block *b = &m->block; /* all zero until a block has been read */
 	const bool fenced = m->fenced && m->fenced_incarnation == b->incarnation;
@@ -183,7 +183,7 @@ static void peer_fill(struct status_node *row, const struct qd_member *m, uint64
 	row->score = b->score;
 	row->score_max = b->score_max;
 	row->finds_device_failing = m->up && (b->ext.flags & QD_EXT_DEVICE_FAILS);
-	row->missed = m->known ? m->missed : 0;
+	row->missed = m->block_valid ? m->missed : 0;
 	row->voting = (b->ext.flags & QD_EXT_VOTING) && !fenced;
 	row->evicted = b->state == QD_STATE_EVICTED || (fenced && b->incarnation);
 	memcpy(row->version, b->ext.version, sizeof(row->version));
@@ -198,24 +198,24 @@ static void nodes_fill(struct daemon *d, const struct qd_state *state, uint64_t 
 	for (uint32_t i = 0; i < s->node_count; i++) {
 		struct status_node *row = &s->node[i];
 
-		if (row->id == state->p.node_id) {
-			me_fill(row, state, now_ms);
+		if (row->id == state->params.node_id) {
+			self_fill(row, state, now_ms);
 			continue;
 		}
-		peer_fill(row, &state->member[row->id - 1], now_ms);
+		peer_fill(row, &state->peer[row->id - 1], now_ms);
 		fencing_fill(row, d, state);
-		row->reported_off = qd_has(d->rehearsal.reported_off, row->id);
-		row->device_ms = d->rehearsal.took_ms[row->id - 1];
-		if (strcmp(row->device, d->rehearsal.why[row->id - 1]) != 0)
-			memcpy(row->device, d->rehearsal.why[row->id - 1], sizeof(row->device));
+		row->reported_off = qd_has(d->fence_monitor.reported_off, row->id);
+		row->device_ms = d->fence_monitor.took_ms[row->id - 1];
+		if (strcmp(row->device, d->fence_monitor.problem[row->id - 1]) != 0)
+			memcpy(row->device, d->fence_monitor.problem[row->id - 1], sizeof(row->device));
 		if (row->state == QD_STATE_INIT && row->missed == 0)
 			s->initialising |= qd_bit(row->id);
 	}
 	s->state = state->role;
 	s->master = master;
-	s->visible = state->up | qd_bit(state->p.node_id);
-	s->quorate_set = master == state->p.node_id ? state->elect.mask :
-			 master ? state->member[master - 1].block.master_mask : 0;
+	s->visible = state->up | qd_bit(state->params.node_id);
+	s->quorate_set = master == state->params.node_id ? state->elect.quorate_set :
+			 master ? state->peer[master - 1].block.master_mask : 0;
 }
 
 static void restart_fill(struct daemon *d)
@@ -223,15 +223,15 @@ static void restart_fill(struct daemon *d)
 	struct status_snapshot *s = &d->snapshot;
 
 	s->restart[0] = '\0';
-	if (d->pending.phase == PENDING_WAITS && d->pending.next.why != RESTART_PROGRAM)
-		(void)snprintf(s->restart, sizeof(s->restart), "%s", d->pending.what);
+	if (d->pending.phase == PENDING_WAITING && d->pending.next.kind != RESTART_REEXEC)
+		(void)snprintf(s->restart, sizeof(s->restart), "%s", d->pending.setting);
 	s->restart_awaits = pending_awaited(d);
-	if (strcmp(s->refused, d->refused) != 0)
-		(void)snprintf(s->refused, sizeof(s->refused), "%s", d->refused);
-	if (strcmp(s->next_start, d->next_start.why) != 0)
-		(void)snprintf(s->next_start, sizeof(s->next_start), "%s", d->next_start.why);
-	if (strcmp(s->paths, d->next_start.paths) != 0)
-		(void)snprintf(s->paths, sizeof(s->paths), "%s", d->next_start.paths);
+	if (strcmp(s->reject_reason, d->reject_reason) != 0)
+		(void)snprintf(s->reject_reason, sizeof(s->reject_reason), "%s", d->reject_reason);
+	if (strcmp(s->startup_problem, d->startup_monitor.reason) != 0)
+		(void)snprintf(s->startup_problem, sizeof(s->startup_problem), "%s", d->startup_monitor.reason);
+	if (strcmp(s->paths, d->startup_monitor.paths) != 0)
+		(void)snprintf(s->paths, sizeof(s->paths), "%s", d->startup_monitor.paths);
 }
 
 void snapshot_take(struct daemon *d, const struct qd_state *state, uint64_t now_ms, uint64_t wall_s)
@@ -243,9 +243,9 @@ void snapshot_take(struct daemon *d, const struct qd_state *state, uint64_t now_
 	failing_fill(d);
 	vote_fill(d, state);
 	nodes_fill(d, state, now_ms);
-	s->score = state->fitness.score;
-	s->score_max = state->fitness.score_max;
-	s->score_required = state->fitness.score_required;
+	s->score = state->ranking.score;
+	s->score_max = state->ranking.score_max;
+	s->score_required = state->ranking.score_required;
 	for (uint32_t i = 0; i < s->heuristic_count; i++) {
 		const struct qd_heuristic_state *h = &d->score.heuristic[i];
 
@@ -261,7 +261,7 @@ void snapshot_take(struct daemon *d, const struct qd_state *state, uint64_t now_
 	s->write_times = d->engine.writes.latency.times;
 	s->io_since_ms = d->engine.reads.since_ms ? d->engine.reads.since_ms : d->engine.writes.since_ms;
 	restart_fill(d);
-	s->storage = d->unfencing.shown;
+	s->storage = d->unfencing.status;
 	s->maintenance_s = qd_maintenance_s(state, now_ms);
 	s->pacemaker = d->pacemaker.survey;
 	s->pacemaker_ms = d->pacemaker.survey_ms;

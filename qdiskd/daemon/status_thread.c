@@ -33,18 +33,18 @@ static void await_client(const struct status *server, struct published *from,
 /* ---- The control thread ---- */
 
 /* Forward a request to the main loop and wait for the reply. */
-static size_t pass_on(void *arg, const char *request, bool root, char *ret_text, size_t size)
+static size_t forward_request(void *arg, const char *request, bool root, char *ret_text, size_t size)
 {
 	struct daemon *d = arg;
 	ssize_t n;
 
 	if (!root)
 		/* An unprivileged request is only rejected, so it needs no main loop. */
-		return ports_on_request(d, request, root, ret_text, size);
-	if (send(d->asking.fds[0], request, strlen(request), MSG_NOSIGNAL) < 0)
+		return control_handle_request(d, request, root, ret_text, size);
+	if (send(d->status_threads.fds[0], request, strlen(request), MSG_NOSIGNAL) < 0)
 		return 0;
 	/* This blocks until the main loop replies or the process ends. */
-	n = recv(d->asking.fds[0], ret_text, size, 0);
+	n = recv(d->status_threads.fds[0], ret_text, size, 0);
 	return n > 0 ? (size_t)n : 0;
 }
 
@@ -53,9 +53,9 @@ static void *serve_control(void *arg)
 	static struct status_snapshot snapshot; /* large */
 	struct daemon *d = arg;
 
-	status_on_request(d->control, pass_on, d);
+	status_on_request(d->control, forward_request, d);
 	for (;;) {
-		await_client(d->control, &d->asking.control, &snapshot);
+		await_client(d->control, &d->status_threads.control, &snapshot);
 		status_dispatch(d->control, &snapshot, daemon_now_ms());
 	}
 	return NULL;
@@ -121,13 +121,13 @@ static void *serve_public(void *arg)
 	rc = interrupter_open(&timer);
 	if (rc == 0)
 		rc = status_open(STATUS_SOCKET, STATUS_PUBLIC, &server);
-	d->asking.public_result = rc;
-	(void)sem_post(&d->asking.public_opened);
+	d->status_threads.public_result = rc;
+	(void)sem_post(&d->status_threads.public_opened);
 	if (rc != 0)
 		return NULL;
 	status_on_request(server, refuse, NULL);
 	for (;;) {
-		await_client(server, &d->asking.public, &snapshot);
+		await_client(server, &d->status_threads.public, &snapshot);
 		status_redact(&snapshot);
 		interrupter_set(timer, INTERRUPT_NS);
 		status_dispatch(server, &snapshot, daemon_now_ms());
@@ -137,7 +137,7 @@ static void *serve_public(void *arg)
 
 /* ---- The main loop's side ---- */
 
-static void on_asked(int fd, void *data)
+static void on_request(int fd, void *data)
 {
 	static char text[STATUS_REPLY_MAX];	/* large */
 	char request[REQUEST_MAX + 1];
@@ -147,7 +147,7 @@ static void on_asked(int fd, void *data)
 		return;
 	request[n] = '\0';
 	/* The socket cannot be full, because there is only one request at a time. */
-	(void)send(fd, text, ports_on_request(data, request, /* root */ true, text, sizeof(text)),
+	(void)send(fd, text, control_handle_request(data, request, /* root */ true, text, sizeof(text)),
 		   MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
@@ -160,18 +160,18 @@ static void publish(struct published *to, const struct status_snapshot *snapshot
 	(void)pthread_mutex_unlock(&to->lock);
 }
 
-void ports_status_show(struct daemon *d)
+void status_publish(struct daemon *d)
 {
-	publish(&d->asking.control, &d->snapshot);
-	publish(&d->asking.public, &d->snapshot);
+	publish(&d->status_threads.control, &d->snapshot);
+	publish(&d->status_threads.public, &d->snapshot);
 }
 
-void ports_status_renew(struct daemon *d)
+void status_refresh(struct daemon *d)
 {
 	if (!d->snapshot.node_count) /* a new configuration waits for its first cycle */
 		return;
 	snapshot_take(d, &d->engine.state, daemon_now_ms(), (uint64_t)time(NULL));
-	ports_status_show(d);
+	status_publish(d);
 }
 
 /* SCHED_RESET_ON_FORK keeps the thread from inheriting real-time priority; see process_priority().
@@ -186,9 +186,9 @@ static int server_start(struct daemon *d, void *(*serve)(void *arg))
 	return rc;
 }
 
-int ports_status_begin(struct daemon *d)
+int status_threads_start(struct daemon *d)
 {
-	struct asking *a = &d->asking;
+	struct status_threads *a = &d->status_threads;
 	int rc;
 
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, a->fds) < 0)
@@ -196,8 +196,8 @@ int ports_status_begin(struct daemon *d)
 	(void)pthread_mutex_init(&a->control.lock, NULL); /* these three cannot fail */
 	(void)pthread_mutex_init(&a->public.lock, NULL);
 	(void)sem_init(&a->public_opened, 0, 0);
-	ports_status_show(d);
-	rc = loop_add(&d->loop, a->fds[1], LOOP_LAST, on_asked, d);
+	status_publish(d);
+	rc = loop_add(&d->loop, a->fds[1], LOOP_LAST, on_request, d);
 	if (rc == 0)
 		rc = server_start(d, serve_control);
 	if (rc == 0)

@@ -32,11 +32,11 @@ static bool has_unfence_devices(const struct daemon *d)
 }
 
 /* Keep the first message that explains a failure. */
-static void on_note(void *arg, enum fence_note kind, const char *text)
+static void on_message(void *arg, enum fence_msg kind, const char *text)
 {
 	struct unfencing *u = &((struct daemon *)arg)->unfencing;
 
-	if ((kind == FENCE_NOTE_WHY || kind == FENCE_NOTE_PROBLEM) && !u->first_problem[0])
+	if ((kind == FENCE_MSG_REASON || kind == FENCE_MSG_PROBLEM) && !u->first_problem[0])
 		(void)snprintf(u->first_problem, sizeof(u->first_problem), "%s", text);
 	log_line(LOG_DEBUG, "%s", text);
 }
@@ -52,12 +52,12 @@ static void on_unfenced(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 			 u->awaits_pacemaker ? "is left to Pacemaker" : "success");
 		u->done = true;
 		u->failures = 0;
-		u->shown = (struct status_storage){ .state = STATUS_STORAGE_OK };
-		u->due_ms = now_ms + d->rehearsal.hour_ms / CHECK_DIVISOR;
+		u->status = (struct status_storage){ .state = STATUS_STORAGE_OK };
+		u->due_ms = now_ms + d->fence_monitor.period_ms / CHECK_DIVISOR;
 		return;
 	}
-	u->shown.state = STATUS_STORAGE_UNFENCING_FAILS;
-	memcpy(u->shown.why, u->first_problem, sizeof(u->shown.why));
+	u->status.state = STATUS_STORAGE_UNFENCING_FAILS;
+	memcpy(u->status.why, u->first_problem, sizeof(u->status.why));
 	u->due_ms = now_ms + retry_pause_ms(++u->failures, RETRY_FIRST_MS, RETRY_MAX_MS);
 	if (log_backoff_due(&u->logged, now_ms / 1000))
 		log_line(LOG_ERR, "unfence %s failed, retrying until it succeeds: %s", own_name(d),
@@ -66,10 +66,10 @@ static void on_unfenced(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 
 static void access_change_log(struct daemon *d, enum status_storage_state state)
 {
-	char text[EVENT_TEXT_LEN + STATUS_WHY_LEN];
+	char text[EVENT_TEXT_LEN + STATUS_REASON_LEN];
 
 	if (state == STATUS_STORAGE_OK) {
-		events_tell(d, LOG_NOTICE, "fence-device-up", d->params.node_id,
+		event_emit(d, LOG_NOTICE, "fence-device-up", d->params.node_id,
 			    "this node has access to shared storage again");
 		return;
 	}
@@ -79,7 +79,7 @@ static void access_change_log(struct daemon *d, enum status_storage_state state)
 			? "this node was fenced from shared storage, or its reservation key is lost"
 			: "this node's access to shared storage cannot be checked",
 		d->unfencing.first_problem);
-	events_tell(d, LOG_ERR, "fence-device-down", d->params.node_id, text);
+	event_emit(d, LOG_ERR, "fence-device-down", d->params.node_id, text);
 }
 
 static void on_checked(void *arg, enum fence_outcome outcome, uint64_t now_ms)
@@ -94,13 +94,13 @@ static void on_checked(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 		state = STATUS_STORAGE_UNKNOWN;
 	else
 		u->awaits_pacemaker = false;
-	if (state != u->shown.state && state != STATUS_STORAGE_NOT_UNFENCED)
+	if (state != u->status.state && state != STATUS_STORAGE_NOT_UNFENCED)
 		access_change_log(d, state);
-	u->shown.state = state;
-	memcpy(u->shown.why, u->first_problem, sizeof(u->shown.why));
+	u->status.state = state;
+	memcpy(u->status.why, u->first_problem, sizeof(u->status.why));
 	u->failures = outcome == FENCE_FAILED ? u->failures + 1 : 0;
-	u->due_ms = now_ms + retry_pause_ms(u->failures, d->rehearsal.hour_ms / CHECK_DIVISOR,
-					    d->rehearsal.hour_ms / CHECK_MAX_DIVISOR);
+	u->due_ms = now_ms + retry_pause_ms(u->failures, d->fence_monitor.period_ms / CHECK_DIVISOR,
+					    d->fence_monitor.period_ms / CHECK_MAX_DIVISOR);
 }
 
 static void task_start(struct daemon *d, const char *name, fence_outcome_fn done, uint64_t now_ms)
@@ -111,7 +111,7 @@ static void task_start(struct daemon *d, const char *name, fence_outcome_fn done
 	int rc;
 
 	u->first_problem[0] = '\0';
-	u->helper = (struct fence_helper){ .note = on_note, .done = done, .arg = d };
+	u->helper = (struct fence_helper){ .on_message = on_message, .done = done, .arg = d };
 	rc = fence_helper_start(&u->helper, &d->runner, name, &task, now_ms);
 	if (rc == 0)
 		return;
@@ -134,11 +134,11 @@ void unfence_tick(struct daemon *d)
 
 	if (!has_unfence_devices(d)) {
 		fence_helper_cancel(&u->helper, &d->runner);
-		u->shown = (struct status_storage){ .state = STATUS_STORAGE_OK };
+		u->status = (struct status_storage){ .state = STATUS_STORAGE_OK };
 		return;
 	}
-	if (!u->done && u->shown.state == STATUS_STORAGE_OK)
-		u->shown.state = STATUS_STORAGE_NOT_UNFENCED;
+	if (!u->done && u->status.state == STATUS_STORAGE_OK)
+		u->status.state = STATUS_STORAGE_NOT_UNFENCED;
 
 	/* Without quorum this node may be about to be fenced, which unfencing would undo. */
 	if (!u->done && !quorate)

@@ -10,19 +10,19 @@
 
 #include "daemon.h"
 
-bool ports_watchdog_good(const struct qd_config *c, const struct qd_params *p, char *error, size_t size)
+bool daemon_watchdog_usable(const struct qd_config *c, const struct qd_params *p, char *error, size_t size)
 {
 	return c->watchdog[0] == '\0' ||
-	       watchdog_check(c->watchdog, qd_law_watchdog_s(p), self_fence_is_test(), error, size) == 0;
+	       watchdog_check(c->watchdog, qd_watchdog_timeout_s(p), self_fence_is_test(), error, size) == 0;
 }
 
-int ports_watchdog_check(struct daemon *d)
+int startup_check_watchdog(struct daemon *d)
 {
 	char error[WATCHDOG_ERROR_LEN];
 
-	if (!d->params.watchdog || ports_watchdog_good(&d->config, &d->params, error, sizeof(error)))
+	if (!d->params.watchdog || daemon_watchdog_usable(&d->config, &d->params, error, sizeof(error)))
 		return EXIT_OK;
-	start_say(d, "%s", error);
+	startup_log(d, "%s", error);
 	return EXIT_DEVICE;
 }
 
@@ -44,7 +44,7 @@ static void arm(struct daemon *d)
 {
 	char error[WATCHDOG_ERROR_LEN];
 
-	if (watchdog_arm(d->config.watchdog, qd_law_watchdog_s(&d->params), &d->watchdog, error,
+	if (watchdog_arm(d->config.watchdog, qd_watchdog_timeout_s(&d->params), &d->watchdog, error,
 			 sizeof(error)) == 0) {
 		log_line(LOG_NOTICE, "watchdog %s armed, timeout %u s", d->config.watchdog,
 			 d->watchdog.timeout_s);
@@ -62,10 +62,10 @@ static void arm(struct daemon *d)
  */
 static bool others_may_rely_on_it(const struct daemon *d)
 {
-	return !d->facts.virtual_machine || d->config.watchdog_outside == 1;
+	return !d->cs_config.virtual_machine || d->config.watchdog_outside == 1;
 }
 
-uint32_t ports_pet(void *ctx)
+uint32_t daemon_watchdog_pet(void *ctx)
 {
 	struct daemon *d = ctx;
 	int rc;
@@ -74,7 +74,7 @@ uint32_t ports_pet(void *ctx)
 		arm(d);
 	if (d->watchdog.fd < 0)
 		return 0;
-	watchdog_change(&d->watchdog, (qd_watchdog_ms(&d->engine.state) + 999) / 1000);
+	watchdog_change(&d->watchdog, (qd_enforced_watchdog_ms(&d->engine.state) + 999) / 1000);
 	rc = watchdog_pet(&d->watchdog);
 	if (rc != 0 && !d->watchdog_failed)
 		log_line(LOG_ALERT, "watchdog %s cannot be petted: %s", d->config.watchdog, strerror(-rc));
@@ -84,7 +84,7 @@ uint32_t ports_pet(void *ctx)
 	return others_may_rely_on_it(d) ? 1000 * d->watchdog.timeout_s : 0;
 }
 
-uint32_t ports_watchdog_left_ms(const struct daemon *d)
+uint32_t daemon_watchdog_left_ms(const struct daemon *d)
 {
 	uint64_t now_ms = daemon_now_ms(), at_ms = d->petted_ms + 1000 * (uint64_t)d->watchdog.timeout_s;
 
@@ -99,10 +99,10 @@ uint32_t ports_watchdog_left_ms(const struct daemon *d)
 static bool may_disarm(const struct daemon *d)
 {
 	return qd_may_disarm(&d->engine.state) ||
-	       (d->engine.state.stop.leaving && !d->params.fence_lun && access(SHUTS_DOWN, F_OK) == 0);
+	       (d->engine.state.stop.leaving && !d->params.poison_pill && access(SHUTDOWN_FILE, F_OK) == 0);
 }
 
-void ports_watchdog_leave(struct daemon *d)
+void daemon_watchdog_release(struct daemon *d)
 {
 	if (d->watchdog.fd < 0)
 		return;

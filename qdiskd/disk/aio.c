@@ -21,7 +21,7 @@
 struct request {
 	struct iocb iocb;
 	enum aio_kind kind;
-	bool out, nowait;
+	bool in_flight, nowait;
 	uint8_t *buffer;
 	uint64_t start_us;
 };
@@ -29,7 +29,7 @@ struct request {
 /* Whether RWF_NOWAIT works. Tracked separately for reads and writes, because their sizes differ. */
 struct nowait {
 	bool used, proven;
-	uint32_t refused; /* consecutive -EAGAIN completions */
+	uint32_t eagain_count; /* consecutive -EAGAIN completions */
 };
 
 struct aio {
@@ -177,7 +177,7 @@ static int submit(struct aio *a, struct request *r, unsigned rw_flags)
 	}
 	if (ret != 1)
 		return ret < 0 ? ret : -EAGAIN;
-	r->out = true;
+	r->in_flight = true;
 	return 0;
 }
 
@@ -185,7 +185,7 @@ int aio_read_slots(struct aio *a)
 {
 	struct request *r = &a->request[0];
 
-	if (r->out)
+	if (r->in_flight)
 		return -EBUSY;
 	io_prep_pread(&r->iocb, a->fd, r->buffer, a->read_bytes, 0);
 	return submit(a, r, /* rw_flags */ 0);
@@ -193,7 +193,7 @@ int aio_read_slots(struct aio *a)
 
 const uint8_t *aio_slots(const struct aio *a)
 {
-	return a->request[0].out ? NULL : a->request[0].buffer;
+	return a->request[0].in_flight ? NULL : a->request[0].buffer;
 }
 
 static bool sectors_whole(const struct aio *a, uint64_t offset, size_t size)
@@ -205,7 +205,7 @@ static bool sectors_whole(const struct aio *a, uint64_t offset, size_t size)
 static int write_submit(struct aio *a, struct request *r, uint64_t offset, const void *bytes,
 			size_t size, enum aio_durability durability)
 {
-	assert(!r->out);
+	assert(!r->in_flight);
 	memcpy(r->buffer, bytes, size);
 	io_prep_pwrite(&r->iocb, a->fd, r->buffer, size, (long long)offset);
 	return submit(a, r, durability == AIO_DURABLE ? RWF_DSYNC : 0);
@@ -218,7 +218,7 @@ int aio_write_block(struct aio *a, uint64_t offset, const void *bytes, size_t si
 
 	if (!sectors_whole(a, offset, size) || size > AIO_WRITE_BYTES)
 		return -EINVAL;
-	return r->out ? -EBUSY : write_submit(a, r, offset, bytes, size, durability);
+	return r->in_flight ? -EBUSY : write_submit(a, r, offset, bytes, size, durability);
 }
 
 int aio_evict(struct aio *a, uint64_t offset, const void *bytes, size_t size,
@@ -231,9 +231,9 @@ int aio_evict(struct aio *a, uint64_t offset, const void *bytes, size_t size,
 	for (uint32_t i = 2; i < REQUESTS_MAX; i++) {
 		struct request *r = &a->request[i];
 
-		if (r->out && (uint64_t)r->iocb.u.c.offset == offset)
+		if (r->in_flight && (uint64_t)r->iocb.u.c.offset == offset)
 			return -EBUSY;
-		if (!r->out && !idle)
+		if (!r->in_flight && !idle)
 			idle = r;
 	}
 	return idle ? write_submit(a, idle, offset, bytes, size, durability) : -ENOBUFS;
@@ -250,7 +250,7 @@ static void nowait_learn(struct nowait *n, const struct request *r, long res)
 	if (res == -EOPNOTSUPP)
 		n->used = false;
 	else if (res == -EAGAIN)
-		n->used = ++n->refused < AIO_NOWAIT_TRIES;
+		n->used = ++n->eagain_count < AIO_NOWAIT_TRIES;
 	else if (res >= 0 && r->kind != AIO_EVICT)
 		*n = (struct nowait){ .used = true, .proven = true };
 }
@@ -263,8 +263,8 @@ static void complete(struct aio *a, const struct io_event *e, aio_done_fn done, 
 	uint64_t took_us = clock_now_us() - r->start_us;
 
 	assert(r >= a->request && r < a->request + REQUESTS_MAX);
-	assert(r->out);
-	r->out = false;
+	assert(r->in_flight);
+	r->in_flight = false;
 	nowait_learn(nowait_of(a, r->kind), r, res);
 	d.latency_us = took_us < UINT32_MAX ? (uint32_t)took_us : UINT32_MAX;
 	d.bytes = res > 0 ? (uint32_t)res : 0;
@@ -305,7 +305,7 @@ unsigned aio_busy(const struct aio *a)
 	unsigned busy = 0;
 
 	for (uint32_t i = 0; i < REQUESTS_MAX; i++)
-		if (a->request[i].out)
+		if (a->request[i].in_flight)
 			busy |= 1u << a->request[i].kind;
 	return busy;
 }

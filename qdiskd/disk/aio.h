@@ -16,8 +16,8 @@
  *     maximum request size is smaller than our requests, possibly only after a path or a limit has
  *     changed. Every request would then fail, and the node would self-fence.
  */
-#ifndef QD_AIO_H
-#define QD_AIO_H
+#ifndef QD_DISK_AIO_H
+#define QD_DISK_AIO_H
 
 #include <stdbool.h>
 #include <stddef.h>

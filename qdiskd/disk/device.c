@@ -157,7 +157,7 @@ int device_flush(const struct qd_device *device)
 	return fdatasync(device->fd) < 0 ? -errno : 0;
 }
 
-int device_read_label(const struct qd_device *device, enum qd_corrupt *ret_why,
+int device_read_label(const struct qd_device *device, enum qd_corrupt *ret_corruption,
 		      struct qd_label *ret_label)
 {
 	uint8_t bytes[QD_SLOT_BYTES];
@@ -165,7 +165,7 @@ int device_read_label(const struct qd_device *device, enum qd_corrupt *ret_why,
 
 	if (error < 0)
 		return error;
-	*ret_why = qd_label_decode(bytes, sizeof(bytes), ret_label);
+	*ret_corruption = qd_label_decode(bytes, sizeof(bytes), ret_label);
 	return 0;
 }
 
@@ -242,7 +242,7 @@ static void content_describe(blkid_probe probe, struct device_content *c)
 	c->raid_member = type && strcmp(type, "linux_raid_member") == 0;
 }
 
-int device_recognise(const char *path, struct device_content *ret_content)
+int device_identify_content(const char *path, struct device_content *ret_content)
 {
 	struct device_content content = { .found = false };
 	int fd, result;

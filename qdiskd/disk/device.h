@@ -5,15 +5,15 @@
  * for daemon startup, mkqdisk and the helper processes. The daemon's cycle uses the same descriptor
  * with libaio instead; see aio.h.
  */
-#ifndef QD_DEVICE_H
-#define QD_DEVICE_H
+#ifndef QD_DISK_DEVICE_H
+#define QD_DISK_DEVICE_H
 
 #include <sys/types.h>
 
 #include "qd_format.h"
 
 /** Minimum size in slots, as in CMAN's qdiskd: the label, 16 node slots and a spare (72 KiB). */
-#define DEVICE_SLOTS_MIN   (QD_NODE_LEGACY + 2u)
+#define DEVICE_SLOTS_MIN   (QD_NODE_MAX_CMAN + 2u)
 /** Buffer size for the description of a device's content, in bytes. */
 #define DEVICE_CONTENT_MAX 192
 
@@ -87,11 +87,11 @@ int device_flush(const struct qd_device *device);
 /**
  * Read and decode the disk label. Blocks.
  *
- * @param[out] ret_corruption  QD_FINE, or the reason why the label is invalid
- * @param[out] ret_label       valid only with QD_FINE
+ * @param[out] ret_corruption  QD_CORRUPT_NONE, or the reason why the label is invalid
+ * @param[out] ret_label       valid only with QD_CORRUPT_NONE
  * @return 0 if the read succeeded, even if the label is invalid; otherwise a negative errno
  */
-int device_read_label(const struct qd_device *device, enum qd_corrupt *ret_why,
+int device_read_label(const struct qd_device *device, enum qd_corrupt *ret_corruption,
 		      struct qd_label *ret_label);
 
 /** What libblkid finds on a device. */
@@ -107,7 +107,7 @@ struct device_content {
  *
  * @return 0 or a negative errno
  */
-int device_recognise(const char *path, struct device_content *ret_content);
+int device_identify_content(const char *path, struct device_content *ret_content);
 
 /**
  * Erase every signature that libblkid recognizes, including those at the end of the device, such as

@@ -21,7 +21,7 @@ struct candidate {
 };
 
 /* The device that a child is to probe. */
-struct question {
+struct probe_request {
 	struct answer *answer;
 	const char *path;
 	dev_t rdev; /* expected device number; 0 accepts any */
@@ -30,11 +30,11 @@ struct question {
 
 /* ---- In the child ---- */
 
-static void device_look(const struct question *q, struct discover_probe *p)
+static void probe_run(const struct probe_request *q, struct discover_probe *p)
 {
 	struct qd_device device = { .fd = -1 };
 
-	child_take_turn(q->path);
+	child_lock_device(q->path);
 	p->error = device_open(q->path, DEVICE_READ, &device);
 	p->sector_size = device.sector_size;
 	p->size = device.size;
@@ -42,11 +42,11 @@ static void device_look(const struct question *q, struct discover_probe *p)
 	if (p->error == 0 && q->rdev != 0 && q->rdev != device.rdev)
 		p->error = -ENXIO; /* the name now belongs to another device */
 	if (p->error == 0)
-		p->error = device_read_label(&device, &p->why, &p->label);
+		p->error = device_read_label(&device, &p->corruption, &p->label);
 	device_close(&device);
-	if (p->error != 0 || (!q->content && p->why != QD_FINE))
+	if (p->error != 0 || (!q->content && p->corruption != QD_CORRUPT_NONE))
 		return;
-	if (device_recognise(q->path, &p->content) < 0) {
+	if (device_identify_content(q->path, &p->content) < 0) {
 		p->content.found = true;
 		(void)snprintf(p->content.text, sizeof(p->content.text),
 			       "something that libblkid fails to read"); /* it fits */
@@ -55,10 +55,10 @@ static void device_look(const struct question *q, struct discover_probe *p)
 
 static void probe_child(int fd, const void *arg)
 {
-	const struct question *q = arg;
+	const struct probe_request *q = arg;
 
 	(void)fd;
-	device_look(q, &q->answer->probe);
+	probe_run(q, &q->answer->probe);
 	q->answer->given = true;
 }
 
@@ -81,20 +81,20 @@ static bool is_sector_size(uint32_t size)
  * Validate a child's result. The child parses untrusted data, so a crafted disk may have
  * compromised it. A result that passes is safe to use without further checks.
  */
-static bool probe_sound(const struct discover_probe *p)
+static bool probe_valid(const struct discover_probe *p)
 {
-	return p->error <= 0 && p->error > -4096 && p->why >= QD_FINE && p->why <= QD_BAD_SHORT &&
+	return p->error <= 0 && p->error > -4096 && p->corruption >= QD_CORRUPT_NONE && p->corruption <= QD_BAD_SHORT &&
 	       is_bool(&p->label.has_ext) && is_bool(&p->label.reserved) &&
 	       is_bool(&p->content.found) && is_bool(&p->content.raid_member) &&
 	       memchr(p->content.text, 0, sizeof(p->content.text)) &&
 	       (p->error != 0 || is_sector_size(p->sector_size)) &&
-	       (p->error != 0 || p->why != QD_FINE || qd_label_valid(&p->label));
+	       (p->error != 0 || p->corruption != QD_CORRUPT_NONE || qd_label_valid(&p->label));
 }
 
-static void probe_take(const struct answer *a, struct discover_probe *ret_probe)
+static void probe_copy_checked(const struct answer *a, struct discover_probe *ret_probe)
 {
 	*ret_probe = a->probe; /* copy before validating: the child may still be writing */
-	if (!probe_sound(ret_probe))
+	if (!probe_valid(ret_probe))
 		*ret_probe = (struct discover_probe){ .error = -EBADMSG };
 }
 
@@ -109,13 +109,13 @@ static void *shared_new(size_t size)
 /* ---- One device ---- */
 
 /* Run `fn` in a child. Returns 0 if the child exited before the deadline, or a negative errno. */
-static int ask_one(child_fn *fn, const void *arg)
+static int run_in_child(child_fn *fn, const void *arg)
 {
 	struct child_set *set = malloc(sizeof(*set));
 	int error = set ? child_set_open(set) : -ENOMEM;
 
 	if (error == 0)
-		error = child_set_ask(set, fn, arg);
+		error = child_set_spawn(set, fn, arg);
 	if (error == 0)
 		error = child_set_wait(set, DISCOVER_DEADLINE_MS);
 	if (set)
@@ -126,13 +126,13 @@ static int ask_one(child_fn *fn, const void *arg)
 
 int discover_probe(const char *path, struct discover_probe *ret_probe)
 {
-	struct question q = { .path = path,
+	struct probe_request q = { .path = path,
 			      .content = true,
 			      .answer = shared_new(sizeof(*q.answer)) };
-	int error = q.answer ? ask_one(probe_child, &q) : -ENOMEM;
+	int error = q.answer ? run_in_child(probe_child, &q) : -ENOMEM;
 
 	if (q.answer && q.answer->given)
-		probe_take(q.answer, ret_probe);
+		probe_copy_checked(q.answer, ret_probe);
 	else if (error == 0 || error == -ETIMEDOUT)
 		*ret_probe = (struct discover_probe){ .error = error ? error : -EIO };
 	if (q.answer)
@@ -154,7 +154,7 @@ static void read_child(int fd, const void *arg)
 	int error;
 
 	(void)fd;
-	child_take_turn(x->path);
+	child_lock_device(x->path);
 	error = device_open(x->path, DEVICE_READ, &device);
 	if (error == 0)
 		error = device_read(&device, x->offset, x->bytes, x->size);
@@ -172,7 +172,7 @@ int discover_read(const char *path, uint64_t offset, void *ret_bytes, size_t siz
 	if (!x.bytes)
 		return -ENOMEM;
 	memcpy(x.bytes + size, &error, sizeof(error)); /* the result if the child dies early */
-	error = ask_one(read_child, &x);
+	error = run_in_child(read_child, &x);
 	if (error == 0)
 		memcpy(&error, x.bytes + size, sizeof(error));
 	if (error == 0)
@@ -281,10 +281,10 @@ static bool path_failed(int error)
  * Classify a probe result: add a quorum disk to the list, record a skip reason for a device that an
  * administrator might expect to see, and ignore everything else.
  */
-static void answer_sort(void *arg, const char *path, const struct discover_probe *p)
+static void result_classify(void *arg, const char *path, const struct discover_probe *p)
 {
 	struct discover_list *list = arg;
-	struct discover_lun *lun = &list->lun[list->count];
+	struct discover_disk *disk = &list->disk[list->count];
 
 	if (p->error == -ETIMEDOUT && p->sector_size == 0) {
 		skip(list, "%s did not answer within %u ms", path, (unsigned)DISCOVER_DEADLINE_MS);
@@ -293,20 +293,20 @@ static void answer_sort(void *arg, const char *path, const struct discover_probe
 	} else if (p->error == -ENOENT) {
 		if (list->nodeless++ == 0)
 			memcpy(list->nodeless_path, path, sizeof(list->nodeless_path));
-	} else if (p->error != 0 || p->why == QD_BAD_ENVELOPE_MAGIC) {
+	} else if (p->error != 0 || p->corruption == QD_BAD_ENVELOPE_MAGIC) {
 		return;
-	} else if (p->why != QD_FINE) {
-		skip(list, "%s: %s", path, qd_corrupt_text(p->why));
+	} else if (p->corruption != QD_CORRUPT_NONE) {
+		skip(list, "%s: %s", path, qd_corrupt_text(p->corruption));
 	} else if (p->content.raid_member) {
 		skip(list, "%s is a member of an md array", path);
 	} else if (p->label.sector_size != p->sector_size) {
 		skip(list, "%s has %u-byte sectors but its label says %u", path, p->sector_size,
 		     p->label.sector_size);
-	} else if (list->count == DISCOVER_LUNS_MAX) {
+	} else if (list->count == DISCOVER_DISKS_MAX) {
 		list->more++;
 	} else {
-		memcpy(lun->path, path, sizeof(lun->path));
-		lun->probe = *p;
+		memcpy(disk->path, path, sizeof(disk->path));
+		disk->probe = *p;
 		list->count++;
 	}
 }
@@ -315,27 +315,27 @@ static void answer_sort(void *arg, const char *path, const struct discover_probe
  * Probe all candidates in parallel. If `content` is true, also run libblkid on those without a
  * valid label.
  */
-static int candidates_ask(struct child_set *set, const struct candidate *candidates, unsigned count,
+static int candidates_probe(struct child_set *set, const struct candidate *candidates, unsigned count,
 			  bool content, struct discover_probe *ret_probes)
 {
 	struct answer *answers = shared_new((count + 1) * sizeof(*answers));
 	int error = answers ? 0 : -ENOMEM;
 
 	for (unsigned i = 0; i < count && error == 0; i++) {
-		struct question q = {
+		struct probe_request q = {
 			.answer = &answers[i],
 			.path = candidates[i].path,
 			.rdev = candidates[i].rdev,
 			.content = content,
 		};
 
-		error = child_set_ask(set, probe_child, &q);
+		error = child_set_spawn(set, probe_child, &q);
 	}
 	if (error == 0)
 		error = child_set_wait(set, DISCOVER_DEADLINE_MS);
 	for (unsigned i = 0; i < count && answers; i++) {
 		if (answers[i].given)
-			probe_take(&answers[i], &ret_probes[i]);
+			probe_copy_checked(&answers[i], &ret_probes[i]);
 		else
 			ret_probes[i] = (struct discover_probe){ .error = -ETIMEDOUT };
 	}
@@ -352,7 +352,7 @@ struct scan {
 };
 
 /* Probe the devices and report each one. `all` selects the behavior of discover_all(). */
-static int scan_run(const struct discover_roots *roots, bool all, discover_tell_fn tell, void *arg,
+static int scan_run(const struct discover_roots *roots, bool all, discover_report_fn report, void *arg,
 		    unsigned *ret_more)
 {
 	struct scan *scan = malloc(sizeof(*scan));
@@ -363,12 +363,12 @@ static int scan_run(const struct discover_roots *roots, bool all, discover_tell_
 	if (error == 0) {
 		error = child_set_open(&scan->set);
 		if (error == 0)
-			error = candidates_ask(&scan->set, scan->candidates, count, all,
+			error = candidates_probe(&scan->set, scan->candidates, count, all,
 					       scan->probes);
 		child_set_close(&scan->set);
 	}
 	for (unsigned i = 0; i < count && error == 0; i++)
-		tell(arg, scan->candidates[i].path, &scan->probes[i]);
+		report(arg, scan->candidates[i].path, &scan->probes[i]);
 	free(scan);
 	return error;
 }
@@ -376,12 +376,12 @@ static int scan_run(const struct discover_roots *roots, bool all, discover_tell_
 int discover_scan(const struct discover_roots *roots, struct discover_list *ret_list)
 {
 	memset(ret_list, 0, sizeof(*ret_list));
-	return scan_run(roots, /* all */ false, answer_sort, ret_list, &ret_list->more);
+	return scan_run(roots, /* all */ false, result_classify, ret_list, &ret_list->more);
 }
 
-int discover_all(const struct discover_roots *roots, discover_tell_fn tell, void *arg)
+int discover_all(const struct discover_roots *roots, discover_report_fn report, void *arg)
 {
 	unsigned more;
 
-	return scan_run(roots, /* all */ true, tell, arg, &more);
+	return scan_run(roots, /* all */ true, report, arg, &more);
 }

@@ -7,15 +7,15 @@
  * children of all qdisk programs from opening the same device. Children close the descriptors that
  * they inherit.
  */
-#ifndef QD_DISCOVER_H
-#define QD_DISCOVER_H
+#ifndef QD_DISK_DISCOVER_H
+#define QD_DISK_DISCOVER_H
 
 #include "device.h"
 
 /** Buffer size for a device path, in bytes. */
 #define DISCOVER_PATH_MAX	256
 /** Maximum number of quorum disks in a scan result. */
-#define DISCOVER_LUNS_MAX	128
+#define DISCOVER_DISKS_MAX	128
 /** Maximum number of skipped devices that a scan result describes. */
 #define DISCOVER_SKIPS_MAX	32
 /** Maximum number of names that discover_paths() returns. */
@@ -25,7 +25,7 @@
 /** How long a device may take to respond. */
 #define DISCOVER_DEADLINE_MS	2000
 /** Buffer size for an explanation, in bytes. */
-#define DISCOVER_WHY_MAX	1024
+#define DISCOVER_REASON_MAX	1024
 /** Buffer size for a device identifier, in bytes; see discover_id(). */
 #define DISCOVER_ID_MAX		192
 /** Buffer size for a formatted UUID, in bytes. */
@@ -44,13 +44,13 @@ struct discover_probe {
 	uint32_t sector_size; /* logical sector size in bytes, from the kernel */
 	uint64_t size; /* in bytes; also valid if `error` is -ENOSPC */
 	dev_t rdev;
-	enum qd_corrupt why; /* result of decoding the label */
-	struct qd_label label; /* valid if `corruption` is QD_FINE */
+	enum qd_corrupt corruption; /* result of decoding the label */
+	struct qd_label label; /* valid if `corruption` is QD_CORRUPT_NONE */
 	struct device_content content;
 };
 
 /** A quorum disk that was found. */
-struct discover_lun {
+struct discover_disk {
 	char path[DISCOVER_PATH_MAX]; /* /dev/NAME or /dev/mapper/NAME */
 	char wwid[DISCOVER_ID_MAX]; /* from discover_id(); not set by discover_scan() */
 	struct discover_probe probe;
@@ -59,11 +59,11 @@ struct discover_lun {
 /** The result of a scan. It is large, so do not put it on a small stack. */
 struct discover_list {
 	unsigned count, skip_count; /* number of valid entries in `disk` and `skip` */
-	unsigned others; /* entries after `count` that known_choose() has ruled out */
+	unsigned others; /* entries after `count` that disk_identity_choose() has ruled out */
 	unsigned more; /* candidates, disks and skipped devices that did not fit */
 	unsigned nodeless; /* devices that the kernel lists but that have no node in /dev */
 	char nodeless_path[DISCOVER_PATH_MAX]; /* expected path of the first of those */
-	struct discover_lun lun[DISCOVER_LUNS_MAX];
+	struct discover_disk disk[DISCOVER_DISKS_MAX];
 	/* Why devices were skipped that an administrator might expect to see, such as "/dev/sdb did
 	 * not answer within 2000 ms". The extra element is scratch space for overflow. */
 	char skip[DISCOVER_SKIPS_MAX + 1][DISCOVER_PATH_MAX + 128];
@@ -106,14 +106,14 @@ void discover_explain(int error, const char *label, const struct discover_list *
  * Format `count` disks, starting at list->disk[first], as "/dev/sdb (UUID ..., made by 'n1'), ...".
  * The text is truncated to `size` bytes.
  */
-void discover_luns_text(const struct discover_list *list, unsigned first, unsigned count,
+void discover_disks_text(const struct discover_list *list, unsigned first, unsigned count,
 			char *ret_text, size_t size);
 
 /** Format a UUID in the usual notation, "00112233-4455-...". */
 void discover_uuid_text(const uint8_t uuid[QD_UUID_LEN], char ret_text[DISCOVER_UUID_MAX]);
 
 /** Callback of discover_all(). `probe->error` is -ETIMEDOUT if the device did not respond. */
-typedef void (*discover_tell_fn)(void *arg, const char *path, const struct discover_probe *probe);
+typedef void (*discover_report_fn)(void *arg, const char *path, const struct discover_probe *probe);
 
 /**
  * Probe every device that is large enough for a quorum disk, including those that another device
@@ -121,7 +121,7 @@ typedef void (*discover_tell_fn)(void *arg, const char *path, const struct disco
  *
  * @return 0, or a negative errno if the scan itself failed
  */
-int discover_all(const struct discover_roots *roots, discover_tell_fn tell, void *arg);
+int discover_all(const struct discover_roots *roots, discover_report_fn report, void *arg);
 
 /**
  * Return true if the label stored on a disk matches the wanted one. mkqdisk truncates labels to 118

@@ -24,11 +24,11 @@ int child_set_open(struct child_set *set)
 {
 	int fds[2];
 
-	*set = (struct child_set){ .answers = -1, .asked = -1 };
+	*set = (struct child_set){ .read_fd = -1, .write_fd = -1 };
 	if (pipe2(fds, O_CLOEXEC) < 0)
 		return -errno;
-	set->answers = fds[0];
-	set->asked = fds[1];
+	set->read_fd = fds[0];
+	set->write_fd = fds[1];
 	return 0;
 }
 
@@ -36,7 +36,7 @@ int child_set_open(struct child_set *set)
  * The child must not keep a daemon's sockets, locks or watchdog open, nor a tool's pipes. It keeps
  * only the privilege to read, because libblkid parses whatever data is on the device.
  */
-void child_settle(int fd, pid_t parent)
+void child_isolate(int fd, pid_t parent)
 {
 	sigset_t none;
 	int null;
@@ -60,7 +60,7 @@ void child_settle(int fd, pid_t parent)
 		(void)close(null); /* the descriptors that were copied from it stay open */
 }
 
-void child_take_turn(const char *path)
+void child_lock_device(const char *path)
 {
 	char name[64];
 	struct stat st;
@@ -76,7 +76,7 @@ void child_take_turn(const char *path)
 		(void)flock(fd, LOCK_EX); /* only root can have opened it */
 }
 
-int child_set_ask(struct child_set *set, child_fn *fn, const void *arg)
+int child_set_spawn(struct child_set *set, child_fn *fn, const void *arg)
 {
 	pid_t parent = getpid(), pid;
 
@@ -86,7 +86,7 @@ int child_set_ask(struct child_set *set, child_fn *fn, const void *arg)
 	if (pid < 0)
 		return -errno;
 	if (pid == 0) {
-		child_settle(set->asked, parent);
+		child_isolate(set->write_fd, parent);
 		fn(CHILD_FD, arg);
 		_exit(0);
 	}
@@ -96,10 +96,10 @@ int child_set_ask(struct child_set *set, child_fn *fn, const void *arg)
 
 int child_set_wait(struct child_set *set, int deadline_ms)
 {
-	struct pollfd end = { .fd = set->answers, .events = POLLIN };
+	struct pollfd end = { .fd = set->read_fd, .events = POLLIN };
 	int n;
 
-	fd_close(&set->asked); /* so that the pipe reports EOF when the last child exits */
+	fd_close(&set->write_fd); /* so that the pipe reports EOF when the last child exits */
 	do
 		n = poll(&end, 1, deadline_ms);
 	while (n < 0 && errno == EINTR);
@@ -129,8 +129,8 @@ void child_set_close(struct child_set *set)
 		if (set->pid[i] != 0)
 			(void)kill(set->pid[i], SIGKILL); /* may fail if it has just exited */
 	}
-	fd_close(&set->answers);
-	fd_close(&set->asked);
+	fd_close(&set->read_fd);
+	fd_close(&set->write_fd);
 	for (unsigned i = 0; i < REAP_ROUNDS && reap(set) > 0; i++)
 		clock_pause(REAP_PAUSE_MS);
 }

@@ -2,8 +2,8 @@
  * Child processes that access block devices, so that a hung device cannot block the parent.
  * Private to this directory.
  */
-#ifndef QD_DISCOVER_CHILD_H
-#define QD_DISCOVER_CHILD_H
+#ifndef QD_DISK_DISCOVER_CHILD_H
+#define QD_DISK_DISCOVER_CHILD_H
 
 #include <sys/types.h>
 
@@ -11,8 +11,8 @@
 
 /** Children that share one deadline. They return results in shared memory or through one pipe. */
 struct child_set {
-	int answers; /* read end of the pipe; -1 if closed */
-	int asked; /* write end, kept until all children have started; -1 if closed */
+	int read_fd; /* read end of the pipe; -1 if closed */
+	int write_fd; /* write end, kept until all children have started; -1 if closed */
 	unsigned count;
 	pid_t pid[DISCOVER_CANDIDATES_MAX]; /* 0 once reaped */
 };
@@ -20,7 +20,7 @@ struct child_set {
 /** The function that a child runs. `fd`, the pipe, is its only inherited descriptor. */
 typedef void child_fn(int fd, const void *arg);
 
-/** The number that child_settle() gives to the one descriptor that a child keeps. */
+/** The number that child_isolate() gives to the one descriptor that a child keeps. */
 #define CHILD_FD 3
 
 /**
@@ -29,7 +29,7 @@ typedef void child_fn(int fd, const void *arg);
  * Drops privileges, moves `fd` to CHILD_FD, redirects the standard streams to /dev/null, closes all
  * other descriptors, and arranges for the child to be killed when `parent` exits. Exits on failure.
  */
-void child_settle(int fd, pid_t parent);
+void child_isolate(int fd, pid_t parent);
 
 /**
  * Wait for the per-device lock. A child calls this before it opens the device.
@@ -39,7 +39,7 @@ void child_settle(int fd, pid_t parent);
  * uses the same lock. It is released when the child exits. If the lock file cannot be opened, the
  * function returns without the lock.
  */
-void child_take_turn(const char *path);
+void child_lock_device(const char *path);
 
 /** Initialize an empty set and create its pipe. Returns 0 or a negative errno. */
 int child_set_open(struct child_set *set);
@@ -47,7 +47,7 @@ int child_set_open(struct child_set *set);
 /**
  * Fork a child that runs `fn`. Returns 0, -EAGAIN if the set is full, or another negative errno.
  */
-int child_set_ask(struct child_set *set, child_fn *fn, const void *arg);
+int child_set_spawn(struct child_set *set, child_fn *fn, const void *arg);
 
 /**
  * Wait until all children have exited or one has written to the pipe. No more children can be

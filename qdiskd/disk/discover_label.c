@@ -22,13 +22,13 @@ bool discover_label_matches(const char *stored, const char *wanted)
 static void paths_of_maps_drop(const struct discover_roots *roots, struct discover_list *list)
 {
 	for (unsigned i = list->count; i-- > 0;) {
-		struct discover_lun *lun = &list->lun[i];
+		struct discover_disk *disk = &list->disk[i];
 		bool has_map = false;
 
-		for (unsigned k = 0; k < list->count && lun->wwid[0]; k++)
-			has_map |= strcmp(list->lun[k].wwid, lun->wwid) == 0 && discover_mapped(roots, list->lun[k].probe.rdev);
-		if (has_map && !discover_mapped(roots, lun->probe.rdev))
-			memmove(lun, lun + 1, (--list->count - i) * sizeof(*lun));
+		for (unsigned k = 0; k < list->count && disk->wwid[0]; k++)
+			has_map |= strcmp(list->disk[k].wwid, disk->wwid) == 0 && discover_mapped(roots, list->disk[k].probe.rdev);
+		if (has_map && !discover_mapped(roots, disk->probe.rdev))
+			memmove(disk, disk + 1, (--list->count - i) * sizeof(*disk));
 	}
 }
 
@@ -41,12 +41,12 @@ int discover_by_label(const struct discover_roots *roots, const char *label,
 	if (error < 0)
 		return error;
 	for (unsigned i = 0; i < ret_list->count; i++) {
-		struct discover_lun *lun = &ret_list->lun[i];
+		struct discover_disk *disk = &ret_list->disk[i];
 
-		if (!discover_label_matches(lun->probe.label.name, label))
+		if (!discover_label_matches(disk->probe.label.name, label))
 			continue;
-		discover_id(roots, lun->probe.rdev, lun->wwid);
-		ret_list->lun[count++] = *lun;
+		discover_id(roots, disk->probe.rdev, disk->wwid);
+		ret_list->disk[count++] = *disk;
 	}
 	ret_list->count = count;
 	paths_of_maps_drop(roots, ret_list);
@@ -55,16 +55,16 @@ int discover_by_label(const struct discover_roots *roots, const char *label,
 
 int discover_single(const struct discover_list *list)
 {
-	const struct discover_lun *first = &list->lun[0];
+	const struct discover_disk *first = &list->disk[0];
 
 	if (list->count == 0)
 		return -ENODEV;
 	for (unsigned i = 1; i < list->count; i++) {
-		if (!qd_label_same_disk(&first->probe.label, &list->lun[i].probe.label))
+		if (!qd_label_same_disk(&first->probe.label, &list->disk[i].probe.label))
 			return -ENOTUNIQ;
 	}
 	for (unsigned i = 1; i < list->count; i++) {
-		if (strcmp(first->wwid, list->lun[i].wwid) != 0)
+		if (strcmp(first->wwid, list->disk[i].wwid) != 0)
 			return -EEXIST;
 	}
 	return list->count == 1 ? 0 : -EMLINK;
@@ -80,15 +80,15 @@ void discover_uuid_text(const uint8_t uuid[QD_UUID_LEN], char ret_text[DISCOVER_
 		    i == 3 || i == 5 || i == 7 || i == 9 ? "-" : "");
 }
 
-static void add_luns(char *text, size_t size, const struct discover_list *list, unsigned first,
+static void add_disks(char *text, size_t size, const struct discover_list *list, unsigned first,
 		     unsigned count, bool with_uuid)
 {
 	char uuid[DISCOVER_UUID_MAX];
 
 	for (unsigned i = first; i < first + count; i++) {
-		const struct qd_label *label = &list->lun[i].probe.label;
+		const struct qd_label *label = &list->disk[i].probe.label;
 
-		add(text, size, "%s%s", i > first ? ", " : "", list->lun[i].path);
+		add(text, size, "%s%s", i > first ? ", " : "", list->disk[i].path);
 		if (!with_uuid)
 			continue;
 		discover_uuid_text(label->uuid, uuid);
@@ -97,11 +97,11 @@ static void add_luns(char *text, size_t size, const struct discover_list *list, 
 	}
 }
 
-void discover_luns_text(const struct discover_list *list, unsigned first, unsigned count,
+void discover_disks_text(const struct discover_list *list, unsigned first, unsigned count,
 			char *ret_text, size_t size)
 {
 	ret_text[0] = '\0';
-	add_luns(ret_text, size, list, first, count, /* with_uuid */ true);
+	add_disks(ret_text, size, list, first, count, /* with_uuid */ true);
 }
 
 void discover_probe_text(const char *path, const struct discover_probe *p, char *ret_text,
@@ -145,7 +145,7 @@ void discover_explain(int error, const char *label, const struct discover_list *
 {
 	ret_text[0] = '\0';
 	if (error == 0) {
-		add(ret_text, size, "label '%s' is on %s", label, list->lun[0].path);
+		add(ret_text, size, "label '%s' is on %s", label, list->disk[0].path);
 	} else if (error == -ENODEV) {
 		add(ret_text, size, "no device has the label '%s'", label);
 		for (unsigned i = 0; i < list->skip_count;
@@ -156,21 +156,21 @@ void discover_explain(int error, const char *label, const struct discover_list *
 			    "; %u of the kernel's disks were not looked at, since udev has made no "
 			    "%s%s",
 			    list->nodeless, list->nodeless_path, list->nodeless > 1 ? " ..." : "");
-	} else if (error == -EMLINK && list->lun[0].wwid[0]) {
+	} else if (error == -EMLINK && list->disk[0].wwid[0]) {
 		add(ret_text, size, "label '%s' is on %u paths of one LUN: ", label, list->count);
-		add_luns(ret_text, size, list, 0, list->count, false);
+		add_disks(ret_text, size, list, 0, list->count, false);
 		add(ret_text, size, "; use the multipath device");
 	} else if (error == -EMLINK || error == -EEXIST) {
 		add(ret_text, size, "label '%s' is on %u devices with one UUID: ", label,
 		    list->count);
-		add_luns(ret_text, size, list, 0, list->count, false);
+		add_disks(ret_text, size, list, 0, list->count, false);
 		add(ret_text, size,
 		    error == -EEXIST ? "; one is a copy, as a snapshot is: unmap that"
 				     : "; paths of one LUN? then use the multipath device; is one "
 				       "a copy, as a snapshot is? then unmap that");
 	} else if (error == -ENOTUNIQ) {
 		add(ret_text, size, "label '%s' is on %u devices: ", label, list->count);
-		add_luns(ret_text, size, list, 0, list->count, true);
+		add_disks(ret_text, size, list, 0, list->count, true);
 		add(ret_text, size, "; give one of them another label, or name the device");
 	} else {
 		add(ret_text, size, "devices cannot be listed: %s", device_error(-error));

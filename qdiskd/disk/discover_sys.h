@@ -1,6 +1,6 @@
 /* Lookup of device names in /dev and /sys. Private to discover*.c. */
-#ifndef QD_DISCOVER_SYS_H
-#define QD_DISCOVER_SYS_H
+#ifndef QD_DISK_DISCOVER_SYS_H
+#define QD_DISK_DISCOVER_SYS_H
 
 #include "discover.h"
 

@@ -19,15 +19,15 @@
 /* ---- The child ---- */
 
 struct tester {
-	const struct trial_plan *plan;
+	const struct disk_test_plan *plan;
 	struct qd_device device;
 	uint8_t *area, *before; /* label and all slots, from this cycle and the previous one */
 	size_t size; /* size of each of these buffers, in bytes */
-	uint8_t *was; /* contents of the tested slot at the start */
+	uint8_t *original; /* contents of the tested slot at the start */
 	bool marked; /* a marker has been written to that slot */
-	struct qd_box_mark mark; /* the last marker that was written */
+	struct qd_test_marker marker; /* the last marker that was written */
 	uint64_t start_ms;
-	struct trial_cycle cycle;
+	struct disk_test_cycle cycle;
 };
 
 static uint32_t took_us(uint64_t start_us)
@@ -43,12 +43,12 @@ static const uint8_t *slot_of(const struct tester *t, const uint8_t *area, uint3
 }
 
 /* Return true if the test marker in this slot has changed since the previous cycle. */
-static bool mark_moves(const struct tester *t, uint32_t id, struct qd_box_mark *ret)
+static bool marker_changed(const struct tester *t, uint32_t id, struct qd_test_marker *ret)
 {
-	struct qd_box_mark old;
+	struct qd_test_marker old;
 
-	return qd_box_mark_get(slot_of(t, t->area, id) + QD_BOX_OFFSET, ret) &&
-	       (!qd_box_mark_get(slot_of(t, t->before, id) + QD_BOX_OFFSET, &old) ||
+	return qd_test_marker_get(slot_of(t, t->area, id) + QD_HISTORY_OFFSET, ret) &&
+	       (!qd_test_marker_get(slot_of(t, t->before, id) + QD_HISTORY_OFFSET, &old) ||
 		old.run != ret->run || old.count != ret->count);
 }
 
@@ -57,14 +57,14 @@ static bool slot_is_ours(const struct tester *t)
 {
 	const uint8_t *slot = slot_of(t, t->area, t->plan->node_id);
 	uint8_t want[QD_SLOT_BYTES];
-	struct qd_box_mark m;
+	struct qd_test_marker m;
 
-	if (memcmp(slot, t->was, QD_SLOT_BYTES) == 0)
+	if (memcmp(slot, t->original, QD_SLOT_BYTES) == 0)
 		return true;
-	if (!t->marked || !qd_box_mark_get(slot + QD_BOX_OFFSET, &m) || m.run != t->mark.run)
+	if (!t->marked || !qd_test_marker_get(slot + QD_HISTORY_OFFSET, &m) || m.run != t->marker.run)
 		return false;
-	memcpy(want, t->was, sizeof(want));
-	qd_box_mark_put(want + QD_BOX_OFFSET, &m);
+	memcpy(want, t->original, sizeof(want));
+	qd_test_marker_put(want + QD_HISTORY_OFFSET, &m);
 	return memcmp(slot, want, sizeof(want)) == 0;
 }
 
@@ -72,12 +72,12 @@ static bool slot_is_ours(const struct tester *t)
  * Return true if the disk has been relabeled. Only the identity is compared, because a starting
  * daemon also updates the label, with its timings.
  */
-static bool label_is_new(const struct tester *t)
+static bool label_replaced(const struct tester *t)
 {
 	struct qd_label now, old;
 
-	return qd_label_decode(t->area, QD_SLOT_BYTES, &now) != QD_FINE ||
-	       qd_label_decode(t->before, QD_SLOT_BYTES, &old) != QD_FINE ||
+	return qd_label_decode(t->area, QD_SLOT_BYTES, &now) != QD_CORRUPT_NONE ||
+	       qd_label_decode(t->before, QD_SLOT_BYTES, &old) != QD_CORRUPT_NONE ||
 	       now.created_s != old.created_s || memcmp(now.uuid, old.uuid, sizeof(now.uuid)) != 0;
 }
 
@@ -85,40 +85,40 @@ static bool label_is_new(const struct tester *t)
  * Compare this read with the previous one to find the nodes that write heartbeats or run a test of
  * their own, and decide whether it is still safe to write.
  */
-static void area_judge(struct tester *t)
+static void area_check(struct tester *t)
 {
-	struct trial_cycle *c = &t->cycle;
+	struct disk_test_cycle *c = &t->cycle;
 	uint32_t own = t->plan->node_id;
-	struct qd_box_mark m;
+	struct qd_test_marker m;
 
 	for (uint32_t id = 1; id <= t->plan->capacity; id++) {
-		if (memcmp(slot_of(t, t->area, id), slot_of(t, t->before, id), QD_BOX_OFFSET) != 0)
-			c->beats |= qd_bit(id);
-		if (id != own && mark_moves(t, id, &m)) {
+		if (memcmp(slot_of(t, t->area, id), slot_of(t, t->before, id), QD_HISTORY_OFFSET) != 0)
+			c->heartbeating |= qd_bit(id);
+		if (id != own && marker_changed(t, id, &m)) {
 			c->tests |= qd_bit(id);
 			c->seen_by |= own && qd_has(m.sees, own) ? qd_bit(id) : 0;
 		}
 	}
-	if (c->stop != TRIAL_WRITES)
+	if (c->stop != DISK_TEST_WROTE)
 		return;
-	if (label_is_new(t))
-		c->stop = TRIAL_LABELLED;
-	else if (c->beats || memcmp(t->area, t->before, QD_BOX_OFFSET) != 0)
-		c->stop = TRIAL_BEATEN;
+	if (label_replaced(t))
+		c->stop = DISK_TEST_RELABELED;
+	else if (c->heartbeating || memcmp(t->area, t->before, QD_HISTORY_OFFSET) != 0)
+		c->stop = DISK_TEST_HEARTBEATS_SEEN;
 	else if (!slot_is_ours(t))
-		c->stop = TRIAL_TWIN;
-	if (c->stop == TRIAL_TWIN && qd_box_mark_get(slot_of(t, t->area, own) + QD_BOX_OFFSET, &m))
-		memcpy(c->twin, m.host, sizeof(c->twin));
+		c->stop = DISK_TEST_DUPLICATE_ID;
+	if (c->stop == DISK_TEST_DUPLICATE_ID && qd_test_marker_get(slot_of(t, t->area, own) + QD_HISTORY_OFFSET, &m))
+		memcpy(c->duplicate_host, m.host, sizeof(c->duplicate_host));
 }
 
 /* Time a read of the size that a daemon uses, then read all slots to observe every node. */
 static bool area_read(struct tester *t)
 {
-	struct trial_cycle *c = &t->cycle;
+	struct disk_test_cycle *c = &t->cycle;
 	uint64_t start_us = clock_now_us();
 
 	c->read_error = device_read(&t->device, 0, t->area,
-				    (size_t)t->plan->slot_size * (t->plan->timed + 1));
+				    (size_t)t->plan->slot_size * (t->plan->timed_slots + 1));
 	c->read_us = c->read_error ? 0 : took_us(start_us);
 	if (c->read_error == 0)
 		c->read_error = device_read(&t->device, 0, t->area, t->size);
@@ -135,15 +135,15 @@ static void slot_write(struct tester *t, const uint8_t *slot)
 	t->cycle.write_us = error ? 0 : took_us(start_us);
 }
 
-static void mark_write(struct tester *t)
+static void marker_write(struct tester *t)
 {
 	uint8_t slot[QD_SLOT_BYTES];
 
-	t->mark.count++;
-	t->mark.sees = t->cycle.tests;
+	t->marker.count++;
+	t->marker.sees = t->cycle.tests;
 	t->marked = true;
-	memcpy(slot, t->was, sizeof(slot));
-	qd_box_mark_put(slot + QD_BOX_OFFSET, &t->mark);
+	memcpy(slot, t->original, sizeof(slot));
+	qd_test_marker_put(slot + QD_HISTORY_OFFSET, &t->marker);
 	slot_write(t, slot);
 }
 
@@ -156,21 +156,21 @@ static void cycle_run(struct tester *t)
 	t->cycle.write_error = 0;
 	if (!area_read(t))
 		return;
-	area_judge(t);
+	area_check(t);
 	t->before = t->area;
 	t->area = old;
-	if (t->cycle.stop == TRIAL_WRITES && watched)
-		mark_write(t);
+	if (t->cycle.stop == DISK_TEST_WROTE && watched)
+		marker_write(t);
 }
 
 /* Restore the original contents of the slot, provided that writing is still safe. */
 static void tester_end(struct tester *t)
 {
-	if (!t->marked || t->cycle.stop != TRIAL_WRITES || !area_read(t))
+	if (!t->marked || t->cycle.stop != DISK_TEST_WROTE || !area_read(t))
 		return;
-	area_judge(t);
-	if (t->cycle.stop == TRIAL_WRITES)
-		slot_write(t, t->was);
+	area_check(t);
+	if (t->cycle.stop == DISK_TEST_WROTE)
+		slot_write(t, t->original);
 }
 
 /*
@@ -188,36 +188,36 @@ static bool device_held(const char *path)
 
 static void tester_open(struct tester *t)
 {
-	const struct trial_plan *plan = t->plan;
-	struct trial_cycle *c = &t->cycle;
+	const struct disk_test_plan *plan = t->plan;
+	struct disk_test_cycle *c = &t->cycle;
 
-	c->stop = plan->stop != TRIAL_WRITES ? plan->stop
-		  : device_held(plan->path)  ? TRIAL_HELD
-					     : TRIAL_WRITES;
-	if (c->stop == TRIAL_WRITES) {
+	c->stop = plan->stop != DISK_TEST_WROTE ? plan->stop
+		  : device_held(plan->path)  ? DISK_TEST_BUSY
+					     : DISK_TEST_WROTE;
+	if (c->stop == DISK_TEST_WROTE) {
 		c->write_error = device_open(plan->path, DEVICE_WRITE, &t->device);
 		if (c->write_error)
-			c->stop = TRIAL_REFUSED;
+			c->stop = DISK_TEST_READ_ONLY;
 	}
-	if (c->stop != TRIAL_WRITES)
+	if (c->stop != DISK_TEST_WROTE)
 		c->read_error = device_open(plan->path, DEVICE_READ, &t->device);
 	t->size = (size_t)plan->slot_size *
-		  ((plan->capacity > plan->timed ? plan->capacity : plan->timed) + 1);
+		  ((plan->capacity > plan->timed_slots ? plan->capacity : plan->timed_slots) + 1);
 	t->area = calloc(1, t->size);
 	t->before = calloc(1, t->size);
-	t->was = calloc(1, QD_SLOT_BYTES);
-	if (!t->area || !t->before || !t->was)
+	t->original = calloc(1, QD_SLOT_BYTES);
+	if (!t->area || !t->before || !t->original)
 		c->read_error = -ENOMEM;
 	if (c->read_error == 0)
 		c->read_error = device_read(&t->device, 0, t->before, t->size);
 	if (c->read_error == 0)
-		memcpy(t->was, slot_of(t, t->before, plan->node_id), QD_SLOT_BYTES);
+		memcpy(t->original, slot_of(t, t->before, plan->node_id), QD_SLOT_BYTES);
 }
 
 /*
  * Block the termination signals. They are accepted only between cycles, so no cycle is cut short.
  */
-static void signals_settle(sigset_t *ret_ending)
+static void signals_block(sigset_t *ret_ending)
 {
 	(void)sigemptyset(ret_ending); /* these cannot fail */
 	(void)sigaddset(ret_ending, SIGINT);
@@ -232,7 +232,7 @@ static void signals_settle(sigset_t *ret_ending)
  * Send the cycle's result to the parent. It is smaller than PIPE_BUF, so the write is atomic. An
  * error only means that the parent has stopped reading.
  */
-static void cycle_tell(const struct tester *t, int fd)
+static void cycle_report(const struct tester *t, int fd)
 {
 	(void)!write(fd, &t->cycle, sizeof(t->cycle));
 }
@@ -246,55 +246,55 @@ static void tester_run(int fd, const void *arg)
 					.tv_nsec = (long)(t.plan->pause_ms % 1000) * 1000000 };
 	sigset_t ending;
 
-	signals_settle(&ending);
-	while (t.mark.run == 0 && getrandom(&t.mark.run, sizeof(t.mark.run), 0) > 0)
+	signals_block(&ending);
+	while (t.marker.run == 0 && getrandom(&t.marker.run, sizeof(t.marker.run), 0) > 0)
 		;
-	if (gethostname(t.mark.host, sizeof(t.mark.host)) < 0 && errno != ENAMETOOLONG)
-		t.mark.host[0] = '\0';
-	t.mark.host[sizeof(t.mark.host) - 1] = '\0';
+	if (gethostname(t.marker.host, sizeof(t.marker.host)) < 0 && errno != ENAMETOOLONG)
+		t.marker.host[0] = '\0';
+	t.marker.host[sizeof(t.marker.host) - 1] = '\0';
 	tester_open(&t);
-	cycle_tell(&t, fd);
+	cycle_report(&t, fd);
 	while (t.cycle.read_error != -ENOMEM && t.device.fd >= 0 &&
 	       sigtimedwait(&ending, NULL, &pause) < 0) {
 		cycle_run(&t);
-		cycle_tell(&t, fd);
+		cycle_report(&t, fd);
 	}
 	tester_end(&t);
 }
 
 /* ---- The caller ---- */
 
-int trial_start(struct trial *t, const struct trial_plan *plan)
+int disk_test_start(struct disk_test *t, const struct disk_test_plan *plan)
 {
 	int error = child_set_open(&t->child);
 
 	if (error == 0)
-		error = child_set_ask(&t->child, tester_run, plan);
-	fd_close(&t->child.asked); /* so that the pipe reports EOF when the child exits */
+		error = child_set_spawn(&t->child, tester_run, plan);
+	fd_close(&t->child.write_fd); /* so that the pipe reports EOF when the child exits */
 	return error;
 }
 
-int trial_next(const struct trial *t, int wait_ms, struct trial_cycle *ret)
+int disk_test_next(const struct disk_test *t, int wait_ms, struct disk_test_cycle *ret)
 {
-	struct pollfd p = { .fd = t->child.answers, .events = POLLIN };
+	struct pollfd p = { .fd = t->child.read_fd, .events = POLLIN };
 	int n = poll(&p, 1, wait_ms);
 	ssize_t got;
 
 	if (n <= 0)
 		return n < 0 ? -errno : 0;
-	got = read(t->child.answers, ret, sizeof(*ret)); /* the child writes it atomically */
+	got = read(t->child.read_fd, ret, sizeof(*ret)); /* the child writes it atomically */
 	return got == (ssize_t)sizeof(*ret) ? 1 : got < 0 ? -errno : -EPIPE;
 }
 
-bool trial_stop(struct trial *t, unsigned wait_ms)
+bool disk_test_stop(struct disk_test *t, unsigned wait_ms)
 {
-	struct trial_cycle last;
+	struct disk_test_cycle last;
 	bool ended = t->child.count == 0;
 
 	if (!ended) {
 		(void)kill(t->child.pid[0], SIGTERM); /* may fail if it has just exited */
 		while (!ended) {
-			int n = trial_next(t, (int)wait_ms, &last);
+			int n = disk_test_next(t, (int)wait_ms, &last);
 
 			ended = n == -EPIPE;
 			if (n == 0)

@@ -14,12 +14,12 @@
 
 /* ---- The file ---- */
 
-static void uuid_put(char text[TEXT_MAX], const char *word, const uint8_t *uuid)
+static void uuid_put(char text[TEXT_MAX], const char *key, const uint8_t *uuid)
 {
 	char digits[DISCOVER_UUID_MAX];
 
 	discover_uuid_text(uuid, digits);
-	qd_text_add(text, TEXT_MAX, "%s %s\n", word, digits);
+	qd_text_add(text, TEXT_MAX, "%s %s\n", key, digits);
 }
 
 /* Parse a UUID: hexadecimal digits with optional hyphens between bytes. */
@@ -42,28 +42,28 @@ static bool text_get(const char *text, char *ret_text, size_t size)
 }
 
 /* Parse one "KEY VALUE" line. Blank lines and comments are accepted and ignored. */
-static bool line_get(char *line, struct known_disk *k, unsigned *replaces)
+static bool line_get(char *line, struct disk_identity *k, unsigned *replaces)
 {
-	const char *word = strsep(&line, " ");
+	const char *key = strsep(&line, " ");
 
-	if (word[0] == '\0' || word[0] == '#')
+	if (key[0] == '\0' || key[0] == '#')
 		return true;
 	if (!line)
 		return false;
-	if (strcmp(word, "name") == 0)
+	if (strcmp(key, "name") == 0)
 		return text_get(line, k->name, sizeof(k->name));
-	if (strcmp(word, "cluster") == 0)
+	if (strcmp(key, "cluster") == 0)
 		return text_get(line, k->cluster, sizeof(k->cluster));
-	if (strcmp(word, "wwid") == 0)
+	if (strcmp(key, "wwid") == 0)
 		return text_get(line, k->wwid, sizeof(k->wwid));
-	if (strcmp(word, "uuid") == 0)
+	if (strcmp(key, "uuid") == 0)
 		return uuid_get(line, k->identity);
-	if (strcmp(word, "replaces") == 0)
+	if (strcmp(key, "replaces") == 0)
 		return *replaces < QD_REPLACES_MAX && uuid_get(line, k->replaces[(*replaces)++]);
 	return true; /* ignore keys that a later version has added */
 }
 
-static bool text_parse(char *text, struct known_disk *k)
+static bool text_parse(char *text, struct disk_identity *k)
 {
 	unsigned replaces = 0;
 	char *line;
@@ -75,13 +75,13 @@ static bool text_parse(char *text, struct known_disk *k)
 	return k->name[0] && memcmp(k->identity, qd_no_uuid, QD_UUID_LEN) != 0;
 }
 
-int known_read(const char *path, struct known_disk *ret_known)
+int disk_identity_read(const char *path, struct disk_identity *ret_known)
 {
 	char text[TEXT_MAX];
 	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK), rc;
 	ssize_t n;
 
-	*ret_known = (struct known_disk){ .name = "" };
+	*ret_known = (struct disk_identity){ .name = "" };
 	if (fd < 0)
 		return errno == ENOENT ? 0 : -errno;
 	n = read(fd, text, sizeof(text) - 1);
@@ -92,7 +92,7 @@ int known_read(const char *path, struct known_disk *ret_known)
 	text[n] = '\0';
 	if (strlen(text) == (size_t)n && text_parse(text, ret_known))
 		return 0;
-	*ret_known = (struct known_disk){ .name = "" };
+	*ret_known = (struct disk_identity){ .name = "" };
 	return -EBADMSG;
 }
 
@@ -100,7 +100,7 @@ int known_read(const char *path, struct known_disk *ret_known)
  * The file is not synced, because a daemon that keeps its vote across a restart cannot wait for a
  * busy local disk. If a power failure leaves the file empty, no disk is remembered.
  */
-int known_write(const char *path, const struct known_disk *k)
+int disk_identity_write(const char *path, const struct disk_identity *k)
 {
 	char text[TEXT_MAX] = "# The quorum disk of this node's cluster, by which qdiskd knows it "
 			      "again: qdisk-storage(7).\n"
@@ -118,7 +118,7 @@ int known_write(const char *path, const struct known_disk *k)
 	return file_replace(path, 0600, FILE_NO_SYNC, text, strlen(text));
 }
 
-static void name_text(const struct known_name *name, char *ret_text, size_t size)
+static void name_text(const struct disk_identity_name *name, char *ret_text, size_t size)
 {
 	(void)snprintf(ret_text, size, "%s=%s", name->label[0] ? "label" : "device",
 		       name->label[0] ? name->label : name->device); /* it fits */
@@ -129,7 +129,7 @@ static void name_text(const struct known_name *name, char *ret_text, size_t size
  * replacement disk has room only for the first entries. It must still list the configured UUID, or
  * nodes that remember no disk would reject it.
  */
-static void configured_first(struct known_disk *k, const char *configured)
+static void configured_first(struct disk_identity *k, const char *configured)
 {
 	uint8_t uuid[QD_UUID_LEN];
 
@@ -144,74 +144,74 @@ static void configured_first(struct known_disk *k, const char *configured)
 	}
 }
 
-struct known_disk known_of(const struct discover_lun *lun, const struct known_name *name)
+struct disk_identity disk_identity_from_disk(const struct discover_disk *disk, const struct disk_identity_name *name)
 {
-	struct known_disk k;
+	struct disk_identity k;
 
 	memset(&k, 0, sizeof(k)); /* callers compare the whole structure */
 	name_text(name, k.name, sizeof(k.name));
 	(void)snprintf(k.cluster, sizeof(k.cluster), "%.*s", (int)sizeof(k.cluster) - 1,
 		       name->cluster);
-	qd_label_identity(&lun->probe.label, k.identity);
-	memcpy(k.replaces, lun->probe.label.replaces, sizeof(k.replaces));
+	qd_label_identity(&disk->probe.label, k.identity);
+	memcpy(k.replaces, disk->probe.label.replaces, sizeof(k.replaces));
 	configured_first(&k, name->uuid);
-	(void)snprintf(k.wwid, sizeof(k.wwid), "%s", lun->wwid);
+	(void)snprintf(k.wwid, sizeof(k.wwid), "%s", disk->wwid);
 	return k;
 }
 
 /* ---- Selection ---- */
 
 struct choice {
-	const struct known_disk *known; /* NULL if nothing is remembered for this name */
+	const struct disk_identity *known; /* NULL if nothing is remembered for this name */
 	const char *cluster, *uuid;
 	struct discover_list *list;
 };
 
-typedef bool good_fn(const struct choice *c, const struct discover_lun *lun);
+typedef bool good_fn(const struct choice *c, const struct discover_disk *disk);
 
 /* Rule out disks that are labeled for a different cluster, such as a test cluster. */
-static bool of_this_cluster(const struct choice *c, const struct discover_lun *lun)
+static bool of_this_cluster(const struct choice *c, const struct discover_disk *disk)
 {
-	const char *cluster = lun->probe.label.cluster;
+	const char *cluster = disk->probe.label.cluster;
 
 	return !c->cluster[0] || !cluster[0] || strncmp(cluster, c->cluster, QD_NAME_LEN - 1) == 0;
 }
 
-static bool not_replaced(const struct choice *c, const struct discover_lun *lun)
+static bool not_replaced(const struct choice *c, const struct discover_disk *disk)
 {
 	uint8_t identity[QD_UUID_LEN];
 
-	qd_label_identity(&lun->probe.label, identity);
+	qd_label_identity(&disk->probe.label, identity);
 	for (unsigned i = 0; i < c->list->count; i++) {
-		if (qd_label_replaces(&c->list->lun[i].probe.label, identity))
+		if (qd_label_replaces(&c->list->disk[i].probe.label, identity))
 			return false;
 	}
 	return true;
 }
 
-static bool is_or_replaces(const struct discover_lun *lun, const uint8_t wanted[QD_UUID_LEN])
+static bool is_or_replaces(const struct discover_disk *disk, const uint8_t wanted[QD_UUID_LEN])
 {
 	uint8_t identity[QD_UUID_LEN];
 
-	qd_label_identity(&lun->probe.label, identity);
-	return memcmp(identity, wanted, QD_UUID_LEN) == 0 || qd_label_replaces(&lun->probe.label, wanted);
+	qd_label_identity(&disk->probe.label, identity);
+	return memcmp(identity, wanted, QD_UUID_LEN) == 0 || qd_label_replaces(&disk->probe.label, wanted);
 }
 
-static bool remembered(const struct choice *c, const struct discover_lun *lun)
+static bool remembered(const struct choice *c, const struct discover_disk *disk)
 {
-	return is_or_replaces(lun, c->known->identity);
+	return is_or_replaces(disk, c->known->identity);
 }
 
-static bool configured(const struct choice *c, const struct discover_lun *lun)
+static bool configured(const struct choice *c, const struct discover_disk *disk)
 {
 	uint8_t uuid[QD_UUID_LEN];
 
-	return uuid_get(c->uuid, uuid) && is_or_replaces(lun, uuid);
+	return uuid_get(c->uuid, uuid) && is_or_replaces(disk, uuid);
 }
 
-static bool where_it_was(const struct choice *c, const struct discover_lun *lun)
+static bool has_remembered_wwid(const struct choice *c, const struct discover_disk *disk)
 {
-	return strcmp(lun->wwid, c->known->wwid) == 0;
+	return strcmp(disk->wwid, c->known->wwid) == 0;
 }
 
 /*
@@ -221,18 +221,18 @@ static bool where_it_was(const struct choice *c, const struct discover_lun *lun)
 static bool keep(const struct choice *c, good_fn *good)
 {
 	struct discover_list *list = c->list;
-	bool is_good[DISCOVER_LUNS_MAX];
+	bool is_good[DISCOVER_DISKS_MAX];
 	unsigned kept = 0;
 
 	for (unsigned i = 0; i < list->count; i++)
-		is_good[i] = good(c, &list->lun[i]);
+		is_good[i] = good(c, &list->disk[i]);
 	for (unsigned i = 0; i < list->count; i++) {
-		const struct discover_lun lun = list->lun[i];
+		const struct discover_disk disk = list->disk[i];
 
 		if (!is_good[i])
 			continue;
-		list->lun[i] = list->lun[kept];
-		list->lun[kept++] = lun;
+		list->disk[i] = list->disk[kept];
+		list->disk[kept++] = disk;
 	}
 	if (kept == 0)
 		return false;
@@ -247,21 +247,21 @@ static bool keep(const struct choice *c, good_fn *good)
  */
 static bool copies_only(const struct choice *c)
 {
-	const struct discover_lun *lun = c->list->lun;
+	const struct discover_disk *disk = c->list->disk;
 	uint8_t identity[QD_UUID_LEN];
 
-	qd_label_identity(&lun->probe.label, identity);
+	qd_label_identity(&disk->probe.label, identity);
 	return c->known && c->known->wwid[0] &&
-	       memcmp(identity, c->known->identity, QD_UUID_LEN) == 0 && !keep(c, where_it_was) &&
-	       lun->wwid[0];
+	       memcmp(identity, c->known->identity, QD_UUID_LEN) == 0 && !keep(c, has_remembered_wwid) &&
+	       disk->wwid[0];
 }
 
 /*
  * Return the remembered disk if it was recorded for this name and cluster, and NULL otherwise. An
  * administrator who changes the name in the configuration is asking for a different disk.
  */
-static const struct known_disk *known_for(const struct known_disk *known,
-					  const struct known_name *name)
+static const struct disk_identity *disk_identity_for(const struct disk_identity *known,
+					  const struct disk_identity_name *name)
 {
 	char text[sizeof(known->name)];
 
@@ -273,10 +273,10 @@ static const struct known_disk *known_for(const struct known_disk *known,
 		       : NULL;
 }
 
-int known_choose(const struct known_disk *known, const struct known_name *name,
+int disk_identity_choose(const struct disk_identity *known, const struct disk_identity_name *name,
 		 struct discover_list *list)
 {
-	const struct choice c = { .known = known_for(known, name),
+	const struct choice c = { .known = disk_identity_for(known, name),
 				  .cluster = name->cluster,
 				  .uuid = name->uuid,
 				  .list = list };
@@ -294,18 +294,18 @@ int known_choose(const struct known_disk *known, const struct known_name *name,
 
 /* ---- The search ---- */
 
-static void probe_device(const char *path, struct discover_lun *lun)
+static void probe_device(const char *path, struct discover_disk *disk)
 {
-	int rc = discover_probe(path, &lun->probe);
+	int rc = discover_probe(path, &disk->probe);
 
 	if (rc != 0)
-		lun->probe.error = rc;
-	(void)snprintf(lun->path, sizeof(lun->path), "%s", path);
-	if (lun->probe.error == 0)
-		discover_id(NULL, lun->probe.rdev, lun->wwid);
+		disk->probe.error = rc;
+	(void)snprintf(disk->path, sizeof(disk->path), "%s", path);
+	if (disk->probe.error == 0)
+		discover_id(NULL, disk->probe.rdev, disk->wwid);
 }
 
-int known_find(const struct known_disk *known, const struct known_name *name,
+int disk_identity_find(const struct disk_identity *known, const struct disk_identity_name *name,
 	       struct discover_list *ret_list)
 {
 	int rc = 0;
@@ -314,58 +314,58 @@ int known_find(const struct known_disk *known, const struct known_name *name,
 		rc = discover_by_label(NULL, name->label, ret_list);
 	} else {
 		memset(ret_list, 0, sizeof(*ret_list));
-		probe_device(name->device, &ret_list->lun[0]);
+		probe_device(name->device, &ret_list->disk[0]);
 		ret_list->count = 1;
-		if (ret_list->lun[0].probe.error || ret_list->lun[0].probe.why != QD_FINE)
+		if (ret_list->disk[0].probe.error || ret_list->disk[0].probe.corruption != QD_CORRUPT_NONE)
 			return 0;
 	}
-	return rc == 0 ? known_choose(known, name, ret_list) : rc;
+	return rc == 0 ? disk_identity_choose(known, name, ret_list) : rc;
 }
 
 /* ---- Messages ---- */
 
-void known_explain(int error, const struct known_disk *known, const struct known_name *name,
+void disk_identity_explain(int error, const struct disk_identity *known, const struct disk_identity_name *name,
 		   const struct discover_list *list, char *ret_text, size_t size)
 {
-	const char *label = name->label[0] ? name->label : list->lun[0].probe.label.name;
-	const struct known_disk *k = known_for(known, name);
+	const char *label = name->label[0] ? name->label : list->disk[0].probe.label.name;
+	const struct disk_identity *k = disk_identity_for(known, name);
 	const char *colon = k ? strchr(k->wwid, ':') : NULL; /* follows the partition number */
-	char luns[DISCOVER_WHY_MAX], uuid[DISCOVER_UUID_MAX];
+	char disks[DISCOVER_REASON_MAX], uuid[DISCOVER_UUID_MAX];
 
-	discover_luns_text(list, 0, list->count, luns, sizeof(luns));
+	discover_disks_text(list, 0, list->count, disks, sizeof(disks));
 	if (k)
 		discover_uuid_text(k->identity, uuid);
 	/* The text may be truncated. */
 	if (k && error == -ESTALE)
 		(void)snprintf(ret_text, size,
 			       "label '%s' is on %s, and not on this cluster's quorum disk, which "
-			       "has UUID %s; has that been replaced by it? then: rm " KNOWN_FILE,
-			       label, luns, uuid);
+			       "has UUID %s; has that been replaced by it? then: rm " DISK_IDENTITY_FILE,
+			       label, disks, uuid);
 	else if (error == -ESTALE)
 		(void)snprintf(ret_text, size,
 			       "label '%s' is on %s, and the configuration names UUID %s; has that disk been "
 			       "replaced by it? then write the new uuid there, on all nodes",
-			       label, luns, name->uuid);
+			       label, disks, name->uuid);
 	else if (k && error == -EEXIST && k->wwid[0])
 		(void)snprintf(ret_text, size,
 			       "label '%s' is on %s, and that is a copy, as a snapshot is: this "
 			       "cluster's quorum disk has WWID %s; is the copy to take its place? "
-			       "then: rm " KNOWN_FILE,
-			       label, luns, colon ? colon + 1 : k->wwid);
+			       "then: rm " DISK_IDENTITY_FILE,
+			       label, disks, colon ? colon + 1 : k->wwid);
 	else
 		discover_explain(error, label, list, ret_text, size);
 }
 
-bool known_others(const struct discover_list *list, char *ret_text, size_t size)
+bool disk_identity_others(const struct discover_list *list, char *ret_text, size_t size)
 {
-	char luns[DISCOVER_WHY_MAX];
+	char disks[DISCOVER_REASON_MAX];
 
 	if (list->others == 0)
 		return false;
-	discover_luns_text(list, list->count, list->others, luns, sizeof(luns));
+	discover_disks_text(list, list->count, list->others, disks, sizeof(disks));
 	(void)snprintf(ret_text, size,
 		       "label '%s' is also on %s: not this cluster's quorum disk, or a copy of it; "
 		       "unmap it",
-		       list->lun[0].probe.label.name, luns); /* may be truncated */
+		       list->disk[0].probe.label.name, disks); /* may be truncated */
 	return true;
 }

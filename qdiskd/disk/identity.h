@@ -6,26 +6,26 @@
  * records the identity of the disk that it has used, much as ssh records host keys, and checks it
  * at the next start. See qdisk-storage(7), "Which disk is taken".
  */
-#ifndef QD_KNOWN_H
-#define QD_KNOWN_H
+#ifndef QD_DISK_IDENTITY_H
+#define QD_DISK_IDENTITY_H
 
 #include "discover.h"
 #include "qd_config.h"
 
 /** Directory of the identity file. */
-#define KNOWN_DIR  "/var/lib/qdisk"
+#define DISK_IDENTITY_DIR  "/var/lib/qdisk"
 /** The file in which the node remembers its quorum disk. */
-#define KNOWN_FILE KNOWN_DIR "/disk"
+#define DISK_IDENTITY_FILE DISK_IDENTITY_DIR "/disk"
 
 /** How the configuration specifies the disk: by label or, if `label` is "", by device path. */
-struct known_name {
+struct disk_identity_name {
 	const char *label, *device;
 	const char *cluster; /* cluster name; "" if unknown */
 	const char *uuid; /* required UUID if no disk is remembered; NULL or "" for any */
 };
 
 /** The contents of the identity file. */
-struct known_disk {
+struct disk_identity {
 	char name[QD_PATH_LEN + 8]; /* such as "label=alpha"; "" if no disk is remembered */
 	char cluster[QD_NAME_LEN]; /* cluster name, truncated as in a disk label */
 	uint8_t identity[QD_UUID_LEN]; /* from qd_label_identity() */
@@ -39,13 +39,13 @@ struct known_disk {
  *
  * @return 0 (also for a missing file), -EBADMSG if it is corrupt, or another negative errno
  */
-int known_read(const char *path, struct known_disk *ret_known);
+int disk_identity_read(const char *path, struct disk_identity *ret_known);
 
 /** Replace the identity file atomically, without fsync. Returns 0 or a negative errno. */
-int known_write(const char *path, const struct known_disk *known);
+int disk_identity_write(const char *path, const struct disk_identity *known);
 
 /** Build the record to remember for a disk that was selected under the configured `name`. */
-struct known_disk known_of(const struct discover_lun *lun, const struct known_name *name);
+struct disk_identity disk_identity_from_disk(const struct discover_disk *disk, const struct disk_identity_name *name);
 
 /**
  * Select the cluster's quorum disk among the disks that were found under one name. Performs no I/O.
@@ -60,32 +60,32 @@ struct known_disk known_of(const struct discover_lun *lun, const struct known_na
  * @retval -EEXIST    several copies of one disk remain, or only a copy of the remembered disk
  * @retval -EMLINK    several paths to one LUN remain, without a multipath map
  */
-int known_choose(const struct known_disk *known, const struct known_name *name,
+int disk_identity_choose(const struct disk_identity *known, const struct disk_identity_name *name,
 		 struct discover_list *list);
 
 /**
- * Search for the configured disk and apply known_choose(). Blocks like discover_scan().
+ * Search for the configured disk and apply disk_identity_choose(). Blocks like discover_scan().
  *
  * If the disk is configured by device path and that device is unreadable or has no valid label, the
  * function still returns 0. The caller must check ret_list->disk[0].probe.
  *
- * @return as known_choose(), or the error of the scan
+ * @return as disk_identity_choose(), or the error of the scan
  */
-int known_find(const struct known_disk *known, const struct known_name *name,
+int disk_identity_find(const struct disk_identity *known, const struct disk_identity_name *name,
 	       struct discover_list *ret_list);
 
 /**
- * Describe an error of known_find(): the devices concerned and the remedy. The text is one line,
+ * Describe an error of disk_identity_find(): the devices concerned and the remedy. The text is one line,
  * truncated to `size` bytes.
  */
-void known_explain(int error, const struct known_disk *known, const struct known_name *name,
+void disk_identity_explain(int error, const struct disk_identity *known, const struct disk_identity_name *name,
 		   const struct discover_list *list, char *ret_text, size_t size);
 
 /**
- * Describe the disks that known_find() found but ruled out, in one line of at most `size` bytes.
+ * Describe the disks that disk_identity_find() found but ruled out, in one line of at most `size` bytes.
  *
  * @return false if there are none; the text is then not set
  */
-bool known_others(const struct discover_list *list, char *ret_text, size_t size);
+bool disk_identity_others(const struct discover_list *list, char *ret_text, size_t size);
 
 #endif

@@ -1,8 +1,8 @@
 /* Recognize block devices on which the nodes would not see each other's writes.
  *
  * mkqdisk, qdiskd and qdisk-tool all use this one check. See qdisk-storage(7). */
-#ifndef QD_KIND_H
-#define QD_KIND_H
+#ifndef QD_DISK_KIND_H
+#define QD_DISK_KIND_H
 
 #include <sys/types.h>
 

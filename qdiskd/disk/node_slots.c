@@ -17,11 +17,11 @@ int node_slots_read(const char *path, uint32_t capacity, struct node_slots *ret)
 	memset(ret, 0, sizeof(*ret));
 	for (uint32_t i = 0; error == 0 && i < capacity; i++) {
 		struct qd_slot *slot = &ret->slot[i];
-		enum qd_corrupt why = qd_block_decode(bytes[i], QD_SLOT_BYTES, i + 1, &slot->block);
+		enum qd_corrupt corruption = qd_block_decode(bytes[i], QD_SLOT_BYTES, i + 1, &slot->block);
 
-		slot->result = why == QD_FINE ? QD_SLOT_OK : QD_SLOT_CORRUPT;
+		slot->result = corruption == QD_CORRUPT_NONE ? QD_SLOT_OK : QD_SLOT_CORRUPT;
 		if (slot->block.ext.flags & QD_EXT_LEAVING)
-			ret->left_for[i] = qd_block_wish(bytes[i]);
+			ret->restart_request[i] = qd_block_restart_request(bytes[i]);
 	}
 	free(bytes);
 	return error;
@@ -33,7 +33,7 @@ uint32_t node_slots_watch_ms(const struct node_slots *slots, qd_mask nodes)
 
 	for_each_node(id, nodes) {
 		const struct qd_block *block = &slots->slot[id - 1].block;
-		uint32_t ms = qd_law_watch_ms(block->ext.interval_ms);
+		uint32_t ms = qd_activity_watch_ms(block->ext.interval_ms);
 
 		if (block->writer_id != 0 && ms > longest_ms) /* 0: initialized by mkqdisk */
 			longest_ms = ms;

@@ -2,15 +2,15 @@
  * Snapshots of all node slots, for programs that are not running the heartbeat cycle: mkqdisk, and
  * qdiskd during startup.
  */
-#ifndef QD_NODE_SLOTS_H
-#define QD_NODE_SLOTS_H
+#ifndef QD_DISK_NODE_SLOTS_H
+#define QD_DISK_NODE_SLOTS_H
 
 #include "qd_format.h"
 
 /** The decoded slots of all nodes. Both arrays are indexed by node ID - 1. */
 struct node_slots {
 	struct qd_slot slot[QD_NODE_MAX];
-	struct qd_wish left_for[QD_NODE_MAX]; /* last restart request of a node that has left */
+	struct qd_restart_request restart_request[QD_NODE_MAX]; /* last restart request of a node that has left */
 };
 
 /**

@@ -50,7 +50,7 @@ static int message_send(int socket, const void *bytes, size_t size, const int fd
 }
 
 /* Receive a message and its descriptors. Returns its size, 0 at EOF, or a negative errno. */
-static ssize_t message_take(int socket, void *ret_bytes, size_t size, int ret_fds[FDS_MAX])
+static ssize_t message_receive(int socket, void *ret_bytes, size_t size, int ret_fds[FDS_MAX])
 {
 	union control control;
 	struct iovec part = { .iov_base = ret_bytes, .iov_len = size };
@@ -82,7 +82,7 @@ static bool multipath_may_want(dev_t rdev)
 		access("/run/multipathd/multipathd.pid", F_OK) == 0);
 }
 
-int finder_hold(const char *path, dev_t rdev)
+int reopen_helper_claim(const char *path, dev_t rdev)
 {
 	return multipath_may_want(rdev) ? -1 : open(path, O_RDONLY | O_EXCL | O_CLOEXEC | O_NOCTTY);
 }
@@ -91,7 +91,7 @@ int finder_hold(const char *path, dev_t rdev)
  * Return true if the local node's slot on this device is up to date: it contains the last block
  * that the daemon wrote, a newer one, or an eviction notice for the daemon's current incarnation.
  */
-static bool slot_is_new(const struct qd_device *device, const struct finder_question *q)
+static bool slot_is_current(const struct qd_device *device, const struct reopen_helper_request *q)
 {
 	uint8_t bytes[QD_SLOT_BYTES];
 	struct qd_block b;
@@ -99,41 +99,41 @@ static bool slot_is_new(const struct qd_device *device, const struct finder_ques
 	if (q->incarnation == 0 ||
 	    device_read(device, (uint64_t)q->node_id * device->slot_size, bytes, sizeof(bytes)) <
 		    0 ||
-	    qd_block_decode(bytes, sizeof(bytes), q->node_id, &b) != QD_FINE)
+	    qd_block_decode(bytes, sizeof(bytes), q->node_id, &b) != QD_CORRUPT_NONE)
 		return false;
 	if (b.state == QD_STATE_EVICTED)
 		return b.has_ext && b.ext.victim_incarnation == q->incarnation;
-	return b.incarnation == q->incarnation && qd_block_beat(&b) >= q->beat;
+	return b.incarnation == q->incarnation && qd_block_heartbeat_seq(&b) >= q->heartbeat_seq;
 }
 
-static bool is_the_disk(const struct qd_device *device, const struct finder_question *q)
+static bool is_the_disk(const struct qd_device *device, const struct reopen_helper_request *q)
 {
-	enum qd_corrupt why;
+	enum qd_corrupt corruption;
 	struct qd_label label;
 
 	return device->sector_size == q->sector_size &&
-	       device_read_label(device, &why, &label) == 0 && why == QD_FINE &&
-	       qd_label_same_disk(&label, &q->label) && (q->id[0] || slot_is_new(device, q));
+	       device_read_label(device, &corruption, &label) == 0 && corruption == QD_CORRUPT_NONE &&
+	       qd_label_same_disk(&label, &q->label) && (q->id[0] || slot_is_current(device, q));
 }
 
 /* Runs in a child of the helper. Returns the exit status, which is 0 if a reply was sent. */
-static int device_give(const struct finder_question *q, struct finder_answer *a, dev_t rdev)
+static int device_send(const struct reopen_helper_request *q, struct reopen_helper_reply *a, dev_t rdev)
 {
-	child_take_turn(a->path);
+	child_lock_device(a->path);
 	if (device_open(a->path, DEVICE_WRITE, &a->device) != 0 || a->device.rdev != rdev ||
 	    !is_the_disk(&a->device, q))
 		return 1;
 	a->found = true;
 	a->map = !q->lost;
-	a->hold_fd = finder_hold(a->path, rdev);
+	a->claim_fd = reopen_helper_claim(a->path, rdev);
 	return message_send(CHILD_FD, a, sizeof(*a),
-			    (const int[FDS_MAX]){ a->device.fd, a->hold_fd }) != 0;
+			    (const int[FDS_MAX]){ a->device.fd, a->claim_fd }) != 0;
 }
 
 /* If this device is the quorum disk, send it to the daemon. Returns true if a reply was sent. */
-static bool device_try(const struct finder_question *q, dev_t rdev, const char *path)
+static bool device_try(const struct reopen_helper_request *q, dev_t rdev, const char *path)
 {
-	struct finder_answer a = { .hold_fd = -1 };
+	struct reopen_helper_reply a = { .claim_fd = -1 };
 	struct child c;
 	int status;
 	pid_t pid;
@@ -144,17 +144,17 @@ static bool device_try(const struct finder_question *q, dev_t rdev, const char *
 	(void)snprintf(a.path, sizeof(a.path), "%s", path); /* it fits */
 	pid = child_fork(&c);
 	if (pid == 0)
-		_exit(device_give(q, &a, rdev));
+		_exit(device_send(q, &a, rdev));
 	if (pid < 0)
 		return false;
 	status = child_wait(&c, DISCOVER_DEADLINE_MS);
-	child_end(&c, 0);
+	child_kill(&c, 0);
 	return status == 0;
 }
 
 /* ---- In the helper: search ---- */
 
-static bool map_look(const struct finder_question *q)
+static bool search_multipath_map(const struct reopen_helper_request *q)
 {
 	char path[DISCOVER_PATH_MAX];
 	dev_t rdev;
@@ -163,7 +163,7 @@ static bool map_look(const struct finder_question *q)
 	       discover_map(NULL, q->id, &rdev, path) && device_try(q, rdev, path);
 }
 
-static bool disk_look(const struct finder_question *q)
+static bool search_all_devices(const struct reopen_helper_request *q)
 {
 	struct discover_list *list = malloc(sizeof(*list)); /* large */
 	bool answered = false;
@@ -171,10 +171,10 @@ static bool disk_look(const struct finder_question *q)
 	if (list && discover_scan(NULL, list) != 0)
 		list->count = 0;
 	for (unsigned i = 0; list && i < list->count && !answered; i++) {
-		const struct discover_lun *lun = &list->lun[i];
+		const struct discover_disk *disk = &list->disk[i];
 
-		if (lun->probe.rdev != q->rdev && qd_label_same_disk(&lun->probe.label, &q->label))
-			answered = device_try(q, lun->probe.rdev, lun->path);
+		if (disk->probe.rdev != q->rdev && qd_label_same_disk(&disk->probe.label, &q->label))
+			answered = device_try(q, disk->probe.rdev, disk->path);
 	}
 	free(list);
 	return answered;
@@ -184,7 +184,7 @@ static bool disk_look(const struct finder_question *q)
  * Close descriptors without blocking. Only the last close of a dead device can hang, so fork a
  * child that keeps its copies open until this process has closed its own.
  */
-static void close_apart(int fds[FDS_MAX])
+static void close_in_child(int fds[FDS_MAX])
 {
 	int go[2];
 	pid_t pid;
@@ -206,21 +206,21 @@ static void close_apart(int fds[FDS_MAX])
 static void serve(void) __attribute__((noreturn));
 static void serve(void)
 {
-	struct finder_question q;
+	struct reopen_helper_request q;
 	int fds[FDS_MAX];
 	ssize_t n;
 
-	while ((n = message_take(CHILD_FD, &q, sizeof(q), fds)) > 0) {
-		struct finder_answer none = { .hold_fd = -1 };
+	while ((n = message_receive(CHILD_FD, &q, sizeof(q), fds)) > 0) {
+		struct reopen_helper_reply none = { .claim_fd = -1 };
 
 		while (waitpid(-1, NULL, WNOHANG) > 0)
 			; /* reap children that had hung or were closing a device */
 		if (fds[0] >= 0)
-			close_apart(fds);
+			close_in_child(fds);
 		if (n != sizeof(q))
 			continue;
-		none.let_go = q.held && multipath_may_want(q.rdev);
-		if (!(q.lost ? disk_look(&q) : map_look(&q)))
+		none.release_claim = q.claimed && multipath_may_want(q.rdev);
+		if (!(q.lost ? search_all_devices(&q) : search_multipath_map(&q)))
 			(void)message_send(CHILD_FD, &none, sizeof(none),
 					   (const int[FDS_MAX]){ -1, -1 });
 	}
@@ -229,7 +229,7 @@ static void serve(void)
 
 /* ---- In the daemon ---- */
 
-int finder_start(struct finder *f)
+int reopen_helper_start(struct reopen_helper *f)
 {
 	pid_t parent = getpid(), pid;
 	int ends[2];
@@ -239,7 +239,7 @@ int finder_start(struct finder *f)
 	(void)fcntl(ends[0], F_SETFL, O_NONBLOCK); /* cannot fail on our own socket */
 	pid = fork();
 	if (pid == 0) {
-		child_settle(ends[1], parent);
+		child_isolate(ends[1], parent);
 		(void)prctl(PR_SET_NAME, "qdiskd-finder");
 		serve();
 	}
@@ -248,19 +248,19 @@ int finder_start(struct finder *f)
 		(void)close(ends[0]);
 		return -EAGAIN;
 	}
-	*f = (struct finder){ .fd = ends[0], .pid = pid };
+	*f = (struct reopen_helper){ .fd = ends[0], .pid = pid };
 	return 0;
 }
 
-int finder_ask(const struct finder *f, const struct finder_question *question)
+int reopen_helper_send(const struct reopen_helper *f, const struct reopen_helper_request *request)
 {
-	return message_send(f->fd, question, sizeof(*question), (const int[FDS_MAX]){ -1, -1 });
+	return message_send(f->fd, request, sizeof(*request), (const int[FDS_MAX]){ -1, -1 });
 }
 
-int finder_hear(const struct finder *f, struct finder_answer *ret)
+int reopen_helper_receive(const struct reopen_helper *f, struct reopen_helper_reply *ret)
 {
 	int fds[FDS_MAX];
-	ssize_t n = message_take(f->fd, ret, sizeof(*ret), fds);
+	ssize_t n = message_receive(f->fd, ret, sizeof(*ret), fds);
 
 	if (n == -EAGAIN)
 		return 0;
@@ -268,13 +268,13 @@ int finder_hear(const struct finder *f, struct finder_answer *ret)
 		return n < 0 ? (int)n : -EPIPE;
 	ret->found = ret->found && fds[0] >= 0; /* missing at the descriptor limit */
 	ret->device.fd = fds[0];
-	ret->hold_fd = fds[1];
+	ret->claim_fd = fds[1];
 	return 1;
 }
 
-void finder_close(const struct finder *f, int device_fd, int hold_fd)
+void reopen_helper_close(const struct reopen_helper *f, int device_fd, int claim_fd)
 {
-	int fds[FDS_MAX] = { device_fd, hold_fd };
+	int fds[FDS_MAX] = { device_fd, claim_fd };
 
 	if (f->pid == 0 || message_send(f->fd, "", 1, fds) != 0)
 		return;
@@ -282,7 +282,7 @@ void finder_close(const struct finder *f, int device_fd, int hold_fd)
 		fd_close(&fds[i]); /* cannot block: the queued message holds another reference */
 }
 
-pid_t finder_end(struct finder *f)
+pid_t reopen_helper_kill(struct reopen_helper *f)
 {
 	pid_t pid = f->pid;
 

@@ -11,50 +11,50 @@
  * which rules out snapshots and copies. If the storage provides no identifier, the local node's
  * slot on the device must contain the last block that this daemon wrote, or a newer one.
  */
-#ifndef QD_FINDER_H
-#define QD_FINDER_H
+#ifndef QD_DISK_REOPEN_HELPER_H
+#define QD_DISK_REOPEN_HELPER_H
 
 #include "discover.h"
 
 /** The daemon's handle for the helper process. */
-struct finder {
-	int fd; /* socket; call finder_hear() when it is readable */
+struct reopen_helper {
+	int fd; /* socket; call reopen_helper_receive() when it is readable */
 	pid_t pid; /* 0 if the helper is not running */
 };
 
 /** A request to search for the disk that the daemon is using. */
-struct finder_question {
+struct reopen_helper_request {
 	bool lost; /* true: accept any other device with the disk; false: only its multipath map */
-	bool held; /* the daemon has claimed the current device with finder_hold() */
+	bool claimed; /* the daemon has claimed the current device with reopen_helper_claim() */
 	dev_t rdev; /* the current device */
 	uint32_t sector_size;
 	uint32_t node_id;
 	/* From the last block that this daemon wrote; `incarnation` is 0 if it has written none. */
-	uint64_t incarnation, beat;
+	uint64_t incarnation, heartbeat_seq;
 	char id[DISCOVER_ID_MAX]; /* discover_id() of the current device; "" if it has none */
 	struct qd_label label;
 };
 
 /** The helper's reply. If `found` is false, only `release_claim` is meaningful. */
-struct finder_answer {
+struct reopen_helper_reply {
 	bool found;
-	bool let_go; /* multipathd may need the current device unclaimed to build its map */
+	bool release_claim; /* multipathd may need the current device unclaimed to build its map */
 	bool map; /* the new device is the multipath map of a disk that was not lost */
-	int hold_fd; /* result of finder_hold() for the new device */
+	int claim_fd; /* result of reopen_helper_claim() for the new device */
 	struct qd_device device; /* the new device, open for reading and writing */
 	char path[DISCOVER_PATH_MAX];
 	char id[DISCOVER_ID_MAX];
 };
 
 /** Start the helper process. Returns 0 or a negative errno. */
-int finder_start(struct finder *f);
+int reopen_helper_start(struct reopen_helper *f);
 
 /**
  * Send a search request, without blocking. One reply follows, possibly several seconds later.
  *
  * @return 0 or a negative errno
  */
-int finder_ask(const struct finder *f, const struct finder_question *question);
+int reopen_helper_send(const struct reopen_helper *f, const struct reopen_helper_request *request);
 
 /**
  * Receive a reply, without blocking. The caller owns the descriptors in it.
@@ -62,16 +62,16 @@ int finder_ask(const struct finder *f, const struct finder_question *question);
  * @return 1 if *ret was filled in, 0 if no reply is pending, or a negative errno if the helper has
  *         exited
  */
-int finder_hear(const struct finder *f, struct finder_answer *ret);
+int reopen_helper_receive(const struct reopen_helper *f, struct reopen_helper_reply *ret);
 
 /**
  * Have the helper close a device and its exclusive claim, so that the caller does not block. Either
  * descriptor may be -1. If the helper cannot be reached, the descriptors stay open.
  */
-void finder_close(const struct finder *f, int device_fd, int hold_fd);
+void reopen_helper_close(const struct reopen_helper *f, int device_fd, int claim_fd);
 
 /** Kill the helper. Returns its process ID; the caller must reap it later, because it may hang. */
-pid_t finder_end(struct finder *f);
+pid_t reopen_helper_kill(struct reopen_helper *f);
 
 /**
  * Claim a device with O_EXCL, so that mkfs, mkswap, wipefs and sfdisk refuse to overwrite it. Opens
@@ -80,6 +80,6 @@ pid_t finder_end(struct finder *f);
  * @return the descriptor that holds the claim, or -1 if the open failed (typically because the
  *         device is already claimed) or if multipathd may still build a map on the device
  */
-int finder_hold(const char *path, dev_t rdev);
+int reopen_helper_claim(const char *path, dev_t rdev);
 
 #endif

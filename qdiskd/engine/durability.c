@@ -30,7 +30,7 @@ static bool maintenance_unchanged(const struct qd_status_ext *before,
 static bool timings_unchanged(const struct qd_status_ext *before, const struct qd_status_ext *after)
 {
 	return before->interval_ms == after->interval_ms && before->tko == after->tko &&
-	       before->death_ms == after->death_ms && before->counted_ms == after->counted_ms &&
+	       before->eviction_timeout_ms == after->eviction_timeout_ms && before->vote_lifetime_ms == after->vote_lifetime_ms &&
 	       before->watchdog_ms == after->watchdog_ms;
 }
 
@@ -44,7 +44,7 @@ static bool fencing_unchanged(const struct qd_status_ext *before, const struct q
 
 static bool ext_unchanged(const struct qd_status_ext *before, const struct qd_status_ext *after)
 {
-	return before->flags == after->flags && qd_ring_equal(before->ring, after->ring) &&
+	return before->flags == after->flags && qd_ring_id_equal(before->ring, after->ring) &&
 	       before->members == after->members && before->view == after->view &&
 	       before->successor == after->successor && before->quorum == after->quorum &&
 	       timings_unchanged(before, after) && fencing_unchanged(before, after) &&
@@ -68,7 +68,7 @@ static bool block_unchanged(const struct qd_block *before, const struct qd_block
  * from the heartbeat. */
 static bool medium_is_current(const struct qd_engine *e, const struct qd_block *block)
 {
-	const struct qd_slot *read = &e->slots[e->state.p.node_id - 1];
+	const struct qd_slot *read = &e->slots[e->state.params.node_id - 1];
 
 	/* This is the first write, or the previous one failed, so its effect is unknown. */
 	if (!e->last_write.succeeded)
@@ -79,7 +79,7 @@ static bool medium_is_current(const struct qd_engine *e, const struct qd_block *
 		return false;
 
 	return block_unchanged(&e->last_write.block, block) &&
-	       memcmp(&e->last_write.wish, &e->wish, sizeof(e->wish)) == 0;
+	       memcmp(&e->last_write.restart_request, &e->restart_request, sizeof(e->restart_request)) == 0;
 }
 
 /* A peer measures its waits, such as for a lease to expire, from the last heartbeat that it saw. If
@@ -88,8 +88,8 @@ static bool medium_is_current(const struct qd_engine *e, const struct qd_block *
  * write. */
 static bool all_peers_are_reading(const struct qd_state *s)
 {
-	for_each_node (id, s->p.nodes & ~qd_bit(s->p.node_id)) {
-		if (!s->member[id - 1].up || s->member[id - 1].missed > 0)
+	for_each_node (id, s->params.nodes & ~qd_bit(s->params.node_id)) {
+		if (!s->peer[id - 1].up || s->peer[id - 1].missed > 0)
 			return false;
 	}
 	return true;
@@ -99,11 +99,11 @@ bool engine_write_begin(struct qd_engine *e, uint32_t slot, const struct qd_bloc
 {
 	bool durable;
 
-	if (slot != e->state.p.node_id)
+	if (slot != e->state.params.node_id)
 		return true; /* an eviction notice */
 	durable = !medium_is_current(e, block) || !all_peers_are_reading(&e->state);
 	e->last_write.block = *block;
-	e->last_write.wish = e->wish;
+	e->last_write.restart_request = e->restart_request;
 	e->last_write.succeeded = false;
 	return durable;
 }

@@ -9,18 +9,18 @@
 #include "internal.h"
 
 /* The number of immediate cycles after each tick that may run without the usual pause. */
-#define EXPRESS_EAGER 5u
+#define IMMEDIATE_CYCLES_WITHOUT_PAUSE 5u
 
 static void engine_cycle_start(struct qd_engine *e, bool tick);
 
 /* Fill in the part of the protocol's input that is common to all input types. */
-static void engine_input(struct qd_engine *e, enum qd_event event, struct qd_input *ret_in)
+static void engine_input(struct qd_engine *e, enum qd_input_type event, struct qd_input *ret_in)
 {
-	const struct qd_ports *p = e->ports;
+	const struct qd_engine_ops *p = e->ops;
 
 	*ret_in = (struct qd_input){
 		.event = event,
-		.random = e->fresh,
+		.random = e->next_incarnation,
 		.cycle_start_ms = e->cycle_start_ms,
 		.write_start_ms = e->write_start_ms,
 		.read = QD_IO_LATE,
@@ -28,7 +28,7 @@ static void engine_input(struct qd_engine *e, enum qd_event event, struct qd_inp
 		.slots = e->slots,
 		.watchdog_ms = e->watchdog_ms,
 		.probe = e->probe,
-		.params = &e->state.p,
+		.params = &e->state.params,
 		.fencing = e->fencing,
 	};
 	p->clock(p->ctx, &ret_in->now_ms, &ret_in->wall_s);
@@ -41,8 +41,8 @@ static void engine_input(struct qd_engine *e, enum qd_event event, struct qd_inp
 static void engine_write(struct qd_engine *e, uint32_t slot, const struct qd_block *block,
 			 uint64_t now_ms)
 {
-	const struct qd_ports *p = e->ports;
-	bool mine = slot == e->state.p.node_id;
+	const struct qd_engine_ops *p = e->ops;
+	bool own_slot = slot == e->state.params.node_id;
 	const uint8_t *bytes;
 	bool durable;
 
@@ -53,20 +53,20 @@ static void engine_write(struct qd_engine *e, uint32_t slot, const struct qd_blo
 	bytes = engine_encode(e, slot, block);
 	durable = engine_write_begin(e, slot, block);
 	e->phase = QD_PHASE_WRITING;
-	if (e->writes_out++ == 0)
+	if (e->writes_in_flight++ == 0)
 		e->writes.since_ms = now_ms;
-	if (mine)
+	if (own_slot)
 		e->write_start_ms = now_ms;
-	p->write(p->ctx, slot, bytes, mine ? QD_STATUS_BYTES : e->sector_size, durable);
+	p->write(p->ctx, slot, bytes, own_slot ? QD_STATUS_BYTES : e->sector_size, durable);
 }
 
 static void engine_perform(struct qd_engine *e, const struct qd_action *a, uint64_t now_ms)
 {
-	const struct qd_ports *p = e->ports;
+	const struct qd_engine_ops *p = e->ops;
 
 	switch (a->type) {
-	case QD_ACT_NOTE:
-		p->note(p->ctx, &a->note);
+	case QD_ACT_LOG:
+		p->log_message(p->ctx, &a->logmsg);
 		break;
 	case QD_ACT_WRITE:
 		engine_write(e, a->node, &a->block, now_ms);
@@ -78,11 +78,11 @@ static void engine_perform(struct qd_engine *e, const struct qd_action *a, uint6
 	case QD_ACT_UNREGISTER:
 		p->unregister(p->ctx);
 		break;
-	case QD_ACT_END_COROSYNC:
-		p->end_corosync(p->ctx);
+	case QD_ACT_KILL_LOCAL_COROSYNC:
+		p->kill_local_corosync(p->ctx);
 		break;
-	case QD_ACT_KILL:
-		p->kill(p->ctx, a->node);
+	case QD_ACT_KILL_PEER_COROSYNC:
+		p->kill_peer_corosync(p->ctx, a->node);
 		break;
 	case QD_ACT_FENCE:
 		p->fence(p->ctx, a->node, a->incarnation);
@@ -90,8 +90,8 @@ static void engine_perform(struct qd_engine *e, const struct qd_action *a, uint6
 	case QD_ACT_PET:
 		e->watchdog_ms = p->pet(p->ctx);
 		break;
-	case QD_ACT_SAY:
-		p->say(p->ctx, a->say);
+	case QD_ACT_SEND_LIVENESS:
+		p->send_liveness(p->ctx, a->liveness);
 		break;
 	case QD_ACT_SELF_FENCE:
 		e->ended = true;
@@ -111,42 +111,42 @@ static void engine_arm(struct qd_engine *e, uint64_t now_ms)
 {
 	uint64_t at = e->state.wake_ms;
 
-	if (e->express_wanted && e->phase == QD_PHASE_IDLE && e->express_ms < at)
-		at = e->express_ms;
+	if (e->immediate_wanted && e->phase == QD_PHASE_IDLE && e->immediate_at_ms < at)
+		at = e->immediate_at_ms;
 	if (at == UINT64_MAX || (e->alarm_ms <= at && e->alarm_ms > now_ms))
 		return;
 	e->alarm_ms = at;
-	e->ports->alarm(e->ports->ctx, at);
+	e->ops->alarm(e->ops->ctx, at);
 }
 
 /* Return the minimum time from the start of one cycle to the start of an immediate cycle. The first
  * few follow almost at once, because peers record a new ring ID within a few milliseconds. */
-static uint64_t express_pause_ms(const struct qd_engine *e)
+static uint64_t immediate_pause_ms(const struct qd_engine *e)
 {
-	return e->express_count < EXPRESS_EAGER ? 1 : e->state.p.t.interval_ms / QD_EXPRESS_PER_TICK;
+	return e->immediate_count < IMMEDIATE_CYCLES_WITHOUT_PAUSE ? 1 : e->state.params.timings.interval_ms / QD_IMMEDIATE_CYCLES_PER_TICK;
 }
 
 /* Schedule an immediate cycle if the last step calls for one. A new ring ID needs one at once,
  * regardless of which type of input revealed it. */
-static void engine_express(struct qd_engine *e, bool new_ring, uint64_t now_ms)
+static void engine_schedule_immediate(struct qd_engine *e, bool new_ring, uint64_t now_ms)
 {
-	if (e->express_count >= QD_EXPRESS_PER_TICK)
+	if (e->immediate_count >= QD_IMMEDIATE_CYCLES_PER_TICK)
 		return;
 	if (new_ring) {
-		e->express_wanted = true;
-		e->express_ms = now_ms;
-	} else if (e->out.want_express && !e->express_wanted) {
-		e->express_wanted = true;
-		e->express_ms = e->cycle_start_ms + express_pause_ms(e);
-		if (e->express_ms < now_ms)
-			e->express_ms = now_ms;
+		e->immediate_wanted = true;
+		e->immediate_at_ms = now_ms;
+	} else if (e->out.want_immediate_cycle && !e->immediate_wanted) {
+		e->immediate_wanted = true;
+		e->immediate_at_ms = e->cycle_start_ms + immediate_pause_ms(e);
+		if (e->immediate_at_ms < now_ms)
+			e->immediate_at_ms = now_ms;
 	}
 }
 
 /* Run one step of the protocol, carry out its actions, and set the alarm. */
 static void engine_step(struct qd_engine *e, const struct qd_input *in)
 {
-	struct qd_ring ring;
+	struct qd_ring_id ring;
 
 	if (e->ended)
 		return;
@@ -154,17 +154,17 @@ static void engine_step(struct qd_engine *e, const struct qd_input *in)
 	e->stepping = true;
 	ring = e->state.cs.ring;
 	qd_step(&e->state, in, &e->out);
-	if (e->state.life.incarnation == e->fresh)
-		e->fresh = e->ports->random(e->ports->ctx);
+	if (e->state.self.incarnation == e->next_incarnation)
+		e->next_incarnation = e->ops->random(e->ops->ctx);
 	for (uint32_t i = 0; i < e->out.count && !e->ended; i++)
 		engine_perform(e, &e->out.action[i], in->now_ms);
-	engine_express(e, !qd_ring_equal(ring, e->state.cs.ring), in->now_ms);
+	engine_schedule_immediate(e, !qd_ring_id_equal(ring, e->state.cs.ring), in->now_ms);
 	e->stepping = false;
 	if (!e->ended)
 		engine_arm(e, in->now_ms);
 }
 
-static void engine_event(struct qd_engine *e, enum qd_event event)
+static void engine_event(struct qd_engine *e, enum qd_input_type event)
 {
 	struct qd_input in;
 
@@ -176,21 +176,21 @@ static void engine_event(struct qd_engine *e, enum qd_event event)
 
 /* Start the scheduled immediate cycle if it is due. Set the alarm in any case, because the
  * protocol's deadlines must be met even if that cycle's I/O hangs. */
-static void engine_express_run(struct qd_engine *e, uint64_t now_ms)
+static void engine_run_immediate(struct qd_engine *e, uint64_t now_ms)
 {
 	if (e->ended)
 		return;
-	if (e->express_wanted && e->phase == QD_PHASE_IDLE && e->express_ms <= now_ms)
+	if (e->immediate_wanted && e->phase == QD_PHASE_IDLE && e->immediate_at_ms <= now_ms)
 		engine_cycle_start(e, /* tick */ false);
 	engine_arm(e, now_ms);
 }
 
 /* Record and publish the state, after a cycle has ended or has been found to be late. */
-static void engine_show(struct qd_engine *e, uint64_t now_ms, uint64_t wall_s)
+static void engine_publish(struct qd_engine *e, uint64_t now_ms, uint64_t wall_s)
 {
 	engine_watch_vote(e, now_ms);
-	engine_box_record(e, now_ms, wall_s, /* self_fence */ 0);
-	e->ports->publish(e->ports->ctx, &e->state, now_ms, wall_s);
+	engine_history_record(e, now_ms, wall_s, /* self_fence */ 0);
+	e->ops->publish(e->ops->ctx, &e->state, now_ms, wall_s);
 }
 
 /* End a cycle whose I/O has all completed: publish the state, and start the next cycle if a tick or
@@ -202,15 +202,15 @@ static void engine_cycle_end(struct qd_engine *e)
 	e->phase = QD_PHASE_IDLE;
 	if (e->ended)
 		return;
-	e->ports->clock(e->ports->ctx, &now_ms, &wall_s);
+	e->ops->clock(e->ops->ctx, &now_ms, &wall_s);
 	engine_watch_end(e, &e->writes, e->write_io == QD_IO_OK, now_ms);
-	engine_show(e, now_ms, wall_s);
+	engine_publish(e, now_ms, wall_s);
 	if (e->tick_pending) {
 		e->tick_pending = false;
 		engine_cycle_start(e, /* tick */ true);
 		return;
 	}
-	engine_express_run(e, now_ms);
+	engine_run_immediate(e, now_ms);
 }
 
 static void engine_cycle_start(struct qd_engine *e, bool tick)
@@ -218,21 +218,21 @@ static void engine_cycle_start(struct qd_engine *e, bool tick)
 	uint64_t wall_s;
 
 	assert(e->phase == QD_PHASE_IDLE);
-	assert(e->writes_out == 0);
-	e->ports->clock(e->ports->ctx, &e->cycle_start_ms, &wall_s);
+	assert(e->writes_in_flight == 0);
+	e->ops->clock(e->ops->ctx, &e->cycle_start_ms, &wall_s);
 	e->phase = QD_PHASE_READING;
 	e->reads.since_ms = e->cycle_start_ms;
 	e->read_io = e->write_io = QD_IO_LATE;
 	e->tick = tick;
-	e->express_wanted = false;
+	e->immediate_wanted = false;
 	e->cycles++;
 	if (tick) {
-		e->express_count = 0;
+		e->immediate_count = 0;
 	} else {
-		e->express_count++;
-		e->express_cycles++;
+		e->immediate_count++;
+		e->immediate_cycles++;
 	}
-	e->ports->read(e->ports->ctx);
+	e->ops->read(e->ops->ctx);
 }
 
 void qd_engine_tick(struct qd_engine *e, uint32_t missed)
@@ -247,9 +247,9 @@ void qd_engine_tick(struct qd_engine *e, uint32_t missed)
 		engine_cycle_start(e, /* tick */ true);
 		return;
 	}
-	engine_input(e, QD_EV_CYCLE, &in);
+	engine_input(e, QD_INPUT_CYCLE, &in);
 	engine_watch_tick(e, in.now_ms);
-	if (!e->tick_pending && in.now_ms - e->cycle_start_ms < e->state.p.t.interval_ms) {
+	if (!e->tick_pending && in.now_ms - e->cycle_start_ms < e->state.params.timings.interval_ms) {
 		/* The running cycle is not late yet. This tick gets its cycle directly
 		 * afterwards. */
 		e->tick_pending = true;
@@ -259,12 +259,12 @@ void qd_engine_tick(struct qd_engine *e, uint32_t missed)
 	/* The running cycle is late. When its read completes, it can still show that peers are
 	 * alive, but it must not count as a missed heartbeat. */
 	e->tick = false;
-	e->express_count = 0;
+	e->immediate_count = 0;
 	e->late_ticks++;
 	in.tick = true;
 	engine_step(e, &in);
 	if (!e->ended)
-		engine_show(e, in.now_ms, in.wall_s);
+		engine_publish(e, in.now_ms, in.wall_s);
 }
 
 void qd_engine_read_done(struct qd_engine *e, enum qd_io io, const uint8_t *bytes,
@@ -282,15 +282,15 @@ void qd_engine_read_done(struct qd_engine *e, enum qd_io io, const uint8_t *byte
 		io = engine_decode(e, bytes);
 	e->read_io = io;
 	e->read_bytes = bytes;
-	engine_input(e, QD_EV_CYCLE, &in);
+	engine_input(e, QD_INPUT_CYCLE, &in);
 	engine_watch_end(e, &e->reads, completed, in.now_ms);
 	if (completed)
-		engine_watch_took(e, &e->reads, latency_us);
+		engine_watch_latency(e, &e->reads, latency_us);
 	in.read = io;
 	in.tick = e->tick;
 	engine_step(e, &in);
 	e->read_bytes = NULL;
-	if (e->writes_out == 0)
+	if (e->writes_in_flight == 0)
 		engine_cycle_end(e);
 }
 
@@ -300,21 +300,21 @@ void qd_engine_write_done(struct qd_engine *e, uint32_t slot, enum qd_io io, uin
 
 	if (e->ended)
 		return;
-	assert(e->writes_out > 0);
-	e->writes_out--;
-	if (slot == e->state.p.node_id) {
+	assert(e->writes_in_flight > 0);
+	e->writes_in_flight--;
+	if (slot == e->state.params.node_id) {
 		e->write_io = io;
 		e->last_write.succeeded = io == QD_IO_OK;
 		e->write_us = latency_us;
 		e->write_us_sum += latency_us;
 		e->write_count++;
 		if (io == QD_IO_OK)
-			engine_watch_took(e, &e->writes, latency_us);
-		engine_input(e, QD_EV_WRITTEN, &in);
+			engine_watch_latency(e, &e->writes, latency_us);
+		engine_input(e, QD_INPUT_WRITTEN, &in);
 		in.wrote = io;
 		engine_step(e, &in);
 	}
-	if (e->writes_out == 0)
+	if (e->writes_in_flight == 0)
 		engine_cycle_end(e);
 }
 
@@ -327,21 +327,21 @@ void qd_engine_alarm(struct qd_engine *e)
 	if (e->ended)
 		return;
 	e->alarm_ms = UINT64_MAX;
-	e->ports->clock(e->ports->ctx, &now_ms, &wall_s);
+	e->ops->clock(e->ops->ctx, &now_ms, &wall_s);
 	if (e->state.wake_ms <= now_ms)
-		engine_event(e, QD_EV_TIMER);
-	engine_express_run(e, now_ms);
+		engine_event(e, QD_INPUT_TIMER);
+	engine_run_immediate(e, now_ms);
 }
 
-void qd_engine_ring(struct qd_engine *e)
+void qd_engine_corosync_changed(struct qd_engine *e)
 {
 	uint64_t now_ms, wall_s;
 
 	if (e->ended)
 		return;
-	engine_event(e, QD_EV_RING);
-	e->ports->clock(e->ports->ctx, &now_ms, &wall_s);
-	engine_express_run(e, now_ms);
+	engine_event(e, QD_INPUT_COROSYNC);
+	e->ops->clock(e->ops->ctx, &now_ms, &wall_s);
+	engine_run_immediate(e, now_ms);
 }
 
 void qd_engine_fenced(struct qd_engine *e, uint32_t node_id, uint64_t incarnation,
@@ -349,7 +349,7 @@ void qd_engine_fenced(struct qd_engine *e, uint32_t node_id, uint64_t incarnatio
 {
 	struct qd_input in;
 
-	engine_input(e, QD_EV_FENCED, &in);
+	engine_input(e, QD_INPUT_FENCE_RESULT, &in);
 	in.fenced_node = node_id;
 	in.fenced_incarnation = incarnation;
 	in.fenced = result;
@@ -361,13 +361,13 @@ void qd_engine_probed(struct qd_engine *e, struct qd_probe probe)
 	e->probe = probe;
 }
 
-void qd_engine_fence(struct qd_engine *e, uint32_t node_id, bool lun)
+void qd_engine_fence(struct qd_engine *e, uint32_t node_id, bool poison_pill)
 {
 	struct qd_input in;
 
-	engine_input(e, QD_EV_FENCE, &in);
+	engine_input(e, QD_INPUT_FENCE_REQUEST, &in);
 	in.fenced_node = node_id;
-	in.fence_lun = lun;
+	in.poison_pill = poison_pill;
 	engine_step(e, &in);
 }
 
@@ -375,7 +375,7 @@ void qd_engine_maintenance(struct qd_engine *e, uint32_t seconds)
 {
 	struct qd_input in;
 
-	engine_input(e, QD_EV_MAINTENANCE, &in);
+	engine_input(e, QD_INPUT_MAINTENANCE, &in);
 	in.maintenance_s = seconds;
 	engine_step(e, &in);
 }
@@ -384,7 +384,7 @@ void qd_engine_reconfig(struct qd_engine *e, const struct qd_params *params)
 {
 	struct qd_input in;
 
-	engine_input(e, QD_EV_RECONFIG, &in);
+	engine_input(e, QD_INPUT_RECONFIG, &in);
 	in.params = params;
 	engine_step(e, &in);
 }
@@ -403,17 +403,17 @@ void qd_engine_grow(struct qd_engine *e, uint32_t slot_count)
 	e->read_bytes = NULL; /* the caller replaces its read buffer with a larger one */
 }
 
-void qd_engine_wish(struct qd_engine *e, const struct qd_wish *wish)
+void qd_engine_set_restart_request(struct qd_engine *e, const struct qd_restart_request *request)
 {
-	e->wish = wish ? *wish : (struct qd_wish){ 0 };
+	e->restart_request = request ? *request : (struct qd_restart_request){ 0 };
 }
 
 void qd_engine_stop(struct qd_engine *e)
 {
-	engine_event(e, QD_EV_STOP);
+	engine_event(e, QD_INPUT_STOP);
 }
 
-void qd_engine_init(struct qd_engine *e, const struct qd_ports *ports,
+void qd_engine_init(struct qd_engine *e, const struct qd_engine_ops *ops,
 		    const struct qd_params *params, const struct qd_label *label,
 		    uint32_t sector_size, uint32_t slot_count)
 {
@@ -422,29 +422,29 @@ void qd_engine_init(struct qd_engine *e, const struct qd_ports *ports,
 	assert(slot_count >= params->node_id);
 	assert(slot_count <= QD_NODE_MAX);
 	memset(e, 0, sizeof(*e));
-	e->ports = ports;
+	e->ops = ops;
 	e->label = *label;
-	e->label_io = QD_IO_STRANGER; /* forces the first read to decode the label */
+	e->label_io = QD_IO_LABEL_MISMATCH; /* forces the first read to decode the label */
 	e->sector_size = sector_size;
 	e->slot_size = qd_slot_size(sector_size);
 	e->slot_count = slot_count;
 	e->alarm_ms = UINT64_MAX;
-	e->fresh = ports->random(ports->ctx);
-	ports->clock(ports->ctx, &now_ms, &wall_s);
-	qd_state_init(&e->state, params, e->fresh, now_ms);
-	engine_box_begin(e, wall_s);
-	e->fresh = ports->random(ports->ctx);
+	e->next_incarnation = ops->random(ops->ctx);
+	ops->clock(ops->ctx, &now_ms, &wall_s);
+	qd_state_init(&e->state, params, e->next_incarnation, now_ms);
+	engine_history_begin(e, wall_s);
+	e->next_incarnation = ops->random(ops->ctx);
 }
 
-void qd_engine_inherit(struct qd_engine *e, const struct qd_handed_on *past)
+void qd_engine_reexec_restore(struct qd_engine *e, const struct qd_reexec_state *saved)
 {
-	qd_state_inherit(&e->state, past);
-	e->cast_ms = past->cast_ms;
+	qd_reexec_restore(&e->state, saved);
+	e->cast_ms = saved->cast_ms;
 }
 
-struct qd_handed_on qd_engine_hand_on(struct qd_engine *e)
+struct qd_reexec_state qd_engine_reexec_save(struct qd_engine *e)
 {
 	assert(qd_engine_idle(e));
 	e->ended = true;
-	return qd_hand_on(&e->state, e->cast_ms);
+	return qd_reexec_save(&e->state, e->cast_ms);
 }

@@ -1,6 +1,6 @@
 /* Functions that the engine's source files share. This header is private to their directory. */
-#ifndef CYCLE_INNER_H
-#define CYCLE_INNER_H
+#ifndef QD_ENGINE_INTERNAL_H
+#define QD_ENGINE_INTERNAL_H
 
 #include "qd_history.h"
 #include "qd_engine.h"
@@ -14,7 +14,7 @@
  *
  * @param wall_s  the daemon's start time, in seconds since 1970
  */
-void engine_box_begin(struct qd_engine *e, uint64_t wall_s);
+void engine_history_begin(struct qd_engine *e, uint64_t wall_s);
 
 /**
  * Preserve the last records of the previous daemon. Call this after each successful read; only the
@@ -22,14 +22,14 @@ void engine_box_begin(struct qd_engine *e, uint64_t wall_s);
  *
  * @param slot  this node's slot as it was read, at least QD_SLOT_BYTES bytes
  */
-void engine_box_inherit(struct qd_engine *e, const uint8_t *slot);
+void engine_history_inherit(struct qd_engine *e, const uint8_t *slot);
 
 /**
  * Append a record of the current state, at the end of a cycle or at a tick at which it is late.
  *
  * @param self_fence  1 + enum qd_self_fence if the node is about to self-fence; otherwise 0
  */
-void engine_box_record(struct qd_engine *e, uint64_t now_ms, uint64_t wall_s, uint8_t end);
+void engine_history_record(struct qd_engine *e, uint64_t now_ms, uint64_t wall_s, uint8_t self_fence);
 
 /* ---- Decoding and encoding of slots ---- */
 
@@ -38,7 +38,7 @@ void engine_box_record(struct qd_engine *e, uint64_t now_ms, uint64_t wall_s, ui
  * e->restart_digests.
  *
  * @param bytes  the label and the slots, (slot_count + 1) * slot_size bytes
- * @return QD_IO_OK, or QD_IO_STRANGER if the label is not the one with which the daemon started. In
+ * @return QD_IO_OK, or QD_IO_LABEL_MISMATCH if the label is not the one with which the daemon started. In
  *         that case no slot is decoded.
  */
 enum qd_io engine_decode(struct qd_engine *e, const uint8_t *bytes);
@@ -79,7 +79,7 @@ void engine_watch_end(struct qd_engine *e, struct qd_io_watch *w, bool good, uin
  *
  * @param us  the latency in microseconds
  */
-void engine_watch_took(struct qd_engine *e, struct qd_io_watch *w, uint32_t us);
+void engine_watch_latency(struct qd_engine *e, struct qd_io_watch *w, uint32_t us);
 
 /** At a tick during a cycle, log a warning if an I/O has been in flight for two intervals. */
 void engine_watch_tick(struct qd_engine *e, uint64_t now_ms);

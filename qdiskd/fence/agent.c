@@ -64,7 +64,7 @@ bool fence_agent_uses_keys(struct fence_session *s, const char *agent)
 {
 	const struct clusterconf_agent *metadata = fence_agent_metadata(s, agent);
 
-	return (metadata->locks_out && metadata->on_target) ||
+	return (metadata->fabric_fencing && metadata->on_target) ||
 	       is_named(agent, "fence_scsi fence_mpath");
 }
 
@@ -80,7 +80,7 @@ enum fence_effect fence_agent_effect(struct fence_session *s, const char *agent,
 
 	/* The node keeps running if the agent needs unfencing, or with fence_azure_arm's
 	 * network_fencing. */
-	if (metadata->locks_out || fence_agent_uses_keys(s, agent))
+	if (metadata->fabric_fencing || fence_agent_uses_keys(s, agent))
 		return FENCE_EFFECT_STORAGE;
 	if (agent_args_get(args, "network_fencing network-fencing", value, sizeof(value)) &&
 	    !qd_text_is_one_of(value, strlen(value), "0 no off false"))

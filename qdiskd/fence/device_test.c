@@ -52,7 +52,7 @@ static void record_create(const struct fence_session *s, const char *node, const
 	rc = file_replace(path, 0644, FILE_SYNC, "", 0);
 	if (rc != 0)
 		fence_log(
-			s, FENCE_NOTE_WHY,
+			s, FENCE_MSG_REASON,
 			"%s cannot be written (%s), so a false success of %s would not be noticed",
 			path, strerror(-rc), agent);
 }
@@ -75,7 +75,7 @@ bool fence_device_trusted(struct fence_session *s, const char *node, const char 
 	if (fence_agent_status(s, agent, args, error) == FENCE_STATUS_ON)
 		return true;
 	fence_log(
-		s, FENCE_NOTE_WHY,
+		s, FENCE_MSG_REASON,
 		"fence %s: %s is not used, because it reported the node as off while the node was "
 		"running, and does not report it as on now. Correct the device's plug or key. "
 		"If you have verified that the node is powered off, run 'qdisk-tool fence-ack %s'",
@@ -115,10 +115,10 @@ struct tested {
 static enum fence_outcome report(const struct fence_session *s, const struct tested *t,
 				 enum fence_outcome outcome, const char *answer, const char *detail)
 {
-	fence_log(s, FENCE_NOTE_STEP, "%s: %s (%s) %s%s", s->task.name, t->name, t->agent, answer,
+	fence_log(s, FENCE_MSG_STEP, "%s: %s (%s) %s%s", s->task.name, t->name, t->agent, answer,
 		  detail);
 	if (outcome != FENCE_SUCCEEDED)
-		fence_log(s, FENCE_NOTE_PROBLEM, "%s (%s) %s%s", t->name, t->agent, answer, detail);
+		fence_log(s, FENCE_MSG_PROBLEM, "%s (%s) %s%s", t->name, t->agent, answer, detail);
 	return outcome;
 }
 
@@ -211,8 +211,8 @@ static enum fence_outcome method_check(struct fence_session *s, uint32_t index,
 
 	if (method_can_fence(s, method))
 		return FENCE_SUCCEEDED;
-	fence_log(s, FENCE_NOTE_STEP, "%s: method %u %s", s->task.name, index, fault);
-	fence_log(s, FENCE_NOTE_PROBLEM, "method %u %s", index, fault);
+	fence_log(s, FENCE_MSG_STEP, "%s: method %u %s", s->task.name, index, fault);
+	fence_log(s, FENCE_MSG_PROBLEM, "method %u %s", index, fault);
 	return FENCE_FAILED;
 }
 
@@ -255,10 +255,10 @@ static enum fence_outcome access_check(struct fence_session *s,
 	case FENCE_STATUS_ON:
 		return FENCE_SUCCEEDED;
 	case FENCE_STATUS_OFF:
-		fence_log(s, FENCE_NOTE_PROBLEM, "%s (%s) reports this node as off", name, agent);
+		fence_log(s, FENCE_MSG_PROBLEM, "%s (%s) reports this node as off", name, agent);
 		return FENCE_REPORTED_OFF;
 	case FENCE_STATUS_FAILED:
-		fence_log(s, FENCE_NOTE_PROBLEM, "%s (%s) fails: %s", name, agent, error);
+		fence_log(s, FENCE_MSG_PROBLEM, "%s (%s) fails: %s", name, agent, error);
 		return FENCE_FAILED;
 	case FENCE_STATUS_REACHABLE:
 	case FENCE_STATUS_UNSUPPORTED:

@@ -12,13 +12,13 @@
 /* Starting a process takes about a millisecond, and the main loop has other work. */
 #define STARTS_PER_DISPATCH 4u
 
-int fence_open(struct fence *f, struct runner *runner, fence_done_fn done, fence_note_fn note,
+int fence_open(struct fence *f, struct runner *runner, fence_done_fn done, fence_msg_fn on_message,
 	       void *arg)
 {
 	memset(f, 0, sizeof(*f));
 	f->runner = runner;
 	f->done = done;
-	f->note = note;
+	f->on_message = on_message;
 	f->arg = arg;
 	f->defaults = fence_task_of(NULL, /* node_id */ 0, /* self_id */ 0, "");
 	f->event_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
@@ -61,20 +61,20 @@ int fence_fd(const struct fence *f)
 /* ---- The stages ---- */
 
 __attribute__((format(printf, 3, 4))) static void
-job_log(const struct fence_job *job, enum fence_note kind, const char *format, ...)
+job_log(const struct fence_job *job, enum fence_msg kind, const char *format, ...)
 {
-	char text[FENCE_NOTE_LEN];
+	char text[FENCE_MSG_LEN];
 	va_list ap;
 
 	va_start(ap, format);
 	(void)vsnprintf(text, sizeof(text), format, ap); /* truncation is harmless */
 	va_end(ap);
-	job->fence->note(job->fence->arg, kind, text);
+	job->fence->on_message(job->fence->arg, kind, text);
 }
 
 static void job_finish(struct fence_job *job, enum fence_outcome outcome)
 {
-	job_log(job, FENCE_NOTE_END, "fence %s %s", job->name, fence_outcome_text(outcome));
+	job_log(job, FENCE_MSG_END, "fence %s %s", job->name, fence_outcome_text(outcome));
 	job->state = FENCE_IDLE;
 	job->fence->done(job->fence->arg, job->node_id, fence_result_of(outcome));
 }
@@ -84,9 +84,9 @@ static enum fence_stage first_stage(const struct fence_job *job)
 	enum qd_fence_mode mode = job->fence->defaults.config->fence;
 
 	if (mode == QD_FENCE_AUTO)
-		return FENCE_STAGE_LOOK;
+		return FENCE_STAGE_HISTORY;
 	/* With fence="lun", "kill" or "none", only an explicit request gets here. */
-	return mode == QD_FENCE_PACEMAKER ? FENCE_STAGE_ASK : FENCE_STAGE_METHODS;
+	return mode == QD_FENCE_PACEMAKER ? FENCE_STAGE_PACEMAKER : FENCE_STAGE_METHODS;
 }
 
 /* Return the stage that follows one that has not fenced the node. */
@@ -96,14 +96,14 @@ static enum fence_stage next_stage(const struct fence_job *job)
 	const struct qd_config_node *victim = qd_config_node_of(config, job->node_id);
 
 	switch (job->stage) {
-	case FENCE_STAGE_LOOK:
+	case FENCE_STAGE_HISTORY:
 	case FENCE_STAGE_JOIN:
 		return victim && victim->method_count ? FENCE_STAGE_METHODS : FENCE_STAGE_WRAPPED;
 	case FENCE_STAGE_METHODS:
 		return config->fence == QD_FENCE_AUTO ? FENCE_STAGE_WRAPPED : FENCE_STAGE_END;
 	case FENCE_STAGE_WRAPPED:
-		return job->awaited ? FENCE_STAGE_END : FENCE_STAGE_ASK;
-	case FENCE_STAGE_ASK:
+		return job->awaited ? FENCE_STAGE_END : FENCE_STAGE_PACEMAKER;
+	case FENCE_STAGE_PACEMAKER:
 	case FENCE_STAGE_END:
 		break;
 	}
@@ -114,11 +114,11 @@ static enum fence_stage next_stage(const struct fence_job *job)
 static bool stage_start(struct fence_job *job, uint64_t now_ms)
 {
 	static const char *const tasks[] = {
-		[FENCE_STAGE_LOOK] = FENCE_TASK_HISTORY,
+		[FENCE_STAGE_HISTORY] = FENCE_TASK_HISTORY,
 		[FENCE_STAGE_JOIN] = FENCE_TASK_PACEMAKER,
 		[FENCE_STAGE_METHODS] = FENCE_TASK_METHODS,
 		[FENCE_STAGE_WRAPPED] = FENCE_TASK_WRAPPED,
-		[FENCE_STAGE_ASK] = FENCE_TASK_PACEMAKER,
+		[FENCE_STAGE_PACEMAKER] = FENCE_TASK_PACEMAKER,
 	};
 	struct fence_task task = job->fence->defaults;
 	int rc;
@@ -130,7 +130,7 @@ static bool stage_start(struct fence_job *job, uint64_t now_ms)
 	job->agent[0] = '\0';
 	rc = fence_helper_start(&job->helper, job->fence->runner, tasks[job->stage], &task, now_ms);
 	if (rc != 0)
-		job_log(job, FENCE_NOTE_WHY, "fence %s: " QDISK_FENCE " cannot be started: %s",
+		job_log(job, FENCE_MSG_REASON, "fence %s: " QDISK_FENCE " cannot be started: %s",
 			job->name, strerror(-rc));
 	return rc == 0;
 }
@@ -153,7 +153,7 @@ static bool stage_failed(const struct fence_job *job, enum fence_outcome outcome
 {
 	if (outcome == FENCE_UNDEFINED)
 		return job->fence->defaults.config->fence == QD_FENCE_PACEMAKER;
-	return job->stage != FENCE_STAGE_LOOK;
+	return job->stage != FENCE_STAGE_HISTORY;
 }
 
 static void on_outcome(void *arg, enum fence_outcome outcome, uint64_t now_ms)
@@ -161,18 +161,18 @@ static void on_outcome(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 	struct fence_job *job = arg;
 	enum qd_fence_result result = fence_result_of(outcome);
 
-	if (result == QD_FENCE_SUCCESS || result == QD_FENCE_LOCKED) {
+	if (result == QD_FENCE_SUCCESS || result == QD_FENCE_FABRIC) {
 		job_finish(job, outcome);
 		return;
 	}
 	if (outcome == FENCE_PENDING && !job->awaited) {
-		job_log(job, FENCE_NOTE_WHY,
+		job_log(job, FENCE_MSG_REASON,
 			"fence %s: Pacemaker fences this node already, waiting for it", job->name);
 		job_continue(job, FENCE_STAGE_JOIN, now_ms);
 		return;
 	}
 	if (job->stage == FENCE_STAGE_JOIN && !job->dropped)
-		job_log(job, FENCE_NOTE_WHY,
+		job_log(job, FENCE_MSG_REASON,
 			"fence %s: Pacemaker has not fenced it, falling back to the methods of the "
 			"configuration",
 			job->name);
@@ -180,13 +180,13 @@ static void on_outcome(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 	job_continue(job, next_stage(job), now_ms);
 }
 
-static void on_note(void *arg, enum fence_note kind, const char *text)
+static void on_helper_message(void *arg, enum fence_msg kind, const char *text)
 {
 	struct fence_job *job = arg;
 	char *rest;
 
-	if (kind != FENCE_NOTE_DEVICE) {
-		job->fence->note(job->fence->arg, kind, text);
+	if (kind != FENCE_MSG_DEVICE) {
+		job->fence->on_message(job->fence->arg, kind, text);
 		return;
 	}
 	job->method = (uint32_t)strtoul(text, &rest, 10);
@@ -196,9 +196,9 @@ static void on_note(void *arg, enum fence_note kind, const char *text)
 
 static void job_begin(struct fence_job *job, uint64_t now_ms)
 {
-	job_log(job, FENCE_NOTE_BEGIN, "fencing node %s", job->name);
+	job_log(job, FENCE_MSG_BEGIN, "fencing node %s", job->name);
 	job->state = FENCE_RUNNING;
-	job->begun_ms = now_ms;
+	job->started_ms = now_ms;
 	job_continue(job, first_stage(job), now_ms);
 }
 
@@ -235,7 +235,7 @@ int fence_start(struct fence *f, uint32_t node_id, const struct fence_seen *seen
 		return -EBUSY;
 	*job = (struct fence_job){ .fence = f,
 				   .state = FENCE_QUEUED,
-				   .helper = { .note = on_note, .done = on_outcome, .arg = job },
+				   .helper = { .on_message = on_helper_message, .done = on_outcome, .arg = job },
 				   .node_id = node_id,
 				   .leave_off = seen && seen->leave_off,
 				   .since_s = seen ? seen->since_s : 0 };
@@ -271,15 +271,15 @@ bool fence_awaited(struct fence *f, uint32_t node_id, uint64_t now_ms)
 	job->awaited = true;
 	if (job->state == FENCE_RUNNING && job->stage == FENCE_STAGE_JOIN) {
 		fence_helper_cancel(&job->helper, f->runner);
-		job_log(job, FENCE_NOTE_WHY,
+		job_log(job, FENCE_MSG_REASON,
 			"fence %s: Pacemaker itself waits for this fencing, going on without it",
 			job->name);
 		job_continue(job, next_stage(job), now_ms);
 	}
-	return job->state != FENCE_RUNNING || job->stage != FENCE_STAGE_ASK;
+	return job->state != FENCE_RUNNING || job->stage != FENCE_STAGE_PACEMAKER;
 }
 
-const struct fence_job *fence_now(const struct fence *f, uint32_t node_id)
+const struct fence_job *fence_running_job(const struct fence *f, uint32_t node_id)
 {
 	if (!qd_bit(node_id) || f->job[node_id - 1].state != FENCE_RUNNING)
 		return NULL;

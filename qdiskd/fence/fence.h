@@ -11,8 +11,8 @@
  *
  * A running agent is never killed before its timeout, because that could leave the node powered
  * off between the two halves of a reboot. See qdisk-rules(7), "Fencing". */
-#ifndef QD_FENCE_H
-#define QD_FENCE_H
+#ifndef QD_FENCE_FENCE_H
+#define QD_FENCE_FENCE_H
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -32,11 +32,11 @@ enum fence_state { FENCE_IDLE, FENCE_QUEUED, FENCE_RUNNING };
 
 /** The stages of an operation; see the top of this file. */
 enum fence_stage {
-	FENCE_STAGE_LOOK, /* check Pacemaker's history */
+	FENCE_STAGE_HISTORY, /* check Pacemaker's history */
 	FENCE_STAGE_JOIN, /* wait for the operation that Pacemaker has started */
 	FENCE_STAGE_METHODS,
 	FENCE_STAGE_WRAPPED,
-	FENCE_STAGE_ASK, /* ask Pacemaker */
+	FENCE_STAGE_PACEMAKER, /* ask Pacemaker */
 	FENCE_STAGE_END,
 };
 
@@ -48,7 +48,7 @@ struct fence_job {
 	struct fence_helper helper;
 	uint32_t node_id;
 	uint64_t since_s;	      /* wall clock at the node's last heartbeat; 0 if unknown */
-	uint64_t begun_ms;	      /* CLOCK_BOOTTIME */
+	uint64_t started_ms;	      /* CLOCK_BOOTTIME */
 	bool leave_off;		      /* see struct fence_seen */
 	bool failed;		      /* a stage has failed */
 	bool dropped;		      /* start no further stage; see fence_drop() */
@@ -64,7 +64,7 @@ struct fence {
 	struct fence_task defaults; /* the configuration, this node's ID, the timeout and paths */
 	int event_fd; /* readable while operations are queued */
 	fence_done_fn done;
-	fence_note_fn note;
+	fence_msg_fn on_message;
 	void *arg;
 	struct fence_job job[QD_NODE_MAX]; /* indexed by node ID - 1 */
 };
@@ -74,7 +74,7 @@ struct fence {
  *
  * @return 0, or a negative errno
  */
-int fence_open(struct fence *f, struct runner *runner, fence_done_fn done, fence_note_fn note,
+int fence_open(struct fence *f, struct runner *runner, fence_done_fn done, fence_msg_fn on_message,
 	       void *arg);
 
 /** Release `f` without reporting results. A fence method that is running completes by itself.
@@ -102,30 +102,30 @@ void fence_dispatch(struct fence *f, uint64_t now_ms);
  * The times are taken from the highest value that the clock has ever had. If the clock was ahead
  * and has been set back, a fencing operation from before a heartbeat thus cannot appear newer.
  */
-struct fence_beats {
+struct fence_heartbeats {
 	uint64_t latest_s; /* highest wall-clock time so far, in seconds since the epoch */
-	/* The last heartbeat, as passed to fence_beat() and by the wall clock. Both arrays are
+	/* The last heartbeat, as passed to fence_heartbeats_record() and by the wall clock. Both arrays are
 	 * indexed by node ID - 1, and 0 means that no heartbeat has been seen. */
-	uint64_t beat_ms[QD_NODE_MAX], beat_s[QD_NODE_MAX];
+	uint64_t heartbeat_ms[QD_NODE_MAX], heartbeat_s[QD_NODE_MAX];
 };
 
 /**
  * Record a node's last heartbeat. After each read of the slots, call this for every node and then
- * call fence_beats_looked().
+ * call fence_heartbeats_read_done().
  *
  * @param node_id       1 to QD_NODE_MAX
  * @param heartbeat_ms  when the node's last heartbeat was seen; 0 if never
  */
-static inline void fence_beat(struct fence_beats *b, uint32_t node_id, uint64_t beat_ms)
+static inline void fence_heartbeats_record(struct fence_heartbeats *b, uint32_t node_id, uint64_t heartbeat_ms)
 {
 	/* Use the time of the previous read, because the node may have died between the two. */
-	if (beat_ms != b->beat_ms[node_id - 1])
-		b->beat_s[node_id - 1] = beat_ms ? b->latest_s : 0;
-	b->beat_ms[node_id - 1] = beat_ms;
+	if (heartbeat_ms != b->heartbeat_ms[node_id - 1])
+		b->heartbeat_s[node_id - 1] = heartbeat_ms ? b->latest_s : 0;
+	b->heartbeat_ms[node_id - 1] = heartbeat_ms;
 }
 
 /** Record the wall-clock time, in seconds since the epoch, of the read that was just processed. */
-static inline void fence_beats_looked(struct fence_beats *b, uint64_t wall_s)
+static inline void fence_heartbeats_read_done(struct fence_heartbeats *b, uint64_t wall_s)
 {
 	b->latest_s = wall_s > b->latest_s ? wall_s : b->latest_s;
 }
@@ -164,7 +164,7 @@ void fence_drop(struct fence *f, uint32_t node_id);
 bool fence_awaited(struct fence *f, uint32_t node_id, uint64_t now_ms);
 
 /** Return the running operation for a node, which belongs to `f`, or NULL if there is none. */
-const struct fence_job *fence_now(const struct fence *f, uint32_t node_id);
+const struct fence_job *fence_running_job(const struct fence *f, uint32_t node_id);
 
 /** Return true if an operation for this node is queued or running. */
 bool fence_busy(const struct fence *f, uint32_t node_id);

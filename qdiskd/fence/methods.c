@@ -41,21 +41,21 @@ static struct step step_of(const struct fence_session *s, const char *verb, uint
 /* Log a result in the format of CMAN's fenced. */
 static void step_log(const struct fence_session *s, const struct step *step, const char *result)
 {
-	fence_log(s, FENCE_NOTE_STEP, "%s %s dev %u.%u agent %s result: %s", step->verb,
+	fence_log(s, FENCE_MSG_STEP, "%s %s dev %u.%u agent %s result: %s", step->verb,
 		  s->task.name, step->method, step->device, step->agent[0] ? step->agent : "none",
 		  result);
 }
 
 static void step_log_args(const struct fence_session *s, const struct step *step)
 {
-	char text[FENCE_NOTE_LEN];
+	char text[FENCE_MSG_LEN];
 
 	if (!s->want_args)
 		return;
 	fence_secret_mask(step->args, step->args, text, sizeof(text));
 	for (char *c = text; *c; c++)
 		*c = *c == '\n' ? ' ' : *c;
-	fence_log(s, FENCE_NOTE_ARGS, "agent args: %s", text);
+	fence_log(s, FENCE_MSG_ARGS, "agent args: %s", text);
 }
 
 /* Run a device, and log the reason if it fails. A NULL `action` is the configured one. Only the
@@ -63,21 +63,21 @@ static void step_log_args(const struct fence_session *s, const struct step *step
 static bool step_run(struct fence_session *s, const struct step *step, const char *action)
 {
 	struct fence_command command;
-	char reason[FENCE_NOTE_LEN];
+	char reason[FENCE_MSG_LEN];
 	bool success;
 
 	if (!step->agent[0]) {
 		step_log(s, step, "error config agent");
 		return false;
 	}
-	fence_log(s, FENCE_NOTE_DEVICE, "%u %u %s", step->method, step->device, step->agent);
+	fence_log(s, FENCE_MSG_DEVICE, "%u %u %s", step->method, step->device, step->agent);
 	success = fence_agent_run(s, step->agent, step->args, action, &command) == 0;
 	step_log(s, step, success ? "success" : "error from agent");
 	step_log_args(s, step);
 	if (success)
 		return true;
 	fence_failure_describe(&command.result, step->args, reason, sizeof(reason));
-	fence_log(s, FENCE_NOTE_WHY, "%s %s agent %s: %s", step->verb, s->task.name, step->agent,
+	fence_log(s, FENCE_MSG_REASON, "%s %s agent %s: %s", step->verb, s->task.name, step->agent,
 		  reason);
 	return false;
 }
@@ -88,7 +88,7 @@ static bool reservation_holds(struct fence_session *s, const struct step *step)
 {
 	if (fence_own_access(s, step->agent) == FENCE_SUCCEEDED)
 		return true;
-	fence_log(s, FENCE_NOTE_WHY,
+	fence_log(s, FENCE_MSG_REASON,
 		  "fence %s: the success of %s does not count, because this node's own reservation "
 		  "key is missing or cannot be verified; %s may still be able to write",
 		  s->task.name, step->agent, s->task.name);
@@ -205,7 +205,7 @@ static void method_turn_on(struct fence_session *s, uint32_t index,
 		if (step_turns_on(s, &step, progress, fenced) &&
 		    !step_run(s, &step, configured ? NULL : "on"))
 			fence_log(
-				s, FENCE_NOTE_WHY,
+				s, FENCE_MSG_REASON,
 				"%s: device %u.%u was switched off and may still be: switch it on "
 				"by hand",
 				s->task.name, index, i);
@@ -221,13 +221,13 @@ static enum fence_outcome method_outcome(const struct fence_session *s, uint32_t
 	if (progress->storage)
 		return FENCE_CUT_OFF;
 	if (progress->unknown) {
-		fence_log(s, FENCE_NOTE_WHY,
+		fence_log(s, FENCE_MSG_REASON,
 			  "fence %s: no agent of method %u is known to cut the power, so the node "
 			  "counts as fenced but possibly running; see qdisk-rules(7), \"Fencing\"",
 			  s->task.name, index);
 		return FENCE_SUCCEEDED;
 	}
-	fence_log(s, FENCE_NOTE_WHY,
+	fence_log(s, FENCE_MSG_REASON,
 		  "fence %s: the agents of method %u only check conditions, so the node was not "
 		  "fenced; add a fence device to the method",
 		  s->task.name, index);
@@ -300,7 +300,7 @@ static bool unfencing_record(const struct fence_session *s)
 
 	if (rc == 0 || rc == -ENOENT)
 		return true;
-	fence_log(s, FENCE_NOTE_WHY, "unfence %s: " FENCE_UNFENCED_FILE ": %s", s->task.name,
+	fence_log(s, FENCE_MSG_REASON, "unfence %s: " FENCE_UNFENCED_FILE ": %s", s->task.name,
 		  strerror(-rc));
 	return false;
 }

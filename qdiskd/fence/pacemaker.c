@@ -113,7 +113,7 @@ static enum fence_outcome success_outcome(struct fence_session *s)
 			continue;
 		effect = device_effect(s, cib, &cib->cib.device[i]);
 		if (agent_success_is_doubtful(s, agent, effect)) {
-			fence_log(s, FENCE_NOTE_WHY,
+			fence_log(s, FENCE_MSG_REASON,
 				  "fence %s: Pacemaker's success does not count, because %s has "
 				  "reported a running node as off; see 'qdisk-tool status'",
 				  s->task.name, agent);
@@ -132,16 +132,16 @@ static enum fence_outcome success_outcome(struct fence_session *s)
 
 static void result_log(const struct fence_session *s, const char *result)
 {
-	fence_log(s, FENCE_NOTE_STEP, "fence %s dev 0.0 agent Pacemaker result: %s", s->task.name,
+	fence_log(s, FENCE_MSG_STEP, "fence %s dev 0.0 agent Pacemaker result: %s", s->task.name,
 		  result);
 }
 
 static void failure_log(const struct fence_session *s, const struct fence_command *command)
 {
-	char reason[FENCE_NOTE_LEN];
+	char reason[FENCE_MSG_LEN];
 
 	fence_failure_describe(&command->result, "", reason, sizeof(reason));
-	fence_log(s, FENCE_NOTE_WHY, "fence %s agent " STONITH_ADMIN ": %s", s->task.name, reason);
+	fence_log(s, FENCE_MSG_REASON, "fence %s agent " STONITH_ADMIN ": %s", s->task.name, reason);
 }
 
 /* Read the node's fencing history. Return the exit status of stonith_admin, or -1. */
@@ -174,7 +174,7 @@ static enum fence_outcome already_fenced(struct fence_session *s,
 
 	result_log(s, fence_outcome_text(outcome));
 	if (outcome != FENCE_FAILED)
-		fence_log(s, FENCE_NOTE_WHY,
+		fence_log(s, FENCE_MSG_REASON,
 			  "fence %s: Pacemaker has fenced this node since its last heartbeat",
 			  s->task.name);
 	return outcome;
@@ -185,7 +185,7 @@ enum fence_outcome fence_pacemaker_history(struct fence_session *s)
 	struct pacemaker_history history;
 
 	if (history_read(s, HISTORY_TIMEOUT_MS, &history) < 0)
-		fence_log(s, FENCE_NOTE_WHY,
+		fence_log(s, FENCE_MSG_REASON,
 			  "fence %s: Pacemaker does not say within %u ms whether it fences this "
 			  "node, going on without it",
 			  s->task.name, HISTORY_TIMEOUT_MS);
@@ -287,7 +287,7 @@ static enum fence_outcome monitor_evaluate(const struct fence_session *s,
 		if (failed < 0)
 			return FENCE_UNDEFINED;
 		if (failed) {
-			fence_log(s, FENCE_NOTE_PROBLEM, "%s has failed in Pacemaker; see crm_mon",
+			fence_log(s, FENCE_MSG_PROBLEM, "%s has failed in Pacemaker; see crm_mon",
 				  id);
 			return FENCE_FAILED;
 		}

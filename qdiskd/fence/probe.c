@@ -1,7 +1,7 @@
 /* Find out how well this node is placed to run the services after a network failure.
  *
  * The daemon starts these probes when corosync's traffic stalls (daemon/probe.c). Each sends its
- * findings as a FENCE_NOTE_RESULT. An inconclusive probe sends nothing. */
+ * findings as a FENCE_MSG_RESULT. An inconclusive probe sends nothing. */
 #include "session.h"
 
 #include <stdlib.h>
@@ -23,7 +23,7 @@
 static enum fence_outcome result_send(const struct fence_session *s, uint32_t flags,
 				      const char *finding)
 {
-	fence_log(s, FENCE_NOTE_RESULT, "%u %s", flags, finding);
+	fence_log(s, FENCE_MSG_RESULT, "%u %s", flags, finding);
 	return FENCE_SUCCEEDED;
 }
 

@@ -17,7 +17,7 @@
 static const int stop_signals[] = { SIGTERM, SIGINT, SIGHUP, SIGPIPE };
 
 struct fence_session *fence_session_new(const struct fence_task *task, const char *path,
-					fence_note_fn note, void *arg)
+					fence_msg_fn on_message, void *arg)
 {
 	struct fence_session *s = calloc(1, sizeof(*s));
 
@@ -28,7 +28,7 @@ struct fence_session *fence_session_new(const struct fence_task *task, const cha
 	if (path)
 		(void)snprintf(s->runner.path, sizeof(s->runner.path), "PATH=%s", path);
 	s->task = *task;
-	s->note = note;
+	s->on_message = on_message;
 	s->arg = arg;
 	return s;
 }
@@ -63,15 +63,15 @@ bool fence_stop_requested(void)
 	return false;
 }
 
-void fence_log(const struct fence_session *s, enum fence_note kind, const char *format, ...)
+void fence_log(const struct fence_session *s, enum fence_msg kind, const char *format, ...)
 {
-	char text[FENCE_NOTE_LEN];
+	char text[FENCE_MSG_LEN];
 	va_list ap;
 
 	va_start(ap, format);
 	(void)vsnprintf(text, sizeof(text), format, ap); /* truncation is harmless */
 	va_end(ap);
-	s->note(s->arg, kind, text);
+	s->on_message(s->arg, kind, text);
 }
 
 struct qd_config *fence_session_cib(struct fence_session *s)
@@ -81,7 +81,7 @@ struct qd_config *fence_session_cib(struct fence_session *s)
 	if (!s->cib_tried && access(s->task.cib_path, F_OK) == 0) {
 		s->cib_valid = config_load(s->task.cib_path, &s->cib, error, sizeof(error)) == 0;
 		if (!s->cib_valid)
-			fence_log(s, FENCE_NOTE_WHY, "%s", error);
+			fence_log(s, FENCE_MSG_REASON, "%s", error);
 	}
 	s->cib_tried = true;
 	return s->cib_valid ? &s->cib : NULL;

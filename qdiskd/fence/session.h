@@ -13,8 +13,8 @@
  *
  * Pacemaker starts services on the strength of a success, so these functions report a failure
  * whenever they are in doubt. The rules are in qdisk-rules(7), "Fencing". */
-#ifndef FENCE_SESSION_H
-#define FENCE_SESSION_H
+#ifndef QD_FENCE_SESSION_H
+#define QD_FENCE_SESSION_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -42,10 +42,10 @@ typedef bool (*fence_heartbeat_fn)(const struct fence_task *task, struct fence_h
 /** The context of a series of fencing commands. Most functions that take it block. */
 struct fence_session {
 	struct fence_task task;	      /* the caller may change it between calls */
-	bool want_args;		      /* also send FENCE_NOTE_ARGS */
+	bool want_args;		      /* also send FENCE_MSG_ARGS */
 	bool restores_trust; /* task.config is the active one, so a passed test counts */
 	fence_heartbeat_fn heartbeat; /* for fence_test(); NULL if no daemon can be asked */
-	fence_note_fn note;
+	fence_msg_fn on_message;
 	void *arg;
 
 	/* Private to this directory. */
@@ -67,7 +67,7 @@ struct fence_session {
  * @return the session, to be released with fence_session_free(), or NULL if resources are lacking
  */
 struct fence_session *fence_session_new(const struct fence_task *task, const char *path,
-					fence_note_fn note, void *arg);
+					fence_msg_fn on_message, void *arg);
 
 /** Kill the session's commands and release it. NULL is accepted. */
 void fence_session_free(struct fence_session *s);
@@ -83,9 +83,9 @@ bool fence_stop_requested(void);
  * be read. It is read on first use, and a read error is reported once. */
 struct qd_config *fence_session_cib(struct fence_session *s);
 
-/** Send a message, which is truncated to FENCE_NOTE_LEN - 1 bytes. */
+/** Send a message, which is truncated to FENCE_MSG_LEN - 1 bytes. */
 __attribute__((format(printf, 3, 4))) void fence_log(const struct fence_session *s,
-						     enum fence_note kind, const char *format, ...);
+						     enum fence_msg kind, const char *format, ...);
 
 /** A command of a session. Initialize it to zero, apart from `output` and `output_max`. */
 struct fence_command {
@@ -200,7 +200,7 @@ bool fence_unfence_needed(struct fence_session *s);
 /* ---- device_test.c ---- */
 
 /**
- * Ask every device in the methods of the task's node for its status, and send one FENCE_NOTE_STEP
+ * Ask every device in the methods of the task's node for its status, and send one FENCE_MSG_STEP
  * for each. A device that reports a running node as off becomes untrusted until it passes.
  *
  * @return FENCE_SUCCEEDED, FENCE_REPORTED_OFF, FENCE_FAILED, or FENCE_UNDEFINED if the node has no
@@ -273,7 +273,7 @@ uint32_t fence_pacemaker_failures(struct fence_session *s);
 
 /* ---- probe.c ----
  *
- * Each probe returns FENCE_SUCCEEDED if it has sent a FENCE_NOTE_RESULT, and otherwise
+ * Each probe returns FENCE_SUCCEEDED if it has sent a FENCE_MSG_RESULT, and otherwise
  * FENCE_UNDEFINED. None of them changes anything. */
 
 /** Check whether a fence device of the task's node answers. Pacemaker's devices are used if the node
@@ -293,7 +293,7 @@ enum fence_outcome fence_probe_failures(struct fence_session *s);
 
 /* ---- survey_task.c ---- */
 
-/** Send the state of the local Pacemaker as a FENCE_NOTE_SURVEY, and return FENCE_SUCCEEDED. This
+/** Send the state of the local Pacemaker as a FENCE_MSG_SURVEY, and return FENCE_SUCCEEDED. This
  * takes at most 15 seconds. See survey.h. */
 enum fence_outcome fence_pacemaker_survey(struct fence_session *s);
 

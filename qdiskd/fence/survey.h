@@ -1,9 +1,9 @@
 /* The survey: what the helper task FENCE_TASK_SURVEY finds out about the local Pacemaker.
  *
  * The daemon needs it to honor Pacemaker's fencing settings, and to predict whether the services
- * would survive a failure. The helper sends it as one message of the kind FENCE_NOTE_SURVEY. */
-#ifndef FENCE_SURVEY_H
-#define FENCE_SURVEY_H
+ * would survive a failure. The helper sends it as one message of the kind FENCE_MSG_SURVEY. */
+#ifndef QD_FENCE_SURVEY_H
+#define QD_FENCE_SURVEY_H
 
 #include <stdbool.h>
 
@@ -28,11 +28,11 @@ struct survey {
 	struct pacemaker_cluster cluster;
 };
 
-/** Write the text of a FENCE_NOTE_SURVEY message into `size` bytes; 256 are always enough. */
+/** Write the text of a FENCE_MSG_SURVEY message into `size` bytes; 256 are always enough. */
 void survey_format(const struct survey *survey, char *ret_text, size_t size);
 
 /**
- * Parse the text of a FENCE_NOTE_SURVEY message.
+ * Parse the text of a FENCE_MSG_SURVEY message.
  *
  * @return true on success; false if the text is malformed, in which case `ret` is untouched
  */

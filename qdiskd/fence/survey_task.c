@@ -63,9 +63,9 @@ static struct survey survey_take(struct fence_session *s)
 enum fence_outcome fence_pacemaker_survey(struct fence_session *s)
 {
 	const struct survey survey = survey_take(s);
-	char text[FENCE_NOTE_LEN];
+	char text[FENCE_MSG_LEN];
 
 	survey_format(&survey, text, sizeof(text));
-	fence_log(s, FENCE_NOTE_SURVEY, "%s", text);
+	fence_log(s, FENCE_MSG_SURVEY, "%s", text);
 	return FENCE_SUCCEEDED;
 }

@@ -33,7 +33,7 @@ enum qd_fence_result fence_result_of(enum fence_outcome outcome)
 	if (outcome == FENCE_POWERED_OFF)
 		return QD_FENCE_SUCCESS;
 	if (outcome == FENCE_CUT_OFF || outcome == FENCE_SUCCEEDED)
-		return QD_FENCE_LOCKED;
+		return QD_FENCE_FABRIC;
 	return outcome == FENCE_UNDEFINED ? QD_FENCE_UNDEFINED : QD_FENCE_FAILED;
 }
 
@@ -205,15 +205,15 @@ int fence_task_parse(char *text, struct qd_config *ret_config, struct fence_task
 /* Pass on a complete line. A line of no known kind comes from the shell or the dynamic linker. */
 static void helper_line(struct fence_helper *helper)
 {
-	static const char kinds[] = { FENCE_NOTE_STEP, FENCE_NOTE_WHY, FENCE_NOTE_DEVICE,
-				      FENCE_NOTE_PROBLEM, FENCE_NOTE_RESULT, FENCE_NOTE_SURVEY };
+	static const char kinds[] = { FENCE_MSG_STEP, FENCE_MSG_REASON, FENCE_MSG_DEVICE,
+				      FENCE_MSG_PROBLEM, FENCE_MSG_RESULT, FENCE_MSG_SURVEY };
 	const char *line = helper->line;
 
 	helper->line[helper->line_size] = '\0';
 	if (helper->line_size >= 2 && line[1] == ' ' && memchr(kinds, line[0], sizeof(kinds)))
-		helper->note(helper->arg, (enum fence_note)line[0], line + 2);
+		helper->on_message(helper->arg, (enum fence_msg)line[0], line + 2);
 	else if (helper->line_size > 0)
-		helper->note(helper->arg, FENCE_NOTE_WHY, line);
+		helper->on_message(helper->arg, FENCE_MSG_REASON, line);
 	helper->line_size = 0;
 }
 
@@ -238,7 +238,7 @@ static void helper_done(void *arg, const struct runner_result *result)
 	helper_line(helper);
 	helper->running = false;
 	if (!valid)
-		helper->note(helper->arg, FENCE_NOTE_PROBLEM,
+		helper->on_message(helper->arg, FENCE_MSG_PROBLEM,
 			     QDISK_FENCE " ended without a result");
 	helper->done(helper->arg, valid ? (enum fence_outcome)result->code : FENCE_FAILED,
 		     result->now_ms);

@@ -6,10 +6,10 @@
  * concerned, so neither a reload nor an edited file can change a task that has started.
  *
  * The helper writes its messages to stdout, one per line, each preceded by the character of its
- * enum fence_note. Its exit status is an enum fence_outcome. It never passes on the exit status of
+ * enum fence_msg. Its exit status is an enum fence_outcome. It never passes on the exit status of
  * an agent. SIGTERM asks it to stop at the next point at which no node is left powered off. */
-#ifndef FENCE_TASK_H
-#define FENCE_TASK_H
+#ifndef QD_FENCE_TASK_H
+#define QD_FENCE_TASK_H
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -30,7 +30,7 @@
 #define FENCE_UNFENCED_FILE "/run/qdiskd/unfenced"
 
 /** The longest message, in bytes, including the terminating NUL. */
-#define FENCE_NOTE_LEN 1024u
+#define FENCE_MSG_LEN 1024u
 
 /** The names of the tasks, as passed to the helper. */
 #define FENCE_TASK_HISTORY	  "history" /* check for a fencing operation by Pacemaker */
@@ -62,20 +62,20 @@ enum fence_outcome {
 };
 
 /** The kinds of messages. BEGIN, STEP, ARGS and END have the wording of CMAN's fenced. */
-enum fence_note {
-	FENCE_NOTE_BEGIN = 'B',	 /* "fencing node n2" */
-	FENCE_NOTE_STEP = 'S',	 /* "fence n2 dev 0.0 agent fence_apc result: success" */
-	FENCE_NOTE_ARGS = 'A',	 /* "agent args: ...", with passwords masked */
-	FENCE_NOTE_WHY = 'W', /* the reason for a failure, or a warning */
-	FENCE_NOTE_SURVEY = 'V', /* the result of FENCE_TASK_SURVEY; see survey.h */
-	FENCE_NOTE_END = 'E',	 /* "fence n2 success" */
-	FENCE_NOTE_RESULT = 'R', /* "FLAGS TEXT": a probe's QD_EXT_* flags and a description */
-	FENCE_NOTE_DEVICE = 'D', /* "METHOD DEVICE AGENT": this agent is starting; for the status */
-	FENCE_NOTE_PROBLEM = 'P', /* a short description of a fault; for the status */
+enum fence_msg {
+	FENCE_MSG_BEGIN = 'B',	 /* "fencing node n2" */
+	FENCE_MSG_STEP = 'S',	 /* "fence n2 dev 0.0 agent fence_apc result: success" */
+	FENCE_MSG_ARGS = 'A',	 /* "agent args: ...", with passwords masked */
+	FENCE_MSG_REASON = 'W', /* the reason for a failure, or a warning */
+	FENCE_MSG_SURVEY = 'V', /* the result of FENCE_TASK_SURVEY; see survey.h */
+	FENCE_MSG_END = 'E',	 /* "fence n2 success" */
+	FENCE_MSG_RESULT = 'R', /* "FLAGS TEXT": a probe's QD_EXT_* flags and a description */
+	FENCE_MSG_DEVICE = 'D', /* "METHOD DEVICE AGENT": this agent is starting; for the status */
+	FENCE_MSG_PROBLEM = 'P', /* a short description of a fault; for the status */
 };
 
 /** Receives one message, without a newline. The text is valid only during the call. */
-typedef void (*fence_note_fn)(void *arg, enum fence_note kind, const char *text);
+typedef void (*fence_msg_fn)(void *arg, enum fence_msg kind, const char *text);
 
 /** What a task works on. It owns none of the memory that it points to. */
 struct fence_task {
@@ -108,13 +108,13 @@ typedef void (*fence_outcome_fn)(void *arg, enum fence_outcome outcome, uint64_t
 
 /** A helper process, as the daemon sees it. The caller sets `on_message`, `done` and `arg`. */
 struct fence_helper {
-	fence_note_fn note; /* must not call the runner */
+	fence_msg_fn on_message; /* must not call the runner */
 	fence_outcome_fn done;
 	void *arg;
 	bool running;
 	uint32_t slot; /* in the runner, while the helper is running */
 	size_t line_size;
-	char line[FENCE_NOTE_LEN + 1]; /* the message that is being received */
+	char line[FENCE_MSG_LEN + 1]; /* the message that is being received */
 };
 
 /**

@@ -71,7 +71,7 @@ static inline void qd_put_mask(uint8_t (*p)[8], qd_mask v)
 	}
 
 /** Return true if there is a NUL within the first `size` bytes. */
-static inline bool qd_text_ends(const void *text, size_t size)
+static inline bool qd_text_is_terminated(const void *text, size_t size)
 {
 	return memchr(text, 0, size) != NULL;
 }
@@ -110,16 +110,16 @@ static inline uint32_t qd_crc(uint32_t start, const void *bytes, size_t size)
  * Check an envelope's magic number and payload length, but not its CRCs.
  *
  * @param length  the expected size of the payload in bytes
- * @return QD_FINE, QD_BAD_ENVELOPE_MAGIC or QD_BAD_LENGTH
+ * @return QD_CORRUPT_NONE, QD_BAD_ENVELOPE_MAGIC or QD_BAD_LENGTH
  */
-enum qd_corrupt qd_envelope_form(const struct qd_disk_envelope *e, size_t length);
+enum qd_corrupt qd_envelope_check_header(const struct qd_disk_envelope *e, size_t length);
 
 /**
  * Validate an envelope, including both CRCs. The length stored in the envelope is only compared
  * with `length`, so a corrupt value cannot cause a read beyond the payload.
  *
  * @param payload  the `length` bytes that follow the envelope
- * @return QD_FINE, or the reason for rejecting the block
+ * @return QD_CORRUPT_NONE, or the reason for rejecting the block
  */
 enum qd_corrupt qd_envelope_check(const struct qd_disk_envelope *e, const void *payload,
 				  size_t length);
@@ -139,7 +139,7 @@ void qd_envelope_put(struct qd_disk_envelope *e, const void *payload, size_t len
 		     uint64_t wall_s, qd_be32 *zero);
 
 /** Check an extension record's magic number, version and exact length, but not its CRC. */
-bool qd_ext_form(const struct qd_disk_ext_head *head, size_t length);
+bool qd_ext_header_valid(const struct qd_disk_ext_head *head, size_t length);
 
 /**
  * Check that an extension record is intact and belongs to the payload that precedes it.
@@ -151,13 +151,13 @@ bool qd_ext_form(const struct qd_disk_ext_head *head, size_t length);
  * @param incarnation  the raw bytes from the payload; eight zeros for the label
  * @param length       the expected size of the whole record in bytes
  */
-bool qd_ext_holds(const struct qd_disk_ext_head *head, const uint8_t incarnation[8],
+bool qd_ext_valid(const struct qd_disk_ext_head *head, const uint8_t incarnation[8],
 		  const struct qd_disk_envelope *e, size_t length);
 
 /**
  * Fill in the header of an extension record, including its CRC. The rest of the record and the
  * envelope must be complete. If the CRC would be 0, head->zero is set to 1 to change it. The
- * parameters are those of qd_ext_holds().
+ * parameters are those of qd_ext_valid().
  */
 void qd_ext_seal(struct qd_disk_ext_head *head, const uint8_t incarnation[8],
 		 const struct qd_disk_envelope *e, size_t length);

@@ -12,11 +12,11 @@ static uint32_t envelope_crc(const struct qd_disk_envelope *e)
 	return qd_crc(0, &copy, sizeof(copy));
 }
 
-enum qd_corrupt qd_envelope_form(const struct qd_disk_envelope *e, size_t length)
+enum qd_corrupt qd_envelope_check_header(const struct qd_disk_envelope *e, size_t length)
 {
 	if (qd_get_le32(e->magic) != QD_MAGIC_ENVELOPE)
 		return QD_BAD_ENVELOPE_MAGIC;
-	return qd_get_le32(e->length) == length ? QD_FINE : QD_BAD_LENGTH;
+	return qd_get_le32(e->length) == length ? QD_CORRUPT_NONE : QD_BAD_LENGTH;
 }
 
 enum qd_corrupt qd_envelope_check(const struct qd_disk_envelope *e, const void *payload,
@@ -24,15 +24,15 @@ enum qd_corrupt qd_envelope_check(const struct qd_disk_envelope *e, const void *
 {
 	uint32_t header = qd_get_le32(e->header_crc);
 	uint32_t data = qd_get_le32(e->data_crc);
-	enum qd_corrupt why = qd_envelope_form(e, length);
+	enum qd_corrupt reason = qd_envelope_check_header(e, length);
 
-	if (why != QD_FINE)
-		return why;
+	if (reason != QD_CORRUPT_NONE)
+		return reason;
 	if (header == 0 || header != envelope_crc(e))
 		return QD_BAD_HEADER_CRC;
 	if (data == 0 || data != qd_crc(0, payload, length))
 		return QD_BAD_DATA_CRC;
-	return QD_FINE;
+	return QD_CORRUPT_NONE;
 }
 
 void qd_envelope_put(struct qd_disk_envelope *e, const void *payload, size_t length,
@@ -74,18 +74,18 @@ static uint32_t ext_crc(const struct qd_disk_ext_head *head, const uint8_t incar
 	return qd_crc(qd_crc(0, &first, sizeof(first)), (const uint8_t *)head + done, length - done);
 }
 
-bool qd_ext_form(const struct qd_disk_ext_head *head, size_t length)
+bool qd_ext_header_valid(const struct qd_disk_ext_head *head, size_t length)
 {
 	return qd_get_be32(head->magic) == QD_MAGIC_EXTENSION &&
 	       qd_get_be16(head->version) == EXT_VERSION && qd_get_be16(head->length) == length;
 }
 
-bool qd_ext_holds(const struct qd_disk_ext_head *head, const uint8_t incarnation[8],
+bool qd_ext_valid(const struct qd_disk_ext_head *head, const uint8_t incarnation[8],
 		  const struct qd_disk_envelope *e, size_t length)
 {
 	uint32_t v = qd_get_be32(head->crc);
 
-	return qd_ext_form(head, length) && v != 0 && v == ext_crc(head, incarnation, e, length);
+	return qd_ext_header_valid(head, length) && v != 0 && v == ext_crc(head, incarnation, e, length);
 }
 
 void qd_ext_seal(struct qd_disk_ext_head *head, const uint8_t incarnation[8],

@@ -32,25 +32,25 @@ static_assert(offsetof(struct disk_event, age_ms) == 104, "event, age");
 	FIELD(be32, number) FIELD(be64, wall_ms) FIELD(be16, lost) FIELD(be16, score)       \
 	FIELD(be16, score_max) FIELD(be32, read_us) FIELD(be32, write_us) FIELD(le64, up)   \
 	FIELD(le64, members)
-QD_FIELDS(fields, struct disk_event, struct qd_diary_event, EVENT_FIELDS)
+QD_FIELDS(fields, struct disk_event, struct qd_eventlog_event, EVENT_FIELDS)
 
 static uint32_t crc(const struct disk_event *d)
 {
 	return qd_crc(0, &d->magic, sizeof(*d) - sizeof(d->crc));
 }
 
-bool qd_diary_fits(uint64_t lun_bytes, const struct qd_label *label)
+bool qd_eventlog_fits(uint64_t disk_bytes, const struct qd_label *label)
 {
-	return label->has_ext && lun_bytes >= QD_DIARY_END;
+	return label->has_ext && disk_bytes >= QD_EVENTLOG_END;
 }
 
-uint64_t qd_diary_offset(uint32_t node_id)
+uint64_t qd_eventlog_offset(uint32_t node_id)
 {
 	assert(node_id >= 1 && node_id <= QD_NODE_MAX);
-	return QD_DIARY_OFFSET + (uint64_t)(node_id - 1) * QD_DIARY_BYTES;
+	return QD_EVENTLOG_OFFSET + (uint64_t)(node_id - 1) * QD_EVENTLOG_BYTES;
 }
 
-void qd_event_encode(const struct qd_diary_event *e, const uint8_t uuid[QD_UUID_LEN],
+void qd_event_encode(const struct qd_eventlog_event *e, const uint8_t uuid[QD_UUID_LEN],
 		     uint8_t *bytes)
 {
 	struct disk_event d = {
@@ -80,16 +80,16 @@ void qd_event_encode(const struct qd_diary_event *e, const uint8_t uuid[QD_UUID_
 	memcpy(bytes, &d, sizeof(d));
 }
 
-static bool values_good(const struct disk_event *d)
+static bool values_valid(const struct disk_event *d)
 {
 	return qd_get_be32(d->number) && d->node >= 1 && d->node <= QD_NODE_MAX &&
 	       d->clock_node <= QD_NODE_MAX && d->master <= QD_NODE_MAX && d->level <= 7 &&
-	       qd_text_ends(d->name, sizeof(d->name)) && qd_text_ends(d->text, sizeof(d->text));
+	       qd_text_is_terminated(d->name, sizeof(d->name)) && qd_text_is_terminated(d->text, sizeof(d->text));
 }
 
-static void event_get(const struct disk_event *d, struct qd_diary_event *ret)
+static void event_get(const struct disk_event *d, struct qd_eventlog_event *ret)
 {
-	*ret = (struct qd_diary_event){
+	*ret = (struct qd_eventlog_event){
 		.writer = d->writer,
 		.node = d->node,
 		.level = d->level,
@@ -109,7 +109,7 @@ static void event_get(const struct disk_event *d, struct qd_diary_event *ret)
 }
 
 enum qd_event_result qd_event_decode(const uint8_t *bytes, const uint8_t uuid[QD_UUID_LEN],
-				     uint32_t node_id, struct qd_diary_event *ret)
+				     uint32_t node_id, struct qd_eventlog_event *ret)
 {
 	struct disk_event d;
 
@@ -122,7 +122,7 @@ enum qd_event_result qd_event_decode(const uint8_t *bytes, const uint8_t uuid[QD
 		return QD_EVENT_NEWER;
 	if (memcmp(d.uuid, uuid, sizeof(d.uuid)) != 0 || d.writer != node_id)
 		return QD_EVENT_FOREIGN;
-	if (!values_good(&d))
+	if (!values_valid(&d))
 		return QD_EVENT_TORN;
 	event_get(&d, ret);
 	return QD_EVENT_OK;

@@ -2,10 +2,10 @@
 #include "bytes.h"
 #include "qd_history.h"
 
-#define BOX_MAGIC 0x51444242u	/* "QDBB" */
-#define MARK_MAGIC 0x5144544du	/* "QDTM" */
-#define BOX_RECORD_BYTES 64u
-#define SILENCE_MAX_MS 0xFFFFFFu
+#define HISTORY_MAGIC 0x51444242u	/* "QDBB" */
+#define MARKER_MAGIC 0x5144544du	/* "QDTM" */
+#define HISTORY_RECORD_BYTES 64u
+#define HEARTBEAT_AGE_MAX_MS 0xFFFFFFu
 
 struct disk_head {
 	qd_be32 crc; /* covers the rest of the header */
@@ -15,18 +15,18 @@ struct disk_head {
 	qd_be32 node_id;
 	uint8_t incarnation[8];
 	qd_be64 start_s;
-	uint8_t mark[32]; /* a struct disk_mark, or all zeros */
+	uint8_t marker[32]; /* a struct disk_mark, or all zeros */
 };
-static_assert(sizeof(struct disk_head) == BOX_RECORD_BYTES, "head of the black box");
+static_assert(sizeof(struct disk_head) == HISTORY_RECORD_BYTES, "head of the black box");
 
-struct disk_mark {
+struct disk_marker {
 	qd_be32 magic;
 	qd_be32 run;
 	qd_be32 count;
 	qd_le64 sees;
-	uint8_t host[QD_BOX_HOST_LEN];
+	uint8_t host[QD_TEST_MARKER_HOST_LEN];
 };
-static_assert(sizeof(struct disk_mark) == 32, "mark in the black box");
+static_assert(sizeof(struct disk_marker) == 32, "mark in the black box");
 
 struct disk_record {
 	qd_be32 crc; /* covers the rest of the record */
@@ -36,98 +36,98 @@ struct disk_record {
 	qd_be32 read_us;
 	qd_be32 write_us;
 	qd_be16 score, score_max;
-	uint8_t state, vote, why, flags;
-	uint8_t master, ack_to, end, ticks_late;
+	uint8_t state, vote, reason, flags;
+	uint8_t master, ack_to, self_fence, ticks_late;
 	qd_le64 up, members;
 	qd_be32 ring_seq;
 	/* The high byte is the ring ID's node ID. The low 24 bits are the heartbeat age in ms. */
-	qd_be32 ring_silence;
+	qd_be32 ring_node_and_age;
 };
-static_assert(sizeof(struct disk_record) == BOX_RECORD_BYTES, "record of the black box");
+static_assert(sizeof(struct disk_record) == HISTORY_RECORD_BYTES, "record of the black box");
 static_assert(offsetof(struct disk_record, state) == 32, "record, state");
 static_assert(offsetof(struct disk_record, ring_seq) == 56, "record, ring");
-static_assert((1 + QD_BOX_RECENT + QD_BOX_EARLIER) * BOX_RECORD_BYTES == QD_BOX_BYTES, "black box");
+static_assert((1 + QD_HISTORY_RECENT + QD_HISTORY_EARLIER) * HISTORY_RECORD_BYTES == QD_HISTORY_BYTES, "black box");
 
 #define RECORD_FIELDS(FIELD)                                                                \
 	FIELD(be32, cycle) FIELD(be64, now_ms) FIELD(be32, wall_s) FIELD(be32, read_us)     \
 	FIELD(be32, write_us) FIELD(be16, score) FIELD(be16, score_max) FIELD(le64, up)     \
 	FIELD(le64, members) FIELD(be32, ring_seq)
-QD_FIELDS(fields, struct disk_record, struct qd_box_record, RECORD_FIELDS)
+QD_FIELDS(fields, struct disk_record, struct qd_history_record, RECORD_FIELDS)
 
 /* Return the CRC of a header or record. It excludes the first four bytes, in which it is stored. */
 static uint32_t crc(const void *bytes)
 {
-	return qd_crc(0, (const uint8_t *)bytes + 4, BOX_RECORD_BYTES - 4);
+	return qd_crc(0, (const uint8_t *)bytes + 4, HISTORY_RECORD_BYTES - 4);
 }
 
-static const uint8_t *recent_at(const uint8_t *box, uint32_t index)
+static const uint8_t *recent_at(const uint8_t *history, uint32_t index)
 {
-	return box + (size_t)(1 + index) * BOX_RECORD_BYTES;
+	return history + (size_t)(1 + index) * HISTORY_RECORD_BYTES;
 }
 
-static const uint8_t *earlier_at(const uint8_t *box, uint32_t index)
+static const uint8_t *earlier_at(const uint8_t *history, uint32_t index)
 {
-	return recent_at(box, QD_BOX_RECENT + index);
+	return recent_at(history, QD_HISTORY_RECENT + index);
 }
 
 /* ---- Encoding ---- */
 
-void qd_box_begin(uint8_t *box, const struct qd_box_head *head)
+void qd_history_begin(uint8_t *history, const struct qd_history_head *head)
 {
 	struct disk_head d = { 0 };
 
-	qd_put_be32(&d.magic, BOX_MAGIC);
-	qd_put_be16(&d.version, QD_BOX_VERSION);
-	qd_put_be16(&d.record_size, BOX_RECORD_BYTES);
+	qd_put_be32(&d.magic, HISTORY_MAGIC);
+	qd_put_be16(&d.version, QD_HISTORY_VERSION);
+	qd_put_be16(&d.record_size, HISTORY_RECORD_BYTES);
 	qd_put_be32(&d.node_id, head->node_id);
 	memcpy(d.incarnation, &head->incarnation, 8);
 	qd_put_be64(&d.start_s, head->start_s);
 	qd_put_be32(&d.crc, crc(&d));
-	memset(box, 0, QD_BOX_BYTES);
-	memcpy(box, &d, sizeof(d));
+	memset(history, 0, QD_HISTORY_BYTES);
+	memcpy(history, &d, sizeof(d));
 }
 
-void qd_box_put(uint8_t *box, const struct qd_box_record *r)
+void qd_history_put(uint8_t *history, const struct qd_history_record *r)
 {
-	uint32_t silence = r->silence_ms < SILENCE_MAX_MS ? r->silence_ms : SILENCE_MAX_MS;
+	uint32_t age_ms = r->heartbeat_age_ms < HEARTBEAT_AGE_MAX_MS ? r->heartbeat_age_ms : HEARTBEAT_AGE_MAX_MS;
 	struct disk_record d = {
-		.state = r->state, .vote = r->vote, .why = r->why, .flags = r->flags, .master = r->master,
-		.ack_to = r->ack_to, .end = r->end, .ticks_late = r->ticks_late,
+		.state = r->state, .vote = r->vote, .reason = r->reason, .flags = r->flags, .master = r->master,
+		.ack_to = r->ack_to, .self_fence = r->self_fence, .ticks_late = r->ticks_late,
 	};
 
 	fields_put(&d, r);
-	qd_put_be32(&d.ring_silence, (uint32_t)r->ring_node << 24 | silence);
+	qd_put_be32(&d.ring_node_and_age, (uint32_t)r->ring_node << 24 | age_ms);
 	qd_put_be32(&d.crc, crc(&d));
-	memcpy(box + (1 + (size_t)r->cycle % QD_BOX_RECENT) * BOX_RECORD_BYTES, &d, sizeof(d));
+	memcpy(history + (1 + (size_t)r->cycle % QD_HISTORY_RECENT) * HISTORY_RECORD_BYTES, &d, sizeof(d));
 }
 
 /* ---- Decoding ---- */
 
 /* Decode one record. Return false if it is unused or its CRC is wrong. */
-static bool record_get(const uint8_t *bytes, struct qd_box_record *ret)
+static bool record_get(const uint8_t *bytes, struct qd_history_record *ret)
 {
 	struct disk_record d;
 
 	memcpy(&d, bytes, sizeof(d));
 	if (qd_get_be32(d.cycle) == 0 || qd_get_be32(d.crc) != crc(&d))
 		return false;
-	*ret = (struct qd_box_record){
-		.silence_ms = qd_get_be32(d.ring_silence) & SILENCE_MAX_MS,
-		.state = d.state, .vote = d.vote, .why = d.why, .flags = d.flags,
-		.master = d.master, .ack_to = d.ack_to, .end = d.end, .ticks_late = d.ticks_late,
-		.ring_node = (uint8_t)(qd_get_be32(d.ring_silence) >> 24),
+	*ret = (struct qd_history_record){
+		.heartbeat_age_ms = qd_get_be32(d.ring_node_and_age) & HEARTBEAT_AGE_MAX_MS,
+		.state = d.state, .vote = d.vote, .reason = d.reason, .flags = d.flags,
+		.master = d.master, .ack_to = d.ack_to, .self_fence = d.self_fence, .ticks_late = d.ticks_late,
+		.ring_node = (uint8_t)(qd_get_be32(d.ring_node_and_age) >> 24),
 	};
 	fields_get(&d, ret);
 	return true;
 }
 
-static bool head_get(const uint8_t *bytes, struct qd_box_head *ret)
+static bool head_get(const uint8_t *bytes, struct qd_history_head *ret)
 {
 	struct disk_head d;
 
 	memcpy(&d, bytes, sizeof(d));
-	if (qd_get_be32(d.magic) != BOX_MAGIC || qd_get_be16(d.version) != QD_BOX_VERSION ||
-	    qd_get_be16(d.record_size) != BOX_RECORD_BYTES || qd_get_be32(d.crc) != crc(&d))
+	if (qd_get_be32(d.magic) != HISTORY_MAGIC || qd_get_be16(d.version) != QD_HISTORY_VERSION ||
+	    qd_get_be16(d.record_size) != HISTORY_RECORD_BYTES || qd_get_be32(d.crc) != crc(&d))
 		return false;
 	ret->node_id = qd_get_be32(d.node_id);
 	ret->start_s = qd_get_be64(d.start_s);
@@ -137,7 +137,7 @@ static bool head_get(const uint8_t *bytes, struct qd_box_head *ret)
 
 /* Insert a record into a list that is sorted by cycle number. The comparison allows for
  * wraparound. */
-static void record_insert(struct qd_box_record *list, uint32_t *count, const struct qd_box_record *r)
+static void record_insert(struct qd_history_record *list, uint32_t *count, const struct qd_history_record *r)
 {
 	uint32_t i = (*count)++;
 
@@ -146,26 +146,26 @@ static void record_insert(struct qd_box_record *list, uint32_t *count, const str
 	list[i] = *r;
 }
 
-uint32_t qd_box_version(const uint8_t *bytes)
+uint32_t qd_history_version(const uint8_t *bytes)
 {
 	struct disk_head d;
 
 	memcpy(&d, bytes, sizeof(d));
-	return qd_get_be32(d.magic) == BOX_MAGIC ? qd_get_be16(d.version) : 0;
+	return qd_get_be32(d.magic) == HISTORY_MAGIC ? qd_get_be16(d.version) : 0;
 }
 
-bool qd_box_read(const uint8_t *bytes, uint32_t node_id, struct qd_box *ret)
+bool qd_history_read(const uint8_t *bytes, uint32_t node_id, struct qd_history *ret)
 {
-	struct qd_box_record r;
+	struct qd_history_record r;
 
 	ret->recent_count = ret->earlier_count = 0;
 	if (!head_get(bytes, &ret->head) || ret->head.node_id != node_id)
 		return false;
-	for (uint32_t i = 0; i < QD_BOX_RECENT; i++) {
+	for (uint32_t i = 0; i < QD_HISTORY_RECENT; i++) {
 		if (record_get(recent_at(bytes, i), &r))
 			record_insert(ret->recent, &ret->recent_count, &r);
 	}
-	for (uint32_t i = 0; i < QD_BOX_EARLIER; i++) {
+	for (uint32_t i = 0; i < QD_HISTORY_EARLIER; i++) {
 		if (record_get(earlier_at(bytes, i), &r))
 			record_insert(ret->earlier, &ret->earlier_count, &r);
 	}
@@ -173,55 +173,55 @@ bool qd_box_read(const uint8_t *bytes, uint32_t node_id, struct qd_box *ret)
 }
 
 /* The records are copied as raw bytes, so that they keep their CRCs. */
-void qd_box_inherit(uint8_t *box, const uint8_t *found)
+void qd_history_inherit(uint8_t *history, const uint8_t *found)
 {
-	struct qd_box_head mine, theirs;
+	struct qd_history_head new_head, old_head;
 	uint32_t newest = 0;
-	struct qd_box_record r;
+	struct qd_history_record r;
 
-	if (!head_get(box, &mine) || !head_get(found, &theirs) || mine.node_id != theirs.node_id)
+	if (!head_get(history, &new_head) || !head_get(found, &old_head) || new_head.node_id != old_head.node_id)
 		return;
-	for (uint32_t i = 0; i < QD_BOX_RECENT; i++) {
+	for (uint32_t i = 0; i < QD_HISTORY_RECENT; i++) {
 		if (record_get(recent_at(found, i), &r) && (newest == 0 || (int32_t)(r.cycle - newest) > 0))
 			newest = r.cycle;
 	}
-	for (uint32_t i = 0; i < QD_BOX_EARLIER && newest > i; i++) {
-		uint32_t index = (newest - i) % QD_BOX_RECENT;
+	for (uint32_t i = 0; i < QD_HISTORY_EARLIER && newest > i; i++) {
+		uint32_t index = (newest - i) % QD_HISTORY_RECENT;
 
-		memcpy(box + (1 + QD_BOX_RECENT + (size_t)i) * BOX_RECORD_BYTES, recent_at(found, index),
-		       BOX_RECORD_BYTES);
+		memcpy(history + (1 + QD_HISTORY_RECENT + (size_t)i) * HISTORY_RECORD_BYTES, recent_at(found, index),
+		       HISTORY_RECORD_BYTES);
 	}
 }
 
 /* ---- The test marker ---- */
 
-void qd_box_mark_put(uint8_t *box, const struct qd_box_mark *mark)
+void qd_test_marker_put(uint8_t *history, const struct qd_test_marker *marker)
 {
-	struct disk_mark m = { 0 };
-	struct qd_box_head head;
+	struct disk_marker m = { 0 };
+	struct qd_history_head head;
 	struct disk_head d;
-	bool sealed = head_get(box, &head);
+	bool head_valid = head_get(history, &head);
 
-	qd_put_be32(&m.magic, MARK_MAGIC);
-	qd_put_be32(&m.run, mark->run);
-	qd_put_be32(&m.count, mark->count);
-	qd_put_le64(&m.sees, mark->sees);
-	memcpy(m.host, mark->host, sizeof(m.host));
-	memcpy(&d, box, sizeof(d));
-	memcpy(d.mark, &m, sizeof(m));
-	if (sealed)
+	qd_put_be32(&m.magic, MARKER_MAGIC);
+	qd_put_be32(&m.run, marker->run);
+	qd_put_be32(&m.count, marker->count);
+	qd_put_le64(&m.sees, marker->sees);
+	memcpy(m.host, marker->host, sizeof(m.host));
+	memcpy(&d, history, sizeof(d));
+	memcpy(d.marker, &m, sizeof(m));
+	if (head_valid)
 		qd_put_be32(&d.crc, crc(&d));
-	memcpy(box, &d, sizeof(d));
+	memcpy(history, &d, sizeof(d));
 }
 
-bool qd_box_mark_get(const uint8_t *box, struct qd_box_mark *ret)
+bool qd_test_marker_get(const uint8_t *history, struct qd_test_marker *ret)
 {
-	struct disk_mark m;
+	struct disk_marker m;
 
-	memcpy(&m, box + offsetof(struct disk_head, mark), sizeof(m));
-	if (qd_get_be32(m.magic) != MARK_MAGIC || m.host[sizeof(m.host) - 1] != 0)
+	memcpy(&m, history + offsetof(struct disk_head, marker), sizeof(m));
+	if (qd_get_be32(m.magic) != MARKER_MAGIC || m.host[sizeof(m.host) - 1] != 0)
 		return false;
-	*ret = (struct qd_box_mark){
+	*ret = (struct qd_test_marker){
 		.run = qd_get_be32(m.run),
 		.count = qd_get_be32(m.count),
 		.sees = qd_get_le64(m.sees),

@@ -13,14 +13,14 @@ static bool sector_size_known(uint32_t size)
 
 static bool label_ext_valid(const struct qd_label *label)
 {
-	return label->capacity >= QD_NODE_LEGACY && label->capacity <= QD_NODE_MAX &&
-	       qd_text_ends(label->cluster, sizeof(label->cluster));
+	return label->capacity >= QD_NODE_MAX_CMAN && label->capacity <= QD_NODE_MAX &&
+	       qd_text_is_terminated(label->cluster, sizeof(label->cluster));
 }
 
 bool qd_label_valid(const struct qd_label *label)
 {
-	return qd_text_ends(label->host, sizeof(label->host)) &&
-	       qd_text_ends(label->name, sizeof(label->name)) &&
+	return qd_text_is_terminated(label->host, sizeof(label->host)) &&
+	       qd_text_is_terminated(label->name, sizeof(label->name)) &&
 	       sector_size_known(label->sector_size) && (!label->has_ext || label_ext_valid(label));
 }
 
@@ -29,21 +29,21 @@ bool qd_label_valid(const struct qd_label *label)
 static enum qd_corrupt label_check(const struct qd_disk_envelope *e, const struct qd_disk_label *d)
 {
 	uint32_t magic = qd_get_be32(d->magic);
-	enum qd_corrupt why = qd_envelope_check(e, d, sizeof(*d));
+	enum qd_corrupt reason = qd_envelope_check(e, d, sizeof(*d));
 
-	if (why != QD_BAD_ENVELOPE_MAGIC && magic == QD_MAGIC_LABEL_RHCM12)
+	if (reason != QD_BAD_ENVELOPE_MAGIC && magic == QD_MAGIC_LABEL_RHCM12)
 		return QD_BAD_RHCM12;
-	if (why != QD_FINE)
-		return why;
+	if (reason != QD_CORRUPT_NONE)
+		return reason;
 	if (magic != QD_MAGIC_LABEL)
 		return QD_BAD_MAGIC;
 	if (qd_get_be32(d->version) != QD_LABEL_VERSION)
 		return QD_BAD_VERSION;
-	if (!qd_text_ends(d->host, sizeof(d->host)) || !qd_text_ends(d->name, sizeof(d->name)))
+	if (!qd_text_is_terminated(d->host, sizeof(d->host)) || !qd_text_is_terminated(d->name, sizeof(d->name)))
 		return QD_BAD_TEXT;
 	if (!sector_size_known(qd_get_be32(d->sector_size)))
 		return QD_BAD_SECTOR_SIZE;
-	return QD_FINE;
+	return QD_CORRUPT_NONE;
 }
 
 #define TIMINGS(FIELD)                                                  \
@@ -57,7 +57,7 @@ static bool label_ext_get(const struct qd_disk_label_ext *d, struct qd_label *re
 {
 	struct qd_label label = *ret;
 
-	if (!qd_text_ends(d->cluster, sizeof(d->cluster)))
+	if (!qd_text_is_terminated(d->cluster, sizeof(d->cluster)))
 		return false;
 	label.has_ext = true;
 	memcpy(label.uuid, d->uuid, sizeof(label.uuid));
@@ -77,22 +77,22 @@ enum qd_corrupt qd_label_decode(const void *bytes, size_t size, struct qd_label 
 	const struct qd_disk_envelope *e = bytes;
 	const struct qd_disk_label *d = (const void *)(e + 1);
 	const struct qd_disk_label_ext *x = (const void *)(d + 1);
-	enum qd_corrupt why;
+	enum qd_corrupt reason;
 
 	if (size < sizeof(*e) + sizeof(*d))
 		return QD_BAD_SHORT;
-	why = label_check(e, d);
-	if (why != QD_FINE)
-		return why;
+	reason = label_check(e, d);
+	if (reason != QD_CORRUPT_NONE)
+		return reason;
 	memset(ret_label, 0, sizeof(*ret_label));
 	ret_label->created_s = qd_get_be64(d->created_s);
 	qd_get_text(ret_label->host, d->host, sizeof(ret_label->host));
 	qd_get_text(ret_label->name, d->name, sizeof(ret_label->name));
 	ret_label->sector_size = qd_get_be32(d->sector_size);
 	if (size >= QD_LABEL_EXT_OFFSET + sizeof(*x) &&
-	    qd_ext_holds(&x->head, no_incarnation, e, sizeof(*x)))
+	    qd_ext_valid(&x->head, no_incarnation, e, sizeof(*x)))
 		(void)label_ext_get(x, ret_label); /* has_ext reports the outcome */
-	return QD_FINE;
+	return QD_CORRUPT_NONE;
 }
 
 static void label_ext_put(struct qd_disk_label_ext *d, const struct qd_label *label)
@@ -133,13 +133,13 @@ void qd_label_identity(const struct qd_label *label, uint8_t ret_identity[QD_UUI
 	struct {
 		qd_be64 created_s;
 		qd_be32 host, name;
-	} legacy;
+	} derived;
 
-	static_assert(sizeof(legacy) == QD_UUID_LEN, "as long as a UUID");
-	qd_put_be64(&legacy.created_s, label->created_s);
-	qd_put_be32(&legacy.host, qd_crc(0, label->host, strlen(label->host)));
-	qd_put_be32(&legacy.name, qd_crc(0, label->name, strlen(label->name)));
-	memcpy(ret_identity, label->has_ext ? (const void *)label->uuid : &legacy, QD_UUID_LEN);
+	static_assert(sizeof(derived) == QD_UUID_LEN, "as long as a UUID");
+	qd_put_be64(&derived.created_s, label->created_s);
+	qd_put_be32(&derived.host, qd_crc(0, label->host, strlen(label->host)));
+	qd_put_be32(&derived.name, qd_crc(0, label->name, strlen(label->name)));
+	memcpy(ret_identity, label->has_ext ? (const void *)label->uuid : &derived, QD_UUID_LEN);
 }
 
 bool qd_label_same_disk(const struct qd_label *a, const struct qd_label *b)

@@ -38,7 +38,7 @@ static void recent_add(struct qd_latency *l, uint32_t us)
 	sorted[i] = us;
 	l->recent[l->oldest] = us;
 	l->oldest = (l->oldest + 1) % QD_LATENCY_RECENT;
-	l->last = (struct qd_spread){
+	l->last = (struct qd_percentiles){
 		.median_us = sorted[rank_median(l->recent_count) - 1],
 		.p99_us = sorted[rank_p99(l->recent_count) - 1],
 		.max_us = sorted[l->recent_count - 1],

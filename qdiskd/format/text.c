@@ -21,7 +21,7 @@ size_t qd_utf8_length(const char *text)
 	return n;
 }
 
-size_t qd_text_part(const char *text)
+size_t qd_printable_length(const char *text)
 {
 	const unsigned char *s = (const unsigned char *)text;
 
@@ -41,7 +41,7 @@ void qd_text_clean(char *text)
 			text++;
 		if (!*text)
 			return;
-		n = qd_text_part(text);
+		n = qd_printable_length(text);
 		if (n == 0)
 			*text = '?';
 		text += n ? n : 1;
@@ -59,11 +59,11 @@ bool qd_text_is_line(const char *text, size_t size)
 	return false;
 }
 
-bool qd_text_is_one_of(const char *word, size_t size, const char *words)
+bool qd_text_is_one_of(const char *word, size_t size, const char *list)
 {
-	for (size_t n; *words; words += n + strspn(words + n, " ")) {
-		n = strcspn(words, " ");
-		if (n == size && strncasecmp(words, word, n) == 0)
+	for (size_t n; *list; list += n + strspn(list + n, " ")) {
+		n = strcspn(list, " ");
+		if (n == size && strncasecmp(list, word, n) == 0)
 			return true;
 	}
 	return false;
@@ -99,10 +99,10 @@ void qd_text_add_time(char *text, size_t size, uint64_t ms)
 		qd_text_add(text, size, "%llu days", s / 86400);
 }
 
-const char *qd_corrupt_text(enum qd_corrupt why)
+const char *qd_corrupt_text(enum qd_corrupt reason)
 {
-	switch (why) {
-	case QD_FINE:
+	switch (reason) {
+	case QD_CORRUPT_NONE:
 		return "fine";
 	case QD_BAD_ENVELOPE_MAGIC:
 		return "no quorum disk block (magic is not 00debb1e)";

@@ -17,12 +17,12 @@
 static const struct {
 	const char *class, *text;
 	unsigned top, height;
-} looks[CONDITIONS] = {
+} styles[CONDITIONS] = {
 	[IS_QUORATE] = { "q", "quorate", 24, BAR_PX },
-	[IS_BLOCKED] = { "b", "runs, not quorate", 24, BAR_PX },
-	[IS_SILENT] = { "s", "silent", 24, BAR_PX },
+	[IS_INQUORATE] = { "b", "runs, not quorate", 24, BAR_PX },
+	[IS_UNRESPONSIVE] = { "s", "silent", 24, BAR_PX },
 	[IS_OFF] = { "o", "off or stopped", 24, BAR_PX },
-	[IS_MUTE] = { "u", "not known", 24, BAR_PX },
+	[LACKS_COROSYNC] = { "u", "not known", 24, BAR_PX },
 	[IS_MASTER] = { "m", "master", 20, 3 },
 	[HAS_SLOW_DISK] = { "d", "its quorum disk slow or silent", 39, 3 },
 	[LACKS_DISK] = { "d", "the quorum disk does not answer", 39, 3 },
@@ -33,7 +33,7 @@ static const struct {
 
 struct lane {
 	FILE *out;
-	const struct story *story;
+	const struct timeline *timeline;
 	uint64_t from_ms, to_ms;
 	uint32_t node;
 	unsigned top; /* vertical position of the lane, in pixels */
@@ -48,17 +48,17 @@ static double percent(const struct lane *l, uint64_t at_ms)
 		       : 100.0 * (double)(at_ms - l->from_ms) / (double)(l->to_ms - l->from_ms);
 }
 
-static void piece(const struct lane *l, enum condition which, uint64_t from_ms, uint64_t to_ms)
+static void draw_span(const struct lane *l, enum condition which, uint64_t from_ms, uint64_t to_ms)
 {
 	double from = percent(l, from_ms), to = percent(l, to_ms);
 
-	if (to <= from || !looks[which].class)
+	if (to <= from || !styles[which].class)
 		return;
 	(void)fprintf(l->out,
 		      "<rect class=\"%s\" x=\"%.2f%%\" width=\"%.2f%%\" y=\"%u\" "
 		      "height=\"%u\"><title>%s</title></rect>\n",
-		      looks[which].class, from, to - from, l->top + looks[which].top,
-		      looks[which].height, looks[which].text);
+		      styles[which].class, from, to - from, l->top + styles[which].top,
+		      styles[which].height, styles[which].text);
 }
 
 /*
@@ -69,17 +69,17 @@ static void lane_conditions(const struct lane *l)
 {
 	struct conditions now = { 0 }, next;
 
-	piece(l, IS_MUTE, 0, l->to_ms);
-	for (uint32_t i = 0; i <= l->story->count; i++) {
-		const struct story_event *e = i < l->story->count ? &l->story->event[i] : NULL;
+	draw_span(l, LACKS_COROSYNC, 0, l->to_ms);
+	for (uint32_t i = 0; i <= l->timeline->count; i++) {
+		const struct timeline_event *e = i < l->timeline->count ? &l->timeline->event[i] : NULL;
 
 		next = now;
 		if (e)
-			conditions_take(&next, l->node, e);
+			conditions_apply(&next, l->node, e);
 		for (int c = 0; c < CONDITIONS; c++) {
 			if (condition_is(&now, (enum condition)c) &&
 			    (!e || !condition_is(&next, (enum condition)c)))
-				piece(l, (enum condition)c, now.since_ms[c],
+				draw_span(l, (enum condition)c, now.since_ms[c],
 				      e ? e->at_ms : l->to_ms);
 		}
 		now = next;
@@ -102,26 +102,26 @@ static void axis(const struct lane *l)
 	}
 }
 
-void picture_lanes(FILE *out, const struct story *story, uint64_t from_ms, uint64_t to_ms)
+void picture_lanes(FILE *out, const struct timeline *timeline, uint64_t from_ms, uint64_t to_ms)
 {
 	struct lane l = { .out = out,
-			  .story = story,
+			  .timeline = timeline,
 			  .from_ms = from_ms,
 			  .to_ms = to_ms > from_ms ? to_ms : from_ms + 1 };
 	char name[QD_NAME_LEN];
 	unsigned nodes = 0;
 
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++)
-		nodes += story_tells_of(story, id);
+		nodes += timeline_mentions_node(timeline, id);
 	(void)fprintf(out,
 		      "<figure>\n<svg role=\"img\" aria-label=\"How each node fared\" "
 		      "width=\"100%%\" height=\"%u\">\n",
 		      nodes * LANE_PX + 20);
 	for (l.node = 1; l.node <= QD_NODE_MAX; l.node++) {
-		if (!story_tells_of(story, l.node))
+		if (!timeline_mentions_node(timeline, l.node))
 			continue;
 		tool_html(out, "<text class=\"l\" x=\"0\" y=\"%u\">%s</text>\n", l.top + 14,
-			  story_name(story, l.node, name));
+			  timeline_node_name(timeline, l.node, name));
 		lane_conditions(&l);
 		l.top += LANE_PX;
 	}
@@ -132,7 +132,7 @@ void picture_lanes(FILE *out, const struct story *story, uint64_t from_ms, uint6
 void picture_legend(FILE *out)
 {
 	static const enum condition shown[] = {
-		IS_MUTE, IS_QUORATE, IS_BLOCKED,    IS_SILENT,
+		LACKS_COROSYNC, IS_QUORATE, IS_INQUORATE,    IS_UNRESPONSIVE,
 		IS_OFF,	 IS_MASTER,  HAS_SLOW_DISK, FAILS_HEURISTIC
 	};
 
@@ -141,7 +141,7 @@ void picture_legend(FILE *out)
 		(void)fprintf(out,
 			      "<span><svg width=\"14\" height=\"12\"><rect class=\"%s\" y=\"%u\" "
 			      "width=\"14\" height=\"%u\"/></svg> %s</span> ",
-			      looks[shown[i]].class, shown[i] < IS_MASTER ? 0 : 4,
-			      shown[i] < IS_MASTER ? 12 : 4, looks[shown[i]].text);
+			      styles[shown[i]].class, shown[i] < IS_MASTER ? 0 : 4,
+			      shown[i] < IS_MASTER ? 12 : 4, styles[shown[i]].text);
 	(void)fputs("</p>\n", out);
 }

@@ -12,7 +12,7 @@
 
 static int failed(const char *where, int error)
 {
-	return tool_complain(TOOL_DEVICE, "%s: %s", where,
+	return tool_error(TOOL_DEVICE, "%s: %s", where,
 			     error == -EACCES || error == -EPERM ? "only root may read it"
 			     : error == -ETIMEDOUT ? "it does not answer; what this node knows: "
 						     "qdisk-tool status, and journalctl -u qdiskd"
@@ -23,18 +23,18 @@ static int failed(const char *where, int error)
 static int label_find(const char *label, char ret_path[QD_PATH_LEN])
 {
 	static struct discover_list list; /* large */
-	const struct known_name name = { .label = label, .device = "", .cluster = "" };
-	struct known_disk known;
-	char why[DISCOVER_WHY_MAX];
+	const struct disk_identity_name name = { .label = label, .device = "", .cluster = "" };
+	struct disk_identity known;
+	char why[DISCOVER_REASON_MAX];
 	int rc;
 
-	(void)known_read(KNOWN_FILE, &known); /* if this fails, search by label alone */
-	rc = known_find(&known, &name, &list);
+	(void)disk_identity_read(DISK_IDENTITY_FILE, &known); /* if this fails, search by label alone */
+	rc = disk_identity_find(&known, &name, &list);
 	if (rc != 0) {
-		known_explain(rc, &known, &name, &list, why, sizeof(why));
-		return tool_complain(TOOL_DEVICE, "%s: %s", label, why);
+		disk_identity_explain(rc, &known, &name, &list, why, sizeof(why));
+		return tool_error(TOOL_DEVICE, "%s: %s", label, why);
 	}
-	(void)snprintf(ret_path, QD_PATH_LEN, "%s", list.lun[0].path);
+	(void)snprintf(ret_path, QD_PATH_LEN, "%s", list.disk[0].path);
 	return TOOL_OK;
 }
 
@@ -54,15 +54,15 @@ int tool_area_read(const char *where, struct tool_area *ret)
 	rc = discover_probe(ret->path, &probe);
 	if (rc != 0 || probe.error)
 		return failed(ret->path, rc ? rc : probe.error);
-	if (probe.why != QD_FINE)
-		return tool_complain(TOOL_DEVICE, "%s: %s", ret->path, qd_corrupt_text(probe.why));
+	if (probe.corruption != QD_CORRUPT_NONE)
+		return tool_error(TOOL_DEVICE, "%s: %s", ret->path, qd_corrupt_text(probe.corruption));
 	ret->label = probe.label;
 	ret->size = probe.size;
 	ret->slots = qd_label_capacity(&probe.label);
 	size = (size_t)(1 + ret->slots) * QD_SLOT_BYTES;
 	ret->bytes = aligned_alloc(QD_SLOT_BYTES, size);
 	if (!ret->bytes)
-		return tool_complain(TOOL_DEVICE, "%s: %s", ret->path, "out of memory");
+		return tool_error(TOOL_DEVICE, "%s: %s", ret->path, "out of memory");
 	rc = discover_read(ret->path, 0, ret->bytes, size);
 	return rc == 0 ? TOOL_OK : failed(ret->path, rc);
 }
@@ -85,19 +85,19 @@ uint32_t tool_area_node(const struct tool_area *area, const char *node)
 	for (uint32_t i = 1; i <= area->slots; i++) {
 		struct qd_block b;
 
-		if (qd_block_decode(tool_area_slot(area, i), QD_SLOT_BYTES, i, &b) == QD_FINE &&
+		if (qd_block_decode(tool_area_slot(area, i), QD_SLOT_BYTES, i, &b) == QD_CORRUPT_NONE &&
 		    b.has_ext && strcmp(b.ext.node_name, node) == 0)
 			return i;
 	}
 	return tool_number(node, 1, area->slots, &id) ? id : 0;
 }
 
-bool tool_area_only(char ret_path[QD_PATH_LEN])
+bool tool_area_find_single(char ret_path[QD_PATH_LEN])
 {
 	static struct discover_list list; /* large */
 
 	if (discover_scan(NULL, &list) != 0 || list.count != 1)
 		return false;
-	(void)snprintf(ret_path, QD_PATH_LEN, "%s", list.lun[0].path);
+	(void)snprintf(ret_path, QD_PATH_LEN, "%s", list.disk[0].path);
 	return true;
 }

@@ -1,6 +1,6 @@
 /* Reads the label and the slots of a quorum disk into memory. No running daemon is needed. */
-#ifndef QD_TOOL_AREA_H
-#define QD_TOOL_AREA_H
+#ifndef QD_INCIDENT_DISK_READER_H
+#define QD_INCIDENT_DISK_READER_H
 
 #include "qd_config.h"
 
@@ -36,6 +36,6 @@ uint32_t tool_area_node(const struct tool_area *area, const char *node);
  *
  * @return true if exactly one was found; its path is then in `ret_path`
  */
-bool tool_area_only(char ret_path[QD_PATH_LEN]);
+bool tool_area_find_single(char ret_path[QD_PATH_LEN]);
 
 #endif

@@ -18,56 +18,56 @@ static const char *span_text(uint64_t from_ms, uint64_t to_ms, char text[32])
 }
 
 /* Return the time of the event that incident_event() finds, or 0 if there is none. */
-static uint64_t when(const struct incident *i, uint32_t id, const char *names)
+static uint64_t event_time_ms(const struct incident *i, uint32_t id, const char *names)
 {
-	const struct story_event *e = incident_event(i, id, names);
+	const struct timeline_event *e = incident_event(i, id, names);
 
 	return e ? e->at_ms : 0;
 }
 
 /* Return true if `e`, an event about the vote or a lost disk, has this reason. `e` may be NULL. */
-static bool has_vote_reason(const struct story_event *e, enum qd_why reason)
+static bool has_vote_reason(const struct timeline_event *e, enum qd_vote_reason reason)
 {
-	return e && e->is.detail.reason == QD_EVENT_REASON(reason);
+	return e && e->data.detail.reason == QD_EVENT_REASON(reason);
 }
 
 /* Return true if `vote`, a "vote-lost" event or NULL, was caused by another partition. */
-static bool vote_lost_to_partition(const struct story_event *vote)
+static bool vote_lost_to_partition(const struct timeline_event *vote)
 {
-	return has_vote_reason(vote, QD_WHY_OTHER_RING) ||
-	       has_vote_reason(vote, QD_WHY_ACK_OTHER_PARTITION) ||
-	       has_vote_reason(vote, QD_WHY_BETTER_PARTITION) ||
-	       has_vote_reason(vote, QD_WHY_MAY_BE_QUORATE);
+	return has_vote_reason(vote, QD_REASON_OTHER_PARTITION) ||
+	       has_vote_reason(vote, QD_REASON_ACK_OTHER_PARTITION) ||
+	       has_vote_reason(vote, QD_REASON_BETTER_PARTITION) ||
+	       has_vote_reason(vote, QD_REASON_MAY_BE_QUORATE);
 }
 
 /* Return true if the node's first self-fence in the incident had this reason. */
 static bool self_fenced_for(const struct incident *i, uint32_t id, enum qd_self_fence reason)
 {
-	const struct story_event *e = incident_event(i, id, "ended-itself ");
+	const struct timeline_event *e = incident_event(i, id, "ended-itself ");
 
-	return e && e->is.detail.reason == QD_EVENT_REASON(reason);
+	return e && e->data.detail.reason == QD_EVENT_REASON(reason);
 }
 
 /*
  * Return the time at which the node last lost access to the quorum disk in this incident, or 0 if
  * it never did. Set *ret_back_ms to the time at which access returned, or to 0 if it has not.
  */
-static uint64_t disk_ms(const struct incident *i, uint32_t id, uint64_t *ret_back_ms)
+static uint64_t disk_lost_ms(const struct incident *i, uint32_t id, uint64_t *ret_back_ms)
 {
 	uint64_t lost_ms = 0;
 
 	*ret_back_ms = 0;
 	for (uint32_t at = i->first; at <= i->last; at++) {
-		const struct story_event *e = &i->story->event[at];
+		const struct timeline_event *e = &i->timeline->event[at];
 
-		if (e->is.writer != id)
+		if (e->data.writer != id)
 			continue;
-		if (strcmp(e->is.name, "disk-hangs") == 0 ||
-		    strncmp(e->is.name, "disk-lost", 9) == 0) {
+		if (strcmp(e->data.name, "disk-hangs") == 0 ||
+		    strncmp(e->data.name, "disk-lost", 9) == 0) {
 			lost_ms = lost_ms && !*ret_back_ms ? lost_ms : e->at_ms;
 			*ret_back_ms = 0;
-		} else if ((strcmp(e->is.name, "disk-answers") == 0 ||
-			    strcmp(e->is.name, "vote-back") == 0) &&
+		} else if ((strcmp(e->data.name, "disk-answers") == 0 ||
+			    strcmp(e->data.name, "vote-back") == 0) &&
 			   lost_ms && !*ret_back_ms) {
 			/* After I/O errors, "vote-back" is the only sign of recovery. */
 			*ret_back_ms = e->at_ms;
@@ -81,20 +81,20 @@ static uint64_t disk_ms(const struct incident *i, uint32_t id, uint64_t *ret_bac
  * 0 if it lost none. Set *ret_kept to the resulting membership, or to the last known one. *ret_lost
  * receives the nodes that left, and is valid only if the result is not 0.
  */
-static uint64_t ring_ms(const struct incident *i, uint32_t id, qd_mask *ret_kept, qd_mask *ret_lost)
+static uint64_t membership_loss_ms(const struct incident *i, uint32_t id, qd_mask *ret_kept, qd_mask *ret_lost)
 {
 	qd_mask ring = 0;
 
 	for (uint32_t at = 0; at <= i->last; at++) {
-		const struct story_event *e = &i->story->event[at];
+		const struct timeline_event *e = &i->timeline->event[at];
 
-		if (e->is.writer != id || strcmp(e->is.name, "ring") != 0)
+		if (e->data.writer != id || strcmp(e->data.name, "ring") != 0)
 			continue;
-		*ret_kept = e->is.members;
-		*ret_lost = ring & ~e->is.members;
+		*ret_kept = e->data.members;
+		*ret_lost = ring & ~e->data.members;
 		if (*ret_lost && at >= i->first)
 			return e->at_ms;
-		ring = e->is.members;
+		ring = e->data.members;
 	}
 	*ret_kept = ring;
 	return 0;
@@ -121,8 +121,8 @@ static bool before_loss(const struct incident *i, uint32_t id, uint64_t at_ms)
  */
 static bool corosync_first(const struct incident *i, uint32_t id)
 {
-	uint64_t corosync_ms = when(i, id, "corosync-lost "),
-		 quorum_ms = when(i, id, "quorum-lost ");
+	uint64_t corosync_ms = event_time_ms(i, id, "corosync-lost "),
+		 quorum_ms = event_time_ms(i, id, "quorum-lost ");
 
 	return corosync_ms && !was_lost(i, id) && (!quorum_ms || corosync_ms < quorum_ms);
 }
@@ -131,7 +131,7 @@ static bool corosync_first(const struct incident *i, uint32_t id)
 static bool began_without_quorum(const struct incident *i, uint32_t id)
 {
 	for (uint32_t at = i->first; at-- > 0;) {
-		const struct qd_diary_event *e = &i->story->event[at].is;
+		const struct qd_eventlog_event *e = &i->timeline->event[at].data;
 
 		if (e->writer == id && strncmp(e->name, "quorum-", 7) == 0)
 			return strcmp(e->name, "quorum-lost") == 0;
@@ -144,21 +144,21 @@ static bool began_without_quorum(const struct incident *i, uint32_t id)
  * membership during the outage. If so, return the time at which the peer entered outage mode, and
  * set *ret_left_ms to the time of the membership change. Otherwise return 0.
  */
-static uint64_t fenced_without_disk(const struct incident *i, uint32_t id, uint64_t *ret_left_ms)
+static uint64_t fenced_in_outage_mode(const struct incident *i, uint32_t id, uint64_t *ret_left_ms)
 {
-	const struct story_event *fenced = incident_event(i, id, "node-fenced ");
+	const struct timeline_event *fenced = incident_event(i, id, "node-fenced ");
 	uint64_t since_ms = 0;
 
 	*ret_left_ms = 0;
-	for (const struct story_event *e = i->story->event; fenced && e < fenced; e++) {
-		const char *name = e->is.writer == fenced->is.writer ? e->is.name : "";
+	for (const struct timeline_event *e = i->timeline->event; fenced && e < fenced; e++) {
+		const char *name = e->data.writer == fenced->data.writer ? e->data.name : "";
 
-		if (strcmp(name, "disk-lost-for-all") == 0 && has_vote_reason(e, QD_WHY_OUTAGE))
+		if (strcmp(name, "disk-lost-for-all") == 0 && has_vote_reason(e, QD_REASON_OUTAGE))
 			since_ms = e->at_ms;
 		else if (strcmp(name, "disk-decides") == 0 || strcmp(name, "started") == 0)
 			since_ms = 0;
-		else if (strcmp(name, "ring") == 0 && (qd_has(e->is.members, id) || !*ret_left_ms))
-			*ret_left_ms = qd_has(e->is.members, id) ? 0 : e->at_ms;
+		else if (strcmp(name, "ring") == 0 && (qd_has(e->data.members, id) || !*ret_left_ms))
+			*ret_left_ms = qd_has(e->data.members, id) ? 0 : e->at_ms;
 	}
 	return *ret_left_ms > since_ms ? since_ms : 0;
 }
@@ -167,17 +167,17 @@ static uint64_t fenced_without_disk(const struct incident *i, uint32_t id, uint6
  * Format the names of all nodes that have one of these events. With `survivors_only`, omit nodes
  * that were lost or stopped.
  */
-static const char *names_with(const struct incident *i, const char *names, bool lived,
-			      char text[STORY_NAMES_LEN])
+static const char *names_with(const struct incident *i, const char *names, bool survivors_only,
+			      char text[TIMELINE_NAMES_LEN])
 {
 	qd_mask nodes = 0;
 
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++) {
 		if (incident_event(i, id, names) &&
-		    (!lived || (!was_lost(i, id) && !incident_event(i, id, "stopping "))))
+		    (!survivors_only || (!was_lost(i, id) && !incident_event(i, id, "stopping "))))
 			nodes |= qd_bit(id);
 	}
-	return story_names(i->story, nodes, text);
+	return timeline_node_names(i->timeline, nodes, text);
 }
 
 /* ---- The title ---- */
@@ -185,59 +185,59 @@ static const char *names_with(const struct incident *i, const char *names, bool 
 void incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 {
 	const uint32_t id = i->victim;
-	const struct story_event *fenced = incident_event(i, id, "node-fenced ");
-	char name[QD_NAME_LEN], list[STORY_NAMES_LEN];
-	const char *who = story_name(i->story, id, name);
+	const struct timeline_event *fenced = incident_event(i, id, "node-fenced ");
+	char name[QD_NAME_LEN], list[TIMELINE_NAMES_LEN];
+	const char *node_name = timeline_node_name(i->timeline, id, name);
 
 	text[0] = '\0';
 	if (id == 0)
 		add(text, "Something went wrong");
 	else if (fenced)
-		add(text, "%s was fenced by %s", who,
-		    story_name(i->story, fenced->is.writer, list));
-	else if (when(i, id, "fencing-failed "))
-		add(text, "%s should have been fenced, and that failed", who);
-	else if (when(i, id, "ended-itself "))
-		add(text, "%s rebooted itself", who);
-	else if (when(i, id, "started "))
+		add(text, "%s was fenced by %s", node_name,
+		    timeline_node_name(i->timeline, fenced->data.writer, list));
+	else if (event_time_ms(i, id, "fencing-failed "))
+		add(text, "%s should have been fenced, and that failed", node_name);
+	else if (event_time_ms(i, id, "ended-itself "))
+		add(text, "%s rebooted itself", node_name);
+	else if (event_time_ms(i, id, "started "))
 		add(text, "%s went down unseen",
 		    names_with(i, "started ", /* survivors_only */ false, list));
-	else if (when(i, id, "node-evicted "))
-		add(text, "%s was evicted", who);
-	else if (when(i, id, "stopping "))
-		add(text, "qdiskd was stopped on %s", who);
+	else if (event_time_ms(i, id, "node-evicted "))
+		add(text, "%s was evicted", node_name);
+	else if (event_time_ms(i, id, "stopping "))
+		add(text, "qdiskd was stopped on %s", node_name);
 	else if (corosync_first(i, id))
-		add(text, "%s lost its corosync", who);
-	else if (when(i, id, "quorum-lost "))
+		add(text, "%s lost its corosync", node_name);
+	else if (event_time_ms(i, id, "quorum-lost "))
 		add(text, "%s lost the quorum",
 		    names_with(i, "quorum-lost ", /* survivors_only */ true, list));
-	else if (when(i, id, DISK_LOST))
-		add(text, "%s could not use the quorum disk", who);
-	else if (when(i, id, "heuristic-down "))
-		add(text, "A heuristic failed on %s", who);
-	else if (when(i, id, "vote-lost "))
-		add(text, "%s gave no votes of the quorum disk", who);
-	else if (when(i, id, "disk-slow "))
-		add(text, "The quorum disk was slow for %s", who);
+	else if (event_time_ms(i, id, DISK_LOST))
+		add(text, "%s could not use the quorum disk", node_name);
+	else if (event_time_ms(i, id, "heuristic-down "))
+		add(text, "A heuristic failed on %s", node_name);
+	else if (event_time_ms(i, id, "vote-lost "))
+		add(text, "%s gave no votes of the quorum disk", node_name);
+	else if (event_time_ms(i, id, "disk-slow "))
+		add(text, "The quorum disk was slow for %s", node_name);
 	else
-		add(text, "%s was silent on the quorum disk", who);
+		add(text, "%s was silent on the quorum disk", node_name);
 }
 
 /* ---- The cause ---- */
 
-static void why_heuristic(const struct incident *i, uint32_t id, const char *who,
+static void explain_heuristic(const struct incident *i, uint32_t id, const char *node_name,
 			  char text[INCIDENT_TEXT_LEN])
 {
-	const struct story_event *e = incident_event(i, id, "heuristic-down ");
+	const struct timeline_event *e = incident_event(i, id, "heuristic-down ");
 	/* The offset comes from the disk, and must not lead past the end of the text. */
-	const char *command = e->is.text + strnlen(e->is.text, e->is.detail.command_offset);
+	const char *command = e->data.text + strnlen(e->data.text, e->data.detail.command_offset);
 	char at[TOOL_TIME_LEN];
 
-	add(text, "The heuristic \"%.*s\" failed on %s at %s.", e->is.detail.command_length,
-	    command, who, tool_time("%H:%M:%S", e->at_ms, at));
-	if (self_fenced_for(i, id, QD_FENCED_SCORE) ||
-	    has_vote_reason(incident_event(i, id, "vote-lost "), QD_WHY_SCORE))
-		add(text, " Another node was fitter, so %s gave way to it.", who);
+	add(text, "The heuristic \"%.*s\" failed on %s at %s.", e->data.detail.command_length,
+	    command, node_name, tool_time("%H:%M:%S", e->at_ms, at));
+	if (self_fenced_for(i, id, QD_SELF_FENCE_SCORE) ||
+	    has_vote_reason(incident_event(i, id, "vote-lost "), QD_REASON_SCORE))
+		add(text, " Another node was fitter, so %s gave way to it.", node_name);
 }
 
 /* Return true if each node in `lost` had failed, stopped or lost corosync by `then_ms`. */
@@ -246,7 +246,7 @@ static bool others_failed(const struct incident *i, qd_mask lost, uint64_t then_
 	for (; lost; lost &= lost - 1) {
 		uint32_t id = qd_lowest(lost);
 		uint64_t lost_ms = incident_lost_ms(i, id),
-			 own_ms = when(i, id, "stopping corosync-lost ");
+			 own_ms = event_time_ms(i, id, "stopping corosync-lost ");
 
 		if (!(lost_ms && lost_ms <= then_ms) && !(own_ms && own_ms <= then_ms))
 			return false;
@@ -255,14 +255,14 @@ static bool others_failed(const struct incident *i, qd_mask lost, uint64_t then_
 }
 
 /* Explain a membership change. Blame the network unless the departed nodes had already failed. */
-static void why_ring(const struct incident *i, uint32_t id, char text[INCIDENT_TEXT_LEN])
+static void explain_partition(const struct incident *i, uint32_t id, char text[INCIDENT_TEXT_LEN])
 {
-	char at[TOOL_TIME_LEN], one[STORY_NAMES_LEN], other[STORY_NAMES_LEN];
+	char at[TOOL_TIME_LEN], one[TIMELINE_NAMES_LEN], other[TIMELINE_NAMES_LEN];
 	qd_mask kept = 0, lost = 0;
-	uint64_t then_ms = ring_ms(i, id, &kept, &lost);
+	uint64_t then_ms = membership_loss_ms(i, id, &kept, &lost);
 
-	(void)story_names(i->story, kept | qd_bit(id), one);
-	(void)story_names(i->story, lost, other);
+	(void)timeline_node_names(i->timeline, kept | qd_bit(id), one);
+	(void)timeline_node_names(i->timeline, lost, other);
 	add(text, "Corosync's ring fell apart shortly before %s: %s on one side, %s on the other. ",
 	    tool_time("%H:%M:%S", then_ms, at), one, other);
 	if (others_failed(i, lost, then_ms))
@@ -276,15 +276,15 @@ static void why_ring(const struct incident *i, uint32_t id, char text[INCIDENT_T
 		    "to the quorum disk. Look at cables, switch ports and firewalls.");
 }
 
-static void why_silent(const struct incident *i, uint32_t id, const char *who,
+static void explain_node_loss(const struct incident *i, uint32_t id, const char *node_name,
 		       char text[INCIDENT_TEXT_LEN])
 {
 	char at[TOOL_TIME_LEN];
 
-	add(text, "%s gave its last sign of life %s %s, and had told of no trouble before. ", who,
+	add(text, "%s gave its last sign of life %s %s, and had told of no trouble before. ", node_name,
 	    incident_event(i, id, "node-dead ") ? "at" : "some time before",
 	    tool_time("%H:%M:%S", incident_lost_ms(i, id), at));
-	if (self_fenced_for(i, id, QD_FENCED_EVICTED))
+	if (self_fenced_for(i, id, QD_SELF_FENCE_EVICTED))
 		add(text, "Probably it had stood still, as a machine that is paused or hangs, "
 			  "because later it went on and found that it had been given up.");
 	else
@@ -297,16 +297,16 @@ static void why_silent(const struct incident *i, uint32_t id, const char *who,
  * Explain a node that was fenced in outage mode. Its last heartbeat and its event log reveal
  * nothing then, because the disk was unavailable. Return false if this case does not apply.
  */
-static bool why_without_disk(const struct incident *i, uint32_t id, const char *who, char text[INCIDENT_TEXT_LEN])
+static bool explain_outage_fencing(const struct incident *i, uint32_t id, const char *node_name, char text[INCIDENT_TEXT_LEN])
 {
 	char since[TOOL_TIME_LEN], left[TOOL_TIME_LEN];
-	uint64_t left_ms, since_ms = fenced_without_disk(i, id, &left_ms);
+	uint64_t left_ms, since_ms = fenced_in_outage_mode(i, id, &left_ms);
 
 	if (since_ms)
 		add(text, "The cluster had gone on without its quorum disk since %s, and corosync's ring lost %s shortly "
 			  "before %s. It died, or the network to it failed: without the disk these look alike. "
 			  "Look at the end of its log, `journalctl -b -1 -e`, and at cables and switch ports.",
-		    tool_time("%H:%M:%S", since_ms, since), who, tool_time("%H:%M:%S", left_ms, left));
+		    tool_time("%H:%M:%S", since_ms, since), node_name, tool_time("%H:%M:%S", left_ms, left));
 	return since_ms != 0;
 }
 
@@ -315,25 +315,25 @@ static bool why_without_disk(const struct incident *i, uint32_t id, const char *
  * produces the symptoms of later ones. A cause that is inferred rather than recorded is introduced
  * with "Probably", and comes with its evidence.
  */
-static void why(const struct incident *i, uint32_t id, const char *who,
+static void explain_cause(const struct incident *i, uint32_t id, const char *node_name,
 		char text[INCIDENT_TEXT_LEN])
 {
-	uint64_t back_ms, disk = disk_ms(i, id, &back_ms), stopped_ms = when(i, id, "stopping "),
-			  unseen_ms = when(i, id, "started "),
-			  corosync_ms = when(i, id, "corosync-lost "),
+	uint64_t back_ms, disk = disk_lost_ms(i, id, &back_ms), stopped_ms = event_time_ms(i, id, "stopping "),
+			  unseen_ms = event_time_ms(i, id, "started "),
+			  corosync_ms = event_time_ms(i, id, "corosync-lost "),
 			  lost_ms = incident_lost_ms(i, id);
-	const struct story_event *vote = incident_event(i, id, "vote-lost "),
-				 *itself = incident_event(i, id, "ended-itself ");
-	char list[STORY_NAMES_LEN], at[TOOL_TIME_LEN];
+	const struct timeline_event *vote = incident_event(i, id, "vote-lost "),
+				 *self_fence = incident_event(i, id, "ended-itself ");
+	char list[TIMELINE_NAMES_LEN], at[TOOL_TIME_LEN];
 	qd_mask kept, lost;
-	uint64_t ring = ring_ms(i, id, &kept, &lost);
+	uint64_t ring = membership_loss_ms(i, id, &kept, &lost);
 
-	if (before_loss(i, id, stopped_ms) && !when(i, id, "node-fenced ")) {
+	if (before_loss(i, id, stopped_ms) && !event_time_ms(i, id, "node-fenced ")) {
 		add(text,
 		    "Somebody stopped it at %s, cleanly: by hand, by an upgrade or by a shutdown.",
 		    tool_time("%H:%M:%S", stopped_ms, at));
-	} else if (before_loss(i, id, when(i, id, "heuristic-down "))) {
-		why_heuristic(i, id, who, text);
+	} else if (before_loss(i, id, event_time_ms(i, id, "heuristic-down "))) {
+		explain_heuristic(i, id, node_name, text);
 	} else if (unseen_ms) {
 		add(text,
 		    "Started again at %s: %s. No other node ran that could have seen the end. "
@@ -343,7 +343,7 @@ static void why(const struct incident *i, uint32_t id, const char *who,
 		    names_with(i, "started ", /* survivors_only */ false, list));
 	} else if (before_loss(i, id, disk) &&
 		   !(was_lost(i, id) && back_ms && back_ms <= lost_ms)) {
-		add(text, "The quorum disk did not answer %s from %s on", who,
+		add(text, "The quorum disk did not answer %s from %s on", node_name,
 		    tool_time("%H:%M:%S", disk, at));
 		if (back_ms)
 			add(text, ", for %s", span_text(disk, back_ms, at));
@@ -355,99 +355,99 @@ static void why(const struct incident *i, uint32_t id, const char *who,
 		    "-u corosync`.",
 		    tool_time("%H:%M:%S", corosync_ms, at));
 	} else if (before_loss(i, id, ring) && !(lost_ms && lost_ms <= ring)) {
-		why_ring(i, id, text);
-	} else if (itself && !self_fenced_for(i, id, QD_FENCED_EVICTED)) {
-		add(text, "It said: %s.", itself->is.text);
+		explain_partition(i, id, text);
+	} else if (self_fence && !self_fenced_for(i, id, QD_SELF_FENCE_EVICTED)) {
+		add(text, "It said: %s.", self_fence->data.text);
 	} else if (was_lost(i, id)) {
-		why_silent(i, id, who, text);
+		explain_node_loss(i, id, node_name, text);
 	} else if (vote_lost_to_partition(vote)) {
 		add(text,
 		    "Probably the network between the nodes lost messages for a moment, because %s "
 		    "found the master in another part of corosync's ring. Look at cables, switch "
 		    "ports and firewalls.",
-		    who);
+		    node_name);
 	} else if (vote) {
-		add(text, "It said: %s.", vote->is.text);
+		add(text, "It said: %s.", vote->data.text);
 	}
 }
 
 /* ---- The consequences ---- */
 
-static void then_others(const struct incident *i, char text[INCIDENT_TEXT_LEN])
+static void describe_other_nodes(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 {
 	const uint32_t victim = i->victim;
-	char list[STORY_NAMES_LEN], name[QD_NAME_LEN], span[32];
-	qd_mask went_on = 0, stopped = 0, ring, lost;
+	char list[TIMELINE_NAMES_LEN], name[QD_NAME_LEN], span[32];
+	qd_mask stayed_quorate = 0, stopped = 0, ring, lost;
 	uint32_t before;
 	uint64_t left_ms;
-	const struct story_event *master = incident_master(i, &before);
+	const struct timeline_event *master = incident_master(i, &before);
 
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++) {
-		(void)ring_ms(i, id, &ring, &lost);
-		if (id == victim || !ring || was_lost(i, id) || when(i, id, "stopping "))
+		(void)membership_loss_ms(i, id, &ring, &lost);
+		if (id == victim || !ring || was_lost(i, id) || event_time_ms(i, id, "stopping "))
 			continue;
-		if (when(i, id, "quorum-lost ") || began_without_quorum(i, id))
+		if (event_time_ms(i, id, "quorum-lost ") || began_without_quorum(i, id))
 			stopped |= qd_bit(id);
 		else
-			went_on |= qd_bit(id);
+			stayed_quorate |= qd_bit(id);
 	}
-	if (master && master->is.node != victim && before == victim && !fenced_without_disk(i, victim, &left_ms))
+	if (master && master->data.node != victim && before == victim && !fenced_in_outage_mode(i, victim, &left_ms))
 		add(text, " It was the master; %s took over after %s.",
-		    story_name(i->story, master->is.node, name),
+		    timeline_node_name(i->timeline, master->data.node, name),
 		    span_text(was_lost(i, victim) ? incident_lost_ms(i, victim) : i->from_ms,
 			      master->at_ms, span));
-	if (went_on)
-		add(text, " %s stayed quorate all the time.", story_names(i->story, went_on, list));
+	if (stayed_quorate)
+		add(text, " %s stayed quorate all the time.", timeline_node_names(i->timeline, stayed_quorate, list));
 	if (stopped &&
 	    (was_lost(i, victim) || corosync_first(i, victim))) /* otherwise the title reports it */
-		add(text, " %s lost the quorum.", story_names(i->story, stopped, list));
+		add(text, " %s lost the quorum.", timeline_node_names(i->timeline, stopped, list));
 }
 
-static void then_itself(const struct incident *i, uint32_t id, const char *who,
+static void describe_victim(const struct incident *i, uint32_t id, const char *node_name,
 			char text[INCIDENT_TEXT_LEN])
 {
-	uint64_t gone_ms = was_lost(i, id) ? incident_lost_ms(i, id) : when(i, id, "quorum-lost "),
-		 back_ms = 0, corosync_ms = when(i, id, "corosync-lost ");
+	uint64_t gone_ms = was_lost(i, id) ? incident_lost_ms(i, id) : event_time_ms(i, id, "quorum-lost "),
+		 back_ms = 0, corosync_ms = event_time_ms(i, id, "corosync-lost ");
 	char at[TOOL_TIME_LEN], span[32];
 	qd_mask ring, lost;
 
-	(void)ring_ms(i, id, &ring, &lost);
+	(void)membership_loss_ms(i, id, &ring, &lost);
 	/* The quorum state is unknown for any period in which the node could not record it. */
 	if (corosync_first(i, id))
 		add(text, " Whether %s was quorate while corosync did not answer is not known.",
-		    who);
-	else if (when(i, id, "stopping ") && !was_lost(i, id))
+		    node_name);
+	else if (event_time_ms(i, id, "stopping ") && !was_lost(i, id))
 		add(text, " Whether %s was quorate while qdiskd did not run there is not known.",
-		    who);
+		    node_name);
 	else if (!gone_ms && ring)
-		add(text, " %s itself stayed quorate, too.", who);
+		add(text, " %s itself stayed quorate, too.", node_name);
 	if (gone_ms == 0)
 		return;
 	if (corosync_ms && corosync_ms < gone_ms)
 		gone_ms = corosync_ms;
 	for (uint32_t k = i->first; k <= i->last; k++) {
-		if (i->story->event[k].is.writer == id &&
-		    strcmp(i->story->event[k].is.name, "quorum-back") == 0)
-			back_ms = i->story->event[k].at_ms;
+		if (i->timeline->event[k].data.writer == id &&
+		    strcmp(i->timeline->event[k].data.name, "quorum-back") == 0)
+			back_ms = i->timeline->event[k].at_ms;
 	}
 	if (back_ms > gone_ms)
-		add(text, " %s was quorate again at %s, %s later.", who,
+		add(text, " %s was quorate again at %s, %s later.", node_name,
 		    tool_time("%H:%M:%S", back_ms, at), span_text(gone_ms, back_ms, span));
 	else
-		add(text, " %s has not been quorate since.", who);
+		add(text, " %s has not been quorate since.", node_name);
 }
 
-void incident_tell(const struct incident *i, char text[INCIDENT_TEXT_LEN])
+void incident_explain(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 {
 	char name[QD_NAME_LEN];
-	const char *who = story_name(i->story, i->victim, name);
+	const char *node_name = timeline_node_name(i->timeline, i->victim, name);
 
 	text[0] = '\0';
 	if (i->victim == 0)
 		return;
-	if (!why_without_disk(i, i->victim, who, text))
-		why(i, i->victim, who, text);
+	if (!explain_outage_fencing(i, i->victim, node_name, text))
+		explain_cause(i, i->victim, node_name, text);
 	add(text, "\n");
-	then_others(i, text);
-	then_itself(i, i->victim, who, text);
+	describe_other_nodes(i, text);
+	describe_victim(i, i->victim, node_name, text);
 }

@@ -27,36 +27,36 @@ static void io_show(FILE *out, const char *what, bool done, uint32_t us)
 }
 
 /* Print one cycle. A newer daemon may have recorded values for which this program has no text. */
-static void record_show(FILE *out, const struct qd_box_record *r)
+static void record_show(FILE *out, const struct qd_history_record *r)
 {
-	io_show(out, "read", r->flags & QD_BOX_READ, r->read_us);
-	io_show(out, "write", r->flags & QD_BOX_WROTE, r->write_us);
+	io_show(out, "read", r->flags & QD_HISTORY_READ, r->read_us);
+	io_show(out, "write", r->flags & QD_HISTORY_WROTE, r->write_us);
 	(void)fprintf(out, "  %-12s score %u/%u  master %u  up ",
 		      qd_state_text((enum qd_node_state)r->state), r->score, r->score_max,
 		      r->master);
 	nodes_show(out, r->up);
-	if (r->flags & QD_BOX_CONNECTED) {
+	if (r->flags & QD_HISTORY_CONNECTED) {
 		(void)fprintf(out, "  ring %u.%x ", r->ring_node, r->ring_seq);
 		nodes_show(out, r->members);
-		(void)fprintf(out, "%s%s", r->flags & QD_BOX_QUORATE ? " quorate" : " NOT QUORATE",
-			      r->flags & QD_BOX_SYNC ? ", synchronising" : "");
+		(void)fprintf(out, "%s%s", r->flags & QD_HISTORY_QUORATE ? " quorate" : " NOT QUORATE",
+			      r->flags & QD_HISTORY_SYNC ? ", synchronising" : "");
 	} else {
 		(void)fputs("  NO COROSYNC", out);
 	}
 	(void)fprintf(out, "  vote %s: %s", qd_vote_text((enum qd_vote)r->vote),
-		      qd_why_text((enum qd_why)r->why));
-	if (r->flags & QD_BOX_BIDS)
+		      qd_vote_reason_text((enum qd_vote_reason)r->reason));
+	if (r->flags & QD_HISTORY_BIDS)
 		(void)fputs("  bids", out);
 	if (r->ack_to)
 		(void)fprintf(out, "  acknowledges node %u", r->ack_to);
-	if (r->silence_ms >= 1000)
-		(void)fprintf(out, "  SILENT for %.1f s", r->silence_ms / 1e3);
+	if (r->heartbeat_age_ms >= 1000)
+		(void)fprintf(out, "  SILENT for %.1f s", r->heartbeat_age_ms / 1e3);
 	if (r->ticks_late)
 		(void)fprintf(out, "  STOOD STILL for %u ticks", r->ticks_late);
 }
 
 /* Print a list of cycles under the heading `what`, with times relative to the last cycle. */
-static void records_show(FILE *out, const char *what, const struct qd_box_record *list,
+static void records_show(FILE *out, const char *what, const struct qd_history_record *list,
 			 uint32_t count)
 {
 	char text[TOOL_TIME_LEN];
@@ -68,14 +68,14 @@ static void records_show(FILE *out, const char *what, const struct qd_box_record
 			      -(double)(list[count - 1].now_ms - list[i].now_ms) / 1000);
 		record_show(out, &list[i]);
 		(void)fputc('\n', out);
-		if (list[i].end)
+		if (list[i].self_fence)
 			(void)fprintf(out, "  ENDED ITSELF: %s\n",
-				      qd_self_fence_text((enum qd_self_fence)(list[i].end - 1)));
+				      qd_self_fence_text((enum qd_self_fence)(list[i].self_fence - 1)));
 	}
 }
 
-static void spread_show(FILE *out, const char *what, const struct qd_spread *last,
-			const struct qd_spread *ever)
+static void percentiles_show(FILE *out, const char *what, const struct qd_percentiles *last,
+			const struct qd_percentiles *ever)
 {
 	if (last->max_us)
 		(void)fprintf(out,
@@ -101,34 +101,34 @@ static void block_show(FILE *out, const struct qd_block *b, const uint8_t *slot)
 		      b->ext.flags & QD_EXT_LEAVING ? ", left by a clean stop" : "");
 	if (!b->has_ext)
 		return;
-	spread_show(out, "reads", &l.read, &l.read_ever);
-	spread_show(out, "writes", &l.write, &l.write_ever);
+	percentiles_show(out, "reads", &l.read, &l.read_ever);
+	percentiles_show(out, "writes", &l.write, &l.write_ever);
 }
 
 int tool_cycles_show(uint32_t node_id, const uint8_t *slot, size_t size, FILE *out)
 {
-	static struct qd_box box; /* large */
-	uint32_t version = size < QD_SLOT_BYTES ? 0 : qd_box_version(slot + QD_BOX_OFFSET);
+	static struct qd_history history; /* large */
+	uint32_t version = size < QD_SLOT_BYTES ? 0 : qd_history_version(slot + QD_HISTORY_OFFSET);
 	struct qd_block block;
 	char text[TOOL_TIME_LEN];
 
-	if (qd_block_decode(slot, size, node_id, &block) == QD_FINE)
+	if (qd_block_decode(slot, size, node_id, &block) == QD_CORRUPT_NONE)
 		block_show(out, &block, slot);
 	else
 		(void)fprintf(out, "node %u: its block cannot be read\n", node_id);
-	if (version && version != QD_BOX_VERSION) {
+	if (version && version != QD_HISTORY_VERSION) {
 		(void)fprintf(
 			out,
 			"its cycles are recorded in version %u, this program reads version %u\n",
-			version, QD_BOX_VERSION);
+			version, QD_HISTORY_VERSION);
 		return TOOL_NO;
 	}
-	if (!version || !qd_box_read(slot + QD_BOX_OFFSET, node_id, &box)) {
+	if (!version || !qd_history_read(slot + QD_HISTORY_OFFSET, node_id, &history)) {
 		(void)fputs("no cycle is recorded here\n", out);
 		return TOOL_NO;
 	}
-	records_show(out, "the daemon before", box.earlier, box.earlier_count);
-	(void)fprintf(out, "the daemon started %s\n", date_of(box.head.start_s, text));
-	records_show(out, "its last cycles", box.recent, box.recent_count);
+	records_show(out, "the daemon before", history.earlier, history.earlier_count);
+	(void)fprintf(out, "the daemon started %s\n", date_of(history.head.start_s, text));
+	records_show(out, "its last cycles", history.recent, history.recent_count);
 	return TOOL_OK;
 }

@@ -1,6 +1,6 @@
 /* Displays the cycle history in a node's slot, for `qdisk-tool why NODE --verbose`. */
-#ifndef QD_TOOL_CYCLES_H
-#define QD_TOOL_CYCLES_H
+#ifndef QD_INCIDENT_HISTORY_H
+#define QD_INCIDENT_HISTORY_H
 
 #include <stdio.h>
 

@@ -2,8 +2,8 @@
  * Groups the events of a timeline into incidents, and explains each incident in prose.
  * These functions perform no I/O.
  */
-#ifndef QD_TOOL_INCIDENT_H
-#define QD_TOOL_INCIDENT_H
+#ifndef QD_INCIDENT_INCIDENT_H
+#define QD_INCIDENT_INCIDENT_H
 
 #include "timeline.h"
 
@@ -13,7 +13,7 @@
 
 /** A run of consecutive events that starts with a failure. It points into its timeline. */
 struct incident {
-	const struct story *story;
+	const struct timeline *timeline;
 	uint32_t first, last; /* indexes of the first and last event in the timeline, inclusive */
 	/* In milliseconds since the epoch. from_ms precedes the first event if a lost node's last
 	 * heartbeat was earlier. */
@@ -29,7 +29,7 @@ struct incident {
  *                  incidents, the newest are kept.
  * @return the number of entries filled
  */
-uint32_t incidents_find(const struct story *story, uint64_t from_ms, struct incident *ret);
+uint32_t incidents_find(const struct timeline *timeline, uint64_t from_ms, struct incident *ret);
 
 /**
  * Find the incident's first event that concerns a node and has one of the given names.
@@ -38,7 +38,7 @@ uint32_t incidents_find(const struct story *story, uint64_t from_ms, struct inci
  * @param names  event names, each followed by a space, such as "disk-hangs disk-lost "
  * @return the event, or NULL
  */
-const struct story_event *incident_event(const struct incident *i, uint32_t node,
+const struct timeline_event *incident_event(const struct incident *i, uint32_t node,
 					 const char *names);
 
 /**
@@ -54,10 +54,10 @@ uint64_t incident_lost_ms(const struct incident *i, uint32_t node);
  * @param[out] ret_before  ID of the previous master; 0 if unknown
  * @return the event that names the new master, or NULL if the master did not change
  */
-const struct story_event *incident_master(const struct incident *i, uint32_t *ret_before);
+const struct timeline_event *incident_master(const struct incident *i, uint32_t *ret_before);
 
 /** Rank the incident's effect on a node, from 0 (not affected) to 8 (fenced). */
-unsigned incident_harm(const struct incident *i, uint32_t node);
+unsigned incident_severity(const struct incident *i, uint32_t node);
 
 /** Write a one-line summary without markup, such as "n2 was fenced by n1". */
 void incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN]);
@@ -67,6 +67,6 @@ void incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN]);
  * and the whole text is empty if the incident has no victim. The only markup is `backquotes`
  * around commands.
  */
-void incident_tell(const struct incident *i, char text[INCIDENT_TEXT_LEN]);
+void incident_explain(const struct incident *i, char text[INCIDENT_TEXT_LEN]);
 
 #endif

@@ -2,8 +2,8 @@
  * Tracks the state of each node along a timeline. The chart in the HTML report and the text
  * summary both use this module, so that they agree. It performs no I/O.
  */
-#ifndef QD_TOOL_CONDITION_H
-#define QD_TOOL_CONDITION_H
+#ifndef QD_INCIDENT_NODE_STATE_H
+#define QD_INCIDENT_NODE_STATE_H
 
 #include "timeline.h"
 
@@ -11,16 +11,16 @@
 enum condition {
 	/* At most one of the first five applies. If none does, the node's state is unknown. */
 	IS_QUORATE,
-	IS_BLOCKED, /* running, but not quorate */
-	IS_SILENT, /* declared dead or evicted, or its heartbeats have stopped */
+	IS_INQUORATE, /* running, but not quorate */
+	IS_UNRESPONSIVE, /* declared dead or evicted, or its heartbeats have stopped */
 	IS_OFF, /* fenced or self-fenced, or qdiskd was stopped */
-	IS_MUTE, /* corosync does not respond, so the quorum state is unknown */
+	LACKS_COROSYNC, /* corosync does not respond, so the quorum state is unknown */
 	/* Any of the following can apply in addition. */
 	IS_MASTER,
 	FAILS_HEURISTIC,
 	LACKS_DISK,
 	HAS_SLOW_DISK,
-	GIVES_NO_VOTE,
+	WITHHOLDS_VOTE,
 	IS_NOT_FENCED, /* an attempt to fence the node has failed */
 	CONDITIONS
 };
@@ -38,9 +38,9 @@ static inline bool condition_is(const struct conditions *c, enum condition which
 }
 
 /** Update the state of `node` with the next event of the timeline, whichever node recorded it. */
-void conditions_take(struct conditions *c, uint32_t node, const struct story_event *event);
+void conditions_apply(struct conditions *c, uint32_t node, const struct timeline_event *event);
 
-/** The size of the buffer for summary_tell(). */
+/** The size of the buffer for summary_format(). */
 #define SUMMARY_LEN 4096u
 
 /**
@@ -51,6 +51,6 @@ void conditions_take(struct conditions *c, uint32_t node, const struct story_eve
  * @param again   an incident was reported, so describe a healthy cluster as recovered
  * @return true if all nodes are healthy and the newest heartbeat, if any, is at most a minute old
  */
-bool summary_tell(const struct story *story, uint64_t now_ms, bool again, char text[SUMMARY_LEN]);
+bool summary_format(const struct timeline *timeline, uint64_t now_ms, bool again, char text[SUMMARY_LEN]);
 
 #endif

@@ -41,9 +41,9 @@ static void lines_show(FILE *out, char *text, const char *class)
 static void summary_show(FILE *out, const struct report *r, bool again)
 {
 	char text[SUMMARY_LEN];
-	bool well = summary_tell(r->story, r->now_ms, again, text);
+	bool healthy = summary_format(r->timeline, r->now_ms, again, text);
 
-	tool_html(out, "<div class=\"now%s\">\n", well ? "" : " ill");
+	tool_html(out, "<div class=\"now%s\">\n", healthy ? "" : " ill");
 	lines_show(out, text, "");
 	(void)fputs("</div>\n", out);
 }
@@ -52,9 +52,9 @@ static void summary_show(FILE *out, const struct report *r, bool again)
  * Return the start of the period covered: the requested start or the first event, whichever is
  * later.
  */
-static uint64_t known_ms(const struct report *r)
+static uint64_t period_start_ms(const struct report *r)
 {
-	const uint64_t first_ms = r->story->count ? r->story->event[0].at_ms : r->now_ms;
+	const uint64_t first_ms = r->timeline->count ? r->timeline->event[0].at_ms : r->now_ms;
 
 	return first_ms > r->since_ms ? first_ms : r->since_ms;
 }
@@ -69,9 +69,9 @@ static void incident_show(FILE *out, const struct report *r, const struct incide
 	tool_html(out, "<p class=\"when\">%s</p>\n", tool_time(DATE, i->from_ms, at));
 	if (first)
 		summary_show(out, r, /* again */ true);
-	incident_tell(i, text);
+	incident_explain(i, text);
 	lines_show(out, text, first ? " class=\"lead\"" : "");
-	picture_lanes(out, i->story, i->from_ms - edge_ms, i->to_ms + edge_ms);
+	picture_lanes(out, i->timeline, i->from_ms - edge_ms, i->to_ms + edge_ms);
 	(void)fputs(first ? "" : "</section>\n", out);
 }
 
@@ -80,8 +80,8 @@ static void table_show(FILE *out, const struct report *r)
 	char text[TOOL_TIME_LEN], day[TOOL_TIME_LEN] = "";
 
 	(void)fputs("<section>\n<h2>All events</h2>\n<table>\n<tbody>\n", out);
-	for (uint32_t i = 0; i < r->story->count; i++) {
-		const struct story_event *e = &r->story->event[i];
+	for (uint32_t i = 0; i < r->timeline->count; i++) {
+		const struct timeline_event *e = &r->timeline->event[i];
 
 		if (e->at_ms < r->since_ms)
 			continue;
@@ -90,14 +90,14 @@ static void table_show(FILE *out, const struct report *r)
 			tool_html(out, "<tr><th colspan=\"3\">%s</th></tr>\n", day);
 		}
 		tool_html(out, "<tr class=\"%s\"><td><time>%s.%u</time></td>",
-			  e->is.level <= 3   ? "bad"
-			  : e->is.level == 4 ? "warn"
+			  e->data.level <= 3   ? "bad"
+			  : e->data.level == 4 ? "warn"
 					     : "",
 			  tool_time("%H:%M:%S", e->at_ms, text), (unsigned)(e->at_ms % 1000 / 100));
-		tool_html(out, "<td>%s</td><td>%s", story_name(r->story, e->is.writer, text),
-			  e->is.text);
-		if (e->is.lost)
-			tool_html(out, " (%u events before it are missing)", e->is.lost);
+		tool_html(out, "<td>%s</td><td>%s", timeline_node_name(r->timeline, e->data.writer, text),
+			  e->data.text);
+		if (e->data.lost)
+			tool_html(out, " (%u events before it are missing)", e->data.lost);
 		(void)fputs("</td></tr>\n", out);
 	}
 	(void)fputs("</tbody>\n</table>\n</section>\n", out);
@@ -125,13 +125,13 @@ static void cycles_show(FILE *out, const struct report *r)
 
 	for (uint32_t id = 1; id <= r->area->slots; id++) {
 		FILE *lines =
-			story_tells_of(r->story, id) ? fmemopen(NULL, CYCLES_BYTES, "w+") : NULL;
+			timeline_mentions_node(r->timeline, id) ? fmemopen(NULL, CYCLES_BYTES, "w+") : NULL;
 
 		if (!lines)
 			continue;
 		(void)tool_cycles_show(id, tool_area_slot(r->area, id), QD_SLOT_BYTES, lines);
 		rewind(lines); /* truncation is harmless */
-		log_show(out, "The last cycles", story_name(r->story, id, name), lines);
+		log_show(out, "The last cycles", timeline_node_name(r->timeline, id, name), lines);
 		(void)fclose(lines);
 	}
 }
@@ -143,7 +143,7 @@ static void foot_show(FILE *out, const struct report *r)
 
 	(void)fputs("<footer>\n", out);
 	if (lacks) {
-		story_lacks(r->story, r->area, "", lacks);
+		timeline_print_limitations(r->timeline, r->area, "", lacks);
 		(void)fclose(lacks); /* truncation is harmless */
 		lines_show(out, text, "");
 	}
@@ -156,13 +156,13 @@ static void foot_show(FILE *out, const struct report *r)
 /*
  * Return the most severe incident, and among equally severe ones the newest. NULL if there is none.
  */
-static const struct incident *main_of(const struct incident *list, uint32_t count)
+static const struct incident *worst_incident(const struct incident *list, uint32_t count)
 {
 	const struct incident *worst = NULL;
 	unsigned most = 0;
 
 	for (uint32_t i = 0; i < count; i++) {
-		unsigned harm = incident_harm(&list[i], list[i].victim);
+		unsigned harm = incident_severity(&list[i], list[i].victim);
 
 		worst = harm >= most ? &list[i] : worst;
 		most = harm >= most ? harm : most;
@@ -173,8 +173,8 @@ static const struct incident *main_of(const struct incident *list, uint32_t coun
 void report_write(const struct report *r, FILE *out)
 {
 	static struct incident list[INCIDENTS_MAX]; /* large */
-	uint32_t count = incidents_find(r->story, r->since_ms, list);
-	const struct incident *main = main_of(list, count);
+	uint32_t count = incidents_find(r->timeline, r->since_ms, list);
+	const struct incident *main = worst_incident(list, count);
 	char title[INCIDENT_TEXT_LEN] = "Nothing went wrong", at[TOOL_TIME_LEN];
 
 	if (main)
@@ -191,13 +191,13 @@ void report_write(const struct report *r, FILE *out)
 		incident_show(out, r, main, /* first */ true);
 	} else {
 		tool_html(out, "<h1>%s</h1>\n<p class=\"when\">since %s</p>\n", title,
-			  tool_time(DATE, known_ms(r), at));
-		if (r->story->count) {
+			  tool_time(DATE, period_start_ms(r), at));
+		if (r->timeline->count) {
 			summary_show(out, r, /* again */ false);
-			picture_lanes(out, r->story, known_ms(r), r->now_ms);
+			picture_lanes(out, r->timeline, period_start_ms(r), r->now_ms);
 		}
 	}
-	if (r->story->count)
+	if (r->timeline->count)
 		picture_legend(out);
 	for (uint32_t i = 0; i < count; i++) {
 		if (&list[i] != main)
@@ -226,12 +226,12 @@ static FILE *journal_open(uint64_t since_s)
 	return popen(command, "re"); // NOLINT: the command contains no external input
 }
 
-void report_make(const struct tool_area *area, const struct story *story, uint64_t since_s,
+void report_make(const struct tool_area *area, const struct timeline *timeline, uint64_t since_s,
 		 uint64_t now_s)
 {
 	char host[QD_HOST_LEN] = "";
 	struct report r = { .area = area,
-			    .story = story,
+			    .timeline = timeline,
 			    .since_ms = since_s * 1000,
 			    .now_ms = now_s * 1000,
 			    .host = host,

@@ -1,6 +1,6 @@
 /* The style sheet of `qdisk-tool why --html`, with variants for dark mode, phones and printing. */
-#ifndef QD_TOOL_REPORT_STYLE_H
-#define QD_TOOL_REPORT_STYLE_H
+#ifndef QD_INCIDENT_REPORT_STYLE_H
+#define QD_INCIDENT_REPORT_STYLE_H
 
 /** The CSS text. The one-letter classes are used by the charts in chart.c. */
 /* clang-format off */

@@ -14,20 +14,20 @@
 #define PER_SLOT 8u /* upper limit of the events derived from one slot */
 #define SAME_MS	 5000u /* matching events this close in time are duplicates */
 
-static struct qd_diary_event *event_add(struct story *s)
+static struct qd_eventlog_event *event_add(struct timeline *s)
 {
-	return &s->event[s->count++].is;
+	return &s->event[s->count++].data;
 }
 
 /* ---- Events from the event logs ---- */
 
-static void diary_take(struct story *s, const struct qd_label *label, const uint8_t *bytes,
+static void add_logged_events(struct timeline *s, const struct qd_label *label, const uint8_t *bytes,
 		       uint32_t id)
 {
-	struct story_node *n = &s->node[id - 1];
+	struct timeline_node *n = &s->node[id - 1];
 
-	for (uint32_t i = 0; i < QD_DIARY_EVENTS; i++) {
-		struct qd_diary_event e;
+	for (uint32_t i = 0; i < QD_EVENTLOG_EVENTS; i++) {
+		struct qd_eventlog_event e;
 		enum qd_event_result found =
 			qd_event_decode(bytes + (size_t)i * QD_EVENT_BYTES, label->uuid, id, &e);
 
@@ -45,10 +45,10 @@ static void diary_take(struct story *s, const struct qd_label *label, const uint
  */
 
 /* Return true if the timeline already contains this event. */
-static bool told(const struct story *s, const struct qd_diary_event *e)
+static bool is_duplicate(const struct timeline *s, const struct qd_eventlog_event *e)
 {
 	for (uint32_t i = 0; i < s->count; i++) {
-		const struct qd_diary_event *o = &s->event[i].is;
+		const struct qd_eventlog_event *o = &s->event[i].data;
 
 		if (o->writer == e->writer && o->node == e->node && strcmp(o->name, e->name) == 0 &&
 		    o->wall_ms + SAME_MS > e->wall_ms && e->wall_ms + SAME_MS > o->wall_ms)
@@ -58,10 +58,10 @@ static bool told(const struct story *s, const struct qd_diary_event *e)
 }
 
 /* Add an event derived from a slot, unless it is a duplicate or lacks a valid node ID or time. */
-static void slot_tells(struct story *s, uint32_t writer, uint32_t node, uint64_t wall_s,
+static void add_slot_event(struct timeline *s, uint32_t writer, uint32_t node, uint64_t wall_s,
 		       const char *name, const char *text, uint8_t reason)
 {
-	struct qd_diary_event e = { .writer = (uint8_t)writer,
+	struct qd_eventlog_event e = { .writer = (uint8_t)writer,
 				    .node = (uint8_t)node,
 				    .level = 5,
 				    .detail.reason = reason,
@@ -69,69 +69,69 @@ static void slot_tells(struct story *s, uint32_t writer, uint32_t node, uint64_t
 
 	(void)snprintf(e.name, sizeof(e.name), "%s", name);
 	(void)snprintf(e.text, sizeof(e.text), "%s", text);
-	if (qd_bit(writer) && qd_bit(node) && wall_s && !told(s, &e))
+	if (qd_bit(writer) && qd_bit(node) && wall_s && !is_duplicate(s, &e))
 		*event_add(s) = e;
 }
 
 /* Add a self-fence event if this part of the cycle history ends with one. */
-static void box_end(struct story *s, uint32_t id, const struct qd_box_record *list, uint32_t count)
+static void add_self_fence_event(struct timeline *s, uint32_t id, const struct qd_history_record *list, uint32_t count)
 {
-	const struct qd_box_record *last = count ? &list[count - 1] : NULL;
+	const struct qd_history_record *last = count ? &list[count - 1] : NULL;
 
-	if (last && last->end)
-		slot_tells(s, id, id, last->wall_s, "ended-itself",
-			   qd_self_fence_text((enum qd_self_fence)(last->end - 1)),
-			   QD_EVENT_REASON(last->end - 1));
+	if (last && last->self_fence)
+		add_slot_event(s, id, id, last->wall_s, "ended-itself",
+			   qd_self_fence_text((enum qd_self_fence)(last->self_fence - 1)),
+			   QD_EVENT_REASON(last->self_fence - 1));
 }
 
 /* Return true if the last cycle withdrew the vote for a reason other than master_wins. */
-static bool vote_low(const struct qd_box *box)
+static bool vote_is_withdrawn(const struct qd_history *history)
 {
-	const struct qd_box_record *last =
-		box->recent_count ? &box->recent[box->recent_count - 1] : NULL;
+	const struct qd_history_record *last =
+		history->recent_count ? &history->recent[history->recent_count - 1] : NULL;
 
-	return last && last->vote == QD_VOTE_CASTS_0 && last->why != QD_WHY_MASTER_WINS;
+	return last && last->vote == QD_VOTE_WITHDRAWN && last->reason != QD_REASON_MASTER_WINS;
 }
 
-static void slot_take(struct story *s, const uint8_t *slot, uint32_t id)
+static void read_slot(struct timeline *s, const uint8_t *slot, uint32_t id)
 {
-	static struct qd_box box; /* large */
+	static struct qd_history history; /* large */
 	struct qd_block b;
 	bool fenced;
 
-	if (qd_block_decode(slot, QD_SLOT_BYTES, id, &b) != QD_FINE)
+	if (qd_block_decode(slot, QD_SLOT_BYTES, id, &b) != QD_CORRUPT_NONE)
 		return;
 	(void)snprintf(s->node[id - 1].name, sizeof(s->node[id - 1].name), "%s", b.ext.node_name);
 	if (b.writer_id == id) {
-		s->node[id - 1].beat_ms = b.wall_s * 1000;
+		s->node[id - 1].last_heartbeat_ms = b.wall_s * 1000;
 		s->node[id - 1].score_low = b.score < b.score_max;
 	}
 	fenced = b.ext.fence_result == QD_FENCE_SUCCESS;
 	if (b.state == QD_STATE_EVICTED)
-		slot_tells(s, b.writer_id, id, b.wall_s, "node-evicted", "this node was evicted", 0);
+		add_slot_event(s, b.writer_id, id, b.wall_s, "node-evicted", "this node was evicted", 0);
 	else if (b.ext.fence_victim)
-		slot_tells(s, id, b.ext.fence_victim, b.ext.fence_wall_s,
+		add_slot_event(s, id, b.ext.fence_victim, b.ext.fence_wall_s,
 			   fenced ? "node-fenced" : "fencing-failed",
 			   fenced ? "it was fenced with success" : "it could not be fenced", 0);
 	if (b.ext.flags & QD_EXT_LEAVING)
-		slot_tells(s, id, id, b.wall_s, "stopping", "it has left by a clean stop", 0);
-	if (!qd_box_read(slot + QD_BOX_OFFSET, id, &box))
+		add_slot_event(s, id, id, b.wall_s, "stopping", "it has left by a clean stop", 0);
+	if (!qd_history_read(slot + QD_HISTORY_OFFSET, id, &history))
 		return;
-	s->node[id - 1].vote_low = vote_low(&box);
-	slot_tells(s, id, id, box.head.start_s, "started", "qdiskd has started", 0);
-	box_end(s, id, box.earlier, box.earlier_count);
-	box_end(s, id, box.recent, box.recent_count);
+	s->node[id - 1].vote_withdrawn = vote_is_withdrawn(&history);
+	add_slot_event(s, id, id, history.head.start_s, "started", "qdiskd has started", 0);
+	add_self_fence_event(s, id, history.earlier, history.earlier_count);
+	add_self_fence_event(s, id, history.recent, history.recent_count);
 }
 
 /* ---- Clocks ---- */
 
 /* Return the node's newest event that contains a clock comparison, or NULL. */
-static const struct qd_diary_event *compared_last(const struct story *s, uint32_t writer)
+static const struct qd_eventlog_event *last_clock_comparison(const struct timeline *s, uint32_t writer)
 {
-	const struct qd_diary_event *last = NULL;
+	const struct qd_eventlog_event *last = NULL;
 
 	for (uint32_t i = 0; i < s->count; i++) {
-		const struct qd_diary_event *e = &s->event[i].is;
+		const struct qd_eventlog_event *e = &s->event[i].data;
 
 		if (e->writer == writer && e->clock_node && (!last || e->number > last->number))
 			last = e;
@@ -143,30 +143,30 @@ static const struct qd_diary_event *compared_last(const struct story *s, uint32_
  * Compute each node's offset from the reference clock. An event compares only two clocks, so
  * follow the comparisons from node to node until no further offset can be derived.
  */
-static void clocks_compare(struct story *s)
+static void clocks_compare(struct timeline *s)
 {
-	const struct qd_diary_event *last[QD_NODE_MAX];
+	const struct qd_eventlog_event *last[QD_NODE_MAX];
 	bool more = s->clock_node != 0;
 
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++)
-		last[id - 1] = compared_last(s, id);
+		last[id - 1] = last_clock_comparison(s, id);
 	if (more)
 		s->node[s->clock_node - 1].clock_known = true;
 	while (more) {
 		more = false;
 		for (uint32_t i = 0; i < QD_NODE_MAX; i++) {
-			struct story_node *mine = &s->node[i];
-			struct story_node *other =
-				last[i] ? &s->node[last[i]->clock_node - 1] : mine;
+			struct timeline_node *writer_node = &s->node[i];
+			struct timeline_node *other =
+				last[i] ? &s->node[last[i]->clock_node - 1] : writer_node;
 
-			if (mine->clock_known == other->clock_known)
+			if (writer_node->clock_known == other->clock_known)
 				continue;
 			more = true;
 			if (other->clock_known)
-				mine->ahead_s = other->ahead_s + last[i]->ahead_s;
+				writer_node->ahead_s = other->ahead_s + last[i]->ahead_s;
 			else
-				other->ahead_s = mine->ahead_s - last[i]->ahead_s;
-			mine->clock_known = other->clock_known = true;
+				other->ahead_s = writer_node->ahead_s - last[i]->ahead_s;
+			writer_node->clock_known = other->clock_known = true;
 		}
 	}
 }
@@ -176,15 +176,15 @@ static void clocks_compare(struct story *s)
  * writer's next event that has one, otherwise its closest earlier one, otherwise NULL. One offset
  * per node is not enough, because a clock can be set at any time, most often soon after a boot.
  */
-static const struct qd_diary_event *compared_next(const struct story *s, const struct qd_diary_event *e)
+static const struct qd_eventlog_event *clock_comparison_for(const struct timeline *s, const struct qd_eventlog_event *e)
 {
-	const struct qd_diary_event *next = NULL;
+	const struct qd_eventlog_event *next = NULL;
 	uint32_t least = UINT32_MAX;
 
 	if (e->clock_node)
 		return e;
 	for (uint32_t i = 0; e->number && i < s->count; i++) {
-		const struct qd_diary_event *o = &s->event[i].is;
+		const struct qd_eventlog_event *o = &s->event[i].data;
 		uint32_t apart = o->number > e->number ? o->number - e->number : INT32_MAX + e->number - o->number;
 
 		if (o->writer == e->writer && o->clock_node && apart < least) {
@@ -196,9 +196,9 @@ static const struct qd_diary_event *compared_next(const struct story *s, const s
 }
 
 /* Convert an event's time to the reference clock. */
-static uint64_t time_of(const struct story *s, const struct qd_diary_event *e)
+static uint64_t time_of(const struct timeline *s, const struct qd_eventlog_event *e)
 {
-	const struct qd_diary_event *by = compared_next(s, e);
+	const struct qd_eventlog_event *by = clock_comparison_for(s, e);
 	int64_t ahead_s = s->node[e->writer - 1].ahead_s;
 
 	if (e->writer == s->clock_node)
@@ -210,44 +210,44 @@ static uint64_t time_of(const struct story *s, const struct qd_diary_event *e)
 
 static int by_time(const void *one, const void *other)
 {
-	const struct story_event *a = one, *b = other;
+	const struct timeline_event *a = one, *b = other;
 
 	if (a->at_ms != b->at_ms)
 		return a->at_ms < b->at_ms ? -1 : 1;
-	if (a->is.writer != b->is.writer)
-		return a->is.writer < b->is.writer ? -1 : 1;
-	return a->is.number < b->is.number ? -1 : a->is.number > b->is.number;
+	if (a->data.writer != b->data.writer)
+		return a->data.writer < b->data.writer ? -1 : 1;
+	return a->data.number < b->data.number ? -1 : a->data.number > b->data.number;
 }
 
 /* ---- Building and querying the timeline ---- */
 
-int story_make(const struct tool_area *area, const uint8_t *diary, uint32_t nodes, uint32_t me,
-	       struct story *ret)
+int timeline_build(const struct tool_area *area, const uint8_t *eventlog, uint32_t nodes, uint32_t local_id,
+	       struct timeline *ret)
 {
-	struct story *s = ret;
+	struct timeline *s = ret;
 
-	*s = (struct story){ .count = 0 };
-	s->event = calloc(1 + (size_t)area->slots * PER_SLOT + (size_t)nodes * QD_DIARY_EVENTS,
+	*s = (struct timeline){ .count = 0 };
+	s->event = calloc(1 + (size_t)area->slots * PER_SLOT + (size_t)nodes * QD_EVENTLOG_EVENTS,
 			  sizeof(*s->event));
 	if (!s->event)
 		return -ENOMEM;
-	for (uint32_t id = 1; id <= nodes && diary; id++)
-		diary_take(s, &area->label, diary + (size_t)(id - 1) * QD_DIARY_BYTES, id);
+	for (uint32_t id = 1; id <= nodes && eventlog; id++)
+		add_logged_events(s, &area->label, eventlog + (size_t)(id - 1) * QD_EVENTLOG_BYTES, id);
 	for (uint32_t id = 1; id <= area->slots; id++)
-		slot_take(s, tool_area_slot(area, id), id);
+		read_slot(s, tool_area_slot(area, id), id);
 	for (uint32_t i = 0; i < s->count; i++) {
-		uint32_t writer = s->event[i].is.writer;
+		uint32_t writer = s->event[i].data.writer;
 
-		if (writer == me || s->clock_node == 0 ||
-		    (s->clock_node != me && writer < s->clock_node))
+		if (writer == local_id || s->clock_node == 0 ||
+		    (s->clock_node != local_id && writer < s->clock_node))
 			s->clock_node = writer;
 	}
 	clocks_compare(s);
 	for (uint32_t i = 0; i < s->count; i++)
-		s->event[i].at_ms = time_of(s, &s->event[i].is);
+		s->event[i].at_ms = time_of(s, &s->event[i].data);
 	for (uint32_t i = 0; i < QD_NODE_MAX; i++) {
-		if (s->node[i].beat_ms)
-			s->node[i].beat_ms -= (uint64_t)(s->node[i].ahead_s * 1000);
+		if (s->node[i].last_heartbeat_ms)
+			s->node[i].last_heartbeat_ms -= (uint64_t)(s->node[i].ahead_s * 1000);
 	}
 	qsort(s->event, s->count, sizeof(*s->event), by_time);
 	return 0;
@@ -260,77 +260,77 @@ static uint32_t nodes_of(const struct tool_area *area)
 	struct qd_block b;
 
 	for (uint32_t id = 1; id <= area->slots; id++) {
-		if (qd_block_decode(tool_area_slot(area, id), QD_SLOT_BYTES, id, &b) != QD_FINE ||
+		if (qd_block_decode(tool_area_slot(area, id), QD_SLOT_BYTES, id, &b) != QD_CORRUPT_NONE ||
 		    b.has_ext || b.state != QD_STATE_NONE)
 			last = id;
 	}
 	return last;
 }
 
-int story_read(const struct tool_area *area, uint32_t me, struct story *ret)
+int timeline_read(const struct tool_area *area, uint32_t local_id, struct timeline *ret)
 {
-	uint32_t nodes = qd_diary_fits(area->size, &area->label) ? nodes_of(area) : 0;
-	uint8_t *diary = nodes ? malloc((size_t)nodes * QD_DIARY_BYTES) : NULL;
-	int rc = nodes && !diary ? -ENOMEM : 0;
+	uint32_t nodes = qd_eventlog_fits(area->size, &area->label) ? nodes_of(area) : 0;
+	uint8_t *eventlog = nodes ? malloc((size_t)nodes * QD_EVENTLOG_BYTES) : NULL;
+	int rc = nodes && !eventlog ? -ENOMEM : 0;
 
-	*ret = (struct story){ .event = NULL };
+	*ret = (struct timeline){ .event = NULL };
 	if (rc == 0 && nodes)
-		rc = discover_read(area->path, QD_DIARY_OFFSET, diary,
-				   (size_t)nodes * QD_DIARY_BYTES);
+		rc = discover_read(area->path, QD_EVENTLOG_OFFSET, eventlog,
+				   (size_t)nodes * QD_EVENTLOG_BYTES);
 	if (rc == 0)
-		rc = story_make(area, diary, nodes, me, ret);
-	free(diary);
+		rc = timeline_build(area, eventlog, nodes, local_id, ret);
+	free(eventlog);
 	if (rc == 0)
 		return TOOL_OK;
-	return tool_complain(TOOL_DEVICE, "%s: the diary cannot be read: %s", area->path,
+	return tool_error(TOOL_DEVICE, "%s: the diary cannot be read: %s", area->path,
 			     strerror(-rc));
 }
 
-void story_free(struct story *story)
+void timeline_free(struct timeline *timeline)
 {
-	free(story->event);
-	story->event = NULL;
+	free(timeline->event);
+	timeline->event = NULL;
 }
 
-const char *story_name(const struct story *story, uint32_t node_id, char text[QD_NAME_LEN])
+const char *timeline_node_name(const struct timeline *timeline, uint32_t node_id, char text[QD_NAME_LEN])
 {
-	if (qd_bit(node_id) && story->node[node_id - 1].name[0])
-		return story->node[node_id - 1].name;
+	if (qd_bit(node_id) && timeline->node[node_id - 1].name[0])
+		return timeline->node[node_id - 1].name;
 	(void)snprintf(text, QD_NAME_LEN, "node %u", node_id);
 	return text;
 }
 
-const char *story_names(const struct story *s, qd_mask nodes, char text[STORY_NAMES_LEN])
+const char *timeline_node_names(const struct timeline *s, qd_mask nodes, char text[TIMELINE_NAMES_LEN])
 {
 	char name[QD_NAME_LEN];
 
 	text[0] = '\0';
 	for (qd_mask rest = nodes; rest; rest &= rest - 1)
-		qd_text_add(text, STORY_NAMES_LEN, "%s%s",
+		qd_text_add(text, TIMELINE_NAMES_LEN, "%s%s",
 			    rest == nodes	? ""
 			    : rest & (rest - 1) ? ", "
 						: " and ",
-			    story_name(s, qd_lowest(rest), name));
+			    timeline_node_name(s, qd_lowest(rest), name));
 	return text;
 }
 
-bool story_tells_of(const struct story *story, uint32_t node_id)
+bool timeline_mentions_node(const struct timeline *timeline, uint32_t node_id)
 {
-	for (uint32_t i = 0; i < story->count; i++) {
-		if (story->event[i].is.writer == node_id || story->event[i].is.node == node_id)
+	for (uint32_t i = 0; i < timeline->count; i++) {
+		if (timeline->event[i].data.writer == node_id || timeline->event[i].data.node == node_id)
 			return true;
 	}
 	return false;
 }
 
-uint64_t story_since(const struct story_event *e)
+uint64_t timeline_event_start_ms(const struct timeline_event *e)
 {
-	uint64_t ms = e->is.detail.age_ms;
+	uint64_t ms = e->data.detail.age_ms;
 
 	return ms < e->at_ms ? e->at_ms - ms : e->at_ms;
 }
 
-static void lacks_of(const struct story_node *n, const char *name, const char *before, FILE *out)
+static void print_skipped_events(const struct timeline_node *n, const char *name, const char *before, FILE *out)
 {
 	static const char *const what[] = { [QD_EVENT_TORN] = "damaged",
 					    [QD_EVENT_FOREIGN] = "of another quorum disk or node",
@@ -346,7 +346,7 @@ static void lacks_of(const struct story_node *n, const char *name, const char *b
 	}
 }
 
-static void clock_of(const struct story *s, const struct story_node *n, const char *name,
+static void print_clock_offset(const struct timeline *s, const struct timeline_node *n, const char *name,
 		     const char *before, FILE *out)
 {
 	char text[QD_NAME_LEN];
@@ -357,11 +357,11 @@ static void clock_of(const struct story *s, const struct story_node *n, const ch
 	tool_text_show(out, name);
 	(void)fprintf(out, ": its clock is %lld s %s that of ", (long long)llabs(n->ahead_s),
 		      n->ahead_s > 0 ? "ahead of" : "behind");
-	tool_text_show(out, story_name(s, s->clock_node, text));
+	tool_text_show(out, timeline_node_name(s, s->clock_node, text));
 	(void)fputs(", by which all times are told\n", out);
 }
 
-void story_lacks(const struct story *story, const struct tool_area *area, const char *before,
+void timeline_print_limitations(const struct timeline *timeline, const struct tool_area *area, const char *before,
 		 FILE *out)
 {
 	char text[QD_NAME_LEN];
@@ -371,13 +371,13 @@ void story_lacks(const struct story *story, const struct tool_area *area, const 
 			      "%s%s was labelled by the Cluster Suite and has no diary: only the "
 			      "last events are known\n",
 			      before, area->path);
-	else if (!qd_diary_fits(area->size, &area->label))
+	else if (!qd_eventlog_fits(area->size, &area->label))
 		(void)fprintf(out,
 			      "%s%s is smaller than %u MiB and has no diary: only the last events "
 			      "are known\n",
-			      before, area->path, QD_DIARY_END >> 20);
+			      before, area->path, QD_EVENTLOG_END >> 20);
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++) {
-		lacks_of(&story->node[id - 1], story_name(story, id, text), before, out);
-		clock_of(story, &story->node[id - 1], story_name(story, id, text), before, out);
+		print_skipped_events(&timeline->node[id - 1], timeline_node_name(timeline, id, text), before, out);
+		print_clock_offset(timeline, &timeline->node[id - 1], timeline_node_name(timeline, id, text), before, out);
 	}
 }

@@ -8,12 +8,12 @@
 #include "internal.h"
 
 #define EXPECTED_MAX	255u /* votequorum stores the quorum in 8 bits */
-#define LEGACY_TOKEN_MS 10000u /* CMAN's default token timeout */
+#define CMAN_TOKEN_MS 10000u /* CMAN's default token timeout */
 
-char *law_next(struct laws *l, enum qd_severity severity)
+char *finding_next(struct resolver *l, enum qd_severity severity)
 {
 	struct qd_findings *f = l->findings;
-	char *text = l->more;
+	char *text = l->overflow_text;
 
 	f->errors += severity == QD_SEV_ERROR;
 	if (f->count < QD_FINDINGS_MAX) {
@@ -24,10 +24,10 @@ char *law_next(struct laws *l, enum qd_severity severity)
 	return text;
 }
 
-char *law_next_of(struct laws *l, enum qd_severity severity, const char *attribute)
+char *finding_next_for_attribute(struct resolver *l, enum qd_severity severity, const char *attribute)
 {
 	const struct qd_config *c = l->config;
-	char *text = law_next(l, severity);
+	char *text = finding_next(l, severity);
 
 	if (c->corosync_conf_only)
 		qd_text_add(text, QD_FINDING_LEN, "%s: quorum.device.%s%s: ", c->file,
@@ -51,18 +51,18 @@ static const struct qd_config_node *config_node(const struct qd_config *c, uint3
 
 /* Add a node to the parameters. `line` is its line in cluster.conf, or 0 if it comes from
  * corosync. */
-static void add_node(struct laws *l, uint32_t id, uint32_t votes, const char *name, uint32_t line)
+static void add_node(struct resolver *l, uint32_t id, uint32_t votes, const char *name, uint32_t line)
 {
 	struct qd_params *p = l->params;
 
 	if (id < 1 || id > QD_NODE_MAX) {
 		if (line)
-			law_error(l,
+			finding_error(l,
 				  "%s:%u: <clusternode>: attribute nodeid: value %u of node %s is "
 				  "not allowed; use 1 to %u",
 				  l->config->file, line, id, name, QD_NODE_MAX);
 		else
-			law_error(l,
+			finding_error(l,
 				  "corosync.conf: nodelist: node %s: nodeid %u is not allowed; use "
 				  "1 to %u",
 				  name, id, QD_NODE_MAX);
@@ -77,32 +77,32 @@ static void add_node(struct laws *l, uint32_t id, uint32_t votes, const char *na
 }
 
 /* Warn if cluster.conf disagrees with entry `i` of corosync's nodelist. */
-static void compare_node(struct laws *l, uint32_t i)
+static void compare_node(struct resolver *l, uint32_t i)
 {
 	const struct qd_config *c = l->config;
 	const struct qd_config_node *n = config_node(c, l->facts->node[i].node_id);
 
 	if (!n) {
-		law_warning(l,
+		finding_warning(l,
 			    "%s: node %u (%s) of corosync's nodelist is not in <clusternodes>: "
 			    "qdiskd does not know how to fence it",
 			    c->file, l->facts->node[i].node_id, l->facts->node[i].name);
 		return;
 	}
 	if (l->facts->node[i].name[0] && strcmp(n->name, l->facts->node[i].name) != 0)
-		law_warning(
+		finding_warning(
 			l, "%s:%u: node %u is called %s here and %s in corosync.conf, which counts",
 			c->file, n->line, n->node_id, n->name, l->facts->node[i].name);
 	if (n->votes != l->facts->node[i].votes)
-		law_warning(
+		finding_warning(
 			l, "%s:%u: node %s has votes %u here and %u in corosync.conf, which counts",
 			c->file, n->line, n->name, n->votes, l->facts->node[i].votes);
 }
 
-void laws_nodes(struct laws *l)
+void resolve_nodes(struct resolver *l)
 {
 	const struct qd_config *c = l->config;
-	const struct qd_facts *f = l->facts;
+	const struct qd_cs_config *f = l->facts;
 
 	l->params->node_id = f->node_id;
 	for (uint32_t i = 0; f->known && i < f->node_count; i++)
@@ -111,7 +111,7 @@ void laws_nodes(struct laws *l)
 		add_node(l, c->node[i].node_id, c->node[i].votes, c->node[i].name, c->node[i].line);
 	if (!f->known) {
 		if (c->node_count == 0)
-			law_error(l,
+			finding_error(l,
 				  "%s: <cluster>: no clusternodes, and corosync does not run: who "
 				  "the nodes are is not known; allowed: a file that names them, or "
 				  "a corosync that runs",
@@ -124,29 +124,29 @@ void laws_nodes(struct laws *l)
 		compare_node(l, i);
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		if (!qd_has(l->params->nodes, c->node[i].node_id))
-			law_warning(l,
+			finding_warning(l,
 				    "%s:%u: node %s (nodeid %u) is not in corosync's nodelist, "
 				    "which counts",
 				    c->file, c->node[i].line, c->node[i].name, c->node[i].node_id);
 	}
 	if (!qd_has(l->params->nodes, f->node_id))
-		law_error(l, "corosync.conf: nodelist: this node's nodeid %u is not in it",
+		finding_error(l, "corosync.conf: nodelist: this node's nodeid %u is not in it",
 			  f->node_id);
 	if (c->cluster[0] && f->cluster[0] && strcmp(c->cluster, f->cluster) != 0)
-		law_error(l,
+		finding_error(l,
 			  "%s: <cluster>: attribute name: %s here, totem.cluster_name is %s in "
 			  "corosync.conf",
 			  c->file, c->cluster, f->cluster);
 }
 
-void laws_totem(struct laws *l)
+void resolve_totem(struct resolver *l)
 {
 	const struct qd_config *c = l->config;
-	const struct qd_facts *f = l->facts;
+	const struct qd_cs_config *f = l->facts;
 	struct qd_params *p = l->params;
 
 	p->token_ms = f->known			? f->token_ms
-		      : c->token_ms == QD_UNSET ? LEGACY_TOKEN_MS
+		      : c->token_ms == QD_UNSET ? CMAN_TOKEN_MS
 						: c->token_ms;
 	if (f->known)
 		p->consensus_ms = f->consensus_ms;
@@ -154,7 +154,7 @@ void laws_totem(struct laws *l)
 		p->consensus_ms = c->totem.consensus != QD_UNSET ? c->totem.consensus
 								 : p->token_ms + p->token_ms / 5;
 	if (f->known && c->token_ms != QD_UNSET && c->token_ms != f->token_ms)
-		law_warning(l,
+		finding_warning(l,
 			    "%s: <totem>: attribute token: %u here, corosync runs with %u, which "
 			    "counts (with more than two nodes token_coefficient adds to it); "
 			    "remedy: leave it out",
@@ -165,16 +165,16 @@ void laws_totem(struct laws *l)
 
 /* Return the default number of votes for the quorum device: one less than the number of nodes, but
  * at least 1. It is an error to rely on this default unless every node has exactly one vote. */
-static uint32_t default_votes(struct laws *l)
+static uint32_t default_votes(struct resolver *l)
 {
 	const struct qd_params *p = l->params;
 
 	for_each_node (id, p->nodes) {
 		if (p->node_votes[id - 1] == 1)
 			continue;
-		law_error(l, "node %u's vote count is %u", id, p->node_votes[id - 1]);
-		law_error(l, "Set all node vote counts to 1 or specify qdiskd's votes");
-		law_error(l, "Unable to determine qdiskd votes automatically");
+		finding_error(l, "node %u's vote count is %u", id, p->node_votes[id - 1]);
+		finding_error(l, "Set all node vote counts to 1 or specify qdiskd's votes");
+		finding_error(l, "Unable to determine qdiskd votes automatically");
 		break;
 	}
 	return p->node_count > 1 ? p->node_count - 1 : 1;
@@ -182,17 +182,17 @@ static uint32_t default_votes(struct laws *l)
 
 /* Set and validate the expected votes. `expected` is the sum of the nodes' and the device's
  * votes. */
-static void check_expected(struct laws *l, uint32_t expected)
+static void check_expected(struct resolver *l, uint32_t expected)
 {
 	const struct qd_config *c = l->config;
-	const struct qd_facts *f = l->facts;
+	const struct qd_cs_config *f = l->facts;
 
 	if (expected > EXPECTED_MAX)
-		law_error(l,
+		finding_error(l,
 			  "expected votes are %u (nodes and device); votequorum counts at most %u",
 			  expected, EXPECTED_MAX);
 	if (c->expected_votes != QD_UNSET && c->expected_votes != expected)
-		law_find(l, f->known ? QD_SEV_WARNING : QD_SEV_ERROR,
+		finding_add(l, f->known ? QD_SEV_WARNING : QD_SEV_ERROR,
 			 "%s: <cman>: attribute expected_votes: %u here; nodes and device have %u "
 			 "together; remedy: leave it out",
 			 c->file, c->expected_votes, expected);
@@ -200,7 +200,7 @@ static void check_expected(struct laws *l, uint32_t expected)
 	if (!f->known || (f->expected_votes == QD_UNSET && f->device_votes == QD_UNSET))
 		return; /* corosync computes both values itself */
 	if (f->expected_votes == QD_UNSET) {
-		law_error(l,
+		finding_error(l,
 			  "corosync.conf: quorum.device.votes: %u stands there without "
 			  "quorum.expected_votes: two sides could be quorate; delete the line "
 			  "(corosync then computes both), or write expected_votes: %u (nodes and "
@@ -210,7 +210,7 @@ static void check_expected(struct laws *l, uint32_t expected)
 	}
 	l->params->expected = f->expected_votes;
 	if (f->model[0] && f->device_votes == QD_UNSET) {
-		law_error(
+		finding_error(
 			l,
 			"corosync.conf: quorum.expected_votes is set without quorum.device.votes, "
 			"so corosync disables the quorum device and will not start again; remove "
@@ -218,22 +218,22 @@ static void check_expected(struct laws *l, uint32_t expected)
 		return;
 	}
 	if (f->expected_votes < expected)
-		law_warning(l,
+		finding_warning(l,
 			    "corosync.conf: quorum.expected_votes: %u; nodes and device have %u "
 			    "together: nodes that are left over may not be quorate with the quorum "
 			    "disk; write %u",
 			    f->expected_votes, expected, expected);
 	else if (f->expected_votes > expected)
-		law_warning(l,
+		finding_warning(l,
 			    "corosync.conf: quorum.expected_votes: %u; nodes and device have only "
 			    "%u together: the quorum is too high; write %u",
 			    f->expected_votes, expected, expected);
 }
 
-void laws_votes(struct laws *l)
+void resolve_votes(struct resolver *l)
 {
 	const struct qd_config *c = l->config;
-	const struct qd_facts *f = l->facts;
+	const struct qd_cs_config *f = l->facts;
 	struct qd_params *p = l->params;
 
 	if (f->known && f->device_votes != QD_UNSET)
@@ -242,9 +242,9 @@ void laws_votes(struct laws *l)
 		p->votes = c->votes == QD_UNSET || (f->known && f->model[0]) ? default_votes(l)
 									     : c->votes;
 	if (p->votes < 1 || c->votes < 1)
-		law_error_of(l, "votes", "value 0 is not allowed; use 1 to %u", EXPECTED_MAX);
+		finding_attribute_error(l, "votes", "value 0 is not allowed; use 1 to %u", EXPECTED_MAX);
 	if (f->known && f->model[0] && c->votes != QD_UNSET && c->votes != p->votes)
-		law_warning_of(
+		finding_attribute_warning(
 			l, "votes",
 			"%u here, corosync counts %u for the quorum disk; remedy: leave it out",
 			c->votes, p->votes);
@@ -254,50 +254,50 @@ void laws_votes(struct laws *l)
 /* ---- The quorum device ---- */
 
 /* Report an error if a votequorum option is set that cannot be combined with a quorum device. */
-static void refuse_beside(struct laws *l, bool set, const char *key)
+static void reject_conflicting_option(struct resolver *l, bool set, const char *key)
 {
 	if (set)
-		law_error(l,
+		finding_error(l,
 			  "corosync.conf: quorum.%s: 1 must not stand beside a quorum device; "
 			  "remove it",
 			  key);
 }
 
-void laws_device(struct laws *l)
+void resolve_device(struct resolver *l)
 {
-	const struct qd_facts *f = l->facts;
+	const struct qd_cs_config *f = l->facts;
 	struct qd_params *p = l->params;
 
-	p->v_ms = (uint32_t)qd_law_withdraw_ms(&p->t);
-	p->y_ms = (uint32_t)qd_law_sync_ms(&p->t);
+	p->device_timeout_ms = (uint32_t)qd_withdraw_timeout_ms(&p->timings);
+	p->sync_timeout_ms = (uint32_t)qd_min_sync_timeout_ms(&p->timings);
 	if (l->config->two_node == 1)
-		law_warning(l,
+		finding_warning(l,
 			    "%s: <cman>: attribute two_node: dropped, it must not stand beside a "
 			    "quorum disk",
 			    l->config->file);
 	if (!f->known)
 		return;
 	if (strcmp(f->provider, "corosync_votequorum") != 0)
-		law_error(l, "corosync.conf: quorum.provider: '%s'; must be corosync_votequorum",
+		finding_error(l, "corosync.conf: quorum.provider: '%s'; must be corosync_votequorum",
 			  f->provider);
 	if (f->model[0] == '\0')
-		law_error(l, "corosync.conf: quorum.device is missing; qdiskd -t prints the lines "
+		finding_error(l, "corosync.conf: quorum.device is missing; qdiskd -t prints the lines "
 			     "to write");
 	else if (strcmp(f->model, "qdisk") != 0)
-		law_error(l,
+		finding_error(l,
 			  "corosync.conf: quorum.device.model: '%s' is another kind of device; "
 			  "must be qdisk",
 			  f->model);
 	if (strcmp(f->model, "qdisk") == 0) {
-		p->v_ms = f->device_timeout_ms;
-		p->y_ms = f->device_sync_timeout_ms;
+		p->device_timeout_ms = f->device_timeout_ms;
+		p->sync_timeout_ms = f->device_sync_timeout_ms;
 	}
-	refuse_beside(l, f->two_node, "two_node");
-	refuse_beside(l, f->last_man_standing, "last_man_standing");
-	refuse_beside(l, f->auto_tie_breaker, "auto_tie_breaker");
-	refuse_beside(l, f->allow_downscale, "allow_downscale");
+	reject_conflicting_option(l, f->two_node, "two_node");
+	reject_conflicting_option(l, f->last_man_standing, "last_man_standing");
+	reject_conflicting_option(l, f->auto_tie_breaker, "auto_tie_breaker");
+	reject_conflicting_option(l, f->allow_downscale, "allow_downscale");
 	/* With wait_for_all, a node that lacks the disk's vote never sees all expected votes. */
-	refuse_beside(l, f->wait_for_all, "wait_for_all");
+	reject_conflicting_option(l, f->wait_for_all, "wait_for_all");
 }
 
 size_t qd_corosync_lines(const struct qd_params *p, char *text, size_t size)
@@ -314,8 +314,8 @@ size_t qd_corosync_lines(const struct qd_params *p, char *text, size_t size)
 			 "\t\tsync_timeout: %llu\n"
 			 "\t}\n"
 			 "}\n",
-			 expected, p->votes, (unsigned long long)qd_law_withdraw_ms(&p->t),
-			 (unsigned long long)qd_law_sync_ms(&p->t));
+			 expected, p->votes, (unsigned long long)qd_withdraw_timeout_ms(&p->timings),
+			 (unsigned long long)qd_min_sync_timeout_ms(&p->timings));
 
 	return n < 0 ? 0 : (size_t)n;
 }

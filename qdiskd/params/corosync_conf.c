@@ -7,7 +7,7 @@
 
 #include "qd_params.h"
 
-#define LEGACY_TOKEN_MS 10000u /* CMAN's default token timeout */
+#define CMAN_TOKEN_MS 10000u /* CMAN's default token timeout */
 #define CMAN_NAME_MAX	16u /* libcman truncates the cluster name to this many bytes */
 
 struct writer {
@@ -54,7 +54,7 @@ __attribute__((format(printf, 2, 3))) static void remark(struct writer *w, const
 }
 
 /* Reject the configuration. Only the first error message is kept. */
-__attribute__((format(printf, 2, 3))) static void refuse(struct writer *w, const char *format, ...)
+__attribute__((format(printf, 2, 3))) static void reject(struct writer *w, const char *format, ...)
 {
 	va_list ap;
 
@@ -78,7 +78,7 @@ static void check_value(struct writer *w, uint32_t at, const char *what, const c
 		return;
 	if (at)
 		(void)snprintf(place, sizeof(place), ":%u", at);
-	refuse(w,
+	reject(w,
 	       "%s%s: %s \"%.200s\" cannot stand in corosync.conf; allowed: text without '{' and "
 	       "without blanks at its ends",
 	       w->config->file, place, what, text);
@@ -153,7 +153,7 @@ static uint32_t token_ms(const struct writer *w)
 {
 	if (w->params)
 		return w->params->token_ms;
-	return w->config->token_ms == QD_UNSET ? LEGACY_TOKEN_MS : w->config->token_ms;
+	return w->config->token_ms == QD_UNSET ? CMAN_TOKEN_MS : w->config->token_ms;
 }
 
 static void write_totem(struct writer *w, uint32_t links)
@@ -237,7 +237,7 @@ static void write_nodelist(struct writer *w, uint32_t links)
 	const struct qd_config *c = w->config;
 
 	if (c->node_count == 0)
-		refuse(w, "%s: <clusternodes> names no node; allowed: 1 .. %u <clusternode>",
+		reject(w, "%s: <clusternodes> names no node; allowed: 1 .. %u <clusternode>",
 		       c->file, QD_NODE_MAX);
 	line(w, "nodelist {");
 	for (uint32_t i = 0; i < c->node_count; i++)
@@ -262,7 +262,7 @@ static void write_two_node(struct writer *w)
 	const struct qd_config *c = w->config;
 
 	if (c->node_count != 2 || c->node[0].votes != 1 || c->node[1].votes != 1)
-		refuse(w,
+		reject(w,
 		       "%s: <cman> two_node=\"1\" is refused; allowed: with two nodes of one vote "
 		       "each",
 		       c->file);

@@ -6,8 +6,8 @@
  * because corosync does not start without them. cluster.conf(5), "WHAT BECOMES OF IT IN
  * COROSYNC.CONF", describes the translation.
  */
-#ifndef COROSYNC_CONF_H
-#define COROSYNC_CONF_H
+#ifndef QD_PARAMS_COROSYNC_CONF_H
+#define QD_PARAMS_COROSYNC_CONF_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -31,7 +31,7 @@ struct corosync_conf {
 /**
  * Generate corosync.conf. The same input always produces the same text.
  *
- * @param params      the result of qd_config_check(), which supplies the token timeout and the
+ * @param params      the result of qd_params_resolve(), which supplies the token timeout and the
  *                    quorum device's votes and timeouts; NULL if the configuration has no <quorumd>
  * @param[out] ret    the text and the remarks; valid only on success
  * @param[out] error  buffer of `error_size` bytes. On failure it receives one line that says what

@@ -25,10 +25,10 @@
 
 /* ---- Defaults ---- */
 
-#define INTERVAL_LEAST_MS 100u
+#define DEFAULT_INTERVAL_MIN_MS 100u
 /* The default tko if the token is a multiple of 150 ms, from 1500 ms up. */
-#define TKO_USUAL	  32u
-#define TKO_MOST	  35u /* the largest default tko for any token */
+#define DEFAULT_TKO_TYPICAL	  32u
+#define DEFAULT_TKO_MAX	  35u /* the largest default tko for any token */
 
 static uint32_t or_default(uint32_t value, uint32_t otherwise)
 {
@@ -37,7 +37,7 @@ static uint32_t or_default(uint32_t value, uint32_t otherwise)
 
 /* Return true if interval or tko is configured. The timings then have the same meaning as in
  * CMAN. */
-static bool by_hand(const struct qd_config *c)
+static bool timings_are_explicit(const struct qd_config *c)
 {
 	return c->interval_ms != QD_UNSET || c->tko != QD_UNSET;
 }
@@ -50,13 +50,13 @@ static uint32_t default_tko(uint32_t token_ms, uint32_t interval_ms)
 	return larger((token_ms * 11u / 5u) / interval_ms - 1, 8);
 }
 
-struct qd_timings laws_timings(const struct qd_config *c, uint32_t token_ms)
+struct qd_timings resolve_timings(const struct qd_config *c, uint32_t token_ms)
 {
 	struct qd_timings t = { 0 };
 	bool default_times = c->interval_ms == QD_UNSET && c->tko == QD_UNSET;
 
 	if (default_times) {
-		t.interval_ms = larger(token_ms / 15 / 10 * 10, INTERVAL_LEAST_MS);
+		t.interval_ms = larger(token_ms / 15 / 10 * 10, DEFAULT_INTERVAL_MIN_MS);
 		t.tko = default_tko(token_ms, t.interval_ms);
 	} else {
 		t.interval_ms = or_default(c->interval_ms, 1000);
@@ -76,10 +76,10 @@ struct qd_timings laws_timings(const struct qd_config *c, uint32_t token_ms)
 }
 
 /* Return true if the timings satisfy the constraints device-timeout-max and sync-timeout-range. */
-static bool device_times_fit(const struct qd_timings *t, const struct qd_facts *f)
+static bool device_times_fit(const struct qd_timings *t, const struct qd_cs_config *f)
 {
-	return f->device_timeout_ms <= qd_law_withdraw_ms(t) &&
-	       f->device_sync_timeout_ms >= qd_law_sync_ms(t);
+	return f->device_timeout_ms <= qd_withdraw_timeout_ms(t) &&
+	       f->device_sync_timeout_ms >= qd_min_sync_timeout_ms(t);
 }
 
 /*
@@ -90,25 +90,25 @@ static bool device_times_fit(const struct qd_timings *t, const struct qd_facts *
  * allow keeps that file valid, with any quorum disk. If both timeouts have corosync's default
  * values, they were not chosen for a quorum disk, and the timings are left alone.
  */
-static void timings_fit_device(struct qd_timings *t, const struct qd_facts *f)
+static void timings_fit_device(struct qd_timings *t, const struct qd_cs_config *f)
 {
-	const uint32_t v_ms = f->device_timeout_ms, y_ms = f->device_sync_timeout_ms,
-		       step_ms = 10 * (TKO_USUAL - 1);
-	const uint32_t least_ms = (v_ms + step_ms - 1) / step_ms * 10;
-	const uint32_t most_ms =
-		(uint32_t)(y_ms * (uint64_t)t->interval_ms / qd_law_sync_ms(t) / 10 * 10);
-	const bool written = v_ms != QD_V_DEFAULT_MS || y_ms != QD_Y_DEFAULT_MS;
+	const uint32_t device_timeout_ms = f->device_timeout_ms, sync_timeout_ms = f->device_sync_timeout_ms,
+		       step_ms = 10 * (DEFAULT_TKO_TYPICAL - 1);
+	const uint32_t min_ms = (device_timeout_ms + step_ms - 1) / step_ms * 10;
+	const uint32_t max_ms =
+		(uint32_t)(sync_timeout_ms * (uint64_t)t->interval_ms / qd_min_sync_timeout_ms(t) / 10 * 10);
+	const bool written = device_timeout_ms != QD_DEVICE_TIMEOUT_DEFAULT_MS || sync_timeout_ms != QD_SYNC_TIMEOUT_DEFAULT_MS;
 	struct qd_timings other = *t;
 
-	if (device_times_fit(t, f) || most_ms < INTERVAL_LEAST_MS || !written)
+	if (device_times_fit(t, f) || max_ms < DEFAULT_INTERVAL_MIN_MS || !written)
 		return;
-	other.interval_ms = larger(t->interval_ms, least_ms);
-	if (other.interval_ms > most_ms)
-		other.interval_ms = most_ms;
-	other.tko = larger(TKO_USUAL, v_ms / other.interval_ms + 1);
-	if (other.tko > TKO_MOST)
+	other.interval_ms = larger(t->interval_ms, min_ms);
+	if (other.interval_ms > max_ms)
+		other.interval_ms = max_ms;
+	other.tko = larger(DEFAULT_TKO_TYPICAL, device_timeout_ms / other.interval_ms + 1);
+	if (other.tko > DEFAULT_TKO_MAX)
 		/* device_timeout is too long for any default. check_device_times() reports that. */
-		other.tko = TKO_USUAL;
+		other.tko = DEFAULT_TKO_TYPICAL;
 	else if (!device_times_fit(&other, f))
 		return;
 	*t = other;
@@ -116,17 +116,17 @@ static void timings_fit_device(struct qd_timings *t, const struct qd_facts *f)
 
 /* ---- Timings ---- */
 
-static void check_range(struct laws *l, const char *name, uint32_t value, uint32_t min,
+static void check_range(struct resolver *l, const char *name, uint32_t value, uint32_t min,
 			uint32_t max, const char *unit)
 {
 	if (value < min || value > max)
-		law_error_of(l, name, "value %u%s is not allowed; use %u to %u%s", value, unit, min,
+		finding_attribute_error(l, name, "value %u%s is not allowed; use %u to %u%s", value, unit, min,
 			     max, unit);
 }
 
-static void check_timings(struct laws *l)
+static void check_timings(struct resolver *l)
 {
-	const struct qd_timings *t = &l->params->t;
+	const struct qd_timings *t = &l->params->timings;
 
 	check_range(l, "interval", t->interval_ms, QD_INTERVAL_MS_MIN, QD_INTERVAL_MS_MAX, " ms");
 	check_range(l, "tko", t->tko, QD_TKO_MIN, QD_CYCLES_MAX, "");
@@ -134,22 +134,22 @@ static void check_timings(struct laws *l)
 	check_range(l, "upgrade_wait", t->upgrade_wait, 1, QD_CYCLES_MAX, "");
 	check_range(l, "master_wait", t->master_wait, QD_MASTER_WAIT_MIN, QD_CYCLES_MAX, "");
 	if (t->tko < 4)
-		law_warning(l, "Quorum disk TKO (%u) is too low!", t->tko);
+		finding_warning(l, "Quorum disk TKO (%u) is too low!", t->tko);
 }
 
 /* Check the constraint recovery-within-token, which applies only to explicit timings: a master that
  * has timed out must be replaced before corosync notices a dead node. */
-static void check_token(struct laws *l)
+static void check_token(struct resolver *l)
 {
-	const struct qd_timings *t = &l->params->t;
-	uint64_t recovery_ms = qd_law_master_recovery_ms(t);
+	const struct qd_timings *t = &l->params->timings;
+	uint64_t recovery_ms = qd_master_recovery_ms(t);
 
-	if (!by_hand(l->config) || recovery_ms < l->params->token_ms)
+	if (!timings_are_explicit(l->config) || recovery_ms < l->params->token_ms)
 		return;
-	law_error(l, "Quorum disk timings are too slow for configured token timeout");
-	law_error(l, " * Totem Token timeout: %ums", l->params->token_ms);
-	law_error(l, " * Min. Master recovery time: %llums", (unsigned long long)recovery_ms);
-	law_error(l,
+	finding_error(l, "Quorum disk timings are too slow for configured token timeout");
+	finding_error(l, " * Totem Token timeout: %ums", l->params->token_ms);
+	finding_error(l, " * Min. Master recovery time: %llums", (unsigned long long)recovery_ms);
+	finding_error(l,
 		  "Please set token timeout to at least %llums, or remove interval and tko: then "
 		  "they follow from it",
 		  (unsigned long long)(recovery_ms + t->interval_ms));
@@ -161,50 +161,50 @@ static void check_token(struct laws *l)
  * do not expire meanwhile. */
 static uint64_t held_ms(const struct qd_params *p)
 {
-	uint64_t i_ms = p->t.interval_ms, dead_ms = qd_law_replaced_ms(&p->t);
-	uint64_t election_ms = (p->t.master_wait + 4) * i_ms;
+	uint64_t interval_ms = p->timings.interval_ms, heartbeat_timeout_ms = qd_heartbeat_timeout_ms(&p->timings);
+	uint64_t election_ms = (p->timings.master_wait + 4) * interval_ms;
 
-	return p->death_ms < dead_ms ? dead_ms - p->death_ms + election_ms + i_ms : election_ms;
+	return p->eviction_timeout_ms < heartbeat_timeout_ms ? heartbeat_timeout_ms - p->eviction_timeout_ms + election_ms + interval_ms : election_ms;
 }
 
 /* Check corosync's timeouts for the quorum device against the constraints device-timeout-max,
  * sync-timeout-range and device-timeout-min. */
-static void check_device_times(struct laws *l)
+static void check_device_times(struct resolver *l)
 {
 	const struct qd_params *p = l->params;
-	uint64_t withdraw_ms = qd_law_withdraw_ms(&p->t);
-	uint64_t sync_ms = qd_law_sync_ms(&p->t);
+	uint64_t withdraw_timeout_ms = qd_withdraw_timeout_ms(&p->timings);
+	uint64_t sync_ms = qd_min_sync_timeout_ms(&p->timings);
 
-	if (p->v_ms > withdraw_ms)
-		law_error(l,
+	if (p->device_timeout_ms > withdraw_timeout_ms)
+		finding_error(l,
 			  "corosync.conf: quorum.device.timeout: %u is too long; at most %llu, "
 			  "(tko-1)*interval, or a dead daemon's vote outlives its node",
-			  p->v_ms, (unsigned long long)withdraw_ms);
-	if (p->y_ms < sync_ms)
-		law_error(l,
+			  p->device_timeout_ms, (unsigned long long)withdraw_timeout_ms);
+	if (p->sync_timeout_ms < sync_ms)
+		finding_error(l,
 			  "corosync.conf: quorum.device.sync_timeout: %u is too short; at least "
 			  "%llu, interval*(tko, at most 8, +master_wait+upgrade_wait+2)",
-			  p->y_ms, (unsigned long long)sync_ms);
-	if (l->facts->sbd_watchdog_ms && p->y_ms > l->facts->sbd_watchdog_ms)
-		law_error(l,
+			  p->sync_timeout_ms, (unsigned long long)sync_ms);
+	if (l->facts->sbd_watchdog_ms && p->sync_timeout_ms > l->facts->sbd_watchdog_ms)
+		finding_error(l,
 			  "corosync.conf: quorum.device.sync_timeout: %u is longer than sbd's "
 			  "watchdog timeout of %u; sbd would fence this node during a ring change",
-			  p->y_ms, l->facts->sbd_watchdog_ms);
-	if (held_ms(p) > p->v_ms)
-		law_warning(l,
+			  p->sync_timeout_ms, l->facts->sbd_watchdog_ms);
+	if (held_ms(p) > p->device_timeout_ms)
+		finding_warning(l,
 			    "quorum may flap when a master dies: until its successor rules, "
 			    "(master_wait+4)*interval or more, up to %llu ms pass, longer than "
 			    "quorum.device.timeout %u; a larger tko or timeout mends it",
-			    (unsigned long long)held_ms(p), p->v_ms);
+			    (unsigned long long)held_ms(p), p->device_timeout_ms);
 }
 
 /* ---- Timeouts for failure detection ---- */
 
 /* The default path_timeout. It covers a path failover with the longest finite default timeout
  * (iSCSI's replacement_timeout, 120 seconds), plus one SCSI command timeout (30 seconds). */
-#define PATH_MS 150000u
+#define PATH_TIMEOUT_DEFAULT_MS 150000u
 
-uint64_t qd_law_least_death_ms(const struct qd_timings *t, uint32_t interval_ms)
+uint64_t qd_min_eviction_timeout_ms(const struct qd_timings *t, uint32_t interval_ms)
 {
 	return larger(10, 2 * (t->master_wait + 1)) * (uint64_t)interval_ms;
 }
@@ -212,24 +212,24 @@ uint64_t qd_law_least_death_ms(const struct qd_timings *t, uint32_t interval_ms)
 /* Return eviction_timeout. It equals the token timeout if that is long enough to distinguish a dead
  * node from a hanging path, and is otherwise at least heartbeat_timeout. With explicit timings it
  * equals heartbeat_timeout, as in CMAN. */
-static uint32_t death_ms(const struct laws *l)
+static uint32_t eviction_timeout_ms(const struct resolver *l)
 {
 	const struct qd_params *p = l->params;
-	uint32_t dead_ms = (uint32_t)qd_law_replaced_ms(&p->t);
+	uint32_t heartbeat_timeout_ms = (uint32_t)qd_heartbeat_timeout_ms(&p->timings);
 
-	if (by_hand(l->config))
-		return dead_ms;
-	return p->token_ms >= qd_law_least_death_ms(&p->t, p->t.interval_ms)
+	if (timings_are_explicit(l->config))
+		return heartbeat_timeout_ms;
+	return p->token_ms >= qd_min_eviction_timeout_ms(&p->timings, p->timings.interval_ms)
 		       ? p->token_ms
-		       : larger(dead_ms, p->token_ms);
+		       : larger(heartbeat_timeout_ms, p->token_ms);
 }
 
-static uint64_t path_ms(struct laws *l)
+static uint64_t path_timeout_ms(struct resolver *l)
 {
-	uint32_t ms = or_default(l->config->path_timeout_ms, by_hand(l->config) ? 0 : PATH_MS);
+	uint32_t ms = or_default(l->config->path_timeout_ms, timings_are_explicit(l->config) ? 0 : PATH_TIMEOUT_DEFAULT_MS);
 
 	if (ms && ms < l->params->token_ms)
-		law_error_of(l, "path_timeout",
+		finding_attribute_error(l, "path_timeout",
 			     "%u ms is shorter than corosync's token of %u ms; use 0 (a node is "
 			     "fenced as soon as it is silent on the LUN), a longer time, or never",
 			     ms, l->params->token_ms);
@@ -238,36 +238,36 @@ static uint64_t path_ms(struct laws *l)
 
 /* The winner of a network partition depends on the scores at the time when corosync forms the new
  * membership. Warn if this heuristic is too slow to have moved the master role by then. */
-static void check_heuristic_times(struct laws *l, const struct qd_heuristic *h,
+static void check_heuristic_times(struct resolver *l, const struct qd_heuristic *h,
 				  uint32_t interval_ms)
 {
 	const struct qd_params *p = l->params;
-	uint64_t ring_ms = (uint64_t)p->token_ms + p->consensus_ms;
-	uint64_t judged_ms = qd_heuristic_down_ms(h, p) + p->score_stable_ms +
-			     (p->t.master_wait + 2u) * (uint64_t)p->t.interval_ms;
+	uint64_t membership_ms = (uint64_t)p->token_ms + p->consensus_ms;
+	uint64_t takeover_ms = qd_heuristic_down_ms(h, p) + p->score_stable_ms +
+			     (p->timings.master_wait + 2u) * (uint64_t)p->timings.interval_ms;
 
-	if (judged_ms > ring_ms)
-		law_warning(l,
+	if (takeover_ms > membership_ms)
+		finding_warning(l,
 			    "heuristic %.100s: with interval %u ms a failure moves the mastership "
 			    "after up to %llu ms, corosync has a new ring after %llu: when a split "
 			    "begins with that failure, the unfit side may go on for a moment, and "
 			    "the quorum then changes sides; a shorter interval or tko mends it",
-			    h->program, interval_ms, (unsigned long long)judged_ms,
-			    (unsigned long long)ring_ms);
+			    h->program, interval_ms, (unsigned long long)takeover_ms,
+			    (unsigned long long)membership_ms);
 }
 
-static void resolve_patience(struct laws *l)
+static void resolve_timeouts(struct resolver *l)
 {
 	const struct qd_config *c = l->config;
 	struct qd_params *p = l->params;
 	uint32_t slowest_ms = 0;
 
-	p->death_ms = death_ms(l);
-	p->path_ms = path_ms(l);
+	p->eviction_timeout_ms = eviction_timeout_ms(l);
+	p->path_timeout_ms = path_timeout_ms(l);
 	p->lease_ms = QD_LEASE_MS;
 	for (uint32_t i = 0; i < c->heuristic_count; i++)
 		slowest_ms = larger(slowest_ms, qd_heuristic_interval_ms(&c->heuristic[i], p));
-	p->score_stable_ms = larger(10 * p->t.interval_ms, slowest_ms + 2 * p->t.interval_ms);
+	p->score_stable_ms = larger(10 * p->timings.interval_ms, slowest_ms + 2 * p->timings.interval_ms);
 	for (uint32_t i = 0; i < c->heuristic_count; i++)
 		check_heuristic_times(l, &c->heuristic[i],
 				      qd_heuristic_interval_ms(&c->heuristic[i], p));
@@ -275,23 +275,23 @@ static void resolve_patience(struct laws *l)
 
 /* The watchdog must reset a stalled node before its peers stop waiting for its vote to expire. The
  * node's last pet comes at most withdraw_timeout after its last heartbeat. */
-static void check_watchdog(struct laws *l)
+static void check_watchdog(struct resolver *l)
 {
 	const struct qd_params *p = l->params;
-	uint32_t timeout_s = qd_law_watchdog_s(p);
-	uint64_t reset_ms = qd_law_withdraw_ms(&p->t) + 1000u * (uint64_t)timeout_s;
+	uint32_t timeout_s = qd_watchdog_timeout_s(p);
+	uint64_t reset_ms = qd_withdraw_timeout_ms(&p->timings) + 1000u * (uint64_t)timeout_s;
 
-	if (!p->watchdog || qd_law_drift_ms(&p->t, reset_ms) <= qd_law_forget_ms(p))
+	if (!p->watchdog || qd_with_drift_ms(&p->timings, reset_ms) <= qd_vote_expiry_wait_ms(p))
 		return;
-	law_error_of(l, "watchdog",
+	finding_attribute_error(l, "watchdog",
 		     "hardware counts whole seconds, and %u s are longer than is safe with "
 		     "interval %u ms and tko %u; use a longer interval or tko",
-		     timeout_s, p->t.interval_ms, p->t.tko);
+		     timeout_s, p->timings.interval_ms, p->timings.tko);
 }
 
 /* ---- Score and master_wins ---- */
 
-static void check_score(struct laws *l)
+static void check_score(struct resolver *l)
 {
 	const struct qd_config *c = l->config;
 	uint64_t total = 0;
@@ -301,21 +301,21 @@ static void check_score(struct laws *l)
 
 		total += h->score;
 		if (h->program[0] == '\0')
-			law_error(l, "%s:%u: <heuristic>: attribute program is missing", c->file,
+			finding_error(l, "%s:%u: <heuristic>: attribute program is missing", c->file,
 				  h->line);
 	}
 	if (total > UINT16_MAX)
-		law_error(l, "%s:%u: the scores of all heuristics are %llu together; at most 65535",
+		finding_error(l, "%s:%u: the scores of all heuristics are %llu together; at most 65535",
 			  c->file, c->quorumd_line, (unsigned long long)total);
 	if (l->params->min_score > (c->heuristic_count ? total : 1))
-		law_warning(
+		finding_warning(
 			l, "Minimum score (%u) is impossible to achieve (heuristic total = %llu)",
 			l->params->min_score, (unsigned long long)(c->heuristic_count ? total : 1));
 }
 
 /* With master_wins only the master casts the vote, and only a node that casts the vote counts it.
  * With more than two nodes, the members of one partition could therefore disagree about quorum. */
-static void resolve_master_wins(struct laws *l)
+static void resolve_master_wins(struct resolver *l)
 {
 	const struct qd_config *c = l->config;
 	struct qd_params *p = l->params;
@@ -326,19 +326,19 @@ static void resolve_master_wins(struct laws *l)
 	if (c->master_wins == QD_UNSET && c->votes == QD_UNSET && !c->corosync_conf_only &&
 	    p->votes == 1 && simple) {
 		p->master_wins = true;
-		law_info(l, "Enabling master-wins mode for simple two-node cluster");
+		finding_info(l, "Enabling master-wins mode for simple two-node cluster");
 	} else if (p->master_wins && c->heuristic_count > 0) {
 		p->master_wins = false;
-		law_warning(l, "Master-wins mode disabled (it is for clusters without heuristics)");
+		finding_warning(l, "Master-wins mode disabled (it is for clusters without heuristics)");
 	} else if (p->master_wins && p->node_count > 2) {
-		law_error_of(l, "master_wins", "1 is for two nodes, there are %u; remove it",
+		finding_attribute_error(l, "master_wins", "1 is for two nodes, there are %u; remove it",
 			     p->node_count);
 	}
 }
 
 /* Return true if, according to this configuration, every node can be power-fenced. A node that has
  * an <unfence> section is assumed to be only fabric-fenced. */
-static bool has_power_switches(const struct qd_config *c)
+static bool has_power_fencing(const struct qd_config *c)
 {
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		if (!c->node[i].method_count || c->node[i].unfence_count)
@@ -349,7 +349,7 @@ static bool has_power_switches(const struct qd_config *c)
 
 /* ---- Policy settings, and the interface ---- */
 
-static void resolve_policy(struct laws *l)
+static void resolve_policy(struct resolver *l)
 {
 	const struct qd_config *c = l->config;
 	struct qd_params *p = l->params;
@@ -359,58 +359,58 @@ static void resolve_policy(struct laws *l)
 	p->reboot = or_default(c->reboot, 1) != 0;
 	p->allow_kill = or_default(c->allow_kill, 1) != 0;
 	p->watchdog = c->watchdog[0] != '\0';
-	p->ends_itself = p->watchdog || or_default(c->ends_itself, 0) != 0;
+	p->self_fence_on_timeout = p->watchdog || or_default(c->self_fence_on_timeout, 0) != 0;
 	p->fencing = c->fence != QD_FENCE_OFF && c->fence != QD_FENCE_KILL;
-	p->fence_lun = c->fence == QD_FENCE_LUN;
+	p->poison_pill = c->fence == QD_FENCE_POISON_PILL;
 	p->post_fail_ms = 1000 * or_default(c->post_fail_delay_s, 0);
 	p->post_join_ms = 1000 * or_default(c->post_join_delay_s, 0);
-	p->without_disk = or_default(c->without_disk, p->fencing && !p->fence_lun && !by_hand(c) && has_power_switches(c)) != 0;
-	if (p->without_disk && (!p->fencing || p->fence_lun))
-		law_error_of(l, "without_disk", "needs fencing that works without the quorum disk; remove it, or the "
+	p->without_disk = or_default(c->without_disk, p->fencing && !p->poison_pill && !timings_are_explicit(c) && has_power_fencing(c)) != 0;
+	if (p->without_disk && (!p->fencing || p->poison_pill))
+		finding_attribute_error(l, "without_disk", "needs fencing that works without the quorum disk; remove it, or the "
 			     "attribute fence");
 	if (!p->fencing)
-		law_warning_of(l, "fence", "nothing fences a dead node, data is not protected");
-	if (p->fence_lun && !p->watchdog)
-		law_error_of(l, "fence",
+		finding_attribute_warning(l, "fence", "nothing fences a dead node, data is not protected");
+	if (p->poison_pill && !p->watchdog)
+		finding_attribute_error(l, "fence",
 			     "lun needs a watchdog on every node, which resets one that cannot "
 			     "read its poison pill; add watchdog=\"/dev/watchdog\", or another of "
 			     "auto, agents, kill, none");
-	if (p->fence_lun && l->facts->virtual_machine && !or_default(c->watchdog_outside, 0))
-		law_error_of(l, "fence",
+	if (p->poison_pill && l->facts->virtual_machine && !or_default(c->watchdog_outside, 0))
+		finding_attribute_error(l, "fence",
 			     "lun is not safe in a virtual machine: one that is paused stands "
 			     "still with its watchdog, counts as dead, and writes again when it "
 			     "goes on; use agents, or add watchdog_outside=\"1\" if the watchdog "
 			     "is not the hypervisor's");
 	if (c->device[0] == '\0' && c->label[0] == '\0')
-		law_error_of(l, "label", "neither label nor device is given; one is needed");
+		finding_attribute_error(l, "label", "neither label nor device is given; one is needed");
 	if (c->device[0] && c->label[0])
-		law_warning_of(l, "device", "both label and device are given; label is used");
+		finding_attribute_warning(l, "device", "both label and device are given; label is used");
 }
 
-unsigned qd_config_check(const struct qd_config *config, const struct qd_facts *facts,
+unsigned qd_params_resolve(const struct qd_config *config, const struct qd_cs_config *cs_config,
 			 struct qd_params *ret_params, struct qd_findings *findings)
 {
-	struct laws l = {
-		.config = config, .facts = facts, .params = ret_params, .findings = findings
+	struct resolver l = {
+		.config = config, .facts = cs_config, .params = ret_params, .findings = findings
 	};
 
 	memset(ret_params, 0, sizeof(*ret_params));
 	findings->count = 0;
 	findings->errors = 0;
-	laws_nodes(&l);
-	laws_totem(&l);
-	ret_params->t = facts->older.interval_ms ? facts->older
-						 : laws_timings(config, ret_params->token_ms);
-	if (!facts->older.interval_ms && !by_hand(config) && facts->known &&
-	    strcmp(facts->model, "qdisk") == 0)
-		timings_fit_device(&ret_params->t, facts);
+	resolve_nodes(&l);
+	resolve_totem(&l);
+	ret_params->timings = cs_config->older_timings.interval_ms ? cs_config->older_timings
+						 : resolve_timings(config, ret_params->token_ms);
+	if (!cs_config->older_timings.interval_ms && !timings_are_explicit(config) && cs_config->known &&
+	    strcmp(cs_config->model, "qdisk") == 0)
+		timings_fit_device(&ret_params->timings, cs_config);
 	check_timings(&l);
 	if (findings->errors)
 		return findings->errors; /* the remaining steps need valid timings */
 	resolve_policy(&l);
-	resolve_patience(&l);
-	laws_votes(&l);
-	laws_device(&l);
+	resolve_timeouts(&l);
+	resolve_votes(&l);
+	resolve_device(&l);
 	resolve_master_wins(&l);
 	check_token(&l);
 	check_device_times(&l);

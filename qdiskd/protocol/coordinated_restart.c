@@ -6,7 +6,7 @@
 
 /* Return true if the block's node takes no part: it was fenced, has never used the slot, or has
  * shut down cleanly and its corosync no longer counts the vote. */
-static bool has_given_up(const struct qd_block *b)
+static bool takes_no_part(const struct qd_block *b)
 {
 	if (b->state == QD_STATE_EVICTED)
 		return b->has_ext && (b->ext.flags & QD_EXT_FENCED);
@@ -16,52 +16,52 @@ static bool has_given_up(const struct qd_block *b)
 	       (b->has_ext && (b->ext.flags & QD_EXT_LEAVING) && !(b->ext.flags & QD_EXT_VOTING));
 }
 
-static bool beats(const struct qd_member *m)
+static bool writes_heartbeats(const struct qd_peer *m)
 {
-	return m->up || (m->beating && !m->silent && !member_evicted(m));
+	return m->up || (m->heartbeat_seen && !m->timed_out && !peer_evicted(m));
 }
 
 /* Return true if vote_expiry_wait has passed since the peer's last heartbeat, so that none of
  * its votes can still count. Until then, a member's daemon may be about to write again. */
-static bool is_forgotten(const struct qd_state *s, const struct qd_member *m, uint64_t now_ms)
+static bool vote_has_expired(const struct qd_state *s, const struct qd_peer *m, uint64_t now_ms)
 {
-	return now_ms >= m->beat_ms + forget_ms(s, m);
+	return now_ms >= m->last_heartbeat_ms + vote_expiry_wait_ms(s, m);
 }
 
 /* Return true if corosync shows that no daemon has run on this member for so long that its vote
  * and any survivor lease have expired. This is the only evidence if the slot is unreadable.
  * CMAN's daemon sends no messages, so the test does not apply to a node that was last seen
  * running it. */
-static bool has_no_daemon(const struct qd_state *s, const struct qd_member *m, uint32_t id, uint64_t now_ms)
+static bool has_no_daemon(const struct qd_state *s, const struct qd_peer *m, uint32_t id, uint64_t now_ms)
 {
-	uint64_t since_ms = m->read_ms > s->ring.since_ms ? m->read_ms : s->ring.since_ms;
+	uint64_t since_ms = m->read_ms > s->membership.since_ms ? m->read_ms : s->membership.since_ms;
 
-	return qd_has(s->cs.members & ~s->cs.heard, id) && (m->block.has_ext || !state_lives(m->block.state)) &&
-	       now_ms - since_ms >= forget_ms(s, m) + QD_LEASE_MS;
+	return qd_has(s->cs.members & ~s->cs.daemons_since_join, id) && (m->block.has_ext || !state_is_active(m->block.state)) &&
+	       now_ms - since_ms >= vote_expiry_wait_ms(s, m) + QD_LEASE_MS;
 }
 
-qd_mask qd_instep_awaited(const struct qd_state *s, const uint32_t wishes[QD_NODE_MAX], uint32_t digest,
+qd_mask qd_coord_restart_awaited(const struct qd_state *s, const uint32_t digests[QD_NODE_MAX], uint32_t digest,
 			  uint64_t now_ms)
 {
 	qd_mask awaited = 0;
 
 	for_each_node(id, peers(s)) {
-		const struct qd_member *m = member_see(s, id);
+		const struct qd_peer *m = peer_of(s, id);
 
-		if (!m->looked || !m->readable)
+		if (!m->slot_read || !m->readable)
 			awaited |= has_no_daemon(s, m, id, now_ms) ? 0 : qd_bit(id);
-		else if (wishes[id - 1] != digest && !has_given_up(&m->block) &&
-			 !is_forgotten(s, m, now_ms) && (beats(m) || qd_has(s->cs.members, id)))
+		else if (digests[id - 1] != digest && !takes_no_part(&m->block) &&
+			 !vote_has_expired(s, m, now_ms) && (writes_heartbeats(m) || qd_has(s->cs.members, id)))
 			awaited |= qd_bit(id);
 	}
 	return awaited;
 }
 
-bool qd_instep_votes(const struct qd_state *s)
+bool qd_coord_restart_votes_suffice(const struct qd_state *s)
 {
-	uint32_t votes = node_votes(&s->p, s->cs.members);
+	uint32_t votes = node_votes(&s->params, s->cs.members);
 
-	return s->cs.connected && votes >= s->cs.quorum && votes >= configured_quorum(&s->p);
+	return s->cs.connected && votes >= s->cs.quorum && votes >= configured_quorum(&s->params);
 }
 
 /* Return true if a member's own vote can be relied on. Corosync keeps listing a dead node until
@@ -73,12 +73,12 @@ bool qd_instep_votes(const struct qd_state *s)
  *   - the current membership was formed after its last heartbeat. */
 static bool vote_is_sure(const struct qd_state *s, uint32_t id)
 {
-	const struct qd_member *m = member_see(s, id);
+	const struct qd_peer *m = peer_of(s, id);
 	const struct qd_block *b = &m->block;
 
-	if (id == s->p.node_id || (b->state == QD_STATE_NONE && has_given_up(b)) || is_forgotten(s, m, m->read_ms))
+	if (id == s->params.node_id || (b->state == QD_STATE_NONE && takes_no_part(b)) || vote_has_expired(s, m, m->read_ms))
 		return true;
-	return (beats(m) && m->missed <= 1) || m->beat_ms < s->ring.since_ms;
+	return (writes_heartbeats(m) && m->missed <= 1) || m->last_heartbeat_ms < s->membership.since_ms;
 }
 
 /* Return true if the members that are certainly alive reach the quorum without the quorum disk. */
@@ -87,17 +87,17 @@ static bool sure_votes_suffice(const struct qd_state *s)
 	qd_mask sure = 0;
 	uint32_t votes;
 
-	for_each_node(id, s->cs.members & s->p.nodes) {
+	for_each_node(id, s->cs.members & s->params.nodes) {
 		if (vote_is_sure(s, id))
 			sure |= qd_bit(id);
 	}
-	votes = node_votes(&s->p, sure);
-	return votes >= s->cs.quorum && votes >= configured_quorum(&s->p);
+	votes = node_votes(&s->params, sure);
+	return votes >= s->cs.quorum && votes >= configured_quorum(&s->params);
 }
 
-bool qd_instep_may_leave(const struct qd_state *s)
+bool qd_coord_restart_may_leave(const struct qd_state *s)
 {
-	return ring_suffices(s) && sure_votes_suffice(s) && cs_usable(&s->cs) &&
-	       s->life.completed && !s->life.was_silent && !s->alive.words.lun_dead &&
+	return quorate_without_disk(s) && sure_votes_suffice(s) && cs_usable(&s->cs) &&
+	       s->self.completed && !s->self.heartbeat_lapsed && !s->liveness.msg.disk_failed &&
 	       !s->stop.wanted;
 }

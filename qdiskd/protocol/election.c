@@ -11,15 +11,15 @@
 struct bidder {
 	uint32_t id;
 	bool held; /* its bid is held back, for example by a voting mark */
-	struct qd_ring ring; /* the ring ID that it records */
+	struct qd_ring_id ring; /* the ring ID that it records */
 	uint32_t ticks; /* the age of its bid, in local ticks */
 };
 
 static struct bidder bidder_of(const struct qd_state *s, uint32_t id)
 {
-	const struct qd_member *m = member_see(s, id);
+	const struct qd_peer *m = peer_of(s, id);
 
-	if (id == s->p.node_id)
+	if (id == s->params.node_id)
 		return (struct bidder){ id, s->elect.bid_held, s->cs.ring, s->elect.bid_ticks };
 	return (struct bidder){ id, (m->block.ext.flags & QD_EXT_HELD_BACK) != 0,
 				m->block.ext.ring, m->bid_ticks };
@@ -34,10 +34,10 @@ static struct bidder bidder_of(const struct qd_state *s, uint32_t id)
  * criterion is dropped once either bid is older than 2 * master_wait cycles. */
 static bool bidder_before(const struct qd_state *s, const struct bidder *a, const struct bidder *b)
 {
-	uint32_t patience = slow_ticks(s, 2 * s->p.t.master_wait);
-	bool use_ring = s->elect.last_master && a->ticks <= patience && b->ticks <= patience;
-	bool a_in = qd_ring_equal(a->ring, s->elect.last_master_ring);
-	bool b_in = qd_ring_equal(b->ring, s->elect.last_master_ring);
+	uint32_t limit_ticks = slowest_cycles_to_ticks(s, 2 * s->params.timings.master_wait);
+	bool use_ring = s->elect.last_master && a->ticks <= limit_ticks && b->ticks <= limit_ticks;
+	bool a_in = qd_ring_id_equal(a->ring, s->elect.last_master_ring);
+	bool b_in = qd_ring_id_equal(b->ring, s->elect.last_master_ring);
 
 	if (a->held != b->held)
 		return b->held;
@@ -50,9 +50,9 @@ static bool bidder_before(const struct qd_state *s, const struct bidder *a, cons
 
 /* Return true if nodes outside this partition may be quorate without the quorum disk, because of
  * a quorum mismatch or outage mode. This node must then neither bid nor be master. */
-static bool must_not_rule(const struct qd_state *s)
+static bool master_role_forbidden(const struct qd_state *s)
 {
-	return quorate_elsewhere(s) || qd_outage_awaited(s);
+	return quorum_mismatch_peer(s) || qd_outage_blockers(s);
 }
 
 /* The last master's partition has the first turn in an election, unless the master has passed that
@@ -63,7 +63,7 @@ static void successor_prefer(struct qd_state *s)
 
 	if (id)
 		s->elect.last_master_ring =
-			id == s->p.node_id ? s->cs.ring : member_see(s, id)->block.ext.ring;
+			id == s->params.node_id ? s->cs.ring : peer_of(s, id)->block.ext.ring;
 }
 
 void masters_find(struct qd_state *s, struct qd_actions *out)
@@ -71,14 +71,14 @@ void masters_find(struct qd_state *s, struct qd_actions *out)
 	s->master = 0;
 	s->master_count = 0;
 	if (s->role == QD_STATE_MASTER) {
-		s->master = s->p.node_id;
+		s->master = s->params.node_id;
 		s->master_count = 1;
 		s->elect.last_master_ring = s->cs.ring;
 	}
 	for_each_node(id, peers(s)) {
-		const struct qd_member *m = member_see(s, id);
+		const struct qd_peer *m = peer_of(s, id);
 
-		if (!member_live_master(m))
+		if (!peer_is_live_master(m))
 			continue;
 		s->master_count++;
 		if (s->master == 0) {
@@ -92,27 +92,27 @@ void masters_find(struct qd_state *s, struct qd_actions *out)
 		successor_prefer(s);
 	if (s->master_count > 1)
 		s->master = 0;
-	else if (s->master == s->elect.master_noted)
+	else if (s->master == s->elect.master_logged)
 		return;
 	else if (s->master == 0)
-		note_add(out, QD_NOTE_MASTER_LOST, s->elect.master_noted, 0, 0);
-	else if (s->master != s->p.node_id)
-		note_add(out, QD_NOTE_MASTER_IS, s->master, 0, 0);
+		logmsg_add(out, QD_LOGMSG_MASTER_LOST, s->elect.master_logged, 0, 0);
+	else if (s->master != s->params.node_id)
+		logmsg_add(out, QD_LOGMSG_MASTER_IS, s->master, 0, 0);
 	if (s->master_count <= 1)
-		s->elect.master_noted = s->master;
+		s->elect.master_logged = s->master;
 }
 
 /* Recompute the master's quorate set: this node, and the members that are running and record the
  * same ring ID. CMAN records no ring ID, so its membership is enough. */
-static void mask_update(struct qd_state *s)
+static void quorate_set_update(struct qd_state *s)
 {
-	s->elect.mask = s->cs.members & qd_bit(s->p.node_id);
+	s->elect.quorate_set = s->cs.members & qd_bit(s->params.node_id);
 	for_each_node(id, s->up & peers(s) & s->cs.members) {
-		const struct qd_block *b = &member_see(s, id)->block;
+		const struct qd_block *b = &peer_of(s, id)->block;
 		bool runs = b->state == QD_STATE_RUN || b->state == QD_STATE_MASTER;
 
-		if (runs && (!b->has_ext || qd_ring_equal(b->ext.ring, s->cs.ring)))
-			s->elect.mask |= qd_bit(id);
+		if (runs && (!b->has_ext || qd_ring_id_equal(b->ext.ring, s->cs.ring)))
+			s->elect.quorate_set |= qd_bit(id);
 	}
 }
 
@@ -122,12 +122,12 @@ static void mask_update(struct qd_state *s)
 static void outsiders_may_pet(struct qd_state *s, uint64_t now_ms)
 {
 	for_each_node(id, peers(s) & ~s->cs.members)
-		member_of(s, id)->may_pet_ms = now_ms + s->longest_ms;
+		peer_mut(s, id)->last_possible_pet_ms = now_ms + s->longest_heartbeat_timeout_ms;
 }
 
-void master_become(struct qd_state *s, uint64_t now_ms, struct qd_actions *out, uint32_t leaver)
+void master_become(struct qd_state *s, uint64_t now_ms, struct qd_actions *out, uint32_t predecessor)
 {
-	note_add(out, leaver ? QD_NOTE_TAKEOVER : QD_NOTE_MASTER, leaver, 0, 0);
+	logmsg_add(out, predecessor ? QD_LOGMSG_TAKEOVER : QD_LOGMSG_MASTER, predecessor, 0, 0);
 	elect_withdraw(s);
 	role_set(s, QD_STATE_MASTER);
 	outsiders_may_pet(s, now_ms);
@@ -140,14 +140,14 @@ static void step_down(struct qd_state *s, struct qd_actions *out)
 {
 	role_set(s, QD_STATE_RUN);
 	s->elect.abdicated = true;
-	s->elect.mask = 0;
+	s->elect.quorate_set = 0;
 	masters_find(s, out);
 }
 
-static void abdicate(struct qd_state *s, enum qd_note_id why, uint32_t other,
+static void abdicate(struct qd_state *s, enum qd_logmsg_id reason, uint32_t other,
 		     struct qd_actions *out)
 {
-	note_add(out, why, other, 0, 0);
+	logmsg_add(out, reason, other, 0, 0);
 	step_down(s, out);
 }
 
@@ -156,32 +156,32 @@ static void abdicate(struct qd_state *s, enum qd_note_id why, uint32_t other,
  * quorate set. */
 static void master_step(struct qd_state *s, struct qd_actions *out)
 {
-	uint32_t elsewhere = quorate_elsewhere(s);
+	uint32_t elsewhere = quorum_mismatch_peer(s);
 
 	if (s->partition.successor) {
 		step_down(s, out);
 		return;
 	}
 	if (elsewhere) {
-		abdicate(s, QD_NOTE_COUNTED_ELSEWHERE, elsewhere, out);
+		abdicate(s, QD_LOGMSG_QUORUM_MISMATCH, elsewhere, out);
 		return;
 	}
-	if (qd_outage_awaited(s)) {
-		s->outage.noted = qd_bit(qd_lowest(qd_outage_awaited(s)));
-		abdicate(s, QD_NOTE_OUTAGE_WAITS, qd_lowest(s->outage.noted), out);
+	if (qd_outage_blockers(s)) {
+		s->outage.logged = qd_bit(qd_lowest(qd_outage_blockers(s)));
+		abdicate(s, QD_LOGMSG_OUTAGE_WAITS, qd_lowest(s->outage.logged), out);
 		return;
 	}
 	for_each_node(id, s->master_count > 1 ? peers(s) : 0) {
-		if (!member_live_master(member_see(s, id)))
+		if (!peer_is_live_master(peer_of(s, id)))
 			continue;
-		if (id > s->p.node_id) {
-			note_add(out, QD_NOTE_TWO_MASTERS, id, 0, 0);
+		if (id > s->params.node_id) {
+			logmsg_add(out, QD_LOGMSG_TWO_MASTERS, id, 0, 0);
 			continue;
 		}
-		abdicate(s, QD_NOTE_ABDICATE, id, out);
+		abdicate(s, QD_LOGMSG_ABDICATE, id, out);
 		return;
 	}
-	mask_update(s);
+	quorate_set_update(s);
 }
 
 /* ---- Bids ---- */
@@ -195,14 +195,14 @@ void elect_withdraw(struct qd_state *s)
 	s->elect.ack_other_partition = false;
 }
 
-void elect_forget(struct qd_state *s)
+void elect_reset(struct qd_state *s)
 {
 	elect_withdraw(s);
 	s->master = 0;
 	s->master_count = 0;
 	s->elect.last_master = 0;
 	s->elect.leaver_seen = 0;
-	s->elect.mask = 0;
+	s->elect.quorate_set = 0;
 	s->elect.quiet_ticks = 0;
 }
 
@@ -213,9 +213,9 @@ static void bids_count(struct qd_state *s)
 	bool quiet = true;
 
 	for_each_node(id, peers(s)) {
-		struct qd_member *m = member_of(s, id);
+		struct qd_peer *m = peer_mut(s, id);
 
-		if (!member_bids(m)) {
+		if (!peer_is_bidding(m)) {
 			m->bid_ticks = 0;
 			continue;
 		}
@@ -223,7 +223,7 @@ static void bids_count(struct qd_state *s)
 			m->bid_ticks = 0;
 		m->bid_sequence = m->block.sequence;
 		m->bid_ticks++;
-		if (qd_ring_equal(m->block.ext.ring, s->elect.last_master_ring))
+		if (qd_ring_id_equal(m->block.ext.ring, s->elect.last_master_ring))
 			quiet = false;
 	}
 	s->elect.quiet_ticks = quiet && s->master_count == 0 ? s->elect.quiet_ticks + 1 : 0;
@@ -237,7 +237,7 @@ static uint32_t bidder_first(const struct qd_state *s)
 	for_each_node(id, peers(s)) {
 		struct bidder b = bidder_of(s, id);
 
-		if (member_bids(member_see(s, id)) && (best.id == 0 || bidder_before(s, &b, &best)))
+		if (peer_is_bidding(peer_of(s, id)) && (best.id == 0 || bidder_before(s, &b, &best)))
 			best = b;
 	}
 	return best.id;
@@ -247,11 +247,11 @@ static uint32_t bidder_first(const struct qd_state *s)
  * cannot bid before its corosync has formed the new membership. */
 static uint32_t first_turn_ticks(const struct qd_state *s)
 {
-	const uint32_t ticks = slow_ticks(s, 2 * s->p.t.master_wait);
+	const uint32_t ticks = slowest_cycles_to_ticks(s, 2 * s->params.timings.master_wait);
 
 	if (!partition_successor(s))
 		return ticks;
-	return ticks + (s->p.token_ms + s->p.consensus_ms) / s->p.t.interval_ms;
+	return ticks + (s->params.token_ms + s->params.consensus_ms) / s->params.timings.interval_ms;
 }
 
 /* Return true if this node may start a bid. */
@@ -260,28 +260,28 @@ static bool may_bid(const struct qd_state *s)
 	bool ring_up = false;
 
 	/* This node must be healthy and have been running for upgrade_wait cycles. */
-	if (s->life.was_silent || s->stop.wanted || s->own.foreign ||
-	    s->role_ticks < slow_ticks(s, s->p.t.upgrade_wait) || must_not_rule(s))
+	if (s->self.heartbeat_lapsed || s->stop.wanted || s->own.foreign ||
+	    s->role_ticks < slowest_cycles_to_ticks(s, s->params.timings.upgrade_wait) || master_role_forbidden(s))
 		return false;
 	for_each_node(id, s->up & peers(s)) {
-		const struct qd_member *m = member_see(s, id);
+		const struct qd_peer *m = peer_of(s, id);
 
-		if (id < s->p.node_id && qd_has(s->cs.members, id) && member_runs(m))
+		if (id < s->params.node_id && qd_has(s->cs.members, id) && peer_is_running(m))
 			return false; /* only the lowest running ID of a partition bids */
-		if (qd_ring_equal(m->block.ext.ring, s->elect.last_master_ring))
+		if (qd_ring_id_equal(m->block.ext.ring, s->elect.last_master_ring))
 			ring_up = true;
 	}
 
 	/* The last master's partition has the first turn. Other partitions bid if no peer that
 	 * is up records that ring ID, or if the turn has passed without a bid. */
-	return s->elect.last_master == 0 || qd_ring_equal(s->cs.ring, s->elect.last_master_ring) ||
+	return s->elect.last_master == 0 || qd_ring_id_equal(s->cs.ring, s->elect.last_master_ring) ||
 	       !ring_up || s->elect.quiet_ticks >= first_turn_ticks(s);
 }
 
 /* Return true if the peer acknowledges the current bid. An ack of an earlier bid does not count. */
-static bool acked(const struct qd_state *s, const struct qd_member *m)
+static bool acked(const struct qd_state *s, const struct qd_peer *m)
 {
-	return m->block.message == QD_MSG_ACK && m->block.argument == s->p.node_id &&
+	return m->block.message == QD_MSG_ACK && m->block.argument == s->params.node_id &&
 	       m->block.sequence == s->elect.bid_sequence;
 }
 
@@ -292,16 +292,16 @@ static bool acked(const struct qd_state *s, const struct qd_member *m)
  * master_wait cycles. A peer that bids is never ignored, or both bidders could win. */
 static bool bid_acked(const struct qd_state *s)
 {
-	if (!s->elect.bidding || s->elect.bid_ticks < slow_ticks(s, s->p.t.master_wait))
+	if (!s->elect.bidding || s->elect.bid_ticks < slowest_cycles_to_ticks(s, s->params.timings.master_wait))
 		return false;
 	for_each_node(id, s->up & peers(s)) {
-		const struct qd_member *m = member_see(s, id);
+		const struct qd_peer *m = peer_of(s, id);
 
-		if (member_runs(m) && !acked(s, m) && s->elect.bid_ticks < slow_ticks(s, 2 * s->p.t.master_wait))
+		if (peer_is_running(m) && !acked(s, m) && s->elect.bid_ticks < slowest_cycles_to_ticks(s, 2 * s->params.timings.master_wait))
 			return false;
 	}
 	for_each_node(id, peers(s)) {
-		if (member_bids(member_see(s, id)))
+		if (peer_is_bidding(peer_of(s, id)))
 			return false;
 	}
 	return true;
@@ -310,43 +310,43 @@ static bool bid_acked(const struct qd_state *s)
 /* Return the time by which the peer, if it is alive, has certainly reached its heartbeat_timeout
  * and given up the master role and its bid, allowing for clock drift. Any later read that shows
  * no new heartbeat proves this; it need not be the read of a tick. */
-static uint64_t new_life_ms(const struct qd_state *s, const struct qd_member *m)
+static uint64_t incarnation_end_ms(const struct qd_state *s, const struct qd_peer *m)
 {
-	return m->beat_ms + qd_law_drift_ms(&s->p.t, promise_of(m, &s->p).dead_ms);
+	return m->last_heartbeat_ms + qd_with_drift_ms(&s->params.timings, advertised_timings(m, &s->params).heartbeat_timeout_ms);
 }
 
 /* Return true if the peer's block records a master or a bid, but this node has never seen a
  * heartbeat from it. The peer may just have won, and the write of its voting mark may be in
  * flight. */
-static bool may_be_winning(const struct qd_member *m)
+static bool may_be_winning(const struct qd_peer *m)
 {
-	return m->known && !m->beating && m->block.has_ext && !member_evicted(m) && !member_fenced(m) &&
+	return m->block_valid && !m->heartbeat_seen && m->block.has_ext && !peer_evicted(m) && !peer_fenced(m) &&
 	       (m->block.state == QD_STATE_MASTER || (m->block.state == QD_STATE_RUN && m->block.message == QD_MSG_BID));
 }
 
 /* Return true if a peer that is not trusted as master may nevertheless be acting as one. An
  * unreadable slot may hide its heartbeats, so the wait does not end while the slot is
  * unreadable. */
-static bool may_still_rule(const struct qd_state *s, uint32_t id)
+static bool may_still_be_master(const struct qd_state *s, uint32_t id)
 {
-	const struct qd_member *m = member_see(s, id);
+	const struct qd_peer *m = peer_of(s, id);
 
-	return (member_may_rule(m) || may_be_winning(m)) && (!m->readable || s->cycle.start_ms < new_life_ms(s, m));
+	return (peer_may_be_master(m) || may_be_winning(m)) && (!m->readable || s->cycle.start_ms < incarnation_end_ms(s, m));
 }
 
-bool holds_bid(const struct qd_state *s, uint32_t id, uint64_t now_ms)
+bool peer_blocks_takeover(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 {
-	return mark_makes_wait(s, id, now_ms) || may_still_rule(s, id) || count_before(s, now_ms) == id;
+	return voting_mark_blocks_takeover(s, id, now_ms) || may_still_be_master(s, id) || restart_blocker(s, now_ms) == id;
 }
 
-bool elect_look_due(struct qd_state *s, uint64_t now_ms)
+bool elect_read_due(struct qd_state *s, uint64_t now_ms)
 {
 	if (!s->elect.bidding || !s->elect.bid_held)
 		return false;
 	for_each_node(id, peers(s)) {
-		const struct qd_member *m = member_see(s, id);
+		const struct qd_peer *m = peer_of(s, id);
 
-		if (m->readable && may_still_rule(s, id) && due(s, new_life_ms(s, m), now_ms))
+		if (m->readable && may_still_be_master(s, id) && due(s, incarnation_end_ms(s, m), now_ms))
 			return true;
 	}
 	return false;
@@ -356,7 +356,7 @@ bool elect_look_due(struct qd_state *s, uint64_t now_ms)
 static uint32_t bid_held_by(const struct qd_state *s, uint64_t now_ms)
 {
 	for_each_node(id, peers(s)) {
-		if (holds_bid(s, id, now_ms))
+		if (peer_blocks_takeover(s, id, now_ms))
 			return id;
 	}
 	return 0;
@@ -364,16 +364,16 @@ static uint32_t bid_held_by(const struct qd_state *s, uint64_t now_ms)
 
 /* Log which peer holds back the bid, and for how many more milliseconds at most. The time is 0,
  * meaning unknown, while the peer's slot is unreadable. */
-static void bid_held_note(const struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out)
+static void bid_held_log(const struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out)
 {
-	const struct qd_member *m = member_see(s, id);
-	uint64_t until_ms = new_life_ms(s, m);
+	const struct qd_peer *m = peer_of(s, id);
+	uint64_t until_ms = incarnation_end_ms(s, m);
 
-	if (mark_makes_wait(s, id, now_ms))
-		until_ms = m->beat_ms + forget_ms(s, m) + lastman_wait_ms(s, &m->block);
-	else if (count_before(s, now_ms) == id)
-		until_ms = s->ring.first_ms + forget_ms(s, NULL);
-	note_add(out, QD_NOTE_BID_HELD, id, !m->readable ? 0 : until_ms > now_ms ? until_ms - now_ms : 1, 0);
+	if (voting_mark_blocks_takeover(s, id, now_ms))
+		until_ms = m->last_heartbeat_ms + vote_expiry_wait_ms(s, m) + survivor_wait_ms(s, &m->block);
+	else if (restart_blocker(s, now_ms) == id)
+		until_ms = s->membership.first_ms + vote_expiry_wait_ms(s, NULL);
+	logmsg_add(out, QD_LOGMSG_BID_HELD, id, !m->readable ? 0 : until_ms > now_ms ? until_ms - now_ms : 1, 0);
 }
 
 bool elect_won_but_held(const struct qd_state *s)
@@ -395,31 +395,31 @@ static void bid_start(struct qd_state *s, uint64_t now_ms, struct qd_actions *ou
 		s->elect.bid_sequence = 1;
 	s->elect.bid_held = holder != 0;
 	outsiders_may_pet(s, now_ms);
-	note_add(out, QD_NOTE_BID, s->p.node_id, s->elect.bid_sequence, 0);
+	logmsg_add(out, QD_LOGMSG_BID, s->params.node_id, s->elect.bid_sequence, 0);
 	if (holder)
-		bid_held_note(s, holder, now_ms, out);
+		bid_held_log(s, holder, now_ms, out);
 }
 
 /* Withdraw the bid. `better` is the bidder that takes precedence, or 0 for any other reason. */
 static void bid_rescind(struct qd_state *s, uint32_t better, struct qd_actions *out)
 {
 	elect_withdraw(s);
-	note_add(out, QD_NOTE_BID_RESCINDED, s->p.node_id, better, 0);
+	logmsg_add(out, QD_LOGMSG_BID_RESCINDED, s->params.node_id, better, 0);
 }
 
 /* Advance the current bid, and become master if it has won. */
-static void bid_go_on(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
+static void bid_advance(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
 	uint32_t holder = bid_held_by(s, in->now_ms);
-	bool shown = s->own.completed && s->own.block.message == QD_MSG_BID &&
+	bool on_disk = s->own.completed && s->own.block.message == QD_MSG_BID &&
 		     s->own.block.sequence == s->elect.bid_sequence;
 
 	if (holder && !s->elect.bid_held)
-		bid_held_note(s, holder, in->now_ms, out);
+		bid_held_log(s, holder, in->now_ms, out);
 	s->elect.bid_held = holder != 0;
 
 	/* The bid ages only while it is on the disk, where peers can see it. */
-	if (in->tick && shown)
+	if (in->tick && on_disk)
 		s->elect.bid_ticks++;
 	if (!s->elect.bid_held && bid_acked(s))
 		master_become(s, in->now_ms, out, /* leaver */ 0);
@@ -429,15 +429,15 @@ static void bid_go_on(struct qd_state *s, const struct qd_input *in, struct qd_a
  * accepted a withdrawal in the current membership, because an earlier cast may still count here. */
 static void ack(struct qd_state *s, uint32_t id, struct qd_actions *out)
 {
-	uint16_t sequence = member_see(s, id)->block.sequence;
+	uint16_t sequence = peer_of(s, id)->block.sequence;
 
 	s->elect.ack_other_partition = !qd_has(s->cs.members, id);
-	if (s->elect.ack_other_partition && !vote_zero_confirmed(s)) {
+	if (s->elect.ack_other_partition && !withdrawal_confirmed(s)) {
 		s->elect.ack_to = 0;
 		return;
 	}
 	if (s->elect.ack_to != id || s->elect.ack_sequence != sequence)
-		note_add(out, QD_NOTE_ACK, id, sequence, 0);
+		logmsg_add(out, QD_LOGMSG_ACK, id, sequence, 0);
 	s->elect.ack_to = id;
 	s->elect.ack_sequence = sequence;
 }
@@ -448,22 +448,22 @@ static void ack(struct qd_state *s, uint32_t id, struct qd_actions *out)
  * node may take over without an election. Otherwise return 0. */
 static uint32_t handed_over(const struct qd_state *s, const struct qd_input *in)
 {
-	const struct qd_member *m;
+	const struct qd_peer *m;
 
 	/* The offer is valid only at the first tick after the master was last seen live. A
 	 * successor that was stalled could otherwise take over long after the others have
 	 * elected a master. */
-	if (!in->tick || s->elect.leaver_seen == 0 || s->life.was_silent || s->stop.wanted)
+	if (!in->tick || s->elect.leaver_seen == 0 || s->self.heartbeat_lapsed || s->stop.wanted)
 		return 0;
-	m = member_see(s, s->elect.leaver_seen);
+	m = peer_of(s, s->elect.leaver_seen);
 	if (m->block.state != QD_STATE_NONE || !(m->block.ext.flags & QD_EXT_LEAVING) ||
-	    m->block.ext.successor != s->p.node_id ||
-	    !qd_ring_equal(m->block.ext.ring, s->cs.ring))
+	    m->block.ext.successor != s->params.node_id ||
+	    !qd_ring_id_equal(m->block.ext.ring, s->cs.ring))
 		return 0;
 
 	/* An election that has begun takes precedence, and the usual safety waits apply. */
 	if (s->elect.bidding || bidder_first(s) || bid_held_by(s, in->now_ms) ||
-	    must_not_rule(s))
+	    master_role_forbidden(s))
 		return 0;
 	return s->elect.leaver_seen;
 }
@@ -472,29 +472,29 @@ static uint32_t handed_over(const struct qd_state *s, const struct qd_input *in)
 static void candidate_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
 	uint32_t first = bidder_first(s);
-	uint32_t leaver = handed_over(s, in);
-	struct bidder me = bidder_of(s, s->p.node_id);
+	uint32_t predecessor = handed_over(s, in);
+	struct bidder self = bidder_of(s, s->params.node_id);
 	struct bidder other = { 0 };
 
 	if (!s->elect.bidding)
-		me.held = bid_held_by(s, in->now_ms) != 0; /* as if it were bidding */
-	if (leaver) {
-		master_become(s, in->now_ms, out, leaver);
+		self.held = bid_held_by(s, in->now_ms) != 0; /* as if it were bidding */
+	if (predecessor) {
+		master_become(s, in->now_ms, out, predecessor);
 		return;
 	}
 	if (first)
 		other = bidder_of(s, first);
-	if (s->elect.bidding && (s->life.was_silent || s->stop.wanted || must_not_rule(s)))
+	if (s->elect.bidding && (s->self.heartbeat_lapsed || s->stop.wanted || master_role_forbidden(s)))
 		bid_rescind(s, 0, out);
-	else if (s->elect.bidding && first && bidder_before(s, &other, &me))
+	else if (s->elect.bidding && first && bidder_before(s, &other, &self))
 		bid_rescind(s, first, out);
 	else if (s->elect.bidding)
-		bid_go_on(s, in, out);
-	else if (in->tick && may_bid(s) && (!first || bidder_before(s, &me, &other)))
+		bid_advance(s, in, out);
+	else if (in->tick && may_bid(s) && (!first || bidder_before(s, &self, &other)))
 		bid_start(s, in->now_ms, out);
 	if (s->elect.bidding || s->role != QD_STATE_RUN)
 		return;
-	if (first && !s->life.was_silent)
+	if (first && !s->self.heartbeat_lapsed)
 		ack(s, first, out);
 	else
 		elect_withdraw(s);
@@ -514,7 +514,7 @@ void elect_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 	if (s->role == QD_STATE_MASTER)
 		master_step(s, out);
 	else
-		s->elect.mask = 0;
+		s->elect.quorate_set = 0;
 	if (in->tick)
-		s->elect.leaver_seen = s->master != s->p.node_id ? s->master : 0;
+		s->elect.leaver_seen = s->master != s->params.node_id ? s->master : 0;
 }

@@ -11,7 +11,7 @@
  * voting mark, its view and the ring ID survive: the victim's corosync may still count the vote. */
 static void eviction_write(struct qd_state *s, uint32_t id, uint64_t wall_s, struct qd_actions *out)
 {
-	const struct qd_member *m = member_see(s, id);
+	const struct qd_peer *m = peer_of(s, id);
 	struct qd_action *a = action_add(out, QD_ACT_WRITE);
 	struct qd_status_ext *ext = &a->block.ext;
 
@@ -19,13 +19,13 @@ static void eviction_write(struct qd_state *s, uint32_t id, uint64_t wall_s, str
 	a->block = m->block;
 	a->block.state = QD_STATE_EVICTED;
 	a->block.node_id = id;
-	a->block.writer_id = s->p.node_id;
+	a->block.writer_id = s->params.node_id;
 	a->block.wall_s = wall_s;
 	a->block.message = QD_MSG_NONE;
 	a->block.has_ext = true;
 	ext->victim_incarnation = m->block.incarnation;
-	ext->flags &= QD_EXT_VOTING | QD_EXT_ARMED | QD_EXT_WAITS | QD_EXT_ALONE | QD_EXT_IN_USE | QD_EXT_MAY_GO_ON |
-		      QD_EXT_GOES_ON | QD_EXT_BOUND;
+	ext->flags &= QD_EXT_VOTING | QD_EXT_ARMED | QD_EXT_HONORS_LEASE | QD_EXT_SURVIVOR_LEASE | QD_EXT_IN_USE | QD_EXT_OUTAGE_CAPABLE |
+		      QD_EXT_OUTAGE_MODE | QD_EXT_OUTAGE_PROMISED;
 	ext->successor = 0;
 
 	/* An unreadable slot may hide a voting mark. An empty view makes every bidder wait for
@@ -34,13 +34,13 @@ static void eviction_write(struct qd_state *s, uint32_t id, uint64_t wall_s, str
 		ext->flags |= QD_EXT_VOTING;
 		ext->view = 0;
 	}
-	if (member_fenced(m))
+	if (peer_fenced(m))
 		ext->flags |= QD_EXT_FENCED;
 }
 
 static void evict(struct qd_state *s, uint32_t id, uint64_t wall_s, struct qd_actions *out)
 {
-	struct qd_member *m = member_of(s, id);
+	struct qd_peer *m = peer_mut(s, id);
 
 	eviction_write(s, id, wall_s, out);
 	m->evicted = true;
@@ -51,8 +51,8 @@ static void evict(struct qd_state *s, uint32_t id, uint64_t wall_s, struct qd_ac
 
 	/* Do not wait for the next read: a delayed write of the victim may overwrite the
 	 * eviction. */
-	s->elect.mask &= ~qd_bit(id);
-	m->kill_in = (uint8_t)(KILL_AFTER * look_ticks(m, &s->p));
+	s->elect.quorate_set &= ~qd_bit(id);
+	m->kill_in = (uint8_t)(KILL_AFTER * peer_interval_ticks(m, &s->params));
 }
 
 /* Count down to the kill request, and send it if the victim is still a member and not fenced.
@@ -62,20 +62,20 @@ static void evict(struct qd_state *s, uint32_t id, uint64_t wall_s, struct qd_ac
  * the corosync of the rebooted node. */
 static void kill_step(struct qd_state *s, uint32_t id, struct qd_actions *out)
 {
-	struct qd_member *m = member_of(s, id);
+	struct qd_peer *m = peer_mut(s, id);
 
-	if (!m->kill_in || --m->kill_in || !s->p.allow_kill || !member_evicted(m) || !cs_usable(&s->cs) ||
-	    !qd_has(s->cs.members, id) || member_fenced(m))
+	if (!m->kill_in || --m->kill_in || !s->params.allow_kill || !peer_evicted(m) || !cs_usable(&s->cs) ||
+	    !qd_has(s->cs.members, id) || peer_fenced(m))
 		return;
-	note_add(out, QD_NOTE_KILL, id, 0, 0);
-	action_add(out, QD_ACT_KILL)->node = id;
+	logmsg_add(out, QD_LOGMSG_KILL, id, 0, 0);
+	action_add(out, QD_ACT_KILL_PEER_COROSYNC)->node = id;
 }
 
 /* Return true if the slot became unreadable less than two intervals ago. A block that is being
  * written at this moment can look the same, so the peer may be alive. */
-static bool may_beat_now(const struct qd_state *s, const struct qd_member *m)
+static bool may_be_writing_now(const struct qd_state *s, const struct qd_peer *m)
 {
-	return !m->readable && s->cycle.start_ms - m->read_ms < 2 * (uint64_t)s->p.t.interval_ms;
+	return !m->readable && s->cycle.start_ms - m->read_ms < 2 * (uint64_t)s->params.timings.interval_ms;
 }
 
 /* A running node resets itself when it reads its eviction. If the node is in another partition and
@@ -83,9 +83,9 @@ static bool may_beat_now(const struct qd_state *s, const struct qd_member *m)
  * evicted only after its fence agent has succeeded. */
 static bool eviction_requested(const struct qd_state *s, uint32_t id)
 {
-	const struct qd_member *m = member_see(s, id);
+	const struct qd_peer *m = peer_of(s, id);
 	const bool elsewhere = m->up && !qd_has(s->cs.members, id);
-	const bool agent_first = elsewhere && fences_by_agents(s) && !m->fence_wanted_lun;
+	const bool agent_first = elsewhere && fences_by_agents(s) && !m->poison_pill_wanted;
 
 	return m->evict_next_tick || (m->fence_wanted && !agent_first);
 }
@@ -93,27 +93,27 @@ static bool eviction_requested(const struct qd_state *s, uint32_t id)
 /* Evict a peer if necessary, or repair its eviction. The master calls this at each tick. */
 static void evict_peer(struct qd_state *s, uint32_t id, uint64_t wall_s, struct qd_actions *out)
 {
-	struct qd_member *m = member_of(s, id);
+	struct qd_peer *m = peer_mut(s, id);
 	bool written = m->readable && m->block.state == QD_STATE_EVICTED;
 
 	/* A block without an observed heartbeat may be left over from long ago. */
-	if (!m->known || !m->beating)
+	if (!m->block_valid || !m->heartbeat_seen)
 		return;
-	if (!member_evicted(m)) {
-		if (!state_lives(m->block.state) ||
-		    (!eviction_requested(s, id) && (!m->dead || may_beat_now(s, m))))
+	if (!peer_evicted(m)) {
+		if (!state_is_active(m->block.state) ||
+		    (!eviction_requested(s, id) && (!m->dead || may_be_writing_now(s, m))))
 			return;
-		note_add(out, QD_NOTE_EVICTION, id, m->missed, 0);
+		logmsg_add(out, QD_LOGMSG_EVICTION, id, m->missed, 0);
 		evict(s, id, wall_s, out);
 	} else if (m->readable && !written && m->missed == 0) {
 		/* The evicted incarnation has overwritten its eviction: it is undead. */
-		note_add(out, QD_NOTE_NODE_UNDEAD, id, 0, 0);
-		note_add(out, QD_NOTE_EVICTION_AGAIN, id, 0, 0);
+		logmsg_add(out, QD_LOGMSG_NODE_UNDEAD, id, 0, 0);
+		logmsg_add(out, QD_LOGMSG_EVICTION_AGAIN, id, 0, 0);
 		m->fence_undefined = false;
 		evict(s, id, wall_s, out);
 	} else if (!written && (m->readable || m->dead)) {
 		eviction_write(s, id, wall_s, out); /* the eviction is not on the disk yet */
-	} else if (written && member_fenced(m) && !(m->block.ext.flags & QD_EXT_FENCED)) {
+	} else if (written && peer_fenced(m) && !(m->block.ext.flags & QD_EXT_FENCED)) {
 		eviction_write(s, id, wall_s, out); /* record the successful fencing */
 	}
 }
@@ -123,18 +123,18 @@ void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 	if (!in->tick)
 		return;
 	for_each_node(id, peers(s)) {
-		struct qd_member *m = member_of(s, id);
+		struct qd_peer *m = peer_mut(s, id);
 
 		if (!m->dead && !m->evicted && !m->fence_wanted && !m->evict_next_tick &&
-		    !m->fencing_lun && !s->elect.bid_held)
+		    !m->poison_pill_active && !s->elect.bid_held)
 			continue; /* nothing to do for this peer */
 		kill_step(s, id, out);
 
 		/* Only a quorate master with a current heartbeat evicts. A bidder may only
 		 * fence. */
-		if (s->role == QD_STATE_MASTER && !s->life.was_silent && !s->stop.leaving && s->cs.connected && s->cs.quorate)
+		if (s->role == QD_STATE_MASTER && !s->self.heartbeat_lapsed && !s->stop.leaving && s->cs.connected && s->cs.quorate)
 			evict_peer(s, id, in->wall_s, out);
 		m->evict_next_tick = false;
-		evict_fence(s, id, in, out);
+		fence_peer_step(s, id, in, out);
 	}
 }

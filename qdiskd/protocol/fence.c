@@ -12,20 +12,20 @@
 
 /* Return true if every peer that holds back this node's bid is dead. If a live peer does so too,
  * its partition may be quorate, and this node must not fence. */
-static bool only_the_dead_hold_me(const struct qd_state *s, uint64_t now_ms)
+static bool held_only_by_dead_peers(const struct qd_state *s, uint64_t now_ms)
 {
 	for_each_node(id, peers(s)) {
-		if (holds_bid(s, id, now_ms) && !member_see(s, id)->dead && !lastman_gone(s, id, now_ms))
+		if (peer_blocks_takeover(s, id, now_ms) && !peer_of(s, id)->dead && !survivor_presumed_dead(s, id, now_ms))
 			return false;
 	}
 	return true;
 }
 
 /* Return true if the peer can be fenced, and its fencing is neither done nor in progress. */
-static bool fence_is_open(const struct qd_state *s, const struct qd_member *m)
+static bool fence_is_open(const struct qd_state *s, const struct qd_peer *m)
 {
-	return (s->p.fencing || m->fence_wanted) && m->known && !m->fencing && !m->fence_undefined &&
-	       !member_fenced(m) && !member_locked(m);
+	return (s->params.fencing || m->fence_wanted) && m->block_valid && !m->fencing && !m->fence_undefined &&
+	       !peer_fenced(m) && !peer_fabric_fenced(m);
 }
 
 /* Return true if this node must start to fence the peer now.
@@ -34,21 +34,21 @@ static bool fence_is_open(const struct qd_state *s, const struct qd_member *m)
  * won the election fences the dead peers that hold back its bid, because success ends that wait. */
 static bool fence_due(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 {
-	const struct qd_member *m = member_see(s, id);
-	bool rules = s->role == QD_STATE_MASTER;
+	const struct qd_peer *m = peer_of(s, id);
+	bool is_master = s->role == QD_STATE_MASTER;
 
-	if (rules ? !m->fence_wanted && !member_evicted(m) : !elect_won_but_held(s))
+	if (is_master ? !m->fence_wanted && !peer_evicted(m) : !elect_won_but_held(s))
 		return false;
 	if (!fence_is_open(s, m))
 		return false;
 
 	/* Unless fencing was requested, the peer must have been seen running or have left a
 	 * survivor lease behind, any delay must be over, and fencing must not be suspended. */
-	if (!m->fence_wanted && ((!m->beating && !lastman_gone(s, id, now_ms)) ||
+	if (!m->fence_wanted && ((!m->heartbeat_seen && !survivor_presumed_dead(s, id, now_ms)) ||
 				 now_ms < m->fence_next_ms || qd_fencing_suspended(s, now_ms)))
 		return false;
-	return rules ? s->cs.connected && s->cs.quorate :
-		       holds_bid(s, id, now_ms) && only_the_dead_hold_me(s, now_ms);
+	return is_master ? s->cs.connected && s->cs.quorate :
+		       peer_blocks_takeover(s, id, now_ms) && held_only_by_dead_peers(s, now_ms);
 }
 
 /* Return the delay before the next attempt. It doubles with each attempt, up to the maximum. */
@@ -64,10 +64,10 @@ static uint64_t fence_pause_ms(uint32_t attempts)
 /* ---- Results ---- */
 
 /* Apply the result of a fencing operation on the peer's current incarnation. */
-static void result_take(struct qd_state *s, uint32_t id, enum qd_fence_result result,
+static void fence_result_apply(struct qd_state *s, uint32_t id, enum qd_fence_result result,
 			const struct qd_input *in, struct qd_actions *out)
 {
-	struct qd_member *m = member_of(s, id);
+	struct qd_peer *m = peer_mut(s, id);
 
 	s->fenced.victim = id;
 	s->fenced.result = result;
@@ -76,44 +76,44 @@ static void result_take(struct qd_state *s, uint32_t id, enum qd_fence_result re
 
 	/* A peer that was fenced on request may not have been evicted yet; see
 	 * eviction_requested(). */
-	m->evict_next_tick = m->fence_wanted && !member_evicted(m) &&
-			     (result == QD_FENCE_SUCCESS || result == QD_FENCE_LOCKED);
-	m->fencing = m->fencing_lun = m->fence_wanted = m->fence_wanted_lun = false;
+	m->evict_next_tick = m->fence_wanted && !peer_evicted(m) &&
+			     (result == QD_FENCE_SUCCESS || result == QD_FENCE_FABRIC);
+	m->fencing = m->poison_pill_active = m->fence_wanted = m->poison_pill_wanted = false;
 	switch (result) {
 	case QD_FENCE_SUCCESS:
-		member_is_off(s, id);
-		outage_ended(s, id);
+		peer_record_off(s, id);
+		outage_record_peer_end(s, id);
 		m->fenced = true;
-		m->lied = false;
+		m->survived_fencing = false;
 		m->fenced_incarnation = m->block.incarnation;
-		note_add(out, QD_NOTE_FENCE_OK, id, 0, 0);
+		logmsg_add(out, QD_LOGMSG_FENCE_OK, id, 0, 0);
 		break;
-	case QD_FENCE_LOCKED:
-		m->locked_incarnation = m->block.incarnation;
-		note_add(out, QD_NOTE_FENCE_LOCKED, id, 0, 0);
+	case QD_FENCE_FABRIC:
+		m->fabric_fenced_incarnation = m->block.incarnation;
+		logmsg_add(out, QD_LOGMSG_FENCE_FABRIC, id, 0, 0);
 		break;
 	case QD_FENCE_UNDEFINED:
 		m->fence_undefined = true;
-		note_add(out, QD_NOTE_FENCE_UNDEFINED, id, 0, 0);
+		logmsg_add(out, QD_LOGMSG_FENCE_UNDEFINED, id, 0, 0);
 		break;
 	case QD_FENCE_NONE:
 	case QD_FENCE_FAILED:
 		s->partition.fence_failures += qd_has(s->partition.separated, id);
 		m->fence_next_ms = in->now_ms + fence_pause_ms(m->fence_attempts);
-		note_add(out, QD_NOTE_FENCE_FAILED, id, fence_pause_ms(m->fence_attempts), 0);
+		logmsg_add(out, QD_LOGMSG_FENCE_FAILED, id, fence_pause_ms(m->fence_attempts), 0);
 		break;
 	}
 }
 
 void fence_ended(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
-	const struct qd_member *m;
+	const struct qd_peer *m;
 
 	if (!qd_has(peers(s), in->fenced_node))
 		return;
-	m = member_see(s, in->fenced_node);
-	if (m->known && m->block.incarnation == in->fenced_incarnation) {
-		result_take(s, in->fenced_node, in->fenced, in, out);
+	m = peer_of(s, in->fenced_node);
+	if (m->block_valid && m->block.incarnation == in->fenced_incarnation) {
+		fence_result_apply(s, in->fenced_node, in->fenced, in, out);
 		return;
 	}
 
@@ -126,12 +126,12 @@ void fence_ended(struct qd_state *s, const struct qd_input *in, struct qd_action
 
 void fence_disproved(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out)
 {
-	struct qd_member *m = member_of(s, id);
+	struct qd_peer *m = peer_mut(s, id);
 
 	m->fenced = false;
-	m->lied = true;
+	m->survived_fencing = true;
 	m->ended_incarnation = 0;
-	note_add(out, QD_NOTE_FENCE_LIED, id, 0, 0);
+	logmsg_add(out, QD_LOGMSG_FENCE_FALSE_SUCCESS, id, 0, 0);
 
 	/* Retry immediately after the first attempt, and with the usual delay after later ones. */
 	if (m->fence_attempts > 1)
@@ -145,10 +145,10 @@ void fence_disproved(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd
  *   - it may have shut down, and disarmed the watchdog, while its slot was unreadable;
  *   - it may assume a disk outage, during which it keeps petting the watchdog;
  *   - its daemon has ended and may have been in outage mode, which the slot would not record. */
-static bool surely_armed(const struct qd_member *m)
+static bool surely_armed(const struct qd_peer *m)
 {
-	return m->armed_ms && !m->may_have_left && !m->may_be_away &&
-	       !(outage_has_ended(m) && (m->block.ext.flags & QD_EXT_MAY_GO_ON));
+	return m->armed_ms && !m->may_have_left && !m->outage_heartbeats_left &&
+	       !(outage_peer_has_ended(m) && (m->block.ext.flags & QD_EXT_OUTAGE_CAPABLE));
 }
 
 /* Return how long, by the local clock, the peer can survive its last sign of life.
@@ -163,23 +163,23 @@ static bool surely_armed(const struct qd_member *m)
  *   - 2844 ms: the last pet, at 2800 ms by the peer's clock;
  *   - 6907 ms: the watchdog fires, 4000 ms later by the peer's clock;
  *   - 7110 ms: this wait ends, (4000 + 3000) * (1 + 1/64). */
-static uint64_t lun_wait_ms(const struct qd_state *s, const struct qd_member *m)
+static uint64_t poison_pill_wait_ms(const struct qd_state *s, const struct qd_peer *m)
 {
-	struct promise its = promise_of(m, &s->p);
-	uint64_t pets_ms = its.dead_ms;
+	struct promise timings = advertised_timings(m, &s->params);
+	uint64_t pets_ms = timings.heartbeat_timeout_ms;
 
-	if (qd_has(m->block.ext.members, s->p.node_id) && its.death_ms < its.dead_ms)
-		pets_ms = its.death_ms;
-	return qd_law_drift_ms(&s->p.t, m->armed_ms + pets_ms) + lastman_wait_ms(s, &m->block);
+	if (qd_has(m->block.ext.members, s->params.node_id) && timings.eviction_timeout_ms < timings.heartbeat_timeout_ms)
+		pets_ms = timings.eviction_timeout_ms;
+	return qd_with_drift_ms(&s->params.timings, m->armed_ms + pets_ms) + survivor_wait_ms(s, &m->block);
 }
 
 /* Return the start of that wait: the latest time at which the peer may have had reason to keep
  * petting its watchdog. */
-static uint64_t last_pet_counts_from_ms(const struct qd_member *m)
+static uint64_t last_pet_counts_from_ms(const struct qd_peer *m)
 {
-	uint64_t sign_ms = m->sign_ms > m->ring_ms ? m->sign_ms : m->ring_ms;
+	uint64_t evidence_ms = m->last_alive_ms > m->last_traffic_ms ? m->last_alive_ms : m->last_traffic_ms;
 
-	return sign_ms > m->may_pet_ms ? sign_ms : m->may_pet_ms;
+	return evidence_ms > m->last_possible_pet_ms ? evidence_ms : m->last_possible_pet_ms;
 }
 
 /* Return true if the peer's watchdog must have reset it. `read_ms` is the start of a read that
@@ -187,24 +187,24 @@ static uint64_t last_pet_counts_from_ms(const struct qd_member *m)
  *
  * There is no certainty while this node reports its own disk as failed, because that report may
  * allow the peer to keep petting; see qdiskd/protocol/liveness.c. */
-static bool lun_certain(const struct qd_state *s, const struct qd_member *m, uint64_t read_ms)
+static bool poison_pill_certain(const struct qd_state *s, const struct qd_peer *m, uint64_t read_ms)
 {
-	return !s->alive.words.lun_dead && m->readable && surely_armed(m) &&
-	       read_ms >= last_pet_counts_from_ms(m) + lun_wait_ms(s, m);
+	return !s->liveness.msg.disk_failed && m->readable && surely_armed(m) &&
+	       read_ms >= last_pet_counts_from_ms(m) + poison_pill_wait_ms(s, m);
 }
 
 /* Advance poison-pill fencing at a tick. Give up if the watchdog cannot be relied on; that
  * counts as a failure if fence agents can be tried next. Success is never reported for a peer
  * that holds this node's promise, because a peer in outage mode keeps petting its watchdog. */
-static void lun_wait(struct qd_state *s, uint32_t id, const struct qd_input *in, struct qd_actions *out)
+static void poison_pill_step(struct qd_state *s, uint32_t id, const struct qd_input *in, struct qd_actions *out)
 {
-	const struct qd_member *m = member_see(s, id);
+	const struct qd_peer *m = peer_of(s, id);
 
-	if (!m->armed_ms || m->may_be_away || (m->may_have_left && m->readable)) {
-		note_add(out, QD_NOTE_FENCE_UNARMED, id, 0, 0);
-		result_take(s, id, fences_by_agents(s) ? QD_FENCE_FAILED : QD_FENCE_UNDEFINED, in, out);
-	} else if (lun_certain(s, m, in->cycle_start_ms) && !qd_has(qd_outage_bound(s), id)) {
-		result_take(s, id, QD_FENCE_SUCCESS, in, out);
+	if (!m->armed_ms || m->outage_heartbeats_left || (m->may_have_left && m->readable)) {
+		logmsg_add(out, QD_LOGMSG_FENCE_UNARMED, id, 0, 0);
+		fence_result_apply(s, id, fences_by_agents(s) ? QD_FENCE_FAILED : QD_FENCE_UNDEFINED, in, out);
+	} else if (poison_pill_certain(s, m, in->cycle_start_ms) && !qd_has(qd_outage_promised_to(s), id)) {
+		fence_result_apply(s, id, QD_FENCE_SUCCESS, in, out);
 	}
 }
 
@@ -212,14 +212,14 @@ static void lun_wait(struct qd_state *s, uint32_t id, const struct qd_input *in,
 
 static void fence_start(struct qd_state *s, uint32_t id, struct qd_actions *out)
 {
-	struct qd_member *m = member_of(s, id);
+	struct qd_peer *m = peer_mut(s, id);
 	struct qd_action *a;
 
 	m->fencing = true;
-	m->fencing_lun = s->p.fence_lun || m->fence_wanted_lun;
+	m->poison_pill_active = s->params.poison_pill || m->poison_pill_wanted;
 	m->fence_attempts++;
-	note_add(out, QD_NOTE_FENCE_START, id, m->fence_attempts, 0);
-	if (m->fencing_lun)
+	logmsg_add(out, QD_LOGMSG_FENCE_START, id, m->fence_attempts, 0);
+	if (m->poison_pill_active)
 		return;
 	a = action_add(out, QD_ACT_FENCE);
 	a->node = id;
@@ -228,95 +228,95 @@ static void fence_start(struct qd_state *s, uint32_t id, struct qd_actions *out)
 
 void fence_by_agent(struct qd_state *s, uint32_t id, struct qd_actions *out)
 {
-	if (!s->p.fence_lun && fence_is_open(s, member_see(s, id)))
+	if (!s->params.poison_pill && fence_is_open(s, peer_of(s, id)))
 		fence_start(s, id, out);
 }
 
-void evict_fence(struct qd_state *s, uint32_t id, const struct qd_input *in, struct qd_actions *out)
+void fence_peer_step(struct qd_state *s, uint32_t id, const struct qd_input *in, struct qd_actions *out)
 {
-	struct qd_member *m = member_of(s, id);
+	struct qd_peer *m = peer_mut(s, id);
 
 	/* Cancel the wait if a reload has switched to another means of fencing. */
-	if (m->fencing_lun && !s->p.fence_lun && !m->fence_wanted_lun)
-		m->fencing = m->fencing_lun = false;
+	if (m->poison_pill_active && !s->params.poison_pill && !m->poison_pill_wanted)
+		m->fencing = m->poison_pill_active = false;
 
 	/* Cancel it too if another node may be master, because that node may send liveness acks. */
-	if (m->fencing_lun && s->role != QD_STATE_MASTER && !s->elect.bidding)
-		m->fencing = m->fencing_lun = false;
-	if (fence_due(s, id, in->now_ms) && !s->life.was_silent && !s->stop.wanted)
+	if (m->poison_pill_active && s->role != QD_STATE_MASTER && !s->elect.bidding)
+		m->fencing = m->poison_pill_active = false;
+	if (fence_due(s, id, in->now_ms) && !s->self.heartbeat_lapsed && !s->stop.wanted)
 		fence_start(s, id, out);
-	if (m->fencing_lun)
-		lun_wait(s, id, in, out);
+	if (m->poison_pill_active)
+		poison_pill_step(s, id, in, out);
 	if (s->role != QD_STATE_MASTER)
 		m->fence_wanted = false; /* a request lapses with the master role */
 }
 
 /* ---- Fencing on request ---- */
 
-enum qd_fence_answer qd_fence_ask(const struct qd_state *s, uint32_t id, bool lun)
+enum qd_fence_status qd_fence_check(const struct qd_state *s, uint32_t id, bool poison_pill)
 {
-	const struct qd_member *m;
+	const struct qd_peer *m;
 
-	if (!qd_has(s->p.nodes, id))
-		return QD_ASK_NO_SUCH_NODE;
-	if (id == s->p.node_id)
-		return QD_ASK_MYSELF;
-	m = member_see(s, id);
+	if (!qd_has(s->params.nodes, id))
+		return QD_FENCE_STATUS_NO_SUCH_NODE;
+	if (id == s->params.node_id)
+		return QD_FENCE_STATUS_SELF;
+	m = peer_of(s, id);
 
 	/* The eviction is a safeguard against a false success. Without the disk it cannot be
 	 * written, and Pacemaker must not wait for it. */
-	if (m->evict_next_tick && !s->alive.words.lun_dead)
-		return QD_ASK_RUNS;
-	if (member_fenced(m) && m->known)
-		return QD_ASK_DONE;
-	if (member_locked(m) && !lun)
-		return QD_ASK_LOCKED;
-	if (!s->p.fencing && !lun)
-		return QD_ASK_OFF;
-	if (m->fence_wanted || (m->fencing && (m->fencing_lun || !lun)))
-		return QD_ASK_RUNS;
+	if (m->evict_next_tick && !s->liveness.msg.disk_failed)
+		return QD_FENCE_STATUS_IN_PROGRESS;
+	if (peer_fenced(m) && m->block_valid)
+		return QD_FENCE_STATUS_DONE;
+	if (peer_fabric_fenced(m) && !poison_pill)
+		return QD_FENCE_STATUS_FABRIC_FENCED;
+	if (!s->params.fencing && !poison_pill)
+		return QD_FENCE_STATUS_OFF;
+	if (m->fence_wanted || (m->fencing && (m->poison_pill_active || !poison_pill)))
+		return QD_FENCE_STATUS_IN_PROGRESS;
 
 	/* Outage mode has no master, so any quorate node may fence. */
-	if (qd_without_disk(s) && !lun)
-		return !s->cs.quorate || s->stop.wanted ? QD_ASK_NO_QUORUM : m->fence_undefined ? QD_ASK_UNDEFINED : QD_ASK_MAY;
+	if (qd_in_outage_mode(s) && !poison_pill)
+		return !s->cs.quorate || s->stop.wanted ? QD_FENCE_STATUS_NO_QUORUM : m->fence_undefined ? QD_FENCE_STATUS_UNDEFINED : QD_FENCE_STATUS_ALLOWED;
 	if (s->role != QD_STATE_MASTER)
-		return s->master == 0 ? QD_ASK_NO_MASTER :
-		       member_evicted(m) ? QD_ASK_MASTER_DOES : QD_ASK_NOT_MASTER;
-	if (s->life.was_silent || s->stop.wanted || !s->cs.connected || !s->cs.quorate)
-		return QD_ASK_NO_QUORUM;
-	if (!m->known)
-		return QD_ASK_UNSEEN;
-	if ((lun || s->p.fence_lun) && !surely_armed(m))
-		return QD_ASK_UNARMED;
-	if (m->fence_undefined && !lun)
-		return QD_ASK_UNDEFINED;
-	return QD_ASK_MAY;
+		return s->master == 0 ? QD_FENCE_STATUS_NO_MASTER :
+		       peer_evicted(m) ? QD_FENCE_STATUS_MASTER_FENCES : QD_FENCE_STATUS_NOT_MASTER;
+	if (s->self.heartbeat_lapsed || s->stop.wanted || !s->cs.connected || !s->cs.quorate)
+		return QD_FENCE_STATUS_NO_QUORUM;
+	if (!m->block_valid)
+		return QD_FENCE_STATUS_UNSEEN;
+	if ((poison_pill || s->params.poison_pill) && !surely_armed(m))
+		return QD_FENCE_STATUS_UNARMED;
+	if (m->fence_undefined && !poison_pill)
+		return QD_FENCE_STATUS_UNDEFINED;
+	return QD_FENCE_STATUS_ALLOWED;
 }
 
 void fence_requested(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
-	struct qd_member *m;
+	struct qd_peer *m;
 
-	if (qd_fence_ask(s, in->fenced_node, in->fence_lun) != QD_ASK_MAY)
+	if (qd_fence_check(s, in->fenced_node, in->poison_pill) != QD_FENCE_STATUS_ALLOWED)
 		return;
-	m = member_of(s, in->fenced_node);
+	m = peer_mut(s, in->fenced_node);
 	m->fence_wanted = true;
-	m->fence_wanted_lun = in->fence_lun;
+	m->poison_pill_wanted = in->poison_pill;
 	m->fence_undefined = false;
 
 	/* A poison pill must also stop a node that is only fabric-fenced. */
-	m->locked_incarnation = 0;
+	m->fabric_fenced_incarnation = 0;
 
 	/* If an agent is already running, wait for the watchdog in parallel. */
-	m->fencing_lun = m->fencing && in->fence_lun;
-	note_add(out, QD_NOTE_FENCE_WANTED, in->fenced_node, 0, 0);
+	m->poison_pill_active = m->fencing && in->poison_pill;
+	logmsg_add(out, QD_LOGMSG_FENCE_WANTED, in->fenced_node, 0, 0);
 }
 
-bool qd_fence_still_beats(const struct qd_state *s, uint32_t id)
+bool qd_peer_may_be_running(const struct qd_state *s, uint32_t id)
 {
-	const struct qd_member *m = member_see(s, id);
+	const struct qd_peer *m = peer_of(s, id);
 
-	if (qd_without_disk(s))
+	if (qd_in_outage_mode(s))
 		return qd_has(s->cs.members, id);
-	return m->known && m->block.incarnation && (!m->tick_known || m->missed <= member_limit(m, &s->p));
+	return m->block_valid && m->block.incarnation && (!m->tick_known || m->missed <= peer_miss_limit(m, &s->params));
 }

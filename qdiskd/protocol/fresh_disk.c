@@ -13,26 +13,26 @@
  * counts instead. The voting mark of a current daemon does not, because it may be set at startup
  * without a vote. A block of CMAN counts as such, but only after more than one read, because a
  * torn read looks the same. */
-static bool shows_use(const struct qd_block *b, const struct qd_member *m)
+static bool shows_use(const struct qd_block *b, const struct qd_peer *m)
 {
-	const uint32_t signs = QD_EXT_IN_USE | (b->ext.death_ms ? 0u : QD_EXT_VOTING);
+	const uint32_t signs = QD_EXT_IN_USE | (b->ext.eviction_timeout_ms ? 0u : QD_EXT_VOTING);
 
-	return b->has_ext ? (b->ext.flags & signs) != 0 : m->readable && (m->missed || m->beating);
+	return b->has_ext ? (b->ext.flags & signs) != 0 : m->readable && (m->missed || m->heartbeat_seen);
 }
 
-void fresh_disk_look(struct qd_state *s, const struct qd_slot *slots)
+void fresh_disk_update(struct qd_state *s, const struct qd_slot *slots)
 {
 	bool missing = false;
 
-	if (s->lun_in_use)
+	if (s->disk_in_use)
 		return;
-	for_each_node(id, s->p.nodes) {
+	for_each_node(id, s->params.nodes) {
 		const struct qd_slot *slot = &slots[id - 1];
-		bool beaten = slot->result == QD_SLOT_OK && slot->block.incarnation != 0;
+		bool written = slot->result == QD_SLOT_OK && slot->block.incarnation != 0;
 
-		s->lun_in_use = s->lun_in_use || (beaten && shows_use(&slot->block, member_see(s, id)));
+		s->disk_in_use = s->disk_in_use || (written && shows_use(&slot->block, peer_of(s, id)));
 		missing = missing ||
-			  (id != s->p.node_id && !beaten && !member_fenced(member_see(s, id)));
+			  (id != s->params.node_id && !written && !peer_fenced(peer_of(s, id)));
 	}
-	s->lun_in_use = s->lun_in_use || !missing;
+	s->disk_in_use = s->disk_in_use || !missing;
 }

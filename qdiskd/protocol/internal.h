@@ -4,8 +4,8 @@
  * step, and actions and log messages are appended to `out`. `id` is a node ID from 1 to
  * QD_NODE_MAX, and `m` is the state of a peer. Times are in milliseconds of CLOCK_BOOTTIME. No
  * function blocks, performs I/O or allocates memory. qdisk-rules(7) describes the protocol. */
-#ifndef RULES_H
-#define RULES_H
+#ifndef QD_PROTOCOL_INTERNAL_H
+#define QD_PROTOCOL_INTERNAL_H
 
 #include <string.h>
 
@@ -35,7 +35,7 @@ static inline bool due(struct qd_state *s, uint64_t at_ms, uint64_t now_ms)
 struct qd_action *action_add(struct qd_actions *out, enum qd_action_type type);
 
 /** Append a log message. `node`, `a` and `b` fill the placeholders of its template. */
-void note_add(struct qd_actions *out, enum qd_note_id id, uint32_t node, uint64_t a, uint64_t b);
+void logmsg_add(struct qd_actions *out, enum qd_logmsg_id id, uint32_t node, uint64_t a, uint64_t b);
 
 /** Change this node's role and restart its tick count. Asserts that the transition is legal. */
 void role_set(struct qd_state *s, enum qd_node_state role);
@@ -49,25 +49,25 @@ void exit_with(struct qd_state *s, struct qd_actions *out, int status);
 /** Return all configured nodes except this one. */
 static inline qd_mask peers(const struct qd_state *s)
 {
-	return s->p.nodes & ~qd_bit(s->p.node_id);
+	return s->params.nodes & ~qd_bit(s->params.node_id);
 }
 
 /** Return the state of a peer for modification. */
-static inline struct qd_member *member_of(struct qd_state *s, uint32_t id)
+static inline struct qd_peer *peer_mut(struct qd_state *s, uint32_t id)
 {
 	assert(id >= 1 && id <= QD_NODE_MAX);
-	return &s->member[id - 1];
+	return &s->peer[id - 1];
 }
 
 /** Return the state of a peer for reading. */
-static inline const struct qd_member *member_see(const struct qd_state *s, uint32_t id)
+static inline const struct qd_peer *peer_of(const struct qd_state *s, uint32_t id)
 {
 	assert(id >= 1 && id <= QD_NODE_MAX);
-	return &s->member[id - 1];
+	return &s->peer[id - 1];
 }
 
 /** Return true if a node in this state takes part in the protocol and must write heartbeats. */
-static inline bool state_lives(enum qd_node_state state)
+static inline bool state_is_active(enum qd_node_state state)
 {
 	return state == QD_STATE_INIT || state == QD_STATE_RUN || state == QD_STATE_MASTER;
 }
@@ -81,43 +81,43 @@ static inline bool cs_usable(const struct qd_corosync *cs)
 /** Return true if fencing is enabled and uses fence agents, not the poison pill. */
 static inline bool fences_by_agents(const struct qd_state *s)
 {
-	return s->p.fencing && !s->p.fence_lun;
+	return s->params.fencing && !s->params.poison_pill;
 }
 
 /* ---- qdiskd/protocol/peer_timings.c ---- */
 /** The timings that apply to one peer. */
 struct promise {
 	uint32_t interval_ms;
-	uint64_t dead_ms; /* tko * interval */
-	uint32_t death_ms; /* time without any sign of life until it is dead */
-	uint64_t counted_ms; /* device_timeout + token + consensus + sync_timeout */
+	uint64_t heartbeat_timeout_ms; /* tko * interval */
+	uint32_t eviction_timeout_ms; /* time without any sign of life until it is dead */
+	uint64_t vote_lifetime_ms; /* device_timeout + token + consensus + sync_timeout */
 };
 
 /** Return the timings that a peer advertises, with local values from `p` for any that it lacks. */
-struct promise promise_of(const struct qd_member *m, const struct qd_params *p);
+struct promise advertised_timings(const struct qd_peer *m, const struct qd_params *p);
 
 /** Return the peer's interval in local ticks, rounded up: the ticks that make one missed update. */
-uint32_t look_ticks(const struct qd_member *m, const struct qd_params *p);
+uint32_t peer_interval_ticks(const struct qd_peer *m, const struct qd_params *p);
 
 /** Return the peer's interval, rounded up to whole local ticks, in milliseconds. */
-static inline uint64_t look_ms(const struct qd_member *m, const struct qd_params *p)
+static inline uint64_t peer_interval_ms(const struct qd_peer *m, const struct qd_params *p)
 {
-	return (uint64_t)look_ticks(m, p) * p->t.interval_ms;
+	return (uint64_t)peer_interval_ticks(m, p) * p->timings.interval_ms;
 }
 
 /** Return the peer's heartbeat_timeout as a number of updates. Missing more is a timeout. */
-uint32_t member_limit(const struct qd_member *m, const struct qd_params *p);
+uint32_t peer_miss_limit(const struct qd_peer *m, const struct qd_params *p);
 
 /** Enforce exactly the configured timings. Call this only if peers can read no others. */
-void promise_take(struct qd_state *s);
+void enforced_timeouts_reset(struct qd_state *s);
 
 /**
  * Account for changed parameters: enforce shorter timings now, and keep waiting for longer ones.
  */
-void promise_change(struct qd_state *s);
+void enforced_timeouts_reconfigure(struct qd_state *s);
 
 /** Update the enforced timeouts from `b`, the block that was read from this node's own slot. */
-void promise_read(struct qd_state *s, const struct qd_block *b);
+void enforced_timeouts_read_back(struct qd_state *s, const struct qd_block *b);
 
 /**
  * Return vote_expiry_wait: how long after a node's last heartbeat its corosync may still count the
@@ -125,16 +125,16 @@ void promise_read(struct qd_state *s, const struct qd_block *b);
  *
  * @param m the peer, or NULL for the longest wait of all nodes
  */
-uint64_t forget_ms(const struct qd_state *s, const struct qd_member *m);
+uint64_t vote_expiry_wait_ms(const struct qd_state *s, const struct qd_peer *m);
 
 /**
  * Recompute the longest interval and heartbeat_timeout of all nodes that may be alive, and the
  * longest vote_lifetime of all configured nodes.
  */
-void slowest_find(struct qd_state *s);
+void longest_timings_update(struct qd_state *s);
 
 /** Convert a number of cycles of the slowest node to local ticks, rounding up. */
-uint32_t slow_ticks(const struct qd_state *s, uint32_t cycles);
+uint32_t slowest_cycles_to_ticks(const struct qd_state *s, uint32_t cycles);
 
 /* ---- qdiskd/protocol/peer.c ---- */
 
@@ -142,71 +142,71 @@ uint32_t slow_ticks(const struct qd_state *s, uint32_t cycles);
  * Update a peer from its slot after a successful read. Any cycle can record a heartbeat, but only a
  * tick can count a miss. See qdisk-rules(7), "Members".
  */
-void member_look(struct qd_state *s, uint32_t id, const struct qd_slot *slot,
+void peer_update(struct qd_state *s, uint32_t id, const struct qd_slot *slot,
 		 const struct qd_input *in, struct qd_actions *out);
 
 /** Return true if the peer is up and in the state "running", which excludes a master. */
-static inline bool member_runs(const struct qd_member *m)
+static inline bool peer_is_running(const struct qd_peer *m)
 {
 	return m->up && m->block.state == QD_STATE_RUN;
 }
 
 /** Return true if the peer's current incarnation has been evicted. */
-static inline bool member_evicted(const struct qd_member *m)
+static inline bool peer_evicted(const struct qd_peer *m)
 {
-	return m->evicted && m->known && m->evicted_incarnation == m->block.incarnation;
+	return m->evicted && m->block_valid && m->evicted_incarnation == m->block.incarnation;
 }
 
 /** Return true if the peer's current incarnation has been fenced and is known to be stopped. */
-static inline bool member_fenced(const struct qd_member *m)
+static inline bool peer_fenced(const struct qd_peer *m)
 {
-	return m->fenced && (!m->known || m->fenced_incarnation == m->block.incarnation);
+	return m->fenced && (!m->block_valid || m->fenced_incarnation == m->block.incarnation);
 }
 
 /**
  * Return true if the peer's current incarnation is fabric-fenced. Shared storage is then safe from
  * it, but the protocol must assume that it is still running.
  */
-static inline bool member_locked(const struct qd_member *m)
+static inline bool peer_fabric_fenced(const struct qd_peer *m)
 {
-	return m->known && m->locked_incarnation && m->locked_incarnation == m->block.incarnation;
+	return m->block_valid && m->fabric_fenced_incarnation && m->fabric_fenced_incarnation == m->block.incarnation;
 }
 
 /**
  * Record that a peer is off now. Whatever runs there later cannot be counting the local corosync's
  * previous instance, so it need not be waited for after a restart.
  */
-static inline void member_is_off(struct qd_state *s, uint32_t id)
+static inline void peer_record_off(struct qd_state *s, uint32_t id)
 {
-	s->ring.met |= qd_bit(id);
+	s->membership.met |= qd_bit(id);
 }
 
 /**
  * Return true if the peer is bidding for master. It need not be up: a node with slow writes can bid
  * without ever counting as up.
  */
-static inline bool member_bids(const struct qd_member *m)
+static inline bool peer_is_bidding(const struct qd_peer *m)
 {
-	return m->block.message == QD_MSG_BID && m->block.state == QD_STATE_RUN && m->known &&
-	       m->beating && !m->silent && !member_evicted(m);
+	return m->block.message == QD_MSG_BID && m->block.state == QD_STATE_RUN && m->block_valid &&
+	       m->heartbeat_seen && !m->timed_out && !peer_evicted(m);
 }
 
 /** Return true if the peer is a master whose heartbeats are current and trusted. */
-bool member_live_master(const struct qd_member *m);
+bool peer_is_live_master(const struct qd_peer *m);
 
 /**
  * Return true if the peer claims to be master and has not timed out, but is not trusted yet. It
  * does not prevent an election, but the winner must wait until its fate is clear.
  */
-bool member_may_rule(const struct qd_member *m);
+bool peer_may_be_master(const struct qd_peer *m);
 
 /* ---- qdiskd/protocol/own_slot.c ---- */
 
 /** The result of checking this node's own slot. */
 enum own {
-	OWN_FINE, /* continue the cycle; if the slot is unreadable, the write is no heartbeat */
-	OWN_BLIND, /* stale read: write this node's block, and ignore everything that was read */
-	OWN_END, /* self-fencing or an exit was requested: write nothing */
+	OWN_OK, /* continue the cycle; if the slot is unreadable, the write is no heartbeat */
+	OWN_STALE_READ, /* stale read: write this node's block, and ignore everything that was read */
+	OWN_TERMINATE, /* self-fencing or an exit was requested: write nothing */
 };
 
 /**
@@ -216,7 +216,7 @@ enum own {
 enum own own_check(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
 /** Reset the state of this node's slot for a new incarnation. */
-void own_forget(struct qd_state *s);
+void own_slot_reset(struct qd_state *s);
 
 /** Build this node's status block and request its write, unless the shutdown record is final. */
 void own_write(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
@@ -236,13 +236,13 @@ void elect_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
  *
  * @param predecessor the master that handed the role over, or 0; only for the log message
  */
-void master_become(struct qd_state *s, uint64_t now_ms, struct qd_actions *out, uint32_t leaver);
+void master_become(struct qd_state *s, uint64_t now_ms, struct qd_actions *out, uint32_t predecessor);
 
 /** Drop this node's bid and ack without logging. */
 void elect_withdraw(struct qd_state *s);
 
 /** Reset the election state for a new incarnation. */
-void elect_forget(struct qd_state *s);
+void elect_reset(struct qd_state *s);
 
 /** Return true if this node's bid has won, but a peer still holds it back. */
 bool elect_won_but_held(const struct qd_state *s);
@@ -252,13 +252,13 @@ bool elect_won_but_held(const struct qd_state *s);
  * it may still be master, or because it may still count a member of this partition from before that
  * member's corosync restarted.
  */
-bool holds_bid(const struct qd_state *s, uint32_t id, uint64_t now_ms);
+bool peer_blocks_takeover(const struct qd_state *s, uint32_t id, uint64_t now_ms);
 
 /**
  * Return true if an immediate read could end the wait for a possible master that holds back this
  * node's bid. If that time is still to come, schedule a wake-up for it.
  */
-bool elect_look_due(struct qd_state *s, uint64_t now_ms);
+bool elect_read_due(struct qd_state *s, uint64_t now_ms);
 
 /* ---- qdiskd/protocol/vote.c ---- */
 
@@ -267,7 +267,7 @@ bool elect_look_due(struct qd_state *s, uint64_t now_ms);
  * excludes this node. Becoming master meanwhile could make both partitions quorate. See
  * qdisk-rules(7), "Voting mark".
  */
-bool mark_makes_wait(const struct qd_state *s, uint32_t id, uint64_t now_ms);
+bool voting_mark_blocks_takeover(const struct qd_state *s, uint32_t id, uint64_t now_ms);
 
 /** Return the sum of the configured votes of `nodes`, without the quorum disk's votes. */
 uint32_t node_votes(const struct qd_params *p, qd_mask nodes);
@@ -279,13 +279,13 @@ uint32_t node_votes(const struct qd_params *p, qd_mask nodes);
 bool quorate_by_device(const struct qd_state *s);
 
 /** Clear the voting mark if corosync provably no longer counts the vote. */
-void mark_update(struct qd_state *s, struct qd_actions *out);
+void voting_mark_update(struct qd_state *s, struct qd_actions *out);
 
 /**
  * Set the voting mark if this cycle intends to cast the vote, and update its view. Call this before
  * building the block: the voting mark must be on the disk before the vote is cast.
  */
-void mark_before_write(struct qd_state *s, uint64_t now_ms);
+void voting_mark_prepare(struct qd_state *s, uint64_t now_ms);
 
 /**
  * Decide on the vote and send it to corosync. Requests that the local corosync be killed if it
@@ -300,10 +300,10 @@ void vote_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 uint64_t stall_limit_ms(const struct qd_state *s);
 
 /** Return true if the latest request was a withdrawal that corosync accepted in this membership. */
-bool vote_zero_confirmed(const struct qd_state *s);
+bool withdrawal_confirmed(const struct qd_state *s);
 
 /** Return true if this node has yet to cast or withdraw the vote in the current membership. */
-bool vote_answer_owed(const struct qd_state *s);
+bool sync_answer_pending(const struct qd_state *s);
 
 /* ---- qdiskd/protocol/quorum_mismatch.c ---- */
 /**
@@ -312,19 +312,19 @@ bool vote_answer_owed(const struct qd_state *s);
 uint32_t count_votes(const struct qd_params *p, qd_mask nodes);
 
 /** Return the quorum that this node's next block advertises: the smallest that corosync may use. */
-uint32_t count_show(const struct qd_state *s);
+uint32_t advertised_quorum(const struct qd_state *s);
 
 /**
  * Return the quorum that this node's safety checks must use. Peers rely on the advertised quorum,
  * so a reduction counts only after a block that records it has been written.
  */
-uint32_t count_quorum(const struct qd_state *s);
+uint32_t effective_quorum(const struct qd_state *s);
 
 /** Return true if the quorum to advertise is smaller than in the last block that was written. */
-bool count_shrunk(const struct qd_state *s);
+bool quorum_reduced(const struct qd_state *s);
 
 /** Return true if such a reduction is unpublished and corosync has reported its quorum. */
-bool count_unshown(const struct qd_state *s);
+bool quorum_reduction_unpublished(const struct qd_state *s);
 
 /**
  * Check for a quorum mismatch. While there is one, this node must not vote, bid or be master.
@@ -332,13 +332,13 @@ bool count_unshown(const struct qd_state *s);
  * @return a peer whose advertised quorum the nodes outside this partition could reach without the
  *         quorum disk, or 0 if there is none
  */
-uint32_t quorate_elsewhere(const struct qd_state *s);
+uint32_t quorum_mismatch_peer(const struct qd_state *s);
 
 /** Return true if the local corosync may have started less than vote_expiry_wait ago. */
-bool count_new(const struct qd_state *s, uint64_t now_ms);
+bool corosync_recently_restarted(const struct qd_state *s, uint64_t now_ms);
 
 /** Return true if the peer's view may date from before the local corosync restarted. */
-bool count_older(const struct qd_state *s, uint32_t id);
+bool view_predates_restart(const struct qd_state *s, uint32_t id);
 
 /**
  * Check whether this partition needs recently restarted members to be quorate, while another
@@ -346,7 +346,7 @@ bool count_older(const struct qd_state *s, uint32_t id);
  *
  * @return a peer outside the partition that may be counting them, or 0 if there is none
  */
-uint32_t count_before(const struct qd_state *s, uint64_t now_ms);
+uint32_t restart_blocker(const struct qd_state *s, uint64_t now_ms);
 
 /* ---- qdiskd/protocol/fresh_disk.c ---- */
 /**
@@ -354,21 +354,21 @@ uint32_t count_before(const struct qd_state *s, uint64_t now_ms);
  *
  * @param slots the slots that were read, indexed by node ID - 1
  */
-void fresh_disk_look(struct qd_state *s, const struct qd_slot *slots);
+void fresh_disk_update(struct qd_state *s, const struct qd_slot *slots);
 
 /* ---- qdiskd/protocol/split_disk.c ---- */
 /** Update the set of peers that write to another copy of the quorum disk. Call this at ticks. */
-void split_disk_look(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
+void split_disk_update(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
 
 /* ---- qdiskd/protocol/maintenance.c ---- */
 /** Start or end a maintenance window at an administrator's request on this node. */
 void maintenance_order(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
 /** Adopt maintenance orders and suspensions from the peers' blocks, and log the end of a window. */
-void maintenance_look(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
+void maintenance_update(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
 
 /** Update the suspension by Pacemaker's settings. Call this at the start of every step. */
-void suspension_take(struct qd_state *s, const struct qd_input *in);
+void suspension_apply(struct qd_state *s, const struct qd_input *in);
 
 /** Return the QD_EXT_* flags that publish in->fencing in this node's status block. */
 uint32_t fencing_input_flags(const struct qd_input *in);
@@ -377,7 +377,7 @@ uint32_t fencing_input_flags(const struct qd_input *in);
  * Return for how long the peer has been without the quorum disk, for comparison with path_timeout.
  * The time restarts at the end of a maintenance window or a suspension of fencing.
  */
-uint64_t path_away_ms(const struct qd_state *s, const struct qd_member *m, uint64_t now_ms);
+uint64_t time_without_disk_ms(const struct qd_state *s, const struct qd_peer *m, uint64_t now_ms);
 
 /* ---- qdiskd/protocol/shutdown.c ---- */
 /** Begin a clean shutdown. Repeated requests are ignored. */
@@ -398,78 +398,78 @@ uint32_t configured_quorum(const struct qd_params *p);
  * Return true if corosync reports the current membership as quorate, and its nodes alone reach both
  * corosync's quorum and the configured one.
  */
-bool ring_suffices(const struct qd_state *s);
+bool quorate_without_disk(const struct qd_state *s);
 
 /** Record a successful heartbeat whose write started at `at_ms`. */
-void alive_seen(struct qd_state *s, uint64_t at_ms);
+void liveness_record_write(struct qd_state *s, uint64_t at_ms);
 
 /** Confirm the last heartbeat: a later read has found the expected disk behind the path. */
-void alive_shown(struct qd_state *s);
+void liveness_confirm_write(struct qd_state *s);
 
 /**
  * Discard heartbeats that no read has confirmed. Call this after a label mismatch, because they may
  * have been written to the wrong disk.
  */
-void alive_unseen(
+void liveness_discard_unconfirmed(
 	struct qd_state *s);
 
 /** Return the time until which no peer can have declared this node dead. */
-uint64_t alive_until_ms(const struct qd_state *s);
+uint64_t safe_from_eviction_until_ms(const struct qd_state *s);
 
 /** Request self-fencing if it is due. See qdisk-rules(7), "Self-fence". */
-void alive_judge(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+void self_fence_check(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
 /**
  * Return the heartbeat age at which a node with these timings reports a disk failure to its peers:
  * a quarter of eviction_timeout or 3.5 intervals, whichever is longer.
  */
-uint64_t lun_dead_after_ms(uint32_t death_ms, uint32_t interval_ms);
+uint64_t disk_failure_report_delay_ms(uint32_t eviction_timeout_ms, uint32_t interval_ms);
 
 /** Update the disk outage state and the liveness message, and send the message if it changed. */
-void alive_say(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
+void liveness_send(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
 
 /** Postpone self-fencing for an expired vote. Call this before new votes or timings apply. */
-void alive_recount(struct qd_state *s, uint64_t now_ms);
+void self_fence_postpone(struct qd_state *s, uint64_t now_ms);
 
 /** Pet the watchdog if one is configured, a pet is due, and this node may keep running. */
-void alive_pet(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+void liveness_pet_watchdog(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
 /* ---- qdiskd/protocol/survivor_lease.c ---- */
 /** Return true if this node is the sole survivor, so that its next block takes the lease. */
-bool lastman_alone(const struct qd_state *s);
+bool is_sole_survivor(const struct qd_state *s);
 
 /** Shorten the lease if the block whose write is starting does not renew it. */
-void lastman_writes(struct qd_state *s, uint64_t now_ms);
+void survivor_write_started(struct qd_state *s, uint64_t now_ms);
 
 /** Renew the lease after a successful write, if the block carried the lease flag. */
-void lastman_written(struct qd_state *s, uint64_t write_start_ms);
+void survivor_write_completed(struct qd_state *s, uint64_t write_start_ms);
 
 /**
  * Return true if this node's lease is valid, so that withdraw_timeout and heartbeat_timeout do not
  * apply.
  */
-bool lastman_rules(const struct qd_state *s, uint64_t now_ms);
+bool survivor_lease_valid(const struct qd_state *s, uint64_t now_ms);
 
 /** Return true if the vote must be cast in this step on the strength of the lease alone. */
-bool lastman_votes(const struct qd_state *s, const struct qd_input *in);
+bool survivor_votes(const struct qd_state *s, const struct qd_input *in);
 
 /** Return the additional wait for the lease in a peer's block `b`, or 0 if it has none. */
-uint64_t lastman_wait_ms(const struct qd_state *s, const struct qd_block *b);
+uint64_t survivor_wait_ms(const struct qd_state *s, const struct qd_block *b);
 
 /**
  * Return true if the peer has left a lease in its slot, was never seen writing heartbeats, and has
  * shown no sign of life for so long that it may be fenced.
  */
-bool lastman_gone(const struct qd_state *s, uint32_t id, uint64_t now_ms);
+bool survivor_presumed_dead(const struct qd_state *s, uint32_t id, uint64_t now_ms);
 
 /* ---- qdiskd/protocol/outage.c ---- */
 /**
  * Process shutdowns and rejoins that corosync reports. Call this before copying `cs` to `s->cs`.
  */
-void outage_hear(struct qd_state *s, const struct qd_corosync *cs);
+void outage_apply_corosync(struct qd_state *s, const struct qd_corosync *cs);
 
 /** After a successful read, release promises and determine whether outage mode is possible. */
-void outage_look(struct qd_state *s, const struct qd_input *in);
+void outage_apply_slots(struct qd_state *s, const struct qd_input *in);
 
 /** Exchange promises, enter outage mode and fence missing peers. Call this in every step. */
 void outage_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
@@ -478,10 +478,10 @@ void outage_step(struct qd_state *s, const struct qd_input *in, struct qd_action
  * Record that a peer has shut down or was fenced. This releases the promise to it, because its next
  * daemon starts with a promise to every node.
  */
-void outage_ended(struct qd_state *s, uint32_t id);
+void outage_record_peer_end(struct qd_state *s, uint32_t id);
 
 /** Return true if the incarnation in the peer's readable slot has shut down or was fenced. */
-bool outage_has_ended(const struct qd_member *m);
+bool outage_peer_has_ended(const struct qd_peer *m);
 
 /** Return true if outage mode lets this node cast the vote without the disk. */
 bool outage_votes(const struct qd_state *s, uint64_t now_ms);
@@ -491,21 +491,21 @@ bool outage_votes(const struct qd_state *s, uint64_t now_ms);
  *
  * @param reason the reason for the vote that this node would choose outside outage mode
  */
-void outage_end(struct qd_state *s, enum qd_why why, struct qd_actions *out);
+void outage_end(struct qd_state *s, enum qd_vote_reason reason, struct qd_actions *out);
 
 /** Leave outage mode immediately. Outstanding promises remain. */
-void outage_forget(struct qd_state *s);
+void outage_reset(struct qd_state *s);
 
 /** Return the QD_EXT_* flags that publish the outage state in this node's status block. */
 uint32_t outage_flags(const struct qd_state *s);
 
 /* ---- qdiskd/protocol/reexec.c ---- */
 /** Return true if the vote that was cast before a re-exec still counts and may be held. */
-bool upgrade_holds(const struct qd_state *s,
+bool reexec_holds_vote(const struct qd_state *s,
 		   uint64_t now_ms);
 
 /** After a re-exec, let a master that was alone resume its role without an election. */
-void upgrade_rules_on(struct qd_state *s, uint64_t now_ms,
+void reexec_resume_master(struct qd_state *s, uint64_t now_ms,
 		      struct qd_actions *out);
 
 /* ---- qdiskd/protocol/failure_detector.c ---- */
@@ -514,20 +514,20 @@ void upgrade_rules_on(struct qd_state *s, uint64_t now_ms,
  *
  * @param forming true if a membership was forming at any time since the previous step
  */
-void signs_take(struct qd_state *s, bool forming, uint64_t now_ms);
+void signs_of_life_update(struct qd_state *s, bool forming, uint64_t now_ms);
 
 /** Decide for each peer whether it is dead. Call this at ticks. See qdisk-rules(7), "Death". */
-void deaths_judge(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
+void detect_failures(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
 
 /* ---- qdiskd/protocol/rank.c ---- */
 /** Adopt the heuristics' score from the input, and determine whether it is sufficient. */
-void score_take(struct qd_state *s, const struct qd_input *in);
+void score_apply(struct qd_state *s, const struct qd_input *in);
 
 /**
  * Return true if this node has completed its startup cycles, but must keep initializing because it
  * and a recently active peer disagree about which nodes exist.
  */
-bool rank_unknown(const struct qd_state *s, uint64_t now_ms);
+bool node_lists_disagree(const struct qd_state *s, uint64_t now_ms);
 
 /** Update the ranks, and let this node start running or step down. Call this in each cycle. */
 void rank_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
@@ -538,7 +538,7 @@ void rank_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
  *
  * @return true if self-fencing was requested
  */
-bool reboot_judge(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
+bool score_reboot_check(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
 
 /* ---- qdiskd/protocol/partition.c ---- */
 
@@ -559,7 +559,7 @@ void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 
 /* ---- qdiskd/protocol/fence.c ---- */
 /** Start, cancel or advance the fencing of one peer. Call this at ticks. */
-void evict_fence(struct qd_state *s, uint32_t id, const struct qd_input *in, struct qd_actions *out);
+void fence_peer_step(struct qd_state *s, uint32_t id, const struct qd_input *in, struct qd_actions *out);
 
 /**
  * Run the fence agents for a peer without requiring the master role, for outage mode. Does nothing
@@ -570,7 +570,7 @@ void fence_by_agent(struct qd_state *s, uint32_t id, struct qd_actions *out);
 /** Process the result of a fencing operation. Results for nodes that are not peers are ignored. */
 void fence_ended(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
-/** Accept a fencing request if qd_fence_ask() allows it. The operation starts at the next tick. */
+/** Accept a fencing request if qd_fence_check() allows it. The operation starts at the next tick. */
 void fence_requested(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
 /**

@@ -7,25 +7,25 @@
 
 /* Log the end of the maintenance window, if its start was logged. `by` is the node that ended
  * it. */
-static void over(struct qd_state *s, uint32_t by, struct qd_actions *out)
+static void window_end_log(struct qd_state *s, uint32_t by, struct qd_actions *out)
 {
 	if (s->maintenance.announced)
-		note_add(out, QD_NOTE_MAINTENANCE_OVER, by, 0, 0);
+		logmsg_add(out, QD_LOGMSG_MAINTENANCE_OVER, by, 0, 0);
 	s->maintenance.announced = false;
 }
 
 /* Adopt a maintenance order, which replaces any earlier one. A duration of 0 ends the window. */
-static void order_take(struct qd_state *s, uint32_t order, uint32_t seconds, uint32_t by, uint64_t now_ms,
+static void order_apply(struct qd_state *s, uint32_t order, uint32_t seconds, uint32_t by, uint64_t now_ms,
 		       struct qd_actions *out)
 {
 	s->maintenance.order = order;
 	s->maintenance.until_ms = now_ms + 1000u * (uint64_t)seconds;
 	if (!seconds) {
-		over(s, by, out);
+		window_end_log(s, by, out);
 		return;
 	}
 	s->maintenance.announced = true;
-	note_add(out, QD_NOTE_MAINTENANCE, by, seconds, 0);
+	logmsg_add(out, QD_LOGMSG_MAINTENANCE, by, seconds, 0);
 }
 
 void maintenance_order(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
@@ -35,21 +35,21 @@ void maintenance_order(struct qd_state *s, const struct qd_input *in, struct qd_
 	/* Orders are numbered by the wall clock. Stay ahead of a peer whose clock is fast. */
 	if (order <= s->maintenance.order)
 		order = s->maintenance.order + 1;
-	order_take(s, order, in->maintenance_s, s->p.node_id, in->now_ms, out);
+	order_apply(s, order, in->maintenance_s, s->params.node_id, in->now_ms, out);
 }
 
 /* The report of a peer that has timed out still counts, because that peer may only be paused. */
-static bool peer_suspends(const struct qd_member *m)
+static bool peer_suspends(const struct qd_peer *m)
 {
 	const uint32_t flags = m->block.ext.flags;
 
-	return (flags & QD_EXT_SUSPENDS) && !(flags & QD_EXT_LEAVING) && m->beating && !m->gone &&
-	       !member_fenced(m) && !member_locked(m);
+	return (flags & QD_EXT_SUSPENDS) && !(flags & QD_EXT_LEAVING) && m->heartbeat_seen && !m->left_cleanly &&
+	       !peer_fenced(m) && !peer_fabric_fenced(m);
 }
 
 /* Pacemaker's properties apply to the whole cluster, so the local Pacemaker is authoritative. A
  * node on which Pacemaker is stopped, as it often is during maintenance, follows its peers. */
-void suspension_take(struct qd_state *s, const struct qd_input *in)
+void suspension_apply(struct qd_state *s, const struct qd_input *in)
 {
 	if (s->suspension.active)
 		s->suspension.end_ms = in->now_ms;
@@ -65,19 +65,19 @@ uint32_t fencing_input_flags(const struct qd_input *in)
 	       (in->fencing.device_fails ? QD_EXT_DEVICE_FAILS : 0u);
 }
 
-void maintenance_look(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
+void maintenance_update(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
 	s->suspension.peers = 0;
 	for_each_node(id, peers(s)) {
-		const struct qd_member *m = member_see(s, id);
+		const struct qd_peer *m = peer_of(s, id);
 
 		if (peer_suspends(m))
 			s->suspension.peers |= qd_bit(id);
-		if (m->beating && m->block.ext.maintenance_order > s->maintenance.order)
-			order_take(s, m->block.ext.maintenance_order, m->block.ext.maintenance_s, id, now_ms, out);
+		if (m->heartbeat_seen && m->block.ext.maintenance_order > s->maintenance.order)
+			order_apply(s, m->block.ext.maintenance_order, m->block.ext.maintenance_s, id, now_ms, out);
 	}
 	if (!qd_maintenance_s(s, now_ms))
-		over(s, s->p.node_id, out);
+		window_end_log(s, s->params.node_id, out);
 }
 
 uint32_t qd_maintenance_s(const struct qd_state *s, uint64_t now_ms)
@@ -90,9 +90,9 @@ bool qd_fencing_suspended(const struct qd_state *s, uint64_t now_ms)
 	return s->suspension.active || qd_maintenance_s(s, now_ms) > 0;
 }
 
-uint64_t path_away_ms(const struct qd_state *s, const struct qd_member *m, uint64_t now_ms)
+uint64_t time_without_disk_ms(const struct qd_state *s, const struct qd_peer *m, uint64_t now_ms)
 {
-	uint64_t since_ms = m->beat_ms > s->maintenance.until_ms ? m->beat_ms : s->maintenance.until_ms;
+	uint64_t since_ms = m->last_heartbeat_ms > s->maintenance.until_ms ? m->last_heartbeat_ms : s->maintenance.until_ms;
 
 	if (s->suspension.active)
 		return 0;

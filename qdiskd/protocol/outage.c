@@ -13,7 +13,7 @@
 
 /* The number of heartbeats that release a promise. Two are not enough, because they may be
  * writes from before the outage that were reported as failed and reach the disk late. */
-#define FREE_AFTER 3u
+#define RELEASE_HEARTBEATS 3u
 
 static qd_mask outside(const struct qd_state *s)
 {
@@ -22,14 +22,14 @@ static qd_mask outside(const struct qd_state *s)
 
 static bool has_disk(const struct qd_state *s)
 {
-	return s->life.completed && !s->alive.words.lun_dead;
+	return s->self.completed && !s->liveness.msg.disk_failed;
 }
 
 /* ---- Which partition stays quorate ---- */
 
 static bool is_majority(const struct qd_state *s)
 {
-	return 2 * node_votes(&s->p, outside(s)) < node_votes(&s->p, s->p.nodes);
+	return 2 * node_votes(&s->params, outside(s)) < node_votes(&s->params, s->params.nodes);
 }
 
 /* Return true if the cluster consists of two nodes with equal votes. */
@@ -37,102 +37,102 @@ static bool is_pair(const struct qd_state *s)
 {
 	const uint32_t other = qd_lowest(peers(s));
 
-	return other && peers(s) == qd_bit(other) && s->p.node_votes[other - 1] == s->p.node_votes[s->p.node_id - 1];
+	return other && peers(s) == qd_bit(other) && s->params.node_votes[other - 1] == s->params.node_votes[s->params.node_id - 1];
 }
 
 /* Return true if this partition takes precedence in an outage: it has the majority, or this node
  * is the winner of a pair. */
 static bool wins(const struct qd_state *s)
 {
-	return is_majority(s) || (s->outage.goes_on && s->outage.leads);
+	return is_majority(s) || (s->outage.active && s->outage.pair_winner);
 }
 
 /* ---- Outstanding promises and their release ---- */
 
-qd_mask qd_outage_bound(const struct qd_state *s)
+qd_mask qd_outage_promised_to(const struct qd_state *s)
 {
-	qd_mask bound = 0;
+	qd_mask promised_to = 0;
 
-	for_each_node(id, s->outage.bound) {
-		const struct qd_member *m = member_see(s, id);
+	for_each_node(id, s->outage.promised_to) {
+		const struct qd_peer *m = peer_of(s, id);
 
 		/* A promise matters only if the peer can enter outage mode. If its block has
 		 * never been read, assume that it is configured like this node. */
-		if (m->known ? (m->block.ext.flags & QD_EXT_MAY_GO_ON) != 0 : s->p.without_disk)
-			bound |= qd_bit(id);
+		if (m->block_valid ? (m->block.ext.flags & QD_EXT_OUTAGE_CAPABLE) != 0 : s->params.without_disk)
+			promised_to |= qd_bit(id);
 	}
-	return bound;
+	return promised_to;
 }
 
 /* A winning partition need not wait for the others, except for a peer that advertises a smaller
  * quorum. That peer counts fewer nodes, and may consider its own partition the majority. */
-qd_mask qd_outage_awaited(const struct qd_state *s)
+qd_mask qd_outage_blockers(const struct qd_state *s)
 {
 	qd_mask awaited = 0;
 
-	for_each_node(id, s->cs.connected ? qd_outage_bound(s) & outside(s) : 0) {
-		if (!wins(s) || member_see(s, id)->block.ext.quorum < count_show(s))
+	for_each_node(id, s->cs.connected ? qd_outage_promised_to(s) & outside(s) : 0) {
+		if (!wins(s) || peer_of(s, id)->block.ext.quorum < advertised_quorum(s))
 			awaited |= qd_bit(id);
 	}
 	return awaited;
 }
 
-bool outage_has_ended(const struct qd_member *m)
+bool outage_peer_has_ended(const struct qd_peer *m)
 {
 	return m->readable && m->ended_incarnation && m->ended_incarnation == m->block.incarnation;
 }
 
 /* Before it ended, the peer may have released a third node whose start this node has not seen.
  * Except in a pair, this node must therefore read the disk again before it makes a promise. */
-void outage_ended(struct qd_state *s, uint32_t id)
+void outage_record_peer_end(struct qd_state *s, uint32_t id)
 {
 	s->outage.ready &= is_pair(s);
-	member_of(s, id)->ended_incarnation = member_see(s, id)->block.incarnation;
-	s->outage.bound &= ~qd_bit(id);
-	s->outage.leads |= s->outage.goes_on && is_pair(s);
+	peer_mut(s, id)->ended_incarnation = peer_of(s, id)->block.incarnation;
+	s->outage.promised_to &= ~qd_bit(id);
+	s->outage.pair_winner |= s->outage.active && is_pair(s);
 }
 
 /* Update a count of consecutive heartbeats that have none of `flags` set. The count stops at the
  * number that releases a promise. */
-static uint8_t beats_without(const struct qd_member *m, uint32_t flags, uint8_t so_far)
+static uint8_t heartbeats_without(const struct qd_peer *m, uint32_t flags, uint8_t so_far)
 {
-	return m->block.ext.flags & flags ? 0 : (uint8_t)(so_far + (m->new_beat && so_far < FREE_AFTER));
+	return m->block.ext.flags & flags ? 0 : (uint8_t)(so_far + (m->new_heartbeat && so_far < RELEASE_HEARTBEATS));
 }
 
 /* Release promises according to a peer's block. */
-static void peer_look(struct qd_state *s, uint32_t id)
+static void promises_release(struct qd_state *s, uint32_t id)
 {
-	struct qd_member *m = member_of(s, id);
+	struct qd_peer *m = peer_mut(s, id);
 	const uint32_t flags = m->block.ext.flags;
 
-	if (member_fenced(m) || (flags & QD_EXT_LEAVING))
-		outage_ended(s, id);
-	m->plain_beats = beats_without(m, QD_EXT_GOES_ON, m->plain_beats);
-	m->free_beats = beats_without(m, QD_EXT_GOES_ON | QD_EXT_BOUND, m->free_beats);
-	if (!(flags & QD_EXT_MAY_GO_ON) || m->plain_beats == FREE_AFTER)
-		s->outage.bound &= ~qd_bit(id);
+	if (peer_fenced(m) || (flags & QD_EXT_LEAVING))
+		outage_record_peer_end(s, id);
+	m->heartbeats_without_outage = heartbeats_without(m, QD_EXT_OUTAGE_MODE, m->heartbeats_without_outage);
+	m->heartbeats_without_promise = heartbeats_without(m, QD_EXT_OUTAGE_MODE | QD_EXT_OUTAGE_PROMISED, m->heartbeats_without_promise);
+	if (!(flags & QD_EXT_OUTAGE_CAPABLE) || m->heartbeats_without_outage == RELEASE_HEARTBEATS)
+		s->outage.promised_to &= ~qd_bit(id);
 
 	/* Outage mode needs the promises of all nodes. If this peer has no outstanding promise,
 	 * no node can be in outage mode, and all of this node's promises are released. */
-	if (m->free_beats == FREE_AFTER && (flags & QD_EXT_MAY_GO_ON))
-		s->outage.bound = 0;
+	if (m->heartbeats_without_promise == RELEASE_HEARTBEATS && (flags & QD_EXT_OUTAGE_CAPABLE))
+		s->outage.promised_to = 0;
 }
 
 /* The slots count only after this node has written its own. Of two daemons that start at the
  * same time, at least one then sees the other. */
-void outage_look(struct qd_state *s, const struct qd_input *in)
+void outage_apply_slots(struct qd_state *s, const struct qd_input *in)
 {
-	const struct qd_status_ext *own = &in->slots[s->p.node_id - 1].block.ext;
-	bool ready = s->p.without_disk && (own->flags & QD_EXT_MAY_GO_ON) && own->quorum == count_show(s);
+	const struct qd_status_ext *own = &in->slots[s->params.node_id - 1].block.ext;
+	bool ready = s->params.without_disk && (own->flags & QD_EXT_OUTAGE_CAPABLE) && own->quorum == advertised_quorum(s);
 
-	if (!has_disk(s) || !s->cycle.read_ok || s->own.foreign || !(s->p.without_disk || s->outage.bound))
+	if (!has_disk(s) || !s->cycle.read_ok || s->own.foreign || !(s->params.without_disk || s->outage.promised_to))
 		return;
 	for_each_node(id, peers(s)) {
-		const struct qd_member *m = member_see(s, id);
+		const struct qd_peer *m = peer_of(s, id);
 
-		ready &= (m->block.ext.flags & QD_EXT_MAY_GO_ON) != 0;
+		ready &= (m->block.ext.flags & QD_EXT_OUTAGE_CAPABLE) != 0;
 		if (m->readable)
-			peer_look(s, id);
+			promises_release(s, id);
 	}
 	s->outage.ready = ready;
 }
@@ -143,28 +143,28 @@ void outage_look(struct qd_state *s, const struct qd_input *in)
  * daemon starts with a promise to every node. */
 static qd_mask running(const struct qd_state *s)
 {
-	qd_mask nodes = s->cs.lun_dead & peers(s);
+	qd_mask nodes = s->cs.disk_failed & peers(s);
 
 	for_each_node(id, peers(s)) {
-		if (!outage_has_ended(member_see(s, id)))
+		if (!outage_peer_has_ended(peer_of(s, id)))
 			nodes |= qd_bit(id);
 	}
 	return nodes;
 }
 
-bool qd_outage_would_go_on(const struct qd_state *s)
+bool qd_outage_mode_possible(const struct qd_state *s)
 {
 	return s->outage.ready && !(running(s) & outside(s)) && (is_majority(s) || is_pair(s));
 }
 
 /* Return true if this node makes its promise now. Every peer that may be running must be a
  * member and report a failed disk. */
-static bool promises(const struct qd_state *s, uint64_t now_ms)
+static bool may_promise(const struct qd_state *s, uint64_t now_ms)
 {
 	/* Wait for half of withdraw_timeout. That excludes a disk that is merely slow, and
 	 * leaves time for the exchange before the master must withdraw its vote. */
-	if (!s->outage.ready || !s->alive.words.lun_dead || now_ms - s->alive.seen_ms < s->bound.withdraw_ms / 2 ||
-	    !cs_usable(&s->cs) || s->cs.in_sync || (running(s) & ~(s->cs.members & s->cs.lun_dead)))
+	if (!s->outage.ready || !s->liveness.msg.disk_failed || now_ms - s->liveness.last_write_ms < s->enforced.withdraw_timeout_ms / 2 ||
+	    !cs_usable(&s->cs) || s->cs.syncing || (running(s) & ~(s->cs.members & s->cs.disk_failed)))
 		return false;
 
 	/* Do not promise to a peer that is being fenced: its next incarnation would receive the
@@ -172,7 +172,7 @@ static bool promises(const struct qd_state *s, uint64_t now_ms)
 	 * evicted peer until its next incarnation has been seen: the eviction may still be in
 	 * its slot, where it could release a node that starts. */
 	for_each_node(id, running(s)) {
-		if (member_see(s, id)->fencing || member_evicted(member_see(s, id)))
+		if (peer_of(s, id)->fencing || peer_evicted(peer_of(s, id)))
 			return false;
 	}
 	return true;
@@ -186,76 +186,76 @@ static void promises_exchange(struct qd_state *s, uint64_t now_ms, struct qd_act
 
 	/* The winner of a pair is the node that is master, with its vote cast, from before its
 	 * own promise until it has the peer's. At most one node can meet that condition. */
-	if (!o->goes_on)
-		o->leads = s->master == s->p.node_id && s->vote.cast && !s->life.was_silent && (o->leads || !o->bound);
-	o->promises = promises(s, now_ms);
-	if (!o->promises)
+	if (!o->active)
+		o->pair_winner = s->master == s->params.node_id && s->vote.cast && !s->self.heartbeat_lapsed && (o->pair_winner || !o->promised_to);
+	o->promising = may_promise(s, now_ms);
+	if (!o->promising)
 		return;
 	others = running(s);
-	o->bound |= others;
+	o->promised_to |= others;
 	for_each_node(id, peers(s))
-		member_of(s, id)->plain_beats = member_of(s, id)->free_beats = 0;
+		peer_mut(s, id)->heartbeats_without_outage = peer_mut(s, id)->heartbeats_without_promise = 0;
 	for_each_node(id, others)
-		member_of(s, id)->ended_incarnation = 0;
-	if (!o->shown_ms)
-		o->shown_ms = now_ms;
+		peer_mut(s, id)->ended_incarnation = 0;
+	if (!o->promised_since_ms)
+		o->promised_since_ms = now_ms;
 
 	/* Each promise must answer a message that was sent after this node's own promise began.
 	 * An older one may have been released by this node's heartbeats. */
-	if (o->goes_on || (others && ((others & ~s->cs.promised) || s->cs.promised_ms < o->shown_ms)))
+	if (o->active || (others && ((others & ~s->cs.promised_by) || s->cs.promised_ms < o->promised_since_ms)))
 		return;
-	o->leads = is_pair(s) && (o->leads || !others);
-	o->goes_on = o->leads || is_majority(s);
-	if (o->goes_on)
-		note_add(out, QD_NOTE_OUTAGE, s->p.node_id, 0, 0);
+	o->pair_winner = is_pair(s) && (o->pair_winner || !others);
+	o->active = o->pair_winner || is_majority(s);
+	if (o->active)
+		logmsg_add(out, QD_LOGMSG_OUTAGE, s->params.node_id, 0, 0);
 }
 
-void outage_forget(struct qd_state *s)
+void outage_reset(struct qd_state *s)
 {
-	s->outage.ready = s->outage.goes_on = s->outage.leads = false;
+	s->outage.ready = s->outage.active = s->outage.pair_winner = false;
 }
 
 uint32_t outage_flags(const struct qd_state *s)
 {
-	return (s->p.without_disk ? QD_EXT_MAY_GO_ON : 0u) | (qd_outage_bound(s) ? QD_EXT_BOUND : 0u) |
-	       (s->outage.shown_ms ? QD_EXT_MAY_GO_ON | QD_EXT_GOES_ON : 0u);
+	return (s->params.without_disk ? QD_EXT_OUTAGE_CAPABLE : 0u) | (qd_outage_promised_to(s) ? QD_EXT_OUTAGE_PROMISED : 0u) |
+	       (s->outage.promised_since_ms ? QD_EXT_OUTAGE_CAPABLE | QD_EXT_OUTAGE_MODE : 0u);
 }
 
 /* ---- The vote ---- */
 
 bool outage_votes(const struct qd_state *s, uint64_t now_ms)
 {
-	return s->outage.goes_on && wins(s) && !s->stop.wanted && !s->p.withheld && s->lun_in_use &&
-	       !s->cs.other_lun && !s->other_half && !quorate_elsewhere(s) && !count_before(s, now_ms);
+	return s->outage.active && wins(s) && !s->stop.wanted && !s->params.vote_disabled && s->disk_in_use &&
+	       !s->cs.other_disk && !s->split_disk_peers && !quorum_mismatch_peer(s) && !restart_blocker(s, now_ms);
 }
 
 /* Outage mode ends when no peer reports a failed disk, and leaving does not cost the vote: the
  * disk provides it again, this node has none to lose, or it should not vote anyway because of
  * its score or master_wins. The winner of a pair leaves last, after its own promise has been
  * released. */
-void outage_end(struct qd_state *s, enum qd_why why, struct qd_actions *out)
+void outage_end(struct qd_state *s, enum qd_vote_reason reason, struct qd_actions *out)
 {
 	struct qd_outage *o = &s->outage;
-	bool settled = why == QD_WHY_MASTER || !s->vote.mark;
+	bool settled = reason == QD_REASON_MASTER || !s->vote.voting_mark;
 
-	if (!o->shown_ms || !has_disk(s))
+	if (!o->promised_since_ms || !has_disk(s))
 		return;
-	if (o->goes_on && !(o->leads && o->bound) && !(s->cs.lun_dead & peers(s)) &&
-	    (settled || why == QD_WHY_SCORE || (why == QD_WHY_MASTER_WINS && qd_has(s->cs.members, s->master)))) {
-		o->goes_on = o->leads = false;
-		note_add(out, QD_NOTE_OUTAGE_OVER, s->p.node_id, 0, 0);
+	if (o->active && !(o->pair_winner && o->promised_to) && !(s->cs.disk_failed & peers(s)) &&
+	    (settled || reason == QD_REASON_SCORE || (reason == QD_REASON_MASTER_WINS && qd_has(s->cs.members, s->master)))) {
+		o->active = o->pair_winner = false;
+		logmsg_add(out, QD_LOGMSG_OUTAGE_OVER, s->params.node_id, 0, 0);
 	}
 
 	/* From now on this node's heartbeats release the peers from their promises. */
-	if (!o->goes_on && settled)
-		o->shown_ms = 0;
+	if (!o->active && settled)
+		o->promised_since_ms = 0;
 }
 
 /* ---- Fencing ---- */
 
-bool qd_without_disk(const struct qd_state *s)
+bool qd_in_outage_mode(const struct qd_state *s)
 {
-	return s->outage.goes_on && s->alive.words.lun_dead;
+	return s->outage.active && s->liveness.msg.disk_failed;
 }
 
 /* Return how long to wait before fencing a missing peer. The winning partition fences first,
@@ -264,11 +264,11 @@ bool qd_without_disk(const struct qd_state *s)
  * simultaneously. */
 static uint64_t fence_wait_ms(const struct qd_state *s, uint32_t id)
 {
-	const struct qd_member *m = member_see(s, id);
+	const struct qd_peer *m = peer_of(s, id);
 
 	if (wins(s) && !has_disk(s))
-		return promise_of(m, &s->p).death_ms;
-	return forget_ms(s, m) * (!has_disk(s) && id < s->p.node_id && m->block.state != QD_STATE_MASTER ? 2 : 1);
+		return advertised_timings(m, &s->params).eviction_timeout_ms;
+	return vote_expiry_wait_ms(s, m) * (!has_disk(s) && id < s->params.node_id && m->block.state != QD_STATE_MASTER ? 2 : 1);
 }
 
 /* Return the peers to fence now.
@@ -280,16 +280,16 @@ static qd_mask to_fence(const struct qd_state *s, uint64_t now_ms)
 {
 	qd_mask nodes = 0;
 
-	if (qd_without_disk(s) && (wins(s) || is_pair(s)))
-		nodes = qd_outage_bound(s) & outside(s);
+	if (qd_in_outage_mode(s) && (wins(s) || is_pair(s)))
+		nodes = qd_outage_promised_to(s) & outside(s);
 	else if (has_disk(s) && s->cycle.read_ok && s->role == QD_STATE_RUN && !s->master_count)
-		nodes = qd_outage_awaited(s);
+		nodes = qd_outage_blockers(s);
 	for_each_node(id, nodes) {
-		const struct qd_member *m = member_see(s, id);
-		uint64_t since_ms = m->sign_ms > s->ring.since_ms ? m->sign_ms : s->ring.since_ms;
+		const struct qd_peer *m = peer_of(s, id);
+		uint64_t since_ms = m->last_alive_ms > s->membership.since_ms ? m->last_alive_ms : s->membership.since_ms;
 
-		if (now_ms - since_ms < fence_wait_ms(s, id) + s->p.post_fail_ms ||
-		    (has_disk(s) && (!m->readable || m->missed <= member_limit(m, &s->p))))
+		if (now_ms - since_ms < fence_wait_ms(s, id) + s->params.post_fail_ms ||
+		    (has_disk(s) && (!m->readable || m->missed <= peer_miss_limit(m, &s->params))))
 			return 0;
 	}
 	return nodes;
@@ -302,15 +302,15 @@ static void fence_step(struct qd_state *s, const struct qd_input *in, struct qd_
 
 	/* If the disk has only just returned, wait until its contents have been evaluated. */
 	bool reads_again = in->read == QD_IO_OK && !s->cycle.read_ok;
-	qd_mask with_me = s->cs.members & (has_disk(s) ? s->up : s->cs.lun_dead);
-	bool first = qd_lowest(with_me | qd_bit(s->p.node_id)) == s->p.node_id;
+	qd_mask fellow_members = s->cs.members & (has_disk(s) ? s->up : s->cs.disk_failed);
+	bool first = qd_lowest(fellow_members | qd_bit(s->params.node_id)) == s->params.node_id;
 	qd_mask nodes =
 		first && !reads_again && !qd_fencing_suspended(s, now_ms) ? to_fence(s, now_ms) : 0;
 
 	for_each_node(id, peers(s)) {
-		const struct qd_member *m = member_see(s, id);
+		const struct qd_peer *m = peer_of(s, id);
 
-		if ((m->fence_wanted && qd_without_disk(s)) || (qd_has(nodes, id) && now_ms >= m->fence_next_ms))
+		if ((m->fence_wanted && qd_in_outage_mode(s)) || (qd_has(nodes, id) && now_ms >= m->fence_next_ms))
 			fence_by_agent(s, id, out);
 	}
 }
@@ -319,32 +319,32 @@ static void fence_step(struct qd_state *s, const struct qd_input *in, struct qd_
 
 /* Without the disk, only corosync shows that a peer's daemon has shut down or that a fenced node
  * has rejoined. */
-void outage_hear(struct qd_state *s, const struct qd_corosync *cs)
+void outage_apply_corosync(struct qd_state *s, const struct qd_corosync *cs)
 {
 	for_each_node(id, cs->left & ~s->cs.left & peers(s)) {
-		if (s->alive.words.lun_dead || member_see(s, id)->missed > 1)
-			outage_ended(s, id);
+		if (s->liveness.msg.disk_failed || peer_of(s, id)->missed > 1)
+			outage_record_peer_end(s, id);
 	}
-	for_each_node(id, qd_without_disk(s) && !qd_ring_equal(cs->ring, s->cs.ring) ? cs->members & peers(s) : 0) {
-		struct qd_member *m = member_of(s, id);
+	for_each_node(id, qd_in_outage_mode(s) && !qd_ring_id_equal(cs->ring, s->cs.ring) ? cs->members & peers(s) : 0) {
+		struct qd_peer *m = peer_mut(s, id);
 
 		m->fenced = false;
-		m->locked_incarnation = m->fence_next_ms = m->fence_attempts = 0;
+		m->fabric_fenced_incarnation = m->fence_next_ms = m->fence_attempts = 0;
 	}
 }
 
 void outage_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
-	qd_mask awaited = s->role == QD_STATE_INIT && !qd_without_disk(s) ? 0 : qd_outage_awaited(s);
+	qd_mask awaited = s->role == QD_STATE_INIT && !qd_in_outage_mode(s) ? 0 : qd_outage_blockers(s);
 
 	/* A disk with another label ends outage mode. Outstanding promises remain. */
-	if (s->cycle.stranger_noted)
-		outage_forget(s);
+	if (s->cycle.label_mismatch_logged)
+		outage_reset(s);
 	s->outage.ready &= !s->own.unreadable && !s->own.foreign;
 	promises_exchange(s, in->now_ms, out);
-	for_each_node(id, awaited & ~s->outage.noted)
-		note_add(out, QD_NOTE_OUTAGE_WAITS, id, 0, 0);
-	s->outage.noted = awaited;
-	if (in->tick && (awaited || s->outage.goes_on) && cs_usable(&s->cs) && !s->stop.wanted)
+	for_each_node(id, awaited & ~s->outage.logged)
+		logmsg_add(out, QD_LOGMSG_OUTAGE_WAITS, id, 0, 0);
+	s->outage.logged = awaited;
+	if (in->tick && (awaited || s->outage.active) && cs_usable(&s->cs) && !s->stop.wanted)
 		fence_step(s, in, out);
 }

@@ -11,43 +11,43 @@ static const char version[QD_VERSION_LEN] = QD_VERSION;
  * The slot does not show how that daemon voted if it is unreadable, torn, written by CMAN or
  * unused (the daemon may have used another disk), or if the daemon may have been in outage mode.
  * In those cases, assume a vote in an empty view, which makes every bidder wait. */
-static void mark_take(struct qd_state *s, const struct qd_slot *slot)
+static void voting_mark_inherit(struct qd_state *s, const struct qd_slot *slot)
 {
-	const bool tells = slot->result == QD_SLOT_OK && slot->block.has_ext && slot->block.incarnation;
+	const bool conclusive = slot->result == QD_SLOT_OK && slot->block.has_ext && slot->block.incarnation;
 	const uint32_t ended = slot->block.ext.flags & (QD_EXT_LEAVING | QD_EXT_FENCED);
 
-	if (s->own.mark_taken)
+	if (s->own.voting_mark_inherited)
 		return;
-	s->own.mark_taken = true;
-	if (s->outage.bound && (tells ? (slot->block.ext.flags & QD_EXT_MAY_GO_ON) && !ended : s->p.without_disk))
-		s->outage.shown_ms = s->life.start_ms;
-	if (!tells || s->outage.shown_ms) {
-		s->vote.mark = true;
+	s->own.voting_mark_inherited = true;
+	if (s->outage.promised_to && (conclusive ? (slot->block.ext.flags & QD_EXT_OUTAGE_CAPABLE) && !ended : s->params.without_disk))
+		s->outage.promised_since_ms = s->self.start_ms;
+	if (!conclusive || s->outage.promised_since_ms) {
+		s->vote.voting_mark = true;
 		s->vote.view = 0;
 	} else if (slot->block.ext.flags & QD_EXT_VOTING) {
-		s->vote.mark = true;
+		s->vote.voting_mark = true;
 		s->vote.view = slot->block.ext.view;
 	}
-	if (tells) {
-		s->own.shown_quorum = slot->block.ext.quorum;
+	if (conclusive) {
+		s->own.recorded_quorum = slot->block.ext.quorum;
 
 		/* Finding this ring ID again proves a long-running corosync only if the block
 		 * does not itself report a recent restart. */
-		if (!(slot->block.ext.flags & QD_EXT_NEW))
-			s->ring.past = slot->block.ext.ring;
+		if (!(slot->block.ext.flags & QD_EXT_COROSYNC_RESTARTED))
+			s->membership.past = slot->block.ext.ring;
 	}
 }
 
 /* Return true if the writer of an eviction may be CMAN. Only CMAN writes evictions without an
  * extension; from any other writer such a block is torn, and its victim is unknown. */
-static bool writer_may_be_legacy(const struct qd_state *s, const struct qd_block *b)
+static bool writer_may_be_cman(const struct qd_state *s, const struct qd_block *b)
 {
-	const struct qd_member *writer;
+	const struct qd_peer *writer;
 
-	if (!qd_has(s->p.nodes, b->writer_id) || b->writer_id == s->p.node_id)
+	if (!qd_has(s->params.nodes, b->writer_id) || b->writer_id == s->params.node_id)
 		return false;
-	writer = member_see(s, b->writer_id);
-	return !(writer->known && writer->block.has_ext);
+	writer = peer_of(s, b->writer_id);
+	return !(writer->block_valid && writer->block.has_ext);
 }
 
 /* Return true if this node must obey the eviction in its slot.
@@ -57,23 +57,23 @@ static bool writer_may_be_legacy(const struct qd_state *s, const struct qd_block
  * stalled daemon cannot escape by starting over. Older evictions are ignored; otherwise the node
  * would self-fence after every boot. An eviction by CMAN names no incarnation, and applies once
  * this process has completed a write. */
-static bool eviction_is_mine(const struct qd_state *s, const struct qd_block *b)
+static bool eviction_applies(const struct qd_state *s, const struct qd_block *b)
 {
 	uint64_t victim = b->ext.victim_incarnation;
 
 	if (!b->has_ext)
-		return (s->life.completed || s->life.past_incarnation) &&
-		       writer_may_be_legacy(s, b);
-	return victim == s->life.incarnation || (!s->life.completed && s->life.past_incarnation &&
-						 victim == s->life.past_incarnation);
+		return (s->self.completed || s->self.past_incarnation) &&
+		       writer_may_be_cman(s, b);
+	return victim == s->self.incarnation || (!s->self.completed && s->self.past_incarnation &&
+						 victim == s->self.past_incarnation);
 }
 
 /* Exit because another node uses this node's ID. */
-static enum own own_twin(struct qd_state *s, const struct qd_block *b, struct qd_actions *out)
+static enum own exit_duplicate_id(struct qd_state *s, const struct qd_block *b, struct qd_actions *out)
 {
-	note_add(out, QD_NOTE_TWIN, s->p.node_id, b->incarnation, 0);
-	exit_with(s, out, QD_EXIT_TWIN);
-	return OWN_END;
+	logmsg_add(out, QD_LOGMSG_DUPLICATE_ID, s->params.node_id, b->incarnation, 0);
+	exit_with(s, out, QD_EXIT_DUPLICATE_ID);
+	return OWN_TERMINATE;
 }
 
 /* Handle a foreign block that appears after this incarnation has completed a write. Return false
@@ -86,17 +86,17 @@ static bool own_foreign(struct qd_state *s, const struct qd_block *b, struct qd_
 {
 	bool again = s->own.foreign_incarnation == b->incarnation;
 
-	if (again && s->own.foreign_written && s->own.foreign_beat != qd_block_beat(b)) {
-		(void)own_twin(s, b, out);
+	if (again && s->own.foreign_written && s->own.foreign_heartbeat_seq != qd_block_heartbeat_seq(b)) {
+		(void)exit_duplicate_id(s, b, out);
 		return false;
 	}
 	if (!again || !s->own.foreign)
-		note_add(out, QD_NOTE_FOREIGN, s->p.node_id, b->writer_id, (uint64_t)b->state);
-	if (!again || s->own.foreign_beat != qd_block_beat(b))
+		logmsg_add(out, QD_LOGMSG_FOREIGN, s->params.node_id, b->writer_id, (uint64_t)b->state);
+	if (!again || s->own.foreign_heartbeat_seq != qd_block_heartbeat_seq(b))
 		s->own.foreign_written = false;
 	s->own.foreign = true;
 	s->own.foreign_incarnation = b->incarnation;
-	s->own.foreign_beat = qd_block_beat(b);
+	s->own.foreign_heartbeat_seq = qd_block_heartbeat_seq(b);
 	return true;
 }
 
@@ -107,21 +107,21 @@ static bool own_foreign(struct qd_state *s, const struct qd_block *b, struct qd_
  * Writing again repairs the second case, but does not count as a heartbeat. */
 static enum own own_stale(struct qd_state *s, const struct qd_block *b, struct qd_actions *out)
 {
-	if (!s->vote.stale_noted)
-		note_add(out, QD_NOTE_OWN_STALE, s->p.node_id, qd_block_beat(b),
-			 s->life.completed_beat);
-	s->vote.stale_noted = true;
+	if (!s->vote.stale_read_logged)
+		logmsg_add(out, QD_LOGMSG_OWN_STALE, s->params.node_id, qd_block_heartbeat_seq(b),
+			 s->self.completed_heartbeat_seq);
+	s->vote.stale_read_logged = true;
 	s->own.unreadable = true;
-	return OWN_BLIND;
+	return OWN_STALE_READ;
 }
 
 /* This daemon always writes an extension, so a block of this incarnation without one is torn. */
 static bool own_torn(const struct qd_state *s, const struct qd_block *b)
 {
-	return b->incarnation == s->life.incarnation && !b->has_ext && b->state != QD_STATE_EVICTED;
+	return b->incarnation == s->self.incarnation && !b->has_ext && b->state != QD_STATE_EVICTED;
 }
 
-void own_forget(struct qd_state *s)
+void own_slot_reset(struct qd_state *s)
 {
 	s->own.completed = false;
 	s->own.foreign = false;
@@ -130,41 +130,41 @@ void own_forget(struct qd_state *s)
 
 enum own own_check(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
-	const struct qd_slot *slot = &in->slots[s->p.node_id - 1];
+	const struct qd_slot *slot = &in->slots[s->params.node_id - 1];
 	const struct qd_block *b = &slot->block;
 
 	s->cycle.read_ok = false;
 	if (slot->result == QD_SLOT_OK)
-		promise_read(s, b);
-	mark_take(s, slot);
+		enforced_timeouts_read_back(s, b);
+	voting_mark_inherit(s, slot);
 	if (slot->result != QD_SLOT_OK || own_torn(s, b)) {
 		if (!s->own.unreadable)
-			note_add(out, QD_NOTE_OWN_SLOT_BAD, s->p.node_id, 0, 0);
+			logmsg_add(out, QD_LOGMSG_OWN_SLOT_BAD, s->params.node_id, 0, 0);
 		s->own.unreadable = true;
-		return OWN_FINE;
+		return OWN_OK;
 	}
-	if (s->own.unreadable && !s->vote.stale_noted)
-		note_add(out, QD_NOTE_SLOT_GOOD, s->p.node_id, 0, 0);
+	if (s->own.unreadable && !s->vote.stale_read_logged)
+		logmsg_add(out, QD_LOGMSG_SLOT_GOOD, s->params.node_id, 0, 0);
 	s->own.unreadable = false;
 	if (b->state == QD_STATE_EVICTED) {
-		if (eviction_is_mine(s, b)) {
-			self_fence(s, out, QD_FENCED_EVICTED);
-			return OWN_END;
+		if (eviction_applies(s, b)) {
+			self_fence(s, out, QD_SELF_FENCE_EVICTED);
+			return OWN_TERMINATE;
 		}
-	} else if (b->incarnation == s->life.incarnation && b->writer_id == s->p.node_id) {
+	} else if (b->incarnation == s->self.incarnation && b->writer_id == s->params.node_id) {
 		/* This daemon never wrote such a high sequence number. The machine was restored
 		 * from a memory snapshot, so leave the slot to the instance that kept running. */
-		if (b->has_ext && b->ext.beat > s->life.beat)
-			return own_twin(s, b, out);
-		if (s->life.completed && qd_block_beat(b) < s->life.completed_beat)
+		if (b->has_ext && b->ext.heartbeat_seq > s->self.heartbeat_seq)
+			return exit_duplicate_id(s, b, out);
+		if (s->self.completed && qd_block_heartbeat_seq(b) < s->self.completed_heartbeat_seq)
 			return own_stale(s, b, out);
-		s->vote.stale_noted = false;
+		s->vote.stale_read_logged = false;
 		s->own.foreign = false;
-	} else if (s->life.completed && !own_foreign(s, b, out)) {
-		return OWN_END;
+	} else if (s->self.completed && !own_foreign(s, b, out)) {
+		return OWN_TERMINATE;
 	}
 	s->cycle.read_ok = true;
-	return OWN_FINE;
+	return OWN_OK;
 }
 
 /* Fill in the block's election message: a bid, an ack or none. */
@@ -173,7 +173,7 @@ static void own_message(const struct qd_state *s, struct qd_block *b)
 	if (s->elect.bidding) {
 		b->message = QD_MSG_BID;
 		b->sequence = s->elect.bid_sequence;
-		b->argument = s->p.node_id;
+		b->argument = s->params.node_id;
 	} else if (s->elect.ack_to) {
 		b->message = QD_MSG_ACK;
 		b->sequence = s->elect.ack_sequence;
@@ -188,74 +188,74 @@ static void own_ext(struct qd_state *s, const struct qd_input *in, struct qd_sta
 {
 	/* During a disk outage the watchdog is petted indefinitely, so peers must not rely on
 	 * it. */
-	const bool armed = in->watchdog_ms && !(s->alive.away && fences_by_agents(s));
+	const bool armed = in->watchdog_ms && !(s->liveness.disk_outage && fences_by_agents(s));
 
 	*ext = (struct qd_status_ext){
-		.beat = ++s->life.beat,
-		.interval_ms = s->p.t.interval_ms,
-		.tko = s->p.t.tko,
-		.death_ms = s->p.death_ms,
-		.counted_ms = (uint32_t)qd_law_counted_ms(&s->p),
+		.heartbeat_seq = ++s->self.heartbeat_seq,
+		.interval_ms = s->params.timings.interval_ms,
+		.tko = s->params.timings.tko,
+		.eviction_timeout_ms = s->params.eviction_timeout_ms,
+		.vote_lifetime_ms = (uint32_t)qd_vote_lifetime_ms(&s->params),
 		.ring = s->cs.ring,
 		.members = s->cs.members,
-		.flags = (s->vote.mark ? QD_EXT_VOTING : 0u) |
+		.flags = (s->vote.voting_mark ? QD_EXT_VOTING : 0u) |
 			 (s->stop.leaving ? QD_EXT_LEAVING : 0u) |
 			 (s->elect.bidding && s->elect.bid_held ? QD_EXT_HELD_BACK : 0u) |
-			 (armed ? QD_EXT_ARMED : 0u) | (s->fitness.enough ? 0u : QD_EXT_UNFIT) |
-			 QD_EXT_WAITS | (lastman_alone(s) ? QD_EXT_ALONE : 0u) |
-			 (s->lun_in_use ? QD_EXT_IN_USE : 0u) |
-			 (count_new(s, in->now_ms) ? QD_EXT_NEW : 0u) |
+			 (armed ? QD_EXT_ARMED : 0u) | (s->ranking.score_sufficient ? 0u : QD_EXT_SCORE_LOW) |
+			 QD_EXT_HONORS_LEASE | (is_sole_survivor(s) ? QD_EXT_SURVIVOR_LEASE : 0u) |
+			 (s->disk_in_use ? QD_EXT_IN_USE : 0u) |
+			 (corosync_recently_restarted(s, in->now_ms) ? QD_EXT_COROSYNC_RESTARTED : 0u) |
 			 (s->booted ? QD_EXT_BOOTED : 0u) | outage_flags(s) | s->partition.results,
-		.view = s->vote.mark ? s->vote.view : 0,
+		.view = s->vote.voting_mark ? s->vote.view : 0,
 		.successor = s->stop.leaving ? s->stop.successor : s->partition.successor,
-		.quorum = count_show(s),
-		.watchdog_ms = in->watchdog_ms && in->watchdog_ms < qd_law_watchdog_ms(&s->p)
-				       ? 1000 * qd_law_watchdog_s(&s->p)
+		.quorum = advertised_quorum(s),
+		.watchdog_ms = in->watchdog_ms && in->watchdog_ms < qd_watchdog_timeout_ms(&s->params)
+				       ? 1000 * qd_watchdog_timeout_s(&s->params)
 				       : in->watchdog_ms,
 		.fence_victim = s->fenced.victim,
 		/* Older versions reject a block that contains an unknown result. */
 		.fence_result =
-			s->fenced.result == QD_FENCE_LOCKED ? QD_FENCE_SUCCESS : s->fenced.result,
+			s->fenced.result == QD_FENCE_FABRIC ? QD_FENCE_SUCCESS : s->fenced.result,
 		.fence_wall_s = s->fenced.wall_s,
 		.maintenance_order = s->maintenance.order,
 		.maintenance_s = qd_maintenance_s(s, in->now_ms),
 	};
-	memcpy(ext->node_name, s->p.node_name, sizeof(ext->node_name));
+	memcpy(ext->node_name, s->params.node_name, sizeof(ext->node_name));
 	memcpy(ext->version, version, sizeof(ext->version));
 	ext->flags |= fencing_input_flags(in);
 }
 
 void own_write(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
-	bool scored = s->p.heuristic_count > 0;
+	bool scored = s->params.heuristic_count > 0;
 	struct qd_action *a;
 	struct qd_block *b;
 
 	/* The shutdown record is the last block, unless the quorum has dropped since it was
 	 * written. */
-	if (qd_has_left(s) && !count_shrunk(s))
+	if (qd_shutdown_recorded(s) && !quorum_reduced(s))
 		return;
 	a = action_add(out, QD_ACT_WRITE);
 	b = &a->block;
 	*b = (struct qd_block){
-		.node_id = s->p.node_id,
-		.writer_id = s->p.node_id,
+		.node_id = s->params.node_id,
+		.writer_id = s->params.node_id,
 		.wall_s = in->wall_s,
 		.state = s->stop.leaving ? QD_STATE_NONE : s->role,
 		/* Like CMAN, record a score of 0/0 if there are no heuristics. */
-		.score = (uint16_t)(scored ? s->fitness.score : 0),
-		.score_max = (uint16_t)(scored ? s->fitness.score_max : 0),
-		.incarnation = s->life.incarnation,
-		.online = s->stop.leaving ? 0 : s->up | qd_bit(s->p.node_id),
-		.master_mask = s->role == QD_STATE_MASTER && !s->stop.leaving ? s->elect.mask : 0,
+		.score = (uint16_t)(scored ? s->ranking.score : 0),
+		.score_max = (uint16_t)(scored ? s->ranking.score_max : 0),
+		.incarnation = s->self.incarnation,
+		.online = s->stop.leaving ? 0 : s->up | qd_bit(s->params.node_id),
+		.master_mask = s->role == QD_STATE_MASTER && !s->stop.leaving ? s->elect.quorate_set : 0,
 		.has_ext = true,
 	};
 	if (!s->stop.leaving)
 		own_message(s, b);
 	own_ext(s, in, &b->ext);
-	a->node = s->p.node_id;
+	a->node = s->params.node_id;
 	s->own.block = *b;
-	lastman_writes(s, in->now_ms);
+	survivor_write_started(s, in->now_ms);
 	s->own.completed = false;
-	s->cycle.write_out = true;
+	s->cycle.write_in_flight = true;
 }

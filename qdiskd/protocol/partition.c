@@ -30,13 +30,13 @@ static qd_mask eligible_peers(const struct qd_state *s)
 	qd_mask eligible = 0;
 
 	for_each_node (id, s->up & peers(s)) {
-		const struct qd_member *m = member_see(s, id);
+		const struct qd_peer *m = peer_of(s, id);
 
 		if (!m->block.has_ext || m->missed > MISSED_MAX)
 			continue;
-		if (m->fencing || member_fenced(m) || member_locked(m))
+		if (m->fencing || peer_fenced(m) || peer_fabric_fenced(m))
 			continue;
-		if (member_runs(m) || member_live_master(m))
+		if (peer_is_running(m) || peer_is_live_master(m))
 			eligible |= qd_bit(id);
 	}
 	return eligible;
@@ -55,27 +55,27 @@ static void probes_begin(struct qd_state *s, qd_mask members, struct qd_actions 
 {
 	struct qd_partition *p = &s->partition;
 
-	p->nodes = members & (s->up | qd_bit(s->p.node_id));
+	p->nodes = members & (s->up | qd_bit(s->params.node_id));
 	p->ring = s->cs.ring;
 	p->probe_id++;
-	p->probe_target = probe_target(p->nodes, s->p.node_id);
+	p->probe_target = probe_target(p->nodes, s->params.node_id);
 	p->fence_failures = 0;
 	p->reconsidered = false;
-	note_add(out, QD_NOTE_PROBING, p->probe_target, 0, 0);
+	logmsg_add(out, QD_LOGMSG_PROBING, p->probe_target, 0, 0);
 }
 
 /* The time must also be long enough for a dead peer to miss more than MISSED_MAX heartbeats. */
 static uint32_t stall_ms(const struct qd_state *s)
 {
-	const uint32_t token_ms = s->p.token_ms / STALL_TOKEN_FRACTION,
-		       heartbeats_ms = (MISSED_MAX + 2) * s->slowest_ms;
+	const uint32_t token_ms = s->params.token_ms / STALL_TOKEN_FRACTION,
+		       heartbeats_ms = (MISSED_MAX + 2) * s->longest_interval_ms;
 
 	return token_ms > heartbeats_ms ? token_ms : heartbeats_ms;
 }
 
 static bool traffic_stalled(const struct qd_state *s, uint64_t now_ms)
 {
-	return s->cs.test_sent_ms && !s->cs.in_sync && now_ms >= s->cs.test_sent_ms + stall_ms(s);
+	return s->cs.test_sent_ms && !s->cs.syncing && now_ms >= s->cs.test_sent_ms + stall_ms(s);
 }
 
 /* A dead node stalls the traffic too. Probing would then only get in the way of its fencing. */
@@ -84,9 +84,9 @@ static bool all_members_write_heartbeats(const struct qd_state *s)
 	const qd_mask eligible = s->cs.members & eligible_peers(s);
 
 	for_each_node (id, s->cs.members & peers(s) & ~eligible) {
-		const struct qd_member *m = member_see(s, id);
+		const struct qd_peer *m = peer_of(s, id);
 
-		if (m->beating && m->block.state != QD_STATE_NONE)
+		if (m->heartbeat_seen && m->block.state != QD_STATE_NONE)
 			return false;
 	}
 	return eligible != 0;
@@ -96,7 +96,7 @@ static void probes_step(struct qd_state *s, const struct qd_input *in, struct qd
 {
 	struct qd_partition *p = &s->partition;
 	const bool stalled = traffic_stalled(s, in->now_ms);
-	const bool begun = p->nodes && qd_ring_equal(p->ring, s->cs.ring);
+	const bool begun = p->nodes && qd_ring_id_equal(p->ring, s->cs.ring);
 
 	if (stalled)
 		p->stalled_ms = in->now_ms;
@@ -118,9 +118,9 @@ static void probes_step(struct qd_state *s, const struct qd_input *in, struct qd
 
 static uint32_t flags_of(const struct qd_state *s, uint32_t id)
 {
-	if (id != s->p.node_id)
-		return member_see(s, id)->block.ext.flags;
-	return s->partition.results | (s->fitness.enough ? 0u : QD_EXT_UNFIT);
+	if (id != s->params.node_id)
+		return peer_of(s, id)->block.ext.flags;
+	return s->partition.results | (s->ranking.score_sufficient ? 0u : QD_EXT_SCORE_LOW);
 }
 
 /* Return the nodes among `nodes` whose blocks have this flag. */
@@ -135,7 +135,7 @@ static qd_mask nodes_with(const struct qd_state *s, qd_mask nodes, uint32_t flag
 
 static bool is_majority(const struct qd_state *s, uint32_t votes)
 {
-	return 2 * votes > node_votes(&s->p, s->p.nodes);
+	return 2 * votes > node_votes(&s->params, s->params.nodes);
 }
 
 /* A majority of the nodes would keep quorum without the quorum disk. It must not lose because a single
@@ -144,7 +144,7 @@ static bool can_fence_others(const struct qd_state *s, qd_mask members, qd_mask 
 {
 	if (nodes_with(s, running, QD_EXT_FENCING_FAILS))
 		return false;
-	if (is_majority(s, node_votes(&s->p, members)))
+	if (is_majority(s, node_votes(&s->params, members)))
 		return true;
 	for_each_node (id, nodes_with(s, running, QD_EXT_CAN_FENCE)) {
 		if (!qd_has(members, probe_target(s->partition.nodes, id)))
@@ -170,13 +170,13 @@ struct ranking {
 
 static struct ranking ranking_of(const struct qd_state *s, qd_mask members)
 {
-	const qd_mask running = members & (eligible_peers(s) | qd_bit(s->p.node_id));
-	const uint32_t votes = node_votes(&s->p, members);
+	const qd_mask running = members & (eligible_peers(s) | qd_bit(s->params.node_id));
+	const uint32_t votes = node_votes(&s->params, members);
 	const bool can_fence = can_fence_others(s, members, running);
 
 	return (struct ranking){ {
-		[QD_BY_QUORUM] = votes + s->p.votes >= configured_quorum(&s->p),
-		[QD_BY_HEURISTICS] = nodes_with(s, running, QD_EXT_UNFIT) != running,
+		[QD_BY_QUORUM] = votes + s->params.votes >= configured_quorum(&s->params),
+		[QD_BY_HEURISTICS] = nodes_with(s, running, QD_EXT_SCORE_LOW) != running,
 		[QD_BY_FENCING] = can_fence,
 		[QD_BY_NETWORK] = nodes_with(s, running, QD_EXT_NO_NETWORK) != running,
 		[QD_BY_VOTES] = votes,
@@ -201,11 +201,11 @@ static qd_mask partition_of(const struct qd_state *s, uint32_t id)
 {
 	qd_mask undecided = 0;
 
-	if (!qd_has(member_see(s, id)->block.ext.members, s->p.node_id))
-		return (member_see(s, id)->block.ext.members & peers(s) & ~s->cs.members) |
+	if (!qd_has(peer_of(s, id)->block.ext.members, s->params.node_id))
+		return (peer_of(s, id)->block.ext.members & peers(s) & ~s->cs.members) |
 		       qd_bit(id);
 	for_each_node (other, s->partition.separated) {
-		if (qd_has(member_see(s, other)->block.ext.members, s->p.node_id))
+		if (qd_has(peer_of(s, other)->block.ext.members, s->params.node_id))
 			undecided |= qd_bit(other);
 	}
 	return undecided;
@@ -239,7 +239,7 @@ static void successor_choose(struct qd_state *s, qd_mask candidates, bool must_f
 		}
 	}
 	if (s->partition.successor)
-		note_add(out, QD_NOTE_BETTER_PARTITION, s->partition.successor,
+		logmsg_add(out, QD_LOGMSG_BETTER_PARTITION, s->partition.successor,
 			 reason_of(s, &best, &own), 0);
 }
 
@@ -251,7 +251,7 @@ static bool must_reconsider(const struct qd_state *s)
 	if (s->partition.reconsidered || !(s->partition.results & QD_EXT_FENCING_FAILS))
 		return false;
 	for_each_node (id, peers(s)) {
-		if (member_see(s, id)->fencing)
+		if (peer_of(s, id)->fencing)
 			return false;
 	}
 	return true;
@@ -268,7 +268,7 @@ static qd_mask separated_update(struct qd_state *s)
 
 	p->separated = (p->separated | left) & s->up & ~s->cs.members;
 	for_each_node (id, p->separated) {
-		if (member_fenced(member_see(s, id)) || member_locked(member_see(s, id)))
+		if (peer_fenced(peer_of(s, id)) || peer_fabric_fenced(peer_of(s, id)))
 			p->separated &= ~qd_bit(id);
 	}
 	return left;
@@ -296,7 +296,7 @@ void partition_step(struct qd_state *s, const struct qd_input *in, struct qd_act
 		successor_choose(s, left, /* must_fence */ false, out);
 	} else if (must_reconsider(s)) {
 		/* Stepping down stops the services, so the successor must be able to fence. */
-		const bool serving = nodes_with(s, s->cs.members & s->p.nodes, QD_EXT_SERVING) != 0;
+		const bool serving = nodes_with(s, s->cs.members & s->params.nodes, QD_EXT_SERVING) != 0;
 
 		successor_choose(s, p->separated, /* must_fence */ serving, out);
 		p->reconsidered = p->successor != 0;
@@ -308,8 +308,8 @@ uint32_t partition_successor(const struct qd_state *s)
 	uint32_t named = s->partition.successor;
 
 	for_each_node (id, named ? 0 : s->up & peers(s)) {
-		if (!named && member_runs(member_see(s, id)))
-			named = member_see(s, id)->block.ext.successor;
+		if (!named && peer_is_running(peer_of(s, id)))
+			named = peer_of(s, id)->block.ext.successor;
 	}
-	return named && qd_has(eligible_peers(s) | qd_bit(s->p.node_id), named) ? named : 0;
+	return named && qd_has(eligible_peers(s) | qd_bit(s->params.node_id), named) ? named : 0;
 }

@@ -8,7 +8,7 @@
 #include "internal.h"
 
 /* A larger advertised vote_lifetime is ignored, so that no peer can cause an endless wait. */
-#define COUNTED_MS_MAX 600000u
+#define VOTE_LIFETIME_MS_MAX 600000u
 
 static uint32_t larger(uint32_t a, uint32_t b)
 {
@@ -29,117 +29,117 @@ static void at_most(uint64_t *ms, uint64_t other_ms)
 }
 
 /* Peers may apply these timings to this node too, so lower the enforced timeouts to them. */
-static void promise_narrow(struct qd_state *s, uint64_t interval_ms, uint64_t tko, uint64_t death_ms,
-			   uint64_t watchdog_ms, uint64_t counted_ms)
+static void enforced_timeouts_lower(struct qd_state *s, uint64_t interval_ms, uint64_t tko, uint64_t eviction_timeout_ms,
+			   uint64_t watchdog_ms, uint64_t vote_lifetime_ms)
 {
-	at_most(&s->bound.interval_ms, interval_ms);
-	at_most(&s->bound.withdraw_ms, (tko - 1) * interval_ms);
-	at_most(&s->bound.dead_ms, tko * interval_ms);
-	at_most(&s->bound.death_ms, death_ms);
-	at_most(&s->bound.watchdog_ms, watchdog_ms);
-	at_most(&s->bound.counted_ms, counted_ms);
-	s->bound.unread = true;
+	at_most(&s->enforced.interval_ms, interval_ms);
+	at_most(&s->enforced.withdraw_timeout_ms, (tko - 1) * interval_ms);
+	at_most(&s->enforced.heartbeat_timeout_ms, tko * interval_ms);
+	at_most(&s->enforced.eviction_timeout_ms, eviction_timeout_ms);
+	at_most(&s->enforced.watchdog_ms, watchdog_ms);
+	at_most(&s->enforced.vote_lifetime_ms, vote_lifetime_ms);
+	s->enforced.unconfirmed = true;
 }
 
-void promise_change(struct qd_state *s)
+void enforced_timeouts_reconfigure(struct qd_state *s)
 {
-	promise_narrow(s, s->p.t.interval_ms, s->p.t.tko, s->p.death_ms, qd_law_watchdog_ms(&s->p),
-		       qd_law_counted_ms(&s->p));
+	enforced_timeouts_lower(s, s->params.timings.interval_ms, s->params.timings.tko, s->params.eviction_timeout_ms, qd_watchdog_timeout_ms(&s->params),
+		       qd_vote_lifetime_ms(&s->params));
 }
 
-void promise_take(struct qd_state *s)
+void enforced_timeouts_reset(struct qd_state *s)
 {
 	/* Start from the maximum, so that only the configured timings remain. */
-	memset(&s->bound, 0xff, sizeof(s->bound));
-	promise_change(s);
-	s->bound.unread = false;
+	memset(&s->enforced, 0xff, sizeof(s->enforced));
+	enforced_timeouts_reconfigure(s);
+	s->enforced.unconfirmed = false;
 }
 
-void promise_read(struct qd_state *s, const struct qd_block *b)
+void enforced_timeouts_read_back(struct qd_state *s, const struct qd_block *b)
 {
 	const struct qd_status_ext *ext = &b->ext;
 
-	if (!b->has_ext || !ext->death_ms || ext->interval_ms < QD_INTERVAL_MS_MIN || ext->tko < QD_TKO_MIN)
+	if (!b->has_ext || !ext->eviction_timeout_ms || ext->interval_ms < QD_INTERVAL_MS_MIN || ext->tko < QD_TKO_MIN)
 		return;
-	if (ext->interval_ms == s->p.t.interval_ms && ext->tko == s->p.t.tko && ext->death_ms == s->p.death_ms &&
-	    ext->counted_ms == (uint32_t)qd_law_counted_ms(&s->p))
-		promise_take(s);
-	else if (!s->own.mark_taken) /* the block is the previous daemon's */
-		promise_narrow(s, ext->interval_ms, ext->tko, ext->death_ms,
+	if (ext->interval_ms == s->params.timings.interval_ms && ext->tko == s->params.timings.tko && ext->eviction_timeout_ms == s->params.eviction_timeout_ms &&
+	    ext->vote_lifetime_ms == (uint32_t)qd_vote_lifetime_ms(&s->params))
+		enforced_timeouts_reset(s);
+	else if (!s->own.voting_mark_inherited) /* the block is the previous daemon's */
+		enforced_timeouts_lower(s, ext->interval_ms, ext->tko, ext->eviction_timeout_ms,
 			       ext->watchdog_ms ? ext->watchdog_ms : UINT64_MAX,
-			       ext->counted_ms ? ext->counted_ms : UINT64_MAX);
+			       ext->vote_lifetime_ms ? ext->vote_lifetime_ms : UINT64_MAX);
 }
 
-uint32_t qd_watchdog_ms(const struct qd_state *s)
+uint32_t qd_enforced_watchdog_ms(const struct qd_state *s)
 {
-	return (uint32_t)s->bound.watchdog_ms;
+	return (uint32_t)s->enforced.watchdog_ms;
 }
 
 /* ---- The peers' advertised timings ---- */
 
 /* Missing or implausible values are replaced by the local ones. With implausible values, a peer
  * might never time out. */
-struct promise promise_of(const struct qd_member *m, const struct qd_params *p)
+struct promise advertised_timings(const struct qd_peer *m, const struct qd_params *p)
 {
 	const struct qd_status_ext *ext = &m->block.ext;
-	struct promise its = { p->t.interval_ms, qd_law_replaced_ms(&p->t), p->death_ms, qd_law_counted_ms(p) };
+	struct promise timings = { p->timings.interval_ms, qd_heartbeat_timeout_ms(&p->timings), p->eviction_timeout_ms, qd_vote_lifetime_ms(p) };
 
-	if (m->known && !m->block.has_ext) {
+	if (m->block_valid && !m->block.has_ext) {
 		/* CMAN's heartbeat is a timestamp in whole seconds. */
-		its.interval_ms = larger(its.interval_ms, 1000);
-		its.dead_ms = (uint64_t)p->t.tko * its.interval_ms;
-	} else if (m->known && ext->interval_ms && ext->interval_ms <= 60000 && ext->tko && ext->tko <= 1000) {
-		its.interval_ms = ext->interval_ms;
-		its.dead_ms = (uint64_t)ext->tko * ext->interval_ms;
-		if (ext->death_ms)
-			its.death_ms = ext->death_ms;
-		else if (its.death_ms >=
-			 qd_law_replaced_ms(&p->t)) /* an older daemon, and explicit timings */
-			its.death_ms = larger(its.death_ms, (uint32_t)its.dead_ms);
-		if (ext->counted_ms && ext->counted_ms <= COUNTED_MS_MAX)
-			its.counted_ms = ext->counted_ms;
+		timings.interval_ms = larger(timings.interval_ms, 1000);
+		timings.heartbeat_timeout_ms = (uint64_t)p->timings.tko * timings.interval_ms;
+	} else if (m->block_valid && ext->interval_ms && ext->interval_ms <= 60000 && ext->tko && ext->tko <= 1000) {
+		timings.interval_ms = ext->interval_ms;
+		timings.heartbeat_timeout_ms = (uint64_t)ext->tko * ext->interval_ms;
+		if (ext->eviction_timeout_ms)
+			timings.eviction_timeout_ms = ext->eviction_timeout_ms;
+		else if (timings.eviction_timeout_ms >=
+			 qd_heartbeat_timeout_ms(&p->timings)) /* an older daemon, and explicit timings */
+			timings.eviction_timeout_ms = larger(timings.eviction_timeout_ms, (uint32_t)timings.heartbeat_timeout_ms);
+		if (ext->vote_lifetime_ms && ext->vote_lifetime_ms <= VOTE_LIFETIME_MS_MAX)
+			timings.vote_lifetime_ms = ext->vote_lifetime_ms;
 	}
-	return its;
+	return timings;
 }
 
-uint32_t look_ticks(const struct qd_member *m, const struct qd_params *p)
+uint32_t peer_interval_ticks(const struct qd_peer *m, const struct qd_params *p)
 {
-	return rounded_up(promise_of(m, p).interval_ms, p->t.interval_ms);
+	return rounded_up(advertised_timings(m, p).interval_ms, p->timings.interval_ms);
 }
 
-uint32_t member_limit(const struct qd_member *m, const struct qd_params *p)
+uint32_t peer_miss_limit(const struct qd_peer *m, const struct qd_params *p)
 {
-	return rounded_up(promise_of(m, p).dead_ms, look_ms(m, p));
+	return rounded_up(advertised_timings(m, p).heartbeat_timeout_ms, peer_interval_ms(m, p));
 }
 
-uint64_t forget_ms(const struct qd_state *s, const struct qd_member *m)
+uint64_t vote_expiry_wait_ms(const struct qd_state *s, const struct qd_peer *m)
 {
-	const struct promise of_all = { .interval_ms = s->slowest_ms, .counted_ms = s->counted_ms };
-	const struct promise its = m ? promise_of(m, &s->p) : of_all;
-	uint64_t mine_ms = qd_law_counted_ms(&s->p);
+	const struct promise of_all = { .interval_ms = s->longest_interval_ms, .vote_lifetime_ms = s->vote_lifetime_ms };
+	const struct promise timings = m ? advertised_timings(m, &s->params) : of_all;
+	uint64_t local_ms = qd_vote_lifetime_ms(&s->params);
 
-	return qd_law_drift_ms(&s->p.t, its.counted_ms > mine_ms ? its.counted_ms : mine_ms) +
-	       2 * (uint64_t)larger(its.interval_ms, s->p.t.interval_ms);
+	return qd_with_drift_ms(&s->params.timings, timings.vote_lifetime_ms > local_ms ? timings.vote_lifetime_ms : local_ms) +
+	       2 * (uint64_t)larger(timings.interval_ms, s->params.timings.interval_ms);
 }
 
-uint64_t qd_forget_ms(const struct qd_state *s)
+uint64_t qd_cluster_vote_expiry_wait_ms(const struct qd_state *s)
 {
-	return forget_ms(s, NULL);
+	return vote_expiry_wait_ms(s, NULL);
 }
 
 /* ---- Older daemons ---- */
 
-bool qd_block_older(const struct qd_block *b)
+bool qd_block_from_older_daemon(const struct qd_block *b)
 {
-	return state_lives(b->state) && !b->ext.death_ms;
+	return state_is_active(b->state) && !b->ext.eviction_timeout_ms;
 }
 
-bool qd_older_beats(const struct qd_state *s)
+bool qd_older_daemon_is_running(const struct qd_state *s)
 {
 	for_each_node(id, peers(s)) {
-		const struct qd_member *m = member_see(s, id);
+		const struct qd_peer *m = peer_of(s, id);
 
-		if (m->beating && !m->silent && qd_block_older(&m->block))
+		if (m->heartbeat_seen && !m->timed_out && qd_block_from_older_daemon(&m->block))
 			return true;
 	}
 	return false;
@@ -147,25 +147,25 @@ bool qd_older_beats(const struct qd_state *s)
 
 /* ---- Cluster-wide maximums ---- */
 
-void slowest_find(struct qd_state *s)
+void longest_timings_update(struct qd_state *s)
 {
-	s->slowest_ms = s->p.t.interval_ms;
-	s->longest_ms = qd_law_replaced_ms(&s->p.t);
-	s->counted_ms = qd_law_counted_ms(&s->p);
+	s->longest_interval_ms = s->params.timings.interval_ms;
+	s->longest_heartbeat_timeout_ms = qd_heartbeat_timeout_ms(&s->params.timings);
+	s->vote_lifetime_ms = qd_vote_lifetime_ms(&s->params);
 	for_each_node(id, peers(s)) {
-		const struct qd_member *m = member_see(s, id);
-		struct promise its = promise_of(m, &s->p);
+		const struct qd_peer *m = peer_of(s, id);
+		struct promise timings = advertised_timings(m, &s->params);
 
 		/* Include peers without heartbeats, because their corosync may still be running. */
-		s->counted_ms = s->counted_ms > its.counted_ms ? s->counted_ms : its.counted_ms;
-		if (!m->known || !state_lives(m->block.state) || member_evicted(m) || m->missed > member_limit(m, &s->p))
+		s->vote_lifetime_ms = s->vote_lifetime_ms > timings.vote_lifetime_ms ? s->vote_lifetime_ms : timings.vote_lifetime_ms;
+		if (!m->block_valid || !state_is_active(m->block.state) || peer_evicted(m) || m->missed > peer_miss_limit(m, &s->params))
 			continue;
-		s->slowest_ms = larger(s->slowest_ms, its.interval_ms);
-		s->longest_ms = s->longest_ms > its.dead_ms ? s->longest_ms : its.dead_ms;
+		s->longest_interval_ms = larger(s->longest_interval_ms, timings.interval_ms);
+		s->longest_heartbeat_timeout_ms = s->longest_heartbeat_timeout_ms > timings.heartbeat_timeout_ms ? s->longest_heartbeat_timeout_ms : timings.heartbeat_timeout_ms;
 	}
 }
 
-uint32_t slow_ticks(const struct qd_state *s, uint32_t cycles)
+uint32_t slowest_cycles_to_ticks(const struct qd_state *s, uint32_t cycles)
 {
-	return rounded_up((uint64_t)cycles * s->slowest_ms, s->p.t.interval_ms);
+	return rounded_up((uint64_t)cycles * s->longest_interval_ms, s->params.timings.interval_ms);
 }

@@ -14,38 +14,38 @@
 /* Return the smallest quorum that the local corosync may use, now or after a reload: the
  * configured one or the reported one. The argument is the reported quorum, or 0 if it is
  * unknown. */
-static uint32_t own_quorum(const struct qd_state *s, uint32_t told)
+static uint32_t own_quorum(const struct qd_state *s, uint32_t reported)
 {
-	uint32_t configured = s->p.expected / 2 + 1;
+	uint32_t configured = s->params.expected / 2 + 1;
 
-	return told && told < configured ? told : configured;
+	return reported && reported < configured ? reported : configured;
 }
 
 /* Return true if corosync has reported its quorum. Until then, the value in this node's slot is
  * used instead. */
-static bool is_known(const struct qd_state *s)
+static bool quorum_is_reported(const struct qd_state *s)
 {
 	return s->cs.connected && s->cs.quorum;
 }
 
-bool count_shrunk(const struct qd_state *s)
+bool quorum_reduced(const struct qd_state *s)
 {
-	return count_show(s) < s->own.shown_quorum;
+	return advertised_quorum(s) < s->own.recorded_quorum;
 }
 
-bool count_unshown(const struct qd_state *s)
+bool quorum_reduction_unpublished(const struct qd_state *s)
 {
-	return is_known(s) && count_shrunk(s);
+	return quorum_is_reported(s) && quorum_reduced(s);
 }
 
-uint32_t count_quorum(const struct qd_state *s)
+uint32_t effective_quorum(const struct qd_state *s)
 {
-	return s->cs.quorum > s->own.shown_quorum ? s->cs.quorum : s->own.shown_quorum;
+	return s->cs.quorum > s->own.recorded_quorum ? s->cs.quorum : s->own.recorded_quorum;
 }
 
-uint32_t count_show(const struct qd_state *s)
+uint32_t advertised_quorum(const struct qd_state *s)
 {
-	return own_quorum(s, is_known(s) ? s->cs.quorum : s->own.shown_quorum);
+	return own_quorum(s, quorum_is_reported(s) ? s->cs.quorum : s->own.recorded_quorum);
 }
 
 uint32_t count_votes(const struct qd_params *p, qd_mask nodes)
@@ -67,19 +67,19 @@ uint32_t count_votes(const struct qd_params *p, qd_mask nodes)
  * daemon recorded, which proves that corosync kept running. */
 static bool has_restarted(const struct qd_state *s)
 {
-	return s->cs.connected && !qd_ring_equal(s->ring.first, s->ring.past);
+	return s->cs.connected && !qd_ring_id_equal(s->membership.first, s->membership.past);
 }
 
-bool count_new(const struct qd_state *s, uint64_t now_ms)
+bool corosync_recently_restarted(const struct qd_state *s, uint64_t now_ms)
 {
-	return has_restarted(s) && now_ms - s->ring.first_ms < forget_ms(s, NULL);
+	return has_restarted(s) && now_ms - s->membership.first_ms < vote_expiry_wait_ms(s, NULL);
 }
 
 /* The ring ID in the peer's block proves nothing here: its corosync keeps reporting the old view
  * until it has completed a sync phase with the local one. */
-bool count_older(const struct qd_state *s, uint32_t id)
+bool view_predates_restart(const struct qd_state *s, uint32_t id)
 {
-	return has_restarted(s) && !qd_has(s->cs.members | s->ring.met, id);
+	return has_restarted(s) && !qd_has(s->cs.members | s->membership.met, id);
 }
 
 /* Return the members that no other partition can still be counting from before a restart.
@@ -87,45 +87,45 @@ bool count_older(const struct qd_state *s, uint32_t id)
  * A missing restart flag is conclusive only in a block that records the current ring ID: CMAN
  * never sets the flag, and a block may predate its node's corosync. An inconclusive peer is
  * assumed to have restarted if this node has. */
-static qd_mask members_steady(const struct qd_state *s, uint64_t now_ms)
+static qd_mask members_not_restarted(const struct qd_state *s, uint64_t now_ms)
 {
-	bool new = count_new(s, now_ms);
-	qd_mask steady = new ? 0 : qd_bit(s->p.node_id);
+	bool new = corosync_recently_restarted(s, now_ms);
+	qd_mask steady = new ? 0 : qd_bit(s->params.node_id);
 
 	for_each_node(id, peers(s) & s->cs.members) {
-		const struct qd_block *b = &member_see(s, id)->block;
-		const bool tells = b->has_ext && qd_has(s->up, id) && qd_ring_equal(b->ext.ring, s->cs.ring);
+		const struct qd_block *b = &peer_of(s, id)->block;
+		const bool conclusive = b->has_ext && qd_has(s->up, id) && qd_ring_id_equal(b->ext.ring, s->cs.ring);
 
-		if (!(b->ext.flags & QD_EXT_NEW) && (!new || tells))
+		if (!(b->ext.flags & QD_EXT_COROSYNC_RESTARTED) && (!new || conclusive))
 			steady |= qd_bit(id);
 	}
 	return steady;
 }
 
-uint32_t count_before(const struct qd_state *s, uint64_t now_ms)
+uint32_t restart_blocker(const struct qd_state *s, uint64_t now_ms)
 {
-	if (!s->cs.connected || count_votes(&s->p, members_steady(s, now_ms)) + s->p.votes >= count_quorum(s))
+	if (!s->cs.connected || count_votes(&s->params, members_not_restarted(s, now_ms)) + s->params.votes >= effective_quorum(s))
 		return 0;
 	/* Fencing from before the local corosync started does not exempt a node. It may have
 	 * rejoined the previous membership afterward, without running qdiskd. */
-	return qd_lowest(peers(s) & ~s->ring.met & ~s->cs.members);
+	return qd_lowest(peers(s) & ~s->membership.met & ~s->cs.members);
 }
 
 /* If a slot has become unreadable, its last valid block still counts. */
-uint32_t quorate_elsewhere(const struct qd_state *s)
+uint32_t quorum_mismatch_peer(const struct qd_state *s)
 {
 	qd_mask outside = peers(s) & ~s->cs.members;
 
 	if (!s->cs.connected)
 		return 0;
 	for_each_node(id, outside) {
-		const struct qd_member *m = member_see(s, id);
+		const struct qd_peer *m = peer_of(s, id);
 		const struct qd_status_ext *ext = &m->block.ext;
 
 		/* The peer's membership may include nodes that are not configured here. */
-		qd_mask strangers = ext->members & ~s->p.nodes & ~s->cs.members;
+		qd_mask unconfigured = ext->members & ~s->params.nodes & ~s->cs.members;
 
-		if (m->known && ext->quorum && count_votes(&s->p, outside | strangers) >= ext->quorum)
+		if (m->block_valid && ext->quorum && count_votes(&s->params, outside | unconfigured) >= ext->quorum)
 			return id;
 	}
 	return 0;

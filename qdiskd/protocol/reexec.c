@@ -9,35 +9,35 @@ static bool vote_settled(const struct qd_state *s)
 {
 	const struct qd_corosync *cs = &s->cs;
 
-	return cs_usable(cs) && !cs->in_sync && !cs->unheard && cs->polled_accepted &&
+	return cs_usable(cs) && !cs->syncing && !cs->vote_in_flight && cs->polled_accepted &&
 	       cs->polled_seq + 1 >= s->vote.seq && cs->polled_cast == s->vote.cast &&
-	       qd_ring_equal(s->vote.ring, cs->ring);
+	       qd_ring_id_equal(s->vote.ring, cs->ring);
 }
 
 /* Return true if a member may have died. A new membership is then imminent, and the vote in it
  * cannot wait for the new program to start. */
 static bool may_have_died(const struct qd_state *s, uint32_t id)
 {
-	const struct qd_member *m = member_see(s, id);
+	const struct qd_peer *m = peer_of(s, id);
 
-	return qd_has(s->cs.members, id) && m->known && m->block.state != QD_STATE_NONE &&
-	       (m->missed > 1 || member_evicted(m));
+	return qd_has(s->cs.members, id) && m->block_valid && m->block.state != QD_STATE_NONE &&
+	       (m->missed > 1 || peer_evicted(m));
 }
 
-const char *qd_hand_on_refusal(const struct qd_state *s)
+const char *qd_reexec_blocker(const struct qd_state *s)
 {
 	bool runs = s->role == QD_STATE_RUN || s->role == QD_STATE_MASTER;
 
 	if (!runs || s->stop.wanted || s->own.foreign)
 		return "this node does not run yet, or stops";
-	if (!s->life.completed || s->life.was_silent || !s->own.completed || s->own.unreadable)
+	if (!s->self.completed || s->self.heartbeat_lapsed || !s->own.completed || s->own.unreadable)
 		return "the LUN does not answer";
-	if (s->outage.shown_ms || qd_outage_bound(s))
+	if (s->outage.promised_since_ms || qd_outage_promised_to(s))
 		return "a node may go on without the quorum disk; if it is off for certain: qdisk-tool go";
 	if (!vote_settled(s))
 		return "corosync does not answer, or forms a new ring";
 	for_each_node(id, peers(s)) {
-		if (member_see(s, id)->fencing)
+		if (peer_of(s, id)->fencing)
 			return "a node is being fenced";
 		if (may_have_died(s, id))
 			return "a member of corosync's ring does not beat on the LUN";
@@ -47,54 +47,54 @@ const char *qd_hand_on_refusal(const struct qd_state *s)
 
 /* Return until when no peer can have replaced this node, if it is master and the only member.
  * Otherwise return 0. */
-static uint64_t alone_until_ms(const struct qd_state *s)
+static uint64_t sole_master_deadline_ms(const struct qd_state *s)
 {
-	uint64_t until_ms = s->life.completed_start_ms + s->bound.withdraw_ms;
+	uint64_t until_ms = s->self.completed_start_ms + s->enforced.withdraw_timeout_ms;
 
-	if (s->role != QD_STATE_MASTER || s->cs.members != qd_bit(s->p.node_id))
+	if (s->role != QD_STATE_MASTER || s->cs.members != qd_bit(s->params.node_id))
 		return 0;
-	return alive_until_ms(s) < until_ms ? alive_until_ms(s) : until_ms;
+	return safe_from_eviction_until_ms(s) < until_ms ? safe_from_eviction_until_ms(s) : until_ms;
 }
 
-struct qd_handed_on qd_hand_on(const struct qd_state *s, uint64_t cast_ms)
+struct qd_reexec_state qd_reexec_save(const struct qd_state *s, uint64_t cast_ms)
 {
-	return (struct qd_handed_on){ .incarnation = s->life.incarnation,
+	return (struct qd_reexec_state){ .incarnation = s->self.incarnation,
 				      .ring = s->vote.ring,
 				      .cast_ms = s->vote.cast ? cast_ms : 0,
-				      .alone_ms = alone_until_ms(s) };
+				      .sole_master_until_ms = sole_master_deadline_ms(s) };
 }
 
-void qd_state_inherit(struct qd_state *s, const struct qd_handed_on *past)
+void qd_reexec_restore(struct qd_state *s, const struct qd_reexec_state *saved)
 {
 	assert(s->role == QD_STATE_INIT);
-	s->life.past_incarnation = past->incarnation; /* its eviction still applies */
-	s->upgrade.cast_ms = past->cast_ms;
-	s->vote.cast = past->cast_ms != 0;
-	s->vote.ring = past->ring;
+	s->self.past_incarnation = saved->incarnation; /* its eviction still applies */
+	s->reexec.cast_ms = saved->cast_ms;
+	s->vote.cast = saved->cast_ms != 0;
+	s->vote.ring = saved->ring;
 
 	/* A re-exec is not allowed while a promise is outstanding, so there is none to inherit. */
-	s->outage.bound = 0;
-	s->upgrade.alone_ms = past->alone_ms;
+	s->outage.promised_to = 0;
+	s->reexec.sole_master_until_ms = saved->sole_master_until_ms;
 }
 
-bool upgrade_holds(const struct qd_state *s, uint64_t now_ms)
+bool reexec_holds_vote(const struct qd_state *s, uint64_t now_ms)
 {
-	return s->upgrade.cast_ms && s->vote.cast && qd_ring_equal(s->vote.ring, s->cs.ring) &&
-	       now_ms - s->upgrade.cast_ms + s->p.t.interval_ms < s->p.v_ms;
+	return s->reexec.cast_ms && s->vote.cast && qd_ring_id_equal(s->vote.ring, s->cs.ring) &&
+	       now_ms - s->reexec.cast_ms + s->params.timings.interval_ms < s->params.device_timeout_ms;
 }
 
 /* A sole survivor has no time for the startup cycles and an election: with a long interval, its
  * vote would expire first. It resumes like a master that was stalled for a moment. */
-void upgrade_rules_on(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
+void reexec_resume_master(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
-	if (s->role != QD_STATE_INIT || now_ms >= s->upgrade.alone_ms || s->stop.wanted ||
-	    s->cs.in_sync || s->cs.members != qd_bit(s->p.node_id) || !cs_usable(&s->cs) ||
-	    !upgrade_holds(s, now_ms))
+	if (s->role != QD_STATE_INIT || now_ms >= s->reexec.sole_master_until_ms || s->stop.wanted ||
+	    s->cs.syncing || s->cs.members != qd_bit(s->params.node_id) || !cs_usable(&s->cs) ||
+	    !reexec_holds_vote(s, now_ms))
 		return;
 
 	/* The old program voted alone, so it has already waited for all other nodes after
 	 * corosync's start. See qdiskd/protocol/quorum_mismatch.c. */
-	s->ring.met = s->p.nodes;
+	s->membership.met = s->params.nodes;
 	role_set(s, QD_STATE_NONE);
 	role_set(s, QD_STATE_RUN);
 	master_become(s, now_ms, out, /* leaver */ 0);

@@ -4,7 +4,7 @@
 #include "qd_score.h"
 
 /* The default number of consecutive failures after which a heuristic is down. */
-#define TKO 3u
+#define DEFAULT_TKO 3u
 
 /* The upper limit of the default interval. Running a heuristic less often saves nothing. */
 #define INTERVAL_MAX_MS 2000u
@@ -15,9 +15,9 @@
  * have become master. */
 uint32_t qd_heuristic_interval_ms(const struct qd_heuristic *h, const struct qd_params *p)
 {
-	uint32_t ring_ms = p->token_ms + p->consensus_ms;
-	uint32_t moves_ms = (10 + p->t.master_wait + 2) * p->t.interval_ms;
-	uint32_t ms = ring_ms > moves_ms ? (ring_ms - moves_ms) / (TKO + 1) / 100 * 100 : 0;
+	uint32_t membership_ms = p->token_ms + p->consensus_ms;
+	uint32_t takeover_ms = (10 + p->timings.master_wait + 2) * p->timings.interval_ms;
+	uint32_t ms = membership_ms > takeover_ms ? (membership_ms - takeover_ms) / (DEFAULT_TKO + 1) / 100 * 100 : 0;
 
 	if (h->interval_ms != QD_UNSET)
 		return h->interval_ms;
@@ -26,7 +26,7 @@ uint32_t qd_heuristic_interval_ms(const struct qd_heuristic *h, const struct qd_
 
 static uint32_t heuristic_tko(const struct qd_heuristic *h)
 {
-	return h->tko == QD_UNSET || h->tko == 0 ? TKO : h->tko;
+	return h->tko == QD_UNSET || h->tko == 0 ? DEFAULT_TKO : h->tko;
 }
 
 uint64_t qd_heuristic_down_ms(const struct qd_heuristic *h, const struct qd_params *p)
@@ -66,7 +66,7 @@ static const struct qd_heuristic_state *find_program(const struct qd_score *scor
 }
 
 void qd_score_change(struct qd_score *score, const struct qd_config *from, const struct qd_config *to,
-		     const struct qd_params *p, bool was_fit, uint64_t now_ms)
+		     const struct qd_params *p, bool score_was_sufficient, uint64_t now_ms)
 {
 	const struct qd_score old = *score;
 
@@ -75,7 +75,7 @@ void qd_score_change(struct qd_score *score, const struct qd_config *from, const
 		const struct qd_heuristic_state *before = find_program(&old, from, to->heuristic[i].program);
 		struct qd_heuristic_state *h = &score->heuristic[i];
 
-		h->up = before ? before->up : was_fit;
+		h->up = before ? before->up : score_was_sufficient;
 		h->proven = before && before->proven;
 		h->misses = before ? before->misses : 0;
 		h->next_ms = now_ms + h->interval_ms;

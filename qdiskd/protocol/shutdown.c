@@ -8,7 +8,7 @@
 
 /* How long to wait for a vote in flight to be delivered. Totem may hold an idle token for a
  * fifth of the token timeout. If the daemon exits before the delivery, it must kill corosync. */
-#define STOP_HEARD_MS 2000u
+#define STOP_DELIVERY_MS 2000u
 
 void stop_begin(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
@@ -16,7 +16,7 @@ void stop_begin(struct qd_state *s, const struct qd_input *in, struct qd_actions
 		return;
 	s->stop.wanted = true;
 	s->stop.since_ms = in->now_ms;
-	note_add(out, QD_NOTE_STOPPING, s->p.node_id, 0, 0);
+	logmsg_add(out, QD_LOGMSG_STOPPING, s->params.node_id, 0, 0);
 }
 
 /* Return the master's successor, which is the running peer with the lowest ID in the quorate
@@ -25,8 +25,8 @@ static uint32_t successor(const struct qd_state *s)
 {
 	if (s->role != QD_STATE_MASTER)
 		return 0;
-	for_each_node(id, s->elect.mask & peers(s)) {
-		if (member_runs(member_see(s, id)))
+	for_each_node(id, s->elect.quorate_set & peers(s)) {
+		if (peer_is_running(peer_of(s, id)))
 			return id;
 	}
 	return 0;
@@ -35,26 +35,26 @@ static uint32_t successor(const struct qd_state *s)
 /* Return true if a vote in flight must be waited for: a cast, or a withdrawal while the view is
  * quorate only because of the quorum disk. If totem never forms another membership, the message
  * is never delivered, and no daemon would be left to kill corosync. */
-static bool vote_on_its_way(const struct qd_state *s)
+static bool must_await_delivery(const struct qd_state *s)
 {
-	return s->cs.unheard_one || (s->cs.unheard && quorate_by_device(s));
+	return s->cs.cast_in_flight || (s->cs.vote_in_flight && quorate_by_device(s));
 }
 
-bool qd_vote_outlives(const struct qd_state *s)
+bool qd_vote_outlives_daemon(const struct qd_state *s)
 {
-	return s->vote.mark && s->cs.connected &&
-	       (s->cs.stalled || vote_on_its_way(s) || (count_unshown(s) && quorate_by_device(s)));
+	return s->vote.voting_mark && s->cs.connected &&
+	       (s->cs.stalled || must_await_delivery(s) || (quorum_reduction_unpublished(s) && quorate_by_device(s)));
 }
 
 /* Return how long the shutdown waits for the voting mark to clear. */
-static uint64_t mark_limit_ms(const struct qd_state *s)
+static uint64_t voting_mark_limit_ms(const struct qd_state *s)
 {
-	uint64_t i_ms = s->p.t.interval_ms;
+	uint64_t interval_ms = s->params.timings.interval_ms;
 
-	return vote_on_its_way(s) && i_ms < STOP_HEARD_MS ? STOP_HEARD_MS : i_ms;
+	return must_await_delivery(s) && interval_ms < STOP_DELIVERY_MS ? STOP_DELIVERY_MS : interval_ms;
 }
 
-bool qd_has_left(const struct qd_state *s)
+bool qd_shutdown_recorded(const struct qd_state *s)
 {
 	return s->stop.left_ms != 0;
 }
@@ -63,7 +63,7 @@ bool qd_has_left(const struct qd_state *s)
  * watchdog even if the shutdown record cannot be written. */
 bool qd_may_disarm(const struct qd_state *s)
 {
-	return qd_has_left(s) || (s->stop.leaving && s->outage.goes_on);
+	return qd_shutdown_recorded(s) || (s->stop.leaving && s->outage.active);
 }
 
 /* Return true if there is no need to wait any longer for the successor. Corosync often stops
@@ -71,8 +71,8 @@ bool qd_may_disarm(const struct qd_state *s)
  * successor needs one tick to take over, and this node needs another to see that. */
 static bool taken_over(const struct qd_state *s, uint64_t now_ms)
 {
-	return s->stop.successor == 0 || member_see(s, s->stop.successor)->block.state != QD_STATE_RUN ||
-	       now_ms - s->stop.left_ms >= 2u * s->slowest_ms;
+	return s->stop.successor == 0 || peer_of(s, s->stop.successor)->block.state != QD_STATE_RUN ||
+	       now_ms - s->stop.left_ms >= 2u * s->longest_interval_ms;
 }
 
 /* Return true if an I/O has just completed, so that none is in flight. The process cannot be
@@ -86,13 +86,13 @@ static bool io_ended(const struct qd_input *in)
 void stop_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
 	bool usable = cs_usable(&s->cs);
-	uint64_t i_ms = s->p.t.interval_ms;
+	uint64_t interval_ms = s->params.timings.interval_ms;
 
 	if (!s->stop.wanted || s->finished)
 		return;
 
 	/* Unregister the quorum device once the voting mark has cleared. */
-	if (!s->stop.unregister_sent && (!s->vote.mark || !usable || due(s, s->stop.since_ms + mark_limit_ms(s), in->now_ms))) {
+	if (!s->stop.unregister_sent && (!s->vote.voting_mark || !usable || due(s, s->stop.since_ms + voting_mark_limit_ms(s), in->now_ms))) {
 		s->stop.unregister_sent = true;
 		s->stop.leave_ms = in->now_ms;
 		if (s->cs.connected)
@@ -101,24 +101,24 @@ void stop_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 
 	/* Once that is done, make the next block the shutdown record. */
 	if (s->stop.unregister_sent && !s->stop.leaving &&
-	    (!s->cs.registered || !usable || due(s, s->stop.leave_ms + i_ms, in->now_ms))) {
+	    (!s->cs.registered || !usable || due(s, s->stop.leave_ms + interval_ms, in->now_ms))) {
 		s->stop.leaving = true;
 		s->stop.successor = successor(s);
 	}
-	if (!qd_has_left(s) && s->own.completed && (s->own.block.ext.flags & QD_EXT_LEAVING))
+	if (!qd_shutdown_recorded(s) && s->own.completed && (s->own.block.ext.flags & QD_EXT_LEAVING))
 		s->stop.left_ms = in->now_ms;
 
 	/* Exit when the record is on the disk with the current quorum and the successor has
 	 * taken over. */
-	if (qd_has_left(s) && !count_shrunk(s) && io_ended(in) && taken_over(s, in->now_ms)) {
+	if (qd_shutdown_recorded(s) && !quorum_reduced(s) && io_ended(in) && taken_over(s, in->now_ms)) {
 		if (s->stop.successor)
-			note_add(out, QD_NOTE_HANDED_OVER, s->stop.successor, 0, 0);
-		note_add(out, QD_NOTE_STOPPED, s->p.node_id, 0, 0);
+			logmsg_add(out, QD_LOGMSG_HANDED_OVER, s->stop.successor, 0, 0);
+		logmsg_add(out, QD_LOGMSG_STOPPED, s->params.node_id, 0, 0);
 		exit_with(s, out, 0);
 	} else if (due(s, s->stop.since_ms + STOP_LIMIT_MS, in->now_ms)) {
-		note_add(out, qd_has_left(s) ? QD_NOTE_STOPPED : QD_NOTE_STOP_UNWRITTEN, s->p.node_id, 0, 0);
+		logmsg_add(out, qd_shutdown_recorded(s) ? QD_LOGMSG_STOPPED : QD_LOGMSG_STOP_UNWRITTEN, s->params.node_id, 0, 0);
 		exit_with(s, out, 0);
 	}
-	if (s->stop.leaving && !s->cycle.write_out)
-		out->want_express = true;
+	if (s->stop.leaving && !s->cycle.write_in_flight)
+		out->want_immediate_cycle = true;
 }

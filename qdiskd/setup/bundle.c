@@ -34,13 +34,13 @@
 
 /* Exit statuses. */
 enum {
-	PARCEL_OK = 0,
-	PARCEL_CODE = 1, /* wrong join code, or the bundle was modified or copied */
-	PARCEL_USAGE = 2,
-	PARCEL_NONE = 3, /* no bundle, no quorum disk label, or no UUID in the label */
-	PARCEL_OLD = 4, /* the bundle has expired, or is dated too far in the future */
-	PARCEL_DEVICE = 5, /* an I/O or encryption error */
-	PARCEL_SIZE = 6, /* the input does not fit into a bundle */
+	BUNDLE_OK = 0,
+	BUNDLE_WRONG_CODE = 1, /* wrong join code, or the bundle was modified or copied */
+	BUNDLE_USAGE = 2,
+	BUNDLE_NONE = 3, /* no bundle, no quorum disk label, or no UUID in the label */
+	BUNDLE_EXPIRED = 4, /* the bundle has expired, or is dated too far in the future */
+	BUNDLE_IO_ERROR = 5, /* an I/O or encryption error */
+	BUNDLE_TOO_LARGE = 6, /* the input does not fit into a bundle */
 };
 
 #define MAGIC	      "QDPARCL1"
@@ -49,15 +49,15 @@ enum {
 #define NONCE_BYTES   12
 #define TAG_BYTES     16
 #define CODE_LETTERS  12u
-#define GOOD_S	      900u
+#define VALID_S	      900u
 #define SIGN_PAUSE_MS 2000
 #define SCRYPT_N      32768u /* 32 MiB and a tenth of a second for each guess */
 #define SCRYPT_MEMORY (64u << 20)
 
 /* The on-disk layout. All members before `tag` are authenticated but not encrypted. */
-struct parcel {
+struct bundle {
 	char magic[8];
-	qd_be64 made_s; /* creation time, in seconds since the epoch */
+	qd_be64 created_s; /* creation time, in seconds since the epoch */
 	uint8_t salt[SALT_BYTES];
 	uint8_t nonce[NONCE_BYTES];
 	qd_be32 length;		   /* bytes of `data` that are used */
@@ -66,7 +66,7 @@ struct parcel {
 	uint8_t data[QD_SLOT_BYTES - 88];
 	qd_be64 signers; /* bit mask of the nodes that have the files; not authenticated */
 };
-static_assert(sizeof(struct parcel) == QD_SLOT_BYTES, "a parcel is a slot");
+static_assert(sizeof(struct bundle) == QD_SLOT_BYTES, "a parcel is a slot");
 
 /* The location of the bundle: the quorum disk, the byte offset of its spare slot, and its UUID. */
 struct place {
@@ -75,7 +75,7 @@ struct place {
 	uint8_t uuid[QD_UUID_LEN];
 };
 
-static int complain(int code, const char *path, const char *text)
+static int fail(int code, const char *path, const char *text)
 {
 	(void)fprintf(stderr, "%s: %s\n", path, text);
 	return code;
@@ -97,17 +97,17 @@ static int place_find(const char *path, struct place *ret)
 	if (error == 0)
 		error = probe.error;
 	if (error < 0)
-		return complain(PARCEL_DEVICE, path, strerror(-error));
-	if (probe.why != QD_FINE)
-		return complain(PARCEL_NONE, path, "it is no quorum disk");
+		return fail(BUNDLE_IO_ERROR, path, strerror(-error));
+	if (probe.corruption != QD_CORRUPT_NONE)
+		return fail(BUNDLE_NONE, path, "it is no quorum disk");
 	*ret = (struct place){ .path = path };
 	ret->offset =
 		(uint64_t)(qd_label_capacity(&probe.label) + 1) * qd_slot_size(probe.sector_size);
 	memcpy(ret->uuid, probe.label.uuid, sizeof(ret->uuid));
-	return PARCEL_OK;
+	return BUNDLE_OK;
 }
 
-static int parcel_write(const struct place *place, const struct parcel *p)
+static int bundle_write(const struct place *place, const struct bundle *p)
 {
 	struct qd_device device;
 	int error = device_open(place->path, DEVICE_WRITE, &device);
@@ -118,26 +118,26 @@ static int parcel_write(const struct place *place, const struct parcel *p)
 			error = device_flush(&device);
 		device_close(&device);
 	}
-	return error == 0 ? PARCEL_OK : complain(PARCEL_DEVICE, place->path, strerror(-error));
+	return error == 0 ? BUNDLE_OK : fail(BUNDLE_IO_ERROR, place->path, strerror(-error));
 }
 
-/* Read the bundle. If there is none, returns PARCEL_NONE and prints no message. */
-static int parcel_read(const struct place *place, struct parcel *ret)
+/* Read the bundle. If there is none, returns BUNDLE_NONE and prints no message. */
+static int bundle_read(const struct place *place, struct bundle *ret)
 {
 	int error = discover_read(place->path, place->offset, ret, sizeof(*ret));
 
 	if (error < 0)
-		return complain(PARCEL_DEVICE, place->path, strerror(-error));
+		return fail(BUNDLE_IO_ERROR, place->path, strerror(-error));
 	return memcmp(ret->magic, MAGIC, sizeof(ret->magic)) == 0 &&
 			       qd_get_be32(ret->length) <= sizeof(ret->data)
-		       ? PARCEL_OK
-		       : PARCEL_NONE;
+		       ? BUNDLE_OK
+		       : BUNDLE_NONE;
 }
 
 /* ---- The join code ---- */
 
 /* Crockford's base 32 alphabet, which avoids characters that are easily confused. */
-static const char letters[] = "0123456789abcdefghjkmnpqrstvwxyz";
+static const char alphabet[] = "0123456789abcdefghjkmnpqrstvwxyz";
 
 static bool code_make(char ret_code[CODE_LETTERS + 1])
 {
@@ -146,7 +146,7 @@ static bool code_make(char ret_code[CODE_LETTERS + 1])
 	if (RAND_bytes(random, sizeof(random)) != 1)
 		return false;
 	for (unsigned i = 0; i < CODE_LETTERS; i++)
-		ret_code[i] = letters[random[i] % 32];
+		ret_code[i] = alphabet[random[i] % 32];
 	ret_code[CODE_LETTERS] = '\0';
 	return true;
 }
@@ -168,7 +168,7 @@ static bool code_read(char ret_code[CODE_LETTERS + 1])
 		letter = letter == 'o' ? '0' : letter == 'i' || letter == 'l' ? '1' : letter;
 		if (letter == '-' || letter == ' ')
 			continue;
-		if (!strchr(letters, letter) || count == CODE_LETTERS)
+		if (!strchr(alphabet, letter) || count == CODE_LETTERS)
 			return false;
 		ret_code[count++] = letter;
 	}
@@ -178,7 +178,7 @@ static bool code_read(char ret_code[CODE_LETTERS + 1])
 
 /* ---- Encryption: AES-256-GCM with a key made by scrypt ---- */
 
-static bool key_make(const struct parcel *p, const char *code, uint8_t ret_key[KEY_BYTES])
+static bool key_make(const struct bundle *p, const char *code, uint8_t ret_key[KEY_BYTES])
 {
 	return EVP_PBE_scrypt(code, CODE_LETTERS, p->salt, sizeof(p->salt), SCRYPT_N, 8, 1,
 			      SCRYPT_MEMORY, ret_key, KEY_BYTES) == 1;
@@ -188,7 +188,7 @@ static bool key_make(const struct parcel *p, const char *code, uint8_t ret_key[K
  * Encrypt or decrypt p->data in place. Returns false if OpenSSL fails or, when decrypting, if the
  * code is wrong or the bundle was modified.
  */
-static bool parcel_crypt(struct parcel *p, const char *code, bool encrypt)
+static bool bundle_crypt(struct bundle *p, const char *code, bool encrypt)
 {
 	EVP_CIPHER_CTX *c = EVP_CIPHER_CTX_new();
 	int length = (int)qd_get_be32(p->length), done;
@@ -197,7 +197,7 @@ static bool parcel_crypt(struct parcel *p, const char *code, bool encrypt)
 		c && key_make(p, code, key) &&
 		EVP_CipherInit_ex(c, EVP_aes_256_gcm(), NULL, key, p->nonce, encrypt) == 1 &&
 		EVP_CipherUpdate(c, NULL, &done, (const uint8_t *)p,
-				 offsetof(struct parcel, tag)) == 1 &&
+				 offsetof(struct bundle, tag)) == 1 &&
 		EVP_CipherUpdate(c, p->data, &done, p->data, length) == 1 &&
 		(encrypt || EVP_CIPHER_CTX_ctrl(c, EVP_CTRL_GCM_SET_TAG, TAG_BYTES, p->tag) == 1) &&
 		EVP_CipherFinal_ex(c, p->data + done, &done) == 1 &&
@@ -212,55 +212,55 @@ static bool parcel_crypt(struct parcel *p, const char *code, bool encrypt)
 
 static int put(const struct place *place)
 {
-	struct parcel p = { .magic = MAGIC };
+	struct bundle p = { .magic = MAGIC };
 	size_t length = fread(p.data, 1, sizeof(p.data), stdin);
 	char code[CODE_LETTERS + 1];
 	int result;
 
 	if (fgetc(stdin) != EOF)
-		return complain(PARCEL_SIZE, place->path,
+		return fail(BUNDLE_TOO_LARGE, place->path,
 				"the configuration is too long for the other nodes' parcel");
 	qd_put_be32(&p.length, (uint32_t)length);
-	qd_put_be64(&p.made_s, wall_s());
+	qd_put_be64(&p.created_s, wall_s());
 	memcpy(p.uuid, place->uuid, sizeof(p.uuid));
 	if (!code_make(code) || RAND_bytes(p.salt, sizeof(p.salt)) != 1 ||
-	    RAND_bytes(p.nonce, sizeof(p.nonce)) != 1 || !parcel_crypt(&p, code, true))
-		return complain(PARCEL_DEVICE, place->path, "nothing can be encrypted here");
-	result = parcel_write(place, &p);
-	if (result == PARCEL_OK)
+	    RAND_bytes(p.nonce, sizeof(p.nonce)) != 1 || !bundle_crypt(&p, code, true))
+		return fail(BUNDLE_IO_ERROR, place->path, "nothing can be encrypted here");
+	result = bundle_write(place, &p);
+	if (result == BUNDLE_OK)
 		(void)printf("%.4s-%.4s-%.4s\n", code, code + 4, code + 8);
 	return result;
 }
 
 static int get(const struct place *place)
 {
-	uint64_t now_s = wall_s(), made_s;
+	uint64_t now_s = wall_s(), created_s;
 	char code[CODE_LETTERS + 1];
-	struct parcel p;
-	int result = parcel_read(place, &p);
+	struct bundle p;
+	int result = bundle_read(place, &p);
 
-	if (result != PARCEL_OK)
+	if (result != BUNDLE_OK)
 		return result;
-	made_s = qd_get_be64(p.made_s);
-	if (now_s > made_s + GOOD_S || made_s > now_s + GOOD_S)
-		return PARCEL_OLD;
+	created_s = qd_get_be64(p.created_s);
+	if (now_s > created_s + VALID_S || created_s > now_s + VALID_S)
+		return BUNDLE_EXPIRED;
 	if (!code_read(code) || memcmp(p.uuid, place->uuid, sizeof(p.uuid)) != 0 ||
-	    !parcel_crypt(&p, code, false))
-		return PARCEL_CODE;
+	    !bundle_crypt(&p, code, false))
+		return BUNDLE_WRONG_CODE;
 	return fwrite(p.data, qd_get_be32(p.length), 1, stdout) == 1 && fflush(stdout) == 0
-		       ? PARCEL_OK
-		       : PARCEL_DEVICE;
+		       ? BUNDLE_OK
+		       : BUNDLE_IO_ERROR;
 }
 
 static int wipe(const struct place *place)
 {
-	static const struct parcel nothing;
-	struct parcel p;
-	int result = parcel_read(place, &p);
+	static const struct bundle nothing;
+	struct bundle p;
+	int result = bundle_read(place, &p);
 
-	if (result == PARCEL_NONE)
-		return PARCEL_OK;
-	return result == PARCEL_OK ? parcel_write(place, &nothing) : result;
+	if (result == BUNDLE_NONE)
+		return BUNDLE_OK;
+	return result == BUNDLE_OK ? bundle_write(place, &nothing) : result;
 }
 
 /*
@@ -269,15 +269,15 @@ static int wipe(const struct place *place)
  */
 static int sign(const struct place *place)
 {
-	struct parcel p;
+	struct bundle p;
 	unsigned id;
-	int result = scanf("%u", &id) == 1 && qd_bit(id) ? parcel_read(place, &p) : PARCEL_USAGE;
+	int result = scanf("%u", &id) == 1 && qd_bit(id) ? bundle_read(place, &p) : BUNDLE_USAGE;
 
-	while (result == PARCEL_OK && !qd_has(qd_get_be64(p.signers), id)) {
+	while (result == BUNDLE_OK && !qd_has(qd_get_be64(p.signers), id)) {
 		qd_put_be64(&p.signers, qd_get_be64(p.signers) | qd_bit(id));
-		result = parcel_write(place, &p);
+		result = bundle_write(place, &p);
 		clock_pause(SIGN_PAUSE_MS + 50 * (int)id);
-		if (result == PARCEL_OK && parcel_read(place, &p) != PARCEL_OK)
+		if (result == BUNDLE_OK && bundle_read(place, &p) != BUNDLE_OK)
 			break; /* the bundle was wiped because all nodes have joined */
 	}
 	return result;
@@ -285,10 +285,10 @@ static int sign(const struct place *place)
 
 static int signers(const struct place *place)
 {
-	struct parcel p;
-	int result = parcel_read(place, &p);
+	struct bundle p;
+	int result = bundle_read(place, &p);
 
-	for_each_node(id, result == PARCEL_OK ? qd_get_be64(p.signers) : 0)
+	for_each_node(id, result == BUNDLE_OK ? qd_get_be64(p.signers) : 0)
 		(void)printf("%u\n", id);
 	return result;
 }
@@ -298,7 +298,7 @@ static int uuid(const struct place *place)
 	char text[DISCOVER_UUID_MAX];
 
 	discover_uuid_text(place->uuid, text);
-	return memcmp(place->uuid, qd_no_uuid, QD_UUID_LEN) != 0 && puts(text) >= 0 ? PARCEL_OK : PARCEL_NONE;
+	return memcmp(place->uuid, qd_no_uuid, QD_UUID_LEN) != 0 && puts(text) >= 0 ? BUNDLE_OK : BUNDLE_NONE;
 }
 
 int main(int argc, char **argv)
@@ -316,8 +316,8 @@ int main(int argc, char **argv)
 		if (strcmp(argv[1], commands[i].name) != 0)
 			continue;
 		result = place_find(argv[2], &place);
-		return result == PARCEL_OK ? commands[i].run(&place) : result;
+		return result == BUNDLE_OK ? commands[i].run(&place) : result;
 	}
 	(void)fprintf(stderr, "usage: qdisk-parcel put|get|wipe|sign|signed|uuid DEVICE; run by qdisk-tool\n");
-	return PARCEL_USAGE;
+	return BUNDLE_USAGE;
 }

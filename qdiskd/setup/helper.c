@@ -86,7 +86,7 @@ static int file_run(int (*command)(FILE *in, char **args), char **args)
 
 /* A snapshot of corosync's runtime configuration and of every node's votes. */
 struct cluster {
-	struct qd_facts config;
+	struct qd_cs_config config;
 	struct votequorum_info node[QD_NODE_MAX]; /* in the order of config.node */
 };
 
@@ -108,7 +108,7 @@ static int cluster_query(struct cluster *ret)
 {
 	char error[CS_ERROR_LEN] = "";
 
-	if (cs_facts_read(COROSYNC_TIMEOUT_MS, &ret->config, error, sizeof(error)) != 0)
+	if (cs_config_read(COROSYNC_TIMEOUT_MS, &ret->config, error, sizeof(error)) != 0)
 		return fail("%s", error);
 	for (uint32_t i = 0; i < ret->config.node_count; i++) {
 		cs_error_t rc = node_query(ret->config.node[i].node_id, &ret->node[i]);
@@ -122,12 +122,12 @@ static int cluster_query(struct cluster *ret)
 
 static int startup_options(void)
 {
-	static struct qd_facts config; /* large */
+	static struct qd_cs_config config; /* large */
 	char error[CS_ERROR_LEN] = "";
 	struct votequorum_info info;
 	cs_error_t rc;
 
-	if (cs_facts_read(COROSYNC_TIMEOUT_MS, &config, error, sizeof(error)) != 0)
+	if (cs_config_read(COROSYNC_TIMEOUT_MS, &config, error, sizeof(error)) != 0)
 		return fail("%s", error);
 	rc = node_query(config.node_id, &info);
 	if (rc != CS_OK)
@@ -290,7 +290,7 @@ static int agent_test(struct fence_session *s, const char *agent)
 	return 0;
 }
 
-static void note_ignore(void *arg, enum fence_note kind, const char *text)
+static void log_ignore(void *arg, enum fence_msg kind, const char *text)
 {
 	(void)arg;
 	(void)kind;
@@ -300,7 +300,7 @@ static void note_ignore(void *arg, enum fence_note kind, const char *text)
 static int agent_run(int (*command)(struct fence_session *s, const char *agent), const char *agent)
 {
 	const struct fence_task task = fence_task_of(NULL, /* node_id */ 0, /* self_id */ 0, "");
-	struct fence_session *s = fence_session_new(&task, NULL, note_ignore, NULL);
+	struct fence_session *s = fence_session_new(&task, NULL, log_ignore, NULL);
 	int status = s ? command(s, agent) : fail("fence agents cannot be run: %m");
 
 	fence_session_free(s);
@@ -333,7 +333,7 @@ static int is_configured(const char *disk, const char *cluster, const char *labe
 		rc = probe.error;
 	if (rc != 0)
 		return fail("%s cannot be read: %s", disk, device_error(-rc));
-	if (probe.why != QD_FINE)
+	if (probe.corruption != QD_CORRUPT_NONE)
 		return fail("%s is not a quorum disk", disk);
 	if ((label[0] && !discover_label_matches(probe.label.name, label)) ||
 	    (uuid[0] && !label_has_uuid(&probe.label, uuid)))

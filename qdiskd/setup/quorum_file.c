@@ -118,7 +118,7 @@ int quorum_file_edit(FILE *in, char *const *remove, const char *append, FILE *ou
 	return error == 0 && !appended ? -ENODATA : error;
 }
 
-static void trial_node_begin(unsigned node_id, const char *host, FILE *out)
+static void disk_test_node_begin(unsigned node_id, const char *host, FILE *out)
 {
 	fprintf(out, "node {\nnodeid: %u\nring0_addr: 127.0.0.%u\n", node_id, node_id);
 	if (node_id == 1)
@@ -141,7 +141,7 @@ int quorum_file_trial(FILE *in, const char *host, FILE *out)
 	      out);
 	while (walk_next(&w)) {
 		if (walk_is_at(&w, COROSYNC_LINE_BEGIN, "nodelist.node"))
-			trial_node_begin(++node_id, host, out);
+			disk_test_node_begin(++node_id, host, out);
 		else if (walk_is_within(&w, "quorum") || strcmp(w.key, "nodelist") == 0 ||
 			 walk_is_at(&w, COROSYNC_LINE_VALUE, "nodelist.node.quorum_votes") ||
 			 walk_is_at(&w, COROSYNC_LINE_END, "nodelist.node"))

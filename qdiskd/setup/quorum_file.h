@@ -3,8 +3,8 @@
  * A key is named as in corosync's cmap, such as "quorum.device.votes". Each function reads `in`
  * to its end and writes to `out`; the caller closes both and checks `out` for write errors. Each
  * returns 0, -EINVAL if the braces do not match, -EIO or -ENOMEM. */
-#ifndef QD_QUORUM_FILE_H
-#define QD_QUORUM_FILE_H
+#ifndef QD_SETUP_QUORUM_FILE_H
+#define QD_SETUP_QUORUM_FILE_H
 
 #include <stdio.h>
 

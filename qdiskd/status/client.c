@@ -14,7 +14,7 @@
 
 #include "server.h"
 
-#define REFUSED_LATELY_S 60 /* a failing start is retried every few seconds */
+#define FAILURE_RECENT_S 60 /* a failing start is retried every few seconds */
 
 static int ask(int fd, const struct sockaddr_un *address, const char *request, char *ret_reply,
 	       size_t size)
@@ -86,35 +86,35 @@ const char *tool_ask_error(int error)
 }
 
 /* Read why the daemon's last start failed. Return false if there was no recent failure. */
-static bool refused_why(char *ret_why, size_t size)
+static bool start_failure_read(char *ret_reason, size_t size)
 {
 	struct stat st;
-	bool lately;
+	bool recent;
 	FILE *f;
 
-	if (stat(STATUS_REFUSED, &st) != 0 || time(NULL) - st.st_mtime >= REFUSED_LATELY_S)
+	if (stat(STATUS_REFUSED, &st) != 0 || time(NULL) - st.st_mtime >= FAILURE_RECENT_S)
 		return false;
 	f = fopen(STATUS_REFUSED, "re");
 	if (!f && errno == EACCES) {
-		(void)snprintf(ret_why, size, STATUS_REASON_FOR_ROOT);
+		(void)snprintf(ret_reason, size, STATUS_REASON_FOR_ROOT);
 		return true;
 	}
 	if (!f)
 		return false;
-	lately = fscanf(f, "%*u %*u %*u ") == 0 && fgets(ret_why, (int)size, f);
+	recent = fscanf(f, "%*u %*u %*u ") == 0 && fgets(ret_reason, (int)size, f);
 	(void)fclose(f); /* nothing was written */
-	if (lately)
-		ret_why[strcspn(ret_why, "\n")] = '\0';
-	return lately;
+	if (recent)
+		ret_reason[strcspn(ret_reason, "\n")] = '\0';
+	return recent;
 }
 
 void tool_ask_explain(int error, char *ret_text, size_t size)
 {
-	char why[512];
+	char reason[512];
 
-	if ((error == -ENOENT || error == -ECONNREFUSED) && refused_why(why, sizeof(why)))
+	if ((error == -ENOENT || error == -ECONNREFUSED) && start_failure_read(reason, sizeof(reason)))
 		(void)snprintf(ret_text, size,
-			       "qdiskd cannot start on this node, and tries again: %s", why);
+			       "qdiskd cannot start on this node, and tries again: %s", reason);
 	else
 		(void)snprintf(ret_text, size, "%s", tool_ask_error(error));
 }

@@ -1,6 +1,6 @@
 /* Send one request to this node's daemon and receive one reply. The tools use these functions. */
-#ifndef QD_TOOL_ASK_H
-#define QD_TOOL_ASK_H
+#ifndef QD_STATUS_CLIENT_H
+#define QD_STATUS_CLIENT_H
 
 #include <stddef.h>
 

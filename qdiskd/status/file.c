@@ -92,7 +92,7 @@ static int child_write(const char *path, const char *text, size_t size)
 static void child_run(const char *path)
 {
 	char text[STATUS_TEXT_MAX];
-	int rc, said = 0;
+	int rc, logged = 0;
 	ssize_t n, more;
 
 	do {
@@ -103,10 +103,10 @@ static void child_run(const char *path)
 		while ((more = recv(STDIN_FILENO, text, sizeof(text), MSG_DONTWAIT)) > 0)
 			n = more;
 		rc = child_write(path, text, (size_t)n);
-		if (rc < 0 && rc != said)
+		if (rc < 0 && rc != logged)
 			log_line_of_child(LOG_ERR, "status_file %s: %s; it is not written", path,
 					  strerror(-rc));
-		said = rc;
+		logged = rc;
 	} while (more < 0);
 }
 

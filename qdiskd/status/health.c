@@ -33,7 +33,7 @@ struct outcome {
 	bool possible; /* false if there is nothing of this kind to lose */
 	bool waits; /* the survivors have no quorum until they have fenced the node */
 	uint32_t node; /* the node that fails; 0 if the failure is not that of a node */
-	qd_mask go_on; /* the nodes that are quorate afterward; 0 if the cluster stops */
+	qd_mask quorate; /* the nodes that are quorate afterward; 0 if the cluster stops */
 	qd_mask stop; /* the surviving nodes that lose quorum */
 	uint32_t votes; /* votes of the partition that was evaluated */
 	bool one_wins; /* only one node of `quorate` wins, and it is not known which */
@@ -52,7 +52,7 @@ static uint32_t votes_of(const struct status_snapshot *s, qd_mask nodes)
 /* A node reports a disk failure over corosync well before it times out and `up` becomes false. */
 static bool on_disk(const struct status_snapshot *s, const struct status_node *n)
 {
-	return n->up && !qd_has(s->corosync.lun_dead, n->id);
+	return n->up && !qd_has(s->corosync.disk_failed, n->id);
 }
 
 /* Return the members whose qdiskd is running on the quorum disk or in outage mode. */
@@ -60,8 +60,8 @@ static qd_mask running(const struct status_snapshot *s)
 {
 	qd_mask nodes = 0;
 
-	if (s->outage.now)
-		return (s->corosync.lun_dead | s->corosync.lun_well | qd_bit(s->node_id)) & s->corosync.members;
+	if (s->outage.active)
+		return (s->corosync.disk_failed | s->corosync.disk_ok | qd_bit(s->node_id)) & s->corosync.members;
 	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++) {
 		const struct status_node *n = &s->node[i];
 
@@ -76,7 +76,7 @@ static qd_mask running(const struct status_snapshot *s)
  * Predict which nodes of `side` would be quorate if they formed a partition. If `disk` is true,
  * include the quorum disk's votes for the nodes that would cast them.
  */
-static struct outcome side_judge(const struct status_snapshot *s, qd_mask side, bool disk)
+static struct outcome partition_outcome(const struct status_snapshot *s, qd_mask side, bool disk)
 {
 	uint32_t votes = votes_of(s, side);
 	qd_mask helped = disk && !s->corosync.device_disabled ? side & running(s) : 0;
@@ -84,13 +84,13 @@ static struct outcome side_judge(const struct status_snapshot *s, qd_mask side, 
 
 	/* In a disk outage, the vote requires more than half of the node votes, or one of two
 	 * nodes. */
-	if (s->outage.now || s->outage.bound)
+	if (s->outage.active || s->outage.promised_to)
 		helped = 2 * votes + (s->node_count == 2) > votes_of(s, UINT64_MAX) ? helped : 0;
 	else if (helped && s->master_wins)
 		helped = qd_has(helped, s->master) ? qd_bit(s->master) : qd_bit(qd_lowest(helped));
 	o.votes = votes + (helped ? s->votes : 0);
-	o.go_on = votes >= s->corosync.quorum ? side : o.votes >= s->corosync.quorum ? helped : 0;
-	o.stop = side & ~o.go_on;
+	o.quorate = votes >= s->corosync.quorum ? side : o.votes >= s->corosync.quorum ? helped : 0;
+	o.stop = side & ~o.quorate;
 	return o;
 }
 
@@ -101,10 +101,10 @@ static bool is_pair(const struct status_snapshot *s)
 }
 
 /* Add what would stop the services on the nodes that stay quorate. `lost` must be fenced. */
-static void services_judge(const struct status_snapshot *s, qd_mask lost, struct outcome *o)
+static void services_check(const struct status_snapshot *s, qd_mask lost, struct outcome *o)
 {
-	if (o->go_on)
-		o->obstacle = service_obstacle(s, (struct aftermath){ .survivors = o->go_on,
+	if (o->quorate)
+		o->obstacle = service_obstacle(s, (struct aftermath){ .survivors = o->quorate,
 								      .lost = lost,
 								      .daemons = running(s) });
 }
@@ -116,7 +116,7 @@ static enum harm harm_of(const struct outcome *o)
 {
 	if (!o->possible)
 		return HARM_NONE;
-	if (!o->go_on)
+	if (!o->quorate)
 		return HARM_NO_QUORUM;
 	if (o->obstacle.kind == OBSTACLE_UNKNOWN)
 		return HARM_UNKNOWN;
@@ -126,17 +126,17 @@ static enum harm harm_of(const struct outcome *o)
 }
 
 /* Return the worst outcome of the failure of any one of `nodes`. */
-static struct outcome worst_death(const struct status_snapshot *s, qd_mask nodes)
+static struct outcome worst_node_failure(const struct status_snapshot *s, qd_mask nodes)
 {
 	struct outcome worst = { 0 };
 
 	for (; nodes; nodes &= nodes - 1) {
-		struct outcome o = side_judge(s, s->corosync.members & ~qd_bit(qd_lowest(nodes)),
+		struct outcome o = partition_outcome(s, s->corosync.members & ~qd_bit(qd_lowest(nodes)),
 					      /* disk */ true);
 
 		o.node = qd_lowest(nodes);
-		o.waits = s->outage.now && is_pair(s) && (o.node == s->node_id) == s->outage.leads;
-		services_judge(s, qd_bit(o.node), &o);
+		o.waits = s->outage.active && is_pair(s) && (o.node == s->node_id) == s->outage.pair_winner;
+		services_check(s, qd_bit(o.node), &o);
 		if (!worst.possible || harm_of(&o) > harm_of(&worst) ||
 		    (harm_of(&o) == harm_of(&worst) && o.votes < worst.votes))
 			worst = o;
@@ -153,8 +153,8 @@ static qd_mask partition_candidates(const struct status_snapshot *s)
 	uint32_t most_votes = 0;
 	qd_mask best = 0;
 
-	if (s->outage.now)
-		return s->outage.leads ? self : qd_bit(qd_lowest(nodes & ~self));
+	if (s->outage.active)
+		return s->outage.pair_winner ? self : qd_bit(qd_lowest(nodes & ~self));
 	for_each_node (id, nodes) {
 		const uint32_t votes = votes_of(s, qd_bit(id));
 
@@ -175,17 +175,17 @@ static struct outcome network_outcome(const struct status_snapshot *s)
 	struct outcome worst = { .possible = false };
 
 	for_each_node (id, candidates) {
-		struct outcome o = side_judge(s, qd_bit(id), /* disk */ true);
+		struct outcome o = partition_outcome(s, qd_bit(id), /* disk */ true);
 
-		services_judge(s, members & ~qd_bit(id), &o);
+		services_check(s, members & ~qd_bit(id), &o);
 		if (!worst.possible || harm_of(&o) > harm_of(&worst))
 			worst = o;
 	}
 	worst.possible = (members & (members - 1)) != 0;
-	worst.one_wins = worst.go_on && worst.go_on != candidates;
+	worst.one_wins = worst.quorate && worst.quorate != candidates;
 	if (worst.one_wins)
-		worst.go_on = candidates;
-	worst.stop = members & ~worst.go_on;
+		worst.quorate = candidates;
+	worst.stop = members & ~worst.quorate;
 	return worst;
 }
 
@@ -195,13 +195,13 @@ static struct outcome outcome_of(const struct status_snapshot *s, enum loss loss
 	struct outcome o;
 
 	if (loss == LOSS_MASTER || loss == LOSS_NODE)
-		return worst_death(s, loss == LOSS_MASTER ? master : members & ~master);
+		return worst_node_failure(s, loss == LOSS_MASTER ? master : members & ~master);
 	if (loss == LOSS_NETWORK)
 		return network_outcome(s);
-	o = side_judge(s, members,
-		       /* disk */ s->outage.would && votes_of(s, members) < s->corosync.quorum);
-	o.possible = members != 0 && !s->outage.now;
-	services_judge(s, /* lost */ 0, &o);
+	o = partition_outcome(s, members,
+		       /* disk */ s->outage.possible && votes_of(s, members) < s->corosync.quorum);
+	o.possible = members != 0 && !s->outage.active;
+	services_check(s, /* lost */ 0, &o);
 	return o;
 }
 
@@ -210,36 +210,36 @@ static bool quorate(const struct status_snapshot *s)
 	return s->corosync.connected && s->corosync.quorate;
 }
 
-uint64_t status_out_ms(const struct status_snapshot *s, uint64_t now_ms)
+uint64_t status_io_in_flight_ms(const struct status_snapshot *s, uint64_t now_ms)
 {
 	return s->io_since_ms ? now_ms - s->io_since_ms : 0;
 }
 
 bool status_vote_expired(const struct status_snapshot *s, uint64_t now_ms)
 {
-	return s->vote != QD_VOTE_CASTS_0 && s->cast_ms && now_ms - s->cast_ms > s->v_ms;
+	return s->vote != QD_VOTE_WITHDRAWN && s->cast_ms && now_ms - s->cast_ms > s->device_timeout_ms;
 }
 
 /* Return true if this node cannot access the quorum disk, so its data about peers is outdated. */
-static bool blind(const struct status_snapshot *s, uint64_t now_ms)
+static bool disk_unavailable(const struct status_snapshot *s, uint64_t now_ms)
 {
-	return s->failing.error || s->outage.now ||
-	       status_out_ms(s, now_ms) > (uint64_t)s->timings.interval_ms * s->timings.tko;
+	return s->failing.error || s->outage.active ||
+	       status_io_in_flight_ms(s, now_ms) > (uint64_t)s->timings.interval_ms * s->timings.tko;
 }
 
 /* Return true if this node can predict the effect of the next failure. */
-static bool can_judge(const struct status_snapshot *s, uint64_t now_ms)
+static bool can_predict(const struct status_snapshot *s, uint64_t now_ms)
 {
-	return quorate(s) && (s->outage.now || !blind(s, now_ms));
+	return quorate(s) && (s->outage.active || !disk_unavailable(s, now_ms));
 }
 
-const char *status_disk_word(const struct status_snapshot *s, const struct status_node *n,
+const char *status_disk_text(const struct status_snapshot *s, const struct status_node *n,
 			     uint64_t now_ms)
 {
 	if (n->id != s->node_id)
-		return blind(s, now_ms) ? "?" : on_disk(s, n) ? "ok" : n->up ? "FAILS" : "DOWN";
+		return disk_unavailable(s, now_ms) ? "?" : on_disk(s, n) ? "ok" : n->up ? "FAILS" : "DOWN";
 	return s->failing.error							 ? "FAILS"
-	       : status_out_ms(s, now_ms) > 2 * (uint64_t)s->timings.interval_ms ? "HANGS"
+	       : status_io_in_flight_ms(s, now_ms) > 2 * (uint64_t)s->timings.interval_ms ? "HANGS"
 										 : "ok";
 }
 
@@ -284,18 +284,18 @@ static void outcome_text(const struct status_snapshot *s, const struct outcome *
 			 size_t size)
 {
 	text[0] = '\0';
-	if (!o->go_on && !o->stop) {
+	if (!o->quorate && !o->stop) {
 		qd_text_add(text, size, "NOBODY is left");
-	} else if (!o->go_on) {
+	} else if (!o->quorate) {
 		add_nodes(text, size, s, o->stop);
 		qd_text_add(text, size, " %s: %u of %u votes, %u are needed",
 			    one_of(o->stop) ? "STOPS" : "STOP", o->votes,
 			    s->corosync.expected_votes, s->corosync.quorum);
 	} else {
 		qd_text_add(text, size, "%s", o->one_wins ? "one of " : "");
-		add_nodes(text, size, s, o->go_on);
+		add_nodes(text, size, s, o->quorate);
 		qd_text_add(text, size, " %s quorum with %u of %u votes",
-			    one_of(o->go_on) || o->one_wins ? "keeps" : "keep", o->votes,
+			    one_of(o->quorate) || o->one_wins ? "keeps" : "keep", o->votes,
 			    s->corosync.expected_votes);
 		if (o->waits)
 			qd_text_add(text, size, ", after a pause to fence it");
@@ -317,7 +317,7 @@ static void outcome_text(const struct status_snapshot *s, const struct outcome *
 enum level { WARNING, CRITICAL };
 
 /* The list of problems that is being written. `found` counts its entries. */
-struct finder {
+struct problem_list {
 	struct out *o;
 	const struct status_snapshot *s;
 	uint64_t now_ms;
@@ -325,7 +325,7 @@ struct finder {
 };
 
 /* Add a problem to the list, unless the list is full. */
-__attribute__((format(printf, 5, 6))) static void find(struct finder *f, enum level level,
+__attribute__((format(printf, 5, 6))) static void add_problem(struct problem_list *f, enum level level,
 						       const char *name, const char *remedy,
 						       const char *format, ...)
 {
@@ -347,36 +347,36 @@ __attribute__((format(printf, 5, 6))) static void find(struct finder *f, enum le
 	put_close(f->o, '}');
 }
 
-static void find_quorum(struct finder *f)
+static void find_quorum(struct problem_list *f)
 {
 	const struct status_snapshot *s = f->s;
 
 	if (!s->corosync.connected)
-		find(f, CRITICAL, "corosync", "systemctl status corosync",
+		add_problem(f, CRITICAL, "corosync", "systemctl status corosync",
 		     "corosync does not answer");
-	else if (!s->corosync.quorate && s->vote == QD_VOTE_CASTS &&
+	else if (!s->corosync.quorate && s->vote == QD_VOTE_CAST &&
 		 s->corosync.total_votes == votes_of(s, s->corosync.members))
-		find(f, CRITICAL, "quorum",
+		add_problem(f, CRITICAL, "quorum",
 		     "journalctl -u qdiskd -p err; systemctl restart corosync",
 		     "this node has no quorum: corosync does not count the quorum disk");
 	else if (!s->corosync.quorate)
-		find(f, CRITICAL, "quorum",
+		add_problem(f, CRITICAL, "quorum",
 		     "start the missing nodes: systemctl start corosync qdiskd",
 		     "this node has no quorum: %u of %u votes, %u are needed",
 		     s->corosync.total_votes, s->corosync.expected_votes, s->corosync.quorum);
 }
 
-static void find_disabled_device(struct finder *f)
+static void find_disabled_device(struct problem_list *f)
 {
 	if (f->s->corosync.connected && f->s->corosync.device_disabled)
-		find(f, quorate(f->s) ? WARNING : CRITICAL, "device-disabled",
+		add_problem(f, quorate(f->s) ? WARNING : CRITICAL, "device-disabled",
 		     "run qdisk-tool check, fix corosync.conf on all nodes, run corosync-cfgtool "
 		     "-R",
 		     "corosync has disabled the quorum device: the disk's vote is not counted, and "
 		     "corosync may not start again with this corosync.conf");
 }
 
-static void find_fencing(struct finder *f)
+static void find_fencing(struct problem_list *f)
 {
 	const struct status_snapshot *s = f->s;
 	char name[NAME_LEN], remedy[PROBLEM_LEN];
@@ -391,17 +391,17 @@ static void find_fencing(struct finder *f)
 		(void)snprintf(remedy, sizeof(remedy),
 			       "if it is off for certain: qdisk-tool fence-ack %s",
 			       node_name(s, s->node[i].id, name));
-		find(f, WARNING, "fencing", remedy,
+		add_problem(f, WARNING, "fencing", remedy,
 		     "%s is dead, and no fencing has worked yet: its services wait", name);
 	}
 	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++) {
 		if (s->node[i].id == s->fence_node && !qd_has(s->visible, s->fence_node) &&
 		    (s->fence_result == QD_FENCE_UNDEFINED || s->fence_result == QD_FENCE_NONE))
-			find(f, WARNING, "fencing", "qdisk-tool check",
+			add_problem(f, WARNING, "fencing", "qdisk-tool check",
 			     "nothing can fence %s: data is not protected",
 			     node_name(s, s->fence_node, name));
 		if (s->node[i].reported_off)
-			find(f, CRITICAL, "fence-device",
+			add_problem(f, CRITICAL, "fence-device",
 			     "correct the device's plug, address or key and run 'qdisk-tool "
 			     "reload', or "
 			     "reboot the node if it was fenced from storage; then run 'qdisk-tool "
@@ -409,29 +409,29 @@ static void find_fencing(struct finder *f)
 			     "a fence device of %s fails: %s", node_name(s, s->node[i].id, name),
 			     s->node[i].device);
 		else if (s->node[i].device[0]) /* fencing would fail when it is needed */
-			find(f, WARNING, "fence-device", "mend it; qdisk-tool fence --test",
+			add_problem(f, WARNING, "fence-device", "mend it; qdisk-tool fence --test",
 			     "a fence device of %s fails: %s", node_name(s, s->node[i].id, name),
 			     s->node[i].device);
 	}
 }
 
-static void find_pacemaker(struct finder *f)
+static void find_pacemaker(struct problem_list *f)
 {
 	const struct status_snapshot *s = f->s;
 
 	if (s->suspension != STATUS_NOT_SUSPENDED)
-		find(f, WARNING, "fencing-suspended",
+		add_problem(f, WARNING, "fencing-suspended",
 		     "when the work is done, set maintenance-mode=false and stonith-enabled=true",
 		     "fencing is suspended because %s; a node still self-fences if safety requires "
 		     "it",
 		     status_suspension_reason(s->suspension));
 	if (service_unknown_reason(s) && s->pacemaker.state != SURVEY_PENDING)
-		find(f, WARNING, "pacemaker", "systemctl status pacemaker; crm_mon -1",
+		add_problem(f, WARNING, "pacemaker", "systemctl status pacemaker; crm_mon -1",
 		     "%s, so it is not known whether the services would survive a failure",
 		     service_unknown_reason(s));
 }
 
-static void find_storage(struct finder *f)
+static void find_storage(struct problem_list *f)
 {
 	const struct status_storage *storage = &f->s->storage;
 
@@ -439,24 +439,24 @@ static void find_storage(struct finder *f)
 	case STATUS_STORAGE_OK:
 		break;
 	case STATUS_STORAGE_NOT_UNFENCED:
-		find(f, WARNING, "unfencing",
+		add_problem(f, WARNING, "unfencing",
 		     "qdiskd or Pacemaker unfences this node once it is quorate",
 		     "this node has not been unfenced yet, so no service starts on it");
 		break;
 	case STATUS_STORAGE_UNFENCING_FAILS:
-		find(f, CRITICAL, "unfencing",
+		add_problem(f, CRITICAL, "unfencing",
 		     "check that the data disks are present; qdiskd keeps retrying",
 		     "unfencing fails, so Pacemaker does not start on this node: %s", storage->why);
 		break;
 	case STATUS_STORAGE_CUT_OFF:
-		find(f, CRITICAL, "storage-access",
+		add_problem(f, CRITICAL, "storage-access",
 		     "reboot this node; if you are sure that it was not fenced, 'fence_node -U' is "
 		     "enough",
 		     "this node was fenced from shared storage, or its reservation key is lost: %s",
 		     storage->why);
 		break;
 	case STATUS_STORAGE_UNKNOWN:
-		find(f, WARNING, "storage-access", "check the data disks and the <unfence> devices",
+		add_problem(f, WARNING, "storage-access", "check the data disks and the <unfence> devices",
 		     "this node's access to shared storage cannot be checked: %s", storage->why);
 		break;
 	}
@@ -473,18 +473,18 @@ static bool takeover_blocked(const struct status_snapshot *s)
 	return s->storage.state != STATUS_STORAGE_OK && s->storage.state != STATUS_STORAGE_UNKNOWN;
 }
 
-static void find_outage(struct finder *f)
+static void find_outage(struct problem_list *f)
 {
 	char since[32] = "";
 
-	if (!f->s->outage.now || !quorate(f->s))
+	if (!f->s->outage.active || !quorate(f->s))
 		return;
 	qd_text_add_time(since, sizeof(since), f->now_ms - f->s->outage.since_ms);
-	find(f, WARNING, "without-disk", "bring it back; until then qdiskd cannot start on a node that reboots",
+	add_problem(f, WARNING, "without-disk", "bring it back; until then qdiskd cannot start on a node that reboots",
 	     "the quorum disk has been away for %s; the cluster goes on without it", since);
 }
 
-static void find_disk(struct finder *f)
+static void find_disk(struct problem_list *f)
 {
 	static const char paths[] = "multipath -ll; journalctl -k | tail";
 	const struct status_snapshot *s = f->s;
@@ -495,19 +495,19 @@ static void find_disk(struct finder *f)
 
 	if (s->failing.error) {
 		qd_text_add_time(since, sizeof(since), f->now_ms - s->failing.since_ms);
-		find(f, WARNING, "lun-fails",
+		add_problem(f, WARNING, "lun-fails",
 		     s->failing.error == EBADE	  ? "sg_persist --in --read-reservation DEVICE"
 		     : s->failing.error == ESTALE ? "mkqdisk -L; if it was overwritten, a new label"
 						  : paths,
 		     "the quorum disk fails on this node for %s: %s %.80s: %s", since,
 		     s->failing.write ? "write" : "read", s->device,
 		     device_error(s->failing.error));
-	} else if (status_out_ms(s, f->now_ms) > 2 * (uint64_t)s->timings.interval_ms) {
-		qd_text_add_time(since, sizeof(since), status_out_ms(s, f->now_ms));
-		find(f, WARNING, "lun-hangs", paths,
+	} else if (status_io_in_flight_ms(s, f->now_ms) > 2 * (uint64_t)s->timings.interval_ms) {
+		qd_text_add_time(since, sizeof(since), status_io_in_flight_ms(s, f->now_ms));
+		add_problem(f, WARNING, "lun-hangs", paths,
 		     "the quorum disk has not answered this node for %s: %.80s", since, s->device);
 	} else if (worst_us > half_us) {
-		find(f, WARNING, "lun-slow", "iostat -x 1; a longer interval: man qdisk",
+		add_problem(f, WARNING, "lun-slow", "iostat -x 1; a longer interval: man qdisk",
 		     "the quorum disk is slow: one in a hundred takes %u ms, half the interval is "
 		     "%u ms",
 		     worst_us / 1000, half_us / 1000);
@@ -515,30 +515,30 @@ static void find_disk(struct finder *f)
 }
 
 /* Report failed paths, which have no other symptom as long as one path still works. */
-static void find_paths(struct finder *f)
+static void find_paths(struct problem_list *f)
 {
 	const char *remedy = strstr(f->s->paths, "; remedy: ");
 
 	if (remedy)
-		find(f, WARNING, "path-lost", remedy + strlen("; remedy: "), "%.*s",
+		add_problem(f, WARNING, "path-lost", remedy + strlen("; remedy: "), "%.*s",
 		     (int)(remedy - f->s->paths), f->s->paths);
 	else if (f->s->paths[0])
-		find(f, WARNING, "path-lost", "", "%s", f->s->paths);
+		add_problem(f, WARNING, "path-lost", "", "%s", f->s->paths);
 }
 
 /* Report corosync members that are not on the quorum disk, and so could not stay quorate alone. */
-static void find_absent(struct finder *f)
+static void find_absent(struct problem_list *f)
 {
 	const struct status_snapshot *s = f->s;
 	char name[NAME_LEN], remedy[PROBLEM_LEN];
 
-	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX && !blind(s, f->now_ms); i++) {
+	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX && !disk_unavailable(s, f->now_ms); i++) {
 		if (on_disk(s, &s->node[i]) || !qd_has(s->corosync.members, s->node[i].id))
 			continue;
 		(void)snprintf(remedy, sizeof(remedy), "on %s: %s",
 			       node_name(s, s->node[i].id, name),
 			       s->node[i].up ? "qdisk-tool status" : "systemctl start qdiskd; qdisk-tool status");
-		find(f, WARNING, "node-absent", remedy,
+		add_problem(f, WARNING, "node-absent", remedy,
 		     "%s is in corosync's ring, but not on the quorum disk", name);
 	}
 }
@@ -552,22 +552,22 @@ static const char *loss_name(const struct status_snapshot *s, enum loss loss,
 }
 
 /* Report the failures that would leave no node quorate. */
-static void find_risk(struct finder *f)
+static void find_risk(struct problem_list *f)
 {
 	const struct status_snapshot *s = f->s;
 	qd_mask missing = 0;
 	char text[PROBLEM_LEN] = "", remedy[PROBLEM_LEN] = "qdisk-tool check", name[NAME_LEN];
 
-	for (int loss = 0; can_judge(s, f->now_ms) && loss < LOSSES; loss++) {
+	for (int loss = 0; can_predict(s, f->now_ms) && loss < LOSSES; loss++) {
 		struct outcome o = outcome_of(s, (enum loss)loss);
 
-		if (o.possible && !o.go_on)
+		if (o.possible && !o.quorate)
 			qd_text_add(text, sizeof(text), "%s%s", text[0] ? ", or " : "",
 				    loss_name(s, (enum loss)loss, &o, name));
 	}
 	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++)
 		missing |= s->node[i].id == s->node_id ? 0 : qd_bit(s->node[i].id) & ~running(s);
-	if (s->outage.now) {
+	if (s->outage.active) {
 		(void)snprintf(remedy, sizeof(remedy), "bring back the quorum disk");
 	} else if (missing) {
 		(void)snprintf(remedy, sizeof(remedy), "bring back ");
@@ -575,24 +575,24 @@ static void find_risk(struct finder *f)
 		qd_text_add(remedy, sizeof(remedy), ": systemctl start corosync qdiskd");
 	}
 	if (text[0])
-		find(f, WARNING, "next-failure", remedy, "the cluster stops if it now loses %s",
+		add_problem(f, WARNING, "next-failure", remedy, "the cluster stops if it now loses %s",
 		     text);
 }
 
 /* Report the first failure that would leave the cluster quorate but without its services. */
-static void find_no_recovery(struct finder *f)
+static void find_no_recovery(struct problem_list *f)
 {
 	const struct status_snapshot *s = f->s;
 	char reason[PROBLEM_LEN] = "", name[NAME_LEN];
 
-	for (int loss = 0; can_judge(s, f->now_ms) && loss < LOSSES; loss++) {
+	for (int loss = 0; can_predict(s, f->now_ms) && loss < LOSSES; loss++) {
 		const struct outcome o = outcome_of(s, (enum loss)loss);
 
 		/* Maintenance mode has been reported as a suspension of fencing. */
 		if (harm_of(&o) != HARM_NO_RECOVERY || o.obstacle.kind == OBSTACLE_MAINTENANCE)
 			continue;
 		add_obstacle(reason, sizeof(reason), s, o.obstacle);
-		find(f, WARNING, "no-recovery",
+		add_problem(f, WARNING, "no-recovery",
 		     s->pacemaker.state == SURVEY_RUNNING &&
 				     o.obstacle.kind != OBSTACLE_DEVICE_FAILS
 			     ? "crm_mon -1; qdisk-tool check"
@@ -604,30 +604,30 @@ static void find_no_recovery(struct finder *f)
 }
 
 /* Report a missing vote, unless it is expected or another problem already explains it. */
-static void find_vote(struct finder *f)
+static void find_vote(struct problem_list *f)
 {
 	const struct status_snapshot *s = f->s;
 	bool masters_alone = s->master_wins && s->master && s->master != s->node_id;
 
-	if (!s->corosync.connected || (s->failing.error && !s->outage.now) || masters_alone)
+	if (!s->corosync.connected || (s->failing.error && !s->outage.active) || masters_alone)
 		return;
 	if (status_vote_expired(s, f->now_ms))
-		find(f, WARNING, "vote", "", "the quorum disk's vote has expired here: %s", s->why);
-	else if (s->vote == QD_VOTE_CASTS_0)
-		find(f, WARNING, "vote", "", "this node has no vote of the quorum disk: %s",
-		     s->why);
+		add_problem(f, WARNING, "vote", "", "the quorum disk's vote has expired here: %s", s->vote_reason);
+	else if (s->vote == QD_VOTE_WITHDRAWN)
+		add_problem(f, WARNING, "vote", "", "this node has no vote of the quorum disk: %s",
+		     s->vote_reason);
 }
 
-static void find_heuristics(struct finder *f)
+static void find_heuristics(struct problem_list *f)
 {
 	for (uint32_t i = 0; i < f->s->heuristic_count && i < QD_HEURISTICS_MAX; i++) {
 		if (!f->s->heuristic[i].up || f->s->heuristic[i].misses > f->s->heuristic[i].tko)
-			find(f, WARNING, "heuristic", "run it by hand; its status must be 0",
+			add_problem(f, WARNING, "heuristic", "run it by hand; its status must be 0",
 			     "a heuristic fails on this node: %.120s", f->s->heuristic[i].program);
 	}
 }
 
-static void find_configuration(struct finder *f)
+static void find_configuration(struct problem_list *f)
 {
 	const struct status_snapshot *s = f->s;
 	char names[PROBLEM_LEN] = "a quorum of node votes";
@@ -637,19 +637,19 @@ static void find_configuration(struct finder *f)
 		add_nodes(names, sizeof(names), s, s->restart_awaits);
 	}
 	if (s->restart[0])
-		find(f, WARNING, "restart",
+		add_problem(f, WARNING, "restart",
 		     s->restart_awaits ? "the new file there, and systemctl reload qdiskd"
 				       : "start the missing nodes",
 		     "a new configuration (%.60s) waits for %s", s->restart, names);
-	if (s->refused[0])
-		find(f, WARNING, "refused", "qdisk-tool check tells more; mend it; qdisk-tool reload",
-		     "the configuration is refused, the old one is in force: %s", s->refused);
+	if (s->reject_reason[0])
+		add_problem(f, WARNING, "refused", "qdisk-tool check tells more; mend it; qdisk-tool reload",
+		     "the configuration is refused, the old one is in force: %s", s->reject_reason);
 	if (s->differs[0])
-		find(f, WARNING, "differs", "the same files on all nodes; qdisk-tool reload",
+		add_problem(f, WARNING, "differs", "the same files on all nodes; qdisk-tool reload",
 		     "the nodes run with different values: %s", s->differs);
-	if (s->next_start[0])
-		find(f, WARNING, "next-start", "mend it before this node restarts",
-		     "qdiskd would not start again on this node: %s", s->next_start);
+	if (s->startup_problem[0])
+		add_problem(f, WARNING, "next-start", "mend it before this node restarts",
+		     "qdiskd would not start again on this node: %s", s->startup_problem);
 }
 
 /* ---- The assessment ---- */
@@ -691,7 +691,7 @@ static void put_verdict(struct out *o, const struct status_snapshot *s, bool kno
 	} else if (!known) {
 		qd_text_add(text, sizeof(text),
 			    "cannot be judged here: this node does not see the quorum disk.");
-	} else if (harm > HARM_UNKNOWN || s->next_start[0] || takeover_blocked(s)) {
+	} else if (harm > HARM_UNKNOWN || s->startup_problem[0] || takeover_blocked(s)) {
 		qd_text_add(text, sizeof(text), "would NOT survive the next failure.");
 	} else if (service_unknown_reason(s)) {
 		qd_text_add(text, sizeof(text), "cannot be judged here: %s.",
@@ -707,10 +707,10 @@ static void put_verdict(struct out *o, const struct status_snapshot *s, bool kno
 	put_text(o, "verdict", text, PROBLEM_LEN);
 }
 
-void put_judgement(struct out *o, const struct status_snapshot *s, uint64_t now_ms)
+void put_health(struct out *o, const struct status_snapshot *s, uint64_t now_ms)
 {
-	struct finder f = { .o = o, .s = s, .now_ms = now_ms };
-	const bool known = can_judge(s, now_ms);
+	struct problem_list f = { .o = o, .s = s, .now_ms = now_ms };
+	const bool known = can_predict(s, now_ms);
 	enum harm worst = HARM_NONE;
 
 	put_open(o, "if_lost", '[');

@@ -104,15 +104,15 @@ void put_mask(struct out *o, const char *name, qd_mask mask)
 
 /* ---- The status ---- */
 
-static const char *state_word(enum qd_node_state state)
+static const char *state_name(enum qd_node_state state)
 {
-	static const char *const words[] = { [QD_STATE_NONE] = "none",
+	static const char *const names[] = { [QD_STATE_NONE] = "none",
 					     [QD_STATE_EVICTED] = "evicted",
 					     [QD_STATE_INIT] = "initialising",
 					     [QD_STATE_RUN] = "running",
 					     [QD_STATE_MASTER] = "master" };
 
-	return words[state];
+	return names[state];
 }
 
 static void put_self(struct out *o, const struct status_snapshot *s)
@@ -123,7 +123,7 @@ static void put_self(struct out *o, const struct status_snapshot *s)
 	put_text(o, "node_name", s->node_name, NAME_MAX_BYTES);
 	put_text(o, "device", s->device, TEXT_MAX_BYTES);
 	put_text(o, "label", s->label, TEXT_MAX_BYTES);
-	put_text(o, "state", state_word(s->state), SHORT_MAX_BYTES);
+	put_text(o, "state", state_name(s->state), SHORT_MAX_BYTES);
 	put_numbers(o, { "score", s->score }, { "score_max", s->score_max },
 		    { "score_required", s->score_required });
 	put_text(o, "daemon_version", QD_VERSION, SHORT_MAX_BYTES);
@@ -143,11 +143,11 @@ static void put_votes(struct out *o, const struct status_snapshot *s, uint64_t n
 	char ring[32];
 
 	put_open(o, "vote", '{');
-	put_text(o, "state", qd_vote_text(s->vote == QD_VOTE_NONE ? QD_VOTE_CASTS_0 : s->vote),
+	put_text(o, "state", qd_vote_text(s->vote == QD_VOTE_NONE ? QD_VOTE_WITHDRAWN : s->vote),
 		 SHORT_MAX_BYTES);
 	put_number(o, "votes", s->votes);
 	put_text(o, "reason", s->reason, SHORT_MAX_BYTES);
-	put_text(o, "why", s->why, TEXT_MAX_BYTES);
+	put_text(o, "why", s->vote_reason, TEXT_MAX_BYTES);
 	put_flag(o, "expired", status_vote_expired(s, now_ms));
 	put_flag(o, "master_wins", s->master_wins);
 	put_close(o, '}');
@@ -173,9 +173,9 @@ static void put_node(struct out *o, const struct status_snapshot *s, const struc
 	put_open(o, NULL, '{');
 	put_number(o, "id", n->id);
 	put_text(o, "name", n->name, NODE_MAX_BYTES);
-	put_text(o, "state", state_word(n->state), SHORT_MAX_BYTES);
+	put_text(o, "state", state_name(n->state), SHORT_MAX_BYTES);
 	put_flag(o, "up", n->up);
-	put_text(o, "disk", status_disk_word(s, n, now_ms), SHORT_MAX_BYTES);
+	put_text(o, "disk", status_disk_text(s, n, now_ms), SHORT_MAX_BYTES);
 	put_numbers(o, { "missed", n->missed }, { "votes", n->votes }, { "score", n->score },
 		    { "score_max", n->score_max }, { "since_ms", now_ms - n->since_ms });
 	put_flag(o, "voting", n->voting);
@@ -239,14 +239,14 @@ static void put_lists(struct out *o, const struct status_snapshot *s, uint64_t n
 		room--;
 		put_open(o, NULL, '{');
 		put_number(o, "node", s->node[i].id);
-		put_text(o, "fails", s->node[i].device, STATUS_WHY_LEN);
+		put_text(o, "fails", s->node[i].device, STATUS_REASON_LEN);
 		put_flag(o, "reports_off", s->node[i].reported_off);
 		put_close(o, '}');
 	}
 	put_close(o, ']');
 }
 
-static void put_spread(struct out *o, const struct qd_spread *l)
+static void put_percentiles(struct out *o, const struct qd_percentiles *l)
 {
 	put_numbers(o, { "median_us", l->median_us }, { "p99_us", l->p99_us },
 		    { "max_us", l->max_us });
@@ -255,13 +255,13 @@ static void put_spread(struct out *o, const struct qd_spread *l)
 /*
  * "powers" is a histogram. Element n counts requests that took up to 2^n us and fit no earlier one.
  */
-static void put_times(struct out *o, const char *name, const struct qd_spread *last,
-		      const struct qd_spread *ever, const struct qd_latency_times *t)
+static void put_times(struct out *o, const char *name, const struct qd_percentiles *last,
+		      const struct qd_percentiles *ever, const struct qd_latency_times *t)
 {
 	put_open(o, name, '{');
-	put_spread(o, last);
+	put_percentiles(o, last);
 	put_open(o, "ever", '{');
-	put_spread(o, ever);
+	put_percentiles(o, ever);
 	put_close(o, '}');
 	put_number(o, "sum_us", t->sum_us);
 	put_open(o, "powers", '[');
@@ -277,7 +277,7 @@ static void put_latency(struct out *o, const struct status_snapshot *s, uint64_t
 
 	put_open(o, "latency", '{');
 	put_numbers(o, { "read_us", s->read_us }, { "write_us", s->write_us },
-		    { "out_ms", status_out_ms(s, now_ms) });
+		    { "out_ms", status_io_in_flight_ms(s, now_ms) });
 	if (s->failing.error) {
 		put_open(o, "failing", '{');
 		put_text(o, "io", s->failing.write ? "write" : "read", SHORT_MAX_BYTES);
@@ -312,8 +312,8 @@ static void put_daemon(struct out *o, const struct status_snapshot *s)
 	put_text(o, "file", s->file, NAME_MAX_BYTES);
 	put_number(o, "read_s", s->file_read_s);
 	put_close(o, '}');
-	put_text_or_null(o, "refused", s->refused, TEXT_MAX_BYTES);
-	put_text_or_null(o, "next_start", s->next_start, TEXT_MAX_BYTES);
+	put_text_or_null(o, "refused", s->reject_reason, TEXT_MAX_BYTES);
+	put_text_or_null(o, "next_start", s->startup_problem, TEXT_MAX_BYTES);
 	if (s->restart[0]) {
 		put_open(o, "restart", '{');
 		put_text(o, "changes", s->restart, TEXT_MAX_BYTES);
@@ -356,7 +356,7 @@ static void put_rest(struct out *o, const struct status_snapshot *s, uint64_t no
 	static const char *const results[] = {
 		[QD_FENCE_NONE] = "undefined",	  [QD_FENCE_SUCCESS] = "success",
 		[QD_FENCE_FAILED] = "failed",	  [QD_FENCE_UNDEFINED] = "undefined",
-		[QD_FENCE_LOCKED] = "locked out",
+		[QD_FENCE_FABRIC] = "locked out",
 	};
 
 	if (s->fence_node) {
@@ -380,7 +380,7 @@ size_t status_json(const struct status_snapshot *snapshot, uint64_t now_ms, char
 	assert(size >= STATUS_REPLY_MAX);
 	put_open(&o, NULL, '{');
 	put_self(&o, snapshot);
-	put_judgement(&o, snapshot, now_ms);
+	put_health(&o, snapshot, now_ms);
 	put_votes(&o, snapshot, now_ms);
 	put_lists(&o, snapshot, now_ms);
 	put_latency(&o, snapshot, now_ms);

@@ -29,6 +29,6 @@ void status_redact(struct status_snapshot *snapshot)
 {
 	for (uint32_t i = 0; i < snapshot->heuristic_count; i++)
 		status_redact_command(snapshot->heuristic[i].program);
-	redact_reason(snapshot->refused);
-	redact_reason(snapshot->next_start);
+	redact_reason(snapshot->reject_reason);
+	redact_reason(snapshot->startup_problem);
 }

@@ -39,7 +39,7 @@ struct status {
 /* ---- Open, close ---- */
 
 /* Create the socket's directory, and remove any socket that a dead daemon has left behind. */
-static int place_clear(const char *path)
+static int path_prepare(const char *path)
 {
 	char dir[sizeof(((struct sockaddr_un *)NULL)->sun_path)];
 	struct stat st;
@@ -93,7 +93,7 @@ int status_open(const char *path, enum status_access access, struct status **ret
 		s->client[i].fd = -1;
 	s->address.sun_family = AF_UNIX;
 	n = snprintf(s->address.sun_path, sizeof(s->address.sun_path), "%s", path);
-	r = n < 0 || (size_t)n >= sizeof(s->address.sun_path) ? -ENAMETOOLONG : place_clear(path);
+	r = n < 0 || (size_t)n >= sizeof(s->address.sun_path) ? -ENAMETOOLONG : path_prepare(path);
 	if (r == 0)
 		r = socket_listen(s);
 	if (r == 0) {
@@ -165,7 +165,7 @@ static unsigned connections_of(const struct status *s, uid_t uid)
 
 /* Find a free entry. If there is none, drop the oldest connection of the user who has the most, so
  * that a user who floods the socket displaces only their own connections. */
-static uint32_t place_find(struct status *s)
+static uint32_t client_entry_find(struct status *s)
 {
 	uint32_t victim = 0;
 	unsigned most = 0;
@@ -213,7 +213,7 @@ static void accept_one(struct status *s)
 	}
 	/* If this fails, the system's default is large enough, unless it was lowered. */
 	(void)setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &size, sizeof(size));
-	i = place_find(s);
+	i = client_entry_find(s);
 	s->client[i] = (struct client){ .fd = fd, .uid = peer_uid(fd), .since = ++s->accepted };
 	if (watch(s, fd, i) < 0)
 		fd_close(&s->client[i].fd);

@@ -8,8 +8,8 @@
  *
  * Unless stated otherwise, points in time are CLOCK_BOOTTIME in milliseconds.
  */
-#ifndef QD_STATUS_H
-#define QD_STATUS_H
+#ifndef QD_STATUS_SERVER_H
+#define QD_STATUS_SERVER_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -35,7 +35,7 @@
 #define STATUS_REPLY_MAX    65536u /* size of the longest reply, in bytes */
 #define STATUS_TEXT_MAX	    16384u /* size of the longest status_file, in bytes */
 #define STATUS_CLIENTS_MAX  16u	   /* simultaneous connections to one socket */
-#define STATUS_WHY_LEN	    160	   /* size of a reason in bytes, including the NUL */
+#define STATUS_REASON_LEN	    160	   /* size of a reason in bytes, including the NUL */
 #define STATUS_PROBLEMS_MAX 12u	   /* problems in one reply; further ones are omitted */
 
 #define STATUS_FENCE_BY_LEN 32 /* size of status_fencing.by, including the NUL */
@@ -66,7 +66,7 @@ struct status_node {
 	uint32_t score, score_max; /* as recorded in its status block */
 	uint64_t since_ms; /* when `state` or `up` last changed */
 	struct status_fencing fencing;
-	char device[STATUS_WHY_LEN]; /* how one of its fence devices fails; "" if none does */
+	char device[STATUS_REASON_LEN]; /* how one of its fence devices fails; "" if none does */
 	bool reported_off; /* that device reports the node as off although it is running */
 	bool finds_device_failing;   /* another node's fence device has failed this node's test */
 	uint32_t device_ms; /* response time of its fence devices; 0 if not tested */
@@ -81,7 +81,7 @@ struct status_storage {
 		STATUS_STORAGE_CUT_OFF,		/* a device reports this node as off */
 		STATUS_STORAGE_UNKNOWN,		/* a device cannot report its status */
 	} state;
-	char why[STATUS_WHY_LEN]; /* what the device reported; "" if nothing */
+	char why[STATUS_REASON_LEN]; /* what the device reported; "" if nothing */
 };
 
 /** Why Pacemaker's settings suspend fencing. */
@@ -139,15 +139,15 @@ struct status_snapshot {
 	enum qd_vote vote; /* never QD_VOTE_NONE */
 	uint32_t votes; /* the quorum device's votes */
 	uint64_t cast_ms; /* when the vote was last cast; 0 if it was withdrawn since */
-	uint32_t v_ms; /* how long corosync counts a cast */
-	char why[STATUS_WHY_LEN]; /* the reason for the state of the vote */
+	uint32_t device_timeout_ms; /* how long corosync counts a cast */
+	char vote_reason[STATUS_REASON_LEN]; /* the reason for the state of the vote */
 	char reason[32]; /* the fixed code that corresponds to `why`; see qd_why_code() */
 	struct status_outage {
-		bool now; /* this node is in outage mode */
-		bool would; /* it would enter outage mode if the disk became unavailable */
-		bool leads; /* if a pair splits in outage mode, this node stays quorate */
+		bool active; /* this node is in outage mode */
+		bool possible; /* it would enter outage mode if the disk became unavailable */
+		bool pair_winner; /* if a pair splits in outage mode, this node stays quorate */
 		uint64_t since_ms; /* time of the last successful write */
-		qd_mask bound; /* nodes outside the membership that may be in outage mode */
+		qd_mask promised_to; /* nodes outside the membership that may be in outage mode */
 	} outage;
 	bool master_wins; /* only the master casts the vote */
 	bool mark_voting; /* this node's voting mark is set */
@@ -172,8 +172,8 @@ struct status_snapshot {
 	char file[QD_PATH_LEN]; /* the configuration file; "" if only corosync.conf is used */
 	uint64_t file_read_s; /* wall-clock time at which it was read */
 	uint32_t maintenance_s; /* time left in the maintenance window; 0 if there is none */
-	char refused[QD_FINDING_LEN]; /* why the newest configuration was rejected; "" if not */
-	char next_start[QD_FINDING_LEN]; /* why a new start would fail; "" if it would not */
+	char reject_reason[QD_FINDING_LEN]; /* why the newest configuration was rejected; "" if not */
+	char startup_problem[QD_FINDING_LEN]; /* why a new start would fail; "" if it would not */
 	char differs[QD_FINDING_LEN]; /* settings that differ on other nodes; "" if none */
 	char restart[80]; /* the changed setting for which a restart is pending; "" if none */
 	qd_mask restart_awaits; /* nodes that have not requested that restart yet */

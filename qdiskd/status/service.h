@@ -4,8 +4,8 @@
  * Quorum alone is not enough. The nodes that were lost must be fenced, and Pacemaker must be
  * willing to start services on a survivor. All functions are pure. See qdisk-tool(8), "OUTPUT".
  */
-#ifndef STATUS_SERVICE_H
-#define STATUS_SERVICE_H
+#ifndef QD_STATUS_SERVICE_H
+#define QD_STATUS_SERVICE_H
 
 #include "server.h"
 

@@ -2,8 +2,8 @@
  * Build a text in a fixed buffer, for the status_file and for the JSON of the daemon and the tools.
  * All inputs have a bounded size, so running out of space is a bug and fails an assertion.
  */
-#ifndef STATUS_PUT_H
-#define STATUS_PUT_H
+#ifndef QD_STATUS_WRITER_H
+#define QD_STATUS_WRITER_H
 
 #include <assert.h>
 #include <stdarg.h>
@@ -76,17 +76,17 @@ void put_mask(struct out *o, const char *name, qd_mask mask);
 /* ---- health.c. The functions are pure, and `now_ms` is CLOCK_BOOTTIME. ---- */
 
 /** Add "if_lost", "safe", "verdict" and "problems": the effect of a failure, and what is wrong. */
-void put_judgement(struct out *o, const struct status_snapshot *s, uint64_t now_ms);
+void put_health(struct out *o, const struct status_snapshot *s, uint64_t now_ms);
 
 /** Return how long the current I/O has been in flight, in milliseconds; 0 if there is none. */
-uint64_t status_out_ms(const struct status_snapshot *s, uint64_t now_ms);
+uint64_t status_io_in_flight_ms(const struct status_snapshot *s, uint64_t now_ms);
 
 /**
  * Return a static string that describes a node's access to the quorum disk. For this node, it is
  * "ok", "FAILS" or "HANGS". For a peer, it is "ok", "FAILS" if the peer reports a disk failure,
  * "DOWN", or "?" if this node cannot read the disk itself.
  */
-const char *status_disk_word(const struct status_snapshot *s, const struct status_node *n,
+const char *status_disk_text(const struct status_snapshot *s, const struct status_node *n,
 			     uint64_t now_ms);
 
 /** Return true if the vote was not withdrawn, but its last cast is older than device_timeout. */

@@ -44,7 +44,7 @@ int child_wait(const struct child *c, int wait_ms)
 	return info.si_code == CLD_EXITED ? info.si_status : -EIO;
 }
 
-void child_end(struct child *c, int wait_ms)
+void child_kill(struct child *c, int wait_ms)
 {
 	siginfo_t info;
 

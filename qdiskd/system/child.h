@@ -1,6 +1,6 @@
 /* Child processes for work that may hang or that handles untrusted data. */
-#ifndef QD_CHILD_H
-#define QD_CHILD_H
+#ifndef QD_SYSTEM_CHILD_H
+#define QD_SYSTEM_CHILD_H
 
 #include <sys/types.h>
 
@@ -30,7 +30,7 @@ int child_wait(const struct child *c, int wait_ms);
  * Kill the child if it is still running, and reap it. A child that is stuck on a dead device cannot
  * exit and is abandoned after `wait_ms`. Does nothing if there is no child.
  */
-void child_end(struct child *c, int wait_ms);
+void child_kill(struct child *c, int wait_ms);
 
 /**
  * Fork a child that consumes data from this process through a socket pair.

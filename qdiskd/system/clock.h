@@ -2,8 +2,8 @@
  * The clock with which qdiskd and its tools measure time: CLOCK_BOOTTIME. It cannot be set, and it
  * keeps running while the machine is suspended.
  */
-#ifndef SYSTEM_CLOCK_H
-#define SYSTEM_CLOCK_H
+#ifndef QD_SYSTEM_CLOCK_H
+#define QD_SYSTEM_CLOCK_H
 
 #include <stdint.h>
 #include <poll.h>

@@ -31,7 +31,7 @@ static int spawn(const char *program, const char *const argv[], int out, pid_t *
 	return error;
 }
 
-int lines_of(const char *program, const char *const argv[], lines_fn tell, void *arg)
+int command_output_read(const char *program, const char *const argv[], command_output_fn on_line, void *arg)
 {
 	char line[LINE_BYTES];
 	int ends[2], error;
@@ -47,7 +47,7 @@ int lines_of(const char *program, const char *const argv[], lines_fn tell, void 
 		(void)close(ends[0]); /* an error does not matter: nothing was written */
 	while (f && fgets(line, sizeof(line), f)) {
 		line[strcspn(line, "\n")] = '\0';
-		tell(arg, line);
+		on_line(arg, line);
 	}
 	if (f)
 		(void)fclose(f); /* an error does not matter: it was only read */

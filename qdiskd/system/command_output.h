@@ -1,9 +1,9 @@
 /* Run a program and read its output line by line. This blocks, so it is meant for the tools. */
-#ifndef QD_LINES_H
-#define QD_LINES_H
+#ifndef QD_SYSTEM_COMMAND_OUTPUT_H
+#define QD_SYSTEM_COMMAND_OUTPUT_H
 
 /** Receives one line of output, without the newline. `line` is valid only during the call. */
-typedef void (*lines_fn)(void *arg, const char *line);
+typedef void (*command_output_fn)(void *arg, const char *line);
 
 /**
  * Run a program, call `on_line` for each line of its standard output, and wait for it to exit.
@@ -13,6 +13,6 @@ typedef void (*lines_fn)(void *arg, const char *line);
  * @param argv     NULL-terminated argument vector
  * @return 0, or a negative errno if the program could not be started
  */
-int lines_of(const char *program, const char *const argv[], lines_fn tell, void *arg);
+int command_output_read(const char *program, const char *const argv[], command_output_fn on_line, void *arg);
 
 #endif

@@ -35,13 +35,13 @@ bool file_read(char *ret_text, size_t size, const char *path, ...)
 
 int file_replace(const char *path, mode_t mode, enum file_sync sync, const char *text, size_t size)
 {
-	char beside[PATH_MAX];
-	int n = snprintf(beside, sizeof(beside), "%s.new", path), fd, rc = 0;
+	char temp_path[PATH_MAX];
+	int n = snprintf(temp_path, sizeof(temp_path), "%s.new", path), fd, rc = 0;
 
-	if (n < 0 || (size_t)n >= sizeof(beside))
+	if (n < 0 || (size_t)n >= sizeof(temp_path))
 		return -ENAMETOOLONG;
-	(void)unlink(beside); /* left by a writer that was interrupted */
-	fd = open(beside, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	(void)unlink(temp_path); /* left by a writer that was interrupted */
+	fd = open(temp_path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	if (fd < 0)
 		return -errno;
 	errno = ENOSPC; /* reported for a short write, which does not set errno */
@@ -50,9 +50,9 @@ int file_replace(const char *path, mode_t mode, enum file_sync sync, const char 
 		rc = -errno;
 	if (close(fd) < 0 && rc == 0)
 		rc = -errno;
-	if (rc == 0 && rename(beside, path) < 0)
+	if (rc == 0 && rename(temp_path, path) < 0)
 		rc = -errno;
 	if (rc < 0)
-		(void)unlink(beside); /* best effort; rc has the original error */
+		(void)unlink(temp_path); /* best effort; rc has the original error */
 	return rc;
 }

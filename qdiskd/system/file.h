@@ -1,6 +1,6 @@
 /* Reading and atomic replacement of small files. */
-#ifndef QD_FILE_H
-#define QD_FILE_H
+#ifndef QD_SYSTEM_FILE_H
+#define QD_SYSTEM_FILE_H
 
 #include <stdbool.h>
 #include <stddef.h>

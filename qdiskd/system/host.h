@@ -1,6 +1,6 @@
 /* Detection of virtual machines. */
-#ifndef QD_HOST_H
-#define QD_HOST_H
+#ifndef QD_SYSTEM_HOST_H
+#define QD_SYSTEM_HOST_H
 
 #include <stdbool.h>
 

@@ -25,7 +25,7 @@
 
 #define IDENT	       "qdiskd"
 #define LINE_MAX_BYTES (QB_LOG_MAX_LEN + 128)
-#define RECORDER_BYTES (256 * 1024)
+#define BLACKBOX_BYTES (256 * 1024)
 
 enum sink_kind { SINK_SYSLOG, SINK_FILE, SINK_STDERR, SINK_COUNT };
 
@@ -187,7 +187,7 @@ static bool debug_on(void)
 }
 
 /* Return true if the sink accepts this priority. syslog gets debug messages only without a file. */
-static bool sink_takes(enum sink_kind kind, int priority)
+static bool sink_accepts(enum sink_kind kind, int priority)
 {
 	bool debug = debug_on() && (kind != SINK_SYSLOG || self.sink[SINK_FILE].fd < 0);
 
@@ -206,7 +206,7 @@ bool log_debug_toggle(void)
  * the names leaves nothing behind if the daemon is killed. libqb fails if the files already exist,
  * so they are in a directory that only root can write to.
  */
-static void recorder_unlink(const char *path)
+static void blackbox_unlink(const char *path)
 {
 	static const char *const parts[] = { "data", "header" };
 	char name[QD_PATH_LEN + 64];
@@ -219,7 +219,7 @@ static void recorder_unlink(const char *path)
 }
 
 /* Enable the blackbox. If that fails, continue without it: only the crash report is lost. */
-static int recorder_open(const char *path)
+static int blackbox_open(const char *path)
 {
 	int rc;
 
@@ -232,12 +232,12 @@ static int recorder_open(const char *path)
 	}
 	(void)qb_log_filter_ctl(QB_LOG_BLACKBOX, QB_LOG_FILTER_ADD, QB_LOG_FILTER_FILE, "*",
 				LOG_DEBUG);
-	recorder_unlink(path); /* left over if a daemon was killed at this point */
-	(void)qb_log_ctl(QB_LOG_BLACKBOX, QB_LOG_CONF_SIZE, RECORDER_BYTES);
+	blackbox_unlink(path); /* left over if a daemon was killed at this point */
+	(void)qb_log_ctl(QB_LOG_BLACKBOX, QB_LOG_CONF_SIZE, BLACKBOX_BYTES);
 	rc = qb_log_ctl(QB_LOG_BLACKBOX, QB_LOG_CONF_ENABLED, QB_TRUE);
 	if (rc < 0)
 		log_line(LOG_WARNING, "flight recorder %s: %s", path, strerror(-rc));
-	recorder_unlink(path);
+	blackbox_unlink(path);
 	return 0;
 }
 
@@ -245,7 +245,7 @@ int log_init(const struct log_options *options)
 {
 	const char *path = options->syslog_path ? options->syslog_path : LOG_SYSLOG_PATH;
 	const char *journal = options->journal_path ? options->journal_path : LOG_JOURNAL_PATH;
-	const char *recorder = options->recorder_path ? options->recorder_path : LOG_RECORDER_PATH;
+	const char *blackbox = options->blackbox_path ? options->blackbox_path : LOG_BLACKBOX_PATH;
 
 	tzset(); /* read /etc/localtime now, because its disk may hang later */
 	memset(&self, 0, sizeof(self));
@@ -262,10 +262,10 @@ int log_init(const struct log_options *options)
 	self.sink[SINK_SYSLOG].fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	if (self.sink[SINK_SYSLOG].fd < 0)
 		return -errno;
-	qb_log_init(recorder, LOG_LOCAL4, LOG_EMERG); /* libqb uses this name for nothing else */
+	qb_log_init(blackbox, LOG_LOCAL4, LOG_EMERG); /* libqb uses this name for nothing else */
 	/* libqb's own syslog target would block */
 	(void)qb_log_ctl(QB_LOG_SYSLOG, QB_LOG_CONF_ENABLED, QB_FALSE);
-	return recorder_open(recorder);
+	return blackbox_open(blackbox);
 }
 
 int log_apply(const struct qd_log_config *c)
@@ -305,7 +305,7 @@ void log_line(int priority, const char *format, ...)
 	qb_log_real_(self.site[priority], text);
 	(void)clock_gettime(CLOCK_REALTIME, &now);
 	for (enum sink_kind kind = SINK_SYSLOG; kind < SINK_COUNT; kind++) {
-		if (sink_takes(kind, priority))
+		if (sink_accepts(kind, priority))
 			sink_write(kind, priority, &now, text);
 	}
 }

@@ -16,8 +16,8 @@
  * read "Mon DD HH:MM:SS qdiskd TEXT". There is one log per process. log_line() may be called from
  * any thread, but libqb drops a message that arrives while another thread is logging.
  */
-#ifndef QD_LOG_H
-#define QD_LOG_H
+#ifndef QD_SYSTEM_LOG_H
+#define QD_SYSTEM_LOG_H
 
 #include <stdbool.h>
 
@@ -28,7 +28,7 @@
 /** Default socket for the journal's native protocol. */
 #define LOG_JOURNAL_PATH  "/run/systemd/journal/socket"
 /** Default prefix of the blackbox's backing files. Only root can create files in that directory. */
-#define LOG_RECORDER_PATH "/run/qdiskd/recorder"
+#define LOG_BLACKBOX_PATH "/run/qdiskd/recorder"
 
 /** Settings that are fixed for the lifetime of the log. */
 struct log_options {
@@ -36,7 +36,7 @@ struct log_options {
 	bool debug; /* option -d: enable debug messages regardless of the configuration */
 	const char *syslog_path;   /* NULL: LOG_SYSLOG_PATH */
 	const char *journal_path;  /* NULL: LOG_JOURNAL_PATH */
-	const char *recorder_path; /* NULL: LOG_RECORDER_PATH */
+	const char *blackbox_path; /* NULL: LOG_BLACKBOX_PATH */
 };
 
 /**

@@ -29,7 +29,7 @@ static const char *dir_of(const char *path, char dir[QD_PATH_LEN])
 }
 
 /* Return true if other users may write to the file's directory and could plant a symbolic link. */
-static bool dir_is_open(const char *path)
+static bool dir_writable_by_others(const char *path)
 {
 	char dir[QD_PATH_LEN];
 	struct stat st;
@@ -47,7 +47,7 @@ static int file_open(const char *path)
 
 	if (mkdir(dir_of(path, dir), 0755) < 0 && errno != EEXIST)
 		return -errno;
-	fd = open(path, flags | (dir_is_open(path) ? O_NOFOLLOW : 0), 0640);
+	fd = open(path, flags | (dir_writable_by_others(path) ? O_NOFOLLOW : 0), 0640);
 	return fd < 0 ? -errno : fd;
 }
 
@@ -69,7 +69,7 @@ void log_writer_run(int input, const char *path)
 		fd = open("/dev/null", O_WRONLY | O_CLOEXEC);
 	}
 	/* Disable reopening if another user could replace the file with a symbolic link. */
-	(void)snprintf(file, sizeof(file), "%s", dir_is_open(path) ? "/proc/self/fd/1" : path);
+	(void)snprintf(file, sizeof(file), "%s", dir_writable_by_others(path) ? "/proc/self/fd/1" : path);
 	/* Release the daemon's stderr too: it may be a pipe whose reader waits for EOF. */
 	if (dup2(fd, STDOUT_FILENO) < 0 || dup2(fd, STDERR_FILENO) < 0)
 		return;

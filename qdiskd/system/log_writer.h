@@ -2,8 +2,8 @@
  * The child process that writes the log file, so that a hung file system blocks the child and not
  * the daemon. Private to log.c.
  */
-#ifndef QD_LOG_WRITER_H
-#define QD_LOG_WRITER_H
+#ifndef QD_SYSTEM_LOG_WRITER_H
+#define QD_SYSTEM_LOG_WRITER_H
 
 /**
  * Open the log file and exec a shell that appends the lines from `input` to it. Runs in a child of

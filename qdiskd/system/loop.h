@@ -4,8 +4,8 @@
  * libqb's loop is not used because it walks all of its descriptors, with locking, on every wakeup.
  * That takes as much CPU time per cycle as the protocol itself.
  */
-#ifndef QD_LOOP_H
-#define QD_LOOP_H
+#ifndef QD_SYSTEM_LOOP_H
+#define QD_SYSTEM_LOOP_H
 
 #include <stdbool.h>
 

@@ -1,6 +1,6 @@
 /* Read the state of the local network from the kernel. These functions send nothing. */
-#ifndef SYSTEM_NETWORK_H
-#define SYSTEM_NETWORK_H
+#ifndef QD_SYSTEM_NETWORK_H
+#define QD_SYSTEM_NETWORK_H
 
 #include <net/if.h>
 #include <netinet/in.h>

@@ -2,8 +2,8 @@
  * Wrappers for the pidfd system calls. glibc provides them in <sys/pidfd.h> only since 2.36, which
  * is newer than the versions in RHEL 9 and Ubuntu 22.04.
  */
-#ifndef QD_PIDFD_H
-#define QD_PIDFD_H
+#ifndef QD_SYSTEM_PIDFD_H
+#define QD_SYSTEM_PIDFD_H
 
 #include <stddef.h>
 #include <sys/syscall.h>

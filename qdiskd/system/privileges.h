@@ -1,8 +1,8 @@
 /*
  * Dropping of capabilities. qdiskd(8), "PRIVILEGES", lists those that are kept, with the reasons.
  */
-#ifndef QD_PRIVILEGES_H
-#define QD_PRIVILEGES_H
+#ifndef QD_SYSTEM_PRIVILEGES_H
+#define QD_SYSTEM_PRIVILEGES_H
 
 /**
  * Drop the capabilities that the running daemon does not need.

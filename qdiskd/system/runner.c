@@ -25,7 +25,7 @@
 
 /* epoll keys. A slot's pidfd uses the slot number, and its output pipe that number | KEY_OUTPUT. */
 #define KEY_TIMER  UINT64_MAX
-#define KEY_BEGUN  (UINT64_MAX - 1)
+#define KEY_SPAWNED  (UINT64_MAX - 1)
 #define KEY_OUTPUT 0x100u
 
 int runner_open(struct runner *r, const char *heuristics_dir)
@@ -34,7 +34,7 @@ int runner_open(struct runner *r, const char *heuristics_dir)
 	int n, error;
 
 	memset(r, 0, sizeof(*r));
-	r->epoll_fd = r->timer_fd = r->asked_fd = r->begun_fd = -1;
+	r->epoll_fd = r->timer_fd = r->request_fd = r->result_fd = -1;
 	for (uint32_t i = 0; i < RUNNER_SLOTS; i++)
 		r->slot[i].pid_fd = r->slot[i].output_fd = -1;
 	n = snprintf(r->path, sizeof(r->path), "PATH=%s%s%s", SYSTEM_PATH,
@@ -68,7 +68,7 @@ static void slot_kill(struct runner *r, struct runner_slot *s)
 	s->state = RUNNER_DYING;
 	s->done = NULL;
 	s->drain_ms = 0;
-	r->strays_looks = 2; /* now, and once more when the killed processes are gone */
+	r->stray_scans = 2; /* now, and once more when the killed processes are gone */
 }
 
 void runner_close(struct runner *r)
@@ -83,10 +83,10 @@ void runner_close(struct runner *r)
 		fd_close(&s->pid_fd);
 		s->state = RUNNER_IDLE;
 	}
-	fd_close(&r->asked_fd);
-	while (r->begun_fd >= 0 && read(r->begun_fd, &start, sizeof(void *)) == sizeof(void *))
+	fd_close(&r->request_fd);
+	while (r->result_fd >= 0 && read(r->result_fd, &start, sizeof(void *)) == sizeof(void *))
 		runner_start_drop(start);
-	fd_close(&r->begun_fd);
+	fd_close(&r->result_fd);
 	fd_close(&r->timer_fd);
 	fd_close(&r->epoll_fd);
 }
@@ -108,7 +108,7 @@ static void timer_arm(struct runner *r)
 	struct itimerspec when = { 0 };
 	uint64_t at_ms = 0;
 
-	if (r->strays_looks)
+	if (r->stray_scans)
 		earlier(&at_ms, r->strays_ms);
 	for (uint32_t i = 0; i < RUNNER_SLOTS; i++) {
 		if (r->slot[i].state != RUNNER_RUNNING)
@@ -159,11 +159,11 @@ static int slot_watch(struct runner *r, uint32_t i)
  */
 static int slot_start(struct runner *r, uint32_t i, const struct runner_command *c)
 {
-	struct epoll_event begun = { .events = EPOLLIN, .data.u64 = KEY_BEGUN };
+	struct epoll_event spawned = { .events = EPOLLIN, .data.u64 = KEY_SPAWNED };
 	struct runner_start *start = NULL;
-	int rc = r->asked_fd >= 0 ? 0 : runner_thread_open(&r->asked_fd, &r->begun_fd);
+	int rc = r->request_fd >= 0 ? 0 : runner_thread_open(&r->request_fd, &r->result_fd);
 
-	if (rc == 0 && epoll_ctl(r->epoll_fd, EPOLL_CTL_ADD, r->begun_fd, &begun) < 0 &&
+	if (rc == 0 && epoll_ctl(r->epoll_fd, EPOLL_CTL_ADD, r->result_fd, &spawned) < 0 &&
 	    errno != EEXIST)
 		rc = -errno;
 	if (rc == 0)
@@ -171,7 +171,7 @@ static int slot_start(struct runner *r, uint32_t i, const struct runner_command 
 	if (rc != 0)
 		return rc;
 	start->slot = i;
-	if (write(r->asked_fd, &start, sizeof(void *)) == sizeof(void *))
+	if (write(r->request_fd, &start, sizeof(void *)) == sizeof(void *))
 		return 0; /* the pipe cannot fill up: it holds at most one request per slot */
 	runner_start_free(start);
 	return -EIO;
@@ -250,7 +250,7 @@ static void tail_append(struct runner_slot *s, const char *bytes, size_t size)
 }
 
 /* Read at most DRAIN_BYTES from the pipe. Returns false at EOF or on an error. */
-static bool output_take(struct runner_slot *s)
+static bool output_read(struct runner_slot *s)
 {
 	char bytes[4096];
 
@@ -297,7 +297,7 @@ static void slot_end(struct runner *r, uint32_t i, enum runner_end end, int code
 	fd_close(&s->pid_fd);
 	s->state = RUNNER_IDLE;
 	s->drain_ms = 0;
-	r->strays_looks = 2;
+	r->stray_scans = 2;
 	r->strays_ms = now_ms;
 	slot_report(r, i, end, code, now_ms);
 }
@@ -316,16 +316,16 @@ static void slot_reap(struct runner *r, uint32_t i, uint64_t now_ms)
 		(void)waitid(P_PIDFD, (id_t)s->pid_fd, &info, WEXITED | WNOHANG);
 		end = info.si_code == CLD_EXITED ? RUNNER_EXITED : RUNNER_SIGNALED;
 	}
-	(void)output_take(s);
+	(void)output_read(s);
 	slot_end(r, i, end, info.si_status, now_ms);
 }
 
 /* Collect the results of the spawn thread. */
-static void slots_begun(struct runner *r, uint64_t now_ms)
+static void slots_spawned(struct runner *r, uint64_t now_ms)
 {
 	struct runner_start *start;
 
-	while (read(r->begun_fd, &start, sizeof(void *)) == sizeof(void *)) {
+	while (read(r->result_fd, &start, sizeof(void *)) == sizeof(void *)) {
 		struct runner_slot *s = &r->slot[start->slot];
 		int rc = start->pid;
 
@@ -353,7 +353,7 @@ static void slot_time_out(struct runner *r, uint32_t i, uint64_t now_ms)
 	struct runner_slot *s = &r->slot[i];
 	runner_done_fn done = s->done;
 
-	(void)output_take(s);
+	(void)output_read(s);
 	slot_kill(r, s);
 	r->strays_ms = now_ms;
 	s->done = done;
@@ -369,7 +369,7 @@ void runner_expire(struct runner *r, uint32_t slot, uint64_t now_ms)
 /* Read the output once. EPOLLONESHOT then suppresses further events until drain_ms. */
 static void slot_drain(struct runner_slot *s, uint64_t now_ms)
 {
-	if (s->state == RUNNER_RUNNING && output_take(s))
+	if (s->state == RUNNER_RUNNING && output_read(s))
 		s->drain_ms = now_ms + DRAIN_PAUSE_MS;
 	else
 		fd_close(&s->output_fd);
@@ -397,8 +397,8 @@ static void event_handle(struct runner *r, uint64_t key, uint64_t now_ms)
 	uint32_t i = (uint32_t)(key & (KEY_OUTPUT - 1));
 	uint64_t expirations;
 
-	if (key == KEY_BEGUN) {
-		slots_begun(r, now_ms);
+	if (key == KEY_SPAWNED) {
+		slots_spawned(r, now_ms);
 	} else if (key == KEY_TIMER) {
 		if (read(r->timer_fd, &expirations, sizeof(expirations)) > 0)
 			r->armed_ms = 0;
@@ -418,11 +418,11 @@ void runner_dispatch(struct runner *r, uint64_t now_ms)
 	for (int i = 0; i < n; i++)
 		event_handle(r, events[i].data.u64, now_ms);
 	slots_due(r, now_ms);
-	if (r->strays_looks && now_ms >= r->strays_ms) {
+	if (r->stray_scans && now_ms >= r->strays_ms) {
 		if (runner_reap_strays(r) > 0)
-			r->strays_looks = 2;
+			r->stray_scans = 2;
 		else
-			r->strays_looks--;
+			r->stray_scans--;
 		r->strays_ms = now_ms + STRAYS_PAUSE_MS;
 	}
 	timer_arm(r);

@@ -19,8 +19,8 @@
  *   - Do not set SIGCHLD to SIG_IGN, or exit statuses are lost.
  *   - Keep descriptors 0, 1 and 2 open, if only on /dev/null.
  */
-#ifndef QD_RUNNER_H
-#define QD_RUNNER_H
+#ifndef QD_SYSTEM_RUNNER_H
+#define QD_SYSTEM_RUNNER_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -112,10 +112,10 @@ struct runner_slot {
 /** State of the runner. */
 struct runner {
 	int epoll_fd, timer_fd;
-	int asked_fd, begun_fd; /* pipes to and from the spawn thread; -1 until it starts */
+	int request_fd, result_fd; /* pipes to and from the spawn thread; -1 until it starts */
 	uint64_t armed_ms; /* time at which the timer fires; 0 if it is disarmed */
 	uint64_t strays_ms; /* time of the next scan for strays */
-	unsigned strays_looks; /* remaining scans for strays */
+	unsigned stray_scans; /* remaining scans for strays */
 	char path[768];		/* "PATH=..." */
 	struct runner_slot slot[RUNNER_SLOTS];
 };

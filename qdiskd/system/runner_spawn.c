@@ -230,7 +230,7 @@ void runner_start_drop(struct runner_start *s)
 	runner_start_free(s);
 }
 
-static void begin(struct runner_start *s)
+static void request_spawn(struct runner_start *s)
 {
 	s->pid = spawn(s->argv, s->env, s->fds);
 	fd_close(&s->fds.input);
@@ -248,47 +248,47 @@ static void begin(struct runner_start *s)
 /* The thread closes its own pipe ends, because it may still be blocked when the runner closes. */
 static void *thread_main(void *arg)
 {
-	const int asked = ((int *)arg)[0], begun = ((int *)arg)[1];
+	const int requests = ((int *)arg)[0], results = ((int *)arg)[1];
 	struct runner_start *s;
 
 	free(arg);
-	while (read(asked, &s, sizeof(void *)) == sizeof(void *)) {
-		begin(s);
-		if (write(begun, &s, sizeof(void *)) != sizeof(void *))
+	while (read(requests, &s, sizeof(void *)) == sizeof(void *)) {
+		request_spawn(s);
+		if (write(results, &s, sizeof(void *)) != sizeof(void *))
 			runner_start_drop(s); /* the runner is closed */
 	}
-	(void)close(asked);
-	(void)close(begun);
+	(void)close(requests);
+	(void)close(results);
 	return NULL;
 }
 
-int runner_thread_open(int *ret_asked_fd, int *ret_begun_fd)
+int runner_thread_open(int *ret_request_fd, int *ret_result_fd)
 {
-	int asked[2] = { -1, -1 }, begun[2] = { -1, -1 }, *ends = malloc(2 * sizeof(*ends));
+	int requests[2] = { -1, -1 }, results[2] = { -1, -1 }, *ends = malloc(2 * sizeof(*ends));
 	pthread_t thread = 0;
 	int rc;
 
 	if (!ends)
 		return -ENOMEM;
-	rc = pipe2(asked, O_CLOEXEC) == 0 && pipe2(begun, O_CLOEXEC) == 0 &&
-			     fcntl(begun[0], F_SETFL, O_NONBLOCK) == 0
+	rc = pipe2(requests, O_CLOEXEC) == 0 && pipe2(results, O_CLOEXEC) == 0 &&
+			     fcntl(results[0], F_SETFL, O_NONBLOCK) == 0
 		     ? 0
 		     : -errno;
 	if (rc == 0) {
-		ends[0] = asked[0];
-		ends[1] = begun[1];
-		rc = thread_begin(STACK_BYTES, thread_main, ends, &thread);
+		ends[0] = requests[0];
+		ends[1] = results[1];
+		rc = thread_start(STACK_BYTES, thread_main, ends, &thread);
 	}
 	if (rc != 0) {
 		for (int i = 0; i < 2; i++) {
-			fd_close(&asked[i]);
-			fd_close(&begun[i]);
+			fd_close(&requests[i]);
+			fd_close(&results[i]);
 		}
 		free(ends);
 		return rc;
 	}
 	(void)pthread_detach(thread);
-	*ret_asked_fd = asked[1];
-	*ret_begun_fd = begun[0];
+	*ret_request_fd = requests[1];
+	*ret_result_fd = results[0];
 	return 0;
 }

@@ -4,8 +4,8 @@
  * posix_spawn() returns only when the new process has executed its program, which may have to be
  * loaded from a hung disk. A separate thread therefore calls it, so that the daemon never blocks.
  */
-#ifndef QD_RUNNER_SPAWN_H
-#define QD_RUNNER_SPAWN_H
+#ifndef QD_SYSTEM_RUNNER_SPAWN_H
+#define QD_SYSTEM_RUNNER_SPAWN_H
 
 #include <sys/types.h>
 
@@ -56,6 +56,6 @@ void runner_start_drop(struct runner_start *s);
  *                             failed
  * @return 0 or a negative errno
  */
-int runner_thread_open(int *ret_asked_fd, int *ret_begun_fd);
+int runner_thread_open(int *ret_request_fd, int *ret_result_fd);
 
 #endif

@@ -28,7 +28,7 @@ static int attr_inherit_realtime(pthread_attr_t *attr)
 	return rc;
 }
 
-int thread_begin(size_t stack_bytes, void *(*begin)(void *arg), void *arg, pthread_t *ret_thread)
+int thread_start(size_t stack_bytes, void *(*start_routine)(void *arg), void *arg, pthread_t *ret_thread)
 {
 	sigset_t all, before;
 	pthread_attr_t attr;
@@ -42,7 +42,7 @@ int thread_begin(size_t stack_bytes, void *(*begin)(void *arg), void *arg, pthre
 	(void)sigfillset(&all);
 	(void)pthread_sigmask(SIG_SETMASK, &all, &before); /* cannot fail: valid arguments */
 	if (!rc)
-		rc = pthread_create(ret_thread, &attr, begin, arg);
+		rc = pthread_create(ret_thread, &attr, start_routine, arg);
 	(void)pthread_sigmask(SIG_SETMASK, &before, NULL);
 	(void)pthread_attr_destroy(&attr);
 	return -rc;

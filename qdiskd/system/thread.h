@@ -1,6 +1,6 @@
 /* Thread creation for the daemon and for libcman. */
-#ifndef QD_THREAD_H
-#define QD_THREAD_H
+#ifndef QD_SYSTEM_THREAD_H
+#define QD_SYSTEM_THREAD_H
 
 #include <pthread.h>
 #include <stddef.h>
@@ -11,6 +11,6 @@
  *
  * @return 0 or a negative errno
  */
-int thread_begin(size_t stack_bytes, void *(*begin)(void *arg), void *arg, pthread_t *ret_thread);
+int thread_start(size_t stack_bytes, void *(*start_routine)(void *arg), void *arg, pthread_t *ret_thread);
 
 #endif

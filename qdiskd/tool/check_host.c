@@ -38,8 +38,8 @@ static void read_scheduler(dev_t rdev, char *ret_name, size_t size)
 /* ---- Storage paths ---- */
 
 struct paths {
-	struct check_lun *lun;
-	lines_fn take;
+	struct check_disk_info *disk;
+	command_output_fn on_line;
 	void *arg;
 };
 
@@ -47,44 +47,44 @@ struct paths {
  * Handle one line from qdisk-paths. "queue SECONDS" reports how long multipath queues I/O
  * while no path is available; 0 means forever. Any other line is a finding.
  */
-static void take_path_line(void *arg, const char *line)
+static void on_path_line(void *arg, const char *line)
 {
 	const struct paths *p = arg;
 	unsigned long s;
 
 	if (strncmp(line, "queue ", 6) != 0) {
-		if (p->take)
-			p->take(p->arg, line);
+		if (p->on_line)
+			p->on_line(p->arg, line);
 		return;
 	}
 	s = strtoul(line + 6, NULL, 10);
-	p->lun->queue = s ? CHECK_QUEUE_FOR : CHECK_QUEUE_FOR_EVER;
-	p->lun->queue_ms = s > UINT32_MAX / 1000 ? UINT32_MAX : (uint32_t)s * 1000;
+	p->disk->queue = s ? CHECK_QUEUE_LIMITED : CHECK_QUEUE_FOREVER;
+	p->disk->queue_ms = s > UINT32_MAX / 1000 ? UINT32_MAX : (uint32_t)s * 1000;
 }
 
-void tool_check_paths(struct check_lun *lun, lines_fn take, void *arg)
+void tool_check_paths(struct check_disk_info *disk, command_output_fn on_line, void *arg)
 {
-	struct paths p = { .lun = lun, .take = take, .arg = arg };
+	struct paths p = { .disk = disk, .on_line = on_line, .arg = arg };
 	char program[QD_PATH_LEN];
-	const char *const argv[] = { program, lun->path, NULL };
+	const char *const argv[] = { program, disk->path, NULL };
 
 	if (config_program("qdisk-paths", program))
-		(void)lines_of(program, argv, take_path_line, &p);
+		(void)command_output_read(program, argv, on_path_line, &p);
 }
 
 /* ---- The quorum disk ---- */
 
-void tool_check_device(dev_t rdev, struct check_lun *ret_lun)
+void tool_check_device(dev_t rdev, struct check_disk_info *ret_disk)
 {
-	ret_lun->kind = device_kind(rdev);
-	read_scheduler(rdev, ret_lun->scheduler, sizeof(ret_lun->scheduler));
+	ret_disk->kind = device_kind(rdev);
+	read_scheduler(rdev, ret_disk->scheduler, sizeof(ret_disk->scheduler));
 }
 
 /*
  * Return true if the block device is listed in a fence agent's parameter devices=A,B, so that
  * fabric fencing cuts a node off from it. The parameters are in the configuration's string pool.
  */
-static bool is_locked(const struct qd_config *config, dev_t rdev)
+static bool is_fabric_fenced_device(const struct qd_config *config, dev_t rdev)
 {
 	char path[QD_PATH_LEN];
 	struct stat st;
@@ -106,56 +106,56 @@ static bool is_locked(const struct qd_config *config, dev_t rdev)
 	return false;
 }
 
-void tool_check_lun(const struct qd_config *config, struct check_lun *ret_lun)
+void tool_check_disk(const struct qd_config *config, struct check_disk_info *ret_disk)
 {
-	const struct known_name name = { .label = config->label,
+	const struct disk_identity_name name = { .label = config->label,
 					 .uuid = config->uuid,
 					 .device = config->device,
 					 .cluster = config->cluster };
 	static struct discover_list list; /* large */
-	const struct discover_probe *probe = &list.lun[0].probe;
-	struct known_disk known;
+	const struct discover_probe *probe = &list.disk[0].probe;
+	struct disk_identity identity;
 	int rc;
 
-	(void)known_read(KNOWN_FILE, &known); /* qdiskd reports a damaged file at startup */
-	rc = known_find(&known, &name, &list);
+	(void)disk_identity_read(DISK_IDENTITY_FILE, &identity); /* qdiskd reports a damaged file at startup */
+	rc = disk_identity_find(&identity, &name, &list);
 	if (rc != 0) {
-		known_explain(rc, &known, &name, &list, ret_lun->error, sizeof(ret_lun->error));
+		disk_identity_explain(rc, &identity, &name, &list, ret_disk->error, sizeof(ret_disk->error));
 		return;
 	}
-	(void)snprintf(ret_lun->path, sizeof(ret_lun->path), "%s", list.lun[0].path);
-	if (probe->error || probe->why != QD_FINE) {
+	(void)snprintf(ret_disk->path, sizeof(ret_disk->path), "%s", list.disk[0].path);
+	if (probe->error || probe->corruption != QD_CORRUPT_NONE) {
 		(void)snprintf(
-			ret_lun->error, sizeof(ret_lun->error), "%.150s: %.80s", ret_lun->path,
-			probe->error ? strerror(-probe->error) : qd_corrupt_text(probe->why));
+			ret_disk->error, sizeof(ret_disk->error), "%.150s: %.80s", ret_disk->path,
+			probe->error ? strerror(-probe->error) : qd_corrupt_text(probe->corruption));
 		return;
 	}
-	ret_lun->known = true;
-	ret_lun->label = probe->label;
+	ret_disk->known = true;
+	ret_disk->label = probe->label;
 	if (probe->content.found)
-		(void)snprintf(ret_lun->content, sizeof(ret_lun->content), "%.*s",
-			       (int)sizeof(ret_lun->content) - 1, probe->content.text);
-	tool_check_device(probe->rdev, ret_lun);
-	ret_lun->locked = is_locked(config, probe->rdev);
+		(void)snprintf(ret_disk->content, sizeof(ret_disk->content), "%.*s",
+			       (int)sizeof(ret_disk->content) - 1, probe->content.text);
+	tool_check_device(probe->rdev, ret_disk);
+	ret_disk->is_fence_target = is_fabric_fenced_device(config, probe->rdev);
 }
 
 /* ---- Pacemaker ---- */
 
-static void cib_devices_check(const struct qd_config *cib, struct check_facts *facts)
+static void cib_devices_check(const struct qd_config *cib, struct check_inputs *inputs)
 {
 	for (uint32_t i = 0; i < cib->cib.device_count; i++) {
 		const struct qd_cib_device *d = &cib->cib.device[i];
 
 		if (strcmp(qd_config_text(cib, d->type), "fence_qdisk") != 0 || d->poison_pill)
 			continue;
-		facts->fence_qdisk = true;
-		facts->fence_agent |= d->wrapped_agent != 0;
+		inputs->fence_qdisk = true;
+		inputs->fence_agent |= d->wrapped_agent != 0;
 	}
 }
 
 /* A fence delay decides a race between two quorate nodes. With a quorum disk only one of them is
  * quorate, so the delay only postpones the recovery. */
-static void cib_delays_check(const struct qd_config *cib, lines_fn take, void *arg)
+static void cib_delays_check(const struct qd_config *cib, command_output_fn on_line, void *arg)
 {
 	static const char remedy[] =
 		"remove the delay, or let this command remove and save it: qdisk-tool add";
@@ -169,7 +169,7 @@ static void cib_delays_check(const struct qd_config *cib, lines_fn take, void *a
 			       "pcmk_delay_max or delay set, so Pacemaker may wait for a node that "
 			       "is already off; remedy: %s",
 			       qd_config_text(cib, cib->cib.device[i].id), remedy);
-		take(arg, line);
+		on_line(arg, line);
 	}
 	if (cib->cib.delayed_by_priority) {
 		(void)snprintf(
@@ -177,11 +177,11 @@ static void cib_delays_check(const struct qd_config *cib, lines_fn take, void *a
 			"warning fence-delay: priority-fencing-delay is set, so Pacemaker may "
 			"wait for a node that is already off; remedy: %s",
 			remedy);
-		take(arg, line);
+		on_line(arg, line);
 	}
 }
 
-void tool_check_pacemaker(struct check_facts *facts, lines_fn take, void *arg)
+void tool_check_pacemaker(struct check_inputs *inputs, command_output_fn on_line, void *arg)
 {
 	static struct qd_config config; /* large */
 	const struct qd_cib *cib = &config.cib;
@@ -189,22 +189,22 @@ void tool_check_pacemaker(struct check_facts *facts, lines_fn take, void *arg)
 
 	if (access(CONFIG_CIB, F_OK) != 0)
 		return;
-	facts->pacemaker = true;
+	inputs->pacemaker = true;
 	if (config_load(CONFIG_CIB, &config, error, sizeof(error)) != 0) {
 		(void)snprintf(
 			line, sizeof(line),
 			"warning cib: Pacemaker's fencing was not checked, and qdiskd leaves "
 			"its devices to Pacemaker: %.400s; remedy: crm_verify --live-check",
 			error);
-		take(arg, line);
+		on_line(arg, line);
 		return;
 	}
-	cib_devices_check(&config, facts);
-	cib_delays_check(&config, take, arg);
-	facts->stonith_off = cib->fencing_disabled;
-	facts->quorum_ignored = cib->quorum_ignored;
-	facts->fence_late = !facts->fence_qdisk && !cib->fencing_disabled && cib->device_count;
-	facts->fence_none = !cib->fencing_disabled && !cib->device_count && !cib->have_watchdog;
+	cib_devices_check(&config, inputs);
+	cib_delays_check(&config, on_line, arg);
+	inputs->stonith_off = cib->fencing_disabled;
+	inputs->quorum_ignored = cib->quorum_ignored;
+	inputs->fence_late = !inputs->fence_qdisk && !cib->fencing_disabled && cib->device_count;
+	inputs->fence_none = !cib->fencing_disabled && !cib->device_count && !cib->have_watchdog;
 }
 
 /* ---- systemd ---- */
@@ -214,7 +214,7 @@ void tool_check_pacemaker(struct check_facts *facts, lines_fn take, void *arg)
  * qdiskd.service. systemd stops units in reverse order, so only the services in that list are sure
  * to outlast qdiskd. systemctl prints one paragraph per unit, and qdiskd.service comes first.
  */
-#define EARLY_UNITS                                                                              \
+#define UNIT_ORDER_CHECK                                                                              \
 	"systemctl show --property=Id,LoadState,ActiveState,After qdiskd.service iscsi.service " \
 	"iscsid.service open-iscsi.service iscsi-shutdown.service multipathd.service "           \
 	"blk-availability.service fcoe.service rbdmap.service nvmf-autoconnect.service | "       \
@@ -228,14 +228,14 @@ void tool_check_pacemaker(struct check_facts *facts, lines_fn take, void *arg)
 	"[Unit]: systemctl edit "                                                                \
 	"qdiskd\" }'"
 
-void tool_check_units(lines_fn take, void *arg)
+void tool_check_units(command_output_fn on_line, void *arg)
 {
-	const char *const argv[] = { "timeout", "5", "sh", "-c", EARLY_UNITS, NULL };
+	const char *const argv[] = { "timeout", "5", "sh", "-c", UNIT_ORDER_CHECK, NULL };
 
 	if (access("/run/systemd/system", F_OK) != 0)
 		return;
-	(void)lines_of(argv[0], argv, take, arg);
+	(void)command_output_read(argv[0], argv, on_line, arg);
 	if (access("/usr/sbin/pcs", F_OK) == 0 && access("/usr/sbin/corosync-qdevice-tool", F_OK) != 0)
-		take(arg, "warning pcs-package: pcs is installed, and cannot stop or start a node with a quorum disk; "
+		on_line(arg, "warning pcs-package: pcs is installed, and cannot stop or start a node with a quorum disk; "
 			  "remedy: install the package qdisk-pcs");
 }

@@ -14,9 +14,9 @@
 #define DEPTH_MAX    4u /* a partition on a volume on a multipath device on its paths */
 #define SYS_PATH_LEN 512
 
-struct look {
+struct path_scan {
 	const char *sys;
-	struct verdict_paths *paths;
+	struct disk_report_paths *paths;
 };
 
 /*
@@ -36,10 +36,10 @@ static void keep_longest(uint32_t *longest, uint32_t value)
  * Account for one path. `real` is the disk's canonical sysfs directory, which is below that of its
  * iSCSI session or Fibre Channel remote port, as in ".../session3/...".
  */
-static void path_add(const struct look *l, const char *real)
+static void path_add(const struct path_scan *l, const char *real)
 {
 	const char *session = strstr(real, "/session"), *port = strstr(real, "/rport-");
-	struct verdict_paths *p = l->paths;
+	struct disk_report_paths *p = l->paths;
 	char text[32];
 
 	p->count++;
@@ -68,7 +68,7 @@ static void path_add(const struct look *l, const char *real)
 }
 
 /* Descend through stacked block devices. Each device at the bottom counts as one path. */
-static void device_look(const struct look *l, const char *directory, unsigned depth)
+static void device_scan(const struct path_scan *l, const char *directory, unsigned depth)
 {
 	char below[SYS_PATH_LEN + 16], uuid[16] = "";
 	char *real = realpath(directory, NULL);
@@ -82,20 +82,20 @@ static void device_look(const struct look *l, const char *directory, unsigned de
 	if (depth < DEPTH_MAX)
 		(void)glob(below, 0, NULL, &slaves); /* an error leaves the list empty */
 	for (size_t i = 0; i < slaves.gl_pathc; i++)
-		device_look(l, slaves.gl_pathv[i], depth + 1);
+		device_scan(l, slaves.gl_pathv[i], depth + 1);
 	if (slaves.gl_pathc == 0)
 		path_add(l, real);
 	globfree(&slaves);
 	free(real);
 }
 
-void tool_path_times(const char *sys, dev_t rdev, struct verdict_paths *ret_paths)
+void tool_path_timeouts(const char *sys, dev_t rdev, struct disk_report_paths *ret_paths)
 {
-	const struct look l = { .sys = sys, .paths = ret_paths };
+	const struct path_scan l = { .sys = sys, .paths = ret_paths };
 	char directory[SYS_PATH_LEN];
 
-	*ret_paths = (struct verdict_paths){ 0 };
+	*ret_paths = (struct disk_report_paths){ 0 };
 	(void)snprintf(directory, sizeof(directory), "%.400s/dev/block/%u:%u", sys, major(rdev),
 		       minor(rdev));
-	device_look(&l, directory, 0);
+	device_scan(&l, directory, 0);
 }

@@ -23,12 +23,12 @@
 #define STATUS_MS   3000u
 
 /* The inputs and results of a check. Too large for the stack. */
-struct gathered {
+struct check_context {
 	struct qd_config config;
-	struct qd_facts corosync;
+	struct qd_cs_config corosync;
 	struct qd_params params;
-	struct qd_findings laws;
-	struct check_facts facts;
+	struct qd_findings findings;
+	struct check_inputs inputs;
 	struct check_agents agents;
 	struct hosts_loopback loopback;
 	struct check_report report;
@@ -47,34 +47,34 @@ static const char *choose_file(const char *file)
 	return file;
 }
 
-bool tool_params_in_force(struct qd_params *ret_params)
+bool tool_effective_params(struct qd_params *ret_params)
 {
-	static struct gathered all, *const g = &all;
+	static struct check_context all, *const g = &all;
 	const char *file = choose_file(NULL);
 	char text[CONFIG_ERROR_LEN];
 
-	if ((cs_facts_read(COROSYNC_MS, &g->corosync, text, sizeof(text)) == 0 || file) &&
+	if ((cs_config_read(COROSYNC_MS, &g->corosync, text, sizeof(text)) == 0 || file) &&
 	    config_load(file ? file : CONFIG_COROSYNC, &g->config, text, sizeof(text)) == 0) {
-		(void)qd_config_check(&g->config, &g->corosync, &g->params, &g->laws);
+		(void)qd_params_resolve(&g->config, &g->corosync, &g->params, &g->findings);
 	} else {
 		g->params.node_id = g->corosync.node_id;
 		g->params.token_ms = g->corosync.token_ms;
 	}
 	*ret_params = g->params;
-	return g->params.t.interval_ms && g->params.t.tko >= QD_TKO_MIN;
+	return g->params.timings.interval_ms && g->params.timings.tko >= QD_TKO_MIN;
 }
 
 /*
  * Load the configuration, and corosync's runtime configuration if corosync is running. A running
  * corosync is required if `file` is NULL. Return TOOL_OK, or TOOL_CONFIG after printing an error.
  */
-static int read_config(struct gathered *g, const char *file)
+static int read_config(struct check_context *g, const char *file)
 {
 	char error[CONFIG_ERROR_LEN] = "", cs_error[CS_ERROR_LEN] = "";
-	int rc = cs_facts_read(COROSYNC_MS, &g->corosync, cs_error, sizeof(cs_error));
+	int rc = cs_config_read(COROSYNC_MS, &g->corosync, cs_error, sizeof(cs_error));
 
 	if (rc != 0 && !file)
-		return tool_complain(TOOL_CONFIG, "%s", cs_error);
+		return tool_error(TOOL_CONFIG, "%s", cs_error);
 	if (rc != 0) {
 		(void)fprintf(stderr, "qdisk-tool: %s; judging the file alone\n", cs_error);
 		memset(&g->corosync, 0, sizeof(g->corosync));
@@ -84,10 +84,10 @@ static int read_config(struct gathered *g, const char *file)
 	rc = config_load(file ? file : CONFIG_COROSYNC, &g->config, error, sizeof(error));
 	if (rc == 0)
 		rc = config_names_device(&g->config, error, sizeof(error));
-	return rc == 0 ? TOOL_OK : tool_complain(TOOL_CONFIG, "%s", error);
+	return rc == 0 ? TOOL_OK : tool_error(TOOL_CONFIG, "%s", error);
 }
 
-static void take_agent_line(void *arg, const char *line)
+static void collect_finding_line(void *arg, const char *line)
 {
 	struct check_agents *agents = arg;
 
@@ -99,9 +99,9 @@ static void take_agent_line(void *arg, const char *line)
  * Check that the fence agents accept the parameters that are configured in `file`, which is either
  * cluster.conf or Pacemaker's CIB.
  */
-static void ask_agents(const char *file, struct check_agents *agents)
+static void check_fence_agents(const char *file, struct check_agents *agents)
 {
-	int rc = config_agents(file, NULL, take_agent_line, agents);
+	int rc = config_agents(file, NULL, collect_finding_line, agents);
 
 	if (rc < 0)
 		(void)fprintf(stderr,
@@ -114,7 +114,7 @@ static void ask_agents(const char *file, struct check_agents *agents)
  * If qdiskd is running, add the problems that `qdisk-tool status` would display to the report,
  * together with the response time of each node's fence devices.
  */
-static void judge_running(struct check_report *report)
+static void add_daemon_problems(struct check_report *report)
 {
 	static char reply[STATUS_REPLY_MAX + 1];
 	json_object *r = tool_ask(STATUS_SOCKET, "status", STATUS_MS, reply, sizeof(reply)) > 0
@@ -124,12 +124,12 @@ static void judge_running(struct check_report *report)
 
 	for (size_t i = 0; i < reply_count(all); i++) {
 		json_object *p = json_object_array_get_idx(all, i);
-		bool error = strcmp(reply_word(p, "level"), "critical") == 0;
+		bool error = strcmp(reply_string(p, "level"), "critical") == 0;
 
-		if (strcmp(reply_word(p, "name"), "path-lost") == 0)
+		if (strcmp(reply_string(p, "name"), "path-lost") == 0)
 			continue; /* tool_check_paths() has just checked this */
-		check_find(report, error ? QD_SEV_ERROR : QD_SEV_WARNING, reply_word(p, "name"),
-			   reply_word(p, "remedy"), "%s", reply_word(p, "text"));
+		check_add_finding(report, error ? QD_SEV_ERROR : QD_SEV_WARNING, reply_string(p, "name"),
+			   reply_string(p, "remedy"), "%s", reply_string(p, "text"));
 	}
 	all = reply_get(r, "nodes");
 	for (size_t i = 0; i < reply_count(all); i++) {
@@ -137,41 +137,41 @@ static void judge_running(struct check_report *report)
 		long long ms = reply_number(n, "fence_devices_ms");
 
 		if (ms > 0)
-			check_find(report, QD_SEV_INFO, "fence-time", "",
+			check_add_finding(report, QD_SEV_INFO, "fence-time", "",
 				   "%s: its fence devices answer in %lld ms, fencing takes longer",
-				   reply_word(n, "name"), ms);
+				   reply_string(n, "name"), ms);
 	}
 	(void)json_object_put(r);
 }
 
-int tool_check(const struct options *o)
+int cmd_check(const struct options *o)
 {
-	static struct gathered all, *const g = &all;
+	static struct check_context all, *const g = &all;
 	int rc = read_config(g, choose_file(o->where));
 
 	if (rc != TOOL_OK)
 		return rc;
-	g->facts = (struct check_facts){ .config = &g->config,
+	g->inputs = (struct check_inputs){ .config = &g->config,
 					 .corosync = &g->corosync,
 					 .params = &g->params,
-					 .laws = &g->laws,
+					 .findings = &g->findings,
 					 .agents = &g->agents };
-	(void)qd_config_check(&g->config, &g->corosync, &g->params, &g->laws);
-	tool_check_lun(&g->config, &g->facts.lun);
-	tool_check_paths(&g->facts.lun, take_agent_line, &g->agents);
-	tool_check_pacemaker(&g->facts, take_agent_line, &g->agents);
+	(void)qd_params_resolve(&g->config, &g->corosync, &g->params, &g->findings);
+	tool_check_disk(&g->config, &g->inputs.disk);
+	tool_check_paths(&g->inputs.disk, collect_finding_line, &g->agents);
+	tool_check_pacemaker(&g->inputs, collect_finding_line, &g->agents);
 	if (!g->config.corosync_conf_only)
-		ask_agents(g->config.file, &g->agents);
-	if (g->facts.fence_agent)
-		ask_agents(CONFIG_CIB, &g->agents);
-	tool_check_habits(&g->config, take_agent_line, &g->agents);
-	tool_check_units(take_agent_line, &g->agents);
-	g->loopback = hosts_loopback_here(&g->config);
-	g->facts.loopback_name = g->loopback.name;
-	g->facts.loopback_address = g->loopback.address;
-	check_judge(&g->facts, &g->report);
+		check_fence_agents(g->config.file, &g->agents);
+	if (g->inputs.fence_agent)
+		check_fence_agents(CONFIG_CIB, &g->agents);
+	tool_check_fence_host(&g->config, collect_finding_line, &g->agents);
+	tool_check_units(collect_finding_line, &g->agents);
+	g->loopback = hosts_loopback_local(&g->config);
+	g->inputs.loopback_name = g->loopback.name;
+	g->inputs.loopback_address = g->loopback.address;
+	check_configuration(&g->inputs, &g->report);
 	if (!o->where)
-		judge_running(&g->report);
-	(o->json ? tool_check_json : tool_check_show)(&g->facts, &g->report, stdout);
+		add_daemon_problems(&g->report);
+	(o->json ? tool_check_json : tool_check_show)(&g->inputs, &g->report, stdout);
 	return g->report.errors ? TOOL_NO : TOOL_OK;
 }

@@ -1,6 +1,6 @@
 /* The command `qdisk-tool check`: inspects this node and reports configuration mistakes. */
-#ifndef QD_TOOL_CHECK_H
-#define QD_TOOL_CHECK_H
+#ifndef QD_TOOL_CMD_CHECK_H
+#define QD_TOOL_CMD_CHECK_H
 
 #include <stdbool.h>
 #include <stdio.h>
@@ -21,7 +21,7 @@
  * @return TOOL_OK; TOOL_NO if at least one finding is an error; TOOL_CONFIG if there is no
  *         configuration to check
  */
-int tool_check(const struct options *o);
+int cmd_check(const struct options *o);
 
 /**
  * Compute the parameters that qdiskd uses on this node, or would use if it were started.
@@ -31,7 +31,7 @@ int tool_check(const struct options *o);
  * @return false if there is no configuration, or if it yields no usable interval and tko. In that
  *         case at most node_id and token_ms are meaningful; they come from corosync.
  */
-bool tool_params_in_force(struct qd_params *ret_params);
+bool tool_effective_params(struct qd_params *ret_params);
 
 /* ---- Inspection of this host ---- */
 
@@ -42,13 +42,13 @@ bool tool_params_in_force(struct qd_params *ret_params);
  *                          are left unchanged. If the disk is not found or has no valid label, its
  *                          member `error` receives the reason.
  */
-void tool_check_lun(const struct qd_config *config, struct check_lun *ret_lun);
+void tool_check_disk(const struct qd_config *config, struct check_disk_info *ret_disk);
 
 /**
  * Determine the kind and the I/O scheduler of a block device. If the scheduler cannot be read from
  * sysfs, that member of `ret_disk` is left unchanged.
  */
-void tool_check_device(dev_t rdev, struct check_lun *ret_lun);
+void tool_check_device(dev_t rdev, struct check_disk_info *ret_disk);
 
 /**
  * Run qdisk-paths to check the storage paths to the quorum disk. Blocks for up to 5 seconds.
@@ -58,7 +58,7 @@ void tool_check_device(dev_t rdev, struct check_lun *ret_lun);
  * @param on_line       called with `arg` for each finding, in the form
  *                      "SEVERITY NAME: TEXT; remedy: REMEDY"; may be NULL
  */
-void tool_check_paths(struct check_lun *lun, lines_fn take, void *arg);
+void tool_check_paths(struct check_disk_info *disk, command_output_fn on_line, void *arg);
 
 /**
  * Inspect the fencing and quorum settings in Pacemaker's CIB. Does nothing if there is no CIB file.
@@ -67,20 +67,20 @@ void tool_check_paths(struct check_lun *lun, lines_fn take, void *arg);
  * @param on_line         as for tool_check_paths(), but not NULL; receives warnings about fence
  *                        delays, or about a CIB that cannot be read
  */
-void tool_check_pacemaker(struct check_facts *facts, lines_fn take, void *arg);
+void tool_check_pacemaker(struct check_inputs *inputs, command_output_fn on_line, void *arg);
 
 /**
  * Return true if any file that matches the glob(7) pattern contains `text`. The pattern may contain
  * braces. Only the first 4 KiB of each file are searched.
  */
-bool tool_check_says(const char *pattern, const char *text);
+bool tool_check_file_contains(const char *pattern, const char *text);
 
 /**
  * Check for settings of this host that interfere with fencing even though the fence agent responds.
  *
  * @param on_line  as for tool_check_paths(), but not NULL
  */
-void tool_check_habits(const struct qd_config *c, lines_fn take, void *arg);
+void tool_check_fence_host(const struct qd_config *c, command_output_fn on_line, void *arg);
 
 /**
  * Check for storage services that systemd may stop before qdiskd at shutdown, which would take the
@@ -89,7 +89,7 @@ void tool_check_habits(const struct qd_config *c, lines_fn take, void *arg);
  *
  * @param on_line  as for tool_check_paths(), but not NULL
  */
-void tool_check_units(lines_fn take, void *arg);
+void tool_check_units(command_output_fn on_line, void *arg);
 
 /**
  * Read the kernel's timeouts that determine how long I/O stalls when a storage path fails.
@@ -100,12 +100,12 @@ void tool_check_units(lines_fn take, void *arg);
  * @param sys             mount point of sysfs, normally "/sys"
  * @param[out] ret_paths  overwritten; timeouts that cannot be read are 0
  */
-void tool_path_times(const char *sys, dev_t rdev, struct verdict_paths *ret_paths);
+void tool_path_timeouts(const char *sys, dev_t rdev, struct disk_report_paths *ret_paths);
 
 /* ---- Output ---- */
 
 /** Print the timeouts, the timing chart and the findings as text. */
-void tool_check_show(const struct check_facts *facts, const struct check_report *report, FILE *out);
+void tool_check_show(const struct check_inputs *inputs, const struct check_report *report, FILE *out);
 
 /** Maximum size of one string in the JSON output, in bytes. Remedies and names are shorter. */
 #define TOOL_TEXT_MAX 800u
@@ -117,6 +117,6 @@ void tool_check_show(const struct check_facts *facts, const struct check_report 
 void tool_findings_json(struct out *o, const struct check_report *report);
 
 /** Print the result of a check as one JSON object. See qdisk-tool(8), "JSON". */
-void tool_check_json(const struct check_facts *facts, const struct check_report *report, FILE *out);
+void tool_check_json(const struct check_inputs *inputs, const struct check_report *report, FILE *out);
 
 #endif

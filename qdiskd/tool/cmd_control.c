@@ -24,19 +24,19 @@
 #define TIMEOUT_MS    3000u
 #define REPLY_MAX     1024
 #define REQUEST_MAX   300 /* the longest request that qdiskd accepts */
-#define LOOK_EVERY_MS 100u
+#define POLL_INTERVAL_MS 100u
 /*
  * A rejected reload is polled for another second. corosync may be about to notify qdiskd of its own
  * new configuration, with which the file is valid.
  */
-#define REFUSALS_MAX (1000 / LOOK_EVERY_MS)
+#define REJECTIONS_MAX (1000 / POLL_INTERVAL_MS)
 
-static bool begins(const char *reply, const char *word)
+static bool begins(const char *reply, const char *prefix)
 {
-	return strncmp(reply, word, strlen(word)) == 0;
+	return strncmp(reply, prefix, strlen(prefix)) == 0;
 }
 
-static int tell(FILE *out, const char *command, const char *text, int code)
+static int print_message(FILE *out, const char *command, const char *text, int code)
 {
 	(void)fprintf(out, "qdisk-tool: %s: ", command);
 	tool_text_show(out, text);
@@ -60,7 +60,7 @@ static int ask(const char *socket, const char *request, char reply[REPLY_MAX])
 {
 	int r = ask_quietly(socket, request, reply);
 
-	return r < 0 ? tell(stderr, socket, tool_ask_error(r), TOOL_COROSYNC) : TOOL_OK;
+	return r < 0 ? print_message(stderr, socket, tool_ask_error(r), TOOL_COROSYNC) : TOOL_OK;
 }
 
 /* ---- reload ---- */
@@ -95,35 +95,35 @@ static bool signal_starting(const char *socket)
 	return sent;
 }
 
-int tool_reload(const struct options *o)
+int cmd_reload(const struct options *o)
 {
 	char reply[REPLY_MAX] = "";
-	unsigned refusals = 0;
+	unsigned rejections = 0;
 	int r = ask_quietly(o->socket, "reload", reply);
 
 	if (r < 0)
 		return signal_starting(o->socket)
-			       ? tell(stdout, "reload",
+			       ? print_message(stdout, "reload",
 				      "qdiskd starts, and reads it then; see its log", TOOL_OK)
-			       : tell(stderr, "reload", tool_ask_error(r), TOOL_COROSYNC);
-	for (unsigned ms = 0; ms < 60000; ms += LOOK_EVERY_MS) {
+			       : print_message(stderr, "reload", tool_ask_error(r), TOOL_COROSYNC);
+	for (unsigned ms = 0; ms < 60000; ms += POLL_INTERVAL_MS) {
 		if (!begins(reply, "runs") &&
-		    (!begins(reply, "refused") || refusals++ == REFUSALS_MAX))
+		    (!begins(reply, "refused") || rejections++ == REJECTIONS_MAX))
 			break;
-		clock_pause(LOOK_EVERY_MS);
+		clock_pause(POLL_INTERVAL_MS);
 		/*
 		 * qdiskd exits or restarts if the change cannot be applied live or removes the
 		 * disk.
 		 */
 		if (ask_quietly(o->socket, "reload-wait", reply) < 0)
-			return tell(stdout, "reload",
+			return print_message(stdout, "reload",
 				    "qdiskd stops, or restarts with it; see its log", TOOL_OK);
 	}
 	if (begins(reply, "done"))
 		return TOOL_OK;
 	if (begins(reply, "waits "))
-		return tell(stdout, "reload", reply, TOOL_OK);
-	return tell(stderr, "reload",
+		return print_message(stdout, "reload", reply, TOOL_OK);
+	return print_message(stderr, "reload",
 		    begins(reply, "{")
 			    ? "the daemon that runs is older; send it SIGHUP, and see its log"
 		    : begins(reply, "runs") ? "the configuration is still being read; see the log"
@@ -133,32 +133,32 @@ int tool_reload(const struct options *o)
 
 /* ---- restart ---- */
 
-int tool_restart(const struct options *o)
+int cmd_reexec(const struct options *o)
 {
 	char reply[REPLY_MAX];
 	int r = 0, code = ask(o->socket, "restart-wait", reply); /* only queries */
 
 	if (code == TOOL_OK && begins(reply, "{"))
-		return tell(stderr, "restart",
+		return print_message(stderr, "restart",
 			    "the daemon that runs is older than 0.2.0; stop and start it, on one "
 			    "node after the other",
 			    TOOL_NO);
 	if (code == TOOL_OK)
-		code = tool_reload(o); /* the new program starts with the active configuration */
+		code = cmd_reload(o); /* the new program starts with the active configuration */
 	if (code == TOOL_OK)
 		code = ask(o->socket, "restart", reply);
 	/* Wait until the new program is running. Requests may briefly fail during the re-exec. */
 	for (unsigned ms = 0; code == TOOL_OK && ms < 120000 && (r < 0 || begins(reply, "runs "));
-	     ms += LOOK_EVERY_MS) {
-		clock_pause(LOOK_EVERY_MS);
+	     ms += POLL_INTERVAL_MS) {
+		clock_pause(POLL_INTERVAL_MS);
 		r = ask_quietly(o->socket, "restart-wait", reply);
 	}
 	if (code != TOOL_OK)
 		return code;
 	if (r < 0)
-		return tell(stderr, "restart", tool_ask_error(r), TOOL_COROSYNC);
+		return print_message(stderr, "restart", tool_ask_error(r), TOOL_COROSYNC);
 	if (!begins(reply, "done "))
-		return tell(stderr, "restart",
+		return print_message(stderr, "restart",
 			    begins(reply, "runs ")
 				    ? "the new program has no master yet; see its log"
 				    : reply,
@@ -169,14 +169,14 @@ int tool_restart(const struct options *o)
 
 /* ---- maintenance ---- */
 
-int tool_maintenance(const struct options *o)
+int cmd_maintenance(const struct options *o)
 {
 	char request[REQUEST_MAX], reply[REPLY_MAX];
 	int64_t seconds = strcmp(o->node, "end") == 0 ? 0 : tool_seconds(o->node);
 	int code;
 
 	if (seconds < 0 || seconds > (int64_t)QD_MAINTENANCE_MAX_S)
-		return tool_complain(TOOL_USAGE,
+		return tool_error(TOOL_USAGE,
 				     "maintenance: %s: expected a time of at most 24h, such as "
 				     "30m, 90s or 2h, or the word end",
 				     o->node);
@@ -186,14 +186,14 @@ int tool_maintenance(const struct options *o)
 	if (code != TOOL_OK)
 		return code;
 	if (!begins(reply, "ok "))
-		return tell(stderr, "maintenance", reply, TOOL_NO);
+		return print_message(stderr, "maintenance", reply, TOOL_NO);
 	tool_text_show(stdout, reply + 3);
 	(void)putchar('\n');
 	for (unsigned ms = 0; ask_quietly(o->socket, "maintenance-wait", reply) >= 0 && begins(reply, "runs ");
-	     ms += LOOK_EVERY_MS) {
+	     ms += POLL_INTERVAL_MS) {
 		if (ms >= 10000)
-			return tool_complain(TOOL_NO, "maintenance: %s has not read it yet; see its status", reply + 5);
-		clock_pause(LOOK_EVERY_MS);
+			return tool_error(TOOL_NO, "maintenance: %s has not read it yet; see its status", reply + 5);
+		clock_pause(POLL_INTERVAL_MS);
 	}
 	return TOOL_OK;
 }
@@ -225,11 +225,11 @@ static int nothing_done(void)
 	return TOOL_NO;
 }
 
-static void note_print(void *arg, enum fence_note kind, const char *text)
+static void log_print(void *arg, enum fence_msg kind, const char *text)
 {
 	(void)arg;
 	(void)kind;
-	(void)tell(stderr, "fence-ack", text, TOOL_NO);
+	(void)print_message(stderr, "fence-ack", text, TOOL_NO);
 }
 
 /* Pacemaker waits for the same confirmation before it recovers the node's resources. */
@@ -243,7 +243,7 @@ static int pacemaker_confirm(const char *node)
 
 	(void)snprintf(path, sizeof(path), "%.480s:/usr/sbin:/sbin",
 		       inherited ? inherited : "/usr/bin");
-	s = fence_session_new(&task, path, note_print, NULL);
+	s = fence_session_new(&task, path, log_print, NULL);
 	if (s)
 		outcome = fence_pacemaker_confirm(s);
 	fence_session_free(s);
@@ -254,7 +254,7 @@ static int pacemaker_confirm(const char *node)
 			"Pacemaker is not running on this node. If it waits for the node after it "
 			"has started, run 'qdisk-tool fence-ack' for that node again.");
 	else if (outcome != FENCE_UNDEFINED)
-		return tell(stderr, "fence-ack",
+		return print_message(stderr, "fence-ack",
 			    "qdiskd has accepted the confirmation, but Pacemaker has not; run the "
 			    "command again, or 'stonith_admin --confirm NODE'",
 			    TOOL_NO);
@@ -271,7 +271,7 @@ static int declare_off(const char *socket, const char *node)
 	if (code != TOOL_OK)
 		return code;
 	if (!begins(reply, "ok "))
-		return tell(stderr, request, reply, TOOL_NO);
+		return print_message(stderr, request, reply, TOOL_NO);
 	(void)printf("node %s counts as fenced\n", node);
 
 	/*
@@ -280,10 +280,10 @@ static int declare_off(const char *socket, const char *node)
 	return pacemaker_confirm(reply[strlen("ok ")] ? reply + strlen("ok ") : node);
 }
 
-int tool_fence_ack(const struct options *o)
+int cmd_fence_ack(const struct options *o)
 {
 	if (strlen(o->node) > 255)
-		return tell(stderr, "fence-ack", "no node has a name that long", TOOL_NO);
+		return print_message(stderr, "fence-ack", "no node has a name that long", TOOL_NO);
 	if (o->yes < 2)
 		(void)printf("Declaring node %s fenced while it runs can destroy all data that it "
 			     "shares with others.\nIt must be switched off, or cut from all "
@@ -295,7 +295,7 @@ int tool_fence_ack(const struct options *o)
 	return declare_off(o->socket, o->node);
 }
 
-int tool_go(const struct options *o)
+int cmd_fence_ack_all(const struct options *o)
 {
 	char reply[REPLY_MAX], line[REPLY_MAX], copy[REPLY_MAX], *rest, *name;
 	int code = ask(o->socket, "fence-missing", reply);
@@ -303,7 +303,7 @@ int tool_go(const struct options *o)
 	if (code != TOOL_OK)
 		return code;
 	if (!begins(reply, "ok"))
-		return tell(stderr, "go", reply, TOOL_NO);
+		return print_message(stderr, "go", reply, TOOL_NO);
 	if (strlen(reply) <= strlen("ok\n")) {
 		(void)printf("qdiskd is not waiting for any node. If Pacemaker shows a node as "
 			     "UNCLEAN, and you "

@@ -60,7 +60,7 @@ static bool ends_with(const char *text, const char *end)
 	return length >= size && strcmp(text + length - size, end) == 0;
 }
 
-static void head(FILE *out, const char *name, const char *help)
+static void print_header(FILE *out, const char *name, const char *help)
 {
 	(void)fprintf(out, "# HELP " PREFIX "%s %s\n# TYPE " PREFIX "%s %s\n", name, help, name,
 		      ends_with(name, "_total") ? "counter" : "gauge");
@@ -79,15 +79,15 @@ static void series_put(FILE *out, const char *name, int64_t value, ...)
 	(void)fprintf(out, PREFIX "%s", name);
 	va_start(ap, value);
 	while ((key = va_arg(ap, const char *))) {
-		const char *word = va_arg(ap, const char *);
+		const char *label_text = va_arg(ap, const char *);
 
 		(void)fprintf(out, "%s%s=\"", comma, key);
-		for (size_t n; *word; word += n ? n : 1) {
+		for (size_t n; *label_text; label_text += n ? n : 1) {
 			char one[8];
 
-			n = qd_utf8_length(word);
-			(void)snprintf(one, sizeof(one), "%.*s", n ? (int)n : 1, word);
-			(void)fputs(*word == '"' || *word == '\\' ? "\\" : "", out);
+			n = qd_utf8_length(label_text);
+			(void)snprintf(one, sizeof(one), "%.*s", n ? (int)n : 1, label_text);
+			(void)fputs(*label_text == '"' || *label_text == '\\' ? "\\" : "", out);
 			tool_text_show(out, one);
 		}
 		(void)fputc('"', out);
@@ -104,18 +104,18 @@ static void print_rows(FILE *out, json_object *r)
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
 		int64_t n = reply_number(r, rows[i].value);
 
-		head(out, rows[i].name, rows[i].help);
+		print_header(out, rows[i].name, rows[i].help);
 		if (ends_with(rows[i].value, "_ms"))
 			(void)fprintf(out, PREFIX "%s %.3f\n", rows[i].name,
 				      (double)(n < 0 ? 0 : n) / 1e3);
 		else
 			(void)fprintf(out, PREFIX "%s %" PRId64 "\n", rows[i].name, n);
 	}
-	head(out, "info", "Names of this cluster, node and quorum disk.");
-	series(out, "info", 1, "cluster", reply_word(r, "cluster"), "node",
-	       reply_word(r, "node_name"), "device", reply_word(r, "device"), "disk",
-	       reply_word(r, "label"));
-	head(out, "fencings_total", "Fencings by this node, by their result.");
+	print_header(out, "info", "Names of this cluster, node and quorum disk.");
+	series(out, "info", 1, "cluster", reply_string(r, "cluster"), "node",
+	       reply_string(r, "node_name"), "device", reply_string(r, "device"), "disk",
+	       reply_string(r, "label"));
+	print_header(out, "fencings_total", "Fencings by this node, by their result.");
 	series(out, "fencings_total", reply_number(r, "counts.fenced"), "result", "success");
 	series(out, "fencings_total", reply_number(r, "counts.fencings_failed"), "result",
 	       "failed");
@@ -127,20 +127,20 @@ static void print_vote(FILE *out, json_object *r)
 {
 	static const char *const states[] = { "cast", "stands", "held", "withdrawn" };
 	json_object *losses = reply_get(r, "if_lost");
-	const char *reason = reply_word(r, "vote.reason"); /* an older daemon sends none */
+	const char *reason = reply_string(r, "vote.reason"); /* an older daemon sends none */
 
-	head(out, "vote", "What this node does with the quorum disk's votes.");
+	print_header(out, "vote", "What this node does with the quorum disk's votes.");
 	for (size_t i = 0; i < sizeof(states) / sizeof(states[0]); i++)
-		series(out, "vote", strcmp(reply_word(r, "vote.state"), states[i]) == 0, "state",
+		series(out, "vote", strcmp(reply_string(r, "vote.state"), states[i]) == 0, "state",
 		       states[i]);
-	head(out, "vote_reason", "Why.");
+	print_header(out, "vote_reason", "Why.");
 	series(out, "vote_reason", 1, "reason", *reason ? reason : "unknown");
-	head(out, "survives", "Whether the services would run after this loss.");
+	print_header(out, "survives", "Whether the services would run after this loss.");
 	for (size_t i = 0; i < reply_count(losses); i++) {
 		json_object *loss = json_object_array_get_idx(losses, i);
 
-		series(out, "survives", reply_truth(loss, "survives"), "loss",
-		       reply_word(loss, "loss"));
+		series(out, "survives", reply_bool(loss, "survives"), "loss",
+		       reply_string(loss, "loss"));
 	}
 }
 
@@ -154,35 +154,35 @@ static void print_nodes(FILE *out, json_object *r)
 	char number[24];
 
 	for (int k = 0; k < 3; k++) {
-		head(out, names[k], help[k]);
+		print_header(out, names[k], help[k]);
 		for (size_t i = 0; i < reply_count(nodes); i++) {
 			json_object *n = json_object_array_get_idx(nodes, i);
 			int64_t id = reply_number(n, "id");
-			bool is[] = { reply_truth(n, "up") && !reply_truth(n, "evicted"),
+			bool is[] = { reply_bool(n, "up") && !reply_bool(n, "evicted"),
 				      reply_has(reply_get(r, "corosync.members"), id),
 				      reply_number(r, "master") == id };
 
 			(void)snprintf(number, sizeof(number), "%" PRId64, id);
 			series(out, names[k], is[k], "node_id", number, "node",
-			       reply_word(n, "name"));
+			       reply_string(n, "name"));
 		}
 	}
-	head(out, "heuristic_up", "Whether this heuristic succeeds.");
+	print_header(out, "heuristic_up", "Whether this heuristic succeeds.");
 	for (size_t i = 0; i < reply_count(heuristics); i++) {
 		json_object *h = json_object_array_get_idx(heuristics, i);
 		char program[QD_PROGRAM_LEN];
 
 		/* Metrics are public even if root collects them. */
-		(void)snprintf(program, sizeof(program), "%s", reply_word(h, "program"));
+		(void)snprintf(program, sizeof(program), "%s", reply_string(h, "program"));
 		status_redact_command(program);
 		(void)snprintf(number, sizeof(number), "%zu", i + 1);
-		series(out, "heuristic_up", reply_truth(h, "up"), "number", number, "program",
+		series(out, "heuristic_up", reply_bool(h, "up"), "number", number, "program",
 		       program);
 	}
 }
 
 /* Print a latency histogram. Prometheus buckets are cumulative; those in the reply are not. */
-static void print_times(FILE *out, json_object *l, const char *io)
+static void print_histogram(FILE *out, json_object *l, const char *io)
 {
 	json_object *powers = reply_get(l, "powers");
 	int64_t below = 0;
@@ -221,14 +221,14 @@ static void print_problems(FILE *out, json_object *found)
 					     "storage-access",	"fencing-suspended",
 					     "pacemaker",	"no-recovery" };
 
-	head(out, "problem", "Whether qdisk-tool status shows this problem.");
+	print_header(out, "problem", "Whether qdisk-tool status shows this problem.");
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-		bool there = false;
+		bool present = false;
 
 		for (size_t k = 0; k < reply_count(found); k++)
-			there |= strcmp(reply_word(json_object_array_get_idx(found, k), "name"),
+			present |= strcmp(reply_string(json_object_array_get_idx(found, k), "name"),
 					names[i]) == 0;
-		series(out, "problem", there, "problem", names[i]);
+		series(out, "problem", present, "problem", names[i]);
 	}
 }
 
@@ -236,7 +236,7 @@ void metrics_print(const char *reply, FILE *out)
 {
 	json_object *r = reply ? reply_parse(reply) : NULL;
 
-	head(out, "up", "Whether the quorum disk daemon answers on this node.");
+	print_header(out, "up", "Whether the quorum disk daemon answers on this node.");
 	(void)fprintf(out, PREFIX "up %d\n", r != NULL);
 	if (!r)
 		return;
@@ -247,8 +247,8 @@ void metrics_print(const char *reply, FILE *out)
 		    "io_seconds How long reads and writes of the quorum disk took.\n"
 		    "# TYPE " PREFIX "io_seconds histogram\n",
 		    out);
-	print_times(out, reply_get(r, "latency.read"), "read");
-	print_times(out, reply_get(r, "latency.write"), "write");
+	print_histogram(out, reply_get(r, "latency.read"), "read");
+	print_histogram(out, reply_get(r, "latency.write"), "write");
 	print_problems(out, reply_get(r, "problems"));
 	(void)json_object_put(r);
 }
@@ -275,7 +275,7 @@ static int file_write(const char *path, const char *reply)
 	return rc;
 }
 
-int tool_metrics(const struct options *o)
+int cmd_metrics(const struct options *o)
 {
 	static char reply[STATUS_REPLY_MAX + 1];
 	int asked = tool_ask(o->socket, "status", TIMEOUT_MS, reply, sizeof(reply)), rc;
@@ -288,6 +288,6 @@ int tool_metrics(const struct options *o)
 	}
 	rc = file_write(o->textfile, asked < 0 ? NULL : reply);
 	if (rc != 0)
-		return tool_complain(TOOL_NO, "%s: %s", o->textfile, strerror(-rc));
+		return tool_error(TOOL_NO, "%s: %s", o->textfile, strerror(-rc));
 	return TOOL_OK; /* if qdiskd did not reply, the metric "up" in the file reports that */
 }

@@ -1,8 +1,8 @@
 /*
  * The command `qdisk-tool metrics`: qdiskd's status in the Prometheus text format, version 0.0.4.
  */
-#ifndef QD_TOOL_METRICS_H
-#define QD_TOOL_METRICS_H
+#ifndef QD_TOOL_CMD_METRICS_H
+#define QD_TOOL_CMD_METRICS_H
 
 #include <stdio.h>
 
@@ -26,6 +26,6 @@ void metrics_print(const char *reply, FILE *out);
  * @return TOOL_OK; TOOL_NO if the file cannot be written; TOOL_COROSYNC if qdiskd does not reply
  *         and --textfile was not given
  */
-int tool_metrics(const struct options *o);
+int cmd_metrics(const struct options *o);
 
 #endif

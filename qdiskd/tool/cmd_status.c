@@ -14,12 +14,12 @@
 #define GAP	 2u /* between two columns */
 #define KEY	 20 /* column in which the values of -v begin */
 
-int tool_refused(const char *path, int error)
+int tool_request_failed(const char *path, int error)
 {
-	char why[640];
+	char reason[640];
 
-	tool_ask_explain(error, why, sizeof(why));
-	return tool_complain(TOOL_COROSYNC, "%s: %s", path, why);
+	tool_ask_explain(error, reason, sizeof(reason));
+	return tool_error(TOOL_COROSYNC, "%s: %s", path, reason);
 }
 
 /* ---- Summary and problems ---- */
@@ -28,11 +28,11 @@ static void show_verdict(const struct screen *s, json_object *r)
 {
 	char text[512], left[32] = "";
 
-	(void)snprintf(text, sizeof(text), "Cluster %.100s %.200s", reply_word(r, "cluster"),
-		       reply_word(r, "verdict"));
-	screen_colour(s, reply_truth(r, "safe") ? SCREEN_GOOD : SCREEN_BAD);
+	(void)snprintf(text, sizeof(text), "Cluster %.100s %.200s", reply_string(r, "cluster"),
+		       reply_string(r, "verdict"));
+	screen_color(s, reply_bool(r, "safe") ? SCREEN_GOOD : SCREEN_BAD);
 	screen_wrap(s, 0, 0, text);
-	screen_colour(s, SCREEN_PLAIN);
+	screen_color(s, SCREEN_PLAIN);
 	if (reply_number(r, "maintenance_s")) {
 		qd_text_add_time(left, sizeof(left),
 				 1000 * (uint64_t)reply_factor(r, "maintenance_s"));
@@ -44,13 +44,13 @@ static void show_verdict(const struct screen *s, json_object *r)
 	}
 }
 
-void tool_problem_show(const struct screen *s, enum screen_colour colour, const char *text,
+void tool_problem_show(const struct screen *s, enum screen_color color, const char *text,
 		       const char *remedy)
 {
-	screen_colour(s, colour);
-	(void)fputs(colour == SCREEN_PLAIN ? "  - " : "  ! ", s->out);
+	screen_color(s, color);
+	(void)fputs(color == SCREEN_PLAIN ? "  - " : "  ! ", s->out);
 	screen_wrap(s, 4, 4, text);
-	screen_colour(s, SCREEN_PLAIN);
+	screen_color(s, SCREEN_PLAIN);
 	if (!*remedy)
 		return;
 	(void)fputs("    > ", s->out);
@@ -61,16 +61,16 @@ static void show_problems(const struct screen *s, json_object *all)
 {
 	for (size_t i = 0; i < reply_count(all); i++) {
 		json_object *p = json_object_array_get_idx(all, i);
-		bool critical = strcmp(reply_word(p, "level"), "critical") == 0;
+		bool critical = strcmp(reply_string(p, "level"), "critical") == 0;
 
-		tool_problem_show(s, critical ? SCREEN_BAD : SCREEN_WARN, reply_word(p, "text"),
-				  reply_word(p, "remedy"));
+		tool_problem_show(s, critical ? SCREEN_BAD : SCREEN_WARN, reply_string(p, "text"),
+				  reply_string(p, "remedy"));
 	}
 }
 
 /* ---- Node table ---- */
 
-enum column { COL_NODE, COL_STATE, COL_DISK, COL_RING, COL_VOTE, COL_SCORE, COL_SINCE, COLUMNS };
+enum column { COL_NODE, COL_STATE, COL_DISK, COL_MEMBERSHIP, COL_VOTE, COL_SCORE, COL_SINCE, COLUMNS };
 
 typedef char row[COLUMNS][CELL_LEN];
 
@@ -79,25 +79,25 @@ static void row_fill(json_object *r, json_object *node, row cells)
 {
 	static const char *const titles[COLUMNS] = { "NODE", "STATE", "DISK", "RING",
 						     "VOTE", "SCORE", "SINCE" };
-	const char *state = reply_word(node, "state"), *disk = reply_word(node, "disk");
-	bool none = strcmp(state, "none") == 0, up = reply_truth(node, "up");
+	const char *state = reply_string(node, "state"), *disk = reply_string(node, "disk");
+	bool none = strcmp(state, "none") == 0, up = reply_bool(node, "up");
 	bool member = reply_has(reply_get(r, "corosync.members"), reply_number(node, "id"));
-	bool spare = up && member && strcmp(state, "running") == 0 && reply_truth(r, "vote.master_wins");
-	const char *words[COLUMNS] = {
-		[COL_NODE] = reply_word(node, "name"),
+	bool spare = up && member && strcmp(state, "running") == 0 && reply_bool(r, "vote.master_wins");
+	const char *values[COLUMNS] = {
+		[COL_NODE] = reply_string(node, "name"),
 		[COL_STATE] = strcmp(disk, "?") == 0	     ? "?"
-			      : reply_truth(node, "evicted") ? "evicted"
+			      : reply_bool(node, "evicted") ? "evicted"
 			      : up			     ? (none ? "unfit" : state)
 							     : (none ? "off" : "SILENT"),
 		[COL_DISK] = disk,
-		[COL_RING] = member ? "member" : "-",
-		[COL_VOTE] = reply_truth(node, "voting") ? "yes" : spare ? "spare" : "no",
+		[COL_MEMBERSHIP] = member ? "member" : "-",
+		[COL_VOTE] = reply_bool(node, "voting") ? "yes" : spare ? "spare" : "no",
 		[COL_SCORE] = "-",
 		[COL_SINCE] = "",
 	};
 
 	for (int c = 0; c < COLUMNS; c++)
-		(void)snprintf(cells[c], CELL_LEN, "%s", node ? words[c] : titles[c]);
+		(void)snprintf(cells[c], CELL_LEN, "%s", node ? values[c] : titles[c]);
 	if (!node)
 		return;
 	if (!cells[COL_NODE][0])
@@ -135,7 +135,7 @@ static void show_nodes(const struct screen *s, json_object *r)
 	for (size_t i = 0; i < count; i++) {
 		unsigned used = width[0], left = 0;
 
-		screen_colour(s, i == 0					? SCREEN_DIM
+		screen_color(s, i == 0					? SCREEN_DIM
 				 : strcmp(rows[i][COL_DISK], "ok") != 0 ? SCREEN_WARN
 									: SCREEN_PLAIN);
 		for (int c = 0; c < COLUMNS && used <= s->width;
@@ -144,7 +144,7 @@ static void show_nodes(const struct screen *s, json_object *r)
 			left = screen_cell(s, rows[i][c], width[c]);
 		}
 		(void)fputc('\n', s->out);
-		screen_colour(s, SCREEN_PLAIN);
+		screen_color(s, SCREEN_PLAIN);
 	}
 }
 
@@ -162,21 +162,21 @@ static void show_losses(const struct screen *s, json_object *all)
 			continue;
 		if (!any) {
 			(void)fputc('\n', s->out);
-			screen_colour(s, SCREEN_DIM);
+			screen_color(s, SCREEN_DIM);
 			screen_wrap(s, 0, 0, "IF THIS FAILS NOW");
-			screen_colour(s, SCREEN_PLAIN);
+			screen_color(s, SCREEN_PLAIN);
 		}
 		any = true;
 		if (column > 2)
 			(void)fprintf(s->out, "%*s",
-				      (int)screen_cell(s, reply_word(loss, "what"), column - 1) + 1,
+				      (int)screen_cell(s, reply_string(loss, "what"), column - 1) + 1,
 				      "");
 		else
-			(void)screen_cell(s, reply_word(loss, "what"), s->width),
+			(void)screen_cell(s, reply_string(loss, "what"), s->width),
 				(void)fputs("\n  ", s->out);
-		screen_colour(s, reply_truth(loss, "survives") ? SCREEN_PLAIN : SCREEN_BAD);
-		screen_wrap(s, column, column, reply_word(loss, "then"));
-		screen_colour(s, SCREEN_PLAIN);
+		screen_color(s, reply_bool(loss, "survives") ? SCREEN_PLAIN : SCREEN_BAD);
+		screen_wrap(s, column, column, reply_string(loss, "then"));
+		screen_color(s, SCREEN_PLAIN);
 	}
 }
 
@@ -303,8 +303,8 @@ int tool_status_show(const char *reply, const struct screen *screen, bool detail
 				show_member(screen->out, key, value);
 		}
 	}
-	if (reply_truth(r, "corosync.connected"))
-		code = reply_truth(r, "corosync.quorate") ? TOOL_OK : TOOL_NO;
+	if (reply_bool(r, "corosync.connected"))
+		code = reply_bool(r, "corosync.quorate") ? TOOL_OK : TOOL_NO;
 	(void)json_object_put(r);
 	return code;
 }

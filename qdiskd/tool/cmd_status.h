@@ -1,6 +1,6 @@
 /* The output of `qdisk-tool status`. */
-#ifndef QD_TOOL_STATUS_H
-#define QD_TOOL_STATUS_H
+#ifndef QD_TOOL_CMD_STATUS_H
+#define QD_TOOL_CMD_STATUS_H
 
 #include <stdbool.h>
 
@@ -14,7 +14,7 @@
  * @param error  negative errno from tool_ask() or tool_status_show()
  * @return TOOL_COROSYNC
  */
-int tool_refused(const char *path, int error);
+int tool_request_failed(const char *path, int error);
 
 /**
  * Display a status reply and derive the exit status from it.
@@ -34,7 +34,7 @@ int tool_status_show(const char *reply, const struct screen *screen, bool detail
  * Print a problem and, unless `remedy` is "", its remedy. The color SCREEN_PLAIN marks the entry as
  * purely informational.
  */
-void tool_problem_show(const struct screen *s, enum screen_colour colour, const char *text,
+void tool_problem_show(const struct screen *s, enum screen_color colour, const char *text,
 		       const char *remedy);
 
 #endif

@@ -16,7 +16,7 @@
 #include "client/text.h"
 
 #define TOKEN_MS    3000u /* corosync's default */
-#define SILENT_MS   1000u /* report a stall after this long without a completed cycle */
+#define STALL_REPORT_MS   1000u /* report a stall after this long without a completed cycle */
 #define END_MS	    5000u /* time to finish the last I/O and to remove the test marker */
 #define TIMED_NODES 2u /* number of slots that qdiskd is assumed to read if the nodes are unknown */
 
@@ -30,39 +30,39 @@ static void on_signal(int number)
 /* ---- Preparation ---- */
 
 /* Search for another device with the same label, and record whether it is the same disk. */
-static void again_find(struct verdict_facts *f, dev_t rdev)
+static void duplicate_label_find(struct disk_report_inputs *f, dev_t rdev)
 {
 	static struct discover_list list; /* large */
 
 	if (discover_scan(NULL, &list) != 0)
 		return;
-	for (unsigned i = 0; i < list.count && !f->again[0]; i++) {
-		const struct discover_probe *p = &list.lun[i].probe;
+	for (unsigned i = 0; i < list.count && !f->duplicate_path[0]; i++) {
+		const struct discover_probe *p = &list.disk[i].probe;
 
-		if (p->rdev == rdev || strcmp(p->label.name, f->lun.label.name) != 0)
+		if (p->rdev == rdev || strcmp(p->label.name, f->disk.label.name) != 0)
 			continue;
-		(void)snprintf(f->again, sizeof(f->again), "%.*s", (int)sizeof(f->again) - 1,
-			       list.lun[i].path);
-		f->again_same = p->label.has_ext &&
-				memcmp(p->label.uuid, f->lun.label.uuid, QD_UUID_LEN) == 0;
+		(void)snprintf(f->duplicate_path, sizeof(f->duplicate_path), "%.*s", (int)sizeof(f->duplicate_path) - 1,
+			       list.disk[i].path);
+		f->duplicate_is_same_lun = p->label.has_ext &&
+				memcmp(p->label.uuid, f->disk.label.uuid, QD_UUID_LEN) == 0;
 	}
 }
 
-static void facts_gather(struct lun_measured *m, const char *path, const struct discover_probe *p)
+static void inputs_gather(struct test_disk_results *m, const char *path, const struct discover_probe *p)
 {
-	struct verdict_facts *f = &m->facts;
+	struct disk_report_inputs *f = &m->inputs;
 
 	m->size = p->size;
 	f->sector_size = p->sector_size;
-	f->labelled = p->why == QD_FINE;
-	(void)snprintf(f->lun.path, sizeof(f->lun.path), "%s", path);
-	(void)snprintf(f->lun.content, sizeof(f->lun.content), "%s", p->content.text);
-	tool_check_device(p->rdev, &f->lun);
-	tool_check_paths(&f->lun, /* take */ NULL, NULL);
-	tool_path_times("/sys", p->rdev, &f->paths);
-	if (f->labelled) {
-		f->lun.label = p->label;
-		again_find(f, p->rdev);
+	f->labeled = p->corruption == QD_CORRUPT_NONE;
+	(void)snprintf(f->disk.path, sizeof(f->disk.path), "%s", path);
+	(void)snprintf(f->disk.content, sizeof(f->disk.content), "%s", p->content.text);
+	tool_check_device(p->rdev, &f->disk);
+	tool_check_paths(&f->disk, /* take */ NULL, NULL);
+	tool_path_timeouts("/sys", p->rdev, &f->paths);
+	if (f->labeled) {
+		f->disk.label = p->label;
+		duplicate_label_find(f, p->rdev);
 	}
 }
 
@@ -71,44 +71,44 @@ static void facts_gather(struct lun_measured *m, const char *path, const struct 
  * local node ID. The test only reads if there is no such node, if the device has no label, or if it
  * also contains other data.
  */
-static int node_choose(struct lun_measured *m, const char *node)
+static int node_choose(struct test_disk_results *m, const char *node)
 {
 	uint32_t capacity =
-		m->facts.labelled ? qd_label_capacity(&m->facts.lun.label) : QD_NODE_MAX;
+		m->inputs.labeled ? qd_label_capacity(&m->inputs.disk.label) : QD_NODE_MAX;
 
-	m->facts.node_id = m->params.node_id <= capacity ? m->params.node_id : 0;
-	if (node && !tool_number(node, 1, capacity, &m->facts.node_id))
-		return tool_complain(TOOL_USAGE, "%.60s: this is no node id, expected 1 to %u",
+	m->inputs.node_id = m->params.node_id <= capacity ? m->params.node_id : 0;
+	if (node && !tool_number(node, 1, capacity, &m->inputs.node_id))
+		return tool_error(TOOL_USAGE, "%.60s: this is no node id, expected 1 to %u",
 				     node, capacity);
-	m->facts.stop = !m->facts.labelled || m->facts.lun.content[0] ? TRIAL_BARE
-			: m->facts.node_id			      ? TRIAL_WRITES
-								      : TRIAL_READS;
+	m->inputs.stop = !m->inputs.labeled || m->inputs.disk.content[0] ? DISK_TEST_NO_LABEL
+			: m->inputs.node_id			      ? DISK_TEST_WROTE
+								      : DISK_TEST_NO_NODE_ID;
 	return TOOL_OK;
 }
 
-static struct trial_plan plan_make(const struct lun_measured *m)
+static struct disk_test_plan plan_make(const struct test_disk_results *m)
 {
-	const struct verdict_facts *f = &m->facts;
+	const struct disk_report_inputs *f = &m->inputs;
 	uint32_t highest =
 		m->params.nodes ? 64 - (uint32_t)__builtin_clzll(m->params.nodes) : TIMED_NODES;
-	uint32_t capacity = f->labelled ? qd_label_capacity(&f->lun.label) : 0;
+	uint32_t capacity = f->labeled ? qd_label_capacity(&f->disk.label) : 0;
 
-	return (struct trial_plan){
-		.path = f->lun.path,
+	return (struct disk_test_plan){
+		.path = f->disk.path,
 		.slot_size = qd_slot_size(f->sector_size),
 		.capacity = capacity,
-		.timed = highest < DEVICE_SLOTS_MIN ? highest : DEVICE_SLOTS_MIN - 1,
+		.timed_slots = highest < DEVICE_SLOTS_MIN ? highest : DEVICE_SLOTS_MIN - 1,
 		.stop = f->stop,
 		.node_id = f->node_id,
-		.pause_ms = m->params.t.interval_ms,
-		.watch_ms = qd_law_watch_ms(m->params.t.interval_ms),
+		.pause_ms = m->params.timings.interval_ms,
+		.watch_ms = qd_activity_watch_ms(m->params.timings.interval_ms),
 	};
 }
 
 /* ---- The test ---- */
 
 /* Account for one read or write. If `error` and `us` are both 0, the cycle did no such I/O. */
-static void io_add(struct verdict_io *io, struct qd_latency *l, int error, uint32_t us)
+static void io_add(struct disk_report_io *io, struct qd_latency *l, int error, uint32_t us)
 {
 	if (!error && !us)
 		return;
@@ -118,40 +118,40 @@ static void io_add(struct verdict_io *io, struct qd_latency *l, int error, uint3
 		(void)snprintf(io->error, sizeof(io->error), "%s", device_error(-error));
 	else
 		qd_latency_add(l, us);
-	io->took = l->ever;
+	io->latency = l->ever;
 }
 
-static void cycle_add(struct lun_measured *m, const struct trial_cycle *c)
+static void cycle_add(struct test_disk_results *m, const struct disk_test_cycle *c)
 {
-	struct verdict_facts *f = &m->facts;
+	struct disk_report_inputs *f = &m->inputs;
 
 	io_add(&f->reads, &m->reads, c->read_error, c->read_us);
-	if (c->stop != TRIAL_REFUSED)
+	if (c->stop != DISK_TEST_READ_ONLY)
 		io_add(&f->writes, &m->writes, c->write_error, c->write_us);
 	else if (c->write_error)
 		(void)snprintf(f->writes.error, sizeof(f->writes.error), "%s",
 			       device_error(-c->write_error));
 	f->stop = c->stop;
-	f->beats |= c->beats;
+	f->heartbeat_nodes |= c->heartbeating;
 	f->tests |= c->tests;
 	f->seen_by |= c->seen_by;
-	memcpy(f->twin, c->twin, sizeof(f->twin));
+	memcpy(f->duplicate_host, c->duplicate_host, sizeof(f->duplicate_host));
 }
 
 /*
  * Collect the results of each cycle until the time is up, a signal arrives or the label is
  * rewritten. Then stop the test.
  */
-static void test_watch(struct lun_measured *m, struct trial *t)
+static void test_watch(struct test_disk_results *m, struct disk_test *t)
 {
 	const struct screen s = screen_of(stderr);
 	bool shown = isatty(STDERR_FILENO);
 	uint64_t start_ms = clock_now_ms(), last_ms = start_ms,
-		 end_ms = start_ms + 1000 * (uint64_t)m->wanted, now = start_ms;
-	struct trial_cycle c;
+		 end_ms = start_ms + 1000 * (uint64_t)m->requested_seconds, now = start_ms;
+	struct disk_test_cycle c;
 
-	while (now < end_ms && !interrupted && m->facts.stop != TRIAL_LABELLED) {
-		int n = trial_next(t, 100, &c);
+	while (now < end_ms && !interrupted && m->inputs.stop != DISK_TEST_RELABELED) {
+		int n = disk_test_next(t, 100, &c);
 
 		if (n > 0) {
 			cycle_add(m, &c);
@@ -165,73 +165,73 @@ static void test_watch(struct lun_measured *m, struct trial *t)
 		now = clock_now_ms();
 		m->seconds = (unsigned)((now - start_ms) / 1000);
 		if (shown)
-			tool_lun_progress(
-				m, now - last_ms >= SILENT_MS ? (uint32_t)(now - last_ms) : 0, &s);
+			test_disk_progress(
+				m, now - last_ms >= STALL_REPORT_MS ? (uint32_t)(now - last_ms) : 0, &s);
 	}
 	m->seconds = (unsigned)((clock_now_ms() - start_ms) / 1000);
-	if (!trial_stop(t, END_MS))
-		m->facts.silent_ms = (uint32_t)(clock_now_ms() - last_ms);
+	if (!disk_test_stop(t, END_MS))
+		m->inputs.hung_ms = (uint32_t)(clock_now_ms() - last_ms);
 	if (shown)
 		(void)fprintf(stderr, "\r%*s\r", (int)s.width - 1, "");
 }
 
-static int test_run(struct lun_measured *m)
+static int test_run(struct test_disk_results *m)
 {
-	const struct trial_plan plan = plan_make(m);
+	const struct disk_test_plan plan = plan_make(m);
 	const struct sigaction act = { .sa_handler = on_signal };
-	static struct trial trial; /* large */
-	int error = trial_start(&trial, &plan);
+	static struct disk_test disk_test; /* large */
+	int error = disk_test_start(&disk_test, &plan);
 
 	if (error == 0) {
 		(void)sigaction(SIGINT, &act, NULL); /* these cannot fail */
 		(void)sigaction(SIGTERM, &act, NULL);
 		(void)sigaction(SIGHUP, &act, NULL);
-		test_watch(m, &trial);
+		test_watch(m, &disk_test);
 	} else {
-		(void)trial_stop(&trial, 0);
+		(void)disk_test_stop(&disk_test, 0);
 	}
-	return error == 0 ? TOOL_OK : tool_complain(TOOL_NO, "%s", device_error(-error));
+	return error == 0 ? TOOL_OK : tool_error(TOOL_NO, "%s", device_error(-error));
 }
 
-static int device_look(const char *path, struct discover_probe *ret_probe)
+static int device_probe(const char *path, struct discover_probe *ret_probe)
 {
-	char text[DISCOVER_WHY_MAX];
+	char text[DISCOVER_REASON_MAX];
 	int rc = discover_probe(path, ret_probe);
 
 	if (rc != 0)
-		return tool_complain(TOOL_NO, "%s", device_error(-rc));
+		return tool_error(TOOL_NO, "%s", device_error(-rc));
 	if (ret_probe->error == 0)
 		return TOOL_OK;
 	discover_probe_text(path, ret_probe, text, sizeof(text));
-	return tool_complain(TOOL_DEVICE, "%s", text);
+	return tool_error(TOOL_DEVICE, "%s", text);
 }
 
-int tool_lun_test(const struct options *o)
+int cmd_test_disk(const struct options *o)
 {
-	static struct lun_measured measured, *const m = &measured; /* both are large */
+	static struct test_disk_results measured, *const m = &measured; /* both are large */
 	static struct discover_probe probe;
 	const struct screen s = screen_of(stdout);
-	int code = device_look(o->node, &probe);
+	int code = device_probe(o->node, &probe);
 
 	if (code != TOOL_OK)
 		return code;
-	m->wanted = o->seconds;
-	if (!tool_params_in_force(&m->params)) {
+	m->requested_seconds = o->seconds;
+	if (!tool_effective_params(&m->params)) {
 		uint32_t id = m->params.node_id;
 
-		verdict_defaults(m->params.token_ms ? m->params.token_ms : TOKEN_MS, &m->params);
+		disk_report_defaults(m->params.token_ms ? m->params.token_ms : TOKEN_MS, &m->params);
 		m->params.node_id = id;
 	}
-	facts_gather(m, o->node, &probe);
+	inputs_gather(m, o->node, &probe);
 	code = node_choose(m, o->second);
 	if (code == TOOL_OK)
 		code = test_run(m);
 	if (code != TOOL_OK)
 		return code;
-	verdict_find(&m->facts, &m->params, &m->verdict);
+	disk_report_evaluate(&m->inputs, &m->params, &m->result);
 	if (o->json)
-		tool_lun_json(m, stdout);
+		test_disk_json(m, stdout);
 	else
-		tool_lun_show(m, &s);
-	return m->verdict.report.errors ? TOOL_NO : TOOL_OK;
+		test_disk_show(m, &s);
+	return m->result.report.errors ? TOOL_NO : TOOL_OK;
 }

@@ -1,6 +1,6 @@
 /* The command `qdisk-tool test`: determines whether a device is suitable as a quorum disk. */
-#ifndef QD_TOOL_LUN_TEST_H
-#define QD_TOOL_LUN_TEST_H
+#ifndef QD_TOOL_CMD_TEST_DISK_H
+#define QD_TOOL_CMD_TEST_DISK_H
 
 #include "check/disk_report.h"
 #include "options.h"
@@ -8,7 +8,7 @@
 #include "client/terminal.h"
 
 /** Default duration of the test, in seconds. */
-#define LUN_TEST_SECONDS 60u
+#define TEST_DISK_DEFAULT_S 60u
 
 /**
  * Run `qdisk-tool test`: access the device as qdiskd would for o->seconds, and print the result.
@@ -19,31 +19,31 @@
  * @return TOOL_OK if the device is suitable; TOOL_NO if it is not, or if the test cannot be
  *         started; TOOL_DEVICE if the device cannot be probed; TOOL_USAGE if the node ID is invalid
  */
-int tool_lun_test(const struct options *o);
+int cmd_test_disk(const struct options *o);
 
 /* ---- Output ---- */
 
 /** The measurements and the result of a disk test. Too large for the stack. */
-struct lun_measured {
-	struct verdict_facts facts;
+struct test_disk_results {
+	struct disk_report_inputs inputs;
 	struct qd_params params; /* the cluster parameters against which the disk is evaluated */
-	struct verdict verdict;
+	struct disk_report result;
 	struct qd_latency reads, writes;
 	uint64_t size; /* size of the device, in bytes */
-	unsigned seconds, wanted; /* actual and requested duration, in seconds */
+	unsigned seconds, requested_seconds; /* actual and requested duration, in seconds */
 };
 
 /** Print the result as text. */
-void tool_lun_show(const struct lun_measured *m, const struct screen *s);
+void test_disk_show(const struct test_disk_results *m, const struct screen *s);
 
 /** Print the result as one JSON object. */
-void tool_lun_json(const struct lun_measured *m, FILE *out);
+void test_disk_json(const struct test_disk_results *m, FILE *out);
 
 /**
  * Print a progress line that overwrites the previous one.
  *
  * @param stalled_ms  how long the device has not responded; 0 if it is responding
  */
-void tool_lun_progress(const struct lun_measured *m, uint32_t silent_ms, const struct screen *s);
+void test_disk_progress(const struct test_disk_results *m, uint32_t stalled_ms, const struct screen *s);
 
 #endif

@@ -19,7 +19,7 @@
 #include "client/text.h"
 
 #define TIMEOUT_MS 3000u
-#define PAGE_S	   86400u /* the period that the HTML report covers by default */
+#define REPORT_PERIOD_S	   86400u /* the period that the HTML report covers by default */
 #define DATE	   "%A, %-d %B %Y, %H:%M:%S"
 #define BEFORE_S   10u /* the event list starts this long before the incident */
 
@@ -68,46 +68,46 @@ bool tool_since(const char *text, uint64_t now_s, uint64_t *ret_s)
  * Print one event: its time, the node that recorded it, the message and, in brackets, the event's
  * name and the affected node if that is a different one. `width` is that of the node column.
  */
-static void event_show(const struct story *story, const struct story_event *e, unsigned width,
+static void event_show(const struct timeline *timeline, const struct timeline_event *e, unsigned width,
 		       const struct screen *screen)
 {
 	char name[QD_NAME_LEN], at[TOOL_TIME_LEN],
 		text[QD_EVENT_TEXT_LEN + QD_EVENT_NAME_LEN + QD_NAME_LEN + 8];
-	bool another = e->is.node != e->is.writer;
+	bool another = e->data.node != e->data.writer;
 
 	(void)fprintf(screen->out, "%s.%u  ", tool_time("%Y-%m-%d %H:%M:%S", e->at_ms, at),
 		      (unsigned)(e->at_ms % 1000 / 100));
 	(void)fprintf(screen->out, "%*s",
-		      (int)screen_cell(screen, story_name(story, e->is.writer, name), width) + 2,
+		      (int)screen_cell(screen, timeline_node_name(timeline, e->data.writer, name), width) + 2,
 		      "");
-	(void)snprintf(text, sizeof(text), "%s  [%s%s%s]", e->is.text, e->is.name,
-		       another ? " " : "", another ? story_name(story, e->is.node, name) : "");
-	screen_colour(screen, e->is.level <= 3	 ? SCREEN_BAD
-			      : e->is.level == 4 ? SCREEN_WARN
+	(void)snprintf(text, sizeof(text), "%s  [%s%s%s]", e->data.text, e->data.name,
+		       another ? " " : "", another ? timeline_node_name(timeline, e->data.node, name) : "");
+	screen_color(screen, e->data.level <= 3	 ? SCREEN_BAD
+			      : e->data.level == 4 ? SCREEN_WARN
 						 : SCREEN_PLAIN);
 	screen_wrap(screen, 25 + width, 25 + width, text);
-	screen_colour(screen, SCREEN_PLAIN);
-	if (e->is.lost)
+	screen_color(screen, SCREEN_PLAIN);
+	if (e->data.lost)
 		(void)fprintf(screen->out, "%*s(%u events before it are missing)\n",
-			      25 + (int)width, "", e->is.lost);
+			      25 + (int)width, "", e->data.lost);
 }
 
-int tool_events_show(const struct story *story, uint64_t since_s, const struct screen *screen)
+int tool_events_show(const struct timeline *timeline, uint64_t since_s, const struct screen *screen)
 {
 	unsigned width = 0, shown = 0;
 	char text[QD_NAME_LEN];
 
-	for (uint32_t i = 0; i < story->count; i++) {
+	for (uint32_t i = 0; i < timeline->count; i++) {
 		unsigned columns =
-			screen_columns(story_name(story, story->event[i].is.writer, text));
+			screen_columns(timeline_node_name(timeline, timeline->event[i].data.writer, text));
 
 		width = columns > width ? columns : width;
 	}
 	width = width > 16 ? 16 : width;
-	for (uint32_t i = 0; i < story->count; i++) {
-		if (story->event[i].at_ms / 1000 < since_s)
+	for (uint32_t i = 0; i < timeline->count; i++) {
+		if (timeline->event[i].at_ms / 1000 < since_s)
 			continue;
-		event_show(story, &story->event[i], width, screen);
+		event_show(timeline, &timeline->event[i], width, screen);
 		shown++;
 	}
 	return shown ? TOOL_OK : TOOL_NO;
@@ -119,7 +119,7 @@ int tool_events_show(const struct story *story, uint64_t since_s, const struct s
 struct why {
 	enum { WHY_LAST, WHY_EVENTS, WHY_CYCLES, WHY_PAGE } what;
 	const char *node; /* node ID or name; NULL for all nodes */
-	uint32_t me; /* ID of the local node; 0 if unknown */
+	uint32_t local_id; /* ID of the local node; 0 if unknown */
 	uint64_t since_s, now_s; /* seconds since the epoch, by the local clock */
 };
 
@@ -129,69 +129,69 @@ static void lines_show(const struct screen *screen, char *text)
 		screen_wrap(screen, 0, 0, line + strspn(line, " "));
 }
 
-static void summary_show(const struct screen *screen, const struct story *story,
+static void summary_show(const struct screen *screen, const struct timeline *timeline,
 			 const struct why *why, bool again)
 {
 	char text[SUMMARY_LEN];
 
-	(void)summary_tell(story, why->now_s * 1000, again, text);
+	(void)summary_format(timeline, why->now_s * 1000, again, text);
 	lines_show(screen, text);
 }
 
-static int last_show(const struct story *story, const struct why *why, uint32_t id,
+static int last_show(const struct timeline *timeline, const struct why *why, uint32_t id,
 		     const struct screen *screen)
 {
 	static struct incident list[INCIDENTS_MAX]; /* large */
-	uint32_t count = incidents_find(story, 0, list);
+	uint32_t count = incidents_find(timeline, 0, list);
 	char text[INCIDENT_TEXT_LEN], at[TOOL_TIME_LEN];
 	const struct incident *last;
 
 	/* If a node was specified, find the newest incident that affected it. */
-	while (id && count && !incident_harm(&list[count - 1], id))
+	while (id && count && !incident_severity(&list[count - 1], id))
 		count--;
 	if (count == 0) {
 		(void)fprintf(screen->out, "Nothing has gone wrong%s%s.\n", why->node ? " on " : "",
 			      why->node ? why->node : "");
-		if (story->count)
+		if (timeline->count)
 			(void)fprintf(screen->out, "What is known begins on %s\n",
-				      tool_time(DATE, story->event[0].at_ms, at));
-		summary_show(screen, story, why, /* again */ false);
+				      tool_time(DATE, timeline->event[0].at_ms, at));
+		summary_show(screen, timeline, why, /* again */ false);
 		return TOOL_NO;
 	}
 	last = &list[count - 1];
 	incident_title(last, text);
-	screen_colour(screen, SCREEN_BAD);
+	screen_color(screen, SCREEN_BAD);
 	screen_wrap(screen, 0, 0, text);
-	screen_colour(screen, SCREEN_PLAIN);
+	screen_color(screen, SCREEN_PLAIN);
 	(void)fprintf(screen->out, "%s\n", tool_time(DATE, last->from_ms, at));
-	incident_tell(last, text);
+	incident_explain(last, text);
 	lines_show(screen, text);
 	(void)fputs("\nNow: ", screen->out);
-	summary_show(screen, story, why, /* again */ true);
+	summary_show(screen, timeline, why, /* again */ true);
 	(void)fputs("\nWhat the nodes said:\n", screen->out);
-	return tool_events_show(story, last->from_ms / 1000 - BEFORE_S, screen);
+	return tool_events_show(timeline, last->from_ms / 1000 - BEFORE_S, screen);
 }
 
-static int story_show(const struct tool_area *area, const struct why *why, uint32_t id)
+static int timeline_show(const struct tool_area *area, const struct why *why, uint32_t id)
 {
 	struct screen screen = screen_of(stdout);
-	static struct story story;
-	int rc = story_read(area, why->me, &story);
+	static struct timeline timeline;
+	int rc = timeline_read(area, why->local_id, &timeline);
 
 	if (rc == TOOL_OK && why->what == WHY_PAGE) {
-		report_make(area, &story, why->since_s, why->now_s);
+		report_make(area, &timeline, why->since_s, why->now_s);
 	} else if (rc == TOOL_OK) {
 		if (!isatty(STDOUT_FILENO))
 			screen.width = UINT_MAX; /* keep each event on one line, for grep */
-		rc = why->what == WHY_LAST ? last_show(&story, why, id, &screen)
-					   : tool_events_show(&story, why->since_s, &screen);
+		rc = why->what == WHY_LAST ? last_show(&timeline, why, id, &screen)
+					   : tool_events_show(&timeline, why->since_s, &screen);
 		if (rc != TOOL_OK && why->what == WHY_EVENTS)
 			(void)fprintf(stderr, "qdisk-tool: nothing has happened%s\n",
 				      why->since_s ? " since then" : "");
 		(void)fflush(stdout);
-		story_lacks(&story, area, "qdisk-tool: ", stderr);
+		timeline_print_limitations(&timeline, area, "qdisk-tool: ", stderr);
 	}
-	story_free(&story);
+	timeline_free(&timeline);
 	return rc;
 }
 
@@ -207,7 +207,7 @@ static struct why why_of(const struct options *o)
 		w.what = WHY_EVENTS;
 	if (o->html || strcmp(name, "report") == 0) {
 		w.what = WHY_PAGE;
-		w.since_s = w.now_s - PAGE_S;
+		w.since_s = w.now_s - REPORT_PERIOD_S;
 	}
 	if (o->verbose || strcmp(name, "history") == 0)
 		w.what = WHY_CYCLES;
@@ -219,20 +219,20 @@ static struct why why_of(const struct options *o)
  * otherwise the only one on this host. Set *ret_local_id to the local node's ID, or to 0 if the
  * daemon does not respond. Return an exit code.
  */
-static int lun_find(const struct options *o, char ret_path[QD_PATH_LEN], uint32_t *ret_me)
+static int disk_find(const struct options *o, char ret_path[QD_PATH_LEN], uint32_t *ret_local_id)
 {
 	static char reply[STATUS_REPLY_MAX + 1];
 	int r = tool_ask(o->socket, "status", TIMEOUT_MS, reply, sizeof(reply));
 	json_object *answer = r >= 0 ? reply_parse(reply) : NULL;
 
-	*ret_me = (uint32_t)reply_factor(answer, "node_id");
+	*ret_local_id = (uint32_t)reply_factor(answer, "node_id");
 	(void)snprintf(ret_path, QD_PATH_LEN, "%s",
-		       o->where ? o->where : reply_word(answer, "device"));
+		       o->where ? o->where : reply_string(answer, "device"));
 	(void)json_object_put(answer);
-	if (*ret_path || tool_area_only(ret_path))
+	if (*ret_path || tool_area_find_single(ret_path))
 		return TOOL_OK;
-	r = tool_refused(o->socket, r < 0 ? r : -EBADMSG);
-	return tool_complain(r, "name the LUN with -c DEVICE or -c LABEL");
+	r = tool_request_failed(o->socket, r < 0 ? r : -EBADMSG);
+	return tool_error(r, "name the LUN with -c DEVICE or -c LABEL");
 }
 
 static int area_show(const struct tool_area *area, const struct why *why)
@@ -240,15 +240,15 @@ static int area_show(const struct tool_area *area, const struct why *why)
 	uint32_t id = why->node ? tool_area_node(area, why->node) : 0;
 
 	if (why->node && id == 0)
-		return tool_complain(TOOL_USAGE, "%s: no node of this name, and no id of 1 to %u",
+		return tool_error(TOOL_USAGE, "%s: no node of this name, and no id of 1 to %u",
 				     why->node, area->slots);
 	return why->what == WHY_CYCLES
 		       ? tool_cycles_show(id, tool_area_slot(area, id), QD_SLOT_BYTES, stdout)
-		       : story_show(area, why, id);
+		       : timeline_show(area, why, id);
 }
 
 /* Validate the options and parse --since. Return false after printing a usage error. */
-static bool is_asked_well(const struct options *o, struct why *why)
+static bool options_valid(const struct options *o, struct why *why)
 {
 	if (why->what == WHY_CYCLES && !o->node)
 		(void)fputs("qdisk-tool: why --verbose: " NODE_MISSING "\n", stderr);
@@ -272,9 +272,9 @@ int tool_why(const struct options *o)
 	char path[QD_PATH_LEN];
 	int rc;
 
-	if (!is_asked_well(o, &why))
+	if (!options_valid(o, &why))
 		return TOOL_USAGE;
-	rc = lun_find(o, path, &why.me);
+	rc = disk_find(o, path, &why.local_id);
 	if (rc == TOOL_OK)
 		rc = tool_area_read(path, &area);
 	if (rc == TOOL_OK)
@@ -282,5 +282,5 @@ int tool_why(const struct options *o)
 	tool_area_free(&area);
 	if (fflush(stdout) == 0 && !ferror(stdout))
 		return rc;
-	return tool_complain(TOOL_NO, "the answer could not be written whole: %s", strerror(errno));
+	return tool_error(TOOL_NO, "the answer could not be written whole: %s", strerror(errno));
 }

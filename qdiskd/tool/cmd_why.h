@@ -1,6 +1,6 @@
 /* The command `qdisk-tool why`, which explains past failures from the quorum disk's contents. */
-#ifndef QD_TOOL_WHY_H
-#define QD_TOOL_WHY_H
+#ifndef QD_TOOL_CMD_WHY_H
+#define QD_TOOL_CMD_WHY_H
 
 #include "options.h"
 #include "client/terminal.h"
@@ -20,7 +20,7 @@ int tool_why(const struct options *o);
  * @param since_s  omit events before this time, in seconds since the epoch
  * @return TOOL_OK, or TOOL_NO if no event was printed
  */
-int tool_events_show(const struct story *story, uint64_t since_s, const struct screen *screen);
+int tool_events_show(const struct timeline *timeline, uint64_t since_s, const struct screen *screen);
 
 /**
  * Parse the argument of --since: a duration before now, or a local date or time. A time of day

@@ -31,7 +31,7 @@
 static bool has_just_started(const char *reply)
 {
 	json_object *r = reply_parse(reply);
-	const bool young = r && !reply_truth(r, "corosync.connected") && reply_number(r, "uptime_ms") < START_MS;
+	const bool young = r && !reply_bool(r, "corosync.connected") && reply_number(r, "uptime_ms") < START_MS;
 
 	(void)json_object_put(r);
 	return young;
@@ -49,10 +49,10 @@ static int status_once(const struct options *o)
 		r = tool_ask(o->socket, "status", TIMEOUT_MS, reply, sizeof(reply));
 	}
 	if (r < 0)
-		return tool_refused(o->socket, r);
+		return tool_request_failed(o->socket, r);
 	r = tool_status_show(reply, o->json ? NULL : &screen, o->verbose);
 	if (r < 0)
-		return tool_refused(o->socket, r);
+		return tool_request_failed(o->socket, r);
 	if (o->json)
 		(void)fputs(reply, stdout);
 	return r;
@@ -83,7 +83,7 @@ static int program_run(const char *name, char **argv)
 		argv[0] = program;
 		(void)execv(program, argv);
 	}
-	return tool_complain(TOOL_NO, "%s cannot be run: %m", name);
+	return tool_error(TOOL_NO, "%s cannot be run: %m", name);
 }
 
 static int fence(const struct options *o)
@@ -91,11 +91,11 @@ static int fence(const struct options *o)
 	char program[QD_PATH_LEN];
 
 	if (!o->test)
-		return tool_complain(TOOL_USAGE, "fence needs --test; fence_node shoots");
+		return tool_error(TOOL_USAGE, "fence needs --test; fence_node shoots");
 	if (config_program("qdisk-fence", program))
 		(void)execl(program, program, "-t", o->where ? o->where : "", o->node,
 			    (char *)NULL);
-	return tool_complain(TOOL_NO, "qdisk-fence cannot be run: %m");
+	return tool_error(TOOL_NO, "qdisk-fence cannot be run: %m");
 }
 
 const struct command commands[] = {
@@ -108,16 +108,16 @@ const struct command commands[] = {
 	{ "history", "c", 1, 1, tool_why, NODE_MISSING, NULL },
 	{ "events", "cS", 0, 0, tool_why, NULL, NULL },
 	{ "report", "cS", 0, 0, tool_why, NULL, NULL },
-	{ "check", "cj", 0, 0, tool_check, NULL, NULL },
-	{ "test", "jn", 1, 2, tool_lun_test, "the path of a device is missing", NULL },
-	{ "metrics", "o", 0, 0, tool_metrics, NULL, NULL },
+	{ "check", "cj", 0, 0, cmd_check, NULL, NULL },
+	{ "test", "jn", 1, 2, cmd_test_disk, "the path of a device is missing", NULL },
+	{ "metrics", "o", 0, 0, cmd_metrics, NULL, NULL },
 	{ "fence", "ct", 0, 1, fence, NULL, NULL },
-	{ "fence-ack", "y", 1, 1, tool_fence_ack, NODE_MISSING, NULL },
-	{ "go", "", 0, 0, tool_go, NULL, NULL },
-	{ "maintenance", "", 1, 2, tool_maintenance,
+	{ "fence-ack", "y", 1, 1, cmd_fence_ack, NODE_MISSING, NULL },
+	{ "go", "", 0, 0, cmd_fence_ack_all, NULL, NULL },
+	{ "maintenance", "", 1, 2, cmd_maintenance,
 	  "a time is missing, such as 30m, or the word end", NULL },
-	{ "reload", "", 0, 0, tool_reload, NULL, NULL },
-	{ "restart", "", 0, 0, tool_restart, NULL, NULL },
+	{ "reload", "", 0, 0, cmd_reload, NULL, NULL },
+	{ "restart", "", 0, 0, cmd_reexec, NULL, NULL },
 	{ .name = NULL },
 };
 

@@ -53,15 +53,15 @@ const struct command *command_find(const char *name)
  * Parse the command and its operands, and check that the command accepts the options whose letters
  * are in `given`. Return 0, or -EINVAL after printing an error.
  */
-static int command_read(int count, char **words, const char *given, struct options *ret)
+static int command_read(int count, char **args, const char *given, struct options *ret)
 {
-	const struct command *c = count ? command_find(words[0]) : NULL;
-	unsigned behind = count ? (unsigned)count - 1 : 0;
+	const struct command *c = count ? command_find(args[0]) : NULL;
+	unsigned operands = count ? (unsigned)count - 1 : 0;
 	size_t known = c && c->options ? strspn(given, c->options) : 0;
 
 	if (!c) {
 		if (count)
-			(void)fprintf(stderr, "qdisk-tool: %s: unknown command, ", words[0]);
+			(void)fprintf(stderr, "qdisk-tool: %s: unknown command, ", args[0]);
 		else
 			(void)fputs("qdisk-tool: a command is missing, ", stderr);
 		(void)fputs("expected: ", stderr);
@@ -71,15 +71,15 @@ static int command_read(int count, char **words, const char *given, struct optio
 	} else if (c->script) {
 		(void)fprintf(stderr, "qdisk-tool: %s comes first, and its options behind it\n",
 			      c->name);
-	} else if (behind < c->words) {
+	} else if (operands < c->operands_min) {
 		(void)fprintf(stderr, "qdisk-tool: %s: %s\n", c->name, c->missing);
-	} else if (behind > c->words_max) {
-		(void)fprintf(stderr, "qdisk-tool: %s: unexpected\n", words[c->words_max + 1]);
+	} else if (operands > c->operands_max) {
+		(void)fprintf(stderr, "qdisk-tool: %s: unexpected\n", args[c->operands_max + 1]);
 	} else if (given[known]) {
 		(void)fprintf(stderr, "qdisk-tool: %s does not know -%c\n", c->name, given[known]);
 	} else {
-		ret->node = behind ? words[1] : NULL;
-		ret->second = behind > 1 ? words[2] : NULL;
+		ret->node = operands ? args[1] : NULL;
+		ret->second = operands > 1 ? args[2] : NULL;
 		ret->command = c;
 		return 0;
 	}
@@ -107,7 +107,7 @@ int options_read(int argc, char **argv, struct options *ret)
 	size_t count = 0;
 	int c;
 
-	*ret = (struct options){ .socket = STATUS_SOCKET, .seconds = LUN_TEST_SECONDS };
+	*ret = (struct options){ .socket = STATUS_SOCKET, .seconds = TEST_DISK_DEFAULT_S };
 	while ((c = getopt_long(argc, argv, "jwvytHc:o:n:S:s:hV", longs, NULL)) != -1) {
 		if (c == 'h' || c == 'V') {
 			(void)fputs(c == 'h' ? usage : "qdisk-tool " QD_VERSION "\n", stdout);
@@ -116,7 +116,7 @@ int options_read(int argc, char **argv, struct options *ret)
 		if (c == '?')
 			return -EINVAL; /* getopt_long() has printed the error */
 		if (c == 'n' && !tool_number(optarg, SECONDS_MIN, SECONDS_MAX, &ret->seconds)) {
-			(void)tool_complain(TOOL_USAGE, "--seconds %s: expected %u to %u", optarg,
+			(void)tool_error(TOOL_USAGE, "--seconds %s: expected %u to %u", optarg,
 					    SECONDS_MIN, SECONDS_MAX);
 			return -EINVAL;
 		}

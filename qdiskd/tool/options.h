@@ -1,6 +1,6 @@
 /* The command line of qdisk-tool, and the commands that send control requests to qdiskd. */
-#ifndef TOOL_OPTIONS_H
-#define TOOL_OPTIONS_H
+#ifndef QD_TOOL_OPTIONS_H
+#define QD_TOOL_OPTIONS_H
 
 #include <stdbool.h>
 
@@ -25,7 +25,7 @@ struct options {
 struct command {
 	const char *name;
 	const char *options; /* letters of the options that it accepts besides --socket */
-	unsigned words, words_max; /* minimum and maximum number of operands */
+	unsigned operands_min, operands_max; /* minimum and maximum number of operands */
 	int (*run)(const struct options *o); /* returns the exit status */
 	const char *missing; /* error message for a missing operand */
 	/* If not NULL, a program that implements the command and parses its options. */
@@ -46,32 +46,32 @@ const struct command *command_find(const char *name);
  */
 
 /** Make qdiskd reload its configuration, and wait up to about a minute for the result. */
-int tool_reload(const struct options *o);
+int cmd_reload(const struct options *o);
 
 /**
  * Reload the configuration, and then make qdiskd re-exec the installed program. Waits up to about
  * two more minutes for the new program to run.
  */
-int tool_restart(const struct options *o);
+int cmd_reexec(const struct options *o);
 
 /**
  * Start or end a maintenance window, and wait up to about ten seconds for the other nodes to read
  * it. The first operand is a duration such as "30m", or "end". The optional second one is the
  * reason.
  */
-int tool_maintenance(const struct options *o);
+int cmd_maintenance(const struct options *o);
 
 /**
  * Confirm to qdiskd and Pacemaker that a node is powered off, like CMAN's fence_ack_manual(8). Asks
  * two questions on standard input; each -y skips one.
  */
-int tool_fence_ack(const struct options *o);
+int cmd_fence_ack(const struct options *o);
 
 /**
  * Confirm that all nodes that this node is waiting for are powered off. The administrator must type
  * their names on standard input.
  */
-int tool_go(const struct options *o);
+int cmd_fence_ack_all(const struct options *o);
 
 /**
  * Parse the options, the command and its operands. Exits the process for --help and --version.

@@ -22,15 +22,15 @@ static const char *time_text(uint64_t us, char text[24])
 
 /* ---- Progress ---- */
 
-void tool_lun_progress(const struct lun_measured *m, uint32_t silent_ms, const struct screen *s)
+void test_disk_progress(const struct test_disk_results *m, uint32_t stalled_ms, const struct screen *s)
 {
 	char text[LINE_LEN] = "", read[24], write[24] = "none";
 
 	if (m->writes.recent_count)
 		(void)time_text(m->writes.last.median_us, write);
-	qd_text_add(text, sizeof(text), "\r%u of %u s, ", m->seconds, m->wanted);
-	if (silent_ms)
-		qd_text_add(text, sizeof(text), "NO ANSWER for %u s", silent_ms / 1000);
+	qd_text_add(text, sizeof(text), "\r%u of %u s, ", m->seconds, m->requested_seconds);
+	if (stalled_ms)
+		qd_text_add(text, sizeof(text), "NO ANSWER for %u s", stalled_ms / 1000);
 	else
 		qd_text_add(text, sizeof(text), "reads %s, writes %s",
 			    time_text(m->reads.last.median_us, read), write);
@@ -40,30 +40,30 @@ void tool_lun_progress(const struct lun_measured *m, uint32_t silent_ms, const s
 
 /* ---- Text output ---- */
 
-static void show_device(const struct lun_measured *m, const struct screen *s)
+static void show_device(const struct test_disk_results *m, const struct screen *s)
 {
-	const struct verdict_facts *f = &m->facts;
+	const struct disk_report_inputs *f = &m->inputs;
 	char text[LINE_LEN];
 
 	(void)snprintf(text, sizeof(text),
-		       "%s: %.1f MiB, sectors of %u bytes, %s%s%s; tested for %u%s s", f->lun.path,
+		       "%s: %.1f MiB, sectors of %u bytes, %s%s%s; tested for %u%s s", f->disk.path,
 		       (double)m->size / 1048576, f->sector_size,
-		       f->labelled ? "quorum disk '" : "no quorum disk",
-		       f->labelled ? f->lun.label.name : "", f->labelled ? "'" : "", m->seconds,
-		       m->seconds < m->wanted ? " of the wanted" : "");
+		       f->labeled ? "quorum disk '" : "no quorum disk",
+		       f->labeled ? f->disk.label.name : "", f->labeled ? "'" : "", m->seconds,
+		       m->seconds < m->requested_seconds ? " of the wanted" : "");
 	screen_wrap(s, 0, 0, text);
 }
 
-static void show_verdict(const struct lun_measured *m, const struct screen *s)
+static void show_result(const struct test_disk_results *m, const struct screen *s)
 {
-	const struct check_report *r = &m->verdict.report;
+	const struct check_report *r = &m->result.report;
 
-	screen_colour(s, r->errors ? SCREEN_BAD : r->warnings ? SCREEN_WARN : SCREEN_GOOD);
+	screen_color(s, r->errors ? SCREEN_BAD : r->warnings ? SCREEN_WARN : SCREEN_GOOD);
 	screen_wrap(s, 0, 0,
 		    r->errors	  ? "This LUN is NOT fit for a quorum disk."
 		    : r->warnings ? "This LUN will do for a quorum disk, but look at this."
 				  : "This LUN is fit for a quorum disk.");
-	screen_colour(s, SCREEN_PLAIN);
+	screen_color(s, SCREEN_PLAIN);
 	for (unsigned i = 0; i < r->count; i++) {
 		const struct check_finding *c = &r->finding[i];
 
@@ -75,61 +75,61 @@ static void show_verdict(const struct lun_measured *m, const struct screen *s)
 	}
 }
 
-static void show_spread(const struct screen *s, const char *what, const struct verdict_io *io)
+static void show_latency(const struct screen *s, const char *what, const struct disk_report_io *io)
 {
 	char text[LINE_LEN], a[24], b[24], c[24];
 
 	if (io->count == io->failed)
 		return;
 	(void)snprintf(text, sizeof(text), "%s: median %s, p99 %s, longest %s", what,
-		       time_text(io->took.median_us, a), time_text(io->took.p99_us, b),
-		       time_text(io->took.max_us, c));
+		       time_text(io->latency.median_us, a), time_text(io->latency.p99_us, b),
+		       time_text(io->latency.max_us, c));
 	screen_wrap(s, 0, 2, text);
 }
 
 /* Print the I/O stall that a node tolerates, next to the stall that a path failure can cause. */
-static void show_times(const struct lun_measured *m, const struct screen *s)
+static void show_timeouts(const struct test_disk_results *m, const struct screen *s)
 {
 	const struct qd_params *p = &m->params;
-	const struct verdict_paths *paths = &m->facts.paths;
+	const struct disk_report_paths *paths = &m->inputs.paths;
 	char text[LINE_LEN];
 
 	(void)fputc('\n', s->out);
 	(void)snprintf(text, sizeof(text),
 		       "with a token of %u ms: interval %u ms, tko %u; a LUN may be silent for "
 		       "%.1f s before its node loses the vote",
-		       p->token_ms, p->t.interval_ms, p->t.tko,
-		       (double)qd_law_withdraw_ms(&p->t) / 1e3);
+		       p->token_ms, p->timings.interval_ms, p->timings.tko,
+		       (double)qd_withdraw_timeout_ms(&p->timings) / 1e3);
 	screen_wrap(s, 0, 2, text);
-	if (verdict_path_s(paths)) {
+	if (disk_report_path_s(paths)) {
 		(void)snprintf(text, sizeof(text),
 			       "paths: %u%s; when one fails, I/O on it waits for up to %u s",
 			       paths->count, paths->multipath ? " with multipath" : "",
-			       verdict_path_s(paths));
+			       disk_report_path_s(paths));
 		screen_wrap(s, 0, 2, text);
 	}
 }
 
-void tool_lun_show(const struct lun_measured *m, const struct screen *s)
+void test_disk_show(const struct test_disk_results *m, const struct screen *s)
 {
 	show_device(m, s);
 	(void)fputc('\n', s->out);
-	show_verdict(m, s);
+	show_result(m, s);
 	(void)fputc('\n', s->out);
-	show_spread(s, "reads", &m->facts.reads);
-	show_spread(s, "writes", &m->facts.writes);
-	show_times(m, s);
+	show_latency(s, "reads", &m->inputs.reads);
+	show_latency(s, "writes", &m->inputs.writes);
+	show_timeouts(m, s);
 }
 
 /* ---- JSON output ---- */
 
-static void put_io(struct out *o, const char *name, const struct verdict_io *io,
+static void put_io(struct out *o, const char *name, const struct disk_report_io *io,
 		   const struct qd_latency *l)
 {
 	put_open(o, name, '{');
 	put_numbers(o, { "count", io->count }, { "failed", io->failed },
-		    { "median_us", io->took.median_us }, { "p99_us", io->took.p99_us },
-		    { "max_us", io->took.max_us });
+		    { "median_us", io->latency.median_us }, { "p99_us", io->latency.p99_us },
+		    { "max_us", io->latency.max_us });
 	put_open(o, "histogram", '[');
 	for (unsigned i = 0; i < QD_LATENCY_POWERS; i++) {
 		if (!l->times.power[i])
@@ -142,33 +142,33 @@ static void put_io(struct out *o, const char *name, const struct verdict_io *io,
 	put_close(o, '}');
 }
 
-void tool_lun_json(const struct lun_measured *m, FILE *out)
+void test_disk_json(const struct test_disk_results *m, FILE *out)
 {
 	static char text[TOOL_JSON_MAX]; /* large */
 	struct out json = { .text = text, .size = sizeof(text) }, *o = &json;
-	const struct verdict_facts *f = &m->facts;
+	const struct disk_report_inputs *f = &m->inputs;
 
 	put_open(o, NULL, '{');
 	put_number(o, "version", 1);
-	put_flag(o, "ok", m->verdict.report.errors == 0);
-	put_text(o, "device", f->lun.path, TOOL_TEXT_MAX);
-	put_text(o, "label", f->labelled ? f->lun.label.name : "", TOOL_TEXT_MAX);
+	put_flag(o, "ok", m->result.report.errors == 0);
+	put_text(o, "device", f->disk.path, TOOL_TEXT_MAX);
+	put_text(o, "label", f->labeled ? f->disk.label.name : "", TOOL_TEXT_MAX);
 	put_numbers(o, { "size", m->size }, { "sector_size", f->sector_size },
-		    { "seconds", m->seconds }, { "silent_ms", f->silent_ms });
+		    { "seconds", m->seconds }, { "silent_ms", f->hung_ms });
 	put_io(o, "reads", &f->reads, &m->reads);
 	put_io(o, "writes", &f->writes, &m->writes);
-	put_mask(o, "beat", f->beats);
+	put_mask(o, "beat", f->heartbeat_nodes);
 	put_mask(o, "test", f->tests);
 	put_mask(o, "see_us", f->seen_by);
 	put_open(o, "paths", '{');
 	put_number(o, "count", f->paths.count);
 	put_flag(o, "multipath", f->paths.multipath);
-	put_number(o, "wait_s", verdict_path_s(&f->paths));
+	put_number(o, "wait_s", disk_report_path_s(&f->paths));
 	put_number(o, "scsi_timeout_s", f->paths.scsi_s);
 	put_close(o, '}');
-	put_numbers(o, { "interval_ms", m->params.t.interval_ms }, { "tko", m->params.t.tko },
-		    { "token_ms", m->params.token_ms }, { "fit_token_ms", m->verdict.token_ms });
-	tool_findings_json(o, &m->verdict.report);
+	put_numbers(o, { "interval_ms", m->params.timings.interval_ms }, { "tko", m->params.timings.tko },
+		    { "token_ms", m->params.token_ms }, { "fit_token_ms", m->result.token_ms });
+	tool_findings_json(o, &m->result.report);
 	put_close(o, '}');
 	(void)fprintf(out, "%s\n", text);
 }

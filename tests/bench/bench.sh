@@ -116,7 +116,7 @@ cell_cable() {
 	peer_begins "$1" >&2
 	since=$(rig_now)
 	rig_split 1 2
-	await $((RIG_RING_S + 10 + ${BMC_S%.*})) node_lost "$since" >&2 || :
+	await $((RIG_MEMBERSHIP_S + 10 + ${BMC_S%.*})) node_lost "$since" >&2 || :
 	value quorate "$since" "$(for n in 1 2; do sample_first "$n" "$since" 1 "$n" || :; done | sort -n | head -n 1)"
 	[ "$1" = fencing ] || echo "both $(both_quorate_ms "$since")" # with fencing alone, both nodes ignore quorum
 	echo "died $(lives_lost "$since")"
@@ -244,9 +244,9 @@ cell_split() {
 		nap 2
 		since=$(rig_now)
 		rig_split 1 2
-		await $((RIG_RING_S + RIG_MASTER_S)) one_side_quorate "$since" >&2
+		await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) one_side_quorate "$since" >&2
 		side=$(cat "$RIG_ST/side")
-		ring=$(ring_first "$side" "$since" "$side")
+		ring=$(membership_first "$side" "$since" "$side")
 		echo "decided $(ms_between "$ring" "$(sample_first "$side" "$since" 1 "$side")")"
 		rig_heal
 		[ "$1" = 0 ] || lun_all ok >&2
@@ -269,7 +269,7 @@ cell_many() {
 	before=$(all_counters)
 	nap 60
 	after=$(all_counters)
-	paste <(echo "$before") <(echo "$after") | awk -v n="$1" -v i="$CONF_I" '
+	paste <(echo "$before") <(echo "$after") | awk -v n="$1" -v i="$CONF_INTERVAL_MS" '
 		{ d[$1] = ($4 - $2) / 60 }
 		END {
 			printf "ios %.1f\nios_formula %.1f\n", d["ios"], 2000 * n / i

@@ -81,7 +81,7 @@ window_cycles() {
 	echo $((bytes / $(read_bytes)))
 }
 
-window() { nap "$((CONF_I * cycles / 1000)).$(printf '%03d' $((CONF_I * cycles % 1000)))"; }
+window() { nap "$((CONF_INTERVAL_MS * cycles / 1000)).$(printf '%03d' $((CONF_INTERVAL_MS * cycles % 1000)))"; }
 
 # roles: store the current master and two followers in node[m], node[f] and node[other].
 roles() {
@@ -92,7 +92,7 @@ roles() {
 }
 
 # Wait for the steady state, with no corosync events, status queries or elections.
-settle() { nap $((2 * CONF_tko * CONF_I / 1000 + 2)); }
+settle() { nap $((2 * CONF_tko * CONF_INTERVAL_MS / 1000 + 2)); }
 
 # file_u64 FILE: print the first 64-bit number in the file, which the daemon updates through mmap.
 file_u64() { od -An -tu8 -N 8 "$1" | tr -d ' '; }
@@ -105,7 +105,7 @@ allocations_measure() {
 		service_start qdiskd "$n" env BENCH_MALLOC_FILE="$RIG_ST/n$n/malloc" LD_PRELOAD="$bin/malloc.so" \
 			"$RIG_BUILD/qdiskd" -f -c /etc/cluster/cluster.conf || die "qdiskd does not start"
 	done
-	cluster_whole || die "no cluster"
+	cluster_restore || die "no cluster"
 	roles
 	settle
 	for r in m f; do
@@ -128,7 +128,7 @@ counters_measure() {
 	local -A first
 	for r in m f; do first[$r]=$(counters "${node[$r]}") || exit 1; done
 	# Measure the baseline on the third node. It writes to slot 60, which no node uses.
-	floor_ns=$(node_exec "${node[other]}" timeout 120 "$bin/floor" /dev/qlun "$(read_bytes)" $((60 * 4096)) "$CONF_I" "$cycles") ||
+	floor_ns=$(node_exec "${node[other]}" timeout 120 "$bin/floor" /dev/qlun "$(read_bytes)" $((60 * 4096)) "$CONF_INTERVAL_MS" "$cycles") ||
 		die "the floor cannot be measured"
 	floor=$(per "$floor_ns" 1000000)
 	for r in m f; do
@@ -149,7 +149,7 @@ lun_row() {
 	nap 10
 	read -ra after < "/sys/block/${RIG_LOOP#/dev/}/stat"
 	ms=$(ms_between "$since" "$(rig_now)")
-	awk -v n="$RIG_N" -v i="$CONF_I" -v s="$ms" -v ios=$((after[0] + after[4] - before[0] - before[4])) \
+	awk -v n="$RIG_N" -v i="$CONF_INTERVAL_MS" -v s="$ms" -v ios=$((after[0] + after[4] - before[0] - before[4])) \
 		-v sectors=$((after[2] + after[6] - before[2] - before[6])) 'BEGIN {
 		printf "  the LUN, all nodes: %.1f I/Os and %.0f KiB a second; by the formula %.1f and %.0f\n", \
 			1000 * ios / s, 500 * sectors / s, 2000 * n / i, 4000 * n * (n + 2) / i }'
@@ -172,7 +172,7 @@ memory_read() {
 
 # Count system calls with strace, over whole cycles (from one submitted read to another).
 calls_measure() {
-	local r n pid running="" seconds=$((CONF_I * (cycles + 4) / 1000 + 2))
+	local r n pid running="" seconds=$((CONF_INTERVAL_MS * (cycles + 4) / 1000 + 2))
 	for n in "${node[m]}" "${node[f]}"; do
 		pid=$(service_pid qdiskd "$n")
 		node_exec "$n" timeout -s INT "$seconds" strace -f -q -p "$pid" -o "$RIG_ST/n$n/strace" 2> /dev/null &
@@ -255,7 +255,7 @@ state_first() {
 }
 
 # event NAME MS EXPECTED: print one row of the table of reaction times.
-event() { printf '  %-46s %7s ms  = %5s I   law: %s\n' "$1" "$2" "$(per "$2" "$CONF_I")" "$3"; }
+event() { printf '  %-46s %7s ms  = %5s I   law: %s\n' "$1" "$2" "$(per "$2" "$CONF_INTERVAL_MS")" "$3"; }
 
 event_stop() {
 	local since old at
@@ -264,7 +264,7 @@ event_stop() {
 	qdiskd_stop "$old" || die "no clean stop"
 	await 20 state_first "$since" 6 > /dev/null || die "no new master"
 	at=$(state_first "$since" 6)
-	event "master stopped cleanly -> new master" "$(ms_between "$since" "$at")" "2 I = $((2 * CONF_I)) ms"
+	event "master stopped cleanly -> new master" "$(ms_between "$since" "$at")" "2 I = $((2 * CONF_INTERVAL_MS)) ms"
 }
 
 event_follower() {
@@ -274,7 +274,7 @@ event_follower() {
 	node_power_cut "$victim"
 	await 20 state_first "$since" 1 "$victim" > /dev/null || die "no eviction"
 	event "node killed -> evicted" "$(ms_between "$since" "$(state_first "$since" 1 "$victim")")" \
-		"K+1..K+2 I after its last beat = $(((CONF_tko + 1) * CONF_I))..$(((CONF_tko + 2) * CONF_I)) ms"
+		"K+1..K+2 I after its last beat = $(((CONF_tko + 1) * CONF_INTERVAL_MS))..$(((CONF_tko + 2) * CONF_INTERVAL_MS)) ms"
 	corosync_told "$(others "$victim")" "$since"
 }
 
@@ -285,15 +285,15 @@ event_master() {
 	node_power_cut "$victim"
 	await 20 state_first "$since" 6 > /dev/null || die "no new master"
 	event "master killed -> new master" "$(ms_between "$since" "$(state_first "$since" 6)")" \
-		"K+M+4 I = $(((CONF_tko + CONF_master_wait + 4) * CONF_I)) ms"
+		"K+M+4 I = $(((CONF_tko + CONF_master_wait + 4) * CONF_INTERVAL_MS)) ms"
 	corosync_told "$(others "$victim")" "$since"
 }
 
 # corosync_told NODES SINCE: print how long corosync itself took to detect the same failure.
 corosync_told() {
 	# shellcheck disable=SC2086	# a list of words
-	await $((RIG_RING_S + RIG_MASTER_S)) agree $1 || die "the rest does not agree"
-	event "  corosync's new ring" "$(ms_between "$2" "$(ring_first "${1%% *}" "$2" "$(comma "$1")")")" "token + consensus"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree $1 || die "the rest does not agree"
+	event "  corosync's new ring" "$(ms_between "$2" "$(membership_first "${1%% *}" "$2" "$(comma "$1")")")" "token + consensus"
 }
 
 event_split() {
@@ -305,13 +305,13 @@ event_split() {
 	since=$(rig_now)
 	rig_split "$winners" "$loser"
 	# shellcheck disable=SC2086	# a list of words
-	await $((RIG_RING_S + RIG_MASTER_S)) agree $winners || die "no winner"
-	await "$RIG_RING_S" node_blocked "$loser" "$loser" || die "the loser is quorate"
-	ring=$(ring_first "$w" "$since" "$(comma "$winners")")
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree $winners || die "no winner"
+	await "$RIG_MEMBERSHIP_S" node_blocked "$loser" "$loser" || die "the loser is quorate"
+	ring=$(membership_first "$w" "$since" "$(comma "$winners")")
 	event "split: winner's ring -> quorate with it" "$(ms_between "$ring" "$(sample_first "$w" "$since" 1 "$(comma "$winners")")")" "tens of ms"
-	ring=$(ring_first "$loser" "$since" "$loser")
+	ring=$(membership_first "$loser" "$since" "$loser")
 	event "split: loser's ring -> not quorate" "$(ms_between "$ring" "$(sample_first "$loser" "$since" 0)")" "tens of ms"
-	event "split: both sides say quorate" "$(both_yes_ms "$w" "$(comma "$winners")" "$loser" "$since")" "under 100 ms"
+	event "split: both sides say quorate" "$(quorum_overlap_ms "$w" "$(comma "$winners")" "$loser" "$since")" "under 100 ms"
 	rig_heal
 }
 
@@ -324,7 +324,7 @@ over() { awk -v m="$1" -v b="$2" 'BEGIN { if (m != "-" && m + 0 > b + 0) printf 
 row() { printf '  %-46s %9s %12s%-5s %9s%-5s\n' "$1" "<= $2" "$3" "$(over "$3" "$2")" "$4" "$(over "$4" "$2")"; }
 
 cycle_table() {
-	printf '%-48s %9s %12s %14s\n' "per cycle, steady state, $RIG_N nodes, I $CONF_I ms" budget master follower
+	printf '%-48s %9s %12s %14s\n' "per cycle, steady state, $RIG_N nodes, I $CONF_INTERVAL_MS ms" budget master follower
 	row "LUN I/O operations" 2 "${ios[m]}" "${ios[f]}"
 	row "system calls, all threads" 12 "${calls[m]}" "${calls[f]}"
 	row "context switches" 6 "${switches[m]}" "${switches[f]}"
@@ -373,7 +373,7 @@ cluster_start "$nodes" token= default_times=1 label=bench
 corosync_start "${ids[@]}" || die "no corosync"
 allocations_measure
 qdiskd_stop "${ids[@]}" || die "no clean stop"
-cluster_whole || die "no cluster"
+cluster_restore || die "no cluster"
 roles
 settle
 counters_measure
@@ -386,13 +386,13 @@ echo "  load $(load)"
 [ "$rounds" -gt 0 ] || exit 0
 
 echo
-echo "events (I $CONF_I ms, K $CONF_tko, M $CONF_master_wait, token $CONF_T ms, consensus $CONF_consensus ms)"
+echo "events (I $CONF_INTERVAL_MS ms, K $CONF_tko, M $CONF_master_wait, token $CONF_TOKEN_MS ms, consensus $CONF_consensus ms)"
 "$bin/lun" "$RIG_LUN" "$RIG_N" > "$RIG_ST/states" &
 for ((i = 0; i < rounds; i++)); do
 	for e in event_stop event_split event_follower event_master; do
-		cluster_whole || die "no cluster"
+		cluster_restore || die "no cluster"
 		settle
 		$e
 	done
 done
-samples_proven || die "two sides were quorate at once"
+assert_no_split_brain || die "two sides were quorate at once"

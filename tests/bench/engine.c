@@ -20,14 +20,14 @@
 
 struct node {
 	struct qd_params params;
-	struct qd_ports ports;
+	struct qd_engine_ops ops;
 	struct qd_engine engine;
 	struct qd_corosync cs;
-	unsigned notes;
+	unsigned logmsg_count;
 };
 
 static struct node node[QD_NODE_MAX];
-static uint8_t lun[(QD_NODE_MAX + 1) * SLOT_BYTES];
+static uint8_t disk[(QD_NODE_MAX + 1) * SLOT_BYTES];
 static uint32_t node_count;
 static uint64_t clock_ms = 1000000;
 
@@ -58,10 +58,10 @@ static void on_write(void *ctx, uint32_t slot, const void *bytes, size_t size, b
 {
 	(void)durable; /* this disk has no cache */
 	(void)ctx;
-	memcpy(lun + (size_t)slot * SLOT_BYTES, bytes, size);
+	memcpy(disk + (size_t)slot * SLOT_BYTES, bytes, size);
 }
 
-static void on_look(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs)
+static void on_corosync(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs)
 {
 	const struct node *n = ctx;
 
@@ -69,7 +69,7 @@ static void on_look(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs)
 	*ret_cs = n->cs;
 }
 
-static void on_vote(void *ctx, uint64_t seq, struct qd_ring ring, bool cast, uint64_t good_until_ms)
+static void on_vote(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast, uint64_t good_until_ms)
 {
 	struct node *n = ctx;
 
@@ -86,12 +86,12 @@ static void on_score(void *ctx, uint32_t *ret_score, uint32_t *ret_max)
 	*ret_score = *ret_max = 1;
 }
 
-static void on_note(void *ctx, const struct qd_note *note)
+static void on_log(void *ctx, const struct qd_logmsg *msg)
 {
 	struct node *n = ctx;
 
-	(void)note;
-	n->notes++;
+	(void)msg;
+	n->logmsg_count++;
 }
 
 static void on_alarm(void *ctx, uint64_t at_ms)
@@ -131,10 +131,10 @@ static void on_nothing(void *ctx)
 	(void)ctx;
 	unexpected("a leave");
 }
-static void on_word(void *ctx, struct qd_words words)
+static void on_send_liveness(void *ctx, struct qd_liveness_msg msg)
 {
 	(void)ctx;
-	(void)words;
+	(void)msg;
 	unexpected("a word");
 }
 static uint32_t on_pet(void *ctx)
@@ -160,7 +160,7 @@ static void on_exit_wanted(void *ctx, int status)
 
 static void node_open(uint32_t id, const struct qd_label *label)
 {
-	const uint32_t i_ms = 240;
+	const uint32_t interval_ms = 240;
 	struct node *n = &node[id - 1];
 	qd_mask all = node_count == QD_NODE_MAX ? ~(qd_mask)0 : qd_bit(node_count + 1) - 1;
 
@@ -168,17 +168,17 @@ static void node_open(uint32_t id, const struct qd_label *label)
 		.node_id = id,
 		.nodes = all,
 		.node_count = node_count,
-		.t = { .interval_ms = i_ms,
+		.timings = { .interval_ms = interval_ms,
 		       .tko = 8,
 		       .tko_up = 2,
 		       .upgrade_wait = 2,
 		       .master_wait = 3 },
-		.token_ms = 15 * i_ms,
-		.consensus_ms = 18 * i_ms,
-		.v_ms = 7 * i_ms,
-		.y_ms = 15 * i_ms,
-		.death_ms = 8 * i_ms,
-		.score_stable_ms = 10 * i_ms,
+		.token_ms = 15 * interval_ms,
+		.consensus_ms = 18 * interval_ms,
+		.device_timeout_ms = 7 * interval_ms,
+		.sync_timeout_ms = 15 * interval_ms,
+		.eviction_timeout_ms = 8 * interval_ms,
+		.score_stable_ms = 10 * interval_ms,
 		.votes = node_count - 1,
 		.allow_kill = true,
 		.fencing = true,
@@ -190,19 +190,19 @@ static void node_open(uint32_t id, const struct qd_label *label)
 		.connected = true, .registered = true, .ring = { .node_id = 1, .seq = 8 },
 		.members = all, .view = all, .quorate = true, .quorum = node_count,
 	};
-	n->ports = (struct qd_ports){
+	n->ops = (struct qd_engine_ops){
 		.ctx = n, .clock = on_clock, .random = on_random, .read = on_read, .write = on_write,
-		.corosync = on_look, .vote = on_vote, .unregister = on_nothing, .end_corosync = on_nothing, .kill = on_node, .say = on_word,
+		.corosync = on_corosync, .vote = on_vote, .unregister = on_nothing, .kill_local_corosync = on_nothing, .kill_peer_corosync = on_node, .send_liveness = on_send_liveness,
 		.fence = on_fence, .score = on_score, .pet = on_pet, .self_fence = on_self_fence,
-		.exit = on_exit_wanted, .note = on_note, .alarm = on_alarm, .publish = on_publish,
+		.exit = on_exit_wanted, .log_message = on_log, .alarm = on_alarm, .publish = on_publish,
 	};
-	qd_engine_init(&n->engine, &n->ports, &n->params, label, 512, node_count);
+	qd_engine_init(&n->engine, &n->ops, &n->params, label, 512, node_count);
 }
 
 static void cycle_run(struct node *n)
 {
 	qd_engine_tick(&n->engine, /* missed */ 0);
-	qd_engine_read_done(&n->engine, QD_IO_OK, lun, /* latency_us */ 500);
+	qd_engine_read_done(&n->engine, QD_IO_OK, disk, /* latency_us */ 500);
 	qd_engine_write_done(&n->engine, n->params.node_id, QD_IO_OK, /* latency_us */ 500);
 }
 
@@ -218,7 +218,7 @@ static bool all_cast(void)
 	for (uint32_t i = 0; i < node_count; i++) {
 		const struct qd_state *s = &node[i].engine.state;
 
-		if (s->vote.state != QD_VOTE_CASTS || s->master != 1)
+		if (s->vote.state != QD_VOTE_CAST || s->master != 1)
 			return false;
 	}
 	return true;
@@ -237,7 +237,7 @@ int main(int argc, char **argv)
 		return 2;
 	}
 	node_count = (uint32_t)count;
-	qd_label_encode(&label, lun, SLOT_BYTES);
+	qd_label_encode(&label, disk, SLOT_BYTES);
 	for (uint32_t id = 1; id <= node_count; id++)
 		node_open(id, &label);
 	for (unsigned long c = 0; c < SETTLE_CYCLES + cycles; c++, clock_ms += 240) {
@@ -249,7 +249,7 @@ int main(int argc, char **argv)
 		}
 		if (c + 1 == SETTLE_CYCLES) {
 			for (uint32_t i = 0; i < node_count; i++)
-				node[i].notes = 0;
+				node[i].logmsg_count = 0;
 		}
 		if (c + 1 >= SETTLE_CYCLES && !all_cast()) {
 			fprintf(stderr, "bench_engine: not all cast in cycle %lu\n", c);
@@ -257,7 +257,7 @@ int main(int argc, char **argv)
 		}
 	}
 	for (uint32_t i = 0; i < node_count; i++) {
-		if (node[i].notes)
+		if (node[i].logmsg_count)
 			unexpected("news");
 	}
 	return 0;

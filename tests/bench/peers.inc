@@ -47,7 +47,7 @@ without_cluster_conf() {
 	await 60 two_agree
 }
 peer_plain_device() { without_cluster_conf fence_device; }
-peer_agent_in_fence_qdisk() { without_cluster_conf carried_device; }
+peer_agent_in_fence_qdisk() { without_cluster_conf wrapped_fence_device; }
 
 peer_two_node() {
 	without_disk quorum_extra="two_node: 1"

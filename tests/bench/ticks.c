@@ -35,7 +35,7 @@ __attribute__((constructor)) static void begin(void)
 }
 
 /* The file is opened on first use, because the daemon closes inherited descriptors at startup. */
-static void tell(int64_t cycle_ns)
+static void line_write(int64_t cycle_ns)
 {
 	if (!lines) {
 		lines = fopen(getenv("BENCH_TICKS_FILE"), "ae");
@@ -83,6 +83,6 @@ ssize_t read(int fd, void *bytes, size_t size)
 	if (fd == timer_fd)
 		tick(*(uint64_t *)bytes);
 	else if (due_ns && ++completed == 2)
-		tell(now() - due_ns);
+		line_write(now() - due_ns);
 	return got;
 }

@@ -70,8 +70,8 @@ title "A LUN gets its label"
 rig_start 3 token= default_times=1 label=demo
 say "# mkqdisk -c /dev/qlun -l demo"
 mkqdisk_in 1 -y -c /dev/qlun -l demo 2>&1 | grep -E "^(mkqdisk|Writing)" | excerpt
-say "" "Corosync's own default timings: token $CONF_T ms. So qdiskd beats every $CONF_I ms; a node that is" \
-	"silent for $(((CONF_tko + 1) * CONF_I)) ms is dead, and a dead master is replaced before corosync knows."
+say "" "Corosync's own default timings: token $CONF_TOKEN_MS ms. So qdiskd beats every $CONF_INTERVAL_MS ms; a node that is" \
+	"silent for $(((CONF_tko + 1) * CONF_INTERVAL_MS)) ms is dead, and a dead master is replaced before corosync knows."
 
 title "Three nodes start corosync and qdiskd"
 corosync_start 1 2 3
@@ -112,7 +112,7 @@ title "Power is back"
 cluster_join 1 2 3
 await 40 agree 1 2 3
 story
-nobody_fenced "$since"
+no_node_fenced "$since"
 never_lost_quorum "$last" "$since"
 say "All three are in again; n$last never lost quorum meanwhile:" ""
 votes
@@ -129,9 +129,9 @@ await 40 node_blocked "$cut" "$cut"
 story
 # shellcheck disable=SC2086
 never_lost_quorum $winners "$since"
-nobody_fenced "$since"
+no_node_fenced "$since"
 say "Exactly one side is quorate: here, the one with more nodes. The other has blocked itself." \
-	"Both sides at once said \"quorate\" for $(both_yes_ms "$master" "$(comma "$winners")" "$cut" "$since") ms, counted from the winner's first word on its new" \
+	"Both sides at once said \"quorate\" for $(quorum_overlap_ms "$master" "$(comma "$winners")" "$cut" "$since") ms, counted from the winner's first word on its new" \
 	"membership to the loser's last on the old one." ""
 votes
 
@@ -141,7 +141,7 @@ await 40 agree 1 2 3
 story
 
 title "Was there ever a moment with two quorate sides?"
-samples_proven
+assert_no_split_brain
 [ "$(grep -c ' ok$' "$RIG_ST/fence.log")" = 2 ]
 say "No: $(sed 's/^S1 holds: //' "$RIG_ST/s1.out") from three nodes, and never two disjoint quorate memberships." \
 	"Fencings in all: $(grep -c ' ok$' "$RIG_ST/fence.log"), one for each node that died." \

@@ -20,8 +20,8 @@ result() {
 	await 60 page_from "$1"
 	[ -z "$2" ] || await 20 fenced_once "$2" "$since"
 	steadily 1 page_from "$1"
-	away=$(page_away_ms "$since")
-	mounts_apart "$since"
+	away=$(page_downtime_ms "$since")
+	mounts_never_overlap "$since"
 	say "The page comes from pcmk-$1. It was away for $(seconds "$away") s.$(fencings "$2")"
 	table+=("$(printf '%-44s pcmk-%s   %6s s   %s' "$story" "$1" "$(seconds "$away")" "${2:+pcmk-}${2:-nobody}")")
 }
@@ -41,10 +41,10 @@ case_begin() {
 case_end() {
 	cable_up 1
 	lun_release
-	path_mend 1 2 || : # a node that was fenced no longer has the fault
-	path_mend 2 1 || :
-	cluster_whole
-	mounts_apart "$since"
+	path_restore 1 2 || : # a node that was fenced no longer has the fault
+	path_restore 2 1 || :
+	cluster_restore
+	mounts_never_overlap "$since"
 }
 
 began=$(rig_now)
@@ -61,7 +61,7 @@ say "" "Real corosync, Pacemaker and qdiskd on two nodes, in namespaces of this 
 title "Both nodes start"
 failover_boot token= default_times=1 quorumd='path_timeout="10"'
 client_start
-cluster_whole
+cluster_restore
 crm_mon_of 1 | sed -n '/^Node List/,$p' | grep . | excerpt
 say "" "The page says: $(tail -n 1 "$RIG_ST/page.log" | cut -d ' ' -f 3-)"
 
@@ -113,8 +113,8 @@ case_end
 title "In short"
 printf '    %-44s %-8s %8s   %s\n' "" "page by" "away" "fenced"
 say "${table[@]}"
-samples_proven
-mounts_apart
+assert_no_split_brain
+mounts_never_overlap
 say "" "The file system was mounted $(mounts_count 0) times, never on both nodes at once: a process in each node" \
 	"was woken by the kernel at every change of its mount table. And never were both nodes" \
 	"quorate apart: $(sed 's/^S1 holds: //' "$RIG_ST/s1.out")." \

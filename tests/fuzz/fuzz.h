@@ -3,8 +3,8 @@
  * libFuzzer's entry point. It decodes the input, passes it to the code under test, and uses MUST()
  * to assert what has to hold for any input. `make fuzz` and tests/fuzz/smoke.sh run the targets.
  */
-#ifndef FUZZ_H
-#define FUZZ_H
+#ifndef TEST_FUZZ_FUZZ_H
+#define TEST_FUZZ_FUZZ_H
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -14,7 +14,7 @@
 
 enum { ARGS_MAX = 300, TOTAL_MAX = 4096 };
 
-static char said[2048];
+static char description[2048];
 
 /*
  * Append the input to the slot's output in chunks, as a pipe delivers them. A chunk size of 0
@@ -80,9 +80,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	output_fill(&f, args + 7, &slot);
 	result.output = slot.tail;
 	result.output_size = slot.tail_size;
-	fence_failure_describe(&result, args, said, sizeof(said));
-	MUST(fuzz_one_line(said));
-	text = strstr(said, ", said: ");
+	fence_failure_describe(&result, args, description, sizeof(description));
+	MUST(fuzz_one_line(description));
+	text = strstr(description, ", said: ");
 	if (text)
 		check_secrets(args, text + 8);
 	return 0;

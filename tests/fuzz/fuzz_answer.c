@@ -33,7 +33,7 @@ static FILE *no_agent(const char *command, const char *type);
 
 static struct fuzz replies;
 static time_t now_s;
-static bool said_done, said_ok; /* a reply has begun with "done" or "ok", respectively */
+static bool got_done, got_ok; /* a reply has begun with "done" or "ok", respectively */
 
 static int fake_clock(clockid_t clock, struct timespec *t)
 {
@@ -68,7 +68,7 @@ bool fence_device_trusted(struct fence_session *s, const char *node, const char 
 	return true;
 }
 
-enum fence_outcome fence_local(const char *node, bool leave_off, fence_note_fn note, void *arg)
+enum fence_outcome fence_local(const char *node, bool leave_off, fence_msg_fn note, void *arg)
 {
 	(void)node, (void)leave_off, (void)note, (void)arg;
 	return FENCE_UNDEFINED;
@@ -107,8 +107,8 @@ int tool_ask(const char *path, const char *request, unsigned timeout_ms, char *r
 	fuzz_line(&replies, line, sizeof(line) - 1);
 	(void)strcat(line, "\n");
 	(void)snprintf(ret_reply, size, "%s", line);
-	said_done |= strncmp(line, "done ", 5) == 0;
-	said_ok |= strncmp(line, "ok ", 3) == 0;
+	got_done |= strncmp(line, "done ", 5) == 0;
+	got_ok |= strncmp(line, "ok ", 3) == 0;
 	return (int)strlen(ret_reply);
 }
 
@@ -130,7 +130,7 @@ static int run(const char *text, bool ack, struct fuzz_out *out)
 	stdin = fmemopen((void *)(uintptr_t)text, strlen(text) + 1, "r"); /* never written to */
 	MUST(stdin);
 	stdout = stderr = out->stream;
-	code = ack ? tool_fence_ack(&(struct options){ .socket = "/sock", .node = "n2", .yes = 2 }) : fence_qdisk_main(1, argv);
+	code = ack ? cmd_fence_ack(&(struct options){ .socket = "/sock", .node = "n2", .yes = 2 }) : fence_qdisk_main(1, argv);
 	(void)fclose(stdin);
 	stdin = in;
 	stdout = o;
@@ -151,15 +151,15 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	replies = (struct fuzz){ in.at + in.left, f.left - in.left };
 	text = fuzz_text(&in);
 	now_s = 1;
-	said_done = said_ok = false;
+	got_done = got_ok = false;
 	fuzz_out_open(&out);
 	code = run(text, ack, &out);
 	(void)fflush(out.stream);
 	MUST(code == 0 || code == 1 || code == (ack ? TOOL_COROSYNC : OFF));
 	if (ack)
-		MUST((code == TOOL_OK) == said_ok);
+		MUST((code == TOOL_OK) == got_ok);
 	else if (strstr(text, "action=") == NULL && strstr(text, "option=") == NULL)
-		MUST((code == DONE) == said_done);
+		MUST((code == DONE) == got_done);
 	if (strstr(out.text, "<?xml"))
 		out.stream = (fclose(out.stream), free(out.text), NULL); /* the metadata has tabs */
 	else

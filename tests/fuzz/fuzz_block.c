@@ -15,7 +15,7 @@
  * Clear what the decoder discards on purpose: unused fields, the invalid message of a block that
  * CMAN has just initialized, and times whose microseconds are out of range.
  */
-static void payload_normalise(struct qd_disk_status *d, const struct qd_disk_status *written)
+static void payload_normalize(struct qd_disk_status *d, const struct qd_disk_status *written)
 {
 	memset(&d->zero0, 0, sizeof(d->zero0));
 	d->zero1 = 0;
@@ -27,13 +27,13 @@ static void payload_normalise(struct qd_disk_status *d, const struct qd_disk_sta
 		d->last_s = written->last_s, d->last_us = written->last_us;
 }
 
-static void ext_normalise(struct qd_disk_status_ext *x)
+static void ext_normalize(struct qd_disk_status_ext *x)
 {
 	memset(&x->head, 0, sizeof(x->head));
 	qd_put_be32(&x->flags, qd_get_be32(x->flags) & QD_EXT_FLAGS_KNOWN);
 	fuzz_text_tail(x->node_name, sizeof(x->node_name));
-	x->wish_label[sizeof(x->wish_label) - 1] = 0;
-	fuzz_text_tail(x->wish_label, sizeof(x->wish_label));
+	x->restart_label[sizeof(x->restart_label) - 1] = 0;
+	fuzz_text_tail(x->restart_label, sizeof(x->restart_label));
 	x->version[sizeof(x->version) - 1] = 0;
 	fuzz_text_tail(x->version, sizeof(x->version));
 	if (qd_get_be32(x->maintenance_s) > QD_MAINTENANCE_MAX_S)
@@ -47,15 +47,15 @@ static void check_same_bytes(const uint8_t *found, const uint8_t *written, bool 
 
 	memcpy(&a, found + sizeof(struct qd_disk_envelope), sizeof(a));
 	memcpy(&b, written + sizeof(struct qd_disk_envelope), sizeof(b));
-	payload_normalise(&a, &b);
-	payload_normalise(&b, &b);
+	payload_normalize(&a, &b);
+	payload_normalize(&b, &b);
 	MUST(memcmp(&a, &b, sizeof(a)) == 0);
 	if (!ext)
 		return;
 	memcpy(&x, found + QD_STATUS_EXT_OFFSET, sizeof(x));
 	memcpy(&y, written + QD_STATUS_EXT_OFFSET, sizeof(y));
-	ext_normalise(&x);
-	ext_normalise(&y);
+	ext_normalize(&x);
+	ext_normalize(&y);
 	MUST(memcmp(&x, &y, sizeof(x)) == 0);
 }
 
@@ -65,12 +65,12 @@ static void check_accepted(const uint8_t *bytes, size_t size, uint32_t node_id, 
 	static uint8_t written[QD_STATUS_BYTES], again[QD_STATUS_BYTES];
 	uint8_t whole[512] = { 0 };
 	struct qd_latencies latencies;
-	struct qd_wish wish;
+	struct qd_restart_request request;
 	struct qd_block back;
 
 	memcpy(whole, bytes, size < sizeof(whole) ? size : sizeof(whole));
 	latencies = qd_block_latencies(whole);
-	wish = qd_block_wish(whole);
+	request = qd_block_restart_request(whole);
 	MUST(block->node_id == node_id);
 	MUST(qd_bit(node_id) != 0);
 	MUST(qd_get_le32(e->length) == sizeof(struct qd_disk_status));
@@ -79,10 +79,10 @@ static void check_accepted(const uint8_t *bytes, size_t size, uint32_t node_id, 
 	/* Start with different contents, to prove that the encoder writes every byte. */
 	memset(written, 0xa5, sizeof(written));
 	memset(again, 0x5a, sizeof(again));
-	qd_block_encode_with(block, &latencies, &wish, written, sizeof(written));
-	MUST(qd_block_decode(written, sizeof(written), node_id, &back) == QD_FINE);
+	qd_block_encode_with(block, &latencies, &request, written, sizeof(written));
+	MUST(qd_block_decode(written, sizeof(written), node_id, &back) == QD_CORRUPT_NONE);
 	MUST(back.has_ext == block->has_ext);
-	qd_block_encode_with(&back, &latencies, &wish, again, sizeof(again));
+	qd_block_encode_with(&back, &latencies, &request, again, sizeof(again));
 	MUST_BE_DEFINED(written, sizeof(written));
 	MUST(memcmp(written, again, sizeof(written)) == 0);
 	check_same_bytes(bytes, written, block->has_ext);
@@ -95,14 +95,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	uint32_t node_id = fuzz_u8(&f) % (QD_NODE_MAX + 2);
 	uint8_t *bytes = fuzz_rest(&f, &size);
 	struct qd_block block, untouched;
-	enum qd_corrupt why;
+	enum qd_corrupt corruption;
 
 	fuzz_seal_status(bytes, size, how, node_id);
 	memset(&untouched, 0x77, sizeof(untouched));
 	memcpy(&block, &untouched, sizeof(block));
-	why = qd_block_decode(bytes, size, node_id, &block);
-	MUST(qd_corrupt_text(why)[0]);
-	if (why == QD_FINE)
+	corruption = qd_block_decode(bytes, size, node_id, &block);
+	MUST(qd_corrupt_text(corruption)[0]);
+	if (corruption == QD_CORRUPT_NONE)
 		check_accepted(bytes, size, node_id, &block);
 	else
 		MUST(memcmp(&block, &untouched, sizeof(block)) == 0);

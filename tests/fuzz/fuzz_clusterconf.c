@@ -76,30 +76,30 @@ static void check_corosync_conf(const struct qd_params *params)
  * Resolve the parameters twice: first without corosync's runtime configuration, and then with a
  * typical one that has the nodes of the file.
  */
-static void check_laws(void)
+static void check_params(void)
 {
-	struct qd_facts *facts = calloc(1, sizeof(*facts));
+	struct qd_cs_config *cs_config = calloc(1, sizeof(*cs_config));
 	const struct qd_params *params;
 
-	MUST(facts);
-	params = fuzz_params_check(&config, facts);
+	MUST(cs_config);
+	params = fuzz_params_check(&config, cs_config);
 	if (params || config.quorumd_line == 0)
 		check_corosync_conf(params);
-	facts->known = true;
-	facts->node_id = 1;
-	facts->token_ms = 3000;
-	facts->consensus_ms = 3600;
-	facts->device_timeout_ms = 1400;
-	facts->device_sync_timeout_ms = 3000;
-	facts->device_votes = facts->expected_votes = QD_UNSET;
+	cs_config->known = true;
+	cs_config->node_id = 1;
+	cs_config->token_ms = 3000;
+	cs_config->consensus_ms = 3600;
+	cs_config->device_timeout_ms = 1400;
+	cs_config->device_sync_timeout_ms = 3000;
+	cs_config->device_votes = cs_config->expected_votes = QD_UNSET;
 	for (uint32_t i = 0; i < config.node_count; i++) {
-		facts->node[i].node_id = config.node[i].node_id;
-		facts->node[i].votes = config.node[i].votes;
-		memcpy(facts->node[i].name, config.node[i].name, sizeof(facts->node[i].name));
+		cs_config->node[i].node_id = config.node[i].node_id;
+		cs_config->node[i].votes = config.node[i].votes;
+		memcpy(cs_config->node[i].name, config.node[i].name, sizeof(cs_config->node[i].name));
 	}
-	facts->node_count = config.node_count;
-	(void)fuzz_params_check(&config, facts);
-	free(facts);
+	cs_config->node_count = config.node_count;
+	(void)fuzz_params_check(&config, cs_config);
+	free(cs_config);
 }
 
 /* Treat the input as corosync.conf if it begins with a comment or a section name. */
@@ -126,7 +126,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		MUST(wrong == NULL);
 		(void)config_names_device(&config, error, sizeof(error));
 		MUST(fuzz_one_line(error));
-		check_laws();
+		check_params();
 	} else {
 		MUST(status < 0);
 		MUST(strstr(error, strrchr(path, '/') + 1) != NULL);

@@ -32,7 +32,7 @@ static struct message queue[WORLDS][MESSAGES_MAX];
 static unsigned queued[WORLDS];
 static struct message last; /* a daemon's latest message, which the intruder may copy */
 static uint64_t seq;
-static cs_error_t answer; /* the result of cpg_join() and cpg_mcast_joined() */
+static cs_error_t cpg_result; /* the result of cpg_join() and cpg_mcast_joined() */
 
 /* ---- Stubs for libcpg and the corosync adapter ---- */
 
@@ -88,7 +88,7 @@ cs_error_t cpg_join(cpg_handle_t handle, const struct cpg_name *group)
 {
 	(void)handle;
 	MUST(group->length == strlen(GROUP));
-	return answer;
+	return cpg_result;
 }
 
 cs_error_t cpg_mcast_joined(cpg_handle_t handle, cpg_guarantee_t guarantee, const struct iovec *iov,
@@ -100,8 +100,8 @@ cs_error_t cpg_mcast_joined(cpg_handle_t handle, cpg_guarantee_t guarantee, cons
 	MUST(guarantee == CPG_TYPE_AGREED && count == 1);
 	MUST(iov->iov_len <= sizeof(m->bytes));
 	MUST_BE_DEFINED(iov->iov_base, iov->iov_len);
-	if (answer != CS_OK)
-		return answer;
+	if (cpg_result != CS_OK)
+		return cpg_result;
 	m->from = (uint32_t)(handle - 1) % NODES + 1;
 	m->size = iov->iov_len;
 	memcpy(m->bytes, iov->iov_base, iov->iov_len);
@@ -110,12 +110,12 @@ cs_error_t cpg_mcast_joined(cpg_handle_t handle, cpg_guarantee_t guarantee, cons
 	return CS_OK;
 }
 
-void cs_call_out(struct cs_call *call)
+void cs_call_begin(struct cs_call *call)
 {
 	(void)call;
 }
 
-int cs_call_back(struct cs_call *call, int rc)
+int cs_call_end(struct cs_call *call, int rc)
 {
 	(void)call;
 	return rc;
@@ -128,7 +128,7 @@ bool cs_gone(int rc)
 
 /* ---- Events ---- */
 
-static void hear(unsigned world, const struct message *m)
+static void receive(unsigned world, const struct message *m)
 {
 	struct cpg_name group = { .length = 6, .value = "qdiskd" };
 	/* The buffer has the exact size, so that AddressSanitizer detects a read beyond it. */
@@ -145,25 +145,25 @@ static void deliver(void)
 {
 	for (unsigned world = 0; world < WORLDS; world++) {
 		for (unsigned i = 0; i < queued[world]; i++)
-			hear(world, &queue[world][i]);
+			receive(world, &queue[world][i]);
 		queued[world] = 0;
 	}
 }
 
-static void ring_changes(void)
+static void membership_changes(void)
 {
 	deliver();
 	seq++;
 	for (unsigned i = 0; i < NODES * WORLDS; i++) {
 		struct cs *cs = &daemons[i / NODES][i % NODES];
 
-		cs_echo_ring(&cs->echo);
-		ring_words_ring(&cs->ring_words, (struct qd_ring){ 1, seq });
+		cs_echo_new_membership(&cs->echo);
+		liveness_msg_new_membership(&cs->liveness_msg, (struct qd_ring_id){ 1, seq });
 	}
 }
 
 /* Submit a vote. The vote is confirmed only when an echo that was sent after it has returned. */
-static void polls(struct cs *cs, bool cast)
+static void submit_vote(struct cs *cs, bool cast)
 {
 	struct cs_vote vote = { .seq = 1, .ring = { 1, seq }, .cast = cast, .good_until_ms = UINT64_MAX };
 
@@ -180,18 +180,18 @@ static void daemon_acts(unsigned node, uint8_t what)
 		struct cs *cs = &daemons[world][node];
 
 		if (what & 1)
-			polls(cs, what & 2);
+			submit_vote(cs, what & 2);
 		if (what & 4)
 			cs_cpg_echo(cs);
-		cs->say.words.lun_dead = what & 8;
+		cs->liveness.message.disk_failed = what & 8;
 		if (what & 16)
-			cs_cpg_word(cs);
+			cs_cpg_liveness(cs);
 		cs->lost = false;
 	}
 }
 
 /* Send world 1 either garbage or a modified copy of the latest message, which may be an echo. */
-static void stranger_speaks(struct fuzz *f)
+static void intruder_sends(struct fuzz *f)
 {
 	struct message m = { .from = fuzz_u8(f) };
 	uint8_t how = fuzz_u8(f);
@@ -208,17 +208,17 @@ static void stranger_speaks(struct fuzz *f)
 	} else {
 		m.size = fuzz_bytes(f, m.bytes, how >> 1);
 	}
-	hear(1, &m);
+	receive(1, &m);
 }
 
 static void check(unsigned node)
 {
-	const struct cs *calm = &daemons[0][node], *troubled = &daemons[1][node];
+	const struct cs *baseline = &daemons[0][node], *attacked = &daemons[1][node];
 
-	MUST(memcmp(&calm->echo, &troubled->echo, sizeof(calm->echo)) == 0);
-	MUST(calm->vote_proven == troubled->vote_proven);
-	MUST(ring_words_dead(&calm->ring_words, 3) == ring_words_dead(&troubled->ring_words, 3));
-	MUST(calm->echo.back <= calm->echo.sent);
+	MUST(memcmp(&baseline->echo, &attacked->echo, sizeof(baseline->echo)) == 0);
+	MUST(baseline->vote_proven == attacked->vote_proven);
+	MUST(liveness_msg_disk_failed(&baseline->liveness_msg, 3) == liveness_msg_disk_failed(&attacked->liveness_msg, 3));
+	MUST(baseline->echo.returned <= baseline->echo.sent);
 }
 
 static void step(struct fuzz *f)
@@ -230,16 +230,16 @@ static void step(struct fuzz *f)
 		daemon_acts((event >> 2) & 1, event >> 3);
 		break;
 	case 1:
-		stranger_speaks(f);
+		intruder_sends(f);
 		break;
 	case 2:
-		answer = event & 0x80 ? CS_ERR_TRY_AGAIN : CS_OK;
+		cpg_result = event & 0x80 ? CS_ERR_TRY_AGAIN : CS_OK;
 		fake_ms += event >> 2 & 0x1f;
 		deliver();
 		break;
 	default:
 		if (event & 0x80)
-			ring_changes();
+			membership_changes();
 	}
 	for (unsigned node = 0; node < NODES; node++)
 		check(node);
@@ -250,12 +250,12 @@ static void daemon_begin(struct cs *cs, uint32_t node_id)
 	cs->cpg = 1;
 	cs_cpg_close(cs);
 	cs->sender = 0x1111111111111111u * node_id;
-	cs->say.node_id = node_id;
-	cs->lost = cs->say.waits = cs->say.words.lun_dead = false;
+	cs->liveness.node_id = node_id;
+	cs->lost = cs->liveness.pending = cs->liveness.message.disk_failed = false;
 	cs->interval_ms = 200;
 	cs->cpg = handle_of((unsigned)((cs - &daemons[0][0]) / NODES), node_id - 1);
 	cs_echo_begin(&cs->echo, false, false);
-	ring_words_begin(&cs->ring_words, cs->sender);
+	liveness_msg_begin(&cs->liveness_msg, cs->sender);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -264,12 +264,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	fake_ms = 1000;
 	seq = 0;
-	answer = CS_OK;
+	cpg_result = CS_OK;
 	queued[0] = queued[1] = 0;
 	last.size = 0;
 	for (unsigned i = 0; i < NODES * WORLDS; i++)
 		daemon_begin(&daemons[i / NODES][i % NODES], i % NODES + 1);
-	ring_changes();
+	membership_changes();
 	for (unsigned i = 0; f.left && i < STEPS_MAX; i++)
 		step(&f);
 	return 0;

@@ -13,17 +13,17 @@
 #include "libcman/call.c"
 #include "libcman/ports.c"
 
-enum { ME = 3, EVENTS_MAX = 200, GROUP_MAX = 8, HEAD_BYTES = 12 };
+enum { LOCAL_ID = 3, EVENTS_MAX = 200, GROUP_MAX = 8, HEAD_BYTES = 12 };
 
 static struct cman_stack stack;
 
 /* Decide from the wire format, independently of the library, whether to accept a message. */
-static bool for_me(const uint8_t *b, size_t size)
+static bool is_for_this_node(const uint8_t *b, size_t size)
 {
-	static const uint8_t all[4] = { 0 }, me[4] = { 0, 0, 0, ME };
+	static const uint8_t all[4] = { 0 }, local[4] = { 0, 0, 0, LOCAL_ID };
 
 	return size >= HEAD_BYTES && size <= HEAD_BYTES + DATA_MAX && memcmp(b, "CMD1", 4) == 0 &&
-	       (memcmp(b + 4, all, 4) == 0 || memcmp(b + 4, me, 4) == 0);
+	       (memcmp(b + 4, all, 4) == 0 || memcmp(b + 4, local, 4) == 0);
 }
 
 static void message_comes(struct fuzz *f)
@@ -40,7 +40,7 @@ static void message_comes(struct fuzz *f)
 	memcpy(exact, bytes, size);
 	data_arrives(&stack, from, exact, size);
 	m = queue_take(&stack.queue, 0);
-	MUST((m != NULL) == for_me(bytes, size));
+	MUST((m != NULL) == is_for_this_node(bytes, size));
 	if (m) {
 		MUST(m->kind == MESSAGE_DATA);
 		MUST(m->node_id == (int)from && m->port == bytes[8]);
@@ -106,7 +106,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct fuzz f = { data, size };
 
 	memset(&stack, 0, sizeof(stack));
-	stack.node_id = ME;
+	stack.node_id = LOCAL_ID;
 	stack.port_state = PORT_JOINING;
 	MUST(queue_init(&stack.queue) == 0);
 	stack.call.stack = &stack;

@@ -15,7 +15,7 @@
 #include "qd_history.h"
 #include "qd_engine.h"
 
-enum { I = 200, K = 8, NODES = 5, SLOTS = 8, ME = 2, EVENTS_MAX = 2000 };
+enum { INTERVAL_MS = 200, TKO = 8, NODES = 5, SLOTS = 8, LOCAL_ID = 2, EVENTS_MAX = 2000 };
 
 /* The simulated world outside the engine. */
 static struct {
@@ -26,8 +26,8 @@ static struct {
 	uint64_t vouched_ms; /* when a peer last acknowledged this node's liveness */
 	bool read_out, ended;
 	uint32_t write_out; /* bit n is set while a write to slot n is in flight */
-	uint64_t beat[SLOTS + 1]; /* heartbeat sequence numbers of the simulated peers */
-	struct { uint64_t seq; struct qd_ring ring; bool cast; } asked;
+	uint64_t heartbeat_seq[SLOTS + 1]; /* heartbeat sequence numbers of the simulated peers */
+	struct { uint64_t seq; struct qd_ring_id ring; bool cast; } asked;
 	uint64_t fence_incarnation[SLOTS + 1];
 } w;
 static struct qd_engine engine;
@@ -40,20 +40,20 @@ static bool is_node(uint32_t id)
 	return qd_has(params.nodes, id);
 }
 
-static void port_clock(void *ctx, uint64_t *ret_now_ms, uint64_t *ret_wall_s)
+static void op_clock(void *ctx, uint64_t *ret_now_ms, uint64_t *ret_wall_s)
 {
 	(void)ctx;
 	*ret_now_ms = w.now_ms;
 	*ret_wall_s = w.now_ms / 1000;
 }
 
-static uint64_t port_random(void *ctx)
+static uint64_t op_random(void *ctx)
 {
 	(void)ctx;
 	return w.random++;
 }
 
-static void port_read(void *ctx)
+static void op_read(void *ctx)
 {
 	(void)ctx;
 	MUST(!w.ended && !w.read_out && !w.write_out);
@@ -64,14 +64,14 @@ static void check_own(const struct qd_block *b)
 {
 	MUST((b->online & ~params.nodes) == 0);
 	MUST((b->master_mask & ~params.nodes) == 0);
-	MUST(b->master_mask == 0 || (b->state == QD_STATE_MASTER && qd_has(b->master_mask, ME)));
+	MUST(b->master_mask == 0 || (b->state == QD_STATE_MASTER && qd_has(b->master_mask, LOCAL_ID)));
 	MUST(b->state != QD_STATE_EVICTED);
 	MUST(b->has_ext);
 	MUST(b->message != QD_MSG_ACK || is_node(b->argument));
 	MUST(b->ext.successor == 0 || is_node(b->ext.successor));
 }
 
-static void port_write(void *ctx, uint32_t slot, const void *bytes, size_t size, bool durable)
+static void op_write(void *ctx, uint32_t slot, const void *bytes, size_t size, bool durable)
 {
 	struct qd_block b;
 
@@ -80,11 +80,11 @@ static void port_write(void *ctx, uint32_t slot, const void *bytes, size_t size,
 	MUST(!w.ended && !w.read_out);
 	MUST(is_node(slot));
 	MUST(!(w.write_out & 1u << slot));
-	MUST(size == (slot == ME ? QD_STATUS_BYTES : engine.sector_size));
+	MUST(size == (slot == LOCAL_ID ? QD_STATUS_BYTES : engine.sector_size));
 	MUST_BE_DEFINED(bytes, size);
-	MUST(qd_block_decode(bytes, size, slot, &b) == QD_FINE);
-	MUST(b.writer_id == ME);
-	if (slot == ME) {
+	MUST(qd_block_decode(bytes, size, slot, &b) == QD_CORRUPT_NONE);
+	MUST(b.writer_id == LOCAL_ID);
+	if (slot == LOCAL_ID) {
 		check_own(&b);
 	} else {
 		MUST(b.state == QD_STATE_EVICTED);
@@ -95,13 +95,13 @@ static void port_write(void *ctx, uint32_t slot, const void *bytes, size_t size,
 	memcpy(w.lun + (size_t)slot * QD_SLOT_BYTES, bytes, size);
 }
 
-static void port_corosync(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs)
+static void op_corosync(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs)
 {
 	(void)ctx, (void)now_ms;
 	*ret_cs = w.cs;
 }
 
-static void port_vote(void *ctx, uint64_t seq, struct qd_ring ring, bool cast, uint64_t good_until_ms)
+static void op_vote(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast, uint64_t good_until_ms)
 {
 	const struct qd_state *s = &engine.state;
 
@@ -109,10 +109,10 @@ static void port_vote(void *ctx, uint64_t seq, struct qd_ring ring, bool cast, u
 	MUST(!w.ended);
 	MUST(seq > w.asked.seq);
 	if (cast) {
-		MUST(qd_ring_equal(ring, w.cs.ring));
-		MUST(s->life.completed);
+		MUST(qd_ring_id_equal(ring, w.cs.ring));
+		MUST(s->self.completed);
 		MUST(good_until_ms >= w.now_ms);
-		MUST(good_until_ms <= s->life.completed_start_ms + (K - 1) * I);
+		MUST(good_until_ms <= s->self.completed_start_ms + (TKO - 1) * INTERVAL_MS);
 		MUST(engine.label_io == QD_IO_OK);
 		MUST(s->master && is_node(s->master));
 		MUST(s->role == QD_STATE_RUN || s->role == QD_STATE_MASTER);
@@ -122,39 +122,39 @@ static void port_vote(void *ctx, uint64_t seq, struct qd_ring ring, bool cast, u
 	w.asked.cast = cast;
 }
 
-static void port_unregister(void *ctx)
+static void op_unregister(void *ctx)
 {
 	(void)ctx;
 	w.cs.registered = false;
 }
 
-static void port_end_corosync(void *ctx)
+static void op_kill_local_corosync(void *ctx)
 {
 	(void)ctx;
-	w.cs = (struct qd_corosync){ .ended = true };
+	w.cs = (struct qd_corosync){ .process_exited = true };
 }
 
-static void port_kill(void *ctx, uint32_t id)
+static void op_kill_peer_corosync(void *ctx, uint32_t id)
 {
 	(void)ctx;
-	MUST(!w.ended && is_node(id) && id != ME);
+	MUST(!w.ended && is_node(id) && id != LOCAL_ID);
 }
 
-static void port_fence(void *ctx, uint32_t id, uint64_t incarnation)
+static void op_fence(void *ctx, uint32_t id, uint64_t incarnation)
 {
 	(void)ctx;
-	MUST(!w.ended && is_node(id) && id != ME);
+	MUST(!w.ended && is_node(id) && id != LOCAL_ID);
 	w.fence_incarnation[id] = incarnation;
 }
 
-static void port_score(void *ctx, uint32_t *ret_score, uint32_t *ret_max)
+static void op_score(void *ctx, uint32_t *ret_score, uint32_t *ret_max)
 {
 	(void)ctx;
 	*ret_score = w.score;
 	*ret_max = 1;
 }
 
-static uint32_t port_pet(void *ctx)
+static uint32_t op_pet(void *ctx)
 {
 	(void)ctx;
 	MUST(!w.ended && params.watchdog);
@@ -162,53 +162,53 @@ static uint32_t port_pet(void *ctx)
 	 * The engine may pet the watchdog only if its heartbeat or a liveness ack is more recent
 	 * than withdraw_timeout, or during a disk outage, when no peer can replace this node.
 	 */
-	MUST(qd_silence(&engine.state, w.now_ms) < (K - 1) * I || w.now_ms - w.vouched_ms < (K - 1) * I ||
-	     engine.state.alive.away);
+	MUST(qd_heartbeat_age_ms(&engine.state, w.now_ms) < (TKO - 1) * INTERVAL_MS || w.now_ms - w.vouched_ms < (TKO - 1) * INTERVAL_MS ||
+	     engine.state.liveness.disk_outage);
 	return 2000;
 }
 
-static void port_say(void *ctx, struct qd_words words)
+static void op_send_liveness(void *ctx, struct qd_liveness_msg msg)
 {
-	(void)ctx, (void)words;
+	(void)ctx, (void)msg;
 	MUST(!w.ended);
 }
 
-static void port_self_fence(void *ctx, enum qd_self_fence reason)
+static void op_self_fence(void *ctx, enum qd_self_fence reason)
 {
 	uint32_t offset, size;
 
 	(void)ctx;
 	MUST(!w.ended);
 	MUST(qd_self_fence_text(reason)[0]);
-	(void)qd_engine_last_words(&engine, reason, &offset, &size);
+	(void)qd_engine_final_record(&engine, reason, &offset, &size);
 	MUST(offset + size == QD_SLOT_BYTES);
 	w.ended = true;
 }
 
-static void port_exit(void *ctx, int status)
+static void op_exit(void *ctx, int status)
 {
 	(void)ctx;
-	MUST(!w.ended && (status == 0 || status == QD_EXIT_TWIN));
+	MUST(!w.ended && (status == 0 || status == QD_EXIT_DUPLICATE_ID));
 	w.ended = true;
 }
 
-static void port_note(void *ctx, const struct qd_note *note)
+static void op_log_message(void *ctx, const struct qd_logmsg *msg)
 {
 	char text[300];
 
 	(void)ctx;
-	MUST(qd_note_format(note, text, sizeof(text)) < sizeof(text));
+	MUST(qd_logmsg_format(msg, text, sizeof(text)) < sizeof(text));
 	MUST(text[0] && fuzz_one_line(text));
-	MUST(qd_note_level(note) >= 0 && qd_note_level(note) <= 7);
+	MUST(qd_logmsg_level(msg) >= 0 && qd_logmsg_level(msg) <= 7);
 }
 
-static void port_alarm(void *ctx, uint64_t at_ms)
+static void op_alarm(void *ctx, uint64_t at_ms)
 {
 	(void)ctx;
 	w.alarm_ms = at_ms;
 }
 
-static void port_publish(void *ctx, const struct qd_state *s, uint64_t now_ms, uint64_t wall_s)
+static void op_publish(void *ctx, const struct qd_state *s, uint64_t now_ms, uint64_t wall_s)
 {
 	(void)ctx;
 	(void)now_ms;
@@ -217,22 +217,22 @@ static void port_publish(void *ctx, const struct qd_state *s, uint64_t now_ms, u
 	MUST(s->master == 0 || is_node(s->master));
 }
 
-static const struct qd_ports ports = {
-	.clock = port_clock, .random = port_random, .read = port_read, .write = port_write,
-	.corosync = port_corosync, .vote = port_vote, .unregister = port_unregister,
-	.end_corosync = port_end_corosync, .kill = port_kill, .fence = port_fence, .score = port_score,
-	.pet = port_pet, .say = port_say, .self_fence = port_self_fence, .exit = port_exit, .note = port_note,
-	.alarm = port_alarm, .publish = port_publish,
+static const struct qd_engine_ops ops = {
+	.clock = op_clock, .random = op_random, .read = op_read, .write = op_write,
+	.corosync = op_corosync, .vote = op_vote, .unregister = op_unregister,
+	.kill_local_corosync = op_kill_local_corosync, .kill_peer_corosync = op_kill_peer_corosync, .fence = op_fence, .score = op_score,
+	.pet = op_pet, .send_liveness = op_send_liveness, .self_fence = op_self_fence, .exit = op_exit, .log_message = op_log_message,
+	.alarm = op_alarm, .publish = op_publish,
 };
 
 /* ---- Events ---- */
 
-static void ring_set(uint64_t seq, qd_mask members)
+static void membership_set(uint64_t seq, qd_mask members)
 {
-	members |= qd_bit(ME);
+	members |= qd_bit(LOCAL_ID);
 	w.cs.connected = w.cs.registered = true;
-	w.cs.ended = false;
-	w.cs.ring = (struct qd_ring){ qd_lowest(members), seq };
+	w.cs.process_exited = false;
+	w.cs.ring = (struct qd_ring_id){ qd_lowest(members), seq };
 	w.cs.members = w.cs.view = members;
 	w.cs.quorum = 3;
 	w.cs.quorate = __builtin_popcountll(members) >= 3;
@@ -242,7 +242,7 @@ static void ring_set(uint64_t seq, qd_mask members)
  * Write a valid heartbeat with the current ring ID to a slot, which the fuzzer could hardly produce
  * by itself. The input selects the slot and the remaining fields.
  */
-static void peer_beats(struct fuzz *f)
+static void peer_writes_heartbeat(struct fuzz *f)
 {
 	uint32_t id = 1 + fuzz_u8(f) % SLOTS;
 	uint8_t how = fuzz_u8(f);
@@ -250,8 +250,8 @@ static void peer_beats(struct fuzz *f)
 	struct qd_block b = {
 		.node_id = id, .writer_id = id, .state = (enum qd_node_state)states[how & 3],
 		.incarnation = 0xA000u + id, .score = 1, .score_max = 1, .has_ext = !(how & 1 << 6),
-		.message = (enum qd_message)(how >> 2 & 3), .wall_s = ++w.beat[id],
-		.ext = { .beat = w.beat[id], .interval_ms = I, .tko = K, .ring = w.cs.ring,
+		.message = (enum qd_message)(how >> 2 & 3), .wall_s = ++w.heartbeat_seq[id],
+		.ext = { .heartbeat_seq = w.heartbeat_seq[id], .interval_ms = INTERVAL_MS, .tko = TKO, .ring = w.cs.ring,
 			 .members = w.cs.members },
 	};
 
@@ -264,10 +264,10 @@ static void peer_beats(struct fuzz *f)
 		b.incarnation += fuzz_u8(f);
 	} else {
 		b.master_mask = b.state == QD_STATE_MASTER ? params.nodes : 0;
-		b.argument = ME;
+		b.argument = LOCAL_ID;
 		b.sequence = engine.state.elect.bid_sequence;
 	}
-	qd_block_encode(&b, w.lun + (size_t)id * QD_SLOT_BYTES, QD_BOX_OFFSET);
+	qd_block_encode(&b, w.lun + (size_t)id * QD_SLOT_BYTES, QD_HISTORY_OFFSET);
 }
 
 /* Overwrite part of a slot or of the label with input bytes, and optionally seal the result. */
@@ -316,16 +316,16 @@ static void vote_is_answered(bool accepted)
 	w.cs.polled_seq = w.asked.seq;
 	w.cs.polled_ring = w.asked.ring;
 	w.cs.polled_cast = w.asked.cast;
-	w.cs.polled_accepted = accepted && qd_ring_equal(w.asked.ring, w.cs.ring);
+	w.cs.polled_accepted = accepted && qd_ring_id_equal(w.asked.ring, w.cs.ring);
 	w.cs.polled_quorate = w.cs.quorate;
 }
 
 /* Run a complete successful cycle as one event, so that short inputs can reach later states. */
 static void cycle_passes(struct fuzz *f)
 {
-	w.now_ms += I;
+	w.now_ms += INTERVAL_MS;
 	for (unsigned n = fuzz_u8(f) % 4; n > 0; n--)
-		peer_beats(f);
+		peer_writes_heartbeat(f);
 	qd_engine_tick(&engine, 0);
 	read_ends(1);
 	writes_end(1);
@@ -333,7 +333,7 @@ static void cycle_passes(struct fuzz *f)
 }
 
 /* Fire the alarm while it is due. The engine must not keep setting an alarm that is already due. */
-static void alarm_goes(void)
+static void alarm_fires(void)
 {
 	for (unsigned i = 0; w.alarm_ms <= w.now_ms; i++) {
 		MUST(i < 4);
@@ -349,18 +349,18 @@ static void corosync_changes(struct fuzz *f)
 	uint8_t how = fuzz_u8(f);
 
 	w.cs.stalled = how & 1;
-	w.cs.in_sync = how & 2;
+	w.cs.syncing = how & 2;
 	w.cs.quorate = how & 4;
-	w.cs.stale_one = how & 8;
-	w.cs.unheard = how & 16;
-	w.cs.unheard_one = how & 32;
-	w.cs.lun_dead = how & 128 ? w.cs.members & ~qd_bit(ME) : 0;
-	w.cs.carried_ms = w.cs.vouched_ms = w.cs.lun_dead ? w.now_ms : 0;
-	if (w.cs.vouched_ms)
+	w.cs.stale_cast = how & 8;
+	w.cs.vote_in_flight = how & 16;
+	w.cs.cast_in_flight = how & 32;
+	w.cs.disk_failed = how & 128 ? w.cs.members & ~qd_bit(LOCAL_ID) : 0;
+	w.cs.round_trip_sent_ms = w.cs.liveness_acked_ms = w.cs.disk_failed ? w.now_ms : 0;
+	if (w.cs.liveness_acked_ms)
 		w.vouched_ms = w.now_ms;
 	if (how & 64)
 		w.cs.connected = !w.cs.connected;
-	qd_engine_ring(&engine);
+	qd_engine_corosync_changed(&engine);
 }
 
 static void event_happens(struct fuzz *f)
@@ -369,7 +369,7 @@ static void event_happens(struct fuzz *f)
 
 	switch (event % 16) {
 	case 0: case 1: case 2: cycle_passes(f); break;
-	case 3: peer_beats(f); break;
+	case 3: peer_writes_heartbeat(f); break;
 	case 4: slot_patch(f); break;
 	case 5: w.now_ms += fuzz_u8(f) * 10u; break;
 	case 6: qd_engine_tick(&engine, fuzz_u8(f) % 4); break;
@@ -377,8 +377,8 @@ static void event_happens(struct fuzz *f)
 	case 8: writes_end(fuzz_u8(f) % 4); break;
 	case 9: vote_is_answered(fuzz_u8(f) & 1); break;
 	case 10:
-		ring_set(w.cs.ring.seq + 1, fuzz_u8(f) & params.nodes);
-		qd_engine_ring(&engine);
+		membership_set(w.cs.ring.seq + 1, fuzz_u8(f) & params.nodes);
+		qd_engine_corosync_changed(&engine);
 		break;
 	case 11: corosync_changes(f); break;
 	case 12:
@@ -392,13 +392,13 @@ static void event_happens(struct fuzz *f)
 	default: qd_engine_stop(&engine); break;
 	}
 	if (!w.ended)
-		alarm_goes();
+		alarm_fires();
 }
 
 static void world_begin(uint8_t flags)
 {
 	static const struct qd_label label = { .name = "alpha", .sector_size = 512, .has_ext = true,
-					       .capacity = QD_NODE_LEGACY, .uuid = { 1 } };
+					       .capacity = QD_NODE_MAX_CMAN, .uuid = { 1 } };
 
 	memset(&w, 0, sizeof(w));
 	w.now_ms = 100000;
@@ -406,31 +406,31 @@ static void world_begin(uint8_t flags)
 	w.alarm_ms = UINT64_MAX;
 	w.score = 1;
 	params = (struct qd_params){
-		.node_id = ME,
+		.node_id = LOCAL_ID,
 		.nodes = (1 << NODES) - 1,
 		.node_count = NODES,
 		.node_votes = { 1, 1, 1, 1, 1 },
 		.votes = NODES - 1,
-		.t = { .interval_ms = I,
-		       .tko = K,
+		.timings = { .interval_ms = INTERVAL_MS,
+		       .tko = TKO,
 		       .tko_up = 2,
 		       .upgrade_wait = 2,
 		       .master_wait = 3 },
 		.token_ms = 3000,
 		.consensus_ms = 3600,
-		.v_ms = (K - 1) * I,
-		.y_ms = 3000,
-		.death_ms = K * I,
-		.score_stable_ms = 10 * I,
+		.device_timeout_ms = (TKO - 1) * INTERVAL_MS,
+		.sync_timeout_ms = 3000,
+		.eviction_timeout_ms = TKO * INTERVAL_MS,
+		.score_stable_ms = 10 * INTERVAL_MS,
 		.reboot = flags & 1,
 		.allow_kill = flags & 2,
-		.ends_itself = flags & (4 | 32),
+		.self_fence_on_timeout = flags & (4 | 32),
 		.watchdog = flags & 32,
 		.fencing = !(flags & 64),
 		.node_name = "n2",
 	};
-	ring_set(1, params.nodes);
-	qd_engine_init(&engine, &ports, &params, &label, 512, SLOTS);
+	membership_set(1, params.nodes);
+	qd_engine_init(&engine, &ops, &params, &label, 512, SLOTS);
 	label_restore();
 }
 

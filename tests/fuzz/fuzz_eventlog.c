@@ -31,11 +31,11 @@ static void seal(uint8_t *at, uint32_t node_id)
 }
 
 /* Write events from the input to arbitrary positions in either log, and seal some of them. */
-static void fill(struct fuzz *f, uint8_t *diary)
+static void fill(struct fuzz *f, uint8_t *eventlog)
 {
 	while (f->left) {
-		unsigned how = fuzz_u8(f), place = fuzz_u8(f) % QD_DIARY_EVENTS;
-		uint8_t *at = diary + (how & 1) * QD_DIARY_BYTES + (size_t)place * QD_EVENT_BYTES;
+		unsigned how = fuzz_u8(f), place = fuzz_u8(f) % QD_EVENTLOG_EVENTS;
+		uint8_t *at = eventlog + (how & 1) * QD_EVENTLOG_BYTES + (size_t)place * QD_EVENT_BYTES;
 
 		(void)fuzz_bytes(f, at, QD_EVENT_BYTES);
 		if (how & 2)
@@ -47,10 +47,10 @@ static void fill(struct fuzz *f, uint8_t *diary)
  * Assert that data from the disk cannot inject a script or an escape sequence into the HTML report.
  * The report has no script of its own.
  */
-static void check_page(const struct tool_area *area, const struct story *story)
+static void check_page(const struct tool_area *area, const struct timeline *timeline)
 {
 	struct report r = {
-		.area = area, .story = story, .since_ms = 0, .now_ms = UINT64_MAX / 2, .host = "n1"
+		.area = area, .timeline = timeline, .since_ms = 0, .now_ms = UINT64_MAX / 2, .host = "n1"
 	};
 	char *page = NULL;
 	size_t size = 0;
@@ -70,28 +70,28 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 				  .size = 8 << 20,
 				  .label = { .has_ext = true, .capacity = 16 },
 				  .slots = 16 };
-	static struct story story;
+	static struct timeline timeline;
 	struct fuzz f = { data, size };
-	uint8_t *diary = calloc(NODES, QD_DIARY_BYTES);
-	uint32_t me = fuzz_u8(&f) % 4;
+	uint8_t *eventlog = calloc(NODES, QD_EVENTLOG_BYTES);
+	uint32_t local_id = fuzz_u8(&f) % 4;
 	struct fuzz_out out;
 	int code;
 
 	area.bytes = calloc(17, QD_SLOT_BYTES);
-	MUST(diary && area.bytes);
-	fill(&f, diary);
-	MUST(story_make(&area, diary, NODES, me, &story) == 0);
-	for (uint32_t i = 1; i < story.count; i++)
-		MUST(story.event[i - 1].at_ms <= story.event[i].at_ms);
+	MUST(eventlog && area.bytes);
+	fill(&f, eventlog);
+	MUST(timeline_build(&area, eventlog, NODES, local_id, &timeline) == 0);
+	for (uint32_t i = 1; i < timeline.count; i++)
+		MUST(timeline.event[i - 1].at_ms <= timeline.event[i].at_ms);
 	fuzz_out_open(&out);
-	code = tool_events_show(&story, 0,
+	code = tool_events_show(&timeline, 0,
 				&(struct screen){ .out = out.stream, .width = UINT_MAX });
-	MUST(code == (story.count ? TOOL_OK : TOOL_NO));
-	story_lacks(&story, &area, "", out.stream);
+	MUST(code == (timeline.count ? TOOL_OK : TOOL_NO));
+	timeline_print_limitations(&timeline, &area, "", out.stream);
 	fuzz_out_check(&out);
-	check_page(&area, &story);
-	story_free(&story);
+	check_page(&area, &timeline);
+	timeline_free(&timeline);
 	tool_area_free(&area);
-	free(diary);
+	free(eventlog);
 	return 0;
 }

@@ -44,7 +44,7 @@ static int host_open(const char *path)
 	return fd;
 }
 
-int mk_say(const char *format, ...)
+int mk_warn(const char *format, ...)
 {
 	(void)format;
 	return MK_EXIT_REFUSED;
@@ -52,18 +52,18 @@ int mk_say(const char *format, ...)
 
 static void check_queue(void)
 {
-	struct check_lun lun = { .queue = CHECK_QUEUE_NO };
-	struct paths paths = { .lun = &lun };
+	struct check_disk_info disk = { .queue = CHECK_QUEUE_NO };
+	struct paths paths = { .disk = &disk };
 	char line[FILE_MAX + 8];
 
 	(void)snprintf(line, sizeof(line), "queue %.*s", (int)file[0].size,
 		       (const char *)file[0].bytes);
-	take_path_line(&paths, line);
-	MUST(lun.queue != CHECK_QUEUE_FOR || lun.queue_ms >= 1000);
-	MUST(lun.queue == CHECK_QUEUE_FOR || lun.queue_ms == 0);
-	read_scheduler(makedev(8, 0), lun.scheduler, sizeof(lun.scheduler));
-	MUST(strnlen(lun.scheduler, sizeof(lun.scheduler)) < sizeof(lun.scheduler));
-	MUST(!strpbrk(lun.scheduler, "]\n"));
+	on_path_line(&paths, line);
+	MUST(disk.queue != CHECK_QUEUE_LIMITED || disk.queue_ms >= 1000);
+	MUST(disk.queue == CHECK_QUEUE_LIMITED || disk.queue_ms == 0);
+	read_scheduler(makedev(8, 0), disk.scheduler, sizeof(disk.scheduler));
+	MUST(strnlen(disk.scheduler, sizeof(disk.scheduler)) < sizeof(disk.scheduler));
+	MUST(!strpbrk(disk.scheduler, "]\n"));
 }
 
 static void check_watchdog(void)

@@ -36,14 +36,14 @@ static void check_accepted(const uint8_t *bytes, size_t size, const struct qd_la
 
 	MUST(qd_get_le32(e->length) == sizeof(struct qd_disk_label));
 	MUST(qd_label_valid(label));
-	MUST(qd_label_capacity(label) >= QD_NODE_LEGACY);
+	MUST(qd_label_capacity(label) >= QD_NODE_MAX_CMAN);
 	MUST(qd_label_capacity(label) <= QD_NODE_MAX);
 	MUST(!label->has_ext || size >= 512);
 	MUST(strlen(label->name) < QD_LABEL_LEN);
 	memset(written, 0xa5, sizeof(written));
 	memset(again, 0x5a, sizeof(again));
 	qd_label_encode(label, written, sizeof(written));
-	MUST(qd_label_decode(written, sizeof(written), &back) == QD_FINE);
+	MUST(qd_label_decode(written, sizeof(written), &back) == QD_CORRUPT_NONE);
 	qd_label_encode(&back, again, sizeof(again));
 	MUST_BE_DEFINED(written, sizeof(written));
 	MUST(memcmp(written, again, sizeof(written)) == 0);
@@ -56,14 +56,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	unsigned how = fuzz_u8(&f);
 	uint8_t *bytes = fuzz_rest(&f, &size);
 	struct qd_label label, untouched;
-	enum qd_corrupt why;
+	enum qd_corrupt corruption;
 
 	fuzz_seal_label(bytes, size, how);
 	memset(&untouched, 0x77, sizeof(untouched));
 	memcpy(&label, &untouched, sizeof(label));
-	why = qd_label_decode(bytes, size, &label);
-	MUST(qd_corrupt_text(why)[0]);
-	if (why == QD_FINE)
+	corruption = qd_label_decode(bytes, size, &label);
+	MUST(qd_corrupt_text(corruption)[0]);
+	if (corruption == QD_CORRUPT_NONE)
 		check_accepted(bytes, size, &label);
 	else
 		MUST(memcmp(&label, &untouched, sizeof(label)) == 0);

@@ -11,53 +11,53 @@
 
 #include "corosync/liveness_msg.h"
 
-enum { NODES = 3, STRANGER = 4, STEPS_MAX = 500 };
+enum { NODES = 3, INTRUDER = 4, STEPS_MAX = 500 };
 
 /* Each daemon's state exists twice. Only `attacked` receives the intruder's messages. */
-static struct ring_words calm[NODES + 1], troubled[NODES + 1];
-static bool says_dead[NODES + 1]; /* the daemon's last message reported a failed disk */
+static struct liveness_msg baseline[NODES + 1], attacked[NODES + 1];
+static bool reported_disk_failed[NODES + 1]; /* the daemon's last message reported a failed disk */
 static uint64_t now_ms, seq;
 
-static void heard_by_all(uint32_t from, const uint8_t *bytes, size_t size)
+static void deliver_to_all(uint32_t from, const uint8_t *bytes, size_t size)
 {
 	for (uint32_t id = 1; id <= NODES; id++) {
-		MUST(ring_words_take(&calm[id], from, bytes, size, 0));
-		MUST(ring_words_take(&troubled[id], from, bytes, size, 0));
+		MUST(liveness_msg_receive(&baseline[id], from, bytes, size, 0));
+		MUST(liveness_msg_receive(&attacked[id], from, bytes, size, 0));
 	}
 }
 
-static void daemon_speaks(uint32_t id, bool dead, qd_mask vouch)
+static void daemon_sends(uint32_t id, bool dead, qd_mask acked)
 {
-	const struct qd_words words = { .lun_dead = dead, .vouch = vouch & ~qd_bit(id) };
-	uint8_t bytes[RING_WORDS_BYTES], same[RING_WORDS_BYTES], *exact;
-	size_t size = ring_words_put(&calm[id], id, &words, now_ms, bytes);
+	const struct qd_liveness_msg msg = { .disk_failed = dead, .acked = acked & ~qd_bit(id) };
+	uint8_t bytes[LIVENESS_MSG_BYTES], same[LIVENESS_MSG_BYTES], *exact;
+	size_t size = liveness_msg_encode(&baseline[id], id, &msg, now_ms, bytes);
 
 	MUST(size <= sizeof(bytes));
-	(void)ring_words_put(&troubled[id], id, &words, now_ms, same);
+	(void)liveness_msg_encode(&attacked[id], id, &msg, now_ms, same);
 	MUST_BE_DEFINED(bytes, size);
 	exact = malloc(size);
 	MUST(exact);
 	memcpy(exact, bytes, size);
-	says_dead[id] = dead;
-	heard_by_all(id, exact, size);
+	reported_disk_failed[id] = dead;
+	deliver_to_all(id, exact, size);
 	free(exact);
 }
 
 /* Send either garbage, or a valid message with the current ring ID and some bytes changed. */
-static void stranger_speaks(struct fuzz *f)
+static void intruder_sends(struct fuzz *f)
 {
-	static struct ring_words his;
-	uint8_t bytes[RING_WORDS_BYTES];
-	uint8_t how = fuzz_u8(f), from = how & 1 ? STRANGER : fuzz_u8(f);
+	static struct liveness_msg intruder;
+	uint8_t bytes[LIVENESS_MSG_BYTES];
+	uint8_t how = fuzz_u8(f), from = how & 1 ? INTRUDER : fuzz_u8(f);
 	size_t size, at;
 
 	if (how & 2) {
-		const struct qd_words words = { .lun_dead = how & 8, .vouch = how & 32 ? 7 : 0 };
+		const struct qd_liveness_msg msg = { .disk_failed = how & 8, .acked = how & 32 ? 7 : 0 };
 
-		his.ring = calm[1].ring;
+		intruder.ring = baseline[1].ring;
 		for (uint32_t id = 1; id <= NODES; id++)
-			his.heard[id - 1].number = calm[id].number + (how & 4 ? fuzz_u8(f) : 0);
-		size = ring_words_put(&his, STRANGER, &words, now_ms, bytes);
+			intruder.heard[id - 1].number = baseline[id].number + (how & 4 ? fuzz_u8(f) : 0);
+		size = liveness_msg_encode(&intruder, INTRUDER, &msg, now_ms, bytes);
 		at = fuzz_u8(f) % size;
 		if (how & 16)
 			(void)fuzz_bytes(f, bytes + at, fuzz_u8(f) % (size - at + 1));
@@ -65,41 +65,41 @@ static void stranger_speaks(struct fuzz *f)
 		size = fuzz_bytes(f, bytes, fuzz_u8(f));
 	}
 	for (uint32_t id = 1; id <= NODES; id++) {
-		struct ring_words before = troubled[id];
+		struct liveness_msg before = attacked[id];
 		bool taken;
 
 		if (from >= 1 && from <= NODES)
 			continue; /* corosync does not let a sender forge its node ID */
-		taken = ring_words_take(&troubled[id], from, bytes, size, 0);
+		taken = liveness_msg_receive(&attacked[id], from, bytes, size, 0);
 		MUST(!taken || (from >= 1 && from <= QD_NODE_MAX));
-		MUST(taken || memcmp(&before, &troubled[id], sizeof(before)) == 0);
+		MUST(taken || memcmp(&before, &attacked[id], sizeof(before)) == 0);
 	}
 }
 
-static void check(uint32_t me)
+static void check(uint32_t local_id)
 {
 	const qd_mask members = (1 << NODES) - 1;
-	qd_mask dead = ring_words_dead(&calm[me], members);
+	qd_mask dead = liveness_msg_disk_failed(&baseline[local_id], members);
 
-	MUST(ring_words_dead(&troubled[me], members) == dead);
-	MUST(troubled[me].carried_ms == calm[me].carried_ms);
-	MUST((dead & ~members) == 0 && !qd_has(dead, me));
-	MUST(calm[me].carried_ms <= now_ms);
+	MUST(liveness_msg_disk_failed(&attacked[local_id], members) == dead);
+	MUST(attacked[local_id].round_trip_sent_ms == baseline[local_id].round_trip_sent_ms);
+	MUST((dead & ~members) == 0 && !qd_has(dead, local_id));
+	MUST(baseline[local_id].round_trip_sent_ms <= now_ms);
 	/* A peer cannot acknowledge a message that has not been delivered. */
-	MUST(calm[me].vouched_ms <= calm[me].carried_ms);
-	MUST(troubled[me].vouched_ms <= now_ms);
+	MUST(baseline[local_id].liveness_acked_ms <= baseline[local_id].round_trip_sent_ms);
+	MUST(attacked[local_id].liveness_acked_ms <= now_ms);
 	for (uint32_t id = 1; id <= NODES; id++)
-		MUST(!qd_has(dead, id) || says_dead[id]);
-	MUST((ring_words_dead(&troubled[me], qd_bit(STRANGER)) & ~qd_bit(STRANGER)) == 0);
+		MUST(!qd_has(dead, id) || reported_disk_failed[id]);
+	MUST((liveness_msg_disk_failed(&attacked[local_id], qd_bit(INTRUDER)) & ~qd_bit(INTRUDER)) == 0);
 }
 
-static void ring_changes(void)
+static void membership_changes(void)
 {
 	seq++;
 	for (uint32_t id = 1; id <= NODES; id++) {
-		ring_words_ring(&calm[id], (struct qd_ring){ 1, seq });
-		ring_words_ring(&troubled[id], (struct qd_ring){ 1, seq });
-		says_dead[id] = false;
+		liveness_msg_new_membership(&baseline[id], (struct qd_ring_id){ 1, seq });
+		liveness_msg_new_membership(&attacked[id], (struct qd_ring_id){ 1, seq });
+		reported_disk_failed[id] = false;
 	}
 }
 
@@ -109,17 +109,17 @@ static void step(struct fuzz *f)
 
 	switch (event & 3) {
 	case 0:
-		daemon_speaks(1 + (event >> 2) % NODES, event & 0x80, fuzz_u8(f) % 8);
+		daemon_sends(1 + (event >> 2) % NODES, event & 0x80, fuzz_u8(f) % 8);
 		break;
 	case 1:
-		stranger_speaks(f);
+		intruder_sends(f);
 		break;
 	case 2:
 		now_ms += event >> 2;
 		break;
 	default:
 		if (event & 0x80)
-			ring_changes();
+			membership_changes();
 		for (uint32_t id = 1; id <= NODES; id++)
 			check(id);
 	}
@@ -134,10 +134,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	for (uint32_t id = 1; id <= NODES; id++) {
 		uint64_t random = fuzz_u64(&f);
 
-		ring_words_begin(&calm[id], random);
-		ring_words_begin(&troubled[id], random);
+		liveness_msg_begin(&baseline[id], random);
+		liveness_msg_begin(&attacked[id], random);
 	}
-	ring_changes();
+	membership_changes();
 	for (unsigned i = 0; f.left && i < STEPS_MAX; i++)
 		step(&f);
 	return 0;

@@ -53,15 +53,15 @@ static bool is_required(const struct clusterconf_agent *agent, const char *name)
 	return false;
 }
 
-static void on_wrong(void *arg, enum clusterconf_wrong wrong, bool device, const char *attribute, const char *other)
+static void on_finding(void *arg, enum clusterconf_wrong kind, bool device, const char *attribute, const char *other)
 {
 	const struct given *g = arg;
 
 	(void)device;
 	MUST(strlen(attribute) < CLUSTERCONF_WORD_LEN);
 	MUST(strlen(other) < CLUSTERCONF_WORD_LEN);
-	MUST(strchr(attribute, '=') == NULL || wrong == CLUSTERCONF_MISSING_ATTRIBUTE);
-	MUST(wrong == CLUSTERCONF_UNKNOWN_ATTRIBUTE ? is_key(g->args, attribute) :
+	MUST(strchr(attribute, '=') == NULL || kind == CLUSTERCONF_MISSING_ATTRIBUTE);
+	MUST(kind == CLUSTERCONF_UNKNOWN_ATTRIBUTE ? is_key(g->args, attribute) :
 						      is_required(g->agent, attribute));
 }
 
@@ -87,6 +87,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		MUST(memchr(agent.parameter[i].option, '\0', CLUSTERCONF_WORD_LEN));
 	}
 	if (rc == 0)
-		clusterconf_agent_judge(&agent, args, on_wrong, &given);
+		clusterconf_agent_check(&agent, args, on_finding, &given);
 	return 0;
 }

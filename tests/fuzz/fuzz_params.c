@@ -6,24 +6,24 @@
 #include "fuzz.h"
 #include "qd_params.h"
 
-static void check_laws(const struct qd_params *p, const struct qd_facts *facts)
+static void check_constraints(const struct qd_params *p, const struct qd_cs_config *cs_config)
 {
-	MUST(p->t.interval_ms >= 1 && p->t.tko >= QD_TKO_MIN);
-	MUST(p->t.interval_ms <= QD_INTERVAL_MS_MAX && p->t.tko <= QD_CYCLES_MAX);
+	MUST(p->timings.interval_ms >= 1 && p->timings.tko >= QD_TKO_MIN);
+	MUST(p->timings.interval_ms <= QD_INTERVAL_MS_MAX && p->timings.tko <= QD_CYCLES_MAX);
 	/* Constraint device-timeout-max. */
-	MUST(p->v_ms <= qd_law_withdraw_ms(&p->t));
+	MUST(p->device_timeout_ms <= qd_withdraw_timeout_ms(&p->timings));
 	/* Constraint recovery-within-token, or else sync-timeout-range. */
-	MUST(qd_law_master_recovery_ms(&p->t) < p->token_ms ||
-	     p->y_ms >= qd_law_sync_ms(&p->t));
+	MUST(qd_master_recovery_ms(&p->timings) < p->token_ms ||
+	     p->sync_timeout_ms >= qd_min_sync_timeout_ms(&p->timings));
 	MUST(p->node_count >= 1 && p->node_count <= QD_NODE_MAX);
 	MUST(p->node_count == (uint32_t)__builtin_popcountll(p->nodes));
-	MUST(!facts->known || qd_has(p->nodes, p->node_id));
+	MUST(!cs_config->known || qd_has(p->nodes, p->node_id));
 	MUST(p->votes >= 1 && p->votes <= QD_VOTES_MAX);
 	MUST(strnlen(p->node_name, sizeof(p->node_name)) < sizeof(p->node_name));
-	MUST(qd_law_forget_ms(p) < UINT32_MAX * 8ull);
+	MUST(qd_vote_expiry_wait_ms(p) < UINT32_MAX * 8ull);
 }
 
-const struct qd_params *fuzz_params_check(const struct qd_config *config, const struct qd_facts *facts)
+const struct qd_params *fuzz_params_check(const struct qd_config *config, const struct qd_cs_config *cs_config)
 {
 	static struct qd_findings findings;
 	static struct qd_params params;
@@ -32,7 +32,7 @@ const struct qd_params *fuzz_params_check(const struct qd_config *config, const 
 
 	memset(&findings, 0x77, sizeof(findings));
 	memset(&params, 0, sizeof(params));
-	errors = qd_config_check(config, facts, &params, &findings);
+	errors = qd_params_resolve(config, cs_config, &params, &findings);
 	MUST(errors == findings.errors);
 	MUST(findings.count <= QD_FINDINGS_MAX);
 	MUST(errors == 0 || findings.count > 0);
@@ -45,7 +45,7 @@ const struct qd_params *fuzz_params_check(const struct qd_config *config, const 
 	}
 	if (errors)
 		return NULL;
-	check_laws(&params, facts);
+	check_constraints(&params, cs_config);
 	MUST(qd_corosync_lines(&params, lines, sizeof(lines)) < sizeof(lines));
 	return &params;
 }

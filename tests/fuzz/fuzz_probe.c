@@ -27,7 +27,7 @@ static void answer_fill(struct answer *a)
 /* Overwrite some bytes of the reply. The input selects a member, an offset and the new bytes. */
 static void answer_patch(struct fuzz *f, struct answer *a)
 {
-	void *const part[] = { a, &a->probe.why, &a->probe.label, a->probe.label.name, a->probe.label.cluster,
+	void *const part[] = { a, &a->probe.corruption, &a->probe.label, a->probe.label.name, a->probe.label.cluster,
 			       &a->probe.label.has_ext, &a->probe.content, a->probe.content.text };
 	uint8_t *at = part[fuzz_u8(f) % (sizeof(part) / sizeof(part[0]))], *end = (uint8_t *)(a + 1);
 
@@ -40,17 +40,17 @@ static void check_usable(const struct discover_probe *p)
 {
 	static struct discover_list list; /* too large for the stack */
 	static uint8_t bytes[QD_SLOT_BYTES];
-	char path[DISCOVER_PATH_MAX] = "/dev/sda", text[DISCOVER_WHY_MAX];
+	char path[DISCOVER_PATH_MAX] = "/dev/sda", text[DISCOVER_REASON_MAX];
 
 	list.count = list.skip_count = 0;
-	answer_sort(&list, path, p);
+	result_classify(&list, path, p);
 	MUST(list.count + list.skip_count <= 1);
 	discover_explain(list.count ? -ENOTUNIQ : -ENODEV, "rig", &list, text, sizeof(text));
 	MUST(strnlen(text, sizeof(text)) < sizeof(text));
 	MUST(strnlen(p->content.text, sizeof(p->content.text)) < sizeof(p->content.text));
 	if (p->error == 0) {
 		MUST(qd_slot_size(p->sector_size) == QD_SLOT_BYTES);
-		if (p->why == QD_FINE)
+		if (p->corruption == QD_CORRUPT_NONE)
 			qd_label_encode(&p->label, bytes, sizeof(bytes));
 	}
 }
@@ -64,7 +64,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	answer_fill(&answer);
 	for (unsigned i = 0; f.left && i < PATCHES_MAX; i++)
 		answer_patch(&f, &answer);
-	probe_take(&answer, &probe);
+	probe_copy_checked(&answer, &probe);
 	MUST(size || probe.error == 0);
 	check_usable(&probe);
 	return 0;

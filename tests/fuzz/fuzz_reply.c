@@ -30,7 +30,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	MUST(shown == code);
 	metrics_print(reply, out.stream);
 	fuzz_out_check(&out);
-	state = plugin_judge(reply, &(struct plugin_limits){ .warning_ms = 1 }, line, sizeof(line));
+	state = plugin_evaluate(reply, &(struct plugin_limits){ .warning_ms = 1 }, line, sizeof(line));
 	MUST(state <= PLUGIN_UNKNOWN && (code >= 0 || state == PLUGIN_UNKNOWN));
 	MUST(strnlen(line, sizeof(line)) < sizeof(line) && !strpbrk(line, "\n\033"));
 	free(reply);

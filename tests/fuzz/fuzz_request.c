@@ -11,33 +11,33 @@
 #include "daemon/daemon.h"
 
 /* Replace the actions that a request can start with stubs that only check and count them. */
-#define qd_engine_fence	 note_begin
-#define qd_engine_fenced note_fenced
-static void note_begin(struct qd_engine *engine, uint32_t node_id, bool lun);
-static void note_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incarnation,
+#define qd_engine_fence	 stub_fence
+#define qd_engine_fenced stub_fenced
+static void stub_fence(struct qd_engine *engine, uint32_t node_id, bool poison_pill);
+static void stub_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incarnation,
 			enum qd_fence_result result);
-#define qd_engine_maintenance note_maintenance
-static void note_maintenance(struct qd_engine *engine, uint32_t seconds);
-#define pending_answer note_renewal
-#define reload_answer  note_reload
-static size_t note_renewal(struct daemon *daemon, bool begin, char *text, size_t size);
-static size_t note_reload(struct daemon *daemon, bool begin, char *text, size_t size);
+#define qd_engine_maintenance stub_maintenance
+static void stub_maintenance(struct qd_engine *engine, uint32_t seconds);
+#define pending_reexec_reply stub_restart
+#define reload_reply  stub_reload
+static size_t stub_restart(struct daemon *daemon, bool begin, char *text, size_t size);
+static size_t stub_reload(struct daemon *daemon, bool begin, char *text, size_t size);
 #include "daemon/control.c"
 
 static struct daemon d;
 static bool by_root, pacemaker_waits_for_others;
 static unsigned count;
 
-static size_t note_renewal(struct daemon *daemon, bool begin, char *text, size_t size)
+static size_t stub_restart(struct daemon *daemon, bool begin, char *text, size_t size)
 {
 	(void)daemon, (void)begin;
 	MUST(by_root);
 	return request_reply(text, size, "runs", "");
 }
 
-static size_t note_reload(struct daemon *daemon, bool begin, char *text, size_t size)
+static size_t stub_reload(struct daemon *daemon, bool begin, char *text, size_t size)
 {
-	return note_renewal(daemon, begin, text, size);
+	return stub_restart(daemon, begin, text, size);
 }
 
 static void begun(uint32_t node_id)
@@ -48,21 +48,21 @@ static void begun(uint32_t node_id)
 	count++;
 }
 
-static void note_begin(struct qd_engine *engine, uint32_t node_id, bool lun)
+static void stub_fence(struct qd_engine *engine, uint32_t node_id, bool poison_pill)
 {
-	(void)engine, (void)lun;
+	(void)engine, (void)poison_pill;
 	begun(node_id);
 }
 
-static void note_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incarnation,
+static void stub_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incarnation,
 			enum qd_fence_result result)
 {
 	(void)engine, (void)result;
-	MUST(incarnation == d.engine.state.member[node_id - 1].block.incarnation);
+	MUST(incarnation == d.engine.state.peer[node_id - 1].block.incarnation);
 	begun(node_id);
 }
 
-static void note_maintenance(struct qd_engine *engine, uint32_t seconds)
+static void stub_maintenance(struct qd_engine *engine, uint32_t seconds)
 {
 	(void)engine;
 	MUST(by_root);
@@ -81,27 +81,27 @@ void log_line(int priority, const char *format, ...)
 	(void)priority, (void)format;
 }
 
-void ports_status_renew(struct daemon *daemon)
+void status_refresh(struct daemon *daemon)
 {
 	(void)daemon;
 }
 
-void rehearse_stop(struct daemon *daemon)
+void fence_monitor_stop(struct daemon *daemon)
 {
 	(void)daemon;
 }
 
-bool rehearse_soon(struct daemon *daemon, uint32_t node_id)
+bool fence_monitor_test_soon(struct daemon *daemon, uint32_t node_id)
 {
 	(void)daemon;
 	begun(node_id);
 	return true;
 }
 
-void rehearse_told(struct daemon *daemon, uint32_t node_id, enum fence_outcome outcome, const char *why)
+void fence_monitor_record(struct daemon *daemon, uint32_t node_id, enum fence_outcome outcome, const char *reason)
 {
 	(void)daemon, (void)outcome;
-	MUST(by_root && qd_has(d.params.nodes, node_id) && why);
+	MUST(by_root && qd_has(d.params.nodes, node_id) && reason);
 }
 
 uint64_t daemon_now_ms(void)
@@ -142,36 +142,36 @@ static void daemon_fill(struct fuzz *f)
 	struct qd_state *s = &d.engine.state;
 
 	memset(s, 0, sizeof(*s));
-	d.params.node_id = s->p.node_id = 1;
-	d.params.nodes = s->p.nodes = 7;
-	s->p.t = (struct qd_timings){ 200, 8, 2, 2, 3 };
-	s->p.fencing = fuzz_u8(f) & 1;
-	d.facts.node_count = 3;
+	d.params.node_id = s->params.node_id = 1;
+	d.params.nodes = s->params.nodes = 7;
+	s->params.timings = (struct qd_timings){ 200, 8, 2, 2, 3 };
+	s->params.fencing = fuzz_u8(f) & 1;
+	d.cs_config.node_count = 3;
 	d.fence_returned = fuzz_u8(f) & 7;
 	s->master = fuzz_u8(f) % 4;
 	s->cs.quorate = s->cs.connected = fuzz_u8(f) & 1;
 	for (uint32_t i = 0; i < 3; i++) {
-		struct qd_member *m = &s->member[i];
+		struct qd_peer *m = &s->peer[i];
 		uint8_t how = fuzz_u8(f);
 
-		d.facts.node[i].node_id = i + 1;
-		(void)snprintf(d.facts.node[i].name, sizeof(d.facts.node[i].name), "%s", names[i]);
-		m->known = how & 1;
-		m->beating = how & 2;
+		d.cs_config.node[i].node_id = i + 1;
+		(void)snprintf(d.cs_config.node[i].name, sizeof(d.cs_config.node[i].name), "%s", names[i]);
+		m->block_valid = how & 1;
+		m->heartbeat_seen = how & 2;
 		m->fenced = how & 4;
-		m->beat_ms = how & 8 ? 99900 : 1;
+		m->last_heartbeat_ms = how & 8 ? 99900 : 1;
 		m->fencing = how & 16;
-		m->fencing_lun = m->fencing && how & 32;
+		m->poison_pill_active = m->fencing && how & 32;
 		m->fence_wanted = how & 64;
-		m->fence_wanted_lun = m->fence_wanted && how & 128;
+		m->poison_pill_wanted = m->fence_wanted && how & 128;
 		m->block.incarnation = m->fenced_incarnation = 5;
 	}
 }
 
 /* Return true if the request begins with a command of fence_qdisk, qdisk-tool or fence_node. */
-static bool is_ours(const char *request)
+static bool is_known_request(const char *request)
 {
-	static const char *const words[] = { "fence",	    "fence-lun",    "fence-wait",
+	static const char *const commands[] = { "fence",	    "fence-lun",    "fence-wait",
 					     "fence-power", "fence-list",   "fence-missing",
 					     "fence-done",  "fence-join",   "fence-ack",
 					     "restart",	    "restart-wait", "reload",
@@ -180,8 +180,8 @@ static bool is_ours(const char *request)
 					     "fence-incarnation", "fence-heartbeat" };
 	size_t size = strcspn(request, " ");
 
-	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
-		if (strlen(words[i]) == size && strncmp(request, words[i], size) == 0)
+	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
+		if (strlen(commands[i]) == size && strncmp(request, commands[i], size) == 0)
 			return true;
 	}
 	return false;
@@ -190,7 +190,7 @@ static bool is_ours(const char *request)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct fuzz f = { data, size };
-	const struct qd_member *m = &d.engine.state.member[1];
+	const struct qd_peer *m = &d.engine.state.peer[1];
 	char text[1024], *request;
 	size_t used;
 	uint8_t how = fuzz_u8(&f);
@@ -201,9 +201,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	daemon_fill(&f);
 	request = fuzz_text(&f);
 	memset(text, 'x', sizeof(text));
-	used = ports_on_request(&d, request, by_root, text, sizeof(text));
+	used = control_handle_request(&d, request, by_root, text, sizeof(text));
 	MUST(used < sizeof(text));
-	if (by_root && !is_ours(request))
+	if (by_root && !is_known_request(request))
 		MUST(used == 0 && count == 0);
 	if (used) {
 		MUST(strnlen(text, sizeof(text)) == used);
@@ -211,7 +211,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		text[used - 1] = '\0';
 		MUST(strncmp(request, "fence-list", 10) == 0 || fuzz_one_line(text));
 		/* Running or queued poison-pill fencing does not involve Pacemaker. */
-		if (strcmp(request, "fence-lun n2") == 0 && (m->fencing_lun || m->fence_wanted_lun))
+		if (strcmp(request, "fence-lun n2") == 0 && (m->poison_pill_active || m->poison_pill_wanted))
 			MUST(!strstr(text, "Pacemaker"));
 	}
 	free(request);

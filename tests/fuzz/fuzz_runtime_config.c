@@ -72,12 +72,12 @@ cs_error_t cmap_iter_finalize(cmap_handle_t handle, cmap_iter_handle_t iter)
 	return CS_OK;
 }
 
-void cs_call_out(struct cs_call *call)
+void cs_call_begin(struct cs_call *call)
 {
 	(void)call;
 }
 
-int cs_call_back(struct cs_call *call, int rc)
+int cs_call_end(struct cs_call *call, int rc)
 {
 	(void)call;
 	return rc;
@@ -155,26 +155,26 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct fuzz f = { data, size };
 	struct cs_call call = { 0 };
 	struct cs_cmap cmap = { .handle = 1, .call = &call };
-	struct qd_facts *facts = calloc(1, sizeof(*facts));
+	struct qd_cs_config *cs_config = calloc(1, sizeof(*cs_config));
 	char error[200] = "";
 	int rc;
 
-	MUST(facts);
+	MUST(cs_config);
 	for (key_count = 0; f.left && key_count < KEYS_MAX; key_count++) {
 		uint8_t how = fuzz_u8(&f);
 
 		key_take(&f, key_count, how);
 		value_take(&f, key_count, how);
 	}
-	rc = cs_cmap_read(&cmap, facts, error, sizeof(error));
+	rc = cs_cmap_read(&cmap, cs_config, error, sizeof(error));
 	if (rc == 0) {
-		MUST(facts->known);
-		MUST(facts->node_count <= QD_NODE_MAX);
-		MUST(strnlen(facts->cluster, sizeof(facts->cluster)) < sizeof(facts->cluster));
+		MUST(cs_config->known);
+		MUST(cs_config->node_count <= QD_NODE_MAX);
+		MUST(strnlen(cs_config->cluster, sizeof(cs_config->cluster)) < sizeof(cs_config->cluster));
 	} else {
 		MUST(rc < 0);
 		MUST(error[0]);
 	}
-	free(facts);
+	free(cs_config);
 	return 0;
 }

@@ -48,7 +48,7 @@ static void wire_fill(void)
 	struct qd_config *c = &wire.config;
 	uint32_t *const unset[] = {
 		&c->interval_ms, &c->tko, &c->tko_up, &c->upgrade_wait, &c->master_wait, &c->votes,
-		&c->min_score, &c->reboot, &c->allow_kill, &c->master_wins, &c->ends_itself, &c->token_ms,
+		&c->min_score, &c->reboot, &c->allow_kill, &c->master_wins, &c->self_fence_on_timeout, &c->token_ms,
 		&c->expected_votes, &c->quorum_dev_poll_ms,
 	};
 
@@ -93,11 +93,11 @@ static void wire_patch(struct fuzz *f)
 /* Access the configuration as the daemon does. */
 static void check_usable(const struct qd_config *c)
 {
-	struct qd_facts *facts = calloc(1, sizeof(*facts));
+	struct qd_cs_config *cs_config = calloc(1, sizeof(*cs_config));
 	char error[CONFIG_ERROR_LEN] = "";
 	size_t sum = 0;
 
-	MUST(facts);
+	MUST(cs_config);
 	MUST(config_invalid(c) == NULL);
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		for (uint32_t m = 0; m < c->node[i].method_count; m++) {
@@ -113,8 +113,8 @@ static void check_usable(const struct qd_config *c)
 		sum += strlen(c->heuristic[i].program);
 	MUST(sum < sizeof(*c));
 	(void)config_names_device(c, error, sizeof(error));
-	(void)fuzz_params_check(c, facts);
-	free(facts);
+	(void)fuzz_params_check(c, cs_config);
+	free(cs_config);
 }
 
 static int wire_send(size_t size)
@@ -143,10 +143,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		wire_patch(&f);
 	memset(&reader, 0, sizeof(reader));
 	memcpy(reader.file, "/c", 3);
-	reader.answer = wire_send(sent);
+	reader.reply_fd = wire_send(sent);
 	((char *)&config)[0] = 0x77;
 	status = config_receive(&reader, &config, error, sizeof(error));
-	(void)close(reader.answer);
+	(void)close(reader.reply_fd);
 	if (status == 0) {
 		check_usable(&config);
 	} else {

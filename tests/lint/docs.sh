@@ -103,7 +103,7 @@ options_man mkqdisk >"$dir/man"
 same mkqdisk_options_in_the_man_page_are_those_of_the_code man "$dir/man" code "$dir/code"
 "$build/mkqdisk" -h | grep -o '[ [|]-[A-Za-z]' | sed 's/.*-//' >"$dir/help"
 grep -vE '^(h|y|--.*)$' "$dir/code" | sed 's/+$//' >"$dir/legacy"
-same mkqdisk_options_in_its_help_are_legacys help "$dir/help" code "$dir/legacy"
+same mkqdisk_help_lists_only_the_cman_options help "$dir/help" code "$dir/legacy"
 
 # cman_tool parses all options of CMAN's version. Two of them are only rejected and are
 # undocumented.
@@ -165,13 +165,13 @@ while read -r message; do
 		grep -E '.{5}' | while read -r words; do
 		grep -qF -- "$words" "$dir/notes" || grep -rqF --include='*.c' -- "$words" qdiskd || echo "\"$words\" is nowhere in the code ($message)"
 	done
-done <"$dir/messages" | none messages_in_qdiskd_8_stand_in_the_code
+done <"$dir/messages" | none messages_in_qdiskd_8_exist_in_the_code
 check messages_in_qdiskd_8_are_found test -s "$dir/messages"
 sed -n 's/^\.It Li "\([^"]*\)"$/\1/p' man/qdisk-rescue.7 | sed 's/ N .*//; s/.*: //' >"$dir/quoted"
 while read -r words; do
 	grep -rqF --include='*.c' -- "$words" qdiskd || echo "\"$words\" is nowhere in the code"
-done <"$dir/quoted" | none words_of_a_history_in_qdisk_rescue_7_stand_in_the_code
-check words_of_a_history_in_qdisk_rescue_7_are_found test -s "$dir/quoted"
+done <"$dir/quoted" | none messages_in_qdisk_rescue_7_exist_in_the_code
+check messages_in_qdisk_rescue_7_are_found test -s "$dir/quoted"
 
 # ---- Examples and numbers, validated by qdiskd -t ----
 
@@ -308,7 +308,7 @@ fi
 
 { # unit tests, simulator scenarios, scenarios on real nodes, mutants
 	grep -ohE '^(TEST|CASE)\([a-z0-9_]+' tests/unit/*/*.c | cut -d '(' -f 2
-	grep -ohE '^(STORY|TALE)\([A-Za-z0-9_]+' tests/sim/scenarios/*.c | cut -d '(' -f 2
+	grep -ohE '^(SCENARIO|TRACED_SCENARIO)\([A-Za-z0-9_]+' tests/sim/scenarios/*.c | cut -d '(' -f 2
 	grep -ohE '^[a-z0-9_]+\(\)' tests/integration/cluster/*.sh | tr -d '()'
 	sed -n 's/^= \([a-z0-9_]*\): .*/mutant_\1/p' tests/sim/mutants/*.txt
 } >"$dir/tests"
@@ -340,7 +340,7 @@ tr '\n' '\0' <"$dir/files" |
 
 # Terms that were replaced by plainer ones must not come back.
 grep -rnwE 'landed|heirs?|newlun|outlook|seated|hesitates|heritage|Who has (lost|shown|left)' \
-	qdiskd include cman-shim mkqdisk heuristics man README | cut -c 1-120 | none words_that_are_gone_stay_gone
+	qdiskd include cman-shim mkqdisk heuristics man README | cut -c 1-120 | none retired_terms_are_not_used
 
 n=0
 for command in "apt-get install -y make" "make demo" "make check" "make deb"; do
@@ -364,7 +364,7 @@ same fuzz_targets_are_in_the_table tests/fuzz/README "$dir/table" tests/fuzz "$d
 awk -F '\t+' 'NF > 2 { print $NF }' tests/integration/cluster/lun.txt | grep -oE '[a-z0-9_]{20,}' | sort -u >"$dir/table"
 [ -s "$dir/table" ] || echo none >"$dir/table"
 grep -rohwFf "$dir/table" --include='*.sh' --include='*.c' tests | sort -u | comm -23 "$dir/table" - |
-	sed 's/^/tests\/cluster\/lun.txt: there is no test /' | none tests_of_the_lun_table_are_there
+	sed 's/^/tests\/cluster\/lun.txt: there is no test /' | none tests_named_in_the_disk_fault_table_exist
 
 # ---- The systemd unit ----
 

@@ -131,14 +131,14 @@ top_level() {
 check the_top_level_is_as_prescribed test "$(top_level)" = \
 	'LICENSE Makefile README cman-shim heuristics include man mkqdisk qdiskd tests '
 find tests -maxdepth 1 -type f ! -name tests.mk | sed 's/$/ lies loose in tests/' | nothing every_test_has_a_folder
-wrong_includes | nothing folders_include_only_what_they_stand_on
-wrong_libraries | nothing a_library_belongs_to_its_folders
+wrong_includes | nothing directories_include_only_lower_layers
+wrong_libraries | nothing libraries_are_included_only_where_allowed
 
 if objects_of pure | xargs nm 2>/dev/null | grep -qE ' U __(asan|ubsan|msan)_'; then
-	skip pure_folders_call_nothing_of_the_world "the objects are instrumented"
+	skip pure_directories_call_only_pure_functions "the objects are instrumented"
 else
 	check pure_folders_are_built test -e "$objects/qdiskd/protocol/vote.o"
-	objects_of pure | calls | nothing pure_folders_call_nothing_of_the_world
+	objects_of pure | calls | nothing pure_directories_call_only_pure_functions
 	objects_of pure stateless | variables | nothing pure_and_stateless_folders_keep_no_variable
 fi
 
@@ -149,9 +149,9 @@ echo '#include "disk/aio.h"' >>qdiskd/protocol/vote.c
 echo '#include <time.h>' >>qdiskd/params/params.c
 echo '#include <libaio.h>' >>qdiskd/daemon/main.c
 mkdir qdiskd/new && echo '#include "qd_protocol.h"' >qdiskd/new/new.c
-wrong_includes | found an_include_of_a_higher_floor_is_found '^qdiskd/protocol/vote.c includes qdiskd/disk/aio.h'
-wrong_includes | found a_folder_without_a_place_is_found '^qdiskd/new/new.c'
-wrong_libraries | found a_clock_in_the_rules_is_found '^qdiskd/params/params.c includes <time.h>'
+wrong_includes | found include_of_a_higher_layer_is_detected '^qdiskd/protocol/vote.c includes qdiskd/disk/aio.h'
+wrong_includes | found unlisted_directory_is_detected '^qdiskd/new/new.c'
+wrong_libraries | found impure_header_in_a_pure_directory_is_detected '^qdiskd/params/params.c includes <time.h>'
 wrong_libraries | found a_library_in_the_wrong_folder_is_found '^qdiskd/daemon/main.c includes <libaio.h>'
 echo '#include <stdlib.h>
 int n = 5; void *f(void); void *f(void) { return malloc(n++); }' >impure.c

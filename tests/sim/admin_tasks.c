@@ -28,17 +28,17 @@ static void file_write(const struct sim_conf *conf, struct qd_config *c)
 	c->without_disk = conf->without_disk;
 	c->watchdog[0] = conf->watchdog ? 'w' : '\0';
 	c->device[0] = conf->path ? 'p' : '\0';
-	(void)snprintf(c->label, sizeof(c->label), "%s", sim_disks[conf->disk]);
+	(void)snprintf(c->label, sizeof(c->label), "%s", sim_disk_labels[conf->disk]);
 }
 
 /* Build the corosync.conf that `qdiskd -t` generates for this configuration. */
-static void facts_write(const struct sim_conf *conf, uint32_t id, struct qd_facts *f)
+static void cs_config_write(const struct sim_conf *conf, uint32_t id, struct qd_cs_config *f)
 {
 	static struct qd_findings found; /* these two are too large for the stack */
 	static struct qd_config c;
 	struct qd_params p;
 
-	*f = (struct qd_facts){ .known = true, .node_id = id, .token_ms = conf->token_ms,
+	*f = (struct qd_cs_config){ .known = true, .node_id = id, .token_ms = conf->token_ms,
 				.consensus_ms = conf->token_ms * 12 / 10 };
 	for (uint32_t i = 0; i < SIM_NODES; i++) {
 		if (!(conf->nodes >> i & 1))
@@ -50,26 +50,26 @@ static void facts_write(const struct sim_conf *conf, uint32_t id, struct qd_fact
 	memcpy(f->provider, "corosync_votequorum", sizeof("corosync_votequorum"));
 	f->device_votes = conf->few_votes ? 1 : f->node_count - 1;
 	f->expected_votes = f->node_count + f->device_votes;
-	if (conf->given_up) {
+	if (conf->disk_removed) {
 		f->device_votes = 0;
 		f->expected_votes = f->node_count;
 		return;
 	}
 	memcpy(f->model, "qdisk", sizeof("qdisk"));
 	file_write(conf, &c);
-	(void)qd_config_check(&c, f, &p, &found); /* only to obtain the resulting timings */
-	f->device_timeout_ms = (uint32_t)qd_law_withdraw_ms(&p.t);
-	f->device_sync_timeout_ms = (uint32_t)qd_law_sync_ms(&p.t);
+	(void)qd_params_resolve(&c, f, &p, &found); /* only to obtain the resulting timings */
+	f->device_timeout_ms = (uint32_t)qd_withdraw_timeout_ms(&p.timings);
+	f->device_sync_timeout_ms = (uint32_t)qd_min_sync_timeout_ms(&p.timings);
 }
 
 /* The same, but the token may have been increased manually afterward. */
-static void facts_edited(const struct sim_conf *conf, uint32_t id, struct qd_facts *f)
+static void cs_config_edited(const struct sim_conf *conf, uint32_t id, struct qd_cs_config *f)
 {
 	struct sim_conf written = *conf;
 
 	if (conf->older_token_ms)
 		written.token_ms = conf->older_token_ms;
-	facts_write(&written, id, f);
+	cs_config_write(&written, id, f);
 	f->token_ms = conf->token_ms;
 	f->consensus_ms = conf->token_ms * 12 / 10;
 }
@@ -77,50 +77,50 @@ static void facts_edited(const struct sim_conf *conf, uint32_t id, struct qd_fac
 /* Make the node's corosync reload its configuration. */
 static void corosync_loads(struct sim_world *w, struct sim_node *n)
 {
-	const struct qd_facts *f = &n->facts;
+	const struct qd_cs_config *f = &n->cs_config;
 	sim_set before = n->listed;
-	struct qd_facts next;
+	struct qd_cs_config next;
 
-	facts_edited(&w->conf, n->id, &next);
+	cs_config_edited(&w->conf, n->id, &next);
 	/* Retry later if corosync is stalled, or if the change would lower the quorum of an
 	 * inquorate node. */
 	if (n->co.frozen ||
-	    (n->co.up && !n->co.shown_quorate && next.expected_votes / 2 + 1 < n->count.quorum &&
+	    (n->co.up && !n->co.reported_quorate && next.expected_votes / 2 + 1 < n->count.quorum &&
 	     w->now < w->heal_at + 60000000)) {
 		sim_fault_later(w, n, SIM_F_TASK_VOTES, 500000);
 		return;
 	}
-	n->facts = next;
-	n->has_news = true;
+	n->cs_config = next;
+	n->reload_expected = true;
 	n->listed = w->conf.nodes >> n->index & 1 ? w->conf.nodes : 1u << n->index;
 	if (w->now && n->listed != before)
 		sim_totem_change(w, /* clean */ false);
-	n->count.v_ms = f->device_timeout_ms;
-	n->count.y_ms = f->device_sync_timeout_ms;
+	n->count.device_timeout_ms = f->device_timeout_ms;
+	n->count.sync_timeout_ms = f->device_sync_timeout_ms;
 	w->setup.token_ms = f->token_ms;
 	w->setup.consensus_ms = f->consensus_ms;
 	sim_vote_counts(w, n, f->expected_votes, f->device_votes);
 	/* The node cannot advertise its smaller quorum, which breaks the assumption
 	 * votequorum-semantics of qdisk-safety(7). */
 	if (n->count.quorum < w->quorum &&
-	    (!n->running || qd_has_left(&n->d.engine.state) || w->now - w->lun.completed[n->id] > 2 * w->interval_us))
-		w->check.lied |= 1u << n->index;
-	sim_facts(n);
+	    (!n->running || qd_shutdown_recorded(&n->d.engine.state) || w->now - w->storage.completed[n->id] > 2 * w->interval_us))
+		w->check.excused |= 1u << n->index;
+	sim_notify_cs_config(n);
 }
 
 void sim_tasks_begin(struct sim_world *w)
 {
-	w->conf = (struct sim_conf){ .nodes = (1u << sim_regular(w)) - 1, .token_ms = w->setup.token_ms,
-				     .spare = (uint32_t)sim_plan_dice(w, 0, sim_regular(w) - 1), .watchdog = w->setup.watchdog,
+	w->conf = (struct sim_conf){ .nodes = (1u << sim_regular_count(w)) - 1, .token_ms = w->setup.token_ms,
+				     .spare = (uint32_t)sim_plan_random(w, 0, sim_regular_count(w) - 1), .watchdog = w->setup.watchdog,
 				     .without_disk = w->setup.without_disk };
 	w->conf.one_file = habit(w, &w->plan, 500);
 	w->conf.status_file = habit(w, &w->plan, 500);
-	for (uint32_t i = 0; i < sim_regular(w); i++) {
+	for (uint32_t i = 0; i < sim_regular_count(w); i++) {
 		struct sim_node *n = &w->node[i];
 
 		corosync_loads(w, n);
 		file_write(&w->conf, &n->file);
-		(void)qd_config_check(&n->file, &n->facts, &n->want, &n->d.findings);
+		(void)qd_params_resolve(&n->file, &n->cs_config, &n->want, &n->d.findings);
 		assert(n->d.findings.errors == 0);
 	}
 }
@@ -133,20 +133,20 @@ void sim_tasks_draw(struct sim_setup *s, struct sim_rng *rng)
 				 .token_ms = (uint32_t)sim_rng_range(rng, 1, 10) * 1000 };
 	static struct qd_findings found; /* these two are too large for the stack */
 	static struct qd_config c;
-	struct qd_facts f;
+	struct qd_cs_config f;
 	struct qd_params p;
 
-	facts_write(&conf, 1, &f);
+	cs_config_write(&conf, 1, &f);
 	file_write(&conf, &c);
-	(void)qd_config_check(&c, &f, &p, &found);
-	s->laws = true;
-	s->mixed = s->by_hand = false;
-	s->t = p.t;
+	(void)qd_params_resolve(&c, &f, &p, &found);
+	s->validated = true;
+	s->mixed = s->explicit_timings = false;
+	s->timings = p.timings;
 	s->token_ms = p.token_ms;
 	s->consensus_ms = p.consensus_ms;
-	s->v_ms = p.v_ms;
-	s->y_ms = p.y_ms;
-	s->path_ms = p.path_ms;
+	s->device_timeout_ms = p.device_timeout_ms;
+	s->sync_timeout_ms = p.sync_timeout_ms;
+	s->path_timeout_ms = p.path_timeout_ms;
 	s->lease_ms = p.lease_ms;
 	s->master_wins = p.master_wins;
 }
@@ -157,23 +157,23 @@ static void node_loads(struct sim_world *w, struct sim_node *n)
 {
 	bool ours_first = sim_rng_chance(&w->rng, 500);
 
-	sim_say(w, n->id, "its files are written anew", 0, 0, 0);
+	sim_trace_add(w, n->id, "its files are written anew", 0, 0, 0);
 	if (!ours_first)
 		corosync_loads(w, n);
 	file_write(&w->conf, &n->file);
-	n->has_news = true;
+	n->reload_expected = true;
 	if (w->now < w->heal_at && habit(w, &w->rng, 250))
 		/* A restart, as the next command of a script. */
-		sim_fault_later(w, n, SIM_F_NO_RELOAD, sim_dice(w, 10000, 50000));
+		sim_fault_later(w, n, SIM_F_NO_RELOAD, sim_random(w, 10000, 50000));
 	else if (!w->conf.one_file)
 		sim_reload(n);
 	if (ours_first)
 		corosync_loads(w, n);
 	if (!n->running)
-		sim_push(w, w->now + 1000000, SIM_EV_DAEMON, n->index, 0, n->power);
+		sim_push(w, w->now + 1000000, SIM_EV_DAEMON, n->index, 0, n->power_gen);
 }
 
-static void node_hears(struct sim_world *w, struct sim_node *n, const struct sim_event *event)
+static void node_applies_task(struct sim_world *w, struct sim_node *n, const struct sim_event *event)
 {
 	struct sim_node *spare = &w->node[w->conf.spare];
 	/* A removed node is stopped first, and the others are reconfigured afterward. */
@@ -185,25 +185,25 @@ static void node_hears(struct sim_world *w, struct sim_node *n, const struct sim
 		sim_fault_later(w, n, (enum sim_fault)event->arg, 500000);
 	else if (out && n == spare)
 		return;
-	else if (event->arg == SIM_F_TASK_PROGRAM)
-		(void)sim_program_change(n);
+	else if (event->arg == SIM_F_TASK_REEXEC)
+		(void)sim_reexec(n);
 	else
 		node_loads(w, n);
 	if (!out && w->conf.disabled >> n->index & 1) {
 		w->conf.disabled = 0;
-		sim_push(w, w->now + 500000, SIM_EV_COROSYNC, n->index, 0, n->power);
+		sim_push(w, w->now + 500000, SIM_EV_COROSYNC, n->index, 0, n->power_gen);
 	}
 }
 
 /* Return true if a node has left the old disk as part of a migration. */
 static bool moved(struct sim_world *w)
 {
-	for (uint32_t i = 0; i < sim_regular(w); i++) {
+	for (uint32_t i = 0; i < sim_regular_count(w); i++) {
 		uint32_t id = w->node[i].id;
 		struct qd_block b;
 
-		if (sim_lun_block(w, id, &b) && b.ext.flags & QD_EXT_LEAVING &&
-		    qd_block_wish(sim_lun_slot(w, 0, id)).uuid[0])
+		if (sim_disk_block(w, id, &b) && b.ext.flags & QD_EXT_LEAVING &&
+		    qd_block_restart_request(sim_disk_slot(w, 0, id)).uuid[0])
 			return true;
 	}
 	return false;
@@ -216,41 +216,41 @@ static void disk_heal(struct sim_world *w)
 {
 	bool runs[2] = { false }, leaves = false;
 
-	for (uint32_t i = 0; i < sim_regular(w); i++) {
+	for (uint32_t i = 0; i < sim_regular_count(w); i++) {
 		const struct pending *p = &w->node[i].d.pending;
 
 		runs[w->node[i].disk] |= w->node[i].running;
-		leaves |= w->node[i].leaving || (w->node[i].running && p->phase == PENDING_LEAVES &&
-						 p->next.why == RESTART_IN_STEP);
+		leaves |= w->node[i].leaving || (w->node[i].running && p->phase == PENDING_STOPPING &&
+						 p->next.kind == RESTART_COORDINATED);
 	}
 	w->conf.disk = moved(w) || leaves || (runs[1] && !runs[0]);
 	if (!runs[1] && !leaves && !(runs[0] && w->conf.disk))
-		sim_lun_format(w, 1, 0, /* wipe */ true);
-	w->conf.apart = runs[0] && runs[1];
+		sim_disk_format(w, 1, 0, /* wipe */ true);
+	w->conf.both_disks_used = runs[0] && runs[1];
 }
 
 /* If the power failed during a migration, the daemon refuses to start and asks for the disk to be
  * relabeled. The administrator does that. */
-void sim_tasks_refused(struct sim_world *w, const char *why)
+void sim_tasks_refused(struct sim_world *w, const char *reason)
 {
 	bool runs = false;
 
-	for (uint32_t i = 0; i < sim_regular(w); i++)
+	for (uint32_t i = 0; i < sim_regular_count(w); i++)
 		runs |= w->node[i].running || w->node[i].leaving;
-	if (w->now > w->heal_at && !runs && strstr(why, "label this one anew"))
-		sim_lun_format(w, w->conf.disk, 0, /* wipe */ true);
+	if (w->now > w->heal_at && !runs && strstr(reason, "label this one anew"))
+		sim_disk_format(w, w->conf.disk, 0, /* wipe */ true);
 }
 
 void sim_tasks_heal(struct sim_world *w, struct sim_node *n)
 {
 	if (n->index == 0)
 		disk_heal(w);
-	w->conf.nodes = (1u << sim_regular(w)) - 1;
-	w->conf.given_up = w->conf.slow = false;
+	w->conf.nodes = (1u << sim_regular_count(w)) - 1;
+	w->conf.disk_removed = w->conf.slow = false;
 	w->conf.disabled = 0;
-	if (w->conf.apart && n->disk != w->conf.disk) {
+	if (w->conf.both_disks_used && n->disk != w->conf.disk) {
 		sim_daemon_stop(w, n);
-		sim_push(w, w->now + 10000000, SIM_EV_DAEMON, n->index, 0, n->power);
+		sim_push(w, w->now + 10000000, SIM_EV_DAEMON, n->index, 0, n->power_gen);
 	}
 	node_loads(w, n);
 }
@@ -258,22 +258,22 @@ void sim_tasks_heal(struct sim_world *w, struct sim_node *n)
 /* ---- The tasks ---- */
 
 /* The task reaches the nodes together or one by one, and sometimes misses a node. */
-void sim_task_tell(struct sim_world *w, enum sim_fault task)
+void sim_task_distribute(struct sim_world *w, enum sim_fault task)
 {
-	uint64_t apart = sim_plan_dice(w, 0, 2);
-	uint32_t deaf;
+	uint64_t apart = sim_plan_random(w, 0, 2);
+	uint32_t miss_per_mille;
 
 	w->conf.changed = true;
 	apart *= sim_fault_duration(w);
-	deaf = sim_rng_chance(&w->plan, 300) ? 300 : 0;
+	miss_per_mille = sim_rng_chance(&w->plan, 300) ? 300 : 0;
 	if (habit(w, &w->plan, 300)) {	/* the administrator tries it on one node first */
-		sim_fault_later(w, &w->node[sim_plan_dice(w, 0, sim_regular(w) - 1)], task, 0);
+		sim_fault_later(w, &w->node[sim_plan_random(w, 0, sim_regular_count(w) - 1)], task, 0);
 		return;
 	}
-	for (uint32_t i = 0; i < sim_regular(w); i++) {
-		uint64_t after = sim_plan_dice(w, 0, apart);
+	for (uint32_t i = 0; i < sim_regular_count(w); i++) {
+		uint64_t after = sim_plan_random(w, 0, apart);
 
-		if (!sim_rng_chance(&w->plan, deaf))
+		if (!sim_rng_chance(&w->plan, miss_per_mille))
 			sim_fault_later(w, &w->node[i], task, after);
 	}
 }
@@ -283,7 +283,7 @@ static void token(struct sim_world *w, struct sim_node *n)
 	const uint32_t written_ms = w->conf.older_token_ms ? w->conf.older_token_ms : w->conf.token_ms;
 
 	(void)n;
-	w->conf.token_ms = (uint32_t)sim_plan_dice(w, 1, 10) * 1000;
+	w->conf.token_ms = (uint32_t)sim_plan_random(w, 1, 10) * 1000;
 	w->conf.older_token_ms = w->conf.token_ms > written_ms && habit(w, &w->plan, 700) ? written_ms : 0;
 }
 
@@ -306,22 +306,22 @@ static void votes(struct sim_world *w, struct sim_node *n)
 	w->conf.few_votes = !w->conf.few_votes;
 }
 
-static void node_more(struct sim_world *w, struct sim_node *n)
+static void add_node(struct sim_world *w, struct sim_node *n)
 {
 	(void)n;
-	w->conf.nodes = (1u << sim_regular(w)) - 1;
+	w->conf.nodes = (1u << sim_regular_count(w)) - 1;
 }
 
 /* The node is stopped before it is removed. */
-static void node_less(struct sim_world *w, struct sim_node *n)
+static void remove_node(struct sim_world *w, struct sim_node *n)
 {
 	n = &w->node[w->conf.spare];
-	if (sim_regular(w) < 3)
+	if (sim_regular_count(w) < 3)
 		return;
 	w->conf.nodes &= ~(1u << n->index);
 	w->conf.disabled = 1u << n->index;
 	sim_daemon_stop(w, n);
-	sim_fault_later(w, n, SIM_F_TASK_NODE_LESS, 500000);
+	sim_fault_later(w, n, SIM_F_TASK_REMOVE_NODE, 500000);
 }
 
 static void disk(struct sim_world *w, struct sim_node *n)
@@ -347,22 +347,22 @@ static void watchdog(struct sim_world *w, struct sim_node *n)
 	w->conf.watchdog = !w->conf.watchdog;
 }
 
-static void given_up(struct sim_world *w, struct sim_node *n)
+static void toggle_disk_removed(struct sim_world *w, struct sim_node *n)
 {
 	(void)n;
-	w->conf.given_up = !w->conf.given_up;
+	w->conf.disk_removed = !w->conf.disk_removed;
 }
 
 const struct sim_fault_row sim_tasks[SIM_F_COUNT] = {
-	[SIM_F_TASK_TOKEN] = { "another token", token, node_hears },
-	[SIM_F_TASK_TIMINGS] = { "timings by hand", timings, node_hears },
-	[SIM_F_TASK_HEURISTIC] = { "another heuristic", heuristic, node_hears },
-	[SIM_F_TASK_VOTES] = { "other votes of the disk", votes, node_hears },
-	[SIM_F_TASK_NODE_MORE] = { "a node more", node_more, node_hears },
-	[SIM_F_TASK_NODE_LESS] = { "a node less", node_less, node_hears },
-	[SIM_F_TASK_DISK] = { "another disk", disk, node_hears },
-	[SIM_F_TASK_PATH] = { "another path", path, node_hears },
-	[SIM_F_TASK_PROGRAM] = { "another program", program, node_hears },
-	[SIM_F_TASK_WATCHDOG] = { "another watchdog", watchdog, node_hears },
-	[SIM_F_TASK_GIVEN_UP] = { "disk given up or taken again", given_up, node_hears },
+	[SIM_F_TASK_TOKEN] = { "another token", token, node_applies_task },
+	[SIM_F_TASK_TIMINGS] = { "timings by hand", timings, node_applies_task },
+	[SIM_F_TASK_HEURISTIC] = { "another heuristic", heuristic, node_applies_task },
+	[SIM_F_TASK_VOTES] = { "other votes of the disk", votes, node_applies_task },
+	[SIM_F_TASK_ADD_NODE] = { "a node more", add_node, node_applies_task },
+	[SIM_F_TASK_REMOVE_NODE] = { "a node less", remove_node, node_applies_task },
+	[SIM_F_TASK_DISK] = { "another disk", disk, node_applies_task },
+	[SIM_F_TASK_PATH] = { "another path", path, node_applies_task },
+	[SIM_F_TASK_REEXEC] = { "another program", program, node_applies_task },
+	[SIM_F_TASK_WATCHDOG] = { "another watchdog", watchdog, node_applies_task },
+	[SIM_F_TASK_REMOVE_DISK] = { "disk given up or taken again", toggle_disk_removed, node_applies_task },
 };

@@ -4,10 +4,10 @@
 #include "sim.h"
 
 /* A path_timeout of 0 is the default if interval or tko is set explicitly. */
-static bool by_hand(const struct sim_world *w)
+static bool any_path_timeout_zero(const struct sim_world *w)
 {
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
-		if (w->node[i].d.params.path_ms == 0)
+		if (w->node[i].d.params.path_timeout_ms == 0)
 			return true;
 	}
 	return false;
@@ -22,13 +22,13 @@ static bool by_hand(const struct sim_world *w)
  */
 static bool exempt(const struct sim_world *w, const struct sim_node *by, const struct sim_node *victim)
 {
-	const struct sim_node *judge = by ? by : victim;
+	const struct sim_node *decider = by ? by : victim;
 
-	return by_hand(w) || judge->disk != victim->disk || judge->old || victim->old || w->setup.spares || w->relabelled ||
+	return any_path_timeout_zero(w) || decider->disk != victim->disk || decider->is_cman || victim->is_cman || w->setup.spares || w->relabelled ||
 	       victim->id == w->check.exempt ||
-	       qd_has(w->check.asked | w->check.forged, victim->id) || victim->elsewhere || w->lun.halves ||
-	       victim->co.frozen || (!by && victim->forsaken) || w->lun.bad[victim->id] ||
-	       judge->blind >> victim->id & 1 || victim->blind >> victim->id & 1;
+	       qd_has(w->check.fence_requested | w->check.forged, victim->id) || victim->wrong_disk || w->storage.is_split ||
+	       victim->co.frozen || (!by && victim->watchdog_abandoned) || w->storage.unreadable_since[victim->id] ||
+	       decider->blind >> victim->id & 1 || victim->blind >> victim->id & 1;
 }
 
 /* Return true if, from what `n` has read, a node outside its membership may be master or may be
@@ -40,7 +40,7 @@ static bool rival_outside(const struct sim_world *w, const struct sim_node *n)
 		const struct qd_slot *slot = &n->d.engine.slots[id - 1];
 
 		if (!qd_has(n->co.members, id) &&
-		    (slot->result != QD_SLOT_OK || !n->d.engine.state.member[id - 1].readable ||
+		    (slot->result != QD_SLOT_OK || !n->d.engine.state.peer[id - 1].readable ||
 		     slot->block.state == QD_STATE_MASTER || slot->block.message == QD_MSG_BID))
 			return true;
 	}
@@ -51,50 +51,50 @@ static bool rival_outside(const struct sim_world *w, const struct sim_node *n)
  * and its own slot, and see no possible master outside its membership. It must see no eviction of
  * `id`, which might concern the current incarnation, and its own path_timeout for `id` must not be
  * about to expire. */
-static bool vouches(struct sim_world *w, const struct sim_node *n, uint32_t id)
+static bool can_acknowledge(struct sim_world *w, const struct sim_node *n, uint32_t id)
 {
 	const struct sim_node *master = sim_master(w);
 	const struct qd_slot *slot = &n->d.engine.slots[id - 1];
 
 	if ((slot->result == QD_SLOT_OK && slot->block.state == QD_STATE_EVICTED) ||
-	    w->now - w->lun.completed[id] + 4 * w->interval_us >= 1000 * n->d.params.path_ms)
+	    w->now - w->storage.completed[id] + 4 * w->interval_us >= 1000 * n->d.params.path_timeout_ms)
 		return false;
 	return !rival_outside(w, n) && sim_awake(n) && n->co.up &&
 	       !n->d.engine.state.own.unreadable &&
-	       w->now - n->beat_start < 250u * n->d.engine.state.bound.death_ms && master &&
+	       w->now - n->heartbeat_start < 250u * n->d.engine.state.enforced.eviction_timeout_ms && master &&
 	       qd_has(n->co.members, master->id) && n->d.engine.state.role != QD_STATE_INIT;
 }
 
 /* Record that `by` has received a message in which `from` reports a failed disk. A stalled daemon
  * does not count as a receiver, because the message may belong to an old membership by the time it
  * resumes. */
-void sim_life_heard(struct sim_world *w, struct sim_node *from, struct sim_node *by)
+void sim_liveness_received(struct sim_world *w, struct sim_node *from, struct sim_node *by)
 {
-	if (!from->hand.words.lun_dead || !sim_awake(by))
+	if (!from->cs_thread.liveness.disk_failed || !sim_awake(by))
 		return;
 	from->heard_at[by->index] = w->now;
-	if (from == by || from->disk != by->disk || by->elsewhere || !vouches(w, by, from->id))
+	if (from == by || from->disk != by->disk || by->wrong_disk || !can_acknowledge(w, by, from->id))
 		return;
-	if (w->now - from->vouched_at > sim_cycles(w, 2))
-		from->vouched_since = w->now;
-	from->vouched_at = w->now;
+	if (w->now - from->acked_at > sim_cycles(w, 2))
+		from->acked_since = w->now;
+	from->acked_at = w->now;
 }
 
 /* Return when a peer last knew that `n` is alive, provided that `n` can know this too. The
  * acknowledgment takes time, so the first two intervals do not count. Returns 0 otherwise. */
-static uint64_t vouched(const struct sim_world *w, const struct sim_node *n)
+static uint64_t last_acknowledged(const struct sim_world *w, const struct sim_node *n)
 {
-	return n->vouched_at - n->vouched_since >= sim_cycles(w, 2) ? n->vouched_at : 0;
+	return n->acked_at - n->acked_since >= sim_cycles(w, 2) ? n->acked_at : 0;
 }
 
 /* Declaring a node dead is final, so later actions against it are not checked again. */
-static bool judged_before(const struct sim_world *w, const struct sim_node *n)
+static bool already_declared_dead(const struct sim_world *w, const struct sim_node *n)
 {
 	const struct qd_state *s = &n->d.engine.state;
 
-	return sim_life_judged(w, n->id, s->life.incarnation) ||
-	       (!s->life.completed && s->life.past_incarnation &&
-		sim_life_judged(w, n->id, s->life.past_incarnation));
+	return sim_declared_dead(w, n->id, s->self.incarnation) ||
+	       (!s->self.completed && s->self.past_incarnation &&
+		sim_declared_dead(w, n->id, s->self.past_incarnation));
 }
 
 /* Return true if the newest maintenance order that `by` has read is still in effect. Several nodes
@@ -103,89 +103,89 @@ static bool judged_before(const struct sim_world *w, const struct sim_node *n)
 static bool in_maintenance(const struct sim_world *w, const struct sim_node *by)
 {
 	uint32_t newest = by ? by->d.engine.state.maintenance.order : 0;
-	uint64_t until = 0, told;
+	uint64_t until = 0, announced_until;
 
 	for (uint32_t i = 0; by && i < w->setup.nodes; i++) {
 		const struct sim_node *n = &w->node[i];
 		const struct qd_slot *slot = &by->d.engine.slots[n->id - 1];
 		uint32_t order = slot->result == QD_SLOT_OK ? slot->block.ext.maintenance_order : 0;
 
-		if (order < newest || !order || order != n->maintained_order ||
-		    (by != n && !by->d.engine.state.member[n->id - 1].beating))
+		if (order < newest || !order || order != n->maintenance_order ||
+		    (by != n && !by->d.engine.state.peer[n->id - 1].heartbeat_seen))
 			continue;
-		told = n->maintained_until - (n == by ? 1000000 : 0);
-		if (order > newest || !until || told < until)
-			until = told;
+		announced_until = n->maintenance_until - (n == by ? 1000000 : 0);
+		if (order > newest || !until || announced_until < until)
+			until = announced_until;
 		newest = order;
 	}
 	return w->now + 2 * w->interval_us < until;
 }
 
 /* Return the last heartbeat that the peers may have read by now. They read once per interval. */
-static uint64_t beat_read(const struct sim_world *w, const struct sim_node *n)
+static uint64_t heartbeat_read(const struct sim_world *w, const struct sim_node *n)
 {
-	return w->now - n->beat_end < w->interval_us ? n->beat_before : n->beat_start;
+	return w->now - n->heartbeat_end < w->interval_us ? n->previous_heartbeat_start : n->heartbeat_start;
 }
 
 /* Return the last heartbeat that `by` can have seen in its last successful read. */
-static uint64_t beat_found(const struct sim_world *w, const struct sim_node *by, uint32_t id)
+static uint64_t heartbeat_found(const struct sim_world *w, const struct sim_node *by, uint32_t id)
 {
-	return by->found[id].completed < w->lun.completed[id] ? by->found[id].completed : w->lun.completed[id];
+	return by->found[id].completed < w->storage.completed[id] ? by->found[id].completed : w->storage.completed[id];
 }
 
 /* In outage mode, `by` cannot see the heartbeats of a node in another partition. */
 static bool wins_without_disk(const struct sim_node *by, const struct sim_node *victim)
 {
-	return sim_goes_on(by) && by->hand.words.lun_dead && !qd_has(by->co.members, victim->id);
+	return sim_in_outage_mode(by) && by->cs_thread.liveness.disk_failed && !qd_has(by->co.members, victim->id);
 }
 
 /* Check a decision of `by` to evict or fence the victim. `by` is NULL if the victim self-fences or
  * its watchdog fires. The victim dates a heartbeat from the start of the write. */
-void sim_check_life(struct sim_world *w, const struct sim_node *by, const struct sim_node *victim, const char *what)
+void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by, const struct sim_node *victim, const char *what)
 {
-	uint64_t death_ms = sim_times_death(w, by, victim->id);
+	uint64_t eviction_timeout_ms = sim_times_eviction(w, by, victim->id);
 	const struct qd_params *p = by ? &by->d.params : &victim->d.params;
-	uint64_t beat = by ? beat_found(w, by, victim->id) : beat_read(w, victim);
-	uint64_t sign = by ? victim->heard_at[by->index] : vouched(w, victim);
-	uint64_t least = sim_drifted(w, 1000u * death_ms);
+	uint64_t heartbeat = by ? heartbeat_found(w, by, victim->id) : heartbeat_read(w, victim);
+	uint64_t last_alive = by ? victim->heard_at[by->index] : last_acknowledged(w, victim);
+	uint64_t least = sim_drifted(w, 1000u * eviction_timeout_ms);
 
 	/* It must be gone before its peers may declare it dead, and its liveness messages count
 	 * from when they were sent. */
 	if (victim->self_fenced)
-		least = sim_drifted(w, 1000u * (death_ms - p->t.interval_ms) - 500u * p->t.interval_ms);
-	if (!by && sim_goes_on(victim) && victim->hand.words.lun_dead && sim_awake(victim) &&
-	    w->now - victim->stirred_at > least && !(victim->self_fenced && victim->self_fence_reason == QD_FENCED_QUORATE))
+		least = sim_drifted(w, 1000u * (eviction_timeout_ms - p->timings.interval_ms) - 500u * p->timings.interval_ms);
+	if (!by && sim_in_outage_mode(victim) && victim->cs_thread.liveness.disk_failed && sim_awake(victim) &&
+	    w->now - victim->run_state_changed_at > least && !(victim->self_fenced && victim->self_fence_reason == QD_SELF_FENCE_QUORATE))
 		sim_fail(w, "P5", victim->id, "has everybody's promise, and is reset");
-	if (exempt(w, by, victim) || judged_before(w, victim))
+	if (exempt(w, by, victim) || already_declared_dead(w, victim))
 		return;
 	if (in_maintenance(w, by))
 		sim_fail(w, "K1", victim->id, "is given up in maintenance");
-	if (w->now - beat + 4 * w->interval_us >= 1000 * p->path_ms || (by && wins_without_disk(by, victim)))
+	if (w->now - heartbeat + 4 * w->interval_us >= 1000 * p->path_timeout_ms || (by && wins_without_disk(by, victim)))
 		return;
-	sign = sign > beat ? sign : beat;
-	if (w->now - sign >= least)
+	last_alive = last_alive > heartbeat ? last_alive : heartbeat;
+	if (w->now - last_alive >= least)
 		return;
-	sim_say(w, victim->id, "gave a sign of life %llu ms ago", (w->now - sign) / 1000, 0, 0);
+	sim_trace_add(w, victim->id, "gave a sign of life %llu ms ago", (w->now - last_alive) / 1000, 0, 0);
 	sim_fail(w, "K1", victim->id, what);
 }
 
 /* A daemon may report a split or copied disk only if the peer really writes to storage that `n`
  * does not read. */
-void sim_check_half(struct sim_world *w, const struct sim_node *n, uint32_t id)
+void sim_check_split_disk(struct sim_world *w, const struct sim_node *n, uint32_t id)
 {
-	if (!exempt(w, n, sim_by_id(w, id)) && !n->elsewhere && !w->setup.lies)
+	if (!exempt(w, n, sim_by_id(w, id)) && !n->wrong_disk && !w->setup.lies)
 		sim_fail(w, "K1", id, "is said to write to another quorum disk");
 }
 
 /* With reboot="1", a node may reboot only if a peer with a sufficient score is running. */
-void sim_check_unfit(struct sim_world *w, const struct sim_node *victim)
+void sim_check_score_reboot(struct sim_world *w, const struct sim_node *victim)
 {
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		const struct sim_node *n = &w->node[i];
 
-		bool beats = n->running || w->now - w->lun.completed[n->id] < 2 * w->interval_us;
+		bool writes_heartbeats = n->running || w->now - w->storage.completed[n->id] < 2 * w->interval_us;
 
-		if (n != victim && (n->old || (beats && n->d.engine.state.fitness.enough)))
+		if (n != victim && (n->is_cman || (writes_heartbeats && n->d.engine.state.ranking.score_sufficient)))
 			return;
 	}
 	if (!w->setup.spares)
@@ -194,20 +194,20 @@ void sim_check_unfit(struct sim_world *w, const struct sim_node *victim)
 
 /* Peers stop waiting for a node's vote after vote_lifetime. By then, a node that has lost its disk
  * and is still quorate through the disk's vote must have self-fenced. */
-void sim_check_uncounted(struct sim_world *w, struct sim_node *n)
+void sim_check_vote_lifetime(struct sim_world *w, struct sim_node *n)
 {
 	uint64_t since =
-		w->now - (n->completed_start > n->stirred_at ? n->completed_start : n->stirred_at);
+		w->now - (n->completed_start > n->run_state_changed_at ? n->completed_start : n->run_state_changed_at);
 	/* The value that its peers have read. */
-	uint64_t counted_ms = n->counted_ms ? n->counted_ms : qd_law_counted_ms(&n->d.params);
-	uint64_t limit = 1000 * (counted_ms + 2u * (uint64_t)n->d.params.t.interval_ms);
+	uint64_t vote_lifetime_ms = n->vote_lifetime_ms ? n->vote_lifetime_ms : qd_vote_lifetime_ms(&n->d.params);
+	uint64_t limit = 1000 * (vote_lifetime_ms + 2u * (uint64_t)n->d.params.timings.interval_ms);
 
-	if (w->setup.without & SIM_WITHOUT_RULES || n->old || n->d.engine.ended ||
-	    !n->completed_start || n->hand.hung || !n->hand.cs.connected ||
+	if (w->setup.without & SIM_WITHOUT_RULES || n->is_cman || n->d.engine.ended ||
+	    !n->completed_start || n->cs_thread.hung || !n->cs_thread.cs.connected ||
 	    n->id == w->check.exempt || since < limit || w->now < n->leased_until + limit ||
 	    w->now < n->promised_until + limit ||
 	    w->now < n->count.since + 2 * sim_cycles(w, 1))
 		return;
-	if (n->co.shown_quorate && (uint32_t)__builtin_popcountll(n->co.shown_view) < n->co.quorum)
+	if (n->co.reported_quorate && (uint32_t)__builtin_popcountll(n->co.reported_view) < n->co.quorum)
 		sim_fail(w, "L2", n->id, "is quorate by the device though others wait for its vote no longer");
 }

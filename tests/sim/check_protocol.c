@@ -3,12 +3,12 @@
 #include "sim.h"
 
 #define STOP_LIMIT_MS 4000u	/* after this time the daemon exits regardless */
-#define L1_SLACK_US 1500u	/* alarms have millisecond resolution, and calls take time */
+#define WITHDRAW_SLACK_US 1500u	/* alarms have millisecond resolution, and calls take time */
 
 static bool evicted(const struct sim_world *w, const struct sim_node *n)
 {
 	for (uint32_t i = 0; i < w->check.evicted[n->id].count && i < SIM_EVICTED; i++) {
-		if (w->check.evicted[n->id].incarnation[i] == n->d.engine.state.life.incarnation)
+		if (w->check.evicted[n->id].incarnation[i] == n->d.engine.state.self.incarnation)
 			return true;
 	}
 	return false;
@@ -16,73 +16,73 @@ static bool evicted(const struct sim_world *w, const struct sim_node *n)
 
 /* Return true if `other` is an unevicted master, and the last read of `n` shows it as a trusted
  * one. A single heartbeat after a timeout does not suffice, because it may be a delayed write. */
-static bool shows_master(const struct sim_world *w, const struct sim_node *n, const struct sim_node *other)
+static bool seen_as_master(const struct sim_world *w, const struct sim_node *n, const struct sim_node *other)
 {
 	const struct qd_slot *slot = &n->d.engine.slots[other->id - 1];
 
-	return other != n && !other->old && !other->spare && sim_awake(other) && !other->d.engine.ended && slot->result == QD_SLOT_OK &&
+	return other != n && !other->is_cman && !other->spare && sim_awake(other) && !other->d.engine.ended && slot->result == QD_SLOT_OK &&
 	       other->d.engine.state.role == QD_STATE_MASTER && slot->block.state == QD_STATE_MASTER &&
-	       slot->block.incarnation == other->d.engine.state.life.incarnation && !evicted(w, other) &&
-	       n->d.engine.state.member[other->id - 1].missed == 0 &&
-	       n->d.engine.state.member[other->id - 1].beating && !n->d.engine.state.member[other->id - 1].doubt;
+	       slot->block.incarnation == other->d.engine.state.self.incarnation && !evicted(w, other) &&
+	       n->d.engine.state.peer[other->id - 1].missed == 0 &&
+	       n->d.engine.state.peer[other->id - 1].heartbeat_seen && !n->d.engine.state.peer[other->id - 1].heartbeats_until_trusted;
 }
 
 /* A cast requires exactly one live master. The node must be in that master's quorate set, and the
  * master's block must record the same ring ID. */
-void sim_check_vote(struct sim_world *w, struct sim_node *n, struct qd_ring ring, bool cast)
+void sim_check_vote(struct sim_world *w, struct sim_node *n, struct qd_ring_id ring, bool cast)
 {
 	const struct qd_state *s = &n->d.engine.state;
 	/* The last valid block. */
-	const struct qd_block *block = &s->member[(s->master ? s->master : n->id) - 1].block;
+	const struct qd_block *block = &s->peer[(s->master ? s->master : n->id) - 1].block;
 	uint32_t masters = s->role == QD_STATE_MASTER;
 
-	if (cast && s->vote.why == QD_WHY_OUTAGE) {
-		w->stats.without_disk += !n->by_promise;
-		n->promised_until = w->now + 2000u * (uint64_t)s->p.t.interval_ms;
+	if (cast && s->vote.reason == QD_REASON_OUTAGE) {
+		w->stats.without_disk += !n->cast_in_outage_mode;
+		n->promised_until = w->now + 2000u * (uint64_t)s->params.timings.interval_ms;
 		return;
 	}
-	if (!cast || n->old || n->id == w->check.exempt || w->setup.without & SIM_WITHOUT_RULES)
+	if (!cast || n->is_cman || n->id == w->check.exempt || w->setup.without & SIM_WITHOUT_RULES)
 		return;
 	for (uint32_t i = 0; i < w->setup.nodes; i++)
-		masters += shows_master(w, n, &w->node[i]);
+		masters += seen_as_master(w, n, &w->node[i]);
 	if (s->master == 0 || masters > 1)
 		sim_fail(w, "VOTE", n->id, "casts 1 without exactly one live master");
 	else if (s->role != QD_STATE_MASTER && !qd_has(block->master_mask, n->id))
 		sim_fail(w, "VOTE", n->id, "casts 1 without a seat in the master's mask");
-	else if (s->role != QD_STATE_MASTER && block->has_ext && !qd_ring_equal(block->ext.ring, ring))
+	else if (s->role != QD_STATE_MASTER && block->has_ext && !qd_ring_id_equal(block->ext.ring, ring))
 		sim_fail(w, "VOTE", n->id, "casts 1 for a master that shows another ring");
 }
 
 /* A running daemon must withdraw its vote itself at withdraw_timeout. If it does not, corosync
  * expires the vote a little later, because device_timeout counts from the last poll and not from
  * the last heartbeat. */
-void sim_check_forgotten(struct sim_world *w, struct sim_node *n)
+void sim_check_vote_expiry(struct sim_world *w, struct sim_node *n)
 {
-	uint64_t withdraw_ms = qd_law_withdraw_ms(&n->d.params.t);
-	bool withdrawn = !n->hand.vote.cast;	/* its last request, accepted or not */
+	uint64_t withdraw_timeout_ms = qd_withdraw_timeout_ms(&n->d.params.timings);
+	bool withdrawn = !n->cs_thread.vote.cast;	/* its last request, accepted or not */
 
-	if (w->setup.without & SIM_WITHOUT_RULES || n->old || w->now <= n->leased_until || n->by_promise)
+	if (w->setup.without & SIM_WITHOUT_RULES || n->is_cman || w->now <= n->leased_until || n->cast_in_outage_mode)
 		/* CMAN's qdiskd never withdraws, and the lease and outage mode suspend the
 		 * timeout. */
 		return;
-	if (n->co.cast && sim_awake(n) && !n->hand.hung && !withdrawn && w->now - n->stirred_at >= sim_cycles(w, 1) &&
+	if (n->co.cast && sim_awake(n) && !n->cs_thread.hung && !withdrawn && w->now - n->run_state_changed_at >= sim_cycles(w, 1) &&
 	    sim_local(n, w->now) >
-		    1000 * (n->d.engine.state.life.completed_start_ms + withdraw_ms) + L1_SLACK_US)
+		    1000 * (n->d.engine.state.self.completed_start_ms + withdraw_timeout_ms) + WITHDRAW_SLACK_US)
 		sim_fail(w, "L1", n->id, "corosync has to forget a vote that was not withdrawn");
 }
 
 /* quorum-during-outage: a node in outage mode must be quorate if its membership works and has a
  * majority of the nodes, or if the node is the designated winner of a pair. This does not apply
  * shortly after corosync has started, or after a task has changed the configuration. */
-void sim_check_goes_on(struct sim_world *w, struct sim_node *n)
+void sim_check_outage_quorum(struct sim_world *w, struct sim_node *n)
 {
 	const struct qd_state *s = &n->d.engine.state;
-	bool should = sim_goes_on(n) && n->co.up && !n->co.shown_quorate && !s->stop.wanted && !w->conf.changed &&
-		      (s->outage.leads || 2 * (uint32_t)__builtin_popcountll(n->co.members) > sim_regular(w)) &&
-		      !n->co.in_sync && sim_totem_flows(w, n) && sim_local(n, w->now) / 1000 > s->ring.first_ms + qd_forget_ms(s);
+	bool should = sim_in_outage_mode(n) && n->co.up && !n->co.reported_quorate && !s->stop.wanted && !w->conf.changed &&
+		      (s->outage.pair_winner || 2 * (uint32_t)__builtin_popcountll(n->co.members) > sim_regular_count(w)) &&
+		      !n->co.syncing && sim_totem_flows(w, n) && sim_local(n, w->now) / 1000 > s->membership.first_ms + qd_cluster_vote_expiry_wait_ms(s);
 
 	n->inquorate_ticks = should ? n->inquorate_ticks + 1 : 0;
-	if (n->inquorate_ticks > s->p.t.tko / 2)
+	if (n->inquorate_ticks > s->params.timings.tko / 2)
 		sim_fail(w, "P5", n->id, "has everybody's promise, and is not quorate");
 }
 
@@ -100,13 +100,13 @@ void sim_check_answer(struct sim_world *w, struct sim_node *n)
 void sim_check_exit(struct sim_world *w, struct sim_node *n, int status)
 {
 	const struct qd_engine *e = &n->d.engine;
-	bool io_out = e->phase == QD_PHASE_READING || e->writes_out > 0;
+	bool io_in_flight = e->phase == QD_PHASE_READING || e->writes_in_flight > 0;
 	const struct sim_node *last = &w->node[w->setup.nodes - 1];
-	bool has_twin = last->spare && last->id == n->id;
+	bool has_duplicate_id = last->spare && last->id == n->id;
 
-	if (status == QD_EXIT_TWIN && !has_twin && n->id != w->check.exempt && !qd_has(w->check.forged, n->id))
+	if (status == QD_EXIT_DUPLICATE_ID && !has_duplicate_id && n->id != w->check.exempt && !qd_has(w->check.forged, n->id))
 		sim_fail(w, "TWIN", n->id, "ends for a second node with its id, and there is none");
-	if (io_out && !status && qd_has_left(&e->state) &&
+	if (io_in_flight && !status && qd_shutdown_recorded(&e->state) &&
 	    sim_local(n, w->now) / 1000 < e->state.stop.since_ms + STOP_LIMIT_MS)
 		sim_fail(w, "STOP", n->id, "has left, and ends while an I/O is out");
 }

@@ -28,25 +28,25 @@ static uint64_t wall_of(const struct sim_world *w, const struct sim_node *n)
 	return (uint64_t)((int64_t)(w->now / 1000000) + n->wall_s);
 }
 
-static bool is_up(const struct sim_old_seen *seen)
+static bool is_up(const struct sim_cman_seen *seen)
 {
 	return seen->known && seen->up;
 }
 
-void sim_old_start(struct sim_world *w, struct sim_node *n)
+void sim_cman_start(struct sim_world *w, struct sim_node *n)
 {
-	struct sim_old *old = &n->old_state;
+	struct sim_cman *cman = &n->cman;
 
-	memset(old, 0, sizeof(*old));
-	old->incarnation = wall_of(w, n);
-	old->state = QD_STATE_INIT;
+	memset(cman, 0, sizeof(*cman));
+	cman->incarnation = wall_of(w, n);
+	cman->state = QD_STATE_INIT;
 	n->d.engine.ended = true;
-	sim_push(w, w->now, SIM_EV_TICK, n->index, 0, n->life);
+	sim_push(w, w->now, SIM_EV_TICK, n->index, 0, n->daemon_gen);
 }
 
 /* ---- Observing the peers ---- */
 
-static void look(const struct sim_node *n, struct sim_old_seen *seen, const struct qd_block *b)
+static void peer_observe(const struct sim_node *n, struct sim_cman_seen *seen, const struct qd_block *b)
 {
 	if (seen->known && seen->block.incarnation != b->incarnation) {
 		seen->up = false;
@@ -58,33 +58,33 @@ static void look(const struct sim_node *n, struct sim_old_seen *seen, const stru
 		seen->misses = 0;
 		seen->hits++;
 	}
-	if (b->state == QD_STATE_NONE || b->state == QD_STATE_EVICTED || seen->misses > n->d.params.t.tko) {
-		seen->dead = seen->up && seen->misses > n->d.params.t.tko;
+	if (b->state == QD_STATE_NONE || b->state == QD_STATE_EVICTED || seen->misses > n->d.params.timings.tko) {
+		seen->dead = seen->up && seen->misses > n->d.params.timings.tko;
 		seen->up = false;
 		seen->hits = 0;
-	} else if (seen->hits > n->d.params.t.tko_up) {
+	} else if (seen->hits > n->d.params.timings.tko_up) {
 		seen->up = true;
 	}
 	seen->known = true;
 	seen->block = *b;
 }
 
-static void look_at_all(struct sim_world *w, struct sim_node *n)
+static void peers_observe(struct sim_world *w, struct sim_node *n)
 {
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
-		struct sim_old_seen *seen = &n->old_state.seen[w->node[i].id];
+		struct sim_cman_seen *seen = &n->cman.seen[w->node[i].id];
 		struct qd_block b;
 
 		seen->dead = false;
-		if (&w->node[i] != n && sim_lun_block(w, w->node[i].id, &b))
-			look(n, seen, &b);
+		if (&w->node[i] != n && sim_disk_block(w, w->node[i].id, &b))
+			peer_observe(n, seen, &b);
 	}
 }
 
 static uint32_t master_seen(const struct sim_node *n)
 {
 	for (uint32_t id = 1; id <= SIM_NODES; id++) {
-		if (is_up(&n->old_state.seen[id]) && n->old_state.seen[id].block.state == QD_STATE_MASTER)
+		if (is_up(&n->cman.seen[id]) && n->cman.seen[id].block.state == QD_STATE_MASTER)
 			return id;
 	}
 	return 0;
@@ -95,7 +95,7 @@ static uint32_t master_seen(const struct sim_node *n)
 static bool all_acked(const struct sim_node *n)
 {
 	for (uint32_t id = 1; id <= SIM_NODES; id++) {
-		const struct sim_old_seen *seen = &n->old_state.seen[id];
+		const struct sim_cman_seen *seen = &n->cman.seen[id];
 
 		if (is_up(seen) && !(seen->block.message == QD_MSG_ACK && seen->block.argument == n->id))
 			return false;
@@ -107,7 +107,7 @@ static bool all_acked(const struct sim_node *n)
 static uint32_t lowest(const struct sim_node *n)
 {
 	for (uint32_t id = 1; id < n->id; id++) {
-		if (is_up(&n->old_state.seen[id]) && n->old_state.seen[id].block.state == QD_STATE_RUN)
+		if (is_up(&n->cman.seen[id]) && n->cman.seen[id].block.state == QD_STATE_RUN)
 			return id;
 	}
 	return n->id;
@@ -115,29 +115,29 @@ static uint32_t lowest(const struct sim_node *n)
 
 static void elect(struct sim_world *w, struct sim_node *n)
 {
-	struct sim_old *old = &n->old_state;
+	struct sim_cman *cman = &n->cman;
 	uint32_t master = master_seen(n), first = lowest(n);
 
-	old->ack_to = 0;
-	if (old->state == QD_STATE_MASTER && master && master < n->id) {
-		sim_say(w, n->id, "the daemon of 2011 abdicates", 0, 0, 0);
-		old->state = QD_STATE_RUN;
+	cman->ack_to = 0;
+	if (cman->state == QD_STATE_MASTER && master && master < n->id) {
+		sim_trace_add(w, n->id, "the daemon of 2011 abdicates", 0, 0, 0);
+		cman->state = QD_STATE_RUN;
 	}
-	if (old->state != QD_STATE_RUN || master || first != n->id)
-		old->bid_cycles = 0;
-	if (old->state != QD_STATE_RUN || master)
+	if (cman->state != QD_STATE_RUN || master || first != n->id)
+		cman->bid_cycles = 0;
+	if (cman->state != QD_STATE_RUN || master)
 		return;
 	if (first != n->id) {
-		if (old->seen[first].block.message == QD_MSG_BID)
-			old->ack_to = first;
+		if (cman->seen[first].block.message == QD_MSG_BID)
+			cman->ack_to = first;
 		return;
 	}
-	if (old->bid_cycles++ == 0)
-		old->sequence++;
-	if (old->bid_cycles > n->d.params.t.master_wait && all_acked(n)) {
-		sim_say(w, n->id, "the daemon of 2011 becomes master", 0, 0, 0);
-		old->state = QD_STATE_MASTER;
-		old->bid_cycles = 0;
+	if (cman->bid_cycles++ == 0)
+		cman->sequence++;
+	if (cman->bid_cycles > n->d.params.timings.master_wait && all_acked(n)) {
+		sim_trace_add(w, n->id, "the daemon of 2011 becomes master", 0, 0, 0);
+		cman->state = QD_STATE_MASTER;
+		cman->bid_cycles = 0;
 	}
 }
 
@@ -146,24 +146,24 @@ static void elect(struct sim_world *w, struct sim_node *n)
 static void payload_write(struct sim_world *w, struct sim_node *n, const struct qd_block *b)
 {
 	uint8_t bytes[SIM_SECTOR];
-	uint32_t other = w->node[sim_dice(w, 0, w->setup.nodes - 1)].id;
+	uint32_t other = w->node[sim_random(w, 0, w->setup.nodes - 1)].id;
 
 	qd_block_encode(b, bytes, sizeof(bytes));
-	memcpy(bytes + PAYLOAD_END, sim_lun_slot(w, 0, other) + PAYLOAD_END, SIM_SECTOR - PAYLOAD_END);
-	sim_lun_write(w, n, b->node_id, bytes, /* durable */ false);
+	memcpy(bytes + PAYLOAD_END, sim_disk_slot(w, 0, other) + PAYLOAD_END, SIM_SECTOR - PAYLOAD_END);
+	sim_disk_write(w, n, b->node_id, bytes, /* durable */ false);
 }
 
-static void bury(struct sim_world *w, struct sim_node *n)
+static void evict_dead_peers(struct sim_world *w, struct sim_node *n)
 {
-	struct sim_old *old = &n->old_state;
+	struct sim_cman *cman = &n->cman;
 
 	for (uint32_t id = 1; id <= SIM_NODES; id++) {
-		if (old->state != QD_STATE_MASTER || !old->seen[id].dead)
+		if (cman->state != QD_STATE_MASTER || !cman->seen[id].dead)
 			continue;
-		sim_say(w, n->id, "the daemon of 2011 evicts node %llu", id, 0, 0);
+		sim_trace_add(w, n->id, "the daemon of 2011 evicts node %llu", id, 0, 0);
 		payload_write(w, n, &(struct qd_block){ .node_id = id, .writer_id = n->id, .wall_s = wall_of(w, n),
 							.state = QD_STATE_EVICTED,
-							.incarnation = old->incarnation });
+							.incarnation = cman->incarnation });
 		sim_push(w, w->now + 1000, SIM_EV_KILL, n->index, id, n->co.next_gen);
 	}
 }
@@ -173,27 +173,27 @@ static qd_mask online(const struct sim_node *n)
 	qd_mask mask = qd_bit(n->id);
 
 	for (uint32_t id = 1; id <= SIM_NODES; id++)
-		mask |= is_up(&n->old_state.seen[id]) ? qd_bit(id) : 0;
+		mask |= is_up(&n->cman.seen[id]) ? qd_bit(id) : 0;
 	return mask;
 }
 
 static void own_write(struct sim_world *w, struct sim_node *n)
 {
-	struct sim_old *old = &n->old_state;
+	struct sim_cman *cman = &n->cman;
 	struct qd_block b = { .node_id = n->id, .writer_id = n->id, .wall_s = wall_of(w, n),
-			      .state = old->state, .incarnation = old->incarnation,
-			      .sequence = old->sequence, .online = online(n) };
+			      .state = cman->state, .incarnation = cman->incarnation,
+			      .sequence = cman->sequence, .online = online(n) };
 
-	if (old->bid_cycles) {
+	if (cman->bid_cycles) {
 		b.message = QD_MSG_BID;
 		b.argument = n->id;
-	} else if (old->ack_to) {
+	} else if (cman->ack_to) {
 		b.message = QD_MSG_ACK;
-		b.argument = old->ack_to;
-		b.sequence = old->seen[old->ack_to].block.sequence;
+		b.argument = cman->ack_to;
+		b.sequence = cman->seen[cman->ack_to].block.sequence;
 	}
-	old->mask = old->state == QD_STATE_MASTER ? online(n) & n->co.members : 0;
-	b.master_mask = old->mask;
+	cman->mask = cman->state == QD_STATE_MASTER ? online(n) & n->co.members : 0;
+	b.master_mask = cman->mask;
 	payload_write(w, n, &b);
 }
 
@@ -201,8 +201,8 @@ static void own_write(struct sim_world *w, struct sim_node *n)
 static void poll(struct sim_world *w, struct sim_node *n)
 {
 	uint32_t master = master_seen(n);
-	qd_mask mask = n->old_state.state == QD_STATE_MASTER ? n->old_state.mask :
-		       master ? n->old_state.seen[master].block.master_mask : 0;
+	qd_mask mask = n->cman.state == QD_STATE_MASTER ? n->cman.mask :
+		       master ? n->cman.seen[master].block.master_mask : 0;
 
 	if (!n->co.up || n->co.frozen || !sim_vote_register(w, n))
 		return;
@@ -212,55 +212,55 @@ static void poll(struct sim_world *w, struct sim_node *n)
 
 /* ---- The loop ---- */
 
-static void grow_up(struct sim_node *n)
+static void state_update(struct sim_node *n)
 {
-	struct sim_old *old = &n->old_state;
+	struct sim_cman *cman = &n->cman;
 
-	if (old->state == QD_STATE_INIT && old->cycles > n->d.params.t.tko)
-		old->state = n->co.up ? QD_STATE_RUN : QD_STATE_NONE;
-	else if (old->state == QD_STATE_NONE && n->co.up)
-		old->state = QD_STATE_RUN;
-	else if (!n->co.up && old->state != QD_STATE_INIT)
-		old->state = QD_STATE_NONE;
+	if (cman->state == QD_STATE_INIT && cman->cycles > n->d.params.timings.tko)
+		cman->state = n->co.up ? QD_STATE_RUN : QD_STATE_NONE;
+	else if (cman->state == QD_STATE_NONE && n->co.up)
+		cman->state = QD_STATE_RUN;
+	else if (!n->co.up && cman->state != QD_STATE_INIT)
+		cman->state = QD_STATE_NONE;
 }
 
 /* One iteration sleeps for an interval and does 18 I/Os in sequence: the label, 16 slots and the
  * write. */
 static uint64_t loop_takes(struct sim_world *w, const struct sim_node *n)
 {
-	uint64_t us = 1000u * (uint64_t)n->d.params.t.interval_ms;
+	uint64_t us = 1000u * (uint64_t)n->d.params.timings.interval_ms;
 
 	for (uint32_t i = 0; i < 18; i++)
 		us += sim_latency_draw(w, n);
 	return us;
 }
 
-void sim_old_cycle(struct sim_world *w, struct sim_node *n)
+void sim_cman_cycle(struct sim_world *w, struct sim_node *n)
 {
-	struct sim_old *old = &n->old_state;
+	struct sim_cman *cman = &n->cman;
 	struct qd_block own;
 
 	if (w->now < n->hang_until || n->own_writes) {	/* it is blocked in an I/O */
-		sim_push(w, w->now + 50000, SIM_EV_TICK, n->index, 0, n->life);
+		sim_push(w, w->now + 50000, SIM_EV_TICK, n->index, 0, n->daemon_gen);
 		return;
 	}
-	sim_push(w, w->now + loop_takes(w, n), SIM_EV_TICK, n->index, 0, n->life);
-	if (old->cycles++ && sim_lun_block(w, n->id, &own) && own.state == QD_STATE_EVICTED) {
+	sim_push(w, w->now + loop_takes(w, n), SIM_EV_TICK, n->index, 0, n->daemon_gen);
+	if (cman->cycles++ && sim_disk_block(w, n->id, &own) && own.state == QD_STATE_EVICTED) {
 		sim_power_off(w, n, "is reset: the daemon of 2011 reads that it was evicted");
 		return;
 	}
-	look_at_all(w, n);
-	grow_up(n);
+	peers_observe(w, n);
+	state_update(n);
 	elect(w, n);
-	bury(w, n);
+	evict_dead_peers(w, n);
 	poll(w, n);
 	own_write(w, n);
 }
 
-void sim_old_stop(struct sim_world *w, struct sim_node *n)
+void sim_cman_stop(struct sim_world *w, struct sim_node *n)
 {
-	n->old_state.state = QD_STATE_NONE;
-	n->old_state.bid_cycles = 0;
+	n->cman.state = QD_STATE_NONE;
+	n->cman.bid_cycles = 0;
 	if (n->own_writes == 0 && w->now >= n->hang_until)
 		own_write(w, n);
 	sim_vote_unregister(w, n);

@@ -20,13 +20,13 @@ result() {
 hashes() { "$SIM" "$@" --hash | grep -E '^[0-9]+ [0-9a-f]{16}$' | sort -n; }
 
 # The second process has different addresses and a different environment.
-one_seed_is_one_run_in_every_process() {
+seed_gives_the_same_run_in_every_process() {
 	hashes --seeds 1-40 >"$out/one" &&
 		NOTHING=$(printf '%5000s' x) hashes --seeds 1-40 >"$out/two" &&
 		[ "$(wc -l <"$out/one")" = 40 ] && cmp -s "$out/one" "$out/two"
 }
 
-many_workers_run_what_one_runs() {
+parallel_workers_give_the_same_results_as_one() {
 	hashes --seeds 1-40 --jobs 3 >"$out/two" && cmp -s "$out/one" "$out/two" || return
 	"$SIM" --seeds 1-40 | sed 's/ in .*//' >"$out/sum1"
 	"$SIM" --seeds 1-40 --jobs 3 | sed 's/ in .*//' >"$out/sum3"
@@ -35,7 +35,7 @@ many_workers_run_what_one_runs() {
 
 # A deliberate defect (--lie) makes many seeds fail. The lowest one must be reported, whichever
 # worker fails first.
-lowest_seed_that_fails_is_told() {
+lowest_failing_seed_is_reported() {
 	"$SIM" --seeds 20-60 --kind split --lie vote --no-shrink >"$out/one"
 	"$SIM" --seeds 20-60 --kind split --lie vote --no-shrink --jobs 4 >"$out/four"
 	grep -o '^seed [0-9]*' "$out/one" >"$out/seed1"
@@ -44,7 +44,7 @@ lowest_seed_that_fails_is_told() {
 }
 
 # The last command in a report must give the same violation with the same hash.
-printed_command_has_the_violation_again() {
+printed_command_reproduces_the_violation() {
 	local command
 	"$SIM" --seeds 1-60 --kind chaos --nodes 2 --lie vote >"$out/found"
 	[ $? = 1 ] || return
@@ -66,19 +66,19 @@ fresh_seeds_differ_and_end_in_time() {
 		[ "$(grep '^seeds from' "$out/one")" != "$(grep '^seeds from' "$out/two")" ]
 }
 
-what_makes_no_sense_is_refused() {
+invalid_simulator_options_are_rejected() {
 	local words
 	for words in '' '--seeds x' '--seeds 5-4' '--seeds 1 --kind none' '--seeds 1 --nodes 1' '--seeds 1 --jobs 0' \
 		'--seeds 1 --plan 3:nothing#1' '--seeds 1 --plan 3:split' '--seeds 1 --plan none' '--seeds 1 --until 0' \
-		'--seeds 1 --without air' '--story nobody_told_it'; do
+		'--seeds 1 --without air' '--story no_such_scenario'; do
 		# shellcheck disable=SC2086	# lists of words
 		"$SIM" $words >/dev/null 2>&1
 		[ $? = 2 ] || { echo "# not refused: $words"; return 1; }
 	done
 }
 
-for name in one_seed_is_one_run_in_every_process many_workers_run_what_one_runs lowest_seed_that_fails_is_told \
-	printed_command_has_the_violation_again fresh_seeds_differ_and_end_in_time what_makes_no_sense_is_refused; do
+for name in seed_gives_the_same_run_in_every_process parallel_workers_give_the_same_results_as_one lowest_failing_seed_is_reported \
+	printed_command_reproduces_the_violation fresh_seeds_differ_and_end_in_time invalid_simulator_options_are_rejected; do
 	$name
 	result $? "$name"
 done

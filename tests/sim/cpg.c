@@ -8,7 +8,7 @@
  * membership. */
 #include "sim.h"
 
-#define UNDER_WAY_MAX (SIM_INFOS / 2)	/* beyond this, the sender must try again */
+#define IN_FLIGHT_MAX (SIM_INFOS / 2)	/* beyond this, the sender must try again */
 #define TRY_AGAIN_US 5000
 
 /* ---- Corosync ---- */
@@ -16,16 +16,16 @@
 static bool cpg_send(struct sim_world *w, struct sim_node *n, const uint8_t *bytes, size_t size)
 {
 	struct sim_corosync *co = &n->co;
-	struct sim_info message = { .kind = SIM_INFO_WORD, .life = n->life };
+	struct sim_info message = { .kind = SIM_INFO_LIVENESS, .daemon_gen = n->daemon_gen };
 
-	if (!co->up || co->frozen || co->in_sync || co->info_count >= UNDER_WAY_MAX)
+	if (!co->up || co->frozen || co->syncing || co->info_count >= IN_FLIGHT_MAX)
 		return false;
-	message.word = (uint8_t)(co->word_next++ % SIM_INFOS);
-	assert(size <= SIM_WORD_BYTES);
+	message.packet = (uint8_t)(co->packet_next++ % SIM_INFOS);
+	assert(size <= SIM_LIVENESS_BYTES);
 	if (size)
-		memcpy(co->word[message.word].bytes, bytes, size);
-	co->word[message.word].size = (uint16_t)size;
-	co->word[message.word].left = !size && n->exited && n->exit_status == 0;
+		memcpy(co->packet[message.packet].bytes, bytes, size);
+	co->packet[message.packet].size = (uint16_t)size;
+	co->packet[message.packet].left = !size && n->exited && n->exit_status == 0;
 	sim_vote_message(w, n, message);
 	return true;
 }
@@ -40,23 +40,23 @@ void sim_cpg_gone(struct sim_world *w, struct sim_node *n)
 /* Deliver a message to each member's inbox, where its daemon finds it later. */
 void sim_cpg_deliver(struct sim_world *w, struct sim_node *from, const struct sim_info *message)
 {
-	const struct sim_word *word = &from->co.word[message->word];
+	const struct sim_liveness_packet *packet = &from->co.packet[message->packet];
 
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		struct sim_node *n = &w->node[i];
-		struct sim_hand *hand = &n->hand;
+		struct sim_cs_thread *thread = &n->cs_thread;
 
-		if (!(from->co.machines >> i & 1) || !n->running || !hand->cs.connected || n->old)
+		if (!(from->co.machines >> i & 1) || !n->running || !thread->cs.connected || n->is_cman)
 			continue;
-		if (word->size)
-			sim_life_heard(w, from, n);
+		if (packet->size)
+			sim_liveness_received(w, from, n);
 		/* Drop the oldest, which newer messages supersede. */
-		if (hand->inbox_count == SIM_INBOX)
-			memmove(hand->inbox, hand->inbox + 1, --hand->inbox_count * sizeof(hand->inbox[0]));
-		hand->inbox[hand->inbox_count] = *word;
-		hand->inbox_from[hand->inbox_count] = from->id;
-		hand->inbox_count++;
-		sim_hand_ring(w, n);
+		if (thread->inbox_count == SIM_INBOX)
+			memmove(thread->inbox, thread->inbox + 1, --thread->inbox_count * sizeof(thread->inbox[0]));
+		thread->inbox[thread->inbox_count] = *packet;
+		thread->inbox_from[thread->inbox_count] = from->id;
+		thread->inbox_count++;
+		sim_cs_thread_wake(w, n);
 	}
 }
 
@@ -64,102 +64,102 @@ void sim_cpg_deliver(struct sim_world *w, struct sim_node *from, const struct si
 
 void sim_cpg_begin(struct sim_node *n)
 {
-	ring_words_begin(&n->hand.ring_words, (uint64_t)n->life << 32 | (uint64_t)(n->index + 1) << 24);
-	ring_words_ring(&n->hand.ring_words, n->hand.cs.ring);
-	n->hand.inbox_count = 0;
+	liveness_msg_begin(&n->cs_thread.liveness_state, (uint64_t)n->daemon_gen << 32 | (uint64_t)(n->index + 1) << 24);
+	liveness_msg_new_membership(&n->cs_thread.liveness_state, n->cs_thread.cs.ring);
+	n->cs_thread.inbox_count = 0;
 }
 
-static void word_again(struct sim_world *w, struct sim_node *n, uint64_t after)
+static void liveness_schedule(struct sim_world *w, struct sim_node *n, uint64_t after)
 {
-	if (n->hand.word_out)
+	if (n->cs_thread.liveness_scheduled)
 		return;
-	n->hand.word_out = true;
-	sim_push(w, w->now + after, SIM_EV_WORD, n->index, 0, n->life);
+	n->cs_thread.liveness_scheduled = true;
+	sim_push(w, w->now + after, SIM_EV_LIVENESS, n->index, 0, n->daemon_gen);
 }
 
-void sim_cpg_say(struct sim_world *w, struct sim_node *n, struct qd_words words)
+void sim_cpg_set_liveness(struct sim_world *w, struct sim_node *n, struct qd_liveness_msg liveness)
 {
-	if (words.lun_dead != n->hand.words.lun_dead)
-		sim_say(w, n->id, words.lun_dead ? "tells the ring that its LUN is dead" :
+	if (liveness.disk_failed != n->cs_thread.liveness.disk_failed)
+		sim_trace_add(w, n->id, liveness.disk_failed ? "tells the ring that its LUN is dead" :
 						   "tells the ring that its LUN is back", 0, 0, 0);
-	n->hand.words = words;
-	n->hand.word_waits = true;
-	sim_hand_ring(w, n);
+	n->cs_thread.liveness = liveness;
+	n->cs_thread.liveness_waits = true;
+	sim_cs_thread_wake(w, n);
 }
 
-static bool speaks(const struct sim_hand *hand)
+static bool has_liveness_to_send(const struct sim_cs_thread *thread)
 {
-	return hand->words.lun_dead || hand->words.ask || hand->words.vouch;
+	return thread->liveness.disk_failed || thread->liveness.probe || thread->liveness.acked;
 }
 
 /* The timer for repeating the liveness message has expired. */
-void sim_cpg_word(struct sim_world *w, struct sim_node *n)
+void sim_cpg_liveness_timer(struct sim_world *w, struct sim_node *n)
 {
-	n->hand.word_out = false;
-	if (!speaks(&n->hand) && !n->hand.word_waits)
+	n->cs_thread.liveness_scheduled = false;
+	if (!has_liveness_to_send(&n->cs_thread) && !n->cs_thread.liveness_waits)
 		return;
-	sim_hand_ring(w, n);
-	if (n->hand.hung || !n->hand.cs.connected)
-		word_again(w, n, TRY_AGAIN_US);
+	sim_cs_thread_wake(w, n);
+	if (n->cs_thread.hung || !n->cs_thread.cs.connected)
+		liveness_schedule(w, n, TRY_AGAIN_US);
 }
 
-static void daemon_gone(struct sim_hand *hand, uint32_t id, bool left)
+static void daemon_gone(struct sim_cs_thread *thread, uint32_t id, bool left)
 {
-	ring_words_gone(&hand->ring_words, id);
-	hand->cs.daemons &= ~qd_bit(id);
-	hand->cs.heard &= ~qd_bit(id);
-	hand->cs.other_lun &= ~qd_bit(id);
-	hand->cs.left |= left ? qd_bit(id) : 0;
+	liveness_msg_gone(&thread->liveness_state, id);
+	thread->cs.daemons &= ~qd_bit(id);
+	thread->cs.daemons_since_join &= ~qd_bit(id);
+	thread->cs.other_disk &= ~qd_bit(id);
+	thread->cs.left |= left ? qd_bit(id) : 0;
 }
 
 /* Process the received messages. */
 static void inbox_take(struct sim_world *w, struct sim_node *n)
 {
-	struct sim_hand *hand = &n->hand;
+	struct sim_cs_thread *thread = &n->cs_thread;
 	uint64_t now_ms = sim_local(n, w->now) / 1000;
-	qd_mask before = hand->cs.lun_dead;
+	qd_mask before = thread->cs.disk_failed;
 
-	for (uint32_t i = 0; i < hand->inbox_count; i++) {
-		if (hand->inbox[i].size)
-			(void)ring_words_take(&hand->ring_words, hand->inbox_from[i], hand->inbox[i].bytes,
-					      hand->inbox[i].size, now_ms);
+	for (uint32_t i = 0; i < thread->inbox_count; i++) {
+		if (thread->inbox[i].size)
+			(void)liveness_msg_receive(&thread->liveness_state, thread->inbox_from[i], thread->inbox[i].bytes,
+					      thread->inbox[i].size, now_ms);
 		else
-			daemon_gone(hand, hand->inbox_from[i], hand->inbox[i].left);
+			daemon_gone(thread, thread->inbox_from[i], thread->inbox[i].left);
 	}
-	hand->inbox_count = 0;
-	ring_words_show(&hand->ring_words, now_ms - n->d.params.t.interval_ms, &hand->cs);
-	n->vouched_ms = hand->ring_words.vouched_ms > n->vouched_ms ? hand->ring_words.vouched_ms : n->vouched_ms;
-	if (hand->cs.lun_dead != before)
-		sim_hand_changed(w, n);
+	thread->inbox_count = 0;
+	liveness_msg_export(&thread->liveness_state, now_ms - n->d.params.timings.interval_ms, &thread->cs);
+	n->liveness_acked_ms = thread->liveness_state.liveness_acked_ms > n->liveness_acked_ms ? thread->liveness_state.liveness_acked_ms : n->liveness_acked_ms;
+	if (thread->cs.disk_failed != before)
+		sim_cs_thread_changed(w, n);
 }
 
-static void word_send(struct sim_world *w, struct sim_node *n, uint64_t now_ms)
+static void liveness_transmit(struct sim_world *w, struct sim_node *n, uint64_t now_ms)
 {
-	struct sim_hand *hand = &n->hand;
-	uint8_t bytes[RING_WORDS_BYTES];
-	size_t size = ring_words_put(&hand->ring_words, n->id, &hand->words, now_ms, bytes);
+	struct sim_cs_thread *thread = &n->cs_thread;
+	uint8_t bytes[LIVENESS_MSG_BYTES];
+	size_t size = liveness_msg_encode(&thread->liveness_state, n->id, &thread->liveness, now_ms, bytes);
 
-	hand->word_ms = now_ms + n->d.params.t.interval_ms / RING_WORDS_PER_INTERVAL;
+	thread->liveness_due_ms = now_ms + n->d.params.timings.interval_ms / LIVENESS_MSG_PER_INTERVAL;
 	if (cpg_send(w, n, bytes, size)) {
-		ring_words_sent(&hand->ring_words);
-		hand->word_waits = false;
+		liveness_msg_sent(&thread->liveness_state);
+		thread->liveness_waits = false;
 	}
 }
 
 /* Called when the thread has finished its other work. */
 void sim_cpg_work(struct sim_world *w, struct sim_node *n)
 {
-	struct sim_hand *hand = &n->hand;
+	struct sim_cs_thread *thread = &n->cs_thread;
 	uint64_t now_ms = sim_local(n, w->now) / 1000;
 
 	inbox_take(w, n);
-	if (!hand->cs.in_sync && !hand->ring_words.out && (hand->word_waits || (speaks(hand) && now_ms >= hand->word_ms)))
-		word_send(w, n, now_ms);
+	if (!thread->cs.syncing && !thread->liveness_state.in_flight && (thread->liveness_waits || (has_liveness_to_send(thread) && now_ms >= thread->liveness_due_ms)))
+		liveness_transmit(w, n, now_ms);
 	/* Wait for that message to return, or for a new membership. */
-	if (hand->ring_words.out)
+	if (thread->liveness_state.in_flight)
 		return;
-	if (hand->word_waits)
-		word_again(w, n, TRY_AGAIN_US);
-	else if (speaks(hand))
-		word_again(w, n, 1000 * (hand->word_ms > now_ms ? hand->word_ms - now_ms : 1));
+	if (thread->liveness_waits)
+		liveness_schedule(w, n, TRY_AGAIN_US);
+	else if (has_liveness_to_send(thread))
+		liveness_schedule(w, n, 1000 * (thread->liveness_due_ms > now_ms ? thread->liveness_due_ms - now_ms : 1));
 }

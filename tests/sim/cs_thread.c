@@ -6,78 +6,78 @@
 
 static void wake_up(struct sim_world *w, struct sim_node *n)
 {
-	if (n->hand.notify_out)
+	if (n->cs_thread.notify_scheduled)
 		return;
-	n->hand.notify_out = true;
-	sim_push(w, w->now + sim_dice(w, 20, 250), SIM_EV_NOTIFY, n->index, 0, n->life);
+	n->cs_thread.notify_scheduled = true;
+	sim_push(w, w->now + sim_random(w, 20, 250), SIM_EV_NOTIFY, n->index, 0, n->daemon_gen);
 }
 
 /* Return true if corosync is quorate, internally or in what it has reported. */
 static bool still_quorate(const struct sim_node *n)
 {
-	return n->co.quorate || n->co.shown_quorate;
+	return n->co.quorate || n->co.reported_quorate;
 }
 
 /* Schedule an attempt to register the quorum device, if it should be registered and is not. */
 static void register_later(struct sim_world *w, struct sim_node *n, uint64_t after)
 {
-	if (n->hand.connect_out || (n->hand.unregister && !n->hand.registering) ||
-	    (n->hand.cs.connected && n->hand.cs.registered))
+	if (n->cs_thread.connect_scheduled || (n->cs_thread.unregister && !n->cs_thread.registering) ||
+	    (n->cs_thread.cs.connected && n->cs_thread.cs.registered))
 		return;
-	n->hand.connect_out = true;
-	sim_push(w, w->now + after, SIM_EV_CONNECT, n->index, 0, n->life);
+	n->cs_thread.connect_scheduled = true;
+	sim_push(w, w->now + after, SIM_EV_CONNECT, n->index, 0, n->daemon_gen);
 }
 
-static void proof_show(struct sim_node *n)
+static void echo_state_copy(struct sim_node *n)
 {
-	n->hand.cs.stale_one = n->hand.echo.stale_one;
-	n->hand.cs.stale_late = n->hand.echo.stale_late;
-	n->hand.cs.stale_past = n->hand.echo.stale_past;
-	n->hand.cs.unheard = cs_echo_unheard(&n->hand.echo);
-	n->hand.cs.unheard_one = cs_echo_unheard_one(&n->hand.echo);
-	n->hand.cs.unheard_late = n->hand.echo.unheard_late;
+	n->cs_thread.cs.stale_cast = n->cs_thread.echo.stale_cast;
+	n->cs_thread.cs.stale_cast_late = n->cs_thread.echo.stale_late;
+	n->cs_thread.cs.stale_cast_inherited = n->cs_thread.echo.stale_past;
+	n->cs_thread.cs.vote_in_flight = cs_echo_vote_in_flight(&n->cs_thread.echo);
+	n->cs_thread.cs.cast_in_flight = cs_echo_cast_in_flight(&n->cs_thread.echo);
+	n->cs_thread.cs.late_cast_in_flight = n->cs_thread.echo.late_in_flight;
 }
 
 static void snapshot(struct sim_node *n)
 {
-	struct qd_corosync *cs = &n->hand.cs;
+	struct qd_corosync *cs = &n->cs_thread.cs;
 	const struct sim_corosync *co = &n->co;
 
-	if (cs->ring.seq && !qd_ring_equal(cs->ring, co->told_ring)) {
-		cs_echo_ring(&n->hand.echo);
-		n->hand.kill = 0;
+	if (cs->ring.seq && !qd_ring_id_equal(cs->ring, co->announced_ring)) {
+		cs_echo_new_membership(&n->cs_thread.echo);
+		n->cs_thread.kill = 0;
 	}
-	if (!qd_ring_equal(cs->ring, co->told_ring))
-		ring_words_ring(&n->hand.ring_words, co->told_ring);
-	if (co->told_ring.seq == co->shown_seq)
-		cs_echo_synced(&n->hand.echo);
-	cs->ring = co->told_ring;
-	cs->members = co->told_members;
-	cs->in_sync = co->told_ring.seq != co->shown_seq;
-	cs->quorate = co->shown_quorate;
-	cs->view = co->shown_view;
+	if (!qd_ring_id_equal(cs->ring, co->announced_ring))
+		liveness_msg_new_membership(&n->cs_thread.liveness_state, co->announced_ring);
+	if (co->announced_ring.seq == co->reported_seq)
+		cs_echo_synced(&n->cs_thread.echo);
+	cs->ring = co->announced_ring;
+	cs->members = co->announced_members;
+	cs->syncing = co->announced_ring.seq != co->reported_seq;
+	cs->quorate = co->reported_quorate;
+	cs->view = co->reported_view;
 	cs->quorum = n->co.quorum;
 	cs->registered = cs->registered && co->registered;
-	proof_show(n);
+	echo_state_copy(n);
 	if (cs->polled_accepted && !cs->polled_cast)
 		cs->polled_quorate = still_quorate(n);
 }
 
-void sim_hand_start(struct sim_world *w, struct sim_node *n)
+void sim_cs_thread_start(struct sim_world *w, struct sim_node *n)
 {
-	memset(&n->hand, 0, sizeof(n->hand));
-	register_later(w, n, sim_dice(w, 500, 20000));
+	memset(&n->cs_thread, 0, sizeof(n->cs_thread));
+	register_later(w, n, sim_random(w, 500, 20000));
 }
 
 /* Corosync has exited, and the votes that it counted are gone. */
-void sim_hand_lost(struct sim_world *w, struct sim_node *n)
+void sim_cs_thread_lost(struct sim_world *w, struct sim_node *n)
 {
-	cs_state_reset(&n->hand.cs);
-	n->hand.cs.ended = true;
-	n->hand.vote_waits = n->hand.hung = n->hand.registering = false;
-	memset(&n->hand.echo, 0, sizeof(n->hand.echo));
-	n->hand.echo_back = 0;
-	n->hand.kill = 0;
+	cs_state_reset(&n->cs_thread.cs);
+	n->cs_thread.cs.process_exited = true;
+	n->cs_thread.vote_waits = n->cs_thread.hung = n->cs_thread.registering = false;
+	memset(&n->cs_thread.echo, 0, sizeof(n->cs_thread.echo));
+	n->cs_thread.echo_back = 0;
+	n->cs_thread.kill = 0;
 	wake_up(w, n);
 	register_later(w, n, 1000000);
 }
@@ -86,81 +86,81 @@ void sim_hand_lost(struct sim_world *w, struct sim_node *n)
  * every request behind it. */
 static void register_call(struct sim_world *w, struct sim_node *n)
 {
-	struct sim_hand *hand = &n->hand;
+	struct sim_cs_thread *thread = &n->cs_thread;
 
-	hand->cs.registered = sim_vote_register(w, n);
-	if (hand->registering && hand->cs.registered) {
-		hand->registering = hand->hung = false;
-		if (hand->vote_waits || hand->unregister)
-			sim_hand_ring(w, n);
-	} else if (!hand->registering && !hand->cs.registered) {
-		hand->registering = hand->hung = true;
-		hand->hung_since_ms = sim_local(n, w->now) / 1000;
+	thread->cs.registered = sim_vote_register(w, n);
+	if (thread->registering && thread->cs.registered) {
+		thread->registering = thread->hung = false;
+		if (thread->vote_waits || thread->unregister)
+			sim_cs_thread_wake(w, n);
+	} else if (!thread->registering && !thread->cs.registered) {
+		thread->registering = thread->hung = true;
+		thread->hung_since_ms = sim_local(n, w->now) / 1000;
 	}
-	if (hand->registering)
+	if (thread->registering)
 		register_later(w, n, 2000);
 }
 
-void sim_hand_connect(struct sim_world *w, struct sim_node *n)
+void sim_cs_thread_connect(struct sim_world *w, struct sim_node *n)
 {
-	n->hand.connect_out = false;
+	n->cs_thread.connect_scheduled = false;
 	if (!n->co.up || n->co.frozen) {
-		register_later(w, n, n->hand.registering ? 2000 : 1000000);
+		register_later(w, n, n->cs_thread.registering ? 2000 : 1000000);
 		return;
 	}
-	if (!n->hand.cs.connected) {
-		cs_echo_begin(&n->hand.echo, n->co.registered, n->co.told_ring.seq != n->co.shown_seq);
-		if (n->co.registered && n->hand.past.cast_ms)
-			cs_echo_inherit(&n->hand.echo, n->hand.past.ring);
-		n->hand.past.cast_ms = 0;
+	if (!n->cs_thread.cs.connected) {
+		cs_echo_begin(&n->cs_thread.echo, n->co.registered, n->co.announced_ring.seq != n->co.reported_seq);
+		if (n->co.registered && n->cs_thread.inherited.cast_ms)
+			cs_echo_inherit(&n->cs_thread.echo, n->cs_thread.inherited.ring);
+		n->cs_thread.inherited.cast_ms = 0;
 		sim_cpg_begin(n);
 	}
-	n->hand.cs.connected = true;
-	n->hand.cs.ended = false;
-	if (n->hand.registering || !n->hand.unregister)
+	n->cs_thread.cs.connected = true;
+	n->cs_thread.cs.process_exited = false;
+	if (n->cs_thread.registering || !n->cs_thread.unregister)
 		register_call(w, n);
 	wake_up(w, n);
 }
 
 /* Called for each change that corosync reports to its clients. */
-void sim_hand_changed(struct sim_world *w, struct sim_node *n)
+void sim_cs_thread_changed(struct sim_world *w, struct sim_node *n)
 {
-	if (n->running && n->hand.cs.connected)
+	if (n->running && n->cs_thread.cs.connected)
 		wake_up(w, n);
 }
 
-void sim_hand_notify(struct sim_world *w, struct sim_node *n)
+void sim_cs_thread_notify(struct sim_world *w, struct sim_node *n)
 {
-	n->hand.notify_out = false;
-	if (n->hand.cs.connected && !n->hand.hung) {
+	n->cs_thread.notify_scheduled = false;
+	if (n->cs_thread.cs.connected && !n->cs_thread.hung) {
 		snapshot(n);
 		register_later(w, n, 100000);
-		if (n->hand.echo.want)
-			sim_hand_ring(w, n);
+		if (n->cs_thread.echo.want)
+			sim_cs_thread_wake(w, n);
 	}
-	qd_engine_ring(&n->d.engine);
+	qd_engine_corosync_changed(&n->d.engine);
 }
 
 /* ---- The mailbox ---- */
 
-void sim_hand_ring(struct sim_world *w, struct sim_node *n)
+void sim_cs_thread_wake(struct sim_world *w, struct sim_node *n)
 {
-	if (n->hand.call_out)
+	if (n->cs_thread.run_scheduled)
 		return;
-	n->hand.call_out = true;
-	sim_push(w, w->now + sim_dice(w, 30, 300), SIM_EV_CALL, n->index, 0, n->life);
+	n->cs_thread.run_scheduled = true;
+	sim_push(w, w->now + sim_random(w, 30, 300), SIM_EV_CALL, n->index, 0, n->daemon_gen);
 }
 
 static void vote_answer(struct sim_world *w, struct sim_node *n, bool cast, bool accepted)
 {
-	struct qd_corosync *cs = &n->hand.cs;
+	struct qd_corosync *cs = &n->cs_thread.cs;
 	bool same = cs->polled_accepted == accepted && cs->polled_cast == cast &&
-		    qd_ring_equal(cs->polled_ring, n->hand.inside.ring);
+		    qd_ring_id_equal(cs->polled_ring, n->cs_thread.current.ring);
 
-	cs->polled_seq = n->hand.inside.seq;
+	cs->polled_seq = n->cs_thread.current.seq;
 	cs->polled_accepted = accepted;
 	cs->polled_cast = cast;
-	cs->polled_ring = n->hand.inside.ring;
+	cs->polled_ring = n->cs_thread.current.ring;
 	cs->registered = cs->registered && n->co.registered;
 	register_later(w, n, 100000);
 	if (same && cast)
@@ -171,23 +171,23 @@ static void vote_answer(struct sim_world *w, struct sim_node *n, bool cast, bool
 
 static void polled(struct sim_node *n, bool accepted, uint64_t now_ms)
 {
-	const struct cs_vote vote = { .seq = n->hand.inside.seq, .ring = n->hand.inside.ring,
-				      .cast = n->hand.inside.cast,
-				      .good_until_ms = n->hand.inside.good_until_ms };
+	const struct cs_vote vote = { .seq = n->cs_thread.current.seq, .ring = n->cs_thread.current.ring,
+				      .cast = n->cs_thread.current.cast,
+				      .good_until_ms = n->cs_thread.current.good_until_ms };
 
-	cs_echo_polled(&n->hand.echo, &vote, vote.cast, accepted, n->count.v_ms, now_ms,
+	cs_echo_polled(&n->cs_thread.echo, &vote, vote.cast, accepted, n->count.device_timeout_ms, now_ms,
 		       sim_local(n, n->world->now) / 1000);
-	if (accepted && n->hand.cs.in_sync)
+	if (accepted && n->cs_thread.cs.syncing)
 		sim_vote_rename(n->world, n);
 }
 
 /* Select a vote that has waited for an echo or that must be repeated. */
-static void inside_set(struct sim_hand *hand, const struct cs_vote *vote)
+static void current_set(struct sim_cs_thread *thread, const struct cs_vote *vote)
 {
-	hand->inside.seq = vote->seq;
-	hand->inside.ring = vote->ring;
-	hand->inside.cast = vote->cast;
-	hand->inside.good_until_ms = vote->good_until_ms;
+	thread->current.seq = vote->seq;
+	thread->current.ring = vote->ring;
+	thread->current.cast = vote->cast;
+	thread->current.good_until_ms = vote->good_until_ms;
 }
 
 static void vote_poll(struct sim_world *w, struct sim_node *n)
@@ -195,149 +195,149 @@ static void vote_poll(struct sim_world *w, struct sim_node *n)
 	uint64_t now_ms = sim_local(n, w->now) / 1000;
 	bool accepted;
 
-	if (now_ms > n->hand.inside.good_until_ms && !(w->setup.lies & SIM_LIE_VOTE))
-		n->hand.inside.cast = false;
+	if (now_ms > n->cs_thread.current.good_until_ms && !(w->setup.lies & SIM_LIE_VOTE))
+		n->cs_thread.current.cast = false;
 	if (n->co.frozen) {	/* the call blocks, and is executed when corosync resumes */
-		n->hand.hung = true;
-		n->hand.hung_since_ms = now_ms;
+		n->cs_thread.hung = true;
+		n->cs_thread.hung_since_ms = now_ms;
 		return;
 	}
-	sim_check_poll(w, n, n->hand.inside.incarnation, n->hand.inside.cast);
-	accepted = sim_vote_poll(w, n, n->hand.inside.ring, n->hand.inside.cast);
+	sim_check_poll(w, n, n->cs_thread.current.incarnation, n->cs_thread.current.cast);
+	accepted = sim_vote_poll(w, n, n->cs_thread.current.ring, n->cs_thread.current.cast);
 	polled(n, accepted, now_ms);
-	vote_answer(w, n, n->hand.inside.cast, accepted);
+	vote_answer(w, n, n->cs_thread.current.cast, accepted);
 }
 
 /* Poll the newly requested vote, or one that has waited for an echo or must be repeated, as
  * qdiskd/corosync/thread.c does. */
 static void vote_take(struct sim_world *w, struct sim_node *n)
 {
-	struct sim_hand *hand = &n->hand;
-	bool proven = hand->echo_back > hand->echo.back && cs_echo_back(&hand->echo, hand->echo_back);
-	const struct cs_vote vote = { .seq = hand->vote.seq, .ring = hand->vote.ring, .cast = hand->vote.cast,
-				      .good_until_ms = hand->vote.good_until_ms };
+	struct sim_cs_thread *thread = &n->cs_thread;
+	bool proven = thread->echo_back > thread->echo.returned && cs_echo_returned(&thread->echo, thread->echo_back);
+	const struct cs_vote vote = { .seq = thread->vote.seq, .ring = thread->vote.ring, .cast = thread->vote.cast,
+				      .good_until_ms = thread->vote.good_until_ms };
 
-	if (!hand->vote_waits) {
+	if (!thread->vote_waits) {
 		if (proven) {
-			inside_set(hand, &hand->echo.vote);
-			hand->inside.incarnation = hand->waiting_incarnation;
-		} else if (hand->echo.again && sim_local(n, w->now) / 1000 <= hand->echo.last.good_until_ms) {
-			inside_set(hand, &hand->echo.last);	/* same incarnation as `current` */
+			current_set(thread, &thread->echo.vote);
+			thread->current.incarnation = thread->waiting_incarnation;
+		} else if (thread->echo.repoll && sim_local(n, w->now) / 1000 <= thread->echo.last.good_until_ms) {
+			current_set(thread, &thread->echo.last);	/* same incarnation as `current` */
 		} else {
 			return;
 		}
 		vote_poll(w, n);
 		return;
 	}
-	hand->vote_waits = false;
-	hand->waiting_incarnation = hand->vote.incarnation;
-	if (!cs_echo_vote(&hand->echo, &vote, proven || hand->cs.in_sync, n->count.v_ms,
+	thread->vote_waits = false;
+	thread->waiting_incarnation = thread->vote.incarnation;
+	if (!cs_echo_vote(&thread->echo, &vote, proven || thread->cs.syncing, n->count.device_timeout_ms,
 			  sim_local(n, w->now) / 1000)) {
-		if (cs_echo_keeps(&hand->echo, n->count.v_ms, sim_local(n, w->now) / 1000) && !n->co.frozen)
-			(void)sim_vote_poll(w, n, hand->vote.ring, /* cast */ false);
+		if (cs_echo_keep_alive(&thread->echo, n->count.device_timeout_ms, sim_local(n, w->now) / 1000) && !n->co.frozen)
+			(void)sim_vote_poll(w, n, thread->vote.ring, /* cast */ false);
 		return;
 	}
-	hand->inside = hand->vote;
+	thread->current = thread->vote;
 	vote_poll(w, n);
 }
 
 static void kill_take(struct sim_world *w, struct sim_node *n)
 {
-	if (!n->hand.kill || n->hand.echo.back < n->hand.kill_after)
+	if (!n->cs_thread.kill || n->cs_thread.echo.returned < n->cs_thread.kill_after)
 		return;
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++) {
-		if (qd_has(n->hand.kill, id))
+		if (qd_has(n->cs_thread.kill, id))
 			sim_push(w, w->now + 1000, SIM_EV_KILL, n->index, id, n->co.next_gen);
 	}
-	n->hand.kill = 0;
+	n->cs_thread.kill = 0;
 }
 
 static void echo_send(struct sim_world *w, struct sim_node *n)
 {
-	if (!n->hand.echo.want || n->hand.cs.in_sync)
+	if (!n->cs_thread.echo.want || n->cs_thread.cs.syncing)
 		return;
-	if (sim_vote_echo(w, n, cs_echo_next(&n->hand.echo))) {
-		cs_echo_sent(&n->hand.echo);
+	if (sim_vote_echo(w, n, cs_echo_next(&n->cs_thread.echo))) {
+		cs_echo_sent(&n->cs_thread.echo);
 		return;
 	}
-	n->hand.call_out = true;
-	sim_push(w, w->now + 5000, SIM_EV_CALL, n->index, 0, n->life);
+	n->cs_thread.run_scheduled = true;
+	sim_push(w, w->now + 5000, SIM_EV_CALL, n->index, 0, n->daemon_gen);
 }
 
-void sim_hand_echo(struct sim_world *w, struct sim_node *n, uint32_t life, uint64_t number)
+void sim_cs_thread_echo(struct sim_world *w, struct sim_node *n, uint32_t daemon_gen, uint64_t number)
 {
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
-		struct qd_corosync *cs = &w->node[i].hand.cs;
+		struct qd_corosync *cs = &w->node[i].cs_thread.cs;
 
 		if (!(n->co.machines >> i & 1) || !cs->connected)
 			continue;
 		cs->daemons |= qd_bit(n->id);
-		cs->heard |= qd_bit(n->id);
+		cs->daemons_since_join |= qd_bit(n->id);
 		cs->left &= ~qd_bit(n->id);
-		cs->other_lun &= ~qd_bit(n->id);
-		cs->other_lun |= w->node[i].disk != n->disk ? qd_bit(n->id) : 0;
+		cs->other_disk &= ~qd_bit(n->id);
+		cs->other_disk |= w->node[i].disk != n->disk ? qd_bit(n->id) : 0;
 	}
-	if (n->life != life || !n->running)
+	if (n->daemon_gen != daemon_gen || !n->running)
 		return;
-	n->hand.echo_back = number;
-	sim_hand_ring(w, n);
+	n->cs_thread.echo_back = number;
+	sim_cs_thread_wake(w, n);
 }
 
-void sim_hand_kill(struct sim_world *w, struct sim_node *n, uint32_t victim)
+void sim_cs_thread_kill_peer(struct sim_world *w, struct sim_node *n, uint32_t victim)
 {
-	n->hand.kill |= qd_bit(victim);
-	n->hand.kill_after = cs_echo_next(&n->hand.echo);
-	n->hand.echo.want = true;
-	sim_hand_ring(w, n);
+	n->cs_thread.kill |= qd_bit(victim);
+	n->cs_thread.kill_after = cs_echo_next(&n->cs_thread.echo);
+	n->cs_thread.echo.want = true;
+	sim_cs_thread_wake(w, n);
 }
 
-void sim_hand_call(struct sim_world *w, struct sim_node *n)
+void sim_cs_thread_run(struct sim_world *w, struct sim_node *n)
 {
-	struct sim_hand *hand = &n->hand;
-	const struct qd_corosync before = hand->cs;
+	struct sim_cs_thread *thread = &n->cs_thread;
+	const struct qd_corosync before = thread->cs;
 
-	hand->call_out = false;
-	if (hand->hung)
+	thread->run_scheduled = false;
+	if (thread->hung)
 		return;
-	if (hand->cs.connected) {
+	if (thread->cs.connected) {
 		snapshot(n);
 		vote_take(w, n);
 		kill_take(w, n);
 	} else {
-		hand->vote_waits = false;	/* dropped */
+		thread->vote_waits = false;	/* dropped */
 	}
-	if (!hand->hung && hand->unregister && !hand->unregistered && !n->co.frozen) {
-		hand->unregistered = true;
-		hand->cs.registered = false;
+	if (!thread->hung && thread->unregister && !thread->unregistered && !n->co.frozen) {
+		thread->unregistered = true;
+		thread->cs.registered = false;
 		if (n->co.up)
 			sim_vote_unregister(w, n);
 		wake_up(w, n);
 	}
-	if (hand->cs.connected && !hand->hung) {
+	if (thread->cs.connected && !thread->hung) {
 		echo_send(w, n);
 		sim_cpg_work(w, n);
 	}
-	proof_show(n);
-	if (hand->cs.stale_one != before.stale_one || hand->cs.stale_past != before.stale_past ||
-	    hand->cs.stale_late != before.stale_late ||
-	    hand->cs.unheard_late != before.unheard_late || hand->cs.unheard != before.unheard || hand->cs.unheard_one != before.unheard_one)
+	echo_state_copy(n);
+	if (thread->cs.stale_cast != before.stale_cast || thread->cs.stale_cast_inherited != before.stale_cast_inherited ||
+	    thread->cs.stale_cast_late != before.stale_cast_late ||
+	    thread->cs.late_cast_in_flight != before.late_cast_in_flight || thread->cs.vote_in_flight != before.vote_in_flight || thread->cs.cast_in_flight != before.cast_in_flight)
 		wake_up(w, n);
 }
 
 /* Corosync resumes and executes the blocked call, however late that is. */
-void sim_hand_go(struct sim_world *w, struct sim_node *n)
+void sim_cs_thread_resume(struct sim_world *w, struct sim_node *n)
 {
-	struct sim_hand *hand = &n->hand;
+	struct sim_cs_thread *thread = &n->cs_thread;
 	bool accepted;
 
-	if (!hand->hung || hand->registering || n->frozen || n->co.frozen)
+	if (!thread->hung || thread->registering || n->frozen || n->co.frozen)
 		return;
-	hand->hung = false;
-	hand->gone_on = w->now;
-	accepted = sim_vote_poll(w, n, hand->inside.ring, hand->inside.cast);
+	thread->hung = false;
+	thread->resumed_at = w->now;
+	accepted = sim_vote_poll(w, n, thread->current.ring, thread->current.cast);
 	if (!n->running)
 		return;
-	polled(n, accepted, n->hand.hung_since_ms);
-	vote_answer(w, n, hand->inside.cast, accepted);
-	sim_hand_ring(w, n);	/* the thread resumes too */
+	polled(n, accepted, n->cs_thread.hung_since_ms);
+	vote_answer(w, n, thread->current.cast, accepted);
+	sim_cs_thread_wake(w, n);	/* the thread resumes too */
 }

@@ -12,10 +12,10 @@
 #include "disk/discover.h"
 #include "sim.h"
 
-#define HERITAGE "QDISKD_HERITAGE" /* must match qdiskd/daemon/restart_exec.c */
+#define REEXEC_ENV "QDISKD_HERITAGE" /* must match qdiskd/daemon/restart_exec.c */
 
 /* Events for the main loop: the argument of SIM_EV_MAIN. */
-enum { READ, TRIED, HANGUP, FACTS };
+enum { READ, STARTUP_CHECKED, HANGUP, CS_CONFIG };
 
 /* Results of setjmp(): how control returns from a daemon that is about to be replaced. */
 enum { RUNS, PAUSES, EXECS };
@@ -27,7 +27,7 @@ static bool has_paused;
 
 static void later(struct sim_node *n, uint32_t what, uint64_t low, uint64_t high)
 {
-	sim_push(n->world, n->world->now + sim_dice(n->world, low, high), SIM_EV_MAIN, n->index, what, n->life);
+	sim_push(n->world, n->world->now + sim_random(n->world, low, high), SIM_EV_MAIN, n->index, what, n->daemon_gen);
 }
 
 /* ---- Stubs for main.c ---- */
@@ -53,11 +53,11 @@ void daemon_reconfig(struct daemon *d)
 {
 	struct sim_node *n = sim_self;
 
-	if (d->engine.state.p.t.interval_ms != d->params.t.interval_ms) {
+	if (d->engine.state.params.timings.interval_ms != d->params.timings.interval_ms) {
 		n->tick_gen++;
 		n->tick_local =
-			sim_local(n, n->world->now) + 1000u * (uint64_t)d->params.t.interval_ms;
-		sim_push(n->world, sim_local_to_sim(n, n->tick_local), SIM_EV_TICK, n->index, n->tick_gen, n->life);
+			sim_local(n, n->world->now) + 1000u * (uint64_t)d->params.timings.interval_ms;
+		sim_push(n->world, sim_local_to_sim(n, n->tick_local), SIM_EV_TICK, n->index, n->tick_gen, n->daemon_gen);
 	}
 	qd_engine_reconfig(&d->engine, &d->params);
 }
@@ -74,16 +74,16 @@ void log_line(int priority, const char *format, ...)
 	va_start(ap, format);
 	(void)vsnprintf(line, sizeof(text[0]), format, ap);
 	va_end(ap);
-	sim_say(sim_self->world, sim_self->id, line, 0, 0, 0);
+	sim_trace_add(sim_self->world, sim_self->id, line, 0, 0, 0);
 }
 
 void log_done(void)
 {
 }
 
-size_t request_reply(char *text, size_t size, const char *word, const char *why)
+size_t request_reply(char *text, size_t size, const char *word, const char *reason)
 {
-	return (size_t)snprintf(text, size, "%s %s", word, why);
+	return (size_t)snprintf(text, size, "%s %s", word, reason);
 }
 
 /* ---- Files ---- */
@@ -146,10 +146,10 @@ void loop_remove(struct loop *l, int fd)
 	l->call[0].fn = NULL;
 }
 
-bool cs_facts(struct cs *cs, struct qd_facts *ret_facts)
+bool cs_config(struct cs *cs, struct qd_cs_config *ret_cs_config)
 {
 	(void)cs;
-	*ret_facts = sim_self->facts;
+	*ret_cs_config = sim_self->cs_config;
 	return true;
 }
 
@@ -157,7 +157,7 @@ bool cs_facts(struct cs *cs, struct qd_facts *ret_facts)
 unsigned daemon_params(struct daemon *d, const struct qd_config *config, struct qd_params *ret)
 {
 	if (sim_kind_has_files(sim_self->world->setup.kind))
-		return qd_config_check(config, &d->facts, ret, &d->findings);
+		return qd_params_resolve(config, &d->cs_config, ret, &d->findings);
 	d->findings.count = d->findings.errors = 0;
 	*ret = sim_self->want;
 	return 0;
@@ -165,23 +165,23 @@ unsigned daemon_params(struct daemon *d, const struct qd_config *config, struct 
 
 /* ---- The rest of the daemon ---- */
 
-bool ports_idle(const struct daemon *d)
+bool daemon_io_idle(const struct daemon *d)
 {
-	return qd_engine_idle(&d->engine) && !sim_self->own_writes && !sim_self->read_out;
+	return qd_engine_idle(&d->engine) && !sim_self->own_writes && !sim_self->read_in_flight;
 }
 
-int ports_grow(struct daemon *d, qd_mask nodes)
+int disk_io_grow(struct daemon *d, qd_mask nodes)
 {
 	(void)d, (void)nodes; /* all slots are read from the start */
 	return 0;
 }
 
-void ports_heuristics(struct daemon *d, const struct qd_config *next)
+void heuristics_replace(struct daemon *d, const struct qd_config *next)
 {
 	(void)d, (void)next;
 }
 
-void rehearse_anew(struct daemon *d)
+void fence_monitor_reset(struct daemon *d)
 {
 	(void)d;
 }
@@ -212,7 +212,7 @@ bool watchdog_stoppable(const struct watchdog *w)
 	return true;
 }
 
-bool ports_watchdog_good(const struct qd_config *c, const struct qd_params *p, char *error, size_t size)
+bool daemon_watchdog_usable(const struct qd_config *c, const struct qd_params *p, char *error, size_t size)
 {
 	(void)c, (void)p, (void)error, (void)size;
 	return true;
@@ -220,31 +220,31 @@ bool ports_watchdog_good(const struct qd_config *c, const struct qd_params *p, c
 
 /* ---- The disk ---- */
 
-const char *start_device_name(const struct daemon *d)
+const char *quorum_device_name(const struct daemon *d)
 {
-	return d->config.cman_label[0] ? d->config.cman_label : d->lun.label.name;
+	return d->config.cman_label[0] ? d->config.cman_label : d->disk.label.name;
 }
 
-int start_refuse(struct daemon *d, int status, const char *format, ...)
+int startup_fail(struct daemon *d, int status, const char *format, ...)
 {
 	va_list ap;
 
 	va_start(ap, format);
-	(void)vsnprintf(d->said, sizeof(d->said), format, ap);
+	(void)vsnprintf(d->startup_message, sizeof(d->startup_message), format, ap);
 	va_end(ap);
 	return status;
 }
 
 static bool disk_answers(void)
 {
-	return sim_self->world->now >= sim_self->hang_until && !sim_self->elsewhere;
+	return sim_self->world->now >= sim_self->hang_until && !sim_self->wrong_disk;
 }
 
 int discover_read(const char *path, uint64_t offset, void *ret_bytes, size_t size)
 {
 	if (!disk_answers())
 		return -ETIMEDOUT;
-	memcpy(ret_bytes, sim_lun_slot(sim_self->world, (uint32_t)(path[0] - '0'), 0) + offset, size);
+	memcpy(ret_bytes, sim_disk_slot(sim_self->world, (uint32_t)(path[0] - '0'), 0) + offset, size);
 	return 0;
 }
 
@@ -263,22 +263,22 @@ int label_write(struct daemon *d)
 	const uint64_t luck = sim_kind_has_files(sim_self->world->setup.kind) ? (now + now / 1000000) % 16 : 2;
 
 	if (luck != 0)
-		qd_label_encode(&d->lun.label, sim_lun_slot(sim_self->world, (uint32_t)(d->lun.path[0] - '0'), 0), SIM_SECTOR);
-	return luck > 1 ? EXIT_OK : start_refuse(d, EXIT_DEVICE, "cannot write its label");
+		qd_label_encode(&d->disk.label, sim_disk_slot(sim_self->world, (uint32_t)(d->disk.path[0] - '0'), 0), SIM_SECTOR);
+	return luck > 1 ? EXIT_OK : startup_fail(d, EXIT_DEVICE, "cannot write its label");
 }
 
-/* Find the disk that the configuration names, like start_lun(). */
+/* Find the disk that the configuration names, like startup_open_disk(). */
 static int disk_find(struct daemon *d)
 {
-	uint32_t disk = strcmp(d->config.label, sim_disks[1]) == 0;
+	uint32_t disk = strcmp(d->config.label, sim_disk_labels[1]) == 0;
 
-	d->lun.device.sector_size = SIM_SECTOR;
-	d->lun.device.slot_size = QD_SLOT_BYTES;
-	(void)snprintf(d->lun.path, sizeof(d->lun.path), "%" PRIu32, disk);
-	if (disk_answers() && qd_label_decode(sim_lun_slot(sim_self->world, disk, 0), SIM_SECTOR,
-					      &d->lun.label) == QD_FINE)
+	d->disk.device.sector_size = SIM_SECTOR;
+	d->disk.device.slot_size = QD_SLOT_BYTES;
+	(void)snprintf(d->disk.path, sizeof(d->disk.path), "%" PRIu32, disk);
+	if (disk_answers() && qd_label_decode(sim_disk_slot(sim_self->world, disk, 0), SIM_SECTOR,
+					      &d->disk.label) == QD_CORRUPT_NONE)
 		return EXIT_OK;
-	return start_refuse(d, EXIT_DEVICE, "the disk does not answer");
+	return startup_fail(d, EXIT_DEVICE, "the disk does not answer");
 }
 
 /* ---- The installed program ---- */
@@ -286,32 +286,32 @@ static int disk_find(struct daemon *d)
 /* The file server holds the status_file if one is configured, and the programs otherwise. */
 static bool programs_hang(const struct sim_node *n)
 {
-	return n->world->now < n->files_away_until && !n->file.status_file[0];
+	return n->world->now < n->file_server_down_until && !n->file.status_file[0];
 }
 
-int next_start_try(struct daemon *d, bool moves)
+int startup_monitor_dry_run(struct daemon *d, bool moves)
 {
 	(void)d;
-	sim_self->tried = true;
-	sim_self->tried_moves = moves;
-	later(sim_self, TRIED, 5000, 100000);
+	sim_self->startup_check_running = true;
+	sim_self->startup_check_migrates = moves;
+	later(sim_self, STARTUP_CHECKED, 5000, 100000);
 	return 0;
 }
 
 void runner_cancel(struct runner *r, uint32_t slot)
 {
 	(void)r, (void)slot;
-	sim_self->tried = false;
+	sim_self->startup_check_running = false;
 }
 
 /* Return true if a node that is missing from the local configuration writes heartbeats to this
  * disk. The real daemon detects this in startup_check_duplicate_id(). */
-static bool has_stranger(const struct daemon *d)
+static bool unlisted_node_runs(const struct daemon *d)
 {
 	for (uint32_t i = 0; i < sim_self->world->setup.nodes; i++) {
 		const struct sim_node *n = &sim_self->world->node[i];
 
-		if (n->running && !n->exited && n->disk == (uint32_t)(d->lun.path[0] - '0') && n != sim_self &&
+		if (n->running && !n->exited && n->disk == (uint32_t)(d->disk.path[0] - '0') && n != sim_self &&
 		    !qd_has(d->params.nodes, n->id))
 			return true;
 	}
@@ -320,44 +320,44 @@ static bool has_stranger(const struct daemon *d)
 
 /* Start with the current configuration, or only check whether a start would succeed (-n). Returns
  * an exit code, and leaves the error message in `d`. */
-static int start(struct daemon *d, bool looks)
+static int start(struct daemon *d, bool check_only)
 {
 	int rc;
 
-	d->said[0] = '\0';
+	d->startup_message[0] = '\0';
 	d->refused_start.since_s = 1;	/* suppresses output */
-	d->facts = sim_self->facts;
+	d->cs_config = sim_self->cs_config;
 	config_copy(&d->config, &sim_self->file);
 	rc = daemon_params(d, &d->config, &d->params) ? EXIT_CONFIG : disk_find(d);
-	if (looks && rc == EXIT_OK && d->options.leaves)
-		rc = start_wish(d);
-	if (!looks && rc == EXIT_OK)
-		rc = start_moved(d);
-	if (!looks && rc == EXIT_OK)
-		rc = start_claim(d);
-	if (!looks && rc == EXIT_OK && d->restarted.why != RESTART_PROGRAM && has_stranger(d))
-		rc = start_refuse(d, EXIT_CONFIG, "a node runs that the files do not name");
+	if (check_only && rc == EXIT_OK && d->options.current_uuid)
+		rc = startup_prepare_migration(d);
+	if (!check_only && rc == EXIT_OK)
+		rc = startup_check_migration(d);
+	if (!check_only && rc == EXIT_OK)
+		rc = startup_claim_disk(d);
+	if (!check_only && rc == EXIT_OK && d->restarted.kind != RESTART_REEXEC && unlisted_node_runs(d))
+		rc = startup_fail(d, EXIT_CONFIG, "a node runs that the files do not name");
 	return rc;
 }
 
 /* Deliver the result of the check whether the installed program would start. */
-static void tried(struct sim_node *n)
+static void startup_check_done(struct sim_node *n)
 {
 	static struct daemon program; /* large */
 	char leaves[DISCOVER_UUID_MAX];
 	uint8_t identity[QD_UUID_LEN];
 	int rc;
 
-	if (!n->tried)
+	if (!n->startup_check_running)
 		return;
-	n->tried = false;
-	qd_label_identity(&n->d.lun.label, identity);
+	n->startup_check_running = false;
+	qd_label_identity(&n->d.disk.label, identity);
 	discover_uuid_text(identity, leaves);
-	program.options.leaves = n->tried_moves ? leaves : NULL;
-	program.said[0] = '\0';
+	program.options.current_uuid = n->startup_check_migrates ? leaves : NULL;
+	program.startup_message[0] = '\0';
 	rc = programs_hang(n) ? EXIT_DEVICE : start(&program, /* looks */ true);
-	program.options.leaves = NULL;
-	pending_tried(&n->d, rc == EXIT_OK, program.said);
+	program.options.current_uuid = NULL;
+	pending_dry_run_done(&n->d, rc == EXIT_OK, program.startup_message);
 }
 
 /* ---- The process ---- */
@@ -365,8 +365,8 @@ static void tried(struct sim_node *n)
 void process_exec(struct daemon *d)
 {
 	(void)d;
-	(void)snprintf(sim_self->handed_on, sizeof(sim_self->handed_on), "%s", getenv(HERITAGE));
-	sim_self->handed_on_power = sim_self->power;
+	(void)snprintf(sim_self->reexec_state, sizeof(sim_self->reexec_state), "%s", getenv(REEXEC_ENV));
+	sim_self->reexec_power_gen = sim_self->power_gen;
 	longjmp(process, EXECS);
 }
 
@@ -391,11 +391,11 @@ bool sim_main_leave(struct sim_world *w, struct sim_node *n, bool idle)
 		pending_exec(&n->d, idle);
 		return false;
 	case EXECS:
-		sim_push(w, w->now + sim_dice(w, 10000, 2 * w->interval_us), SIM_EV_DAEMON, n->index, 0, n->power);
+		sim_push(w, w->now + sim_random(w, 10000, 2 * w->interval_us), SIM_EV_DAEMON, n->index, 0, n->power_gen);
 		return true;
 	default:
 		n->leaving = true;
-		sim_push(w, w->now + pause_us, SIM_EV_LEFT, n->index, 0, n->power);
+		sim_push(w, w->now + pause_us, SIM_EV_LEFT, n->index, 0, n->power_gen);
 		return true;
 	}
 }
@@ -403,14 +403,14 @@ bool sim_main_leave(struct sim_world *w, struct sim_node *n, bool idle)
 /* Switch the node to a disk. Its heartbeats on the other disk do not count on this one. */
 static void uses_disk(struct sim_node *n, uint32_t disk)
 {
-	struct sim_lun *lun = &n->world->lun;
-	uint64_t before = lun->completed[n->id];
+	struct sim_storage *storage = &n->world->storage;
+	uint64_t before = storage->completed[n->id];
 
 	if (disk == n->disk)
 		return;
 	n->disk = disk;
-	lun->completed[n->id] = lun->completed_before[n->id] = lun->completed_elsewhere[n->id];
-	lun->completed_elsewhere[n->id] = before;
+	storage->completed[n->id] = storage->completed_before[n->id] = storage->completed_on_other_disk[n->id];
+	storage->completed_on_other_disk[n->id] = before;
 }
 
 bool sim_main_begin(struct sim_node *n)
@@ -420,28 +420,28 @@ bool sim_main_begin(struct sim_node *n)
 	sim_self = n;
 	free(d->reload);
 	d->reload = NULL;
-	d->refused[0] = '\0';
+	d->reject_reason[0] = '\0';
 	memset(&d->pending, 0, sizeof(d->pending));
 	memset(&d->restarted, 0, sizeof(d->restarted));
 	d->options.foreground = true;
 	d->watchdog.fd = -1;
-	if (n->handed_on[0] && n->handed_on_power == n->power)
-		(void)setenv(HERITAGE, n->handed_on, 1);
-	n->handed_on[0] = '\0';
-	restart_recall(d);
+	if (n->reexec_state[0] && n->reexec_power_gen == n->power_gen)
+		(void)setenv(REEXEC_ENV, n->reexec_state, 1);
+	n->reexec_state[0] = '\0';
+	restart_load_state(d);
 	if (start(d, /* looks */ false) == EXIT_OK) {
 		d->next_params = d->params;
-		n->has_news = false;
-		uses_disk(n, d->lun.path[0] == '1');
+		n->reload_expected = false;
+		uses_disk(n, d->disk.path[0] == '1');
 		return true;
 	}
-	log_line(LOG_ERR, "no start: %s", d->said);
-	sim_tasks_refused(n->world, d->said);
-	if (n->again_at <= n->world->now) {
-		n->again_at = n->world->now + 5000000;
-		sim_push(n->world, n->again_at, SIM_EV_DAEMON, n->index, 0, n->power);
+	log_line(LOG_ERR, "no start: %s", d->startup_message);
+	sim_tasks_refused(n->world, d->startup_message);
+	if (n->retry_at <= n->world->now) {
+		n->retry_at = n->world->now + 5000000;
+		sim_push(n->world, n->retry_at, SIM_EV_DAEMON, n->index, 0, n->power_gen);
 	}
-	if (!setjmp(process) && d->restarted.why != RESTART_NONE)
+	if (!setjmp(process) && d->restarted.kind != RESTART_NONE)
 		restart_exec(d, &d->restarted);
 	return false;
 }
@@ -454,7 +454,7 @@ bool sim_main_tick(struct sim_node *n)
 	reload_tick(&n->d);
 	/* The peers have migrated to another disk. The administrator follows the advice in the log
 	 * and restarts this daemon. */
-	if (n->world->goal.settled_by && strstr(n->d.refused, "restart qdiskd here") && !n->d.engine.state.stop.wanted)
+	if (n->world->goal.settled_by && strstr(n->d.reject_reason, "restart qdiskd here") && !n->d.engine.state.stop.wanted)
 		daemon_stop(&n->d);
 	return false;
 }
@@ -464,22 +464,22 @@ void sim_main_event(struct sim_node *n, uint32_t what)
 	struct loop_call *reader = &n->d.loop.call[0];
 
 	sim_self = n;
-	n->has_news |= what == HANGUP;
+	n->reload_expected |= what == HANGUP;
 	if (what == READ && programs_hang(n))
-		sim_push(n->world, n->files_away_until, SIM_EV_MAIN, n->index, READ, n->life);
+		sim_push(n->world, n->file_server_down_until, SIM_EV_MAIN, n->index, READ, n->daemon_gen);
 	else if (what == READ && n->d.reload)
 		reader->fn(reader->fd, reader->data);
-	else if (what == TRIED)
-		tried(n);
+	else if (what == STARTUP_CHECKED)
+		startup_check_done(n);
 	else if (what == HANGUP)
 		reload_begin(&n->d, /* told */ true);
-	else if (what == FACTS)
-		reload_facts(&n->d);
+	else if (what == CS_CONFIG)
+		reload_cs_config(&n->d);
 }
 
-bool sim_main_in_force(const struct sim_node *n)
+bool sim_main_config_applied(const struct sim_node *n)
 {
-	return !n->d.reload && !n->d.refused[0] && n->d.pending.phase == PENDING_NONE && config_equal(&n->d.config, &n->file);
+	return !n->d.reload && !n->d.reject_reason[0] && n->d.pending.phase == PENDING_NONE && config_equal(&n->d.config, &n->file);
 }
 
 void sim_main_stop(struct sim_node *n)
@@ -492,23 +492,23 @@ void sim_main_stop(struct sim_node *n)
 
 void sim_reload(struct sim_node *n)
 {
-	if (n->running && !n->old)
+	if (n->running && !n->is_cman)
 		later(n, HANGUP, 0, 1000);
 }
 
-void sim_facts(struct sim_node *n)
+void sim_notify_cs_config(struct sim_node *n)
 {
-	if (n->running && !n->old)
-		later(n, FACTS, 100, 5000);
+	if (n->running && !n->is_cman)
+		later(n, CS_CONFIG, 100, 5000);
 }
 
-bool sim_program_change(struct sim_node *n)
+bool sim_reexec(struct sim_node *n)
 {
 	char answer[RUNNER_TAIL];
 
 	sim_self = n;
-	if (!sim_awake(n) || n->old)
+	if (!sim_awake(n) || n->is_cman)
 		return false;
-	(void)pending_answer(&n->d, /* begin */ true, answer, sizeof(answer));
+	(void)pending_reexec_reply(&n->d, /* begin */ true, answer, sizeof(answer));
 	return strncmp(answer, "runs", 4) == 0;
 }

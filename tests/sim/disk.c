@@ -8,22 +8,22 @@
 #define OFFSET_TIME 40u	/* see qd_format.h */
 #define OFFSET_STATE 56u
 #define OFFSET_INCARNATION 80u
-#define OFFSET_BEAT 128u
+#define OFFSET_HEARTBEAT_SEQ 128u
 #define OFFSET_SPOILT 40u
 
-uint8_t *sim_lun_slot(struct sim_world *w, uint32_t disk, uint32_t slot)
+uint8_t *sim_disk_slot(struct sim_world *w, uint32_t disk, uint32_t slot)
 {
-	return (disk ? w->lun.next : w->lun.image) + (size_t)slot * QD_SLOT_BYTES;
+	return (disk ? w->storage.second_image : w->storage.image) + (size_t)slot * QD_SLOT_BYTES;
 }
 
-void sim_lun_init(struct sim_world *w)
+void sim_disk_init(struct sim_world *w)
 {
-	memset(&w->lun, 0, offsetof(struct sim_lun, next));
+	memset(&w->storage, 0, offsetof(struct sim_storage, second_image));
 	/* Fill the unused part of each slot with garbage, as CMAN's mkqdisk or a torn write can
 	 * leave it. The daemon must ignore those bytes. */
-	memset(w->lun.image, 0xA5, (size_t)SIM_SLOTS * QD_SLOT_BYTES);
-	sim_lun_format(w, 0, 0, /* wipe */ true);
-	sim_lun_format(w, 1, 0, /* wipe */ true);
+	memset(w->storage.image, 0xA5, (size_t)SIM_SLOTS * QD_SLOT_BYTES);
+	sim_disk_format(w, 0, 0, /* wipe */ true);
+	sim_disk_format(w, 1, 0, /* wipe */ true);
 }
 
 /* ---- Reads ---- */
@@ -32,52 +32,52 @@ static void slots_copy(struct sim_world *w, struct sim_node *n, uint64_t slots)
 {
 	for (uint32_t slot = 0; slot <= n->d.engine.slot_count; slot++) {
 		if (slots >> slot & 1)
-			memcpy(n->buffer + (size_t)slot * QD_SLOT_BYTES, sim_lun_slot(w, n->disk, slot), SIM_SECTOR);
+			memcpy(n->buffer + (size_t)slot * QD_SLOT_BYTES, sim_disk_slot(w, n->disk, slot), SIM_SECTOR);
 	}
 }
 
-void sim_lun_read(struct sim_world *w, struct sim_node *n)
+void sim_disk_read(struct sim_world *w, struct sim_node *n)
 {
-	if (n->read_out)
+	if (n->read_in_flight)
 		sim_fail(w, "S6", n->id, "a second read is submitted while one is out");
-	n->read_out = true;
+	n->read_in_flight = true;
 	n->read_start = w->now;
 	n->copied = false;
 	n->early = 0;
 	for (uint32_t slot = 1; slot <= n->d.engine.slot_count; slot++) {
-		n->finds[slot].completed = w->lun.completed[slot];
-		n->finds[slot].death_ms = w->lun.death_ms[slot];
+		n->finds[slot].completed = w->storage.completed[slot];
+		n->finds[slot].eviction_timeout_ms = w->storage.eviction_timeout_ms[slot];
 	}
 	if (n->stale_per_mille && sim_rng_chance(&w->rng, n->stale_per_mille)) {
 		n->early = sim_rng_next(&w->rng);
 		slots_copy(w, n, n->early);
 	}
-	sim_push(w, w->now + sim_latency_draw(w, n), SIM_EV_READ, n->index, 0, n->life);
+	sim_push(w, w->now + sim_latency_draw(w, n), SIM_EV_READ, n->index, 0, n->daemon_gen);
 }
 
-void sim_lun_read_end(struct sim_world *w, struct sim_node *n, const struct sim_event *event)
+void sim_disk_read_end(struct sim_world *w, struct sim_node *n, const struct sim_event *event)
 {
-	const uint8_t *bytes = sim_lun_slot(w, n->disk, 0);
-	bool lies = sim_lun_lies(w, n);
+	const uint8_t *bytes = sim_disk_slot(w, n->disk, 0);
+	bool altered = sim_disk_read_is_altered(w, n);
 
 	if (n->hang_until == SIM_NEVER)
 		return;
 	if (w->now < n->hang_until) {
-		sim_push(w, n->hang_until + sim_dice(w, 100, 5000), SIM_EV_READ, n->index, 0, n->life);
+		sim_push(w, n->hang_until + sim_random(w, 100, 5000), SIM_EV_READ, n->index, 0, n->daemon_gen);
 		return;
 	}
-	if (!n->copied && (lies || !sim_awake(n))) {
+	if (!n->copied && (altered || !sim_awake(n))) {
 		slots_copy(w, n, ~n->early);
 		n->copied = true;
-		sim_lun_show(w, n);
+		sim_disk_alter_read(w, n);
 	}
 	if (!sim_awake(n)) {
 		sim_park(n, event);
 		return;
 	}
-	n->read_out = false;
+	n->read_in_flight = false;
 	if (n->error_per_mille && sim_rng_chance(&w->rng, n->error_per_mille)) {
-		sim_say(w, n->id, "its read fails", 0, 0, 0);
+		sim_trace_add(w, n->id, "its read fails", 0, 0, 0);
 		qd_engine_read_done(&n->d.engine, QD_IO_ERROR, NULL, (uint32_t)(w->now - n->read_start));
 		return;
 	}
@@ -102,11 +102,11 @@ static uint64_t get_be64(const uint8_t *b)
 static struct sim_write *write_new(struct sim_world *w, uint32_t *ret_index)
 {
 	for (uint32_t tries = 0; tries < SIM_WRITES; tries++) {
-		uint32_t i = w->lun.write_next++ % SIM_WRITES;
+		uint32_t i = w->storage.write_next++ % SIM_WRITES;
 
-		if (!w->lun.write[i].used) {
+		if (!w->storage.write[i].used) {
 			*ret_index = i;
-			return &w->lun.write[i];
+			return &w->storage.write[i];
 		}
 	}
 	assert(false);	/* too many writes in flight */
@@ -115,28 +115,28 @@ static struct sim_write *write_new(struct sim_world *w, uint32_t *ret_index)
 
 /* With extreme timings, some evictions are delayed for long, because they go to a different part of
  * the disk than the writer's heartbeats. */
-static uint64_t eviction_tarries(struct sim_world *w, const struct sim_node *n, uint32_t slot)
+static uint64_t eviction_delay(struct sim_world *w, const struct sim_node *n, uint32_t slot)
 {
 	if (!w->wild || slot == n->id || !sim_rng_chance(&w->rng, 100))
 		return 0;
-	return sim_dice(w, 0, 2 * sim_cycles(w, w->setup.t.tko));
+	return sim_random(w, 0, 2 * sim_cycles(w, w->setup.timings.tko));
 }
 
-void sim_lun_write(struct sim_world *w, struct sim_node *n, uint32_t slot, const uint8_t *bytes,
+void sim_disk_write(struct sim_world *w, struct sim_node *n, uint32_t slot, const uint8_t *bytes,
 		   bool durable)
 {
-	uint64_t end = w->now + sim_latency_draw(w, n) + eviction_tarries(w, n, slot);
+	uint64_t end = w->now + sim_latency_draw(w, n) + eviction_delay(w, n, slot);
 	uint32_t i;
 	struct sim_write *write = write_new(w, &i);
 
 	write->used = true;
 	write->node = (uint8_t)n->index;
-	write->life = n->life;
+	write->daemon_gen = n->daemon_gen;
 	write->slot = slot;
 	write->durable = durable;
 	write->disk = n->disk;
 	write->start = w->now;
-	write->met = w->lun.incarnation[slot];
+	write->previous_incarnation = w->storage.incarnation[slot];
 	write->events = 1;
 	write->completed = write->cancelled = write->late = write->torn = false;
 	write->stuck = 0;
@@ -144,13 +144,13 @@ void sim_lun_write(struct sim_world *w, struct sim_node *n, uint32_t slot, const
 		       (n->error_per_mille && sim_rng_chance(&w->rng, n->error_per_mille));
 	memcpy(write->bytes, bytes, SIM_SECTOR);
 	memcpy(&write->incarnation, bytes + OFFSET_INCARNATION, sizeof(write->incarnation));	/* opaque */
-	write->beat = get_be64(bytes + (n->old ? OFFSET_TIME : OFFSET_BEAT));
-	sim_hash(w, write->beat ^ (uint64_t)slot << 40, (uint64_t)bytes[OFFSET_STATE] ^ write->incarnation);
+	write->heartbeat_seq = get_be64(bytes + (n->is_cman ? OFFSET_TIME : OFFSET_HEARTBEAT_SEQ));
+	sim_hash(w, write->heartbeat_seq ^ (uint64_t)slot << 40, (uint64_t)bytes[OFFSET_STATE] ^ write->incarnation);
 	if (slot == n->id) {
 		if (n->own_writes++)
 			sim_fail(w, "S6", n->id, "two writes to its own slot are in flight");
 		if (w->setup.liar == n->id)
-			memcpy(w->lun.own_of_liar, bytes, SIM_SECTOR);
+			memcpy(w->storage.own_of_liar, bytes, SIM_SECTOR);
 	}
 	if (write->error && sim_rng_chance(&w->rng, 800))
 		write->cancelled = true;
@@ -158,113 +158,113 @@ void sim_lun_write(struct sim_world *w, struct sim_node *n, uint32_t slot, const
 		end = w->now + 1000;
 	if (w->wild && !write->cancelled && sim_rng_chance(&w->rng, 300)) {
 		write->events++;
-		sim_push(w, sim_dice(w, w->now, write->error ? end + w->interval_us : end), SIM_EV_LAND,
-			 n->index, i, n->life);
+		sim_push(w, sim_random(w, w->now, write->error ? end + w->interval_us : end), SIM_EV_LAND,
+			 n->index, i, n->daemon_gen);
 	}
-	sim_push(w, end, SIM_EV_WROTE, n->index, i, n->life);
+	sim_push(w, end, SIM_EV_WROTE, n->index, i, n->daemon_gen);
 }
 
 /* Record what a heartbeat tells the peers from now on: the advertised timings, maintenance and the
  * survivor lease. */
-static void leases_note(const struct sim_world *w, struct sim_node *n, const struct sim_write *write)
+static void record_advertised(const struct sim_world *w, struct sim_node *n, const struct sim_write *write)
 {
 	struct qd_block block;
 
-	if (qd_block_decode(write->bytes, SIM_SECTOR, n->id, &block) != QD_FINE)
+	if (qd_block_decode(write->bytes, SIM_SECTOR, n->id, &block) != QD_CORRUPT_NONE)
 		return;
-	n->withdraw_ms = (uint64_t)(block.ext.tko - 1) * block.ext.interval_ms;
-	n->counted_ms = block.ext.counted_ms;
-	if (n->maintained_order != block.ext.maintenance_order) {
-		n->maintained_order = block.ext.maintenance_order;
-		n->maintained_until = w->now + sim_drifted(w, 1000000 * (uint64_t)block.ext.maintenance_s);
+	n->withdraw_timeout_ms = (uint64_t)(block.ext.tko - 1) * block.ext.interval_ms;
+	n->vote_lifetime_ms = block.ext.vote_lifetime_ms;
+	if (n->maintenance_order != block.ext.maintenance_order) {
+		n->maintenance_order = block.ext.maintenance_order;
+		n->maintenance_until = w->now + sim_drifted(w, 1000000 * (uint64_t)block.ext.maintenance_s);
 	}
 	if (n->d.params.lease_ms)
-		n->leased_until = block.ext.flags & QD_EXT_ALONE ?
-				  write->start + 1000 * qd_law_drift_ms(&n->d.params.t, n->d.params.lease_ms) :
+		n->leased_until = block.ext.flags & QD_EXT_SURVIVOR_LEASE ?
+				  write->start + 1000 * qd_with_drift_ms(&n->d.params.timings, n->d.params.lease_ms) :
 				  w->now;
 }
 
 static void completed_own(struct sim_world *w, struct sim_node *n, const struct sim_write *write)
 {
-	struct sim_lun *lun = &w->lun;
-	uint64_t gap = w->now - lun->completed[write->slot],
-		 least = 1000 * qd_law_withdraw_ms(&n->d.params.t);
+	struct sim_storage *storage = &w->storage;
+	uint64_t gap = w->now - storage->completed[write->slot],
+		 least = 1000 * qd_withdraw_timeout_ms(&n->d.params.timings);
 
-	if (least > 1000u * (uint64_t)n->d.params.death_ms)
-		least = 1000u * (uint64_t)n->d.params.death_ms;
-	if (lun->death_ms[write->slot] && least > 1000u * (uint64_t)lun->death_ms[write->slot])
+	if (least > 1000u * (uint64_t)n->d.params.eviction_timeout_ms)
+		least = 1000u * (uint64_t)n->d.params.eviction_timeout_ms;
+	if (storage->eviction_timeout_ms[write->slot] && least > 1000u * (uint64_t)storage->eviction_timeout_ms[write->slot])
 		/* As advertised by the previous block. */
-		least = 1000u * (uint64_t)lun->death_ms[write->slot];
-	if (write->life == n->life && n->running) {
+		least = 1000u * (uint64_t)storage->eviction_timeout_ms[write->slot];
+	if (write->daemon_gen == n->daemon_gen && n->running) {
 		if (write->start >
 		    n->completed_start) /* a failed write may land after a newer one */
 			n->completed_start = write->start;
-		leases_note(w, n, write);
+		record_advertised(w, n, write);
 	}
-	if (lun->bad[write->slot])
+	if (storage->unreadable_since[write->slot])
 		return;		/* no node can read it */
-	sim_times_shown(w, write->slot, write->bytes);
-	if (n->old && lun->incarnation[write->slot] == write->incarnation && lun->beat[write->slot] == write->beat)
+	sim_times_advertised(w, write->slot, write->bytes);
+	if (n->is_cman && storage->incarnation[write->slot] == write->incarnation && storage->heartbeat_seq[write->slot] == write->heartbeat_seq)
 		return;		/* CMAN's heartbeat is a time in seconds, which has not changed */
-	if (lun->incarnation[write->slot] == write->incarnation && lun->beat[write->slot] >= write->beat) {
+	if (storage->incarnation[write->slot] == write->incarnation && storage->heartbeat_seq[write->slot] >= write->heartbeat_seq) {
 		/* An older write lands late and overwrites a newer one that most peers have not
 		 * read. */
-		lun->beat[write->slot] = write->beat;
-		lun->completed[write->slot] = lun->completed_before[write->slot];
+		storage->heartbeat_seq[write->slot] = write->heartbeat_seq;
+		storage->completed[write->slot] = storage->completed_before[write->slot];
 		return;
 	}
-	lun->beat[write->slot] = write->beat;
-	lun->incarnation[write->slot] = write->incarnation;
+	storage->heartbeat_seq[write->slot] = write->heartbeat_seq;
+	storage->incarnation[write->slot] = write->incarnation;
 	if (gap > least) {
-		lun->gap[write->slot] = gap;
-		lun->gap_end[write->slot] = w->now;
+		storage->gap[write->slot] = gap;
+		storage->gap_end[write->slot] = w->now;
 	}
-	lun->completed_before[write->slot] = lun->completed[write->slot];
-	lun->completed[write->slot] = w->now;
+	storage->completed_before[write->slot] = storage->completed[write->slot];
+	storage->completed[write->slot] = w->now;
 }
 
 /* The machine died during the write, so only the first part of the block is new. */
 static void write_land_torn(struct sim_world *w, const struct sim_write *write)
 {
-	uint64_t cut = 4 * sim_dice(w, 1, SIM_SECTOR / 4 - 1);
+	uint64_t cut = 4 * sim_random(w, 1, SIM_SECTOR / 4 - 1);
 
-	sim_say(w, w->node[write->node].id, "its last write of slot %llu is torn at byte %llu", write->slot, cut, 0);
-	memcpy(sim_lun_slot(w, write->disk, write->slot), write->bytes, cut);
+	sim_trace_add(w, w->node[write->node].id, "its last write of slot %llu is torn at byte %llu", write->slot, cut, 0);
+	memcpy(sim_disk_slot(w, write->disk, write->slot), write->bytes, cut);
 }
 
 static void write_land(struct sim_world *w, struct sim_write *write)
 {
 	struct sim_node *n = &w->node[write->node];
-	uint8_t *bytes = sim_lun_other(w, n, write->slot) ? w->lun.other[write->slot] : sim_lun_slot(w, write->disk, write->slot);
+	uint8_t *bytes = sim_disk_on_other_half(w, n, write->slot) ? w->storage.other_half[write->slot] : sim_disk_slot(w, write->disk, write->slot);
 
 	write->completed = true;
 	/* The write goes to the wrong disk. The daemon notices that at its next read, not from this
 	 * write. */
-	if (n->elsewhere) {
-		if (write->slot == n->id && write->life == n->life && n->running && write->start > n->completed_start &&
-		    (write->start <= n->elsewhere_since || w->now - n->elsewhere_since <= w->interval_us))
+	if (n->wrong_disk) {
+		if (write->slot == n->id && write->daemon_gen == n->daemon_gen && n->running && write->start > n->completed_start &&
+		    (write->start <= n->wrong_disk_since || w->now - n->wrong_disk_since <= w->interval_us))
 			n->completed_start = write->start;
 		return;
 	}
-	if (write->late || (write->life != n->life && write->slot == n->id))
+	if (write->late || (write->daemon_gen != n->daemon_gen && write->slot == n->id))
 		sim_check_late(w, write);
 	sim_cache_write(w, write);
 	if (write->disk != n->disk) {	/* the node has since moved to the other disk */
 		memcpy(bytes, write->bytes, SIM_SECTOR);
-		bytes[OFFSET_SPOILT] ^= w->lun.bad[write->slot] ? 0x5A : 0;
+		bytes[OFFSET_SPOILT] ^= w->storage.unreadable_since[write->slot] ? 0x5A : 0;
 		return;
 	}
 	if (w->wild) {
-		memcpy(w->lun.before[write->slot], bytes, SIM_SECTOR);
-		w->lun.changed[write->slot] = w->now;
-		w->lun.changed_disk[write->slot] = write->disk;
+		memcpy(w->storage.previous[write->slot], bytes, SIM_SECTOR);
+		w->storage.changed[write->slot] = w->now;
+		w->storage.changed_disk[write->slot] = write->disk;
 	}
 	if (write->torn) {
 		write_land_torn(w, write);
 		return;
 	}
 	memcpy(bytes, write->bytes, SIM_SECTOR);
-	if (w->lun.bad[write->slot])
+	if (w->storage.unreadable_since[write->slot])
 		bytes[OFFSET_SPOILT] ^= 0x5A;
 	if (write->slot == n->id)
 		completed_own(w, n, write);
@@ -283,7 +283,7 @@ static void write_drop(struct sim_write *write)
  * permanent, the write can land only after its process has exited. */
 static bool write_hangs(struct sim_world *w, struct sim_node *n, const struct sim_event *event)
 {
-	struct sim_write *write = &w->lun.write[event->arg];
+	struct sim_write *write = &w->storage.write[event->arg];
 
 	if (w->now >= n->hang_until || write->late)
 		return false;
@@ -291,14 +291,14 @@ static bool write_hangs(struct sim_world *w, struct sim_node *n, const struct si
 		write->stuck++;
 		return true;
 	}
-	sim_push(w, n->hang_until + sim_dice(w, 100, 5000), (enum sim_event_kind)event->kind, n->index,
+	sim_push(w, n->hang_until + sim_random(w, 100, 5000), (enum sim_event_kind)event->kind, n->index,
 		 event->arg, event->gen);
 	return true;
 }
 
-void sim_lun_land(struct sim_world *w, const struct sim_event *event)
+void sim_disk_land(struct sim_world *w, const struct sim_event *event)
 {
-	struct sim_write *write = &w->lun.write[event->arg];
+	struct sim_write *write = &w->storage.write[event->arg];
 
 	if (write_hangs(w, &w->node[event->node], event))
 		return;
@@ -307,9 +307,9 @@ void sim_lun_land(struct sim_world *w, const struct sim_event *event)
 	write_drop(write);
 }
 
-void sim_lun_wrote(struct sim_world *w, const struct sim_event *event)
+void sim_disk_write_end(struct sim_world *w, const struct sim_event *event)
 {
-	struct sim_write *write = &w->lun.write[event->arg];
+	struct sim_write *write = &w->storage.write[event->arg];
 	struct sim_node *n = &w->node[event->node];
 	uint32_t slot = write->slot;
 	bool error = write->error;
@@ -319,23 +319,23 @@ void sim_lun_wrote(struct sim_world *w, const struct sim_event *event)
 		return;
 	if (!write->completed && !write->cancelled && !error && !write->late)
 		write_land(w, write);
-	if (n->life == event->gen && !sim_awake(n)) {
+	if (n->daemon_gen == event->gen && !sim_awake(n)) {
 		sim_park(n, event);
 		return;
 	}
 	write_drop(write);
-	if (n->life != event->gen)
+	if (n->daemon_gen != event->gen)
 		return;
 	if (slot == n->id && !(w->setup.lies & SIM_LIE_TWICE))
 		n->own_writes--;
 	if (error)
-		sim_say(w, n->id, "its write into slot %llu fails", slot, 0, 0);
-	if (n->old)
+		sim_trace_add(w, n->id, "its write into slot %llu fails", slot, 0, 0);
+	if (n->is_cman)
 		return;
-	if (slot == n->id && !error && !w->lun.bad[slot] && !n->d.engine.state.own.unreadable) {
-		n->beat_before = n->beat_start;
-		n->beat_start = w->now - took;
-		n->beat_end = w->now;
+	if (slot == n->id && !error && !w->storage.unreadable_since[slot] && !n->d.engine.state.own.unreadable) {
+		n->previous_heartbeat_start = n->heartbeat_start;
+		n->heartbeat_start = w->now - took;
+		n->heartbeat_end = w->now;
 	}
 	qd_engine_write_done(&n->d.engine, slot, error ? QD_IO_ERROR : QD_IO_OK, (uint32_t)took);
 }
@@ -344,8 +344,8 @@ void sim_lun_wrote(struct sim_world *w, const struct sim_event *event)
  * torn. */
 static void write_orphan(struct sim_world *w, uint32_t index)
 {
-	struct sim_write *write = &w->lun.write[index];
-	uint64_t late = sim_dice(w, 0, 3 * sim_cycles(w, w->setup.t.tko));
+	struct sim_write *write = &w->storage.write[index];
+	uint64_t late = sim_random(w, 0, 3 * sim_cycles(w, w->setup.timings.tko));
 
 	write->cancelled = sim_rng_chance(&w->rng, 500);
 	write->torn = w->wild && sim_rng_chance(&w->rng, 200);
@@ -353,36 +353,36 @@ static void write_orphan(struct sim_world *w, uint32_t index)
 	if (!write->late)
 		return;
 	write->events++;
-	sim_push(w, w->now + late, SIM_EV_LAND, write->node, index, write->life);
+	sim_push(w, w->now + late, SIM_EV_LAND, write->node, index, write->daemon_gen);
 	write->events = (uint8_t)(write->events - write->stuck);
 	write->stuck = 0;
 }
 
-void sim_lun_orphan(struct sim_world *w, struct sim_node *n)
+void sim_disk_orphan(struct sim_world *w, struct sim_node *n)
 {
 	for (uint32_t i = 0; i < SIM_WRITES; i++) {
-		const struct sim_write *write = &w->lun.write[i];
+		const struct sim_write *write = &w->storage.write[i];
 
-		if (write->used && write->node == n->index && write->life == n->life && !write->completed)
+		if (write->used && write->node == n->index && write->daemon_gen == n->daemon_gen && !write->completed)
 			write_orphan(w, i);
 	}
 	n->own_writes = 0;
-	n->read_out = false;
+	n->read_in_flight = false;
 }
 
-void sim_lun_bad(struct sim_world *w, uint32_t slot, uint64_t until)
+void sim_disk_set_unreadable(struct sim_world *w, uint32_t slot, uint64_t since)
 {
-	if (!w->lun.bad[slot] == !until)
+	if (!w->storage.unreadable_since[slot] == !since)
 		return;
-	w->lun.bad[slot] = until;
+	w->storage.unreadable_since[slot] = since;
 	for (uint32_t disk = 0; disk < 2; disk++)
-		sim_lun_slot(w, disk, slot)[OFFSET_SPOILT] ^= 0x5A;
-	if (!until)
-		sim_times_shown(w, slot, sim_lun_slot(w, sim_by_id(w, slot)->disk, slot));
-	sim_say(w, 0, until ? "slot %llu cannot be read" : "slot %llu can be read again", slot, 0, 0);
+		sim_disk_slot(w, disk, slot)[OFFSET_SPOILT] ^= 0x5A;
+	if (!since)
+		sim_times_advertised(w, slot, sim_disk_slot(w, sim_by_id(w, slot)->disk, slot));
+	sim_trace_add(w, 0, since ? "slot %llu cannot be read" : "slot %llu can be read again", slot, 0, 0);
 }
 
-bool sim_lun_block(struct sim_world *w, uint32_t slot, struct qd_block *ret_block)
+bool sim_disk_block(struct sim_world *w, uint32_t slot, struct qd_block *ret_block)
 {
-	return qd_block_decode(sim_lun_slot(w, 0, slot), SIM_SECTOR, slot, ret_block) == QD_FINE;
+	return qd_block_decode(sim_disk_slot(w, 0, slot), SIM_SECTOR, slot, ret_block) == QD_CORRUPT_NONE;
 }

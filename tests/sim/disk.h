@@ -1,7 +1,7 @@
 /* The simulated quorum disk and the writes that are in flight to it. A write "lands" when it
  * changes the disk, which can be before or after its completion is reported to the daemon. */
-#ifndef SIM_LUN_H
-#define SIM_LUN_H
+#ifndef TEST_SIM_DISK_H
+#define TEST_SIM_DISK_H
 
 #include "node.h"
 
@@ -16,10 +16,10 @@ struct sim_write {
 	bool durable; /* submitted with RWF_DSYNC */
 	bool torn; /* only the first part of the block lands */
 	bool late; /* its process has exited, and it lands some time later */
-	uint32_t slot, life, disk;
+	uint32_t slot, daemon_gen, disk;
 	uint64_t start;
-	uint64_t beat, incarnation;
-	uint64_t met;		/* in the slot when the write was submitted */
+	uint64_t heartbeat_seq, incarnation;
+	uint64_t previous_incarnation;		/* in the slot when the write was submitted */
 	uint8_t bytes[SIM_SECTOR];
 };
 
@@ -31,30 +31,30 @@ struct sim_cached {
 
 /* The shared storage: the original quorum disk (0), a second disk to migrate to (1), and the
  * checker's records of what was written. Arrays are indexed by slot, which is the node ID. */
-struct sim_lun {
+struct sim_storage {
 	struct sim_cached cache[2][SIM_SLOTS];	/* by disk and slot */
-	uint64_t bad[SIM_SLOTS];	/* 0 if the slot is readable */
+	uint64_t unreadable_since[SIM_SLOTS];	/* 0 if the slot is readable */
 	uint64_t completed[SIM_SLOTS];	/* when a new, readable heartbeat last landed */
 	uint64_t completed_before[SIM_SLOTS];			/* when the previous one landed */
 	/* The same for the disk that the node is not using. */
-	uint64_t completed_elsewhere[SIM_SLOTS];
-	uint64_t beat[SIM_SLOTS], incarnation[SIM_SLOTS];	/* of the block in the slot */
+	uint64_t completed_on_other_disk[SIM_SLOTS];
+	uint64_t heartbeat_seq[SIM_SLOTS], incarnation[SIM_SLOTS];	/* of the block in the slot */
 	uint64_t gap[SIM_SLOTS];	/* length of the most recent long gap between heartbeats */
 	uint64_t gap_end[SIM_SLOTS];
-	uint64_t death_ms[SIM_SLOTS];	/* as advertised in the slot */
+	uint64_t eviction_timeout_ms[SIM_SLOTS];	/* as advertised in the slot */
 	uint64_t changed[SIM_SLOTS];		/* when a write last landed, for torn reads */
 	uint32_t changed_disk[SIM_SLOTS];	/* on which disk */
-	uint8_t before[SIM_SLOTS][SIM_SECTOR];	/* the content before that write */
+	uint8_t previous[SIM_SLOTS][SIM_SECTOR];	/* the content before that write */
 	uint32_t write_next;
 	struct sim_write write[SIM_WRITES];
-	bool halves;		/* the array has split; see sim_node.other_half */
+	bool is_split;		/* the array has split; see sim_node.other_half */
 	/* Content of each slot on the half that its node does not use. */
-	uint8_t other[SIM_SLOTS][SIM_SECTOR];
+	uint8_t other_half[SIM_SLOTS][SIM_SECTOR];
 	bool stale_set;
 	/* The blocks that reads return with SIM_LIE_OWN and SIM_LIE_STALE. */
 	uint8_t own_of_liar[SIM_SECTOR], stale_of_liar[SIM_SECTOR];
 	/* Content of disk 1. */
-	uint8_t next[SIM_SLOTS * QD_SLOT_BYTES] __attribute__((aligned(64)));
+	uint8_t second_image[SIM_SLOTS * QD_SLOT_BYTES] __attribute__((aligned(64)));
 	/* Content of disk 0. */
 	uint8_t image[(QD_NODE_MAX + 1) * QD_SLOT_BYTES] __attribute__((aligned(64)));
 };

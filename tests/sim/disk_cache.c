@@ -9,7 +9,7 @@
 static void copy_slot(const struct sim_world *w, uint32_t slot, uint8_t *to, const uint8_t *from)
 {
 	memcpy(to, from, SIM_SECTOR);
-	if (w->lun.bad[slot])
+	if (w->storage.unreadable_since[slot])
 		to[OFFSET_SPOILT] ^= 0x5A;
 }
 
@@ -23,35 +23,35 @@ static bool reaches_medium(const struct sim_write *write)
 
 void sim_cache_flush(struct sim_world *w, uint32_t disk, uint32_t slot)
 {
-	w->lun.cache[disk][slot].dirty = false;
+	w->storage.cache[disk][slot].dirty = false;
 }
 
 void sim_cache_write(struct sim_world *w, const struct sim_write *write)
 {
-	struct sim_cached *cached = &w->lun.cache[write->disk][write->slot];
+	struct sim_cached *cached = &w->storage.cache[write->disk][write->slot];
 
 	if (reaches_medium(write)) {
 		sim_cache_flush(w, write->disk, write->slot);
 	} else if (!cached->dirty) {
 		copy_slot(w, write->slot, cached->medium,
-			  sim_lun_slot(w, write->disk, write->slot));
+			  sim_disk_slot(w, write->disk, write->slot));
 		cached->dirty = true;
 	}
 }
 
 static void slot_revert(struct sim_world *w, uint32_t disk, uint32_t slot)
 {
-	if (!w->lun.cache[disk][slot].dirty)
+	if (!w->storage.cache[disk][slot].dirty)
 		return;
-	copy_slot(w, slot, sim_lun_slot(w, disk, slot), w->lun.cache[disk][slot].medium);
+	copy_slot(w, slot, sim_disk_slot(w, disk, slot), w->storage.cache[disk][slot].medium);
 	sim_cache_flush(w, disk, slot);
 	/* The peers may not have read the newest heartbeat. */
-	w->lun.completed[slot] = w->lun.completed_before[slot];
+	w->storage.completed[slot] = w->storage.completed_before[slot];
 }
 
 void sim_cache_lose(struct sim_world *w, qd_mask slots)
 {
-	sim_say(w, 0, "the target loses its write cache for the slots of %llx", slots, 0, 0);
+	sim_trace_add(w, 0, "the target loses its write cache for the slots of %llx", slots, 0, 0);
 	for_each_node (slot, slots) {
 		slot_revert(w, 0, slot);
 		slot_revert(w, 1, slot);

@@ -5,11 +5,11 @@
 
 #define OFFSET_SPOILT 40u
 
-const char *const sim_disks[] = { "simulated", "next" };
+const char *const sim_disk_labels[] = { "simulated", "next" };
 
-bool sim_lun_lies(const struct sim_world *w, const struct sim_node *n)
+bool sim_disk_read_is_altered(const struct sim_world *w, const struct sim_node *n)
 {
-	return n->early || n->blind || n->torn_per_mille || n->elsewhere || w->lun.halves ||
+	return n->early || n->blind || n->torn_per_mille || n->wrong_disk || w->storage.is_split ||
 	       w->setup.lies & (SIM_LIE_OWN | SIM_LIE_STALE);
 }
 
@@ -18,25 +18,25 @@ bool sim_lun_lies(const struct sim_world *w, const struct sim_node *n)
 /* Disk 1 is the target of migrations. Its label names no cluster, because it is unused. */
 static void label_make(const struct sim_world *w, uint32_t disk, uint8_t version, uint8_t *bytes)
 {
-	struct qd_label label = { .created_s = 1700000000u + version, .has_ext = w->setup.kind != SIM_OLD,
+	struct qd_label label = { .created_s = 1700000000u + version, .has_ext = w->setup.kind != SIM_LEGACY,
 				  .capacity = SIM_NODES };
 
 	label.sector_size = w->setup.sector_size ? w->setup.sector_size : SIM_SECTOR;
 	memcpy(label.host, "simulated", sizeof("simulated"));
-	(void)snprintf(label.name, sizeof(label.name), "%s", sim_disks[disk]);
+	(void)snprintf(label.name, sizeof(label.name), "%s", sim_disk_labels[disk]);
 	if (disk == 0)
 		memcpy(label.cluster, "simulated", sizeof("simulated"));
 	memset(label.uuid, (int)(0x51 + version + 50 * disk), sizeof(label.uuid));
 	qd_label_encode(&label, bytes, SIM_SECTOR);
 }
 
-void sim_lun_format(struct sim_world *w, uint32_t disk, uint8_t version, bool wipe)
+void sim_disk_format(struct sim_world *w, uint32_t disk, uint8_t version, bool wipe)
 {
-	label_make(w, disk, version, sim_lun_slot(w, disk, 0));
+	label_make(w, disk, version, sim_disk_slot(w, disk, 0));
 	for (uint32_t i = 0; i < w->setup.nodes && wipe; i++) {
 		struct qd_block empty = { .node_id = w->node[i].id, .writer_id = w->node[i].id };
 
-		qd_block_encode(&empty, sim_lun_slot(w, disk, w->node[i].id), SIM_SECTOR);
+		qd_block_encode(&empty, sim_disk_slot(w, disk, w->node[i].id), SIM_SECTOR);
 		sim_cache_flush(w, disk, w->node[i].id);
 	}
 }
@@ -45,44 +45,44 @@ void sim_lun_format(struct sim_world *w, uint32_t disk, uint8_t version, bool wi
 
 /* If a write landed during this read, possibly return the start of the new block with the end of
  * the old one. */
-static void show_torn(struct sim_world *w, struct sim_node *n, uint32_t slot)
+static void alter_torn(struct sim_world *w, struct sim_node *n, uint32_t slot)
 {
-	uint8_t *shown = n->buffer + (size_t)slot * QD_SLOT_BYTES;
-	uint64_t cut = 4 * sim_dice(w, 1, SIM_SECTOR / 4 - 1);
+	uint8_t *bytes_read = n->buffer + (size_t)slot * QD_SLOT_BYTES;
+	uint64_t cut = 4 * sim_random(w, 1, SIM_SECTOR / 4 - 1);
 
-	if (w->lun.changed[slot] <= n->read_start || w->lun.changed_disk[slot] != n->disk ||
+	if (w->storage.changed[slot] <= n->read_start || w->storage.changed_disk[slot] != n->disk ||
 	    !sim_rng_chance(&w->rng, n->torn_per_mille))
 		return;
-	sim_say(w, n->id, "reads slot %llu torn at byte %llu", slot, cut, 0);
-	memcpy(shown + cut, w->lun.before[slot] + cut, SIM_SECTOR - cut);
+	sim_trace_add(w, n->id, "reads slot %llu torn at byte %llu", slot, cut, 0);
+	memcpy(bytes_read + cut, w->storage.previous[slot] + cut, SIM_SECTOR - cut);
 }
 
-static void show_elsewhere(struct sim_world *w, struct sim_node *n)
+static void alter_wrong_disk(struct sim_world *w, struct sim_node *n)
 {
 	memset(n->buffer, 0, (size_t)(n->d.engine.slot_count + 1) * QD_SLOT_BYTES);
 	label_make(w, 0, 100, n->buffer);
 }
 
 /* Apply SIM_LIE_OWN and SIM_LIE_STALE. */
-static void show_lie(struct sim_world *w, struct sim_node *n)
+static void alter_for_lie(struct sim_world *w, struct sim_node *n)
 {
 	uint32_t liar = w->setup.liar;
-	uint8_t *shown = n->buffer + (size_t)liar * QD_SLOT_BYTES;
+	uint8_t *bytes_read = n->buffer + (size_t)liar * QD_SLOT_BYTES;
 
 	if (w->setup.lies & SIM_LIE_OWN && n->id == liar)
-		memcpy(shown, w->lun.own_of_liar, SIM_SECTOR);
+		memcpy(bytes_read, w->storage.own_of_liar, SIM_SECTOR);
 	if (w->setup.lies & SIM_LIE_STALE && n->id != liar) {
-		if (!w->lun.stale_set)
-			memcpy(w->lun.stale_of_liar, sim_lun_slot(w, 0, liar), SIM_SECTOR);
-		w->lun.stale_set = true;
-		memcpy(shown, w->lun.stale_of_liar, SIM_SECTOR);
+		if (!w->storage.stale_set)
+			memcpy(w->storage.stale_of_liar, sim_disk_slot(w, 0, liar), SIM_SECTOR);
+		w->storage.stale_set = true;
+		memcpy(bytes_read, w->storage.stale_of_liar, SIM_SECTOR);
 	}
 }
 
 /* Return true if `n` uses a different half of a split array than the owner of the slot. */
-bool sim_lun_other(const struct sim_world *w, const struct sim_node *n, uint32_t slot)
+bool sim_disk_on_other_half(const struct sim_world *w, const struct sim_node *n, uint32_t slot)
 {
-	for (uint32_t i = 0; w->lun.halves && i < w->setup.nodes; i++) {
+	for (uint32_t i = 0; w->storage.is_split && i < w->setup.nodes; i++) {
 		if (w->node[i].id == slot)
 			return w->node[i].other_half != n->other_half;
 	}
@@ -90,35 +90,35 @@ bool sim_lun_other(const struct sim_world *w, const struct sim_node *n, uint32_t
 }
 
 /* Split the array into two independent copies. The machines in `other` use the second one. */
-void sim_lun_split(struct sim_world *w, sim_set other)
+void sim_disk_split(struct sim_world *w, sim_set other)
 {
-	sim_say(w, 0, "the array splits, the other half is for %llx", other, 0, 0);
+	sim_trace_add(w, 0, "the array splits, the other half is for %llx", other, 0, 0);
 	for (uint32_t slot = 0; slot < SIM_SLOTS; slot++)
-		memcpy(w->lun.other[slot], sim_lun_slot(w, 0, slot), SIM_SECTOR);
+		memcpy(w->storage.other_half[slot], sim_disk_slot(w, 0, slot), SIM_SECTOR);
 	for (uint32_t i = 0; i < w->setup.nodes; i++)
 		w->node[i].other_half = other >> i & 1;
-	w->lun.halves = true;
+	w->storage.is_split = true;
 }
 
-void sim_lun_show(struct sim_world *w, struct sim_node *n)
+void sim_disk_alter_read(struct sim_world *w, struct sim_node *n)
 {
-	if (n->elsewhere) {
-		show_elsewhere(w, n);
+	if (n->wrong_disk) {
+		alter_wrong_disk(w, n);
 		return;
 	}
 	for (uint32_t slot = 1; slot <= n->d.engine.slot_count; slot++) {
-		if (sim_lun_other(w, n, slot))
-			memcpy(n->buffer + (size_t)slot * QD_SLOT_BYTES, w->lun.other[slot], SIM_SECTOR);
+		if (sim_disk_on_other_half(w, n, slot))
+			memcpy(n->buffer + (size_t)slot * QD_SLOT_BYTES, w->storage.other_half[slot], SIM_SECTOR);
 		if (n->torn_per_mille)
-			show_torn(w, n, slot);
+			alter_torn(w, n, slot);
 		if (n->blind >> slot & 1)
 			n->buffer[(size_t)slot * QD_SLOT_BYTES + OFFSET_SPOILT] ^= 0x5A;
 	}
 	if (w->setup.lies & (SIM_LIE_OWN | SIM_LIE_STALE))
-		show_lie(w, n);
+		alter_for_lie(w, n);
 }
 
-void sim_lun_heal(struct sim_world *w, struct sim_node *n)
+void sim_disk_heal(struct sim_world *w, struct sim_node *n)
 {
 	if (n->hang_until == SIM_NEVER)
 		sim_power_off(w, n, "is switched off and on: its LUN hangs");
@@ -126,5 +126,5 @@ void sim_lun_heal(struct sim_world *w, struct sim_node *n)
 	n->slow_per_mille = n->tail_per_mille = n->error_per_mille = 0;
 	n->stale_per_mille = n->torn_per_mille = 0;
 	n->blind = 0;
-	n->elsewhere = false;
+	n->wrong_disk = false;
 }

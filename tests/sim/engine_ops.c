@@ -6,7 +6,7 @@ static struct sim_node *node_of(void *ctx)
 	return ctx;
 }
 
-static void port_clock(void *ctx, uint64_t *ret_now_ms, uint64_t *ret_wall_s)
+static void op_clock(void *ctx, uint64_t *ret_now_ms, uint64_t *ret_wall_s)
 {
 	struct sim_node *n = node_of(ctx);
 
@@ -14,16 +14,16 @@ static void port_clock(void *ctx, uint64_t *ret_now_ms, uint64_t *ret_wall_s)
 	*ret_wall_s = (uint64_t)((int64_t)(n->world->now / 1000000) + n->wall_s);
 }
 
-static uint64_t port_random(void *ctx)
+static uint64_t op_random(void *ctx)
 {
 	return sim_rng_next(&node_of(ctx)->world->rng) | 1;
 }
 
-static void port_read(void *ctx)
+static void op_read(void *ctx)
 {
 	struct sim_node *n = node_of(ctx);
 
-	sim_lun_read(n->world, n);
+	sim_disk_read(n->world, n);
 }
 
 /* Apply the lies that alter a block. */
@@ -36,7 +36,7 @@ static void block_lie(struct sim_node *n, uint8_t *bytes)
 		bytes[SIM_SECTOR - 1] ^= 1;
 	if (!(lies & (SIM_LIE_MUTE | SIM_LIE_OLD_ACK)) || n->id != n->world->setup.liar)
 		return;
-	if (qd_block_decode(bytes, SIM_SECTOR, n->id, &block) != QD_FINE || block.message != QD_MSG_ACK)
+	if (qd_block_decode(bytes, SIM_SECTOR, n->id, &block) != QD_CORRUPT_NONE || block.message != QD_MSG_ACK)
 		return;
 	if (lies & SIM_LIE_MUTE)
 		block.message = QD_MSG_NONE;
@@ -45,7 +45,7 @@ static void block_lie(struct sim_node *n, uint8_t *bytes)
 	qd_block_encode(&block, bytes, SIM_SECTOR);
 }
 
-static void port_write(void *ctx, uint32_t slot, const void *bytes, size_t size, bool durable)
+static void op_write(void *ctx, uint32_t slot, const void *bytes, size_t size, bool durable)
 {
 	struct sim_node *n = node_of(ctx);
 	struct sim_world *w = n->world;
@@ -58,55 +58,55 @@ static void port_write(void *ctx, uint32_t slot, const void *bytes, size_t size,
 		slot = slot % w->setup.nodes + 1;
 	if (!(w->setup.lies & (SIM_LIE_MUTE | SIM_LIE_OLD_ACK)))
 		sim_check_write(w, n, slot, copy, size);
-	sim_lun_write(w, n, slot, copy, durable);
+	sim_disk_write(w, n, slot, copy, durable);
 }
 
-static void port_corosync(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs)
+static void op_corosync(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs)
 {
 	struct sim_node *n = node_of(ctx);
 
-	*ret_cs = n->hand.cs;
-	if (n->co.lost_at && n->hand.cs.connected && qd_ring_equal(n->hand.cs.ring, n->co.ring))
+	*ret_cs = n->cs_thread.cs;
+	if (n->co.lost_at && n->cs_thread.cs.connected && qd_ring_id_equal(n->cs_thread.cs.ring, n->co.ring))
 		ret_cs->test_sent_ms = sim_local(n, n->co.lost_at) / 1000;
-	ret_cs->stalled = n->hand.hung &&
-			  now_ms - n->hand.hung_since_ms > n->d.params.t.interval_ms;
+	ret_cs->stalled = n->cs_thread.hung &&
+			  now_ms - n->cs_thread.hung_since_ms > n->d.params.timings.interval_ms;
 }
 
-static void port_vote(void *ctx, uint64_t seq, struct qd_ring ring, bool cast, uint64_t good_until_ms)
+static void op_vote(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast, uint64_t good_until_ms)
 {
 	struct sim_node *n = node_of(ctx);
 
 	sim_check_vote(n->world, n, ring, cast);
-	n->hand.vote.seq = seq;
-	n->hand.vote.ring = ring;
-	n->hand.vote.cast = cast || n->world->setup.lies & SIM_LIE_VOTE;
-	n->hand.vote.good_until_ms = good_until_ms;
-	n->hand.vote.incarnation = n->d.engine.state.life.incarnation;
-	n->hand.vote_waits = true;
-	sim_hand_ring(n->world, n);
+	n->cs_thread.vote.seq = seq;
+	n->cs_thread.vote.ring = ring;
+	n->cs_thread.vote.cast = cast || n->world->setup.lies & SIM_LIE_VOTE;
+	n->cs_thread.vote.good_until_ms = good_until_ms;
+	n->cs_thread.vote.incarnation = n->d.engine.state.self.incarnation;
+	n->cs_thread.vote_waits = true;
+	sim_cs_thread_wake(n->world, n);
 }
 
-static void port_unregister(void *ctx)
+static void op_unregister(void *ctx)
 {
 	struct sim_node *n = node_of(ctx);
 
-	sim_say(n->world, n->id, "unregisters the quorum device", 0, 0, 0);
-	n->hand.unregister = true;
-	sim_hand_ring(n->world, n);
+	sim_trace_add(n->world, n->id, "unregisters the quorum device", 0, 0, 0);
+	n->cs_thread.unregister = true;
+	sim_cs_thread_wake(n->world, n);
 }
 
-static void port_kill(void *ctx, uint32_t node_id)
+static void op_kill_peer_corosync(void *ctx, uint32_t node_id)
 {
-	sim_hand_kill(node_of(ctx)->world, node_of(ctx), node_id);
+	sim_cs_thread_kill_peer(node_of(ctx)->world, node_of(ctx), node_id);
 }
 
-static void port_end_corosync(void *ctx)
+static void op_kill_local_corosync(void *ctx)
 {
 	struct sim_node *n = node_of(ctx);
 
-	n->world->stats.ended_corosyncs++;
+	n->world->stats.killed_corosyncs++;
 	sim_corosync_stop(n->world, n, /* clean */ false);
-	sim_push(n->world, n->world->now + sim_cycles(n->world, 20), SIM_EV_COROSYNC, n->index, 0, n->power);
+	sim_push(n->world, n->world->now + sim_cycles(n->world, 20), SIM_EV_COROSYNC, n->index, 0, n->power_gen);
 }
 
 /* Kill the corosync of another member, provided that the message can still be delivered. */
@@ -116,38 +116,38 @@ void sim_kill_hit(struct sim_world *w, struct sim_node *n, uint32_t victim)
 
 	if (!n->co.up || !sim_totem_flows(w, n) || !qd_has(n->co.members, victim) || !v || !v->co.up)
 		return;
-	sim_say(w, victim, "its corosync is ended by node %llu", n->id, 0, 0);
+	sim_trace_add(w, victim, "its corosync is ended by node %llu", n->id, 0, 0);
 	sim_corosync_stop(w, v, /* clean */ false);
-	sim_push(w, w->now + sim_dice(w, 10, 60) * w->interval_us, SIM_EV_COROSYNC, v->index, 0, v->power);
+	sim_push(w, w->now + sim_random(w, 10, 60) * w->interval_us, SIM_EV_COROSYNC, v->index, 0, v->power_gen);
 }
 
 /* ---- Fencing, which succeeds or fails after a random time ---- */
 
-static void port_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
+static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 {
 	struct sim_node *n = node_of(ctx);
 	struct sim_world *w = n->world;
 	struct sim_fencing *f = &n->fencing[node_id];
-	uint64_t takes = 1000 * sim_dice(w, w->setup.fence_min_ms, w->setup.fence_max_ms);
+	uint64_t takes = 1000 * sim_random(w, w->setup.fence_min_ms, w->setup.fence_max_ms);
 	bool works = sim_rng_chance(&w->rng, w->setup.fence_ok_per_mille) && sim_reaches_devices(w, n);
-	bool lies = sim_rng_chance(&w->rng, w->setup.fence_lie_per_mille) && !w->setup.fence_locks;
+	bool lies = sim_rng_chance(&w->rng, w->setup.fence_false_success_per_mille) && !w->setup.fabric_fencing;
 
-	if (!incarnation && !qd_has(w->check.asked | w->check.forged, node_id))
+	if (!incarnation && !qd_has(w->check.fence_requested | w->check.forged, node_id))
 		sim_fail(w, "K1", node_id, "is fenced though it never ran");
-	if (sim_by_id(w, node_id) && !sim_life_judged(w, node_id, incarnation))
-		sim_check_life(w, n, sim_by_id(w, node_id), "is fenced though it lives");
-	f->out = true;
+	if (sim_by_id(w, node_id) && !sim_declared_dead(w, node_id, incarnation))
+		sim_check_false_fencing(w, n, sim_by_id(w, node_id), "is fenced though it lives");
+	f->in_progress = true;
 	f->ends = w->now + takes + 1;	/* this cancels an operation that is still in progress */
 	f->incarnation = incarnation;
-	f->result = works && w->setup.fence_locks ? QD_FENCE_LOCKED
+	f->result = works && w->setup.fabric_fencing ? QD_FENCE_FABRIC
 		    : works || lies		  ? QD_FENCE_SUCCESS
 						  : QD_FENCE_FAILED;
-	f->lies = lies;
+	f->false_success = lies;
 	w->stats.fences++;
-	sim_say(w, n->id, "fences node %llu, which will take %llu ms", node_id, takes / 1000, 0);
-	if (works && !lies && !w->setup.fence_locks)
-		sim_push(w, w->now + sim_dice(w, takes / 2, takes), SIM_EV_FENCE_HIT, n->index, node_id, 0);
-	sim_push(w, f->ends, SIM_EV_FENCED, n->index, node_id, n->life);
+	sim_trace_add(w, n->id, "fences node %llu, which will take %llu ms", node_id, takes / 1000, 0);
+	if (works && !lies && !w->setup.fabric_fencing)
+		sim_push(w, w->now + sim_random(w, takes / 2, takes), SIM_EV_FENCE_HIT, n->index, node_id, 0);
+	sim_push(w, f->ends, SIM_EV_FENCED, n->index, node_id, n->daemon_gen);
 }
 
 void sim_fence_hit(struct sim_world *w, uint32_t victim)
@@ -165,10 +165,10 @@ void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t victim)
 
 	if (w->now != f->ends)
 		return;
-	f->out = false;
-	if (f->lies && v && v->on) {
-		sim_say(w, v->id, "is not dead, whatever its fencing says", 0, 0, 0);
-		w->check.lied |= 1u << v->index;
+	f->in_progress = false;
+	if (f->false_success && v && v->on) {
+		sim_trace_add(w, v->id, "is not dead, whatever its fencing says", 0, 0, 0);
+		w->check.excused |= 1u << v->index;
 		v->undead = true;
 	}
 	qd_engine_fenced(&n->d.engine, victim, f->incarnation, f->result);
@@ -176,7 +176,7 @@ void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t victim)
 
 /* ---- Other operations ---- */
 
-static void port_score(void *ctx, uint32_t *ret_score, uint32_t *ret_max)
+static void op_score(void *ctx, uint32_t *ret_score, uint32_t *ret_max)
 {
 	struct sim_node *n = node_of(ctx);
 
@@ -184,7 +184,7 @@ static void port_score(void *ctx, uint32_t *ret_score, uint32_t *ret_max)
 	*ret_max = n->score_max;
 }
 
-static uint32_t port_pet(void *ctx)
+static uint32_t op_pet(void *ctx)
 {
 	struct sim_node *n = node_of(ctx);
 
@@ -194,45 +194,45 @@ static uint32_t port_pet(void *ctx)
 	return sim_watchdog_ms(n);
 }
 
-static void port_say(void *ctx, struct qd_words words)
+static void op_send_liveness(void *ctx, struct qd_liveness_msg liveness)
 {
-	sim_cpg_say(node_of(ctx)->world, node_of(ctx), words);
+	sim_cpg_set_liveness(node_of(ctx)->world, node_of(ctx), liveness);
 }
 
-static void port_self_fence(void *ctx, enum qd_self_fence reason)
+static void op_self_fence(void *ctx, enum qd_self_fence reason)
 {
 	struct sim_node *n = node_of(ctx);
 
 	n->self_fenced = true;
 	n->self_fence_reason = reason;
 	n->world->stats.self_fences++;
-	if (reason == QD_FENCED_SILENCE || reason == QD_FENCED_QUORATE)
-		sim_check_life(n->world, NULL, n, "resets itself though others know that it lives");
-	if (reason == QD_FENCED_SCORE)
-		sim_check_unfit(n->world, n);
-	sim_say(n->world, n->id, "resets itself, and this is why:", 0, 0, 0);
+	if (reason == QD_SELF_FENCE_HEARTBEAT || reason == QD_SELF_FENCE_QUORATE)
+		sim_check_false_fencing(n->world, NULL, n, "resets itself though others know that it lives");
+	if (reason == QD_SELF_FENCE_SCORE)
+		sim_check_score_reboot(n->world, n);
+	sim_trace_add(n->world, n->id, "resets itself, and this is why:", 0, 0, 0);
 	sim_power_off(n->world, n, qd_self_fence_text(reason));
 }
 
-static void port_exit(void *ctx, int status)
+static void op_exit(void *ctx, int status)
 {
 	struct sim_node *n = node_of(ctx);
-	bool idle = !n->own_writes && !n->read_out;
+	bool idle = !n->own_writes && !n->read_in_flight;
 
 	sim_check_exit(n->world, n, status);
 	n->exited = true;
 	n->exit_status = status;
-	sim_say(n->world, n->id, "qdiskd ends with status %llu", (uint64_t)status, 0, 0);
-	n->armed = n->forsaken = n->armed && !qd_may_disarm(&n->d.engine.state);
+	sim_trace_add(n->world, n->id, "qdiskd ends with status %llu", (uint64_t)status, 0, 0);
+	n->armed = n->watchdog_abandoned = n->armed && !qd_may_disarm(&n->d.engine.state);
 	if (n->co.up && !n->co.frozen)
 		sim_vote_unregister(n->world, n);
-	if (n->co.up && (qd_vote_outlives(&n->d.engine.state) || (n->d.engine.state.vote.mark && n->co.frozen))) {
+	if (n->co.up && (qd_vote_outlives_daemon(&n->d.engine.state) || (n->d.engine.state.vote.voting_mark && n->co.frozen))) {
 		/* The daemon kills it through a pidfd. */
 		sim_corosync_stop(n->world, n, /* clean */ false);
-		sim_push(n->world, n->world->now + sim_cycles(n->world, 20), SIM_EV_COROSYNC, n->index, 0, n->power);
+		sim_push(n->world, n->world->now + sim_cycles(n->world, 20), SIM_EV_COROSYNC, n->index, 0, n->power_gen);
 	}
 	sim_daemon_gone(n->world, n);
-	if (n->d.pending.phase == PENDING_LEAVES) {
+	if (n->d.pending.phase == PENDING_STOPPING) {
 		if (sim_main_leave(n->world, n, idle))
 			return;
 		status = EXIT_DEVICE;
@@ -240,33 +240,33 @@ static void port_exit(void *ctx, int status)
 	/* Restart a failed daemon if so configured, and a stopped one if the faults have been
 	 * healed. */
 	if ((status ? n->world->setup.restart : n->world->goal.settled_by > 0) && !n->spare)
-		sim_push(n->world, n->world->now + 2000000, SIM_EV_DAEMON, n->index, 0, n->power);
+		sim_push(n->world, n->world->now + 2000000, SIM_EV_DAEMON, n->index, 0, n->power_gen);
 }
 
-static void port_note(void *ctx, const struct qd_note *note)
+static void op_log(void *ctx, const struct qd_logmsg *logmsg)
 {
 	struct sim_node *n = node_of(ctx);
 
-	n->world->stats.evictions += note->id == QD_NOTE_EVICTION;
-	n->world->stats.elections += note->id == QD_NOTE_MASTER;
-	if (note->id == QD_NOTE_FENCE_OK)
-		sim_check_fenced(n->world, n, note->node);
-	sim_note(n->world, n->id, note);
-	if (note->id == QD_NOTE_OTHER_HALF)
-		sim_check_half(n->world, n, note->node);
+	n->world->stats.evictions += logmsg->id == QD_LOGMSG_EVICTION;
+	n->world->stats.elections += logmsg->id == QD_LOGMSG_MASTER;
+	if (logmsg->id == QD_LOGMSG_FENCE_OK)
+		sim_check_fenced(n->world, n, logmsg->node);
+	sim_trace_logmsg(n->world, n->id, logmsg);
+	if (logmsg->id == QD_LOGMSG_SPLIT_DISK)
+		sim_check_split_disk(n->world, n, logmsg->node);
 }
 
-static void port_alarm(void *ctx, uint64_t at_ms)
+static void op_alarm(void *ctx, uint64_t at_ms)
 {
 	struct sim_node *n = node_of(ctx);
 	uint64_t at = sim_local_to_sim(n, at_ms * 1000);
 
 	n->alarm_at = at > n->world->now ? at : n->world->now;
 	n->alarm_gen++;
-	sim_push(n->world, n->alarm_at, SIM_EV_ALARM, n->index, n->alarm_gen & 0xFFFF, n->life);
+	sim_push(n->world, n->alarm_at, SIM_EV_ALARM, n->index, n->alarm_gen & 0xFFFF, n->daemon_gen);
 }
 
-static void port_publish(void *ctx, const struct qd_state *state, uint64_t now_ms, uint64_t wall_s)
+static void op_publish(void *ctx, const struct qd_state *state, uint64_t now_ms, uint64_t wall_s)
 {
 	(void)now_ms;
 	(void)wall_s;
@@ -277,27 +277,27 @@ static void port_publish(void *ctx, const struct qd_state *state, uint64_t now_m
 	sim_check_step(n->world, n);
 }
 
-void sim_ports_init(struct sim_node *n)
+void sim_engine_ops_init(struct sim_node *n)
 {
-	n->ports = (struct qd_ports){
+	n->ops = (struct qd_engine_ops){
 		.ctx = n,
-		.clock = port_clock,
-		.random = port_random,
-		.read = port_read,
-		.write = port_write,
-		.corosync = port_corosync,
-		.vote = port_vote,
-		.unregister = port_unregister,
-		.end_corosync = port_end_corosync,
-		.kill = port_kill,
-		.fence = port_fence,
-		.score = port_score,
-		.pet = port_pet,
-		.say = port_say,
-		.self_fence = port_self_fence,
-		.exit = port_exit,
-		.note = port_note,
-		.alarm = port_alarm,
-		.publish = port_publish,
+		.clock = op_clock,
+		.random = op_random,
+		.read = op_read,
+		.write = op_write,
+		.corosync = op_corosync,
+		.vote = op_vote,
+		.unregister = op_unregister,
+		.kill_local_corosync = op_kill_local_corosync,
+		.kill_peer_corosync = op_kill_peer_corosync,
+		.fence = op_fence,
+		.score = op_score,
+		.pet = op_pet,
+		.send_liveness = op_send_liveness,
+		.self_fence = op_self_fence,
+		.exit = op_exit,
+		.log_message = op_log,
+		.alarm = op_alarm,
+		.publish = op_publish,
 	};
 }

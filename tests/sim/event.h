@@ -1,6 +1,6 @@
 /* The simulator's events, event queue, random generator and trace. */
-#ifndef SIM_EVENT_H
-#define SIM_EVENT_H
+#ifndef TEST_SIM_EVENT_H
+#define TEST_SIM_EVENT_H
 
 #include "qd_logmsg.h"
 
@@ -16,14 +16,14 @@
 enum sim_event_kind {
 	/* Events for a daemon and its I/O. dispatch() relies on the order of these groups. */
 	SIM_EV_TICK, SIM_EV_READ, SIM_EV_LAND, SIM_EV_WROTE, SIM_EV_ALARM, SIM_EV_CALL,
-	SIM_EV_NOTIFY, SIM_EV_CONNECT, SIM_EV_WORD, SIM_EV_MAIN, SIM_EV_FENCED,
+	SIM_EV_NOTIFY, SIM_EV_CONNECT, SIM_EV_LIVENESS, SIM_EV_MAIN, SIM_EV_FENCED,
 	/* Events for a machine. */
 	SIM_EV_FENCE_HIT, SIM_EV_KILL, SIM_EV_WATCHDOG, SIM_EV_GUARD,
-	SIM_EV_BOOT, SIM_EV_COROSYNC, SIM_EV_DAEMON, SIM_EV_LEFT, SIM_EV_RESUME, SIM_EV_THAW, SIM_EV_COROSYNC_GO,
+	SIM_EV_BOOT, SIM_EV_COROSYNC, SIM_EV_DAEMON, SIM_EV_LEFT, SIM_EV_RESUME, SIM_EV_THAW, SIM_EV_COROSYNC_RESUME,
 	/* Events for corosync. */
-	SIM_EV_FORM, SIM_EV_INSTALL, SIM_EV_RESTLESS, SIM_EV_INFO, SIM_EV_TOKEN, SIM_EV_ACTIVATE,
+	SIM_EV_FORM, SIM_EV_INSTALL, SIM_EV_REGATHER, SIM_EV_INFO, SIM_EV_TOKEN, SIM_EV_ACTIVATE,
 	SIM_EV_VOTE_TIMER,
-	SIM_EV_FAULT, SIM_EV_UNDO, SIM_EV_HEAL, SIM_EV_LOOK,		/* events of the plan */
+	SIM_EV_FAULT, SIM_EV_UNDO, SIM_EV_HEAL, SIM_EV_CHECK_GOALS,		/* events of the plan */
 	SIM_EV_COUNT
 };
 
@@ -53,11 +53,11 @@ struct sim_queue {
 struct sim_line {
 	uint64_t at;
 	uint32_t node;		/* node ID; 0 if the line concerns no single node */
-	bool is_note;
+	bool is_logmsg;
 	/* %llu prints an argument as a number, and %llx as a set of nodes. */
 	const char *format;
 	union {
-		struct qd_note note;
+		struct qd_logmsg logmsg;
 		uint64_t arg[3];
 	};
 };

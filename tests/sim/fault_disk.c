@@ -1,19 +1,19 @@
 /* Faults of the quorum disk and of the paths to it. */
 #include "sim.h"
 
-static void say(struct sim_world *w, const struct sim_node *n, const char *text)
+static void trace_node(struct sim_world *w, const struct sim_node *n, const char *text)
 {
-	sim_say(w, n->id, text, 0, 0, 0);
+	sim_trace_add(w, n->id, text, 0, 0, 0);
 }
 
 /* ---- Slow, hung and failed paths ---- */
 
 static void slow(struct sim_world *w, struct sim_node *n)
 {
-	say(w, n, "its LUN gets slow");
-	n->slow_per_mille = (uint32_t)sim_plan_dice(w, 50, 900);
-	n->slow_us = (uint32_t)sim_plan_dice(w, w->interval_us / 3, 4 * w->interval_us);
-	sim_fault_later(w, n, SIM_F_LUN_SLOW, sim_fault_duration(w) * 2);
+	trace_node(w, n, "its LUN gets slow");
+	n->slow_per_mille = (uint32_t)sim_plan_random(w, 50, 900);
+	n->slow_us = (uint32_t)sim_plan_random(w, w->interval_us / 3, 4 * w->interval_us);
+	sim_fault_later(w, n, SIM_F_DISK_SLOW, sim_fault_duration(w) * 2);
 }
 
 static void slow_ends(struct sim_world *w, struct sim_node *n, const struct sim_event *event)
@@ -24,7 +24,7 @@ static void slow_ends(struct sim_world *w, struct sim_node *n, const struct sim_
 
 static void hang(struct sim_world *w, struct sim_node *n, uint64_t takes)
 {
-	sim_say(w, n->id, "its LUN hangs for %llu ms", takes / 1000, 0, 0);
+	sim_trace_add(w, n->id, "its LUN hangs for %llu ms", takes / 1000, 0, 0);
 	if (n->hang_until < w->now + takes)
 		n->hang_until = w->now + takes;
 }
@@ -39,17 +39,17 @@ static void hangs_for_all(struct sim_world *w, struct sim_node *n)
 	uint64_t takes = sim_fault_duration(w);
 
 	(void)n;
-	for (uint32_t i = 0; i < sim_regular(w); i++)
-		hang(w, &w->node[i], takes + sim_plan_dice(w, 0, w->interval_us));
+	for (uint32_t i = 0; i < sim_regular_count(w); i++)
+		hang(w, &w->node[i], takes + sim_plan_random(w, 0, w->interval_us));
 }
 
 /* The disk hangs for all nodes, but recovers earlier for this one. */
 static void one_left(struct sim_world *w, struct sim_node *n)
 {
-	uint64_t takes = sim_cycles(w, w->setup.t.tko) + sim_fault_duration(w);
+	uint64_t takes = sim_cycles(w, w->setup.timings.tko) + sim_fault_duration(w);
 
-	for (uint32_t i = 0; i < sim_regular(w); i++) {
-		uint64_t less = i == n->index ? sim_plan_dice(w, 0, takes) : sim_plan_dice(w, 0, w->interval_us);
+	for (uint32_t i = 0; i < sim_regular_count(w); i++) {
+		uint64_t less = i == n->index ? sim_plan_random(w, 0, takes) : sim_plan_random(w, 0, w->interval_us);
 
 		hang(w, &w->node[i], takes - less);
 	}
@@ -60,15 +60,15 @@ static void lost(struct sim_world *w, struct sim_node *n)
 {
 	if (!n->on)
 		return;
-	say(w, n, "its LUN hangs for good");
+	trace_node(w, n, "its LUN hangs for good");
 	n->hang_until = SIM_NEVER;
 }
 
 static void errors(struct sim_world *w, struct sim_node *n)
 {
-	say(w, n, "its LUN gives errors");
-	n->error_per_mille = (uint32_t)sim_plan_dice(w, 100, 1000);
-	sim_fault_later(w, n, SIM_F_LUN_ERRORS, sim_fault_duration(w));
+	trace_node(w, n, "its LUN gives errors");
+	n->error_per_mille = (uint32_t)sim_plan_random(w, 100, 1000);
+	sim_fault_later(w, n, SIM_F_DISK_ERRORS, sim_fault_duration(w));
 }
 
 static void errors_end(struct sim_world *w, struct sim_node *n, const struct sim_event *event)
@@ -81,23 +81,23 @@ static void errors_end(struct sim_world *w, struct sim_node *n, const struct sim
  * about the same time. */
 static void dies(struct sim_world *w, struct sim_node *n)
 {
-	uint32_t of_ten = (uint32_t)sim_plan_dice(w, 0, 1) ? 10 : (uint32_t)sim_plan_dice(w, 0, 9);
+	uint32_t of_ten = (uint32_t)sim_plan_random(w, 0, 1) ? 10 : (uint32_t)sim_plan_random(w, 0, 9);
 	bool by_errors = sim_rng_chance(&w->plan, 500);
 	uint64_t takes = sim_fault_duration(w);
 
-	for (uint32_t i = 0; i < sim_regular(w); i++) {
+	for (uint32_t i = 0; i < sim_regular_count(w); i++) {
 		struct sim_node *m = &w->node[i];
-		uint64_t until = takes + sim_plan_dice(w, 0, w->interval_us);
+		uint64_t until = takes + sim_plan_random(w, 0, w->interval_us);
 
-		if (m != n && sim_plan_dice(w, 0, 9) >= of_ten)
+		if (m != n && sim_plan_random(w, 0, 9) >= of_ten)
 			continue;
 		if (!by_errors) {
 			hang(w, m, until);
 			continue;
 		}
-		say(w, m, "its LUN is dead");
+		trace_node(w, m, "its LUN is dead");
 		m->error_per_mille = 1000;
-		sim_fault_later(w, m, SIM_F_LUN_ERRORS, until);
+		sim_fault_later(w, m, SIM_F_DISK_ERRORS, until);
 	}
 }
 
@@ -105,19 +105,19 @@ static void dies(struct sim_world *w, struct sim_node *n)
  * for all at once, or for each node at a different time. */
 static void outage(struct sim_world *w, struct sim_node *n)
 {
-	uint64_t dead = sim_cycles(w, w->setup.t.tko), takes = sim_plan_dice(w, dead / 2, 4 * dead);
-	uint64_t apart = sim_rng_chance(&w->plan, 300) ? w->interval_us : 10 * dead;
+	uint64_t heartbeat_timeout = sim_cycles(w, w->setup.timings.tko), takes = sim_plan_random(w, heartbeat_timeout / 2, 4 * heartbeat_timeout);
+	uint64_t apart = sim_rng_chance(&w->plan, 300) ? w->interval_us : 10 * heartbeat_timeout;
 
-	for (uint32_t i = 0; i < sim_regular(w); i++) {
-		uint64_t until = takes + (i == n->index ? 0 : sim_plan_dice(w, 0, apart));
+	for (uint32_t i = 0; i < sim_regular_count(w); i++) {
+		uint64_t until = takes + (i == n->index ? 0 : sim_plan_random(w, 0, apart));
 
 		if (sim_rng_chance(&w->plan, 700)) {
 			hang(w, &w->node[i], until);
 			continue;
 		}
-		sim_say(w, w->node[i].id, "its LUN is dead for %llu ms", until / 1000, 0, 0);
+		sim_trace_add(w, w->node[i].id, "its LUN is dead for %llu ms", until / 1000, 0, 0);
 		w->node[i].error_per_mille = 1000;
-		sim_fault_later(w, &w->node[i], SIM_F_LUN_ERRORS, until);
+		sim_fault_later(w, &w->node[i], SIM_F_DISK_ERRORS, until);
 	}
 }
 
@@ -128,7 +128,7 @@ static void cache_lost(struct sim_world *w, struct sim_node *n)
 	const bool all = sim_rng_chance(&w->plan, 700);
 	qd_mask slots = 0;
 
-	for (uint32_t i = 0; i < sim_regular(w); i++) {
+	for (uint32_t i = 0; i < sim_regular_count(w); i++) {
 		if (all || sim_rng_chance(&w->plan, 500))
 			slots |= qd_bit(w->node[i].id);
 	}
@@ -141,8 +141,8 @@ static void cache_lost(struct sim_world *w, struct sim_node *n)
 
 static void reads_torn(struct sim_world *w, struct sim_node *n)
 {
-	say(w, n, "its reads tear");
-	n->torn_per_mille = (uint32_t)sim_plan_dice(w, 50, 1000);
+	trace_node(w, n, "its reads tear");
+	n->torn_per_mille = (uint32_t)sim_plan_random(w, 50, 1000);
 	sim_fault_later(w, n, SIM_F_READS_TORN, sim_fault_duration(w));
 }
 
@@ -154,21 +154,21 @@ static void reads_torn_end(struct sim_world *w, struct sim_node *n, const struct
 
 static void slot_bad(struct sim_world *w, struct sim_node *n)
 {
-	sim_lun_bad(w, n->id, w->now);
+	sim_disk_set_unreadable(w, n->id, w->now);
 	sim_fault_later(w, n, SIM_F_SLOT_BAD, sim_fault_duration(w));
 }
 
 static void slot_bad_ends(struct sim_world *w, struct sim_node *n, const struct sim_event *event)
 {
 	(void)event;
-	sim_lun_bad(w, n->id, 0);
+	sim_disk_set_unreadable(w, n->id, 0);
 }
 
 static void slot_blind(struct sim_world *w, struct sim_node *n)
 {
-	uint32_t slot = w->node[sim_plan_dice(w, 0, sim_regular(w) - 1)].id;
+	uint32_t slot = w->node[sim_plan_random(w, 0, sim_regular_count(w) - 1)].id;
 
-	sim_say(w, n->id, "cannot read slot %llu", slot, 0, 0);
+	sim_trace_add(w, n->id, "cannot read slot %llu", slot, 0, 0);
 	if (!(n->blind >> slot & 1))
 		n->blind_since[slot] = w->now;
 	n->blind |= 1u << slot;
@@ -179,9 +179,9 @@ static void slot_blind_ends(struct sim_world *w, struct sim_node *n, const struc
 {
 	(void)event;
 	if (n->blind)
-		say(w, n, "can read every slot again");
+		trace_node(w, n, "can read every slot again");
 	n->was_blind = n->blind;
-	n->sees_at = w->now;
+	n->blind_ended_at = w->now;
 	n->blind = 0;
 }
 
@@ -190,7 +190,7 @@ static void slot_blind_ends(struct sim_world *w, struct sim_node *n, const struc
 static void random_bytes(struct sim_world *w, uint8_t *bytes, size_t size)
 {
 	for (size_t i = 0; i < size; i++)
-		bytes[i] = (uint8_t)sim_plan_dice(w, 0, 255);
+		bytes[i] = (uint8_t)sim_plan_random(w, 0, 255);
 }
 
 /* Build a block with valid checksums and with field values that no daemon would write. It neither
@@ -201,59 +201,59 @@ static bool absurd_block(struct sim_world *w, uint32_t slot, uint8_t *bytes)
 	static const enum qd_node_state states[] = { QD_STATE_NONE, QD_STATE_INIT, QD_STATE_RUN, QD_STATE_MASTER };
 	struct qd_block b;
 
-	if (!sim_lun_block(w, slot, &b) || b.state == QD_STATE_EVICTED || !b.has_ext)
+	if (!sim_disk_block(w, slot, &b) || b.state == QD_STATE_EVICTED || !b.has_ext)
 		return false;
 	if (sim_rng_chance(&w->plan, 500)) {
 		b.incarnation = sim_rng_next(&w->plan) | 1;
-		b.state = states[sim_plan_dice(w, 0, 3)];
+		b.state = states[sim_plan_random(w, 0, 3)];
 	}
 	b.wall_s = sim_rng_next(&w->plan);
 	b.score = b.score_max = UINT16_MAX;
-	b.message = (enum qd_message)sim_plan_dice(w, 0, 3);
-	b.sequence = (uint16_t)sim_plan_dice(w, 0, UINT16_MAX);
-	b.argument = (uint32_t)sim_plan_dice(w, 0, UINT32_MAX);
+	b.message = (enum qd_message)sim_plan_random(w, 0, 3);
+	b.sequence = (uint16_t)sim_plan_random(w, 0, UINT16_MAX);
+	b.argument = (uint32_t)sim_plan_random(w, 0, UINT32_MAX);
 	b.online = b.master_mask = UINT64_MAX;
-	b.ext.interval_ms = b.ext.tko = (uint32_t)sim_plan_dice(w, 0, 1) * UINT32_MAX;
-	b.ext.ring = (struct qd_ring){ UINT32_MAX, UINT64_MAX };
+	b.ext.interval_ms = b.ext.tko = (uint32_t)sim_plan_random(w, 0, 1) * UINT32_MAX;
+	b.ext.ring = (struct qd_ring_id){ UINT32_MAX, UINT64_MAX };
 	b.ext.members = UINT64_MAX;
 	b.ext.flags = QD_EXT_VOTING | (sim_rng_chance(&w->plan, 500) ? QD_EXT_LEAVING | QD_EXT_HELD_BACK : 0u);
 	b.ext.view = 0;
-	b.ext.successor = (uint32_t)sim_plan_dice(w, 0, QD_NODE_MAX);
+	b.ext.successor = (uint32_t)sim_plan_random(w, 0, QD_NODE_MAX);
 	b.ext.victim_incarnation = b.incarnation;
 	qd_block_encode(&b, bytes, SIM_SECTOR);
 	w->check.forged |= qd_bit(slot);
 	return true;
 }
 
-static void slot_rubbish(struct sim_world *w, struct sim_node *n)
+static void slot_overwritten(struct sim_world *w, struct sim_node *n)
 {
-	uint8_t *bytes = sim_lun_slot(w, n->disk, n->id);
-	uint32_t other = w->node[sim_plan_dice(w, 0, sim_regular(w) - 1)].id;
+	uint8_t *bytes = sim_disk_slot(w, n->disk, n->id);
+	uint32_t other = w->node[sim_plan_random(w, 0, sim_regular_count(w) - 1)].id;
 
-	switch (sim_plan_dice(w, 0, 4)) {
+	switch (sim_plan_random(w, 0, 4)) {
 	case 0:
-		say(w, n, "a stranger writes random bytes into its slot");
+		trace_node(w, n, "a stranger writes random bytes into its slot");
 		random_bytes(w, bytes, SIM_SECTOR);
 		break;
 	case 1:
-		say(w, n, "a stranger wipes its slot");
+		trace_node(w, n, "a stranger wipes its slot");
 		memset(bytes, 0, SIM_SECTOR);
 		break;
 	case 2:
-		sim_say(w, n->id, "a stranger copies slot %llu into its slot", other, 0, 0);
-		memmove(bytes, sim_lun_slot(w, n->disk, other), SIM_SECTOR);
+		sim_trace_add(w, n->id, "a stranger copies slot %llu into its slot", other, 0, 0);
+		memmove(bytes, sim_disk_slot(w, n->disk, other), SIM_SECTOR);
 		break;
 	case 3:
-		say(w, n, "a stranger writes random bytes behind its payload");
+		trace_node(w, n, "a stranger writes random bytes behind its payload");
 		random_bytes(w, bytes + QD_STATUS_EXT_OFFSET, SIM_SECTOR - QD_STATUS_EXT_OFFSET);
 		break;
 	default:
 		if (absurd_block(w, n->id, bytes))
-			say(w, n, "a stranger writes an absurd block into its slot");
+			trace_node(w, n, "a stranger writes an absurd block into its slot");
 		break;
 	}
 	/* Most nodes have not read the last heartbeat. */
-	w->lun.completed[n->id] = w->lun.completed_before[n->id];
+	w->storage.completed[n->id] = w->storage.completed_before[n->id];
 }
 
 /* ---- Labels ---- */
@@ -265,9 +265,9 @@ static void marks_are_lost(struct sim_world *w)
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		const struct sim_corosync *co = &w->node[i].co;
 
-		if ((co->up && co->shown_quorate && (uint32_t)__builtin_popcountll(co->shown_view) < w->quorum) ||
-		    w->node[i].count.quorum < w->quorum || sim_goes_on(&w->node[i]))
-			w->check.lied |= 1u << i;
+		if ((co->up && co->reported_quorate && (uint32_t)__builtin_popcountll(co->reported_view) < w->quorum) ||
+		    w->node[i].count.quorum < w->quorum || sim_in_outage_mode(&w->node[i]))
+			w->check.excused |= 1u << i;
 	}
 }
 
@@ -279,9 +279,9 @@ static void relabelled(struct sim_world *w, struct sim_node *n)
 
 	if (w->relabelled)
 		return;
-	sim_say(w, 0, wipe ? "the LUN is made anew" : "the LUN gets another label", 0, 0, 0);
+	sim_trace_add(w, 0, wipe ? "the LUN is made anew" : "the LUN gets another label", 0, 0, 0);
 	w->relabelled = true;
-	sim_lun_format(w, 0, 1, wipe);
+	sim_disk_format(w, 0, 1, wipe);
 	if (wipe)
 		marks_are_lost(w);
 	else
@@ -291,39 +291,39 @@ static void relabelled(struct sim_world *w, struct sim_node *n)
 static void relabelled_ends(struct sim_world *w, struct sim_node *n, const struct sim_event *event)
 {
 	(void)n, (void)event;
-	sim_say(w, 0, "the LUN has its label again", 0, 0, 0);
-	sim_lun_format(w, 0, 0, /* wipe */ false);
+	sim_trace_add(w, 0, "the LUN has its label again", 0, 0, 0);
+	sim_disk_format(w, 0, 0, /* wipe */ false);
 	w->relabelled = false;
 }
 
-static void elsewhere(struct sim_world *w, struct sim_node *n)
+static void wrong_disk(struct sim_world *w, struct sim_node *n)
 {
-	say(w, n, "its path leads to another LUN");
-	n->elsewhere = true;
-	n->elsewhere_since = w->now;
-	sim_fault_later(w, n, SIM_F_ELSEWHERE, sim_fault_duration(w));
+	trace_node(w, n, "its path leads to another LUN");
+	n->wrong_disk = true;
+	n->wrong_disk_since = w->now;
+	sim_fault_later(w, n, SIM_F_WRONG_DISK, sim_fault_duration(w));
 }
 
-static void elsewhere_ends(struct sim_world *w, struct sim_node *n, const struct sim_event *event)
+static void wrong_disk_ends(struct sim_world *w, struct sim_node *n, const struct sim_event *event)
 {
 	(void)w, (void)event;
-	n->elsewhere = false;
+	n->wrong_disk = false;
 }
 
-const struct sim_fault_row sim_lun_faults[SIM_F_COUNT] = {
-	[SIM_F_LUN_SLOW] = { "slow LUN", slow, slow_ends },
-	[SIM_F_LUN_HANGS] = { "hung LUN", hangs, NULL },
-	[SIM_F_LUN_ERRORS] = { "LUN errors", errors, errors_end },
-	[SIM_F_LUN_HANGS_ALL] = { "LUN hung for all", hangs_for_all, NULL },
-	[SIM_F_LUN_LOST] = { "LUN hung for good", lost, NULL },
-	[SIM_F_LUN_DIES] = { "dead LUN", dies, NULL },
-	[SIM_F_LUN_ONE_LEFT] = { "LUN hung for all but one", one_left, NULL },
+const struct sim_fault_row sim_disk_faults[SIM_F_COUNT] = {
+	[SIM_F_DISK_SLOW] = { "slow LUN", slow, slow_ends },
+	[SIM_F_DISK_HANGS] = { "hung LUN", hangs, NULL },
+	[SIM_F_DISK_ERRORS] = { "LUN errors", errors, errors_end },
+	[SIM_F_DISK_HANGS_ALL] = { "LUN hung for all", hangs_for_all, NULL },
+	[SIM_F_DISK_LOST] = { "LUN hung for good", lost, NULL },
+	[SIM_F_DISK_DIES] = { "dead LUN", dies, NULL },
+	[SIM_F_DISK_ONE_LEFT] = { "LUN hung for all but one", one_left, NULL },
 	[SIM_F_READS_TORN] = { "torn reads", reads_torn, reads_torn_end },
 	[SIM_F_SLOT_BAD] = { "unreadable slot", slot_bad, slot_bad_ends },
 	[SIM_F_SLOT_BLIND] = { "slot unreadable for one", slot_blind, slot_blind_ends },
-	[SIM_F_SLOT_RUBBISH] = { "stranger in a slot", slot_rubbish, NULL },
+	[SIM_F_SLOT_OVERWRITTEN] = { "stranger in a slot", slot_overwritten, NULL },
 	[SIM_F_RELABELLED] = { "relabelled LUN", relabelled, relabelled_ends },
-	[SIM_F_ELSEWHERE] = { "path to another LUN", elsewhere, elsewhere_ends },
+	[SIM_F_WRONG_DISK] = { "path to another LUN", wrong_disk, wrong_disk_ends },
 	[SIM_F_OUTAGE] = { "outage", outage, NULL },
 	[SIM_F_CACHE_LOST] = { "write cache lost", cache_lost, NULL },
 };

@@ -11,8 +11,8 @@
 
 static void foreign_key(struct sim_world *w, struct sim_node *n)
 {
-	sim_say(w, n->id, "another program writes into corosync's map", 0, 0, 0);
-	sim_facts(n);
+	sim_trace_add(w, n->id, "another program writes into corosync's map", 0, 0, 0);
+	sim_notify_cs_config(n);
 }
 
 /* no-spurious-reload: the daemon loads its configuration only after a change or a request, because
@@ -23,17 +23,17 @@ void fence_configure(struct fence *f, const struct qd_config *config, uint32_t s
 	struct sim_node *n = sim_self;
 
 	(void)f, (void)config;
-	if (!n->has_news)
+	if (!n->reload_expected)
 		sim_fail(n->world, "RELOAD", n->id, "loads its configuration again, and nothing has changed");
-	n->has_news = false;
+	n->reload_expected = false;
 }
 
 /* ---- A file server that holds the programs or the status_file ---- */
 
-static void files_away(struct sim_world *w, struct sim_node *n)
+static void file_server_down(struct sim_world *w, struct sim_node *n)
 {
-	sim_say(w, n->id, "its file server is away", 0, 0, 0);
-	n->files_away_until = w->now + sim_fault_duration(w);
+	sim_trace_add(w, n->id, "its file server is away", 0, 0, 0);
+	n->file_server_down_until = w->now + sim_fault_duration(w);
 }
 
 /* no-blocking-file-io: the thread that writes heartbeats must not access the file server. The call
@@ -42,7 +42,7 @@ static int path_touched(void)
 {
 	struct sim_node *n = sim_self;
 
-	if (n->world->now < n->files_away_until)
+	if (n->world->now < n->file_server_down_until)
 		sim_fail(n->world, "PATH", n->id, "the thread that beats waits for a file server");
 	errno = ENOENT;
 	return -1;
@@ -60,7 +60,7 @@ int access(const char *name, int type)
 	return path_touched();
 }
 
-void ports_status_file(struct daemon *d)
+void daemon_status_file_open(struct daemon *d)
 {
 	if (d->config.status_file[0])
 		(void)status_file_open(d->config.status_file, &d->status_file);
@@ -84,7 +84,7 @@ void log_line_of_child(int priority, const char *format, ...)
 static void restarts(struct sim_world *w, struct sim_node *n)
 {
 	sim_daemon_stop(w, n);
-	sim_push(w, w->now + 5000000, SIM_EV_DAEMON, n->index, 0, n->power);
+	sim_push(w, w->now + 5000000, SIM_EV_DAEMON, n->index, 0, n->power_gen);
 }
 
 static void restarts_later(struct sim_world *w, struct sim_node *n, const struct sim_event *event)
@@ -95,6 +95,6 @@ static void restarts_later(struct sim_world *w, struct sim_node *n, const struct
 
 const struct sim_fault_row sim_habits[SIM_F_COUNT] = {
 	[SIM_F_FOREIGN_KEY] = { "foreign key", foreign_key, NULL },
-	[SIM_F_FILES_AWAY] = { "file server away", files_away, NULL },
+	[SIM_F_FILE_SERVER_DOWN] = { "file server away", file_server_down, NULL },
 	[SIM_F_NO_RELOAD] = { "restart for a reload", restarts, restarts_later },
 };

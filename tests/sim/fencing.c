@@ -6,31 +6,31 @@
  * agent or duplicate node IDs. */
 void sim_check_fenced(struct sim_world *w, const struct sim_node *n, uint32_t victim)
 {
-	uint64_t incarnation = n->d.engine.state.member[victim - 1].fenced_incarnation;
+	uint64_t incarnation = n->d.engine.state.peer[victim - 1].fenced_incarnation;
 
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		const struct sim_node *v = &w->node[i];
 
-		if (v->id != victim || v->old || v->spare || w->setup.spares || w->check.lied >> i & 1)
+		if (v->id != victim || v->is_cman || v->spare || w->setup.spares || w->check.excused >> i & 1)
 			continue;
-		if (v->on && v->life_power == v->power && (v->d.engine.state.life.incarnation == incarnation ||
-		     (!v->d.engine.state.life.completed && v->d.engine.state.life.past_incarnation == incarnation)))
+		if (v->on && v->daemon_power_gen == v->power_gen && (v->d.engine.state.self.incarnation == incarnation ||
+		     (!v->d.engine.state.self.completed && v->d.engine.state.self.past_incarnation == incarnation)))
 			sim_fail(w, "FENCED", n->id, "a node counts as fenced and lives");
 	}
 }
 
 /* Model a resource manager that failed to stop a resource on `n`. It asks the master, or a peer in
  * outage mode, to fence the live node, provided that the protocol allows it. */
-void sim_fence_asked(struct sim_world *w, struct sim_node *n)
+void sim_request_fence(struct sim_world *w, struct sim_node *n)
 {
 	struct sim_node *master = sim_master(w);
 
 	for (uint32_t i = 0; !master && i < w->setup.nodes; i++)
-		master = &w->node[i] != n && sim_goes_on(&w->node[i]) ? &w->node[i] : NULL;
-	if (!master || master->old || !sim_awake(master) ||
-	    qd_fence_ask(&master->d.engine.state, n->id, w->setup.fence_lun) != QD_ASK_MAY)
+		master = &w->node[i] != n && sim_in_outage_mode(&w->node[i]) ? &w->node[i] : NULL;
+	if (!master || master->is_cman || !sim_awake(master) ||
+	    qd_fence_check(&master->d.engine.state, n->id, w->setup.poison_pill) != QD_FENCE_STATUS_ALLOWED)
 		return;
-	sim_say(w, master->id, "is asked to fence node %llu", n->id, 0, 0);
-	sim_check_asked(w, master, n->id);
-	qd_engine_fence(&master->d.engine, n->id, w->setup.fence_lun);
+	sim_trace_add(w, master->id, "is asked to fence node %llu", n->id, 0, 0);
+	sim_check_fence_requested(w, master, n->id);
+	qd_engine_fence(&master->d.engine, n->id, w->setup.poison_pill);
 }

@@ -10,23 +10,23 @@
 
 /* ---- Setting up a traced scenario ---- */
 
-struct sim_setup sim_tale_setup(uint32_t nodes)
+struct sim_setup sim_traced_setup(uint32_t nodes)
 {
 	struct sim_setup s = sim_stage_setup(nodes);
 
-	s.no_dice = true;
+	s.no_randomness = true;
 	return s;
 }
 
-struct sim_setup sim_tale_default_times(uint32_t nodes)
+struct sim_setup sim_traced_default_times(uint32_t nodes)
 {
 	struct sim_setup s = sim_stage_default_times(nodes);
 
-	s.no_dice = true;
+	s.no_randomness = true;
 	return s;
 }
 
-void sim_tale_empty(struct sim_world *w, struct sim_setup setup)
+void sim_traced_empty(struct sim_world *w, struct sim_setup setup)
 {
 	sim_stage_empty(w, setup);
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
@@ -35,18 +35,18 @@ void sim_tale_empty(struct sim_world *w, struct sim_setup setup)
 	}
 }
 
-void sim_tale_boot(struct sim_world *w, sim_set machines)
+void sim_traced_boot(struct sim_world *w, sim_set machines)
 {
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		if (machines >> i & 1)
-			sim_push(w, w->now + i * w->interval_us / 6, SIM_EV_BOOT, i, 0, w->node[i].power);
+			sim_push(w, w->now + i * w->interval_us / 6, SIM_EV_BOOT, i, 0, w->node[i].power_gen);
 	}
 }
 
-void sim_tale_begin(struct sim_world *w, struct sim_setup setup)
+void sim_traced_begin(struct sim_world *w, struct sim_setup setup)
 {
-	sim_tale_empty(w, setup);
-	sim_tale_boot(w, (1u << setup.nodes) - 1);
+	sim_traced_empty(w, setup);
+	sim_traced_boot(w, (1u << setup.nodes) - 1);
 	EXPECT(sim_stage_until(w, 60, sim_stage_settled), "the cluster does not start");
 	sim_run(w, (w->now / w->interval_us + 5) * w->interval_us);
 	w->trace.origin = w->now;
@@ -55,14 +55,14 @@ void sim_tale_begin(struct sim_world *w, struct sim_setup setup)
 
 /* ---- Formatting the trace ---- */
 
-static void put_cast(FILE *to, const struct sim_world *w)
+static void put_setup(FILE *to, const struct sim_world *w)
 {
 	const struct sim_setup *s = &w->setup;
 
 	fprintf(to, "%u nodes with one vote each, %u votes of the quorum device, quorum %u.\n"
 		"I = %u ms, tko K %u, tko_up U %u, upgrade_wait W %u, master_wait M %u; token %u ms%s.\n\n",
-		s->nodes, w->device_votes, w->quorum, s->t.interval_ms, s->t.tko, s->t.tko_up,
-		s->t.upgrade_wait, s->t.master_wait, s->token_ms, s->by_hand ? "; interval and tko by hand" : "");
+		s->nodes, w->device_votes, w->quorum, s->timings.interval_ms, s->timings.tko, s->timings.tko_up,
+		s->timings.upgrade_wait, s->timings.master_wait, s->token_ms, s->explicit_timings ? "; interval and tko by hand" : "");
 }
 
 static const char *role_text(const struct sim_node *n)
@@ -100,22 +100,22 @@ static void put_ending(FILE *to, const struct sim_world *w)
 			continue;
 		}
 		fprintf(to, "%s, %s; corosync %s", role_text(n), n->co.cast ? "casts 1" : "no vote of the device",
-			!n->co.up ? "does not run" : n->co.shown_quorate ? "quorate with {" : "NOT quorate with {");
+			!n->co.up ? "does not run" : n->co.reported_quorate ? "quorate with {" : "NOT quorate with {");
 		for (uint32_t id = 1, many = 0; n->co.up && id <= QD_NODE_MAX; id++) {
-			if (qd_has(n->co.shown_view, id))
+			if (qd_has(n->co.reported_view, id))
 				fprintf(to, many++ ? ",%u" : "%u", id);
 		}
 		fprintf(to, n->co.up ? "}\n" : "\n");
 	}
 }
 
-static char *file_text(const char *folder, const struct sim_story *tale, char path[500])
+static char *file_text(const char *folder, const struct sim_scenario *scenario, char path[500])
 {
 	FILE *from;
 	char *text = NULL;
 	size_t size = 0;
 
-	assert(snprintf(path, 500, "%s/%s.txt", folder, tale->name) < 500);
+	assert(snprintf(path, 500, "%s/%s.txt", folder, scenario->name) < 500);
 	from = fopen(path, "r");
 	if (!from)
 		return NULL;
@@ -129,20 +129,20 @@ static char *file_text(const char *folder, const struct sim_story *tale, char pa
 
 /* Run the scenario and return the content of its trace file, which the caller must free. The first
  * paragraph is copied from `expected`, which may be NULL. */
-static char *tale_text(struct sim_world *w, const struct sim_story *tale, const char *kept, const char **ret_why)
+static char *trace_text(struct sim_world *w, const struct sim_scenario *scenario, const char *expected, const char **ret_reason)
 {
-	const char *end = kept ? strstr(kept, "\n\n") : NULL;
+	const char *end = expected ? strstr(expected, "\n\n") : NULL;
 	char *text = NULL;
 	size_t size;
 	FILE *to = open_memstream(&text, &size);
 
 	assert(to);
-	*ret_why = sim_story_run(w, tale);
-	if (!*ret_why && w->check.failed)
-		*ret_why = w->check.text;
-	fprintf(to, "%.*s\n\n", end ? (int)(end - kept) : 0, end ? kept : "");
-	put_cast(to, w);
-	sim_trace_tell(w, to);
+	*ret_reason = sim_scenario_run(w, scenario);
+	if (!*ret_reason && w->check.failed)
+		*ret_reason = w->check.text;
+	fprintf(to, "%.*s\n\n", end ? (int)(end - expected) : 0, end ? expected : "");
+	put_setup(to, w);
+	sim_trace_write(w, to);
 	put_ending(to, w);
 	assert(fclose(to) == 0);
 	return text;
@@ -150,19 +150,19 @@ static char *tale_text(struct sim_world *w, const struct sim_story *tale, const 
 
 /* ---- Files ---- */
 
-static bool write_one(struct sim_world *w, const char *folder, const struct sim_story *tale)
+static bool write_one(struct sim_world *w, const char *folder, const struct sim_scenario *scenario)
 {
-	const char *why;
+	const char *reason;
 	char path[500];
-	char *kept = file_text(folder, tale, path), *text = tale_text(w, tale, kept, &why);
-	FILE *to = why ? NULL : fopen(path, "w");
+	char *expected = file_text(folder, scenario, path), *text = trace_text(w, scenario, expected, &reason);
+	FILE *to = reason ? NULL : fopen(path, "w");
 	bool good = to && fputs(text, to) >= 0;
 
 	if (to && fclose(to) != 0)
 		good = false;
 	if (!good)
-		fprintf(stderr, "%s: %s\n", path, why ? why : strerror(errno));
-	free(kept);
+		fprintf(stderr, "%s: %s\n", path, reason ? reason : strerror(errno));
+	free(expected);
 	free(text);
 	return good;
 }
@@ -171,51 +171,51 @@ int sim_golden_write(struct sim_world *w, const char *folder)
 {
 	bool good = true;
 
-	for (const struct sim_story *tale = sim_stories; tale; tale = tale->next)
-		good = (!tale->kept || write_one(w, folder, tale)) && good;
+	for (const struct sim_scenario *scenario = sim_scenarios; scenario; scenario = scenario->next)
+		good = (!scenario->traced || write_one(w, folder, scenario)) && good;
 	return good ? 0 : 1;
 }
 
 /* Print the first line that differs. */
-static void put_difference(const char *kept, const char *told)
+static void put_difference(const char *expected, const char *actual)
 {
 	unsigned line = 1;
 	size_t a, b;
 
 	for (;; line++) {
-		a = strcspn(kept, "\n");
-		b = strcspn(told, "\n");
-		if (a != b || memcmp(kept, told, a) != 0 || !kept[a] || !told[b])
+		a = strcspn(expected, "\n");
+		b = strcspn(actual, "\n");
+		if (a != b || memcmp(expected, actual, a) != 0 || !expected[a] || !actual[b])
 			break;
-		kept += a + 1;
-		told += b + 1;
+		expected += a + 1;
+		actual += b + 1;
 	}
-	printf("# line %u\n# kept: %.*s\n# told: %.*s\n", line, (int)a, kept, (int)b, told);
+	printf("# line %u\n# kept: %.*s\n# told: %.*s\n", line, (int)a, expected, (int)b, actual);
 }
 
-const char *sim_golden_check(struct sim_world *w, const char *folder, const struct sim_story *tale)
+const char *sim_golden_check(struct sim_world *w, const char *folder, const struct sim_scenario *scenario)
 {
-	const char *why;
+	const char *reason;
 	char path[500];
-	char *kept = file_text(folder, tale, path), *told = tale_text(w, tale, kept, &why);
+	char *expected = file_text(folder, scenario, path), *actual = trace_text(w, scenario, expected, &reason);
 
-	if (!why && !kept) {
-		why = "its file cannot be read";
-	} else if (!why && strcmp(told, kept) != 0) {
-		put_difference(kept, told);
-		why = "it differs; if that is meant: make traces, and read what changed";
+	if (!reason && !expected) {
+		reason = "its file cannot be read";
+	} else if (!reason && strcmp(actual, expected) != 0) {
+		put_difference(expected, actual);
+		reason = "it differs; if that is meant: make traces, and read what changed";
 	}
-	free(told);
-	free(kept);
-	return why;
+	free(actual);
+	free(expected);
+	return reason;
 }
 
-static bool tale_exists(const char *file)
+static bool scenario_exists(const char *file)
 {
-	for (const struct sim_story *tale = sim_stories; tale; tale = tale->next) {
-		size_t length = strlen(tale->name);
+	for (const struct sim_scenario *scenario = sim_scenarios; scenario; scenario = scenario->next) {
+		size_t length = strlen(scenario->name);
 
-		if (tale->kept && strncmp(file, tale->name, length) == 0 && strcmp(file + length, ".txt") == 0)
+		if (scenario->traced && strncmp(file, scenario->name, length) == 0 && strcmp(file + length, ".txt") == 0)
 			return true;
 	}
 	return false;
@@ -228,7 +228,7 @@ bool sim_golden_files(const char *folder)
 	bool good = dir != NULL;
 
 	while (dir && (entry = readdir(dir)) != NULL) {
-		if (entry->d_name[0] == '.' || tale_exists(entry->d_name))
+		if (entry->d_name[0] == '.' || scenario_exists(entry->d_name))
 			continue;
 		printf("# %s/%s: no tale of this name\n", folder, entry->d_name);
 		good = false;

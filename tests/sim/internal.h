@@ -1,6 +1,6 @@
 /* Functions that the simulator's files share. See sim.h for an overview. */
-#ifndef SIM_CALLS_H
-#define SIM_CALLS_H
+#ifndef TEST_SIM_INTERNAL_H
+#define TEST_SIM_INTERNAL_H
 
 #include <stdio.h>
 
@@ -18,15 +18,15 @@ void sim_queue_push(struct sim_queue *queue, struct sim_event event);
 bool sim_queue_pop(struct sim_queue *queue, struct sim_event *ret_event);
 
 /* trace.c */
-void sim_say(struct sim_world *w, uint32_t node_id, const char *format, uint64_t a, uint64_t b,
+void sim_trace_add(struct sim_world *w, uint32_t node_id, const char *format, uint64_t a, uint64_t b,
 	     uint64_t c);
-void sim_note(struct sim_world *w, uint32_t node_id, const struct qd_note *note);
+void sim_trace_logmsg(struct sim_world *w, uint32_t node_id, const struct qd_logmsg *logmsg);
 void sim_hash(struct sim_world *w, uint64_t a, uint64_t b);
 /* Print the last `lines` lines of the trace, each with a prefix. */
-void sim_trace_print(const struct sim_world *w, uint32_t lines, const char *before);
+void sim_trace_print(const struct sim_world *w, uint32_t lines, const char *prefix);
 /* Write the trace in the condensed format of tests/sim/traces: times in milliseconds, equal lines of
  * several nodes merged, and no messages about missed heartbeats. */
-void sim_trace_tell(const struct sim_world *w, FILE *to);
+void sim_trace_write(const struct sim_world *w, FILE *to);
 
 /* world.c */
 void sim_world_init(struct sim_world *w, const struct sim_setup *setup);
@@ -42,13 +42,13 @@ uint64_t sim_local_to_sim(const struct sim_node *n, uint64_t local);
 struct sim_node *sim_by_id(struct sim_world *w, uint32_t id);
 /* Return true if the daemon exists and neither it nor its machine is paused. */
 bool sim_awake(const struct sim_node *n);
-static inline uint64_t sim_dice(struct sim_world *w, uint64_t low, uint64_t high)
+static inline uint64_t sim_random(struct sim_world *w, uint64_t low, uint64_t high)
 {
 	return sim_rng_range(&w->rng, low, high);
 }
 
 /* Return the number of machines, not counting a clone with a duplicate node ID. */
-static inline uint32_t sim_regular(const struct sim_world *w)
+static inline uint32_t sim_regular_count(const struct sim_world *w)
 {
 	return w->setup.nodes - w->setup.spares;
 }
@@ -57,18 +57,18 @@ static inline uint32_t sim_regular(const struct sim_world *w)
  * requires two nodes and no heuristics. */
 static inline bool sim_master_wins(const struct sim_world *w)
 {
-	return w->setup.master_wins && (w->setup.laws || (sim_regular(w) == 2 && !w->setup.heuristics));
+	return w->setup.master_wins && (w->setup.validated || (sim_regular_count(w) == 2 && !w->setup.heuristics));
 }
 
 /* Return true if the node runs in outage mode, having the promises of all its peers. */
-static inline bool sim_goes_on(const struct sim_node *n)
+static inline bool sim_in_outage_mode(const struct sim_node *n)
 {
-	return n->running && !n->old && n->d.engine.state.outage.goes_on;
+	return n->running && !n->is_cman && n->d.engine.state.outage.active;
 }
 
 /* machine.c: operations on a machine. Each also updates the models that depend on it. */
 void sim_boot(struct sim_world *w, struct sim_node *n);
-void sim_power_off(struct sim_world *w, struct sim_node *n, const char *why);
+void sim_power_off(struct sim_world *w, struct sim_node *n, const char *reason);
 void sim_daemon_start(struct sim_world *w, struct sim_node *n);
 void sim_daemon_kill(struct sim_world *w, struct sim_node *n);
 void sim_daemon_gone(struct sim_world *w, struct sim_node *n);
@@ -91,41 +91,41 @@ bool sim_main_begin(struct sim_node *n);
 bool sim_main_tick(struct sim_node *n);		/* returns true if the daemon is to re-exec now */
 void sim_main_event(struct sim_node *n, uint32_t what);
 /* Return true if the daemon has applied everything in its configuration file. */
-bool sim_main_in_force(const struct sim_node *n);
+bool sim_main_config_applied(const struct sim_node *n);
 void sim_main_stop(struct sim_node *n);		/* SIGTERM */
 /* Restart the daemon after its engine has stopped. Returns false if it exits instead. */
 bool sim_main_leave(struct sim_world *w, struct sim_node *n, bool idle);
 /* Request a reload, announce a change of corosync's configuration, or run `qdisk-tool restart`.
  * sim_reexec() returns false if the daemon rejects the request. */
 void sim_reload(struct sim_node *n);
-void sim_facts(struct sim_node *n);
-bool sim_program_change(struct sim_node *n);
+void sim_notify_cs_config(struct sim_node *n);
+bool sim_reexec(struct sim_node *n);
 
 /* engine_ops.c */
-void sim_ports_init(struct sim_node *n);
+void sim_engine_ops_init(struct sim_node *n);
 void sim_fence_hit(struct sim_world *w, uint32_t victim);
 void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t victim);
 
 /* fencing.c */
 void sim_check_fenced(struct sim_world *w, const struct sim_node *n, uint32_t victim);
-void sim_fence_asked(struct sim_world *w, struct sim_node *n);
+void sim_request_fence(struct sim_world *w, struct sim_node *n);
 void sim_kill_hit(struct sim_world *w, struct sim_node *n, uint32_t victim);
 
 /* disk.c */
-void sim_lun_init(struct sim_world *w);
-void sim_lun_read(struct sim_world *w, struct sim_node *n);
-void sim_lun_write(struct sim_world *w, struct sim_node *n, uint32_t slot, const uint8_t *bytes,
+void sim_disk_init(struct sim_world *w);
+void sim_disk_read(struct sim_world *w, struct sim_node *n);
+void sim_disk_write(struct sim_world *w, struct sim_node *n, uint32_t slot, const uint8_t *bytes,
 		   bool durable);
-void sim_lun_read_end(struct sim_world *w, struct sim_node *n, const struct sim_event *event);
-void sim_lun_land(struct sim_world *w, const struct sim_event *event);
-void sim_lun_wrote(struct sim_world *w, const struct sim_event *event);
+void sim_disk_read_end(struct sim_world *w, struct sim_node *n, const struct sim_event *event);
+void sim_disk_land(struct sim_world *w, const struct sim_event *event);
+void sim_disk_write_end(struct sim_world *w, const struct sim_event *event);
 /* Call this when a daemon dies. Its writes in flight may still land, or may be lost. */
-void sim_lun_orphan(struct sim_world *w, struct sim_node *n);
+void sim_disk_orphan(struct sim_world *w, struct sim_node *n);
 /* Make a slot unreadable for all nodes, or readable again if the time is 0. */
-void sim_lun_bad(struct sim_world *w, uint32_t slot, uint64_t until);
-uint8_t *sim_lun_slot(struct sim_world *w, uint32_t disk, uint32_t slot);
+void sim_disk_set_unreadable(struct sim_world *w, uint32_t slot, uint64_t until);
+uint8_t *sim_disk_slot(struct sim_world *w, uint32_t disk, uint32_t slot);
 /* Decode the current content of a slot of disk 0. Returns false if it is invalid. */
-bool sim_lun_block(struct sim_world *w, uint32_t slot, struct qd_block *ret_block);
+bool sim_disk_block(struct sim_world *w, uint32_t slot, struct qd_block *ret_block);
 
 /* disk_cache.c */
 
@@ -140,25 +140,25 @@ void sim_cache_lose(struct sim_world *w, qd_mask slots);
 
 /* Return true if this node's read may return something other than the disk's content at the time
  * when the read ends. */
-bool sim_lun_lies(const struct sim_world *w, const struct sim_node *n);
-void sim_lun_split(struct sim_world *w, sim_set other);
-bool sim_lun_other(const struct sim_world *w, const struct sim_node *n, uint32_t slot);
+bool sim_disk_read_is_altered(const struct sim_world *w, const struct sim_node *n);
+void sim_disk_split(struct sim_world *w, sim_set other);
+bool sim_disk_on_other_half(const struct sim_world *w, const struct sim_node *n, uint32_t slot);
 /* Apply the node's read faults to n->buffer. */
-void sim_lun_show(struct sim_world *w, struct sim_node *n);
+void sim_disk_alter_read(struct sim_world *w, struct sim_node *n);
 /* End all faults of the node's path to the disk. */
-void sim_lun_heal(struct sim_world *w, struct sim_node *n);
+void sim_disk_heal(struct sim_world *w, struct sim_node *n);
 /* Write a label and, if `wipe` is set, empty slots, as mkqdisk does. Different values of `version`
  * give different labels. */
-void sim_lun_format(struct sim_world *w, uint32_t disk, uint8_t version, bool wipe);
-extern const char *const sim_disks[];
+void sim_disk_format(struct sim_world *w, uint32_t disk, uint8_t version, bool wipe);
+extern const char *const sim_disk_labels[];
 
 /* latency.c: return the duration of one I/O */
 uint64_t sim_latency_draw(struct sim_world *w, const struct sim_node *n);
 
 /* cman_peer.c */
-void sim_old_start(struct sim_world *w, struct sim_node *n);
-void sim_old_cycle(struct sim_world *w, struct sim_node *n);
-void sim_old_stop(struct sim_world *w, struct sim_node *n);
+void sim_cman_start(struct sim_world *w, struct sim_node *n);
+void sim_cman_cycle(struct sim_world *w, struct sim_node *n);
+void sim_cman_stop(struct sim_world *w, struct sim_node *n);
 
 /* links.c */
 bool sim_totem_alive(const struct sim_node *n);
@@ -166,7 +166,7 @@ bool sim_linked(const struct sim_world *w, const struct sim_node *a, const struc
 /* Restore (`whole`) or cut the link between two machines. */
 void sim_totem_link(struct sim_world *w, struct sim_node *a, struct sim_node *b, bool whole);
 /* Restore all cut links of a machine. The caller must call sim_totem_change(). */
-void sim_totem_hear(struct sim_world *w, struct sim_node *n);
+void sim_totem_restore_links(struct sim_world *w, struct sim_node *n);
 const struct sim_node *sim_successor(const struct sim_world *w, const struct sim_node *n, sim_set ring);
 bool sim_totem_flows(const struct sim_world *w, const struct sim_node *n);
 sim_set sim_heard_by(const struct sim_world *w, const struct sim_node *n);
@@ -177,11 +177,11 @@ bool sim_all_linked(const struct sim_world *w, sim_set set);
 void sim_totem_change(struct sim_world *w, bool clean);
 void sim_totem_form(struct sim_world *w, const struct sim_event *event);
 void sim_totem_install(struct sim_world *w, struct sim_node *n, uint32_t gen);
-void sim_totem_restless(struct sim_world *w, struct sim_node *n, uint32_t gen);
+void sim_totem_regather(struct sim_world *w, struct sim_node *n, uint32_t gen);
 void sim_corosync_start(struct sim_world *w, struct sim_node *n);
 void sim_corosync_stop(struct sim_world *w, struct sim_node *n, bool clean);
 void sim_corosync_freeze(struct sim_world *w, struct sim_node *n);
-void sim_corosync_go(struct sim_world *w, struct sim_node *n);
+void sim_corosync_resume(struct sim_world *w, struct sim_node *n);
 
 /* votequorum.c */
 void sim_vote_sync(struct sim_world *w, struct sim_node *n);
@@ -193,7 +193,7 @@ void sim_vote_timer(struct sim_world *w, struct sim_node *n);
 void sim_vote_message(struct sim_world *w, struct sim_node *n, struct sim_info message);
 /* Returns false if corosync is down, stalled or in the sync phase. */
 bool sim_vote_echo(struct sim_world *w, struct sim_node *n, uint64_t number);
-bool sim_vote_poll(struct sim_world *w, struct sim_node *n, struct qd_ring ring, bool cast);
+bool sim_vote_poll(struct sim_world *w, struct sim_node *n, struct qd_ring_id ring, bool cast);
 bool sim_vote_register(struct sim_world *w, struct sim_node *n);
 void sim_vote_counts(struct sim_world *w, struct sim_node *n, uint32_t expected, uint32_t device);
 void sim_vote_unregister(struct sim_world *w, struct sim_node *n);
@@ -203,28 +203,28 @@ void sim_vote_rename(struct sim_world *w, struct sim_node *n);
 bool sim_vote_wins(struct sim_world *w, struct sim_node *n, bool wins);
 
 /* cs_thread.c */
-void sim_hand_start(struct sim_world *w, struct sim_node *n);
-void sim_hand_lost(struct sim_world *w, struct sim_node *n);
-void sim_hand_changed(struct sim_world *w, struct sim_node *n);
-void sim_hand_notify(struct sim_world *w, struct sim_node *n);
-void sim_hand_connect(struct sim_world *w, struct sim_node *n);
-void sim_hand_ring(struct sim_world *w, struct sim_node *n);	/* the thread has work */
-void sim_hand_call(struct sim_world *w, struct sim_node *n);
-void sim_hand_echo(struct sim_world *w, struct sim_node *n, uint32_t life, uint64_t number);
-void sim_hand_kill(struct sim_world *w, struct sim_node *n, uint32_t victim);
-void sim_hand_go(struct sim_world *w, struct sim_node *n);	/* corosync responds again */
+void sim_cs_thread_start(struct sim_world *w, struct sim_node *n);
+void sim_cs_thread_lost(struct sim_world *w, struct sim_node *n);
+void sim_cs_thread_changed(struct sim_world *w, struct sim_node *n);
+void sim_cs_thread_notify(struct sim_world *w, struct sim_node *n);
+void sim_cs_thread_connect(struct sim_world *w, struct sim_node *n);
+void sim_cs_thread_wake(struct sim_world *w, struct sim_node *n);	/* the thread has work */
+void sim_cs_thread_run(struct sim_world *w, struct sim_node *n);
+void sim_cs_thread_echo(struct sim_world *w, struct sim_node *n, uint32_t daemon_gen, uint64_t number);
+void sim_cs_thread_kill_peer(struct sim_world *w, struct sim_node *n, uint32_t victim);
+void sim_cs_thread_resume(struct sim_world *w, struct sim_node *n);	/* corosync responds again */
 
 /* cpg.c */
 void sim_cpg_deliver(struct sim_world *w, struct sim_node *from, const struct sim_info *message);
 void sim_cpg_begin(struct sim_node *n);	/* the daemon has connected */
 void sim_cpg_gone(struct sim_world *w, struct sim_node *n);	/* the daemon has exited */
-void sim_cpg_say(struct sim_world *w, struct sim_node *n, struct qd_words words);
-void sim_cpg_word(struct sim_world *w, struct sim_node *n);
+void sim_cpg_set_liveness(struct sim_world *w, struct sim_node *n, struct qd_liveness_msg words);
+void sim_cpg_liveness_timer(struct sim_world *w, struct sim_node *n);
 void sim_cpg_work(struct sim_world *w, struct sim_node *n);
 
 /* Tell the checker that fencing was requested for the node's current incarnation, which may be
  * alive. */
-void sim_check_asked(struct sim_world *w, const struct sim_node *master, uint32_t node_id);
+void sim_check_fence_requested(struct sim_world *w, const struct sim_node *master, uint32_t node_id);
 
 /* check.c */
 void sim_fail(struct sim_world *w, const char *name, uint32_t node_id, const char *text);
@@ -235,36 +235,36 @@ void sim_check_late(struct sim_world *w, const struct sim_write *write);
 void sim_check_evicted(struct sim_world *w, const struct sim_write *write);
 void sim_check_poll(struct sim_world *w, struct sim_node *n, uint64_t incarnation, bool cast);
 /* Called when the daemon decides to cast or withdraw the vote. */
-void sim_check_vote(struct sim_world *w, struct sim_node *n, struct qd_ring ring, bool cast);
+void sim_check_vote(struct sim_world *w, struct sim_node *n, struct qd_ring_id ring, bool cast);
 /* Called at each tick. */
-void sim_check_goes_on(struct sim_world *w, struct sim_node *n);
+void sim_check_outage_quorum(struct sim_world *w, struct sim_node *n);
 /* Called when corosync expires the node's vote. */
-void sim_check_forgotten(struct sim_world *w, struct sim_node *n);
+void sim_check_vote_expiry(struct sim_world *w, struct sim_node *n);
 /* Called when the node answers a membership change with a poll. */
 void sim_check_answer(struct sim_world *w, struct sim_node *n);
 void sim_check_exit(struct sim_world *w, struct sim_node *n, int status);
 /* Return true if this incarnation has already been evicted or declared dead. */
-bool sim_life_judged(const struct sim_world *w, uint32_t node_id, uint64_t incarnation);
+bool sim_declared_dead(const struct sim_world *w, uint32_t node_id, uint64_t incarnation);
 /* Return the shortest time that a period of `us` on one node's clock can last on another's. */
 uint64_t sim_drifted(const struct sim_world *w, uint64_t us);
 void sim_check_pet(struct sim_world *w, struct sim_node *n);
 void sim_check_step(struct sim_world *w, struct sim_node *n);
 
 /* Compute the timeouts that follow from p->timings. */
-void sim_patience(const struct sim_setup *s, struct qd_params *p);
+void sim_derive_timeouts(const struct sim_setup *s, struct qd_params *p);
 
 /* check_false_fencing.c */
 /* `by` receives a liveness message from `from`. */
-void sim_life_heard(struct sim_world *w, struct sim_node *from, struct sim_node *by);
-void sim_check_life(struct sim_world *w, const struct sim_node *by, const struct sim_node *victim,
+void sim_liveness_received(struct sim_world *w, struct sim_node *from, struct sim_node *by);
+void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by, const struct sim_node *victim,
 		    const char *what);
-void sim_check_half(struct sim_world *w, const struct sim_node *n, uint32_t id);
-void sim_check_unfit(struct sim_world *w, const struct sim_node *victim);
-void sim_check_uncounted(struct sim_world *w, struct sim_node *n);	/* after each tick */
+void sim_check_split_disk(struct sim_world *w, const struct sim_node *n, uint32_t id);
+void sim_check_score_reboot(struct sim_world *w, const struct sim_node *victim);
+void sim_check_vote_lifetime(struct sim_world *w, struct sim_node *n);	/* after each tick */
 
 /* goal.c */
 void sim_goal_started(struct sim_world *w);	/* a daemon has started */
-void sim_goal_look(struct sim_world *w);
+void sim_goal_check(struct sim_world *w);
 /* Return true if the cluster is healthy: all nodes are up and quorate, and all know the one live
  * master. */
 bool sim_goal_settled(const struct sim_world *w);
@@ -276,12 +276,12 @@ uint64_t sim_cycles(const struct sim_world *w, uint64_t count);	/* `count` inter
 void sim_times_mix(struct sim_world *w);	/* at the start of a run */
 void sim_times_draw(struct sim_world *w, struct sim_rng *rng, struct qd_params *p);
 void sim_times_change(struct sim_world *w, struct sim_node *n, struct sim_rng *rng);
-void sim_times_shown(struct sim_world *w, uint32_t slot, const uint8_t *bytes);
+void sim_times_advertised(struct sim_world *w, uint32_t slot, const uint8_t *bytes);
 uint64_t sim_times_withdraw(const struct sim_node *n);
 uint64_t sim_times_slowest(const struct sim_world *w, uint32_t cycles);
 /* Return the longest time from the start of all daemons until there is a master. */
 uint64_t sim_times_start(const struct sim_world *w);
-uint64_t sim_times_death(struct sim_world *w, const struct sim_node *by, uint32_t id);
+uint64_t sim_times_eviction(struct sim_world *w, const struct sim_node *by, uint32_t id);
 
 /* setup.c */
 const char *sim_kind_text(enum sim_kind kind);
@@ -297,7 +297,7 @@ void sim_setup_agents(struct sim_setup *setup);
 void sim_setup_without(struct sim_setup *setup, uint32_t without);
 
 /* valid_timings.c: not for runs with CMAN's qdiskd */
-void sim_laws_draw(struct sim_setup *setup);
+void sim_valid_timings_draw(struct sim_setup *setup);
 
 /* chaos.c */
 void sim_plan(struct sim_world *w);
@@ -312,8 +312,8 @@ void sim_rival_event(struct sim_world *w, const struct sim_event *event);
 void sim_tasks_draw(struct sim_setup *s, struct sim_rng *rng);
 void sim_tasks_begin(struct sim_world *w);
 void sim_tasks_heal(struct sim_world *w, struct sim_node *n);
-void sim_tasks_refused(struct sim_world *w, const char *why);
-void sim_task_tell(struct sim_world *w, enum sim_fault task);	/* schedule the task on each node */
+void sim_tasks_refused(struct sim_world *w, const char *reason);
+void sim_task_distribute(struct sim_world *w, enum sim_fault task);	/* schedule the task on each node */
 
 /* One type of fault: its name, the function that injects it, and the function that handles its
  * SIM_EV_UNDO event (NULL if it has none). */
@@ -322,14 +322,14 @@ struct sim_fault_row {
 	void (*happens)(struct sim_world *w, struct sim_node *n);
 	void (*ends)(struct sim_world *w, struct sim_node *n, const struct sim_event *event);
 };
-extern const struct sim_fault_row sim_faults[SIM_F_COUNT], sim_lun_faults[SIM_F_COUNT],
+extern const struct sim_fault_row sim_faults[SIM_F_COUNT], sim_disk_faults[SIM_F_COUNT],
 	sim_admin_faults[SIM_F_COUNT], sim_tasks[SIM_F_COUNT], sim_habits[SIM_F_COUNT];
 
 /* Restore the node's score and configuration, and end maintenance. */
 void sim_admin_heal(struct sim_world *w, struct sim_node *n);
 
 /* fault.c */
-uint64_t sim_plan_dice(struct sim_world *w, uint64_t low, uint64_t high);
+uint64_t sim_plan_random(struct sim_world *w, uint64_t low, uint64_t high);
 uint64_t sim_fault_duration(struct sim_world *w);
 /* Schedule the fault's SIM_EV_UNDO event for this node after a delay. */
 void sim_fault_later(struct sim_world *w, struct sim_node *n, enum sim_fault fault, uint64_t after);
@@ -345,8 +345,8 @@ bool sim_number_parse(const char *text, uint64_t max, uint64_t *ret);
 bool sim_seconds_parse(const char *text, uint64_t *ret_us);
 void sim_put_seconds(FILE *to, uint64_t us);
 /* Convert a comma-separated list of names to a bit mask. */
-bool sim_words_parse(const char *text, const char *const *words, unsigned count, uint32_t *ret_bits);
-void sim_put_words(FILE *to, const char *const *words, unsigned count, uint32_t bits);
+bool sim_flags_parse(const char *text, const char *const *words, unsigned count, uint32_t *ret_bits);
+void sim_put_flags(FILE *to, const char *const *words, unsigned count, uint32_t bits);
 /* Parse a plan such as "12.3:node-dies#0,15:split#2", or "none". Each item gives the time, the
  * fault and its random stream. */
 bool sim_plan_parse(const char *text, struct sim_options *o);
@@ -376,16 +376,16 @@ double sim_cpu(void);	/* CPU seconds used by this process and its children */
 
 /* tap.c: both functions return the exit status */
 int sim_tap(struct sim_world *w, const struct sim_options *o);
-int sim_story(struct sim_world *w, const char *name);
+int sim_scenario(struct sim_world *w, const char *name);
 
 /* report.c: each line starts with `prefix`, which makes it a comment in TAP output. */
 
 /* Print the violation in one line, followed by the command that reproduces it. */
-void sim_tell_name(const struct sim_world *w, const struct sim_options *o, const char *before);
+void sim_report_summary(const struct sim_world *w, const struct sim_options *o, const char *prefix);
 /* Shrink the failing run. Print its setup, the end of its trace, and the command that reproduces
  * it. */
-void sim_tell_violation(struct sim_world *w, const struct sim_options *o, const char *before);
-void sim_tell_totals(const struct sim_stats *s, double wall, double cpu, const char *before);
+void sim_report_violation(struct sim_world *w, const struct sim_options *o, const char *prefix);
+void sim_report_totals(const struct sim_stats *s, double wall, double cpu, const char *prefix);
 
 /* shrink.c: call this after a seed has failed. It leaves `w` in the state after the smallest run
  * that violates the same property, and stores that run's options in `o`. Returns the number of runs
@@ -408,7 +408,7 @@ void sim_stage_empty(struct sim_world *w, struct sim_setup setup);
 void sim_stage_pass(struct sim_world *w, uint64_t per_mille);
 /* Put the third of three machines into another network and give it node ID 2 as well. Call this
  * before any machine boots. */
-void sim_stage_twin(struct sim_world *w);
+void sim_stage_duplicate_id(struct sim_world *w);
 /* Run until the condition holds, for at most `cycles` intervals. Returns false on a timeout or a
  * violation. */
 bool sim_stage_until(struct sim_world *w, uint64_t cycles, bool (*holds)(struct sim_world *w));
@@ -418,12 +418,12 @@ bool sim_stage_has_master(struct sim_world *w);
 void sim_stage_networks(struct sim_world *w, const char *groups);
 /* Count how often a message was logged since the given time by node `by` about node `about`. 0
  * matches any node. */
-uint32_t sim_stage_notes(const struct sim_world *w, enum qd_note_id id, uint32_t by, uint32_t about,
+uint32_t sim_stage_log_count(const struct sim_world *w, enum qd_logmsg_id id, uint32_t by, uint32_t about,
 			 uint64_t since);
 /* Return when the message was first logged since the given time, or 0 if it was not. */
-uint64_t sim_stage_note_at(const struct sim_world *w, enum qd_note_id id, uint32_t by, uint64_t since);
+uint64_t sim_stage_log_time(const struct sim_world *w, enum qd_logmsg_id id, uint32_t by, uint64_t since);
 /* Set the node's score to 0 and make it act on that in its next cycle. */
-void sim_stage_unfit(struct sim_node *n);
+void sim_stage_drop_score(struct sim_node *n);
 /* Return true if any peer considers this node to be up. */
 bool sim_stage_up(const struct sim_world *w, uint32_t id);
 
@@ -440,26 +440,26 @@ bool sim_stage_up(const struct sim_world *w, uint32_t id);
  * A scenario registers itself, and receives the world as `w`. The checker is active throughout. The
  * trace of a TRACED_SCENARIO must also match a file in tests/sim/traces. Such a scenario uses no
  * randomness, so that its trace changes only if behavior changes. */
-struct sim_story {
+struct sim_scenario {
 	const char *name;
 	void (*run)(struct sim_world *w);
-	bool kept;
-	struct sim_story *next;
+	bool traced;
+	struct sim_scenario *next;
 };
-extern struct sim_story *sim_stories;
-void sim_story_add(struct sim_story *story);
+extern struct sim_scenario *sim_scenarios;
+void sim_scenario_add(struct sim_scenario *scenario);
 
-#define STORY(title) STORY_(title, false)
-#define TALE(title)  STORY_(title, true)
-#define STORY_(title, is_kept)                                         \
+#define SCENARIO(title) SCENARIO_(title, false)
+#define TRACED_SCENARIO(title)  SCENARIO_(title, true)
+#define SCENARIO_(title, is_traced)                                         \
 	static void title(struct sim_world *w);                        \
-	__attribute__((constructor)) static void title##_is_told(void) \
+	__attribute__((constructor)) static void title##_register(void) \
 	{                                                              \
-		static struct sim_story story = { .name = #title,      \
+		static struct sim_scenario scenario = { .name = #title,      \
 						  .run = (title),      \
-						  .kept = is_kept };   \
+						  .traced = is_traced };   \
                                                                        \
-		sim_story_add(&story);                                 \
+		sim_scenario_add(&scenario);                                 \
 	}                                                              \
 	static void title(struct sim_world *w)
 
@@ -468,29 +468,29 @@ void sim_story_add(struct sim_story *story);
 #define EXPECT(condition, words)                                                   \
 	do {                                                                       \
 		if (w->check.failed || !(condition))                               \
-			sim_story_ends(w->check.failed ? w->check.text : (words)); \
+			sim_scenario_fail(w->check.failed ? w->check.text : (words)); \
 	} while (0)
-void sim_story_ends(const char *why) __attribute__((noreturn));
+void sim_scenario_fail(const char *reason) __attribute__((noreturn));
 
 /* Returns NULL on success, or the reason for the failure. */
-const char *sim_story_run(struct sim_world *w, const struct sim_story *story);
+const char *sim_scenario_run(struct sim_world *w, const struct sim_scenario *scenario);
 
 /* Like sim_stage_setup(), but without randomness. */
-struct sim_setup sim_tale_setup(uint32_t nodes);
+struct sim_setup sim_traced_setup(uint32_t nodes);
 /* Like sim_stage_default_times(), but without randomness. */
-struct sim_setup sim_tale_default_times(uint32_t nodes);
+struct sim_setup sim_traced_default_times(uint32_t nodes);
 /* Initialize the world with fixed latencies, without booting a machine. */
-void sim_tale_empty(struct sim_world *w, struct sim_setup setup);
+void sim_traced_empty(struct sim_world *w, struct sim_setup setup);
 /* Boot these machines, a fraction of an interval apart. */
-void sim_tale_boot(struct sim_world *w, sim_set machines);
+void sim_traced_boot(struct sim_world *w, sim_set machines);
 /* Start a healthy cluster, and begin the trace at that point. */
-void sim_tale_begin(struct sim_world *w, struct sim_setup setup);
+void sim_traced_begin(struct sim_world *w, struct sim_setup setup);
 
 /* golden.c: write the traces of all traced scenarios. Returns the exit status. */
 int sim_golden_write(struct sim_world *w, const char *folder);
 /* Run the scenario and compare its trace with the stored one. Returns NULL on success, or the
  * reason for the failure. */
-const char *sim_golden_check(struct sim_world *w, const char *folder, const struct sim_story *tale);
+const char *sim_golden_check(struct sim_world *w, const char *folder, const struct sim_scenario *scenario);
 /* Return true if every file in the directory belongs to a traced scenario. */
 bool sim_golden_files(const char *folder);
 

@@ -16,7 +16,7 @@ static const uint16_t wide[STEPS + 1] = {	/* sigma 1.0: a shared cloud disk */
 
 static uint64_t lognormal(struct sim_world *w, const uint16_t *quantile, uint64_t median)
 {
-	uint64_t at = sim_dice(w, 0, STEPS * 1024 - 1), low = quantile[at / 1024];
+	uint64_t at = sim_random(w, 0, STEPS * 1024 - 1), low = quantile[at / 1024];
 	uint64_t span = quantile[at / 1024 + 1] - low;
 
 	return median * (low * 1024 + span * (at % 1024)) / (1024 * 1024);
@@ -26,7 +26,7 @@ static uint64_t lognormal(struct sim_world *w, const uint16_t *quantile, uint64_
  * the minimum. Values are capped at `most`, beyond which the I/O would count as a hang. */
 static uint64_t pareto(struct sim_world *w, uint64_t least, uint64_t most)
 {
-	uint64_t us = least * 65536 / sim_dice(w, 1, 65536);
+	uint64_t us = least * 65536 / sim_random(w, 1, 65536);
 
 	return us < most ? us : most;
 }
@@ -36,12 +36,12 @@ uint64_t sim_latency_draw(struct sim_world *w, const struct sim_node *n)
 	uint64_t us = n->latency;
 
 	if (n->shape == SIM_LATENCY_FLAT)
-		us += sim_dice(w, 0, n->latency_spread);
+		us += sim_random(w, 0, n->latency_spread);
 	else
 		us = lognormal(w, n->shape == SIM_LATENCY_WIDE ? wide : narrow, n->latency);
 	if (sim_rng_chance(&w->rng, n->tail_per_mille))
-		us += pareto(w, n->tail_us, 3 * sim_cycles(w, w->setup.t.tko));
+		us += pareto(w, n->tail_us, 3 * sim_cycles(w, w->setup.timings.tko));
 	if (sim_rng_chance(&w->rng, n->slow_per_mille))
-		us += sim_dice(w, n->slow_us / 8, n->slow_us);
+		us += sim_random(w, n->slow_us / 8, n->slow_us);
 	return us;
 }

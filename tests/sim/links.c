@@ -11,7 +11,7 @@ bool sim_totem_alive(const struct sim_node *n)
 bool sim_linked(const struct sim_world *w, const struct sim_node *a, const struct sim_node *b)
 {
 	return a == b || (a->group == b->group && a->listed >> b->index & b->listed >> a->index & 1 && !(a->cut >> b->index & 1) &&
-			  w->now >= a->mute_until && w->now >= b->mute_until);
+			  w->now >= a->isolated_until && w->now >= b->isolated_until);
 }
 
 void sim_totem_link(struct sim_world *w, struct sim_node *a, struct sim_node *b, bool whole)
@@ -21,7 +21,7 @@ void sim_totem_link(struct sim_world *w, struct sim_node *a, struct sim_node *b,
 	sim_totem_change(w, /* clean */ false);
 }
 
-void sim_totem_hear(struct sim_world *w, struct sim_node *n)
+void sim_totem_restore_links(struct sim_world *w, struct sim_node *n)
 {
 	n->cut = 0;
 	for (uint32_t i = 0; i < w->setup.nodes; i++)
@@ -50,7 +50,7 @@ bool sim_totem_flows(const struct sim_world *w, const struct sim_node *n)
 
 		if (!(co->machines >> i & 1))
 			continue;
-		if (!sim_totem_alive(m) || !qd_ring_equal(m->co.ring, co->ring) ||
+		if (!sim_totem_alive(m) || !qd_ring_id_equal(m->co.ring, co->ring) ||
 		    !sim_linked(w, m, sim_successor(w, m, co->machines)))
 			return false;
 		if (m->co.gather_at && w->now >= m->co.gather_at)

@@ -57,13 +57,13 @@ void sim_put_seconds(FILE *to, uint64_t us)
 	fprintf(to, "%.*s", (int)length, text);
 }
 
-bool sim_words_parse(const char *text, const char *const *words, unsigned count, uint32_t *ret_bits)
+bool sim_flags_parse(const char *text, const char *const *names, unsigned count, uint32_t *ret_bits)
 {
 	for (*ret_bits = 0; *text;) {
 		size_t length = strcspn(text, ",");
 		unsigned i = 0;
 
-		while (i < count && (strlen(words[i]) != length || strncmp(words[i], text, length) != 0))
+		while (i < count && (strlen(names[i]) != length || strncmp(names[i], text, length) != 0))
 			i++;
 		if (i == count)
 			return false;
@@ -73,14 +73,14 @@ bool sim_words_parse(const char *text, const char *const *words, unsigned count,
 	return *ret_bits != 0;
 }
 
-void sim_put_words(FILE *to, const char *const *words, unsigned count, uint32_t bits)
+void sim_put_flags(FILE *to, const char *const *names, unsigned count, uint32_t bits)
 {
 	bool some = false;
 
 	for (unsigned i = 0; i < count; i++) {
 		if (!(bits >> i & 1))
 			continue;
-		fprintf(to, some ? ",%s" : "%s", words[i]);
+		fprintf(to, some ? ",%s" : "%s", names[i]);
 		some = true;
 	}
 }
@@ -126,7 +126,7 @@ static const char *planned_scan(const char *text, struct sim_planned *ret)
 	text += length + 1;
 	if (*text < '0' || *text > '9')
 		return NULL;
-	ret->dice = (uint32_t)strtoul(text, &end, 10);
+	ret->stream = (uint32_t)strtoul(text, &end, 10);
 	return end;
 }
 
@@ -159,7 +159,7 @@ void sim_put_plan(FILE *to, const struct sim_options *o)
 		fprintf(to, i ? "," : "");
 		sim_put_seconds(to, o->fault[i].at);
 		fault_name(o->fault[i].fault, name, sizeof(name));
-		fprintf(to, ":%s#%" PRIu32, name, o->fault[i].dice);
+		fprintf(to, ":%s#%" PRIu32, name, o->fault[i].stream);
 	}
 	if (o->heal_at) {
 		fprintf(to, " --heal ");

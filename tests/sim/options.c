@@ -25,15 +25,15 @@ void sim_options_put(FILE *to, const struct sim_options *o)
 		fprintf(to, " --timing %d", o->timing);
 	if (o->no_guard)
 		fprintf(to, " --no-guard");
-	if (o->laws)
+	if (o->validated)
 		fprintf(to, " --laws");
 	if (o->without) {
 		fprintf(to, " --without ");
-		sim_put_words(to, withouts, SIM_WITHOUTS, o->without);
+		sim_put_flags(to, withouts, SIM_WITHOUTS, o->without);
 	}
 	if (o->lies) {
 		fprintf(to, " --lie ");
-		sim_put_words(to, lies, SIM_LIES, o->lies);
+		sim_put_flags(to, lies, SIM_LIES, o->lies);
 	}
 	if (o->liar)
 		fprintf(to, " --liar %" PRIu32, o->liar);
@@ -61,8 +61,8 @@ void sim_options_setup(const struct sim_options *o, uint64_t seed, struct sim_se
 	enum sim_kind kind = (enum sim_kind)sim_options_of(o, seed).kind;
 
 	sim_setup_draw(ret, seed, kind, o->nodes, o->timing);
-	if (o->laws && kind != SIM_OLD && !sim_kind_has_files(kind))
-		sim_laws_draw(ret);
+	if (o->validated && kind != SIM_LEGACY && !sim_kind_has_files(kind))
+		sim_valid_timings_draw(ret);
 	sim_setup_without(ret, o->without);
 	ret->guard = !o->no_guard;
 	ret->trace = o->trace;
@@ -149,12 +149,12 @@ static bool limit_parse(const char *text, struct sim_options *o)
 
 static bool without_parse(const char *text, struct sim_options *o)
 {
-	return sim_words_parse(text, withouts, SIM_WITHOUTS, &o->without);
+	return sim_flags_parse(text, withouts, SIM_WITHOUTS, &o->without);
 }
 
 static bool lie_parse(const char *text, struct sim_options *o)
 {
-	return sim_words_parse(text, lies, SIM_LIES, &o->lies);
+	return sim_flags_parse(text, lies, SIM_LIES, &o->lies);
 }
 
 static bool liar_parse(const char *text, struct sim_options *o)
@@ -190,10 +190,10 @@ static bool write_parse(const char *text, struct sim_options *o)
 	return traces_parse(text, o);
 }
 
-static bool story_parse(const char *text, struct sim_options *o)
+static bool scenario_parse(const char *text, struct sim_options *o)
 {
-	o->mode = SIM_STORY;
-	o->story = text;
+	o->mode = SIM_SCENARIO;
+	o->scenario = text;
 	return true;
 }
 
@@ -210,7 +210,7 @@ static bool value_parse(const char *name, const char *value, struct sim_options 
 		{ "--without", without_parse }, { "--lie", lie_parse }, { "--liar", liar_parse },
 		{ "--plan", sim_plan_parse }, { "--heal", heal_parse }, { "--until", until_parse },
 		{ "--expect", expect_parse }, { "--traces", traces_parse },
-		{ "--write-traces", write_parse }, { "--story", story_parse },
+		{ "--write-traces", write_parse }, { "--story", scenario_parse },
 	};
 
 	for (unsigned i = 0; i < sizeof(table) / sizeof(table[0]); i++) {
@@ -225,7 +225,7 @@ static bool flag_parse(const char *name, struct sim_options *o)
 	if (strcmp(name, "--no-guard") == 0)
 		o->no_guard = true;
 	else if (strcmp(name, "--laws") == 0)
-		o->laws = true;
+		o->validated = true;
 	else if (strcmp(name, "--twice") == 0)
 		o->twice = true;
 	else if (strcmp(name, "--trace") == 0)
@@ -280,9 +280,9 @@ int sim_options_usage(const char *program)
 	for (unsigned i = 0; i < SIM_KINDS; i++)
 		fprintf(stderr, " %s", sim_kind_text((enum sim_kind)i));
 	fprintf(stderr, "\n--without: ");
-	sim_put_words(stderr, withouts, SIM_WITHOUTS, UINT32_MAX);
+	sim_put_flags(stderr, withouts, SIM_WITHOUTS, UINT32_MAX);
 	fprintf(stderr, "\n--lie: ");
-	sim_put_words(stderr, lies, SIM_LIES, UINT32_MAX);
+	sim_put_flags(stderr, lies, SIM_LIES, UINT32_MAX);
 	fprintf(stderr, "\n");
 	return 2;
 }

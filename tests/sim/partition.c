@@ -28,7 +28,7 @@ static uint32_t findings(const struct sim_world *w, const struct sim_node *n)
 	/* A node with a long interval may deliver its results too late, so the winner is not certain. */
 	if (w->setup.kind == SIM_SPLIT && w->setup.mixed)
 		return 0;
-	if (reaches || !w->setup.fencing || w->setup.fence_lun)
+	if (reaches || !w->setup.fencing || w->setup.poison_pill)
 		flags |= QD_EXT_CAN_FENCE;
 	if (!reaches && hash(w, 0, 1) % 2)
 		flags |= QD_EXT_NO_NETWORK;
@@ -54,8 +54,8 @@ void sim_probes_tick(struct sim_world *w, struct sim_node *n)
 		probe = (struct qd_probe){ .id = s->partition.probe_id };
 	else if (w->setup.kind == SIM_SPLIT || w->setup.kind == SIM_KINDS || hash(w, 0, 3) % 2)
 		probe.results = findings(w, n);
-	else if (hash(w, n->id, s->life.beat) % 8 == 0)
-		probe.results |= QD_EXT_PROBE_RESULTS & 1u << (hash(w, n->id, s->life.beat) / 8 % 8 + 14);
+	else if (hash(w, n->id, s->self.heartbeat_seq) % 8 == 0)
+		probe.results |= QD_EXT_PROBE_RESULTS & 1u << (hash(w, n->id, s->self.heartbeat_seq) / 8 % 8 + 14);
 	qd_engine_probed(&n->d.engine, probe);
 }
 

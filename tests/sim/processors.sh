@@ -33,7 +33,7 @@ unit_tests_pass() {
 	done
 }
 
-seeds_mean_the_same() {
+seeds_give_the_same_hashes() {
 	diff <(emulated "$1" "$build/$1/tests/sim" --seeds 1-60 --hash | head -n 60) \
 		<("$build/tests/sim" --seeds 1-60 --hash | head -n 60) | sed 's/^/# /' && [ "${PIPESTATUS[0]}" = 0 ]
 }
@@ -50,6 +50,6 @@ for processor in ${PROCESSORS:-s390x}; do
 		LDFLAGS="-L$at/debian/usr/lib/${gcc[$processor]}" "$at/tests/sim" "${programs[@]/#/$at/}" > "$at/make.log" 2>&1 ||
 		{ tail -n 20 "$at/make.log" | sed 's/^/# /'; not_ok "$processor: build"; continue; }
 	check "$processor: format, engine and protocol pass their unit tests" unit_tests_pass "$processor"
-	check "$processor: a seed means the same" seeds_mean_the_same "$processor"
+	check "$processor: a seed means the same" seeds_give_the_same_hashes "$processor"
 done
 tap_done

@@ -78,7 +78,7 @@ static void lower(_Atomic uint64_t *lowest, uint64_t seed)
 		;	/* another worker changed it: retry */
 }
 
-static bool goes_on(const struct shared *shared, const struct sim_options *o, uint64_t seed)
+static bool should_continue(const struct shared *shared, const struct sim_options *o, uint64_t seed)
 {
 	if (seed > o->last || (shared->end > 0 && sim_wall() >= shared->end))
 		return false;
@@ -100,7 +100,7 @@ static bool is_expected(const struct sim_world *w, const char *names)
 
 static void work(struct sim_world *w, const struct sim_options *o, struct shared *shared, uint32_t index)
 {
-	for (uint64_t seed = o->first + index; goes_on(shared, o, seed); seed += o->jobs) {
+	for (uint64_t seed = o->first + index; should_continue(shared, o, seed); seed += o->jobs) {
 		struct sim_setup setup;
 		bool good;
 
@@ -117,7 +117,7 @@ static void work(struct sim_world *w, const struct sim_options *o, struct shared
 		if (o->keep_going) {
 			struct sim_options one = sim_options_of(o, seed);
 
-			sim_tell_name(w, &one, "");
+			sim_report_summary(w, &one, "");
 		}
 	}
 }
@@ -176,9 +176,9 @@ static void stats_add(struct sim_stats *sum, const struct sim_stats *one)
 	sum->elections += one->elections;
 	sum->evictions += one->evictions;
 	sum->self_fences += one->self_fences;
-	sum->ended_corosyncs += one->ended_corosyncs;
+	sum->killed_corosyncs += one->killed_corosyncs;
 	sum->without_disk += one->without_disk;
-	sum->rings += one->rings;
+	sum->memberships += one->memberships;
 	sum->fences += one->fences;
 	for (unsigned i = 0; i < SIM_F_COUNT; i++)
 		sum->fault[i] += one->fault[i];
@@ -196,14 +196,14 @@ static struct shared *shared_map(uint32_t jobs)
 }
 
 /* Run the lowest failing seed again and report it in full. */
-static void tell_lowest(struct sim_world *w, const struct sim_options *o, uint64_t seed)
+static void report_lowest(struct sim_world *w, const struct sim_options *o, uint64_t seed)
 {
 	struct sim_setup setup;
 
 	sim_options_setup(o, seed, &setup);
 	(void)sim_seed_run(w, &setup, o->twice);
 	if (w->check.failed)
-		sim_tell_violation(w, o, "");
+		sim_report_violation(w, o, "");
 	else
 		printf("seed %" PRIu64 " failed in its worker and not here: it is not determined\n", seed);
 }
@@ -233,8 +233,8 @@ int sim_seeds(struct sim_world *w, const struct sim_options *o)
 	for (uint32_t i = 0; i < o->jobs; i++)
 		stats_add(&sum, &shared->worker[i].stats);
 	if (shared->violations && !o->keep_going)
-		tell_lowest(w, o, shared->lowest);
-	sim_tell_totals(&sum, wall, cpu, "");
+		report_lowest(w, o, shared->lowest);
+	sim_report_totals(&sum, wall, cpu, "");
 	if (shared->violations)
 		printf("%" PRIu64 " violations\n", shared->violations);
 	good = good && !shared->violations;

@@ -16,8 +16,8 @@ static int run(struct sim_world *w, const struct sim_options *o)
 		return sim_tap(w, o);
 	case SIM_WRITE_TRACES:
 		return sim_golden_write(w, o->traces);
-	case SIM_STORY:
-		return sim_story(w, o->story);
+	case SIM_SCENARIO:
+		return sim_scenario(w, o->scenario);
 	}
 	return 2;
 }

@@ -7,10 +7,10 @@ struct sim_setup sim_stage_setup(uint32_t nodes)
 		.seed = 1,
 		.nodes = nodes,
 		.kind = SIM_KINDS,
-		.t = { 200, 8, 2, 2, 3 },
+		.timings = { 200, 8, 2, 2, 3 },
 		.token_ms = 3000,
 		.consensus_ms = 3600,
-		.by_hand = true,
+		.explicit_timings = true,
 		.fencing = true,
 		.fence_ok_per_mille = 1000,
 		.fence_min_ms = 400,
@@ -25,9 +25,9 @@ struct sim_setup sim_stage_default_times(uint32_t nodes)
 {
 	struct sim_setup s = sim_stage_setup(nodes);
 
-	s.t.tko = 32;
-	s.by_hand = false;
-	s.path_ms = 150000;
+	s.timings.tko = 32;
+	s.explicit_timings = false;
+	s.path_timeout_ms = 150000;
 	s.lease_ms = QD_LEASE_MS;
 	return s;
 }
@@ -40,14 +40,14 @@ void sim_stage_empty(struct sim_world *w, struct sim_setup setup)
 void sim_stage(struct sim_world *w, struct sim_setup setup)
 {
 	sim_stage_empty(w, setup);
-	for (uint32_t i = 0; i < sim_regular(w); i++)
-		sim_push(w, sim_dice(w, 0, w->interval_us / 10), SIM_EV_BOOT, i, 0, 0);
+	for (uint32_t i = 0; i < sim_regular_count(w); i++)
+		sim_push(w, sim_random(w, 0, w->interval_us / 10), SIM_EV_BOOT, i, 0, 0);
 	EXPECT(sim_stage_until(w, 60, sim_stage_settled), "the cluster does not start");
-	sim_stage_pass(w, 5000 + sim_dice(w, 0, 1000));
+	sim_stage_pass(w, 5000 + sim_random(w, 0, 1000));
 	EXPECT(true, "");
 }
 
-void sim_stage_twin(struct sim_world *w)
+void sim_stage_duplicate_id(struct sim_world *w)
 {
 	w->node[2].id = 2;
 	w->setup.nodes = 2;
@@ -63,10 +63,10 @@ void sim_stage_pass(struct sim_world *w, uint64_t per_mille)
 	sim_run(w, w->now + w->interval_us * per_mille / 1000);
 }
 
-void sim_stage_unfit(struct sim_node *n)
+void sim_stage_drop_score(struct sim_node *n)
 {
 	n->score = 0;
-	n->d.engine.state.p.score_stable_ms = 0;
+	n->d.engine.state.params.score_stable_ms = 0;
 }
 
 bool sim_stage_settled(struct sim_world *w)
@@ -97,16 +97,16 @@ void sim_stage_networks(struct sim_world *w, const char *groups)
 		if (groups[i] >= 'a' && groups[i] <= 'c')
 			side[groups[i] - 'a'] |= 1u << i;
 	}
-	sim_say(w, 0, !side[1] ? "the network is whole: %llx" :
+	sim_trace_add(w, 0, !side[1] ? "the network is whole: %llx" :
 		      !side[2] ? "the network splits: %llx | %llx" : "the network splits: %llx | %llx | %llx",
 		side[0], side[1], side[2]);
 	sim_totem_change(w, /* clean */ false);
 }
 
-static bool line_is(const struct sim_line *line, enum qd_note_id id, uint32_t by, uint32_t about, uint64_t since)
+static bool line_is(const struct sim_line *line, enum qd_logmsg_id id, uint32_t by, uint32_t about, uint64_t since)
 {
-	return line->is_note && line->at >= since && line->note.id == id &&
-	       (by == 0 || line->node == by) && (about == 0 || line->note.node == about);
+	return line->is_logmsg && line->at >= since && line->logmsg.id == id &&
+	       (by == 0 || line->node == by) && (about == 0 || line->logmsg.node == about);
 }
 
 static uint64_t first_line(const struct sim_world *w)
@@ -114,7 +114,7 @@ static uint64_t first_line(const struct sim_world *w)
 	return w->trace.count > SIM_LINES ? w->trace.count - SIM_LINES : 0;
 }
 
-uint32_t sim_stage_notes(const struct sim_world *w, enum qd_note_id id, uint32_t by, uint32_t about, uint64_t since)
+uint32_t sim_stage_log_count(const struct sim_world *w, enum qd_logmsg_id id, uint32_t by, uint32_t about, uint64_t since)
 {
 	uint32_t count = 0;
 
@@ -123,7 +123,7 @@ uint32_t sim_stage_notes(const struct sim_world *w, enum qd_note_id id, uint32_t
 	return count;
 }
 
-uint64_t sim_stage_note_at(const struct sim_world *w, enum qd_note_id id, uint32_t by, uint64_t since)
+uint64_t sim_stage_log_time(const struct sim_world *w, enum qd_logmsg_id id, uint32_t by, uint64_t since)
 {
 	for (uint64_t i = first_line(w); i < w->trace.count; i++) {
 		if (line_is(&w->trace.line[i % SIM_LINES], id, by, 0, since))

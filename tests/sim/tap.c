@@ -5,11 +5,11 @@
 
 #define SEEDS 2000u		/* half of them are of the kind "chaos" */
 
-static unsigned result(unsigned number, bool good, const char *name, const char *why)
+static unsigned result(unsigned number, bool good, const char *name, const char *reason)
 {
 	printf("%sok %u - %s\n", good ? "" : "not ", number, name);
-	if (why)
-		printf("# %s\n", why);
+	if (reason)
+		printf("# %s\n", reason);
 	return good ? 0 : 1;
 }
 
@@ -26,7 +26,7 @@ static uint32_t nodes_of(unsigned i)
 static unsigned seeds_of_kind(struct sim_world *w, const struct sim_options *o, enum sim_kind kind, unsigned number)
 {
 	unsigned count = kind == SIM_CHAOS ? SEEDS / 2 : SEEDS / 2 / (SIM_TASKS - 1);
-	struct sim_options told = *o;
+	struct sim_options options = *o;
 	struct sim_setup setup;
 	bool good = true;
 	char name[100];
@@ -34,63 +34,63 @@ static unsigned seeds_of_kind(struct sim_world *w, const struct sim_options *o, 
 	if (kind == SIM_TASKS)
 		count = SIM_TASKS_MAX * SIM_TASKS_MAX;	/* each pair of tasks */
 	for (unsigned i = 0; i < count && good; i++) {
-		told.first = 10000 * (kind + 1) + i;
-		told.kind = (int)kind;
-		told.nodes = nodes_of(i);
-		told.timing = (int)(i % sim_timings());
-		told.laws = i % 5 == 4;
-		told.twice = i % 10 == 0;
-		sim_options_setup(&told, told.first, &setup);
-		good = sim_seed_run(w, &setup, told.twice);
+		options.first = 10000 * (kind + 1) + i;
+		options.kind = (int)kind;
+		options.nodes = nodes_of(i);
+		options.timing = (int)(i % sim_timings());
+		options.validated = i % 5 == 4;
+		options.twice = i % 10 == 0;
+		sim_options_setup(&options, options.first, &setup);
+		good = sim_seed_run(w, &setup, options.twice);
 	}
 	(void)snprintf(name, sizeof(name), "%u_seeds_of_kind_%s_violate_nothing", count, sim_kind_text(kind));
 	(void)result(number, good, name, NULL);
 	if (!good)
-		sim_tell_violation(w, &told, "# ");
+		sim_report_violation(w, &options, "# ");
 	return good ? 0 : 1;
 }
 
 /* ---- Scenarios ---- */
 
-struct sim_story *sim_stories;
-static const char *story_why;
-static jmp_buf story_end;
+struct sim_scenario *sim_scenarios;
+static const char *scenario_failure;
+static jmp_buf scenario_end;
 
-void sim_story_add(struct sim_story *story)
+void sim_scenario_add(struct sim_scenario *scenario)
 {
-	struct sim_story **last = &sim_stories;
+	struct sim_scenario **last = &sim_scenarios;
 
 	while (*last)
 		last = &(*last)->next;
-	*last = story;
+	*last = scenario;
 }
 
-void sim_story_ends(const char *why)
+void sim_scenario_fail(const char *reason)
 {
-	story_why = why;
-	longjmp(story_end, 1);
+	scenario_failure = reason;
+	longjmp(scenario_end, 1);
 }
 
-const char *sim_story_run(struct sim_world *w, const struct sim_story *story)
+const char *sim_scenario_run(struct sim_world *w, const struct sim_scenario *scenario)
 {
-	story_why = NULL;
-	if (setjmp(story_end) == 0)
-		story->run(w);
-	return story_why;
+	scenario_failure = NULL;
+	if (setjmp(scenario_end) == 0)
+		scenario->run(w);
+	return scenario_failure;
 }
 
-static unsigned tell_story(struct sim_world *w, const char *traces, const struct sim_story *story, unsigned number)
+static unsigned run_as_test(struct sim_world *w, const char *traces, const struct sim_scenario *scenario, unsigned number)
 {
-	const char *why =
-		story->kept ? sim_golden_check(w, traces, story) : sim_story_run(w, story);
+	const char *reason =
+		scenario->traced ? sim_golden_check(w, traces, scenario) : sim_scenario_run(w, scenario);
 	char name[100];
 
-	(void)snprintf(name, sizeof(name), story->kept ? "trace_%s_is_as_kept" : "%s", story->name);
-	if (why && !story->kept) {
+	(void)snprintf(name, sizeof(name), scenario->traced ? "trace_%s_is_as_kept" : "%s", scenario->name);
+	if (reason && !scenario->traced) {
 		printf("# ---- the last %u lines ----\n", SIM_LINES_SHOWN);
 		sim_trace_print(w, SIM_LINES_SHOWN, "# ");
 	}
-	return result(number, why == NULL, name, why);
+	return result(number, reason == NULL, name, reason);
 }
 
 int sim_tap(struct sim_world *w, const struct sim_options *o)
@@ -98,31 +98,31 @@ int sim_tap(struct sim_world *w, const struct sim_options *o)
 	unsigned number = 0, failed = 0;
 	double begin = sim_wall(), cpu;
 
-	for (const struct sim_story *story = sim_stories; story; story = story->next)
-		failed += tell_story(w, o->traces, story, ++number);
+	for (const struct sim_scenario *scenario = sim_scenarios; scenario; scenario = scenario->next)
+		failed += run_as_test(w, o->traces, scenario, ++number);
 	failed += result(++number, sim_golden_files(o->traces), "every_kept_trace_has_its_tale", NULL);
 	memset(&w->stats, 0, sizeof(w->stats));
 	cpu = sim_cpu();
 	for (unsigned kind = 0; kind < SIM_KINDS; kind++)
 		failed += seeds_of_kind(w, o, (enum sim_kind)kind, ++number);
 	printf("1..%u\n", number);
-	sim_tell_totals(&w->stats, sim_wall() - begin, sim_cpu() - cpu, "# ");
+	sim_report_totals(&w->stats, sim_wall() - begin, sim_cpu() - cpu, "# ");
 	return failed ? 1 : 0;
 }
 
-int sim_story(struct sim_world *w, const char *name)
+int sim_scenario(struct sim_world *w, const char *name)
 {
-	for (const struct sim_story *story = sim_stories; story; story = story->next) {
-		const char *why;
+	for (const struct sim_scenario *scenario = sim_scenarios; scenario; scenario = scenario->next) {
+		const char *reason;
 
-		if (strcmp(story->name, name) != 0)
+		if (strcmp(scenario->name, name) != 0)
 			continue;
-		w->story_trace = true;
-		why = sim_story_run(w, story);
+		w->scenario_trace = true;
+		reason = sim_scenario_run(w, scenario);
 		if (w->check.failed)
 			printf("VIOLATION %s: %s\n", w->check.name, w->check.text);
-		printf("%s: %s\n", name, why ? why : "holds");
-		return why ? 1 : 0;
+		printf("%s: %s\n", name, reason ? reason : "holds");
+		return reason ? 1 : 0;
 	}
 	fprintf(stderr, "%s: no such story\n", name);
 	return 2;

@@ -61,8 +61,8 @@ static void world_format(const struct sim_line *line, char *text, size_t size)
 
 static void line_text(const struct sim_line *line, char *text, size_t size)
 {
-	if (line->is_note)
-		(void)qd_note_format(&line->note, text, size); /* truncation is harmless */
+	if (line->is_logmsg)
+		(void)qd_logmsg_format(&line->logmsg, text, size); /* truncation is harmless */
 	else
 		world_format(line, text, size);
 }
@@ -79,12 +79,12 @@ static void line_put(const struct sim_world *w, FILE *to, const struct sim_line 
 	(void)snprintf(who, sizeof(who), "node %.*s", (int)strlen(ids) - 2, ids + 1); /* fits */
 	fprintf(to, "%s%*.*f s %7.*f I  %-8s %s%s\n", before, digits + 5, digits, since / 1e6,
 		digits / 2, since / (double)w->interval_us, nodes ? who : "world",
-		line->is_note ? "qdiskd: " : "", text);
+		line->is_logmsg ? "qdiskd: " : "", text);
 }
 
 /* ---- Lines ---- */
 
-static uint64_t doer(const struct sim_line *line)
+static uint64_t node_mask_of(const struct sim_line *line)
 {
 	return line->node ? qd_bit(line->node) : 0;
 }
@@ -98,29 +98,29 @@ static struct sim_line *line_next(struct sim_world *w, uint32_t node_id)
 	return line;
 }
 
-void sim_say(struct sim_world *w, uint32_t node_id, const char *format, uint64_t a, uint64_t b, uint64_t c)
+void sim_trace_add(struct sim_world *w, uint32_t node_id, const char *format, uint64_t a, uint64_t b, uint64_t c)
 {
 	struct sim_line *line = line_next(w, node_id);
 
-	line->is_note = false;
+	line->is_logmsg = false;
 	line->format = format;
 	line->arg[0] = a;
 	line->arg[1] = b;
 	line->arg[2] = c;
 	sim_hash(w, a ^ (uint64_t)node_id << 32, b ^ c << 17);
 	if (w->trace.live)
-		line_put(w, stdout, line, doer(line), "", MICROSECONDS);
+		line_put(w, stdout, line, node_mask_of(line), "", MICROSECONDS);
 }
 
-void sim_note(struct sim_world *w, uint32_t node_id, const struct qd_note *note)
+void sim_trace_logmsg(struct sim_world *w, uint32_t node_id, const struct qd_logmsg *logmsg)
 {
 	struct sim_line *line = line_next(w, node_id);
 
-	line->is_note = true;
-	line->note = *note;
-	sim_hash(w, (uint64_t)note->id | (uint64_t)node_id << 32, note->a ^ note->b << 21 ^ note->node);
+	line->is_logmsg = true;
+	line->logmsg = *logmsg;
+	sim_hash(w, (uint64_t)logmsg->id | (uint64_t)node_id << 32, logmsg->a ^ logmsg->b << 21 ^ logmsg->node);
 	if (w->trace.live)
-		line_put(w, stdout, line, doer(line), "", MICROSECONDS);
+		line_put(w, stdout, line, node_mask_of(line), "", MICROSECONDS);
 }
 
 static uint64_t first_kept(const struct sim_trace *trace, uint64_t lines)
@@ -135,22 +135,22 @@ void sim_trace_print(const struct sim_world *w, uint32_t lines, const char *befo
 	for (uint64_t i = first_kept(&w->trace, lines); i < w->trace.count; i++) {
 		const struct sim_line *line = &w->trace.line[i % SIM_LINES];
 
-		line_put(w, stdout, line, doer(line), before, MICROSECONDS);
+		line_put(w, stdout, line, node_mask_of(line), before, MICROSECONDS);
 	}
 }
 
 /* Messages about missed heartbeats are left out, because the resulting timeout is logged too. */
 static bool is_counting(const struct sim_line *line)
 {
-	return line->is_note && line->note.id == QD_NOTE_NODE_MISSED;
+	return line->is_logmsg && line->logmsg.id == QD_LOGMSG_NODE_MISSED;
 }
 
 /* Merge the equal lines that other nodes produce within one interval into line `first`. Marks them
  * in `merged`, and returns the mask of all their nodes. */
-static uint64_t doers(const struct sim_world *w, uint64_t first, bool *told)
+static uint64_t merge_equal_lines(const struct sim_world *w, uint64_t first, bool *merged)
 {
 	const struct sim_line *line = &w->trace.line[first % SIM_LINES], *other;
-	uint64_t nodes = doer(line);
+	uint64_t nodes = node_mask_of(line);
 	char text[512], same[512];
 
 	line_text(line, text, sizeof(text));
@@ -159,30 +159,30 @@ static uint64_t doers(const struct sim_world *w, uint64_t first, bool *told)
 		if (other->at - line->at > w->interval_us)
 			break;
 		line_text(other, same, sizeof(same));
-		if (told[i % SIM_LINES] || other->is_note != line->is_note || !doer(other) ||
-		    (nodes & doer(other)) || strcmp(text, same) != 0)
+		if (merged[i % SIM_LINES] || other->is_logmsg != line->is_logmsg || !node_mask_of(other) ||
+		    (nodes & node_mask_of(other)) || strcmp(text, same) != 0)
 			continue;
-		told[i % SIM_LINES] = true;
-		nodes |= doer(other);
+		merged[i % SIM_LINES] = true;
+		nodes |= node_mask_of(other);
 	}
 	return nodes;
 }
 
-void sim_trace_tell(const struct sim_world *w, FILE *to)
+void sim_trace_write(const struct sim_world *w, FILE *to)
 {
 	uint64_t before = w->trace.origin;
-	bool told[SIM_LINES] = { false };
+	bool merged[SIM_LINES] = { false };
 
 	assert(w->trace.count - w->trace.origin_line <= SIM_LINES);
 	for (uint64_t i = w->trace.origin_line; i < w->trace.count; i++) {
 		const struct sim_line *line = &w->trace.line[i % SIM_LINES];
 
-		if (is_counting(line) || told[i % SIM_LINES])
+		if (is_counting(line) || merged[i % SIM_LINES])
 			continue;
 		/* Separate lines that are far apart. */
 		if (line->at - before >= 2 * w->interval_us)
 			fputc('\n', to);
 		before = line->at;
-		line_put(w, to, line, doers(w, i, told), "", MILLISECONDS);
+		line_put(w, to, line, merge_equal_lines(w, i, merged), "", MILLISECONDS);
 	}
 }

@@ -23,11 +23,11 @@ static void config_draw(struct sim_rng *rng, const struct sim_setup *s, struct q
 	c->master_wait = unset_or(rng, 2, 6);
 	c->path_timeout_ms = QD_UNSET;
 	c->votes = c->token_ms = c->expected_votes = QD_UNSET;
-	c->min_score = c->reboot = c->allow_kill = c->ends_itself = QD_UNSET;
+	c->min_score = c->reboot = c->allow_kill = c->self_fence_on_timeout = QD_UNSET;
 	c->master_wins = !s->heuristics && sim_rng_chance(rng, 500);
 }
 
-static void facts_draw(struct sim_rng *rng, const struct sim_setup *s, struct qd_facts *f)
+static void cs_config_draw(struct sim_rng *rng, const struct sim_setup *s, struct qd_cs_config *f)
 {
 	uint32_t token_ms = (uint32_t)sim_rng_range(rng, 3, 200) * 100;
 
@@ -47,10 +47,10 @@ static void facts_draw(struct sim_rng *rng, const struct sim_setup *s, struct qd
 }
 
 /* Set device_timeout and sync_timeout to the values that qdiskd generates, or to random ones. */
-static void device_draw(struct sim_rng *rng, const struct qd_timings *t, struct qd_facts *f)
+static void device_draw(struct sim_rng *rng, const struct qd_timings *t, struct qd_cs_config *f)
 {
-	f->device_timeout_ms = (uint32_t)qd_law_withdraw_ms(t);
-	f->device_sync_timeout_ms = (uint32_t)qd_law_sync_ms(t);
+	f->device_timeout_ms = (uint32_t)qd_withdraw_timeout_ms(t);
+	f->device_sync_timeout_ms = (uint32_t)qd_min_sync_timeout_ms(t);
 	if (sim_rng_chance(rng, 500))
 		f->device_timeout_ms = (uint32_t)sim_rng_range(rng, 1, 20) * t->interval_ms;
 	if (sim_rng_chance(rng, 500))
@@ -71,18 +71,18 @@ static bool draw(struct sim_rng *rng, struct sim_setup *s, struct qd_params *p)
 {
 	static struct qd_config config;		/* large */
 	static struct qd_findings found;
-	struct qd_facts facts = { 0 };
+	struct qd_cs_config cs_config = { 0 };
 
 	config_draw(rng, s, &config);
-	facts_draw(rng, s, &facts);
+	cs_config_draw(rng, s, &cs_config);
 	/* Only to obtain the resulting timings. */
-	(void)qd_config_check(&config, &facts, p, &found);
-	device_draw(rng, &p->t, &facts);
-	s->by_hand = config.interval_ms != QD_UNSET;
-	return qd_config_check(&config, &facts, p, &found) == 0 && without_warning(&found);
+	(void)qd_params_resolve(&config, &cs_config, p, &found);
+	device_draw(rng, &p->timings, &cs_config);
+	s->explicit_timings = config.interval_ms != QD_UNSET;
+	return qd_params_resolve(&config, &cs_config, p, &found) == 0 && without_warning(&found);
 }
 
-void sim_laws_draw(struct sim_setup *s)
+void sim_valid_timings_draw(struct sim_setup *s)
 {
 	struct qd_params p;
 	struct sim_rng rng;
@@ -92,15 +92,15 @@ void sim_laws_draw(struct sim_setup *s)
 	while (!draw(&rng, s, &p) && tries < TRIES)
 		tries++;
 	assert(tries < TRIES);
-	s->laws = true;
+	s->validated = true;
 	s->mixed = false;	/* all nodes use the same timings */
-	s->t = p.t;
+	s->timings = p.timings;
 	s->token_ms = p.token_ms;
 	s->consensus_ms = p.consensus_ms;
 	/* A path_timeout shorter than the token is invalid. */
-	s->path_ms = s->path_ms < p.token_ms ? p.token_ms : s->path_ms;
-	s->v_ms = p.v_ms;
-	s->y_ms = p.y_ms;
+	s->path_timeout_ms = s->path_timeout_ms < p.token_ms ? p.token_ms : s->path_timeout_ms;
+	s->device_timeout_ms = p.device_timeout_ms;
+	s->sync_timeout_ms = p.sync_timeout_ms;
 	s->master_wins = p.master_wins;
 	sim_setup_agents(s);
 }

@@ -16,27 +16,27 @@
 
 enum { INFO_REGISTERED = 1, INFO_ALIVE = 2, INFO_CAST = 4, INFO_WINS = 8 };
 
-static bool stands_still(const struct sim_node *n)
+static bool is_stalled(const struct sim_node *n)
 {
 	return !n->on || !n->co.up || n->frozen || n->co.frozen;
 }
 
-static void shown_set(struct sim_world *w, struct sim_node *n, bool quorate)
+static void report_view(struct sim_world *w, struct sim_node *n, bool quorate)
 {
 	struct sim_corosync *co = &n->co;
 
-	if (co->shown_quorate != quorate || co->shown_view != co->members)
-		sim_say(w, n->id, quorate ? "corosync: quorate, with %llx" : "corosync: NOT quorate, with %llx",
+	if (co->reported_quorate != quorate || co->reported_view != co->members)
+		sim_trace_add(w, n->id, quorate ? "corosync: quorate, with %llx" : "corosync: NOT quorate, with %llx",
 			co->members, 0, 0);
-	co->shown_quorate = quorate;
-	co->shown_view = co->members;
-	co->shown_by_nodes = (uint32_t)__builtin_popcountll(co->members) >= co->quorum;
+	co->reported_quorate = quorate;
+	co->reported_view = co->members;
+	co->reported_by_nodes = (uint32_t)__builtin_popcountll(co->members) >= co->quorum;
 	for (uint32_t i = 0; i < w->setup.nodes; i++)
-		co->shown_life[i] = w->node[i].co_life;
-	co->shown_seq = co->ring.seq;
-	co->shown_count++;
+		co->reported_gen[i] = w->node[i].co_gen;
+	co->reported_seq = co->ring.seq;
+	co->reported_count++;
 	w->check.dirty = true;
-	sim_hand_changed(w, n);
+	sim_cs_thread_changed(w, n);
 }
 
 /* A node with master_wins is quorate if any member has master_wins and casts. Its own flags count
@@ -78,8 +78,8 @@ static void count_votes(struct sim_world *w, struct sim_node *n)
 	n->count.since = co->quorum == quorum ? n->count.since : w->now;
 	co->quorum = quorum;
 	co->quorate = quorate;
-	if (changed && !co->in_sync)
-		shown_set(w, n, quorate);
+	if (changed && !co->syncing)
+		report_view(w, n, quorate);
 }
 
 /* Reload corosync.conf with different votes. */
@@ -96,7 +96,7 @@ void sim_vote_counts(struct sim_world *w, struct sim_node *n, uint32_t expected,
 			continue;
 		count_votes(w, member);
 		if (member->running)
-			sim_hand_changed(w, member);
+			sim_cs_thread_changed(w, member);
 	}
 }
 
@@ -105,18 +105,18 @@ void sim_vote_counts(struct sim_world *w, struct sim_node *n, uint32_t expected,
 /* During the sync phase, only messages that were sent in it are delivered. */
 static uint32_t *queue_of(struct sim_corosync *co, struct sim_info **ret_queue)
 {
-	*ret_queue = co->in_sync ? co->sync_info : co->info;
-	return co->in_sync ? &co->sync_count : &co->info_count;
+	*ret_queue = co->syncing ? co->sync_info : co->info;
+	return co->syncing ? &co->sync_count : &co->info_count;
 }
 
 static void info_start(struct sim_world *w, struct sim_node *n)
 {
 	struct sim_info *queue;
 
-	if (n->co.info_out || *queue_of(&n->co, &queue) == 0 || !sim_totem_flows(w, n))
+	if (n->co.delivery_scheduled || *queue_of(&n->co, &queue) == 0 || !sim_totem_flows(w, n))
 		return;
-	n->co.info_out = true;
-	sim_push(w, w->now + sim_dice(w, 100, 1500), SIM_EV_INFO, n->index, 0, 0);
+	n->co.delivery_scheduled = true;
+	sim_push(w, w->now + sim_random(w, 100, 1500), SIM_EV_INFO, n->index, 0, 0);
 }
 
 void sim_vote_message(struct sim_world *w, struct sim_node *n, struct sim_info message)
@@ -142,21 +142,21 @@ static void info_send(struct sim_world *w, struct sim_node *n)
 /* An echo is a CPG message of the daemon, so corosync rejects it during the sync phase. */
 bool sim_vote_echo(struct sim_world *w, struct sim_node *n, uint64_t number)
 {
-	if (!n->co.up || n->co.frozen || n->co.in_sync)
+	if (!n->co.up || n->co.frozen || n->co.syncing)
 		return false;
-	sim_vote_message(w, n, (struct sim_info){ .kind = SIM_INFO_ECHO, .life = n->life, .number = number });
+	sim_vote_message(w, n, (struct sim_info){ .kind = SIM_INFO_ECHO, .daemon_gen = n->daemon_gen, .number = number });
 	return true;
 }
 
-static void sync_go_on(struct sim_world *w, struct sim_node *n);
+static void sync_advance(struct sim_world *w, struct sim_node *n);
 
 void sim_vote_resume(struct sim_world *w, struct sim_node *n)
 {
 	info_start(w, n);
-	sync_go_on(w, n);
+	sync_advance(w, n);
 }
 
-static void info_heard(struct sim_world *w, struct sim_node *n, uint8_t flags)
+static void info_received(struct sim_world *w, struct sim_node *n, uint8_t flags)
 {
 	struct sim_corosync *co = &n->co;
 
@@ -181,26 +181,26 @@ void sim_vote_info(struct sim_world *w, struct sim_node *n)
 	struct sim_info *queue, message;
 	uint32_t *count = queue_of(&n->co, &queue);
 
-	n->co.info_out = false;
+	n->co.delivery_scheduled = false;
 	if (*count == 0 || !sim_totem_flows(w, n))
 		return;
 	message = queue[0];
 	memmove(queue, queue + 1, --*count * sizeof(*queue));
 	switch (message.kind) {
 	case SIM_INFO_VOTES:
-		info_heard(w, n, message.flags);
+		info_received(w, n, message.flags);
 		break;
 	case SIM_INFO_ECHO:
-		sim_hand_echo(w, n, message.life, message.number);
+		sim_cs_thread_echo(w, n, message.daemon_gen, message.number);
 		break;
-	case SIM_INFO_WORD:
+	case SIM_INFO_LIVENESS:
 		sim_cpg_deliver(w, n, &message);
 		break;
 	}
 	info_start(w, n);
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		if (n->co.machines >> i & 1)
-			sync_go_on(w, &w->node[i]);
+			sync_advance(w, &w->node[i]);
 	}
 }
 
@@ -227,12 +227,12 @@ void sim_vote_sync(struct sim_world *w, struct sim_node *n)
 {
 	struct sim_corosync *co = &n->co;
 
-	co->in_sync = true;
-	co->told = co->wait_poll = false;
+	co->syncing = true;
+	co->announced = co->wait_poll = false;
 	co->busy_at = w->now;
 	co->visit_at = 0;
 	if (co->registered && co->alive) {
-		deadline_set(w, n, later(w, n, n->count.y_ms));
+		deadline_set(w, n, later(w, n, n->count.sync_timeout_ms));
 		co->wait_poll = true;
 	}
 }
@@ -244,7 +244,7 @@ static void sync_begin(struct sim_world *w, struct sim_node *n)
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		const struct sim_corosync *co = &w->node[i].co;
 
-		if (n->co.machines >> i & 1 && co->told)
+		if (n->co.machines >> i & 1 && co->announced)
 			return;
 	}
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
@@ -252,12 +252,12 @@ static void sync_begin(struct sim_world *w, struct sim_node *n)
 
 		if (!(n->co.machines >> i & 1))
 			continue;
-		co->told = true;
-		co->told_ring = co->ring;
-		co->told_members = co->members;
-		co->told_count++;
+		co->announced = true;
+		co->announced_ring = co->ring;
+		co->announced_members = co->members;
+		co->announced_count++;
 		info_send(w, &w->node[i]);
-		sim_hand_changed(w, &w->node[i]);
+		sim_cs_thread_changed(w, &w->node[i]);
 	}
 }
 
@@ -273,10 +273,10 @@ static void barrier(struct sim_world *w, struct sim_node *n)
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		struct sim_corosync *co = &w->node[i].co;
 
-		if (!(n->co.machines >> i & 1) || co->activating || !co->in_sync)
+		if (!(n->co.machines >> i & 1) || co->activating || !co->syncing)
 			continue;
 		co->activating = true;
-		sim_push(w, w->now + sim_dice(w, 200, 2500), SIM_EV_ACTIVATE, i, 0, (uint32_t)co->ring.seq);
+		sim_push(w, w->now + sim_random(w, 200, 2500), SIM_EV_ACTIVATE, i, 0, (uint32_t)co->ring.seq);
 	}
 }
 
@@ -299,7 +299,7 @@ static void token_await(struct sim_world *w, struct sim_node *n)
 	uint64_t idle = w->now - co->busy_at, rest = token_rest(w);
 
 	if (idle < TOKEN_IDLE_US)
-		co->visit_at = w->now + sim_dice(w, 100, 1500);
+		co->visit_at = w->now + sim_random(w, 100, 1500);
 	else
 		co->visit_at = co->busy_at + (idle / rest + 1) * rest;
 	sim_push(w, co->visit_at, SIM_EV_TOKEN, n->index, 0, (uint32_t)co->ring.seq);
@@ -312,14 +312,14 @@ void sim_vote_token(struct sim_world *w, struct sim_node *n, uint32_t gen)
 	if ((uint32_t)co->ring.seq != gen || !co->visit_at || w->now < co->visit_at)
 		return;
 	co->visit_at = 0;
-	sync_go_on(w, n);
+	sync_advance(w, n);
 }
 
-static void sync_go_on(struct sim_world *w, struct sim_node *n)
+static void sync_advance(struct sim_world *w, struct sim_node *n)
 {
-	if (!n->co.in_sync || !sim_totem_flows(w, n))
+	if (!n->co.syncing || !sim_totem_flows(w, n))
 		return;
-	if (n->co.told)
+	if (n->co.announced)
 		barrier(w, n);
 	else
 		sync_begin(w, n);
@@ -329,16 +329,16 @@ void sim_vote_activate(struct sim_world *w, struct sim_node *n, uint32_t gen)
 {
 	struct sim_corosync *co = &n->co;
 
-	if (!co->in_sync || !co->activating || (uint32_t)co->ring.seq != gen)
+	if (!co->syncing || !co->activating || (uint32_t)co->ring.seq != gen)
 		return;
 	co->activating = false;
 	/* The barrier's last message never arrived. */
-	if (stands_still(n) || !sim_totem_flows(w, n))
+	if (is_stalled(n) || !sim_totem_flows(w, n))
 		return;
 	count_votes(w, n);
-	co->in_sync = false;
+	co->syncing = false;
 	co->sync_count = 0;	/* the barrier has waited for these messages */
-	shown_set(w, n, co->quorate);
+	report_view(w, n, co->quorate);
 	info_start(w, n);
 }
 
@@ -347,7 +347,7 @@ void sim_vote_timer(struct sim_world *w, struct sim_node *n)
 {
 	struct sim_corosync *co = &n->co;
 
-	if (stands_still(n))	/* this is called again when corosync resumes */
+	if (is_stalled(n))	/* this is called again when corosync resumes */
 		return;
 	if (w->now >= co->deadline_event)
 		co->deadline_event = 0;
@@ -360,36 +360,36 @@ void sim_vote_timer(struct sim_world *w, struct sim_node *n)
 	co->deadline = 0;
 	if (!co->alive)
 		return;
-	sim_check_forgotten(w, n);
-	sim_say(w, n->id, "corosync: lost contact with the quorum device", 0, 0, 0);
+	sim_check_vote_expiry(w, n);
+	sim_trace_add(w, n->id, "corosync: lost contact with the quorum device", 0, 0, 0);
 	co->alive = co->cast = co->wait_poll = false;
 	info_send(w, n);
-	sync_go_on(w, n);
+	sync_advance(w, n);
 	w->check.dirty = true;
 }
 
 /* ---- Calls from clients ---- */
 
-bool sim_vote_poll(struct sim_world *w, struct sim_node *n, struct qd_ring ring, bool cast)
+bool sim_vote_poll(struct sim_world *w, struct sim_node *n, struct qd_ring_id ring, bool cast)
 {
 	struct sim_corosync *co = &n->co;
 	bool changed;
 
 	w->stats.polls++;
-	if (!co->up || !co->registered || !qd_ring_equal(ring, co->ring)) {
-		sim_say(w, n->id, "corosync refuses the poll %llu of ring %llu.%llu", cast, ring.node_id, ring.seq);
+	if (!co->up || !co->registered || !qd_ring_id_equal(ring, co->ring)) {
+		sim_trace_add(w, n->id, "corosync refuses the poll %llu of ring %llu.%llu", cast, ring.node_id, ring.seq);
 		return false;
 	}
 	changed = !co->alive || co->cast != cast;
 	if (changed || co->wait_poll)
-		sim_say(w, n->id, "casts %llu in ring %llu.%llu", cast, ring.node_id, ring.seq);
+		sim_trace_add(w, n->id, "casts %llu in ring %llu.%llu", cast, ring.node_id, ring.seq);
 	sim_hash(w, cast, ring.seq);
 	co->alive = true;
 	co->cast = cast;
 	co->cast_ring = ring;
-	co->cast_one = cast;
+	co->last_poll_cast = cast;
 	co->orphan = co->orphan || (cast && !sim_awake(n));
-	deadline_set(w, n, later(w, n, n->count.v_ms));
+	deadline_set(w, n, later(w, n, n->count.device_timeout_ms));
 	if (changed) {
 		info_send(w, n);
 		w->check.dirty = true;
@@ -398,7 +398,7 @@ bool sim_vote_poll(struct sim_world *w, struct sim_node *n, struct qd_ring ring,
 		sim_check_answer(w, n);
 		co->wait_poll = false;
 		if (changed)
-			sync_go_on(w, n);
+			sync_advance(w, n);
 		else
 			token_await(w, n);
 	}
@@ -430,7 +430,7 @@ bool sim_vote_register(struct sim_world *w, struct sim_node *n)
 		return true;
 	if (co->info_count || co->sync_count || !sim_totem_flows(w, n))
 		return false;
-	sim_say(w, n->id, "registers the quorum device", 0, 0, 0);
+	sim_trace_add(w, n->id, "registers the quorum device", 0, 0, 0);
 	co->registered = true;
 	info_send(w, n);
 	return true;
@@ -445,7 +445,7 @@ void sim_vote_unregister(struct sim_world *w, struct sim_node *n)
 	co->registered = co->alive = co->cast = co->wins = co->wait_poll = false;
 	co->deadline = 0;
 	info_send(w, n);
-	sync_go_on(w, n);
+	sync_advance(w, n);
 	w->check.dirty = true;
 }
 

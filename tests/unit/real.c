@@ -7,7 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#define PATIENCE_MS 5000
+#define FILE_WAIT_TIMEOUT_MS 5000
 
 uint64_t now_ms(void)
 {
@@ -31,7 +31,7 @@ int64_t asleep_ms(void)
 const char *file_text_with(const char *path, const char *needle)
 {
 	static char text[1 << 20];
-	uint64_t end_ms = now_ms() + PATIENCE_MS;
+	uint64_t end_ms = now_ms() + FILE_WAIT_TIMEOUT_MS;
 
 	do {
 		FILE *f = fopen(path, "re");

@@ -1,6 +1,6 @@
 /* Clocks and a bounded wait, for unit tests that use real files and processes. */
-#ifndef REAL_H
-#define REAL_H
+#ifndef TEST_REAL_H
+#define TEST_REAL_H
 
 #include "test.h"
 

@@ -1,6 +1,6 @@
 /* Helpers for tests that check that the resident memory of this process does not grow. */
-#ifndef RSS_H
-#define RSS_H
+#ifndef TEST_RSS_H
+#define TEST_RSS_H
 
 #include <stdbool.h>
 #include <stdio.h>
@@ -28,7 +28,7 @@ static inline long rss_bytes(void)
 }
 
 /* Return true under AddressSanitizer, which holds on to freed memory and so inflates the RSS. */
-static inline bool rss_blurred(void)
+static inline bool rss_is_unreliable(void)
 {
 #if defined(__SANITIZE_ADDRESS__)
 	return true;

@@ -57,11 +57,11 @@ void test_is(const char *what, long long value, long long wanted, const char *fi
 	_fail(file, line);
 }
 
-void test_has(const char *text, const char *words, bool wanted, const char *file, int line)
+void test_has(const char *text, const char *substring, bool wanted, const char *file, int line)
 {
-	if (text && (strstr(text, words) != NULL) == wanted)
+	if (text && (strstr(text, substring) != NULL) == wanted)
 		return;
-	print_error("\"%s\" %s \"%s\"\n", text ? text : "(null)", wanted ? "lacks" : "has", words);
+	print_error("\"%s\" %s \"%s\"\n", text ? text : "(null)", wanted ? "lacks" : "has", substring);
 	_fail(file, line);
 }
 

@@ -8,8 +8,8 @@
  * TEST(name, before) calls the setup function `before` first. It may be NULL or omitted.
  * If the environment variable TEST_ONLY is set, only the test with that name runs.
  */
-#ifndef TEST_H
-#define TEST_H
+#ifndef TEST_TEST_H
+#define TEST_TEST_H
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -58,9 +58,9 @@ void test_after(void (*function)(void));
 void test_is(const char *what, long long value, long long wanted, const char *file, int line);
 
 /* Assert that a text contains, or does not contain, a substring. */
-#define has(text, words)   test_has(text, words, true, __FILE__, __LINE__)
-#define lacks(text, words) test_has(text, words, false, __FILE__, __LINE__)
-void test_has(const char *text, const char *words, bool wanted, const char *file, int line);
+#define has(text, substring)   test_has(text, substring, true, __FILE__, __LINE__)
+#define lacks(text, substring) test_has(text, substring, false, __FILE__, __LINE__)
+void test_has(const char *text, const char *substring, bool wanted, const char *file, int line);
 
 /* A temporary directory that exists while the tests run. The tests must leave it empty. */
 extern char work_dir[32];

@@ -8,14 +8,14 @@ set -u
 
 # agent NODE ACTION [PORT]: run the fence agent inside a node, as a fence daemon does.
 agent() { printf 'action=%s\nport=%s\nsock=%s\n' "$2" "${3:-}" "$RIG_ST/power.sock" | node_exec "$1" fence_rig > "$RIG_ST/agent.out" 2>&1; }
-agent_says() {
+agent_exits_with() {
 	local want=$1 rc=0
 	shift
 	agent "$@" || rc=$?
 	[ $rc = "$want" ] || { diag "$*: status $rc, wanted $want"; return 1; }
 }
 
-rig_starts_three_nodes_that_form_a_ring() {
+rig_starts_three_nodes_that_form_a_membership() {
 	corosync_start 1 2 3
 	await 15 nodes_quorate 1,2,3
 }
@@ -42,7 +42,7 @@ machine_cannot_be_reset_from_a_node() {
 }
 
 # Search all test scripts for commands that start a container. Continuation lines are joined first.
-every_container_of_a_test_is_begun_without_sysrq() {
+every_test_container_hides_sysrq() {
 	local begun
 	begun=$(find "$RIG_DIR/../.." -name '*.sh' -exec sed -e ':a' -e '/\\$/{N;s/\\\n//;ba}' {} + |
 		grep '[u]nshare .*--mount-proc')
@@ -51,38 +51,38 @@ every_container_of_a_test_is_begun_without_sysrq() {
 
 split_has_one_quorate_side_and_heals() {
 	rig_split "1 2" "3"
-	await "$RIG_RING_S" nodes_quorate 1,2
-	await "$RIG_RING_S" node_blocked 3 3
+	await "$RIG_MEMBERSHIP_S" nodes_quorate 1,2
+	await "$RIG_MEMBERSHIP_S" node_blocked 3 3
 	node_exec 1 ping -q -c 1 -W 2 $RIG_NET.2 > /dev/null
 	refute node_exec 1 ping -q -c 1 -W 1 $RIG_NET.3 > /dev/null
 	rig_heal
-	await "$RIG_RING_S" nodes_quorate 1,2,3
+	await "$RIG_MEMBERSHIP_S" nodes_quorate 1,2,3
 }
 
 cable_pulled_cuts_one_node_off() {
 	cable_down 1
-	await "$RIG_RING_S" nodes_quorate 2,3
-	await "$RIG_RING_S" node_blocked 1 1
+	await "$RIG_MEMBERSHIP_S" nodes_quorate 2,3
+	await "$RIG_MEMBERSHIP_S" node_blocked 1 1
 	cable_up 1
-	await "$RIG_RING_S" nodes_quorate 1,2,3
+	await "$RIG_MEMBERSHIP_S" nodes_quorate 1,2,3
 }
 
 sampler_survives_the_death_of_corosync() {
 	corosync_kill 3
-	await 5 node_silent 3
+	await 5 corosync_is_down 3
 	corosync_start 3
-	await "$RIG_RING_S" nodes_quorate 1,2,3
+	await "$RIG_MEMBERSHIP_S" nodes_quorate 1,2,3
 }
 
 power_cut_node_dies_and_stays_off() {
 	node_power_cut 3
 	[ "$(node_deaths 3 "$since")" = power ]
-	await "$RIG_RING_S" nodes_quorate 1,2
+	await "$RIG_MEMBERSHIP_S" nodes_quorate 1,2
 	node_off 3
-	node_silent 3
+	corosync_is_down 3
 	node_boot 3
 	corosync_start 3
-	await "$RIG_RING_S" nodes_quorate 1,2,3
+	await "$RIG_MEMBERSHIP_S" nodes_quorate 1,2,3
 }
 
 # chassis.sh records a death shortly before it removes the pid file, so wait for a different pid.
@@ -103,35 +103,35 @@ reboot_syscall_restarts_its_node_only() {
 	[ "$(cat /proc/sys/kernel/random/boot_id)" = "$machine" ]
 	node_respawn 3 off
 	corosync_start 3
-	await "$RIG_RING_S" nodes_quorate 1,2,3
+	await "$RIG_MEMBERSHIP_S" nodes_quorate 1,2,3
 }
 
-reboot_helper_outside_a_node_refuses() {
+reboot_helper_refuses_to_run_outside_a_node() {
 	local rc=0
 	"$RIG_BIN/nodereboot" check 2> /dev/null || rc=$?
 	[ $rc = 2 ]
 }
 
 fence_agent_speaks_the_protocol() {
-	agent_says 0 1 metadata
+	agent_exits_with 0 1 metadata
 	grep -q '<resource-agent name="fence_rig"' "$RIG_ST/agent.out"
-	agent_says 0 1 monitor
-	agent_says 0 1 validate-all
-	agent_says 0 1 list
+	agent_exits_with 0 1 monitor
+	agent_exits_with 0 1 validate-all
+	agent_exits_with 0 1 list
 	grep -qx n2 "$RIG_ST/agent.out"
-	agent_says 0 1 status n2
-	agent_says 0 1 off n2
+	agent_exits_with 0 1 status n2
+	agent_exits_with 0 1 off n2
 	node_off 2
-	agent_says 2 1 status n2
-	agent_says 0 1 on n2
+	agent_exits_with 2 1 status n2
+	agent_exits_with 0 1 on n2
 	node_on 2
-	agent_says 0 1 reboot n2
+	agent_exits_with 0 1 reboot n2
 	node_off 2 # without node_respawn, the node stays off
-	agent_says 1 1 status n9
-	agent_says 1 1 reboot
-	agent_says 1 1 explode n2
+	agent_exits_with 1 1 status n9
+	agent_exits_with 1 1 reboot
+	agent_exits_with 1 1 explode n2
 	: > "$RIG_ST/power-broken"
-	agent_says 1 1 reboot n3
+	agent_exits_with 1 1 reboot n3
 	node_on 3
 	rm "$RIG_ST/power-broken"
 	[ "$(fence_count 2 "$since")" = 2 ]
@@ -151,23 +151,23 @@ loop_free() { [ -z "$(losetup -j "$1")" ]; }
 # stay quorate. This cannot run as a scenario, because a split brain fails every scenario.
 real_split_brain_is_found() {
 	corosync_start 1 2 && await 15 nodes_quorate 1,2 || return 1
-	samples_proven || return 1
+	assert_no_split_brain || return 1
 	rig_split 1 2
-	await "$RIG_RING_S" node_quorate 1 1 && await "$RIG_RING_S" node_quorate 2 2 || return 1
+	await "$RIG_MEMBERSHIP_S" node_quorate 1 1 && await "$RIG_MEMBERSHIP_S" node_quorate 2 2 || return 1
 	"$RIG_BIN/s1check" -n 1,2 "$RIG_ST"/n[12]/samples | grep -q "^S1 violated: n1 {1} and n2 {2}"
 }
 
 rig_start 3 model=none expected=3
-scenario rig_starts_three_nodes_that_form_a_ring
+scenario rig_starts_three_nodes_that_form_a_membership
 scenario node_sees_no_block_device_but_the_lun
 scenario machine_cannot_be_reset_from_a_node
-scenario every_container_of_a_test_is_begun_without_sysrq
+scenario every_test_container_hides_sysrq
 scenario split_has_one_quorate_side_and_heals
 scenario cable_pulled_cuts_one_node_off
 scenario sampler_survives_the_death_of_corosync
 scenario power_cut_node_dies_and_stays_off
 scenario reboot_syscall_restarts_its_node_only
-scenario reboot_helper_outside_a_node_refuses
+scenario reboot_helper_refuses_to_run_outside_a_node
 scenario fence_agent_speaks_the_protocol
 scenario rig_stopped_leaves_nothing_behind
 rig_start 2 model=none expected=2 quorum_extra="two_node: 1"

@@ -7,27 +7,27 @@
 [ -c /dev/fuse ] || rig_skip "no /dev/fuse"
 cluster_enter "$@"
 
-while_so() {	# SECONDS PATHS MODE...
+with_path_fault() {	# SECONDS PATHS MODE...
 	lun_path "${@:2}"
 	nap "$1"
 	lun_path "$2" ok
 }
 
-block_torn_now_and_then_costs_nothing() {
-	costs_nothing while_so 1.5 "$(a_follower 1)" tear=64 w every=4
-	costs_nothing while_so 1.5 "$(a_master)" tear=128 w every=4
+occasional_torn_write_causes_no_disruption() {
+	causes_no_disruption with_path_fault 1.5 "$(a_follower 1)" tear=64 w every=4
+	causes_no_disruption with_path_fault 1.5 "$(a_master)" tear=128 w every=4
 }
 
-foreign_slot_corrupted_once_costs_nothing() {
-	costs_nothing lun_corrupt "$(a_follower 2)" flip
-	costs_nothing lun_corrupt "$(a_master)" noise
+slot_corrupted_once_causes_no_disruption() {
+	causes_no_disruption lun_corrupt "$(a_follower 2)" flip
+	causes_no_disruption lun_corrupt "$(a_master)" noise
 }
 
 # A slot that contains no valid status block of its own node counts as unreadable. This scenario
 # writes oversized lengths into a block, and the next one copies in the block of another node.
-legacy_07_length_from_the_lun_is_not_believed() {
-	costs_nothing slot_written "$(a_follower 1)" 12 '\xff\xff\xff\x7f'
-	costs_nothing slot_written "$(a_follower 1)" 12 '\x00\x10\x00\x00'
+legacy_07_oversized_block_length_causes_no_disruption() {
+	causes_no_disruption slot_written "$(a_follower 1)" 12 '\xff\xff\xff\x7f'
+	causes_no_disruption slot_written "$(a_follower 1)" 12 '\x00\x10\x00\x00'
 }
 # slot_written NODE OFFSET BYTES: overwrite part of the node's slot five times. The node's next
 # heartbeat repairs the slot each time.
@@ -36,38 +36,38 @@ slot_written() {
 	bad=$(log_count 1 "Error reading node ID block")
 	for _ in 1 2 3 4 5; do
 		printf "%b" "$3" | dd of="$RIG_LUN" bs=1 seek=$(($1 * 4096 + $2)) conv=notrunc status=none
-		nap "$(conf_seconds "$CONF_I")"
+		nap "$(conf_seconds "$CONF_INTERVAL_MS")"
 	done
 	diag "node 1 found $(($(log_count 1 "Error reading node ID block") - bad)) bad blocks"
 }
 
-legacy_08_block_of_another_node_is_nobodys() {
-	costs_nothing slots_copied "$(a_master)" "$(a_follower 2)"
-	costs_nothing slots_copied "$(a_follower 1)" "$(a_master)"
+legacy_08_block_copied_to_wrong_slot_causes_no_disruption() {
+	causes_no_disruption slots_copied "$(a_master)" "$(a_follower 2)"
+	causes_no_disruption slots_copied "$(a_follower 1)" "$(a_master)"
 }
 slots_copied() { # FROM TO: copy an otherwise valid status block into another slot
 	for _ in 1 2 3 4 5; do
 		dd if="$RIG_LUN" of="$RIG_LUN" bs=4096 skip="$1" seek="$2" count=1 conv=notrunc status=none
-		nap "$(conf_seconds "$CONF_I")"
+		nap "$(conf_seconds "$CONF_INTERVAL_MS")"
 	done
 }
 
 # loses_only_its_vote NODE SINCE: while the master or the node itself cannot read the node's status
 # block, the node must lose the quorum disk vote after heartbeat_timeout. No node may be fenced or
 # die.
-only_its_vote_goes() {
+loses_only_its_vote() {
 	local n
 	await 3 total_votes_are "$1" 3
 	for n in $(others "$1"); do casts "$n" "$(a_master_of_others "$1")"; done
 	steadily 1 total_votes_are "$1" 3
-	nobody_fenced "$2"
-	nobody_died "$2"
+	no_node_fenced "$2"
+	no_node_died "$2"
 }
 a_master_of_others() { master_of "$(others "$1" | cut -d ' ' -f 1)"; }
-all_well_again() {
+all_recover() {
 	lun_all ok
-	await $((RIG_MASTER_S + RIG_Z_S)) agree 1 2 3
-	cost_nobody "$1"
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 3
+	cluster_undisturbed "$1"
 }
 
 # Tear the write first within CMAN's part of the status block, and then within our extension.
@@ -77,46 +77,46 @@ follower_whose_writes_are_always_torn_loses_its_vote() {
 	for bytes in 64 128; do
 		since=$(rig_now)
 		lun_path "$victim" "tear=$bytes" w
-		only_its_vote_goes "$victim" "$since"
-		log_says "$victim" "this node's own slot has been unreadable for "
-		all_well_again "$since"
+		loses_only_its_vote "$victim" "$since"
+		log_contains "$victim" "this node's own slot has been unreadable for "
+		all_recover "$since"
 	done
 }
 
-slot_that_the_others_cannot_read_loses_its_vote() {
+node_loses_its_vote_when_peers_cannot_read_its_slot() {
 	local victim
 	victim=$(a_follower 1)
 	lun_path "$(comma "$(others "$victim")")" noise r slot="$victim"
-	only_its_vote_goes "$victim" "$since"
-	all_well_again "$since"
+	loses_only_its_vote "$victim" "$since"
+	all_recover "$since"
 }
 
-follower_that_sees_an_old_lun_is_alone_in_it() {
+follower_with_stale_reads_loses_only_its_vote() {
 	local victim
 	victim=$(a_follower 2)
 	lun_path "$victim" stale
-	only_its_vote_goes "$victim" "$since"
-	all_well_again "$since"
+	loses_only_its_vote "$victim" "$since"
+	all_recover "$since"
 }
 
-master_that_sees_an_old_lun_harms_nobody() {
+master_with_stale_reads_is_replaced_without_fencing() {
 	local victim
 	victim=$(a_master)
 	lun_path "$victim" stale
 	await 3 total_votes_are "$victim" 3
 	await "$RIG_MASTER_S" refute_master "$victim"
-	all_well_again "$since"
+	all_recover "$since"
 }
 refute_master() { [ "$(a_master_of_others "$1")" != "$1" ]; }
 
 # The node reads back the previous version of its own status block, so it trusts no block at all.
 # Only the slots lag, because the previous version of the label predates the first node's start.
-follower_that_sees_all_one_write_late_loses_its_vote() {
+follower_loses_its_vote_when_reads_lag_by_one_write() {
 	local victim
 	victim=$(a_follower 1)
 	lun_path "$victim" lag at=4096+12288
-	only_its_vote_goes "$victim" "$since"
-	all_well_again "$since"
+	loses_only_its_vote "$victim" "$since"
+	all_recover "$since"
 }
 
 # all_wait_for_the_lun COMMAND...: run a command that damages the disk. All nodes must then lose the
@@ -134,59 +134,59 @@ all_wait_for_the_lun() {
 }
 block_copy() { dd if="$1" of="$2" bs=4096 count=1 conv=notrunc status=none; }
 
-lun_of_random_bytes_is_not_written_to_until_its_label_is_back() {
+overwritten_disk_is_not_written_until_label_is_restored() {
 	local n
 	block_copy "$RIG_LUN" "$RIG_ST/label"
 	all_wait_for_the_lun lun_noise
-	for n in 1 2 3; do log_says "$n" "label of the quorum disk has changed while the daemon runs, nothing is written any more"; done
+	for n in 1 2 3; do log_contains "$n" "label of the quorum disk has changed while the daemon runs, nothing is written any more"; done
 	block_copy "$RIG_ST/label" "$RIG_LUN"
-	all_well_again "$since"
+	all_recover "$since"
 }
 
 # Simulate mkqdisk on a machine outside the cluster, which overwrites the label and the slots.
-lun_relabelled_is_not_written_to_until_its_label_is_back() {
+relabeled_disk_is_not_written_until_label_is_restored() {
 	block_copy "$RIG_LUN" "$RIG_ST/label"
 	all_wait_for_the_lun dd if="$RIG_ST/other" of="$RIG_LUN" bs=64K count=1 conv=notrunc status=none
 	block_copy "$RIG_ST/label" "$RIG_LUN"
-	all_well_again "$since"
+	all_recover "$since"
 }
 
-lun_shrunk_and_grown_again_takes_the_devices_votes_only() {
+shrunk_disk_removes_only_the_quorum_disk_votes() {
 	local n
 	all_wait_for_the_lun lun_resize 8192
-	for n in 1 2 3; do log_says "$n" "fails: read: ended after 8192 bytes, it has become smaller"; done
+	for n in 1 2 3; do log_contains "$n" "fails: read: ended after 8192 bytes, it has become smaller"; done
 	lun_resize "$RIG_LUN_BYTES"
-	all_well_again "$since"
+	all_recover "$since"
 }
 
 # The storage array splits. Both halves respond, but neither sees the writes to the other.
-array_that_splits_gives_no_votes_and_costs_no_node() {
+split_array_withdraws_votes_and_fences_no_node() {
 	local master n
 	master=$(a_master)
 	lun_do half "$master"
-	for n in 1 2 3; do await 15 log_says "$n" "and does not show its writes here: the array has split in two"; done
+	for n in 1 2 3; do await 15 log_contains "$n" "and does not show its writes here: the array has split in two"; done
 	await 5 total_votes_are 1 3
 	steadily 5 nodes_quorate 1,2,3
-	nobody_fenced "$since"
+	no_node_fenced "$since"
 	lun_do whole
-	all_well_again "$since"
+	all_recover "$since"
 }
 
 cluster_start 3 lun=faulty sector=4096
 mkqdisk_in 1 -y --overwrite -c /dev/qlun -l other > /dev/null 2>&1 && cp "$RIG_LUN" "$RIG_ST/other"
 mkqdisk_in 1 -y --overwrite -c /dev/qlun -l "$CONF_label" > /dev/null 2>&1
 scenario cluster_starts
-scenario block_torn_now_and_then_costs_nothing
-scenario foreign_slot_corrupted_once_costs_nothing
-scenario legacy_07_length_from_the_lun_is_not_believed
-scenario legacy_08_block_of_another_node_is_nobodys
+scenario occasional_torn_write_causes_no_disruption
+scenario slot_corrupted_once_causes_no_disruption
+scenario legacy_07_oversized_block_length_causes_no_disruption
+scenario legacy_08_block_copied_to_wrong_slot_causes_no_disruption
 scenario follower_whose_writes_are_always_torn_loses_its_vote
-scenario slot_that_the_others_cannot_read_loses_its_vote
-scenario follower_that_sees_an_old_lun_is_alone_in_it
-scenario master_that_sees_an_old_lun_harms_nobody
-scenario follower_that_sees_all_one_write_late_loses_its_vote
-scenario lun_of_random_bytes_is_not_written_to_until_its_label_is_back
-scenario lun_relabelled_is_not_written_to_until_its_label_is_back
-scenario lun_shrunk_and_grown_again_takes_the_devices_votes_only
-scenario array_that_splits_gives_no_votes_and_costs_no_node
+scenario node_loses_its_vote_when_peers_cannot_read_its_slot
+scenario follower_with_stale_reads_loses_only_its_vote
+scenario master_with_stale_reads_is_replaced_without_fencing
+scenario follower_loses_its_vote_when_reads_lag_by_one_write
+scenario overwritten_disk_is_not_written_until_label_is_restored
+scenario relabeled_disk_is_not_written_until_label_is_restored
+scenario shrunk_disk_removes_only_the_quorum_disk_votes
+scenario split_array_withdraws_votes_and_fences_no_node
 tap_done

@@ -20,7 +20,7 @@ disk_add() {
 }
 
 # sysfs_set NODE DISK FILE TEXT: set an attribute of the disk in the node's fake /sys/dev/block.
-kernel_says() {
+sysfs_set() {
 	local at=$RIG_ST/n$1/block/7:${2#loop}/$3
 	mkdir -p "${at%/*}"
 	echo "$4" > "$at"
@@ -33,7 +33,7 @@ used_by() { status_is "$1" .device "$2"; }
 
 # The paths and the map all have the LUN's identifier. qdiskd holds its path exclusively until it
 # sees that multipathd is running.
-multipath_map_is_taken_and_costs_nothing() {
+daemon_switches_to_new_multipath_map_without_disruption() {
 	local master votes
 	master=$(a_master)
 	votes=$(votes_withdrawn)
@@ -44,12 +44,12 @@ multipath_map_is_taken_and_costs_nothing() {
 	disk_add 1 "$RIG_LUN"
 	mkdir -p "$RIG_ST/n1/block/7:${disk#loop}/slaves"
 	ln -s "../../7:$(path_of 1 | tr -dc 0-9)" "$RIG_ST/n1/block/7:${disk#loop}/slaves/path"
-	kernel_says 1 "$disk" dm/uuid mpath-3600a
+	sysfs_set 1 "$disk" dm/uuid mpath-3600a
 	await 20 used_by 1 "/dev/$disk"
-	log_says 1 "quorum disk /dev/$(path_of 1) has a multipath map: /dev/$disk"
+	log_contains 1 "quorum disk /dev/$(path_of 1) has a multipath map: /dev/$disk"
 	lun_path 1 hang # qdiskd no longer uses this path
 	steadily 3 two_agree
-	nobody_died "$since"
+	no_node_died "$since"
 	[ "$(a_master)" = "$master" ]
 	[ "$(votes_withdrawn)" = "$votes" ]
 }
@@ -57,7 +57,7 @@ multipath_map_is_taken_and_costs_nothing() {
 # Two decoys with current contents appear first, one with a different WWID and one without any.
 # qdiskd must ignore both. The real disk appears next. qdiskd must not switch to it until the kernel
 # has failed the write in flight to the old device, which could otherwise overwrite newer blocks.
-disk_that_comes_back_under_another_name_is_taken_and_no_copy() {
+daemon_reopens_renamed_disk_and_ignores_copies() {
 	local old copy other reads
 	old=$(path_of 2)
 	lun_path 2 hang
@@ -66,29 +66,29 @@ disk_that_comes_back_under_another_name_is_taken_and_no_copy() {
 	copy=$disk
 	disk_add 2 "$RIG_LUN"
 	other=$disk
-	kernel_says 2 "$other" device/wwid naa.600b
+	sysfs_set 2 "$other" device/wwid naa.600b
 	for _ in 1 2; do # wait until qdiskd has probed and rejected the copy twice
 		reads=$(reads_of "$copy")
 		await 40 read_since "$copy" "$((reads + 1))"
 	done
 	disk_add 2 "$RIG_LUN"
-	kernel_says 2 "$disk" device/wwid naa.600a
+	sysfs_set 2 "$disk" device/wwid naa.600a
 	reads=$(reads_of "$disk")
 	await 40 read_since "$disk" "$((reads + 3))"
 	steadily 2 used_by 2 "/dev/$old"
 	lun_path 2 err=6 # ENXIO, as if the kernel had removed the device
 	await 10 used_by 2 "/dev/$disk"
-	log_says 2 "quorum disk /dev/$old is found again: /dev/$disk"
+	log_contains 2 "quorum disk /dev/$old is found again: /dev/$disk"
 	await "$RIG_MASTER_S" two_agree
-	nobody_died "$since"
+	no_node_died "$since"
 }
 
 cluster_start 2 votes=1 token=3000 default_times=1 lun=faulty
 for n in 1 2; do
-	kernel_says "$n" "$(path_of "$n")" device/wwid naa.600a
+	sysfs_set "$n" "$(path_of "$n")" device/wwid naa.600a
 	node_exec "$n" mount --bind "$RIG_ST/n$n/block" /sys/dev/block
 done
 scenario cluster_starts
-scenario multipath_map_is_taken_and_costs_nothing
-scenario disk_that_comes_back_under_another_name_is_taken_and_no_copy
+scenario daemon_switches_to_new_multipath_map_without_disruption
+scenario daemon_reopens_renamed_disk_and_ignores_copies
 tap_done

@@ -19,8 +19,8 @@ loses_its_path() {
 	rest=$(others "$victim")
 	lun_path "$victim" "$@"
 	await $((RIG_MASTER_S)) node_died "$victim" "$since" power
-	diag "fenced $(ms_between "$since" "$(died_at "$victim" "$since")") ms after the fault, law $((law * CONF_I)) ms"
-	await $((RIG_RING_S + RIG_MASTER_S)) agree "$rest"
+	diag "fenced $(ms_between "$since" "$(died_at "$victim" "$since")") ms after the fault, law $((law * CONF_INTERVAL_MS)) ms"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$rest"
 	fenced_once "$victim" "$since"
 	block_state "$victim" Evicted "${rest%% *}"
 	never_lost_quorum "$rest" "$since"
@@ -33,7 +33,7 @@ master_whose_path_hangs_is_fenced_and_replaced() { loses_its_path "$(a_master)" 
 # once, and the others must not have lost quorum.
 comes_back() {
 	lun_path "$1" ok
-	cluster_whole
+	cluster_restore
 	fenced_once "$1" "$2"
 	never_lost_quorum "$(others "$1")" "$2"
 }
@@ -41,7 +41,7 @@ follower_whose_path_hangs_is_fenced_and_comes_back() {
 	local victim
 	victim=$(a_follower 1)
 	loses_its_path "$victim" hang
-	log_says "$victim" "quorum disk does not answer: "
+	log_contains "$victim" "quorum disk does not answer: "
 	comes_back "$victim" "$since"
 }
 
@@ -49,36 +49,36 @@ follower_that_cannot_read_is_fenced_and_comes_back() {
 	local victim
 	victim=$(a_follower 1)
 	loses_its_path "$victim" err r
-	log_says "$victim" "fails: read: Input/output error"
+	log_contains "$victim" "fails: read: Input/output error"
 	comes_back "$victim" "$since"
 }
 
 # Reads take 70 ms of a 100 ms interval. A cycle still fits into an interval, so a dead node must be
 # detected as quickly as usual. CMAN's qdiskd slept for a full interval after each cycle, and would
 # have taken twice as long.
-legacy_21_slow_reads_do_not_delay_a_death() {
+legacy_21_slow_reads_do_not_delay_failure_detection() {
 	local since victim took law
 	victim=$(a_follower 2)
-	lun_path "$(comma "$(others "$victim")")" "delay=$((CONF_I * 7 / 10))" r
+	lun_path "$(comma "$(others "$victim")")" "delay=$((CONF_INTERVAL_MS * 7 / 10))" r
 	# shellcheck disable=SC2046	# a list of words
 	steadily 1 nodes_quorate 1,2,3
 	since=$(rig_now)
 	node_power_cut "$victim"
 	await "$RIG_MASTER_S" fenced_once "$victim" "$since"
 	took=$(ms_between "$since" "$(fenced_at "$victim" "$since")")
-	law=$(((CONF_tko + 2) * CONF_I))
+	law=$(((CONF_tko + 2) * CONF_INTERVAL_MS))
 	diag "fenced $took ms after its death, law $law ms and the agent's time"
-	[ "$took" -le $((law + 5 * CONF_I)) ]
+	[ "$took" -le $((law + 5 * CONF_INTERVAL_MS)) ]
 	lun_all ok
-	cluster_whole
+	cluster_restore
 }
 fenced_at() { awk -v n="n$1" -v since="$2" '$1 >= since && $3 == n { print $1; exit }' "$RIG_ST/fence.log"; }
 
 # qdiskd keeps the block device open, so it needs the device file only at startup.
-device_node_that_vanished_costs_nothing_until_a_start() {
+missing_device_file_affects_only_the_next_start() {
 	local victim rc=0
 	victim=$(a_follower 1)
-	costs_nothing without_device_node "$victim"
+	causes_no_disruption without_device_node "$victim"
 	device_nodes "$victim" rm -f
 	qdiskd_stop "$victim"
 	lun_limited 5 node_exec "$victim" "$RIG_BUILD/qdiskd" -f > "$RIG_ST/start" 2>&1 || rc=$?
@@ -86,7 +86,7 @@ device_node_that_vanished_costs_nothing_until_a_start() {
 	[ $rc = 74 ]
 	grep -q "no device has the label '$CONF_label'" "$RIG_ST/start"
 	device_nodes "$victim" mknod
-	cluster_whole
+	cluster_restore
 }
 without_device_node() {
 	device_nodes "$1" rm -f
@@ -106,19 +106,19 @@ device_nodes() {
 
 # The status reports the latency of the last 64 reads. A slow disk must cause a warning before it
 # affects the cluster.
-legacy_34_latencies_are_told_and_a_slow_lun_is_warned_of() {
+legacy_34_latency_is_reported_and_slow_disk_causes_warning() {
 	local victim
 	victim=$(a_follower 2)
-	costs_nothing latencies_told "$victim"
+	causes_no_disruption latency_is_reported "$victim"
 }
-latencies_told() {
-	lun_path "$1" "delay=$((CONF_I / 5))" r
-	await $((CONF_I * 64 / 1000 + 2)) latency_from "$1" read.median_us $((CONF_I * 200))
+latency_is_reported() {
+	lun_path "$1" "delay=$((CONF_INTERVAL_MS / 5))" r
+	await $((CONF_INTERVAL_MS * 64 / 1000 + 2)) latency_from "$1" read.median_us $((CONF_INTERVAL_MS * 200))
 	[ "$(qdisk_status "$1" .latency.read.ever.max_us)" -ge "$(qdisk_status "$1" .latency.read.max_us)" ]
 	node_exec "$1" "$RIG_BUILD/qdisk-tool" status -v | grep -q "^latency.read: *median [0-9.]* ms, p99 "
 	lun_path "$1" ok
-	lun_path "$1" "delay=$((CONF_I * 6 / 10))" w
-	await 3 log_says "$1" "quorum disk is slow: writes, p99 of the last 64 is "
+	lun_path "$1" "delay=$((CONF_INTERVAL_MS * 6 / 10))" w
+	await 3 log_contains "$1" "quorum disk is slow: writes, p99 of the last 64 is "
 	lun_path "$1" ok
 }
 # latency_from NODE FIELD US: succeed if the latency is at least US microseconds. Up to five times
@@ -130,20 +130,20 @@ latency_from() {
 }
 
 # Fencing fails. When the node's path works again, the node reads its eviction notice and reboots.
-follower_released_after_its_eviction_obeys() {
+evicted_follower_reboots_when_its_path_recovers() {
 	local victim rest
 	victim=$(a_follower 2)
 	rest=$(others "$victim")
 	: > "$RIG_ST/power-broken"
 	lun_path "$victim" hang
 	await "$RIG_MASTER_S" block_state "$victim" Evicted "${rest%% *}"
-	await $((RIG_RING_S + RIG_MASTER_S)) agree "$rest"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$rest"
 	node_on "$victim"
 	[ -z "$(node_deaths "$victim" "$since")" ]
 	lun_path "$victim" ok
 	await 3 node_died "$victim" "$since" reboot
 	never_lost_quorum "$rest" "$since"
-	cluster_whole_unfenced "$victim"
+	cluster_restore_unfenced "$victim"
 }
 
 # The node sees its own eviction, because it can still read.
@@ -154,23 +154,23 @@ follower_that_cannot_write_reboots_itself() {
 	: > "$RIG_ST/power-broken"
 	lun_path "$victim" err w
 	await "$RIG_MASTER_S" node_died "$victim" "$since" reboot
-	await $((RIG_RING_S + RIG_MASTER_S)) agree "$rest"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$rest"
 	never_lost_quorum "$rest" "$since"
 	lun_path "$victim" ok
-	cluster_whole_unfenced "$victim"
+	cluster_restore_unfenced "$victim"
 }
 
 # The disk acknowledges writes but discards them, which both the node and its peers notice. The node
 # is evicted just as it starts a new incarnation, so it may either reboot itself or be fenced.
-legacy_32_write_that_is_dropped_is_no_beat() {
+legacy_32_dropped_write_does_not_count_as_heartbeat() {
 	local victim rest
 	victim=$(a_follower 1)
 	rest=$(others "$victim")
 	lun_path "$victim" drop w
 	await "$RIG_MASTER_S" node_off "$victim"
-	log_says "$victim" "quorum disk shows an old block of this node"
-	log_says "$victim" "vote withdrawn: writes to the quorum disk do not complete"
-	await $((RIG_RING_S + RIG_MASTER_S)) agree "$rest"
+	log_contains "$victim" "quorum disk shows an old block of this node"
+	log_contains "$victim" "vote withdrawn: writes to the quorum disk do not complete"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$rest"
 	comes_back "$victim" "$since"
 }
 
@@ -180,21 +180,21 @@ hang_of() {
 	lun_path "$1" ok
 }
 
-hang_below_the_first_law_costs_nothing() {
-	costs_nothing hang_of "$(a_master)" $((4 * CONF_I))
-	costs_nothing hang_of "$(a_follower 1)" $((4 * CONF_I))
-	costs_nothing hang_of all $((4 * CONF_I))
+hang_shorter_than_withdraw_timeout_causes_no_disruption() {
+	causes_no_disruption hang_of "$(a_master)" $((4 * CONF_INTERVAL_MS))
+	causes_no_disruption hang_of "$(a_follower 1)" $((4 * CONF_INTERVAL_MS))
+	causes_no_disruption hang_of all $((4 * CONF_INTERVAL_MS))
 }
 
 # A hang of exactly heartbeat_timeout may end just in time or just too late. The cluster must
 # recover in both cases.
-hang_of_exactly_the_second_law_ends_well() {
+cluster_recovers_from_hang_of_exactly_heartbeat_timeout() {
 	local victim n
 	victim=$(a_follower 2)
-	node_respawn "$victim" "$(conf_seconds $((CONF_T + CONF_consensus + 1000)))"
+	node_respawn "$victim" "$(conf_seconds $((CONF_TOKEN_MS + CONF_consensus + 1000)))"
 	autostart "$victim"
-	hang_of "$victim" $((CONF_tko * CONF_I))
-	await $((RIG_RING_S + RIG_MASTER_S)) agree 1 2 3
+	hang_of "$victim" $((CONF_tko * CONF_INTERVAL_MS))
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2 3
 	diag "n$victim died $(node_deaths "$victim" "$since" | wc -l) times"
 	for n in $(others "$victim"); do [ -z "$(node_deaths "$n" "$since")" ]; done
 	never_lost_quorum "$(others "$victim")" "$since"
@@ -209,46 +209,46 @@ slow_for_long() {
 
 # If each I/O takes half an interval or more, a cycle takes longer than an interval. A node casts
 # the vote when its write has completed, and leaves the vote unchanged until then.
-lun_slow_at_half_an_interval_costs_nothing() {
-	costs_nothing slow_for_long $((CONF_I / 2))
-	log_says "$(a_follower 1)" "quorum disk is slow: "
+latency_of_half_an_interval_causes_no_disruption() {
+	causes_no_disruption slow_for_long $((CONF_INTERVAL_MS / 2))
+	log_contains "$(a_follower 1)" "quorum disk is slow: "
 }
-lun_slow_at_nine_tenths_of_an_interval_costs_nothing() { costs_nothing slow_for_long $((CONF_I * 9 / 10)); }
+latency_of_nine_tenths_of_an_interval_causes_no_disruption() { causes_no_disruption slow_for_long $((CONF_INTERVAL_MS * 9 / 10)); }
 
 # A cycle takes three intervals. By the time a follower's write completes, the master's heartbeat
 # that it read is older than withdraw_timeout. The follower therefore cannot renew its vote, which
 # expires after device_timeout and is logged as expired. No node is declared dead, and the node
 # votes keep the cluster quorate.
-lun_slow_at_one_and_a_half_intervals_costs_followers_the_devices_votes() {
+follower_votes_expire_at_latency_of_one_and_a_half_intervals() {
 	local master follower
 	master=$(a_master)
 	follower=$(a_follower 1)
-	lun_all "delay=$((CONF_I * 3 / 2))"
+	lun_all "delay=$((CONF_INTERVAL_MS * 3 / 2))"
 	await 5 status_is "$follower" .vote.expired true
-	await 2 log_says "$follower" "corosync counts it for $CONF_V ms"
+	await 2 log_contains "$follower" "corosync counts it for $CONF_DEVICE_TIMEOUT_MS ms"
 	steadily 1 nodes_quorate 1,2,3
 	casts "$master" "$master"
 	lun_all ok
 	await "$RIG_MASTER_S" agree 1 2 3
 	[ "$(a_master)" = "$master" ]
-	cost_nobody "$since"
+	cluster_undisturbed "$since"
 }
 
 # All nodes are up, so the node votes are enough for quorum. The quorum disk vote is withdrawn after
 # withdraw_timeout, and is cast again when the disk returns.
-lun_dead_for_all_takes_the_devices_votes_only() {
+disk_outage_removes_only_the_quorum_disk_votes() {
 	local n
 	lun_all hang
 	for n in 1 2 3; do await 3 total_votes_are "$n" 3; done
 	steadily 2 nodes_quorate 1,2,3
 	lun_all ok
 	await $((RIG_MASTER_S)) agree 1 2 3
-	cost_nobody "$since"
+	cluster_undisturbed "$since"
 }
 
 # One node is off, so the other two need the quorum disk vote. They lose quorum when the disk fails
 # and regain it when the disk returns. Neither is declared dead in the meantime.
-lun_dead_for_all_and_back_blocks_two_of_three_and_frees_them() {
+two_of_three_nodes_lose_quorum_only_during_disk_outage() {
 	local since absent rest n
 	for absent in 1 2 3; do node_on "$absent" || break; done
 	rest=$(others "$absent")
@@ -257,21 +257,21 @@ lun_dead_for_all_and_back_blocks_two_of_three_and_frees_them() {
 	lun_all err
 	for n in $rest; do
 		await 3 node_blocked "$n" "$(comma "$rest")"
-		diag "n$n blocked $(ms_between "$since" "$(sample_first "$n" "$since" 0)") ms after the fault, law $(((CONF_tko - 1) * CONF_I)) ms"
+		diag "n$n blocked $(ms_between "$since" "$(sample_first "$n" "$since" 0)") ms after the fault, law $(((CONF_tko - 1) * CONF_INTERVAL_MS)) ms"
 	done
 	nap 1
 	lun_all ok
 	await "$RIG_MASTER_S" agree "$rest"
-	nobody_fenced "$since"
-	nobody_died "$since"
-	cluster_whole
+	no_node_fenced "$since"
+	no_node_died "$since"
+	cluster_restore
 }
 
 # qdiskd exits while its write hangs. The kernel keeps the dead process and its lock until the write
 # completes, so qdiskd must clean up explicitly to let a new daemon start. The old write later
 # completes and overwrites newer status blocks ("undead"), which the new daemon must survive.
 # corosync has to be restarted too, because it was killed when the node was evicted.
-daemon_whose_write_hangs_leaves_and_another_starts_beside_it() {
+new_daemon_starts_after_predecessor_stops_with_hung_write() {
 	local victim halts corpse
 	victim=$(a_follower 1)
 	write_hangs "$victim"
@@ -287,7 +287,7 @@ daemon_whose_write_hangs_leaves_and_another_starts_beside_it() {
 }
 
 # After SIGKILL, qdiskd has no chance to clean up, so the dead process still holds its lock.
-daemon_killed_while_its_write_hangs_is_in_nobodys_way() {
+new_daemon_starts_after_predecessor_is_killed_with_hung_write() {
 	local victim corpse
 	victim=$(a_follower 2)
 	write_hangs "$victim"
@@ -313,8 +313,8 @@ another_starts_beside() {
 }
 all_comes_back() {
 	lun_path "$1" ok
-	await 3 corpse_gone "$1" "$2"
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) back "$1"
+	await 3 dead_process_gone "$1" "$2"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) back "$1"
 	rm "$RIG_ST/power-broken"
 	[ -z "$(node_deaths "$1" "$3")" ]
 	never_lost_quorum "$(others "$1")" "$3"
@@ -323,10 +323,10 @@ back() {
 	service_pid corosync "$1" > /dev/null || corosync_start "$1"
 	agree 1 2 3
 }
-corpse_gone() { ! node_exec "$1" kill -0 "$2" 2> /dev/null; }
+dead_process_gone() { ! node_exec "$1" kill -0 "$2" 2> /dev/null; }
 
 # mkqdisk and qdiskd must report an error promptly if the disk hangs or fails at startup.
-start_on_a_path_that_is_broken_is_refused_in_time() {
+start_fails_promptly_on_broken_path() {
 	local victim
 	victim=$(a_follower 1)
 	qdiskd_stop "$victim"
@@ -335,7 +335,7 @@ start_on_a_path_that_is_broken_is_refused_in_time() {
 	lun_path "$victim" err
 	refused "$victim" "cannot be read: Input/output error"
 	lun_path "$victim" ok
-	cluster_whole
+	cluster_restore
 }
 refused() {
 	local rc=0
@@ -350,23 +350,23 @@ refused() {
 
 cluster_start 3 transport=udpu lun=faulty
 scenario cluster_starts
-scenario hang_below_the_first_law_costs_nothing
-scenario legacy_34_latencies_are_told_and_a_slow_lun_is_warned_of
-scenario_long lun_slow_at_half_an_interval_costs_nothing
-scenario lun_slow_at_nine_tenths_of_an_interval_costs_nothing
-scenario lun_slow_at_one_and_a_half_intervals_costs_followers_the_devices_votes
-scenario hang_of_exactly_the_second_law_ends_well
-scenario_long lun_dead_for_all_takes_the_devices_votes_only
+scenario hang_shorter_than_withdraw_timeout_causes_no_disruption
+scenario legacy_34_latency_is_reported_and_slow_disk_causes_warning
+scenario_long latency_of_half_an_interval_causes_no_disruption
+scenario latency_of_nine_tenths_of_an_interval_causes_no_disruption
+scenario follower_votes_expire_at_latency_of_one_and_a_half_intervals
+scenario cluster_recovers_from_hang_of_exactly_heartbeat_timeout
+scenario_long disk_outage_removes_only_the_quorum_disk_votes
 scenario master_whose_path_hangs_is_fenced_and_replaced
-scenario lun_dead_for_all_and_back_blocks_two_of_three_and_frees_them
+scenario two_of_three_nodes_lose_quorum_only_during_disk_outage
 scenario follower_whose_path_hangs_is_fenced_and_comes_back
 scenario_long follower_that_cannot_read_is_fenced_and_comes_back
-scenario_long legacy_32_write_that_is_dropped_is_no_beat
-scenario_long legacy_21_slow_reads_do_not_delay_a_death
-scenario follower_released_after_its_eviction_obeys
+scenario_long legacy_32_dropped_write_does_not_count_as_heartbeat
+scenario_long legacy_21_slow_reads_do_not_delay_failure_detection
+scenario evicted_follower_reboots_when_its_path_recovers
 scenario follower_that_cannot_write_reboots_itself
-scenario daemon_whose_write_hangs_leaves_and_another_starts_beside_it
-scenario daemon_killed_while_its_write_hangs_is_in_nobodys_way
-scenario start_on_a_path_that_is_broken_is_refused_in_time
-scenario device_node_that_vanished_costs_nothing_until_a_start
+scenario new_daemon_starts_after_predecessor_stops_with_hung_write
+scenario new_daemon_starts_after_predecessor_is_killed_with_hung_write
+scenario start_fails_promptly_on_broken_path
+scenario missing_device_file_affects_only_the_next_start
 tap_done

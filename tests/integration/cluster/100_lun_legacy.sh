@@ -18,18 +18,18 @@ legacy_11_read_error_in_the_first_cycle_does_not_reboot() {
 	# and the initial read of all slots.
 	lun_path "$victim" err r slot=2 every=3
 	qdiskd_start "$victim"
-	await 3 log_says "$victim" "fails: read: Input/output error"
-	nap "$(conf_seconds "$CONF_I")"
+	await 3 log_contains "$victim" "fails: read: Input/output error"
+	nap "$(conf_seconds "$CONF_INTERVAL_MS")"
 	lun_path "$victim" ok
 	await $((RIG_MASTER_S)) agree 1 2
-	nobody_died "$since"
+	no_node_died "$since"
 	never_lost_quorum "$(others "$victim")" "$since"
 }
 
 # While its I/O still hangs, the node must withdraw its vote after withdraw_timeout and self-fence
 # after heartbeat_timeout. The path recovers later. The eviction notice must stay in the slot until
 # the node's next incarnation starts.
-legacy_04_hung_lun_ends_its_node_while_it_hangs() {
+legacy_04_node_self_fences_while_its_io_still_hangs() {
 	local since victim other took
 	victim=$(a_master)
 	other=$(others "$victim")
@@ -38,17 +38,17 @@ legacy_04_hung_lun_ends_its_node_while_it_hangs() {
 	lun_path "$victim" hang
 	await $((RIG_MASTER_S)) node_died "$victim" "$since" reboot
 	took=$(ms_between "$since" "$(died_at "$victim" "$since")")
-	diag "dead $took ms after the fault, law $((CONF_tko * CONF_I)) ms from its last beat"
-	[ "$took" -ge $(((CONF_tko - 2) * CONF_I)) ]
-	[ "$took" -le $(((CONF_tko + 5) * CONF_I)) ]
-	log_says "$victim" "quorum disk does not answer: "
-	log_says "$victim" "ms, vote withdrawn"
-	log_says "$victim" "Failed to send a heartbeat in time - REBOOTING"
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree "$other"
+	diag "dead $took ms after the fault, law $((CONF_tko * CONF_INTERVAL_MS)) ms from its last beat"
+	[ "$took" -ge $(((CONF_tko - 2) * CONF_INTERVAL_MS)) ]
+	[ "$took" -le $(((CONF_tko + 5) * CONF_INTERVAL_MS)) ]
+	log_contains "$victim" "quorum disk does not answer: "
+	log_contains "$victim" "ms, vote withdrawn"
+	log_contains "$victim" "Failed to send a heartbeat in time - REBOOTING"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$other"
 	lun_path "$victim" ok
 	block_state "$victim" Evicted "$other"
 	never_lost_quorum "$other" "$since"
-	cluster_whole_unfenced "$victim"
+	cluster_restore_unfenced "$victim"
 }
 
 # The smallest quorum disk has slots for 16 nodes. Unrelated data may be stored after them.
@@ -74,6 +74,6 @@ legacy_20_node_id_above_the_capacity_is_refused_and_writes_nothing() {
 cluster_start 2 lun=faulty votes=1 heuristics='<heuristic program="true"/>' quorumd='io_timeout="1" paranoid="1"'
 scenario cluster_starts
 scenario legacy_11_read_error_in_the_first_cycle_does_not_reboot
-scenario legacy_04_hung_lun_ends_its_node_while_it_hangs
+scenario legacy_04_node_self_fences_while_its_io_still_hangs
 scenario legacy_20_node_id_above_the_capacity_is_refused_and_writes_nothing
 tap_done

@@ -20,7 +20,7 @@ disk_appears() {
 	losetup -d "$loop" # deferred: the kernel detaches the device on its last close
 	echo "$loop" > "$RIG_ST/$1"
 	for n in 1 2; do
-		lun_give "$n" "$loop" "$1"
+		lun_assign "$n" "$loop" "$1"
 		disk_plug "$n" "$loop"
 	done
 }
@@ -28,27 +28,27 @@ disk_plug() { node_exec "$1" mknod -m 660 "$2" b 7 "${2#/dev/loop}"; }
 disk_pull() { node_exec "$1" rm "$2"; }
 
 restart() { qdiskd_stop "$1" && qdiskd_start "$1"; }
-refused() { await 20 service_ended qdiskd "$1" && log_says "$1" "$2"; }
+refused() { await 20 service_ended qdiskd "$1" && log_contains "$1" "$2"; }
 uses() { [ "$(qdisk_status "$1" .device)" = "$2" ]; }
 
 # The guest's disk has a label without our extension, as CMAN's mkqdisk writes it.
-guests_disk_beside_it_is_named_and_not_taken() {
+guest_disk_with_same_label_is_logged_and_ignored() {
 	dd if=/dev/zero of="$RIG_ST/guest.img" bs=1M count=8 status=none
 	head -c 304 "$RIG_LUN" | dd of="$RIG_ST/guest.img" conv=notrunc status=none
 	disk_appears guest
 	restart 1
-	cluster_whole
+	cluster_restore
 	uses 1 "$RIG_LOOP"
-	log_says 1 "label 'rig' is also on $(cat "$RIG_ST/guest") (no UUID, made by 'n1')"
+	log_contains 1 "label 'rig' is also on $(cat "$RIG_ST/guest") (no UUID, made by 'n1')"
 }
 
-node_without_its_san_does_not_take_the_guests_disk() {
+guest_disk_is_not_used_when_quorum_disk_is_missing() {
 	qdiskd_stop 1
 	disk_pull 1 "$RIG_LOOP"
 	qdiskd_start 1
 	refused 1 "label 'rig' is on $(cat "$RIG_ST/guest") (no UUID, made by 'n1'), and not on this cluster's quorum disk"
 	disk_plug 1 "$RIG_LOOP"
-	cluster_whole
+	cluster_restore
 }
 
 path_lost() { status_is "$1" '[.problems[].name] | index("path-lost") != null' "$2"; }
@@ -56,19 +56,19 @@ path_lost() { status_is "$1" '[.problems[].name] | index("path-lost") != null' "
 # qdiskd checks a minute after startup whether it could start again. Node 2 has lost its record of
 # the quorum disk, so it could not distinguish the disk from the snapshot. It also lacks a session
 # with an iSCSI portal that is configured for automatic login. It must report both problems.
-snapshot_that_appears_is_told_and_what_would_stop_the_next_start() {
+new_snapshot_and_obstacles_to_next_start_are_reported() {
 	local portal=/var/lib/iscsi/nodes/iqn.2003-01.org.example:disks/192.0.2.9,3260,1
 	node_exec 2 mkdir -p "$portal"
 	node_exec 2 sh -c "echo node.startup = automatic > $portal/default"
 	restart 1
 	restart 2
-	cluster_whole
+	cluster_restore
 	cp "$RIG_LUN" "$RIG_ST/copy.img"
 	disk_appears copy
 	disk_pull 2 "$(cat "$RIG_ST/guest")"
 	node_exec 2 mv /var/lib/qdisk/disk /var/lib/qdisk/aside
-	await 100 log_says 1 "$(cat "$RIG_ST/copy") (UUID"
-	await 100 log_says 2 "qdiskd would not start again on this node: label 'rig' is on 2 devices with one UUID"
+	await 100 log_contains 1 "$(cat "$RIG_ST/copy") (UUID"
+	await 100 log_contains 2 "qdiskd would not start again on this node: label 'rig' is on 2 devices with one UUID"
 	status_is 1 .next_start null
 	await 10 status_is 2 .verdict "would NOT survive the next failure."
 	await 10 path_lost 2 true
@@ -81,13 +81,13 @@ snapshot_that_appears_is_told_and_what_would_stop_the_next_start() {
 
 snapshot_does_not_keep_the_cluster_down_after_a_power_failure() {
 	node_power_cut 1 2
-	cluster_whole
+	cluster_restore
 	uses 1 "$RIG_LOOP"
 	uses 2 "$RIG_LOOP"
 }
 
 # The disk is labeled on the host, which is not a member of the cluster.
-disk_that_was_labelled_elsewhere_is_taken_by_order() {
+disk_labeled_elsewhere_is_used_only_after_confirmation() {
 	local n new
 	new=$(cat "$RIG_ST/guest")
 	qdiskd_stop 1 2
@@ -99,18 +99,18 @@ disk_that_was_labelled_elsewhere_is_taken_by_order() {
 		refused "$n" "label 'rig' is on $new (UUID"
 	done
 	page_follow 1 qdisk-storage.7 "Which disk is taken"
-	cluster_whole
+	cluster_restore
 	uses 1 "$new"
 	uses 2 "$new"
 	restart 1
-	cluster_whole
+	cluster_restore
 }
 
 cluster_start 2 votes=1 token=3000
 scenario cluster_starts
-scenario guests_disk_beside_it_is_named_and_not_taken
-scenario node_without_its_san_does_not_take_the_guests_disk
-scenario snapshot_that_appears_is_told_and_what_would_stop_the_next_start
+scenario guest_disk_with_same_label_is_logged_and_ignored
+scenario guest_disk_is_not_used_when_quorum_disk_is_missing
+scenario new_snapshot_and_obstacles_to_next_start_are_reported
 scenario snapshot_does_not_keep_the_cluster_down_after_a_power_failure
-scenario disk_that_was_labelled_elsewhere_is_taken_by_order
+scenario disk_labeled_elsewhere_is_used_only_after_confirmation
 tap_done

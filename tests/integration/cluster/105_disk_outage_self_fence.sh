@@ -26,65 +26,65 @@ lose() {
 # The node votes are enough for quorum, and the nodes acknowledge each other's liveness. No node may
 # die, and the cluster must stay quorate. When the disk returns, a master is elected and all votes
 # are counted again.
-all_paths_die_and_nobody_ends_itself() {
+no_node_self_fences_when_all_paths_fail() {
 	lose hang err "err w"
-	steadily $((CONF_Z / 1000 + 1)) nodes_quorate 1,2,3
-	nobody_died "$since"
+	steadily $((CONF_VOTE_EXPIRY_MS / 1000 + 1)) nodes_quorate 1,2,3
+	no_node_died "$since"
 	lun_all ok
 	await "$RIG_MASTER_S" agree 1 2 3
-	cost_nobody "$since"
+	cluster_undisturbed "$since"
 }
 
 # One path recovers. Its node acknowledges the liveness of the others until path_timeout expires.
 # They must then self-fence, although their I/O is still hanging.
-one_path_comes_back_and_the_others_live_until_path_timeout() {
+nodes_self_fence_after_path_timeout_when_only_peer_recovers() {
 	local since n lucky=2
 	since=$(rig_now)
 	lose hang hang hang
-	nobody_died "$since"
+	no_node_died "$since"
 	lun_path "$lucky" ok
 	for n in $(others "$lucky"); do
-		await $((PATH_MS / 1000 + RIG_Z_S)) node_died "$n" "$since" reboot
+		await $((PATH_MS / 1000 + RIG_VOTE_EXPIRY_S)) node_died "$n" "$since" reboot
 		diag "n$n ended itself $(ms_between "$since" "$(died_at "$n" "$since")") ms after, path_timeout $PATH_MS ms"
 		[ "$(ms_between "$since" "$(died_at "$n" "$since")")" -ge $PATH_MS ]
 	done
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree "$lucky"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$lucky"
 	[ -z "$(node_deaths "$lucky" "$since")" ]
 	lun_all ok
 }
 
 # Two of three nodes need the quorum disk vote. The third node might still have the disk and obtain
 # that vote, so liveness acknowledgments cannot protect the two, and they must self-fence.
-ring_that_needs_the_device_ends_itself() {
+partition_that_needs_disk_vote_self_fences_in_disk_outage() {
 	local since n
 	node_off 3 || node_power_cut 3
 	cluster_join 1
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
 	since=$(rig_now)
 	lun_all hang
-	for n in 1 2; do await "$RIG_Z_S" node_died "$n" "$since" reboot; done
+	for n in 1 2; do await "$RIG_VOTE_EXPIRY_S" node_died "$n" "$since" reboot; done
 	lun_all ok
 }
 
 paranoid_reboots_while_the_io_hangs() {
 	local since
 	sed -i 's/io_timeout=/paranoid=/' "$RIG_ST/n3/cluster.conf"
-	cluster_whole
+	cluster_restore
 	since=$(rig_now)
 	lun_path 3 hang w
 	# The other nodes acknowledge its liveness, so the node survives until path_timeout expires.
-	await $((PATH_MS / 1000 + RIG_Z_S)) node_died 3 "$since" reboot
-	log_says 3 "Failed to send a heartbeat in time - REBOOTING"
+	await $((PATH_MS / 1000 + RIG_VOTE_EXPIRY_S)) node_died 3 "$since" reboot
+	log_contains 3 "Failed to send a heartbeat in time - REBOOTING"
 	lun_all ok
 	conf_write
-	cluster_whole
+	cluster_restore
 }
 
 BASE='allow_kill="0" fence="none"'
 cluster_start 3 transport=udpu lun=faulty quorumd="io_timeout=\"1\" path_timeout=\"${PATH_MS}ms\" $BASE"
 scenario cluster_starts
-scenario all_paths_die_and_nobody_ends_itself
-scenario one_path_comes_back_and_the_others_live_until_path_timeout
-scenario ring_that_needs_the_device_ends_itself
+scenario no_node_self_fences_when_all_paths_fail
+scenario nodes_self_fence_after_path_timeout_when_only_peer_recovers
+scenario partition_that_needs_disk_vote_self_fences_in_disk_outage
 scenario paranoid_reboots_while_the_io_hangs
 tap_done

@@ -31,14 +31,14 @@ says() { qdisk_status "$1" '.vote.why, .problems[].text' | grep -qF "$2"; }
 fenced_times() { [ "$(awk -v since="$since" -v n="n$1" '$1 >= since && $2 == n && $3 == "boot"' "$RIG_ST/events" | wc -l)" = "$2" ]; }
 
 # shellcheck disable=SC2046	# a list of words
-all_come() {
+all_nodes_start() {
 	local n
 	for n in $(all_nodes); do
 		node_on "$n" || node_boot "$n"
 		node_exec "$n" test -e /run/dog/watchdog || dog_start "$n"
 	done
 	cluster_join $(all_nodes)
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) all_agree
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) all_agree
 	for n in $(all_nodes); do service_pid pacemakerd "$n" > /dev/null || pacemaker_start "$n"; done
 	await 60 pacemaker_online $(all_nodes)
 }
@@ -54,7 +54,7 @@ service_pin() {
 
 # disk_outage_begin hang|err: move the service to the master, break all paths, and wait for outage
 # mode. Sets $master to that node and $idle to another one.
-disk_goes() {
+disk_outage_begin() {
 	local n
 	master=$(a_master) idle=$(a_follower)
 	service_pin "$master"
@@ -70,28 +70,28 @@ disk_returns() {
 	back=$(rig_now)
 	lun_all ok
 	rig_heal
-	all_come
+	all_nodes_start
 	never_lost_quorum "$@" "$back"
 	for n in $1; do [ -z "$(node_deaths "$n" "$since")" ]; done
-	nobody_fenced "$back"
+	no_node_fenced "$back"
 	rm -f "$RIG_ST/power-broken"
 }
 
 # go_on NODE...: succeed if these nodes form a partition that stays quorate for longer
 # than vote_expiry_wait, and they have never lost quorum.
 go_on() {
-	await "$RIG_RING_S" nodes_quorate "$(comma "$@")"
-	steadily $((CONF_Z / 1000 + 1)) nodes_quorate "$(comma "$@")"
+	await "$RIG_MEMBERSHIP_S" nodes_quorate "$(comma "$@")"
+	steadily $((CONF_VOTE_EXPIRY_MS / 1000 + 1)) nodes_quorate "$(comma "$@")"
 	never_lost_quorum "$@" "$since"
 }
 service_moves() {
-	await $((RIG_RING_S + RIG_Z_S + 20)) service_has_left
+	await $((RIG_MEMBERSHIP_S + RIG_VOTE_EXPIRY_S + 20)) service_has_left
 	diag "the service runs again after $(ms_between "$since" "$(rig_now)") ms"
 }
 service_has_left() { [[ $(resource_nodes service "$idle") = n[!$master] ]]; }
 
-idle_node_dies() {
-	disk_goes hang
+survivors_keep_quorum_when_idle_node_dies_in_outage() {
+	disk_outage_begin hang
 	await 10 status_is "$master" '.if_lost[] | select(.loss == "node").survives' true
 	node_power_cut "$idle"
 	go_on "$(others "$idle")"
@@ -101,8 +101,8 @@ idle_node_dies() {
 	disk_returns "$(others "$idle")"
 }
 
-node_with_the_service_dies() {
-	disk_goes err
+service_moves_when_its_node_dies_in_outage() {
+	disk_outage_begin err
 	node_power_cut "$master"
 	service_moves
 	fenced_times "$master" 1
@@ -110,8 +110,8 @@ node_with_the_service_dies() {
 	disk_returns "$(others "$master")"
 }
 
-network_breaks() {
-	disk_goes hang
+isolated_idle_node_is_fenced_in_outage() {
+	disk_outage_begin hang
 	cable_down "$idle"
 	go_on "$(others "$idle")"
 	await 20 fenced_times "$idle" 1
@@ -122,8 +122,8 @@ network_breaks() {
 
 # The master of a pair keeps its quorum but reaches no BMC, until the other node has fenced it. Of
 # three nodes, the other two keep quorum, and Pacemaker's request to fence the master must complete.
-master_loses_its_network() {
-	disk_goes hang
+service_moves_when_master_is_isolated_in_outage() {
+	disk_outage_begin hang
 	cable_down "$master"
 	service_moves
 	fenced_times "$master" 1
@@ -131,23 +131,23 @@ master_loses_its_network() {
 	disk_returns "$(others "$master")"
 }
 
-node_is_shut_down_for_repair() {
-	disk_goes err
+survivors_keep_quorum_after_clean_shutdown_in_outage() {
+	disk_outage_begin err
 	pacemaker_stop "$master"
 	qdiskd_stop "$master"
 	corosync_stop "$master"
 	go_on "$(others "$master")"
 	service_has_left
 	disk_returns "$(others "$master")"
-	nobody_died "$since"
+	no_node_died "$since"
 }
 
 # The losing partition regains the disk and sees no heartbeats on it. It must not become quorate.
-disk_returns_to_the_loser_and_fencing_fails() {
-	disk_goes hang
+loser_stays_inquorate_when_it_regains_disk_and_fencing_fails() {
+	disk_outage_begin hang
 	: > "$RIG_ST/power-broken"
 	cable_down "$idle"
-	await "$RIG_RING_S" node_blocked "$idle" "$idle"
+	await "$RIG_MEMBERSHIP_S" node_blocked "$idle" "$idle"
 	lun_path "$idle" ok
 	go_on "$(others "$idle")"
 	qdiskd_stop "$idle" # the next daemon does not know about this one's promise
@@ -163,16 +163,16 @@ disk_returns_to_the_loser_and_fencing_fails() {
 }
 
 # All nodes lose power, and so do their fence devices.
-node_that_boots_alone_waits_for_a_word() {
+node_that_boots_alone_waits_for_manual_confirmation() {
 	: > "$RIG_ST/power-broken"
 	# shellcheck disable=SC2046	# a list of words
 	node_power_cut $(all_nodes)
 	node_boot 1
 	dog_start 1
 	cluster_join 1
-	await $((RIG_Z_S + 30)) says 1 "no fencing has worked yet"
+	await $((RIG_VOTE_EXPIRY_S + 30)) says 1 "no fencing has worked yet"
 	node_blocked 1 1
-	others_are_off 1
+	confirm_others_off 1
 	await "$RIG_MASTER_S" node_quorate 1
 }
 
@@ -194,14 +194,14 @@ NODES=${NODES:-${RIG_LONG:+2 3}}
 for nodes in ${NODES:-$((2 + RANDOM % 2))}; do
 	diag "NODES=$nodes"
 	begin "$nodes"
-	scenario all_come
-	scenario idle_node_dies
-	scenario node_with_the_service_dies
-	scenario network_breaks
-	scenario_long master_loses_its_network
-	scenario node_is_shut_down_for_repair
-	scenario_long disk_returns_to_the_loser_and_fencing_fails
-	scenario node_that_boots_alone_waits_for_a_word
+	scenario all_nodes_start
+	scenario survivors_keep_quorum_when_idle_node_dies_in_outage
+	scenario service_moves_when_its_node_dies_in_outage
+	scenario isolated_idle_node_is_fenced_in_outage
+	scenario_long service_moves_when_master_is_isolated_in_outage
+	scenario survivors_keep_quorum_after_clean_shutdown_in_outage
+	scenario_long loser_stays_inquorate_when_it_regains_disk_and_fencing_fails
+	scenario node_that_boots_alone_waits_for_manual_confirmation
 	rig_stop
 done
 tap_done

@@ -5,20 +5,20 @@
 cluster_enter "$@"
 
 # A fresh quorum disk provides no votes until the other nodes have used it or are confirmed off.
-first_node_alone_is_quorate_when_the_others_are_said_to_be_off() {
+first_node_is_quorate_once_others_are_confirmed_off() {
 	corosync_start 1
 	await 10 node_blocked 1 1
 	qdiskd_start 1
-	await $((RIG_MASTER_S + RIG_Z_S)) log_says 1 "the quorum disk is new"
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) log_contains 1 "the quorum disk is new"
 	node_blocked 1 1
-	await "$RIG_MASTER_S" others_are_off 1
-	await $((RIG_MASTER_S + RIG_Z_S)) agree 1
+	await "$RIG_MASTER_S" confirm_others_off 1
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1
 }
 
 nodes_that_join_become_quorate_with_the_device_votes() {
 	corosync_start 2 3
 	qdiskd_start 2 3
-	await $((RIG_RING_S + RIG_MASTER_S)) agree 1 2 3
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2 3
 	[ "$(quorumtool_value 1 "Expected votes")" = 5 ]
 	[ "$(quorumtool_value 2 Quorum)" = 3 ]
 	has_device 3
@@ -48,7 +48,7 @@ master_stopped_cleanly_hands_over() {
 	qdiskd_stop "$old"
 	await "$RIG_MASTER_S" casts "$heir" "$heir"
 	diag "new master $(ms_between "$since" "$(rig_now)") ms after the signal"
-	log_says "$heir" "handed over by node $old"
+	log_contains "$heir" "handed over by node $old"
 	block_state "$old" None "$heir"
 	refute has_device "$old"
 	total_votes_are "$old" 3
@@ -57,7 +57,7 @@ master_stopped_cleanly_hands_over() {
 }
 
 stopped_daemon_restarts_and_votes_again() {
-	cluster_whole
+	cluster_restore
 	unharmed 1 2 3 "$since"
 }
 
@@ -77,7 +77,7 @@ stop_after() {
 
 legacy_28_stop_at_any_instant_is_clean() {
 	local since after
-	cluster_whole
+	cluster_restore
 	since=$(rig_now)
 	qdiskd_stop 3
 	for after in 0.001 0.005 0.01 0.02 0.03 0.05 0.08 0.12 0.2 0.4 0.8 1.2 1.7; do
@@ -111,7 +111,7 @@ legacy_14_signals_work_daemonized() {
 		node_exec 3 timeout 20 "$RIG_BUILD/qdiskd" -c /etc/cluster/cluster.conf
 		await 5 daemonized_pid > /dev/null
 		pid=$(daemonized_pid)
-		await $((RIG_MASTER_S + RIG_Z_S)) agree 1 2 3
+		await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 3
 		set_status_file 'status_file="/run/qdiskd.status"' "$pid"
 		await 5 node_exec 3 grep -qs "^Node ID: 3" /run/qdiskd.status
 		set_status_file '' "$pid"
@@ -127,9 +127,9 @@ legacy_14_signals_work_daemonized() {
 
 # qdiskd must close the inherited descriptors when it daemonizes. A caller such as ssh, $(...) or a
 # pipeline waits for end-of-file on them.
-start_gives_back_the_output_of_its_caller() {
+daemonized_start_closes_inherited_descriptors() {
 	local pid
-	cluster_whole
+	cluster_restore
 	qdiskd_stop 3
 	node_exec 3 "$RIG_BUILD/qdiskd" -c /etc/cluster/cluster.conf 2>&1 3>&1 | timeout 60 cat
 	pid=$(daemonized_pid)
@@ -138,8 +138,8 @@ start_gives_back_the_output_of_its_caller() {
 }
 
 # Send signals continuously, from the start of main() until well after the first heartbeat.
-signals_during_the_start_do_not_end_it() {
-	cluster_whole
+daemon_survives_signals_during_startup() {
+	cluster_restore
 	qdiskd_stop 3
 	# shellcheck disable=SC2016	# for the shell in the node
 	node_exec 3 bash -c '"$1" -f -c /etc/cluster/cluster.conf > /dev/null 2>&1 & p=$!
@@ -153,14 +153,14 @@ signals_during_the_start_do_not_end_it() {
 		wait $p' sh "$RIG_BUILD/qdiskd"
 }
 
-second_instance_says_so_and_ends_with_0() {
-	cluster_whole
+second_instance_reports_running_daemon_and_exits_0() {
+	cluster_restore
 	[ "$(node_exec 2 timeout 30 "$RIG_BUILD/qdiskd" -f -c /etc/cluster/cluster.conf 2> /dev/null)" = "QDisk services already running" ]
 	casts 2 "$(a_master)"
 }
 
 cluster_start 3
-scenario first_node_alone_is_quorate_when_the_others_are_said_to_be_off
+scenario first_node_is_quorate_once_others_are_confirmed_off
 scenario nodes_that_join_become_quorate_with_the_device_votes
 scenario lun_shows_one_master_and_two_running
 scenario cman_tool_shows_the_quorum_device
@@ -168,7 +168,7 @@ scenario master_stopped_cleanly_hands_over
 scenario stopped_daemon_restarts_and_votes_again
 scenario legacy_28_stop_at_any_instant_is_clean
 scenario legacy_14_signals_work_daemonized
-scenario start_gives_back_the_output_of_its_caller
-scenario signals_during_the_start_do_not_end_it
-scenario second_instance_says_so_and_ends_with_0
+scenario daemonized_start_closes_inherited_descriptors
+scenario daemon_survives_signals_during_startup
+scenario second_instance_reports_running_daemon_and_exits_0
 tap_done

@@ -21,10 +21,10 @@ daemon_start() {
 expires_and_is_reset() {
 	local since
 	since=$(rig_now)
-	await 5 dog_says "$1" expired
-	[ "$(ms_between "$since" "$(rig_now)")" -le $((1000 + 2 * CONF_I + 1500)) ]
+	await 5 dog_logged "$1" expired
+	[ "$(ms_between "$since" "$(rig_now)")" -le $((1000 + 2 * CONF_INTERVAL_MS + 1500)) ]
 	await 5 node_off "$1"
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree "$(others "$1")"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$(others "$1")"
 }
 
 both_start() {
@@ -35,32 +35,32 @@ both_start() {
 		service_pid corosync "$n" > /dev/null || corosync_start "$n"
 		qdiskd_running "$n" || daemon_start "$n"
 	done
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
 }
-cluster_whole() { both_start; }
+cluster_restore() { both_start; }
 
-watchdog_is_armed_by_the_first_completion_and_petted_in_each_cycle() {
+watchdog_is_armed_at_startup_and_petted_in_each_cycle() {
 	local before
 	both_start
-	log_says 1 "watchdog /run/dog/watchdog armed, timeout 1 s"
+	log_contains 1 "watchdog /run/dog/watchdog armed, timeout 1 s"
 	before=$(dog_pets 1)
 	nap 2
-	[ $(($(dog_pets 1) - before)) -ge $((2000 / CONF_I / 2)) ]
-	refute dog_says 1 expired
-	refute dog_says 2 expired
+	[ $(($(dog_pets 1) - before)) -ge $((2000 / CONF_INTERVAL_MS / 2)) ]
+	refute dog_logged 1 expired
+	refute dog_logged 2 expired
 }
 
 clean_stop_disarms_the_watchdog() {
 	qdiskd_stop 2
 	await 2 dog_last 2 disarmed
-	log_says 2 "watchdog /run/dog/watchdog disarmed"
+	log_contains 2 "watchdog /run/dog/watchdog disarmed"
 	nap 1.5
-	refute dog_says 2 expired
+	refute dog_logged 2 expired
 	both_start
 }
 
 # In a coordinated restart, the same process reopens the watchdog, which must not expire meanwhile.
-restart_in_step_disarms_the_watchdog_and_arms_it_again() {
+coordinated_restart_rearms_the_watchdog() {
 	local n armed
 	armed=$(log_count 1 "armed, timeout 1 s")
 	conf_set quorumd="$CONF_quorumd cman_label=\"one\""
@@ -68,11 +68,11 @@ restart_in_step_disarms_the_watchdog_and_arms_it_again() {
 	await 20 log_grown 1 "armed, timeout 1 s" "$armed"
 	await $RIG_MASTER_S agree 1 2
 	nap 1.5
-	for n in 1 2; do refute dog_says $n expired; done
+	for n in 1 2; do refute dog_logged $n expired; done
 }
 
 # Node 2 cannot see the other node restart. It must not wait for that node to leave a second time.
-restart_in_step_takes_a_node_whose_path_hangs_meanwhile() {
+coordinated_restart_completes_when_a_path_hangs_meanwhile() {
 	local leaves starts
 	leaves=$(log_count 2 "Starting again with the new configuration")
 	starts=$(log_count 1 "Initialization complete")
@@ -87,7 +87,7 @@ restart_in_step_takes_a_node_whose_path_hangs_meanwhile() {
 
 # Remove the watchdog from one node's configuration and add it again. This does not concern the
 # other nodes, so the node restarts without waiting for them.
-another_watchdog_restarts_this_node_alone() {
+watchdog_change_restarts_only_the_local_daemon() {
 	local starts armed
 	starts=$(log_count 1 "Quorum Daemon Initializing")
 	armed=$(log_count 1 "armed, timeout 1 s")
@@ -101,12 +101,12 @@ another_watchdog_restarts_this_node_alone() {
 	service_signal qdiskd 1 HUP
 	await $((10 + RIG_MASTER_S)) log_grown 1 "armed, timeout 1 s" "$armed"
 	await $RIG_MASTER_S agree 1 2
-	refute dog_says 1 expired
+	refute dog_logged 1 expired
 }
 
 watchdog_resets_a_node_whose_daemon_was_killed() {
 	qdiskd_kill 2
-	await 2 dog_says 2 "left armed"
+	await 2 dog_logged 2 "left armed"
 	expires_and_is_reset 2
 	both_start
 }
@@ -115,9 +115,9 @@ watchdog_resets_a_node_whose_daemon_was_killed() {
 stop_without_a_shutdown_record_leaves_the_watchdog_armed() {
 	lun_all err w
 	service_signal qdiskd 2 TERM
-	await 10 log_says 2 "watchdog /run/dog/watchdog stays armed"
+	await 10 log_contains 2 "watchdog /run/dog/watchdog stays armed"
 	await 5 node_off 2
-	dog_says 2 expired
+	dog_logged 2 expired
 	lun_all ok
 	both_start
 }
@@ -127,34 +127,34 @@ self_fence_that_cannot_reboot_leaves_the_watchdog_armed() {
 	local master victim
 	master=$(a_master)
 	victim=$(others "$master")
-	lun_fences "$master" "$victim" power
-	log_says "$victim" "self-fence denied"
-	dog_says "$victim" expired
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree "$master"
+	poison_pill_fences "$master" "$victim" power
+	log_contains "$victim" "self-fence denied"
+	dog_logged "$victim" expired
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$master"
 	both_start
 }
 
 # The stalled daemon cannot read its eviction notice, so poison-pill fencing relies on the watchdog.
-watchdog_resets_a_node_whose_daemon_stands_still() {
+watchdog_resets_a_node_whose_daemon_is_stalled() {
 	local master victim
 	master=$(a_master)
 	victim=$(others "$master")
 	qdiskd_freeze "$victim"
-	lun_fences "$master" "$victim" power
-	dog_says "$victim" expired
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree "$master"
+	poison_pill_fences "$master" "$victim" power
+	dog_logged "$victim" expired
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$master"
 	both_start
 }
 
 # corosync stops responding but may still count this node's vote. qdiskd must kill corosync, and the
 # node must stay up.
-corosync_that_stands_still_is_ended_and_its_node_lives() {
+stalled_corosync_is_killed_and_its_node_stays_up() {
 	local victim
 	victim=$(a_master)
 	service_signal corosync "$victim" STOP
 	await "$RIG_MASTER_S" service_ended corosync "$victim"
-	log_says "$victim" "corosync does not answer, and may count a vote that the other nodes no longer expect: killing corosync"
-	refute dog_says "$victim" expired
+	log_contains "$victim" "corosync does not answer, and may count a vote that the other nodes no longer expect: killing corosync"
+	refute dog_logged "$victim" expired
 	[ -z "$(node_deaths "$victim" "$since")" ]
 	both_start
 }
@@ -162,25 +162,25 @@ corosync_that_stands_still_is_ended_and_its_node_lives() {
 # Neither node has written a heartbeat for longer than heartbeat_timeout. The node votes are enough
 # for quorum, and each node has reported the disk failure to the other, so both keep petting their
 # watchdogs. The scenario waits long enough for a watchdog to expire twice otherwise.
-dead_lun_with_a_watchdog_is_petted_while_all_say_so() {
+watchdog_is_petted_while_all_nodes_report_disk_failure() {
 	local n pets=()
 	lun_all hang
-	for n in 1 2; do await "$RIG_MASTER_S" log_says "$n" "the other nodes have replaced this one: rejoining"; done
+	for n in 1 2; do await "$RIG_MASTER_S" log_contains "$n" "the other nodes have replaced this one: rejoining"; done
 	for n in 1 2; do pets[n]=$(dog_pets "$n"); done
 	nap 2.2
 	for n in 1 2; do
-		refute dog_says "$n" expired
-		[ $(($(dog_pets "$n") - pets[n])) -ge $((2200 / CONF_I / 2)) ]
+		refute dog_logged "$n" expired
+		[ $(($(dog_pets "$n") - pets[n])) -ge $((2200 / CONF_INTERVAL_MS / 2)) ]
 	done
 	nodes_quorate 1,2
 	lun_all ok
 	await "$RIG_MASTER_S" agree 1 2
-	for n in 1 2; do refute dog_says "$n" expired; done
+	for n in 1 2; do refute dog_logged "$n" expired; done
 }
 
 # One path recovers, so the other node must stop petting its watchdog. Its daemon exits, but the
 # watchdog stays open, because the kernel keeps the process until its I/O completes.
-dead_lun_that_comes_back_for_one_lets_the_others_watchdog_expire() {
+watchdog_expires_when_disk_returns_only_for_peer() {
 	local n puts=()
 	for n in 1 2; do puts[n]=$(log_count "$n" "the other nodes have replaced this one: rejoining"); done
 	lun_all hang
@@ -188,7 +188,7 @@ dead_lun_that_comes_back_for_one_lets_the_others_watchdog_expire() {
 	lun_path 1 ok
 	expires_and_is_reset 2
 	lun_all ok
-	refute dog_says 1 expired
+	refute dog_logged 1 expired
 	both_start
 }
 
@@ -198,8 +198,8 @@ refused() {
 	daemon_start 2
 	await 10 service_ended qdiskd 2
 	[ "$(service_status qdiskd 2)" = 74 ]
-	log_says 2 "watchdog /run/dog/watchdog: "
-	log_says 2 "$1"
+	log_contains 2 "watchdog /run/dog/watchdog: "
+	log_contains 2 "$1"
 }
 
 watchdog_of_another_program_is_refused() {
@@ -215,7 +215,7 @@ watchdog_of_another_program_is_refused() {
 	await 5 service_ended holder 2
 }
 
-watchdog_that_cannot_be_so_short_is_refused_and_stopped() {
+watchdog_with_too_long_minimum_timeout_is_rejected_and_disarmed() {
 	dog_end 2
 	dog_start 2 --min 10
 	refused "grants 10 s, qdiskd needs 1"
@@ -230,19 +230,19 @@ watchdog_that_is_missing_is_refused() {
 
 # Fencing is not configured, so that only the watchdog can reset a node.
 cluster_start 2 lun=faulty transport=udpu votes=1 fence=none quorumd='watchdog="/run/dog/watchdog" watchdog_outside="1"'
-scenario watchdog_is_armed_by_the_first_completion_and_petted_in_each_cycle
-scenario dead_lun_with_a_watchdog_is_petted_while_all_say_so
-scenario_long dead_lun_that_comes_back_for_one_lets_the_others_watchdog_expire
+scenario watchdog_is_armed_at_startup_and_petted_in_each_cycle
+scenario watchdog_is_petted_while_all_nodes_report_disk_failure
+scenario_long watchdog_expires_when_disk_returns_only_for_peer
 scenario clean_stop_disarms_the_watchdog
-scenario restart_in_step_disarms_the_watchdog_and_arms_it_again
-scenario_long restart_in_step_takes_a_node_whose_path_hangs_meanwhile
-scenario another_watchdog_restarts_this_node_alone
+scenario coordinated_restart_rearms_the_watchdog
+scenario_long coordinated_restart_completes_when_a_path_hangs_meanwhile
+scenario watchdog_change_restarts_only_the_local_daemon
 scenario watchdog_resets_a_node_whose_daemon_was_killed
 scenario self_fence_that_cannot_reboot_leaves_the_watchdog_armed
-scenario watchdog_resets_a_node_whose_daemon_stands_still
-scenario corosync_that_stands_still_is_ended_and_its_node_lives
+scenario watchdog_resets_a_node_whose_daemon_is_stalled
+scenario stalled_corosync_is_killed_and_its_node_stays_up
 scenario stop_without_a_shutdown_record_leaves_the_watchdog_armed
 scenario watchdog_of_another_program_is_refused
-scenario watchdog_that_cannot_be_so_short_is_refused_and_stopped
+scenario watchdog_with_too_long_minimum_timeout_is_rejected_and_disarmed
 scenario watchdog_that_is_missing_is_refused
 tap_done

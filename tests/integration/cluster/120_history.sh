@@ -9,7 +9,7 @@ history() { node_exec 1 timeout 30 "$RIG_BUILD/qdisk-tool" why -v "$@"; }
 
 # Specify the node by ID and by name. Specify the disk by path, by label, or not at all, in which
 # case the tool asks the daemon.
-history_of_a_dead_node_tells_its_last_cycles() {
+history_of_dead_node_lists_its_last_cycles() {
 	local how
 	steadily 2 agree 1 2
 	node_power_cut 2
@@ -23,14 +23,14 @@ history_of_a_dead_node_tells_its_last_cycles() {
 		refute grep -q 'ENDED ITSELF' "$RIG_ST/history"
 	done
 	diag "$(tail -n 1 "$RIG_ST/history")"
-	await "$RIG_RING_S" nodes_quorate 1
-	cluster_whole
+	await "$RIG_MEMBERSHIP_S" nodes_quorate 1
+	cluster_restore
 }
 
 # Fencing fails, so the node has time to record why it self-fenced.
-history_of_a_node_that_ended_itself_says_why() {
+history_of_self_fenced_node_records_the_reason() {
 	: > "$RIG_ST/power-broken"
-	node_respawn 2 "$(conf_seconds $((CONF_T + CONF_consensus + 1000)))"
+	node_respawn 2 "$(conf_seconds $((CONF_TOKEN_MS + CONF_consensus + 1000)))"
 	autostart 2
 	qdiskd_freeze 2
 	await "$RIG_MASTER_S" block_state 2 Evicted
@@ -38,13 +38,13 @@ history_of_a_node_that_ended_itself_says_why() {
 	await 5 node_off 2
 	history 2 | grep -q 'ENDED ITSELF: evicted by the master'
 	history 2 | grep -q 'STOOD STILL for [0-9]* ticks'
-	await $((RIG_RING_S + 10)) node_on 2
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2
+	await $((RIG_MEMBERSHIP_S + 10)) node_on 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
 	rm "$RIG_ST/power-broken"
 }
 
 # The node is writing heartbeats again. Its slot must still record how its last incarnation ended.
-history_outlives_the_return_of_the_node() {
+history_is_kept_after_the_node_rejoins() {
 	steadily 3 agree 1 2
 	history 2 > "$RIG_ST/history"
 	grep -q '^the daemon before, until' "$RIG_ST/history"
@@ -52,7 +52,7 @@ history_outlives_the_return_of_the_node() {
 	grep -q '^node 2 (n2): Running' "$RIG_ST/history"
 }
 
-history_of_nobody_is_refused() {
+history_of_unknown_node_or_disk_is_an_error() {
 	local rc=0
 	history 9 2> "$RIG_ST/history" || rc=$?
 	[ $rc = 1 ] # no node has used this slot
@@ -68,8 +68,8 @@ history_of_nobody_is_refused() {
 
 cluster_start 2 transport=udpu votes=1
 scenario cluster_starts
-scenario history_of_a_dead_node_tells_its_last_cycles
-scenario history_of_a_node_that_ended_itself_says_why
-scenario history_outlives_the_return_of_the_node
-scenario history_of_nobody_is_refused
+scenario history_of_dead_node_lists_its_last_cycles
+scenario history_of_self_fenced_node_records_the_reason
+scenario history_is_kept_after_the_node_rejoins
+scenario history_of_unknown_node_or_disk_is_an_error
 tap_done

@@ -49,37 +49,37 @@ fence_node() {
 		"$RIG_BUILD/fence_node" "$@" 2>&1 > "$RIG_ST/fence_node.stdout") || code=$?
 	[ ! -s "$RIG_ST/fence_node.stdout" ]
 }
-said_is() { [ "$said" = "$1" ] || { diag "said: $said"; return 1; }; }
-said_has() { [[ "$said" == *"$1"* ]] || { diag "said: $said"; return 1; }; }
+output_is() { [ "$said" = "$1" ] || { diag "said: $said"; return 1; }; }
+output_has() { [[ "$said" == *"$1"* ]] || { diag "said: $said"; return 1; }; }
 told() { node_exec 1 cat /run/told; }
 method() { echo "<method name='$1'>${*:2}</method>"; }
 
-cluster_is_needed() {
+fence_node_fails_without_corosync() {
 	nodes_are "" ""
 	fence_node n2
-	[ $code = 1 ] && said_is "cannot connect to cman"
+	[ $code = 1 ] && output_is "cannot connect to cman"
 	corosync_start 1
 }
 
-nothing_configured_is_undefined() {
+fence_node_reports_undefined_without_methods() {
 	nodes_are "" ""
 	fence_node -v n2
 	[ $code = 2 ]
-	said_is "fence n2 dev 0.0 agent none result: error no method
+	output_is "fence n2 dev 0.0 agent none result: error no method
 fence n2 undefined"
 	fence_node n9
-	[ $code = 2 ] && said_is "fence n9 undefined"
+	[ $code = 2 ] && output_is "fence n9 undefined"
 	fence_node -U
-	[ $code = 2 ] && said_is "unfence n1 undefined"
+	[ $code = 2 ] && output_is "unfence n1 undefined"
 }
 
 method_works() {
 	nodes_are "" "<fence>$(method a "<device name='told' port='7'/>")</fence>"
 	fence_node n2
-	[ $code = 0 ] && said_is "fence n2 success"
+	[ $code = 0 ] && output_is "fence n2 success"
 	[ "$(told)" = "port=7 nodename=n2 passwd=s3cret login=root " ]
 	fence_node -v n2
-	said_is "fence n2 dev 0.0 agent fence_told result: success
+	output_is "fence n2 dev 0.0 agent fence_told result: success
 fence n2 success"
 }
 
@@ -97,37 +97,37 @@ second_method_after_the_first_has_failed() {
 	nodes_are "" "<fence>$(method a "<device name='told' do='fail'/>")$(method b "<device name='told' port='8'/>")</fence>"
 	fence_node -v n2
 	[ $code = 0 ]
-	said_has "fence n2 dev 0.0 agent fence_told result: error from agent"
-	said_has "fence n2 dev 1.0 agent fence_told result: success"
+	output_has "fence n2 dev 0.0 agent fence_told result: error from agent"
+	output_has "fence n2 dev 1.0 agent fence_told result: success"
 }
 
-bad_agents_and_methods_are_told() {
+fence_node_reports_invalid_agents_and_methods() {
 	local file
 	nodes_are "" "<fence>$(method a)$(method b "<device name='missing'/>")$(method c "<device name='plain'/>")</fence>"
 	node_exec 1 sh -c 'echo "#!/bin/sh" > /usr/sbin/fence_plain; chmod 644 /usr/sbin/fence_plain'
 	fence_node -v n2
 	[ $code = 1 ]
-	said_has "fence n2 dev 0.0 agent none result: error no device"
-	said_has "agent fence_nobody: exit status 127"
-	said_has "fence_plain: Permission denied"
-	said_has "fence n2 failed"
-	said_has "error agent-missing: $RIG_ST/fence.conf:3: node n2, method b, device missing: agent fence_nobody is not in"
-	said_has "error agent-missing: $RIG_ST/fence.conf:3: node n2, method c, device plain: agent fence_plain cannot be executed"
+	output_has "fence n2 dev 0.0 agent none result: error no device"
+	output_has "agent fence_nobody: exit status 127"
+	output_has "fence_plain: Permission denied"
+	output_has "fence n2 failed"
+	output_has "error agent-missing: $RIG_ST/fence.conf:3: node n2, method b, device missing: agent fence_nobody is not in"
+	output_has "error agent-missing: $RIG_ST/fence.conf:3: node n2, method c, device plain: agent fence_plain cannot be executed"
 	file=$RIG_ST/fence.conf
 	sed -i "s/name='missing'/name='unknown'/" "$file"
 	fence_node n2
 	[ $code = 1 ]
-	said_has "no <fencedevice> has this name"
+	output_has "no <fencedevice> has this name"
 }
 
 unfencing_tries_all_devices() {
 	nodes_are "<unfence><device name='told' do='fail' action='on'/><device name='told' action='on'/></unfence>" \
 		"<unfence><device name='told' action='on'/></unfence>"
 	fence_node -U
-	[ $code = 1 ] && said_is "unfence n1 failed"
+	[ $code = 1 ] && output_is "unfence n1 failed"
 	[ "$(told | wc -l)" = 2 ]
 	fence_node -U n2
-	[ $code = 0 ] && said_is "unfence n2 success"
+	[ $code = 0 ] && output_is "unfence n2 success"
 }
 
 # Pacemaker has a device with the same agent and would unfence the node itself. An explicit
@@ -139,7 +139,7 @@ unfencing_on_request_is_not_left_to_pacemaker() {
 	fence_node -v -U
 	node_exec 1 rm /var/lib/pacemaker/cib/cib.xml
 	[ $code = 0 ]
-	said_has "agent fence_told result: success"
+	output_has "agent fence_told result: success"
 	node_exec 1 test -e /run/told
 }
 
@@ -147,15 +147,15 @@ passwords_are_masked_everywhere() {
 	nodes_are "" "<fence>$(method a "<device name='told' do='fail'/>")</fence>"
 	fence_node -vv n2
 	[ $code = 1 ]
-	said_has "agent args: do=*** nodename=n2 agent=fence_told passwd=*** login=root"
-	said_has "said: cannot log in as root with ***"
+	output_has "agent args: do=*** nodename=n2 agent=fence_told passwd=*** login=root"
+	output_has "said: cannot log in as root with ***"
 	[[ "$said" != *s3cret* ]]
 	[ "$(node_exec 1 grep -c s3cret /run/processes)" = 0 ]
 }
 
 # fence_dummy stores the power state of its node in a file.
 dummy_is_on() { [ "$(node_exec 1 cat /run/dummy/n2 2> /dev/null)" = on ]; }
-agents_of_debian_are_driven() {
+fence_node_works_with_debian_agents() {
 	nodes_are "" "<fence>$(method a "<device name='dummy' action='off'/>")</fence>
 		<unfence><device name='dummy' action='on'/></unfence>"
 	node_exec 1 sh -c 'printf on > /run/dummy/n2'
@@ -172,14 +172,14 @@ scenario_reset() { :; }	# no cluster runs here
 
 rig_start 2 || { echo "Bail out! the rig does not start"; exit 99; }
 agent_make
-scenario cluster_is_needed
-scenario nothing_configured_is_undefined
+scenario fence_node_fails_without_corosync
+scenario fence_node_reports_undefined_without_methods
 scenario method_works
 scenario dual_power_supplies_are_off_off_on_on
 scenario second_method_after_the_first_has_failed
-scenario bad_agents_and_methods_are_told
+scenario fence_node_reports_invalid_agents_and_methods
 scenario unfencing_tries_all_devices
 scenario unfencing_on_request_is_not_left_to_pacemaker
 scenario passwords_are_masked_everywhere
-scenario agents_of_debian_are_driven
+scenario fence_node_works_with_debian_agents
 tap_done

@@ -31,13 +31,13 @@ boot() {
 		prefers dummy 1
 	} | pacemaker_configure
 	corosync_start 1 2
-	await "$RIG_RING_S" one_ring
+	await "$RIG_MEMBERSHIP_S" membership_formed
 }
-one_ring() { node_blocked 1 1,2 && node_blocked 2 1,2; }
+membership_formed() { node_blocked 1 1,2 && node_blocked 2 1,2; }
 
-both_whole() {
+both_nodes_restore() {
 	local n
-	cluster_whole
+	cluster_restore
 	for n in 1 2; do service_pid pacemakerd "$n" > /dev/null || pacemaker_start "$n"; done
 	await 40 pacemaker_online 1 2
 	await 40 resource_runs dummy 1
@@ -53,7 +53,7 @@ succeeded() {
 
 # moved SINCE: n2 must have fenced n1 once and taken over its resource.
 moved() {
-	await $((RIG_RING_S + RIG_MASTER_S + 40)) resource_runs dummy 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + 40)) resource_runs dummy 2
 	diag "the resource runs on n2 $(ms_between "$1" "$(rig_now)") ms after the power cut"
 	[ "$(fence_count 1 "$1")" = 1 ]
 	[ "$(fence_count 2 "$1")" = 0 ]
@@ -63,11 +63,11 @@ moved() {
 
 death_is_fenced_at_once_and_joined_by_pacemaker() {
 	local since
-	both_whole
+	both_nodes_restore
 	since=$(rig_now)
 	node_power_cut 1
 	moved "$since"
-	log_says 2 "fence n1 dev 0.0 agent fence_rig result: success"
+	log_contains 2 "fence n1 dev 0.0 agent fence_rig result: success"
 }
 
 # The fence device is dead too, and the node boots again by itself. Pacemaker's request to fence the
@@ -75,7 +75,7 @@ death_is_fenced_at_once_and_joined_by_pacemaker() {
 # the same failure.
 node_that_boots_by_itself_is_not_rebooted_again() {
 	local since
-	both_whole
+	both_nodes_restore
 	since=$(log_count 2 "fencing of node 1 was asked for")
 	: > "$RIG_ST/power-broken"
 	node_power_cut 1
@@ -90,9 +90,9 @@ node_that_boots_by_itself_is_not_rebooted_again() {
 }
 
 # The nodes have no watchdog, so nothing would reset a node that cannot read its eviction.
-fencing_over_the_lun_without_a_watchdog_is_refused_with_the_reason() {
+poison_pill_fencing_is_rejected_without_watchdog() {
 	local since master victim said
-	both_whole
+	both_nodes_restore
 	master=$(master_of 1) victim=$(others "$(master_of 1)")
 	since=$(rig_now)
 	! said=$(node_exec "$master" timeout 20 fence_qdisk -m lun -o off -n "n$victim" 2>&1) || return 1
@@ -105,11 +105,11 @@ fencing_over_the_lun_without_a_watchdog_is_refused_with_the_reason() {
 
 living_node_is_fenced_on_demand() {
 	local since master victim
-	both_whole
+	both_nodes_restore
 	master=$(master_of 1) victim=$(others "$(master_of 1)")
 	since=$(rig_now)
 	node_exec "$master" timeout 40 stonith_admin --reboot "n$victim" --timeout 30
-	log_says "$master" "fencing of node $victim was asked for"
+	log_contains "$master" "fencing of node $victim was asked for"
 	node_off "$victim"
 	[ "$(fence_count "$victim" "$since")" = 1 ]
 }
@@ -117,12 +117,12 @@ living_node_is_fenced_on_demand() {
 # qdiskd on the other node is not allowed to fence, and the master does not fence itself.
 master_is_fenced_on_demand_and_once() {
 	local since master other
-	both_whole
+	both_nodes_restore
 	master=$(master_of 1) other=$(others "$(master_of 1)")
 	since=$(rig_now)
 	node_exec "$other" timeout 90 stonith_admin --reboot "n$master" --timeout 60
 	node_off "$master"
-	await $((RIG_RING_S + RIG_MASTER_S)) agree "$other"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$other"
 	fenced_once "$master" "$since"
 }
 
@@ -130,7 +130,7 @@ master_is_fenced_on_demand_and_once() {
 # an administrator would.
 node_is_fenced_on_demand_while_no_daemon_runs() {
 	local since
-	both_whole
+	both_nodes_restore
 	qdiskd_stop 1 2
 	since=$(rig_now)
 	node_exec 1 timeout 10 fence_qdisk -o list | grep -qx n2,2
@@ -140,31 +140,31 @@ node_is_fenced_on_demand_while_no_daemon_runs() {
 }
 
 # pacemaker-fenced hangs on the surviving node, so qdiskd must use the methods in cluster.conf.
-fencer_that_hangs_is_passed_over_with_words() {
+hung_pacemaker_fencer_is_logged_and_bypassed() {
 	local since
-	both_whole
+	both_nodes_restore
 	node_exec 2 sh -c 'kill -STOP $(pidof pacemaker-fenced)'
 	since=$(rig_now)
 	node_power_cut 1
 	await $((RIG_MASTER_S + 10)) fenced_once 1 "$since"
-	log_says 2 "Pacemaker does not say within 1500 ms"
+	log_contains 2 "Pacemaker does not say within 1500 ms"
 	node_exec 2 sh -c 'kill -CONT $(pidof pacemaker-fenced)'
 	await 60 resource_runs dummy 2
 }
 
 death_without_methods_is_fenced_by_pacemaker() {
 	local since
-	both_whole
+	both_nodes_restore
 	since=$(rig_now)
 	node_power_cut 1
 	moved "$since"
-	await 10 log_says 2 "agent Pacemaker result: success"
+	await 10 log_contains 2 "agent Pacemaker result: success"
 }
 
 # Only Pacemaker can fence, and it monitors its own device. qdiskd must report Pacemaker's result
 # without querying the device itself.
-device_that_pacemaker_monitors_is_not_asked_twice() {
-	both_whole
+daemon_does_not_probe_device_that_pacemaker_monitors() {
+	both_nodes_restore
 	: > "$RIG_ST/power-broken"
 	await 90 status_is 1 '.fence_devices[0].fails' "fence has failed in Pacemaker; see crm_mon"
 	rm "$RIG_ST/power-broken"
@@ -176,7 +176,7 @@ device_that_pacemaker_monitors_is_not_asked_twice() {
 # Pacemaker has started to fence the node with a slow device when the node's heartbeats stop.
 fencing_that_pacemaker_has_begun_is_joined() {
 	local since master victim asked joined ended
-	both_whole
+	both_nodes_restore
 	master=$(master_of 1) victim=$(others "$(master_of 1)")
 	since=$(rig_now)
 	joined=$(log_count "$master" "$JOINED") ended=$(log_count "$master" "fence n$victim success")
@@ -200,13 +200,13 @@ begun() {
 # The configured method is slow and fails. Meanwhile Pacemaker has fenced the node.
 fencing_that_pacemaker_has_done_is_not_repeated() {
 	local since master victim known
-	both_whole
+	both_nodes_restore
 	master=$(master_of 1) victim=$(others "$(master_of 1)")
 	since=$(rig_now)
 	known=$(log_count "$master" "$KNOWN")
 	: > "$RIG_ST/hold"
 	node_power_cut "$victim"
-	await $((RIG_RING_S + 40)) fenced_by_pacemaker "$master" "$victim" 1
+	await $((RIG_MEMBERSHIP_S + 40)) fenced_by_pacemaker "$master" "$victim" 1
 	refute log_grown "$master" "$KNOWN" "$known"
 	rm "$RIG_ST/hold"
 	await 20 log_grown "$master" "$KNOWN" "$known"
@@ -227,59 +227,59 @@ method_held() {
 
 # The node has just been fenced and has rejoined when its heartbeats stop again. Only qdiskd is
 # stalled while corosync keeps running, so the node is fenced only if the master requests it.
-fencing_of_an_earlier_life_does_not_count() {
+fencing_of_previous_incarnation_does_not_count() {
 	local since master victim
-	both_whole
+	both_nodes_restore
 	master=$(master_of 1) victim=$(others "$(master_of 1)")
 	node_exec "$master" timeout 40 stonith_admin --reboot "n$victim" --timeout 30
-	both_whole
+	both_nodes_restore
 	master=$(master_of 1) victim=$(others "$(master_of 1)")
 	fenced_by_pacemaker "$master" "$victim" 1 || { diag "it was never fenced"; return 1; }
 	since=$(rig_now)
 	qdiskd_freeze "$victim"
-	await $((RIG_RING_S + RIG_MASTER_S + 20)) fenced_once "$victim" "$since"
-	await 10 log_says "$master" "fence n$victim success"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + 20)) fenced_once "$victim" "$since"
+	await 10 log_contains "$master" "fence n$victim success"
 }
 
 # Pacemaker's device is fence_qdisk, but no node has a fence method, so Pacemaker and qdiskd would
 # wait for each other. qdiskd must reject Pacemaker's request immediately, whether the target is
 # alive or dead. The same setup works if fence methods are configured.
-two_that_ask_each_other_are_told_at_once() {
+circular_fence_request_is_rejected_immediately() {
 	local since master victim asked
-	both_whole
+	both_nodes_restore
 	master=$(master_of 1) victim=$(others "$(master_of 1)")
 	asked=$(log_count "$master" "$CIRCLE")
 	since=$(rig_now)
 	node_power_cut "$victim"
-	await $((RIG_RING_S + RIG_MASTER_S + 10)) log_grown "$master" "$CIRCLE" "$asked"
-	await 10 log_says "$master" "fence n$victim agent stonith_admin: exit status"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + 10)) log_grown "$master" "$CIRCLE" "$asked"
+	await 10 log_contains "$master" "fence n$victim agent stonith_admin: exit status"
 	diag "told $(ms_between "$since" "$(rig_now)") ms after the power cut"
 	diag "$(grep -F "stonith_admin: exit status" "$RIG_ST/n$master/qdiskd.out" | tail -n 1)"
-	check_says "$master" "fence-circle"
+	check_reports "$master" "fence-circle"
 }
 CIRCLE="qdiskd itself has asked Pacemaker to fence it"
-check_says() { node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" check 2>&1 | grep -q "^ERROR *$2: "; }
+check_reports() { node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" check 2>&1 | grep -q "^ERROR *$2: "; }
 
 export QDISK_FENCE_TEST_S=60 # instead of an hour
 cluster_start 2 transport=udpu token=3000
 boot fence_qdisk
-scenario fencing_over_the_lun_without_a_watchdog_is_refused_with_the_reason
+scenario poison_pill_fencing_is_rejected_without_watchdog
 scenario death_is_fenced_at_once_and_joined_by_pacemaker
 scenario_long living_node_is_fenced_on_demand
 scenario node_that_boots_by_itself_is_not_rebooted_again
-scenario fencer_that_hangs_is_passed_over_with_words
+scenario hung_pacemaker_fencer_is_logged_and_bypassed
 scenario master_is_fenced_on_demand_and_once
 scenario node_is_fenced_on_demand_while_no_daemon_runs
 conf_set fence=none
 conf_write
 if [ -n "${RIG_LONG:-}" ]; then
 	boot fence_qdisk
-	scenario two_that_ask_each_other_are_told_at_once
+	scenario circular_fence_request_is_rejected_immediately
 fi
 # Use fully qualified names, as in a cluster.conf from CMAN. corosync and Pacemaker use short names.
 sed -i 's|clusternode name="n[12]|&.example.com|' "$RIG_ST"/n[12]/cluster.conf
 boot fence_rig
-scenario device_that_pacemaker_monitors_is_not_asked_twice
+scenario daemon_does_not_probe_device_that_pacemaker_monitors
 scenario death_without_methods_is_fenced_by_pacemaker
 scenario fencing_that_pacemaker_has_begun_is_joined
 conf_set fence=agent
@@ -291,5 +291,5 @@ scenario fencing_that_pacemaker_has_done_is_not_repeated
 qdiskd_without_cluster_conf
 corosync_conf_only "label: rig;fence: pacemaker;allow_kill: 0"
 boot fence_rig
-scenario fencing_of_an_earlier_life_does_not_count
+scenario fencing_of_previous_incarnation_does_not_count
 tap_done

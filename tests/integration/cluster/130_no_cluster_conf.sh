@@ -23,7 +23,7 @@ no_corosync_is_refused_with_69() { refused 69 corosync; }
 no_section_is_refused_with_78() {
 	corosync_conf_only '' ''
 	corosync_start 1 2
-	await "$RIG_RING_S" nodes_quorate 1,2 # a reload reaches only the current members
+	await "$RIG_MEMBERSHIP_S" nodes_quorate 1,2 # a reload reaches only the current members
 	refused 78 'quorum.device.qdisk has neither label nor device'
 }
 
@@ -43,7 +43,7 @@ good_values_are_checked_and_shown() {
 }
 
 # If cluster.conf exists, it takes precedence. qdiskd reports that it ignores the qdisk section.
-cluster_conf_stands_above_the_section() {
+cluster_conf_takes_precedence_over_qdisk_section() {
 	conf_cluster > "$RIG_ST/n1/cluster.conf"
 	node_exec 1 "$RIG_BUILD/qdiskd" -t -t > "$RIG_ST/shown" 2>&1
 	rm "$RIG_ST/n1/cluster.conf"
@@ -53,7 +53,7 @@ cluster_conf_stands_above_the_section() {
 
 cluster_starts_from_corosync_conf_alone() {
 	qdiskd_start 1 2
-	await $((RIG_RING_S + RIG_MASTER_S)) agree 1 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
 	status_is 1 '"\(.score)/\(.score_max)"' 1/1
 }
 
@@ -67,7 +67,7 @@ check_of_the_running_cluster_finds_no_error() {
 
 # Members of the group haclient can write to cmap without being root, so qdiskd must not run
 # commands from there. If it accepted this heuristic, the scores below would include it.
-command_in_corosyncs_map_is_not_run() {
+command_set_only_in_cmap_is_not_run() {
 	node_exec 1 corosync-cmapctl -s quorum.device.heuristics.exec_z str 'touch /run/taken'
 	corosync_conf_only "label: rig;$timings" 'exec_a: true;score_a: 3'
 	reload
@@ -75,9 +75,9 @@ command_in_corosyncs_map_is_not_run() {
 	refute node_exec 1 test -e /run/taken
 }
 
-reload_changes_the_heuristics_and_costs_no_vote() {
+reload_changes_heuristics_without_disruption() {
 	corosync_conf_only "label: rig;$timings" 'exec_a: true;score_a: 2;exec_b: test ! -e /run/unfit;interval_b: 100ms;tko_b: 10'
-	costs_nothing reloaded 3/3
+	causes_no_disruption reloaded 3/3
 }
 reloaded() {
 	reload
@@ -85,7 +85,7 @@ reloaded() {
 	await 5 status_is 2 '"\(.score)/\(.score_max)"' "$1"
 }
 
-heuristic_of_the_reload_decides() {
+reloaded_heuristic_affects_the_score() {
 	node_exec 2 touch /run/unfit
 	await 5 status_is 2 '"\(.score)/\(.score_max)"' 2/3
 	node_exec 2 rm /run/unfit
@@ -95,7 +95,7 @@ heuristic_of_the_reload_decides() {
 wrong_value_in_a_reload_changes_nothing() {
 	corosync_conf_only "label: rig;$timings" 'exec_a: true;score_a: none'
 	reload
-	await 5 log_says 1 'corosync.conf: quorum.device.heuristics.score_a: "none" is refused; allowed: a whole number, 1 .. 65535; the old one stays'
+	await 5 log_contains 1 'corosync.conf: quorum.device.heuristics.score_a: "none" is refused; allowed: a whole number, 1 .. 65535; the old one stays'
 	await $RIG_MASTER_S agree 1 2 # on a busy machine, a node may just have timed out
 	status_is 1 '"\(.score)/\(.score_max)"' 3/3
 }
@@ -116,7 +116,7 @@ timings_change_without_downtime() {
 section_without_a_disk_changes_nothing() {
 	corosync_conf_only '' ''
 	reload
-	await 5 log_says 1 "quorum.device.qdisk has neither label nor device"
+	await 5 log_contains 1 "quorum.device.qdisk has neither label nor device"
 	steadily 1 agree 1 2
 }
 
@@ -130,12 +130,12 @@ scenario no_corosync_is_refused_with_69
 scenario no_section_is_refused_with_78
 scenario wrong_value_is_refused_with_78_and_its_key
 scenario good_values_are_checked_and_shown
-scenario cluster_conf_stands_above_the_section
+scenario cluster_conf_takes_precedence_over_qdisk_section
 scenario cluster_starts_from_corosync_conf_alone
 scenario check_of_the_running_cluster_finds_no_error
-scenario command_in_corosyncs_map_is_not_run
-scenario reload_changes_the_heuristics_and_costs_no_vote
-scenario heuristic_of_the_reload_decides
+scenario command_set_only_in_cmap_is_not_run
+scenario reload_changes_heuristics_without_disruption
+scenario reloaded_heuristic_affects_the_score
 scenario wrong_value_in_a_reload_changes_nothing
 scenario timings_change_without_downtime
 scenario section_without_a_disk_changes_nothing

@@ -36,7 +36,7 @@ log_file_add() {
 		node_exec "$n" install -d -o nobody -m 700 /var/lib/qlog
 	done
 }
-log_file_says() { node_exec "$1" grep -qF -- "$2" /var/lib/qlog/q.log; }
+log_file_contains() { node_exec "$1" grep -qF -- "$2" /var/lib/qlog/q.log; }
 
 daemon() { service_pid qdiskd "$1"; }
 
@@ -55,7 +55,7 @@ probe_value() { status_value 1 /run/probe.status "$1"; }
 cluster_starts() {
 	corosync_start 1 2
 	qdiskd_start 1 2
-	await $((RIG_RING_S + RIG_MASTER_S)) two_agree
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) two_agree
 	await 5 status_is 1 '"\(.score)/\(.score_max)"' 10/11	# all but the sleeper
 }
 
@@ -67,14 +67,14 @@ the_daemon_keeps_five_capabilities_in_each_thread() {
 }
 
 # O_CLOEXEC is 02000000 in fdinfo.
-the_daemon_keeps_its_descriptors_to_itself() {
+daemon_descriptors_are_close_on_exec() {
 	local left
 	left=$(node_exec 1 sh -c "cd /proc/$(daemon 1)/fdinfo && for f in *; do
 		[ \$f -le 2 ] || grep -qs '^flags:.*[2367]......\$' \$f || readlink ../fd/\$f; done")
 	[ -z "$left" ] || { diag "without O_CLOEXEC: $left"; return 1; }
 }
 
-scripts_have_what_root_has() {
+heuristics_have_all_capabilities_of_root() {
 	await 5 node_exec 1 test -e /run/probe.status
 	[ "$(probe_value CapEff)" = "$(status_value 1 /proc/1/status CapBnd)" ]
 	[ "$(probe_value NoNewPrivs)" = 0 ]
@@ -95,7 +95,7 @@ sleeper_gone() { node_exec 1 test ! -e "/proc/$(cat "$RIG_ST/sleeper")"; }
 
 # This needs CAP_KILL.
 an_overdue_script_of_another_user_is_killed() {
-	await 10 log_says 1 "sleeper' DOWN - Exceeded timeout"
+	await 10 log_contains 1 "sleeper' DOWN - Exceeded timeout"
 	await 5 sleeper_found
 	await 4 sleeper_gone
 }
@@ -115,10 +115,10 @@ a_reload_opens_a_log_of_another_user() {
 	node_exec 1 sh -c 'mv /var/lib/qlog/q.log /var/lib/qlog/old; install -o nobody -m 600 /dev/null /var/lib/qlog/q.log'
 	sed -i 's/<quorumd /&reboot="0" /' "$RIG_ST/n1/cluster.conf"
 	service_signal qdiskd 1 HUP
-	await 20 log_file_says 1 "configuration loaded again"
+	await 20 log_file_contains 1 "configuration loaded again"
 	node_exec 1 chrt -p "$(daemon 1)" | grep -q 'priority: 99$'
-	refute log_says 1 "memory cannot be locked"
-	refute log_says 1 "no real-time priority"
+	refute log_contains 1 "memory cannot be locked"
+	refute log_contains 1 "no real-time priority"
 	await $RIG_MASTER_S two_agree
 }
 
@@ -126,14 +126,14 @@ corosync_comes_back_and_is_connected_again() {
 	corosync_kill 2
 	await 5 status_is 2 .corosync.connected false
 	corosync_start 2
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) two_agree
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) two_agree
 	# The next scenario needs a running node, because only such a node can be downgraded.
 	await $RIG_MASTER_S status_is 2 '.state == "running" or .state == "master"' true
 	threads_have 2 CapEff $KEPT
 }
 
 # This needs CAP_SYS_BOOT.
-an_unfit_node_still_reboots_itself() {
+daemon_can_still_reboot_node_with_insufficient_score() {
 	node_exec 2 touch /run/unfit
 	await 10 node_died 2 "$since" reboot
 }
@@ -147,12 +147,12 @@ scripts_write
 log_file_add
 scenario cluster_starts
 scenario the_daemon_keeps_five_capabilities_in_each_thread
-scenario the_daemon_keeps_its_descriptors_to_itself
-scenario scripts_have_what_root_has
+scenario daemon_descriptors_are_close_on_exec
+scenario heuristics_have_all_capabilities_of_root
 scenario scripts_have_three_descriptors_and_a_path
 scenario an_overdue_script_of_another_user_is_killed
 scenario files_are_writable_by_root_alone
 scenario a_reload_opens_a_log_of_another_user
 scenario corosync_comes_back_and_is_connected_again
-scenario an_unfit_node_still_reboots_itself
+scenario daemon_can_still_reboot_node_with_insufficient_score
 tap_done

@@ -69,21 +69,21 @@ master_is() { [ "$(master_of "$1")" = "$2" ]; }
 
 # A broken fence device must be reported before it is needed. 137_fence_retries.sh checks how often
 # the device is retried.
-device_that_would_fail_is_told_in_time() {
+broken_fence_device_is_reported_before_it_is_needed() {
 	local fails="locked (fence_locked) FAILS, error: login refused"
 	await 60 status_is 3 '.fence_devices[] | "\(.node) \(.fails)"' "1 $fails"
-	log_says 3 "a fence device of n1 fails: $fails"
+	log_contains 3 "a fence device of n1 fails: $fails"
 	node_exec 3 "$RIG_BUILD/check_qdisk" | grep "WARNING - .* would NOT survive the next failure; a fence device of n1 fails: $fails"
-	await 5 diary_has "a fence device of n1 fails: $fails.*fence-device-down"
+	await 5 event_log_contains "a fence device of n1 fails: $fails.*fence-device-down"
 	node_exec 3 "$RIG_BUILD/qdisk-tool" metrics | grep -q 'problem="fence-device"} 1'
 	: > "$RIG_ST/unlocked"
 	node_exec 3 timeout 60 "$RIG_BUILD/qdisk-tool" fence --test n1
 	await 5 status_is 3 '.fence_devices | length' 0
-	log_says 3 "the fence devices of n1 answer again"
+	log_contains 3 "the fence devices of n1 answer again"
 }
-diary_has() { node_exec 1 "$RIG_BUILD/qdisk-tool" why --since 1h | grep -q "$1"; }
+event_log_contains() { node_exec 1 "$RIG_BUILD/qdisk-tool" why --since 1h | grep -q "$1"; }
 
-device_that_stops_answering_is_told_on_every_node_within_the_hour() {
+unresponsive_fence_device_is_reported_on_every_node() {
 	local n
 	: > "$RIG_ST/power-broken"
 	refute node_exec 2 timeout 60 "$RIG_BUILD/qdisk-tool" fence --test n1
@@ -106,29 +106,29 @@ agent_of_debian_cuts_the_power_over_ipmi() {
 	rm "$RIG_ST/power-slow"
 	diag "power cut $(ms_between "$since" "$(died_at 2 "$since")") ms after its daemon stood still"
 	# The agent switches the node off and on again, and verifies each step.
-	await 20 log_says 1 "fence n2 dev 0.0 agent fence_ipmilan result: success"
+	await 20 log_contains 1 "fence n2 dev 0.0 agent fence_ipmilan result: success"
 	await 10 node_on 2
 	# Count qdiskd's attempts, not power requests: ipmitool repeats a command if the reply is
 	# late.
-	refute log_says 1 "fencing node 2 (try 2)"
+	refute log_contains 1 "fencing node 2 (try 2)"
 	await 2 status_is 1 '.fencing | length' 0 # updated in the next cycle
 	never_lost_quorum 1 "$since"
-	refute log_says 1 secret
+	refute log_contains 1 secret
 }
 
 # Node 3 is alive but must be fenced. It cannot see its eviction notice, because its path returns a
 # stale copy of its slot. It therefore keeps writing heartbeats after the agent has reported
 # success. While the second attempt fails, qdiskd on node 3 starts a new incarnation without a
 # reboot, which must not count as fencing.
-lie_of_an_agent_is_found_out_and_the_node_fenced_again() {
+node_is_fenced_again_after_agent_falsely_reports_success() {
 	local since
 	since=$(rig_now)
 	lun_path 3 stale r slot=3
-	await 30 asked_and_lied_to
+	await 30 false_success_is_detected
 	await 30 node_died 3 "$since" power
 	diag "dead $(ms_between "$since" "$(died_at 3 "$since")") ms after the request that was lied about"
-	log_says 1 "said: outlet is busy"
-	await 5 log_says 1 "fence n3 dev 0.0 agent fence_liar result: success"
+	log_contains 1 "said: outlet is busy"
+	await 5 log_contains 1 "fence n3 dev 0.0 agent fence_liar result: success"
 	await 20 status_is 1 '.fencing | length' 0
 }
 
@@ -136,19 +136,19 @@ lie_of_an_agent_is_found_out_and_the_node_fenced_again() {
 # Pacemaker repeats a failed request, because two races can prevent the detection. The victim may
 # start its new incarnation before the agent runs, or just as the agent reports success.
 # The result of fence_qdisk is ignored, because it may return before or after the detection.
-asked_and_lied_to() {
+false_success_is_detected() {
 	: > "$RIG_ST/lied"
 	node_exec 1 timeout 20 "$RIG_BUILD/fence_qdisk" -o off -n n3 || :
-	log_says 1 "node 3 beats although its fencing reported success: it was not fenced, fencing it again"
+	log_contains 1 "node 3 beats although its fencing reported success: it was not fenced, fencing it again"
 }
 
 # Only qdiskd is stalled. The node is fabric-fenced and keeps running. It must regain access to
 # shared storage only after a reboot, and not merely because qdiskd resumes or restarts.
-node_locked_out_by_the_storage_is_let_in_after_its_boot() {
+fabric_fenced_node_is_unfenced_only_after_reboot() {
 	local n before locked="fence node 3 success: it is locked out of its data"
 	for n in 1 2 3; do sed -i 's|<device name="liar" port="n3"/>|<device name="storage"/>|' "$RIG_ST/n$n/cluster.conf"; done
 	node_exec 1 timeout 60 "$RIG_BUILD/qdisk-tool" reload
-	cluster_whole
+	cluster_restore
 	await 5 test -e "$RIG_ST/writes-n3"
 	since=$(rig_now) before=$(log_count 1 "$locked")
 	qdiskd_freeze 3
@@ -158,13 +158,13 @@ node_locked_out_by_the_storage_is_let_in_after_its_boot() {
 	status_is 1 .last_fence.result "locked out"
 	node_on 3
 	qdiskd_kill 3
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2 # the master has killed its corosync
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 # the master has killed its corosync
 	cluster_join 3
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2 3
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 3
 	[ ! -e "$RIG_ST/writes-n3" ]
 	node_power_cut 3
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2 # real hardware boots no faster
-	cluster_whole
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 # real hardware boots no faster
+	cluster_restore
 	await 5 test -e "$RIG_ST/writes-n3"
 	[ "$(fence_count 3 "$since")" = 0 ]
 }
@@ -174,12 +174,12 @@ bmc_start 2 || { echo "Bail out! no BMC"; exit 99; }
 conf_agents
 corosync_start 1 2 3
 qdiskd_start 1
-await $((RIG_MASTER_S + RIG_Z_S)) master_is 1 1
+await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) master_is 1 1
 qdiskd_start 2 3
-await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2 3
-scenario device_that_would_fail_is_told_in_time
-scenario device_that_stops_answering_is_told_on_every_node_within_the_hour
+await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 3
+scenario broken_fence_device_is_reported_before_it_is_needed
+scenario unresponsive_fence_device_is_reported_on_every_node
 scenario agent_of_debian_cuts_the_power_over_ipmi
-scenario lie_of_an_agent_is_found_out_and_the_node_fenced_again
-scenario node_locked_out_by_the_storage_is_let_in_after_its_boot
+scenario node_is_fenced_again_after_agent_falsely_reports_success
+scenario fabric_fenced_node_is_unfenced_only_after_reboot
 tap_done

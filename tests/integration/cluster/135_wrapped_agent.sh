@@ -25,23 +25,23 @@ boot() {
 	for n in $(all_nodes); do node_boot "$n"; done
 	rm "$RIG_ST/power-broken"
 	{
-		carried_device password=$SECRET "$@"
+		wrapped_fence_device password=$SECRET "$@"
 		primitive dummy ocf:pacemaker:Dummy monitor=5
 		prefers dummy 1
 		prefers fence "$RIG_N"
 	} | pacemaker_configure
 	# shellcheck disable=SC2046	# a list of words
 	corosync_start $(all_nodes)
-	await "$RIG_RING_S" one_ring "$since"
+	await "$RIG_MEMBERSHIP_S" membership_formed "$since"
 }
-one_ring() {
+membership_formed() {
 	local n
-	for n in $(all_nodes); do [ -n "$(ring_first "$n" "$1" "$(all_members)")" ] || return 1; done
+	for n in $(all_nodes); do [ -n "$(membership_first "$n" "$1" "$(all_members)")" ] || return 1; done
 }
 
-all_whole() {
+all_nodes_restore() {
 	local n
-	cluster_whole
+	cluster_restore
 	for n in $(all_nodes); do service_pid pacemakerd "$n" > /dev/null || pacemaker_start "$n"; done
 	# shellcheck disable=SC2046
 	await 40 pacemaker_online $(all_nodes)
@@ -54,41 +54,41 @@ asked_at() { awk -v n="n$1" -v since="$2" '$1 > since && $2 == n && $4 == "asked
 
 # The fence device takes longer than corosync needs to notice the death, so Pacemaker's request
 # arrives while the agent is running.
-death_is_fenced_before_corosync_has_noticed_it_and_once() {
+dead_node_is_fenced_once_and_before_membership_changes() {
 	local since asked ring
-	all_whole
+	all_nodes_restore
 	echo 5 > "$RIG_ST/power-slow"
 	since=$(rig_now)
 	node_power_cut 1
-	await $((RIG_RING_S + RIG_MASTER_S + 40)) resource_runs dummy 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + 40)) resource_runs dummy 2
 	rm "$RIG_ST/power-slow"
-	asked=$(asked_at 1 "$since") ring=$(ring_first 2 "$since" 2)
+	asked=$(asked_at 1 "$since") ring=$(membership_first 2 "$since" 2)
 	diag "fencing began $(ms_between "$since" "$asked") ms after the power cut, the new ring came after" \
 		"$(ms_between "$since" "$ring") ms, the resource ran after $(ms_between "$since" "$(rig_now)") ms"
 	[ "$asked" -lt "$ring" ]
-	log_says 2 "fence n1 dev 0.0 agent fence_rig result: success"
+	log_contains 2 "fence n1 dev 0.0 agent fence_rig result: success"
 	fenced_once 1 "$since"
 	succeeded 2 1
 }
 
 # qdiskd on the requesting node is not the master and does not fence, so fence_qdisk runs the
 # wrapped agent itself.
-master_that_lives_is_fenced_on_demand_and_once() {
+live_master_is_fenced_once_on_request() {
 	local since master other
-	all_whole
+	all_nodes_restore
 	master=$(a_master) other=$(others "$(a_master)")
 	since=$(rig_now)
 	node_exec "$other" timeout 60 stonith_admin --reboot "n$master" --timeout 40
 	node_off "$master"
 	await 40 resource_runs dummy "$other"
-	await $((RIG_RING_S + RIG_MASTER_S)) status_is "$other" .master "$other"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) status_is "$other" .master "$other"
 	fenced_once "$master" "$since"
 }
 
 # Pacemaker's daemons are suspended on the surviving node.
-pacemaker_that_hangs_holds_up_nothing() {
+hung_pacemaker_does_not_delay_fencing() {
 	local since
-	all_whole
+	all_nodes_restore
 	pacemaker_signal 2 STOP
 	since=$(rig_now)
 	node_power_cut 1
@@ -98,9 +98,9 @@ pacemaker_that_hangs_holds_up_nothing() {
 	fenced_once 1 "$since"
 }
 
-devices_are_tested_without_a_shot() {
+fence_test_queries_devices_without_fencing() {
 	local since
-	all_whole
+	all_nodes_restore
 	since=$(rig_now)
 	node_exec 1 timeout 20 "$RIG_BUILD/qdisk-tool" fence --test > "$RIG_ST/tested"
 	sed 's/^/# /' "$RIG_ST/tested"
@@ -109,7 +109,7 @@ devices_are_tested_without_a_shot() {
 }
 
 # The password must not appear in the logs, on the quorum disk or in the output of the tools.
-password_is_nowhere_else() {
+password_is_not_leaked_to_logs_disk_or_status() {
 	local n
 	for n in 1 2; do ! node_on "$n" || node_exec "$n" "$RIG_BUILD/qdisk-tool" status --json > "$RIG_ST/n$n/shown"; done
 	refute grep -qs "$SECRET" "$RIG_ST"/n?/{qdiskd.out,shown} "$RIG_ST"/{events,fence.log,tested} "$RIG_ST/lun.img"
@@ -117,9 +117,9 @@ password_is_nowhere_else() {
 
 # Both nodes are alive but cannot reach each other. The node without the quorum disk vote must not
 # fence the other.
-split_has_one_loser_who_is_fenced_once() {
+only_loser_of_split_is_fenced_and_only_once() {
 	local since winner loser
-	all_whole
+	all_nodes_restore
 	winner=$(a_master) loser=$(others "$(a_master)")
 	since=$(rig_now)
 	rig_split 1 2
@@ -133,43 +133,43 @@ split_has_one_loser_who_is_fenced_once() {
 # Pacemaker runs the fence device on node 3, whose qdiskd is not the one that fences.
 other_node_joins_the_fencing_of_the_master() {
 	local since master victim
-	all_whole
+	all_nodes_restore
 	await 20 resource_runs fence 3
 	master=$(a_master)
 	for victim in 1 2; do [ $victim = "$master" ] || break; done
 	echo 6 > "$RIG_ST/power-slow"
 	since=$(rig_now)
 	node_power_cut "$victim"
-	await $((RIG_RING_S + RIG_MASTER_S + 40)) succeeded 3 "$victim"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + 40)) succeeded 3 "$victim"
 	rm "$RIG_ST/power-slow"
 	fenced_once "$victim" "$since"
 }
 # The master dies, so a node that bids for the master role fences it.
 other_node_joins_the_fencing_of_a_bidder() {
 	local since master
-	all_whole
+	all_nodes_restore
 	master=$(a_master)
 	[ "$master" != 3 ] || { diag "not on the third node"; return 0; }
 	echo 6 > "$RIG_ST/power-slow"
 	since=$(rig_now)
 	node_power_cut "$master"
-	await $((RIG_RING_S + RIG_MASTER_S + 40)) succeeded 3 "$master"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + 40)) succeeded 3 "$master"
 	rm "$RIG_ST/power-slow"
 	fenced_once "$master" "$since"
 }
 succeeded() { stonith_history "$1" "$2" | grep -q "successful\|succeeded"; }
 
 # Both Pacemaker, which cannot start the device, and "qdisk-tool check" must report the problem.
-agent_that_is_not_installed_is_told() {
+missing_wrapped_agent_is_reported() {
 	cluster_join 1 2
 	pacemaker_start 1 2
 	await 40 pacemaker_online 1 2
-	await 40 crm_mon_says 1 "fence start on n1 returned 'error'"
+	await 40 crm_mon_reports 1 "fence start on n1 returned 'error'"
 	grep -q "fence_nobody: this agent is not installed on this node; install it on every node" "$RIG_ST/n1/pacemaker.log"
-	check_says 1 "^ERROR *agent-missing: .*device fence: agent fence_nobody is not in"
+	check_reports 1 "^ERROR *agent-missing: .*device fence: agent fence_nobody is not in"
 }
-crm_mon_says() { crm_mon_of "$1" | tee "$RIG_ST/crm_mon" | grep -qF -- "$2"; }
-check_says() { node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" check 2>&1 | tee "$RIG_ST/checked" | grep -q "$2"; }
+crm_mon_reports() { crm_mon_of "$1" | tee "$RIG_ST/crm_mon" | grep -qF -- "$2"; }
+check_reports() { node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" check 2>&1 | tee "$RIG_ST/checked" | grep -q "$2"; }
 
 configure() { corosync_conf_only "label: rig;allow_kill: 0"; }
 scenario_reset() {
@@ -182,14 +182,14 @@ cluster_start 2 transport=udpu token=3000 fence=none
 qdiskd_without_cluster_conf
 configure
 boot
-scenario death_is_fenced_before_corosync_has_noticed_it_and_once
-scenario master_that_lives_is_fenced_on_demand_and_once
-scenario pacemaker_that_hangs_holds_up_nothing
-scenario_long split_has_one_loser_who_is_fenced_once
-scenario devices_are_tested_without_a_shot
-scenario password_is_nowhere_else
+scenario dead_node_is_fenced_once_and_before_membership_changes
+scenario live_master_is_fenced_once_on_request
+scenario hung_pacemaker_does_not_delay_fencing
+scenario_long only_loser_of_split_is_fenced_and_only_once
+scenario fence_test_queries_devices_without_fencing
+scenario password_is_not_leaked_to_logs_disk_or_status
 boot agent=fence_nobody
-scenario agent_that_is_not_installed_is_told
+scenario missing_wrapped_agent_is_reported
 rig_stop
 
 cluster_start 3 transport=udpu token=3000 fence=none

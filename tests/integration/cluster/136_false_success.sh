@@ -77,7 +77,7 @@ unfencings_at_least() { [ -e "$RIG_ST/unfenced-n$1" ] && [ "$(wc -l < "$RIG_ST/u
 unfencing_is_retried_and_shown_and_pacemaker_waits_for_it() {
 	local waiter
 	: > "$RIG_ST/no-data-disk"
-	cluster_whole
+	cluster_restore
 	await 20 unfencings_at_least 2 2
 	await 5 has_problem 2 "critical unfencing"
 	status_is 2 .safe false
@@ -171,7 +171,7 @@ daemon_restart_does_not_count_as_a_reboot() {
 	refute wait "$requester"
 	grep -q "its fencing has failed" "$RIG_ST/requester"
 	rm "$RIG_ST/hang"
-	cluster_whole
+	cluster_restore
 }
 
 # The new incarnation is only seconds old, and an earlier request was about the previous one.
@@ -182,8 +182,8 @@ node_that_was_fenced_before_is_fenced_again_on_request() {
 	run 2 qdisk-tool reload
 	master=$(a_master) victim=$(others "$master")
 	run "$master" fence_qdisk -o reboot -n "n$victim"
-	await "$RIG_RING_S" agree "$master"
-	cluster_whole
+	await "$RIG_MEMBERSHIP_S" agree "$master"
+	cluster_restore
 	run "$master" fence_qdisk -o reboot -n "n$victim"
 	node_off "$victim"
 	[ "$(fence_count "$victim" "$since")" = 2 ]
@@ -192,7 +192,7 @@ node_that_was_fenced_before_is_fenced_again_on_request() {
 scenario_reset() {
 	rm -f "$RIG_ST"/{no-data-disk,hang}
 	touch "$RIG_ST"/key-n{1,2}
-	cluster_whole
+	cluster_restore
 }
 
 cluster_start 2 transport=udpu quorumd='allow_kill="0" master_wins="0"'

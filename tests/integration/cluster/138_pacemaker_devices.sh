@@ -64,14 +64,14 @@ boot() {
 	rm "$RIG_ST/power-broken"
 	{ echo "$devices"; primitive db ocf:pacemaker:Dummy monitor=5; prefers db 2; } | pacemaker_configure "$@"
 	corosync_start 1 2
-	await "$RIG_RING_S" one_membership "$since"
+	await "$RIG_MEMBERSHIP_S" one_membership "$since"
 	qdiskd_start 1 2
-	await $((RIG_MASTER_S + RIG_Z_S)) status_is 1 .master 1
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) status_is 1 .master 1
 	pacemaker_start 1 2
 	await 60 pacemaker_online 1 2
 	await 30 resource_runs db 2
 }
-one_membership() { [ -n "$(ring_first 1 "$1" 1,2)" ] && [ -n "$(ring_first 2 "$1" 1,2)" ]; }
+one_membership() { [ -n "$(membership_first 1 "$1" 1,2)" ] && [ -n "$(membership_first 2 "$1" 1,2)" ]; }
 cib_file_has() { node_exec 1 grep -q "$1" /var/lib/pacemaker/cib/cib.xml; }
 fence_log_has() { awk -v since="$since" -v action="$1" '$1 >= since && $2 == action { found = 1 } END { exit !found }' "$RIG_ST/fence.log"; }
 
@@ -117,7 +117,7 @@ agent_that_needs_more_than_a_minute_fences_once() {
 	: > "$RIG_ST/cloud-runs"
 	node_power_cut 2
 	await 90 resource_runs db 1
-	log_says 1 "agent fence_cloud result: success"
+	log_contains 1 "agent fence_cloud result: success"
 	[ "$(wc -l < "$RIG_ST/cloud-runs")" = 1 ]
 }
 
@@ -154,8 +154,8 @@ cluster_start 2 token=3000 default_times=1 votes=1 fence=none transport=udpu
 qdiskd_without_cluster_conf
 corosync_conf_only "label: rig"
 agents_install
-carried_device agent=fence_vm pcmk_host_map='n1:db\ 1;n2:db\ 2' > "$RIG_ST/devices-vm"
-carried_device agent=fence_cloud > "$RIG_ST/devices-cloud"
+wrapped_fence_device agent=fence_vm pcmk_host_map='n1:db\ 1;n2:db\ 2' > "$RIG_ST/devices-vm"
+wrapped_fence_device agent=fence_cloud > "$RIG_ST/devices-cloud"
 for side in A B; do
 	primitive psu$side stonith:fence_qdisk agent=fence_psu side=$side sock="$RIG_ST/power.sock" pcmk_host_list=n1,n2
 done > "$RIG_ST/devices-psu"

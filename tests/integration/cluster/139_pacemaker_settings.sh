@@ -18,7 +18,7 @@ survived_losses_are() { status_is 1 '[.if_lost[] | select(.survives).loss] | joi
 
 file_of_a_stopped_pacemaker_neither_suspends_fencing_nor_promises_survival() {
 	cluster_join 1 2
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) status_is 1 .master 1
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) status_is 1 .master 1
 	await 20 status_is 1 '"\(.pacemaker.state) \(.fencing_suspended) \(.safe)"' "stopped null false"
 }
 
@@ -27,7 +27,7 @@ settings_suspend_fencing_and_resume_it() {
 	await 60 suspended_because 1 stonith-enabled
 	property_set stonith-enabled true
 	await 60 status_is 1 .safe true
-	await 5 log_says 1 "settings no longer suspend fencing"
+	await 5 log_contains 1 "settings no longer suspend fencing"
 }
 
 standby_node_does_not_count_as_a_survivor() {
@@ -43,16 +43,16 @@ paused_node_is_not_evicted_in_maintenance_mode() {
 	node_exec 1 touch /var/lib/pacemaker/cib/cib.xml # avoids waiting for the periodic check
 	await 60 suspended_because 1 "another node"
 	node_freeze 2
-	await $((RIG_RING_S + RIG_MASTER_S)) status_is 1 '"\(.corosync.members) \(.visible)"' "[1] [1]"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) status_is 1 '"\(.corosync.members) \(.visible)"' "[1] [1]"
 	steadily 2 status_is 1 '.nodes[1].evicted' false
-	nobody_fenced "$since"
+	no_node_fenced "$since"
 }
 
 node_is_turned_off_when_the_maintenance_ends() {
 	pacemaker_start 1
 	await 60 status_is 1 .pacemaker.state running
 	await 30 node_exec 1 crm_attribute --name maintenance-mode --update false
-	await 60 log_says 1 "fence n2 success"
+	await 60 log_contains 1 "fence n2 success"
 	[ "$(awk '$2 == "off" || $2 == "reboot" { print $2 }' "$RIG_ST/fence.log" | sort -u)" = off ]
 }
 

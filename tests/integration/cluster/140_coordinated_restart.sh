@@ -33,51 +33,51 @@ timings_change_on_one_node_after_the_other() {
 	told 1 2 3
 	for n in 1 2 3; do await 10 status_is $n .timings.tko 10; done
 	[ "$(selves)" = "$before" ] || { diff <(echo "$before") <(selves) | sed 's/^/# /'; return 1; }
-	cost_nobody "$since"
+	cluster_undisturbed "$since"
 }
 
 # The cluster keeps running, and each node reports which values differ.
-nodes_whose_files_differ_say_in_what() {
+nodes_report_which_configured_values_differ() {
 	local says='[.problems[] | select(.name == "differs").text] | join("")' differ="the nodes run with different values:"
 	conf_set interval=140 tko=10
 	told 2
-	await 30 log_says 1 "$differ interval 100 here, 140 on node 2"
-	await 30 log_says 2 "$differ interval 140 here, 100 on node 1; interval 140 here, 100 on node 3"
+	await 30 log_contains 1 "$differ interval 100 here, 140 on node 2"
+	await 30 log_contains 2 "$differ interval 140 here, 100 on node 1; interval 140 here, 100 on node 3"
 	status_is 2 "$says" "$differ interval 140 here, 100 on node 1; interval 140 here, 100 on node 3"
 	conf_set interval=100 tko=10
 	told 2
 	await 10 status_is 1 "$says" ""
-	cost_nobody "$since"
+	cluster_undisturbed "$since"
 }
 
 # The change does not concern the other nodes, so the node restarts without waiting for them.
-another_path_restarts_this_node_alone() {
+device_path_change_restarts_only_the_local_daemon() {
 	local starts
 	starts=$(log_count 1 "Quorum Daemon Initializing")
 	sed -i "s|label=\"$CONF_label\"|device=\"/dev/qlun\"|" "$RIG_ST/n1/cluster.conf"
 	service_signal qdiskd 1 HUP
 	await $((10 + RIG_MASTER_S)) log_grown 1 "Quorum Daemon Initializing" "$starts"
 	await $RIG_MASTER_S agree "$(all_nodes)"
-	cost_nobody "$since"
+	cluster_undisturbed "$since"
 }
 
 # Write a new label to the second LUN, on all its paths.
 second_lun_is() { mkqdisk_in 1 -y --overwrite -c /dev/qdata -l "$1" > "$RIG_ST/mkqdisk.out" 2>&1; }
 
-lun_is_moved_when_all_are_told() {
+disk_migration_starts_when_all_nodes_have_reloaded() {
 	second_lun_is rig2
 	conf_set tko=10 label=rig2
 	told 1 3
-	await 10 log_says 3 "(label or device) waits for node 2 to be told of it"
+	await 10 log_contains 3 "(label or device) waits for node 2 to be told of it"
 	agree "$(all_nodes)"
 	told 2
 	for n in 1 2 3; do await 10 status_is $n .label rig2; done
 	await $RIG_MASTER_S agree "$(all_nodes)"
-	cost_nobody "$since"
+	cluster_undisturbed "$since"
 }
 
 # The node still has the old configuration, which refers to a disk that all other nodes have left.
-late_node_is_refused_on_the_lun_that_was_left() {
+node_refuses_to_start_on_old_disk_after_migration() {
 	local rc=0
 	conf_set tko=10 label=rig2
 	conf_derive
@@ -94,35 +94,35 @@ late_node_is_refused_on_the_lun_that_was_left() {
 }
 
 # Two of three nodes have two of five votes, so they would lose quorum without the quorum disk.
-refused_where_node_votes_are_no_quorum() {
+disk_migration_is_rejected_if_node_votes_are_insufficient() {
 	conf_set tko=10 label=rig4
 	node_power_cut 3
-	await $((RIG_RING_S + RIG_MASTER_S)) agree 1 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
 	told 1
-	await 3 log_says 1 "the votes of the nodes that are here are too few without it"
+	await 3 log_contains 1 "the votes of the nodes that are here are too few without it"
 	status_is 1 .restart null
 	never_lost_quorum 1 2 "$since"
 	conf_set label=rig3
 	conf_derive
 	conf_cluster > "$RIG_ST/n1/cluster.conf"
-	cluster_whole
+	cluster_restore
 }
 
 # One node reverts the change with a reload. The others must not restart without that node.
-taken_back_by_a_reload() {
+reload_cancels_pending_disk_migration() {
 	mkqdisk_in 1 -y --overwrite -c /dev/qlun -l rig3 > "$RIG_ST/mkqdisk.out" 2>&1
 	conf_set tko=10 label=rig3
 	told 1 2
 	await 10 status_is 1 '.restart.awaits | join(" ")' 3
 	conf_set label=rig2
 	told 1
-	await 3 log_says 1 "no longer waits: it was taken back"
+	await 3 log_contains 1 "no longer waits: it was taken back"
 	await 3 status_is 2 '.restart.awaits | join(" ")' "1 3"
 	status_is 1 .restart null
 	told 2
 	await 3 status_is 2 .restart null
 	agree "$(all_nodes)"
-	cost_nobody "$since"
+	cluster_undisturbed "$since"
 }
 
 # Succeed if qdiskd has reaped the child process that read the new disk.
@@ -136,11 +136,11 @@ has_no_zombie() {
 
 # qdiskd is stopped while it waits for the other nodes. That must not be recorded as a move to the
 # new disk, so it can start again with the old configuration.
-stop_while_it_waits_is_none_for_the_new_configuration() {
+stop_during_pending_migration_keeps_old_disk_usable() {
 	mkqdisk_in 1 -y --overwrite -c /dev/qlun -l rig3 > "$RIG_ST/mkqdisk.out" 2>&1
 	conf_set tko=10 label=rig3
 	told 2
-	await 10 log_says 2 "(label or device) waits for nodes 1 3 to be told of it"
+	await 10 log_contains 2 "(label or device) waits for nodes 1 3 to be told of it"
 	await 2 has_no_zombie 2
 	qdiskd_stop 2
 	conf_set label=rig2
@@ -148,12 +148,12 @@ stop_while_it_waits_is_none_for_the_new_configuration() {
 	conf_cluster > "$RIG_ST/n2/cluster.conf"
 	qdiskd_start 2
 	await $RIG_MASTER_S agree "$(all_nodes)"
-	cost_nobody "$since"
+	cluster_undisturbed "$since"
 }
 
 # The node is cut off and given a fresh quorum disk. If that disk gave it votes, both partitions
 # would be quorate.
-new_lun_has_no_votes_after_a_restart_either() {
+fresh_disk_gives_no_votes_even_after_reexec() {
 	local since new="vote withdrawn: the quorum disk is new" count
 	since=$(rig_now)
 	conf_set tko=10 label=rig3 # as the previous scenario left it
@@ -161,10 +161,10 @@ new_lun_has_no_votes_after_a_restart_either() {
 	second_lun_is "$CONF_label"
 	qdiskd_stop 3
 	rig_split "1 2" 3
-	await $((RIG_RING_S + RIG_MASTER_S)) agree 1 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
 	sed -i "s|label=\"$CONF_label\"|device=\"/dev/qdata\"|" "$RIG_ST/n3/cluster.conf"
 	qdiskd_start 3
-	await $RIG_MASTER_S log_says 3 "$new"
+	await $RIG_MASTER_S log_contains 3 "$new"
 	count=$(log_count 3 "$new")
 	node_exec 3 "$RIG_BUILD/qdisk-tool" restart
 	await $RIG_MASTER_S log_grown 3 "$new" "$count"
@@ -174,14 +174,14 @@ new_lun_has_no_votes_after_a_restart_either() {
 	rig_heal
 	conf_cluster > "$RIG_ST/n3/cluster.conf"
 	qdiskd_start 3
-	await $((RIG_RING_S + RIG_MASTER_S)) agree "$(all_nodes)"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$(all_nodes)"
 	never_lost_quorum 1 2 "$since"
-	nobody_died "$since"
+	no_node_died "$since"
 }
 
 # The node was down when the change was requested, and starts with the new configuration. It would
 # be alone on the new disk.
-node_with_the_new_file_is_refused_before_the_move() {
+node_refuses_to_start_on_new_disk_before_migration() {
 	local since rc=0
 	since=$(rig_now)
 	qdiskd_stop 3
@@ -198,41 +198,41 @@ node_with_the_new_file_is_refused_before_the_move() {
 	for n in 1 2; do await 10 status_is $n .label rig3; done
 	qdiskd_start 3
 	await $RIG_MASTER_S agree "$(all_nodes)"
-	cost_nobody "$since"
+	cluster_undisturbed "$since"
 }
 
 # The node dies while the others wait for it. They need its node vote to stay quorate during the
 # restart, so they wait until its corosync is back. Its qdiskd starts only afterward, because it
 # would refuse to start with the new configuration while the others still use the old one.
-node_that_dies_meanwhile_is_missed_for_its_vote_alone() {
+disk_migration_waits_only_for_node_vote_of_dead_node() {
 	second_lun_is rig4
 	conf_set tko=10 label=rig4
 	told 1 2
 	await 10 status_is 1 '.restart.awaits | join(" ")' 3
 	conf_cluster > "$RIG_ST/n3/cluster.conf"
 	node_power_cut 3
-	await $((RIG_RING_S + RIG_MASTER_S)) log_says 1 "waits until the nodes' own votes are a quorum"
-	await $((RIG_RING_S + RIG_MASTER_S)) agree 1 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) log_contains 1 "waits until the nodes' own votes are a quorum"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
 	status_is 1 .label rig3
 	node_boot 3
 	corosync_start 3
-	for n in 1 2; do await $((RIG_RING_S + RIG_Z_S)) status_is $n .label rig4; done
+	for n in 1 2; do await $((RIG_MEMBERSHIP_S + RIG_VOTE_EXPIRY_S)) status_is $n .label rig4; done
 	qdiskd_start 3
 	await $RIG_MASTER_S agree "$(all_nodes)"
 	never_lost_quorum 1 2 "$since"
 }
 
 cluster_start 3 token=3000 interval=100 y=2500 data=4194304
-cluster_whole || { echo "Bail out! no cluster"; exit 99; }
+cluster_restore || { echo "Bail out! no cluster"; exit 99; }
 scenario timings_change_on_one_node_after_the_other
-scenario nodes_whose_files_differ_say_in_what
-scenario another_path_restarts_this_node_alone
-scenario lun_is_moved_when_all_are_told
-scenario late_node_is_refused_on_the_lun_that_was_left
-scenario taken_back_by_a_reload
-scenario stop_while_it_waits_is_none_for_the_new_configuration
-scenario node_with_the_new_file_is_refused_before_the_move
-scenario new_lun_has_no_votes_after_a_restart_either
-scenario_long refused_where_node_votes_are_no_quorum
-scenario_long node_that_dies_meanwhile_is_missed_for_its_vote_alone
+scenario nodes_report_which_configured_values_differ
+scenario device_path_change_restarts_only_the_local_daemon
+scenario disk_migration_starts_when_all_nodes_have_reloaded
+scenario node_refuses_to_start_on_old_disk_after_migration
+scenario reload_cancels_pending_disk_migration
+scenario stop_during_pending_migration_keeps_old_disk_usable
+scenario node_refuses_to_start_on_new_disk_before_migration
+scenario fresh_disk_gives_no_votes_even_after_reexec
+scenario_long disk_migration_is_rejected_if_node_votes_are_insufficient
+scenario_long disk_migration_waits_only_for_node_vote_of_dead_node
 tap_done

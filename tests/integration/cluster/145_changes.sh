@@ -27,7 +27,7 @@ token_is() { [ "$(node_exec "$1" corosync-cmapctl -g runtime.config.totem.token 
 # judged FILE ARGUMENT...: run "qdiskd -t" on node 1, where corosync runs with a token of 3000 ms.
 judged() { node_exec 1 timeout 20 "$RIG_BUILD/qdiskd" -t -c "$RIG_ST/$1" "${@:2}" > "$RIG_ST/judged" 2>&1; }
 
-file_is_judged_as_after_the_change() {
+config_test_validates_new_file_instead_of_running_values() {
 	local code=0
 	sed 's/token="3000"/token="5000"/' "$RIG_ST/n1/cluster.conf" > "$RIG_ST/next.conf"
 	echo old > "$RIG_ST/next"
@@ -48,7 +48,7 @@ file_is_judged_as_after_the_change() {
 }
 
 # A rejected configuration is reported to the caller of the reload, and remains in the status.
-refused_reload_fails_and_says_why() {
+rejected_reload_fails_and_reports_the_reason() {
 	local code=0 tool="$RIG_BUILD/qdisk-tool"
 	cp "$RIG_ST/n1/cluster.conf" "$RIG_ST/good.conf"
 	sed 's/<quorumd /&paranoid="perhaps" /' "$RIG_ST/good.conf" > "$RIG_ST/n1/cluster.conf"
@@ -66,41 +66,41 @@ refused_reload_fails_and_says_why() {
 }
 
 # cluster.conf still has the old token timeout, and the disk label has the timings derived from it.
-longer_token_costs_nothing() { costs_nothing token_grows; }
+longer_token_causes_no_disruption() { causes_no_disruption token_grows; }
 token_grows() {
 	edit_all 's/^\ttoken: .*/\ttoken: 5000/'
 	load 1
 	await 5 token_is 1 5000
-	await 5 log_says 1 "attribute token: 3000 here, corosync runs with 5000, which counts"
+	await 5 log_contains 1 "attribute token: 3000 here, corosync runs with 5000, which counts"
 	all_run
 }
 
-node_that_boots_after_that_takes_part() {
+restarted_node_rejoins_after_token_change() {
 	local n
 	n=$(a_follower 1)
 	qdiskd_stop "$n"
 	corosync_stop "$n"
 	corosync_start "$n"
 	qdiskd_start "$n"
-	await $((3 * (RIG_RING_S + RIG_MASTER_S))) agree 1 2 3
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2 3
 }
 
 # If corosync counted a vote for too long, the vote could outlive the node that cast it.
-device_timeout_too_long_withholds_the_vote_and_ends_no_daemon() {
+excessive_device_timeout_withdraws_vote_but_daemons_keep_running() {
 	edit_all 's/^\t\ttimeout: .*/\t\ttimeout: 10000/'
 	load 1
 	await 5 status_is 1 .vote.state withdrawn
 	all_run
 	nodes_quorate 1,2,3
-	log_says 1 "quorum.device.timeout: 10000 is too long; at most"
-	edit_all "s/^\\t\\ttimeout: .*/\\t\\ttimeout: $CONF_V/"
+	log_contains 1 "quorum.device.timeout: 10000 is too long; at most"
+	edit_all "s/^\\t\\ttimeout: .*/\\t\\ttimeout: $CONF_DEVICE_TIMEOUT_MS/"
 	load 1
 	await 10 agree 1 2 3
 }
 
 # Without expected_votes and quorum.device.votes, corosync computes both from the node list.
-votes_left_out_cost_nothing() { costs_nothing votes_go; }
-votes_go() {
+removing_vote_counts_causes_no_disruption() { causes_no_disruption vote_counts_remove; }
+vote_counts_remove() {
 	edit_all '/expected_votes:/d; /^\t\tvotes: /d'
 	load 1
 	nap 1
@@ -109,17 +109,17 @@ votes_go() {
 }
 
 # Node 3 is cut off while the other two remove the quorum disk from their configuration.
-disk_given_up_while_a_node_is_cut_off() {
+isolated_node_stays_inquorate_when_peers_remove_the_disk() {
 	rig_split '1 2' 3
-	await $((2 * (RIG_RING_S + RIG_MASTER_S))) agree 1 2
-	await "$RIG_RING_S" node_blocked 3 3
+	await $((2 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2
+	await "$RIG_MEMBERSHIP_S" node_blocked 3 3
 	edit '/^\tdevice {/,/^\t}/d; s/expected_votes: .*/expected_votes: 3/' 1 2
 	load 1
 	await 10 service_ended qdiskd 1
 	await 10 service_ended qdiskd 2
 	[ "$(service_status qdiskd 1)" = 0 ]
 	await 10 status_is 3 .vote.why "nodes with another configuration are quorate without the quorum disk"
-	nap $((CONF_Z / 1000 + 1)) # long enough for it to become master
+	nap $((CONF_VOTE_EXPIRY_MS / 1000 + 1)) # long enough for it to become master
 	node_blocked 3 3
 	nodes_quorate 1,2 # except for a few ms while corosync recalculated quorum
 }
@@ -127,10 +127,10 @@ disk_given_up_while_a_node_is_cut_off() {
 # Node 3 still has the old configuration. In that of the others, two of three nodes are quorate.
 third_node_does_not_vote_alone_after_another_split() {
 	rig_heal
-	await $((2 * RIG_RING_S)) nodes_quorate 1,2,3
+	await $((2 * RIG_MEMBERSHIP_S)) nodes_quorate 1,2,3
 	rig_split '1 2' 3
-	await $((2 * RIG_RING_S)) node_blocked 3 3
-	nap $((CONF_Z / 1000 + 1))
+	await $((2 * RIG_MEMBERSHIP_S)) node_blocked 3 3
+	nap $((CONF_VOTE_EXPIRY_MS / 1000 + 1))
 	node_blocked 3 3
 	rig_heal
 }
@@ -138,7 +138,7 @@ third_node_does_not_vote_alone_after_another_split() {
 # The log file and the status_file are on a file server that hangs. nopaths.c checks in every
 # cluster test that a reload accesses no other file from the heartbeat thread either.
 file_server() { pgrep -f "^[^ ]*faultlun $RIG_ST/data.img" | xargs kill "-$1"; }
-reload_while_the_file_server_is_away_costs_nothing() {
+reload_causes_no_disruption_while_file_server_hangs() {
 	local n there=$RIG_ST/data.mnt
 	for n in 1 2; do
 		sed -i "s|<quorumd |&status_file=\"$there/status\" |; s|</cluster>|<logging to_logfile=\"yes\" logfile=\"$there/log\"/>&|" \
@@ -146,10 +146,10 @@ reload_while_the_file_server_is_away_costs_nothing() {
 	done
 	trap 'file_server CONT' EXIT
 	file_server STOP
-	costs_nothing loaded_again
+	causes_no_disruption loaded_again
 	file_server CONT
-	await 10 log_says 1 "status_file $there/status: " # faultlun cannot create files
-	await 10 log_says 1 "log file $there/log: "
+	await 10 log_contains 1 "status_file $there/status: " # faultlun cannot create files
+	await 10 log_contains 1 "log file $there/log: "
 	conf_write
 	loaded_again
 }
@@ -172,24 +172,24 @@ other='another node votes by another quorum disk'
 two_disks_in_one_cluster_give_no_votes() {
 	mkqdisk_in 1 -y --overwrite -c /dev/qdata -l other > /dev/null 2>&1
 	use_disk 1 other
-	await $((2 * RIG_RING_S)) status_is 1 .vote.why "$other"
-	await $((2 * RIG_RING_S)) status_is 2 .vote.why "$other"
-	log_says 2 "node 1 votes by the quorum disk 'other', and this node by another one, 'rig'"
+	await $((2 * RIG_MEMBERSHIP_S)) status_is 1 .vote.why "$other"
+	await $((2 * RIG_MEMBERSHIP_S)) status_is 2 .vote.why "$other"
+	log_contains 2 "node 1 votes by the quorum disk 'other', and this node by another one, 'rig'"
 	nodes_quorate 1,2 # the node votes are enough
 }
 # Each node could become master on its own disk.
 two_disks_after_a_split_give_no_votes() {
 	rig_split 1 2
-	await $((2 * RIG_RING_S)) node_blocked 1 1
-	await $((2 * RIG_RING_S)) node_blocked 2 2
-	nap $((CONF_Z / 1000 + 1))
+	await $((2 * RIG_MEMBERSHIP_S)) node_blocked 1 1
+	await $((2 * RIG_MEMBERSHIP_S)) node_blocked 2 2
+	nap $((CONF_VOTE_EXPIRY_MS / 1000 + 1))
 	node_blocked 1 1
 	node_blocked 2 2
 	rig_heal
 }
 one_disk_again_gives_votes() {
 	use_disk 1 rig
-	await $((3 * (RIG_RING_S + RIG_MASTER_S))) agree 1 2
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2
 }
 
 # Node 1 is alone on a disk that node 2 has never used. With a vote, both nodes would be quorate.
@@ -199,38 +199,38 @@ new_disk_gives_no_vote_to_one_node_alone() {
 	rig_split 1 2
 	mkqdisk_in 1 -y --overwrite -c /dev/qdata -l new > /dev/null 2>&1
 	use_disk 1 new
-	await $((2 * RIG_RING_S + RIG_Z_S)) nodes_quorate 2
-	await "$RIG_Z_S" status_is 1 ".vote.why | startswith(\"$new\")" true
+	await $((2 * RIG_MEMBERSHIP_S + RIG_VOTE_EXPIRY_S)) nodes_quorate 2
+	await "$RIG_VOTE_EXPIRY_S" status_is 1 ".vote.why | startswith(\"$new\")" true
 	node_blocked 1 1
 }
 # Node 2 is gone for good, as after the loss of a site. The administrator confirms that it is off.
-last_node_goes_on_with_a_new_disk_by_an_administrators_word() {
+last_node_is_quorate_on_fresh_disk_after_manual_confirmation() {
 	node_power_cut 2
 	refute go 1 "" || { diag "$(cat "$RIG_ST/said")"; return 1; }
 	grep -q '^n2$' "$RIG_ST/said"
 	await "$RIG_MASTER_S" go 1 n2 || { diag "$(cat "$RIG_ST/said")"; return 1; }
-	await $((RIG_RING_S + RIG_MASTER_S)) nodes_quorate 1
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) nodes_quorate 1
 	go 1 "" && grep -q 'is not waiting for any node' "$RIG_ST/said"
 }
 
 cluster_start 2 votes=1 data=4194304 quorumd='master_wins="0"'
 scenario cluster_starts
-scenario reload_while_the_file_server_is_away_costs_nothing
+scenario reload_causes_no_disruption_while_file_server_hangs
 scenario two_disks_in_one_cluster_give_no_votes
 scenario two_disks_after_a_split_give_no_votes
 scenario one_disk_again_gives_votes
 scenario new_disk_gives_no_vote_to_one_node_alone
-scenario last_node_goes_on_with_a_new_disk_by_an_administrators_word
+scenario last_node_is_quorate_on_fresh_disk_after_manual_confirmation
 rig_stop
 
 cluster_start 3 token=3000 default_times=1
 scenario cluster_starts
-scenario file_is_judged_as_after_the_change
-scenario refused_reload_fails_and_says_why
-scenario longer_token_costs_nothing
-scenario node_that_boots_after_that_takes_part
-scenario device_timeout_too_long_withholds_the_vote_and_ends_no_daemon
-scenario votes_left_out_cost_nothing
-scenario disk_given_up_while_a_node_is_cut_off
+scenario config_test_validates_new_file_instead_of_running_values
+scenario rejected_reload_fails_and_reports_the_reason
+scenario longer_token_causes_no_disruption
+scenario restarted_node_rejoins_after_token_change
+scenario excessive_device_timeout_withdraws_vote_but_daemons_keep_running
+scenario removing_vote_counts_causes_no_disruption
+scenario isolated_node_stays_inquorate_when_peers_remove_the_disk
 scenario third_node_does_not_vote_alone_after_another_split
 tap_done

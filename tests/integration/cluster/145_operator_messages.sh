@@ -10,40 +10,40 @@ cluster_enter "$@"
 all_agree() { two_agree; }
 
 # status_contains NODE TEXT: succeed if "qdisk-tool status" prints the text, ignoring line wrapping.
-status_says() {
+status_contains() {
 	node_exec "$1" timeout 5 "$RIG_BUILD/qdisk-tool" status > "$RIG_ST/status" 2>&1 || :
 	tr -s '\n ' ' ' < "$RIG_ST/status" | grep -qF -- "$2" || { sed 's/^/# /' "$RIG_ST/status"; return 1; }
 }
 quietly() { "$@" > /dev/null; }
 
 cluster_is_safe() {
-	cluster_whole
-	await 5 quietly status_says 1 "Cluster rig would survive the next failure."
+	cluster_restore
+	await 5 quietly status_contains 1 "Cluster rig would survive the next failure."
 	node_exec 1 "$RIG_BUILD/qdisk-tool" status | sed 's/^/# /'
 }
 
 # Node 2 is a corosync member but could not take over. The healthy node must report that.
-node_without_its_storage_is_named_by_the_others() {
+peers_report_member_that_is_missing_from_the_disk() {
 	qdiskd_stop 2
-	await $RIG_MASTER_S quietly status_says 1 "n2 is in corosync's ring, but not on the quorum disk > on n2: systemctl start qdiskd"
-	status_says 1 "Cluster rig would NOT survive the next failure."
+	await $RIG_MASTER_S quietly status_contains 1 "n2 is in corosync's ring, but not on the quorum disk > on n2: systemctl start qdiskd"
+	status_contains 1 "Cluster rig would NOT survive the next failure."
 	node_exec 1 timeout 30 "$RIG_BUILD/qdisk-tool" check --json 2> /dev/null |
 		jq -e '.findings[] | select(.name == "node-absent" and .severity == "warning")' > /dev/null
-	await 45 log_says 1 "node 2 (n2) is in corosync's ring, but has not been on the quorum disk for 30 s"
+	await 45 log_contains 1 "node 2 (n2) is in corosync's ring, but has not been on the quorum disk for 30 s"
 	qdiskd_start 2
-	await $((RIG_MASTER_S + RIG_Z_S)) log_says 1 "node 2 (n2) is on the quorum disk again"
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) log_contains 1 "node 2 (n2) is on the quorum disk again"
 }
 
-failing_lun_is_told_without_old_figures() {
-	cluster_whole
+status_reports_failing_disk_with_its_error() {
+	cluster_restore
 	lun_all err
-	await 5 quietly status_says 1 "the quorum disk fails on this node for"
-	await "$RIG_Z_S" log_says 1 "$ANEW"
-	status_says 1 ": Input/output error"
+	await 5 quietly status_contains 1 "the quorum disk fails on this node for"
+	await "$RIG_VOTE_EXPIRY_S" log_contains 1 "$ANEW"
+	status_contains 1 ": Input/output error"
 	await 5 status_is 1 .vote.why "the quorum disk fails"
 	await 5 status_is 1 .vote.reason disk-failing
 	lun_all ok
-	cluster_whole
+	cluster_restore
 }
 
 # typed NODE TEXT: run the qdisk-tool command at the end of the last log line that contains TEXT.
@@ -55,52 +55,52 @@ typed() {
 	node_exec "$1" "$RIG_BUILD"/$command -y -y
 }
 
-fence_device_without_power_has_a_way_out() {
+logged_command_resolves_failed_fencing() {
 	local m other
 	m=$(a_master)
 	other=$(others "$m")
 	: > "$RIG_ST/power-broken"
 	node_power_cut "$other"
-	await $RIG_MASTER_S log_says "$m" "fence node $other failed, next try in"
-	await 5 quietly status_says "$m" "if it is off for certain: qdisk-tool fence-ack n$other"
-	await "$RIG_RING_S" typed "$m" "fence node $other failed, next try in"
+	await $RIG_MASTER_S log_contains "$m" "fence node $other failed, next try in"
+	await 5 quietly status_contains "$m" "if it is off for certain: qdisk-tool fence-ack n$other"
+	await "$RIG_MEMBERSHIP_S" typed "$m" "fence node $other failed, next try in"
 	await 5 status_is "$m" '.fencing | length' 0
-	cluster_whole
+	cluster_restore
 }
 
 # The master dies while it is the sole survivor. The other node boots and cannot know that the
 # master is dead.
-start_that_waits_says_for_how_long() {
+waiting_startup_logs_its_maximum_wait() {
 	local ms last back
 	last=$(a_master)
 	back=$(others "$last")
 	node_power_cut "$back"
-	await $((RIG_RING_S + RIG_MASTER_S)) agree "$last"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$last"
 	node_power_cut "$last"
 	cluster_join "$back"
-	await $RIG_MASTER_S log_says "$back" "bid for master waits for up to"
+	await $RIG_MASTER_S log_contains "$back" "bid for master waits for up to"
 	ms=$(sed -n "s/.*bid for master waits for up to \([0-9]*\) ms: node $last .*/\1/p" "$RIG_ST/n$back/qdiskd.out" | tail -n 1)
 	diag "$ms ms"
-	[ "$ms" -gt 0 ] && [ "$ms" -le $((CONF_Z + 45000)) ]
-	await "$RIG_Z_S" typed "$back" "bid for master waits for up to"
+	[ "$ms" -gt 0 ] && [ "$ms" -le $((CONF_VOTE_EXPIRY_MS + 45000)) ]
+	await "$RIG_VOTE_EXPIRY_S" typed "$back" "bid for master waits for up to"
 	await $RIG_MASTER_S status_is "$back" .corosync.quorate true
-	cluster_whole
+	cluster_restore
 }
 
 # The sole survivor permanently loses the quorum disk. Replace the disk as the log advises.
-lun_lost_for_good_is_replaced_as_the_log_says() {
+lost_disk_is_replaced_by_following_the_log() {
 	local m
 	m=$(a_master)
 	node_power_cut "$(others "$m")"
-	await $((RIG_RING_S + RIG_MASTER_S)) agree "$m"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$m"
 	lun_all err
-	await 90 log_says "$m" "if it is lost for good: mkqdisk -c DEVICE -l rig"
+	await 90 log_contains "$m" "if it is lost for good: mkqdisk -c DEVICE -l rig"
 	lun_limited 20 mkqdisk_in "$m" -y --overwrite -c /dev/qdata -l rig > "$RIG_ST/mkqdisk.out" 2>&1
 	qdiskd_kill "$m"
 	qdiskd_start "$m"
-	await "$RIG_Z_S" log_says "$m" "if one is off for certain: qdisk-tool go"
+	await "$RIG_VOTE_EXPIRY_S" log_contains "$m" "if one is off for certain: qdisk-tool go"
 	await "$RIG_MASTER_S" goes "$m"
-	await "$((RIG_MASTER_S + RIG_Z_S))" status_is "$m" .corosync.quorate true
+	await "$((RIG_MASTER_S + RIG_VOTE_EXPIRY_S))" status_is "$m" .corosync.quorate true
 	lun_all ok
 }
 # Confirm that the other node is off by typing its name, as an administrator would.
@@ -110,11 +110,11 @@ goes() { echo "n$(others "$1")" | node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-to
 maintenance_is_announced_once() {
 	local tool="$RIG_BUILD/qdisk-tool"
 	node_exec 1 "$tool" maintenance 30m "array firmware" > "$RIG_ST/said"
-	log_says 1 "maintenance: array firmware"
-	await 5 log_says 2 "maintenance for 1800 s, announced by node 1"
-	await 5 quietly status_says 2 "Maintenance for another 30 min"
+	log_contains 1 "maintenance: array firmware"
+	await 5 log_contains 2 "maintenance for 1800 s, announced by node 1"
+	await 5 quietly status_contains 2 "Maintenance for another 30 min"
 	node_exec 2 "$tool" maintenance end > "$RIG_ST/said"
-	await 5 log_says 1 "maintenance is over"
+	await 5 log_contains 1 "maintenance is over"
 	await 5 status_is 1 .maintenance_s 0
 	for _ in 1 2 3 4 5; do # in quick succession, as a script would
 		node_exec 2 "$tool" maintenance 10m > "$RIG_ST/said"
@@ -128,9 +128,9 @@ ANEW="the other nodes have replaced this one: rejoining"
 cluster_start 2 votes=1 votes_unset=1 lun=faulty data=4194304 quorumd='reboot="0" fence="agents"'
 scenario cluster_is_safe
 scenario maintenance_is_announced_once
-scenario node_without_its_storage_is_named_by_the_others
-scenario failing_lun_is_told_without_old_figures
-scenario fence_device_without_power_has_a_way_out
-scenario start_that_waits_says_for_how_long
-scenario lun_lost_for_good_is_replaced_as_the_log_says
+scenario peers_report_member_that_is_missing_from_the_disk
+scenario status_reports_failing_disk_with_its_error
+scenario logged_command_resolves_failed_fencing
+scenario waiting_startup_logs_its_maximum_wait
+scenario lost_disk_is_replaced_by_following_the_log
 tap_done

@@ -27,7 +27,7 @@ version_is() { status_is "$1" .daemon_version "$2"; }
 all_agree() { two_agree; }
 
 # Upgrade one node at a time, as the manual describes.
-upgrade_of_all_nodes_costs_nobody_the_quorum() {
+rolling_reexec_keeps_quorum_on_all_nodes() {
 	local n
 	install_version "$next"
 	for n in 2 1; do
@@ -37,10 +37,10 @@ upgrade_of_all_nodes_costs_nobody_the_quorum() {
 		await "$RIG_MASTER_S" two_agree
 	done
 	unharmed 1 2 "$since"
-	nobody_died "$since"
+	no_node_died "$since"
 }
 
-program_that_refuses_the_configuration_or_is_missing_is_not_taken() {
+reexec_is_rejected_if_binary_is_missing_or_rejects_configuration() {
 	local pid
 	pid=$(service_pid qdiskd 1)
 	printf '#!/bin/sh\necho "qdiskd: this is refused" >&2; exit 78\n' > "$RIG_ST/program/new"
@@ -57,10 +57,10 @@ program_that_refuses_the_configuration_or_is_missing_is_not_taken() {
 	never_lost_quorum 1 2 "$since"
 }
 
-last_node_keeps_quorum() {
+sole_survivor_keeps_quorum_across_reexec() {
 	local pid
 	node_power_cut 2
-	await $((RIG_RING_S + RIG_MASTER_S)) agree 1
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1
 	await 10 fenced_once 2 "$since"
 	since=$(rig_now)
 	pid=$(service_pid qdiskd 1)
@@ -76,7 +76,7 @@ mkdir "$RIG_ST/program"
 cp "$RIG_BUILD"/qdisk-{readconf,agents,agent,fence} "$RIG_ST/program/"
 install_version "$version"
 scenario cluster_starts
-scenario upgrade_of_all_nodes_costs_nobody_the_quorum
-scenario program_that_refuses_the_configuration_or_is_missing_is_not_taken
-scenario last_node_keeps_quorum
+scenario rolling_reexec_keeps_quorum_on_all_nodes
+scenario reexec_is_rejected_if_binary_is_missing_or_rejects_configuration
+scenario sole_survivor_keeps_quorum_across_reexec
 tap_done

@@ -13,9 +13,9 @@ hook() {
 	node_exec "$1" sh -c 'mkdir -p "$1" && cat > "$1/$2" && chmod "$3" "$1/$2"' sh "$HOOKS" "$2" "$3"
 }
 # hook_received NODE PATTERN: succeed if the hook "tell" has written a matching line.
-told_of() { node_exec "$1" grep -qE "$2" /run/told; }
+hook_received() { node_exec "$1" grep -qE "$2" /run/told; }
 
-events_are_told_with_their_facts() {
+hooks_receive_events_with_their_details() {
 	local n m other
 	for n in 1 2 3; do
 		hook "$n" tell 755 <<- 'END'
@@ -23,25 +23,25 @@ events_are_told_with_their_facts() {
 			echo "$QDISK_EVENT $QDISK_NODE $QDISK_NODE_ID $QDISK_CLUSTER $QDISK_LOST: $QDISK_MESSAGE" >> /run/told
 		END
 	done
-	cluster_whole
+	cluster_restore
 	m=$(a_master)
 	other=$(a_follower 1)
 	for n in 1 2 3; do
-		await 5 told_of "$n" "^started n$n $n rig 0: "
-		await 5 told_of "$n" "^master n$m $m rig "
-		await 5 told_of "$n" "^vote-back n$n $n rig 0: vote cast: the master counts this node in"
+		await 5 hook_received "$n" "^started n$n $n rig 0: "
+		await 5 hook_received "$n" "^master n$m $m rig "
+		await 5 hook_received "$n" "^vote-back n$n $n rig 0: vote cast: the master counts this node in"
 	done
 	node_power_cut "$other"
-	await $RIG_MASTER_S told_of "$m" "^node-silent n$other "
-	await $RIG_MASTER_S told_of "$m" "^node-evicted n$other "
-	await $RIG_MASTER_S told_of "$m" "^node-fenced n$other $other rig 0: fence node $other success"
-	cluster_whole
-	await 5 told_of "$m" "^node-back n$other "
+	await $RIG_MASTER_S hook_received "$m" "^node-silent n$other "
+	await $RIG_MASTER_S hook_received "$m" "^node-evicted n$other "
+	await $RIG_MASTER_S hook_received "$m" "^node-fenced n$other $other rig 0: fence node $other success"
+	cluster_restore
+	await 5 hook_received "$m" "^node-back n$other "
 }
 
 # Install a hook that never exits, one that floods its output, one that is world-writable, and one
 # whose name is invalid.
-bad_hooks_cost_nothing() {
+misbehaving_hooks_do_not_affect_the_cluster() {
 	local n late
 	hook 1 hangs 755 <<< '#!/bin/sh
 sleep 1000'
@@ -53,14 +53,14 @@ touch /run/opened'
 touch /run/opened'
 	late=$(qdisk_status 1 .late_ticks)
 	for n in $(seq 40); do service_signal qdiskd 1 HUP; nap 0.1; done
-	await 40 log_says 1 "events: the hooks are too slow, some events are left out"
-	await 40 log_says 1 "events: floods has ended with status 124"
+	await 40 log_contains 1 "events: the hooks are too slow, some events are left out"
+	await 40 log_contains 1 "events: floods has ended with status 124"
 	refute node_exec 1 test -e /run/opened
 	agree 1 2 3
 	diag "late ticks: $late before, $(qdisk_status 1 .late_ticks) after"
 	node_exec 1 sh -c "rm $HOOKS/hangs $HOOKS/floods"
 	service_signal qdiskd 1 HUP
-	await 70 log_says 1 "events: open is not run: others than root can write to it or to its folder"
+	await 70 log_contains 1 "events: open is not run: others than root can write to it or to its folder"
 }
 
 # late_grown NODE COUNT: print by how much the node's number of late ticks exceeds COUNT.
@@ -83,7 +83,7 @@ sleep 1000'
 }
 
 cluster_start 3
-scenario events_are_told_with_their_facts
+scenario hooks_receive_events_with_their_details
 scenario scrapes_and_a_hook_make_no_tick_late
-scenario bad_hooks_cost_nothing
+scenario misbehaving_hooks_do_not_affect_the_cluster
 tap_done

@@ -15,9 +15,9 @@ tells() { events "$1" 2> /dev/null > "$RIG_ST/events.told"; grep -qE -- "$2" "$R
 # line PATTERN: print the number of the first matching line in the last listing.
 line() { grep -nE -m 1 -- "$1" "$RIG_ST/events.told" | cut -d : -f 1; }
 
-any_node_tells_the_story_of_a_dead_one() {
+any_node_lists_the_events_of_a_dead_node() {
 	local m dead left
-	cluster_whole
+	cluster_restore
 	m=$(a_master)
 	dead=$(a_follower 1)
 	left=$(others "$m" | tr ' ' '\n' | grep -v "$dead")
@@ -28,10 +28,10 @@ any_node_tells_the_story_of_a_dead_one() {
 	[ "$(line "  n$dead .*\[started\]")" -lt "$(line "  n$m .*\[node-silent n$dead\]")" ]
 	[ "$(line "\[node-silent n$dead\]")" -lt "$(line "\[node-fenced n$dead\]")" ]
 	refute tells "$left" "  n$dead .*\[stopping\]"
-	cluster_whole
+	cluster_restore
 }
 
-since_leaves_out_what_is_older() {
+since_option_omits_older_events() {
 	tells 1 '\[started\]'
 	events 1 --since 2030-01-01 2> "$RIG_ST/said" && return 1
 	grep -q 'nothing has happened since then' "$RIG_ST/said"
@@ -40,7 +40,7 @@ since_leaves_out_what_is_older() {
 }
 
 # One event is corrupted, as by a failing disk, and one belongs to another node.
-damaged_and_foreign_events_are_left_out_and_said() {
+damaged_and_foreign_events_are_omitted_and_reported() {
 	local good
 	good=$(events 1 2> /dev/null | wc -l)
 	# Flip a bit in the text of node 1's first event, which is stored in the second entry.
@@ -48,45 +48,45 @@ damaged_and_foreign_events_are_left_out_and_said() {
 	# Copy the second event of node 2 into the last entry of node 1.
 	dd if="$RIG_LUN" of="$RIG_LUN" bs=256 count=1 conv=notrunc status=none \
 		skip=$(((DIARY + EACH + 512) / 256)) seek=$(((DIARY + EACH - 256) / 256))
-	await 5 says_both
+	await 5 both_omissions_reported
 	[ "$(events 1 2> /dev/null | wc -l)" -ge $((good - 1)) ]
 }
-says_both() {
+both_omissions_reported() {
 	events 1 2>&1 > /dev/null | tee "$RIG_ST/said" | grep -q 'n1: 1 event in its diary left out: damaged' &&
 		grep -q 'n1: 1 event in its diary left out: of another quorum disk or node' "$RIG_ST/said"
 }
 
 # Events that occur while the disk hangs are queued, and written when the disk returns.
 a_hung_disk_loses_no_event() {
-	cluster_whole
+	cluster_restore
 	lun_path 2 hang rw
-	await $((RIG_MASTER_S + 10)) log_says 2 "vote withdrawn: writes to the quorum disk do not complete"
+	await $((RIG_MASTER_S + 10)) log_contains 2 "vote withdrawn: writes to the quorum disk do not complete"
 	refute tells 1 '  n2 .*\[disk-hangs'
 	lun_path 2 ok
-	await $((RIG_RING_S + RIG_MASTER_S)) tells 1 '  n2 +quorum disk does not answer: .*\[disk-hangs\]'
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) tells 1 '  n2 +quorum disk does not answer: .*\[disk-hangs\]'
 	await 10 tells 1 '  n2 .*\[vote-lost\]'
-	cluster_whole
+	cluster_restore
 }
 
 # The clock of node 3 is an hour ahead. The other nodes must convert its events to their own time.
-clocks_that_differ_are_told_and_put_right() {
+clock_offset_is_reported_and_corrected() {
 	local now
 	node_exec 3 sh -c "echo +0000003600 > /etc/wallclock; echo $RIG_BIN/wallclock.so > /etc/ld.so.preload"
 	node_power_cut 3
-	await $((RIG_RING_S + RIG_MASTER_S)) nodes_quorate 1,2
-	cluster_whole
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) nodes_quorate 1,2
+	cluster_restore
 	await 10 tells 1 '  n3 +vote cast: .*\[vote-back\]'
-	await 10 says_clock
+	await 10 clock_offset_reported
 	now=$(date +%s)
 	events 1 --since "$(date -d @$((now + 1800)) '+%Y-%m-%d %H:%M')" > "$RIG_ST/said" 2>&1 && return 1
 	grep -q 'nothing has happened since then' "$RIG_ST/said"
 }
-says_clock() { events 1 2>&1 > /dev/null | grep -qE 'n3: its clock is 3(59[0-9]|60[0-9]) s ahead of that of n1'; }
+clock_offset_reported() { events 1 2>&1 > /dev/null | grep -qE 'n3: its clock is 3(59[0-9]|60[0-9]) s ahead of that of n1'; }
 
 # The last event, "stopping", is still being written when the rest of the shutdown is complete.
 a_restart_waits_for_the_last_event() {
 	local since n late=() starts=()
-	cluster_whole
+	cluster_restore
 	for n in 1 2 3; do
 		late[n]=$(lun_count $n w faulty)
 		starts[n]=$(log_count $n "Quorum Daemon Initializing")
@@ -100,14 +100,14 @@ a_restart_waits_for_the_last_event() {
 	for n in 1 2 3; do [ "$(lun_count $n w faulty)" -gt "${late[n]}" ]; done
 	lun_all ok
 	never_lost_quorum 1 2 3 "$since"
-	nobody_died "$since"
+	no_node_died "$since"
 }
 
 cluster_start 3 lun=faulty quorumd='path_timeout="20s"' # keeps a hung path from causing fencing
-scenario any_node_tells_the_story_of_a_dead_one
-scenario since_leaves_out_what_is_older
-scenario damaged_and_foreign_events_are_left_out_and_said
+scenario any_node_lists_the_events_of_a_dead_node
+scenario since_option_omits_older_events
+scenario damaged_and_foreign_events_are_omitted_and_reported
 scenario a_hung_disk_loses_no_event
-scenario clocks_that_differ_are_told_and_put_right
+scenario clock_offset_is_reported_and_corrected
 scenario a_restart_waits_for_the_last_event
 tap_done

@@ -9,7 +9,7 @@
 cluster_enter "$@"
 
 all_agree() { two_agree; }
-quorate() { await $((RIG_MASTER_S + RIG_Z_S)) status_is "$1" .corosync.quorate true; }
+quorate() { await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) status_is "$1" .corosync.quorate true; }
 
 # follow SECTION: run the commands of the section on node 1, with the disks linked to the names that
 # the page uses. Scenarios run in subshells, so a file records which disk is the quorum disk.
@@ -20,40 +20,40 @@ follow() {
 	page_follow 1 qdisk-rescue.7 "$1"
 }
 
-what_is_wrong_is_asked() { follow "What is wrong?"; }
+diagnostic_commands_succeed() { follow "What is wrong?"; }
 
-history_tells_why_a_node_was_fenced() {
+history_explains_why_a_node_was_fenced() {
 	node_power_cut 2
-	await $((RIG_RING_S + RIG_MASTER_S)) nodes_quorate 1
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) nodes_quorate 1
 	follow "Why was n2 fenced?"
 	grep -q '^node 2 (n2): Evicted by node 1' "$RIG_ST/typed"
-	cluster_whole
+	cluster_restore
 }
 
 # Node 2 was the last node running. It stays off, and its fence device has no power.
 one_node_is_back_after_a_power_failure() {
 	local since
 	node_power_cut 1
-	await $((RIG_RING_S + RIG_MASTER_S)) nodes_quorate 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) nodes_quorate 2
 	: > "$RIG_ST/power-broken"
 	node_power_cut 2
 	since=$(rig_now)
 	cluster_join 1
-	await "$RIG_MASTER_S" log_says 1 "bid for master waits for up to"
+	await "$RIG_MASTER_S" log_contains 1 "bid for master waits for up to"
 	follow "One node is back after a power failure of all"
 	quorate 1
 	diag "quorate $(ms_between "$since" "$(rig_now)") ms after it began to boot"
-	cluster_whole
+	cluster_restore
 }
 
 other_site_is_gone() {
 	: > "$RIG_ST/power-broken"
 	node_power_cut 2
-	await "$RIG_MASTER_S" log_says 1 "fence node 2 failed, next try in"
+	await "$RIG_MASTER_S" log_contains 1 "fence node 2 failed, next try in"
 	follow "The other site is gone, and the quorum disk is here"
 	await 5 status_is 1 '.fencing | length' 0
 	quorate 1
-	cluster_whole
+	cluster_restore
 }
 
 # Repair both disks. The disk that was lost gets a different label, and serves as the replacement in
@@ -64,15 +64,15 @@ old_disk_is_back() {
 	follow "The old disk is back"
 	awk '{ print $2, $1 }' "$RIG_ST/disks" > "$RIG_ST/swapped"
 	mv "$RIG_ST/swapped" "$RIG_ST/disks"
-	cluster_whole
+	cluster_restore
 }
 disk_fails() { if grep -q '^qlun' "$RIG_ST/disks"; then lun_all err; else data_path all err; fi; }
 
 disk_is_lost_and_all_nodes_run() {
 	disk_fails
-	await "$RIG_Z_S" log_says 1 "the cluster goes on without it"
+	await "$RIG_VOTE_EXPIRY_S" log_contains 1 "the cluster goes on without it"
 	follow "The quorum disk is lost for good, and all nodes run"
-	await $((RIG_MASTER_S + RIG_Z_S)) two_agree
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) two_agree
 	old_disk_is_back
 	never_lost_quorum 1 2 "$since"
 }
@@ -92,8 +92,8 @@ PAGE_OFF=n2
 cluster_start 2 votes=1 votes_unset=1 token=3000 default_times=1 lun=faulty data=4194304 label=alpha
 echo qlun qdata > "$RIG_ST/disks"
 scenario cluster_starts
-scenario what_is_wrong_is_asked
-scenario history_tells_why_a_node_was_fenced
+scenario diagnostic_commands_succeed
+scenario history_explains_why_a_node_was_fenced
 scenario one_node_is_back_after_a_power_failure
 scenario other_site_is_gone
 scenario disk_is_lost_and_all_nodes_run

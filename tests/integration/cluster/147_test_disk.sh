@@ -26,7 +26,7 @@ daemons_start_while_their_lun_is_tested() {
 	await 30 marked 1
 	await 30 marked 2
 	qdiskd_start 1 2
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
 	await 5 unmarked 1
 	await 5 unmarked 2
 	lun_test_end 1
@@ -36,7 +36,7 @@ daemons_start_while_their_lun_is_tested() {
 	refute grep -h 'own block' "$RIG_ST"/n[12]/qdiskd.out
 }
 
-test_beside_a_cluster_only_reads() {
+disk_test_only_reads_while_cluster_is_running() {
 	lun_test 1
 	steadily 5 unmarked 1
 	lun_test_end 1
@@ -46,5 +46,5 @@ test_beside_a_cluster_only_reads() {
 
 cluster_start 2
 scenario daemons_start_while_their_lun_is_tested
-scenario test_beside_a_cluster_only_reads
+scenario disk_test_only_reads_while_cluster_is_running
 tap_done

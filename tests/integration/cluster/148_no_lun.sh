@@ -25,7 +25,7 @@ tries() { node_exec 2 stat -c %y /run/qdiskd/refused; }
 tried_since() { [ "$(tries)" != "$1" ]; }
 notified() { grep -qa "$1" "$RIG_ST/notified"; }
 
-first_start_without_the_lun_ends_and_says_why() {
+first_start_without_disk_exits_with_the_reason() {
 	corosync_start 1 2
 	dd if=/dev/zero of="$RIG_LUN" bs=4096 count=1 conv=notrunc,fsync status=none
 	node_spawn 2 socat -u UNIX-RECV:/run/notify.sock "CREATE:$RIG_ST/notified"
@@ -37,7 +37,7 @@ first_start_without_the_lun_ends_and_says_why() {
 }
 
 # If systemd restarted qdiskd for each attempt, every attempt would add eight lines to the journal.
-further_starts_wait_in_one_process_and_one_line() {
+later_starts_retry_in_one_process_and_log_once() {
 	local i last
 	as_service
 	await 30 notified "READY=1"
@@ -51,17 +51,17 @@ further_starts_wait_in_one_process_and_one_line() {
 	grep -q "tried every 5 s, told again in 60.0 s" "$RIG_ST/said"
 }
 
-tools_say_why_there_is_no_daemon() {
+tools_report_why_the_daemon_cannot_start() {
 	refute node_exec 2 "$RIG_BUILD/qdisk-tool" status 2> "$RIG_ST/told"
 	grep -q "qdiskd cannot start on this node, and tries again: no device has the label 'rig'" "$RIG_ST/told"
 	refute node_exec 2 "$RIG_BUILD/check_qdisk" > "$RIG_ST/told"
 	grep -q "CRITICAL - qdiskd cannot start on this node, and tries again: no device" "$RIG_ST/told"
 }
 
-lun_that_comes_is_taken_by_the_same_process() {
+waiting_process_starts_when_disk_appears() {
 	mkqdisk_in 1 -y --overwrite -c /dev/qlun -l rig
 	qdiskd_start 1
-	await $((20 + RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2
+	await $((20 + RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
 	service_runs
 	grep -q "^qdiskd: starts now, after" "$RIG_ST/said"
 	refute node_exec 2 test -e /run/qdiskd/refused
@@ -69,7 +69,7 @@ lun_that_comes_is_taken_by_the_same_process() {
 
 # qdiskd restarts itself, as after a move to another disk, and the path fails at that moment. It
 # must keep retrying, because there is no caller that could handle the failure.
-restart_that_finds_no_lun_stays_and_tries_again() {
+restart_keeps_retrying_when_disk_is_missing() {
 	local pid
 	pid=$(node_exec 2 cat /run/service.pid)
 	node_exec 2 kill "$pid"
@@ -84,9 +84,9 @@ restart_that_finds_no_lun_stays_and_tries_again() {
 }
 
 cluster_start 2 label=rig
-scenario first_start_without_the_lun_ends_and_says_why
-scenario further_starts_wait_in_one_process_and_one_line
-scenario tools_say_why_there_is_no_daemon
-scenario lun_that_comes_is_taken_by_the_same_process
-scenario restart_that_finds_no_lun_stays_and_tries_again
+scenario first_start_without_disk_exits_with_the_reason
+scenario later_starts_retry_in_one_process_and_log_once
+scenario tools_report_why_the_daemon_cannot_start
+scenario waiting_process_starts_when_disk_appears
+scenario restart_keeps_retrying_when_disk_is_missing
 tap_done

@@ -32,12 +32,12 @@ nodes_could_fence() {
 # The timeouts in corosync.conf and in the old disk's label were derived from the original token.
 disk_is_replaced_while_the_cluster_runs_with_another_token() {
 	page_follow 1 qdisk-changes.7 "Another token"
-	await $RIG_RING_S token_is 4000
+	await $RIG_MEMBERSHIP_S token_is 4000
 	storage "Replace it while the cluster runs"
-	await $((RIG_MASTER_S + RIG_Z_S)) status_is 1 .label beta
-	await $((RIG_MASTER_S + RIG_Z_S)) agree 1 2
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) status_is 1 .label beta
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
 	never_lost_quorum 1 2 "$since"
-	nobody_died "$since"
+	no_node_died "$since"
 }
 token_is() { [ "$(node_exec 1 corosync-cmapctl -g runtime.config.totem.token | sed 's/.*= //')" = "$1" ]; }
 heuristic_is_tried() {

@@ -49,7 +49,7 @@ edit_restarts() {
 	local n starts=()
 	for n in $(nodes); do starts[n]=$(log_count "$n" "has started"); done
 	edit "$1"
-	for n in $(nodes); do await $((RIG_MASTER_S + RIG_Z_S)) log_grown "$n" "has started" "${starts[n]}"; done
+	for n in $(nodes); do await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) log_grown "$n" "has started" "${starts[n]}"; done
 }
 nodes() { if has 'name: n3'; then echo 1 2 3; else echo 1 2; fi; }
 
@@ -86,12 +86,12 @@ path() {
 program() {
 	local n
 	for n in $(nodes); do
-		if has watchdog:; then page_typed "$n" 'systemctl restart qdiskd'; else node_exec "$n" "$RIG_BUILD/qdisk-tool" restart; fi
-		await $((RIG_MASTER_S + RIG_Z_S)) all_is_well
+		if has watchdog:; then page_run_command "$n" 'systemctl restart qdiskd'; else node_exec "$n" "$RIG_BUILD/qdisk-tool" restart; fi
+		await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) all_is_well
 	done
 }
 watchdog() { if has watchdog:; then edit_restarts /watchdog:/d; else edit_restarts 's|^qdisk {|&\nwatchdog: /run/dog/watchdog|'; fi; }
-disk_given_up() {
+disk_removed_and_readded() {
 	local n
 	for n in 1 2 3; do node_exec $n cp $file /etc/before; done
 	page "Give up the quorum disk"
@@ -100,7 +100,7 @@ disk_given_up() {
 	edit ''
 	for n in $(nodes); do qdiskd_start "$n"; done
 }
-tasks=(node_less node_more token timings heuristic votes disk path program watchdog disk_given_up)
+tasks=(node_less node_more token timings heuristic votes disk path program watchdog disk_removed_and_readded)
 
 # ---- The state that each task must leave behind ----
 
@@ -125,7 +125,7 @@ all_is_well() {
 	done
 }
 
-check_is_content() { node_exec "$1" timeout 60 "$RIG_BUILD/qdisk-tool" check > "$RIG_ST/seen" 2>&1; }
+check_passes() { node_exec "$1" timeout 60 "$RIG_BUILD/qdisk-tool" check > "$RIG_ST/seen" 2>&1; }
 # Print the node that runs the service and its start time. Fail unless exactly one node runs it.
 service_runs() {
 	local n
@@ -135,7 +135,7 @@ service_runs() {
 }
 # shellcheck disable=SC2046	# a list of words
 settles() {
-	{ await $((3 * RIG_RING_S + RIG_Z_S + 2 * RIG_MASTER_S)) all_is_well && await 20 check_is_content 1; } ||
+	{ await $((3 * RIG_MEMBERSHIP_S + RIG_VOTE_EXPIRY_S + 2 * RIG_MASTER_S)) all_is_well && await 20 check_passes 1; } ||
 		{ sed 's/^/# /' "$RIG_ST/seen"; return 1; }
 	await 60 pacemaker_online $(nodes) && await 60 service_runs > "$RIG_ST/service"
 }
@@ -148,14 +148,14 @@ play() {
 	settles
 	[ "$1" != node_less ] || before="1 2"
 	unharmed "$before" "$since"
-	nobody_died "$since"
+	no_node_died "$since"
 	[[ $before != *"${service%% *}"* || $(service_runs) = "$service" ]]
 }
 
 # Wait until corosync no longer counts as recently restarted. Until then, adding a node would cause
 # a loss of quorum if qdiskd has restarted. See qdisk-rules(7), "A node that has just started".
-corosync_grows_old() { await $((2 * RIG_Z_S)) corosync_is_not_new; }
-corosync_is_not_new() { [ "$(ms_between "$since" "$(rig_now)")" -gt $((2 * CONF_Z)) ]; }
+wait_out_corosync_restart() { await $((2 * RIG_VOTE_EXPIRY_S)) corosync_restart_has_aged; }
+corosync_restart_has_aged() { [ "$(ms_between "$since" "$(rig_now)")" -gt $((2 * CONF_VOTE_EXPIRY_MS)) ]; }
 cluster_runs() {
 	cluster_starts
 	pacemaker_start 1 2 3
@@ -163,11 +163,11 @@ cluster_runs() {
 	node_exec 1 crm_attribute --type rsc_defaults --name resource-stickiness --update 1
 	settles
 	play node_less
-	corosync_grows_old
+	wait_out_corosync_restart
 }
 
 # A change to an unrelated cmap key makes qdiskd reread cmap, but must not cause a reload.
-foreign_key_in_corosyncs_map_loads_nothing() {
+unrelated_cmap_key_causes_no_reload() {
 	local i before
 	before=$(log_count 1 "configuration loaded again")
 	for i in 1 2 3; do
@@ -177,7 +177,7 @@ foreign_key_in_corosyncs_map_loads_nothing() {
 	[ "$(log_count 1 "configuration loaded again")" = "$before" ]
 }
 
-node_installed_anew() {
+node_reinstalled() {
 	local hosts
 	hosts=$(node_exec 1 cat /etc/hosts)
 	goes_down 2 node_power_cut
@@ -188,19 +188,19 @@ node_installed_anew() {
 	nodes_page "A node installed anew"
 	settles
 }
-node_installed_anew_costs_no_quorum() {
-	node_installed_anew
+reinstalling_a_node_keeps_quorum() {
+	node_reinstalled
 	never_lost_quorum 1 "$since"
 }
 host_renamed() { nodes_page "Another name of a host" && program; }
-another_name_of_a_host() { play host_renamed; }
+renaming_a_host_causes_no_disruption() { play host_renamed; }
 address() {
 	node_exec 2 sh -c "echo 1 > /proc/sys/net/ipv4/conf/eth0/promote_secondaries; ip addr add $RIG_NET.22/24 dev eth0"
 	nodes_page "Another address of a node"
 	node_exec 2 ip addr del "$RIG_NET.2/24" dev eth0
 	nap 5	# longer than any token
 }
-another_address_of_a_node() { play address; } # must run last: the tasks use only the first link
+changing_a_node_address_causes_no_disruption() { play address; } # must run last: the tasks use only the first link
 
 # part N: run part N, with one scenario for each pair of tasks.
 part() {
@@ -244,16 +244,16 @@ goes_down() {
 	rest=$(nodes | tr -d "$1" | xargs)
 	if [ "$(master_of 1)" = "$1" ]; then survives master; else survives node; fi
 	"$2" "$1"
-	await $((RIG_RING_S + RIG_MASTER_S)) nodes_quorate "${rest// /,}"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) nodes_quorate "${rest// /,}"
 }
 boots() { node_boot "$1" && dog_start "$1" && cluster_join "$1" && pacemaker_start "$1" && settles; }
-shuts_down() { page_typed "$1" 'systemctl disable --now pacemaker qdiskd corosync' && node_power_cut "$1"; }
+shuts_down() { page_run_command "$1" 'systemctl disable --now pacemaker qdiskd corosync' && node_power_cut "$1"; }
 power_fails() {
 	goes_down "$1" node_power_cut
 	boots "$1"
 }
 # Node 2 is down during a change, and receives the new file before its daemons start.
-node_is_away() {
+node_down_during_change() {
 	goes_down 2 shuts_down
 	node_boot 2
 	timings
@@ -267,7 +267,7 @@ reboots() {
 
 # ---- Days ----
 
-accidents=(path_hangs daemon_dies local_disk_is_full host_renamed power_fails reboots node_is_away node_installed_anew)
+accidents=(path_hangs daemon_dies local_disk_is_full host_renamed power_fails reboots node_down_during_change node_reinstalled)
 steps_of() {	# SEED
 	local all=("${tasks[@]}" "${tasks[@]}" "${accidents[@]}")
 	RANDOM=$1
@@ -280,7 +280,7 @@ steps() {
 		diag "step $step"
 		task=${step%:*} node=$(((${step#*:} - 1) % $(nodes | wc -w) + 1)) since=$(rig_now)
 		case $task in
-		node_less | node_more) if has 'name: n3'; then play node_less; else corosync_grows_old && play node_more; fi ;;
+		node_less | node_more) if has 'name: n3'; then play node_less; else wait_out_corosync_restart && play node_more; fi ;;
 		power_fails | reboots | node_*) "$task" $node ;;
 		*) play "$task" $node ;;
 		esac
@@ -300,9 +300,9 @@ for n in 1 2 3; do
 done
 { primitive dummy ocf:pacemaker:Dummy monitor=5; } | pacemaker_configure stonith-enabled=false
 scenario cluster_runs
-scenario foreign_key_in_corosyncs_map_loads_nothing
+scenario unrelated_cmap_key_causes_no_reload
 for part in $CHANGES; do part "$part"; done
-[ -z "$CHANGES" ] || scenario node_installed_anew_costs_no_quorum
+[ -z "$CHANGES" ] || scenario reinstalling_a_node_keeps_quorum
 for seed in $DAYS; do
 	eval "day_$seed() { steps $(steps_of "$seed" | xargs); }"
 	scenario "day_$seed"
@@ -310,6 +310,6 @@ done
 eval "given_steps() { steps $STEPS; }"
 [ -z "$STEPS" ] || scenario given_steps
 [ -n "$CHANGES" ] || { tap_done; exit; }
-scenario another_name_of_a_host
-scenario another_address_of_a_node
+scenario renaming_a_host_causes_no_disruption
+scenario changing_a_node_address_causes_no_disruption
 tap_done

@@ -11,13 +11,13 @@ mounted_on_both_is_noticed() {
 	node_exec 1 mount -t ext4 -o ro,noload /dev/qdata "$RIG_DATA"
 	node_exec 2 mount -t ext4 -o ro,noload /dev/qdata "$RIG_DATA"
 	await 2 mounted_on 2
-	refute mounts_apart "$since"
+	refute mounts_never_overlap "$since"
 	node_exec 1 umount "$RIG_DATA"
 	node_exec 2 umount "$RIG_DATA"
 }
 
 page_is_served_by_pcmk_1() {
-	cluster_whole
+	cluster_restore
 	mounted_on 1
 	refute mounted_on 2
 }
@@ -28,17 +28,17 @@ page_is_served_by_pcmk_1() {
 moved() {
 	local when
 	await 40 page_from 2
-	diag "the page was away for $(page_away_ms "$1") ms"
+	diag "the page was away for $(page_downtime_ms "$1") ms"
 	await 10 fenced_times 1 "$1" "$2"
 	mounted_on 2
 	[ "$(mounts_count "$1")" = 1 ]
 	steadily 1 page_from 2
-	rig_mend
-	cluster_whole
+	rig_repair
+	cluster_restore
 	for when in now later; do
 		fenced_times 1 "$1" "$2"
 		fenced_times 2 "$1" 0
-		mounts_apart "$1"
+		mounts_never_overlap "$1"
 		[ $when = later ] || nap 1
 	done
 }
@@ -48,23 +48,23 @@ fenced_times() { [ "$(fence_count "$1" "$2")" = "$3" ]; }
 stayed() {
 	await 40 fenced_once 2 "$1"
 	steadily 2 page_from 1
-	diag "the page was away for $(page_away_ms "$1") ms"
-	rig_mend
-	cluster_whole
+	diag "the page was away for $(page_downtime_ms "$1") ms"
+	rig_repair
+	cluster_restore
 	page_stays_from 1 "$1"
-	[ "$(page_away_ms "$1")" -lt 1000 ]
+	[ "$(page_downtime_ms "$1")" -lt 1000 ]
 	fenced_once 2 "$1"
 	fenced_times 1 "$1" 0
 	[ "$(mounts_count "$1")" = 0 ]
-	mounts_apart "$1"
+	mounts_never_overlap "$1"
 }
 
 # rig_repair: restore the network and disk paths that a scenario has broken.
-rig_mend() {
+rig_repair() {
 	cable_up 1
 	lun_release
-	path_mend 1 2 || : # fails on a fenced node, which has lost the route
-	path_mend 2 1 || :
+	path_restore 1 2 || : # fails on a fenced node, which has lost the route
+	path_restore 2 1 || :
 }
 
 pcmk_1_loses_its_power() {
@@ -88,7 +88,7 @@ pcmk_1_loses_its_gateway() {
 	moved "$since" 1
 }
 
-pcmk_1_stops_cleanly_and_nobody_is_fenced() {
+pcmk_1_stops_cleanly_without_fencing() {
 	pacemaker_stop 1
 	qdiskd_stop 1
 	corosync_stop 1
@@ -117,7 +117,7 @@ split_with_the_master_on_pcmk_2_the_page_moves() {
 	moved "$since" 1
 }
 
-file_system_is_whole_after_all_that() {
+file_system_is_consistent_after_all_failovers() {
 	pacemaker_stop 1 2
 	refute mounted_on 1
 	refute mounted_on 2
@@ -134,7 +134,7 @@ scenario pcmk_1_loses_its_network
 scenario_long split_with_the_master_on_pcmk_1_the_page_stays
 scenario pcmk_1_loses_its_paths_to_the_san
 scenario_long pcmk_1_loses_its_gateway
-scenario_long pcmk_1_stops_cleanly_and_nobody_is_fenced
+scenario_long pcmk_1_stops_cleanly_without_fencing
 scenario_long split_with_the_master_on_pcmk_2_the_page_moves
-scenario file_system_is_whole_after_all_that
+scenario file_system_is_consistent_after_all_failovers
 tap_done

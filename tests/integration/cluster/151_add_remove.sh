@@ -288,14 +288,14 @@ qdiskd_refuses_to_start_with_wait_for_all() {
 	corosync_start 1 2
 	qdiskd_start 1
 	await 5 service_ended qdiskd 1
-	log_says 1 'quorum.wait_for_all'
+	log_contains 1 'quorum.wait_for_all'
 }
 
 # This test checks order and outcome, not timing. It also disables the split-brain check, because
 # two_node allows both nodes to be quorate on their own.
 lateness_begin() { :; }
 lateness_end() { LATE_MS=0; }
-samples_proven() { :; }
+assert_no_split_brain() { :; }
 scenario_reset() { :; }
 
 rig_start 2 token=3000 default_times=1 votes=1 model=none expected=2 fence=none

@@ -22,12 +22,12 @@ start_is_refused_without_direct_io() {
 	qdiskd_start 3
 	await 10 service_ended qdiskd 3
 	[ "$(service_status qdiskd 3)" != 0 ]
-	log_says 3 'losetup --direct-io=on'
+	log_contains 3 'losetup --direct-io=on'
 }
 
 start_succeeds_with_direct_io() {
 	direct_io on
-	cluster_whole
+	cluster_restore
 }
 
 cluster_start 3 lun=faulty

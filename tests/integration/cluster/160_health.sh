@@ -36,7 +36,7 @@ attribute_of() { node_exec 2 attrd_updater -n "$2" -N "$(node_name "$1")" -Q 2> 
 attribute_is() { [ "$(attribute_of "$1" "$2")" = "$3" ]; }
 
 both_nodes_are_green() {
-	cluster_whole
+	cluster_restore
 	await 40 attribute_is 1 '#health-qdisk' green
 	await 40 attribute_is 2 '#health-qdisk' green
 	attribute_is 1 qdisk-score 3
@@ -44,20 +44,20 @@ both_nodes_are_green() {
 	[ -n "$(attribute_of 1 qdisk-latency)" ]
 }
 
-failing_heuristic_moves_the_service_before_the_node_is_unfit() {
+failing_heuristic_moves_service_before_score_is_insufficient() {
 	node_exec 1 ip route add blackhole "$GATEWAY/32"
 	await 50 page_from 2
-	diag "the page was away for $(page_away_ms "$since") ms; it came from pcmk-2 $(ms_between "$since" "$(rig_now)") ms after the fault"
+	diag "the page was away for $(page_downtime_ms "$since") ms; it came from pcmk-2 $(ms_between "$since" "$(rig_now)") ms after the fault"
 	attribute_is 1 '#health-qdisk' red
 	status_is 1 '.heuristics[0].up' true # it has not yet failed for a minute
-	nobody_fenced "$since"
-	nobody_died "$since"
+	no_node_fenced "$since"
+	no_node_died "$since"
 	node_exec 1 ip route del blackhole "$GATEWAY/32"
 	await 40 attribute_is 1 '#health-qdisk' green
 	await 50 page_from 1
-	nobody_fenced "$since"
-	nobody_died "$since"
-	mounts_apart "$since"
+	no_node_fenced "$since"
+	no_node_died "$since"
+	mounts_never_overlap "$since"
 }
 
 daemon_that_is_gone_makes_its_node_yellow_and_moves_nothing() {
@@ -65,7 +65,7 @@ daemon_that_is_gone_makes_its_node_yellow_and_moves_nothing() {
 	await 40 attribute_is 2 '#health-qdisk' yellow
 	attribute_is 2 qdisk-score ''
 	qdiskd_start 2
-	await $((RIG_MASTER_S + RIG_Z_S)) agree 1 2
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
 	await 40 attribute_is 2 '#health-qdisk' green
 	page_stays_from 1 "$since"
 }
@@ -78,7 +78,7 @@ restarted_daemon_moves_nothing_while_it_waits_for_its_heuristics() {
 	await 40 attribute_is 1 qdisk-score 2
 	attribute_is 1 '#health-qdisk' yellow
 	node_exec 1 rm /run/hold
-	await $((RIG_MASTER_S + RIG_Z_S)) agree 1 2
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
 	await 40 attribute_is 1 '#health-qdisk' green
 	page_stays_from 1 "$since"
 }
@@ -89,7 +89,7 @@ owner_of_the_service_becomes_master() {
 	qdiskd_start 1
 	await 40 status_is 2 .master 1
 	await "$RIG_MASTER_S" agree 1 2
-	log_says 2 "Heuristic: 'qdisk-owner web' DOWN"
+	log_contains 2 "Heuristic: 'qdisk-owner web' DOWN"
 	unharmed 1 2 "$since"
 	page_stays_from 1 "$since"
 }
@@ -101,9 +101,9 @@ owner_of_the_service_wins_the_split() {
 	steadily 1 page_from 1
 	[ "$(fence_count 1 "$since")" = 0 ]
 	page_stays_from 1 "$since"
-	path_mend 1 2
-	cluster_whole
-	mounts_apart "$since"
+	path_restore 1 2
+	cluster_restore
+	mounts_never_overlap "$since"
 }
 
 # owner_ms: print how long qdisk-owner takes on node 2, in ms.
@@ -150,7 +150,7 @@ health_status() {
 health_boot
 client_start
 scenario both_nodes_are_green
-scenario failing_heuristic_moves_the_service_before_the_node_is_unfit
+scenario failing_heuristic_moves_service_before_score_is_insufficient
 scenario daemon_that_is_gone_makes_its_node_yellow_and_moves_nothing
 scenario restarted_daemon_moves_nothing_while_it_waits_for_its_heuristics
 scenario owner_of_the_service_becomes_master

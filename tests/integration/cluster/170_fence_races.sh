@@ -13,7 +13,7 @@ pacemaker_needed stonith_admin
 cluster_enter "$@"
 
 # Without a quorum disk, a split brain is expected, so invert the usual check of the samples.
-expect_two_sides() { samples_proven() { refute s1_holds 1,2 "${1:-0}"; }; }
+expect_two_sides() { assert_no_split_brain() { refute no_split_brain_among 1,2 "${1:-0}"; }; }
 expect_one_side() {
 	# shellcheck source=tests/lib/rig/sample.sh
 	. "$RIG_DIR/sample.sh"
@@ -37,7 +37,7 @@ races_start() {
 	corosync_start 1 2
 	if [ -n "${1:-}" ]; then
 		qdiskd_start 1 2
-		await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2
+		await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
 	fi
 	pacemaker_start 1 2
 	await 40 pacemaker_online 1 2
@@ -47,7 +47,7 @@ service_somewhere() { [ -n "$(resource_nodes service)" ]; }
 
 fenced() { [ "$(fence_count "$1" "$2")" -ge 1 ]; }
 
-race_without_a_quorum_disk_kills_both() {
+fence_race_kills_both_nodes_without_quorum_disk() {
 	local since
 	races_start
 	since=$(rig_now)
@@ -86,7 +86,7 @@ loser_reboots() {
 }
 service_runs_in() { service_pid "$1" "$2" > /dev/null; }
 
-loser_that_reboots_does_not_shoot_the_winner_beside_a_quorum_disk() {
+rebooted_loser_does_not_fence_winner_with_quorum_disk() {
 	local since winner loser
 	for winner in 1 2; do node_off "$winner" || break; done
 	loser=$(others "$winner")
@@ -110,7 +110,7 @@ loser_reboots_again() {
 
 # two_node implies wait_for_all, which prevents the loop. It is often disabled, however, because it
 # makes a node that reboots while its peer is dead wait forever.
-loser_that_reboots_shoots_the_winner_without_a_quorum_disk() {
+rebooted_loser_fences_winner_without_quorum_disk() {
 	local since
 	races_start
 	since=$(rig_now)
@@ -124,18 +124,18 @@ if [ -n "${RIG_LONG:-}" ]; then
 	# shellcheck disable=SC2086	# a list of words
 	rig_start 2 $without quorum_extra="two_node: 1"
 	races_configure
-	scenario race_without_a_quorum_disk_kills_both
+	scenario fence_race_kills_both_nodes_without_quorum_disk
 	rig_stop
 	# shellcheck disable=SC2086
 	rig_start 2 $without quorum_extra='two_node: 1\n\twait_for_all: 0'
 	races_configure
-	scenario loser_that_reboots_shoots_the_winner_without_a_quorum_disk
+	scenario rebooted_loser_fences_winner_without_quorum_disk
 	rig_stop
 fi
 expect_one_side
 cluster_start 2 name=pcmk- votes=1 fence=none
 races_configure
-SCENARIO_JUDGED=$(rig_now)
+SCENARIO_CHECKED_UNTIL=$(rig_now)
 scenario race_with_a_quorum_disk_has_one_loser
-scenario loser_that_reboots_does_not_shoot_the_winner_beside_a_quorum_disk
+scenario rebooted_loser_does_not_fence_winner_with_quorum_disk
 tap_done

@@ -31,8 +31,8 @@ sbd_start() {
 }
 # shellcheck disable=SC2016	# for the shell in the node
 sbd_runs() { node_exec "$1" sh -c 'read -r p < /run/sbd.pid && kill -0 "$p"' 2> /dev/null; }
-sbd_says() { grep -q -- "$2" "$RIG_ST/n$1/sbd.log"; }
-sbd_trusts() { sbd_says "$1" "Corosync is using qdevice-sync_timeout" && ! sbd_says "$1" distrusted; }
+sbd_logged() { grep -q -- "$2" "$RIG_ST/n$1/sbd.log"; }
+sbd_trusts() { sbd_logged "$1" "Corosync is using qdevice-sync_timeout" && ! sbd_logged "$1" distrusted; }
 
 # both_join: start corosync, qdiskd and sbd on both nodes, in the order of systemd.
 both_join() {
@@ -42,7 +42,7 @@ both_join() {
 		service_pid fakedog "$n" > /dev/null || dog_start "$n"
 	done
 	cluster_join 1 2
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
 	for n in 1 2; do sbd_runs "$n" || sbd_start "$n"; done
 }
 all_runs() {
@@ -54,18 +54,18 @@ all_runs() {
 	await 40 pacemaker_online 1 2
 }
 
-both_run_on_a_lun_each() {
+sbd_and_qdiskd_run_on_separate_disks() {
 	all_runs
 	[ "$(sbd_do 1 list | grep -c clear)" = 2 ]
 }
 
-sbd_trusts_the_quorum_with_what_qdiskd_writes() {
-	[ "$CONF_Y" -le $((SBD_WATCHDOG_S * 1000)) ]
+sbd_trusts_quorum_with_generated_sync_timeout() {
+	[ "$CONF_SYNC_TIMEOUT_MS" -le $((SBD_WATCHDOG_S * 1000)) ]
 	await 10 sbd_trusts 1
 	await 10 sbd_trusts 2
 }
 
-poison_pill_is_swallowed_and_the_other_goes_on() {
+sbd_poison_pill_resets_victim_and_peer_stays_quorate() {
 	local victim winner
 	winner=$(a_master)
 	victim=$(others "$winner")
@@ -74,7 +74,7 @@ poison_pill_is_swallowed_and_the_other_goes_on() {
 	diag "swallowed after $(ms_between "$since" "$(rig_now)") ms"
 	[ -z "${RIG_LONG:-}" ] || wait $! # sbd waits for twice its watchdog timeout
 	[ -z "${RIG_LONG:-}" ] || diag "and acknowledged after $(ms_between "$since" "$(rig_now)") ms"
-	await $((RIG_RING_S + RIG_MASTER_S)) agree "$winner"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$winner"
 	never_lost_quorum "$winner" "$since"
 	await 10 block_state "$victim" Evicted "$winner"
 	sbd_runs "$winner"
@@ -88,10 +88,10 @@ node_is_fenced_over_the_quorum_disk_by_its_poison_pill() {
 	both_join
 	winner=$(a_master)
 	since=$(rig_now)
-	lun_fences "$winner" "$(others "$winner")" reboot
-	await $((RIG_RING_S + RIG_MASTER_S)) agree "$winner"
+	poison_pill_fences "$winner" "$(others "$winner")" reboot
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$winner"
 	never_lost_quorum "$winner" "$since"
-	nobody_fenced "$since" # no fence agent was used
+	no_node_fenced "$since" # no fence agent was used
 	sbd_runs "$winner"
 }
 
@@ -104,11 +104,11 @@ node_is_fenced_over_the_quorum_disk_by_its_watchdog() {
 	victim=$(others "$winner")
 	since=$(rig_now)
 	qdiskd_freeze "$victim"
-	lun_fences "$winner" "$victim" power
-	dog_says "$victim" expired
-	await $((RIG_RING_S + RIG_MASTER_S)) agree "$winner"
+	poison_pill_fences "$winner" "$victim" power
+	dog_logged "$victim" expired
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$winner"
 	never_lost_quorum "$winner" "$since"
-	nobody_fenced "$since"
+	no_node_fenced "$since"
 }
 
 # With fence="lun", the master uses poison-pill fencing for every node that it evicts, unrequested.
@@ -123,12 +123,12 @@ node_that_has_lost_its_power_is_fenced_over_the_quorum_disk() {
 	await $((RIG_MASTER_S + 5)) log_grown "$winner" "fence node $victim success" "$before"
 	status_is "$winner" '"\(.last_fence.node) \(.last_fence.result)"' "$victim success"
 	diag "fenced over the LUN $(ms_between "$since" "$(rig_now)") ms after its power was cut"
-	nobody_fenced "$since"
+	no_node_fenced "$since"
 }
 
-victim_comes_back_to_both() {
+victim_rejoins_both_sbd_and_qdiskd() {
 	all_runs # sbd clears the message in the victim's slot when it starts
-	nobody_fenced "$since"
+	no_node_fenced "$since"
 	[ "$(sbd_do 1 list | grep -c clear)" = 2 ]
 }
 
@@ -137,7 +137,7 @@ eviction_by_qdiskd_leaves_sbd_of_the_winner_alone() {
 	winner=$(a_master)
 	victim=$(others "$winner")
 	node_power_cut "$victim"
-	await $((RIG_RING_S + RIG_MASTER_S)) agree "$winner"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$winner"
 	steadily 5 sbd_runs "$winner"
 	never_lost_quorum "$winner" "$since"
 }
@@ -149,20 +149,20 @@ sbd_distrusts_the_quorum_with_corosyncs_default() {
 	conf_set y=30000
 	conf_write
 	all_runs
-	await 10 sbd_says 1 "distrusted for SBD as qdevice-sync_timeout (30s) > watchdog-timeout (${SBD_WATCHDOG_S}s)"
+	await 10 sbd_logged 1 "distrusted for SBD as qdevice-sync_timeout (30s) > watchdog-timeout (${SBD_WATCHDOG_S}s)"
 }
 
 cluster_start 2 name=pcmk- votes=1 data=4M quorumd='watchdog="/run/dog/watchdog" watchdog_outside="1" fence="lun"'
 pacemaker_configure stonith-enabled=true < /dev/null
 sbd_do 1 -1 $SBD_WATCHDOG_S -4 $((2 * SBD_WATCHDOG_S)) create > "$RIG_ST/sbd.out" 2>&1 ||
 	{ sed 's/^/# /' "$RIG_ST/sbd.out"; echo "Bail out! sbd cannot use its LUN"; exit 99; }
-scenario both_run_on_a_lun_each
-scenario sbd_trusts_the_quorum_with_what_qdiskd_writes
-scenario poison_pill_is_swallowed_and_the_other_goes_on
+scenario sbd_and_qdiskd_run_on_separate_disks
+scenario sbd_trusts_quorum_with_generated_sync_timeout
+scenario sbd_poison_pill_resets_victim_and_peer_stays_quorate
 scenario node_is_fenced_over_the_quorum_disk_by_its_poison_pill
 scenario_long node_is_fenced_over_the_quorum_disk_by_its_watchdog
 scenario_long node_that_has_lost_its_power_is_fenced_over_the_quorum_disk
-scenario_long victim_comes_back_to_both
+scenario_long victim_rejoins_both_sbd_and_qdiskd
 scenario_long eviction_by_qdiskd_leaves_sbd_of_the_winner_alone
 scenario_long sbd_distrusts_the_quorum_with_corosyncs_default
 tap_done

@@ -24,7 +24,7 @@ user_end() {
 
 # While corosync is not running, any user can bind the names of its sockets. Such a server must not
 # be trusted, because its replies would determine which commands run as root.
-corosync_of_a_user_is_none() {
+fake_corosync_of_a_user_is_not_trusted() {
 	user_begin 1 65534 "$LOCAL_USER" serve cmap cfg cpg quorum votequorum
 	refute node_exec 1 timeout 30 "$RIG_BUILD/qdiskd" -f -c /etc/cluster/cluster.conf > "$RIG_ST/said" 2>&1
 	grep -q 'corosync is not running on this node' "$RIG_ST/said"
@@ -37,11 +37,11 @@ all_agree() { two_agree; }
 cluster_starts() {
 	corosync_start 1 2
 	qdiskd_start 1 2
-	await $((RIG_RING_S + RIG_MASTER_S)) two_agree
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) two_agree
 }
 
 # A user can lock any readable file. That must block neither qdiskd's startup nor a heuristic.
-locks_of_a_user_hold_up_nothing() {
+locks_of_a_user_block_neither_startup_nor_heuristic() {
 	qdiskd_stop 2
 	# shellcheck disable=SC2016	# for the shell in the node
 	user_begin 2 65534 bash -c '
@@ -51,13 +51,13 @@ locks_of_a_user_hold_up_nothing() {
 		[[ $locked == *" /run/qdiskd "* && $locked == *" /sys/class/block/$1 "* ]] && echo ready
 		exec sleep 600' bash "${RIG_LOOP##*/}"
 	qdiskd_start 2
-	await $((RIG_MASTER_S + RIG_Z_S)) two_agree
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) two_agree
 	node_exec 2 "$HEURISTICS/qdisk-san" -w 30 "$RIG_LOOP"
 	user_end 2
 }
 
 # The names of libqb's files contain the pid. The user creates those files for the next 1000 pids.
-files_of_a_user_hold_up_nothing() {
+files_of_a_user_do_not_block_startup() {
 	local first started=0
 	qdiskd_stop 2
 	# shellcheck disable=SC2016	# for the shell in the node
@@ -69,7 +69,7 @@ files_of_a_user_hold_up_nothing() {
 		echo ready'
 	first=$(head -n 1 "$RIG_ST/n2/user.out")
 	qdiskd_start 2
-	await $((RIG_MASTER_S + RIG_Z_S)) two_agree && started=$(service_pid qdiskd 2)
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) two_agree && started=$(service_pid qdiskd 2)
 	node_exec 2 find /dev/shm /tmp -maxdepth 1 -user 65534 -name '*-blackbox-*' -delete
 	[ "$started" -gt "$first" ]
 	[ "$started" -lt "$((first + 1000))" ]
@@ -84,7 +84,7 @@ busiest() {
 # operation needs a hundredth of that.
 busy() { [ "$(busiest "$1" | cut -d ' ' -f 2)" -gt 300 ]; }
 
-questions_of_a_user_are_answered_without_priority() {
+status_requests_are_served_without_realtime_priority() {
 	for _ in 1 2 3 4 5 6; do user_begin 2 65534 "$LOCAL_USER" ask /run/qdiskd/status.sock; done
 	await 120 busy 2
 	[ "$(busiest 2 | cut -d ' ' -f 1)" = 0 ]	# SCHED_OTHER
@@ -143,7 +143,7 @@ privileged_requests_from_a_user_are_rejected() {
 	node_exec "$master" chmod 666 /run/qdiskd/control.sock
 	all_requests_rejected "$master" control.sock
 	node_exec "$master" chmod 600 /run/qdiskd/control.sock
-	nobody_fenced "$since"
+	no_node_fenced "$since"
 	status_is "$master" .maintenance_s 0
 }
 
@@ -169,13 +169,13 @@ secrets_in_the_configuration_are_shown_only_to_root() {
 }
 
 cluster_start 2 votes=1 heuristics='<heuristic program="true s3cret" score="1" interval="2"/>'
-scenario corosync_of_a_user_is_none
+scenario fake_corosync_of_a_user_is_not_trusted
 scenario cluster_starts
 scenario descriptors_from_a_user_block_neither_socket
 scenario root_does_not_depend_on_the_public_socket
 scenario privileged_requests_from_a_user_are_rejected
 scenario secrets_in_the_configuration_are_shown_only_to_root
-scenario locks_of_a_user_hold_up_nothing
-scenario files_of_a_user_hold_up_nothing
-scenario questions_of_a_user_are_answered_without_priority
+scenario locks_of_a_user_block_neither_startup_nor_heuristic
+scenario files_of_a_user_do_not_block_startup
+scenario status_requests_are_served_without_realtime_priority
 tap_done

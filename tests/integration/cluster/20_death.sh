@@ -14,7 +14,7 @@ kill_in_turn() {
 	for dead; do
 		rest=${rest/ $dead / }
 		node_power_cut "$dead"
-		await $((RIG_RING_S + RIG_MASTER_S)) agree "$rest"
+		await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$rest"
 		await 10 fenced_once "$dead" "$since"
 		read -ra left <<< "$rest"
 		diag "corosync waited $(answer_ms "${left[0]}" "$(comma "${left[@]}")" "$since") ms for the answer of n${left[0]}"
@@ -35,8 +35,8 @@ follower_killed_is_fenced_once_and_quorum_stays() {
 }
 
 dead_node_comes_back() {
-	cluster_whole
-	nobody_fenced "$since"
+	cluster_restore
+	no_node_fenced "$since"
 }
 
 master_killed_is_replaced_and_quorum_is_never_lost() {
@@ -46,9 +46,9 @@ master_killed_is_replaced_and_quorum_is_never_lost() {
 	block_state "$victim" Evicted "$(others "$victim" | cut -d ' ' -f 1)"
 }
 
-last_man_standing_is_quorate() {
+last_of_three_nodes_stays_quorate() {
 	local last
-	cluster_whole
+	cluster_restore
 	last=$(a_follower 2)
 	# shellcheck disable=SC2046	# a list of words
 	kill_in_turn $(others "$last")
@@ -56,14 +56,14 @@ last_man_standing_is_quorate() {
 	total_votes_are "$last" 3
 }
 
-last_man_keeps_quorum_while_the_others_return() {
+sole_survivor_keeps_quorum_while_peers_rejoin() {
 	local last n
 	for n in 1 2 3; do node_on "$n" && last=$n; done
-	cluster_whole
+	cluster_restore
 	unharmed "$last" "$since"
 }
 
-legacy_05_stale_blocks_of_an_earlier_life_hurt_nobody() {
+legacy_05_stale_blocks_of_previous_incarnations_cause_no_fencing() {
 	local since master
 	master=$(a_master)
 	# shellcheck disable=SC2046	# a list of words
@@ -72,14 +72,14 @@ legacy_05_stale_blocks_of_an_earlier_life_hurt_nobody() {
 	node_boot 1 2 3
 	since=$(rig_now)
 	corosync_start 1 2 3
-	await "$RIG_RING_S" node_view_is 1 1,2,3
+	await "$RIG_MEMBERSHIP_S" node_view_is 1 1,2,3
 	qdiskd_start 1
-	await $((RIG_MASTER_S + RIG_Z_S)) casts 1 1
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) casts 1 1
 	steadily 2 node_view_is 2 1,2,3
 	node_view_is 3 1,2,3
-	nobody_fenced "$since"
-	cluster_whole
-	nobody_fenced "$since"
+	no_node_fenced "$since"
+	cluster_restore
+	no_node_fenced "$since"
 }
 node_view_is() { [ "$(node_view "$1" | cut -d ' ' -f 2)" = "$2" ]; }
 # Succeed if the status blocks of the dead nodes still have the state Running or Master. The state
@@ -99,7 +99,7 @@ scenario cluster_starts
 scenario follower_killed_is_fenced_once_and_quorum_stays
 scenario dead_node_comes_back
 scenario master_killed_is_replaced_and_quorum_is_never_lost
-scenario last_man_standing_is_quorate
-scenario last_man_keeps_quorum_while_the_others_return
-scenario legacy_05_stale_blocks_of_an_earlier_life_hurt_nobody
+scenario last_of_three_nodes_stays_quorate
+scenario sole_survivor_keeps_quorum_while_peers_rejoin
+scenario legacy_05_stale_blocks_of_previous_incarnations_cause_no_fencing
 tap_done

@@ -11,18 +11,18 @@ split_is_won_by() {
 	local since n
 	since=$(rig_now)
 	rig_split "$1" "$2"
-	await $((RIG_RING_S + RIG_MASTER_S)) agree "$1"
-	for n in $2; do await "$RIG_RING_S" node_blocked "$n" "$(comma "$2")"; done
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$1"
+	for n in $2; do await "$RIG_MEMBERSHIP_S" node_blocked "$n" "$(comma "$2")"; done
 	steadily 2 agree "$1"
 	diag "corosync waited $(answer_ms "${1%% *}" "$(comma "$1")" "$since") ms for the winners' answer, $(answer_ms "${2%% *}" "$(comma "$2")" "$since") ms for the losers'"
 	for n in $2; do
 		node_blocked "$n"
 		refute status_is "$n" .vote.state cast
-		diag "both sides said quorate for $(both_yes_ms "${1%% *}" "$(comma "$1")" "$n" "$since") ms (n$n)"
+		diag "both sides said quorate for $(quorum_overlap_ms "${1%% *}" "$(comma "$1")" "$n" "$since") ms (n$n)"
 	done
 	unharmed "$1" "$since"
 	rig_heal
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2 3
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 3
 	unharmed "$1" "$since"
 }
 
@@ -37,14 +37,14 @@ winners_of_a_split_die_and_the_loser_takes_over() {
 	local master partner loser
 	master=$(a_master) partner=$(a_follower 1) loser=$(a_follower 2)
 	rig_split "$master $partner" "$loser"
-	await $((RIG_RING_S + RIG_MASTER_S)) agree "$(others "$loser")"
-	await "$RIG_RING_S" node_blocked "$loser" "$loser"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$(others "$loser")"
+	await "$RIG_MEMBERSHIP_S" node_blocked "$loser" "$loser"
 	node_power_cut "$master" "$partner"
-	await $((RIG_MASTER_S + RIG_Z_S)) agree "$loser"
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$loser"
 	fenced_once "$master" "$since"
 	fenced_once "$partner" "$since"
 	rig_heal
-	cluster_whole
+	cluster_restore
 }
 
 cluster_start 3 sector=4096

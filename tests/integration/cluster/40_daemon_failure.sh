@@ -13,32 +13,32 @@ daemon_frozen() {
 	since=$(rig_now)
 	rest=$(others "$victim")
 	: > "$RIG_ST/power-broken"
-	node_respawn "$victim" "$(conf_seconds $((CONF_T + CONF_consensus + 1000)))"
+	node_respawn "$victim" "$(conf_seconds $((CONF_TOKEN_MS + CONF_consensus + 1000)))"
 	autostart "$victim"
 	qdiskd_freeze "$victim"
-	await $((RIG_MASTER_S + RIG_Z_S)) block_state "$victim" Evicted "${rest%% *}"
-	await $((RIG_RING_S + RIG_MASTER_S)) agree "$rest"
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) block_state "$victim" Evicted "${rest%% *}"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$rest"
 	node_on "$victim"
 	qdiskd_thaw "$victim"
 	await 5 node_died "$victim" "$since" reboot
 	never_lost_quorum "$rest" "$since"
-	await $((RIG_RING_S + 10)) node_on "$victim"
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2 3
+	await $((RIG_MEMBERSHIP_S + 10)) node_on "$victim"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 3
 	rm "$RIG_ST/power-broken"
 	steadily 2 agree 1 2 3 # the new incarnation must not be fenced for the old one
-	nobody_fenced "$since"
+	no_node_fenced "$since"
 }
 
 follower_frozen_is_evicted_and_reboots_itself() { daemon_frozen "$(a_follower 2)"; }
 master_frozen_is_evicted_and_reboots_itself() { daemon_frozen "$(a_master)"; }
 
-daemon_frozen_for_three_intervals_is_forgiven() {
+daemon_frozen_for_three_intervals_is_not_evicted() {
 	local since victim
-	cluster_whole
+	cluster_restore
 	since=$(rig_now)
 	victim=$(a_follower 1)
 	qdiskd_freeze "$victim"
-	nap "$(conf_seconds $((3 * CONF_I)))"
+	nap "$(conf_seconds $((3 * CONF_INTERVAL_MS)))"
 	qdiskd_thaw "$victim"
 	await 5 agree 1 2 3
 	unharmed 1 2 3 "$since"
@@ -47,29 +47,29 @@ daemon_frozen_for_three_intervals_is_forgiven() {
 
 daemon_killed_its_node_is_fenced_once_and_comes_back() {
 	local since victim rest
-	cluster_whole
+	cluster_restore
 	victim=$(a_follower 2)
 	rest=$(others "$victim")
 	since=$(rig_now)
-	node_respawn "$victim" "$(conf_seconds $((CONF_T + CONF_consensus + 1000)))"
+	node_respawn "$victim" "$(conf_seconds $((CONF_TOKEN_MS + CONF_consensus + 1000)))"
 	autostart "$victim"
 	qdiskd_kill "$victim"
-	await $((RIG_MASTER_S + RIG_Z_S)) node_died "$victim" "$since" power
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) node_died "$victim" "$since" power
 	never_lost_quorum "$rest" "$since"
-	await $((RIG_RING_S + 10)) node_on "$victim"
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2 3
+	await $((RIG_MEMBERSHIP_S + 10)) node_on "$victim"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 3
 	fenced_once "$victim" "$since"
 	never_lost_quorum "$rest" "$since"
 }
 
-daemon_killed_and_restarted_at_once_goes_on() {
+killed_daemon_rejoins_unfenced_if_restarted_immediately() {
 	local since victim
-	cluster_whole
+	cluster_restore
 	victim=$(a_follower 1)
 	since=$(rig_now)
 	qdiskd_kill "$victim"
 	qdiskd_start "$victim"
-	await $((RIG_MASTER_S + RIG_Z_S)) agree 1 2 3
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 3
 	unharmed 1 2 3 "$since"
 	[ -z "$(node_deaths "$victim" "$since")" ]
 }
@@ -78,7 +78,7 @@ cluster_start 3 default_times=1
 scenario cluster_starts
 scenario_long follower_frozen_is_evicted_and_reboots_itself
 scenario master_frozen_is_evicted_and_reboots_itself
-scenario daemon_frozen_for_three_intervals_is_forgiven
+scenario daemon_frozen_for_three_intervals_is_not_evicted
 scenario daemon_killed_its_node_is_fenced_once_and_comes_back
-scenario daemon_killed_and_restarted_at_once_goes_on
+scenario killed_daemon_rejoins_unfenced_if_restarted_immediately
 tap_done

@@ -12,18 +12,18 @@ fit() { node_exec "$1" rm -f /run/unfit; }
 cluster_starts() {
 	corosync_start 1 2 3
 	qdiskd_start 1 2 3
-	cluster_whole
+	cluster_restore
 	status_is 2 '"\(.score)/\(.score_max)"' 1/1
 }
 
-follower_unfit_withdraws_its_vote_and_regains_it() {
+follower_withdraws_vote_only_while_score_is_insufficient() {
 	local victim
 	victim=$(a_follower 2)
 	unfit "$victim"
 	await 10 status_is "$victim" .vote.state withdrawn
 	status_is "$victim" '"\(.score)/\(.score_max)"' 0/1
 	await 5 total_votes_are "$victim" 3
-	log_says "$victim" "Score insufficient for master operation (0/1; required=1); downgrading"
+	log_contains "$victim" "Score insufficient for master operation (0/1; required=1); downgrading"
 	total_votes_are "$(a_follower 1)" 5
 	fit "$victim"
 	await $((5 + RIG_MASTER_S)) agree 1 2 3
@@ -31,7 +31,7 @@ follower_unfit_withdraws_its_vote_and_regains_it() {
 	node_on "$victim"
 }
 
-master_unfit_is_replaced() {
+master_with_insufficient_score_is_replaced() {
 	local old
 	old=$(a_master)
 	unfit "$old"
@@ -59,19 +59,19 @@ reboot_by_reload() {
 	await 5 log_grown 1 "configuration loaded again" "$loaded"
 	await 5 agree 1 2 3
 }
-legacy_33_reboot_switched_on_by_a_reload_reboots_the_unfit() {
+legacy_33_low_score_reboots_node_after_reload_enables_reboot() {
 	local since victim
 	reboot_by_reload 1
 	victim=$(a_follower 2)
 	since=$(rig_now)
 	unfit "$victim"
 	await 10 node_died "$victim" "$since" reboot
-	await $((RIG_RING_S + RIG_MASTER_S)) agree "$(others "$victim")"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$(others "$victim")"
 	never_lost_quorum "$(others "$victim")" "$since"
-	cluster_whole
+	cluster_restore
 }
 
-legacy_33_reboot_switched_off_by_a_reload_spares_the_unfit() {
+legacy_33_low_score_spares_node_after_reload_disables_reboot() {
 	local since victim
 	reboot_by_reload 0
 	victim=$(a_follower 2)
@@ -87,8 +87,8 @@ legacy_33_reboot_switched_off_by_a_reload_spares_the_unfit() {
 cluster_start 3 'quorumd=reboot="0"' \
 	'heuristics=<heuristic program="test ! -e /run/unfit" score="1" interval="1" tko="1"/>'
 scenario cluster_starts
-scenario follower_unfit_withdraws_its_vote_and_regains_it
-scenario master_unfit_is_replaced
-scenario legacy_33_reboot_switched_on_by_a_reload_reboots_the_unfit
-scenario_long legacy_33_reboot_switched_off_by_a_reload_spares_the_unfit
+scenario follower_withdraws_vote_only_while_score_is_insufficient
+scenario master_with_insufficient_score_is_replaced
+scenario legacy_33_low_score_reboots_node_after_reload_enables_reboot
+scenario_long legacy_33_low_score_spares_node_after_reload_disables_reboot
 tap_done

@@ -9,12 +9,12 @@ cluster_enter "$@"
 # shellcheck disable=SC2016	# for the shell in the node
 cpu_ticks() { node_exec 3 sh -c 'cat /proc/$(cat /run/rig-qdiskd.pid)/stat' | sed 's/.*) //' | awk '{ print $12 + $13 }'; }
 
-legacy_26_corosync_killed_the_daemon_stays_as_none() {
+legacy_26_daemon_keeps_running_in_state_none_after_corosync_dies() {
 	[ "$(a_master)" != 3 ]
 	corosync_kill 3
 	await 5 status_is 3 '"\(.state) \(.corosync.connected)"' "none false"
 	await 5 block_state 3 None
-	await $((RIG_RING_S + RIG_MASTER_S)) agree 1 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
 	qdiskd_running 3
 	unharmed 1 2 "$since"
 }
@@ -29,46 +29,46 @@ legacy_02_corosync_death_does_not_spin() {
 	[ $(((after - before) * 100)) -lt $((2 * 3 * hz)) ]
 }
 
-corosync_back_the_same_daemon_votes_again() {
+same_daemon_votes_again_after_corosync_restarts() {
 	local pid
 	pid=$(service_pid qdiskd 3)
 	corosync_start 3
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2 3
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 3
 	[ "$(service_pid qdiskd 3)" = "$pid" ]
 	unharmed 1 2 "$since"
 }
 
-corosync_killed_under_the_master_it_is_replaced() {
+master_is_replaced_when_its_corosync_is_killed() {
 	local old rest
 	old=$(a_master)
 	rest=$(others "$old")
 	corosync_kill "$old"
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree "$rest"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$rest"
 	never_lost_quorum "$rest" "$since"
 	corosync_start "$old"
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2 3
-	nobody_fenced "$since"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 3
+	no_node_fenced "$since"
 }
 
 # qdiskd cannot withdraw its vote from a stalled corosync, which would keep counting the vote after
 # qdiskd has exited. qdiskd must therefore kill corosync when it stops.
-daemon_stopped_beside_a_corosync_that_stands_still_ends_it() {
+stopping_daemon_kills_stalled_corosync() {
 	local victim rest
 	victim=$(a_follower 2)
 	rest=$(others "$victim")
 	service_signal corosync "$victim" STOP
-	nap "$(conf_seconds $((3 * CONF_I)))"
+	nap "$(conf_seconds $((3 * CONF_INTERVAL_MS)))"
 	qdiskd_stop "$victim"
-	log_says "$victim" "corosync does not answer and may still count the quorum device, ending it"
+	log_contains "$victim" "corosync does not answer and may still count the quorum device, ending it"
 	await 2 service_ended corosync "$victim"
-	await $((RIG_RING_S + RIG_MASTER_S)) agree "$rest"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$rest"
 	unharmed "$rest" "$since"
 }
 
 # Send 1000 signals to each daemon while changing the expected votes up to 100 times at full speed.
-legacy_01_event_storm_evicts_nobody() {
+legacy_01_event_storm_evicts_no_node() {
 	local since n votes changes=0
-	cluster_whole
+	cluster_restore
 	since=$(rig_now)
 	# shellcheck disable=SC2016	# for the shell in the node
 	for n in 1 2 3; do
@@ -89,7 +89,7 @@ legacy_01_event_storm_evicts_nobody() {
 # Write random bytes to an unused slot, and then to the slot of a running node.
 legacy_03_corrupt_slot_concerns_its_own_node_only() {
 	local since
-	cluster_whole
+	cluster_restore
 	since=$(rig_now)
 	node_exec 1 dd if=/dev/urandom of=/dev/qlun bs=4096 seek=9 count=1 oflag=direct status=none
 	steadily 2 agree 1 2 3
@@ -100,11 +100,11 @@ legacy_03_corrupt_slot_concerns_its_own_node_only() {
 
 cluster_start 3
 scenario cluster_starts
-scenario legacy_26_corosync_killed_the_daemon_stays_as_none
+scenario legacy_26_daemon_keeps_running_in_state_none_after_corosync_dies
 scenario legacy_02_corosync_death_does_not_spin
-scenario corosync_back_the_same_daemon_votes_again
-scenario corosync_killed_under_the_master_it_is_replaced
-scenario daemon_stopped_beside_a_corosync_that_stands_still_ends_it
-scenario legacy_01_event_storm_evicts_nobody
+scenario same_daemon_votes_again_after_corosync_restarts
+scenario master_is_replaced_when_its_corosync_is_killed
+scenario stopping_daemon_kills_stalled_corosync
+scenario legacy_01_event_storm_evicts_no_node
 scenario legacy_03_corrupt_slot_concerns_its_own_node_only
 tap_done

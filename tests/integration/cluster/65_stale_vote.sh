@@ -40,7 +40,7 @@ cut_off() {
 }
 # alone_and_lost: wait until n1 is alone, and withdraw the vote in the new membership.
 alone_and_lost() {
-	says 'ok *' wait "$((2 * (CONF_T + CONF_consensus)))" members=1 sync=1
+	says 'ok *' wait "$((2 * (CONF_TOKEN_MS + CONF_consensus)))" members=1 sync=1
 	ask vote 0
 	says 'ok *' wait 1000 members=1 sync=0 acc=1 cast=0
 }
@@ -53,13 +53,13 @@ vote_asked_for_while_the_token_is_lost_is_never_counted() {
 	steadily 2 node_blocked 1 1
 	[ -z "$(sample_first 1 "$since" 1 1)" ]
 	cable_up 2
-	says 'ok *' wait "$((2 * (CONF_T + CONF_consensus)))" members=3
+	says 'ok *' wait "$((2 * (CONF_TOKEN_MS + CONF_consensus)))" members=3
 	ask vote 0
-	await "$RIG_RING_S" nodes_quorate 1,2
+	await "$RIG_MEMBERSHIP_S" nodes_quorate 1,2
 }
 
 # A second client of the same quorum device casts the stale vote, because qdiskd's code never would.
-stale_vote_is_taken_back_at_once() {
+stale_vote_is_withdrawn_immediately() {
 	local since
 	since=$(cut_off)
 	printf 'register\nonce 1\n' >&"$BARE"
@@ -84,16 +84,16 @@ begins() {
 # that phase corosync serves only votequorum clients, but n1's probe must not block when the
 # membership changes again. A daemon that starts in the sync phase must assume that its predecessor
 # cast a vote.
-vote_during_sync_leaves_the_hand_free() {
+vote_in_sync_phase_does_not_block_the_adapter() {
 	cable_up 2
-	says 'ok *' wait "$((2 * (CONF_T + CONF_consensus)))" members=3
+	says 'ok *' wait "$((2 * (CONF_TOKEN_MS + CONF_consensus)))" members=3
 	ask vote 0
 	printf 'register\nonce 1\n' >&"$BARE2"
 	says 'ok *' wait 5000 sync=0 view=3
 	cable_down 2
 	alone_and_lost
 	cable_up 2
-	says 'ok *' wait "$((2 * (CONF_T + CONF_consensus)))" members=3 sync=1
+	says 'ok *' wait "$((2 * (CONF_TOKEN_MS + CONF_consensus)))" members=3 sync=1
 	ask vote 0
 	says 'ok *' wait 1000 members=3 sync=1 acc=1 cast=0
 	begins conn=1 sync=1 past=1
@@ -111,6 +111,6 @@ node_exec 1 "$BARE_CLIENT" 1 "$RIG_ST/n1/bare" < "$RIG_ST/bare" 2> "$RIG_ST/bare
 node_exec 2 "$BARE_CLIENT" 2 "$RIG_ST/n2/bare" < "$RIG_ST/bare2" 2> "$RIG_ST/bare2.err" &
 exec {ASK}> "$RIG_ST/in" {ANSWER}< "$RIG_ST/out" {BARE}> "$RIG_ST/bare" {BARE2}> "$RIG_ST/bare2"
 scenario vote_asked_for_while_the_token_is_lost_is_never_counted
-scenario stale_vote_is_taken_back_at_once
-scenario vote_during_sync_leaves_the_hand_free
+scenario stale_vote_is_withdrawn_immediately
+scenario vote_in_sync_phase_does_not_block_the_adapter
 tap_done

@@ -8,26 +8,26 @@ cluster_enter "$@"
 
 # stall_and_unplug NODE: suspend corosync and unplug the node, until the other node is quorate
 # alone. By then device_timeout has expired, so the late vote would make a difference.
-stands_still_cut_off() {
+stall_and_unplug() {
 	service_signal corosync "$1" STOP
 	cable_down "$1"
-	await $((RIG_RING_S + RIG_MASTER_S)) nodes_quorate "$((3 - $1))"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) nodes_quorate "$((3 - $1))"
 }
 
 whole_again() {
 	cable_up "$1"
-	cluster_join 1 2 && await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) two_agree
+	cluster_join 1 2 && await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) two_agree
 }
 
 # qdiskd must kill corosync while it is still stalled. The node itself stays up.
-corosync_that_stands_still_with_a_vote_is_ended() {
+stalled_corosync_is_killed_when_vote_is_in_flight() {
 	local master
 	master=$(master_of 1)
-	stands_still_cut_off "$master"
-	await 15 log_says "$master" "corosync does not answer, and may count a vote that the other nodes no longer expect: killing corosync"
+	stall_and_unplug "$master"
+	await 15 log_contains "$master" "corosync does not answer, and may count a vote that the other nodes no longer expect: killing corosync"
 	await 5 service_ended corosync "$master"
 	qdiskd_running "$master"
-	[ -z "$(ring_first "$master" "$since" "$master")" ]
+	[ -z "$(membership_first "$master" "$since" "$master")" ]
 	never_lost_quorum "$((3 - master))" "$(rig_now)"
 	whole_again "$master"
 }
@@ -35,6 +35,6 @@ corosync_that_stands_still_with_a_vote_is_ended() {
 cluster_start 2 token=3000 votes=1 votes_unset=1
 corosync_start 1 2
 qdiskd_start 1 2
-await $((RIG_RING_S + RIG_MASTER_S)) two_agree || { echo "Bail out! no cluster"; exit 99; }
-scenario corosync_that_stands_still_with_a_vote_is_ended
+await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) two_agree || { echo "Bail out! no cluster"; exit 99; }
+scenario stalled_corosync_is_killed_when_vote_is_in_flight
 tap_done

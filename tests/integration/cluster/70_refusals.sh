@@ -18,7 +18,7 @@ corosync_with() {
 	corosync_start $(all_nodes)
 	await 15 joined
 }
-joined() { ring_first 1 "$began" "$(all_members)" > /dev/null; }
+joined() { membership_first 1 "$began" "$(all_members)" > /dev/null; }
 
 # second_refused STATUS TEXT: qdiskd on n2 must exit with STATUS and print TEXT, without disturbing
 # the daemon that runs on n1.
@@ -34,12 +34,12 @@ second_refused() {
 
 # A cluster was cloned together with its node IDs, and the clone sees the same disk. The node that
 # is already running must keep its slot.
-second_machine_with_a_node_id_is_refused_with_76() {
+duplicate_node_id_is_refused_with_76() {
 	local since
 	corosync_start 1
 	qdiskd_start 1
-	await "$RIG_MASTER_S" others_are_off 1
-	await $((RIG_RING_S + RIG_MASTER_S)) casts 1 1
+	await "$RIG_MASTER_S" confirm_others_off 1
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) casts 1 1
 	since=$(rig_now)
 	rig_split 1 2
 	sed -i "s/nodeid: 1$/nodeid: 9/; s/nodeid: 2$/nodeid: 1/; s/nodeid: 9$/nodeid: 2/" "$RIG_ST/n2/corosync.conf"
@@ -51,7 +51,7 @@ second_machine_with_a_node_id_is_refused_with_76() {
 }
 
 # n2 was down when n1 was added to the cluster, and still has the old configuration.
-node_with_old_files_is_refused_beside_a_node_that_they_do_not_name() {
+start_is_refused_if_unconfigured_node_uses_the_disk() {
 	corosync_stop 2
 	conf_write
 	sed -i "s/nodeid: 1$/nodeid: 3/" "$RIG_ST/n2/corosync.conf"
@@ -128,12 +128,12 @@ no_votequorum_is_refused_with_78() {
 	refused 78 votequorum
 }
 
-device_timeout_beyond_l3_is_refused_with_78() {
+device_timeout_above_maximum_is_refused_with_78() {
 	corosync_with v=10000
 	refused 78 'at most 700'
 }
 
-sync_timeout_below_l5_is_refused_with_78() {
+sync_timeout_below_minimum_is_refused_with_78() {
 	corosync_with y=1000
 	refused 78 'sync_timeout'
 }
@@ -143,7 +143,7 @@ timings_beyond_the_token_are_refused_with_78() {
 	refused 78 token
 }
 
-label_that_is_nowhere_is_refused_with_74() {
+unknown_label_is_refused_with_74() {
 	corosync_with label=elsewhere
 	refused 74 elsewhere
 }
@@ -158,7 +158,7 @@ lun_without_a_label_is_refused_with_74() {
 
 # A name such as /dev/sdb may refer to a different disk after a reboot. The error message must not
 # advise labeling a disk that holds data.
-disk_with_data_is_not_to_be_labelled() {
+error_does_not_advise_labeling_a_disk_with_data() {
 	node_exec 1 mkfs.ext4 -q -F -L accounts /dev/qdata
 	corosync_with
 	sed -i 's/label="rig"/device="\/dev\/qdata"/' "$RIG_ST/n1/cluster.conf"
@@ -175,10 +175,10 @@ missing_cluster_name_is_refused_with_its_remedy() {
 	refused 78 'cluster_name: rig'
 }
 
-good_settings_are_accepted_after_all_that() {
+valid_settings_are_accepted_after_refusals() {
 	corosync_with
 	qdiskd_start 1 2
-	await $((RIG_MASTER_S + RIG_Z_S)) agree 1 2
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
 }
 
 cluster_start 2 data=8388608
@@ -187,21 +187,21 @@ scenario two_node_in_corosync_is_refused_with_78
 scenario device_of_another_model_is_refused_with_78
 scenario no_device_section_is_refused_with_78
 scenario device_votes_alone_are_refused_with_78
-scenario device_timeout_beyond_l3_is_refused_with_78
-scenario sync_timeout_below_l5_is_refused_with_78
+scenario device_timeout_above_maximum_is_refused_with_78
+scenario sync_timeout_below_minimum_is_refused_with_78
 scenario timings_beyond_the_token_are_refused_with_78
-scenario label_that_is_nowhere_is_refused_with_74
+scenario unknown_label_is_refused_with_74
 scenario lun_without_a_label_is_refused_with_74
-scenario disk_with_data_is_not_to_be_labelled
-scenario good_settings_are_accepted_after_all_that
+scenario error_does_not_advise_labeling_a_disk_with_data
+scenario valid_settings_are_accepted_after_refusals
 scenario lun_of_another_cluster_is_refused
 scenario missing_cluster_name_is_refused_with_its_remedy
 scenario not_root_is_refused
 rig_stop
 
 cluster_start 2
-scenario second_machine_with_a_node_id_is_refused_with_76
-scenario node_with_old_files_is_refused_beside_a_node_that_they_do_not_name
+scenario duplicate_node_id_is_refused_with_76
+scenario start_is_refused_if_unconfigured_node_uses_the_disk
 rig_stop
 
 # Without a quorum provider, every corosync reports quorum. That would fail the split-brain check,

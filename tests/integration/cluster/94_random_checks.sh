@@ -17,7 +17,7 @@ cluster_enter "$@"
 
 declare -A COUNT=()
 
-plan_is_the_seeds() {
+plan_is_determined_by_seed_and_campaign() {
 	[ "$(plan_draw 4711 3)" = "$(plan_draw 4711 3)" ] &&
 		[ "$(plan_draw 4711 3)" != "$(plan_draw 4711 4)" ] &&
 		[ "$(plan_draw 4711 3)" != "$(plan_draw 4712 3)" ]
@@ -51,11 +51,11 @@ voter_that_ignores_the_split_is_found() {
 	await 10 total_votes_are 3 5 || return 1
 	storm_of "0 split 1,2/3 9000" # a membership change takes 3.3 s, or more on a busy machine
 	kill $pid
-	is_found "S1 violated: n* {1,2} and n* {3}*" && is_found_in_the_story
+	is_found "S1 violated: n* {1,2} and n* {3}*" && violation_is_in_the_timeline
 }
 
 # The printed timeline must end with the violation and include the logs of both partitions.
-is_found_in_the_story() {
+violation_is_in_the_timeline() {
 	local part
 	story_tell > "$RIG_ST/story"
 	for part in "quorum: n3 quorum 1 .* 3$" "n1 qdiskd: " "n2 corosync: .*[Mm]embers" "split {1 2}"; do
@@ -82,7 +82,7 @@ unprovoked_eviction_is_found() {
 	is_found "n* evicted n3, which no fault had touched"
 }
 
-cluster_that_does_not_come_back_is_found() {
+cluster_that_does_not_recover_is_detected() {
 	# shellcheck disable=SC2317	# called by faults_clear
 	rig_heal() { :; } # from here on, partitions are never repaired
 	CAMPAIGN_BOUND=3
@@ -93,21 +93,21 @@ cluster_that_does_not_come_back_is_found() {
 # The code that injects the faults also simulates the watchdog. It must reset a frozen node after
 # heartbeat_timeout, or slightly later on a busy machine, and before the node would resume.
 frozen_node_is_reset_in_time() {
-	local began ended ms freeze=$((10 * CONF_tko * CONF_I))
+	local began ended ms freeze=$((10 * CONF_tko * CONF_INTERVAL_MS))
 	storm_of "0 freeze 2 $freeze" || { diag "found: $CAMPAIGN_WHY"; return 1; }
 	began=$(awk '$3 == "freeze" { t = $1 } END { print t }' "$RIG_ST/events")
 	ended=$(awk '$3 == "death" { t = $1 } END { print t }' "$RIG_ST/events")
 	ms=$(ms_between "$began" "$ended")
-	diag "reset after $ms ms, K*I $((CONF_tko * CONF_I)) ms"
-	[ "$ms" -ge $((CONF_tko * CONF_I - 50)) ] && [ "$ms" -lt "$freeze" ]
+	diag "reset after $ms ms, K*I $((CONF_tko * CONF_INTERVAL_MS)) ms"
+	[ "$ms" -ge $((CONF_tko * CONF_INTERVAL_MS - 50)) ] && [ "$ms" -lt "$freeze" ]
 }
 
-check plan_is_the_seeds plan_is_the_seeds
+check plan_is_determined_by_seed_and_campaign plan_is_determined_by_seed_and_campaign
 campaign_begin "3 interval=100 token=1500 votes=2 respawn=1" || { echo "Bail out! $CAMPAIGN_WHY"; exit 99; }
 for name in faults_that_the_cluster_survives_are_no_violation frozen_node_is_reset_in_time \
 	voter_that_ignores_the_split_is_found crash_is_found unprovoked_eviction_is_found; do
 	check $name $name
 	campaign_whole || diag "the cluster is not whole again"
 done
-check cluster_that_does_not_come_back_is_found cluster_that_does_not_come_back_is_found
+check cluster_that_does_not_recover_is_detected cluster_that_does_not_recover_is_detected
 tap_done

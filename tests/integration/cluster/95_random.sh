@@ -37,7 +37,7 @@ campaign() {
 	else
 		not_ok "$name"
 		diag "$CAMPAIGN_WHY"
-		story_save "$RIG_TOP/plan" "make random SEED=$RANDOM_SEED CAMPAIGN=$1"
+		timeline_save "$RIG_TOP/plan" "make random SEED=$RANDOM_SEED CAMPAIGN=$1"
 	fi
 	campaign_count
 	diag "campaign $1 took $((SECONDS - began)) s, whole again after (ms): $(sed -n 's/.*whole again after \([0-9]*\) ms/\1/p' "$RIG_ST/events" | tr '\n' ' ')"

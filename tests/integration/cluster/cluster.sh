@@ -37,7 +37,7 @@ comma() { echo "${*// /,}" | tr ' ' ,; }
 
 # confirm_others_off NODE: confirm on NODE, as an administrator would, that all other nodes are off.
 # A fresh quorum disk provides no votes until every node has used it or is confirmed to be off.
-others_are_off() {
+confirm_others_off() {
 	others "$1" | sed "s/[0-9][0-9]*/$CONF_name&/g" | node_exec "$1" timeout 30 "$RIG_BUILD/qdisk-tool" go > "$RIG_ST/go.out" 2>&1
 }
 
@@ -88,21 +88,21 @@ cluster_join() {
 
 # cluster_restore: repair the power controller, bring all nodes back and wait until they agree. A
 # script that uses master_wins overrides all_agree.
-cluster_whole() {
+cluster_restore() {
 	rm -f "$RIG_ST/power-broken"
 	# shellcheck disable=SC2046	# a list of words
-	cluster_join $(all_nodes) && await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) all_agree
+	cluster_join $(all_nodes) && await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) all_agree
 }
 all_agree() { agree "$(all_nodes)"; }
 
 # This is the first scenario of most scripts. It starts the daemons on all nodes.
-cluster_starts() { cluster_whole; }
+cluster_starts() { cluster_restore; }
 
 # cluster_restore_unfenced NODE: bring the node back while the power controller is still broken, and
 # repair the controller only once all nodes agree. Otherwise a fencing operation that is still being
 # retried would hit the node's new incarnation.
-cluster_whole_unfenced() {
-	cluster_join "$1" && await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree "$(all_nodes)" &&
+cluster_restore_unfenced() {
+	cluster_join "$1" && await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$(all_nodes)" &&
 		rm -f "$RIG_ST/power-broken"
 }
 
@@ -115,7 +115,7 @@ scenario_reset() {
 		node_off "$n" || node_power_cut "$n"
 	done
 	conf_write
-	cluster_whole || diag "the cluster does not come back"
+	cluster_restore || diag "the cluster does not come back"
 }
 
 # a_master, a_follower [N]: print the ID of the master or of the Nth follower. All nodes must be up.
@@ -123,7 +123,7 @@ a_master() { master_of 1; }
 a_follower() { others "$(a_master)" | cut -d ' ' -f "${1:-1}"; }
 
 # no_node_fenced SINCE, fenced_once NODE SINCE: check the log of the power controller.
-nobody_fenced() {
+no_node_fenced() {
 	local n
 	for n in $(all_nodes); do
 		[ "$(fence_count "$n" "$1")" = 0 ] || { diag "n$n was fenced"; return 1; }
@@ -132,7 +132,7 @@ nobody_fenced() {
 fenced_once() { [ "$(fence_count "$1" "$2")" = 1 ]; }
 
 # unharmed NODE... SINCE: succeed if these nodes never lost quorum and no node was fenced.
-unharmed() { never_lost_quorum "$@" && nobody_fenced "${*: -1}"; }
+unharmed() { never_lost_quorum "$@" && no_node_fenced "${*: -1}"; }
 
 # block_state NODE STATE [READER]: succeed if the node's status block has this state: None, Evicted,
 # Initializing, Running or Master. The block is read with mkqdisk on node READER (default: 1).
@@ -147,7 +147,7 @@ block_state() {
 
 # quorum_overlap_ms WINNER MEMBERS LOSER SINCE: print how long both partitions reported quorum, from
 # the winner's first quorate callback with its new membership until the loser lost quorum.
-both_yes_ms() {
+quorum_overlap_ms() {
 	local won lost
 	won=$(sample_first "$1" "$4" 1 "$2") && lost=$(sample_first "$3" "$4" 0) || return 1
 	if [ "$lost" -gt "$won" ]; then ms_between "$won" "$lost"; else echo 0; fi
@@ -157,7 +157,7 @@ both_yes_ms() {
 # callback for that membership on the node.
 answer_ms() {
 	local ring answer
-	ring=$(ring_first "$1" "$3" "$2") && answer=$(awk -v since="$ring" -v m="$2" \
+	ring=$(membership_first "$1" "$3" "$2") && answer=$(awk -v since="$ring" -v m="$2" \
 		'$1 >= since && $3 == "quorum" && $6 == m { print $1; exit }' "$RIG_ST/n$1/samples") || return 1
 	ms_between "$ring" "$answer"
 }
@@ -171,7 +171,7 @@ log_count() { grep -cF -- "$2" "$RIG_ST/n$1/qdiskd.out" || :; }
 log_grown() { [ "$(log_count "$1" "$2")" -gt "$3" ]; }
 
 # no_node_died SINCE
-nobody_died() {
+no_node_died() {
 	local n
 	for n in $(all_nodes); do
 		[ -z "$(node_deaths "$n" "$1")" ] || { diag "n$n died"; return 1; }
@@ -179,18 +179,18 @@ nobody_died() {
 }
 
 # cluster_undisturbed SINCE: succeed if no node has lost quorum, been fenced or died.
-cost_nobody() { unharmed "$(all_nodes)" "$1" && nobody_died "$1"; }
+cluster_undisturbed() { unharmed "$(all_nodes)" "$1" && no_node_died "$1"; }
 
 # causes_no_disruption COMMAND...: run the command. Succeed if the cluster remains undisturbed, the
 # master stays the same, and no node withdraws its vote.
-costs_nothing() {
+causes_no_disruption() {
 	local since master votes
 	since=$(rig_now)
 	master=$(a_master)
 	votes=$(votes_withdrawn)
 	"$@"
 	await 3 agree "$(all_nodes)"
-	cost_nobody "$since"
+	cluster_undisturbed "$since"
 	[ "$(a_master)" = "$master" ] || { diag "the master has changed"; return 1; }
 	[ "$(votes_withdrawn)" = "$votes" ] || { diag "a vote was withdrawn"; return 1; }
 }

@@ -15,7 +15,7 @@ nothing_works_without_corosync() {
 		said 1 "" "$not_running"
 	done
 }
-services_is_gone_by_name() {
+services_command_names_its_replacements() {
 	tool 1 services
 	said 1 "" "cman_tool: services is gone: groups are shown by corosync-cpgtool, services by systemctl"
 }
@@ -39,7 +39,7 @@ wait_for_quorum_ends_with_quorum() {
 	wait $!
 	tool 1 -q wait
 	said 0 "" ""
-	cluster_whole
+	cluster_restore
 }
 wait_ends_when_corosync_dies() {
 	tool 1 wait -q -t 30 &
@@ -75,7 +75,7 @@ votes_are_set_by_name_and_here() {
 	said 0 "" ""
 	await 5 tool_shows 1 "2 1 " nodes -F id,votes -n n2
 }
-votes_that_make_no_sense_are_refused() {
+invalid_vote_changes_are_rejected() {
 	tool 1 votes
 	said 1 "" "cman_tool: can't set votes: Invalid argument"
 	tool 1 votes -v 2 -n nobody
@@ -104,25 +104,25 @@ debug_switches_corosyncs_log() {
 	cmap_is 1 logging.debug off
 }
 
-kill_says_what_it_cannot_and_succeeds() {
+kill_of_unknown_node_warns_and_exits_0() {
 	tool 1 kill -n nobody
 	said 0 "" "cman_tool: Can't kill node nobody : No such file or directory"
 }
 kill_ends_the_victims_corosync() {
-	cluster_whole
+	cluster_restore
 	tool 1 kill -n nobody -n n2
 	said 0 "" "cman_tool: Can't kill node nobody : No such file or directory"
 	await 10 service_ended corosync 2
 	grep -q "Killed by node 1 : we were killed by cman_tool or other application" "$RIG_ST/n2/corosync.log"
 	tool 1 kill -n n2
-	await $((RIG_RING_S)) tool_shows 1 "X " nodes -F type -n n2
+	await $((RIG_MEMBERSHIP_S)) tool_shows 1 "X " nodes -F type -n n2
 	tool 1 kill -n n2
 	said 0 "" "cman_tool: kill node failed: Invalid argument"
-	cluster_whole
+	cluster_restore
 }
 
 # If a program objects, the node stays in the cluster, and so does its quorum disk.
-leave_is_refused_while_somebody_objects() {
+leave_fails_while_a_client_vetoes_it() {
 	client objector 2
 	works objector "0 init"
 	works objector "0 notify x"
@@ -131,17 +131,17 @@ leave_is_refused_while_somebody_objects() {
 	await_event objector 0 "event 0 TRY_SHUTDOWN 0"
 	wait $!
 	[ "$(cat "$RIG_ST/tool.err")" = "cman_tool: Error leaving cluster: Device or resource busy" ]
-	await $((RIG_RING_S + RIG_MASTER_S)) agree 1 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
 	tool 2 leave force -w # a program cannot veto a forced leave
 	said 0 "" ""
 	service_ended corosync 2
 	refute node_exec 2 pgrep -x qdiskd
 	await 10 block_state 2 None
-	await $((RIG_RING_S + RIG_MASTER_S)) agree 1
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1
 }
-leave_takes_the_quorum_disk_along() {
+leave_also_stops_qdiskd() {
 	local since
-	cluster_whole
+	cluster_restore
 	since=$(rig_now)
 	tool 2 -t 60 -w leave
 	said 0 "" ""
@@ -150,30 +150,30 @@ leave_takes_the_quorum_disk_along() {
 	[ "$(service_status qdiskd 2)" = 0 ]
 	[ "$(service_status corosync 2)" = 0 ]
 	block_state 2 None
-	await $((RIG_RING_S + RIG_MASTER_S)) agree 1
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1
 	unharmed 1 "$since"
 	tool 2 status
 	said 1 "" "$not_running"
 }
-leave_remove_says_what_corosync_cannot() {
-	cluster_whole
+leave_remove_warns_that_expected_votes_are_unchanged() {
+	cluster_restore
 	tool 2 leave remove -w
 	said 0 "" "cman_tool: remove: corosync cannot lower the expected votes of the nodes that stay; \
 take this node out of their configuration"
 	service_ended corosync 2
-	cluster_whole
+	cluster_restore
 }
 
 cluster_start 2 votes=2
 for n in 1 2; do sed -i 's/config_version: .*/config_version: 7/' "$RIG_ST/n$n/corosync.conf"; done
-for name in nothing_works_without_corosync services_is_gone_by_name wait_for_quorum_gives_up_in_time \
+for name in nothing_works_without_corosync services_command_names_its_replacements wait_for_quorum_gives_up_in_time \
 	wait_ends_when_corosync_dies wait_for_quorum_ends_with_quorum version_shows_protocol_and_configuration \
 	version_reload_reaches_corosync_everywhere_and_qdiskd_here votes_are_set_by_name_and_here \
-	votes_that_make_no_sense_are_refused expected_votes_are_set_and_refused debug_switches_corosyncs_log \
-	kill_says_what_it_cannot_and_succeeds leave_is_refused_while_somebody_objects \
-	leave_takes_the_quorum_disk_along; do
+	invalid_vote_changes_are_rejected expected_votes_are_set_and_refused debug_switches_corosyncs_log \
+	kill_of_unknown_node_warns_and_exits_0 leave_fails_while_a_client_vetoes_it \
+	leave_also_stops_qdiskd; do
 	scenario $name
 done
-scenario_long leave_remove_says_what_corosync_cannot
+scenario_long leave_remove_warns_that_expected_votes_are_unchanged
 scenario_long kill_ends_the_victims_corosync
 libcman_done

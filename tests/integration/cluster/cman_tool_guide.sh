@@ -75,11 +75,11 @@ cluster_is_up_by_join_alone() {
 node_without_its_gateway_reboots() {
 	node_exec 2 ip route add blackhole "$gateway/32"
 	await 40 node_died 2 "$since" reboot
-	await $((RIG_RING_S + RIG_MASTER_S)) agree 1
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1
 	never_lost_quorum 1 "$since"
 	node_boot 2
 	nodes_join 2
-	await $((RIG_RING_S + 3 * RIG_MASTER_S)) agree 1 2
+	await $((RIG_MEMBERSHIP_S + 3 * RIG_MASTER_S)) agree 1 2
 }
 master_without_power_leaves_a_quorate_survivor() {
 	local since dead left
@@ -88,7 +88,7 @@ master_without_power_leaves_a_quorate_survivor() {
 	left=$(others "$dead")
 	node_power_cut "$dead"
 	# shellcheck disable=SC2086	# lists of words
-	await $((RIG_RING_S + 2 * RIG_MASTER_S)) survive $left
+	await $((RIG_MEMBERSHIP_S + 2 * RIG_MASTER_S)) survive $left
 	never_lost_quorum "$left" "$since"
 	await 20 fenced_once "$dead" "$since"
 	tool "${left%% *}" status
@@ -97,12 +97,12 @@ master_without_power_leaves_a_quorate_survivor() {
 survive() { if [ "$whole" = two_agree ]; then last_man "$@"; else agree "$@"; fi; }
 last_man() { nodes_quorate "$1" && [ "$(master_of "$1")" = "$1" ] && total_votes_are "$1" 2; }
 # Cut the power of a second node, which leaves only one.
-last_of_three_goes_on_alone() {
+last_of_three_keeps_quorum_with_guide_configuration() {
 	local dead left
 	dead=$(for n in $(all_nodes); do if node_on "$n"; then echo "$n"; fi; done | tail -n 1)
 	left=$(for n in $(others "$dead"); do if node_on "$n"; then echo "$n"; fi; done)
 	node_power_cut "$dead"
-	await $((RIG_RING_S + 2 * RIG_MASTER_S)) agree "$left"
+	await $((RIG_MEMBERSHIP_S + 2 * RIG_MASTER_S)) agree "$left"
 	never_lost_quorum "$left" "$since"
 }
 
@@ -123,7 +123,7 @@ three_nodes_all_but_one() {
 	guide 0.1 2100 5 2 "$(ping_heuristic)$(ping_heuristic)$(ping_heuristic)"
 	scenario cluster_is_up_by_join_alone
 	scenario master_without_power_leaves_a_quorate_survivor
-	scenario last_of_three_goes_on_alone
+	scenario last_of_three_keeps_quorum_with_guide_configuration
 	rig_stop
 }
 # qdiskd enables master_wins automatically, because there are two nodes, no heuristics and no

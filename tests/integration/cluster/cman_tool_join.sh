@@ -51,7 +51,7 @@ cman_tool: Not joining, configuration is not valid"
 	node_exec 1 sed -i 1d /etc/hosts
 	refute runs 1 corosync
 }
-join_without_the_key_says_how_to_make_it() {
+join_without_key_explains_how_to_create_it() {
 	tool 1 join -k /etc/corosync/nokey
 	[ "$code" = 1 ]
 	[[ $err == *"cman_tool: /etc/corosync/nokey: No such file or directory; make it with corosync-keygen and copy it to all nodes" ]]
@@ -101,9 +101,9 @@ join_keeps_the_administrators_file() {
 	[ "$(node_exec 2 head -n 1 /etc/corosync/corosync.conf.before-cman_tool)" = "# mine" ]
 	[ "$(node_exec 2 head -n 1 /etc/corosync/corosync.conf)" = \
 		"# written by cman_tool from /etc/cluster/cluster.conf, which is the file to change" ]
-	await $((RIG_RING_S + RIG_MASTER_S)) agree 1 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
 }
-join_options_stand_above_the_file() {
+join_options_override_cluster_conf() {
 	tool 2 leave -w
 	# shellcheck disable=SC2086	# a list of words
 	tool 2 $join -X
@@ -119,7 +119,7 @@ join_options_stand_above_the_file() {
 	tool 2 leave -w
 	# shellcheck disable=SC2086
 	tool 2 $join
-	await $((RIG_RING_S + RIG_MASTER_S)) agree 1 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
 }
 
 # Install a new version on one node after the other.
@@ -161,13 +161,13 @@ leave_of_all_leaves_nothing() {
 }
 
 # A caller such as ssh or $(...) waits for end-of-file, so the daemons must not keep its pipe open.
-join_lets_go_of_who_has_called_it() {
+join_does_not_keep_output_pipe_of_caller_open() {
 	node_exec 1 "$RIG_BUILD/cman_tool" join -P 2>&1 | timeout 60 cat > "$RIG_ST/said"
 	[ "${PIPESTATUS[1]}" = 0 ]
 	tool 1 leave -w
 	said 0 "" ""
 }
-join_runs_nothing_from_the_folder_it_is_called_in() {
+join_runs_no_program_from_current_directory() {
 	# shellcheck disable=SC2016	# for the shell in the node
 	node_exec 1 sh -c 'mkdir /run/here && printf "#!/bin/sh\n: >/run/planted\n" > /run/here/corosync &&
 		chmod 755 /run/here/corosync'
@@ -178,7 +178,7 @@ join_runs_nothing_from_the_folder_it_is_called_in() {
 }
 
 # If systemd is the init system, cman_tool must start and stop the daemons through it.
-services_are_systemds_where_it_runs() {
+join_and_leave_use_systemd_if_it_is_running() {
 	cat > "$RIG_BUILD/systemctl" <<-'END'
 	#!/bin/sh
 	echo "$@" >> /run/systemctl.log
@@ -200,7 +200,7 @@ services_are_systemds_where_it_runs() {
 	refute runs 1 qdiskd
 	node_exec 1 rm -r /run/systemd/system
 }
-join_says_when_the_quorum_disk_does_not_start() {
+join_reports_that_qdiskd_failed_to_start() {
 	edit 1 's/label="rig"/label="nowhere"/'
 	# shellcheck disable=SC2086	# a list of words
 	tool 1 $join
@@ -246,11 +246,11 @@ scenario_reset() { :; }
 cluster_start 2 votes=1 'heuristics=<heuristic program="true" interval="1" tko="4"/>'
 nodes_bare
 for name in join_without_a_valid_configuration_changes_nothing join_of_a_node_that_is_not_configured_is_refused \
-	join_without_the_key_says_how_to_make_it join_as_the_service_script_does join_of_an_active_node_is_refused \
-	join_keeps_the_administrators_file join_options_stand_above_the_file \
+	join_without_key_explains_how_to_create_it join_as_the_service_script_does join_of_an_active_node_is_refused \
+	join_keeps_the_administrators_file join_options_override_cluster_conf \
 	version_reload_takes_cluster_conf_into_corosync_and_qdiskd leave_of_all_leaves_nothing \
-	join_lets_go_of_who_has_called_it join_runs_nothing_from_the_folder_it_is_called_in \
-	services_are_systemds_where_it_runs join_says_when_the_quorum_disk_does_not_start \
+	join_does_not_keep_output_pipe_of_caller_open join_runs_no_program_from_current_directory \
+	join_and_leave_use_systemd_if_it_is_running join_reports_that_qdiskd_failed_to_start \
 	ids_beyond_64_join_without_a_quorum_disk; do
 	scenario $name
 done

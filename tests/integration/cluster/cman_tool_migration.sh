@@ -10,11 +10,11 @@ cluster_enter "$@"
 libcman_under
 
 # Add -P to "cman_tool join": the nodes share the CPUs, so corosync must not get real-time priority.
-page_typed() { page_answered "$1" "${2/% join/ join -P}" yes; }
+page_run_command() { page_run_with_answer "$1" "${2/% join/ join -P}" yes; }
 follow() { page_follow "$1" qdisk-from-cman.7 "$2"; }
 members() { tool "$1" nodes -F id,type; [ "$out" = "$2" ]; }
 
-cman_runs_on_both_nodes() { cluster_whole; }
+cman_runs_on_both_nodes() { cluster_restore; }
 first_node_moves_and_is_blocked() {
 	local since
 	since=$(rig_now)
@@ -22,7 +22,7 @@ first_node_moves_and_is_blocked() {
 	tool 2 -t 60 -w leave # on CMAN, this would be "service cman stop"
 	sed -i 's/<cman /<cman port="6809" /' "$RIG_ST"/n[12]/cluster.conf
 	follow 2 "Each node"
-	await "$RIG_RING_S" node_blocked 2 2
+	await "$RIG_MEMBERSHIP_S" node_blocked 2 2
 	steadily 3 node_blocked 2 2
 	node_quorate 1 1
 	never_lost_quorum 1 "$since"
@@ -40,7 +40,7 @@ last_node_hands_over_and_follows() {
 	node_quorate 2 2
 	diag "quorate $(ms_between "$since" "$(sample_first 2 "$since" 1 2)") ms after the last node of cman began to stop"
 	follow 1 "Each node"
-	await $((RIG_RING_S + 3 * RIG_MASTER_S)) agree 1 2
+	await $((RIG_MEMBERSHIP_S + 3 * RIG_MASTER_S)) agree 1 2
 }
 
 scenario_reset() { :; }

@@ -246,7 +246,7 @@ static void probe_nodevice(void)
 	(void)cman_finish(h);
 }
 
-static void probe_stranger(void)
+static void probe_unprivileged(void)
 {
 	errno = 0;
 	check(!cman_init(NULL) && errno == EACCES, "init_by_a_stranger_is_eacces");
@@ -263,7 +263,7 @@ int main(int argc, char **argv)
 	else if (strcmp(what, "nodevice") == 0)
 		probe_nodevice();
 	else if (strcmp(what, "stranger") == 0)
-		probe_stranger();
+		probe_unprivileged();
 	else
 		failures = 1;
 	return failures ? EXIT_FAILURE : EXIT_SUCCESS;

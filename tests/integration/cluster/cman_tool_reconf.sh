@@ -52,7 +52,7 @@ quorum_disk_is_added_without_downtime() {
 	cluster_conf 2 "1 2" "$(quorumd "" "$true_")"
 	reload 1 2
 	CONF_votes=1
-	await $((RIG_RING_S + RIG_MASTER_S)) agree 1 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
 	tool 1 status
 	grep -q "^Flags: $" <<< "$out"
 	grep -q "^Quorum device votes: 1$" <<< "$out"
@@ -70,7 +70,7 @@ node_with_the_old_version_comes_back() {
 	[ "$code" = 0 ]
 	tool 2 -t 30 -w join -P
 	[ "$code" = 0 ]
-	await $((RIG_RING_S + RIG_MASTER_S)) agree 1 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
 	tool 1 version
 	said 0 "6.2.0 config 3" ""
 	tool 2 version
@@ -79,7 +79,7 @@ node_with_the_old_version_comes_back() {
 }
 # Versions before 0.2.0 stored the configuration version in totem.config_version, which corosync
 # compares between nodes.
-version_of_a_file_of_before_counts_until_it_is_written_anew() {
+totem_config_version_is_used_until_file_is_regenerated() {
 	local n since
 	since=$(rig_now)
 	for n in 1 2; do
@@ -97,18 +97,18 @@ version_of_a_file_of_before_counts_until_it_is_written_anew() {
 }
 # corosync on node 2 has just restarted. Adding a node before vote_expiry_wait has passed (7 s with
 # these timings) would cause a loss of quorum. See qdisk-rules(7), "A node that has just started".
-corosync_is_not_new() { [ "$(ms_between "$since" "$(rig_now)")" -gt 8000 ]; }
+corosync_restart_has_aged() { [ "$(ms_between "$since" "$(rig_now)")" -gt 8000 ]; }
 node_is_added_without_downtime() {
 	local since n
 	since=$(rig_now)
-	await 10 corosync_is_not_new
+	await 10 corosync_restart_has_aged
 	cluster_conf 6 "1 2 3" "$(quorumd "" "$true_")"
 	reload 1 2
 	for n in 1 2; do await 5 node_logged $n "the nodes are now 1 2 3"; done
 	tool 3 -t 30 -w join -P
 	[ "$code" = 0 ]
 	CONF_votes=2
-	await $((RIG_RING_S + RIG_MASTER_S)) agree 1 2 3
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2 3
 	unharmed 1 2 "$since"
 	status_is 1 '[.nodes[].id] | join(" ")' "1 2 3"
 }
@@ -128,7 +128,7 @@ heuristics_and_votes_change_without_downtime() {
 	never_lost_quorum 1 2 3 "$since"
 }
 # cman_tool accepts this configuration, but qdiskd rejects it.
-what_qdiskd_refuses_is_told_by_version_reload() {
+version_reload_reports_rejection_by_qdiskd() {
 	cluster_conf 8 "1 2 3" "$(quorumd 'votes="2" watchdog="/dev/none"' "$true_")"
 	tool 1 version -r
 	[ "$code" = 1 ]
@@ -138,7 +138,7 @@ what_qdiskd_refuses_is_told_by_version_reload() {
 	await 5 agree 1 2 3
 }
 # Tests each attribute in the manual page's table, with the log line that it causes.
-attributes_change_or_are_refused_as_the_manual_page_says() {
+attribute_changes_are_applied_or_rejected_as_documented() {
 	local since attribute
 	since=$(rig_now)
 	while IFS='|' read -r attribute text; do
@@ -184,7 +184,7 @@ node_is_removed_without_downtime() {
 	since=$(rig_now)
 	tool 3 leave remove -w
 	[ "$code" = 0 ]
-	await $((RIG_RING_S + RIG_MASTER_S)) agree 1 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
 	cluster_conf 10 "1 2" "$(quorumd "" "$true_" | sed 's/tko="10"/tko="9"/')"
 	reload 1 2
 	for n in 1 2; do await 5 node_logged $n "the nodes are now 1 2"; done
@@ -215,9 +215,9 @@ scenario_reset() { :; }
 cluster_start 3
 nodes_bare
 for name in two_nodes_join_without_a_quorum_disk quorum_disk_is_added_without_downtime \
-	node_with_the_old_version_comes_back version_of_a_file_of_before_counts_until_it_is_written_anew \
+	node_with_the_old_version_comes_back totem_config_version_is_used_until_file_is_regenerated \
 	node_is_added_without_downtime heuristics_and_votes_change_without_downtime \
-	what_qdiskd_refuses_is_told_by_version_reload attributes_change_or_are_refused_as_the_manual_page_says \
+	version_reload_reports_rejection_by_qdiskd attribute_changes_are_applied_or_rejected_as_documented \
 	timings_change_without_downtime node_is_removed_without_downtime \
 	quorum_disk_is_removed_without_downtime; do
 	scenario $name

@@ -344,11 +344,11 @@ PATH=/run/bin:$PATH
 not_running="cman_tool: Cannot open connection to cman, is it running ?
 ."
 tool status
-same status_without_corosync_says_cannot_open "$err" "$not_running"
+same status_without_corosync_reports_cannot_open "$err" "$not_running"
 same status_without_corosync_exits_1 "$code" 1
 same status_without_corosync_prints_nothing "$out" .
 tool nodes -F id,type,votes,name
-same nodes_without_corosync_says_cannot_open "$err" "$not_running"
+same nodes_without_corosync_reports_cannot_open "$err" "$not_running"
 same nodes_without_corosync_exits_1 "$code" 1
 
 cman_tool status > /dev/null 2> "$work/err"
@@ -366,7 +366,7 @@ Total votes: 1
 Node votes: 1
 Quorum: 3 Activity blocked')"
 same status_exits_0 "$code" 0
-same status_says_nothing_on_stderr "$err" .
+same status_prints_nothing_on_stderr "$err" .
 tool nodes
 same nodes_without_device_is_byte_exact "$(masked)" "Node  Sts   Inc   Joined               Name
    1   M      N                        n1.example.com
@@ -436,7 +436,7 @@ probe api
 probe stranger setpriv --reuid 65534 --regid 65534 --clear-groups
 timeout 20 setpriv --reuid 65534 --regid 65534 --clear-groups cman_tool status \
 	> "$work/out" 2> "$work/err"
-same status_by_a_stranger_is_denied "$? $(cat "$work/err")" \
+same status_by_unprivileged_user_is_denied "$? $(cat "$work/err")" \
 	"1 cman_tool: Cannot open connection to cman, permission denied."
 
 # -- the parsing commands of existing third-party tools, verbatim --
@@ -513,7 +513,7 @@ same nodes_after_unregistering_has_no_device "$out" "1
 
 stop_corosync
 tool status
-same status_after_corosync_died_says_cannot_open "$code $err" "1 $not_running"
+same status_after_corosync_died_reports_cannot_open "$code $err" "1 $not_running"
 
 # -- two nodes, multicast --
 
@@ -539,7 +539,7 @@ stop_corosync
 configure "$knet" "" 1 1
 start_corosync
 tool status
-same status_without_votequorum_says_what_is_missing "$code $err" \
+same status_without_votequorum_reports_missing_provider "$code $err" \
 	"1 cman_tool: Cannot open connection to cman, is it running ?
 cman_tool: corosync runs without votequorum; its configuration needs \
 \"provider: corosync_votequorum\" in the quorum section

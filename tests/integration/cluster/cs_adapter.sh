@@ -18,15 +18,15 @@ plan_skip() { echo "1..0 # SKIP $*"; exit 0; }
 command -v corosync > /dev/null || plan_skip "corosync is not installed"
 [ -x "$CS_PROBE" ] || { echo "Bail out! no $CS_PROBE"; exit 1; }
 no_sysrq=$DIR/../../lib/rig/no-sysrq.sh
-if [ -z "${CS_HAND_INSIDE:-}" ]; then
-	CS_HAND_INSIDE=$(mktemp -d /tmp/cs_hand.XXXXXX) || exit 1
-	export CS_HAND_INSIDE
+if [ -z "${CS_ADAPTER_INSIDE:-}" ]; then
+	CS_ADAPTER_INSIDE=$(mktemp -d /tmp/cs_hand.XXXXXX) || exit 1
+	export CS_ADAPTER_INSIDE
 	timeout -k 5 300 unshare --pid --mount --fork --kill-child --mount-proc "$no_sysrq" "$0" "$@"
 	rc=$?
-	if [ $rc = 0 ] && [ -z "${CS_KEEP:-}" ]; then rm -rf "$CS_HAND_INSIDE"; else echo "# logs: $CS_HAND_INSIDE"; fi
+	if [ $rc = 0 ] && [ -z "${CS_KEEP:-}" ]; then rm -rf "$CS_ADAPTER_INSIDE"; else echo "# logs: $CS_ADAPTER_INSIDE"; fi
 	exit $rc
 fi
-ST=$CS_HAND_INSIDE
+ST=$CS_ADAPTER_INSIDE
 
 # --- nodes
 
@@ -170,17 +170,17 @@ field() { local v=${reply#*" $1="}; echo "${v%% *}"; }
 # --- tests, each continuing where the last one ended
 
 test_without_corosync() {
-	check facts_without_corosync_are_refused_in_words once_says 1 2000 'rc=-107 error=\[corosync is not running on this node*'
+	check runtime_config_read_fails_with_message_without_corosync runtime_config_matches 1 2000 'rc=-107 error=\[corosync is not running on this node*'
 	probe 1
-	check hand_without_corosync_says_so within 1 3000 conn=0 errors=1
-	check hand_without_corosync_names_the_reason says 1 look -- '*error=\[corosync is not running on this node (quorum: *'
-	check hand_without_corosync_does_not_spin says 1 cpu 4000 -- 'percent=[01]'
-	check hand_without_corosync_says_it_once within 1 10 conn=0 errors=1
+	check adapter_reports_missing_corosync within 1 3000 conn=0 errors=1
+	check adapter_reports_reason_without_corosync says 1 look -- '*error=\[corosync is not running on this node (quorum: *'
+	check adapter_does_not_spin_without_corosync says 1 cpu 4000 -- 'percent=[01]'
+	check adapter_reports_missing_corosync_only_once within 1 10 conn=0 errors=1
 }
 
 # runtime_config_matches N DEADLINE PATTERN: read corosync's runtime configuration once on node N,
 # and succeed if the output matches.
-once_says() {
+runtime_config_matches() {
 	reply=$(on "$1" timeout 20 "$CS_PROBE" --facts "$2")
 	# shellcheck disable=SC2053	# a pattern is wanted
 	[[ $reply == $3 ]] && return 0
@@ -191,28 +191,28 @@ once_says() {
 test_connect() {
 	conf 1
 	corosync_start 1
-	check hand_starting_corosync_is_found_and_registered within 1 8000 conn=1 reg=1 sync=0 quorate=0 quorum=2 total=1 expected=3 device=1 members=1
-	check facts_of_a_device_are_read says 1 facts -- 'me=1 cluster=hand nodes=2 1:n1:1 2:n2:1 token=1000 consensus=1200 provider=corosync_votequorum model=qdisk dvotes=1 v=700 y=6000 expected=3 two_node=0 lms=0 atb=0 ads=0 wfa=0 sbd=0'
-	check facts_read_at_start_are_the_same once_says 1 2000 "$reply"
+	check adapter_connects_and_registers_when_corosync_starts within 1 8000 conn=1 reg=1 sync=0 quorate=0 quorum=2 total=1 expected=3 device=1 members=1
+	check runtime_config_includes_quorum_device says 1 facts -- 'me=1 cluster=hand nodes=2 1:n1:1 2:n2:1 token=1000 consensus=1200 provider=corosync_votequorum model=qdisk dvotes=1 v=700 y=6000 expected=3 two_node=0 lms=0 atb=0 ads=0 wfa=0 sbd=0'
+	check runtime_config_is_the_same_when_read_at_startup runtime_config_matches 1 2000 "$reply"
 }
 
 test_vote() {
 	ask 1 vote 1
-	check vote_one_makes_the_lone_node_quorate within 1 2000 seq=1 acc=1 cast=1 quorate=1 total=2 view=1
-	check vote_one_has_come_round_the_ring within 1 2000 unheard=0
+	check cast_makes_lone_node_quorate within 1 2000 seq=1 acc=1 cast=1 quorate=1 total=2 view=1
+	check cast_is_no_longer_in_flight_after_round_trip within 1 2000 unheard=0
 	ask 1 steady 20 20
 	echo "# 20 votes of 1: $reply"
-	check vote_one_repeated_wakes_nobody [ "$reply" = "wakes=0 accepted=20" ]
+	check repeated_cast_does_not_wake_the_caller [ "$reply" = "wakes=0 accepted=20" ]
 	ask 1 vote 1 250
-	check vote_one_that_is_no_longer_good_is_cast_as_zero within 1 2000 acc=1 cast=0
-	check vote_zero_is_confirmed_once_recomputed within 1 2000 cast=0 quorate=0 pq=0 total=1
+	check outdated_cast_is_sent_as_withdrawal within 1 2000 acc=1 cast=0
+	check withdrawal_is_confirmed_after_quorum_is_recalculated within 1 2000 cast=0 quorate=0 pq=0 total=1
 	ask 1 vote 1
-	check vote_one_again_makes_it_quorate_again within 1 2000 acc=1 cast=1 quorate=1 pq=1
+	check cast_after_withdrawal_restores_quorum within 1 2000 acc=1 cast=1 quorate=1 pq=1
 	ask 1 vote 1 0 4
-	check vote_in_another_ring_is_refused within 1 2000 acc=0 quorate=1
+	check vote_with_wrong_ring_id_is_rejected within 1 2000 acc=0 quorate=1
 	ask 1 vote 1
-	check vote_in_this_ring_is_accepted_after_that within 1 2000 acc=1 quorate=1
-	check vote_withheld_expires_after_v within 1 2500 quorate=0
+	check vote_with_current_ring_id_is_accepted_after_rejection within 1 2000 acc=1 quorate=1
+	check unrenewed_vote_expires_after_device_timeout within 1 2500 quorate=0
 }
 
 # A node joins. The sync phase lasts until this node's quorum device has voted. corosync waits only
@@ -226,12 +226,12 @@ test_sync() {
 	old=$(field ring)
 	conf 2 v=20000 y=20000
 	corosync_start 2
-	check sync_begins_with_the_new_ring_and_the_old_view within 1 5000 sync=1 members=3 quorate=1 view=1
+	check sync_phase_begins_with_new_membership_and_old_view within 1 5000 sync=1 members=3 quorate=1 view=1
 	ring=$(field ring)
 	sleep 2
-	check sync_lasts_while_the_answer_is_owed within 1 10 sync=1 "ring=$ring" quorate=1 view=1 "vseq=${old#*.}"
+	check sync_phase_lasts_until_device_votes within 1 10 sync=1 "ring=$ring" quorate=1 view=1 "vseq=${old#*.}"
 	ask 1 vote 1
-	check sync_ends_after_the_answer within 1 3000 sync=0 "ring=$ring" view=3 "vseq=${ring#*.}"
+	check sync_phase_ends_after_device_votes within 1 3000 sync=0 "ring=$ring" view=3 "vseq=${ring#*.}"
 }
 
 test_second_node() {
@@ -240,46 +240,46 @@ test_second_node() {
 	check register_refusal_names_both says 2 look -- '*"other" refused by corosync: the name registered in this cluster is "hand"*'
 	probe_end 2
 	probe 2
-	check register_under_the_same_name_is_taken within 2 8000 conn=1 reg=1 members=3
+	check register_under_the_same_name_is_accepted within 2 8000 conn=1 reg=1 members=3
 	ask 1 vote 0
 	ask 2 vote 0
-	check zero_on_both_leaves_them_quorate_by_node_votes within 1 2000 acc=1 cast=0 total=2 quorate=1 pq=1
+	check node_votes_keep_quorum_when_both_nodes_withdraw within 1 2000 acc=1 cast=0 total=2 quorate=1 pq=1
 	cable 2 down
-	check cut_node_shows_the_old_view_while_it_owes_an_answer within 1 8000 members=1 sync=1 quorate=1 view=3 pq=1
+	check isolated_node_keeps_old_view_until_device_votes within 1 8000 members=1 sync=1 quorate=1 view=3 pq=1
 	ask 1 vote 0
-	check cut_node_that_casts_zero_is_not_quorate within 1 3000 members=1 sync=0 acc=1 cast=0 quorate=0 view=1 pq=0
+	check isolated_node_is_inquorate_after_withdrawal within 1 3000 members=1 sync=0 acc=1 cast=0 quorate=0 view=1 pq=0
 	cable 2 up
 	within 1 8000 members=3 sync=1
 	within 2 8000 members=3 sync=1
 	ask 1 vote 0
-	check healed_ring_waits_for_the_other_answer within 1 3000 members=3 acc=1 cast=0 sync=1
+	check merged_membership_waits_for_vote_of_peer within 1 3000 members=3 acc=1 cast=0 sync=1
 	ask 2 vote 0
-	check healed_ring_is_in_sync_after_both_answers within 1 3000 members=3 sync=0 view=3 quorate=1
+	check merged_membership_leaves_sync_phase_after_both_votes within 1 3000 members=3 sync=0 view=3 quorate=1
 	ask 1 kill 2
 	check kill_ends_the_other_corosync within 2 5000 conn=0 ended=1
-	check kill_is_seen_as_a_smaller_ring within 1 8000 members=1
+	check killed_peer_leaves_the_membership within 1 8000 members=1
 	ask 1 vote 0
 	within 1 3000 sync=0 # in the sync phase, the cfg service replies "try again"
-	check kill_of_a_stranger_says_so stranger_killed
+	check kill_of_non_member_reports_error non_member_kill_is_rejected
 	probe_end 2
 }
 
-stranger_killed() {
+non_member_kill_is_rejected() {
 	ask 1 kill 9
 	await 3 says 1 look -- '*kill of node 9 refused by corosync: not a member*'
 }
 
-test_changed_facts() {
+test_runtime_config_changes() {
 	ask 1 look
 	local before=$(($(field facts)))
 	on 1 corosync-cmapctl -s quorum.device.timeout u32 900
-	check facts_changed_by_cmapctl_are_read_again within 1 3000 "facts=$((before + 1))"
-	check facts_changed_have_the_new_value says 1 facts -- '* v=900 y=6000 *'
+	check runtime_config_is_reread_after_cmapctl_change within 1 3000 "facts=$((before + 1))"
+	check runtime_config_has_value_set_by_cmapctl says 1 facts -- '* v=900 y=6000 *'
 	conf 1 v=800 y=5000
 	on 1 corosync-cfgtool -R > /dev/null
-	check facts_reloaded_have_the_new_values await 5 says 1 facts -- '* v=800 y=5000 *'
+	check runtime_config_has_new_values_after_reload await 5 says 1 facts -- '* v=800 y=5000 *'
 	on 1 sh -c 'echo 4242 > /run/sbd.pid; echo "SBD_WATCHDOG_TIMEOUT=9" > /etc/default/sbd'
-	check facts_with_sbd_have_its_timeout once_says 1 2000 '* sbd=9000'
+	check runtime_config_includes_sbd_timeout runtime_config_matches 1 2000 '* sbd=9000'
 	on 1 rm /run/sbd.pid
 }
 
@@ -291,24 +291,24 @@ test_stopped_corosync() {
 	ask 1 vote 1
 	check stopped_corosync_is_stalled within 1 2000 stalled=1 conn=1
 	check stopped_corosync_blocks_no_caller says 1 block -- 'worst_us=* short'
-	check stopped_corosync_fails_a_reading_by_its_deadline once_says 1 700 'rc=-110 error=\[corosync does not answer (within 700 ms)\]'
+	check runtime_config_read_times_out_on_stopped_corosync runtime_config_matches 1 700 'rc=-110 error=\[corosync does not answer (within 700 ms)\]'
 	ask 1 vote 0
 	last=$reply
 	corosync_signal 1 CONT
 	# corosync accepts the vote, or rejects it if a new membership has formed meanwhile. Either
 	# way, the newest vote must have been sent.
-	check continued_corosync_is_asked_the_newest_vote within 1 5000 stalled=0 conn=1 "seq=${last#* }" cast=0
+	check resumed_corosync_receives_the_newest_vote within 1 5000 stalled=0 conn=1 "seq=${last#* }" cast=0
 	corosync_signal 1 STOP
 	ask 1 vote 1
 	within 1 2000 stalled=1
-	check stopped_corosync_cannot_hold_the_end says 1 stop 300 -- 'stop=-110 ms=3[0-9][0-9]'
+	check adapter_stop_times_out_on_stopped_corosync says 1 stop 300 -- 'stop=-110 ms=3[0-9][0-9]'
 	corosync_signal 1 CONT
 	probe_end 1
 }
 
 test_killed_corosync() {
 	probe 1
-	check restarted_hand_takes_its_name_over within 1 5000 conn=1 reg=1
+	check restarted_adapter_registers_under_same_name within 1 5000 conn=1 reg=1
 	ask 1 look
 	local before=$(($(field facts)))
 	corosync_signal 1 KILL
@@ -321,12 +321,12 @@ test_killed_corosync() {
 	check new_corosync_takes_votes within 1 2000 acc=1 cast=1 quorate=1
 	ask 1 vote 0
 	ask 1 unregister
-	check unregister_is_done_behind_the_vote within 1 2000 reg=0 acc=1 cast=0 quorate=0 pq=0
+	check unregister_happens_after_pending_vote within 1 2000 reg=0 acc=1 cast=0 quorate=0 pq=0
 	ask 1 vote 1
 	check unregistered_device_has_no_vote within 1 2000 acc=0 reg=0 total=1
 	corosync_signal 1 STOP
-	check end_kills_a_stopped_corosync says 1 end -- end=0
-	check end_is_seen within 1 5000 conn=0 ended=1
+	check local_kill_works_on_stopped_corosync says 1 end -- end=0
+	check adapter_notices_local_kill within 1 5000 conn=0 ended=1
 	probe_end 1
 }
 
@@ -334,15 +334,15 @@ test_other_configurations() {
 	conf 1 two_node=1 model= expected=
 	corosync_start 1
 	await 8 corosync_up 1
-	check facts_without_device_have_corosyncs_defaults once_says 1 2000 '* model= dvotes=-1 v=10000 y=30000 expected=-1 two_node=1 lms=0 atb=0 ads=0 wfa=0 sbd=0'
+	check runtime_config_has_corosync_defaults_without_device runtime_config_matches 1 2000 '* model= dvotes=-1 v=10000 y=30000 expected=-1 two_node=1 lms=0 atb=0 ads=0 wfa=0 sbd=0'
 	probe 1
-	check hand_without_device_section_registers_for_no_votes within 1 5000 conn=1 reg=1 device=0
+	check adapter_registers_with_no_votes_without_device_section within 1 5000 conn=1 reg=1 device=0
 	corosync_signal 1 KILL
 	probe_end 1
 	conf 1 provider= model= expected=
 	corosync_start 1
 	probe 1
-	check hand_without_votequorum_names_the_line await 8 says 1 look -- '*conn=0 *error=\[corosync runs without votequorum: corosync.conf needs "provider: corosync_votequorum"*'
+	check adapter_reports_missing_votequorum_provider await 8 says 1 look -- '*conn=0 *error=\[corosync runs without votequorum: corosync.conf needs "provider: corosync_votequorum"*'
 	corosync_signal 1 KILL
 	probe_end 1
 }
@@ -401,7 +401,7 @@ test_connect
 test_vote
 test_sync
 test_second_node
-test_changed_facts
+test_runtime_config_changes
 test_stopped_corosync
 test_killed_corosync
 test_other_configurations

@@ -57,28 +57,28 @@ static void nap_ms(unsigned long ms)
 
 static void snapshot_get(struct qd_corosync *s)
 {
-	cs_look(cs, now_us() / 1000, s);
+	cs_get_state(cs, now_us() / 1000, s);
 }
 
 static void snapshot_format(const struct qd_corosync *s, char *line, size_t size)
 {
-	struct cs_news news;
+	struct cs_updates news;
 
-	cs_news(cs, &news);
+	cs_updates(cs, &news);
 	(void)snprintf(line, size, "conn=%d stalled=%d ended=%d ring=%u.%" PRIu64 " members=%" PRIx64
 		       " sync=%d quorate=%d view=%" PRIx64 " vseq=%" PRIu64
 		       " quorum=%u total=%u expected=%u device=%u reg=%d seq=%" PRIu64
 		       " acc=%d cast=%d pring=%u.%" PRIu64 " pq=%d facts=%" PRIu64
 		       " errors=%" PRIu64 " past=%d late=%d unheard=%d error=[%s]",
-		       s->connected, s->stalled, s->ended, s->ring.node_id, s->ring.seq, s->members,
-		       s->in_sync, s->quorate, s->view, s->view_seq, s->quorum, s->total_votes,
+		       s->connected, s->stalled, s->process_exited, s->ring.node_id, s->ring.seq, s->members,
+		       s->syncing, s->quorate, s->view, s->view_seq, s->quorum, s->total_votes,
 		       s->expected_votes, s->device_votes, s->registered, s->polled_seq,
 		       s->polled_accepted, s->polled_cast, s->polled_ring.node_id,
-		       s->polled_ring.seq, s->polled_quorate, news.facts_changes, news.error_changes,
-		       s->stale_past, s->unheard_late, s->unheard, news.error);
+		       s->polled_ring.seq, s->polled_quorate, news.config_changes, news.error_changes,
+		       s->stale_cast_inherited, s->late_cast_in_flight, s->vote_in_flight, news.error);
 }
 
-static void facts_print(const struct qd_facts *f)
+static void cs_config_print(const struct qd_cs_config *f)
 {
 	printf("me=%u cluster=%s nodes=%u", f->node_id, f->cluster, f->node_count);
 	for (uint32_t i = 0; i < f->node_count; i++)
@@ -207,7 +207,7 @@ static void block(void)
 		vote(i % 2 != 0, 0, 0);
 		cs_event_clear(cs);
 		snapshot_get(&s);
-		cs_kill(cs, 63, "probe");
+		cs_kill_peer(cs, 63, "probe");
 		us = now_us() - us;
 		worst = us > worst ? us : worst;
 		nap_ms(5);
@@ -215,17 +215,17 @@ static void block(void)
 	printf("worst_us=%" PRIu64 " %s\n", worst, worst < 20000 ? "short" : "long");
 }
 
-static void facts(void)
+static void cs_config_show(void)
 {
-	static struct qd_facts f;
+	static struct qd_cs_config f;
 
-	if (cs_facts(cs, &f))
-		facts_print(&f);
+	if (cs_config(cs, &f))
+		cs_config_print(&f);
 	else
 		printf("none\n");
 }
 
-static void look(void)
+static void snapshot_print(void)
 {
 	struct qd_corosync s;
 	char line[PROBE_LINE_MAX];
@@ -243,7 +243,7 @@ static bool command(char *line)
 	line[strcspn(line, "\n")] = '\0';
 	(void)sscanf(line, "%31s %2047[^\n]", word, rest);
 	if (strcmp(word, "look") == 0) {
-		look();
+		snapshot_print();
 	} else if (strcmp(word, "wait") == 0) {
 		unsigned long ms = strtoul(rest, &more, 10);
 
@@ -263,15 +263,15 @@ static bool command(char *line)
 	} else if (strcmp(word, "block") == 0) {
 		block();
 	} else if (strcmp(word, "facts") == 0) {
-		facts();
+		cs_config_show();
 	} else if (strcmp(word, "kill") == 0) {
-		cs_kill(cs, (uint32_t)strtoul(rest, NULL, 10), "cs_probe");
+		cs_kill_peer(cs, (uint32_t)strtoul(rest, NULL, 10), "cs_probe");
 		printf("kill\n");
 	} else if (strcmp(word, "unregister") == 0) {
 		cs_unregister(cs);
 		printf("unregister\n");
 	} else if (strcmp(word, "end") == 0) {
-		printf("end=%d\n", cs_end(cs));
+		printf("end=%d\n", cs_kill_local(cs));
 	} else if (strcmp(word, "stop") == 0) {
 		uint64_t us = now_us();
 		int rc = cs_stop(cs, (uint32_t)strtoul(rest, NULL, 10));
@@ -284,16 +284,16 @@ static bool command(char *line)
 	return true;
 }
 
-static int facts_once(uint32_t deadline_ms)
+static int cs_config_read_once(uint32_t deadline_ms)
 {
-	static struct qd_facts f;
+	static struct qd_cs_config f;
 	char error[CS_ERROR_LEN] = "";
-	int rc = cs_facts_read(deadline_ms, &f, error, sizeof(error));
+	int rc = cs_config_read(deadline_ms, &f, error, sizeof(error));
 
 	if (rc < 0)
 		printf("rc=%d error=[%s]\n", rc, error);
 	else
-		facts_print(&f);
+		cs_config_print(&f);
 	return rc < 0;
 }
 
@@ -308,8 +308,8 @@ int main(int argc, char **argv)
 	}
 	(void)setvbuf(stdout, NULL, _IOLBF, 0); /* cannot fail on a fresh stream */
 	if (strcmp(argv[1], "--facts") == 0)
-		return facts_once((uint32_t)strtoul(argv[2], NULL, 10));
-	rc = cs_start(argv[1], (uint32_t)strtoul(argv[2], NULL, 10), (struct qd_ring){ 0 }, &(struct cs_lun){ 0 }, &cs);
+		return cs_config_read_once((uint32_t)strtoul(argv[2], NULL, 10));
+	rc = cs_start(argv[1], (uint32_t)strtoul(argv[2], NULL, 10), (struct qd_ring_id){ 0 }, &(struct cs_disk){ 0 }, &cs);
 	if (rc < 0) {
 		fprintf(stderr, "cs_probe: %s\n", strerror(-rc));
 		return 1;

@@ -63,11 +63,11 @@ failover_resources() {
 
 # cluster_restore: bring both nodes back and wait until pcmk-1 serves the page again. This overrides
 # the function in cluster.sh, so it also runs after a failed scenario.
-cluster_whole() {
+cluster_restore() {
 	local n
 	rm -f "$RIG_ST/power-broken"
 	cluster_join 1 2
-	await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) agree 1 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
 	for n in 1 2; do
 		service_pid pacemakerd "$n" > /dev/null || pacemaker_start "$n"
 	done
@@ -83,7 +83,7 @@ master_moves_to() {
 	qdiskd_stop "$other"
 	await "$RIG_MASTER_S" status_is "$1" .master "$1"
 	qdiskd_start "$other"
-	await $((RIG_MASTER_S + RIG_Z_S)) agree 1 2
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
 }
 
 # --- the client
@@ -99,7 +99,7 @@ page_stays_from() {
 }
 
 # page_downtime_ms SINCE: print the longest gap between responses since that time, in ms.
-page_away_ms() {
+page_downtime_ms() {
 	awk -v since="$1" -v now="$(rig_now)" '
 		function gap(t) { if (last && t - last > longest) longest = t - last }
 		$2 == "page" { if ($1 >= since) gap($1); last = $1 }

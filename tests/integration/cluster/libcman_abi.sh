@@ -105,7 +105,7 @@ installed_programs_need_no() {	# LIBRARY
 		xargs readelf -d > "$dir/needed" &&
 		grep -q 'File: .*/qdiskd$' "$dir/needed" && ! grep "$1" "$dir/needed"
 }
-check installed_programs_live_through_an_upgrade_of_libaio installed_programs_need_no libaio
+check installed_programs_do_not_link_libaio installed_programs_need_no libaio
 check install_respects_libdir install_there /usr libdir=/usr/lib64
 check installed_library_elsewhere_serves_a_program program_builds_and_runs /usr/lib64
 

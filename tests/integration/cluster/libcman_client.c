@@ -66,12 +66,12 @@ static void print_ids(const char *title, const unsigned int *ids, int count)
 		printf("%s%u", i ? "," : "", ids[i]);
 }
 
-static void on_confchg(cman_handle_t h, void *privdata, unsigned int *members, int member_count,
+static void on_confchg(cman_handle_t h, void *privdata, unsigned int *members, int peer_count,
 		       unsigned int *left, int left_count, unsigned int *joined, int joined_count)
 {
 	(void)h;
 	printf("confchg %d", *(int *)privdata);
-	print_ids("members=", members, member_count);
+	print_ids("members=", members, peer_count);
 	print_ids("left=", left, left_count);
 	print_ids("joined=", joined, joined_count);
 	printf("\n");
@@ -140,13 +140,13 @@ static int call_bind(int n, char **words)
 /* send PORT NODE TEXT; the text "bytes:N" means N zeros */
 static int call_send(int n, char **words)
 {
-	static char noughts[4096];
+	static char zeros[4096];
 	const char *text = TEXT(2);
 	int len = text ? (int)strlen(text) : 1;
 
 	if (text && strncmp(text, "bytes:", 6) == 0) {
 		len = atoi(text + 6);
-		text = noughts;
+		text = zeros;
 	}
 	return cman_send_data(handles[n], text, len, 0, (uint8_t)NUMBER(0), NUMBER(1));
 }

@@ -192,7 +192,7 @@ every_call_works_on_a_small_stack() {
 	end a
 }
 # Another node binds the port, but this program has not asked for events.
-dispatch_of_what_is_of_no_interest_returns_one() {
+dispatch_of_unsubscribed_event_returns_one() {
 	both
 	works a "0 bind 11 x"
 	works b "0 bind 11 x"
@@ -205,7 +205,7 @@ dispatch_of_what_is_of_no_interest_returns_one() {
 }
 # A program that binds a port must receive PORTOPENED for its own node. If it starts last, it would
 # otherwise receive no such event.
-port_is_announced_to_who_binds_it() {
+binding_client_receives_portopened_for_own_node() {
 	both
 	works a "0 notify x"
 	works a "0 bind 11 x"
@@ -214,7 +214,7 @@ port_is_announced_to_who_binds_it() {
 	works b "0 notify x"
 	await_event b 0 "event 0 PORTOPENED 2"
 }
-port_events_come_to_who_is_bound_there() {
+port_events_reach_only_clients_bound_to_that_port() {
 	both
 	listener c 1
 	works a "0 notify x"
@@ -248,12 +248,12 @@ votes_and_expected_votes_change() {
 	refused a "0 set_votes 1 0" EINVAL # only 2 of the 4 expected votes are present
 	works a "0 set_votes 2 0"
 	await 5 total_votes_are 1 3
-	await 5 extra_says a "votes=2"
+	await 5 extra_info_contains a "votes=2"
 	refused a "0 set_expected 9" EINVAL
 	works a "0 set_expected 3"
 }
-extra_says() { works "$1" "0 extra" && [[ $reply == *"$2"* ]]; }
-what_nobody_needs_is_accepted() {
+extra_info_contains() { works "$1" "0 extra" && [[ $reply == *"$2"* ]]; }
+obsolete_calls_are_accepted() {
 	client a 1
 	works a "0 admin"
 	works a "0 fenced 2 1234 fence_rig"
@@ -262,7 +262,7 @@ what_nobody_needs_is_accepted() {
 	works a "0 fenceinfo 2 noagent"
 	works a "0 dirty"
 }
-debug_is_seen() {
+set_debuglog_changes_corosync_logging() {
 	client a 1
 	works a "0 admin"
 	works a "0 debuglog 2"
@@ -305,7 +305,7 @@ cluster_id_is_the_configured_one_or_that_of_the_name() {
 	set_cmap libcman.cluster_id u16 77
 	gives a "0 cluster" "rig 77"
 }
-shutdown_that_is_asked_already_is_ealready() {
+concurrent_shutdown_request_is_ealready() {
 	client a 1
 	client c 1
 	client d 1
@@ -351,11 +351,11 @@ for name in data_reaches_all_nodes_and_the_sender data_for_one_node_reaches_it_o
 	data_of_1492_bytes_goes_and_one_more_does_not data_after_the_end_of_receiving_does_not_come \
 	data_beyond_128_messages_stays_with_corosync \
 	port_has_one_owner_on_a_node port_that_two_bind_at_once_goes_to_one port_that_is_bound_is_listened_to \
-	every_call_works_on_a_small_stack dispatch_of_what_is_of_no_interest_returns_one port_is_announced_to_who_binds_it \
-	port_events_come_to_who_is_bound_there \
-	addresses_always_have_a_family votes_and_expected_votes_change what_nobody_needs_is_accepted debug_is_seen \
+	every_call_works_on_a_small_stack dispatch_of_unsubscribed_event_returns_one binding_client_receives_portopened_for_own_node \
+	port_events_reach_only_clients_bound_to_that_port \
+	addresses_always_have_a_family votes_and_expected_votes_change obsolete_calls_are_accepted set_debuglog_changes_corosync_logging \
 	cluster_id_is_the_configured_one_or_that_of_the_name \
-	shutdown_asks_the_programs_of_the_node shutdown_that_is_asked_already_is_ealready \
+	shutdown_asks_the_programs_of_the_node concurrent_shutdown_request_is_ealready \
 	kill_ends_corosync_on_the_other_node; do
 	scenario $name
 done

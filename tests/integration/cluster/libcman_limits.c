@@ -49,13 +49,13 @@ static void on_data(cman_handle_t handle, void *privdata, char *buf, int len, ui
 	(void)nodeid;
 }
 
-static void on_confchg(cman_handle_t handle, void *privdata, unsigned int *members, int member_count,
+static void on_confchg(cman_handle_t handle, void *privdata, unsigned int *members, int peer_count,
 		       unsigned int *left, int left_count, unsigned int *joined, int joined_count)
 {
 	(void)handle;
 	(void)privdata;
 	(void)members;
-	(void)member_count;
+	(void)peer_count;
 	(void)left;
 	(void)left_count;
 	(void)joined;

@@ -71,7 +71,7 @@ handle_of_a_parent_works_in_a_child() {
 	works a "0 in_child"
 	expect a "0 is_active" "1 -"
 }
-fd_is_one_for_life_and_silent_without_events() {
+fd_is_stable_and_not_readable_without_events() {
 	local fd
 	client a 1
 	works a "0 init"
@@ -195,7 +195,7 @@ config_update_is_delivered_with_the_version() {
 
 # ---- the quorum device ----
 
-device_lives_through_its_states() {
+quorum_device_passes_through_all_states() {
 	client a 1
 	works a "0 admin"
 	refused a "0 poll 1" EINVAL
@@ -217,7 +217,7 @@ device_lives_through_its_states() {
 	device_ends a 0
 	refused a "0 device" ENOENT
 }
-device_that_falls_silent_is_lost() {
+vote_expires_when_device_stops_polling() {
 	client a 1
 	device_begins a 0
 	total_votes_are 1 3
@@ -241,7 +241,7 @@ device_with_bad_arguments_is_refused() {
 
 # ---- two nodes ----
 
-confchg_tells_who_joins_and_who_leaves() {
+confchg_reports_joining_and_leaving_nodes() {
 	client a 1
 	works a "0 init"
 	works a "0 confchg x"
@@ -257,7 +257,7 @@ confchg_tells_who_joins_and_who_leaves() {
 	works a "0 dispatch 1"
 	[ -z "$events" ]
 }
-device_answers_for_the_new_ring() {
+device_vote_counts_after_membership_change() {
 	client a 1
 	device_begins a 0
 	total_votes_are 1 4
@@ -276,13 +276,13 @@ check init_without_corosync rig_start 2 transport=udpu token=1000 v=3000 y=1000 
 for name in init_without_corosync_is_econnrefused calls_without_a_handle_are_einval; do scenario $name; done
 corosync_start 1
 for name in handle_that_was_finished_is_einval_everywhere handle_of_the_wrong_kind_is_refused \
-	handle_of_a_parent_works_in_a_child fd_is_one_for_life_and_silent_without_events \
+	handle_of_a_parent_works_in_a_child fd_is_stable_and_not_readable_without_events \
 	statechange_is_delivered_when_votes_are_counted dispatch_one_delivers_one_and_ignored_events_stay \
 	dispatch_blocking_waits_for_an_event callback_may_finish_its_handle callback_may_ask_its_own_handle \
 	signals_interrupt_no_call threads_use_handles_of_their_own \
 	stop_notification_forgets_what_was_queued config_update_is_delivered_with_the_version \
-	device_lives_through_its_states device_that_falls_silent_is_lost device_with_bad_arguments_is_refused; do
+	quorum_device_passes_through_all_states vote_expires_when_device_stops_polling device_with_bad_arguments_is_refused; do
 	scenario $name
 done
-for name in confchg_tells_who_joins_and_who_leaves device_answers_for_the_new_ring; do scenario $name; done
+for name in confchg_reports_joining_and_leaving_nodes device_vote_counts_after_membership_change; do scenario $name; done
 libcman_done

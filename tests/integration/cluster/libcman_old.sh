@@ -44,7 +44,7 @@ whole() {
 	await 15 total_votes_are 1 2
 }
 
-notifier_tells_who_comes_and_goes() {
+notifier_reports_membership_and_configuration_changes() {
 	corosync_start 1
 	old follows 1 old_notifier &
 	await 10 says follows "quorate 0 members 1"
@@ -63,7 +63,7 @@ notifier_is_asked_before_a_shutdown() {
 	refute node_exec 1 timeout 20 "$RIG_BUILD/cman_tool" leave
 	says busy "shutdown refused"
 }
-device_casts_while_it_is_well() {
+device_casts_vote_only_while_available() {
 	local in
 	whole
 	mkfifo "$RIG_ST/device.in"
@@ -82,7 +82,7 @@ device_casts_while_it_is_well() {
 	refute says device "unregistered while it was available"
 	await 5 total_votes_are 1 2
 }
-talkers_meet_and_hear_all_in_one_order() {
+talkers_receive_all_greetings_in_same_order() {
 	local first
 	whole
 	old one 1 old_talker 177 &
@@ -103,8 +103,8 @@ if command -v "${CXX:-c++}" > /dev/null; then
 else
 	skip old_programs_build_as_c++ "there is no C++ compiler"
 fi
-for name in notifier_tells_who_comes_and_goes notifier_is_asked_before_a_shutdown device_casts_while_it_is_well \
-	talkers_meet_and_hear_all_in_one_order; do
+for name in notifier_reports_membership_and_configuration_changes notifier_is_asked_before_a_shutdown device_casts_vote_only_while_available \
+	talkers_receive_all_greetings_in_same_order; do
 	scenario $name
 done
 libcman_done

@@ -9,15 +9,15 @@ libcman_enter "$@"
 
 # membership_changed SINCE MEMBERS: succeed if corosync on node 1 has formed this membership.
 # sync_phase_done MEMBERS: succeed if it has also reported quorum for that membership.
-ring_changed() { ring_first 1 "$1" "$2" > /dev/null; }
-ring_done() { node_view 1 | grep -qx "1 $1"; }
+membership_changed() { membership_first 1 "$1" "$2" > /dev/null; }
+sync_phase_done() { node_view 1 | grep -qx "1 $1"; }
 # whole [VOTES]: make sure that corosync is running on node 2, and wait for this total of votes.
 whole() {
 	service_pid corosync 2 > /dev/null || corosync_start 2
 	await 20 total_votes_are 1 "${1:-2}"
 }
 
-questions_are_answered_while_corosync_waits_for_the_device() {
+queries_are_answered_during_sync_phase() {
 	local since call
 	whole
 	client device 1
@@ -33,7 +33,7 @@ questions_are_answered_while_corosync_waits_for_the_device() {
 	expect a "0 is_quorate" "1 -"
 	since=$(rig_now)
 	corosync_stop 2
-	await 20 ring_changed "$since" 1
+	await 20 membership_changed "$since" 1
 	gives a "0 nodes" "1:n1:1 2:n2:0 0:old:1"
 	expect a "0 count" "3 -"
 	expect a "0 is_quorate" "1 -"
@@ -49,15 +49,15 @@ questions_are_answered_while_corosync_waits_for_the_device() {
 	works a "0 disallowed 1"
 	say a "0 dispatch 1"
 	gives device "0 nodes" "1:n1:1 2:n2:0 0:old:1"
-	refute ring_done 1	# corosync still waits
+	refute sync_phase_done 1	# corosync still waits
 	works device "0 poll 1"
-	await 20 ring_done 1
+	await 20 sync_phase_done 1
 	gives a "0 nodes" "1:n1:1 2:n2:0 0:old:1"
 	works device "0 poll 0"
 	works device "0 unregister"
 }
 # The device queries the node list without pausing, so a membership change occurs during a query.
-device_that_looks_at_the_nodes_holds_up_no_ring_change() {
+device_that_queries_nodes_does_not_block_membership_change() {
 	local in i device
 	mkfifo "$RIG_ST/old.in"
 	exec {in}<> "$RIG_ST/old.in"
@@ -67,7 +67,7 @@ device_that_looks_at_the_nodes_holds_up_no_ring_change() {
 	for i in 1 2 3 4 5; do
 		whole 4
 		corosync_stop 2
-		await 20 ring_done 1
+		await 20 sync_phase_done 1
 	done
 	echo -n . >&"$in"
 	wait $device
@@ -78,8 +78,8 @@ rig_start 2 transport=udpu token=1000 v=120000 y=120000 fence=none
 # shellcheck disable=SC2086	# CC may begin with ccache
 ${CC:-cc} -I"$RIG_DIR/../../../include" -o "$RIG_BUILD/old_device" "$RIG_DIR/../../integration/cluster/old_device.c" "$RIG_BUILD/libcman.so.3"
 corosync_start 1
-for name in questions_are_answered_while_corosync_waits_for_the_device \
-	device_that_looks_at_the_nodes_holds_up_no_ring_change; do
+for name in queries_are_answered_during_sync_phase \
+	device_that_queries_nodes_does_not_block_membership_change; do
 	scenario $name
 done
 libcman_done

@@ -65,7 +65,7 @@ shutdown_that_all_agree_to_ends_corosync() {
 	works a "0 finish"
 	refused a "0 init" ECONNREFUSED
 }
-shutdown_anyway_goes_whatever_they_say() {
+forced_shutdown_ignores_veto() {
 	listener a 1
 	client c 1
 	works a "0 answer 0"
@@ -74,7 +74,7 @@ shutdown_anyway_goes_whatever_they_say() {
 	await_event a 0 "event 0 TRY_SHUTDOWN 1"
 	shut_down_by c
 }
-finish_is_a_yes_to_a_shutdown() {
+finish_counts_as_consent_to_shutdown() {
 	listener a 1
 	client c 1
 	works c "0 admin"
@@ -83,7 +83,7 @@ finish_is_a_yes_to_a_shutdown() {
 	works a "0 finish"
 	shut_down_by c
 }
-leave_asks_nobody() {
+leave_does_not_wait_for_consent_of_clients() {
 	listener a 1
 	client c 1
 	works c "0 admin"
@@ -135,7 +135,7 @@ stopped_corosync_is_gone_for_the_handle() {
 	works votes "0 finish"
 	took_ms 0 3000
 }
-corosync_that_goes_on_is_there_for_new_handles() {
+resumed_corosync_accepts_new_handles() {
 	service_signal corosync 2 CONT
 	await 10 init_works
 	expect votes "1 is_active" "1 -"
@@ -168,12 +168,12 @@ rig_start 2 transport=udpu token=1000 v=3000 y=1000 fence=none
 corosync_start 1 2
 check programs_wait_for_a_stopped_corosync stop_node_two
 for name in calls_of_all_kinds_leave_nothing_behind shutdown_that_all_agree_to_ends_corosync \
-	shutdown_anyway_goes_whatever_they_say finish_is_a_yes_to_a_shutdown leave_asks_nobody; do
+	forced_shutdown_ignores_veto finish_counts_as_consent_to_shutdown leave_does_not_wait_for_consent_of_clients; do
 	if service_ended corosync 1; then corosync_start 1; fi
 	scenario $name
 done
 for name in stopped_corosync_ends_each_call_within_ten_seconds stopped_corosync_is_gone_for_the_handle \
-	corosync_that_goes_on_is_there_for_new_handles corosync_that_dies_ends_each_wait_and_call; do
+	resumed_corosync_accepts_new_handles corosync_that_dies_ends_each_wait_and_call; do
 	scenario $name
 done
 libcman_done

@@ -49,7 +49,7 @@ struct probe {
 	votequorum_ring_id_t ring, ring_before;
 	unsigned cast;
 	uint64_t next_ns;		/* time of the next periodic poll */
-	char said[PROBE_LINE_MAX];	/* ring ID and vote of the last recorded poll */
+	char last_poll[PROBE_LINE_MAX];	/* ring ID and vote of the last recorded poll */
 };
 
 static uint64_t now_ns(void)
@@ -60,7 +60,7 @@ static uint64_t now_ns(void)
 	return (uint64_t)ts.tv_sec * 1000000000u + (uint64_t)ts.tv_nsec;
 }
 
-static void probe_say(const struct probe *p, const char *text)
+static void probe_record(const struct probe *p, const char *text)
 {
 	char line[PROBE_LINE_MAX];
 	int len = snprintf(line, sizeof(line), "%" PRIu64 " n%u %s\n", now_ns(), p->node_id, text);
@@ -85,12 +85,12 @@ static const char *answer_text(cs_error_t rc, char *number, size_t size)
 	return number;
 }
 
-static void answer_say(const struct probe *p, const char *what, cs_error_t rc)
+static void answer_record(const struct probe *p, const char *what, cs_error_t rc)
 {
 	char text[PROBE_LINE_MAX / 2], number[16];
 
 	(void)snprintf(text, sizeof(text), "%s %s", what, answer_text(rc, number, sizeof(number)));
-	probe_say(p, text);
+	probe_record(p, text);
 }
 
 /* ---- Polls ---- */
@@ -113,10 +113,10 @@ static void poll_repeat(struct probe *p)
 
 	p->next_ns = now_ns() + PROBE_REPEAT_NS;
 	(void)snprintf(text, sizeof(text), "%u.%" PRIu64 " %u", p->ring.nodeid, p->ring.seq, p->cast);
-	if (rc != CS_OK || strcmp(text, p->said) == 0)
+	if (rc != CS_OK || strcmp(text, p->last_poll) == 0)
 		return;
-	memcpy(p->said, text, sizeof(p->said));
-	answer_say(p, p->cast ? "poll 1" : "poll 0", rc);
+	memcpy(p->last_poll, text, sizeof(p->last_poll));
+	answer_record(p, p->cast ? "poll 1" : "poll 0", rc);
 }
 
 /* Poll on behalf of a command. The result is always recorded. */
@@ -125,8 +125,8 @@ static void poll_asked(struct probe *p, votequorum_ring_id_t ring, unsigned cast
 	cs_error_t rc = poll_call(p, ring, cast);
 
 	p->next_ns = now_ns() + PROBE_REPEAT_NS;
-	(void)snprintf(p->said, sizeof(p->said), "%u.%" PRIu64 " %u", ring.nodeid, ring.seq, cast);
-	answer_say(p, cast ? "poll 1" : "poll 0", rc);
+	(void)snprintf(p->last_poll, sizeof(p->last_poll), "%u.%" PRIu64 " %u", ring.nodeid, ring.seq, cast);
+	answer_record(p, cast ? "poll 1" : "poll 0", rc);
 }
 
 /* ---- Corosync ---- */
@@ -163,7 +163,7 @@ static void probe_connect(struct probe *p)
 	}
 	p->connected = true;
 	p->repeats = false;
-	p->said[0] = '\0';
+	p->last_poll[0] = '\0';
 }
 
 static void probe_dispatch(struct probe *p)
@@ -184,7 +184,7 @@ static void device_register(const struct probe *p)
 	do {
 		rc = votequorum_qdevice_register(p->handle, p->name);
 	} while (rc == CS_ERR_TRY_AGAIN && nanosleep(&pause, NULL) == 0);
-	answer_say(p, "register", rc);
+	answer_record(p, "register", rc);
 }
 
 static void command(struct probe *p, char *line)
@@ -194,15 +194,15 @@ static void command(struct probe *p, char *line)
 
 	(void)sscanf(line, "%15s %u", word, &value);
 	if (!p->connected) {
-		answer_say(p, word, CS_ERR_LIBRARY);
+		answer_record(p, word, CS_ERR_LIBRARY);
 	} else if (strcmp(word, "register") == 0) {
 		device_register(p);
 	} else if (strcmp(word, "unregister") == 0) {
-		answer_say(p, word, votequorum_qdevice_unregister(p->handle, p->name));
+		answer_record(p, word, votequorum_qdevice_unregister(p->handle, p->name));
 	} else if (strcmp(word, "wins") == 0) {
-		answer_say(p, word, votequorum_qdevice_master_wins(p->handle, p->name, value));
+		answer_record(p, word, votequorum_qdevice_master_wins(p->handle, p->name, value));
 	} else if (strcmp(word, "rename") == 0) {
-		answer_say(p, word, votequorum_qdevice_update(p->handle, p->name, p->name));
+		answer_record(p, word, votequorum_qdevice_update(p->handle, p->name, p->name));
 	} else if (strcmp(word, "mute") == 0) {
 		p->repeats = false;
 	} else if (strcmp(word, "stale") == 0) {

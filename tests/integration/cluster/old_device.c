@@ -27,12 +27,12 @@ static int show(cman_handle_t h)
 }
 
 /* Read the node list before polling, as CMAN's qdiskd did to determine the members. */
-static int look_and_poll(cman_handle_t h, int well)
+static int query_and_poll(cman_handle_t h, int available)
 {
 	cman_node_t nodes[64];
 	int count;
 
-	return cman_get_nodes(h, 64, &count, nodes) < 0 ? -1 : cman_poll_quorum_device(h, well);
+	return cman_get_nodes(h, 64, &count, nodes) < 0 ? -1 : cman_poll_quorum_device(h, available);
 }
 
 /* Returns 1 for a character, 0 for none within the pause, -1 at the end of stdin. */
@@ -55,7 +55,7 @@ int main(int argc, char **argv)
 	cman_handle_t h = cman_admin_init(NULL);
 	char byte = '+';
 	int pause_ms = argc > 3 ? atoi(argv[3]) : 500;
-	int well = 1, got;
+	int available = 1, got;
 
 	setvbuf(stdout, NULL, _IOLBF, 0);
 	if (argc < 3 || !h || cman_register_quorum_device(h, argv[1], atoi(argv[2])) < 0) {
@@ -65,14 +65,14 @@ int main(int argc, char **argv)
 	if (show(h) < 0)
 		return 1;
 	do {
-		if (look_and_poll(h, well) < 0) {
+		if (query_and_poll(h, available) < 0) {
 			perror("look_and_poll");
 			return 1;
 		}
 		got = next(&byte, pause_ms);
 		if (got > 0) {
-			well = byte == '+';
-			if (cman_poll_quorum_device(h, well) < 0 || show(h) < 0)
+			available = byte == '+';
+			if (cman_poll_quorum_device(h, available) < 0 || show(h) < 0)
 				return 1;
 		}
 	} while (got >= 0);

@@ -50,13 +50,13 @@ static int all_listen(cman_handle_t h, int port)
 
 static int greet(cman_handle_t h)
 {
-	cman_node_t me;
+	cman_node_t local_node;
 	char text[300];
 
-	memset(&me, 0, sizeof(me));
-	if (cman_get_node(h, CMAN_NODEID_US, &me) < 0)
+	memset(&local_node, 0, sizeof(local_node));
+	if (cman_get_node(h, CMAN_NODEID_US, &local_node) < 0)
 		return -1;
-	sprintf(text, "greetings of %s", me.cn_name);
+	sprintf(text, "greetings of %s", local_node.cn_name);
 	return cman_send_data(h, text, (int)strlen(text), 0, 0, CMAN_NODEID_ALL) < 0 ? -1 : 0;
 }
 

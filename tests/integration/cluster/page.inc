@@ -24,7 +24,7 @@ page_nodes() {
 # page_run_command NODE COMMAND: run the command on the node and answer its confirmation prompt.
 # PAGE_OFF contains the names of the nodes to confirm as off. Rig nodes have neither systemd nor
 # ssh, so commands that need them are emulated.
-page_typed() {
+page_run_command() {
 	case $2 in
 	'systemctl restart qdiskd')
 		service_signal qdiskd "$1" TERM
@@ -37,16 +37,16 @@ page_typed() {
 	'systemctl status qdiskd' | 'journalctl -u qdiskd'*) tail -n 5 "$RIG_ST/n$1/qdiskd.out" ;;
 	# This command is rejected until the missing node has been without a heartbeat for long
 	# enough.
-	'qdisk-tool go') await $((RIG_MASTER_S + RIG_Z_S)) page_answered "$1" "$2" "$PAGE_OFF" ;;
-	'qdisk-tool test '*) page_answered "$1" "$2 --seconds 5" yes ;; # instead of the default of 60
+	'qdisk-tool go') await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) page_run_with_answer "$1" "$2" "$PAGE_OFF" ;;
+	'qdisk-tool test '*) page_run_with_answer "$1" "$2 --seconds 5" yes ;; # instead of the default of 60
 	# mkqdisk accepts the answer for a disk that is not blank only from a terminal.
-	'mkqdisk -c '*) page_answered "$1" "script -qec '$2' /dev/null" yes ;;
-	*) page_answered "$1" "$2" yes ;;
+	'mkqdisk -c '*) page_run_with_answer "$1" "script -qec '$2' /dev/null" yes ;;
+	*) page_run_with_answer "$1" "$2" yes ;;
 	esac
 }
 # page_run_with_answer NODE COMMAND ANSWER: run the command with ANSWER on stdin. Addresses in the
 # documentation network 192.0.2.0/24 are replaced with those of the rig.
-page_answered() {
+page_run_with_answer() {
 	# shellcheck disable=SC2016	# expands in the node
 	lun_limited 150 node_exec "$1" sh -c 'PATH=$0:$PATH; echo "$2" | eval "$1"' "$RIG_BUILD" "${2//192.0.2./$RIG_NET.}" "$3"
 }
@@ -58,7 +58,7 @@ page_follow() {
 		count=$((count + 1))
 		for n in $(page_nodes "$prompt" "$1"); do
 			diag "n$n# $command"
-			page_typed "$n" "$command" > "$RIG_ST/typed" 2>&1 ||
+			page_run_command "$n" "$command" > "$RIG_ST/typed" 2>&1 ||
 				{ tail -n 9 "$RIG_ST/typed" | sed 's/^/#     /'; return 1; }
 		done
 	done 3< <(page_commands "$2" "$3")

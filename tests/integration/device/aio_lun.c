@@ -6,33 +6,33 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
-void lun_remember(void *arg, const struct aio_done *done)
+void loop_disk_record_completion(void *arg, const struct aio_done *done)
 {
-	struct lun *lun = arg;
+	struct disk *disk = arg;
 
-	lun->last = *done;
-	lun->done_count++;
+	disk->last = *done;
+	disk->done_count++;
 }
 
 /* Open loop device `number`. Create its device node if it is missing, as it is without udev. */
-static int loop_node_open(int number, struct lun *lun)
+static int loop_node_open(int number, struct disk *disk)
 {
 	int fd;
 
-	(void)snprintf(lun->device, sizeof(lun->device), "/dev/loop%d", number);
-	fd = open(lun->device, O_RDWR | O_CLOEXEC | O_DIRECT);
+	(void)snprintf(disk->device, sizeof(disk->device), "/dev/loop%d", number);
+	fd = open(disk->device, O_RDWR | O_CLOEXEC | O_DIRECT);
 	if (fd >= 0 || errno != ENOENT)
 		return fd;
-	if (mknod(lun->device, S_IFBLK | 0600, makedev(7, (unsigned)number)) < 0)
+	if (mknod(disk->device, S_IFBLK | 0600, makedev(7, (unsigned)number)) < 0)
 		return -1;
-	return open(lun->device, O_RDWR | O_CLOEXEC | O_DIRECT);
+	return open(disk->device, O_RDWR | O_CLOEXEC | O_DIRECT);
 }
 
 /* Attach a loop device to the backing file. It is detached when its last descriptor is closed. */
-static int loop_attach(struct lun *lun, unsigned sector_size)
+static int loop_attach(struct disk *disk, unsigned sector_size)
 {
 	struct loop_config config = {
-		.fd = (unsigned)lun->file_fd,
+		.fd = (unsigned)disk->file_fd,
 		.block_size = sector_size,
 		.info = { .lo_flags = LO_FLAGS_DIRECT_IO | LO_FLAGS_AUTOCLEAR },
 	};
@@ -43,7 +43,7 @@ static int loop_attach(struct lun *lun, unsigned sector_size)
 	for (int tries = 0; tries < 50; tries++) { /* other processes may take the same device */
 		int number = ioctl(control, LOOP_CTL_GET_FREE);
 
-		fd = number < 0 ? -1 : loop_node_open(number, lun);
+		fd = number < 0 ? -1 : loop_node_open(number, disk);
 		if (fd >= 0 && ioctl(fd, LOOP_CONFIGURE, &config) == 0)
 			break;
 		if (fd >= 0)
@@ -55,36 +55,36 @@ static int loop_attach(struct lun *lun, unsigned sector_size)
 	return fd;
 }
 
-void lun_make(struct lun *lun, const char *dir, unsigned sector_size, off_t bytes)
+void loop_disk_create(struct disk *disk, const char *dir, unsigned sector_size, off_t bytes)
 {
-	memset(lun, 0, sizeof(*lun));
+	memset(disk, 0, sizeof(*disk));
 	if (geteuid() != 0 || access("/dev/loop-control", R_OK | W_OK) < 0)
 		skip();
-	(void)snprintf(lun->file, sizeof(lun->file), "%.48s/lun", dir);
-	lun->file_fd = open(lun->file, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-	assert_true(lun->file_fd >= 0);
-	assert_int_equal(ftruncate(lun->file_fd, bytes), 0);
-	lun->fd = loop_attach(lun, sector_size);
-	assert_true(lun->fd >= 0);
-	assert_int_equal(aio_open(lun->fd, SLOTS, SLOT, sector_size, &lun->aio), 0);
+	(void)snprintf(disk->file, sizeof(disk->file), "%.48s/lun", dir);
+	disk->file_fd = open(disk->file, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+	assert_true(disk->file_fd >= 0);
+	assert_int_equal(ftruncate(disk->file_fd, bytes), 0);
+	disk->fd = loop_attach(disk, sector_size);
+	assert_true(disk->fd >= 0);
+	assert_int_equal(aio_open(disk->fd, SLOTS, SLOT, sector_size, &disk->aio), 0);
 }
 
-void lun_drop(struct lun *lun)
+void loop_disk_destroy(struct disk *disk)
 {
-	assert_int_equal(aio_close(lun->aio), 0);
-	assert_int_equal(close(lun->fd), 0);
-	assert_int_equal(close(lun->file_fd), 0);
-	assert_int_equal(unlink(lun->file), 0);
+	assert_int_equal(aio_close(disk->aio), 0);
+	assert_int_equal(close(disk->fd), 0);
+	assert_int_equal(close(disk->file_fd), 0);
+	assert_int_equal(unlink(disk->file), 0);
 }
 
-unsigned lun_wait(struct lun *lun, unsigned count, int timeout_ms)
+unsigned loop_disk_wait(struct disk *disk, unsigned count, int timeout_ms)
 {
-	unsigned before = lun->done_count;
+	unsigned before = disk->done_count;
 	int n = 1;
 
-	while (lun->done_count - before < count && n > 0) {
-		n = aio_wait(lun->aio, (uint32_t)timeout_ms, lun_remember, lun);
+	while (disk->done_count - before < count && n > 0) {
+		n = aio_wait(disk->aio, (uint32_t)timeout_ms, loop_disk_record_completion, disk);
 		assert_true(n >= 0);
 	}
-	return lun->done_count - before;
+	return disk->done_count - before;
 }

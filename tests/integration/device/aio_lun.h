@@ -2,8 +2,8 @@
  * Test fixture: a loop device on a file, opened for asynchronous I/O. Without root, a test that
  * creates one is skipped.
  */
-#ifndef AIO_LUN_H
-#define AIO_LUN_H
+#ifndef TEST_INTEGRATION_DEVICE_AIO_LUN_H
+#define TEST_INTEGRATION_DEVICE_AIO_LUN_H
 
 #include "disk/aio.h"
 
@@ -20,9 +20,9 @@
 
 #define SLOT 4096u
 #define SLOTS 16u
-#define LUN_BYTES ((1 + SLOTS) * SLOT)
+#define LOOP_DISK_BYTES ((1 + SLOTS) * SLOT)
 
-struct lun {
+struct disk {
 	char file[64];
 	char device[32];
 	int file_fd, fd;
@@ -32,13 +32,13 @@ struct lun {
 };
 
 /* Create a loop device of `bytes` bytes, backed by a file in `dir`, and open it for aio. */
-void lun_make(struct lun *lun, const char *dir, unsigned sector_size, off_t bytes);
-void lun_drop(struct lun *lun);
+void loop_disk_create(struct disk *disk, const char *dir, unsigned sector_size, off_t bytes);
+void loop_disk_destroy(struct disk *disk);
 
 /* Completion callback: count the completion and store it in `last`. `arg` is the fixture. */
-void lun_remember(void *arg, const struct aio_done *done);
+void loop_disk_record_completion(void *arg, const struct aio_done *done);
 
 /* Wait for `count` more completions, up to `timeout_ms` for each. Returns how many arrived. */
-unsigned lun_wait(struct lun *lun, unsigned count, int timeout_ms);
+unsigned loop_disk_wait(struct disk *disk, unsigned count, int timeout_ms);
 
 #endif

@@ -21,7 +21,7 @@ chown -R $user:$user "$dir"
 as_user() { (cd "$dir" && setpriv --reuid $user --regid $user --clear-groups env -i PATH="$1" "${@:2}") > "$dir/said" 2>&1; }
 
 no_sudo() { ! as_user "$dir/bin" ./root true && grep -qx 'this needs root: run it as root, or install sudo' "$dir/said"; }
-check user_without_sudo_is_told_what_to_do no_sudo
+check root_wrapper_explains_missing_sudo no_sudo
 
 # A fake sudo that needs no password: it passes the command through a FIFO to a root process.
 cat > "$dir/bin/sudo" <<'END'
@@ -38,13 +38,13 @@ with_sudo() {
 	as_user "$dir/bin:$PATH" ./root WORD='two words' sh -c '{ id -u; echo "$WORD"; } > build/new; : > build/machines/new; exit 7'
 	[ $? = 7 ] && [ "$(cat "$dir/build/new")" = $'0\ntwo words' ]
 }
-check user_with_sudo_runs_it_as_root with_sudo
+check root_wrapper_runs_command_through_sudo with_sudo
 owners() { [ "$(stat -c %u "$dir"/build/{new,machines/new} | xargs)" = "$user 0" ]; }
-check what_root_built_is_the_users_own_but_for_the_machines owners
+check root_wrapper_returns_built_files_to_user_except_machines owners
 
 targets() {
 	env -u MAKEFLAGS make -n demo check-short check-device check-cluster 2> /dev/null | grep -E 'tests/(lib/tools/run|demo/)' > "$dir/lines"
 	[ "$(grep -c '^tests/lib/tools/root ' "$dir/lines")" = 4 ] && ! grep -v '^tests/lib/tools/root ' "$dir/lines" | sed 's/^/# /' | grep .
 }
-check what_needs_root_is_run_by_it targets
+check make_targets_that_need_root_use_root_wrapper targets
 tap_done

@@ -30,27 +30,27 @@ all_are_told() {
 version_0() { sed 's/config_version="5"/config_version="0"/' "$good" > "$tmp/0.conf"; says 253 '' -R 1 -f "$tmp/0.conf"; }
 
 plan 18
-check valid_file_is_valid says 0 'Configuration validates' -f "$good"
-check valid_file_loaded_is_valid says 0 'Configuration validates' -l "$good"
-check quiet_says_nothing_of_a_valid_file silent_when_valid
-check verbose_says_what_is_passed_over says 0 \
+check ccs_validate_accepts_valid_file says 0 'Configuration validates' -f "$good"
+check ccs_validate_accepts_valid_file_with_load_option says 0 'Configuration validates' -l "$good"
+check ccs_validate_quiet_prints_nothing_for_valid_file silent_when_valid
+check ccs_validate_verbose_lists_ignored_attributes says 0 \
 	"../../unit/data/clusterconf/good-others-are-passed-over.xml:3: <clusternodes> note=\"***\" is not known and passed over" \
 	-v -f ../../unit/data/clusterconf/good-others-are-passed-over.xml
-check missing_file_is_1 says 1 'Configuration fails to validate' -f /nonexistent
-check torn_file_is_1 says 1 'Configuration fails to validate' -f ../../unit/data/clusterconf/torn-end.xml
-check bad_value_is_3_with_its_line says 3 \
+check ccs_validate_exits_1_for_missing_file says 1 'Configuration fails to validate' -f /nonexistent
+check ccs_validate_exits_1_for_truncated_file says 1 'Configuration fails to validate' -f ../../unit/data/clusterconf/torn-end.xml
+check ccs_validate_exits_3_with_line_of_invalid_value says 3 \
 	'tempfile:2: Relax-NG validity error : <totem> token="10" is refused; allowed: a whole number, 30 .. 3600000' \
 	-f ../../unit/data/clusterconf/bad-token.xml
-check id_twice_is_3_with_its_line says 3 \
+check ccs_validate_exits_3_with_line_of_duplicate_node_id says 3 \
 	'tempfile:3: Relax-NG validity error : <clusternode> nodeid="1" is refused: a in line 2 has it too; allowed: an id of its own' \
 	-f ../../unit/data/clusterconf/worse-nodeid-twice.xml
-check document_type_is_3 says 3 'Configuration fails to validate' -f ../../unit/data/clusterconf/worse-entity.xml
-check newer_version_is_0 says 0 'Configuration validates' -R 4 -f "$good"
-check same_version_is_254 says 254 'Error: Configuration version is older than running config!' -R 5 -f "$good"
-check version_0_is_253 version_0
-check verbose_and_quiet_are_255 says 255 '' -v -q -f "$good"
-check two_sources_are_255 says 255 '' -f "$good" -l "$good"
-check running_configuration_is_255 says 255 '' -r
-check unknown_option_is_255 says 255 '' -x
+check ccs_validate_exits_3_for_doctype says 3 'Configuration fails to validate' -f ../../unit/data/clusterconf/worse-entity.xml
+check ccs_validate_accepts_newer_version says 0 'Configuration validates' -R 4 -f "$good"
+check ccs_validate_exits_254_for_same_version says 254 'Error: Configuration version is older than running config!' -R 5 -f "$good"
+check ccs_validate_exits_253_for_version_0 version_0
+check ccs_validate_exits_255_for_verbose_with_quiet says 255 '' -v -q -f "$good"
+check ccs_validate_exits_255_for_two_input_files says 255 '' -f "$good" -l "$good"
+check ccs_validate_exits_255_for_running_configuration says 255 '' -r
+check ccs_validate_exits_255_for_unknown_option says 255 '' -x
 check version_is_shown says 0 '' -V
-check all_mistakes_are_told all_are_told
+check ccs_validate_reports_every_error all_are_told

@@ -58,19 +58,19 @@ full_shared_memory_is_told_in_time() {
 	shared_memory_of 33 && ! shared_memory_of 31 && grep -qF "QDISK WARNING - only 31 MiB are left in /dev/shm" "$dir/out"
 }
 
-check well_is_0 plugin 0 "QDISK OK - cluster rig would survive the next failure | " -s "$dir/well"
-check performance_data_is_as_others_read_it has_performance_data
-check trouble_is_1 plugin 1 "QDISK WARNING - " -s "$dir/ill"
-check trouble_names_the_way_out plugin 1 "qdisk-tool status | latency=" -s "$dir/ill"
-check no_quorum_is_2 plugin 2 "QDISK CRITICAL - this node has no quorum" -s "$dir/blocked"
-check slower_than_w_is_1 plugin 1 "the quorum disk is slow" -s "$dir/ill" -w 100
-check slower_than_c_is_2 plugin 2 "one I/O in a hundred takes 150 ms" -s "$dir/ill" -c 150
-check quicker_than_c_is_no_more_than_1 plugin 1 "QDISK WARNING" -s "$dir/ill" -c 151
+check plugin_reports_ok_for_healthy_node plugin 0 "QDISK OK - cluster rig would survive the next failure | " -s "$dir/well"
+check plugin_performance_data_has_standard_format has_performance_data
+check plugin_reports_warning_for_problem plugin 1 "QDISK WARNING - " -s "$dir/ill"
+check plugin_warning_refers_to_status_command plugin 1 "qdisk-tool status | latency=" -s "$dir/ill"
+check plugin_reports_critical_without_quorum plugin 2 "QDISK CRITICAL - this node has no quorum" -s "$dir/blocked"
+check plugin_reports_warning_at_latency_threshold plugin 1 "the quorum disk is slow" -s "$dir/ill" -w 100
+check plugin_reports_critical_at_latency_threshold plugin 2 "one I/O in a hundred takes 150 ms" -s "$dir/ill" -c 150
+check plugin_only_warns_below_critical_latency plugin 1 "QDISK WARNING" -s "$dir/ill" -c 151
 check full_shared_memory_is_told_in_time full_shared_memory_is_told_in_time
-check no_daemon_is_2 plugin 2 "QDISK CRITICAL - qdiskd does not run on this node" -s "$dir/none"
-check daemon_that_hangs_is_2_in_time frozen_daemon
-check unknown_option_is_3 plugin 3 "QDISK UNKNOWN - -x" -x
-check bad_number_is_3 plugin 3 "QDISK UNKNOWN - -w 1s: not a number" -w 1s
-check value_missing_is_3 plugin 3 "QDISK UNKNOWN - -c" -c
-check word_too_many_is_3 plugin 3 "QDISK UNKNOWN - all: unexpected" all
+check plugin_reports_critical_without_daemon plugin 2 "QDISK CRITICAL - qdiskd does not run on this node" -s "$dir/none"
+check plugin_reports_critical_when_daemon_hangs frozen_daemon
+check plugin_reports_unknown_for_invalid_option plugin 3 "QDISK UNKNOWN - -x" -x
+check plugin_reports_unknown_for_invalid_number plugin 3 "QDISK UNKNOWN - -w 1s: not a number" -w 1s
+check plugin_reports_unknown_for_missing_value plugin 3 "QDISK UNKNOWN - -c" -c
+check plugin_reports_unknown_for_extra_argument plugin 3 "QDISK UNKNOWN - all: unexpected" all
 tap_done

@@ -49,4 +49,4 @@ for file in ../../unit/data/corosync_conf/*.conf; do
 	name=${file##*/}
 	check "corosync_accepts_what_is_written_for_${name%.conf}" accepted "$(realpath "$file")" n1
 done
-check corosync_refuses_a_token_of_1 refuses_what_is_wrong
+check corosync_rejects_token_of_1_ms refuses_what_is_wrong

@@ -48,21 +48,21 @@ check metadata_is_xml metadata_is_xml
 joins() { printf 'runs x\ndone x\n' | agent 0 "fence n2 5,fence-wait n2 5" "" action=reboot plug=n2; }
 check fencing_that_runs_is_joined joins
 over() { echo 'done x' | agent 0 "fence n2 5" "" nodename=n2; }
-check fencing_that_is_over_is_success_at_once over
+check fence_qdisk_succeeds_immediately_if_node_is_already_fenced over
 failed() { printf 'runs x\nmay x\n' | agent 1 "fence n2 5 off,fence-wait n2 5" "its fencing has failed" action=off port=n2; }
-check fencing_that_fails_is_told failed
+check fence_qdisk_reports_failed_fencing failed
 refused() { echo 'refused the master is n1' | agent 1 "fence n2 5" "n2: the master is n1" plug=n2; }
-check refusal_is_told_at_once refused
+check fence_qdisk_reports_rejection_immediately refused
 later() { printf 'later no master\nruns x\ndone x\n' | agent 0 "fence n2 5,fence n2 5,fence-wait n2 5" "" plug=n2; }
-check election_is_waited_for later
+check fence_qdisk_retries_during_election later
 pill() { printf 'runs x\ndone x\n' | agent 0 "fence-lun n2 5,fence-wait n2 5" "" plug=n2 method=lun; }
-check method_lun_asks_for_the_poison_pill pill
+check fence_qdisk_method_lun_requests_poison_pill pill
 timed_out() { echo 'runs it is being fenced' | agent 1 any "fence_qdisk: n2: it is being fenced" plug=n2 timeout=1; }
-check outcome_that_does_not_come_is_a_failure timed_out
+check fence_qdisk_fails_on_timeout timed_out
 power() { echo 'on x' | agent 0 "fence-power n2" "Status: ON" action=status plug=n2 &&
 	echo 'off x' | agent 2 "fence-power n2" "Status: OFF" action=status plug=n2 &&
 	echo 'unknown silent' | agent 1 "fence-power n2" "silent" action=status plug=n2; }
-check status_is_that_of_fence_agents power
+check fence_qdisk_status_follows_fence_agent_conventions power
 list() { echo 'n1,1' | agent 0 "fence-list" "n1,1" action=list && echo 'n1,1' | agent 0 "fence-list" "" action=monitor; }
 check nodes_are_listed list
 list_error() { echo 'denied any text, with a comma' | agent 1 "fence-list" "" action=monitor; }
@@ -72,9 +72,9 @@ bad() { echo x | agent 1 "" "plug: the name of the node is missing" action=off &
 	echo x | agent 1 "" "timeout: expected" timeout=soon plug=n2 &&
 	echo x | agent 1 "" "unknown action" action=dance &&
 	echo 'done x' | agent 0 "fence n2 5" "colour: unknown parameter, ignored" colour=red plug=n2; }
-check bad_parameters_are_refused_with_words bad
+check fence_qdisk_rejects_invalid_parameters_with_message bad
 absent() { ! "$AGENT" -o monitor -S "$tmp/nobody" 2> "$tmp/why" && grep -q "qdiskd does not run on this node" "$tmp/why"; }
-check daemon_that_is_not_there_is_told absent
+check fence_qdisk_reports_missing_daemon absent
 
 # ---- With a wrapped agent: fence_dummy keeps the power state of a fake machine in a file ----
 
@@ -131,17 +131,17 @@ agent_parameters() {
 	[ ! -s "$tmp/why" ]
 }
 if needs_dummy; then
-	check carried_agent_is_not_run_while_qdiskd_fences agent_joins
-	check carried_agent_fences_when_qdiskd_does_not agent_fences
-	check carried_agent_does_not_fence_without_quorum agent_not_quorate
-	check carried_agent_answers_for_its_device agent_alone
+	check wrapped_agent_is_not_run_while_qdiskd_fences agent_joins
+	check wrapped_agent_fences_when_qdiskd_does_not agent_fences
+	check wrapped_agent_does_not_fence_without_quorum agent_not_quorate
+	check wrapped_agent_handles_status_and_monitor agent_alone
 	check wrapped_agent_that_exits_with_102_has_failed agent_exits_102
 	check wrapped_agent_that_only_checks_a_condition_is_not_reported_as_fencing agent_only_checks
 	check wrapped_agent_that_uses_reservation_keys_is_rejected agent_uses_keys
 else
 	for name in joins fences quorate answers exits checks keys; do skip "carried_agent_$name" "fence_dummy is not installed"; done
 fi
-check agent_that_cannot_fence_is_refused_with_words agent_refused
+check unusable_wrapped_agent_is_rejected_with_message agent_refused
 check parameters_of_agents_are_in_the_metadata agent_parameters
 
 # This replaces Pacemaker's stonith_admin, which must not be run on this machine. Its exit status
@@ -185,5 +185,5 @@ ack_not_confirmed() {
 }
 check fence_ack_confirms_to_pacemaker_with_the_name_in_corosync ack_confirms
 check fence_ack_fails_if_pacemaker_rejects_the_confirmation ack_not_confirmed
-check fence_ack_tells_a_refusal ack_refused
+check fence_ack_reports_rejection_by_daemon ack_refused
 exit "$tap_failed"

@@ -35,18 +35,18 @@ static int fail(const char *what, int error)
 	return 1;
 }
 
-static void label_show(const struct qd_device *device)
+static void print_label(const struct qd_device *device)
 {
-	enum qd_corrupt why;
+	enum qd_corrupt reason;
 	struct qd_label l;
-	int error = device_read_label(device, &why, &l);
+	int error = device_read_label(device, &reason, &l);
 
 	if (error < 0) {
 		printf("label: %s\n", strerror(-error));
 		return;
 	}
-	if (why != QD_FINE) {
-		printf("label: %s\n", qd_corrupt_text(why));
+	if (reason != QD_CORRUPT_NONE) {
+		printf("label: %s\n", qd_corrupt_text(reason));
 		return;
 	}
 	printf("label: name=%s host=%s created=%" PRIu64 " sector=%u ext=%d capacity=%u interval=%u\n",
@@ -54,15 +54,15 @@ static void label_show(const struct qd_device *device)
 	       l.timings.interval_ms);
 }
 
-static void block_show(uint32_t id, const uint8_t *slot, size_t size)
+static void print_block(uint32_t id, const uint8_t *slot, size_t size)
 {
 	const struct qd_latencies l = qd_block_latencies(slot);
 	struct qd_block b;
 	uint8_t incarnation[8];
-	enum qd_corrupt why = qd_block_decode(slot, size, id, &b);
+	enum qd_corrupt reason = qd_block_decode(slot, size, id, &b);
 
-	if (why != QD_FINE) {
-		printf("node %u: %s\n", id, qd_corrupt_text(why));
+	if (reason != QD_CORRUPT_NONE) {
+		printf("node %u: %s\n", id, qd_corrupt_text(reason));
 		return;
 	}
 	memcpy(incarnation, &b.incarnation, 8);
@@ -74,7 +74,7 @@ static void block_show(uint32_t id, const uint8_t *slot, size_t size)
 		printf("%02x", incarnation[i]);
 	printf(" msg=%d seq=%u arg=%u mask=%" PRIx64 " mm=%" PRIx64 " ext=%d beat=%" PRIu64 "\n",
 	       (int)b.message, b.sequence, b.argument, b.online, b.master_mask, b.has_ext,
-	       b.ext.beat);
+	       b.ext.heartbeat_seq);
 }
 
 static int decode(const char *path)
@@ -85,12 +85,12 @@ static int decode(const char *path)
 
 	if (error < 0)
 		return fail(path, error);
-	label_show(&device);
+	print_label(&device);
 	for (uint32_t id = 1; id <= device_capacity(&device); id++) {
 		error = device_read(&device, (uint64_t)id * device.slot_size, slot, sizeof(slot));
 		if (error < 0)
 			return fail(path, error);
-		block_show(id, slot, sizeof(slot));
+		print_block(id, slot, sizeof(slot));
 	}
 	device_close(&device);
 	return 0;
@@ -126,7 +126,7 @@ static struct qd_block block_make(uint32_t node_id)
 	};
 }
 
-static int beat(const char *path, uint32_t node_id, uint32_t interval_ms)
+static int write_heartbeats(const char *path, uint32_t node_id, uint32_t interval_ms)
 {
 	struct qd_device device = open_or_exit(path, DEVICE_WRITE);
 	struct timespec pause = { .tv_sec = interval_ms / 1000,
@@ -142,7 +142,7 @@ static int beat(const char *path, uint32_t node_id, uint32_t interval_ms)
 
 		if (error < 0)
 			return fail(path, error);
-		if (b.ext.beat++ == 0)
+		if (b.ext.heartbeat_seq++ == 0)
 			printf("beating\n");
 		if (fflush(stdout) == EOF)
 			return 1;
@@ -150,7 +150,7 @@ static int beat(const char *path, uint32_t node_id, uint32_t interval_ms)
 	}
 }
 
-static int legacy(const char *path, uint32_t node_id)
+static int write_cman_block(const char *path, uint32_t node_id)
 {
 	struct qd_device device = open_or_exit(path, DEVICE_WRITE);
 	struct qd_block b = block_make(node_id);
@@ -175,7 +175,7 @@ static int hold(const char *path)
 static int event(const char *path, char **argv)
 {
 	struct qd_device device = open_or_exit(path, DEVICE_WRITE);
-	struct qd_diary_event e = {
+	struct qd_eventlog_event e = {
 		.writer = (uint8_t)strtoul(argv[0], NULL, 10),
 		.number = (uint32_t)strtoul(argv[1], NULL, 10),
 		.wall_ms = strtoull(argv[2], NULL, 10),
@@ -184,12 +184,12 @@ static int event(const char *path, char **argv)
 		.detail.age_ms = (uint32_t)strtoul(argv[6], NULL, 10),
 		.flags = strstr(argv[3], "lost") ? 0 : QD_EVENT_CONNECTED | QD_EVENT_QUORATE,
 	};
-	uint64_t at = qd_diary_offset(e.writer) + e.number % QD_DIARY_EVENTS * QD_EVENT_BYTES;
+	uint64_t at = qd_eventlog_offset(e.writer) + e.number % QD_EVENTLOG_EVENTS * QD_EVENT_BYTES;
 	uint64_t sector = at / device.sector_size * device.sector_size;
 	uint8_t bytes[QD_SECTOR_MAX];
-	enum qd_corrupt why;
+	enum qd_corrupt reason;
 	struct qd_label label;
-	int error = device_read_label(&device, &why, &label);
+	int error = device_read_label(&device, &reason, &label);
 
 	(void)snprintf(e.name, sizeof(e.name), "%s", argv[3]);
 	(void)snprintf(e.text, sizeof(e.text), "%s", argv[5]);
@@ -212,11 +212,11 @@ static int scan(char **argv, const char *label)
 		.dev = strcmp(argv[1], "-") == 0 ? NULL : argv[1],
 		.sys = strcmp(argv[2], "-") == 0 ? NULL : argv[2],
 	};
-	char text[DISCOVER_WHY_MAX];
+	char text[DISCOVER_REASON_MAX];
 	int error = label ? discover_by_label(&roots, label, &list) : discover_scan(&roots, &list);
 
 	for (unsigned i = 0; i < list.count; i++)
-		printf("%s %s\n", list.lun[i].path, list.lun[i].probe.label.name);
+		printf("%s %s\n", list.disk[i].path, list.disk[i].probe.label.name);
 	for (unsigned i = 0; i < list.skip_count; i++)
 		printf("skipped: %s\n", list.skip[i]);
 	if (label && error == 0)
@@ -235,9 +235,9 @@ int main(int argc, char **argv)
 	if (argc == 3 && strcmp(argv[1], "hold") == 0)
 		return hold(argv[2]);
 	if (argc == 4 && strcmp(argv[1], "legacy") == 0)
-		return legacy(argv[2], (uint32_t)strtoul(argv[3], NULL, 10));
+		return write_cman_block(argv[2], (uint32_t)strtoul(argv[3], NULL, 10));
 	if (argc == 5 && strcmp(argv[1], "beat") == 0)
-		return beat(argv[2], (uint32_t)strtoul(argv[3], NULL, 10), (uint32_t)strtoul(argv[4], NULL, 10));
+		return write_heartbeats(argv[2], (uint32_t)strtoul(argv[3], NULL, 10), (uint32_t)strtoul(argv[4], NULL, 10));
 	if (argc == 10 && strcmp(argv[1], "event") == 0)
 		return event(argv[2], argv + 3);
 	if ((argc == 5 || argc == 6) && strcmp(argv[1], "scan") == 0)

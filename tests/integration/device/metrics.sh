@@ -88,11 +88,11 @@ wrong_folder_is_told() { ! tool well --textfile /nonexistent/a && grep -q "/none
 
 for state in well ill blocked down; do check metrics_of_${state}_are_as_promtool_wants_them format_is_good $state; done
 check series_are_the_same_at_each_scrape series_stay_the_same
-check textfile_is_whole_and_readable file_is_whole_and_readable
-check full_disk_leaves_the_old_textfile full_disk_leaves_the_old_file
-check textfile_in_a_missing_folder_is_told wrong_folder_is_told
+check textfile_is_complete_and_world_readable file_is_whole_and_readable
+check old_textfile_is_kept_when_file_system_is_full full_disk_leaves_the_old_file
+check textfile_in_missing_directory_is_reported wrong_folder_is_told
 rules_are_good() { promtool check rules "$given/qdisk.rules.yml" > "$dir/rules" 2>&1 || { sed 's/^/# /' "$dir/rules"; return 1; }; }
-check rules_are_as_promtool_wants_them rules_are_good
+check alert_rules_pass_promtool_check rules_are_good
 
 # ---- Tests with a running Prometheus ----
 
@@ -109,7 +109,7 @@ prometheus --config.file="$dir/prometheus.yml" --storage.tsdb.path="$dir/data" \
 query() { promtool query instant -o json http://127.0.0.1:9090 "$1"; }
 found() { query "$1" | jq -e 'length > 0' > /dev/null; }
 scraped() { query 'min(count_over_time(ha_cluster_qdisk_up[1m])) >= 4' | jq -e 'length > 0'; }
-check prometheus_takes_the_metrics wait_for 60 scraped
+check prometheus_scrapes_the_metrics wait_for 60 scraped
 
 # finds EXPRESSION: the query must return at least one series.
 finds() { wait_for 10 found "$1" || { diag "nothing: $1"; return 1; }; }

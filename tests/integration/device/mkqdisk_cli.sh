@@ -55,7 +55,7 @@ noargs() {
 	run "$MKQDISK" && want_rc 1 && want_stdout "$head$usage
 " && want_stderr_empty
 }
-check nothing_prints_usage_and_exits_1 noargs
+check mkqdisk_without_arguments_prints_usage_and_exits_1 noargs
 
 badopt() {
 	run "$MKQDISK" -z && want_rc 1 && want_stdout "$head$usage
@@ -63,14 +63,14 @@ badopt() {
 	printf "%s: invalid option -- 'z'\n%s: invalid option -- 'z'\n" "$MKQDISK" "$MKQDISK" |
 		cmp -s - "$tmp/stderr" || because "stderr: $(cat "$tmp/stderr")"
 }
-check wrong_letter_is_complained_about_twice_and_exits_1 badopt
+check mkqdisk_reports_invalid_option_twice_and_exits_1 badopt
 
 wrong_letter_beside_work() {
 	loop 1M 512
 	run "$MKQDISK" -y -c "$dev" -l foo -z
 	want_rc 1 && cmp -s -n 1048576 "$image" /dev/zero
 }
-check wrong_letter_beside_work_writes_nothing wrong_letter_beside_work
+check mkqdisk_writes_nothing_if_an_option_is_invalid wrong_letter_beside_work
 
 missing() {
 	run "$MKQDISK" -l foo && want_rc 1 && want_stdout "${head}Both a device and a label are required
@@ -101,7 +101,7 @@ answer_none() {
 	want_rc 255 && want_stderr_has "nobody has answered, nothing was written; a script needs -y" &&
 		cmp -s -n 1048576 "$image" /dev/zero
 }
-check nobody_to_answer_is_no_success answer_none
+check mkqdisk_fails_if_prompt_is_not_answered answer_none
 
 answer_yes() {
 	loop 1M 512
@@ -130,7 +130,7 @@ nodev() {
 	want_rc 255 && want_stdout "$(asked /dev/nosuch foo)" &&
 		want_stderr_has "/dev/nosuch cannot be read: No such file or directory"
 }
-check device_that_is_not_there_is_refused nodev
+check mkqdisk_rejects_missing_device nodev
 
 not_block() {
 	local f
@@ -142,7 +142,7 @@ not_block() {
 			want_stderr_has "$f is not a block device" || return 1
 	done
 }
-check device_that_is_no_block_device_is_refused not_block
+check mkqdisk_rejects_non_block_device not_block
 
 empty_label() {
 	run "$MKQDISK" -y -c "$dev" -l ""
@@ -164,7 +164,7 @@ list_one() {
 	run "$MKQDISK" -f rhel6-golden
 	want_rc 0 && cmp "$tmp/listed" "$tmp/stdout" && want_stderr_empty
 }
-check listing_has_legacys_lines list_one
+check mkqdisk_listing_matches_cman_format list_one
 
 list_none() {
 	run "$MKQDISK" -f nosuch
@@ -174,7 +174,7 @@ list_none() {
 	run "$MKQDISK" -L
 	want_rc 255 && want_stdout "$head" && want_stderr_has "no quorum disk found"
 }
-check listing_nothing_exits_255 list_none
+check mkqdisk_exits_255_if_no_disk_is_found list_none
 
 # Node 2 has the status block of a running CMAN qdiskd. Its listing must match byte for byte.
 status_blocks() {
@@ -197,7 +197,7 @@ status_blocks() {
 	run "$MKQDISK" -f rhel6-golden -dddddddddd
 	want_rc 0 && cmp "$tmp/listed" "$tmp/stdout" && cmp "$tmp/blocks" "$tmp/stderr"
 }
-check status_blocks_come_with_the_fourth_d_on_stderr status_blocks
+check mkqdisk_prints_status_blocks_on_stderr_at_debug_level_4 status_blocks
 
 long_label() {
 	local name=
@@ -209,4 +209,4 @@ long_label() {
 	run "$MKQDISK" -f "${name:0:117}"
 	want_rc 255
 }
-check label_keeps_118_bytes long_label
+check long_label_is_truncated_to_118_bytes long_label

@@ -40,8 +40,8 @@ alike() {	# SECTOR
 	echo "$good of $rounds"
 	[ "$good" = "$rounds" ]
 }
-check legacy_06_512_and_4096_alike_512 alike 512
-check legacy_06_512_and_4096_alike_4096 alike 4096
+check legacy_06_labeling_is_reliable_with_512_byte_sectors alike 512
+check legacy_06_labeling_is_reliable_with_4096_byte_sectors alike 4096
 
 # Check the magic numbers, lengths, version and other fields at their offsets in the disk format.
 label_bytes() {
@@ -56,7 +56,7 @@ label_bytes() {
 		[ "$(bytes 4128 4)" = 47bacef8 ] && [ "$(bytes 4144 4)" = 00000001 ] &&
 		[ "$(bytes $((64 * 4096 + 48)) 4)" = 00000040 ]
 }
-check label_and_blocks_lie_where_the_tables_say label_bytes
+check label_and_block_offsets_match_disk_format label_bytes
 
 uuids() {
 	local a b
@@ -94,7 +94,7 @@ diary_gone() {
 	! bytes $((1 << 20)) $((4 << 20)) | grep -q '[^0]' || because "something is left" || return 1
 	[ "$(bytes $((5 << 20)) 4)" = aaaaaaaa ] || because "written behind the diary"
 }
-check diary_of_an_older_quorum_disk_is_erased diary_gone
+check relabeling_erases_previous_event_log diary_gone
 
 valgrind_clean() {
 	loop 1M 512
@@ -117,7 +117,7 @@ exact() {
 		want_rc 0 && want_stderr_empty && fresh foo $sector 16 || return 1
 	done
 }
-check device_of_exactly_72_kib_takes_16_nodes exact
+check device_of_exactly_72_kib_holds_16_slots exact
 
 too_small() {
 	local sector
@@ -129,13 +129,13 @@ too_small() {
 		tail -c 20 "$tmp/stdout" | grep -q 'proceed \[N/y\] ? $' || because "more on stdout" || return 1
 	done
 }
-check device_too_small_is_refused_unwritten too_small
+check too_small_device_is_rejected_and_unchanged too_small
 
 capacity() {
 	loop 160K 512
 	label "$dev" foo && fresh foo 512 38
 }
-check capacity_is_what_the_device_has_room_for capacity
+check slot_count_follows_device_size capacity
 
 # Neither -y nor --force destroys what is on $dev, and --dry-run reports it with this status.
 refused_without_overwrite() {	# [STATUS]
@@ -178,7 +178,7 @@ content() {
 	want_rc 0 && want_stderr_has "$dev holds ext4 filesystem, label 'precious', UUID " || return 1
 	! blkid -p "$dev" || because "something of ext4 is left"
 }
-check content_is_named_before_it_is_destroyed content
+check file_system_is_reported_before_it_is_overwritten content
 
 # One primary partition of type 83 at sector 2048.
 write_dos_table() {
@@ -195,7 +195,7 @@ partition_table() {
 	want_rc 0 && want_stderr_has "$dev holds dos partition table" || return 1
 	! blkid -p "$dev" || because "a partition table is left"
 }
-check partition_table_is_named_before_it_is_destroyed partition_table
+check partition_table_is_reported_before_it_is_overwritten partition_table
 
 # The superblock of an md array is at the end of the device. If mkqdisk left it there, a scan would
 # mistake the new quorum disk for a member of that array.
@@ -221,4 +221,4 @@ read_only() {
 	run "$LUN_TOOL" decode "$dev"
 	grep -q '^label: name=old ' "$tmp/stdout" || because "the old label is gone: $(head -n 1 "$tmp/stdout")"
 }
-check device_that_is_read_only_is_refused_and_keeps_its_label read_only
+check read_only_device_is_rejected_and_keeps_its_label read_only

@@ -18,14 +18,14 @@ two_luns() {
 	want_rc 1 && grep -q "^label 'twin' is on 2 devices: $a (UUID [0-9a-f-]*, made by '$(uname -n)'), $b (UUID [0-9a-f-]*, made by '$(uname -n)'); give one of them another label" "$tmp/stdout" ||
 		because "$(cat "$tmp/stdout")"
 }
-check legacy_23_two_luns_with_one_label_are_refused_with_both_listed two_luns
+check legacy_23_duplicate_label_is_rejected_with_both_disks_listed two_luns
 
 two_luns_listed() {
 	run "$MKQDISK" -f twin
 	want_rc 0 && grep -qx "$a:" "$tmp/stdout" && grep -qx "$b:" "$tmp/stdout" &&
 		want_stderr_has "label 'twin' is on 2 devices"
 }
-check legacy_23_two_luns_with_one_label_are_both_printed two_luns_listed
+check legacy_23_mkqdisk_prints_both_disks_with_duplicate_label two_luns_listed
 
 two_paths() {
 	partitions_none
@@ -39,7 +39,7 @@ two_paths() {
 	want_rc 1 && grep -qxF "label 'path' is on 2 paths of one LUN: $a, $b; use the multipath device" "$tmp/stdout" ||
 		because "$(cat "$tmp/stdout")"
 }
-check legacy_23_two_paths_of_one_lun_are_refused_without_multipath two_paths
+check legacy_23_two_paths_to_one_disk_are_rejected_without_multipath two_paths
 
 # A fake /dev and sysfs show a multipath device on top of both paths.
 multipath() {
@@ -59,7 +59,7 @@ multipath() {
 label 'path' is on $dm/mapper/mpatha
 "
 }
-check legacy_23_multipath_device_and_its_paths_are_one_lun multipath
+check legacy_23_multipath_device_and_its_paths_count_as_one_disk multipath
 
 path_not_yet_in_its_map() {
 	local sys=$tmp/dm/early map path
@@ -72,7 +72,7 @@ path_not_yet_in_its_map() {
 	run "$LUN_TOOL" scan "$tmp/dm/partitions" "$tmp/dm/dev" "$sys" path
 	want_rc 0 && grep -qx "label 'path' is on $tmp/dm/dev/mapper/mpatha" "$tmp/stdout"
 }
-check map_is_taken_before_it_has_all_its_paths path_not_yet_in_its_map
+check scan_selects_multipath_map_before_it_has_all_paths path_not_yet_in_its_map
 
 # identity MAJOR MINOR ID: check a device's identifier in the fake sysfs tree. The tree has a disk
 # with a partition, a multipath map on the disk, and a partition and a logical volume on the map.
@@ -107,7 +107,7 @@ another_device_by_that_name() {
 	run "$LUN_TOOL" scan "$tmp/dm/partitions" "$tmp/dm/dev" "$tmp/dm/sys"
 	want_rc 0 && want_stdout ""
 }
-check node_of_another_device_is_not_taken another_device_by_that_name
+check scan_ignores_device_node_with_wrong_device_number another_device_by_that_name
 
 no_block_device_by_that_name() {
 	rm "$tmp/dm/dev/dm-0"
@@ -130,7 +130,7 @@ disk_without_a_node() {
 	partitions_none
 	want_rc 255 && want_stderr_has "no device has the label 'nosuch'; 1 of the kernel's disks were not looked at, since udev has made no /dev/sdzz"
 }
-check disk_without_a_node_in_dev_is_named disk_without_a_node
+check scan_reports_disk_without_device_node disk_without_a_node
 
 all_paths() {
 	local rdev
@@ -163,7 +163,7 @@ wrong_sector() { # a disk labeled with 512-byte sectors is attached with 4096-by
 	run "$MKQDISK" -L
 	want_rc 255 && want_stderr_has "$dev has 4096-byte sectors but its label says 512; not listed"
 }
-check lun_of_another_sector_size_is_passed_over_and_named wrong_sector
+check scan_skips_and_reports_sector_size_mismatch wrong_sector
 
 md_member() {
 	partitions_none
@@ -173,7 +173,7 @@ md_member() {
 	run "$MKQDISK" -L
 	want_rc 255 && want_stderr_has "$dev is a member of an md array; not listed"
 }
-check member_of_an_md_array_is_passed_over_and_named md_member
+check scan_skips_and_reports_md_array_member md_member
 
 not_labels() {
 	local what
@@ -192,7 +192,7 @@ not_labels() {
 	done
 	want_stderr_has "Red Hat Cluster Manager 1.2"
 }
-check damaged_label_is_passed_over_with_the_reason not_labels
+check scan_skips_damaged_label_and_gives_reason not_labels
 
 rhcm() {
 	run "$MKQDISK" -y --overwrite -c "$dev" -l new
@@ -205,13 +205,13 @@ hostile_label() {
 	run "$MKQDISK" -L
 	want_rc 0 && grep -qx "	Label:                a?\[2Jb?c" "$tmp/stdout" || show_run
 }
-check label_with_control_characters_moves_no_terminal hostile_label
+check listing_masks_control_characters_in_label hostile_label
 
 partitions_missing() {
 	QDISK_PARTITIONS=$tmp/nosuch run "$MKQDISK" -L
 	want_rc 255 && want_stderr_has "devices cannot be listed from $tmp/nosuch: No such file or directory"
 }
-check partitions_file_missing_is_told partitions_missing
+check scan_reports_missing_partitions_file partitions_missing
 
 # ---- --candidates ----
 
@@ -233,7 +233,7 @@ candidates() {
 		printf "something on them:\n     1.0 MiB  %s  quorum disk 'theirs', made by %s\n" "$content" "$(uname -n)"
 		printf 'in use by this host:\n     4.0 MiB  %s  it is mounted on %s\n' "$used" "$tmp/mounted") || show_run
 }
-check candidates_are_listed_the_empty_ones_first candidates
+check candidate_list_shows_empty_devices_first candidates
 
 no_candidates() {
 	partitions_none
@@ -241,7 +241,7 @@ no_candidates() {
 	run "$MKQDISK" --candidates
 	want_rc 255 && want_stderr_has "no block device of 72 KiB or more is here"
 }
-check device_that_is_too_small_is_no_candidate no_candidates
+check candidate_list_omits_too_small_device no_candidates
 
 # ---- Dead devices: reads from this test's control group hang uninterruptibly ----
 
@@ -320,11 +320,11 @@ dead_device_labelled() {
 }
 
 if group_make 2> /dev/null; then
-	check legacy_25_eight_dead_devices_cost_a_scan_two_seconds dead_devices
-	check dead_devices_are_not_asked_again dead_devices_again
-	check legacy_25_dead_device_is_refused_not_waited_for dead_device_labelled
+	check legacy_25_eight_hung_devices_delay_scan_by_two_seconds dead_devices
+	check hung_devices_are_not_probed_again dead_devices_again
+	check legacy_25_labeling_hung_device_times_out dead_device_labelled
 else
-	skip legacy_25_eight_dead_devices_cost_a_scan_two_seconds "no blkio or io control group"
-	skip dead_devices_are_not_asked_again "no blkio or io control group"
-	skip legacy_25_dead_device_is_refused_not_waited_for "no blkio or io control group"
+	skip legacy_25_eight_hung_devices_delay_scan_by_two_seconds "no blkio or io control group"
+	skip hung_devices_are_not_probed_again "no blkio or io control group"
+	skip legacy_25_labeling_hung_device_times_out "no blkio or io control group"
 fi

@@ -64,7 +64,7 @@ held() {
 	wait $pid 2> /dev/null
 	return $rc2
 }
-check legacy_24_device_opened_exclusively_is_refused_and_forced held
+check legacy_24_exclusively_opened_device_needs_force held
 
 beater() { # INTERVAL_MS: start writing heartbeats as node 3; the PID is in $beater
 	: > "$tmp/beating"
@@ -87,10 +87,10 @@ beating() {	# SECTOR INTERVAL_MS
 	beater_end
 	return $rc2
 }
-check legacy_24_beating_lun_is_refused_512 beating 512 200
-check legacy_24_beating_lun_is_refused_4096 beating 4096 200
+check legacy_24_disk_with_heartbeats_is_rejected_512 beating 512 200
+check legacy_24_disk_with_heartbeats_is_rejected_4096 beating 4096 200
 # The interval exceeds the usual 3 s of watching, so mkqdisk must take it from the status block.
-check legacy_24_slowly_beating_lun_is_refused beating 512 4000
+check legacy_24_disk_with_slow_heartbeats_is_rejected beating 512 4000
 
 beating_forced() {
 	local rc2=0
@@ -100,7 +100,7 @@ beating_forced() {
 	beater_end
 	return $rc2
 }
-check beating_lun_is_relabelled_by_force beating_forced
+check disk_with_heartbeats_is_relabeled_with_force beating_forced
 
 # In a heartbeat of CMAN's qdiskd, only the timestamp changes.
 legacy_beating() {
@@ -115,7 +115,7 @@ legacy_beating() {
 	wait $pid 2> /dev/null
 	return $rc2
 }
-check legacy_24_lun_with_a_beating_legacy_node_is_refused legacy_beating
+check legacy_24_disk_with_cman_heartbeats_is_rejected legacy_beating
 
 silent() {
 	loop 1M 512
@@ -123,4 +123,4 @@ silent() {
 	run "$MKQDISK" -y --overwrite -c "$dev" -l new
 	want_rc 0 && want_stderr_has "watching for beats for 3.0 s" && still new
 }
-check lun_that_nobody_beats_on_any_more_is_relabelled silent
+check disk_is_relabeled_after_heartbeats_have_stopped silent

@@ -218,24 +218,24 @@ terminal() {
 }
 
 plan 17
-check lun_that_is_fit_is_left_as_it_was fit
-check nodes_that_test_at_once_see_the_same_lun two_nodes
-check nodes_with_one_id_are_told same_id
-check test_that_is_killed_leaves_the_slot_as_it_reads killed
-check lun_that_a_cluster_uses_is_only_read beaten_before
-check daemon_that_starts_meanwhile_has_its_slot_for_itself beaten_meanwhile
-check label_that_is_written_anew_ends_the_test relabelled
-check lun_that_is_read_only_is_told read_only
-check file_system_is_told_and_left_alone file_system
-check label_on_two_luns_is_told label_twice
-check bad_input_is_refused_with_words bad_input
-check no_permission_says_run_as_root no_permission
+check disk_test_leaves_suitable_disk_unchanged fit
+check concurrent_disk_tests_confirm_shared_disk two_nodes
+check disk_test_reports_duplicate_node_id same_id
+check killed_disk_test_preserves_slot_and_removes_marker killed
+check disk_test_only_reads_disk_in_use beaten_before
+check disk_test_stops_writing_when_daemon_starts beaten_meanwhile
+check disk_test_fails_when_disk_is_relabeled relabelled
+check disk_test_reports_read_only_disk read_only
+check disk_test_reports_and_preserves_file_system file_system
+check disk_test_reports_duplicate_label label_twice
+check disk_test_rejects_invalid_arguments_with_message bad_input
+check disk_test_advises_root_when_permission_is_denied no_permission
 check progress_fits_a_narrow_terminal terminal
 if [ -c /dev/fuse ] && [ -x "$faultlun" ] && faulty; then
-	check slow_lun_has_a_token_that_it_suits slow
-	check lun_that_fails_is_told fails
-	check lun_that_hangs_ends_the_test_with_words hangs
-	check lun_that_hangs_before_is_told hangs_before
+	check disk_test_suggests_longer_token_for_slow_disk slow
+	check disk_test_reports_io_errors fails
+	check disk_test_reports_disk_that_starts_to_hang hangs
+	check disk_test_reports_disk_that_already_hangs hangs_before
 else
 	for t in slow_lun lun_that_fails lun_that_hangs lun_that_hangs_before; do skip $t "no /dev/fuse"; done
 fi

@@ -43,7 +43,7 @@ first_lines() {
 	lines | grep -q '^The quorum disk did not answer node 2 from ..:..:.. on\.' || because "no cause" || return 1
 	lines | grep -q 'node 2 has not been quorate since\.$' || because "no end"
 }
-check report_says_first_what_happened_to_whom_and_why first_lines
+check report_summarizes_incident_node_and_cause first_lines
 
 in_words() {
 	run "$tool" why "node 2" -c "$dev"
@@ -58,28 +58,28 @@ in_words() {
 	run "$tool" why 3 -c "$dev"
 	want_rc 1 && grep -qx 'Nothing has gone wrong on 3.' "$tmp/stdout" || because "$(cat "$tmp/stdout")"
 }
-check why_tells_the_last_incident_in_words in_words
+check why_command_explains_last_incident_as_text in_words
 
 nothing_from_outside() {
 	! grep -noE '(https?:|//|src=|href=|url\(|@import|<script|<link|<img|<iframe)' "$tmp/report.html" || return 1
 	grep -q '&#60;script&#62;alert(1)&#60;/script&#62; &#38; &#34;&#39;' "$tmp/report.html" || because "no event" || return 1
 	grep -q 'corosync: &#60;/pre&#62;&#60;script&#62;alert(2)' "$tmp/report.html" || because "no journal"
 }
-check report_has_no_outside_parts_and_escapes_all_text nothing_from_outside
+check report_has_no_external_resources_and_escapes_all_text nothing_from_outside
 
 quiet() {
 	run "$tool" why --html -c "$dev" --since 30s
 	want_rc 0 && grep -q '<h1>Nothing went wrong</h1>' "$tmp/stdout" || because "$(head -c 4000 "$tmp/stdout")" || return 1
 	grep -q '<p>node 2 is off, ' "$tmp/stdout" || because "what went wrong before, and still is, is not told"
 }
-check report_of_a_quiet_time_says_so quiet
+check report_states_that_period_had_no_incident quiet
 
 full_disk() {
 	rc=0
 	"$tool" why --html -c "$dev" > /dev/full 2> "$tmp/stderr" || rc=$?
 	[ $rc = 1 ] && want_stderr_has "the answer could not be written whole: No space left on device"
 }
-check report_on_a_full_disk_says_so full_disk
+check report_fails_with_message_when_output_is_full full_disk
 
 small() {
 	local small
@@ -89,7 +89,7 @@ small() {
 	run "$tool" why --html -c "$small"
 	want_rc 0 && grep -q "$small is smaller than 5 MiB and has no diary" "$tmp/stdout" || because "not said"
 }
-check report_of_a_small_disk_says_what_it_lacks small
+check report_notes_that_small_disk_has_no_event_log small
 
 refused() {
 	run "$tool" why --html -c /dev/null
@@ -97,7 +97,7 @@ refused() {
 	run "$tool" why --since tomorrow
 	want_rc 2 && want_stderr_has "--since tomorrow: no time; expected: "
 }
-check report_of_no_quorum_disk_is_refused refused
+check report_rejects_invalid_device_or_time refused
 
 # Load the report in two frames, one as wide as a phone and one as wide as a desktop screen. Each
 # reports its width, its horizontal overflow and the number of rectangles in its charts.
@@ -120,7 +120,7 @@ fits() {
 	done
 }
 if command -v chromium > /dev/null; then
-	check report_fits_a_telephone_and_a_screen fits
+	check report_fits_phone_and_desktop_widths fits
 else
-	skip report_fits_a_telephone_and_a_screen "chromium is not installed"
+	skip report_fits_phone_and_desktop_widths "chromium is not installed"
 fi

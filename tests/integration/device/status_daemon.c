@@ -31,17 +31,17 @@ static void two_nodes(struct status_snapshot *s)
 	s->read_times.sum_us = s->write_times.sum_us = 4000000;
 }
 
-static void make_ill(struct status_snapshot *s)
+static void add_problems(struct status_snapshot *s)
 {
 	s->heuristic[1].up = false;
 	s->node[1].up = false;
-	s->vote = QD_VOTE_CASTS_0;
+	s->vote = QD_VOTE_WITHDRAWN;
 	s->latencies.read.p99_us = 150000;
 	snapshot_fences();
 }
 
 /* Advance the event counters, so that alerts on their rates fire. */
-static void count_on(struct status_snapshot *s)
+static void advance_counters(struct status_snapshot *s)
 {
 	struct status_counts *c = &s->counts;
 
@@ -54,15 +54,15 @@ static void count_on(struct status_snapshot *s)
 
 int main(int argc, char **argv)
 {
-	bool ill = argc == 3 && strcmp(argv[2], "ill") == 0;
+	bool unhealthy = argc == 3 && strcmp(argv[2], "ill") == 0;
 
 	if (argc != 3 || status_open(argv[1], STATUS_PUBLIC, &status) != 0)
 		return 2;
 	(void)setenv("TZ", "UTC", 1);
 	snapshot_fill(&snapshot);
 	two_nodes(&snapshot);
-	if (ill)
-		make_ill(&snapshot);
+	if (unhealthy)
+		add_problems(&snapshot);
 	snapshot.corosync.quorate = strcmp(argv[2], "blocked") != 0;
 	for (;;) {
 		struct pollfd asked = { .fd = status_fd(status), .events = POLLIN };
@@ -70,7 +70,7 @@ int main(int argc, char **argv)
 		(void)poll(&asked, 1, -1);
 		status_dispatch(status, &snapshot, NOW_MS);
 		snapshot.cycles++;
-		if (ill)
-			count_on(&snapshot);
+		if (unhealthy)
+			advance_counters(&snapshot);
 	}
 }

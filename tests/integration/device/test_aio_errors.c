@@ -19,91 +19,91 @@
  */
 TEST(aio_wrong_sector_size_is_an_error_and_keeps_nowait)
 {
-	struct lun lun;
+	struct disk disk;
 	struct aio *a;
 	uint8_t block[512] = { 1 };
 	int r;
 
-	lun_make(&lun, work_dir, 4096, LUN_BYTES);
-	assert_int_equal(aio_open(lun.fd, SLOTS, SLOT, 512, &a), 0);
+	loop_disk_create(&disk, work_dir, 4096, LOOP_DISK_BYTES);
+	assert_int_equal(aio_open(disk.fd, SLOTS, SLOT, 512, &a), 0);
 	r = aio_write_block(a, SLOT, block, sizeof(block), AIO_CACHED);
 	if (r == 0) {
-		assert_int_equal(aio_wait(a, 2000, lun_remember, &lun), 1);
-		r = lun.last.result;
+		assert_int_equal(aio_wait(a, 2000, loop_disk_record_completion, &disk), 1);
+		r = disk.last.result;
 	}
 	assert_int_equal(r, -EINVAL);
 	assert_true(aio_nowait(a, AIO_WRITE));
 	assert_int_equal(aio_close(a), 0);
-	lun_drop(&lun);
+	loop_disk_destroy(&disk);
 }
 
 TEST(legacy_32_write_cut_short_does_not_count)
 {
-	struct lun lun;
+	struct disk disk;
 	uint8_t block[AIO_WRITE_BYTES] = { 1 };
 
-	lun_make(&lun, work_dir, 512, LUN_BYTES + 512);
-	assert_int_equal(aio_write_block(lun.aio, LUN_BYTES, block, sizeof(block), AIO_CACHED), 0);
-	assert_int_equal(lun_wait(&lun, 1, 2000), 1);
-	assert_int_equal(lun.last.result, -ENODATA);
-	assert_int_equal(lun.last.bytes, 512);
-	lun_drop(&lun);
+	loop_disk_create(&disk, work_dir, 512, LOOP_DISK_BYTES + 512);
+	assert_int_equal(aio_write_block(disk.aio, LOOP_DISK_BYTES, block, sizeof(block), AIO_CACHED), 0);
+	assert_int_equal(loop_disk_wait(&disk, 1, 2000), 1);
+	assert_int_equal(disk.last.result, -ENODATA);
+	assert_int_equal(disk.last.bytes, 512);
+	loop_disk_destroy(&disk);
 }
 
 TEST(aio_write_to_readonly_descriptor_is_an_error)
 {
-	struct lun lun;
+	struct disk disk;
 	struct aio *a;
 	uint8_t block[AIO_WRITE_BYTES] = { 1 };
 	int fd;
 
-	lun_make(&lun, work_dir, 512, LUN_BYTES);
-	fd = open(lun.device, O_RDONLY | O_DIRECT | O_CLOEXEC);
+	loop_disk_create(&disk, work_dir, 512, LOOP_DISK_BYTES);
+	fd = open(disk.device, O_RDONLY | O_DIRECT | O_CLOEXEC);
 	assert_true(fd >= 0);
 	assert_int_equal(aio_open(fd, SLOTS, SLOT, 512, &a), 0);
 	assert_int_equal(aio_write_block(a, SLOT, block, sizeof(block), AIO_CACHED), -EBADF);
 	assert_int_equal(aio_busy(a), 0);
 	assert_int_equal(aio_close(a), 0);
 	assert_int_equal(close(fd), 0);
-	lun_drop(&lun);
+	loop_disk_destroy(&disk);
 }
 
-TEST(aio_lun_too_short_read_is_short)
+TEST(aio_read_of_too_small_disk_is_short)
 {
-	struct lun lun;
+	struct disk disk;
 
-	lun_make(&lun, work_dir, 512, 5 * SLOT);
-	assert_int_equal(aio_read_slots(lun.aio), 0);
-	assert_int_equal(lun_wait(&lun, 1, 2000), 1);
-	assert_int_equal(lun.last.result, -ENODATA);
-	assert_int_equal(lun.last.bytes, 5 * SLOT);
-	lun_drop(&lun);
+	loop_disk_create(&disk, work_dir, 512, 5 * SLOT);
+	assert_int_equal(aio_read_slots(disk.aio), 0);
+	assert_int_equal(loop_disk_wait(&disk, 1, 2000), 1);
+	assert_int_equal(disk.last.result, -ENODATA);
+	assert_int_equal(disk.last.bytes, 5 * SLOT);
+	loop_disk_destroy(&disk);
 }
 
 /* Truncating the backing file makes reads fail with a real EIO. QDISK_TEST_READS sets the count. */
-TEST(legacy_17_failed_reads_leave_memory_to_the_page)
+TEST(legacy_17_failed_reads_leak_no_memory)
 {
 	const unsigned warm = 1000, count = times("QDISK_TEST_READS", 100000);
-	struct lun lun;
+	struct disk disk;
 	long before = 0, after;
 
-	if (rss_blurred())
+	if (rss_is_unreliable())
 		skip();
-	lun_make(&lun, work_dir, 512, LUN_BYTES);
-	assert_int_equal(ftruncate(lun.file_fd, 0), 0);
+	loop_disk_create(&disk, work_dir, 512, LOOP_DISK_BYTES);
+	assert_int_equal(ftruncate(disk.file_fd, 0), 0);
 	(void)rss_bytes(); /* fault in the pages that the measurement itself needs */
 	for (unsigned i = 0; i < warm + count; i++) {
 		if (i == warm)
 			before = rss_bytes();
-		assert_int_equal(aio_read_slots(lun.aio), 0);
-		assert_int_equal(lun_wait(&lun, 1, 5000), 1);
-		assert_int_equal(lun.last.result, -EIO);
+		assert_int_equal(aio_read_slots(disk.aio), 0);
+		assert_int_equal(loop_disk_wait(&disk, 1, 5000), 1);
+		assert_int_equal(disk.last.result, -EIO);
 	}
 	after = rss_bytes(); /* measure first, because printing uses memory too */
 	print_message("# %u failed reads: %ld bytes resident before, %ld after\n", count, before, after);
 	assert_true(before > 0);
 	assert_int_equal(after, before); /* leaking 4 KiB per read would add 400 MB */
-	lun_drop(&lun);
+	loop_disk_destroy(&disk);
 }
 
 static int number_exchange(const char *path, int number)
@@ -125,21 +125,21 @@ static int number_exchange(const char *path, int number)
  * rejects the large read with RWF_NOWAIT until aio.c drops that flag, unless the kernel splits such
  * reads itself. Returns the number of rejected reads.
  */
-static unsigned small_requests(struct lun *lun)
+static unsigned small_requests(struct disk *disk)
 {
 	uint8_t block[AIO_WRITE_BYTES] = { 1 };
 	unsigned refused = 0, other = 0, tries = 0;
 	char path[128];
 	int limit;
 
-	(void)snprintf(path, sizeof(path), "/sys/block/%s/queue/max_sectors_kb", lun->device + 5);
+	(void)snprintf(path, sizeof(path), "/sys/block/%s/queue/max_sectors_kb", disk->device + 5);
 	limit = number_exchange(path, 16);
 	do {
-		other += aio_read_slots(lun->aio) < 0 || lun_wait(lun, 1, 2000) != 1;
-		refused += lun->last.result == -EAGAIN;
-	} while (lun->last.result != 0 && !other && ++tries < 100);
-	other += aio_write_block(lun->aio, SLOT, block, sizeof(block), AIO_CACHED) < 0;
-	other += lun_wait(lun, 1, 2000) != 1 || lun->last.result != 0;
+		other += aio_read_slots(disk->aio) < 0 || loop_disk_wait(disk, 1, 2000) != 1;
+		refused += disk->last.result == -EAGAIN;
+	} while (disk->last.result != 0 && !other && ++tries < 100);
+	other += aio_write_block(disk->aio, SLOT, block, sizeof(block), AIO_CACHED) < 0;
+	other += loop_disk_wait(disk, 1, 2000) != 1 || disk->last.result != 0;
 	/* The limit persists after the loop device is detached, so restore it even after errors. */
 	assert_true(limit > 16);
 	assert_int_equal(number_exchange(path, limit), 16);
@@ -149,32 +149,32 @@ static unsigned small_requests(struct lun *lun)
 	return refused;
 }
 
-TEST(aio_device_with_small_requests_reads_after_a_few_refusals)
+TEST(aio_read_succeeds_after_retries_with_small_request_limit)
 {
-	struct lun lun;
+	struct disk disk;
 	unsigned refused;
 
-	lun_make(&lun, work_dir, 512, LUN_BYTES);
-	refused = small_requests(&lun);
-	assert_int_equal(aio_nowait(lun.aio, AIO_READ), refused == 0);
-	assert_true(aio_nowait(lun.aio, AIO_WRITE));
-	lun_drop(&lun);
+	loop_disk_create(&disk, work_dir, 512, LOOP_DISK_BYTES);
+	refused = small_requests(&disk);
+	assert_int_equal(aio_nowait(disk.aio, AIO_READ), refused == 0);
+	assert_true(aio_nowait(disk.aio, AIO_WRITE));
+	loop_disk_destroy(&disk);
 }
 
 /*
  * A read with RWF_NOWAIT has succeeded, and then the limit drops to 16 KiB, as when a path with a
  * lower limit is added. Reads must not be rejected forever.
  */
-TEST(aio_device_whose_requests_become_small_is_read_all_the_same)
+TEST(aio_read_succeeds_after_request_limit_shrinks)
 {
-	struct lun lun;
+	struct disk disk;
 
-	lun_make(&lun, work_dir, 512, LUN_BYTES);
-	assert_int_equal(aio_read_slots(lun.aio), 0);
-	assert_int_equal(lun_wait(&lun, 1, 2000), 1);
-	assert_int_equal(lun.last.result, 0);
-	(void)small_requests(&lun);
-	lun_drop(&lun);
+	loop_disk_create(&disk, work_dir, 512, LOOP_DISK_BYTES);
+	assert_int_equal(aio_read_slots(disk.aio), 0);
+	assert_int_equal(loop_disk_wait(&disk, 1, 2000), 1);
+	assert_int_equal(disk.last.result, 0);
+	(void)small_requests(&disk);
+	loop_disk_destroy(&disk);
 }
 
 static int run(const char *command)
@@ -230,28 +230,28 @@ static void freezer_drop(struct freezer *f)
 	assert_int_equal(unlink(f->image), 0);
 }
 
-TEST(aio_lun_hangs_write_stays_out_and_completes_late)
+TEST(aio_write_stays_in_flight_while_disk_hangs_and_completes_late)
 {
 	struct freezer f = { .fd = -1 };
-	struct lun lun;
+	struct disk disk;
 	uint8_t first[AIO_WRITE_BYTES], second[AIO_WRITE_BYTES];
 
 	memset(first, 1, sizeof(first));
 	memset(second, 2, sizeof(second));
 	freezer_make(&f);
-	lun_make(&lun, f.mount, 512, LUN_BYTES);
+	loop_disk_create(&disk, f.mount, 512, LOOP_DISK_BYTES);
 	assert_int_equal(ioctl(f.fd, FIFREEZE, 0), 0);
-	assert_int_equal(aio_write_block(lun.aio, SLOT, first, sizeof(first), AIO_CACHED), 0);
-	assert_int_equal(lun_wait(&lun, 1, 300), 0);
-	assert_int_equal(aio_write_block(lun.aio, SLOT, second, sizeof(second), AIO_CACHED), -EBUSY);
-	assert_int_equal(aio_close(lun.aio), -EBUSY);
+	assert_int_equal(aio_write_block(disk.aio, SLOT, first, sizeof(first), AIO_CACHED), 0);
+	assert_int_equal(loop_disk_wait(&disk, 1, 300), 0);
+	assert_int_equal(aio_write_block(disk.aio, SLOT, second, sizeof(second), AIO_CACHED), -EBUSY);
+	assert_int_equal(aio_close(disk.aio), -EBUSY);
 	assert_int_equal(ioctl(f.fd, FITHAW, 0), 0);
-	assert_int_equal(lun_wait(&lun, 1, 5000), 1);
-	assert_int_equal(lun.last.result, 0);
-	assert_true(lun.last.latency_us >= 300000);
-	assert_int_equal(aio_read_slots(lun.aio), 0);
-	assert_int_equal(lun_wait(&lun, 1, 5000), 1);
-	assert_memory_equal(aio_slots(lun.aio) + SLOT, first, sizeof(first));
-	lun_drop(&lun);
+	assert_int_equal(loop_disk_wait(&disk, 1, 5000), 1);
+	assert_int_equal(disk.last.result, 0);
+	assert_true(disk.last.latency_us >= 300000);
+	assert_int_equal(aio_read_slots(disk.aio), 0);
+	assert_int_equal(loop_disk_wait(&disk, 1, 5000), 1);
+	assert_memory_equal(aio_slots(disk.aio) + SLOT, first, sizeof(first));
+	loop_disk_destroy(&disk);
 	freezer_drop(&f);
 }

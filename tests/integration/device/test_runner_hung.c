@@ -59,7 +59,7 @@ static void clean_up(void)
 	(void)unlink(shell);
 }
 
-TEST(command_whose_shell_hangs_holds_nobody_up)
+TEST(runner_does_not_block_when_loading_the_shell_hangs)
 {
 	struct runner runner;
 	const struct runner_command c = { .shell = "true", .deadline_ms = 300, .done = remember };

@@ -18,56 +18,56 @@
 extern char **environ;
 
 static char folder[] = "/tmp/qdisk-watchdog-XXXXXX";
-static char path[64], events[64], said[4096], error[WATCHDOG_ERROR_LEN];
-static pid_t dog;
+static char path[64], events[64], event_history[4096], error[WATCHDOG_ERROR_LEN];
+static pid_t driver_pid;
 static struct watchdog w;
 
 /* Return the driver's events so far, without timestamps, such as "ready;armed;pet;". */
-static const char *happened(void)
+static const char *read_events(void)
 {
 	FILE *f = fopen(events, "re");
 	char line[100];
 
-	said[0] = '\0';
+	event_history[0] = '\0';
 	while (f && fgets(line, sizeof(line), f)) {
-		const char *words = strchr(line, ' ');
+		const char *text = strchr(line, ' ');
 
 		line[strcspn(line, "\n")] = '\0';
-		(void)snprintf(said + strlen(said), sizeof(said) - strlen(said), "%s;", words ? words + 1 : "?");
+		(void)snprintf(event_history + strlen(event_history), sizeof(event_history) - strlen(event_history), "%s;", text ? text + 1 : "?");
 	}
 	if (f)
 		(void)fclose(f);
-	return said;
+	return event_history;
 }
 
 /* Wait up to 5 seconds until the driver's events are exactly the expected ones. */
-static void await(const char *words)
+static void await(const char *text)
 {
-	for (int i = 0; i < 500 && strcmp(happened(), words) != 0; i++)
+	for (int i = 0; i < 500 && strcmp(read_events(), text) != 0; i++)
 		(void)usleep(10000);
-	assert_string_equal(happened(), words);
+	assert_string_equal(read_events(), text);
 }
 
-static void dog_end(void)
+static void driver_stop(void)
 {
-	if (dog > 0) {
-		(void)kill(dog, SIGTERM);
-		(void)waitpid(dog, NULL, 0);
+	if (driver_pid > 0) {
+		(void)kill(driver_pid, SIGTERM);
+		(void)waitpid(driver_pid, NULL, 0);
 	}
-	dog = 0;
+	driver_pid = 0;
 }
 
-static void dog_start(const char *option, const char *value)
+static void driver_start(const char *option, const char *value)
 {
 	char *argv[] = { getenv("FAKEDOG"), folder, (char *)(uintptr_t)option, (char *)(uintptr_t)value, NULL };
 	posix_spawn_file_actions_t actions;
 
-	test_after(dog_end);
+	test_after(driver_stop);
 	assert_non_null(argv[0]);
 	(void)unlink(events);
 	(void)posix_spawn_file_actions_init(&actions);
 	(void)posix_spawn_file_actions_addopen(&actions, 1, events, 0x241 /* O_WRONLY|O_CREAT|O_TRUNC */, 0600);
-	assert_int_equal(posix_spawn(&dog, argv[0], &actions, NULL, argv, environ), 0);
+	assert_int_equal(posix_spawn(&driver_pid, argv[0], &actions, NULL, argv, environ), 0);
 	(void)posix_spawn_file_actions_destroy(&actions);
 	await("ready;");
 }
@@ -79,11 +79,11 @@ static int arm(uint32_t timeout_s)
 
 static void armed(uint32_t timeout_s)
 {
-	dog_start(NULL, NULL);
+	driver_start(NULL, NULL);
 	assert_int_equal(arm(timeout_s), 0);
 }
 
-TEST(watchdog_armed_has_the_timeout_and_is_petted)
+TEST(watchdog_arm_sets_timeout_and_pets)
 {
 	armed(2);
 	assert_int_equal(w.timeout_s, 2);
@@ -94,7 +94,7 @@ TEST(watchdog_armed_has_the_timeout_and_is_petted)
 }
 
 /* Each new timeout is requested only once, and the driver may grant a shorter one. */
-TEST(watchdog_changed_while_armed_has_what_its_driver_grants)
+TEST(watchdog_change_uses_timeout_granted_by_driver)
 {
 	armed(2);
 	watchdog_change(&w, 2);
@@ -136,9 +136,9 @@ TEST(watchdog_closed_without_disarming_expires)
 	await("ready;armed;timeout 1;pet;left armed;expired;");
 }
 
-TEST(watchdog_that_grants_a_longer_timeout_is_refused_and_stopped)
+TEST(watchdog_granting_longer_timeout_is_rejected_and_disarmed)
 {
-	dog_start("--min", "10");
+	driver_start("--min", "10");
 	w.fd = -1;
 	assert_int_equal(arm(2), -ERANGE);
 	has(error, "grants 10 s, qdiskd needs 2");
@@ -146,9 +146,9 @@ TEST(watchdog_that_grants_a_longer_timeout_is_refused_and_stopped)
 	await("ready;armed;timeout 10;disarmed;");
 }
 
-TEST(watchdog_that_grants_a_shorter_timeout_is_refused)
+TEST(watchdog_granting_shorter_timeout_is_rejected)
 {
-	dog_start("--max", "5");
+	driver_start("--max", "5");
 	assert_int_equal(arm(20), -ERANGE);
 	has(error, "grants 5 s, qdiskd needs 20");
 }
@@ -165,13 +165,13 @@ TEST(watchdog_of_another_program_is_busy)
 	(void)watchdog_disarm(&w);
 }
 
-CASE(watchdog_that_is_missing_is_named, NULL,
+CASE(watchdog_check_reports_path_of_missing_device, NULL,
      is(watchdog_check("/dev/no-such-watchdog", 2, false, error, sizeof(error)), -ENOENT),
      has(error, "/dev/no-such-watchdog"))
 
-TEST(plain_file_is_no_watchdog_but_in_tests)
+TEST(watchdog_check_accepts_regular_file_only_in_tests)
 {
-	dog_start(NULL, NULL);
+	driver_start(NULL, NULL);
 	assert_int_equal(watchdog_check(path, 2, false, error, sizeof(error)), -ENOTTY);
 	has(error, "not a watchdog device");
 	assert_int_equal(watchdog_check(path, 2, true, error, sizeof(error)), 0);

@@ -28,16 +28,16 @@ check one_of_three_up_with_n_2_is_down 1 '*1 of 3 links up, 2 needed*' $real qdi
 ip -n $ns link set qb down
 check veth_that_loses_carrier_goes_down 1 '*; qa: no carrier' $real qdisk-link qa
 ip -n $ns link set qb up
-check slaves_asked_of_plain_interface_is_down 1 '*; qa: is no bond, *' $real qdisk-link -s 1 qa
+check slave_count_on_plain_interface_is_down 1 '*; qa: is no bond, *' $real qdisk-link -s 1 qa
 timeout 10 $real qdisk-link qa </dev/null >/dev/null 2>&1
 verdict stdio_on_null_is_up $? "status not 0"
 
 recorded="$clean qdisk-link -S $dir/sysfs"
 net=$dir/sysfs/class/net
 sysfs_from links.tree
-check bond_whole_is_up 0 '' $recorded bond0
+check healthy_bond_is_up 0 '' $recorded bond0
 check bond_with_two_slaves_of_two_is_up 0 '' $recorded -s 2 bond0
-check bond_with_two_slaves_of_three_asked_is_down 1 '*; bond0: 2 of 2 slaves up, 3 needed' $recorded -s 3 bond0
+check bond_with_two_of_three_required_slaves_is_down 1 '*; bond0: 2 of 2 slaves up, 3 needed' $recorded -s 3 bond0
 check bond_without_active_slave_by_mode_is_up 0 '' $recorded bond1
 check port_active_is_up 0 '' $recorded mlx5_0/1
 check port_down_is_down 1 "*; mlx5_0/2: port state '1: DOWN'" $recorded mlx5_0/2
@@ -75,6 +75,6 @@ check number_above_links_is_refused 2 '*: option -n: 2 of 1 links can never be u
 check sysfs_missing_is_refused 2 "*: option -S: '/nosuch' is no sysfs tree*" $clean qdisk-link -S /nosuch lo
 check link_with_two_slashes_is_refused 2 "*: 'a/b/c' is no interface *" $clean qdisk-link a/b/c
 check link_empty_is_refused 2 "*: '' is no interface *" $clean qdisk-link ''
-check link_that_climbs_is_refused 2 "*: '../x' is no interface *" $clean qdisk-link ../x
+check link_name_with_parent_directory_is_rejected 2 "*: '../x' is no interface *" $clean qdisk-link ../x
 check_help qdisk-link
 finish

@@ -54,12 +54,12 @@ verdict_is follower_is_down_while_the_owner_is_not_master 1 "$down" n3 1 1,2,3 r
 verdict_is follower_is_down_while_there_is_no_master 1 "$down" n3 0 1,2,3 running true withdrawn 3
 verdict_is others_are_up_when_the_owner_is_master 0 '' n1 2 1,2,3 master true cast 5
 verdict_is owner_is_up 0 '' n2 1 1,2,3 running true cast 5
-verdict_is owner_that_is_unfit_is_not_waited_for 0 '' n1 1 1,2,3 none true cast 5
+verdict_is owner_with_insufficient_score_is_not_waited_for 0 '' n1 1 1,2,3 none true cast 5
 verdict_is owner_that_is_dead_is_not_waited_for 0 '' n1 1 1,2,3 running false cast 5
-verdict_is parted_from_a_live_owner_is_down 1 "$down" n1 1 1,3 running true cast 4
-verdict_is parted_from_the_master_that_owns_is_down 1 "$down" n1 2 1,3 master true withdrawn 2
-verdict_is master_stays_where_the_votes_of_the_device_are_needed 0 '' n1 1 1,2 running true cast 4
-verdict_is vote_that_stands_counts_as_the_devices 0 '' n1 1 1,2,3 running true stands 4
+verdict_is node_partitioned_from_live_owner_is_down 1 "$down" n1 1 1,3 running true cast 4
+verdict_is node_partitioned_from_owning_master_is_down 1 "$down" n1 2 1,3 master true withdrawn 2
+verdict_is master_stays_up_if_quorum_needs_the_disk_votes 0 '' n1 1 1,2 running true cast 4
+verdict_is unchanged_vote_counts_as_cast_for_owner_heuristic 0 '' n1 1 1,2,3 running true stands 4
 
 runs_on n9
 verdict_is owner_without_a_quorum_disk_is_not_waited_for 0 '' n1 1 1,2,3 running true cast 5
@@ -68,17 +68,17 @@ verdict_is resource_that_runs_nowhere_leaves_all_up 0 ''
 pacemaker_says "resource web is running on: n1" "resource web is running on: n2"
 verdict_is clone_that_runs_here_too_is_up 0 ''
 pacemaker_says "resource web is running on: n1 " "resource web is running on: n2 Promoted"
-verdict_is promoted_one_is_the_owner 1 "$down"
+verdict_is promoted_instance_is_the_owner 1 "$down"
 
 runs_on n2
 printf '#!/bin/sh\nexit 1\n' >"$dir/bin/qdisk-tool"
 verdict_is without_qdiskd_a_node_is_up 0 ''
 printf '#!/bin/sh\nexec sleep 60\n' >"$dir/bin/qdisk-tool"
 check hung_qdisk_tool_is_not_waited_for 0 '' $clean qdisk-owner -w 0.3 web
-took_between hung_qdisk_tool_takes_the_deadline 300 2000
+took_between hung_qdisk_tool_is_abandoned_at_deadline 300 2000
 printf '#!/bin/sh\nexec sleep 60\n' >"$dir/bin/crm_resource"
 check hung_pacemaker_is_not_waited_for 0 '' $clean qdisk-owner -w 0.3 web
-took_between hung_pacemaker_takes_the_deadline 300 2000
+took_between hung_pacemaker_is_abandoned_at_deadline 300 2000
 rm "$dir/bin/crm_resource"
 check without_pacemaker_a_node_is_up 0 '' env -i PATH="$dir/bin:/usr/bin:/bin:$top/heuristics" qdisk-owner web
 

@@ -77,7 +77,7 @@ check black_hole_is_down 1 "*: down: 0 of 1 targets answered, 1 needed within 1 
 took_between black_hole_keeps_default_deadline 900 1700
 check black_hole_with_short_deadline_is_down 1 "*within 0.3 s*" $real qdisk-ping -w 0.3 $hole
 took_between black_hole_keeps_short_deadline 250 1000
-check address_that_nobody_has_is_down 1 '*; no answer: 192.0.2.99' $real qdisk-ping 192.0.2.99
+check unassigned_address_is_down 1 '*; no answer: 192.0.2.99' $real qdisk-ping 192.0.2.99
 check address_without_route_is_down 1 '*; no answer: 203.0.113.1; *unreachable*' $real qdisk-ping -w 10 203.0.113.1
 took_between address_without_route_is_down_at_once 0 700
 
@@ -101,19 +101,19 @@ check one_of_three_with_n_2_is_down 1 '*1 of 3 targets answered, 2 needed*; no a
 
 check three_answers_wanted_is_up 0 '' $real qdisk-ping -c 3 192.0.2.2
 took_between three_answers_wanted_takes_three_pings 380 990
-check more_answers_than_time_is_down 1 '*; no answer: 192.0.2.2' $real qdisk-ping -c 50 192.0.2.2
+check reply_count_unreachable_within_deadline_is_down 1 '*; no answer: 192.0.2.2' $real qdisk-ping -c 50 192.0.2.2
 
 check source_address_that_is_answered_is_up 0 '' $real qdisk-ping -w 10 -I 192.0.2.1 192.0.2.2
 check source_address_that_is_not_answered_is_down 1 '*; no answer: 192.0.2.2' $real qdisk-ping -I 192.0.2.101 192.0.2.2
 check source_interface_is_up 0 '' $real qdisk-ping -w 10 -I qa 192.0.2.2
-check source_interface_that_is_another_is_down 1 '*; no answer: 192.0.2.2*' $real qdisk-ping -I lo 192.0.2.2
+check wrong_source_interface_is_down 1 '*; no answer: 192.0.2.2*' $real qdisk-ping -I lo 192.0.2.2
 check source_interface_missing_is_down 1 '*; no answer: 192.0.2.2; ping: *nosuch0*' $real qdisk-ping -w 10 -I nosuch0 192.0.2.2
 
 check resolver_that_hangs_is_down 1 "*; no answer: $name" $named qdisk-ping $name
 took_between resolver_that_hangs_keeps_deadline 900 1700
 ns_is_empty
 verdict resolver_that_hangs_leaves_no_ping $? "still in the namespace: $(ip netns pids $ns | tr "\n" " ")"
-check resolver_that_hangs_beside_a_target_up_is_up 0 '' $named qdisk-ping $name 192.0.2.2
+check hung_resolver_with_another_reachable_target_is_up 0 '' $named qdisk-ping $name 192.0.2.2
 ip -n $ns link set qa down
 check interface_down_is_down 1 '*; no answer: 192.0.2.2; *' $real qdisk-ping -w 10 192.0.2.2
 

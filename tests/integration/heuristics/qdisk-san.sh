@@ -66,17 +66,17 @@ readers_in_group() {
 loop_new
 lun=$loop
 mkfifo "$dir/hold"
-check lun_with_512_bytes_sectors_is_up 0 '' $clean qdisk-san $lun
-took_between lun_is_up_at_once 0 700
+check disk_with_512_byte_sectors_is_up 0 '' $clean qdisk-san $lun
+took_between healthy_disk_is_up_immediately 0 700
 timeout 10 $clean qdisk-san $lun </dev/null >/dev/null 2>&1
 verdict stdio_on_null_is_up $? "status not 0"
 timeout 10 $clean qdisk-san $lun <&- >&- 2>&-
 verdict stdio_closed_is_up $? "status not 0"
 check parent_that_ignores_sigchld_is_up 0 '' env --ignore-signal=CHLD,PIPE $clean qdisk-san $lun
 ln -s $lun "$dir/link"
-check lun_named_by_a_link_is_up 0 '' $clean qdisk-san "$dir/link"
-check lun_without_multipath_is_one_path 0 '' $clean qdisk-san -r -p 1 $lun
-check lun_without_multipath_is_not_two_paths 1 "*: $lun: 1 of 2 paths needed are running" $clean qdisk-san -p 2 $lun
+check disk_named_by_symlink_is_up 0 '' $clean qdisk-san "$dir/link"
+check disk_without_multipath_has_one_path 0 '' $clean qdisk-san -r -p 1 $lun
+check disk_without_multipath_is_down_if_two_paths_are_required 1 "*: $lun: 1 of 2 paths needed are running" $clean qdisk-san -p 2 $lun
 
 # Any user can open, and therefore lock, the device's sysfs directory. That must not block
 # qdisk-san.
@@ -84,13 +84,13 @@ setpriv --reuid 65534 --regid 65534 --clear-groups flock "/sys/class/block/${lun
 	sh -c 'echo locked; read -r _' <"$dir/hold" >"$dir/locked" &
 exec 7>"$dir/hold"
 until grep -qs locked "$dir/locked"; do sleep 0.05; done
-check lun_locked_by_a_local_user_is_up 0 '' $clean qdisk-san $lun
+check disk_locked_by_local_user_is_up 0 '' $clean qdisk-san $lun
 exec 7>&-
 wait $!
 loop_new -b 4096
-check lun_with_4096_bytes_sectors_is_up 0 '' $clean qdisk-san $loop
+check disk_with_4096_byte_sectors_is_up 0 '' $clean qdisk-san $loop
 loop_new --sizelimit 512
-check lun_that_is_too_short_is_down 1 "*: $loop: read less than 4096 bytes" $clean qdisk-san $loop
+check too_small_disk_is_down 1 "*: $loop: read less than 4096 bytes" $clean qdisk-san $loop
 
 check device_missing_is_down 1 '*: /dev/nosuch: no such block device' $clean qdisk-san /dev/nosuch
 check directory_missing_is_down 1 '*: /nosuch/x: no such block device' $clean qdisk-san /nosuch/x
@@ -113,8 +113,8 @@ esac
 END
 chmod 755 "$dir/bin/mkqdisk"
 labelled="$clean PATH=$dir/bin:/usr/sbin:/usr/bin:/sbin:/bin:$top/heuristics qdisk-san"
-check label_of_lun_is_up 0 '' $labelled -l good
-check label_of_nobody_is_down 1 "*: no device carries the label 'other'" $labelled -l other
+check label_of_existing_disk_is_up 0 '' $labelled -l good
+check unknown_label_is_down 1 "*: no device carries the label 'other'" $labelled -l other
 check label_of_device_missing_is_down 1 '*: /dev/nosuch: no such block device' $labelled -l gone
 check label_with_paths_is_counted 1 "*: $lun: 1 of 2 paths *" $labelled -l good -p 2
 check label_search_that_hangs_is_down 1 '*: label slow: no answer within 0.5 s' $labelled -w 0.5 -l slow
@@ -144,23 +144,23 @@ head -c 8192 <&8 >/dev/null
 if throttle_on; then
 	printf '#!/bin/sh\necho 0 >%s/cgroup.procs && exec "$@"\n' $group >"$dir/enter"
 	hanging="sh $dir/enter $clean qdisk-san"
-	check lun_that_hangs_is_down 1 "*: $hung: no answer within 1 s" $hanging $hung
-	took_between lun_that_hangs_keeps_default_deadline 900 1700
+	check hung_disk_is_down 1 "*: $hung: no answer within 1 s" $hanging $hung
+	took_between hung_disk_check_meets_default_deadline 900 1700
 	[ "$(readers_in_group)" = 1 ]
-	verdict lun_that_hangs_leaves_its_read_behind $? "$(readers_in_group) reads hang, the throttle does not work"
-	check second_read_of_lun_that_hangs_is_down 1 "*within 0.4 s, an earlier read still hangs" $hanging -w 0.4 $hung
-	took_between second_read_of_lun_that_hangs_keeps_deadline 350 1200
+	verdict hung_disk_leaves_one_blocked_read $? "$(readers_in_group) reads hang, the throttle does not work"
+	check second_check_of_hung_disk_is_down 1 "*within 0.4 s, an earlier read still hangs" $hanging -w 0.4 $hung
+	took_between second_check_of_hung_disk_meets_deadline 350 1200
 	sleep 0.3
 	[ "$(readers_in_group)" = 1 ]
-	verdict second_read_of_lun_that_hangs_is_not_started $? "$(readers_in_group) reads hang"
-	check paths_of_lun_that_hangs_are_counted_without_a_read 0 "" $hanging -p 1 $hung
-	check other_lun_beside_one_that_hangs_is_up 0 '' $clean qdisk-san $lun
+	verdict second_check_of_hung_disk_starts_no_read $? "$(readers_in_group) reads hang"
+	check paths_of_hung_disk_are_counted_without_a_read 0 "" $hanging -p 1 $hung
+	check healthy_disk_is_up_while_another_hangs 0 '' $clean qdisk-san $lun
 	throttle_off
-	check lun_that_answers_again_is_up 0 "" $hanging -w 10 $hung
+	check recovered_disk_is_up 0 "" $hanging -w 10 $hung
 	group_remove
 else
-	for name in lun_that_hangs_is_down second_read_of_lun_that_hangs_is_not_started \
-		lun_that_answers_again_is_up; do
+	for name in hung_disk_is_down second_check_of_hung_disk_starts_no_read \
+		recovered_disk_is_up; do
 		skip $name "no control group with an I/O throttle"
 	done
 fi
@@ -171,7 +171,7 @@ recorded="$clean qdisk-san -S $dir/sysfs"
 block=$dir/sysfs/class/block
 sysfs_from multipath.tree
 check map_with_two_paths_is_up 0 '' $recorded -p 2 /dev/dm-0
-check map_with_three_paths_asked_is_down 1 '*: /dev/dm-0: 2 of 3 paths needed are running' $recorded -p 3 /dev/dm-0
+check map_with_two_of_three_required_paths_is_down 1 '*: /dev/dm-0: 2 of 3 paths needed are running' $recorded -p 3 /dev/dm-0
 check map_by_name_is_found 0 '' $recorded -p 2 /dev/mapper/qdisk
 check map_by_bare_name_is_found 0 '' $recorded -p 2 qdisk
 check map_by_partition_is_found 0 '' $recorded -p 2 /dev/mapper/qdisk-part1
@@ -203,9 +203,9 @@ mknod "$dir/dead" b 259 99999
 check device_that_cannot_be_opened_is_down 1 "*: down: dd: *$dir/dead*" $recorded "$dir/dead"
 check paths_enough_but_read_fails_is_down 1 "*: down: dd: *$dir/dead*" $recorded -p 1 -r "$dir/dead"
 
-check nothing_named_is_refused 2 '*: 0 devices given, exactly one DEVICE or -l LABEL is needed*' $clean qdisk-san
+check missing_device_and_label_is_rejected 2 '*: 0 devices given, exactly one DEVICE or -l LABEL is needed*' $clean qdisk-san
 check two_devices_are_refused 2 '*: 2 devices given, exactly one *' $clean qdisk-san /dev/a /dev/b
-check device_beside_label_is_refused 2 "*: '/dev/a' given beside -l x, *" $clean qdisk-san -l x /dev/a
+check device_together_with_label_is_rejected 2 "*: '/dev/a' given beside -l x, *" $clean qdisk-san -l x /dev/a
 check device_empty_is_refused 2 "*: '' is no device, *" $clean qdisk-san ''
 check label_empty_is_refused 2 "*: option -l: '' is no label*" $clean qdisk-san -l ''
 check option_unknown_is_refused 2 "*: unknown option '-z', accepted are -h *" $clean qdisk-san -z /dev/a

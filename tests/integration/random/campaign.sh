@@ -49,8 +49,8 @@ campaign_begin() {
 		esac
 	done
 	cluster_start "$nodes" "${settings[@]}"
-	CAMPAIGN_BOUND=$((RIG_RING_S + RIG_MASTER_S + RIG_Z_S + ${respawn%.*}))
-	CAMPAIGN_GUARD_US=$((CONF_tko * CONF_I * 1000))
+	CAMPAIGN_BOUND=$((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S + ${respawn%.*}))
+	CAMPAIGN_GUARD_US=$((CONF_tko * CONF_INTERVAL_MS * 1000))
 	for word in $(all_nodes); do node_respawn "$word" "$respawn"; done
 	# shellcheck disable=SC2046	# a list of words
 	keeper_start $(all_nodes)

@@ -4,9 +4,9 @@
 
 # Evaluate everything that has happened since $STORM_SINCE.
 storm_judge() {
-	s1_holds "$(all_members)" "$STORM_SINCE" ||
+	no_split_brain_among "$(all_members)" "$STORM_SINCE" ||
 		campaign_fails "$(grep -m 1 -e violated -e '^s1check' "$RIG_ST/s1.out")" || return 1
-	watchers_live sampler || campaign_fails "a sampler died" || return 1
+	watchers_running sampler || campaign_fails "a sampler died" || return 1
 	judge_says judge_ends && judge_says judge_words && judge_says judge_spared
 }
 
@@ -83,8 +83,8 @@ count_add() { COUNT[$1]=$((${COUNT[$1]:-0} + $2)); }
 
 # --- The timeline of a violation
 
-# story_save PLAN REPLAY: copy all evidence of the violation to a new directory, and print its path.
-story_save() {
+# timeline_save PLAN REPLAY: copy all evidence of the violation to a new directory, and print its path.
+timeline_save() {
 	local kept n
 	kept=$(mktemp -d "${RIG_FAILED:-/tmp}/qdisk-random.XXXXXX") || return
 	chmod 755 "$kept"
@@ -116,13 +116,13 @@ story_tell() {
 			sed "s/ / n$n qdiskd: /" "$RIG_ST/n$n/qdiskd.out"
 			story_corosync "$n" "$wall" "$mono"
 		done
-	} | sort -n -s -k 1,1 | awk -v since="$STORM_SINCE" -v limit="$(story_end)" '
+	} | sort -n -s -k 1,1 | awk -v since="$STORM_SINCE" -v limit="$(scenario_end)" '
 		$1 >= since - 1e9 && $1 <= limit { t = $1; sub(/^[0-9]+ /, ""); printf "%9.3f %s\n", (t - since) / 1e9, $0 }'
 }
 
 # Print the end time of the timeline: 1 s after the start of the first split brain that s1check
 # found, or a time far in the future if it found none.
-story_end() {
+scenario_end() {
 	local from
 	from=$(sed -n 's/^S1 violated.* from \(-\{0,1\}[0-9.]*\) to .*/\1/p' "$RIG_ST/s1.out" | sort -n | head -n 1)
 	awk -v from="${from:-1e6}" -v since="$STORM_SINCE" 'BEGIN { printf "%.0f\n", since + from * 1e9 + 1e9 }'

@@ -44,7 +44,7 @@ the_living_agree() {
 # change is still pending. Fails if that takes longer than a cluster startup may take.
 settle() {
 	local now=${EPOCHREALTIME/./} since='' limit
-	limit=$((now + (RIG_RING_S + RIG_MASTER_S + RIG_Z_S) * 1000000))
+	limit=$((now + (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S) * 1000000))
 	while [ "$now" -lt "$limit" ]; do
 		if the_living_agree; then
 			: "${since:=$now}"

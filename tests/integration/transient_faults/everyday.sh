@@ -84,10 +84,10 @@ everybody_in() {
 }
 everybody_joins() {
 	if [ -n "$PACEMAKER" ]; then
-		cluster_whole
+		cluster_restore
 	else
 		# shellcheck disable=SC2086	# lists of words
-		cluster_join $UP && await $((RIG_RING_S + RIG_MASTER_S + RIG_Z_S)) together $UP
+		cluster_join $UP && await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) together $UP
 	fi
 }
 
@@ -159,13 +159,13 @@ roles() {
 row_judge() {
 	WHY=$(cost_beyond "$1" "$2" | paste -s -d , | sed 's/,/, /g')
 	[ -n "$SEEN" ] || WHY="the disturbance was not seen"
-	if ! samples_proven "$COST_SINCE"; then
+	if ! assert_no_split_brain "$COST_SINCE"; then
 		WHY="two sides had quorum"
 	elif [ -z "$WHY" ]; then
 		VERDICT=ok
-	elif [ "$COST_LATE_MS" -gt "$CONF_I" ]; then
+	elif [ "$COST_LATE_MS" -gt "$CONF_INTERVAL_MS" ]; then
 		VERDICT=busy WHY="too busy to judge, a process waited $COST_LATE_MS ms for a processor: $WHY"
-	elif [ "$FAULT_OVER_MS" -gt "$CONF_I" ]; then
+	elif [ "$FAULT_OVER_MS" -gt "$CONF_INTERVAL_MS" ]; then
 		VERDICT=busy WHY="too busy to judge, the disturbance lasted $FAULT_OVER_MS ms longer than it should: $WHY"
 	fi
 }

@@ -52,23 +52,23 @@ conf_set() {
 # CONF_VOTE_EXPIRY_MS is vote_expiry_wait without the allowance for clock drift.
 # shellcheck disable=SC2034	# used by the files that source this one
 conf_derive() {
-	CONF_T=${CONF_token:-$((3000 + 650 * (RIG_N > 2 ? RIG_N - 2 : 0)))}
-	CONF_I=${CONF_interval:-$((CONF_T / 15 / 10 * 10))}
+	CONF_TOKEN_MS=${CONF_token:-$((3000 + 650 * (RIG_N > 2 ? RIG_N - 2 : 0)))}
+	CONF_INTERVAL_MS=${CONF_interval:-$((CONF_TOKEN_MS / 15 / 10 * 10))}
 	if [ -n "$CONF_default_times" ]; then
-		CONF_tko=$((CONF_T * 11 / 5 / CONF_I - 1))
+		CONF_tko=$((CONF_TOKEN_MS * 11 / 5 / CONF_INTERVAL_MS - 1))
 		[ $CONF_tko -ge 8 ] || CONF_tko=8
 	fi
-	CONF_V=${CONF_v:-$(((CONF_tko - 1) * CONF_I))}
-	CONF_Y=${CONF_y:-$((((CONF_tko < 8 ? CONF_tko : 8) + CONF_master_wait + CONF_upgrade_wait + 2) * CONF_I))}
-	CONF_consensus=$((CONF_T * 12 / 10))
-	CONF_Z=$((CONF_V + CONF_T + CONF_consensus + CONF_Y + 2 * CONF_I))
-	CONF_E=${CONF_expected:-$((RIG_N + CONF_votes))}
+	CONF_DEVICE_TIMEOUT_MS=${CONF_v:-$(((CONF_tko - 1) * CONF_INTERVAL_MS))}
+	CONF_SYNC_TIMEOUT_MS=${CONF_y:-$((((CONF_tko < 8 ? CONF_tko : 8) + CONF_master_wait + CONF_upgrade_wait + 2) * CONF_INTERVAL_MS))}
+	CONF_consensus=$((CONF_TOKEN_MS * 12 / 10))
+	CONF_VOTE_EXPIRY_MS=$((CONF_DEVICE_TIMEOUT_MS + CONF_TOKEN_MS + CONF_consensus + CONF_SYNC_TIMEOUT_MS + 2 * CONF_INTERVAL_MS))
+	CONF_EXPECTED_VOTES=${CONF_expected:-$((RIG_N + CONF_votes))}
 	# Deadlines in seconds for a membership change, for the election of a master with all its
 	# consequences, and for the expiry of a vote. Each is at least twice the time needed, so use
 	# them only as upper limits.
-	RIG_RING_S=$((2 * (CONF_T + CONF_consensus) / 1000 + 3))
-	RIG_MASTER_S=$((2 * (CONF_tko + CONF_master_wait + CONF_upgrade_wait + 6) * CONF_I / 1000 + 3))
-	RIG_Z_S=$((2 * CONF_Z / 1000 + 3))
+	RIG_MEMBERSHIP_S=$((2 * (CONF_TOKEN_MS + CONF_consensus) / 1000 + 3))
+	RIG_MASTER_S=$((2 * (CONF_tko + CONF_master_wait + CONF_upgrade_wait + 6) * CONF_INTERVAL_MS / 1000 + 3))
+	RIG_VOTE_EXPIRY_S=$((2 * CONF_VOTE_EXPIRY_MS / 1000 + 3))
 }
 
 # conf_write: write both files for every node. They take effect when the daemons next start.
@@ -99,7 +99,7 @@ conf_generate() {
 
 # Print a cluster.conf with an explicit token and explicit votes, as the input for "qdiskd -t".
 conf_plain() {
-	local CONF_token=$CONF_T CONF_votes_unset='' CONF_quorumd='' CONF_heuristics=''
+	local CONF_token=$CONF_TOKEN_MS CONF_votes_unset='' CONF_quorumd='' CONF_heuristics=''
 	conf_cluster
 }
 
@@ -108,7 +108,7 @@ conf_plain() {
 conf_faults() {
 	sed -E "s/ring0_addr: $CONF_name([0-9]+)\$/ring0_addr: $RIG_NET.\1/; /^logging \{/,/^\}/d" |
 		if [ "$CONF_model" = none ]; then sed '/^\tdevice {/,/^\t}/d'; else sed "s/model: .*/model: $CONF_model/"; fi |
-		if [ "$CONF_E" = none ]; then sed '/expected_votes/d'; else sed "s/expected_votes: .*/expected_votes: $CONF_E/"; fi |
+		if [ "$CONF_EXPECTED_VOTES" = none ]; then sed '/expected_votes/d'; else sed "s/expected_votes: .*/expected_votes: $CONF_EXPECTED_VOTES/"; fi |
 		if [ -z "$CONF_token" ]; then sed '/^\ttoken/d'; else cat; fi |
 		if [ -n "$CONF_v" ]; then sed "s/^\t\ttimeout: .*/\t\ttimeout: $CONF_v/"; else cat; fi |
 		if [ -n "$CONF_y" ]; then sed "s/^\t\tsync_timeout: .*/\t\tsync_timeout: $CONF_y/"; else cat; fi |
@@ -120,7 +120,7 @@ conf_cluster() {
 	local n method="" timings="" votes=""
 	echo '<?xml version="1.0"?>'
 	echo '<cluster name="rig" config_version="1">'
-	echo "  <cman transport=\"$CONF_transport\" $([ "$CONF_E" = none ] || echo "expected_votes=\"$CONF_E\"")/>"
+	echo "  <cman transport=\"$CONF_transport\" $([ "$CONF_EXPECTED_VOTES" = none ] || echo "expected_votes=\"$CONF_EXPECTED_VOTES\"")/>"
 	[ -z "$CONF_token" ] || echo "  <totem token=\"$CONF_token\"/>"
 	echo "  <clusternodes>"
 	for n in $(seq "$RIG_N"); do
@@ -131,7 +131,7 @@ conf_cluster() {
 	echo "  </clusternodes>"
 	[ "$CONF_fence" = none ] ||
 		echo "  <fencedevices><fencedevice name=\"power\" agent=\"fence_rig\" sock=\"$RIG_ST/power.sock\"/></fencedevices>"
-	[ -n "$CONF_default_times" ] || timings="interval=\"$(conf_seconds "$CONF_I")\" tko=\"$CONF_tko\" tko_up=\"$CONF_tko_up\"
+	[ -n "$CONF_default_times" ] || timings="interval=\"$(conf_seconds "$CONF_INTERVAL_MS")\" tko=\"$CONF_tko\" tko_up=\"$CONF_tko_up\"
            upgrade_wait=\"$CONF_upgrade_wait\" master_wait=\"$CONF_master_wait\""
 	[ -n "$CONF_votes_unset" ] || votes="votes=\"$CONF_votes\""
 	echo "  <quorumd label=\"$CONF_label\" $votes $timings $CONF_quorumd>"

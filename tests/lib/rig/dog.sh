@@ -14,13 +14,13 @@ dog_start() {
 	node_exec "$n" sh -c 'mkdir -p /run/dog; [ -c /dev/fuse ] || mknod /dev/fuse c 10 229'
 	service_start fakedog "$n" "$RIG_BIN/fakedog" /run/dog \
 		--reset "echo reset n$n | socat -t 5 - UNIX-CONNECT:$RIG_ST/power.sock > /dev/null &" "$@"
-	await 5 dog_says "$n" ready
+	await 5 dog_logged "$n" ready
 }
 dog_end() {
 	service_signal fakedog "$1" TERM
 	await 5 service_ended fakedog "$1"
 }
-dog_says() { grep -q " $2\$" "$RIG_ST/n$1/fakedog.out"; }
+dog_logged() { grep -q " $2\$" "$RIG_ST/n$1/fakedog.out"; }
 dog_last() { [ "$(tail -n 1 "$RIG_ST/n$1/fakedog.out" | cut -d ' ' -f 2-)" = "$2" ]; }
 dog_pets() { grep -c ' pet$' "$RIG_ST/n$1/fakedog.out"; }
 
@@ -28,7 +28,7 @@ dog_pets() { grep -c ' pet$' "$RIG_ST/n$1/fakedog.out"; }
 # through the quorum disk. The victim must have died before the agent reports success. CAUSE is the
 # expected cause of death: "reboot" if the victim read its eviction notice, or "power" if its
 # watchdog expired.
-lun_fences() {
+poison_pill_fences() {
 	local since answered died
 	since=$(rig_now)
 	node_exec "$1" timeout 20 "$RIG_BUILD/fence_qdisk" -m lun -o off -n "$2"

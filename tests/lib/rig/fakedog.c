@@ -32,14 +32,14 @@
 #define NAME "watchdog"
 
 struct dog {
-	int least_s, most_s, timeout_s;
+	int min_s, max_s, timeout_s;
 	bool nowayout;
 	const char *reset;
 	bool open, armed, magic;
-	uint64_t bites_at_ms; /* 0 if the watchdog is disarmed or has already expired */
+	uint64_t expires_at_ms; /* 0 if the watchdog is disarmed or has already expired */
 };
 
-static struct dog dog = { .least_s = 1, .most_s = 600, .timeout_s = 60 };
+static struct dog dog = { .min_s = 1, .max_s = 600, .timeout_s = 60 };
 
 static uint64_t now_ms(void)
 {
@@ -50,7 +50,7 @@ static uint64_t now_ms(void)
 }
 
 __attribute__((format(printf, 1, 2)))
-static void say(const char *format, ...)
+static void log_event(const char *format, ...)
 {
 	va_list ap;
 
@@ -62,9 +62,9 @@ static void say(const char *format, ...)
 	fflush(stdout);
 }
 
-static void time_anew(void)
+static void timer_restart(void)
 {
-	dog.bites_at_ms = now_ms() + 1000 * (uint64_t)dog.timeout_s;
+	dog.expires_at_ms = now_ms() + 1000 * (uint64_t)dog.timeout_s;
 }
 
 /* ---- The file ---- */
@@ -103,15 +103,15 @@ static void on_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
 	(void)ino;
 	if (dog.open) {
-		say("refused");
+		log_event("refused");
 		(void)fuse_reply_err(req, EBUSY);
 		return;
 	}
 	dog.open = dog.armed = true;
 	dog.magic = false;
 	fi->direct_io = 1;
-	time_anew();
-	say("armed");
+	timer_restart();
+	log_event("armed");
 	(void)fuse_reply_open(req, fi);
 }
 
@@ -122,9 +122,9 @@ static void on_release(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi
 	dog.open = false;
 	if (dog.magic && !dog.nowayout) {
 		dog.armed = false;
-		dog.bites_at_ms = 0;
+		dog.expires_at_ms = 0;
 	}
-	say(dog.armed ? "left armed" : "disarmed");
+	log_event(dog.armed ? "left armed" : "disarmed");
 	(void)fuse_reply_err(req, 0);
 }
 
@@ -135,7 +135,7 @@ static void on_write(fuse_req_t req, fuse_ino_t ino, const char *bytes, size_t s
 	(void)offset;
 	(void)fi;
 	dog.magic = memchr(bytes, 'V', size) != NULL;
-	time_anew();
+	timer_restart();
 	(void)fuse_reply_write(req, size);
 }
 
@@ -143,9 +143,9 @@ static int timeout_set(int wanted)
 {
 	if (wanted < 1)
 		return EINVAL;
-	dog.timeout_s = wanted < dog.least_s ? dog.least_s : wanted > dog.most_s ? dog.most_s : wanted;
-	time_anew();
-	say("timeout %d", dog.timeout_s);
+	dog.timeout_s = wanted < dog.min_s ? dog.min_s : wanted > dog.max_s ? dog.max_s : wanted;
+	timer_restart();
+	log_event("timeout %d", dog.timeout_s);
 	return 0;
 }
 
@@ -172,8 +172,8 @@ static void on_ioctl(fuse_req_t req, fuse_ino_t ino, unsigned int command, void 
 		error = timeout_set(number);
 		break;
 	case WDIOC_KEEPALIVE:
-		time_anew();
-		say("pet");
+		timer_restart();
+		log_event("pet");
 		break;
 	case WDIOC_GETTIMEOUT:
 		break;
@@ -189,14 +189,14 @@ static void on_ioctl(fuse_req_t req, fuse_ino_t ino, unsigned int command, void 
 
 /* ---- The main loop ---- */
 
-static void bite(void)
+static void expiry_check(void)
 {
-	if (dog.bites_at_ms == 0 || now_ms() < dog.bites_at_ms)
+	if (dog.expires_at_ms == 0 || now_ms() < dog.expires_at_ms)
 		return;
-	dog.bites_at_ms = 0;
-	say("expired");
+	dog.expires_at_ms = 0;
+	log_event("expired");
 	if (dog.reset && system(dog.reset) != 0)
-		say("reset failed");
+		log_event("reset failed");
 }
 
 static void loop(struct fuse_session *session)
@@ -211,7 +211,7 @@ static void loop(struct fuse_session *session)
 				break;
 			fuse_session_process_buf(session, &buf);
 		}
-		bite();
+		expiry_check();
 	}
 	free(buf.mem);
 }
@@ -224,9 +224,9 @@ static bool options_parse(int argc, char **argv)
 		else if (strcmp(argv[i], "--reset") == 0 && i + 1 < argc)
 			dog.reset = argv[++i];
 		else if (strcmp(argv[i], "--min") == 0 && i + 1 < argc)
-			dog.least_s = atoi(argv[++i]);
+			dog.min_s = atoi(argv[++i]);
 		else if (strcmp(argv[i], "--max") == 0 && i + 1 < argc)
-			dog.most_s = atoi(argv[++i]);
+			dog.max_s = atoi(argv[++i]);
 		else
 			return false;
 	}
@@ -251,7 +251,7 @@ int main(int argc, char **argv)
 	session = fuse_session_new(&args, &ops, sizeof(ops), NULL);
 	if (!session || fuse_set_signal_handlers(session) != 0 || fuse_session_mount(session, argv[1]) != 0)
 		return 1;
-	say("ready");
+	log_event("ready");
 	loop(session);
 	fuse_session_unmount(session);
 	fuse_remove_signal_handlers(session);

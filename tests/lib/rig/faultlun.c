@@ -211,7 +211,7 @@ static int words_join(char **words, char *line, size_t size)
  * rejected or no reply arrived within 5 s. */
 static int control_send(const char *path, char **words)
 {
-	struct sockaddr_un to, me = { .sun_family = AF_UNIX };	/* no name: the kernel chooses one */
+	struct sockaddr_un to, local = { .sun_family = AF_UNIX };	/* no name: the kernel chooses one */
 	struct timeval limit = { .tv_sec = 5 };
 	char line[1024], reply[REPLY_MAX];
 	int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
@@ -221,7 +221,7 @@ static int control_send(const char *path, char **words)
 		fputs("faultlun: command or name too long\n", stderr);
 		return 1;
 	}
-	if (fd < 0 || bind(fd, (struct sockaddr *)&me, sizeof(me.sun_family)) < 0 ||
+	if (fd < 0 || bind(fd, (struct sockaddr *)&local, sizeof(local.sun_family)) < 0 ||
 	    setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof(limit)) < 0 ||
 	    connect(fd, (struct sockaddr *)&to, sizeof(to)) < 0 ||
 	    send(fd, line, strlen(line), 0) < 0 ||
@@ -249,7 +249,7 @@ static void serve(struct faultlun *l, struct fuse_session *session, int control_
 	struct fuse_buf buffer = { 0 };
 
 	while (!fuse_session_exited(session)) {
-		int n = poll(fds, 3, pending_look(l));
+		int n = poll(fds, 3, pending_check(l));
 
 		if ((n < 0 && errno != EINTR) || (n > 0 && fds[2].revents))
 			break;

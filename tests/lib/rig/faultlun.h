@@ -1,6 +1,6 @@
 /* faultlun.h: declarations shared by the source files of faultlun. See faultlun.c. */
-#ifndef FAULTLUN_H
-#define FAULTLUN_H
+#ifndef TEST_LIB_RIG_FAULTLUN_H
+#define TEST_LIB_RIG_FAULTLUN_H
 
 #define FUSE_USE_VERSION 312
 #include <fuse_lowlevel.h>
@@ -82,7 +82,7 @@ void request_enter(struct faultlun *l, fuse_req_t fuse, const struct request *li
 
 /* Complete requests whose delay has elapsed, and fail those that have hung for maxhang_ms.
  * Returns the ms until the next check is due, or -1 if no request is pending. */
-int pending_look(struct faultlun *l);
+int pending_check(struct faultlun *l);
 
 /* Reevaluate the pending requests of one path and direction after its rules have changed. */
 void pending_retry(struct faultlun *l, unsigned path, enum op op);

@@ -15,8 +15,8 @@
 
 /* ---- Parsing ---- */
 
-static void say(char *reply, const char *format, ...) __attribute__((format(printf, 2, 3)));
-static void say(char *reply, const char *format, ...)
+static void reply_append(char *reply, const char *format, ...) __attribute__((format(printf, 2, 3)));
+static void reply_append(char *reply, const char *format, ...)
 {
 	size_t used = strlen(reply);
 	va_list args;
@@ -100,7 +100,7 @@ static int parse_range(const char *word, uint64_t *ret_offset, uint64_t *ret_byt
 
 enum value { NO_VALUE, MS_RANGE, MS, ERRNO, BYTES };
 
-struct mode_word {
+struct mode_spec {
 	const char *name;
 	enum mode mode;
 	unsigned ops; /* bit mask of the directions that the mode supports */
@@ -112,7 +112,7 @@ struct mode_word {
 #define R (1u << READ)
 #define W (1u << WRITE)
 
-static const struct mode_word modes[] = {
+static const struct mode_spec modes[] = {
 	{ "ok", OK, R | W, NO_VALUE, 0, "work" },
 	{ "hang", HANG, R | W, NO_VALUE, 0, "do not answer; carried out when the rule changes" },
 	{ "delay", DELAY, R | W, MS_RANGE, 0, "delay=MS or delay=MS-MS: do and answer so much later" },
@@ -131,7 +131,7 @@ static const struct mode_word modes[] = {
 
 #define MODE_COUNT (sizeof(modes) / sizeof(modes[0]))
 
-static const struct mode_word *mode_find(const char *word)
+static const struct mode_spec *mode_find(const char *word)
 {
 	size_t length = strcspn(word, "=");
 
@@ -141,7 +141,7 @@ static const struct mode_word *mode_find(const char *word)
 	return NULL;
 }
 
-static int parse_value(const struct mode_word *m, const char *text, struct rule *r)
+static int parse_value(const struct mode_spec *m, const char *text, struct rule *r)
 {
 	r->low = r->high = m->preset;
 	switch (m->value) {
@@ -170,7 +170,7 @@ void rules_clear(struct path *p, enum op op)
 }
 
 /* Remove the rule for exactly these bytes, if there is one. */
-static void rule_forget(struct path *p, enum op op, const struct rule *like)
+static void rule_remove(struct path *p, enum op op, const struct rule *like)
 {
 	struct rule *r = p->rule[op];
 
@@ -194,7 +194,7 @@ static int rule_add(struct faultlun *l, unsigned path, enum op op, const struct 
 	if (new.bytes == 0)
 		rules_clear(p, op);
 	else
-		rule_forget(p, op, &new);
+		rule_remove(p, op, &new);
 	if (p->rule_count[op] == RULES_MAX) {
 		free(new.image);
 		return -ENOSPC;
@@ -205,7 +205,7 @@ static int rule_add(struct faultlun *l, unsigned path, enum op op, const struct 
 }
 
 /* Parse the arguments that follow the mode. */
-static int parse_options(char **words, unsigned count, const struct mode_word *m, struct rule *r, unsigned *ret_ops)
+static int parse_options(char **words, unsigned count, const struct mode_spec *m, struct rule *r, unsigned *ret_ops)
 {
 	unsigned ops = 0;
 	uint64_t every = 1;
@@ -234,20 +234,20 @@ static int parse_options(char **words, unsigned count, const struct mode_word *m
 static void do_rule(struct faultlun *l, char **words, unsigned count, char *reply)
 {
 	unsigned paths = parse_paths(l, words[0]), ops;
-	const struct mode_word *m = count > 1 ? mode_find(words[1]) : NULL;
+	const struct mode_spec *m = count > 1 ? mode_find(words[1]) : NULL;
 	struct rule r = { 0 };
 	const char *value = count > 1 ? words[1] + strcspn(words[1], "=") : "";
 
 	if (!paths || !m || parse_value(m, *value ? value + 1 : value, &r) < 0 ||
 	    parse_options(words + 2, count - 2, m, &r, &ops) < 0) {
-		say(reply, "error: not a command, see faultlun help\n");
+		reply_append(reply, "error: not a command, see faultlun help\n");
 		return;
 	}
 	r.mode = m->mode;
 	for (unsigned p = 0; p < l->path_count; p++)
 		for (enum op op = READ; op < OP_COUNT; op++)
 			if ((paths & 1u << p) && (ops & 1u << op) && rule_add(l, p, op, &r) < 0)
-				say(reply, "error: no room for another rule\n");
+				reply_append(reply, "error: no room for another rule\n");
 }
 
 /* ---- The other commands ---- */
@@ -260,12 +260,12 @@ static void do_corrupt(struct faultlun *l, char **words, unsigned count, char *r
 
 	if (count != 3 || (strcmp(words[1], "noise") != 0 && strcmp(words[1], "flip") != 0) ||
 	    parse_range(words[2], &offset, &bytes) < 0 || offset + bytes > l->image_bytes) {
-		say(reply, "error: corrupt noise|flip slot=N|at=OFFSET+BYTES\n");
+		reply_append(reply, "error: corrupt noise|flip slot=N|at=OFFSET+BYTES\n");
 		return;
 	}
 	what = malloc(bytes);
 	if (!what || pread(l->store_fd, what, bytes, (off_t)offset) != (ssize_t)bytes) {
-		say(reply, "error: cannot read the store\n");
+		reply_append(reply, "error: cannot read the store\n");
 		free(what);
 		return;
 	}
@@ -274,7 +274,7 @@ static void do_corrupt(struct faultlun *l, char **words, unsigned count, char *r
 	else /* flip a bit in the first sector, which holds the slot's status block */
 		what[(bytes < 512 ? bytes : 512) / 8] ^= 1;
 	if (pwrite(l->store_fd, what, bytes, (off_t)offset) != (ssize_t)bytes)
-		say(reply, "error: cannot write the store\n");
+		reply_append(reply, "error: cannot write the store\n");
 	free(what);
 }
 
@@ -283,7 +283,7 @@ static void do_purge(struct faultlun *l, char **words, unsigned count, char *rep
 	unsigned paths = count == 2 ? parse_paths(l, words[1]) : 0;
 
 	if (!paths)
-		say(reply, "error: purge PATHS\n");
+		reply_append(reply, "error: purge PATHS\n");
 	for (unsigned p = 0; p < l->path_count; p++)
 		if (paths & 1u << p)
 			pending_purge(l, p);
@@ -299,7 +299,7 @@ static void do_half(struct faultlun *l, char **words, unsigned count, char *repl
 	if (l->half_fd < 0)
 		l->half_fd = memfd_create("half", MFD_CLOEXEC);
 	if (!copy || l->half_fd < 0 || pwrite(l->half_fd, copy, l->image_bytes, 0) != (ssize_t)l->image_bytes)
-		say(reply, "error: half PATHS, and room for a copy\n");
+		reply_append(reply, "error: half PATHS, and room for a copy\n");
 	else
 		for (unsigned p = 0; p < l->path_count; p++)
 			l->path[p].half = paths & 1u << p;
@@ -316,9 +316,9 @@ static void do_whole(struct faultlun *l, char **words, unsigned count, char *rep
 static void do_size(struct faultlun *l, char **words, unsigned count, char *reply)
 {
 	if (count != 2 || parse_u64(words[1], SLOT_BYTES, IMAGE_MAX, &l->store_bytes) < 0)
-		say(reply, "error: size BYTES\n");
+		reply_append(reply, "error: size BYTES\n");
 	else if (l->store_bytes > l->image_bytes && ftruncate(l->store_fd, (off_t)l->store_bytes) < 0)
-		say(reply, "error: the store cannot grow\n");
+		reply_append(reply, "error: the store cannot grow\n");
 }
 
 static void do_maxhang(struct faultlun *l, char **words, unsigned count, char *reply)
@@ -326,7 +326,7 @@ static void do_maxhang(struct faultlun *l, char **words, unsigned count, char *r
 	uint64_t s;
 
 	if (count != 2 || parse_u64(words[1], 1, 3600, &s) < 0)
-		say(reply, "error: maxhang SECONDS\n");
+		reply_append(reply, "error: maxhang SECONDS\n");
 	else
 		l->maxhang_ms = s * 1000;
 }
@@ -334,14 +334,14 @@ static void do_maxhang(struct faultlun *l, char **words, unsigned count, char *r
 static void do_seed(struct faultlun *l, char **words, unsigned count, char *reply)
 {
 	if (count != 2 || parse_u64(words[1], 1, UINT64_MAX, &l->random) < 0)
-		say(reply, "error: seed N\n");
+		reply_append(reply, "error: seed N\n");
 }
 
 static void status_direction(const struct path *p, enum op op, char *reply)
 {
 	const struct counter *c = &p->counter[op];
 
-	say(reply, " %s=%llu failed=%llu faulty=%llu hung=%u rule=", op == READ ? "reads" : "writes",
+	reply_append(reply, " %s=%llu failed=%llu faulty=%llu hung=%u rule=", op == READ ? "reads" : "writes",
 	    (unsigned long long)c->requests, (unsigned long long)c->failed,
 	    (unsigned long long)c->faulty, c->hung);
 	for (unsigned i = 0; i < p->rule_count[op]; i++) {
@@ -350,12 +350,12 @@ static void status_direction(const struct path *p, enum op op, char *reply)
 
 		while (modes[m].mode != r->mode)
 			m++;
-		say(reply, "%s%s", i ? "," : "", modes[m].name);
+		reply_append(reply, "%s%s", i ? "," : "", modes[m].name);
 		if (r->bytes)
-			say(reply, "@%llu+%llu", (unsigned long long)r->offset, (unsigned long long)r->bytes);
+			reply_append(reply, "@%llu+%llu", (unsigned long long)r->offset, (unsigned long long)r->bytes);
 	}
 	if (p->rule_count[op] == 0)
-		say(reply, "ok");
+		reply_append(reply, "ok");
 }
 
 static void do_status(struct faultlun *l, char **words, unsigned count, char *reply)
@@ -363,10 +363,10 @@ static void do_status(struct faultlun *l, char **words, unsigned count, char *re
 	(void)words;
 	(void)count;
 	for (unsigned p = 0; p < l->path_count; p++) {
-		say(reply, "path %u", p + 1);
+		reply_append(reply, "path %u", p + 1);
 		status_direction(&l->path[p], READ, reply);
 		status_direction(&l->path[p], WRITE, reply);
-		say(reply, "\n");
+		reply_append(reply, "\n");
 	}
 }
 
@@ -395,12 +395,12 @@ static void do_help(struct faultlun *l, char **words, unsigned count, char *repl
 	(void)l;
 	(void)words;
 	(void)count;
-	say(reply, "PATHS MODE [r|w|rw] [slot=N|at=OFFSET+BYTES] [every=N]\n"
+	reply_append(reply, "PATHS MODE [r|w|rw] [slot=N|at=OFFSET+BYTES] [every=N]\n"
 		   "  PATHS: all, 2 or 1,3; slots of %u bytes; every: each Nth request\n", SLOT_BYTES);
 	for (size_t i = 0; i < MODE_COUNT; i++)
-		say(reply, "  %-8s %s\n", modes[i].name, modes[i].means);
+		reply_append(reply, "  %-8s %s\n", modes[i].name, modes[i].means);
 	for (size_t i = 0; i < COMMAND_COUNT; i++)
-		say(reply, "%s\n", commands[i].means);
+		reply_append(reply, "%s\n", commands[i].means);
 }
 
 void command_run(struct faultlun *l, char *line, char *reply)
@@ -411,7 +411,7 @@ void command_run(struct faultlun *l, char *line, char *reply)
 	for (char *w = strtok_r(line, " \n", &rest); w && count < WORDS_MAX; w = strtok_r(NULL, " \n", &rest))
 		words[count++] = w;
 	if (count == 0) {
-		say(reply, "error: no command\n");
+		reply_append(reply, "error: no command\n");
 		return;
 	}
 	for (size_t i = 0; i < COMMAND_COUNT; i++) {

@@ -118,7 +118,7 @@ static void rule_cut(const struct rule *r, const struct request *q, size_t got, 
 }
 
 /* Corrupt the bytes that were read, according to the rule. */
-static void read_spoil(struct faultlun *l, const struct rule *r, const struct request *q, uint8_t *bytes, size_t got)
+static void read_corrupt(struct faultlun *l, const struct rule *r, const struct request *q, uint8_t *bytes, size_t got)
 {
 	size_t from, to;
 
@@ -152,7 +152,7 @@ static void read_serve(struct faultlun *l, struct request *q, const struct rule 
 		answer_error(l, q, errno);
 	} else {
 		if (r)
-			read_spoil(l, r, q, bytes, (size_t)got);
+			read_corrupt(l, r, q, bytes, (size_t)got);
 		(void)fuse_reply_buf(q->fuse, (const char *)bytes, (size_t)got);
 		free(q);
 	}
@@ -319,7 +319,7 @@ static bool is_of_path(const struct request *q, const void *arg)
 	return q->path == ((const struct selection *)arg)->path;
 }
 
-int pending_look(struct faultlun *l)
+int pending_check(struct faultlun *l)
 {
 	const struct selection s = { .now_ms = now_ms(), .maxhang_ms = l->maxhang_ms };
 	uint64_t next = UINT64_MAX;

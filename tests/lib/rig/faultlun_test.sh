@@ -64,14 +64,14 @@ rig_spawn_probe() {
 }
 # probe_printed NAME PATTERN: succeed if the last line of the probe's output matches.
 # shellcheck disable=SC2053	# $2 is a pattern
-probe_says() { [[ $(tail -n 1 "$RIG_ST/probe.$1") = $2 ]]; }
+probe_printed() { [[ $(tail -n 1 "$RIG_ST/probe.$1") = $2 ]]; }
 
-what_one_node_writes_the_other_reads() {
+write_of_one_node_is_read_by_the_other() {
 	put_ok 1 4096 4096 aa
 	got 2 0 12288 "00*4096 aa*4096 00*4096"
 }
 
-delay_is_waited_for() {
+delay_rule_slows_only_its_own_path() {
 	lun_path 1 delay=200 w
 	put_ok 1 4096 4096 ab
 	took 200 900
@@ -88,11 +88,11 @@ delay_is_waited_for() {
 hung_write_completes_when_released_and_not_before() {
 	lun_path 1 hang w
 	probe_start late 1 write 4096 4096 100 b1
-	await 5 probe_says late hung
+	await 5 probe_printed late hung
 	[ "$(lun_count 1 w hung)" = 1 ]
 	got 1 4096 4096 "ac*4096"	# reads still work
 	lun_path 1 ok
-	await 5 probe_says late "late ok*"
+	await 5 probe_printed late "late ok*"
 	got 2 4096 4096 "b1*4096"
 	[ "$(lun_count 1 w hung)" = 0 ]
 }
@@ -100,9 +100,9 @@ hung_write_completes_when_released_and_not_before() {
 hung_write_purged_never_completes() {
 	lun_path 1 hang w
 	probe_start lost 1 write 4096 4096 100 b2
-	await 5 probe_says lost hung
+	await 5 probe_printed lost hung
 	lun_do purge 1
-	await 5 probe_says lost "late EIO"
+	await 5 probe_printed lost "late EIO"
 	lun_path 1 ok
 	got 1 4096 4096 "b1*4096"
 }
@@ -111,8 +111,8 @@ hang_ends_by_itself_after_maxhang() {
 	lun_do maxhang 1
 	lun_path 1 hang r
 	probe_start bound 1 read 4096 4096 100
-	await 5 probe_says bound hung
-	await 5 probe_says bound "late EIO"
+	await 5 probe_printed bound hung
+	await 5 probe_printed bound "late EIO"
 }
 
 twenty_hung_writes_on_one_path_leave_the_other_alone() {
@@ -124,12 +124,12 @@ twenty_hung_writes_on_one_path_leave_the_other_alone() {
 	got 2 4096 4096 "c2*4096"
 	got 2 65536 4096 "00*4096"
 	lun_path 1 ok
-	await 5 probe_says many "late ok*"
+	await 5 probe_printed many "late ok*"
 	got 2 65536 12288 "c1*4096 00*4096 c1*4096"
 }
 lun_hung_are() { [ "$(lun_count "$1" w hung)" = "$2" ]; }
 
-errors_come_by_direction() {
+error_rule_applies_only_to_its_direction() {
 	local before
 	before=$(lun_count 2 w failed)
 	lun_path 2 err r
@@ -148,7 +148,7 @@ errors_come_by_direction() {
 	got 2 4096 4096 "d1*4096"
 }
 
-dropped_write_says_ok_and_is_lost() {
+dropped_write_succeeds_but_is_lost() {
 	lun_path 2 drop
 	put_ok 2 4096 4096 e1
 	lun_path 2 ok
@@ -168,7 +168,7 @@ torn_write_leaves_the_rest_old() {
 	got 1 4096 4096 "e4*2048 d1*2048"
 }
 
-stale_reads_show_the_time_of_the_command() {
+stale_reads_return_contents_from_when_rule_was_set() {
 	put_ok 1 4096 8192 11
 	lun_path 2 stale slot=1
 	put_ok 1 4096 8192 12
@@ -177,7 +177,7 @@ stale_reads_show_the_time_of_the_command() {
 	got 1 4096 4096 "13*4096"
 }
 
-lagging_reads_show_the_last_write_but_one() {
+lagging_reads_return_the_previous_write() {
 	lun_path 2 lag
 	put_ok 1 4096 4096 21
 	put_ok 1 4096 4096 22
@@ -187,7 +187,7 @@ lagging_reads_show_the_last_write_but_one() {
 	got 1 4096 4096 "23*4096"
 }
 
-spoiled_reads_are_of_one_path_only() {
+corrupted_reads_affect_only_one_path() {
 	put_ok 1 4096 4096 30
 	lun_path 2 flip slot=1
 	got 2 4096 4096 "30*2048 31*1 30*2047"
@@ -199,7 +199,7 @@ spoiled_reads_are_of_one_path_only() {
 	got 1 4096 4096 "30*4096"
 }
 
-spoiled_store_is_wrong_for_all() {
+corrupted_store_affects_all_paths() {
 	put_ok 1 4096 8192 40
 	lun_corrupt 1 flip
 	got 1 4096 8192 "40*64 41*1 40*8127"
@@ -210,7 +210,7 @@ spoiled_store_is_wrong_for_all() {
 	put_ok 1 4096 8192 40
 }
 
-newest_rule_that_is_touched_acts() {
+newest_overlapping_rule_applies() {
 	lun_path 1 err w
 	lun_path 1 ok w slot=3
 	put_ok 1 12288 4096 51
@@ -223,7 +223,7 @@ newest_rule_that_is_touched_acts() {
 	saw_is EIO
 }
 
-shrunk_lun_ends_where_it_was_told() {
+io_beyond_the_end_of_a_shrunk_lun_fails() {
 	lun_resize 16384
 	[ "$(node_exec 1 blockdev --getsize64 /dev/qlun)" = 16384 ]
 	put_ok 1 12288 4096 61
@@ -236,7 +236,7 @@ shrunk_lun_ends_where_it_was_told() {
 	saw_is EIO
 }
 
-wrong_commands_are_refused() {
+invalid_faultlun_commands_are_rejected() {
 	local words
 	for words in "" "3 hang" "0 hang" "1" "1 explode" "1 stale w" "1 drop r" "1 delay" "1 delay=9-3" "1 tear" \
 		"1 err=x" "1 hang slot=x" "1 hang at=5" "1,3 hang" "corrupt" "corrupt flip slot=9999" "purge" "size 1" "maxhang 0"; do
@@ -246,14 +246,14 @@ wrong_commands_are_refused() {
 	lun_status | grep -q "path 2 .* rule=ok .* rule=ok"
 }
 
-after_each_scenario_all_works() { put_ok 1 4096 4096 70 && put_ok 2 4096 4096 71; }
+faults_are_cleared_after_each_scenario() { put_ok 1 4096 4096 70 && put_ok 2 4096 4096 71; }
 
 node_with_hung_io_can_lose_its_power() {
 	local since
 	since=$(rig_now)
 	lun_path 1 hang
 	probe_start dead 1 write 4096 4096 100 81
-	await 5 probe_says dead hung
+	await 5 probe_printed dead hung
 	node_power_cut 1
 	[ "$(node_deaths 1 "$since")" = power ]
 	node_boot 1
@@ -266,7 +266,7 @@ node_with_hung_io_can_reboot() {
 	since=$(rig_now)
 	lun_path 1 hang
 	probe_start reboot 1 write 4096 4096 100 82
-	await 5 probe_says reboot hung
+	await 5 probe_printed reboot hung
 	node_respawn 1 0.2
 	node_exec 1 "$RIG_BIN/nodereboot" restart || :
 	await 5 node_died 1 "$since" reboot
@@ -285,7 +285,7 @@ rig_stopped_with_hung_io_leaves_nothing_behind() {
 	loops=$(cat "$RIG_ST/lun.loops")
 	lun_path 1 hang
 	probe_start stop 1 read 4096 4096 100
-	await 5 probe_says stop hung
+	await 5 probe_printed stop hung
 	lun_release() { :; } # leave the request hanging, so that only stopping the rig can end it
 	rig_stop
 	await 5 loops_free "$RIG_ST" "$loops"
@@ -301,7 +301,7 @@ loops_free() {
 
 # The next two scenarios leave no chance to clean up. The first kills the shell that started
 # faultlun, and the second kills the whole rig.
-controller_killed_faultlun_fails_all_and_unmounts() {
+faultlun_fails_io_and_unmounts_when_its_parent_is_killed() {
 	local at=$RIG_TOP/controlled pid child
 	mkdir "$at"
 	RIG_N=1 CONF_lun=faulty CONF_sector=512 RIG_ST=$at RIG_PIDS='' bash -c ". '$RIG_DIR/rig.sh'; lun_start; lun_path 1 hang; : > '$at/ready'; nap 60" > "$at/out" 2>&1 &
@@ -329,7 +329,7 @@ rig_killed_leaves_no_loop_and_no_mount() {
 	await 5 loops_free "$top" "$loop"
 }
 
-four_kilobyte_sectors_are_whole() {
+partial_sector_write_is_rejected_with_4096_byte_sectors() {
 	put 1 4096 512 91
 	saw_is EINVAL
 	put_ok 1 4096 4096 92
@@ -339,29 +339,29 @@ four_kilobyte_sectors_are_whole() {
 }
 
 rig_start 2 model=none lun=faulty sector=4096
-scenario four_kilobyte_sectors_are_whole
+scenario partial_sector_write_is_rejected_with_4096_byte_sectors
 rig_stop
 rig_start 2 model=none lun=faulty
-scenario what_one_node_writes_the_other_reads
-scenario delay_is_waited_for
+scenario write_of_one_node_is_read_by_the_other
+scenario delay_rule_slows_only_its_own_path
 scenario hung_write_completes_when_released_and_not_before
 scenario hung_write_purged_never_completes
 scenario hang_ends_by_itself_after_maxhang
 scenario twenty_hung_writes_on_one_path_leave_the_other_alone
-scenario errors_come_by_direction
-scenario dropped_write_says_ok_and_is_lost
+scenario error_rule_applies_only_to_its_direction
+scenario dropped_write_succeeds_but_is_lost
 scenario torn_write_leaves_the_rest_old
-scenario stale_reads_show_the_time_of_the_command
-scenario lagging_reads_show_the_last_write_but_one
-scenario spoiled_reads_are_of_one_path_only
-scenario spoiled_store_is_wrong_for_all
-scenario newest_rule_that_is_touched_acts
-scenario shrunk_lun_ends_where_it_was_told
-scenario wrong_commands_are_refused
-scenario after_each_scenario_all_works
+scenario stale_reads_return_contents_from_when_rule_was_set
+scenario lagging_reads_return_the_previous_write
+scenario corrupted_reads_affect_only_one_path
+scenario corrupted_store_affects_all_paths
+scenario newest_overlapping_rule_applies
+scenario io_beyond_the_end_of_a_shrunk_lun_fails
+scenario invalid_faultlun_commands_are_rejected
+scenario faults_are_cleared_after_each_scenario
 scenario node_with_hung_io_can_lose_its_power
 scenario node_with_hung_io_can_reboot
 scenario rig_stopped_with_hung_io_leaves_nothing_behind
-scenario controller_killed_faultlun_fails_all_and_unmounts
+scenario faultlun_fails_io_and_unmounts_when_its_parent_is_killed
 scenario rig_killed_leaves_no_loop_and_no_mount
 tap_done

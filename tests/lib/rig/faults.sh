@@ -105,7 +105,7 @@ power_on() {
 
 # path_cut A B: drop all packets from A to B. path_restore A B: deliver them again.
 path_cut() { node_exec "$1" ip route replace blackhole "$RIG_NET.$2/32" && mark "n$1 sends nothing to n$2"; }
-path_mend() { node_exec "$1" ip route del blackhole "$RIG_NET.$2/32" 2> /dev/null && mark "n$1 sends to n$2 again"; }
+path_restore() { node_exec "$1" ip route del blackhole "$RIG_NET.$2/32" 2> /dev/null && mark "n$1 sends to n$2 again"; }
 
 split_begin() {
 	local groups
@@ -122,7 +122,7 @@ conf_changed() {
 	local file=$RIG_ST/n$1/corosync.conf
 	cp -n "$file" "$file.good"
 	case $(($1 % 3)) in
-	0) sed "s/^\ttoken: .*/\ttoken: $((CONF_T * 3 / 2))/" "$file.good" ;;
+	0) sed "s/^\ttoken: .*/\ttoken: $((CONF_TOKEN_MS * 3 / 2))/" "$file.good" ;;
 	1) sed '/^\texpected_votes:/d; /^\t\tvotes:/d' "$file.good" ;;
 	2) sed "s/^\texpected_votes: .*/\texpected_votes: $((RIG_N + 1))/; s/^\t\tvotes: .*/\t\tvotes: 1/" "$file.good" ;;
 	esac > "$file.next"
@@ -185,8 +185,8 @@ fault_end() {
 	restart | storm) ;;
 	conf) conf_restored "$2" ;;
 	cable) cable_up "$2" ;;
-	oneway) path_mend "${2%>*}" "${2#*>}" ;;
-	pair) path_mend "${2%=*}" "${2#*=}"; path_mend "${2#*=}" "${2%=*}" ;;
+	oneway) path_restore "${2%>*}" "${2#*>}" ;;
+	pair) path_restore "${2%=*}" "${2#*=}"; path_restore "${2#*=}" "${2%=*}" ;;
 	split) rig_heal ;;
 	nofence) mark "fencing works again"; rm -f "$RIG_ST/power-broken" ;;
 	lunhang | lunslow | luneio) lun_path "$2" ok ;;

@@ -57,7 +57,7 @@ lasts() {
 }
 
 # All processes must freeze, whether node-keeper.sh, service_start or the node's init started them.
-frozen_node_stands_still() {
+freeze_fault_pauses_all_processes() {
 	service_start ticker 1 sh -c 'while sleep 0.1; do :; done'
 	refute stands_still 1
 	fault_begin freeze 1
@@ -67,15 +67,15 @@ frozen_node_stands_still() {
 	refute stands_still 1
 }
 
-frozen_node_stands_still_after_a_boot() {
+freeze_fault_pauses_all_processes_after_reboot() {
 	fault_begin power 1
 	await 10 node_off 1
 	fault_end power 1
 	await 20 runs qdiskd 1
-	frozen_node_stands_still
+	freeze_fault_pauses_all_processes
 }
 
-daemons_end_and_stop() {
+daemon_faults_terminate_or_suspend_the_daemon() {
 	lasts qdiskd kill gone
 	lasts qdiskd stop stopped
 	lasts qdiskd leave gone
@@ -100,7 +100,7 @@ signals_arrive() {
 	await 10 log_grown 1 "configuration loaded" "$before"
 }
 
-cable_carries_nothing() {
+cable_fault_blocks_both_directions() {
 	reaches 1 2
 	fault_begin cable 1
 	refute reaches 1 2
@@ -130,15 +130,15 @@ cuts_are_between_two_nodes() {
 	await 10 reaches 1 2
 }
 
-fencing_is_refused() {
+nofence_fault_makes_fencing_fail() {
 	fault_begin nofence -
-	refute fence_asks
+	refute fence_request_succeeds
 	node_on 3
 	fault_end nofence -
-	fence_asks
+	fence_request_succeeds
 	node_off 3
 }
-fence_asks() { printf 'action=off\nport=n3\nsock=%s\n' "$RIG_ST/power.sock" | node_exec 1 fence_rig > /dev/null 2>&1; }
+fence_request_succeeds() { printf 'action=off\nport=n3\nsock=%s\n' "$RIG_ST/power.sock" | node_exec 1 fence_rig > /dev/null 2>&1; }
 
 lun_fails() {
 	fault_begin lunhang 2
@@ -172,9 +172,9 @@ for n in $(all_nodes); do node_respawn "$n" 1; done
 # shellcheck disable=SC2046	# a list of words
 keeper_start $(all_nodes)
 for n in $(all_nodes); do await 20 runs qdiskd "$n"; done
-for name in frozen_node_stands_still frozen_node_stands_still_after_a_boot daemons_end_and_stop \
-	daemon_is_restarted signals_arrive cable_carries_nothing cut_is_one_way cuts_are_between_two_nodes \
-	fencing_is_refused lun_fails; do
+for name in freeze_fault_pauses_all_processes freeze_fault_pauses_all_processes_after_reboot daemon_faults_terminate_or_suspend_the_daemon \
+	daemon_is_restarted signals_arrive cable_fault_blocks_both_directions cut_is_one_way cuts_are_between_two_nodes \
+	nofence_fault_makes_fencing_fail lun_fails; do
 	scenario $name
 done
 tap_done

@@ -58,7 +58,7 @@ lun_start_plain() {
 	rig_spawn sh -c "exec 9<>$RIG_LOOP; : > $RIG_ST/lun.held; exec sleep infinity"
 	await 5 test -e "$RIG_ST/lun.held"
 	losetup -d "$RIG_LOOP" # deferred: the kernel detaches the device on its last close
-	for n in $(seq "$RIG_N"); do lun_give "$n" "$RIG_LOOP" qlun; done
+	for n in $(seq "$RIG_N"); do lun_assign "$n" "$RIG_LOOP" qlun; done
 }
 
 # lun_start_faulty NAME DEVICE: start a faultlun instance with its files in $RIG_ST/NAME.*. The LUN
@@ -71,12 +71,12 @@ lun_start_faulty() {
 	await 10 test -e "$at.loops" || { cat "$RIG_ST/rig.out"; echo "Bail out! no faulty LUN"; exit 99; }
 	while read -r loop; do
 		n=$((n + 1))
-		lun_give "$n" "$loop" "$2"
+		lun_assign "$n" "$loop" "$2"
 	done < "$at.loops"
 }
 
 # lun_assign NODE LOOP DEVICE: record the device files that node-init.sh creates in the node's /dev.
-lun_give() {
+lun_assign() {
 	blockdev --setrw "$2" # the read-only flag survives from an earlier user of this loop device
 	mkdir -p "$RIG_ST/n$1"
 	printf '%s 7 %s\n' "$3" "${2#/dev/loop}" "${2#/dev/}" "${2#/dev/loop}" >> "$RIG_ST/n$1/luns"

@@ -28,7 +28,7 @@
 
 #define TABLE_MAX (256 * 1024)
 
-static void fact_write(int fd, const char *node, const char *fact)
+static void record_write(int fd, const char *node, const char *event)
 {
 	struct timespec t;
 	char line[64];
@@ -36,7 +36,7 @@ static void fact_write(int fd, const char *node, const char *fact)
 
 	clock_gettime(CLOCK_MONOTONIC, &t);
 	n = snprintf(line, sizeof(line), "%" PRIu64 " n%s %s\n",
-		     (uint64_t)t.tv_sec * 1000000000u + (uint64_t)t.tv_nsec, node, fact);
+		     (uint64_t)t.tv_sec * 1000000000u + (uint64_t)t.tv_nsec, node, event);
 	if (write(fd, line, (size_t)n) != n)
 		exit(1); /* mounts_never_overlap detects that the watcher has died */
 }
@@ -80,7 +80,7 @@ int main(int argc, char **argv)
 		perror("mountwatch");
 		return 1;
 	}
-	fact_write(out, argv[1], "watch");
+	record_write(out, argv[1], "watch");
 	for (;;) {
 		struct pollfd p = { .fd = mounts, .events = POLLPRI };
 		bool was = mounted;
@@ -89,7 +89,7 @@ int main(int argc, char **argv)
 			return 1;
 		mounted = table_has(table, argv[2]);
 		if (mounted != was)
-			fact_write(out, argv[1], mounted ? "mounted" : "unmounted");
+			record_write(out, argv[1], mounted ? "mounted" : "unmounted");
 		if (poll(&p, 1, -1) < 0 && errno != EINTR)
 			return 1;
 	}

@@ -28,20 +28,20 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-static pid_t beats; /* pid and tid of the checked thread; 0 during startup */
+static pid_t checked_tid; /* pid and tid of the checked thread; 0 during startup */
 
 int epoll_wait(int fd, struct epoll_event *events, int count, int timeout)
 {
-	if (!beats && gettid() == getpid())
-		beats = getpid();
+	if (!checked_tid && gettid() == getpid())
+		checked_tid = getpid();
 	return (int)syscall(SYS_epoll_wait, fd, events, count, timeout);
 }
 
-static void look(const char *call, const char *path)
+static void path_check(const char *call, const char *path)
 {
 	static const char *const memory[] = { "/proc", "/sys", "/dev", "/run" };
 
-	if (!beats || getpid() != beats || gettid() != beats)
+	if (!checked_tid || getpid() != checked_tid || gettid() != checked_tid)
 		return;
 	for (size_t i = 0; i < sizeof(memory) / sizeof(memory[0]); i++) {
 		size_t length = strlen(memory[i]);
@@ -60,7 +60,7 @@ static void look(const char *call, const char *path)
 	{                                                          \
 		static type(*real) parameters;                     \
                                                                    \
-		look(#name, path);                                 \
+		path_check(#name, path);                                 \
 		if (!real)                                         \
 			*(void **)&real = dlsym(RTLD_NEXT, #name); \
 		return real arguments;                             \
@@ -73,7 +73,7 @@ static void look(const char *call, const char *path)
 		va_list ap;                                                      \
 		mode_t mode;                                                     \
                                                                                  \
-		look(#name, path);                                               \
+		path_check(#name, path);                                               \
 		va_start(ap, flags);                                             \
 		mode = flags & (O_CREAT | __O_TMPFILE) ? va_arg(ap, mode_t) : 0; \
 		va_end(ap);                                                      \

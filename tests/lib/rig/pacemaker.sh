@@ -72,7 +72,7 @@ fence_device() {
 
 # wrapped_fence_device [name=value...]: like fence_device, but with the agent wrapped by
 # fence_qdisk. This also installs fence_qdisk on the nodes.
-carried_device() {
+wrapped_fence_device() {
 	local n
 	for n in $(seq "$RIG_N"); do node_exec "$n" install -m 755 "$RIG_BUILD"/{fence_qdisk,qdisk-agent,qdisk-readconf} /usr/sbin; done
 	fence_device agent=fence_rig "$@" | sed 's/stonith. *type=.fence_rig/stonith'"' type='"'fence_qdisk/'

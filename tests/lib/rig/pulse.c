@@ -45,7 +45,7 @@ static void pause_ms(unsigned ms)
 }
 
 /* Write a line if the operation that began at `since_ns` exceeded `should_ms` by LATE_MS. */
-static void late_tell(uint64_t since_ns, unsigned should_ms)
+static void delay_report(uint64_t since_ns, unsigned should_ms)
 {
 	uint64_t now = now_ns(), took_ms = (now - since_ns) / 1000000u;
 
@@ -66,7 +66,7 @@ static void *start_often(void *unused)
 
 		if (posix_spawn(&pid, "/bin/sh", NULL, NULL, script, environment) == 0)
 			(void)waitpid(pid, NULL, 0); /* it is our child */
-		late_tell(since, SCRIPT_MS);
+		delay_report(since, SCRIPT_MS);
 		pause_ms(START_MS);
 	}
 	return NULL;
@@ -87,6 +87,6 @@ int main(int argc, char **argv)
 		uint64_t since = now_ns();
 
 		pause_ms(WAKE_MS);
-		late_tell(since, WAKE_MS);
+		delay_report(since, WAKE_MS);
 	}
 }

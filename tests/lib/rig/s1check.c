@@ -237,7 +237,7 @@ static void events_print(struct store *st, uint64_t origin_ns)
 }
 
 /* Check all pairs. Samples that have not ended last until just after the last line of all files. */
-static unsigned store_judge(struct store *st, uint64_t origin_ns)
+static unsigned store_check(struct store *st, uint64_t origin_ns)
 {
 	unsigned violations = 0;
 
@@ -269,7 +269,7 @@ static int store_run(struct store *st, int count, char **paths, uint64_t nodes, 
 		origin_ns = st->first_ns;
 	if (verbose)
 		events_print(st, origin_ns);
-	if (store_judge(st, origin_ns))
+	if (store_check(st, origin_ns))
 		return 1;
 	printf("S1 holds: %zu samples in %.1f s\n", st->sample_count, seconds(st->last_ns, st->first_ns));
 	return 0;

@@ -36,7 +36,7 @@ say 2 '2000 n3 quorum 1 1.4 1,2,3' '4000 n3 quorum 1 3.8 3' '5000 n3 quorum 0 3.
 judge 0 views_that_only_touch_are_no_violation
 
 say 2 '2000 n3 quorum 1 1.4 1,2,3' '4000 n3 quorum 1 3.8 3' '5000 n3 end corosync-gone' '9000 n3 up'
-judge 0 corosyncs_end_ends_its_sample
+judge 0 corosync_exit_ends_its_sample
 
 say 2 '2000 n3 quorum 1 1.4 1,2,3' '4000 n3 quorum 1 3.8 3' '4900 n3 dead power' '9000 n3 up'
 judge 0 death_ends_its_sample
@@ -49,7 +49,7 @@ judge 1 violation_that_lasts_beyond_the_given_time_is_found -f 5000
 judge 0 violation_before_the_given_time_is_left_out -f 5001
 
 say 2 '7000 n3 quorum 1 3.8 3'
-judge 1 last_line_of_all_is_still_judged
+judge 1 sample_on_the_last_line_is_checked
 
 say 2 '2000 n1 quorum 1 3.8 3'
 judge 0 two_samples_of_one_node_are_no_violation
@@ -69,9 +69,9 @@ for line in '2000 n3 quorum 2 1.4 1' '2000 n3 quorum 1 1.4' '2000 n3 quorum 1 1.
 	judge 2 "malformed_line_is_refused: '$line'"
 done
 printf '2000 n3 up' > "$T/2"
-judge 2 line_without_an_end_is_refused
+judge 2 line_without_newline_is_rejected
 say 2 '3000 n3 up' '2999 n3 up'
-judge 2 time_that_goes_back_is_refused
+judge 2 decreasing_timestamp_is_rejected
 rm "$T/2"
 judge 2 missing_file_is_refused
 tap_done

@@ -23,7 +23,7 @@ node_blocked() {
 }
 
 # corosync_is_down NODE: succeed if corosync is not running on the node.
-node_silent() { [ "$(node_view "$1")" = "- -" ]; }
+corosync_is_down() { [ "$(node_view "$1")" = "- -" ]; }
 
 # nodes_quorate MEMBERS: succeed if each node in the list, such as 1,2,3, is quorate with exactly
 # these members.
@@ -39,7 +39,7 @@ sample_first() {
 }
 
 # membership_first NODE SINCE MEMBERS: print when the node first had exactly this membership.
-ring_first() {
+membership_first() {
 	awk -v since="$2" -v m="$3" '$1 >= since && $3 == "ring" && $5 == m { print $1; f = 1; exit } END { exit !f }' \
 		"$RIG_ST/n$1/samples"
 }
@@ -69,22 +69,22 @@ ms_between() { echo $((($2 - $1) / 1000000)); }
 # assert_no_split_brain [SINCE]: succeed if the samples prove the no-split-brain property since that
 # time. The proof requires samples from every node on which corosync has run, and a running sampler
 # on every node that is on.
-samples_proven() {
+assert_no_split_brain() {
 	local n sampled=
 	for n in $(seq "$RIG_N"); do
 		[ ! -e "$RIG_ST/n$n/corosync.exit" ] || sampled=$sampled,$n
 	done
 	[ -n "$sampled" ] || return 0 # corosync has not run yet, so there is nothing to check
-	s1_holds "${sampled#,}" "${1:-0}" || { sed 's/^/# /' "$RIG_ST/s1.out"; return 1; }
-	watchers_live sampler
+	no_split_brain_among "${sampled#,}" "${1:-0}" || { sed 's/^/# /' "$RIG_ST/s1.out"; return 1; }
+	watchers_running sampler
 }
 
 # no_split_brain_among NODES SINCE: succeed if these nodes, such as 1,2,3, have delivered samples
 # and there has been no split brain since that time. The output of s1check is in $RIG_ST/s1.out.
-s1_holds() { "$RIG_BIN/s1check" -n "$1" -f "$2" "$RIG_ST"/n[0-9]*/samples > "$RIG_ST/s1.out" 2>&1; }
+no_split_brain_among() { "$RIG_BIN/s1check" -n "$1" -f "$2" "$RIG_ST"/n[0-9]*/samples > "$RIG_ST/s1.out" 2>&1; }
 
 # watchers_running sampler|mountwatch: succeed if the program is running on every node that is on.
-watchers_live() {
+watchers_running() {
 	local n
 	# shellcheck disable=SC2016	# for the shell in the node
 	for n in $(seq "$RIG_N"); do

@@ -54,7 +54,7 @@ static uint64_t now_ns(void)
 
 /* Append one line with the time, the node and the text, or exit if that fails. The rig
  * checks after each scenario that every sampler is still running. */
-static void sampler_say(const char *text)
+static void sampler_record(const char *text)
 {
 	char line[SAMPLER_LINE_MAX];
 	int len = snprintf(line, sizeof(line), "%" PRIu64 " n%u %s\n", now_ns(), sampler.node_id, text);
@@ -89,7 +89,7 @@ static void on_quorum(quorum_handle_t handle, uint32_t quorate, struct quorum_ri
 	members_format(list, count, members, sizeof(members));
 	(void)snprintf(text, sizeof(text), "quorum %d %" PRIu32 ".%" PRIx64 " %s", quorate ? 1 : 0,
 		       ring.nodeid, ring.seq, members);
-	sampler_say(text);
+	sampler_record(text);
 }
 
 static void on_nodelist(quorum_handle_t handle, struct quorum_ring_id ring, uint32_t count,
@@ -101,7 +101,7 @@ static void on_nodelist(quorum_handle_t handle, struct quorum_ring_id ring, uint
 	(void)handle, (void)joined_count, (void)joined, (void)left_count, (void)left;
 	members_format(list, count, members, sizeof(members));
 	(void)snprintf(text, sizeof(text), "ring %" PRIu32 ".%" PRIx64 " %s", ring.nodeid, ring.seq, members);
-	sampler_say(text);
+	sampler_record(text);
 }
 
 /* Connect to corosync and start tracking. Returns false if corosync is not running yet. */
@@ -137,7 +137,7 @@ static void sampler_follow(quorum_handle_t handle, int fd)
 		if (pfd.revents && quorum_dispatch(handle, CS_DISPATCH_ALL) != CS_OK)
 			break;
 	}
-	sampler_say("end corosync-gone");
+	sampler_record("end corosync-gone");
 	(void)quorum_finalize(handle); /* an error does not matter: corosync is gone */
 }
 
@@ -162,7 +162,7 @@ int main(int argc, char **argv)
 	/* These calls only improve the accuracy of the timestamps, so they may fail. */
 	(void)sched_setscheduler(0, SCHED_RR, &rt);
 	(void)mlockall(MCL_CURRENT);
-	sampler_say("up");
+	sampler_record("up");
 	for (;;) {
 		if (sampler_connect(&handle, &fd))
 			sampler_follow(handle, fd);

@@ -17,7 +17,7 @@ scenario() {
 	scenario_try "$1"
 	verdict=$?
 	lateness_end
-	if [ $verdict = 1 ] && [ "$LATE_MS" -gt $((${CONF_I:-100} / 2)) ]; then
+	if [ $verdict = 1 ] && [ "$LATE_MS" -gt $((${CONF_INTERVAL_MS:-100} / 2)) ]; then
 		retry_alone "$1: the machine stood still for $LATE_MS ms"
 	fi
 	if [ $verdict = 0 ]; then
@@ -45,8 +45,8 @@ scenario_try() {
 	rc=$?
 	lun_release
 	judged=$(rig_now)
-	samples_proven "${SCENARIO_JUDGED:-0}" || rc=S1
-	SCENARIO_JUDGED=$judged
+	assert_no_split_brain "${SCENARIO_CHECKED_UNTIL:-0}" || rc=S1
+	SCENARIO_CHECKED_UNTIL=$judged
 	case $rc in
 	0) return 0 ;;
 	S1) return 2 ;;

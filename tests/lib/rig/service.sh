@@ -96,7 +96,7 @@ status_is() { [ "$(qdisk_status "$1" "$2")" = "$3" ]; }
 master_of() { qdisk_status "$1" .master; }
 
 # log_contains NODE TEXT: succeed if the log of the node's qdiskd contains the text.
-log_says() { grep -qF -- "$2" "$RIG_ST/n$1/qdiskd.out"; }
+log_contains() { grep -qF -- "$2" "$RIG_ST/n$1/qdiskd.out"; }
 
 # mkqdisk_in NODE ARG...: run mkqdisk inside a node, where it sees only the rig's block devices.
 mkqdisk_in() {

@@ -31,11 +31,11 @@ static void blocks_of(struct xp_run *r, uint32_t slot, block_visit *visit, void 
 	for (uint32_t j = 0; j < r->setup.nodes; j++) {
 		struct qd_state *s = &r->engine[j].state;
 
-		if (r->w.node[j].looked)
-			visit(&r->w.node[j].look[slot], arg);
+		if (r->w.node[j].read_captured)
+			visit(&r->w.node[j].captured[slot], arg);
 		if (!r->w.node[j].running)
 			continue;
-		visit(j == slot ? &s->own.block : &s->member[slot].block, arg);
+		visit(j == slot ? &s->own.block : &s->peer[slot].block, arg);
 	}
 }
 
@@ -58,12 +58,12 @@ static void block_clean(struct qd_block *b, void *arg)
 	HOLE(&b->ext, fence_result, fence_wall_s, 4);
 }
 
-static void proof_clean(struct cs_echo *p)
+static void echo_clean(struct cs_echo *p)
 {
-	HOLE(p, kept, ring, 5);
-	HOLE(p, v_ms, unheard, 4);
-	HOLE(p, unheard_past, stale, 5);
-	HOLE(p, again, last, 4);
+	HOLE(p, keep_alive, ring, 5);
+	HOLE(p, device_timeout_ms, in_flight, 4);
+	HOLE(p, predecessor_in_flight, stale, 5);
+	HOLE(p, repoll, last, 4);
 	HOLE(p, waits, vote, 7);
 	HOLE(&p->last, cast, good_until_ms, 7);
 	HOLE(&p->vote, cast, good_until_ms, 7);
@@ -105,14 +105,14 @@ static void incarnations(struct xp_run *r, uint32_t i)
 	struct qd_engine *e = &r->engine[i];
 
 	if (n->running) {
-		name(&names, &e->state.life.incarnation);
-		name(&names, &e->state.life.past_incarnation);
+		name(&names, &e->state.self.incarnation);
+		name(&names, &e->state.self.past_incarnation);
 		name(&names, &e->state.own.foreign_incarnation);
-		name(&names, &e->fresh);
+		name(&names, &e->next_incarnation);
 	}
 	blocks_of(r, i, name_block, &names);
 	for (uint32_t j = 0; j < r->setup.nodes; j++) {
-		struct qd_member *m = &r->engine[j].state.member[i];
+		struct qd_peer *m = &r->engine[j].state.peer[i];
 
 		if (!r->w.node[j].running)
 			continue;
@@ -136,7 +136,7 @@ struct rings {
 	uint64_t old[NAMES];	/* ascending */
 };
 
-static void name_ring(struct rings *rings, struct qd_ring *ring)
+static void name_ring(struct rings *rings, struct qd_ring_id *ring)
 {
 	uint32_t k = 0;
 
@@ -162,12 +162,12 @@ static void rings_pass(struct xp_run *r, struct rings *rings)
 	for (uint32_t i = 0; i < r->setup.nodes; i++) {
 		struct xp_node *n = &r->w.node[i];
 		struct qd_state *s = &r->engine[i].state;
-		struct qd_ring *of_node[] = { &n->co.ring, &n->co.cast_ring,
-			&n->co.shown_ring, &n->co.told_ring, &n->cs.ring, &n->cs.polled_ring, &n->call.ring,
+		struct qd_ring_id *of_node[] = { &n->co.ring, &n->co.cast_ring,
+			&n->co.reported_ring, &n->co.announced_ring, &n->cs.ring, &n->cs.polled_ring, &n->call.ring,
 			&n->echo.ring, &n->echo.vote.ring, &n->echo.last.ring };
-		struct qd_ring *of_state[] = { &s->cs.ring, &s->cs.polled_ring,
-			&s->elect.last_master_ring, &s->vote.ring, &s->vote.end_ring,
-			&s->ring.first, &s->ring.past };
+		struct qd_ring_id *of_state[] = { &s->cs.ring, &s->cs.polled_ring,
+			&s->elect.last_master_ring, &s->vote.ring, &s->vote.killed_ring,
+			&s->membership.first, &s->membership.past };
 
 		for (unsigned k = 0; k < sizeof(of_node) / sizeof(of_node[0]); k++)
 			name_ring(rings, of_node[k]);
@@ -184,7 +184,7 @@ static void rings(struct xp_run *r)
 	/* This world has no probes and no stalls, so nothing reads which probes were started. */
 	for (uint32_t i = 0; i < r->setup.nodes; i++) {
 		r->engine[i].state.partition.probe_id = 0;
-		r->engine[i].state.partition.ring = (struct qd_ring){ 0 };
+		r->engine[i].state.partition.ring = (struct qd_ring_id){ 0 };
 	}
 	rings_pass(r, &rings);
 	rings.renumbers = true;
@@ -203,26 +203,26 @@ struct ranks {
 	uint32_t count;
 	struct rank {
 		uint64_t *at;
-		uint64_t life;
+		uint64_t incarnation;
 	} rank[NAMES];
 };
 
-static void rank_add(struct ranks *ranks, uint64_t *at, uint64_t life)
+static void rank_add(struct ranks *ranks, uint64_t *at, uint64_t incarnation)
 {
 	if (*at == 0)
 		return;
 	assert(ranks->count < NAMES);
-	ranks->rank[ranks->count++] = (struct rank){ at, life };
+	ranks->rank[ranks->count++] = (struct rank){ at, incarnation };
 }
 
 static bool rank_before(const struct rank *a, const struct rank *b)
 {
-	return a->life != b->life ? a->life < b->life : *a->at < *b->at;
+	return a->incarnation != b->incarnation ? a->incarnation < b->incarnation : *a->at < *b->at;
 }
 
 static void ranks_apply(struct ranks *ranks)
 {
-	uint64_t life = 0, value = 0, number = 0;
+	uint64_t incarnation = 0, value = 0, number = 0;
 
 	for (uint32_t k = 1; k < ranks->count; k++) {
 		struct rank rank = ranks->rank[k];
@@ -235,39 +235,39 @@ static void ranks_apply(struct ranks *ranks)
 	for (uint32_t k = 0; k < ranks->count; k++) {
 		const struct rank *rank = &ranks->rank[k];
 
-		if (k == 0 || rank->life != life)
+		if (k == 0 || rank->incarnation != incarnation)
 			number = 1;
 		else
 			number += *rank->at != value;
-		life = rank->life;
+		incarnation = rank->incarnation;
 		value = *rank->at;
 		*rank->at = number;
 	}
 }
 
-static void rank_block_beat(struct qd_block *b, void *arg)
+static void rank_block_heartbeat(struct qd_block *b, void *arg)
 {
-	rank_add(arg, &b->ext.beat, b->incarnation);
+	rank_add(arg, &b->ext.heartbeat_seq, b->incarnation);
 }
 
-static void beats(struct xp_run *r, uint32_t i)
+static void heartbeats(struct xp_run *r, uint32_t i)
 {
 	struct ranks ranks = { 0 };
 	struct qd_state *s = &r->engine[i].state;
 
 	if (r->w.node[i].running) {
-		if (!s->life.completed)
-			s->life.completed_beat = 0;
-		rank_add(&ranks, &s->life.beat, s->life.incarnation);
-		rank_add(&ranks, &s->life.completed_beat, s->life.incarnation);
-		rank_add(&ranks, &s->own.foreign_beat, s->own.foreign_incarnation);
+		if (!s->self.completed)
+			s->self.completed_heartbeat_seq = 0;
+		rank_add(&ranks, &s->self.heartbeat_seq, s->self.incarnation);
+		rank_add(&ranks, &s->self.completed_heartbeat_seq, s->self.incarnation);
+		rank_add(&ranks, &s->own.foreign_heartbeat_seq, s->own.foreign_incarnation);
 	}
-	blocks_of(r, i, rank_block_beat, &ranks);
+	blocks_of(r, i, rank_block_heartbeat, &ranks);
 	for (uint32_t j = 0; j < r->setup.nodes; j++) {
-		struct qd_member *m = &r->engine[j].state.member[i];
+		struct qd_peer *m = &r->engine[j].state.peer[i];
 
 		if (r->w.node[j].running)
-			rank_add(&ranks, &m->tick_beat, m->tick_incarnation);
+			rank_add(&ranks, &m->tick_heartbeat_seq, m->tick_incarnation);
 	}
 	ranks_apply(&ranks);
 }
@@ -292,13 +292,13 @@ static void requests(struct xp_run *r, uint32_t i)
 static void echoes(struct xp_node *n)
 {
 	struct cs_echo *p = &n->echo;
-	uint64_t back = p->back;
+	uint64_t back = p->returned;
 
-	n->echo_back = n->echo_back > back ? n->echo_back - back : 0;
+	n->echo_returned = n->echo_returned > back ? n->echo_returned - back : 0;
 	p->sent -= back;
-	p->unheard -= p->unheard ? back : 0;
+	p->in_flight -= p->in_flight ? back : 0;
 	p->stale -= p->stale ? back : 0;
-	p->back = 0;
+	p->returned = 0;
 	for (uint64_t k = 0; k < n->co.info_count; k++) {
 		if (n->co.info[k] & XP_ECHO)
 			n->co.info[k] -= back * 2 * XP_ECHO;
@@ -352,7 +352,7 @@ static void bids_pass(struct xp_run *r, struct bids *bids)
 			continue;
 		if (j == i)
 			bid(bids, &s->elect.bid_sequence);
-		bid(bids, &s->member[i].bid_sequence);
+		bid(bids, &s->peer[i].bid_sequence);
 		if (s->elect.ack_to == 0)
 			s->elect.ack_sequence = 0;
 		else if (s->elect.ack_to == bids->bidder)
@@ -381,30 +381,30 @@ static void counters(struct xp_run *r, uint32_t i)
 {
 	struct qd_engine *e = &r->engine[i];
 	struct qd_state *s = &e->state;
-	const struct qd_timings *t = &s->p.t;
+	const struct qd_timings *t = &s->params.timings;
 
 	at_most(&s->role_ticks, t->tko + t->upgrade_wait + 1);
-	at_most(&s->ring.ticks, 3);
+	at_most(&s->membership.ticks, 3);
 	at_most(&s->elect.quiet_ticks, 2 * t->master_wait);
 	at_most(&s->elect.bid_ticks, 2 * t->master_wait + 1);
-	HOLE(&s->alive.words, promise, vouch, 5);
+	HOLE(&s->liveness.msg, promise, acked, 5);
 	if (!r->setup.outage)
-		s->alive.words = (struct qd_words){ 0 }; /* no peer reads this message */
-	s->vote.why = QD_WHY_MASTER; /* only used for messages */
-	s->elect.master_noted = 0;
+		s->liveness.msg = (struct qd_liveness_msg){ 0 }; /* no peer reads this message */
+	s->vote.reason = QD_REASON_MASTER; /* only used for messages */
+	s->elect.master_logged = 0;
 	for (uint32_t j = 0; j < r->setup.nodes; j++) {
-		struct qd_member *m = &s->member[j];
+		struct qd_peer *m = &s->peer[j];
 
-		m->new_beat = false;
-		m->plain_beats = s->outage.bound ? m->plain_beats : 0;
-		m->free_beats = s->outage.bound ? m->free_beats : 0;
+		m->new_heartbeat = false;
+		m->heartbeats_without_outage = s->outage.promised_to ? m->heartbeats_without_outage : 0;
+		m->heartbeats_without_promise = s->outage.promised_to ? m->heartbeats_without_promise : 0;
 		at_most(&m->missed, t->tko + 1);
 		at_most(&m->seen, t->tko_up + 1);
 		at_most(&m->bid_ticks, 2 * t->master_wait + 1);
 	}
 	e->read_us = e->write_us = 0;
 	e->write_us_sum = e->write_count = 0;
-	e->cycles = e->express_cycles = e->late_ticks = 0;
+	e->cycles = e->immediate_cycles = e->late_ticks = 0;
 }
 
 static void groups(struct xp_run *r)
@@ -424,7 +424,7 @@ static bool write_before(const struct xp_write *a, const struct xp_write *b)
 {
 	if (a->node != b->node)
 		return a->node < b->node;
-	return a->slot != b->slot ? a->slot < b->slot : a->block.ext.beat < b->block.ext.beat;
+	return a->slot != b->slot ? a->slot < b->slot : a->block.ext.heartbeat_seq < b->block.ext.heartbeat_seq;
 }
 
 static void writes_sort(struct xp_world *w)
@@ -450,11 +450,11 @@ void xp_canon(struct xp_run *r)
 	for (uint32_t i = 0; i < r->setup.nodes; i++) {
 		blocks_of(r, i, block_clean, NULL);
 		incarnations(r, i);
-		beats(r, i);
+		heartbeats(r, i);
 		bids(r, i);
 		requests(r, i);
 		echoes(&r->w.node[i]);
-		proof_clean(&r->w.node[i].echo);
+		echo_clean(&r->w.node[i].echo);
 		if (r->w.node[i].running)
 			counters(r, i);
 	}

@@ -35,9 +35,9 @@ static void cycle_times(const struct times *t, struct qd_engine *e)
 {
 	struct qd_state *s = &e->state;
 	bool idle = e->phase == QD_PHASE_IDLE;
-	bool outlived = !idle && e->cycle_start_ms < s->life.start_ms;
-	bool wakes = !idle && s->life.was_silent && e->cycle_start_ms < s->life.was_silent_ms;
-	uint64_t dead = qd_law_replaced_ms(&s->p.t), most = dead + 3 * XP_INTERVAL;
+	bool outlived = !idle && e->cycle_start_ms < s->self.start_ms;
+	bool wakes = !idle && s->self.heartbeat_lapsed && e->cycle_start_ms < s->self.lapsed_since_ms;
+	uint64_t heartbeat_timeout_ms = qd_heartbeat_timeout_ms(&s->params.timings), most = heartbeat_timeout_ms + 3 * XP_INTERVAL;
 
 	past(t, &e->cycle_start_ms, idle ? t->step_ms : most);
 	past(t, &s->cycle.start_ms, most);
@@ -47,41 +47,41 @@ static void cycle_times(const struct times *t, struct qd_engine *e)
 	if (e->phase != QD_PHASE_WRITING && !s->elect.bid_held)
 		s->cycle.start_ms = 0;
 	/* Until its first heartbeat, an incarnation measures its heartbeat age from its start. */
-	past(t, &s->life.start_ms, outlived || idle ? dead : most + XP_INTERVAL);
-	if (s->life.completed)
-		s->life.start_ms = outlived ? e->cycle_start_ms + 1 : 0;
-	s->life.was_silent_ms = wakes ? e->cycle_start_ms + 1 : 0;
+	past(t, &s->self.start_ms, outlived || idle ? heartbeat_timeout_ms : most + XP_INTERVAL);
+	if (s->self.completed)
+		s->self.start_ms = outlived ? e->cycle_start_ms + 1 : 0;
+	s->self.lapsed_since_ms = wakes ? e->cycle_start_ms + 1 : 0;
 }
 
-static void engine_times(const struct times *t, struct qd_engine *e, bool write_out)
+static void engine_times(const struct times *t, struct qd_engine *e, bool write_in_flight)
 {
 	cycle_times(t, e);
-	past(t, &e->write_start_ms, qd_law_replaced_ms(&e->state.p.t));
-	if (!write_out)
+	past(t, &e->write_start_ms, qd_heartbeat_timeout_ms(&e->state.params.timings));
+	if (!write_in_flight)
 		e->write_start_ms = 0;
-	if (!e->express_wanted)
-		e->express_ms = 0;
-	future(t, &e->express_ms);
+	if (!e->immediate_wanted)
+		e->immediate_at_ms = 0;
+	future(t, &e->immediate_at_ms);
 	future(t, &e->alarm_ms);
 }
 
 /* Evidence of a peer's heartbeat is worthless after withdraw_timeout, so it is then cleared. */
-static void proof(const struct times *t, uint64_t *at, const struct qd_params *p)
+static void evidence_time(const struct times *t, uint64_t *at, const struct qd_params *p)
 {
-	past(t, at, qd_law_withdraw_ms(&p->t));
-	if (*at == XP_BASE - qd_law_withdraw_ms(&p->t))
+	past(t, at, qd_withdraw_timeout_ms(&p->timings));
+	if (*at == XP_BASE - qd_withdraw_timeout_ms(&p->timings))
 		*at = 0;
 }
 
-static void member_times(const struct times *t, struct qd_member *m, const struct qd_params *p)
+static void peer_times(const struct times *t, struct qd_peer *m, const struct qd_params *p)
 {
-	past(t, &m->beat_ms, qd_law_forget_ms(p));
-	proof(t, &m->read_ms, p);
-	proof(t, &m->beat_after_ms, p);
+	past(t, &m->last_heartbeat_ms, qd_vote_expiry_wait_ms(p));
+	evidence_time(t, &m->read_ms, p);
+	evidence_time(t, &m->heartbeat_after_ms, p);
 	/* The additional heartbeat_timeout allows for a late cycle. */
-	past(t, &m->sign_ms, (p->without_disk ? 2 : 1) * qd_law_forget_ms(p) + qd_law_replaced_ms(&p->t));
+	past(t, &m->last_alive_ms, (p->without_disk ? 2 : 1) * qd_vote_expiry_wait_ms(p) + qd_heartbeat_timeout_ms(&p->timings));
 	/* This model has no unresponsive peers and no poison-pill fencing. */
-	m->ring_ms = m->may_pet_ms = m->may_be_away = 0;
+	m->last_traffic_ms = m->last_possible_pet_ms = m->outage_heartbeats_left = 0;
 	m->rank_ms = 0; /* every running node has a sufficient score and may be quorate */
 	if (m->fence_next_ms <= t->now)
 		m->fence_next_ms = 0;
@@ -91,36 +91,36 @@ static void member_times(const struct times *t, struct qd_member *m, const struc
 static void state_times(const struct times *t, struct qd_engine *e, uint32_t nodes)
 {
 	struct qd_state *s = &e->state;
-	bool waits = s->p.without_disk && (s->outage.bound & ~s->cs.members);
+	bool waits = s->params.without_disk && (s->outage.promised_to & ~s->cs.members);
 
-	if (!s->life.completed)
-		s->life.completed_start_ms = 0;
-	past(t, &s->life.completed_start_ms, qd_law_replaced_ms(&s->p.t));
-	if (qd_ring_equal(s->vote.ring, s->cs.ring) && !waits) /* corosync is not waiting for a poll */
-		s->ring.since_ms = 0;
-	past(t, &s->ring.since_ms, waits ? 2 * qd_law_forget_ms(&s->p) : s->p.y_ms);
-	past(t, &s->outage.shown_ms, 0);
-	if (s->lease.voted_ms <= s->alive.seen_ms)
+	if (!s->self.completed)
+		s->self.completed_start_ms = 0;
+	past(t, &s->self.completed_start_ms, qd_heartbeat_timeout_ms(&s->params.timings));
+	if (qd_ring_id_equal(s->vote.ring, s->cs.ring) && !waits) /* corosync is not waiting for a poll */
+		s->membership.since_ms = 0;
+	past(t, &s->membership.since_ms, waits ? 2 * qd_vote_expiry_wait_ms(&s->params) : s->params.sync_timeout_ms);
+	past(t, &s->outage.promised_since_ms, 0);
+	if (s->lease.voted_ms <= s->liveness.last_write_ms)
 		s->lease.voted_ms = 0;
-	past(t, &s->lease.voted_ms, qd_law_counted_ms(&s->p));
-	past(t, &s->vote.hold_since_ms, s->p.v_ms);
-	past(t, &s->ring.shown_ms, 2 * XP_INTERVAL);
-	past(t, &s->ring.first_ms, qd_law_forget_ms(&s->p));
+	past(t, &s->lease.voted_ms, qd_vote_lifetime_ms(&s->params));
+	past(t, &s->vote.hold_since_ms, s->params.device_timeout_ms);
+	past(t, &s->membership.recorded_ms, 2 * XP_INTERVAL);
+	past(t, &s->membership.first_ms, qd_vote_expiry_wait_ms(&s->params));
 	past(t, &s->stop.since_ms, 5000);
 	past(t, &s->stop.leave_ms, 2 * XP_INTERVAL);
 	past(t, &s->stop.left_ms, 2 * XP_INTERVAL);
-	past(t, &s->alive.seen_ms, qd_law_counted_ms(&s->p));
-	past(t, &s->alive.known_ms, s->p.death_ms);
-	if (s->alive.recount_ms <= t->now)
-		s->alive.recount_ms = 0;
-	future(t, &s->alive.recount_ms);
-	s->alive.shown_ms = 0; /* in this model, no path leads to a different disk */
-	s->alive.ring_ms = s->alive.said_dead_ms = s->fitness.rank_ms = 0;
+	past(t, &s->liveness.last_write_ms, qd_vote_lifetime_ms(&s->params));
+	past(t, &s->liveness.last_confirmed_ms, s->params.eviction_timeout_ms);
+	if (s->liveness.recount_ms <= t->now)
+		s->liveness.recount_ms = 0;
+	future(t, &s->liveness.recount_ms);
+	s->liveness.read_back_write_ms = 0; /* in this model, no path leads to a different disk */
+	s->liveness.last_traffic_ms = s->liveness.disk_failure_reported_ms = s->ranking.rank_ms = 0;
 	s->fenced.ms = s->fenced.wall_s = 0;
 	s->joined_ms = 0;
 	future(t, &s->wake_ms);
 	for (uint32_t j = 0; j < nodes; j++)
-		member_times(t, &s->member[j], &s->p);
+		peer_times(t, &s->peer[j], &s->params);
 }
 
 static void good_until(const struct times *t, uint64_t *at)
@@ -136,16 +136,16 @@ static void vote_times(const struct times *t, struct cs_vote *vote, bool asked)
 	good_until(t, &vote->good_until_ms);
 }
 
-static void proof_times(const struct times *t, struct xp_node *n, uint32_t v_ms)
+static void echo_times(const struct times *t, struct xp_node *n, uint32_t device_timeout_ms)
 {
 	struct cs_echo *p = &n->echo;
-	bool again = p->again || p->one; /* a new membership may require the poll to be repeated */
+	bool again = p->repoll || p->cast; /* a new membership may require the poll to be repeated */
 
-	if (!p->one && !p->kept) {
-		p->ring = (struct qd_ring){ 0 };
-		p->polled_ms = p->v_ms = 0;
+	if (!p->cast && !p->keep_alive) {
+		p->ring = (struct qd_ring_id){ 0 };
+		p->polled_ms = p->device_timeout_ms = 0;
 	}
-	past(t, &p->polled_ms, v_ms);
+	past(t, &p->polled_ms, device_timeout_ms);
 	vote_times(t, &p->last, again);
 	vote_times(t, &p->vote, p->waits);
 	if (!again)
@@ -157,19 +157,19 @@ static void proof_times(const struct times *t, struct xp_node *n, uint32_t v_ms)
 static void node_times(const struct times *t, struct xp_run *r, uint32_t i)
 {
 	struct xp_node *n = &r->w.node[i];
-	uint64_t dead = qd_law_replaced_ms(&r->params[i].t);
+	uint64_t heartbeat_timeout_ms = qd_heartbeat_timeout_ms(&r->params[i].timings);
 
 	n->tick_due = n->tick_due ? n->tick_due - t->now + XP_BASE : 0; /* keeps its lateness */
 	future(t, &n->guard_at);
-	past(t, &n->completed_start, dead);
-	past(t, &n->slot_completed, dead);
+	past(t, &n->completed_start, heartbeat_timeout_ms);
+	past(t, &n->slot_completed, heartbeat_timeout_ms);
 	past(t, &n->slot_gap_end, 2 * XP_INTERVAL + 1);
 	good_until(t, &n->call.good_until_ms);
-	proof_times(t, n, r->params[i].v_ms);
+	echo_times(t, n, r->params[i].device_timeout_ms);
 	past(t, &n->co.lost_at, r->setup.token_ms + r->setup.consensus_ms);
 	future(t, &n->co.deadline);
 	if (n->running) {
-		engine_times(t, &r->engine[i], n->write_out);
+		engine_times(t, &r->engine[i], n->write_in_flight);
 		state_times(t, &r->engine[i], r->setup.nodes);
 	}
 }

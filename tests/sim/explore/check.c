@@ -9,7 +9,7 @@ void xp_fail(struct xp_run *r, const char *what)
 	if (r->w.failed)
 		return;
 	r->w.failed = true;
-	r->broken = what;
+	r->violation = what;
 }
 
 /* no-split-brain: two disjoint memberships are never both reported as quorate. */
@@ -18,10 +18,10 @@ static void check_quorate(struct xp_run *r)
 	for (uint32_t i = 0; i < r->setup.nodes; i++) {
 		const struct xp_node *a = &r->w.node[i];
 
-		for (uint32_t j = i + 1; j < r->setup.nodes && a->on && a->co.shown_quorate; j++) {
+		for (uint32_t j = i + 1; j < r->setup.nodes && a->on && a->co.reported_quorate; j++) {
 			const struct xp_node *b = &r->w.node[j];
 
-			if (b->on && b->co.shown_quorate && !(a->co.shown_view & b->co.shown_view))
+			if (b->on && b->co.reported_quorate && !(a->co.reported_view & b->co.reported_view))
 				xp_fail(r, "S1 two disjoint memberships are quorate");
 		}
 	}
@@ -36,8 +36,8 @@ static qd_mask voting_partition(const struct xp_run *r, uint32_t master)
 	for (uint32_t i = 0; i < r->setup.nodes; i++) {
 		const struct xp_node *n = &r->w.node[i];
 
-		if (n->on && n->co.cast && !n->by_promise && qd_has(n->co.members, xp_id(master)) &&
-		    qd_ring_equal(n->co.cast_ring, n->co.ring))
+		if (n->on && n->co.cast && !n->outage_cast && qd_has(n->co.members, xp_id(master)) &&
+		    qd_ring_id_equal(n->co.cast_ring, n->co.ring))
 			return n->co.members;
 	}
 	return 0;
@@ -72,7 +72,7 @@ void xp_check(struct xp_run *r)
 
 /* ---- Writes: slot-ownership, encoding-round-trip, bounded-work, no-early-eviction ---- */
 
-static const struct qd_block *block_meant(const struct qd_engine *e, uint32_t slot)
+static const struct qd_block *block_requested(const struct qd_engine *e, uint32_t slot)
 {
 	for (uint32_t k = 0; k < e->out.count; k++) {
 		if (e->out.action[k].type == QD_ACT_WRITE && e->out.action[k].node == slot)
@@ -89,7 +89,7 @@ static void check_eviction(struct xp_run *r, uint32_t slot)
 {
 	const struct xp_node *victim = &r->w.node[slot - 1];
 
-	if (r->w.now - victim->slot_completed >= qd_law_replaced_ms(&r->params[0].t))
+	if (r->w.now - victim->slot_completed >= qd_heartbeat_timeout_ms(&r->params[0].timings))
 		return;
 	if (victim->slot_gap_end && r->w.now - victim->slot_gap_end <= 2 * XP_INTERVAL)
 		return;
@@ -102,20 +102,20 @@ static void check_eviction(struct xp_run *r, uint32_t slot)
  */
 void xp_check_write(struct xp_run *r, uint32_t i, uint32_t slot, const uint8_t *bytes)
 {
-	const struct qd_block *meant = block_meant(&r->engine[i], slot);
+	const struct qd_block *requested = block_requested(&r->engine[i], slot);
 	struct qd_block read;
 	uint8_t again[XP_SECTOR];
 
 	if (r->engine[i].out.count > r->setup.nodes * 7 + 32)
 		xp_fail(r, "S6 more actions in one step than a node may take");
-	if (!meant || (slot != xp_id(i) && (r->engine[i].state.role != QD_STATE_MASTER ||
-					    meant->state != QD_STATE_EVICTED || meant->writer_id != xp_id(i)))) {
+	if (!requested || (slot != xp_id(i) && (r->engine[i].state.role != QD_STATE_MASTER ||
+					    requested->state != QD_STATE_EVICTED || requested->writer_id != xp_id(i)))) {
 		xp_fail(r, "S3 a node writes into a slot that is not its own");
 		return;
 	}
-	if (qd_block_decode(bytes, XP_SECTOR, slot, &read) != QD_FINE ||
-	    read.incarnation != meant->incarnation || read.state != meant->state ||
-	    read.ext.beat != meant->ext.beat || read.master_mask != meant->master_mask) {
+	if (qd_block_decode(bytes, XP_SECTOR, slot, &read) != QD_CORRUPT_NONE ||
+	    read.incarnation != requested->incarnation || read.state != requested->state ||
+	    read.ext.heartbeat_seq != requested->ext.heartbeat_seq || read.master_mask != requested->master_mask) {
 		xp_fail(r, "S4 what is written does not decode to what was meant");
 		return;
 	}
@@ -134,32 +134,32 @@ void xp_check_completed(struct xp_run *r, uint32_t slot, const struct qd_block *
 		n->evicted = block->ext.victim_incarnation;
 		return;
 	}
-	if (r->w.now - n->slot_completed >= qd_law_replaced_ms(&r->params[0].t))
+	if (r->w.now - n->slot_completed >= qd_heartbeat_timeout_ms(&r->params[0].timings))
 		n->slot_gap_end = r->w.now;
 	n->slot_completed = r->w.now;
 }
 
 /* ---- Votes and watchdog pets: no-vote-after-eviction, withdraw_timeout ---- */
 
-static bool silent(const struct xp_run *r, uint32_t i)
+static bool heartbeat_too_old(const struct xp_run *r, uint32_t i)
 {
 	uint64_t since = r->w.node[i].completed_start;
 
-	return since == 0 || r->w.now - since > qd_law_withdraw_ms(&r->params[i].t);
+	return since == 0 || r->w.now - since > qd_withdraw_timeout_ms(&r->params[i].timings);
 }
 
 void xp_check_poll(struct xp_run *r, uint32_t i, uint64_t incarnation, bool cast)
 {
-	if (!cast || r->w.node[i].by_promise)
+	if (!cast || r->w.node[i].outage_cast)
 		return;
 	if (r->w.node[i].evicted == incarnation)
 		xp_fail(r, "S5 an evicted incarnation casts 1");
-	if (silent(r, i))
+	if (heartbeat_too_old(r, i))
 		xp_fail(r, "L1 a node casts 1 after (K-1)*I without a completion");
 }
 
 void xp_check_pet(struct xp_run *r, uint32_t i)
 {
-	if (silent(r, i))
+	if (heartbeat_too_old(r, i))
 		xp_fail(r, "L1 a node pets its watchdog after (K-1)*I without a completion");
 }

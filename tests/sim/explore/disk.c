@@ -4,10 +4,10 @@
  */
 #include "explore.h"
 
-void xp_lun_init(struct xp_run *r)
+void xp_disk_init(struct xp_run *r)
 {
 	struct qd_label label = { .created_s = 1, .sector_size = XP_SECTOR, .has_ext = true,
-				  .capacity = QD_NODE_LEGACY, .timings = r->params[0].t };
+				  .capacity = QD_NODE_MAX_CMAN, .timings = r->params[0].timings };
 
 	memcpy(label.name, "explored", sizeof("explored"));
 	memset(r->image, 0, sizeof(r->image));
@@ -17,7 +17,7 @@ void xp_lun_init(struct xp_run *r)
 		struct qd_block empty = { .node_id = xp_id(i), .writer_id = xp_id(i) };
 
 		qd_block_encode(&empty, bytes, XP_SECTOR);
-		if (qd_block_decode(bytes, XP_SECTOR, xp_id(i), &r->w.slot[i]) != QD_FINE)
+		if (qd_block_decode(bytes, XP_SECTOR, xp_id(i), &r->w.slot[i]) != QD_CORRUPT_NONE)
 			xp_fail(r, "S4 an empty block does not decode");
 		r->image_block[i] = r->w.slot[i];
 	}
@@ -25,12 +25,12 @@ void xp_lun_init(struct xp_run *r)
 
 /* ---- Reads ---- */
 
-void xp_look(struct xp_run *r, uint32_t i)
+void xp_read_capture(struct xp_run *r, uint32_t i)
 {
 	struct xp_node *n = &r->w.node[i];
 
-	memcpy(n->look, r->w.slot, sizeof(n->look));
-	n->looked = true;
+	memcpy(n->captured, r->w.slot, sizeof(n->captured));
+	n->read_captured = true;
 }
 
 static void image_make(struct xp_run *r, const struct qd_block *block)
@@ -47,15 +47,15 @@ void xp_read_end(struct xp_run *r, uint32_t i, enum qd_io io)
 {
 	struct xp_node *n = &r->w.node[i];
 
-	image_make(r, n->looked ? n->look : r->w.slot);
-	n->read_out = n->looked = false;
-	memset(n->look, 0, sizeof(n->look));
+	image_make(r, n->read_captured ? n->captured : r->w.slot);
+	n->read_in_flight = n->read_captured = false;
+	memset(n->captured, 0, sizeof(n->captured));
 	qd_engine_read_done(&r->engine[i], io, io == QD_IO_OK ? r->image : NULL, 0);
 }
 
 /* ---- Writes to the node's own slot ---- */
 
-void xp_land(struct xp_run *r, uint32_t i)
+void xp_own_write_land(struct xp_run *r, uint32_t i)
 {
 	struct xp_node *n = &r->w.node[i];
 
@@ -72,8 +72,8 @@ void xp_write_end(struct xp_run *r, uint32_t i, enum qd_io io)
 	struct xp_node *n = &r->w.node[i];
 
 	if (io == QD_IO_OK)
-		xp_land(r, i);
-	n->write_out = n->completed = false;
+		xp_own_write_land(r, i);
+	n->write_in_flight = n->completed = false;
 	qd_engine_write_done(&r->engine[i], xp_id(i), io, 0);
 }
 
@@ -117,9 +117,9 @@ void xp_orphan(struct xp_run *r, uint32_t i)
 		if (r->w.write[k].completed)
 			xp_write_drop(r, k);
 	}
-	if (n->write_out && !n->completed)
+	if (n->write_in_flight && !n->completed)
 		xp_write_add(r, &(struct xp_write){ .node = (uint8_t)i, .slot = (uint8_t)i, .orphan = true,
 						    .until = until, .block = r->engine[i].state.own.block });
-	n->read_out = n->looked = n->write_out = n->completed = false;
-	memset(n->look, 0, sizeof(n->look));
+	n->read_in_flight = n->read_captured = n->write_in_flight = n->completed = false;
+	memset(n->captured, 0, sizeof(n->captured));
 }

@@ -20,9 +20,9 @@ static void due_io(const struct xp_run *r, uint32_t i, struct list *list)
 
 	if (n->hangs || n->hangs_late)
 		return;
-	if (n->read_out)
+	if (n->read_in_flight)
 		list_add(list, XP_READ, i, 0);
-	if (n->write_out)
+	if (n->write_in_flight)
 		list_add(list, XP_WRITE, i, 0);
 	for (uint32_t k = 0; k < r->w.writes; k++) {
 		if (r->w.write[k].node == i && !r->w.write[k].orphan)
@@ -41,8 +41,8 @@ static void due_of_daemon(const struct xp_run *r, uint32_t i, struct list *list)
 
 	for (uint32_t works = 0; n->fences && works < 2; works++)
 		list_add(list, XP_FENCE, i, works);
-	if (n->call.waits)
-		list_add(list, XP_CALL, i, 0);
+	if (n->call.pending)
+		list_add(list, XP_PENDING_POLL, i, 0);
 	if (n->notify && n->lag)
 		list_add(list, XP_NOTIFY, i, 0);
 	due_io(r, i, list);
@@ -60,8 +60,8 @@ static void due_of_corosync(const struct xp_run *r, uint32_t i, struct list *lis
 		return;
 	if (co->deadline && co->deadline <= r->w.now)
 		list_add(list, XP_EXPIRE, i, 0);
-	if (xp_told_due(r, i))
-		list_add(list, XP_TOLD, i, 0);
+	if (xp_announce_due(r, i))
+		list_add(list, XP_ANNOUNCE, i, 0);
 	if (xp_synced_due(r, i))
 		list_add(list, XP_SYNCED, i, 0);
 	if (xp_form_due(r, i) == XP_FORM_MUST)
@@ -106,7 +106,7 @@ static void possible(const struct xp_run *r, struct list *list)
 		if (n->paused || n->frozen)
 			list_add(list, XP_RESUME, i, 0);
 		if (n->hangs || n->hangs_late)
-			list_add(list, XP_ANSWER, i, 0);
+			list_add(list, XP_PATH_RECOVERS, i, 0);
 		if (n->on && xp_form_due(r, i) == XP_FORM_MAY)
 			list_add(list, XP_QUICK_FORM, i, 0);
 	}
@@ -148,7 +148,7 @@ static void eviction_end(struct xp_run *r, const struct xp_event *event)
 	qd_engine_write_done(&r->engine[event->node], xp_id(slot), QD_IO_OK, 0);
 }
 
-static void path_answers(struct xp_node *n)
+static void path_recovers(struct xp_node *n)
 {
 	n->hangs = n->hangs_late = false;
 	n->lag = true;
@@ -158,17 +158,17 @@ void xp_apply(struct xp_run *r, const struct xp_event *event)
 {
 	uint32_t i = event->node;
 
-	if (r->tell)
-		xp_tell_event(r, event);
+	if (r->trace_prefix)
+		xp_trace_event(r, event);
 	switch ((enum xp_kind)event->kind) {
 	case XP_TICK:		xp_tick(r, i); break;
 	case XP_READ:		xp_read_end(r, i, QD_IO_OK); break;
 	case XP_WRITE:		xp_write_end(r, i, QD_IO_OK); break;
 	case XP_EVICTION:	eviction_end(r, event); break;
 	case XP_ALARM:		xp_alarm(r, i); break;
-	case XP_NOTIFY:		xp_hand_notify(r, i); break;
-	case XP_CALL:		xp_hand_call(r, i); break;
-	case XP_TOLD:		xp_told(r, i); break;
+	case XP_NOTIFY:		xp_cs_notify(r, i); break;
+	case XP_PENDING_POLL:		xp_cs_vote(r, i); break;
+	case XP_ANNOUNCE:		xp_announce(r, i); break;
 	case XP_SYNCED:		xp_synced(r, i); break;
 	case XP_EXPIRE:		xp_expire(r, i); break;
 	case XP_GUARD:		xp_power_off(r, i); break;
@@ -176,11 +176,11 @@ void xp_apply(struct xp_run *r, const struct xp_event *event)
 	case XP_FORM:
 	case XP_QUICK_FORM:	xp_form(r, i); break;
 	case XP_TIME:		time_pass(r); break;
-	case XP_RESUME:		xp_go_on(r, i); break;
-	case XP_ANSWER:		path_answers(&r->w.node[i]); break;
+	case XP_RESUME:		xp_resume(r, i); break;
+	case XP_PATH_RECOVERS:		path_recovers(&r->w.node[i]); break;
 	case XP_ORPHAN:		xp_write_land(r, event->arg); xp_write_drop(r, event->arg); break;
 	case XP_SPLIT: case XP_MERGE: case XP_DEATH: case XP_BOOT: case XP_KILL: case XP_RESTART:
-	case XP_PAUSE: case XP_PAUSE_CALL: case XP_FREEZE: case XP_HANG: case XP_HANG_LATE:
+	case XP_PAUSE: case XP_PAUSE_BEFORE_POLL: case XP_FREEZE: case XP_HANG: case XP_HANG_LATE:
 	case XP_READ_ERROR: case XP_WRITE_ERROR: case XP_WRITE_LOST: case XP_STOP:
 		r->w.faults--;
 		xp_fault(r, event);
@@ -208,10 +208,10 @@ void xp_settle(struct xp_run *r)
 		for (uint32_t i = 0; i < r->setup.nodes; i++) {
 			struct xp_node *n = &r->w.node[i];
 
-			xp_hand_hear(r, i);
+			xp_cs_receive_liveness(r, i);
 			if (!n->notify || n->lag || !xp_awake(n))
 				continue;
-			xp_hand_notify(r, i);
+			xp_cs_notify(r, i);
 			again = true;
 		}
 	}

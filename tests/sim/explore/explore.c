@@ -69,7 +69,7 @@ static void result_print(const char *before, const struct job *job, const struct
 	       (double)res->layers / job->setup.steps,
 	       res->violated ? "VIOLATED " : res->complete ? "complete" : res->started ? "stopped by " :
 	       "no such start",
-	       res->violated ? res->broken : res->stopped_by, res->seconds);
+	       res->violated ? res->violation : res->stopped_by, res->seconds);
 	(void)fflush(stdout);
 }
 
@@ -105,7 +105,7 @@ static pid_t job_fork(const struct job *job, struct xp_result *result)
 }
 
 /* Run all jobs. If `verbose` is set, print the result of each job as it finishes. */
-static void jobs_run(const struct job *jobs, uint32_t count, struct xp_result *results, bool tell)
+static void jobs_run(const struct job *jobs, uint32_t count, struct xp_result *results, bool verbose)
 {
 	pid_t pids[JOBS] = { 0 }, pid;
 	uint32_t begun = 0, ended = 0;
@@ -119,7 +119,7 @@ static void jobs_run(const struct job *jobs, uint32_t count, struct xp_result *r
 		}
 		pid = wait(NULL);
 		ended += pid > 0;
-		for (uint32_t k = 0; k < begun && tell; k++) {
+		for (uint32_t k = 0; k < begun && verbose; k++) {
 			if (pids[k] == pid)
 				result_print("", &jobs[k], &results[k]);
 		}
@@ -144,7 +144,7 @@ static unsigned tap(unsigned number, bool good, const char *name)
  * worlds, of which only one is canonicalized after each event. A canonicalized copy of the other
  * must always be identical to it.
  */
-static bool renumbering_changes_nothing(uint64_t seed)
+static bool canonical_form_preserves_behavior(uint64_t seed)
 {
 	static uint8_t bytes[2][XP_PACKED_MAX];
 	struct xp_run *one = calloc(1, sizeof(*one)), *raw = calloc(1, sizeof(*raw)), *copy = calloc(1, sizeof(*copy));
@@ -190,8 +190,8 @@ static unsigned tap_walks(unsigned number)
 	bool good = true;
 
 	for (uint64_t seed = 1; seed <= 200 && good; seed++)
-		good = renumbering_changes_nothing(seed);
-	return tap(number, good, "renumbering_changes_nothing");
+		good = canonical_form_preserves_behavior(seed);
+	return tap(number, good, "canonical_form_preserves_behavior");
 }
 
 static unsigned tap_job(unsigned number, const struct job *job, const struct xp_result *result)
@@ -201,7 +201,7 @@ static unsigned tap_job(unsigned number, const struct job *job, const struct xp_
 	(void)snprintf(line, sizeof(line), "%s: nothing is violated", job_name(job, name));
 	result_print("# ", job, result);
 	if (result->violated)
-		(void)xp_story(&job->setup, job->start, result, "# ");
+		(void)xp_replay(&job->setup, job->start, result, "# ");
 	return tap(number, job_good(result), line);
 }
 
@@ -221,7 +221,7 @@ static unsigned tap_assumption(unsigned number)
 	job.setup.kinds = (uint64_t)1 << XP_FREEZE;
 	jobs_run(&job, 1, result, /* tell */ false);
 	result_print("# ", &job, result);
-	found = result->violated && xp_story(&job.setup, job.start, result, NULL);
+	found = result->violated && xp_replay(&job.setup, job.start, result, NULL);
 	return tap(number, found, "what_the_assumption_rules_out_is_found_without_it");
 }
 
@@ -316,7 +316,7 @@ static int table_run(uint32_t mib)
 		tried += results[k].tried;
 		seconds += results[k].seconds;
 		if (results[k].violated)
-			(void)xp_story(&jobs[k].setup, jobs[k].start, &results[k], "");
+			(void)xp_replay(&jobs[k].setup, jobs[k].start, &results[k], "");
 		if (!job_good(&results[k]))
 			status = 1;
 	}
@@ -411,7 +411,7 @@ static int one_run(const struct options *o)
 	job.limits = (struct xp_limits){ .seconds = (double)o->seconds, .layers = (uint32_t)o->depth,
 					 .bytes = o->memory << 20 };
 	jobs_run(&job, 1, result, /* tell */ true);
-	if (result->violated && !xp_story(&job.setup, job.start, result, ""))
+	if (result->violated && !xp_replay(&job.setup, job.start, result, ""))
 		printf("the story does not violate it: two states were taken for one\n");
 	return job_good(result) ? 0 : 1;
 }

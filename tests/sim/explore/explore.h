@@ -45,8 +45,8 @@
  * - In the disk outage scenarios, liveness messages are delivered immediately while the token
  *   circulates, and a fence agent succeeds or fails permanently within its time step.
  */
-#ifndef EXPLORE_H
-#define EXPLORE_H
+#ifndef TEST_SIM_EXPLORE_EXPLORE_H
+#define TEST_SIM_EXPLORE_EXPLORE_H
 
 #include <string.h>
 
@@ -67,12 +67,12 @@
 
 enum xp_kind {
 	/* Due events, which must occur before time advances. trace.c describes each event. */
-	XP_TICK, XP_READ, XP_WRITE, XP_EVICTION, XP_ALARM, XP_NOTIFY, XP_CALL,
-	XP_TOLD, XP_SYNCED, XP_EXPIRE, XP_GUARD, XP_FORM, XP_FENCE,
+	XP_TICK, XP_READ, XP_WRITE, XP_EVICTION, XP_ALARM, XP_NOTIFY, XP_PENDING_POLL,
+	XP_ANNOUNCE, XP_SYNCED, XP_EXPIRE, XP_GUARD, XP_FORM, XP_FENCE,
 	/* Possible events, which are enabled once nothing is due. */
-	XP_TIME, XP_RESUME, XP_ANSWER, XP_ORPHAN, XP_QUICK_FORM,
+	XP_TIME, XP_RESUME, XP_PATH_RECOVERS, XP_ORPHAN, XP_QUICK_FORM,
 	/* Faults. */
-	XP_SPLIT, XP_MERGE, XP_DEATH, XP_BOOT, XP_KILL, XP_RESTART, XP_PAUSE, XP_PAUSE_CALL,
+	XP_SPLIT, XP_MERGE, XP_DEATH, XP_BOOT, XP_KILL, XP_RESTART, XP_PAUSE, XP_PAUSE_BEFORE_POLL,
 	XP_FREEZE, XP_HANG, XP_HANG_LATE, XP_READ_ERROR, XP_WRITE_ERROR, XP_WRITE_LOST, XP_STOP,
 	XP_KINDS
 };
@@ -88,17 +88,17 @@ struct xp_event {
 
 /* votequorum and totem of one node. */
 struct xp_corosync {
-	struct qd_ring ring;
+	struct qd_ring_id ring;
 	qd_mask members;
 	uint64_t lost_at; /* when the token stopped; 0 while it circulates */
 	bool gather; /* the token has timed out, so a new membership must form */
 	/* Whether the sync phase is running, whether clients have received the new ring ID, and
 	 * whether the sync phase is still waiting for this node's poll. */
-	bool in_sync, told, wait_poll;
+	bool syncing, announced, wait_poll;
 	/* The flags of the quorum device. */
 	bool registered, alive, cast;
 	bool quorate; /* internal flag, not yet reported during the sync phase */
-	struct qd_ring cast_ring; /* ring ID of the last accepted poll */
+	struct qd_ring_id cast_ring; /* ring ID of the last accepted poll */
 	uint64_t deadline; /* when the device's ALIVE flag expires; 0 if not set */
 	/* Messages sent outside the sync phase, which are also delivered outside it. */
 	uint64_t info_count, info[XP_INFOS];
@@ -106,17 +106,17 @@ struct xp_corosync {
 	uint64_t sync_count, sync_info[XP_INFOS];
 	/* What clients know from the quorum callback (reported_*) and from the node list callback
 	 * (announced_*). */
-	bool shown_quorate;
-	qd_mask shown_view;
-	struct qd_ring shown_ring, told_ring;
-	qd_mask told_members;
+	bool reported_quorate;
+	qd_mask reported_view;
+	struct qd_ring_id reported_ring, announced_ring;
+	qd_mask announced_members;
 };
 
 /* A poll that the engine has requested. It stays pending if the daemon stalls before making it. */
 struct xp_call {
-	bool waits, cast;
+	bool pending, cast;
 	uint64_t seq, good_until_ms, incarnation;
-	struct qd_ring ring;
+	struct qd_ring_id ring;
 };
 
 struct xp_node {
@@ -130,11 +130,11 @@ struct xp_node {
 	bool hangs; /* the disk path hangs, and requests do not reach the disk */
 	bool hangs_late; /* the disk path hangs, and only completions are delayed */
 	/* A read is in flight; and its result is already fixed, in `captured`. */
-	bool read_out, looked;
+	bool read_in_flight, read_captured;
 	/* A write to the node's own slot is in flight; and it has already reached the disk. */
-	bool write_out, completed;
+	bool write_in_flight, completed;
 	bool unregistered;
-	bool by_promise; /* the last cast was made in outage mode */
+	bool outage_cast; /* the last cast was made in outage mode */
 	uint8_t fences; /* mask of the nodes that its fence agents are fencing */
 	uint8_t group; /* network partition; nodes in one group reach each other */
 	uint64_t tick_due;
@@ -149,10 +149,10 @@ struct xp_node {
 	struct xp_corosync co;
 	struct qd_corosync cs; /* the daemon's knowledge of corosync */
 	struct cs_echo echo;
-	uint64_t echo_back; /* last echo delivered, even if not yet processed */
+	uint64_t echo_returned; /* last echo delivered, even if not yet processed */
 	/* The incarnations that requested echo.vote and echo.last. */
 	uint64_t waiting_incarnation, last_incarnation;
-	struct qd_block look[XP_NODES];
+	struct qd_block captured[XP_NODES];
 };
 
 /* A write in flight that is an eviction notice, or was left behind by a dead daemon. */
@@ -192,7 +192,7 @@ struct xp_setup {
 };
 
 /* The context pointer of one node's engine operations. */
-struct xp_port {
+struct xp_ops_ctx {
 	struct xp_run *run;
 	uint32_t index;
 };
@@ -203,12 +203,12 @@ struct xp_run {
 	uint64_t step_ms;
 	struct xp_world w;
 	struct qd_engine engine[XP_NODES];
-	struct xp_port port[XP_NODES];
-	struct qd_ports ports[XP_NODES];
+	struct xp_ops_ctx ops_ctx[XP_NODES];
+	struct qd_engine_ops ops[XP_NODES];
 	struct qd_params params[XP_NODES];
-	const char *broken; /* description of the violated property */
+	const char *violation; /* description of the violated property */
 	bool hold_call; /* leave the next requested poll pending */
-	const char *tell; /* prefix of each trace line; NULL disables the trace */
+	const char *trace_prefix; /* prefix of each trace line; NULL disables the trace */
 	unsigned line; /* number of the last event in the trace */
 	bool raw; /* do not convert states to canonical form */
 	uint8_t image[(XP_NODES + 1) * QD_SLOT_BYTES];
@@ -234,17 +234,17 @@ void xp_boot(struct xp_run *r, uint32_t i, uint64_t first_tick);
 void xp_daemon_start(struct xp_run *r, uint32_t i, uint64_t first_tick);
 void xp_daemon_gone(struct xp_run *r, uint32_t i);
 void xp_power_off(struct xp_run *r, uint32_t i);
-void xp_stand_still(struct xp_run *r, uint32_t i, bool machine);
-void xp_go_on(struct xp_run *r, uint32_t i);
+void xp_stall(struct xp_run *r, uint32_t i, bool machine);
+void xp_resume(struct xp_run *r, uint32_t i);
 void xp_fence(struct xp_run *r, uint32_t i, bool works);
 void xp_tick(struct xp_run *r, uint32_t i);
 void xp_alarm(struct xp_run *r, uint32_t i);
 
 /* disk.c */
-void xp_lun_init(struct xp_run *r);
-void xp_look(struct xp_run *r, uint32_t i); /* fix the result of the node's read */
+void xp_disk_init(struct xp_run *r);
+void xp_read_capture(struct xp_run *r, uint32_t i); /* fix the result of the node's read */
 void xp_read_end(struct xp_run *r, uint32_t i, enum qd_io io);
-void xp_land(struct xp_run *r, uint32_t i); /* the node's own block reaches the disk */
+void xp_own_write_land(struct xp_run *r, uint32_t i); /* the node's own block reaches the disk */
 void xp_write_end(struct xp_run *r, uint32_t i, enum qd_io io);
 void xp_write_add(struct xp_run *r, const struct xp_write *write);
 void xp_write_drop(struct xp_run *r, uint32_t index);
@@ -252,7 +252,7 @@ void xp_write_land(struct xp_run *r, uint32_t index);
 void xp_orphan(struct xp_run *r, uint32_t i); /* orphan the writes of a daemon that has died */
 
 /* totem.c */
-bool xp_flows(const struct xp_run *r, uint32_t i);
+bool xp_token_circulates(const struct xp_run *r, uint32_t i);
 qd_mask xp_component(const struct xp_run *r, uint32_t i);
 enum xp_form { XP_FORM_NO, XP_FORM_MAY, XP_FORM_MUST };
 enum xp_form xp_form_due(const struct xp_run *r, uint32_t i);
@@ -264,10 +264,10 @@ void xp_totem_settle(struct xp_run *r);
 void xp_sync_start(struct xp_run *r, uint32_t i);
 void xp_register(struct xp_run *r, uint32_t i);
 bool xp_echo(struct xp_run *r, uint32_t i, uint64_t number); /* false during the sync phase */
-bool xp_poll(struct xp_run *r, uint32_t i, struct qd_ring ring, bool cast);
+bool xp_poll(struct xp_run *r, uint32_t i, struct qd_ring_id ring, bool cast);
 /* The two *_due() functions return true only for the lowest member of a membership. */
-bool xp_told_due(const struct xp_run *r, uint32_t i);
-void xp_told(struct xp_run *r, uint32_t i);
+bool xp_announce_due(const struct xp_run *r, uint32_t i);
+void xp_announce(struct xp_run *r, uint32_t i);
 bool xp_synced_due(const struct xp_run *r, uint32_t i);
 void xp_synced(struct xp_run *r, uint32_t i);
 void xp_expire(struct xp_run *r, uint32_t i);
@@ -275,11 +275,11 @@ void xp_vote_settle(struct xp_run *r);
 void xp_unregister(struct xp_run *r, uint32_t i);
 
 /* cs_thread.c */
-void xp_hand_start(struct xp_run *r, uint32_t i);
-void xp_hand_end(struct xp_run *r, uint32_t i);
-void xp_hand_call(struct xp_run *r, uint32_t i);
-void xp_hand_hear(struct xp_run *r, uint32_t i);
-void xp_hand_notify(struct xp_run *r, uint32_t i);
+void xp_cs_connect(struct xp_run *r, uint32_t i);
+void xp_cs_disconnect(struct xp_run *r, uint32_t i);
+void xp_cs_vote(struct xp_run *r, uint32_t i);
+void xp_cs_receive_liveness(struct xp_run *r, uint32_t i);
+void xp_cs_notify(struct xp_run *r, uint32_t i);
 
 /* check.c */
 void xp_fail(struct xp_run *r, const char *what);
@@ -307,9 +307,9 @@ bool xp_start(struct xp_run *r, const char *name, uint32_t variant);
 const char *xp_start_name(uint32_t index); /* NULL after the last one */
 
 /* trace.c */
-void xp_say(const struct xp_run *r, const char *format, ...) __attribute__((format(printf, 2, 3)));
-void xp_tell_event(struct xp_run *r, const struct xp_event *event);
-void xp_tell_note(const struct xp_run *r, uint32_t i, const struct qd_note *note);
+void xp_trace(const struct xp_run *r, const char *format, ...) __attribute__((format(printf, 2, 3)));
+void xp_trace_event(struct xp_run *r, const struct xp_event *event);
+void xp_trace_logmsg(const struct xp_run *r, uint32_t i, const struct qd_logmsg *msg);
 
 static inline uint32_t xp_id(uint32_t index)
 {

@@ -2,8 +2,8 @@
  * Storage for the search: growable byte buffers, state compression, and the set of visited states.
  * The program exits if it runs out of memory.
  */
-#ifndef EXPLORE_MEMORY_H
-#define EXPLORE_MEMORY_H
+#ifndef TEST_SIM_EXPLORE_MEMORY_H
+#define TEST_SIM_EXPLORE_MEMORY_H
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -10,45 +10,45 @@ bool xp_awake(const struct xp_node *n)
 
 static struct xp_node *node_of(void *ctx)
 {
-	struct xp_port *port = ctx;
+	struct xp_ops_ctx *ops_ctx = ctx;
 
-	return &port->run->w.node[port->index];
+	return &ops_ctx->run->w.node[ops_ctx->index];
 }
 
 static struct xp_run *run_of(void *ctx)
 {
-	return ((struct xp_port *)ctx)->run;
+	return ((struct xp_ops_ctx *)ctx)->run;
 }
 
 static uint32_t index_of(void *ctx)
 {
-	return ((struct xp_port *)ctx)->index;
+	return ((struct xp_ops_ctx *)ctx)->index;
 }
 
-static void port_clock(void *ctx, uint64_t *ret_now_ms, uint64_t *ret_wall_s)
+static void op_clock(void *ctx, uint64_t *ret_now_ms, uint64_t *ret_wall_s)
 {
 	*ret_now_ms = run_of(ctx)->w.now;
 	*ret_wall_s = 1; /* the wall clock affects no decision */
 }
 
 /* Return an unused incarnation number. xp_canon() renumbers incarnations afterwards. */
-static uint64_t port_random(void *ctx)
+static uint64_t op_random(void *ctx)
 {
 	return ++run_of(ctx)->w.random;
 }
 
-static void port_read(void *ctx)
+static void op_read(void *ctx)
 {
 	struct xp_node *n = node_of(ctx);
 
-	if (n->read_out)
+	if (n->read_in_flight)
 		xp_fail(run_of(ctx), "S6 a second read is submitted while one is out");
-	n->read_out = true;
+	n->read_in_flight = true;
 	if (n->hangs_late)
-		xp_look(run_of(ctx), index_of(ctx));
+		xp_read_capture(run_of(ctx), index_of(ctx));
 }
 
-static void port_write(void *ctx, uint32_t slot, const void *bytes, size_t size, bool durable)
+static void op_write(void *ctx, uint32_t slot, const void *bytes, size_t size, bool durable)
 {
 	struct xp_run *r = run_of(ctx);
 	struct xp_node *n = node_of(ctx);
@@ -58,60 +58,60 @@ static void port_write(void *ctx, uint32_t slot, const void *bytes, size_t size,
 	(void)size;
 	xp_check_write(r, write.node, slot, bytes);
 	if (slot != xp_id(write.node)) {
-		if (qd_block_decode(bytes, XP_SECTOR, slot, &write.block) != QD_FINE)
+		if (qd_block_decode(bytes, XP_SECTOR, slot, &write.block) != QD_CORRUPT_NONE)
 			return; /* xp_check_write() has reported this */
 		xp_write_add(r, &write);
 		if (n->hangs_late)
 			xp_write_land(r, r->w.writes - 1);
 		return;
 	}
-	if (n->write_out)
+	if (n->write_in_flight)
 		xp_fail(r, "S6 two writes to its own slot are in flight");
-	n->write_out = true;
+	n->write_in_flight = true;
 	if (n->hangs_late)
-		xp_land(r, write.node);
+		xp_own_write_land(r, write.node);
 }
 
-static void port_corosync(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs)
+static void op_corosync(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs)
 {
 	(void)now_ms;
 	*ret_cs = node_of(ctx)->cs;
 }
 
-static void port_vote(void *ctx, uint64_t seq, struct qd_ring ring, bool cast, uint64_t good_until_ms)
+static void op_vote(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast, uint64_t good_until_ms)
 {
 	struct xp_run *r = run_of(ctx);
 	struct xp_node *n = node_of(ctx);
 
-	n->call = (struct xp_call){ .waits = true, .cast = cast, .seq = seq, .ring = ring,
+	n->call = (struct xp_call){ .pending = true, .cast = cast, .seq = seq, .ring = ring,
 				    .good_until_ms = good_until_ms,
-				    .incarnation = r->engine[index_of(ctx)].state.life.incarnation };
-	n->by_promise = cast && r->engine[index_of(ctx)].state.vote.why == QD_WHY_OUTAGE;
+				    .incarnation = r->engine[index_of(ctx)].state.self.incarnation };
+	n->outage_cast = cast && r->engine[index_of(ctx)].state.vote.reason == QD_REASON_OUTAGE;
 	if (!r->hold_call)
-		xp_hand_call(r, index_of(ctx));
+		xp_cs_vote(r, index_of(ctx));
 }
 
-static void port_unregister(void *ctx)
+static void op_unregister(void *ctx)
 {
 	xp_unregister(run_of(ctx), index_of(ctx));
 	node_of(ctx)->cs.registered = false;
 	node_of(ctx)->notify = true;
 }
 
-static void port_end_corosync(void *ctx)
+static void op_kill_local_corosync(void *ctx)
 {
-	xp_say(run_of(ctx), "        node %u ends its corosync", xp_id(index_of(ctx)));
+	xp_trace(run_of(ctx), "        node %u ends its corosync", xp_id(index_of(ctx)));
 	xp_power_off(run_of(ctx), index_of(ctx));
 }
 
-static void port_kill(void *ctx, uint32_t node_id)
+static void op_kill_peer_corosync(void *ctx, uint32_t node_id)
 {
 	(void)ctx;
 	(void)node_id;
 	assert(false); /* allow_kill is off, because safety must not depend on it */
 }
 
-static void port_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
+static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 {
 	(void)incarnation;
 	node_of(ctx)->fences |= (uint8_t)qd_bit(node_id);
@@ -125,41 +125,41 @@ void xp_fence(struct xp_run *r, uint32_t i, bool works)
 	r->w.node[i].fences &= (uint8_t)~qd_bit(id);
 	if (works)
 		xp_power_off(r, id - 1);
-	qd_engine_fenced(&r->engine[i], id, r->engine[i].state.member[id - 1].block.incarnation,
+	qd_engine_fenced(&r->engine[i], id, r->engine[i].state.peer[id - 1].block.incarnation,
 			 works ? QD_FENCE_SUCCESS : QD_FENCE_UNDEFINED);
 }
 
 /* Nothing is sent, because xp_cs_receive_liveness() reads the message from the engine's state. */
-static void port_say(void *ctx, struct qd_words words)
+static void op_send_liveness(void *ctx, struct qd_liveness_msg msg)
 {
-	(void)ctx, (void)words;
+	(void)ctx, (void)msg;
 }
 
-static void port_score(void *ctx, uint32_t *ret_score, uint32_t *ret_max)
+static void op_score(void *ctx, uint32_t *ret_score, uint32_t *ret_max)
 {
 	(void)ctx;
 	*ret_score = *ret_max = 1;
 }
 
-static uint32_t port_pet(void *ctx)
+static uint32_t op_pet(void *ctx)
 {
 	xp_check_pet(run_of(ctx), index_of(ctx));
-	return (uint32_t)qd_law_replaced_ms(&run_of(ctx)->params[index_of(ctx)].t);
+	return (uint32_t)qd_heartbeat_timeout_ms(&run_of(ctx)->params[index_of(ctx)].timings);
 }
 
-static void port_self_fence(void *ctx, enum qd_self_fence reason)
+static void op_self_fence(void *ctx, enum qd_self_fence reason)
 {
-	xp_say(run_of(ctx), "        node %u resets itself: %s", xp_id(index_of(ctx)), qd_self_fence_text(reason));
+	xp_trace(run_of(ctx), "        node %u resets itself: %s", xp_id(index_of(ctx)), qd_self_fence_text(reason));
 	xp_power_off(run_of(ctx), index_of(ctx));
 }
 
-static void port_exit(void *ctx, int status)
+static void op_exit(void *ctx, int status)
 {
 	struct xp_run *r = run_of(ctx);
 	uint32_t i = index_of(ctx);
 
-	xp_say(r, "        the daemon of node %u ends with status %d", xp_id(i), status);
-	if (qd_vote_outlives(&r->engine[i].state)) {
+	xp_trace(r, "        the daemon of node %u ends with status %d", xp_id(i), status);
+	if (qd_vote_outlives_daemon(&r->engine[i].state)) {
 		xp_power_off(r, i);
 		return;
 	}
@@ -168,24 +168,24 @@ static void port_exit(void *ctx, int status)
 	r->w.node[i].stopped = true;
 }
 
-static void port_note(void *ctx, const struct qd_note *note)
+static void op_log(void *ctx, const struct qd_logmsg *msg)
 {
-	xp_tell_note(run_of(ctx), index_of(ctx), note);
+	xp_trace_logmsg(run_of(ctx), index_of(ctx), msg);
 }
 
 /* No timer is needed, because event.c reads the alarm time from the engine. */
-static void port_alarm(void *ctx, uint64_t at_ms)
+static void op_alarm(void *ctx, uint64_t at_ms)
 {
 	(void)ctx;
 	(void)at_ms;
 }
 
-static void port_publish(void *ctx, const struct qd_state *state, uint64_t now_ms, uint64_t wall_s)
+static void op_publish(void *ctx, const struct qd_state *state, uint64_t now_ms, uint64_t wall_s)
 {
 	(void)now_ms;
 	(void)wall_s;
 	(void)state;
-	if (run_of(ctx)->engine[index_of(ctx)].express_count > QD_EXPRESS_PER_TICK)
+	if (run_of(ctx)->engine[index_of(ctx)].immediate_count > QD_IMMEDIATE_CYCLES_PER_TICK)
 		xp_fail(run_of(ctx), "S6 more express cycles than a tick may have");
 }
 
@@ -196,15 +196,15 @@ void xp_daemon_start(struct xp_run *r, uint32_t i, uint64_t first_tick)
 	struct xp_node *n = &r->w.node[i];
 	struct qd_label label;
 
-	if (qd_label_decode(r->image, XP_SECTOR, &label) != QD_FINE)
+	if (qd_label_decode(r->image, XP_SECTOR, &label) != QD_CORRUPT_NONE)
 		xp_fail(r, "S4 the label does not decode");
 	n->running = true;
 	n->paused = n->stopped = n->lag = n->unregistered = false;
 	n->guard_at = 0;
 	n->completed_start = 0;
 	n->tick_due = first_tick;
-	qd_engine_init(&r->engine[i], &r->ports[i], &r->params[i], &label, XP_SECTOR, r->setup.nodes);
-	xp_hand_start(r, i);
+	qd_engine_init(&r->engine[i], &r->ops[i], &r->params[i], &label, XP_SECTOR, r->setup.nodes);
+	xp_cs_connect(r, i);
 }
 
 void xp_boot(struct xp_run *r, uint32_t i, uint64_t first_tick)
@@ -225,7 +225,7 @@ void xp_daemon_gone(struct xp_run *r, uint32_t i)
 	n->fences = 0;
 	n->tick_due = n->guard_at = n->completed_start = 0;
 	memset(&n->call, 0, sizeof(n->call));
-	xp_hand_end(r, i);
+	xp_cs_disconnect(r, i);
 }
 
 void xp_power_off(struct xp_run *r, uint32_t i)
@@ -240,7 +240,7 @@ void xp_power_off(struct xp_run *r, uint32_t i)
 }
 
 /* Stall the daemon, or pause the whole machine. I/O that is in flight still takes effect. */
-void xp_stand_still(struct xp_run *r, uint32_t i, bool machine)
+void xp_stall(struct xp_run *r, uint32_t i, bool machine)
 {
 	struct xp_node *n = &r->w.node[i];
 
@@ -249,18 +249,18 @@ void xp_stand_still(struct xp_run *r, uint32_t i, bool machine)
 	else
 		n->paused = true;
 	if (r->setup.guard)
-		n->guard_at = r->w.now + qd_law_counted_ms(&r->params[i]);
-	if (n->read_out && !n->looked && !n->hangs)
-		xp_look(r, i);
-	if (n->write_out && !n->hangs)
-		xp_land(r, i);
+		n->guard_at = r->w.now + qd_vote_lifetime_ms(&r->params[i]);
+	if (n->read_in_flight && !n->read_captured && !n->hangs)
+		xp_read_capture(r, i);
+	if (n->write_in_flight && !n->hangs)
+		xp_own_write_land(r, i);
 	for (uint32_t k = 0; k < r->w.writes; k++) {
 		if (r->w.write[k].node == i && !n->hangs)
 			xp_write_land(r, k);
 	}
 }
 
-void xp_go_on(struct xp_run *r, uint32_t i)
+void xp_resume(struct xp_run *r, uint32_t i)
 {
 	struct xp_node *n = &r->w.node[i];
 
@@ -273,11 +273,11 @@ void xp_go_on(struct xp_run *r, uint32_t i)
  * Complete a read that has just been submitted on a healthy path. Delaying it would add no
  * behavior, because a read that samples the disk later is equivalent to one that starts later.
  */
-static void look_now(struct xp_run *r, uint32_t i, bool was_idle)
+static void read_complete_now(struct xp_run *r, uint32_t i, bool was_idle)
 {
 	struct xp_node *n = &r->w.node[i];
 
-	if (was_idle && n->read_out && !n->hangs && !n->hangs_late)
+	if (was_idle && n->read_in_flight && !n->hangs && !n->hangs_late)
 		xp_read_end(r, i, QD_IO_OK);
 }
 
@@ -290,7 +290,7 @@ void xp_tick(struct xp_run *r, uint32_t i)
 
 	n->tick_due += (missed + 1) * XP_INTERVAL;
 	qd_engine_tick(&r->engine[i], (uint32_t)missed);
-	look_now(r, i, idle);
+	read_complete_now(r, i, idle);
 }
 
 void xp_alarm(struct xp_run *r, uint32_t i)
@@ -298,7 +298,7 @@ void xp_alarm(struct xp_run *r, uint32_t i)
 	bool idle = r->engine[i].phase == QD_PHASE_IDLE;
 
 	qd_engine_alarm(&r->engine[i]);
-	look_now(r, i, idle);
+	read_complete_now(r, i, idle);
 }
 
 /* ---- Setup ---- */
@@ -311,7 +311,7 @@ static void params_init(struct xp_run *r, uint32_t i)
 		.node_id = xp_id(i),
 		.nodes = ((qd_mask)1 << r->setup.nodes) - 1,
 		.node_count = r->setup.nodes,
-		.t = { .interval_ms = XP_INTERVAL, .tko = r->setup.outage ? 7 : 3, .tko_up = 1, .upgrade_wait = 1,
+		.timings = { .interval_ms = XP_INTERVAL, .tko = r->setup.outage ? 7 : 3, .tko_up = 1, .upgrade_wait = 1,
 		       .master_wait = 2 },
 		.token_ms = r->setup.token_ms,
 		.consensus_ms = r->setup.consensus_ms,
@@ -320,23 +320,23 @@ static void params_init(struct xp_run *r, uint32_t i)
 		.watchdog = r->setup.watchdog,
 		.fencing = r->setup.outage,
 		.without_disk = r->setup.outage,
-		.path_ms = r->setup.outage ? UINT64_MAX : 0,
+		.path_timeout_ms = r->setup.outage ? UINT64_MAX : 0,
 	};
-	p->death_ms = (uint32_t)qd_law_replaced_ms(&p->t);
+	p->eviction_timeout_ms = (uint32_t)qd_heartbeat_timeout_ms(&p->timings);
 	p->score_stable_ms = 10 * XP_INTERVAL;
-	p->v_ms = (uint32_t)qd_law_withdraw_ms(&p->t);
-	p->y_ms = (uint32_t)qd_law_sync_ms(&p->t);
+	p->device_timeout_ms = (uint32_t)qd_withdraw_timeout_ms(&p->timings);
+	p->sync_timeout_ms = (uint32_t)qd_min_sync_timeout_ms(&p->timings);
 	for (uint32_t j = 0; j < r->setup.nodes; j++)
 		p->node_votes[j] = 1;
 }
 
-static const struct qd_ports ports = {
-	.clock = port_clock, .random = port_random, .read = port_read, .write = port_write,
-	.corosync = port_corosync, .vote = port_vote, .unregister = port_unregister,
-	.end_corosync = port_end_corosync,
-	.kill = port_kill, .fence = port_fence, .score = port_score, .pet = port_pet,
-	.say = port_say, .self_fence = port_self_fence, .exit = port_exit, .note = port_note, .alarm = port_alarm,
-	.publish = port_publish,
+static const struct qd_engine_ops ops = {
+	.clock = op_clock, .random = op_random, .read = op_read, .write = op_write,
+	.corosync = op_corosync, .vote = op_vote, .unregister = op_unregister,
+	.kill_local_corosync = op_kill_local_corosync,
+	.kill_peer_corosync = op_kill_peer_corosync, .fence = op_fence, .score = op_score, .pet = op_pet,
+	.send_liveness = op_send_liveness, .self_fence = op_self_fence, .exit = op_exit, .log_message = op_log, .alarm = op_alarm,
+	.publish = op_publish,
 };
 
 /* Initialize a run with all machines off and a freshly labeled quorum disk. */
@@ -349,10 +349,10 @@ void xp_run_init(struct xp_run *r, const struct xp_setup *setup)
 	r->w.ring_next = 1;
 	r->w.faults = (uint8_t)setup->faults;
 	for (uint32_t i = 0; i < setup->nodes; i++) {
-		r->port[i] = (struct xp_port){ .run = r, .index = i };
-		r->ports[i] = ports;
-		r->ports[i].ctx = &r->port[i];
+		r->ops_ctx[i] = (struct xp_ops_ctx){ .run = r, .index = i };
+		r->ops[i] = ops;
+		r->ops[i].ctx = &r->ops_ctx[i];
 		params_init(r, i);
 	}
-	xp_lun_init(r);
+	xp_disk_init(r);
 }

@@ -30,20 +30,20 @@ static void engine_move(struct cursor *c, struct qd_engine *e, uint32_t nodes)
 {
 	struct qd_state *s = &e->state;
 
-	MOVE_BETWEEN(c, s, p, member);
-	move(c, s->member, nodes * sizeof(s->member[0]));
-	move(c, (uint8_t *)s + offsetof(struct qd_state, member) + sizeof(s->member),
-	     sizeof(*s) - offsetof(struct qd_state, member) - sizeof(s->member));
+	MOVE_BETWEEN(c, s, params, peer);
+	move(c, s->peer, nodes * sizeof(s->peer[0]));
+	move(c, (uint8_t *)s + offsetof(struct qd_state, peer) + sizeof(s->peer),
+	     sizeof(*s) - offsetof(struct qd_state, peer) - sizeof(s->peer));
 	MOVE_BETWEEN(c, e, slots, read_io); /* the rest is cycle history, which has no effect */
 }
 
 static void node_move(struct cursor *c, struct xp_node *n, uint32_t nodes)
 {
-	move(c, n, offsetof(struct xp_node, look));
-	if (n->looked)
-		move(c, n->look, nodes * sizeof(n->look[0]));
+	move(c, n, offsetof(struct xp_node, captured));
+	if (n->read_captured)
+		move(c, n->captured, nodes * sizeof(n->captured[0]));
 	else if (!c->packs)
-		memset(n->look, 0, sizeof(n->look));
+		memset(n->captured, 0, sizeof(n->captured));
 }
 
 static void run_move(struct cursor *c, struct xp_run *r)
@@ -79,5 +79,5 @@ void xp_unpack(struct xp_run *r, const uint8_t *bytes)
 	struct cursor c = { .at = (uint8_t *)(uintptr_t)bytes, .packs = false };
 
 	run_move(&c, r);
-	r->broken = NULL;
+	r->violation = NULL;
 }

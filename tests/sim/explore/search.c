@@ -141,7 +141,7 @@ static void try_event(struct search *s, const struct xp_event *event, uint8_t wh
 	xp_apply(s->run, event);
 	if (s->run->w.failed) {
 		s->result->violated = true;
-		(void)snprintf(s->result->broken, sizeof(s->result->broken), "%s", s->run->broken);
+		(void)snprintf(s->result->violation, sizeof(s->result->violation), "%s", s->run->violation);
 		path_make(s);
 		return;
 	}
@@ -223,7 +223,7 @@ static void assert_failed(int signal)
 {
 	(void)signal;
 	searching->result->violated = true;
-	memcpy(searching->result->broken, "an assert fails", sizeof("an assert fails"));
+	memcpy(searching->result->violation, "an assert fails", sizeof("an assert fails"));
 	path_make(searching);
 	_exit(0);
 }
@@ -299,7 +299,7 @@ void xp_search(const struct xp_setup *setup, const char *start, const struct xp_
 	search_free(s);
 }
 
-bool xp_story(const struct xp_setup *setup, const char *start, const struct xp_result *result, const char *before)
+bool xp_replay(const struct xp_setup *setup, const char *start, const struct xp_result *result, const char *before)
 {
 	struct xp_run *r = calloc(1, sizeof(*r));
 	struct xp_event event[XP_EVENTS];
@@ -310,7 +310,7 @@ bool xp_story(const struct xp_setup *setup, const char *start, const struct xp_r
 	xp_run_init(r, setup);
 	(void)xp_start(r, start, result->variant);
 	r->raw = true;
-	r->tell = before;
+	r->trace_prefix = before;
 	for (uint32_t k = 0; k < result->length && !r->w.failed; k++) {
 		if (result->path[k] >= xp_events(r, event))
 			break;
@@ -318,7 +318,7 @@ bool xp_story(const struct xp_setup *setup, const char *start, const struct xp_r
 		xp_canon(r);
 	}
 	failed = r->w.failed;
-	xp_say(r, "      %s", failed ? r->broken : "with names as they come nothing is violated");
+	xp_trace(r, "      %s", failed ? r->violation : "with names as they come nothing is violated");
 	free(r);
 	return failed;
 }

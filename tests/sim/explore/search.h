@@ -1,6 +1,6 @@
 /* The search through all states that are reachable from a start state; see explore.h. */
-#ifndef EXPLORE_SEARCH_H
-#define EXPLORE_SEARCH_H
+#ifndef TEST_SIM_EXPLORE_SEARCH_H
+#define TEST_SIM_EXPLORE_SEARCH_H
 
 #include "explore.h"
 
@@ -15,7 +15,7 @@ struct xp_result {
 	bool complete; /* every state within the fault budget was explored */
 	const char *stopped_by; /* the limit that stopped the search, or "" */
 	bool violated;
-	char broken[120];
+	char violation[120];
 	uint64_t states, tried; /* states visited; events tried */
 	uint32_t layers; /* time steps that were explored completely */
 	double seconds;
@@ -35,7 +35,7 @@ void xp_search(const struct xp_setup *setup, const char *start, const struct xp_
  * Replay the path of a result without canonicalization, and print it with the prefix `before` on
  * each line. NULL prints nothing. Returns true if the replay also violates a property.
  */
-bool xp_story(const struct xp_setup *setup, const char *start, const struct xp_result *result,
+bool xp_replay(const struct xp_setup *setup, const char *start, const struct xp_result *result,
 	      const char *before);
 
 #endif

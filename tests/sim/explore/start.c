@@ -34,7 +34,7 @@ static bool calm(const struct xp_run *r)
 		const struct xp_node *n = &r->w.node[i];
 
 		masters += r->engine[i].state.role == QD_STATE_MASTER;
-		if (!n->running || !n->co.shown_quorate || !n->co.cast ||
+		if (!n->running || !n->co.reported_quorate || !n->co.cast ||
 		    n->co.members != r->params[i].nodes || r->engine[i].phase != QD_PHASE_IDLE)
 			return false;
 	}
@@ -98,7 +98,7 @@ static bool outage(struct xp_run *r, const char *name, uint32_t master)
 	if (strcmp(name, "outage") == 0)
 		return true;
 	run_time(r, 60 * XP_INTERVAL);
-	return r->engine[master].state.outage.goes_on && fault(r, strcmp(name, "outage-split") == 0 ? XP_SPLIT : XP_DEATH, master);
+	return r->engine[master].state.outage.active && fault(r, strcmp(name, "outage-split") == 0 ? XP_SPLIT : XP_DEATH, master);
 }
 
 /* Apply the named scenario to a healthy cluster. The search adds further faults. */

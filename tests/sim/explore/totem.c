@@ -11,7 +11,7 @@ static bool totem_alive(const struct xp_node *n)
 }
 
 /* Return true if the token circulates in this node's membership. */
-bool xp_flows(const struct xp_run *r, uint32_t i)
+bool xp_token_circulates(const struct xp_run *r, uint32_t i)
 {
 	const struct xp_node *n = &r->w.node[i];
 
@@ -22,7 +22,7 @@ bool xp_flows(const struct xp_run *r, uint32_t i)
 
 		if (!qd_has(n->co.members, xp_id(j)))
 			continue;
-		if (!totem_alive(m) || m->group != n->group || m->co.gather || !qd_ring_equal(m->co.ring, n->co.ring))
+		if (!totem_alive(m) || m->group != n->group || m->co.gather || !qd_ring_id_equal(m->co.ring, n->co.ring))
 			return false;
 	}
 	return true;
@@ -53,7 +53,7 @@ enum xp_form xp_form_due(const struct xp_run *r, uint32_t i)
 	if (!totem_alive(&r->w.node[i]))
 		return XP_FORM_NO;
 	set = xp_component(r, i);
-	if (qd_lowest(set) != xp_id(i) || (r->w.node[i].co.members == set && xp_flows(r, i)))
+	if (qd_lowest(set) != xp_id(i) || (r->w.node[i].co.members == set && xp_token_circulates(r, i)))
 		return XP_FORM_NO;
 	for (uint32_t j = 0; j < r->setup.nodes; j++) {
 		const struct xp_corosync *co = &r->w.node[j].co;
@@ -74,7 +74,7 @@ enum xp_form xp_form_due(const struct xp_run *r, uint32_t i)
 	return age == r->step_ms || age == r->setup.token_ms ? XP_FORM_MAY : XP_FORM_NO;
 }
 
-static void install(struct xp_run *r, uint32_t i, struct qd_ring ring, qd_mask members)
+static void install(struct xp_run *r, uint32_t i, struct qd_ring_id ring, qd_mask members)
 {
 	struct xp_corosync *co = &r->w.node[i].co;
 
@@ -88,7 +88,7 @@ static void install(struct xp_run *r, uint32_t i, struct qd_ring ring, qd_mask m
 void xp_form(struct xp_run *r, uint32_t i)
 {
 	qd_mask set = xp_component(r, i);
-	struct qd_ring ring = { .node_id = 1, .seq = r->w.ring_next++ };
+	struct qd_ring_id ring = { .node_id = 1, .seq = r->w.ring_next++ };
 
 	for (uint32_t j = 0; j < r->setup.nodes; j++) {
 		if (qd_has(set, xp_id(j)))
@@ -98,7 +98,7 @@ void xp_form(struct xp_run *r, uint32_t i)
 
 void xp_corosync_start(struct xp_run *r, uint32_t i)
 {
-	struct qd_ring ring = { .node_id = 1, .seq = r->w.ring_next++ };
+	struct qd_ring_id ring = { .node_id = 1, .seq = r->w.ring_next++ };
 
 	memset(&r->w.node[i].co, 0, sizeof(r->w.node[i].co));
 	install(r, i, ring, qd_bit(xp_id(i)));
@@ -112,7 +112,7 @@ void xp_totem_settle(struct xp_run *r)
 
 		if (!r->w.node[i].on)
 			continue;
-		if (xp_flows(r, i))
+		if (xp_token_circulates(r, i))
 			co->lost_at = 0;
 		else if (co->lost_at == 0)
 			co->lost_at = r->w.now;

@@ -5,13 +5,13 @@
 
 #include "explore.h"
 
-void xp_say(const struct xp_run *r, const char *format, ...)
+void xp_trace(const struct xp_run *r, const char *format, ...)
 {
 	va_list args;
 
-	if (!r->tell)
+	if (!r->trace_prefix)
 		return;
-	(void)printf("%s", r->tell);
+	(void)printf("%s", r->trace_prefix);
 	va_start(args, format);
 	(void)vprintf(format, args);
 	va_end(args);
@@ -29,8 +29,8 @@ static const char *event_text(enum xp_kind kind)
 		return "node %u: the eviction that it wrote completes";
 	case XP_ALARM: return "node %u: an alarm";
 	case XP_NOTIFY: return "node %u: its daemon hears what corosync shows";
-	case XP_CALL: return "node %u: the vote that was decided before it stood still is cast";
-	case XP_TOLD: return "node %u and all in its ring: corosync tells of the new ring";
+	case XP_PENDING_POLL: return "node %u: the vote that was decided before it stood still is cast";
+	case XP_ANNOUNCE: return "node %u and all in its ring: corosync tells of the new ring";
 	case XP_SYNCED: return "node %u and all in its ring: sync ends";
 	case XP_EXPIRE: return "node %u: corosync has lost contact with the quorum device";
 	case XP_GUARD: return "node %u: is reset, its daemon was away for K intervals";
@@ -38,7 +38,7 @@ static const char *event_text(enum xp_kind kind)
 	case XP_FENCE: return "node %u: its fence agent ends";
 	case XP_TIME: return "time passes";
 	case XP_RESUME: return "node %u: goes on";
-	case XP_ANSWER: return "node %u: its path to the LUN answers again";
+	case XP_PATH_RECOVERS: return "node %u: its path to the LUN answers again";
 	case XP_ORPHAN:
 		return "node %u: a write of its dead daemon completes";
 	case XP_QUICK_FORM: return "node %u and all it can reach form a ring, early";
@@ -49,7 +49,7 @@ static const char *event_text(enum xp_kind kind)
 	case XP_KILL: return "FAULT: the daemon of node %u is killed";
 	case XP_RESTART: return "FAULT: the daemon of node %u starts again";
 	case XP_PAUSE: return "FAULT: the daemon of node %u stands still";
-	case XP_PAUSE_CALL: return "FAULT: the daemon of node %u stands still before it casts its vote";
+	case XP_PAUSE_BEFORE_POLL: return "FAULT: the daemon of node %u stands still before it casts its vote";
 	case XP_FREEZE: return "FAULT: node %u stands still";
 	case XP_HANG: return "FAULT: the path of node %u hangs, requests do not reach the LUN";
 	case XP_HANG_LATE: return "FAULT: the path of node %u hangs, answers do not come back";
@@ -63,12 +63,12 @@ static const char *event_text(enum xp_kind kind)
 	return "?";
 }
 
-void xp_tell_event(struct xp_run *r, const struct xp_event *event)
+void xp_trace_event(struct xp_run *r, const struct xp_event *event)
 {
 	char text[160];
 
 	if (event->kind == XP_TIME) {
-		xp_say(r, "        -- %.2f intervals after the start --",
+		xp_trace(r, "        -- %.2f intervals after the start --",
 		       (double)(r->w.now + r->step_ms - XP_BASE) / XP_INTERVAL);
 		return;
 	}
@@ -76,15 +76,15 @@ void xp_tell_event(struct xp_run *r, const struct xp_event *event)
 #pragma GCC diagnostic ignored "-Wformat-nonliteral"
 	(void)snprintf(text, sizeof(text), event_text((enum xp_kind)event->kind), xp_id(event->node));
 #pragma GCC diagnostic pop
-	xp_say(r, "%5u. %s", ++r->line, text);
+	xp_trace(r, "%5u. %s", ++r->line, text);
 }
 
-void xp_tell_note(const struct xp_run *r, uint32_t i, const struct qd_note *note)
+void xp_trace_logmsg(const struct xp_run *r, uint32_t i, const struct qd_logmsg *msg)
 {
 	char text[300];
 
-	if (!r->tell)
+	if (!r->trace_prefix)
 		return;
-	(void)qd_note_format(note, text, sizeof(text));
-	xp_say(r, "        node %u says: %s", xp_id(i), text);
+	(void)qd_logmsg_format(msg, text, sizeof(text));
+	xp_trace(r, "        node %u says: %s", xp_id(i), text);
 }

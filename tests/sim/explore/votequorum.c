@@ -5,17 +5,17 @@
 
 enum { INFO_REGISTERED = 1, INFO_ALIVE = 2, INFO_CAST = 4 };
 
-static void shown_set(struct xp_run *r, uint32_t i)
+static void view_report(struct xp_run *r, uint32_t i)
 {
 	struct xp_node *n = &r->w.node[i];
 	struct xp_corosync *co = &n->co;
 
-	if (r->tell && (co->shown_quorate != co->quorate || co->shown_view != co->members))
-		xp_say(r, "        node %u is shown %s, members %llx", xp_id(i),
+	if (r->trace_prefix && (co->reported_quorate != co->quorate || co->reported_view != co->members))
+		xp_trace(r, "        node %u is shown %s, members %llx", xp_id(i),
 		       co->quorate ? "quorate" : "NOT quorate", (unsigned long long)co->members);
-	co->shown_quorate = co->quorate;
-	co->shown_view = co->members;
-	co->shown_ring = co->ring;
+	co->reported_quorate = co->quorate;
+	co->reported_view = co->members;
+	co->reported_ring = co->ring;
 	n->notify = true;
 }
 
@@ -28,8 +28,8 @@ static void count_votes(struct xp_run *r, uint32_t i)
 	bool before = co->quorate;
 
 	co->quorate = total >= quorum;
-	if (co->quorate != before && !co->in_sync)
-		shown_set(r, i);
+	if (co->quorate != before && !co->syncing)
+		view_report(r, i);
 }
 
 static void count_ring(struct xp_run *r, uint32_t i)
@@ -44,8 +44,8 @@ static void count_ring(struct xp_run *r, uint32_t i)
 
 static void message_send(struct xp_corosync *co, uint64_t message)
 {
-	uint64_t *queue = co->in_sync ? co->sync_info : co->info;
-	uint64_t *count = co->in_sync ? &co->sync_count : &co->info_count;
+	uint64_t *queue = co->syncing ? co->sync_info : co->info;
+	uint64_t *count = co->syncing ? &co->sync_count : &co->info_count;
 
 	if (*count == XP_INFOS) /* drop the oldest message, which newer ones supersede */
 		memmove(queue, queue + 1, --*count * sizeof(*queue));
@@ -63,13 +63,13 @@ static void deliver(struct xp_run *r, uint32_t i)
 {
 	struct xp_node *n = &r->w.node[i];
 	struct xp_corosync *co = &n->co;
-	uint64_t *queue = co->in_sync ? co->sync_info : co->info;
-	uint64_t *count = co->in_sync ? &co->sync_count : &co->info_count, message = queue[0];
+	uint64_t *queue = co->syncing ? co->sync_info : co->info;
+	uint64_t *count = co->syncing ? &co->sync_count : &co->info_count, message = queue[0];
 
 	memmove(queue, queue + 1, --*count * sizeof(*queue));
 	queue[*count] = 0;
 	if (message & XP_ECHO) {
-		n->echo_back = message / (2 * XP_ECHO);
+		n->echo_returned = message / (2 * XP_ECHO);
 		n->notify = true;
 		return;
 	}
@@ -85,10 +85,10 @@ void xp_sync_start(struct xp_run *r, uint32_t i)
 {
 	struct xp_corosync *co = &r->w.node[i].co;
 
-	co->in_sync = true;
-	co->told = co->wait_poll = false;
+	co->syncing = true;
+	co->announced = co->wait_poll = false;
 	if (co->registered && co->alive) {
-		co->deadline = r->w.now + r->params[i].y_ms;
+		co->deadline = r->w.now + r->params[i].sync_timeout_ms;
 		co->wait_poll = true;
 	}
 }
@@ -97,20 +97,20 @@ void xp_sync_start(struct xp_run *r, uint32_t i)
  * Return true if this node is the lowest member of a membership that is in the given stage of the
  * sync phase, and whose token circulates.
  */
-static bool ring_syncs(const struct xp_run *r, uint32_t i, bool told)
+static bool ring_syncs(const struct xp_run *r, uint32_t i, bool announced)
 {
 	const struct xp_corosync *co = &r->w.node[i].co;
 
-	return co->in_sync && co->told == told && qd_lowest(co->members) == xp_id(i) && xp_flows(r, i);
+	return co->syncing && co->announced == announced && qd_lowest(co->members) == xp_id(i) && xp_token_circulates(r, i);
 }
 
-bool xp_told_due(const struct xp_run *r, uint32_t i)
+bool xp_announce_due(const struct xp_run *r, uint32_t i)
 {
 	return ring_syncs(r, i, /* told */ false);
 }
 
 /* Announce the new ring ID and members to the clients on all members. */
-void xp_told(struct xp_run *r, uint32_t i)
+void xp_announce(struct xp_run *r, uint32_t i)
 {
 	qd_mask members = r->w.node[i].co.members;
 
@@ -119,9 +119,9 @@ void xp_told(struct xp_run *r, uint32_t i)
 
 		if (!qd_has(members, xp_id(j)))
 			continue;
-		co->told = true;
-		co->told_ring = co->ring;
-		co->told_members = co->members;
+		co->announced = true;
+		co->announced_ring = co->ring;
+		co->announced_members = co->members;
 		r->w.node[j].notify = true;
 		count_votes(r, j);
 	}
@@ -149,10 +149,10 @@ void xp_synced(struct xp_run *r, uint32_t i)
 		if (!qd_has(members, xp_id(j)))
 			continue;
 		count_votes(r, j);
-		co->in_sync = false;
+		co->syncing = false;
 		co->sync_count = 0; /* these count as delivered during the sync phase */
 		memset(co->sync_info, 0, sizeof(co->sync_info));
-		shown_set(r, j);
+		view_report(r, j);
 	}
 }
 
@@ -162,7 +162,7 @@ void xp_vote_settle(struct xp_run *r)
 	for (uint32_t i = 0; i < r->setup.nodes; i++) {
 		const struct xp_corosync *co = &r->w.node[i].co;
 
-		while ((co->in_sync ? co->sync_count : co->info_count) && xp_flows(r, i))
+		while ((co->syncing ? co->sync_count : co->info_count) && xp_token_circulates(r, i))
 			deliver(r, i);
 	}
 }
@@ -181,22 +181,22 @@ void xp_expire(struct xp_run *r, uint32_t i)
 
 /* ---- Calls from the daemon ---- */
 
-bool xp_poll(struct xp_run *r, uint32_t i, struct qd_ring ring, bool cast)
+bool xp_poll(struct xp_run *r, uint32_t i, struct qd_ring_id ring, bool cast)
 {
 	struct xp_corosync *co = &r->w.node[i].co;
 	bool changed;
 
-	if (!co->registered || !qd_ring_equal(ring, co->ring)) {
-		xp_say(r, "        node %u casts %d in an older ring: refused", xp_id(i), cast);
+	if (!co->registered || !qd_ring_id_equal(ring, co->ring)) {
+		xp_trace(r, "        node %u casts %d in an older ring: refused", xp_id(i), cast);
 		return false;
 	}
 	changed = !co->alive || co->cast != cast;
 	if (changed || co->wait_poll)
-		xp_say(r, "        node %u casts %d in ring %llu", xp_id(i), cast, (unsigned long long)ring.seq);
+		xp_trace(r, "        node %u casts %d in ring %llu", xp_id(i), cast, (unsigned long long)ring.seq);
 	co->alive = true;
 	co->cast = cast;
 	co->cast_ring = ring;
-	co->deadline = r->w.now + r->params[i].v_ms;
+	co->deadline = r->w.now + r->params[i].device_timeout_ms;
 	co->wait_poll = false;
 	if (changed)
 		info_send(co);
@@ -229,7 +229,7 @@ bool xp_echo(struct xp_run *r, uint32_t i, uint64_t number)
 {
 	struct xp_corosync *co = &r->w.node[i].co;
 
-	if (co->in_sync)
+	if (co->syncing)
 		return false;
 	message_send(co, number * 2 * XP_ECHO | XP_ECHO);
 	return true;

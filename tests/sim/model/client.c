@@ -9,8 +9,8 @@ void client_poll(struct play *p, uint32_t i)
 {
 	struct client *c = &p->client[i];
 	struct sim_node *n = &p->w->node[i];
-	struct qd_ring ring = c->stale ? c->ring_before : c->ring;
-	bool news = !c->said || c->said_cast != c->cast || !qd_ring_equal(c->said_ring, ring);
+	struct qd_ring_id ring = c->stale ? c->ring_before : c->ring;
+	bool changed = !c->recorded || c->recorded_cast != c->cast || !qd_ring_id_equal(c->recorded_ring, ring);
 	char text[24];
 	bool good;
 
@@ -20,15 +20,15 @@ void client_poll(struct play *p, uint32_t i)
 		return;
 	}
 	good = sim_vote_poll(p->w, n, ring, c->cast);
-	if (good || c->asked) {
-		c->said = true;
-		c->said_cast = c->cast;
-		c->said_ring = ring;
+	if (good || c->requested) {
+		c->recorded = true;
+		c->recorded_cast = c->cast;
+		c->recorded_ring = ring;
 	}
 	(void)snprintf(text, sizeof(text), "poll %d %s", c->cast, good ? "ok" : !n->co.registered ? "none" : "stale");
-	if (c->asked || (good && news))
+	if (c->requested || (good && changed))
 		record_answer(p->record, (int64_t)p->w->now, n->id, text);
-	c->asked = c->stale = false;
+	c->requested = c->stale = false;
 }
 
 void client_register(struct play *p, uint32_t i)
@@ -41,12 +41,12 @@ void client_register(struct play *p, uint32_t i)
 }
 
 /* A client is single-threaded, so a blocked registration must finish before any poll. */
-void client_go_on(struct play *p, uint32_t i)
+void client_resume(struct play *p, uint32_t i)
 {
 	struct client *c = &p->client[i];
 	const struct sim_corosync *co = &p->w->node[i].co;
 
-	if (!c->lives || !co->up || co->frozen)
+	if (!c->running || !co->up || co->frozen)
 		return;
 	if (c->registering)
 		client_register(p, i);
@@ -58,20 +58,20 @@ void client_go_on(struct play *p, uint32_t i)
 	}
 }
 
-void client_hears(struct play *p, uint32_t i)
+void client_on_nodelist(struct play *p, uint32_t i)
 {
 	struct client *c = &p->client[i];
 	const struct sim_corosync *co = &p->w->node[i].co;
 
-	if (qd_ring_equal(c->ring, co->told_ring))
+	if (qd_ring_id_equal(c->ring, co->announced_ring))
 		return;
 	c->ring_before = c->ring;
-	c->ring = co->told_ring;
+	c->ring = co->announced_ring;
 	if (c->repeats)
-		c->next = p->w->now + sim_dice(p->w, 50, 3000);
+		c->next = p->w->now + sim_random(p->w, 50, 3000);
 }
 
 void client_start(struct play *p, uint32_t i)
 {
-	p->client[i] = (struct client){ .lives = true, .ring = p->w->node[i].co.told_ring };
+	p->client[i] = (struct client){ .running = true, .ring = p->w->node[i].co.announced_ring };
 }

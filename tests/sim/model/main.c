@@ -17,11 +17,11 @@ static struct model_record records[MODEL_SEEDS];
 /* Run the script with every seed. Returns NULL, or a description of the first step that failed. */
 static const char *play_all(struct sim_world *w, const struct model_script *script)
 {
-	const char *why = NULL;
+	const char *failure = NULL;
 
-	for (unsigned i = 0; i < MODEL_SEEDS && !why; i++)
-		why = model_play(w, script, i + 1, &records[i]);
-	return why;
+	for (unsigned i = 0; i < MODEL_SEEDS && !failure; i++)
+		failure = model_play(w, script, i + 1, &records[i]);
+	return failure;
 }
 
 /* Return the number of different event sequences among the records. */
@@ -45,17 +45,17 @@ static int tap(struct sim_world *w, unsigned count, char **path)
 	unsigned failed = 0;
 
 	for (unsigned i = 0; i < count; i++) {
-		const char *slash = strrchr(path[i], '/'), *why;
+		const char *slash = strrchr(path[i], '/'), *failure;
 
 		if (script_read(path[i], &script) < 0)
 			return 2;
-		why = play_all(w, &script);
-		printf("%sok %u - %s\n", why ? "not " : "", i + 1, slash ? slash + 1 : path[i]);
-		if (why)
-			printf("# %s\n", why);
+		failure = play_all(w, &script);
+		printf("%sok %u - %s\n", failure ? "not " : "", i + 1, slash ? slash + 1 : path[i]);
+		if (failure)
+			printf("# %s\n", failure);
 		else
 			printf("# %u ways that it went, in %u seeds\n", distinct(), MODEL_SEEDS);
-		failed += why != NULL;
+		failed += failure != NULL;
 	}
 	printf("1..%u\n", count);
 	return failed ? 1 : 0;
@@ -65,29 +65,29 @@ static int compare(struct sim_world *w, const char *path, const char *record)
 {
 	static struct model_record real;
 	struct model_script script;
-	const char *why;
+	const char *failure;
 
 	if (script_read(path, &script) < 0 || record_read(record, &script, &real) < 0)
 		return 2;
-	why = play_all(w, &script);
-	if (why)
-		printf("# in the model: %s\n", why);
-	return !why && record_agrees(records, MODEL_SEEDS, &real) ? 0 : 1;
+	failure = play_all(w, &script);
+	if (failure)
+		printf("# in the model: %s\n", failure);
+	return !failure && record_agrees(records, MODEL_SEEDS, &real) ? 0 : 1;
 }
 
 static int show(struct sim_world *w, const char *path, uint64_t seed)
 {
 	struct model_script script;
-	const char *why;
+	const char *failure;
 
 	if (script_read(path, &script) < 0)
 		return 2;
-	why = model_play(w, &script, seed, &records[0]);
+	failure = model_play(w, &script, seed, &records[0]);
 	sim_trace_print(w, SIM_LINES_SHOWN, "");
 	record_print(&records[0], "");
-	if (why)
-		printf("%s\n", why);
-	return why ? 1 : 0;
+	if (failure)
+		printf("%s\n", failure);
+	return failure ? 1 : 0;
 }
 
 int main(int argc, char **argv)

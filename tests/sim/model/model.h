@@ -12,8 +12,8 @@
  *	client.c	the simulated quorum device clients
  *	record.c	builds, reads and compares records
  */
-#ifndef MODEL_H
-#define MODEL_H
+#ifndef TEST_SIM_MODEL_MODEL_H
+#define TEST_SIM_MODEL_MODEL_H
 
 #include "../sim.h"
 

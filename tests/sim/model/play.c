@@ -35,20 +35,20 @@ static void watch_node(struct play *p, uint32_t i)
 
 	if (watch->up && !co->up) {
 		record_end(p->record, now, n->id);
-		p->client[i] = (struct client){ .lives = p->client[i].lives };
+		p->client[i] = (struct client){ .running = p->client[i].running };
 	}
 	if (watch->up != co->up)
 		*watch = (struct client_watch){ .up = co->up };
-	if (watch->told != co->told_count)
-		record_ring(p->record, now, n->id, co->told_ring.seq,
-			    members_text(co->told_members, members, sizeof(members)));
-	if (watch->shown != co->shown_count)
-		record_view(p->record, now, n->id, co->shown_quorate, co->shown_seq,
-			    members_text(co->shown_view, members, sizeof(members)));
-	if (watch->told != co->told_count)
-		client_hears(p, i);
-	watch->told = co->told_count;
-	watch->shown = co->shown_count;
+	if (watch->nodelist_count != co->announced_count)
+		record_ring(p->record, now, n->id, co->announced_ring.seq,
+			    members_text(co->announced_members, members, sizeof(members)));
+	if (watch->view_count != co->reported_count)
+		record_view(p->record, now, n->id, co->reported_quorate, co->reported_seq,
+			    members_text(co->reported_view, members, sizeof(members)));
+	if (watch->nodelist_count != co->announced_count)
+		client_on_nodelist(p, i);
+	watch->nodelist_count = co->announced_count;
+	watch->view_count = co->reported_count;
 }
 
 static uint64_t next_time(const struct play *p, uint64_t until)
@@ -59,17 +59,17 @@ static uint64_t next_time(const struct play *p, uint64_t until)
 		const struct client *c = &p->client[i];
 		const struct sim_corosync *co = &p->w->node[i].co;
 
-		if (c->lives && c->repeats && co->up && !co->frozen && !c->registering && c->next < at)
+		if (c->running && c->repeats && co->up && !co->frozen && !c->registering && c->next < at)
 			at = c->next;
 	}
 	return at > p->w->now ? at : p->w->now;
 }
 
-static void look_around(struct play *p)
+static void nodes_update(struct play *p)
 {
 	for (uint32_t i = 0; i < MODEL_NODES; i++) {
 		watch_node(p, i);
-		client_go_on(p, i);
+		client_resume(p, i);
 		watch_node(p, i);
 	}
 }
@@ -82,14 +82,14 @@ static void time_step(struct play *p, uint64_t until)
 {
 	sim_run(p->w, next_time(p, until));
 	p->w->check.failed = false;
-	look_around(p);
+	nodes_update(p);
 }
 
 static void time_pass(struct play *p, uint64_t us)
 {
 	uint64_t until = p->w->now + us;
 
-	look_around(p);
+	nodes_update(p);
 	while (p->w->now < until)
 		time_step(p, until);
 }
@@ -101,9 +101,9 @@ static bool views_are(const struct play *p, sim_set nodes, const char *what, sim
 
 		if (!each(nodes, i))
 			continue;
-		if (strcmp(what, "gone") == 0 ? co->up : !co->up || co->shown_view != members)
+		if (strcmp(what, "gone") == 0 ? co->up : !co->up || co->reported_view != members)
 			return false;
-		if ((strcmp(what, "yes") == 0 && !co->shown_quorate) || (strcmp(what, "no") == 0 && co->shown_quorate))
+		if ((strcmp(what, "yes") == 0 && !co->reported_quorate) || (strcmp(what, "no") == 0 && co->reported_quorate))
 			return false;
 	}
 	return true;
@@ -113,7 +113,7 @@ static bool time_until(struct play *p, uint64_t us, sim_set nodes, const char *w
 {
 	uint64_t until = p->w->now + us;
 
-	look_around(p);
+	nodes_update(p);
 	while (p->w->now < until && !views_are(p, nodes, what, members))
 		time_step(p, until);
 	return views_are(p, nodes, what, members);
@@ -133,13 +133,13 @@ static bool number_after(const char *word, const char *key, uint32_t *ret)
 
 static void step_device(struct play *p, const struct model_step *s)
 {
-	uint32_t votes = 2, expected = MODEL_NODES + 2, v_ms = 1000, y_ms = 3000, transport;
+	uint32_t votes = 2, expected = MODEL_NODES + 2, device_timeout_ms = 1000, sync_timeout_ms = 3000, transport;
 
 	for (unsigned i = 1; i < s->count; i++) {
 		const char *word = s->word[i];
 
 		if (!number_after(word, "votes=", &votes) && !number_after(word, "expected=", &expected) &&
-		    !number_after(word, "v=", &v_ms) && !number_after(word, "y=", &y_ms) &&
+		    !number_after(word, "v=", &device_timeout_ms) && !number_after(word, "y=", &sync_timeout_ms) &&
 		    !number_after(word, "transport=", &transport))
 			fprintf(stderr, "line %u: %s is left out\n", s->line, word);
 	}
@@ -147,8 +147,8 @@ static void step_device(struct play *p, const struct model_step *s)
 	p->w->expected = expected;
 	p->w->quorum = expected / 2 + 1;
 	for (uint32_t i = 0; i < MODEL_NODES; i++) {
-		p->w->node[i].count.v_ms = v_ms;
-		p->w->node[i].count.y_ms = y_ms;
+		p->w->node[i].count.device_timeout_ms = device_timeout_ms;
+		p->w->node[i].count.sync_timeout_ms = sync_timeout_ms;
 		sim_vote_counts(p->w, &p->w->node[i], expected, votes);
 	}
 }
@@ -161,7 +161,7 @@ static bool step_start(struct play *p, sim_set nodes)
 		p->w->node[i].on = true;
 		sim_corosync_start(p->w, &p->w->node[i]);
 		client_start(p, i);
-		time_pass(p, sim_dice(p->w, 0, 20000));
+		time_pass(p, sim_random(p->w, 0, 20000));
 	}
 	return time_until(p, START_US, nodes, "shown", nodes);
 }
@@ -182,7 +182,7 @@ static void step_heal(struct play *p)
 {
 	for (uint32_t i = 0; i < MODEL_NODES; i++) {
 		p->w->node[i].group = p->w->node[i].cut = 0;
-		p->w->node[i].mute_until = p->w->node[i].stuck_until = 0;
+		p->w->node[i].isolated_until = p->w->node[i].stuck_until = 0;
 	}
 	sim_totem_change(p->w, /* clean */ false);
 }
@@ -196,7 +196,7 @@ static void corosync_do(struct play *p, const char *what, uint32_t i)
 	} else if (strcmp(what, "freeze") == 0) {
 		sim_corosync_freeze(p->w, n);
 	} else if (strcmp(what, "thaw") == 0) {
-		sim_corosync_go(p->w, n);
+		sim_corosync_resume(p->w, n);
 	} else {
 		n->on = true;
 		sim_corosync_start(p->w, n);
@@ -206,7 +206,7 @@ static void corosync_do(struct play *p, const char *what, uint32_t i)
 static void client_do(struct play *p, const char *what, uint32_t i)
 {
 	if (strcmp(what, "kill") == 0)
-		p->client[i] = (struct client){ .lives = false };
+		p->client[i] = (struct client){ .running = false };
 	else
 		client_start(p, i);
 }
@@ -234,12 +234,12 @@ static void device_do(struct play *p, const struct model_step *s, uint32_t i)
 		c->cast = value;
 		c->stale = strcmp(what, "stale") == 0;
 		c->repeats = strcmp(what, "cast") == 0;
-		c->asked = true;
+		c->requested = true;
 		client_poll(p, i);
 	}
 }
 
-static bool is_word(const struct model_step *s, const char *word)
+static bool is_command(const struct model_step *s, const char *word)
 {
 	return strcmp(s->word[0], word) == 0;
 }
@@ -250,11 +250,11 @@ static void step_nodes(struct play *p, const struct model_step *s, unsigned from
 	for (unsigned k = from; k < s->count; k++) {
 		uint32_t i = (uint32_t)__builtin_ctz(script_nodes(s->word[k]) | 1u << MODEL_NODES) % MODEL_NODES;
 
-		if (is_word(s, "register"))
+		if (is_command(s, "register"))
 			client_register(p, i);
-		else if (is_word(s, "corosync"))
+		else if (is_command(s, "corosync"))
 			corosync_do(p, s->word[1], i);
-		else if (is_word(s, "client"))
+		else if (is_command(s, "client"))
 			client_do(p, s->word[1], i);
 		else
 			device_do(p, s, i);
@@ -265,10 +265,10 @@ static bool step_pair(struct play *p, const struct model_step *s)
 {
 	struct sim_node *a = &p->w->node[s->word[1][0] - '1'], *b = &p->w->node[s->word[2][0] - '1'];
 
-	if (is_word(s, "unlink")) {
+	if (is_command(s, "unlink")) {
 		sim_totem_link(p->w, a, b, /* whole */ false);
-	} else if (is_word(s, "deaf")) {
-		a->mute_until = a->stuck_until = UINT64_MAX;
+	} else if (is_command(s, "deaf")) {
+		a->isolated_until = a->stuck_until = UINT64_MAX;
 		sim_totem_change(p->w, /* clean */ false);
 	} else if (sim_totem_flows(p->w, a)) {	/* killnode */
 		sim_corosync_stop(p->w, b, /* clean */ false);
@@ -287,26 +287,26 @@ static sim_set step_set(const struct model_step *s)
 
 static bool step_do(struct play *p, const struct model_step *s)
 {
-	if (is_word(s, "device"))
+	if (is_command(s, "device"))
 		step_device(p, s);
-	else if (is_word(s, "start"))
+	else if (is_command(s, "start"))
 		return step_start(p, step_set(s));
-	else if (is_word(s, "cut"))
+	else if (is_command(s, "cut"))
 		step_cut(p, s);
-	else if (is_word(s, "heal"))
+	else if (is_command(s, "heal"))
 		step_heal(p);
-	else if (is_word(s, "unlink") || is_word(s, "deaf") || is_word(s, "killnode"))
+	else if (is_command(s, "unlink") || is_command(s, "deaf") || is_command(s, "killnode"))
 		return step_pair(p, s);
-	else if (is_word(s, "pause"))
+	else if (is_command(s, "pause"))
 		time_pass(p, 1000 * strtoull(s->word[1], NULL, 10));
-	else if (is_word(s, "await"))
+	else if (is_command(s, "await"))
 		return time_until(p, 1000 * strtoull(s->word[1], NULL, 10), script_nodes(s->word[2]), s->word[3],
 				  script_nodes(s->word[4]));
-	else if (is_word(s, "expect"))
+	else if (is_command(s, "expect"))
 		return views_are(p, script_nodes(s->word[1]), s->word[2], script_nodes(s->word[3]));
-	else if (is_word(s, "register") || is_word(s, "unregister") || is_word(s, "mute") || is_word(s, "rename"))
+	else if (is_command(s, "register") || is_command(s, "unregister") || is_command(s, "mute") || is_command(s, "rename"))
 		step_nodes(p, s, 1);
-	else if (!is_word(s, "begin"))
+	else if (!is_command(s, "begin"))
 		step_nodes(p, s, 2);
 	return true;
 }
@@ -314,9 +314,9 @@ static bool step_do(struct play *p, const struct model_step *s)
 const char *model_play(struct sim_world *w, const struct model_script *script, uint64_t seed,
 		       struct model_record *ret_record)
 {
-	static char why[160];
+	static char failure[160];
 	struct sim_setup setup = { .seed = seed, .nodes = MODEL_NODES, .kind = SIM_KINDS,
-				   .t = { 200, 8, 2, 2, 3 }, .token_ms = 1000, .consensus_ms = 1200 };
+				   .timings = { 200, 8, 2, 2, 3 }, .token_ms = 1000, .consensus_ms = 1200 };
 	struct play play = { .w = w, .record = ret_record };
 	const struct model_step end = { .count = 1, .word = { "end" } };
 
@@ -330,9 +330,9 @@ const char *model_play(struct sim_world *w, const struct model_script *script, u
 			time_pass(&play, 1000); /* a step takes at least this long on real nodes */
 			continue;
 		}
-		(void)snprintf(why, sizeof(why), "line %u does not hold: %s %s %s %s %s (seed %llu)", s->line,
+		(void)snprintf(failure, sizeof(failure), "line %u does not hold: %s %s %s %s %s (seed %llu)", s->line,
 			       s->word[0], s->word[1], s->word[2], s->word[3], s->word[4], (unsigned long long)seed);
-		return why;
+		return failure;
 	}
 	record_step(ret_record, (int64_t)w->now, &end);
 	return NULL;

@@ -11,7 +11,7 @@ static const struct {
 	const char *word;
 	unsigned min, max;
 	bool cause;
-} words[] = {
+} commands[] = {
 	{ "device", 1, 7, true },     { "start", 1, 4, true },	  { "register", 1, 4, true },
 	{ "unregister", 1, 4, true }, { "cast", 2, 5, true },	  { "once", 2, 5, true },
 	{ "stale", 2, 5, true },      { "mute", 1, 4, true },	  { "wins", 2, 5, true },
@@ -22,10 +22,10 @@ static const struct {
 	{ "expect", 2, 3, false },    { "begin", 0, 5, true },
 };
 
-static int word_find(const char *word)
+static int command_find(const char *word)
 {
-	for (unsigned i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
-		if (strcmp(words[i].word, word) == 0)
+	for (unsigned i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
+		if (strcmp(commands[i].word, word) == 0)
 			return (int)i;
 	}
 	return -1;
@@ -33,9 +33,9 @@ static int word_find(const char *word)
 
 bool script_is_cause(const char *word)
 {
-	int i = word_find(word);
+	int i = command_find(word);
 
-	return i >= 0 && words[i].cause;
+	return i >= 0 && commands[i].cause;
 }
 
 sim_set script_nodes(const char *text)
@@ -69,8 +69,8 @@ static bool line_parse(char *text, unsigned line, struct model_script *script)
 	}
 	if (step->count == 0)
 		return true;
-	known = word_find(step->word[0]);
-	if (known < 0 || step->count - 1 < words[known].min || step->count - 1 > words[known].max)
+	known = command_find(step->word[0]);
+	if (known < 0 || step->count - 1 < commands[known].min || step->count - 1 > commands[known].max)
 		return false;
 	return ++script->count < MODEL_STEPS;
 }

@@ -6,22 +6,22 @@
 
 static bool one_of_the_pair_ended(struct sim_world *w)
 {
-	const struct sim_node *twin = &w->node[w->setup.nodes - 1];
+	const struct sim_node *duplicate = &w->node[w->setup.nodes - 1];
 
-	return twin->exited || sim_by_id(w, twin->id)->exited;
+	return duplicate->exited || sim_by_id(w, duplicate->id)->exited;
 }
 
 /* Measure the time from the duplicate's first write until one of the two daemons exits, in
  * thousandths of an interval. */
-static void twin_takes(struct sim_world *w, const struct sim_setup *s, uint64_t *ret)
+static void duplicate_detection_time(struct sim_world *w, const struct sim_setup *s, uint64_t *ret)
 {
-	struct sim_node *twin = &w->node[s->nodes - 1];
+	struct sim_node *duplicate = &w->node[s->nodes - 1];
 	uint64_t begin;
 
 	sim_stage(w, *s);
-	sim_stage_pass(w, sim_dice(w, 0, 1000));
-	sim_boot(w, twin);
-	while (!twin->completed_start)
+	sim_stage_pass(w, sim_random(w, 0, 1000));
+	sim_boot(w, duplicate);
+	while (!duplicate->completed_start)
 		sim_run(w, w->now + 100);
 	begin = w->now;
 	EXPECT(sim_stage_until(w, 10, one_of_the_pair_ended), "two daemons with one id go on");
@@ -31,33 +31,33 @@ static void twin_takes(struct sim_world *w, const struct sim_setup *s, uint64_t 
 /* Detection takes two cycles. It takes three if the original node overwrites the duplicate's first
  * write before that has been read. This happened in 0.4% of 3,000 starts, which is roughly the
  * ratio of latency to interval. */
-STORY(twin_is_found_two_cycles_after_its_first_completion)
+SCENARIO(duplicate_id_is_detected_two_cycles_after_the_first_write)
 {
 	struct sim_setup s = sim_stage_setup(4);
-	struct sim_node *twin = &w->node[3];
+	struct sim_node *duplicate = &w->node[3];
 	uint64_t takes;
 	uint32_t longer = 0;
 
 	s.spares = 1;
 	for (s.seed = 1; s.seed <= 100; s.seed++) {
-		twin_takes(w, &s, &takes);
+		duplicate_detection_time(w, &s, &takes);
 		longer += takes > 2050;
 		EXPECT(takes <= 3050, "it takes longer than three cycles");
-		EXPECT((twin->exited ? twin : sim_by_id(w, twin->id))->exit_status == QD_EXIT_TWIN,
+		EXPECT((duplicate->exited ? duplicate : sim_by_id(w, duplicate->id))->exit_status == QD_EXIT_DUPLICATE_ID,
 		       "it does not end as a twin");
 	}
 	EXPECT(longer <= 5, "it often takes longer than two cycles");
 }
 
 /* The nodes whose IDs are not duplicated keep a master and keep their votes. */
-STORY(twin_leaves_others_alone)
+SCENARIO(duplicate_id_does_not_affect_votes_of_other_nodes)
 {
 	struct sim_setup s = sim_stage_setup(5);
 	uint64_t takes;
 
 	s.spares = 1;
 	for (s.seed = 2; s.seed <= 80; s.seed += 4) {	/* these seeds duplicate node 3 */
-		twin_takes(w, &s, &takes);
+		duplicate_detection_time(w, &s, &takes);
 		for (uint32_t i = 0; i < 20; i++) {
 			sim_stage_pass(w, 1000);
 			EXPECT(w->node[0].co.cast && w->node[1].co.cast && w->node[3].co.cast,
@@ -70,29 +70,29 @@ STORY(twin_leaves_others_alone)
 
 /* A slow node among fast ones is timed out according to its own timings. The checker verifies
  * no-early-eviction. */
-STORY(mixed_timings_are_judged_by_the_slower)
+SCENARIO(slow_node_is_timed_out_by_its_own_advertised_timings)
 {
 	struct sim_setup s = sim_stage_setup(3);
 	struct sim_node *slow = &w->node[2];
 
 	sim_stage_empty(w, s);
-	slow->want.t.interval_ms = 350;
-	slow->want.t.tko = 23;
-	sim_patience(&s, &slow->want);
+	slow->want.timings.interval_ms = 350;
+	slow->want.timings.tko = 23;
+	sim_derive_timeouts(&s, &slow->want);
 	for (uint32_t i = 0; i < 3; i++) {
-		w->node[i].want.y_ms = w->node[i].count.y_ms = (uint32_t)qd_law_sync_ms(&slow->want.t);
+		w->node[i].want.sync_timeout_ms = w->node[i].count.sync_timeout_ms = (uint32_t)qd_min_sync_timeout_ms(&slow->want.timings);
 		sim_boot(w, &w->node[i]);
 	}
 	EXPECT(sim_stage_until(w, 200, sim_stage_settled), "they do not come together");
 	sim_stage_pass(w, 20000);
 	slow->hang_until = w->now + 7000000;	/* less than its own heartbeat_timeout of 8.05 s */
 	sim_stage_pass(w, 40000);
-	EXPECT(sim_stage_notes(w, QD_NOTE_EVICTION, 0, 3, 0) == 0, "the slow node is judged by fast timings");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 3, 0) == 0, "the slow node is judged by fast timings");
 	EXPECT(sim_stage_until(w, 200, sim_stage_settled), "it does not come back");
 }
 
 /* The timings of running nodes change one node at a time, and no node ever loses quorum. */
-STORY(timings_change_node_by_node_and_cost_no_quorum)
+SCENARIO(quorum_is_kept_while_timings_change_node_by_node)
 {
 	static const struct qd_timings times[] = {
 		{ 1000, 20, 2, 2, 3 }, { 100, 40, 2, 2, 3 }, { 500, 9, 3, 2, 4 }, { 200, 8, 2, 2, 3 },
@@ -103,8 +103,8 @@ STORY(timings_change_node_by_node_and_cost_no_quorum)
 	for (uint32_t i = 0; i < 12; i++) {
 		struct sim_node *n = &w->node[i * 2 % 3];
 
-		n->want.t = times[i % 4];
-		sim_patience(&s, &n->want);
+		n->want.timings = times[i % 4];
+		sim_derive_timeouts(&s, &n->want);
 		sim_reload(n);
 		for (uint32_t j = 0; j < 20; j++) {
 			sim_stage_pass(w, 1000);
@@ -114,7 +114,7 @@ STORY(timings_change_node_by_node_and_cost_no_quorum)
 }
 
 /* Only the master casts the vote, and its peer is quorate alone after taking over. */
-STORY(master_wins_lets_the_master_alone_cast)
+SCENARIO(master_wins_lets_the_master_alone_cast)
 {
 	struct sim_setup s = sim_stage_setup(2);
 
@@ -127,7 +127,7 @@ STORY(master_wins_lets_the_master_alone_cast)
 	EXPECT(w->node[1].co.cast, "the last man does not cast");
 	for (uint32_t i = 0; i < 40; i++) {
 		sim_stage_pass(w, 1000);
-		EXPECT(w->node[1].co.shown_quorate, "the last man is not quorate");
+		EXPECT(w->node[1].co.reported_quorate, "the last man is not quorate");
 	}
 }
 
@@ -139,7 +139,7 @@ static void nodes_become(struct sim_world *w, uint32_t count, qd_mask nodes)
 	for (uint32_t i = 0; i < count; i++) {
 		w->node[i].want.nodes = nodes;
 		w->node[i].want.node_count = (uint32_t)__builtin_popcountll(nodes);
-		sim_facts(&w->node[i]);
+		sim_notify_cs_config(&w->node[i]);
 	}
 	sim_run(w, w->now + 5000);
 }
@@ -149,7 +149,7 @@ static bool two_cast(struct sim_world *w)
 	return w->node[0].co.cast && w->node[1].co.cast;
 }
 
-static bool third_may_go(struct sim_world *w)
+static bool third_may_be_removed(struct sim_world *w)
 {
 	return qd_may_remove(&w->node[0].d.engine.state, 3, w->now / 1000) &&
 	       qd_may_remove(&w->node[1].d.engine.state, 3, w->now / 1000);
@@ -157,7 +157,7 @@ static bool third_may_go(struct sim_world *w)
 
 /* The third node is removed and added again while the other two cast the vote. Its slot still holds
  * the block of an earlier incarnation. */
-STORY(node_comes_and_goes_while_votes_stand)
+SCENARIO(votes_stay_cast_while_a_node_is_removed_and_added)
 {
 	struct sim_setup s = sim_stage_setup(3);
 
@@ -165,22 +165,22 @@ STORY(node_comes_and_goes_while_votes_stand)
 		sim_stage(w, s);
 		sim_power_off(w, &w->node[2], "is switched off");
 		sim_stage_pass(w, 60000);	/* it is fenced too */
-		EXPECT(third_may_go(w), "a node that was fenced may not be removed");
+		EXPECT(third_may_be_removed(w), "a node that was fenced may not be removed");
 		nodes_become(w, 2, 3);
-		sim_stage_pass(w, sim_dice(w, 500, 20000));
+		sim_stage_pass(w, sim_random(w, 500, 20000));
 		EXPECT(two_cast(w), "a removal costs a vote");
 		nodes_become(w, 2, 7);
-		sim_stage_pass(w, sim_dice(w, 0, 2000));
+		sim_stage_pass(w, sim_random(w, 0, 2000));
 		EXPECT(two_cast(w), "an addition costs a vote");
 		sim_boot(w, &w->node[2]);
 		EXPECT(sim_stage_until(w, 120, sim_stage_settled), "the node that was added is not counted in");
 		sim_stage_pass(w, 3000);
-		EXPECT(!third_may_go(w), "a node that runs may be removed");
+		EXPECT(!third_may_be_removed(w), "a node that runs may be removed");
 	}
 }
 
 /* Write a node list, and the votes that go with it, to the node's configuration files. */
-static void files_name(struct sim_world *w, struct sim_node *n, qd_mask nodes)
+static void configure_node_list(struct sim_world *w, struct sim_node *n, qd_mask nodes)
 {
 	uint32_t count = (uint32_t)__builtin_popcountll(nodes);
 
@@ -196,30 +196,30 @@ static void files_name(struct sim_world *w, struct sim_node *n, qd_mask nodes)
 
 /* Node 2 was down while node 3 was added, and still has the old configuration. The checker verifies
  * no-split-brain. */
-STORY(node_that_was_away_does_not_begin_beside_one_that_it_does_not_know)
+SCENARIO(node_with_outdated_node_list_does_not_take_quorum_from_unlisted_node)
 {
-	struct sim_node *away = &w->node[1];
+	struct sim_node *absent = &w->node[1];
 
 	sim_stage(w, sim_stage_setup(3));
-	sim_power_off(w, away, "is switched off");
-	files_name(w, away, 3);
+	sim_power_off(w, absent, "is switched off");
+	configure_node_list(w, absent, 3);
 	sim_stage_pass(w, 60000);
 	sim_power_off(w, &w->node[0], "dies");
 	sim_stage_pass(w, 60000);
-	sim_boot(w, away);
+	sim_boot(w, absent);
 	sim_stage_pass(w, 60000);
-	EXPECT(w->node[2].co.shown_quorate && !away->co.shown_quorate, "it takes the quorum");
-	files_name(w, away, 7);
+	EXPECT(w->node[2].co.reported_quorate && !absent->co.reported_quorate, "it takes the quorum");
+	configure_node_list(w, absent, 7);
 	sim_stage_pass(w, 100000);
-	EXPECT(away->co.cast, "it is not counted in with the new files");
+	EXPECT(absent->co.cast, "it is not counted in with the new files");
 }
 
 /* Node 1 was added, but the configuration of node 2 does not list it. When the master stops, each
  * of the two could take over. The checker verifies no-split-brain. */
-STORY(node_that_is_added_does_not_vote_before_all_know_it)
+SCENARIO(node_that_is_added_does_not_vote_before_all_know_it)
 {
 	sim_stage_empty(w, sim_stage_setup(3));
-	files_name(w, &w->node[1], 6);
+	configure_node_list(w, &w->node[1], 6);
 	sim_boot(w, &w->node[2]);
 	sim_stage_pass(w, 300000);
 	sim_boot(w, &w->node[1]);
@@ -230,15 +230,15 @@ STORY(node_that_is_added_does_not_vote_before_all_know_it)
 	sim_daemon_stop(w, &w->node[2]);
 	w->node[1].hang_until = w->now + 7 * w->interval_us;
 	sim_stage_pass(w, 60000);
-	EXPECT(w->node[1].co.shown_quorate && !w->node[0].co.shown_quorate, "the new node has taken the quorum");
-	files_name(w, &w->node[1], 7);
+	EXPECT(w->node[1].co.reported_quorate && !w->node[0].co.reported_quorate, "the new node has taken the quorum");
+	configure_node_list(w, &w->node[1], 7);
 	sim_stage_networks(w, "aaa");
 	sim_stage_pass(w, 60000);
 	EXPECT(w->node[0].co.cast && w->node[1].co.cast, "the new node is not counted in when all know it");
 }
 
 /* The new configuration gives node 1 the ID of node 3. */
-STORY(configuration_that_does_not_fit_stays_out_of_force)
+SCENARIO(reload_with_another_node_id_is_rejected_and_not_applied)
 {
 	struct sim_node *n = &w->node[0];
 
@@ -246,16 +246,16 @@ STORY(configuration_that_does_not_fit_stays_out_of_force)
 	n->want.node_id = 3;
 	sim_reload(n);
 	sim_stage_pass(w, 10000);
-	EXPECT(n->d.refused[0], "it is not refused");
+	EXPECT(n->d.reject_reason[0], "it is not refused");
 	EXPECT(n->d.params.node_id == 1 && n->co.cast, "it is in force");
 }
 
 /* ---- Migration to another disk ---- */
 
-static struct sim_node *waits_yet(struct sim_world *w)
+static struct sim_node *still_waiting(struct sim_world *w)
 {
 	for (uint32_t i = 0; i < 3; i++) {
-		if (w->node[i].d.pending.phase == PENDING_WAITS)
+		if (w->node[i].d.pending.phase == PENDING_WAITING)
 			return &w->node[i];
 	}
 	return NULL;
@@ -269,7 +269,7 @@ static bool one_has_left(struct sim_world *w)
 static void move(struct sim_world *w, uint32_t count, uint32_t disk)
 {
 	for (uint32_t i = 0; i < count; i++) {
-		(void)snprintf(w->node[i].file.label, QD_LABEL_LEN, "%s", sim_disks[disk]);
+		(void)snprintf(w->node[i].file.label, QD_LABEL_LEN, "%s", sim_disk_labels[disk]);
 		sim_reload(&w->node[i]);
 	}
 }
@@ -285,20 +285,20 @@ static bool all_have_moved(struct sim_world *w)
 }
 
 /* The node comes back with the old configuration. */
-STORY(node_that_was_away_does_not_begin_on_the_disk_that_was_left)
+SCENARIO(node_that_missed_a_disk_migration_does_not_start_on_the_old_disk)
 {
 	struct sim_setup s = sim_stage_setup(4);
-	struct sim_node *away = &w->node[3];
+	struct sim_node *absent = &w->node[3];
 
 	s.few_votes = true;	/* three nodes are quorate by themselves */
 	sim_stage(w, s);
-	sim_power_off(w, away, "is switched off");
+	sim_power_off(w, absent, "is switched off");
 	sim_stage_pass(w, 60000);
 	move(w, 3, 1);
 	EXPECT(sim_stage_until(w, 1000, three_have_moved), "the others do not move");
-	sim_boot(w, away);
+	sim_boot(w, absent);
 	sim_stage_pass(w, 100000);
-	EXPECT(!away->running, "it begins there");
+	EXPECT(!absent->running, "it begins there");
 	move(w, 4, 1);
 	EXPECT(sim_stage_until(w, 1000, all_have_moved), "it does not come back on the next disk");
 }
@@ -306,7 +306,7 @@ STORY(node_that_was_away_does_not_begin_on_the_disk_that_was_left)
 /* One node stalls and is cut off just after the first node has left the old disk. It stays on the
  * old disk alone, so the others must not vote through the new one. The checker verifies
  * no-split-brain. */
-STORY(nobody_goes_on_with_another_disk_before_all_have_left)
+SCENARIO(no_node_votes_on_the_new_disk_before_all_have_left_the_old_one)
 {
 	struct sim_setup s = sim_stage_setup(3);
 
@@ -316,14 +316,14 @@ STORY(nobody_goes_on_with_another_disk_before_all_have_left)
 		sim_stage(w, s);
 		move(w, 3, 1);
 		EXPECT(sim_stage_until(w, 60, one_has_left), "nobody leaves");
-		n = waits_yet(w);
+		n = still_waiting(w);
 		if (!n)	/* all have left at once */
 			continue;
 		sim_daemon_pause(w, n);
 		n->group = 1;
 		sim_totem_change(w, /* clean */ false);
 		/* It has a new membership by then. */
-		sim_stage_pass(w, sim_dice(w, 36000, 45000));
+		sim_stage_pass(w, sim_random(w, 36000, 45000));
 		sim_daemon_resume(w, n);
 		sim_stage_pass(w, 100000);
 		n->group = 0;
@@ -336,22 +336,22 @@ STORY(nobody_goes_on_with_another_disk_before_all_have_left)
  * two have left and node 3 has not. */
 static bool only_the_third_stays(struct sim_world *w)
 {
-	static const struct qd_facts three = { .model = "qdisk", .node_count = 3,
+	static const struct qd_cs_config three = { .model = "qdisk", .node_count = 3,
 					       .node = { { 1, 1, "" }, { 2, 1, "" }, { 3, 1, "" } } };
 
 	/* Migration counts the votes in corosync's nodelist. */
 	for (uint32_t i = 0; i < 3; i++)
-		w->node[i].facts = w->node[i].d.facts = three;
+		w->node[i].cs_config = w->node[i].d.cs_config = three;
 	move(w, 3, 1);
 	EXPECT(sim_stage_until(w, 60, one_has_left), "nobody leaves");
 	sim_daemon_pause(w, &w->node[2]);
 	sim_stage_pass(w, 3000);
-	return w->node[0].exited && w->node[1].exited && waits_yet(w) == &w->node[2];
+	return w->node[0].exited && w->node[1].exited && still_waiting(w) == &w->node[2];
 }
 
 /* Node 3 is cut off, and the others remove the new quorum disk, after which their two votes are a
  * quorum. The checker verifies no-split-brain. */
-STORY(node_that_has_not_moved_does_not_vote_beside_those_who_have)
+SCENARIO(node_left_on_the_old_disk_is_not_quorate_after_its_peers_migrate)
 {
 	struct sim_setup s = sim_stage_setup(3);
 	struct sim_node *late = &w->node[2];
@@ -368,7 +368,7 @@ STORY(node_that_has_not_moved_does_not_vote_beside_those_who_have)
 	}
 	sim_daemon_resume(w, late);
 	sim_stage_pass(w, 200000);
-	EXPECT(w->node[0].co.shown_quorate && late->running && !late->co.shown_quorate, "it is quorate by the old disk");
+	EXPECT(w->node[0].co.reported_quorate && late->running && !late->co.reported_quorate, "it is quorate by the old disk");
 }
 
 static bool all_are_back(struct sim_world *w)
@@ -377,7 +377,7 @@ static bool all_are_back(struct sim_world *w)
 }
 
 /* All configurations are reverted after the first node has left the old disk. */
-STORY(move_that_is_taken_back_leaves_nobody_behind)
+SCENARIO(all_nodes_return_to_the_old_disk_when_a_migration_is_reverted)
 {
 	struct sim_setup s = sim_stage_setup(3);
 
@@ -385,7 +385,7 @@ STORY(move_that_is_taken_back_leaves_nobody_behind)
 		sim_stage(w, s);
 		move(w, 3, 1);
 		EXPECT(sim_stage_until(w, 60, one_has_left), "nobody leaves");
-		if (!waits_yet(w)) /* all have left at once */
+		if (!still_waiting(w)) /* all have left at once */
 			continue;
 		move(w, 3, 0);
 		sim_stage_pass(w, 1000);
@@ -397,7 +397,7 @@ STORY(move_that_is_taken_back_leaves_nobody_behind)
 
 /* The quorum disk is removed from the configuration in one partition, which makes two of three
  * nodes a quorum. The third node must not become quorate through the disk. */
-STORY(quorum_disk_given_up_while_a_node_is_cut_off)
+SCENARIO(isolated_node_stays_inquorate_when_peers_remove_the_quorum_disk)
 {
 	struct sim_setup s = sim_stage_setup(3);
 
@@ -405,21 +405,21 @@ STORY(quorum_disk_given_up_while_a_node_is_cut_off)
 		sim_stage(w, s);
 		sim_stage_networks(w, "112");
 		sim_stage_pass(w, 60000);
-		EXPECT(w->node[0].co.shown_quorate && !w->node[2].co.shown_quorate, "the master's side has not won");
+		EXPECT(w->node[0].co.reported_quorate && !w->node[2].co.reported_quorate, "the master's side has not won");
 		for (uint32_t i = 0; i < 2; i++) {
 			sim_vote_counts(w, &w->node[i], 3, 0);
-			sim_stage_pass(w, sim_dice(w, 0, 3000));
+			sim_stage_pass(w, sim_random(w, 0, 3000));
 			sim_daemon_stop(w, &w->node[i]);
 		}
 		sim_stage_pass(w, 100000);
-		EXPECT(w->node[0].co.shown_quorate && !w->node[2].co.shown_quorate, "the side without nodes has the disk");
+		EXPECT(w->node[0].co.reported_quorate && !w->node[2].co.reported_quorate, "the side without nodes has the disk");
 	}
 }
 
 /* The master is alone in its partition and its path hangs. Its corosync is then given a quorum of
  * 1, which the daemon cannot advertise. The other node waits only for the master's vote to expire.
  * The checker verifies no-split-brain. */
-STORY(smaller_quorum_that_nobody_can_read_of)
+SCENARIO(peer_takes_over_safely_when_master_cannot_advertise_a_smaller_quorum)
 {
 	struct sim_setup s = sim_stage_setup(2);
 
@@ -427,16 +427,16 @@ STORY(smaller_quorum_that_nobody_can_read_of)
 	sim_stage(w, s);
 	sim_stage_networks(w, "12");
 	sim_stage_pass(w, 60000);
-	EXPECT(w->node[0].co.shown_quorate, "the master is not quorate");
+	EXPECT(w->node[0].co.reported_quorate, "the master is not quorate");
 	w->node[0].hang_until = SIM_NEVER;
 	sim_stage_pass(w, 2000);
 	sim_vote_counts(w, &w->node[0], 1, 0);
 	sim_stage_pass(w, 100000);
-	EXPECT(w->node[1].co.shown_quorate, "the other node does not take over");
+	EXPECT(w->node[1].co.reported_quorate, "the other node does not take over");
 }
 
 /* The reload reaches the nodes at different times, and no node loses quorum or its vote. */
-STORY(votes_that_change_on_all_nodes_cost_nothing)
+SCENARIO(quorum_is_kept_while_votes_change_on_all_nodes)
 {
 	struct sim_setup s = sim_stage_setup(4);
 
@@ -444,7 +444,7 @@ STORY(votes_that_change_on_all_nodes_cost_nothing)
 		sim_stage(w, s);
 		for (uint32_t i = 0; i < 4; i++) {
 			sim_vote_counts(w, &w->node[i], 5, 1);
-			sim_stage_pass(w, sim_dice(w, 0, 3000));
+			sim_stage_pass(w, sim_random(w, 0, 3000));
 			EXPECT(sim_all_quorate(w, 15) && w->node[i].co.cast, "another number of votes costs one");
 		}
 		sim_power_off(w, &w->node[3], "dies");
@@ -457,7 +457,7 @@ STORY(votes_that_change_on_all_nodes_cost_nothing)
 
 /* All nodes lose power while they cast the vote. The voting marks that they leave must not delay
  * the next start for longer than vote_expiry_wait. */
-STORY(power_failure_of_all_starts_again)
+SCENARIO(cluster_starts_again_after_power_failure_of_all_nodes)
 {
 	struct sim_setup s = sim_stage_setup(4);
 
@@ -465,7 +465,7 @@ STORY(power_failure_of_all_starts_again)
 		sim_stage(w, s);
 		for (uint32_t i = 0; i < 4; i++)
 			sim_power_off(w, &w->node[i], "loses its power");
-		sim_stage_pass(w, sim_dice(w, 500, 20000));
+		sim_stage_pass(w, sim_random(w, 500, 20000));
 		for (uint32_t i = 0; i < 4; i++)
 			sim_boot(w, &w->node[i]);
 		EXPECT(sim_stage_until(w, 60, sim_stage_settled), "the cluster does not start again");
@@ -473,13 +473,13 @@ STORY(power_failure_of_all_starts_again)
 }
 
 /* A node that boots alone becomes quorate when the voting marks of the others have expired. */
-STORY(power_failure_with_one_up_starts_after_z)
+SCENARIO(lone_node_is_quorate_after_vote_expiry_wait_following_power_failure)
 {
 	sim_stage(w, sim_stage_setup(3));
 	for (uint32_t i = 0; i < 3; i++)
 		sim_power_off(w, &w->node[i], "loses its power");
 	sim_boot(w, &w->node[2]);
-	sim_stage_pass(w, 2000 + (qd_law_forget_ms(&w->node[2].d.params) + 1000) * 1000 / w->setup.t.interval_ms);
+	sim_stage_pass(w, 2000 + (qd_vote_expiry_wait_ms(&w->node[2].d.params) + 1000) * 1000 / w->setup.timings.interval_ms);
 	EXPECT(sim_master(w) == &w->node[2], "it does not rule after Z");
-	EXPECT(w->node[2].co.shown_quorate, "the last man is not quorate");
+	EXPECT(w->node[2].co.reported_quorate, "the last man is not quorate");
 }

@@ -24,15 +24,15 @@ static void keep_quorate(struct sim_world *w, sim_set set)
 	w->goal.quorate_name = "P4";
 }
 
-STORY(start_of_three_nodes_makes_one_master)
+SCENARIO(start_of_three_nodes_makes_one_master)
 {
 	sim_stage(w, sim_stage_setup(3));
 	EXPECT(sim_master(w) && sim_master(w)->id == 1, "the lowest id is not master");
-	EXPECT(sim_stage_notes(w, QD_NOTE_MASTER, 0, 0, 0) == 1, "more than one election");
-	EXPECT(sim_stage_notes(w, QD_NOTE_EVICTION, 0, 0, 0) == 0, "somebody is evicted");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_MASTER, 0, 0, 0) == 1, "more than one election");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0, "somebody is evicted");
 }
 
-STORY(two_nodes_started_together_make_one_master)
+SCENARIO(two_nodes_started_together_make_one_master)
 {
 	struct sim_setup s = sim_stage_setup(2);
 
@@ -47,23 +47,23 @@ STORY(two_nodes_started_together_make_one_master)
 	}
 }
 
-STORY(master_dies_is_replaced_in_time_and_quorum_stays)
+SCENARIO(master_dies_is_replaced_in_time_and_quorum_stays)
 {
 	uint64_t last;
 
 	sim_stage(w, sim_stage_setup(3));
 	keep_quorate(w, 6);
-	last = w->lun.completed[1];
+	last = w->storage.completed[1];
 	sim_power_off(w, &w->node[0], "dies");
 	EXPECT(sim_stage_until(w, 20, sim_stage_has_master), "no new master");
 	EXPECT(w->now - last <= sim_cycles(w, 8 + 3 + 4), "the new master comes after (K+M+4)*I");
-	EXPECT(sim_stage_notes(w, QD_NOTE_EVICTION, 2, 1, 0) == 1, "the dead node is not evicted");
-	EXPECT(sim_stage_notes(w, QD_NOTE_FENCE_START, 2, 1, 0) == 1, "the dead node is not fenced");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 2, 1, 0) == 1, "the dead node is not evicted");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_START, 2, 1, 0) == 1, "the dead node is not fenced");
 	sim_stage_pass(w, 80000);
-	EXPECT(w->node[1].co.shown_view == 6, "no new membership");
+	EXPECT(w->node[1].co.reported_view == 6, "no new membership");
 }
 
-STORY(clean_stop_hands_over_within_two_intervals)
+SCENARIO(clean_stop_hands_over_within_two_intervals)
 {
 	struct sim_setup s = sim_stage_setup(3);
 
@@ -78,31 +78,31 @@ STORY(clean_stop_hands_over_within_two_intervals)
 		EXPECT(w->now - asked <= sim_cycles(w, 2), "the hand-over takes more than 2*I");
 		sim_stage_pass(w, 30000);
 		EXPECT(w->node[0].exited && w->node[0].exit_status == 0, "the leaver has not ended well");
-		EXPECT(sim_stage_notes(w, QD_NOTE_BID, 0, 0, asked) == 0, "there was an election");
-		EXPECT(sim_stage_notes(w, QD_NOTE_EVICTION, 0, 0, 0) == 0, "the leaver is evicted");
+		EXPECT(sim_stage_log_count(w, QD_LOGMSG_BID, 0, 0, asked) == 0, "there was an election");
+		EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0, "the leaver is evicted");
 	}
 }
 
 /* The node's disk hangs, so it cannot write a shutdown record. Its peers learn of the clean stop
  * through corosync. */
-STORY(clean_stop_with_a_dead_disk_is_no_death)
+SCENARIO(clean_stop_causes_no_fencing_when_the_disk_hangs)
 {
 	struct sim_setup s = sim_stage_default_times(3);
 
 	for (s.seed = 1; s.seed <= 20; s.seed++) {
 		sim_stage(w, s);
 		w->node[2].hang_until = SIM_NEVER;
-		sim_stage_pass(w, sim_dice(w, 0, 3000));
+		sim_stage_pass(w, sim_random(w, 0, 3000));
 		sim_daemon_stop(w, &w->node[2]);
 		sim_stage_pass(w, 150000); /* 30 s, beyond the vote lifetime */
 		EXPECT(w->node[2].exited && w->node[2].exit_status == 0, "it does not stop");
-		EXPECT(w->node[2].on && sim_stage_notes(w, QD_NOTE_EVICTION, 0, 0, 0) == 0, "it is fenced");
+		EXPECT(w->node[2].on && sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0, "it is fenced");
 	}
 }
 
 /* `systemctl stop corosync` stops the daemon and then corosync immediately afterward. With two
  * nodes and master_wins, only the master casts the vote. */
-STORY(master_that_stops_with_its_corosync_costs_the_other_no_quorum)
+SCENARIO(peer_stays_quorate_when_master_stops_with_its_corosync)
 {
 	struct sim_setup s = sim_stage_default_times(2);
 
@@ -137,15 +137,15 @@ static void split(struct sim_world *w, uint32_t nodes, const char *groups, char 
 		EXPECT(quorate_count(w) == (uint32_t)__builtin_popcount(side), "a loser is quorate");
 		sim_stage_networks(w, "aaaaaaaa");
 		EXPECT(sim_stage_until(w, 30, sim_stage_settled), "the merged cluster does not come together");
-		EXPECT(sim_stage_notes(w, QD_NOTE_EVICTION, 0, 0, 0) == 0, "somebody is evicted");
+		EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0, "somebody is evicted");
 	}
 }
 
-STORY(split_with_master_in_minority_majority_wins) { split(w, 3, "abb", 'b'); }
-STORY(split_with_master_in_majority_masters_side_wins) { split(w, 3, "aab", 'a'); }
-STORY(split_into_equal_sides_exactly_one_wins) { split(w, 4, "abab", 'a'); }
+SCENARIO(split_with_master_in_minority_majority_wins) { split(w, 3, "abb", 'b'); }
+SCENARIO(split_with_master_in_majority_masters_side_wins) { split(w, 3, "aab", 'a'); }
+SCENARIO(split_into_equal_sides_exactly_one_wins) { split(w, 4, "abab", 'a'); }
 
-STORY(last_man_standing_stays_quorate)
+SCENARIO(survivors_stay_quorate_down_to_the_last_node)
 {
 	sim_stage(w, sim_stage_setup(4));
 	for (uint32_t i = 0; i < 3; i++) {
@@ -154,10 +154,10 @@ STORY(last_man_standing_stays_quorate)
 		sim_stage_pass(w, 60000);
 	}
 	EXPECT(sim_master(w) == &w->node[3], "the last man is not master");
-	EXPECT(w->node[3].co.shown_view == 8, "the last man does not know that he is");
+	EXPECT(w->node[3].co.reported_view == 8, "the last man does not know that he is");
 }
 
-STORY(hung_lun_on_master_costs_it_the_mastership)
+SCENARIO(master_is_replaced_when_its_disk_hangs)
 {
 	uint64_t begin;
 
@@ -169,11 +169,11 @@ STORY(hung_lun_on_master_costs_it_the_mastership)
 	EXPECT(!w->node[0].co.cast, "the hung master still votes after L1");
 	EXPECT(sim_stage_until(w, 8, master_moved), "no new master in time");
 	sim_stage_pass(w, 20000);
-	EXPECT(sim_stage_notes(w, QD_NOTE_EVICTION, 0, 1, begin) > 0, "the hung master is not evicted");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 1, begin) > 0, "the hung master is not evicted");
 }
 
 /* There is no watchdog and no fencing, so this tests only the daemon's own reaction. */
-STORY(pause_past_eviction_ends_that_life)
+SCENARIO(incarnation_ends_when_daemon_is_paused_past_its_eviction)
 {
 	struct sim_setup s = sim_stage_setup(3);
 
@@ -186,12 +186,12 @@ STORY(pause_past_eviction_ends_that_life)
 		EXPECT(w->check.evicted[3].count == 1, "the paused node is not evicted");
 		sim_daemon_resume(w, &w->node[2]);
 		sim_stage_pass(w, 2000);
-		EXPECT(w->node[2].self_fenced || w->node[2].d.engine.state.life.incarnation !=
+		EXPECT(w->node[2].self_fenced || w->node[2].d.engine.state.self.incarnation !=
 		       w->check.evicted[3].incarnation[0], "the evicted life goes on");
 	}
 }
 
-STORY(restart_within_an_interval_evicts_nobody)
+SCENARIO(restart_within_an_interval_evicts_no_node)
 {
 	struct sim_setup s = sim_stage_setup(3);
 
@@ -202,13 +202,13 @@ STORY(restart_within_an_interval_evicts_nobody)
 		sim_stage_pass(w, 300);
 		sim_daemon_start(w, &w->node[2]);
 		EXPECT(sim_stage_until(w, 20, sim_stage_settled), "the restarted node does not come back");
-		EXPECT(sim_stage_notes(w, QD_NOTE_EVICTION, 0, 0, 0) == 0, "somebody is evicted");
-		EXPECT(sim_stage_notes(w, QD_NOTE_NODE_DOWN, 1, 3, 0) == 1, "the new life went unseen");
+		EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0, "somebody is evicted");
+		EXPECT(sim_stage_log_count(w, QD_LOGMSG_NODE_DOWN, 1, 3, 0) == 1, "the new life went unseen");
 	}
 }
 
 /* The token timeout is short, so the membership changes while the dead master is replaced. */
-STORY(ring_change_during_election_keeps_quorum)
+SCENARIO(membership_change_during_election_keeps_quorum)
 {
 	struct sim_setup s = sim_stage_setup(4);
 
@@ -219,26 +219,26 @@ STORY(ring_change_during_election_keeps_quorum)
 		keep_quorate(w, 14);
 		sim_power_off(w, &w->node[0], "dies");
 		EXPECT(sim_stage_until(w, 16, sim_stage_has_master), "no new master in time");
-		EXPECT(w->stats.rings > 0, "no ring");
+		EXPECT(w->stats.memberships > 0, "no ring");
 		sim_stage_pass(w, 30000);
 		EXPECT(sim_master(w) && sim_all_quorate(w, 14), "the survivors are not quorate");
 	}
 }
 
-STORY(one_way_cut_mute_node_loses)
+SCENARIO(node_that_cannot_send_loses_quorum_in_one_way_cut)
 {
 	sim_stage(w, sim_stage_setup(3));
 	keep_quorate(w, 3);
-	w->node[2].mute_until = w->now + sim_cycles(w, 100);
+	w->node[2].isolated_until = w->now + sim_cycles(w, 100);
 	sim_totem_change(w, /* clean */ false);
 	sim_stage_pass(w, 60000);
-	EXPECT(!w->node[2].co.shown_quorate, "the mute node is quorate");
-	EXPECT(sim_stage_notes(w, QD_NOTE_EVICTION, 0, 0, 0) == 0, "somebody is evicted");
+	EXPECT(!w->node[2].co.reported_quorate, "the mute node is quorate");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0, "somebody is evicted");
 }
 
 /* The node's disk hangs and its totem forms no membership, so only self-fencing can end its quorate
  * view. */
-STORY(voter_without_lun_and_ring_ends_itself)
+SCENARIO(voter_self_fences_when_disk_hangs_and_no_membership_forms)
 {
 	struct sim_setup s = sim_stage_setup(3);
 
@@ -246,20 +246,20 @@ STORY(voter_without_lun_and_ring_ends_itself)
 	sim_stage(w, s);
 	sim_power_off(w, &w->node[2], "dies");
 	sim_stage_pass(w, 50000);
-	EXPECT(w->node[0].co.shown_view == 3, "no ring of two");
-	w->node[0].mute_until = w->node[0].stuck_until = w->now + sim_cycles(w, 300);
+	EXPECT(w->node[0].co.reported_view == 3, "no ring of two");
+	w->node[0].isolated_until = w->node[0].stuck_until = w->now + sim_cycles(w, 300);
 	w->node[0].hang_until = w->now + sim_cycles(w, 300);
 	sim_totem_change(w, /* clean */ false);
 	sim_stage_pass(w, 54000);	/* vote_lifetime is 55 intervals */
 	EXPECT(!w->node[0].self_fenced, "it ends itself while others wait for its vote");
 	sim_stage_pass(w, 3000);
-	EXPECT(w->node[0].self_fenced && w->node[0].self_fence_reason == QD_FENCED_QUORATE,
+	EXPECT(w->node[0].self_fenced && w->node[0].self_fence_reason == QD_SELF_FENCE_QUORATE,
 	       "the stuck voter does not end itself");
 	sim_stage_pass(w, 100000);
 	EXPECT(sim_all_quorate(w, 2), "the other is not quorate");
 }
 
-STORY(score_too_low_with_reboot_reboots)
+SCENARIO(score_too_low_with_reboot_reboots)
 {
 	struct sim_setup s = sim_stage_setup(3);
 
@@ -270,28 +270,28 @@ STORY(score_too_low_with_reboot_reboots)
 	sim_stage_pass(w, 18000);
 	EXPECT(!w->node[1].self_fenced, "it reboots before anybody has taken over");
 	sim_stage_pass(w, 6000);
-	EXPECT(w->node[1].self_fenced && w->node[1].self_fence_reason == QD_FENCED_SCORE,
+	EXPECT(w->node[1].self_fenced && w->node[1].self_fence_reason == QD_SELF_FENCE_SCORE,
 	       "a node with too low a score does not reboot");
 }
 
 /* The disk holds an old voting mark of node 2, for a view without node 1. Node 1 must wait for the
  * full vote_expiry_wait. */
-STORY(voting_mark_found_at_start_is_waited_for)
+SCENARIO(voting_mark_found_at_start_is_waited_for)
 {
 	struct qd_block voter = { .node_id = 2, .writer_id = 2, .state = QD_STATE_MASTER, .has_ext = true,
-				  .incarnation = 77, .ext = { .beat = 5, .interval_ms = 200, .tko = 8,
+				  .incarnation = 77, .ext = { .heartbeat_seq = 5, .interval_ms = 200, .tko = 8,
 				  .flags = QD_EXT_VOTING, .view = 2 } };
-	uint64_t z;
+	uint64_t vote_expiry_wait;
 
 	sim_stage_empty(w, sim_stage_setup(2));
-	z = 1000 * qd_law_forget_ms(&w->node[0].d.params);
-	qd_block_encode(&voter, w->lun.image + 2 * QD_SLOT_BYTES, SIM_SECTOR);
+	vote_expiry_wait = 1000 * qd_vote_expiry_wait_ms(&w->node[0].d.params);
+	qd_block_encode(&voter, w->storage.image + 2 * QD_SLOT_BYTES, SIM_SECTOR);
 	sim_boot(w, &w->node[0]);
-	EXPECT(!sim_stage_until(w, z / w->interval_us, sim_stage_has_master), "it does not wait for the mark");
+	EXPECT(!sim_stage_until(w, vote_expiry_wait / w->interval_us, sim_stage_has_master), "it does not wait for the mark");
 	EXPECT(sim_stage_until(w, 30, sim_stage_has_master), "it waits for longer than Z");
 }
 
-static bool stranger_wrote(struct sim_world *w)
+static bool duplicate_wrote(struct sim_world *w)
 {
 	return w->node[2].completed_start != 0;
 }
@@ -303,7 +303,7 @@ static bool sees_foreign(const struct sim_node *n)
 
 /* Run for `steps` twentieths of an interval. Returns false if a node still casts the vote one step
  * after it has found another daemon's block in its slot. */
-static bool foreign_casts_0(struct sim_world *w, uint32_t steps)
+static bool foreign_block_withdraws_vote(struct sim_world *w, uint32_t steps)
 {
 	for (uint32_t i = 0; i < steps; i++) {
 		bool seen[2] = { sees_foreign(&w->node[1]), sees_foreign(&w->node[2]) };
@@ -317,34 +317,34 @@ static bool foreign_casts_0(struct sim_world *w, uint32_t steps)
 	return true;
 }
 
-static void twin(struct sim_world *w, const struct sim_setup *s)
+static void boot_duplicate(struct sim_world *w, const struct sim_setup *s)
 {
 	uint64_t begin, wrote;
 
 	sim_stage_empty(w, *s);
-	sim_stage_twin(w);
+	sim_stage_duplicate_id(w);
 	sim_boot(w, &w->node[0]);
 	sim_boot(w, &w->node[1]);
-	sim_stage_pass(w, 30000 + sim_dice(w, 0, 1000));
+	sim_stage_pass(w, 30000 + sim_random(w, 0, 1000));
 	EXPECT(sim_all_quorate(w, 3), "the two real nodes are not quorate");
 	begin = w->now;
 	sim_boot(w, &w->node[2]);
 	sim_daemon_start(w, &w->node[2]);
-	EXPECT(sim_stage_until(w, 3, stranger_wrote), "the stranger writes nothing");
+	EXPECT(sim_stage_until(w, 3, duplicate_wrote), "the stranger writes nothing");
 	wrote = w->now;
-	EXPECT(foreign_casts_0(w, 60), "who notices the second node 2 votes on");
-	EXPECT(sim_stage_note_at(w, QD_NOTE_FOREIGN, 2, begin) != 0, "nobody notices the second node 2");
-	EXPECT(sim_stage_notes(w, QD_NOTE_TWIN, 2, 2, begin) > 0, "it is not told");
-	EXPECT(sim_stage_note_at(w, QD_NOTE_TWIN, 2, begin) - wrote <= sim_cycles(w, 2) + w->interval_us / 20,
+	EXPECT(foreign_block_withdraws_vote(w, 60), "who notices the second node 2 votes on");
+	EXPECT(sim_stage_log_time(w, QD_LOGMSG_FOREIGN, 2, begin) != 0, "nobody notices the second node 2");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_DUPLICATE_ID, 2, 2, begin) > 0, "it is not told");
+	EXPECT(sim_stage_log_time(w, QD_LOGMSG_DUPLICATE_ID, 2, begin) - wrote <= sim_cycles(w, 2) + w->interval_us / 20,
 	       "it is told later than two cycles after the stranger's first write");
 	EXPECT(w->node[1].exited || w->node[2].exited, "both nodes 2 go on");
-	EXPECT(!w->node[2].co.shown_quorate, "the stranger is quorate");
+	EXPECT(!w->node[2].co.reported_quorate, "the stranger is quorate");
 }
 
-STORY(legacy_19_duplicate_id_is_noticed_and_ends)
+SCENARIO(legacy_19_duplicate_id_is_detected_and_a_daemon_exits)
 {
 	struct sim_setup s = sim_stage_setup(3);
 
 	for (s.seed = 1; s.seed <= 20; s.seed++)
-		twin(w, &s);
+		boot_duplicate(w, &s);
 }

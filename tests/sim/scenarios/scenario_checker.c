@@ -8,9 +8,9 @@
 static void reported(const struct sim_world *w, const char *name)
 {
 	if (!w->check.failed)
-		sim_story_ends("nothing is reported");
+		sim_scenario_fail("nothing is reported");
 	if (strcmp(w->check.name, name) != 0)
-		sim_story_ends(w->check.name);
+		sim_scenario_fail(w->check.name);
 }
 
 static void lie(struct sim_world *w, uint32_t lies, uint32_t liar, const char *name)
@@ -24,25 +24,25 @@ static void lie(struct sim_world *w, uint32_t lies, uint32_t liar, const char *n
 }
 
 /* This causes a real split brain, through the models of membership and polling. */
-STORY(checker_votes_that_ignore_the_master_report_S1) { lie(w, SIM_LIE_VOTE, 0, "S1"); }
+SCENARIO(checker_reports_split_brain_when_votes_ignore_the_master) { lie(w, SIM_LIE_VOTE, 0, "S1"); }
 
-STORY(checker_two_quorate_views_report_S1)
+SCENARIO(checker_reports_split_brain_for_two_quorate_views)
 {
 	sim_stage(w, sim_stage_setup(3));
-	w->node[0].co.shown_view = 1;
-	w->node[1].co.shown_view = w->node[2].co.shown_view = 6;
+	w->node[0].co.reported_view = 1;
+	w->node[1].co.reported_view = w->node[2].co.reported_view = 6;
 	sim_check_event(w);
 	reported(w, "S1");
 }
 
-STORY(checker_two_voting_masters_report_S2)
+SCENARIO(checker_reports_two_voting_masters)
 {
 	sim_stage(w, sim_stage_setup(4));
 	sim_stage_networks(w, "aabb");
 	sim_stage_pass(w, 50000);
 	EXPECT(true, "");
 	for (uint32_t i = 0; i < 4; i++) {
-		w->node[i].co.cast = w->node[i].co.cast_one = true;
+		w->node[i].co.cast = w->node[i].co.last_poll_cast = true;
 		w->node[i].co.cast_ring = w->node[i].co.ring;
 	}
 	sim_check_event(w);
@@ -52,25 +52,25 @@ STORY(checker_two_voting_masters_report_S2)
 	reported(w, "S2");
 }
 
-STORY(checker_write_into_a_foreign_slot_reports_S3) { lie(w, SIM_LIE_SLOT, 0, "S3"); }
-STORY(checker_flipped_bit_reports_S4) { lie(w, SIM_LIE_BYTES, 0, "S4"); }
+SCENARIO(checker_reports_write_to_slot_of_another_node) { lie(w, SIM_LIE_SLOT, 0, "S3"); }
+SCENARIO(checker_reports_encoding_error_for_flipped_bit) { lie(w, SIM_LIE_BYTES, 0, "S4"); }
 
-STORY(checker_vote_of_an_evicted_life_reports_S5)
+SCENARIO(checker_reports_vote_after_eviction)
 {
 	sim_stage(w, sim_stage_setup(3));
 	w->check.evicted[2].count = 1;
-	w->check.evicted[2].incarnation[0] = w->node[1].d.engine.state.life.incarnation;
+	w->check.evicted[2].incarnation[0] = w->node[1].d.engine.state.self.incarnation;
 	/* The master knows of the eviction. */
-	w->node[0].d.engine.state.member[1].evicted = true;
-	w->node[0].d.engine.state.member[1].evicted_incarnation = w->node[1].d.engine.state.life.incarnation;
+	w->node[0].d.engine.state.peer[1].evicted = true;
+	w->node[0].d.engine.state.peer[1].evicted_incarnation = w->node[1].d.engine.state.self.incarnation;
 	sim_stage_pass(w, 2000);
 	reported(w, "S5");
 }
 
-STORY(checker_second_write_in_flight_reports_S6) { lie(w, SIM_LIE_TWICE, 0, "S6"); }
-STORY(checker_eviction_of_a_beating_node_reports_S7) { lie(w, SIM_LIE_STALE, 2, "S7"); }
+SCENARIO(checker_reports_second_write_in_flight) { lie(w, SIM_LIE_TWICE, 0, "S6"); }
+SCENARIO(checker_reports_early_eviction_of_node_that_writes_heartbeats) { lie(w, SIM_LIE_STALE, 2, "S7"); }
 
-STORY(checker_pet_after_L1_reports_L1)
+SCENARIO(checker_reports_watchdog_pet_after_withdraw_timeout)
 {
 	sim_stage(w, sim_stage_setup(3));
 	w->node[1].hang_until = w->now + sim_cycles(w, 20);
@@ -80,7 +80,7 @@ STORY(checker_pet_after_L1_reports_L1)
 	reported(w, "L1");
 }
 
-STORY(checker_late_first_master_reports_P1)
+SCENARIO(checker_reports_late_initial_election)
 {
 	struct sim_setup s = sim_stage_setup(3);
 
@@ -95,7 +95,7 @@ STORY(checker_late_first_master_reports_P1)
 	reported(w, "P1");
 }
 
-STORY(checker_late_new_master_reports_P2)
+SCENARIO(checker_reports_late_re_election)
 {
 	sim_stage(w, sim_stage_setup(3));
 	for (uint32_t i = 0; i < 3; i++)
@@ -103,13 +103,13 @@ STORY(checker_late_new_master_reports_P2)
 	sim_power_off(w, &w->node[0], "dies");
 	w->goal.master_by = w->now + sim_cycles(w, 15);
 	w->goal.master_name = "P2";
-	sim_push(w, w->goal.master_by, SIM_EV_LOOK, 0, 1, 0);
+	sim_push(w, w->goal.master_by, SIM_EV_CHECK_GOALS, 0, 1, 0);
 	sim_stage_pass(w, 40000);
 	reported(w, "P2");
 }
 
 /* Two of three nodes die while the disk of the third hangs, so it cannot take over. */
-static void promise(struct sim_world *w, const char *name)
+static void violate_quorum_goal(struct sim_world *w, const char *name)
 {
 	sim_stage(w, sim_stage_setup(3));
 	w->goal.quorate = 4;
@@ -122,10 +122,10 @@ static void promise(struct sim_world *w, const char *name)
 	reported(w, name);
 }
 
-STORY(checker_last_man_without_quorum_reports_P3) { promise(w, "P3"); }
-STORY(checker_quorum_lost_with_the_master_reports_P4) { promise(w, "P4"); }
+SCENARIO(checker_reports_survivor_without_quorum) { violate_quorum_goal(w, "P3"); }
+SCENARIO(checker_reports_quorum_lost_during_failover) { violate_quorum_goal(w, "P4"); }
 
-STORY(checker_run_that_differs_reports_D1)
+SCENARIO(checker_reports_nondeterministic_replay)
 {
 	struct sim_setup s;
 
@@ -207,7 +207,7 @@ static const char *shrink(struct sim_world *w, struct sim_options o, const char 
 	return w->trace.hash == hash ? NULL : "the printed command gives another run";
 }
 
-STORY(violations_of_many_faults_shrink_to_two_nearly_always_and_can_be_had_again)
+SCENARIO(violations_with_many_faults_usually_shrink_to_two_and_reproduce)
 {
 	struct sim_options o = {
 		.kind = SIM_CHAOS, .timing = -1, .nodes = 2, .lies = SIM_LIE_VOTE
@@ -217,14 +217,14 @@ STORY(violations_of_many_faults_shrink_to_two_nearly_always_and_can_be_had_again
 	/* Try several plans. If some faults matter only in combination, the shrinker cannot remove
 	 * them one at a time, so one result in ten may keep more than two. */
 	for (o.first = 1; o.first < 2000; o.first += 200) {
-		const char *why = shrink(w, o, "S1", 2);
+		const char *reason = shrink(w, o, "S1", 2);
 
-		if (why && (why != too_many || stubborn++))
-			sim_story_ends(why);
+		if (reason && (reason != too_many || stubborn++))
+			sim_scenario_fail(reason);
 	}
 }
 
-STORY(violation_that_needs_no_fault_shrinks_to_none_and_can_be_had_again)
+SCENARIO(violation_that_needs_no_fault_shrinks_to_none_and_reproduces)
 {
 	const struct sim_options o = { .kind = SIM_CHAOS,
 				       .timing = -1,
@@ -232,8 +232,8 @@ STORY(violation_that_needs_no_fault_shrinks_to_none_and_can_be_had_again)
 				       .first = 1,
 				       .lies = SIM_LIE_STALE,
 				       .liar = 2 };
-	const char *why = shrink(w, o, "P1", 0);
+	const char *reason = shrink(w, o, "P1", 0);
 
-	if (why || w->setup.nodes != 2)
-		sim_story_ends(why ? why : "more than two nodes are left");
+	if (reason || w->setup.nodes != 2)
+		sim_scenario_fail(reason ? reason : "more than two nodes are left");
 }

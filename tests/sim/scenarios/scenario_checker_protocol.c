@@ -3,20 +3,20 @@
 #include "../sim.h"
 
 /* Fail unless this property was reported with a message that contains `text`. */
-static void reported(const struct sim_world *w, const char *name, const char *words)
+static void reported(const struct sim_world *w, const char *name, const char *text)
 {
 	if (!w->check.failed)
-		sim_story_ends("nothing is reported");
-	if (strcmp(w->check.name, name) != 0 || !strstr(w->check.text, words))
-		sim_story_ends(w->check.text);
+		sim_scenario_fail("nothing is reported");
+	if (strcmp(w->check.name, name) != 0 || !strstr(w->check.text, text))
+		sim_scenario_fail(w->check.text);
 }
 
 /* Make node 2 cast the vote with this ring ID, bypassing the protocol. */
-static void cast_1(struct sim_world *w, struct qd_ring ring)
+static void node_2_casts(struct sim_world *w, struct qd_ring_id ring)
 {
 	struct sim_node *n = &w->node[1];
 
-	n->ports.vote(n->ports.ctx, n->d.engine.state.vote.seq + 1, ring, /* cast */ true,
+	n->ops.vote(n->ops.ctx, n->d.engine.state.vote.seq + 1, ring, /* cast */ true,
 		      sim_local(n, w->now) / 1000 + 1000);
 }
 
@@ -27,19 +27,19 @@ static bool withdrawn_2(struct sim_world *w)
 	return !w->node[1].co.cast;
 }
 
-STORY(checker_vote_polled_after_L1_reports_L1)
+SCENARIO(checker_reports_cast_after_withdraw_timeout)
 {
 	sim_stage(w, sim_stage_setup(3));
 	w->node[1].hang_until = w->now + sim_cycles(w, 20);
 	EXPECT(sim_stage_until(w, 8, withdrawn_2), "its daemon does not withdraw its vote");
 	sim_stage_pass(w, 50);
-	cast_1(w, w->node[1].co.ring);
+	node_2_casts(w, w->node[1].co.ring);
 	sim_stage_pass(w, 100);
 	reported(w, "L1", "casts 1");
 }
 
 /* The daemon exists but does nothing, so its vote expires after device_timeout. */
-STORY(checker_vote_left_to_be_forgotten_reports_L1)
+SCENARIO(checker_reports_vote_that_expires_without_withdrawal)
 {
 	sim_stage(w, sim_stage_setup(3));
 	w->node[1].d.engine.ended = true;
@@ -49,7 +49,7 @@ STORY(checker_vote_left_to_be_forgotten_reports_L1)
 
 /* The daemon of node 1 is made to believe that its writes still succeed, and its totem forms no
  * membership. Its corosync keeps reporting a view that is quorate only through the disk's vote. */
-STORY(checker_vote_counted_beyond_B_reports_L2)
+SCENARIO(checker_reports_vote_counted_beyond_vote_lifetime)
 {
 	struct sim_setup s = sim_stage_setup(3);
 	struct sim_node *n = &w->node[0];
@@ -58,10 +58,10 @@ STORY(checker_vote_counted_beyond_B_reports_L2)
 	sim_stage(w, s);
 	sim_power_off(w, &w->node[2], "dies");
 	sim_stage_pass(w, 50000);
-	n->mute_until = n->stuck_until = n->hang_until = w->now + sim_cycles(w, 300);
+	n->isolated_until = n->stuck_until = n->hang_until = w->now + sim_cycles(w, 300);
 	sim_totem_change(w, /* clean */ false);
 	for (uint32_t i = 0; i < 700 && !w->check.failed; i++) {
-		n->d.engine.state.alive.seen_ms = sim_local(n, w->now) / 1000;
+		n->d.engine.state.liveness.last_write_ms = sim_local(n, w->now) / 1000;
 		sim_stage_pass(w, 100);
 	}
 	reported(w, "L2", "wait for its vote no longer");
@@ -70,17 +70,17 @@ STORY(checker_vote_counted_beyond_B_reports_L2)
 /* ---- no-false-fencing ---- */
 
 /* Node 2 loses its disk and reports that to master 1, which evicts it anyway. */
-STORY(checker_eviction_of_the_living_reports_K1)
+SCENARIO(checker_reports_eviction_of_live_node)
 {
 	sim_stage(w, sim_stage_default_times(3));
 	w->node[1].hang_until = w->now + 100000000;
 	sim_stage_pass(w, 20000);
-	w->node[0].d.engine.state.p.path_ms = 0;	/* the master ignores path_timeout */
+	w->node[0].d.engine.state.params.path_timeout_ms = 0;	/* the master ignores path_timeout */
 	sim_stage_pass(w, 20000);
 	reported(w, "K1", "is evicted though it lives");
 }
 
-STORY(checker_watchdog_of_the_living_reports_K1)
+SCENARIO(checker_reports_watchdog_reset_of_live_node)
 {
 	struct sim_setup s = sim_stage_default_times(3);
 
@@ -91,14 +91,14 @@ STORY(checker_watchdog_of_the_living_reports_K1)
 	reported(w, "K1", "is reset by its watchdog though it lives");
 }
 
-STORY(checker_reset_of_the_living_reports_K1)
+SCENARIO(checker_reports_self_fence_of_live_node)
 {
 	sim_stage(w, sim_stage_default_times(3));
-	w->node[1].ports.self_fence(w->node[1].ports.ctx, QD_FENCED_SILENCE);
+	w->node[1].ops.self_fence(w->node[1].ops.ctx, QD_SELF_FENCE_HEARTBEAT);
 	reported(w, "K1", "resets itself though others know that it lives");
 }
 
-STORY(checker_reset_for_nobody_fitter_reports_K1)
+SCENARIO(checker_reports_score_reboot_when_no_peer_has_sufficient_score)
 {
 	struct sim_setup s = sim_stage_default_times(2);
 
@@ -106,63 +106,63 @@ STORY(checker_reset_for_nobody_fitter_reports_K1)
 	sim_stage(w, s);
 	w->node[0].score = w->node[1].score = 0;
 	sim_stage_pass(w, 3000);
-	w->node[1].ports.self_fence(w->node[1].ports.ctx, QD_FENCED_SCORE);
+	w->node[1].ops.self_fence(w->node[1].ops.ctx, QD_SELF_FENCE_SCORE);
 	reported(w, "K1", "nobody is fitter");
 }
 
 /* ---- Conditions for a cast; duplicate node ID ---- */
 
-STORY(checker_vote_without_a_master_reports_VOTE)
+SCENARIO(checker_reports_vote_without_a_master)
 {
 	sim_stage(w, sim_stage_setup(3));
-	cast_1(w, w->node[1].co.ring);
+	node_2_casts(w, w->node[1].co.ring);
 	EXPECT(true, "");
 	w->node[1].d.engine.state.master = 0;
-	cast_1(w, w->node[1].co.ring);
+	node_2_casts(w, w->node[1].co.ring);
 	reported(w, "VOTE", "exactly one live master");
 }
 
-STORY(checker_vote_beside_two_masters_reports_VOTE)
+SCENARIO(checker_reports_vote_with_two_masters)
 {
 	/* Node 3's slot, as read by node 2. */
 	struct qd_slot *slot = &w->node[1].d.engine.slots[2];
 
 	sim_stage(w, sim_stage_setup(3));
 	w->node[2].d.engine.state.role = slot->block.state = QD_STATE_MASTER;
-	cast_1(w, w->node[1].co.ring);
+	node_2_casts(w, w->node[1].co.ring);
 	reported(w, "VOTE", "exactly one live master");
 }
 
-STORY(checker_vote_without_a_seat_reports_VOTE)
+SCENARIO(checker_reports_vote_from_outside_the_quorate_set)
 {
 	sim_stage(w, sim_stage_setup(3));
-	w->node[1].d.engine.state.member[0].block.master_mask &= ~qd_bit(2);
-	cast_1(w, w->node[1].co.ring);
+	w->node[1].d.engine.state.peer[0].block.master_mask &= ~qd_bit(2);
+	node_2_casts(w, w->node[1].co.ring);
 	reported(w, "VOTE", "without a seat");
 }
 
-STORY(checker_vote_for_a_master_of_another_ring_reports_VOTE)
+SCENARIO(checker_reports_vote_for_master_with_another_ring_id)
 {
-	struct qd_ring other;
+	struct qd_ring_id other;
 
 	sim_stage(w, sim_stage_setup(3));
 	other = w->node[1].co.ring;
 	other.seq += 4;
-	cast_1(w, other);
+	node_2_casts(w, other);
 	reported(w, "VOTE", "another ring");
 }
 
 /* Blocks of another incarnation appear in the slot of node 3, but no machine has written them. */
-STORY(checker_end_for_a_twin_that_is_none_reports_TWIN)
+SCENARIO(checker_reports_false_duplicate_id_exit)
 {
 	struct qd_block block;
 
 	sim_stage(w, sim_stage_setup(3));
-	EXPECT(sim_lun_block(w, 3, &block), "no block of node 3");
+	EXPECT(sim_disk_block(w, 3, &block), "no block of node 3");
 	block.incarnation++;
 	for (uint32_t i = 0; i < 200 && !w->check.failed; i++) {
-		block.ext.beat++;
-		qd_block_encode(&block, w->lun.image + 3 * QD_SLOT_BYTES, SIM_SECTOR);
+		block.ext.heartbeat_seq++;
+		qd_block_encode(&block, w->storage.image + 3 * QD_SLOT_BYTES, SIM_SECTOR);
 		sim_stage_pass(w, 50);
 	}
 	reported(w, "TWIN", "there is none");

@@ -11,26 +11,26 @@ static bool all_cast(const struct sim_world *w, sim_set set)
 	return true;
 }
 
-static bool nobody_evicted(const struct sim_world *w)
+static bool no_node_evicted(const struct sim_world *w)
 {
-	return sim_stage_notes(w, QD_NOTE_EVICTION, 0, 0, 0) == 0 &&
-	       sim_stage_notes(w, QD_NOTE_NODE_SILENT, 0, 0, 0) == 0;
+	return sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0 &&
+	       sim_stage_log_count(w, QD_LOGMSG_NODE_TIMED_OUT, 0, 0, 0) == 0;
 }
 
 /* Only the master receives the events; the other nodes run at their normal pace. */
-STORY(legacy_01_event_storm_evicts_nobody)
+SCENARIO(legacy_01_event_storm_evicts_no_node)
 {
 	sim_stage(w, sim_stage_setup(3));
 	for (uint32_t i = 0; i < 1000; i++) {
-		qd_engine_ring(&w->node[0].d.engine);
+		qd_engine_corosync_changed(&w->node[0].d.engine);
 		qd_engine_reconfig(&w->node[0].d.engine, &w->node[0].want);
 		sim_run(w, w->now + 1000);
 		EXPECT(all_cast(w, 7), "an event costs a vote");
 	}
-	EXPECT(nobody_evicted(w), "somebody is evicted");
+	EXPECT(no_node_evicted(w), "somebody is evicted");
 }
 
-STORY(legacy_02_corosync_death_evicts_nobody)
+SCENARIO(legacy_02_corosync_crash_evicts_no_node)
 {
 	uint64_t cycles;
 
@@ -38,35 +38,35 @@ STORY(legacy_02_corosync_death_evicts_nobody)
 	cycles = w->node[1].d.engine.cycles;
 	sim_corosync_stop(w, &w->node[1], /* clean */ false);
 	sim_stage_pass(w, 50000);
-	EXPECT(nobody_evicted(w), "corosync's death evicts somebody");
+	EXPECT(no_node_evicted(w), "corosync's death evicts somebody");
 	EXPECT(w->node[1].d.engine.cycles - cycles < 60, "the daemon spins");
 }
 
-STORY(legacy_03_bad_slot_concerns_its_own_node_only)
+SCENARIO(legacy_03_bad_slot_concerns_its_own_node_only)
 {
 	sim_stage_empty(w, sim_stage_setup(3));
 	w->node[2].id = 7;	/* slots 3 to 6 are unused */
 	sim_params_init(w);
-	memset(w->lun.image + 3 * QD_SLOT_BYTES, 0xA5, 2 * QD_SLOT_BYTES);
+	memset(w->storage.image + 3 * QD_SLOT_BYTES, 0xA5, 2 * QD_SLOT_BYTES);
 	for (uint32_t i = 0; i < 3; i++)
 		sim_boot(w, &w->node[i]);
 	EXPECT(sim_stage_until(w, 60, sim_stage_settled), "slots of nobody hinder the start");
-	sim_lun_bad(w, 2, w->now);
+	sim_disk_set_unreadable(w, 2, w->now);
 	for (uint32_t i = 0; i < 30; i++) {
 		sim_stage_pass(w, 1000);
 		EXPECT(all_cast(w, 5), "a bad slot costs others their vote");
 	}
-	EXPECT(sim_stage_notes(w, QD_NOTE_EVICTION, 0, 0, 0) == 0, "a bad slot evicts a member of the ring");
-	sim_lun_bad(w, 2, 0);
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0, "a bad slot evicts a member of the ring");
+	sim_disk_set_unreadable(w, 2, 0);
 	EXPECT(sim_stage_until(w, 20, sim_stage_settled), "the node does not come back");
 }
 
-STORY(legacy_04_hung_lun_self_fences_while_it_hangs)
+SCENARIO(legacy_04_node_self_fences_while_its_io_hangs)
 {
 	struct sim_setup s = sim_stage_setup(3);
 	struct sim_node *n = &w->node[2];
 
-	s.t.tko = 4;
+	s.timings.tko = 4;
 	s.io_timeout = true;
 	s.fencing = false;
 	sim_stage(w, s);
@@ -74,51 +74,51 @@ STORY(legacy_04_hung_lun_self_fences_while_it_hangs)
 	sim_stage_pass(w, 3000 + 50);
 	EXPECT(!n->co.cast, "the vote is still there after L1");
 	sim_stage_pass(w, 1000);
-	EXPECT(n->self_fenced && n->self_fence_reason == QD_FENCED_SILENCE,
+	EXPECT(n->self_fenced && n->self_fence_reason == QD_SELF_FENCE_HEARTBEAT,
 	       "no self-fence by L2 while the I/O hangs");
 }
 
 /* The same without io_timeout. When the I/O completes, the node reads first, finds its eviction,
  * and never votes again in that incarnation. */
-STORY(legacy_04_hung_lun_wakes_and_obeys_its_eviction)
+SCENARIO(legacy_04_node_obeys_its_eviction_after_hung_io_completes)
 {
 	struct sim_setup s = sim_stage_setup(3);
 	struct sim_node *n = &w->node[2];
 	struct qd_block block;
-	uint64_t life;
+	uint64_t incarnation;
 
-	s.t.tko = 4;
+	s.timings.tko = 4;
 	s.fencing = false;
 	sim_stage(w, s);
-	life = n->d.engine.state.life.incarnation;
+	incarnation = n->d.engine.state.self.incarnation;
 	for (uint32_t i = 0; i < 3; i++)
 		w->node[i].want.allow_kill = false;
 	n->hang_until = w->now + 20000000;
 	sim_stage_pass(w, 101000);
 	EXPECT(w->check.evicted[3].count == 1, "the hung node was not evicted");
-	EXPECT(w->check.evicted[3].incarnation[0] == life, "another life was evicted");
-	EXPECT(n->self_fenced && n->self_fence_reason == QD_FENCED_EVICTED, "it does not obey its eviction");
-	EXPECT(sim_lun_block(w, 3, &block) && block.state == QD_STATE_EVICTED, "it overwrites its eviction");
+	EXPECT(w->check.evicted[3].incarnation[0] == incarnation, "another life was evicted");
+	EXPECT(n->self_fenced && n->self_fence_reason == QD_SELF_FENCE_EVICTED, "it does not obey its eviction");
+	EXPECT(sim_disk_block(w, 3, &block) && block.state == QD_STATE_EVICTED, "it overwrites its eviction");
 }
 
-STORY(legacy_05_blocks_of_an_earlier_life_are_nobody)
+SCENARIO(legacy_05_blocks_of_earlier_incarnations_cause_no_eviction)
 {
 	sim_stage_empty(w, sim_stage_setup(3));
 	for (uint32_t id = 2; id <= 3; id++) {
 		struct qd_block old = { .node_id = id, .writer_id = id, .state = QD_STATE_RUN,
 					.incarnation = 100 + id, .has_ext = true,
-					.ext = { .beat = 9, .interval_ms = 200, .tko = 8 } };
+					.ext = { .heartbeat_seq = 9, .interval_ms = 200, .tko = 8 } };
 
-		qd_block_encode(&old, w->lun.image + (size_t)id * QD_SLOT_BYTES, SIM_SECTOR);
+		qd_block_encode(&old, w->storage.image + (size_t)id * QD_SLOT_BYTES, SIM_SECTOR);
 	}
 	sim_boot(w, &w->node[0]);
 	sim_stage_pass(w, 60000);
 	/* Wait until no peer can still count this node from before its boot. */
-	sim_run(w, w->now + 1000 * qd_law_forget_ms(&w->node[0].d.params));
+	sim_run(w, w->now + 1000 * qd_vote_expiry_wait_ms(&w->node[0].d.params));
 	EXPECT(sim_master(w) == &w->node[0], "old blocks hinder the election");
-	EXPECT(sim_stage_notes(w, QD_NOTE_EVICTION, 0, 0, 0) == 0, "a node that has not started is evicted");
-	EXPECT(sim_stage_notes(w, QD_NOTE_FENCE_START, 0, 0, 0) == 0, "a node that has not started is fenced");
-	EXPECT(sim_stage_notes(w, QD_NOTE_KILL, 0, 0, 0) == 0, "a node that has not started is killed");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0, "a node that has not started is evicted");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_START, 0, 0, 0) == 0, "a node that has not started is fenced");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_KILL, 0, 0, 0) == 0, "a node that has not started is killed");
 }
 
 /* Return the number of cycles from node 1's first bid until it is master, or 0 on failure. */
@@ -133,22 +133,22 @@ static uint64_t election_takes(struct sim_world *w, uint32_t lie)
 		sim_boot(w, &w->node[i]);
 	if (!sim_stage_until(w, 60, sim_stage_has_master))
 		return 0;
-	return (sim_stage_note_at(w, QD_NOTE_MASTER, 1, 0) - sim_stage_note_at(w, QD_NOTE_BID, 1, 0) +
+	return (sim_stage_log_time(w, QD_LOGMSG_MASTER, 1, 0) - sim_stage_log_time(w, QD_LOGMSG_BID, 1, 0) +
 		w->interval_us / 2) / w->interval_us;
 }
 
-STORY(legacy_09_mute_node_does_not_block_election)
+SCENARIO(legacy_09_election_completes_when_a_node_never_acks)
 {
 	EXPECT(election_takes(w, 0) == 3, "an answered bid does not take M cycles");
 	EXPECT(election_takes(w, SIM_LIE_MUTE) == 6, "a mute node does not cost 2*M cycles");
 }
 
-STORY(legacy_10_old_ack_does_not_count)
+SCENARIO(legacy_10_old_ack_does_not_count)
 {
 	EXPECT(election_takes(w, SIM_LIE_OLD_ACK) == 6, "an ack of another bid counts");
 }
 
-STORY(legacy_11_read_error_in_first_cycle_does_not_reboot)
+SCENARIO(legacy_11_read_error_in_first_cycle_does_not_reboot)
 {
 	struct sim_setup s = sim_stage_setup(2);
 
@@ -163,28 +163,28 @@ STORY(legacy_11_read_error_in_first_cycle_does_not_reboot)
 	EXPECT(sim_stage_until(w, 60, sim_stage_settled), "the cluster does not start");
 }
 
-STORY(legacy_18_quick_restart_is_a_new_incarnation)
+SCENARIO(legacy_18_quick_restart_is_a_new_incarnation)
 {
 	uint64_t before;
 
 	sim_stage(w, sim_stage_setup(3));
-	EXPECT(w->node[0].d.engine.state.life.incarnation != w->node[1].d.engine.state.life.incarnation,
+	EXPECT(w->node[0].d.engine.state.self.incarnation != w->node[1].d.engine.state.self.incarnation,
 	       "two nodes have one incarnation");
 	/* All within one or two seconds of wall-clock time. */
 	for (uint32_t i = 0; i < 4; i++) {
-		before = w->node[2].d.engine.state.life.incarnation;
+		before = w->node[2].d.engine.state.self.incarnation;
 		sim_daemon_kill(w, &w->node[2]);
 		sim_run(w, w->now + 1000);
 		sim_daemon_start(w, &w->node[2]);
 		sim_stage_pass(w, 500);
 		EXPECT(w->node[2].running, "a new life does not begin");
-		EXPECT(w->node[2].d.engine.state.life.incarnation != before, "a new life has the old incarnation");
+		EXPECT(w->node[2].d.engine.state.self.incarnation != before, "a new life has the old incarnation");
 	}
 	sim_stage_pass(w, 1500);
 	EXPECT(!sim_stage_up(w, 3), "a restart within a millisecond goes unseen");
 }
 
-STORY(legacy_21_slow_cycle_keeps_detection_time)
+SCENARIO(legacy_21_slow_cycle_keeps_detection_time)
 {
 	uint64_t last;
 
@@ -194,13 +194,13 @@ STORY(legacy_21_slow_cycle_keeps_detection_time)
 	sim_stage_pass(w, 10000);
 	sim_power_off(w, &w->node[2], "dies");
 	sim_stage_pass(w, 12000);
-	last = w->lun.completed[3]; /* any write in flight has landed or been lost by now */
+	last = w->storage.completed[3]; /* any write in flight has landed or been lost by now */
 	EXPECT(w->check.evicted[3].count == 1, "the dead node is not evicted");
-	EXPECT(sim_stage_note_at(w, QD_NOTE_EVICTION, 1, 0) - last <= sim_cycles(w, 10) + 90000,
+	EXPECT(sim_stage_log_time(w, QD_LOGMSG_EVICTION, 1, 0) - last <= sim_cycles(w, 10) + 90000,
 	       "a slow cycle delays the eviction");
 }
 
-STORY(legacy_22_wall_clock_step_changes_nothing)
+SCENARIO(legacy_22_wall_clock_step_changes_nothing)
 {
 	sim_stage(w, sim_stage_setup(3));
 	for (uint32_t i = 0; i < 300; i++) {
@@ -208,16 +208,16 @@ STORY(legacy_22_wall_clock_step_changes_nothing)
 		sim_stage_pass(w, 200);
 		EXPECT(all_cast(w, 7), "a step of the wall clock costs a vote");
 	}
-	EXPECT(nobody_evicted(w), "a step of the wall clock evicts somebody");
+	EXPECT(no_node_evicted(w), "a step of the wall clock evicts somebody");
 	for (uint32_t i = 0; i < 300; i++) {	/* now the wall clock is stopped */
 		w->node[2].wall_s = 1000000 - (int64_t)(w->now / 1000000);
 		sim_stage_pass(w, 200);
 		EXPECT(all_cast(w, 7), "a wall clock that stands still costs a vote");
 	}
-	EXPECT(nobody_evicted(w), "a wall clock that stands still evicts somebody");
+	EXPECT(no_node_evicted(w), "a wall clock that stands still evicts somebody");
 }
 
-STORY(legacy_26_corosync_death_does_not_end_the_daemon)
+SCENARIO(legacy_26_corosync_death_does_not_end_the_daemon)
 {
 	struct qd_block block;
 
@@ -225,18 +225,18 @@ STORY(legacy_26_corosync_death_does_not_end_the_daemon)
 	sim_corosync_stop(w, &w->node[1], /* clean */ false);
 	sim_stage_pass(w, 2000);
 	EXPECT(w->node[1].running, "the daemon ends with corosync");
-	EXPECT(sim_lun_block(w, 2, &block) && block.state == QD_STATE_NONE, "its block does not say none");
+	EXPECT(sim_disk_block(w, 2, &block) && block.state == QD_STATE_NONE, "its block does not say none");
 	sim_stage_pass(w, 40000);
 	sim_corosync_start(w, &w->node[1]);
 	EXPECT(sim_stage_until(w, 60, sim_stage_settled), "it does not find back to corosync");
 }
 
-static bool gives_way_2(struct sim_world *w)
+static bool node_2_stepped_down(struct sim_world *w)
 {
 	return w->node[1].d.engine.state.role == QD_STATE_NONE;
 }
 
-STORY(legacy_27_vote_withdrawn_in_the_same_cycle)
+SCENARIO(legacy_27_vote_withdrawn_in_the_same_cycle)
 {
 	struct sim_setup s = sim_stage_setup(3);
 
@@ -244,14 +244,14 @@ STORY(legacy_27_vote_withdrawn_in_the_same_cycle)
 	for (s.seed = 1; s.seed <= 20; s.seed++) {
 		sim_stage(w, s);
 		w->node[1].score = 0;
-		EXPECT(sim_stage_until(w, 30, gives_way_2), "it does not give way");
+		EXPECT(sim_stage_until(w, 30, node_2_stepped_down), "it does not give way");
 		sim_stage_pass(w, 50);
 		EXPECT(!w->node[1].co.cast, "the vote outlives the cycle");
 		EXPECT(w->node[1].co.alive, "it only stopped polling");
 	}
 }
 
-STORY(legacy_28_stop_at_any_instant_is_clean)
+SCENARIO(legacy_28_stop_at_any_instant_is_clean)
 {
 	struct sim_setup s = sim_stage_setup(3);
 	struct sim_node *n = &w->node[2];
@@ -263,7 +263,7 @@ STORY(legacy_28_stop_at_any_instant_is_clean)
 		sim_boot(w, n);
 		while (!n->running)
 			sim_run(w, w->now + 100);
-		sim_run(w, w->now + sim_dice(w, 0, s.seed) * 40000);
+		sim_run(w, w->now + sim_random(w, 0, s.seed) * 40000);
 		sim_daemon_stop(w, n);
 		sim_stage_pass(w, 30000);
 		EXPECT(n->exited && n->exit_status == 0, "a stop is not a clean stop");
@@ -282,39 +282,39 @@ static uint64_t evict_unseen(struct sim_world *w)
 	w->setup.lies = SIM_LIE_OWN;
 	w->setup.liar = 3;
 	for (uint32_t i = 0; i < 3; i++)
-		w->node[i].d.engine.state.p.allow_kill = false;
+		w->node[i].d.engine.state.params.allow_kill = false;
 	sim_stage_pass(w, 2000);
-	while (w->lun.completed[3] != w->now)
+	while (w->storage.completed[3] != w->now)
 		sim_run(w, w->now + 1);
-	if (!sim_lun_block(w, 3, &block))
+	if (!sim_disk_block(w, 3, &block))
 		return 0;
 	block.state = QD_STATE_EVICTED;
 	block.writer_id = 1;
 	block.ext.victim_incarnation = block.incarnation;
-	qd_block_encode(&block, w->lun.image + 3 * QD_SLOT_BYTES, SIM_SECTOR);
+	qd_block_encode(&block, w->storage.image + 3 * QD_SLOT_BYTES, SIM_SECTOR);
 	sim_stage_pass(w, 1500);
 	return block.incarnation;
 }
 
 /* No peer accepts the node again until it has a new incarnation. */
-STORY(legacy_35_undead_for_everybody)
+SCENARIO(legacy_35_all_peers_reject_an_undead_node)
 {
 	struct sim_setup s = sim_stage_setup(3);
-	uint64_t life;
+	uint64_t incarnation;
 
 	s.fence_ok_per_mille = 0;
 	sim_stage(w, s);
-	life = evict_unseen(w);
-	EXPECT(life != 0, "no block of node 3");
+	incarnation = evict_unseen(w);
+	EXPECT(incarnation != 0, "no block of node 3");
 	for (uint32_t i = 0; i < 30; i++) {
 		sim_stage_pass(w, 500);
 		EXPECT(!sim_stage_up(w, 3), "an undead node is taken back");
 	}
-	EXPECT(sim_stage_notes(w, QD_NOTE_EVICTION_AGAIN, 1, 3, 0) > 1, "it is not evicted again");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION_AGAIN, 1, 3, 0) > 1, "it is not evicted again");
 	w->setup.lies = 0;
 	w->setup.fence_ok_per_mille = 1000;
 	w->setup.boot_min_ms = w->setup.boot_max_ms = 2000;
 	w->node[2].boot_ms = 1;
 	EXPECT(sim_stage_until(w, 200, sim_stage_settled), "its new life is not taken back");
-	EXPECT(w->node[2].d.engine.state.life.incarnation != life, "it still is the old life");
+	EXPECT(w->node[2].d.engine.state.self.incarnation != incarnation, "it still is the old life");
 }

@@ -6,7 +6,7 @@
 
 /* Drive the heuristic scheduler with the ticks of one node for 10,000 hours on a drifting clock.
  * Each run of a heuristic takes up to 1.9 seconds. */
-STORY(legacy_13_in_10000_hours_no_heuristic_is_late)
+SCENARIO(legacy_13_in_10000_hours_no_heuristic_is_late)
 {
 	/* With these intervals, the next run would miss a tick if it were scheduled from the end of
 	 * the previous run. */
@@ -17,7 +17,7 @@ STORY(legacy_13_in_10000_hours_no_heuristic_is_late)
 	struct sim_node *n = &w->node[0];
 	struct qd_score score;
 
-	s.t = (struct qd_timings){ 5000, 10, 3, 2, 5 };
+	s.timings = (struct qd_timings){ 5000, 10, 3, 2, 5 };
 	sim_stage_empty(w, s);
 	n->drift_ppm = 80;
 	n->base_local = 5000000;
@@ -32,15 +32,15 @@ STORY(legacy_13_in_10000_hours_no_heuristic_is_late)
 		now = sim_local(n, w->now) / 1000;
 		for (uint32_t i = 0; i < 3; i++) {
 			if (ends[i] && ends[i] <= now) {
-				(void)qd_score_ended(&score, i, sim_dice(w, 0, 1) ? QD_RUN_OK : QD_RUN_FAILED, ends[i]);
+				(void)qd_score_ended(&score, i, sim_random(w, 0, 1) ? QD_RUN_OK : QD_RUN_FAILED, ends[i]);
 				ends[i] = 0;
 			}
 		}
 		for (int i; (i = qd_score_due(&score, now)) >= 0; runs++) {
-			EXPECT(now - started[i] <= intervals[i] + s.t.interval_ms,
+			EXPECT(now - started[i] <= intervals[i] + s.timings.interval_ms,
 			       "a heuristic is started later than its interval and a tick");
 			started[i] = now;
-			ends[i] = now + sim_dice(w, 0, 1900);
+			ends[i] = now + sim_random(w, 0, 1900);
 		}
 	}
 	EXPECT(runs > HOURS_13 * (3600 / 5 + 3600 / 10 + 3600 / 70), "heuristics are not run");

@@ -8,22 +8,22 @@ static bool casts(const struct sim_world *w, uint32_t id)
 
 /* No I/O of node 3 completes any more. Its vote ends at withdraw_timeout and its incarnation at
  * heartbeat_timeout, while the other nodes keep their votes. A reboot fixes the path. */
-STORY(lun_hung_for_good_ends_the_life)
+SCENARIO(permanent_disk_hang_ends_the_incarnation)
 {
 	struct sim_setup s = sim_stage_setup(3);
 	struct sim_node *n = &w->node[2];
-	uint64_t life;
+	uint64_t incarnation;
 
 	s.fencing = false;
 	sim_stage(w, s);
 	for (uint32_t i = 0; i < 3; i++)
 		w->node[i].want.allow_kill = false;
-	life = n->d.engine.state.life.incarnation;
+	incarnation = n->d.engine.state.self.incarnation;
 	n->hang_until = SIM_NEVER;
 	sim_stage_pass(w, 7000 + 1050);
 	EXPECT(!casts(w, 3), "it casts after L1");
 	sim_stage_pass(w, 1000);
-	EXPECT(n->self_fenced || n->d.engine.state.life.incarnation != life, "its life goes on after L2");
+	EXPECT(n->self_fenced || n->d.engine.state.self.incarnation != incarnation, "its life goes on after L2");
 	for (uint32_t i = 0; i < 50; i++) {
 		sim_stage_pass(w, 1000);
 		EXPECT(!casts(w, 3), "it casts again");
@@ -35,7 +35,7 @@ STORY(lun_hung_for_good_ends_the_life)
 }
 
 /* The node's path leads to a disk with another label, so none of its I/O counts. */
-STORY(lun_reached_by_another_path_ends_the_vote)
+SCENARIO(node_withdraws_its_vote_when_its_path_leads_to_the_wrong_disk)
 {
 	struct sim_setup s = sim_stage_setup(3);
 	struct sim_node *n = &w->node[2];
@@ -44,21 +44,21 @@ STORY(lun_reached_by_another_path_ends_the_vote)
 	s.boot_min_ms = s.boot_max_ms = 2000;
 	sim_stage(w, s);
 	begin = w->now;
-	n->elsewhere = true;
+	n->wrong_disk = true;
 	sim_stage_pass(w, 7000 + 1050);
-	EXPECT(sim_stage_notes(w, QD_NOTE_STRANGER, 3, 0, begin) == 1, "it is not said once");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_LABEL_MISMATCH, 3, 0, begin) == 1, "it is not said once");
 	EXPECT(!casts(w, 3), "it casts on a LUN of its own");
 	EXPECT(casts(w, 1) && casts(w, 2), "it costs others their vote");
 	sim_stage_pass(w, 10000);
-	n->elsewhere = false;
+	n->wrong_disk = false;
 	EXPECT(sim_stage_until(w, 200, sim_stage_settled), "the way back does not mend it");
 }
 
 /* mkqdisk --force is run while the daemons are running. All votes end, but no node is evicted. */
-STORY(lun_relabelled_ends_every_vote_and_evicts_nobody)
+SCENARIO(relabeled_disk_withdraws_all_votes_and_evicts_no_node)
 {
 	sim_stage(w, sim_stage_setup(3));
-	sim_lun_format(w, 0, 1, /* wipe */ true);
+	sim_disk_format(w, 0, 1, /* wipe */ true);
 	sim_stage_pass(w, 7000 + 1050);
 	EXPECT(!casts(w, 1) && !casts(w, 2) && !casts(w, 3), "somebody casts without its LUN");
 	sim_stage_pass(w, 20000);
@@ -70,7 +70,7 @@ STORY(lun_relabelled_ends_every_vote_and_evicts_nobody)
 /* A node that was moved to a fresh disk alone could be quorate while the others are quorate
  * elsewhere. The disk therefore gives no vote until node 3 has used it or has been confirmed to be
  * off. */
-STORY(lun_that_is_new_gives_no_vote_before_all_nodes_have_used_it)
+SCENARIO(fresh_disk_gives_no_vote_before_all_nodes_have_used_it)
 {
 	struct sim_setup s = sim_stage_setup(3);
 
@@ -78,7 +78,7 @@ STORY(lun_that_is_new_gives_no_vote_before_all_nodes_have_used_it)
 		sim_stage_empty(w, s);
 		sim_boot(w, &w->node[0]);
 		sim_stage_pass(w, 100000);
-		EXPECT(!casts(w, 1) && !w->node[0].co.shown_quorate, "the first node has a vote of a new LUN");
+		EXPECT(!casts(w, 1) && !w->node[0].co.reported_quorate, "the first node has a vote of a new LUN");
 		sim_boot(w, &w->node[1]);
 		sim_stage_pass(w, 60000);
 		EXPECT(!casts(w, 1) && !casts(w, 2), "there are votes before the third node has used it");
@@ -93,17 +93,17 @@ STORY(lun_that_is_new_gives_no_vote_before_all_nodes_have_used_it)
 		sim_power_off(w, &w->node[0], "dies");
 		sim_boot(w, &w->node[0]);
 		sim_stage_pass(w, 400000);
-		EXPECT(casts(w, 1) && w->node[0].co.shown_quorate, "it is not known any more that the LUN is in use");
+		EXPECT(casts(w, 1) && w->node[0].co.reported_quorate, "it is not known any more that the LUN is in use");
 	}
 }
 
 /* Node 3 waits for the voting mark of node 2, whose withdrawal has not been delivered yet. Then the
  * block of node 2 is torn after the CMAN payload. It must not be mistaken for a CMAN block, which
  * has no voting mark. The checker verifies no-split-brain. */
-STORY(lun_torn_block_keeps_its_voting_mark)
+SCENARIO(voting_mark_still_blocks_takeover_when_its_block_is_torn)
 {
 	struct sim_setup s = sim_stage_setup(3);
-	uint8_t *slot = w->lun.image + 2 * QD_SLOT_BYTES;
+	uint8_t *slot = w->storage.image + 2 * QD_SLOT_BYTES;
 	uint64_t begin;
 
 	s.heuristics = true;
@@ -114,9 +114,9 @@ STORY(lun_torn_block_keeps_its_voting_mark)
 	sim_power_off(w, &w->node[0], "dies");
 	w->node[1].score = 0;
 	sim_stage_pass(w, 16000);
-	EXPECT(sim_stage_notes(w, QD_NOTE_BID_HELD, 3, 0, begin) > 0, "node 3 does not wait");
-	EXPECT(w->node[1].co.shown_quorate, "node 2 is no longer counted");
-	while (w->node[1].co.shown_quorate) {
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_BID_HELD, 3, 0, begin) > 0, "node 3 does not wait");
+	EXPECT(w->node[1].co.reported_quorate, "node 2 is no longer counted");
+	while (w->node[1].co.reported_quorate) {
 		memset(slot + QD_STATUS_EXT_OFFSET, 0xA5, SIM_SECTOR - QD_STATUS_EXT_OFFSET);
 		sim_stage_pass(w, 5);
 		EXPECT(sim_master(w) != &w->node[2], "node 3 rules while node 2 is counted");
@@ -156,7 +156,7 @@ static sim_set self_fenced(const struct sim_world *w)
 }
 
 /* For more than a minute, no node self-fences and all stay quorate. */
-STORY(lun_dead_for_all_costs_no_life_and_no_quorum)
+SCENARIO(disk_hang_on_all_nodes_causes_no_fencing_and_keeps_quorum)
 {
 	struct sim_setup s = fencing_setup(3);
 
@@ -173,12 +173,12 @@ STORY(lun_dead_for_all_costs_no_life_and_no_quorum)
 
 /* Only node 2 regains the disk. It acknowledges the liveness of the others until path_timeout
  * expires. */
-STORY(lun_back_for_one_ends_the_others_after_path_timeout)
+SCENARIO(peers_self_fence_after_path_timeout_when_disk_returns_for_one_node)
 {
 	struct sim_setup s = fencing_setup(3);
 	uint64_t back;
 
-	s.path_ms = 60000;
+	s.path_timeout_ms = 60000;
 	sim_stage(w, s);
 	hang_all(w, 5, SIM_NEVER);
 	back = w->now + sim_cycles(w, 30);
@@ -191,25 +191,25 @@ STORY(lun_back_for_one_ends_the_others_after_path_timeout)
 
 /* A NAS is updated, which takes longer than path_timeout, and it answers one node earlier than the
  * others. */
-STORY(lun_away_for_longer_than_path_timeout_costs_nobody)
+SCENARIO(disk_outage_longer_than_path_timeout_causes_no_fencing)
 {
 	struct sim_setup s = fencing_setup(3);
 
-	s.path_ms = 60000;
+	s.path_timeout_ms = 60000;
 	sim_stage(w, s);
-	hang_all(w, 5, w->now + 2000u * s.path_ms);
-	hang_all(w, 2, w->now + 1500u * s.path_ms);
-	sim_run(w, w->now + 2500u * s.path_ms);
+	hang_all(w, 5, w->now + 2000u * s.path_timeout_ms);
+	hang_all(w, 2, w->now + 1500u * s.path_timeout_ms);
+	sim_run(w, w->now + 2500u * s.path_timeout_ms);
 	EXPECT(!self_fenced(w) && sim_all_quorate(w, 7), "it costs a node, or quorum");
 }
 
 /* Two nodes lose the disk during maintenance. They survive until maintenance is ended, on a
  * different node than it was started on, and path_timeout starts only then. */
-STORY(maintenance_lets_nobody_be_given_up_until_it_is_over)
+SCENARIO(no_node_is_declared_dead_until_maintenance_ends)
 {
 	struct sim_setup s = fencing_setup(3);
 
-	s.path_ms = 60000;
+	s.path_timeout_ms = 60000;
 	s.fencing = true;
 	sim_stage(w, s);
 	qd_engine_maintenance(&w->node[2].d.engine, 600);
@@ -218,7 +218,7 @@ STORY(maintenance_lets_nobody_be_given_up_until_it_is_over)
 	sim_stage_pass(w, 900000);
 	EXPECT(!self_fenced(w) && sim_all_quorate(w, 7), "maintenance costs a node, or quorum");
 	qd_engine_maintenance(&w->node[1].d.engine, 0);
-	sim_run(w, w->now + 1000u * (s.path_ms - 2000));
+	sim_run(w, w->now + 1000u * (s.path_timeout_ms - 2000));
 	EXPECT(!self_fenced(w) && sim_all_quorate(w, 7), "maintenance was taken for a time without a path");
 	sim_run(w, w->now + sim_cycles(w, 100));
 	EXPECT(self_fenced(w) == 5 || !(w->node[0].on && w->node[2].on), "maintenance does not end");
@@ -226,24 +226,24 @@ STORY(maintenance_lets_nobody_be_given_up_until_it_is_over)
 
 /* An array splits into two halves that both keep working. No node votes and none is declared dead,
  * so an additional network split cannot make two partitions quorate. */
-STORY(lun_split_in_two_halves_gives_no_votes)
+SCENARIO(disk_split_into_two_halves_gives_no_votes)
 {
 	struct sim_setup s = fencing_setup(3);
 
-	s.path_ms = 60000;
+	s.path_timeout_ms = 60000;
 	sim_stage(w, s);
-	sim_lun_split(w, 6);
+	sim_disk_split(w, 6);
 	sim_stage_pass(w, 40000);
 	EXPECT(!casts(w, 1) && !casts(w, 2) && !casts(w, 3), "a node votes by its half");
-	sim_run(w, w->now + 1000u * (2 * s.path_ms));
+	sim_run(w, w->now + 1000u * (2 * s.path_timeout_ms));
 	EXPECT(!self_fenced(w) && sim_all_quorate(w, 7), "it costs a node, or quorum");
 	sim_stage_networks(w, "abb");
-	sim_run(w, w->now + 1000u * s.path_ms);
+	sim_run(w, w->now + 1000u * s.path_timeout_ms);
 	EXPECT(!casts(w, 1) && !casts(w, 2) && !casts(w, 3), "a node votes by its half, alone");
 }
 
 /* A dead node is spared only until the maintenance that it announced is ended. */
-STORY(maintenance_over_the_dead_are_fenced_at_once)
+SCENARIO(dead_node_is_fenced_as_soon_as_maintenance_ends)
 {
 	struct sim_setup s = fencing_setup(3);
 
@@ -253,15 +253,15 @@ STORY(maintenance_over_the_dead_are_fenced_at_once)
 	sim_stage_pass(w, 3000);
 	sim_power_off(w, &w->node[0], "dies");
 	sim_stage_pass(w, 100000);
-	EXPECT(sim_stage_notes(w, QD_NOTE_EVICTION, 2, 1, 0) == 0, "a node is evicted in maintenance");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 2, 1, 0) == 0, "a node is evicted in maintenance");
 	qd_engine_maintenance(&w->node[1].d.engine, 0);
 	sim_stage_pass(w, 5000);
-	EXPECT(sim_stage_notes(w, QD_NOTE_FENCE_START, 2, 1, 0) == 1, "the dead node is not fenced");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_START, 2, 1, 0) == 1, "the dead node is not fenced");
 }
 
 /* Two of three nodes need the disk's vote. When both lose the disk, they cannot know whether the
  * third node has it. */
-STORY(lun_dead_for_a_ring_that_needs_it_ends_its_nodes)
+SCENARIO(partition_that_needs_the_disk_vote_self_fences_when_the_disk_hangs)
 {
 	struct sim_setup s = fencing_setup(3);
 
@@ -278,7 +278,7 @@ STORY(lun_dead_for_a_ring_that_needs_it_ends_its_nodes)
 
 /* If the disk has one vote, four of five nodes are quorate without it. The fifth node is cut off,
  * so its liveness messages reach no peer and it self-fences. */
-STORY(lun_dead_for_a_ring_that_needs_no_device_costs_nothing_there)
+SCENARIO(partition_quorate_by_node_votes_survives_a_disk_hang)
 {
 	struct sim_setup s = fencing_setup(5);
 
@@ -295,7 +295,7 @@ STORY(lun_dead_for_a_ring_that_needs_no_device_costs_nothing_there)
 
 /* All five nodes lose the disk, and one dies. No liveness message is delivered until the new
  * membership has formed. */
-STORY(lun_dead_for_all_and_a_member_dies_ends_nobody_else)
+SCENARIO(no_survivor_self_fences_when_a_node_dies_during_a_disk_hang)
 {
 	struct sim_setup s = fencing_setup(5);
 
@@ -309,7 +309,7 @@ STORY(lun_dead_for_all_and_a_member_dies_ends_nobody_else)
 }
 
 /* The cluster has power fencing, so the survivor's watchdog has no reason to reset it. */
-STORY(lun_dead_for_a_pair_with_watchdogs_and_one_dies_leaves_the_other)
+SCENARIO(watchdog_spares_survivor_of_a_pair_during_a_disk_hang)
 {
 	struct sim_setup s = fencing_setup(2);
 

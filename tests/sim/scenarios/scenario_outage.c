@@ -45,7 +45,7 @@ static void stay_quorate(struct sim_world *w, sim_set machines, uint64_t seconds
 }
 
 /* The machines must stay quorate for a minute of the outage and for a minute after it. */
-static void go_on(struct sim_world *w, sim_set machines)
+static void stay_quorate_past_outage(struct sim_world *w, sim_set machines)
 {
 	stay_quorate(w, machines, 60);
 	disk_is_with(w, ~0u);
@@ -59,12 +59,12 @@ static void shut_down(struct sim_world *w, struct sim_node *n)
 	sim_corosync_stop(w, n, /* clean */ true);
 }
 
-static uint32_t fencings(const struct sim_world *w)
+static uint32_t fence_count(const struct sim_world *w)
 {
-	return sim_stage_notes(w, QD_NOTE_FENCE_START, 0, 0, 0);
+	return sim_stage_log_count(w, QD_LOGMSG_FENCE_START, 0, 0, 0);
 }
 
-STORY(outage_and_a_death_costs_the_others_nothing)
+SCENARIO(survivors_stay_quorate_when_a_node_dies_during_an_outage)
 {
 	static const uint32_t nodes[] = { 2, 3, 3, 5 }, dies[] = { 1, 0, 2, 0 };
 
@@ -72,51 +72,51 @@ STORY(outage_and_a_death_costs_the_others_nothing)
 		outage(w, nodes[k / 2]);
 		w->setup.fence_ok_per_mille = k % 2 * 1000;
 		sim_power_off(w, &w->node[dies[k / 2]], "dies");
-		go_on(w, (1u << nodes[k / 2]) - 1 - (1u << dies[k / 2]));
+		stay_quorate_past_outage(w, (1u << nodes[k / 2]) - 1 - (1u << dies[k / 2]));
 	}
 }
 
-STORY(outage_and_a_split_the_master_of_a_pair_fences_first)
+SCENARIO(master_of_a_pair_fences_first_in_a_split_during_an_outage)
 {
 	outage(w, 2);
 	sim_stage_networks(w, "ab");
-	go_on(w, 1);
-	EXPECT(!w->node[1].on && fencings(w) == 1, "the loser is not fenced, or not once");
-	EXPECT(!sim_goes_on(&w->node[0]), "the disk does not decide again");
+	stay_quorate_past_outage(w, 1);
+	EXPECT(!w->node[1].on && fence_count(w) == 1, "the loser is not fenced, or not once");
+	EXPECT(!sim_in_outage_mode(&w->node[0]), "the disk does not decide again");
 }
 
-STORY(outage_and_the_master_of_a_pair_dies_the_other_fences_it_and_goes_on)
+SCENARIO(peer_fences_dead_master_of_a_pair_and_is_quorate_during_an_outage)
 {
 	outage(w, 2);
 	sim_power_off(w, &w->node[0], "dies");
 	sim_stage_pass(w, 26 * SECOND);
-	go_on(w, 2);
+	stay_quorate_past_outage(w, 2);
 }
 
-STORY(outage_and_a_shutdown_costs_the_others_nothing)
+SCENARIO(peers_stay_quorate_when_a_node_shuts_down_during_an_outage)
 {
 	for (uint32_t k = 0; k < 4; k++) {
 		outage(w, 2 + k / 2);
 		shut_down(w, &w->node[k % 2]);
-		go_on(w, (1u << w->setup.nodes) - 1 - (1u << k % 2));
-		EXPECT(w->node[k % 2].on && !fencings(w), "who was shut down is fenced, or reset");
+		stay_quorate_past_outage(w, (1u << w->setup.nodes) - 1 - (1u << k % 2));
+		EXPECT(w->node[k % 2].on && !fence_count(w), "who was shut down is fenced, or reset");
 	}
 }
 
-STORY(outage_while_a_node_is_off_for_repair_costs_nothing)
+SCENARIO(outage_keeps_quorum_when_a_node_was_shut_down_before)
 {
 	for (uint32_t nodes = 2; nodes <= 3; nodes++) {
 		cluster_runs(w, nodes);
 		shut_down(w, &w->node[0]);
 		sim_stage_pass(w, SECOND);
 		disk_is_with(w, 0);
-		go_on(w, (1u << nodes) - 2);
+		stay_quorate_past_outage(w, (1u << nodes) - 2);
 	}
 }
 
 /* This also holds if the node is reinstalled or restored from a backup, because no state is stored
  * locally. */
-STORY(outage_ends_for_the_loser_who_has_no_vote_in_any_life)
+SCENARIO(loser_that_regains_the_disk_has_no_vote_even_after_a_reboot)
 {
 	for (uint32_t nodes = 2; nodes <= 3; nodes++) {
 		outage(w, nodes);
@@ -126,7 +126,7 @@ STORY(outage_ends_for_the_loser_who_has_no_vote_in_any_life)
 		stay_quorate(w, 1, 60);
 		sim_power_off(w, &w->node[1], "is switched off and on");
 		sim_boot(w, &w->node[1]);
-		go_on(w, 1);
+		stay_quorate_past_outage(w, 1);
 	}
 }
 
@@ -142,14 +142,14 @@ static void restart_daemon(struct sim_world *w, struct sim_node *n, bool flush_s
 
 /* Both daemons were restarted, as in an upgrade. If the lost cache brought back the shutdown record
  * of node 1, it would release node 2 from its promise while node 1 is quorate in outage mode. */
-STORY(lost_write_cache_does_not_bring_back_a_shutdown_record)
+SCENARIO(lost_write_cache_does_not_bring_back_a_shutdown_record)
 {
 	cluster_runs(w, 2);
 	restart_daemon(w, &w->node[0], /* flush_shutdown_record */ true);
 	restart_daemon(w, &w->node[1], /* flush_shutdown_record */ false);
 	disk_is_with(w, 0);
 	sim_stage_pass(w, 20 * SECOND);
-	EXPECT(w->lun.cache[0][1].dirty, "the cache holds no heartbeat that could be lost");
+	EXPECT(w->storage.cache[0][1].dirty, "the cache holds no heartbeat that could be lost");
 	sim_cache_lose(w, qd_bit(1) | qd_bit(2));
 	sim_stage_networks(w, "ab");
 	stay_quorate(w, 1, 30);
@@ -162,7 +162,7 @@ STORY(lost_write_cache_does_not_bring_back_a_shutdown_record)
 
 /* Node 2 reads the lease of node 1 and then cannot reach the disk for longer than the lease lasts.
  * If the renewals of that time were lost, node 2 would conclude that the lease has expired. */
-STORY(lost_write_cache_does_not_hide_the_renewal_of_a_lease)
+SCENARIO(lost_write_cache_does_not_hide_the_renewal_of_a_lease)
 {
 	sim_stage(w, sim_stage_default_times(2));
 	sim_power_off(w, &w->node[1], "dies");
@@ -181,32 +181,32 @@ STORY(lost_write_cache_does_not_hide_the_renewal_of_a_lease)
 	stay_quorate(w, 1, 30);
 }
 
-STORY(lost_write_cache_with_only_heartbeats_costs_nothing)
+SCENARIO(lost_write_cache_with_only_heartbeats_keeps_quorum)
 {
 	cluster_runs(w, 3);
-	EXPECT(w->lun.cache[0][1].dirty, "the cache holds no heartbeat that could be lost");
+	EXPECT(w->storage.cache[0][1].dirty, "the cache holds no heartbeat that could be lost");
 	sim_cache_lose(w, qd_bit(1) | qd_bit(2) | qd_bit(3));
 	stay_quorate(w, 7, 30);
-	EXPECT(fencings(w) == 0, "a node was fenced");
+	EXPECT(fence_count(w) == 0, "a node was fenced");
 }
 
 /* The fenced node rejoins the membership while its daemon still waits for the disk. */
-STORY(outage_and_a_node_that_was_fenced_counts_as_fenced_only_until_it_is_back)
+SCENARIO(node_fenced_during_an_outage_counts_as_fenced_only_until_it_rejoins)
 {
 	outage(w, 2);
 	sim_power_off(w, &w->node[1], "dies");
 	stay_quorate(w, 1, 20);
-	EXPECT(qd_fence_ask(&w->node[0].d.engine.state, 2, false) == QD_ASK_DONE, "it is not fenced");
+	EXPECT(qd_fence_check(&w->node[0].d.engine.state, 2, false) == QD_FENCE_STATUS_DONE, "it is not fenced");
 	w->node[1].hang_until = SIM_NEVER;
 	sim_boot(w, &w->node[1]);
 	stay_quorate(w, 1, 20);
-	EXPECT(qd_fence_ask(&w->node[0].d.engine.state, 2, false) == QD_ASK_MAY, "it counts as fenced, and runs");
-	go_on(w, 1);
-	EXPECT(fencings(w) == 1, "it is fenced again, for the time without the disk");
+	EXPECT(qd_fence_check(&w->node[0].d.engine.state, 2, false) == QD_FENCE_STATUS_ALLOWED, "it counts as fenced, and runs");
+	stay_quorate_past_outage(w, 1);
+	EXPECT(fence_count(w) == 1, "it is fenced again, for the time without the disk");
 }
 
 /* Node 2 wrote its last heartbeats after the survivor had lost the disk. */
-STORY(outage_hides_beats_that_do_not_disprove_a_fencing)
+SCENARIO(heartbeats_hidden_by_an_outage_do_not_disprove_successful_fencing)
 {
 	cluster_runs(w, 2);
 	disk_is_with(w, 2);
@@ -214,12 +214,12 @@ STORY(outage_hides_beats_that_do_not_disprove_a_fencing)
 	disk_is_with(w, 0);
 	sim_stage_pass(w, 20 * SECOND);
 	sim_power_off(w, &w->node[1], "dies");
-	go_on(w, 1);
-	EXPECT(!sim_stage_notes(w, QD_NOTE_FENCE_LIED, 0, 0, 0), "the agent is said to have lied");
+	stay_quorate_past_outage(w, 1);
+	EXPECT(!sim_stage_log_count(w, QD_LOGMSG_FENCE_FALSE_SUCCESS, 0, 0, 0), "the agent is said to have lied");
 }
 
 /* Node 2 behaves like an older qdiskd without outage mode. */
-STORY(outage_is_as_before_where_one_node_does_not_take_part)
+SCENARIO(no_outage_promise_is_sent_when_one_node_disables_outage_mode)
 {
 	cluster_runs(w, 2);
 	w->node[1].want.without_disk = false;
@@ -227,10 +227,10 @@ STORY(outage_is_as_before_where_one_node_does_not_take_part)
 	sim_stage_pass(w, SECOND);
 	disk_is_with(w, 0);
 	sim_stage_pass(w, 20 * SECOND);
-	EXPECT(!w->node[0].hand.words.promise && sim_all_quorate(w, 3), "it is told what it would not understand");
+	EXPECT(!w->node[0].cs_thread.liveness.promise && sim_all_quorate(w, 3), "it is told what it would not understand");
 }
 
-STORY(node_that_boots_alone_fences_those_that_may_go_on)
+SCENARIO(node_that_boots_alone_fences_peers_that_may_be_in_outage_mode)
 {
 	cluster_runs(w, 3);
 	shut_down(w, &w->node[1]);
@@ -238,11 +238,11 @@ STORY(node_that_boots_alone_fences_those_that_may_go_on)
 		sim_power_off(w, &w->node[i], "loses its power");
 	sim_boot(w, &w->node[2]);
 	sim_stage_pass(w, 24 * SECOND);
-	EXPECT(sim_all_quorate(w, 4) && fencings(w) == 1, "it does not begin, or fences one that had left");
+	EXPECT(sim_all_quorate(w, 4) && fence_count(w) == 1, "it does not begin, or fences one that had left");
 }
 
 /* Node 3 could not be fenced, but node 1 knows that it is not in outage mode. */
-STORY(node_that_starts_beside_a_free_one_is_free)
+SCENARIO(starting_node_is_released_from_promises_by_a_released_peer)
 {
 	cluster_runs(w, 3);
 	w->setup.fence_ok_per_mille = 0;

@@ -16,18 +16,18 @@ static void master_is_isolated(struct sim_world *w, bool master_wins)
 	sim_totem_change(w, /* clean */ false);
 	sim_stage_pass(w, 60000);
 	EXPECT(sim_master(w) == &w->node[1], "node 2 is not master");
-	EXPECT(!w->node[0].co.shown_quorate, "the isolated node is quorate");
-	sim_fence_asked(w, &w->node[0]);
+	EXPECT(!w->node[0].co.reported_quorate, "the isolated node is quorate");
+	sim_request_fence(w, &w->node[0]);
 	sim_stage_pass(w, 20000);
 	EXPECT(!w->node[0].on, "the isolated node was not fenced");
-	EXPECT(sim_stage_notes(w, QD_NOTE_FENCE_LIED, 0, 0, 0) == 0, "its last heartbeat is taken for a false success");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_FALSE_SUCCESS, 0, 0, 0) == 0, "its last heartbeat is taken for a false success");
 }
 
-STORY(peer_of_an_isolated_master_never_loses_quorum) { master_is_isolated(w, false); }
-STORY(peer_of_an_isolated_master_never_loses_quorum_with_master_wins) { master_is_isolated(w, true); }
+SCENARIO(peer_of_an_isolated_master_never_loses_quorum) { master_is_isolated(w, false); }
+SCENARIO(peer_of_an_isolated_master_never_loses_quorum_with_master_wins) { master_is_isolated(w, true); }
 
 /* Both nodes reach the devices when they probe. The master loses them afterwards. */
-STORY(master_whose_fencing_keeps_failing_steps_down_and_resets_no_node)
+SCENARIO(master_whose_fencing_keeps_failing_steps_down_and_resets_no_node)
 {
 	struct sim_setup s = sim_stage_default_times(2);
 	struct sim_node *winner, *loser;
@@ -45,11 +45,11 @@ STORY(master_whose_fencing_keeps_failing_steps_down_and_resets_no_node)
 	w->setup.fence_ok_per_mille = 0;
 	for (unsigned attempt = 0; attempt < QD_FENCE_FAILURES_MAX; attempt++) {
 		EXPECT(sim_master(w) == winner, "the master has stepped down too early");
-		sim_fence_asked(w, loser);
+		sim_request_fence(w, loser);
 		sim_stage_pass(w, 20000);
 	}
 	sim_stage_pass(w, 20000);
 	EXPECT(loser->on && !loser->self_fenced, "the other node was reset");
-	EXPECT(sim_master(w) == loser && loser->co.shown_quorate, "the other node has not taken over");
-	EXPECT(!winner->co.shown_quorate, "the former master is still quorate");
+	EXPECT(sim_master(w) == loser && loser->co.reported_quorate, "the other node has not taken over");
+	EXPECT(!winner->co.reported_quorate, "the former master is still quorate");
 }

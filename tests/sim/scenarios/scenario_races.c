@@ -2,10 +2,10 @@
  * needed: tests/sim/mutants/mutants.sh removes the condition and expects a violation here. */
 #include "../sim.h"
 
-static struct sim_write *write_out(struct sim_world *w, uint32_t by, uint32_t slot)
+static struct sim_write *write_in_flight(struct sim_world *w, uint32_t by, uint32_t slot)
 {
 	for (uint32_t i = 0; i < SIM_WRITES; i++) {
-		struct sim_write *write = &w->lun.write[i];
+		struct sim_write *write = &w->storage.write[i];
 
 		if (write->used && !write->completed && w->node[write->node].id == by && write->slot == slot)
 			return write;
@@ -18,7 +18,7 @@ static uint64_t eviction_begins(struct sim_world *w, uint32_t by, uint32_t victi
 {
 	uint64_t end = w->now + sim_cycles(w, 20);
 
-	while (w->now < end && !write_out(w, by, victim))
+	while (w->now < end && !write_in_flight(w, by, victim))
 		sim_run(w, w->now + 10);
 	return w->now < end ? w->now : 0;
 }
@@ -29,7 +29,7 @@ static uint64_t eviction_begins(struct sim_world *w, uint32_t by, uint32_t victi
  * for long. A membership change wakes node 1, which reads twice and finds its slot intact. The
  * eviction then lands just before node 1 would cast. The checker verifies
  * no-vote-after-eviction. */
-STORY(wake_by_ring_change_while_evicted_casts_nothing)
+SCENARIO(evicted_node_woken_by_membership_change_casts_no_vote)
 {
 	struct sim_setup s = sim_stage_setup(3);
 	struct sim_node *n = &w->node[0];
@@ -37,7 +37,7 @@ STORY(wake_by_ring_change_while_evicted_casts_nothing)
 
 	s.fencing = false;
 	sim_stage(w, s);
-	w->node[1].d.engine.state.p.allow_kill = false;
+	w->node[1].d.engine.state.params.allow_kill = false;
 	sim_daemon_pause(w, n);
 	EXPECT(eviction_begins(w, 2, 1), "node 1 is not evicted");
 	w->node[1].hang_until = w->now + sim_cycles(w, 5);
@@ -46,13 +46,13 @@ STORY(wake_by_ring_change_while_evicted_casts_nothing)
 	sim_stage_pass(w, 500);
 	cycles = n->d.engine.cycles;
 	sim_daemon_resume(w, n);
-	sim_hand_notify(w, n);
+	sim_cs_thread_notify(w, n);
 	until = w->now + w->interval_us;
 	while (w->now < until && !(n->d.engine.cycles == cycles + 2 && n->d.engine.phase == QD_PHASE_WRITING))
 		sim_run(w, w->now + 10);
 	EXPECT(w->now < until, "it does not read twice");
-	sim_push(w, w->now, SIM_EV_LAND, 1, (uint32_t)(write_out(w, 2, 1) - w->lun.write), w->node[1].life);
-	write_out(w, 2, 1)->events++;
+	sim_push(w, w->now, SIM_EV_LAND, 1, (uint32_t)(write_in_flight(w, 2, 1) - w->storage.write), w->node[1].daemon_gen);
+	write_in_flight(w, 2, 1)->events++;
 	w->node[1].hang_until = w->now;
 	sim_stage_pass(w, 10000);
 	EXPECT(w->check.evicted[1].count == 1, "its eviction has not completed");
@@ -72,19 +72,19 @@ static void hung_past_eviction(struct sim_world *w, uint64_t seed, uint64_t ends
 	s.seed = seed;
 	s.fencing = false;
 	sim_stage(w, s);
-	w->node[0].drift_ppm = 1000000 / (2 * (int64_t)s.t.tko) * 96 / 100;
-	w->node[0].d.engine.state.p.allow_kill = false;
+	w->node[0].drift_ppm = 1000000 / (2 * (int64_t)s.timings.tko) * 96 / 100;
+	w->node[0].d.engine.state.params.allow_kill = false;
 	/* At its tick after heartbeat_timeout, its heartbeat age is 3 ms short of the timeout. */
 	n->latency = 3000;
 	sim_stage_pass(w, 5000);
-	while (!write_out(w, 2, 2))
+	while (!write_in_flight(w, 2, 2))
 		sim_run(w, w->now + 1);
 	n->hang_until = ends ? ends : w->now + sim_cycles(w, 100);
 	*ret_evicted = eviction_begins(w, 1, 2);
 	EXPECT(*ret_evicted, "node 2 is not evicted");
 }
 
-STORY(completion_over_an_eviction_does_not_heal)
+SCENARIO(heartbeat_that_overwrites_an_eviction_does_not_undo_it)
 {
 	struct sim_node *n = &w->node[1];
 	uint64_t evicted, tick;
@@ -95,8 +95,8 @@ STORY(completion_over_an_eviction_does_not_heal)
 		if (tick - evicted < w->interval_us / 10 || tick - evicted > w->interval_us)
 			continue;
 		hung_past_eviction(w, seed, evicted + 1000, &evicted);
-		write_out(w, 1, 2)->events++;
-		sim_push(w, w->now, SIM_EV_LAND, 0, (uint32_t)(write_out(w, 1, 2) - w->lun.write), w->node[0].life);
+		write_in_flight(w, 1, 2)->events++;
+		sim_push(w, w->now, SIM_EV_LAND, 0, (uint32_t)(write_in_flight(w, 1, 2) - w->storage.write), w->node[0].daemon_gen);
 		sim_run(w, w->now);
 		w->node[0].hang_until = w->now + sim_cycles(w, 3);
 		sim_stage_pass(w, 10000);
@@ -109,33 +109,33 @@ STORY(completion_over_an_eviction_does_not_heal)
 /* ---- device-timeout-max: device_timeout must not exceed withdraw_timeout ---- */
 
 /* Return the requested device_timeout if validation accepts it, and withdraw_timeout otherwise. */
-static uint32_t v_let_through(const struct sim_setup *s, uint32_t v_ms)
+static uint32_t accepted_device_timeout(const struct sim_setup *s, uint32_t device_timeout_ms)
 {
 	static struct qd_config config;		/* large */
 	static struct qd_findings found;
-	struct qd_facts f = { .known = true, .node_id = 1, .node_count = s->nodes,
+	struct qd_cs_config f = { .known = true, .node_id = 1, .node_count = s->nodes,
 			      .token_ms = s->token_ms, .consensus_ms = s->consensus_ms,
 			      .provider = "corosync_votequorum", .model = "qdisk",
-			      .device_timeout_ms = v_ms, .device_votes = s->nodes - 1,
+			      .device_timeout_ms = device_timeout_ms, .device_votes = s->nodes - 1,
 			      .expected_votes = 2 * s->nodes - 1 };
 	struct qd_params p;
 
 	memset(&config, 0, sizeof(config));
 	memcpy(config.label, "x", 2);
-	config.interval_ms = s->t.interval_ms;
-	config.tko = s->t.tko;
-	config.tko_up = s->t.tko_up;
-	config.upgrade_wait = s->t.upgrade_wait;
-	config.master_wait = s->t.master_wait;
+	config.interval_ms = s->timings.interval_ms;
+	config.tko = s->timings.tko;
+	config.tko_up = s->timings.tko_up;
+	config.upgrade_wait = s->timings.upgrade_wait;
+	config.master_wait = s->timings.master_wait;
 	config.votes = config.token_ms = config.expected_votes = QD_UNSET;
 	config.min_score = config.reboot = config.allow_kill = QD_UNSET;
-	config.ends_itself = QD_UNSET;
-	f.device_sync_timeout_ms = (uint32_t)qd_law_sync_ms(&s->t);
+	config.self_fence_on_timeout = QD_UNSET;
+	f.device_sync_timeout_ms = (uint32_t)qd_min_sync_timeout_ms(&s->timings);
 	for (uint32_t i = 0; i < s->nodes; i++) {
 		f.node[i].node_id = i + 1;
 		f.node[i].votes = 1;
 	}
-	return qd_config_check(&config, &f, &p, &found) ? (uint32_t)qd_law_withdraw_ms(&s->t) : p.v_ms;
+	return qd_params_resolve(&config, &f, &p, &found) ? (uint32_t)qd_withdraw_timeout_ms(&s->timings) : p.device_timeout_ms;
 }
 
 static bool quorate_3(struct sim_world *w)
@@ -146,14 +146,14 @@ static bool quorate_3(struct sim_world *w)
 /* There is no watchdog, and node 3 is cut off. Both daemons of the winning partition are killed,
  * but corosync keeps running there. Node 3 must take over only after their votes have expired. The
  * checker verifies no-split-brain. */
-STORY(daemons_killed_without_watchdog_votes_are_forgotten_in_time)
+SCENARIO(votes_of_killed_daemons_expire_before_takeover_without_watchdog)
 {
 	struct sim_setup s = sim_stage_setup(3);
 
 	s.fencing = false;
-	s.laws = true;
-	s.v_ms = v_let_through(&s, 20 * s.t.interval_ms);
-	s.y_ms = (uint32_t)qd_law_sync_ms(&s.t);
+	s.validated = true;
+	s.device_timeout_ms = accepted_device_timeout(&s, 20 * s.timings.interval_ms);
+	s.sync_timeout_ms = (uint32_t)qd_min_sync_timeout_ms(&s.timings);
 	sim_stage(w, s);
 	sim_stage_networks(w, "aab");
 	sim_stage_pass(w, 60000);

@@ -9,16 +9,16 @@ static bool master_1_knows_3(struct sim_world *w)
 /* A membership change starts a cycle between two ticks while the master's disk is slow. Ticks then
  * follow each other closely, but the count of missed heartbeats must still reflect elapsed time.
  * The checker verifies no-early-eviction. */
-STORY(ticks_close_together_evict_nobody_early)
+SCENARIO(closely_spaced_ticks_cause_no_early_eviction)
 {
 	struct sim_setup s = sim_stage_setup(3);
 
-	s.t.tko = 4;
+	s.timings.tko = 4;
 	for (s.seed = 1; s.seed <= 300; s.seed++) {
 		sim_stage(w, s);
-		w->node[0].latency = (uint32_t)sim_dice(w, 60000, 195000);
+		w->node[0].latency = (uint32_t)sim_random(w, 60000, 195000);
 		sim_corosync_stop(w, &w->node[2], /* clean */ true);
-		sim_stage_pass(w, sim_dice(w, 300, 3500));
+		sim_stage_pass(w, sim_random(w, 300, 3500));
 		sim_power_off(w, &w->node[1], "dies");
 		w->node[0].latency = 500;
 		sim_stage_pass(w, 12000);
@@ -27,32 +27,32 @@ STORY(ticks_close_together_evict_nobody_early)
 }
 
 /* An abandoned write lands late and overwrites a newer block of the same incarnation. */
-STORY(late_completion_of_an_own_write_is_repaired)
+SCENARIO(late_completion_of_an_own_write_is_repaired)
 {
-	uint8_t *slot = w->lun.image + 3 * QD_SLOT_BYTES;
+	uint8_t *slot = w->storage.image + 3 * QD_SLOT_BYTES;
 	uint8_t old[SIM_SECTOR];
-	uint64_t life, begin;
+	uint64_t incarnation, begin;
 
 	sim_stage(w, sim_stage_setup(3));
-	life = w->node[2].d.engine.state.life.incarnation;
+	incarnation = w->node[2].d.engine.state.self.incarnation;
 	memcpy(old, slot, sizeof(old));
 	sim_stage_pass(w, 3000);
 	begin = w->now;
-	while (w->lun.completed[3] != w->now)
+	while (w->storage.completed[3] != w->now)
 		sim_run(w, w->now + 1);
 	memcpy(slot, old, sizeof(old));
 	for (uint32_t i = 0; i < 20; i++) {
 		sim_stage_pass(w, 1000);
 		EXPECT(w->node[2].co.cast, "it costs the vote");
 	}
-	EXPECT(sim_stage_notes(w, QD_NOTE_OWN_STALE, 3, 0, begin) > 0, "it goes unseen");
-	EXPECT(w->node[2].d.engine.state.life.incarnation == life, "it costs the life");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_OWN_STALE, 3, 0, begin) > 0, "it goes unseen");
+	EXPECT(w->node[2].d.engine.state.self.incarnation == incarnation, "it costs the life");
 }
 
 /* A slow write of node 3 lands, and its slot becomes unreadable before any peer has read it. The
  * heartbeats that it missed before that write must not count toward its eviction. The checker
  * verifies no-early-eviction. */
-STORY(completion_that_nobody_could_see_is_not_held_against_the_node)
+SCENARIO(heartbeat_hidden_by_unreadable_slot_causes_no_early_eviction)
 {
 	struct sim_setup s = sim_stage_setup(3);
 	struct sim_node *n = &w->node[2];
@@ -64,74 +64,74 @@ STORY(completion_that_nobody_could_see_is_not_held_against_the_node)
 		sim_stage_networks(w, "aab");
 		sim_stage_pass(w, 60000);
 		n->hang_until = w->now + sim_cycles(w, 5);
-		while (w->now < n->hang_until || w->lun.completed[3] != w->now)
+		while (w->now < n->hang_until || w->storage.completed[3] != w->now)
 			sim_run(w, w->now + 1);
-		sim_lun_bad(w, 3, w->now);
+		sim_disk_set_unreadable(w, 3, w->now);
 		begin = w->now;
 		sim_stage_pass(w, 7000);
-		EXPECT(sim_stage_notes(w, QD_NOTE_EVICTION, 1, 3, begin) == 0, "it is evicted at once");
+		EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 1, 3, begin) == 0, "it is evicted at once");
 		sim_stage_pass(w, 3500);
-		EXPECT(sim_stage_notes(w, QD_NOTE_EVICTION, 1, 3, begin) == 1, "it is never evicted");
+		EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 1, 3, begin) == 1, "it is never evicted");
 	}
 }
 
 static bool evicts_3(struct sim_world *w)
 {
-	return sim_stage_notes(w, QD_NOTE_EVICTION, 1, 3, 0) > 0;
+	return sim_stage_log_count(w, QD_LOGMSG_EVICTION, 1, 3, 0) > 0;
 }
 
 /* A node times out, but its eviction notice is lost, and it resumes writing heartbeats in the same
  * incarnation, as CMAN's qdiskd does. The master must still treat it as evicted and must write the
  * notice again. */
-STORY(eviction_that_did_not_land_is_repeated)
+SCENARIO(eviction_that_did_not_land_is_repeated)
 {
 	struct sim_setup s = sim_stage_setup(3);
 	struct sim_node *n = &w->node[2];
 
-	s.t.interval_ms = 1000;
+	s.timings.interval_ms = 1000;
 	s.token_ms = 15000;
 	s.consensus_ms = 18000;
 	s.fencing = false;
 	sim_stage_empty(w, s);
-	n->old = true;
+	n->is_cman = true;
 	for (uint32_t i = 0; i < 3; i++)
 		sim_boot(w, &w->node[i]);
 	EXPECT(sim_stage_until(w, 60, master_1_knows_3), "the cluster does not start");
-	w->node[0].d.engine.state.p.allow_kill = false;
+	w->node[0].d.engine.state.params.allow_kill = false;
 	n->hang_until = w->now + 10500000;
 	while (!evicts_3(w) && w->now < n->hang_until)
 		sim_run(w, w->now + 50);	/* stop while the eviction is in flight */
 	EXPECT(evicts_3(w), "it is not evicted");
 	for (uint32_t i = 0; i < SIM_WRITES; i++) {
-		if (w->lun.write[i].used && w->lun.write[i].slot == 3 && w->lun.write[i].node == 0)
-			w->lun.write[i].error = w->lun.write[i].cancelled = true;
+		if (w->storage.write[i].used && w->storage.write[i].slot == 3 && w->storage.write[i].node == 0)
+			w->storage.write[i].error = w->storage.write[i].cancelled = true;
 	}
 	w->node[0].error_per_mille = 1000;	/* the master cannot retry yet */
-	while (w->now < n->hang_until || w->lun.completed[3] != w->now)
+	while (w->now < n->hang_until || w->storage.completed[3] != w->now)
 		sim_run(w, w->now + 1);
 	sim_stage_pass(w, 2500);
 	w->node[0].error_per_mille = 0;
 	sim_stage_pass(w, 3000);
-	EXPECT(sim_stage_notes(w, QD_NOTE_EVICTION_AGAIN, 1, 3, 0) > 0, "it is not evicted again");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION_AGAIN, 1, 3, 0) > 0, "it is not evicted again");
 }
 
 static bool undone_2(struct sim_world *w)
 {
-	return !w->node[1].co.in_sync && w->node[1].co.members == 3 && !w->node[1].co.cast;
+	return !w->node[1].co.syncing && w->node[1].co.members == 3 && !w->node[1].co.cast;
 }
 
 /* Node 2 withdraws its vote while the token is lost and casts it in the next membership, where the
  * withdrawal is delivered after the cast. The token is lost again before the daemon notices. If the
  * daemon repeated its cast now, that could be delivered in a partition that has lost. The checker
  * verifies no-split-brain. */
-STORY(vote_undone_by_an_older_message_waits_for_an_echo)
+SCENARIO(vote_undone_by_an_older_message_waits_for_an_echo)
 {
 	struct sim_setup s = sim_stage_setup(3);
 
 	s.heuristics = true;
 	sim_stage(w, s);
 	sim_stage_networks(w, "aab");
-	sim_stage_unfit(&w->node[1]);
+	sim_stage_drop_score(&w->node[1]);
 	sim_stage_pass(w, 1500);
 	EXPECT(!w->node[1].co.cast, "no 0 is polled");
 	w->node[1].score = 10;
@@ -154,7 +154,7 @@ static void slow_writes(struct sim_world *w, struct sim_node *n, uint64_t per_mi
 	uint64_t end = w->now + w->interval_us * per_mille / 1000;
 
 	while (w->now < end && !w->check.failed) {
-		n->latency = n->read_out ? 450000 : 50000;	/* applies to its next I/O */
+		n->latency = n->read_in_flight ? 450000 : 50000;	/* applies to its next I/O */
 		sim_run(w, w->now + w->interval_us / 200);
 	}
 }
@@ -162,7 +162,7 @@ static void slow_writes(struct sim_world *w, struct sim_node *n, uint64_t per_mi
 /* Master 2 steps down, and both node 3 and node 1 bid. Node 1 is never considered up, but its bid
  * counts all the same. Node 3 must yield to it, or the two would block each other for as long as
  * the writes are slow. */
-STORY(bidder_that_is_never_up_is_given_way_to)
+SCENARIO(bidder_yields_to_slow_bidder_that_is_never_up)
 {
 	struct sim_setup s = sim_stage_setup(3);
 	struct sim_node *n = &w->node[0];
@@ -174,11 +174,11 @@ STORY(bidder_that_is_never_up_is_given_way_to)
 			sim_boot(w, &w->node[i]);
 		slow_writes(w, n, 60000);
 		EXPECT(sim_master(w) == &w->node[1] && n->d.engine.state.role == QD_STATE_RUN, "the stage is not set");
-		while (!n->read_out)
+		while (!n->read_in_flight)
 			slow_writes(w, n, 10);
 		/* So that its next read is the first after the score drops. */
 		slow_writes(w, n, 2250);
-		sim_stage_unfit(&w->node[1]);
+		sim_stage_drop_score(&w->node[1]);
 		slow_writes(w, n, 20000);
 		EXPECT(!sim_stage_up(w, 1), "the slow bidder is up");
 		EXPECT(sim_master(w), "two bidders block each other");
@@ -193,7 +193,7 @@ static bool quorate_2(struct sim_world *w)
 /* Node 2 has lost a split. Then node 1 dies, node 3 can no longer form a membership, and the daemon
  * of node 3 is stopped. Its withdrawal is never delivered, so its corosync would report {1,3} as
  * quorate forever. The checker verifies no-split-brain. */
-STORY(clean_stop_where_no_ring_forms_leaves_no_quorate_view)
+SCENARIO(clean_stop_leaves_no_quorate_view_when_no_membership_forms)
 {
 	struct sim_setup s = sim_stage_setup(3);
 
@@ -201,7 +201,7 @@ STORY(clean_stop_where_no_ring_forms_leaves_no_quorate_view)
 	sim_stage(w, s);
 	sim_stage_networks(w, "aba");
 	sim_stage_pass(w, 60000);
-	w->node[2].mute_until = w->node[2].stuck_until = w->now + sim_cycles(w, 400);
+	w->node[2].isolated_until = w->node[2].stuck_until = w->now + sim_cycles(w, 400);
 	sim_totem_change(w, /* clean */ false);
 	sim_power_off(w, &w->node[0], "dies");
 	sim_stage_pass(w, 300);
@@ -213,7 +213,7 @@ STORY(clean_stop_where_no_ring_forms_leaves_no_quorate_view)
 /* Node 1 is cut off, and its corosync stalls with a cast pending until device_timeout has passed.
  * When corosync resumes, it executes the cast while the token is lost. The token timeout is short,
  * so a new membership follows soon. */
-static void late_one(struct sim_world *w)
+static void stage_late_cast(struct sim_world *w)
 {
 	struct sim_setup s = sim_stage_setup(3);
 	struct sim_node *n = &w->node[0];
@@ -221,29 +221,29 @@ static void late_one(struct sim_world *w)
 	s.token_ms = 400;
 	s.consensus_ms = 480;
 	sim_stage(w, s);
-	n->want.allow_kill = n->d.engine.state.p.allow_kill = false;
+	n->want.allow_kill = n->d.engine.state.params.allow_kill = false;
 	sim_stage_networks(w, "abb");
 	sim_corosync_freeze(w, n);
 	sim_stage_pass(w, 8500);	/* any longer, and the daemon would kill corosync */
-	EXPECT(n->hand.hung && n->hand.inside.cast, "no poll 1 hangs");
+	EXPECT(n->cs_thread.hung && n->cs_thread.current.cast, "no poll 1 hangs");
 	EXPECT(sim_all_quorate(w, 6), "the others are not quorate");
-	sim_corosync_go(w, n);
-	EXPECT(n->hand.echo.unheard_late && n->co.members == 7, "it is not carried out while the token is lost");
+	sim_corosync_resume(w, n);
+	EXPECT(n->cs_thread.echo.late_in_flight && n->co.members == 7, "it is not carried out while the token is lost");
 }
 
 /* The daemon must kill that corosync within two intervals and before the new membership, because
  * the daemon itself may be dead by then. */
-STORY(one_carried_out_late_ends_corosync_before_the_next_ring)
+SCENARIO(late_cast_kills_corosync_before_the_next_membership)
 {
 	struct sim_node *n = &w->node[0];
-	uint64_t gone_on;
+	uint64_t resumed_at;
 
-	late_one(w);
-	gone_on = w->now;
-	while (n->co.up && w->now < gone_on + sim_cycles(w, 3))
+	stage_late_cast(w);
+	resumed_at = w->now;
+	while (n->co.up && w->now < resumed_at + sim_cycles(w, 3))
 		sim_run(w, w->now + 1);
 	EXPECT(!n->co.up, "corosync is not ended");
-	EXPECT(w->now <= gone_on + sim_cycles(w, 2) + 5000, "it is ended late");
+	EXPECT(w->now <= resumed_at + sim_cycles(w, 2) + 5000, "it is ended late");
 	sim_stage_pass(w, 60000);
 	EXPECT(sim_all_quorate(w, 6), "the others are not quorate at the end");
 }
@@ -251,18 +251,18 @@ STORY(one_carried_out_late_ends_corosync_before_the_next_ring)
 /* The daemon is killed before it can kill corosync, and the next daemon starts during the sync
  * phase of the new membership. It must conclude from its slot that an old cast may still be
  * counted. The checker verifies no-split-brain. */
-STORY(daemon_started_within_a_sync_knows_of_the_one_before)
+SCENARIO(daemon_started_in_sync_phase_detects_late_cast_of_its_predecessor)
 {
 	struct sim_node *n = &w->node[0];
 	uint64_t end;
 
-	late_one(w);
+	stage_late_cast(w);
 	end = w->now + sim_cycles(w, 7);
 	sim_stage_pass(w, 400);
 	sim_daemon_kill(w, n);
-	while (!n->co.in_sync && w->now < end)
+	while (!n->co.syncing && w->now < end)
 		sim_run(w, w->now + 1);
-	EXPECT(n->co.in_sync && n->co.members == 1, "no ring, or it does not wait for an answer");
+	EXPECT(n->co.syncing && n->co.members == 1, "no ring, or it does not wait for an answer");
 	sim_daemon_start(w, n);
 	sim_stage_pass(w, 2000);
 	EXPECT(!n->co.up, "corosync is not ended");
@@ -273,7 +273,7 @@ STORY(daemon_started_within_a_sync_knows_of_the_one_before)
 /* Node 1 died with its voting mark set, and reboots while node 3 is the sole survivor. They form a
  * membership just after the daemon of node 1 has connected, before its first echo has returned.
  * That corosync is as new as the daemon and cannot hold an old vote, so it must not be killed. */
-STORY(node_that_boots_into_a_ring_change_keeps_its_corosync)
+SCENARIO(node_that_boots_into_a_membership_change_keeps_its_corosync)
 {
 	struct sim_setup s = sim_stage_setup(3);
 	struct sim_node *n = &w->node[0];
@@ -294,7 +294,7 @@ STORY(node_that_boots_into_a_ring_change_keeps_its_corosync)
 		sim_run(w, begin + 1000 * joined_ms);
 		sim_stage_networks(w, "aba");
 		sim_stage_pass(w, 60000);
-		EXPECT(sim_stage_notes(w, QD_NOTE_STALE_VOTE, 1, 0, begin) == 0, "its corosync is ended");
+		EXPECT(sim_stage_log_count(w, QD_LOGMSG_STALE_VOTE, 1, 0, begin) == 0, "its corosync is ended");
 		EXPECT(sim_all_quorate(w, 5), "it does not come back");
 	}
 }
@@ -313,7 +313,7 @@ static void boots_beside_a_hanging_master(struct sim_world *w, struct sim_setup 
 		sim_power_off(w, &w->node[2], "reboots");
 		sim_stage_networks(w, "aab");
 		begin = w->now;
-		sim_push(w, begin + 700000, SIM_EV_BOOT, 2, 0, w->node[2].power);
+		sim_push(w, begin + 700000, SIM_EV_BOOT, 2, 0, w->node[2].power_gen);
 		sim_run(w, begin + 1000 * hang_ms);
 		w->node[0].hang_until = w->now + hangs_us;
 		sim_run(w, begin + 30000000);
@@ -322,7 +322,7 @@ static void boots_beside_a_hanging_master(struct sim_world *w, struct sim_setup 
 	}
 }
 
-STORY(node_that_others_may_count_as_before_its_start_has_no_vote_alone)
+SCENARIO(rebooted_node_has_no_vote_alone_while_an_old_view_may_count_it)
 {
 	struct sim_setup s = sim_stage_default_times(3);
 
@@ -336,13 +336,13 @@ STORY(node_that_others_may_count_as_before_its_start_has_no_vote_alone)
 /* Return true if the node will win its bid when the read in flight completes. */
 static bool reads_to_win(const struct sim_world *w, const struct sim_node *n)
 {
-	return n->read_out && n->d.engine.state.elect.bid_ticks + 1 == w->setup.t.master_wait;
+	return n->read_in_flight && n->d.engine.state.elect.bid_ticks + 1 == w->setup.timings.master_wait;
 }
 
 /* The network is split, and the master's daemon is restarted. The other node wins the election, but
  * the write that announces this hangs, so the starting daemon sees a bid without new heartbeats.
  * The checker verifies no-split-brain and single-voting-master. */
-STORY(bidder_whose_write_hangs_is_not_master_beside_a_node_that_starts)
+SCENARIO(bidder_whose_write_hangs_is_not_master_beside_a_node_that_starts)
 {
 	struct sim_setup s = sim_stage_default_times(2);
 	struct sim_node *winner = &w->node[1];

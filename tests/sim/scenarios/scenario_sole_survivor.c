@@ -32,7 +32,7 @@ static uint32_t stays_quorate(struct sim_world *w, uint32_t i, uint32_t limit)
 	return twentieths / 20;
 }
 
-STORY(last_man_keeps_quorum_while_his_path_hangs_for_30_s)
+SCENARIO(sole_survivor_keeps_quorum_while_its_path_hangs_for_30_s)
 {
 	struct sim_setup s = sim_stage_default_times(2);
 
@@ -48,7 +48,7 @@ STORY(last_man_keeps_quorum_while_his_path_hangs_for_30_s)
 }
 
 /* When the lease has expired, the survivor must withdraw its vote like any other node. */
-STORY(last_man_loses_his_vote_when_his_lease_is_over)
+SCENARIO(sole_survivor_loses_its_vote_when_the_lease_expires)
 {
 	struct sim_setup s = sim_stage_default_times(2);
 	uint32_t seconds;
@@ -61,7 +61,7 @@ STORY(last_man_loses_his_vote_when_his_lease_is_over)
 }
 
 /* The two nodes can communicate, so they are quorate without the disk's vote. */
-STORY(newcomer_in_the_last_mans_ring_costs_him_nothing)
+SCENARIO(sole_survivor_keeps_quorum_when_a_node_joins_its_membership)
 {
 	struct sim_setup s = sim_stage_default_times(2);
 
@@ -75,7 +75,7 @@ STORY(newcomer_in_the_last_mans_ring_costs_him_nothing)
 
 /* The two nodes cannot communicate. The starting node waits for the lease and then for the
  * survivor's vote to expire. */
-STORY(newcomer_who_is_cut_off_waits_for_the_lease)
+SCENARIO(starting_node_in_another_partition_waits_for_the_survivor_lease)
 {
 	struct sim_setup s = sim_stage_default_times(2);
 	uint32_t seconds = 0;
@@ -85,7 +85,7 @@ STORY(newcomer_who_is_cut_off_waits_for_the_lease)
 		alone(w, &s);
 		sim_stage_networks(w, "abb");
 		hangs(w, &w->node[0], 600);
-		sim_stage_pass(w, sim_dice(w, 0, 30) * SECOND);
+		sim_stage_pass(w, sim_random(w, 0, 30) * SECOND);
 		sim_boot(w, &w->node[1]);
 		for (seconds = 0; seconds < 90 && !sim_all_quorate(w, 2); seconds++)
 			sim_stage_pass(w, SECOND);
@@ -96,7 +96,7 @@ STORY(newcomer_who_is_cut_off_waits_for_the_lease)
 
 /* The survivor sees the other node start and releases its lease. When its path hangs later, the
  * other node takes over without waiting for a lease. */
-STORY(last_man_gives_his_lease_back_when_somebody_comes)
+SCENARIO(sole_survivor_releases_its_lease_when_another_node_starts)
 {
 	struct sim_setup s = sim_stage_default_times(2);
 
@@ -114,7 +114,7 @@ STORY(last_man_gives_his_lease_back_when_somebody_comes)
 
 /* The survivor dies while no peer is running. A node that starts later can take over sooner if
  * fencing works. */
-STORY(last_man_who_died_unseen_is_fenced)
+SCENARIO(starting_node_fences_or_waits_out_a_dead_sole_survivor)
 {
 	struct sim_setup s = sim_stage_default_times(2);
 
@@ -136,32 +136,32 @@ STORY(last_man_who_died_unseen_is_fenced)
 
 /* An upgrade while only one node is running. With explicit timings, the vote would expire long
  * before a normal start had watched the disk and won an election. */
-STORY(last_man_keeps_quorum_while_his_program_is_changed)
+SCENARIO(sole_survivor_keeps_quorum_during_reexec)
 {
 	struct sim_setup s[] = { sim_stage_default_times(2), sim_stage_default_times(3), sim_stage_setup(2) };
 
 	for (unsigned i = 0; i < sizeof(s) / sizeof(s[0]); i++) {
 		alone(w, &s[i]);
 		sim_stage_pass(w, 30 * SECOND);
-		EXPECT(sim_program_change(&w->node[0]), "it may not be changed");
+		EXPECT(sim_reexec(&w->node[0]), "it may not be changed");
 		EXPECT(stays_quorate(w, 0, 60) == 60, "its services stop");
-		EXPECT(w->node[0].d.restarted.why == RESTART_PROGRAM, "its program is not changed");
+		EXPECT(w->node[0].d.restarted.kind == RESTART_REEXEC, "its program is not changed");
 	}
 }
 
 /* Two of three nodes are left and need the disk's vote. They re-exec one after the other. */
-STORY(two_of_three_keep_quorum_while_their_programs_are_changed)
+SCENARIO(two_of_three_nodes_keep_quorum_during_reexec)
 {
 	sim_stage(w, sim_stage_default_times(3));
 	sim_power_off(w, &w->node[2], "is shut down");
 	sim_stage_pass(w, 30 * SECOND);
 	for (uint32_t i = 0; i < 2; i++) {
 		EXPECT(sim_all_quorate(w, 3), "they are not quorate");
-		EXPECT(sim_program_change(&w->node[i]), "it may not be changed");
+		EXPECT(sim_reexec(&w->node[i]), "it may not be changed");
 		for (uint32_t t = 0; t < 400; t++) {
 			sim_stage_pass(w, SECOND / 20);
 			EXPECT(sim_all_quorate(w, 3), "services stop");
 		}
-		EXPECT(w->node[i].d.restarted.why == RESTART_PROGRAM, "its program is not changed");
+		EXPECT(w->node[i].d.restarted.kind == RESTART_REEXEC, "its program is not changed");
 	}
 }

@@ -13,15 +13,15 @@ static void stage_three_nodes(struct sim_world *w)
 	struct sim_setup s = sim_stage_default_times(3);
 
 	s.fencing = true;
-	s.path_ms = 60000;
+	s.path_timeout_ms = 60000;
 	sim_stage(w, s);
 }
 
 /* Return true if the master, node 1, has evicted or begun to fence this node. */
 static bool master_acted_on(struct sim_world *w, uint32_t id)
 {
-	return sim_stage_notes(w, QD_NOTE_EVICTION, 1, id, 0) ||
-	       sim_stage_notes(w, QD_NOTE_FENCE_START, 1, id, 0);
+	return sim_stage_log_count(w, QD_LOGMSG_EVICTION, 1, id, 0) ||
+	       sim_stage_log_count(w, QD_LOGMSG_FENCE_START, 1, id, 0);
 }
 
 static void node_3_dies(struct sim_world *w)
@@ -31,7 +31,7 @@ static void node_3_dies(struct sim_world *w)
 	sim_stage_pass(w, 100000);
 }
 
-STORY(dead_node_is_fenced_only_when_pacemaker_resumes_fencing)
+SCENARIO(dead_node_is_fenced_only_when_pacemaker_resumes_fencing)
 {
 	stage_three_nodes(w);
 	pacemaker_reports(w, 7, QD_PACEMAKER_SUSPENDS);
@@ -41,10 +41,10 @@ STORY(dead_node_is_fenced_only_when_pacemaker_resumes_fencing)
 	/* The last block of node 3 still reports the suspension, which must not prolong it. */
 	pacemaker_reports(w, 3, QD_PACEMAKER_FENCES);
 	sim_stage_pass(w, 5000);
-	EXPECT(sim_stage_notes(w, QD_NOTE_FENCE_START, 1, 3, 0) == 1, "the dead node is not fenced");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_START, 1, 3, 0) == 1, "the dead node is not fenced");
 }
 
-STORY(master_without_pacemaker_follows_a_peer_and_still_fences_on_request)
+SCENARIO(master_without_pacemaker_follows_a_peer_and_still_fences_on_request)
 {
 	stage_three_nodes(w);
 	pacemaker_reports(w, 4, QD_PACEMAKER_SUSPENDS);
@@ -52,24 +52,24 @@ STORY(master_without_pacemaker_follows_a_peer_and_still_fences_on_request)
 	EXPECT(!master_acted_on(w, 3), "the master ignores the suspension that node 3 has reported");
 	qd_engine_fence(&w->node[0].d.engine, 3, /* lun */ false);
 	sim_stage_pass(w, 100000);
-	EXPECT(sim_stage_notes(w, QD_NOTE_FENCE_OK, 1, 3, 0) == 1, "the request is not carried out");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 1, 3, 0) == 1, "the request is not carried out");
 	EXPECT(!w->node[0].d.engine.state.suspension.active, "a fenced node suspends fencing");
 }
 
-STORY(path_timeout_starts_when_pacemaker_resumes_fencing)
+SCENARIO(path_timeout_starts_when_pacemaker_resumes_fencing)
 {
 	stage_three_nodes(w);
 	pacemaker_reports(w, 7, QD_PACEMAKER_SUSPENDS);
 	w->node[2].hang_until = SIM_NEVER;
-	sim_run(w, w->now + 2000u * w->setup.path_ms);
+	sim_run(w, w->now + 2000u * w->setup.path_timeout_ms);
 	pacemaker_reports(w, 7, QD_PACEMAKER_FENCES);
-	sim_run(w, w->now + 1000u * (w->setup.path_ms - 2000));
+	sim_run(w, w->now + 1000u * (w->setup.path_timeout_ms - 2000));
 	EXPECT(!master_acted_on(w, 3), "the suspension has counted toward path_timeout");
 	sim_run(w, w->now + sim_cycles(w, 100));
 	EXPECT(master_acted_on(w, 3), "path_timeout does not expire after the suspension");
 }
 
-STORY(low_score_causes_no_reboot_while_pacemaker_suspends_fencing)
+SCENARIO(low_score_causes_no_reboot_while_pacemaker_suspends_fencing)
 {
 	struct sim_setup s = sim_stage_setup(3);
 

@@ -2,15 +2,15 @@
  * files in tests/sim/traces. */
 #include "../sim.h"
 
-STORY(pause_past_eviction)
+SCENARIO(pause_past_eviction)
 {
-	struct sim_setup s = sim_tale_setup(3);
+	struct sim_setup s = sim_traced_setup(3);
 
 	s.fencing = false;
 	s.boot_min_ms = s.boot_max_ms = 2000;
-	sim_tale_begin(w, s);
+	sim_traced_begin(w, s);
 	for (uint32_t i = 0; i < 3; i++)
-		w->node[i].d.engine.state.p.allow_kill = false;
+		w->node[i].d.engine.state.params.allow_kill = false;
 	sim_daemon_pause(w, &w->node[2]);
 	sim_stage_pass(w, 14000);
 	EXPECT(w->check.evicted[3].count == 1, "the paused node is not evicted");
@@ -19,9 +19,9 @@ STORY(pause_past_eviction)
 	EXPECT(sim_stage_until(w, 60, sim_stage_settled), "it does not come back");
 }
 
-TALE(pause_too_short_to_matter)
+TRACED_SCENARIO(pause_too_short_to_matter)
 {
-	sim_tale_begin(w, sim_tale_setup(3));
+	sim_traced_begin(w, sim_traced_setup(3));
 	sim_daemon_pause(w, &w->node[0]);
 	sim_stage_pass(w, 5000);
 	sim_daemon_resume(w, &w->node[0]);
@@ -32,16 +32,16 @@ TALE(pause_too_short_to_matter)
 
 static void score_set(struct sim_world *w, struct sim_node *n, uint32_t score)
 {
-	sim_say(w, n->id, "its heuristics now score %llu of %llu", score, n->score_max, 0);
+	sim_trace_add(w, n->id, "its heuristics now score %llu of %llu", score, n->score_max, 0);
 	n->score = score;
 }
 
-TALE(heuristics_flap)
+TRACED_SCENARIO(heuristics_flap)
 {
-	struct sim_setup s = sim_tale_default_times(3);
+	struct sim_setup s = sim_traced_default_times(3);
 
 	s.heuristics = true;
-	sim_tale_begin(w, s);
+	sim_traced_begin(w, s);
 	for (uint32_t i = 0; i < 2; i++) {
 		score_set(w, &w->node[0], 3);
 		sim_stage_pass(w, 5000 + 15000 * i);
@@ -51,59 +51,59 @@ TALE(heuristics_flap)
 	EXPECT(sim_goal_settled(w), "the cluster does not come together");
 }
 
-TALE(score_too_low_reboots)
+TRACED_SCENARIO(score_too_low_reboots)
 {
-	struct sim_setup s = sim_tale_default_times(3);
+	struct sim_setup s = sim_traced_default_times(3);
 
 	s.heuristics = s.reboot = true;
-	sim_tale_begin(w, s);
+	sim_traced_begin(w, s);
 	score_set(w, &w->node[1], 3);
 	sim_stage_pass(w, 40000);
 	EXPECT(!w->node[1].on, "it does not reboot");
 }
 
-TALE(restart_within_one_interval)
+TRACED_SCENARIO(restart_within_one_interval)
 {
-	sim_tale_begin(w, sim_tale_setup(3));
+	sim_traced_begin(w, sim_traced_setup(3));
 	sim_daemon_kill(w, &w->node[2]);
 	sim_stage_pass(w, 300);
 	sim_daemon_start(w, &w->node[2]);
 	sim_stage_pass(w, 1000);
 	EXPECT(sim_stage_until(w, 30, sim_stage_settled), "it does not come back");
-	EXPECT(sim_stage_notes(w, QD_NOTE_EVICTION, 0, 0, 0) == 0, "somebody is evicted");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0, "somebody is evicted");
 }
 
-TALE(fencing_fails_and_is_tried_again)
+TRACED_SCENARIO(fencing_fails_and_is_tried_again)
 {
-	struct sim_setup s = sim_tale_setup(3);
+	struct sim_setup s = sim_traced_setup(3);
 
 	s.fence_ok_per_mille = 0;
 	s.boot_min_ms = s.boot_max_ms = 4000;
-	sim_tale_begin(w, s);
+	sim_traced_begin(w, s);
 	w->node[2].boot_ms = 0;
 	sim_power_off(w, &w->node[2], "dies");
 	sim_stage_pass(w, 25000);
-	sim_say(w, 0, "from now on fencing works", 0, 0, 0);
+	sim_trace_add(w, 0, "from now on fencing works", 0, 0, 0);
 	w->setup.fence_ok_per_mille = 1000;
 	sim_stage_pass(w, 40000);
-	EXPECT(sim_stage_notes(w, QD_NOTE_FENCE_OK, 1, 3, 0) == 1, "it is not tried again");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 1, 3, 0) == 1, "it is not tried again");
 }
 
-TALE(frozen_node_and_its_watchdog)
+TRACED_SCENARIO(frozen_node_and_its_watchdog)
 {
-	struct sim_setup s = sim_tale_default_times(3);
+	struct sim_setup s = sim_traced_default_times(3);
 
 	s.watchdog = true;
 	s.boot_min_ms = s.boot_max_ms = 2000;
-	sim_tale_begin(w, s);
+	sim_traced_begin(w, s);
 	sim_freeze(w, &w->node[0]);
 	sim_stage_pass(w, 20000);
 	EXPECT(sim_stage_until(w, 80, sim_stage_settled), "it does not come back");
 }
 
-STORY(all_stop_one_by_one)
+SCENARIO(all_stop_one_by_one)
 {
-	sim_tale_begin(w, sim_tale_setup(3));
+	sim_traced_begin(w, sim_traced_setup(3));
 	for (uint32_t i = 0; i < 3; i++) {
 		sim_daemon_stop(w, &w->node[i]);
 		sim_stage_pass(w, 5000);

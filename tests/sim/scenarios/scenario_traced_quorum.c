@@ -2,24 +2,24 @@
  * tests/sim/traces. */
 #include "../sim.h"
 
-TALE(start)
+TRACED_SCENARIO(start)
 {
-	sim_tale_empty(w, sim_tale_setup(3));
-	sim_tale_boot(w, 7);
+	sim_traced_empty(w, sim_traced_setup(3));
+	sim_traced_boot(w, 7);
 	EXPECT(sim_stage_until(w, 60, sim_stage_settled), "the cluster does not start");
 }
 
-TALE(master_dies)
+TRACED_SCENARIO(master_dies)
 {
-	sim_tale_begin(w, sim_tale_default_times(3));
+	sim_traced_begin(w, sim_traced_default_times(3));
 	sim_power_off(w, &w->node[0], "dies");
 	sim_stage_pass(w, 40000);
 	EXPECT(sim_master(w) == &w->node[1], "node 2 is not master");
 }
 
-TALE(clean_hand_over)
+TRACED_SCENARIO(clean_hand_over)
 {
-	sim_tale_begin(w, sim_tale_setup(3));
+	sim_traced_begin(w, sim_traced_setup(3));
 	sim_daemon_stop(w, &w->node[0]);
 	sim_stage_pass(w, 6000);
 	sim_corosync_stop(w, &w->node[0], /* clean */ true);
@@ -27,9 +27,9 @@ TALE(clean_hand_over)
 	EXPECT(sim_master(w) == &w->node[1], "node 2 is not master");
 }
 
-TALE(successor_dies_during_the_hand_over)
+TRACED_SCENARIO(successor_dies_during_the_hand_over)
 {
-	sim_tale_begin(w, sim_tale_setup(3));
+	sim_traced_begin(w, sim_traced_setup(3));
 	sim_daemon_stop(w, &w->node[0]);
 	sim_stage_pass(w, 20);
 	sim_power_off(w, &w->node[1], "dies");
@@ -39,20 +39,20 @@ TALE(successor_dies_during_the_hand_over)
 
 static void split(struct sim_world *w, uint32_t nodes, const char *groups)
 {
-	sim_tale_begin(w, sim_tale_setup(nodes));
+	sim_traced_begin(w, sim_traced_setup(nodes));
 	sim_stage_networks(w, groups);
 	sim_stage_pass(w, 50000);
 	sim_stage_networks(w, "aaaa");
 	EXPECT(sim_stage_until(w, 30, sim_stage_settled), "the cluster does not come together");
 }
 
-TALE(split_master_alone) { split(w, 3, "abb"); }
-TALE(split_master_in_majority) { split(w, 3, "aab"); }
-TALE(split_equal_sides) { split(w, 4, "abba"); }
+TRACED_SCENARIO(split_master_alone) { split(w, 3, "abb"); }
+TRACED_SCENARIO(split_master_in_majority) { split(w, 3, "aab"); }
+TRACED_SCENARIO(split_equal_sides) { split(w, 4, "abba"); }
 
-TALE(last_man_standing)
+TRACED_SCENARIO(sole_survivor)
 {
-	sim_tale_begin(w, sim_tale_setup(4));
+	sim_traced_begin(w, sim_traced_setup(4));
 	for (uint32_t i = 0; i < 3; i++) {
 		sim_power_off(w, &w->node[i], "dies");
 		sim_stage_pass(w, 50000);
@@ -60,54 +60,54 @@ TALE(last_man_standing)
 	EXPECT(sim_master(w) == &w->node[3], "the last man is not master");
 }
 
-TALE(ring_change_during_an_election)
+TRACED_SCENARIO(membership_change_during_an_election)
 {
-	struct sim_setup s = sim_tale_setup(4);
+	struct sim_setup s = sim_traced_setup(4);
 
 	s.token_ms = 900;
 	s.consensus_ms = 1080;
-	sim_tale_begin(w, s);
+	sim_traced_begin(w, s);
 	sim_power_off(w, &w->node[0], "dies");
 	sim_stage_pass(w, 30000);
 	EXPECT(sim_master(w) == &w->node[1], "node 2 is not master");
 }
 
-TALE(one_way_cut)
+TRACED_SCENARIO(one_way_cut)
 {
-	sim_tale_begin(w, sim_tale_setup(3));
-	sim_say(w, 3, "hears the others and is not heard, for 100 intervals", 0, 0, 0);
-	w->node[2].mute_until = w->now + sim_cycles(w, 100);
+	sim_traced_begin(w, sim_traced_setup(3));
+	sim_trace_add(w, 3, "hears the others and is not heard, for 100 intervals", 0, 0, 0);
+	w->node[2].isolated_until = w->now + sim_cycles(w, 100);
 	sim_totem_change(w, /* clean */ false);
 	sim_stage_pass(w, 100000);
-	sim_say(w, 3, "is heard again", 0, 0, 0);
+	sim_trace_add(w, 3, "is heard again", 0, 0, 0);
 	sim_totem_change(w, /* clean */ false);
 	EXPECT(sim_stage_until(w, 30, sim_stage_settled), "the cluster does not come together");
 }
 
-TALE(corosync_dies)
+TRACED_SCENARIO(corosync_dies)
 {
-	sim_tale_begin(w, sim_tale_setup(3));
+	sim_traced_begin(w, sim_traced_setup(3));
 	sim_corosync_stop(w, &w->node[1], /* clean */ false);
 	sim_stage_pass(w, 50000);
 	sim_corosync_start(w, &w->node[1]);
 	EXPECT(sim_stage_until(w, 30, sim_stage_settled), "the cluster does not come together");
 }
 
-TALE(corosync_hangs)
+TRACED_SCENARIO(corosync_hangs)
 {
-	sim_tale_begin(w, sim_tale_setup(3));
+	sim_traced_begin(w, sim_traced_setup(3));
 	sim_corosync_freeze(w, &w->node[1]);
 	sim_stage_pass(w, 50000);
-	sim_corosync_go(w, &w->node[1]);
+	sim_corosync_resume(w, &w->node[1]);
 	EXPECT(sim_stage_until(w, 30, sim_stage_settled), "the cluster does not come together");
 }
 
-TALE(master_wins_with_two_nodes)
+TRACED_SCENARIO(master_wins_with_two_nodes)
 {
-	sim_tale_empty(w, sim_tale_setup(2));
+	sim_traced_empty(w, sim_traced_setup(2));
 	for (uint32_t i = 0; i < 2; i++)
 		w->node[i].want.master_wins = true;
-	sim_tale_boot(w, 3);
+	sim_traced_boot(w, 3);
 	sim_stage_pass(w, 25000);
 	EXPECT(sim_all_quorate(w, 3), "the cluster does not start");
 	w->trace.origin = w->now;
@@ -123,42 +123,42 @@ static void leave_block(struct sim_world *w, uint32_t id, enum qd_node_state sta
 {
 	struct qd_block block = { .node_id = id, .writer_id = id, .state = state, .has_ext = true,
 				  .incarnation = 100 + id,
-				  .ext = { .beat = 9, .interval_ms = w->setup.t.interval_ms,
-					   .tko = w->setup.t.tko, .flags = flags, .view = view } };
+				  .ext = { .heartbeat_seq = 9, .interval_ms = w->setup.timings.interval_ms,
+					   .tko = w->setup.timings.tko, .flags = flags, .view = view } };
 
-	qd_block_encode(&block, w->lun.image + (size_t)id * QD_SLOT_BYTES, SIM_SECTOR);
+	qd_block_encode(&block, w->storage.image + (size_t)id * QD_SLOT_BYTES, SIM_SECTOR);
 }
 
-STORY(cold_start_with_stale_blocks)
+SCENARIO(cold_start_with_stale_blocks)
 {
-	sim_tale_empty(w, sim_tale_setup(3));
-	sim_say(w, 0, "the power is back; on the LUN stand node 1 running, node 2 master, node 3 running", 0, 0, 0);
+	sim_traced_empty(w, sim_traced_setup(3));
+	sim_trace_add(w, 0, "the power is back; on the LUN stand node 1 running, node 2 master, node 3 running", 0, 0, 0);
 	leave_block(w, 1, QD_STATE_RUN, 0, 0);
 	leave_block(w, 2, QD_STATE_MASTER, 0, 0);
 	leave_block(w, 3, QD_STATE_RUN, 0, 0);
-	sim_tale_boot(w, 1);
+	sim_traced_boot(w, 1);
 	EXPECT(sim_stage_until(w, 120, sim_stage_has_master), "node 1 is not master alone");
-	EXPECT(w->now >= 1000 * qd_law_forget_ms(&w->node[0].d.params), "the others may still count it as it was");
-	EXPECT(sim_stage_notes(w, QD_NOTE_EVICTION, 0, 0, 0) == 0, "a node that has not started is evicted");
-	sim_tale_boot(w, 6);
+	EXPECT(w->now >= 1000 * qd_vote_expiry_wait_ms(&w->node[0].d.params), "the others may still count it as it was");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0, "a node that has not started is evicted");
+	sim_traced_boot(w, 6);
 	EXPECT(sim_stage_until(w, 40, sim_stage_settled), "the cluster does not come together");
 }
 
-TALE(voting_mark_waited_for)
+TRACED_SCENARIO(voting_mark_waited_for)
 {
-	sim_tale_empty(w, sim_tale_setup(2));
-	sim_say(w, 0, "on the LUN stands node 2, voting, in a view of {2} alone", 0, 0, 0);
+	sim_traced_empty(w, sim_traced_setup(2));
+	sim_trace_add(w, 0, "on the LUN stands node 2, voting, in a view of {2} alone", 0, 0, 0);
 	leave_block(w, 2, QD_STATE_MASTER, QD_EXT_VOTING, 2);
-	sim_tale_boot(w, 1);
+	sim_traced_boot(w, 1);
 	EXPECT(sim_stage_until(w, 120, sim_stage_has_master), "node 1 waits for ever");
-	EXPECT(w->now >= 1000 * qd_law_forget_ms(&w->node[0].d.params), "it does not wait for Z");
+	EXPECT(w->now >= 1000 * qd_vote_expiry_wait_ms(&w->node[0].d.params), "it does not wait for Z");
 	sim_stage_pass(w, 3000);
 }
 
-TALE(two_masters)
+TRACED_SCENARIO(two_masters)
 {
-	sim_tale_begin(w, sim_tale_setup(3));
-	sim_say(w, 2, "takes itself for master, by hand: no rule leads there", 0, 0, 0);
+	sim_traced_begin(w, sim_traced_setup(3));
+	sim_trace_add(w, 2, "takes itself for master, by hand: no rule leads there", 0, 0, 0);
 	w->node[1].d.engine.state.role = QD_STATE_MASTER;
 	EXPECT(sim_stage_until(w, 1, sim_stage_settled) || sim_stage_until(w, 30, sim_stage_settled),
 	       "the cluster does not come together");

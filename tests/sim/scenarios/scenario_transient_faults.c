@@ -22,7 +22,7 @@ static sim_set machines_off(const struct sim_world *w)
 
 /* Run for this long, and expect that no node is fenced or reset and that these machines stay
  * quorate. */
-static void costs_nothing(struct sim_world *w, uint32_t seconds, sim_set machines)
+static void expect_no_disruption(struct sim_world *w, uint32_t seconds, sim_set machines)
 {
 	sim_set off = machines_off(w);
 	uint64_t fences = w->stats.fences;
@@ -37,39 +37,39 @@ static void costs_nothing(struct sim_world *w, uint32_t seconds, sim_set machine
 
 /* ---- A hung path ---- */
 
-STORY(path_that_hangs_for_6_s_costs_nothing)
+SCENARIO(path_hang_of_6_s_keeps_quorum_and_master)
 {
 	for (uint32_t i = 0; i < 2; i++) {
 		sim_stage(w, sim_stage_default_times(2));
 		w->node[i].hang_until = in_seconds(w, 6);
-		costs_nothing(w, 20, 3);
+		expect_no_disruption(w, 20, 3);
 		EXPECT(sim_master(w) == &w->node[0], "node 1 is no longer master");
 	}
 }
 
-STORY(path_that_hangs_for_6_s_costs_nothing_with_one_of_three_down)
+SCENARIO(path_hang_of_6_s_keeps_quorum_with_one_of_three_nodes_down)
 {
 	for (uint32_t i = 0; i < 2; i++) {
 		sim_stage(w, sim_stage_default_times(3));
 		sim_power_off(w, &w->node[2], "is shut down");
 		sim_stage_pass(w, 30 * SECOND);
 		w->node[i].hang_until = in_seconds(w, 6);
-		costs_nothing(w, 20, 3);
+		expect_no_disruption(w, 20, 3);
 	}
 }
 
-STORY(path_that_hangs_for_30_s_costs_no_life)
+SCENARIO(path_hang_of_30_s_causes_no_fencing)
 {
 	for (uint32_t i = 0; i < 2; i++) {
 		sim_stage(w, sim_stage_default_times(2));
 		w->node[i].hang_until = in_seconds(w, 30);
-		costs_nothing(w, 60, 3);
+		expect_no_disruption(w, 60, 3);
 		EXPECT(sim_goal_settled(w), "it does not find back");
 	}
 }
 
 /* The node's services still run, and it may be in the middle of fencing another node. */
-STORY(node_with_killed_daemon_is_fenced_only_after_the_vote_lifetime)
+SCENARIO(node_with_killed_daemon_is_fenced_only_after_the_vote_lifetime)
 {
 	for (uint32_t i = 0; i < 2; i++) {
 		struct sim_setup s = sim_stage_default_times(2);
@@ -77,7 +77,7 @@ STORY(node_with_killed_daemon_is_fenced_only_after_the_vote_lifetime)
 		s.guard = false; /* nothing but fencing resets the node */
 		sim_stage(w, s);
 		sim_daemon_kill(w, &w->node[i]);
-		costs_nothing(w, 15, 3);
+		expect_no_disruption(w, 15, 3);
 		sim_stage_pass(w, 5 * SECOND);
 		EXPECT(machines_off(w) == 1u << i, "the node is not fenced");
 	}
@@ -85,7 +85,7 @@ STORY(node_with_killed_daemon_is_fenced_only_after_the_vote_lifetime)
 
 /* Corosync traffic stops for longer than the token timeout. One dead node explains that, so it is
  * no evidence against the second node. */
-STORY(path_that_hangs_beside_a_death_costs_no_second_life)
+SCENARIO(node_with_hung_path_is_not_fenced_when_another_node_dies)
 {
 	struct sim_setup s = sim_stage_default_times(3);
 
@@ -96,12 +96,12 @@ STORY(path_that_hangs_beside_a_death_costs_no_second_life)
 		sim_stage_pass(w, 60 * SECOND);
 		EXPECT(machines_off(w) == 4, "the living one is fenced");
 		EXPECT(sim_all_quorate(w, 3), "the living are not quorate");
-		EXPECT(sim_stage_notes(w, QD_NOTE_FENCE_OK, 0, 3, 0) > 0, "the dead one is not fenced");
+		EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 0, 3, 0) > 0, "the dead one is not fenced");
 	}
 }
 
 /* In an established split, liveness messages do not reach the other partition. */
-STORY(paths_of_the_other_side_of_a_split_cost_no_life)
+SCENARIO(path_hang_in_one_partition_causes_no_fencing)
 {
 	struct sim_setup s = sim_stage_default_times(3);
 
@@ -118,33 +118,33 @@ STORY(paths_of_the_other_side_of_a_split_cost_no_life)
 
 /* After its own heartbeat has timed out, the survivor still remembers that it saw the peer
  * alive. */
-STORY(node_that_dies_while_the_other_path_hangs_is_fenced_afterwards)
+SCENARIO(node_that_dies_while_the_other_path_hangs_is_fenced_afterwards)
 {
 	sim_stage(w, sim_stage_default_times(2));
 	sim_power_off(w, &w->node[0], "dies");
 	sim_stage_pass(w, 1500); /* let the survivor read the last heartbeat */
 	w->node[1].hang_until = in_seconds(w, 12);
 	sim_stage_pass(w, 40 * SECOND);
-	EXPECT(sim_stage_notes(w, QD_NOTE_FENCE_OK, 2, 1, 0) == 1, "the dead one is not fenced");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 2, 1, 0) == 1, "the dead one is not fenced");
 	EXPECT(sim_all_quorate(w, 2), "the survivor is not quorate");
 }
 
 /* ---- A paused node ---- */
 
-STORY(node_that_stands_still_for_less_than_the_token_costs_nothing)
+SCENARIO(node_pause_shorter_than_the_token_causes_no_fencing)
 {
 	for (uint32_t i = 0; i < 2; i++) {
 		sim_stage(w, sim_stage_default_times(2));
 		sim_freeze(w, &w->node[i]);
 		sim_stage_pass(w, 5 * SECOND / 2);
 		sim_thaw(w, &w->node[i]);
-		costs_nothing(w, 10, 3);
+		expect_no_disruption(w, 10, 3);
 	}
 }
 
 /* The pause is longer than the token timeout, and fencing fails. A successor is elected but has to
  * wait. */
-STORY(master_that_stands_still_is_not_replaced_before_it_is_fenced)
+SCENARIO(paused_master_is_not_replaced_before_it_is_fenced)
 {
 	struct sim_setup s = sim_stage_default_times(3);
 
@@ -155,12 +155,12 @@ STORY(master_that_stands_still_is_not_replaced_before_it_is_fenced)
 		sim_stage_pass(w, 4 * SECOND);
 		sim_thaw(w, &w->node[0]);
 		sim_stage_pass(w, SECOND);
-		costs_nothing(w, 5, 7);
+		expect_no_disruption(w, 5, 7);
 		EXPECT(sim_master(w) == &w->node[0], "it is replaced though it lives");
 	}
 }
 
-STORY(node_that_dies_is_fenced_after_the_token)
+SCENARIO(node_that_dies_is_fenced_after_the_token)
 {
 	for (uint32_t i = 0; i < 2; i++) {
 		uint64_t begin, at;
@@ -169,7 +169,7 @@ STORY(node_that_dies_is_fenced_after_the_token)
 		begin = w->now;
 		sim_power_off(w, &w->node[i], "dies");
 		sim_stage_pass(w, 20 * SECOND);
-		at = sim_stage_note_at(w, QD_NOTE_FENCE_START, 0, begin);
+		at = sim_stage_log_time(w, QD_LOGMSG_FENCE_START, 0, begin);
 		EXPECT(at >= begin + 2700000 && at <= begin + 3400000, "fencing does not begin with the token's end");
 		EXPECT(sim_all_quorate(w, 2u >> i), "the survivor is not quorate");
 	}
@@ -177,39 +177,39 @@ STORY(node_that_dies_is_fenced_after_the_token)
 
 /* ---- A failed gateway, detected by a heuristic ---- */
 
-STORY(gateway_away_for_all_costs_nothing)
+SCENARIO(gateway_failure_on_all_nodes_causes_no_reboot)
 {
 	struct sim_setup s = sim_stage_default_times(2);
 
 	s.heuristics = s.reboot = true;
 	sim_stage(w, s);
 	w->node[0].score = w->node[1].score = 0;
-	costs_nothing(w, 60, 3);
+	expect_no_disruption(w, 60, 3);
 	w->node[1].score = w->node[1].score_max; /* it recovers for one node first */
 	sim_stage_pass(w, SECOND);
 	w->node[0].score = w->node[0].score_max;
-	costs_nothing(w, 20, 3);
+	expect_no_disruption(w, 20, 3);
 }
 
 /* Node 1 steps down for the node whose score is sufficient again, and nothing else happens. */
-STORY(gateway_back_for_one_first_costs_no_life)
+SCENARIO(gateway_recovery_on_one_node_first_causes_no_reboot)
 {
 	struct sim_setup s = sim_stage_default_times(2);
 
 	s.heuristics = s.reboot = true;
 	sim_stage(w, s);
 	w->node[0].score = w->node[1].score = 0;
-	costs_nothing(w, 20, 3);
+	expect_no_disruption(w, 20, 3);
 	w->node[1].score = w->node[1].score_max;
-	costs_nothing(w, 30, 3);
+	expect_no_disruption(w, 30, 3);
 	EXPECT(sim_master(w) == &w->node[1], "the fit node is not master");
 	w->node[0].score = w->node[0].score_max;
-	costs_nothing(w, 10, 3);
+	expect_no_disruption(w, 10, 3);
 }
 
 /* The larger partition has lost its gateway. The smaller one has sufficient scores, but would not
  * be quorate even with the disk's vote. */
-STORY(side_that_is_fit_and_no_quorum_is_not_given_way_to)
+SCENARIO(master_does_not_step_down_for_partition_that_cannot_be_quorate)
 {
 	struct sim_setup s = sim_stage_default_times(5);
 
@@ -222,20 +222,20 @@ STORY(side_that_is_fit_and_no_quorum_is_not_given_way_to)
 	EXPECT(sim_all_quorate(w, 7), "nobody is quorate");
 }
 
-STORY(gateway_away_for_one_moves_the_mastership)
+SCENARIO(gateway_failure_on_the_master_moves_the_master_role)
 {
 	struct sim_setup s = sim_stage_default_times(2);
 
 	s.heuristics = true;
 	sim_stage(w, s);
 	w->node[0].score = 0;
-	costs_nothing(w, 10, 3);
+	expect_no_disruption(w, 10, 3);
 	EXPECT(sim_master(w) == &w->node[1], "the fit node is not master");
 }
 
 /* The master loses both the network and the disk. Its disk recovers at various times between the
  * new membership and its replacement. */
-STORY(master_that_is_back_when_it_is_replaced_makes_no_second_side)
+SCENARIO(master_that_recovers_during_its_replacement_causes_no_split_brain)
 {
 	struct sim_setup s = sim_stage_default_times(3);
 

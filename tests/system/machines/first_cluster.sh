@@ -104,12 +104,12 @@ begun=$SECONDS
 # step NAME COMMAND...: a check on which the following ones depend.
 step() { check "$@"; [ "$tap_failed" = 0 ] || { state; tap_done; exit 1; }; }
 step packages_are_installed packages 1 2
-step first_node_is_set_up_and_has_a_code first_node
-step second_node_needs_the_code_and_nothing_else second_node
+step setup_on_first_node_prints_join_code first_node
+step second_node_joins_with_only_the_join_code second_node
 shown 1
 shown 2
 step both_nodes_are_quorate await by_the_disk
-step each_node_could_fence_both both_can_fence
+step fence_test_passes_on_both_nodes both_can_fence
 step virtual_address_is_up virtual_address
 diag "from fresh machines to a service: $((SECONDS - begun)) s"
 step power_failure_is_survived address_moves

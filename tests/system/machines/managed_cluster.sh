@@ -67,11 +67,11 @@ trap 'kill '$!'; machines_end' EXIT
 begun=$SECONDS
 step packages_are_installed packages
 examples_go() { page "A node of Debian that was never in a cluster" 1 && page "A node of Debian that was never in a cluster" 2; }
-step example_of_debian_goes examples_go
+step debian_example_configuration_is_removed examples_go
 step pcs_makes_a_cluster page "A new cluster"
 step quorum_disk_is_added page "The quorum disk"
 step quorum_disk_votes await by_the_disk
-check pcs_shows_it page "Its state"
+check pcs_shows_quorum_disk_status page "Its state"
 status_socket() {
 	machine 1 systemctl start corosync-qdevice-status.socket &&
 		machine 1 python3 -c 'import socket
@@ -80,12 +80,12 @@ s.connect("/run/corosync-qdevice/corosync-qdevice.sock")
 s.sendall(b"status verbose\n")
 print(s.makefile().read())' > "$M/said" && sed 's/^/#     /' "$M/said" && grep -q '^Model: *qdisk$' "$M/said" && grep -q '^State: *Connected$' "$M/said"
 }
-check proxmox_is_answered_at_its_socket status_socket
+check qdevice_status_socket_answers_proxmox_query status_socket
 service
 step cluster_stops_and_starts page "Stop and start"
 step quorum_disk_votes_again await by_the_disk
 step quorum_disk_is_removed page "Without it again"
-check two_nodes_are_two_node_again await two_node
+check two_node_mode_is_restored_by_pcs await two_node
 
 # crmsh reaches the nodes by ssh, as root.
 pcs_goes() {
@@ -103,10 +103,10 @@ begun=$SECONDS
 step crmsh_takes_over pcs_goes
 step quorum_disk_is_added_by_crmsh page "The quorum disk"
 step quorum_disk_votes_by_crmsh await by_the_disk
-check crmsh_shows_it page "Its state"
+check crmsh_shows_quorum_disk_status page "Its state"
 service
 step cluster_stops_and_starts_by_crmsh page "Stop and start"
 step quorum_disk_votes_again_by_crmsh await by_the_disk
 step quorum_disk_is_removed_by_crmsh page "Without it again"
-check two_nodes_are_two_node_again_by_crmsh await two_node
+check two_node_mode_is_restored_by_crmsh await two_node
 tap_done

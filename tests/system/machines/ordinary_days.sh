@@ -218,7 +218,7 @@ purge() {
 machines_begin "$root" || exit 99
 check packages_are_installed install_packages
 [ "$tap_failed" = 0 ] || { tap_done; exit 1; }
-check daemon_waits_for_a_configuration disabled_and_not_started
+check daemon_is_disabled_and_inactive_after_installation disabled_and_not_started
 day readme_steps_make_a_cluster configure
 [ "$tap_failed" = 0 ] || { tap_done; exit 1; }
 day both_machines_restart machine_reboot 1 2
@@ -229,15 +229,15 @@ day corosync_is_upgraded_on_both_at_once upgrade_corosync_at_night
 day power_is_cut power_cut
 day power_of_both_is_cut power_cut_of_both
 day daemon_is_killed kill_daemon
-day lun_in_use_cannot_be_formatted format_refused
+day quorum_disk_in_use_cannot_be_formatted format_refused
 day label_is_overwritten_and_written_again label_anew
-day lun_comes_minutes_after_the_boot lun_comes_late
-day lun_comes_with_a_slow_multipathd multipathd_is_slow
+day node_joins_when_quorum_disk_appears_after_boot lun_comes_late
+day daemon_start_waits_for_slow_multipathd multipathd_is_slow
 day package_is_removed_and_installed removed_and_installed
 day downgrade_leaves_the_daemon_running downgrade
 day upgrade_leaves_the_daemon_running upgrade
-day last_machine_is_changed_to_the_new_program restart_alone
-day lun_goes_after_the_daemon_at_shutdown lun_goes_last
+day packaged_daemon_of_sole_survivor_keeps_quorum_across_reexec restart_alone
+day daemon_stops_before_iscsi_at_shutdown lun_goes_last
 day nocluster_keeps_a_machine_out nocluster
-check purge_of_a_running_node_leaves_nothing_but_quorum_and_the_lun purge
+check purge_removes_all_files_and_preserves_quorum_and_disk purge
 tap_done

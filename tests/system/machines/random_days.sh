@@ -49,7 +49,7 @@ installed() {	# N
 }
 typed() {	# N COMMAND
 	diag "n$1# $2"
-	page_typed "$@" > "$M/typed" 2>&1 || { tail -n 9 "$M/typed" | sed 's/^/#     /'; return 1; }
+	page_run_command "$@" > "$M/typed" 2>&1 || { tail -n 9 "$M/typed" | sed 's/^/#     /'; return 1; }
 }
 on_all() { for n in "${members[@]}"; do typed "$n" "$1" || return 1; done; }
 
@@ -57,7 +57,7 @@ on_all() { for n in "${members[@]}"; do typed "$n" "$1" || return 1; done; }
 # the current quorum disk and the spare one.
 all_nodes() { echo "${members[@]}"; }
 node_on() { [ -e "$M/n$1/power" ]; }
-page_typed() {
+page_run_command() {
 	local command=${2//alpha/$label}
 	command=${command//beta/$label.} command=${command//\/dev\/mapper\/quorum/$disk}
 	case $command in
@@ -74,7 +74,7 @@ set_up() {
 	local setup code n
 	diag "n1# $1"
 	: > "$M/setup"
-	page_typed 1 "$1" >> "$M/setup" 2>&1 &
+	page_run_command 1 "$1" >> "$M/setup" 2>&1 &
 	setup=$!
 	await grep -qE 'this code|^qdisk-tool: ' "$M/setup"
 	code=$(sed -n 's/.*this code.*: *//p' "$M/setup")
@@ -95,7 +95,7 @@ all_agree() {
 	[[ $(< "$M/seen") = "[true,\"$label\",$((2 * ${#members[@]} - 1)),[],"[1-9]"]" ]]
 }
 finding() { machine "$1" qdisk-tool check --json 2> /dev/null | jq -r ".findings[] | select($2)$3"; }
-check_is_content() {
+check_passes() {
 	local n
 	for n in "${members[@]}"; do
 		finding "$n" '.severity == "error" or (.name == "law" and .severity == "warning")' .text
@@ -113,7 +113,7 @@ service_runs() {
 }
 never_two_quorate_sides() { "$rig/s1check" "$M"/samples* "$M"/n?/upper/root/samples > "$M/seen"; }
 settles() {
-	await all_agree && await pacemaker_has_all && await service_runs > "$M/seen" && await check_is_content && never_two_quorate_sides
+	await all_agree && await pacemaker_has_all && await service_runs > "$M/seen" && await check_passes && never_two_quorate_sides
 }
 # Print the boot ID and the number of quorum losses of each of these nodes, and the start time of
 # the service if it runs there.
@@ -164,9 +164,9 @@ disk_is_lost_for_good() {
 		page rescue "The quorum disk is lost for good, and all nodes run" && disks_change
 }
 node_more() {
-	corosync_is_not_new && set_up "$(first_command "A node more, in a cluster that setup has made") $(switch_of 3)" 2 3 && members=(1 2 3)
+	corosync_restart_has_aged && set_up "$(first_command "A node more, in a cluster that setup has made") $(switch_of 3)" 2 3 && members=(1 2 3)
 }
-corosync_is_not_new() { sleep 60; } # qdisk-nodes(7) requires a minute of uptime
+corosync_restart_has_aged() { sleep 60; } # qdisk-nodes(7) requires a minute of uptime
 node_less() { votes && page nodes "A node less" && page nodes "A node less, in a cluster that setup has made" && members=(1 2); }
 host_is_renamed() { page nodes "Another name of a host"; }
 package_is_upgraded_on_all() { on_all 'dpkg -i /root/*.deb' && on_all 'qdisk-tool restart'; }
@@ -187,7 +187,7 @@ mistake() { await complains "$1" "$2" && diag "remedy: $remedy" && "${@:3}" && a
 attribute_set() { edit "s/\<${remedy%%=*}: .*/${remedy%%=*}: $(cut -d '"' -f 2 <<< "$remedy")/"; }
 property_set() { typed 1 "pcs property set ${remedy%%,*}"; }
 delay_removed() { typed 1 "${remedy##*: } --yes"; }
-daemon_started() { page_typed "$1" "${remedy##*: }" > "$M/seen"; grep -q ^Cluster "$M/seen" && ! grep -q 'corosync does not' "$M/seen"; }
+daemon_started() { page_run_command "$1" "${remedy##*: }" > "$M/seen"; grep -q ^Cluster "$M/seen" && ! grep -q 'corosync does not' "$M/seen"; }
 file_copied() { machine 1 cat $conf | machine "$1" tee $conf > /dev/null && typed "$1" "${remedy##*; }"; }
 package_installed() { typed "$1" "dpkg -i /root/${remedy##* }_*.deb"; }
 line_added() { typed "$1" "echo ${remedy% in *} >> ${remedy##* }"; }

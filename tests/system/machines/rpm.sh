@@ -38,5 +38,5 @@ removal_asks_first() {
 }
 
 check packages_have_what_make_install_installs has_what_is_installed
-check package_that_the_node_needs_is_not_removed removal_asks_first
+check rpm_removal_is_rejected_while_node_needs_the_vote removal_asks_first
 tap_done

@@ -109,7 +109,7 @@ step package_is_installed quiet installed
 step daemon_starts quiet starts
 unit_is_silent() { ! machine 1 journalctl -u qdiskd | grep 'unset environment'; }
 step unit_names_no_unset_variable quiet unit_is_silent
-step daemon_started_by_hand_becomes_the_services quiet adopted
+step systemd_adopts_manually_started_daemon quiet adopted
 step removal_stops_the_daemon quiet removed
 step daemon_votes_after_another_installation quiet installed_again
 step upgrade_leaves_the_daemon_running quiet upgraded

@@ -94,14 +94,14 @@ login() { in_vm "iscsiadm -m discovery -t st -p 10.77.$1.254 && iscsiadm -m node
 
 # --- Scenarios that must cause no reboot, daemon restart or loss of quorum
 
-the_disk_comes_back_under_another_name() {
+disk_is_reopened_under_new_device_name() {
 	in_vm 'iscsiadm -m node -u; iscsiadm -m node -p 10.77.1.254 -l' && await tells 'quorum disk .* is found again'
 }
-a_map_comes_after_the_start() { login 2 && await tells 'quorum disk .* has a multipath map: /dev/mapper/quorum'; }
+multipath_map_created_after_startup_is_adopted() { login 2 && await tells 'quorum disk .* has a multipath map: /dev/mapper/quorum'; }
 path_fails() { cable "$1" down && paths 1 && sleep 30 && cable "$1" up && paths 2; }
-a_path_fails() { path_fails 1; }
-the_other_path_fails() { path_fails 2; }
-check_asks_the_kernel_whether_multipath_queues() {
+first_path_failure_causes_no_disruption() { path_fails 1; }
+second_path_failure_causes_no_disruption() { path_fails 2; }
+check_detects_queueing_on_real_multipath_map() {
 	in_vm 'dmsetup message quorum 0 queue_if_no_path' && check_finds multipath-queue &&
 		in_vm 'dmsetup message quorum 0 fail_if_no_path' && ! check_finds multipath-queue
 }
@@ -112,7 +112,7 @@ the_nas_reboots_for_three_minutes() {
 	target_off
 	lun_do all hang && await tells 'the cluster goes on without it' && sleep 180 && lun_do all ok && target_on
 }
-the_lun_grows() {
+disk_resize_causes_no_disruption() {
 	target_off
 	truncate -s 8M "$M/lun.img"
 	n2_hears_of_it && target_on && await in_vm 'iscsiadm -m session --rescan
@@ -120,7 +120,7 @@ the_lun_grows() {
 		[ $(blockdev --getsize64 /dev/mapper/quorum) = 8388608 ]'
 }
 # A second initiator takes a SCSI reservation. Its path is removed from the multipath map.
-another_host_reserves_it() {
+foreign_scsi_reservation_causes_no_disruption() {
 	local newest='d=$(ls "$(ls -d /sys/class/scsi_disk/* | sort -V | tail -n 1)/device/block")'
 	in_vm 'i="iscsiadm -m iface -I other"
 		$i -o new
@@ -138,7 +138,7 @@ another_host_reserves_it() {
 			iscsiadm -m node -I other -u
 			iscsiadm -m node -I other -o delete'
 }
-n1_stands_still_for_half_a_token() {
+vm_pause_of_half_a_token_causes_no_disruption() {
 	monitor "$lab" '{"execute": "stop"}'
 	sleep 15
 	monitor "$lab" '{"execute": "cont"}'
@@ -178,11 +178,11 @@ it_hangs_until_its_watchdog_resets_it() {
 whole_again() { tells 'Starting qdiskd' && whole; }
 it_is_rebooted_while_its_disk_is_dead() { target_off; n2_hears_of_it && ends_by_itself says_good_bye_and_has_a_disk; }
 says_good_bye_and_has_a_disk() { says_good_bye && tells 'watchdog .* disarmed' && target_on; }
-its_disk_comes_after_it() { ends_by_itself says_good_bye_and_has_a_disk_later; }
+it_rejoins_when_disk_appears_after_boot() { ends_by_itself says_good_bye_and_has_a_disk_later; }
 says_good_bye_and_has_a_disk_later() { says_good_bye && target_off; await tells 'open-iscsi' && sleep 30 && target_on; }
-it_is_restarted_without_a_word() { in_vm 'reboot -f' & await tells 'reboot: Restarting'; }
+it_rejoins_after_forced_reboot() { in_vm 'reboot -f' & await tells 'reboot: Restarting'; }
 its_kernel_panics() { in_vm 'echo c > /proc/sysrq-trigger' & await tells 'sysrq: Trigger a crash'; }
-it_stands_still_for_three_tokens() {
+it_is_fenced_during_long_vm_pause() {
 	local before
 	before=$(resets)
 	monitor "$lab" '{"execute": "stop"}'
@@ -233,7 +233,7 @@ scene() {	# NAME COMMAND...
 	check "$1" quietly "${@:2}"
 	diag "took $((SECONDS - began)) s"
 }
-costs_nothing() {
+causes_no_disruption() {
 	local before
 	before=$(harm)
 	"$@" && await whole && [ "$(harm)" = "$before" ]
@@ -245,14 +245,14 @@ costs_a_life() {
 }
 scene the_machines_boot begin
 scene one_session_is_enough_to_start start
-[ $# -gt 0 ] || set -- the_disk_comes_back_under_another_name a_map_comes_after_the_start a_path_fails ${RIG_LONG:+
-	the_other_path_fails check_asks_the_kernel_whether_multipath_queues its_program_is_upgraded
-	both_paths_fail the_target_restarts the_nas_reboots_for_three_minutes the_lun_grows another_host_reserves_it
-	n1_stands_still_for_half_a_token it_is_rebooted it_is_rebooted_while_its_disk_is_dead its_disk_comes_after_it
+[ $# -gt 0 ] || set -- disk_is_reopened_under_new_device_name multipath_map_created_after_startup_is_adopted first_path_failure_causes_no_disruption ${RIG_LONG:+
+	second_path_failure_causes_no_disruption check_detects_queueing_on_real_multipath_map its_program_is_upgraded
+	both_paths_fail the_target_restarts the_nas_reboots_for_three_minutes disk_resize_causes_no_disruption foreign_scsi_reservation_causes_no_disruption
+	vm_pause_of_half_a_token_causes_no_disruption it_is_rebooted it_is_rebooted_while_its_disk_is_dead it_rejoins_when_disk_appears_after_boot
 	it_boots_while_a_portal_is_dead it_hangs_until_its_watchdog_resets_it
-	it_is_restarted_without_a_word its_kernel_panics it_stands_still_for_three_tokens}
+	it_rejoins_after_forced_reboot its_kernel_panics it_is_fenced_during_long_vm_pause}
 for name; do
-	case $name in it_* | its_*) scene "$name" costs_a_life "$name" ;; *) scene "$name" costs_nothing "$name" ;; esac
+	case $name in it_* | its_*) scene "$name" costs_a_life "$name" ;; *) scene "$name" causes_no_disruption "$name" ;; esac
 done
 [ "$tap_failed" = 0 ] || { tail -n 40 "$lab/console"; machine 2 journalctl -b -u qdiskd -n 20; } | tr -d '\r' | sed 's/^/# /'
 tap_done

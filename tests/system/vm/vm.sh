@@ -103,60 +103,60 @@ dead_within_a_second() {
 # --- The scenarios. The last pet is at most one interval (1 s) before the fault, so the watchdog
 # fires after about 9 s at the earliest. Delays caused by emulation add to that.
 
-a_daemon_that_stands_still_is_reset_by_the_watchdog() {
+watchdog_resets_vm_when_daemon_is_stalled() {
 	begins freeze frozen && await 300 happened "$vm" WATCHDOG && await 10 ended &&
 		not_before WATCHDOG "$(took_ms WATCHDOG)" 8000
 }
 
-a_clean_stop_disarms_it_and_nothing_is_reset() {
+clean_stop_disarms_watchdog_of_vm() {
 	begins stop "stopped 0 watchdog /dev/watchdog disarmed" && await 300 says "still there" && await 60 ended &&
 		! happened "$vm" WATCHDOG
 }
 
 # If reboot(2) is denied, only the watchdog can reset the node. It is petted after each completed
 # write, so the last pet is about as old as the last heartbeat.
-a_hung_lun_and_no_reboot_is_reset_by_the_watchdog() {
+watchdog_resets_vm_with_hung_disk_if_reboot_is_denied() {
 	begins deny "hang now" && hangs lun && await 300 happened "$vm" WATCHDOG && await 10 ended &&
 		grep -aq "vote withdrawn" "$vm/console" && not_before WATCHDOG "$(took_ms WATCHDOG)" 8500
 }
 
 # Self-fencing must work whatever hangs. reboot(2) alone would stop the watchdog and then wait for
 # the hung disk, while the witness keeps writing.
-a_node_with_a_hung_lun_is_dead_within_a_second() {
+self_fence_takes_under_a_second_with_hung_quorum_disk() {
 	begins hang "hang now" && await 60 witness_writes && hangs lun && dead_within_a_second &&
 		grep -aq "vote withdrawn" "$vm/console" && grep -aq "qdiskd: Failed to send a heartbeat in time" "$vm/console"
 }
 
 # The node's heuristic writes to the root disk, so the node loses its score.
-a_node_with_a_hung_root_disk_is_dead_within_a_second() {
+self_fence_takes_under_a_second_with_hung_root_disk() {
 	begins hang "hang now" && await 60 witness_writes && hangs root && dead_within_a_second &&
 		grep -aq "qdiskd: score insufficient" "$vm/console"
 }
 
-a_node_with_every_disk_hung_is_dead_within_a_second() {
+self_fence_takes_under_a_second_with_all_disks_hung() {
 	begins hang "hang now" && await 60 witness_writes && hangs lun root && dead_within_a_second &&
 		grep -aq "qdiskd: " "$vm/console"
 }
 
-a_node_with_a_hung_console_is_dead_within_a_second() {
+self_fence_takes_under_a_second_with_hung_console() {
 	begins console "hang now" && await 60 witness_writes && kill -STOP "$reader" &&
 		await 300 console_is_full && hangs lun && dead_within_a_second
 }
 
 # Without sysrq, qdiskd shortens the watchdog timeout, and reboot(2) must not stop the watchdog.
-a_node_without_sysrq_is_reset_by_its_watchdog() {
+watchdog_resets_vm_without_sysrq() {
 	begins no_sysrq "hang now" && await 60 witness_writes && hangs lun && await 300 happened "$vm" WATCHDOG && await 10 ended &&
 		not_before WATCHDOG "$(took_ms WATCHDOG)" 8500
 }
 
-[ $# -gt 0 ] || set -- a_node_with_a_hung_lun_is_dead_within_a_second ${RIG_LONG:+
-	a_node_with_a_hung_root_disk_is_dead_within_a_second
-	a_node_with_every_disk_hung_is_dead_within_a_second
-	a_node_with_a_hung_console_is_dead_within_a_second
-	a_node_without_sysrq_is_reset_by_its_watchdog
-	a_hung_lun_and_no_reboot_is_reset_by_the_watchdog
-	a_daemon_that_stands_still_is_reset_by_the_watchdog
-	a_clean_stop_disarms_it_and_nothing_is_reset}
+[ $# -gt 0 ] || set -- self_fence_takes_under_a_second_with_hung_quorum_disk ${RIG_LONG:+
+	self_fence_takes_under_a_second_with_hung_root_disk
+	self_fence_takes_under_a_second_with_all_disks_hung
+	self_fence_takes_under_a_second_with_hung_console
+	watchdog_resets_vm_without_sysrq
+	watchdog_resets_vm_with_hung_disk_if_reboot_is_denied
+	watchdog_resets_vm_when_daemon_is_stalled
+	clean_stop_disarms_watchdog_of_vm}
 for story; do
 	began=$SECONDS
 	check "$story" "$story"

@@ -1,14 +1,14 @@
 /* Builds the inputs that `qdisk-tool check` would gather for a given cluster.conf. */
-#ifndef CHECK_FIXTURE_H
-#define CHECK_FIXTURE_H
+#ifndef TEST_CHECK_CHECK_FIXTURE_H
+#define TEST_CHECK_CHECK_FIXTURE_H
 
 #include "../config/clusterconf_fixture.h"
 #include "tool/cmd_check.h"
 
-static struct qd_facts corosync;
+static struct qd_cs_config corosync;
 static struct qd_params params;
-static struct qd_findings laws;
-static struct check_facts facts;
+static struct qd_findings param_findings;
+static struct check_inputs inputs;
 static struct check_report report;
 
 #define FENCED(name) "<fence><method name=\"1\"><device name=\"d\" port=\"" name "\"/></method></fence>"
@@ -27,13 +27,13 @@ static inline void gather(const char *inside)
 {
 	assert_int_equal(parse_inside(inside), 0);
 	memset(&corosync, 0, sizeof(corosync));
-	(void)qd_config_check(&config, &corosync, &params, &laws);
-	facts = (struct check_facts){ .config = &config, .corosync = &corosync, .params = &params, .laws = &laws };
-	facts.lun.known = true;
-	facts.lun.label.has_ext = true;
-	facts.lun.label.capacity = 64;
-	(void)snprintf(facts.lun.path, sizeof(facts.lun.path), "/dev/mapper/l");
-	(void)snprintf(facts.lun.scheduler, sizeof(facts.lun.scheduler), "none");
+	(void)qd_params_resolve(&config, &corosync, &params, &param_findings);
+	inputs = (struct check_inputs){ .config = &config, .corosync = &corosync, .params = &params, .findings = &param_findings };
+	inputs.disk.known = true;
+	inputs.disk.label.has_ext = true;
+	inputs.disk.label.capacity = 64;
+	(void)snprintf(inputs.disk.path, sizeof(inputs.disk.path), "/dev/mapper/l");
+	(void)snprintf(inputs.disk.scheduler, sizeof(inputs.disk.scheduler), "none");
 }
 
 static inline void good(void)

@@ -18,8 +18,8 @@ static const char bad_inside[] =
 static void gather_bad(void)
 {
 	gather(bad_inside);
-	facts.lun.kind = CHECK_MD;
-	facts.pacemaker = facts.stonith_off = true;
+	inputs.disk.kind = CHECK_MD;
+	inputs.pacemaker = inputs.stonith_off = true;
 }
 
 static void show(bool json)
@@ -28,7 +28,7 @@ static void show(bool json)
 
 	assert_non_null(f);
 	(void)snprintf(config.file, sizeof(config.file), "/etc/cluster/cluster.conf");
-	check_judge(&facts, &report);
+	check_configuration(&inputs, &report);
 	/* Remove the temporary file's path, which varies between runs. */
 	for (unsigned i = 0; i < report.count; i++) {
 		char *at = strstr(report.finding[i].text, conf_path);
@@ -36,7 +36,7 @@ static void show(bool json)
 		if (at)
 			(void)memmove(at, at + strlen(conf_path), strlen(at + strlen(conf_path)) + 1);
 	}
-	(json ? tool_check_json : tool_check_show)(&facts, &report, f);
+	(json ? tool_check_json : tool_check_show)(&inputs, &report, f);
 	assert_int_equal(fclose(f), 0);
 }
 
@@ -74,24 +74,24 @@ static void shown_all(bool write)
 	golden("bad.json", write);
 }
 
-TEST(what_an_operator_reads_is_spelled_out)
+TEST(check_output_matches_the_expected_files)
 {
 	shown_all(/* write */ false);
 }
 
-TEST(drawing_fits_for_every_timing)
+TEST(timing_chart_fits_its_buffer_for_extreme_timings)
 {
 	static const uint32_t intervals[] = { QD_INTERVAL_MS_MIN, 1000, QD_INTERVAL_MS_MAX };
 	static const uint32_t cycles[] = { QD_TKO_MIN, 50, QD_CYCLES_MAX };
-	char text[CHECK_DRAWING_BYTES];
+	char text[CHECK_CHART_BYTES];
 
 	for (unsigned i = 0; i < 3; i++) {
 		for (unsigned k = 0; k < 3; k++) {
-			struct qd_params p = { .t = { .interval_ms = intervals[i], .tko = cycles[k],
+			struct qd_params p = { .timings = { .interval_ms = intervals[i], .tko = cycles[k],
 						      .master_wait = cycles[k], .tko_up = 2, .upgrade_wait = 2 },
 					       .token_ms = 30 };
 
-			check_draw(&p, "# ", text);
+			check_timing_chart(&p, "# ", text);
 			assert_int_equal(strncmp(text, "# worst cases", 13), 0);
 			has(text, "# LUN hangs");
 			has(text, "the others see it dead and fence it\n");

@@ -5,29 +5,29 @@
 
 #include "check/disk_report.h"
 
-static struct verdict_facts f;
+static struct disk_report_inputs f;
 static struct qd_params p;
-static struct verdict v;
+static struct disk_report v;
 
 /* Describe a fast SAN LUN with two paths that nodes 1 and 2 have tested at the same time. */
-static void good_lun(void)
+static void good_disk(void)
 {
 	memset(&f, 0, sizeof(f));
-	(void)snprintf(f.lun.path, sizeof(f.lun.path), "/dev/mapper/q");
-	f.labelled = true;
-	f.sector_size = f.lun.label.sector_size = 512;
-	f.reads = f.writes = (struct verdict_io){ .count = 300, .took = { 400, 900, 2000 } };
+	(void)snprintf(f.disk.path, sizeof(f.disk.path), "/dev/mapper/q");
+	f.labeled = true;
+	f.sector_size = f.disk.label.sector_size = 512;
+	f.reads = f.writes = (struct disk_report_io){ .count = 300, .latency = { 400, 900, 2000 } };
 	f.node_id = 1;
 	f.tests = f.seen_by = 2;
-	f.paths = (struct verdict_paths){
+	f.paths = (struct disk_report_paths){
 		.count = 2, .multipath = true, .fc_fail_s = 5, .scsi_s = 30
 	};
-	verdict_defaults(3000, &p);
+	disk_report_defaults(3000, &p);
 }
 
 static const struct check_finding *found(const char *name)
 {
-	verdict_find(&f, &p, &v);
+	disk_report_evaluate(&f, &p, &v);
 	for (unsigned i = 0; i < v.report.count; i++) {
 		if (strcmp(v.report.finding[i].name, name) == 0)
 			return &v.report.finding[i];
@@ -36,18 +36,18 @@ static const struct check_finding *found(const char *name)
 }
 
 /* Assert that the report has this finding with this severity, and no other error or warning. */
-static void finds(const char *name, enum qd_severity severity, const char *words)
+static void finds(const char *name, enum qd_severity severity, const char *text)
 {
 	const struct check_finding *c = found(name);
 
-	if (!c || !strstr(c->text, words))
-		fail_msg("no %s that says \"%s\": %s", name, words, c ? c->text : v.report.finding[0].text);
+	if (!c || !strstr(c->text, text))
+		fail_msg("no %s that says \"%s\": %s", name, text, c ? c->text : v.report.finding[0].text);
 	assert_int_equal(c->severity, severity);
 	assert_int_equal(v.report.errors, severity == QD_SEV_ERROR);
 	assert_int_equal(v.report.warnings, severity == QD_SEV_WARNING);
 }
 
-CASE(verdict_on_a_good_lun_is_one_quiet_line, good_lun,
+CASE(disk_report_has_a_single_notice_for_a_good_disk, good_disk,
      finds("lun-nodes", QD_SEV_INFO, "the same LUN on node 2"), is(v.report.count, 1),
      is(v.token_ms, 3000))
 
@@ -57,57 +57,57 @@ CASE(verdict_on_a_good_lun_is_one_quiet_line, good_lun,
  * A p99 of up to half the interval (200 ms) is acceptable. Above that, the report recommends the
  * shortest token, in steps of 500 ms, whose interval is long enough.
  */
-TEST(verdict_on_a_slow_lun_names_the_token, good_lun)
+TEST(disk_report_recommends_a_longer_token_for_a_slow_disk, good_disk)
 {
 	struct qd_params other;
 
-	f.reads.took = (struct qd_spread){ 60000, 100000, 150000 };
+	f.reads.latency = (struct qd_percentiles){ 60000, 100000, 150000 };
 	assert_null(found("lun-slow"));
-	f.reads.took.p99_us = 180000;
+	f.reads.latency.p99_us = 180000;
 	finds("lun-slow", QD_SEV_WARNING, "takes 180 ms or more: more than half the interval of 200 ms");
 	assert_int_equal(v.token_ms, 5500);
 	has(found("lun-slow")->remedy, "token: 5500 in corosync.conf, section totem");
-	verdict_defaults(v.token_ms, &other);
-	assert_true(other.t.interval_ms >= 360);
-	verdict_defaults(v.token_ms - 500, &other);
-	assert_true(other.t.interval_ms < 360);
+	disk_report_defaults(v.token_ms, &other);
+	assert_true(other.timings.interval_ms >= 360);
+	disk_report_defaults(v.token_ms - 500, &other);
+	assert_true(other.timings.interval_ms < 360);
 }
 
 /* With a 3000 ms token, the longest I/O plus 25% must be shorter than withdraw_timeout, 6.2 s. */
-TEST(verdict_on_a_lun_that_stood_still_is_bad, good_lun)
+TEST(disk_report_has_an_error_if_io_stalled_for_too_long, good_disk)
 {
-	f.writes.took.max_us = 4900000;
+	f.writes.latency.max_us = 4900000;
 	assert_null(found("lun-slow"));
-	f.writes.took.max_us = 7000000;
+	f.writes.latency.max_us = 7000000;
 	finds("lun-slow", QD_SEV_ERROR, "took 7000 ms: after 6200 ms without one a node loses its vote");
 	assert_true(v.token_ms > 3000);
-	verdict_defaults(v.token_ms, &p);
+	disk_report_defaults(v.token_ms, &p);
 	assert_null(found("lun-slow"));
 }
 
-TEST(verdict_on_a_lun_too_slow_for_any_token_says_another, good_lun)
+TEST(disk_report_recommends_another_disk_if_no_token_is_long_enough, good_disk)
 {
-	f.reads.took = (struct qd_spread){ 2000000, 3000000, 4000000 };
+	f.reads.latency = (struct qd_percentiles){ 2000000, 3000000, 4000000 };
 	finds("lun-slow", QD_SEV_WARNING, "3000 ms");
 	assert_int_equal(v.token_ms, 0);
 	has(found("lun-slow")->remedy, "another LUN");
 }
 
-TEST(verdict_on_a_lun_that_fails_is_bad, good_lun)
+TEST(disk_report_has_an_error_if_io_fails_or_hangs, good_disk)
 {
 	f.reads.failed = 3;
 	(void)snprintf(f.reads.error, sizeof(f.reads.error), "Input/output error");
 	finds("lun-fails", QD_SEV_ERROR, "3 of 300 reads failed: Input/output error");
-	good_lun();
-	f.silent_ms = 55000;
+	good_disk();
+	f.hung_ms = 55000;
 	finds("lun-silent", QD_SEV_ERROR, "no answer for 55 s");
 }
 
 /* ---- Path failures ---- */
 
-TEST(verdict_on_paths_says_what_their_time_outs_mean, good_lun)
+TEST(disk_report_explains_the_effect_of_path_timeouts, good_disk)
 {
-	f.paths = (struct verdict_paths){
+	f.paths = (struct disk_report_paths){
 		.count = 2, .multipath = true, .iscsi_notice_s = 10, .iscsi_replace_s = 120
 	};
 	finds("path-wait", QD_SEV_WARNING,
@@ -120,69 +120,69 @@ TEST(verdict_on_paths_says_what_their_time_outs_mean, good_lun)
 	finds("path-wait", QD_SEV_INFO, "up to 15 s");
 	assert_string_equal(found("path-wait")->remedy, "");
 	f.paths =
-		(struct verdict_paths){ .count = 1, .iscsi_notice_s = 10, .iscsi_replace_s = 120 };
+		(struct disk_report_paths){ .count = 1, .iscsi_notice_s = 10, .iscsi_replace_s = 120 };
 	finds("path-single", QD_SEV_INFO, "there is one path");
 }
 
-CASE(verdict_on_multipath_that_queues_names_the_setting, good_lun,
-     f.lun.queue = CHECK_QUEUE_FOR_EVER, finds("multipath-queue", QD_SEV_WARNING, "for ever"),
+CASE(disk_report_names_the_setting_if_multipath_queues_io, good_disk,
+     f.disk.queue = CHECK_QUEUE_FOREVER, finds("multipath-queue", QD_SEV_WARNING, "for ever"),
      has(found("multipath-queue")->remedy, "no_path_retry fail in /etc/multipath.conf"))
 
 /* ---- The content of the disk, and other nodes that use it ---- */
 
-TEST(verdict_on_what_lies_there, good_lun)
+TEST(disk_report_flags_foreign_content_and_unsuitable_devices, good_disk)
 {
-	(void)snprintf(f.lun.content, sizeof(f.lun.content), "dos partition table");
+	(void)snprintf(f.disk.content, sizeof(f.disk.content), "dos partition table");
 	finds("lun-shared", QD_SEV_ERROR, "over its label lies dos partition table");
-	f.labelled = false;
-	f.stop = TRIAL_BARE;
+	f.labeled = false;
+	f.stop = DISK_TEST_NO_LABEL;
 	finds("lun-content", QD_SEV_ERROR, "mkqdisk would destroy that");
-	f.lun.content[0] = '\0';
+	f.disk.content[0] = '\0';
 	finds("only-read", QD_SEV_INFO, "no label of a quorum disk");
-	good_lun();
+	good_disk();
 	f.sector_size = 4096;
 	finds("lun-sector", QD_SEV_ERROR, "sectors of 512 bytes, the kernel says 4096");
-	good_lun();
-	f.lun.kind = CHECK_DRBD;
+	good_disk();
+	f.disk.kind = CHECK_DRBD;
 	finds("lun-kind", QD_SEV_ERROR, "DRBD");
 }
 
-TEST(verdict_on_one_label_on_two_devices, good_lun)
+TEST(disk_report_has_an_error_if_two_devices_have_the_label, good_disk)
 {
-	(void)snprintf(f.again, sizeof(f.again), "/dev/sdc");
+	(void)snprintf(f.duplicate_path, sizeof(f.duplicate_path), "/dev/sdc");
 	finds("lun-twice", QD_SEV_ERROR, "/dev/sdc has the same label, and is another LUN");
-	f.again_same = true;
+	f.duplicate_is_same_lun = true;
 	finds("lun-twice", QD_SEV_ERROR, "/dev/sdc is another path to this LUN");
 }
 
-TEST(verdict_says_why_it_was_not_written, good_lun)
+TEST(disk_report_explains_why_the_disk_was_not_written, good_disk)
 {
 	static const struct {
-		enum trial_stop stop;
+		enum disk_test_stop stop;
 		const char *name, *words;
 		enum qd_severity severity;
 	} rows[] = {
-		{ TRIAL_READS, "only-read", "which node this is was not said", QD_SEV_INFO },
-		{ TRIAL_HELD, "only-read", "this machine uses it", QD_SEV_INFO },
-		{ TRIAL_BEATEN, "only-read",
+		{ DISK_TEST_NO_NODE_ID, "only-read", "which node this is was not said", QD_SEV_INFO },
+		{ DISK_TEST_BUSY, "only-read", "this machine uses it", QD_SEV_INFO },
+		{ DISK_TEST_HEARTBEATS_SEEN, "only-read",
 		  "not written any more, since a cluster uses it: node 3 beats", QD_SEV_INFO },
-		{ TRIAL_TWIN, "node-twice", "n7 writes to the slot of node 1 too", QD_SEV_ERROR },
-		{ TRIAL_LABELLED, "lun-label", "while the test ran", QD_SEV_ERROR },
-		{ TRIAL_REFUSED, "lun-read-only", "cannot be opened for writing: Read-only",
+		{ DISK_TEST_DUPLICATE_ID, "node-twice", "n7 writes to the slot of node 1 too", QD_SEV_ERROR },
+		{ DISK_TEST_RELABELED, "lun-label", "while the test ran", QD_SEV_ERROR },
+		{ DISK_TEST_READ_ONLY, "lun-read-only", "cannot be opened for writing: Read-only",
 		  QD_SEV_ERROR },
 	};
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-		good_lun();
+		good_disk();
 		f.stop = rows[i].stop;
-		f.beats = 4;
-		(void)snprintf(f.twin, sizeof(f.twin), "n7");
+		f.heartbeat_nodes = 4;
+		(void)snprintf(f.duplicate_host, sizeof(f.duplicate_host), "n7");
 		(void)snprintf(f.writes.error, sizeof(f.writes.error), "Read-only file system");
 		finds(rows[i].name, rows[i].severity, rows[i].words);
 		assert_int_equal(v.report.count, 1);
 	}
 }
 
-CASE(verdict_on_nodes_that_do_not_see_each_other, good_lun, f.tests = 6,
+CASE(disk_report_notes_nodes_that_do_not_see_each_other, good_disk, f.tests = 6,
      finds("lun-one-way", QD_SEV_WARNING, "node 3 writes to it, but has not seen"), f.tests = 0,
      finds("lun-nodes", QD_SEV_INFO, "no other node was seen on it"))

@@ -38,7 +38,7 @@ static void schema_load(void)
 }
 
 /* Return 0 if the file matches the schema, 1 if it does not, or -EBADMSG if it is not XML. */
-static int schema_judge(const char *path)
+static int schema_validate(const char *path)
 {
 	xmlDocPtr doc = xmlReadFile(path, NULL, XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
 	int got = doc ? xmlRelaxNGValidateDoc(validator, doc) != 0 : -EBADMSG;
@@ -51,7 +51,7 @@ static int schema_judge(const char *path)
  * Assert that the parser returns `reader` and the schema check returns `schema` for every file
  * whose name begins with `kind`. Return the number of such files.
  */
-static unsigned judge(const char *kind, int reader, int schema)
+static unsigned check_files(const char *kind, int reader, int schema)
 {
 	DIR *dir = opendir(CORPUS);
 	struct dirent *entry;
@@ -73,7 +73,7 @@ static unsigned judge(const char *kind, int reader, int schema)
 			fail_msg("%s: the reader says %d: %s", entry->d_name, got, got ? error : "valid");
 		if (got && strncmp(error, path, strlen(path)) != 0)
 			fail_msg("%s: the refusal does not name the file: %s", entry->d_name, error);
-		got = schema_judge(path);
+		got = schema_validate(path);
 		if (got != schema)
 			fail_msg("%s: the schema says %d", entry->d_name, got);
 	}
@@ -81,7 +81,7 @@ static unsigned judge(const char *kind, int reader, int schema)
 	return files;
 }
 
-CASE(good_files_are_good_to_both, NULL, assert_in_range(judge("good-", 0, 0), 8, 1000))
-CASE(bad_files_are_bad_to_both, NULL, assert_in_range(judge("bad-", -EINVAL, 1), 30, 1000))
-CASE(what_no_schema_can_say_the_reader_refuses, NULL, assert_in_range(judge("worse-", -EINVAL, 0), 12, 1000))
-CASE(torn_files_are_no_xml_to_both, NULL, assert_in_range(judge("torn-", -EBADMSG, -EBADMSG), 4, 1000))
+CASE(parser_and_schema_accept_valid_files, NULL, assert_in_range(check_files("good-", 0, 0), 8, 1000))
+CASE(parser_and_schema_reject_invalid_files, NULL, assert_in_range(check_files("bad-", -EINVAL, 1), 30, 1000))
+CASE(parser_rejects_errors_that_schema_cannot_express, NULL, assert_in_range(check_files("worse-", -EINVAL, 0), 12, 1000))
+CASE(parser_and_schema_reject_malformed_xml, NULL, assert_in_range(check_files("torn-", -EBADMSG, -EBADMSG), 4, 1000))

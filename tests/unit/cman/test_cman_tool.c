@@ -53,7 +53,7 @@ TEST(options_before_and_after_the_operation_are_equal)
 	}
 }
 
-TEST(every_operation_and_option_of_old_is_known)
+TEST(cman_operations_and_options_are_accepted)
 {
 	static const struct {
 		const char *line;
@@ -82,7 +82,7 @@ TEST(every_operation_and_option_of_old_is_known)
 	}
 }
 
-TEST(command_line_that_is_wrong_gets_the_old_words)
+TEST(invalid_command_line_gets_cman_error_message)
 {
 	static const struct {
 		const char *line, *error;
@@ -127,7 +127,7 @@ TEST(command_line_that_is_wrong_gets_the_old_words)
 	}
 }
 
-TEST(join_takes_what_its_options_say)
+TEST(join_options_are_parsed)
 {
 	assert_int_equal(parse("cman_tool -t 60 -w join -c alpha -n n1 -v 2 -e 3 -m 239.1.2.3 -p 6809 "
 			       "-N 4096 -k /key -C xmlconfig -X -P -o x -q -d2"), PARSE_RUN);
@@ -149,7 +149,7 @@ TEST(join_takes_what_its_options_say)
 	assert_int_equal(o.debug, 2);
 }
 
-TEST(options_that_are_not_given_are_told_from_zeros)
+TEST(absent_options_are_distinct_from_zero)
 {
 	assert_int_equal(parse("cman_tool join"), PARSE_RUN);
 	assert_int_equal(o.votes, -1);
@@ -163,7 +163,7 @@ TEST(options_that_are_not_given_are_told_from_zeros)
 	assert_null(o.cluster);
 }
 
-TEST(check_option_goes_by_its_first_letter)
+TEST(check_option_is_matched_by_first_letter)
 {
 	static const struct {
 		const char *line;
@@ -180,7 +180,7 @@ TEST(check_option_goes_by_its_first_letter)
 	}
 }
 
-CASE(leave_takes_its_words_in_any_order, NULL, is(parse("cman_tool remove leave -w"), PARSE_RUN),
+CASE(leave_accepts_its_keywords_in_any_order, NULL, is(parse("cman_tool remove leave -w"), PARSE_RUN),
      assert_true(o.leave_removed), assert_false(o.leave_forced),
      is(parse("cman_tool leave force"), PARSE_RUN), assert_false(o.leave_removed),
      assert_true(o.leave_forced))
@@ -188,10 +188,10 @@ CASE(version_number_of_a_reload_is_ignored_with_a_warning, NULL,
      is(parse("cman_tool version -r5"), PARSE_RUN), assert_true(o.reload),
      assert_string_equal(error, "cman_tool: the version number of -r is ignored, that of the "
 				"configuration counts\n"))
-CASE(bare_debug_option_is_everything, NULL, is(parse("cman_tool debug -d"), PARSE_RUN),
+CASE(debug_option_without_value_enables_all_flags, NULL, is(parse("cman_tool debug -d"), PARSE_RUN),
      is(o.debug, 255))
 
-TEST(node_name_of_66_characters_is_refused)
+TEST(node_name_of_66_characters_is_rejected)
 {
 	char line[128];
 
@@ -204,7 +204,7 @@ TEST(node_name_of_66_characters_is_refused)
 CASE(help_and_version_end_the_command_line, NULL, is(parse("cman_tool -h"), PARSE_HELP),
      is(parse("cman_tool status -V"), PARSE_VERSION))
 
-TEST(error_text_has_cmans_words)
+TEST(error_texts_match_cman)
 {
 	assert_string_equal(cman_tool_error_text(ENOTCONN), "Cluster software not started");
 	assert_string_equal(cman_tool_error_text(ENOENT), "Node is not yet a cluster member");

@@ -44,7 +44,7 @@ static bool override(void)
 	return good;
 }
 
-TEST(node_is_found_by_the_host_name_in_legacys_order, two_nodes)
+TEST(host_name_is_matched_to_node_in_same_order_as_cman, two_nodes)
 {
 	static const struct {
 		const char *first, *second, *host;
@@ -73,13 +73,13 @@ TEST(node_of_option_n_must_match_exactly, two_nodes)
 {
 	o.name_count = 1;
 	o.names[0] = "n2.example.com";
-	assert_int_equal(cman_tool_node_here(&o, &config, error, sizeof(error)), 1);
+	assert_int_equal(cman_tool_local_node(&o, &config, error, sizeof(error)), 1);
 	o.names[0] = "n2";
-	assert_int_equal(cman_tool_node_here(&o, &config, error, sizeof(error)), -1);
+	assert_int_equal(cman_tool_local_node(&o, &config, error, sizeof(error)), -1);
 	assert_string_equal(error, "Overridden node name is not in CCS");
 }
 
-TEST(name_of_the_loopback_is_not_reachable, two_nodes)
+TEST(loopback_node_name_is_not_reachable, two_nodes)
 {
 	assert_false(cman_tool_node_reachable("127.0.0.1", error, sizeof(error)));
 	has(error, "Node name resolves to localhost");
@@ -97,7 +97,7 @@ TEST(options_that_are_not_given_change_nothing, two_nodes)
 	assert_memory_equal(&before, &config, sizeof(config));
 }
 
-TEST(options_stand_above_the_file, two_nodes)
+TEST(options_override_the_configuration_file, two_nodes)
 {
 	o.cluster = "other";
 	o.node_id = 7;
@@ -115,10 +115,10 @@ TEST(options_stand_above_the_file, two_nodes)
 	assert_string_equal(config.totem.keyfile, "/key");
 }
 
-CASE(node_id_of_another_node_is_refused, two_nodes, o.node_id = 1, assert_false(override()),
+CASE(node_id_of_another_node_is_rejected, two_nodes, o.node_id = 1, assert_false(override()),
      has(error, "-N: another node has this id"))
 
-TEST(two_node_mode_is_for_two_nodes_of_one_vote, two_nodes)
+TEST(two_node_mode_requires_two_nodes_with_one_vote_each, two_nodes)
 {
 	o.two_node = true;
 	assert_true(override());
@@ -132,7 +132,7 @@ TEST(two_node_mode_is_for_two_nodes_of_one_vote, two_nodes)
 	has(error, "two_node set but there are more than 2 nodes");
 }
 
-CASE(two_node_mode_beside_a_quorum_disk_is_dropped, two_nodes, o.two_node = true,
+CASE(two_node_mode_is_ignored_with_a_quorum_disk, two_nodes, o.two_node = true,
      config.quorumd_line = 5, assert_true(override()), is(config.two_node, 0))
-CASE(no_configuration_is_no_way_to_join, two_nodes, o.no_config = true, assert_false(override()),
+CASE(join_without_configuration_is_rejected, two_nodes, o.no_config = true, assert_false(override()),
      has(error, "-X: corosync 3 needs the list of all nodes, which is in cluster.conf"))

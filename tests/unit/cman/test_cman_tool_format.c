@@ -96,18 +96,18 @@ TEST(status_of_a_quorate_node_is_byte_exact, example)
 					   "Node addresses: 192.0.2.1 \n");
 }
 
-CASE(status_without_quorum_says_activity_blocked, example, status.quorate = false,
+CASE(status_without_quorum_prints_activity_blocked, example, status.quorate = false,
      has(status_text(), "\nQuorum: 2 Activity blocked\n"))
 CASE(status_shows_device_votes_only_while_it_is_available, example,
      status.device.qi_state = CLUSTER_NODESTATE_DEAD, lacks(status_text(), "Quorum device"),
      has(text, "\nExpected votes: 3\nTotal votes: 3\n"))
-CASE(status_shows_no_votes_of_a_device_that_is_none, example, status.has_device = false,
+CASE(status_omits_device_votes_without_quorum_device, example, status.has_device = false,
      lacks(status_text(), "Quorum device"))
-CASE(status_flag_stands_before_a_blank, example, extra.info.ei_flags = CMAN_EXTRA_FLAG_2NODE,
+CASE(status_flag_is_followed_by_a_space, example, extra.info.ei_flags = CMAN_EXTRA_FLAG_2NODE,
      has(status_text(), "\nFlags: 2node \n"))
-CASE(status_flags_stand_in_the_old_order, example, extra.info.ei_flags = 63,
+CASE(status_flags_are_in_cman_order, example, extra.info.ei_flags = 63,
      has(status_text(), "\nFlags: 2node Shutdown Error DisallowedNodes DisallowedEnabled HaveState \n"))
-CASE(status_ports_ascend_to_255, example, extra.info.ei_ports[1] = 1 << 3,
+CASE(status_lists_ports_up_to_255_in_ascending_order, example, extra.info.ei_ports[1] = 1 << 3,
      extra.info.ei_ports[22] = 1 << 1, extra.info.ei_ports[31] = (char)0x80,
      has(status_text(), "\nPorts Bound: 0 11 177 255  \n"))
 
@@ -187,10 +187,10 @@ CASE(nodes_with_addresses_shows_them_below_the_row, node_1, row.address_count = 
 			 "192.0.2.1 198.51.100.1 \n"))
 CASE(nodes_without_addresses_shows_the_row, NULL,
      assert_string_equal(row_text(&rows[2], NULL), "   2   X      0                        n2.example.com\n"))
-CASE(nodes_of_unknown_join_time_shows_blanks, node_1, row.node.cn_jointime.tv_sec = 0,
+CASE(nodes_leaves_unknown_join_time_blank, node_1, row.node.cn_jointime.tv_sec = 0,
      assert_string_equal(row_text(&row, NULL), "   1   M   2372                        n1.example.com\n"))
 
-TEST(nodes_with_columns_prints_value_and_blank)
+TEST(nodes_with_columns_prints_a_space_after_each_value)
 {
 	static const struct {
 		size_t row;
@@ -218,12 +218,12 @@ CASE(nodes_with_the_address_column_joins_them_by_commas, node_1, row.address_cou
 
 TEST(nodes_names_every_state, node_1)
 {
-	static const char *const words[] = { "Unknown \n", "Joining \n",    "Member \n", "Dead \n",
+	static const char *const names[] = { "Unknown \n", "Joining \n",    "Member \n", "Dead \n",
 					     "Leaving \n", "Disallowed \n", "Unknown \n" };
 
 	for (int i = 0; i < 7; i++) {
 		row.extra.cnx_state = i;
-		assert_string_equal(row_text(&row, "state"), words[i]);
+		assert_string_equal(row_text(&row, "state"), names[i]);
 	}
 	row.node.cn_member = 7;
 	assert_string_equal(row_text(&row, "type"), "? \n");
@@ -232,7 +232,7 @@ TEST(nodes_names_every_state, node_1)
 CASE(node_id_above_two_billion_is_unsigned, node_1, row.node.cn_nodeid = (int)0xc0000201u,
      assert_string_equal(row_text(&row, "id"), "3221225985 \n"))
 
-TEST(placeholder_name_is_told_from_a_real_one)
+TEST(placeholder_name_is_distinguished_from_real_name)
 {
 	cman_node_t node = { .cn_nodeid = 12, .cn_name = "Node12" };
 

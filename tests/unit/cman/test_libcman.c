@@ -154,7 +154,7 @@ static const struct {
 	{ "RHCluster", 41524, 26061 },
 };
 
-TEST(cluster_id_is_that_of_rhel_5_by_sum_and_of_rhel_6_by_fnv)
+TEST(cluster_id_matches_rhel_5_sum_and_rhel_6_fnv_hash)
 {
 	for (size_t i = 0; i < sizeof(cluster_ids) / sizeof(cluster_ids[0]); i++) {
 		assert_int_equal(text_cluster_id(cluster_ids[i].name, "no"), cluster_ids[i].sum);
@@ -166,7 +166,7 @@ TEST(cluster_id_is_that_of_rhel_5_by_sum_and_of_rhel_6_by_fnv)
 CASE(cluster_id_of_bytes_above_127_adds_them_signed, NULL,
      is(text_cluster_id("\xc3\xbc", "no"), 65536 - 190))
 
-TEST(cluster_id_is_a_sum_only_if_the_configuration_says_so)
+TEST(cluster_id_is_a_sum_only_if_hashing_is_disabled)
 {
 	static const char *const sum[] = { "no", "off", "0" }, *const fnv[] = { "yes", "on", "",
 										"maybe" };
@@ -179,7 +179,7 @@ TEST(cluster_id_is_a_sum_only_if_the_configuration_says_so)
 
 /* ---- Translation of corosync's values into CMAN's ---- */
 
-TEST(corosync_result_later_becomes_cmans_errno)
+TEST(corosync_error_is_mapped_to_cman_errno)
 {
 	static const struct {
 		cs_error_t rc;
@@ -198,7 +198,7 @@ TEST(corosync_result_later_becomes_cmans_errno)
 		assert_int_equal(text_errno(table[i].rc), table[i].error);
 }
 
-TEST(corosync_result_while_connecting_means_it_is_not_there)
+TEST(corosync_connect_error_is_mapped_to_cman_errno)
 {
 	assert_int_equal(text_errno_connect(CS_ERR_LIBRARY), ECONNREFUSED);
 	assert_int_equal(text_errno_connect(CS_ERR_NOT_EXIST), ECONNREFUSED);
@@ -227,7 +227,7 @@ TEST(cmap_key_is_split_at_its_number)
 	assert_int_equal(number, 4294967295u);
 }
 
-TEST(cmap_key_of_another_form_is_passed_over)
+TEST(cmap_key_of_another_form_is_not_split)
 {
 	static const char *const bad[] = { "nodelist.local_node_pos",	    "nodelist.node..name",
 					   "nodelist.node.x.name",	    "nodelist.node.1",
@@ -256,7 +256,7 @@ TEST(member_address_is_the_first_of_the_list)
 	assert_int_equal(a.cna_addrlen, 28);
 }
 
-TEST(member_address_that_is_none_has_length_0)
+TEST(invalid_member_address_has_length_0)
 {
 	static const char *const bad[] = { "",
 					   "ip(", "r(0) ip()", "ip(n1.example.com)", "ip(192.0.2.1",
@@ -274,7 +274,7 @@ TEST(member_address_that_is_none_has_length_0)
 
 #define FAILS(call, error) (errno = 0, is(call, -1), is(errno, error))
 
-TEST(handle_that_is_none_gives_einval)
+TEST(invalid_handle_gives_einval)
 {
 	int number = 0;
 	void *pointer = NULL;
@@ -288,22 +288,22 @@ TEST(handle_that_is_none_gives_einval)
 	/* The library looks a handle up and never dereferences it, so any pointer is safe. */
 	for (int i = 0; i < 2; i++) {
 		cman_handle_t h = i ? (cman_handle_t)&number : NULL;
-#define REFUSED(call) FAILS(call, EINVAL)
-		REFUSED(cman_finish(h));
-		REFUSED(cman_setprivdata(h, NULL));
-		REFUSED(cman_getprivdata(h, &pointer));
-		REFUSED(cman_get_node_count(h));
-		REFUSED(cman_get_nodes(h, 1, &number, &node));
-		REFUSED(cman_get_node(h, 0, &node));
-		REFUSED(cman_get_node_extra(h, 0, &extra));
-		REFUSED(cman_get_node_addrs(h, 1, 1, &number, &node.cn_address));
-		REFUSED(cman_is_active(h));
-		REFUSED(cman_is_quorate(h));
-		REFUSED(cman_get_version(h, &version));
-		REFUSED(cman_get_cluster(h, &cluster));
-		REFUSED(cman_get_extra_info(h, &info, (int)sizeof(info)));
-		REFUSED(cman_get_subsys_count(h));
-		REFUSED(cman_get_quorum_device(h, &device));
+#define REJECTED(call) FAILS(call, EINVAL)
+		REJECTED(cman_finish(h));
+		REJECTED(cman_setprivdata(h, NULL));
+		REJECTED(cman_getprivdata(h, &pointer));
+		REJECTED(cman_get_node_count(h));
+		REJECTED(cman_get_nodes(h, 1, &number, &node));
+		REJECTED(cman_get_node(h, 0, &node));
+		REJECTED(cman_get_node_extra(h, 0, &extra));
+		REJECTED(cman_get_node_addrs(h, 1, 1, &number, &node.cn_address));
+		REJECTED(cman_is_active(h));
+		REJECTED(cman_is_quorate(h));
+		REJECTED(cman_get_version(h, &version));
+		REJECTED(cman_get_cluster(h, &cluster));
+		REJECTED(cman_get_extra_info(h, &info, (int)sizeof(info)));
+		REJECTED(cman_get_subsys_count(h));
+		REJECTED(cman_get_quorum_device(h, &device));
 	}
 }
 

@@ -52,7 +52,7 @@ static int take(unsigned ignored)
 	return argument;
 }
 
-TEST(queue_gives_messages_in_their_order, begin)
+TEST(queue_returns_messages_in_order, begin)
 {
 	for (int i = 1; i <= 3; i++)
 		push(MESSAGE_EVENT, i);
@@ -116,7 +116,7 @@ static int arrive(const unsigned char *raw, size_t length)
 	return port;
 }
 
-TEST(data_message_is_taken_only_if_it_is_ours)
+TEST(data_message_is_queued_only_if_valid_and_addressed_to_this_node)
 {
 	static unsigned char raw[12 + DATA_MAX + 1] = { 'C', 'M', 'D', '1', 1, 2, 3, 4, 178 };
 
@@ -135,7 +135,7 @@ TEST(data_message_is_taken_only_if_it_is_ours)
 /* ---- Calls ---- */
 
 /* A fake call. If r->number is a descriptor, the call blocks until it can read a byte from it. */
-static int call_of_test(struct cman_stack *s, const struct cman_request *r)
+static int fake_call(struct cman_stack *s, const struct cman_request *r)
 {
 	char byte;
 
@@ -143,12 +143,12 @@ static int call_of_test(struct cman_stack *s, const struct cman_request *r)
 	return r->number < 0 || read(r->number, &byte, 1) == 1 ? 77 : -EIO;
 }
 
-TEST(call_in_time_has_its_result)
+TEST(call_that_finishes_in_time_returns_its_result)
 {
 	const struct cman_request r = { .number = -1 };
 	struct cman_stack *s = stack_new();
 
-	assert_int_equal(call_begin(&s->call, s, call_of_test, &r), 0);
+	assert_int_equal(call_begin(&s->call, s, fake_call, &r), 0);
 	assert_int_equal(call_wait(&s->call, call_now_ms() + 60000), 0);
 	assert_int_equal(s->call.result, 77);
 	call_end_stack(s);
@@ -185,12 +185,12 @@ static void assert_stack_ends(void)
 	(void)close(gone[0]);
 }
 
-CASE(call_out_of_time_ends_the_stack_when_it_returns, stack_begin,
-     is(call_begin(&stack->call, stack, call_of_test, &request), 0),
+CASE(abandoned_call_destroys_the_stack_when_it_returns, stack_begin,
+     is(call_begin(&stack->call, stack, fake_call, &request), 0),
      is(call_wait(&stack->call, call_now_ms() + 1), -ETIMEDOUT),
      assert_true(call_abandon(&stack->call)), assert_stack_ends())
-CASE(question_that_is_open_ends_the_stack, stack_begin,
-     is(call_begin(&stack->question, stack, call_of_test, &request), 0), stack->asking = true,
+CASE(stack_is_destroyed_after_pending_question_returns, stack_begin,
+     is(call_begin(&stack->query, stack, fake_call, &request), 0), stack->query_pending = true,
      call_end_stack(stack), assert_stack_ends())
 
 CASE(call_limit_is_longer_than_a_long_token, NULL, is(call_limit_ms(0), 7500),

@@ -2,8 +2,8 @@
  * Helpers for the tests of the configuration parser. They write a text to a file, parse that file
  * into a struct qd_config, and check the resulting error message or notices.
  */
-#ifndef CLUSTERCONF_FIXTURE_H
-#define CLUSTERCONF_FIXTURE_H
+#ifndef TEST_CONFIG_CLUSTERCONF_FIXTURE_H
+#define TEST_CONFIG_CLUSTERCONF_FIXTURE_H
 
 #include "../test.h"
 
@@ -81,10 +81,10 @@ static inline int parse_inside(const char *inside)
  * Assert that the parser rejected the file, and that the error names this line and contains all of
  * the given strings. If `line` is 0, the error must not name a line.
  */
-#define assert_refused(status, line, ...)                                      \
-	check_refused(status, line, (const char *const[]){ __VA_ARGS__, NULL })
+#define assert_rejected(status, line, ...)                                      \
+	check_rejected(status, line, (const char *const[]){ __VA_ARGS__, NULL })
 
-static inline void check_refused(int status, unsigned line, const char *const *texts)
+static inline void check_rejected(int status, unsigned line, const char *const *texts)
 {
 	char place[96];
 

@@ -2,8 +2,8 @@
  * A valid configuration with nodes, fence devices, logging and a heuristic, for the tests of how
  * the daemon receives and validates a struct qd_config.
  */
-#ifndef CONFIG_FIXTURE_H
-#define CONFIG_FIXTURE_H
+#ifndef TEST_CONFIG_CONFIG_FIXTURE_H
+#define TEST_CONFIG_CONFIG_FIXTURE_H
 
 #include "config/config.h"
 #include "clusterconf_fixture.h"

@@ -34,15 +34,15 @@ static const char apc[] =
 	TAIL;
 
 static struct clusterconf_agent agent;
-static char said[1024];
+static char findings[1024];
 
-static void on_wrong(void *arg, enum clusterconf_wrong wrong, bool device, const char *attribute, const char *other)
+static void on_finding(void *arg, enum clusterconf_wrong kind, bool device, const char *attribute, const char *other)
 {
-	size_t used = strlen(said);
+	size_t used = strlen(findings);
 
 	(void)arg;
-	(void)snprintf(said + used, sizeof(said) - used, "%s%s%s%s ",
-		       wrong == CLUSTERCONF_MISSING_ATTRIBUTE ? "-" : device ? "device:" : "fencedevice:", attribute,
+	(void)snprintf(findings + used, sizeof(findings) - used, "%s%s%s%s ",
+		       kind == CLUSTERCONF_MISSING_ATTRIBUTE ? "-" : device ? "device:" : "fencedevice:", attribute,
 		       *other ? "/" : "", other);
 }
 
@@ -51,36 +51,36 @@ static void on_wrong(void *arg, enum clusterconf_wrong wrong, bool device, const
  * attribute appears as "-name", or as "-name/old_name" if it has an older name. An unknown
  * attribute appears as "device:name" or "fencedevice:name", depending on the element that set it.
  */
-static const char *judge(const char *xml, const char *args)
+static const char *check_args(const char *xml, const char *args)
 {
-	said[0] = '\0';
+	findings[0] = '\0';
 	assert_int_equal(clusterconf_agent(xml, strlen(xml), &agent), 0);
-	clusterconf_agent_judge(&agent, args, on_wrong, NULL);
-	return said;
+	clusterconf_agent_check(&agent, args, on_finding, NULL);
+	return findings;
 }
 
-CASE(good_arguments_have_nothing_said, NULL,
-     assert_string_equal(judge(apc, "plug=7\nnodename=n1\nagent=fence_apc\nip=192.0.2.1\nusername=u\npassword=p\n"),
+CASE(valid_arguments_cause_no_findings, NULL,
+     assert_string_equal(check_args(apc, "plug=7\nnodename=n1\nagent=fence_apc\nip=192.0.2.1\nusername=u\npassword=p\n"),
 	     ""))
-CASE(old_names_are_the_same, NULL,
-     assert_string_equal(judge(apc, "port=7\nnodename=n1\nagent=fence_apc\nipaddr=192.0.2.1\nlogin=u\npasswd=p\n"),
+CASE(obsolete_attribute_names_are_accepted, NULL,
+     assert_string_equal(check_args(apc, "port=7\nnodename=n1\nagent=fence_apc\nipaddr=192.0.2.1\nlogin=u\npasswd=p\n"),
 	     ""))
-CASE(what_cman_gave_is_never_unknown, NULL,
-     assert_string_equal(judge(apc, "action=off\noption=off\ndelay=5\nport=7\nnodename=n1\nagent="
+CASE(standard_cman_attributes_are_never_reported_as_unknown, NULL,
+     assert_string_equal(check_args(apc, "action=off\noption=off\ndelay=5\nport=7\nnodename=n1\nagent="
 				    "a\nname=x\nip=i\nlogin=u\n"),
 			 ""))
 
 static void on_missing(void *arg, const char *path)
 {
 	(void)arg;
-	(void)snprintf(said + strlen(said), sizeof(said) - strlen(said), "%s ", path);
+	(void)snprintf(findings + strlen(findings), sizeof(findings) - strlen(findings), "%s ", path);
 }
 
 /*
  * Debian's fence-agents package does not install ipmitool. Without this check, the administrator
  * would find out only when the first node has to be fenced.
  */
-TEST(programs_that_are_not_there_are_told)
+TEST(missing_helper_programs_are_reported)
 {
 	static const char ipmi[] =
 		HEAD
@@ -93,69 +93,69 @@ TEST(programs_that_are_not_there_are_told)
 		TAIL;
 
 	assert_int_equal(clusterconf_agent(ipmi, sizeof(ipmi) - 1, &agent), 0);
-	said[0] = '\0';
+	findings[0] = '\0';
 	clusterconf_agent_programs(&agent, "ip=192.0.2.1\n", on_missing, NULL);
-	assert_string_equal(said, "/nowhere/ipmitool ");
-	said[0] = '\0';
+	assert_string_equal(findings, "/nowhere/ipmitool ");
+	findings[0] = '\0';
 	clusterconf_agent_programs(&agent, "ipmitool_path=/opt/ipmitool\n", on_missing, NULL);
-	assert_string_equal(said, "");
+	assert_string_equal(findings, "");
 }
 
-CASE(unknown_attribute_is_told_with_its_place, NULL,
-     assert_string_equal(judge(apc, "plug=7\nprot=8\nnodename=n1\nagent=a\nip=i\nlogin=u\npasswrd=s3cret\n"),
+CASE(unknown_attribute_is_reported_with_its_element, NULL,
+     assert_string_equal(check_args(apc, "plug=7\nprot=8\nnodename=n1\nagent=a\nip=i\nlogin=u\npasswrd=s3cret\n"),
 	     "device:prot fencedevice:passwrd "))
-CASE(either_sign_between_words_is_taken, NULL,
-     assert_string_equal(judge(apc, "plug=7\nsnmp-version=1\nnodename=n1\nagent=a\nip=i\nlogin=u\n"), ""),
-     assert_string_equal(judge(apc, "plug=7\nsnmp.version=1\nnodename=n1\nagent=a\nip=i\nlogin=u\n"),
+CASE(hyphen_matches_underscore_in_attribute_names, NULL,
+     assert_string_equal(check_args(apc, "plug=7\nsnmp-version=1\nnodename=n1\nagent=a\nip=i\nlogin=u\n"), ""),
+     assert_string_equal(check_args(apc, "plug=7\nsnmp.version=1\nnodename=n1\nagent=a\nip=i\nlogin=u\n"),
 			 "device:snmp.version "))
-CASE(beginning_of_a_name_is_not_the_name, NULL,
-     assert_string_equal(judge(apc, "plug=7\nnodename=n1\nagent=a\nipa=i\nip=i\nlogin=u\nusernames=\n"),
+CASE(partial_match_of_attribute_name_is_reported_as_unknown, NULL,
+     assert_string_equal(check_args(apc, "plug=7\nnodename=n1\nagent=a\nipa=i\nip=i\nlogin=u\nusernames=\n"),
 			 "fencedevice:ipa fencedevice:usernames "))
 
 /* A required attribute is not missing if it has a default or is given under its other name. */
-CASE(missing_attribute_is_told_once_with_its_old_name, NULL,
-     assert_string_equal(judge(apc, "nodename=n1\nagent=a\nip=i\n"), "-username/login -plug/port "),
-     assert_string_equal(judge(apc, ""), "-ip/ipaddr -username/login -plug/port "))
+CASE(missing_attribute_is_reported_once_with_its_old_name, NULL,
+     assert_string_equal(check_args(apc, "nodename=n1\nagent=a\nip=i\n"), "-username/login -plug/port "),
+     assert_string_equal(check_args(apc, ""), "-ip/ipaddr -username/login -plug/port "))
 
 /*
  * This metadata resembles that of fence_scsi, which must run the action "on" on the target node
  * itself, and which identifies a node by its name.
  */
-CASE(node_of_an_agent_of_storage_may_come_as_nodename, NULL,
-     assert_string_equal(judge(HEAD PARAMETER("plug", "required=\"1\"", "",
+CASE(nodename_replaces_plug_for_storage_agent, NULL,
+     assert_string_equal(check_args(HEAD PARAMETER("plug", "required=\"1\"", "",
 			   STRING) "</parameters><actions><action name=\"on\" on_target=\"1\" "
 				   "automatic=\"1\"/></actions></resource-agent>",
 		   "nodename=n1\nagent=a\n"),
 	     ""))
 
-TEST(node_may_come_as_nodename_where_the_agent_knows_that)
+TEST(nodename_replaces_plug_if_agent_declares_nodename)
 {
-	assert_string_equal(judge(HEAD PARAMETER("plug", "required=\"1\"", "", STRING)
+	assert_string_equal(check_args(HEAD PARAMETER("plug", "required=\"1\"", "", STRING)
 				  PARAMETER("nodename", "required=\"0\"", "", STRING) TAIL, "nodename=n1\nagent=a\n"), "");
-	assert_string_equal(judge(HEAD PARAMETER("plug", "required=\"1\"", "", STRING) TAIL, "nodename=n1\nagent=a\n"),
+	assert_string_equal(check_args(HEAD PARAMETER("plug", "required=\"1\"", "", STRING) TAIL, "nodename=n1\nagent=a\n"),
 			    "-plug ");
 }
 
-static int refused(const char *xml) { return clusterconf_agent(xml, strlen(xml), &agent); }
+static int parse_metadata(const char *xml) { return clusterconf_agent(xml, strlen(xml), &agent); }
 
-TEST(what_is_no_metadata_is_refused)
+TEST(malformed_metadata_is_rejected)
 {
-	assert_int_equal(refused(""), -EBADMSG);
-	assert_int_equal(refused("usage: fence_x [options]\n"), -EBADMSG);
-	assert_int_equal(refused("<html><parameter name=\"ip\"/></html>"), -EBADMSG);
-	assert_int_equal(refused(HEAD PARAMETER("ip", "required=\"1\"", "", STRING)), -EBADMSG); /* truncated */
-	assert_int_equal(refused("<resource-agent><parameter name=\"a\" name=\"b\"/></resource-agent>"), -EBADMSG);
+	assert_int_equal(parse_metadata(""), -EBADMSG);
+	assert_int_equal(parse_metadata("usage: fence_x [options]\n"), -EBADMSG);
+	assert_int_equal(parse_metadata("<html><parameter name=\"ip\"/></html>"), -EBADMSG);
+	assert_int_equal(parse_metadata(HEAD PARAMETER("ip", "required=\"1\"", "", STRING)), -EBADMSG); /* truncated */
+	assert_int_equal(parse_metadata("<resource-agent><parameter name=\"a\" name=\"b\"/></resource-agent>"), -EBADMSG);
 	assert_int_equal(clusterconf_agent("<resource-agent>\0</resource-agent>", 34, &agent), -EBADMSG);
 }
 
 /* A DTD would allow an entity expansion attack ("billion laughs") or the reading of other files. */
-TEST(document_type_is_refused)
+TEST(metadata_with_doctype_is_rejected)
 {
-	assert_int_equal(refused("<!DOCTYPE resource-agent [<!ENTITY a SYSTEM \"file:///etc/passwd\">]>\n"
+	assert_int_equal(parse_metadata("<!DOCTYPE resource-agent [<!ENTITY a SYSTEM \"file:///etc/passwd\">]>\n"
 				 "<resource-agent><parameter name=\"&a;\"/></resource-agent>"), -EBADMSG);
 }
 
-TEST(depth_and_number_are_bounded)
+TEST(metadata_depth_and_parameter_count_are_limited)
 {
 	static char xml[65536];
 	size_t used;
@@ -166,22 +166,22 @@ TEST(depth_and_number_are_bounded)
 	for (int i = 0; i < 100; i++)
 		used += (size_t)snprintf(xml + used, sizeof(xml) - used, "</a>");
 	(void)snprintf(xml + used, sizeof(xml) - used, "</resource-agent>");
-	assert_int_equal(refused(xml), -EBADMSG);
+	assert_int_equal(parse_metadata(xml), -EBADMSG);
 
 	used = (size_t)snprintf(xml, sizeof(xml), "<resource-agent><parameters>");
 	for (unsigned i = 0; i < CLUSTERCONF_PARAMETERS_MAX; i++)
 		used += (size_t)snprintf(xml + used, sizeof(xml) - used, "<parameter name=\"p%u\"/>", i);
 	(void)snprintf(xml + used, sizeof(xml) - used, "</parameters></resource-agent>");
-	assert_int_equal(refused(xml), 0);
+	assert_int_equal(parse_metadata(xml), 0);
 	(void)snprintf(xml + used, sizeof(xml) - used, "<parameter name=\"p\"/></parameters></resource-agent>");
-	assert_int_equal(refused(xml), -E2BIG);
+	assert_int_equal(parse_metadata(xml), -E2BIG);
 }
 
-TEST(long_names_are_cut_and_fit_nothing)
+TEST(long_parameter_name_is_truncated)
 {
 	char xml[512];
 
 	(void)snprintf(xml, sizeof(xml), "<resource-agent><parameters><parameter name=\"%0100d\"/></parameters></resource-agent>", 1);
-	assert_int_equal(refused(xml), 0);
+	assert_int_equal(parse_metadata(xml), 0);
 	assert_int_equal(strlen(agent.parameter[0].name), CLUSTERCONF_WORD_LEN - 1);
 }

@@ -9,7 +9,7 @@
 #define DEVICE(id, type, pairs) "<primitive id='" id "' class='stonith' type='" type "'>" SET(pairs) "</primitive>"
 #define IPMI NVPAIR("agent", "fence_ipmilan") NVPAIR("ip", "192.0.2.1")
 #define FOR_N1 NVPAIR("pcmk_host_list", "n1")
-#define OURS DEVICE("f1", "fence_qdisk", IPMI FOR_N1)
+#define WRAPPER_DEVICE DEVICE("f1", "fence_qdisk", IPMI FOR_N1)
 
 /* Parse a CIB with the cluster nodes n1 and n2. The first resource is on line 6. */
 static int parse_cib(const char *options, const char *resources, const char *rest)
@@ -45,7 +45,7 @@ static const char *method(unsigned node, unsigned i)
 
 TEST(device_with_an_agent_is_a_method_of_its_node)
 {
-	assert_int_equal(parse_cib("", OURS, ""), 0);
+	assert_int_equal(parse_cib("", WRAPPER_DEVICE, ""), 0);
 	assert_true(config.pacemaker);
 	assert_int_equal(config.node_count, 2);
 	assert_string_equal(method(1, 0), "fence_ipmilan\nplug=n1\naction=reboot\nnodename=n1\nip=192.0.2.1\n");
@@ -89,17 +89,17 @@ TEST(agent_gets_what_pacemaker_would_give_it)
 		{ "argument", .resources = MORE(NVPAIR("pcmk_host_argument", "vm")), .wanted = "\nvm=n1\naction" },
 		{ "no argument", .resources = MORE(NVPAIR("pcmk_host_argument", "none")), .wanted = "lan\naction" },
 		{ "off", .resources = MORE(NVPAIR("pcmk_reboot_action", "off")), .wanted = "action=off\n" },
-		{ "off for all", .options = NVPAIR("stonith-action", "off"), .resources = OURS, .wanted = "action=off\n" },
+		{ "off for all", .options = NVPAIR("stonith-action", "off"), .resources = WRAPPER_DEVICE, .wanted = "action=off\n" },
 		{ "delays", .resources = MORE(NVPAIR("delay", "9") NVPAIR("pcmk_delay_max", "9")),
 		  .wanted = "nodename=n1\nip=192.0.2.1\n" },
 		{ "slow", .resources = MORE(NVPAIR("pcmk_reboot_timeout", "120s")), .wanted = "ip=" },
 		{ "a plug with a blank", .resources = MORE(NVPAIR("plug", "db 1")), .wanted = "plug=db 1\n" },
-		{ "in a group", .resources = "<group id='g'>" OURS "</group>", .wanted = "ip=" },
+		{ "in a group", .resources = "<group id='g'>" WRAPPER_DEVICE "</group>", .wanted = "ip=" },
 		{ "a template", .resources = "<template id='t' class='stonith' type='fence_qdisk'>" SET(IPMI)
 		  "</template><primitive id='f1' template='t'>" SET(FOR_N1) "</primitive>", .wanted = "ip=192.0.2.1\n" },
-		{ "kept off its node", .resources = OURS, .rest = "<constraints><rsc_location id='l' rsc='f1' node='n1' "
+		{ "kept off its node", .resources = WRAPPER_DEVICE, .rest = "<constraints><rsc_location id='l' rsc='f1' node='n1' "
 		  "score='-INFINITY'/></constraints>", .wanted = "ip=" },
-		{ "a level", .resources = OURS DEVICE("f2", "fence_apc", ""), .rest = "<fencing-topology>"
+		{ "a level", .resources = WRAPPER_DEVICE DEVICE("f2", "fence_apc", ""), .rest = "<fencing-topology>"
 		  "<fencing-level id='l' target='n1' index='1' devices='f1'/></fencing-topology>", .wanted = "ip=" },
 	};
 
@@ -110,16 +110,16 @@ TEST(agent_gets_what_pacemaker_would_give_it)
 #define CONSTRAINT(of) "<constraints><rsc_location id='l' " of "</rsc_location></constraints>"
 #define LEVEL(of) "<fencing-topology><fencing-level id='l' index='1' " of "/></fencing-topology>"
 
-TEST(what_pacemaker_may_choose_otherwise_is_left_to_it)
+TEST(fencing_is_left_to_pacemaker_if_its_choice_could_differ)
 {
 	static const struct row rows[] = {
 		{ "no device of ours", .resources = DEVICE("f1", "fence_ipmilan", FOR_N1) },
 		{ "no agent", .resources = DEVICE("f1", "fence_qdisk", FOR_N1) },
 		{ "not for it", .resources = DEVICE("f1", "fence_qdisk", IPMI NVPAIR("pcmk_host_list", "n10")) },
-		{ "fencing is off", .options = NVPAIR("stonith-enabled", "false"), .resources = OURS },
+		{ "fencing is off", .options = NVPAIR("stonith-enabled", "false"), .resources = WRAPPER_DEVICE },
 		{ "stopped", .resources = "<primitive id='f1' class='stonith' type='fence_qdisk'><meta_attributes id='m'>"
 		  NVPAIR("target-role", "Stopped") "</meta_attributes>" SET(IPMI FOR_N1) "</primitive>" },
-		{ "another one", .resources = OURS DEVICE("f2", "fence_apc", ""), .notice = "device f2: it has no agent=" },
+		{ "another one", .resources = WRAPPER_DEVICE DEVICE("f2", "fence_apc", ""), .notice = "device f2: it has no agent=" },
 		{ "itself", .resources = DEVICE("f1", "fence_qdisk", NVPAIR("agent", "fence_qdisk") FOR_N1),
 		  .notice = "is no agent that fences" },
 		{ "a shell", .resources = DEVICE("f1", "fence_qdisk", NVPAIR("agent", "fence_/../sh") FOR_N1),
@@ -128,9 +128,9 @@ TEST(what_pacemaker_may_choose_otherwise_is_left_to_it)
 		{ "a rule", .resources = MORE("<rule id='r'/>"), .notice = "rules or references" },
 		{ "a reference", .resources = MORE("<nvpair id-ref='y' name='ip'/>"), .notice = "rules or references" },
 		{ "a line break", .resources = MORE(NVPAIR("password", "a&#10;action=on")), .notice = "line break" },
-		{ "kept off another", .resources = OURS, .rest = CONSTRAINT("rsc='f1' node='n2' score='-INFINITY'>"),
+		{ "kept off another", .resources = WRAPPER_DEVICE, .rest = CONSTRAINT("rsc='f1' node='n2' score='-INFINITY'>"),
 		  .notice = "constraints keep it off" },
-		{ "kept off by a rule", .resources = OURS, .rest = CONSTRAINT("rsc='f1'><rule score='-INFINITY'/>"),
+		{ "kept off by a rule", .resources = WRAPPER_DEVICE, .rest = CONSTRAINT("rsc='f1'><rule score='-INFINITY'/>"),
 		  .notice = "constraints keep it off" },
 		{ "an escaped blank", .resources = MAPPED("n1:db\\ 1;n2:db\\ 2"), .notice = "only Pacemaker reads" },
 		{ "an escape that hides n1", .resources = MAPPED("n2:db\\ n1:2"), .notice = "only Pacemaker reads" },
@@ -140,20 +140,20 @@ TEST(what_pacemaker_may_choose_otherwise_is_left_to_it)
 		{ "an action that does not fence", .resources = MORE(NVPAIR("pcmk_reboot_action", "metadata")),
 		  .notice = "not plainly reboot or off" },
 		{ "a placeholder", .resources = MORE(NVPAIR("plug", "#uname")), .notice = "rules or references" },
-		{ "inherited parameters", .resources = "<group id='g'>" SET(NVPAIR("plug", "7")) OURS "</group>",
+		{ "inherited parameters", .resources = "<group id='g'>" SET(NVPAIR("plug", "7")) WRAPPER_DEVICE "</group>",
 		  .notice = "rules or references" },
-		{ "fencing is Off", .options = NVPAIR("fencing-enabled", "Off"), .resources = OURS },
+		{ "fencing is Off", .options = NVPAIR("fencing-enabled", "Off"), .resources = WRAPPER_DEVICE },
 		{ "fencing under a rule", .options = "<rule id='r'/>" NVPAIR("stonith-enabled", "false"),
-		  .resources = OURS, .notice = "stonith-enabled has rules" },
+		  .resources = WRAPPER_DEVICE, .notice = "stonith-enabled has rules" },
 		{ "two fencing actions", .options = NVPAIR("stonith-action", "off") NVPAIR("fencing-action", "reboot"),
-		  .resources = OURS, .notice = "not plainly reboot or off" },
-		{ "its group is kept off", .resources = "<group id='g'>" OURS "</group>",
+		  .resources = WRAPPER_DEVICE, .notice = "not plainly reboot or off" },
+		{ "its group is kept off", .resources = "<group id='g'>" WRAPPER_DEVICE "</group>",
 		  .rest = CONSTRAINT("rsc='g' node='n2' score='-INFINITY'>"), .notice = "constraints keep it off" },
-		{ "two of a level", .resources = OURS, .rest = LEVEL("target='n1' devices='f1,f2'"),
+		{ "two of a level", .resources = WRAPPER_DEVICE, .rest = LEVEL("target='n1' devices='f1,f2'"),
 		  .notice = "all devices of a level" },
-		{ "a pattern", .resources = OURS, .rest = LEVEL("target-pattern='n.*' devices='f1'"),
+		{ "a pattern", .resources = WRAPPER_DEVICE, .rest = LEVEL("target-pattern='n.*' devices='f1'"),
 		  .notice = "for a pattern" },
-		{ "a level without it", .resources = OURS DEVICE("f2", "fence_apc", FOR_N1),
+		{ "a level without it", .resources = WRAPPER_DEVICE DEVICE("f2", "fence_apc", FOR_N1),
 		  .rest = LEVEL("target='n1' devices='f2'"), .notice = "device f2: it has no agent=" },
 	};
 
@@ -170,9 +170,9 @@ TEST(notice_is_flagged_only_when_the_agent_is_invalid)
 	assert_false(config.notice[0].invalid_agent);
 }
 
-TEST(levels_are_tried_by_their_index_up_to_the_first_of_pacemaker)
+TEST(levels_are_used_in_index_order_until_one_needs_pacemaker)
 {
-	assert_int_equal(parse_cib("", OURS DEVICE("f2", "fence_qdisk", NVPAIR("agent", "fence_apc") FOR_N1)
+	assert_int_equal(parse_cib("", WRAPPER_DEVICE DEVICE("f2", "fence_qdisk", NVPAIR("agent", "fence_apc") FOR_N1)
 				   DEVICE("f3", "fence_sbd", ""),
 				   "<fencing-topology><fencing-level id='3' target='n1' index='3' devices='f3'/>"
 				   "<fencing-level id='2' target='n1' index='2' devices='f1'/>"
@@ -184,9 +184,9 @@ TEST(levels_are_tried_by_their_index_up_to_the_first_of_pacemaker)
 }
 
 /* A truncated CIB is rejected. A well-formed CIB without any of the relevant sections is valid. */
-TEST(broken_file_is_refused_with_its_line)
+TEST(malformed_cib_is_rejected_with_line_number)
 {
-	assert_refused(parse("<cib><configuration><resources>\n" OURS), 2, "not well-formed XML");
+	assert_rejected(parse("<cib><configuration><resources>\n" WRAPPER_DEVICE), 2, "not well-formed XML");
 	assert_int_equal(parse("<cib/>"), 0);
 	assert_int_equal(config.node_count, 0);
 }
@@ -195,7 +195,7 @@ TEST(stale_node_entries_do_not_hide_the_current_nodes)
 {
 	assert_int_equal(parse("<cib><configuration><nodes><node id='1084752129' uname='old'/><node id='7'/>"
 			       "<node id='0' uname='zero'/><node id='1' uname='renamed'/><node id='1' uname='n1'/>"
-			       "<node id='3' uname='n1'/></nodes><resources>" OURS "</resources></configuration></cib>"), 0);
+			       "<node id='3' uname='n1'/></nodes><resources>" WRAPPER_DEVICE "</resources></configuration></cib>"), 0);
 	assert_int_equal(config.node_count, 2);
 	assert_int_equal(qd_config_node_named(&config, "n1")->method_count, 1);
 	assert_int_equal(qd_config_node_named(&config, "renamed")->method_count, 0);
@@ -209,13 +209,13 @@ static uint32_t timeout_ms(const char *options, const char *resources)
 
 TEST(longest_fencing_timeout_is_recorded)
 {
-	is(timeout_ms("", OURS), 0);
-	is(timeout_ms(NVPAIR("stonith-timeout", "300"), OURS), 300000);
+	is(timeout_ms("", WRAPPER_DEVICE), 0);
+	is(timeout_ms(NVPAIR("stonith-timeout", "300"), WRAPPER_DEVICE), 300000);
 	is(timeout_ms(NVPAIR("fencing-timeout", "5min"), MORE(NVPAIR("pcmk_off_timeout", "90s"))), 300000);
 	is(timeout_ms(NVPAIR("stonith-timeout", "60s"), MORE(NVPAIR("pcmk_reboot_timeout", "900000ms"))), 900000);
-	is(timeout_ms(NVPAIR("stonith-timeout", "PT5M"), OURS), 300000);
-	is(timeout_ms(NVPAIR("stonith-timeout", "2 min"), OURS), 120000);
-	is(timeout_ms(NVPAIR("stonith-timeout", "PT1M30S"), OURS), QD_MS_MAX);
+	is(timeout_ms(NVPAIR("stonith-timeout", "PT5M"), WRAPPER_DEVICE), 300000);
+	is(timeout_ms(NVPAIR("stonith-timeout", "2 min"), WRAPPER_DEVICE), 120000);
+	is(timeout_ms(NVPAIR("stonith-timeout", "PT1M30S"), WRAPPER_DEVICE), QD_MS_MAX);
 }
 
 TEST(shortest_fencing_timeout_includes_the_default)
@@ -234,7 +234,7 @@ TEST(network_fencing_is_recorded)
 
 TEST(devices_are_recorded_with_the_nodes_that_they_may_fence)
 {
-	assert_int_equal(parse_cib(NVPAIR("stonith-enabled", "False"), OURS DEVICE("f2", "fence_apc", ""), ""), 0);
+	assert_int_equal(parse_cib(NVPAIR("stonith-enabled", "False"), WRAPPER_DEVICE DEVICE("f2", "fence_apc", ""), ""), 0);
 	is(config.cib.fencing_disabled, 1);
 	is(config.cib.device_count, 2);
 	is(config.cib.device[0].targets, qd_bit(1));
@@ -243,7 +243,7 @@ TEST(devices_are_recorded_with_the_nodes_that_they_may_fence)
 	assert_string_equal(qd_config_text(&config, config.cib.device[1].type), "fence_apc");
 }
 
-TEST(huge_file_is_refused_at_once)
+TEST(oversized_cib_is_rejected)
 {
 	size_t size = CLUSTERCONF_BYTES_MAX + 1;
 	char *text = malloc(size);

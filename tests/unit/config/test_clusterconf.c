@@ -77,7 +77,7 @@ static int parse_row(const struct row *r, const char *value)
 }
 
 /* Assert that `text` is parsed as `value` without notices. If it is NULL, omit the attribute. */
-static void assert_taken(const struct row *r, const char *text, uint32_t value)
+static void assert_accepted(const struct row *r, const char *text, uint32_t value)
 {
 	uint32_t is;
 
@@ -89,35 +89,35 @@ static void assert_taken(const struct row *r, const char *text, uint32_t value)
 			 config.notice_count);
 }
 
-TEST(numbers_absent_are_their_defaults)
+TEST(absent_numeric_attributes_have_their_defaults)
 {
 	for (const struct row *r = rows; r < rows + ROWS; r++)
-		assert_taken(r, NULL, r->absent);
+		assert_accepted(r, NULL, r->absent);
 }
 
-TEST(numbers_allowed_are_taken)
+TEST(valid_numeric_attributes_are_accepted)
 {
 	for (const struct row *r = rows; r < rows + ROWS; r++) {
 		for (size_t i = 0; i < 8 && r->good[i].text; i++)
-			assert_taken(r, r->good[i].text, r->good[i].value);
+			assert_accepted(r, r->good[i].text, r->good[i].value);
 	}
 }
 
-static void assert_row_refused(const struct row *r, const char *text)
+static void assert_row_rejected(const struct row *r, const char *text)
 {
 	unsigned line = strcmp(r->element, "heuristic") == 0 ? 4 : 3;
 	char what[300], allowed[200];
 
 	(void)snprintf(what, sizeof(what), "<%s> %s=\"%s\" is refused", r->element, r->name, text);
 	(void)snprintf(allowed, sizeof(allowed), "; allowed: %s", r->allowed);
-	assert_refused(parse_row(r, text), line, what, allowed);
+	assert_rejected(parse_row(r, text), line, what, allowed);
 }
 
-TEST(numbers_not_allowed_are_refused)
+TEST(invalid_numeric_attributes_are_rejected)
 {
 	for (const struct row *r = rows; r < rows + ROWS; r++) {
 		for (size_t i = 0; i < 10 && r->bad[i]; i++)
-			assert_row_refused(r, r->bad[i]);
+			assert_row_rejected(r, r->bad[i]);
 	}
 }
 
@@ -155,7 +155,7 @@ static int parse_text_row(const struct text_row *r, const char *value)
 	return parse_inside(inside);
 }
 
-static void assert_text_taken(const struct text_row *r, const char *text)
+static void assert_text_accepted(const struct text_row *r, const char *text)
 {
 	const char *is = (const char *)&config + r->offset;
 
@@ -165,94 +165,94 @@ static void assert_text_taken(const struct text_row *r, const char *text)
 		fail_msg("%s=\"%s\" is \"%s\"", r->name, text, is);
 }
 
-TEST(texts_are_taken_up_to_their_longest_and_absent_are_empty)
+TEST(strings_are_accepted_up_to_maximum_length_and_default_to_empty)
 {
 	char longest[QD_PROGRAM_LEN + 8];
 
 	for (const struct text_row *r = text_rows; r < text_rows + TEXT_ROWS; r++) {
-		assert_text_taken(r, r->good);
+		assert_text_accepted(r, r->good);
 		memset(longest, '/', r->max);
 		longest[r->max] = '\0';
-		assert_text_taken(r, longest);
+		assert_text_accepted(r, longest);
 		assert_int_equal(parse_inside("<quorumd/>"), 0);
 		assert_string_equal((char *)&config + r->offset, "");
 	}
 }
 
-static void assert_text_row_refused(const struct text_row *r, const char *text, const char *allowed)
+static void assert_text_row_rejected(const struct text_row *r, const char *text, const char *allowed)
 {
 	char what[64];
 
 	(void)snprintf(what, sizeof(what), "%s=\"", r->name);
-	assert_refused(parse_text_row(r, text), strcmp(r->name, "program") == 0 ? 4 : 3, what, allowed);
+	assert_rejected(parse_text_row(r, text), strcmp(r->name, "program") == 0 ? 4 : 3, what, allowed);
 }
 
-TEST(texts_empty_or_too_long_are_refused)
+TEST(empty_or_overlong_strings_are_rejected)
 {
 	char allowed[64], longer[QD_PROGRAM_LEN + 8];
 
 	for (const struct text_row *r = text_rows; r < text_rows + TEXT_ROWS; r++) {
 		for (size_t i = 0; i < 2 && r->bad[i]; i++)
-			assert_text_row_refused(r, r->bad[i], "; allowed: ");
+			assert_text_row_rejected(r, r->bad[i], "; allowed: ");
 		memset(longer, '/', r->max + 1);
 		longer[r->max + 1] = '\0';
 		(void)snprintf(allowed, sizeof(allowed), "; allowed: 1 .. %zu bytes", r->max);
-		assert_text_row_refused(r, longer, allowed);
+		assert_text_row_rejected(r, longer, allowed);
 	}
 }
 
 /* ---- Individual cases ---- */
 
-CASE(quorumd_absent_is_line_0, NULL, is(parse_inside(""), 0), is(config.quorumd_line, 0),
+CASE(quorumd_line_is_0_if_element_is_absent, NULL, is(parse_inside(""), 0), is(config.quorumd_line, 0),
      is(parse_inside("\n<quorumd/>"), 0), is(config.quorumd_line, 3))
 
-TEST(quorumd_unknown_attribute_is_refused)
+TEST(unknown_quorumd_attribute_is_rejected)
 {
-	assert_refused(parse_inside("<quorumd label=\"l\"\n intervall=\"1\"/>"), 2,
+	assert_rejected(parse_inside("<quorumd label=\"l\"\n intervall=\"1\"/>"), 2,
 		       "<quorumd> intervall=\"***\" is refused", "no such attribute",
 		       "allowed: interval tko tko_up upgrade_wait master_wait path_timeout votes device label");
-	assert_refused(parse_inside("<quorumd label=\"l\" tk=\"1\"/>"), 2, "<quorumd> tk=\"***\"");
+	assert_rejected(parse_inside("<quorumd label=\"l\" tk=\"1\"/>"), 2, "<quorumd> tk=\"***\"");
 }
 
-CASE(heuristic_unknown_attribute_is_refused, NULL,
-     assert_refused(parse_inside("<quorumd>\n<heuristic program=\"x\" weight=\"1\"/></quorumd>"), 3,
+CASE(unknown_heuristic_attribute_is_rejected, NULL,
+     assert_rejected(parse_inside("<quorumd>\n<heuristic program=\"x\" weight=\"1\"/></quorumd>"), 3,
 		    "<heuristic> weight=\"***\" is refused", "allowed: program score interval tko"))
 
-TEST(quorumd_unknown_element_is_refused)
+TEST(unknown_element_in_quorumd_is_rejected)
 {
-	assert_refused(parse_inside("<quorumd>\n<heuristics/></quorumd>"), 3,
+	assert_rejected(parse_inside("<quorumd>\n<heuristics/></quorumd>"), 3,
 		       "<heuristics> is refused inside <quorumd>", "allowed: <heuristic>");
-	assert_refused(parse_inside("<quorumd><heuristic program=\"x\">\n<a/></heuristic></quorumd>"),
+	assert_rejected(parse_inside("<quorumd><heuristic program=\"x\">\n<a/></heuristic></quorumd>"),
 		       3, "<a> is refused inside <heuristic>", "allowed: no element");
 }
 
 CASE(quorumd_watchdog_is_a_path, NULL, is(parse_inside("<quorumd watchdog=\"/dev/watchdog\"/>"), 0),
      assert_string_equal(config.watchdog, "/dev/watchdog"),
-     assert_refused(parse_inside("<quorumd watchdog=\"1\"/>"), 2,
+     assert_rejected(parse_inside("<quorumd watchdog=\"1\"/>"), 2,
 		    "<quorumd> watchdog=\"1\" is refused", "an absolute path"))
 
-TEST(quorumd_fence_modes_are_taken)
+TEST(all_fence_modes_are_accepted)
 {
-	static const char *const words[] = { "auto", "pacemaker", "agents", "lun", "kill", "none" };
+	static const char *const modes[] = { "auto", "pacemaker", "agents", "lun", "kill", "none" };
 	char text[64];
 
 	for (unsigned mode = 0; mode <= QD_FENCE_OFF; mode++) {
-		(void)snprintf(text, sizeof(text), "<quorumd fence=\"%s\"/>", words[mode]);
+		(void)snprintf(text, sizeof(text), "<quorumd fence=\"%s\"/>", modes[mode]);
 		assert_int_equal(parse_inside(text), 0);
 		assert_int_equal(config.fence, mode);
 	}
 }
 
-CASE(quorumd_label_and_device_are_both_taken, NULL,
+CASE(label_and_device_are_accepted_together, NULL,
      is(parse_inside("<quorumd label=\"l\" device=\"/dev/sdb\"/>"), 0),
      assert_string_equal(config.label, "l"), assert_string_equal(config.device, "/dev/sdb"))
-CASE(quorumd_status_file_dash_is_taken, NULL, is(parse_inside("<quorumd status_file=\"-\"/>"), 0),
+CASE(dash_is_accepted_as_status_file, NULL, is(parse_inside("<quorumd status_file=\"-\"/>"), 0),
      assert_string_equal(config.status_file, "-"))
-CASE(quorumd_twice_first_wins_with_notice, NULL,
+CASE(second_quorumd_is_ignored_with_notice, NULL,
      is(parse_inside("<quorumd tko=\"5\"/>\n<quorumd tko=\"6\"/>"), 0), is(config.tko, 5),
      assert_noticed(":3: <quorumd> is there twice; only the first, in line 2, counts"))
-CASE(heuristic_without_program_is_refused, NULL,
-     assert_refused(parse_inside("<quorumd>\n\n<heuristic score=\"1\"/></quorumd>"), 4,
+CASE(heuristic_without_program_is_rejected, NULL,
+     assert_rejected(parse_inside("<quorumd>\n\n<heuristic score=\"1\"/></quorumd>"), 4,
 		    "<heuristic> needs an attribute program=", "allowed: a command"))
 
 static int parse_heuristics(unsigned count, unsigned score)
@@ -267,50 +267,50 @@ static int parse_heuristics(unsigned count, unsigned score)
 	return parse_inside(inside);
 }
 
-TEST(heuristics_32_are_taken_33_are_refused)
+TEST(at_most_32_heuristics_are_accepted)
 {
 	assert_int_equal(parse_heuristics(32, 1), 0);
 	assert_int_equal(config.heuristic_count, 32);
 	assert_string_equal(config.heuristic[31].program, "test 32");
 	assert_int_equal(config.heuristic[31].line, 34);
-	assert_refused(parse_heuristics(33, 1), 35,
+	assert_rejected(parse_heuristics(33, 1), 35,
 		       "<heuristic> number 33 of one <quorumd> is refused", "at most 32");
 }
 
-CASE(heuristics_sum_of_scores_beyond_the_block_is_refused, NULL, is(parse_heuristics(3, 21845), 0),
-     assert_refused(parse_heuristics(3, 21846), 5, "score=\"21846\"",
+CASE(total_heuristic_score_above_65535_is_rejected, NULL, is(parse_heuristics(3, 21845), 0),
+     assert_rejected(parse_heuristics(3, 21846), 5, "score=\"21846\"",
 		    "the sum of all scores is 65538", "at most 65535"))
-CASE(heuristic_program_is_taken_with_its_references_resolved, NULL,
+CASE(xml_entities_in_heuristic_program_are_resolved, NULL,
      is(parse_inside("<quorumd><heuristic program=\"test &lt;a -a &quot;b&quot; &amp;&amp; c "
 		     "&#x3e; 'd'\"/></quorumd>"),
 	0),
      assert_string_equal(config.heuristic[0].program, "test <a -a \"b\" && c > 'd'"))
 
-TEST(attribute_with_line_break_is_refused)
+TEST(attribute_with_line_break_is_rejected)
 {
-	assert_refused(parse_inside("<quorumd>\n<heuristic program=\"a&#10;b\"/></quorumd>"), 3,
+	assert_rejected(parse_inside("<quorumd>\n<heuristic program=\"a&#10;b\"/></quorumd>"), 3,
 		       "<heuristic> program= holds a line break", "byte 0x0a",
 		       "allowed: text in one line");
-	assert_refused(parse_inside("<quorumd label=\"a&#13;b\"/>"), 2, "byte 0x0d");
+	assert_rejected(parse_inside("<quorumd label=\"a&#13;b\"/>"), 2, "byte 0x0d");
 }
 
 /*
  * Each of these CMAN attributes is accepted and causes exactly one notice. The last two, io_timeout
  * and paranoid, must be booleans and also set self_fence_on_timeout.
  */
-TEST(settings_of_2011_are_read_and_have_no_effect)
+TEST(obsolete_cman_attributes_are_accepted_with_notice)
 {
 	static const char *const names[] = { "log_level", "log_facility", "use_uptime", "scheduler", "priority",
 					     "stop_cman", "max_error_cycles", "io_timeout", "paranoid" };
-	char inside[100], said[100];
+	char inside[100], notice[100];
 
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
 		(void)snprintf(inside, sizeof(inside), "<quorumd %s=\"1\"/>", names[i]);
-		(void)snprintf(said, sizeof(said), ":2: <quorumd> %s=\"1\" has no effect", names[i]);
+		(void)snprintf(notice, sizeof(notice), ":2: <quorumd> %s=\"1\" has no effect", names[i]);
 		assert_int_equal(parse_inside(inside), 0);
 		assert_int_equal(config.notice_count, 1);
-		assert_noticed(said);
-		assert_int_equal(config.ends_itself, i < 7 ? QD_UNSET : 1);
+		assert_noticed(notice);
+		assert_int_equal(config.self_fence_on_timeout, i < 7 ? QD_UNSET : 1);
 	}
-	assert_refused(parse_inside("<quorumd paranoid=\"perhaps\"/>"), 2, "paranoid=\"perhaps\"", FLAGS);
+	assert_rejected(parse_inside("<quorumd paranoid=\"perhaps\"/>"), 2, "paranoid=\"perhaps\"", FLAGS);
 }

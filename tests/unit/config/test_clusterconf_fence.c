@@ -40,12 +40,12 @@ CASE(fence_args_nodename_of_device_is_not_sent_twice, NULL,
      assert_string_equal(text_of(config.node[0].method[0].device[0].args),
 			 "nodename=x\nagent=fence_ipmilan\npasswd=s\nlogin=l\n"))
 
-TEST(fence_args_with_line_break_are_refused_without_the_secret)
+TEST(fence_args_with_line_break_are_rejected_without_showing_the_value)
 {
-	assert_refused(parse_fencing(METHOD("<device name=\"ipmi\" a=\"S3cret&#10;action=on\"/>"),
+	assert_rejected(parse_fencing(METHOD("<device name=\"ipmi\" a=\"S3cret&#10;action=on\"/>"),
 				     IPMI), 2, "<device> a= holds a line break", "byte 0x0a");
 	lacks(error, "S3cret");
-	assert_refused(parse_fencing("", "<fencedevice name=\"x\" agent=\"y\" p=\"1&#xA;\"/>"), 3,
+	assert_rejected(parse_fencing("", "<fencedevice name=\"x\" agent=\"y\" p=\"1&#xA;\"/>"), 3,
 		       "<fencedevice> p= holds a line break");
 }
 
@@ -64,7 +64,7 @@ TEST(fence_methods_and_devices_keep_their_order)
 	assert_int_equal(config.notice_count, 0);
 }
 
-TEST(unfence_devices_are_taken)
+TEST(unfence_devices_are_parsed)
 {
 	assert_int_equal(parse_fencing("<unfence><device name=\"ipmi\" action=\"on\"/></unfence>", IPMI), 0);
 	assert_int_equal(config.node[0].unfence_count, 1);
@@ -72,27 +72,27 @@ TEST(unfence_devices_are_taken)
 			    "action=on\nnodename=n1\nagent=fence_ipmilan\npasswd=s\nlogin=l\n");
 }
 
-TEST(device_without_fencedevice_is_refused)
+TEST(device_without_fencedevice_is_rejected)
 {
-	assert_refused(parse_fencing("\n" METHOD("<device name=\"apc\"/>"), IPMI), 3,
+	assert_rejected(parse_fencing("\n" METHOD("<device name=\"apc\"/>"), IPMI), 3,
 		       "<device> name=\"apc\" is refused", "allowed: ipmi");
-	assert_refused(parse_fencing(METHOD("<device name=\"apc\"/>"), ""), 2, "none is there");
-	assert_refused(parse_fencing(METHOD("<device port=\"1\"/>"), IPMI), 2, "<device> needs an attribute name=");
-	assert_refused(parse_fencing("<unfence><device name=\"apc\"/></unfence>", IPMI), 2,
+	assert_rejected(parse_fencing(METHOD("<device name=\"apc\"/>"), ""), 2, "none is there");
+	assert_rejected(parse_fencing(METHOD("<device port=\"1\"/>"), IPMI), 2, "<device> needs an attribute name=");
+	assert_rejected(parse_fencing("<unfence><device name=\"apc\"/></unfence>", IPMI), 2,
 		       "<device> name=\"apc\" is refused");
 }
 
-TEST(fencedevice_wrong_is_refused)
+TEST(incomplete_or_duplicate_fencedevice_is_rejected)
 {
-	assert_refused(parse_fencing("", "<fencedevice agent=\"x\"/>"), 3, "<fencedevice> needs an attribute name=");
-	assert_refused(parse_fencing("", "<fencedevice name=\"x\"/>"), 3, "<fencedevice> needs an attribute agent=");
-	assert_refused(parse_fencing("", IPMI "\n" IPMI), 4, "<fencedevice> name=\"ipmi\" is refused: "
+	assert_rejected(parse_fencing("", "<fencedevice agent=\"x\"/>"), 3, "<fencedevice> needs an attribute name=");
+	assert_rejected(parse_fencing("", "<fencedevice name=\"x\"/>"), 3, "<fencedevice> needs an attribute agent=");
+	assert_rejected(parse_fencing("", IPMI "\n" IPMI), 4, "<fencedevice> name=\"ipmi\" is refused: "
 		       "line 3 has it too");
 }
 
-TEST(method_wrong_is_refused_or_noticed)
+TEST(invalid_method_causes_error_or_notice)
 {
-	assert_refused(parse_fencing("<fence><method><device name=\"ipmi\"/></method></fence>", IPMI),
+	assert_rejected(parse_fencing("<fence><method><device name=\"ipmi\"/></method></fence>", IPMI),
 		       2, "<method> needs an attribute name=");
 	assert_int_equal(parse_fencing(METHOD(""), IPMI), 0);
 	assert_noticed("<method> of node n1 has no <device> and can never succeed");
@@ -115,21 +115,21 @@ static int parse_many(const char *before, const char *what, unsigned count, cons
 	return parse_fencing(text, IPMI);
 }
 
-TEST(methods_and_devices_beyond_8_are_refused)
+TEST(more_than_8_methods_or_devices_are_rejected)
 {
 	const char *method = "<method name=\"m\"><device name=\"ipmi\"/></method>";
 	const char *device = "<device name=\"ipmi\"/>", *open = "<fence><method name=\"m\">";
 
 	assert_int_equal(parse_many("<fence>", method, 8, "</fence>"), 0);
-	assert_refused(parse_many("<fence>", method, 9, "</fence>"), 11,
+	assert_rejected(parse_many("<fence>", method, 9, "</fence>"), 11,
 		       "<method> number 9 of one <fence>", "at most 8");
 	assert_int_equal(parse_many(open, device, 8, "</method></fence>"), 0);
-	assert_refused(parse_many(open, device, 9, "</method></fence>"), 11,
+	assert_rejected(parse_many(open, device, 9, "</method></fence>"), 11,
 		       "<device> number 9 of one <method>", "at most 8");
-	assert_refused(parse_many("<unfence>", device, 9, "</unfence>"), 11, "<device> number 9 of one <unfence>");
+	assert_rejected(parse_many("<unfence>", device, 9, "</unfence>"), 11, "<device> number 9 of one <unfence>");
 }
 
-TEST(fencedevices_beyond_256_are_refused)
+TEST(more_than_256_fencedevices_are_rejected)
 {
 	char text[12000] = "";
 	size_t used = 0;
@@ -137,21 +137,21 @@ TEST(fencedevices_beyond_256_are_refused)
 	for (unsigned i = 0; i < 257; i++)
 		used += (size_t)snprintf(text + used, sizeof(text) - used,
 					 "\n<fencedevice name=\"d%u\" agent=\"a\"/>", i);
-	assert_refused(parse_fencing("", text), 260, "<fencedevice> number 257", "at most 256");
+	assert_rejected(parse_fencing("", text), 260, "<fencedevice> number 257", "at most 256");
 }
 
-TEST(fence_args_beyond_16_KiB_are_refused)
+TEST(fence_args_above_16_KiB_are_rejected)
 {
 	static char device[17000];
 
 	(void)snprintf(device, sizeof(device), "<fencedevice name=\"ipmi\" agent=\"a\" key=\"%016300d\"/>", 0);
 	assert_int_equal(parse_fencing(METHOD("<device name=\"ipmi\"/>"), device), 0);
 	(void)snprintf(device, sizeof(device), "<fencedevice name=\"ipmi\" agent=\"a\" key=\"%016384d\"/>", 0);
-	assert_refused(parse_fencing(METHOD("<device name=\"ipmi\"/>"), device), 3,
+	assert_rejected(parse_fencing(METHOD("<device name=\"ipmi\"/>"), device), 3,
 		       "<fencedevice> key= is too much", "more than 16383 bytes");
 }
 
-TEST(fence_text_beyond_the_pool_is_refused)
+TEST(fence_args_that_overflow_the_string_pool_are_rejected)
 {
 	static char inside[280000];
 	size_t used = 0;
@@ -163,11 +163,11 @@ TEST(fence_text_beyond_the_pool_is_refused)
 					 "name=\"n%u\" nodeid=\"%u\">" METHOD("<device name=\"d\"/>")
 					 "</clusternode>", i, i);
 	(void)snprintf(inside + used, sizeof(inside) - used, "</clusternodes>");
-	assert_refused(parse_inside(inside), 19, "more than 262144 bytes");
+	assert_rejected(parse_inside(inside), 19, "more than 262144 bytes");
 }
 
 /* The parser must warn if the file contains a password and other users can read the file. */
-TEST(passwords_that_others_can_read_are_noticed)
+TEST(world_readable_file_with_password_causes_notice)
 {
 	static const char devices[] = "<fencedevices><fencedevice name=\"a\" agent=\"b\" %s=\"x\"/></fencedevices>"
 				      "<clusternodes><clusternode name=\"n\" nodeid=\"1\"><fence><method name=\"m\">"

@@ -7,7 +7,7 @@
 
 /* ---- cluster, cman, totem ---- */
 
-TEST(cluster_name_and_version_are_taken)
+TEST(cluster_name_and_version_are_parsed)
 {
 	assert_int_equal(parse("<cluster name=\"my-cluster\" config_version=\"2026112101\"/>"), 0);
 	assert_string_equal(config.cluster, "my-cluster");
@@ -16,21 +16,21 @@ TEST(cluster_name_and_version_are_taken)
 	assert_int_equal(config.notice_count, 0);
 }
 
-TEST(cluster_without_name_or_version_is_refused)
+TEST(cluster_without_name_or_version_is_rejected)
 {
-	assert_refused(parse("\n<cluster config_version=\"1\"/>"), 2, "<cluster> needs an attribute "
+	assert_rejected(parse("\n<cluster config_version=\"1\"/>"), 2, "<cluster> needs an attribute "
 		       "name=");
-	assert_refused(parse("<cluster name=\"\" config_version=\"1\"/>"), 1, "name=\"\"");
-	assert_refused(parse("<cluster name=\"c\"/>"), 1, "<cluster> needs an attribute "
+	assert_rejected(parse("<cluster name=\"\" config_version=\"1\"/>"), 1, "name=\"\"");
+	assert_rejected(parse("<cluster name=\"c\"/>"), 1, "<cluster> needs an attribute "
 		       "config_version=", "grows");
-	assert_refused(parse("<cluster name=\"c\" config_version=\"4294967295\"/>"), 1,
+	assert_rejected(parse("<cluster name=\"c\" config_version=\"4294967295\"/>"), 1,
 		       "config_version=\"4294967295\"", "0 .. 4294967294");
 }
 
-CASE(other_root_is_refused, NULL, assert_refused(parse("<?xml version=\"1.0\"?>\n<corosync/>"), 2,
+CASE(unknown_root_element_is_rejected, NULL, assert_rejected(parse("<?xml version=\"1.0\"?>\n<corosync/>"), 2,
 		    "the outermost element is <corosync>", "allowed: <cluster>"))
 
-TEST(cman_and_totem_absent_are_unset)
+TEST(absent_cman_and_totem_values_have_their_defaults)
 {
 	assert_int_equal(parse_inside(""), 0);
 	assert_int_equal(config.token_ms, QD_UNSET);
@@ -42,7 +42,7 @@ TEST(cman_and_totem_absent_are_unset)
 	assert_int_equal(config.node_count, 0);
 }
 
-TEST(cman_and_totem_values_are_taken)
+TEST(cman_and_totem_values_are_parsed)
 {
 	assert_int_equal(parse_inside("<cman two_node=\"1\" expected_votes=\"1\" port=\"5405\" "
 				      "quorum_dev_poll=\"21000\"><multicast addr=\"239.0.0.1\"/></cman>"
@@ -56,19 +56,19 @@ TEST(cman_and_totem_values_are_taken)
 	assert_true(config.notice[0].corosync);
 }
 
-TEST(cman_and_totem_wrong_values_are_refused)
+TEST(invalid_cman_and_totem_values_are_rejected)
 {
-	assert_refused(parse_inside("<cman expected_votes=\"0\"/>"), 2, "<cman> expected_votes=\"0\"", "1 .. 255");
-	assert_refused(parse_inside("<cman two_node=\"2\"/>"), 2, "<cman> two_node=\"2\"");
-	assert_refused(parse_inside("<cman quorum_dev_poll=\"-1\"/>"), 2, "quorum_dev_poll=\"-1\"");
-	assert_refused(parse_inside("\n<totem token=\"10s\"/>"), 3, "<totem> token=\"10s\"", "30 .. 3600000");
+	assert_rejected(parse_inside("<cman expected_votes=\"0\"/>"), 2, "<cman> expected_votes=\"0\"", "1 .. 255");
+	assert_rejected(parse_inside("<cman two_node=\"2\"/>"), 2, "<cman> two_node=\"2\"");
+	assert_rejected(parse_inside("<cman quorum_dev_poll=\"-1\"/>"), 2, "quorum_dev_poll=\"-1\"");
+	assert_rejected(parse_inside("\n<totem token=\"10s\"/>"), 3, "<totem> token=\"10s\"", "30 .. 3600000");
 }
 
-CASE(two_node_beside_quorumd_is_dropped_with_notice, NULL,
+CASE(two_node_is_ignored_with_notice_if_quorumd_is_present, NULL,
      is(parse_inside("\n<cman two_node=\"1\"/><quorumd label=\"l\"/>"), 0), is(config.two_node, 0),
      assert_noticed(":3: <cman> two_node=\"1\" is dropped"))
 
-TEST(fence_daemon_delays_are_taken)
+TEST(fence_daemon_delays_are_parsed)
 {
 	assert_int_equal(parse_inside("<fence_daemon post_fail_delay=\"3\" post_join_delay=\"20\"/>"), 0);
 	assert_int_equal(config.post_fail_delay_s, 3);
@@ -78,12 +78,12 @@ TEST(fence_daemon_delays_are_taken)
 	assert_int_equal(config.post_join_delay_s, 6);
 	assert_noticed("post_join_delay=\"-1\" is negative and passed over: 6 is in force");
 	assert_noticed("clean_start=\"1\" has no effect");
-	assert_refused(parse_inside("<fence_daemon post_fail_delay=\"-x\"/>"), 2, "\"-x\"", "0 .. 86400");
+	assert_rejected(parse_inside("<fence_daemon post_fail_delay=\"-x\"/>"), 2, "\"-x\"", "0 .. 86400");
 }
 
 /* ---- logging ---- */
 
-TEST(logging_absent_is_legacy_default)
+TEST(logging_has_cman_defaults_if_absent)
 {
 	assert_int_equal(parse_inside(""), 0);
 	assert_true(config.log.to_syslog);
@@ -95,7 +95,7 @@ TEST(logging_absent_is_legacy_default)
 	assert_string_equal(config.log.logfile, "/var/log/cluster/qdiskd.log");
 }
 
-TEST(logging_daemon_of_qdiskd_stands_over_logging)
+TEST(logging_daemon_for_qdiskd_overrides_logging)
 {
 	assert_int_equal(parse_inside("<logging to_syslog=\"no\" syslog_facility=\"daemon\" "
 				      "syslog_priority=\"error\" logfile=\"/l\">"
@@ -111,22 +111,22 @@ TEST(logging_daemon_of_qdiskd_stands_over_logging)
 	assert_string_equal(config.log.logfile, "/l");
 }
 
-CASE(logging_debug_is_logfile_priority_debug, NULL, is(parse_inside("<logging debug=\"on\"/>"), 0),
+CASE(logging_debug_sets_logfile_priority_to_debug, NULL, is(parse_inside("<logging debug=\"on\"/>"), 0),
      assert_true(config.log.debug), assert_string_equal(config.log.logfile_priority, "debug"),
      assert_string_equal(config.log.priority, "info"))
 
-TEST(logging_wrong_values_are_refused)
+TEST(invalid_logging_values_are_rejected)
 {
-	assert_refused(parse_inside("<logging syslog_facility=\"local8\"/>"), 2,
+	assert_rejected(parse_inside("<logging syslog_facility=\"local8\"/>"), 2,
 		       "<logging> syslog_facility=\"local8\"", "allowed: auth, authpriv", "local7");
-	assert_refused(parse_inside("<logging syslog_priority=\"loud\"/>"), 2, "allowed: emerg, alert");
-	assert_refused(parse_inside("<logging to_syslog=\"maybe\"/>"), 2, "to_syslog=\"maybe\"");
-	assert_refused(parse_inside("<logging logfile=\"log\"/>"), 2, "an absolute path");
+	assert_rejected(parse_inside("<logging syslog_priority=\"loud\"/>"), 2, "allowed: emerg, alert");
+	assert_rejected(parse_inside("<logging to_syslog=\"maybe\"/>"), 2, "to_syslog=\"maybe\"");
+	assert_rejected(parse_inside("<logging logfile=\"log\"/>"), 2, "an absolute path");
 }
 
 /* ---- nodes ---- */
 
-TEST(nodes_are_taken_in_file_order)
+TEST(nodes_are_stored_in_file_order)
 {
 	assert_int_equal(parse_inside("<clusternodes>\n<clusternode name=\"b\" nodeid=\"64\"/>\n"
 				      "<clusternode name=\"a\" votes=\"0\" nodeid=\"1\" weight=\"1\">"
@@ -151,31 +151,31 @@ static int parse_two_nodes(const char *first, const char *second)
 	return parse_inside(inside);
 }
 
-TEST(node_id_out_of_range_or_absent_is_refused)
+TEST(missing_or_out_of_range_node_id_is_rejected)
 {
-	assert_refused(parse_two_nodes("name=\"a\" nodeid=\"1\"", "name=\"b\" nodeid=\"0\""), 3,
+	assert_rejected(parse_two_nodes("name=\"a\" nodeid=\"1\"", "name=\"b\" nodeid=\"0\""), 3,
 		       "<clusternode> nodeid=\"0\"", "1 .. 4096");
-	assert_refused(parse_two_nodes("name=\"a\" nodeid=\"4097\"", "name=\"b\" nodeid=\"2\""), 2,
+	assert_rejected(parse_two_nodes("name=\"a\" nodeid=\"4097\"", "name=\"b\" nodeid=\"2\""), 2,
 		       "<clusternode> nodeid=\"4097\"");
-	assert_refused(parse_inside("<clusternodes><clusternode name=\"a\" nodeid=\"65\"/></clusternodes>"
+	assert_rejected(parse_inside("<clusternodes><clusternode name=\"a\" nodeid=\"65\"/></clusternodes>"
 				    "<quorumd label=\"l\"/>"), 2, "<clusternode> nodeid=\"65\"",
 		       "the node's slot on the quorum disk", "1 .. 64");
 	assert_int_equal(parse_two_nodes("name=\"a\" nodeid=\"65\"", "name=\"b\" nodeid=\"4096\""), 0);
-	assert_refused(parse_two_nodes("name=\"a\" nodeid=\"1\"", "name=\"b\""), 3,
+	assert_rejected(parse_two_nodes("name=\"a\" nodeid=\"1\"", "name=\"b\""), 3,
 		       "<clusternode> needs an attribute nodeid=", "1 .. 4096");
-	assert_refused(parse_two_nodes("nodeid=\"1\"", "name=\"b\" nodeid=\"2\""), 2,
+	assert_rejected(parse_two_nodes("nodeid=\"1\"", "name=\"b\" nodeid=\"2\""), 2,
 		       "<clusternode> needs an attribute name=");
-	assert_refused(parse_two_nodes("name=\"a\" nodeid=\"1\" votes=\"256\"", ""), 2, "votes=\"256\"", "0 .. 255");
+	assert_rejected(parse_two_nodes("name=\"a\" nodeid=\"1\" votes=\"256\"", ""), 2, "votes=\"256\"", "0 .. 255");
 }
 
-CASE(node_id_twice_is_refused, NULL,
-     assert_refused(parse_two_nodes("name=\"a\" nodeid=\"1\"", "name=\"b\" nodeid=\"1\""), 3,
+CASE(duplicate_clusternode_id_is_rejected, NULL,
+     assert_rejected(parse_two_nodes("name=\"a\" nodeid=\"1\"", "name=\"b\" nodeid=\"1\""), 3,
 		    "<clusternode> nodeid=\"1\" is refused: a in line 2 has it too"))
-CASE(node_name_twice_is_refused, NULL,
-     assert_refused(parse_two_nodes("name=\"a\" nodeid=\"1\"", "name=\"a\" nodeid=\"2\""), 3,
+CASE(duplicate_clusternode_name_is_rejected, NULL,
+     assert_rejected(parse_two_nodes("name=\"a\" nodeid=\"1\"", "name=\"a\" nodeid=\"2\""), 3,
 		    "<clusternode> name=\"a\" is refused: line 2 has it too"))
 
-TEST(nodes_beyond_64_are_refused)
+TEST(more_than_64_nodes_are_rejected)
 {
 	char inside[8192] = "<clusternodes>";
 	size_t used = strlen(inside);
@@ -188,13 +188,13 @@ TEST(nodes_beyond_64_are_refused)
 	assert_int_equal(config.node_count, 64);
 	(void)snprintf(inside + used, sizeof(inside) - used,
 		       "\n<clusternode name=\"n\" nodeid=\"1\"/></clusternodes>");
-	assert_refused(parse_inside(inside), 67,
+	assert_rejected(parse_inside(inside), 67,
 		       "<clusternode> number 65 of one <clusternodes> is refused", "at most 64");
 }
 
 /* ---- Ignored and unknown elements ---- */
 
-TEST(known_elements_of_others_are_passed_over_silently)
+TEST(elements_of_other_cman_components_are_ignored_silently)
 {
 	assert_int_equal(parse_inside("<dlm/><gfs_controld/><group/><rm><failoverdomains>"
 				      "<a b=\"&#10;\"/></failoverdomains><quorumd/></rm><clvmd/>"
@@ -203,7 +203,7 @@ TEST(known_elements_of_others_are_passed_over_silently)
 	assert_int_equal(config.quorumd_line, 0);
 }
 
-TEST(unknown_elements_and_attributes_are_noticed)
+TEST(unknown_elements_and_attributes_cause_notices)
 {
 	assert_int_equal(parse_inside("<qourumd/>\n<clusternodes><node/><clusternode name=\"a\" "
 				      "nodeid=\"1\" vote=\"1\"><fence>\n<mehtod/></fence></clusternode>"
@@ -215,7 +215,7 @@ TEST(unknown_elements_and_attributes_are_noticed)
 	assert_noticed(":4: <mehtod> inside <fence> is not known and passed over");
 }
 
-TEST(notices_beyond_64_are_summed_up)
+TEST(excess_notices_are_replaced_by_a_summary)
 {
 	char inside[1024] = "";
 	size_t used = 0;

@@ -2,7 +2,7 @@
 
 #include "clusterconf_fixture.h"
 
-TEST(network_of_corosync_is_taken)
+TEST(corosync_network_settings_are_parsed)
 {
 	const struct qd_totem_config *t = &config.totem;
 
@@ -26,23 +26,23 @@ TEST(network_of_corosync_is_taken)
 	assert_string_equal(qd_config_text(&config, config.node[0].altname[2]), "a3");
 }
 
-TEST(network_of_corosync_wrong_values_are_refused)
+TEST(invalid_corosync_network_settings_are_rejected)
 {
-	assert_refused(parse_inside("<cman transport=\"tcp\"/>"), 2, "<cman> transport=\"tcp\"", "knet");
-	assert_refused(parse_inside("<cman port=\"70000\"/>"), 2, "<cman> port=\"70000\"", "1 .. ");
-	assert_refused(parse_inside("<cman keyfile=\"key\"/>"), 2, "keyfile=\"key\"", "absolute path");
-	assert_refused(parse_inside("<totem consensus=\"soon\"/>"), 2, "consensus=\"soon\"");
-	assert_refused(parse_inside("<totem><interface ringnumber=\"8\"/></totem>"), 2, "ringnumber=\"8\"", "0 .. 7");
-	assert_refused(parse_inside("<clusternodes><clusternode name=\"a\" nodeid=\"1\"><altname/>"
+	assert_rejected(parse_inside("<cman transport=\"tcp\"/>"), 2, "<cman> transport=\"tcp\"", "knet");
+	assert_rejected(parse_inside("<cman port=\"70000\"/>"), 2, "<cman> port=\"70000\"", "1 .. ");
+	assert_rejected(parse_inside("<cman keyfile=\"key\"/>"), 2, "keyfile=\"key\"", "absolute path");
+	assert_rejected(parse_inside("<totem consensus=\"soon\"/>"), 2, "consensus=\"soon\"");
+	assert_rejected(parse_inside("<totem><interface ringnumber=\"8\"/></totem>"), 2, "ringnumber=\"8\"", "0 .. 7");
+	assert_rejected(parse_inside("<clusternodes><clusternode name=\"a\" nodeid=\"1\"><altname/>"
 				    "</clusternode></clusternodes>"), 2, "<altname>", "name=");
-	assert_refused(parse_inside("<clusternodes><clusternode name=\"a\" nodeid=\"1\">"
+	assert_rejected(parse_inside("<clusternodes><clusternode name=\"a\" nodeid=\"1\">"
 				    "<altname name=\"1\"/><altname name=\"2\"/><altname name=\"3\"/>"
 				    "<altname name=\"4\"/><altname name=\"5\"/><altname name=\"6\"/>"
 				    "<altname name=\"7\"/>\n<altname name=\"8\"/></clusternode></clusternodes>"),
 		       3, "<altname> number 8", "at most 7");
 }
 
-TEST(parts_of_corosync_log_over_corosync)
+TEST(corosync_subsystem_logging_inherits_and_overrides_daemon_settings)
 {
 	const struct qd_totem_config *t = &config.totem;
 

@@ -27,10 +27,10 @@ static int open_status(const char *path)
 	return clusterconf_parse(path, &config, error, sizeof(error));
 }
 
-CASE(file_missing_is_told, NULL, is(open_status("/nonexistent/cluster.conf"), -ENOENT),
+CASE(missing_cluster_conf_is_reported, NULL, is(open_status("/nonexistent/cluster.conf"), -ENOENT),
      assert_string_equal(error, "/nonexistent/cluster.conf: cannot read: No such file or directory"))
 
-TEST(file_not_regular_is_refused)
+TEST(non_regular_file_is_rejected)
 {
 	char dir[] = "/tmp/clusterconf-test.XXXXXX", fifo[80];
 
@@ -45,42 +45,42 @@ TEST(file_not_regular_is_refused)
 	assert_int_equal(rmdir(dir), 0);
 }
 
-CASE(file_empty_is_refused, NULL, assert_refused(parse(""), 0, "the file is empty"),
-     assert_refused(parse("\n\n"), 3, "not well-formed XML"))
+CASE(empty_cluster_conf_is_rejected, NULL, assert_rejected(parse(""), 0, "the file is empty"),
+     assert_rejected(parse("\n\n"), 3, "not well-formed XML"))
 
-TEST(file_not_xml_is_refused_with_line)
+TEST(malformed_xml_is_rejected_with_line_number)
 {
-	assert_refused(parse("totem {\n\tversion: 2\n}\n"), 1, "not well-formed XML: Start tag "
+	assert_rejected(parse("totem {\n\tversion: 2\n}\n"), 1, "not well-formed XML: Start tag "
 		       "expected");
-	assert_refused(parse("<cluster name=\"c\" config_version=\"1\">\n<quorumd>\n</cluster>"), 3,
+	assert_rejected(parse("<cluster name=\"c\" config_version=\"1\">\n<quorumd>\n</cluster>"), 3,
 		       "not well-formed XML: Opening and ending tag mismatch: quorumd line 2 and "
 		       "cluster");
-	assert_refused(parse("<cluster name=\"c\" config_version=\"1\">\n<quorumd"), 2, "not well-formed XML");
-	assert_refused(parse("<cluster name=\"c\" config_version=\"1\"/>\n<cluster/>"), 2,
+	assert_rejected(parse("<cluster name=\"c\" config_version=\"1\">\n<quorumd"), 2, "not well-formed XML");
+	assert_rejected(parse("<cluster name=\"c\" config_version=\"1\"/>\n<cluster/>"), 2,
 		       "not well-formed XML: Extra content");
 }
 
-CASE(attribute_twice_is_refused, NULL,
-     assert_refused(parse_inside("\n<quorumd reboot=\"1\" reboot=\"0\"/>"), 3, "Attribute reboot redefined"))
+CASE(duplicate_attribute_is_rejected, NULL,
+     assert_rejected(parse_inside("\n<quorumd reboot=\"1\" reboot=\"0\"/>"), 3, "Attribute reboot redefined"))
 
-TEST(doctype_is_refused_with_line)
+TEST(doctype_is_rejected_with_line_number)
 {
-	assert_refused(parse("<?xml version=\"1.0\"?>\n<!DOCTYPE cluster>\n<cluster/>"), 2,
+	assert_rejected(parse("<?xml version=\"1.0\"?>\n<!DOCTYPE cluster>\n<cluster/>"), 2,
 		       "a document type (<!DOCTYPE cluster) is refused");
-	assert_refused(parse("<!DOCTYPE cluster SYSTEM \"file:///etc/passwd\">\n<cluster/>"), 1,
+	assert_rejected(parse("<!DOCTYPE cluster SYSTEM \"file:///etc/passwd\">\n<cluster/>"), 1,
 		       "a document type");
 }
 
-TEST(entity_bomb_is_refused_at_its_doctype)
+TEST(entity_bomb_is_rejected_at_its_doctype)
 {
-	assert_refused(parse("<?xml version=\"1.0\"?>\n\n<!DOCTYPE c [\n<!ENTITY a \"aaaaaaaaaa\">\n"
+	assert_rejected(parse("<?xml version=\"1.0\"?>\n\n<!DOCTYPE c [\n<!ENTITY a \"aaaaaaaaaa\">\n"
 			     "<!ENTITY b \"&a;&a;&a;&a;&a;&a;&a;&a;&a;&a;\">\n"
 			     "<!ENTITY x SYSTEM \"/etc/passwd\">\n]>\n"
 			     "<cluster name=\"&b;&x;\" config_version=\"1\"/>"), 3, "a document type");
 }
 
-CASE(entity_undeclared_is_refused, NULL,
-     assert_refused(parse_inside("<quorumd label=\"&a;\"/>"), 2, "Entity '***' not defined"))
+CASE(undeclared_entity_is_rejected, NULL,
+     assert_rejected(parse_inside("<quorumd label=\"&a;\"/>"), 2, "Entity '***' not defined"))
 
 TEST(passwords_never_reach_the_error)
 {
@@ -102,24 +102,24 @@ TEST(passwords_never_reach_the_error)
 	lacks(config.notice[0].text, "S3cret");
 }
 
-TEST(nesting_of_33_is_refused)
+TEST(nesting_depth_of_33_is_rejected)
 {
 	char inside[1024] = "<rm>";
 	size_t used = strlen(inside);
 
 	for (unsigned i = 3; i <= 33; i++)
 		used += (size_t)snprintf(inside + used, sizeof(inside) - used, "\n<d%u>", i);
-	assert_refused(parse_inside(inside), 33, "<d33> is nested deeper than 32 elements");
+	assert_rejected(parse_inside(inside), 33, "<d33> is nested deeper than 32 elements");
 }
 
-TEST(nesting_without_end_is_refused)
+TEST(unbounded_nesting_is_rejected)
 {
 	size_t size = fill("<cluster name=\"c\" config_version=\"1\">\n", "<rm>", CLUSTERCONF_BYTES_MAX, "");
 
-	assert_refused(parse_bytes(big, size), 2, "nested deeper than 32");
+	assert_rejected(parse_bytes(big, size), 2, "nested deeper than 32");
 }
 
-TEST(size_of_1_MiB_is_read_and_more_is_refused)
+TEST(file_size_is_limited_to_1_MiB)
 {
 	size_t size = fill("<cluster name=\"c\" config_version=\"1\">", "<!-- megabyte -->",
 			   CLUSTERCONF_BYTES_MAX, "</cluster>");
@@ -128,11 +128,11 @@ TEST(size_of_1_MiB_is_read_and_more_is_refused)
 	assert_int_equal(parse_bytes(big, CLUSTERCONF_BYTES_MAX), 0);
 	assert_string_equal(config.cluster, "c");
 	big[CLUSTERCONF_BYTES_MAX] = '\n';
-	assert_refused(parse_bytes(big, CLUSTERCONF_BYTES_MAX + 1), 0, "the file has 1048577 bytes",
+	assert_rejected(parse_bytes(big, CLUSTERCONF_BYTES_MAX + 1), 0, "the file has 1048577 bytes",
 		       "at most 1048576");
 }
 
-TEST(elements_by_the_hundred_thousand_are_read)
+TEST(file_with_very_many_elements_is_accepted)
 {
 	size_t size = fill("<cluster name=\"c\" config_version=\"1\"><rm>", "<a/>",
 			   CLUSTERCONF_BYTES_MAX, "</rm></cluster>");
@@ -140,39 +140,39 @@ TEST(elements_by_the_hundred_thousand_are_read)
 	assert_int_equal(parse_bytes(big, size), 0);
 }
 
-CASE(latin1_that_says_so_is_read, NULL,
+CASE(declared_latin1_is_accepted, NULL,
      is(parse("<?xml version=\"1.0\" encoding=\"ISO-8859-1\"?>\n<cluster name=\"k\xf6ln\" "
 	      "config_version=\"1\"/>"),
 	0),
      assert_string_equal(config.cluster, "k\xc3\xb6ln"))
-CASE(latin1_that_does_not_say_so_is_refused, NULL,
-     assert_refused(parse("<?xml version=\"1.0\"?>\n<cluster name=\"k\xf6ln\" config_version=\"1\"/>"), 2,
+CASE(undeclared_latin1_is_rejected, NULL,
+     assert_rejected(parse("<?xml version=\"1.0\"?>\n<cluster name=\"k\xf6ln\" config_version=\"1\"/>"), 2,
 	     "not well-formed XML: "))
-CASE(utf8_with_mark_is_read, NULL,
+CASE(utf8_with_byte_order_mark_is_accepted, NULL,
      is(parse("\xef\xbb\xbf<cluster name=\"k\xc3\xb6ln\" config_version=\"1\"/>"), 0),
      assert_string_equal(config.cluster, "k\xc3\xb6ln"))
 
-TEST(utf16_is_refused_by_name)
+TEST(utf16_is_rejected_with_specific_error)
 {
 	static const char text[] = "\xff\xfe<\0c\0l\0u\0s\0t\0e\0r\0/\0>\0";
 
-	assert_refused(parse_bytes(text, sizeof(text) - 1), 1, "UTF-16", "allowed: UTF-8");
+	assert_rejected(parse_bytes(text, sizeof(text) - 1), 1, "UTF-16", "allowed: UTF-8");
 }
 
-TEST(zero_byte_is_refused_with_line)
+TEST(nul_byte_is_rejected_with_line_number)
 {
 	static const char text[] = "<cluster name=\"c\" config_version=\"1\"/>\n\0<a>";
 
-	assert_refused(parse_bytes(text, sizeof(text) - 1), 2, "a zero byte");
+	assert_rejected(parse_bytes(text, sizeof(text) - 1), 2, "a zero byte");
 }
 
-CASE(encoding_unknown_is_refused, NULL,
-     assert_refused(parse("<?xml version=\"1.0\" encoding=\"klingon\"?>\n<cluster/>"), 1,
+CASE(unknown_encoding_is_rejected, NULL,
+     assert_rejected(parse("<?xml version=\"1.0\" encoding=\"klingon\"?>\n<cluster/>"), 1,
 		    "not well-formed XML: Unsupported encoding", "klingon"))
-CASE(tag_over_lines_is_told_by_its_first, NULL,
-     assert_refused(parse_inside("<quorumd\n label=\"a\n\nb\"\n tko=\"x\"\n>\n</quorumd>"), 2, "tko=\"x\""),
-     assert_refused(parse_inside("<quorumd\r\n label=\"a\"\r\n\r\n tko=\"x\"/>"), 2, "tko=\"x\""))
-CASE(namespaces_are_read, NULL, is(parse("<cluster xmlns=\"urn:a\" xmlns:x=\"urn:b\" name=\"c\" "
+CASE(error_in_multiline_tag_names_its_first_line, NULL,
+     assert_rejected(parse_inside("<quorumd\n label=\"a\n\nb\"\n tko=\"x\"\n>\n</quorumd>"), 2, "tko=\"x\""),
+     assert_rejected(parse_inside("<quorumd\r\n label=\"a\"\r\n\r\n tko=\"x\"/>"), 2, "tko=\"x\""))
+CASE(prefixed_elements_are_ignored_with_notice, NULL, is(parse("<cluster xmlns=\"urn:a\" xmlns:x=\"urn:b\" name=\"c\" "
 	      "config_version=\"1\"><x:quorumd/><y:z/></cluster>"),
 	0),
      is(config.quorumd_line, 0), is(config.notice_count, 2))
@@ -180,7 +180,7 @@ CASE(control_characters_never_reach_the_error, NULL,
      is(parse("<cluster name=\"c\" config_version=\"1\x1b[2J\"/>"), -EBADMSG),
      is(parse("<cluster name=\"c\" config_version=\"1&#9;&#10;\"/>"), -EINVAL))
 
-TEST(error_buffer_of_any_size_is_kept)
+TEST(error_buffer_of_any_size_is_not_overrun)
 {
 	char small[32];
 
@@ -202,7 +202,7 @@ static uint32_t next_random(uint32_t *seed)
 	return *seed >> 8;
 }
 
-TEST(bytes_changed_at_random_are_read_or_refused)
+TEST(randomly_corrupted_file_is_accepted_or_cleanly_rejected)
 {
 	static const char good[] =
 		"<?xml version=\"1.0\"?>\n<cluster name=\"c\" config_version=\"1\"><cman two_node=\"0\"/>"
@@ -213,7 +213,7 @@ TEST(bytes_changed_at_random_are_read_or_refused)
 	static const char bytes[] = "<>/=\"'&;! a1\n\xff?-[]";
 	char text[sizeof(good)];
 	uint32_t seed = 1;
-	unsigned refused = 0;
+	unsigned rejected = 0;
 
 	for (unsigned run = 0; run < 3000; run++) {
 		size_t size = sizeof(good) - 1;
@@ -224,9 +224,9 @@ TEST(bytes_changed_at_random_are_read_or_refused)
 				bytes[next_random(&seed) % (sizeof(bytes) - 1)];
 		if (run % 5 == 0)
 			size = next_random(&seed) % size;
-		refused += parse_bytes(text, size) < 0;
+		rejected += parse_bytes(text, size) < 0;
 	}
-	assert_in_range(refused, 1000, 2999);
+	assert_in_range(rejected, 1000, 2999);
 }
 
 TEST(malformed_xml_is_distinguished_by_status_and_not_by_message)

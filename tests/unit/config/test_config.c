@@ -110,7 +110,7 @@ static const struct config_wire good_head = {
 
 static void real_reader(void) { assert_int_equal(setenv("QDISK_LIBEXECDIR", real_dir, 1), 0); }
 
-TEST(reader_sends_what_the_parser_says, real_reader)
+TEST(reader_sends_the_same_config_as_the_parser, real_reader)
 {
 	assert_int_equal(config_load(conf_path, &config, error, sizeof(error)), 0);
 	assert_int_equal(clusterconf_parse(conf_path, &parsed, error, sizeof(error)), 0);
@@ -119,7 +119,7 @@ TEST(reader_sends_what_the_parser_says, real_reader)
 }
 
 /* A process that has read passwords must not dump core, because other users may read the dump. */
-TEST(no_core_file_has_passwords, real_reader)
+TEST(reading_the_config_disables_core_dumps, real_reader)
 {
 	assert_int_equal(prctl(PR_SET_DUMPABLE, 1, 0, 0, 0), 0);
 	assert_int_equal(config_load(conf_path, &config, error, sizeof(error)), 0);
@@ -129,11 +129,11 @@ TEST(no_core_file_has_passwords, real_reader)
 	assert_int_equal(prctl(PR_GET_DUMPABLE, 0, 0, 0, 0), 0);
 }
 
-CASE(reader_missing_file_is_told, real_reader,
+CASE(reader_reports_missing_file, real_reader,
      is(config_load("/nonexistent.conf", &config, error, sizeof(error)), -ENOENT),
      assert_string_equal(error, "/nonexistent.conf: cannot read: No such file or directory"))
 
-TEST(reader_refusal_arrives_with_its_words, real_reader)
+TEST(reader_passes_on_the_parser_error, real_reader)
 {
 	char expected[CLUSTERCONF_ERROR_LEN];
 
@@ -154,7 +154,7 @@ TEST(reader_relative_path_is_made_absolute, real_reader)
 	assert_int_equal(chdir(here), 0);
 }
 
-TEST(reader_path_too_long_is_refused)
+TEST(overlong_config_path_is_rejected)
 {
 	char path[400];
 
@@ -165,7 +165,7 @@ TEST(reader_path_too_long_is_refused)
 }
 
 /* The daemon reloads like this on SIGHUP: it starts the reader and then polls its descriptor. */
-TEST(reader_started_and_received_without_waiting, real_reader)
+TEST(reader_can_be_used_asynchronously, real_reader)
 {
 	static struct config_reader reader;
 	int status;
@@ -189,14 +189,14 @@ TEST(reader_started_and_received_without_waiting, real_reader)
 
 /* ---- Missing and misbehaving readers ---- */
 
-CASE(reader_absent_is_told_with_its_path, NULL, is(setenv("QDISK_LIBEXECDIR", "/nonexistent", 1), 0),
+CASE(missing_reader_is_reported_with_its_path, NULL, is(setenv("QDISK_LIBEXECDIR", "/nonexistent", 1), 0),
      assert_load_fails(LIMIT_MS, -ENOENT, "cannot run /nonexistent/qdisk-readconf"))
 CASE(reader_that_hangs_is_killed_at_the_deadline, NULL, fake_reader("exec sleep 1000"),
      assert_load_fails(100, -ETIMEDOUT, "has not answered within 100 ms"))
 CASE(reader_that_hangs_in_the_middle_is_killed_at_the_deadline, NULL, fake_answer(&good_head, "exec sleep 1000"),
      assert_load_fails(100, -ETIMEDOUT, "has not answered"))
 
-TEST(reader_that_dies_is_told)
+TEST(reader_that_exits_without_full_reply_is_reported)
 {
 	fake_reader("kill -SEGV $$");
 	assert_load_fails(LIMIT_MS, -EPROTO, "ended without an answer");
@@ -206,7 +206,7 @@ TEST(reader_that_dies_is_told)
 	assert_load_fails(LIMIT_MS, -EPROTO, "ended without an answer");
 }
 
-TEST(reader_of_another_build_is_refused)
+TEST(reader_of_another_build_is_rejected)
 {
 	struct config_wire head = good_head;
 
@@ -217,7 +217,7 @@ TEST(reader_of_another_build_is_refused)
 	assert_load_fails(LIMIT_MS, -EPROTO, "another build");
 }
 
-TEST(reader_with_a_wrong_status_is_refused)
+TEST(reader_with_invalid_status_is_rejected)
 {
 	static const int32_t wrong[] = { 1, -EAGAIN, -5000, INT32_MIN };
 
@@ -230,9 +230,9 @@ TEST(reader_with_a_wrong_status_is_refused)
 	}
 }
 
-CASE(reader_that_sends_zeros_is_refused, NULL, fake_answer(&good_head, "exec cat /dev/zero"),
+CASE(reader_that_sends_zeros_is_rejected, NULL, fake_answer(&good_head, "exec cat /dev/zero"),
      assert_load_fails(LIMIT_MS, -EPROTO, "sent an invalid"))
-CASE(reader_that_sends_noise_is_refused, NULL, fake_answer(&good_head, "exec cat /dev/urandom"),
+CASE(reader_that_sends_random_bytes_is_rejected, NULL, fake_answer(&good_head, "exec cat /dev/urandom"),
      assert_load_fails(LIMIT_MS, -EPROTO, "sent an invalid"))
 
 TEST(reader_error_text_arrives_without_control_characters)
@@ -291,12 +291,12 @@ static void tear_down(void)
  */
 static void reload(unsigned i)
 {
-	static const char refused[] = "<cluster name=\"c\"><quorumd tko=\"x\"/></cluster>";
+	static const char invalid[] = "<cluster name=\"c\"><quorumd tko=\"x\"/></cluster>";
 	static struct config_reader reader; /* too large for the stack */
 	struct pollfd p = { .events = POLLIN };
 	int rc = -EAGAIN;
 
-	write_bytes(i % 2 ? good : refused, strlen(i % 2 ? good : refused));
+	write_bytes(i % 2 ? good : invalid, strlen(i % 2 ? good : invalid));
 	assert_int_equal(config_start(&reader, conf_path, error, sizeof(error)), 0);
 	p.fd = config_fd(&reader);
 	while (i % 8 && rc == -EAGAIN) {
@@ -312,13 +312,13 @@ static void reload(unsigned i)
  * memory. A leak adds memory in every round. A page that is first touched late, for example by a
  * code path that only a busy machine takes, adds memory only once.
  */
-TEST(legacy_33_reloads_leave_memory_to_the_page)
+TEST(legacy_33_reloads_do_not_grow_resident_memory)
 {
 	const unsigned rounds = 3, count = times("QDISK_TEST_RELOADS", 500);
 	long before = 0, after = 1;
 	unsigned i = 0;
 
-	if (rss_blurred())
+	if (rss_is_unreliable())
 		skip();
 	assert_int_equal(setenv("QDISK_LIBEXECDIR", real_dir, 1), 0);
 	(void)rss_bytes(); /* fault in the memory that the measurement itself needs */

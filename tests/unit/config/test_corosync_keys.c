@@ -150,7 +150,7 @@ static void keys_row(const struct row *r, const char *value, char key[128])
 	keys_add(key, value);
 }
 
-TEST(every_attribute_means_the_same_in_both)
+TEST(every_attribute_is_equivalent_to_its_corosync_key)
 {
 	char key[128];
 
@@ -175,7 +175,7 @@ static const char *allowed_of(const char *text)
 	return at;
 }
 
-TEST(every_bad_value_is_refused_in_both_with_the_key)
+TEST(invalid_values_are_rejected_in_both_files)
 {
 	char key[128], xml_error[CLUSTERCONF_ERROR_LEN], begin[160];
 
@@ -223,7 +223,7 @@ TEST(every_attribute_of_the_schema_has_a_row)
 
 /* ---- Features of corosync.conf only ---- */
 
-static void assert_key_refused(const char *key, const char *value, const char *text)
+static void assert_key_rejected(const char *key, const char *value, const char *text)
 {
 	no_keys();
 	keys_add("quorum.device.heuristics.exec_a", "true");
@@ -233,20 +233,20 @@ static void assert_key_refused(const char *key, const char *value, const char *t
 		fail_msg("\"%s\" does not say \"%s\" and \"%s\"", error, key, text);
 }
 
-TEST(key_that_is_not_known_is_refused)
+TEST(unknown_corosync_key_is_rejected)
 {
-	assert_key_refused("quorum.device.qdisk.tk0", "3", "there is no such key; allowed: interval tko ");
-	assert_key_refused("quorum.device.qdisk.votes", "3", "allowed: quorum.device.votes");
-	assert_key_refused("quorum.device.qdisk.a.b", "3", "there is no such key");
-	assert_key_refused("quorum.device.qdisk.", "3", "there is no such key");
-	assert_key_refused("quorum.device.heuristics.exec", "true", "exec_NAME");
-	assert_key_refused("quorum.device.heuristics.exec_", "true", "exec_NAME");
-	assert_key_refused("quorum.device.heuristics.interval", "30000", "interval_NAME");
-	assert_key_refused("quorum.device.heuristics.score_b", "1", "for a NAME with exec_NAME");
-	assert_key_refused("quorum.device.heuristics.mode", "maybe", "allowed: on, sync (the same), off");
+	assert_key_rejected("quorum.device.qdisk.tk0", "3", "there is no such key; allowed: interval tko ");
+	assert_key_rejected("quorum.device.qdisk.votes", "3", "allowed: quorum.device.votes");
+	assert_key_rejected("quorum.device.qdisk.a.b", "3", "there is no such key");
+	assert_key_rejected("quorum.device.qdisk.", "3", "there is no such key");
+	assert_key_rejected("quorum.device.heuristics.exec", "true", "exec_NAME");
+	assert_key_rejected("quorum.device.heuristics.exec_", "true", "exec_NAME");
+	assert_key_rejected("quorum.device.heuristics.interval", "30000", "interval_NAME");
+	assert_key_rejected("quorum.device.heuristics.score_b", "1", "for a NAME with exec_NAME");
+	assert_key_rejected("quorum.device.heuristics.mode", "maybe", "allowed: on, sync (the same), off");
 }
 
-TEST(heuristics_come_in_the_order_of_their_names, no_keys)
+TEST(heuristics_are_ordered_by_name, no_keys)
 {
 	keys_add("quorum.device.heuristics.exec_disk.a", "two");
 	keys_add("quorum.device.heuristics.exec_ping", "one");
@@ -263,12 +263,12 @@ TEST(heuristics_come_in_the_order_of_their_names, no_keys)
 	assert_int_equal(config.heuristic[1].tko, 3);
 }
 
-CASE(heuristics_switched_off_are_none, no_keys,
+CASE(heuristics_are_ignored_if_mode_is_off, no_keys,
      keys_add("quorum.device.heuristics.exec_ping", "one"),
      keys_add("quorum.device.heuristics.mode", "off"), is(keys_read(), 0),
      is(config.heuristic_count, 0))
 
-TEST(heuristics_32_are_taken_33_are_refused, no_keys)
+TEST(at_most_32_heuristics_are_accepted, no_keys)
 {
 	char key[64];
 
@@ -284,7 +284,7 @@ TEST(heuristics_32_are_taken_33_are_refused, no_keys)
 }
 
 /* The file has 256 keys, including every setting of the maximum number of heuristics. */
-TEST(as_many_keys_as_fit_are_read, no_keys)
+TEST(file_with_256_keys_is_accepted, no_keys)
 {
 	static const char *const names[] = { "exec", "interval", "score", "timeout", "tko" };
 	char key[64];
@@ -302,7 +302,7 @@ TEST(as_many_keys_as_fit_are_read, no_keys)
 	assert_true(config.log.debug);
 }
 
-TEST(logging_is_corosyncs_with_ours_above, no_keys)
+TEST(qdiskd_logger_subsys_overrides_corosync_logging, no_keys)
 {
 	assert_int_equal(keys_read(), 0);
 	assert_true(config.log.to_syslog);
@@ -327,7 +327,7 @@ TEST(logging_is_corosyncs_with_ours_above, no_keys)
 	assert_string_equal(config.log.priority, "notice");
 }
 
-TEST(cluster_without_a_name_has_none, no_keys)
+TEST(cluster_name_is_optional_in_corosync_conf, no_keys)
 {
 	assert_int_equal(keys_read_of(""), 0);
 	assert_string_equal(config.cluster, "");
@@ -341,7 +341,7 @@ TEST(cluster_without_a_name_has_none, no_keys)
  * A file with nested sections must give the same result as the equivalent dotted keys. The file
  * includes extra whitespace, a comment, a subsystem name after its settings, and a repeated key.
  */
-TEST(file_gives_the_keys_of_corosyncs_map, no_keys)
+TEST(nested_sections_are_equivalent_to_dotted_keys, no_keys)
 {
 	static struct qd_config from_keys;
 	char text[] = "# quorum {\ntotem {\n cluster_name: c\n interface {\n  linknumber: 0\n }\n}\n"

@@ -25,15 +25,15 @@ static const char *found(const char *hosts)
 	return text;
 }
 
-CASE(line_of_debians_installer_is_found, NULL,
+CASE(loopback_entry_of_debian_installer_is_found, NULL,
      assert_string_equal(found("127.0.0.1\tlocalhost\n127.0.1.1\tn1.example n1\n10.0.0.1 n1\n"), "n1 127.0.1.1"),
      assert_string_equal(found("10.0.0.2 n2\n::1 localhost N2\n"), "N2 ::1"))
-CASE(good_file_has_nothing, NULL,
+CASE(correct_hosts_file_has_no_finding, NULL,
      assert_string_equal(found("127.0.0.1 localhost # n1\n#127.0.1.1 n1\n10.0.0.1 n1\n10.0.0.2 "
 			       "n2\n127.0.0.1 n11\n"),
 			 " "),
      assert_string_equal(hosts_loopback(NULL, &config).name, ""))
-CASE(single_node_may_be_there, NULL, config.node_count = 1,
+CASE(loopback_entry_is_allowed_in_single_node_cluster, NULL, config.node_count = 1,
      assert_string_equal(found("127.0.1.1 n1\n"), " "), config.node_count = 2)
-CASE(name_with_an_address_is_never_resolved, NULL, config.node[0].address = 1,
+CASE(loopback_entry_is_ignored_if_node_has_explicit_address, NULL, config.node[0].address = 1,
      assert_string_equal(found("127.0.1.1 n1\n"), " "), config.node[0].address = 0)

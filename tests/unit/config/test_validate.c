@@ -17,7 +17,7 @@ static const struct {
 	WRONG(tko, BIG, "tko"), WRONG(tko_up, BIG, "tko_up"), WRONG(upgrade_wait, BIG, "upgrade_wait"),
 	WRONG(master_wait, BIG, "master_wait"), WRONG(votes, BIG, "votes"), WRONG(min_score, BIG, "min_score"),
 	WRONG(reboot, BIG, "reboot"), WRONG(watchdog_outside, BIG, "watchdog_outside"),
-	WRONG(ends_itself, BIG, "io_timeout"),
+	WRONG(self_fence_on_timeout, BIG, "io_timeout"),
 	WRONG(fence, BIG, "fence"), WRONG(fence, UNSET, "fence"), WRONG(token_ms, BIG, "token"),
 	WRONG(expected_votes, BIG, "expected_votes"), WRONG(two_node, BIG, "two_node"),
 	WRONG(quorum_dev_poll_ms, BIG, "quorum_dev_poll"), WRONG(post_fail_delay_s, BIG, "post_fail_delay"),
@@ -64,7 +64,7 @@ TEST(config_with_one_wrong_field_is_invalid, good_parse)
 	}
 }
 
-TEST(config_text_without_end_is_invalid, good_parse)
+TEST(config_with_unterminated_or_multiline_string_is_invalid, good_parse)
 {
 	static const struct {
 		size_t offset, size;
@@ -104,7 +104,7 @@ TEST(config_limits_are_valid, good_parse)
 	assert_string_equal(config_invalid(&config), "interval");
 }
 
-TEST(config_without_quorumd_or_device_is_told, good_parse)
+TEST(config_without_quorumd_or_device_is_reported, good_parse)
 {
 	assert_int_equal(config_names_device(&parsed, error, sizeof(error)), 0);
 	config = parsed;
@@ -116,7 +116,7 @@ TEST(config_without_quorumd_or_device_is_told, good_parse)
 	has(error, "there is no <quorumd> element");
 }
 
-TEST(config_read_twice_is_equal, good_parse)
+TEST(config_comparison_ignores_unused_pool_space, good_parse)
 {
 	memset(&config, 0, sizeof(config));
 	config_copy(&config, &parsed);

@@ -8,19 +8,19 @@
 
 #include "corosync/state.h"
 
-static const struct qd_ring ring4 = { .node_id = 1, .seq = 4 };
-static const struct qd_ring ring8 = { .node_id = 1, .seq = 8 };
+static const struct qd_ring_id ring4 = { .node_id = 1, .seq = 4 };
+static const struct qd_ring_id ring8 = { .node_id = 1, .seq = 8 };
 static const uint32_t both[] = { 1, 2 };
 static const uint32_t alone[] = { 1 };
 static struct qd_corosync s;
 static struct cs_vote v;
-static struct cs_news news;
+static struct cs_updates news;
 
 static void connected(void)
 {
 	s = (struct qd_corosync){ .connected = true };
 	v = (struct cs_vote){ .seq = 1, .ring = ring4, .cast = true };
-	news = (struct cs_news){ .error = "" };
+	news = (struct cs_updates){ .error = "" };
 }
 
 TEST(mask_of_ids_has_their_bits)
@@ -32,7 +32,7 @@ TEST(mask_of_ids_has_their_bits)
 	assert_int_equal(dropped, 0);
 }
 
-TEST(mask_of_ids_outside_1_to_64_counts_them)
+TEST(mask_drops_and_counts_ids_outside_1_to_64)
 {
 	const uint32_t ids[] = { 0, 2, 65, UINT32_MAX };
 	uint32_t dropped = 0;
@@ -41,25 +41,25 @@ TEST(mask_of_ids_outside_1_to_64_counts_them)
 	assert_int_equal(dropped, 3);
 }
 
-TEST(ring_new_begins_sync_and_keeps_the_view, connected)
+TEST(new_membership_starts_the_sync_phase_and_keeps_the_view, connected)
 {
-	cs_state_ring(&s, ring4, alone, 1);
+	cs_state_membership(&s, ring4, alone, 1);
 	cs_state_view(&s, true, 4, alone, 1);
-	assert_false(s.in_sync);
-	cs_state_ring(&s, ring8, both, 2);
-	assert_true(s.in_sync);
+	assert_false(s.syncing);
+	cs_state_membership(&s, ring8, both, 2);
+	assert_true(s.syncing);
 	assert_true(s.quorate);
 	assert_int_equal(s.view, 1);
 	assert_int_equal(s.members, 3);
 }
 
-CASE(view_of_the_ring_ends_sync, connected, cs_state_ring(&s, ring8, both, 2),
-     cs_state_view(&s, false, 8, both, 2), assert_false(s.in_sync), assert_false(s.quorate),
+CASE(view_of_the_current_membership_ends_the_sync_phase, connected, cs_state_membership(&s, ring8, both, 2),
+     cs_state_view(&s, false, 8, both, 2), assert_false(s.syncing), assert_false(s.quorate),
      is(s.view, 3))
-CASE(view_of_an_older_ring_leaves_sync, connected, cs_state_ring(&s, ring8, both, 2),
-     cs_state_view(&s, true, 4, alone, 1), assert_true(s.in_sync))
+CASE(view_of_an_older_membership_does_not_end_the_sync_phase, connected, cs_state_membership(&s, ring8, both, 2),
+     cs_state_view(&s, true, 4, alone, 1), assert_true(s.syncing))
 
-TEST(answer_repeated_differs_not, connected)
+TEST(repeated_poll_result_is_not_a_change, connected)
 {
 	struct qd_corosync before;
 
@@ -71,10 +71,10 @@ TEST(answer_repeated_differs_not, connected)
 	assert_false(cs_state_differs(&before, &s));
 }
 
-TEST(answer_with_another_outcome_differs)
+TEST(different_poll_result_is_a_change)
 {
 	const struct {
-		struct qd_ring ring;
+		struct qd_ring_id ring;
 		bool cast, accepted;
 	} rows[] = { { ring8, true, true }, { ring4, false, true }, { ring4, true, false } };
 
@@ -90,57 +90,57 @@ TEST(answer_with_another_outcome_differs)
 	}
 }
 
-CASE(answer_first_refused_differs, connected, v = (struct cs_vote){ .seq = 1 },
+CASE(first_poll_result_is_a_change_even_if_rejected, connected, v = (struct cs_vote){ .seq = 1 },
      assert_true(cs_state_polled(&s, &v, false, false)))
-CASE(answer_of_any_kind_forgets_the_last_proof, connected, v.cast = false,
+CASE(node_is_assumed_quorate_after_a_poll_until_corosync_is_queried, connected, v.cast = false,
      (void)cs_state_polled(&s, &v, false, true), assert_true(s.polled_quorate))
 
-TEST(snapshot_with_any_news_differs)
+TEST(change_of_any_state_field_is_detected)
 {
 	const struct qd_corosync a = { .connected = true };
 	struct qd_corosync b;
 
-#define NEWS(field, value) (b = a, b.field = (value), assert_true(cs_state_differs(&a, &b)))
-	NEWS(connected, false);
-	NEWS(ended, true);
-	NEWS(ring, ring4);
-	NEWS(members, 1);
-	NEWS(in_sync, true);
-	NEWS(quorate, true);
-	NEWS(view, 1);
-	NEWS(quorum, 2);
-	NEWS(total_votes, 2);
-	NEWS(expected_votes, 2);
-	NEWS(device_votes, 2);
-	NEWS(registered, true);
-	NEWS(device_disabled, true);
-	NEWS(polled_quorate, true);
-#undef NEWS
+#define ASSERT_DETECTED(field, value) (b = a, b.field = (value), assert_true(cs_state_differs(&a, &b)))
+	ASSERT_DETECTED(connected, false);
+	ASSERT_DETECTED(process_exited, true);
+	ASSERT_DETECTED(ring, ring4);
+	ASSERT_DETECTED(members, 1);
+	ASSERT_DETECTED(syncing, true);
+	ASSERT_DETECTED(quorate, true);
+	ASSERT_DETECTED(view, 1);
+	ASSERT_DETECTED(quorum, 2);
+	ASSERT_DETECTED(total_votes, 2);
+	ASSERT_DETECTED(expected_votes, 2);
+	ASSERT_DETECTED(device_votes, 2);
+	ASSERT_DETECTED(registered, true);
+	ASSERT_DETECTED(device_disabled, true);
+	ASSERT_DETECTED(polled_quorate, true);
+#undef ASSERT_DETECTED
 }
 
-TEST(reset_keeps_the_end, connected)
+TEST(state_reset_remembers_that_corosync_has_exited, connected)
 {
-	s.ended = s.registered = s.quorate = s.polled_accepted = true;
+	s.process_exited = s.registered = s.quorate = s.polled_accepted = true;
 	s.members = 3;
 	s.polled_seq = 7;
 	cs_state_reset(&s);
 	assert_false(s.connected || s.registered || s.quorate || s.polled_accepted);
 	assert_int_equal(s.members, 0);
 	assert_int_equal(s.polled_seq, 0);
-	assert_true(s.ended);
+	assert_true(s.process_exited);
 }
 
 CASE(error_repeated_is_counted_once, connected, cs_state_error(&news, "node %d", 1),
      cs_state_error(&news, "node %d", 1), is(news.error_changes, 1),
      cs_state_error(&news, "node %d", 2), is(news.error_changes, 2),
      assert_string_equal(news.error, "node 2"))
-CASE(error_too_long_is_cut, connected, cs_state_error(&news, "%*s", 2 * CS_ERROR_LEN, "x"),
+CASE(error_text_is_truncated_if_too_long, connected, cs_state_error(&news, "%*s", 2 * CS_ERROR_LEN, "x"),
      is(strlen(news.error), CS_ERROR_LEN - 1))
 CASE(vote_in_time_is_cast, connected, v.good_until_ms = 1200, assert_true(cs_vote_due(&v, 1000)),
      assert_true(cs_vote_due(&v, 1200)))
-CASE(vote_too_late_is_cast_as_zero, connected, v.good_until_ms = 1200,
+CASE(overdue_cast_becomes_a_withdrawal, connected, v.good_until_ms = 1200,
      assert_false(cs_vote_due(&v, 1201)), assert_false(cs_vote_due(&v, UINT64_MAX)))
-CASE(vote_zero_is_never_cast_as_one, connected, v.good_until_ms = 1200, v.cast = false,
+CASE(withdrawal_never_becomes_a_cast, connected, v.good_until_ms = 1200, v.cast = false,
      assert_false(cs_vote_due(&v, 1000)))
 
 TEST(node_key_names_its_position)
@@ -153,7 +153,7 @@ TEST(node_key_names_its_position)
 	assert_int_equal(position, UINT32_MAX);
 }
 
-TEST(node_key_of_another_kind_is_refused)
+TEST(malformed_node_key_is_rejected)
 {
 	static const char *const keys[] = { "nodelist.local_node_pos",
 					    "nodelist.node.",

@@ -5,7 +5,7 @@
 
 #include "daemon/daemon.h"
 
-static struct qd_diary_event logged;
+static struct qd_eventlog_event logged;
 
 uint64_t daemon_now_ms(void)
 {
@@ -19,50 +19,50 @@ const char *daemon_node_name(const struct daemon *d, uint32_t id)
 	return "n1";
 }
 
-void diary_put(struct daemon *d, struct qd_diary_event *event)
+void eventlog_put(struct daemon *d, struct qd_eventlog_event *event)
 {
 	(void)d;
 	logged = *event;
 }
 
-static struct qd_event_detail detail_of(enum qd_note_id id, uint64_t a, uint64_t b)
+static struct qd_event_detail detail_of(enum qd_logmsg_id id, uint64_t a, uint64_t b)
 {
-	return events_detail(&(struct qd_note){ .id = id, .node = 2, .a = a, .b = b });
+	return events_detail(&(struct qd_logmsg){ .id = id, .node = 2, .a = a, .b = b });
 }
 
 TEST(vote_event_records_its_reason)
 {
-	for (unsigned why = 0; why < QD_WHY_COUNT; why++)
-		is(detail_of(QD_NOTE_VOTE, QD_VOTE_CASTS_0, why).reason, why + 1);
+	for (unsigned why = 0; why < QD_REASON_COUNT; why++)
+		is(detail_of(QD_LOGMSG_VOTE, QD_VOTE_WITHDRAWN, why).reason, why + 1);
 }
 
 TEST(outage_mode_is_distinguished_from_overdue_heartbeat)
 {
-	is(detail_of(QD_NOTE_OUTAGE, 0, 0).reason, QD_EVENT_REASON(QD_WHY_OUTAGE));
-	is(detail_of(QD_NOTE_SILENCE, 6200, 0).reason, QD_EVENT_REASON(QD_WHY_SILENCE));
+	is(detail_of(QD_LOGMSG_OUTAGE, 0, 0).reason, QD_EVENT_REASON(QD_REASON_OUTAGE));
+	is(detail_of(QD_LOGMSG_HEARTBEAT_OVERDUE, 6200, 0).reason, QD_EVENT_REASON(QD_REASON_HEARTBEAT_OVERDUE));
 }
 
 TEST(heartbeat_age_is_recorded_only_for_a_dead_node)
 {
-	is(detail_of(QD_NOTE_NODE_DEAD, 3900, 0).age_ms, 3900);
-	is(detail_of(QD_NOTE_PATH_DEAD, 150000, 0).age_ms, 150000);
-	is(detail_of(QD_NOTE_NODE_DEAD, UINT64_MAX, 0).age_ms, UINT32_MAX);
-	is(detail_of(QD_NOTE_NODE_SILENT, 9, 8).age_ms, 0);
+	is(detail_of(QD_LOGMSG_NODE_DEAD, 3900, 0).age_ms, 3900);
+	is(detail_of(QD_LOGMSG_PATH_TIMEOUT, 150000, 0).age_ms, 150000);
+	is(detail_of(QD_LOGMSG_NODE_DEAD, UINT64_MAX, 0).age_ms, UINT32_MAX);
+	is(detail_of(QD_LOGMSG_NODE_TIMED_OUT, 9, 8).age_ms, 0);
 }
 
 TEST(self_fence_event_records_its_reason)
 {
 	static struct daemon d;
 
-	events_end(&d, QD_FENCED_EVICTED);
+	events_self_fence(&d, QD_SELF_FENCE_EVICTED);
 	assert_string_equal(logged.name, "ended-itself");
-	is(logged.detail.reason, QD_EVENT_REASON(QD_FENCED_EVICTED));
+	is(logged.detail.reason, QD_EVENT_REASON(QD_SELF_FENCE_EVICTED));
 }
 
 TEST(event_names_fit_in_the_event_log)
 {
-	for (unsigned id = 0; id < QD_NOTE_COUNT; id++) {
-		const char *name = qd_note_event(&(struct qd_note){ .id = (enum qd_note_id)id });
+	for (unsigned id = 0; id < QD_LOGMSG_COUNT; id++) {
+		const char *name = qd_logmsg_event(&(struct qd_logmsg){ .id = (enum qd_logmsg_id)id });
 
 		assert_true(!name || strlen(name) < QD_EVENT_NAME_LEN);
 	}

@@ -10,7 +10,7 @@
 enum { FAILED_ONE = 5, NEXT_ONE = 6 }; /* incarnations of n2 */
 
 static struct daemon d;
-static struct qd_member *const n2 = &d.engine.state.member[1];
+static struct qd_peer *const n2 = &d.engine.state.peer[1];
 static bool agent_runs, dropped, left_off;
 static unsigned agents_started;
 static uint64_t credited; /* the incarnation that the engine was last given a result for */
@@ -20,10 +20,10 @@ uint64_t daemon_now_ms(void)
 	return 100000;
 }
 
-void qd_engine_fence(struct qd_engine *engine, uint32_t node_id, bool lun)
+void qd_engine_fence(struct qd_engine *engine, uint32_t node_id, bool poison_pill)
 {
-	(void)lun;
-	engine->state.member[node_id - 1].fence_wanted = true;
+	(void)poison_pill;
+	engine->state.peer[node_id - 1].fence_wanted = true;
 }
 
 void qd_engine_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incarnation,
@@ -72,23 +72,23 @@ void fence_dispatch(struct fence *f, uint64_t now_ms)
 	(void)f, (void)now_ms;
 }
 
-size_t pending_answer(struct daemon *daemon, bool begin, char *text, size_t size)
+size_t pending_reexec_reply(struct daemon *daemon, bool begin, char *text, size_t size)
 {
 	(void)daemon, (void)begin, (void)text, (void)size;
 	return 0;
 }
 
-size_t reload_answer(struct daemon *daemon, bool begin, char *text, size_t size)
+size_t reload_reply(struct daemon *daemon, bool begin, char *text, size_t size)
 {
-	return pending_answer(daemon, begin, text, size);
+	return pending_reexec_reply(daemon, begin, text, size);
 }
 
-void ports_status_renew(struct daemon *daemon)
+void status_refresh(struct daemon *daemon)
 {
 	(void)daemon;
 }
 
-void events_tell(struct daemon *daemon, int level, const char *event, uint32_t node, const char *text)
+void event_emit(struct daemon *daemon, int level, const char *event, uint32_t node, const char *text)
 {
 	(void)daemon, (void)level, (void)event, (void)node, (void)text;
 }
@@ -102,28 +102,28 @@ static void setup(void)
 	agent_runs = dropped = false;
 	agents_started = 0;
 	credited = 0;
-	d.params.node_id = s->p.node_id = s->master = 1;
-	d.params.nodes = s->p.nodes = 3;
-	s->p.fencing = s->cs.connected = s->cs.quorate = true;
+	d.params.node_id = s->params.node_id = s->master = 1;
+	d.params.nodes = s->params.nodes = 3;
+	s->params.fencing = s->cs.connected = s->cs.quorate = true;
 	s->role = QD_STATE_MASTER;
-	d.facts.node_count = 1;
-	d.facts.node[0].node_id = 2;
-	(void)snprintf(d.facts.node[0].name, sizeof(d.facts.node[0].name), "n2");
-	*n2 = (struct qd_member){ .known = true, .up = true };
+	d.cs_config.node_count = 1;
+	d.cs_config.node[0].node_id = 2;
+	(void)snprintf(d.cs_config.node[0].name, sizeof(d.cs_config.node[0].name), "n2");
+	*n2 = (struct qd_peer){ .block_valid = true, .up = true };
 	n2->block = (struct qd_block){ .state = QD_STATE_RUN, .incarnation = FAILED_ONE, .has_ext = true };
-	n2->block.ext = (struct qd_status_ext){ .flags = QD_EXT_BOOTED, .interval_ms = 200, .beat = 18000 };
+	n2->block.ext = (struct qd_status_ext){ .flags = QD_EXT_BOOTED, .interval_ms = 200, .heartbeat_seq = 18000 };
 }
 
 static void cycle(void)
 {
-	ports_fence_watch(&d, &d.engine.state, 1);
+	fencing_track_peers(&d, &d.engine.state, 1);
 }
 
 static void replies(const char *request, const char *wanted)
 {
 	char text[512] = "";
 
-	(void)ports_on_request(&d, request, /* root */ true, text, sizeof(text));
+	(void)control_handle_request(&d, request, /* root */ true, text, sizeof(text));
 	if (strncmp(text, wanted, strlen(wanted)) != 0)
 		fail_msg("the reply to \"%s\" is \"%s\", not \"%s\"", request, text, wanted);
 }
@@ -134,7 +134,7 @@ static void n2_restarts(uint32_t flags)
 	n2->block.state = QD_STATE_INIT;
 	n2->block.incarnation = NEXT_ONE;
 	n2->block.ext.flags = flags;
-	n2->block.ext.beat = 5;
+	n2->block.ext.heartbeat_seq = 5;
 	n2->fence_wanted = n2->fencing = false;
 	cycle();
 }
@@ -165,7 +165,7 @@ CASE(request_without_an_incarnation_is_not_satisfied_by_a_reboot, requested, n2_
 TEST(old_request_is_forgotten_once_resources_may_have_started, requested)
 {
 	n2_restarts(QD_EXT_BOOTED);
-	n2->block.ext.beat = 25;
+	n2->block.ext.heartbeat_seq = 25;
 	cycle();
 	is(d.fence_requested[1], 0);
 	replies("fence-incarnation n2", "ok 6\n");
@@ -197,19 +197,19 @@ CASE(reported_success_is_not_credited_to_the_next_incarnation, setup, n2_restart
 static void agent_ends(enum qd_fence_result result)
 {
 	agent_runs = false;
-	ports_on_fenced(&d, 2, result);
+	fencing_on_result(&d, 2, result);
 }
 
-CASE(own_success_is_not_credited_to_the_next_incarnation, setup, ports_fence(&d, 2, FAILED_ONE),
+CASE(own_success_is_not_credited_to_the_next_incarnation, setup, fencing_request(&d, 2, FAILED_ONE),
      n2_restarts(QD_EXT_BOOTED), assert_true(dropped), agent_ends(QD_FENCE_SUCCESS),
      is(credited, FAILED_ONE))
 
 TEST(next_incarnation_is_fenced_by_an_operation_of_its_own, setup)
 {
-	ports_fence(&d, 2, FAILED_ONE);
+	fencing_request(&d, 2, FAILED_ONE);
 	n2_restarts(QD_EXT_BOOTED);
 	n2->fencing = true;
-	ports_fence(&d, 2, NEXT_ONE);
+	fencing_request(&d, 2, NEXT_ONE);
 	is(agents_started, 1);
 	agent_ends(QD_FENCE_SUCCESS);
 	is(credited, 0);
@@ -218,12 +218,12 @@ TEST(next_incarnation_is_fenced_by_an_operation_of_its_own, setup)
 	is(credited, NEXT_ONE);
 }
 
-CASE(own_failure_is_ignored_after_a_reported_success, setup, ports_fence(&d, 2, FAILED_ONE),
+CASE(own_failure_is_ignored_after_a_reported_success, setup, fencing_request(&d, 2, FAILED_ONE),
      replies("fence-done n2 5", "ok "), assert_true(dropped), credited = 0, agent_ends(QD_FENCE_FAILED),
      is(credited, 0))
 
 /* The node cannot reach the quorum disk, but corosync still hears it. */
-TEST(confirmation_is_refused_while_the_node_is_a_corosync_member, setup)
+TEST(confirmation_is_rejected_while_the_node_is_a_corosync_member, setup)
 {
 	n2->block.incarnation = 0; /* its slot has never been written */
 	d.engine.state.cs.members = qd_bit(1) | qd_bit(2);
@@ -238,7 +238,7 @@ TEST(confirmation_is_refused_while_the_node_is_a_corosync_member, setup)
 static bool fencing_leaves_off(uint64_t incarnation)
 {
 	agent_runs = false;
-	ports_fence(&d, 2, incarnation);
+	fencing_request(&d, 2, incarnation);
 	return left_off;
 }
 

@@ -12,7 +12,7 @@
 static struct daemon d;
 static uint64_t now_s;
 static uint32_t fenced; /* the node that is being fenced; 0 if none */
-static char asked[1024]; /* the nodes whose devices were tested, such as "n2 n3 " */
+static char tested[1024]; /* the nodes whose devices were tested, such as "n2 n3 " */
 static unsigned cancelled;
 static enum fence_outcome outcome_of_n2;
 
@@ -44,7 +44,7 @@ int fence_helper_start(struct fence_helper *helper, struct runner *runner, const
 {
 	(void)helper, (void)runner, (void)now_ms;
 	assert_string_equal(name, FENCE_TASK_TEST_METHODS);
-	qd_text_add(asked, sizeof(asked), "n%u ", task->node_id);
+	qd_text_add(tested, sizeof(tested), "n%u ", task->node_id);
 	return 0;
 }
 
@@ -54,19 +54,19 @@ void fence_helper_cancel(struct fence_helper *helper, struct runner *runner)
 	cancelled++;
 }
 
-void events_tell(struct daemon *daemon, int level, const char *event, uint32_t node,
+void event_emit(struct daemon *daemon, int level, const char *event, uint32_t node,
 		 const char *text)
 {
 	(void)daemon, (void)level, (void)event, (void)node, (void)text;
 }
 
 /* Start the daemon as node `self_id` of a three-node cluster. */
-static void begins(uint32_t me)
+static void start_as(uint32_t self_id)
 {
 	memset(&d, 0, sizeof(d));
-	asked[0] = '\0';
+	tested[0] = '\0';
 	cancelled = fenced = 0;
-	d.params.node_id = me;
+	d.params.node_id = self_id;
 	d.params.nodes = 7;
 	d.config.node_count = d.snapshot.node_count = 3;
 	for (uint32_t i = 0; i < 3; i++) {
@@ -75,71 +75,71 @@ static void begins(uint32_t me)
 		(void)snprintf(d.config.node[i].name, sizeof(d.config.node[i].name), "n%u", i + 1);
 		d.snapshot.node[i].up = true;
 	}
-	rehearse_anew(&d);
+	fence_monitor_reset(&d);
 }
 
 static void setup(void)
 {
 	now_s = 1000000;
 	outcome_of_n2 = FENCE_SUCCEEDED;
-	begins(1);
+	start_as(1);
 }
 
 /* Let time pass, and return the nodes whose devices were tested. Each test takes one second. */
 static const char *pass(unsigned seconds)
 {
-	const struct fence_helper *helper = &d.rehearsal.helper;
+	const struct fence_helper *helper = &d.fence_monitor.helper;
 
-	asked[0] = '\0';
+	tested[0] = '\0';
 	while (seconds--) {
 		now_s++;
-		if (d.rehearsal.node) {
-			helper->note(helper->arg, FENCE_NOTE_STEP, "the device answers");
-			helper->done(helper->arg, d.rehearsal.node == 2 ? outcome_of_n2 : FENCE_SUCCEEDED,
+		if (d.fence_monitor.node) {
+			helper->on_message(helper->arg, FENCE_MSG_STEP, "the device answers");
+			helper->done(helper->arg, d.fence_monitor.node == 2 ? outcome_of_n2 : FENCE_SUCCEEDED,
 				     daemon_now_ms());
 		}
-		rehearse_tick(&d);
+		fence_monitor_tick(&d);
 	}
-	return asked;
+	return tested;
 }
 
-TEST(devices_are_asked_a_minute_after_the_start_and_then_each_hour, setup)
+TEST(fence_devices_are_tested_a_minute_after_startup_and_then_hourly, setup)
 {
 	assert_string_equal(pass(60), "");
 	assert_string_equal(pass(60), "n2 n3 ");
 	assert_string_equal(pass(3400), "");
 	assert_string_equal(pass(200), "n2 n3 ");
-	assert_int_equal(d.rehearsal.took_ms[1], 1000);
+	assert_int_equal(d.fence_monitor.took_ms[1], 1000);
 }
 
 /* Many fence devices allow only one login at a time. */
-TEST(device_is_not_asked_by_two_nodes_at_once, setup)
+TEST(fence_device_is_not_tested_by_two_nodes_at_once, setup)
 {
 	uint64_t at_s[3];
 
-	for (uint32_t me = 1; me <= 2; me++) {
+	for (uint32_t self_id = 1; self_id <= 2; self_id++) {
 		setup();
-		begins(me);
-		while (!strstr(asked, "n3"))
+		start_as(self_id);
+		while (!strstr(tested, "n3"))
 			(void)pass(1);
-		at_s[me] = now_s;
+		at_s[self_id] = now_s;
 	}
 	assert_true(at_s[2] >= at_s[1] + 5);
 }
 
-TEST(nobody_is_asked_while_a_node_is_being_fenced, setup)
+TEST(fence_devices_are_not_tested_while_a_node_is_being_fenced, setup)
 {
-	while (!d.rehearsal.node)
+	while (!d.fence_monitor.node)
 		(void)pass(1);
 	fenced = 3;
-	rehearse_tick(&d);
+	fence_monitor_tick(&d);
 	assert_int_equal(cancelled, 1);
 	assert_string_equal(pass(7200), "");
 	fenced = 0;
 	has(pass(120), "n2 ");
 }
 
-CASE(nobody_is_asked_just_after_a_death, setup, (void)pass(60), d.snapshot.node[2].up = false,
+CASE(fence_devices_are_not_tested_just_after_a_node_failure, setup, (void)pass(60), d.snapshot.node[2].up = false,
      d.snapshot.node[2].since_ms = daemon_now_ms(), assert_string_equal(pass(119), ""),
      has(pass(10), "n2 "))
 
@@ -166,13 +166,13 @@ TEST(success_resets_the_pause, setup)
 {
 	(void)pass(200);
 	for (int i = 0; i < 4; i++)
-		rehearse_told(&d, 2, FENCE_FAILED, "login denied");
-	rehearse_told(&d, 2, FENCE_SUCCEEDED, "");
-	assert_string_equal(d.rehearsal.why[1], "");
-	rehearse_told(&d, 2, FENCE_FAILED, "login denied");
+		fence_monitor_record(&d, 2, FENCE_FAILED, "login denied");
+	fence_monitor_record(&d, 2, FENCE_SUCCEEDED, "");
+	assert_string_equal(d.fence_monitor.problem[1], "");
+	fence_monitor_record(&d, 2, FENCE_FAILED, "login denied");
 	is(minutes_until_n2_is_tested(), 5);
 }
 
-CASE(problem_stays_if_a_test_learns_nothing, setup, rehearse_told(&d, 2, FENCE_REPORTED_OFF, "off"),
-     rehearse_told(&d, 2, FENCE_UNDEFINED, ""), is(d.rehearsal.reported_off, qd_bit(2)),
-     assert_string_equal(d.rehearsal.why[1], "off"))
+CASE(problem_stays_if_a_test_learns_nothing, setup, fence_monitor_record(&d, 2, FENCE_REPORTED_OFF, "off"),
+     fence_monitor_record(&d, 2, FENCE_UNDEFINED, ""), is(d.fence_monitor.reported_off, qd_bit(2)),
+     assert_string_equal(d.fence_monitor.problem[1], "off"))

@@ -32,13 +32,13 @@ int fence_helper_start(struct fence_helper *helper, struct runner *runner, const
 	return 0;
 }
 
-bool rehearse_soon(struct daemon *daemon, uint32_t id)
+bool fence_monitor_test_soon(struct daemon *daemon, uint32_t id)
 {
-	daemon->rehearsal.due_ms[id - 1] = 0;
+	daemon->fence_monitor.due_ms[id - 1] = 0;
 	return true;
 }
 
-void events_tell(struct daemon *daemon, int level, const char *event, uint32_t node, const char *text)
+void event_emit(struct daemon *daemon, int level, const char *event, uint32_t node, const char *text)
 {
 	(void)daemon, (void)level, (void)node, (void)text;
 	qd_text_add(events, sizeof(events), "%s ", event);
@@ -59,7 +59,7 @@ static unsigned pass(unsigned seconds)
 		surveys++;
 		survey_format(&pacemaker, text, sizeof(text));
 		if (!helper_crashes)
-			helper->note(helper->arg, FENCE_NOTE_SURVEY, text);
+			helper->on_message(helper->arg, FENCE_MSG_SURVEY, text);
 		helper->running = false;
 		helper->done(helper->arg, FENCE_SUCCEEDED, daemon_now_ms());
 	}
@@ -73,7 +73,7 @@ static void setup(void)
 	events[0] = '\0';
 	helper_crashes = false;
 	d.params.node_id = 1;
-	d.params.nodes = d.seen.members = 3;
+	d.params.nodes = d.cs_state.members = 3;
 	d.pacemaker.watching = true;
 	d.pacemaker.survey.state = SURVEY_PENDING;
 	pacemaker = (struct survey){ .state = SURVEY_RUNNING, .cluster.nodes.online = 3 };
@@ -83,11 +83,11 @@ static void setup(void)
 CASE(idle_cluster_is_surveyed_twice_a_minute, setup, is(pass(600), 20))
 
 CASE(cluster_without_pacemaker_is_not_surveyed, setup, d.pacemaker.survey.state = SURVEY_ABSENT,
-     d.seen.members = 1, is(pass(600), 0))
+     d.cs_state.members = 1, is(pass(600), 0))
 
 TEST(surveys_are_frequent_for_a_limited_time_while_a_member_is_offline, setup)
 {
-	d.seen.members = 7;
+	d.cs_state.members = 7;
 	is(pass(10), 5);
 	(void)pass(100);
 	is(pass(600), 20);
@@ -112,12 +112,12 @@ TEST(suspension_outlasts_a_failed_survey_and_ends_when_pacemaker_stops, setup)
 TEST(failing_device_is_published_and_is_tested_again_when_pacemaker_clears_it, setup)
 {
 	pacemaker.cluster.device_failed = qd_bit(2);
-	d.rehearsal.why[1][0] = 'x';
-	d.rehearsal.due_ms[1] = 1;
+	d.fence_monitor.problem[1][0] = 'x';
+	d.fence_monitor.due_ms[1] = 1;
 	(void)pass(31);
 	assert_true(d.engine.fencing.device_fails);
-	is(d.rehearsal.due_ms[1], 1);
+	is(d.fence_monitor.due_ms[1], 1);
 	pacemaker.cluster.device_failed = 0;
 	(void)pass(31);
-	is(d.rehearsal.due_ms[1], 0);
+	is(d.fence_monitor.due_ms[1], 0);
 }

@@ -49,7 +49,7 @@ void fence_helper_cancel(struct fence_helper *helper, struct runner *runner)
 	helper->running = false;
 }
 
-void rehearse_stop(struct daemon *daemon)
+void fence_monitor_stop(struct daemon *daemon)
 {
 	(void)daemon;
 }
@@ -83,12 +83,12 @@ static void partition_wins(void)
 TEST(results_reach_the_engine_and_are_reset_by_the_next_stall, setup)
 {
 	traffic_stalls();
-	d.probes.device.note(&d, FENCE_NOTE_RESULT, "16384 answers");
-	d.probes.network.note(&d, FENCE_NOTE_RESULT, "65536 no carrier");
+	d.probes.device.on_message(&d, FENCE_MSG_RESULT, "16384 answers");
+	d.probes.network.on_message(&d, FENCE_MSG_RESULT, "65536 no carrier");
 	is(d.engine.probe.id, 1);
 	is(d.engine.probe.results, QD_EXT_CAN_FENCE | QD_EXT_NO_NETWORK);
 	traffic_stalls();
-	d.probes.device.note(&d, FENCE_NOTE_RESULT, "0 does not answer");
+	d.probes.device.on_message(&d, FENCE_MSG_RESULT, "0 does not answer");
 	is(d.engine.probe.id, 2);
 	is(d.engine.probe.results, 0);
 }
@@ -96,10 +96,10 @@ TEST(results_reach_the_engine_and_are_reset_by_the_next_stall, setup)
 TEST(failure_of_the_agent_replaces_the_reply_to_the_ping, setup)
 {
 	traffic_stalls();
-	d.probes.device.note(&d, FENCE_NOTE_RESULT, "16384 answers a ping");
-	d.probes.network.note(&d, FENCE_NOTE_RESULT, "65536 no carrier");
+	d.probes.device.on_message(&d, FENCE_MSG_RESULT, "16384 answers a ping");
+	d.probes.network.on_message(&d, FENCE_MSG_RESULT, "65536 no carrier");
 	is(d.engine.probe.results, QD_EXT_CAN_FENCE | QD_EXT_NO_NETWORK);
-	d.probes.device.note(&d, FENCE_NOTE_RESULT, "0 does not answer");
+	d.probes.device.on_message(&d, FENCE_MSG_RESULT, "0 does not answer");
 	is(d.engine.probe.results, QD_EXT_NO_NETWORK);
 }
 
@@ -117,7 +117,7 @@ TEST(logins_are_limited_while_the_network_is_unstable, setup)
 
 TEST(device_that_has_failed_its_test_gets_no_login, setup)
 {
-	d.rehearsal.failures[1] = 1;
+	d.fence_monitor.failures[1] = 1;
 	traffic_stalls();
 	is(logins, 0);
 	is(d.engine.probe.results, 0);

@@ -71,16 +71,16 @@ static void reload_finish(void)
 	}
 }
 
-static void load(const char *text, bool told)
+static void load(const char *text, bool announced)
 {
 	write_conf(text);
-	reload_begin(&d, told);
+	reload_begin(&d, announced);
 	reload_finish();
 }
 
-static void facts_fill(uint32_t nodes)
+static void cs_config_fill(uint32_t nodes)
 {
-	d.facts = (struct qd_facts){
+	d.cs_config = (struct qd_cs_config){
 		.known = true,
 		.cluster = "alpha",
 		.provider = "corosync_votequorum",
@@ -95,9 +95,9 @@ static void facts_fill(uint32_t nodes)
 		.node_count = nodes,
 	};
 	for (uint32_t i = 0; i < nodes; i++) {
-		d.facts.node[i].node_id = i + 1;
-		d.facts.node[i].votes = 1;
-		(void)snprintf(d.facts.node[i].name, QD_NODE_NAME_LEN, "n%u", i + 1);
+		d.cs_config.node[i].node_id = i + 1;
+		d.cs_config.node[i].votes = 1;
+		(void)snprintf(d.cs_config.node[i].name, QD_NODE_NAME_LEN, "n%u", i + 1);
 	}
 }
 
@@ -115,67 +115,67 @@ static void running(void)
 	(void)snprintf(path, sizeof(path), "%s/cluster.conf", work_dir);
 	memset(&d, 0, sizeof(d));
 	three();
-	facts_fill(3);
+	cs_config_fill(3);
 	write_conf(CONF("lun", "", ""));
 	assert_int_equal(config_load(path, &d.config, error, sizeof(error)), 0);
-	assert_int_equal(qd_config_check(&d.config, &d.facts, &d.params, &d.findings), 0);
+	assert_int_equal(qd_params_resolve(&d.config, &d.cs_config, &d.params, &d.findings), 0);
 	d.next_params = d.params;
-	d.lun.label = label;
+	d.disk.label = label;
 	d.watchdog.fd = d.status_file.fd = -1;
-	qd_engine_init(&d.engine, engine.ports, &d.params, &label, 512, 3);
+	qd_engine_init(&d.engine, engine.ops, &d.params, &label, 512, 3);
 	assert_int_equal(loop_open(&d.loop), 0);
 	assert_int_equal(runner_open(&d.runner, NULL), 0);
-	d.lun.device.slot_size = SLOT;
-	d.lun.device.sector_size = 512;
-	d.lun.device.fd = open("/dev/null", O_RDWR | O_CLOEXEC);
-	assert_int_equal(aio_open(d.lun.device.fd, 3, SLOT, 512, &d.aio), 0);
+	d.disk.device.slot_size = SLOT;
+	d.disk.device.sector_size = 512;
+	d.disk.device.fd = open("/dev/null", O_RDWR | O_CLOEXEC);
+	assert_int_equal(aio_open(d.disk.device.fd, 3, SLOT, 512, &d.aio), 0);
 }
 
 /* ---- Changes that apply at once, later, or only after a restart ---- */
 
-TEST(file_as_before_changes_nothing, running)
+TEST(reload_of_an_unchanged_file_changes_nothing, running)
 {
 	const uint64_t read_s = d.config_read_s;
 
 	load(CONF("lun", "", ""), false);
 	assert_int_equal(d.config_read_s, read_s);
-	assert_string_equal(d.refused, "");
+	assert_string_equal(d.reject_reason, "");
 }
 
-CASE(value_of_this_node_is_in_force_at_once, running,
+CASE(reloaded_local_setting_takes_effect_at_once, running,
      load(CONF("lun", "min_score=\"1\" path_timeout=\"20\"", ""), true),
-     assert_string_equal(d.refused, ""), is(d.engine.state.p.path_ms, 20000))
+     assert_string_equal(d.reject_reason, ""), is(d.engine.state.params.path_timeout_ms, 20000))
 
-TEST(node_more_waits_for_the_end_of_the_cycle, running)
+TEST(added_node_takes_effect_at_the_end_of_the_cycle, running)
 {
-	facts_fill(4);
+	cs_config_fill(4);
 	qd_engine_tick(&d.engine, 0);
 	load(CONF("lun", "", "<clusternode name=\"n4\" nodeid=\"4\"/>"), true);
-	assert_int_equal(d.engine.state.p.nodes, 7);
+	assert_int_equal(d.engine.state.params.nodes, 7);
 	assert_false(reload_settled(&d));
 	d.engine.phase = QD_PHASE_IDLE;
 	reload_tick(&d);
-	assert_int_equal(d.engine.state.p.nodes, 15);
+	assert_int_equal(d.engine.state.params.nodes, 15);
 	assert_true(reload_settled(&d));
 }
 
 /* The removed node may still be running in another partition. */
-CASE(node_less_counts_until_it_has_left, running, facts_fill(2), load(CONF("lun", "", ""), true),
-     is(d.params.node_count, 2), is(d.engine.state.p.nodes, 7))
+CASE(removed_node_counts_until_it_has_left, running, cs_config_fill(2), load(CONF("lun", "", ""), true),
+     is(d.params.node_count, 2), is(d.engine.state.params.nodes, 7))
 
-TEST(refused_file_leaves_all_as_it_was, running)
+TEST(rejected_file_leaves_the_parameters_unchanged, running)
 {
 	const struct qd_params before = d.params;
 
 	load(CONF("lun", "votes=\"many\"", ""), true);
-	has(d.refused, "votes=\"many\"");
+	has(d.reject_reason, "votes=\"many\"");
 	load("<cluster name=\"alpha\" config_version=\"1\"><clusternodes/><quorumdd label=\"lun\"/></cluster>", true);
-	has(d.refused, "there is no <quorumd> element");
+	has(d.reject_reason, "there is no <quorumd> element");
 	load(CONF("lun", "watchdog=\"/dev/none\"", ""), true);
-	has(d.refused, "/dev/none");
+	has(d.reject_reason, "/dev/none");
 	assert_memory_equal(&before, &d.params, sizeof(before));
 	load(CONF("lun", "", ""), false);
-	assert_string_equal(d.refused, "");
+	assert_string_equal(d.reject_reason, "");
 }
 
 /* The main loop does not see the reader's answer for ten ticks, as if the reader were slow. */
@@ -186,7 +186,7 @@ static void ticks_leave_the_reader_alone(void)
 	assert_non_null(d.reload);
 	reader = d.reload->reader.child.pid;
 	for (unsigned tick = 0; tick < 10; tick++) {
-		w.now += d.params.t.interval_ms;
+		w.now += d.params.timings.interval_ms;
 		reload_tick(&d);
 		assert_int_equal(d.reload->reader.child.pid, reader);
 	}
@@ -206,7 +206,7 @@ TEST(automatic_retry_completes_when_reading_takes_many_intervals,
 	reload_tick(&d);
 	ticks_leave_the_reader_alone();
 	reload_finish();
-	assert_string_equal(d.refused, "");
+	assert_string_equal(d.reject_reason, "");
 }
 
 TEST(requested_reload_completes_when_a_retry_is_due, rejected_a_minute_ago_and_corrected)
@@ -214,61 +214,61 @@ TEST(requested_reload_completes_when_a_retry_is_due, rejected_a_minute_ago_and_c
 	reload_begin(&d, /* requested */ true);
 	ticks_leave_the_reader_alone();
 	reload_finish();
-	assert_string_equal(d.refused, "");
+	assert_string_equal(d.reject_reason, "");
 }
 
 /*
  * With too long a device_timeout, the vote could outlive its node. cluster.conf does not change
  * here; it becomes valid again when corosync's setting is corrected.
  */
-TEST(vote_that_corosync_counts_for_too_long_is_withheld, running)
+TEST(vote_is_disabled_while_device_timeout_is_too_long, running)
 {
-	d.facts.device_timeout_ms = 20000;
+	d.cs_config.device_timeout_ms = 20000;
 	load(CONF("lun", "", ""), false);
-	assert_true(d.engine.state.p.withheld);
-	has(d.refused, "timeout");
-	d.facts.device_timeout_ms = 6200;
+	assert_true(d.engine.state.params.vote_disabled);
+	has(d.reject_reason, "timeout");
+	d.cs_config.device_timeout_ms = 6200;
 	load(CONF("lun", "", ""), false);
-	assert_false(d.engine.state.p.withheld);
-	assert_string_equal(d.refused, "");
+	assert_false(d.engine.state.params.vote_disabled);
+	assert_string_equal(d.reject_reason, "");
 }
 
 /* The restart is not begun, because the nodes that are present have no quorum without the disk. */
-CASE(other_disk_needs_a_restart_that_costs_no_quorum, running, load(CONF("other", "", ""), true),
-     has(d.refused, "that needs a restart of qdiskd on all nodes"),
+CASE(change_of_disk_is_rejected_if_the_restart_would_lose_quorum, running, load(CONF("other", "", ""), true),
+     has(d.reject_reason, "that needs a restart of qdiskd on all nodes"),
      assert_string_equal(d.config.label, "lun"))
 
 /* An automatic restart cannot change the node ID. */
-CASE(other_id_is_refused_with_another_disk_too, running, d.facts.node_id = ME % 3 + 1,
-     load(CONF("other", "", ""), true), has(d.refused, "the id of this node changed"),
+CASE(change_of_node_id_is_rejected_even_with_a_change_of_disk, running, d.cs_config.node_id = ME % 3 + 1,
+     load(CONF("other", "", ""), true), has(d.reject_reason, "the id of this node changed"),
      is(d.pending.phase, PENDING_NONE))
 
-CASE(node_without_a_slot_in_corosync_conf_is_named_as_the_reason, running, d.lun.label.has_ext = false,
-     facts_fill(4), d.facts.node[3].node_id = QD_NODE_LEGACY + 1, load(CONF("lun", "", ""), false),
-     has(d.refused, "no room for the id of a new node"), is(d.engine.state.p.nodes, 7))
+CASE(node_without_a_slot_in_corosync_conf_is_named_as_the_reason, running, d.disk.label.has_ext = false,
+     cs_config_fill(4), d.cs_config.node[3].node_id = QD_NODE_MAX_CMAN + 1, load(CONF("lun", "", ""), false),
+     has(d.reject_reason, "no room for the id of a new node"), is(d.engine.state.params.nodes, 7))
 
 /* This reload is automatic, such as when corosync rereads a file that holds qdiskd's settings. */
-CASE(restart_that_waits_is_taken_back_with_the_file, running, d.pending.phase = PENDING_WAITS,
-     d.pending.next.why = RESTART_IN_STEP, d.pending.what = "label or device",
+CASE(pending_restart_is_canceled_when_the_file_is_reverted, running, d.pending.phase = PENDING_WAITING,
+     d.pending.next.kind = RESTART_COORDINATED, d.pending.setting = "label or device",
      load(CONF("lun", "", ""), false), is(d.pending.phase, PENDING_NONE))
 
 /* ---- Nodes with different configurations report the values that differ ---- */
 
-TEST(values_that_differ_are_named_with_mine_and_theirs)
+TEST(differing_values_are_reported_for_the_local_node_and_the_peer)
 {
 	/* Each value is sent plus 1, so that 0 means unknown. Node 3 sends only the token. */
-	struct cs_values told[QD_NODE_MAX] = { { { 3001, 3, 6, 201 } },
+	struct cs_values announced[QD_NODE_MAX] = { { { 3001, 3, 6, 201 } },
 					       { { 4001, 3, 6, 261 } },
 					       { { 4001 } } };
-	char text[STATUS_WHY_LEN];
+	char text[STATUS_REASON_LEN];
 
-	values_differ(told, 1, text, sizeof(text));
+	values_differ(announced, 1, text, sizeof(text));
 	assert_string_equal(text, "token 3000 here, 4000 on node 2; interval 200 here, 260 on node "
 				  "2; token 3000 here, 4000 on node 3");
-	values_differ(told, 3, text, sizeof(text));
+	values_differ(announced, 3, text, sizeof(text));
 	assert_string_equal(text, "token 4000 here, 3000 on node 1");
-	told[0] = told[2] = told[1];
-	values_differ(told, 1, text, sizeof(text));
+	announced[0] = announced[2] = announced[1];
+	values_differ(announced, 1, text, sizeof(text));
 	assert_string_equal(text, "");
 }
 
@@ -276,11 +276,11 @@ TEST(values_that_differ_are_named_with_mine_and_theirs)
  * After a move to another disk, this node's slot is empty and cannot show that corosync was already
  * running. If corosync counted as recently restarted, adding a node would cause a loss of quorum.
  */
-TEST(corosync_is_not_new_where_only_the_disk_is, running)
+TEST(corosync_does_not_count_as_restarted_after_a_change_of_disk, running)
 {
-	const struct qd_ring ring = { 1, 8 };
+	const struct qd_ring_id ring = { 1, 8 };
 
-	d.restarted = (struct restart){ .why = RESTART_IN_STEP, .handed_on.ring = ring };
+	d.restarted = (struct restart){ .kind = RESTART_COORDINATED, .inherited.ring = ring };
 	restart_inherit(&d);
-	assert_true(qd_ring_equal(d.engine.state.ring.past, ring));
+	assert_true(qd_ring_id_equal(d.engine.state.membership.past, ring));
 }

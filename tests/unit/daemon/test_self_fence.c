@@ -39,12 +39,12 @@ static struct {
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static char steps[512]; /* the steps so far, such as "hasten;log;" */
 static unsigned writers; /* the number of writes to sysrq */
-static sem_t moment; /* posted to end the delay of a helper thread */
+static sem_t helper_delay; /* posted to end the delay of a helper thread */
 static sem_t hung; /* posted to release a hanging step */
 static sem_t ended; /* posted when a helper thread has called reboot() */
 static _Thread_local bool is_helper, has_waited;
 
-static void happens(const char *step)
+static void record_step(const char *step)
 {
 	pthread_mutex_lock(&lock);
 	(void)snprintf(steps + strlen(steps), sizeof(steps) - strlen(steps), "%s;", step);
@@ -59,12 +59,12 @@ int open(const char *path, int flags, ...)
 {
 	(void)flags;
 	if (strcmp(path, "/dev/kmsg") == 0)
-		happens("kmsg");
+		record_step("kmsg");
 	if (strcmp(path, "/proc/sysrq-trigger") != 0 || world.no_sysrq) {
 		errno = ENOENT;
 		return -1;
 	}
-	happens("open");
+	record_step("open");
 	return SYSRQ_FD;
 }
 
@@ -81,7 +81,7 @@ ssize_t write(int fd, const void *bytes, size_t size)
 	pthread_mutex_unlock(&lock);
 	if (before < world.hung_writers)
 		(void)sem_wait(&hung);
-	happens("b");
+	record_step("b");
 	return 1;
 }
 
@@ -109,17 +109,17 @@ int poll(struct pollfd *p, nfds_t count, int ms)
 	assert_null(p);
 	if (is_helper && !has_waited) {
 		has_waited = true;
-		return sem_wait(&moment);
+		return sem_wait(&helper_delay);
 	}
 	(void)snprintf(step, sizeof(step), "wait %d", ms);
-	happens(step);
+	record_step(step);
 	return 0;
 }
 
 int reboot(int how)
 {
 	assert_int_equal(how, RB_AUTOBOOT);
-	happens("reboot");
+	record_step("reboot");
 	if (is_helper)
 		(void)sem_post(&ended);
 	errno = EPERM;
@@ -138,7 +138,7 @@ int sched_setscheduler(pid_t pid, int policy, const struct sched_param *param)
 void _exit(int status)
 {
 	assert_int_equal(status, EXIT_DEVICE);
-	happens("exit");
+	record_step("exit");
 	pthread_exit(NULL);
 }
 
@@ -148,17 +148,17 @@ void log_line(int priority, const char *format, ...)
 {
 	(void)format;
 	if (priority == LOG_EMERG)
-		happens("log");
+		record_step("log");
 }
 
-void events_end(struct daemon *unused, enum qd_self_fence reason)
+void events_self_fence(struct daemon *unused, enum qd_self_fence reason)
 {
 	(void)unused;
-	assert_int_equal(reason, QD_FENCED_EVICTED);
-	happens("log");
+	assert_int_equal(reason, QD_SELF_FENCE_EVICTED);
+	record_step("log");
 }
 
-bool diary_done(struct daemon *unused, const struct aio_done *done)
+bool eventlog_done(struct daemon *unused, const struct aio_done *done)
 {
 	(void)unused;
 	(void)done;
@@ -175,7 +175,7 @@ uint64_t daemon_now_ms(void)
 {
 	return 1;
 }
-uint32_t ports_watchdog_left_ms(const struct daemon *unused)
+uint32_t daemon_watchdog_left_ms(const struct daemon *unused)
 {
 	(void)unused;
 	return 3000;
@@ -184,7 +184,7 @@ void watchdog_hasten(const struct watchdog *w, uint32_t left_ms)
 {
 	(void)w;
 	assert_int_equal(left_ms, 3000);
-	happens("hasten");
+	record_step("hasten");
 }
 
 unsigned aio_busy(const struct aio *a)
@@ -208,17 +208,17 @@ int aio_write_block(struct aio *a, uint64_t offset, const void *bytes, size_t si
 	(void)offset;
 	(void)bytes;
 	(void)size;
-	happens("lun");
+	record_step("lun");
 	return -EIO;
 }
-const uint8_t *qd_engine_last_words(struct qd_engine *e, enum qd_self_fence reason, uint32_t *offset, uint32_t *size)
+const uint8_t *qd_engine_final_record(struct qd_engine *e, enum qd_self_fence reason, uint32_t *offset, uint32_t *size)
 {
 	(void)e;
 	(void)reason;
 	*offset = *size = 0;
 	return NULL;
 }
-int cs_end(struct cs *cs)
+int cs_kill_local(struct cs *cs)
 {
 	(void)cs;
 	return 0;
@@ -226,10 +226,10 @@ int cs_end(struct cs *cs)
 
 /* ---- The tests ---- */
 
-static void *ends(void *unused)
+static void *self_fence_thread(void *unused)
 {
 	(void)unused;
-	self_fence_now(&d, QD_FENCED_EVICTED);
+	self_fence_now(&d, QD_SELF_FENCE_EVICTED);
 }
 
 static void post(sem_t *s, unsigned times)
@@ -257,33 +257,33 @@ static void await(const char *step)
 		fail_msg("no \"%s\" after \"%s\"", step, steps);
 }
 
-static pthread_t decides(void)
+static pthread_t start_self_fence(void)
 {
 	pthread_t thread;
 
-	assert_int_equal(self_fence_ready(&d), 0);
-	assert_int_equal(pthread_create(&thread, NULL, ends, NULL), 0);
+	assert_int_equal(self_fence_prepare(&d), 0);
+	assert_int_equal(pthread_create(&thread, NULL, self_fence_thread, NULL), 0);
 	return thread;
 }
 
 /* Release every hanging step and wait until all threads have finished. */
-static void is_over(pthread_t thread)
+static void finish_threads(pthread_t thread)
 {
 	post(&hung, 3);
-	post(&moment, HELPERS);
+	post(&helper_delay, HELPERS);
 	assert_int_equal(pthread_join(thread, NULL), 0);
-	for (unsigned i = 0; i < HELPERS && !d.end.denied; i++)
+	for (unsigned i = 0; i < HELPERS && !d.self_fence.denied; i++)
 		(void)sem_wait(&ended);
 }
 
 /* Assert the steps of the thread that starts the self-fence, while the helper threads wait. */
 static void assert_steps(const char *wanted)
 {
-	const pthread_t thread = decides();
+	const pthread_t thread = start_self_fence();
 
 	await("exit;");
 	assert_string_equal(steps, wanted);
-	is_over(thread);
+	finish_threads(thread);
 }
 
 static void begin(void)
@@ -292,26 +292,26 @@ static void begin(void)
 	d.watchdog.fd = 3;
 	steps[0] = '\0';
 	writers = 0;
-	(void)sem_init(&moment, 0, 0);
+	(void)sem_init(&helper_delay, 0, 0);
 	(void)sem_init(&hung, 0, 0);
 	(void)sem_init(&ended, 0, 0);
 	assert_int_equal(unsetenv("QDISK_REBOOT"), 0);
 }
 
-CASE(machine_is_ended_by_watchdog_then_sysrq_then_reboot, begin,
+CASE(self_fence_uses_watchdog_then_sysrq_then_reboot, begin,
      assert_steps("open;hasten;log;lun;kmsg;b;wait 4000;reboot;log;log;exit;"))
-CASE(reboot_would_stop_the_watchdog_and_waits_for_it, begin, world.no_sysrq = true,
+CASE(self_fence_waits_for_the_watchdog_before_reboot, begin, world.no_sysrq = true,
      assert_steps("hasten;log;lun;kmsg;wait 4000;reboot;log;log;exit;"))
-CASE(reboot_waits_for_no_watchdog_where_there_is_none, begin, world.no_sysrq = true,
+CASE(self_fence_reboots_at_once_without_a_watchdog, begin, world.no_sysrq = true,
      d.watchdog.fd = -1, assert_steps("hasten;log;lun;kmsg;reboot;log;log;exit;"))
-CASE(container_does_not_touch_the_machines_sysrq, begin, world.pid_namespace = CONTAINER,
+CASE(self_fence_does_not_use_sysrq_in_a_container, begin, world.pid_namespace = CONTAINER,
      assert_steps("hasten;log;lun;kmsg;reboot;log;log;exit;"))
-CASE(test_node_does_not_touch_the_machines_sysrq, begin, world.test_node = true,
+CASE(self_fence_does_not_use_sysrq_on_a_test_node, begin, world.test_node = true,
      assert_steps("hasten;log;lun;kmsg;reboot;log;log;exit;"))
-CASE(denied_end_touches_neither_sysrq_nor_reboot, begin, is(setenv("QDISK_REBOOT", "deny", 1), 0),
+CASE(self_fence_uses_neither_sysrq_nor_reboot_if_denied, begin, is(setenv("QDISK_REBOOT", "deny", 1), 0),
      assert_steps("hasten;lun;kmsg;log;exit;"))
 
-TEST(node_ends_whatever_hangs_before, begin)
+TEST(self_fence_resets_the_node_whichever_step_hangs, begin)
 {
 	static const char *const step[] = { "hasten", "log", "lun", "kmsg" };
 
@@ -320,24 +320,24 @@ TEST(node_ends_whatever_hangs_before, begin)
 
 		begin();
 		world.hangs = step[i];
-		thread = decides();
+		thread = start_self_fence();
 		await(step[i]);
-		post(&moment, HELPERS);
+		post(&helper_delay, HELPERS);
 		await(";b;");
-		is_over(thread);
+		finish_threads(thread);
 	}
 }
 
 /* The kernel prints to the console before it resets, which may block two of the three threads. */
-TEST(node_ends_while_the_console_holds_two_of_three, begin)
+TEST(self_fence_resets_the_node_if_the_console_blocks_two_threads, begin)
 {
 	pthread_t thread;
 
 	world.hung_writers = 2;
-	thread = decides();
-	post(&moment, HELPERS);
+	thread = start_self_fence();
+	post(&helper_delay, HELPERS);
 	await(";b;");
-	is_over(thread);
+	finish_threads(thread);
 }
 
 /*

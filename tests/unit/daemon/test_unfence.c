@@ -48,7 +48,7 @@ void fence_helper_cancel(struct fence_helper *helper, struct runner *runner)
 	helper->running = false;
 }
 
-void events_tell(struct daemon *daemon, int level, const char *event, uint32_t node, const char *text)
+void event_emit(struct daemon *daemon, int level, const char *event, uint32_t node, const char *text)
 {
 	(void)daemon, (void)level, (void)event, (void)node, (void)text;
 }
@@ -74,13 +74,13 @@ static void setup(void)
 	memset(&d, 0, sizeof(d));
 	d.params.node_id = d.config.node[0].node_id = 1;
 	d.config.node_count = d.config.node[0].unfence_count = 1;
-	d.rehearsal.hour_ms = 3600000;
+	d.fence_monitor.period_ms = 3600000;
 	d.engine.state.cs.connected = d.engine.state.cs.quorate = true;
 	unfencings = checks = 0;
 	unfence_outcome = check_outcome = FENCE_SUCCEEDED;
 }
 
-#define SHOWS(wanted) is(d.unfencing.shown.state, STATUS_STORAGE_##wanted)
+#define SHOWS(wanted) is(d.unfencing.status.state, STATUS_STORAGE_##wanted)
 
 CASE(node_is_unfenced_only_when_it_is_quorate, setup, d.engine.state.cs.quorate = false, pass(100),
      is(unfencings, 0), SHOWS(NOT_UNFENCED), d.engine.state.cs.quorate = true, pass(2), is(unfencings, 1),

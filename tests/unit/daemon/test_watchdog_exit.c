@@ -19,7 +19,7 @@ static bool machine_shuts_down;
 int access(const char *path, int mode)
 {
 	(void)mode;
-	assert_string_equal(path, SHUTS_DOWN);
+	assert_string_equal(path, SHUTDOWN_FILE);
 	return machine_shuts_down ? 0 : -1;
 }
 
@@ -39,7 +39,7 @@ bool self_fence_is_test(void)
 	return true;
 }
 
-void start_say(struct daemon *daemon, const char *format, ...)
+void startup_log(struct daemon *daemon, const char *format, ...)
 {
 	(void)daemon, (void)format;
 	fail();
@@ -78,7 +78,7 @@ static bool exit_disarms(void)
 {
 	char magic = 0;
 
-	ports_watchdog_leave(&d);
+	daemon_watchdog_release(&d);
 	return read(driver_fd, &magic, 1) == 1 && magic == 'V';
 }
 
@@ -90,13 +90,13 @@ CASE(watchdog_stays_armed_after_an_error_exit_during_a_shutdown, armed, machine_
      is(exit_disarms(), false))
 
 CASE(watchdog_stays_armed_after_an_error_exit_in_outage_mode, armed,
-     d.engine.state.outage.goes_on = true, is(exit_disarms(), false))
+     d.engine.state.outage.active = true, is(exit_disarms(), false))
 
 CASE(watchdog_stays_armed_if_the_shutdown_record_was_not_written, stopping,
      is(exit_disarms(), false))
 
 CASE(watchdog_stays_armed_during_a_shutdown_with_poison_pill_fencing, stopping,
-     machine_shuts_down = true, d.params.fence_lun = true, is(exit_disarms(), false))
+     machine_shuts_down = true, d.params.poison_pill = true, is(exit_disarms(), false))
 
 /* ---- It is disarmed ---- */
 
@@ -104,7 +104,7 @@ CASE(watchdog_is_disarmed_after_the_shutdown_record, stopping, d.engine.state.st
      is(exit_disarms(), true))
 
 CASE(watchdog_is_disarmed_by_a_clean_stop_in_outage_mode, stopping,
-     d.engine.state.outage.goes_on = true, is(exit_disarms(), true))
+     d.engine.state.outage.active = true, is(exit_disarms(), true))
 
 CASE(watchdog_is_disarmed_during_a_shutdown_with_other_fencing, stopping, machine_shuts_down = true,
      is(exit_disarms(), true))

@@ -3,8 +3,8 @@
  * quorum disk in memory, a corosync that accepts every vote for the current membership, and a clock
  * that the test advances.
  */
-#ifndef ENGINE_FIXTURE_H
-#define ENGINE_FIXTURE_H
+#ifndef TEST_ENGINE_ENGINE_FIXTURE_H
+#define TEST_ENGINE_ENGINE_FIXTURE_H
 
 #include "../protocol/protocol_fixture.h"
 #include "qd_engine.h"
@@ -13,34 +13,34 @@ enum { SLOT = 4096, ME = 2 };
 
 struct engine_world {
 	uint64_t now;
-	uint8_t lun[(QD_NODE_MAX + 1) * SLOT];
+	uint8_t disk[(QD_NODE_MAX + 1) * SLOT];
 	struct qd_corosync cs;
 	uint32_t score;
 	/* I/O */
-	bool read_out;
-	uint32_t write_out[QD_NODE_MAX + 1]; /* by slot */
-	uint32_t writes_out;
+	bool read_in_flight;
+	uint32_t write_in_flight[QD_NODE_MAX + 1]; /* by slot */
+	uint32_t writes_in_flight;
 	unsigned reads, writes, evictions;
 	unsigned durable_writes[QD_NODE_MAX + 1];	/* by slot */
 	uint64_t read_ms[4096]; /* the start time of each read */
 	struct { uint32_t slot; size_t size; uint8_t bytes[SLOT]; } write; /* the latest write */
 	/* Other operations. votes[0] counts withdrawals, and votes[1] counts casts. */
-	unsigned votes[2], pets, publishes, kills, fences, unregisters, alarms, says;
-	bool says_dead; /* from the latest liveness message */
-	unsigned noted[QD_NOTE_COUNT];
+	unsigned votes[2], pets, publishes, kills, fences, unregisters, alarms, liveness_msgs;
+	bool reports_disk_failed; /* from the latest liveness message */
+	unsigned logged[QD_LOGMSG_COUNT];
 	uint64_t random, alarm_ms;
 	/* The self-fence reason and the exit status; -1 until the engine requests them. */
 	int self_fence, exit;
-	struct { const uint8_t *bytes; uint32_t offset, size; } words; /* set on self-fence */
+	struct { const uint8_t *bytes; uint32_t offset, size; } final_record; /* set on self-fence */
 	/* The operations called so far: R read, W write, V vote, P pet, p publish. */
 	char order[64];
-	bool hand_stuck; /* corosync does not answer vote requests */
+	bool votes_unanswered; /* corosync does not answer vote requests */
 };
 
 extern struct engine_world w;
 extern struct qd_engine engine;
 extern struct qd_label label; /* as passed to the engine; the disk holds a copy */
-extern uint64_t beat; /* the latest heartbeat written for the peers */
+extern uint64_t peer_heartbeat_seq; /* the latest heartbeat written for the peers */
 
 /* Put nodes 1 to `nodes` in one membership, format the disk and initialize the engine. */
 void world(uint32_t nodes, uint32_t sector_size);
@@ -53,7 +53,7 @@ void three(void);
 void following(void);
 
 /* Build a peer's status block in the current membership; store a block in a slot of the disk. */
-struct qd_block peer_block(uint32_t id, enum qd_node_state state, uint64_t its_beat);
+struct qd_block peer_block(uint32_t id, enum qd_node_state state, uint64_t heartbeat_seq);
 void slot_put(uint32_t id, const struct qd_block *block);
 
 /* Change corosync's membership without notifying the engine. */

@@ -10,8 +10,8 @@ static void steady(void)
 /* One cycle in which the peers are healthy and our own write ends with `io`. */
 static void cycle_with_write_result(enum qd_io io)
 {
-	const struct qd_block master = peer_block(1, QD_STATE_MASTER, ++beat);
-	const struct qd_block follower = peer_block(3, QD_STATE_RUN, beat);
+	const struct qd_block master = peer_block(1, QD_STATE_MASTER, ++peer_heartbeat_seq);
+	const struct qd_block follower = peer_block(3, QD_STATE_RUN, peer_heartbeat_seq);
 
 	slot_put(1, &master);
 	slot_put(3, &follower);
@@ -26,9 +26,9 @@ CASE(first_write_is_durable, three, cycle(), is(w.durable_writes[ME], w.writes),
 CASE(heartbeat_in_a_healthy_cluster_is_not_durable, steady, follow(100), is(w.writes, 100),
      is(w.durable_writes[ME], 0))
 
-TEST(new_wish_is_durable_once, steady)
+TEST(new_restart_request_is_durable_once, steady)
 {
-	qd_engine_wish(&engine, &(struct qd_wish){ .digest = 7 });
+	qd_engine_set_restart_request(&engine, &(struct qd_restart_request){ .digest = 7 });
 	follow(5);
 	is(w.durable_writes[ME], 1);
 }
@@ -36,9 +36,9 @@ TEST(new_wish_is_durable_once, steady)
 TEST(maintenance_is_durable_at_its_start_and_end_but_not_while_it_counts_down, steady)
 {
 	qd_engine_maintenance(&engine, 5);
-	follow(3000 / I);
+	follow(3000 / INTERVAL);
 	is(w.durable_writes[ME], 1);
-	follow(4000 / I);
+	follow(4000 / INTERVAL);
 	is(w.durable_writes[ME], 2);
 }
 
@@ -47,7 +47,7 @@ TEST(shutdown_record_is_durable, steady)
 	unsigned before = 0;
 
 	qd_engine_stop(&engine);
-	for (unsigned i = 0; i < K && !(engine.state.own.block.ext.flags & QD_EXT_LEAVING); i++) {
+	for (unsigned i = 0; i < TKO && !(engine.state.own.block.ext.flags & QD_EXT_LEAVING); i++) {
 		before = w.durable_writes[ME];
 		cycle_with_write_result(QD_IO_OK);
 	}
@@ -58,7 +58,7 @@ TEST(shutdown_record_is_durable, steady)
 /* The failed write is in the cache, so the next read shows it. */
 TEST(failed_durable_write_is_repeated_durably_until_it_succeeds, steady)
 {
-	qd_engine_wish(&engine, &(struct qd_wish){ .digest = 7 });
+	qd_engine_set_restart_request(&engine, &(struct qd_restart_request){ .digest = 7 });
 	cycle_with_write_result(QD_IO_ERROR);
 	cycle_with_write_result(QD_IO_LATE);
 	follow(5);
@@ -78,7 +78,7 @@ TEST(block_that_a_late_write_has_replaced_is_restored_durably, steady)
 TEST(heartbeat_is_durable_while_a_peer_misses_heartbeats, steady)
 {
 	for (unsigned i = 0; i < 3; i++) {
-		const struct qd_block master = peer_block(1, QD_STATE_MASTER, ++beat);
+		const struct qd_block master = peer_block(1, QD_STATE_MASTER, ++peer_heartbeat_seq);
 
 		slot_put(1, &master);
 		cycle();

@@ -1,39 +1,39 @@
 /* Tests of engine.c: ticks that are missed, or that arrive while a cycle is still running. */
 #include "engine_fixture.h"
 
-CASE(engine_tick_in_a_read_of_a_whole_interval_is_late, following, tick(), tick(),
+CASE(engine_tick_is_late_if_a_read_takes_a_whole_interval, following, tick(), tick(),
      is(engine.late_ticks, 1), is(w.reads, 1))
-CASE(engine_late_tick_is_told_to_the_mind, following, tick(), tick(), assert_false(engine.state.cycle.read_ok))
+CASE(engine_late_tick_is_reported_to_the_protocol, following, tick(), tick(), assert_false(engine.state.cycle.read_ok))
 
 /* A write that outlasts a tick does not invalidate the data that the cycle has read. */
 CASE(engine_late_tick_of_a_slow_write_keeps_the_read, following, tick(), read_ends(QD_IO_OK),
      assert_true(engine.state.cycle.read_ok), tick(), assert_true(engine.state.cycle.read_ok))
 
-TEST(engine_read_that_came_late_brings_no_misses, following)
+TEST(engine_late_read_counts_no_missed_heartbeats, following)
 {
 	tick();
 	tick();
 	w.now += 20;
 	read_ends(QD_IO_OK); /* no peer has written in the meantime */
-	assert_int_equal(engine.state.member[0].missed, 0);
-	assert_int_equal(engine.state.member[2].missed, 0);
+	assert_int_equal(engine.state.peer[0].missed, 0);
+	assert_int_equal(engine.state.peer[2].missed, 0);
 }
 
-TEST(engine_read_that_came_late_brings_good_news, following)
+TEST(engine_late_read_still_updates_the_blocks_of_peers, following)
 {
-	struct qd_block one = peer_block(1, QD_STATE_MASTER, ++beat);
+	struct qd_block one = peer_block(1, QD_STATE_MASTER, ++peer_heartbeat_seq);
 
 	one.master_mask = 3;
 	slot_put(1, &one);
 	tick();
 	tick();
 	read_ends(QD_IO_OK);
-	assert_int_equal(engine.state.member[0].block.master_mask, 3);
+	assert_int_equal(engine.state.peer[0].block.master_mask, 3);
 }
 
-TEST(engine_next_tick_after_a_late_one_is_on_the_grid, following)
+TEST(engine_next_tick_after_a_late_one_is_on_schedule, following)
 {
-	uint64_t start = w.now - w.now % I;
+	uint64_t start = w.now - w.now % INTERVAL;
 
 	tick();
 	tick();
@@ -41,26 +41,26 @@ TEST(engine_next_tick_after_a_late_one_is_on_the_grid, following)
 	read_ends(QD_IO_OK);
 	writes_end(QD_IO_OK);
 	cycle();
-	assert_int_equal(w.read_ms[1], start + 3 * I);
-	assert_int_equal(w.read_ms[0], start + I);
+	assert_int_equal(w.read_ms[1], start + 3 * INTERVAL);
+	assert_int_equal(w.read_ms[0], start + INTERVAL);
 }
 
 CASE(engine_missed_ticks_are_reported, following, qd_engine_tick(&engine, 5), is(engine.late_ticks, 5))
 
 /* Start an immediate cycle 5 ms before a tick, and deliver the tick while its read is in flight. */
-static void express_before_the_tick(void)
+static void immediate_cycle_before_the_tick(void)
 {
-	w.now += I - w.now % I - 5;
+	w.now += INTERVAL - w.now % INTERVAL - 5;
 	ring(2, 7);
-	qd_engine_ring(&engine);
-	assert_true(w.read_out);
+	qd_engine_corosync_changed(&engine);
+	assert_true(w.read_in_flight);
 	w.now += 5;
 	qd_engine_tick(&engine, 0);
 }
 
-TEST(engine_tick_during_a_young_cycle_is_neither_late_nor_lost, following)
+TEST(engine_tick_during_a_just_started_cycle_is_neither_late_nor_lost, following)
 {
-	express_before_the_tick();
+	immediate_cycle_before_the_tick();
 	assert_int_equal(engine.late_ticks, 0);
 	assert_int_equal(w.reads, 1);
 	w.now += 2;
@@ -71,18 +71,18 @@ TEST(engine_tick_during_a_young_cycle_is_neither_late_nor_lost, following)
 	read_ends(QD_IO_OK);
 	writes_end(QD_IO_OK);
 	until_the_next_tick();
-	assert_int_equal(engine.express_cycles, w.reads - 1); /* only one cycle was the tick's */
+	assert_int_equal(engine.immediate_cycles, w.reads - 1); /* only one cycle was the tick's */
 }
 
-CASE(engine_pending_tick_counts_misses, following, express_before_the_tick(), read_ends(QD_IO_OK),
-     writes_end(QD_IO_OK), read_ends(QD_IO_OK), is(engine.state.member[0].missed, 1))
-CASE(engine_second_tick_during_one_cycle_is_late, following, express_before_the_tick(), tick(),
+CASE(engine_pending_tick_counts_misses, following, immediate_cycle_before_the_tick(), read_ends(QD_IO_OK),
+     writes_end(QD_IO_OK), read_ends(QD_IO_OK), is(engine.state.peer[0].missed, 1))
+CASE(engine_second_tick_during_one_cycle_is_late, following, immediate_cycle_before_the_tick(), tick(),
      is(engine.late_ticks, 1), is(w.reads, 1))
 
 /* Ticks have absolute times, so I/O that fits in the interval delays no cycle. */
 TEST(legacy_21_slow_reads_do_not_stretch_the_cycle, following)
 {
-	uint64_t start = w.now - w.now % I;
+	uint64_t start = w.now - w.now % INTERVAL;
 
 	for (unsigned i = 1; i <= 10; i++) {
 		tick();
@@ -90,7 +90,7 @@ TEST(legacy_21_slow_reads_do_not_stretch_the_cycle, following)
 		read_ends(QD_IO_OK);
 		w.now += 40;
 		writes_end(QD_IO_OK);
-		assert_int_equal(w.read_ms[i - 1], start + i * I);
+		assert_int_equal(w.read_ms[i - 1], start + i * INTERVAL);
 	}
 	assert_int_equal(engine.late_ticks, 0);
 }

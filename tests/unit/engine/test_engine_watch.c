@@ -4,22 +4,22 @@
  */
 #include "engine_fixture.h"
 
-enum { QUICK = 300, HALF = I * 1000 / 2 };
+enum { QUICK = 300, HALF = INTERVAL * 1000 / 2 };
 
 /* Run one cycle as a follower, with the given read and write latencies. */
 static void cycle_of(uint32_t read_us, uint32_t write_us)
 {
-	struct qd_block one = peer_block(1, QD_STATE_MASTER, ++beat);
-	struct qd_block three_ = peer_block(3, QD_STATE_RUN, beat);
+	struct qd_block one = peer_block(1, QD_STATE_MASTER, ++peer_heartbeat_seq);
+	struct qd_block three_ = peer_block(3, QD_STATE_RUN, peer_heartbeat_seq);
 
 	slot_put(1, &one);
 	slot_put(3, &three_);
 	tick();
 	w.now += 2;
-	w.read_out = false;
-	qd_engine_read_done(&engine, QD_IO_OK, w.lun, read_us);
+	w.read_in_flight = false;
+	qd_engine_read_done(&engine, QD_IO_OK, w.disk, read_us);
 	w.now += 2;
-	w.write_out[ME] = w.writes_out = 0;
+	w.write_in_flight[ME] = w.writes_in_flight = 0;
 	qd_engine_write_done(&engine, ME, QD_IO_OK, write_us);
 }
 
@@ -28,114 +28,114 @@ static void quick(void)
 	following();
 	for (unsigned i = 0; i < QD_LATENCY_RECENT; i++)
 		cycle_of(QUICK, QUICK);
-	memset(w.noted, 0, sizeof(w.noted));
+	memset(w.logged, 0, sizeof(w.logged));
 }
 
-TEST(watch_one_slow_read_is_no_trend, quick)
+TEST(latency_monitor_ignores_a_single_slow_read, quick)
 {
 	cycle_of(HALF + 1, QUICK);
 	for (unsigned i = 0; i < 100; i++)
 		cycle_of(QUICK, QUICK);
-	assert_int_equal(w.noted[QD_NOTE_IO_SLOW], 0);
-	assert_int_equal(w.noted[QD_NOTE_IO_WELL], 0);
+	assert_int_equal(w.logged[QD_LOGMSG_IO_SLOW], 0);
+	assert_int_equal(w.logged[QD_LOGMSG_IO_LATENCY_OK], 0);
 }
 
-TEST(watch_p99_of_just_half_the_interval_is_not_slow, quick)
+TEST(latency_monitor_warns_only_when_p99_exceeds_half_the_interval, quick)
 {
 	for (unsigned i = 0; i < 100; i++)
 		cycle_of(HALF, HALF);
-	assert_int_equal(w.noted[QD_NOTE_IO_SLOW], 0);
+	assert_int_equal(w.logged[QD_LOGMSG_IO_SLOW], 0);
 	cycle_of(HALF + 1, HALF);
 	cycle_of(HALF + 1, HALF);
-	assert_int_equal(w.noted[QD_NOTE_IO_SLOW], 1);
+	assert_int_equal(w.logged[QD_LOGMSG_IO_SLOW], 1);
 }
 
 /* The warning is logged once, not in every cycle. So is the recovery. */
-TEST(watch_slow_writes_are_said_once_and_so_is_their_end, quick)
+TEST(latency_monitor_logs_slow_writes_and_their_recovery_once, quick)
 {
 	unsigned i;
 
 	for (i = 0; i < 200; i++)
 		cycle_of(QUICK, 2 * HALF);
-	assert_int_equal(w.noted[QD_NOTE_IO_SLOW], 1);
+	assert_int_equal(w.logged[QD_LOGMSG_IO_SLOW], 1);
 	for (i = 0; i < 63 + 4 * 64 - 2; i++)
 		cycle_of(QUICK, QUICK);
-	assert_int_equal(w.noted[QD_NOTE_IO_WELL], 0);
+	assert_int_equal(w.logged[QD_LOGMSG_IO_LATENCY_OK], 0);
 	for (i = 0; i < 64; i++)
 		cycle_of(QUICK, QUICK);
-	assert_int_equal(w.noted[QD_NOTE_IO_SLOW], 1);
-	assert_int_equal(w.noted[QD_NOTE_IO_WELL], 1);
+	assert_int_equal(w.logged[QD_LOGMSG_IO_SLOW], 1);
+	assert_int_equal(w.logged[QD_LOGMSG_IO_LATENCY_OK], 1);
 }
 
 /* Two slow reads in every 100 keep the disk classified as slow, so only one message is logged. */
-TEST(watch_now_and_then_slow_does_not_flap, quick)
+TEST(latency_monitor_does_not_flap_on_occasional_slow_reads, quick)
 {
 	for (unsigned i = 0; i < 2000; i++)
 		cycle_of(i % 50 == 0 ? 2 * HALF : QUICK, QUICK);
-	assert_int_equal(w.noted[QD_NOTE_IO_SLOW], 1);
-	assert_int_equal(w.noted[QD_NOTE_IO_WELL], 0);
+	assert_int_equal(w.logged[QD_LOGMSG_IO_SLOW], 1);
+	assert_int_equal(w.logged[QD_LOGMSG_IO_LATENCY_OK], 0);
 }
 
-TEST(watch_failed_io_is_not_measured, quick)
+TEST(latency_monitor_does_not_measure_failed_io, quick)
 {
 	const struct qd_latencies before = qd_engine_latencies(&engine);
 	struct qd_latencies after;
 
 	for (unsigned i = 0; i < 3; i++) {
 		tick();
-		w.read_out = false;
+		w.read_in_flight = false;
 		qd_engine_read_done(&engine, i ? QD_IO_ERROR : QD_IO_LATE, NULL, 9 * HALF);
 		writes_end(QD_IO_ERROR);
 	}
 	after = qd_engine_latencies(&engine);
-	assert_memory_equal(&before.read, &after.read, 4 * sizeof(struct qd_spread));
+	assert_memory_equal(&before.read, &after.read, 4 * sizeof(struct qd_percentiles));
 }
 
-TEST(watch_read_out_is_said_after_two_intervals_and_when_it_is_back, quick)
+TEST(latency_monitor_logs_a_read_hung_for_two_intervals_and_its_completion, quick)
 {
 	tick();
 	tick();
-	assert_int_equal(w.noted[QD_NOTE_IO_OUT], 0);
+	assert_int_equal(w.logged[QD_LOGMSG_IO_IN_FLIGHT], 0);
 	tick();
-	assert_int_equal(w.noted[QD_NOTE_IO_OUT], 1);
+	assert_int_equal(w.logged[QD_LOGMSG_IO_IN_FLIGHT], 1);
 	tick();
 	tick();
-	assert_int_equal(w.noted[QD_NOTE_IO_OUT], 1);
-	assert_int_equal(w.noted[QD_NOTE_IO_BACK], 0);
+	assert_int_equal(w.logged[QD_LOGMSG_IO_IN_FLIGHT], 1);
+	assert_int_equal(w.logged[QD_LOGMSG_IO_RECOVERED], 0);
 	read_ends(QD_IO_OK);
-	assert_int_equal(w.noted[QD_NOTE_IO_BACK], 1);
+	assert_int_equal(w.logged[QD_LOGMSG_IO_RECOVERED], 1);
 	writes_end(QD_IO_OK);
-	assert_int_equal(w.noted[QD_NOTE_IO_BACK], 1);
+	assert_int_equal(w.logged[QD_LOGMSG_IO_RECOVERED], 1);
 }
 
 /* Only a successful write shows that the disk has recovered; a failed write does not. */
-CASE(watch_write_out_is_said_and_no_error_ends_it, quick, tick(), read_ends(QD_IO_OK), tick(),
-     tick(), is(w.noted[QD_NOTE_IO_OUT], 1), writes_end(QD_IO_ERROR), is(w.noted[QD_NOTE_IO_BACK], 0),
-     tick(), read_ends(QD_IO_OK), writes_end(QD_IO_OK), is(w.noted[QD_NOTE_IO_BACK], 1))
-CASE(watch_io_back_within_two_intervals_says_nothing, quick, tick(), tick(), w.now += I - 1,
-     read_ends(QD_IO_OK), writes_end(QD_IO_OK), is(w.noted[QD_NOTE_IO_OUT], 0),
-     is(w.noted[QD_NOTE_IO_BACK], 0))
+CASE(latency_monitor_logs_recovery_from_a_hung_write_only_after_a_success, quick, tick(), read_ends(QD_IO_OK), tick(),
+     tick(), is(w.logged[QD_LOGMSG_IO_IN_FLIGHT], 1), writes_end(QD_IO_ERROR), is(w.logged[QD_LOGMSG_IO_RECOVERED], 0),
+     tick(), read_ends(QD_IO_OK), writes_end(QD_IO_OK), is(w.logged[QD_LOGMSG_IO_RECOVERED], 1))
+CASE(latency_monitor_logs_nothing_if_io_completes_within_two_intervals, quick, tick(), tick(), w.now += INTERVAL - 1,
+     read_ends(QD_IO_OK), writes_end(QD_IO_OK), is(w.logged[QD_LOGMSG_IO_IN_FLIGHT], 0),
+     is(w.logged[QD_LOGMSG_IO_RECOVERED], 0))
 
 /* The status must show a hanging I/O while it still hangs. */
-CASE(watch_late_tick_is_published, following, tick(), w.publishes = 0, tick(), is(w.publishes, 1),
-     is(engine.state.vote.state, QD_VOTE_STANDS), assert_true(engine.reads.since_ms != 0))
+CASE(engine_publishes_the_status_on_a_late_tick, following, tick(), w.publishes = 0, tick(), is(w.publishes, 1),
+     is(engine.state.vote.state, QD_VOTE_UNCHANGED), assert_true(engine.reads.since_ms != 0))
 
 /* An administrator may set device_timeout shorter than withdraw_timeout, as it is here. */
-TEST(watch_vote_that_stands_longer_than_v_is_said_once, following)
+TEST(latency_monitor_logs_an_expired_vote_once, following)
 {
-	engine.state.p.v_ms = 2 * I;
+	engine.state.params.device_timeout_ms = 2 * INTERVAL;
 	tick();
 	tick();
-	assert_int_equal(w.noted[QD_NOTE_VOTE_FORGOTTEN], 0);
+	assert_int_equal(w.logged[QD_LOGMSG_VOTE_EXPIRED], 0);
 	tick();
 	tick();
-	assert_int_equal(engine.state.vote.state, QD_VOTE_STANDS);
-	assert_int_equal(w.noted[QD_NOTE_VOTE_FORGOTTEN], 1);
+	assert_int_equal(engine.state.vote.state, QD_VOTE_UNCHANGED);
+	assert_int_equal(w.logged[QD_LOGMSG_VOTE_EXPIRED], 1);
 	tick();
-	assert_int_equal(w.noted[QD_NOTE_VOTE_FORGOTTEN], 1);
+	assert_int_equal(w.logged[QD_LOGMSG_VOTE_EXPIRED], 1);
 }
 
-TEST(watch_own_block_says_what_was_measured, following)
+TEST(own_block_records_the_measured_latencies, following)
 {
 	struct qd_latencies l;
 
@@ -150,15 +150,15 @@ TEST(watch_own_block_says_what_was_measured, following)
 }
 
 /* The next master evicts the dead one, whose last measurements may help to explain the failure. */
-TEST(watch_eviction_keeps_what_its_victim_had_measured, following)
+TEST(eviction_notice_preserves_the_latencies_of_the_evicted_node, following)
 {
 	const struct qd_latencies of_one = { .read = { 100, 200, 300 }, .write_ever = { 5, 6, 7 } };
-	struct qd_block one = peer_block(1, QD_STATE_MASTER, ++beat);
+	struct qd_block one = peer_block(1, QD_STATE_MASTER, ++peer_heartbeat_seq);
 	struct qd_latencies l;
 
-	qd_block_encode_with(&one, &of_one, NULL, w.lun + SLOT, 512);
-	for (unsigned i = 0; i < 4 * K && w.evictions == 0; i++) {
-		struct qd_block three_ = peer_block(3, QD_STATE_RUN, ++beat);
+	qd_block_encode_with(&one, &of_one, NULL, w.disk + SLOT, 512);
+	for (unsigned i = 0; i < 4 * TKO && w.evictions == 0; i++) {
+		struct qd_block three_ = peer_block(3, QD_STATE_RUN, ++peer_heartbeat_seq);
 
 		three_.message = engine.state.elect.bidding ? QD_MSG_ACK : QD_MSG_NONE;
 		three_.sequence = engine.state.elect.bid_sequence;
@@ -167,47 +167,47 @@ TEST(watch_eviction_keeps_what_its_victim_had_measured, following)
 		cycle();
 	}
 	assert_int_equal(w.evictions, 1);
-	l = qd_block_latencies(w.lun + SLOT);
+	l = qd_block_latencies(w.disk + SLOT);
 	assert_memory_equal(&l, &of_one, sizeof(l));
 }
 
 /* ---- Requests for a coordinated restart, in this node's block and in those of its peers ---- */
 
-TEST(wish_is_in_the_own_block_until_it_is_taken_back, following)
+TEST(restart_request_stays_in_the_own_block_until_it_is_canceled, following)
 {
-	const struct qd_wish wish = { .digest = 7, .label = "rig2" };
-	struct qd_wish w7;
+	const struct qd_restart_request request = { .digest = 7, .label = "rig2" };
+	struct qd_restart_request decoded;
 
-	qd_engine_wish(&engine, &wish);
+	qd_engine_set_restart_request(&engine, &request);
 	cycle();
-	w7 = qd_block_wish(w.write.bytes);
-	assert_memory_equal(&w7, &wish, sizeof(wish));
-	qd_engine_wish(&engine, NULL);
+	decoded = qd_block_restart_request(w.write.bytes);
+	assert_memory_equal(&decoded, &request, sizeof(request));
+	qd_engine_set_restart_request(&engine, NULL);
 	cycle();
-	assert_int_equal(qd_block_wish_digest(w.write.bytes), 0);
-	qd_engine_wish(&engine, &wish);
+	assert_int_equal(qd_block_restart_digest(w.write.bytes), 0);
+	qd_engine_set_restart_request(&engine, &request);
 	qd_engine_stop(&engine);
 	for (unsigned i = 0; i < 4 && !engine.ended; i++)
 		cycle();
 	assert_true(engine.state.own.block.ext.flags & QD_EXT_LEAVING);
-	assert_int_equal(qd_block_wish_digest(w.write.bytes), 7); /* shows why it shut down */
+	assert_int_equal(qd_block_restart_digest(w.write.bytes), 7); /* shows why it shut down */
 }
 
-TEST(wish_of_others_is_seen_and_an_eviction_has_none, following)
+TEST(restart_request_of_a_peer_is_seen_until_the_peer_is_evicted, following)
 {
-	const struct qd_wish wish = { .digest = 7 };
+	const struct qd_restart_request request = { .digest = 7 };
 	const struct qd_latencies none = { .read.p99_us = 0 };
-	struct qd_block one = peer_block(1, QD_STATE_MASTER, ++beat);
+	struct qd_block one = peer_block(1, QD_STATE_MASTER, ++peer_heartbeat_seq);
 
-	qd_block_encode_with(&one, &none, &wish, w.lun + SLOT, 512);
+	qd_block_encode_with(&one, &none, &request, w.disk + SLOT, 512);
 	cycle();
-	assert_int_equal(engine.wishes[0], 7);
-	assert_int_equal(engine.wishes[2], 0);
+	assert_int_equal(engine.restart_digests[0], 7);
+	assert_int_equal(engine.restart_digests[2], 0);
 	one.state = QD_STATE_EVICTED;
 	slot_put(1, &one);
 	cycle();
-	assert_int_equal(engine.wishes[0], 0);
-	w.lun[SLOT + 40] ^= 1;
+	assert_int_equal(engine.restart_digests[0], 0);
+	w.disk[SLOT + 40] ^= 1;
 	cycle();
-	assert_int_equal(engine.wishes[0], 0);
+	assert_int_equal(engine.restart_digests[0], 0);
 }

@@ -78,11 +78,11 @@ static const char *agent_of(const char *args)
 
 static void agent_install(const char *name, const char *metadata)
 {
-	char beside[64];
+	char metadata_name[64];
 
 	file(name, 0755, agent_script);
-	(void)snprintf(beside, sizeof(beside), "%s.metadata", name);
-	file(beside, 0644, metadata);
+	(void)snprintf(metadata_name, sizeof(metadata_name), "%s.metadata", name);
+	file(metadata_name, 0644, metadata);
 }
 
 void plan(struct qd_config *c, uint32_t id, const char *methods)
@@ -135,11 +135,11 @@ void fence_2_begin(const char *methods)
 	assert_int_equal(fence_start(&fence, 2, NULL), 0);
 }
 
-void reloaded_meanwhile(void)
+void reload_during_operation(void)
 {
 	fence_dispatch(&fence, now_ms());
 	fence_configure(&fence, &config2, 1);
-	turn(1, PATIENCE_MS);
+	turn(1, WAIT_LIMIT_MS);
 }
 
 enum qd_fence_result fence_2(const char *methods)
@@ -147,7 +147,7 @@ enum qd_fence_result fence_2(const char *methods)
 	fence_2_begin(methods);
 	assert_true(fence_busy(&fence, 2));
 	assert_int_equal(done_count, 0);
-	turn(1, PATIENCE_MS);
+	turn(1, WAIT_LIMIT_MS);
 	assert_int_equal(done_count, 1);
 	assert_int_equal(done_node, 2);
 	assert_false(fence_busy(&fence, 2));

@@ -1,6 +1,6 @@
 /* Fake fence agents for the fencing tests: shell scripts that implement the fence agent API. */
-#ifndef AGENT_FIXTURE_H
-#define AGENT_FIXTURE_H
+#ifndef TEST_FENCE_AGENT_FIXTURE_H
+#define TEST_FENCE_AGENT_FIXTURE_H
 
 #include "fence/session.h"
 #include "fence_fixture.h"
@@ -35,7 +35,7 @@ void fence_2_begin(const char *methods);
 enum qd_fence_result fence_2(const char *methods);
 
 /* Switch to config2 while the operation is running, and then wait for the operation to finish. */
-void reloaded_meanwhile(void);
+void reload_during_operation(void);
 
 /* Return a session for this node of `config`, which is valid until the next call. */
 struct fence_session *session_for(uint32_t node_id);

@@ -15,7 +15,7 @@ void (*on_end)(uint32_t node_id);
 char notes[16384];
 static char cib_path[128];
 
-void on_note(void *arg, enum fence_note kind, const char *text)
+void on_note(void *arg, enum fence_msg kind, const char *text)
 {
 	size_t used = strlen(notes);
 
@@ -76,7 +76,7 @@ void cib_write(const char *properties, const char *resources)
 
 void wait_for_file(const char *name)
 {
-	for (uint64_t end_ms = now_ms() + PATIENCE_MS; access(in_dir(name), F_OK) != 0;) {
+	for (uint64_t end_ms = now_ms() + WAIT_LIMIT_MS; access(in_dir(name), F_OK) != 0;) {
 		assert_true(now_ms() < end_ms);
 		turn_once(20);
 	}
@@ -109,7 +109,7 @@ void fence_teardown(void)
 
 		(void)poll(&p, 1, 10);
 		runner_dispatch(&runner, now_ms());
-		busy = runner.strays_looks > 0;
+		busy = runner.stray_scans > 0;
 		for (uint32_t i = 0; i < RUNNER_SLOTS; i++)
 			busy |= (runner.slot[i].state != RUNNER_IDLE);
 	}
@@ -140,14 +140,14 @@ void turn(unsigned count, unsigned limit_ms)
 
 void ends(enum qd_fence_result result)
 {
-	turn(1, PATIENCE_MS);
+	turn(1, WAIT_LIMIT_MS);
 	assert_int_equal(done_count, 1);
 	assert_int_equal(done_result, result);
 }
 
 void noted(const char *text)
 {
-	for (uint64_t end_ms = now_ms() + PATIENCE_MS; !strstr(notes, text) && now_ms() < end_ms;)
+	for (uint64_t end_ms = now_ms() + WAIT_LIMIT_MS; !strstr(notes, text) && now_ms() < end_ms;)
 		turn_once(20);
 	has(notes, text);
 }

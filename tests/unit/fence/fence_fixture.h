@@ -2,8 +2,8 @@
  * Fixture for tests that fence with real child processes. The agents and tools are scripts in the
  * test's directory. The fixture records their calls, the log messages and each operation's result.
  */
-#ifndef FENCE_FIXTURE_H
-#define FENCE_FIXTURE_H
+#ifndef TEST_FENCE_FENCE_FIXTURE_H
+#define TEST_FENCE_FENCE_FIXTURE_H
 
 #include "fence/fence.h"
 
@@ -15,7 +15,7 @@
 #include "../real.h"
 
 /* How long a test waits for something that must happen. */
-#define PATIENCE_MS 60000u
+#define WAIT_LIMIT_MS 60000u
 
 /* A script's reply to "-o metadata", with these actions. */
 #define METADATA(actions) \
@@ -48,7 +48,7 @@ void file(const char *name, unsigned mode, const char *bytes);
 void cib_write(const char *properties, const char *resources);
 
 /* Append a message to `notes`. */
-void on_note(void *arg, enum fence_note kind, const char *text);
+void on_note(void *arg, enum fence_msg kind, const char *text);
 
 /* Run the main loop until a file exists in the test's directory. */
 void wait_for_file(const char *name);

@@ -4,24 +4,24 @@
 #include <sys/resource.h>
 
 /* The agents of the fence-agents package surround the error with warnings and a usage hint. */
-CASE(reason_is_quoted_and_not_what_stands_around_it, agents_setup, is(fence_2("do=hint"), QD_FENCE_FAILED),
+CASE(agent_error_is_logged_without_warnings_and_usage_hint, agents_setup, is(fence_2("do=hint"), QD_FENCE_FAILED),
      has(notes, ", said: ERROR: Failed: Unable to obtain correct plug status\n"))
-CASE(password_that_the_agent_says_is_masked, agents_setup,
+CASE(password_in_agent_output_is_masked, agents_setup,
      is(fence_2("do=fail passwd=x\npasswd=no route"), QD_FENCE_FAILED),
      has(notes, ", said: talk *** to bmc\n"))
 CASE(password_with_a_tab_in_it_is_masked, agents_setup,
      is(fence_2("do=tab passwd=x\npasswd=no\troute"), QD_FENCE_FAILED),
      has(notes, ", said: *** to bmc\n"))
-CASE(password_with_a_blank_at_its_end_is_masked, agents_setup,
+CASE(password_with_trailing_space_is_masked, agents_setup,
      is(fence_2("do=blank\npasswd=route "), QD_FENCE_FAILED), has(notes, ", said: no ***\n"))
 
 /* Only the end of a long line is kept, and here that end begins in the middle of the password. */
-CASE(password_that_was_cut_with_the_line_is_not_told, agents_setup,
+CASE(partly_truncated_password_is_not_logged, agents_setup,
      is(fence_2("do=long\npasswd=s3cret"), QD_FENCE_FAILED), has(notes, ", said: 0"))
 
 /* The helper keeps the configuration with which it was started. */
 CASE(password_is_masked_if_a_reload_removes_it_meanwhile, agents_setup, plan(&config2, 2, "new=1"),
-     fence_2_begin("do=fail\npasswd=no route"), reloaded_meanwhile(),
+     fence_2_begin("do=fail\npasswd=no route"), reload_during_operation(),
      has(notes, "agent fence_test: exit status 1"), lacks(notes, "no route"))
 
 /* Other users might be able to read a core file. */

@@ -26,7 +26,7 @@ static void on_outcome(void *arg, enum fence_outcome outcome, uint64_t at_ms)
 TEST(helper_that_exits_with_0_has_failed, agents_setup)
 {
 	enum fence_outcome outcome = FENCE_UNDEFINED;
-	struct fence_helper helper = { .note = on_note, .done = on_outcome, .arg = &outcome };
+	struct fence_helper helper = { .on_message = on_note, .done = on_outcome, .arg = &outcome };
 	char *before = strdup(getenv("QDISK_LIBEXECDIR"));
 
 	file(QDISK_FENCE, 0755, "#!/bin/sh\n");
@@ -34,7 +34,7 @@ TEST(helper_that_exits_with_0_has_failed, agents_setup)
 	is(fence_helper_start(&helper, &runner, FENCE_TASK_METHODS, &fence.defaults, now_ms()), 0);
 	is(setenv("QDISK_LIBEXECDIR", before, 1), 0);
 	free(before);
-	turn(1, PATIENCE_MS);
+	turn(1, WAIT_LIMIT_MS);
 	is(outcome, FENCE_FAILED);
 }
 
@@ -50,20 +50,20 @@ TEST(truncated_task_description_is_rejected)
 /* ---- What counts as power fencing ---- */
 
 CASE(condition_before_a_storage_device_is_not_power_fencing, agents_setup,
-     is(fence_2("ping=1,san=1"), QD_FENCE_LOCKED))
+     is(fence_2("ping=1,san=1"), QD_FENCE_FABRIC))
 CASE(condition_before_a_power_device_is_power_fencing, agents_setup,
      is(fence_2("ping=1,psu=1"), QD_FENCE_SUCCESS))
-CASE(condition_alone_is_no_fencing, agents_setup, is(fence_2("ping=1"), QD_FENCE_FAILED),
+CASE(condition_alone_does_not_count_as_fencing, agents_setup, is(fence_2("ping=1"), QD_FENCE_FAILED),
      has(notes, "only check conditions"))
-CASE(agent_without_metadata_is_not_power_fencing, agents_setup, is(fence_2("site=1"), QD_FENCE_LOCKED),
+CASE(agent_without_metadata_is_not_power_fencing, agents_setup, is(fence_2("site=1"), QD_FENCE_FABRIC),
      has(notes, "\nfence n2 success\n"), has(notes, "is known to cut the power"))
 CASE(network_fencing_is_not_power_fencing, agents_setup,
-     is(fence_2("a=1\nnetwork_fencing=on"), QD_FENCE_LOCKED))
+     is(fence_2("a=1\nnetwork_fencing=on"), QD_FENCE_FABRIC))
 CASE(method_that_only_turns_on_fails_and_is_not_run, agents_setup,
      is(fence_2("action=on|option=On,action=on|action=status"), QD_FENCE_FAILED),
      assert_string_equal(calls(), ""))
 CASE(storage_access_is_not_returned_to_a_node_that_may_run, agents_setup,
-     is(fence_2("san=1\naction=off,san=1\naction=on"), QD_FENCE_LOCKED), lacks(calls(), "action=on"))
+     is(fence_2("san=1\naction=off,san=1\naction=on"), QD_FENCE_FABRIC), lacks(calls(), "action=on"))
 CASE(storage_access_is_returned_as_configured_after_power_fencing, agents_setup,
      is(fence_2("san=1\naction=off,psu=1,san=1\naction=on"), QD_FENCE_SUCCESS),
      has(calls(), "san=1 action=on"))
@@ -71,7 +71,7 @@ CASE(storage_access_is_returned_as_configured_after_power_fencing, agents_setup,
 /* ---- Reservation keys ---- */
 
 CASE(reservation_counts_if_own_key_is_registered, agents_setup, plan(&config, 1, "key=1"),
-     is(fence_2("key=2"), QD_FENCE_LOCKED), has(calls(), "key=1 nodename=n1 action=status"))
+     is(fence_2("key=2"), QD_FENCE_FABRIC), has(calls(), "key=1 nodename=n1 action=status"))
 CASE(reservation_does_not_count_if_own_key_is_lost, agents_setup, plan(&config, 1, "key=1"),
      file("off-key=1", 0644, ""), is(fence_2("key=2"), QD_FENCE_FAILED),
      has(notes, "own reservation key is missing"))
@@ -90,7 +90,7 @@ TEST(own_key_is_checked_on_each_disk, agents_setup)
 
 static unsigned heartbeats_left, polls_until_reboot;
 static struct fence_heartbeat last_heartbeat;
-static bool by_hand;
+static bool manual;
 
 /* The node writes `heartbeats_left` more heartbeats, and is then declared down. */
 static bool heartbeat(const struct fence_task *task, struct fence_heartbeat *ret)
@@ -112,7 +112,7 @@ static enum fence_outcome test_2(unsigned heartbeats)
 
 	heartbeats_left = heartbeats;
 	s->heartbeat = heartbeat;
-	s->restores_trust = !by_hand;
+	s->restores_trust = !manual;
 	return fence_test(s);
 }
 
@@ -121,7 +121,7 @@ static void wrong_outlet(void)
 {
 	agents_setup();
 	polls_until_reboot = 1000;
-	by_hand = false;
+	manual = false;
 	plan(&config, 2, "plug=7");
 	file("off-plug=7", 0644, "");
 }
@@ -143,8 +143,8 @@ CASE(untrusted_device_is_used_if_it_reports_on_again, wrong_outlet,
 CASE(passed_test_restores_trust, wrong_outlet, is(test_2(1000), FENCE_REPORTED_OFF),
      is(unlink(in_dir("off-plug=7")), 0), is(test_2(1000), FENCE_SUCCEEDED),
      file("off-plug=7", 0644, ""), fencing_ends(QD_FENCE_SUCCESS))
-CASE(test_of_a_file_that_is_not_in_force_does_not_restore_trust, wrong_outlet,
-     is(test_2(1000), FENCE_REPORTED_OFF), is(unlink(in_dir("off-plug=7")), 0), by_hand = true,
+CASE(test_of_inactive_configuration_does_not_restore_trust, wrong_outlet,
+     is(test_2(1000), FENCE_REPORTED_OFF), is(unlink(in_dir("off-plug=7")), 0), manual = true,
      is(test_2(1000), FENCE_SUCCEEDED), file("off-plug=7", 0644, ""), fencing_ends(QD_FENCE_FAILED))
 
 /* The node has booted and has not been unfenced yet. */

@@ -6,12 +6,12 @@
 
 #include <errno.h>
 
-CASE(fence_first_method_works_second_is_not_tried, agents_setup, is(fence_2("a=1|b=1"), QD_FENCE_SUCCESS),
+CASE(second_method_is_not_tried_if_first_succeeds, agents_setup, is(fence_2("a=1|b=1"), QD_FENCE_SUCCESS),
      assert_string_equal(calls(), "a=1 nodename=n2 n2/2\n"),
      assert_string_equal(notes, "fencing node n2\nfence n2 dev 0.0 agent fence_test result: "
 				"success\nfence n2 success\n"))
 
-TEST(fence_first_method_fails_second_is_tried, agents_setup)
+TEST(second_method_is_tried_if_first_fails, agents_setup)
 {
 	assert_int_equal(fence_2("do=fail|b=1"), QD_FENCE_SUCCESS);
 	assert_string_equal(calls(), "do=fail nodename=n2 n2/2\nb=1 nodename=n2 n2/2\n");
@@ -20,14 +20,14 @@ TEST(fence_first_method_fails_second_is_tried, agents_setup)
 	has(notes, "fence n2 dev 1.0 agent fence_test result: success\n");
 }
 
-CASE(fence_all_methods_fail_is_failed, agents_setup, is(fence_2("do=fail|do=die"), QD_FENCE_FAILED),
+CASE(fencing_fails_if_all_methods_fail, agents_setup, is(fence_2("do=fail|do=die"), QD_FENCE_FAILED),
      has(notes, "killed by signal 9"), has(notes, "\nfence n2 failed\n"))
 
 #define OFF(device) device " nodename=n2 action=off n2/2\n"
 #define ON(device)  device " nodename=n2 action=on n2/2\n"
 
 /* A machine with two power supplies loses power only while both are off at the same time. */
-TEST(fence_two_devices_all_are_off_before_one_is_on, agents_setup)
+TEST(all_devices_are_turned_off_before_any_is_turned_on, agents_setup)
 {
 	assert_int_equal(fence_2("psu=1,psu=2\naction=reboot"), QD_FENCE_SUCCESS);
 	assert_string_equal(calls(), OFF("psu=1") OFF("psu=2") ON("psu=1") ON("psu=2"));
@@ -36,7 +36,7 @@ TEST(fence_two_devices_all_are_off_before_one_is_on, agents_setup)
 	has(notes, "\nfence n2 success\n");
 }
 
-TEST(fence_two_devices_with_actions_off_comes_before_on, agents_setup)
+TEST(explicit_off_actions_run_before_explicit_on_actions, agents_setup)
 {
 	assert_int_equal(fence_2("psu=1\naction=off,psu=1\naction=on,psu=2\noption=off,psu=2\noption=on"),
 		QD_FENCE_SUCCESS);
@@ -45,7 +45,7 @@ TEST(fence_two_devices_with_actions_off_comes_before_on, agents_setup)
 }
 
 /* The node has lost power, so fencing has succeeded even though one outlet stays off. */
-TEST(fence_device_that_cannot_be_switched_on_is_said, agents_setup)
+TEST(device_that_cannot_be_turned_on_again_is_logged, agents_setup)
 {
 	assert_int_equal(fence_2("do=stay,psu=2"), QD_FENCE_SUCCESS);
 	has(calls(), ON("psu=2"));
@@ -54,24 +54,24 @@ TEST(fence_device_that_cannot_be_switched_on_is_said, agents_setup)
 }
 
 /* A fabric-fenced node may still be running. Turning its ports on would let it write again. */
-CASE(fence_switches_of_the_san_lock_out_and_are_left_off, agents_setup,
-     is(fence_2("san=1,san=2"), QD_FENCE_LOCKED), has(notes, "\nfence n2 success, locked out\n"),
+CASE(san_switches_count_as_fabric_fencing_and_stay_off, agents_setup,
+     is(fence_2("san=1,san=2"), QD_FENCE_FABRIC), has(notes, "\nfence n2 success, locked out\n"),
      assert_string_equal(calls(), OFF("san=1") OFF("san=2")), lacks(notes, "by hand"))
-CASE(fence_one_device_that_locks_out_is_told_apart, agents_setup,
-     is(fence_2("do=fail|san=1\naction=off"), QD_FENCE_LOCKED))
-CASE(fence_second_device_fails_method_fails, agents_setup,
+CASE(single_storage_device_counts_as_fabric_fencing, agents_setup,
+     is(fence_2("do=fail|san=1\naction=off"), QD_FENCE_FABRIC))
+CASE(method_fails_if_its_second_device_fails, agents_setup,
      is(fence_2("psu=1,do=fail,psu=3|do=fail"), QD_FENCE_FAILED),
      assert_string_equal(calls(), OFF("psu=1") OFF("do=fail") ON("psu=1") "do=fail nodename=n2 n2/2\n"))
-CASE(fence_no_methods_is_undefined, agents_setup, is(fence_2(""), QD_FENCE_UNDEFINED),
+CASE(fence_result_is_undefined_without_methods, agents_setup, is(fence_2(""), QD_FENCE_UNDEFINED),
      assert_string_equal(notes, "fencing node n2\nfence n2 dev 0.0 agent none result: error no "
 				"method\nfence n2 undefined\n"))
-CASE(fence_node_not_in_configuration_is_undefined, agents_setup,
-     is(fence_start(&fence, 9, NULL), 0), turn(1, PATIENCE_MS),
+CASE(fence_result_is_undefined_for_unconfigured_node, agents_setup,
+     is(fence_start(&fence, 9, NULL), 0), turn(1, WAIT_LIMIT_MS),
      is(done_result, QD_FENCE_UNDEFINED), has(notes, "fence 9 undefined\n"))
 CASE(fence_method_without_devices_fails, agents_setup, is(fence_2("-|b=1"), QD_FENCE_SUCCESS),
      has(notes, "fence n2 dev 0.0 agent none result: error no device\n"),
      has(notes, "fence n2 dev 1.0 agent fence_test result: success\n"))
-CASE(fence_agent_missing_fails, agents_setup, is(fence_2("!|?"), QD_FENCE_FAILED),
+CASE(fencing_fails_if_agent_is_missing, agents_setup, is(fence_2("!|?"), QD_FENCE_FAILED),
      has(notes, "fence n2 dev 0.0 agent fence_nobody result: error from agent\n"),
      has(notes, "exit status 127"),
      has(notes, "fence n2 dev 1.0 agent none result: error config agent\n"))
@@ -83,9 +83,9 @@ TEST(agent_that_hangs_is_killed_and_next_method_runs, agents_setup)
 	has(notes, "timed out and was killed");
 }
 
-CASE(fence_agent_floods_its_output_does_not_hang, agents_setup, is(fence_2("do=flood"), QD_FENCE_SUCCESS))
+CASE(agent_that_floods_its_output_does_not_hang, agents_setup, is(fence_2("do=flood"), QD_FENCE_SUCCESS))
 
-TEST(fence_victim_twice_is_refused, agents_setup)
+TEST(second_operation_for_same_node_is_rejected, agents_setup)
 {
 	fence_2_begin("do=wait");
 	assert_int_equal(fence_start(&fence, 2, NULL), -EBUSY);
@@ -93,30 +93,30 @@ TEST(fence_victim_twice_is_refused, agents_setup)
 	assert_int_equal(fence_start(&fence, 2, NULL), -EBUSY);
 	assert_int_equal(fence_start(&fence, 0, NULL), -EINVAL);
 	assert_int_equal(fence_start(&fence, 65, NULL), -EINVAL);
-	assert_string_equal(fence_now(&fence, 2)->name, "n2");
+	assert_string_equal(fence_running_job(&fence, 2)->name, "n2");
 	file("go", 0644, "");
 	ends(QD_FENCE_SUCCESS);
 }
 
-TEST(fence_all_64_at_once_all_end, agents_setup)
+TEST(concurrent_operations_for_64_nodes_all_finish, agents_setup)
 {
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++)
 		plan(&config, id, "a=1");
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++)
 		assert_int_equal(fence_start(&fence, id, NULL), 0);
-	turn(QD_NODE_MAX, PATIENCE_MS);
+	turn(QD_NODE_MAX, WAIT_LIMIT_MS);
 	assert_int_equal(done_count, QD_NODE_MAX);
 	assert_int_equal(done_result, QD_FENCE_SUCCESS);
 }
 
-CASE(fence_callback_may_try_again, agents_setup, retries = 2, fence_2_begin("do=fail"),
-     turn(3, PATIENCE_MS), is(done_count, 3), assert_false(fence_busy(&fence, 2)))
+CASE(completion_callback_can_restart_the_operation, agents_setup, retries = 2, fence_2_begin("do=fail"),
+     turn(3, WAIT_LIMIT_MS), is(done_count, 3), assert_false(fence_busy(&fence, 2)))
 
 CASE(reload_does_not_interrupt_a_method, agents_setup, plan(&config2, 2, "new=1,new=2"),
-     fence_2_begin("old=1,old=2"), reloaded_meanwhile(), is(done_result, QD_FENCE_SUCCESS),
+     fence_2_begin("old=1,old=2"), reload_during_operation(), is(done_result, QD_FENCE_SUCCESS),
      assert_string_equal(calls(), OFF("old=1") OFF("old=2") ON("old=1") ON("old=2")))
-CASE(fence_reload_meanwhile_finished_method_counts, agents_setup, plan(&config2, 3, "new=1"),
-     fence_2_begin("old=1"), reloaded_meanwhile(), is(done_result, QD_FENCE_SUCCESS),
+CASE(method_counts_if_reload_removes_its_node_meanwhile, agents_setup, plan(&config2, 3, "new=1"),
+     fence_2_begin("old=1"), reload_during_operation(), is(done_result, QD_FENCE_SUCCESS),
      assert_string_equal(calls(), "old=1 nodename=n2 n2/2\n"))
 
 /* Unfence node 2. `devices` has the format of one method in plan(). */
@@ -138,7 +138,7 @@ TEST(unfence_tries_all_devices_and_fails_if_one_does, agents_setup)
 	has(notes, "unfence n2 dev 0.0 agent fence_test result: error from agent\n");
 }
 
-CASE(unfence_all_succeed_is_success, agents_setup, is(unfence_2("a=1,b=1"), FENCE_SUCCEEDED))
+CASE(unfence_succeeds_if_all_devices_do, agents_setup, is(unfence_2("a=1,b=1"), FENCE_SUCCEEDED))
 CASE(unfencing_is_left_to_pacemakers_device_with_the_same_agent, agents_setup,
      cib_write("", DEVICE("f", "fence_test", "")), is(unfence_2("a=1"), FENCE_UNDEFINED),
      assert_string_equal(calls(), ""))
@@ -149,7 +149,7 @@ CASE(unfence_fails_whatever_the_agents_exit_status, agents_setup,
 /* ---- An operation that ends early must not leave the node off ---- */
 
 /* Drop the operation while the agent with "do=wait" is running. */
-static void dropped_meanwhile(const char *methods, enum qd_fence_result result)
+static void drop_during_operation(const char *methods, enum qd_fence_result result)
 {
 	fence_2_begin(methods);
 	wait_for_file("waiting");
@@ -159,11 +159,11 @@ static void dropped_meanwhile(const char *methods, enum qd_fence_result result)
 }
 
 CASE(dropped_operation_starts_no_further_method, agents_setup,
-     dropped_meanwhile("do=wait then=fail|b=1", QD_FENCE_FAILED), lacks(calls(), "b=1"))
+     drop_during_operation("do=wait then=fail|b=1", QD_FENCE_FAILED), lacks(calls(), "b=1"))
 CASE(dropped_operation_lets_a_reboot_complete, agents_setup,
-     dropped_meanwhile("do=wait", QD_FENCE_SUCCESS), is(access(in_dir("completed"), F_OK), 0))
+     drop_during_operation("do=wait", QD_FENCE_SUCCESS), is(access(in_dir("completed"), F_OK), 0))
 CASE(dropped_operation_turns_on_what_it_has_turned_off, agents_setup,
-     dropped_meanwhile("do=wait,psu=2", QD_FENCE_FAILED),
+     drop_during_operation("do=wait,psu=2", QD_FENCE_FAILED),
      assert_string_equal(calls(), OFF("do=wait") ON("do=wait")))
 CASE(failed_method_runs_its_explicit_on_devices, agents_setup,
      is(fence_2("psu=1\naction=off,do=fail\naction=off,psu=1\naction=on"), QD_FENCE_FAILED),
@@ -175,11 +175,11 @@ TEST(method_turns_the_node_on_again_after_the_daemon_has_stopped, agents_setup)
 	wait_for_file("waiting");
 	fence_close(&fence);
 	file("go", 0644, "");
-	for (uint64_t end_ms = now_ms() + PATIENCE_MS; !strstr(calls(), ON("do=wait")); turn_once(20))
+	for (uint64_t end_ms = now_ms() + WAIT_LIMIT_MS; !strstr(calls(), ON("do=wait")); turn_once(20))
 		assert_true(now_ms() < end_ms);
 	has(calls(), ON("psu=1"));
 	is(done_count, 0);
 }
 
-CASE(fence_mode_lun_runs_the_methods_on_request, agents_setup, config.fence = QD_FENCE_LUN,
+CASE(poison_pill_mode_runs_the_methods_on_request, agents_setup, config.fence = QD_FENCE_POISON_PILL,
      is(fence_2("a=1"), QD_FENCE_SUCCESS))

@@ -7,7 +7,7 @@ static enum qd_fence_result turn_off(const char *methods)
 {
 	plan(&config, 2, methods);
 	is(fence_start(&fence, 2, &(struct fence_seen){ .leave_off = true }), 0);
-	turn(1, PATIENCE_MS);
+	turn(1, WAIT_LIMIT_MS);
 	is(done_count, 1);
 	return done_result;
 }

@@ -61,9 +61,9 @@ static void with_a_method(void)
 }
 
 /* Start fencing node 2, whose last heartbeat was this many seconds ago. */
-static void begin(unsigned silent_s)
+static void begin(unsigned heartbeat_age_s)
 {
-	struct fence_seen seen = { .name = "n2", .since_s = (uint64_t)time(NULL) - silent_s };
+	struct fence_seen seen = { .name = "n2", .since_s = (uint64_t)time(NULL) - heartbeat_age_s };
 
 	assert_int_equal(fence_start(&fence, 2, &seen), 0);
 }
@@ -86,7 +86,7 @@ static void done_ago(const char *event, int s)
 	file("xml", 0644, text);
 }
 
-CASE(fencing_that_runs_is_joined, setup, with_a_method(), file("xml", 0644, PENDING), begin(3),
+CASE(pending_pacemaker_operation_is_joined, setup, with_a_method(), file("xml", 0644, PENDING), begin(3),
      ends(QD_FENCE_SUCCESS), has(notes, "Pacemaker fences this node already, waiting for it\n"),
      has(calls(), "--reboot n2 --timeout 60\n"), lacks(calls(), "fence_test"))
 
@@ -116,31 +116,31 @@ static void counts(const char *event, int s, bool expected, const char *instead)
 CASE(pacemaker_is_asked_by_the_name_that_it_knows, setup,
      (void)snprintf(config.node[0].name, sizeof(config.node[0].name), "n2.example.com"), begin(3),
      ends(QD_FENCE_SUCCESS), has(calls(), "--reboot n2 --timeout 60\n"))
-CASE(fencing_since_the_last_beat_counts, setup, with_a_method(), counts(REBOOT, 2, true, "fence_test"))
+CASE(fencing_since_the_last_heartbeat_counts, setup, with_a_method(), counts(REBOOT, 2, true, "fence_test"))
 /* Pacemaker does not report which device it used, so qdiskd must assume the weakest one. */
-CASE(fencing_by_pacemaker_may_only_have_locked_out, setup,
+CASE(pacemaker_success_is_fabric_fencing_if_a_storage_device_exists, setup,
      cib_write("", DEVICE("f", "fence_test", "") DEVICE("g", "fence_san", "")),
      file("fence_san", 0755, "#!/bin/sh\n" METADATA("<action name=\"on\" automatic=\"1\"/>")), begin(3),
-     ends(QD_FENCE_LOCKED), has(calls(), "--reboot n2"), done_ago(REBOOT, 2), begin(3), turn(2, PATIENCE_MS),
-     is(done_result, QD_FENCE_LOCKED), has(notes, "Pacemaker has fenced this node since its last heartbeat\n"))
+     ends(QD_FENCE_FABRIC), has(calls(), "--reboot n2"), done_ago(REBOOT, 2), begin(3), turn(2, WAIT_LIMIT_MS),
+     is(done_result, QD_FENCE_FABRIC), has(notes, "Pacemaker has fenced this node since its last heartbeat\n"))
 CASE(success_of_an_unknown_device_is_not_power_fencing, setup,
      cib_write("", DEVICE("f", "fence_test", "") DEVICE("g", "fence_nobody", "")), begin(3),
-     ends(QD_FENCE_LOCKED))
+     ends(QD_FENCE_FABRIC))
 CASE(success_with_an_untrusted_agent_does_not_count, setup, file("n2:fence_test", 0644, ""), begin(3),
      ends(QD_FENCE_FAILED), has(notes, "Pacemaker's success does not count"))
 CASE(success_of_network_fencing_is_not_power_fencing, setup,
      cib_write("", DEVICE("f", "fence_test", NVPAIR("network_fencing", "on"))), begin(3),
-     ends(QD_FENCE_LOCKED))
+     ends(QD_FENCE_FABRIC))
 CASE(success_is_not_power_fencing_if_the_cib_is_unreadable, setup, file("cib.xml", 0644, "<cib>"), begin(3),
-     ends(QD_FENCE_LOCKED))
+     ends(QD_FENCE_FABRIC))
 CASE(device_of_another_node_does_not_weaken_the_success, setup,
      cib_write("", DEVICE("f", "fence_test", "") DEVICE("g", "fence_nobody", NVPAIR("pcmk_host_list", "n1"))),
      begin(3), ends(QD_FENCE_SUCCESS))
 CASE(request_has_pacemakers_own_timeout, setup,
      cib_write(NVPAIR("stonith-timeout", "5min"), DEVICE("f", "fence_test", "")), begin(3),
      ends(QD_FENCE_SUCCESS), has(calls(), "--reboot n2 --timeout 300\n"))
-CASE(fencing_before_the_last_beat_does_not_count, setup, with_a_method(), counts(REBOOT, 20, false, "fence_test"))
-CASE(fencing_by_a_clock_that_was_ahead_does_not_count, setup, with_a_method(),
+CASE(fencing_before_the_last_heartbeat_does_not_count, setup, with_a_method(), counts(REBOOT, 20, false, "fence_test"))
+CASE(fencing_with_future_timestamp_does_not_count, setup, with_a_method(),
      counts(REBOOT, -3600, false, "fence_test"))
 CASE(unfencing_does_not_count, setup, with_a_method(), counts(EVENT("on"), 2, false, "fence_test"))
 
@@ -149,11 +149,11 @@ CASE(unfencing_does_not_count, setup, with_a_method(), counts(EVENT("on"), 2, fa
  * the history itself: if the request allowed an earlier operation to count, Pacemaker's fencer
  * could mistake an old operation for a recent one.
  */
-CASE(ask_is_not_made_for_what_was_done_since_the_last_beat, setup,
+CASE(request_is_skipped_if_node_was_fenced_since_last_heartbeat, setup,
      config.fence = QD_FENCE_PACEMAKER, counts(REBOOT, 2, true, "--reboot"))
-CASE(ask_is_made_whatever_a_clock_that_was_ahead_says, setup, config.fence = QD_FENCE_PACEMAKER,
+CASE(request_is_sent_despite_fencing_with_future_timestamp, setup, config.fence = QD_FENCE_PACEMAKER,
      counts(REBOOT, -3600, false, "--reboot n2 --timeout 60\n"))
-CASE(fencing_of_a_node_never_seen_to_beat_does_not_count, setup, config.fence = QD_FENCE_PACEMAKER,
+CASE(earlier_fencing_does_not_count_if_no_heartbeat_was_seen, setup, config.fence = QD_FENCE_PACEMAKER,
      done_ago(REBOOT, 1), is(fence_start(&fence, 2, NULL), 0),
      ends(QD_FENCE_SUCCESS), has(calls(), "--reboot n2"))
 
@@ -161,22 +161,22 @@ CASE(fencing_of_a_node_never_seen_to_beat_does_not_count, setup, config.fence = 
  * Simulate a read of the slots at wall-clock time wall_s that shows this time for the last
  * heartbeat of node 2. Return the wall-clock time from which a fencing operation counts.
  */
-static uint64_t look(struct fence_beats *beats, uint64_t beat_ms, uint64_t wall_s)
+static uint64_t read_slots(struct fence_heartbeats *heartbeats, uint64_t heartbeat_ms, uint64_t wall_s)
 {
-	fence_beat(beats, 2, beat_ms);
-	fence_beats_looked(beats, wall_s);
-	return beats->beat_s[1];
+	fence_heartbeats_record(heartbeats, 2, heartbeat_ms);
+	fence_heartbeats_read_done(heartbeats, wall_s);
+	return heartbeats->heartbeat_s[1];
 }
 
 /* The node may have written a heartbeat, died and been fenced before that heartbeat is read. */
-TEST(fencing_counts_from_the_look_before_the_last_beat_was_seen, setup)
+TEST(fencing_counts_from_the_read_before_the_last_heartbeat_was_seen, setup)
 {
-	struct fence_beats beats = { 0 };
+	struct fence_heartbeats heartbeats = { 0 };
 
-	assert_int_equal(look(&beats, 0, 100), 0);
-	assert_int_equal(look(&beats, 7, 102), 100);
-	assert_int_equal(look(&beats, 7, 104), 100);
-	assert_int_equal(look(&beats, 9, 106), 104);
+	assert_int_equal(read_slots(&heartbeats, 0, 100), 0);
+	assert_int_equal(read_slots(&heartbeats, 7, 102), 100);
+	assert_int_equal(read_slots(&heartbeats, 7, 104), 100);
+	assert_int_equal(read_slots(&heartbeats, 9, 106), 104);
 }
 
 /*
@@ -185,27 +185,27 @@ TEST(fencing_counts_from_the_look_before_the_last_beat_was_seen, setup)
  */
 TEST(fencing_before_the_clock_was_set_back_never_counts, setup)
 {
-	struct fence_beats beats = { 0 };
+	struct fence_heartbeats heartbeats = { 0 };
 
-	(void)look(&beats, 5, 3700);
-	(void)look(&beats, 5, 3702);
-	(void)look(&beats, 5, 103);
-	assert_int_equal(look(&beats, 9, 104), 3702);
+	(void)read_slots(&heartbeats, 5, 3700);
+	(void)read_slots(&heartbeats, 5, 3702);
+	(void)read_slots(&heartbeats, 5, 103);
+	assert_int_equal(read_slots(&heartbeats, 9, 104), 3702);
 }
 
 /* Without cluster.conf, qdiskd uses the name from corosync.conf, as Pacemaker does. */
-CASE(ask_names_the_node_as_corosync_does, setup, config.node_count = 0, begin(3),
+CASE(request_uses_corosync_node_name_without_cluster_conf, setup, config.node_count = 0, begin(3),
      ends(QD_FENCE_SUCCESS), has(calls(), "--history n2 "), has(calls(), "--reboot n2 "))
 
 /* If Pacemaker is installed but not running, a request would take 18 seconds to fail. */
-CASE(pacemaker_that_does_not_run_is_asked_for_nothing, setup, file("absent", 0644, ""), begin(3),
+CASE(request_is_skipped_if_pacemaker_is_not_running, setup, file("absent", 0644, ""), begin(3),
      ends(QD_FENCE_UNDEFINED), has(calls(), "--history n2 "), lacks(calls(), "--reboot"))
 
 /*
  * Pacemaker's pending operation uses the device fence_qdisk and therefore waits for qdiskd. If
  * qdiskd kept waiting for Pacemaker, the two would deadlock.
  */
-TEST(join_of_itself_is_left, setup)
+TEST(join_is_abandoned_if_pacemaker_waits_for_qdiskd, setup)
 {
 	with_a_method();
 	file("xml", 0644, PENDING);
@@ -218,7 +218,7 @@ TEST(join_of_itself_is_left, setup)
 	has(calls(), "fence_test");
 }
 
-CASE(join_of_itself_is_not_begun, setup, with_a_method(), file("xml", 0644, PENDING), begin(3),
+CASE(join_is_skipped_if_pacemaker_already_waits_for_qdiskd, setup, with_a_method(), file("xml", 0644, PENDING), begin(3),
      assert_true(fence_awaited(&fence, 2, now_ms())), ends(QD_FENCE_SUCCESS),
      lacks(notes, "waiting for it\n"), lacks(calls(), "--reboot"), has(calls(), "fence_test"))
 
@@ -226,22 +226,22 @@ CASE(join_of_itself_is_not_begun, setup, with_a_method(), file("xml", 0644, PEND
  * Only Pacemaker can fence the node, and qdiskd has asked it to. When Pacemaker calls back through
  * fence_qdisk, fence_awaited() must report that qdiskd has no other means.
  */
-TEST(ask_that_comes_back_is_told_so, setup)
+TEST(request_that_loops_back_to_qdiskd_is_detected, setup)
 {
 	file("slow", 0644, "");
 	begin(3);
-	for (uint64_t end_ms = now_ms() + PATIENCE_MS; !strstr(calls(), "--reboot") && now_ms() < end_ms;)
+	for (uint64_t end_ms = now_ms() + WAIT_LIMIT_MS; !strstr(calls(), "--reboot") && now_ms() < end_ms;)
 		turn_once(20);
-	assert_non_null(fence_now(&fence, 2));
-	assert_int_equal(fence_now(&fence, 2)->stage, FENCE_STAGE_ASK);
+	assert_non_null(fence_running_job(&fence, 2));
+	assert_int_equal(fence_running_job(&fence, 2)->stage, FENCE_STAGE_PACEMAKER);
 	assert_false(fence_awaited(&fence, 2, now_ms()));
 	assert_int_equal(done_count, 0);
 	assert_int_equal(unlink(in_dir("slow")), 0);
 	ends(QD_FENCE_SUCCESS); /* the caller of fence_awaited() does not get this result */
-	assert_null(fence_now(&fence, 2));
+	assert_null(fence_running_job(&fence, 2));
 }
 
 /* Pacemaker is already waiting for this operation before qdiskd has sent it a request. */
-CASE(ask_of_who_waits_is_not_begun, setup, begin(3),
+CASE(request_is_skipped_if_pacemaker_already_waits_for_qdiskd, setup, begin(3),
      assert_true(fence_awaited(&fence, 2, now_ms())), ends(QD_FENCE_UNDEFINED),
      lacks(calls(), "--reboot"))

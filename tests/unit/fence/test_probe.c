@@ -28,7 +28,7 @@ TEST(one_working_method_is_enough, agents_setup)
 	assert_true(answers("!missing=1|psu=1"));
 }
 
-TEST(condition_alone_is_no_fence_device, agents_setup)
+TEST(condition_alone_does_not_count_as_fence_device, agents_setup)
 {
 	assert_false(answers("ping=1"));
 }

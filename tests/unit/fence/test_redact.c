@@ -54,11 +54,11 @@ TEST(attributes_that_agents_call_secret_are_masked)
 		skip(); /* none of these agents is installed */
 }
 
-CASE(attribute_that_nobody_knows_is_masked, NULL, assert_true(is_masked("pin")),
+CASE(unknown_agent_attribute_is_masked, NULL, assert_true(is_masked("pin")),
      assert_true(is_masked("ipa")), assert_true(is_masked("apikey")),
      assert_true(is_masked("secret-key")))
 
-TEST(names_and_places_are_shown)
+TEST(known_harmless_attributes_are_not_masked)
 {
 	static const char *const names[] = { "action", "ip", "ipaddr", "username", "login", "plug", "port", "nodename",
 					     "power_wait", "power-wait", "lanplus", "zone" };

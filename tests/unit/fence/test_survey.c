@@ -9,10 +9,10 @@
 static struct survey survey;
 static bool ended;
 
-static void on_survey(void *arg, enum fence_note kind, const char *text)
+static void on_survey(void *arg, enum fence_msg kind, const char *text)
 {
 	(void)arg;
-	if (kind == FENCE_NOTE_SURVEY)
+	if (kind == FENCE_MSG_SURVEY)
 		assert_true(survey_parse(text, &survey));
 }
 
@@ -36,7 +36,7 @@ static void setup(void)
  * node IDs differ from the positions of the nodes in the CIB. */
 static void take(int exit_status, const char *options, const char *resources)
 {
-	struct fence_helper helper = { .note = on_survey, .done = on_ended };
+	struct fence_helper helper = { .on_message = on_survey, .done = on_ended };
 	struct fence_task task = fence.defaults;
 	char script[2048];
 
@@ -51,7 +51,7 @@ static void take(int exit_status, const char *options, const char *resources)
 	ended = false;
 	task.node_id = task.self_id;
 	is(fence_helper_start(&helper, &runner, FENCE_TASK_SURVEY, &task, now_ms()), 0);
-	for (uint64_t end_ms = now_ms() + PATIENCE_MS; !ended; turn_once(20))
+	for (uint64_t end_ms = now_ms() + WAIT_LIMIT_MS; !ended; turn_once(20))
 		assert_true(now_ms() < end_ms);
 }
 

@@ -195,7 +195,7 @@ struct qd_block make_block(bool ext)
 	b.has_ext = ext;
 	if (!ext)
 		return b;
-	b.ext.beat = 0x0102030405060708;
+	b.ext.heartbeat_seq = 0x0102030405060708;
 	b.ext.interval_ms = 200;
 	b.ext.tko = 8;
 	b.ext.ring.node_id = 1;
@@ -206,7 +206,7 @@ struct qd_block make_block(bool ext)
 	b.ext.successor = 3;
 	memcpy(&b.ext.victim_incarnation, "\xb1\xb2\xb3\xb4\xb5\xb6\xb7\xb8", 8);
 	b.ext.watchdog_ms = 5000;
-	b.ext.counted_ms = 15000;
+	b.ext.vote_lifetime_ms = 15000;
 	b.ext.fence_victim = 4;
 	b.ext.fence_result = QD_FENCE_FAILED;
 	b.ext.fence_wall_s = 0x6b01f700;
@@ -261,10 +261,10 @@ void assert_same_block(const struct qd_block *a, const struct qd_block *b)
 
 void assert_same_ext(const struct qd_status_ext *a, const struct qd_status_ext *b)
 {
-	assert_true(a->beat == b->beat);
+	assert_true(a->heartbeat_seq == b->heartbeat_seq);
 	assert_int_equal(a->interval_ms, b->interval_ms);
 	assert_int_equal(a->tko, b->tko);
-	assert_true(qd_ring_equal(a->ring, b->ring));
+	assert_true(qd_ring_id_equal(a->ring, b->ring));
 	assert_true(a->members == b->members);
 	assert_int_equal(a->flags, b->flags);
 	assert_true(a->view == b->view);

@@ -4,8 +4,8 @@
  * The expected bytes are listed by offset, following the tables in qdisk-format(5), and the fixture
  * computes their CRCs itself. None of them comes from the encoder under test.
  */
-#ifndef FORMAT_FIXTURE_H
-#define FORMAT_FIXTURE_H
+#ifndef TEST_FORMAT_FORMAT_FIXTURE_H
+#define TEST_FORMAT_FORMAT_FIXTURE_H
 
 #include <stdlib.h>
 #include <string.h>

@@ -6,7 +6,7 @@ static struct qd_block block;
 
 /* ---- Layout ---- */
 
-TEST(status_block_is_written_as_the_table_says)
+TEST(status_block_has_the_documented_layout)
 {
 	uint8_t expected[4096];
 
@@ -20,7 +20,7 @@ TEST(status_block_is_written_as_the_table_says)
 	assert_int_equal(bytes[512], 0x5a);
 }
 
-TEST(status_block_without_extension_is_written_as_legacy)
+TEST(status_block_without_extension_is_written_in_cman_format)
 {
 	uint8_t expected[4096];
 
@@ -30,25 +30,25 @@ TEST(status_block_without_extension_is_written_as_legacy)
 	assert_memory_equal(bytes, expected, 4096);
 }
 
-TEST(status_block_of_the_table_decodes_to_its_values)
+TEST(status_block_in_the_documented_layout_decodes_correctly)
 {
 	struct qd_block expected = make_block(true);
 
 	memset(&block, 0x77, sizeof(block));
 	expect_status(bytes, true);
-	assert_int_equal(qd_block_decode(bytes, 512, 2, &block), QD_FINE);
+	assert_int_equal(qd_block_decode(bytes, 512, 2, &block), QD_CORRUPT_NONE);
 	assert_same_block(&block, &expected);
 	assert_true(block.has_ext);
 	assert_same_ext(&block.ext, &expected.ext);
-	assert_int_equal(qd_block_decode(bytes, 4096, 2, &block), QD_FINE);
+	assert_int_equal(qd_block_decode(bytes, 4096, 2, &block), QD_CORRUPT_NONE);
 	assert_true(block.has_ext);
-	assert_int_equal(qd_block_decode(bytes, 511, 2, &block), QD_FINE);
+	assert_int_equal(qd_block_decode(bytes, 511, 2, &block), QD_CORRUPT_NONE);
 	assert_false(block.has_ext);
 }
 
 /* ---- Invalid blocks ---- */
 
-TEST(status_block_of_unknown_state_is_refused)
+TEST(status_block_with_unknown_state_is_rejected)
 {
 	for (unsigned state = 0; state < 256; state++) {
 		bool known = state <= 2 || state == 5 || state == 6;
@@ -56,28 +56,28 @@ TEST(status_block_of_unknown_state_is_refused)
 		expect_status(bytes, true);
 		bytes[32 + 24] = (uint8_t)state;
 		seal_payload(bytes, 80);
-		assert_int_equal(qd_block_decode(bytes, 512, 2, &block), known ? QD_FINE : QD_BAD_STATE);
+		assert_int_equal(qd_block_decode(bytes, 512, 2, &block), known ? QD_CORRUPT_NONE : QD_BAD_STATE);
 		if (known)
 			assert_int_equal(block.state, state);
 	}
 }
 
-TEST(status_block_of_unknown_message_is_refused_but_in_state_none)
+TEST(status_block_with_unknown_message_is_rejected_unless_its_state_is_none)
 {
 	for (unsigned message = 0; message < 65536; message += message < 8 ? 1 : 251) {
 		expect_status(bytes, false);
 		bytes[32 + 56] = (uint8_t)(message >> 8);
 		bytes[32 + 57] = (uint8_t)message;
 		seal_payload(bytes, 80);
-		assert_int_equal(qd_block_decode(bytes, 512, 2, &block), message <= 3 ? QD_FINE : QD_BAD_MESSAGE);
+		assert_int_equal(qd_block_decode(bytes, 512, 2, &block), message <= 3 ? QD_CORRUPT_NONE : QD_BAD_MESSAGE);
 		bytes[32 + 24] = 0;
 		seal_payload(bytes, 80);
-		assert_int_equal(qd_block_decode(bytes, 512, 2, &block), QD_FINE);
+		assert_int_equal(qd_block_decode(bytes, 512, 2, &block), QD_CORRUPT_NONE);
 		assert_int_equal(block.message, message <= 3 ? message : 0);
 	}
 }
 
-TEST(sealed_status_block_reads_as_any_and_is_looked_at_but_for_its_crcs)
+TEST(trusted_decoding_gives_the_same_block_and_checks_all_but_the_crcs)
 {
 	static const struct row wrong[] = {
 		{ 0, "00" },		/* envelope magic */
@@ -92,8 +92,8 @@ TEST(sealed_status_block_reads_as_any_and_is_looked_at_but_for_its_crcs)
 		memset(&a, 1, sizeof(a));
 		memset(&b, 2, sizeof(b));
 		expect_status(bytes, ext);
-		assert_int_equal(qd_block_decode(bytes, 512, 2, &a), QD_FINE);
-		assert_int_equal(qd_block_decode_sealed(bytes, 512, 2, &b), QD_FINE);
+		assert_int_equal(qd_block_decode(bytes, 512, 2, &a), QD_CORRUPT_NONE);
+		assert_int_equal(qd_block_decode_trusted(bytes, 512, 2, &b), QD_CORRUPT_NONE);
 		assert_same_block(&a, &b);
 		assert_int_equal(a.has_ext, b.has_ext);
 		assert_same_ext(&a.ext, &b.ext);
@@ -101,10 +101,10 @@ TEST(sealed_status_block_reads_as_any_and_is_looked_at_but_for_its_crcs)
 	for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
 		expect_status(bytes, true);
 		put_rows(bytes, &wrong[i], 1);
-		assert_int_not_equal(qd_block_decode_sealed(bytes, 512, 2, &b), QD_FINE);
+		assert_int_not_equal(qd_block_decode_trusted(bytes, 512, 2, &b), QD_CORRUPT_NONE);
 	}
 	memset(bytes, 0, sizeof(bytes));
-	assert_int_not_equal(qd_block_decode_sealed(bytes, 512, 2, &b), QD_FINE);
+	assert_int_not_equal(qd_block_decode_trusted(bytes, 512, 2, &b), QD_CORRUPT_NONE);
 }
 
 /* ---- Encoding ---- */
@@ -171,17 +171,17 @@ TEST(block_out_of_range_is_not_valid)
 	assert_true(qd_block_valid(&b));
 }
 
-TEST(times_of_garbage_decode_to_what_can_be_written_again)
+TEST(status_block_with_garbage_latencies_can_be_encoded_again)
 {
 	struct qd_block again;
 
 	expect_status(bytes, false);
 	memset(bytes + 32 + 32, 0xff, 16);
 	seal_payload(bytes, 80);
-	assert_int_equal(qd_block_decode(bytes, 512, 2, &block), QD_FINE);
+	assert_int_equal(qd_block_decode(bytes, 512, 2, &block), QD_CORRUPT_NONE);
 	assert_true(qd_block_valid(&block));
 	qd_block_encode(&block, bytes, 512);
-	assert_int_equal(qd_block_decode(bytes, 512, 2, &again), QD_FINE);
+	assert_int_equal(qd_block_decode(bytes, 512, 2, &again), QD_CORRUPT_NONE);
 	assert_same_block(&block, &again);
 }
 
@@ -196,12 +196,12 @@ TEST(every_node_id_round_trips_in_ids_and_masks)
 		qd_block_encode(&block, bytes, 512);
 		for (unsigned i = 0; i < 8; i++)
 			assert_int_equal(bytes[96 + i], i == (id - 1) / 8 ? 1u << (id - 1) % 8 : 0);
-		assert_int_equal(qd_block_decode(bytes, 512, id, &decoded), QD_FINE);
+		assert_int_equal(qd_block_decode(bytes, 512, id, &decoded), QD_CORRUPT_NONE);
 		assert_same_block(&decoded, &block);
 	}
 }
 
-TEST(words_of_every_state_are_legacys)
+TEST(state_names_match_cman_and_every_corruption_has_a_text)
 {
 	assert_string_equal(qd_state_text(QD_STATE_NONE), "None");
 	assert_string_equal(qd_state_text(QD_STATE_EVICTED), "Evicted");
@@ -209,7 +209,7 @@ TEST(words_of_every_state_are_legacys)
 	assert_string_equal(qd_state_text(QD_STATE_RUN), "Running");
 	assert_string_equal(qd_state_text(QD_STATE_MASTER), "Master");
 	assert_string_equal(qd_state_text((enum qd_node_state)3), "ILLEGAL");
-	for (int why = QD_FINE; why <= QD_BAD_SHORT; why++)
-		assert_string_not_equal(qd_corrupt_text((enum qd_corrupt)why), "unknown");
+	for (int reason = QD_CORRUPT_NONE; reason <= QD_BAD_SHORT; reason++)
+		assert_string_not_equal(qd_corrupt_text((enum qd_corrupt)reason), "unknown");
 	assert_string_equal(qd_corrupt_text((enum qd_corrupt)99), "unknown");
 }

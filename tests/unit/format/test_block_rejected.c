@@ -8,7 +8,7 @@ static uint8_t bytes[4096];
 static struct qd_block block;
 static struct qd_label label;
 
-TEST(legacy_07_length_from_disk_is_refused)
+TEST(legacy_07_wrong_payload_length_is_rejected)
 {
 	for (uint32_t length = 0; length <= 4096; length++) {
 		/* Everything else is valid, including the payload's CRC over that length. */
@@ -16,12 +16,12 @@ TEST(legacy_07_length_from_disk_is_refused)
 		put_le32(bytes + 12, length);
 		seal_payload(bytes, length <= 4096 - 32 ? length : 4096 - 32);
 		assert_int_equal(qd_block_decode(bytes, sizeof(bytes), 2, &block),
-				 length == 80 ? QD_FINE : QD_BAD_LENGTH);
+				 length == 80 ? QD_CORRUPT_NONE : QD_BAD_LENGTH);
 		expect_label(bytes, 512, true);
 		put_le32(bytes + 12, length);
 		seal_payload(bytes, length <= 4096 - 32 ? length : 4096 - 32);
 		assert_int_equal(qd_label_decode(bytes, sizeof(bytes), &label),
-				 length == 272 ? QD_FINE : QD_BAD_LENGTH);
+				 length == 272 ? QD_CORRUPT_NONE : QD_BAD_LENGTH);
 	}
 	expect_status(bytes, true);
 	put_le32(bytes + 12, 0xffffffff);
@@ -41,28 +41,28 @@ TEST(legacy_07_every_buffer_size_is_read_within_its_bounds)
 
 		assert_non_null(p);
 		memcpy(p, bytes, size);
-		assert_int_equal(qd_block_decode(p, size, 2, &block), size < 112 ? QD_BAD_SHORT : QD_FINE);
+		assert_int_equal(qd_block_decode(p, size, 2, &block), size < 112 ? QD_BAD_SHORT : QD_CORRUPT_NONE);
 		if (size >= 112)
 			assert_int_equal(block.has_ext, size >= 512);
 		memcpy(p, label_bytes, size);
-		assert_int_equal(qd_label_decode(p, size, &label), size < 304 ? QD_BAD_SHORT : QD_FINE);
+		assert_int_equal(qd_label_decode(p, size, &label), size < 304 ? QD_BAD_SHORT : QD_CORRUPT_NONE);
 		if (size >= 304)
 			assert_int_equal(label.has_ext, size >= 512);
 		free(p);
 	}
 }
 
-TEST(legacy_08_node_id_not_its_slots_is_refused)
+TEST(legacy_08_node_id_that_does_not_match_the_slot_is_rejected)
 {
 	expect_status(bytes, true);
 	for (uint32_t id = 0; id <= 100; id++)
-		assert_int_equal(qd_block_decode(bytes, 512, id, &block), id == 2 ? QD_FINE : QD_BAD_NODE_ID);
+		assert_int_equal(qd_block_decode(bytes, 512, id, &block), id == 2 ? QD_CORRUPT_NONE : QD_BAD_NODE_ID);
 	for (unsigned bit = 0; bit < 32; bit++) {
 		uint32_t id = 1u << bit;
 
 		put_be32(bytes + 32 + 16, id);
 		seal_payload(bytes, 80);
-		assert_int_equal(qd_block_decode(bytes, 512, 2, &block), id == 2 ? QD_FINE : QD_BAD_NODE_ID);
+		assert_int_equal(qd_block_decode(bytes, 512, 2, &block), id == 2 ? QD_CORRUPT_NONE : QD_BAD_NODE_ID);
 	}
 	/* An ID that does not fit in a node mask is rejected even if the caller expects that ID. */
 	put_be32(bytes + 32 + 16, 65);
@@ -73,11 +73,11 @@ TEST(legacy_08_node_id_not_its_slots_is_refused)
 	assert_int_equal(qd_block_decode(bytes, 512, 0, &block), QD_BAD_NODE_ID);
 }
 
-CASE(legacy_08_payload_magic_not_ours_is_refused, NULL, expect_status(bytes, true),
+CASE(legacy_08_wrong_payload_magic_is_rejected, NULL, expect_status(bytes, true),
      put_be32(bytes + 32, 0xEB7A62C2), seal_payload(bytes, 80),
      is(qd_block_decode(bytes, 512, 2, &block), QD_BAD_MAGIC))
 
-TEST(refusal_leaves_the_result_untouched)
+TEST(failed_decoding_leaves_the_result_untouched)
 {
 	struct qd_block before;
 	struct qd_label label_before;
@@ -99,13 +99,13 @@ TEST(refusal_leaves_the_result_untouched)
 TEST(status_block_with_any_bit_flipped_never_means_something_else)
 {
 	struct qd_block expected = make_block(true);
-	unsigned refused = 0, lost = 0;
+	unsigned rejected = 0, lost = 0;
 
 	expect_status(bytes, true);
 	for (unsigned bit = 0; bit < 512 * 8; bit++) {
 		bytes[bit / 8] ^= (uint8_t)(1u << bit % 8);
-		if (qd_block_decode(bytes, 512, 2, &block) != QD_FINE) {
-			refused++;
+		if (qd_block_decode(bytes, 512, 2, &block) != QD_CORRUPT_NONE) {
+			rejected++;
 		} else {
 			assert_same_block(&block, &expected);
 			assert_false(block.has_ext);
@@ -113,26 +113,26 @@ TEST(status_block_with_any_bit_flipped_never_means_something_else)
 		}
 		bytes[bit / 8] ^= (uint8_t)(1u << bit % 8);
 	}
-	assert_int_equal(refused, 112 * 8);
+	assert_int_equal(rejected, 112 * 8);
 	assert_int_equal(lost, 400 * 8);
 }
 
 TEST(label_with_any_bit_flipped_never_means_something_else)
 {
 	struct qd_label expected = make_label(512, false);
-	unsigned refused = 0, lost = 0;
+	unsigned rejected = 0, lost = 0;
 
 	expect_label(bytes, 512, true);
 	for (unsigned bit = 0; bit < 512 * 8; bit++) {
 		bytes[bit / 8] ^= (uint8_t)(1u << bit % 8);
-		if (qd_label_decode(bytes, 512, &label) != QD_FINE) {
-			refused++;
+		if (qd_label_decode(bytes, 512, &label) != QD_CORRUPT_NONE) {
+			rejected++;
 		} else {
 			assert_same_label(&label, &expected);
 			lost++;
 		}
 		bytes[bit / 8] ^= (uint8_t)(1u << bit % 8);
 	}
-	assert_int_equal(refused, 304 * 8);
+	assert_int_equal(rejected, 304 * 8);
 	assert_int_equal(lost, 208 * 8);
 }

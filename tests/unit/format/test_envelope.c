@@ -14,7 +14,7 @@ static uint32_t le32_at(const uint8_t *b)
 
 /* ---- Known CRCs ---- */
 
-TEST(crc_of_a_known_block_is_the_known_number)
+TEST(crcs_of_a_block_written_by_cman_are_accepted)
 {
 	/*
 	 * The slot of node 1, in state none, from a disk formatted by CMAN's mkqdisk. That program
@@ -29,7 +29,7 @@ TEST(crc_of_a_known_block_is_the_known_number)
 
 	memset(bytes, 0xee, sizeof(bytes));
 	put_rows(bytes, ROWS(rows));
-	assert_int_equal(qd_block_decode(bytes, 512, 1, &block), QD_FINE);
+	assert_int_equal(qd_block_decode(bytes, 512, 1, &block), QD_CORRUPT_NONE);
 	assert_int_equal(block.state, QD_STATE_NONE);
 	assert_int_equal(block.message, QD_MSG_NONE);
 	assert_int_equal(qd_block_latencies(bytes).last_us, 0x7f55);
@@ -105,7 +105,7 @@ static uint64_t solve_zero_crc(enum zero_crc which)
 	return x;
 }
 
-TEST(crc_of_zero_is_refused_though_it_matches)
+TEST(crc_of_zero_is_rejected_even_if_it_matches)
 {
 	plain_block(ZERO_HEADER, solve_zero_crc(ZERO_HEADER));
 	assert_int_equal(le32_at(bytes + 4), 0);
@@ -115,11 +115,11 @@ TEST(crc_of_zero_is_refused_though_it_matches)
 	assert_int_equal(qd_block_decode(bytes, 512, 2, &block), QD_BAD_DATA_CRC);
 	plain_block(ZERO_EXT, solve_zero_crc(ZERO_EXT));
 	assert_int_equal(le32_at(bytes + 116), 0);
-	assert_int_equal(qd_block_decode(bytes, 512, 2, &block), QD_FINE);
+	assert_int_equal(qd_block_decode(bytes, 512, 2, &block), QD_CORRUPT_NONE);
 	assert_false(block.has_ext);
 }
 
-TEST(crc_that_would_be_zero_is_avoided_and_reads_the_same)
+TEST(encoder_avoids_a_crc_of_zero_without_changing_the_decoded_block)
 {
 	static const enum zero_crc kinds[] = { ZERO_DATA, ZERO_HEADER, ZERO_EXT };
 
@@ -134,12 +134,12 @@ TEST(crc_that_would_be_zero_is_avoided_and_reads_the_same)
 		else if (kinds[i] == ZERO_HEADER)
 			block.wall_s = x;
 		else
-			block.ext.beat = x;
+			block.ext.heartbeat_seq = x;
 		qd_block_encode_with(&block, &some_latencies, NULL, bytes, 512);
 		assert_int_equal(bytes[32 + 23], kinds[i] == ZERO_DATA);
 		assert_int_equal(bytes[16], kinds[i] == ZERO_HEADER);
 		assert_int_equal(bytes[112 + 15], kinds[i] == ZERO_EXT);
-		assert_int_equal(qd_block_decode(bytes, 512, 2, &decoded), QD_FINE);
+		assert_int_equal(qd_block_decode(bytes, 512, 2, &decoded), QD_CORRUPT_NONE);
 		assert_same_block(&decoded, &block);
 		assert_true(decoded.has_ext);
 		assert_same_ext(&decoded.ext, &block.ext);

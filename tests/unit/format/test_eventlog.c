@@ -7,9 +7,9 @@
 
 static const uint8_t uuid[QD_UUID_LEN] = "0123456789abcde";
 static uint8_t bytes[QD_EVENT_BYTES];
-static struct qd_diary_event out;
+static struct qd_eventlog_event out;
 
-static const struct qd_diary_event full = {
+static const struct qd_eventlog_event full = {
 	.number = 7,
 	.wall_ms = 0x0102030405060708u,
 	.writer = 3,
@@ -34,7 +34,7 @@ static const struct qd_diary_event full = {
 
 TEST(event_text_cannot_control_a_terminal)
 {
-	struct qd_diary_event event = full;
+	struct qd_eventlog_event event = full;
 
 	(void)snprintf(event.text, sizeof(event.text), "a\033[2J\xc2\x9b" "b");
 	qd_event_encode(&event, uuid, bytes);
@@ -53,7 +53,7 @@ static void seal_event(void)
 	put_be32(bytes, (uint32_t)libdeflate_crc32(0, bytes + 4, QD_EVENT_BYTES - 4));
 }
 
-TEST(event_has_the_bytes_of_the_table, encoded)
+TEST(event_has_the_documented_layout, encoded)
 {
 	static const struct row rows[] = {
 		{ 4, "51444556 0001 0100 00000007" },
@@ -71,7 +71,7 @@ TEST(event_has_the_bytes_of_the_table, encoded)
 	assert_memory_equal(bytes, wanted, sizeof(bytes));
 }
 
-TEST(event_comes_back_as_it_was, encoded)
+TEST(event_round_trips, encoded)
 {
 	uint8_t again[QD_EVENT_BYTES];
 
@@ -82,9 +82,9 @@ TEST(event_comes_back_as_it_was, encoded)
 	assert_memory_equal(again, bytes, sizeof(bytes));
 }
 
-TEST(event_text_too_long_is_cut, encoded)
+TEST(event_text_is_truncated_if_too_long, encoded)
 {
-	struct qd_diary_event e = full;
+	struct qd_eventlog_event e = full;
 
 	memset(e.text, 'x', sizeof(e.text));
 	qd_event_encode(&e, uuid, bytes);
@@ -92,7 +92,7 @@ TEST(event_text_too_long_is_cut, encoded)
 	assert_int_equal(strlen(out.text), QD_EVENT_TEXT_LEN - 1);
 }
 
-TEST(event_with_any_bit_changed_is_none, encoded)
+TEST(event_is_rejected_if_any_bit_is_flipped, encoded)
 {
 	for (unsigned bit = 0; bit < QD_EVENT_BYTES * 8; bit++) {
 		bytes[bit / 8] ^= (uint8_t)(1 << bit % 8);
@@ -101,7 +101,7 @@ TEST(event_with_any_bit_changed_is_none, encoded)
 	}
 }
 
-TEST(event_of_others_is_told_apart, encoded)
+TEST(event_decoder_distinguishes_foreign_newer_torn_and_missing_events, encoded)
 {
 	static const uint8_t other[QD_UUID_LEN] = "another";
 
@@ -117,7 +117,7 @@ TEST(event_of_others_is_told_apart, encoded)
 }
 
 /* A correct CRC does not prove that the values are in range. */
-TEST(event_with_a_wrong_value_is_refused, encoded)
+TEST(event_with_a_value_out_of_range_is_rejected, encoded)
 {
 	static const struct row wrong[] = { { 12, "00000000" }, { 41, "00" }, { 41, "41" },
 					    { 42, "08" },	{ 43, "41" }, { 55, "41" } };
@@ -130,14 +130,14 @@ TEST(event_with_a_wrong_value_is_refused, encoded)
 	}
 }
 
-TEST(diary_needs_room_and_a_label_of_ours)
+TEST(event_log_needs_enough_space_and_a_label_with_extension)
 {
 	struct qd_label label = { .has_ext = true };
 
-	assert_int_equal(qd_diary_offset(1), 1 << 20);
-	assert_int_equal(qd_diary_offset(QD_NODE_MAX) + QD_DIARY_BYTES, 5 << 20);
-	assert_true(qd_diary_fits(5 << 20, &label));
-	assert_false(qd_diary_fits((5 << 20) - 1, &label));
+	assert_int_equal(qd_eventlog_offset(1), 1 << 20);
+	assert_int_equal(qd_eventlog_offset(QD_NODE_MAX) + QD_EVENTLOG_BYTES, 5 << 20);
+	assert_true(qd_eventlog_fits(5 << 20, &label));
+	assert_false(qd_eventlog_fits((5 << 20) - 1, &label));
 	label.has_ext = false;
-	assert_false(qd_diary_fits(5 << 20, &label));
+	assert_false(qd_eventlog_fits(5 << 20, &label));
 }

@@ -6,7 +6,7 @@ static struct qd_label label;
 
 /* ---- Layout ---- */
 
-TEST(legacy_06_label_of_both_sector_sizes_is_as_the_table_says)
+TEST(legacy_06_label_has_the_documented_layout_for_both_sector_sizes)
 {
 	static const uint32_t sizes[] = { 512, 4096 };
 
@@ -18,9 +18,9 @@ TEST(legacy_06_label_of_both_sector_sizes_is_as_the_table_says)
 		expect_label(expected, sizes[i], true);
 		qd_label_encode(&label, bytes, sizeof(bytes));
 		assert_memory_equal(bytes, expected, 4096);
-		assert_int_equal(qd_label_decode(expected, 512, &decoded), QD_FINE);
+		assert_int_equal(qd_label_decode(expected, 512, &decoded), QD_CORRUPT_NONE);
 		assert_same_label(&decoded, &label);
-		assert_int_equal(qd_label_decode(expected, 4096, &decoded), QD_FINE);
+		assert_int_equal(qd_label_decode(expected, 4096, &decoded), QD_CORRUPT_NONE);
 		assert_same_label(&decoded, &label);
 	}
 }
@@ -28,7 +28,7 @@ TEST(legacy_06_label_of_both_sector_sizes_is_as_the_table_says)
 CASE(legacy_06_slot_is_4096_bytes_on_both_sector_sizes, NULL, is(qd_slot_size(512), 4096),
      is(qd_slot_size(4096), 4096))
 
-TEST(label_without_extension_is_written_and_read_as_legacy)
+TEST(label_without_extension_is_written_and_read_in_cman_format)
 {
 	uint8_t expected[4096];
 	struct qd_label decoded;
@@ -38,12 +38,12 @@ TEST(label_without_extension_is_written_and_read_as_legacy)
 	qd_label_encode(&label, bytes, sizeof(bytes));
 	assert_memory_equal(bytes, expected, 4096);
 	memset(expected + 304, 0xa5, 4096 - 304);
-	assert_int_equal(qd_label_decode(expected, 4096, &decoded), QD_FINE);
+	assert_int_equal(qd_label_decode(expected, 4096, &decoded), QD_CORRUPT_NONE);
 	assert_same_label(&decoded, &label);
 	assert_int_equal(qd_label_capacity(&decoded), 16);
 }
 
-TEST(labels_name_one_disk_by_uuid_or_as_legacy_by_time_and_host)
+TEST(label_identifies_a_disk_by_uuid_or_in_cman_format_by_time_and_host)
 {
 	struct qd_label a = make_label(512, true), b = a, old = make_label(512, false), older = old;
 
@@ -60,7 +60,7 @@ TEST(labels_name_one_disk_by_uuid_or_as_legacy_by_time_and_host)
 	assert_false(qd_label_same_disk(&old, &older));
 }
 
-TEST(label_of_a_legacy_image_decodes)
+TEST(label_written_by_cman_decodes)
 {
 	/* The names from a real CMAN label, including the garbage after the host name's NUL. */
 	static const struct row rows[] = {
@@ -71,7 +71,7 @@ TEST(label_of_a_legacy_image_decodes)
 	expect_label(bytes, 512, false);
 	put_rows(bytes, ROWS(rows));
 	seal_payload(bytes, 272);
-	assert_int_equal(qd_label_decode(bytes, 512, &label), QD_FINE);
+	assert_int_equal(qd_label_decode(bytes, 512, &label), QD_CORRUPT_NONE);
 	assert_string_equal(label.host, "vm");
 	assert_string_equal(label.name, "rhel6-golden");
 	for (unsigned i = 2; i < QD_HOST_LEN; i++)
@@ -84,7 +84,7 @@ TEST(label_text_is_read_up_to_119_and_127_characters)
 	memset(bytes + 32 + 16, 'h', 127);
 	memset(bytes + 32 + 144, 'l', 119);
 	seal_payload(bytes, 272);
-	assert_int_equal(qd_label_decode(bytes, 512, &label), QD_FINE);
+	assert_int_equal(qd_label_decode(bytes, 512, &label), QD_CORRUPT_NONE);
 	assert_int_equal(strlen(label.host), 127);
 	assert_int_equal(strlen(label.name), 119);
 }
@@ -96,12 +96,12 @@ TEST(label_text_cannot_control_a_terminal)
 	memcpy(bytes + 32 + 16, "vm\033[2J\n", 8);
 	memcpy(bytes + 32 + 144, "\xd0\x9b\xc3\xbc\xe2\x82\xac\xc2\x9b" "2J\x9b" "2J\x7f", 15);
 	seal_payload(bytes, 272);
-	assert_int_equal(qd_label_decode(bytes, 512, &label), QD_FINE);
+	assert_int_equal(qd_label_decode(bytes, 512, &label), QD_CORRUPT_NONE);
 	assert_string_equal(label.host, "vm?[2J?");
 	assert_string_equal(label.name, "\xd0\x9b\xc3\xbc\xe2\x82\xac??2J?2J?");
 }
 
-TEST(label_text_without_end_is_refused)
+TEST(label_with_unterminated_text_is_rejected)
 {
 	expect_label(bytes, 512, false);
 	memset(bytes + 32 + 144, 'l', 120);
@@ -113,7 +113,7 @@ TEST(label_text_without_end_is_refused)
 	assert_int_equal(qd_label_decode(bytes, 512, &label), QD_BAD_TEXT);
 }
 
-TEST(label_of_rhcm_12_is_recognised_and_refused)
+TEST(label_of_rhcm_12_is_recognized_and_rejected)
 {
 	expect_label(bytes, 512, false);
 	put_be32(bytes + 32, 0x39119FCD);
@@ -125,7 +125,7 @@ TEST(label_of_rhcm_12_is_recognised_and_refused)
 	assert_int_equal(qd_label_decode(bytes, 512, &label), QD_BAD_ENVELOPE_MAGIC);
 }
 
-TEST(label_of_another_magic_version_or_sector_size_is_refused)
+TEST(label_with_wrong_magic_version_or_sector_size_is_rejected)
 {
 	static const struct {
 		unsigned offset;
@@ -148,7 +148,7 @@ TEST(label_of_another_magic_version_or_sector_size_is_refused)
 
 /* ---- The extension record ---- */
 
-TEST(label_extension_of_unknown_values_does_not_count)
+TEST(label_extension_is_ignored_if_a_value_is_out_of_range)
 {
 	static const struct row rows[] = {
 		{ 304 + 96, "0000000f" },	/* capacity 15 */
@@ -160,13 +160,13 @@ TEST(label_extension_of_unknown_values_does_not_count)
 		expect_label(bytes, 512, true);
 		put_rows(bytes, &rows[i], 1);
 		seal_ext(bytes, 304, 208);
-		assert_int_equal(qd_label_decode(bytes, 512, &label), QD_FINE);
+		assert_int_equal(qd_label_decode(bytes, 512, &label), QD_CORRUPT_NONE);
 		assert_same_label(&label, &expected);
 	}
 	expect_label(bytes, 512, true);
 	memset(bytes + 304 + 32, 'c', 64);
 	seal_ext(bytes, 304, 208);
-	assert_int_equal(qd_label_decode(bytes, 512, &label), QD_FINE);
+	assert_int_equal(qd_label_decode(bytes, 512, &label), QD_CORRUPT_NONE);
 	assert_same_label(&label, &expected);
 }
 

@@ -16,26 +16,26 @@ static uint32_t all[MANY];
 
 static void begin(void) { memset(&l, 0, sizeof(l)); }
 
-static void assert_spread(const struct qd_spread *s, uint32_t median, uint32_t p99, uint32_t max)
+static void assert_percentiles(const struct qd_percentiles *s, uint32_t median, uint32_t p99, uint32_t max)
 {
 	assert_int_equal(s->median_us, median);
 	assert_int_equal(s->p99_us, p99);
 	assert_int_equal(s->max_us, max);
 }
 
-CASE(latency_of_one_is_all_three, begin, assert_spread(&l.last, 0, 0, 0), qd_latency_add(&l, 777),
-     assert_spread(&l.last, 777, 777, 777), assert_spread(&l.ever, 777, 777, 777))
+CASE(latency_single_sample_is_median_p99_and_maximum, begin, assert_percentiles(&l.last, 0, 0, 0), qd_latency_add(&l, 777),
+     assert_percentiles(&l.last, 777, 777, 777), assert_percentiles(&l.ever, 777, 777, 777))
 
 /* One slow sample changes only the maximum. A second one raises the 99th percentile too. */
 TEST(latency_p99_of_64_is_the_second_longest, begin)
 {
 	for (uint32_t us = 1; us <= 64; us++)
 		qd_latency_add(&l, us);
-	assert_spread(&l.last, 32, 63, 64);
+	assert_percentiles(&l.last, 32, 63, 64);
 	qd_latency_add(&l, 90000); /* pushes out the sample of 1 us */
-	assert_spread(&l.last, 33, 64, 90000);
+	assert_percentiles(&l.last, 33, 64, 90000);
 	qd_latency_add(&l, 80000);
-	assert_spread(&l.last, 34, 80000, 90000);
+	assert_percentiles(&l.last, 34, 80000, 90000);
 }
 
 TEST(latency_times_are_counted_by_powers_of_two, begin)
@@ -54,16 +54,16 @@ TEST(latency_times_are_counted_by_powers_of_two, begin)
 	assert_int_equal(l.times.sum_us, UINT64_C(2064) + UINT32_MAX);
 }
 
-TEST(latency_older_than_64_counts_since_the_start_only, begin)
+TEST(latency_older_than_64_samples_counts_only_in_the_overall_statistics, begin)
 {
 	qd_latency_add(&l, 5000000);
 	for (unsigned i = 0; i < 64; i++)
 		qd_latency_add(&l, 10);
-	assert_spread(&l.last, 10, 10, 10);
-	assert_spread(&l.ever, 10, 10, 5000000);
+	assert_percentiles(&l.last, 10, 10, 10);
+	assert_percentiles(&l.ever, 10, 10, 5000000);
 }
 
-TEST(latency_of_every_size_is_defined, begin)
+TEST(latency_of_every_magnitude_is_recorded, begin)
 {
 	for (unsigned power = 0; power < 32; power++) {
 		const uint32_t around = (uint32_t)1 << power;
@@ -81,16 +81,16 @@ TEST(latency_of_every_size_is_defined, begin)
 	assert_int_equal(l.last.max_us, UINT32_MAX);
 }
 
-TEST(latency_count_at_its_end_keeps_the_last_64_going, begin)
+TEST(latency_of_the_last_64_is_still_updated_when_the_count_saturates, begin)
 {
-	struct qd_spread ever;
+	struct qd_percentiles ever;
 
 	qd_latency_add(&l, 5);
 	l.count = UINT32_MAX;
 	ever = l.ever;
 	for (unsigned i = 0; i < 100; i++)
 		qd_latency_add(&l, 1000);
-	assert_spread(&l.last, 1000, 1000, 1000);
+	assert_percentiles(&l.last, 1000, 1000, 1000);
 	assert_memory_equal(&l.ever, &ever, sizeof(ever));
 }
 
@@ -122,7 +122,7 @@ static uint32_t sorted_rank(const uint32_t *from, uint32_t count, uint64_t perce
 	return copy[(rank ? rank : 1) - 1];
 }
 
-TEST(latency_of_the_last_64_is_what_a_sort_says, begin)
+TEST(latency_percentiles_of_the_last_64_match_sorting, begin)
 {
 	uint32_t seed = 1;
 
@@ -132,17 +132,17 @@ TEST(latency_of_the_last_64_is_what_a_sort_says, begin)
 
 		all[i] = draw(&seed, i);
 		qd_latency_add(&l, all[i]);
-		assert_spread(&l.last, sorted_rank(last, count, 50), sorted_rank(last, count, 99),
+		assert_percentiles(&l.last, sorted_rank(last, count, 50), sorted_rank(last, count, 99),
 			      sorted_rank(last, count, 100));
 	}
 }
 
-static void assert_a_sixteenth(uint32_t us, uint32_t exact)
+static void assert_at_most_a_sixteenth_above(uint32_t us, uint32_t exact)
 {
 	assert_in_range(us, exact, (uint64_t)exact + exact / 16);
 }
 
-TEST(latency_since_the_start_is_a_sixteenth_too_long_at_most, begin)
+TEST(latency_overall_percentiles_are_at_most_a_sixteenth_too_high, begin)
 {
 	uint32_t seed = 2;
 
@@ -151,8 +151,8 @@ TEST(latency_since_the_start_is_a_sixteenth_too_long_at_most, begin)
 		qd_latency_add(&l, all[i]);
 		if (i % 97 && i > 200)
 			continue;
-		assert_a_sixteenth(l.ever.median_us, sorted_rank(all, i + 1, 50));
-		assert_a_sixteenth(l.ever.p99_us, sorted_rank(all, i + 1, 99));
+		assert_at_most_a_sixteenth_above(l.ever.median_us, sorted_rank(all, i + 1, 50));
+		assert_at_most_a_sixteenth_above(l.ever.p99_us, sorted_rank(all, i + 1, 99));
 		assert_int_equal(l.ever.max_us, sorted_rank(all, i + 1, 100));
 	}
 }

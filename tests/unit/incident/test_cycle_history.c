@@ -11,7 +11,7 @@ static uint8_t slot[QD_SLOT_BYTES];
 static char *text;
 static int code;
 
-static const struct qd_box_head head = { .node_id = 2, .incarnation = 1, .start_s = 1700000000 };
+static const struct qd_history_head head = { .node_id = 2, .incarnation = 1, .start_s = 1700000000 };
 
 static void forget(void)
 {
@@ -29,17 +29,17 @@ static void evicted(void)
 
 	setenv("TZ", "UTC", 1);
 	qd_block_encode(&block, slot, sizeof(slot));
-	qd_box_begin(slot + QD_BOX_OFFSET, &head);
+	qd_history_begin(slot + QD_HISTORY_OFFSET, &head);
 }
 
 static void put(uint32_t cycle, uint8_t end)
 {
-	qd_box_put(slot + QD_BOX_OFFSET, &(struct qd_box_record){
+	qd_history_put(slot + QD_HISTORY_OFFSET, &(struct qd_history_record){
 		.cycle = cycle, .now_ms = 5000 + 200 * (uint64_t)cycle, .wall_s = 1700000000 + cycle,
 		.read_us = 300, .write_us = 450, .score = 10, .score_max = 10, .state = QD_STATE_RUN,
-		.vote = QD_VOTE_CASTS, .why = QD_WHY_MASTER, .master = 1, .up = 7, .members = 6,
-		.ring_node = 2, .ring_seq = 0x1c, .end = end, .silence_ms = end ? 1600 : 100,
-		.flags = end ? 0 : QD_BOX_TICK | QD_BOX_READ | QD_BOX_WROTE | QD_BOX_CONNECTED | QD_BOX_QUORATE,
+		.vote = QD_VOTE_CAST, .reason = QD_REASON_MASTER, .master = 1, .up = 7, .members = 6,
+		.ring_node = 2, .ring_seq = 0x1c, .self_fence = end, .heartbeat_age_ms = end ? 1600 : 100,
+		.flags = end ? 0 : QD_HISTORY_TICK | QD_HISTORY_READ | QD_HISTORY_WROTE | QD_HISTORY_CONNECTED | QD_HISTORY_QUORATE,
 	});
 }
 
@@ -85,7 +85,7 @@ TEST(cycles_tells_how_its_lun_was, evicted)
 	show();
 	lacks(text, "its reads"); /* not said: a daemon from before that */
 	free(text);
-	qd_block_encode_with(&block, &l, NULL, slot, QD_BOX_OFFSET);
+	qd_block_encode_with(&block, &l, NULL, slot, QD_HISTORY_OFFSET);
 	show();
 	assert_shown("its reads: median 0.25, p99 61.00, longest 90.00 ms of the last 64; "
 		     "since the start 0.24, 0.30, 2000.00 ms\n");
@@ -96,36 +96,36 @@ TEST(cycles_tells_how_its_lun_was, evicted)
 TEST(cycles_of_another_version_says_so, evicted)
 {
 	put(1, 0);
-	slot[QD_BOX_OFFSET + 9] = 2;
+	slot[QD_HISTORY_OFFSET + 9] = 2;
 	show();
 	assert_int_equal(code, 1);
 	assert_shown("its cycles are recorded in version 2, this program reads version 1\n");
 	free(text);
-	slot[QD_BOX_OFFSET + 4] ^= 1;	/* the magic */
+	slot[QD_HISTORY_OFFSET + 4] ^= 1;	/* the magic */
 	show();
 	assert_int_equal(code, 1);
 	assert_shown("no cycle is recorded here\n");
 }
 
-CASE(cycles_tells_why_a_node_ended_itself, evicted, put(1, 0), put(2, 1 + QD_FENCED_SILENCE),
+CASE(cycles_tells_why_a_node_ended_itself, evicted, put(1, 0), put(2, 1 + QD_SELF_FENCE_HEARTBEAT),
      show(), assert_shown("read     NONE  write     NONE"), assert_shown("NO COROSYNC"),
      assert_shown("SILENT for 1.6 s\n  ENDED ITSELF: Failed to send a heartbeat in time\n"))
 
 TEST(cycles_of_the_daemon_before_comes_first, evicted)
 {
-	static uint8_t before[QD_BOX_BYTES];
+	static uint8_t before[QD_HISTORY_BYTES];
 
-	put(41, 1 + QD_FENCED_EVICTED);
-	memcpy(before, slot + QD_BOX_OFFSET, sizeof(before));
+	put(41, 1 + QD_SELF_FENCE_EVICTED);
+	memcpy(before, slot + QD_HISTORY_OFFSET, sizeof(before));
 	evicted();
-	qd_box_inherit(slot + QD_BOX_OFFSET, before);
+	qd_history_inherit(slot + QD_HISTORY_OFFSET, before);
 	show();
 	assert_int_equal(code, 0);
 	assert_shown("the daemon before, until");
 	assert_true(strstr(text, "ENDED ITSELF: evicted by the master") < strstr(text, "the daemon started"));
 }
 
-CASE(cycles_without_a_box_says_so, evicted, memset(slot + QD_BOX_OFFSET, 0, QD_BOX_BYTES), show(),
+CASE(cycles_without_a_box_says_so, evicted, memset(slot + QD_HISTORY_OFFSET, 0, QD_HISTORY_BYTES), show(),
      is(code, 1), assert_shown("no cycle is recorded here\n"))
 
 /* Anyone can write the LUN: nothing there may hurt, and numbers may be unknown. */
@@ -133,9 +133,9 @@ TEST(cycles_of_noise_is_no_harm, evicted)
 {
 	srandom(7);
 	for (unsigned round = 0; round < 300; round++) {
-		qd_box_put(slot + QD_BOX_OFFSET, &(struct qd_box_record){
+		qd_history_put(slot + QD_HISTORY_OFFSET, &(struct qd_history_record){
 			.cycle = round + 1, .state = (uint8_t)random(), .vote = (uint8_t)random(),
-			.why = (uint8_t)random(), .end = (uint8_t)random(), .flags = (uint8_t)random(),
+			.reason = (uint8_t)random(), .self_fence = (uint8_t)random(), .flags = (uint8_t)random(),
 			.ring_node = (uint8_t)random(), .up = (qd_mask)random(), .wall_s = (uint32_t)random() });
 		for (unsigned i = 0; i < 20; i++)
 			slot[(size_t)random() % sizeof(slot)] = (uint8_t)random();

@@ -11,40 +11,40 @@
 #define NIGHT_MS 1700000000000ull
 #define MAX	 64u
 
-static struct story_event events[MAX];
-static struct story story;
+static struct timeline_event events[MAX];
+static struct timeline timeline;
 static struct incident incidents[INCIDENTS_MAX];
 static char title[INCIDENT_TEXT_LEN], text[INCIDENT_TEXT_LEN];
 
 /* `members`: of the writer's ring. */
 static void put(double at_s, uint32_t writer, const char *name, uint32_t node, qd_mask members, const char *line)
 {
-	struct story_event *e = &events[story.count++];
+	struct timeline_event *e = &events[timeline.count++];
 
-	*e = (struct story_event){ .at_ms = NIGHT_MS + (uint64_t)(at_s * 1000),
-				   .is = { .number = story.count,
+	*e = (struct timeline_event){ .at_ms = NIGHT_MS + (uint64_t)(at_s * 1000),
+				   .data = { .number = timeline.count,
 					   .writer = (uint8_t)writer,
 					   .node = (uint8_t)node,
 					   .flags = QD_EVENT_CONNECTED |
 						    (strstr(name, "lost") ? 0 : QD_EVENT_QUORATE),
 					   .members = members } };
-	(void)snprintf(e->is.name, sizeof(e->is.name), "%s", name);
-	(void)snprintf(e->is.text, sizeof(e->is.text), "%s", line);
+	(void)snprintf(e->data.name, sizeof(e->data.name), "%s", name);
+	(void)snprintf(e->data.text, sizeof(e->data.text), "%s", line);
 }
 
 /* Return the detail of the event that put() added last. */
 static struct qd_event_detail *last(void)
 {
-	return &events[story.count - 1].is.detail;
+	return &events[timeline.count - 1].data.detail;
 }
 
 /* Three nodes that run, with n1 as their master. */
 static void well(void)
 {
 	setenv("TZ", "UTC", 1);
-	story = (struct story){ .event = events };
+	timeline = (struct timeline){ .event = events };
 	for (uint32_t id = 1; id <= 3; id++) {
-		(void)snprintf(story.node[id - 1].name, QD_NAME_LEN, "n%u", id);
+		(void)snprintf(timeline.node[id - 1].name, QD_NAME_LEN, "n%u", id);
 		put(0, id, "ring", id, 7, "");
 		put(0, id, "quorum-back", id, 7, "");
 	}
@@ -53,9 +53,9 @@ static void well(void)
 
 static void assert_told(const char *wanted_title, const char *words)
 {
-	assert_int_equal(incidents_find(&story, NIGHT_MS, incidents), 1);
+	assert_int_equal(incidents_find(&timeline, NIGHT_MS, incidents), 1);
 	incident_title(&incidents[0], title);
-	incident_tell(&incidents[0], text);
+	incident_explain(&incidents[0], text);
 	assert_string_equal(title, wanted_title);
 	if (!strstr(text, words))
 		print_error("%s\n", text);
@@ -109,7 +109,7 @@ TEST(another_node_lost_later_is_an_incident_of_its_own, well)
 	put(101, 1, "node-fenced", 2, 7, "");
 	put(127, 3, "node-dead", 1, 5, "");
 	put(128, 3, "node-fenced", 1, 5, "");
-	assert_int_equal(incidents_find(&story, NIGHT_MS, incidents), 2);
+	assert_int_equal(incidents_find(&timeline, NIGHT_MS, incidents), 2);
 	assert_int_equal(incidents[0].victim, 2);
 	assert_int_equal(incidents[1].victim, 1);
 }
@@ -119,15 +119,15 @@ TEST(quorum_that_was_lost_just_before_another_node_has_not_stayed, well)
 	put(100, 1, "node-fenced", 3, 7, "");
 	put(150, 2, "quorum-lost", 2, 2, "");
 	put(167, 2, "node-fenced", 1, 2, "");
-	assert_int_equal(incidents_find(&story, NIGHT_MS, incidents), 2);
-	incident_tell(&incidents[1], text);
+	assert_int_equal(incidents_find(&timeline, NIGHT_MS, incidents), 2);
+	incident_explain(&incidents[1], text);
 	has(text, "n2 lost the quorum.");
 }
 
 TEST(node_that_is_lost_while_the_disk_is_away_may_live, well)
 {
 	put(100, 2, "disk-lost-for-all", 2, 7, "the quorum disk is away for all nodes: the cluster goes on without it");
-	last()->reason = QD_EVENT_REASON(QD_WHY_OUTAGE);
+	last()->reason = QD_EVENT_REASON(QD_REASON_OUTAGE);
 	put(115, 2, "ring", 2, 6, "");
 	put(118, 2, "node-fenced", 1, 6, "");
 	put(125, 2, "master", 2, 6, "");
@@ -143,7 +143,7 @@ TEST(power_failure_of_all_nodes_is_told, well)
 {
 	for (uint32_t id = 1; id <= 3; id++) {
 		put(200 + id, id, "started", id, 0, "");
-		events[story.count - 1].is.flags = 0;
+		events[timeline.count - 1].data.flags = 0;
 	}
 	put(220, 1, "quorum-back", 1, 7, "");
 	assert_told("n1, n2 and n3 went down unseen", "Started again at 22:16:41: n1, n2 and n3.");
@@ -151,13 +151,13 @@ TEST(power_failure_of_all_nodes_is_told, well)
 
 /* An upgrade, or systemd after a crash of the program: the node was quorate all the time. */
 CASE(daemon_that_changes_is_no_incident, well, put(200, 1, "started", 1, 7, ""),
-     is(incidents_find(&story, NIGHT_MS, incidents), 0))
+     is(incidents_find(&timeline, NIGHT_MS, incidents), 0))
 
 TEST(cut_network_names_both_sides, well)
 {
 	for (uint32_t id = 2; id <= 3; id++) {
 		put(100, id, "vote-lost", id, 6, "vote withdrawn: the master is in another partition");
-		last()->reason = QD_EVENT_REASON(QD_WHY_OTHER_RING);
+		last()->reason = QD_EVENT_REASON(QD_REASON_OTHER_PARTITION);
 		put(100, id, "ring", id, 6, "");
 		put(100, id, "quorum-lost", id, 6, "");
 	}
@@ -184,9 +184,9 @@ TEST(failed_heuristic_is_named, well)
 	put(100, 3, "heuristic-down", 3, 7, "Heuristic: 'sh -c \"it's\"' DOWN (2/2)");
 	*last() = (struct qd_event_detail){ .command_offset = 12, .command_length = 12 };
 	put(103, 3, "vote-lost", 3, 7, "vote withdrawn: a node with a better score is running");
-	last()->reason = QD_EVENT_REASON(QD_WHY_SCORE);
+	last()->reason = QD_EVENT_REASON(QD_REASON_SCORE);
 	put(105, 3, "ended-itself", 3, 7, "score insufficient and reboot=\"1\" - REBOOTING");
-	last()->reason = QD_EVENT_REASON(QD_FENCED_SCORE);
+	last()->reason = QD_EVENT_REASON(QD_SELF_FENCE_SCORE);
 	assert_told("n3 rebooted itself", "The heuristic \"sh -c \"it's\"\" failed on n3 at "
 					  "22:15:00. Another node was fitter");
 }
@@ -202,17 +202,17 @@ TEST(node_without_corosync_is_neither_quorate_nor_not, well)
 	struct conditions c = { .now = 1u << IS_QUORATE };
 
 	put(100, 1, "corosync-lost", 1, 7, "corosync does not answer");
-	events[story.count - 1].is.flags = all;
+	events[timeline.count - 1].data.flags = all;
 	put(101, 1, "master", 2, 7, "Node 2 is the master");
-	events[story.count - 1].is.flags = all;
-	for (uint32_t i = story.count - 2; i < story.count; i++) {
-		conditions_take(&c, 1, &events[i]);
-		assert_int_equal(c.now, 1u << IS_MUTE);
+	events[timeline.count - 1].data.flags = all;
+	for (uint32_t i = timeline.count - 2; i < timeline.count; i++) {
+		conditions_apply(&c, 1, &events[i]);
+		assert_int_equal(c.now, 1u << LACKS_COROSYNC);
 	}
 	put(120, 1, "corosync-back", 1, 1, "corosync is back");
-	events[story.count - 1].is.flags = QD_EVENT_CONNECTED;
-	conditions_take(&c, 1, &events[story.count - 1]);
-	assert_int_equal(c.now, 1u << IS_BLOCKED);
+	events[timeline.count - 1].data.flags = QD_EVENT_CONNECTED;
+	conditions_apply(&c, 1, &events[timeline.count - 1]);
+	assert_int_equal(c.now, 1u << IS_INQUORATE);
 	put(120, 1, "quorum-lost", 1, 1, "this node is no longer quorate");
 	assert_told("n1 lost its corosync", "Whether n1 was quorate while corosync did not answer is not known. "
 		    "n1 has not been quorate since.");
@@ -227,9 +227,9 @@ TEST(clean_reboot_is_no_crash, well)
 {
 	put(100, 2, "stopping", 2, 7, "stopping: withdrawing the vote");
 	put(100, 2, "vote-lost", 2, 7, "vote withdrawn: stopping");
-	events[story.count - 1].is.flags |= QD_EVENT_QUORATE;
+	events[timeline.count - 1].data.flags |= QD_EVENT_QUORATE;
 	put(165, 2, "started", 2, 0, "");
-	events[story.count - 1].is.flags = 0;
+	events[timeline.count - 1].data.flags = 0;
 	put(167, 2, "quorum-back", 2, 7, "");
 	assert_told("qdiskd was stopped on n2", "Somebody stopped it at 22:15:00, cleanly");
 }
@@ -243,22 +243,22 @@ TEST(quiet_time_parts_incidents, well)
 	put(180, 2, "disk-answers", 2, 7, "");
 	put(280, 3, "disk-hangs", 3, 7, "");
 	put(380, 3, "reloaded", 3, 7, "");
-	assert_int_equal(incidents_find(&story, NIGHT_MS, incidents), 2);
+	assert_int_equal(incidents_find(&timeline, NIGHT_MS, incidents), 2);
 	assert_int_equal(incidents[1].victim, 3);
-	assert_int_equal(incidents_find(&story, NIGHT_MS + 200000, incidents), 1);
-	assert_int_equal(incidents_find(&story, NIGHT_MS + 300000, incidents), 0);
+	assert_int_equal(incidents_find(&timeline, NIGHT_MS + 200000, incidents), 1);
+	assert_int_equal(incidents_find(&timeline, NIGHT_MS + 300000, incidents), 0);
 }
 
 /* A hundred of them: the newest are told. */
 TEST(too_many_incidents_leave_the_newest)
 {
-	static struct story_event many[100];
-	struct story long_story = { .event = many, .count = 100 };
+	static struct timeline_event many[100];
+	struct timeline long_story = { .event = many, .count = 100 };
 
 	for (uint32_t i = 0; i < 100; i++) {
-		many[i] = (struct story_event){ .at_ms = NIGHT_MS + i * 100000ull,
-						.is = { .writer = 1, .node = 1 } };
-		(void)snprintf(many[i].is.name, sizeof(many[i].is.name), "disk-hangs");
+		many[i] = (struct timeline_event){ .at_ms = NIGHT_MS + i * 100000ull,
+						.data = { .writer = 1, .node = 1 } };
+		(void)snprintf(many[i].data.name, sizeof(many[i].data.name), "disk-hangs");
 	}
 	assert_int_equal(incidents_find(&long_story, 0, incidents), INCIDENTS_MAX);
 	assert_int_equal(incidents[INCIDENTS_MAX - 1].first, 99);
@@ -273,17 +273,17 @@ TEST(too_many_incidents_leave_the_newest)
 TEST(time_of_death_comes_from_heartbeat_age, well)
 {
 	put(100, 1, "node-dead", 2, 7, MISLEADING);
-	is(story_since(&events[story.count - 1]), NIGHT_MS + 100000);
+	is(timeline_event_start_ms(&events[timeline.count - 1]), NIGHT_MS + 100000);
 	last()->age_ms = 4000;
-	is(story_since(&events[story.count - 1]), NIGHT_MS + 96000);
+	is(timeline_event_start_ms(&events[timeline.count - 1]), NIGHT_MS + 96000);
 }
 
 TEST(partition_is_recognized_by_reason_code, well)
 {
 	put(100, 2, "vote-lost", 2, 7, MISLEADING);
 	assert_told("n2 gave no votes of the quorum disk", MISLEADING);
-	last()->reason = QD_EVENT_REASON(QD_WHY_OTHER_RING);
-	events[story.count - 1].is.text[0] = '\0';
+	last()->reason = QD_EVENT_REASON(QD_REASON_OTHER_PARTITION);
+	events[timeline.count - 1].data.text[0] = '\0';
 	assert_told("n2 gave no votes of the quorum disk", "found the master in another part");
 }
 
@@ -291,20 +291,20 @@ TEST(eviction_is_recognized_by_reason_code, well)
 {
 	put(100, 2, "ended-itself", 2, 7, MISLEADING);
 	assert_told("n2 rebooted itself", MISLEADING);
-	last()->reason = QD_EVENT_REASON(QD_FENCED_EVICTED);
-	events[story.count - 1].is.text[0] = '\0';
+	last()->reason = QD_EVENT_REASON(QD_SELF_FENCE_EVICTED);
+	events[timeline.count - 1].data.text[0] = '\0';
 	assert_told("n2 rebooted itself", "Probably it had stood still");
 }
 
 TEST(outage_mode_is_recognized_by_reason_code, well)
 {
-	struct qd_diary_event *outage = &events[story.count].is;
+	struct qd_eventlog_event *outage = &events[timeline.count].data;
 
 	put(100, 2, "disk-lost-for-all", 2, 7, MISLEADING);
 	put(115, 2, "ring", 2, 6, "");
 	put(118, 2, "node-fenced", 1, 6, "");
 	assert_told("n1 was fenced by n2", "n1 gave its last sign of life");
-	outage->detail.reason = QD_EVENT_REASON(QD_WHY_OUTAGE);
+	outage->detail.reason = QD_EVENT_REASON(QD_REASON_OUTAGE);
 	outage->text[0] = '\0';
 	assert_told("n1 was fenced by n2", "without its quorum disk since 22:15:00");
 }
@@ -315,8 +315,8 @@ TEST(heuristic_and_low_score_are_recognized_by_detail, well)
 	*last() = (struct qd_event_detail){ .command_offset = 5, .command_length = 4 };
 	put(103, 3, "vote-lost", 3, 7, MISLEADING);
 	assert_told("A heuristic failed on n3", "\"ping\" failed on n3 at 22:15:00.\n");
-	last()->reason = QD_EVENT_REASON(QD_WHY_SCORE);
-	events[story.count - 1].is.text[0] = '\0';
+	last()->reason = QD_EVENT_REASON(QD_REASON_SCORE);
+	events[timeline.count - 1].data.text[0] = '\0';
 	assert_told("A heuristic failed on n3", "Another node was fitter");
 }
 
@@ -332,12 +332,12 @@ TEST(master_wins_is_recognized_by_reason_code, well)
 	struct conditions c = { .now = 0 };
 
 	put(100, 2, "vote-lost", 2, 7, "");
-	last()->reason = QD_EVENT_REASON(QD_WHY_MASTER_WINS);
-	conditions_take(&c, 2, &events[story.count - 1]);
-	assert_false(condition_is(&c, GIVES_NO_VOTE));
+	last()->reason = QD_EVENT_REASON(QD_REASON_MASTER_WINS);
+	conditions_apply(&c, 2, &events[timeline.count - 1]);
+	assert_false(condition_is(&c, WITHHOLDS_VOTE));
 	put(101, 2, "vote-lost", 2, 7, MISLEADING);
-	conditions_take(&c, 2, &events[story.count - 1]);
-	assert_true(condition_is(&c, GIVES_NO_VOTE));
+	conditions_apply(&c, 2, &events[timeline.count - 1]);
+	assert_true(condition_is(&c, WITHHOLDS_VOTE));
 }
 
 /* ---- How it stands at the end ---- */
@@ -346,14 +346,14 @@ static void assert_stands(double at_s, bool well, const char *wanted)
 {
 	static char said[SUMMARY_LEN];
 
-	assert_int_equal(summary_tell(&story, NIGHT_MS + (uint64_t)(at_s * 1000), true, said), well);
+	assert_int_equal(summary_format(&timeline, NIGHT_MS + (uint64_t)(at_s * 1000), true, said), well);
 	assert_string_equal(said, wanted);
 }
 
 TEST(end_with_all_quorate_is_well_again_since_the_last_trouble, well)
 {
 	put(100, 2, "vote-lost", 2, 2, "vote withdrawn: the master is in another partition");
-	last()->reason = QD_EVENT_REASON(QD_WHY_OTHER_RING);
+	last()->reason = QD_EVENT_REASON(QD_REASON_OTHER_PARTITION);
 	put(100, 2, "quorum-lost", 2, 2, "");
 	put(110, 2, "vote-back", 2, 7, "");
 	put(112, 2, "quorum-back", 2, 7, "");
@@ -365,9 +365,9 @@ TEST(end_tells_what_a_node_still_lacks, well)
 {
 	put(100, 2, "heuristic-down", 2, 7, "");
 	put(103, 2, "vote-lost", 2, 7, "vote withdrawn: a node with a better score is running");
-	last()->reason = QD_EVENT_REASON(QD_WHY_SCORE);
-	events[story.count - 1].is.flags |= QD_EVENT_QUORATE;
-	events[story.count - 1].is.score_max = 1;
+	last()->reason = QD_EVENT_REASON(QD_REASON_SCORE);
+	events[timeline.count - 1].data.flags |= QD_EVENT_QUORATE;
+	events[timeline.count - 1].data.score_max = 1;
 	put(104, 1, "node-dead", 3, 7, "node 3 is dead: no update for 4000 ms, and");
 	last()->age_ms = 4000;
 	put(105, 1, "fencing-failed", 3, 7, "");
@@ -382,14 +382,14 @@ TEST(end_tells_what_a_node_still_lacks, well)
 TEST(end_without_heartbeats_is_not_well, well)
 {
 	for (uint32_t i = 0; i < 3; i++) {
-		story.node[i].clock_known = true;
-		story.node[i].beat_ms = NIGHT_MS + 100000;
+		timeline.node[i].clock_known = true;
+		timeline.node[i].last_heartbeat_ms = NIGHT_MS + 100000;
 	}
 	assert_stands(86400, false, "No node has written to the quorum disk since 14 November, 22:15:00. This is "
 		"how it stood then:\n"
 		"All is well again since 14 November, 22:13:20: n1, n2 and n3 are quorate.\n");
-	story.node[0].beat_ms = NIGHT_MS + 200000;
-	story.node[1].beat_ms = NIGHT_MS + 200000;
+	timeline.node[0].last_heartbeat_ms = NIGHT_MS + 200000;
+	timeline.node[1].last_heartbeat_ms = NIGHT_MS + 200000;
 	assert_stands(200, false, "n3 gives no sign of life (since 22:15:00).\n"
 		      "All is well elsewhere: n1 and n2 are quorate.\n");
 }

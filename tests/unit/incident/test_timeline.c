@@ -14,14 +14,14 @@
 #define NIGHT 1700000000u
 
 static struct tool_area area;
-static struct story story;
-static uint8_t diary[NODES * QD_DIARY_BYTES];
+static struct timeline timeline;
+static uint8_t diary[NODES * QD_EVENTLOG_BYTES];
 static uint32_t numbers[NODES];
 static char *text;
 
 static void end(void)
 {
-	story_free(&story);
+	timeline_free(&timeline);
 	tool_area_free(&area);
 	free(text);
 	text = NULL;
@@ -44,7 +44,7 @@ static void begin(void)
 /* `clock_node` and `ahead_s`: what the writer says of its clock. */
 static void put(uint32_t writer, uint32_t at_s, const char *name, uint32_t clock_node, int32_t ahead_s)
 {
-	struct qd_diary_event e = { .number = ++numbers[writer - 1],
+	struct qd_eventlog_event e = { .number = ++numbers[writer - 1],
 				    .writer = (uint8_t)writer,
 				    .node = (uint8_t)writer,
 				    .wall_ms = (uint64_t)at_s * 1000,
@@ -53,8 +53,8 @@ static void put(uint32_t writer, uint32_t at_s, const char *name, uint32_t clock
 
 	(void)snprintf(e.name, sizeof(e.name), "%s", name);
 	(void)snprintf(e.text, sizeof(e.text), "%s", name);
-	qd_event_encode(&e, area.label.uuid, diary + (writer - 1) * QD_DIARY_BYTES +
-				e.number % QD_DIARY_EVENTS * QD_EVENT_BYTES);
+	qd_event_encode(&e, area.label.uuid, diary + (writer - 1) * QD_EVENTLOG_BYTES +
+				e.number % QD_EVENTLOG_EVENTS * QD_EVENT_BYTES);
 }
 
 /* The names of all events, in their order. */
@@ -62,11 +62,11 @@ static void assert_story(uint32_t me, const char *wanted)
 {
 	char all[512] = "";
 
-	story_free(&story);
-	assert_int_equal(story_make(&area, diary, NODES, me, &story), 0);
-	for (uint32_t i = 0; i < story.count; i++)
+	timeline_free(&timeline);
+	assert_int_equal(timeline_build(&area, diary, NODES, me, &timeline), 0);
+	for (uint32_t i = 0; i < timeline.count; i++)
 		(void)snprintf(all + strlen(all), sizeof(all) - strlen(all), "%s%s", i ? " " : "",
-			       story.event[i].is.name);
+			       timeline.event[i].data.name);
 	assert_string_equal(all, wanted);
 }
 
@@ -76,8 +76,8 @@ static void show(uint64_t since_s, int wanted)
 	struct screen screen = { .out = open_memstream(&text, &size), .width = UINT_MAX };
 
 	assert_non_null(screen.out);
-	assert_int_equal(tool_events_show(&story, since_s, &screen), wanted);
-	story_lacks(&story, &area, "! ", screen.out);
+	assert_int_equal(tool_events_show(&timeline, since_s, &screen), wanted);
+	timeline_print_limitations(&timeline, &area, "! ", screen.out);
 	(void)fclose(screen.out);
 }
 
@@ -97,13 +97,13 @@ TEST(clocks_are_compared_over_others, begin)
 	has(text, "2023-11-14 22:13:22.0  node 2  b [b]\n");
 	has(text, "! node 3: its clock is 40 s ahead of that of node 1, by "
 		  "which all times are told\n");
-	assert_int_equal(story.event[2].at_ms, (NIGHT + 3) * 1000ull);
+	assert_int_equal(timeline.event[2].at_ms, (NIGHT + 3) * 1000ull);
 }
 
 CASE(story_is_told_by_the_clock_of_the_node_that_asks, begin, put(1, NIGHT + 1, "a", 0, 0),
      put(2, NIGHT + 100 + 2, "b", 1, 100), assert_story(2, "a b"),
-     is(story.event[1].at_ms, (NIGHT + 102) * 1000ull),
-     is(story.event[0].at_ms, (NIGHT + 101) * 1000ull))
+     is(timeline.event[1].at_ms, (NIGHT + 102) * 1000ull),
+     is(timeline.event[0].at_ms, (NIGHT + 101) * 1000ull))
 
 /* It booted in another year, and has the right time since. */
 CASE(clock_that_was_set_leaves_the_events_of_before_in_their_place, begin, put(2, NIGHT + 1, "a", 1, 0),
@@ -116,9 +116,9 @@ TEST(ring_tells_the_last_events, begin)
 {
 	for (uint32_t i = 1; i <= 300; i++)
 		put(1, NIGHT + i, "x", 0, 0);
-	assert_int_equal(story_make(&area, diary, NODES, 1, &story), 0);
-	assert_int_equal(story.count, QD_DIARY_EVENTS);
-	assert_int_equal(story.event[0].is.number, 300 - QD_DIARY_EVENTS + 1);
+	assert_int_equal(timeline_build(&area, diary, NODES, 1, &timeline), 0);
+	assert_int_equal(timeline.count, QD_EVENTLOG_EVENTS);
+	assert_int_equal(timeline.event[0].data.number, 300 - QD_EVENTLOG_EVENTS + 1);
 }
 
 /* It died before the diary had its last event; the black box has it. */
@@ -133,13 +133,13 @@ TEST(last_words_come_from_the_slot, begin)
 	uint8_t *slot = area.bytes + 2 * QD_SLOT_BYTES;
 
 	qd_block_encode(&block, slot, QD_SLOT_BYTES);
-	qd_box_begin(slot + QD_BOX_OFFSET, &(struct qd_box_head){ .node_id = 2, .incarnation = 1, .start_s = NIGHT });
-	qd_box_put(slot + QD_BOX_OFFSET, &(struct qd_box_record){ .cycle = 5,
+	qd_history_begin(slot + QD_HISTORY_OFFSET, &(struct qd_history_head){ .node_id = 2, .incarnation = 1, .start_s = NIGHT });
+	qd_history_put(slot + QD_HISTORY_OFFSET, &(struct qd_history_record){ .cycle = 5,
 								  .wall_s = NIGHT + 10,
-								  .end = 1 + QD_FENCED_EVICTED });
+								  .self_fence = 1 + QD_SELF_FENCE_EVICTED });
 	put(2, NIGHT + 1, "started", 1, 0); /* the slot has it too */
 	assert_story(1, "started node-evicted ended-itself");
-	is(story.event[2].is.detail.reason, QD_EVENT_REASON(QD_FENCED_EVICTED));
+	is(timeline.event[2].data.detail.reason, QD_EVENT_REASON(QD_SELF_FENCE_EVICTED));
 	show(NIGHT + 10, TOOL_OK);
 	has(text, "  <b>n2?  evicted by the master [ended-itself]\n");
 	lacks(text, "[started]");
@@ -152,7 +152,7 @@ TEST(damaged_and_foreign_events_are_counted, begin)
 	put(1, NIGHT, "a", 0, 0);
 	put(1, NIGHT, "b", 0, 0);
 	diary[QD_EVENT_BYTES + 120] ^= 1;
-	memcpy(diary + QD_DIARY_BYTES, diary + 2 * QD_EVENT_BYTES, QD_EVENT_BYTES);
+	memcpy(diary + QD_EVENTLOG_BYTES, diary + 2 * QD_EVENT_BYTES, QD_EVENT_BYTES);
 	assert_story(1, "b");
 	show(0, TOOL_OK);
 	has(text, "! node 1: 1 event in its diary left out: damaged\n");
@@ -160,7 +160,7 @@ TEST(damaged_and_foreign_events_are_counted, begin)
 }
 
 CASE(small_disk_says_that_it_has_no_diary, begin, area.size = 4 << 20,
-     is(story_make(&area, NULL, 0, 1, &story), 0), show(0, TOOL_NO),
+     is(timeline_build(&area, NULL, 0, 1, &timeline), 0), show(0, TOOL_NO),
      assert_string_equal(text, "! /dev/quorum is smaller than 5 MiB and has no diary: only the "
 			       "last events are known\n"))
 

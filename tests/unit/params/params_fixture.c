@@ -2,7 +2,7 @@
 #include "params_fixture.h"
 
 struct qd_config config;
-struct qd_facts facts;
+struct qd_cs_config cs_config;
 struct qd_params params;
 struct qd_findings findings;
 
@@ -14,10 +14,10 @@ static void add_node(uint32_t id, const char *name)
 	n->votes = 1;
 	n->line = 10 + id;
 	(void)snprintf(n->name, sizeof(n->name), "%s", name);
-	facts.node[facts.node_count].node_id = id;
-	facts.node[facts.node_count].votes = 1;
-	(void)snprintf(facts.node[facts.node_count].name, QD_NODE_NAME_LEN, "%s", name);
-	facts.node_count++;
+	cs_config.node[cs_config.node_count].node_id = id;
+	cs_config.node[cs_config.node_count].votes = 1;
+	(void)snprintf(cs_config.node[cs_config.node_count].name, QD_NODE_NAME_LEN, "%s", name);
+	cs_config.node_count++;
 }
 
 void cluster(uint32_t nodes)
@@ -25,32 +25,32 @@ void cluster(uint32_t nodes)
 	char name[16];
 
 	memset(&config, 0, sizeof(config));
-	memset(&facts, 0, sizeof(facts));
+	memset(&cs_config, 0, sizeof(cs_config));
 	config.interval_ms = config.tko = config.tko_up = QD_UNSET;
 	config.upgrade_wait = config.master_wait = config.votes = config.path_timeout_ms = QD_UNSET;
 	config.min_score = config.reboot = config.allow_kill = config.master_wins = config.without_disk = QD_UNSET;
-	config.ends_itself = config.watchdog_outside = QD_UNSET;
+	config.self_fence_on_timeout = config.watchdog_outside = QD_UNSET;
 	config.token_ms = config.expected_votes = QD_UNSET;
 	config.two_node = config.quorum_dev_poll_ms = config.totem.consensus = QD_UNSET;
 	config.quorumd_line = 7;
 	(void)snprintf(config.file, sizeof(config.file), "%s", FILE_NAME);
 	(void)snprintf(config.label, sizeof(config.label), "lun");
 	(void)snprintf(config.cluster, sizeof(config.cluster), "alpha");
-	(void)snprintf(facts.cluster, sizeof(facts.cluster), "alpha");
-	(void)snprintf(facts.provider, sizeof(facts.provider), "corosync_votequorum");
-	(void)snprintf(facts.model, sizeof(facts.model), "qdisk");
+	(void)snprintf(cs_config.cluster, sizeof(cs_config.cluster), "alpha");
+	(void)snprintf(cs_config.provider, sizeof(cs_config.provider), "corosync_votequorum");
+	(void)snprintf(cs_config.model, sizeof(cs_config.model), "qdisk");
 	for (uint32_t id = 1; id <= nodes; id++) {
 		(void)snprintf(name, sizeof(name), "n%u", id);
 		add_node(id, name);
 	}
-	facts.known = true;
-	facts.node_id = 2;
-	facts.token_ms = 3000;
-	facts.consensus_ms = 3600;
-	facts.device_timeout_ms = 6200;
-	facts.device_sync_timeout_ms = 3000;
-	facts.device_votes = nodes - 1;
-	facts.expected_votes = 2 * nodes - 1;
+	cs_config.known = true;
+	cs_config.node_id = 2;
+	cs_config.token_ms = 3000;
+	cs_config.consensus_ms = 3600;
+	cs_config.device_timeout_ms = 6200;
+	cs_config.device_sync_timeout_ms = 3000;
+	cs_config.device_votes = nodes - 1;
+	cs_config.expected_votes = 2 * nodes - 1;
 }
 
 void three(void)
@@ -65,7 +65,7 @@ void two(void)
 
 unsigned check(void)
 {
-	return qd_config_check(&config, &facts, &params, &findings);
+	return qd_params_resolve(&config, &cs_config, &params, &findings);
 }
 
 bool found(enum qd_severity severity, const char *const *texts)

@@ -2,8 +2,8 @@
  * A parsed cluster.conf and a matching corosync runtime configuration. A test changes some of their
  * values and then checks the result of parameter validation.
  */
-#ifndef LAWS_FIXTURE_H
-#define LAWS_FIXTURE_H
+#ifndef TEST_PARAMS_PARAMS_FIXTURE_H
+#define TEST_PARAMS_PARAMS_FIXTURE_H
 
 #include <stdio.h>
 
@@ -11,7 +11,7 @@
 #include "params/internal.h"
 
 extern struct qd_config config;
-extern struct qd_facts facts;
+extern struct qd_cs_config cs_config;
 extern struct qd_params params; /* result of the last check() */
 extern struct qd_findings findings; /* result of the last check() */
 
@@ -33,12 +33,12 @@ unsigned check(void);
  */
 bool found(enum qd_severity severity, const char *const *texts);
 
-#define assert_said(severity, ...) \
+#define assert_finding(severity, ...) \
 	assert_true(found(severity, (const char *const[]){ __VA_ARGS__, NULL }))
 
 /* Assert that validation fails, and that a single error contains all of these texts. */
-#define assert_refused(...) \
-	(assert_int_not_equal(check(), 0), assert_said(QD_SEV_ERROR, __VA_ARGS__))
+#define assert_rejected(...) \
+	(assert_int_not_equal(check(), 0), assert_finding(QD_SEV_ERROR, __VA_ARGS__))
 
 /* Assert that validation finds no error. Warnings are allowed. */
 void assert_accepted(void);

@@ -23,12 +23,12 @@ static bool write_conf(void)
 {
 	static struct qd_findings findings;
 	static struct qd_params params;
-	static const struct qd_facts none;
+	static const struct qd_cs_config none;
 
 	memset(error, 0, sizeof(error));
 	if (config.quorumd_line == 0)
 		return corosync_conf_write(&config, NULL, &conf, error, sizeof(error));
-	assert_int_equal(qd_config_check(&config, &none, &params, &findings), 0);
+	assert_int_equal(qd_params_resolve(&config, &none, &params, &findings), 0);
 	return corosync_conf_write(&config, &params, &conf, error, sizeof(error));
 }
 
@@ -51,7 +51,7 @@ static void golden_convert(const char *name)
 }
 
 /* Return all remarks, one per line, without the directory of the input file. */
-static const char *said(void)
+static const char *remarks_text(void)
 {
 	static char text[sizeof(conf.remark)];
 	size_t used = 0;
@@ -82,20 +82,20 @@ static void assert_converted(const char *name)
 {
 	golden_convert(name);
 	assert_golden(name, ".conf", conf.text);
-	assert_golden(name, ".said", said());
+	assert_golden(name, ".said", remarks_text());
 	assert_int_equal(conf.length, strlen(conf.text));
 }
 
 static const char *const names[] = { "guide", "two_node", "rings", "udpu", "logging", "gone", "cman" };
 
-CASE(guide_of_red_hat_is_written_out, NULL, assert_converted("guide"))
+CASE(example_from_the_red_hat_guide_is_converted, NULL, assert_converted("guide"))
 CASE(two_node_without_a_device_is_kept, NULL, assert_converted("two_node"))
-CASE(altnames_become_links_where_every_node_has_them, NULL, assert_converted("rings"),
+CASE(altnames_become_links_if_every_node_has_them, NULL, assert_converted("rings"),
      assert_string_equal(conf.keyfile, "/etc/corosync/authkey"))
 CASE(udpu_has_one_link_and_no_key, NULL, assert_converted("udpu"), assert_string_equal(conf.keyfile, ""))
-CASE(logging_and_numbers_of_totem_are_carried, NULL, assert_converted("logging"))
-CASE(what_has_no_equivalent_is_said, NULL, assert_converted("gone"))
-CASE(what_libcman_tells_is_kept_for_it, NULL, assert_converted("cman"))
+CASE(logging_and_numeric_totem_settings_are_converted, NULL, assert_converted("logging"))
+CASE(settings_without_an_equivalent_produce_remarks, NULL, assert_converted("gone"))
+CASE(settings_that_libcman_reports_are_preserved, NULL, assert_converted("cman"))
 
 /* ---- Configurations that cannot be converted ---- */
 
@@ -110,9 +110,9 @@ static void assert_unwritable(const char *inside, const char *text)
 		fail_msg("\"%s\" does not say \"%s\"", error, text);
 }
 
-CASE(no_node_is_refused, NULL, assert_unwritable("", "names no node"))
+CASE(conversion_fails_without_nodes, NULL, assert_unwritable("", "names no node"))
 
-TEST(text_that_corosync_reads_otherwise_is_refused)
+TEST(conversion_fails_for_text_that_corosync_would_misparse)
 {
 	assert_unwritable("<clusternodes><clusternode name=\"a{\" nodeid=\"1\"/></clusternodes>",
 			  ":2: <clusternode> name \"a{\" cannot stand in corosync.conf");
@@ -124,7 +124,7 @@ TEST(text_that_corosync_reads_otherwise_is_refused)
 			  "</clusternode></clusternodes>", "<altname> name \"{\"");
 }
 
-TEST(two_node_with_one_node_or_other_votes_is_refused)
+TEST(conversion_fails_for_two_node_with_one_node_or_extra_votes)
 {
 	assert_unwritable("<cman two_node=\"1\"/><clusternodes><clusternode name=\"a\" nodeid=\"1\"/>"
 			  "</clusternodes>", "two_node=\"1\" is refused");
@@ -166,10 +166,10 @@ TEST(largest_cluster_fits)
  * The device's settings come from the effective parameters. So does the token timeout, because the
  * timings were derived from it.
  */
-TEST(times_are_those_of_the_laws)
+TEST(generated_timeouts_come_from_the_effective_parameters)
 {
 	struct qd_params params = { .token_ms = 4321, .votes = 1, .nodes = 3, .node_count = 2,
-				    .node_votes = { 1, 1 }, .t = { .interval_ms = 100, .tko = 8,
+				    .node_votes = { 1, 1 }, .timings = { .interval_ms = 100, .tko = 8,
 				    .tko_up = 2, .upgrade_wait = 2, .master_wait = 3 } };
 
 	assert_int_equal(parse_inside("<totem token=\"9999\"/>" NODES "<quorumd label=\"l\"/>"), 0);
@@ -187,7 +187,7 @@ static int golden_write(void)
 		FILE *text = golden_open(names[i], ".conf", "w"), *remarks = golden_open(names[i], ".said", "w");
 
 		golden_convert(names[i]);
-		if (!text || !remarks || fputs(conf.text, text) < 0 || fputs(said(), remarks) < 0 ||
+		if (!text || !remarks || fputs(conf.text, text) < 0 || fputs(remarks_text(), remarks) < 0 ||
 		    fclose(text) != 0 || fclose(remarks) != 0)
 			return 1;
 	}

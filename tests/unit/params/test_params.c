@@ -5,129 +5,129 @@
 #include "params_fixture.h"
 
 /* Set interval and tko explicitly, as a CMAN configuration does, with a matching device_timeout. */
-static void by_hand(void)
+static void explicit_timings(void)
 {
 	config.interval_ms = 200;
 	config.tko = 8;
 	config.master_wait = 3;
-	facts.device_timeout_ms = 1400;
+	cs_config.device_timeout_ms = 1400;
 }
 
 /* ---- Timing constraints ---- */
 
-TEST(law_times_of_the_defaults, three)
+TEST(default_timings_yield_the_documented_timeouts, three)
 {
 	assert_accepted();
-	assert_int_equal(qd_law_withdraw_ms(&params.t), 6200);
-	assert_int_equal(qd_law_replaced_ms(&params.t), 6400);
-	assert_int_equal(qd_law_look_cycles(&params.t), 8);
-	assert_int_equal(qd_law_sync_ms(&params.t), 3000);
-	assert_int_equal(params.death_ms, 3000);
-	assert_int_equal(params.path_ms, 150000);
+	assert_int_equal(qd_withdraw_timeout_ms(&params.timings), 6200);
+	assert_int_equal(qd_heartbeat_timeout_ms(&params.timings), 6400);
+	assert_int_equal(qd_startup_cycles(&params.timings), 8);
+	assert_int_equal(qd_min_sync_timeout_ms(&params.timings), 3000);
+	assert_int_equal(params.eviction_timeout_ms, 3000);
+	assert_int_equal(params.path_timeout_ms, 150000);
 	assert_int_equal(params.score_stable_ms, 2000);
-	assert_int_equal(qd_law_counted_ms(&params), 6200 + 3000 + 3600 + 3000);
-	assert_int_equal(qd_law_forget_ms(&params), 15800 + 247 + 400);	/* drift: 1 in 64 */
+	assert_int_equal(qd_vote_lifetime_ms(&params), 6200 + 3000 + 3600 + 3000);
+	assert_int_equal(qd_vote_expiry_wait_ms(&params), 15800 + 247 + 400);	/* drift: 1 in 64 */
 }
 
 /* The interval is read from the disk, so it may have any value. */
-CASE(law_watch_takes_two_intervals_within_reason, NULL, is(qd_law_watch_ms(0), 3000),
-     is(qd_law_watch_ms(1500), 3000), is(qd_law_watch_ms(1501), 3002),
-     is(qd_law_watch_ms(QD_INTERVAL_MS_MAX), 120000), is(qd_law_watch_ms(0x80000000u), 120000))
-CASE(defaults_break_no_law, three, assert_accepted(), is(findings.count, 0), is(params.v_ms, 6200),
-     is(params.y_ms, 3000), is(params.node_id, 2), is(params.nodes, 7), is(params.votes, 2),
+CASE(activity_watch_lasts_two_intervals_within_limits, NULL, is(qd_activity_watch_ms(0), 3000),
+     is(qd_activity_watch_ms(1500), 3000), is(qd_activity_watch_ms(1501), 3002),
+     is(qd_activity_watch_ms(QD_INTERVAL_MS_MAX), 120000), is(qd_activity_watch_ms(0x80000000u), 120000))
+CASE(default_timings_satisfy_all_constraints, three, assert_accepted(), is(findings.count, 0), is(params.device_timeout_ms, 6200),
+     is(params.sync_timeout_ms, 3000), is(params.node_id, 2), is(params.nodes, 7), is(params.votes, 2),
      assert_string_equal(params.node_name, "n2"))
-CASE(law_3_timeout_above_l1_is_refused, three, facts.device_timeout_ms = 6201,
-     assert_refused("corosync.conf", "quorum.device.timeout", "6201", "6200"))
+CASE(device_timeout_above_withdraw_timeout_is_rejected, three, cs_config.device_timeout_ms = 6201,
+     assert_rejected("corosync.conf", "quorum.device.timeout", "6201", "6200"))
 
 /* corosync's own defaults violate device-timeout-max. */
-CASE(law_3_corosyncs_default_is_refused, three, facts.device_timeout_ms = 10000,
-     facts.device_sync_timeout_ms = 30000, assert_refused("quorum.device.timeout", "10000", "6200"))
-CASE(law_4_recovery_below_the_token_is_accepted, three, by_hand(), facts.token_ms = 2601, assert_accepted())
+CASE(default_device_timeout_of_corosync_is_rejected, three, cs_config.device_timeout_ms = 10000,
+     cs_config.device_sync_timeout_ms = 30000, assert_rejected("quorum.device.timeout", "10000", "6200"))
+CASE(master_recovery_shorter_than_the_token_is_accepted, three, explicit_timings(), cs_config.token_ms = 2601, assert_accepted())
 
-TEST(law_4_recovery_as_long_as_the_token_is_refused, three)
+TEST(master_recovery_as_long_as_the_token_is_rejected, three)
 {
-	by_hand();
-	facts.token_ms = 2600;
-	assert_refused("Quorum disk timings are too slow for configured token timeout");
-	assert_said(QD_SEV_ERROR, " * Totem Token timeout: 2600ms");
-	assert_said(QD_SEV_ERROR, " * Min. Master recovery time: 2600ms");
-	assert_said(QD_SEV_ERROR, "Please set token timeout to at least 2800ms, or remove interval and tko: then they follow from it");
+	explicit_timings();
+	cs_config.token_ms = 2600;
+	assert_rejected("Quorum disk timings are too slow for configured token timeout");
+	assert_finding(QD_SEV_ERROR, " * Totem Token timeout: 2600ms");
+	assert_finding(QD_SEV_ERROR, " * Min. Master recovery time: 2600ms");
+	assert_finding(QD_SEV_ERROR, "Please set token timeout to at least 2800ms, or remove interval and tko: then they follow from it");
 }
 
-CASE(law_5_sync_timeout_too_short_is_refused, three, facts.device_sync_timeout_ms = 2999,
-     assert_refused("corosync.conf", "quorum.device.sync_timeout", "2999", "3000"))
-CASE(law_5_sync_timeout_as_long_as_sbds_watchdog_is_accepted, three, facts.sbd_watchdog_ms = 3000,
+CASE(sync_timeout_below_the_minimum_is_rejected, three, cs_config.device_sync_timeout_ms = 2999,
+     assert_rejected("corosync.conf", "quorum.device.sync_timeout", "2999", "3000"))
+CASE(sync_timeout_equal_to_the_sbd_watchdog_timeout_is_accepted, three, cs_config.sbd_watchdog_ms = 3000,
      assert_accepted())
-CASE(law_5_sync_timeout_above_sbds_watchdog_is_refused, three, facts.sbd_watchdog_ms = 2999,
-     assert_refused("corosync.conf", "quorum.device.sync_timeout", "3000", "2999", "sbd"))
+CASE(sync_timeout_above_the_sbd_watchdog_timeout_is_rejected, three, cs_config.sbd_watchdog_ms = 2999,
+     assert_rejected("corosync.conf", "quorum.device.sync_timeout", "3000", "2999", "sbd"))
 
 /* The watchdog timeout is eviction_timeout plus two intervals, rounded up. */
-TEST(watchdog_takes_whole_seconds, three)
+TEST(watchdog_timeout_is_rounded_up_to_whole_seconds, three)
 {
 	(void)strcpy(config.watchdog, "/dev/watchdog");
 	assert_accepted();
-	assert_true(params.watchdog && params.ends_itself);
-	assert_int_equal(qd_law_watchdog_s(&params), 4);	/* 3.4 s */
-	by_hand();
+	assert_true(params.watchdog && params.self_fence_on_timeout);
+	assert_int_equal(qd_watchdog_timeout_s(&params), 4);	/* 3.4 s */
+	explicit_timings();
 	assert_accepted();
-	assert_int_equal(qd_law_watchdog_s(&params), 2);	/* 2.0 s */
+	assert_int_equal(qd_watchdog_timeout_s(&params), 2);	/* 2.0 s */
 }
 
 /*
  * The watchdog must reset a stalled node within vote_expiry_wait. Here the reset takes up to
  * withdraw_timeout + 1 s, plus 1 part in 2 * tko for clock drift.
  */
-TEST(watchdog_slower_than_a_mark_is_waited_for_is_refused, three)
+TEST(watchdog_is_rejected_if_it_could_fire_after_vote_expiry_wait, three)
 {
 	(void)strcpy(config.watchdog, "/dev/watchdog");
-	facts.token_ms = 160;
-	facts.consensus_ms = 200;
+	cs_config.token_ms = 160;
+	cs_config.consensus_ms = 200;
 	config.interval_ms = 20;
 	config.tko = 4;
 	config.upgrade_wait = 1;
 	config.master_wait = 2;
-	facts.device_timeout_ms = 60;
-	facts.device_sync_timeout_ms = 500;
-	assert_refused("attribute watchdog", "whole seconds", "1 s", "20 ms");
-	facts.device_sync_timeout_ms = 610;
+	cs_config.device_timeout_ms = 60;
+	cs_config.device_sync_timeout_ms = 500;
+	assert_rejected("attribute watchdog", "whole seconds", "1 s", "20 ms");
+	cs_config.device_sync_timeout_ms = 610;
 	assert_accepted();
 }
 
-CASE(law_6_broken_is_a_warning, three, by_hand(), facts.device_timeout_ms = 1399, assert_accepted(),
-     assert_said(QD_SEV_WARNING, "master_wait", "1400", "1399"))
+CASE(device_timeout_below_the_minimum_is_a_warning, three, explicit_timings(), cs_config.device_timeout_ms = 1399, assert_accepted(),
+     assert_finding(QD_SEV_WARNING, "master_wait", "1400", "1399"))
 
-TEST(law_6_is_judged_without_corosync_too, three)
+TEST(minimum_device_timeout_is_checked_without_corosync_too, three)
 {
-	facts.known = false;
+	cs_config.known = false;
 	config.interval_ms = 200;
 	/* (master_wait + 4) * interval is 1400 ms, but (tko - 1) * interval is only 1200 ms. */
 	config.tko = 7;
 	config.token_ms = 3000;
 	assert_accepted();
-	assert_said(QD_SEV_WARNING, "flap", "1400", "1200");
+	assert_finding(QD_SEV_WARNING, "flap", "1400", "1200");
 }
 
 /* ---- eviction_timeout and path_timeout ---- */
 
-CASE(patience_by_hand_is_that_of_2011, three, by_hand(), assert_accepted(),
-     is(params.death_ms, 1600), is(params.path_ms, 0), config.path_timeout_ms = 30000,
-     assert_accepted(), is(params.path_ms, 30000))
+CASE(explicit_timings_select_the_eviction_and_path_timeouts_of_cman, three, explicit_timings(), assert_accepted(),
+     is(params.eviction_timeout_ms, 1600), is(params.path_timeout_ms, 0), config.path_timeout_ms = 30000,
+     assert_accepted(), is(params.path_timeout_ms, 30000))
 
 /* The file sets no timings. These are in use by an older daemon that does not advertise its own. */
-TEST(patience_with_times_of_an_older_daemon_is_at_least_the_token, three)
+TEST(eviction_timeout_is_at_least_the_token_with_timings_of_an_older_daemon, three)
 {
-	facts.older = (struct qd_timings){ 200, 8, 2, 2, 3 };
-	facts.device_timeout_ms = 1400;
+	cs_config.older_timings = (struct qd_timings){ 200, 8, 2, 2, 3 };
+	cs_config.device_timeout_ms = 1400;
 	assert_accepted();
-	assert_int_equal(params.t.tko, 8);
-	assert_int_equal(params.death_ms, 3000);
-	assert_int_equal(params.path_ms, 150000);
+	assert_int_equal(params.timings.tko, 8);
+	assert_int_equal(params.eviction_timeout_ms, 3000);
+	assert_int_equal(params.path_timeout_ms, 150000);
 }
 
 /* Less than ten intervals is too short to distinguish a dead node from a hanging storage path. */
-CASE(patience_with_a_short_token_is_k_intervals, three, facts.token_ms = 900,
-     facts.consensus_ms = 1080, facts.device_timeout_ms = 700, assert_accepted(),
-     is(params.t.interval_ms, 100), is(params.death_ms, qd_law_replaced_ms(&params.t)))
+CASE(eviction_timeout_equals_heartbeat_timeout_if_the_token_is_short, three, cs_config.token_ms = 900,
+     cs_config.consensus_ms = 1080, cs_config.device_timeout_ms = 700, assert_accepted(),
+     is(params.timings.interval_ms, 100), is(params.eviction_timeout_ms, qd_heartbeat_timeout_ms(&params.timings)))
 
 TEST(path_timeout_may_be_0_long_or_never, three)
 {
@@ -138,14 +138,14 @@ TEST(path_timeout_may_be_0_long_or_never, three)
 	for (unsigned i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
 		config.path_timeout_ms = rows[i].ms;
 		assert_accepted();
-		assert_true(params.path_ms == rows[i].want_ms);
+		assert_true(params.path_timeout_ms == rows[i].want_ms);
 	}
 }
 
-CASE(path_timeout_below_the_token_is_refused, three, config.path_timeout_ms = 2999,
-     assert_refused(FILE_NAME, "<quorumd>", "path_timeout", "2999", "3000", "never"))
+CASE(path_timeout_below_the_token_is_rejected, three, config.path_timeout_ms = 2999,
+     assert_rejected(FILE_NAME, "<quorumd>", "path_timeout", "2999", "3000", "never"))
 
-TEST(heuristic_slower_than_the_new_ring_is_a_warning, three)
+TEST(heuristic_slower_than_a_membership_change_is_a_warning, three)
 {
 	config.heuristic_count = 1;
 	config.heuristic[0] = (struct qd_heuristic){ .program = "p", .score = 1, .interval_ms = QD_UNSET,
@@ -154,12 +154,12 @@ TEST(heuristic_slower_than_the_new_ring_is_a_warning, three)
 	assert_int_equal(findings.count, 0);
 	config.heuristic[0].interval_ms = 1000;
 	assert_accepted();
-	assert_said(QD_SEV_WARNING, "heuristic p", "7000 ms", "6600", "changes sides");
+	assert_finding(QD_SEV_WARNING, "heuristic p", "7000 ms", "6600", "changes sides");
 }
 
 /* ---- Ranges ---- */
 
-TEST(range_rows_are_refused_by_name_value_and_limits, three)
+TEST(out_of_range_timing_is_rejected_with_its_name_value_and_limits, three)
 {
 	static const struct { uint32_t i, k, u, w, mw; const char *name, *value, *limits; } rows[] = {
 		{ 19, 8, 2, 2, 3, "interval", "19", "20 to 60000" },
@@ -179,46 +179,46 @@ TEST(range_rows_are_refused_by_name_value_and_limits, three)
 		config.tko_up = rows[i].u;
 		config.upgrade_wait = rows[i].w;
 		config.master_wait = rows[i].mw;
-		assert_refused(FILE_NAME, "<quorumd>", rows[i].name, rows[i].value, rows[i].limits);
+		assert_rejected(FILE_NAME, "<quorumd>", rows[i].name, rows[i].value, rows[i].limits);
 	}
 }
 
-CASE(range_refusal_names_the_line, three, config.interval_ms = 19, config.tko = 8,
-     assert_refused(FILE_NAME ":7:", "interval", "19"))
+CASE(range_error_includes_the_line_number, three, config.interval_ms = 19, config.tko = 8,
+     assert_rejected(FILE_NAME ":7:", "interval", "19"))
 
-TEST(range_tko_below_4_is_a_warning, three)
+TEST(tko_below_4_is_a_warning, three)
 {
 	config.interval_ms = 200;
 	config.tko = 3;
 	config.master_wait = 2;
-	facts.device_timeout_ms = 400;
+	cs_config.device_timeout_ms = 400;
 	assert_accepted();
-	assert_said(QD_SEV_WARNING, "Quorum disk TKO (3) is too low!");
+	assert_finding(QD_SEV_WARNING, "Quorum disk TKO (3) is too low!");
 	config.tko = 4;
 	assert_accepted();
 	for (uint32_t i = 0; i < findings.count; i++)
 		lacks(findings.finding[i].text, "too low");
 }
 
-CASE(range_largest_values_do_not_overflow, three, config.interval_ms = 60000,
+CASE(largest_timings_do_not_overflow, three, config.interval_ms = 60000,
      config.tko = config.tko_up = config.upgrade_wait = config.master_wait = 1000,
-     facts.token_ms = 3600000, assert_refused("Quorum disk timings are too slow"),
-     assert_said(QD_SEV_ERROR, "180000000ms"))
+     cs_config.token_ms = 3600000, assert_rejected("Quorum disk timings are too slow"),
+     assert_finding(QD_SEV_ERROR, "180000000ms"))
 
 /* ---- Limits ---- */
 
-TEST(findings_beyond_the_limit_are_counted_and_cut, three)
+TEST(findings_beyond_the_limit_are_counted_but_not_stored, three)
 {
 	cluster(64);
 	for (uint32_t i = 0; i < 64; i++)
-		facts.node[i].node_id = 1000 + i;
+		cs_config.node[i].node_id = 1000 + i;
 	assert_true(check() >= 64);
 	assert_int_equal(findings.count, QD_FINDINGS_MAX);
 	for (uint32_t i = 0; i < findings.count; i++)
 		assert_in_range(strlen(findings.finding[i].text), 1, QD_FINDING_LEN - 1);
 }
 
-CASE(findings_of_an_earlier_check_are_gone, three, facts.two_node = true, (void)check(),
-     facts.two_node = false, assert_accepted(), is(findings.count, 0))
+CASE(findings_of_an_earlier_check_are_discarded, three, cs_config.two_node = true, (void)check(),
+     cs_config.two_node = false, assert_accepted(), is(findings.count, 0))
 CASE(sixty_four_nodes_are_accepted, three, cluster(64), assert_accepted(),
      assert_true(params.nodes == ~(qd_mask)0), is(params.votes, 63))

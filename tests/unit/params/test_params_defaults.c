@@ -4,22 +4,22 @@
  */
 #include "params_fixture.h"
 
-static void assert_timings(uint32_t i, uint32_t k, uint32_t u, uint32_t w, uint32_t mw)
+static void assert_timings(uint32_t i, uint32_t tko, uint32_t tko_up, uint32_t upgrade_wait, uint32_t master_wait)
 {
-	struct qd_timings t = laws_timings(&config, facts.token_ms);
+	struct qd_timings t = resolve_timings(&config, cs_config.token_ms);
 
 	assert_int_equal(t.interval_ms, i);
-	assert_int_equal(t.tko, k);
-	assert_int_equal(t.tko_up, u);
-	assert_int_equal(t.upgrade_wait, w);
-	assert_int_equal(t.master_wait, mw);
+	assert_int_equal(t.tko, tko);
+	assert_int_equal(t.tko_up, tko_up);
+	assert_int_equal(t.upgrade_wait, upgrade_wait);
+	assert_int_equal(t.master_wait, master_wait);
 }
 
 /* ---- Defaults ---- */
 
 CASE(defaults_at_token_3000, two, assert_timings(200, 32, 2, 2, 3))
 
-TEST(defaults_interval_is_a_fifteenth_in_steps_of_10, two)
+TEST(default_interval_is_a_fifteenth_of_the_token_in_steps_of_10_ms, two)
 {
 	/* tko * interval is a little less than token + consensus, which is 2.2 * token. */
 	static const struct { uint32_t token_ms, interval_ms, tko; } rows[] = {
@@ -28,13 +28,13 @@ TEST(defaults_interval_is_a_fifteenth_in_steps_of_10, two)
 	};
 
 	for (unsigned i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-		facts.token_ms = rows[i].token_ms;
+		cs_config.token_ms = rows[i].token_ms;
 		assert_timings(rows[i].interval_ms, rows[i].tko, 2, 2, 3);
 	}
 }
 
 /* tko = (token - interval) / (2 * interval), but at least 4. */
-TEST(defaults_with_interval_only, two)
+TEST(default_tko_follows_from_an_explicit_interval, two)
 {
 	static const struct { uint32_t token_ms, interval_ms, tko, tko_up, master_wait; } rows[] = {
 		{ 10000, 1000, 4, 2, 3 }, { 21000, 1000, 10, 3, 5 }, { 54000, 2000, 13, 4, 6 },
@@ -43,13 +43,13 @@ TEST(defaults_with_interval_only, two)
 	};
 
 	for (unsigned i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-		facts.token_ms = rows[i].token_ms;
+		cs_config.token_ms = rows[i].token_ms;
 		config.interval_ms = rows[i].interval_ms;
 		assert_timings(rows[i].interval_ms, rows[i].tko, rows[i].tko_up, 2, rows[i].master_wait);
 	}
 }
 
-TEST(defaults_with_tko_only_have_interval_1_s, two)
+TEST(default_interval_is_1_s_with_an_explicit_tko, two)
 {
 	config.tko = 10;
 	assert_timings(1000, 10, 3, 2, 5);
@@ -57,10 +57,10 @@ TEST(defaults_with_tko_only_have_interval_1_s, two)
 	assert_timings(1000, 3, 2, 2, 3);
 }
 
-CASE(defaults_with_both_keep_both, two, config.interval_ms = 500, config.tko = 12,
+CASE(explicit_interval_and_tko_are_kept, two, config.interval_ms = 500, config.tko = 12,
      assert_timings(500, 12, 4, 2, 6))
 
-TEST(defaults_mixed_keep_what_was_given, two)
+TEST(explicit_timings_are_kept_and_the_rest_are_derived, two)
 {
 	config.interval_ms = 500;
 	config.tko = 12;
@@ -71,82 +71,82 @@ TEST(defaults_mixed_keep_what_was_given, two)
 	assert_timings(500, 12, 7, 5, 2);
 }
 
-CASE(defaults_with_tko_up_given_wait_longer_for_mastership, two, config.tko_up = 5,
+CASE(default_master_wait_grows_with_an_explicit_tko_up, two, config.tko_up = 5,
      assert_timings(200, 32, 5, 2, 6))
-CASE(defaults_interval_below_100_when_asked_for, two, config.interval_ms = 50, config.tko = 8,
+CASE(explicit_interval_may_be_below_100_ms, two, config.interval_ms = 50, config.tko = 8,
      assert_timings(50, 8, 2, 2, 4))
 
 /*
  * After the token is changed, corosync.conf still has the device timeouts for the old token. They
  * must remain valid even with a fresh disk, which has no record of the old timings.
  */
-TEST(defaults_with_another_token_fit_the_same_corosync_conf, two)
+TEST(default_timings_still_fit_corosync_conf_after_a_token_change, two)
 {
 	static const uint32_t tokens_ms[] = { 1000, 1649, 3000, 3149, 3650, 4000, 10000, 21000 };
 	const size_t count = sizeof(tokens_ms) / sizeof(tokens_ms[0]);
 
 	for (size_t i = 0; i < count * count; i++) {
-		struct qd_timings first = laws_timings(&config, tokens_ms[i / count]);
+		struct qd_timings first = resolve_timings(&config, tokens_ms[i / count]);
 
-		facts.token_ms = tokens_ms[i % count];
-		facts.consensus_ms = facts.token_ms / 5 * 6;
-		facts.device_timeout_ms = (uint32_t)qd_law_withdraw_ms(&first);
-		facts.device_sync_timeout_ms = (uint32_t)qd_law_sync_ms(&first);
+		cs_config.token_ms = tokens_ms[i % count];
+		cs_config.consensus_ms = cs_config.token_ms / 5 * 6;
+		cs_config.device_timeout_ms = (uint32_t)qd_withdraw_timeout_ms(&first);
+		cs_config.device_sync_timeout_ms = (uint32_t)qd_min_sync_timeout_ms(&first);
 		assert_accepted();
 	}
 }
 
 TEST(defaults_are_the_nearest_that_corosync_conf_allows, two)
 {
-	static const struct { uint32_t token_ms, v_ms, y_ms, interval_ms, tko; } rows[] = {
+	static const struct { uint32_t token_ms, device_timeout_ms, sync_timeout_ms, interval_ms, tko; } rows[] = {
 		{ 3000, 6200, 3000, 200, 32 }, { 4000, 6200, 3000, 200, 32 }, { 2000, 6200, 3000, 200, 32 },
 		{ 3000, 20460, 9900, 660, 32 }, { 4000, 6400, 3000, 200, 33 }, /* for token 3149 */
 		{ 4500, 6000, 4000, 260, 32 }, { 2000, 6000, 30000, 200, 32 }, /* set manually */
 	};
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-		facts.token_ms = rows[i].token_ms;
-		facts.consensus_ms = facts.token_ms / 5 * 6;
-		facts.device_timeout_ms = rows[i].v_ms;
-		facts.device_sync_timeout_ms = rows[i].y_ms;
+		cs_config.token_ms = rows[i].token_ms;
+		cs_config.consensus_ms = cs_config.token_ms / 5 * 6;
+		cs_config.device_timeout_ms = rows[i].device_timeout_ms;
+		cs_config.device_sync_timeout_ms = rows[i].sync_timeout_ms;
 		assert_accepted();
-		assert_int_equal(params.t.interval_ms, rows[i].interval_ms);
-		assert_int_equal(params.t.tko, rows[i].tko);
+		assert_int_equal(params.timings.interval_ms, rows[i].interval_ms);
+		assert_int_equal(params.timings.tko, rows[i].tko);
 	}
 }
 
-CASE(defaults_of_policy, three, assert_accepted(), assert_true(params.reboot),
-     assert_true(params.allow_kill), assert_true(params.fencing), assert_false(params.ends_itself),
+CASE(policy_settings_have_the_documented_defaults, three, assert_accepted(), assert_true(params.reboot),
+     assert_true(params.allow_kill), assert_true(params.fencing), assert_false(params.self_fence_on_timeout),
      assert_false(params.master_wins), is(params.min_score, 0))
 
-TEST(defaults_of_policy_can_be_switched, three)
+TEST(policy_defaults_can_be_overridden, three)
 {
 	config.reboot = config.allow_kill = 0;
-	config.ends_itself = 1;
+	config.self_fence_on_timeout = 1;
 	config.fence = QD_FENCE_OFF;
 	assert_accepted();
 	assert_false(params.reboot);
 	assert_false(params.allow_kill);
 	assert_false(params.fencing);
-	assert_true(params.ends_itself);
+	assert_true(params.self_fence_on_timeout);
 }
 
-TEST(fence_lun_without_a_watchdog_is_refused, three)
+TEST(poison_pill_fencing_is_rejected_without_a_watchdog, three)
 {
-	config.fence = QD_FENCE_LUN;
-	assert_refused("<quorumd>: attribute fence: lun needs a watchdog", "/dev/watchdog");
+	config.fence = QD_FENCE_POISON_PILL;
+	assert_rejected("<quorumd>: attribute fence: lun needs a watchdog", "/dev/watchdog");
 	memcpy(config.watchdog, "/dev/watchdog", sizeof("/dev/watchdog"));
 	assert_accepted();
 	assert_true(params.fencing);
-	assert_true(params.fence_lun);
+	assert_true(params.poison_pill);
 }
 
-TEST(fence_lun_in_a_virtual_machine_needs_a_watchdog_outside, three)
+TEST(poison_pill_fencing_in_a_virtual_machine_needs_watchdog_outside, three)
 {
-	config.fence = QD_FENCE_LUN;
+	config.fence = QD_FENCE_POISON_PILL;
 	memcpy(config.watchdog, "/dev/watchdog", sizeof("/dev/watchdog"));
-	facts.virtual_machine = true;
-	assert_refused("<quorumd>: attribute fence: lun is not safe in a virtual machine", "watchdog_outside=\"1\"");
+	cs_config.virtual_machine = true;
+	assert_rejected("<quorumd>: attribute fence: lun is not safe in a virtual machine", "watchdog_outside=\"1\"");
 	config.watchdog_outside = 1;
 	assert_accepted();
 }
@@ -156,24 +156,24 @@ CASE(fence_delays_are_seconds, three, config.post_fail_delay_s = 3, config.post_
 
 /* ---- Without corosync ---- */
 
-TEST(without_corosync_the_lines_to_write_are_in_force, three)
+TEST(generated_corosync_settings_apply_if_corosync_is_not_running, three)
 {
-	facts.known = false;
-	facts.device_timeout_ms = facts.device_sync_timeout_ms = 0;
-	facts.node_id = 0;
+	cs_config.known = false;
+	cs_config.device_timeout_ms = cs_config.device_sync_timeout_ms = 0;
+	cs_config.node_id = 0;
 	config.token_ms = 3000;
 	assert_accepted();
 	assert_int_equal(params.node_id, 1); /* any node will do to generate the lines */
-	assert_int_equal(params.v_ms, 6200);
-	assert_int_equal(params.y_ms, 3000);
+	assert_int_equal(params.device_timeout_ms, 6200);
+	assert_int_equal(params.sync_timeout_ms, 3000);
 	assert_int_equal(params.consensus_ms, 3600);
 	assert_int_equal(params.nodes, 7);
 }
 
-CASE(without_corosync_and_token_it_is_legacys_10_s, three, facts.known = false, assert_accepted(),
-     is(params.token_ms, 10000), is(params.t.interval_ms, 660))
+CASE(token_defaults_to_10_s_as_in_cman_if_corosync_is_not_running, three, cs_config.known = false, assert_accepted(),
+     is(params.token_ms, 10000), is(params.timings.interval_ms, 660))
 
-TEST(lines_of_corosync_conf_are_spelled_out, three)
+TEST(generated_quorum_section_has_the_expected_text, three)
 {
 	char text[400];
 	size_t size;
@@ -193,7 +193,7 @@ TEST(lines_of_corosync_conf_are_spelled_out, three)
 			    "}\n");
 }
 
-TEST(lines_of_corosync_conf_too_long_are_cut, three)
+TEST(generated_quorum_section_is_truncated_to_fit_the_buffer, three)
 {
 	char text[64];
 
@@ -204,7 +204,7 @@ TEST(lines_of_corosync_conf_too_long_are_cut, three)
 	assert_int_equal(text[20], 'x');
 }
 
-TEST(defaults_go_on_without_the_disk_where_each_node_has_a_power_switch, two)
+TEST(outage_mode_is_enabled_by_default_if_all_nodes_have_power_fencing, two)
 {
 	config.without_disk = QD_UNSET;
 	for (uint32_t i = 0; i < 3; i++) {
@@ -217,4 +217,4 @@ TEST(defaults_go_on_without_the_disk_where_each_node_has_a_power_switch, two)
 }
 
 CASE(without_disk_needs_fencing, two, config.without_disk = 1, config.fence = QD_FENCE_OFF,
-     assert_refused("without_disk", "needs fencing"))
+     assert_rejected("without_disk", "needs fencing"))

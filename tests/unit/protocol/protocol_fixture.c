@@ -8,15 +8,15 @@
 
 struct rules m;
 
-void forget(void)
+void reset_record(void)
 {
-	memset(m.noted, 0, sizeof(m.noted));
-	memset(m.note, 0, sizeof(m.note));
-	m.votes[0] = m.votes[1] = m.words[0] = m.words[1] = 0;
+	memset(m.logged, 0, sizeof(m.logged));
+	memset(m.logmsg, 0, sizeof(m.logmsg));
+	m.votes[0] = m.votes[1] = m.liveness_msgs[0] = m.liveness_msgs[1] = 0;
 	m.cast = m.self_fence = m.exit = -1;
 	m.evicted = m.killed = m.fenced = 0;
 	m.evictions = m.kills = m.fences = m.pets = m.own_writes = m.unregisters = 0;
-	m.express = false;
+	m.immediate_requested = false;
 }
 
 static uint32_t quorum_of(const struct qd_params *p) { return (p->node_count + p->votes) / 2 + 1; }
@@ -25,18 +25,18 @@ static uint32_t quorum_of(const struct qd_params *p) { return (p->node_count + p
 static void quorate_update(void)
 {
 	struct qd_corosync *cs = &m.in.cs;
-	uint32_t votes = node_votes(&m.s.p, cs->members);
+	uint32_t votes = node_votes(&m.s.params, cs->members);
 
-	if (cs->polled_accepted && cs->polled_cast && qd_ring_equal(cs->polled_ring, cs->ring))
-		votes += m.s.p.votes;
+	if (cs->polled_accepted && cs->polled_cast && qd_ring_id_equal(cs->polled_ring, cs->ring))
+		votes += m.s.params.votes;
 	if (!m.stays_quorate)
 		cs->quorate = votes >= cs->quorum;
 	cs->polled_quorate = cs->quorate;
 }
 
-void cluster_of(uint32_t me, uint32_t nodes)
+void cluster_of(uint32_t self_id, uint32_t nodes)
 {
-	struct qd_params p = params_of(me, nodes);
+	struct qd_params p = params_of(self_id, nodes);
 
 	memset(&m, 0, sizeof(m));
 	for (uint32_t id = 1; id <= nodes; id++) {
@@ -44,32 +44,32 @@ void cluster_of(uint32_t me, uint32_t nodes)
 			.node_id = id,
 			.writer_id = id,
 			.wall_s = 1000,
-			.online = qd_bit(me) | qd_bit(id),
+			.online = qd_bit(self_id) | qd_bit(id),
 			.has_ext = true,
-			.incarnation = PEER_LIFE(id),
-			.ext = { .beat = 1, .interval_ms = I, .tko = K },
+			.incarnation = PEER_INCARNATION(id),
+			.ext = { .heartbeat_seq = 1, .interval_ms = INTERVAL, .tko = TKO },
 		};
 	}
 	for (uint32_t id = nodes + 1; id <= QD_NODE_MAX; id++)
 		m.slot[id - 1].result = QD_SLOT_CORRUPT; /* unconfigured slots hold garbage */
 	m.tick_ms = 1000000;
-	m.in.random = NEXT_LIFE;
+	m.in.random = NEXT_INCARNATION;
 	m.in.score = m.in.score_max = 1;
 	m.in.cs.connected = m.in.cs.registered = true;
 	m.in.cs.quorum = quorum_of(&p);
-	qd_state_init(&m.s, &p, LIFE, m.tick_ms);
-	ring(1, p.nodes);
-	forget();
+	qd_state_init(&m.s, &p, INCARNATION, m.tick_ms);
+	set_membership(1, p.nodes);
+	reset_record();
 }
 
-void times_known(void)
+void timings_settle(void)
 {
-	const struct qd_params *p = &m.s.p;
+	const struct qd_params *p = &m.s.params;
 
-	promise_take(&m.s);
+	enforced_timeouts_reset(&m.s);
 	for (uint32_t id = 1; id <= p->node_count; id++) {
-		m.slot[id - 1].block.ext.tko = p->t.tko;
-		m.slot[id - 1].block.ext.death_ms = p->death_ms;
+		m.slot[id - 1].block.ext.tko = p->timings.tko;
+		m.slot[id - 1].block.ext.eviction_timeout_ms = p->eviction_timeout_ms;
 	}
 }
 
@@ -83,7 +83,7 @@ struct qd_block *peer(uint32_t id)
 void peers_are(qd_mask peers, enum qd_node_state state)
 {
 	for_each_node(id, peers) peer(id)->state = state;
-	m.beating |= peers;
+	m.heartbeating |= peers;
 	m.following |= peers;
 }
 
@@ -93,14 +93,14 @@ void peer_is_master(uint32_t id, qd_mask mask)
 	peer(id)->master_mask = mask;
 }
 
-void peer_is_legacy(uint32_t id)
+void peer_is_cman(uint32_t id)
 {
 	struct qd_block *b = peer(id);
 
 	b->has_ext = false;
 	memset(&b->ext, 0, sizeof(b->ext));
-	b->incarnation = LEGACY_LIFE(id);
-	m.s.member[id - 1].block.has_ext = false; /* otherwise the block would count as torn */
+	b->incarnation = CMAN_INCARNATION(id);
+	m.s.peer[id - 1].block.has_ext = false; /* otherwise the block would count as torn */
 }
 
 void peer_votes(uint32_t id, qd_mask view)
@@ -112,7 +112,7 @@ void peer_votes(uint32_t id, qd_mask view)
 void peer_ring(uint32_t id, uint64_t seq, qd_mask members)
 {
 	m.following &= ~qd_bit(id);
-	peer(id)->ext.ring = (struct qd_ring){ qd_lowest(members), seq };
+	peer(id)->ext.ring = (struct qd_ring_id){ qd_lowest(members), seq };
 	peer(id)->ext.members = members;
 }
 
@@ -127,16 +127,16 @@ struct qd_block *peer_bids(uint32_t id, uint16_t sequence)
 /* Let the active peers update their blocks. They write a new heartbeat only at a tick. */
 static void peers_write(bool tick)
 {
-	const struct qd_block *own = &m.slot[m.s.p.node_id - 1].block;
+	const struct qd_block *own = &m.slot[m.s.params.node_id - 1].block;
 
-	for_each_node(id, m.beating & ~qd_bit(m.s.p.node_id))
+	for_each_node(id, m.heartbeating & ~qd_bit(m.s.params.node_id))
 	{
 		struct qd_block *b = peer(id);
 
 		if (tick)
 			b->wall_s++;
 		if (tick && b->has_ext)
-			b->ext.beat++;
+			b->ext.heartbeat_seq++;
 		if (qd_has(m.following, id) && b->has_ext) {
 			b->ext.ring = m.in.cs.ring;
 			b->ext.members = m.in.cs.members;
@@ -145,35 +145,35 @@ static void peers_write(bool tick)
 			bool bid = own->message == QD_MSG_BID;
 
 			b->message = bid ? QD_MSG_ACK : QD_MSG_NONE;
-			b->argument = bid ? m.s.p.node_id : 0;
+			b->argument = bid ? m.s.params.node_id : 0;
 			b->sequence = own->sequence;
 		}
 	}
 }
 
-void ring(uint64_t seq, qd_mask members)
+void set_membership(uint64_t seq, qd_mask members)
 {
 	struct qd_corosync *cs = &m.in.cs;
 
-	cs->ring = (struct qd_ring){ qd_lowest(members), seq };
+	cs->ring = (struct qd_ring_id){ qd_lowest(members), seq };
 	cs->members = cs->view = members;
-	cs->in_sync = false;
+	cs->syncing = false;
 	quorate_update();
 }
 
 /* ---- Steps ---- */
 
 /* Record a vote request, and let the simulated corosync accept it unless it is stuck. */
-static void hand_vote(const struct qd_action *a)
+static void vote_done(const struct qd_action *a)
 {
 	struct qd_corosync *cs = &m.in.cs;
 
-	assert_true(qd_ring_equal(a->vote.ring, cs->ring));
+	assert_true(qd_ring_id_equal(a->vote.ring, cs->ring));
 	assert_true(a->vote.seq > m.vote.vote.seq);
 	m.vote = *a;
 	m.votes[a->vote.cast]++;
 	m.cast = a->vote.cast;
-	if (m.hand_stuck)
+	if (m.votes_unanswered)
 		return;
 	cs->polled_seq = a->vote.seq;
 	cs->polled_accepted = true;
@@ -186,7 +186,7 @@ static void eviction_done(const struct qd_action *a)
 {
 	assert_int_equal(a->block.state, QD_STATE_EVICTED);
 	assert_int_equal(m.s.role, QD_STATE_MASTER);
-	assert_true(qd_has(m.s.p.nodes, a->node));
+	assert_true(qd_has(m.s.params.nodes, a->node));
 	m.evictions++;
 	m.evicted |= qd_bit(a->node);
 	m.eviction = a->block;
@@ -199,31 +199,31 @@ static void eviction_done(const struct qd_action *a)
 static void action_done(const struct qd_action *a)
 {
 	switch (a->type) {
-	case QD_ACT_NOTE:
-		assert_in_range(a->note.id, 0, QD_NOTE_COUNT - 1);
-		m.noted[a->note.id]++;
-		m.note[a->note.id] = a->note;
+	case QD_ACT_LOG:
+		assert_in_range(a->logmsg.id, 0, QD_LOGMSG_COUNT - 1);
+		m.logged[a->logmsg.id]++;
+		m.logmsg[a->logmsg.id] = a->logmsg;
 		break;
 	case QD_ACT_WRITE:
 		assert_true(qd_block_valid(&a->block));
 		assert_int_equal(a->block.node_id, a->node);
-		assert_int_equal(a->block.writer_id, m.s.p.node_id);
-		if (a->node == m.s.p.node_id)
+		assert_int_equal(a->block.writer_id, m.s.params.node_id);
+		if (a->node == m.s.params.node_id)
 			m.own_writes++;
 		else
 			eviction_done(a);
 		break;
 	case QD_ACT_VOTE:
-		hand_vote(a);
+		vote_done(a);
 		break;
-	case QD_ACT_END_COROSYNC:
-		m.ended_corosyncs++;
+	case QD_ACT_KILL_LOCAL_COROSYNC:
+		m.local_corosync_kills++;
 		break;
 	case QD_ACT_UNREGISTER:
 		m.unregisters++;
 		m.in.cs.registered = m.unregister_stuck;
 		break;
-	case QD_ACT_KILL:
+	case QD_ACT_KILL_PEER_COROSYNC:
 		m.kills++;
 		m.killed |= qd_bit(a->node);
 		break;
@@ -235,9 +235,9 @@ static void action_done(const struct qd_action *a)
 	case QD_ACT_PET:
 		m.pets++;
 		break;
-	case QD_ACT_SAY:
-		m.words[a->say.lun_dead]++;
-		m.says = a->say;
+	case QD_ACT_SEND_LIVENESS:
+		m.liveness_msgs[a->liveness.disk_failed]++;
+		m.liveness_msg = a->liveness;
 		break;
 	case QD_ACT_SELF_FENCE:
 		m.self_fence = (int)a->reason;
@@ -248,7 +248,7 @@ static void action_done(const struct qd_action *a)
 	}
 }
 
-static void step(enum qd_event event, uint64_t after_ms)
+static void step(enum qd_input_type event, uint64_t after_ms)
 {
 	unsigned before = m.own_writes;
 
@@ -260,8 +260,8 @@ static void step(enum qd_event event, uint64_t after_ms)
 	assert_in_range(m.out.count, 0, QD_ACTIONS_MAX);
 	for (uint32_t i = 0; i < m.out.count; i++)
 		action_done(&m.out.action[i]);
-	assert_in_range(m.own_writes - before, 0, event == QD_EV_CYCLE);
-	m.express = m.express || m.out.want_express;
+	assert_in_range(m.own_writes - before, 0, event == QD_INPUT_CYCLE);
+	m.immediate_requested = m.immediate_requested || m.out.want_immediate_cycle;
 }
 
 void read_done(bool tick, uint64_t after_ms)
@@ -269,7 +269,7 @@ void read_done(bool tick, uint64_t after_ms)
 	m.in.read = QD_IO_OK;
 	m.in.tick = tick;
 	m.in.cycle_start_ms = m.tick_ms + after_ms;
-	step(QD_EV_CYCLE, after_ms);
+	step(QD_INPUT_CYCLE, after_ms);
 }
 
 void read_fails(enum qd_io io)
@@ -279,7 +279,7 @@ void read_fails(enum qd_io io)
 	m.in.tick = true;
 	if (io != QD_IO_LATE)
 		m.in.cycle_start_ms = m.tick_ms;
-	step(QD_EV_CYCLE, 0);
+	step(QD_INPUT_CYCLE, 0);
 }
 
 static void read_that_began_at_the_tick(bool tick, uint64_t after_ms)
@@ -287,7 +287,7 @@ static void read_that_began_at_the_tick(bool tick, uint64_t after_ms)
 	m.in.read = QD_IO_OK;
 	m.in.tick = tick;
 	m.in.cycle_start_ms = m.tick_ms;
-	step(QD_EV_CYCLE, after_ms);
+	step(QD_INPUT_CYCLE, after_ms);
 }
 
 void read_late(uint64_t after_ms)
@@ -306,8 +306,8 @@ static void written_is(enum qd_io io, uint64_t after_ms)
 	m.in.wrote = io;
 	m.in.write_start_ms = m.in.cycle_start_ms;
 	if (io == QD_IO_OK)
-		m.slot[m.s.p.node_id - 1] = (struct qd_slot){ QD_SLOT_OK, m.s.own.block };
-	step(QD_EV_WRITTEN, after_ms);
+		m.slot[m.s.params.node_id - 1] = (struct qd_slot){ QD_SLOT_OK, m.s.own.block };
+	step(QD_INPUT_WRITTEN, after_ms);
 }
 
 void write_done(uint64_t after_ms)
@@ -320,7 +320,7 @@ void write_fails(uint64_t after_ms)
 	written_is(QD_IO_ERROR, after_ms);
 }
 
-void event(enum qd_event event, uint64_t after_ms)
+void event(enum qd_input_type event, uint64_t after_ms)
 {
 	step(event, after_ms);
 }
@@ -330,12 +330,12 @@ void fencing_ends(uint32_t node, uint64_t incarnation, enum qd_fence_result resu
 	m.in.fenced_node = node;
 	m.in.fenced_incarnation = incarnation;
 	m.in.fenced = result;
-	step(QD_EV_FENCED, 50);
+	step(QD_INPUT_FENCE_RESULT, 50);
 }
 
 void tick(void)
 {
-	m.tick_ms += I;
+	m.tick_ms += INTERVAL;
 	peers_write(/* tick */ true);
 }
 
@@ -348,7 +348,7 @@ static void rest_of_cycle(bool tick, uint64_t after_ms)
 		write_done(after_ms + 10);
 }
 
-void look(void)
+void tick_and_read(void)
 {
 	tick();
 	read_done(/* tick */ true, 0);
@@ -366,7 +366,7 @@ void cycles(unsigned count)
 		cycle();
 }
 
-void express(uint64_t after_ms)
+void immediate_cycle(uint64_t after_ms)
 {
 	peers_write(/* tick */ false);
 	rest_of_cycle(/* tick */ false, after_ms);
@@ -374,7 +374,7 @@ void express(uint64_t after_ms)
 
 void until_it_runs(void)
 {
-	for (unsigned i = 0; i < 2 * K && m.s.role != QD_STATE_RUN; i++)
+	for (unsigned i = 0; i < 2 * TKO && m.s.role != QD_STATE_RUN; i++)
 		cycle();
 	assert_int_equal(m.s.role, QD_STATE_RUN);
 }

@@ -13,9 +13,9 @@ void follower(void)
 	peers_are(qd_bit(3), QD_STATE_RUN);
 	until_it_runs();
 	cycles(3);
-	assert_int_equal(m.s.vote.state, QD_VOTE_CASTS);
+	assert_int_equal(m.s.vote.state, QD_VOTE_CAST);
 	assert_int_equal(m.cast, 1);
-	forget();
+	reset_record();
 }
 
 void master(void)
@@ -28,16 +28,16 @@ void master(void)
 		cycle();
 	assert_int_equal(m.s.role, QD_STATE_MASTER);
 	cycles(3);
-	assert_int_equal(m.s.vote.state, QD_VOTE_CASTS);
-	forget();
+	assert_int_equal(m.s.vote.state, QD_VOTE_CAST);
+	reset_record();
 }
 
-void no_master(uint32_t me, uint32_t nodes)
+void no_master(uint32_t self_id, uint32_t nodes)
 {
-	cluster_of(me, nodes);
-	peers_are(m.s.p.nodes & ~qd_bit(me), QD_STATE_RUN);
+	cluster_of(self_id, nodes);
+	peers_are(m.s.params.nodes & ~qd_bit(self_id), QD_STATE_RUN);
 	until_it_runs();
-	forget();
+	reset_record();
 }
 
 void first_of_3(void)
@@ -51,28 +51,28 @@ void second_of_3(void)
 	no_master(2, 3);
 }
 
-void ring_comes(uint64_t seq, qd_mask members)
+void membership_changes(uint64_t seq, qd_mask members)
 {
-	ring(seq, members);
-	event(QD_EV_RING, 50);
+	set_membership(seq, members);
+	event(QD_INPUT_COROSYNC, 50);
 }
 
 void alone_and_quorate(void)
 {
 	m.stays_quorate = true;
-	ring(2, qd_bit(m.s.p.node_id));
+	set_membership(2, qd_bit(m.s.params.node_id));
 	m.in.cs.quorate = true;
 }
 
-void silent(uint32_t id, unsigned ticks)
+void stop_heartbeats(uint32_t id, unsigned ticks)
 {
-	m.beating &= ~qd_bit(id);
+	m.heartbeating &= ~qd_bit(id);
 	cycles(ticks);
 }
 
 void evict(uint32_t id, uint32_t writer, uint64_t victim)
 {
-	m.beating &= ~qd_bit(id);
+	m.heartbeating &= ~qd_bit(id);
 	peer(id)->state = QD_STATE_EVICTED;
 	peer(id)->writer_id = writer;
 	peer(id)->ext.victim_incarnation = victim;
@@ -87,28 +87,28 @@ void writes_again(uint64_t incarnation)
 	b->incarnation = incarnation;
 	b->ext.flags = 0;
 	b->ext.victim_incarnation = 0;
-	b->ext.beat++;
+	b->ext.heartbeat_seq++;
 }
 
-void bereaved(void)
+void master_fencing_node_3(void)
 {
 	master();
-	silent(3, K + 1);
+	stop_heartbeats(3, TKO + 1);
 	assert_int_equal(m.fences, 1);
 }
 
 void fenced(void)
 {
-	bereaved();
-	fencing_ends(3, PEER_LIFE(3), QD_FENCE_SUCCESS);
+	master_fencing_node_3();
+	fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS);
 	cycles(2);
-	forget();
+	reset_record();
 }
 
-void bids_after_w(void)
+void run_until_bid(void)
 {
-	for (unsigned i = 0; i < W + 1 && !bidding(); i++)
+	for (unsigned i = 0; i < UPGRADE_WAIT + 1 && !bidding(); i++)
 		cycle();
 	assert_true(bidding());
-	forget();
+	reset_record();
 }

@@ -3,8 +3,8 @@
  *
  * Sets of nodes are bit masks in which node 1 is bit 0: for example, 7 is nodes 1 to 3, and 6 is
  * nodes 2 and 3. `after_ms` is always the time since the last tick. */
-#ifndef RULES_SCENE_H
-#define RULES_SCENE_H
+#ifndef TEST_PROTOCOL_PROTOCOL_SCENE_H
+#define TEST_PROTOCOL_PROTOCOL_SCENE_H
 
 #include "protocol_fixture.h"
 
@@ -16,27 +16,27 @@ struct rules {
 	struct qd_slot slot[QD_NODE_MAX]; /* the quorum disk, indexed by node ID - 1 */
 	uint64_t tick_ms; /* time of the last tick */
 	/* Behavior of the environment. */
-	qd_mask beating; /* peers that write a heartbeat at every tick */
+	qd_mask heartbeating; /* peers that write a heartbeat at every tick */
 	qd_mask following; /* peers that record this node's membership */
 	qd_mask acking; /* peers that acknowledge this node's bid in the next cycle */
-	bool hand_stuck; /* corosync does not answer vote requests */
+	bool votes_unanswered; /* corosync does not answer vote requests */
 	bool stays_quorate; /* the quorate flag is frozen, as if a withdrawal were not delivered */
 	bool evictions_lost; /* evictions do not reach the disk */
 	bool unregister_stuck; /* corosync ignores the request to unregister */
 	/* Actions since the last reset. The kills of the local corosync are never reset. */
-	unsigned noted[QD_NOTE_COUNT]; /* number of log messages of each type */
-	struct qd_note note[QD_NOTE_COUNT]; /* the latest message of each type */
+	unsigned logged[QD_LOGMSG_COUNT]; /* number of log messages of each type */
+	struct qd_logmsg logmsg[QD_LOGMSG_COUNT]; /* the latest message of each type */
 	unsigned votes[2]; /* number of withdrawals [0] and casts [1] */
-	unsigned words[2]; /* liveness messages that report a working [0] or failed [1] disk */
+	unsigned liveness_msgs[2]; /* liveness messages that report a working [0] or failed [1] disk */
 	int cast; /* the latest vote: 1 cast, 0 withdrawn, -1 none */
 	struct qd_action vote; /* the latest vote request; survives a reset */
-	struct qd_words says; /* the latest liveness message; survives a reset */
+	struct qd_liveness_msg liveness_msg; /* the latest liveness message; survives a reset */
 	qd_mask evicted, killed, fenced;
-	unsigned evictions, kills, fences, pets, own_writes, unregisters, ended_corosyncs;
+	unsigned evictions, kills, fences, pets, own_writes, unregisters, local_corosync_kills;
 	struct qd_block eviction; /* the latest eviction; survives a reset */
 	uint64_t fenced_incarnation; /* target of the latest fencing request; survives a reset */
 	int self_fence, exit; /* the reason and the exit status; -1 if not requested */
-	bool express; /* an immediate cycle was requested */
+	bool immediate_requested; /* an immediate cycle was requested */
 };
 extern struct rules m;
 
@@ -45,16 +45,16 @@ extern struct rules m;
  * vote, and the quorum disk has `nodes` - 1. Every node's slot holds a valid block in the state
  * "none".
  */
-void cluster_of(uint32_t me, uint32_t nodes);
+void cluster_of(uint32_t self_id, uint32_t nodes);
 
 /** Reset the record of actions. */
-void forget(void);
+void reset_record(void);
 
 /**
  * Pretend that the timings in the node's parameters have been in effect on all nodes for a long
  * time. Call this after changing them directly.
  */
-void times_known(void);
+void timings_settle(void);
 
 /** Return a node's block on the disk, for modification. */
 struct qd_block *peer(uint32_t id);
@@ -66,10 +66,10 @@ void peers_are(qd_mask peers, enum qd_node_state state);
 void peer_is_master(uint32_t id, qd_mask mask);
 
 /** The incarnation of a peer that runs CMAN's qdiskd. */
-#define LEGACY_LIFE(id) (0xB000u + (id))
+#define CMAN_INCARNATION(id) (0xB000u + (id))
 
 /** Restart a peer as CMAN's qdiskd, which writes no extension. */
-void peer_is_legacy(uint32_t id);
+void peer_is_cman(uint32_t id);
 
 /** Set a peer's voting mark, with this view. */
 void peer_votes(uint32_t id, qd_mask view);
@@ -81,7 +81,7 @@ void peer_ring(uint32_t id, uint64_t seq, qd_mask members);
 struct qd_block *peer_bids(uint32_t id, uint16_t sequence);
 
 /** Install a new membership whose sync phase is complete. The next step sees it. */
-void ring(uint64_t seq, qd_mask members);
+void set_membership(uint64_t seq, qd_mask members);
 
 /** Step: a read starts and succeeds at this time. */
 void read_done(bool tick, uint64_t after_ms);
@@ -102,10 +102,10 @@ void write_done(uint64_t after_ms);
 void write_fails(uint64_t after_ms);
 
 /** Step with an input of this type. */
-void event(enum qd_event event, uint64_t after_ms);
+void event(enum qd_input_type event, uint64_t after_ms);
 
 /** Step with a timer input. */
-#define alarm_at(after_ms) event(QD_EV_TIMER, after_ms)
+#define alarm_at(after_ms) event(QD_INPUT_TIMER, after_ms)
 
 /** Step: a fencing operation ends, 50 ms after the last tick. */
 void fencing_ends(uint32_t node, uint64_t incarnation, enum qd_fence_result result);
@@ -114,7 +114,7 @@ void fencing_ends(uint32_t node, uint64_t incarnation, enum qd_fence_result resu
 void tick(void);
 
 /** Run the first half of a cycle: the tick and its read. The write does not complete. */
-void look(void);
+void tick_and_read(void);
 
 /** Run a whole cycle: the tick, the read, and a write that completes 10 ms later. */
 void cycle(void);
@@ -123,7 +123,7 @@ void cycle(void);
 void cycles(unsigned count);
 
 /** Run an immediate cycle that starts at this time. */
-void express(uint64_t after_ms);
+void immediate_cycle(uint64_t after_ms);
 
 /** Run cycles until the node is in the state "running". */
 void until_it_runs(void);
@@ -140,7 +140,7 @@ void follower(void);
 void master(void);
 
 /** Node `self_id` runs without a master. The peers run, but neither bid nor acknowledge. */
-void no_master(uint32_t me, uint32_t nodes);
+void no_master(uint32_t self_id, uint32_t nodes);
 
 /** Node 1 of three is running without a master. Nodes 2 and 3 run and acknowledge its bid. */
 void first_of_3(void);
@@ -149,7 +149,7 @@ void first_of_3(void);
 void second_of_3(void);
 
 /** Node 1 is master. Node 3 has died and was evicted, and its fencing is in progress. */
-void bereaved(void);
+void master_fencing_node_3(void);
 
 /** Node 1 is master. Node 3 has died and was fenced, and its eviction records that. */
 void fenced(void);
@@ -157,16 +157,16 @@ void fenced(void);
 /* ---- Observations ---- */
 
 #define written()  ((const struct qd_block *)&m.s.own.block) /* this node's latest block */
-#define own()	   peer(m.s.p.node_id) /* this node's slot on the disk */
-#define see(id)	   (&m.s.member[(id)-1]) /* this node's state for a peer */
-#define marked()   ((written()->ext.flags & QD_EXT_VOTING) != 0)
+#define own()	   peer(m.s.params.node_id) /* this node's slot on the disk */
+#define peer_state(id)	   (&m.s.peer[(id)-1]) /* this node's state for a peer */
+#define has_voting_mark()   ((written()->ext.flags & QD_EXT_VOTING) != 0)
 #define bidding()  (written()->message == QD_MSG_BID)
 #define requests() (m.votes[0] + m.votes[1]) /* withdrawals and casts */
 
 /* ---- Events ---- */
 
 /** Install a new membership, and step with the notification 50 ms after the last tick. */
-void ring_comes(uint64_t seq, qd_mask members);
+void membership_changes(uint64_t seq, qd_mask members);
 
 /**
  * Leave this node alone in a membership that is quorate only because of the quorum disk. Corosync
@@ -175,7 +175,7 @@ void ring_comes(uint64_t seq, qd_mask members);
 void alone_and_quorate(void);
 
 /** Stop one peer's heartbeats, and run `ticks` cycles. The peer does not resume by itself. */
-void silent(uint32_t id, unsigned ticks);
+void stop_heartbeats(uint32_t id, unsigned ticks);
 
 /** Put an eviction of incarnation `victim` into a node's slot, and stop that node's heartbeats. */
 void evict(uint32_t id, uint32_t writer, uint64_t victim);
@@ -184,6 +184,6 @@ void evict(uint32_t id, uint32_t writer, uint64_t victim);
 void writes_again(uint64_t incarnation);
 
 /** Run cycles until this node bids after upgrade_wait, and reset the record of actions. */
-void bids_after_w(void);
+void run_until_bid(void);
 
 #endif

@@ -8,39 +8,39 @@ static qd_mask mask(void)
 	return written()->master_mask;
 }
 
-CASE(mask_has_all_that_run_here, master, is(mask(), 7))
-CASE(mask_without_one_not_up, master, m.beating &= ~qd_bit(3), cycles(K), is(mask(), 3))
-CASE(mask_without_one_initialising, master, peer(3)->state = QD_STATE_INIT, is(mask(), 3))
-CASE(mask_without_one_outside_my_membership, master, ring(2, 3), is(mask(), 3))
-CASE(mask_without_one_that_shows_another_ring, master, peer_ring(3, 77, 7), is(mask(), 3))
-CASE(mask_has_a_legacy_node_whatever_its_ring, master, peer(3)->has_ext = false,
+CASE(quorate_set_contains_all_running_members, master, is(mask(), 7))
+CASE(quorate_set_excludes_peer_that_is_not_up, master, m.heartbeating &= ~qd_bit(3), cycles(TKO), is(mask(), 3))
+CASE(quorate_set_excludes_initializing_peer, master, peer(3)->state = QD_STATE_INIT, is(mask(), 3))
+CASE(quorate_set_excludes_peer_outside_membership, master, set_membership(2, 3), is(mask(), 3))
+CASE(quorate_set_excludes_peer_with_other_ring_id, master, peer_ring(3, 77, 7), is(mask(), 3))
+CASE(quorate_set_includes_cman_peer_without_ring_id, master, peer(3)->has_ext = false,
      memset(&peer(3)->ext, 0, sizeof(peer(3)->ext)), cycle(), is(mask(), 7))
-CASE(mask_of_a_follower_is_empty, follower, is(mask(), 0))
+CASE(follower_publishes_empty_quorate_set, follower, is(mask(), 0))
 
 /* Report a new membership, and run this many immediate cycles in it. */
 static void new_ring(unsigned cycles)
 {
-	ring_comes(2, 7);
+	membership_changes(2, 7);
 	for (unsigned i = 0; i < cycles; i++)
-		express(60 + 10 * i);
+		immediate_cycle(60 + 10 * i);
 }
 
-static bool another_express_cycle_is_wanted(void)
+static bool immediate_cycle_is_requested(void)
 {
-	forget();
-	express(80);
-	return m.express;
+	reset_record();
+	immediate_cycle(80);
+	return m.immediate_requested;
 }
 
 /* Immediate cycles repeat until the quorate set matches the membership. */
-CASE(mask_incomplete_in_a_new_ring_wants_an_express_cycle, master, m.following &= ~qd_bit(3),
-     new_ring(1), assert_true(another_express_cycle_is_wanted()))
-CASE(mask_complete_wants_no_express_cycle, master, new_ring(2), assert_false(another_express_cycle_is_wanted()))
+CASE(incomplete_quorate_set_requests_immediate_cycle_in_new_membership, master, m.following &= ~qd_bit(3),
+     new_ring(1), assert_true(immediate_cycle_is_requested()))
+CASE(complete_quorate_set_requests_no_immediate_cycle, master, new_ring(2), assert_false(immediate_cycle_is_requested()))
 
 /* If a member never records the new ring ID, the master falls back to regular ticks. */
-CASE(mask_incomplete_for_long_wants_no_express_cycle, master, m.following &= ~qd_bit(3), ring(2, 7),
-     cycles(5), forget(), express(60), assert_false(m.express))
-CASE(mask_of_another_is_not_waited_for, follower, m.following &= ~qd_bit(3), new_ring(2),
-     assert_false(another_express_cycle_is_wanted()))
-CASE(mask_is_in_the_new_ring_within_two_express_cycles, master, new_ring(2),
+CASE(incomplete_quorate_set_stops_requesting_immediate_cycles_eventually, master, m.following &= ~qd_bit(3), set_membership(2, 7),
+     cycles(5), reset_record(), immediate_cycle(60), assert_false(m.immediate_requested))
+CASE(follower_requests_no_immediate_cycle_for_lagging_member, follower, m.following &= ~qd_bit(3), new_ring(2),
+     assert_false(immediate_cycle_is_requested()))
+CASE(quorate_set_is_updated_within_two_immediate_cycles, master, new_ring(2),
      is(written()->master_mask, 7), is(written()->ext.ring.seq, 2))

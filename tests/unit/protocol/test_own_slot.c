@@ -4,78 +4,78 @@
 
 /* ---- The block ---- */
 
-TEST(own_block_beat_grows_with_every_write, follower)
+TEST(heartbeat_sequence_increases_with_every_write, follower)
 {
-	uint64_t beat = written()->ext.beat;
+	uint64_t heartbeat_seq = written()->ext.heartbeat_seq;
 
 	cycle();
-	express(50);
-	assert_int_equal(written()->ext.beat, beat + 2);
+	immediate_cycle(50);
+	assert_int_equal(written()->ext.heartbeat_seq, heartbeat_seq + 2);
 }
 
-TEST(own_block_says_who_and_where, follower)
+TEST(own_block_records_identity_timings_and_membership, follower)
 {
 	const struct qd_block *b = written();
 
 	assert_int_equal(b->node_id, 2);
 	assert_int_equal(b->writer_id, 2);
-	assert_int_equal(b->incarnation, LIFE);
-	assert_int_equal(b->ext.interval_ms, I);
-	assert_int_equal(b->ext.tko, K);
-	assert_true(qd_ring_equal(b->ext.ring, m.in.cs.ring));
+	assert_int_equal(b->incarnation, INCARNATION);
+	assert_int_equal(b->ext.interval_ms, INTERVAL);
+	assert_int_equal(b->ext.tko, TKO);
+	assert_true(qd_ring_id_equal(b->ext.ring, m.in.cs.ring));
 	assert_int_equal(b->ext.members, 7);
 	assert_string_equal(b->ext.node_name, "me");
 }
 
-CASE(own_block_without_heuristics_says_score_0_of_0, follower, is(written()->score, 0),
+CASE(own_block_records_score_0_of_0_without_heuristics, follower, is(written()->score, 0),
      is(written()->score_max, 0))
-CASE(own_block_with_heuristics_says_the_score, follower, m.s.p.heuristic_count = 2, m.in.score = 3,
+CASE(own_block_records_score_of_heuristics, follower, m.s.params.heuristic_count = 2, m.in.score = 3,
      m.in.score_max = 4, cycle(), is(written()->score, 3), is(written()->score_max, 4))
-CASE(own_block_online_is_me_and_those_up, follower, m.beating &= ~qd_bit(3), cycles(K + 1),
+CASE(own_block_lists_this_node_and_peers_that_are_up_as_online, follower, m.heartbeating &= ~qd_bit(3), cycles(TKO + 1),
      is(written()->online, qd_bit(1) | qd_bit(2)))
 CASE(own_block_is_read_before_it_is_written, follower, own()->state = QD_STATE_EVICTED,
-     own()->ext.victim_incarnation = LIFE, express(50), is(m.own_writes, 0))
+     own()->ext.victim_incarnation = INCARNATION, immediate_cycle(50), is(m.own_writes, 0))
 CASE(failed_read_writes_nothing, follower, read_fails(QD_IO_ERROR), is(m.own_writes, 0))
 
-TEST(label_replaced_writes_nothing, follower)
+TEST(label_mismatch_prevents_writes, follower)
 {
 	for (unsigned i = 0; i < 3; i++)
-		read_fails(QD_IO_STRANGER);
+		read_fails(QD_IO_LABEL_MISMATCH);
 	assert_int_equal(m.own_writes, 0);
-	assert_int_equal(m.noted[QD_NOTE_STRANGER], 1);
+	assert_int_equal(m.logged[QD_LOGMSG_LABEL_MISMATCH], 1);
 }
 
 /* ---- Unreadable ---- */
 
-CASE(own_slot_unreadable_is_written, follower, m.slot[1].result = QD_SLOT_CORRUPT, cycle(), is(m.own_writes, 1))
-CASE(own_slot_unreadable_stands, follower, m.slot[1].result = QD_SLOT_CORRUPT, cycle(),
-     is(m.votes[0] + m.votes[1], 0), is(m.s.vote.state, QD_VOTE_STANDS))
+CASE(unreadable_own_slot_is_overwritten, follower, m.slot[1].result = QD_SLOT_CORRUPT, cycle(), is(m.own_writes, 1))
+CASE(unreadable_own_slot_leaves_vote_unchanged, follower, m.slot[1].result = QD_SLOT_CORRUPT, cycle(),
+     is(m.votes[0] + m.votes[1], 0), is(m.s.vote.state, QD_VOTE_UNCHANGED))
 
-TEST(own_slot_unreadable_does_not_end_the_silence, follower)
+TEST(write_to_unreadable_own_slot_does_not_count_as_heartbeat, follower)
 {
-	for (unsigned i = 0; i < K - 1; i++) {
+	for (unsigned i = 0; i < TKO - 1; i++) {
 		m.slot[1].result = QD_SLOT_CORRUPT;
 		cycle();
 	}
 	assert_int_equal(m.cast, 0);
-	assert_int_equal(m.s.vote.why, QD_WHY_SILENCE);
+	assert_int_equal(m.s.vote.reason, QD_REASON_HEARTBEAT_OVERDUE);
 }
 
-CASE(own_slot_torn_stands, follower, own()->has_ext = false, cycle(),
-     is(m.noted[QD_NOTE_OWN_SLOT_BAD], 1), is(m.own_writes, 1), is(m.s.vote.state, QD_VOTE_STANDS))
-CASE(own_slot_readable_again_casts, follower, m.slot[1].result = QD_SLOT_CORRUPT, cycle(),
-     cycles(2 * K), is(m.cast, 1), is(m.votes[0], 0), is(m.noted[QD_NOTE_OWN_SLOT_BAD], 1))
+CASE(torn_own_slot_leaves_vote_unchanged, follower, own()->has_ext = false, cycle(),
+     is(m.logged[QD_LOGMSG_OWN_SLOT_BAD], 1), is(m.own_writes, 1), is(m.s.vote.state, QD_VOTE_UNCHANGED))
+CASE(vote_is_cast_when_own_slot_is_readable_again, follower, m.slot[1].result = QD_SLOT_CORRUPT, cycle(),
+     cycles(2 * TKO), is(m.cast, 1), is(m.votes[0], 0), is(m.logged[QD_LOGMSG_OWN_SLOT_BAD], 1))
 
 /* ---- Evicted ---- */
 
-CASE(evicted_in_my_incarnation_fences_myself, follower, evict(2, 1, LIFE), cycle(),
-     is(m.self_fence, QD_FENCED_EVICTED))
+CASE(node_self_fences_on_eviction_of_current_incarnation, follower, evict(2, 1, INCARNATION), cycle(),
+     is(m.self_fence, QD_SELF_FENCE_EVICTED))
 
 /* A node that was evicted before its reboot starts normally. */
-CASE(evicted_in_an_earlier_life_is_overwritten, fresh, evict(2, 1, PEER_LIFE(2)), cycle(),
+CASE(eviction_of_earlier_incarnation_is_overwritten_at_startup, fresh, evict(2, 1, PEER_INCARNATION(2)), cycle(),
      is(m.self_fence, -1), is(m.own_writes, 1))
 
-TEST(evicted_late_in_an_earlier_life_is_overwritten, follower)
+TEST(delayed_eviction_of_earlier_incarnation_is_overwritten, follower)
 {
 	/* The eviction reaches the disk after this node's own write. */
 	evict(2, 1, 0x77);
@@ -84,61 +84,61 @@ TEST(evicted_late_in_an_earlier_life_is_overwritten, follower)
 	assert_int_equal(m.own_writes, 1);
 }
 
-CASE(evicted_by_legacy_at_start_is_overwritten, fresh, evict(2, 1, 0), own()->has_ext = false,
+CASE(cman_eviction_is_overwritten_at_startup, fresh, evict(2, 1, 0), own()->has_ext = false,
      cycle(), is(m.self_fence, -1))
 
 /* This master writes extensions, so the eviction is torn and may name an earlier incarnation. */
-CASE(evicted_by_a_torn_block_is_overwritten, follower, evict(2, 1, 0), own()->has_ext = false,
+CASE(torn_eviction_in_own_slot_is_overwritten, follower, evict(2, 1, 0), own()->has_ext = false,
      cycle(), is(m.self_fence, -1), is(written()->state, QD_STATE_RUN))
-CASE(evicted_by_legacy_after_my_completion_fences_myself, follower, peer_is_legacy(1), cycles(3),
-     evict(2, 1, 0), own()->has_ext = false, cycle(), is(m.self_fence, QD_FENCED_EVICTED))
-CASE(evicted_nothing_follows_the_self_fence, follower, evict(2, 2, LIFE), cycles(3), forget(),
+CASE(node_self_fences_on_cman_eviction_after_first_heartbeat, follower, peer_is_cman(1), cycles(3),
+     evict(2, 1, 0), own()->has_ext = false, cycle(), is(m.self_fence, QD_SELF_FENCE_EVICTED))
+CASE(no_action_follows_self_fence, follower, evict(2, 2, INCARNATION), cycles(3), reset_record(),
      cycles(3), is(m.own_writes + m.votes[0] + m.votes[1] + m.pets, 0),
      assert_true(m.s.wake_ms == UINT64_MAX))
 
 /* ---- Foreign and stale blocks ---- */
 
-static void foreign(uint64_t beat)
+static void foreign(uint64_t heartbeat_seq)
 {
 	*own() = (struct qd_block){ .node_id = 2, .writer_id = 2, .state = QD_STATE_RUN,
-				    .incarnation = 0xF00, .has_ext = true, .ext = { .beat = beat } };
+				    .incarnation = 0xF00, .has_ext = true, .ext = { .heartbeat_seq = heartbeat_seq } };
 }
 
 /* Another writer has used this node's slot. */
-CASE(legacy_19_foreign_block_casts_0_and_is_overwritten, follower, foreign(5), cycle(),
-     is(m.cast, 0), is(m.own_writes, 1), is(m.noted[QD_NOTE_FOREIGN], 1), is(m.exit, -1))
+CASE(legacy_19_foreign_block_withdraws_vote_and_is_overwritten, follower, foreign(5), cycle(),
+     is(m.cast, 0), is(m.own_writes, 1), is(m.logged[QD_LOGMSG_FOREIGN], 1), is(m.exit, -1))
 
 /* A delayed write of an earlier incarnation looks like this. */
-CASE(own_block_of_an_earlier_life_completion_late_is_survived, follower, foreign(5), cycles(2),
+CASE(delayed_write_of_earlier_incarnation_does_not_stop_daemon, follower, foreign(5), cycles(2),
      foreign(5), cycles(3), is(m.exit, -1), is(m.cast, 1))
-CASE(legacy_19_twin_is_found_within_two_cycles, follower, foreign(5), cycle(), foreign(6), cycle(),
-     is(m.exit, QD_EXIT_TWIN), is(m.noted[QD_NOTE_TWIN], 1))
-CASE(twin_seen_again_before_a_write_of_mine_completed_is_not_proof, follower, foreign(5), look(),
+CASE(legacy_19_duplicate_node_id_is_detected_within_two_cycles, follower, foreign(5), cycle(), foreign(6), cycle(),
+     is(m.exit, QD_EXIT_DUPLICATE_ID), is(m.logged[QD_LOGMSG_DUPLICATE_ID], 1))
+CASE(duplicate_node_id_is_not_assumed_before_own_write_succeeds, follower, foreign(5), tick_and_read(),
      write_fails(10), foreign(6), cycle(), is(m.exit, -1))
-CASE(restored_copy_of_a_node_ends_at_the_first_beat_that_it_has_not_written, follower, cycle(),
-     own()->ext.beat = m.s.life.beat + 1, cycle(), is(m.exit, QD_EXIT_TWIN),
-     is(m.noted[QD_NOTE_TWIN], 1))
-CASE(two_strangers_in_turn_are_no_twin, follower, foreign(5), cycle(), foreign(6),
+CASE(restored_snapshot_exits_on_heartbeat_that_it_did_not_write, follower, cycle(),
+     own()->ext.heartbeat_seq = m.s.self.heartbeat_seq + 1, cycle(), is(m.exit, QD_EXIT_DUPLICATE_ID),
+     is(m.logged[QD_LOGMSG_DUPLICATE_ID], 1))
+CASE(two_different_foreign_incarnations_are_no_duplicate_node_id, follower, foreign(5), cycle(), foreign(6),
      own()->incarnation = 0xF01, cycle(), is(m.exit, -1))
-CASE(own_earlier_block_at_start_is_no_stranger, fresh, foreign(5), cycle(), is(m.noted[QD_NOTE_FOREIGN], 0))
-CASE(legacy_19_other_state_by_another_writer_casts_0, follower, own()->writer_id = 3,
-     own()->state = QD_STATE_INIT, cycle(), is(m.cast, 0), is(m.s.vote.why, QD_WHY_FOREIGN))
-CASE(own_beat_older_than_completed_is_written_anew, follower, cycle(), own()->ext.beat--, forget(),
-     cycle(), is(m.own_writes, 1), is(m.noted[QD_NOTE_OWN_STALE], 1))
+CASE(old_block_in_own_slot_is_not_foreign_at_startup, fresh, foreign(5), cycle(), is(m.logged[QD_LOGMSG_FOREIGN], 0))
+CASE(legacy_19_block_of_other_writer_withdraws_vote, follower, own()->writer_id = 3,
+     own()->state = QD_STATE_INIT, cycle(), is(m.cast, 0), is(m.s.vote.reason, QD_REASON_FOREIGN))
+CASE(stale_own_block_is_rewritten, follower, cycle(), own()->ext.heartbeat_seq--, reset_record(),
+     cycle(), is(m.own_writes, 1), is(m.logged[QD_LOGMSG_OWN_STALE], 1))
 
-TEST(own_beat_older_than_completed_ends_no_silence, follower)
+TEST(write_after_stale_read_does_not_count_as_heartbeat, follower)
 {
 	uint64_t since;
 
 	cycle();
-	since = m.s.life.completed_start_ms;
-	own()->ext.beat--;
+	since = m.s.self.completed_start_ms;
+	own()->ext.heartbeat_seq--;
 	cycle();
-	assert_int_equal(m.s.life.completed_start_ms, since);
+	assert_int_equal(m.s.self.completed_start_ms, since);
 }
 
-CASE(own_beat_older_than_completed_is_said_once, follower, cycle(), own()->ext.beat--, cycles(3),
-     is(m.noted[QD_NOTE_OWN_STALE], 1), own()->ext.beat = m.s.life.beat, cycle(), own()->ext.beat--,
-     cycle(), is(m.noted[QD_NOTE_OWN_STALE], 2))
-CASE(own_beat_older_than_completed_says_nothing_of_peers, follower, m.beating &= ~qd_bit(3),
-     own()->ext.beat--, cycle(), is(m.s.member[2].missed, 0))
+CASE(stale_own_block_is_logged_once_per_occurrence, follower, cycle(), own()->ext.heartbeat_seq--, cycles(3),
+     is(m.logged[QD_LOGMSG_OWN_STALE], 1), own()->ext.heartbeat_seq = m.s.self.heartbeat_seq, cycle(), own()->ext.heartbeat_seq--,
+     cycle(), is(m.logged[QD_LOGMSG_OWN_STALE], 2))
+CASE(stale_read_counts_no_misses_for_peers, follower, m.heartbeating &= ~qd_bit(3),
+     own()->ext.heartbeat_seq--, cycle(), is(m.s.peer[2].missed, 0))

@@ -11,10 +11,10 @@
 static void master_of(uint32_t nodes)
 {
 	no_master(1, nodes);
-	m.acking = m.s.p.nodes & ~qd_bit(1);
+	m.acking = m.s.params.nodes & ~qd_bit(1);
 	cycles(20);
 	is(m.s.role, QD_STATE_MASTER);
-	forget();
+	reset_record();
 }
 
 static void master_of_pair(void)
@@ -30,7 +30,7 @@ static void traffic_stalls(void)
 
 static void finds(uint32_t id, uint32_t results)
 {
-	if (id == m.s.p.node_id)
+	if (id == m.s.params.node_id)
 		m.in.probe = (struct qd_probe){ .id = m.s.partition.probe_id, .results = results };
 	else
 		peer(id)->ext.flags = (peer(id)->ext.flags & ~(uint32_t)QD_EXT_PROBE_RESULTS) | results;
@@ -39,10 +39,10 @@ static void finds(uint32_t id, uint32_t results)
 /* This node's corosync forms a membership of `members`. The other nodes still show the old one. */
 static void separates(qd_mask members)
 {
-	for_each_node (id, m.s.p.nodes & ~members)
-		peer_ring(id, 1, m.s.p.nodes);
+	for_each_node (id, m.s.params.nodes & ~members)
+		peer_ring(id, 1, m.s.params.nodes);
 	m.in.cs.test_sent_ms = 0;
-	ring(2, members);
+	set_membership(2, members);
 	cycle();
 }
 
@@ -64,7 +64,7 @@ TEST(probes_begin_once_when_traffic_stalls, master)
 {
 	traffic_stalls();
 	cycles(20);
-	is(m.noted[QD_NOTE_PROBING], 1);
+	is(m.logged[QD_LOGMSG_PROBING], 1);
 	is(m.s.partition.probe_target, 2);
 	finds(1, FENCES);
 	cycle();
@@ -74,8 +74,8 @@ TEST(probes_begin_once_when_traffic_stalls, master)
 TEST(probes_do_not_begin_when_a_dead_node_stalls_the_traffic, master)
 {
 	m.in.cs.test_sent_ms = m.tick_ms;
-	silent(3, 3 * K);
-	is(m.noted[QD_NOTE_PROBING], 0);
+	stop_heartbeats(3, 3 * TKO);
+	is(m.logged[QD_LOGMSG_PROBING], 0);
 }
 
 TEST(results_are_dropped_when_traffic_resumes_and_do_not_count_for_the_next_stall, master)
@@ -87,7 +87,7 @@ TEST(results_are_dropped_when_traffic_resumes_and_do_not_count_for_the_next_stal
 	is(m.s.role, QD_STATE_MASTER);
 	is(written()->ext.flags & QD_EXT_PROBE_RESULTS, 0);
 	traffic_stalls();
-	is(m.noted[QD_NOTE_PROBING], 2);
+	is(m.logged[QD_LOGMSG_PROBING], 2);
 	is(written()->ext.flags & QD_EXT_PROBE_RESULTS, 0);
 }
 
@@ -113,7 +113,7 @@ TEST(incumbent_wins_a_tie)
 TEST(reaching_a_fence_device_outranks_the_network_and_pacemaker)
 {
 	is(winner_of_pair(SERVING | KEEP, FENCES | QD_EXT_NO_NETWORK), 2);
-	is(m.note[QD_NOTE_BETTER_PARTITION].a, QD_BY_FENCING);
+	is(m.logmsg[QD_LOGMSG_BETTER_PARTITION].a, QD_BY_FENCING);
 	is(winner_of_pair(FENCES | QD_EXT_NO_NETWORK, SERVING | KEEP), 1);
 }
 
@@ -127,7 +127,7 @@ TEST(node_in_standby_loses)
 	is(winner_of_pair(FENCES, FENCES | ACTIVE), 2);
 }
 
-TEST(services_decide_only_if_something_speaks_for_them_or_they_cannot_move)
+TEST(services_decide_only_with_keep_flag_or_if_they_cannot_move)
 {
 	is(winner_of_pair(FENCES | ACTIVE, FENCES | SERVING), 1);
 	is(winner_of_pair(FENCES | ACTIVE | KEEP, FENCES | SERVING | KEEP), 2);
@@ -137,7 +137,7 @@ TEST(services_decide_only_if_something_speaks_for_them_or_they_cannot_move)
 TEST(heuristics_outrank_everything, master_of_pair)
 {
 	traffic_stalls();
-	finds(2, FENCES | SERVING | KEEP | QD_EXT_UNFIT);
+	finds(2, FENCES | SERVING | KEEP | QD_EXT_SCORE_LOW);
 	separates(qd_bit(1));
 	is(m.s.role, QD_STATE_MASTER);
 }
@@ -148,7 +148,7 @@ TEST(more_votes_outrank_the_services, master)
 	finds(1, FENCES | SERVING | KEEP);
 	separates(qd_bit(1));
 	is(written()->ext.successor, 2);
-	is(m.note[QD_NOTE_BETTER_PARTITION].a, QD_BY_VOTES);
+	is(m.logmsg[QD_LOGMSG_BETTER_PARTITION].a, QD_BY_VOTES);
 }
 
 TEST(nodes_that_are_known_to_be_apart_do_not_add_their_votes, master)
@@ -156,7 +156,7 @@ TEST(nodes_that_are_known_to_be_apart_do_not_add_their_votes, master)
 	traffic_stalls();
 	peer_ring(2, 3, qd_bit(2));
 	peer_ring(3, 4, qd_bit(3));
-	ring(2, qd_bit(1));
+	set_membership(2, qd_bit(1));
 	cycle();
 	is(m.s.role, QD_STATE_MASTER);
 }
@@ -183,7 +183,7 @@ TEST(node_that_has_stopped_writing_heartbeats_is_not_named, master_of_pair)
 {
 	traffic_stalls();
 	finds(2, FENCES);
-	silent(2, 4);
+	stop_heartbeats(2, 4);
 	separates(qd_bit(1));
 	is(m.s.role, QD_STATE_MASTER);
 }
@@ -197,20 +197,20 @@ static void winner(void)
 	peer_ring(2, 3, qd_bit(2));
 	m.stays_quorate = m.in.cs.quorate = true;
 	cycles(2);
-	forget();
+	reset_record();
 }
 
 static void fencing_is_requested(void)
 {
 	m.in.fenced_node = 2;
-	event(QD_EV_FENCE, 50);
+	event(QD_INPUT_FENCE_REQUEST, 50);
 	cycle();
 }
 
 static void fencing_is_requested_and_ends(enum qd_fence_result result)
 {
 	fencing_is_requested();
-	fencing_ends(2, PEER_LIFE(2), result);
+	fencing_ends(2, PEER_INCARNATION(2), result);
 	cycle();
 }
 
@@ -252,7 +252,7 @@ TEST(running_services_are_not_given_up_for_a_partition_that_cannot_fence, winner
 TEST(node_that_has_restarted_in_another_partition_is_not_evicted_before_its_agent_succeeds, winner)
 {
 	peer(2)->incarnation++;
-	cycles(U + 3);
+	cycles(TKO_UP + 3);
 	fencing_is_requested();
 	is(m.fences, 1);
 	is(m.evictions, 0);
@@ -264,7 +264,7 @@ TEST(master_waits_for_its_agent_before_it_steps_down, winner)
 	finds(1, FENCES | QD_EXT_FENCING_FAILS);
 	cycles(5);
 	is(m.s.role, QD_STATE_MASTER);
-	fencing_ends(2, PEER_LIFE(2), QD_FENCE_FAILED);
+	fencing_ends(2, PEER_INCARNATION(2), QD_FENCE_FAILED);
 	cycle();
 	is(written()->ext.successor, 2);
 }
@@ -272,37 +272,37 @@ TEST(master_waits_for_its_agent_before_it_steps_down, winner)
 TEST(separated_node_is_evicted_after_its_agent_has_succeeded, winner)
 {
 	fencing_is_requested();
-	fencing_ends(2, PEER_LIFE(2), QD_FENCE_SUCCESS);
-	is(qd_fence_ask(&m.s, 2, false), QD_ASK_RUNS);
+	fencing_ends(2, PEER_INCARNATION(2), QD_FENCE_SUCCESS);
+	is(qd_fence_check(&m.s, 2, false), QD_FENCE_STATUS_IN_PROGRESS);
 	cycle();
-	is(qd_fence_ask(&m.s, 2, false), QD_ASK_DONE);
+	is(qd_fence_check(&m.s, 2, false), QD_FENCE_STATUS_DONE);
 	is(m.evictions, 1);
-	is(m.noted[QD_NOTE_FENCE_LIED], 0);
+	is(m.logged[QD_LOGMSG_FENCE_FALSE_SUCCESS], 0);
 }
 
 TEST(fencing_is_reported_without_an_eviction_if_the_disk_fails, winner)
 {
 	fencing_is_requested();
-	fencing_ends(2, PEER_LIFE(2), QD_FENCE_SUCCESS);
+	fencing_ends(2, PEER_INCARNATION(2), QD_FENCE_SUCCESS);
 	for (unsigned i = 0; i < 6; i++)
 		read_fails(QD_IO_ERROR);
-	is(qd_fence_ask(&m.s, 2, false), QD_ASK_DONE);
+	is(qd_fence_check(&m.s, 2, false), QD_FENCE_STATUS_DONE);
 	is(m.evictions, 0);
 }
 
 TEST(separated_node_is_evicted_after_it_was_cut_off_from_storage, winner)
 {
-	fencing_is_requested_and_ends(QD_FENCE_LOCKED);
+	fencing_is_requested_and_ends(QD_FENCE_FABRIC);
 	is(m.evictions, 1);
-	is(qd_fence_ask(&m.s, 2, false), QD_ASK_LOCKED);
+	is(qd_fence_check(&m.s, 2, false), QD_FENCE_STATUS_FABRIC_FENCED);
 }
 
 TEST(former_master_bids_again_only_if_its_successor_does_not)
 {
 	is(winner_of_pair(0, FENCES), 2);
-	cycles((TOKEN + CONSENSUS) / I);
-	is(m.noted[QD_NOTE_BID], 0);
-	cycles(8 * M);
+	cycles((TOKEN + CONSENSUS) / INTERVAL);
+	is(m.logged[QD_LOGMSG_BID], 0);
+	cycles(8 * MASTER_WAIT);
 	is(m.s.role, QD_STATE_MASTER);
 	is(written()->ext.successor, 0);
 }

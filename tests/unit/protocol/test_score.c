@@ -7,7 +7,7 @@
 
 static struct qd_config config;
 static struct qd_score score;
-static const struct qd_params tko_10 = { .t = { 1000, 10, 3, 2, 5 }, .token_ms = 21000, .consensus_ms = 25200 };
+static const struct qd_params tko_10 = { .timings = { 1000, 10, 3, 2, 5 }, .token_ms = 21000, .consensus_ms = 25200 };
 #define NEXT UINT64_C(5000000)
 
 static void empty(void)
@@ -59,7 +59,7 @@ TEST(score_without_heuristics_is_1_of_1, empty)
 	assert_int_equal(max, 1);
 }
 
-TEST(score_is_the_sum_of_those_up, empty)
+TEST(score_is_sum_of_heuristics_that_are_up, empty)
 {
 	uint32_t got, max;
 
@@ -86,7 +86,7 @@ TEST(score_before_the_first_run_is_0, one)
 	assert_int_equal(max, 3);
 }
 
-TEST(score_required_rows)
+TEST(required_score_is_min_score_or_majority)
 {
 	static const struct { uint32_t min, max, required; } rows[] = {
 		{ 0, 1, 1 }, { 0, 2, 2 }, { 0, 3, 2 }, { 0, 4, 3 }, { 0, 10, 6 },
@@ -101,7 +101,7 @@ TEST(score_required_rows)
 
 /* Four runs of the heuristic, ten intervals of a stable score and an election must fit into the
  * time that corosync needs to form a new membership. */
-TEST(heuristic_interval_follows_from_the_new_ring, empty)
+TEST(default_heuristic_interval_fits_membership_change, empty)
 {
 	static const struct { uint32_t token_ms, interval_ms, want_ms; } rows[] = {
 		{ 3000, 200, 900 }, { 3650, 240, 1100 }, { 1500, 100, 400 }, { 1000, 100, 100 }, { 500, 100, 100 },
@@ -110,7 +110,7 @@ TEST(heuristic_interval_follows_from_the_new_ring, empty)
 
 	heuristic(1, QD_UNSET, QD_UNSET);
 	for (unsigned i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-		struct qd_params p = { .t = { rows[i].interval_ms, 32, 2, 2, 3 }, .token_ms = rows[i].token_ms,
+		struct qd_params p = { .timings = { rows[i].interval_ms, 32, 2, 2, 3 }, .token_ms = rows[i].token_ms,
 				       .consensus_ms = rows[i].token_ms * 6 / 5 };
 
 		qd_score_init(&score, &config, &p, NEXT);
@@ -120,9 +120,9 @@ TEST(heuristic_interval_follows_from_the_new_ring, empty)
 	}
 }
 
-CASE(heuristic_values_given_are_kept, one, is(score.heuristic[0].interval_ms, 2000),
+CASE(explicit_heuristic_settings_are_kept, one, is(score.heuristic[0].interval_ms, 2000),
      is(score.heuristic[0].tko, 3), is(score.heuristic[0].score, 3))
-CASE(heuristic_run_may_take_its_interval, one, is(score.heuristic[0].timeout_ms, 2000))
+CASE(heuristic_timeout_defaults_to_its_interval, one, is(score.heuristic[0].timeout_ms, 2000))
 
 /* CMAN supported only ten heuristics. */
 TEST(legacy_29_thirty_two_heuristics_all_run, empty)
@@ -135,13 +135,13 @@ TEST(legacy_29_thirty_two_heuristics_all_run, empty)
 	assert_int_equal(qd_score_due(&score, NEXT), -1);
 }
 
-TEST(legacy_29_limits_are_defined_for_every_timing, empty)
+TEST(legacy_29_heuristic_defaults_are_valid_for_all_timings, empty)
 {
 	heuristic(1, QD_UNSET, QD_UNSET);
-	for (uint32_t i_ms = 20; i_ms <= 60000; i_ms = i_ms * 3 / 2) {
+	for (uint32_t cycle_interval_ms = 20; cycle_interval_ms <= 60000; cycle_interval_ms = cycle_interval_ms * 3 / 2) {
 		for (uint32_t tko = 3; tko <= 1000; tko++) {
-			struct qd_params p = { .t = { i_ms, tko, 2, 2, 3 }, .token_ms = 3 * i_ms,
-					       .consensus_ms = 4 * i_ms };
+			struct qd_params p = { .timings = { cycle_interval_ms, tko, 2, 2, 3 }, .token_ms = 3 * cycle_interval_ms,
+					       .consensus_ms = 4 * cycle_interval_ms };
 
 			qd_score_init(&score, &config, &p, NEXT);
 			assert_in_range(score.heuristic[0].interval_ms, 100, 2000);
@@ -152,22 +152,22 @@ TEST(legacy_29_limits_are_defined_for_every_timing, empty)
 
 /* ---- Up and down ---- */
 
-CASE(heuristic_one_success_is_up, one, is(run(QD_RUN_OK), QD_HEUR_UP),
+CASE(heuristic_is_up_after_one_success, one, is(run(QD_RUN_OK), QD_HEUR_UP),
      assert_true(score.heuristic[0].up), is(run(QD_RUN_OK), QD_HEUR_SAME))
-CASE(heuristic_fewer_failures_than_tko_is_still_up, one_up, is(run(QD_RUN_FAILED), QD_HEUR_MISSED),
+CASE(heuristic_stays_up_after_fewer_than_tko_failures, one_up, is(run(QD_RUN_FAILED), QD_HEUR_MISSED),
      is(run(QD_RUN_FAILED), QD_HEUR_MISSED), assert_true(score.heuristic[0].up))
-CASE(heuristic_tko_failures_in_a_row_is_down, one_up, (void)run(QD_RUN_FAILED),
+CASE(heuristic_is_down_after_tko_consecutive_failures, one_up, (void)run(QD_RUN_FAILED),
      (void)run(QD_RUN_FAILED), is(run(QD_RUN_FAILED), QD_HEUR_DOWN),
      assert_false(score.heuristic[0].up), is(run(QD_RUN_FAILED), QD_HEUR_SAME))
-CASE(heuristic_success_between_failures_starts_the_count_anew, one_up, (void)run(QD_RUN_FAILED),
+CASE(heuristic_success_resets_failure_count, one_up, (void)run(QD_RUN_FAILED),
      (void)run(QD_RUN_FAILED), (void)run(QD_RUN_OK), (void)run(QD_RUN_FAILED),
      (void)run(QD_RUN_FAILED), assert_true(score.heuristic[0].up))
 
 /* A busy machine must not be mistaken for a broken link. */
-CASE(heuristic_overdue_once_is_one_failure, one_up, is(run(QD_RUN_OVERDUE), QD_HEUR_MISSED),
+CASE(heuristic_timeout_counts_as_one_failure, one_up, is(run(QD_RUN_OVERDUE), QD_HEUR_MISSED),
      assert_true(score.heuristic[0].up))
 
-TEST(heuristic_down_then_one_success_is_up, one_up)
+TEST(heuristic_recovers_after_one_success, one_up)
 {
 	for (unsigned i = 0; i < 3; i++)
 		(void)run(QD_RUN_OVERDUE);
@@ -188,7 +188,7 @@ CASE(heuristic_that_ran_longer_is_due_when_it_ends, one, is(qd_score_due(&score,
 
 /* Over 10,000 simulated hours, each run starts at most its interval plus one tick after the
  * previous one. The runs take a random time of up to 1.5 seconds. */
-TEST(legacy_13_in_10000_hours_never_later_than_interval_and_a_tick, empty)
+TEST(legacy_13_heuristics_stay_on_schedule_for_10000_hours, empty)
 {
 	const uint64_t tick = 1000, end = NEXT + UINT64_C(10000) * 3600 * 1000;
 	uint64_t started[2] = { NEXT, NEXT }, ends[2] = { 0, 0 }, runs = 0, random = 1;
@@ -213,7 +213,7 @@ TEST(legacy_13_in_10000_hours_never_later_than_interval_and_a_tick, empty)
 	assert_true(runs > 2 * (end - NEXT) / 7000);
 }
 
-TEST(heuristic_timeout_may_be_given, one)
+TEST(explicit_heuristic_timeout_is_used, one)
 {
 	static const struct { uint32_t timeout_ms, want_ms; } rows[] = {
 		{ 500, 500 }, { 9000, 9000 }, { QD_UNSET, 2000 },
@@ -236,7 +236,7 @@ static void program(struct qd_heuristic *h, const char *text)
 /* Start with heuristic "a", which is up with one failure, and "b", which is down after three.
  * Then reload with "b", "new" and "a", in that order and with other values. The argument is
  * whether the node's score was sufficient before the reload. */
-static void change(bool was_fit)
+static void change(bool score_was_sufficient)
 {
 	struct qd_config next;
 
@@ -258,10 +258,10 @@ static void change(bool was_fit)
 	program(&next.heuristic[2], "a");
 	next.heuristic[2].score = 7;
 	next.heuristic[2].interval_ms = 1000;
-	qd_score_change(&score, &config, &next, &tko_10, was_fit, NEXT + 100);
+	qd_score_change(&score, &config, &next, &tko_10, score_was_sufficient, NEXT + 100);
 }
 
-TEST(reload_keeps_what_a_program_has_shown, empty)
+TEST(reload_keeps_state_of_heuristic_with_same_program, empty)
 {
 	change(/* was_fit */ true);
 	assert_int_equal(score.count, 3);
@@ -273,7 +273,7 @@ TEST(reload_keeps_what_a_program_has_shown, empty)
 	assert_int_equal(score.heuristic[2].phase, QD_HEUR_IDLE);
 }
 
-TEST(reload_takes_a_new_heuristic_as_fit_as_the_node_was, empty)
+TEST(reload_starts_new_heuristic_up_only_if_score_was_sufficient, empty)
 {
 	change(/* was_fit */ true);
 	assert_true(score.heuristic[1].up);
@@ -284,7 +284,7 @@ TEST(reload_takes_a_new_heuristic_as_fit_as_the_node_was, empty)
 }
 
 /* The command may contain a typo. After its first success the heuristic counts like any other. */
-TEST(reload_with_a_heuristic_that_never_succeeds_costs_nothing, empty)
+TEST(reload_keeps_new_heuristic_up_until_its_first_success, empty)
 {
 	change(/* was_fit */ true);
 	for (int i = 0; i < 9; i++)
@@ -296,7 +296,7 @@ TEST(reload_with_a_heuristic_that_never_succeeds_costs_nothing, empty)
 	assert_false(score.heuristic[1].up);
 }
 
-TEST(reload_runs_each_one_interval_later, empty)
+TEST(reload_schedules_each_heuristic_one_interval_later, empty)
 {
 	change(/* was_fit */ true);
 	assert_int_equal(qd_score_due(&score, NEXT + 1099), -1);

@@ -2,176 +2,176 @@
  * device, write the shutdown record, and exit. See qdisk-rules(7), "Election". */
 #include "protocol_scene.h"
 
-CASE(stop_casts_0_at_once, follower, event(QD_EV_STOP, 50), is(m.cast, 0), is(m.unregisters, 0))
+CASE(shutdown_withdraws_vote_immediately, follower, event(QD_INPUT_STOP, 50), is(m.cast, 0), is(m.unregisters, 0))
 
 /* The shutdown record must not be written before the quorum device is unregistered. */
-TEST(stop_unregisters_before_the_leaving_block, follower)
+TEST(shutdown_unregisters_device_before_writing_record, follower)
 {
-	event(QD_EV_STOP, 50);
+	event(QD_INPUT_STOP, 50);
 	read_done(/* tick */ false, 60);
 	assert_false(written()->ext.flags & QD_EXT_LEAVING);
 	write_done(70);
-	event(QD_EV_RING, 80);
+	event(QD_INPUT_COROSYNC, 80);
 	assert_int_equal(m.unregisters, 1);
-	express(90);
-	express(100);
+	immediate_cycle(90);
+	immediate_cycle(100);
 	assert_true(written()->ext.flags & QD_EXT_LEAVING);
 }
 
-CASE(stop_exits_0_when_the_leaving_block_has_completed, follower, event(QD_EV_STOP, 50), cycles(4),
+CASE(shutdown_exits_0_after_record_is_written, follower, event(QD_INPUT_STOP, 50), cycles(4),
      is(m.exit, 0), is(own()->state, QD_STATE_NONE), assert_true(own()->ext.flags & QD_EXT_LEAVING))
 
-TEST(stop_does_not_exit_before_the_leaving_block_has_completed, follower)
+TEST(shutdown_does_not_exit_before_record_is_written, follower)
 {
-	event(QD_EV_STOP, 50);
+	event(QD_INPUT_STOP, 50);
 	for (unsigned i = 0; i < 4; i++) {
-		look();
+		tick_and_read();
 		write_fails(10);
 	}
 	assert_int_equal(m.exit, -1);
 }
 
-CASE(stop_waits_one_interval_for_the_mark, follower, alone_and_quorate(), express(40),
-     event(QD_EV_STOP, 50), alarm_at(50 + I - 1), is(m.unregisters, 0), alarm_at(50 + I),
+CASE(shutdown_waits_one_interval_for_voting_mark_to_clear, follower, alone_and_quorate(), immediate_cycle(40),
+     event(QD_INPUT_STOP, 50), alarm_at(50 + INTERVAL - 1), is(m.unregisters, 0), alarm_at(50 + INTERVAL),
      is(m.unregisters, 1))
 
 /* A cast may be in flight. A daemon that exits before its delivery must kill corosync. */
-TEST(stop_waits_longer_for_a_one_on_its_way, follower)
+TEST(shutdown_waits_longer_for_cast_in_flight, follower)
 {
 	alone_and_quorate();
-	m.in.cs.unheard_one = true;
-	express(40);
-	event(QD_EV_STOP, 50);
-	alarm_at(50 + I);
+	m.in.cs.cast_in_flight = true;
+	immediate_cycle(40);
+	event(QD_INPUT_STOP, 50);
+	alarm_at(50 + INTERVAL);
 	assert_int_equal(m.unregisters, 0);
-	assert_true(m.s.wake_ms > m.tick_ms + 50 + I);
-	cycles(2000 / I - 1);
+	assert_true(m.s.wake_ms > m.tick_ms + 50 + INTERVAL);
+	cycles(2000 / INTERVAL - 1);
 	assert_int_equal(m.unregisters, 0);
 	cycles(2);
 	assert_int_equal(m.unregisters, 1);
 }
 
 /* The same applies to a withdrawal if the view is quorate only because of the quorum disk. */
-TEST(stop_waits_longer_for_a_zero_that_quorum_hangs_on, follower)
+TEST(shutdown_waits_longer_for_withdrawal_that_ends_quorum, follower)
 {
 	alone_and_quorate();
-	m.in.cs.unheard = true;
-	express(40);
-	event(QD_EV_STOP, 50);
-	alarm_at(50 + I);
+	m.in.cs.vote_in_flight = true;
+	immediate_cycle(40);
+	event(QD_INPUT_STOP, 50);
+	alarm_at(50 + INTERVAL);
 	assert_int_equal(m.unregisters, 0);
-	cycles(2000 / I + 1);
+	cycles(2000 / INTERVAL + 1);
 	assert_int_equal(m.unregisters, 1);
-	assert_true(qd_vote_outlives(&m.s));
+	assert_true(qd_vote_outlives_daemon(&m.s));
 }
 
-CASE(stop_with_the_nodes_alone_quorate_waits_for_no_echo, follower, m.stays_quorate = true,
-     ring(2, 7), m.in.cs.quorate = true, m.in.cs.unheard = true, express(40), event(QD_EV_STOP, 50),
-     alarm_at(50 + I), is(m.unregisters, 1), assert_false(qd_vote_outlives(&m.s)))
+CASE(shutdown_does_not_wait_for_echo_if_nodes_alone_are_quorate, follower, m.stays_quorate = true,
+     set_membership(2, 7), m.in.cs.quorate = true, m.in.cs.vote_in_flight = true, immediate_cycle(40), event(QD_INPUT_STOP, 50),
+     alarm_at(50 + INTERVAL), is(m.unregisters, 1), assert_false(qd_vote_outlives_daemon(&m.s)))
 
-TEST(stop_with_the_mark_cleared_unregisters_at_once, follower)
+TEST(shutdown_unregisters_device_as_soon_as_voting_mark_clears, follower)
 {
-	ring(2, 3); /* quorate only with the quorum disk */
+	set_membership(2, 3); /* quorate only with the quorum disk */
 	cycles(2);
-	event(QD_EV_STOP, 50);
+	event(QD_INPUT_STOP, 50);
 	assert_int_equal(m.unregisters, 0);
-	event(QD_EV_RING, 55); /* the withdrawal is confirmed */
+	event(QD_INPUT_COROSYNC, 55); /* the withdrawal is confirmed */
 	assert_int_equal(m.unregisters, 1);
 }
 
-TEST(stop_waits_one_interval_for_the_unregistering, follower)
+TEST(shutdown_waits_one_interval_for_unregistration, follower)
 {
 	m.unregister_stuck = true;
-	event(QD_EV_STOP, 50);
-	event(QD_EV_RING, 55);
+	event(QD_INPUT_STOP, 50);
+	event(QD_INPUT_COROSYNC, 55);
 	assert_int_equal(m.unregisters, 1);
-	assert_int_equal(m.s.wake_ms, m.tick_ms + 55 + I);
-	alarm_at(55 + I - 1);
+	assert_int_equal(m.s.wake_ms, m.tick_ms + 55 + INTERVAL);
+	alarm_at(55 + INTERVAL - 1);
 	assert_false(m.s.stop.leaving);
-	alarm_at(55 + I);
+	alarm_at(55 + INTERVAL);
 	assert_true(m.s.stop.leaving);
 }
 
-CASE(stop_deadline_is_one_interval_for_the_mark, follower, m.hand_stuck = true,
-     event(QD_EV_STOP, 50), is(m.s.wake_ms, m.tick_ms + 50 + I))
+CASE(shutdown_schedules_wake_up_for_voting_mark_deadline, follower, m.votes_unanswered = true,
+     event(QD_INPUT_STOP, 50), is(m.s.wake_ms, m.tick_ms + 50 + INTERVAL))
 
-TEST(stop_that_leaves_wants_an_express_cycle, follower)
+TEST(shutdown_requests_immediate_cycle_for_record, follower)
 {
-	event(QD_EV_STOP, 50);
-	event(QD_EV_RING, 55); /* unregisters */
-	m.express = false;
-	event(QD_EV_RING, 57);
+	event(QD_INPUT_STOP, 50);
+	event(QD_INPUT_COROSYNC, 55); /* unregisters */
+	m.immediate_requested = false;
+	event(QD_INPUT_COROSYNC, 57);
 	assert_true(m.s.stop.leaving);
-	assert_true(m.express);
+	assert_true(m.immediate_requested);
 }
 
-CASE(stop_after_it_unregistered_casts_no_more, follower, event(QD_EV_STOP, 50),
-     event(QD_EV_RING, 55), is(m.unregisters, 1), forget(), cycles(2),
+CASE(shutdown_sends_no_vote_after_unregistration, follower, event(QD_INPUT_STOP, 50),
+     event(QD_INPUT_COROSYNC, 55), is(m.unregisters, 1), reset_record(), cycles(2),
      is(m.votes[0] + m.votes[1], 0))
 
-TEST(stop_without_corosync_leaves_at_once, follower)
+TEST(shutdown_without_corosync_exits_immediately, follower)
 {
-	m.in.cs = (struct qd_corosync){ .ended = true };
+	m.in.cs = (struct qd_corosync){ .process_exited = true };
 	cycle();
-	event(QD_EV_STOP, 50);
-	express(60);
+	event(QD_INPUT_STOP, 50);
+	immediate_cycle(60);
 	assert_int_equal(m.exit, 0);
 	assert_int_equal(m.unregisters, 0);
 }
 
-TEST(stop_leaving_block_carries_the_mark_that_did_not_clear, follower)
+TEST(shutdown_record_keeps_voting_mark_that_did_not_clear, follower)
 {
 	m.stays_quorate = true;
 	m.in.cs.quorate = true;
-	m.s.p.node_votes[0] = m.s.p.node_votes[1] = m.s.p.node_votes[2] = 0;
-	event(QD_EV_STOP, 50);
+	m.s.params.node_votes[0] = m.s.params.node_votes[1] = m.s.params.node_votes[2] = 0;
+	event(QD_INPUT_STOP, 50);
 	cycles(5);
 	assert_int_equal(m.exit, 0);
 	assert_true(own()->ext.flags & QD_EXT_VOTING);
 }
 
-TEST(stop_with_a_hanging_lun_ends_within_5_s, follower)
+TEST(shutdown_with_hung_disk_exits_within_5_seconds, follower)
 {
-	event(QD_EV_STOP, 50);
-	for (unsigned i = 0; i < 5000 / I && m.exit < 0; i++)
+	event(QD_INPUT_STOP, 50);
+	for (unsigned i = 0; i < 5000 / INTERVAL && m.exit < 0; i++)
 		read_fails(QD_IO_LATE);
 	assert_int_equal(m.exit, 0);
-	assert_int_equal(m.noted[QD_NOTE_STOP_UNWRITTEN], 1);
+	assert_int_equal(m.logged[QD_LOGMSG_STOP_UNWRITTEN], 1);
 }
 
 /* A shutdown is clean at any moment, including startup. */
-CASE(legacy_28_stop_while_initialising_is_clean, fresh, event(QD_EV_STOP, 0), cycles(4),
+CASE(legacy_28_shutdown_while_initializing_is_clean, fresh, event(QD_INPUT_STOP, 0), cycles(4),
      is(m.exit, 0), is(own()->state, QD_STATE_NONE))
-CASE(stop_of_a_master_names_the_lowest_running_of_its_mask, master, event(QD_EV_STOP, 50),
+CASE(shutdown_of_master_names_lowest_running_id_as_successor, master, event(QD_INPUT_STOP, 50),
      cycles(4), is(own()->ext.successor, 2))
 
-TEST(stop_of_a_master_names_nobody_outside_its_mask, master)
+TEST(shutdown_of_master_names_no_successor_outside_quorate_set, master)
 {
 	peer_ring(2, 77, 6); /* node 2 records another membership */
 	cycle();
-	event(QD_EV_STOP, 50);
+	event(QD_INPUT_STOP, 50);
 	cycles(4);
 	assert_int_equal(own()->ext.successor, 3);
 }
 
-CASE(stop_of_a_follower_names_nobody, follower, event(QD_EV_STOP, 50), cycles(4), is(own()->ext.successor, 0))
+CASE(shutdown_of_follower_names_no_successor, follower, event(QD_INPUT_STOP, 50), cycles(4), is(own()->ext.successor, 0))
 
 /* The quorum disk is removed from the configuration while this master waits for its successor. */
 static void quorum_shrinks_after_the_leaving_block(void)
 {
 	master();
-	event(QD_EV_STOP, 50);
-	for (unsigned i = 0; i < K && !qd_has_left(&m.s); i++)
+	event(QD_INPUT_STOP, 50);
+	for (unsigned i = 0; i < TKO && !qd_shutdown_recorded(&m.s); i++)
 		cycle();
-	assert_true(qd_has_left(&m.s));
+	assert_true(qd_shutdown_recorded(&m.s));
 	assert_int_equal(m.exit, -1);
 	assert_int_equal(own()->ext.quorum, 3);
-	m.s.p.expected = 3;
+	m.s.params.expected = 3;
 }
 
-TEST(stop_names_a_quorum_that_has_become_smaller_since_its_last_block, quorum_shrinks_after_the_leaving_block)
+TEST(shutdown_record_is_rewritten_if_quorum_shrinks, quorum_shrinks_after_the_leaving_block)
 {
-	for (unsigned i = 0; i < K && m.exit == -1; i++)
+	for (unsigned i = 0; i < TKO && m.exit == -1; i++)
 		cycle();
 	assert_int_equal(m.exit, 0);
 	assert_int_equal(own()->ext.quorum, 2);
@@ -179,14 +179,14 @@ TEST(stop_names_a_quorum_that_has_become_smaller_since_its_last_block, quorum_sh
 }
 
 /* Peers have read the first shutdown record, and so expect the watchdog to be disarmed. */
-TEST(stop_has_left_though_the_block_with_the_smaller_quorum_fails, quorum_shrinks_after_the_leaving_block)
+TEST(shutdown_disarms_watchdog_even_if_rewrite_of_record_fails, quorum_shrinks_after_the_leaving_block)
 {
-	for (unsigned i = 0; i < 5000 / I && m.exit == -1; i++) {
-		look();
+	for (unsigned i = 0; i < 5000 / INTERVAL && m.exit == -1; i++) {
+		tick_and_read();
 		write_fails(10);
 	}
 	assert_int_equal(written()->ext.quorum, 2);
-	assert_true(count_shrunk(&m.s));
+	assert_true(quorum_reduced(&m.s));
 	assert_int_equal(m.exit, 0);
 	assert_true(qd_may_disarm(&m.s));
 }

@@ -3,54 +3,54 @@
  * See qdisk-rules(7), "Vote". */
 #include "protocol_scene.h"
 
-CASE(vote_before_the_write_completed_stands, follower, look(), is(requests(), 0),
-     is(m.s.vote.state, QD_VOTE_STANDS))
-CASE(vote_with_a_failed_write_stands, follower, look(), write_fails(10), is(requests(), 0),
-     is(m.s.vote.state, QD_VOTE_STANDS))
+CASE(vote_is_unchanged_while_write_is_in_flight, follower, tick_and_read(), is(requests(), 0),
+     is(m.s.vote.state, QD_VOTE_UNCHANGED))
+CASE(vote_is_unchanged_after_failed_write, follower, tick_and_read(), write_fails(10), is(requests(), 0),
+     is(m.s.vote.state, QD_VOTE_UNCHANGED))
 
 /* Slow I/O has no effect on quorum until withdraw_timeout. */
-TEST(vote_with_late_reads_stands_until_l1, follower)
+TEST(vote_is_unchanged_with_late_reads_until_withdraw_timeout, follower)
 {
-	for (unsigned i = 0; i < K - 2; i++)
+	for (unsigned i = 0; i < TKO - 2; i++)
 		read_fails(QD_IO_LATE);
 	assert_int_equal(requests(), 0);
 	read_fails(QD_IO_LATE);
 	assert_int_equal(m.cast, 0);
-	assert_int_equal(m.s.vote.why, QD_WHY_SILENCE);
+	assert_int_equal(m.s.vote.reason, QD_REASON_HEARTBEAT_OVERDUE);
 }
 
-CASE(vote_of_a_cycle_as_old_as_i_casts, follower, look(), write_done(I), is(m.cast, 1))
+CASE(vote_is_cast_by_cycle_that_takes_one_interval, follower, tick_and_read(), write_done(INTERVAL), is(m.cast, 1))
 
 /* Run a cycle whose read and write start at the tick, and whose write completes after this time. */
 static void cycle_completes_after(uint64_t after_ms)
 {
-	look();
+	tick_and_read();
 	write_done(after_ms);
 }
 
 /* Both nodes have a recent heartbeat, so neither can have been replaced or declared dead. */
-CASE(vote_of_a_slow_cycle_casts_while_both_beat, follower, cycles(2),
-     cycle_completes_after(L1 - I - 1), is(m.cast, 1),
-     is(m.vote.vote.good_until_ms, m.tick_ms - I + L1 - 1))
+CASE(slow_cycle_casts_vote_while_node_and_master_have_recent_heartbeats, follower, cycles(2),
+     cycle_completes_after(WITHDRAW_TIMEOUT - INTERVAL - 1), is(m.cast, 1),
+     is(m.vote.vote.good_until_ms, m.tick_ms - INTERVAL + WITHDRAW_TIMEOUT - 1))
 
-TEST(vote_of_a_slow_cycle_stands_when_the_master_missed, follower)
+TEST(slow_cycle_leaves_vote_unchanged_if_master_missed_update, follower)
 {
 	unsigned before;
 
 	cycles(2);
-	m.beating &= ~qd_bit(1);
+	m.heartbeating &= ~qd_bit(1);
 	cycles(1);
 	before = requests();
-	cycle_completes_after(L1 - I - 1);
+	cycle_completes_after(WITHDRAW_TIMEOUT - INTERVAL - 1);
 	assert_int_equal(requests(), before);
-	assert_int_equal(m.s.vote.state, QD_VOTE_STANDS);
+	assert_int_equal(m.s.vote.state, QD_VOTE_UNCHANGED);
 }
 
-CASE(vote_of_a_slow_cycle_of_the_master_is_cast_until_l1, master, cycles(2),
-     cycle_completes_after(L1 - I - 1), is(m.cast, 1))
+CASE(slow_cycle_of_master_casts_vote_until_withdraw_timeout, master, cycles(2),
+     cycle_completes_after(WITHDRAW_TIMEOUT - INTERVAL - 1), is(m.cast, 1))
 
 /* A failed read between two good ones proves nothing about the time of the heartbeat. */
-TEST(vote_of_a_slow_cycle_counts_from_the_last_good_look, follower)
+TEST(slow_cycle_dates_heartbeat_of_master_from_last_good_read, follower)
 {
 	unsigned before;
 
@@ -59,30 +59,30 @@ TEST(vote_of_a_slow_cycle_counts_from_the_last_good_look, follower)
 	cycles(1);
 	m.slot[0].result = QD_SLOT_OK;
 	before = requests();
-	cycle_completes_after(L1 - I - 1);
+	cycle_completes_after(WITHDRAW_TIMEOUT - INTERVAL - 1);
 	assert_int_equal(requests(), before);
-	assert_int_equal(m.s.vote.state, QD_VOTE_STANDS);
+	assert_int_equal(m.s.vote.state, QD_VOTE_UNCHANGED);
 }
 
-CASE(vote_of_a_slow_cycle_for_a_legacy_master_stands, follower, peer_is_legacy(1), cycles(20),
-     is(m.cast, 1), cycle_completes_after(I + 1), is(m.s.vote.state, QD_VOTE_STANDS))
+CASE(slow_cycle_leaves_vote_unchanged_under_cman_master, follower, peer_is_cman(1), cycles(20),
+     is(m.cast, 1), cycle_completes_after(INTERVAL + 1), is(m.s.vote.state, QD_VOTE_UNCHANGED))
 
 /* The thread that calls corosync found the request expired, and withdrew the vote instead. */
-CASE(vote_cast_as_0_by_the_hand_no_longer_stands, follower, m.in.cs.polled_cast = false, look(),
-     is(m.s.vote.state, QD_VOTE_CASTS_0), write_done(10), is(m.cast, 1))
+CASE(expired_cast_counts_as_withdrawal, follower, m.in.cs.polled_cast = false, tick_and_read(),
+     is(m.s.vote.state, QD_VOTE_WITHDRAWN), write_done(10), is(m.cast, 1))
 
 /* While the voting mark was being written, the master may have shut down and a starting node may
  * have taken its place. */
-TEST(vote_of_a_slow_cycle_with_a_new_mark_waits_for_the_next_read, follower)
+TEST(slow_cycle_with_new_voting_mark_does_not_cast_vote, follower)
 {
 	peer(1)->master_mask = qd_bit(1);
 	cycles(4);
-	assert_false(marked());
+	assert_false(has_voting_mark());
 	peer(1)->master_mask = 7;
-	cycle_completes_after(I + 1);
-	assert_true(marked());
+	cycle_completes_after(INTERVAL + 1);
+	assert_true(has_voting_mark());
 	assert_int_equal(m.cast, 0);
-	m.tick_ms += I;
-	cycle_completes_after(I + 1);
+	m.tick_ms += INTERVAL;
+	cycle_completes_after(INTERVAL + 1);
 	assert_int_equal(m.cast, 1);
 }

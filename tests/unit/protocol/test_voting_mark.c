@@ -9,105 +9,105 @@ static void vote_ends(void)
 	cycles(3);
 }
 
-CASE(mark_view_is_the_present_ring, follower, ring(2, 3), express(50), is(written()->ext.view, 3))
+CASE(voting_mark_view_is_current_membership, follower, set_membership(2, 3), immediate_cycle(50), is(written()->ext.view, 3))
 
-TEST(mark_in_sync_of_a_smaller_ring_is_what_is_left, follower)
+TEST(voting_mark_view_in_sync_phase_is_intersection_with_old_view, follower)
 {
-	ring(2, 6);
-	m.in.cs.in_sync = m.in.cs.quorate = true;
+	set_membership(2, 6);
+	m.in.cs.syncing = m.in.cs.quorate = true;
 	m.in.cs.view = 3; /* two of three nodes, quorate only with the quorum disk */
 	m.stays_quorate = true;
-	express(50);
+	immediate_cycle(50);
 	assert_int_equal(written()->ext.view, 2);
 }
 
-TEST(mark_in_sync_of_a_view_quorate_by_nodes_is_the_ring, follower)
+TEST(voting_mark_view_in_sync_phase_is_membership_if_old_view_needs_no_disk, follower)
 {
 	m.in.cs.quorum = 2; /* nodes 2 and 3 reach this by themselves */
 	cycle();
-	ring(2, 3);
-	m.in.cs.in_sync = m.in.cs.quorate = true;
+	set_membership(2, 3);
+	m.in.cs.syncing = m.in.cs.quorate = true;
 	m.in.cs.view = 6;
 	m.stays_quorate = true;
-	express(50);
+	immediate_cycle(50);
 	assert_int_equal(written()->ext.view, 3);
 }
 
-CASE(mark_is_cleared_by_a_0_with_quorate_0, follower, ring(2, 3), cycles(2), assert_true(marked()),
-     vote_ends(), assert_false(marked()), is(written()->ext.view, 0))
-CASE(mark_stays_while_a_poll_may_be_on_its_way, follower, ring(2, 3), cycles(2),
-     m.in.cs.unheard = true, vote_ends(), assert_true(marked()), m.in.cs.unheard = false, cycles(1),
-     assert_false(marked()))
+CASE(voting_mark_is_cleared_when_withdrawal_ends_quorum, follower, set_membership(2, 3), cycles(2), assert_true(has_voting_mark()),
+     vote_ends(), assert_false(has_voting_mark()), is(written()->ext.view, 0))
+CASE(voting_mark_stays_while_vote_is_in_flight, follower, set_membership(2, 3), cycles(2),
+     m.in.cs.vote_in_flight = true, vote_ends(), assert_true(has_voting_mark()), m.in.cs.vote_in_flight = false, cycles(1),
+     assert_false(has_voting_mark()))
 
 /* Votequorum's total and its cast flag change immediately, and so prove nothing. */
-CASE(mark_stays_while_quorate_is_still_shown, follower, ring(2, 3), cycles(2),
-     m.stays_quorate = true, vote_ends(), assert_true(marked()))
+CASE(voting_mark_stays_while_corosync_reports_quorum, follower, set_membership(2, 3), cycles(2),
+     m.stays_quorate = true, vote_ends(), assert_true(has_voting_mark()))
 
-TEST(mark_is_cleared_where_the_nodes_alone_are_quorate, follower)
+TEST(voting_mark_is_cleared_if_nodes_alone_are_quorate, follower)
 {
 	m.stays_quorate = true; /* all three nodes are members */
 	vote_ends();
-	assert_false(marked());
+	assert_false(has_voting_mark());
 }
 
-CASE(mark_stays_while_in_sync, follower, m.in.cs.in_sync = true, vote_ends(), assert_true(marked()))
-CASE(mark_stays_while_the_0_is_not_answered, follower, m.hand_stuck = true, vote_ends(), assert_true(marked()))
-CASE(mark_stays_when_the_0_was_refused, follower, m.hand_stuck = true, peer(1)->master_mask = 5,
+CASE(voting_mark_stays_during_sync_phase, follower, m.in.cs.syncing = true, vote_ends(), assert_true(has_voting_mark()))
+CASE(voting_mark_stays_while_withdrawal_is_unanswered, follower, m.votes_unanswered = true, vote_ends(), assert_true(has_voting_mark()))
+CASE(voting_mark_stays_if_withdrawal_is_rejected, follower, m.votes_unanswered = true, peer(1)->master_mask = 5,
      cycle(), m.in.cs.polled_seq = m.s.vote.seq, m.in.cs.polled_accepted = false,
-     m.in.cs.polled_cast = false, event(QD_EV_RING, 50), assert_true(m.s.vote.mark))
-CASE(mark_stays_when_the_0_was_cast_in_an_older_ring, follower, peer(1)->master_mask = 5,
-     m.in.cs.in_sync = true, cycle(), m.hand_stuck = true, ring(2, 3),
-     m.in.cs.quorate = m.in.cs.polled_quorate = false, event(QD_EV_RING, 50),
-     assert_true(m.s.vote.mark))
+     m.in.cs.polled_cast = false, event(QD_INPUT_COROSYNC, 50), assert_true(m.s.vote.voting_mark))
+CASE(voting_mark_stays_if_withdrawal_was_in_older_membership, follower, peer(1)->master_mask = 5,
+     m.in.cs.syncing = true, cycle(), m.votes_unanswered = true, set_membership(2, 3),
+     m.in.cs.quorate = m.in.cs.polled_quorate = false, event(QD_INPUT_COROSYNC, 50),
+     assert_true(m.s.vote.voting_mark))
 
-TEST(mark_zero_in_a_smaller_ring_still_quorate_keeps_it, follower)
+TEST(voting_mark_stays_if_smaller_membership_is_still_quorate, follower)
 {
 	/* The last block recorded the view of nodes 1 to 3. The new membership is nodes 1 and 2. */
 	m.stays_quorate = true;
 	peer(1)->master_mask = 5;
-	ring(2, 3);
+	set_membership(2, 3);
 	m.in.cs.quorate = true;
-	m.s.fitness.outranked = true; /* withdraws before any write in this membership */
-	event(QD_EV_RING, 50);
+	m.s.ranking.outranked = true; /* withdraws before any write in this membership */
+	event(QD_INPUT_COROSYNC, 50);
 	assert_int_equal(m.cast, 0);
-	event(QD_EV_RING, 60);
-	assert_true(m.s.vote.mark);
+	event(QD_INPUT_COROSYNC, 60);
+	assert_true(m.s.vote.voting_mark);
 }
 
 /* Take this node out of the quorate set and add it again. The withdrawal that was confirmed in
  * between must not clear the voting mark for the new cast. */
-static void seat_given(void)
+static void rejoin_quorate_set(void)
 {
-	ring(2, 3); /* two of three nodes, quorate only with the quorum disk */
+	set_membership(2, 3); /* two of three nodes, quorate only with the quorum disk */
 	peer(1)->master_mask = 1;
 	cycles(4);
-	assert_false(marked());
+	assert_false(has_voting_mark());
 	peer(1)->master_mask = 3;
 	cycle();
 	assert_int_equal(m.cast, 1);
-	forget();
+	reset_record();
 }
 
-CASE(mark_set_for_a_vote_outlives_the_0_before_it, follower, seat_given(),
-     assert_true(m.s.vote.mark), is(m.noted[QD_NOTE_MARK_CLEARED], 0))
-CASE(mark_stays_in_the_block_of_the_cycle_that_withdraws_the_vote, follower, seat_given(),
-     m.stays_quorate = true, peer(1)->master_mask = 1, look(), is(m.cast, 0), assert_true(marked()))
-CASE(mark_set_for_a_vote_that_was_not_cast_goes_again, follower, ring(2, 3),
-     peer(1)->master_mask = 1, cycles(4), peer(1)->master_mask = 3, look(), write_fails(10),
-     peer(1)->master_mask = 1, cycles(3), assert_false(marked()))
-CASE(mark_is_cleared_when_corosync_has_ended, follower,
-     m.in.cs = (struct qd_corosync){ .ended = true }, cycles(2), assert_false(marked()))
+CASE(voting_mark_for_new_cast_is_not_cleared_by_earlier_withdrawal, follower, rejoin_quorate_set(),
+     assert_true(m.s.vote.voting_mark), is(m.logged[QD_LOGMSG_MARK_CLEARED], 0))
+CASE(voting_mark_stays_in_block_of_cycle_that_withdraws_vote, follower, rejoin_quorate_set(),
+     m.stays_quorate = true, peer(1)->master_mask = 1, tick_and_read(), is(m.cast, 0), assert_true(has_voting_mark()))
+CASE(voting_mark_is_cleared_if_intended_vote_was_never_cast, follower, set_membership(2, 3),
+     peer(1)->master_mask = 1, cycles(4), peer(1)->master_mask = 3, tick_and_read(), write_fails(10),
+     peer(1)->master_mask = 1, cycles(3), assert_false(has_voting_mark()))
+CASE(voting_mark_is_cleared_when_corosync_has_exited, follower,
+     m.in.cs = (struct qd_corosync){ .process_exited = true }, cycles(2), assert_false(has_voting_mark()))
 
 /* A lost connection does not prove that corosync has stopped counting the vote. */
-CASE(mark_stays_when_the_connection_is_lost, follower, m.in.cs = (struct qd_corosync){ 0 },
-     cycles(3 * K), assert_true(marked()), is(written()->ext.view, 7))
-CASE(mark_cleared_is_shown_soon, follower, peer(1)->master_mask = 5, cycle(), assert_true(marked()),
-     assert_true(m.express), express(50), assert_false(marked()))
-CASE(mark_stays_while_corosync_stalls, follower, m.in.cs.stalled = true, cycles(3), assert_true(marked()))
-CASE(mark_found_at_start_stays_until_corosync_was_seen, fresh, peer_votes(2, 6),
-     m.in.cs = (struct qd_corosync){ 0 }, cycles(3 * K), assert_true(marked()),
+CASE(voting_mark_stays_when_corosync_connection_is_lost, follower, m.in.cs = (struct qd_corosync){ 0 },
+     cycles(3 * TKO), assert_true(has_voting_mark()), is(written()->ext.view, 7))
+CASE(cleared_voting_mark_is_written_in_immediate_cycle, follower, peer(1)->master_mask = 5, cycle(), assert_true(has_voting_mark()),
+     assert_true(m.immediate_requested), immediate_cycle(50), assert_false(has_voting_mark()))
+CASE(voting_mark_stays_while_corosync_is_stalled, follower, m.in.cs.stalled = true, cycles(3), assert_true(has_voting_mark()))
+CASE(inherited_voting_mark_stays_while_corosync_is_unavailable, fresh, peer_votes(2, 6),
+     m.in.cs = (struct qd_corosync){ 0 }, cycles(3 * TKO), assert_true(has_voting_mark()),
      is(written()->ext.view, 6))
-CASE(mark_outlives_the_life, follower, m.hand_stuck = true, alarm_at(L2),
-     is(m.s.role, QD_STATE_INIT), m.tick_ms += L2, cycle(), assert_true(marked()))
-CASE(mark_of_a_node_that_casts_0_only_is_not_set, fresh, peer_is_master(1, 5), cycles(3 * K),
-     assert_false(marked()))
+CASE(voting_mark_survives_new_incarnation, follower, m.votes_unanswered = true, alarm_at(HEARTBEAT_TIMEOUT),
+     is(m.s.role, QD_STATE_INIT), m.tick_ms += HEARTBEAT_TIMEOUT, cycle(), assert_true(has_voting_mark()))
+CASE(voting_mark_is_not_set_by_node_that_never_casts, fresh, peer_is_master(1, 5), cycles(3 * TKO),
+     assert_false(has_voting_mark()))

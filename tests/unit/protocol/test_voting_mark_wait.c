@@ -6,98 +6,98 @@
 static bool waits_for_3(void)
 {
 	cycle();
-	return mark_makes_wait(&m.s, 3, m.tick_ms);
+	return voting_mark_blocks_takeover(&m.s, 3, m.tick_ms);
 }
 
-CASE(wait_for_one_without_mark_no, follower, assert_false(waits_for_3()))
-CASE(wait_for_a_view_without_me_yes, follower, peer_votes(3, 5), assert_true(waits_for_3()))
-CASE(wait_for_a_view_with_me_no, follower, peer_votes(3, 6), assert_false(waits_for_3()))
+CASE(takeover_is_not_blocked_by_peer_without_voting_mark, follower, assert_false(waits_for_3()))
+CASE(takeover_is_blocked_by_view_without_this_node, follower, peer_votes(3, 5), assert_true(waits_for_3()))
+CASE(takeover_is_not_blocked_by_view_with_this_node, follower, peer_votes(3, 6), assert_false(waits_for_3()))
 
 /* The local corosync has restarted since that view was formed. */
-TEST(wait_for_a_view_with_my_earlier_life_yes, fresh)
+TEST(takeover_is_blocked_by_view_from_before_corosync_restart, fresh)
 {
-	ring(9, 1 << 1);
+	set_membership(9, 1 << 1);
 	peer_ring(3, 8, 6);
 	peer_votes(3, 6);
 	assert_true(waits_for_3());
-	m.s.ring.past = m.s.ring.first; /* no restart: the previous daemon had this ring ID */
+	m.s.membership.past = m.s.membership.first; /* no restart: the previous daemon had this ring ID */
 	assert_false(waits_for_3());
 }
 
-CASE(wait_for_an_empty_view_yes, follower, peer_votes(3, 0), assert_true(waits_for_3()))
-CASE(wait_for_an_evicted_voter_yes, follower, peer_votes(3, 5), evict(3, 3, PEER_LIFE(3)),
+CASE(takeover_is_blocked_by_empty_view, follower, peer_votes(3, 0), assert_true(waits_for_3()))
+CASE(takeover_is_blocked_by_evicted_voter, follower, peer_votes(3, 5), evict(3, 3, PEER_INCARNATION(3)),
      assert_true(waits_for_3()))
-CASE(wait_for_one_evicted_as_fenced_no, follower, peer_votes(3, 5), evict(3, 3, PEER_LIFE(3)),
+CASE(takeover_is_not_blocked_by_fenced_voter, follower, peer_votes(3, 5), evict(3, 3, PEER_INCARNATION(3)),
      peer(3)->ext.flags |= QD_EXT_FENCED, assert_false(waits_for_3()))
-CASE(wait_for_an_unreadable_slot_yes_without_limit, follower, m.slot[2].result = QD_SLOT_CORRUPT,
-     cycles(2 * Z / I), assert_true(waits_for_3()))
-CASE(wait_for_a_slot_readable_again_as_it_says, follower, m.slot[2].result = QD_SLOT_CORRUPT,
+CASE(takeover_is_blocked_indefinitely_by_unreadable_slot, follower, m.slot[2].result = QD_SLOT_CORRUPT,
+     cycles(2 * VOTE_EXPIRY_WAIT / INTERVAL), assert_true(waits_for_3()))
+CASE(takeover_is_unblocked_when_slot_is_readable_again, follower, m.slot[2].result = QD_SLOT_CORRUPT,
      cycles(5), m.slot[2].result = QD_SLOT_OK, assert_false(waits_for_3()))
 
-TEST(wait_for_a_silent_voter_until_z, follower)
+TEST(takeover_is_blocked_by_timed_out_voter_for_vote_expiry_wait, follower)
 {
-	uint64_t beat_ms;
+	uint64_t heartbeat_ms;
 
 	peer_votes(3, 5);
 	cycle();
-	beat_ms = m.tick_ms;
-	m.beating &= ~qd_bit(3);
-	cycles(Z / I - 1);
-	assert_true(mark_makes_wait(&m.s, 3, beat_ms + Z - 1));
-	assert_false(mark_makes_wait(&m.s, 3, beat_ms + Z));
+	heartbeat_ms = m.tick_ms;
+	m.heartbeating &= ~qd_bit(3);
+	cycles(VOTE_EXPIRY_WAIT / INTERVAL - 1);
+	assert_true(voting_mark_blocks_takeover(&m.s, 3, heartbeat_ms + VOTE_EXPIRY_WAIT - 1));
+	assert_false(voting_mark_blocks_takeover(&m.s, 3, heartbeat_ms + VOTE_EXPIRY_WAIT));
 }
 
 /* The peer's corosync uses a longer token timeout than the local one. */
-TEST(wait_for_a_voter_as_long_as_its_block_says, follower)
+TEST(takeover_waits_for_longer_of_local_and_advertised_vote_lifetime, follower)
 {
-	const uint64_t mine_ms = qd_law_counted_ms(&m.s.p);
-	uint64_t beat_ms;
+	const uint64_t local_ms = qd_vote_lifetime_ms(&m.s.params);
+	uint64_t heartbeat_ms;
 
 	peer_votes(3, 5);
-	peer(3)->ext.counted_ms = (uint32_t)mine_ms + 5000;
+	peer(3)->ext.vote_lifetime_ms = (uint32_t)local_ms + 5000;
 	cycle();
-	beat_ms = m.tick_ms;
-	m.beating &= ~qd_bit(3);
-	cycles(Z / I - 1);
-	assert_true(mark_makes_wait(&m.s, 3, beat_ms + Z + 5000 - 1));
-	assert_false(mark_makes_wait(&m.s, 3, beat_ms + Z + 5000 + 5000 / (2 * K) + 2));
-	peer(3)->ext.counted_ms = 1; /* a shorter value does not shorten the wait */
-	m.beating |= qd_bit(3);
+	heartbeat_ms = m.tick_ms;
+	m.heartbeating &= ~qd_bit(3);
+	cycles(VOTE_EXPIRY_WAIT / INTERVAL - 1);
+	assert_true(voting_mark_blocks_takeover(&m.s, 3, heartbeat_ms + VOTE_EXPIRY_WAIT + 5000 - 1));
+	assert_false(voting_mark_blocks_takeover(&m.s, 3, heartbeat_ms + VOTE_EXPIRY_WAIT + 5000 + 5000 / (2 * TKO) + 2));
+	peer(3)->ext.vote_lifetime_ms = 1; /* a shorter value does not shorten the wait */
+	m.heartbeating |= qd_bit(3);
 	cycle();
-	assert_true(mark_makes_wait(&m.s, 3, m.tick_ms + Z - 1));
+	assert_true(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms + VOTE_EXPIRY_WAIT - 1));
 }
 
-CASE(wait_for_a_beating_voter_without_limit, follower, peer_votes(3, 5), cycles(2 * Z / I),
+CASE(takeover_is_blocked_indefinitely_by_voter_with_heartbeats, follower, peer_votes(3, 5), cycles(2 * VOTE_EXPIRY_WAIT / INTERVAL),
      assert_true(waits_for_3()))
 
 /* The wait for a block that is found at startup begins with that first read. */
-CASE(wait_for_a_leftover_voter_z_from_the_start, fresh, peer_votes(3, 5), cycle(),
-     assert_true(mark_makes_wait(&m.s, 3, m.tick_ms + Z - 1)),
-     assert_false(mark_makes_wait(&m.s, 3, m.tick_ms + Z)))
-CASE(wait_for_a_leftover_evicted_voter_z_from_the_start, fresh, peer_votes(3, 5),
-     evict(3, 3, PEER_LIFE(3)), cycle(), assert_true(mark_makes_wait(&m.s, 3, m.tick_ms + Z - 1)),
-     assert_false(mark_makes_wait(&m.s, 3, m.tick_ms + Z)))
+CASE(takeover_wait_for_leftover_voting_mark_starts_at_first_read, fresh, peer_votes(3, 5), cycle(),
+     assert_true(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms + VOTE_EXPIRY_WAIT - 1)),
+     assert_false(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms + VOTE_EXPIRY_WAIT)))
+CASE(takeover_wait_for_leftover_evicted_voter_starts_at_first_read, fresh, peer_votes(3, 5),
+     evict(3, 3, PEER_INCARNATION(3)), cycle(), assert_true(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms + VOTE_EXPIRY_WAIT - 1)),
+     assert_false(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms + VOTE_EXPIRY_WAIT)))
 
-TEST(wait_for_a_voter_z_from_its_last_beat, follower)
+TEST(takeover_wait_restarts_with_new_incarnation_of_voter, follower)
 {
 	peer_votes(3, 5);
 	peer(3)->incarnation++; /* a new incarnation counts as a heartbeat */
 	cycle();
-	m.beating &= ~qd_bit(3);
-	assert_true(mark_makes_wait(&m.s, 3, m.tick_ms + Z - 1));
-	assert_false(mark_makes_wait(&m.s, 3, m.tick_ms + Z));
+	m.heartbeating &= ~qd_bit(3);
+	assert_true(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms + VOTE_EXPIRY_WAIT - 1));
+	assert_false(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms + VOTE_EXPIRY_WAIT));
 }
 
-CASE(wait_for_a_slot_never_read_yes, fresh, assert_true(mark_makes_wait(&m.s, 3, m.tick_ms)))
+CASE(takeover_is_blocked_by_slot_that_was_never_read, fresh, assert_true(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms)))
 
 /* The extension is lost, and the voting mark with it. */
-CASE(wait_for_a_torn_block_yes, follower, peer(3)->has_ext = false, assert_true(waits_for_3()))
-CASE(wait_for_a_torn_eviction_yes, follower, peer_votes(3, 4), cycle(), evict(3, 1, 0),
+CASE(takeover_is_blocked_by_torn_block, follower, peer(3)->has_ext = false, assert_true(waits_for_3()))
+CASE(takeover_is_blocked_by_torn_eviction, follower, peer_votes(3, 4), cycle(), evict(3, 1, 0),
      peer(3)->has_ext = false, assert_true(waits_for_3()))
-CASE(wait_for_a_legacy_node_no, follower, peer_is_legacy(3), assert_false(waits_for_3()))
+CASE(takeover_is_not_blocked_by_cman_peer, follower, peer_is_cman(3), assert_false(waits_for_3()))
 
 /* The peer has a longer token timeout. Its daemon is waiting for corosync, which still reports
  * the old view. */
-CASE(wait_after_a_start_is_as_long_as_a_node_without_a_daemon_may_count, follower, peer(3)->state = QD_STATE_NONE,
-     peer(3)->ext.counted_ms = (uint32_t)qd_law_counted_ms(&m.s.p) + 5000, cycles(2),
-     assert_true(qd_forget_ms(&m.s) >= Z + 5000))
+CASE(cluster_vote_expiry_wait_includes_inactive_peer, follower, peer(3)->state = QD_STATE_NONE,
+     peer(3)->ext.vote_lifetime_ms = (uint32_t)qd_vote_lifetime_ms(&m.s.params) + 5000, cycles(2),
+     assert_true(qd_cluster_vote_expiry_wait_ms(&m.s) >= VOTE_EXPIRY_WAIT + 5000))

@@ -2,8 +2,8 @@
  * A status server with a sample snapshot, and client functions for it. The socket is in the test's
  * temporary directory. The server has no thread of its own: the test runs it by calling serve().
  */
-#ifndef STATUS_FIXTURE_H
-#define STATUS_FIXTURE_H
+#ifndef TEST_STATUS_STATUS_FIXTURE_H
+#define TEST_STATUS_STATUS_FIXTURE_H
 
 #include "status/server.h"
 

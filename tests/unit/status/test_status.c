@@ -10,7 +10,7 @@
 #define STRICT (JSON_C_VERSION_NUM >> 8 == 18 ? 0 : JSON_TOKENER_STRICT)
 
 /* Send a request and return the parsed reply. The caller releases it. */
-static json_object *asked(const char *request)
+static json_object *request_json(const char *request)
 {
 	json_tokener *t = json_tokener_new();
 	json_object *o;
@@ -28,7 +28,7 @@ static json_object *asked(const char *request)
 
 #define ZEROS "0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0"
 
-TEST(status_request_gets_one_json_object_and_the_end, setup)
+TEST(status_request_gets_one_json_object_and_the_connection_closes, setup)
 {
 	static const char expected[] =
 		"{\"version\":1,\"cluster\":\"rig\",\"node_id\":1,\"node_name\":\"n1\","
@@ -83,7 +83,7 @@ TEST(status_request_gets_one_json_object_and_the_end, setup)
 		"\"pacemaker\":null,\"last_fence\":{\"node\":2,"
 		"\"result\":\"success\",\"age_ms\":1200},\"cycles\":1234,\"late_ticks\":1,"
 		"\"uptime_ms\":12345}";
-	json_object *o = asked("status");
+	json_object *o = request_json("status");
 
 	assert_string_equal(json_object_to_json_string_ext(o, JSON_C_TO_STRING_PLAIN |
 							      JSON_C_TO_STRING_NOSLASHESCAPE),
@@ -91,23 +91,23 @@ TEST(status_request_gets_one_json_object_and_the_end, setup)
 	(void)json_object_put(o);
 }
 
-TEST(status_nothing_known_yet_is_json_too, setup)
+TEST(status_of_an_empty_snapshot_is_valid_json, setup)
 {
 	json_object *o, *fence;
 
 	memset(&snapshot, 0, sizeof(snapshot));
-	o = asked("status\n");
+	o = request_json("status\n");
 	assert_true(json_object_object_get_ex(o, "last_fence", &fence));
 	assert_null(fence);
 	(void)json_object_put(o);
 }
 
-TEST(status_tells_what_is_being_fenced, setup)
+TEST(status_lists_the_nodes_being_fenced, setup)
 {
 	json_object *o, *fencing;
 
 	snapshot_fences();
-	o = asked("status");
+	o = request_json("status");
 	assert_true(json_object_object_get_ex(o, "fencing", &fencing));
 	assert_string_equal(json_object_to_json_string_ext(fencing, JSON_C_TO_STRING_PLAIN),
 			    "[{\"node\":2,\"tries\":2,\"by\":\"fence_apc\",\"method\":1,\"device\":2,\"for_ms\":3200},"
@@ -115,7 +115,7 @@ TEST(status_tells_what_is_being_fenced, setup)
 	(void)json_object_put(o);
 }
 
-CASE(status_unknown_request_gets_an_error, setup, (void)json_object_put(asked("statusx")),
+CASE(status_unknown_request_gets_an_error, setup, (void)json_object_put(request_json("statusx")),
      has(reply, "\"error\""))
 
 TEST(status_hostile_texts_stay_valid_json, setup)
@@ -127,7 +127,7 @@ TEST(status_hostile_texts_stay_valid_json, setup)
 		snapshot.label[i - 1] = (char)(i + (i > 60 ? 100 : 0));
 	(void)snprintf(snapshot.cluster, sizeof(snapshot.cluster), "%s", bad);
 	(void)snprintf(snapshot.node_name, sizeof(snapshot.node_name), "gr\xc3\xbc\xc3\x9f \xf0\x9f\x90\x8c");
-	o = asked("status");
+	o = request_json("status");
 	assert_true(json_object_object_get_ex(o, "label", &label));
 	assert_int_equal(json_object_get_string(label)[0], 1);
 	assert_true(json_object_object_get_ex(o, "node_name", &label));
@@ -141,7 +141,7 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 #define LONGEST(text) (memset(text, byte, sizeof(text) - 1), (text)[sizeof(text) - 1] = '\0')
 	memset(s, 0xff, sizeof(*s));
 	s->state = QD_STATE_INIT;
-	s->vote = QD_VOTE_CASTS_0;
+	s->vote = QD_VOTE_WITHDRAWN;
 	s->fence_result = QD_FENCE_UNDEFINED;
 	s->mark_voting = s->corosync.connected = s->corosync.quorate = false;
 	s->corosync.device_disabled = false;
@@ -161,7 +161,7 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 		LONGEST(s->heuristic[i].program);
 		s->heuristic[i].up = false;
 	}
-	s->master_wins = s->failing.write = s->outage.now = s->outage.would = s->outage.leads = false;
+	s->master_wins = s->failing.write = s->outage.active = s->outage.possible = s->outage.pair_winner = false;
 	s->maintenance_s = 0;
 	s->fences = s->fences_by_disk = s->pacemaker.action_off = true;
 	s->pacemaker.state = SURVEY_RUNNING;
@@ -171,24 +171,24 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 	LONGEST(s->node_name);
 	LONGEST(s->device);
 	LONGEST(s->label);
-	LONGEST(s->why);
+	LONGEST(s->vote_reason);
 	LONGEST(s->reason);
 	LONGEST(s->program);
 	LONGEST(s->file);
-	LONGEST(s->refused);
-	LONGEST(s->next_start);
+	LONGEST(s->reject_reason);
+	LONGEST(s->startup_problem);
 	LONGEST(s->restart);
 	LONGEST(s->storage.why);
 	s->storage.state = STATUS_STORAGE_UNFENCING_FAILS;
 }
 
-TEST(status_longest_snapshot_is_one_reply, setup)
+TEST(status_of_the_largest_snapshot_fits_in_one_reply, setup)
 {
 	static const int bytes[] = { 0x01, '"', 'x', 0xff };
 
 	for (size_t i = 0; i < sizeof(bytes) / sizeof(bytes[0]); i++) {
 		snapshot_fill_longest(&snapshot, bytes[i]);
-		(void)json_object_put(asked("status"));
+		(void)json_object_put(request_json("status"));
 		assert_in_range(strlen(reply), 40000, STATUS_REPLY_MAX - 1);
 	}
 }
@@ -203,7 +203,7 @@ static void text_is(const char *expected)
 	assert_string_equal(text, expected);
 }
 
-TEST(status_text_initialising_is_as_legacy, setup)
+TEST(status_text_matches_cman_while_initializing, setup)
 {
 	snapshot.wall_s = 1795290887;
 	snapshot.state = QD_STATE_INIT;
@@ -216,7 +216,7 @@ TEST(status_text_initialising_is_as_legacy, setup)
 		"Initializing Set: { 2 3 }\nVisible Set: { 1 }\n\n");
 }
 
-TEST(status_text_running_without_master_is_as_legacy, setup)
+TEST(status_text_matches_cman_while_running_without_a_master, setup)
 {
 	snapshot.wall_s = 1795290893;
 	snapshot.state = QD_STATE_RUN;
@@ -230,7 +230,7 @@ TEST(status_text_running_without_master_is_as_legacy, setup)
 		"Initializing Set: { 1 3 }\nVisible Set: { 2 }\nMaster Node ID: (none)\n\n");
 }
 
-TEST(status_text_master_is_as_legacy, setup)
+TEST(status_text_matches_cman_on_the_master, setup)
 {
 	snapshot.score_max = 1;
 	snapshot.initialising = 0;

@@ -101,7 +101,7 @@ TEST(legacy_16_fifo_with_slow_reader_never_blocks, begin)
 }
 
 /* SIGSTOP simulates a hanging file system, which would block the writer process in the same way. */
-TEST(legacy_16_file_system_hangs_never_blocks, opened)
+TEST(legacy_16_hanging_file_system_never_blocks, opened)
 {
 	int64_t start_ms = asleep_ms();
 	int r = 0;
@@ -135,17 +135,17 @@ TEST(status_file_child_that_hangs_is_killed_at_the_next_close, opened)
 	assert_int_equal(kill(hung, 0), -1);
 }
 
-CASE(status_file_child_killed_is_epipe, opened, is(kill(f.pid, SIGKILL), 0),
+CASE(status_file_publish_returns_epipe_if_the_writer_was_killed, opened, is(kill(f.pid, SIGKILL), 0),
      is(waitpid(f.pid, NULL, 0), f.pid), is(status_file_publish(&f, &snapshot), -EPIPE))
-CASE(status_file_stop_signals_of_a_service_leave_the_child, opened, is(kill(f.pid, SIGTERM), 0),
+CASE(status_file_writer_survives_sigterm, opened, is(kill(f.pid, SIGTERM), 0),
      assert_written(1))
 
 /* The writer process logs the error, because even checking the path could block the daemon. */
-TEST(status_file_that_cannot_be_written_is_told, begin)
+TEST(status_file_that_cannot_be_written_is_logged, begin)
 {
 	const struct log_options options = { .foreground = true,
 					     .syslog_path = "/none",
-					     .recorder_path = "/none/x" };
+					     .blackbox_path = "/none/x" };
 	static const struct {
 		const char *path, *why;
 	} bad[] = {
@@ -154,7 +154,7 @@ TEST(status_file_that_cannot_be_written_is_told, begin)
 		{ "/link", "Invalid argument" },
 		{ "/fifo/status", "Not a directory" },
 	};
-	char path[128], expected[256], said[1024];
+	char path[128], expected[256], line[1024];
 	int ends[2], saved = dup(STDERR_FILENO);
 	FILE *log;
 
@@ -174,9 +174,9 @@ TEST(status_file_that_cannot_be_written_is_told, begin)
 		assert_int_equal(status_file_open(path, &f), 0);
 		assert_int_equal(status_file_publish(&f, &snapshot), 0);
 		do
-			assert_non_null(fgets(said, sizeof(said), log));
-		while (!strstr(said, "status_file")); /* skip libqb's messages about its blackbox */
-		has(said, expected);
+			assert_non_null(fgets(line, sizeof(line), log));
+		while (!strstr(line, "status_file")); /* skip libqb's messages about its blackbox */
+		has(line, expected);
 		status_file_close(&f);
 	}
 	log_done();
@@ -186,7 +186,7 @@ TEST(status_file_that_cannot_be_written_is_told, begin)
 	(void)fclose(log);
 }
 
-TEST(status_file_becomes_a_link_is_not_followed, opened)
+TEST(status_file_writer_does_not_follow_symlinks, opened)
 {
 	char victim[128], beside[128];
 	struct stat st;

@@ -8,32 +8,32 @@
 static char shown[16384];
 
 /* Render the summary for a terminal of this width. */
-static const char *screen(unsigned width, bool colour)
+static const char *screen(unsigned width, bool color)
 {
 	FILE *out = fmemopen(shown, sizeof(shown), "w");
 
 	assert_non_null(out);
 	(void)status_json(&snapshot, NOW_MS, reply, sizeof(reply));
-	assert_true(tool_status_show(reply, &(struct screen){ .out = out, .width = width, .colour = colour },
+	assert_true(tool_status_show(reply, &(struct screen){ .out = out, .width = width, .color = color },
 			    false) >= 0);
 	(void)fclose(out);
 	return shown;
 }
 
-static void says(const char *words)
+static void assert_shows(const char *expected)
 {
-	if (!strstr(screen(SCREEN_WIDTH, false), words))
-		fail_msg("no \"%s\" in:\n%s", words, shown);
+	if (!strstr(screen(SCREEN_WIDTH, false), expected))
+		fail_msg("no \"%s\" in:\n%s", expected, shown);
 }
 
-static void says_not(const char *words)
+static void assert_does_not_show(const char *expected)
 {
-	if (strstr(screen(SCREEN_WIDTH, false), words))
-		fail_msg("\"%s\" in:\n%s", words, shown);
+	if (strstr(screen(SCREEN_WIDTH, false), expected))
+		fail_msg("\"%s\" in:\n%s", expected, shown);
 }
 
 /* Make all three nodes healthy. */
-static void all_well(void)
+static void all_healthy(void)
 {
 	snapshot.node[1] = snapshot.node[2];
 	snapshot.node[1].id = 2;
@@ -46,7 +46,7 @@ static void all_well(void)
 /* Make a healthy two-node cluster. The quorum device has one vote, which only the master casts. */
 static void two_nodes(void)
 {
-	all_well();
+	all_healthy();
 	snapshot.node_count = 2;
 	snapshot.votes = 1;
 	snapshot.master_wins = true;
@@ -55,7 +55,7 @@ static void two_nodes(void)
 	snapshot.corosync.quorum = 2;
 }
 
-TEST(status_of_a_whole_cluster_is_one_quiet_screen, setup)
+TEST(status_of_a_healthy_cluster_is_one_screen_without_warnings, setup)
 {
 	two_nodes();
 	assert_string_equal(screen(SCREEN_WIDTH, false), "Cluster rig would survive the next failure.\n"
@@ -71,16 +71,16 @@ TEST(status_of_a_whole_cluster_is_one_quiet_screen, setup)
 			    "network           one of n1 n2 keeps quorum with 2 of 3 votes\n");
 }
 
-TEST(status_says_what_the_next_failure_would_cost, setup)
+TEST(status_shows_the_effect_of_the_next_failure, setup)
 {
-	says("Cluster rig would NOT survive the next failure.\n");
-	says("  ! the cluster stops if it now loses the quorum disk\n");
-	says("    > bring back n2: systemctl start corosync qdiskd\n");
-	says("quorum disk       n1 n3 STOP: 2 of 5 votes, 3 are needed\n");
-	says("n3                n1 keeps quorum with 3 of 5 votes\n");
-	all_well();
-	says("Cluster rig would survive the next failure.\n");
-	says_not("  ! ");
+	assert_shows("Cluster rig would NOT survive the next failure.\n");
+	assert_shows("  ! the cluster stops if it now loses the quorum disk\n");
+	assert_shows("    > bring back n2: systemctl start corosync qdiskd\n");
+	assert_shows("quorum disk       n1 n3 STOP: 2 of 5 votes, 3 are needed\n");
+	assert_shows("n3                n1 keeps quorum with 3 of 5 votes\n");
+	all_healthy();
+	assert_shows("Cluster rig would survive the next failure.\n");
+	assert_does_not_show("  ! ");
 }
 
 /* A node boots without its storage: corosync sees it, the quorum disk does not. */
@@ -90,65 +90,65 @@ TEST(status_names_the_member_that_is_not_on_the_disk, setup)
 	snapshot.node[1].up = false;
 	snapshot.node[1].state = QD_STATE_NONE;
 	snapshot.visible = 1;
-	says("would NOT survive");
-	says("  ! n2 is in corosync's ring, but not on the quorum disk\n    > on n2: systemctl "
+	assert_shows("would NOT survive");
+	assert_shows("  ! n2 is in corosync's ring, but not on the quorum disk\n    > on n2: systemctl "
 	     "start qdiskd; qdisk-tool status\n");
-	says("  ! the cluster stops if it now loses n1\n");
-	says("n1 (master)       n2 STOPS: 1 of 3 votes, 2 are needed\n");
+	assert_shows("  ! the cluster stops if it now loses n1\n");
+	assert_shows("n1 (master)       n2 STOPS: 1 of 3 votes, 2 are needed\n");
 }
 
 /* The peer has reported its disk failure, although its heartbeat has not timed out yet. */
-CASE(status_names_the_member_whose_disk_is_dead, setup, two_nodes(), snapshot.corosync.lun_dead = qd_bit(2),
-     says("would NOT survive"), says("n2    running  FAILS "),
-     says("  ! n2 is in corosync's ring, but not on the quorum disk\n    > on n2: qdisk-tool status\n"))
+CASE(status_names_the_member_that_reports_a_disk_failure, setup, two_nodes(), snapshot.corosync.disk_failed = qd_bit(2),
+     assert_shows("would NOT survive"), assert_shows("n2    running  FAILS "),
+     assert_shows("  ! n2 is in corosync's ring, but not on the quorum disk\n    > on n2: qdisk-tool status\n"))
 
 /* Latencies and node states that were read before the disk failed would be misleading. */
-TEST(status_of_a_failing_disk_has_no_old_figures, setup)
+TEST(status_shows_no_stale_data_while_the_disk_fails, setup)
 {
-	all_well();
+	all_healthy();
 	snapshot.failing = (struct status_failing){ .error = EIO, .since_ms = NOW_MS - 20000 };
-	says("  ! the quorum disk fails on this node for 20.0 s: read /dev/qlun: Input/output\n    "
+	assert_shows("  ! the quorum disk fails on this node for 20.0 s: read /dev/qlun: Input/output\n    "
 	     "error\n");
-	says("Cluster rig cannot be judged here: this node does not see the quorum disk.\n");
-	says("n1    master  FAILS  ");
-	says("n2    ?       ?      ");
-	says_not("IF THIS FAILS");
+	assert_shows("Cluster rig cannot be judged here: this node does not see the quorum disk.\n");
+	assert_shows("n1    master  FAILS  ");
+	assert_shows("n2    ?       ?      ");
+	assert_does_not_show("IF THIS FAILS");
 	snapshot.failing.error = EBADE; /* strerror() would give "Invalid exchange" */
-	says("reserved by another host\n    > sg_persist --in --read-reservation");
+	assert_shows("reserved by another host\n    > sg_persist --in --read-reservation");
 	snapshot.failing.error = ESTALE; /* a blank disk under the old name */
-	says("it has\n    another label than the cluster's, and nothing is written to it\n    > mkqdisk -L");
+	assert_shows("it has\n    another label than the cluster's, and nothing is written to it\n    > mkqdisk -L");
 	snapshot.failing.error = 0;
 	snapshot.io_since_ms = NOW_MS - 1000;
-	says("  ! the quorum disk has not answered this node for 1.0 s: /dev/qlun\n");
-	says("n1    master   HANGS  ");
+	assert_shows("  ! the quorum disk has not answered this node for 1.0 s: /dev/qlun\n");
+	assert_shows("n1    master   HANGS  ");
 }
 
-CASE(status_tells_a_path_that_is_lost, setup, all_well(),
+CASE(status_reports_a_lost_storage_path, setup, all_healthy(),
      (void)snprintf(snapshot.paths, sizeof(snapshot.paths), "/dev/qlun has only 1 of 2 paths; remedy: multipath -ll"),
-     says("  ! /dev/qlun has only 1 of 2 paths\n    > multipath -ll\n"))
-CASE(lost_path_is_reported_when_message_has_no_remedy, setup, all_well(),
-     (void)snprintf(snapshot.paths, sizeof(snapshot.paths), "any text"), says("  ! any text\n"))
-CASE(status_names_the_way_out_of_a_fencing_that_fails, setup, snapshot_fences(),
-     says("  ! n3 is dead, and no fencing has worked yet: its services wait\n    > if it is off "
+     assert_shows("  ! /dev/qlun has only 1 of 2 paths\n    > multipath -ll\n"))
+CASE(lost_path_is_reported_when_message_has_no_remedy, setup, all_healthy(),
+     (void)snprintf(snapshot.paths, sizeof(snapshot.paths), "any text"), assert_shows("  ! any text\n"))
+CASE(status_gives_the_remedy_when_fencing_fails, setup, snapshot_fences(),
+     assert_shows("  ! n3 is dead, and no fencing has worked yet: its services wait\n    > if it is off "
 	  "for certain: qdisk-tool fence-ack n3\n"))
 /* Node 3 was the last node to fail, but it has since been removed from the cluster. */
-CASE(status_forgets_who_could_not_be_fenced, setup, two_nodes(), snapshot.fence_node = 3,
-     snapshot.fence_result = QD_FENCE_UNDEFINED, says_not("nothing can fence"), snapshot.node_count = 3,
-     says("nothing can fence n3"))
-CASE(status_tells_a_fence_device_that_fails, setup,
-     (void)snprintf(snapshot.node[2].device, STATUS_WHY_LEN, "pdu (fence_apc) FAILS, error: no route"),
-     says("  ! a fence device of n3 fails: pdu (fence_apc) FAILS, error: no route\n    > mend it; "
+CASE(status_omits_the_fencing_failure_of_a_removed_node, setup, two_nodes(), snapshot.fence_node = 3,
+     snapshot.fence_result = QD_FENCE_UNDEFINED, assert_does_not_show("nothing can fence"), snapshot.node_count = 3,
+     assert_shows("nothing can fence n3"))
+CASE(status_reports_a_failing_fence_device, setup,
+     (void)snprintf(snapshot.node[2].device, STATUS_REASON_LEN, "pdu (fence_apc) FAILS, error: no route"),
+     assert_shows("  ! a fence device of n3 fails: pdu (fence_apc) FAILS, error: no route\n    > mend it; "
 	  "qdisk-tool fence --test\n"))
 
-TEST(status_without_quorum_says_so_first, setup)
+TEST(status_reports_loss_of_quorum_first, setup)
 {
 	snapshot.corosync.quorate = false;
 	assert_memory_equal(screen(SCREEN_WIDTH, false), "Cluster rig HAS NO QUORUM on this node.\n"
 			    "  ! this node has no quorum: 4 of 5 votes, 3 are needed\n",
 			    90);
-	says_not("IF THIS FAILS");
+	assert_does_not_show("IF THIS FAILS");
 	snapshot.corosync.connected = false;
-	says("  ! corosync does not answer\n    > systemctl status corosync\n");
+	assert_shows("  ! corosync does not answer\n    > systemctl status corosync\n");
 }
 
 static unsigned longest_line(const char *text)
@@ -177,7 +177,7 @@ TEST(status_fits_into_its_terminal, setup)
 	assert_in_range(longest_line(screen(SCREEN_WIDTH, false)), 10, SCREEN_WIDTH);
 }
 
-TEST(status_has_colours_only_where_they_are_wanted, setup)
+TEST(status_uses_color_only_if_requested, setup)
 {
 	struct screen s;
 	FILE *out = tmpfile();
@@ -186,24 +186,24 @@ TEST(status_has_colours_only_where_they_are_wanted, setup)
 	assert_non_null(strchr(screen(SCREEN_WIDTH, true), '\033'));
 	assert_non_null(out);
 	s = screen_of(out);
-	assert_false(s.colour);
+	assert_false(s.color);
 	assert_int_equal(s.width, SCREEN_WIDTH);
 	(void)fclose(out);
 }
 
-TEST(status_in_an_outage_of_the_disk_says_since_when_and_what_would_come, setup)
+TEST(status_shows_the_duration_and_the_risks_of_a_disk_outage, setup)
 {
 	two_nodes();
 	snapshot.master = 0;
-	snapshot.corosync.lun_dead = 3;
-	snapshot.outage = (struct status_outage){ .now = true, .leads = true, .since_ms = NOW_MS - 20000 };
-	says("would survive the next failure");
-	says("has been away for 20.0 s; the cluster goes on without it");
-	says("network           n1 keeps quorum with 2 of 3 votes, n2 stops");
-	says("n1                n2 keeps quorum with 2 of 3 votes, after a pause to fence it");
-	snapshot.outage.leads = false;
-	says("n2                n1 keeps quorum with 2 of 3 votes, after a pause to fence it");
+	snapshot.corosync.disk_failed = 3;
+	snapshot.outage = (struct status_outage){ .active = true, .pair_winner = true, .since_ms = NOW_MS - 20000 };
+	assert_shows("would survive the next failure");
+	assert_shows("has been away for 20.0 s; the cluster goes on without it");
+	assert_shows("network           n1 keeps quorum with 2 of 3 votes, n2 stops");
+	assert_shows("n1                n2 keeps quorum with 2 of 3 votes, after a pause to fence it");
+	snapshot.outage.pair_winner = false;
+	assert_shows("n2                n1 keeps quorum with 2 of 3 votes, after a pause to fence it");
 	snapshot.node[0].votes = 2;
 	snapshot.corosync.quorum = 1; /* either node now has quorum by itself */
-	says("n1                n2 keeps quorum with 1 of 3 votes\n");
+	assert_shows("n1                n2 keeps quorum with 1 of 3 votes\n");
 }

@@ -53,7 +53,7 @@ static void pair_without_pacemaker(void)
 
 static void device_fails(uint32_t id)
 {
-	(void)snprintf(snapshot.node[id - 1].device, STATUS_WHY_LEN, "no route to host");
+	(void)snprintf(snapshot.node[id - 1].device, STATUS_REASON_LEN, "no route to host");
 }
 
 static void tools_agree(const char *verdict, bool safe)
@@ -62,7 +62,7 @@ static void tools_agree(const char *verdict, bool safe)
 	FILE *out = fmemopen(text, sizeof(text), "w");
 	char line[2048];
 	const enum plugin_state state =
-		plugin_judge(reply, &(struct plugin_limits){ 0 }, line, sizeof(line));
+		plugin_evaluate(reply, &(struct plugin_limits){ 0 }, line, sizeof(line));
 
 	assert_non_null(out);
 	assert_true(tool_status_show(reply, &(struct screen){ .out = out, .width = 200 }, false) >= 0);
@@ -90,10 +90,10 @@ static void expect(const char *verdict, const char *survived)
 	for (size_t i = 0; i < reply_count(losses); i++) {
 		json_object *loss = json_object_array_get_idx(losses, i);
 
-		if (reply_truth(loss, "survives"))
-			qd_text_add(found, sizeof(found), "%s ", reply_word(loss, "loss"));
+		if (reply_bool(loss, "survives"))
+			qd_text_add(found, sizeof(found), "%s ", reply_string(loss, "loss"));
 	}
-	is(reply_truth(r, "safe"), safe);
+	is(reply_bool(r, "safe"), safe);
 	(void)json_object_put(r);
 	assert_string_equal(found, survived);
 	tools_agree(verdict, safe);
@@ -118,8 +118,8 @@ TEST(standby_leader_of_a_disk_outage_loses_the_services_in_a_partition, pair)
 {
 	cluster->nodes.standby = N1;
 	snapshot.master = 0;
-	snapshot.corosync.lun_dead = N1 | N2;
-	snapshot.outage = (struct status_outage){ .now = true, .leads = true };
+	snapshot.corosync.disk_failed = N1 | N2;
+	snapshot.outage = (struct status_outage){ .active = true, .pair_winner = true };
 	expect(FAILS, "master disk ");
 }
 

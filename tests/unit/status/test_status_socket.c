@@ -6,20 +6,20 @@
 
 #include <sys/resource.h>
 
-TEST(status_mute_clients_the_oldest_makes_room, setup)
+TEST(status_server_drops_the_oldest_idle_client_when_full, setup)
 {
-	int mute[STATUS_CLIENTS_MAX];
+	int idle[STATUS_CLIENTS_MAX];
 
 	for (uint32_t i = 0; i < STATUS_CLIENTS_MAX; i++) {
-		mute[i] = client_connect();
+		idle[i] = client_connect();
 		serve();
 	}
 	ask("status");
-	assert_int_equal(recv(mute[0], reply, sizeof(reply), MSG_DONTWAIT), 0);
-	assert_int_equal(recv(mute[1], reply, sizeof(reply), MSG_DONTWAIT), -1);
-	assert_true(client_ask(mute[1], "status") > 0);
+	assert_int_equal(recv(idle[0], reply, sizeof(reply), MSG_DONTWAIT), 0);
+	assert_int_equal(recv(idle[1], reply, sizeof(reply), MSG_DONTWAIT), -1);
+	assert_true(client_ask(idle[1], "status") > 0);
 	for (uint32_t i = 0; i < STATUS_CLIENTS_MAX; i++)
-		(void)close(mute[i]);
+		(void)close(idle[i]);
 	serve();
 }
 
@@ -108,7 +108,7 @@ TEST(status_redacted_command_keeps_only_a_plain_program_name)
 	}
 }
 
-TEST(status_clients_ask_and_leave_nobody_waits, setup)
+TEST(status_server_is_not_blocked_by_clients_that_disconnect_early, setup)
 {
 	int64_t start_ms = asleep_ms();
 
@@ -123,7 +123,7 @@ TEST(status_clients_ask_and_leave_nobody_waits, setup)
 	assert_true(asleep_ms() - start_ms < 2000);
 }
 
-TEST(status_client_that_never_reads_delays_nobody, setup)
+TEST(status_server_is_not_blocked_by_a_client_that_never_reads, setup)
 {
 	int slow = client_connect(), small = 1;
 	int64_t start_ms = asleep_ms();
@@ -135,7 +135,7 @@ TEST(status_client_that_never_reads_delays_nobody, setup)
 	(void)close(slow);
 }
 
-TEST(status_descriptors_run_out_newcomers_are_shown_out, setup)
+TEST(status_server_disconnects_new_clients_when_out_of_descriptors, setup)
 {
 	struct rlimit old, none;
 	int fd = client_connect();
@@ -152,7 +152,7 @@ TEST(status_descriptors_run_out_newcomers_are_shown_out, setup)
 
 CASE(status_request_of_blank_lines_is_answered, setup, ask("\n\n"), has(reply, "unknown request"))
 
-TEST(status_socket_is_for_everybody, setup)
+TEST(status_socket_is_accessible_to_all_users, setup)
 {
 	struct stat st;
 	char dir[64];
@@ -177,7 +177,7 @@ TEST(status_socket_of_a_dead_daemon_is_replaced, setup)
 	ask("status");
 }
 
-TEST(status_path_that_is_no_socket_is_left_alone, setup)
+TEST(status_server_does_not_replace_a_file_that_is_not_a_socket, setup)
 {
 	struct status *s;
 	int fd = open(file_path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);

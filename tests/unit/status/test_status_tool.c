@@ -33,21 +33,21 @@ static char *shown(const char *json, int *ret_code)
 }
 
 /* Assert that the output of `qdisk-tool status -v` contains this text. */
-static void says(const char *words)
+static void assert_shows(const char *expected)
 {
 	int code;
 	char *text;
 
 	(void)status_json(&snapshot, NOW_MS, reply, sizeof(reply));
 	text = shown(reply, &code);
-	if (!strstr(text, words))
-		fail_msg("no \"%s\" in:\n%s", words, text);
+	if (!strstr(text, expected))
+		fail_msg("no \"%s\" in:\n%s", expected, text);
 	free(text);
 }
 
-TEST(tool_asks_a_daemon_and_shows_all_that_it_says, setup)
+TEST(tool_queries_the_daemon_and_displays_the_whole_reply, setup)
 {
-	static const char *const words[] = {
+	static const char *const expected[] = {
 		"\nmaster:             1\n",
 		"\ntimings:            interval 200 ms, tko 8, tko_up 2, upgrade_wait 2, master_wait 3\n",
 		"\nvote:               cast, votes 2, why the master counts on me, expired no, master_wins no\n",
@@ -66,43 +66,43 @@ TEST(tool_asks_a_daemon_and_shows_all_that_it_says, setup)
 	assert_int_equal(kill(server, SIGKILL), 0);
 	text = shown(reply, &code);
 	assert_int_equal(code, TOOL_OK);
-	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
-		if (!strstr(text, words[i]))
-			fail_msg("no \"%s\" in:\n%s", words[i], text);
+	for (size_t i = 0; i < sizeof(expected) / sizeof(expected[0]); i++)
+		if (!strstr(text, expected[i]))
+			fail_msg("no \"%s\" in:\n%s", expected[i], text);
 	free(text);
 }
 
-TEST(tool_tells_what_is_being_fenced_by_whom, setup)
+TEST(tool_shows_fencing_operations_and_their_agents, setup)
 {
 	snapshot_fences();
-	says("\nfencing:            node 2, tries 2, by fence_apc, method 1, device 2, for 3200 ms\n"
+	assert_shows("\nfencing:            node 2, tries 2, by fence_apc, method 1, device 2, for 3200 ms\n"
 	     "fencing:            node 3, tries 3, next 900 ms\n");
 }
 
 TEST(tool_shows_what_waits_for_a_restart, setup)
 {
-	says("\nrestart:            none\n");
+	assert_shows("\nrestart:            none\n");
 	memcpy(snapshot.restart, "label", 6);
 	snapshot.restart_awaits = 6;
-	says("! a new configuration (label) waits for n2 n3\n    > the new file there, and systemctl reload qdiskd\n");
+	assert_shows("! a new configuration (label) waits for n2 n3\n    > the new file there, and systemctl reload qdiskd\n");
 	snapshot.restart_awaits = 0;
-	says("! a new configuration (label) waits for a quorum of node votes\n    > start the missing nodes\n");
+	assert_shows("! a new configuration (label) waits for a quorum of node votes\n    > start the missing nodes\n");
 }
 
-CASE(tool_shows_a_refused_configuration, setup, memcpy(snapshot.refused, "tko=\"0\"", 8),
-     says("! the configuration is refused, the old one is in force: tko=\"0\"\n"))
+CASE(tool_shows_a_rejected_configuration, setup, memcpy(snapshot.reject_reason, "tko=\"0\"", 8),
+     assert_shows("! the configuration is refused, the old one is in force: tko=\"0\"\n"))
 
-TEST(tool_does_not_promise_survival_to_a_daemon_that_would_not_start_again, setup)
+TEST(tool_does_not_predict_survival_if_the_daemon_could_not_restart, setup)
 {
 	static const char why[] = "label 'rig' is on 2 devices";
 
-	memcpy(snapshot.next_start, why, sizeof(why));
-	says("would NOT survive the next failure");
-	says("qdiskd would not start again on this node: label 'rig' is on 2 devices\n");
+	memcpy(snapshot.startup_problem, why, sizeof(why));
+	assert_shows("would NOT survive the next failure");
+	assert_shows("qdiskd would not start again on this node: label 'rig' is on 2 devices\n");
 }
 
 /* After an upgrade the old daemon may still be running, and its reply lacks these two keys. */
-TEST(tool_says_that_an_older_daemon_does_not_judge, setup)
+TEST(tool_reports_that_an_older_daemon_gives_no_verdict, setup)
 {
 	char *text, *at;
 	int code;
@@ -125,7 +125,7 @@ static int code_of(void)
 	return tool_status_show(reply, NULL, false);
 }
 
-TEST(tool_exit_code_is_whether_quorate, setup)
+TEST(tool_exit_status_reflects_quorum, setup)
 {
 	assert_int_equal(code_of(), TOOL_OK);
 	snapshot.corosync.quorate = false;
@@ -139,18 +139,18 @@ TEST(tool_exit_code_is_whether_quorate, setup)
 }
 
 /* While the vote is unchanged, it expires after device_timeout, whatever the daemon waits for. */
-TEST(tool_vote_that_has_expired_is_shown, setup)
+TEST(tool_shows_an_expired_vote, setup)
 {
-	snapshot.vote = QD_VOTE_STANDS;
+	snapshot.vote = QD_VOTE_UNCHANGED;
 	snapshot.cast_ms = NOW_MS - 1400;
-	says("vote:               stands, votes 2, why the master counts on me, expired no");
+	assert_shows("vote:               stands, votes 2, why the master counts on me, expired no");
 	snapshot.cast_ms--;
-	says("! the quorum disk's vote has expired here: the master counts on me\n");
-	snapshot.vote = QD_VOTE_CASTS_0;
-	says("vote:               withdrawn, votes 2, why the master counts on me, expired no");
+	assert_shows("! the quorum disk's vote has expired here: the master counts on me\n");
+	snapshot.vote = QD_VOTE_WITHDRAWN;
+	assert_shows("vote:               withdrawn, votes 2, why the master counts on me, expired no");
 }
 
-TEST(tool_texts_do_not_move_the_cursor, setup)
+TEST(tool_replaces_control_characters_in_texts, setup)
 {
 	int code;
 	char *text;
@@ -163,7 +163,7 @@ TEST(tool_texts_do_not_move_the_cursor, setup)
 	free(text);
 }
 
-TEST(tool_without_daemon_says_so, setup)
+TEST(tool_query_returns_enoent_without_a_daemon, setup)
 {
 	assert_int_equal(tool_ask("/no/such/socket", "status", 1000, reply, sizeof(reply)), -ENOENT);
 	status_close(status);
@@ -171,7 +171,7 @@ TEST(tool_without_daemon_says_so, setup)
 	assert_int_equal(tool_ask(file_path, "status", 1000, reply, sizeof(reply)), -ENOENT);
 }
 
-TEST(tool_daemon_hangs_gives_up_in_time, setup)
+TEST(tool_query_times_out_if_the_daemon_hangs, setup)
 {
 	uint64_t start_ms = now_ms();
 	int fds[STATUS_CLIENTS_MAX + 1];

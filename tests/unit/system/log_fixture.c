@@ -6,7 +6,7 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
-char syslog_path[64], journal_path[64], file_path[64], dump_path[64], recorder_path[64];
+char syslog_path[64], journal_path[64], file_path[64], dump_path[64], blackbox_path[64];
 int syslogd;
 
 struct qd_log_config config_default(void)
@@ -23,7 +23,7 @@ void init(bool foreground, bool debug)
 	const struct log_options options = { .foreground = foreground, .debug = debug,
 					     .syslog_path = syslog_path,
 					     .journal_path = journal_path,
-					     .recorder_path = recorder_path };
+					     .blackbox_path = blackbox_path };
 
 	assert_int_equal(log_init(&options), 0);
 }
@@ -44,7 +44,7 @@ void log_setup(void)
 	(void)snprintf(journal_path, sizeof(journal_path), "%s/journal", work_dir);
 	(void)snprintf(file_path, sizeof(file_path), "%s/log/qdiskd.log", work_dir);
 	(void)snprintf(dump_path, sizeof(dump_path), "%s/dump", work_dir);
-	(void)snprintf(recorder_path, sizeof(recorder_path), "%s/recorder", work_dir);
+	(void)snprintf(blackbox_path, sizeof(blackbox_path), "%s/recorder", work_dir);
 	(void)snprintf(a.sun_path, sizeof(a.sun_path), "%s", syslog_path);
 	syslogd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	assert_true(syslogd >= 0);

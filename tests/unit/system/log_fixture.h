@@ -2,8 +2,8 @@
  * Fixture for the logging tests. It provides a socket that replaces /dev/log, and a real log file
  * with its writer process.
  */
-#ifndef LOG_FIXTURE_H
-#define LOG_FIXTURE_H
+#ifndef TEST_SYSTEM_LOG_FIXTURE_H
+#define TEST_SYSTEM_LOG_FIXTURE_H
 
 #include "system/log.h"
 
@@ -16,7 +16,7 @@
 #include "../real.h"
 
 /* These paths are all in work_dir. */
-extern char syslog_path[64], journal_path[64], file_path[64], dump_path[64], recorder_path[64];
+extern char syslog_path[64], journal_path[64], file_path[64], dump_path[64], blackbox_path[64];
 extern int syslogd; /* the receiving end of the syslog socket */
 
 /* Create the syslog socket and register log_teardown(). Logging is not initialized yet. */

@@ -39,7 +39,7 @@ static bool all_idle(void)
 	for (uint32_t i = 0; i < RUNNER_SLOTS; i++)
 		if (runner.slot[i].state != RUNNER_IDLE)
 			return false;
-	return runner.strays_looks == 0;
+	return runner.stray_scans == 0;
 }
 
 void turn_until_idle(void)

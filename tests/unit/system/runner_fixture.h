@@ -1,6 +1,6 @@
 /* Fixture for the runner tests. It runs real commands and records their results. */
-#ifndef RUNNER_FIXTURE_H
-#define RUNNER_FIXTURE_H
+#ifndef TEST_SYSTEM_RUNNER_FIXTURE_H
+#define TEST_SYSTEM_RUNNER_FIXTURE_H
 
 #include "system/runner.h"
 

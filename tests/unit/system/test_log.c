@@ -11,7 +11,7 @@
 #include <sys/stat.h>
 #include <sys/un.h>
 
-TEST(log_file_line_looks_like_legacy, log_running)
+TEST(log_file_line_has_cman_format, log_running)
 {
 	struct stat st;
 
@@ -38,7 +38,7 @@ TEST(log_syslog_line_has_facility_ident_and_pid, log_setup)
 TEST(log_event_has_fields_in_the_journal, log_setup)
 {
 	struct sockaddr_un a = { .sun_family = AF_UNIX };
-	char behind[80], text[1024];
+	char link_target[80], text[1024];
 	int journal = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	ssize_t n;
 
@@ -49,9 +49,9 @@ TEST(log_event_has_fields_in_the_journal, log_setup)
 	assert_like(syslog_text(), "^<164>.*no journal listens$");
 	assert_true(recv(journal, text, sizeof(text), 0) < 0);
 
-	(void)snprintf(behind, sizeof(behind), "%s.real", syslog_path);
-	assert_int_equal(rename(syslog_path, behind), 0);
-	assert_int_equal(symlink(behind, syslog_path), 0);
+	(void)snprintf(link_target, sizeof(link_target), "%s.real", syslog_path);
+	assert_int_equal(rename(syslog_path, link_target), 0);
+	assert_int_equal(symlink(link_target, syslog_path), 0);
 	log_event(LOG_WARNING, "node-fenced", "n2", "fence node 2 success\nPRIORITY=0");
 	n = recv(journal, text, sizeof(text) - 1, 0);
 	text[n > 0 ? n : 0] = '\0';
@@ -62,7 +62,7 @@ TEST(log_event_has_fields_in_the_journal, log_setup)
 	assert_like(syslog_text(), "no event$"); /* the event was not also sent to syslog */
 	(void)close(journal);
 	(void)unlink(journal_path);
-	(void)unlink(behind);
+	(void)unlink(link_target);
 }
 
 TEST(log_configured_facility_and_priority_are_used, log_setup)
@@ -80,7 +80,7 @@ TEST(log_configured_facility_and_priority_are_used, log_setup)
 	has(file_text("loud"), "too quiet");
 }
 
-TEST(log_sinks_off_get_nothing, log_setup)
+TEST(log_writes_nothing_to_disabled_destinations, log_setup)
 {
 	struct qd_log_config c = config_default();
 
@@ -96,7 +96,7 @@ TEST(log_sinks_off_get_nothing, log_setup)
 	(void)file_text("heard again");
 }
 
-TEST(log_unknown_words_are_refused_and_change_nothing, log_running)
+TEST(log_rejects_unknown_facility_or_priority_and_keeps_settings, log_running)
 {
 	struct qd_log_config c = config_default();
 
@@ -111,7 +111,7 @@ TEST(log_unknown_words_are_refused_and_change_nothing, log_running)
 }
 
 /* The error comes from the writer process, because opening the file may block indefinitely. */
-TEST(log_file_impossible_is_told_and_written_when_it_can_be, log_setup)
+TEST(log_file_open_failure_is_reported_and_retried, log_setup)
 {
 	struct qd_log_config c = config_default();
 	char dir[80];
@@ -133,7 +133,7 @@ TEST(log_file_impossible_is_told_and_written_when_it_can_be, log_setup)
 	(void)file_text("is back");
 }
 
-TEST(legacy_14_debug_is_switched_over_and_back, log_running)
+TEST(legacy_14_debug_can_be_toggled_on_and_off, log_running)
 {
 	log_line(LOG_DEBUG, "one");
 	assert_true(log_debug_toggle());
@@ -144,14 +144,14 @@ TEST(legacy_14_debug_is_switched_over_and_back, log_running)
 	assert_like(file_text("end"), "^[^\n]* two\n[^\n]* end\n$");
 }
 
-CASE(legacy_15_debug_option_lasts_over_configurations, log_setup, init(false, true), apply(),
+CASE(legacy_15_debug_option_survives_reloads, log_setup, init(false, true), apply(),
      apply(), log_line(LOG_DEBUG, "lasting"), (void)file_text("lasting"))
 CASE(log_debug_without_a_file_goes_to_syslog, log_setup, init(false, true),
      log_line(LOG_DEBUG, "no file yet"), has(syslog_text(), "no file yet"), apply(),
      log_line(LOG_DEBUG, "now there is one"), (void)file_text("now there is one"),
      assert_string_equal(syslog_text(), ""))
 
-TEST(log_file_rotated_is_opened_anew_by_reload, log_running)
+TEST(log_file_is_reopened_by_reload_after_rotation, log_running)
 {
 	char old[80];
 
@@ -194,7 +194,7 @@ static void line_wait(unsigned number)
 }
 
 /* Run logrotate with the packaged configuration while logging. Skipped without logrotate. */
-TEST(log_rotated_by_the_package_loses_no_line, log_running)
+TEST(packaged_logrotate_configuration_loses_no_line, log_running)
 {
 	char command[640], rotated[80];
 	unsigned count = 0;
@@ -228,7 +228,7 @@ TEST(log_rotated_by_the_package_loses_no_line, log_running)
 	assert_int_equal(system(command), 0);
 }
 
-TEST(log_file_linked_elsewhere_by_another_user_is_refused, log_setup)
+TEST(log_file_symlink_is_rejected_in_world_writable_directory, log_setup)
 {
 	const struct qd_log_config c = config_default();
 	char dir[64];
@@ -248,7 +248,7 @@ TEST(log_file_linked_elsewhere_by_another_user_is_refused, log_setup)
 	assert_int_equal(access(dump_path, F_OK), -1);
 }
 
-TEST(log_long_line_is_cut, log_setup)
+TEST(log_truncates_long_line, log_setup)
 {
 	char text[4000];
 
@@ -272,7 +272,7 @@ static bool file_has(const char *path, const char *needle)
 	return memmem(bytes, n, needle, strlen(needle)) != NULL;
 }
 
-TEST(log_recorder_keeps_debug_lines, log_running)
+TEST(blackbox_keeps_debug_lines, log_running)
 {
 	log_line(LOG_DEBUG, "only in the recorder");
 	log_line(LOG_INFO, "end");
@@ -282,9 +282,9 @@ TEST(log_recorder_keeps_debug_lines, log_running)
 	assert_true(log_dump("/no/such/dir/x") < 0);
 }
 
-TEST(log_without_a_recorder_goes_on, log_setup)
+TEST(logging_works_without_a_blackbox, log_setup)
 {
-	(void)snprintf(recorder_path, sizeof(recorder_path), "%s/no/such/dir/recorder", work_dir);
+	(void)snprintf(blackbox_path, sizeof(blackbox_path), "%s/no/such/dir/recorder", work_dir);
 	init(false, false);
 	assert_like(syslog_text(), "/no/such/dir/recorder.*: No such file");
 	apply();
@@ -293,7 +293,7 @@ TEST(log_without_a_recorder_goes_on, log_setup)
 	assert_true(log_dump(dump_path) < 0);
 }
 
-TEST(log_crash_leaves_the_recorder_and_dies_of_it, log_setup)
+TEST(crash_dumps_the_blackbox_and_terminates_by_the_same_signal, log_setup)
 {
 	int status;
 	pid_t pid;

@@ -9,7 +9,7 @@
 #include <signal.h>
 #include <stdlib.h>
 
-TEST(log_syslog_stopped_never_blocks_and_losses_are_told, log_setup)
+TEST(log_drops_and_counts_lines_if_syslog_is_stalled, log_setup)
 {
 	int64_t start_ms = asleep_ms();
 	unsigned received = 0;
@@ -27,7 +27,7 @@ TEST(log_syslog_stopped_never_blocks_and_losses_are_told, log_setup)
 	assert_like(syslog_text(), "\\]: all is well$");
 }
 
-CASE(log_syslog_restarted_is_found_again, log_setup, init(false, false), (void)close(syslogd),
+CASE(log_reconnects_after_syslog_restarts, log_setup, init(false, false), (void)close(syslogd),
      (void)unlink(syslog_path), log_line(LOG_INFO, "nobody there"), log_setup(),
      log_line(LOG_INFO, "welcome back"),
      assert_like(syslog_text(), "\\(1 lines lost\\) welcome back$"))
@@ -48,7 +48,7 @@ static pid_t writer_pid(void)
 }
 
 /* SIGSTOP simulates a hung file system, which would block the writer in write(2). */
-TEST(log_file_system_hangs_never_blocks_and_losses_are_told, log_running)
+TEST(log_drops_and_counts_lines_if_file_system_hangs, log_running)
 {
 	int64_t start_ms;
 	pid_t writer;
@@ -72,7 +72,7 @@ TEST(log_file_system_hangs_never_blocks_and_losses_are_told, log_running)
 	assert_like(file_text("moving again"), "lines lost\\) moving again\n");
 }
 
-TEST(log_writer_killed_costs_lines_only, log_running)
+TEST(log_survives_killed_writer_and_reload_restarts_it, log_running)
 {
 	assert_int_equal(kill(writer_pid(), SIGKILL), 0);
 	assert_true(waitpid(-1, NULL, 0) > 0);
@@ -83,7 +83,7 @@ TEST(log_writer_killed_costs_lines_only, log_running)
 	(void)file_text("writer is back");
 }
 
-TEST(log_writer_ends_with_us, log_running)
+TEST(log_writer_ignores_sigterm_and_exits_with_the_daemon, log_running)
 {
 	pid_t writer;
 
@@ -97,7 +97,7 @@ TEST(log_writer_ends_with_us, log_running)
 	init(false, false); /* log_teardown() calls log_done() again */
 }
 
-TEST(log_stderr_full_pipe_never_blocks, log_setup)
+TEST(log_never_blocks_if_stderr_is_a_full_pipe, log_setup)
 {
 	int ends[2], saved = dup(STDERR_FILENO);
 	int64_t start_ms = asleep_ms();
@@ -120,7 +120,7 @@ TEST(log_stderr_full_pipe_never_blocks, log_setup)
 }
 
 /* The terminal is never read, so eventually its buffer has room for only part of a line. */
-TEST(log_stderr_full_terminal_never_blocks, log_setup)
+TEST(log_never_blocks_if_stderr_is_a_full_terminal, log_setup)
 {
 	int master = posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC), saved = dup(STDERR_FILENO), slave;
 

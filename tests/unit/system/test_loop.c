@@ -11,37 +11,37 @@ static struct loop loop;
 static int first[2], second[2];
 static char called[16];
 
-static void call_note(char who)
+static void call_record(char tag)
 {
 	assert_true(strlen(called) + 1 < sizeof(called));
-	called[strlen(called)] = who;
+	called[strlen(called)] = tag;
 }
 
-static void byte_take(int fd, void *data)
+static void byte_read(int fd, void *data)
 {
 	char byte;
 
 	assert_int_equal(read(fd, &byte, 1), 1);
-	call_note(*(const char *)data);
+	call_record(*(const char *)data);
 }
 
 static void stop(int fd, void *data)
 {
 	(void)fd;
 	(void)data;
-	call_note('.');
+	call_record('.');
 	loop_stop(&loop);
 }
 
 static void stop_later(int fd, void *data)
 {
-	byte_take(fd, data);
+	byte_read(fd, data);
 	loop_later(&loop, stop, NULL);
 }
 
 static void other_remove(int fd, void *data)
 {
-	byte_take(fd, data);
+	byte_read(fd, data);
 	loop_remove(&loop, second[0]);
 	loop_later(&loop, stop, NULL);
 }
@@ -61,26 +61,26 @@ static void begin(void)
 	assert_true(write(first[1], "x", 1) == 1 && write(second[1], "x", 1) == 1);
 }
 
-CASE(loop_calls_the_urgent_ones_first, begin, is(loop_add(&loop, first[0], LOOP_LAST, stop_later, "n"), 0),
-     is(loop_add(&loop, second[0], LOOP_FIRST, byte_take, "u"), 0), loop_run(&loop),
+CASE(loop_runs_urgent_callbacks_first, begin, is(loop_add(&loop, first[0], LOOP_LAST, stop_later, "n"), 0),
+     is(loop_add(&loop, second[0], LOOP_FIRST, byte_read, "u"), 0), loop_run(&loop),
      assert_string_equal(called, "un."))
 
-TEST(loop_calls_nobody_who_was_removed_meanwhile, begin)
+TEST(loop_skips_callback_removed_in_same_iteration, begin)
 {
-	assert_int_equal(loop_add(&loop, second[0], LOOP_LAST, byte_take, "n"), 0);
+	assert_int_equal(loop_add(&loop, second[0], LOOP_LAST, byte_read, "n"), 0);
 	assert_int_equal(loop_add(&loop, first[0], LOOP_FIRST, other_remove, "u"), 0);
 	loop_run(&loop);
 	assert_string_equal(called, "u.");
-	assert_int_equal(loop_add(&loop, second[0], LOOP_LAST, byte_take, "n"), 0);
+	assert_int_equal(loop_add(&loop, second[0], LOOP_LAST, byte_read, "n"), 0);
 }
 
-CASE(loop_calls_nobody_after_its_stop, begin, is(loop_add(&loop, first[0], LOOP_FIRST, stop, NULL), 0),
+CASE(loop_runs_no_callback_after_stop, begin, is(loop_add(&loop, first[0], LOOP_FIRST, stop, NULL), 0),
      is(loop_add(&loop, second[0], LOOP_FIRST, stop, NULL), 0), loop_run(&loop),
      assert_string_equal(called, "."))
 
 static void event_count(int fd, void *data)
 {
-	call_note(*(const char *)data);
+	call_record(*(const char *)data);
 	if (strlen(called) < 3)
 		assert_int_equal(eventfd_write(fd, 1), 0);
 	else
@@ -106,7 +106,7 @@ TEST(loop_calls_once_for_each_event, begin)
 	assert_int_equal(close(fd), 0);
 }
 
-TEST(loop_refuses_what_cannot_be_waited_for, begin)
+TEST(loop_add_fails_for_invalid_descriptor_or_full_table, begin)
 {
 	assert_true(loop_add(&loop, -1, LOOP_LAST, stop, NULL) < 0);
 	for (unsigned i = 0; i < LOOP_FDS; i++)

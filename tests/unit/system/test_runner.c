@@ -4,7 +4,7 @@
 #include <dirent.h>
 #include <sys/resource.h>
 
-TEST(runner_command_exits_status_is_reported, setup)
+TEST(runner_reports_exit_status, setup)
 {
 	shell_run("exit 0", NULL, 5000);
 	assert_int_equal(seen.last.end, RUNNER_EXITED);
@@ -18,17 +18,17 @@ TEST(runner_command_exits_status_is_reported, setup)
 
 CASE(runner_command_killed_by_signal_is_reported, setup, shell_run("kill -USR1 $$", NULL, 5000),
      is(seen.last.end, RUNNER_SIGNALED), is(seen.last.code, SIGUSR1))
-CASE(runner_program_missing_is_exit_127, setup, command.agent = "fence_of_nobody",
+CASE(runner_reports_missing_program_as_exit_127, setup, command.agent = "fence_of_nobody",
      assert_in_range(command_run(RUNNER_ANY), RUNNER_HEURISTICS, RUNNER_SLOTS - 1),
      is(seen.last.end, RUNNER_EXITED), is(seen.last.code, 127),
      has(seen.output, "fence_of_nobody: not found"))
-CASE(runner_program_is_found_through_path_status_is_its_own, setup, command.agent = "id",
+CASE(runner_finds_program_in_path_and_reports_its_status, setup, command.agent = "id",
      (void)command_run(RUNNER_ANY), is(seen.last.end, RUNNER_EXITED), is(seen.last.code, 0),
      has(seen.output, "uid="))
 
 static int start(uint32_t slot) { return runner_start(&runner, slot, &command, now_ms()); }
 
-TEST(runner_command_wrong_is_refused, setup)
+TEST(runner_rejects_invalid_command, setup)
 {
 	char long_text[RUNNER_SHELL_MAX + 10];
 
@@ -61,7 +61,7 @@ static uint64_t own_cpu_ms(void)
 	       (uint64_t)(u.ru_utime.tv_usec + u.ru_stime.tv_usec) / 1000;
 }
 
-TEST(legacy_29_command_floods_its_output_costs_us_little, setup)
+TEST(legacy_29_command_that_floods_its_output_uses_little_daemon_cpu, setup)
 {
 	uint64_t before_ms = own_cpu_ms();
 	shell_run("yes 0123456789", NULL, 1000);
@@ -81,7 +81,7 @@ TEST(runner_output_tail_is_its_last_512_bytes, setup)
 	assert_string_equal(seen.output, "one two");
 }
 
-TEST(runner_output_not_kept_goes_to_dev_null, setup)
+TEST(runner_sends_unwanted_output_to_dev_null, setup)
 {
 	command.shell = "exec test /dev/fd/1 -ef /dev/null -a "
 			"/dev/fd/2 -ef /dev/null -a /dev/fd/0 -ef /dev/null";
@@ -91,7 +91,7 @@ TEST(runner_output_not_kept_goes_to_dev_null, setup)
 	assert_int_equal(seen.last.output_size, 0);
 }
 
-TEST(runner_input_arrives_whole_and_ends, setup)
+TEST(runner_delivers_complete_input_followed_by_eof, setup)
 {
 	static char text[200001];
 
@@ -106,7 +106,7 @@ TEST(runner_input_arrives_whole_and_ends, setup)
 	assert_string_equal(seen.output, "0\n");
 }
 
-TEST(legacy_29_heuristics_32_and_agents_64_at_once, setup)
+TEST(legacy_29_runner_runs_32_heuristics_and_64_agents_concurrently, setup)
 {
 	command.shell = "sleep 0.2; exit 7";
 	command.deadline_ms = 20000;
@@ -170,7 +170,7 @@ TEST(runner_many_runs_leak_neither_descriptors_nor_zombies, setup)
 	assert_int_equal(waitpid(-1, NULL, WNOHANG), -1);
 }
 
-TEST(runner_idle_descriptor_is_quiet, setup)
+TEST(runner_descriptor_is_not_readable_when_idle, setup)
 {
 	struct pollfd p = { .fd = runner_fd(&runner), .events = POLLIN };
 

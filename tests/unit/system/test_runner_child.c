@@ -59,7 +59,7 @@ TEST(runner_setsid_child_of_a_timed_out_command_is_killed, setup)
 	assert_gone("away", 2);
 }
 
-TEST(runner_command_leaves_processes_they_are_killed, setup)
+TEST(runner_kills_processes_left_behind_by_a_command, setup)
 {
 	char shell[512];
 
@@ -72,7 +72,7 @@ TEST(runner_command_leaves_processes_they_are_killed, setup)
 	assert_gone("left", 2);
 }
 
-TEST(runner_other_child_of_the_daemon_is_no_stray, setup)
+TEST(runner_does_not_kill_other_children_of_the_daemon, setup)
 {
 	int status;
 	pid_t pid = fork();
@@ -151,7 +151,7 @@ TEST(runner_scheduling_is_normal_without_reset_on_fork, setup)
 	assert_string_equal(seen.output, "20 0 0\n");	/* priority, nice, policy */
 }
 
-TEST(runner_cancelled_command_dies_unreported, setup)
+TEST(runner_kills_canceled_command_without_callback, setup)
 {
 	char shell[128], path[128];
 

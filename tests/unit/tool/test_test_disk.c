@@ -13,7 +13,7 @@
 /* ---- sysfs: a multipath device over two disks, and what the kernel says of their sessions ---- */
 
 static char sys[] = "/tmp/qdisk-sys.XXXXXX";
-static struct verdict_paths paths;
+static struct disk_report_paths paths;
 
 static void shell(const char *command)
 {
@@ -52,13 +52,13 @@ TEST(paths_of_iscsi_take_what_the_session_says, sys_make)
 		      "put $((n * 60)) class/iscsi_session/session$n/recovery_tmo; "
 		      "put 5 class/iscsi_connection/connection$n:0/recv_tmo; "
 		      "put 6 class/iscsi_connection/connection$n:0/ping_tmo; done");
-	tool_path_times(sys, makedev(253, 3), &paths);
+	tool_path_timeouts(sys, makedev(253, 3), &paths);
 	assert_int_equal(paths.count, 2);
 	assert_true(paths.multipath);
 	assert_int_equal(paths.iscsi_replace_s, 120);
 	assert_int_equal(paths.iscsi_notice_s, 11);
 	assert_int_equal(paths.scsi_s, 30);
-	assert_int_equal(verdict_path_s(&paths), 131);
+	assert_int_equal(disk_report_path_s(&paths), 131);
 }
 
 TEST(paths_of_fibre_channel_take_what_the_port_says, sys_make)
@@ -69,46 +69,46 @@ TEST(paths_of_fibre_channel_take_what_the_port_says, sys_make)
 	      "put 5 class/fc_remote_ports/rport-1:0-4/fast_io_fail_tmo; "
 	      "put off class/fc_remote_ports/rport-2:0-4/fast_io_fail_tmo; "
 	      "put 60 class/fc_remote_ports/rport-2:0-4/dev_loss_tmo");
-	tool_path_times(sys, makedev(253, 3), &paths);
+	tool_path_timeouts(sys, makedev(253, 3), &paths);
 	assert_int_equal(paths.count, 2);
-	assert_int_equal(verdict_path_s(&paths), 60);
+	assert_int_equal(disk_report_path_s(&paths), 60);
 }
 
 TEST(paths_of_a_plain_disk_are_one, sys_make)
 {
 	shell("mkdir -p dev/block devices/sda; ln -s ../../devices/sda dev/block/8:0");
-	tool_path_times(sys, makedev(8, 0), &paths);
+	tool_path_timeouts(sys, makedev(8, 0), &paths);
 	assert_int_equal(paths.count, 1);
 	assert_false(paths.multipath);
-	assert_int_equal(verdict_path_s(&paths), 0);
-	tool_path_times(sys, makedev(8, 16), &paths);
+	assert_int_equal(disk_report_path_s(&paths), 0);
+	tool_path_timeouts(sys, makedev(8, 16), &paths);
 	assert_int_equal(paths.count, 0);
 }
 
 /* ---- What is shown ---- */
 
-static struct lun_measured m;
+static struct test_disk_results m;
 static char shown[16384];
 
 static void measure(void)
 {
 	memset(&m, 0, sizeof(m));
 	m.size = 4194304;
-	m.seconds = m.wanted = 60;
-	m.facts.sector_size = m.facts.lun.label.sector_size = 512;
-	m.facts.labelled = true;
-	(void)snprintf(m.facts.lun.path, sizeof(m.facts.lun.path), "/dev/mapper/quorum");
-	(void)snprintf(m.facts.lun.label.name, sizeof(m.facts.lun.label.name), "al\033[2Jpha");
+	m.seconds = m.requested_seconds = 60;
+	m.inputs.sector_size = m.inputs.disk.label.sector_size = 512;
+	m.inputs.labeled = true;
+	(void)snprintf(m.inputs.disk.path, sizeof(m.inputs.disk.path), "/dev/mapper/quorum");
+	(void)snprintf(m.inputs.disk.label.name, sizeof(m.inputs.disk.label.name), "al\033[2Jpha");
 	for (uint32_t i = 0; i < 300; i++) {
 		qd_latency_add(&m.reads, 300 + i);
 		qd_latency_add(&m.writes, 500 + 200 * i);
 	}
-	m.facts.reads = (struct verdict_io){ .count = 300, .took = m.reads.ever };
-	m.facts.writes = (struct verdict_io){ .count = 300, .took = m.writes.ever };
-	m.facts.node_id = 1;
-	m.facts.tests = m.facts.seen_by = 2;
-	verdict_defaults(3000, &m.params);
-	verdict_find(&m.facts, &m.params, &m.verdict);
+	m.inputs.reads = (struct disk_report_io){ .count = 300, .latency = m.reads.ever };
+	m.inputs.writes = (struct disk_report_io){ .count = 300, .latency = m.writes.ever };
+	m.inputs.node_id = 1;
+	m.inputs.tests = m.inputs.seen_by = 2;
+	disk_report_defaults(3000, &m.params);
+	disk_report_evaluate(&m.inputs, &m.params, &m.result);
 }
 
 /* `silent_ms` -1: the verdict, else the progress. */
@@ -119,9 +119,9 @@ static void show(unsigned width, int silent_ms)
 
 	assert_non_null(out);
 	if (silent_ms < 0)
-		tool_lun_show(&m, &s);
+		test_disk_show(&m, &s);
 	else
-		tool_lun_progress(&m, (uint32_t)silent_ms, &s);
+		test_disk_progress(&m, (uint32_t)silent_ms, &s);
 	(void)fclose(out);
 }
 
