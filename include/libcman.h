@@ -33,18 +33,18 @@
 extern "C" {
 #endif
 
-#define LIBCMAN_VERSION			3
+#define LIBCMAN_VERSION 3
 
 /** Size limits in bytes. Those of strings exclude the terminating NUL. */
-#define CMAN_MAX_ADDR_LEN		sizeof(struct sockaddr_in6)
-#define CMAN_MAX_NODENAME_LEN		255
-#define MAX_CLUSTER_NAME_LEN		16
-#define CMAN_MAX_FENCE_AGENT_NAME_LEN	255
+#define CMAN_MAX_ADDR_LEN	      sizeof(struct sockaddr_in6)
+#define CMAN_MAX_NODENAME_LEN	      255
+#define MAX_CLUSTER_NAME_LEN	      16
+#define CMAN_MAX_FENCE_AGENT_NAME_LEN 255
 
 /** Special node IDs. */
-#define CMAN_NODEID_ALL			0	/* as the destination of a message: all nodes */
-#define CMAN_NODEID_US			0	/* in a query: this node */
-#define CMAN_NODEID_QDISK		-1	/* in a query: the quorum device */
+#define CMAN_NODEID_ALL	  0  /* as the destination of a message: all nodes */
+#define CMAN_NODEID_US	  0  /* in a query: this node */
+#define CMAN_NODEID_QDISK -1 /* in a query: the quorum device */
 
 /** The `reason` argument of a notification callback. See cman_callback_t. */
 typedef enum {
@@ -56,55 +56,55 @@ typedef enum {
 } cman_call_reason_t;
 
 /** Values for the `reason` argument of cman_leave_cluster(). */
-#define CMAN_LEAVEFLAG_DOWN		0
-#define CMAN_LEAVEFLAG_REMOVED		3
-#define CMAN_LEAVEFLAG_FORCE		0x10
+#define CMAN_LEAVEFLAG_DOWN    0
+#define CMAN_LEAVEFLAG_REMOVED 3
+#define CMAN_LEAVEFLAG_FORCE   0x10
 
 /** Flags for cman_shutdown(). */
-#define CMAN_SHUTDOWN_ANYWAY		1
-#define CMAN_SHUTDOWN_REMOVED		2
+#define CMAN_SHUTDOWN_ANYWAY  1
+#define CMAN_SHUTDOWN_REMOVED 2
 
 /** Flags for cman_dispatch(). As in CMAN, the ignore mask is not the sum of the ignore flags. */
-#define CMAN_DISPATCH_ONE		0
-#define CMAN_DISPATCH_ALL		1
-#define CMAN_DISPATCH_BLOCKING		2
-#define CMAN_DISPATCH_TYPE_MASK		3
-#define CMAN_DISPATCH_IGNORE_REPLY	4
-#define CMAN_DISPATCH_IGNORE_DATA	8
-#define CMAN_DISPATCH_IGNORE_EVENT	16
-#define CMAN_DISPATCH_IGNORE_MASK	46
+#define CMAN_DISPATCH_ONE	   0
+#define CMAN_DISPATCH_ALL	   1
+#define CMAN_DISPATCH_BLOCKING	   2
+#define CMAN_DISPATCH_TYPE_MASK	   3
+#define CMAN_DISPATCH_IGNORE_REPLY 4
+#define CMAN_DISPATCH_IGNORE_DATA  8
+#define CMAN_DISPATCH_IGNORE_EVENT 16
+#define CMAN_DISPATCH_IGNORE_MASK  46
 
 /** Flags in cman_extra_info_t.ei_flags. */
-#define CMAN_EXTRA_FLAG_2NODE		1
-#define CMAN_EXTRA_FLAG_ERROR		2
-#define CMAN_EXTRA_FLAG_SHUTDOWN	4
-#define CMAN_EXTRA_FLAG_DISALLOWED	8
-#define CMAN_EXTRA_FLAG_DIRTY		16
+#define CMAN_EXTRA_FLAG_2NODE		   1
+#define CMAN_EXTRA_FLAG_ERROR		   2
+#define CMAN_EXTRA_FLAG_SHUTDOWN	   4
+#define CMAN_EXTRA_FLAG_DISALLOWED	   8
+#define CMAN_EXTRA_FLAG_DIRTY		   16
 #define CMAN_EXTRA_FLAG_DISALLOWED_ENABLED 32
 
 /** The reasons for which a node left the cluster, in cman_node_extra_t.cnx_leave_reason. */
-#define CLUSTER_LEAVEREASON_DOWN	0
-#define CLUSTER_LEAVEREASON_KILLED	1
-#define CLUSTER_LEAVEREASON_PANIC	2
-#define CLUSTER_LEAVEREASON_REMOVED	3
-#define CLUSTER_LEAVEREASON_REJECTED	4
+#define CLUSTER_LEAVEREASON_DOWN	 0
+#define CLUSTER_LEAVEREASON_KILLED	 1
+#define CLUSTER_LEAVEREASON_PANIC	 2
+#define CLUSTER_LEAVEREASON_REMOVED	 3
+#define CLUSTER_LEAVEREASON_REJECTED	 4
 #define CLUSTER_LEAVEREASON_INCONSISTENT 5
-#define CLUSTER_LEAVEREASON_DEAD	6
-#define CLUSTER_LEAVEREASON_NORESPONSE	7
+#define CLUSTER_LEAVEREASON_DEAD	 6
+#define CLUSTER_LEAVEREASON_NORESPONSE	 7
 
 /** Node states, in cnx_state and ei_node_state. The values differ from corosync's. */
-#define CLUSTER_NODESTATE_JOINING	1
-#define CLUSTER_NODESTATE_MEMBER	2
-#define CLUSTER_NODESTATE_DEAD		3
-#define CLUSTER_NODESTATE_LEAVING	4
-#define CLUSTER_NODESTATE_DISALLOWED	5
+#define CLUSTER_NODESTATE_JOINING    1
+#define CLUSTER_NODESTATE_MEMBER     2
+#define CLUSTER_NODESTATE_DEAD	     3
+#define CLUSTER_NODESTATE_LEAVING    4
+#define CLUSTER_NODESTATE_DISALLOWED 5
 
 /** Flags for cman_set_debuglog(). */
-#define CMAN_DEBUGLOG_NONE		0
-#define CMAN_DEBUGLOG_BARRIER		2
-#define CMAN_DEBUGLOG_MEMBERSHIP	4
-#define CMAN_DEBUGLOG_DAEMON		8
-#define CMAN_DEBUGLOG_AIS		16
+#define CMAN_DEBUGLOG_NONE	 0
+#define CMAN_DEBUGLOG_BARRIER	 2
+#define CMAN_DEBUGLOG_MEMBERSHIP 4
+#define CMAN_DEBUGLOG_DAEMON	 8
+#define CMAN_DEBUGLOG_AIS	 16
 
 /** An opaque connection to the cluster stack, from cman_init() or cman_admin_init(). */
 typedef void *cman_handle_t;
@@ -123,18 +123,18 @@ typedef struct cman_node {
 	int cn_nodeid;
 	cman_node_address_t cn_address; /* the node's first address */
 	char cn_name[CMAN_MAX_NODENAME_LEN + 1];
-	int cn_member; /* 1 for a cluster member, otherwise 0 */
-	int cn_incarnation; /* ring sequence number; 0 if not a member */
+	int cn_member;		    /* 1 for a cluster member, otherwise 0 */
+	int cn_incarnation;	    /* ring sequence number; 0 if not a member */
 	struct timeval cn_jointime; /* wall-clock time of joining; 0 if unknown */
 } cman_node_t;
 
 /** The state and votes of a node, as reported by votequorum. */
 typedef struct cman_node_extra {
 	int cnx_nodeid;
-	int cnx_state;				/* CLUSTER_NODESTATE_* */
+	int cnx_state; /* CLUSTER_NODESTATE_* */
 	int cnx_votes;
 	int cnx_expected_votes;
-	int cnx_leave_reason;			/* CLUSTER_LEAVEREASON_* */
+	int cnx_leave_reason; /* CLUSTER_LEAVEREASON_* */
 } cman_node_extra_t;
 
 /** CMAN's protocol version, which is always 6.2.0, and the configuration version (cv_config). */
@@ -161,14 +161,14 @@ typedef struct cman_cluster {
  * copy them before use.
  */
 typedef struct cman_extra_info {
-	int ei_node_state;			/* CLUSTER_NODESTATE_* */
-	int ei_flags;				/* CMAN_EXTRA_FLAG_* */
-	int ei_node_votes; /* this node's votes */
-	int ei_total_votes; /* votes of members and an available quorum device */
+	int ei_node_state;     /* CLUSTER_NODESTATE_* */
+	int ei_flags;	       /* CMAN_EXTRA_FLAG_* */
+	int ei_node_votes;     /* this node's votes */
+	int ei_total_votes;    /* votes of members and an available quorum device */
 	int ei_expected_votes; /* the highest value that any member expects */
-	int ei_quorum; /* votes needed for quorum */
-	int ei_members; /* number of members, without the quorum device */
-	char ei_ports[32]; /* bound ports: port p is bit p%8 of byte p/8 */
+	int ei_quorum;	       /* votes needed for quorum */
+	int ei_members;	       /* number of members, without the quorum device */
+	char ei_ports[32];     /* bound ports: port p is bit p%8 of byte p/8 */
 	int ei_num_addresses;
 	char ei_addresses[1];
 } cman_extra_info_t;

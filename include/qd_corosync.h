@@ -12,11 +12,11 @@
  * `process_exited` and `disconnect_count`. Times are milliseconds of CLOCK_BOOTTIME.
  */
 struct qd_corosync {
-	bool connected;		/* the daemon has a connection to corosync */
+	bool connected; /* the daemon has a connection to corosync */
 	/* There is no connection, and the corosync process is known to have exited. Only this
 	 * proves that it no longer reports quorum to its clients. */
 	bool process_exited;
-	uint32_t disconnect_count;		/* how often this daemon has lost its connection to corosync */
+	uint32_t disconnect_count; /* how often this daemon has lost its connection to corosync */
 	/* A call into corosync has been blocked for more than one interval. Corosync may be gone,
 	 * but it may also still be counting the vote. */
 	bool stalled;
@@ -28,27 +28,27 @@ struct qd_corosync {
 
 	/* What corosync reports to its clients. During the sync phase, `quorate` and `view` still
 	 * describe an earlier membership. */
-	bool syncing;		/* corosync is in the sync phase */
+	bool syncing; /* corosync is in the sync phase */
 	bool quorate;
-	qd_mask view;		/* the member list that was reported together with `quorate` */
-	uint64_t view_seq;	/* sequence number of that view's ring ID */
+	qd_mask view;	   /* the member list that was reported together with `quorate` */
+	uint64_t view_seq; /* sequence number of that view's ring ID */
 
 	/* From votequorum_getinfo(). These are read again after each callback, after each accepted
 	 * withdrawal, and whenever a vote request has a different outcome than the previous one. */
 	uint32_t quorum, total_votes, expected_votes, device_votes;
-	bool registered;	/* the quorum device is registered with votequorum */
+	bool registered; /* the quorum device is registered with votequorum */
 	/* Corosync has disabled the quorum device because its quorum section does not allow one.
 	 * It rejects registration and votes until a reload or a restart fixes that. */
 	bool device_disabled;
 
 	/* The outcome of the newest vote request (votequorum_qdevice_poll()) that has completed. */
-	uint64_t polled_seq;	/* the request's sequence number; 0 if there has been none */
+	uint64_t polled_seq; /* the request's sequence number; 0 if there has been none */
 	/* False if corosync rejected the request or the connection was lost. The request has then
 	 * had no effect. */
 	bool polled_accepted;
 	/* True if the vote was cast. A cast that misses its deadline is sent as a withdrawal. */
 	bool polled_cast;
-	struct qd_ring_id polled_ring;	/* the ring ID for which the request was made */
+	struct qd_ring_id polled_ring; /* the ring ID for which the request was made */
 	/* After an accepted withdrawal: whether votequorum's QUORATE flag or the view that clients
 	 * see still indicates quorum. Both are read after the withdrawal and again after each
 	 * callback. After any other request, this is true. False proves that the node is not
@@ -58,15 +58,15 @@ struct qd_corosync {
 	/* Corosync distributes a vote in a message that is not tied to a ring ID, so the vote can
 	 * take effect in a later membership. qdiskd/corosync/echo.h explains how this is
 	 * tracked. */
-	bool stale_cast;		/* a cast from an earlier membership may count in this one */
-	bool stale_cast_late;	/* such a cast was executed late, because corosync was stalled */
-	bool stale_cast_inherited;	/* the previous daemon may have left such a cast behind */
-	bool vote_in_flight;		/* the message for a cast or withdrawal may not have arrived yet */
-	bool cast_in_flight;	/* such a message carries a cast */
-	bool late_cast_in_flight;	/* that cast was executed late, because corosync was stalled */
+	bool stale_cast;	   /* a cast from an earlier membership may count in this one */
+	bool stale_cast_late;	   /* such a cast was executed late, because corosync was stalled */
+	bool stale_cast_inherited; /* the previous daemon may have left such a cast behind */
+	bool vote_in_flight; /* the message for a cast or withdrawal may not have arrived yet */
+	bool cast_in_flight; /* such a message carries a cast */
+	bool late_cast_in_flight; /* that cast was executed late, because corosync was stalled */
 
 	/* What the daemons report to each other over CPG. See qdiskd/protocol/liveness.c. */
-	qd_mask disk_failed;	/* members that have reported that their quorum disk has failed */
+	qd_mask disk_failed; /* members that have reported that their quorum disk has failed */
 	/* Nodes whose qdiskd has sent a message and is not known to have exited. A node that drops
 	 * out of the membership stays in this set. */
 	qd_mask daemons;
@@ -82,13 +82,13 @@ struct qd_corosync {
 	/* When this node sent the latest of its messages that has come back to it in the current
 	 * membership; 0 if none has. It proves that corosync's traffic flowed after that time. */
 	uint64_t round_trip_sent_ms;
-	uint64_t test_sent_ms;	/* when a test message was sent that has not returned; 0 if none */
+	uint64_t test_sent_ms; /* when a test message was sent that has not returned; 0 if none */
 	/* A peer has acknowledged this node's liveness at some point after this time; 0 if none
 	 * has. */
 	uint64_t liveness_acked_ms;
 	/* Members that report an outstanding promise to this node. See qdiskd/protocol/outage.c. */
 	qd_mask promised_by;
-	uint64_t promised_ms;	/* each of those members has reported its promise after this time */
+	uint64_t promised_ms; /* each of those members has reported its promise after this time */
 };
 
 #endif

@@ -36,7 +36,7 @@
  * must not block and must not call the engine; the result of asynchronous work is reported later.
  */
 struct qd_engine_ops {
-	void *ctx;	/* passed to each operation */
+	void *ctx; /* passed to each operation */
 	/** Read the monotonic clock and the wall clock. */
 	void (*clock)(void *ctx, uint64_t *ret_now_ms, uint64_t *ret_wall_s);
 	/** Return a random number other than 0. */
@@ -100,30 +100,31 @@ enum qd_engine_phase { QD_PHASE_IDLE, QD_PHASE_READING, QD_PHASE_WRITING };
 
 /** The latency monitor's state for one direction of I/O: either reads or writes. */
 struct qd_io_watch {
-	struct qd_latency latency;	/* statistics of the successful I/Os */
-	uint64_t since_ms;		/* when the I/O in flight began; 0 if there is none */
+	struct qd_latency latency; /* statistics of the successful I/Os */
+	uint64_t since_ms;	   /* when the I/O in flight began; 0 if there is none */
 	/* The start time of an I/O that has been logged as overdue; 0 if there is none, or if an
 	 * I/O has succeeded since. */
 	uint64_t late_since_ms;
-	bool slow;			/* high latency has been logged, but not yet its end */
-	uint32_t fast_in_a_row;			/* consecutive I/Os after which p99 was within its limit */
+	bool slow;		/* high latency has been logged, but not yet its end */
+	uint32_t fast_in_a_row; /* consecutive I/Os after which p99 was within its limit */
 };
 
 /** The state of the engine. The caller allocates it and initializes it with qd_engine_init(). */
 struct qd_engine {
 	const struct qd_engine_ops *ops;
-	struct qd_state state;		/* the protocol's state */
-	struct qd_actions out;		/* the actions from the latest step */
+	struct qd_state state; /* the protocol's state */
+	struct qd_actions out; /* the actions from the latest step */
 
 	/* The quorum disk. The sizes are in bytes; slot_count is the highest node ID that is
 	 * read. */
 	uint32_t sector_size, slot_size, slot_count;
-	struct qd_label label;		/* the label with which the daemon started */
+	struct qd_label label; /* the label with which the daemon started */
 	/* The label as last read. It is decoded again only if these bytes change. */
 	uint8_t label_bytes[512];
-	enum qd_io label_io;		/* QD_IO_OK if it matches `label`, else QD_IO_LABEL_MISMATCH */
-	struct qd_slot slots[QD_NODE_MAX];	/* as last read, indexed by node ID - 1 */
-	struct qd_restart_request restart_request;		/* the restart request to be published in the next write */
+	enum qd_io label_io; /* QD_IO_OK if it matches `label`, else QD_IO_LABEL_MISMATCH */
+	struct qd_slot slots[QD_NODE_MAX]; /* as last read, indexed by node ID - 1 */
+	struct qd_restart_request
+		restart_request; /* the restart request to be published in the next write */
 	/* The digest of each node's restart request as last read, indexed by node ID - 1; 0 if
 	 * none. */
 	uint32_t restart_digests[QD_NODE_MAX];
@@ -133,47 +134,48 @@ struct qd_engine {
 
 	/* The current cycle. */
 	enum qd_engine_phase phase;
-	bool tick;			/* the cycle began at a tick and is not late */
+	bool tick; /* the cycle began at a tick and is not late */
 	/* A tick arrived when this cycle was less than one interval old. The cycle for that tick
 	 * starts as soon as this one ends. */
 	bool tick_pending;
 	/* When the read, and the write of this node's slot, were submitted. */
 	uint64_t cycle_start_ms, write_start_ms;
-	uint32_t writes_in_flight;		/* including writes of eviction notices */
+	uint32_t writes_in_flight; /* including writes of eviction notices */
 
 	/* Immediate cycles. */
-	bool immediate_wanted;		/* one is scheduled */
-	uint32_t immediate_count;		/* how many have run since the last tick */
-	uint64_t immediate_at_ms;		/* the earliest time at which the scheduled one may start */
+	bool immediate_wanted;	  /* one is scheduled */
+	uint32_t immediate_count; /* how many have run since the last tick */
+	uint64_t immediate_at_ms; /* the earliest time at which the scheduled one may start */
 
-	uint64_t alarm_ms;		/* when the alarm is due; UINT64_MAX if none is set */
-	uint64_t next_incarnation;			/* a random number, kept ready for a new incarnation */
-	struct qd_probe probe;		/* as last reported by qd_engine_probed() */
+	uint64_t alarm_ms;	   /* when the alarm is due; UINT64_MAX if none is set */
+	uint64_t next_incarnation; /* a random number, kept ready for a new incarnation */
+	struct qd_probe probe;	   /* as last reported by qd_engine_probed() */
 
 	/* Measurements. The write statistics cover this node's slot only, and include failures. */
-	uint32_t read_us, write_us;	/* latency of the most recently completed read and write */
-	uint64_t write_us_sum;		/* total latency of the write_count writes */
-	uint32_t watchdog_ms;		/* timeout of the armed watchdog; 0 if it is not armed */
+	uint32_t read_us, write_us; /* latency of the most recently completed read and write */
+	uint64_t write_us_sum;	    /* total latency of the write_count writes */
+	uint32_t watchdog_ms;	    /* timeout of the armed watchdog; 0 if it is not armed */
 	uint64_t write_count;
 	/* Totals since the start. `cycles` includes the immediate ones. `late_ticks` counts the
 	 * ticks that were skipped or that found the previous cycle late. */
 	uint64_t cycles, immediate_cycles, late_ticks;
-	bool stepping;			/* a step is in progress; detects reentrant calls */
+	bool stepping; /* a step is in progress; detects reentrant calls */
 	/* The engine ignores all further input, because the node self-fences, exits or re-execs. */
 	bool ended;
 
 	/* For the cycle history and the latency monitor. */
-	enum qd_io read_io, write_io;	/* this cycle's results; QD_IO_LATE until completion */
+	enum qd_io read_io, write_io; /* this cycle's results; QD_IO_LATE until completion */
 	struct qd_io_watch reads, writes;
-	uint64_t cast_ms;		/* when the vote was last cast; 0 if it is withdrawn */
-	bool vote_expired;			/* that vote has expired, and this has been logged */
-	uint32_t ticks_missed;		/* ticks skipped since the last history record */
-	uint32_t history_cycle;		/* number of the last history record */
-	bool history_inherited;		/* the previous daemon's history has been copied */
+	uint64_t cast_ms;	/* when the vote was last cast; 0 if it is withdrawn */
+	bool vote_expired;	/* that vote has expired, and this has been logged */
+	uint32_t ticks_missed;	/* ticks skipped since the last history record */
+	uint32_t history_cycle; /* number of the last history record */
+	bool history_inherited; /* the previous daemon's history has been copied */
 	/* The caller's read buffer while qd_engine_read_done() runs; otherwise NULL. */
 	const uint8_t *read_bytes;
-	uint8_t eviction_bytes[QD_STATUS_BYTES];	/* buffer for encoding an eviction notice */
-	uint8_t own_slot_bytes[QD_STATUS_BYTES];	/* this node's slot: status block and cycle history */
+	uint8_t eviction_bytes[QD_STATUS_BYTES]; /* buffer for encoding an eviction notice */
+	uint8_t own_slot_bytes
+		[QD_STATUS_BYTES]; /* this node's slot: status block and cycle history */
 
 	/* The latest write to this node's slot. See qdiskd/engine/durability.c. */
 	struct {
@@ -259,7 +261,7 @@ void qd_engine_probed(struct qd_engine *engine, struct qd_probe probe);
  * @return a pointer to these bytes, which belong to the engine
  */
 const uint8_t *qd_engine_final_record(struct qd_engine *engine, enum qd_self_fence reason,
-				    uint32_t *ret_offset, uint32_t *ret_size);
+				      uint32_t *ret_offset, uint32_t *ret_size);
 
 /** Return this node's current read and write latencies, as published in its status block. */
 struct qd_latencies qd_engine_latencies(const struct qd_engine *engine);
@@ -269,7 +271,8 @@ struct qd_latencies qd_engine_latencies(const struct qd_engine *engine);
  *
  * @param request  the request, which is copied; NULL cancels the current request
  */
-void qd_engine_set_restart_request(struct qd_engine *engine, const struct qd_restart_request *request);
+void qd_engine_set_restart_request(struct qd_engine *engine,
+				   const struct qd_restart_request *request);
 
 /** Report that the time set with the `alarm` operation has come. An early call is harmless. */
 void qd_engine_alarm(struct qd_engine *engine);

@@ -16,18 +16,18 @@
 #include "qd_format.h"
 
 #define QD_EVENTLOG_OFFSET (1u << 20) /* byte offset of the event log on the disk */
-#define QD_EVENTLOG_BYTES 65536u /* size of one node's area */
-#define QD_EVENTLOG_END (QD_EVENTLOG_OFFSET + QD_NODE_MAX * QD_EVENTLOG_BYTES)
-#define QD_EVENT_BYTES 256u
+#define QD_EVENTLOG_BYTES  65536u     /* size of one node's area */
+#define QD_EVENTLOG_END	   (QD_EVENTLOG_OFFSET + QD_NODE_MAX * QD_EVENTLOG_BYTES)
+#define QD_EVENT_BYTES	   256u
 #define QD_EVENTLOG_EVENTS (QD_EVENTLOG_BYTES / QD_EVENT_BYTES)
-#define QD_EVENT_NAME_LEN 20
-#define QD_EVENT_TEXT_LEN 148 /* including the NUL; longer messages are truncated */
+#define QD_EVENT_NAME_LEN  20
+#define QD_EVENT_TEXT_LEN  148 /* including the NUL; longer messages are truncated */
 
 /** Flags of an event. The values are stored on the disk. */
 enum {
-	QD_EVENT_CONNECTED = 1 << 0,	/* the writer was connected to corosync */
-	QD_EVENT_QUORATE = 1 << 1,	/* its corosync reported quorum */
-	QD_EVENT_VOTES = 1 << 2,	/* the writer was casting the quorum disk's vote */
+	QD_EVENT_CONNECTED = 1 << 0, /* the writer was connected to corosync */
+	QD_EVENT_QUORATE = 1 << 1,   /* its corosync reported quorum */
+	QD_EVENT_VOTES = 1 << 2,     /* the writer was casting the quorum disk's vote */
 };
 
 /** Encode an enum qd_vote_reason or enum qd_self_fence as a reason code; 0 is reserved for "none". */
@@ -47,27 +47,27 @@ struct qd_event_detail {
 
 /** One event, together with the writer's view of the cluster at that moment. */
 struct qd_eventlog_event {
-	uint32_t number;		/* position in the writer's sequence of events, from 1 */
-	uint64_t wall_ms;		/* milliseconds since 1970, by the writer's clock */
-	uint8_t writer, node;		/* node IDs of the writer and of the event's subject */
-	uint8_t level;			/* priority of the log message, as in syslog(3) */
+	uint32_t number;      /* position in the writer's sequence of events, from 1 */
+	uint64_t wall_ms;     /* milliseconds since 1970, by the writer's clock */
+	uint8_t writer, node; /* node IDs of the writer and of the event's subject */
+	uint8_t level;	      /* priority of the log message, as in syslog(3) */
 	/* The node with whose wall clock the writer compared its own; 0 if it made no
 	 * comparison. */
 	uint8_t clock_node;
 	/* How many seconds the writer's clock is ahead of that node's. The value is 0 if the
 	 * difference is within the error of the comparison. */
 	int32_t ahead_s;
-	uint16_t lost;			/* number of events that were dropped before this one */
+	uint16_t lost; /* number of events that were dropped before this one */
 	uint16_t score, score_max;
 	/* The writer's enum qd_node_state, the master's node ID (0 if none) and QD_EVENT_*
 	 * flags. */
 	uint8_t state, master, flags;
-	uint32_t read_us, write_us;	/* latency of the most recent read and write */
+	uint32_t read_us, write_us; /* latency of the most recent read and write */
 	/* The nodes that are up according to the quorum disk, and corosync's membership. */
 	qd_mask up, members;
 	struct qd_event_detail detail;
-	char name[QD_EVENT_NAME_LEN];	/* such as "node-silent"; see qdiskd(8), "EVENTS" */
-	char text[QD_EVENT_TEXT_LEN];	/* the log message */
+	char name[QD_EVENT_NAME_LEN]; /* such as "node-silent"; see qdiskd(8), "EVENTS" */
+	char text[QD_EVENT_TEXT_LEN]; /* the log message */
 };
 
 /**
@@ -99,10 +99,10 @@ void qd_event_encode(const struct qd_eventlog_event *event, const uint8_t uuid[Q
 /** The result of decoding one entry of a node's event log. */
 enum qd_event_result {
 	QD_EVENT_OK,
-	QD_EVENT_NONE, /* the entry was never written or holds unrelated data */
-	QD_EVENT_TORN, /* the CRC is wrong or a value is out of range */
+	QD_EVENT_NONE,	  /* the entry was never written or holds unrelated data */
+	QD_EVENT_TORN,	  /* the CRC is wrong or a value is out of range */
 	QD_EVENT_FOREIGN, /* the event belongs to another label or another node */
-	QD_EVENT_NEWER, /* this program does not support the event's format version */
+	QD_EVENT_NEWER,	  /* this program does not support the event's format version */
 };
 
 /**

@@ -15,51 +15,51 @@
 
 #include "qd_format.h"
 
-#define QD_HISTORY_OFFSET 512u	/* byte offset of the history within the slot */
-#define QD_HISTORY_BYTES (QD_SLOT_BYTES - QD_HISTORY_OFFSET)
-#define QD_HISTORY_RECENT 47u	/* number of records for the current daemon */
-#define QD_HISTORY_EARLIER 8u	/* number of records kept from the previous daemon */
+#define QD_HISTORY_OFFSET  512u /* byte offset of the history within the slot */
+#define QD_HISTORY_BYTES   (QD_SLOT_BYTES - QD_HISTORY_OFFSET)
+#define QD_HISTORY_RECENT  47u /* number of records for the current daemon */
+#define QD_HISTORY_EARLIER 8u  /* number of records kept from the previous daemon */
 
 /** Flags of a history record. The values are stored on the disk. */
 enum {
-	QD_HISTORY_TICK = 1 << 0,		/* the cycle began at a tick and was not late */
-	QD_HISTORY_READ = 1 << 1,		/* the cycle's read succeeded */
-	QD_HISTORY_WROTE = 1 << 2,		/* the cycle's write succeeded */
-	QD_HISTORY_CONNECTED = 1 << 3,	/* the daemon was connected to corosync */
-	QD_HISTORY_SYNC = 1 << 4,		/* corosync was in the sync phase */
-	QD_HISTORY_QUORATE = 1 << 5,	/* corosync reported quorum */
-	QD_HISTORY_VOTING = 1 << 6,		/* the voting mark was set */
-	QD_HISTORY_BIDS = 1 << 7,		/* the node was bidding for the master role */
+	QD_HISTORY_TICK = 1 << 0,      /* the cycle began at a tick and was not late */
+	QD_HISTORY_READ = 1 << 1,      /* the cycle's read succeeded */
+	QD_HISTORY_WROTE = 1 << 2,     /* the cycle's write succeeded */
+	QD_HISTORY_CONNECTED = 1 << 3, /* the daemon was connected to corosync */
+	QD_HISTORY_SYNC = 1 << 4,      /* corosync was in the sync phase */
+	QD_HISTORY_QUORATE = 1 << 5,   /* corosync reported quorum */
+	QD_HISTORY_VOTING = 1 << 6,    /* the voting mark was set */
+	QD_HISTORY_BIDS = 1 << 7,      /* the node was bidding for the master role */
 };
 
 /** A node's state at the end of one cycle, or at a tick at which the cycle was late. */
 struct qd_history_record {
 	/* Record number, counted from 1; 0 marks an unused record. */
 	uint32_t cycle;
-	uint64_t now_ms;		/* the writer's CLOCK_BOOTTIME */
-	uint32_t wall_s;		/* the same moment, in seconds since 1970 */
-	uint32_t read_us, write_us;	/* latency of the most recently completed read and write */
+	uint64_t now_ms;	    /* the writer's CLOCK_BOOTTIME */
+	uint32_t wall_s;	    /* the same moment, in seconds since 1970 */
+	uint32_t read_us, write_us; /* latency of the most recently completed read and write */
 	/* Time since the last successful write began. The disk stores at most 2^24 - 1. */
 	uint32_t heartbeat_age_ms;
 	uint16_t score, score_max;
-	uint8_t state, vote, reason;	/* enum qd_node_state, enum qd_vote, enum qd_vote_reason */
-	uint8_t flags;			/* QD_HISTORY_* flags */
-	uint8_t master;			/* node ID of the master; 0 if none */
-	uint8_t ack_to;			/* node ID of the acknowledged bidder; 0 if none */
+	uint8_t state, vote, reason; /* enum qd_node_state, enum qd_vote, enum qd_vote_reason */
+	uint8_t flags;		     /* QD_HISTORY_* flags */
+	uint8_t master;		     /* node ID of the master; 0 if none */
+	uint8_t ack_to;		     /* node ID of the acknowledged bidder; 0 if none */
 	/* 1 + enum qd_self_fence if the node self-fenced at this point; otherwise 0. */
 	uint8_t self_fence;
-	uint8_t ticks_late;		/* ticks missed since the previous record, at most 255 */
-	qd_mask up;			/* nodes that are up according to the quorum disk */
-	qd_mask members;		/* corosync's membership */
-	uint8_t ring_node;		/* node ID part of the ring ID */
-	uint32_t ring_seq;		/* low 32 bits of the ring ID's sequence number */
+	uint8_t ticks_late; /* ticks missed since the previous record, at most 255 */
+	qd_mask up;	    /* nodes that are up according to the quorum disk */
+	qd_mask members;    /* corosync's membership */
+	uint8_t ring_node;  /* node ID part of the ring ID */
+	uint32_t ring_seq;  /* low 32 bits of the ring ID's sequence number */
 };
 
 /** The header of a history, which identifies the daemon that wrote it. */
 struct qd_history_head {
 	uint32_t node_id;
-	uint64_t incarnation;		/* the daemon's first incarnation */
-	uint64_t start_s;		/* when the daemon started, in seconds since 1970 */
+	uint64_t incarnation; /* the daemon's first incarnation */
+	uint64_t start_s;     /* when the daemon started, in seconds since 1970 */
 };
 
 /**
@@ -123,10 +123,10 @@ uint32_t qd_history_version(const uint8_t *bytes);
  * unused bytes of the history header, so it does not change the meaning of the slot.
  */
 struct qd_test_marker {
-	uint32_t run;			/* random ID of this test run; never 0 */
-	uint32_t count;			/* incremented with each write */
-	qd_mask sees;			/* nodes whose markers this test has seen change */
-	char host[QD_TEST_MARKER_HOST_LEN];	/* the writer's host name, truncated to 11 bytes */
+	uint32_t run;			    /* random ID of this test run; never 0 */
+	uint32_t count;			    /* incremented with each write */
+	qd_mask sees;			    /* nodes whose markers this test has seen change */
+	char host[QD_TEST_MARKER_HOST_LEN]; /* the writer's host name, truncated to 11 bytes */
 };
 
 /**

@@ -15,9 +15,9 @@
 
 #include "qd_format.h"
 
-#define QD_LATENCY_RECENT 64u /* number of samples in the sliding window */
+#define QD_LATENCY_RECENT  64u	/* number of samples in the sliding window */
 #define QD_LATENCY_BUCKETS 464u /* 1 us wide below 16 us, then 16 per power of two */
-#define QD_LATENCY_POWERS 33u
+#define QD_LATENCY_POWERS  33u
 
 /** A coarse histogram of all samples since the start, for export to monitoring tools. */
 struct qd_latency_times {
@@ -29,8 +29,8 @@ struct qd_latency_times {
 
 /** The position of a percentile in the histogram. */
 struct qd_latency_rank {
-	uint32_t bucket;	/* index of the bucket that contains the percentile */
-	uint32_t below;		/* number of samples in all earlier buckets */
+	uint32_t bucket; /* index of the bucket that contains the percentile */
+	uint32_t below;	 /* number of samples in all earlier buckets */
 };
 
 /** The statistics of one kind of I/O. Initialize it by setting it to all zeros. */
@@ -38,14 +38,14 @@ struct qd_latency {
 	/* Number of samples since the start. When it reaches UINT32_MAX, the statistics of all
 	 * samples stop being updated. */
 	uint32_t count;
-	uint32_t oldest;	/* index of the element of `recent` that is overwritten next */
-	uint32_t recent_count;	/* number of valid elements in `recent` and in `sorted` */
-	uint32_t recent[QD_LATENCY_RECENT];	/* circular buffer of samples, in microseconds */
-	uint32_t sorted[QD_LATENCY_RECENT];	/* the same samples in ascending order */
-	uint32_t bucket[QD_LATENCY_BUCKETS];	/* histogram of all samples */
-	struct qd_latency_rank median, p99;	/* currently unused */
+	uint32_t oldest;       /* index of the element of `recent` that is overwritten next */
+	uint32_t recent_count; /* number of valid elements in `recent` and in `sorted` */
+	uint32_t recent[QD_LATENCY_RECENT];  /* circular buffer of samples, in microseconds */
+	uint32_t sorted[QD_LATENCY_RECENT];  /* the same samples in ascending order */
+	uint32_t bucket[QD_LATENCY_BUCKETS]; /* histogram of all samples */
+	struct qd_latency_rank median, p99;  /* currently unused */
 	struct qd_latency_times times;
-	struct qd_percentiles last, ever;	/* results for the last 64 samples and for all samples */
+	struct qd_percentiles last, ever; /* results for the last 64 samples and for all samples */
 };
 
 /**

@@ -11,7 +11,7 @@
 
 /** The content of a liveness message. If all members are 0, the node has nothing to report. */
 struct qd_liveness_msg {
-	bool disk_failed;	/* the sender cannot write heartbeats to the quorum disk */
+	bool disk_failed; /* the sender cannot write heartbeats to the quorum disk */
 	/* The sender is missing a peer's heartbeats, and sends messages to test whether corosync's
 	 * traffic still flows. */
 	bool probe;

@@ -20,8 +20,8 @@ enum qd_logmsg_id {
 /** A log message with the arguments for the placeholders in its text. */
 struct qd_logmsg {
 	enum qd_logmsg_id id;
-	uint32_t node;		/* ID of the node that the message is about; 0 if none */
-	uint64_t a, b, c;	/* numbers whose meaning depends on `id` */
+	uint32_t node;	  /* ID of the node that the message is about; 0 if none */
+	uint64_t a, b, c; /* numbers whose meaning depends on `id` */
 };
 
 /** Return the message's syslog(3) priority, 0 to 7. An invalid ID has the priority LOG_ERR. */

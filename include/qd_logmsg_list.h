@@ -22,27 +22,29 @@ LOGMSG(INITIAL_SCORE, INFO, NULL, "Initial score %A/%B")
 LOGMSG(INITIALIZED, INFO, NULL, "Initialization complete")
 LOGMSG(SCORE_OK, NOTICE, NULL, "Score sufficient for master operation (%L); upgrading")
 /* This node steps down because its score is insufficient and a higher-ranked node is running. */
-LOGMSG(SCORE_INSUFFICIENT, NOTICE, NULL, "Score insufficient for master operation (%L); downgrading")
-LOGMSG(SCORE_LOW_BUT_BEST, WARNING, NULL, "Score insufficient (%L), but no other node has a better one: going on")
+LOGMSG(SCORE_INSUFFICIENT, NOTICE, NULL,
+       "Score insufficient for master operation (%L); downgrading")
+LOGMSG(SCORE_LOW_BUT_BEST, WARNING, NULL,
+       "Score insufficient (%L), but no other node has a better one: going on")
 LOGMSG(OUTRANKED, NOTICE, NULL, "the other partition can be quorate, this one cannot: giving way")
 LOGMSG(PROBING, NOTICE, NULL,
-     "the network may be partitioned: probing the network and the fence device of node %N")
+       "the network may be partitioned: probing the network and the fence device of node %N")
 /* a is the enum qd_criterion that decided. */
 LOGMSG(BETTER_PARTITION, WARNING, NULL,
-     "stepping down as master in favor of node %N, whose partition %C")
+       "stepping down as master in favor of node %N, whose partition %C")
 LOGMSG(NODE_UP, INFO, "node-back", "Node %N is UP")
 LOGMSG(NODE_OLDER, WARNING, NULL,
-     "node %N runs an older version of qdiskd, which has a node fenced that is silent on "
-     "the LUN for %A ms: upgrade it")
+       "node %N runs an older version of qdiskd, which has a node fenced that is silent on "
+       "the LUN for %A ms: upgrade it")
 LOGMSG(NODE_DOWN, INFO, NULL, "Node %N DOWN")
 LOGMSG(NODE_SHUTDOWN, INFO, NULL, "Node %N shutdown")
 LOGMSG(NODE_MISSED, DEBUG, NULL, "Node %N missed an update (%A/%B)")
 LOGMSG(NODE_TIMED_OUT, NOTICE, "node-silent", "node %N missed %A of %B updates, no longer up")
 LOGMSG(NODE_DEAD, WARNING, "node-dead",
-     "node %N is dead: no update for %A ms, and no other sign of life")
+       "node %N is dead: no update for %A ms, and no other sign of life")
 /* The node is evicted even though it may be alive. */
 LOGMSG(PATH_TIMEOUT, ERR, "node-dead",
-     "node %N has not written to the quorum disk for %A ms (path_timeout), evicting it")
+       "node %N has not written to the quorum disk for %A ms (path_timeout), evicting it")
 LOGMSG(NODE_EVICTED, WARNING, NULL, "Node %N evicted")
 LOGMSG(EVICTION, NOTICE, "node-evicted", "Writing eviction notice for node %N")
 LOGMSG(EVICTION_AGAIN, ALERT, NULL, "Writing eviction notice (again) for node %N")
@@ -55,8 +57,8 @@ LOGMSG(BID, DEBUG, NULL, "Making bid for master (%A)")
 LOGMSG(BID_RESCINDED, DEBUG, NULL, "bid for master rescinded (better bidder: %A)")
 /* a is 0 if the node's slot is unreadable; qd_logmsg_format() then uses a different text. */
 LOGMSG(BID_HELD, NOTICE, NULL,
-     "bid for master waits for up to %A ms: node %N may still rule, or be counted in "
-     "another partition; if it is off for certain: qdisk-tool fence-ack %N")
+       "bid for master waits for up to %A ms: node %N may still rule, or be counted in "
+       "another partition; if it is off for certain: qdisk-tool fence-ack %N")
 LOGMSG(ACK, DEBUG, NULL, "node %N's bid for master acknowledged (%A)")
 LOGMSG(MASTER, INFO, "master", "Assuming master role")
 /* `node` is the previous master, which named this node as its successor when it shut down. */
@@ -65,83 +67,86 @@ LOGMSG(MASTER_IS, INFO, "master", "Node %N is the master")
 LOGMSG(MASTER_LOST, NOTICE, NULL, "master (node %N) is gone")
 LOGMSG(ABDICATE, WARNING, NULL, "Master conflict: abdicating (node %N is master too)")
 LOGMSG(QUORUM_MISMATCH, CRIT, NULL,
-     "node %N and the nodes with it are quorate without the quorum disk, by another configuration: "
-     "this side gives it up. Give all nodes the same corosync.conf, and reload it")
+       "node %N and the nodes with it are quorate without the quorum disk, by another configuration: "
+       "this side gives it up. Give all nodes the same corosync.conf, and reload it")
 LOGMSG(TWO_MASTERS, CRIT, NULL, "A master exists, but it's not me?! (node %N)")
 /* a is an enum qd_vote and b an enum qd_vote_reason. The text is composed of their descriptions. */
 LOGMSG(VOTE, NOTICE, NULL, NULL)
-LOGMSG(MARK_CLEARED, DEBUG, NULL, "voting mark cleared: corosync counts the quorum device no longer")
+LOGMSG(MARK_CLEARED, DEBUG, NULL,
+       "voting mark cleared: corosync counts the quorum device no longer")
 LOGMSG(STALE_VOTE, CRIT, NULL,
-     "an old vote could make this losing partition quorate: killing corosync")
+       "an old vote could make this losing partition quorate: killing corosync")
 LOGMSG(LATE_VOTE, CRIT, NULL,
-     "corosync stalled while voting, and that vote could count in the next membership: "
-     "killing corosync")
+       "corosync stalled while voting, and that vote could count in the next membership: "
+       "killing corosync")
 LOGMSG(STALLED_VOTE, CRIT, NULL,
-     "corosync does not answer, and may count a vote that the other nodes no longer expect: "
-     "killing corosync")
+       "corosync does not answer, and may count a vote that the other nodes no longer expect: "
+       "killing corosync")
 /* The heartbeat age has reached withdraw_timeout. b is 1 if the cause is that this node's own slot
  * is unreadable; qd_logmsg_format() then uses a different text. */
 LOGMSG(HEARTBEAT_OVERDUE, WARNING, NULL, "no write completed for %A ms, vote withdrawn")
 /* The heartbeat age has reached heartbeat_timeout. b has the same meaning as above. */
 LOGMSG(NEW_INCARNATION, ERR, NULL,
-     "no write completed for %A ms, and the other nodes have replaced this one: rejoining")
+       "no write completed for %A ms, and the other nodes have replaced this one: rejoining")
 LOGMSG(OWN_SLOT_BAD, ERR, NULL,
-     "this node's own slot (node %N) is unreadable; until it can be read no write counts")
+       "this node's own slot (node %N) is unreadable; until it can be read no write counts")
 LOGMSG(OWN_STALE, ERR, NULL,
-     "quorum disk shows an old block of this node (beat %A, written %B); what it shows is "
-     "not believed")
+       "quorum disk shows an old block of this node (beat %A, written %B); what it shows is "
+       "not believed")
 LOGMSG(LABEL_MISMATCH, ERR, NULL,
-     "label of the quorum disk has changed while the daemon runs, nothing is written any more")
+       "label of the quorum disk has changed while the daemon runs, nothing is written any more")
 LOGMSG(FOREIGN, ERR, NULL,
-     "this node's own slot (node %N) was written by node %A with state %B, vote withdrawn")
+       "this node's own slot (node %N) was written by node %A with state %B, vote withdrawn")
 LOGMSG(DUPLICATE_ID, CRIT, NULL, "another node uses node id %N on this quorum disk, exiting")
 LOGMSG(COROSYNC_GONE, ERR, NULL, "corosync is gone, heartbeating as state none until it is back")
 LOGMSG(COROSYNC_BACK, NOTICE, NULL, "corosync is back")
 LOGMSG(COROSYNC_STALLED, ERR, NULL,
-     "corosync does not answer, heartbeating as state none until it does")
+       "corosync does not answer, heartbeating as state none until it does")
 LOGMSG(FENCE_WANTED, NOTICE, NULL, "fencing of node %N was asked for")
 LOGMSG(FENCE_START, WARNING, NULL, "fencing node %N (try %A)")
 LOGMSG(FENCE_OK, WARNING, "node-fenced", "fence node %N success")
 LOGMSG(FENCE_FABRIC, WARNING, "node-fenced",
-     "fence node %N success: it is locked out of its data, and may still run; its votes are waited "
-     "for")
+       "fence node %N success: it is locked out of its data, and may still run; its votes are waited "
+       "for")
 LOGMSG(FENCE_FAILED, ERR, "fencing-failed",
-     "fence node %N failed, next try in %A ms; if it is off for certain: qdisk-tool fence-ack %N")
+       "fence node %N failed, next try in %A ms; if it is off for certain: qdisk-tool fence-ack %N")
 LOGMSG(FENCE_UNDEFINED, WARNING, "fencing-failed",
-     "fence node %N undefined: there is no fence method for it, data is not protected")
+       "fence node %N undefined: there is no fence method for it, data is not protected")
 LOGMSG(FENCE_UNARMED, ERR, "fencing-failed",
-     "fence node %N over the LUN refused: it was not seen with an armed watchdog, or may pet it "
-     "since the quorum disk was away; nothing would reset it")
+       "fence node %N over the LUN refused: it was not seen with an armed watchdog, or may pet it "
+       "since the quorum disk was away; nothing would reset it")
 LOGMSG(FENCE_FALSE_SUCCESS, ALERT, NULL,
-     "node %N beats although its fencing reported success: it was not fenced, fencing it again")
+       "node %N beats although its fencing reported success: it was not fenced, fencing it again")
 LOGMSG(FENCE_DROPPED, NOTICE, NULL, "node %N came back as a new incarnation, no more fencing")
 LOGMSG(STOPPING, INFO, "stopping", "stopping: withdrawing the vote")
 LOGMSG(HANDED_OVER, INFO, NULL, "mastership handed over to node %N")
 LOGMSG(STOPPED, INFO, NULL, "stopped")
 LOGMSG(STOP_UNWRITTEN, WARNING, NULL,
-     "stopped without a leaving block: the quorum disk does not answer")
+       "stopped without a leaving block: the quorum disk does not answer")
 /* The next five messages come from the engine's latency monitor, not from the protocol. */
 LOGMSG(IO_SLOW, WARNING, "disk-slow",
-     "quorum disk is slow: %Ds, p99 of the last 64 is %A us, half the interval is %B us")
+       "quorum disk is slow: %Ds, p99 of the last 64 is %A us, half the interval is %B us")
 LOGMSG(IO_LATENCY_OK, NOTICE, "disk-quick",
-     "quorum disk latency is back to normal: %Ds, p99 of the last 64 is %A us, half the "
-     "interval is %B us")
-LOGMSG(IO_IN_FLIGHT, WARNING, NULL, "quorum disk does not answer: %D, out for %A ms, the interval is %B ms")
+       "quorum disk latency is back to normal: %Ds, p99 of the last 64 is %A us, half the "
+       "interval is %B us")
+LOGMSG(IO_IN_FLIGHT, WARNING, NULL,
+       "quorum disk does not answer: %D, out for %A ms, the interval is %B ms")
 LOGMSG(IO_RECOVERED, NOTICE, NULL, "quorum disk answers again: %D, back after %A ms")
 LOGMSG(VOTE_EXPIRED, WARNING, NULL,
-     "the vote that stands was cast %A ms ago, corosync counts it for %B ms")
+       "the vote that stands was cast %A ms ago, corosync counts it for %B ms")
 LOGMSG(MAINTENANCE, NOTICE, "maintenance",
-     "maintenance for %A s, announced by node %N: meanwhile no node is given up")
+       "maintenance for %A s, announced by node %N: meanwhile no node is given up")
 LOGMSG(MAINTENANCE_OVER, NOTICE, "maintenance-over", "maintenance is over")
-LOGMSG(OUTAGE, WARNING, "disk-lost-for-all", "the quorum disk is away for all nodes: the cluster goes on without it")
+LOGMSG(OUTAGE, WARNING, "disk-lost-for-all",
+       "the quorum disk is away for all nodes: the cluster goes on without it")
 LOGMSG(OUTAGE_OVER, NOTICE, "disk-decides", "the quorum disk decides again")
 LOGMSG(OUTAGE_WAITS, WARNING, NULL,
-     "node %N may go on without the quorum disk: no vote here until it is back or fenced; if it is "
-     "off for certain: qdisk-tool go")
+       "node %N may go on without the quorum disk: no vote here until it is back or fenced; if it is "
+       "off for certain: qdisk-tool go")
 LOGMSG(SPLIT_DISK, CRIT, "disk-split",
-     "the quorum disk answers on node %N, and does not show its writes here: the array has "
-     "split in two, or a path leads to a copy; this side has no vote until both see one "
-     "disk; if that node is off for certain: qdisk-tool fence-ack %N")
+       "the quorum disk answers on node %N, and does not show its writes here: the array has "
+       "split in two, or a path leads to a copy; this side has no vote until both see one "
+       "disk; if that node is off for certain: qdisk-tool fence-ack %N")
 #endif
 
 #ifdef REASON
@@ -166,13 +171,15 @@ REASON(QUORUM_MISMATCH, "nodes with another configuration are quorate without th
 REASON(VOTE_DISABLED, "quorum.device.timeout in corosync.conf is too long for a vote")
 REASON(OTHER_DISK, "another node votes by another quorum disk")
 REASON(SPLIT_DISK, "the quorum disk does not show what another node writes; is it off for certain? "
-		"qdisk-tool fence-ack")
+		   "qdisk-tool fence-ack")
 REASON(FRESH_DISK, "the quorum disk is new, and not every node has used it yet; if one is off for "
-	     "certain: qdisk-tool go")
-REASON(MAY_BE_QUORATE, "another partition may still be quorate; if it is off for certain: qdisk-tool "
-		    "fence-ack")
+		   "certain: qdisk-tool go")
+REASON(MAY_BE_QUORATE,
+       "another partition may still be quorate; if it is off for certain: qdisk-tool "
+       "fence-ack")
 REASON(NODE_LIST_MISMATCH, "a node that runs names other nodes: load the new corosync.conf on all")
 REASON(OUTAGE, "the cluster goes on without the quorum disk")
-REASON(OUTAGE_PROMISE, "missing nodes may go on without the quorum disk, and must be fenced first; if a minute passes, "
-	   "and they are off for certain: qdisk-tool go")
+REASON(OUTAGE_PROMISE,
+       "missing nodes may go on without the quorum disk, and must be fenced first; if a minute passes, "
+       "and they are off for certain: qdisk-tool go")
 #endif

@@ -98,7 +98,8 @@ static inline uint32_t qd_startup_cycles(const struct qd_timings *timings)
  */
 static inline uint64_t qd_master_recovery_ms(const struct qd_timings *timings)
 {
-	return (uint64_t)timings->interval_ms * (timings->tko + timings->master_wait + timings->upgrade_wait);
+	return (uint64_t)timings->interval_ms *
+	       (timings->tko + timings->master_wait + timings->upgrade_wait);
 }
 
 /**
@@ -150,7 +151,8 @@ static inline uint64_t qd_with_drift_ms(const struct qd_timings *timings, uint64
  */
 static inline uint64_t qd_vote_lifetime_ms(const struct qd_params *params)
 {
-	return (uint64_t)params->device_timeout_ms + params->token_ms + params->consensus_ms + params->sync_timeout_ms;
+	return (uint64_t)params->device_timeout_ms + params->token_ms + params->consensus_ms +
+	       params->sync_timeout_ms;
 }
 
 /**
@@ -161,7 +163,8 @@ static inline uint64_t qd_vote_lifetime_ms(const struct qd_params *params)
  */
 static inline uint64_t qd_vote_expiry_wait_ms(const struct qd_params *params)
 {
-	return qd_with_drift_ms(&params->timings, qd_vote_lifetime_ms(params)) + 2u * (uint64_t)params->timings.interval_ms;
+	return qd_with_drift_ms(&params->timings, qd_vote_lifetime_ms(params)) +
+	       2u * (uint64_t)params->timings.interval_ms;
 }
 
 /**
@@ -178,7 +181,7 @@ static inline uint64_t qd_vote_expiry_wait_ms(const struct qd_params *params)
  * @return the number of errors (not an errno). Warnings are not counted.
  */
 unsigned qd_params_resolve(const struct qd_config *config, const struct qd_cs_config *cs_config,
-			 struct qd_params *ret_params, struct qd_findings *findings);
+			   struct qd_params *ret_params, struct qd_findings *findings);
 
 /**
  * Format the quorum section of corosync.conf that matches the given parameters.

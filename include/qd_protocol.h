@@ -33,16 +33,16 @@
 enum qd_input_type {
 	/* A cycle's read has completed, or its I/O is still in flight at the next tick: `read`. */
 	QD_INPUT_CYCLE,
-	QD_INPUT_WRITTEN,	/* the write of this node's status block has completed: `wrote` */
-	QD_INPUT_COROSYNC,	/* corosync's state has changed */
-	QD_INPUT_TIMER,	/* the time qd_state.wake_ms has been reached */
-	QD_INPUT_FENCE_RESULT,	/* a fencing operation has finished: `fenced` */
+	QD_INPUT_WRITTEN,      /* the write of this node's status block has completed: `wrote` */
+	QD_INPUT_COROSYNC,     /* corosync's state has changed */
+	QD_INPUT_TIMER,	       /* the time qd_state.wake_ms has been reached */
+	QD_INPUT_FENCE_RESULT, /* a fencing operation has finished: `fenced` */
 	/* An authorized user requests that a node be fenced: `fenced_node`, `poison_pill`. */
 	QD_INPUT_FENCE_REQUEST,
 	/* New parameters take effect: `params`. They may add any node, but may remove only nodes
 	 * for which qd_may_remove() returns true. */
 	QD_INPUT_RECONFIG,
-	QD_INPUT_STOP,	/* an administrator requests a clean shutdown */
+	QD_INPUT_STOP, /* an administrator requests a clean shutdown */
 	/* An administrator begins or ends a maintenance window: `maintenance_s`. */
 	QD_INPUT_MAINTENANCE,
 };
@@ -50,7 +50,7 @@ enum qd_input_type {
 /** The outcome of a read from or a write to the quorum disk. */
 enum qd_io {
 	QD_IO_OK,
-	QD_IO_ERROR,	/* the I/O has completed with an error */
+	QD_IO_ERROR, /* the I/O has completed with an error */
 	/* The I/O has not completed, or this input does not report on it. This is no evidence about
 	 * any node. */
 	QD_IO_LATE,
@@ -66,7 +66,7 @@ enum qd_io {
 
 /** The results so far of the probes that the protocol requests in struct qd_partition. */
 struct qd_probe {
-	uint32_t id; /* the qd_partition.probe_id for which the probes were started */
+	uint32_t id;	  /* the qd_partition.probe_id for which the probes were started */
 	uint32_t results; /* flags among QD_EXT_PROBE_RESULTS */
 };
 
@@ -92,9 +92,9 @@ struct qd_input {
 	/* Seconds since 1970, for time stamps and for numbering maintenance orders. No timeout is
 	 * measured with it. */
 	uint64_t wall_s;
-	uint64_t random;	/* a nonzero random number, in case a new incarnation begins */
+	uint64_t random; /* a nonzero random number, in case a new incarnation begins */
 	struct qd_corosync cs;
-	uint32_t score, score_max;	/* from the heuristics; both are 1 if there are none */
+	uint32_t score, score_max; /* from the heuristics; both are 1 if there are none */
 	struct qd_probe probe;
 	struct qd_fencing_input fencing;
 
@@ -102,7 +102,7 @@ struct qd_input {
 	/* True if this input stands for a tick. It is false for an immediate cycle, and for the
 	 * completion of a read that has already been reported as late. */
 	bool tick;
-	uint64_t cycle_start_ms;	/* when the read was submitted; also for QD_INPUT_WRITTEN */
+	uint64_t cycle_start_ms; /* when the read was submitted; also for QD_INPUT_WRITTEN */
 	enum qd_io read;
 	/* QD_NODE_MAX decoded slots, indexed by node ID - 1. Valid only if `read` is QD_IO_OK. */
 	const struct qd_slot *slots;
@@ -111,7 +111,7 @@ struct qd_input {
 
 	/* For QD_INPUT_WRITTEN. */
 	enum qd_io wrote;
-	uint64_t write_start_ms;	/* when the write was submitted */
+	uint64_t write_start_ms; /* when the write was submitted */
 
 	/* For QD_INPUT_FENCE_RESULT: the target, as given in QD_ACT_FENCE, and the result. */
 	uint32_t fenced_node;
@@ -119,7 +119,7 @@ struct qd_input {
 	enum qd_fence_result fenced;
 
 	/* For QD_INPUT_FENCE_REQUEST, whose target is `fenced_node`. */
-	bool poison_pill;		/* use poison-pill fencing, regardless of the fence= setting */
+	bool poison_pill; /* use poison-pill fencing, regardless of the fence= setting */
 
 	/* For QD_INPUT_MAINTENANCE: the length of the window, at most QD_MAINTENANCE_MAX_S. 0 ends the
 	 * current window. */
@@ -138,7 +138,7 @@ struct qd_input {
 enum qd_self_fence {
 	/* With reboot="1": the score is insufficient, and a master with a sufficient score runs. */
 	QD_SELF_FENCE_SCORE,
-	QD_SELF_FENCE_EVICTED,	/* the node has read an eviction notice for its own incarnation */
+	QD_SELF_FENCE_EVICTED, /* the node has read an eviction notice for its own incarnation */
 	/* With io_timeout or a watchdog: no peer has had evidence for too long that the node is
 	 * alive. */
 	QD_SELF_FENCE_HEARTBEAT,
@@ -149,41 +149,41 @@ enum qd_self_fence {
 
 /** What the engine must do. Each value names the members of struct qd_action that belong to it. */
 enum qd_action_type {
-	QD_ACT_LOG,		/* log the message `logmsg` */
-	QD_ACT_WRITE,		/* write `block` to the slot of `node` */
-	QD_ACT_VOTE,		/* cast or withdraw the vote: `vote` */
-	QD_ACT_UNREGISTER,	/* unregister the quorum device */
-	QD_ACT_KILL_LOCAL_COROSYNC,	/* kill the local corosync immediately */
+	QD_ACT_LOG,		    /* log the message `logmsg` */
+	QD_ACT_WRITE,		    /* write `block` to the slot of `node` */
+	QD_ACT_VOTE,		    /* cast or withdraw the vote: `vote` */
+	QD_ACT_UNREGISTER,	    /* unregister the quorum device */
+	QD_ACT_KILL_LOCAL_COROSYNC, /* kill the local corosync immediately */
 	/* Ask the corosync of `node` to exit. This is best effort, and no substitute for
 	 * fencing. */
 	QD_ACT_KILL_PEER_COROSYNC,
-	QD_ACT_FENCE,		/* start fencing `incarnation` of `node` */
-	QD_ACT_PET,		/* pet the watchdog; the first pet arms it */
+	QD_ACT_FENCE, /* start fencing `incarnation` of `node` */
+	QD_ACT_PET,   /* pet the watchdog; the first pet arms it */
 	/* Send the message `liveness` to the peers, and repeat it until another one replaces it. */
 	QD_ACT_SEND_LIVENESS,
-	QD_ACT_SELF_FENCE,	/* self-fence because of `reason`; no further actions follow */
-	QD_ACT_EXIT,		/* exit with `status`; no further actions follow */
+	QD_ACT_SELF_FENCE, /* self-fence because of `reason`; no further actions follow */
+	QD_ACT_EXIT,	   /* exit with `status`; no further actions follow */
 };
 
 /** One action. `type` selects the member of the union. */
 struct qd_action {
 	enum qd_action_type type;
-	uint32_t node;		/* ID of the target node; 0 if the action has none */
+	uint32_t node; /* ID of the target node; 0 if the action has none */
 	union {
 		struct qd_logmsg logmsg;
-		struct qd_block block;	/* this node's status block, or an eviction notice */
+		struct qd_block block; /* this node's status block, or an eviction notice */
 		struct {
-			uint64_t seq;	/* incremented with each request */
-			struct qd_ring_id ring;	/* the membership for which the request is made */
-			bool cast;	/* true casts the vote, false withdraws it */
+			uint64_t seq;		/* incremented with each request */
+			struct qd_ring_id ring; /* the membership for which the request is made */
+			bool cast;		/* true casts the vote, false withdraws it */
 			/* A cast that cannot be passed to corosync by this time must be sent as a
 			 * withdrawal instead. */
 			uint64_t good_until_ms;
 		} vote;
-		uint64_t incarnation;	/* the incarnation to be fenced */
+		uint64_t incarnation; /* the incarnation to be fenced */
 		struct qd_liveness_msg liveness;
 		enum qd_self_fence reason;
-		int status;		/* exit status of the process */
+		int status; /* exit status of the process */
 	};
 };
 
@@ -275,7 +275,7 @@ qd_mask qd_outage_blockers(const struct qd_state *state);
 /** The state that a daemon passes to the program that replaces it in the same process. */
 struct qd_reexec_state {
 	uint64_t incarnation;	/* the old program's incarnation; 0 if there is no saved state */
-	struct qd_ring_id ring;	/* the ring ID of its last vote request */
+	struct qd_ring_id ring; /* the ring ID of its last vote request */
 	uint64_t cast_ms;	/* when it cast the vote that corosync is counting; 0 if none */
 	/* If the node is master and the only member of its partition: the time until which no other
 	 * node can have replaced it. Otherwise 0. */
@@ -318,7 +318,7 @@ void qd_reexec_restore(struct qd_state *state, const struct qd_reexec_state *sav
  * @return the set of these peers; empty if all agree
  */
 qd_mask qd_coord_restart_awaited(const struct qd_state *state, const uint32_t digests[QD_NODE_MAX],
-			  uint32_t digest, uint64_t now_ms);
+				 uint32_t digest, uint64_t now_ms);
 
 /** Return true if the members' own votes reach quorum without the quorum device's votes. */
 bool qd_coord_restart_votes_suffice(const struct qd_state *state);
@@ -369,23 +369,23 @@ bool qd_vote_outlives_daemon(const struct qd_state *state);
  * completed or running operation refer to the target's current incarnation.
  */
 enum qd_fence_status {
-	QD_FENCE_STATUS_ALLOWED,		/* QD_INPUT_FENCE_REQUEST would start the operation */
-	QD_FENCE_STATUS_DONE,		/* the node has already been fenced */
+	QD_FENCE_STATUS_ALLOWED, /* QD_INPUT_FENCE_REQUEST would start the operation */
+	QD_FENCE_STATUS_DONE,	 /* the node has already been fenced */
 	/* The node may still be running, but is cut off from shared storage. That is sufficient for
 	 * taking over its services. */
 	QD_FENCE_STATUS_FABRIC_FENCED,
-	QD_FENCE_STATUS_IN_PROGRESS,		/* the node is being fenced */
-	QD_FENCE_STATUS_MASTER_FENCES,	/* another node is master, has evicted the node and fences it */
-	QD_FENCE_STATUS_NOT_MASTER,	/* another node is master and must be asked instead */
-	QD_FENCE_STATUS_NO_MASTER,	/* no master has been elected yet */
+	QD_FENCE_STATUS_IN_PROGRESS, /* the node is being fenced */
+	QD_FENCE_STATUS_MASTER_FENCES, /* another node is master, has evicted the node and fences it */
+	QD_FENCE_STATUS_NOT_MASTER,    /* another node is master and must be asked instead */
+	QD_FENCE_STATUS_NO_MASTER,     /* no master has been elected yet */
 	/* This node is not quorate, is stopping, or has not recovered from a lapse of its
 	 * heartbeats. */
 	QD_FENCE_STATUS_NO_QUORUM,
-	QD_FENCE_STATUS_NO_SUCH_NODE,	/* the node is not configured */
-	QD_FENCE_STATUS_SELF,		/* the target is this node */
-	QD_FENCE_STATUS_UNSEEN,		/* no valid block has been read from the node's slot */
-	QD_FENCE_STATUS_OFF,		/* fencing is disabled by fence="none" or fence="kill" */
-	QD_FENCE_STATUS_UNDEFINED,	/* the node has no fence method */
+	QD_FENCE_STATUS_NO_SUCH_NODE, /* the node is not configured */
+	QD_FENCE_STATUS_SELF,	      /* the target is this node */
+	QD_FENCE_STATUS_UNSEEN,	      /* no valid block has been read from the node's slot */
+	QD_FENCE_STATUS_OFF,	      /* fencing is disabled by fence="none" or fence="kill" */
+	QD_FENCE_STATUS_UNDEFINED,    /* the node has no fence method */
 	/* Poison-pill fencing is impossible, because the node's watchdog is not known to be
 	 * armed. */
 	QD_FENCE_STATUS_UNARMED,
@@ -398,7 +398,8 @@ enum qd_fence_status {
  * @param node_id      the target; any value is allowed
  * @param poison_pill  true to ask for poison-pill fencing, regardless of the fence= setting
  */
-enum qd_fence_status qd_fence_check(const struct qd_state *state, uint32_t node_id, bool poison_pill);
+enum qd_fence_status qd_fence_check(const struct qd_state *state, uint32_t node_id,
+				    bool poison_pill);
 
 /**
  * Check whether a peer may still be running, in which case an administrator must not confirm that

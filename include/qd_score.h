@@ -17,11 +17,11 @@ enum qd_heuristic_phase { QD_HEUR_IDLE, QD_HEUR_RUNNING };
 /** The state of one heuristic. */
 struct qd_heuristic_state {
 	enum qd_heuristic_phase phase;
-	bool up;		/* it currently contributes to the score */
-	bool proven;		/* it has succeeded at least once since it was configured */
-	uint32_t misses;	/* number of consecutive failures */
-	uint64_t next_ms;	/* when its next run is due */
-	uint64_t started_ms;	/* when its latest run began */
+	bool up;	     /* it currently contributes to the score */
+	bool proven;	     /* it has succeeded at least once since it was configured */
+	uint32_t misses;     /* number of consecutive failures */
+	uint64_t next_ms;    /* when its next run is due */
+	uint64_t started_ms; /* when its latest run began */
 	/* The settings of struct qd_heuristic, with the defaults applied. */
 	uint32_t score, interval_ms, tko, timeout_ms;
 };
@@ -41,7 +41,13 @@ struct qd_score {
  *   QD_HEUR_MISSED    the run failed, but there have been fewer than tko consecutive failures
  *   QD_HEUR_UNPROVEN  the heuristic has failed tko times but stays up; see qd_score_ended()
  */
-enum qd_heuristic_change { QD_HEUR_SAME, QD_HEUR_UP, QD_HEUR_DOWN, QD_HEUR_MISSED, QD_HEUR_UNPROVEN };
+enum qd_heuristic_change {
+	QD_HEUR_SAME,
+	QD_HEUR_UP,
+	QD_HEUR_DOWN,
+	QD_HEUR_MISSED,
+	QD_HEUR_UNPROVEN
+};
 
 /**
  * Get the time from the start of one run of a heuristic to the start of the next.
@@ -80,8 +86,8 @@ void qd_score_init(struct qd_score *score, const struct qd_config *config,
  *                              heuristics begin up if it was, and down otherwise.
  */
 void qd_score_change(struct qd_score *score, const struct qd_config *from,
-		     const struct qd_config *to, const struct qd_params *params, bool score_was_sufficient,
-		     uint64_t now_ms);
+		     const struct qd_config *to, const struct qd_params *params,
+		     bool score_was_sufficient, uint64_t now_ms);
 
 /**
  * Select a heuristic that is due, and mark it as running. Call this until it returns -1. The caller

@@ -44,7 +44,8 @@ static enum mk_content unrecognized_content(const struct mk_options *o)
 	if (result == 0)
 		mk_warn("%s holds data of an unknown format", o->device);
 	else
-		mk_warn("%s may hold data: it cannot be read: %s", o->device, device_error(-result));
+		mk_warn("%s may hold data: it cannot be read: %s", o->device,
+			device_error(-result));
 	return MK_CONTENT_DATA;
 }
 
@@ -55,7 +56,7 @@ enum mk_content mk_content_check(const struct mk_options *o, const struct discov
 	if (probe->corruption == QD_CORRUPT_NONE) {
 		mk_time_text(probe->label.created_s, created);
 		mk_warn("%s holds a quorum disk labelled '%s', made by %s on %s", o->device,
-		       probe->label.name, probe->label.host, created);
+			probe->label.name, probe->label.host, created);
 	}
 	if (probe->content.found) {
 		mk_warn("%s holds %s", o->device, probe->content.text);

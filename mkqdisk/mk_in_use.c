@@ -73,7 +73,7 @@ static void heartbeat_text(const struct qd_slot *slot, uint32_t node_id, char re
 }
 
 int mk_use_heartbeats(const struct mk_options *o, const struct discover_probe *probe,
-		   char ret_text[MK_USE_MAX])
+		      char ret_text[MK_USE_MAX])
 {
 	static struct node_slots before, now; /* large */
 	const struct qd_device extent = { .slot_size = QD_SLOT_BYTES, .size = probe->size };
@@ -85,7 +85,7 @@ int mk_use_heartbeats(const struct mk_options *o, const struct discover_probe *p
 
 	if (!last)
 		mk_warn("%s: nodes have written here; watching for beats for %u.%u s", o->device,
-		       wait_ms / 1000, wait_ms % 1000 / 100);
+			wait_ms / 1000, wait_ms % 1000 / 100);
 	while (!last && !error) {
 		clock_pause(WATCH_STEP_MS);
 		last = clock_now_ms() >= end_ms;

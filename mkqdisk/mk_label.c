@@ -33,8 +33,8 @@ static bool use_forbids(const struct mk_options *o, const char *usage)
 	if (o->force)
 		return !mk_warn("%s: %s; --force: destroyed all the same", o->device, usage);
 	return mk_warn("%s is in use: %s; nothing was written; free it first, or destroy what is "
-		      "there with --force --overwrite",
-		      o->device, usage);
+		       "there with --force --overwrite",
+		       o->device, usage);
 }
 
 static bool device_free_to_write(const struct mk_options *o, const struct discover_probe *p)
@@ -47,7 +47,7 @@ static bool device_free_to_write(const struct mk_options *o, const struct discov
 	heartbeats = mk_use_heartbeats(o, p, usage);
 	if (heartbeats < 0)
 		return !mk_warn("%s: status blocks cannot be read: %s", o->device,
-			       device_error(-heartbeats));
+				device_error(-heartbeats));
 	return heartbeats == 0 || !use_forbids(o, usage);
 }
 
@@ -59,7 +59,7 @@ static bool device_is_suitable(const struct mk_options *o, const struct discover
 	if (kind == CHECK_DISK)
 		return true;
 	mk_warn("%s is %s; nothing was written; %s", o->device, check_kind_problem(kind),
-	       check_kind_remedy(kind));
+		check_kind_remedy(kind));
 	return false;
 }
 
@@ -114,8 +114,8 @@ static int confirm_and_write(const struct mk_options *o, const struct discover_p
 
 	if (!destruction_is_confirmed(o, content))
 		return mk_warn("%s is not blank; nothing was written; check that it is the right "
-			      "device, and add --overwrite to destroy its contents",
-			      o->device);
+			       "device, and add --overwrite to destroy its contents",
+			       o->device);
 	return mk_write(o, probe);
 }
 

@@ -74,7 +74,7 @@ static void blocks_print(const struct discover_disk *disk)
 
 		if (reason != QD_CORRUPT_NONE)
 			mk_warn("%s: status block of node %u: %s", disk->path, id,
-			       qd_corrupt_text(reason));
+				qd_corrupt_text(reason));
 		else if (block.state != QD_STATE_NONE)
 			block_print(&block, &latencies);
 	}
@@ -97,8 +97,8 @@ int mk_list(const struct mk_options *o)
 		error = discover_single(list);
 	if (error < 0 && !(o->find && is_match_count_error(error)))
 		return mk_warn("devices cannot be listed from %s: %s",
-			      o->roots.partitions ? o->roots.partitions : "/proc/partitions",
-			      device_error(-error));
+			       o->roots.partitions ? o->roots.partitions : "/proc/partitions",
+			       device_error(-error));
 	for (unsigned i = 0; i < list->count; i++) {
 		disk_print(o, &list->disk[i]);
 		if (o->debug >= MK_DEBUG_STATUS)

@@ -45,8 +45,8 @@ static bool written(const struct mk_options *o, int error, const char *message)
 {
 	if (error < 0)
 		mk_warn("%s: %s: %s; it has no valid label now", o->device, message,
-		       error == -EILSEQ ? "what was read back is not what was written"
-					: device_error(-error));
+			error == -EILSEQ ? "what was read back is not what was written"
+					 : device_error(-error));
 	return error == 0;
 }
 
@@ -99,7 +99,7 @@ static void replaces_fill(const struct discover_probe *before, struct qd_label *
 		qd_label_identity(&before->label, label->replaces[n++]);
 	if (disk_identity_read(DISK_IDENTITY_FILE, &current) < 0)
 		mk_warn("%s cannot be read: the label does not say which disk it replaces",
-		       DISK_IDENTITY_FILE);
+			DISK_IDENTITY_FILE);
 	if (current.name[0] && !qd_label_replaces(label, current.identity))
 		memcpy(label->replaces[n++], current.identity, QD_UUID_LEN);
 	/* Add that disk's predecessors: a node that has been off may know only one of those. */
@@ -134,7 +134,7 @@ static bool device_prepare(const struct mk_options *o, const struct qd_device *d
 
 	if (error < 0)
 		return !mk_warn("%s: the old label cannot be erased: %s", o->device,
-			       error == -EILSEQ ? "it is still there" : device_error(-error));
+				error == -EILSEQ ? "it is still there" : device_error(-error));
 	return written(o, device_erase_signatures(o->device), "what was on it cannot be erased");
 }
 
@@ -164,8 +164,8 @@ int mk_write(const struct mk_options *o, const struct discover_probe *probe)
 	int code;
 
 	if (error < 0)
-		return mk_warn("%s cannot be opened for writing: %s; nothing was written", o->device,
-			      device_error(-error));
+		return mk_warn("%s cannot be opened for writing: %s; nothing was written",
+			       o->device, device_error(-error));
 	if (device.rdev != probe->rdev) {
 		code = mk_warn("%s is another device now; nothing was written", o->device);
 	} else {

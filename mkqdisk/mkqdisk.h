@@ -16,10 +16,10 @@
 /** The parsed command line. Strings are NULL if the option was not given. */
 struct mk_options {
 	bool list, help, yes, force, overwrite, dry_run, candidates;
-	const char *find; /* -f: the label to search for */
-	const char *device; /* -c: the device to label */
-	const char *label; /* -l: the label to write */
-	unsigned debug; /* number of -d options */
+	const char *find;	     /* -f: the label to search for */
+	const char *device;	     /* -c: the device to label */
+	const char *label;	     /* -l: the label to write */
+	unsigned debug;		     /* number of -d options */
 	struct discover_roots roots; /* where to search for block devices */
 };
 
@@ -92,7 +92,7 @@ bool mk_use_local(const struct mk_options *o, const struct discover_probe *probe
  * @return 1 if there was a heartbeat, 0 if there was none, or a negative errno
  */
 int mk_use_heartbeats(const struct mk_options *o, const struct discover_probe *probe,
-		   char ret_text[MK_USE_MAX]);
+		      char ret_text[MK_USE_MAX]);
 
 /**
  * Write and verify the label and the status blocks, and erase the event log. This destroys the

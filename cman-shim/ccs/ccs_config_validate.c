@@ -97,8 +97,9 @@ static void parse_options(int argc, char **argv, struct options *o)
 			o->sources++;
 			break;
 		case 'r':
-			usage_error("-r: corosync 3 does not hold cluster.conf; validate the file: -f "
-			       "FILE");
+			usage_error(
+				"-r: corosync 3 does not hold cluster.conf; validate the file: -f "
+				"FILE");
 		case 'R':
 			o->newer_than = parse_version(optarg);
 			break;

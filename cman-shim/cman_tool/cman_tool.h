@@ -11,10 +11,10 @@
 
 #include "libcman.h"
 
-#define CMAN_TOOL_NAMES_MAX 10 /* maximum number of -n options */
+#define CMAN_TOOL_NAMES_MAX	10 /* maximum number of -n options */
 #define CMAN_TOOL_NAME_LEN	65 /* longest node name, in bytes */
-#define CMAN_TOOL_ADDRESSES_MAX 8 /* addresses per node; corosync's limit */
-#define CMAN_TOOL_TIMED_OUT 2 /* exit code if the timeout of -t expires */
+#define CMAN_TOOL_ADDRESSES_MAX 8  /* addresses per node; corosync's limit */
+#define CMAN_TOOL_TIMED_OUT	2  /* exit code if the timeout of -t expires */
 
 /* ---- options.c: the command line ---- */
 
@@ -36,9 +36,9 @@ enum cman_tool_operation {
 
 /** How an invalid cluster.conf is treated; selected with -D. */
 enum cman_tool_check {
-	CHECK_FAIL,	/* stop; the default without -D */
+	CHECK_FAIL, /* stop; the default without -D */
 	CHECK_WARN, /* print the errors, and continue if possible */
-	CHECK_NONE,	/* do not check; -D without a value */
+	CHECK_NONE, /* do not check; -D without a value */
 };
 
 /**
@@ -48,10 +48,10 @@ enum cman_tool_check {
 struct cman_tool_options {
 	enum cman_tool_operation operation;
 	unsigned name_count;
-	const char *names[CMAN_TOOL_NAMES_MAX];	/* -n */
+	const char *names[CMAN_TOOL_NAMES_MAX]; /* -n */
 	bool addresses;				/* -a */
-	const char *columns; /* -F: comma-separated column names */
-	int debug; /* -d: mask for cman_set_debuglog(); 0 if off */
+	const char *columns;			/* -F: comma-separated column names */
+	int debug;				/* -d: mask for cman_set_debuglog(); 0 if off */
 	int votes;				/* -v */
 	int expected;				/* -e */
 	bool two_node;				/* -2 */
@@ -72,7 +72,7 @@ struct cman_tool_options {
 
 /** What the caller of cman_tool_parse() must do next. */
 enum cman_tool_parse {
-	PARSE_RUN, /* perform the operation */
+	PARSE_RUN,     /* perform the operation */
 	PARSE_HELP,    /* -h */
 	PARSE_VERSION, /* -V */
 	PARSE_ERROR,   /* an error was printed */
@@ -91,10 +91,10 @@ struct cman_tool_status {
 	cman_version_t version;
 	cman_cluster_t cluster;
 	const cman_extra_info_t *info; /* followed in memory by its addresses */
-	bool has_device;		/* a quorum device is registered */
-	cman_qdev_info_t device; /* valid only if has_device is true */
+	bool has_device;	       /* a quorum device is registered */
+	cman_qdev_info_t device;       /* valid only if has_device is true */
 	bool quorate;
-	int subsystems; /* result of cman_get_subsys_count() */
+	int subsystems;	  /* result of cman_get_subsys_count() */
 	cman_node_t node; /* the local node */
 };
 

@@ -98,7 +98,8 @@ static bool should_print(const struct cman_tool_options *o, enum qd_severity sev
 /* Validate the configuration and print the findings, as -D specifies. Return false to reject it. */
 static bool validate(const struct cman_tool_options *o, struct cman_tool_conf *conf)
 {
-	static struct qd_cs_config cs_config; /* large; left empty, because corosync is not queried */
+	static struct qd_cs_config
+		cs_config; /* large; left empty, because corosync is not queried */
 
 	cs_config.node_id = conf->config.node[conf->node].node_id;
 	(void)qd_params_resolve(&conf->config, &cs_config, &conf->params, &conf->findings);
@@ -162,7 +163,8 @@ bool cman_tool_conf_foreign(void)
 {
 	char start[sizeof(GENERATED_HEADER)];
 
-	return file_read(start, sizeof(start), COROSYNC_CONF) && strcmp(start, GENERATED_HEADER) != 0;
+	return file_read(start, sizeof(start), COROSYNC_CONF) &&
+	       strcmp(start, GENERATED_HEADER) != 0;
 }
 
 /*

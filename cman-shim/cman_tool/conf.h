@@ -14,12 +14,12 @@
  * The configuration for `join` and `version -r`. Too large for the stack; the caller provides it.
  */
 struct cman_tool_conf {
-	const char *file; /* path of cluster.conf */
-	struct qd_config config;	/* from the file and the options */
-	uint32_t node;			/* index of this node in config.node */
-	bool has_device; /* the file has a <quorumd> element */
-	struct qd_params params; /* effective parameters; set only if has_device is true */
-	struct qd_findings findings; /* validation results; set only if has_device is true */
+	const char *file;	       /* path of cluster.conf */
+	struct qd_config config;       /* from the file and the options */
+	uint32_t node;		       /* index of this node in config.node */
+	bool has_device;	       /* the file has a <quorumd> element */
+	struct qd_params params;       /* effective parameters; set only if has_device is true */
+	struct qd_findings findings;   /* validation results; set only if has_device is true */
 	struct corosync_conf corosync; /* the generated corosync.conf */
 };
 
@@ -40,7 +40,7 @@ int cman_tool_node_by_host(const struct qd_config *config, const char *host);
  * @return the node's index in config->node, or -1 with CMAN's message in `error`
  */
 int cman_tool_local_node(const struct cman_tool_options *o, const struct qd_config *config,
-			char *error, size_t error_size);
+			 char *error, size_t error_size);
 
 /**
  * Check that a node name resolves to an address other than loopback, so that other nodes can reach

@@ -12,7 +12,7 @@
  * corosync needs about a second after its start before it responds, and longer on a busy machine.
  */
 #define COROSYNC_START_TIMEOUT_MS 20000u
-#define POLL_INTERVAL_MS	    100
+#define POLL_INTERVAL_MS	  100
 
 /* Connect to the corosync that was just started. Return NULL, with errno set, if that fails. */
 static cman_handle_t await_corosync(uint64_t limit_ms)

@@ -87,7 +87,7 @@ static int node_by_addresses(const struct qd_config *config)
 }
 
 int cman_tool_local_node(const struct cman_tool_options *o, const struct qd_config *config,
-			char *error, size_t error_size)
+			 char *error, size_t error_size)
 {
 	struct utsname host;
 	int node;

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define DEBUG_ALL   255
+#define DEBUG_ALL 255
 /* For all nodes together; corosync's quorum calculation overflows with more. */
 #define VOTES_MAX   255
 #define PORT_MAX    65535
@@ -239,5 +239,5 @@ enum cman_tool_parse cman_tool_parse(int argc, char **argv, struct cman_tool_opt
 			return result;
 	}
 	return parse_operands(ret_options, argc, argv) && check_together(ret_options) ? PARSE_RUN
-										   : PARSE_ERROR;
+										      : PARSE_ERROR;
 }

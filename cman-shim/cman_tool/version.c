@@ -32,7 +32,7 @@ static int update_qdiskd(const struct cman_tool_options *o, enum device device)
  * case the administrator has already edited it.
  */
 static int regenerate_conf(const struct cman_tool_options *o, const cman_version_t *running,
-		 enum device *ret_device)
+			   enum device *ret_device)
 {
 	static struct cman_tool_conf conf; /* large */
 

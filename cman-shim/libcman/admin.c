@@ -65,7 +65,8 @@ static int kill_node(struct cman_stack *s, const struct cman_request *r)
 	node = table_by_id(&s->cache.table, r->node_id);
 	if (!node || !node->member)
 		return -EINVAL;
-	return -text_errno(CS_RETRY(corosync_cfg_kill_node(s->cfg.handle, r->node_id, KILL_REASON)));
+	return -text_errno(
+		CS_RETRY(corosync_cfg_kill_node(s->cfg.handle, r->node_id, KILL_REASON)));
 }
 
 CMAN_PUBLIC int cman_kill_node(cman_handle_t handle, int nodeid)
@@ -90,8 +91,8 @@ static int shutdown_timeout(struct cman_stack *s, UNUSED const struct cman_reque
 	if (error && error != -ENOENT && error != -EINVAL)
 		return error;
 	if (ms)
-		error = -text_errno(
-			CS_RETRY(cmap_set_uint32(s->cmap.handle, SHUTDOWN_TIMEOUT_KEY, (uint32_t)ms)));
+		error = -text_errno(CS_RETRY(
+			cmap_set_uint32(s->cmap.handle, SHUTDOWN_TIMEOUT_KEY, (uint32_t)ms)));
 	else
 		error = stack_get_number(s, SHUTDOWN_TIMEOUT_KEY, INT_MAX, &ms);
 	if (error && error != -ENOENT)
@@ -206,7 +207,8 @@ static int set_debuglog(struct cman_stack *s, const struct cman_request *r)
 	int error = cache_wait_for_query(s);
 
 	return error ? error
-		     : -text_errno(CS_RETRY(cmap_set_string(s->cmap.handle, "logging.debug", debug)));
+		     : -text_errno(
+			       CS_RETRY(cmap_set_string(s->cmap.handle, "logging.debug", debug)));
 }
 
 CMAN_PUBLIC int cman_set_debuglog(cman_handle_t handle, int subsystems)

@@ -14,7 +14,7 @@
 #define STACK_BYTES (1280 * 1024)
 
 #define AGAIN_PAUSE_MS 10
-#define LOCK_WAIT_MS       1000
+#define LOCK_WAIT_MS   1000
 
 static __thread struct cman_call *current; /* the call that this thread is executing */
 

@@ -26,7 +26,8 @@ static void on_votes_quorum(UNUSED votequorum_handle_t handle, uint64_t context,
 }
 
 static void on_votes_membership(UNUSED votequorum_handle_t handle, UNUSED uint64_t context,
-			  votequorum_ring_id_t ring_id, uint32_t peer_count, uint32_t members[])
+				votequorum_ring_id_t ring_id, uint32_t peer_count,
+				uint32_t members[])
 {
 	struct cman_stack *s = call_stack();
 
@@ -35,8 +36,9 @@ static void on_votes_membership(UNUSED votequorum_handle_t handle, UNUSED uint64
 	memcpy(s->membership.members, members, s->membership.count * sizeof(members[0]));
 }
 
-static void on_quorum(UNUSED quorum_handle_t handle, uint32_t quorate, struct quorum_ring_id ring_id,
-		      UNUSED uint32_t peer_count, UNUSED const uint32_t *members)
+static void on_quorum(UNUSED quorum_handle_t handle, uint32_t quorate,
+		      struct quorum_ring_id ring_id, UNUSED uint32_t peer_count,
+		      UNUSED const uint32_t *members)
 {
 	struct cman_stack *s = call_stack();
 

@@ -18,14 +18,14 @@
 
 #include "private.h"
 
-#define CMAN_HEADER_SIZE 28 /* CMAN included its header in the returned length */
+#define CMAN_HEADER_SIZE 28	    /* CMAN included its header in the returned length */
 #define DATA_MAGIC	 0x434d4431 /* "CMD1" */
 
 /* The header that precedes the application's data. Numbers are big-endian. */
 struct data_head {
 	uint32_t magic;
 	uint32_t target; /* node ID; 0 for all nodes */
-	uint8_t port; /* the sender's port; 0 if it has none */
+	uint8_t port;	 /* the sender's port; 0 if it has none */
 	uint8_t zeros[3];
 };
 

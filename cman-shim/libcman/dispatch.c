@@ -160,8 +160,7 @@ CMAN_PUBLIC int cman_dispatch(cman_handle_t handle, int flags)
 	 * wakeup.
 	 */
 	if (h && h->stack && flags == CMAN_DISPATCH_ONE)
-		empty_result =
-			was_readable(h);
+		empty_result = was_readable(h);
 	do {
 		if (!h)
 			return -1;

@@ -134,7 +134,8 @@ static int load_keys(struct cman_table *t, struct cman_stack *s, const char *pre
 	}
 	if (!error && rc != CS_ERR_NO_SECTIONS)
 		error = -text_errno(rc);
-	(void)CS_RETRY_LOCKED(cmap_iter_finalize(s->cmap.handle, iter)); /* an error does not matter */
+	(void)CS_RETRY_LOCKED(
+		cmap_iter_finalize(s->cmap.handle, iter)); /* an error does not matter */
 	return error;
 }
 

@@ -69,7 +69,8 @@ static void untrack(struct cman_stack *s)
 	(void)corosync_cfg_trackstop(s->cfg.handle);
 	for (unsigned i = 0; i < 2; i++) {
 		if (s->version_track[i])
-			(void)CS_RETRY_LOCKED(cmap_track_delete(s->cmap.handle, s->version_track[i]));
+			(void)CS_RETRY_LOCKED(
+				cmap_track_delete(s->cmap.handle, s->version_track[i]));
 		s->version_track[i] = 0;
 	}
 }
@@ -83,8 +84,8 @@ static int track(struct cman_stack *s)
 		rc = CS_RETRY(corosync_cfg_trackstart(s->cfg.handle, 0));
 	for (unsigned i = 0; rc == CS_OK && i < 2; i++)
 		rc = CS_RETRY_LOCKED(cmap_track_add(s->cmap.handle, key[i],
-					      CMAP_TRACK_ADD | CMAP_TRACK_MODIFY, on_version, s,
-					      &s->version_track[i]));
+						    CMAP_TRACK_ADD | CMAP_TRACK_MODIFY, on_version,
+						    s, &s->version_track[i]));
 	return rc == CS_OK ? conn_dispatch_all(&s->votes) : -text_errno(rc);
 }
 

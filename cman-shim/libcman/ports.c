@@ -18,8 +18,7 @@ CMAN_PUBLIC int cman_is_listening(cman_handle_t handle, int nodeid, uint8_t port
 		return -1;
 	if (!node || !node->member)
 		return handle_fail(node ? -ENOTCONN : -ENOENT);
-	if (!port ||
-	    (id == s->node_id && port == s->port)) /* port 0 belongs to CMAN itself */
+	if (!port || (id == s->node_id && port == s->port)) /* port 0 belongs to CMAN itself */
 		return 1;
 	for (unsigned i = 0; i < s->cache.ports.count; i++) {
 		if (s->cache.ports.list[i].node_id == id && s->cache.ports.list[i].port == port)

@@ -35,8 +35,8 @@
 #define CMAN_PROTOCOL_PATCH 0
 
 #define CMAN_TABLE_MAX	 1024 /* nodes in the node table */
-#define CMAN_LINKS_MAX	 8 /* addresses per node; corosync's limit */
-#define CMAN_MEMBERS_MAX 384 /* nodes in a membership; corosync's limit */
+#define CMAN_LINKS_MAX	 8    /* addresses per node; corosync's limit */
+#define CMAN_MEMBERS_MAX 384  /* nodes in a membership; corosync's limit */
 #define DATA_MAX	 1492 /* bytes in a data message; CMAN's limit */
 
 struct cman_stack;
@@ -59,9 +59,9 @@ struct cman_request {
 	int number; /* its meaning depends on the function */
 	uint32_t node_id;
 	const void *data; /* copied before the call begins; at most DATA_MAX bytes */
-	size_t length; /* of data, in bytes */
-	int extra_ms; /* added to the timeout of this call */
-	bool ends; /* the call only ends something, so a timeout counts as success */
+	size_t length;	  /* of data, in bytes */
+	int extra_ms;	  /* added to the timeout of this call */
+	bool ends;	  /* the call only ends something, so a timeout counts as success */
 };
 
 /** A function that runs in a call thread. Returns a nonnegative result or a negative errno. */
@@ -73,8 +73,8 @@ struct cman_call {
 	call_function *function;
 	struct cman_request request;
 	unsigned char data[DATA_MAX]; /* the copy to which request.data points */
-	uint64_t started_ms; /* on the clock of call_now_ms() */
-	int result; /* the function's return value */
+	uint64_t started_ms;	      /* on the clock of call_now_ms() */
+	int result;		      /* the function's return value */
 	pthread_t thread;
 	pid_t pid; /* the process that owns the thread; differs from getpid() after a fork */
 	/* Set when the function returns or the waiter gives up, whichever is first. */
@@ -131,7 +131,7 @@ struct cman_stack *call_stack(void);
  * Evaluate a corosync library call, and repeat it every 10 ms while it returns CS_ERR_TRY_AGAIN, up
  * to CALL_AGAIN_MS after the current libcman call began. Yields the last cs_error_t.
  */
-#define CS_RETRY(call)                        \
+#define CS_RETRY(call)                   \
 	({                               \
 		cs_error_t rc_;          \
 		do                       \
@@ -149,10 +149,11 @@ bool call_again(cs_error_t rc);
  * Like CS_RETRY(), for a call that creates or destroys a handle of a corosync library. The
  * libraries keep their handles in tables that two threads must not modify concurrently.
  */
-#define CS_RETRY_LOCKED(call)                                                              \
-	({                                                                           \
-		cs_error_t alone_;                                                   \
-		CS_RETRY((call_table_lock(true), alone_ = (call), call_table_lock(false), alone_)); \
+#define CS_RETRY_LOCKED(call)                                                                      \
+	({                                                                                         \
+		cs_error_t alone_;                                                                 \
+		CS_RETRY(                                                                          \
+			(call_table_lock(true), alone_ = (call), call_table_lock(false), alone_)); \
 	})
 
 /**
@@ -255,7 +256,7 @@ void data_port_changes(cpg_handle_t handle, const struct cpg_name *group,
 struct table_node {
 	uint32_t id;
 	uint32_t position; /* index in corosync's nodelist; used only while that is being read */
-	bool named; /* the name is from nodelist.node.N.name, not from ring0_addr */
+	bool named;	   /* the name is from nodelist.node.N.name, not from ring0_addr */
 	bool member;
 	uint32_t votes; /* configured votes */
 	char name[CMAN_MAX_NODENAME_LEN + 1];
@@ -302,11 +303,11 @@ struct cman_cluster_settings {
 
 /** The cached state. */
 struct cman_cache {
-	unsigned loaded_parts; /* mask of the enum cache_part values that have been loaded */
-	bool member; /* this node is a cluster member */
-	struct cman_table table;	   /* CACHE_NODES */
+	unsigned loaded_parts;	 /* mask of the enum cache_part values that have been loaded */
+	bool member;		 /* this node is a cluster member */
+	struct cman_table table; /* CACHE_NODES */
 	struct cman_cluster_settings cluster; /* CACHE_CLUSTER */
-	struct cman_ports ports;	   /* CACHE_PORTS */
+	struct cman_ports ports;	      /* CACHE_PORTS */
 };
 
 /** Parts of the cache, as bits of a mask. */
@@ -367,7 +368,7 @@ enum port_state { PORT_JOINING, PORT_OURS, PORT_TAKEN };
  */
 struct cman_stack {
 	struct cman_call call; /* the application's current call */
-	uint64_t limit_ms; /* timeout of a call */
+	uint64_t limit_ms;     /* timeout of a call */
 	int sources_fd;	       /* epoll descriptor for corosync's connections */
 	struct cman_queue queue;
 
@@ -381,7 +382,7 @@ struct cman_stack {
 		struct quorum_ring_id id;
 		unsigned count;
 		uint32_t members[CMAN_MEMBERS_MAX];
-	} membership; /* as last reported by votequorum */
+	} membership;		 /* as last reported by votequorum */
 	bool membership_queried; /* the membership has been queried since the last cman_dispatch() */
 	struct {
 		struct quorum_ring_id ring_id;
@@ -404,8 +405,8 @@ struct cman_stack {
 	/* Used by data.c. */
 	uint8_t port; /* the bound port; 0 if none */
 	cman_datacallback_t receive;
-	struct cman_conn bound; /* member of the group "cman.port.N" */
-	struct cman_conn data; /* member of the group "cman.data.N" */
+	struct cman_conn bound;	       /* member of the group "cman.port.N" */
+	struct cman_conn data;	       /* member of the group "cman.data.N" */
 	enum port_state port_state;    /* the outcome of binding the port */
 	struct cman_stack *next_bound; /* next stack in this process that has a bound port */
 };
@@ -489,10 +490,10 @@ bool stack_device(const struct cman_stack *s, struct cman_qdev_info *ret_info);
 /** The object to which a cman_handle_t points. */
 struct cman_handle {
 	struct cman_handle *next; /* in the list of open handles */
-	void *privdata; /* the application's pointer, passed to its callbacks */
-	bool admin; /* created by cman_admin_init() */
+	void *privdata;		  /* the application's pointer, passed to its callbacks */
+	bool admin;		  /* created by cman_admin_init() */
 	int epoll_fd; /* for cman_get_fd(); readable on a message or a lost connection */
-	int lost_fd; /* -1 until a call times out; then an eventfd that is always readable */
+	int lost_fd;  /* -1 until a call times out; then an eventfd that is always readable */
 	struct cman_stack *stack; /* NULL once a call has timed out */
 };
 

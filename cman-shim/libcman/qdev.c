@@ -62,7 +62,8 @@ static int unregister_device(struct cman_stack *s, UNUSED const struct cman_requ
 		return -EINVAL;
 	if (device.qi_state == CLUSTER_NODESTATE_MEMBER)
 		return -EBUSY;
-	return -text_errno(CS_RETRY(votequorum_qdevice_unregister(s->votes.handle, device.qi_name)));
+	return -text_errno(
+		CS_RETRY(votequorum_qdevice_unregister(s->votes.handle, device.qi_name)));
 }
 
 CMAN_PUBLIC int cman_unregister_quorum_device(cman_handle_t handle)
@@ -86,10 +87,10 @@ static int poll_device(struct cman_stack *s, const struct cman_request *r)
 			return error;
 		if (!stack_device(s, &device))
 			return -EINVAL;
-		rc = CS_RETRY(
-			votequorum_qdevice_poll(s->votes.handle, device.qi_name, r->number != 0,
-						(votequorum_ring_id_t){ .nodeid = s->membership.id.nodeid,
-									.seq = s->membership.id.seq }));
+		rc = CS_RETRY(votequorum_qdevice_poll(
+			s->votes.handle, device.qi_name, r->number != 0,
+			(votequorum_ring_id_t){ .nodeid = s->membership.id.nodeid,
+						.seq = s->membership.id.seq }));
 	}
 	return rc == CS_ERR_MESSAGE_ERROR ? -EAGAIN : -text_errno(rc);
 }

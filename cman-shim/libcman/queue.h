@@ -14,9 +14,9 @@
 
 /** The kinds of message, as bits of a mask. */
 enum cman_message_kind {
-	MESSAGE_EVENT = 1, /* for the notification callback */
+	MESSAGE_EVENT = 1,   /* for the notification callback */
 	MESSAGE_CONFCHG = 2, /* for the membership callback */
-	MESSAGE_DATA = 4, /* for the data callback */
+	MESSAGE_DATA = 4,    /* for the data callback */
 };
 
 /** A queued message. */

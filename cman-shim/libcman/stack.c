@@ -135,8 +135,8 @@ int stack_get_number(struct cman_stack *s, const char *key, uint64_t max, uint64
 	cmap_value_types_t type = CMAP_VALUETYPE_BINARY;
 	unsigned char raw[24];
 	size_t length = 0;
-	int error = -text_errno(
-		CS_RETRY((length = sizeof(raw), cmap_get(s->cmap.handle, key, raw, &length, &type))));
+	int error = -text_errno(CS_RETRY(
+		(length = sizeof(raw), cmap_get(s->cmap.handle, key, raw, &length, &type))));
 
 	return error ? error : stack_decode_number(type, raw, length, max, ret_value);
 }
@@ -179,7 +179,8 @@ int stack_query_votes(struct cman_stack *s)
 
 bool stack_is_syncing(const struct cman_stack *s)
 {
-	return s->view.ring_id.seq != s->membership.id.seq || s->view.ring_id.nodeid != s->membership.id.nodeid;
+	return s->view.ring_id.seq != s->membership.id.seq ||
+	       s->view.ring_id.nodeid != s->membership.id.nodeid;
 }
 
 int stack_votes(struct cman_stack *s, uint32_t node_id, struct votequorum_info *ret_info)

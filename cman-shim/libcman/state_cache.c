@@ -89,7 +89,8 @@ static void cache_apply_membership(struct cman_stack *s)
 int cache_refresh(struct cman_stack *s, unsigned parts)
 {
 	const struct cman_request r = { .number = (int)(parts | CACHE_MEMBER) };
-	bool old = s->query_pending; /* an earlier call's query is pending, and its result will be stale */
+	bool old =
+		s->query_pending; /* an earlier call's query is pending, and its result will be stale */
 	uint64_t wait_ms = old ? 0 : QUERY_WAIT_MS;
 	int error = 0;
 
@@ -109,7 +110,8 @@ int cache_refresh(struct cman_stack *s, unsigned parts)
 			break;
 		}
 		error = stack_query_votes(s);
-		if (!error && stack_is_syncing(s) && !((unsigned)r.number & ~s->cache.loaded_parts)) {
+		if (!error && stack_is_syncing(s) &&
+		    !((unsigned)r.number & ~s->cache.loaded_parts)) {
 			cache_apply_membership(s);
 			break;
 		}
@@ -144,5 +146,6 @@ const struct cman_stack *cache_get(cman_handle_t handle, unsigned parts)
 {
 	const struct cman_request r = { .number = (int)parts };
 
-	return handle_call(handle, HANDLE_ANY, refresh_call, r) < 0 ? NULL : handle_find(handle)->stack;
+	return handle_call(handle, HANDLE_ANY, refresh_call, r) < 0 ? NULL
+								    : handle_find(handle)->stack;
 }

@@ -114,7 +114,7 @@ static enum plugin_state summary_put(json_object *r, bool own_limit, char *text,
 }
 
 enum plugin_state plugin_evaluate(const char *reply, const struct plugin_limits *limits,
-			       char *ret_line, size_t size)
+				  char *ret_line, size_t size)
 {
 	json_object *r = reply_parse(reply);
 	char text[768], slow[128] = "";

@@ -26,7 +26,7 @@ struct plugin_limits {
  *                       newline; truncated to fit
  */
 enum plugin_state plugin_evaluate(const char *reply, const struct plugin_limits *limits,
-			       char *ret_line, size_t size);
+				  char *ret_line, size_t size);
 
 /**
  * Produce the result for a status request that failed.

@@ -184,10 +184,10 @@ static int report_no_wrapped_agents(const struct qd_config *config)
 	for (uint32_t i = 0; i < config->notice_count; i++)
 		(void)fprintf(stderr, "qdisk-tool: %s\n", config->notice[i].text);
 	return tool_error(TOOL_CONFIG,
-			     "there is no " CONFIG_FILE
-			     ", and no device of Pacemaker's is fence_qdisk with agent=: only "
-			     "Pacemaker can fence here. Its devices: stonith_admin "
-			     "--list-registered; ask one: stonith_admin --query DEVICE");
+			  "there is no " CONFIG_FILE
+			  ", and no device of Pacemaker's is fence_qdisk with agent=: only "
+			  "Pacemaker can fence here. Its devices: stonith_admin "
+			  "--list-registered; ask one: stonith_admin --query DEVICE");
 }
 
 /* Return true if any node has a fence method. */

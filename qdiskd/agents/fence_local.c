@@ -33,7 +33,8 @@ static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 	((struct waiter *)arg)->outcome = outcome;
 }
 
-static enum fence_outcome methods_run(const struct fence_task *task, fence_msg_fn on_message, void *arg)
+static enum fence_outcome methods_run(const struct fence_task *task, fence_msg_fn on_message,
+				      void *arg)
 {
 	static struct runner runner; /* large */
 	struct waiter w = { .on_message = on_message, .arg = arg, .outcome = FENCE_FAILED };

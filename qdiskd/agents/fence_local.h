@@ -18,7 +18,8 @@
  * @return as fence_methods(); FENCE_UNDEFINED also if there is no readable cluster.conf, if its
  *         fence= setting does not allow the methods, or if `node` is this node
  */
-enum fence_outcome fence_local(const char *node, bool leave_off, fence_msg_fn on_message, void *arg);
+enum fence_outcome fence_local(const char *node, bool leave_off, fence_msg_fn on_message,
+			       void *arg);
 
 /**
  * List the nodes for which cluster.conf has fence methods, as lines "NAME,ID" with corosync's

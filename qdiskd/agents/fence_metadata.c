@@ -105,7 +105,8 @@ bool fence_metadata_show(void)
 {
 	(void)fputs(head, stdout);
 	for (size_t i = 0; i < sizeof(own_parameters) / sizeof(own_parameters[0]); i++)
-		parameter_show(own_parameters[i].name, (int)strlen(own_parameters[i].name), own_parameters[i].more, own_parameters[i].getopt,
+		parameter_show(own_parameters[i].name, (int)strlen(own_parameters[i].name),
+			       own_parameters[i].more, own_parameters[i].getopt,
 			       own_parameters[i].content, own_parameters[i].text);
 	for (const char *at = wrapped_agent_parameters; *at; at += strspn(at, " ")) {
 		int size = (int)strcspn(at, " ");

@@ -31,13 +31,13 @@
 #include "system/clock.h"
 #include "client/text.h"
 
-#define REQUEST_TIMEOUT_MS	  3000u
-#define LIST_MS	  1000u /* shorter, because Pacemaker asks for the list before it fences */
-#define PAUSE_MS  100
-#define TIMEOUT_S 60u /* Pacemaker's default timeout for a fence device */
-#define DAEMON_RESTART_MS	  3000u /* time for a killed qdiskd to restart and learn the quorum state */
-#define VALUE_MAX 256
-#define LINES_MAX 65536
+#define REQUEST_TIMEOUT_MS 3000u
+#define LIST_MS		   1000u /* shorter, because Pacemaker asks for the list before it fences */
+#define PAUSE_MS	   100
+#define TIMEOUT_S	   60u	 /* Pacemaker's default timeout for a fence device */
+#define DAEMON_RESTART_MS  3000u /* time for a killed qdiskd to restart and learn the quorum state */
+#define VALUE_MAX	   256
+#define LINES_MAX	   65536
 
 enum { DONE = 0, FAILED = 1, OFF = 2 }; /* exit codes of fence agents */
 
@@ -179,7 +179,7 @@ static int fence(struct parameters *p)
 		const char *reason, *answer;
 
 		answer = joined ? ask(p, "fence-wait", p->plug, &reason)
-			      : ask_with_incarnation(p, begin, p->plug, &reason);
+				: ask_with_incarnation(p, begin, p->plug, &reason);
 		if (is(answer, "done"))
 			return DONE;
 		if (is(answer, "refused"))
@@ -292,7 +292,8 @@ static int delegate_fence(struct fence_session *s, struct parameters *p, const c
 		return DONE;
 	if (is(answer, "refused"))
 		return fail(p->nodename, "this node is not quorate, and fences nobody");
-	return fence_agent_uses_keys(s, p->agent) ? reject_reservation_agent(p) : agent_fence(s, p, lines);
+	return fence_agent_uses_keys(s, p->agent) ? reject_reservation_agent(p)
+						  : agent_fence(s, p, lines);
 }
 
 /* Perform any action on a fence device with agent=. `lines` holds the parameters as received. */
@@ -314,7 +315,8 @@ static int delegate(struct parameters *p, const char *lines)
 	if (p->nodename[0] && (is(p->action, "reboot") || is(p->action, "off")))
 		rc = delegate_fence(s, p, lines);
 	else
-		rc = fence_agent_uses_keys(s, p->agent) ? reject_reservation_agent(p) : agent_run(p, lines);
+		rc = fence_agent_uses_keys(s, p->agent) ? reject_reservation_agent(p)
+							: agent_run(p, lines);
 	fence_session_free(s);
 	return rc;
 }
@@ -347,7 +349,8 @@ static int list(const struct parameters *p, bool show)
 
 	/* Pacemaker uses a device only for the nodes that it lists, also while qdiskd is down. */
 	if (r < 0 && (is(p->method, "lun") || !fence_local_list(reply, sizeof(reply)))) {
-		r = tool_ask(p->socket, "fence-list", REQUEST_TIMEOUT_MS - LIST_MS, reply, sizeof(reply));
+		r = tool_ask(p->socket, "fence-list", REQUEST_TIMEOUT_MS - LIST_MS, reply,
+			     sizeof(reply));
 		if (r < 0)
 			return fail(p->socket, tool_ask_error(r));
 	}

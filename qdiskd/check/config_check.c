@@ -12,7 +12,7 @@ struct checker {
 };
 
 void check_add_finding(struct check_report *r, enum qd_severity severity, const char *name,
-		const char *remedy, const char *format, ...)
+		       const char *remedy, const char *format, ...)
 {
 	struct check_finding *c = &r->finding[r->count];
 	va_list ap;
@@ -167,9 +167,10 @@ static void add_agent_line(struct checker *j, const char *line)
 		warning(j, "agent-metadata", "", "%s", line);
 		return;
 	}
-	(void)snprintf(finding_name, sizeof(finding_name), "%.*s", (int)(text - name - 1), name + 1);
-	find(j, is_error ? QD_SEV_ERROR : QD_SEV_WARNING, finding_name, remedy ? remedy + 10 : "", "%.*s",
-	     (int)(remedy ? (size_t)(remedy - text - 2) : strlen(text + 2)), text + 2);
+	(void)snprintf(finding_name, sizeof(finding_name), "%.*s", (int)(text - name - 1),
+		       name + 1);
+	find(j, is_error ? QD_SEV_ERROR : QD_SEV_WARNING, finding_name, remedy ? remedy + 10 : "",
+	     "%.*s", (int)(remedy ? (size_t)(remedy - text - 2) : strlen(text + 2)), text + 2);
 }
 
 static void check_fence_methods(struct checker *j)

@@ -16,8 +16,8 @@
 enum check_kind {
 	CHECK_DISK, /* a disk, or a multipath device */
 	CHECK_DRBD,
-	CHECK_MD, /* a redundant Linux md array */
-	CHECK_MIRROR, /* an LVM mirror or RAID volume */
+	CHECK_MD,	    /* a redundant Linux md array */
+	CHECK_MIRROR,	    /* an LVM mirror or RAID volume */
 	CHECK_NETWORK_FILE, /* a loop device without direct I/O on a network file system */
 };
 
@@ -48,11 +48,11 @@ struct check_disk_info {
 	char error[256]; /* why the disk was not found; empty if it was not searched for */
 	struct qd_label label;
 	enum check_kind kind;
-	char scheduler[32];	/* the active I/O scheduler; empty if the device has none */
+	char scheduler[32]; /* the active I/O scheduler; empty if the device has none */
 	enum check_queue queue;
-	uint32_t queue_ms;	/* valid only with CHECK_QUEUE_LIMITED */
-	char content[256];	/* description of other data on the device; empty if none */
-	bool is_fence_target;		/* the disk is among the devices= of a fabric fence agent */
+	uint32_t queue_ms;    /* valid only with CHECK_QUEUE_LIMITED */
+	char content[256];    /* description of other data on the device; empty if none */
+	bool is_fence_target; /* the disk is among the devices= of a fabric fence agent */
 };
 
 #define CHECK_AGENT_LINES 64u
@@ -71,14 +71,13 @@ struct check_agents {
 struct check_inputs {
 	const struct qd_config *config;
 	const struct qd_cs_config *corosync;
-	const struct qd_params *params;	  /* the results of qd_params_resolve() */
-	const struct qd_findings *findings;	  /* likewise */
+	const struct qd_params *params;	    /* the results of qd_params_resolve() */
+	const struct qd_findings *findings; /* likewise */
 	struct check_disk_info disk;
 	/* A node name that /etc/hosts maps to a loopback address, and that address. The name is
 	 * NULL or empty if there is none. */
-	const char *loopback_name,
-		*loopback_address;
-	bool pacemaker;			  /* this node has a Pacemaker CIB */
+	const char *loopback_name, *loopback_address;
+	bool pacemaker; /* this node has a Pacemaker CIB */
 	/* The CIB sets stonith-enabled=false, or no-quorum-policy=ignore. */
 	bool stonith_off, quorum_ignored;
 	bool fence_qdisk; /* the CIB has a fence_qdisk device other than for poison-pill fencing */
@@ -122,7 +121,8 @@ void check_configuration(const struct check_inputs *inputs, struct check_report 
  * @param remedy  "" if there is no separate remedy; must not be NULL
  */
 void check_add_finding(struct check_report *r, enum qd_severity severity, const char *name,
-		const char *remedy, const char *format, ...) __attribute__((format(printf, 5, 6)));
+		       const char *remedy, const char *format, ...)
+	__attribute__((format(printf, 5, 6)));
 
 /**
  * Check whether a block device is suitable for a quorum disk. This may append the findings
@@ -143,6 +143,7 @@ void check_block_device(struct check_report *r, const struct check_disk_info *di
  * @param prefix     string with which every line begins
  * @param[out] text  the chart, NUL-terminated and truncated if necessary
  */
-void check_timing_chart(const struct qd_params *params, const char *prefix, char text[CHECK_CHART_BYTES]);
+void check_timing_chart(const struct qd_params *params, const char *prefix,
+			char text[CHECK_CHART_BYTES]);
 
 #endif

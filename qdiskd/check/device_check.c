@@ -32,8 +32,8 @@ const char *check_kind_remedy(enum check_kind kind)
 static void check_device_kind(struct check_report *r, const struct check_disk_info *disk)
 {
 	if (disk->kind != CHECK_DISK)
-		check_add_finding(r, QD_SEV_ERROR, "lun-kind", check_kind_remedy(disk->kind), "%s is %s",
-			   disk->path, check_kind_problem(disk->kind));
+		check_add_finding(r, QD_SEV_ERROR, "lun-kind", check_kind_remedy(disk->kind),
+				  "%s is %s", disk->path, check_kind_problem(disk->kind));
 }
 
 static void check_multipath(struct check_report *r, const struct check_disk_info *disk,
@@ -42,17 +42,19 @@ static void check_multipath(struct check_report *r, const struct check_disk_info
 	uint64_t tolerated_ms = (uint64_t)(t->tko - 2) * t->interval_ms;
 
 	if (disk->queue == CHECK_QUEUE_FOREVER)
-		check_add_finding(r, QD_SEV_WARNING, "multipath-queue",
-			   "no_path_retry fail in /etc/multipath.conf",
-			   "%s: multipath holds I/O for ever while there is no path: the node "
-			   "hangs where it could say that its LUN is dead",
-			   disk->path);
+		check_add_finding(
+			r, QD_SEV_WARNING, "multipath-queue",
+			"no_path_retry fail in /etc/multipath.conf",
+			"%s: multipath holds I/O for ever while there is no path: the node "
+			"hangs where it could say that its LUN is dead",
+			disk->path);
 	if (disk->queue == CHECK_QUEUE_LIMITED && disk->queue_ms > tolerated_ms)
-		check_add_finding(r, QD_SEV_WARNING, "multipath-queue",
-			   "no_path_retry fail in /etc/multipath.conf",
-			   "%s: multipath holds I/O for %u ms while there is no path; after (tko - "
-			   "2) * interval = %llu ms the vote goes",
-			   disk->path, disk->queue_ms, (unsigned long long)tolerated_ms);
+		check_add_finding(
+			r, QD_SEV_WARNING, "multipath-queue",
+			"no_path_retry fail in /etc/multipath.conf",
+			"%s: multipath holds I/O for %u ms while there is no path; after (tko - "
+			"2) * interval = %llu ms the vote goes",
+			disk->path, disk->queue_ms, (unsigned long long)tolerated_ms);
 }
 
 void check_block_device(struct check_report *r, const struct check_disk_info *disk,
@@ -62,9 +64,9 @@ void check_block_device(struct check_report *r, const struct check_disk_info *di
 	check_multipath(r, disk, t);
 	if (disk->scheduler[0] && strcmp(disk->scheduler, "mq-deadline") != 0 &&
 	    strcmp(disk->scheduler, "none") != 0)
-		check_add_finding(r, QD_SEV_WARNING, "lun-scheduler",
-			   "mq-deadline or none, by a udev rule",
-			   "%s: its I/O scheduler is %s: beside much other I/O a beat can wait for "
-			   "seconds",
-			   disk->path, disk->scheduler);
+		check_add_finding(
+			r, QD_SEV_WARNING, "lun-scheduler", "mq-deadline or none, by a udev rule",
+			"%s: its I/O scheduler is %s: beside much other I/O a beat can wait for "
+			"seconds",
+			disk->path, disk->scheduler);
 }

@@ -5,10 +5,10 @@
 
 #include "params/internal.h"
 
-#define TOKEN_STEP_MS 500u
-#define TOKEN_MAX_MS  30000u /* no service would want to wait longer for a dead node */
-#define RECOMMENDED_PATH_TIMEOUT_S	      5u /* the path timeout that multipath's maintainers recommend */
-#define PATH_TIMEOUT_DEFAULT_MS	      150000u /* the default of path_timeout */
+#define TOKEN_STEP_MS		   500u
+#define TOKEN_MAX_MS		   30000u /* no service would want to wait longer for a dead node */
+#define RECOMMENDED_PATH_TIMEOUT_S 5u /* the path timeout that multipath's maintainers recommend */
+#define PATH_TIMEOUT_DEFAULT_MS	   150000u /* the default of path_timeout */
 
 struct evaluation {
 	const struct disk_report_inputs *f;
@@ -137,12 +137,13 @@ static void check_paths(struct evaluation *j)
 	const struct disk_report_paths *paths = &j->f->paths;
 	uint64_t wait_ms = 1000 * (uint64_t)disk_report_path_s(paths),
 		 vote_ms = qd_withdraw_timeout_ms(&j->p->timings);
-	const char *remedy = paths->iscsi_replace_s > RECOMMENDED_PATH_TIMEOUT_S
-				     ? "node.session.timeo.replacement_timeout = 5 in "
-				       "/etc/iscsi/iscsid.conf, and log in anew"
-			     : !paths->iscsi_replace_s && paths->fc_fail_s > RECOMMENDED_PATH_TIMEOUT_S
-				     ? "fast_io_fail_tmo 5 in /etc/multipath.conf, section defaults"
-				     : "";
+	const char *remedy =
+		paths->iscsi_replace_s > RECOMMENDED_PATH_TIMEOUT_S
+			? "node.session.timeo.replacement_timeout = 5 in "
+			  "/etc/iscsi/iscsid.conf, and log in anew"
+		: !paths->iscsi_replace_s && paths->fc_fail_s > RECOMMENDED_PATH_TIMEOUT_S
+			? "fast_io_fail_tmo 5 in /etc/multipath.conf, section defaults"
+			: "";
 
 	if (paths->count == 1 && !paths->multipath && wait_ms)
 		find(j, QD_SEV_INFO, "path-single", "a second path, and multipath",
@@ -151,8 +152,8 @@ static void check_paths(struct evaluation *j)
 		return;
 	find(j,
 	     wait_ms >= j->p->path_timeout_ms ? QD_SEV_ERROR
-	     : wait_ms > QD_LEASE_MS  ? QD_SEV_WARNING
-				      : QD_SEV_INFO,
+	     : wait_ms > QD_LEASE_MS	      ? QD_SEV_WARNING
+					      : QD_SEV_INFO,
 	     "path-wait", remedy,
 	     "when a path fails, I/O waits up to %llu s for the other one. After %llu.%llu s this "
 	     "node has no vote%s%s",
@@ -268,7 +269,7 @@ static void check_sharing(struct evaluation *j)
 }
 
 void disk_report_evaluate(const struct disk_report_inputs *inputs, const struct qd_params *params,
-		  struct disk_report *ret)
+			  struct disk_report *ret)
 {
 	struct evaluation j = { .f = inputs, .p = params, .v = ret };
 

@@ -13,14 +13,14 @@
 
 /** Whether the test wrote to the disk until the end, and if not, why. */
 enum disk_test_stop {
-	DISK_TEST_WROTE,	/* it wrote until the end */
-	DISK_TEST_NO_NODE_ID,	/* it only read, because this node's ID, and so its slot, is unknown */
-	DISK_TEST_NO_LABEL,	/* the device has no quorum disk label, or holds other data */
-	DISK_TEST_BUSY,	/* the device is in use on this host, by a mount or by qdiskd */
-	DISK_TEST_HEARTBEATS_SEEN,	/* a node is writing heartbeats to it */
-	DISK_TEST_DUPLICATE_ID,	/* another machine is writing to the same node's slot */
-	DISK_TEST_RELABELED, /* the label was rewritten during the test */
-	DISK_TEST_READ_ONLY,	/* the device cannot be opened for writing */
+	DISK_TEST_WROTE,      /* it wrote until the end */
+	DISK_TEST_NO_NODE_ID, /* it only read, because this node's ID, and so its slot, is unknown */
+	DISK_TEST_NO_LABEL,   /* the device has no quorum disk label, or holds other data */
+	DISK_TEST_BUSY,	      /* the device is in use on this host, by a mount or by qdiskd */
+	DISK_TEST_HEARTBEATS_SEEN, /* a node is writing heartbeats to it */
+	DISK_TEST_DUPLICATE_ID,	   /* another machine is writing to the same node's slot */
+	DISK_TEST_RELABELED,	   /* the label was rewritten during the test */
+	DISK_TEST_READ_ONLY,	   /* the device cannot be opened for writing */
 };
 
 /** The kernel's timeouts for a failed path, in seconds. Each is 0 if unknown or not applicable. */
@@ -35,27 +35,29 @@ struct disk_report_paths {
 
 /** The results of all reads, or of all writes, of a test. */
 struct disk_report_io {
-	uint32_t count, failed; /* number of I/Os, and how many of them failed */
+	uint32_t count, failed;	       /* number of I/Os, and how many of them failed */
 	struct qd_percentiles latency; /* latency of the successful ones */
-	char error[96];	       /* the error message of the last failure */
+	char error[96];		       /* the error message of the last failure */
 };
 
 /** Everything that a disk test has measured and found. */
 struct disk_report_inputs {
 	struct check_disk_info disk; /* the device's path, label, contents and kind */
-	uint32_t sector_size; /* logical sector size in bytes, as reported by the kernel */
-	bool labeled;	      /* the device has a quorum disk label */
+	uint32_t sector_size;	     /* logical sector size in bytes, as reported by the kernel */
+	bool labeled;		     /* the device has a quorum disk label */
 	struct disk_report_io reads, writes;
 	uint32_t hung_ms; /* for how long the last I/O has been hanging; 0 if it completed */
 	enum disk_test_stop stop;
-	uint32_t node_id;	       /* the node whose slot was written; 0 if none */
-	char duplicate_host[QD_TEST_MARKER_HOST_LEN];    /* with DISK_TEST_DUPLICATE_ID: the other host's name, if known */
+	uint32_t node_id; /* the node whose slot was written; 0 if none */
+	char duplicate_host
+		[QD_TEST_MARKER_HOST_LEN]; /* with DISK_TEST_DUPLICATE_ID: the other host's name, if known */
 	/* In this order: the nodes that write heartbeats to the disk, the nodes that are also
 	 * testing it, and the nodes that have seen this test's writes. */
 	qd_mask heartbeat_nodes, tests, seen_by;
 	struct disk_report_paths paths;
-	char duplicate_path[QD_PATH_LEN]; /* another block device with the same label; empty if none */
-	bool duplicate_is_same_lun;	 /* that device is another path to the same LUN */
+	char duplicate_path
+		[QD_PATH_LEN];	    /* another block device with the same label; empty if none */
+	bool duplicate_is_same_lun; /* that device is another path to the same LUN */
 };
 
 /** The result of the evaluation. The caller allocates it; it is too large for the stack. */
@@ -82,7 +84,7 @@ void disk_report_defaults(uint32_t token_ms, struct qd_params *ret_params);
  * @param[out] ret  the report; previous contents are discarded
  */
 void disk_report_evaluate(const struct disk_report_inputs *inputs, const struct qd_params *params,
-		  struct disk_report *ret);
+			  struct disk_report *ret);
 
 /** Return for how many seconds I/O can hang when a path fails, or 0 if that is unknown. */
 uint32_t disk_report_path_s(const struct disk_report_paths *paths);

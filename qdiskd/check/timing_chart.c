@@ -75,7 +75,8 @@ static const char *path_hang_text(const struct qd_params *p, char *buffer, size_
 void check_timing_chart(const struct qd_params *p, const char *prefix, char text[CHECK_CHART_BYTES])
 {
 	const struct qd_timings *t = &p->timings;
-	uint64_t interval_ms = t->interval_ms, membership_ms = (uint64_t)p->token_ms + p->consensus_ms;
+	uint64_t interval_ms = t->interval_ms,
+		 membership_ms = (uint64_t)p->token_ms + p->consensus_ms;
 	uint64_t failure_ms = p->eviction_timeout_ms + 2 * interval_ms,
 		 master_ms = (uint64_t)(t->tko + t->master_wait + 4) * interval_ms;
 	char buffer[80];
@@ -90,7 +91,8 @@ void check_timing_chart(const struct qd_params *p, const char *prefix, char text
 	};
 	const struct event split[EVENTS_MAX] = {
 		{ 'C', membership_ms, "corosync's new memberships on both sides" },
-		{ 'A', membership_ms + interval_ms, "answered by the LUN: one side is quorate, the other not" },
+		{ 'A', membership_ms + interval_ms,
+		  "answered by the LUN: one side is quorate, the other not" },
 		{ 'Y', membership_ms + p->sync_timeout_ms, "at the very latest: sync_timeout" },
 	};
 	const struct event hang[EVENTS_MAX] = {
@@ -99,7 +101,8 @@ void check_timing_chart(const struct qd_params *p, const char *prefix, char text
 		{ 'D', (t->tko + 2) * interval_ms, path_hang_text(p, buffer, sizeof(buffer)) },
 	};
 	const struct event stall[EVENTS_MAX] = {
-		{ 'S', p->eviction_timeout_ms > interval_ms ? p->eviction_timeout_ms - interval_ms : 0,
+		{ 'S',
+		  p->eviction_timeout_ms > interval_ms ? p->eviction_timeout_ms - interval_ms : 0,
 		  "a standstill that ends by now costs no life" },
 	};
 	const struct event router[EVENTS_MAX] = {

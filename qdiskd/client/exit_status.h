@@ -7,8 +7,8 @@ enum {
 	TOOL_OK = 0,
 	TOOL_NO = 1, /* negative result: not quorate, no history, rejected, or a failed check */
 	TOOL_USAGE = 2,
-	TOOL_CONFIG = 3, /* no usable configuration */
-	TOOL_DEVICE = 4, /* the quorum disk cannot be accessed */
+	TOOL_CONFIG = 3,   /* no usable configuration */
+	TOOL_DEVICE = 4,   /* the quorum disk cannot be accessed */
 	TOOL_COROSYNC = 5, /* qdiskd does not reply, or is not connected to corosync */
 };
 

@@ -53,7 +53,8 @@ static void shared_memory_check(json_object *r)
 /* Report if the program or the configuration file has changed since qdiskd loaded it. */
 static void files_check(json_object *r)
 {
-	const char *program = reply_string(r, "daemon.program"), *file = reply_string(r, "daemon.file");
+	const char *program = reply_string(r, "daemon.program"),
+		   *file = reply_string(r, "daemon.file");
 	struct stat st;
 
 	if (*program == '/' && stat(program, &st) == 0 &&

@@ -6,7 +6,7 @@
 #include <stdio.h>
 
 /** Width in columns if the stream is not a terminal, or if the terminal's width is unknown. */
-#define SCREEN_WIDTH	 80u
+#define SCREEN_WIDTH 80u
 
 /** Narrower terminals are treated as having this many columns. */
 #define SCREEN_WIDTH_MIN 20u
@@ -15,7 +15,7 @@
 struct screen {
 	FILE *out;
 	unsigned width; /* columns */
-	bool color; /* true if color escape sequences may be used */
+	bool color;	/* true if color escape sequences may be used */
 };
 
 /** Text styles: default, bold green, bold red, yellow and dim. */

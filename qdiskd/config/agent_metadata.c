@@ -124,7 +124,7 @@ static bool takes(const struct clusterconf_agent *agent, const char *line)
 }
 
 static void report_unknown(const struct clusterconf_agent *agent, const char *args,
-			  clusterconf_finding_fn report, void *arg)
+			   clusterconf_finding_fn report, void *arg)
 {
 	bool device = true; /* attributes of <device> come first, up to nodename= */
 	char name[CLUSTERCONF_WORD_LEN];

@@ -14,22 +14,22 @@
 /** Maximum number of parameters of one agent. */
 #define CLUSTERCONF_PARAMETERS_MAX 256u
 /** Buffer size for a parameter's name, option or default value, in bytes. */
-#define CLUSTERCONF_WORD_LEN	   64u
+#define CLUSTERCONF_WORD_LEN 64u
 
 /** One <parameter> of the metadata. */
 struct clusterconf_parameter {
 	char name[CLUSTERCONF_WORD_LEN];
 	char obsoletes[CLUSTERCONF_WORD_LEN]; /* the parameter's older name */
 	char option[CLUSTERCONF_WORD_LEN];    /* command-line option; shared by synonyms */
-	char value[CLUSTERCONF_WORD_LEN]; /* default value, truncated; "" if none */
+	char value[CLUSTERCONF_WORD_LEN];     /* default value, truncated; "" if none */
 	bool required, has_default, deprecated;
 };
 
 /** The metadata of one agent. The structure is large, and the caller allocates it. */
 struct clusterconf_agent {
-	unsigned count; /* number of entries in `parameter` */
+	unsigned count;					  /* number of entries in `parameter` */
 	bool has_on, has_reboot, has_status, has_monitor; /* the actions that it lists */
-	bool on_target; /* one of its actions must run on the node itself */
+	bool on_target;	     /* one of its actions must run on the node itself */
 	bool fabric_fencing; /* the node stays up and needs unfencing (automatic="1") */
 	struct clusterconf_parameter parameter[CLUSTERCONF_PARAMETERS_MAX];
 };
@@ -60,7 +60,7 @@ enum clusterconf_wrong { CLUSTERCONF_UNKNOWN_ATTRIBUTE, CLUSTERCONF_MISSING_ATTR
  * @param other   for a missing attribute: its older name, or ""
  */
 typedef void (*clusterconf_finding_fn)(void *arg, enum clusterconf_wrong kind, bool device,
-				     const char *attribute, const char *other);
+				       const char *attribute, const char *other);
 
 /**
  * Call `report` for each unknown or missing attribute. Values are not checked. Attributes that

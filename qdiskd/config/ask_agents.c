@@ -9,6 +9,7 @@ int config_agents(const char *path, const char *node, config_agents_fn report, v
 	const char *const argv[] = { CONFIG_AGENTS, path, node, NULL };
 	char program[QD_PATH_LEN];
 
-	return config_program(CONFIG_AGENTS, program) ? command_output_read(program, argv, report, arg)
-						      : -ENAMETOOLONG;
+	return config_program(CONFIG_AGENTS, program)
+		       ? command_output_read(program, argv, report, arg)
+		       : -ENAMETOOLONG;
 }

@@ -105,7 +105,8 @@ static const struct clusterconf_rule rules[] = {
 	  "a name or an address of the node" },
 	{ "altname", "port", NUMBER(LINK(port), 1, PORT_MAX) },
 	{ "altname", "mcast", GONE(EACH_NODE) },
-	{ "method", "name", AS_POOL_NAME, AT(qd_fence_method, name), 0, 0, NULL, "a name for messages" },
+	{ "method", "name", AS_POOL_NAME, AT(qd_fence_method, name), 0, 0, NULL,
+	  "a name for messages" },
 	{ "device", "name", AS_KNOWN, 0, 0, 0, 0, NULL, "the name of a <fencedevice>" },
 	{ "fencedevice", "name", AS_POOL_NAME, DEVICE(name), 0, 0, NULL,
 	  "a name that <device name=> uses" },
@@ -335,7 +336,8 @@ static const char *allowed(const struct clusterconf_rule *r, const char *text, c
 		(void)snprintf(ret, 128, "a whole number, %u .. %u", r->min, r->max);
 	else
 		(void)snprintf(ret, 128, "1 .. %u bytes of text",
-			       (r->kind == AS_POOL_NAME ? QD_NODE_NAME_LEN : (unsigned)r->size) - 1);
+			       (r->kind == AS_POOL_NAME ? QD_NODE_NAME_LEN : (unsigned)r->size) -
+				       1);
 	return ret;
 }
 
@@ -346,7 +348,7 @@ static const char *allowed(const struct clusterconf_rule *r, const char *text, c
  * "forever" only on the command line.
  */
 static bool is_ignored_delay(struct clusterconf *cc, const struct clusterconf_element *e,
-			   const struct clusterconf_rule *r, const char *text, const void *at)
+			     const struct clusterconf_rule *r, const char *text, const void *at)
 {
 	uint32_t value;
 
@@ -361,7 +363,7 @@ static bool is_ignored_delay(struct clusterconf *cc, const struct clusterconf_el
 }
 
 static bool reject_missing(struct clusterconf *cc, const struct clusterconf_element *e,
-			  const struct clusterconf_rule *r)
+			   const struct clusterconf_rule *r)
 {
 	char place[CLUSTERCONF_PLACE_LEN];
 
@@ -373,7 +375,7 @@ static bool reject_missing(struct clusterconf *cc, const struct clusterconf_elem
 }
 
 static bool read_attribute(struct clusterconf *cc, const struct clusterconf_element *e,
-		 const struct clusterconf_rule *r, void *ret)
+			   const struct clusterconf_rule *r, void *ret)
 {
 	const char *text = clusterconf_get(e, r->name);
 	char place[CLUSTERCONF_PLACE_LEN], text_allowed[128];
@@ -400,8 +402,8 @@ static bool read_attribute(struct clusterconf *cc, const struct clusterconf_elem
 	return true;
 }
 
-bool clusterconf_read_attributes(struct clusterconf *cc, const struct clusterconf_element *e, const char *as,
-		      void *ret)
+bool clusterconf_read_attributes(struct clusterconf *cc, const struct clusterconf_element *e,
+				 const char *as, void *ret)
 {
 	bool good = true;
 

@@ -24,7 +24,7 @@
 #include "config.h"
 #include "agent_metadata.h"
 
-#define AGENTS_MAX   64u /* distinct agents */
+#define AGENTS_MAX   64u     /* distinct agents */
 #define METADATA_MAX 262144u /* bytes; the largest in fence-agents is about 30,000 */
 #define DEADLINE_S   "10"
 #define DEVICES_MAX  256u
@@ -44,7 +44,7 @@ enum { AGENTS_DONE = 0, AGENTS_USAGE = 2, AGENTS_CONFIG = 3 };
 
 struct agent {
 	const char *name;
-	FILE *output; /* output of "-o metadata"; NULL if the agent could not be started */
+	FILE *output;	  /* output of "-o metadata"; NULL if the agent could not be started */
 	bool read, known; /* the output has been read; it was valid metadata */
 	struct clusterconf_agent metadata;
 };
@@ -65,7 +65,7 @@ struct agents { /* large */
 	struct use use; /* the use that is being checked */
 	unsigned device_count;
 	qd_text device[DEVICES_MAX]; /* <fencedevice>s that have been checked */
-	bool new_device; /* the current <fencedevice> has not been checked before */
+	bool new_device;	     /* the current <fencedevice> has not been checked before */
 };
 
 /* ---- Findings ---- */
@@ -78,8 +78,8 @@ static void finding_print(struct agents *a, char *line)
 }
 
 /* Report a finding about the current use of an agent. */
-__attribute__((format(printf, 4, 5))) static void finding_report(struct agents *a, const char *kind,
-						       const char *remedy, const char *format, ...)
+__attribute__((format(printf, 4, 5))) static void
+finding_report(struct agents *a, const char *kind, const char *remedy, const char *format, ...)
 {
 	const char *method = a->use.method ? qd_config_text(&a->config, a->use.method->name) : "";
 	const char *what = a->config.pacemaker ? "" : a->use.method ? "method " : "unfence";
@@ -168,21 +168,21 @@ static void agent_read(struct agents *a, struct agent *g)
 
 	g->read = true;
 	if (n == sizeof(xml))
-		finding_report(a, METADATA, remedy, "%.60s -o metadata writes %u bytes or more", g->name,
-		     METADATA_MAX);
+		finding_report(a, METADATA, remedy, "%.60s -o metadata writes %u bytes or more",
+			       g->name, METADATA_MAX);
 	else if (code == 124 || code == 137 || (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL))
-		finding_report(a, METADATA, remedy, "%.60s -o metadata has not ended within " DEADLINE_S " s",
-		     g->name);
+		finding_report(a, METADATA, remedy,
+			       "%.60s -o metadata has not ended within " DEADLINE_S " s", g->name);
 	else if (code == 127)
 		finding_report(a, MISSING, "install it on every node",
-		     "agent %.60s is not in /usr/sbin, /usr/bin, /sbin or /bin", g->name);
+			       "agent %.60s is not in /usr/sbin, /usr/bin, /sbin or /bin", g->name);
 	else if (code == 126)
 		finding_report(a, MISSING, "chmod 755", "agent %.60s cannot be executed", g->name);
 	else if (n == 0)
 		finding_report(a, METADATA, remedy, "%.60s -o metadata writes nothing", g->name);
 	else if (clusterconf_agent(xml, n, &g->metadata) != 0)
 		finding_report(a, METADATA, remedy,
-		     "what %.60s -o metadata writes is not the XML of an agent", g->name);
+			       "what %.60s -o metadata writes is not the XML of an agent", g->name);
 	else
 		g->known = true;
 }
@@ -202,7 +202,7 @@ static bool device_is_new(struct agents *a)
 }
 
 static void on_finding(void *arg, enum clusterconf_wrong wrong, bool device, const char *attribute,
-		     const char *other)
+		       const char *other)
 {
 	struct agents *a = arg;
 	const char *agent = qd_config_text(&a->config, a->use.device->agent);
@@ -213,15 +213,15 @@ static void on_finding(void *arg, enum clusterconf_wrong wrong, bool device, con
 	case CLUSTERCONF_UNKNOWN_ATTRIBUTE:
 		if (device || a->new_device)
 			finding_report(a, ATTRIBUTE, remedy,
-			     "%.60s does not know the attribute %s%s, and passes it over", agent,
-			     attribute,
-			     a->config.pacemaker ? ""
-			     : device		 ? " of <device>"
-						 : " of <fencedevice>");
+				       "%.60s does not know the attribute %s%s, and passes it over",
+				       agent, attribute,
+				       a->config.pacemaker ? ""
+				       : device		   ? " of <device>"
+							   : " of <fencedevice>");
 		break;
 	case CLUSTERCONF_MISSING_ATTRIBUTE:
-		finding_report(a, REQUIRED, remedy, "%.60s needs the attribute %s%s%s", agent, attribute,
-		     *other ? ", or by its old name " : "", other);
+		finding_report(a, REQUIRED, remedy, "%.60s needs the attribute %s%s%s", agent,
+			       attribute, *other ? ", or by its old name " : "", other);
 		break;
 	}
 }
@@ -231,10 +231,11 @@ static void on_missing(void *arg, const char *path)
 	struct agents *a = arg;
 
 	if (a->new_device)
-		finding_report(a, MISSING,
-		     "install it on every node: the package of the agent does not bring it",
-		     "%.60s needs %.64s, which is not there",
-		     qd_config_text(&a->config, a->use.device->agent), path);
+		finding_report(
+			a, MISSING,
+			"install it on every node: the package of the agent does not bring it",
+			"%.60s needs %.64s, which is not there",
+			qd_config_text(&a->config, a->use.device->agent), path);
 }
 
 static void device_check(struct agents *a)
@@ -245,9 +246,10 @@ static void device_check(struct agents *a)
 	if (a->use.method && a->use.device == a->use.method->device &&
 	    !agent_method_fences(&a->config, a->use.method))
 		finding_report(a, ACTION, "remove the action, or set it to reboot or off",
-		     "no device of this method reboots or turns off the node");
+			       "no device of this method reboots or turns off the node");
 	if (!g) {
-		finding_report(a, METADATA, "fewer agents", "not checked: more than %u agents", AGENTS_MAX);
+		finding_report(a, METADATA, "fewer agents", "not checked: more than %u agents",
+			       AGENTS_MAX);
 		return;
 	}
 	if (!g->read)
@@ -255,17 +257,19 @@ static void device_check(struct agents *a)
 	if (!g->known)
 		return;
 	if (a->config.pacemaker && g->metadata.fabric_fencing && g->metadata.on_target)
-		finding_report(a, "error agent-unfence",
-		     "the agent itself as Pacemaker's device, with meta provides=unfencing",
-		     "%.60s uses reservation keys, so fence_qdisk refuses to run it", g->name);
+		finding_report(
+			a, "error agent-unfence",
+			"the agent itself as Pacemaker's device, with meta provides=unfencing",
+			"%.60s uses reservation keys, so fence_qdisk refuses to run it", g->name);
 	else if (g->metadata.fabric_fencing && !a->use.node->unfence_count)
-		finding_report(a, UNFENCE,
-		     a->config.pacemaker ? "the agent itself as Pacemaker's device, with meta "
-					   "provides=unfencing"
-					 : "<unfence> with this device and action=\"on\"",
-		     "%.60s locks the node out of its data, and nothing lets it in again after its "
-		     "reboot",
-		     g->name);
+		finding_report(
+			a, UNFENCE,
+			a->config.pacemaker ? "the agent itself as Pacemaker's device, with meta "
+					      "provides=unfencing"
+					    : "<unfence> with this device and action=\"on\"",
+			"%.60s locks the node out of its data, and nothing lets it in again after its "
+			"reboot",
+			g->name);
 	clusterconf_agent_check(&g->metadata, qd_config_text(&a->config, a->use.device->args),
 				on_finding, a);
 	clusterconf_agent_programs(&g->metadata, qd_config_text(&a->config, a->use.device->args),

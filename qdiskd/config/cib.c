@@ -7,7 +7,8 @@
 #include <strings.h>
 
 /* Add a notice that fencing of the current node is left to Pacemaker. */
-static void leave_to_pacemaker(const struct cib *c, uint32_t line, const char *device, const char *reason)
+static void leave_to_pacemaker(const struct cib *c, uint32_t line, const char *device,
+			       const char *reason)
 {
 	struct qd_config *config = c->cc->config;
 	const uint32_t index = config->notice_count;
@@ -58,8 +59,9 @@ static bool device_named(const struct cib *c, const char *id, struct cib_device 
  * Return the reason why this level must be left to Pacemaker. If there is none, return NULL and set
  * *ret_device to the level's only device.
  */
-static const char *level_unusable_reason(const struct cib *c, const struct clusterconf_element *level,
-				struct cib_device *ret_device)
+static const char *level_unusable_reason(const struct cib *c,
+					 const struct clusterconf_element *level,
+					 struct cib_device *ret_device)
 {
 	const char *devices = clusterconf_get(level, "devices");
 
@@ -118,8 +120,8 @@ static bool read_devices(const struct cib *c)
 
 	while (cib_device_next(c, &d)) {
 		const char *reason = cib_device_fences(&d, c->node->name) == CIB_FENCES_NOT
-					  ? NULL
-					  : cib_device_unusable_reason(c, &d);
+					     ? NULL
+					     : cib_device_unusable_reason(c, &d);
 
 		if (reason) {
 			leave_to_pacemaker(c, d.primitive->line, cib_device_id(&d), reason);

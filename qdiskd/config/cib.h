@@ -19,7 +19,7 @@
 struct cib {
 	struct clusterconf *cc;
 	const struct clusterconf_element *top; /* <configuration> */
-	struct qd_config_node *node; /* the node whose devices are being looked up */
+	struct qd_config_node *node;	       /* the node whose devices are being looked up */
 };
 
 /** A fence device: a <primitive> of class stonith. */

@@ -8,9 +8,9 @@
 #include <strings.h>
 #include <sys/param.h>
 
-#define WRAPPER_AGENT	  "fence_qdisk"
-#define LIST_ENDS " \t,;" /* separators in pcmk_host_list */
-#define MAP_ENDS  " \t;" /* separators in pcmk_host_map, whose values may contain commas */
+#define WRAPPER_AGENT "fence_qdisk"
+#define LIST_ENDS     " \t,;" /* separators in pcmk_host_list */
+#define MAP_ENDS      " \t;"  /* separators in pcmk_host_map, whose values may contain commas */
 
 #define DEVICE_DELAYS "pcmk_delay_base pcmk_delay_max delay"
 
@@ -367,8 +367,8 @@ static bool is_word(const char *text)
 
 static bool is_agent(const char *name)
 {
-	return is_word(name) && strncmp(name, "fence_", 6) == 0 && strcmp(name, WRAPPER_AGENT) != 0 &&
-	       !strchr(name, '/');
+	return is_word(name) && strncmp(name, "fence_", 6) == 0 &&
+	       strcmp(name, WRAPPER_AGENT) != 0 && !strchr(name, '/');
 }
 
 /* Return true if every parameter can be passed to the agent as a single key=value line. */
@@ -460,7 +460,8 @@ const char *cib_device_unusable_reason(const struct cib *c, const struct cib_dev
 static bool keep_name(const struct cib *c, const struct cib_device *d, const char *name,
 		      qd_text *ret_text)
 {
-	return clusterconf_store_text(c->cc, d->primitive, name && is_word(name) ? name : "?", ret_text);
+	return clusterconf_store_text(c->cc, d->primitive, name && is_word(name) ? name : "?",
+				      ret_text);
 }
 
 static bool may_be_on(const char *value)
@@ -474,11 +475,12 @@ bool cib_device_record(const struct cib *c, const struct cib_device *d)
 	const char *method = parameter(d, "method"), *agent = cib_device_agent(d);
 	struct qd_cib_device *device;
 
-	if (!clusterconf_check_count(c->cc, d->primitive, config->cib.device_count, QD_CIB_DEVICES_MAX))
+	if (!clusterconf_check_count(c->cc, d->primitive, config->cib.device_count,
+				     QD_CIB_DEVICES_MAX))
 		return false;
 	device = &config->cib.device[config->cib.device_count++];
-	device->poison_pill = clusterconf_is(kind_of(d), "type", WRAPPER_AGENT) && !agent && method &&
-			      strcmp(method, "lun") == 0;
+	device->poison_pill = clusterconf_is(kind_of(d), "type", WRAPPER_AGENT) && !agent &&
+			      method && strcmp(method, "lun") == 0;
 	device->network_fencing = may_be_on(parameter(d, "network_fencing")) ||
 				  may_be_on(parameter(d, "network-fencing"));
 	device->delayed =

@@ -196,7 +196,8 @@ bool clusterconf_cluster(struct clusterconf *cc, const struct clusterconf_elemen
 	bool good = clusterconf_read_attributes(cc, root, "cluster", cc->config);
 
 	good = read_cman(cc, root) && good;
-	good = (!fence_daemon || clusterconf_read_attributes(cc, fence_daemon, "fence_daemon", cc->config)) &&
+	good = (!fence_daemon ||
+		clusterconf_read_attributes(cc, fence_daemon, "fence_daemon", cc->config)) &&
 	       good;
 	good = read_totem(cc, root) && good;
 	return read_logging(cc, root) && good;

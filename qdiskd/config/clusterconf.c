@@ -39,7 +39,7 @@ struct build {
 	xmlParserCtxtPtr parser;
 	size_t tree_used;
 	struct clusterconf_element *root, *open; /* `open`: the innermost unclosed element */
-	unsigned depth; /* number of unclosed elements */
+	unsigned depth;				 /* number of unclosed elements */
 };
 
 /*
@@ -70,7 +70,7 @@ static void *arena_alloc(struct build *b, size_t size)
 
 /* Copy `length` bytes of text into the arena, preceded by "PREFIX:" if there is a prefix. */
 static const char *arena_copy_text(struct build *b, const xmlChar *prefix, const xmlChar *text,
-			     size_t length)
+				   size_t length)
 {
 	size_t before = prefix ? strlen((const char *)prefix) + 1 : 0;
 	char *copy = arena_alloc(b, before + length + 1);

@@ -19,7 +19,7 @@
 #define QD_LIBEXECDIR "/usr/libexec/qdisk"
 #endif
 
-#define REAP_MS		100 /* wait for a killed reader during a reload */
+#define REAP_MS		100  /* wait for a killed reader during a reload */
 #define REAP_WAITING_MS 2000 /* the same at startup, when a delay is harmless */
 
 /* Build the path DIR/NAME. Returns false if it is too long. */
@@ -182,7 +182,7 @@ bool config_equal(const struct qd_config *a, const struct qd_config *b)
 }
 
 static int reply_check(const struct config_reader *r, struct reply *a, size_t size,
-		 struct qd_config *ret, char *error, size_t error_size)
+		       struct qd_config *ret, char *error, size_t error_size)
 {
 	struct qd_config *config = &a->body.config;
 	const char *wrong;

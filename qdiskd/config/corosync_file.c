@@ -91,8 +91,10 @@ static bool pair_record(struct reading *r, const char *name, const char *value)
 		return true; /* too long for any valid corosync key */
 	if (strcmp(key, "totem.cluster_name") == 0)
 		r->cluster = value;
-	if (strcmp(key, VOTES) != 0 && !after_prefix(key, QDISK) && !after_prefix(key, HEURISTICS) &&
-	    (!after_prefix(key, LOGGING) || (after_prefix(key, SUBSYS) && !after_prefix(key, OUR_LOGGING))))
+	if (strcmp(key, VOTES) != 0 && !after_prefix(key, QDISK) &&
+	    !after_prefix(key, HEURISTICS) &&
+	    (!after_prefix(key, LOGGING) ||
+	     (after_prefix(key, SUBSYS) && !after_prefix(key, OUR_LOGGING))))
 		return true;
 	if (r->count == KEYS_MAX)
 		return clusterconf_reject(
@@ -256,7 +258,8 @@ static bool add_quorumd(struct reading *r, struct clusterconf_element *root)
 	bool on = true, good = true;
 
 	for (const struct pair *p = r->pair; good && p < r->pair + r->count; p++) {
-		const char *name = after_prefix(p->key, QDISK), *suffix = after_prefix(p->key, HEURISTICS);
+		const char *name = after_prefix(p->key, QDISK),
+			   *suffix = after_prefix(p->key, HEURISTICS);
 
 		if (name && strcmp(name, "votes") == 0)
 			return clusterconf_reject(

@@ -40,11 +40,11 @@ struct clusterconf_element {
 
 /** State of one parse. */
 struct clusterconf {
-	const char *file; /* file name for messages */
+	const char *file;	  /* file name for messages */
 	struct qd_config *config; /* the result; if NULL, notices are dropped */
-	char *error; /* the caller's buffer for error messages */
+	char *error;		  /* the caller's buffer for error messages */
 	size_t error_size;
-	bool failed; /* the file has been rejected */
+	bool failed;	/* the file has been rejected */
 	bool malformed; /* the file was rejected because it is empty or not well-formed XML */
 };
 
@@ -66,8 +66,8 @@ bool clusterconf_reject(struct clusterconf *cc, uint32_t line, const char *forma
 	__attribute__((format(printf, 3, 4)));
 
 /** Return true if count < max. Otherwise reject `e` as one element too many in its parent. */
-bool clusterconf_check_count(struct clusterconf *cc, const struct clusterconf_element *e, uint32_t count,
-		      uint32_t max);
+bool clusterconf_check_count(struct clusterconf *cc, const struct clusterconf_element *e,
+			     uint32_t count, uint32_t max);
 
 /** Buffer size for clusterconf_place_of(), in bytes. */
 #define CLUSTERCONF_PLACE_LEN 320
@@ -128,8 +128,8 @@ const struct clusterconf_element *clusterconf_single(struct clusterconf *cc,
 						     const char *name);
 
 /** Copy a string into the configuration's text pool. If the pool is full, reject `e`. */
-bool clusterconf_store_text(struct clusterconf *cc, const struct clusterconf_element *e, const char *text,
-		      qd_text *ret_text);
+bool clusterconf_store_text(struct clusterconf *cc, const struct clusterconf_element *e,
+			    const char *text, qd_text *ret_text);
 
 /** Iterate over the children of `parent` that have this name. `parent` may be NULL. */
 #define for_each_child(e, parent, name)                                                       \
@@ -149,14 +149,14 @@ enum clusterconf_kind {
 	/* "0", "no" or "off" for 0; "1", "yes" or "on" for 1. If `words` is set, the attribute also
 	 * produces the notice of AS_UNUSED. */
 	AS_FLAG,
-	AS_WORD,   /* one of `words`, in any case; stored as its index, or as text in an array */
-	AS_TEXT,   /* non-empty text that fits into its array */
-	AS_UUID,   /* like AS_TEXT, in the format 00112233-4455-6677-8899-aabbccddeeff */
-	AS_PATH,   /* an absolute path, or the literal `words` */
-	AS_POOL_NAME,   /* a name that is stored in the text pool, as a qd_text */
-	AS_KNOWN,  /* accepted here, and either handled by other code or ignored */
-	AS_UNUSED, /* has no effect; `words` completes the notice that reports this */
-	AS_OBSOLETE,   /* has no equivalent in corosync 3; `words` completes the remark */
+	AS_WORD,      /* one of `words`, in any case; stored as its index, or as text in an array */
+	AS_TEXT,      /* non-empty text that fits into its array */
+	AS_UUID,      /* like AS_TEXT, in the format 00112233-4455-6677-8899-aabbccddeeff */
+	AS_PATH,      /* an absolute path, or the literal `words` */
+	AS_POOL_NAME, /* a name that is stored in the text pool, as a qd_text */
+	AS_KNOWN,     /* accepted here, and either handled by other code or ignored */
+	AS_UNUSED,    /* has no effect; `words` completes the notice that reports this */
+	AS_OBSOLETE,  /* has no equivalent in corosync 3; `words` completes the remark */
 };
 
 /** One row of the attribute table. */
@@ -166,7 +166,7 @@ struct clusterconf_rule {
 	size_t offset, size; /* location of the value in the element's structure, in bytes */
 	uint32_t min, max;
 	const char *words; /* meaning depends on `kind` */
-	const char *need; /* description for the error if it is missing; NULL if optional */
+	const char *need;  /* description for the error if it is missing; NULL if optional */
 };
 
 /** Return the rule for `element` that follows `last`, the first if `last` is NULL, or NULL. */
@@ -200,8 +200,8 @@ void clusterconf_unset(const char *element, void *ret);
  *
  * @return false if a value is invalid or a required attribute is missing
  */
-bool clusterconf_read_attributes(struct clusterconf *cc, const struct clusterconf_element *e, const char *as,
-		      void *ret);
+bool clusterconf_read_attributes(struct clusterconf *cc, const struct clusterconf_element *e,
+				 const char *as, void *ret);
 
 /**
  * Validate stored values against the rules. Returns the first invalid attribute's name, or NULL.

@@ -44,7 +44,8 @@ static bool read_fencedevice(struct clusterconf *cc, const struct clusterconf_el
 		return clusterconf_reject(cc, e->line,
 					  "<fencedevice> name=\"%.100s\" is refused: line %u has "
 					  "it too; allowed: a name of its own",
-					  clusterconf_get(e, "name"), all->element[duplicate]->line);
+					  clusterconf_get(e, "name"),
+					  all->element[duplicate]->line);
 	all->element[all->count++] = e;
 	return true;
 }

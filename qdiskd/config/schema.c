@@ -8,9 +8,9 @@
 
 /* How unknown attributes and children of an element are treated. */
 enum unknown {
-	NOTICED, /* ignored with a notice */
+	NOTICED,  /* ignored with a notice */
 	REJECTED, /* rejected */
-	ALLOWED, /* any attribute is accepted silently; children are treated as with NOTICED */
+	ALLOWED,  /* any attribute is accepted silently; children are treated as with NOTICED */
 };
 
 static const struct place {
@@ -118,7 +118,8 @@ static bool check_element(struct clusterconf *cc, const struct place *place,
 				cc, c->line, "<%.64s> is refused inside <%s>; allowed: %s", c->name,
 				e->name,
 				strcmp(e->name, "quorumd") == 0 ? "<heuristic>" : "no element");
-		else if (place != places || !qd_text_is_one_of(c->name, strlen(c->name), foreign_elements))
+		else if (place != places ||
+			 !qd_text_is_one_of(c->name, strlen(c->name), foreign_elements))
 			clusterconf_notice(cc, c->line,
 					   "<%.64s> inside <%s> is not known and passed over",
 					   c->name, e->name);
@@ -183,7 +184,8 @@ static void put_type(FILE *f, const struct clusterconf_rule *r)
 		(void)fprintf(f, "/.{0,%zu}%s%s", r->size - 2, r->words ? "|" : "",
 			      r->words ? r->words : "");
 	else if (r->kind == AS_TEXT || r->kind == AS_POOL_NAME)
-		(void)fprintf(f, ".{1,%zu}", (r->kind == AS_POOL_NAME ? QD_NODE_NAME_LEN : r->size) - 1);
+		(void)fprintf(f, ".{1,%zu}",
+			      (r->kind == AS_POOL_NAME ? QD_NODE_NAME_LEN : r->size) - 1);
 	else
 		(void)fprintf(f, ".*");
 	(void)fprintf(f, "</param></data>");

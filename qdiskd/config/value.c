@@ -37,9 +37,10 @@ static void one_line(char *text)
 }
 
 /* Format "FILE:LINE: TEXT", truncated to `size` bytes. */
-__attribute__((format(printf, 5, 0))) static void message_format(const struct clusterconf *cc, uint32_t line,
-						      char *ret_text, size_t size,
-						      const char *format, va_list args)
+__attribute__((format(printf, 5, 0))) static void message_format(const struct clusterconf *cc,
+								 uint32_t line, char *ret_text,
+								 size_t size, const char *format,
+								 va_list args)
 {
 	int n = line ? snprintf(ret_text, size, "%s:%u: ", cc->file, line)
 		     : snprintf(ret_text, size, "%s: ", cc->file);
@@ -65,8 +66,8 @@ bool clusterconf_reject(struct clusterconf *cc, uint32_t line, const char *forma
 	return false;
 }
 
-bool clusterconf_check_count(struct clusterconf *cc, const struct clusterconf_element *e, uint32_t count,
-		      uint32_t max)
+bool clusterconf_check_count(struct clusterconf *cc, const struct clusterconf_element *e,
+			     uint32_t count, uint32_t max)
 {
 	return count < max ||
 	       clusterconf_reject(cc, e->line,
@@ -153,8 +154,8 @@ const struct clusterconf_element *clusterconf_single(struct clusterconf *cc,
 	return first;
 }
 
-bool clusterconf_store_text(struct clusterconf *cc, const struct clusterconf_element *e, const char *text,
-		      qd_text *ret_text)
+bool clusterconf_store_text(struct clusterconf *cc, const struct clusterconf_element *e,
+			    const char *text, qd_text *ret_text)
 {
 	struct qd_config *config = cc->config;
 	size_t size = strlen(text) + 1;

@@ -33,7 +33,8 @@ static int cmap_failed(struct cs_cmap *cmap, int rc, char *error, size_t size)
 	cs_cmap_close(cmap);
 	/* Truncating the message is harmless. */
 	if (cs_gone(rc))
-		(void)snprintf(error, size, "corosync is not running on this node (cmap: %s)", reason);
+		(void)snprintf(error, size, "corosync is not running on this node (cmap: %s)",
+			       reason);
 	else
 		(void)snprintf(error, size, "no connection to corosync's cmap: %s", reason);
 	return rc == CS_ERR_TRY_AGAIN ? -EAGAIN : rc == CS_ERR_ACCESS ? -EACCES : -ENOTCONN;
@@ -45,12 +46,9 @@ int cs_cmap_open(struct cs_cmap *cmap, struct cs_call *call, char *error, size_t
 		const char *key;
 		int32_t more;
 	} tracked[] = {
-		{ "quorum.", CMAP_TRACK_PREFIX },
-		{ "logging.", CMAP_TRACK_PREFIX },
-		{ "nodelist.", CMAP_TRACK_PREFIX },
-		{ "totem.cluster_name", 0 },
-		{ "runtime.config.totem.token", 0 },
-		{ "runtime.config.totem.consensus", 0 },
+		{ "quorum.", CMAP_TRACK_PREFIX },    { "logging.", CMAP_TRACK_PREFIX },
+		{ "nodelist.", CMAP_TRACK_PREFIX },  { "totem.cluster_name", 0 },
+		{ "runtime.config.totem.token", 0 }, { "runtime.config.totem.consensus", 0 },
 	};
 	const int32_t any = CMAP_TRACK_ADD | CMAP_TRACK_DELETE | CMAP_TRACK_MODIFY;
 	cmap_track_handle_t track;
@@ -111,7 +109,8 @@ static void read_in_child(struct reading *r, uint64_t until_ms)
 int cs_config_read(uint32_t deadline_ms, struct qd_cs_config *ret_config, char *error, size_t size)
 {
 	const uint64_t until_ms = clock_now_ms() + deadline_ms;
-	struct reading *r = mmap(NULL, sizeof(*r), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	struct reading *r =
+		mmap(NULL, sizeof(*r), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	struct child c;
 	int rc = r == MAP_FAILED ? -errno : child_fork(&c);
 

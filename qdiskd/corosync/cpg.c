@@ -20,10 +20,10 @@
 #include "system/clock.h"
 #include "ipc_auth.h"
 
-#define GROUP "qdiskd"
-#define ECHO_MAGIC 0x71646563u	/* "qdec" */
-#define VALUES_MAGIC 0x71647661u  /* "qdva" */
-#define TEST_MAGIC   0x71647473u  /* "qdts": the whole of a test message */
+#define GROUP	     "qdiskd"
+#define ECHO_MAGIC   0x71646563u /* "qdec" */
+#define VALUES_MAGIC 0x71647661u /* "qdva" */
+#define TEST_MAGIC   0x71647473u /* "qdts": the whole of a test message */
 
 /* A test message is sent when none has been delivered for this fraction of the token timeout. */
 #define TEST_TOKEN_FRACTION 8u
@@ -46,7 +46,8 @@ struct values_message {
  */
 static void peer_echo_received(struct cs *cs, uint32_t node_id, struct cs_disk *peer_disk)
 {
-	bool known = memcmp(peer_disk->uuid, qd_no_uuid, QD_UUID_LEN) != 0 && memcmp(cs->disk.uuid, qd_no_uuid, QD_UUID_LEN) != 0;
+	bool known = memcmp(peer_disk->uuid, qd_no_uuid, QD_UUID_LEN) != 0 &&
+		     memcmp(cs->disk.uuid, qd_no_uuid, QD_UUID_LEN) != 0;
 
 	cs->now.daemons |= qd_bit(node_id);
 	cs->now.daemons_since_join |= qd_bit(node_id);
@@ -57,9 +58,12 @@ static void peer_echo_received(struct cs *cs, uint32_t node_id, struct cs_disk *
 	}
 	peer_disk->label[sizeof(peer_disk->label) - 1] = '\0';
 	if (!qd_has(cs->now.other_disk, node_id))
-		cs_state_error(&cs->updates, "node %u votes by the quorum disk '%s', and this node by another one, '%s': "
-			       "neither has a vote until both have the same; move a cluster to another disk by a "
-			       "reload on all nodes, never by a restart", node_id, peer_disk->label, cs->disk.label);
+		cs_state_error(
+			&cs->updates,
+			"node %u votes by the quorum disk '%s', and this node by another one, '%s': "
+			"neither has a vote until both have the same; move a cluster to another disk by a "
+			"reload on all nodes, never by a restart",
+			node_id, peer_disk->label, cs->disk.label);
 	cs->now.other_disk |= qd_bit(node_id);
 }
 
@@ -87,8 +91,8 @@ static void test_delivered(struct cs *cs, uint32_t node_id)
 		cs->now.test_sent_ms = 0;
 }
 
-static void on_message(cpg_handle_t handle, const struct cpg_name *group, uint32_t node_id, uint32_t pid,
-		       void *bytes, size_t size)
+static void on_message(cpg_handle_t handle, const struct cpg_name *group, uint32_t node_id,
+		       uint32_t pid, void *bytes, size_t size)
 {
 	struct echo_message echo = { .magic = 0 };
 	struct values_message settings = { .magic = 0 };
@@ -121,8 +125,9 @@ static void on_message(cpg_handle_t handle, const struct cpg_name *group, uint32
  * Handle a change of the group. If a daemon has exited, it no longer votes. If its whole node has
  * left the membership, however, the daemon may still be running and voting in another partition.
  */
-static void on_members(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_address *members,
-		       size_t peer_count, const struct cpg_address *left, size_t left_count,
+static void on_members(cpg_handle_t handle, const struct cpg_name *group,
+		       const struct cpg_address *members, size_t peer_count,
+		       const struct cpg_address *left, size_t left_count,
 		       const struct cpg_address *joined, size_t joined_count)
 {
 	void *context = NULL;
@@ -229,8 +234,10 @@ static bool message_send(struct cs *cs, void *bytes, size_t size)
 
 void cs_cpg_echo(struct cs *cs)
 {
-	struct echo_message echo = { .magic = ECHO_MAGIC, .sender = cs->sender,
-			     .number = cs_echo_next(&cs->echo), .disk = cs->disk };
+	struct echo_message echo = { .magic = ECHO_MAGIC,
+				     .sender = cs->sender,
+				     .number = cs_echo_next(&cs->echo),
+				     .disk = cs->disk };
 
 	if (message_send(cs, &echo, sizeof(echo)))
 		cs_echo_sent(&cs->echo);
@@ -240,7 +247,8 @@ void cs_cpg_liveness(struct cs *cs)
 {
 	uint8_t bytes[LIVENESS_MSG_BYTES];
 	uint64_t now_ms = clock_now_ms();
-	size_t size = liveness_msg_encode(&cs->liveness_msg, cs->liveness.node_id, &cs->liveness.message, now_ms, bytes);
+	size_t size = liveness_msg_encode(&cs->liveness_msg, cs->liveness.node_id,
+					  &cs->liveness.message, now_ms, bytes);
 
 	if (message_send(cs, bytes, size)) {
 		liveness_msg_sent(&cs->liveness_msg);

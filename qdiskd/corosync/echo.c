@@ -17,13 +17,17 @@
  */
 static bool vote_expired(const struct cs_echo *p, uint32_t device_timeout_ms, uint64_t now_ms)
 {
-	return now_ms - p->polled_ms + EXPIRY_MARGIN_MS >= (p->device_timeout_ms < device_timeout_ms ? p->device_timeout_ms : device_timeout_ms);
+	return now_ms - p->polled_ms + EXPIRY_MARGIN_MS >= (p->device_timeout_ms < device_timeout_ms
+								    ? p->device_timeout_ms
+								    : device_timeout_ms);
 }
 
 /* Return true if a cast would change corosync's state, which makes corosync send a message. */
-static bool changes(const struct cs_echo *p, struct qd_ring_id ring, uint32_t device_timeout_ms, uint64_t now_ms)
+static bool changes(const struct cs_echo *p, struct qd_ring_id ring, uint32_t device_timeout_ms,
+		    uint64_t now_ms)
 {
-	return !p->cast || !qd_ring_id_equal(p->ring, ring) || vote_expired(p, device_timeout_ms, now_ms);
+	return !p->cast || !qd_ring_id_equal(p->ring, ring) ||
+	       vote_expired(p, device_timeout_ms, now_ms);
 }
 
 /* Return true if a message from an older membership may have undone a cast in the current one. */
@@ -55,12 +59,13 @@ bool cs_echo_cast_in_flight(const struct cs_echo *p)
 	return p->cast_in_flight || p->stale_cast;
 }
 
-bool cs_echo_vote(struct cs_echo *p, const struct cs_vote *vote, bool delivery_proven, uint32_t device_timeout_ms,
-		  uint64_t now_ms)
+bool cs_echo_vote(struct cs_echo *p, const struct cs_vote *vote, bool delivery_proven,
+		  uint32_t device_timeout_ms, uint64_t now_ms)
 {
 	bool waited = p->waits;
 
-	p->waits = vote->cast && !delivery_proven && (undone(p) || changes(p, vote->ring, device_timeout_ms, now_ms));
+	p->waits = vote->cast && !delivery_proven &&
+		   (undone(p) || changes(p, vote->ring, device_timeout_ms, now_ms));
 	if (!p->waits)
 		return true;
 	p->vote = *vote;
@@ -70,7 +75,8 @@ bool cs_echo_vote(struct cs_echo *p, const struct cs_vote *vote, bool delivery_p
 
 bool cs_echo_keep_alive(struct cs_echo *p, uint32_t device_timeout_ms, uint64_t now_ms)
 {
-	bool same = qd_ring_id_equal(p->ring, p->vote.ring) && (!p->device_timeout_ms || !vote_expired(p, device_timeout_ms, now_ms));
+	bool same = qd_ring_id_equal(p->ring, p->vote.ring) &&
+		    (!p->device_timeout_ms || !vote_expired(p, device_timeout_ms, now_ms));
 
 	if (!p->waits || (p->cast && same))
 		return false;
@@ -89,7 +95,8 @@ bool cs_echo_keep_alive(struct cs_echo *p, uint32_t device_timeout_ms, uint64_t 
 void cs_echo_polled(struct cs_echo *p, const struct cs_vote *vote, bool cast, bool accepted,
 		    uint32_t device_timeout_ms, uint64_t before_ms, uint64_t after_ms)
 {
-	bool sends_message = cast ? undone(p) || changes(p, vote->ring, device_timeout_ms, after_ms) : p->cast;
+	bool sends_message =
+		cast ? undone(p) || changes(p, vote->ring, device_timeout_ms, after_ms) : p->cast;
 
 	p->repoll = false;
 	if (!accepted)
@@ -98,7 +105,8 @@ void cs_echo_polled(struct cs_echo *p, const struct cs_vote *vote, bool cast, bo
 	if (sends_message) {
 		p->in_flight = p->sent + 1;
 		p->cast_in_flight = p->cast_in_flight || cast;
-		p->late_in_flight = p->late_in_flight || (cast && after_ms - before_ms > POLL_LATE_MS);
+		p->late_in_flight =
+			p->late_in_flight || (cast && after_ms - before_ms > POLL_LATE_MS);
 		p->want = true;
 	}
 	p->cast = cast;

@@ -29,23 +29,25 @@
 /** The state of echoes and votes. Echoes are numbered from 1. Times are CLOCK_BOOTTIME. */
 struct cs_echo {
 	uint64_t sent, returned; /* numbers of the last echo sent and of the last one returned */
-	bool want;	     /* an echo must be sent as soon as corosync accepts it */
+	bool want;		 /* an echo must be sent as soon as corosync accepts it */
 	/* The last poll that corosync accepted: whether it was a cast, and whether it was a
 	 * withdrawal that only keeps the device alive while a cast is waiting. */
 	bool cast, keep_alive;
 	struct qd_ring_id ring; /* ring ID of that poll */
-	uint64_t polled_ms;  /* time of that poll */
-	uint32_t device_timeout_ms; /* quorum.device.timeout at that time; 0 if the vote was inherited */
+	uint64_t polled_ms;	/* time of that poll */
+	uint32_t
+		device_timeout_ms; /* quorum.device.timeout at that time; 0 if the vote was inherited */
 	/* Messages about votes may be in flight until the echo with this number has returned; 0 if
 	 * none is in flight. */
 	uint64_t in_flight;
-	bool cast_in_flight;  /* those messages include a cast */
-	bool late_in_flight; /* they include a cast that a stalled corosync executed late */
+	bool cast_in_flight;	    /* those messages include a cast */
+	bool late_in_flight;	    /* they include a cast that a stalled corosync executed late */
 	bool predecessor_in_flight; /* they may include votes of the previous daemon */
 	/* Messages from an older membership may be delivered in the current one until the echo with
 	 * this number has returned; 0 if that is no longer possible. */
 	uint64_t stale;
-	bool stale_cast, stale_late, stale_past; /* like the three flags above, for those messages */
+	bool stale_cast, stale_late,
+		stale_past; /* like the three flags above, for those messages */
 	/* Those messages may have undone a cast in the current membership, so `last` must be polled
 	 * again. */
 	bool repoll;
@@ -84,8 +86,8 @@ bool cs_echo_cast_in_flight(const struct cs_echo *p);
  * @return true to poll now; false if the vote must wait. The caller then sends an echo if p->want
  *         is set.
  */
-bool cs_echo_vote(struct cs_echo *p, const struct cs_vote *vote, bool delivery_proven, uint32_t device_timeout_ms,
-		  uint64_t now_ms);
+bool cs_echo_vote(struct cs_echo *p, const struct cs_vote *vote, bool delivery_proven,
+		  uint32_t device_timeout_ms, uint64_t now_ms);
 
 /**
  * Decide whether to keep the quorum device alive while a cast is waiting for an echo.

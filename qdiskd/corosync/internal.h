@@ -24,7 +24,15 @@ void *cs_thread_main(void *cs);
 void cs_wake(int fd);
 
 /** The source of an event in the helper thread's epoll set. */
-enum { CS_EV_WAKEUP, CS_EV_VOTEQUORUM, CS_EV_QUORUM, CS_EV_CMAP, CS_EV_CPG, CS_EV_ENDED, CS_EV_COUNT };
+enum {
+	CS_EV_WAKEUP,
+	CS_EV_VOTEQUORUM,
+	CS_EV_QUORUM,
+	CS_EV_CMAP,
+	CS_EV_CPG,
+	CS_EV_ENDED,
+	CS_EV_COUNT
+};
 
 /** Record the start of a call. Use CS_CALL() instead of calling this directly. */
 void cs_call_begin(struct cs_call *call);
@@ -70,9 +78,9 @@ struct cs {
 	/* Constant after cs_start(), except for the atomic interval. */
 	char name[CS_NAME_MAX + 1]; /* of the quorum device */
 	_Atomic uint32_t interval_ms;
-	int event_fd; /* wakes the caller */
-	int wakeup_fd;  /* wakes the helper thread; edge-triggered and never read */
-	int exit_fd;  /* readable when the helper thread has ended */
+	int event_fd;  /* wakes the caller */
+	int wakeup_fd; /* wakes the helper thread; edge-triggered and never read */
+	int exit_fd;   /* readable when the helper thread has ended */
 	int epoll_fd;
 	pthread_t thread;
 
@@ -82,11 +90,11 @@ struct cs {
 	/* Used by both threads under the lock, which is never held during a call that can block. */
 	pthread_mutex_t lock;
 	struct cs_mailbox mailbox;
-	struct qd_corosync published;  /* the last published copy of `now` */
+	struct qd_corosync published;	     /* the last published copy of `now` */
 	struct cs_updates published_updates; /* the last published copy of `updates` */
-	struct qd_cs_config config;	   /* the last configuration that was read successfully */
+	struct qd_cs_config config;	     /* the last configuration that was read successfully */
 	struct cs_values reported[QD_NODE_MAX]; /* each daemon's settings, at [node ID - 1] */
-	int pid_fd;			    /* pidfd of corosync, or -1 */
+	int pid_fd;				/* pidfd of corosync, or -1 */
 
 	/* Used only by the helper thread. */
 	struct qd_ring_id inherited_ring; /* from cs_start(); cleared at the first connection */
@@ -102,16 +110,16 @@ struct cs {
 	struct cs_echo echo;
 	bool vote_proven; /* the echo that echo.vote was waiting for has returned */
 	struct liveness_msg liveness_msg;
-	struct cs_send_liveness liveness;	    /* the liveness message that is being repeated */
-	uint64_t liveness_due_ms;	    /* when to send it again */
-	uint64_t test_delivered_ms; /* when the last test message of any node arrived */
-	qd_mask kill;		    /* nodes to kill once echo number `kill_after` has returned */
+	struct cs_send_liveness liveness; /* the liveness message that is being repeated */
+	uint64_t liveness_due_ms;	  /* when to send it again */
+	uint64_t test_delivered_ms;	  /* when the last test message of any node arrived */
+	qd_mask kill; /* nodes to kill once echo number `kill_after` has returned */
 	uint64_t kill_after;
 	char kill_reason[CS_REASON_LEN];
 	struct cs_cmap cmap;
 	struct qd_cs_config local_config; /* the helper thread's own copy of the configuration */
-	bool lost;		   /* the connection has failed and must be closed */
-	bool info_wanted;	   /* the results of votequorum_getinfo() are out of date */
+	bool lost;			  /* the connection has failed and must be closed */
+	bool info_wanted;		  /* the results of votequorum_getinfo() are out of date */
 	bool unregistered; /* the caller has unregistered the device; never register it again */
 	uint64_t retry_ms; /* do not connect or register before this time */
 };

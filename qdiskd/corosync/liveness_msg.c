@@ -22,12 +22,12 @@
 #include <endian.h>
 #include <string.h>
 
-#define MESSAGE_MAGIC     0x51444C57u /* "QDLW" */
-#define MESSAGE_VERSION   2u
+#define MESSAGE_MAGIC	  0x51444C57u /* "QDLW" */
+#define MESSAGE_VERSION	  2u
 #define MESSAGE_VERSION_1 1u
-#define FLAG_DISK_FAILED      1u
-#define FLAG_PROMISE   2u
-#define HEADER_BYTES      40u
+#define FLAG_DISK_FAILED  1u
+#define FLAG_PROMISE	  2u
+#define HEADER_BYTES	  40u
 
 void liveness_msg_begin(struct liveness_msg *w, uint64_t random)
 {
@@ -85,8 +85,9 @@ static uint64_t get64(const uint8_t *bytes)
 
 /* ---- Sending ---- */
 
-size_t liveness_msg_encode(struct liveness_msg *w, uint32_t node_id, const struct qd_liveness_msg *message, uint64_t now_ms,
-		      uint8_t bytes[LIVENESS_MSG_BYTES])
+size_t liveness_msg_encode(struct liveness_msg *w, uint32_t node_id,
+			   const struct qd_liveness_msg *message, uint64_t now_ms,
+			   uint8_t bytes[LIVENESS_MSG_BYTES])
 {
 	qd_mask acked = 0;
 	size_t size = HEADER_BYTES;
@@ -102,7 +103,8 @@ size_t liveness_msg_encode(struct liveness_msg *w, uint32_t node_id, const struc
 		size += 8;
 	}
 	put32(bytes, MESSAGE_MAGIC);
-	put32(bytes + 4, MESSAGE_VERSION << 16 | (message->disk_failed ? FLAG_DISK_FAILED : 0) | (message->promise ? FLAG_PROMISE : 0));
+	put32(bytes + 4, MESSAGE_VERSION << 16 | (message->disk_failed ? FLAG_DISK_FAILED : 0) |
+				 (message->promise ? FLAG_PROMISE : 0));
 	put32(bytes + 8, node_id);
 	put32(bytes + 12, w->ring.node_id);
 	put64(bytes + 16, w->ring.seq);
@@ -121,12 +123,13 @@ static uint32_t version(const uint8_t *bytes)
 static bool is_valid(const struct liveness_msg *w, uint32_t from, const uint8_t *bytes, size_t size)
 {
 	const struct qd_ring_id ring = { .node_id = size < HEADER_BYTES ? 0 : get32(bytes + 12),
-				      .seq = size < HEADER_BYTES ? 0 : get64(bytes + 16) };
+					 .seq = size < HEADER_BYTES ? 0 : get64(bytes + 16) };
 
 	return size >= HEADER_BYTES && get32(bytes) == MESSAGE_MAGIC && qd_bit(from) &&
 	       (version(bytes) == MESSAGE_VERSION || version(bytes) == MESSAGE_VERSION_1) &&
-	       !(get32(bytes + 4) & 0xFFFFu & ~(FLAG_DISK_FAILED | FLAG_PROMISE)) && get32(bytes + 8) == from && ring.seq &&
-	       qd_ring_id_equal(ring, w->ring) && get64(bytes + 24) != 0 &&
+	       !(get32(bytes + 4) & 0xFFFFu & ~(FLAG_DISK_FAILED | FLAG_PROMISE)) &&
+	       get32(bytes + 8) == from && ring.seq && qd_ring_id_equal(ring, w->ring) &&
+	       get64(bytes + 24) != 0 &&
 	       size == HEADER_BYTES + 8u * (size_t)__builtin_popcountll(get64(bytes + 32));
 }
 
@@ -153,7 +156,8 @@ static uint64_t acked_number(const struct liveness_msg *w, const uint8_t *bytes)
 	return get64(bytes + HEADER_BYTES + 8u * (size_t)__builtin_popcountll(acked & (self - 1)));
 }
 
-bool liveness_msg_receive(struct liveness_msg *w, uint32_t from, const void *data, size_t size, uint64_t now_ms)
+bool liveness_msg_receive(struct liveness_msg *w, uint32_t from, const void *data, size_t size,
+			  uint64_t now_ms)
 {
 	const uint8_t *bytes = data;
 	bool failed;
@@ -170,7 +174,8 @@ bool liveness_msg_receive(struct liveness_msg *w, uint32_t from, const void *dat
 	w->heard[from - 1].disk_ok_ms = failed ? 0 : now_ms;
 	w->heard[from - 1].number = get64(bytes + 24);
 	w->heard[from - 1].disk_failed = failed;
-	w->heard[from - 1].promised_ms = get32(bytes + 4) & FLAG_PROMISE ? sent_ms(w, acked_number(w, bytes)) : 0;
+	w->heard[from - 1].promised_ms =
+		get32(bytes + 4) & FLAG_PROMISE ? sent_ms(w, acked_number(w, bytes)) : 0;
 	w->liveness_acked_ms = later(w->liveness_acked_ms, sent_ms(w, acked_number(w, bytes)));
 	return true;
 }
@@ -179,7 +184,7 @@ qd_mask liveness_msg_disk_failed(const struct liveness_msg *w, qd_mask members)
 {
 	qd_mask failed = 0;
 
-	for_each_node(id, members) {
+	for_each_node (id, members) {
 		if (w->heard[id - 1].disk_failed)
 			failed |= qd_bit(id);
 	}
@@ -190,7 +195,7 @@ qd_mask liveness_msg_disk_ok(const struct liveness_msg *w, qd_mask members, uint
 {
 	qd_mask healthy = 0;
 
-	for_each_node(id, members) {
+	for_each_node (id, members) {
 		if (w->heard[id - 1].disk_ok_ms > since_ms)
 			healthy |= qd_bit(id);
 	}
@@ -204,7 +209,7 @@ void liveness_msg_export(const struct liveness_msg *w, uint64_t ok_since_ms, str
 	cs->round_trip_sent_ms = w->round_trip_sent_ms;
 	cs->liveness_acked_ms = w->liveness_acked_ms;
 	cs->promised_by = cs->promised_ms = 0;
-	for_each_node(id, cs->disk_failed) {
+	for_each_node (id, cs->disk_failed) {
 		uint64_t at_ms = w->heard[id - 1].promised_ms;
 
 		if (at_ms && (!cs->promised_by || at_ms < cs->promised_ms))

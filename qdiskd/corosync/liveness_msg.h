@@ -25,10 +25,10 @@
 
 /** What has been sent and received in the current membership. Times are CLOCK_BOOTTIME. */
 struct liveness_msg {
-	uint32_t node_id;    /* this node's ID; 0 until it has sent a message */
+	uint32_t node_id;	/* this node's ID; 0 until it has sent a message */
 	struct qd_ring_id ring; /* the current ring ID */
-	uint64_t number;     /* of this node's last message; the sequence starts at random */
-	uint64_t in_flight;	     /* number of this node's message in flight; 0 if none */
+	uint64_t number;	/* of this node's last message; the sequence starts at random */
+	uint64_t in_flight;	/* number of this node's message in flight; 0 if none */
 	uint64_t sent_ms[LIVENESS_MSG_KEPT]; /* at [number % LIVENESS_MSG_KEPT]; 0 if not sent */
 	/* When this node sent the latest of its messages that has returned; 0 if none has. */
 	uint64_t round_trip_sent_ms;
@@ -38,8 +38,9 @@ struct liveness_msg {
 	/* The last message from each peer, at [node ID - 1]. */
 	struct {
 		uint64_t number;  /* 0 if there was no message */
-		bool disk_failed;	  /* it reports that the peer's quorum disk has failed */
-		uint64_t disk_ok_ms; /* its arrival time if it reports a working disk; otherwise 0 */
+		bool disk_failed; /* it reports that the peer's quorum disk has failed */
+		uint64_t
+			disk_ok_ms; /* its arrival time if it reports a working disk; otherwise 0 */
 		/* If it makes a promise to this node, the send time of the message that it
 		 * acknowledges; otherwise 0. */
 		uint64_t promised_ms;
@@ -64,8 +65,9 @@ void liveness_msg_gone(struct liveness_msg *state, uint32_t node_id);
  * @param now_ms   the time, which must be read before the message is sent
  * @return the size of the message in `bytes`
  */
-size_t liveness_msg_encode(struct liveness_msg *state, uint32_t node_id, const struct qd_liveness_msg *message, uint64_t now_ms,
-		      uint8_t bytes[LIVENESS_MSG_BYTES]);
+size_t liveness_msg_encode(struct liveness_msg *state, uint32_t node_id,
+			   const struct qd_liveness_msg *message, uint64_t now_ms,
+			   uint8_t bytes[LIVENESS_MSG_BYTES]);
 
 /** Record that the message was sent. The caller must not send another while `in_flight` is set. */
 void liveness_msg_sent(struct liveness_msg *state);
@@ -78,7 +80,7 @@ void liveness_msg_sent(struct liveness_msg *state);
  *         another ring ID
  */
 bool liveness_msg_receive(struct liveness_msg *state, uint32_t from, const void *bytes, size_t size,
-		     uint64_t now_ms);
+			  uint64_t now_ms);
 
 /** Return those of `members` whose last message reports that their quorum disk has failed. */
 qd_mask liveness_msg_disk_failed(const struct liveness_msg *state, qd_mask members);
@@ -93,6 +95,7 @@ qd_mask liveness_msg_disk_ok(const struct liveness_msg *state, qd_mask members, 
  *
  * @param ok_since_ms  a report of a working disk counts only if it arrived after this time
  */
-void liveness_msg_export(const struct liveness_msg *state, uint64_t ok_since_ms, struct qd_corosync *cs);
+void liveness_msg_export(const struct liveness_msg *state, uint64_t ok_since_ms,
+			 struct qd_corosync *cs);
 
 #endif

@@ -12,9 +12,9 @@
 #include "system/file.h"
 #include "system/host.h"
 
-#define CS_READS_MAX	5
-#define CS_KEYS_MAX	(QD_NODE_MAX * 32) /* nodelist keys; allows for 8 links per node */
-#define CS_SBD_BYTES	16384
+#define CS_READS_MAX 5
+#define CS_KEYS_MAX  (QD_NODE_MAX * 32) /* nodelist keys; allows for 8 links per node */
+#define CS_SBD_BYTES 16384
 
 /* The state of one read: its source, its result, and the buffer for an error message. */
 struct cmap_reader {
@@ -56,7 +56,7 @@ static int number_get(struct cmap_reader *r, const char *key, uint32_t *ret_valu
 		return reader_error(r, -ENOTCONN, "corosync went away while its cmap was read");
 	if (rc != CS_OK || !cs_number(type, bytes, &value) || value > UINT32_MAX)
 		return reader_error(r, -EIO, "cmap key %s is not a number from 0 to %u", key,
-				   UINT32_MAX);
+				    UINT32_MAX);
 	*ret_value = (uint32_t)value;
 	return 1;
 }
@@ -74,7 +74,9 @@ static int text_get(struct cmap_reader *r, const char *key, char *ret_text, size
 	if (cs_gone(rc))
 		return reader_error(r, -ENOTCONN, "corosync went away while its cmap was read");
 	if (rc != CS_OK || type != CMAP_VALUETYPE_STRING || !qd_text_is_line(text, size))
-		return reader_error(r, -EIO, "cmap key %s is not a text of one line, below %zu bytes", key, size);
+		return reader_error(r, -EIO,
+				    "cmap key %s is not a text of one line, below %zu bytes", key,
+				    size);
 	memcpy(ret_text, text, strlen(text) + 1);
 	return 1;
 }
@@ -166,7 +168,8 @@ static int self_read(struct cmap_reader *r)
 		return rc < 0 ? rc : 0;
 	rc = number_get(r, "nodelist.local_node_pos", &position);
 	if (rc == 0)
-		return reader_error(r, -ENODATA, "corosync has no cmap key nodelist.local_node_pos");
+		return reader_error(r, -ENODATA,
+				    "corosync has no cmap key nodelist.local_node_pos");
 	for (uint32_t i = 0; rc > 0 && i < r->config->node_count; i++) {
 		if (r->position[i] == position)
 			r->config->node_id = r->config->node[i].node_id;
@@ -176,7 +179,8 @@ static int self_read(struct cmap_reader *r)
 
 static bool key_exists(const struct cmap_reader *r, const char *key)
 {
-	return CS_CALL(r->cmap->call, cmap_get(r->cmap->handle, key, NULL, NULL, NULL)) != CS_ERR_NOT_EXIST;
+	return CS_CALL(r->cmap->call, cmap_get(r->cmap->handle, key, NULL, NULL, NULL)) !=
+	       CS_ERR_NOT_EXIST;
 }
 
 enum kind { NUMBER, FLAG, TEXT, REQUIRED }; /* REQUIRED is a number that must exist */
@@ -216,7 +220,8 @@ static int values_read(struct cmap_reader *r)
 		else
 			rc = number_get(r, values[i].key, values[i].kind == FLAG ? &flag : at);
 		if (rc == 0 && values[i].kind == REQUIRED)
-			rc = reader_error(r, -ENODATA, "corosync has no cmap key %s", values[i].key);
+			rc = reader_error(r, -ENODATA, "corosync has no cmap key %s",
+					  values[i].key);
 		if (values[i].kind == FLAG)
 			*(bool *)at = flag != 0;
 	}
@@ -232,14 +237,17 @@ static int read_once(struct cmap_reader *r)
 	const uint32_t sbd_ms = r->config->sbd_watchdog_ms;
 	int rc;
 
-	*r->config = (struct qd_cs_config){ .device_votes = QD_UNSET, .expected_votes = QD_UNSET,
-				   .device_timeout_ms = QD_DEVICE_TIMEOUT_DEFAULT_MS, .device_sync_timeout_ms = QD_SYNC_TIMEOUT_DEFAULT_MS };
+	*r->config = (struct qd_cs_config){ .device_votes = QD_UNSET,
+					    .expected_votes = QD_UNSET,
+					    .device_timeout_ms = QD_DEVICE_TIMEOUT_DEFAULT_MS,
+					    .device_sync_timeout_ms = QD_SYNC_TIMEOUT_DEFAULT_MS };
 	rc = nodes_read(r);
 	if (rc == 0)
 		rc = self_read(r);
 	if (rc == 0)
 		rc = values_read(r);
-	r->config->has_disk = key_exists(r, "quorum.device.qdisk.label") || key_exists(r, "quorum.device.qdisk.device");
+	r->config->has_disk = key_exists(r, "quorum.device.qdisk.label") ||
+			      key_exists(r, "quorum.device.qdisk.device");
 	r->config->sbd_watchdog_ms = sbd_ms ? sbd_ms : cs_sbd_read();
 	r->config->virtual_machine = host_is_virtual();
 	return rc;
@@ -263,7 +271,7 @@ int cs_cmap_read(struct cs_cmap *cmap, struct qd_cs_config *ret_config, char *er
 			return rc;
 		if (cs_cmap_dispatch(cmap) < 0)
 			return reader_error(&r, -ENOTCONN,
-					   "corosync went away while its cmap was read");
+					    "corosync went away while its cmap was read");
 		if (!cmap->changed)
 			break;
 	}

@@ -24,7 +24,8 @@ qd_mask cs_mask(const uint32_t *ids, uint32_t count, uint32_t *ret_dropped)
 	return mask;
 }
 
-void cs_state_membership(struct qd_corosync *s, struct qd_ring_id ring, const uint32_t *ids, uint32_t count)
+void cs_state_membership(struct qd_corosync *s, struct qd_ring_id ring, const uint32_t *ids,
+			 uint32_t count)
 {
 	if (!qd_ring_id_equal(s->ring, ring))
 		s->test_sent_ms = 0; /* the stall has ended with the old membership */
@@ -59,7 +60,8 @@ bool cs_state_polled(struct qd_corosync *s, const struct cs_vote *vote, bool cas
 
 void cs_state_reset(struct qd_corosync *s)
 {
-	*s = (struct qd_corosync){ .process_exited = s->process_exited, .disconnect_count = s->disconnect_count + s->connected };
+	*s = (struct qd_corosync){ .process_exited = s->process_exited,
+				   .disconnect_count = s->disconnect_count + s->connected };
 }
 
 void cs_state_error(struct cs_updates *updates, const char *format, ...)
@@ -93,10 +95,11 @@ bool cs_state_differs(const struct qd_corosync *a, const struct qd_corosync *b)
 	       a->expected_votes != b->expected_votes || a->device_votes != b->device_votes ||
 	       a->registered != b->registered || a->device_disabled != b->device_disabled ||
 	       cs_polled_differs(a, b) || a->stale_cast != b->stale_cast ||
-	       a->stale_cast_inherited != b->stale_cast_inherited || a->stale_cast_late != b->stale_cast_late ||
-	       a->vote_in_flight != b->vote_in_flight || a->cast_in_flight != b->cast_in_flight ||
-	       a->late_cast_in_flight != b->late_cast_in_flight || a->disk_failed != b->disk_failed ||
-	       a->left != b->left;
+	       a->stale_cast_inherited != b->stale_cast_inherited ||
+	       a->stale_cast_late != b->stale_cast_late || a->vote_in_flight != b->vote_in_flight ||
+	       a->cast_in_flight != b->cast_in_flight ||
+	       a->late_cast_in_flight != b->late_cast_in_flight ||
+	       a->disk_failed != b->disk_failed || a->left != b->left;
 }
 
 bool cs_vote_due(const struct cs_vote *vote, uint64_t now_ms)

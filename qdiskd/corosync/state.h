@@ -20,7 +20,7 @@ struct cs_mailbox {
 	struct cs_send_liveness liveness;
 	struct cs_vote vote;
 	struct cs_values values; /* settings to send; all zero if there are none */
-	qd_mask kill; /* nodes whose corosync is to be killed */
+	qd_mask kill;		 /* nodes whose corosync is to be killed */
 	char reason[CS_REASON_LEN];
 };
 
@@ -30,7 +30,8 @@ qd_mask cs_mask(const uint32_t *ids, uint32_t count, uint32_t *ret_dropped);
 /**
  * Apply votequorum's nodelist callback, which reports a new membership and starts the sync phase.
  */
-void cs_state_membership(struct qd_corosync *s, struct qd_ring_id ring, const uint32_t *ids, uint32_t count);
+void cs_state_membership(struct qd_corosync *s, struct qd_ring_id ring, const uint32_t *ids,
+			 uint32_t count);
 
 /** Apply libquorum's callback, which reports the view that corosync's clients see from now on. */
 void cs_state_view(struct qd_corosync *s, bool quorate, uint64_t ring_seq, const uint32_t *ids,

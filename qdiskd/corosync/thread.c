@@ -44,7 +44,8 @@ static void cs_publish(struct cs *cs)
 		    cs->updates.config_changes != cs->published_updates.config_changes ||
 		    cs->updates.error_changes != cs->published_updates.error_changes;
 
-	if (!wake && cs->now.polled_seq == cs->published.polled_seq && cs->now.round_trip_sent_ms == cs->published.round_trip_sent_ms &&
+	if (!wake && cs->now.polled_seq == cs->published.polled_seq &&
+	    cs->now.round_trip_sent_ms == cs->published.round_trip_sent_ms &&
 	    cs->now.liveness_acked_ms == cs->published.liveness_acked_ms)
 		return;
 	(void)pthread_mutex_lock(&cs->lock);
@@ -133,7 +134,8 @@ static void cs_connect(struct cs *cs)
 	cs->lost = cs_cmap_open(&cs->cmap, &cs->call, error, sizeof(error)) < 0;
 	if (cs->lost)
 		cs_state_error(&cs->updates, "%s", error);
-	cs->lost = cs->lost || cs_cpg_open(cs) < 0 || cs_watch(cs, cs->cpg_fd, CS_EV_CPG, EPOLLIN) < 0 ||
+	cs->lost = cs->lost || cs_cpg_open(cs) < 0 ||
+		   cs_watch(cs, cs->cpg_fd, CS_EV_CPG, EPOLLIN) < 0 ||
 		   cs_watch(cs, cs->votequorum_fd, CS_EV_VOTEQUORUM, EPOLLIN) < 0 ||
 		   cs_watch(cs, cs->quorum_fd, CS_EV_QUORUM, EPOLLIN) < 0 ||
 		   cs_watch(cs, cs->cmap.fd, CS_EV_CMAP, EPOLLIN) < 0;
@@ -146,7 +148,7 @@ static void cs_connect(struct cs *cs)
 	cs->now.process_exited = false;
 	cs->now.connected = true;
 	cs->updates.error[0] = '\0'; /* report the same error again if it recurs */
-	cs->retry_ms = 0;	 /* register at once */
+	cs->retry_ms = 0;	     /* register at once */
 	cs->info_wanted = true;
 	cs_publish(cs); /* publish first, because registering may wait for totem */
 	cs_config_update(cs);
@@ -159,7 +161,8 @@ static void cs_vote_apply(struct cs *cs, const struct cs_mailbox *mailbox)
 	cs->vote_proven = false;
 	if (!mailbox->vote_pending && proven)
 		cs_poll(cs, &cs->echo.vote);
-	else if (!mailbox->vote_pending && cs->echo.repoll && cs_vote_due(&cs->echo.last, clock_now_ms()))
+	else if (!mailbox->vote_pending && cs->echo.repoll &&
+		 cs_vote_due(&cs->echo.last, clock_now_ms()))
 		cs_poll(cs, &cs->echo.last);
 	if (!mailbox->vote_pending)
 		return;
@@ -191,12 +194,15 @@ static void cs_kill_apply(struct cs *cs, const struct cs_mailbox *mailbox)
 /* Return true if the liveness message has any content, and must therefore be repeated. */
 static bool cs_has_liveness(const struct cs *cs)
 {
-	return cs->liveness.message.disk_failed || cs->liveness.message.probe || cs->liveness.message.acked;
+	return cs->liveness.message.disk_failed || cs->liveness.message.probe ||
+	       cs->liveness.message.acked;
 }
 
 static bool liveness_msg_due(const struct cs *cs)
 {
-	return !cs->liveness_msg.in_flight && (cs->liveness.pending || (cs_has_liveness(cs) && clock_now_ms() >= cs->liveness_due_ms));
+	return !cs->liveness_msg.in_flight &&
+	       (cs->liveness.pending ||
+		(cs_has_liveness(cs) && clock_now_ms() >= cs->liveness_due_ms));
 }
 
 /*

@@ -15,7 +15,7 @@
 
 #define CS_TRY_AGAIN_MAX 5
 #define CS_TRY_AGAIN_MS	 2
-#define CS_REGISTER_MS	 100 /* delay between attempts to register while corosync is busy */
+#define CS_REGISTER_MS	 100  /* delay between attempts to register while corosync is busy */
 #define CS_REFUSED_MS	 5000 /* delay after a rejection, because corosync logs each one */
 
 bool cs_gone(int rc)
@@ -47,11 +47,14 @@ static void on_nodelist(votequorum_handle_t handle, uint64_t context, votequorum
 		return;
 	if (ring.seq != cs->now.ring.seq) {
 		cs_echo_new_membership(&cs->echo);
-		liveness_msg_new_membership(&cs->liveness_msg, (struct qd_ring_id){ .node_id = ring.nodeid, .seq = ring.seq });
+		liveness_msg_new_membership(
+			&cs->liveness_msg,
+			(struct qd_ring_id){ .node_id = ring.nodeid, .seq = ring.seq });
 		cs->kill = 0;
 	}
-	cs_state_membership(&cs->now, (struct qd_ring_id){ .node_id = ring.nodeid, .seq = ring.seq }, ids,
-		      count);
+	cs_state_membership(&cs->now,
+			    (struct qd_ring_id){ .node_id = ring.nodeid, .seq = ring.seq }, ids,
+			    count);
 }
 
 /* Unlike libquorum's callback, this one has no ring ID, so it only triggers a new getinfo call. */
@@ -93,8 +96,10 @@ static void on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_se
 
 static int open_failed(struct cs *cs, const char *what, int rc)
 {
-	cs_state_error(&cs->updates, "%s (%s: %s)", cs_gone(rc) ? "corosync is not running on this node" :
-		       "no connection to corosync", what, rc_text(rc));
+	cs_state_error(&cs->updates, "%s (%s: %s)",
+		       cs_gone(rc) ? "corosync is not running on this node"
+				   : "no connection to corosync",
+		       what, rc_text(rc));
 	cs_quorum_close(cs);
 	return -ENOTCONN;
 }
@@ -119,7 +124,8 @@ static int votequorum_open(struct cs *cs)
 	if (rc == CS_OK)
 		rc = (int)votequorum_context_set(handle, cs);
 	if (rc == CS_OK)
-		rc = CS_CALL(&cs->call, votequorum_trackstart(handle, 0, CS_TRACK_CURRENT | CS_TRACK_CHANGES));
+		rc = CS_CALL(&cs->call,
+			     votequorum_trackstart(handle, 0, CS_TRACK_CURRENT | CS_TRACK_CHANGES));
 	return rc == CS_OK ? 0 : open_failed(cs, "votequorum", rc);
 }
 
@@ -136,8 +142,9 @@ int cs_quorum_open(struct cs *cs)
 		return open_failed(cs, "quorum", rc);
 	cs->quorum = handle;
 	if (type != QUORUM_SET) {
-		cs_state_error(&cs->updates, "corosync runs without votequorum: corosync.conf needs "
-					 "\"provider: corosync_votequorum\" in its quorum section");
+		cs_state_error(&cs->updates,
+			       "corosync runs without votequorum: corosync.conf needs "
+			       "\"provider: corosync_votequorum\" in its quorum section");
 		cs_quorum_close(cs);
 		return -ENOTCONN;
 	}
@@ -149,7 +156,8 @@ int cs_quorum_open(struct cs *cs)
 	if (rc == CS_OK && votequorum_open(cs) < 0)
 		return -ENOTCONN;
 	if (rc == CS_OK)
-		rc = CS_CALL(&cs->call, quorum_trackstart(handle, CS_TRACK_CURRENT | CS_TRACK_CHANGES));
+		rc = CS_CALL(&cs->call,
+			     quorum_trackstart(handle, CS_TRACK_CURRENT | CS_TRACK_CHANGES));
 	if (rc != CS_OK)
 		return open_failed(cs, "quorum", rc);
 	cs_quorum_dispatch(cs);
@@ -224,7 +232,8 @@ static void vote_withdraw_again(struct cs *cs)
 static int info_get(struct cs *cs, struct votequorum_info *ret)
 {
 	memset(ret, 0, sizeof(*ret)); /* a failed getinfo call leaves it unchanged */
-	return CS_CALL(&cs->call, votequorum_getinfo(cs->votequorum, VOTEQUORUM_QDEVICE_NODEID, ret));
+	return CS_CALL(&cs->call,
+		       votequorum_getinfo(cs->votequorum, VOTEQUORUM_QDEVICE_NODEID, ret));
 }
 
 void cs_info(struct cs *cs)
@@ -272,8 +281,8 @@ static void register_refused(struct cs *cs, int rc)
 			       "does not go with a device, see corosync's log",
 			       cs->name);
 	else
-		cs_state_error(&cs->updates, "quorum device \"%s\" refused by corosync: %s", cs->name,
-			       rc_text(rc));
+		cs_state_error(&cs->updates, "quorum device \"%s\" refused by corosync: %s",
+			       cs->name, rc_text(rc));
 }
 
 /* Record what the result of a registration or a vote reveals. Corosync has no flag for a disabled
@@ -313,8 +322,8 @@ static void poll_refused(struct cs *cs, int rc)
 	/* These errors mean that another program has unregistered or renamed the device. */
 	if (rc == CS_ERR_NOT_EXIST || rc == CS_ERR_INVALID_PARAM)
 		cs->now.registered = false;
-	cs_state_error(&cs->updates, "vote of quorum device \"%s\" refused by corosync: %s", cs->name,
-		       rc_text(rc));
+	cs_state_error(&cs->updates, "vote of quorum device \"%s\" refused by corosync: %s",
+		       cs->name, rc_text(rc));
 }
 
 /*
@@ -325,7 +334,8 @@ static void poll_refused(struct cs *cs, int rc)
 static void end_token_hold(struct cs *cs)
 {
 	if (cs->now.syncing &&
-	    cs_gone(CS_CALL(&cs->call, votequorum_qdevice_update(cs->votequorum, cs->name, cs->name))))
+	    cs_gone(CS_CALL(&cs->call,
+			    votequorum_qdevice_update(cs->votequorum, cs->name, cs->name))))
 		cs->lost = true;
 }
 
@@ -346,8 +356,8 @@ void cs_poll(struct cs *cs, const struct cs_vote *vote)
 		clock_pause(CS_TRY_AGAIN_MS);
 	}
 	disabled_update(cs, rc);
-	cs_echo_polled(&cs->echo, vote, cast, rc == CS_OK, cs->local_config.device_timeout_ms, now_ms,
-		       clock_now_ms());
+	cs_echo_polled(&cs->echo, vote, cast, rc == CS_OK, cs->local_config.device_timeout_ms,
+		       now_ms, clock_now_ms());
 	if (cs_state_polled(&cs->now, vote, cast, rc == CS_OK) || (rc == CS_OK && !cast))
 		cs->info_wanted = true;
 	if (rc == CS_OK)

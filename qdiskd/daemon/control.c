@@ -16,8 +16,8 @@ struct request {
 	struct daemon *d;
 	const struct word *command;
 	const char *arguments; /* everything after the command word */
-	uint32_t id; /* the node that the request names; 0 if none */
-	const char *rest; /* what follows the node */
+	uint32_t id;	       /* the node that the request names; 0 if none */
+	const char *rest;      /* what follows the node */
 	char *text;
 	size_t size;
 };
@@ -26,8 +26,8 @@ struct request {
 struct word {
 	const char *word;
 	size_t (*handler)(const struct request *q);
-	bool begin; /* start the operation; if false, only report its progress */
-	bool poison_pill; /* use poison-pill fencing */
+	bool begin;		     /* start the operation; if false, only report its progress */
+	bool poison_pill;	     /* use poison-pill fencing */
 	enum qd_fence_result result; /* the result to record for an external fencing operation */
 };
 
@@ -72,7 +72,8 @@ static const struct qd_peer *peer_named(const struct request *q)
 {
 	const struct qd_state *s = &q->d->engine.state;
 
-	return qd_has(s->params.nodes, q->id) && q->id != s->params.node_id ? &s->peer[q->id - 1] : NULL;
+	return qd_has(s->params.nodes, q->id) && q->id != s->params.node_id ? &s->peer[q->id - 1]
+									    : NULL;
 }
 
 /* Return the incarnation that the request names, or 0 if it names none. */
@@ -147,7 +148,8 @@ static enum reboot_evidence reboot_evidence(const struct request *q)
 
 	if (!m || named == 0 || named != q->d->fence_requested[q->id - 1])
 		return NOT_REBOOTED;
-	if (named == m->block.incarnation || !fencing_peer_just_booted(m) || m->dead || m->timed_out)
+	if (named == m->block.incarnation || !fencing_peer_just_booted(m) || m->dead ||
+	    m->timed_out)
 		return NOT_REBOOTED;
 
 	/* A single block may be a late write of an older incarnation. Only one that keeps writing
@@ -244,7 +246,8 @@ static bool only_the_caller_can_fence(const struct request *q, enum qd_fence_sta
 	/* The node has rejoined corosync without qdiskd, so it has no incarnation to evict. */
 	if (is_fenced(answer))
 		return qd_has(q->d->fence_returned, q->id);
-	return answer == QD_FENCE_STATUS_NOT_MASTER || answer == QD_FENCE_STATUS_NO_MASTER || answer == QD_FENCE_STATUS_UNSEEN;
+	return answer == QD_FENCE_STATUS_NOT_MASTER || answer == QD_FENCE_STATUS_NO_MASTER ||
+	       answer == QD_FENCE_STATUS_UNSEEN;
 }
 
 /*
@@ -264,7 +267,8 @@ static size_t reply_caller_fences(const struct request *q, enum qd_fence_status 
 static size_t on_fence(const struct request *q)
 {
 	struct qd_engine *engine = &q->d->engine;
-	enum qd_fence_status answer = qd_fence_check(&engine->state, q->id, q->command->poison_pill);
+	enum qd_fence_status answer =
+		qd_fence_check(&engine->state, q->id, q->command->poison_pill);
 	char reason[QD_NODE_NAME_LEN + 200];
 
 	if (reboot_evidence(q) != NOT_REBOOTED)
@@ -332,8 +336,9 @@ static size_t on_fence_power(const struct request *q)
 	if (answer == QD_FENCE_STATUS_DONE && !qd_has(q->d->fence_returned, q->id))
 		return reply(q, "off", "it was fenced, and has not come back");
 	return reply(q, "unknown",
-		     answer == QD_FENCE_STATUS_FABRIC_FENCED ? qd_fence_status_text(answer)
-					     : "it does not beat on the LUN, and was not fenced");
+		     answer == QD_FENCE_STATUS_FABRIC_FENCED
+			     ? qd_fence_status_text(answer)
+			     : "it does not beat on the LUN, and was not fenced");
 }
 
 /* Reply with one line per node, in the format of a fence agent's "list" action. */
@@ -447,7 +452,8 @@ static size_t on_fence_ack(const struct request *q)
 			"corosync still lists it as a member, so it may be running; if it has just "
 			"failed, try again in a few seconds");
 	if (s->master && s->master != s->params.node_id) {
-		(void)snprintf(reason, sizeof(reason), "only the master's word counts; the master is %s",
+		(void)snprintf(reason, sizeof(reason),
+			       "only the master's word counts; the master is %s",
 			       daemon_node_name(q->d, s->master));
 		return reply(q, "refused", reason);
 	}
@@ -473,7 +479,8 @@ static size_t on_fence_tested(const struct request *q)
 	if (outcome == FENCE_SUCCEEDED && q->d->fence_monitor.problem[q->id - 1][0] &&
 	    q->id != q->d->params.node_id && fence_monitor_test_soon(q->d, q->id))
 		return reply(q, "ok", "qdiskd repeats the test");
-	fence_monitor_record(q->d, q->id, (enum fence_outcome)outcome, problem + strspn(problem, " "));
+	fence_monitor_record(q->d, q->id, (enum fence_outcome)outcome,
+			     problem + strspn(problem, " "));
 	return reply(q, "ok", "it is in the status");
 }
 

@@ -19,7 +19,8 @@ static void failure_log(const struct daemon *d, bool write, int result, uint32_t
 	const char *what = write ? "write" : "read";
 
 	if (result == -ENODATA && bytes)
-		log_line(LOG_ERR, "quorum disk %s fails: %s: ended after %u bytes, it has become smaller",
+		log_line(LOG_ERR,
+			 "quorum disk %s fails: %s: ended after %u bytes, it has become smaller",
 			 d->disk.path, what, bytes);
 	else /* ENODATA without any bytes means that the kernel has removed the device */
 		log_line(LOG_ERR, "quorum disk %s fails: %s: %s", d->disk.path, what,
@@ -68,7 +69,7 @@ static void failures_report(int fd, void *data)
 	d->write_failed = 0;
 	if (read)
 		qd_engine_read_done(&d->engine, d->read_io, NULL, 0);
-	for_each_node(id, slots)
+	for_each_node (id, slots)
 		qd_engine_write_done(&d->engine, id, d->write_io, 0);
 }
 
@@ -133,7 +134,8 @@ static void on_io(void *arg, const struct aio_done *done)
 				     done->latency_us);
 	/* A label mismatch counts as a read error, because this node must not write to the disk. */
 	if (done->kind == AIO_READ && io == QD_IO_OK)
-		health_update(d, /* write */ false, d->engine.label_io == QD_IO_LABEL_MISMATCH ? -ESTALE : 0, 0);
+		health_update(d, /* write */ false,
+			      d->engine.label_io == QD_IO_LABEL_MISMATCH ? -ESTALE : 0, 0);
 }
 
 void disk_io_on_event(int fd, void *data)

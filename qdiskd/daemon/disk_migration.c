@@ -20,19 +20,24 @@ int startup_check_migration(struct daemon *d)
 	if (d->restarted.kind == RESTART_COORDINATED)
 		return EXIT_OK;
 	if (d->disk.label.reserved)
-		return startup_fail(d, EXIT_CONFIG, "nodes that run on another quorum disk are to move to this one, and have "
-				    "not yet; have them read their configuration again (qdisk-tool status tells for whom "
-				    "they wait), or, if none runs, label this one anew with mkqdisk -c");
+		return startup_fail(
+			d, EXIT_CONFIG,
+			"nodes that run on another quorum disk are to move to this one, and have "
+			"not yet; have them read their configuration again (qdisk-tool status tells for whom "
+			"they wait), or, if none runs, label this one anew with mkqdisk -c");
 	rc = node_slots_read(d->disk.path, qd_label_capacity(&d->disk.label), &now);
 	if (rc != 0)
 		return startup_fail(d, EXIT_DEVICE, "cannot read the slots: %s", device_error(-rc));
 	for (uint32_t i = 0; i < QD_NODE_MAX; i++) {
 		const struct qd_restart_request *next = &now.restart_request[i];
 
-		if (memcmp(next->uuid, qd_no_uuid, QD_UUID_LEN) != 0 && memcmp(next->uuid, d->disk.label.uuid, QD_UUID_LEN) != 0)
-			return startup_fail(d, EXIT_CONFIG, "node %u (%s) has moved from this quorum disk to the one labelled "
-					    "'%s'; use that one, or label this one anew with mkqdisk -c",
-					    i + 1, now.slot[i].block.ext.node_name, next->label);
+		if (memcmp(next->uuid, qd_no_uuid, QD_UUID_LEN) != 0 &&
+		    memcmp(next->uuid, d->disk.label.uuid, QD_UUID_LEN) != 0)
+			return startup_fail(
+				d, EXIT_CONFIG,
+				"node %u (%s) has moved from this quorum disk to the one labelled "
+				"'%s'; use that one, or label this one anew with mkqdisk -c",
+				i + 1, now.slot[i].block.ext.node_name, next->label);
 	}
 	return EXIT_OK;
 }
@@ -44,7 +49,8 @@ int startup_claim_disk(struct daemon *d)
 	if (!label->has_ext || (label->cluster[0] && !label->reserved))
 		return EXIT_OK; /* already claimed, or a CMAN label without room for the name */
 	label->reserved = false;
-	(void)snprintf(label->cluster, sizeof(label->cluster), "%.*s", (int)sizeof(label->cluster) - 1, d->cs_config.cluster);
+	(void)snprintf(label->cluster, sizeof(label->cluster), "%.*s",
+		       (int)sizeof(label->cluster) - 1, d->cs_config.cluster);
 	return label_write(d);
 }
 
@@ -63,9 +69,11 @@ int startup_prepare_migration(struct daemon *d)
 	discover_uuid_text(identity, now);
 	moves = strcmp(now, d->options.current_uuid) != 0;
 	if (moves && (!label->has_ext || label->cluster[0]))
-		return startup_fail(d, EXIT_CONFIG, "%s label it anew with mkqdisk -c",
-				    label->has_ext ? "has been a quorum disk; if other nodes run on it restart qdiskd here, else"
-						   : "was labelled by the Cluster Suite; to move to it");
+		return startup_fail(
+			d, EXIT_CONFIG, "%s label it anew with mkqdisk -c",
+			label->has_ext
+				? "has been a quorum disk; if other nodes run on it restart qdiskd here, else"
+				: "was labelled by the Cluster Suite; to move to it");
 	if (moves && !label->reserved) {
 		label->reserved = true; /* from now on, no node can start on it alone */
 		if (label_write(d) != EXIT_OK)
@@ -73,8 +81,9 @@ int startup_prepare_migration(struct daemon *d)
 	}
 	if (moves)
 		memcpy(uuid, label->uuid, sizeof(uuid));
-	startup_log(d, "wish %" PRIx32 " %" PRIx64 " %" PRIx64 " %s", qd_restart_request_digest(label->uuid, quorum_device_name(d)),
-		  uuid[0], uuid[1], moves ? label->name : "");
+	startup_log(d, "wish %" PRIx32 " %" PRIx64 " %" PRIx64 " %s",
+		    qd_restart_request_digest(label->uuid, quorum_device_name(d)), uuid[0], uuid[1],
+		    moves ? label->name : "");
 	return EXIT_OK;
 }
 
@@ -83,7 +92,8 @@ bool restart_request_parse(const char *output, struct qd_restart_request *ret)
 	uint64_t uuid[2];
 	int at = 0;
 
-	if (sscanf(output, "wish %" SCNx32 " %" SCNx64 " %" SCNx64 " %n", &ret->digest, &uuid[0], &uuid[1], &at) != 3)
+	if (sscanf(output, "wish %" SCNx32 " %" SCNx64 " %" SCNx64 " %n", &ret->digest, &uuid[0],
+		   &uuid[1], &at) != 3)
 		return false;
 	memcpy(ret->uuid, uuid, sizeof(ret->uuid));
 	(void)snprintf(ret->label, sizeof(ret->label), "%s", output + at);

@@ -108,7 +108,9 @@ static void follow_label(struct daemon *d, uint64_t now_ms)
 	    strcmp(now.name, e->label.name) != 0 || qd_label_same_disk(&now, &e->label))
 		d->reopen.relabeled_ms = now_ms;
 	if (now_ms - d->reopen.relabeled_ms >= qd_cluster_vote_expiry_wait_ms(&d->engine.state)) {
-		log_line(LOG_ERR, "the quorum disk was labelled anew as '%s': ending, for a new start on it", now.name);
+		log_line(LOG_ERR,
+			 "the quorum disk was labelled anew as '%s': ending, for a new start on it",
+			 now.name);
 		daemon_exit(d, EXIT_DEVICE);
 	}
 }
@@ -138,7 +140,8 @@ void disk_reopen_apply(struct daemon *d)
 	int old_fd = quorum_disk->device.fd, old_hold_fd = quorum_disk->hold_fd;
 
 	if (!f->map && !disk_is_lost(d, daemon_now_ms())) {
-		reopen_helper_close(&l->helper, f->device.fd, f->claim_fd); /* the old device works again */
+		reopen_helper_close(&l->helper, f->device.fd,
+				    f->claim_fd); /* the old device works again */
 		f->found = false;
 		return;
 	}

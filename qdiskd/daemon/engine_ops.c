@@ -41,7 +41,7 @@ static void op_alarm(void *ctx, uint64_t at_ms)
 					       .tv_nsec = (long)(at_ms % 1000) * 1000000 } };
 
 	if (at_ms == 0)
-		at.it_value.tv_nsec = 1;	/* 0 would disarm the timer */
+		at.it_value.tv_nsec = 1; /* 0 would disarm the timer */
 	(void)timerfd_settime(d->alarm_fd, TFD_TIMER_ABSTIME, &at, NULL);
 }
 
@@ -56,12 +56,13 @@ static void op_corosync(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs)
 }
 
 static void op_vote(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast,
-		      uint64_t good_until_ms)
+		    uint64_t good_until_ms)
 {
 	struct daemon *d = ctx;
 
-	cs_vote(d->cs, &(struct cs_vote){ .seq = seq, .ring = ring, .cast = cast,
-					  .good_until_ms = good_until_ms });
+	cs_vote(d->cs,
+		&(struct cs_vote){
+			.seq = seq, .ring = ring, .cast = cast, .good_until_ms = good_until_ms });
 }
 
 static void op_unregister(void *ctx)
@@ -190,7 +191,8 @@ static int parts_open(struct daemon *d)
 
 	d->status_file.fd = -1;
 	d->watchdog.fd = -1;
-	rc = aio_open(dev->fd, slot_count(d->params.nodes), dev->slot_size, dev->sector_size, &d->aio);
+	rc = aio_open(dev->fd, slot_count(d->params.nodes), dev->slot_size, dev->sector_size,
+		      &d->aio);
 
 	if (rc == 0)
 		rc = runner_open(&d->runner, QD_HEURISTICSDIR);
@@ -238,11 +240,25 @@ int engine_ops_open(struct daemon *d)
 	if (rc != 0)
 		return rc;
 	d->ops = (struct qd_engine_ops){
-		.ctx = d, .clock = op_clock, .random = op_random, .read = disk_io_read,
-		.write = disk_io_write, .corosync = op_corosync, .vote = op_vote,
-		.unregister = op_unregister, .kill_local_corosync = op_kill_local_corosync, .kill_peer_corosync = op_kill_peer_corosync, .fence = fencing_request,
-		.score = heuristics_score, .pet = daemon_watchdog_pet, .send_liveness = op_send_liveness, .self_fence = op_self_fence, .exit = op_exit,
-		.log_message = op_log_message, .alarm = op_alarm, .publish = op_publish,
+		.ctx = d,
+		.clock = op_clock,
+		.random = op_random,
+		.read = disk_io_read,
+		.write = disk_io_write,
+		.corosync = op_corosync,
+		.vote = op_vote,
+		.unregister = op_unregister,
+		.kill_local_corosync = op_kill_local_corosync,
+		.kill_peer_corosync = op_kill_peer_corosync,
+		.fence = fencing_request,
+		.score = heuristics_score,
+		.pet = daemon_watchdog_pet,
+		.send_liveness = op_send_liveness,
+		.self_fence = op_self_fence,
+		.exit = op_exit,
+		.log_message = op_log_message,
+		.alarm = op_alarm,
+		.publish = op_publish,
 	};
 	d->start_ms = daemon_now_ms();
 	qd_score_init(&d->score, &d->config, &d->params, d->start_ms);

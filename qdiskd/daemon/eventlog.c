@@ -30,7 +30,8 @@ static void find_newest(struct daemon *d, const uint8_t *area)
 		    e.number > writer->number)
 			writer->number = e.number;
 	}
-	memcpy(writer->sector, area + (size_t)writer->number % QD_EVENTLOG_EVENTS * QD_EVENT_BYTES / size * size,
+	memcpy(writer->sector,
+	       area + (size_t)writer->number % QD_EVENTLOG_EVENTS * QD_EVENT_BYTES / size * size,
 	       size);
 }
 
@@ -48,7 +49,8 @@ void eventlog_open(struct daemon *d)
 		find_newest(d, area);
 		d->eventlog.offset = offset;
 	} else {
-		startup_log(d, "%s: the diary cannot be read, and is not kept: %s", d->disk.path, device_error(-rc));
+		startup_log(d, "%s: the diary cannot be read, and is not kept: %s", d->disk.path,
+			    device_error(-rc));
 	}
 out:
 	free(area);
@@ -83,11 +85,12 @@ static void write_next(struct daemon *d)
 		return;
 	if (offset_of(number) % size == 0)
 		memset(writer->sector, 0, size);
-	for (; writer->writing < writer->count && offset_of(number) / size == sector; number++, writer->writing++)
-		memcpy(writer->sector + offset_of(number) % size, writer->queue[number % EVENTLOG_QUEUE],
-		       QD_EVENT_BYTES);
-	if (aio_evict(d->aio, writer->offset + (uint64_t)sector * size, writer->sector, size, AIO_CACHED) ==
-	    0)
+	for (; writer->writing < writer->count && offset_of(number) / size == sector;
+	     number++, writer->writing++)
+		memcpy(writer->sector + offset_of(number) % size,
+		       writer->queue[number % EVENTLOG_QUEUE], QD_EVENT_BYTES);
+	if (aio_evict(d->aio, writer->offset + (uint64_t)sector * size, writer->sector, size,
+		      AIO_CACHED) == 0)
 		return;
 	writer->writing = 0;
 	writer->retry_ms = daemon_now_ms() + RETRY_MS;
@@ -128,7 +131,8 @@ void eventlog_put(struct daemon *d, struct qd_eventlog_event *event)
 	if (writer->offset == 0)
 		return;
 	if (writer->count == EVENTLOG_QUEUE) {
-		writer->lost = writer->lost < UINT16_MAX ? (uint16_t)(writer->lost + 1) : UINT16_MAX;
+		writer->lost =
+			writer->lost < UINT16_MAX ? (uint16_t)(writer->lost + 1) : UINT16_MAX;
 		return;
 	}
 	event->number = ++writer->number;

@@ -13,7 +13,7 @@
 #include "daemon.h"
 
 #define HOOKS_DEADLINE_MS 60000u
-#define NO_HOOKS		  3 /* exit status of the HOOKS script if there are no hooks */
+#define NO_HOOKS	  3 /* exit status of the HOOKS script if there are no hooks */
 
 /* Run each hook for at most ten seconds. Skip hooks that a user other than root could modify. */
 #define HOOKS                                                                                      \
@@ -66,7 +66,8 @@ static const char *disk_lost_event(const struct daemon *d)
 {
 	qd_mask others = d->cs_state.members & ~qd_bit(d->params.node_id);
 
-	return others && (others & ~d->cs_state.disk_failed) == 0 ? "disk-lost-for-all" : "disk-lost";
+	return others && (others & ~d->cs_state.disk_failed) == 0 ? "disk-lost-for-all"
+								  : "disk-lost";
 }
 
 /* Return an event name only for a change. The first connection is not "corosync-back". */
@@ -91,7 +92,8 @@ const char *events_classify(struct daemon *d, const struct qd_logmsg *msg)
 	if (msg->id == QD_LOGMSG_COROSYNC_GONE || msg->id == QD_LOGMSG_COROSYNC_STALLED ||
 	    msg->id == QD_LOGMSG_COROSYNC_BACK)
 		return corosync_event(d, msg->id == QD_LOGMSG_COROSYNC_BACK);
-	if (msg->id == QD_LOGMSG_MASTER || msg->id == QD_LOGMSG_TAKEOVER || msg->id == QD_LOGMSG_MASTER_IS)
+	if (msg->id == QD_LOGMSG_MASTER || msg->id == QD_LOGMSG_TAKEOVER ||
+	    msg->id == QD_LOGMSG_MASTER_IS)
 		c->masters++;
 	else if (msg->id == QD_LOGMSG_FENCE_OK || msg->id == QD_LOGMSG_FENCE_FABRIC)
 		c->fenced++;
@@ -105,7 +107,7 @@ const char *events_classify(struct daemon *d, const struct qd_logmsg *msg)
 uint32_t events_node(const struct daemon *d, const struct qd_logmsg *msg)
 {
 	bool local = msg->id == QD_LOGMSG_VOTE || msg->id == QD_LOGMSG_MASTER ||
-		    msg->id == QD_LOGMSG_TAKEOVER || msg->node == 0;
+		     msg->id == QD_LOGMSG_TAKEOVER || msg->node == 0;
 
 	return local ? d->params.node_id : msg->node;
 }
@@ -168,7 +170,8 @@ static void hooks_start(struct daemon *d)
 		return;
 	(void)snprintf(name, sizeof(name), "QDISK_EVENT=%s", next->name);
 	(void)snprintf(node, sizeof(node), "QDISK_NODE_ID=%u", next->node);
-	(void)snprintf(node_name, sizeof(node_name), "QDISK_NODE=%s", daemon_node_name(d, next->node));
+	(void)snprintf(node_name, sizeof(node_name), "QDISK_NODE=%s",
+		       daemon_node_name(d, next->node));
 	(void)snprintf(cluster, sizeof(cluster), "QDISK_CLUSTER=%s", d->cs_config.cluster);
 	(void)snprintf(message, sizeof(message), "QDISK_MESSAGE=%s", next->text);
 	(void)snprintf(at, sizeof(at), "QDISK_TIME=%llu", (unsigned long long)next->wall_s);
@@ -190,7 +193,8 @@ static void hooks_enqueue(struct daemon *d, const char *name, uint32_t node, con
 		return;
 	if (e->count == EVENTS_MAX) {
 		if (e->lost++ == 0)
-			log_line(LOG_WARNING, "events: the hooks are too slow, some events are left out");
+			log_line(LOG_WARNING,
+				 "events: the hooks are too slow, some events are left out");
 	} else {
 		*last = (struct event){ .name = name,
 					.node = node,
@@ -218,14 +222,15 @@ static void clock_compare(const struct daemon *d, uint64_t now_ms, struct qd_eve
 
 	if (!m || !m->block_valid)
 		return;
-	ahead_ms = (int64_t)(e->wall_ms - (now_ms - m->last_heartbeat_ms)) - (int64_t)m->block.wall_s * 1000;
+	ahead_ms = (int64_t)(e->wall_ms - (now_ms - m->last_heartbeat_ms)) -
+		   (int64_t)m->block.wall_s * 1000;
 	e->clock_node = (uint8_t)id;
 	if (ahead_ms < -1000 || ahead_ms > 2000 + (int64_t)s->params.timings.interval_ms)
 		e->ahead_s = (int32_t)(ahead_ms / 1000);
 }
 
 static void record_on_disk(struct daemon *d, int level, const char *name, uint32_t node,
-		       const char *text, struct qd_event_detail detail)
+			   const char *text, struct qd_event_detail detail)
 {
 	const struct qd_state *s = &d->engine.state;
 	struct qd_eventlog_event e = {
@@ -258,7 +263,7 @@ static void record_on_disk(struct daemon *d, int level, const char *name, uint32
 /* ---- Reporting to all destinations ---- */
 
 static void record_event(struct daemon *d, int level, const char *name, uint32_t node,
-		      const char *text, struct qd_event_detail detail)
+			 const char *text, struct qd_event_detail detail)
 {
 	log_event(level, name, name ? daemon_node_name(d, node) : "", text);
 	if (name)
@@ -298,14 +303,14 @@ void events_self_fence(struct daemon *d, enum qd_self_fence reason)
 
 	(void)snprintf(text, sizeof(text), "%s - REBOOTING", qd_self_fence_text(reason));
 	record_event(d, LOG_EMERG, "ended-itself", d->params.node_id, text,
-		  (struct qd_event_detail){ .reason = QD_EVENT_REASON(reason) });
+		     (struct qd_event_detail){ .reason = QD_EVENT_REASON(reason) });
 }
 
 static void report_membership(struct daemon *d, qd_mask members)
 {
 	char text[EVENT_TEXT_LEN] = "corosync's ring has the nodes";
 
-	for_each_node(id, members)
+	for_each_node (id, members)
 		qd_text_add(text, sizeof(text), " %s", daemon_node_name(d, id));
 	event_emit(d, LOG_INFO, "ring", d->params.node_id, text);
 }
@@ -322,7 +327,8 @@ void events_check_corosync(struct daemon *d, const struct qd_state *state)
 	if (cs->quorate && !e->quorate)
 		event_emit(d, LOG_INFO, "quorum-back", d->params.node_id, "this node is quorate");
 	else if (!cs->quorate && e->quorate)
-		event_emit(d, LOG_WARNING, "quorum-lost", d->params.node_id, "this node is no longer quorate");
+		event_emit(d, LOG_WARNING, "quorum-lost", d->params.node_id,
+			   "this node is no longer quorate");
 	e->members = cs->members;
 	e->quorate = cs->quorate;
 }

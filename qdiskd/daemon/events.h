@@ -19,9 +19,9 @@ struct daemon;
 
 /** An event that is waiting for the hooks. */
 struct event {
-	const char *name; /* a static string, such as "vote-lost" */
-	uint32_t node; /* ID of the node that the event is about */
-	uint64_t wall_s; /* wall-clock time, in seconds */
+	const char *name;	   /* a static string, such as "vote-lost" */
+	uint32_t node;		   /* ID of the node that the event is about */
+	uint64_t wall_s;	   /* wall-clock time, in seconds */
 	char text[EVENT_TEXT_LEN]; /* the log message */
 };
 
@@ -48,10 +48,10 @@ struct eventlog_writer {
 	uint32_t number; /* sequence number of the newest event */
 	/* The newest `count` events are queued. The oldest `writing` of those are in flight. */
 	uint32_t count, writing;
-	uint16_t lost;	   /* events dropped since the last one that was queued */
-	bool failed;	   /* the current series of write errors has been logged */
-	uint64_t retry_ms; /* after an error, the earliest time for the next write */
-	uint8_t sector[QD_SECTOR_MAX];		    /* the sector that was written last */
+	uint16_t lost;		       /* events dropped since the last one that was queued */
+	bool failed;		       /* the current series of write errors has been logged */
+	uint64_t retry_ms;	       /* after an error, the earliest time for the next write */
+	uint8_t sector[QD_SECTOR_MAX]; /* the sector that was written last */
 	uint8_t queue[EVENTLOG_QUEUE][QD_EVENT_BYTES]; /* encoded, at [number % EVENTLOG_QUEUE] */
 };
 

@@ -72,9 +72,9 @@ void fencing_on_message(void *arg, enum fence_msg kind, const char *text)
 {
 	const struct daemon *d = arg;
 
-	log_line(fence_log_limit_hides_agents(&d->fence_log_limit)			? LOG_DEBUG
+	log_line(fence_log_limit_hides_agents(&d->fence_log_limit)	 ? LOG_DEBUG
 		 : kind == FENCE_MSG_REASON || kind == FENCE_MSG_PROBLEM ? LOG_WARNING
-									: LOG_NOTICE,
+									 : LOG_NOTICE,
 		 "%s", text);
 }
 
@@ -90,7 +90,7 @@ void fencing_on_event(int fd, void *data)
 static bool fenced_still(const struct qd_peer *m)
 {
 	return m->block_valid && ((m->fenced && m->fenced_incarnation == m->block.incarnation) ||
-			    m->fabric_fenced_incarnation == m->block.incarnation);
+				  m->fabric_fenced_incarnation == m->block.incarnation);
 }
 
 bool fencing_peer_just_booted(const struct qd_peer *m)
@@ -115,7 +115,8 @@ static void request_expire(struct daemon *d, uint32_t id, const struct qd_peer *
  */
 static void fenced_watch(struct daemon *d, uint32_t id, const struct qd_peer *m, bool member)
 {
-	if (fence_busy(&d->fence, id) && m->block_valid && m->block.incarnation != d->fencing[id - 1])
+	if (fence_busy(&d->fence, id) && m->block_valid &&
+	    m->block.incarnation != d->fencing[id - 1])
 		fence_drop(&d->fence, id);
 	if (!fenced_still(m))
 		d->fence_left &= ~qd_bit(id), d->fence_returned &= ~qd_bit(id);
@@ -127,13 +128,18 @@ static void fenced_watch(struct daemon *d, uint32_t id, const struct qd_peer *m,
 
 void fencing_track_peers(struct daemon *d, const struct qd_state *state, uint64_t wall_s)
 {
-	for_each_node(id, state->params.nodes & ~qd_bit(state->params.node_id)) {
+	for_each_node (id, state->params.nodes & ~qd_bit(state->params.node_id)) {
 		const struct qd_peer *m = &state->peer[id - 1];
 		/* During a disk outage, the peer may have been fenced and have rebooted since its
 		 * last heartbeat. Use its last sign of life over corosync if that is newer. */
-		bool by_corosync = (state->outage.active || qd_has(state->outage.promised_to, id)) && m->last_traffic_ms > m->last_heartbeat_ms;
+		bool by_corosync =
+			(state->outage.active || qd_has(state->outage.promised_to, id)) &&
+			m->last_traffic_ms > m->last_heartbeat_ms;
 
-		fence_heartbeats_record(&d->heartbeats, id, by_corosync ? m->last_traffic_ms : m->heartbeat_seen ? m->last_heartbeat_ms : 0);
+		fence_heartbeats_record(&d->heartbeats, id,
+					by_corosync	    ? m->last_traffic_ms
+					: m->heartbeat_seen ? m->last_heartbeat_ms
+							    : 0);
 		request_expire(d, id, m);
 		if (m->fenced || m->fabric_fenced_incarnation || d->fencing[id - 1] ||
 		    qd_has(d->fence_left, id))

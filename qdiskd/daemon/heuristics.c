@@ -14,8 +14,9 @@ static void on_heuristic(void *arg, const struct runner_result *r)
 	const struct qd_heuristic_state *h = &d->score.heuristic[r->slot];
 	const char *program = d->config.heuristic[r->slot].program;
 	bool ok = r->end == RUNNER_EXITED && r->code == 0;
-	enum qd_heuristic_end end = ok ? QD_RUN_OK :
-		r->end == RUNNER_TIMED_OUT ? QD_RUN_OVERDUE : QD_RUN_FAILED;
+	enum qd_heuristic_end end = ok				 ? QD_RUN_OK
+				    : r->end == RUNNER_TIMED_OUT ? QD_RUN_OVERDUE
+								 : QD_RUN_FAILED;
 	const struct qd_event_detail detail = {
 		.command_offset = sizeof(BEFORE_COMMAND) - 1,
 		.command_length = (uint8_t)strnlen(program, UINT8_MAX),
@@ -31,15 +32,19 @@ static void on_heuristic(void *arg, const struct runner_result *r)
 		break;
 	case QD_HEUR_DOWN:
 		if (end == QD_RUN_OVERDUE)
-			(void)snprintf(text, sizeof(text), BEFORE_COMMAND "%s' DOWN - Exceeded timeout of %u seconds", program,
-				       (h->timeout_ms + 999) / 1000);
+			(void)snprintf(text, sizeof(text),
+				       BEFORE_COMMAND "%s' DOWN - Exceeded timeout of %u seconds",
+				       program, (h->timeout_ms + 999) / 1000);
 		else
-			(void)snprintf(text, sizeof(text), BEFORE_COMMAND "%s' DOWN (%u/%u)", program, h->misses, h->tko);
+			(void)snprintf(text, sizeof(text), BEFORE_COMMAND "%s' DOWN (%u/%u)",
+				       program, h->misses, h->tko);
 		events_report(d, LOG_WARNING, "heuristic-down", d->params.node_id, text, detail);
 		break;
 	case QD_HEUR_UNPROVEN:
-		log_line(LOG_ERR, "Heuristic: '%s' has never succeeded, and does not count before it does: "
-			 "run it by hand", program);
+		log_line(LOG_ERR,
+			 "Heuristic: '%s' has never succeeded, and does not count before it does: "
+			 "run it by hand",
+			 program);
 		break;
 	case QD_HEUR_MISSED:
 		log_line(LOG_DEBUG, "Heuristic: '%s' missed (%u/%u)", program, h->misses, h->tko);
@@ -60,7 +65,8 @@ static void heuristic_start(struct daemon *d, uint32_t index, uint64_t now_ms)
 	if (rc >= 0)
 		return;
 	if (rc != -EBUSY) /* EBUSY: the previous run has been killed but has not exited */
-		log_line(LOG_ERR, "Heuristic: '%s' could not be started: %s", c.shell, strerror(-rc));
+		log_line(LOG_ERR, "Heuristic: '%s' could not be started: %s", c.shell,
+			 strerror(-rc));
 	(void)qd_score_ended(&d->score, index, QD_RUN_FAILED, now_ms);
 }
 
@@ -68,8 +74,8 @@ void heuristics_replace(struct daemon *d, const struct qd_config *next)
 {
 	for (uint32_t i = 0; i < d->score.count; i++)
 		runner_cancel(&d->runner, i);
-	qd_score_change(&d->score, &d->config, next, &d->params, d->engine.state.ranking.score_sufficient,
-			daemon_now_ms());
+	qd_score_change(&d->score, &d->config, next, &d->params,
+			d->engine.state.ranking.score_sufficient, daemon_now_ms());
 }
 
 void heuristics_tick(struct daemon *d)

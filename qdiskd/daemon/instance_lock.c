@@ -21,7 +21,7 @@
 #include "system/file.h"
 
 #define LOCK		RUN_DIR "/daemon.lock"
-#define PROCESS_EXITING 0x4u	/* PF_EXITING in the flags of /proc/PID/stat */
+#define PROCESS_EXITING 0x4u /* PF_EXITING in the flags of /proc/PID/stat */
 
 /* Return the process ID in the lock file, or 0 if none has been written yet. */
 static int holder_pid(int fd)

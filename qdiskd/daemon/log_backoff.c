@@ -3,9 +3,9 @@
 
 #include <sys/param.h>
 
-#define PAUSE_MIN_S 60u
-#define PAUSE_MAX_S 3600u
-#define TRIES_LOGGED  7u /* attempts that are always logged; later ones come once a minute */
+#define PAUSE_MIN_S  60u
+#define PAUSE_MAX_S  3600u
+#define TRIES_LOGGED 7u /* attempts that are always logged; later ones come once a minute */
 
 bool log_backoff_due(struct log_backoff *b, uint64_t at_s)
 {

@@ -29,8 +29,8 @@ uint64_t retry_pause_ms(uint32_t failures, uint32_t first_ms, uint32_t max_ms);
 
 /** The rate limits for messages about repeated fencing attempts. All zero is the initial state. */
 struct fence_log_limit {
-	qd_mask running;	/* nodes that are being fenced */
-	qd_mask quiet; /* those among them whose current attempt is not logged */
+	qd_mask running; /* nodes that are being fenced */
+	qd_mask quiet;	 /* those among them whose current attempt is not logged */
 	struct log_backoff backoff[QD_NODE_MAX]; /* at [node ID - 1] */
 };
 

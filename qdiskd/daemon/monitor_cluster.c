@@ -8,10 +8,10 @@
 #include "daemon.h"
 
 /* How long each problem must persist before it is logged. */
-#define ABSENT_MS 30000u /* longer than a start takes */
-#define UNAVAILABLE_MS	  60000u /* longer than a path failover takes */
-#define DIFFER_MS 10000u /* longer than a reload on all nodes takes */
-#define REPEAT_MS  3600000u
+#define ABSENT_MS      30000u /* longer than a start takes */
+#define UNAVAILABLE_MS 60000u /* longer than a path failover takes */
+#define DIFFER_MS      10000u /* longer than a reload on all nodes takes */
+#define REPEAT_MS      3600000u
 
 /*
  * Track a condition, which holds at present if `now` is true. Return true if it should be logged:
@@ -23,7 +23,8 @@ static bool should_log(struct persistent_condition *l, bool now, uint32_t limit_
 		*l = (struct persistent_condition){ 0 };
 	else if (!l->since_ms)
 		l->since_ms = now_ms;
-	if (!now || now_ms - l->since_ms < limit_ms || (l->logged_ms && now_ms - l->logged_ms < REPEAT_MS))
+	if (!now || now_ms - l->since_ms < limit_ms ||
+	    (l->logged_ms && now_ms - l->logged_ms < REPEAT_MS))
 		return false;
 	l->logged_ms = now_ms;
 	return true;
@@ -34,7 +35,8 @@ static qd_mask absent_members(const struct qd_state *state)
 {
 	if (state->role != QD_STATE_MASTER || !state->cs.connected || state->cs.syncing)
 		return 0;
-	return state->cs.members & state->params.nodes & ~state->up & ~qd_bit(state->params.node_id);
+	return state->cs.members & state->params.nodes & ~state->up &
+	       ~qd_bit(state->params.node_id);
 }
 
 /* ---- Nodes whose settings differ ---- */
@@ -44,37 +46,40 @@ static qd_mask absent_members(const struct qd_state *state)
  * that 0 means "not reported". Append new values at the end, for compatibility between versions.
  */
 static const char *const value_name[] = {
-	"token",	"votes",       "expected_votes", "interval",   "tko",	       "tko_up",
-	"upgrade_wait", "master_wait", "path_timeout",	 "timeout",    "sync_timeout", "min_score",
-	"heuristics",	"master_wins", "reboot",	 "allow_kill", "without_disk", "fencing",
-	"fence=lun",
+	"token",	"votes",	"expected_votes", "interval",	  "tko",
+	"tko_up",	"upgrade_wait", "master_wait",	  "path_timeout", "timeout",
+	"sync_timeout", "min_score",	"heuristics",	  "master_wins",  "reboot",
+	"allow_kill",	"without_disk", "fencing",	  "fence=lun",
 };
 #define VALUES (sizeof(value_name) / sizeof(value_name[0]))
 
 static struct cs_values values_of(const struct qd_params *p)
 {
-	struct cs_values v = { { p->token_ms, p->votes, p->expected, p->timings.interval_ms, p->timings.tko,
-				 p->timings.tko_up, p->timings.upgrade_wait, p->timings.master_wait,
-				 (uint32_t)p->path_timeout_ms, p->device_timeout_ms, p->sync_timeout_ms, p->min_score,
-				 p->heuristic_count, p->master_wins, p->reboot, p->allow_kill, p->without_disk,
-				 p->fencing, p->poison_pill } };
+	struct cs_values v = { { p->token_ms, p->votes, p->expected, p->timings.interval_ms,
+				 p->timings.tko, p->timings.tko_up, p->timings.upgrade_wait,
+				 p->timings.master_wait, (uint32_t)p->path_timeout_ms,
+				 p->device_timeout_ms, p->sync_timeout_ms, p->min_score,
+				 p->heuristic_count, p->master_wins, p->reboot, p->allow_kill,
+				 p->without_disk, p->fencing, p->poison_pill } };
 
 	for (unsigned i = 0; i < VALUES; i++)
 		v.value[i]++;
 	return v;
 }
 
-void values_differ(const struct cs_values reported[QD_NODE_MAX], uint32_t self_id, char *text, size_t size)
+void values_differ(const struct cs_values reported[QD_NODE_MAX], uint32_t self_id, char *text,
+		   size_t size)
 {
 	text[0] = '\0';
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++) {
 		for (unsigned i = 0; i < VALUES; i++) {
-			const uint32_t local = reported[self_id - 1].value[i], remote = reported[id - 1].value[i];
+			const uint32_t local = reported[self_id - 1].value[i],
+				       remote = reported[id - 1].value[i];
 
 			if (local && remote && remote != local)
 				qd_text_add(text, size, "%s%s %u here, %u on node %u",
-					    text[0] ? "; " : "", value_name[i], local - 1, remote - 1,
-					    id);
+					    text[0] ? "; " : "", value_name[i], local - 1,
+					    remote - 1, id);
 		}
 	}
 }
@@ -96,26 +101,32 @@ static void values_check(struct daemon *d, uint64_t now_ms)
 
 void cluster_monitor_check(struct daemon *d, const struct qd_state *state, uint64_t now_ms)
 {
-	const uint64_t heartbeat_age_ms = now_ms - (state->liveness.last_write_ms ? state->liveness.last_write_ms : d->start_ms);
+	const uint64_t heartbeat_age_ms =
+		now_ms -
+		(state->liveness.last_write_ms ? state->liveness.last_write_ms : d->start_ms);
 	const qd_mask absent = absent_members(state);
 
 	values_check(d, now_ms);
-	for_each_node(id, state->params.nodes) {
+	for_each_node (id, state->params.nodes) {
 		struct persistent_condition *l = &d->absent[id - 1];
 		const bool reported = l->logged_ms;
 
 		if (should_log(l, qd_has(absent, id), ABSENT_MS, now_ms))
-			log_line(LOG_WARNING,
-				 "node %u (%s) is in corosync's ring, but has not been on the quorum disk for %llu s: "
-				 "it cannot take over when others die; on that node: systemctl status qdiskd",
-				 id, daemon_node_name(d, id), (unsigned long long)((now_ms - l->since_ms) / 1000));
+			log_line(
+				LOG_WARNING,
+				"node %u (%s) is in corosync's ring, but has not been on the quorum disk for %llu s: "
+				"it cannot take over when others die; on that node: systemctl status qdiskd",
+				id, daemon_node_name(d, id),
+				(unsigned long long)((now_ms - l->since_ms) / 1000));
 		else if (reported && !l->logged_ms && qd_has(state->up, id))
 			log_line(LOG_NOTICE, "node %u (%s) is on the quorum disk again", id,
 				 daemon_node_name(d, id));
 	}
 	if (should_log(&d->disk_unavailable, heartbeat_age_ms >= UNAVAILABLE_MS, 0, now_ms))
-		log_line(LOG_ERR,
-			 "quorum disk %s has taken no write for %llu s; if it is lost for good: "
-			 "mkqdisk -c DEVICE -l %s, on another one, then systemctl restart qdiskd on each node",
-			 d->disk.path, (unsigned long long)(heartbeat_age_ms / 1000), d->disk.label.name);
+		log_line(
+			LOG_ERR,
+			"quorum disk %s has taken no write for %llu s; if it is lost for good: "
+			"mkqdisk -c DEVICE -l %s, on another one, then systemctl restart qdiskd on each node",
+			d->disk.path, (unsigned long long)(heartbeat_age_ms / 1000),
+			d->disk.label.name);
 }

@@ -19,7 +19,8 @@
 #define FAILED	12u  /* from the first failure to the next test */
 #define SETTLED 30u  /* from a node's failure to the next test */
 
-void fence_monitor_record(struct daemon *d, uint32_t id, enum fence_outcome outcome, const char *problem)
+void fence_monitor_record(struct daemon *d, uint32_t id, enum fence_outcome outcome,
+			  const char *problem)
 {
 	struct fence_monitor *r = &d->fence_monitor;
 	const bool failed = outcome == FENCE_FAILED || outcome == FENCE_REPORTED_OFF;
@@ -28,9 +29,9 @@ void fence_monitor_record(struct daemon *d, uint32_t id, enum fence_outcome outc
 
 	/* A device that answers "off" has accepted the login, so the pause need not grow. */
 	r->failures[id - 1] = outcome == FENCE_FAILED ? r->failures[id - 1] + 1 : 0;
-	r->due_ms[id - 1] =
-		daemon_now_ms() +
-		retry_pause_ms(r->failures[id - 1], r->period_ms / (failed ? FAILED : 1), r->period_ms);
+	r->due_ms[id - 1] = daemon_now_ms() + retry_pause_ms(r->failures[id - 1],
+							     r->period_ms / (failed ? FAILED : 1),
+							     r->period_ms);
 	if (outcome == FENCE_UNDEFINED && failed_before)
 		return; /* nothing was learned, so the problem stays */
 	if (outcome == FENCE_REPORTED_OFF)
@@ -48,7 +49,7 @@ void fence_monitor_record(struct daemon *d, uint32_t id, enum fence_outcome outc
 			      : "the fence devices of %s answer again%s",
 		       daemon_node_name(d, id), r->problem[id - 1]);
 	event_emit(d, failed ? LOG_WARNING : LOG_NOTICE,
-		    failed ? "fence-device-down" : "fence-device-up", id, text);
+		   failed ? "fence-device-down" : "fence-device-up", id, text);
 }
 
 static void on_message(void *arg, enum fence_msg kind, const char *text)
@@ -80,7 +81,8 @@ static void test(struct daemon *d, uint32_t id, uint64_t now_ms)
 		fence_task_of(&d->config, id, d->params.node_id, daemon_node_name(d, id));
 	struct fence_monitor *r = &d->fence_monitor;
 
-	r->due_ms[id - 1] = now_ms + r->period_ms / FAILED; /* in case the helper cannot be started */
+	r->due_ms[id - 1] =
+		now_ms + r->period_ms / FAILED; /* in case the helper cannot be started */
 	r->helper = (struct fence_helper){ .on_message = on_message, .done = on_done, .arg = d };
 	if (fence_helper_start(&r->helper, &d->runner,
 			       methods ? FENCE_TASK_TEST_METHODS : FENCE_TASK_TEST_PACEMAKER, &task,

@@ -17,13 +17,13 @@
 
 #include "daemon.h"
 
-#define DELETED	       " (deleted)"
-#define DEADLINE_MS    20000u
-#define FIRST_AFTER_MS 60000u
-#define EVERY_MS       300000u
-#define CONFIRM_MS       20000u
-#define FAILING_PERIOD_MS      60000u
-#define DISK_HEALTHY_MS   5000u
+#define DELETED		  " (deleted)"
+#define DEADLINE_MS	  20000u
+#define FIRST_AFTER_MS	  60000u
+#define EVERY_MS	  300000u
+#define CONFIRM_MS	  20000u
+#define FAILING_PERIOD_MS 60000u
+#define DISK_HEALTHY_MS	  5000u
 
 /* Do not examine the file itself: its disk may hang, and the main loop must keep running. */
 void installed_program_path(char path[PATH_MAX])
@@ -54,7 +54,8 @@ static void would_start(struct daemon *d, const char *duplicate_warning)
 	struct startup_monitor *n = &d->startup_monitor;
 
 	if (n->reason[0])
-		event_emit(d, LOG_NOTICE, "would-start", d->params.node_id, "qdiskd would start again on this node");
+		event_emit(d, LOG_NOTICE, "would-start", d->params.node_id,
+			   "qdiskd would start again on this node");
 	n->reason[0] = '\0';
 	n->failed = false;
 	if (duplicate_warning[0] && strcmp(duplicate_warning, n->duplicate_warning) != 0)
@@ -69,9 +70,11 @@ static void would_be_refused(struct daemon *d, const char *reason, uint64_t now_
 
 	n->due_ms = now_ms + (n->failed ? FAILING_PERIOD_MS : CONFIRM_MS);
 	if (n->failed && strcmp(n->reason, reason) != 0) {
-		(void)snprintf(text, sizeof(text), "qdiskd would not start again on this node: %s", reason);
+		(void)snprintf(text, sizeof(text), "qdiskd would not start again on this node: %s",
+			       reason);
 		event_emit(d, LOG_WARNING, "would-not-start", d->params.node_id, text);
-		(void)snprintf(n->reason, sizeof(n->reason), "%.*s", (int)sizeof(n->reason) - 1, reason);
+		(void)snprintf(n->reason, sizeof(n->reason), "%.*s", (int)sizeof(n->reason) - 1,
+			       reason);
 	}
 	n->failed = true;
 }
@@ -93,15 +96,22 @@ static void on_dry_run_done(void *arg, const struct runner_result *r)
 		would_start(d, r->code == EXIT_NO ? line : "");
 	/* A timeout, or no answer from corosync, may only mean that the machine is busy. */
 	else if (r->end == RUNNER_EXITED && r->code != EXIT_COROSYNC)
-		would_be_refused(d, line[0] ? line : "the installed program does not run", r->now_ms);
+		would_be_refused(d, line[0] ? line : "the installed program does not run",
+				 r->now_ms);
 }
 
 int startup_monitor_dry_run(struct daemon *d, bool prepare_restart)
 {
 	char program[PATH_MAX], leaves[DISCOVER_UUID_MAX + 16] = CURRENT_DISK_VARIABLE "=";
-	const char *file = d->options.config_file, *const env[] = { prepare_restart ? leaves : NULL, NULL };
-	const struct runner_command c = { .agent = program, .args = { "-n", file ? "-c" : NULL, file }, .env = env,
-					  .deadline_ms = DEADLINE_MS, .keep_output = true, .done = on_dry_run_done, .arg = d };
+	const char *file = d->options.config_file, *const env[] = { prepare_restart ? leaves : NULL,
+								    NULL };
+	const struct runner_command c = { .agent = program,
+					  .args = { "-n", file ? "-c" : NULL, file },
+					  .env = env,
+					  .deadline_ms = DEADLINE_MS,
+					  .keep_output = true,
+					  .done = on_dry_run_done,
+					  .arg = d };
 	uint8_t identity[QD_UUID_LEN];
 
 	installed_program_path(program);
@@ -148,8 +158,8 @@ static void paths_check(struct daemon *d)
 /* Skip the check during a configuration change or a disk failure, which are reported elsewhere. */
 static bool may_check(const struct daemon *d, uint64_t now_ms)
 {
-	return d->pending.phase == PENDING_NONE && !d->reload &&
-	       !d->reject_reason[0] && now_ms - d->engine.state.liveness.last_write_ms < DISK_HEALTHY_MS;
+	return d->pending.phase == PENDING_NONE && !d->reload && !d->reject_reason[0] &&
+	       now_ms - d->engine.state.liveness.last_write_ms < DISK_HEALTHY_MS;
 }
 
 void startup_monitor_tick(struct daemon *d)

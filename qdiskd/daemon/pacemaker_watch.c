@@ -95,7 +95,8 @@ static void on_message(void *arg, enum fence_msg kind, const char *text)
 	/* Retest now, or the status would report a repaired device as failed for up to an hour. */
 	for_each_node (id, failed_before & ~w->survey.cluster.device_failed) {
 		if (d->fence_monitor.problem[id - 1][0])
-			(void)fence_monitor_test_soon(d, id); /* false means that devices are not tested */
+			(void)fence_monitor_test_soon(
+				d, id); /* false means that devices are not tested */
 	}
 }
 
@@ -181,7 +182,7 @@ static void suspension_update(struct daemon *d)
 	d->pacemaker.suspension = suspension;
 	if (suspension == STATUS_NOT_SUSPENDED) {
 		event_emit(d, LOG_NOTICE, "fencing-resumed", d->params.node_id,
-			    "Pacemaker's settings no longer suspend fencing");
+			   "Pacemaker's settings no longer suspend fencing");
 		return;
 	}
 	(void)snprintf(text, sizeof(text),

@@ -90,11 +90,11 @@ static void print_mistakes(const struct daemon *d)
 {
 	const struct hosts_loopback loopback = hosts_loopback_local(&d->config);
 	const struct check_inputs inputs = { .config = &d->config,
-					   .corosync = &d->cs_config,
-					   .params = &d->params,
-					   .findings = &d->findings,
-					   .loopback_name = loopback.name,
-					   .loopback_address = loopback.address };
+					     .corosync = &d->cs_config,
+					     .params = &d->params,
+					     .findings = &d->findings,
+					     .loopback_name = loopback.name,
+					     .loopback_address = loopback.address };
 	static struct check_report report; /* large */
 
 	check_configuration(&inputs, &report);
@@ -117,7 +117,8 @@ int print_config_report(const struct daemon *d)
 	printf("# token %u ms, consensus %u ms%s\n", p->token_ms, p->consensus_ms,
 	       d->cs_config.known ? " (corosync runs with these)" : " (corosync was not asked)");
 	printf("# interval %u ms, tko %u, tko_up %u, upgrade_wait %u, master_wait %u\n",
-	       p->timings.interval_ms, p->timings.tko, p->timings.tko_up, p->timings.upgrade_wait, p->timings.master_wait);
+	       p->timings.interval_ms, p->timings.tko, p->timings.tko_up, p->timings.upgrade_wait,
+	       p->timings.master_wait);
 	printf("# a silent node withdraws its vote after %llu ms and is replaced after %llu ms; "
 	       "without any sign "
 	       "of life it is dead after %u ms\n",
@@ -127,7 +128,8 @@ int print_config_report(const struct daemon *d)
 	       "%d\n",
 	       p->votes, p->heuristic_count, p->min_score, p->master_wins, p->reboot,
 	       p->allow_kill);
-	printf("# ends itself when nobody knows that it lives %d, fencing %d\n", p->self_fence_on_timeout, p->fencing);
+	printf("# ends itself when nobody knows that it lives %d, fencing %d\n",
+	       p->self_fence_on_timeout, p->fencing);
 	if (d->config.quorum_dev_poll_ms != QD_UNSET)
 		printf("# quorum_dev_poll %u is not used: quorum.device.timeout below replaces "
 		       "it\n",

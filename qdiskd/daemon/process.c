@@ -22,7 +22,8 @@
 
 bool process_pause(uint32_t ms)
 {
-	const struct timespec limit = { .tv_sec = ms / 1000, .tv_nsec = (long)(ms % 1000) * 1000000 };
+	const struct timespec limit = { .tv_sec = ms / 1000,
+					.tv_nsec = (long)(ms % 1000) * 1000000 };
 	sigset_t stop, before;
 	int got;
 
@@ -140,7 +141,7 @@ void process_background(struct daemon *d)
 	}
 	(void)close(pipe_fd[0]);
 	d->ready_fd = pipe_fd[1];
-	(void)setsid();	/* cannot fail: a new child is no group leader */
+	(void)setsid(); /* cannot fail: a new child is no group leader */
 	if (chdir("/") != 0)
 		fprintf(stderr, "qdiskd: chdir /: %m\n");
 	stderr_keep(d);
@@ -152,7 +153,8 @@ void process_ready(struct daemon *d)
 	int rc = process_notify("READY=1\nSTATUS="); /* clear the status of a failed start */
 
 	if (rc < 0)
-		log_line(LOG_WARNING, "the service manager cannot be told that the start has succeeded: %s",
+		log_line(LOG_WARNING,
+			 "the service manager cannot be told that the start has succeeded: %s",
 			 strerror(-rc));
 	if (d->ready_fd >= 0) {
 		(void)!write(d->ready_fd, &ok, 1); /* fails only if the parent has exited */
@@ -160,7 +162,7 @@ void process_ready(struct daemon *d)
 		d->ready_fd = -1;
 	}
 	if (d->null_stderr) {
-		(void)fclose(stderr);	/* cannot fail: nothing is buffered */
+		(void)fclose(stderr); /* cannot fail: nothing is buffered */
 		stderr = d->null_stderr;
 		d->null_stderr = NULL;
 	}
@@ -184,7 +186,7 @@ void process_pid_file(void)
 static int code_lock(struct dl_phdr_info *object, size_t size, void *unused)
 {
 	static const char *const library[] = { "/libc.so", "/libqb.so" };
-	bool needed = object->dlpi_name[0] == '\0';	/* this is the program itself */
+	bool needed = object->dlpi_name[0] == '\0'; /* this is the program itself */
 	int rc = 0;
 
 	(void)size;
@@ -195,7 +197,8 @@ static int code_lock(struct dl_phdr_info *object, size_t size, void *unused)
 		const ElfW(Phdr) *part = &object->dlpi_phdr[i];
 
 		if (part->p_type == PT_LOAD)
-			rc = mlock((const void *)(object->dlpi_addr + part->p_vaddr), part->p_filesz);
+			rc = mlock((const void *)(object->dlpi_addr + part->p_vaddr),
+				   part->p_filesz);
 	}
 	return rc;
 }
@@ -211,7 +214,8 @@ void process_priority(void)
 
 	if (sched_setscheduler(0, SCHED_RR | SCHED_RESET_ON_FORK, &param) != 0)
 		log_line(LOG_WARNING, "no real-time priority: %m");
-	if (mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) != 0 || dl_iterate_phdr(code_lock, NULL) != 0)
+	if (mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) != 0 ||
+	    dl_iterate_phdr(code_lock, NULL) != 0)
 		log_line(LOG_WARNING, "memory cannot be locked: %m");
 	fd = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
 	if (fd < 0 || write(fd, "-1000", 5) != 5) /* needs no action, so it is not a warning */

@@ -28,7 +28,8 @@ void restart_exec(struct daemon *d, const struct restart *next)
 	char text[256];
 
 	(void)snprintf(text, sizeof(text), "%" PRIx64 " %u %" PRIu64 " %" PRIu64 " %" PRIu64 " %u",
-		       h->incarnation, h->ring.node_id, h->ring.seq, h->cast_ms, h->sole_master_until_ms, (unsigned)next->kind);
+		       h->incarnation, h->ring.node_id, h->ring.seq, h->cast_ms,
+		       h->sole_master_until_ms, (unsigned)next->kind);
 	if (setenv(VARIABLE, text, 1) == 0)
 		process_exec(d);
 	_exit(EXIT_DEVICE); /* the service manager will start a new daemon */
@@ -43,13 +44,16 @@ void restart_load_state(struct daemon *d)
 	char text[128];
 	struct stat st;
 
-	if (given && sscanf(given, "%" SCNx64 " %u %" SCNu64 " %" SCNu64 " %" SCNu64 " %u", &h.incarnation,
-			    &h.ring.node_id, &h.ring.seq, &h.cast_ms, &h.sole_master_until_ms, &kind) >= 5 && kind <= RESTART_REEXEC)
+	if (given &&
+	    sscanf(given, "%" SCNx64 " %u %" SCNu64 " %" SCNu64 " %" SCNu64 " %u", &h.incarnation,
+		   &h.ring.node_id, &h.ring.seq, &h.cast_ms, &h.sole_master_until_ms, &kind) >= 5 &&
+	    kind <= RESTART_REEXEC)
 		d->restarted = (struct restart){ .kind = kind, .inherited = h };
 	(void)unsetenv(VARIABLE);
 	if (!d->options.check && process_is_service() && stat(STATUS_REFUSED, &st) == 0 &&
 	    time(NULL) - st.st_mtime < RECENT_S && file_read(text, sizeof(text), STATUS_REFUSED))
-		(void)sscanf(text, "%" SCNu64 " %" SCNu64 " %" SCNu64, &r->since_s, &r->backoff.logged_s, &r->backoff.pause_s);
+		(void)sscanf(text, "%" SCNu64 " %" SCNu64 " %" SCNu64, &r->since_s,
+			     &r->backoff.logged_s, &r->backoff.pause_s);
 }
 
 void restart_inherit(struct daemon *d)
@@ -59,7 +63,8 @@ void restart_inherit(struct daemon *d)
 	/* Keep advertising the request: on the same disk, a slower peer may not have read it
 	 * yet. */
 	if (r->kind == RESTART_COORDINATED)
-		d->engine.restart_request.digest = qd_restart_request_digest(d->disk.label.uuid, quorum_device_name(d));
+		d->engine.restart_request.digest =
+			qd_restart_request_digest(d->disk.label.uuid, quorum_device_name(d));
 	if (r->kind == RESTART_REEXEC)
 		qd_engine_reexec_restore(&d->engine, &r->inherited);
 	else /* a slot on another disk cannot show that corosync was already running */
@@ -101,12 +106,13 @@ static void failure_record(struct daemon *d, uint64_t now_s)
 		r->since_s = now_s;
 	} else if (log_backoff_due(&r->backoff, now_s)) {
 		qd_text_add_time(text, sizeof(text), 1000 * (now_s - r->since_s));
-		qd_text_add(text, sizeof(text), ": %s; tried every %u s, told again in ", d->startup_message, TRY_EVERY_S);
+		qd_text_add(text, sizeof(text), ": %s; tried every %u s, told again in ",
+			    d->startup_message, TRY_EVERY_S);
 		qd_text_add_time(text, sizeof(text), 1000 * r->backoff.pause_s);
 		startup_emit(d, text);
 	}
-	(void)snprintf(text, sizeof(text), "%" PRIu64 " %" PRIu64 " %" PRIu64 " %s\n", r->since_s, r->backoff.logged_s,
-		       r->backoff.pause_s, d->startup_message);
+	(void)snprintf(text, sizeof(text), "%" PRIu64 " %" PRIu64 " %" PRIu64 " %s\n", r->since_s,
+		       r->backoff.logged_s, r->backoff.pause_s, d->startup_message);
 	(void)mkdir(RUN_DIR, 0755); /* it may exist */
 	/* Only root may read the reason, because it may quote the configuration. */
 	(void)file_replace(STATUS_REFUSED, 0600, FILE_NO_SYNC, text, strlen(text));

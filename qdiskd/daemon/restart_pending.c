@@ -19,14 +19,15 @@
 #include "daemon.h"
 #include "format/bytes.h"
 
-#define LOG_EVERY_MS 60000u
-#define REEXEC_TIMEOUT_MS  30000u /* how long a re-exec waits for a safe moment */
+#define LOG_EVERY_MS	  60000u
+#define REEXEC_TIMEOUT_MS 30000u /* how long a re-exec waits for a safe moment */
 /* Intervals to wait for the peers to stop. Until all have, corosync rejects a new device name. */
-#define LEAVE_TICKS  4u
+#define LEAVE_TICKS 4u
 
 const char *pending_needed(const struct daemon *d, const struct qd_config *next)
 {
-	if (strcmp(d->config.label, next->label) != 0 || strcmp(d->config.device, next->device) != 0)
+	if (strcmp(d->config.label, next->label) != 0 ||
+	    strcmp(d->config.device, next->device) != 0)
 		return "label or device";
 	if (strcmp(d->config.cman_label, next->cman_label) != 0)
 		return "cman_label";
@@ -36,9 +37,11 @@ const char *pending_needed(const struct daemon *d, const struct qd_config *next)
 /* Return a checksum of the settings that need a restart. Each string is padded with zeros. */
 static uint32_t settings_checksum(const struct qd_config *c)
 {
-	const uint32_t disk = qd_crc(qd_crc(0, c->label, sizeof(c->label)), c->device, sizeof(c->device));
+	const uint32_t disk =
+		qd_crc(qd_crc(0, c->label, sizeof(c->label)), c->device, sizeof(c->device));
 
-	return qd_crc(qd_crc(disk, c->cman_label, sizeof(c->cman_label)), c->watchdog, sizeof(c->watchdog));
+	return qd_crc(qd_crc(disk, c->cman_label, sizeof(c->cman_label)), c->watchdog,
+		      sizeof(c->watchdog));
 }
 
 /* ---- Rejection and cancellation ---- */
@@ -49,7 +52,8 @@ static bool reject(struct daemon *d, const char *reason)
 
 	p->phase = PENDING_NONE;
 	if (p->next.kind != RESTART_REEXEC) {
-		log_line(LOG_ERR, "%s: %s changed; %s; the old configuration stays", d->config.file, p->setting, reason);
+		log_line(LOG_ERR, "%s: %s changed; %s; the old configuration stays", d->config.file,
+			 p->setting, reason);
 		return reload_record_rejection(d, reason);
 	}
 	log_line(LOG_ERR, "the program is not changed: %s", reason);
@@ -69,7 +73,8 @@ void pending_cancel(struct daemon *d, const char *reason)
 	if (p->next.kind == RESTART_REEXEC)
 		(void)reject(d, reason);
 	else
-		log_line(LOG_NOTICE, "the new configuration (%s) no longer waits: %s", p->setting, reason);
+		log_line(LOG_NOTICE, "the new configuration (%s) no longer waits: %s", p->setting,
+			 reason);
 	p->phase = PENDING_NONE;
 }
 
@@ -100,7 +105,9 @@ void pending_dry_run_done(struct daemon *d, bool starts, const char *output)
 	p->since_ms = daemon_now_ms();
 	if (!starts || (!reexec && !restart_request_parse(output, &p->request))) {
 		(void)reject(d, output[0] ? output : "the installed program does not start");
-	} else if (!reexec && p->request.digest != qd_restart_request_digest(d->disk.label.uuid, quorum_device_name(d))) {
+	} else if (!reexec &&
+		   p->request.digest !=
+			   qd_restart_request_digest(d->disk.label.uuid, quorum_device_name(d))) {
 		p->next.kind = RESTART_COORDINATED; /* no node stops until all request the same */
 		qd_engine_set_restart_request(&d->engine, &p->request);
 	}
@@ -119,12 +126,17 @@ bool pending_request(struct daemon *d, const struct qd_config *next, const struc
 	p->setting = pending_needed(d, next);
 	p->logged_ms = 0;
 	if (!watchdog_stoppable(&d->watchdog))
-		return reject(d, "that needs a restart, and the watchdog cannot be stopped (nowayout): stop and start this node");
-	if (strcmp(next->watchdog, d->config.watchdog) != 0 && !daemon_watchdog_usable(next, params, error, sizeof(error)))
+		return reject(
+			d,
+			"that needs a restart, and the watchdog cannot be stopped (nowayout): stop and start this node");
+	if (strcmp(next->watchdog, d->config.watchdog) != 0 &&
+	    !daemon_watchdog_usable(next, params, error, sizeof(error)))
 		return reject(d, error);
 	if (!qd_coord_restart_votes_suffice(&d->engine.state))
-		return reject(d, "that needs a restart of qdiskd on all nodes, and the votes of the nodes that are here are "
-				 "too few without it: bring the missing nodes back first");
+		return reject(
+			d,
+			"that needs a restart of qdiskd on all nodes, and the votes of the nodes that are here are "
+			"too few without it: bring the missing nodes back first");
 	return dry_run_start(d);
 }
 
@@ -139,16 +151,22 @@ size_t pending_reexec_reply(struct daemon *d, bool begin, char *text, size_t siz
 		if (d->reload || d->reject_reason[0])
 			(void)reject(d, "the configuration is not in force: qdisk-tool reload");
 		else if (d->watchdog.fd >= 0)
-			(void)reject(d, "a watchdog is armed; stop and start qdiskd instead, while another node is quorate");
+			(void)reject(
+				d,
+				"a watchdog is armed; stop and start qdiskd instead, while another node is quorate");
 		else
 			(void)dry_run_start(d);
 	}
 	if (p->phase != PENDING_NONE && p->next.kind == RESTART_REEXEC)
 		return request_reply(text, size, "runs", "the program is about to be changed");
 	if (begin && p->phase != PENDING_NONE)
-		return request_reply(text, size, "refused", "a new configuration waits for the other nodes");
+		return request_reply(text, size, "refused",
+				     "a new configuration waits for the other nodes");
 	if (p->reject_reason[0] || d->restarted.kind != RESTART_REEXEC)
-		return request_reply(text, size, "refused", p->reject_reason[0] ? p->reject_reason : "this daemon was started in another way");
+		return request_reply(text, size, "refused",
+				     p->reject_reason[0]
+					     ? p->reject_reason
+					     : "this daemon was started in another way");
 	if (d->engine.state.role < QD_STATE_RUN || d->engine.state.master == 0)
 		return request_reply(text, size, "runs", "it starts");
 	return request_reply(text, size, "done", QD_VERSION);
@@ -160,7 +178,8 @@ qd_mask pending_awaited(const struct daemon *d)
 {
 	if (d->pending.phase != PENDING_WAITING || d->pending.next.kind != RESTART_COORDINATED)
 		return 0;
-	return qd_coord_restart_awaited(&d->engine.state, d->engine.restart_digests, d->pending.request.digest, daemon_now_ms());
+	return qd_coord_restart_awaited(&d->engine.state, d->engine.restart_digests,
+					d->pending.request.digest, daemon_now_ms());
 }
 
 void pending_text(const struct daemon *d, char *text, size_t size)
@@ -170,8 +189,11 @@ void pending_text(const struct daemon *d, char *text, size_t size)
 	if (awaited)
 		(void)snprintf(text, size, "for node%s ", awaited & (awaited - 1) ? "s" : "");
 	else
-		(void)snprintf(text, size, "%s", d->pending.phase == PENDING_STOPPING || qd_coord_restart_may_leave(&d->engine.state)
-			       ? "for the restart of qdiskd, which begins now" : "until the nodes' own votes are a quorum");
+		(void)snprintf(text, size, "%s",
+			       d->pending.phase == PENDING_STOPPING ||
+					       qd_coord_restart_may_leave(&d->engine.state)
+				       ? "for the restart of qdiskd, which begins now"
+				       : "until the nodes' own votes are a quorum");
 	qd_text_add_nodes(text, size, awaited);
 	qd_text_add(text, size, "%s; the old one is in force", awaited ? " to be told of it" : "");
 }
@@ -192,7 +214,8 @@ static void config_tick(struct daemon *d, uint64_t now_ms)
 			reload_without_disk(d);
 		p->phase = PENDING_STOPPING;
 		qd_engine_stop(&d->engine);
-	} else if (awaited != p->awaited || p->logged_ms == 0 || now_ms - p->logged_ms >= LOG_EVERY_MS) {
+	} else if (awaited != p->awaited || p->logged_ms == 0 ||
+		   now_ms - p->logged_ms >= LOG_EVERY_MS) {
 		p->awaited = awaited;
 		p->logged_ms = now_ms;
 		pending_text(d, text, sizeof(text));
@@ -204,7 +227,7 @@ static void reexec_tick(struct daemon *d, uint64_t now_ms)
 {
 	struct pending *p = &d->pending;
 	const char *reason = !reload_settled(d) ? "a node that is no longer configured has not left"
-					     : qd_reexec_blocker(&d->engine.state);
+						: qd_reexec_blocker(&d->engine.state);
 
 	if (fence_agents_running(&d->fence))
 		reason = "a fence agent is running; try again when the fencing has ended";
@@ -236,14 +259,17 @@ void pending_exec(struct daemon *d, bool idle)
 	if (next->kind == RESTART_REEXEC)
 		restart_exec(d, next);
 	if (!idle || !qd_shutdown_recorded(&d->engine.state)) {
-		log_line(LOG_ERR, "%s does not answer, so this daemon ends instead of starting again; "
-			 "if the service manager does not start it: systemctl start qdiskd", d->disk.path);
+		log_line(LOG_ERR,
+			 "%s does not answer, so this daemon ends instead of starting again; "
+			 "if the service manager does not start it: systemctl start qdiskd",
+			 d->disk.path);
 		d->exit_status = EXIT_DEVICE;
 		return;
 	}
 	log_line(LOG_INFO, "Starting again with the new configuration");
 	if (!(own->flags & QD_EXT_COROSYNC_RESTARTED))
 		next->inherited.ring = own->ring;
-	if (next->kind == RESTART_LOCAL || process_pause(LEAVE_TICKS * d->engine.state.longest_interval_ms))
+	if (next->kind == RESTART_LOCAL ||
+	    process_pause(LEAVE_TICKS * d->engine.state.longest_interval_ms))
 		restart_exec(d, next);
 }

@@ -35,7 +35,7 @@
 #define FINAL_WRITE_MS	    100u
 #define HELPERS_MS	    (2 * FINAL_WRITE_MS)
 #define HELPERS		    2u
-#define WATCHDOG_LATE_MS	    1000u /* how late a watchdog may expire */
+#define WATCHDOG_LATE_MS    1000u /* how late a watchdog may expire */
 #define STACK_BYTES	    8192u
 #define NODE_MARKER	    "/run/qdisk-node"
 #define SYSRQ		    "/proc/sysrq-trigger"
@@ -189,7 +189,8 @@ static int reset_prepare(struct node_end *e)
 		return 0;
 	if (e->machine)
 		e->sysrq_fd = open(SYSRQ, O_WRONLY | O_CLOEXEC);
-	(void)sem_init(&e->due, /* shared between processes: */ 0, 0); /* cannot fail: valid arguments */
+	(void)sem_init(&e->due, /* shared between processes: */ 0,
+		       0); /* cannot fail: valid arguments */
 	for (unsigned i = 0; i < HELPERS && rc == 0; i++)
 		rc = pthread_create(&thread, NULL, helper, e);
 	return -rc;
@@ -218,7 +219,8 @@ void self_fence_now(struct daemon *d, enum qd_self_fence reason)
 	const char *text = qd_self_fence_text(reason);
 	const uint32_t watchdog_left_ms = daemon_watchdog_left_ms(d);
 
-	d->self_fence.watchdog_wait_ms = d->watchdog.fd >= 0 ? watchdog_left_ms + WATCHDOG_LATE_MS : 0;
+	d->self_fence.watchdog_wait_ms =
+		d->watchdog.fd >= 0 ? watchdog_left_ms + WATCHDOG_LATE_MS : 0;
 	helpers_wake(&d->self_fence); /* from here on any call may hang */
 	watchdog_hasten(&d->watchdog, watchdog_left_ms);
 	if (!d->self_fence.denied)

@@ -76,7 +76,8 @@ int startup_load_config(struct daemon *d)
 	if (rc != EXIT_OK)
 		return rc;
 	if (d->options.config_file && d->cs_config.known && d->cs_config.has_disk)
-		startup_log(d, "corosync.conf: quorum.device.qdisk is not used: %s is", d->config.file);
+		startup_log(d, "corosync.conf: quorum.device.qdisk is not used: %s is",
+			    d->config.file);
 	for (uint32_t i = 0; i < d->config.notice_count; i++) {
 		if (!d->config.notice[i].corosync)
 			startup_log(d, "%s", d->config.notice[i].text);
@@ -97,9 +98,9 @@ const char *quorum_device_name(const struct daemon *d)
 static struct disk_identity_name disk_name(const struct daemon *d)
 {
 	return (struct disk_identity_name){ .label = d->config.label,
-				    .device = d->config.device,
-				    .cluster = d->cs_config.cluster,
-				    .uuid = d->config.uuid };
+					    .device = d->config.device,
+					    .cluster = d->cs_config.cluster,
+					    .uuid = d->config.uuid };
 }
 
 static int disk_search(struct daemon *d, struct discover_list *list)
@@ -110,7 +111,7 @@ static int disk_search(struct daemon *d, struct discover_list *list)
 
 	if (rc != 0)
 		startup_log(d, "%s: %s; any quorum disk with the right label is taken",
-			  DISK_IDENTITY_FILE, rc == -EBADMSG ? "damaged" : strerror(-rc));
+			    DISK_IDENTITY_FILE, rc == -EBADMSG ? "damaged" : strerror(-rc));
 	rc = disk_identity_find(&d->disk.identity, &name, list);
 	if (rc != 0) {
 		disk_identity_explain(rc, &d->disk.identity, &name, list, text, sizeof(text));
@@ -152,7 +153,7 @@ void startup_record_disk_identity(struct daemon *d)
 	rc = disk_identity_write(DISK_IDENTITY_FILE, &now);
 	if (rc != 0)
 		startup_log(d, "%s: %s; the next start takes any disk with this label",
-			  DISK_IDENTITY_FILE, strerror(-rc));
+			    DISK_IDENTITY_FILE, strerror(-rc));
 }
 
 int startup_fail(struct daemon *d, int status, const char *format, ...)
@@ -177,10 +178,15 @@ static int refuse_probe(struct daemon *d, const struct discover_probe *p)
 		return EXIT_DEVICE;
 	}
 	if (p->content.found) /* a name such as /dev/sdb can change at each boot */
-		return startup_fail(d, EXIT_DEVICE, "is no quorum disk: it holds %s; name the quorum disk by label=, "
-			      "or by a path that stays, as in /dev/disk/by-id", p->content.text);
-	return startup_fail(d, EXIT_DEVICE, "Specified partition %s does not have a qdisk label (%s); label it "
-		      "with mkqdisk -c %s -l LABEL", d->disk.path, qd_corrupt_text(p->corruption), d->disk.path);
+		return startup_fail(
+			d, EXIT_DEVICE,
+			"is no quorum disk: it holds %s; name the quorum disk by label=, "
+			"or by a path that stays, as in /dev/disk/by-id",
+			p->content.text);
+	return startup_fail(d, EXIT_DEVICE,
+			    "Specified partition %s does not have a qdisk label (%s); label it "
+			    "with mkqdisk -c %s -l LABEL",
+			    d->disk.path, qd_corrupt_text(p->corruption), d->disk.path);
 }
 
 /* Check that the disk has the right sector size, belongs to this cluster, and has enough slots. */
@@ -191,21 +197,28 @@ static int disk_check(struct daemon *d)
 	uint32_t sector_size = d->disk.device.sector_size;
 
 	if (label->sector_size != sector_size)
-		return startup_fail(d, EXIT_DEVICE, "Specified device %s does not match kernel's reported sector "
-			      "size (%u != %u); label it anew", d->disk.path, label->sector_size, sector_size);
+		return startup_fail(d, EXIT_DEVICE,
+				    "Specified device %s does not match kernel's reported sector "
+				    "size (%u != %u); label it anew",
+				    d->disk.path, label->sector_size, sector_size);
 	if (label->has_ext && label->cluster[0] && !d->cs_config.cluster[0])
-		return startup_fail(d, EXIT_CONFIG, "belongs to cluster '%s', and corosync.conf names none; write "
-			      "cluster_name: %s into its section totem on all nodes, then corosync-cfgtool -R",
-			      label->cluster, label->cluster);
+		return startup_fail(
+			d, EXIT_CONFIG,
+			"belongs to cluster '%s', and corosync.conf names none; write "
+			"cluster_name: %s into its section totem on all nodes, then corosync-cfgtool -R",
+			label->cluster, label->cluster);
 	if (label->has_ext && label->cluster[0] &&
 	    strncmp(label->cluster, d->cs_config.cluster, sizeof(label->cluster) - 1) != 0)
-		return startup_fail(d, EXIT_DEVICE, "belongs to cluster '%s', this is cluster '%s'; use another "
-			      "LUN, or label it anew if that cluster is gone", label->cluster,
-			      d->cs_config.cluster);
+		return startup_fail(d, EXIT_DEVICE,
+				    "belongs to cluster '%s', this is cluster '%s'; use another "
+				    "LUN, or label it anew if that cluster is gone",
+				    label->cluster, d->cs_config.cluster);
 	for (uint32_t id = capacity + 1; id <= QD_NODE_MAX; id++) {
 		if (qd_has(d->params.nodes, id))
-			return startup_fail(d, EXIT_CONFIG, "has room for node ids 1 to %u, node %u is configured; "
-				      "label a larger LUN", capacity, id);
+			return startup_fail(d, EXIT_CONFIG,
+					    "has room for node ids 1 to %u, node %u is configured; "
+					    "label a larger LUN",
+					    capacity, id);
 	}
 	return EXIT_OK;
 }
@@ -220,7 +233,7 @@ static int disk_kind_check(struct daemon *d, dev_t rdev)
 	if (kind == CHECK_DISK)
 		return EXIT_OK;
 	startup_log(d, "%s is %s; %s", d->disk.path, check_kind_problem(kind),
-		  check_kind_remedy(kind));
+		    check_kind_remedy(kind));
 	return d->restarted.kind == RESTART_NONE ? EXIT_DEVICE : EXIT_OK;
 }
 
@@ -237,11 +250,15 @@ int startup_open_disk(struct daemon *d)
 	rc = disk_kind_check(d, probe->rdev);
 	if (rc != EXIT_OK)
 		return rc;
-	rc = device_open(d->disk.path, d->options.dry_run && !d->options.current_uuid ? DEVICE_READ : DEVICE_WRITE, &d->disk.device);
+	rc = device_open(d->disk.path,
+			 d->options.dry_run && !d->options.current_uuid ? DEVICE_READ
+									: DEVICE_WRITE,
+			 &d->disk.device);
 	if (rc != 0)
 		return startup_fail(d, EXIT_DEVICE, "Failed to open: %s", device_error(-rc));
 	d->disk.label = probe->label;
-	d->disk.hold_fd = d->options.dry_run ? -1 : reopen_helper_claim(d->disk.path, d->disk.device.rdev);
+	d->disk.hold_fd =
+		d->options.dry_run ? -1 : reopen_helper_claim(d->disk.path, d->disk.device.rdev);
 	memcpy(d->disk.id, d->disk.found.wwid, sizeof(d->disk.id));
 	return disk_check(d);
 }

@@ -24,7 +24,7 @@ static int label_write_in_child(const struct daemon *d)
 	uint8_t bytes[QD_SECTOR_MAX] = { 0 };
 	int rc;
 
-	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);	/* cannot fail: a valid signal */
+	(void)prctl(PR_SET_PDEATHSIG, SIGKILL); /* cannot fail: a valid signal */
 	(void)close(d->disk.lock_fd);
 	(void)close_range(STDIN_FILENO, STDERR_FILENO, 0);
 	qd_label_encode(&d->disk.label, bytes, dev->sector_size);
@@ -34,7 +34,7 @@ static int label_write_in_child(const struct daemon *d)
 
 int label_write(struct daemon *d)
 {
-	static struct discover_probe back;	/* large */
+	static struct discover_probe back; /* large */
 	struct child c = { 0 };
 	int rc = child_fork(&c);
 
@@ -43,12 +43,15 @@ int label_write(struct daemon *d)
 	if (rc > 0)
 		rc = -abs(child_wait(&c, DISCOVER_DEADLINE_MS));
 	child_kill(&c, 0);
-	if (rc == 0 && (discover_probe(d->disk.path, &back) != 0 || back.error || back.corruption != QD_CORRUPT_NONE ||
-			back.label.reserved != d->disk.label.reserved))
+	if (rc == 0 &&
+	    (discover_probe(d->disk.path, &back) != 0 || back.error ||
+	     back.corruption != QD_CORRUPT_NONE || back.label.reserved != d->disk.label.reserved))
 		rc = back.error ? back.error : -EIO;
 	if (rc != 0)
 		return startup_fail(d, EXIT_DEVICE, "cannot write its label: %s",
-				    rc == -ETIMEDOUT ? "it does not answer; check the path to the storage" : device_error(-rc));
+				    rc == -ETIMEDOUT
+					    ? "it does not answer; check the path to the storage"
+					    : device_error(-rc));
 	d->disk.label = back.label;
 	return EXIT_OK;
 }
@@ -64,7 +67,9 @@ unsigned daemon_params(struct daemon *d, const struct qd_config *config, struct 
 {
 	d->cs_config.older_timings = (struct qd_timings){ 0 };
 	if (d->peer_without_timings)
-		d->cs_config.older_timings = d->disk.label.timings.interval_ms ? d->disk.label.timings : d->params.timings;
+		d->cs_config.older_timings = d->disk.label.timings.interval_ms
+						     ? d->disk.label.timings
+						     : d->params.timings;
 	return qd_params_resolve(config, &d->cs_config, ret, &d->findings);
 }
 
@@ -72,7 +77,7 @@ static void check_peers_without_timings(struct daemon *d, const struct node_slot
 {
 	struct qd_params params;
 
-	for_each_node(id, ~qd_bit(d->params.node_id))
+	for_each_node (id, ~qd_bit(d->params.node_id))
 		d->peer_without_timings |= qd_block_from_older_daemon(&now->slot[id - 1].block);
 	if (d->peer_without_timings && daemon_params(d, &d->config, &params) == 0)
 		d->params = params;
@@ -84,9 +89,10 @@ static void check_peers_without_timings(struct daemon *d, const struct node_slot
  * Return those of `nodes` whose slots record an active state. If `before` is not NULL, a node must
  * also have written a heartbeat since that earlier read.
  */
-static qd_mask active_nodes(qd_mask nodes, const struct node_slots *before, const struct node_slots *now)
+static qd_mask active_nodes(qd_mask nodes, const struct node_slots *before,
+			    const struct node_slots *now)
 {
-	for_each_node(id, nodes) {
+	for_each_node (id, nodes) {
 		const struct qd_slot *slot = &now->slot[id - 1];
 
 		if (slot->block.state == QD_STATE_NONE || slot->block.state == QD_STATE_EVICTED ||
@@ -101,17 +107,23 @@ static int refuse_unexpected_node(struct daemon *d, const struct qd_block *b)
 	const char *name = b->ext.node_name[0] ? b->ext.node_name : "without a name";
 
 	if (b->node_id == d->params.node_id)
-		return startup_fail(d, EXIT_DUPLICATE, "another machine, %s, beats as node %u, which this one, %s, is configured "
-				    "to be; give each node an id of its own in corosync.conf, or a cloned cluster another "
-				    "quorum disk", name, b->node_id, d->params.node_name);
-	return startup_fail(d, EXIT_CONFIG, "node %u (%s) runs on it, and corosync.conf here does not name that node: "
-			    "copy the file from there; or stop qdiskd there, if it was taken out", b->node_id, name);
+		return startup_fail(
+			d, EXIT_DUPLICATE,
+			"another machine, %s, beats as node %u, which this one, %s, is configured "
+			"to be; give each node an id of its own in corosync.conf, or a cloned cluster another "
+			"quorum disk",
+			name, b->node_id, d->params.node_name);
+	return startup_fail(
+		d, EXIT_CONFIG,
+		"node %u (%s) runs on it, and corosync.conf here does not name that node: "
+		"copy the file from there; or stop qdiskd there, if it was taken out",
+		b->node_id, name);
 }
 
 /* A failed read counts as no activity. The first cycle will report the disk error. */
 int startup_check_duplicate_id(struct daemon *d)
 {
-	static struct node_slots now, before;	/* large */
+	static struct node_slots now, before; /* large */
 	uint32_t wait_ms;
 	qd_mask active;
 
@@ -120,7 +132,8 @@ int startup_check_duplicate_id(struct daemon *d)
 	if (d->restarted.kind == RESTART_REEXEC)
 		return EXIT_OK; /* the daemon before the re-exec has checked this */
 	active = active_nodes(~d->params.nodes | qd_bit(d->params.node_id), NULL, &now);
-	wait_ms = MAX(3 * d->params.timings.interval_ms, node_slots_watch_ms(&now, active & ~qd_bit(d->params.node_id)));
+	wait_ms = MAX(3 * d->params.timings.interval_ms,
+		      node_slots_watch_ms(&now, active & ~qd_bit(d->params.node_id)));
 	/* Require two heartbeats, because one may be a delayed write of the previous daemon. */
 	for (unsigned heartbeats = 0; active && heartbeats < 2; heartbeats++) {
 		before = now;

@@ -25,10 +25,12 @@ static void fixed_fill(struct daemon *d)
 
 	if (!s->program_inode)
 		program_fill(s);
-	(void)snprintf(s->file, sizeof(s->file), "%s", d->config.corosync_conf_only ? "" : d->config.file);
+	(void)snprintf(s->file, sizeof(s->file), "%s",
+		       d->config.corosync_conf_only ? "" : d->config.file);
 	s->file_read_s = d->config_read_s;
 	(void)snprintf(s->cluster, sizeof(s->cluster), "%s", d->cs_config.cluster);
-	(void)snprintf(s->node_name, sizeof(s->node_name), "%s", daemon_node_name(d, d->params.node_id));
+	(void)snprintf(s->node_name, sizeof(s->node_name), "%s",
+		       daemon_node_name(d, d->params.node_id));
 	(void)snprintf(s->device, sizeof(s->device), "%s", d->disk.path);
 	(void)snprintf(s->label, sizeof(s->label), "%s", d->disk.label.name);
 	s->node_id = d->params.node_id;
@@ -40,7 +42,7 @@ static void fixed_fill(struct daemon *d)
 	for (uint32_t i = 0; i < d->score.count; i++)
 		memcpy(s->heuristic[i].program, d->config.heuristic[i].program, QD_PROGRAM_LEN);
 	s->node_count = 0;
-	for_each_node(id, d->params.nodes) {
+	for_each_node (id, d->params.nodes) {
 		if (s->node[s->node_count].id != id)
 			s->node[s->node_count] = (struct status_node){ .id = id };
 		s->node[s->node_count].votes = d->params.node_votes[id - 1];
@@ -59,7 +61,9 @@ static void failing_fill(struct daemon *d)
 
 	d->snapshot.failing = (struct status_failing){ 0 };
 	if (reads || writes)
-		d->snapshot.failing = (struct status_failing){ .error = h->error, .write = !reads, .since_ms = h->since_ms };
+		d->snapshot.failing = (struct status_failing){ .error = h->error,
+							       .write = !reads,
+							       .since_ms = h->since_ms };
 }
 
 /*
@@ -67,13 +71,14 @@ static void failing_fill(struct daemon *d)
  * that case, name the disk as the reason instead of startup.
  */
 static const char *vote_reason_text(const struct daemon *d, const struct qd_state *state,
-			    const char **ret_code)
+				    const char **ret_code)
 {
 	if (state->vote.reason == QD_REASON_STARTING && d->snapshot.failing.error) {
 		*ret_code = "disk-failing";
 		return "the quorum disk fails";
 	}
-	if (state->vote.reason == QD_REASON_STARTING && (d->engine.reads.late_since_ms || d->engine.writes.late_since_ms)) {
+	if (state->vote.reason == QD_REASON_STARTING &&
+	    (d->engine.reads.late_since_ms || d->engine.writes.late_since_ms)) {
 		*ret_code = "disk-unresponsive";
 		return "the quorum disk does not answer";
 	}
@@ -108,14 +113,18 @@ static void vote_fill(struct daemon *d, const struct qd_state *state)
 	s->mark_voting = state->vote.voting_mark;
 	s->mark_view = state->vote.view;
 	s->outage = (struct status_outage){
-		.active = qd_in_outage_mode(state), .possible = qd_outage_mode_possible(state), .pair_winner = state->outage.pair_winner,
-		.since_ms = state->liveness.last_write_ms, .promised_to = qd_outage_promised_to(state) & ~state->cs.members,
+		.active = qd_in_outage_mode(state),
+		.possible = qd_outage_mode_possible(state),
+		.pair_winner = state->outage.pair_winner,
+		.since_ms = state->liveness.last_write_ms,
+		.promised_to = qd_outage_promised_to(state) & ~state->cs.members,
 	};
 	snapshot_corosync(d);
 }
 
 /* Describe the running fencing operation, using a name that an administrator will recognize. */
-static void fencing_by(struct status_fencing *f, const struct daemon *d, const struct qd_peer *m, uint32_t id)
+static void fencing_by(struct status_fencing *f, const struct daemon *d, const struct qd_peer *m,
+		       uint32_t id)
 {
 	const struct fence_job *now = fence_running_job(&d->fence, id);
 
@@ -137,7 +146,8 @@ static void fencing_by(struct status_fencing *f, const struct daemon *d, const s
 /*
  * Describe this node's running or pending fencing of a peer. Other nodes' operations are unknown.
  */
-static void fencing_fill(struct status_node *row, const struct daemon *d, const struct qd_state *state)
+static void fencing_fill(struct status_node *row, const struct daemon *d,
+			 const struct qd_state *state)
 {
 	const struct qd_peer *m = &state->peer[row->id - 1];
 	bool done = (m->fenced && m->fenced_incarnation == m->block.incarnation) ||
@@ -151,7 +161,8 @@ static void fencing_fill(struct status_node *row, const struct daemon *d, const 
 		return;
 	row->fencing = (struct status_fencing){
 		.state = m->fencing ? STATUS_FENCING_RUNS : STATUS_FENCING_WAITS,
-		.tries = m->fence_attempts, .next_ms = m->fence_next_ms,
+		.tries = m->fence_attempts,
+		.next_ms = m->fence_next_ms,
 	};
 	if (m->fencing)
 		fencing_by(&row->fencing, d, m, row->id);
@@ -207,15 +218,17 @@ static void nodes_fill(struct daemon *d, const struct qd_state *state, uint64_t 
 		row->reported_off = qd_has(d->fence_monitor.reported_off, row->id);
 		row->device_ms = d->fence_monitor.took_ms[row->id - 1];
 		if (strcmp(row->device, d->fence_monitor.problem[row->id - 1]) != 0)
-			memcpy(row->device, d->fence_monitor.problem[row->id - 1], sizeof(row->device));
+			memcpy(row->device, d->fence_monitor.problem[row->id - 1],
+			       sizeof(row->device));
 		if (row->state == QD_STATE_INIT && row->missed == 0)
 			s->initialising |= qd_bit(row->id);
 	}
 	s->state = state->role;
 	s->master = master;
 	s->visible = state->up | qd_bit(state->params.node_id);
-	s->quorate_set = master == state->params.node_id ? state->elect.quorate_set :
-			 master ? state->peer[master - 1].block.master_mask : 0;
+	s->quorate_set = master == state->params.node_id ? state->elect.quorate_set
+			 : master			 ? state->peer[master - 1].block.master_mask
+							 : 0;
 }
 
 static void restart_fill(struct daemon *d)
@@ -229,7 +242,8 @@ static void restart_fill(struct daemon *d)
 	if (strcmp(s->reject_reason, d->reject_reason) != 0)
 		(void)snprintf(s->reject_reason, sizeof(s->reject_reason), "%s", d->reject_reason);
 	if (strcmp(s->startup_problem, d->startup_monitor.reason) != 0)
-		(void)snprintf(s->startup_problem, sizeof(s->startup_problem), "%s", d->startup_monitor.reason);
+		(void)snprintf(s->startup_problem, sizeof(s->startup_problem), "%s",
+			       d->startup_monitor.reason);
 	if (strcmp(s->paths, d->startup_monitor.paths) != 0)
 		(void)snprintf(s->paths, sizeof(s->paths), "%s", d->startup_monitor.paths);
 }
@@ -259,7 +273,8 @@ void snapshot_take(struct daemon *d, const struct qd_state *state, uint64_t now_
 	s->latencies = qd_engine_latencies(&d->engine);
 	s->read_times = d->engine.reads.latency.times;
 	s->write_times = d->engine.writes.latency.times;
-	s->io_since_ms = d->engine.reads.since_ms ? d->engine.reads.since_ms : d->engine.writes.since_ms;
+	s->io_since_ms =
+		d->engine.reads.since_ms ? d->engine.reads.since_ms : d->engine.writes.since_ms;
 	restart_fill(d);
 	s->storage = d->unfencing.status;
 	s->maintenance_s = qd_maintenance_s(state, now_ms);

@@ -13,7 +13,7 @@
 
 #include "daemon.h"
 
-#define REQUEST_MAX 512u
+#define REQUEST_MAX  512u
 #define INTERRUPT_NS 200000
 
 /* ---- Both threads ---- */
@@ -33,7 +33,8 @@ static void await_client(const struct status *server, struct published *from,
 /* ---- The control thread ---- */
 
 /* Forward a request to the main loop and wait for the reply. */
-static size_t forward_request(void *arg, const char *request, bool root, char *ret_text, size_t size)
+static size_t forward_request(void *arg, const char *request, bool root, char *ret_text,
+			      size_t size)
 {
 	struct daemon *d = arg;
 	ssize_t n;
@@ -139,7 +140,7 @@ static void *serve_public(void *arg)
 
 static void on_request(int fd, void *data)
 {
-	static char text[STATUS_REPLY_MAX];	/* large */
+	static char text[STATUS_REPLY_MAX]; /* large */
 	char request[REQUEST_MAX + 1];
 	ssize_t n = recv(fd, request, REQUEST_MAX, MSG_DONTWAIT);
 
@@ -147,7 +148,8 @@ static void on_request(int fd, void *data)
 		return;
 	request[n] = '\0';
 	/* The socket cannot be full, because there is only one request at a time. */
-	(void)send(fd, text, control_handle_request(data, request, /* root */ true, text, sizeof(text)),
+	(void)send(fd, text,
+		   control_handle_request(data, request, /* root */ true, text, sizeof(text)),
 		   MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 

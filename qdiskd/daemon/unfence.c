@@ -70,7 +70,7 @@ static void access_change_log(struct daemon *d, enum status_storage_state state)
 
 	if (state == STATUS_STORAGE_OK) {
 		event_emit(d, LOG_NOTICE, "fence-device-up", d->params.node_id,
-			    "this node has access to shared storage again");
+			   "this node has access to shared storage again");
 		return;
 	}
 	(void)snprintf(

@@ -10,17 +10,19 @@
 
 #include "daemon.h"
 
-bool daemon_watchdog_usable(const struct qd_config *c, const struct qd_params *p, char *error, size_t size)
+bool daemon_watchdog_usable(const struct qd_config *c, const struct qd_params *p, char *error,
+			    size_t size)
 {
-	return c->watchdog[0] == '\0' ||
-	       watchdog_check(c->watchdog, qd_watchdog_timeout_s(p), self_fence_is_test(), error, size) == 0;
+	return c->watchdog[0] == '\0' || watchdog_check(c->watchdog, qd_watchdog_timeout_s(p),
+							self_fence_is_test(), error, size) == 0;
 }
 
 int startup_check_watchdog(struct daemon *d)
 {
 	char error[WATCHDOG_ERROR_LEN];
 
-	if (!d->params.watchdog || daemon_watchdog_usable(&d->config, &d->params, error, sizeof(error)))
+	if (!d->params.watchdog ||
+	    daemon_watchdog_usable(&d->config, &d->params, error, sizeof(error)))
 		return EXIT_OK;
 	startup_log(d, "%s", error);
 	return EXIT_DEVICE;
@@ -77,7 +79,8 @@ uint32_t daemon_watchdog_pet(void *ctx)
 	watchdog_change(&d->watchdog, (qd_enforced_watchdog_ms(&d->engine.state) + 999) / 1000);
 	rc = watchdog_pet(&d->watchdog);
 	if (rc != 0 && !d->watchdog_failed)
-		log_line(LOG_ALERT, "watchdog %s cannot be petted: %s", d->config.watchdog, strerror(-rc));
+		log_line(LOG_ALERT, "watchdog %s cannot be petted: %s", d->config.watchdog,
+			 strerror(-rc));
 	d->watchdog_failed = rc != 0;
 	if (rc == 0)
 		d->petted_ms = daemon_now_ms();
@@ -86,7 +89,8 @@ uint32_t daemon_watchdog_pet(void *ctx)
 
 uint32_t daemon_watchdog_left_ms(const struct daemon *d)
 {
-	uint64_t now_ms = daemon_now_ms(), at_ms = d->petted_ms + 1000 * (uint64_t)d->watchdog.timeout_s;
+	uint64_t now_ms = daemon_now_ms(),
+		 at_ms = d->petted_ms + 1000 * (uint64_t)d->watchdog.timeout_s;
 
 	return d->watchdog.fd >= 0 && at_ms > now_ms ? (uint32_t)(at_ms - now_ms) : 0;
 }
@@ -99,7 +103,8 @@ uint32_t daemon_watchdog_left_ms(const struct daemon *d)
 static bool may_disarm(const struct daemon *d)
 {
 	return qd_may_disarm(&d->engine.state) ||
-	       (d->engine.state.stop.leaving && !d->params.poison_pill && access(SHUTDOWN_FILE, F_OK) == 0);
+	       (d->engine.state.stop.leaving && !d->params.poison_pill &&
+		access(SHUTDOWN_FILE, F_OK) == 0);
 }
 
 void daemon_watchdog_release(struct daemon *d)
@@ -107,11 +112,13 @@ void daemon_watchdog_release(struct daemon *d)
 	if (d->watchdog.fd < 0)
 		return;
 	if (!may_disarm(d))
-		log_line(LOG_CRIT, "watchdog %s stays armed, this node ends within %u s", d->config.watchdog,
-			 d->watchdog.timeout_s);
+		log_line(LOG_CRIT, "watchdog %s stays armed, this node ends within %u s",
+			 d->config.watchdog, d->watchdog.timeout_s);
 	else if (watchdog_disarm(&d->watchdog) != 0)
-		log_line(LOG_CRIT, "watchdog %s cannot be stopped (nowayout), this node ends "
-			 "within %u s", d->config.watchdog, d->watchdog.timeout_s);
+		log_line(LOG_CRIT,
+			 "watchdog %s cannot be stopped (nowayout), this node ends "
+			 "within %u s",
+			 d->config.watchdog, d->watchdog.timeout_s);
 	else
 		log_line(LOG_NOTICE, "watchdog %s disarmed", d->config.watchdog);
 }

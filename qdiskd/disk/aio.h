@@ -24,9 +24,9 @@
 #include <stdint.h>
 
 /** Maximum number of single-sector writes in flight; see aio_evict(). */
-#define AIO_EVICT_MAX	 64u
+#define AIO_EVICT_MAX 64u
 /** Maximum size of a write to the local slot, in bytes: the whole slot. */
-#define AIO_WRITE_BYTES	 4096u
+#define AIO_WRITE_BYTES 4096u
 /** Number of consecutive -EAGAIN completions after which RWF_NOWAIT is dropped. */
 #define AIO_NOWAIT_TRIES 3u
 
@@ -56,7 +56,7 @@ struct aio_done {
 	int result;
 	uint32_t bytes;	     /* bytes that were read or written */
 	uint32_t latency_us; /* from submission to reaping */
-	uint64_t offset; /* byte offset of the request */
+	uint64_t offset;     /* byte offset of the request */
 };
 
 /** Completion callback. `done` is valid only during the call. */

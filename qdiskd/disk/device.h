@@ -13,7 +13,7 @@
 #include "qd_format.h"
 
 /** Minimum size in slots, as in CMAN's qdiskd: the label, 16 node slots and a spare (72 KiB). */
-#define DEVICE_SLOTS_MIN   (QD_NODE_MAX_CMAN + 2u)
+#define DEVICE_SLOTS_MIN (QD_NODE_MAX_CMAN + 2u)
 /** Buffer size for the description of a device's content, in bytes. */
 #define DEVICE_CONTENT_MAX 192
 
@@ -27,11 +27,11 @@ enum {
 
 /** An open block device or image file. */
 struct qd_device {
-	int fd; /* opened with O_DIRECT and O_CLOEXEC; -1 if closed */
+	int fd;		      /* opened with O_DIRECT and O_CLOEXEC; -1 if closed */
 	uint32_t sector_size; /* logical sector size in bytes, from the kernel */
 	uint32_t slot_size;   /* bytes */
 	uint64_t size;	      /* bytes */
-	dev_t rdev; /* device number; 0 for a regular file */
+	dev_t rdev;	      /* device number; 0 for a regular file */
 };
 
 /**
@@ -96,8 +96,8 @@ int device_read_label(const struct qd_device *device, enum qd_corrupt *ret_corru
 
 /** What libblkid finds on a device. */
 struct device_content {
-	bool found; /* the device has at least one known signature */
-	bool raid_member; /* it is a member of a Linux md array */
+	bool found;		       /* the device has at least one known signature */
+	bool raid_member;	       /* it is a member of a Linux md array */
 	char text[DEVICE_CONTENT_MAX]; /* such as "ext4 filesystem, label 'data'", or "" */
 };
 

@@ -24,7 +24,7 @@ struct candidate {
 struct probe_request {
 	struct answer *answer;
 	const char *path;
-	dev_t rdev; /* expected device number; 0 accepts any */
+	dev_t rdev;   /* expected device number; 0 accepts any */
 	bool content; /* run libblkid even if the device has no valid label */
 };
 
@@ -83,9 +83,10 @@ static bool is_sector_size(uint32_t size)
  */
 static bool probe_valid(const struct discover_probe *p)
 {
-	return p->error <= 0 && p->error > -4096 && p->corruption >= QD_CORRUPT_NONE && p->corruption <= QD_BAD_SHORT &&
-	       is_bool(&p->label.has_ext) && is_bool(&p->label.reserved) &&
-	       is_bool(&p->content.found) && is_bool(&p->content.raid_member) &&
+	return p->error <= 0 && p->error > -4096 && p->corruption >= QD_CORRUPT_NONE &&
+	       p->corruption <= QD_BAD_SHORT && is_bool(&p->label.has_ext) &&
+	       is_bool(&p->label.reserved) && is_bool(&p->content.found) &&
+	       is_bool(&p->content.raid_member) &&
 	       memchr(p->content.text, 0, sizeof(p->content.text)) &&
 	       (p->error != 0 || is_sector_size(p->sector_size)) &&
 	       (p->error != 0 || p->corruption != QD_CORRUPT_NONE || qd_label_valid(&p->label));
@@ -127,8 +128,8 @@ static int run_in_child(child_fn *fn, const void *arg)
 int discover_probe(const char *path, struct discover_probe *ret_probe)
 {
 	struct probe_request q = { .path = path,
-			      .content = true,
-			      .answer = shared_new(sizeof(*q.answer)) };
+				   .content = true,
+				   .answer = shared_new(sizeof(*q.answer)) };
 	int error = q.answer ? run_in_child(probe_child, &q) : -ENOMEM;
 
 	if (q.answer && q.answer->given)
@@ -315,8 +316,8 @@ static void result_classify(void *arg, const char *path, const struct discover_p
  * Probe all candidates in parallel. If `content` is true, also run libblkid on those without a
  * valid label.
  */
-static int candidates_probe(struct child_set *set, const struct candidate *candidates, unsigned count,
-			  bool content, struct discover_probe *ret_probes)
+static int candidates_probe(struct child_set *set, const struct candidate *candidates,
+			    unsigned count, bool content, struct discover_probe *ret_probes)
 {
 	struct answer *answers = shared_new((count + 1) * sizeof(*answers));
 	int error = answers ? 0 : -ENOMEM;
@@ -352,8 +353,8 @@ struct scan {
 };
 
 /* Probe the devices and report each one. `all` selects the behavior of discover_all(). */
-static int scan_run(const struct discover_roots *roots, bool all, discover_report_fn report, void *arg,
-		    unsigned *ret_more)
+static int scan_run(const struct discover_roots *roots, bool all, discover_report_fn report,
+		    void *arg, unsigned *ret_more)
 {
 	struct scan *scan = malloc(sizeof(*scan));
 	unsigned count = 0;
@@ -364,7 +365,7 @@ static int scan_run(const struct discover_roots *roots, bool all, discover_repor
 		error = child_set_open(&scan->set);
 		if (error == 0)
 			error = candidates_probe(&scan->set, scan->candidates, count, all,
-					       scan->probes);
+						 scan->probes);
 		child_set_close(&scan->set);
 	}
 	for (unsigned i = 0; i < count && error == 0; i++)

@@ -13,23 +13,23 @@
 #include "device.h"
 
 /** Buffer size for a device path, in bytes. */
-#define DISCOVER_PATH_MAX	256
+#define DISCOVER_PATH_MAX 256
 /** Maximum number of quorum disks in a scan result. */
-#define DISCOVER_DISKS_MAX	128
+#define DISCOVER_DISKS_MAX 128
 /** Maximum number of skipped devices that a scan result describes. */
-#define DISCOVER_SKIPS_MAX	32
+#define DISCOVER_SKIPS_MAX 32
 /** Maximum number of names that discover_paths() returns. */
-#define DISCOVER_PATHS_MAX	64
+#define DISCOVER_PATHS_MAX 64
 /** Maximum number of block devices that one scan probes. */
 #define DISCOVER_CANDIDATES_MAX 1024
 /** How long a device may take to respond. */
-#define DISCOVER_DEADLINE_MS	2000
+#define DISCOVER_DEADLINE_MS 2000
 /** Buffer size for an explanation, in bytes. */
-#define DISCOVER_REASON_MAX	1024
+#define DISCOVER_REASON_MAX 1024
 /** Buffer size for a device identifier, in bytes; see discover_id(). */
-#define DISCOVER_ID_MAX		192
+#define DISCOVER_ID_MAX 192
 /** Buffer size for a formatted UUID, in bytes. */
-#define DISCOVER_UUID_MAX	37
+#define DISCOVER_UUID_MAX 37
 
 /** Overrides for the kernel's paths. A NULL member, or a NULL pointer, selects the default. */
 struct discover_roots {
@@ -42,25 +42,25 @@ struct discover_roots {
 struct discover_probe {
 	int error;	      /* 0, -ETIMEDOUT, or the error of device_open() or of a read */
 	uint32_t sector_size; /* logical sector size in bytes, from the kernel */
-	uint64_t size; /* in bytes; also valid if `error` is -ENOSPC */
+	uint64_t size;	      /* in bytes; also valid if `error` is -ENOSPC */
 	dev_t rdev;
 	enum qd_corrupt corruption; /* result of decoding the label */
-	struct qd_label label; /* valid if `corruption` is QD_CORRUPT_NONE */
+	struct qd_label label;	    /* valid if `corruption` is QD_CORRUPT_NONE */
 	struct device_content content;
 };
 
 /** A quorum disk that was found. */
 struct discover_disk {
 	char path[DISCOVER_PATH_MAX]; /* /dev/NAME or /dev/mapper/NAME */
-	char wwid[DISCOVER_ID_MAX]; /* from discover_id(); not set by discover_scan() */
+	char wwid[DISCOVER_ID_MAX];   /* from discover_id(); not set by discover_scan() */
 	struct discover_probe probe;
 };
 
 /** The result of a scan. It is large, so do not put it on a small stack. */
 struct discover_list {
 	unsigned count, skip_count; /* number of valid entries in `disk` and `skip` */
-	unsigned others; /* entries after `count` that disk_identity_choose() has ruled out */
-	unsigned more; /* candidates, disks and skipped devices that did not fit */
+	unsigned others;   /* entries after `count` that disk_identity_choose() has ruled out */
+	unsigned more;	   /* candidates, disks and skipped devices that did not fit */
 	unsigned nodeless; /* devices that the kernel lists but that have no node in /dev */
 	char nodeless_path[DISCOVER_PATH_MAX]; /* expected path of the first of those */
 	struct discover_disk disk[DISCOVER_DISKS_MAX];
@@ -107,7 +107,7 @@ void discover_explain(int error, const char *label, const struct discover_list *
  * The text is truncated to `size` bytes.
  */
 void discover_disks_text(const struct discover_list *list, unsigned first, unsigned count,
-			char *ret_text, size_t size);
+			 char *ret_text, size_t size);
 
 /** Format a UUID in the usual notation, "00112233-4455-...". */
 void discover_uuid_text(const uint8_t uuid[QD_UUID_LEN], char ret_text[DISCOVER_UUID_MAX]);

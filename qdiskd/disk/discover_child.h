@@ -11,7 +11,7 @@
 
 /** Children that share one deadline. They return results in shared memory or through one pipe. */
 struct child_set {
-	int read_fd; /* read end of the pipe; -1 if closed */
+	int read_fd;  /* read end of the pipe; -1 if closed */
 	int write_fd; /* write end, kept until all children have started; -1 if closed */
 	unsigned count;
 	pid_t pid[DISCOVER_CANDIDATES_MAX]; /* 0 once reaped */

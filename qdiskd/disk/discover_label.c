@@ -26,7 +26,8 @@ static void paths_of_maps_drop(const struct discover_roots *roots, struct discov
 		bool has_map = false;
 
 		for (unsigned k = 0; k < list->count && disk->wwid[0]; k++)
-			has_map |= strcmp(list->disk[k].wwid, disk->wwid) == 0 && discover_mapped(roots, list->disk[k].probe.rdev);
+			has_map |= strcmp(list->disk[k].wwid, disk->wwid) == 0 &&
+				   discover_mapped(roots, list->disk[k].probe.rdev);
 		if (has_map && !discover_mapped(roots, disk->probe.rdev))
 			memmove(disk, disk + 1, (--list->count - i) * sizeof(*disk));
 	}
@@ -81,7 +82,7 @@ void discover_uuid_text(const uint8_t uuid[QD_UUID_LEN], char ret_text[DISCOVER_
 }
 
 static void add_disks(char *text, size_t size, const struct discover_list *list, unsigned first,
-		     unsigned count, bool with_uuid)
+		      unsigned count, bool with_uuid)
 {
 	char uuid[DISCOVER_UUID_MAX];
 
@@ -98,7 +99,7 @@ static void add_disks(char *text, size_t size, const struct discover_list *list,
 }
 
 void discover_disks_text(const struct discover_list *list, unsigned first, unsigned count,
-			char *ret_text, size_t size)
+			 char *ret_text, size_t size)
 {
 	ret_text[0] = '\0';
 	add_disks(ret_text, size, list, first, count, /* with_uuid */ true);

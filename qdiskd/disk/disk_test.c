@@ -22,9 +22,9 @@ struct tester {
 	const struct disk_test_plan *plan;
 	struct qd_device device;
 	uint8_t *area, *before; /* label and all slots, from this cycle and the previous one */
-	size_t size; /* size of each of these buffers, in bytes */
-	uint8_t *original; /* contents of the tested slot at the start */
-	bool marked; /* a marker has been written to that slot */
+	size_t size;		/* size of each of these buffers, in bytes */
+	uint8_t *original;	/* contents of the tested slot at the start */
+	bool marked;		/* a marker has been written to that slot */
 	struct qd_test_marker marker; /* the last marker that was written */
 	uint64_t start_ms;
 	struct disk_test_cycle cycle;
@@ -61,7 +61,8 @@ static bool slot_is_ours(const struct tester *t)
 
 	if (memcmp(slot, t->original, QD_SLOT_BYTES) == 0)
 		return true;
-	if (!t->marked || !qd_test_marker_get(slot + QD_HISTORY_OFFSET, &m) || m.run != t->marker.run)
+	if (!t->marked || !qd_test_marker_get(slot + QD_HISTORY_OFFSET, &m) ||
+	    m.run != t->marker.run)
 		return false;
 	memcpy(want, t->original, sizeof(want));
 	qd_test_marker_put(want + QD_HISTORY_OFFSET, &m);
@@ -92,7 +93,8 @@ static void area_check(struct tester *t)
 	struct qd_test_marker m;
 
 	for (uint32_t id = 1; id <= t->plan->capacity; id++) {
-		if (memcmp(slot_of(t, t->area, id), slot_of(t, t->before, id), QD_HISTORY_OFFSET) != 0)
+		if (memcmp(slot_of(t, t->area, id), slot_of(t, t->before, id), QD_HISTORY_OFFSET) !=
+		    0)
 			c->heartbeating |= qd_bit(id);
 		if (id != own && marker_changed(t, id, &m)) {
 			c->tests |= qd_bit(id);
@@ -107,7 +109,8 @@ static void area_check(struct tester *t)
 		c->stop = DISK_TEST_HEARTBEATS_SEEN;
 	else if (!slot_is_ours(t))
 		c->stop = DISK_TEST_DUPLICATE_ID;
-	if (c->stop == DISK_TEST_DUPLICATE_ID && qd_test_marker_get(slot_of(t, t->area, own) + QD_HISTORY_OFFSET, &m))
+	if (c->stop == DISK_TEST_DUPLICATE_ID &&
+	    qd_test_marker_get(slot_of(t, t->area, own) + QD_HISTORY_OFFSET, &m))
 		memcpy(c->duplicate_host, m.host, sizeof(c->duplicate_host));
 }
 
@@ -192,8 +195,8 @@ static void tester_open(struct tester *t)
 	struct disk_test_cycle *c = &t->cycle;
 
 	c->stop = plan->stop != DISK_TEST_WROTE ? plan->stop
-		  : device_held(plan->path)  ? DISK_TEST_BUSY
-					     : DISK_TEST_WROTE;
+		  : device_held(plan->path)	? DISK_TEST_BUSY
+						: DISK_TEST_WROTE;
 	if (c->stop == DISK_TEST_WROTE) {
 		c->write_error = device_open(plan->path, DEVICE_WRITE, &t->device);
 		if (c->write_error)

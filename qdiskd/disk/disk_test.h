@@ -19,26 +19,27 @@
 /** Parameters of a disk test. */
 struct disk_test_plan {
 	const char *path;
-	uint32_t slot_size;   /* bytes */
+	uint32_t slot_size; /* bytes */
 	/* Number of node slots according to the label; 0 if there is no label, in which case
 	 * changes on the disk are not interpreted as heartbeats. */
 	uint32_t capacity;
-	uint32_t timed_slots;	      /* node slots that the timed read covers, after the label */
+	uint32_t timed_slots;	  /* node slots that the timed read covers, after the label */
 	enum disk_test_stop stop; /* DISK_TEST_WROTE, or the reason why the test is read-only */
-	uint32_t node_id;     /* node whose slot is written */
-	uint32_t pause_ms;    /* delay between cycles */
-	uint32_t watch_ms;    /* initial read-only period, to detect running daemons */
+	uint32_t node_id;	  /* node whose slot is written */
+	uint32_t pause_ms;	  /* delay between cycles */
+	uint32_t watch_ms;	  /* initial read-only period, to detect running daemons */
 };
 
 /** The result of one test cycle. */
 struct disk_test_cycle {
 	int read_error, write_error; /* 0 or negative errno */
-	uint32_t read_us, write_us; /* latency; 0 if the operation failed or was not attempted */
+	uint32_t read_us, write_us;  /* latency; 0 if the operation failed or was not attempted */
 	enum disk_test_stop stop; /* DISK_TEST_WROTE, or the reason why the test no longer writes */
-	qd_mask heartbeating; /* nodes that have written heartbeats since the test started */
-	qd_mask tests; /* other nodes that were seen testing the same disk */
-	qd_mask seen_by; /* those of `tests` that have seen this node's writes */
-	char duplicate_host[QD_TEST_MARKER_HOST_LEN]; /* with DISK_TEST_DUPLICATE_ID: the other host that writes this slot */
+	qd_mask heartbeating;	  /* nodes that have written heartbeats since the test started */
+	qd_mask tests;		  /* other nodes that were seen testing the same disk */
+	qd_mask seen_by;	  /* those of `tests` that have seen this node's writes */
+	char duplicate_host
+		[QD_TEST_MARKER_HOST_LEN]; /* with DISK_TEST_DUPLICATE_ID: the other host that writes this slot */
 };
 
 /** A running disk test. */

@@ -112,8 +112,8 @@ int disk_identity_write(const char *path, const struct disk_identity *k)
 	uuid_put(text, "uuid", k->identity);
 	if (k->wwid[0])
 		qd_text_add(text, sizeof(text), "wwid %s\n", k->wwid);
-	for (unsigned i = 0; i < QD_REPLACES_MAX && memcmp(k->replaces[i], qd_no_uuid, QD_UUID_LEN) != 0;
-	     i++)
+	for (unsigned i = 0;
+	     i < QD_REPLACES_MAX && memcmp(k->replaces[i], qd_no_uuid, QD_UUID_LEN) != 0; i++)
 		uuid_put(text, "replaces", k->replaces[i]);
 	return file_replace(path, 0600, FILE_NO_SYNC, text, strlen(text));
 }
@@ -144,7 +144,8 @@ static void configured_first(struct disk_identity *k, const char *configured)
 	}
 }
 
-struct disk_identity disk_identity_from_disk(const struct discover_disk *disk, const struct disk_identity_name *name)
+struct disk_identity disk_identity_from_disk(const struct discover_disk *disk,
+					     const struct disk_identity_name *name)
 {
 	struct disk_identity k;
 
@@ -194,7 +195,8 @@ static bool is_or_replaces(const struct discover_disk *disk, const uint8_t wante
 	uint8_t identity[QD_UUID_LEN];
 
 	qd_label_identity(&disk->probe.label, identity);
-	return memcmp(identity, wanted, QD_UUID_LEN) == 0 || qd_label_replaces(&disk->probe.label, wanted);
+	return memcmp(identity, wanted, QD_UUID_LEN) == 0 ||
+	       qd_label_replaces(&disk->probe.label, wanted);
 }
 
 static bool remembered(const struct choice *c, const struct discover_disk *disk)
@@ -252,8 +254,8 @@ static bool copies_only(const struct choice *c)
 
 	qd_label_identity(&disk->probe.label, identity);
 	return c->known && c->known->wwid[0] &&
-	       memcmp(identity, c->known->identity, QD_UUID_LEN) == 0 && !keep(c, has_remembered_wwid) &&
-	       disk->wwid[0];
+	       memcmp(identity, c->known->identity, QD_UUID_LEN) == 0 &&
+	       !keep(c, has_remembered_wwid) && disk->wwid[0];
 }
 
 /*
@@ -261,7 +263,7 @@ static bool copies_only(const struct choice *c)
  * administrator who changes the name in the configuration is asking for a different disk.
  */
 static const struct disk_identity *disk_identity_for(const struct disk_identity *known,
-					  const struct disk_identity_name *name)
+						     const struct disk_identity_name *name)
 {
 	char text[sizeof(known->name)];
 
@@ -274,7 +276,7 @@ static const struct disk_identity *disk_identity_for(const struct disk_identity 
 }
 
 int disk_identity_choose(const struct disk_identity *known, const struct disk_identity_name *name,
-		 struct discover_list *list)
+			 struct discover_list *list)
 {
 	const struct choice c = { .known = disk_identity_for(known, name),
 				  .cluster = name->cluster,
@@ -306,7 +308,7 @@ static void probe_device(const char *path, struct discover_disk *disk)
 }
 
 int disk_identity_find(const struct disk_identity *known, const struct disk_identity_name *name,
-	       struct discover_list *ret_list)
+		       struct discover_list *ret_list)
 {
 	int rc = 0;
 
@@ -316,7 +318,8 @@ int disk_identity_find(const struct disk_identity *known, const struct disk_iden
 		memset(ret_list, 0, sizeof(*ret_list));
 		probe_device(name->device, &ret_list->disk[0]);
 		ret_list->count = 1;
-		if (ret_list->disk[0].probe.error || ret_list->disk[0].probe.corruption != QD_CORRUPT_NONE)
+		if (ret_list->disk[0].probe.error ||
+		    ret_list->disk[0].probe.corruption != QD_CORRUPT_NONE)
 			return 0;
 	}
 	return rc == 0 ? disk_identity_choose(known, name, ret_list) : rc;
@@ -324,8 +327,9 @@ int disk_identity_find(const struct disk_identity *known, const struct disk_iden
 
 /* ---- Messages ---- */
 
-void disk_identity_explain(int error, const struct disk_identity *known, const struct disk_identity_name *name,
-		   const struct discover_list *list, char *ret_text, size_t size)
+void disk_identity_explain(int error, const struct disk_identity *known,
+			   const struct disk_identity_name *name, const struct discover_list *list,
+			   char *ret_text, size_t size)
 {
 	const char *label = name->label[0] ? name->label : list->disk[0].probe.label.name;
 	const struct disk_identity *k = disk_identity_for(known, name);
@@ -337,15 +341,17 @@ void disk_identity_explain(int error, const struct disk_identity *known, const s
 		discover_uuid_text(k->identity, uuid);
 	/* The text may be truncated. */
 	if (k && error == -ESTALE)
-		(void)snprintf(ret_text, size,
-			       "label '%s' is on %s, and not on this cluster's quorum disk, which "
-			       "has UUID %s; has that been replaced by it? then: rm " DISK_IDENTITY_FILE,
-			       label, disks, uuid);
+		(void)snprintf(
+			ret_text, size,
+			"label '%s' is on %s, and not on this cluster's quorum disk, which "
+			"has UUID %s; has that been replaced by it? then: rm " DISK_IDENTITY_FILE,
+			label, disks, uuid);
 	else if (error == -ESTALE)
-		(void)snprintf(ret_text, size,
-			       "label '%s' is on %s, and the configuration names UUID %s; has that disk been "
-			       "replaced by it? then write the new uuid there, on all nodes",
-			       label, disks, name->uuid);
+		(void)snprintf(
+			ret_text, size,
+			"label '%s' is on %s, and the configuration names UUID %s; has that disk been "
+			"replaced by it? then write the new uuid there, on all nodes",
+			label, disks, name->uuid);
 	else if (k && error == -EEXIST && k->wwid[0])
 		(void)snprintf(ret_text, size,
 			       "label '%s' is on %s, and that is a copy, as a snapshot is: this "

@@ -13,7 +13,7 @@
 #include "qd_config.h"
 
 /** Directory of the identity file. */
-#define DISK_IDENTITY_DIR  "/var/lib/qdisk"
+#define DISK_IDENTITY_DIR "/var/lib/qdisk"
 /** The file in which the node remembers its quorum disk. */
 #define DISK_IDENTITY_FILE DISK_IDENTITY_DIR "/disk"
 
@@ -21,13 +21,13 @@
 struct disk_identity_name {
 	const char *label, *device;
 	const char *cluster; /* cluster name; "" if unknown */
-	const char *uuid; /* required UUID if no disk is remembered; NULL or "" for any */
+	const char *uuid;    /* required UUID if no disk is remembered; NULL or "" for any */
 };
 
 /** The contents of the identity file. */
 struct disk_identity {
-	char name[QD_PATH_LEN + 8]; /* such as "label=alpha"; "" if no disk is remembered */
-	char cluster[QD_NAME_LEN]; /* cluster name, truncated as in a disk label */
+	char name[QD_PATH_LEN + 8];    /* such as "label=alpha"; "" if no disk is remembered */
+	char cluster[QD_NAME_LEN];     /* cluster name, truncated as in a disk label */
 	uint8_t identity[QD_UUID_LEN]; /* from qd_label_identity() */
 	/* Identities of the earlier disks that this one replaces; unused entries are zero. */
 	uint8_t replaces[QD_REPLACES_MAX][QD_UUID_LEN];
@@ -45,7 +45,8 @@ int disk_identity_read(const char *path, struct disk_identity *ret_known);
 int disk_identity_write(const char *path, const struct disk_identity *known);
 
 /** Build the record to remember for a disk that was selected under the configured `name`. */
-struct disk_identity disk_identity_from_disk(const struct discover_disk *disk, const struct disk_identity_name *name);
+struct disk_identity disk_identity_from_disk(const struct discover_disk *disk,
+					     const struct disk_identity_name *name);
 
 /**
  * Select the cluster's quorum disk among the disks that were found under one name. Performs no I/O.
@@ -61,7 +62,7 @@ struct disk_identity disk_identity_from_disk(const struct discover_disk *disk, c
  * @retval -EMLINK    several paths to one LUN remain, without a multipath map
  */
 int disk_identity_choose(const struct disk_identity *known, const struct disk_identity_name *name,
-		 struct discover_list *list);
+			 struct discover_list *list);
 
 /**
  * Search for the configured disk and apply disk_identity_choose(). Blocks like discover_scan().
@@ -72,14 +73,15 @@ int disk_identity_choose(const struct disk_identity *known, const struct disk_id
  * @return as disk_identity_choose(), or the error of the scan
  */
 int disk_identity_find(const struct disk_identity *known, const struct disk_identity_name *name,
-	       struct discover_list *ret_list);
+		       struct discover_list *ret_list);
 
 /**
  * Describe an error of disk_identity_find(): the devices concerned and the remedy. The text is one line,
  * truncated to `size` bytes.
  */
-void disk_identity_explain(int error, const struct disk_identity *known, const struct disk_identity_name *name,
-		   const struct discover_list *list, char *ret_text, size_t size);
+void disk_identity_explain(int error, const struct disk_identity *known,
+			   const struct disk_identity_name *name, const struct discover_list *list,
+			   char *ret_text, size_t size);
 
 /**
  * Describe the disks that disk_identity_find() found but ruled out, in one line of at most `size` bytes.

@@ -17,7 +17,8 @@ int node_slots_read(const char *path, uint32_t capacity, struct node_slots *ret)
 	memset(ret, 0, sizeof(*ret));
 	for (uint32_t i = 0; error == 0 && i < capacity; i++) {
 		struct qd_slot *slot = &ret->slot[i];
-		enum qd_corrupt corruption = qd_block_decode(bytes[i], QD_SLOT_BYTES, i + 1, &slot->block);
+		enum qd_corrupt corruption =
+			qd_block_decode(bytes[i], QD_SLOT_BYTES, i + 1, &slot->block);
 
 		slot->result = corruption == QD_CORRUPT_NONE ? QD_SLOT_OK : QD_SLOT_CORRUPT;
 		if (slot->block.ext.flags & QD_EXT_LEAVING)
@@ -31,7 +32,7 @@ uint32_t node_slots_watch_ms(const struct node_slots *slots, qd_mask nodes)
 {
 	uint32_t longest_ms = 0;
 
-	for_each_node(id, nodes) {
+	for_each_node (id, nodes) {
 		const struct qd_block *block = &slots->slot[id - 1].block;
 		uint32_t ms = qd_activity_watch_ms(block->ext.interval_ms);
 

@@ -10,7 +10,8 @@
 /** The decoded slots of all nodes. Both arrays are indexed by node ID - 1. */
 struct node_slots {
 	struct qd_slot slot[QD_NODE_MAX];
-	struct qd_restart_request restart_request[QD_NODE_MAX]; /* last restart request of a node that has left */
+	struct qd_restart_request
+		restart_request[QD_NODE_MAX]; /* last restart request of a node that has left */
 };
 
 /**

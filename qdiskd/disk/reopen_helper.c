@@ -112,12 +112,14 @@ static bool is_the_disk(const struct qd_device *device, const struct reopen_help
 	struct qd_label label;
 
 	return device->sector_size == q->sector_size &&
-	       device_read_label(device, &corruption, &label) == 0 && corruption == QD_CORRUPT_NONE &&
-	       qd_label_same_disk(&label, &q->label) && (q->id[0] || slot_is_current(device, q));
+	       device_read_label(device, &corruption, &label) == 0 &&
+	       corruption == QD_CORRUPT_NONE && qd_label_same_disk(&label, &q->label) &&
+	       (q->id[0] || slot_is_current(device, q));
 }
 
 /* Runs in a child of the helper. Returns the exit status, which is 0 if a reply was sent. */
-static int device_send(const struct reopen_helper_request *q, struct reopen_helper_reply *a, dev_t rdev)
+static int device_send(const struct reopen_helper_request *q, struct reopen_helper_reply *a,
+		       dev_t rdev)
 {
 	child_lock_device(a->path);
 	if (device_open(a->path, DEVICE_WRITE, &a->device) != 0 || a->device.rdev != rdev ||
@@ -140,7 +142,7 @@ static bool device_try(const struct reopen_helper_request *q, dev_t rdev, const 
 
 	discover_id(NULL, rdev, a.id);
 	if (q->id[0] && strcmp(a.id, q->id) != 0)
-		return false; /* another disk or a copy */
+		return false;				    /* another disk or a copy */
 	(void)snprintf(a.path, sizeof(a.path), "%s", path); /* it fits */
 	pid = child_fork(&c);
 	if (pid == 0)
@@ -173,7 +175,8 @@ static bool search_all_devices(const struct reopen_helper_request *q)
 	for (unsigned i = 0; list && i < list->count && !answered; i++) {
 		const struct discover_disk *disk = &list->disk[i];
 
-		if (disk->probe.rdev != q->rdev && qd_label_same_disk(&disk->probe.label, &q->label))
+		if (disk->probe.rdev != q->rdev &&
+		    qd_label_same_disk(&disk->probe.label, &q->label))
 			answered = device_try(q, disk->probe.rdev, disk->path);
 	}
 	free(list);

@@ -18,7 +18,7 @@
 
 /** The daemon's handle for the helper process. */
 struct reopen_helper {
-	int fd; /* socket; call reopen_helper_receive() when it is readable */
+	int fd;	   /* socket; call reopen_helper_receive() when it is readable */
 	pid_t pid; /* 0 if the helper is not running */
 };
 
@@ -26,7 +26,7 @@ struct reopen_helper {
 struct reopen_helper_request {
 	bool lost; /* true: accept any other device with the disk; false: only its multipath map */
 	bool claimed; /* the daemon has claimed the current device with reopen_helper_claim() */
-	dev_t rdev; /* the current device */
+	dev_t rdev;   /* the current device */
 	uint32_t sector_size;
 	uint32_t node_id;
 	/* From the last block that this daemon wrote; `incarnation` is 0 if it has written none. */
@@ -39,8 +39,8 @@ struct reopen_helper_request {
 struct reopen_helper_reply {
 	bool found;
 	bool release_claim; /* multipathd may need the current device unclaimed to build its map */
-	bool map; /* the new device is the multipath map of a disk that was not lost */
-	int claim_fd; /* result of reopen_helper_claim() for the new device */
+	bool map;	    /* the new device is the multipath map of a disk that was not lost */
+	int claim_fd;	    /* result of reopen_helper_claim() for the new device */
 	struct qd_device device; /* the new device, open for reading and writing */
 	char path[DISCOVER_PATH_MAX];
 	char id[DISCOVER_ID_MAX];

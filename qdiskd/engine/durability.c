@@ -30,7 +30,8 @@ static bool maintenance_unchanged(const struct qd_status_ext *before,
 static bool timings_unchanged(const struct qd_status_ext *before, const struct qd_status_ext *after)
 {
 	return before->interval_ms == after->interval_ms && before->tko == after->tko &&
-	       before->eviction_timeout_ms == after->eviction_timeout_ms && before->vote_lifetime_ms == after->vote_lifetime_ms &&
+	       before->eviction_timeout_ms == after->eviction_timeout_ms &&
+	       before->vote_lifetime_ms == after->vote_lifetime_ms &&
 	       before->watchdog_ms == after->watchdog_ms;
 }
 
@@ -79,7 +80,8 @@ static bool medium_is_current(const struct qd_engine *e, const struct qd_block *
 		return false;
 
 	return block_unchanged(&e->last_write.block, block) &&
-	       memcmp(&e->last_write.restart_request, &e->restart_request, sizeof(e->restart_request)) == 0;
+	       memcmp(&e->last_write.restart_request, &e->restart_request,
+		      sizeof(e->restart_request)) == 0;
 }
 
 /* A peer measures its waits, such as for a lease to expire, from the last heartbeat that it saw. If

@@ -123,7 +123,9 @@ static void engine_arm(struct qd_engine *e, uint64_t now_ms)
  * few follow almost at once, because peers record a new ring ID within a few milliseconds. */
 static uint64_t immediate_pause_ms(const struct qd_engine *e)
 {
-	return e->immediate_count < IMMEDIATE_CYCLES_WITHOUT_PAUSE ? 1 : e->state.params.timings.interval_ms / QD_IMMEDIATE_CYCLES_PER_TICK;
+	return e->immediate_count < IMMEDIATE_CYCLES_WITHOUT_PAUSE
+		       ? 1
+		       : e->state.params.timings.interval_ms / QD_IMMEDIATE_CYCLES_PER_TICK;
 }
 
 /* Schedule an immediate cycle if the last step calls for one. A new ring ID needs one at once,
@@ -249,7 +251,8 @@ void qd_engine_tick(struct qd_engine *e, uint32_t missed)
 	}
 	engine_input(e, QD_INPUT_CYCLE, &in);
 	engine_watch_tick(e, in.now_ms);
-	if (!e->tick_pending && in.now_ms - e->cycle_start_ms < e->state.params.timings.interval_ms) {
+	if (!e->tick_pending &&
+	    in.now_ms - e->cycle_start_ms < e->state.params.timings.interval_ms) {
 		/* The running cycle is not late yet. This tick gets its cycle directly
 		 * afterwards. */
 		e->tick_pending = true;

@@ -29,7 +29,8 @@ void engine_history_inherit(struct qd_engine *e, const uint8_t *slot);
  *
  * @param self_fence  1 + enum qd_self_fence if the node is about to self-fence; otherwise 0
  */
-void engine_history_record(struct qd_engine *e, uint64_t now_ms, uint64_t wall_s, uint8_t self_fence);
+void engine_history_record(struct qd_engine *e, uint64_t now_ms, uint64_t wall_s,
+			   uint8_t self_fence);
 
 /* ---- Decoding and encoding of slots ---- */
 

@@ -7,7 +7,7 @@
 #define RECOVERED_AFTER_IOS (4u * QD_LATENCY_RECENT)
 
 static void watch_log(struct qd_engine *e, const struct qd_io_watch *w, enum qd_logmsg_id id,
-		       uint64_t a, uint64_t b)
+		      uint64_t a, uint64_t b)
 {
 	const struct qd_logmsg msg = { .id = id, .a = a, .b = b, .c = w == &e->writes };
 
@@ -29,7 +29,8 @@ static void watch_in_flight(struct qd_engine *e, struct qd_io_watch *w, uint64_t
 {
 	uint64_t in_flight_ms = now_ms - w->since_ms;
 
-	if (w->since_ms == 0 || w->late_since_ms || in_flight_ms < 2 * (uint64_t)e->state.params.timings.interval_ms)
+	if (w->since_ms == 0 || w->late_since_ms ||
+	    in_flight_ms < 2 * (uint64_t)e->state.params.timings.interval_ms)
 		return;
 	w->late_since_ms = w->since_ms;
 	watch_log(e, w, QD_LOGMSG_IO_IN_FLIGHT, in_flight_ms, e->state.params.timings.interval_ms);
@@ -61,9 +62,10 @@ void engine_watch_latency(struct qd_engine *e, struct qd_io_watch *w, uint32_t u
 void engine_watch_vote(struct qd_engine *e, uint64_t now_ms)
 {
 	bool expired = e->state.vote.state == QD_VOTE_UNCHANGED && e->cast_ms &&
-			 now_ms - e->cast_ms > e->state.params.device_timeout_ms;
-	const struct qd_logmsg msg = { .id = QD_LOGMSG_VOTE_EXPIRED, .a = now_ms - e->cast_ms,
-				      .b = e->state.params.device_timeout_ms };
+		       now_ms - e->cast_ms > e->state.params.device_timeout_ms;
+	const struct qd_logmsg msg = { .id = QD_LOGMSG_VOTE_EXPIRED,
+				       .a = now_ms - e->cast_ms,
+				       .b = e->state.params.device_timeout_ms };
 
 	if (expired && !e->vote_expired)
 		e->ops->log_message(e->ops->ctx, &msg);
@@ -74,8 +76,12 @@ struct qd_latencies qd_engine_latencies(const struct qd_engine *e)
 {
 	return (struct qd_latencies){
 		.average_us = e->write_count ? e->write_us_sum / e->write_count : 0,
-		.last_us = e->write_us, .read_us = e->read_us, .write_us = e->write_us,
-		.read = e->reads.latency.last, .read_ever = e->reads.latency.ever,
-		.write = e->writes.latency.last, .write_ever = e->writes.latency.ever,
+		.last_us = e->write_us,
+		.read_us = e->read_us,
+		.write_us = e->write_us,
+		.read = e->reads.latency.last,
+		.read_ever = e->reads.latency.ever,
+		.write = e->writes.latency.last,
+		.write_ever = e->writes.latency.ever,
 	};
 }

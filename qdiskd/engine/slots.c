@@ -22,7 +22,9 @@ static enum qd_io engine_label(struct qd_engine *e, const uint8_t *bytes)
 		return QD_IO_OK;
 	memcpy(e->label_bytes, bytes, sizeof(e->label_bytes));
 	e->label_io = qd_label_decode(bytes, e->slot_size, &now) == QD_CORRUPT_NONE &&
-				      label_same(&now, &e->label) ? QD_IO_OK : QD_IO_LABEL_MISMATCH;
+				      label_same(&now, &e->label)
+			      ? QD_IO_OK
+			      : QD_IO_LABEL_MISMATCH;
 	return e->label_io;
 }
 
@@ -31,7 +33,8 @@ static enum qd_io engine_label(struct qd_engine *e, const uint8_t *bytes)
 static enum qd_corrupt slot_decode(const struct qd_engine *e, uint32_t id, const uint8_t *bytes,
 				   struct qd_block *ret_block)
 {
-	if (id == e->state.params.node_id && memcmp(bytes, e->own_slot_bytes, QD_HISTORY_OFFSET) == 0)
+	if (id == e->state.params.node_id &&
+	    memcmp(bytes, e->own_slot_bytes, QD_HISTORY_OFFSET) == 0)
 		return qd_block_decode_trusted(bytes, e->sector_size, id, ret_block);
 	return qd_block_decode(bytes, e->sector_size, id, ret_block);
 }
@@ -48,9 +51,12 @@ enum qd_io engine_decode(struct qd_engine *e, const uint8_t *bytes)
 
 		if (!qd_has(e->state.params.nodes, id))
 			continue;
-		slot->result = slot_decode(e, id, at, &slot->block) == QD_CORRUPT_NONE ? QD_SLOT_OK : QD_SLOT_CORRUPT;
-		e->restart_digests[id - 1] = slot->result == QD_SLOT_OK && slot->block.has_ext ?
-					    qd_block_restart_digest(at) : 0;
+		slot->result = slot_decode(e, id, at, &slot->block) == QD_CORRUPT_NONE
+				       ? QD_SLOT_OK
+				       : QD_SLOT_CORRUPT;
+		e->restart_digests[id - 1] = slot->result == QD_SLOT_OK && slot->block.has_ext
+						     ? qd_block_restart_digest(at)
+						     : 0;
 	}
 	return io;
 }
@@ -63,9 +69,9 @@ static void eviction_keep_history(struct qd_engine *e, uint32_t slot)
 {
 	if (e->sector_size <= QD_HISTORY_OFFSET)
 		return;
-	assert(e->read_bytes);	/* a node is evicted only after a read has succeeded */
-	memcpy(e->eviction_bytes + QD_HISTORY_OFFSET, e->read_bytes + (size_t)slot * e->slot_size + QD_HISTORY_OFFSET,
-	       QD_HISTORY_BYTES);
+	assert(e->read_bytes); /* a node is evicted only after a read has succeeded */
+	memcpy(e->eviction_bytes + QD_HISTORY_OFFSET,
+	       e->read_bytes + (size_t)slot * e->slot_size + QD_HISTORY_OFFSET, QD_HISTORY_BYTES);
 }
 
 /* Return the latencies in the victim's slot, so that the eviction notice preserves them. */
@@ -79,10 +85,12 @@ static struct qd_latencies eviction_latencies(const struct qd_engine *e, uint32_
 const uint8_t *engine_encode(struct qd_engine *e, uint32_t slot, const struct qd_block *block)
 {
 	bool own_slot = slot == e->state.params.node_id;
-	const struct qd_latencies measured = own_slot ? qd_engine_latencies(e) : eviction_latencies(e, slot);
+	const struct qd_latencies measured =
+		own_slot ? qd_engine_latencies(e) : eviction_latencies(e, slot);
 	uint8_t *bytes = own_slot ? e->own_slot_bytes : e->eviction_bytes;
 
-	qd_block_encode_with(block, &measured, own_slot ? &e->restart_request : NULL, bytes, QD_HISTORY_OFFSET);
+	qd_block_encode_with(block, &measured, own_slot ? &e->restart_request : NULL, bytes,
+			     QD_HISTORY_OFFSET);
 	if (!own_slot)
 		eviction_keep_history(e, slot);
 	return bytes;

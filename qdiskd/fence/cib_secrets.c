@@ -14,8 +14,8 @@
 #define STORED "lrm://"
 
 /* Read the file DIR/DEVICE/KEY and strip trailing white space. Returns 0 or a negative errno. */
-static int value_read(const char *dir, const char *device, const char *key, size_t key_size, char *ret_value,
-		      size_t size)
+static int value_read(const char *dir, const char *device, const char *key, size_t key_size,
+		      char *ret_value, size_t size)
 {
 	char path[QD_PATH_LEN + 2 * QD_NODE_NAME_LEN];
 	ssize_t n;
@@ -26,7 +26,7 @@ static int value_read(const char *dir, const char *device, const char *key, size
 	if (fd < 0)
 		return -ENOENT;
 	n = read(fd, ret_value, size - 1);
-	(void)close(fd);	/* an error does not matter: it was only read */
+	(void)close(fd); /* an error does not matter: it was only read */
 	while (n > 0 && (unsigned char)ret_value[n - 1] <= ' ')
 		n--;
 	if (n <= 0)
@@ -36,7 +36,8 @@ static int value_read(const char *dir, const char *device, const char *key, size
 }
 
 /* Copy the key=value lines, replacing each "lrm://" with the stored secret. */
-static int args_fill(const char *args, const char *device, const char *dir, char *ret_args, size_t size)
+static int args_fill(const char *args, const char *device, const char *dir, char *ret_args,
+		     size_t size)
 {
 	size_t used = 0;
 
@@ -61,7 +62,8 @@ static int args_fill(const char *args, const char *device, const char *dir, char
 
 static int device_fill(struct qd_config *config, struct qd_fence_device *device, const char *dir)
 {
-	const char *args = qd_config_text(config, device->args), *name = qd_config_text(config, device->name);
+	const char *args = qd_config_text(config, device->args),
+		   *name = qd_config_text(config, device->name);
 	size_t room = QD_POOL_BYTES - config->pool_used;
 	int rc;
 

@@ -233,12 +233,14 @@ int fence_start(struct fence *f, uint32_t node_id, const struct fence_seen *seen
 	job = &f->job[node_id - 1];
 	if (job->state != FENCE_IDLE)
 		return -EBUSY;
-	*job = (struct fence_job){ .fence = f,
-				   .state = FENCE_QUEUED,
-				   .helper = { .on_message = on_helper_message, .done = on_outcome, .arg = job },
-				   .node_id = node_id,
-				   .leave_off = seen && seen->leave_off,
-				   .since_s = seen ? seen->since_s : 0 };
+	*job = (struct fence_job){
+		.fence = f,
+		.state = FENCE_QUEUED,
+		.helper = { .on_message = on_helper_message, .done = on_outcome, .arg = job },
+		.node_id = node_id,
+		.leave_off = seen && seen->leave_off,
+		.since_s = seen ? seen->since_s : 0
+	};
 	victim = qd_config_node_of(f->defaults.config, node_id);
 	if (victim && !(name && name[0]))
 		name = victim->name;

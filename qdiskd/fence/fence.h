@@ -33,7 +33,7 @@ enum fence_state { FENCE_IDLE, FENCE_QUEUED, FENCE_RUNNING };
 /** The stages of an operation; see the top of this file. */
 enum fence_stage {
 	FENCE_STAGE_HISTORY, /* check Pacemaker's history */
-	FENCE_STAGE_JOIN, /* wait for the operation that Pacemaker has started */
+	FENCE_STAGE_JOIN,    /* wait for the operation that Pacemaker has started */
 	FENCE_STAGE_METHODS,
 	FENCE_STAGE_WRAPPED,
 	FENCE_STAGE_PACEMAKER, /* ask Pacemaker */
@@ -62,7 +62,7 @@ struct fence_job {
 struct fence {
 	struct runner *runner;
 	struct fence_task defaults; /* the configuration, this node's ID, the timeout and paths */
-	int event_fd; /* readable while operations are queued */
+	int event_fd;		    /* readable while operations are queued */
 	fence_done_fn done;
 	fence_msg_fn on_message;
 	void *arg;
@@ -116,7 +116,8 @@ struct fence_heartbeats {
  * @param node_id       1 to QD_NODE_MAX
  * @param heartbeat_ms  when the node's last heartbeat was seen; 0 if never
  */
-static inline void fence_heartbeats_record(struct fence_heartbeats *b, uint32_t node_id, uint64_t heartbeat_ms)
+static inline void fence_heartbeats_record(struct fence_heartbeats *b, uint32_t node_id,
+					   uint64_t heartbeat_ms)
 {
 	/* Use the time of the previous read, because the node may have died between the two. */
 	if (heartbeat_ms != b->heartbeat_ms[node_id - 1])

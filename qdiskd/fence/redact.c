@@ -50,7 +50,8 @@ static size_t secret_at(const char *args, const char *at)
 	size_t longest = 0;
 
 	for (const char *line = args; *line;) {
-		const char *end = strchrnul(line, '\n'), *equal = memchr(line, '=', (size_t)(end - line));
+		const char *end = strchrnul(line, '\n'),
+			   *equal = memchr(line, '=', (size_t)(end - line));
 		size_t size = equal ? (size_t)(end - equal) - 1 : 0;
 
 		if (size > longest && key_is_secret(line, (size_t)(equal - line)) &&

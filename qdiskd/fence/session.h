@@ -43,7 +43,7 @@ typedef bool (*fence_heartbeat_fn)(const struct fence_task *task, struct fence_h
 struct fence_session {
 	struct fence_task task;	      /* the caller may change it between calls */
 	bool want_args;		      /* also send FENCE_MSG_ARGS */
-	bool restores_trust; /* task.config is the active one, so a passed test counts */
+	bool restores_trust;	      /* task.config is the active one, so a passed test counts */
 	fence_heartbeat_fn heartbeat; /* for fence_test(); NULL if no daemon can be asked */
 	fence_msg_fn on_message;
 	void *arg;

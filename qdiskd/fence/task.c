@@ -205,7 +205,7 @@ int fence_task_parse(char *text, struct qd_config *ret_config, struct fence_task
 /* Pass on a complete line. A line of no known kind comes from the shell or the dynamic linker. */
 static void helper_line(struct fence_helper *helper)
 {
-	static const char kinds[] = { FENCE_MSG_STEP, FENCE_MSG_REASON, FENCE_MSG_DEVICE,
+	static const char kinds[] = { FENCE_MSG_STEP,	 FENCE_MSG_REASON, FENCE_MSG_DEVICE,
 				      FENCE_MSG_PROBLEM, FENCE_MSG_RESULT, FENCE_MSG_SURVEY };
 	const char *line = helper->line;
 
@@ -239,7 +239,7 @@ static void helper_done(void *arg, const struct runner_result *result)
 	helper->running = false;
 	if (!valid)
 		helper->on_message(helper->arg, FENCE_MSG_PROBLEM,
-			     QDISK_FENCE " ended without a result");
+				   QDISK_FENCE " ended without a result");
 	helper->done(helper->arg, valid ? (enum fence_outcome)result->code : FENCE_FAILED,
 		     result->now_ms);
 }

@@ -33,7 +33,7 @@
 #define FENCE_MSG_LEN 1024u
 
 /** The names of the tasks, as passed to the helper. */
-#define FENCE_TASK_HISTORY	  "history" /* check for a fencing operation by Pacemaker */
+#define FENCE_TASK_HISTORY	  "history"	 /* check for a fencing operation by Pacemaker */
 #define FENCE_TASK_METHODS	  "methods"	 /* fence with the methods of cluster.conf */
 #define FENCE_TASK_WRAPPED	  "wrapped"	 /* fence with the agents that fence_qdisk wraps */
 #define FENCE_TASK_PACEMAKER	  "pacemaker"	 /* ask Pacemaker to fence */
@@ -66,11 +66,11 @@ enum fence_msg {
 	FENCE_MSG_BEGIN = 'B',	 /* "fencing node n2" */
 	FENCE_MSG_STEP = 'S',	 /* "fence n2 dev 0.0 agent fence_apc result: success" */
 	FENCE_MSG_ARGS = 'A',	 /* "agent args: ...", with passwords masked */
-	FENCE_MSG_REASON = 'W', /* the reason for a failure, or a warning */
-	FENCE_MSG_SURVEY = 'V', /* the result of FENCE_TASK_SURVEY; see survey.h */
+	FENCE_MSG_REASON = 'W',	 /* the reason for a failure, or a warning */
+	FENCE_MSG_SURVEY = 'V',	 /* the result of FENCE_TASK_SURVEY; see survey.h */
 	FENCE_MSG_END = 'E',	 /* "fence n2 success" */
-	FENCE_MSG_RESULT = 'R', /* "FLAGS TEXT": a probe's QD_EXT_* flags and a description */
-	FENCE_MSG_DEVICE = 'D', /* "METHOD DEVICE AGENT": this agent is starting; for the status */
+	FENCE_MSG_RESULT = 'R',	 /* "FLAGS TEXT": a probe's QD_EXT_* flags and a description */
+	FENCE_MSG_DEVICE = 'D',	 /* "METHOD DEVICE AGENT": this agent is starting; for the status */
 	FENCE_MSG_PROBLEM = 'P', /* a short description of a fault; for the status */
 };
 

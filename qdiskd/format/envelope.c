@@ -71,7 +71,8 @@ static uint32_t ext_crc(const struct qd_disk_ext_head *head, const uint8_t incar
 	static_assert(sizeof(first) == 16, "shorter pieces take longer");
 	assert(length > done);
 	memcpy(first.incarnation, incarnation, sizeof(first.incarnation));
-	return qd_crc(qd_crc(0, &first, sizeof(first)), (const uint8_t *)head + done, length - done);
+	return qd_crc(qd_crc(0, &first, sizeof(first)), (const uint8_t *)head + done,
+		      length - done);
 }
 
 bool qd_ext_header_valid(const struct qd_disk_ext_head *head, size_t length)
@@ -85,7 +86,8 @@ bool qd_ext_valid(const struct qd_disk_ext_head *head, const uint8_t incarnation
 {
 	uint32_t v = qd_get_be32(head->crc);
 
-	return qd_ext_header_valid(head, length) && v != 0 && v == ext_crc(head, incarnation, e, length);
+	return qd_ext_header_valid(head, length) && v != 0 &&
+	       v == ext_crc(head, incarnation, e, length);
 }
 
 void qd_ext_seal(struct qd_disk_ext_head *head, const uint8_t incarnation[8],

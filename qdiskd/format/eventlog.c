@@ -28,10 +28,11 @@ static_assert(offsetof(struct disk_event, read_us) == 60, "event, latencies");
 static_assert(offsetof(struct disk_event, name) == 84, "event, name");
 static_assert(offsetof(struct disk_event, age_ms) == 104, "event, age");
 
-#define EVENT_FIELDS(FIELD)                                                                 \
-	FIELD(be32, number) FIELD(be64, wall_ms) FIELD(be16, lost) FIELD(be16, score)       \
-	FIELD(be16, score_max) FIELD(be32, read_us) FIELD(be32, write_us) FIELD(le64, up)   \
-	FIELD(le64, members)
+#define EVENT_FIELDS(FIELD)                                                              \
+	FIELD(be32, number)                                                              \
+	FIELD(be64, wall_ms)                                                             \
+	FIELD(be16, lost) FIELD(be16, score) FIELD(be16, score_max) FIELD(be32, read_us) \
+		FIELD(be32, write_us) FIELD(le64, up) FIELD(le64, members)
 QD_FIELDS(fields, struct disk_event, struct qd_eventlog_event, EVENT_FIELDS)
 
 static uint32_t crc(const struct disk_event *d)
@@ -84,7 +85,8 @@ static bool values_valid(const struct disk_event *d)
 {
 	return qd_get_be32(d->number) && d->node >= 1 && d->node <= QD_NODE_MAX &&
 	       d->clock_node <= QD_NODE_MAX && d->master <= QD_NODE_MAX && d->level <= 7 &&
-	       qd_text_is_terminated(d->name, sizeof(d->name)) && qd_text_is_terminated(d->text, sizeof(d->text));
+	       qd_text_is_terminated(d->name, sizeof(d->name)) &&
+	       qd_text_is_terminated(d->text, sizeof(d->text));
 }
 
 static void event_get(const struct disk_event *d, struct qd_eventlog_event *ret)

@@ -2,8 +2,8 @@
 #include "bytes.h"
 #include "qd_history.h"
 
-#define HISTORY_MAGIC 0x51444242u	/* "QDBB" */
-#define MARKER_MAGIC 0x5144544du	/* "QDTM" */
+#define HISTORY_MAGIC	     0x51444242u /* "QDBB" */
+#define MARKER_MAGIC	     0x5144544du /* "QDTM" */
 #define HISTORY_RECORD_BYTES 64u
 #define HEARTBEAT_AGE_MAX_MS 0xFFFFFFu
 
@@ -46,12 +46,15 @@ struct disk_record {
 static_assert(sizeof(struct disk_record) == HISTORY_RECORD_BYTES, "record of the black box");
 static_assert(offsetof(struct disk_record, state) == 32, "record, state");
 static_assert(offsetof(struct disk_record, ring_seq) == 56, "record, ring");
-static_assert((1 + QD_HISTORY_RECENT + QD_HISTORY_EARLIER) * HISTORY_RECORD_BYTES == QD_HISTORY_BYTES, "black box");
+static_assert((1 + QD_HISTORY_RECENT + QD_HISTORY_EARLIER) * HISTORY_RECORD_BYTES ==
+		      QD_HISTORY_BYTES,
+	      "black box");
 
-#define RECORD_FIELDS(FIELD)                                                                \
-	FIELD(be32, cycle) FIELD(be64, now_ms) FIELD(be32, wall_s) FIELD(be32, read_us)     \
-	FIELD(be32, write_us) FIELD(be16, score) FIELD(be16, score_max) FIELD(le64, up)     \
-	FIELD(le64, members) FIELD(be32, ring_seq)
+#define RECORD_FIELDS(FIELD)                                                              \
+	FIELD(be32, cycle)                                                                \
+	FIELD(be64, now_ms)                                                               \
+	FIELD(be32, wall_s) FIELD(be32, read_us) FIELD(be32, write_us) FIELD(be16, score) \
+		FIELD(be16, score_max) FIELD(le64, up) FIELD(le64, members) FIELD(be32, ring_seq)
 QD_FIELDS(fields, struct disk_record, struct qd_history_record, RECORD_FIELDS)
 
 /* Return the CRC of a header or record. It excludes the first four bytes, in which it is stored. */
@@ -89,16 +92,24 @@ void qd_history_begin(uint8_t *history, const struct qd_history_head *head)
 
 void qd_history_put(uint8_t *history, const struct qd_history_record *r)
 {
-	uint32_t age_ms = r->heartbeat_age_ms < HEARTBEAT_AGE_MAX_MS ? r->heartbeat_age_ms : HEARTBEAT_AGE_MAX_MS;
+	uint32_t age_ms = r->heartbeat_age_ms < HEARTBEAT_AGE_MAX_MS ? r->heartbeat_age_ms
+								     : HEARTBEAT_AGE_MAX_MS;
 	struct disk_record d = {
-		.state = r->state, .vote = r->vote, .reason = r->reason, .flags = r->flags, .master = r->master,
-		.ack_to = r->ack_to, .self_fence = r->self_fence, .ticks_late = r->ticks_late,
+		.state = r->state,
+		.vote = r->vote,
+		.reason = r->reason,
+		.flags = r->flags,
+		.master = r->master,
+		.ack_to = r->ack_to,
+		.self_fence = r->self_fence,
+		.ticks_late = r->ticks_late,
 	};
 
 	fields_put(&d, r);
 	qd_put_be32(&d.ring_node_and_age, (uint32_t)r->ring_node << 24 | age_ms);
 	qd_put_be32(&d.crc, crc(&d));
-	memcpy(history + (1 + (size_t)r->cycle % QD_HISTORY_RECENT) * HISTORY_RECORD_BYTES, &d, sizeof(d));
+	memcpy(history + (1 + (size_t)r->cycle % QD_HISTORY_RECENT) * HISTORY_RECORD_BYTES, &d,
+	       sizeof(d));
 }
 
 /* ---- Decoding ---- */
@@ -113,8 +124,14 @@ static bool record_get(const uint8_t *bytes, struct qd_history_record *ret)
 		return false;
 	*ret = (struct qd_history_record){
 		.heartbeat_age_ms = qd_get_be32(d.ring_node_and_age) & HEARTBEAT_AGE_MAX_MS,
-		.state = d.state, .vote = d.vote, .reason = d.reason, .flags = d.flags,
-		.master = d.master, .ack_to = d.ack_to, .self_fence = d.self_fence, .ticks_late = d.ticks_late,
+		.state = d.state,
+		.vote = d.vote,
+		.reason = d.reason,
+		.flags = d.flags,
+		.master = d.master,
+		.ack_to = d.ack_to,
+		.self_fence = d.self_fence,
+		.ticks_late = d.ticks_late,
 		.ring_node = (uint8_t)(qd_get_be32(d.ring_node_and_age) >> 24),
 	};
 	fields_get(&d, ret);
@@ -137,7 +154,8 @@ static bool head_get(const uint8_t *bytes, struct qd_history_head *ret)
 
 /* Insert a record into a list that is sorted by cycle number. The comparison allows for
  * wraparound. */
-static void record_insert(struct qd_history_record *list, uint32_t *count, const struct qd_history_record *r)
+static void record_insert(struct qd_history_record *list, uint32_t *count,
+			  const struct qd_history_record *r)
 {
 	uint32_t i = (*count)++;
 
@@ -179,17 +197,19 @@ void qd_history_inherit(uint8_t *history, const uint8_t *found)
 	uint32_t newest = 0;
 	struct qd_history_record r;
 
-	if (!head_get(history, &new_head) || !head_get(found, &old_head) || new_head.node_id != old_head.node_id)
+	if (!head_get(history, &new_head) || !head_get(found, &old_head) ||
+	    new_head.node_id != old_head.node_id)
 		return;
 	for (uint32_t i = 0; i < QD_HISTORY_RECENT; i++) {
-		if (record_get(recent_at(found, i), &r) && (newest == 0 || (int32_t)(r.cycle - newest) > 0))
+		if (record_get(recent_at(found, i), &r) &&
+		    (newest == 0 || (int32_t)(r.cycle - newest) > 0))
 			newest = r.cycle;
 	}
 	for (uint32_t i = 0; i < QD_HISTORY_EARLIER && newest > i; i++) {
 		uint32_t index = (newest - i) % QD_HISTORY_RECENT;
 
-		memcpy(history + (1 + QD_HISTORY_RECENT + (size_t)i) * HISTORY_RECORD_BYTES, recent_at(found, index),
-		       HISTORY_RECORD_BYTES);
+		memcpy(history + (1 + QD_HISTORY_RECENT + (size_t)i) * HISTORY_RECORD_BYTES,
+		       recent_at(found, index), HISTORY_RECORD_BYTES);
 	}
 }
 

@@ -39,16 +39,17 @@ static enum qd_corrupt label_check(const struct qd_disk_envelope *e, const struc
 		return QD_BAD_MAGIC;
 	if (qd_get_be32(d->version) != QD_LABEL_VERSION)
 		return QD_BAD_VERSION;
-	if (!qd_text_is_terminated(d->host, sizeof(d->host)) || !qd_text_is_terminated(d->name, sizeof(d->name)))
+	if (!qd_text_is_terminated(d->host, sizeof(d->host)) ||
+	    !qd_text_is_terminated(d->name, sizeof(d->name)))
 		return QD_BAD_TEXT;
 	if (!sector_size_known(qd_get_be32(d->sector_size)))
 		return QD_BAD_SECTOR_SIZE;
 	return QD_CORRUPT_NONE;
 }
 
-#define TIMINGS(FIELD)                                                  \
-	FIELD(be32, interval_ms) FIELD(be32, tko) FIELD(be32, tko_up) \
-	FIELD(be32, upgrade_wait) FIELD(be32, master_wait)
+#define TIMINGS(FIELD)           \
+	FIELD(be32, interval_ms) \
+	FIELD(be32, tko) FIELD(be32, tko_up) FIELD(be32, upgrade_wait) FIELD(be32, master_wait)
 QD_FIELDS(timings, struct qd_disk_label_ext, struct qd_timings, TIMINGS)
 
 /* Decode the label's extension record into `ret`, whose extension members must be 0 on entry. If a

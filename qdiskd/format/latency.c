@@ -68,7 +68,8 @@ static uint32_t ever_at(const struct qd_latency *l, uint32_t rank)
 {
 	uint32_t bucket = bucket_of(l->ever.max_us), us;
 
-	for (uint32_t longer = l->bucket[bucket]; bucket && l->count - longer >= rank; longer += l->bucket[bucket])
+	for (uint32_t longer = l->bucket[bucket]; bucket && l->count - longer >= rank;
+	     longer += l->bucket[bucket])
 		bucket--;
 	us = bucket_longest(bucket);
 	return us < l->ever.max_us ? us : l->ever.max_us;

@@ -9,8 +9,12 @@
 size_t qd_utf8_length(const char *text)
 {
 	const unsigned char *s = (const unsigned char *)text;
-	size_t n = s[0] < 0x80 ? 1 : s[0] < 0xc2 ? 0 : s[0] < 0xe0 ? 2 : s[0] < 0xf0 ? 3 :
-		   s[0] < 0xf5 ? 4 : 0;
+	size_t n = s[0] < 0x80	 ? 1
+		   : s[0] < 0xc2 ? 0
+		   : s[0] < 0xe0 ? 2
+		   : s[0] < 0xf0 ? 3
+		   : s[0] < 0xf5 ? 4
+				 : 0;
 
 	for (size_t i = 1; i < n; i++)
 		if ((s[i] & 0xc0) != 0x80)
@@ -81,7 +85,7 @@ void qd_text_add(char *text, size_t size, const char *format, ...)
 
 void qd_text_add_nodes(char *text, size_t size, qd_mask nodes)
 {
-	for_each_node(id, nodes)
+	for_each_node (id, nodes)
 		qd_text_add(text, size, id == qd_lowest(nodes) ? "%u" : " %u", id);
 }
 

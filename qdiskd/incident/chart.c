@@ -71,7 +71,8 @@ static void lane_conditions(const struct lane *l)
 
 	draw_span(l, LACKS_COROSYNC, 0, l->to_ms);
 	for (uint32_t i = 0; i <= l->timeline->count; i++) {
-		const struct timeline_event *e = i < l->timeline->count ? &l->timeline->event[i] : NULL;
+		const struct timeline_event *e =
+			i < l->timeline->count ? &l->timeline->event[i] : NULL;
 
 		next = now;
 		if (e)
@@ -80,7 +81,7 @@ static void lane_conditions(const struct lane *l)
 			if (condition_is(&now, (enum condition)c) &&
 			    (!e || !condition_is(&next, (enum condition)c)))
 				draw_span(l, (enum condition)c, now.since_ms[c],
-				      e ? e->at_ms : l->to_ms);
+					  e ? e->at_ms : l->to_ms);
 		}
 		now = next;
 	}
@@ -131,10 +132,9 @@ void picture_lanes(FILE *out, const struct timeline *timeline, uint64_t from_ms,
 
 void picture_legend(FILE *out)
 {
-	static const enum condition shown[] = {
-		LACKS_COROSYNC, IS_QUORATE, IS_INQUORATE,    IS_UNRESPONSIVE,
-		IS_OFF,	 IS_MASTER,  HAS_SLOW_DISK, FAILS_HEURISTIC
-	};
+	static const enum condition shown[] = { LACKS_COROSYNC,	 IS_QUORATE,	 IS_INQUORATE,
+						IS_UNRESPONSIVE, IS_OFF,	 IS_MASTER,
+						HAS_SLOW_DISK,	 FAILS_HEURISTIC };
 
 	(void)fputs("<p class=\"legend\">", out);
 	for (unsigned i = 0; i < sizeof(shown) / sizeof(shown[0]); i++)

@@ -13,10 +13,10 @@
 static int failed(const char *where, int error)
 {
 	return tool_error(TOOL_DEVICE, "%s: %s", where,
-			     error == -EACCES || error == -EPERM ? "only root may read it"
-			     : error == -ETIMEDOUT ? "it does not answer; what this node knows: "
-						     "qdisk-tool status, and journalctl -u qdiskd"
-						   : strerror(-error));
+			  error == -EACCES || error == -EPERM ? "only root may read it"
+			  : error == -ETIMEDOUT ? "it does not answer; what this node knows: "
+						  "qdisk-tool status, and journalctl -u qdiskd"
+						: strerror(-error));
 }
 
 /* Find the device that has this label. Return an exit code, after printing any error. */
@@ -28,7 +28,8 @@ static int label_find(const char *label, char ret_path[QD_PATH_LEN])
 	char why[DISCOVER_REASON_MAX];
 	int rc;
 
-	(void)disk_identity_read(DISK_IDENTITY_FILE, &known); /* if this fails, search by label alone */
+	(void)disk_identity_read(DISK_IDENTITY_FILE,
+				 &known); /* if this fails, search by label alone */
 	rc = disk_identity_find(&known, &name, &list);
 	if (rc != 0) {
 		disk_identity_explain(rc, &known, &name, &list, why, sizeof(why));
@@ -55,7 +56,8 @@ int tool_area_read(const char *where, struct tool_area *ret)
 	if (rc != 0 || probe.error)
 		return failed(ret->path, rc ? rc : probe.error);
 	if (probe.corruption != QD_CORRUPT_NONE)
-		return tool_error(TOOL_DEVICE, "%s: %s", ret->path, qd_corrupt_text(probe.corruption));
+		return tool_error(TOOL_DEVICE, "%s: %s", ret->path,
+				  qd_corrupt_text(probe.corruption));
 	ret->label = probe.label;
 	ret->size = probe.size;
 	ret->slots = qd_label_capacity(&probe.label);
@@ -85,7 +87,8 @@ uint32_t tool_area_node(const struct tool_area *area, const char *node)
 	for (uint32_t i = 1; i <= area->slots; i++) {
 		struct qd_block b;
 
-		if (qd_block_decode(tool_area_slot(area, i), QD_SLOT_BYTES, i, &b) == QD_CORRUPT_NONE &&
+		if (qd_block_decode(tool_area_slot(area, i), QD_SLOT_BYTES, i, &b) ==
+			    QD_CORRUPT_NONE &&
 		    b.has_ext && strcmp(b.ext.node_name, node) == 0)
 			return i;
 	}

@@ -81,7 +81,8 @@ static uint64_t disk_lost_ms(const struct incident *i, uint32_t id, uint64_t *re
  * 0 if it lost none. Set *ret_kept to the resulting membership, or to the last known one. *ret_lost
  * receives the nodes that left, and is valid only if the result is not 0.
  */
-static uint64_t membership_loss_ms(const struct incident *i, uint32_t id, qd_mask *ret_kept, qd_mask *ret_lost)
+static uint64_t membership_loss_ms(const struct incident *i, uint32_t id, qd_mask *ret_kept,
+				   qd_mask *ret_lost)
 {
 	qd_mask ring = 0;
 
@@ -157,7 +158,8 @@ static uint64_t fenced_in_outage_mode(const struct incident *i, uint32_t id, uin
 			since_ms = e->at_ms;
 		else if (strcmp(name, "disk-decides") == 0 || strcmp(name, "started") == 0)
 			since_ms = 0;
-		else if (strcmp(name, "ring") == 0 && (qd_has(e->data.members, id) || !*ret_left_ms))
+		else if (strcmp(name, "ring") == 0 &&
+			 (qd_has(e->data.members, id) || !*ret_left_ms))
 			*ret_left_ms = qd_has(e->data.members, id) ? 0 : e->at_ms;
 	}
 	return *ret_left_ms > since_ms ? since_ms : 0;
@@ -226,7 +228,7 @@ void incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 /* ---- The cause ---- */
 
 static void explain_heuristic(const struct incident *i, uint32_t id, const char *node_name,
-			  char text[INCIDENT_TEXT_LEN])
+			      char text[INCIDENT_TEXT_LEN])
 {
 	const struct timeline_event *e = incident_event(i, id, "heuristic-down ");
 	/* The offset comes from the disk, and must not lead past the end of the text. */
@@ -277,12 +279,12 @@ static void explain_partition(const struct incident *i, uint32_t id, char text[I
 }
 
 static void explain_node_loss(const struct incident *i, uint32_t id, const char *node_name,
-		       char text[INCIDENT_TEXT_LEN])
+			      char text[INCIDENT_TEXT_LEN])
 {
 	char at[TOOL_TIME_LEN];
 
-	add(text, "%s gave its last sign of life %s %s, and had told of no trouble before. ", node_name,
-	    incident_event(i, id, "node-dead ") ? "at" : "some time before",
+	add(text, "%s gave its last sign of life %s %s, and had told of no trouble before. ",
+	    node_name, incident_event(i, id, "node-dead ") ? "at" : "some time before",
 	    tool_time("%H:%M:%S", incident_lost_ms(i, id), at));
 	if (self_fenced_for(i, id, QD_SELF_FENCE_EVICTED))
 		add(text, "Probably it had stood still, as a machine that is paused or hangs, "
@@ -297,16 +299,19 @@ static void explain_node_loss(const struct incident *i, uint32_t id, const char 
  * Explain a node that was fenced in outage mode. Its last heartbeat and its event log reveal
  * nothing then, because the disk was unavailable. Return false if this case does not apply.
  */
-static bool explain_outage_fencing(const struct incident *i, uint32_t id, const char *node_name, char text[INCIDENT_TEXT_LEN])
+static bool explain_outage_fencing(const struct incident *i, uint32_t id, const char *node_name,
+				   char text[INCIDENT_TEXT_LEN])
 {
 	char since[TOOL_TIME_LEN], left[TOOL_TIME_LEN];
 	uint64_t left_ms, since_ms = fenced_in_outage_mode(i, id, &left_ms);
 
 	if (since_ms)
-		add(text, "The cluster had gone on without its quorum disk since %s, and corosync's ring lost %s shortly "
-			  "before %s. It died, or the network to it failed: without the disk these look alike. "
-			  "Look at the end of its log, `journalctl -b -1 -e`, and at cables and switch ports.",
-		    tool_time("%H:%M:%S", since_ms, since), node_name, tool_time("%H:%M:%S", left_ms, left));
+		add(text,
+		    "The cluster had gone on without its quorum disk since %s, and corosync's ring lost %s shortly "
+		    "before %s. It died, or the network to it failed: without the disk these look alike. "
+		    "Look at the end of its log, `journalctl -b -1 -e`, and at cables and switch ports.",
+		    tool_time("%H:%M:%S", since_ms, since), node_name,
+		    tool_time("%H:%M:%S", left_ms, left));
 	return since_ms != 0;
 }
 
@@ -316,14 +321,15 @@ static bool explain_outage_fencing(const struct incident *i, uint32_t id, const 
  * with "Probably", and comes with its evidence.
  */
 static void explain_cause(const struct incident *i, uint32_t id, const char *node_name,
-		char text[INCIDENT_TEXT_LEN])
+			  char text[INCIDENT_TEXT_LEN])
 {
-	uint64_t back_ms, disk = disk_lost_ms(i, id, &back_ms), stopped_ms = event_time_ms(i, id, "stopping "),
+	uint64_t back_ms, disk = disk_lost_ms(i, id, &back_ms),
+			  stopped_ms = event_time_ms(i, id, "stopping "),
 			  unseen_ms = event_time_ms(i, id, "started "),
 			  corosync_ms = event_time_ms(i, id, "corosync-lost "),
 			  lost_ms = incident_lost_ms(i, id);
 	const struct timeline_event *vote = incident_event(i, id, "vote-lost "),
-				 *self_fence = incident_event(i, id, "ended-itself ");
+				    *self_fence = incident_event(i, id, "ended-itself ");
 	char list[TIMELINE_NAMES_LEN], at[TOOL_TIME_LEN];
 	qd_mask kept, lost;
 	uint64_t ring = membership_loss_ms(i, id, &kept, &lost);
@@ -391,22 +397,25 @@ static void describe_other_nodes(const struct incident *i, char text[INCIDENT_TE
 		else
 			stayed_quorate |= qd_bit(id);
 	}
-	if (master && master->data.node != victim && before == victim && !fenced_in_outage_mode(i, victim, &left_ms))
+	if (master && master->data.node != victim && before == victim &&
+	    !fenced_in_outage_mode(i, victim, &left_ms))
 		add(text, " It was the master; %s took over after %s.",
 		    timeline_node_name(i->timeline, master->data.node, name),
 		    span_text(was_lost(i, victim) ? incident_lost_ms(i, victim) : i->from_ms,
 			      master->at_ms, span));
 	if (stayed_quorate)
-		add(text, " %s stayed quorate all the time.", timeline_node_names(i->timeline, stayed_quorate, list));
+		add(text, " %s stayed quorate all the time.",
+		    timeline_node_names(i->timeline, stayed_quorate, list));
 	if (stopped &&
 	    (was_lost(i, victim) || corosync_first(i, victim))) /* otherwise the title reports it */
 		add(text, " %s lost the quorum.", timeline_node_names(i->timeline, stopped, list));
 }
 
 static void describe_victim(const struct incident *i, uint32_t id, const char *node_name,
-			char text[INCIDENT_TEXT_LEN])
+			    char text[INCIDENT_TEXT_LEN])
 {
-	uint64_t gone_ms = was_lost(i, id) ? incident_lost_ms(i, id) : event_time_ms(i, id, "quorum-lost "),
+	uint64_t gone_ms = was_lost(i, id) ? incident_lost_ms(i, id)
+					   : event_time_ms(i, id, "quorum-lost "),
 		 back_ms = 0, corosync_ms = event_time_ms(i, id, "corosync-lost ");
 	char at[TOOL_TIME_LEN], span[32];
 	qd_mask ring, lost;

@@ -38,7 +38,8 @@ static void record_show(FILE *out, const struct qd_history_record *r)
 	if (r->flags & QD_HISTORY_CONNECTED) {
 		(void)fprintf(out, "  ring %u.%x ", r->ring_node, r->ring_seq);
 		nodes_show(out, r->members);
-		(void)fprintf(out, "%s%s", r->flags & QD_HISTORY_QUORATE ? " quorate" : " NOT QUORATE",
+		(void)fprintf(out, "%s%s",
+			      r->flags & QD_HISTORY_QUORATE ? " quorate" : " NOT QUORATE",
 			      r->flags & QD_HISTORY_SYNC ? ", synchronising" : "");
 	} else {
 		(void)fputs("  NO COROSYNC", out);
@@ -69,13 +70,14 @@ static void records_show(FILE *out, const char *what, const struct qd_history_re
 		record_show(out, &list[i]);
 		(void)fputc('\n', out);
 		if (list[i].self_fence)
-			(void)fprintf(out, "  ENDED ITSELF: %s\n",
-				      qd_self_fence_text((enum qd_self_fence)(list[i].self_fence - 1)));
+			(void)fprintf(
+				out, "  ENDED ITSELF: %s\n",
+				qd_self_fence_text((enum qd_self_fence)(list[i].self_fence - 1)));
 	}
 }
 
 static void percentiles_show(FILE *out, const char *what, const struct qd_percentiles *last,
-			const struct qd_percentiles *ever)
+			     const struct qd_percentiles *ever)
 {
 	if (last->max_us)
 		(void)fprintf(out,

@@ -30,7 +30,8 @@ static bool reveals_unrecorded_crash(const struct timeline *s, uint32_t at)
 	const uint32_t id = s->event[at].data.writer;
 	const struct qd_eventlog_event *last = NULL; /* the node's previous event in its own log */
 
-	if (!is_one_of(&s->event[at].data, "started ") || s->event[at].data.flags & QD_EVENT_QUORATE)
+	if (!is_one_of(&s->event[at].data, "started ") ||
+	    s->event[at].data.flags & QD_EVENT_QUORATE)
 		return false;
 	while (at-- > 0) {
 		const struct qd_eventlog_event *e = &s->event[at].data;
@@ -75,7 +76,8 @@ static bool starts_new_incident(const struct timeline *s, uint32_t first, uint32
 	return lost_ms && !lost && now->at_ms - lost_ms > SAME_CAUSE_MS;
 }
 
-const struct timeline_event *incident_event(const struct incident *i, uint32_t node, const char *names)
+const struct timeline_event *incident_event(const struct incident *i, uint32_t node,
+					    const char *names)
 {
 	for (uint32_t at = i->first; at <= i->last; at++) {
 		const struct timeline_event *e = &i->timeline->event[at];
@@ -110,7 +112,8 @@ uint64_t incident_lost_ms(const struct incident *i, uint32_t node)
 		const struct timeline_event *e = &i->timeline->event[at];
 
 		if (e->data.node == node && is_loss(i->timeline, at) &&
-		    !is_one_of(&e->data, "stopping ") && (!lost_ms || timeline_event_start_ms(e) < lost_ms))
+		    !is_one_of(&e->data, "stopping ") &&
+		    (!lost_ms || timeline_event_start_ms(e) < lost_ms))
 			lost_ms = timeline_event_start_ms(e);
 	}
 	return lost_ms;

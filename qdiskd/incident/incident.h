@@ -39,7 +39,7 @@ uint32_t incidents_find(const struct timeline *timeline, uint64_t from_ms, struc
  * @return the event, or NULL
  */
 const struct timeline_event *incident_event(const struct incident *i, uint32_t node,
-					 const char *names);
+					    const char *names);
 
 /**
  * Return the time at which a node was lost, in milliseconds since the epoch. This is the time of

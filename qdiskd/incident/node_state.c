@@ -7,12 +7,14 @@
 #include "client/text.h"
 
 /* A heartbeat that is older than this shows that a node is down, even if no event reports it. */
-#define STALE_HEARTBEAT_MS      60000u
-#define BIT(condition) (1u << (condition))
+#define STALE_HEARTBEAT_MS 60000u
+#define BIT(condition)	   (1u << (condition))
 /* The conditions that exclude each other. */
-#define EXCLUSIVE_CONDITIONS	       (BIT(IS_QUORATE) | BIT(IS_INQUORATE) | BIT(IS_UNRESPONSIVE) | BIT(IS_OFF) | BIT(LACKS_COROSYNC))
+#define EXCLUSIVE_CONDITIONS                                                        \
+	(BIT(IS_QUORATE) | BIT(IS_INQUORATE) | BIT(IS_UNRESPONSIVE) | BIT(IS_OFF) | \
+	 BIT(LACKS_COROSYNC))
 /* The conditions that end when the node's daemon ends. */
-#define DAEMON_CONDITIONS                                                                       \
+#define DAEMON_CONDITIONS                                                               \
 	(BIT(IS_MASTER) | BIT(FAILS_HEURISTIC) | BIT(LACKS_DISK) | BIT(HAS_SLOW_DISK) | \
 	 BIT(WITHHOLDS_VOTE))
 
@@ -52,7 +54,8 @@ static void condition_set(struct conditions *c, enum condition which, bool is, u
 {
 	if (is == condition_is(c, which))
 		return;
-	c->now = is ? (c->now & ~(BIT(which) & EXCLUSIVE_CONDITIONS ? EXCLUSIVE_CONDITIONS : 0)) | BIT(which)
+	c->now = is ? (c->now & ~(BIT(which) & EXCLUSIVE_CONDITIONS ? EXCLUSIVE_CONDITIONS : 0)) |
+				 BIT(which)
 		    : c->now & ~BIT(which);
 	c->since_ms[which] = at_ms;
 }
@@ -90,14 +93,17 @@ void conditions_apply(struct conditions *c, uint32_t node, const struct timeline
 	}
 	if (strcmp(e->name, "master") == 0 && e->node != node)
 		ends = BIT(IS_MASTER);
-	if (begins == BIT(WITHHOLDS_VOTE) && e->detail.reason == QD_EVENT_REASON(QD_REASON_MASTER_WINS))
+	if (begins == BIT(WITHHOLDS_VOTE) &&
+	    e->detail.reason == QD_EVENT_REASON(QD_REASON_MASTER_WINS))
 		begins = 0; /* with master_wins, it is normal that only the master votes */
 	if (begins == BIT(IS_UNRESPONSIVE) && condition_is(c, IS_OFF))
 		begins = 0;
 	for (int i = 0; i < CONDITIONS; i++) {
 		if ((begins | ends) & BIT(i))
 			condition_set(c, (enum condition)i, begins & BIT(i),
-				      i == IS_UNRESPONSIVE && begins ? timeline_event_start_ms(event) : event->at_ms);
+				      i == IS_UNRESPONSIVE && begins
+					      ? timeline_event_start_ms(event)
+					      : event->at_ms);
 	}
 	if (e->writer == node && !condition_is(c, IS_OFF))
 		apply_own_event(c, e, event->at_ms);
@@ -112,7 +118,8 @@ static const char *const texts[CONDITIONS] = {
 	[IS_INQUORATE] = "runs, but is not quorate",
 	[IS_UNRESPONSIVE] = "gives no sign of life",
 	[IS_OFF] = "is off, or its qdiskd is stopped",
-	[LACKS_COROSYNC] = "cannot tell whether it is quorate, because its corosync does not answer",
+	[LACKS_COROSYNC] =
+		"cannot tell whether it is quorate, because its corosync does not answer",
 	[FAILS_HEURISTIC] = "still fails a heuristic",
 	[LACKS_DISK] = "cannot use the quorum disk",
 	[HAS_SLOW_DISK] = "finds the quorum disk slow",
@@ -129,7 +136,8 @@ static bool is_healthy(const struct conditions *c)
  * Apply the node's last heartbeat, which is usually newer than its last event. `newest_ms` is the
  * time of the newest heartbeat of any node.
  */
-static void apply_heartbeat(struct conditions *c, const struct timeline_node *node, uint64_t newest_ms)
+static void apply_heartbeat(struct conditions *c, const struct timeline_node *node,
+			    uint64_t newest_ms)
 {
 	if (!node->last_heartbeat_ms || condition_is(c, IS_OFF) || condition_is(c, IS_UNRESPONSIVE))
 		return;
@@ -147,7 +155,7 @@ static void apply_heartbeat(struct conditions *c, const struct timeline_node *no
 
 /* Append a time between two texts, with the date unless it is today. Do nothing if `at_ms` is 0. */
 static void time_add(char text[SUMMARY_LEN], const char *before, uint64_t at_ms, uint64_t now_ms,
-		       const char *behind)
+		     const char *behind)
 {
 	char day[TOOL_TIME_LEN], today[TOOL_TIME_LEN], at[TOOL_TIME_LEN];
 	bool same = strcmp(tool_time("%F", at_ms, day), tool_time("%F", now_ms, today)) == 0;
@@ -189,7 +197,9 @@ static uint64_t replay(const struct timeline *s, struct conditions node[QD_NODE_
 			conditions_apply(&node[id - 1], id, &s->event[i]);
 			healthy = healthy && (!node[id - 1].now || is_healthy(&node[id - 1]));
 		}
-		healthy_since_ms = !healthy ? 0 : healthy_since_ms ? healthy_since_ms : s->event[i].at_ms;
+		healthy_since_ms = !healthy	      ? 0
+				   : healthy_since_ms ? healthy_since_ms
+						      : s->event[i].at_ms;
 	}
 	return healthy_since_ms;
 }
@@ -210,7 +220,7 @@ bool summary_format(const struct timeline *s, uint64_t now_ms, bool again, char 
 	stale = newest_ms && newest_ms + STALE_HEARTBEAT_MS < now_ms;
 	if (stale)
 		time_add(text, "No node has written to the quorum disk since ", newest_ms, now_ms,
-			   ". This is how it stood then:\n");
+			 ". This is how it stood then:\n");
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++) {
 		if (!timeline_mentions_node(s, id))
 			continue;
@@ -223,9 +233,9 @@ bool summary_format(const struct timeline *s, uint64_t now_ms, bool again, char 
 		unhealthy |= qd_bit(id);
 	}
 	if (healthy) {
-		add(text, unhealthy	  ? "All is well elsewhere"
-			  : again ? "All is well again"
-				  : "All is well");
+		add(text, unhealthy ? "All is well elsewhere"
+			  : again   ? "All is well again"
+				    : "All is well");
 		time_add(text, " since ", unhealthy ? 0 : healthy_since_ms, now_ms, "");
 		add(text, ": %s %s quorate.\n", timeline_node_names(s, healthy, names),
 		    healthy & (healthy - 1) ? "are" : "is");

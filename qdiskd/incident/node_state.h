@@ -11,10 +11,10 @@
 enum condition {
 	/* At most one of the first five applies. If none does, the node's state is unknown. */
 	IS_QUORATE,
-	IS_INQUORATE, /* running, but not quorate */
+	IS_INQUORATE,	 /* running, but not quorate */
 	IS_UNRESPONSIVE, /* declared dead or evicted, or its heartbeats have stopped */
-	IS_OFF, /* fenced or self-fenced, or qdiskd was stopped */
-	LACKS_COROSYNC, /* corosync does not respond, so the quorum state is unknown */
+	IS_OFF,		 /* fenced or self-fenced, or qdiskd was stopped */
+	LACKS_COROSYNC,	 /* corosync does not respond, so the quorum state is unknown */
 	/* Any of the following can apply in addition. */
 	IS_MASTER,
 	FAILS_HEURISTIC,
@@ -27,7 +27,7 @@ enum condition {
 
 /** The state of one node. Initialize it with zeros. */
 struct conditions {
-	uint32_t now; /* bit N is set if condition N applies */
+	uint32_t now;		       /* bit N is set if condition N applies */
 	uint64_t since_ms[CONDITIONS]; /* when each condition last changed; 0 if unknown */
 };
 
@@ -51,6 +51,7 @@ void conditions_apply(struct conditions *c, uint32_t node, const struct timeline
  * @param again   an incident was reported, so describe a healthy cluster as recovered
  * @return true if all nodes are healthy and the newest heartbeat, if any, is at most a minute old
  */
-bool summary_format(const struct timeline *timeline, uint64_t now_ms, bool again, char text[SUMMARY_LEN]);
+bool summary_format(const struct timeline *timeline, uint64_t now_ms, bool again,
+		    char text[SUMMARY_LEN]);
 
 #endif

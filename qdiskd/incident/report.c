@@ -92,10 +92,10 @@ static void table_show(FILE *out, const struct report *r)
 		tool_html(out, "<tr class=\"%s\"><td><time>%s.%u</time></td>",
 			  e->data.level <= 3   ? "bad"
 			  : e->data.level == 4 ? "warn"
-					     : "",
+					       : "",
 			  tool_time("%H:%M:%S", e->at_ms, text), (unsigned)(e->at_ms % 1000 / 100));
-		tool_html(out, "<td>%s</td><td>%s", timeline_node_name(r->timeline, e->data.writer, text),
-			  e->data.text);
+		tool_html(out, "<td>%s</td><td>%s",
+			  timeline_node_name(r->timeline, e->data.writer, text), e->data.text);
 		if (e->data.lost)
 			tool_html(out, " (%u events before it are missing)", e->data.lost);
 		(void)fputs("</td></tr>\n", out);
@@ -124,8 +124,9 @@ static void cycles_show(FILE *out, const struct report *r)
 	char name[QD_NAME_LEN];
 
 	for (uint32_t id = 1; id <= r->area->slots; id++) {
-		FILE *lines =
-			timeline_mentions_node(r->timeline, id) ? fmemopen(NULL, CYCLES_BYTES, "w+") : NULL;
+		FILE *lines = timeline_mentions_node(r->timeline, id)
+				      ? fmemopen(NULL, CYCLES_BYTES, "w+")
+				      : NULL;
 
 		if (!lines)
 			continue;

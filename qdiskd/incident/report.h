@@ -11,7 +11,7 @@ struct report {
 	/* The period covered, in ms since the epoch, by the local clock. */
 	uint64_t since_ms, now_ms;
 	const char *host; /* name of the host that creates the report */
-	FILE *journal; /* this node's log messages; NULL to omit them */
+	FILE *journal;	  /* this node's log messages; NULL to omit them */
 };
 
 /** Write the HTML page to `out`. Reads r->journal but does not close it. Not reentrant. */

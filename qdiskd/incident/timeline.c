@@ -11,7 +11,7 @@
 #include "client/exit_status.h"
 #include "client/text.h"
 
-#define PER_SLOT 8u /* upper limit of the events derived from one slot */
+#define PER_SLOT 8u    /* upper limit of the events derived from one slot */
 #define SAME_MS	 5000u /* matching events this close in time are duplicates */
 
 static struct qd_eventlog_event *event_add(struct timeline *s)
@@ -21,8 +21,8 @@ static struct qd_eventlog_event *event_add(struct timeline *s)
 
 /* ---- Events from the event logs ---- */
 
-static void add_logged_events(struct timeline *s, const struct qd_label *label, const uint8_t *bytes,
-		       uint32_t id)
+static void add_logged_events(struct timeline *s, const struct qd_label *label,
+			      const uint8_t *bytes, uint32_t id)
 {
 	struct timeline_node *n = &s->node[id - 1];
 
@@ -59,13 +59,13 @@ static bool is_duplicate(const struct timeline *s, const struct qd_eventlog_even
 
 /* Add an event derived from a slot, unless it is a duplicate or lacks a valid node ID or time. */
 static void add_slot_event(struct timeline *s, uint32_t writer, uint32_t node, uint64_t wall_s,
-		       const char *name, const char *text, uint8_t reason)
+			   const char *name, const char *text, uint8_t reason)
 {
 	struct qd_eventlog_event e = { .writer = (uint8_t)writer,
-				    .node = (uint8_t)node,
-				    .level = 5,
-				    .detail.reason = reason,
-				    .wall_ms = wall_s * 1000 };
+				       .node = (uint8_t)node,
+				       .level = 5,
+				       .detail.reason = reason,
+				       .wall_ms = wall_s * 1000 };
 
 	(void)snprintf(e.name, sizeof(e.name), "%s", name);
 	(void)snprintf(e.text, sizeof(e.text), "%s", text);
@@ -74,14 +74,15 @@ static void add_slot_event(struct timeline *s, uint32_t writer, uint32_t node, u
 }
 
 /* Add a self-fence event if this part of the cycle history ends with one. */
-static void add_self_fence_event(struct timeline *s, uint32_t id, const struct qd_history_record *list, uint32_t count)
+static void add_self_fence_event(struct timeline *s, uint32_t id,
+				 const struct qd_history_record *list, uint32_t count)
 {
 	const struct qd_history_record *last = count ? &list[count - 1] : NULL;
 
 	if (last && last->self_fence)
 		add_slot_event(s, id, id, last->wall_s, "ended-itself",
-			   qd_self_fence_text((enum qd_self_fence)(last->self_fence - 1)),
-			   QD_EVENT_REASON(last->self_fence - 1));
+			       qd_self_fence_text((enum qd_self_fence)(last->self_fence - 1)),
+			       QD_EVENT_REASON(last->self_fence - 1));
 }
 
 /* Return true if the last cycle withdrew the vote for a reason other than master_wins. */
@@ -108,11 +109,12 @@ static void read_slot(struct timeline *s, const uint8_t *slot, uint32_t id)
 	}
 	fenced = b.ext.fence_result == QD_FENCE_SUCCESS;
 	if (b.state == QD_STATE_EVICTED)
-		add_slot_event(s, b.writer_id, id, b.wall_s, "node-evicted", "this node was evicted", 0);
+		add_slot_event(s, b.writer_id, id, b.wall_s, "node-evicted",
+			       "this node was evicted", 0);
 	else if (b.ext.fence_victim)
 		add_slot_event(s, id, b.ext.fence_victim, b.ext.fence_wall_s,
-			   fenced ? "node-fenced" : "fencing-failed",
-			   fenced ? "it was fenced with success" : "it could not be fenced", 0);
+			       fenced ? "node-fenced" : "fencing-failed",
+			       fenced ? "it was fenced with success" : "it could not be fenced", 0);
 	if (b.ext.flags & QD_EXT_LEAVING)
 		add_slot_event(s, id, id, b.wall_s, "stopping", "it has left by a clean stop", 0);
 	if (!qd_history_read(slot + QD_HISTORY_OFFSET, id, &history))
@@ -126,7 +128,8 @@ static void read_slot(struct timeline *s, const uint8_t *slot, uint32_t id)
 /* ---- Clocks ---- */
 
 /* Return the node's newest event that contains a clock comparison, or NULL. */
-static const struct qd_eventlog_event *last_clock_comparison(const struct timeline *s, uint32_t writer)
+static const struct qd_eventlog_event *last_clock_comparison(const struct timeline *s,
+							     uint32_t writer)
 {
 	const struct qd_eventlog_event *last = NULL;
 
@@ -176,7 +179,8 @@ static void clocks_compare(struct timeline *s)
  * writer's next event that has one, otherwise its closest earlier one, otherwise NULL. One offset
  * per node is not enough, because a clock can be set at any time, most often soon after a boot.
  */
-static const struct qd_eventlog_event *clock_comparison_for(const struct timeline *s, const struct qd_eventlog_event *e)
+static const struct qd_eventlog_event *clock_comparison_for(const struct timeline *s,
+							    const struct qd_eventlog_event *e)
 {
 	const struct qd_eventlog_event *next = NULL;
 	uint32_t least = UINT32_MAX;
@@ -185,7 +189,8 @@ static const struct qd_eventlog_event *clock_comparison_for(const struct timelin
 		return e;
 	for (uint32_t i = 0; e->number && i < s->count; i++) {
 		const struct qd_eventlog_event *o = &s->event[i].data;
-		uint32_t apart = o->number > e->number ? o->number - e->number : INT32_MAX + e->number - o->number;
+		uint32_t apart = o->number > e->number ? o->number - e->number
+						       : INT32_MAX + e->number - o->number;
 
 		if (o->writer == e->writer && o->clock_node && apart < least) {
 			next = o;
@@ -221,8 +226,8 @@ static int by_time(const void *one, const void *other)
 
 /* ---- Building and querying the timeline ---- */
 
-int timeline_build(const struct tool_area *area, const uint8_t *eventlog, uint32_t nodes, uint32_t local_id,
-	       struct timeline *ret)
+int timeline_build(const struct tool_area *area, const uint8_t *eventlog, uint32_t nodes,
+		   uint32_t local_id, struct timeline *ret)
 {
 	struct timeline *s = ret;
 
@@ -232,7 +237,8 @@ int timeline_build(const struct tool_area *area, const uint8_t *eventlog, uint32
 	if (!s->event)
 		return -ENOMEM;
 	for (uint32_t id = 1; id <= nodes && eventlog; id++)
-		add_logged_events(s, &area->label, eventlog + (size_t)(id - 1) * QD_EVENTLOG_BYTES, id);
+		add_logged_events(s, &area->label, eventlog + (size_t)(id - 1) * QD_EVENTLOG_BYTES,
+				  id);
 	for (uint32_t id = 1; id <= area->slots; id++)
 		read_slot(s, tool_area_slot(area, id), id);
 	for (uint32_t i = 0; i < s->count; i++) {
@@ -260,7 +266,8 @@ static uint32_t nodes_of(const struct tool_area *area)
 	struct qd_block b;
 
 	for (uint32_t id = 1; id <= area->slots; id++) {
-		if (qd_block_decode(tool_area_slot(area, id), QD_SLOT_BYTES, id, &b) != QD_CORRUPT_NONE ||
+		if (qd_block_decode(tool_area_slot(area, id), QD_SLOT_BYTES, id, &b) !=
+			    QD_CORRUPT_NONE ||
 		    b.has_ext || b.state != QD_STATE_NONE)
 			last = id;
 	}
@@ -283,7 +290,7 @@ int timeline_read(const struct tool_area *area, uint32_t local_id, struct timeli
 	if (rc == 0)
 		return TOOL_OK;
 	return tool_error(TOOL_DEVICE, "%s: the diary cannot be read: %s", area->path,
-			     strerror(-rc));
+			  strerror(-rc));
 }
 
 void timeline_free(struct timeline *timeline)
@@ -292,7 +299,8 @@ void timeline_free(struct timeline *timeline)
 	timeline->event = NULL;
 }
 
-const char *timeline_node_name(const struct timeline *timeline, uint32_t node_id, char text[QD_NAME_LEN])
+const char *timeline_node_name(const struct timeline *timeline, uint32_t node_id,
+			       char text[QD_NAME_LEN])
 {
 	if (qd_bit(node_id) && timeline->node[node_id - 1].name[0])
 		return timeline->node[node_id - 1].name;
@@ -300,7 +308,8 @@ const char *timeline_node_name(const struct timeline *timeline, uint32_t node_id
 	return text;
 }
 
-const char *timeline_node_names(const struct timeline *s, qd_mask nodes, char text[TIMELINE_NAMES_LEN])
+const char *timeline_node_names(const struct timeline *s, qd_mask nodes,
+				char text[TIMELINE_NAMES_LEN])
 {
 	char name[QD_NAME_LEN];
 
@@ -317,7 +326,8 @@ const char *timeline_node_names(const struct timeline *s, qd_mask nodes, char te
 bool timeline_mentions_node(const struct timeline *timeline, uint32_t node_id)
 {
 	for (uint32_t i = 0; i < timeline->count; i++) {
-		if (timeline->event[i].data.writer == node_id || timeline->event[i].data.node == node_id)
+		if (timeline->event[i].data.writer == node_id ||
+		    timeline->event[i].data.node == node_id)
 			return true;
 	}
 	return false;
@@ -330,7 +340,8 @@ uint64_t timeline_event_start_ms(const struct timeline_event *e)
 	return ms < e->at_ms ? e->at_ms - ms : e->at_ms;
 }
 
-static void print_skipped_events(const struct timeline_node *n, const char *name, const char *before, FILE *out)
+static void print_skipped_events(const struct timeline_node *n, const char *name,
+				 const char *before, FILE *out)
 {
 	static const char *const what[] = { [QD_EVENT_TORN] = "damaged",
 					    [QD_EVENT_FOREIGN] = "of another quorum disk or node",
@@ -346,8 +357,8 @@ static void print_skipped_events(const struct timeline_node *n, const char *name
 	}
 }
 
-static void print_clock_offset(const struct timeline *s, const struct timeline_node *n, const char *name,
-		     const char *before, FILE *out)
+static void print_clock_offset(const struct timeline *s, const struct timeline_node *n,
+			       const char *name, const char *before, FILE *out)
 {
 	char text[QD_NAME_LEN];
 
@@ -361,8 +372,8 @@ static void print_clock_offset(const struct timeline *s, const struct timeline_n
 	(void)fputs(", by which all times are told\n", out);
 }
 
-void timeline_print_limitations(const struct timeline *timeline, const struct tool_area *area, const char *before,
-		 FILE *out)
+void timeline_print_limitations(const struct timeline *timeline, const struct tool_area *area,
+				const char *before, FILE *out)
 {
 	char text[QD_NAME_LEN];
 
@@ -377,7 +388,9 @@ void timeline_print_limitations(const struct timeline *timeline, const struct to
 			      "are known\n",
 			      before, area->path, QD_EVENTLOG_END >> 20);
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++) {
-		print_skipped_events(&timeline->node[id - 1], timeline_node_name(timeline, id, text), before, out);
-		print_clock_offset(timeline, &timeline->node[id - 1], timeline_node_name(timeline, id, text), before, out);
+		print_skipped_events(&timeline->node[id - 1],
+				     timeline_node_name(timeline, id, text), before, out);
+		print_clock_offset(timeline, &timeline->node[id - 1],
+				   timeline_node_name(timeline, id, text), before, out);
 	}
 }

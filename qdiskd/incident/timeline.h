@@ -15,12 +15,12 @@ struct timeline_event {
 
 /** What the quorum disk records about one node, apart from its events. */
 struct timeline_node {
-	char name[QD_NAME_LEN]; /* empty if the slot records no name */
+	char name[QD_NAME_LEN];		    /* empty if the slot records no name */
 	uint32_t found[QD_EVENT_NEWER + 1]; /* event log entries, by enum qd_event_result */
-	bool clock_known; /* its clock could be compared with the reference clock */
-	int64_t ahead_s; /* how far its clock was last ahead of the reference clock */
+	bool clock_known;	    /* its clock could be compared with the reference clock */
+	int64_t ahead_s;	    /* how far its clock was last ahead of the reference clock */
 	uint64_t last_heartbeat_ms; /* its last heartbeat, by the reference clock; 0 if unknown */
-	bool score_low; /* its score was below the maximum at that heartbeat */
+	bool score_low;		    /* its score was below the maximum at that heartbeat */
 	bool vote_withdrawn; /* its last cycle withdrew the vote, other than for master_wins */
 };
 
@@ -52,17 +52,19 @@ void timeline_free(struct timeline *timeline);
  * @param eventlog  QD_EVENTLOG_BYTES for each of the node IDs 1 to `nodes`, or NULL
  * @return 0 or -ENOMEM
  */
-int timeline_build(const struct tool_area *area, const uint8_t *eventlog, uint32_t nodes, uint32_t local_id,
-	       struct timeline *ret);
+int timeline_build(const struct tool_area *area, const uint8_t *eventlog, uint32_t nodes,
+		   uint32_t local_id, struct timeline *ret);
 
 /** The size of the buffer for timeline_node_names(). */
 #define TIMELINE_NAMES_LEN 512u
 
 /** Format the names of a set of nodes, such as "n1, n3 and n4". Return `text`. */
-const char *timeline_node_names(const struct timeline *timeline, qd_mask nodes, char text[TIMELINE_NAMES_LEN]);
+const char *timeline_node_names(const struct timeline *timeline, qd_mask nodes,
+				char text[TIMELINE_NAMES_LEN]);
 
 /** Return a node's name. If the name is unknown, write "node ID" to `text` and return that. */
-const char *timeline_node_name(const struct timeline *timeline, uint32_t node_id, char text[QD_NAME_LEN]);
+const char *timeline_node_name(const struct timeline *timeline, uint32_t node_id,
+			       char text[QD_NAME_LEN]);
 
 /** Return true if any event was recorded by this node or concerns it. */
 bool timeline_mentions_node(const struct timeline *timeline, uint32_t node_id);
@@ -77,7 +79,7 @@ uint64_t timeline_event_start_ms(const struct timeline_event *event);
  * Print the timeline's limitations: a missing event log, entries that could not be used, and
  * clocks that differ from the reference clock. Each line starts with `before`.
  */
-void timeline_print_limitations(const struct timeline *timeline, const struct tool_area *area, const char *before,
-		 FILE *out);
+void timeline_print_limitations(const struct timeline *timeline, const struct tool_area *area,
+				const char *before, FILE *out);
 
 #endif

@@ -7,7 +7,7 @@
 
 #include "internal.h"
 
-#define EXPECTED_MAX	255u /* votequorum stores the quorum in 8 bits */
+#define EXPECTED_MAX  255u   /* votequorum stores the quorum in 8 bits */
 #define CMAN_TOKEN_MS 10000u /* CMAN's default token timeout */
 
 char *finding_next(struct resolver *l, enum qd_severity severity)
@@ -24,7 +24,8 @@ char *finding_next(struct resolver *l, enum qd_severity severity)
 	return text;
 }
 
-char *finding_next_for_attribute(struct resolver *l, enum qd_severity severity, const char *attribute)
+char *finding_next_for_attribute(struct resolver *l, enum qd_severity severity,
+				 const char *attribute)
 {
 	const struct qd_config *c = l->config;
 	char *text = finding_next(l, severity);
@@ -51,21 +52,24 @@ static const struct qd_config_node *config_node(const struct qd_config *c, uint3
 
 /* Add a node to the parameters. `line` is its line in cluster.conf, or 0 if it comes from
  * corosync. */
-static void add_node(struct resolver *l, uint32_t id, uint32_t votes, const char *name, uint32_t line)
+static void add_node(struct resolver *l, uint32_t id, uint32_t votes, const char *name,
+		     uint32_t line)
 {
 	struct qd_params *p = l->params;
 
 	if (id < 1 || id > QD_NODE_MAX) {
 		if (line)
-			finding_error(l,
-				  "%s:%u: <clusternode>: attribute nodeid: value %u of node %s is "
-				  "not allowed; use 1 to %u",
-				  l->config->file, line, id, name, QD_NODE_MAX);
+			finding_error(
+				l,
+				"%s:%u: <clusternode>: attribute nodeid: value %u of node %s is "
+				"not allowed; use 1 to %u",
+				l->config->file, line, id, name, QD_NODE_MAX);
 		else
-			finding_error(l,
-				  "corosync.conf: nodelist: node %s: nodeid %u is not allowed; use "
-				  "1 to %u",
-				  name, id, QD_NODE_MAX);
+			finding_error(
+				l,
+				"corosync.conf: nodelist: node %s: nodeid %u is not allowed; use "
+				"1 to %u",
+				name, id, QD_NODE_MAX);
 		return;
 	}
 	p->nodes |= qd_bit(id);
@@ -84,9 +88,9 @@ static void compare_node(struct resolver *l, uint32_t i)
 
 	if (!n) {
 		finding_warning(l,
-			    "%s: node %u (%s) of corosync's nodelist is not in <clusternodes>: "
-			    "qdiskd does not know how to fence it",
-			    c->file, l->facts->node[i].node_id, l->facts->node[i].name);
+				"%s: node %u (%s) of corosync's nodelist is not in <clusternodes>: "
+				"qdiskd does not know how to fence it",
+				c->file, l->facts->node[i].node_id, l->facts->node[i].name);
 		return;
 	}
 	if (l->facts->node[i].name[0] && strcmp(n->name, l->facts->node[i].name) != 0)
@@ -111,11 +115,12 @@ void resolve_nodes(struct resolver *l)
 		add_node(l, c->node[i].node_id, c->node[i].votes, c->node[i].name, c->node[i].line);
 	if (!f->known) {
 		if (c->node_count == 0)
-			finding_error(l,
-				  "%s: <cluster>: no clusternodes, and corosync does not run: who "
-				  "the nodes are is not known; allowed: a file that names them, or "
-				  "a corosync that runs",
-				  c->file);
+			finding_error(
+				l,
+				"%s: <cluster>: no clusternodes, and corosync does not run: who "
+				"the nodes are is not known; allowed: a file that names them, or "
+				"a corosync that runs",
+				c->file);
 		if (l->params->node_id == 0)
 			l->params->node_id = qd_lowest(l->params->nodes);
 		return;
@@ -125,18 +130,19 @@ void resolve_nodes(struct resolver *l)
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		if (!qd_has(l->params->nodes, c->node[i].node_id))
 			finding_warning(l,
-				    "%s:%u: node %s (nodeid %u) is not in corosync's nodelist, "
-				    "which counts",
-				    c->file, c->node[i].line, c->node[i].name, c->node[i].node_id);
+					"%s:%u: node %s (nodeid %u) is not in corosync's nodelist, "
+					"which counts",
+					c->file, c->node[i].line, c->node[i].name,
+					c->node[i].node_id);
 	}
 	if (!qd_has(l->params->nodes, f->node_id))
 		finding_error(l, "corosync.conf: nodelist: this node's nodeid %u is not in it",
-			  f->node_id);
+			      f->node_id);
 	if (c->cluster[0] && f->cluster[0] && strcmp(c->cluster, f->cluster) != 0)
 		finding_error(l,
-			  "%s: <cluster>: attribute name: %s here, totem.cluster_name is %s in "
-			  "corosync.conf",
-			  c->file, c->cluster, f->cluster);
+			      "%s: <cluster>: attribute name: %s here, totem.cluster_name is %s in "
+			      "corosync.conf",
+			      c->file, c->cluster, f->cluster);
 }
 
 void resolve_totem(struct resolver *l)
@@ -154,11 +160,12 @@ void resolve_totem(struct resolver *l)
 		p->consensus_ms = c->totem.consensus != QD_UNSET ? c->totem.consensus
 								 : p->token_ms + p->token_ms / 5;
 	if (f->known && c->token_ms != QD_UNSET && c->token_ms != f->token_ms)
-		finding_warning(l,
-			    "%s: <totem>: attribute token: %u here, corosync runs with %u, which "
-			    "counts (with more than two nodes token_coefficient adds to it); "
-			    "remedy: leave it out",
-			    c->file, c->token_ms, f->token_ms);
+		finding_warning(
+			l,
+			"%s: <totem>: attribute token: %u here, corosync runs with %u, which "
+			"counts (with more than two nodes token_coefficient adds to it); "
+			"remedy: leave it out",
+			c->file, c->token_ms, f->token_ms);
 }
 
 /* ---- Votes ---- */
@@ -188,24 +195,26 @@ static void check_expected(struct resolver *l, uint32_t expected)
 	const struct qd_cs_config *f = l->facts;
 
 	if (expected > EXPECTED_MAX)
-		finding_error(l,
-			  "expected votes are %u (nodes and device); votequorum counts at most %u",
-			  expected, EXPECTED_MAX);
+		finding_error(
+			l, "expected votes are %u (nodes and device); votequorum counts at most %u",
+			expected, EXPECTED_MAX);
 	if (c->expected_votes != QD_UNSET && c->expected_votes != expected)
-		finding_add(l, f->known ? QD_SEV_WARNING : QD_SEV_ERROR,
-			 "%s: <cman>: attribute expected_votes: %u here; nodes and device have %u "
-			 "together; remedy: leave it out",
-			 c->file, c->expected_votes, expected);
+		finding_add(
+			l, f->known ? QD_SEV_WARNING : QD_SEV_ERROR,
+			"%s: <cman>: attribute expected_votes: %u here; nodes and device have %u "
+			"together; remedy: leave it out",
+			c->file, c->expected_votes, expected);
 	l->params->expected = expected;
 	if (!f->known || (f->expected_votes == QD_UNSET && f->device_votes == QD_UNSET))
 		return; /* corosync computes both values itself */
 	if (f->expected_votes == QD_UNSET) {
-		finding_error(l,
-			  "corosync.conf: quorum.device.votes: %u stands there without "
-			  "quorum.expected_votes: two sides could be quorate; delete the line "
-			  "(corosync then computes both), or write expected_votes: %u (nodes and "
-			  "device)",
-			  f->device_votes, expected);
+		finding_error(
+			l,
+			"corosync.conf: quorum.device.votes: %u stands there without "
+			"quorum.expected_votes: two sides could be quorate; delete the line "
+			"(corosync then computes both), or write expected_votes: %u (nodes and "
+			"device)",
+			f->device_votes, expected);
 		return;
 	}
 	l->params->expected = f->expected_votes;
@@ -218,16 +227,18 @@ static void check_expected(struct resolver *l, uint32_t expected)
 		return;
 	}
 	if (f->expected_votes < expected)
-		finding_warning(l,
-			    "corosync.conf: quorum.expected_votes: %u; nodes and device have %u "
-			    "together: nodes that are left over may not be quorate with the quorum "
-			    "disk; write %u",
-			    f->expected_votes, expected, expected);
+		finding_warning(
+			l,
+			"corosync.conf: quorum.expected_votes: %u; nodes and device have %u "
+			"together: nodes that are left over may not be quorate with the quorum "
+			"disk; write %u",
+			f->expected_votes, expected, expected);
 	else if (f->expected_votes > expected)
-		finding_warning(l,
-			    "corosync.conf: quorum.expected_votes: %u; nodes and device have only "
-			    "%u together: the quorum is too high; write %u",
-			    f->expected_votes, expected, expected);
+		finding_warning(
+			l,
+			"corosync.conf: quorum.expected_votes: %u; nodes and device have only "
+			"%u together: the quorum is too high; write %u",
+			f->expected_votes, expected, expected);
 }
 
 void resolve_votes(struct resolver *l)
@@ -242,7 +253,8 @@ void resolve_votes(struct resolver *l)
 		p->votes = c->votes == QD_UNSET || (f->known && f->model[0]) ? default_votes(l)
 									     : c->votes;
 	if (p->votes < 1 || c->votes < 1)
-		finding_attribute_error(l, "votes", "value 0 is not allowed; use 1 to %u", EXPECTED_MAX);
+		finding_attribute_error(l, "votes", "value 0 is not allowed; use 1 to %u",
+					EXPECTED_MAX);
 	if (f->known && f->model[0] && c->votes != QD_UNSET && c->votes != p->votes)
 		finding_attribute_warning(
 			l, "votes",
@@ -258,9 +270,9 @@ static void reject_conflicting_option(struct resolver *l, bool set, const char *
 {
 	if (set)
 		finding_error(l,
-			  "corosync.conf: quorum.%s: 1 must not stand beside a quorum device; "
-			  "remove it",
-			  key);
+			      "corosync.conf: quorum.%s: 1 must not stand beside a quorum device; "
+			      "remove it",
+			      key);
 }
 
 void resolve_device(struct resolver *l)
@@ -271,23 +283,26 @@ void resolve_device(struct resolver *l)
 	p->device_timeout_ms = (uint32_t)qd_withdraw_timeout_ms(&p->timings);
 	p->sync_timeout_ms = (uint32_t)qd_min_sync_timeout_ms(&p->timings);
 	if (l->config->two_node == 1)
-		finding_warning(l,
-			    "%s: <cman>: attribute two_node: dropped, it must not stand beside a "
-			    "quorum disk",
-			    l->config->file);
+		finding_warning(
+			l,
+			"%s: <cman>: attribute two_node: dropped, it must not stand beside a "
+			"quorum disk",
+			l->config->file);
 	if (!f->known)
 		return;
 	if (strcmp(f->provider, "corosync_votequorum") != 0)
-		finding_error(l, "corosync.conf: quorum.provider: '%s'; must be corosync_votequorum",
-			  f->provider);
+		finding_error(l,
+			      "corosync.conf: quorum.provider: '%s'; must be corosync_votequorum",
+			      f->provider);
 	if (f->model[0] == '\0')
-		finding_error(l, "corosync.conf: quorum.device is missing; qdiskd -t prints the lines "
-			     "to write");
+		finding_error(l,
+			      "corosync.conf: quorum.device is missing; qdiskd -t prints the lines "
+			      "to write");
 	else if (strcmp(f->model, "qdisk") != 0)
 		finding_error(l,
-			  "corosync.conf: quorum.device.model: '%s' is another kind of device; "
-			  "must be qdisk",
-			  f->model);
+			      "corosync.conf: quorum.device.model: '%s' is another kind of device; "
+			      "must be qdisk",
+			      f->model);
 	if (strcmp(f->model, "qdisk") == 0) {
 		p->device_timeout_ms = f->device_timeout_ms;
 		p->sync_timeout_ms = f->device_sync_timeout_ms;
@@ -314,7 +329,8 @@ size_t qd_corosync_lines(const struct qd_params *p, char *text, size_t size)
 			 "\t\tsync_timeout: %llu\n"
 			 "\t}\n"
 			 "}\n",
-			 expected, p->votes, (unsigned long long)qd_withdraw_timeout_ms(&p->timings),
+			 expected, p->votes,
+			 (unsigned long long)qd_withdraw_timeout_ms(&p->timings),
 			 (unsigned long long)qd_min_sync_timeout_ms(&p->timings));
 
 	return n < 0 ? 0 : (size_t)n;

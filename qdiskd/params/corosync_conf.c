@@ -8,7 +8,7 @@
 #include "qd_params.h"
 
 #define CMAN_TOKEN_MS 10000u /* CMAN's default token timeout */
-#define CMAN_NAME_MAX	16u /* libcman truncates the cluster name to this many bytes */
+#define CMAN_NAME_MAX 16u    /* libcman truncates the cluster name to this many bytes */
 
 struct writer {
 	const struct qd_config *config;

@@ -10,7 +10,8 @@ struct resolver {
 	const struct qd_cs_config *facts;
 	struct qd_params *params;
 	struct qd_findings *findings;
-	char overflow_text[QD_FINDING_LEN]; /* receives the text of a finding when `findings` is full */
+	char overflow_text
+		[QD_FINDING_LEN]; /* receives the text of a finding when `findings` is full */
 };
 
 /** Return the larger of two numbers. */
@@ -31,18 +32,20 @@ char *finding_next(struct resolver *l, enum qd_severity severity);
  * Add a finding like finding_next(), and begin its text with the location of a quorum disk setting: the
  * attribute of <quorumd> in cluster.conf, or the corresponding key in corosync.conf.
  */
-char *finding_next_for_attribute(struct resolver *l, enum qd_severity severity, const char *attribute);
+char *finding_next_for_attribute(struct resolver *l, enum qd_severity severity,
+				 const char *attribute);
 
 /** Add a finding with a printf-style text. */
-#define finding_add(l, severity, ...) qd_text_add(finding_next(l, severity), QD_FINDING_LEN, __VA_ARGS__)
-#define finding_error(l, ...)	   finding_add(l, QD_SEV_ERROR, __VA_ARGS__)
-#define finding_warning(l, ...)	   finding_add(l, QD_SEV_WARNING, __VA_ARGS__)
-#define finding_info(l, ...)	   finding_add(l, QD_SEV_INFO, __VA_ARGS__)
+#define finding_add(l, severity, ...) \
+	qd_text_add(finding_next(l, severity), QD_FINDING_LEN, __VA_ARGS__)
+#define finding_error(l, ...)	finding_add(l, QD_SEV_ERROR, __VA_ARGS__)
+#define finding_warning(l, ...) finding_add(l, QD_SEV_WARNING, __VA_ARGS__)
+#define finding_info(l, ...)	finding_add(l, QD_SEV_INFO, __VA_ARGS__)
 
 /** Add a finding about a quorum disk setting. The attribute's name precedes the format string. */
 #define finding_add_for_attribute(l, severity, attribute, ...) \
 	qd_text_add(finding_next_for_attribute(l, severity, attribute), QD_FINDING_LEN, __VA_ARGS__)
-#define finding_attribute_error(l, ...)   finding_add_for_attribute(l, QD_SEV_ERROR, __VA_ARGS__)
+#define finding_attribute_error(l, ...)	  finding_add_for_attribute(l, QD_SEV_ERROR, __VA_ARGS__)
 #define finding_attribute_warning(l, ...) finding_add_for_attribute(l, QD_SEV_WARNING, __VA_ARGS__)
 
 /**

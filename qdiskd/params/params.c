@@ -27,8 +27,8 @@
 
 #define DEFAULT_INTERVAL_MIN_MS 100u
 /* The default tko if the token is a multiple of 150 ms, from 1500 ms up. */
-#define DEFAULT_TKO_TYPICAL	  32u
-#define DEFAULT_TKO_MAX	  35u /* the largest default tko for any token */
+#define DEFAULT_TKO_TYPICAL 32u
+#define DEFAULT_TKO_MAX	    35u /* the largest default tko for any token */
 
 static uint32_t or_default(uint32_t value, uint32_t otherwise)
 {
@@ -92,12 +92,14 @@ static bool device_times_fit(const struct qd_timings *t, const struct qd_cs_conf
  */
 static void timings_fit_device(struct qd_timings *t, const struct qd_cs_config *f)
 {
-	const uint32_t device_timeout_ms = f->device_timeout_ms, sync_timeout_ms = f->device_sync_timeout_ms,
+	const uint32_t device_timeout_ms = f->device_timeout_ms,
+		       sync_timeout_ms = f->device_sync_timeout_ms,
 		       step_ms = 10 * (DEFAULT_TKO_TYPICAL - 1);
 	const uint32_t min_ms = (device_timeout_ms + step_ms - 1) / step_ms * 10;
-	const uint32_t max_ms =
-		(uint32_t)(sync_timeout_ms * (uint64_t)t->interval_ms / qd_min_sync_timeout_ms(t) / 10 * 10);
-	const bool written = device_timeout_ms != QD_DEVICE_TIMEOUT_DEFAULT_MS || sync_timeout_ms != QD_SYNC_TIMEOUT_DEFAULT_MS;
+	const uint32_t max_ms = (uint32_t)(sync_timeout_ms * (uint64_t)t->interval_ms /
+					   qd_min_sync_timeout_ms(t) / 10 * 10);
+	const bool written = device_timeout_ms != QD_DEVICE_TIMEOUT_DEFAULT_MS ||
+			     sync_timeout_ms != QD_SYNC_TIMEOUT_DEFAULT_MS;
 	struct qd_timings other = *t;
 
 	if (device_times_fit(t, f) || max_ms < DEFAULT_INTERVAL_MIN_MS || !written)
@@ -120,8 +122,8 @@ static void check_range(struct resolver *l, const char *name, uint32_t value, ui
 			uint32_t max, const char *unit)
 {
 	if (value < min || value > max)
-		finding_attribute_error(l, name, "value %u%s is not allowed; use %u to %u%s", value, unit, min,
-			     max, unit);
+		finding_attribute_error(l, name, "value %u%s is not allowed; use %u to %u%s", value,
+					unit, min, max, unit);
 }
 
 static void check_timings(struct resolver *l)
@@ -149,10 +151,11 @@ static void check_token(struct resolver *l)
 	finding_error(l, "Quorum disk timings are too slow for configured token timeout");
 	finding_error(l, " * Totem Token timeout: %ums", l->params->token_ms);
 	finding_error(l, " * Min. Master recovery time: %llums", (unsigned long long)recovery_ms);
-	finding_error(l,
-		  "Please set token timeout to at least %llums, or remove interval and tko: then "
-		  "they follow from it",
-		  (unsigned long long)(recovery_ms + t->interval_ms));
+	finding_error(
+		l,
+		"Please set token timeout to at least %llums, or remove interval and tko: then "
+		"they follow from it",
+		(unsigned long long)(recovery_ms + t->interval_ms));
 }
 
 /* Return the longest time for which votes are held while a dead master is replaced. The hold begins
@@ -161,10 +164,13 @@ static void check_token(struct resolver *l)
  * do not expire meanwhile. */
 static uint64_t held_ms(const struct qd_params *p)
 {
-	uint64_t interval_ms = p->timings.interval_ms, heartbeat_timeout_ms = qd_heartbeat_timeout_ms(&p->timings);
+	uint64_t interval_ms = p->timings.interval_ms,
+		 heartbeat_timeout_ms = qd_heartbeat_timeout_ms(&p->timings);
 	uint64_t election_ms = (p->timings.master_wait + 4) * interval_ms;
 
-	return p->eviction_timeout_ms < heartbeat_timeout_ms ? heartbeat_timeout_ms - p->eviction_timeout_ms + election_ms + interval_ms : election_ms;
+	return p->eviction_timeout_ms < heartbeat_timeout_ms
+		       ? heartbeat_timeout_ms - p->eviction_timeout_ms + election_ms + interval_ms
+		       : election_ms;
 }
 
 /* Check corosync's timeouts for the quorum device against the constraints device-timeout-max,
@@ -177,25 +183,27 @@ static void check_device_times(struct resolver *l)
 
 	if (p->device_timeout_ms > withdraw_timeout_ms)
 		finding_error(l,
-			  "corosync.conf: quorum.device.timeout: %u is too long; at most %llu, "
-			  "(tko-1)*interval, or a dead daemon's vote outlives its node",
-			  p->device_timeout_ms, (unsigned long long)withdraw_timeout_ms);
+			      "corosync.conf: quorum.device.timeout: %u is too long; at most %llu, "
+			      "(tko-1)*interval, or a dead daemon's vote outlives its node",
+			      p->device_timeout_ms, (unsigned long long)withdraw_timeout_ms);
 	if (p->sync_timeout_ms < sync_ms)
-		finding_error(l,
-			  "corosync.conf: quorum.device.sync_timeout: %u is too short; at least "
-			  "%llu, interval*(tko, at most 8, +master_wait+upgrade_wait+2)",
-			  p->sync_timeout_ms, (unsigned long long)sync_ms);
+		finding_error(
+			l,
+			"corosync.conf: quorum.device.sync_timeout: %u is too short; at least "
+			"%llu, interval*(tko, at most 8, +master_wait+upgrade_wait+2)",
+			p->sync_timeout_ms, (unsigned long long)sync_ms);
 	if (l->facts->sbd_watchdog_ms && p->sync_timeout_ms > l->facts->sbd_watchdog_ms)
-		finding_error(l,
-			  "corosync.conf: quorum.device.sync_timeout: %u is longer than sbd's "
-			  "watchdog timeout of %u; sbd would fence this node during a ring change",
-			  p->sync_timeout_ms, l->facts->sbd_watchdog_ms);
+		finding_error(
+			l,
+			"corosync.conf: quorum.device.sync_timeout: %u is longer than sbd's "
+			"watchdog timeout of %u; sbd would fence this node during a ring change",
+			p->sync_timeout_ms, l->facts->sbd_watchdog_ms);
 	if (held_ms(p) > p->device_timeout_ms)
 		finding_warning(l,
-			    "quorum may flap when a master dies: until its successor rules, "
-			    "(master_wait+4)*interval or more, up to %llu ms pass, longer than "
-			    "quorum.device.timeout %u; a larger tko or timeout mends it",
-			    (unsigned long long)held_ms(p), p->device_timeout_ms);
+				"quorum may flap when a master dies: until its successor rules, "
+				"(master_wait+4)*interval or more, up to %llu ms pass, longer than "
+				"quorum.device.timeout %u; a larger tko or timeout mends it",
+				(unsigned long long)held_ms(p), p->device_timeout_ms);
 }
 
 /* ---- Timeouts for failure detection ---- */
@@ -226,13 +234,15 @@ static uint32_t eviction_timeout_ms(const struct resolver *l)
 
 static uint64_t path_timeout_ms(struct resolver *l)
 {
-	uint32_t ms = or_default(l->config->path_timeout_ms, timings_are_explicit(l->config) ? 0 : PATH_TIMEOUT_DEFAULT_MS);
+	uint32_t ms = or_default(l->config->path_timeout_ms,
+				 timings_are_explicit(l->config) ? 0 : PATH_TIMEOUT_DEFAULT_MS);
 
 	if (ms && ms < l->params->token_ms)
-		finding_attribute_error(l, "path_timeout",
-			     "%u ms is shorter than corosync's token of %u ms; use 0 (a node is "
-			     "fenced as soon as it is silent on the LUN), a longer time, or never",
-			     ms, l->params->token_ms);
+		finding_attribute_error(
+			l, "path_timeout",
+			"%u ms is shorter than corosync's token of %u ms; use 0 (a node is "
+			"fenced as soon as it is silent on the LUN), a longer time, or never",
+			ms, l->params->token_ms);
 	return ms == QD_NEVER ? UINT64_MAX : ms;
 }
 
@@ -244,16 +254,17 @@ static void check_heuristic_times(struct resolver *l, const struct qd_heuristic 
 	const struct qd_params *p = l->params;
 	uint64_t membership_ms = (uint64_t)p->token_ms + p->consensus_ms;
 	uint64_t takeover_ms = qd_heuristic_down_ms(h, p) + p->score_stable_ms +
-			     (p->timings.master_wait + 2u) * (uint64_t)p->timings.interval_ms;
+			       (p->timings.master_wait + 2u) * (uint64_t)p->timings.interval_ms;
 
 	if (takeover_ms > membership_ms)
-		finding_warning(l,
-			    "heuristic %.100s: with interval %u ms a failure moves the mastership "
-			    "after up to %llu ms, corosync has a new ring after %llu: when a split "
-			    "begins with that failure, the unfit side may go on for a moment, and "
-			    "the quorum then changes sides; a shorter interval or tko mends it",
-			    h->program, interval_ms, (unsigned long long)takeover_ms,
-			    (unsigned long long)membership_ms);
+		finding_warning(
+			l,
+			"heuristic %.100s: with interval %u ms a failure moves the mastership "
+			"after up to %llu ms, corosync has a new ring after %llu: when a split "
+			"begins with that failure, the unfit side may go on for a moment, and "
+			"the quorum then changes sides; a shorter interval or tko mends it",
+			h->program, interval_ms, (unsigned long long)takeover_ms,
+			(unsigned long long)membership_ms);
 }
 
 static void resolve_timeouts(struct resolver *l)
@@ -267,7 +278,8 @@ static void resolve_timeouts(struct resolver *l)
 	p->lease_ms = QD_LEASE_MS;
 	for (uint32_t i = 0; i < c->heuristic_count; i++)
 		slowest_ms = larger(slowest_ms, qd_heuristic_interval_ms(&c->heuristic[i], p));
-	p->score_stable_ms = larger(10 * p->timings.interval_ms, slowest_ms + 2 * p->timings.interval_ms);
+	p->score_stable_ms =
+		larger(10 * p->timings.interval_ms, slowest_ms + 2 * p->timings.interval_ms);
 	for (uint32_t i = 0; i < c->heuristic_count; i++)
 		check_heuristic_times(l, &c->heuristic[i],
 				      qd_heuristic_interval_ms(&c->heuristic[i], p));
@@ -283,10 +295,11 @@ static void check_watchdog(struct resolver *l)
 
 	if (!p->watchdog || qd_with_drift_ms(&p->timings, reset_ms) <= qd_vote_expiry_wait_ms(p))
 		return;
-	finding_attribute_error(l, "watchdog",
-		     "hardware counts whole seconds, and %u s are longer than is safe with "
-		     "interval %u ms and tko %u; use a longer interval or tko",
-		     timeout_s, p->timings.interval_ms, p->timings.tko);
+	finding_attribute_error(
+		l, "watchdog",
+		"hardware counts whole seconds, and %u s are longer than is safe with "
+		"interval %u ms and tko %u; use a longer interval or tko",
+		timeout_s, p->timings.interval_ms, p->timings.tko);
 }
 
 /* ---- Score and master_wins ---- */
@@ -301,12 +314,13 @@ static void check_score(struct resolver *l)
 
 		total += h->score;
 		if (h->program[0] == '\0')
-			finding_error(l, "%s:%u: <heuristic>: attribute program is missing", c->file,
-				  h->line);
+			finding_error(l, "%s:%u: <heuristic>: attribute program is missing",
+				      c->file, h->line);
 	}
 	if (total > UINT16_MAX)
-		finding_error(l, "%s:%u: the scores of all heuristics are %llu together; at most 65535",
-			  c->file, c->quorumd_line, (unsigned long long)total);
+		finding_error(
+			l, "%s:%u: the scores of all heuristics are %llu together; at most 65535",
+			c->file, c->quorumd_line, (unsigned long long)total);
 	if (l->params->min_score > (c->heuristic_count ? total : 1))
 		finding_warning(
 			l, "Minimum score (%u) is impossible to achieve (heuristic total = %llu)",
@@ -329,10 +343,12 @@ static void resolve_master_wins(struct resolver *l)
 		finding_info(l, "Enabling master-wins mode for simple two-node cluster");
 	} else if (p->master_wins && c->heuristic_count > 0) {
 		p->master_wins = false;
-		finding_warning(l, "Master-wins mode disabled (it is for clusters without heuristics)");
+		finding_warning(
+			l, "Master-wins mode disabled (it is for clusters without heuristics)");
 	} else if (p->master_wins && p->node_count > 2) {
-		finding_attribute_error(l, "master_wins", "1 is for two nodes, there are %u; remove it",
-			     p->node_count);
+		finding_attribute_error(l, "master_wins",
+					"1 is for two nodes, there are %u; remove it",
+					p->node_count);
 	}
 }
 
@@ -364,31 +380,40 @@ static void resolve_policy(struct resolver *l)
 	p->poison_pill = c->fence == QD_FENCE_POISON_PILL;
 	p->post_fail_ms = 1000 * or_default(c->post_fail_delay_s, 0);
 	p->post_join_ms = 1000 * or_default(c->post_join_delay_s, 0);
-	p->without_disk = or_default(c->without_disk, p->fencing && !p->poison_pill && !timings_are_explicit(c) && has_power_fencing(c)) != 0;
+	p->without_disk = or_default(c->without_disk, p->fencing && !p->poison_pill &&
+							      !timings_are_explicit(c) &&
+							      has_power_fencing(c)) != 0;
 	if (p->without_disk && (!p->fencing || p->poison_pill))
-		finding_attribute_error(l, "without_disk", "needs fencing that works without the quorum disk; remove it, or the "
-			     "attribute fence");
+		finding_attribute_error(
+			l, "without_disk",
+			"needs fencing that works without the quorum disk; remove it, or the "
+			"attribute fence");
 	if (!p->fencing)
-		finding_attribute_warning(l, "fence", "nothing fences a dead node, data is not protected");
+		finding_attribute_warning(l, "fence",
+					  "nothing fences a dead node, data is not protected");
 	if (p->poison_pill && !p->watchdog)
-		finding_attribute_error(l, "fence",
-			     "lun needs a watchdog on every node, which resets one that cannot "
-			     "read its poison pill; add watchdog=\"/dev/watchdog\", or another of "
-			     "auto, agents, kill, none");
+		finding_attribute_error(
+			l, "fence",
+			"lun needs a watchdog on every node, which resets one that cannot "
+			"read its poison pill; add watchdog=\"/dev/watchdog\", or another of "
+			"auto, agents, kill, none");
 	if (p->poison_pill && l->facts->virtual_machine && !or_default(c->watchdog_outside, 0))
-		finding_attribute_error(l, "fence",
-			     "lun is not safe in a virtual machine: one that is paused stands "
-			     "still with its watchdog, counts as dead, and writes again when it "
-			     "goes on; use agents, or add watchdog_outside=\"1\" if the watchdog "
-			     "is not the hypervisor's");
+		finding_attribute_error(
+			l, "fence",
+			"lun is not safe in a virtual machine: one that is paused stands "
+			"still with its watchdog, counts as dead, and writes again when it "
+			"goes on; use agents, or add watchdog_outside=\"1\" if the watchdog "
+			"is not the hypervisor's");
 	if (c->device[0] == '\0' && c->label[0] == '\0')
-		finding_attribute_error(l, "label", "neither label nor device is given; one is needed");
+		finding_attribute_error(l, "label",
+					"neither label nor device is given; one is needed");
 	if (c->device[0] && c->label[0])
-		finding_attribute_warning(l, "device", "both label and device are given; label is used");
+		finding_attribute_warning(l, "device",
+					  "both label and device are given; label is used");
 }
 
 unsigned qd_params_resolve(const struct qd_config *config, const struct qd_cs_config *cs_config,
-			 struct qd_params *ret_params, struct qd_findings *findings)
+			   struct qd_params *ret_params, struct qd_findings *findings)
 {
 	struct resolver l = {
 		.config = config, .facts = cs_config, .params = ret_params, .findings = findings
@@ -399,10 +424,11 @@ unsigned qd_params_resolve(const struct qd_config *config, const struct qd_cs_co
 	findings->errors = 0;
 	resolve_nodes(&l);
 	resolve_totem(&l);
-	ret_params->timings = cs_config->older_timings.interval_ms ? cs_config->older_timings
-						 : resolve_timings(config, ret_params->token_ms);
-	if (!cs_config->older_timings.interval_ms && !timings_are_explicit(config) && cs_config->known &&
-	    strcmp(cs_config->model, "qdisk") == 0)
+	ret_params->timings = cs_config->older_timings.interval_ms
+				      ? cs_config->older_timings
+				      : resolve_timings(config, ret_params->token_ms);
+	if (!cs_config->older_timings.interval_ms && !timings_are_explicit(config) &&
+	    cs_config->known && strcmp(cs_config->model, "qdisk") == 0)
 		timings_fit_device(&ret_params->timings, cs_config);
 	check_timings(&l);
 	if (findings->errors)

@@ -32,26 +32,30 @@ static bool vote_has_expired(const struct qd_state *s, const struct qd_peer *m, 
  * and any survivor lease have expired. This is the only evidence if the slot is unreadable.
  * CMAN's daemon sends no messages, so the test does not apply to a node that was last seen
  * running it. */
-static bool has_no_daemon(const struct qd_state *s, const struct qd_peer *m, uint32_t id, uint64_t now_ms)
+static bool has_no_daemon(const struct qd_state *s, const struct qd_peer *m, uint32_t id,
+			  uint64_t now_ms)
 {
-	uint64_t since_ms = m->read_ms > s->membership.since_ms ? m->read_ms : s->membership.since_ms;
+	uint64_t since_ms =
+		m->read_ms > s->membership.since_ms ? m->read_ms : s->membership.since_ms;
 
-	return qd_has(s->cs.members & ~s->cs.daemons_since_join, id) && (m->block.has_ext || !state_is_active(m->block.state)) &&
+	return qd_has(s->cs.members & ~s->cs.daemons_since_join, id) &&
+	       (m->block.has_ext || !state_is_active(m->block.state)) &&
 	       now_ms - since_ms >= vote_expiry_wait_ms(s, m) + QD_LEASE_MS;
 }
 
-qd_mask qd_coord_restart_awaited(const struct qd_state *s, const uint32_t digests[QD_NODE_MAX], uint32_t digest,
-			  uint64_t now_ms)
+qd_mask qd_coord_restart_awaited(const struct qd_state *s, const uint32_t digests[QD_NODE_MAX],
+				 uint32_t digest, uint64_t now_ms)
 {
 	qd_mask awaited = 0;
 
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
 
 		if (!m->slot_read || !m->readable)
 			awaited |= has_no_daemon(s, m, id, now_ms) ? 0 : qd_bit(id);
 		else if (digests[id - 1] != digest && !takes_no_part(&m->block) &&
-			 !vote_has_expired(s, m, now_ms) && (writes_heartbeats(m) || qd_has(s->cs.members, id)))
+			 !vote_has_expired(s, m, now_ms) &&
+			 (writes_heartbeats(m) || qd_has(s->cs.members, id)))
 			awaited |= qd_bit(id);
 	}
 	return awaited;
@@ -76,9 +80,11 @@ static bool vote_is_sure(const struct qd_state *s, uint32_t id)
 	const struct qd_peer *m = peer_of(s, id);
 	const struct qd_block *b = &m->block;
 
-	if (id == s->params.node_id || (b->state == QD_STATE_NONE && takes_no_part(b)) || vote_has_expired(s, m, m->read_ms))
+	if (id == s->params.node_id || (b->state == QD_STATE_NONE && takes_no_part(b)) ||
+	    vote_has_expired(s, m, m->read_ms))
 		return true;
-	return (writes_heartbeats(m) && m->missed <= 1) || m->last_heartbeat_ms < s->membership.since_ms;
+	return (writes_heartbeats(m) && m->missed <= 1) ||
+	       m->last_heartbeat_ms < s->membership.since_ms;
 }
 
 /* Return true if the members that are certainly alive reach the quorum without the quorum disk. */
@@ -87,7 +93,7 @@ static bool sure_votes_suffice(const struct qd_state *s)
 	qd_mask sure = 0;
 	uint32_t votes;
 
-	for_each_node(id, s->cs.members & s->params.nodes) {
+	for_each_node (id, s->cs.members & s->params.nodes) {
 		if (vote_is_sure(s, id))
 			sure |= qd_bit(id);
 	}

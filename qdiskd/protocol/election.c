@@ -10,9 +10,9 @@
 /* The properties by which bidders are ordered. */
 struct bidder {
 	uint32_t id;
-	bool held; /* its bid is held back, for example by a voting mark */
+	bool held;		/* its bid is held back, for example by a voting mark */
 	struct qd_ring_id ring; /* the ring ID that it records */
-	uint32_t ticks; /* the age of its bid, in local ticks */
+	uint32_t ticks;		/* the age of its bid, in local ticks */
 };
 
 static struct bidder bidder_of(const struct qd_state *s, uint32_t id)
@@ -21,8 +21,8 @@ static struct bidder bidder_of(const struct qd_state *s, uint32_t id)
 
 	if (id == s->params.node_id)
 		return (struct bidder){ id, s->elect.bid_held, s->cs.ring, s->elect.bid_ticks };
-	return (struct bidder){ id, (m->block.ext.flags & QD_EXT_HELD_BACK) != 0,
-				m->block.ext.ring, m->bid_ticks };
+	return (struct bidder){ id, (m->block.ext.flags & QD_EXT_HELD_BACK) != 0, m->block.ext.ring,
+				m->bid_ticks };
 }
 
 /* Return true if bidder `a` takes precedence over `b`. The criteria are, in this order:
@@ -75,7 +75,7 @@ void masters_find(struct qd_state *s, struct qd_actions *out)
 		s->master_count = 1;
 		s->elect.last_master_ring = s->cs.ring;
 	}
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
 
 		if (!peer_is_live_master(m))
@@ -107,7 +107,7 @@ void masters_find(struct qd_state *s, struct qd_actions *out)
 static void quorate_set_update(struct qd_state *s)
 {
 	s->elect.quorate_set = s->cs.members & qd_bit(s->params.node_id);
-	for_each_node(id, s->up & peers(s) & s->cs.members) {
+	for_each_node (id, s->up & peers(s) & s->cs.members) {
 		const struct qd_block *b = &peer_of(s, id)->block;
 		bool runs = b->state == QD_STATE_RUN || b->state == QD_STATE_MASTER;
 
@@ -121,11 +121,12 @@ static void quorate_set_update(struct qd_state *s)
  * for that before the wait of poison-pill fencing starts. */
 static void outsiders_may_pet(struct qd_state *s, uint64_t now_ms)
 {
-	for_each_node(id, peers(s) & ~s->cs.members)
+	for_each_node (id, peers(s) & ~s->cs.members)
 		peer_mut(s, id)->last_possible_pet_ms = now_ms + s->longest_heartbeat_timeout_ms;
 }
 
-void master_become(struct qd_state *s, uint64_t now_ms, struct qd_actions *out, uint32_t predecessor)
+void master_become(struct qd_state *s, uint64_t now_ms, struct qd_actions *out,
+		   uint32_t predecessor)
 {
 	logmsg_add(out, predecessor ? QD_LOGMSG_TAKEOVER : QD_LOGMSG_MASTER, predecessor, 0, 0);
 	elect_withdraw(s);
@@ -171,7 +172,7 @@ static void master_step(struct qd_state *s, struct qd_actions *out)
 		abdicate(s, QD_LOGMSG_OUTAGE_WAITS, qd_lowest(s->outage.logged), out);
 		return;
 	}
-	for_each_node(id, s->master_count > 1 ? peers(s) : 0) {
+	for_each_node (id, s->master_count > 1 ? peers(s) : 0) {
 		if (!peer_is_live_master(peer_of(s, id)))
 			continue;
 		if (id > s->params.node_id) {
@@ -212,7 +213,7 @@ static void bids_count(struct qd_state *s)
 {
 	bool quiet = true;
 
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		struct qd_peer *m = peer_mut(s, id);
 
 		if (!peer_is_bidding(m)) {
@@ -234,10 +235,11 @@ static uint32_t bidder_first(const struct qd_state *s)
 {
 	struct bidder best = { 0 };
 
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		struct bidder b = bidder_of(s, id);
 
-		if (peer_is_bidding(peer_of(s, id)) && (best.id == 0 || bidder_before(s, &b, &best)))
+		if (peer_is_bidding(peer_of(s, id)) &&
+		    (best.id == 0 || bidder_before(s, &b, &best)))
 			best = b;
 	}
 	return best.id;
@@ -251,7 +253,8 @@ static uint32_t first_turn_ticks(const struct qd_state *s)
 
 	if (!partition_successor(s))
 		return ticks;
-	return ticks + (s->params.token_ms + s->params.consensus_ms) / s->params.timings.interval_ms;
+	return ticks +
+	       (s->params.token_ms + s->params.consensus_ms) / s->params.timings.interval_ms;
 }
 
 /* Return true if this node may start a bid. */
@@ -261,9 +264,10 @@ static bool may_bid(const struct qd_state *s)
 
 	/* This node must be healthy and have been running for upgrade_wait cycles. */
 	if (s->self.heartbeat_lapsed || s->stop.wanted || s->own.foreign ||
-	    s->role_ticks < slowest_cycles_to_ticks(s, s->params.timings.upgrade_wait) || master_role_forbidden(s))
+	    s->role_ticks < slowest_cycles_to_ticks(s, s->params.timings.upgrade_wait) ||
+	    master_role_forbidden(s))
 		return false;
-	for_each_node(id, s->up & peers(s)) {
+	for_each_node (id, s->up & peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
 
 		if (id < s->params.node_id && qd_has(s->cs.members, id) && peer_is_running(m))
@@ -274,8 +278,9 @@ static bool may_bid(const struct qd_state *s)
 
 	/* The last master's partition has the first turn. Other partitions bid if no peer that
 	 * is up records that ring ID, or if the turn has passed without a bid. */
-	return s->elect.last_master == 0 || qd_ring_id_equal(s->cs.ring, s->elect.last_master_ring) ||
-	       !ring_up || s->elect.quiet_ticks >= first_turn_ticks(s);
+	return s->elect.last_master == 0 ||
+	       qd_ring_id_equal(s->cs.ring, s->elect.last_master_ring) || !ring_up ||
+	       s->elect.quiet_ticks >= first_turn_ticks(s);
 }
 
 /* Return true if the peer acknowledges the current bid. An ack of an earlier bid does not count. */
@@ -292,15 +297,18 @@ static bool acked(const struct qd_state *s, const struct qd_peer *m)
  * master_wait cycles. A peer that bids is never ignored, or both bidders could win. */
 static bool bid_acked(const struct qd_state *s)
 {
-	if (!s->elect.bidding || s->elect.bid_ticks < slowest_cycles_to_ticks(s, s->params.timings.master_wait))
+	if (!s->elect.bidding ||
+	    s->elect.bid_ticks < slowest_cycles_to_ticks(s, s->params.timings.master_wait))
 		return false;
-	for_each_node(id, s->up & peers(s)) {
+	for_each_node (id, s->up & peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
 
-		if (peer_is_running(m) && !acked(s, m) && s->elect.bid_ticks < slowest_cycles_to_ticks(s, 2 * s->params.timings.master_wait))
+		if (peer_is_running(m) && !acked(s, m) &&
+		    s->elect.bid_ticks <
+			    slowest_cycles_to_ticks(s, 2 * s->params.timings.master_wait))
 			return false;
 	}
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		if (peer_is_bidding(peer_of(s, id)))
 			return false;
 	}
@@ -312,7 +320,9 @@ static bool bid_acked(const struct qd_state *s)
  * no new heartbeat proves this; it need not be the read of a tick. */
 static uint64_t incarnation_end_ms(const struct qd_state *s, const struct qd_peer *m)
 {
-	return m->last_heartbeat_ms + qd_with_drift_ms(&s->params.timings, advertised_timings(m, &s->params).heartbeat_timeout_ms);
+	return m->last_heartbeat_ms +
+	       qd_with_drift_ms(&s->params.timings,
+				advertised_timings(m, &s->params).heartbeat_timeout_ms);
 }
 
 /* Return true if the peer's block records a master or a bid, but this node has never seen a
@@ -320,8 +330,10 @@ static uint64_t incarnation_end_ms(const struct qd_state *s, const struct qd_pee
  * flight. */
 static bool may_be_winning(const struct qd_peer *m)
 {
-	return m->block_valid && !m->heartbeat_seen && m->block.has_ext && !peer_evicted(m) && !peer_fenced(m) &&
-	       (m->block.state == QD_STATE_MASTER || (m->block.state == QD_STATE_RUN && m->block.message == QD_MSG_BID));
+	return m->block_valid && !m->heartbeat_seen && m->block.has_ext && !peer_evicted(m) &&
+	       !peer_fenced(m) &&
+	       (m->block.state == QD_STATE_MASTER ||
+		(m->block.state == QD_STATE_RUN && m->block.message == QD_MSG_BID));
 }
 
 /* Return true if a peer that is not trusted as master may nevertheless be acting as one. An
@@ -331,22 +343,25 @@ static bool may_still_be_master(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
 
-	return (peer_may_be_master(m) || may_be_winning(m)) && (!m->readable || s->cycle.start_ms < incarnation_end_ms(s, m));
+	return (peer_may_be_master(m) || may_be_winning(m)) &&
+	       (!m->readable || s->cycle.start_ms < incarnation_end_ms(s, m));
 }
 
 bool peer_blocks_takeover(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 {
-	return voting_mark_blocks_takeover(s, id, now_ms) || may_still_be_master(s, id) || restart_blocker(s, now_ms) == id;
+	return voting_mark_blocks_takeover(s, id, now_ms) || may_still_be_master(s, id) ||
+	       restart_blocker(s, now_ms) == id;
 }
 
 bool elect_read_due(struct qd_state *s, uint64_t now_ms)
 {
 	if (!s->elect.bidding || !s->elect.bid_held)
 		return false;
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
 
-		if (m->readable && may_still_be_master(s, id) && due(s, incarnation_end_ms(s, m), now_ms))
+		if (m->readable && may_still_be_master(s, id) &&
+		    due(s, incarnation_end_ms(s, m), now_ms))
 			return true;
 	}
 	return false;
@@ -355,7 +370,7 @@ bool elect_read_due(struct qd_state *s, uint64_t now_ms)
 /* Return the first peer that holds back this node's bid, or 0 if there is none. */
 static uint32_t bid_held_by(const struct qd_state *s, uint64_t now_ms)
 {
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		if (peer_blocks_takeover(s, id, now_ms))
 			return id;
 	}
@@ -364,16 +379,22 @@ static uint32_t bid_held_by(const struct qd_state *s, uint64_t now_ms)
 
 /* Log which peer holds back the bid, and for how many more milliseconds at most. The time is 0,
  * meaning unknown, while the peer's slot is unreadable. */
-static void bid_held_log(const struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out)
+static void bid_held_log(const struct qd_state *s, uint32_t id, uint64_t now_ms,
+			 struct qd_actions *out)
 {
 	const struct qd_peer *m = peer_of(s, id);
 	uint64_t until_ms = incarnation_end_ms(s, m);
 
 	if (voting_mark_blocks_takeover(s, id, now_ms))
-		until_ms = m->last_heartbeat_ms + vote_expiry_wait_ms(s, m) + survivor_wait_ms(s, &m->block);
+		until_ms = m->last_heartbeat_ms + vote_expiry_wait_ms(s, m) +
+			   survivor_wait_ms(s, &m->block);
 	else if (restart_blocker(s, now_ms) == id)
 		until_ms = s->membership.first_ms + vote_expiry_wait_ms(s, NULL);
-	logmsg_add(out, QD_LOGMSG_BID_HELD, id, !m->readable ? 0 : until_ms > now_ms ? until_ms - now_ms : 1, 0);
+	logmsg_add(out, QD_LOGMSG_BID_HELD, id,
+		   !m->readable	       ? 0
+		   : until_ms > now_ms ? until_ms - now_ms
+				       : 1,
+		   0);
 }
 
 bool elect_won_but_held(const struct qd_state *s)
@@ -412,7 +433,7 @@ static void bid_advance(struct qd_state *s, const struct qd_input *in, struct qd
 {
 	uint32_t holder = bid_held_by(s, in->now_ms);
 	bool on_disk = s->own.completed && s->own.block.message == QD_MSG_BID &&
-		     s->own.block.sequence == s->elect.bid_sequence;
+		       s->own.block.sequence == s->elect.bid_sequence;
 
 	if (holder && !s->elect.bid_held)
 		bid_held_log(s, holder, in->now_ms, out);
@@ -484,7 +505,8 @@ static void candidate_step(struct qd_state *s, const struct qd_input *in, struct
 	}
 	if (first)
 		other = bidder_of(s, first);
-	if (s->elect.bidding && (s->self.heartbeat_lapsed || s->stop.wanted || master_role_forbidden(s)))
+	if (s->elect.bidding &&
+	    (s->self.heartbeat_lapsed || s->stop.wanted || master_role_forbidden(s)))
 		bid_rescind(s, 0, out);
 	else if (s->elect.bidding && first && bidder_before(s, &other, &self))
 		bid_rescind(s, first, out);

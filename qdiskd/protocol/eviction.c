@@ -24,8 +24,9 @@ static void eviction_write(struct qd_state *s, uint32_t id, uint64_t wall_s, str
 	a->block.message = QD_MSG_NONE;
 	a->block.has_ext = true;
 	ext->victim_incarnation = m->block.incarnation;
-	ext->flags &= QD_EXT_VOTING | QD_EXT_ARMED | QD_EXT_HONORS_LEASE | QD_EXT_SURVIVOR_LEASE | QD_EXT_IN_USE | QD_EXT_OUTAGE_CAPABLE |
-		      QD_EXT_OUTAGE_MODE | QD_EXT_OUTAGE_PROMISED;
+	ext->flags &= QD_EXT_VOTING | QD_EXT_ARMED | QD_EXT_HONORS_LEASE | QD_EXT_SURVIVOR_LEASE |
+		      QD_EXT_IN_USE | QD_EXT_OUTAGE_CAPABLE | QD_EXT_OUTAGE_MODE |
+		      QD_EXT_OUTAGE_PROMISED;
 	ext->successor = 0;
 
 	/* An unreadable slot may hide a voting mark. An empty view makes every bidder wait for
@@ -64,8 +65,8 @@ static void kill_step(struct qd_state *s, uint32_t id, struct qd_actions *out)
 {
 	struct qd_peer *m = peer_mut(s, id);
 
-	if (!m->kill_in || --m->kill_in || !s->params.allow_kill || !peer_evicted(m) || !cs_usable(&s->cs) ||
-	    !qd_has(s->cs.members, id) || peer_fenced(m))
+	if (!m->kill_in || --m->kill_in || !s->params.allow_kill || !peer_evicted(m) ||
+	    !cs_usable(&s->cs) || !qd_has(s->cs.members, id) || peer_fenced(m))
 		return;
 	logmsg_add(out, QD_LOGMSG_KILL, id, 0, 0);
 	action_add(out, QD_ACT_KILL_PEER_COROSYNC)->node = id;
@@ -75,7 +76,8 @@ static void kill_step(struct qd_state *s, uint32_t id, struct qd_actions *out)
  * written at this moment can look the same, so the peer may be alive. */
 static bool may_be_writing_now(const struct qd_state *s, const struct qd_peer *m)
 {
-	return !m->readable && s->cycle.start_ms - m->read_ms < 2 * (uint64_t)s->params.timings.interval_ms;
+	return !m->readable &&
+	       s->cycle.start_ms - m->read_ms < 2 * (uint64_t)s->params.timings.interval_ms;
 }
 
 /* A running node resets itself when it reads its eviction. If the node is in another partition and
@@ -122,7 +124,7 @@ void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 {
 	if (!in->tick)
 		return;
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		struct qd_peer *m = peer_mut(s, id);
 
 		if (!m->dead && !m->evicted && !m->fence_wanted && !m->evict_next_tick &&
@@ -132,7 +134,8 @@ void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 
 		/* Only a quorate master with a current heartbeat evicts. A bidder may only
 		 * fence. */
-		if (s->role == QD_STATE_MASTER && !s->self.heartbeat_lapsed && !s->stop.leaving && s->cs.connected && s->cs.quorate)
+		if (s->role == QD_STATE_MASTER && !s->self.heartbeat_lapsed && !s->stop.leaving &&
+		    s->cs.connected && s->cs.quorate)
 			evict_peer(s, id, in->wall_s, out);
 		m->evict_next_tick = false;
 		fence_peer_step(s, id, in, out);

@@ -24,7 +24,7 @@ void signs_of_life_update(struct qd_state *s, bool forming, uint64_t now_ms)
 		s->liveness.last_traffic_ms = now_ms;
 	else if (cs->round_trip_sent_ms > s->liveness.last_traffic_ms)
 		s->liveness.last_traffic_ms = cs->round_trip_sent_ms;
-	for_each_node(id, cs->members & peers(s)) {
+	for_each_node (id, cs->members & peers(s)) {
 		struct qd_peer *m = peer_mut(s, id);
 
 		m->last_traffic_ms = s->liveness.last_traffic_ms;
@@ -38,10 +38,11 @@ static qd_mask active_in_other_partition(const struct qd_state *s)
 {
 	qd_mask nodes = 0;
 
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
 
-		if (m->heartbeat_seen && m->missed <= 1 && !qd_has(m->block.ext.members, s->params.node_id) && !peer_evicted(m))
+		if (m->heartbeat_seen && m->missed <= 1 &&
+		    !qd_has(m->block.ext.members, s->params.node_id) && !peer_evicted(m))
 			nodes |= qd_bit(id);
 	}
 	return nodes;
@@ -54,7 +55,7 @@ static bool seen_in_other_partition(const struct qd_state *s, qd_mask elsewhere,
 {
 	const struct qd_status_ext *own = &peer_of(s, id)->block.ext;
 
-	for_each_node(other, elsewhere & ~qd_bit(id)) {
+	for_each_node (other, elsewhere & ~qd_bit(id)) {
 		const struct qd_status_ext *ext = &peer_of(s, other)->block.ext;
 
 		if (qd_has(ext->members, id) && ext->ring.seq > own->ring.seq)
@@ -72,10 +73,11 @@ static bool other_peer_also_failing(const struct qd_state *s, uint32_t id)
 {
 	if (!qd_has(s->cs.members, id))
 		return false;
-	for_each_node(other, peers(s) & s->cs.members & ~s->cs.disk_failed & ~qd_bit(id)) {
+	for_each_node (other, peers(s) & s->cs.members & ~s->cs.disk_failed & ~qd_bit(id)) {
 		const struct qd_peer *m = peer_of(s, other);
 
-		if (m->heartbeat_seen && (peer_evicted(m) || (state_is_active(m->block.state) && m->missed >= 3)))
+		if (m->heartbeat_seen &&
+		    (peer_evicted(m) || (state_is_active(m->block.state) && m->missed >= 3)))
 			return true;
 	}
 	return false;
@@ -92,7 +94,8 @@ static uint32_t slower_interval_ms(const struct qd_state *s, const struct qd_pee
  * corosync is sampled once per interval, so it counts for one more interval. The longer of the
  * two nodes' intervals is used, because the local one may have been as long as the peer's until
  * now. */
-static uint64_t evidence_valid_until_ms(const struct qd_state *s, const struct qd_peer *m, uint64_t heard_ms)
+static uint64_t evidence_valid_until_ms(const struct qd_state *s, const struct qd_peer *m,
+					uint64_t heard_ms)
 {
 	return heard_ms > m->last_heartbeat_ms ? heard_ms + slower_interval_ms(s, m) : heard_ms;
 }
@@ -101,7 +104,9 @@ static uint64_t evidence_valid_until_ms(const struct qd_state *s, const struct q
  * Corosync's token passes through every member, so any traffic shows that all members run. */
 static uint64_t last_alive_ms(const struct qd_state *s, const struct qd_peer *m)
 {
-	return evidence_valid_until_ms(s, m, m->last_traffic_ms > m->last_alive_ms ? m->last_traffic_ms : m->last_alive_ms);
+	return evidence_valid_until_ms(s, m,
+				       m->last_traffic_ms > m->last_alive_ms ? m->last_traffic_ms
+									     : m->last_alive_ms);
 }
 
 /* Return for how long the peer has shown neither a heartbeat nor corosync traffic. The result is
@@ -122,8 +127,10 @@ static uint64_t unresponsive_ms(const struct qd_state *s, uint32_t id)
 	uint64_t heard_ms = last_alive_ms(s, m);
 	uint64_t elapsed_ms = s->cycle.start_ms > heard_ms ? s->cycle.start_ms - heard_ms : 0;
 
-	if (!s->params.fencing || timings.eviction_timeout_ms >= timings.heartbeat_timeout_ms || !m->readable || m->missed == 0 ||
-	    timings.eviction_timeout_ms < qd_min_eviction_timeout_ms(&s->params.timings, slower_interval_ms(s, m)) ||
+	if (!s->params.fencing || timings.eviction_timeout_ms >= timings.heartbeat_timeout_ms ||
+	    !m->readable || m->missed == 0 ||
+	    timings.eviction_timeout_ms <
+		    qd_min_eviction_timeout_ms(&s->params.timings, slower_interval_ms(s, m)) ||
 	    !qd_has(m->block.ext.members, s->params.node_id) || other_peer_also_failing(s, id))
 		return 0;
 	return elapsed_ms < observed_ms ? elapsed_ms : observed_ms;
@@ -132,7 +139,7 @@ static uint64_t unresponsive_ms(const struct qd_state *s, uint32_t id)
 /* Return true if another peer that is up lists this node as online. */
 static bool seen_by_others(const struct qd_state *s, uint32_t id)
 {
-	for_each_node(other, s->up & peers(s) & ~qd_bit(id)) {
+	for_each_node (other, s->up & peers(s) & ~qd_bit(id)) {
 		if (qd_has(peer_of(s, other)->block.online, id))
 			return true;
 	}
@@ -145,7 +152,9 @@ static bool path_timeout_expired(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
 
-	return m->timed_out && time_without_disk_ms(s, m, s->cycle.start_ms) >= s->params.path_timeout_ms && !qd_has(s->split_disk_peers, id);
+	return m->timed_out &&
+	       time_without_disk_ms(s, m, s->cycle.start_ms) >= s->params.path_timeout_ms &&
+	       !qd_has(s->split_disk_peers, id);
 }
 
 /* Decide whether a peer is dead and may be evicted. Missing heartbeats are not enough, because
@@ -154,7 +163,9 @@ static bool peer_is_dead(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
 	struct promise timings = advertised_timings(m, &s->params);
-	uint64_t timeout_ms = timings.heartbeat_timeout_ms > timings.eviction_timeout_ms ? timings.heartbeat_timeout_ms : timings.eviction_timeout_ms;
+	uint64_t timeout_ms = timings.heartbeat_timeout_ms > timings.eviction_timeout_ms
+				      ? timings.heartbeat_timeout_ms
+				      : timings.eviction_timeout_ms;
 
 	if (m->missed == 0)
 		return false;
@@ -181,7 +192,8 @@ static bool peer_is_dead(const struct qd_state *s, uint32_t id)
 		return false;
 	if (path_timeout_expired(s, id) || unresponsive_ms(s, id) >= timings.eviction_timeout_ms)
 		return true;
-	return m->timed_out && s->cycle.start_ms >= evidence_valid_until_ms(s, m, m->last_alive_ms) + timeout_ms;
+	return m->timed_out &&
+	       s->cycle.start_ms >= evidence_valid_until_ms(s, m, m->last_alive_ms) + timeout_ms;
 }
 
 /* Return true if the master will be declared dead within the duration of an election. The
@@ -189,9 +201,12 @@ static bool peer_is_dead(const struct qd_state *s, uint32_t id)
  * fenced. The master must also have been unresponsive for longer than an election takes. */
 static bool master_about_to_be_dead(const struct qd_state *s, uint32_t id)
 {
-	uint64_t election_ms = ((uint64_t)s->params.timings.master_wait + 1) * s->params.timings.interval_ms;
+	uint64_t election_ms =
+		((uint64_t)s->params.timings.master_wait + 1) * s->params.timings.interval_ms;
 
-	return unresponsive_ms(s, id) + election_ms >= advertised_timings(peer_of(s, id), &s->params).eviction_timeout_ms && unresponsive_ms(s, id) > election_ms;
+	return unresponsive_ms(s, id) + election_ms >=
+		       advertised_timings(peer_of(s, id), &s->params).eviction_timeout_ms &&
+	       unresponsive_ms(s, id) > election_ms;
 }
 
 /* Choose the log message for a death. It names path_timeout only if the node is known to have
@@ -201,38 +216,44 @@ static enum qd_logmsg_id death_logmsg(const struct qd_state *s, uint32_t id)
 	const struct qd_peer *m = peer_of(s, id);
 	const bool outlived_heartbeats = m->readable && m->last_alive_ms > m->last_heartbeat_ms;
 
-	return outlived_heartbeats && path_timeout_expired(s, id) ? QD_LOGMSG_PATH_TIMEOUT : QD_LOGMSG_NODE_DEAD;
+	return outlived_heartbeats && path_timeout_expired(s, id) ? QD_LOGMSG_PATH_TIMEOUT
+								  : QD_LOGMSG_NODE_DEAD;
 }
 
 void detect_failures(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
 	qd_mask elsewhere = active_in_other_partition(s);
 
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		struct qd_peer *m = peer_mut(s, id);
 		bool dead;
 
 		/* A peer may have shut down cleanly without being able to write its shutdown
 		 * record. That does not count with poison-pill fencing, because its watchdog
 		 * stays armed. */
-		m->left_cleanly = m->missed > 0 && !s->params.poison_pill &&
-			  (m->left_cleanly || qd_has(s->cs.left, id) || (s->params.without_disk && outage_peer_has_ended(m) && !peer_fenced(m)));
+		m->left_cleanly =
+			m->missed > 0 && !s->params.poison_pill &&
+			(m->left_cleanly || qd_has(s->cs.left, id) ||
+			 (s->params.without_disk && outage_peer_has_ended(m) && !peer_fenced(m)));
 		if (m->missed == 0 && !m->dead && !elsewhere)
 			continue; /* the common case: the peer writes heartbeats */
 		if (seen_in_other_partition(s, elsewhere, id))
 			m->last_alive_ms = now_ms;
 
 		/* Trust this master again only after two heartbeats: one may be a delayed write. */
-		if (m->readable && m->block.state == QD_STATE_MASTER && (m->timed_out || master_about_to_be_dead(s, id)))
+		if (m->readable && m->block.state == QD_STATE_MASTER &&
+		    (m->timed_out || master_about_to_be_dead(s, id)))
 			m->heartbeats_until_trusted = 2;
 		dead = peer_is_dead(s, id);
 		if (dead && !m->dead) {
 			/* If a node has come up since this peer's last heartbeat, the peer may
 			 * be starting too, so the delay for joining nodes applies. */
-			m->fence_next_ms = now_ms + (s->joined_ms > m->last_heartbeat_ms ? s->params.post_join_ms :
-										 s->params.post_fail_ms);
+			m->fence_next_ms = now_ms + (s->joined_ms > m->last_heartbeat_ms
+							     ? s->params.post_join_ms
+							     : s->params.post_fail_ms);
 			if (!peer_evicted(m))
-				logmsg_add(out, death_logmsg(s, id), id, now_ms - m->last_heartbeat_ms, 0);
+				logmsg_add(out, death_logmsg(s, id), id,
+					   now_ms - m->last_heartbeat_ms, 0);
 		}
 		m->dead = dead;
 	}

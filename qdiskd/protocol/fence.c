@@ -14,8 +14,9 @@
  * its partition may be quorate, and this node must not fence. */
 static bool held_only_by_dead_peers(const struct qd_state *s, uint64_t now_ms)
 {
-	for_each_node(id, peers(s)) {
-		if (peer_blocks_takeover(s, id, now_ms) && !peer_of(s, id)->dead && !survivor_presumed_dead(s, id, now_ms))
+	for_each_node (id, peers(s)) {
+		if (peer_blocks_takeover(s, id, now_ms) && !peer_of(s, id)->dead &&
+		    !survivor_presumed_dead(s, id, now_ms))
 			return false;
 	}
 	return true;
@@ -24,8 +25,8 @@ static bool held_only_by_dead_peers(const struct qd_state *s, uint64_t now_ms)
 /* Return true if the peer can be fenced, and its fencing is neither done nor in progress. */
 static bool fence_is_open(const struct qd_state *s, const struct qd_peer *m)
 {
-	return (s->params.fencing || m->fence_wanted) && m->block_valid && !m->fencing && !m->fence_undefined &&
-	       !peer_fenced(m) && !peer_fabric_fenced(m);
+	return (s->params.fencing || m->fence_wanted) && m->block_valid && !m->fencing &&
+	       !m->fence_undefined && !peer_fenced(m) && !peer_fabric_fenced(m);
 }
 
 /* Return true if this node must start to fence the peer now.
@@ -47,8 +48,9 @@ static bool fence_due(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 	if (!m->fence_wanted && ((!m->heartbeat_seen && !survivor_presumed_dead(s, id, now_ms)) ||
 				 now_ms < m->fence_next_ms || qd_fencing_suspended(s, now_ms)))
 		return false;
-	return is_master ? s->cs.connected && s->cs.quorate :
-		       peer_blocks_takeover(s, id, now_ms) && held_only_by_dead_peers(s, now_ms);
+	return is_master
+		       ? s->cs.connected && s->cs.quorate
+		       : peer_blocks_takeover(s, id, now_ms) && held_only_by_dead_peers(s, now_ms);
 }
 
 /* Return the delay before the next attempt. It doubles with each attempt, up to the maximum. */
@@ -65,7 +67,7 @@ static uint64_t fence_pause_ms(uint32_t attempts)
 
 /* Apply the result of a fencing operation on the peer's current incarnation. */
 static void fence_result_apply(struct qd_state *s, uint32_t id, enum qd_fence_result result,
-			const struct qd_input *in, struct qd_actions *out)
+			       const struct qd_input *in, struct qd_actions *out)
 {
 	struct qd_peer *m = peer_mut(s, id);
 
@@ -168,16 +170,19 @@ static uint64_t poison_pill_wait_ms(const struct qd_state *s, const struct qd_pe
 	struct promise timings = advertised_timings(m, &s->params);
 	uint64_t pets_ms = timings.heartbeat_timeout_ms;
 
-	if (qd_has(m->block.ext.members, s->params.node_id) && timings.eviction_timeout_ms < timings.heartbeat_timeout_ms)
+	if (qd_has(m->block.ext.members, s->params.node_id) &&
+	    timings.eviction_timeout_ms < timings.heartbeat_timeout_ms)
 		pets_ms = timings.eviction_timeout_ms;
-	return qd_with_drift_ms(&s->params.timings, m->armed_ms + pets_ms) + survivor_wait_ms(s, &m->block);
+	return qd_with_drift_ms(&s->params.timings, m->armed_ms + pets_ms) +
+	       survivor_wait_ms(s, &m->block);
 }
 
 /* Return the start of that wait: the latest time at which the peer may have had reason to keep
  * petting its watchdog. */
 static uint64_t last_pet_counts_from_ms(const struct qd_peer *m)
 {
-	uint64_t evidence_ms = m->last_alive_ms > m->last_traffic_ms ? m->last_alive_ms : m->last_traffic_ms;
+	uint64_t evidence_ms =
+		m->last_alive_ms > m->last_traffic_ms ? m->last_alive_ms : m->last_traffic_ms;
 
 	return evidence_ms > m->last_possible_pet_ms ? evidence_ms : m->last_possible_pet_ms;
 }
@@ -196,14 +201,17 @@ static bool poison_pill_certain(const struct qd_state *s, const struct qd_peer *
 /* Advance poison-pill fencing at a tick. Give up if the watchdog cannot be relied on; that
  * counts as a failure if fence agents can be tried next. Success is never reported for a peer
  * that holds this node's promise, because a peer in outage mode keeps petting its watchdog. */
-static void poison_pill_step(struct qd_state *s, uint32_t id, const struct qd_input *in, struct qd_actions *out)
+static void poison_pill_step(struct qd_state *s, uint32_t id, const struct qd_input *in,
+			     struct qd_actions *out)
 {
 	const struct qd_peer *m = peer_of(s, id);
 
 	if (!m->armed_ms || m->outage_heartbeats_left || (m->may_have_left && m->readable)) {
 		logmsg_add(out, QD_LOGMSG_FENCE_UNARMED, id, 0, 0);
-		fence_result_apply(s, id, fences_by_agents(s) ? QD_FENCE_FAILED : QD_FENCE_UNDEFINED, in, out);
-	} else if (poison_pill_certain(s, m, in->cycle_start_ms) && !qd_has(qd_outage_promised_to(s), id)) {
+		fence_result_apply(
+			s, id, fences_by_agents(s) ? QD_FENCE_FAILED : QD_FENCE_UNDEFINED, in, out);
+	} else if (poison_pill_certain(s, m, in->cycle_start_ms) &&
+		   !qd_has(qd_outage_promised_to(s), id)) {
 		fence_result_apply(s, id, QD_FENCE_SUCCESS, in, out);
 	}
 }
@@ -232,7 +240,8 @@ void fence_by_agent(struct qd_state *s, uint32_t id, struct qd_actions *out)
 		fence_start(s, id, out);
 }
 
-void fence_peer_step(struct qd_state *s, uint32_t id, const struct qd_input *in, struct qd_actions *out)
+void fence_peer_step(struct qd_state *s, uint32_t id, const struct qd_input *in,
+		     struct qd_actions *out)
 {
 	struct qd_peer *m = peer_mut(s, id);
 
@@ -278,10 +287,13 @@ enum qd_fence_status qd_fence_check(const struct qd_state *s, uint32_t id, bool 
 
 	/* Outage mode has no master, so any quorate node may fence. */
 	if (qd_in_outage_mode(s) && !poison_pill)
-		return !s->cs.quorate || s->stop.wanted ? QD_FENCE_STATUS_NO_QUORUM : m->fence_undefined ? QD_FENCE_STATUS_UNDEFINED : QD_FENCE_STATUS_ALLOWED;
+		return !s->cs.quorate || s->stop.wanted ? QD_FENCE_STATUS_NO_QUORUM
+		       : m->fence_undefined		? QD_FENCE_STATUS_UNDEFINED
+							: QD_FENCE_STATUS_ALLOWED;
 	if (s->role != QD_STATE_MASTER)
-		return s->master == 0 ? QD_FENCE_STATUS_NO_MASTER :
-		       peer_evicted(m) ? QD_FENCE_STATUS_MASTER_FENCES : QD_FENCE_STATUS_NOT_MASTER;
+		return s->master == 0	 ? QD_FENCE_STATUS_NO_MASTER
+		       : peer_evicted(m) ? QD_FENCE_STATUS_MASTER_FENCES
+					 : QD_FENCE_STATUS_NOT_MASTER;
 	if (s->self.heartbeat_lapsed || s->stop.wanted || !s->cs.connected || !s->cs.quorate)
 		return QD_FENCE_STATUS_NO_QUORUM;
 	if (!m->block_valid)
@@ -318,5 +330,6 @@ bool qd_peer_may_be_running(const struct qd_state *s, uint32_t id)
 
 	if (qd_in_outage_mode(s))
 		return qd_has(s->cs.members, id);
-	return m->block_valid && m->block.incarnation && (!m->tick_known || m->missed <= peer_miss_limit(m, &s->params));
+	return m->block_valid && m->block.incarnation &&
+	       (!m->tick_known || m->missed <= peer_miss_limit(m, &s->params));
 }

@@ -17,7 +17,8 @@ static bool shows_use(const struct qd_block *b, const struct qd_peer *m)
 {
 	const uint32_t signs = QD_EXT_IN_USE | (b->ext.eviction_timeout_ms ? 0u : QD_EXT_VOTING);
 
-	return b->has_ext ? (b->ext.flags & signs) != 0 : m->readable && (m->missed || m->heartbeat_seen);
+	return b->has_ext ? (b->ext.flags & signs) != 0
+			  : m->readable && (m->missed || m->heartbeat_seen);
 }
 
 void fresh_disk_update(struct qd_state *s, const struct qd_slot *slots)
@@ -26,11 +27,12 @@ void fresh_disk_update(struct qd_state *s, const struct qd_slot *slots)
 
 	if (s->disk_in_use)
 		return;
-	for_each_node(id, s->params.nodes) {
+	for_each_node (id, s->params.nodes) {
 		const struct qd_slot *slot = &slots[id - 1];
 		bool written = slot->result == QD_SLOT_OK && slot->block.incarnation != 0;
 
-		s->disk_in_use = s->disk_in_use || (written && shows_use(&slot->block, peer_of(s, id)));
+		s->disk_in_use =
+			s->disk_in_use || (written && shows_use(&slot->block, peer_of(s, id)));
 		missing = missing ||
 			  (id != s->params.node_id && !written && !peer_fenced(peer_of(s, id)));
 	}

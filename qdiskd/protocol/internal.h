@@ -35,7 +35,8 @@ static inline bool due(struct qd_state *s, uint64_t at_ms, uint64_t now_ms)
 struct qd_action *action_add(struct qd_actions *out, enum qd_action_type type);
 
 /** Append a log message. `node`, `a` and `b` fill the placeholders of its template. */
-void logmsg_add(struct qd_actions *out, enum qd_logmsg_id id, uint32_t node, uint64_t a, uint64_t b);
+void logmsg_add(struct qd_actions *out, enum qd_logmsg_id id, uint32_t node, uint64_t a,
+		uint64_t b);
 
 /** Change this node's role and restart its tick count. Asserts that the transition is legal. */
 void role_set(struct qd_state *s, enum qd_node_state role);
@@ -89,8 +90,8 @@ static inline bool fences_by_agents(const struct qd_state *s)
 struct promise {
 	uint32_t interval_ms;
 	uint64_t heartbeat_timeout_ms; /* tko * interval */
-	uint32_t eviction_timeout_ms; /* time without any sign of life until it is dead */
-	uint64_t vote_lifetime_ms; /* device_timeout + token + consensus + sync_timeout */
+	uint32_t eviction_timeout_ms;  /* time without any sign of life until it is dead */
+	uint64_t vote_lifetime_ms;     /* device_timeout + token + consensus + sync_timeout */
 };
 
 /** Return the timings that a peer advertises, with local values from `p` for any that it lacks. */
@@ -169,7 +170,8 @@ static inline bool peer_fenced(const struct qd_peer *m)
  */
 static inline bool peer_fabric_fenced(const struct qd_peer *m)
 {
-	return m->block_valid && m->fabric_fenced_incarnation && m->fabric_fenced_incarnation == m->block.incarnation;
+	return m->block_valid && m->fabric_fenced_incarnation &&
+	       m->fabric_fenced_incarnation == m->block.incarnation;
 }
 
 /**
@@ -236,7 +238,8 @@ void elect_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
  *
  * @param predecessor the master that handed the role over, or 0; only for the log message
  */
-void master_become(struct qd_state *s, uint64_t now_ms, struct qd_actions *out, uint32_t predecessor);
+void master_become(struct qd_state *s, uint64_t now_ms, struct qd_actions *out,
+		   uint32_t predecessor);
 
 /** Drop this node's bid and ack without logging. */
 void elect_withdraw(struct qd_state *s);
@@ -410,8 +413,7 @@ void liveness_confirm_write(struct qd_state *s);
  * Discard heartbeats that no read has confirmed. Call this after a label mismatch, because they may
  * have been written to the wrong disk.
  */
-void liveness_discard_unconfirmed(
-	struct qd_state *s);
+void liveness_discard_unconfirmed(struct qd_state *s);
 
 /** Return the time until which no peer can have declared this node dead. */
 uint64_t safe_from_eviction_until_ms(const struct qd_state *s);
@@ -501,12 +503,10 @@ uint32_t outage_flags(const struct qd_state *s);
 
 /* ---- qdiskd/protocol/reexec.c ---- */
 /** Return true if the vote that was cast before a re-exec still counts and may be held. */
-bool reexec_holds_vote(const struct qd_state *s,
-		   uint64_t now_ms);
+bool reexec_holds_vote(const struct qd_state *s, uint64_t now_ms);
 
 /** After a re-exec, let a master that was alone resume its role without an election. */
-void reexec_resume_master(struct qd_state *s, uint64_t now_ms,
-		      struct qd_actions *out);
+void reexec_resume_master(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
 
 /* ---- qdiskd/protocol/failure_detector.c ---- */
 /**
@@ -559,7 +559,8 @@ void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 
 /* ---- qdiskd/protocol/fence.c ---- */
 /** Start, cancel or advance the fencing of one peer. Call this at ticks. */
-void fence_peer_step(struct qd_state *s, uint32_t id, const struct qd_input *in, struct qd_actions *out);
+void fence_peer_step(struct qd_state *s, uint32_t id, const struct qd_input *in,
+		     struct qd_actions *out);
 
 /**
  * Run the fence agents for a peer without requiring the master role, for outage mode. Does nothing

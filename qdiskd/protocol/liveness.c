@@ -36,9 +36,10 @@ void liveness_discard_unconfirmed(struct qd_state *s)
  * for now, for example because it lost its corosync; it may have resumed since. */
 static bool peer_runs_outside(const struct qd_state *s)
 {
-	for_each_node(id, peers(s) & ~s->cs.members) {
+	for_each_node (id, peers(s) & ~s->cs.members) {
 		const struct qd_peer *m = peer_of(s, id);
-		bool left = m->block.state == QD_STATE_NONE && (!m->block.has_ext || (m->block.ext.flags & QD_EXT_LEAVING));
+		bool left = m->block.state == QD_STATE_NONE &&
+			    (!m->block.has_ext || (m->block.ext.flags & QD_EXT_LEAVING));
 
 		if (m->heartbeat_seen && !m->timed_out && !peer_evicted(m) && !left)
 			return true;
@@ -52,9 +53,12 @@ static bool peer_runs_outside(const struct qd_state *s)
  * every running peer is a member. */
 uint64_t safe_from_eviction_until_ms(const struct qd_state *s)
 {
-	uint64_t enforced_interval_ms = s->enforced.interval_ms, evidence_ms = s->liveness.last_confirmed_ms;
+	uint64_t enforced_interval_ms = s->enforced.interval_ms,
+		 evidence_ms = s->liveness.last_confirmed_ms;
 
-	if (cs_usable(&s->cs) && s->liveness.round_trip_sent_ms > evidence_ms + enforced_interval_ms && !peer_runs_outside(s))
+	if (cs_usable(&s->cs) &&
+	    s->liveness.round_trip_sent_ms > evidence_ms + enforced_interval_ms &&
+	    !peer_runs_outside(s))
 		evidence_ms = s->liveness.round_trip_sent_ms - enforced_interval_ms;
 	return evidence_ms + s->enforced.eviction_timeout_ms - enforced_interval_ms;
 }
@@ -72,18 +76,21 @@ uint64_t disk_failure_report_delay_ms(uint32_t eviction_timeout_ms, uint32_t int
 
 static bool disk_has_failed(const struct qd_state *s, uint64_t now_ms)
 {
-	return now_ms - (s->liveness.last_write_ms ? s->liveness.last_write_ms : s->self.start_ms) >=
-	       disk_failure_report_delay_ms((uint32_t)s->enforced.eviction_timeout_ms, (uint32_t)s->enforced.interval_ms);
+	return now_ms -
+		       (s->liveness.last_write_ms ? s->liveness.last_write_ms : s->self.start_ms) >=
+	       disk_failure_report_delay_ms((uint32_t)s->enforced.eviction_timeout_ms,
+					    (uint32_t)s->enforced.interval_ms);
 }
 
 /* Return true if a member's heartbeats have stopped or do not appear on this disk. This node
  * then probes corosync to find out whether its traffic has stopped too. */
 static bool heartbeat_missing(const struct qd_state *s)
 {
-	for_each_node(id, peers(s) & s->cs.members) {
+	for_each_node (id, peers(s) & s->cs.members) {
 		const struct qd_peer *m = peer_of(s, id);
 
-		if (m->unseen_ms || (m->missed >= 2 && m->heartbeat_seen && state_is_active(m->block.state)))
+		if (m->unseen_ms ||
+		    (m->missed >= 2 && m->heartbeat_seen && state_is_active(m->block.state)))
 			return true;
 	}
 	return false;
@@ -108,10 +115,11 @@ bool quorate_without_disk(const struct qd_state *s)
  * possible master, a bidder, or a node whose slot is unreadable and could be any of these. */
 static bool master_possible_outside(const struct qd_state *s)
 {
-	for_each_node(id, peers(s) & ~s->cs.members) {
+	for_each_node (id, peers(s) & ~s->cs.members) {
 		const struct qd_peer *m = peer_of(s, id);
 
-		if (!m->readable || peer_is_live_master(m) || peer_may_be_master(m) || peer_is_bidding(m))
+		if (!m->readable || peer_is_live_master(m) || peer_may_be_master(m) ||
+		    peer_is_bidding(m))
 			return true;
 	}
 	return false;
@@ -139,10 +147,11 @@ static qd_mask liveness_acks(const struct qd_state *s, bool disk_failed, uint64_
 	if (s->self.heartbeat_lapsed || !s->self.completed || s->role == QD_STATE_INIT ||
 	    (!quorate_without_disk(s) && master_possible_outside(s)))
 		return 0;
-	for_each_node(id, failed) {
+	for_each_node (id, failed) {
 		const struct qd_peer *m = peer_of(s, id);
 
-		if (!peer_evicted(m) && time_without_disk_ms(s, m, now_ms) < s->params.path_timeout_ms)
+		if (!peer_evicted(m) &&
+		    time_without_disk_ms(s, m, now_ms) < s->params.path_timeout_ms)
 			nodes |= qd_bit(id);
 	}
 	return nodes;
@@ -156,9 +165,11 @@ static qd_mask liveness_acks(const struct qd_state *s, bool disk_failed, uint64_
  * provided that fence agents are configured. */
 static bool in_disk_outage(const struct qd_state *s, bool disk_failed)
 {
-	bool all = cs_usable(&s->cs) && !s->cs.syncing && !(peers(s) & ~(s->cs.members & s->cs.disk_failed));
+	bool all = cs_usable(&s->cs) && !s->cs.syncing &&
+		   !(peers(s) & ~(s->cs.members & s->cs.disk_failed));
 
-	return disk_failed && fences_by_agents(s) && (s->liveness.disk_outage || (all && !s->self.heartbeat_lapsed));
+	return disk_failed && fences_by_agents(s) &&
+	       (s->liveness.disk_outage || (all && !s->self.heartbeat_lapsed));
 }
 
 /* While this node's report of a disk failure may still be in effect, which is for vote_lifetime,
@@ -169,26 +180,30 @@ static void peers_may_assume_outage(struct qd_state *s, bool disk_failed, uint64
 {
 	if (disk_failed)
 		s->liveness.disk_failure_reported_ms = now_ms;
-	if (!fences_by_agents(s) || !s->liveness.disk_failure_reported_ms || now_ms - s->liveness.disk_failure_reported_ms >= qd_vote_lifetime_ms(&s->params))
+	if (!fences_by_agents(s) || !s->liveness.disk_failure_reported_ms ||
+	    now_ms - s->liveness.disk_failure_reported_ms >= qd_vote_lifetime_ms(&s->params))
 		return;
-	for_each_node(id, peers(s))
+	for_each_node (id, peers(s))
 		peer_mut(s, id)->outage_heartbeats_left = 2;
 }
 
 void liveness_send(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
-	struct qd_liveness_msg msg = { .disk_failed = disk_has_failed(s, now_ms), .probe = heartbeat_missing(s) };
+	struct qd_liveness_msg msg = { .disk_failed = disk_has_failed(s, now_ms),
+				       .probe = heartbeat_missing(s) };
 
-	s->liveness.disk_outage = in_disk_outage(s, msg.disk_failed) || (msg.disk_failed && s->outage.active);
+	s->liveness.disk_outage =
+		in_disk_outage(s, msg.disk_failed) || (msg.disk_failed && s->outage.active);
 	peers_may_assume_outage(s, msg.disk_failed, now_ms);
 	msg.promise = s->outage.promising;
-	msg.acked = msg.promise ? s->outage.promised_to & s->cs.disk_failed : liveness_acks(s, msg.disk_failed, now_ms);
+	msg.acked = msg.promise ? s->outage.promised_to & s->cs.disk_failed
+				: liveness_acks(s, msg.disk_failed, now_ms);
 	if (msg.disk_failed == s->liveness.msg.disk_failed && msg.probe == s->liveness.msg.probe &&
 	    msg.promise == s->liveness.msg.promise && msg.acked == s->liveness.msg.acked)
 		return;
 	if (s->liveness.msg.disk_failed && !msg.disk_failed) {
 		/* Until now, peers may have petted their watchdogs without this node seeing it. */
-		for_each_node(id, peers(s))
+		for_each_node (id, peers(s))
 			peer_mut(s, id)->last_possible_pet_ms = now_ms;
 	}
 	s->liveness.msg = msg;
@@ -200,7 +215,9 @@ void liveness_send(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 /* Return the time at which peers stop waiting for this node's vote to expire. */
 static uint64_t vote_deadline_ms(const struct qd_state *s)
 {
-	uint64_t voted_ms = s->liveness.last_write_ms > s->lease.voted_ms ? s->liveness.last_write_ms : s->lease.voted_ms;
+	uint64_t voted_ms = s->liveness.last_write_ms > s->lease.voted_ms
+				    ? s->liveness.last_write_ms
+				    : s->lease.voted_ms;
 
 	return voted_ms + s->enforced.vote_lifetime_ms;
 }
@@ -222,7 +239,8 @@ void self_fence_postpone(struct qd_state *s, uint64_t now_ms)
  * membership sooner. A shorter path_timeout reduces the delay, but not below heartbeat_timeout. */
 static uint64_t liveness_deadline_ms(const struct qd_state *s)
 {
-	uint64_t limit_ms = qd_vote_lifetime_ms(&s->params), least_ms = s->enforced.heartbeat_timeout_ms;
+	uint64_t limit_ms = qd_vote_lifetime_ms(&s->params),
+		 least_ms = s->enforced.heartbeat_timeout_ms;
 
 	if (s->params.path_timeout_ms < limit_ms)
 		limit_ms = s->params.path_timeout_ms;
@@ -261,7 +279,8 @@ void self_fence_check(struct qd_state *s, const struct qd_input *in, struct qd_a
 	    due(s, s->liveness.recount_ms, now_ms) &&
 	    (!quorate_by_itself(s) || due(s, safe_from_eviction_until_ms(s), now_ms)))
 		self_fence(s, out, QD_SELF_FENCE_QUORATE);
-	else if (s->params.self_fence_on_timeout && !s->liveness.disk_outage && due(s, liveness_deadline_ms(s), now_ms))
+	else if (s->params.self_fence_on_timeout && !s->liveness.disk_outage &&
+		 due(s, liveness_deadline_ms(s), now_ms))
 		self_fence(s, out, QD_SELF_FENCE_HEARTBEAT);
 }
 
@@ -271,7 +290,8 @@ void self_fence_check(struct qd_state *s, const struct qd_input *in, struct qd_a
 static bool may_pet(const struct qd_state *s, uint64_t now_ms)
 {
 	return s->liveness.disk_outage || survivor_lease_valid(s, now_ms) ||
-	       (now_ms < safe_from_eviction_until_ms(s) && now_ms - s->liveness.last_confirmed_ms < s->enforced.withdraw_timeout_ms);
+	       (now_ms < safe_from_eviction_until_ms(s) &&
+		now_ms - s->liveness.last_confirmed_ms < s->enforced.withdraw_timeout_ms);
 }
 
 /* The watchdog's timeout counts from the last pet. If the interval has been increased, the

@@ -78,8 +78,8 @@ const char *qd_why_code(enum qd_vote_reason reason)
 const char *qd_vote_text(enum qd_vote vote)
 {
 	static const char *const texts[] = {
-		[QD_VOTE_NONE] = "none",	 [QD_VOTE_CAST] = "cast",
-		[QD_VOTE_UNCHANGED] = "stands",	 [QD_VOTE_HELD] = "held",
+		[QD_VOTE_NONE] = "none",	   [QD_VOTE_CAST] = "cast",
+		[QD_VOTE_UNCHANGED] = "stands",	   [QD_VOTE_HELD] = "held",
 		[QD_VOTE_WITHDRAWN] = "withdrawn",
 	};
 
@@ -93,7 +93,7 @@ const char *qd_self_fence_text(enum qd_self_fence reason)
 		[QD_SELF_FENCE_EVICTED] = "evicted by the master",
 		[QD_SELF_FENCE_HEARTBEAT] = "Failed to send a heartbeat in time",
 		[QD_SELF_FENCE_QUORATE] = ("Failed to send a heartbeat in time, and corosync still "
-				       "counts the quorum device"),
+					   "counts the quorum device"),
 	};
 
 	return reason < sizeof(texts) / sizeof(texts[0]) ? texts[reason] : "unknown";
@@ -104,10 +104,12 @@ const char *qd_fence_status_text(enum qd_fence_status status)
 	static const char *const texts[] = {
 		[QD_FENCE_STATUS_ALLOWED] = "it may be fenced",
 		[QD_FENCE_STATUS_DONE] = "it has been fenced with success",
-		[QD_FENCE_STATUS_FABRIC_FENCED] = "it may still run, but it has been locked out of its data",
+		[QD_FENCE_STATUS_FABRIC_FENCED] =
+			"it may still run, but it has been locked out of its data",
 		[QD_FENCE_STATUS_IN_PROGRESS] = "it is being fenced",
 		[QD_FENCE_STATUS_MASTER_FENCES] = "the master has evicted it, and fences it",
-		[QD_FENCE_STATUS_NOT_MASTER] = "this node is not the master, only the master fences",
+		[QD_FENCE_STATUS_NOT_MASTER] =
+			"this node is not the master, only the master fences",
 		[QD_FENCE_STATUS_NO_MASTER] = "there is no master as yet",
 		[QD_FENCE_STATUS_NO_QUORUM] =
 			"this node is not quorate, stops, or has just been silent itself",
@@ -183,7 +185,8 @@ size_t qd_logmsg_format(const struct qd_logmsg *msg, char *text, size_t size)
 
 	assert(size > 0);
 	if (msg->id == QD_LOGMSG_VOTE)
-		return (size_t)snprintf(text, size, "vote %s: %s", qd_vote_text((enum qd_vote)msg->a),
+		return (size_t)snprintf(text, size, "vote %s: %s",
+					qd_vote_text((enum qd_vote)msg->a),
 					qd_vote_reason_text((enum qd_vote_reason)msg->b));
 	for (; p && *p && used + 1 < size; p++) {
 		if (*p == '%' && p[1]) {

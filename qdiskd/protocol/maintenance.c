@@ -15,8 +15,8 @@ static void window_end_log(struct qd_state *s, uint32_t by, struct qd_actions *o
 }
 
 /* Adopt a maintenance order, which replaces any earlier one. A duration of 0 ends the window. */
-static void order_apply(struct qd_state *s, uint32_t order, uint32_t seconds, uint32_t by, uint64_t now_ms,
-		       struct qd_actions *out)
+static void order_apply(struct qd_state *s, uint32_t order, uint32_t seconds, uint32_t by,
+			uint64_t now_ms, struct qd_actions *out)
 {
 	s->maintenance.order = order;
 	s->maintenance.until_ms = now_ms + 1000u * (uint64_t)seconds;
@@ -43,8 +43,8 @@ static bool peer_suspends(const struct qd_peer *m)
 {
 	const uint32_t flags = m->block.ext.flags;
 
-	return (flags & QD_EXT_SUSPENDS) && !(flags & QD_EXT_LEAVING) && m->heartbeat_seen && !m->left_cleanly &&
-	       !peer_fenced(m) && !peer_fabric_fenced(m);
+	return (flags & QD_EXT_SUSPENDS) && !(flags & QD_EXT_LEAVING) && m->heartbeat_seen &&
+	       !m->left_cleanly && !peer_fenced(m) && !peer_fabric_fenced(m);
 }
 
 /* Pacemaker's properties apply to the whole cluster, so the local Pacemaker is authoritative. A
@@ -68,13 +68,14 @@ uint32_t fencing_input_flags(const struct qd_input *in)
 void maintenance_update(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
 	s->suspension.peers = 0;
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
 
 		if (peer_suspends(m))
 			s->suspension.peers |= qd_bit(id);
 		if (m->heartbeat_seen && m->block.ext.maintenance_order > s->maintenance.order)
-			order_apply(s, m->block.ext.maintenance_order, m->block.ext.maintenance_s, id, now_ms, out);
+			order_apply(s, m->block.ext.maintenance_order, m->block.ext.maintenance_s,
+				    id, now_ms, out);
 	}
 	if (!qd_maintenance_s(s, now_ms))
 		window_end_log(s, s->params.node_id, out);
@@ -82,7 +83,9 @@ void maintenance_update(struct qd_state *s, uint64_t now_ms, struct qd_actions *
 
 uint32_t qd_maintenance_s(const struct qd_state *s, uint64_t now_ms)
 {
-	return s->maintenance.until_ms > now_ms ? (uint32_t)((s->maintenance.until_ms - now_ms + 999) / 1000) : 0;
+	return s->maintenance.until_ms > now_ms
+		       ? (uint32_t)((s->maintenance.until_ms - now_ms + 999) / 1000)
+		       : 0;
 }
 
 bool qd_fencing_suspended(const struct qd_state *s, uint64_t now_ms)
@@ -92,7 +95,9 @@ bool qd_fencing_suspended(const struct qd_state *s, uint64_t now_ms)
 
 uint64_t time_without_disk_ms(const struct qd_state *s, const struct qd_peer *m, uint64_t now_ms)
 {
-	uint64_t since_ms = m->last_heartbeat_ms > s->maintenance.until_ms ? m->last_heartbeat_ms : s->maintenance.until_ms;
+	uint64_t since_ms = m->last_heartbeat_ms > s->maintenance.until_ms
+				    ? m->last_heartbeat_ms
+				    : s->maintenance.until_ms;
 
 	if (s->suspension.active)
 		return 0;

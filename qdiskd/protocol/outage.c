@@ -37,7 +37,8 @@ static bool is_pair(const struct qd_state *s)
 {
 	const uint32_t other = qd_lowest(peers(s));
 
-	return other && peers(s) == qd_bit(other) && s->params.node_votes[other - 1] == s->params.node_votes[s->params.node_id - 1];
+	return other && peers(s) == qd_bit(other) &&
+	       s->params.node_votes[other - 1] == s->params.node_votes[s->params.node_id - 1];
 }
 
 /* Return true if this partition takes precedence in an outage: it has the majority, or this node
@@ -53,12 +54,13 @@ qd_mask qd_outage_promised_to(const struct qd_state *s)
 {
 	qd_mask promised_to = 0;
 
-	for_each_node(id, s->outage.promised_to) {
+	for_each_node (id, s->outage.promised_to) {
 		const struct qd_peer *m = peer_of(s, id);
 
 		/* A promise matters only if the peer can enter outage mode. If its block has
 		 * never been read, assume that it is configured like this node. */
-		if (m->block_valid ? (m->block.ext.flags & QD_EXT_OUTAGE_CAPABLE) != 0 : s->params.without_disk)
+		if (m->block_valid ? (m->block.ext.flags & QD_EXT_OUTAGE_CAPABLE) != 0
+				   : s->params.without_disk)
 			promised_to |= qd_bit(id);
 	}
 	return promised_to;
@@ -70,7 +72,7 @@ qd_mask qd_outage_blockers(const struct qd_state *s)
 {
 	qd_mask awaited = 0;
 
-	for_each_node(id, s->cs.connected ? qd_outage_promised_to(s) & outside(s) : 0) {
+	for_each_node (id, s->cs.connected ? qd_outage_promised_to(s) & outside(s) : 0) {
 		if (!wins(s) || peer_of(s, id)->block.ext.quorum < advertised_quorum(s))
 			awaited |= qd_bit(id);
 	}
@@ -96,7 +98,9 @@ void outage_record_peer_end(struct qd_state *s, uint32_t id)
  * number that releases a promise. */
 static uint8_t heartbeats_without(const struct qd_peer *m, uint32_t flags, uint8_t so_far)
 {
-	return m->block.ext.flags & flags ? 0 : (uint8_t)(so_far + (m->new_heartbeat && so_far < RELEASE_HEARTBEATS));
+	return m->block.ext.flags & flags
+		       ? 0
+		       : (uint8_t)(so_far + (m->new_heartbeat && so_far < RELEASE_HEARTBEATS));
 }
 
 /* Release promises according to a peer's block. */
@@ -107,8 +111,10 @@ static void promises_release(struct qd_state *s, uint32_t id)
 
 	if (peer_fenced(m) || (flags & QD_EXT_LEAVING))
 		outage_record_peer_end(s, id);
-	m->heartbeats_without_outage = heartbeats_without(m, QD_EXT_OUTAGE_MODE, m->heartbeats_without_outage);
-	m->heartbeats_without_promise = heartbeats_without(m, QD_EXT_OUTAGE_MODE | QD_EXT_OUTAGE_PROMISED, m->heartbeats_without_promise);
+	m->heartbeats_without_outage =
+		heartbeats_without(m, QD_EXT_OUTAGE_MODE, m->heartbeats_without_outage);
+	m->heartbeats_without_promise = heartbeats_without(
+		m, QD_EXT_OUTAGE_MODE | QD_EXT_OUTAGE_PROMISED, m->heartbeats_without_promise);
 	if (!(flags & QD_EXT_OUTAGE_CAPABLE) || m->heartbeats_without_outage == RELEASE_HEARTBEATS)
 		s->outage.promised_to &= ~qd_bit(id);
 
@@ -123,11 +129,13 @@ static void promises_release(struct qd_state *s, uint32_t id)
 void outage_apply_slots(struct qd_state *s, const struct qd_input *in)
 {
 	const struct qd_status_ext *own = &in->slots[s->params.node_id - 1].block.ext;
-	bool ready = s->params.without_disk && (own->flags & QD_EXT_OUTAGE_CAPABLE) && own->quorum == advertised_quorum(s);
+	bool ready = s->params.without_disk && (own->flags & QD_EXT_OUTAGE_CAPABLE) &&
+		     own->quorum == advertised_quorum(s);
 
-	if (!has_disk(s) || !s->cycle.read_ok || s->own.foreign || !(s->params.without_disk || s->outage.promised_to))
+	if (!has_disk(s) || !s->cycle.read_ok || s->own.foreign ||
+	    !(s->params.without_disk || s->outage.promised_to))
 		return;
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
 
 		ready &= (m->block.ext.flags & QD_EXT_OUTAGE_CAPABLE) != 0;
@@ -145,7 +153,7 @@ static qd_mask running(const struct qd_state *s)
 {
 	qd_mask nodes = s->cs.disk_failed & peers(s);
 
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		if (!outage_peer_has_ended(peer_of(s, id)))
 			nodes |= qd_bit(id);
 	}
@@ -163,15 +171,17 @@ static bool may_promise(const struct qd_state *s, uint64_t now_ms)
 {
 	/* Wait for half of withdraw_timeout. That excludes a disk that is merely slow, and
 	 * leaves time for the exchange before the master must withdraw its vote. */
-	if (!s->outage.ready || !s->liveness.msg.disk_failed || now_ms - s->liveness.last_write_ms < s->enforced.withdraw_timeout_ms / 2 ||
-	    !cs_usable(&s->cs) || s->cs.syncing || (running(s) & ~(s->cs.members & s->cs.disk_failed)))
+	if (!s->outage.ready || !s->liveness.msg.disk_failed ||
+	    now_ms - s->liveness.last_write_ms < s->enforced.withdraw_timeout_ms / 2 ||
+	    !cs_usable(&s->cs) || s->cs.syncing ||
+	    (running(s) & ~(s->cs.members & s->cs.disk_failed)))
 		return false;
 
 	/* Do not promise to a peer that is being fenced: its next incarnation would receive the
 	 * promise, and the success of the fencing would then release it. Do not promise to an
 	 * evicted peer until its next incarnation has been seen: the eviction may still be in
 	 * its slot, where it could release a node that starts. */
-	for_each_node(id, running(s)) {
+	for_each_node (id, running(s)) {
 		if (peer_of(s, id)->fencing || peer_evicted(peer_of(s, id)))
 			return false;
 	}
@@ -187,22 +197,25 @@ static void promises_exchange(struct qd_state *s, uint64_t now_ms, struct qd_act
 	/* The winner of a pair is the node that is master, with its vote cast, from before its
 	 * own promise until it has the peer's. At most one node can meet that condition. */
 	if (!o->active)
-		o->pair_winner = s->master == s->params.node_id && s->vote.cast && !s->self.heartbeat_lapsed && (o->pair_winner || !o->promised_to);
+		o->pair_winner = s->master == s->params.node_id && s->vote.cast &&
+				 !s->self.heartbeat_lapsed && (o->pair_winner || !o->promised_to);
 	o->promising = may_promise(s, now_ms);
 	if (!o->promising)
 		return;
 	others = running(s);
 	o->promised_to |= others;
-	for_each_node(id, peers(s))
-		peer_mut(s, id)->heartbeats_without_outage = peer_mut(s, id)->heartbeats_without_promise = 0;
-	for_each_node(id, others)
+	for_each_node (id, peers(s))
+		peer_mut(s, id)->heartbeats_without_outage =
+			peer_mut(s, id)->heartbeats_without_promise = 0;
+	for_each_node (id, others)
 		peer_mut(s, id)->ended_incarnation = 0;
 	if (!o->promised_since_ms)
 		o->promised_since_ms = now_ms;
 
 	/* Each promise must answer a message that was sent after this node's own promise began.
 	 * An older one may have been released by this node's heartbeats. */
-	if (o->active || (others && ((others & ~s->cs.promised_by) || s->cs.promised_ms < o->promised_since_ms)))
+	if (o->active ||
+	    (others && ((others & ~s->cs.promised_by) || s->cs.promised_ms < o->promised_since_ms)))
 		return;
 	o->pair_winner = is_pair(s) && (o->pair_winner || !others);
 	o->active = o->pair_winner || is_majority(s);
@@ -217,7 +230,8 @@ void outage_reset(struct qd_state *s)
 
 uint32_t outage_flags(const struct qd_state *s)
 {
-	return (s->params.without_disk ? QD_EXT_OUTAGE_CAPABLE : 0u) | (qd_outage_promised_to(s) ? QD_EXT_OUTAGE_PROMISED : 0u) |
+	return (s->params.without_disk ? QD_EXT_OUTAGE_CAPABLE : 0u) |
+	       (qd_outage_promised_to(s) ? QD_EXT_OUTAGE_PROMISED : 0u) |
 	       (s->outage.promised_since_ms ? QD_EXT_OUTAGE_CAPABLE | QD_EXT_OUTAGE_MODE : 0u);
 }
 
@@ -225,8 +239,9 @@ uint32_t outage_flags(const struct qd_state *s)
 
 bool outage_votes(const struct qd_state *s, uint64_t now_ms)
 {
-	return s->outage.active && wins(s) && !s->stop.wanted && !s->params.vote_disabled && s->disk_in_use &&
-	       !s->cs.other_disk && !s->split_disk_peers && !quorum_mismatch_peer(s) && !restart_blocker(s, now_ms);
+	return s->outage.active && wins(s) && !s->stop.wanted && !s->params.vote_disabled &&
+	       s->disk_in_use && !s->cs.other_disk && !s->split_disk_peers &&
+	       !quorum_mismatch_peer(s) && !restart_blocker(s, now_ms);
 }
 
 /* Outage mode ends when no peer reports a failed disk, and leaving does not cost the vote: the
@@ -241,7 +256,8 @@ void outage_end(struct qd_state *s, enum qd_vote_reason reason, struct qd_action
 	if (!o->promised_since_ms || !has_disk(s))
 		return;
 	if (o->active && !(o->pair_winner && o->promised_to) && !(s->cs.disk_failed & peers(s)) &&
-	    (settled || reason == QD_REASON_SCORE || (reason == QD_REASON_MASTER_WINS && qd_has(s->cs.members, s->master)))) {
+	    (settled || reason == QD_REASON_SCORE ||
+	     (reason == QD_REASON_MASTER_WINS && qd_has(s->cs.members, s->master)))) {
 		o->active = o->pair_winner = false;
 		logmsg_add(out, QD_LOGMSG_OUTAGE_OVER, s->params.node_id, 0, 0);
 	}
@@ -268,7 +284,9 @@ static uint64_t fence_wait_ms(const struct qd_state *s, uint32_t id)
 
 	if (wins(s) && !has_disk(s))
 		return advertised_timings(m, &s->params).eviction_timeout_ms;
-	return vote_expiry_wait_ms(s, m) * (!has_disk(s) && id < s->params.node_id && m->block.state != QD_STATE_MASTER ? 2 : 1);
+	return vote_expiry_wait_ms(s, m) *
+	       (!has_disk(s) && id < s->params.node_id && m->block.state != QD_STATE_MASTER ? 2
+											    : 1);
 }
 
 /* Return the peers to fence now.
@@ -284,9 +302,11 @@ static qd_mask to_fence(const struct qd_state *s, uint64_t now_ms)
 		nodes = qd_outage_promised_to(s) & outside(s);
 	else if (has_disk(s) && s->cycle.read_ok && s->role == QD_STATE_RUN && !s->master_count)
 		nodes = qd_outage_blockers(s);
-	for_each_node(id, nodes) {
+	for_each_node (id, nodes) {
 		const struct qd_peer *m = peer_of(s, id);
-		uint64_t since_ms = m->last_alive_ms > s->membership.since_ms ? m->last_alive_ms : s->membership.since_ms;
+		uint64_t since_ms = m->last_alive_ms > s->membership.since_ms
+					    ? m->last_alive_ms
+					    : s->membership.since_ms;
 
 		if (now_ms - since_ms < fence_wait_ms(s, id) + s->params.post_fail_ms ||
 		    (has_disk(s) && (!m->readable || m->missed <= peer_miss_limit(m, &s->params))))
@@ -307,10 +327,11 @@ static void fence_step(struct qd_state *s, const struct qd_input *in, struct qd_
 	qd_mask nodes =
 		first && !reads_again && !qd_fencing_suspended(s, now_ms) ? to_fence(s, now_ms) : 0;
 
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
 
-		if ((m->fence_wanted && qd_in_outage_mode(s)) || (qd_has(nodes, id) && now_ms >= m->fence_next_ms))
+		if ((m->fence_wanted && qd_in_outage_mode(s)) ||
+		    (qd_has(nodes, id) && now_ms >= m->fence_next_ms))
 			fence_by_agent(s, id, out);
 	}
 }
@@ -321,11 +342,13 @@ static void fence_step(struct qd_state *s, const struct qd_input *in, struct qd_
  * has rejoined. */
 void outage_apply_corosync(struct qd_state *s, const struct qd_corosync *cs)
 {
-	for_each_node(id, cs->left & ~s->cs.left & peers(s)) {
+	for_each_node (id, cs->left & ~s->cs.left & peers(s)) {
 		if (s->liveness.msg.disk_failed || peer_of(s, id)->missed > 1)
 			outage_record_peer_end(s, id);
 	}
-	for_each_node(id, qd_in_outage_mode(s) && !qd_ring_id_equal(cs->ring, s->cs.ring) ? cs->members & peers(s) : 0) {
+	for_each_node (id, qd_in_outage_mode(s) && !qd_ring_id_equal(cs->ring, s->cs.ring)
+				   ? cs->members & peers(s)
+				   : 0) {
 		struct qd_peer *m = peer_mut(s, id);
 
 		m->fenced = false;
@@ -335,14 +358,15 @@ void outage_apply_corosync(struct qd_state *s, const struct qd_corosync *cs)
 
 void outage_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
-	qd_mask awaited = s->role == QD_STATE_INIT && !qd_in_outage_mode(s) ? 0 : qd_outage_blockers(s);
+	qd_mask awaited =
+		s->role == QD_STATE_INIT && !qd_in_outage_mode(s) ? 0 : qd_outage_blockers(s);
 
 	/* A disk with another label ends outage mode. Outstanding promises remain. */
 	if (s->cycle.label_mismatch_logged)
 		outage_reset(s);
 	s->outage.ready &= !s->own.unreadable && !s->own.foreign;
 	promises_exchange(s, in->now_ms, out);
-	for_each_node(id, awaited & ~s->outage.logged)
+	for_each_node (id, awaited & ~s->outage.logged)
 		logmsg_add(out, QD_LOGMSG_OUTAGE_WAITS, id, 0, 0);
 	s->outage.logged = awaited;
 	if (in->tick && (awaited || s->outage.active) && cs_usable(&s->cs) && !s->stop.wanted)

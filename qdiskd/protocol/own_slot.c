@@ -13,13 +13,16 @@ static const char version[QD_VERSION_LEN] = QD_VERSION;
  * In those cases, assume a vote in an empty view, which makes every bidder wait. */
 static void voting_mark_inherit(struct qd_state *s, const struct qd_slot *slot)
 {
-	const bool conclusive = slot->result == QD_SLOT_OK && slot->block.has_ext && slot->block.incarnation;
+	const bool conclusive =
+		slot->result == QD_SLOT_OK && slot->block.has_ext && slot->block.incarnation;
 	const uint32_t ended = slot->block.ext.flags & (QD_EXT_LEAVING | QD_EXT_FENCED);
 
 	if (s->own.voting_mark_inherited)
 		return;
 	s->own.voting_mark_inherited = true;
-	if (s->outage.promised_to && (conclusive ? (slot->block.ext.flags & QD_EXT_OUTAGE_CAPABLE) && !ended : s->params.without_disk))
+	if (s->outage.promised_to &&
+	    (conclusive ? (slot->block.ext.flags & QD_EXT_OUTAGE_CAPABLE) && !ended
+			: s->params.without_disk))
 		s->outage.promised_since_ms = s->self.start_ms;
 	if (!conclusive || s->outage.promised_since_ms) {
 		s->vote.voting_mark = true;
@@ -62,14 +65,14 @@ static bool eviction_applies(const struct qd_state *s, const struct qd_block *b)
 	uint64_t victim = b->ext.victim_incarnation;
 
 	if (!b->has_ext)
-		return (s->self.completed || s->self.past_incarnation) &&
-		       writer_may_be_cman(s, b);
+		return (s->self.completed || s->self.past_incarnation) && writer_may_be_cman(s, b);
 	return victim == s->self.incarnation || (!s->self.completed && s->self.past_incarnation &&
 						 victim == s->self.past_incarnation);
 }
 
 /* Exit because another node uses this node's ID. */
-static enum own exit_duplicate_id(struct qd_state *s, const struct qd_block *b, struct qd_actions *out)
+static enum own exit_duplicate_id(struct qd_state *s, const struct qd_block *b,
+				  struct qd_actions *out)
 {
 	logmsg_add(out, QD_LOGMSG_DUPLICATE_ID, s->params.node_id, b->incarnation, 0);
 	exit_with(s, out, QD_EXIT_DUPLICATE_ID);
@@ -86,12 +89,14 @@ static bool own_foreign(struct qd_state *s, const struct qd_block *b, struct qd_
 {
 	bool again = s->own.foreign_incarnation == b->incarnation;
 
-	if (again && s->own.foreign_written && s->own.foreign_heartbeat_seq != qd_block_heartbeat_seq(b)) {
+	if (again && s->own.foreign_written &&
+	    s->own.foreign_heartbeat_seq != qd_block_heartbeat_seq(b)) {
 		(void)exit_duplicate_id(s, b, out);
 		return false;
 	}
 	if (!again || !s->own.foreign)
-		logmsg_add(out, QD_LOGMSG_FOREIGN, s->params.node_id, b->writer_id, (uint64_t)b->state);
+		logmsg_add(out, QD_LOGMSG_FOREIGN, s->params.node_id, b->writer_id,
+			   (uint64_t)b->state);
 	if (!again || s->own.foreign_heartbeat_seq != qd_block_heartbeat_seq(b))
 		s->own.foreign_written = false;
 	s->own.foreign = true;
@@ -109,7 +114,7 @@ static enum own own_stale(struct qd_state *s, const struct qd_block *b, struct q
 {
 	if (!s->vote.stale_read_logged)
 		logmsg_add(out, QD_LOGMSG_OWN_STALE, s->params.node_id, qd_block_heartbeat_seq(b),
-			 s->self.completed_heartbeat_seq);
+			   s->self.completed_heartbeat_seq);
 	s->vote.stale_read_logged = true;
 	s->own.unreadable = true;
 	return OWN_STALE_READ;
@@ -156,7 +161,8 @@ enum own own_check(struct qd_state *s, const struct qd_input *in, struct qd_acti
 		 * from a memory snapshot, so leave the slot to the instance that kept running. */
 		if (b->has_ext && b->ext.heartbeat_seq > s->self.heartbeat_seq)
 			return exit_duplicate_id(s, b, out);
-		if (s->self.completed && qd_block_heartbeat_seq(b) < s->self.completed_heartbeat_seq)
+		if (s->self.completed &&
+		    qd_block_heartbeat_seq(b) < s->self.completed_heartbeat_seq)
 			return own_stale(s, b, out);
 		s->vote.stale_read_logged = false;
 		s->own.foreign = false;
@@ -201,17 +207,20 @@ static void own_ext(struct qd_state *s, const struct qd_input *in, struct qd_sta
 		.flags = (s->vote.voting_mark ? QD_EXT_VOTING : 0u) |
 			 (s->stop.leaving ? QD_EXT_LEAVING : 0u) |
 			 (s->elect.bidding && s->elect.bid_held ? QD_EXT_HELD_BACK : 0u) |
-			 (armed ? QD_EXT_ARMED : 0u) | (s->ranking.score_sufficient ? 0u : QD_EXT_SCORE_LOW) |
+			 (armed ? QD_EXT_ARMED : 0u) |
+			 (s->ranking.score_sufficient ? 0u : QD_EXT_SCORE_LOW) |
 			 QD_EXT_HONORS_LEASE | (is_sole_survivor(s) ? QD_EXT_SURVIVOR_LEASE : 0u) |
 			 (s->disk_in_use ? QD_EXT_IN_USE : 0u) |
-			 (corosync_recently_restarted(s, in->now_ms) ? QD_EXT_COROSYNC_RESTARTED : 0u) |
+			 (corosync_recently_restarted(s, in->now_ms) ? QD_EXT_COROSYNC_RESTARTED
+								     : 0u) |
 			 (s->booted ? QD_EXT_BOOTED : 0u) | outage_flags(s) | s->partition.results,
 		.view = s->vote.voting_mark ? s->vote.view : 0,
 		.successor = s->stop.leaving ? s->stop.successor : s->partition.successor,
 		.quorum = advertised_quorum(s),
-		.watchdog_ms = in->watchdog_ms && in->watchdog_ms < qd_watchdog_timeout_ms(&s->params)
-				       ? 1000 * qd_watchdog_timeout_s(&s->params)
-				       : in->watchdog_ms,
+		.watchdog_ms =
+			in->watchdog_ms && in->watchdog_ms < qd_watchdog_timeout_ms(&s->params)
+				? 1000 * qd_watchdog_timeout_s(&s->params)
+				: in->watchdog_ms,
 		.fence_victim = s->fenced.victim,
 		/* Older versions reject a block that contains an unknown result. */
 		.fence_result =
@@ -247,7 +256,8 @@ void own_write(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 		.score_max = (uint16_t)(scored ? s->ranking.score_max : 0),
 		.incarnation = s->self.incarnation,
 		.online = s->stop.leaving ? 0 : s->up | qd_bit(s->params.node_id),
-		.master_mask = s->role == QD_STATE_MASTER && !s->stop.leaving ? s->elect.quorate_set : 0,
+		.master_mask =
+			s->role == QD_STATE_MASTER && !s->stop.leaving ? s->elect.quorate_set : 0,
 		.has_ext = true,
 	};
 	if (!s->stop.leaving)

@@ -202,8 +202,7 @@ static qd_mask partition_of(const struct qd_state *s, uint32_t id)
 	qd_mask undecided = 0;
 
 	if (!qd_has(peer_of(s, id)->block.ext.members, s->params.node_id))
-		return (peer_of(s, id)->block.ext.members & peers(s) & ~s->cs.members) |
-		       qd_bit(id);
+		return (peer_of(s, id)->block.ext.members & peers(s) & ~s->cs.members) | qd_bit(id);
 	for_each_node (other, s->partition.separated) {
 		if (qd_has(peer_of(s, other)->block.ext.members, s->params.node_id))
 			undecided |= qd_bit(other);
@@ -240,7 +239,7 @@ static void successor_choose(struct qd_state *s, qd_mask candidates, bool must_f
 	}
 	if (s->partition.successor)
 		logmsg_add(out, QD_LOGMSG_BETTER_PARTITION, s->partition.successor,
-			 reason_of(s, &best, &own), 0);
+			   reason_of(s, &best, &own), 0);
 }
 
 /* A master that has cast the vote may have begun to fence, so a late probe result does not depose
@@ -296,7 +295,8 @@ void partition_step(struct qd_state *s, const struct qd_input *in, struct qd_act
 		successor_choose(s, left, /* must_fence */ false, out);
 	} else if (must_reconsider(s)) {
 		/* Stepping down stops the services, so the successor must be able to fence. */
-		const bool serving = nodes_with(s, s->cs.members & s->params.nodes, QD_EXT_SERVING) != 0;
+		const bool serving =
+			nodes_with(s, s->cs.members & s->params.nodes, QD_EXT_SERVING) != 0;
 
 		successor_choose(s, p->separated, /* must_fence */ serving, out);
 		p->reconsidered = p->successor != 0;

@@ -7,14 +7,14 @@
 
 bool peer_is_live_master(const struct qd_peer *m)
 {
-	return m->block.state == QD_STATE_MASTER && m->block_valid && m->heartbeat_seen && !m->timed_out && !m->heartbeats_until_trusted &&
-	       !peer_evicted(m);
+	return m->block.state == QD_STATE_MASTER && m->block_valid && m->heartbeat_seen &&
+	       !m->timed_out && !m->heartbeats_until_trusted && !peer_evicted(m);
 }
 
 bool peer_may_be_master(const struct qd_peer *m)
 {
-	return m->heartbeats_until_trusted && m->block.state == QD_STATE_MASTER && m->heartbeat_seen && !m->timed_out &&
-	       !peer_evicted(m) && !peer_fenced(m);
+	return m->heartbeats_until_trusted && m->block.state == QD_STATE_MASTER &&
+	       m->heartbeat_seen && !m->timed_out && !peer_evicted(m) && !peer_fenced(m);
 }
 
 /* Mark the peer as down. It needs more than tko_up new heartbeats to be up again. */
@@ -64,8 +64,9 @@ static void peer_record_heartbeat(struct qd_peer *m, const struct qd_block *b, u
 	 * began. */
 	m->heartbeat_after_ms = b->has_ext ? m->read_ms : 0;
 	/* A peer that shuts down disarms its watchdog once its shutdown record is written. */
-	m->armed_ms = b->has_ext && (b->ext.flags & (QD_EXT_ARMED | QD_EXT_LEAVING)) == QD_EXT_ARMED ?
-			      b->ext.watchdog_ms : 0;
+	m->armed_ms = b->has_ext && (b->ext.flags & (QD_EXT_ARMED | QD_EXT_LEAVING)) == QD_EXT_ARMED
+			      ? b->ext.watchdog_ms
+			      : 0;
 }
 
 /* Return the incarnation that an eviction applies to. An eviction by CMAN names no victim and
@@ -83,12 +84,13 @@ static uint64_t eviction_victim(const struct qd_peer *m, const struct qd_block *
  * to the disk. */
 static bool fenced_since_corosync_start(const struct qd_state *s, const struct qd_peer *m)
 {
-	return m->block_valid && !peer_fenced(m) && !(m->block.ext.flags & QD_EXT_FENCED) && m->read_ms >= s->membership.first_ms;
+	return m->block_valid && !peer_fenced(m) && !(m->block.ext.flags & QD_EXT_FENCED) &&
+	       m->read_ms >= s->membership.first_ms;
 }
 
 /* Process an eviction that was found in a peer's slot. */
 static void peer_apply_eviction(struct qd_state *s, uint32_t id, const struct qd_block *b,
-				 const struct qd_input *in, struct qd_actions *out)
+				const struct qd_input *in, struct qd_actions *out)
 {
 	struct qd_peer *m = peer_mut(s, id);
 	uint64_t victim = eviction_victim(m, b);
@@ -119,13 +121,14 @@ static void peer_apply_eviction(struct qd_state *s, uint32_t id, const struct qd
 
 /* Process a valid block that the peer wrote itself. */
 static void peer_apply_block(struct qd_state *s, uint32_t id, const struct qd_block *b,
-			const struct qd_input *in, struct qd_actions *out)
+			     const struct qd_input *in, struct qd_actions *out)
 {
 	struct qd_peer *m = peer_mut(s, id);
 	bool same_incarnation = m->block_valid && m->block.incarnation == b->incarnation;
 
 	/* A sequence number that goes backward within an incarnation is a stale read. Ignore it. */
-	if (same_incarnation && b->has_ext && m->block.has_ext && b->ext.heartbeat_seq < m->block.ext.heartbeat_seq)
+	if (same_incarnation && b->has_ext && m->block.has_ext &&
+	    b->ext.heartbeat_seq < m->block.ext.heartbeat_seq)
 		return;
 	if (!m->block_valid) {
 		/* The first block that is seen may be left over from long ago. It is not a
@@ -203,18 +206,20 @@ static void peer_count_updates(struct qd_peer *m, const struct qd_params *p)
  * The time is measured to the start of the read, since only heartbeats before then are certain
  * to be visible. An unreadable slot may hide heartbeats, so in that case it is measured from the
  * last read that succeeded. */
-static bool peer_heartbeat_expired(const struct qd_state *s, const struct qd_peer *m, uint32_t limit,
-			       const struct qd_input *in)
+static bool peer_heartbeat_expired(const struct qd_state *s, const struct qd_peer *m,
+				   uint32_t limit, const struct qd_input *in)
 {
-	uint64_t since_ms = m->readable || m->read_ms < m->last_heartbeat_ms ? m->last_heartbeat_ms : m->read_ms;
+	uint64_t since_ms = m->readable || m->read_ms < m->last_heartbeat_ms ? m->last_heartbeat_ms
+									     : m->read_ms;
 
 	return m->missed > limit &&
-	       in->cycle_start_ms >= since_ms + advertised_timings(m, &s->params).heartbeat_timeout_ms;
+	       in->cycle_start_ms >=
+		       since_ms + advertised_timings(m, &s->params).heartbeat_timeout_ms;
 }
 
 /* Decide at a tick whether the peer has timed out or has come up. */
 static void peer_check_timeout(struct qd_state *s, uint32_t id, const struct qd_input *in,
-			 struct qd_actions *out)
+			       struct qd_actions *out)
 {
 	struct qd_peer *m = peer_mut(s, id);
 	uint32_t limit = m->missed ? peer_miss_limit(m, &s->params) : 0;
@@ -222,26 +227,30 @@ static void peer_check_timeout(struct qd_state *s, uint32_t id, const struct qd_
 
 	if (m->missed == 0) {
 		m->timed_out = false;
-	} else if (active && m->heartbeat_seen && !m->timed_out && peer_heartbeat_expired(s, m, limit, in)) {
+	} else if (active && m->heartbeat_seen && !m->timed_out &&
+		   peer_heartbeat_expired(s, m, limit, in)) {
 		m->timed_out = true;
 		logmsg_add(out, QD_LOGMSG_NODE_TIMED_OUT, id, m->missed, limit);
 		peer_down(m);
 	} else if (active && m->up && m->missed > 1) {
 		logmsg_add(out, QD_LOGMSG_NODE_MISSED, id, m->missed, limit);
 	}
-	if (!m->up && active && m->readable && m->seen > s->params.timings.tko_up && !peer_evicted(m)) {
+	if (!m->up && active && m->readable && m->seen > s->params.timings.tko_up &&
+	    !peer_evicted(m)) {
 		m->up = true;
 		s->joined_ms = in->now_ms;
 		logmsg_add(out, QD_LOGMSG_NODE_UP, id, 0, 0);
 		if (m->block.has_ext && !(m->block.ext.flags & QD_EXT_HONORS_LEASE))
-			logmsg_add(out, QD_LOGMSG_NODE_OLDER, id, (uint64_t)m->block.ext.interval_ms * m->block.ext.tko, 0);
+			logmsg_add(out, QD_LOGMSG_NODE_OLDER, id,
+				   (uint64_t)m->block.ext.interval_ms * m->block.ext.tko, 0);
 	}
 }
 
 /* Return true if an eviction lacks the extension although its writer normally writes one. The
  * block is then torn, and the victim's incarnation is lost. If the writer is no longer
  * configured, assume that it ran the same kind of daemon as the victim. */
-static bool eviction_torn(const struct qd_state *s, const struct qd_peer *m, const struct qd_block *b)
+static bool eviction_torn(const struct qd_state *s, const struct qd_peer *m,
+			  const struct qd_block *b)
 {
 	const struct qd_peer *writer;
 
@@ -259,8 +268,8 @@ static bool eviction_torn(const struct qd_state *s, const struct qd_peer *m, con
  * node. */
 static bool block_torn(const struct qd_peer *m, const struct qd_block *b)
 {
-	return !b->has_ext && b->state != QD_STATE_EVICTED &&
-	       m->block_valid && m->block.has_ext && m->block.ext.interval_ms != 0;
+	return !b->has_ext && b->state != QD_STATE_EVICTED && m->block_valid && m->block.has_ext &&
+	       m->block.ext.interval_ms != 0;
 }
 
 void peer_update(struct qd_state *s, uint32_t id, const struct qd_slot *slot,

@@ -29,8 +29,9 @@ static void at_most(uint64_t *ms, uint64_t other_ms)
 }
 
 /* Peers may apply these timings to this node too, so lower the enforced timeouts to them. */
-static void enforced_timeouts_lower(struct qd_state *s, uint64_t interval_ms, uint64_t tko, uint64_t eviction_timeout_ms,
-			   uint64_t watchdog_ms, uint64_t vote_lifetime_ms)
+static void enforced_timeouts_lower(struct qd_state *s, uint64_t interval_ms, uint64_t tko,
+				    uint64_t eviction_timeout_ms, uint64_t watchdog_ms,
+				    uint64_t vote_lifetime_ms)
 {
 	at_most(&s->enforced.interval_ms, interval_ms);
 	at_most(&s->enforced.withdraw_timeout_ms, (tko - 1) * interval_ms);
@@ -43,8 +44,9 @@ static void enforced_timeouts_lower(struct qd_state *s, uint64_t interval_ms, ui
 
 void enforced_timeouts_reconfigure(struct qd_state *s)
 {
-	enforced_timeouts_lower(s, s->params.timings.interval_ms, s->params.timings.tko, s->params.eviction_timeout_ms, qd_watchdog_timeout_ms(&s->params),
-		       qd_vote_lifetime_ms(&s->params));
+	enforced_timeouts_lower(s, s->params.timings.interval_ms, s->params.timings.tko,
+				s->params.eviction_timeout_ms, qd_watchdog_timeout_ms(&s->params),
+				qd_vote_lifetime_ms(&s->params));
 }
 
 void enforced_timeouts_reset(struct qd_state *s)
@@ -59,15 +61,18 @@ void enforced_timeouts_read_back(struct qd_state *s, const struct qd_block *b)
 {
 	const struct qd_status_ext *ext = &b->ext;
 
-	if (!b->has_ext || !ext->eviction_timeout_ms || ext->interval_ms < QD_INTERVAL_MS_MIN || ext->tko < QD_TKO_MIN)
+	if (!b->has_ext || !ext->eviction_timeout_ms || ext->interval_ms < QD_INTERVAL_MS_MIN ||
+	    ext->tko < QD_TKO_MIN)
 		return;
-	if (ext->interval_ms == s->params.timings.interval_ms && ext->tko == s->params.timings.tko && ext->eviction_timeout_ms == s->params.eviction_timeout_ms &&
+	if (ext->interval_ms == s->params.timings.interval_ms &&
+	    ext->tko == s->params.timings.tko &&
+	    ext->eviction_timeout_ms == s->params.eviction_timeout_ms &&
 	    ext->vote_lifetime_ms == (uint32_t)qd_vote_lifetime_ms(&s->params))
 		enforced_timeouts_reset(s);
 	else if (!s->own.voting_mark_inherited) /* the block is the previous daemon's */
 		enforced_timeouts_lower(s, ext->interval_ms, ext->tko, ext->eviction_timeout_ms,
-			       ext->watchdog_ms ? ext->watchdog_ms : UINT64_MAX,
-			       ext->vote_lifetime_ms ? ext->vote_lifetime_ms : UINT64_MAX);
+					ext->watchdog_ms ? ext->watchdog_ms : UINT64_MAX,
+					ext->vote_lifetime_ms ? ext->vote_lifetime_ms : UINT64_MAX);
 }
 
 uint32_t qd_enforced_watchdog_ms(const struct qd_state *s)
@@ -82,20 +87,25 @@ uint32_t qd_enforced_watchdog_ms(const struct qd_state *s)
 struct promise advertised_timings(const struct qd_peer *m, const struct qd_params *p)
 {
 	const struct qd_status_ext *ext = &m->block.ext;
-	struct promise timings = { p->timings.interval_ms, qd_heartbeat_timeout_ms(&p->timings), p->eviction_timeout_ms, qd_vote_lifetime_ms(p) };
+	struct promise timings = { p->timings.interval_ms, qd_heartbeat_timeout_ms(&p->timings),
+				   p->eviction_timeout_ms, qd_vote_lifetime_ms(p) };
 
 	if (m->block_valid && !m->block.has_ext) {
 		/* CMAN's heartbeat is a timestamp in whole seconds. */
 		timings.interval_ms = larger(timings.interval_ms, 1000);
 		timings.heartbeat_timeout_ms = (uint64_t)p->timings.tko * timings.interval_ms;
-	} else if (m->block_valid && ext->interval_ms && ext->interval_ms <= 60000 && ext->tko && ext->tko <= 1000) {
+	} else if (m->block_valid && ext->interval_ms && ext->interval_ms <= 60000 && ext->tko &&
+		   ext->tko <= 1000) {
 		timings.interval_ms = ext->interval_ms;
 		timings.heartbeat_timeout_ms = (uint64_t)ext->tko * ext->interval_ms;
 		if (ext->eviction_timeout_ms)
 			timings.eviction_timeout_ms = ext->eviction_timeout_ms;
 		else if (timings.eviction_timeout_ms >=
-			 qd_heartbeat_timeout_ms(&p->timings)) /* an older daemon, and explicit timings */
-			timings.eviction_timeout_ms = larger(timings.eviction_timeout_ms, (uint32_t)timings.heartbeat_timeout_ms);
+			 qd_heartbeat_timeout_ms(
+				 &p->timings)) /* an older daemon, and explicit timings */
+			timings.eviction_timeout_ms =
+				larger(timings.eviction_timeout_ms,
+				       (uint32_t)timings.heartbeat_timeout_ms);
 		if (ext->vote_lifetime_ms && ext->vote_lifetime_ms <= VOTE_LIFETIME_MS_MAX)
 			timings.vote_lifetime_ms = ext->vote_lifetime_ms;
 	}
@@ -114,11 +124,14 @@ uint32_t peer_miss_limit(const struct qd_peer *m, const struct qd_params *p)
 
 uint64_t vote_expiry_wait_ms(const struct qd_state *s, const struct qd_peer *m)
 {
-	const struct promise of_all = { .interval_ms = s->longest_interval_ms, .vote_lifetime_ms = s->vote_lifetime_ms };
+	const struct promise of_all = { .interval_ms = s->longest_interval_ms,
+					.vote_lifetime_ms = s->vote_lifetime_ms };
 	const struct promise timings = m ? advertised_timings(m, &s->params) : of_all;
 	uint64_t local_ms = qd_vote_lifetime_ms(&s->params);
 
-	return qd_with_drift_ms(&s->params.timings, timings.vote_lifetime_ms > local_ms ? timings.vote_lifetime_ms : local_ms) +
+	return qd_with_drift_ms(&s->params.timings, timings.vote_lifetime_ms > local_ms
+							    ? timings.vote_lifetime_ms
+							    : local_ms) +
 	       2 * (uint64_t)larger(timings.interval_ms, s->params.timings.interval_ms);
 }
 
@@ -136,7 +149,7 @@ bool qd_block_from_older_daemon(const struct qd_block *b)
 
 bool qd_older_daemon_is_running(const struct qd_state *s)
 {
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
 
 		if (m->heartbeat_seen && !m->timed_out && qd_block_from_older_daemon(&m->block))
@@ -152,16 +165,22 @@ void longest_timings_update(struct qd_state *s)
 	s->longest_interval_ms = s->params.timings.interval_ms;
 	s->longest_heartbeat_timeout_ms = qd_heartbeat_timeout_ms(&s->params.timings);
 	s->vote_lifetime_ms = qd_vote_lifetime_ms(&s->params);
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
 		struct promise timings = advertised_timings(m, &s->params);
 
 		/* Include peers without heartbeats, because their corosync may still be running. */
-		s->vote_lifetime_ms = s->vote_lifetime_ms > timings.vote_lifetime_ms ? s->vote_lifetime_ms : timings.vote_lifetime_ms;
-		if (!m->block_valid || !state_is_active(m->block.state) || peer_evicted(m) || m->missed > peer_miss_limit(m, &s->params))
+		s->vote_lifetime_ms = s->vote_lifetime_ms > timings.vote_lifetime_ms
+					      ? s->vote_lifetime_ms
+					      : timings.vote_lifetime_ms;
+		if (!m->block_valid || !state_is_active(m->block.state) || peer_evicted(m) ||
+		    m->missed > peer_miss_limit(m, &s->params))
 			continue;
 		s->longest_interval_ms = larger(s->longest_interval_ms, timings.interval_ms);
-		s->longest_heartbeat_timeout_ms = s->longest_heartbeat_timeout_ms > timings.heartbeat_timeout_ms ? s->longest_heartbeat_timeout_ms : timings.heartbeat_timeout_ms;
+		s->longest_heartbeat_timeout_ms =
+			s->longest_heartbeat_timeout_ms > timings.heartbeat_timeout_ms
+				? s->longest_heartbeat_timeout_ms
+				: timings.heartbeat_timeout_ms;
 	}
 }
 

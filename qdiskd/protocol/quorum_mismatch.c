@@ -52,7 +52,7 @@ uint32_t count_votes(const struct qd_params *p, qd_mask nodes)
 {
 	uint32_t votes = 0;
 
-	for_each_node(id, nodes)
+	for_each_node (id, nodes)
 		votes += qd_has(p->nodes, id) ? p->node_votes[id - 1] : 1;
 	return votes;
 }
@@ -92,9 +92,10 @@ static qd_mask members_not_restarted(const struct qd_state *s, uint64_t now_ms)
 	bool new = corosync_recently_restarted(s, now_ms);
 	qd_mask steady = new ? 0 : qd_bit(s->params.node_id);
 
-	for_each_node(id, peers(s) & s->cs.members) {
+	for_each_node (id, peers(s) & s->cs.members) {
 		const struct qd_block *b = &peer_of(s, id)->block;
-		const bool conclusive = b->has_ext && qd_has(s->up, id) && qd_ring_id_equal(b->ext.ring, s->cs.ring);
+		const bool conclusive = b->has_ext && qd_has(s->up, id) &&
+					qd_ring_id_equal(b->ext.ring, s->cs.ring);
 
 		if (!(b->ext.flags & QD_EXT_COROSYNC_RESTARTED) && (!new || conclusive))
 			steady |= qd_bit(id);
@@ -104,7 +105,9 @@ static qd_mask members_not_restarted(const struct qd_state *s, uint64_t now_ms)
 
 uint32_t restart_blocker(const struct qd_state *s, uint64_t now_ms)
 {
-	if (!s->cs.connected || count_votes(&s->params, members_not_restarted(s, now_ms)) + s->params.votes >= effective_quorum(s))
+	if (!s->cs.connected ||
+	    count_votes(&s->params, members_not_restarted(s, now_ms)) + s->params.votes >=
+		    effective_quorum(s))
 		return 0;
 	/* Fencing from before the local corosync started does not exempt a node. It may have
 	 * rejoined the previous membership afterward, without running qdiskd. */
@@ -118,14 +121,15 @@ uint32_t quorum_mismatch_peer(const struct qd_state *s)
 
 	if (!s->cs.connected)
 		return 0;
-	for_each_node(id, outside) {
+	for_each_node (id, outside) {
 		const struct qd_peer *m = peer_of(s, id);
 		const struct qd_status_ext *ext = &m->block.ext;
 
 		/* The peer's membership may include nodes that are not configured here. */
 		qd_mask unconfigured = ext->members & ~s->params.nodes & ~s->cs.members;
 
-		if (m->block_valid && ext->quorum && count_votes(&s->params, outside | unconfigured) >= ext->quorum)
+		if (m->block_valid && ext->quorum &&
+		    count_votes(&s->params, outside | unconfigured) >= ext->quorum)
 			return id;
 	}
 	return 0;

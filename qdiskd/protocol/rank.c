@@ -24,11 +24,13 @@ struct counted {
 
 /* Return a node's rank, from 1 to 4; higher is better. Being in a partition that can be quorate
  * with the quorum disk outweighs a sufficient score. */
-static uint32_t rank_of(const struct qd_state *s, struct counted *last, qd_mask members, bool score_sufficient)
+static uint32_t rank_of(const struct qd_state *s, struct counted *last, qd_mask members,
+			bool score_sufficient)
 {
 	if (last->members != members) {
 		last->members = members;
-		last->can_be_quorate = node_votes(&s->params, members) + s->params.votes >= configured_quorum(&s->params);
+		last->can_be_quorate = node_votes(&s->params, members) + s->params.votes >=
+				       configured_quorum(&s->params);
 	}
 	return 1u + (last->can_be_quorate ? 2u : 0u) + (score_sufficient ? 1u : 0u);
 }
@@ -41,7 +43,8 @@ static bool may_be_dead(const struct qd_state *s, const struct qd_peer *m)
 }
 
 /* Return the rank that a peer's block shows, or 0 if the peer is not running or may be dead. */
-static uint32_t rank_of_peer(const struct qd_state *s, struct counted *last, const struct qd_peer *m)
+static uint32_t rank_of_peer(const struct qd_state *s, struct counted *last,
+			     const struct qd_peer *m)
 {
 	if ((!peer_is_running(m) && !peer_is_live_master(m)) || may_be_dead(s, m))
 		return 0;
@@ -64,7 +67,8 @@ static void rank_set(uint32_t *rank, uint64_t *since_ms, uint32_t now, uint64_t 
 static bool is_stable(const struct qd_state *s, uint64_t since_ms, uint64_t now_ms)
 {
 	return now_ms - since_ms >=
-	       s->params.score_stable_ms + 10 * (uint64_t)(s->longest_interval_ms - s->params.timings.interval_ms);
+	       s->params.score_stable_ms +
+		       10 * (uint64_t)(s->longest_interval_ms - s->params.timings.interval_ms);
 }
 
 /* Update the ranks of this node and of its peers. */
@@ -72,9 +76,10 @@ static void ranks_update(struct qd_state *s, uint64_t now_ms)
 {
 	struct counted last = { 0 }; /* an empty membership cannot be quorate */
 
-	rank_set(&s->ranking.rank, &s->ranking.rank_ms, rank_of(s, &last, s->cs.members, s->ranking.score_sufficient), now_ms);
+	rank_set(&s->ranking.rank, &s->ranking.rank_ms,
+		 rank_of(s, &last, s->cs.members, s->ranking.score_sufficient), now_ms);
 	s->ranking.highest = 0;
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		struct qd_peer *m = peer_mut(s, id);
 
 		rank_set(&m->rank, &m->rank_ms, rank_of_peer(s, &last, m), now_ms);
@@ -87,11 +92,12 @@ static void ranks_update(struct qd_state *s, uint64_t now_ms)
  * have been stable for long enough. */
 static bool is_outranked(const struct qd_state *s, uint64_t now_ms, bool lasting)
 {
-	for_each_node(id, s->ranking.highest > s->ranking.rank ? peers(s) : 0) {
+	for_each_node (id, s->ranking.highest > s->ranking.rank ? peers(s) : 0) {
 		const struct qd_peer *m = peer_of(s, id);
 
 		if (m->rank > s->ranking.rank &&
-		    (!lasting || (is_stable(s, s->ranking.rank_ms, now_ms) && is_stable(s, m->rank_ms, now_ms))))
+		    (!lasting || (is_stable(s, s->ranking.rank_ms, now_ms) &&
+				  is_stable(s, m->rank_ms, now_ms))))
 			return true;
 	}
 	return false;
@@ -99,13 +105,16 @@ static bool is_outranked(const struct qd_state *s, uint64_t now_ms, bool lasting
 
 static void score_log(const struct qd_state *s, enum qd_logmsg_id id, struct qd_actions *out)
 {
-	logmsg_add(out, id, s->params.node_id, s->ranking.score, (uint64_t)s->ranking.score_max << 32 | s->ranking.score_required);
+	logmsg_add(out, id, s->params.node_id, s->ranking.score,
+		   (uint64_t)s->ranking.score_max << 32 | s->ranking.score_required);
 }
 
 /* Stop running, as master or otherwise, in favor of a higher-ranked node. */
 static void step_down(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
-	score_log(s, s->ranking.score_sufficient ? QD_LOGMSG_OUTRANKED : QD_LOGMSG_SCORE_INSUFFICIENT, out);
+	score_log(s,
+		  s->ranking.score_sufficient ? QD_LOGMSG_OUTRANKED : QD_LOGMSG_SCORE_INSUFFICIENT,
+		  out);
 	s->ranking.outranked = true;
 	s->ranking.stepped_down_ms = s->ranking.score_sufficient ? 0 : now_ms;
 	elect_withdraw(s);
@@ -118,17 +127,20 @@ static void step_down(struct qd_state *s, uint64_t now_ms, struct qd_actions *ou
  * not configured here. */
 bool node_lists_disagree(const struct qd_state *s, uint64_t now_ms)
 {
-	if (s->role != QD_STATE_INIT || s->role_ticks <= slowest_cycles_to_ticks(s, qd_startup_cycles(&s->params.timings)))
+	if (s->role != QD_STATE_INIT ||
+	    s->role_ticks <= slowest_cycles_to_ticks(s, qd_startup_cycles(&s->params.timings)))
 		return false;
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
 		const struct qd_block *b = &m->block;
 		/* A peer in the state "none" counts too. After losing corosync or stepping down,
 		 * it resumes without repeating the startup cycles. */
 		bool stays = b->state != QD_STATE_EVICTED && !(b->ext.flags & QD_EXT_LEAVING);
 
-		if (b->has_ext && m->heartbeat_seen && stays && now_ms - m->last_heartbeat_ms < vote_expiry_wait_ms(s, m) &&
-		    (!qd_has(b->online | b->ext.members, s->params.node_id) || b->online & ~s->params.nodes))
+		if (b->has_ext && m->heartbeat_seen && stays &&
+		    now_ms - m->last_heartbeat_ms < vote_expiry_wait_ms(s, m) &&
+		    (!qd_has(b->online | b->ext.members, s->params.node_id) ||
+		     b->online & ~s->params.nodes))
 			return true;
 	}
 	return false;
@@ -139,14 +151,16 @@ bool node_lists_disagree(const struct qd_state *s, uint64_t now_ms)
  * one has time to appear. */
 static void start_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
-	if (s->role == QD_STATE_INIT && s->role_ticks > slowest_cycles_to_ticks(s, qd_startup_cycles(&s->params.timings)) &&
+	if (s->role == QD_STATE_INIT &&
+	    s->role_ticks > slowest_cycles_to_ticks(s, qd_startup_cycles(&s->params.timings)) &&
 	    !node_lists_disagree(s, now_ms)) {
-		logmsg_add(out, QD_LOGMSG_INITIAL_SCORE, s->params.node_id, s->ranking.score, s->ranking.score_max);
+		logmsg_add(out, QD_LOGMSG_INITIAL_SCORE, s->params.node_id, s->ranking.score,
+			   s->ranking.score_max);
 		logmsg_add(out, QD_LOGMSG_INITIALIZED, s->params.node_id, 0, 0);
 		role_set(s, QD_STATE_NONE);
 	}
-	if (s->role != QD_STATE_NONE || !cs_usable(&s->cs) || !qd_has(s->cs.members, s->params.node_id) ||
-	    s->stop.wanted || s->self.heartbeat_lapsed)
+	if (s->role != QD_STATE_NONE || !cs_usable(&s->cs) ||
+	    !qd_has(s->cs.members, s->params.node_id) || s->stop.wanted || s->self.heartbeat_lapsed)
 		return;
 	s->ranking.outranked = is_outranked(s, now_ms, /* lasting */ false);
 	if (s->ranking.outranked ||
@@ -195,11 +209,12 @@ bool score_reboot_check(struct qd_state *s, uint64_t now_ms, struct qd_actions *
 {
 	const struct qd_peer *m;
 
-	if (!s->params.reboot || !s->ranking.stepped_down_ms || s->master == 0 || s->master == s->params.node_id ||
-	    qd_fencing_suspended(s, now_ms))
+	if (!s->params.reboot || !s->ranking.stepped_down_ms || s->master == 0 ||
+	    s->master == s->params.node_id || qd_fencing_suspended(s, now_ms))
 		return false;
 	m = peer_of(s, s->master);
-	if (!has_recent_heartbeat(s, m, now_ms) || (m->block.has_ext && (m->block.ext.flags & QD_EXT_SCORE_LOW)) ||
+	if (!has_recent_heartbeat(s, m, now_ms) ||
+	    (m->block.has_ext && (m->block.ext.flags & QD_EXT_SCORE_LOW)) ||
 	    m->rank_ms > s->ranking.rank_ms || !is_stable(s, s->ranking.stepped_down_ms, now_ms))
 		return false;
 	self_fence(s, out, QD_SELF_FENCE_SCORE);

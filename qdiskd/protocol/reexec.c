@@ -30,13 +30,14 @@ const char *qd_reexec_blocker(const struct qd_state *s)
 
 	if (!runs || s->stop.wanted || s->own.foreign)
 		return "this node does not run yet, or stops";
-	if (!s->self.completed || s->self.heartbeat_lapsed || !s->own.completed || s->own.unreadable)
+	if (!s->self.completed || s->self.heartbeat_lapsed || !s->own.completed ||
+	    s->own.unreadable)
 		return "the LUN does not answer";
 	if (s->outage.promised_since_ms || qd_outage_promised_to(s))
 		return "a node may go on without the quorum disk; if it is off for certain: qdisk-tool go";
 	if (!vote_settled(s))
 		return "corosync does not answer, or forms a new ring";
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		if (peer_of(s, id)->fencing)
 			return "a node is being fenced";
 		if (may_have_died(s, id))
@@ -53,15 +54,16 @@ static uint64_t sole_master_deadline_ms(const struct qd_state *s)
 
 	if (s->role != QD_STATE_MASTER || s->cs.members != qd_bit(s->params.node_id))
 		return 0;
-	return safe_from_eviction_until_ms(s) < until_ms ? safe_from_eviction_until_ms(s) : until_ms;
+	return safe_from_eviction_until_ms(s) < until_ms ? safe_from_eviction_until_ms(s)
+							 : until_ms;
 }
 
 struct qd_reexec_state qd_reexec_save(const struct qd_state *s, uint64_t cast_ms)
 {
 	return (struct qd_reexec_state){ .incarnation = s->self.incarnation,
-				      .ring = s->vote.ring,
-				      .cast_ms = s->vote.cast ? cast_ms : 0,
-				      .sole_master_until_ms = sole_master_deadline_ms(s) };
+					 .ring = s->vote.ring,
+					 .cast_ms = s->vote.cast ? cast_ms : 0,
+					 .sole_master_until_ms = sole_master_deadline_ms(s) };
 }
 
 void qd_reexec_restore(struct qd_state *s, const struct qd_reexec_state *saved)
@@ -80,16 +82,17 @@ void qd_reexec_restore(struct qd_state *s, const struct qd_reexec_state *saved)
 bool reexec_holds_vote(const struct qd_state *s, uint64_t now_ms)
 {
 	return s->reexec.cast_ms && s->vote.cast && qd_ring_id_equal(s->vote.ring, s->cs.ring) &&
-	       now_ms - s->reexec.cast_ms + s->params.timings.interval_ms < s->params.device_timeout_ms;
+	       now_ms - s->reexec.cast_ms + s->params.timings.interval_ms <
+		       s->params.device_timeout_ms;
 }
 
 /* A sole survivor has no time for the startup cycles and an election: with a long interval, its
  * vote would expire first. It resumes like a master that was stalled for a moment. */
 void reexec_resume_master(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
-	if (s->role != QD_STATE_INIT || now_ms >= s->reexec.sole_master_until_ms || s->stop.wanted ||
-	    s->cs.syncing || s->cs.members != qd_bit(s->params.node_id) || !cs_usable(&s->cs) ||
-	    !reexec_holds_vote(s, now_ms))
+	if (s->role != QD_STATE_INIT || now_ms >= s->reexec.sole_master_until_ms ||
+	    s->stop.wanted || s->cs.syncing || s->cs.members != qd_bit(s->params.node_id) ||
+	    !cs_usable(&s->cs) || !reexec_holds_vote(s, now_ms))
 		return;
 
 	/* The old program voted alone, so it has already waited for all other nodes after

@@ -17,7 +17,9 @@ uint32_t qd_heuristic_interval_ms(const struct qd_heuristic *h, const struct qd_
 {
 	uint32_t membership_ms = p->token_ms + p->consensus_ms;
 	uint32_t takeover_ms = (10 + p->timings.master_wait + 2) * p->timings.interval_ms;
-	uint32_t ms = membership_ms > takeover_ms ? (membership_ms - takeover_ms) / (DEFAULT_TKO + 1) / 100 * 100 : 0;
+	uint32_t ms = membership_ms > takeover_ms
+			      ? (membership_ms - takeover_ms) / (DEFAULT_TKO + 1) / 100 * 100
+			      : 0;
 
 	if (h->interval_ms != QD_UNSET)
 		return h->interval_ms;
@@ -47,16 +49,16 @@ void qd_score_init(struct qd_score *score, const struct qd_config *config,
 		h->score = c->score;
 		h->interval_ms = qd_heuristic_interval_ms(c, p);
 		h->tko = heuristic_tko(c);
-		h->timeout_ms = c->timeout_ms == QD_UNSET || c->timeout_ms == 0 ? h->interval_ms : c->timeout_ms;
+		h->timeout_ms = c->timeout_ms == QD_UNSET || c->timeout_ms == 0 ? h->interval_ms
+										: c->timeout_ms;
 		h->next_ms = now_ms;
 	}
 }
 
 /* Return the state of the heuristic that runs `program`, or NULL if there is none. `score` must
  * have been initialized from `config`. */
-static const struct qd_heuristic_state *find_program(const struct qd_score *score,
-						     const struct qd_config *config,
-						     const char *program)
+static const struct qd_heuristic_state *
+find_program(const struct qd_score *score, const struct qd_config *config, const char *program)
 {
 	for (uint32_t i = 0; i < score->count; i++) {
 		if (strcmp(config->heuristic[i].program, program) == 0)
@@ -65,14 +67,16 @@ static const struct qd_heuristic_state *find_program(const struct qd_score *scor
 	return NULL;
 }
 
-void qd_score_change(struct qd_score *score, const struct qd_config *from, const struct qd_config *to,
-		     const struct qd_params *p, bool score_was_sufficient, uint64_t now_ms)
+void qd_score_change(struct qd_score *score, const struct qd_config *from,
+		     const struct qd_config *to, const struct qd_params *p,
+		     bool score_was_sufficient, uint64_t now_ms)
 {
 	const struct qd_score old = *score;
 
 	qd_score_init(score, to, p, now_ms);
 	for (uint32_t i = 0; i < score->count; i++) {
-		const struct qd_heuristic_state *before = find_program(&old, from, to->heuristic[i].program);
+		const struct qd_heuristic_state *before =
+			find_program(&old, from, to->heuristic[i].program);
 		struct qd_heuristic_state *h = &score->heuristic[i];
 
 		h->up = before ? before->up : score_was_sufficient;

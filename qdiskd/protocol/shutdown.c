@@ -25,7 +25,7 @@ static uint32_t successor(const struct qd_state *s)
 {
 	if (s->role != QD_STATE_MASTER)
 		return 0;
-	for_each_node(id, s->elect.quorate_set & peers(s)) {
+	for_each_node (id, s->elect.quorate_set & peers(s)) {
 		if (peer_is_running(peer_of(s, id)))
 			return id;
 	}
@@ -43,7 +43,8 @@ static bool must_await_delivery(const struct qd_state *s)
 bool qd_vote_outlives_daemon(const struct qd_state *s)
 {
 	return s->vote.voting_mark && s->cs.connected &&
-	       (s->cs.stalled || must_await_delivery(s) || (quorum_reduction_unpublished(s) && quorate_by_device(s)));
+	       (s->cs.stalled || must_await_delivery(s) ||
+		(quorum_reduction_unpublished(s) && quorate_by_device(s)));
 }
 
 /* Return how long the shutdown waits for the voting mark to clear. */
@@ -51,7 +52,8 @@ static uint64_t voting_mark_limit_ms(const struct qd_state *s)
 {
 	uint64_t interval_ms = s->params.timings.interval_ms;
 
-	return must_await_delivery(s) && interval_ms < STOP_DELIVERY_MS ? STOP_DELIVERY_MS : interval_ms;
+	return must_await_delivery(s) && interval_ms < STOP_DELIVERY_MS ? STOP_DELIVERY_MS
+									: interval_ms;
 }
 
 bool qd_shutdown_recorded(const struct qd_state *s)
@@ -71,7 +73,8 @@ bool qd_may_disarm(const struct qd_state *s)
  * successor needs one tick to take over, and this node needs another to see that. */
 static bool taken_over(const struct qd_state *s, uint64_t now_ms)
 {
-	return s->stop.successor == 0 || peer_of(s, s->stop.successor)->block.state != QD_STATE_RUN ||
+	return s->stop.successor == 0 ||
+	       peer_of(s, s->stop.successor)->block.state != QD_STATE_RUN ||
 	       now_ms - s->stop.left_ms >= 2u * s->longest_interval_ms;
 }
 
@@ -92,7 +95,9 @@ void stop_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 		return;
 
 	/* Unregister the quorum device once the voting mark has cleared. */
-	if (!s->stop.unregister_sent && (!s->vote.voting_mark || !usable || due(s, s->stop.since_ms + voting_mark_limit_ms(s), in->now_ms))) {
+	if (!s->stop.unregister_sent &&
+	    (!s->vote.voting_mark || !usable ||
+	     due(s, s->stop.since_ms + voting_mark_limit_ms(s), in->now_ms))) {
 		s->stop.unregister_sent = true;
 		s->stop.leave_ms = in->now_ms;
 		if (s->cs.connected)
@@ -105,18 +110,22 @@ void stop_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 		s->stop.leaving = true;
 		s->stop.successor = successor(s);
 	}
-	if (!qd_shutdown_recorded(s) && s->own.completed && (s->own.block.ext.flags & QD_EXT_LEAVING))
+	if (!qd_shutdown_recorded(s) && s->own.completed &&
+	    (s->own.block.ext.flags & QD_EXT_LEAVING))
 		s->stop.left_ms = in->now_ms;
 
 	/* Exit when the record is on the disk with the current quorum and the successor has
 	 * taken over. */
-	if (qd_shutdown_recorded(s) && !quorum_reduced(s) && io_ended(in) && taken_over(s, in->now_ms)) {
+	if (qd_shutdown_recorded(s) && !quorum_reduced(s) && io_ended(in) &&
+	    taken_over(s, in->now_ms)) {
 		if (s->stop.successor)
 			logmsg_add(out, QD_LOGMSG_HANDED_OVER, s->stop.successor, 0, 0);
 		logmsg_add(out, QD_LOGMSG_STOPPED, s->params.node_id, 0, 0);
 		exit_with(s, out, 0);
 	} else if (due(s, s->stop.since_ms + STOP_LIMIT_MS, in->now_ms)) {
-		logmsg_add(out, qd_shutdown_recorded(s) ? QD_LOGMSG_STOPPED : QD_LOGMSG_STOP_UNWRITTEN, s->params.node_id, 0, 0);
+		logmsg_add(out,
+			   qd_shutdown_recorded(s) ? QD_LOGMSG_STOPPED : QD_LOGMSG_STOP_UNWRITTEN,
+			   s->params.node_id, 0, 0);
 		exit_with(s, out, 0);
 	}
 	if (s->stop.leaving && !s->cycle.write_in_flight)

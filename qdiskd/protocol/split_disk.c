@@ -23,10 +23,12 @@ static bool heartbeats_visible(const struct qd_peer *m)
 static bool writes_elsewhere(const struct qd_state *s, const struct qd_peer *m)
 {
 	struct promise timings = advertised_timings(m, &s->params);
-	uint64_t report_delay_ms = disk_failure_report_delay_ms(timings.eviction_timeout_ms, timings.interval_ms);
+	uint64_t report_delay_ms =
+		disk_failure_report_delay_ms(timings.eviction_timeout_ms, timings.interval_ms);
 
 	return m->ticks_disk_ok >= DISK_OK_TICKS &&
-	       m->unseen_ms >= timings.heartbeat_timeout_ms / 2 && m->unseen_ms >= 2 * report_delay_ms;
+	       m->unseen_ms >= timings.heartbeat_timeout_ms / 2 &&
+	       m->unseen_ms >= 2 * report_delay_ms;
 }
 
 /* Return true if the peer's daemon runs in this membership and its heartbeats are missing, while
@@ -41,13 +43,15 @@ static bool is_unseen(const struct qd_state *s, const struct qd_peer *m, uint32_
 void split_disk_update(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
 	/* The peers' reports are current only while corosync delivers messages. */
-	bool traffic_works = cs_usable(&s->cs) && !s->cs.syncing &&
-			  now_ms < s->liveness.round_trip_sent_ms + s->params.timings.interval_ms;
+	bool traffic_works =
+		cs_usable(&s->cs) && !s->cs.syncing &&
+		now_ms < s->liveness.round_trip_sent_ms + s->params.timings.interval_ms;
 
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		struct qd_peer *m = peer_mut(s, id);
 
-		m->unseen_ms = is_unseen(s, m, id) ? m->unseen_ms + s->params.timings.interval_ms : 0;
+		m->unseen_ms =
+			is_unseen(s, m, id) ? m->unseen_ms + s->params.timings.interval_ms : 0;
 		m->ticks_disk_ok =
 			traffic_works && qd_has(s->cs.disk_ok, id) ? m->ticks_disk_ok + 1 : 0;
 		if (heartbeats_visible(m) || peer_fenced(m) ||

@@ -15,7 +15,8 @@ struct qd_action *action_add(struct qd_actions *out, enum qd_action_type type)
 
 void logmsg_add(struct qd_actions *out, enum qd_logmsg_id id, uint32_t node, uint64_t a, uint64_t b)
 {
-	action_add(out, QD_ACT_LOG)->logmsg = (struct qd_logmsg){ .id = id, .node = node, .a = a, .b = b };
+	action_add(out, QD_ACT_LOG)->logmsg =
+		(struct qd_logmsg){ .id = id, .node = node, .a = a, .b = b };
 }
 
 /* Return the time from which the heartbeat age is measured: the start of the last successful
@@ -76,7 +77,7 @@ void exit_with(struct qd_state *s, struct qd_actions *out, int status)
  * the peer may have come back; if it has not, its slot records the fencing. */
 static void peers_reset(struct qd_state *s)
 {
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		struct qd_peer *m = peer_mut(s, id);
 
 		m->up = m->timed_out = m->dead = m->tick_known = false;
@@ -132,11 +133,12 @@ static void reconfig(struct qd_state *s, const struct qd_params *next)
 {
 	assert(next->node_id == s->params.node_id);
 	assert(qd_has(next->nodes, next->node_id));
-	for_each_node(id, s->params.nodes & ~next->nodes)
+	for_each_node (id, s->params.nodes & ~next->nodes)
 		memset(peer_mut(s, id), 0, sizeof(*peer_mut(s, id)));
 
 	/* The promises of outage mode were exchanged for the old set of nodes and votes. */
-	if (!next->without_disk || next->nodes != s->params.nodes || next->expected != s->params.expected ||
+	if (!next->without_disk || next->nodes != s->params.nodes ||
+	    next->expected != s->params.expected ||
 	    memcmp(next->node_votes, s->params.node_votes, sizeof(next->node_votes)) != 0)
 		outage_reset(s);
 	s->outage.promised_to &= next->nodes;
@@ -149,10 +151,12 @@ static void reconfig(struct qd_state *s, const struct qd_params *next)
 bool qd_may_remove(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 {
 	const struct qd_peer *m = peer_of(s, id);
-	bool left = !m->heartbeat_seen || m->timed_out || peer_evicted(m) || !state_is_active(m->block.state);
+	bool left = !m->heartbeat_seen || m->timed_out || peer_evicted(m) ||
+		    !state_is_active(m->block.state);
 
-	return id != s->params.node_id && !qd_has(s->cs.members | s->cs.view, id) && m->slot_read && left &&
-	       !m->fencing && !voting_mark_blocks_takeover(s, id, now_ms) && !qd_has(qd_outage_promised_to(s), id);
+	return id != s->params.node_id && !qd_has(s->cs.members | s->cs.view, id) && m->slot_read &&
+	       left && !m->fencing && !voting_mark_blocks_takeover(s, id, now_ms) &&
+	       !qd_has(qd_outage_promised_to(s), id);
 }
 
 /* Return the time from which peers may be about to replace or evict this node: when its
@@ -162,7 +166,9 @@ static uint64_t withdraw_at_ms(const struct qd_state *s)
 {
 	uint64_t at_ms = heartbeat_age_origin_ms(s) + s->enforced.withdraw_timeout_ms;
 
-	return s->self.completed && safe_from_eviction_until_ms(s) < at_ms ? safe_from_eviction_until_ms(s) : at_ms;
+	return s->self.completed && safe_from_eviction_until_ms(s) < at_ms
+		       ? safe_from_eviction_until_ms(s)
+		       : at_ms;
 }
 
 /* Enforce withdraw_timeout and heartbeat_timeout on this node's own heartbeat.
@@ -170,7 +176,8 @@ static uint64_t withdraw_at_ms(const struct qd_state *s)
  * This runs before the input is processed, so a write that completes after heartbeat_timeout
  * does not save the incarnation. Some peers may already have seen the timeout and others not,
  * and they would otherwise disagree indefinitely. */
-static void check_own_heartbeat(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
+static void check_own_heartbeat(struct qd_state *s, const struct qd_input *in,
+				struct qd_actions *out)
 {
 	uint64_t age_ms = qd_heartbeat_age_ms(s, in->now_ms);
 
@@ -188,7 +195,8 @@ static void check_own_heartbeat(struct qd_state *s, const struct qd_input *in, s
 	if (!due(s, heartbeat_age_origin_ms(s) + s->enforced.withdraw_timeout_ms, in->now_ms))
 		return;
 	if (s->self.completed && !s->self.lapse_logged && !s->outage.active)
-		logmsg_add(out, QD_LOGMSG_HEARTBEAT_OVERDUE, s->params.node_id, age_ms, s->own.unreadable);
+		logmsg_add(out, QD_LOGMSG_HEARTBEAT_OVERDUE, s->params.node_id, age_ms,
+			   s->own.unreadable);
 	s->self.lapse_logged = true;
 
 	/* After heartbeat_timeout, peers may have replaced this node, so it starts over. That is
@@ -200,7 +208,8 @@ static void check_own_heartbeat(struct qd_state *s, const struct qd_input *in, s
 	/* In outage mode the vote remains and no node is replaced, so the message would be
 	 * wrong. */
 	if (!s->outage.active)
-		logmsg_add(out, QD_LOGMSG_NEW_INCARNATION, s->params.node_id, age_ms, s->own.unreadable);
+		logmsg_add(out, QD_LOGMSG_NEW_INCARNATION, s->params.node_id, age_ms,
+			   s->own.unreadable);
 	incarnation_begin(s, in->random, in->now_ms);
 }
 
@@ -208,14 +217,16 @@ static void check_own_heartbeat(struct qd_state *s, const struct qd_input *in, s
 
 /* Adopt corosync's current state, and update everything that is derived from it. */
 static void corosync_state_apply(struct qd_state *s, const struct qd_corosync *cs, uint64_t now_ms,
-			  struct qd_actions *out)
+				 struct qd_actions *out)
 {
 	bool before = cs_usable(&s->cs), after = cs_usable(cs);
 	bool new_ring = !qd_ring_id_equal(s->cs.ring, cs->ring);
 	bool forming = new_ring || s->cs.syncing || cs->syncing;
 
 	if (s->membership.was_connected && before && !after)
-		logmsg_add(out, cs->connected ? QD_LOGMSG_COROSYNC_STALLED : QD_LOGMSG_COROSYNC_GONE, 0, 0, 0);
+		logmsg_add(out,
+			   cs->connected ? QD_LOGMSG_COROSYNC_STALLED : QD_LOGMSG_COROSYNC_GONE, 0,
+			   0, 0);
 	else if (s->membership.was_connected && !before && after)
 		logmsg_add(out, QD_LOGMSG_COROSYNC_BACK, 0, 0, 0);
 
@@ -261,7 +272,7 @@ static void corosync_state_apply(struct qd_state *s, const struct qd_corosync *c
 static void peers_update(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
 	s->up = 0;
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		peer_update(s, id, &in->slots[id - 1], in, out);
 		if (peer_of(s, id)->up)
 			s->up |= qd_bit(id);
@@ -276,10 +287,11 @@ static bool quorate_set_incomplete(const struct qd_state *s)
 {
 	if (s->role != QD_STATE_MASTER || s->membership.ticks > 2)
 		return false;
-	for_each_node(id, s->up & peers(s) & s->cs.members) {
+	for_each_node (id, s->up & peers(s) & s->cs.members) {
 		const struct qd_block *b = &peer_of(s, id)->block;
 
-		if (b->has_ext && b->state == QD_STATE_RUN && !qd_ring_id_equal(b->ext.ring, s->cs.ring))
+		if (b->has_ext && b->state == QD_STATE_RUN &&
+		    !qd_ring_id_equal(b->ext.ring, s->cs.ring))
 			return true;
 	}
 	return false;
@@ -315,7 +327,8 @@ static void cycle(struct qd_state *s, const struct qd_input *in, struct qd_actio
 			logmsg_add(out, QD_LOGMSG_LABEL_MISMATCH, s->params.node_id, 0, 0);
 			liveness_discard_unconfirmed(s);
 		}
-		s->cycle.label_mismatch_logged = s->cycle.label_mismatch_logged || in->read == QD_IO_LABEL_MISMATCH;
+		s->cycle.label_mismatch_logged =
+			s->cycle.label_mismatch_logged || in->read == QD_IO_LABEL_MISMATCH;
 		return;
 	}
 	s->cycle.label_mismatch_logged = false;
@@ -382,7 +395,9 @@ static void written(struct qd_state *s, const struct qd_input *in)
 
 		/* Recovery is complete only if this cycle's read began after the delay was
 		 * noticed. */
-		s->self.heartbeat_lapsed = s->self.heartbeat_lapsed && (!s->cycle.read_ok || s->cycle.start_ms < s->self.lapsed_since_ms);
+		s->self.heartbeat_lapsed =
+			s->self.heartbeat_lapsed &&
+			(!s->cycle.read_ok || s->cycle.start_ms < s->self.lapsed_since_ms);
 		s->self.lapse_logged = false;
 	}
 }
@@ -394,7 +409,8 @@ static void written(struct qd_state *s, const struct qd_input *in)
  *
  * This resets the wake-up time. Every deadline that is still pending registers itself again,
  * here or later in the same step. */
-static bool run_deadline_checks(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
+static bool run_deadline_checks(struct qd_state *s, const struct qd_input *in,
+				struct qd_actions *out)
 {
 	s->wake_ms = UINT64_MAX;
 	if (!s->finished)
@@ -412,7 +428,9 @@ void qd_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *o
 
 	/* If corosync has restarted since the previous step, process the disconnection first. */
 	if (s->cs.connected && in->cs.disconnect_count != s->cs.disconnect_count)
-		corosync_state_apply(s, &(struct qd_corosync){ .disconnect_count = in->cs.disconnect_count }, in->now_ms, out);
+		corosync_state_apply(
+			s, &(struct qd_corosync){ .disconnect_count = in->cs.disconnect_count },
+			in->now_ms, out);
 	corosync_state_apply(s, &in->cs, in->now_ms, out);
 	score_apply(s, in);
 	suspension_apply(s, in);

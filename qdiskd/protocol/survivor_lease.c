@@ -14,7 +14,8 @@ static bool is_off(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
 
-	if (!m->block_valid || !m->readable || !(m->block.ext.flags & QD_EXT_HONORS_LEASE) || qd_has(s->cs.members, id))
+	if (!m->block_valid || !m->readable || !(m->block.ext.flags & QD_EXT_HONORS_LEASE) ||
+	    qd_has(s->cs.members, id))
 		return false;
 	return peer_evicted(m) || !state_is_active(m->block.state) ||
 	       (m->tick_known && m->missed > peer_miss_limit(m, &s->params));
@@ -25,18 +26,19 @@ static bool is_off(const struct qd_state *s, uint32_t id)
  * can reach corosync. */
 static bool may_hold_lease(const struct qd_state *s)
 {
-	return s->role == QD_STATE_MASTER && s->master == s->params.node_id && s->vote.voting_mark && !s->stop.wanted &&
-	       !s->own.foreign && !s->cycle.label_mismatch_logged && cs_usable(&s->cs);
+	return s->role == QD_STATE_MASTER && s->master == s->params.node_id &&
+	       s->vote.voting_mark && !s->stop.wanted && !s->own.foreign &&
+	       !s->cycle.label_mismatch_logged && cs_usable(&s->cs);
 }
 
 bool is_sole_survivor(const struct qd_state *s)
 {
 	qd_mask self = qd_bit(s->params.node_id);
 
-	if (!s->params.path_timeout_ms || !s->params.lease_ms || !may_hold_lease(s) || s->own.unreadable || s->cs.syncing ||
-	    s->cs.members != self || s->vote.view != self)
+	if (!s->params.path_timeout_ms || !s->params.lease_ms || !may_hold_lease(s) ||
+	    s->own.unreadable || s->cs.syncing || s->cs.members != self || s->vote.view != self)
 		return false;
-	for_each_node(id, peers(s)) {
+	for_each_node (id, peers(s)) {
 		if (!is_off(s, id))
 			return false;
 	}
@@ -48,7 +50,9 @@ bool is_sole_survivor(const struct qd_state *s)
  * before the shorter of them. */
 void survivor_write_started(struct qd_state *s, uint64_t now_ms)
 {
-	uint64_t timeout_ms = s->enforced.heartbeat_timeout_ms < s->enforced.eviction_timeout_ms ? s->enforced.heartbeat_timeout_ms : s->enforced.eviction_timeout_ms;
+	uint64_t timeout_ms = s->enforced.heartbeat_timeout_ms < s->enforced.eviction_timeout_ms
+				      ? s->enforced.heartbeat_timeout_ms
+				      : s->enforced.eviction_timeout_ms;
 	uint64_t end_ms = now_ms + timeout_ms - s->params.timings.interval_ms;
 
 	if (!(s->own.block.ext.flags & QD_EXT_SURVIVOR_LEASE) && s->lease.until_ms > end_ms)
@@ -57,7 +61,9 @@ void survivor_write_started(struct qd_state *s, uint64_t now_ms)
 
 void survivor_write_completed(struct qd_state *s, uint64_t write_start_ms)
 {
-	uint64_t lease_ms = s->params.path_timeout_ms < s->params.lease_ms ? s->params.path_timeout_ms : s->params.lease_ms;
+	uint64_t lease_ms = s->params.path_timeout_ms < s->params.lease_ms
+				    ? s->params.path_timeout_ms
+				    : s->params.lease_ms;
 
 	if (s->own.block.ext.flags & QD_EXT_SURVIVOR_LEASE)
 		/* The holder gives up the lease one interval early. */
@@ -73,13 +79,16 @@ bool survivor_lease_valid(const struct qd_state *s, uint64_t now_ms)
  * casts it at each tick, and immediately after a membership change. */
 bool survivor_votes(const struct qd_state *s, const struct qd_input *in)
 {
-	return survivor_lease_valid(s, in->now_ms) && qd_heartbeat_age_ms(s, in->now_ms) >= 2u * (uint64_t)s->params.timings.interval_ms &&
+	return survivor_lease_valid(s, in->now_ms) &&
+	       qd_heartbeat_age_ms(s, in->now_ms) >= 2u * (uint64_t)s->params.timings.interval_ms &&
 	       (in->tick || sync_answer_pending(s));
 }
 
 uint64_t survivor_wait_ms(const struct qd_state *s, const struct qd_block *b)
 {
-	return b->ext.flags & QD_EXT_SURVIVOR_LEASE ? qd_with_drift_ms(&s->params.timings, s->params.lease_ms) : 0;
+	return b->ext.flags & QD_EXT_SURVIVOR_LEASE
+		       ? qd_with_drift_ms(&s->params.timings, s->params.lease_ms)
+		       : 0;
 }
 
 /* A peer is normally fenced only if it was seen running. This exception lets a starting node end
@@ -89,7 +98,11 @@ bool survivor_presumed_dead(const struct qd_state *s, uint32_t id, uint64_t now_
 	const struct qd_peer *m = peer_of(s, id);
 	struct promise timings = advertised_timings(m, &s->params);
 
-	return m->block_valid && m->readable && !m->heartbeat_seen && (m->block.ext.flags & QD_EXT_SURVIVOR_LEASE) &&
-	       !qd_has(s->cs.members, id) && now_ms - m->last_heartbeat_ms >= vote_expiry_wait_ms(s, m) &&
-	       now_ms - m->last_alive_ms >= (timings.heartbeat_timeout_ms > timings.eviction_timeout_ms ? timings.heartbeat_timeout_ms : timings.eviction_timeout_ms);
+	return m->block_valid && m->readable && !m->heartbeat_seen &&
+	       (m->block.ext.flags & QD_EXT_SURVIVOR_LEASE) && !qd_has(s->cs.members, id) &&
+	       now_ms - m->last_heartbeat_ms >= vote_expiry_wait_ms(s, m) &&
+	       now_ms - m->last_alive_ms >=
+		       (timings.heartbeat_timeout_ms > timings.eviction_timeout_ms
+				? timings.heartbeat_timeout_ms
+				: timings.eviction_timeout_ms);
 }

@@ -22,14 +22,15 @@ uint32_t node_votes(const struct qd_params *p, qd_mask nodes)
 {
 	uint32_t sum = 0;
 
-	for_each_node(id, nodes)
+	for_each_node (id, nodes)
 		sum += p->node_votes[id - 1];
 	return sum;
 }
 
 bool quorate_by_device(const struct qd_state *s)
 {
-	return s->cs.connected && s->cs.quorate && node_votes(&s->params, s->cs.view) < effective_quorum(s);
+	return s->cs.connected && s->cs.quorate &&
+	       node_votes(&s->params, s->cs.view) < effective_quorum(s);
 }
 
 bool withdrawal_confirmed(const struct qd_state *s)
@@ -43,7 +44,8 @@ bool withdrawal_confirmed(const struct qd_state *s)
 
 bool sync_answer_pending(const struct qd_state *s)
 {
-	return cs_usable(&s->cs) && s->cs.ring.seq != 0 && !qd_ring_id_equal(s->vote.ring, s->cs.ring);
+	return cs_usable(&s->cs) && s->cs.ring.seq != 0 &&
+	       !qd_ring_id_equal(s->vote.ring, s->cs.ring);
 }
 
 /* ---- Voting mark ---- */
@@ -67,7 +69,8 @@ bool voting_mark_blocks_takeover(const struct qd_state *s, uint32_t id, uint64_t
 		return false;
 
 	/* Without new heartbeats, the peer's vote and any survivor lease eventually expire. */
-	return now_ms - m->last_heartbeat_ms < vote_expiry_wait_ms(s, m) + survivor_wait_ms(s, &m->block);
+	return now_ms - m->last_heartbeat_ms <
+	       vote_expiry_wait_ms(s, m) + survivor_wait_ms(s, &m->block);
 }
 
 /* Return the view to record with the voting mark. Normally that is the current membership.
@@ -98,9 +101,11 @@ void voting_mark_update(struct qd_state *s, struct qd_actions *out)
 		 * delivered. Votequorum's total and its cast flag change earlier, so they prove
 		 * nothing. Require an accepted and delivered withdrawal in a stable membership
 		 * that is either not quorate or quorate by its nodes alone. */
-		cleared = !cs->stalled && !cs->syncing && !cs->vote_in_flight && withdrawal_confirmed(s) &&
+		cleared = !cs->stalled && !cs->syncing && !cs->vote_in_flight &&
+			  withdrawal_confirmed(s) &&
 			  (!cs->polled_quorate ||
-			   (cs->quorum && node_votes(&s->params, voting_mark_view(s)) >= effective_quorum(s)));
+			   (cs->quorum &&
+			    node_votes(&s->params, voting_mark_view(s)) >= effective_quorum(s)));
 	}
 	if (!cleared)
 		return;
@@ -117,7 +122,7 @@ void voting_mark_update(struct qd_state *s, struct qd_actions *out)
 static bool master_may_vote(const struct qd_state *s, uint64_t now_ms, enum qd_vote_reason *reason)
 {
 	*reason = QD_REASON_MAY_BE_QUORATE;
-	for_each_node(id, s->vote.cast ? 0 : peers(s)) {
+	for_each_node (id, s->vote.cast ? 0 : peers(s)) {
 		if (voting_mark_blocks_takeover(s, id, now_ms))
 			return false;
 	}
@@ -186,9 +191,11 @@ static bool forbidden(const struct qd_state *s, uint64_t now_ms, enum qd_vote_re
 	else if ((runs || qd_in_outage_mode(s)) && qd_outage_blockers(s))
 		*reason = QD_REASON_OUTAGE_PROMISE;
 	else if (!runs)
-		*reason = node_lists_disagree(s, now_ms) ? QD_REASON_NODE_LIST_MISMATCH : QD_REASON_STARTING;
+		*reason = node_lists_disagree(s, now_ms) ? QD_REASON_NODE_LIST_MISMATCH
+							 : QD_REASON_STARTING;
 	else if (!survivor_lease_valid(s, now_ms) &&
-		 (s->self.heartbeat_lapsed || qd_heartbeat_age_ms(s, now_ms) >= s->enforced.withdraw_timeout_ms))
+		 (s->self.heartbeat_lapsed ||
+		  qd_heartbeat_age_ms(s, now_ms) >= s->enforced.withdraw_timeout_ms))
 		*reason = QD_REASON_HEARTBEAT_OVERDUE;
 	else if (s->own.foreign)
 		*reason = QD_REASON_FOREIGN;
@@ -215,7 +222,8 @@ void voting_mark_prepare(struct qd_state *s, uint64_t now_ms)
 {
 	enum qd_vote_reason reason;
 
-	s->vote.voting_mark_wanted = cs_usable(&s->cs) && !forbidden(s, now_ms, &reason) && may_vote(s, now_ms, &reason);
+	s->vote.voting_mark_wanted =
+		cs_usable(&s->cs) && !forbidden(s, now_ms, &reason) && may_vote(s, now_ms, &reason);
 	s->vote.voting_mark_new = !s->own.completed || !(s->own.block.ext.flags & QD_EXT_VOTING);
 	if (s->vote.voting_mark_wanted)
 		s->vote.voting_mark = true;
@@ -232,7 +240,8 @@ void voting_mark_prepare(struct qd_state *s, uint64_t now_ms)
 static uint64_t vote_good_until(const struct qd_state *s, uint64_t now_ms)
 {
 	uint64_t until_ms = s->cycle.start_ms + s->params.timings.interval_ms;
-	uint64_t slow_ms = s->self.completed_start_ms + s->enforced.withdraw_timeout_ms - 1, master_ms;
+	uint64_t slow_ms = s->self.completed_start_ms + s->enforced.withdraw_timeout_ms - 1,
+		 master_ms;
 
 	if (survivor_lease_valid(s, now_ms)) {
 		slow_ms = now_ms + s->params.timings.interval_ms;
@@ -250,7 +259,8 @@ static uint64_t vote_good_until(const struct qd_state *s, uint64_t now_ms)
 		 * proven. */
 		if (m->heartbeat_after_ms == 0)
 			return until_ms;
-		master_ms = m->heartbeat_after_ms + timings.heartbeat_timeout_ms - timings.interval_ms - 1;
+		master_ms = m->heartbeat_after_ms + timings.heartbeat_timeout_ms -
+			    timings.interval_ms - 1;
 		slow_ms = master_ms < slow_ms ? master_ms : slow_ms;
 	}
 	if (slow_ms >= safe_from_eviction_until_ms(s))
@@ -286,7 +296,8 @@ static bool master_in_other_partition(const struct qd_state *s)
  * vote, but it has quorum to lose if it must replace the master. */
 static bool has_vote_to_keep(const struct qd_state *s)
 {
-	return s->vote.cast || (s->params.master_wins && s->cs.quorate && s->cs.view & ~s->cs.members);
+	return s->vote.cast ||
+	       (s->params.master_wins && s->cs.quorate && s->cs.view & ~s->cs.members);
 }
 
 /* Return true if the answer to a membership change may be delayed in the hope of casting the
@@ -308,11 +319,14 @@ static bool answer_may_wait(const struct qd_state *s, const struct qd_input *in)
 
 	/* CMAN records no ring ID, so allow a fixed time for it to update its quorate set. */
 	if (!m->block.has_ext)
-		return in->now_ms - s->membership.since_ms < 2 * (uint64_t)s->params.timings.interval_ms;
+		return in->now_ms - s->membership.since_ms <
+		       2 * (uint64_t)s->params.timings.interval_ms;
 
 	/* The master knows the new membership, and needs time to read this node's block. */
 	if (qd_ring_id_equal(m->block.ext.ring, s->cs.ring))
-		return s->membership.recorded_ms == 0 || in->now_ms - s->membership.recorded_ms < 2 * (uint64_t)s->longest_interval_ms;
+		return s->membership.recorded_ms == 0 ||
+		       in->now_ms - s->membership.recorded_ms <
+			       2 * (uint64_t)s->longest_interval_ms;
 
 	/* The master has not recorded the new membership yet, but may be on this side. */
 	return qd_has(s->cs.members, s->master) || qd_has(m->block.ext.members, s->params.node_id);
@@ -325,7 +339,8 @@ static bool answer_overdue(struct qd_state *s, uint64_t now_ms)
 {
 	uint64_t interval_ms = s->params.timings.interval_ms;
 
-	return due(s, s->membership.since_ms + s->params.sync_timeout_ms - interval_ms, now_ms) || qd_heartbeat_age_ms(s, now_ms) > 2 * interval_ms;
+	return due(s, s->membership.since_ms + s->params.sync_timeout_ms - interval_ms, now_ms) ||
+	       qd_heartbeat_age_ms(s, now_ms) > 2 * interval_ms;
 }
 
 /* Start holding the vote if necessary, and return true while the hold may continue. It ends one
@@ -334,13 +349,17 @@ static bool hold_fresh(struct qd_state *s, uint64_t now_ms)
 {
 	if (s->vote.hold_since_ms == 0)
 		s->vote.hold_since_ms = s->reexec.cast_ms ? s->reexec.cast_ms : now_ms;
-	return !due(s, s->vote.hold_since_ms + s->params.device_timeout_ms - s->params.timings.interval_ms, now_ms);
+	return !due(s,
+		    s->vote.hold_since_ms + s->params.device_timeout_ms -
+			    s->params.timings.interval_ms,
+		    now_ms);
 }
 
 /* Decide what to do with the vote, and set `reason`. Casting needs a completed cycle or the
  * survivor lease; a withdrawal is immediate. QD_VOTE_NONE delays the answer to a membership
  * change. */
-static enum qd_vote choose(struct qd_state *s, const struct qd_input *in, enum qd_vote_reason *reason)
+static enum qd_vote choose(struct qd_state *s, const struct qd_input *in,
+			   enum qd_vote_reason *reason)
 {
 	bool cast_here = s->vote.cast && qd_ring_id_equal(s->vote.ring, s->cs.ring);
 	bool eligible, complete = cycle_complete(s, in) || survivor_votes(s, in);
@@ -372,15 +391,16 @@ static enum qd_vote choose(struct qd_state *s, const struct qd_input *in, enum q
 		*reason = QD_REASON_ELECTION;
 		return QD_VOTE_HELD;
 	}
-	if (*reason == QD_REASON_NOT_IN_QUORATE_SET && reexec_holds_vote(s, in->now_ms) && hold_fresh(s, in->now_ms))
+	if (*reason == QD_REASON_NOT_IN_QUORATE_SET && reexec_holds_vote(s, in->now_ms) &&
+	    hold_fresh(s, in->now_ms))
 		return QD_VOTE_HELD; /* re-exec: the master has yet to see this node running */
 	return QD_VOTE_WITHDRAWN;
 }
 
 /* Decide on the vote during and just after a disk outage. In outage mode, casting does not need
  * a completed cycle. */
-static enum qd_vote choose_in_outage(struct qd_state *s, const struct qd_input *in, enum qd_vote_reason *reason,
-				     struct qd_actions *out)
+static enum qd_vote choose_in_outage(struct qd_state *s, const struct qd_input *in,
+				     enum qd_vote_reason *reason, struct qd_actions *out)
 {
 	enum qd_vote vote = choose(s, in, reason);
 
@@ -389,7 +409,9 @@ static enum qd_vote choose_in_outage(struct qd_state *s, const struct qd_input *
 		return vote;
 	*reason = QD_REASON_OUTAGE;
 	s->vote.voting_mark = true;
-	return in->tick || !s->vote.cast || s->vote.reason != *reason || sync_answer_pending(s) ? QD_VOTE_CAST : QD_VOTE_UNCHANGED;
+	return in->tick || !s->vote.cast || s->vote.reason != *reason || sync_answer_pending(s)
+		       ? QD_VOTE_CAST
+		       : QD_VOTE_UNCHANGED;
 }
 
 /* Ask the engine to cast or withdraw the vote in the current membership. */
@@ -410,12 +432,14 @@ static void vote_request(struct qd_state *s, bool cast, uint64_t now_ms, struct 
 	a->vote.seq = s->vote.seq;
 	a->vote.ring = s->cs.ring;
 	a->vote.cast = cast;
-	a->vote.good_until_ms = !cast ? 0 : by_disk ? vote_good_until(s, now_ms) : now_ms + s->params.timings.interval_ms;
+	a->vote.good_until_ms = !cast	  ? 0
+				: by_disk ? vote_good_until(s, now_ms)
+					  : now_ms + s->params.timings.interval_ms;
 }
 
 /* Log a change of the vote or of its reason. */
 static void vote_log(struct qd_state *s, enum qd_vote vote, enum qd_vote_reason reason,
-		      struct qd_actions *out)
+		     struct qd_actions *out)
 {
 	/* "Cast" and "unchanged" alternate within every cycle, so they count as one state. */
 	bool was_cast = s->vote.state == QD_VOTE_CAST || s->vote.state == QD_VOTE_UNCHANGED;
@@ -443,16 +467,17 @@ static bool stale_vote_requires_kill(const struct qd_state *s, enum qd_vote vote
 
 	if (!cs_usable(&s->cs) || !sync_answer_pending(s))
 		return false;
-	return s->cs.stale_cast_late || (stale && vote == QD_VOTE_WITHDRAWN &&
-				    node_votes(&s->params, s->cs.members) < effective_quorum(s));
+	return s->cs.stale_cast_late ||
+	       (stale && vote == QD_VOTE_WITHDRAWN &&
+		node_votes(&s->params, s->cs.members) < effective_quorum(s));
 }
 
 /* Return true if the daemon has started during a sync phase and must delay its answer. Only its
  * slot shows whether the previous daemon may have cast the vote, so that must be read first. */
 static bool answer_waits_for_own_slot(struct qd_state *s, uint64_t now_ms)
 {
-	return cs_usable(&s->cs) && sync_answer_pending(s) && s->cs.stale_cast_inherited && !s->own.voting_mark_inherited &&
-	       !answer_overdue(s, now_ms);
+	return cs_usable(&s->cs) && sync_answer_pending(s) && s->cs.stale_cast_inherited &&
+	       !s->own.voting_mark_inherited && !answer_overdue(s, now_ms);
 }
 
 /* Return true if corosync must be killed because a cast that it executed late is no longer
@@ -471,7 +496,8 @@ static bool late_vote_requires_kill(struct qd_state *s, enum qd_vote vote, uint6
 	       due(s, s->vote.late_since_ms + 2u * s->params.timings.interval_ms, now_ms);
 }
 
-static void kill_local_corosync(struct qd_state *s, enum qd_logmsg_id reason, struct qd_actions *out)
+static void kill_local_corosync(struct qd_state *s, enum qd_logmsg_id reason,
+				struct qd_actions *out)
 {
 	if (qd_ring_id_equal(s->vote.killed_ring, s->cs.ring))
 		return; /* already requested in this membership */
@@ -486,7 +512,8 @@ uint64_t stall_limit_ms(const struct qd_state *s)
 {
 	uint64_t heartbeat_timeout_ms = qd_heartbeat_timeout_ms(&s->params.timings);
 
-	return s->params.token_ms > heartbeat_timeout_ms ? s->params.token_ms : heartbeat_timeout_ms;
+	return s->params.token_ms > heartbeat_timeout_ms ? s->params.token_ms
+							 : heartbeat_timeout_ms;
 }
 
 /* Return true if a stalled corosync must be killed, because it could count the vote
@@ -508,18 +535,21 @@ static bool stalls_with_vote(struct qd_state *s, uint64_t now_ms)
  * undone. */
 static bool answer_waits_for_messages(const struct qd_state *s, uint64_t now_ms)
 {
-	return s->membership.interrupts && s->cs.syncing && s->vote.voting_mark && !s->vote.cast && sync_answer_pending(s) &&
+	return s->membership.interrupts && s->cs.syncing && s->vote.voting_mark && !s->vote.cast &&
+	       sync_answer_pending(s) &&
 	       now_ms - s->membership.since_ms < s->params.timings.interval_ms;
 }
 
 void vote_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
 	enum qd_vote vote = QD_VOTE_NONE;
-	enum qd_vote_reason reason = s->stop.unregister_sent ? QD_REASON_STOPPING : QD_REASON_NOT_CONNECTED;
+	enum qd_vote_reason reason =
+		s->stop.unregister_sent ? QD_REASON_STOPPING : QD_REASON_NOT_CONNECTED;
 	bool again;
 
 	if (cs_usable(&s->cs) && s->cs.ring.seq != 0 && !s->stop.unregister_sent)
-		vote = s->outage.promised_since_ms ? choose_in_outage(s, in, &reason, out) : choose(s, in, &reason);
+		vote = s->outage.promised_since_ms ? choose_in_outage(s, in, &reason, out)
+						   : choose(s, in, &reason);
 	if (vote == QD_VOTE_WITHDRAWN && answer_waits_for_own_slot(s, in->now_ms))
 		vote = QD_VOTE_NONE;
 	vote_log(s, vote, reason, out);

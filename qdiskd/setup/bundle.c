@@ -37,9 +37,9 @@ enum {
 	BUNDLE_OK = 0,
 	BUNDLE_WRONG_CODE = 1, /* wrong join code, or the bundle was modified or copied */
 	BUNDLE_USAGE = 2,
-	BUNDLE_NONE = 3, /* no bundle, no quorum disk label, or no UUID in the label */
-	BUNDLE_EXPIRED = 4, /* the bundle has expired, or is dated too far in the future */
-	BUNDLE_IO_ERROR = 5, /* an I/O or encryption error */
+	BUNDLE_NONE = 3,      /* no bundle, no quorum disk label, or no UUID in the label */
+	BUNDLE_EXPIRED = 4,   /* the bundle has expired, or is dated too far in the future */
+	BUNDLE_IO_ERROR = 5,  /* an I/O or encryption error */
 	BUNDLE_TOO_LARGE = 6, /* the input does not fit into a bundle */
 };
 
@@ -219,7 +219,7 @@ static int put(const struct place *place)
 
 	if (fgetc(stdin) != EOF)
 		return fail(BUNDLE_TOO_LARGE, place->path,
-				"the configuration is too long for the other nodes' parcel");
+			    "the configuration is too long for the other nodes' parcel");
 	qd_put_be32(&p.length, (uint32_t)length);
 	qd_put_be64(&p.created_s, wall_s());
 	memcpy(p.uuid, place->uuid, sizeof(p.uuid));
@@ -288,7 +288,7 @@ static int signers(const struct place *place)
 	struct bundle p;
 	int result = bundle_read(place, &p);
 
-	for_each_node(id, result == BUNDLE_OK ? qd_get_be64(p.signers) : 0)
+	for_each_node (id, result == BUNDLE_OK ? qd_get_be64(p.signers) : 0)
 		(void)printf("%u\n", id);
 	return result;
 }
@@ -298,7 +298,8 @@ static int uuid(const struct place *place)
 	char text[DISCOVER_UUID_MAX];
 
 	discover_uuid_text(place->uuid, text);
-	return memcmp(place->uuid, qd_no_uuid, QD_UUID_LEN) != 0 && puts(text) >= 0 ? BUNDLE_OK : BUNDLE_NONE;
+	return memcmp(place->uuid, qd_no_uuid, QD_UUID_LEN) != 0 && puts(text) >= 0 ? BUNDLE_OK
+										    : BUNDLE_NONE;
 }
 
 int main(int argc, char **argv)
@@ -306,8 +307,8 @@ int main(int argc, char **argv)
 	static const struct {
 		const char *name;
 		int (*run)(const struct place *place);
-	} commands[] = { { "put", put }, { "get", get }, { "wipe", wipe }, { "sign", sign }, { "signed", signers },
-			 { "uuid", uuid } };
+	} commands[] = { { "put", put },   { "get", get },	  { "wipe", wipe },
+			 { "sign", sign }, { "signed", signers }, { "uuid", uuid } };
 
 	for (size_t i = 0; argc == 3 && i < sizeof(commands) / sizeof(commands[0]); i++) {
 		struct place place;
@@ -318,6 +319,8 @@ int main(int argc, char **argv)
 		result = place_find(argv[2], &place);
 		return result == BUNDLE_OK ? commands[i].run(&place) : result;
 	}
-	(void)fprintf(stderr, "usage: qdisk-parcel put|get|wipe|sign|signed|uuid DEVICE; run by qdisk-tool\n");
+	(void)fprintf(
+		stderr,
+		"usage: qdisk-parcel put|get|wipe|sign|signed|uuid DEVICE; run by qdisk-tool\n");
 	return BUNDLE_USAGE;
 }

@@ -112,7 +112,8 @@ void tool_ask_explain(int error, char *ret_text, size_t size)
 {
 	char reason[512];
 
-	if ((error == -ENOENT || error == -ECONNREFUSED) && start_failure_read(reason, sizeof(reason)))
+	if ((error == -ENOENT || error == -ECONNREFUSED) &&
+	    start_failure_read(reason, sizeof(reason)))
 		(void)snprintf(ret_text, size,
 			       "qdiskd cannot start on this node, and tries again: %s", reason);
 	else

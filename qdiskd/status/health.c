@@ -13,8 +13,8 @@
 #include "server.h"
 
 #define FENCING_MS  10000u /* a first fencing attempt that takes longer is a problem */
-#define NAMES_MAX   4u /* nodes to list by name; the rest are only counted */
-#define NAME_LEN    64u /* longer names are truncated */
+#define NAMES_MAX   4u	   /* nodes to list by name; the rest are only counted */
+#define NAME_LEN    64u	   /* longer names are truncated */
 #define PROBLEM_LEN 256u
 
 /* ---- The next failure ---- */
@@ -22,21 +22,21 @@
 /* The single failures that are evaluated. */
 enum loss {
 	LOSS_MASTER,
-	LOSS_NODE, /* the node, other than the master, whose failure is worst */
-	LOSS_DISK, /* all nodes lose the quorum disk */
+	LOSS_NODE,    /* the node, other than the master, whose failure is worst */
+	LOSS_DISK,    /* all nodes lose the quorum disk */
 	LOSS_NETWORK, /* every node is isolated from all others */
 	LOSSES
 };
 
 /* The predicted result of one failure. */
 struct outcome {
-	bool possible; /* false if there is nothing of this kind to lose */
-	bool waits; /* the survivors have no quorum until they have fenced the node */
-	uint32_t node; /* the node that fails; 0 if the failure is not that of a node */
-	qd_mask quorate; /* the nodes that are quorate afterward; 0 if the cluster stops */
-	qd_mask stop; /* the surviving nodes that lose quorum */
-	uint32_t votes; /* votes of the partition that was evaluated */
-	bool one_wins; /* only one node of `quorate` wins, and it is not known which */
+	bool possible;		  /* false if there is nothing of this kind to lose */
+	bool waits;		  /* the survivors have no quorum until they have fenced the node */
+	uint32_t node;		  /* the node that fails; 0 if the failure is not that of a node */
+	qd_mask quorate;	  /* the nodes that are quorate afterward; 0 if the cluster stops */
+	qd_mask stop;		  /* the surviving nodes that lose quorum */
+	uint32_t votes;		  /* votes of the partition that was evaluated */
+	bool one_wins;		  /* only one node of `quorate` wins, and it is not known which */
 	struct obstacle obstacle; /* what would stop the services despite quorum */
 };
 
@@ -61,7 +61,8 @@ static qd_mask running(const struct status_snapshot *s)
 	qd_mask nodes = 0;
 
 	if (s->outage.active)
-		return (s->corosync.disk_failed | s->corosync.disk_ok | qd_bit(s->node_id)) & s->corosync.members;
+		return (s->corosync.disk_failed | s->corosync.disk_ok | qd_bit(s->node_id)) &
+		       s->corosync.members;
 	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++) {
 		const struct status_node *n = &s->node[i];
 
@@ -131,11 +132,13 @@ static struct outcome worst_node_failure(const struct status_snapshot *s, qd_mas
 	struct outcome worst = { 0 };
 
 	for (; nodes; nodes &= nodes - 1) {
-		struct outcome o = partition_outcome(s, s->corosync.members & ~qd_bit(qd_lowest(nodes)),
-					      /* disk */ true);
+		struct outcome o =
+			partition_outcome(s, s->corosync.members & ~qd_bit(qd_lowest(nodes)),
+					  /* disk */ true);
 
 		o.node = qd_lowest(nodes);
-		o.waits = s->outage.active && is_pair(s) && (o.node == s->node_id) == s->outage.pair_winner;
+		o.waits = s->outage.active && is_pair(s) &&
+			  (o.node == s->node_id) == s->outage.pair_winner;
 		services_check(s, qd_bit(o.node), &o);
 		if (!worst.possible || harm_of(&o) > harm_of(&worst) ||
 		    (harm_of(&o) == harm_of(&worst) && o.votes < worst.votes))
@@ -199,7 +202,8 @@ static struct outcome outcome_of(const struct status_snapshot *s, enum loss loss
 	if (loss == LOSS_NETWORK)
 		return network_outcome(s);
 	o = partition_outcome(s, members,
-		       /* disk */ s->outage.possible && votes_of(s, members) < s->corosync.quorum);
+			      /* disk */ s->outage.possible &&
+				      votes_of(s, members) < s->corosync.quorum);
 	o.possible = members != 0 && !s->outage.active;
 	services_check(s, /* lost */ 0, &o);
 	return o;
@@ -217,14 +221,16 @@ uint64_t status_io_in_flight_ms(const struct status_snapshot *s, uint64_t now_ms
 
 bool status_vote_expired(const struct status_snapshot *s, uint64_t now_ms)
 {
-	return s->vote != QD_VOTE_WITHDRAWN && s->cast_ms && now_ms - s->cast_ms > s->device_timeout_ms;
+	return s->vote != QD_VOTE_WITHDRAWN && s->cast_ms &&
+	       now_ms - s->cast_ms > s->device_timeout_ms;
 }
 
 /* Return true if this node cannot access the quorum disk, so its data about peers is outdated. */
 static bool disk_unavailable(const struct status_snapshot *s, uint64_t now_ms)
 {
 	return s->failing.error || s->outage.active ||
-	       status_io_in_flight_ms(s, now_ms) > (uint64_t)s->timings.interval_ms * s->timings.tko;
+	       status_io_in_flight_ms(s, now_ms) >
+		       (uint64_t)s->timings.interval_ms * s->timings.tko;
 }
 
 /* Return true if this node can predict the effect of the next failure. */
@@ -237,10 +243,13 @@ const char *status_disk_text(const struct status_snapshot *s, const struct statu
 			     uint64_t now_ms)
 {
 	if (n->id != s->node_id)
-		return disk_unavailable(s, now_ms) ? "?" : on_disk(s, n) ? "ok" : n->up ? "FAILS" : "DOWN";
-	return s->failing.error							 ? "FAILS"
+		return disk_unavailable(s, now_ms) ? "?"
+		       : on_disk(s, n)		   ? "ok"
+		       : n->up			   ? "FAILS"
+						   : "DOWN";
+	return s->failing.error								  ? "FAILS"
 	       : status_io_in_flight_ms(s, now_ms) > 2 * (uint64_t)s->timings.interval_ms ? "HANGS"
-										 : "ok";
+											  : "ok";
 }
 
 /* ---- Descriptions ---- */
@@ -325,9 +334,10 @@ struct problem_list {
 };
 
 /* Add a problem to the list, unless the list is full. */
-__attribute__((format(printf, 5, 6))) static void add_problem(struct problem_list *f, enum level level,
-						       const char *name, const char *remedy,
-						       const char *format, ...)
+__attribute__((format(printf, 5, 6))) static void add_problem(struct problem_list *f,
+							      enum level level, const char *name,
+							      const char *remedy,
+							      const char *format, ...)
 {
 	char text[PROBLEM_LEN];
 	va_list ap;
@@ -353,27 +363,29 @@ static void find_quorum(struct problem_list *f)
 
 	if (!s->corosync.connected)
 		add_problem(f, CRITICAL, "corosync", "systemctl status corosync",
-		     "corosync does not answer");
+			    "corosync does not answer");
 	else if (!s->corosync.quorate && s->vote == QD_VOTE_CAST &&
 		 s->corosync.total_votes == votes_of(s, s->corosync.members))
 		add_problem(f, CRITICAL, "quorum",
-		     "journalctl -u qdiskd -p err; systemctl restart corosync",
-		     "this node has no quorum: corosync does not count the quorum disk");
+			    "journalctl -u qdiskd -p err; systemctl restart corosync",
+			    "this node has no quorum: corosync does not count the quorum disk");
 	else if (!s->corosync.quorate)
 		add_problem(f, CRITICAL, "quorum",
-		     "start the missing nodes: systemctl start corosync qdiskd",
-		     "this node has no quorum: %u of %u votes, %u are needed",
-		     s->corosync.total_votes, s->corosync.expected_votes, s->corosync.quorum);
+			    "start the missing nodes: systemctl start corosync qdiskd",
+			    "this node has no quorum: %u of %u votes, %u are needed",
+			    s->corosync.total_votes, s->corosync.expected_votes,
+			    s->corosync.quorum);
 }
 
 static void find_disabled_device(struct problem_list *f)
 {
 	if (f->s->corosync.connected && f->s->corosync.device_disabled)
-		add_problem(f, quorate(f->s) ? WARNING : CRITICAL, "device-disabled",
-		     "run qdisk-tool check, fix corosync.conf on all nodes, run corosync-cfgtool "
-		     "-R",
-		     "corosync has disabled the quorum device: the disk's vote is not counted, and "
-		     "corosync may not start again with this corosync.conf");
+		add_problem(
+			f, quorate(f->s) ? WARNING : CRITICAL, "device-disabled",
+			"run qdisk-tool check, fix corosync.conf on all nodes, run corosync-cfgtool "
+			"-R",
+			"corosync has disabled the quorum device: the disk's vote is not counted, and "
+			"corosync may not start again with this corosync.conf");
 }
 
 static void find_fencing(struct problem_list *f)
@@ -392,26 +404,27 @@ static void find_fencing(struct problem_list *f)
 			       "if it is off for certain: qdisk-tool fence-ack %s",
 			       node_name(s, s->node[i].id, name));
 		add_problem(f, WARNING, "fencing", remedy,
-		     "%s is dead, and no fencing has worked yet: its services wait", name);
+			    "%s is dead, and no fencing has worked yet: its services wait", name);
 	}
 	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++) {
 		if (s->node[i].id == s->fence_node && !qd_has(s->visible, s->fence_node) &&
 		    (s->fence_result == QD_FENCE_UNDEFINED || s->fence_result == QD_FENCE_NONE))
 			add_problem(f, WARNING, "fencing", "qdisk-tool check",
-			     "nothing can fence %s: data is not protected",
-			     node_name(s, s->fence_node, name));
+				    "nothing can fence %s: data is not protected",
+				    node_name(s, s->fence_node, name));
 		if (s->node[i].reported_off)
-			add_problem(f, CRITICAL, "fence-device",
-			     "correct the device's plug, address or key and run 'qdisk-tool "
-			     "reload', or "
-			     "reboot the node if it was fenced from storage; then run 'qdisk-tool "
-			     "fence --test'",
-			     "a fence device of %s fails: %s", node_name(s, s->node[i].id, name),
-			     s->node[i].device);
+			add_problem(
+				f, CRITICAL, "fence-device",
+				"correct the device's plug, address or key and run 'qdisk-tool "
+				"reload', or "
+				"reboot the node if it was fenced from storage; then run 'qdisk-tool "
+				"fence --test'",
+				"a fence device of %s fails: %s", node_name(s, s->node[i].id, name),
+				s->node[i].device);
 		else if (s->node[i].device[0]) /* fencing would fail when it is needed */
 			add_problem(f, WARNING, "fence-device", "mend it; qdisk-tool fence --test",
-			     "a fence device of %s fails: %s", node_name(s, s->node[i].id, name),
-			     s->node[i].device);
+				    "a fence device of %s fails: %s",
+				    node_name(s, s->node[i].id, name), s->node[i].device);
 	}
 }
 
@@ -420,15 +433,16 @@ static void find_pacemaker(struct problem_list *f)
 	const struct status_snapshot *s = f->s;
 
 	if (s->suspension != STATUS_NOT_SUSPENDED)
-		add_problem(f, WARNING, "fencing-suspended",
-		     "when the work is done, set maintenance-mode=false and stonith-enabled=true",
-		     "fencing is suspended because %s; a node still self-fences if safety requires "
-		     "it",
-		     status_suspension_reason(s->suspension));
+		add_problem(
+			f, WARNING, "fencing-suspended",
+			"when the work is done, set maintenance-mode=false and stonith-enabled=true",
+			"fencing is suspended because %s; a node still self-fences if safety requires "
+			"it",
+			status_suspension_reason(s->suspension));
 	if (service_unknown_reason(s) && s->pacemaker.state != SURVEY_PENDING)
 		add_problem(f, WARNING, "pacemaker", "systemctl status pacemaker; crm_mon -1",
-		     "%s, so it is not known whether the services would survive a failure",
-		     service_unknown_reason(s));
+			    "%s, so it is not known whether the services would survive a failure",
+			    service_unknown_reason(s));
 }
 
 static void find_storage(struct problem_list *f)
@@ -440,24 +454,28 @@ static void find_storage(struct problem_list *f)
 		break;
 	case STATUS_STORAGE_NOT_UNFENCED:
 		add_problem(f, WARNING, "unfencing",
-		     "qdiskd or Pacemaker unfences this node once it is quorate",
-		     "this node has not been unfenced yet, so no service starts on it");
+			    "qdiskd or Pacemaker unfences this node once it is quorate",
+			    "this node has not been unfenced yet, so no service starts on it");
 		break;
 	case STATUS_STORAGE_UNFENCING_FAILS:
 		add_problem(f, CRITICAL, "unfencing",
-		     "check that the data disks are present; qdiskd keeps retrying",
-		     "unfencing fails, so Pacemaker does not start on this node: %s", storage->why);
+			    "check that the data disks are present; qdiskd keeps retrying",
+			    "unfencing fails, so Pacemaker does not start on this node: %s",
+			    storage->why);
 		break;
 	case STATUS_STORAGE_CUT_OFF:
-		add_problem(f, CRITICAL, "storage-access",
-		     "reboot this node; if you are sure that it was not fenced, 'fence_node -U' is "
-		     "enough",
-		     "this node was fenced from shared storage, or its reservation key is lost: %s",
-		     storage->why);
+		add_problem(
+			f, CRITICAL, "storage-access",
+			"reboot this node; if you are sure that it was not fenced, 'fence_node -U' is "
+			"enough",
+			"this node was fenced from shared storage, or its reservation key is lost: %s",
+			storage->why);
 		break;
 	case STATUS_STORAGE_UNKNOWN:
-		add_problem(f, WARNING, "storage-access", "check the data disks and the <unfence> devices",
-		     "this node's access to shared storage cannot be checked: %s", storage->why);
+		add_problem(f, WARNING, "storage-access",
+			    "check the data disks and the <unfence> devices",
+			    "this node's access to shared storage cannot be checked: %s",
+			    storage->why);
 		break;
 	}
 }
@@ -480,8 +498,9 @@ static void find_outage(struct problem_list *f)
 	if (!f->s->outage.active || !quorate(f->s))
 		return;
 	qd_text_add_time(since, sizeof(since), f->now_ms - f->s->outage.since_ms);
-	add_problem(f, WARNING, "without-disk", "bring it back; until then qdiskd cannot start on a node that reboots",
-	     "the quorum disk has been away for %s; the cluster goes on without it", since);
+	add_problem(f, WARNING, "without-disk",
+		    "bring it back; until then qdiskd cannot start on a node that reboots",
+		    "the quorum disk has been away for %s; the cluster goes on without it", since);
 }
 
 static void find_disk(struct problem_list *f)
@@ -496,21 +515,24 @@ static void find_disk(struct problem_list *f)
 	if (s->failing.error) {
 		qd_text_add_time(since, sizeof(since), f->now_ms - s->failing.since_ms);
 		add_problem(f, WARNING, "lun-fails",
-		     s->failing.error == EBADE	  ? "sg_persist --in --read-reservation DEVICE"
-		     : s->failing.error == ESTALE ? "mkqdisk -L; if it was overwritten, a new label"
-						  : paths,
-		     "the quorum disk fails on this node for %s: %s %.80s: %s", since,
-		     s->failing.write ? "write" : "read", s->device,
-		     device_error(s->failing.error));
+			    s->failing.error == EBADE ? "sg_persist --in --read-reservation DEVICE"
+			    : s->failing.error == ESTALE
+				    ? "mkqdisk -L; if it was overwritten, a new label"
+				    : paths,
+			    "the quorum disk fails on this node for %s: %s %.80s: %s", since,
+			    s->failing.write ? "write" : "read", s->device,
+			    device_error(s->failing.error));
 	} else if (status_io_in_flight_ms(s, f->now_ms) > 2 * (uint64_t)s->timings.interval_ms) {
 		qd_text_add_time(since, sizeof(since), status_io_in_flight_ms(s, f->now_ms));
 		add_problem(f, WARNING, "lun-hangs", paths,
-		     "the quorum disk has not answered this node for %s: %.80s", since, s->device);
+			    "the quorum disk has not answered this node for %s: %.80s", since,
+			    s->device);
 	} else if (worst_us > half_us) {
-		add_problem(f, WARNING, "lun-slow", "iostat -x 1; a longer interval: man qdisk",
-		     "the quorum disk is slow: one in a hundred takes %u ms, half the interval is "
-		     "%u ms",
-		     worst_us / 1000, half_us / 1000);
+		add_problem(
+			f, WARNING, "lun-slow", "iostat -x 1; a longer interval: man qdisk",
+			"the quorum disk is slow: one in a hundred takes %u ms, half the interval is "
+			"%u ms",
+			worst_us / 1000, half_us / 1000);
 	}
 }
 
@@ -521,7 +543,7 @@ static void find_paths(struct problem_list *f)
 
 	if (remedy)
 		add_problem(f, WARNING, "path-lost", remedy + strlen("; remedy: "), "%.*s",
-		     (int)(remedy - f->s->paths), f->s->paths);
+			    (int)(remedy - f->s->paths), f->s->paths);
 	else if (f->s->paths[0])
 		add_problem(f, WARNING, "path-lost", "", "%s", f->s->paths);
 }
@@ -532,14 +554,16 @@ static void find_absent(struct problem_list *f)
 	const struct status_snapshot *s = f->s;
 	char name[NAME_LEN], remedy[PROBLEM_LEN];
 
-	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX && !disk_unavailable(s, f->now_ms); i++) {
+	for (uint32_t i = 0;
+	     i < s->node_count && i < QD_NODE_MAX && !disk_unavailable(s, f->now_ms); i++) {
 		if (on_disk(s, &s->node[i]) || !qd_has(s->corosync.members, s->node[i].id))
 			continue;
 		(void)snprintf(remedy, sizeof(remedy), "on %s: %s",
 			       node_name(s, s->node[i].id, name),
-			       s->node[i].up ? "qdisk-tool status" : "systemctl start qdiskd; qdisk-tool status");
+			       s->node[i].up ? "qdisk-tool status"
+					     : "systemctl start qdiskd; qdisk-tool status");
 		add_problem(f, WARNING, "node-absent", remedy,
-		     "%s is in corosync's ring, but not on the quorum disk", name);
+			    "%s is in corosync's ring, but not on the quorum disk", name);
 	}
 }
 
@@ -575,8 +599,8 @@ static void find_risk(struct problem_list *f)
 		qd_text_add(remedy, sizeof(remedy), ": systemctl start corosync qdiskd");
 	}
 	if (text[0])
-		add_problem(f, WARNING, "next-failure", remedy, "the cluster stops if it now loses %s",
-		     text);
+		add_problem(f, WARNING, "next-failure", remedy,
+			    "the cluster stops if it now loses %s", text);
 }
 
 /* Report the first failure that would leave the cluster quorate but without its services. */
@@ -593,12 +617,12 @@ static void find_no_recovery(struct problem_list *f)
 			continue;
 		add_obstacle(reason, sizeof(reason), s, o.obstacle);
 		add_problem(f, WARNING, "no-recovery",
-		     s->pacemaker.state == SURVEY_RUNNING &&
-				     o.obstacle.kind != OBSTACLE_DEVICE_FAILS
-			     ? "crm_mon -1; qdisk-tool check"
-			     : "on each node: qdisk-tool fence --test",
-		     "the services would not recover from the loss of %s, because %s",
-		     loss_name(s, (enum loss)loss, &o, name), reason);
+			    s->pacemaker.state == SURVEY_RUNNING &&
+					    o.obstacle.kind != OBSTACLE_DEVICE_FAILS
+				    ? "crm_mon -1; qdisk-tool check"
+				    : "on each node: qdisk-tool fence --test",
+			    "the services would not recover from the loss of %s, because %s",
+			    loss_name(s, (enum loss)loss, &o, name), reason);
 		return;
 	}
 }
@@ -612,10 +636,11 @@ static void find_vote(struct problem_list *f)
 	if (!s->corosync.connected || (s->failing.error && !s->outage.active) || masters_alone)
 		return;
 	if (status_vote_expired(s, f->now_ms))
-		add_problem(f, WARNING, "vote", "", "the quorum disk's vote has expired here: %s", s->vote_reason);
+		add_problem(f, WARNING, "vote", "", "the quorum disk's vote has expired here: %s",
+			    s->vote_reason);
 	else if (s->vote == QD_VOTE_WITHDRAWN)
 		add_problem(f, WARNING, "vote", "", "this node has no vote of the quorum disk: %s",
-		     s->vote_reason);
+			    s->vote_reason);
 }
 
 static void find_heuristics(struct problem_list *f)
@@ -623,7 +648,8 @@ static void find_heuristics(struct problem_list *f)
 	for (uint32_t i = 0; i < f->s->heuristic_count && i < QD_HEURISTICS_MAX; i++) {
 		if (!f->s->heuristic[i].up || f->s->heuristic[i].misses > f->s->heuristic[i].tko)
 			add_problem(f, WARNING, "heuristic", "run it by hand; its status must be 0",
-			     "a heuristic fails on this node: %.120s", f->s->heuristic[i].program);
+				    "a heuristic fails on this node: %.120s",
+				    f->s->heuristic[i].program);
 	}
 }
 
@@ -638,18 +664,20 @@ static void find_configuration(struct problem_list *f)
 	}
 	if (s->restart[0])
 		add_problem(f, WARNING, "restart",
-		     s->restart_awaits ? "the new file there, and systemctl reload qdiskd"
-				       : "start the missing nodes",
-		     "a new configuration (%.60s) waits for %s", s->restart, names);
+			    s->restart_awaits ? "the new file there, and systemctl reload qdiskd"
+					      : "start the missing nodes",
+			    "a new configuration (%.60s) waits for %s", s->restart, names);
 	if (s->reject_reason[0])
-		add_problem(f, WARNING, "refused", "qdisk-tool check tells more; mend it; qdisk-tool reload",
-		     "the configuration is refused, the old one is in force: %s", s->reject_reason);
+		add_problem(f, WARNING, "refused",
+			    "qdisk-tool check tells more; mend it; qdisk-tool reload",
+			    "the configuration is refused, the old one is in force: %s",
+			    s->reject_reason);
 	if (s->differs[0])
 		add_problem(f, WARNING, "differs", "the same files on all nodes; qdisk-tool reload",
-		     "the nodes run with different values: %s", s->differs);
+			    "the nodes run with different values: %s", s->differs);
 	if (s->startup_problem[0])
 		add_problem(f, WARNING, "next-start", "mend it before this node restarts",
-		     "qdiskd would not start again on this node: %s", s->startup_problem);
+			    "qdiskd would not start again on this node: %s", s->startup_problem);
 }
 
 /* ---- The assessment ---- */

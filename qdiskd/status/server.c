@@ -19,7 +19,7 @@
 #define KEY_LISTEN	     STATUS_CLIENTS_MAX
 
 struct client {
-	int fd; /* -1 if this entry is free */
+	int fd;		/* -1 if this entry is free */
 	uid_t uid;	/* (uid_t)-1 if unknown */
 	uint64_t since; /* order of connection; the lowest has waited longest */
 };

@@ -30,12 +30,11 @@
  * This file exists while the service fails to start. It holds the time of the first failure, the
  * time of the last log message and the pause after it, all in seconds, and then the reason.
  */
-#define STATUS_REFUSED \
-	"/run/qdiskd/refused"
+#define STATUS_REFUSED	    "/run/qdiskd/refused"
 #define STATUS_REPLY_MAX    65536u /* size of the longest reply, in bytes */
 #define STATUS_TEXT_MAX	    16384u /* size of the longest status_file, in bytes */
 #define STATUS_CLIENTS_MAX  16u	   /* simultaneous connections to one socket */
-#define STATUS_REASON_LEN	    160	   /* size of a reason in bytes, including the NUL */
+#define STATUS_REASON_LEN   160	   /* size of a reason in bytes, including the NUL */
 #define STATUS_PROBLEMS_MAX 12u	   /* problems in one reply; further ones are omitted */
 
 #define STATUS_FENCE_BY_LEN 32 /* size of status_fencing.by, including the NUL */
@@ -47,11 +46,11 @@
 struct status_fencing {
 	enum { STATUS_FENCING_NONE, STATUS_FENCING_RUNS, STATUS_FENCING_WAITS } state;
 	char by[STATUS_FENCE_BY_LEN]; /* an agent, "Pacemaker" or "lun"; "" if not started */
-	bool has_device; /* `method` and `device` are valid; both count from 0 */
+	bool has_device;	      /* `method` and `device` are valid; both count from 0 */
 	uint32_t method, device;
 	uint64_t since_ms; /* start of this attempt; 0 if it has not started yet */
-	uint32_t tries; /* attempts since the peer died, including this one */
-	uint64_t next_ms; /* time of the next attempt, in STATUS_FENCING_WAITS */
+	uint32_t tries;	   /* attempts since the peer died, including this one */
+	uint64_t next_ms;  /* time of the next attempt, in STATUS_FENCING_WAITS */
 };
 
 /** The status of one configured node. */
@@ -60,16 +59,16 @@ struct status_node {
 	char name[QD_NODE_NAME_LEN];
 	char version[QD_VERSION_LEN]; /* of its qdiskd; "" if not reported */
 	enum qd_node_state state;
-	bool up, voting, evicted; /* `voting` means that its voting mark is set */
-	uint32_t missed; /* consecutive missed heartbeats */
-	uint32_t votes; /* the node's own votes in corosync */
+	bool up, voting, evicted;  /* `voting` means that its voting mark is set */
+	uint32_t missed;	   /* consecutive missed heartbeats */
+	uint32_t votes;		   /* the node's own votes in corosync */
 	uint32_t score, score_max; /* as recorded in its status block */
-	uint64_t since_ms; /* when `state` or `up` last changed */
+	uint64_t since_ms;	   /* when `state` or `up` last changed */
 	struct status_fencing fencing;
 	char device[STATUS_REASON_LEN]; /* how one of its fence devices fails; "" if none does */
-	bool reported_off; /* that device reports the node as off although it is running */
-	bool finds_device_failing;   /* another node's fence device has failed this node's test */
-	uint32_t device_ms; /* response time of its fence devices; 0 if not tested */
+	bool reported_off;	   /* that device reports the node as off although it is running */
+	bool finds_device_failing; /* another node's fence device has failed this node's test */
+	uint32_t device_ms;	   /* response time of its fence devices; 0 if not tested */
 };
 
 /** This node's access to shared storage, if it has <unfence> devices. */
@@ -89,7 +88,7 @@ enum status_suspension {
 	STATUS_NOT_SUSPENDED,
 	STATUS_SUSPENDED_MAINTENANCE, /* maintenance-mode is true */
 	STATUS_SUSPENDED_DISABLED,    /* stonith-enabled is false */
-	STATUS_SUSPENDED_BY_PEER, /* a peer reports either; the local Pacemaker does not */
+	STATUS_SUSPENDED_BY_PEER,     /* a peer reports either; the local Pacemaker does not */
 };
 
 /** Return a static clause that can follow "because", or "" for STATUS_NOT_SUSPENDED. */
@@ -98,7 +97,7 @@ const char *status_suspension_reason(enum status_suspension suspension);
 /** The status of one heuristic. */
 struct status_heuristic {
 	char program[QD_PROGRAM_LEN]; /* the command line */
-	uint32_t score, misses, tko; /* `misses` counts consecutive failures */
+	uint32_t score, misses, tko;  /* `misses` counts consecutive failures */
 	bool up;
 };
 
@@ -113,7 +112,7 @@ struct status_failing {
 struct status_counts {
 	uint32_t fenced, fencings_failed, fencings_impossible; /* this node's operations */
 	uint32_t votes_lost; /* how often this node has withdrawn the vote */
-	uint32_t masters; /* how often a node became master, including the first time */
+	uint32_t masters;    /* how often a node became master, including the first time */
 	uint32_t io_errors;
 	/* Requests that were in flight for two intervals, and those among them during which the
 	 * vote was not withdrawn. */
@@ -136,21 +135,21 @@ struct status_snapshot {
 	qd_mask visible, initialising, quorate_set;
 	struct qd_timings timings;
 
-	enum qd_vote vote; /* never QD_VOTE_NONE */
-	uint32_t votes; /* the quorum device's votes */
-	uint64_t cast_ms; /* when the vote was last cast; 0 if it was withdrawn since */
+	enum qd_vote vote;	    /* never QD_VOTE_NONE */
+	uint32_t votes;		    /* the quorum device's votes */
+	uint64_t cast_ms;	    /* when the vote was last cast; 0 if it was withdrawn since */
 	uint32_t device_timeout_ms; /* how long corosync counts a cast */
 	char vote_reason[STATUS_REASON_LEN]; /* the reason for the state of the vote */
 	char reason[32]; /* the fixed code that corresponds to `why`; see qd_why_code() */
 	struct status_outage {
-		bool active; /* this node is in outage mode */
-		bool possible; /* it would enter outage mode if the disk became unavailable */
-		bool pair_winner; /* if a pair splits in outage mode, this node stays quorate */
-		uint64_t since_ms; /* time of the last successful write */
+		bool active;	     /* this node is in outage mode */
+		bool possible;	     /* it would enter outage mode if the disk became unavailable */
+		bool pair_winner;    /* if a pair splits in outage mode, this node stays quorate */
+		uint64_t since_ms;   /* time of the last successful write */
 		qd_mask promised_to; /* nodes outside the membership that may be in outage mode */
 	} outage;
-	bool master_wins; /* only the master casts the vote */
-	bool mark_voting; /* this node's voting mark is set */
+	bool master_wins;  /* only the master casts the vote */
+	bool mark_voting;  /* this node's voting mark is set */
 	qd_mask mark_view; /* the view that the voting mark records */
 
 	struct qd_corosync corosync; /* `connected` is false while corosync is stalled */
@@ -160,35 +159,36 @@ struct status_snapshot {
 	uint32_t heuristic_count;
 	struct status_heuristic heuristic[QD_HEURISTICS_MAX];
 
-	uint32_t read_us, write_us; /* latencies of the last read and the last write */
+	uint32_t read_us, write_us;    /* latencies of the last read and the last write */
 	struct qd_latencies latencies; /* of the last 64 requests, and since startup */
-	uint64_t io_since_ms; /* when the I/O in flight began; 0 if there is none */
+	uint64_t io_since_ms;	       /* when the I/O in flight began; 0 if there is none */
 	struct status_failing failing;
 	char paths[QD_FINDING_LEN]; /* problem that qdisk-paths reports; "" if none */
 	struct qd_latency_times read_times, write_times; /* histograms */
 	struct status_counts counts;
 	char program[QD_PATH_LEN]; /* path of the daemon's executable */
-	uint64_t program_inode; /* its inode when the daemon started */
-	char file[QD_PATH_LEN]; /* the configuration file; "" if only corosync.conf is used */
-	uint64_t file_read_s; /* wall-clock time at which it was read */
-	uint32_t maintenance_s; /* time left in the maintenance window; 0 if there is none */
-	char reject_reason[QD_FINDING_LEN]; /* why the newest configuration was rejected; "" if not */
+	uint64_t program_inode;	   /* its inode when the daemon started */
+	char file[QD_PATH_LEN];	   /* the configuration file; "" if only corosync.conf is used */
+	uint64_t file_read_s;	   /* wall-clock time at which it was read */
+	uint32_t maintenance_s;	   /* time left in the maintenance window; 0 if there is none */
+	char reject_reason
+		[QD_FINDING_LEN]; /* why the newest configuration was rejected; "" if not */
 	char startup_problem[QD_FINDING_LEN]; /* why a new start would fail; "" if it would not */
-	char differs[QD_FINDING_LEN]; /* settings that differ on other nodes; "" if none */
-	char restart[80]; /* the changed setting for which a restart is pending; "" if none */
+	char differs[QD_FINDING_LEN];	      /* settings that differ on other nodes; "" if none */
+	char restart[80];	/* the changed setting for which a restart is pending; "" if none */
 	qd_mask restart_awaits; /* nodes that have not requested that restart yet */
 	struct status_storage storage;
 	struct survey pacemaker;
 	uint64_t pacemaker_ms; /* when that survey ended */
 	enum status_suspension suspension;
-	bool fences;			 /* the daemon is configured to fence failed nodes */
-	bool fences_by_disk;		 /* it does so with a poison pill */
+	bool fences;	     /* the daemon is configured to fence failed nodes */
+	bool fences_by_disk; /* it does so with a poison pill */
 	uint32_t fence_node; /* target of the last fencing operation; 0 if none */
 	enum qd_fence_result fence_result;
 	uint64_t fence_ms; /* when that operation ended */
 	uint64_t cycles, late_ticks;
 	uint64_t start_ms; /* when the daemon started */
-	uint64_t wall_s; /* wall-clock time of the last cycle, for the status_file */
+	uint64_t wall_s;   /* wall-clock time of the last cycle, for the status_file */
 };
 
 /* ---- The socket ---- */
@@ -265,8 +265,8 @@ size_t status_json(const struct status_snapshot *snapshot, uint64_t now_ms, char
 
 /** The child process that writes the status_file. */
 struct status_file {
-	int fd; /* socket to the child */
-	pid_t pid; /* 0 if closed */
+	int fd;	       /* socket to the child */
+	pid_t pid;     /* 0 if closed */
 	pid_t old_pid; /* the previous child if it has not been reaped yet; otherwise 0 */
 };
 

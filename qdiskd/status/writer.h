@@ -15,7 +15,7 @@
 struct out {
 	char *text;
 	size_t used, size; /* in bytes; `used` excludes the terminating NUL */
-	unsigned depth; /* number of open JSON objects and arrays */
+	unsigned depth;	   /* number of open JSON objects and arrays */
 };
 
 /** Append formatted text. */

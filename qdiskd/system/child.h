@@ -7,7 +7,7 @@
 /** A child process. */
 struct child {
 	pid_t pid; /* 0 if there is no child */
-	int fd; /* pidfd; becomes readable when the child exits */
+	int fd;	   /* pidfd; becomes readable when the child exits */
 };
 
 /**

@@ -31,7 +31,8 @@ static int spawn(const char *program, const char *const argv[], int out, pid_t *
 	return error;
 }
 
-int command_output_read(const char *program, const char *const argv[], command_output_fn on_line, void *arg)
+int command_output_read(const char *program, const char *const argv[], command_output_fn on_line,
+			void *arg)
 {
 	char line[LINE_BYTES];
 	int ends[2], error;

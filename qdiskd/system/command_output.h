@@ -13,6 +13,7 @@ typedef void (*command_output_fn)(void *arg, const char *line);
  * @param argv     NULL-terminated argument vector
  * @return 0, or a negative errno if the program could not be started
  */
-int command_output_read(const char *program, const char *const argv[], command_output_fn on_line, void *arg);
+int command_output_read(const char *program, const char *const argv[], command_output_fn on_line,
+			void *arg);
 
 #endif

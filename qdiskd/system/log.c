@@ -30,8 +30,8 @@
 enum sink_kind { SINK_SYSLOG, SINK_FILE, SINK_STDERR, SINK_COUNT };
 
 struct sink {
-	int fd; /* -1 if disabled */
-	int priority; /* configured threshold, ignoring the debug setting */
+	int fd;	       /* -1 if disabled */
+	int priority;  /* configured threshold, ignoring the debug setting */
 	unsigned lost; /* messages dropped since the last one that was delivered */
 };
 

@@ -24,16 +24,16 @@
 #include "qd_config.h"
 
 /** Default syslog socket. */
-#define LOG_SYSLOG_PATH	  "/dev/log"
+#define LOG_SYSLOG_PATH "/dev/log"
 /** Default socket for the journal's native protocol. */
-#define LOG_JOURNAL_PATH  "/run/systemd/journal/socket"
+#define LOG_JOURNAL_PATH "/run/systemd/journal/socket"
 /** Default prefix of the blackbox's backing files. Only root can create files in that directory. */
 #define LOG_BLACKBOX_PATH "/run/qdiskd/recorder"
 
 /** Settings that are fixed for the lifetime of the log. */
 struct log_options {
 	bool foreground; /* also log to stderr */
-	bool debug; /* option -d: enable debug messages regardless of the configuration */
+	bool debug;	 /* option -d: enable debug messages regardless of the configuration */
 	const char *syslog_path;   /* NULL: LOG_SYSLOG_PATH */
 	const char *journal_path;  /* NULL: LOG_JOURNAL_PATH */
 	const char *blackbox_path; /* NULL: LOG_BLACKBOX_PATH */

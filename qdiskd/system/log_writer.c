@@ -69,7 +69,8 @@ void log_writer_run(int input, const char *path)
 		fd = open("/dev/null", O_WRONLY | O_CLOEXEC);
 	}
 	/* Disable reopening if another user could replace the file with a symbolic link. */
-	(void)snprintf(file, sizeof(file), "%s", dir_writable_by_others(path) ? "/proc/self/fd/1" : path);
+	(void)snprintf(file, sizeof(file), "%s",
+		       dir_writable_by_others(path) ? "/proc/self/fd/1" : path);
 	/* Release the daemon's stderr too: it may be a pipe whose reader waits for EOF. */
 	if (dup2(fd, STDOUT_FILENO) < 0 || dup2(fd, STDERR_FILENO) < 0)
 		return;

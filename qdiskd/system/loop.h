@@ -10,7 +10,7 @@
 #include <stdbool.h>
 
 /** Maximum number of registered descriptors. */
-#define LOOP_FDS   16u
+#define LOOP_FDS 16u
 /** Maximum number of pending loop_later() calls. */
 #define LOOP_LATER 4u
 

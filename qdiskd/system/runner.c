@@ -24,9 +24,9 @@
 #define EVENTS_MAX	16
 
 /* epoll keys. A slot's pidfd uses the slot number, and its output pipe that number | KEY_OUTPUT. */
-#define KEY_TIMER  UINT64_MAX
-#define KEY_SPAWNED  (UINT64_MAX - 1)
-#define KEY_OUTPUT 0x100u
+#define KEY_TIMER   UINT64_MAX
+#define KEY_SPAWNED (UINT64_MAX - 1)
+#define KEY_OUTPUT  0x100u
 
 int runner_open(struct runner *r, const char *heuristics_dir)
 {

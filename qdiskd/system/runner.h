@@ -30,26 +30,26 @@
 /** Number of slots for heuristics: 0 to 31. The caller selects the slot. */
 #define RUNNER_HEURISTICS 32u
 /** Number of slots for agents: 32 to 95. They are allocated with RUNNER_ANY. */
-#define RUNNER_AGENTS	  64u
+#define RUNNER_AGENTS 64u
 /** Total number of slots. A slot holds one command at a time. */
-#define RUNNER_SLOTS	  (RUNNER_HEURISTICS + RUNNER_AGENTS)
+#define RUNNER_SLOTS (RUNNER_HEURISTICS + RUNNER_AGENTS)
 /** Slot argument of runner_start() that selects any free agent slot. */
-#define RUNNER_ANY	  UINT32_MAX
+#define RUNNER_ANY UINT32_MAX
 /** Number of bytes that are kept from the end of a command's output. */
-#define RUNNER_TAIL	  512u
+#define RUNNER_TAIL 512u
 /** Maximum number of environment variables, in addition to PATH. */
-#define RUNNER_ENV_MAX	  16u
+#define RUNNER_ENV_MAX 16u
 /** Maximum number of arguments. */
-#define RUNNER_ARGS_MAX	  4u
+#define RUNNER_ARGS_MAX 4u
 /** Maximum length of a shell command, in bytes. */
-#define RUNNER_SHELL_MAX  1024u
+#define RUNNER_SHELL_MAX 1024u
 
 /** How a command ended, and what `code` in struct runner_result means. */
 enum runner_end {
 	RUNNER_EXITED,	  /* code: exit status */
 	RUNNER_SIGNALED,  /* code: signal number */
 	RUNNER_TIMED_OUT, /* killed at the deadline; may not have exited yet */
-	RUNNER_LOST, /* could not be started (code: errno), or was reaped outside the runner */
+	RUNNER_LOST,	  /* could not be started (code: errno), or was reaped outside the runner */
 };
 
 /** The result of a command. It and its `output` are valid only during the callback. */
@@ -58,7 +58,7 @@ struct runner_result {
 	enum runner_end end;
 	int code;
 	uint64_t took_ms;
-	uint64_t now_ms; /* time of this report; pass it to runner_start() */
+	uint64_t now_ms;    /* time of this report; pass it to runner_start() */
 	const char *output; /* NUL-terminated tail of stdout and stderr together */
 	size_t output_size;
 };
@@ -74,16 +74,16 @@ typedef void (*runner_output_fn)(void *arg, const char *bytes, size_t size);
 
 /** A command to run. Exactly one of `shell` and `agent` must be set. */
 struct runner_command {
-	const char *shell; /* command line for /bin/sh -c */
-	const char *agent; /* program to look up in PATH */
+	const char *shell;		   /* command line for /bin/sh -c */
+	const char *agent;		   /* program to look up in PATH */
 	const char *args[RUNNER_ARGS_MAX]; /* arguments, up to the first NULL */
-	const char *input;	/* text for stdin, then EOF; NULL: /dev/null */
-	bool keep_output;	/* false: stdout and stderr are /dev/null */
-	bool discard_stderr;	/* with keep_output: only stdout is kept */
+	const char *input;		   /* text for stdin, then EOF; NULL: /dev/null */
+	bool keep_output;		   /* false: stdout and stderr are /dev/null */
+	bool discard_stderr;		   /* with keep_output: only stdout is kept */
 	runner_output_fn output; /* with keep_output: gets all output before `done`; may be NULL */
-	const char *const *env; /* NULL-terminated "NAME=value", added to PATH; may be NULL */
-	uint32_t deadline_ms; /* timeout, counted from runner_start(); at least 1 */
-	runner_done_fn done;	/* called once, from runner_dispatch(); may start commands */
+	const char *const *env;	 /* NULL-terminated "NAME=value", added to PATH; may be NULL */
+	uint32_t deadline_ms;	 /* timeout, counted from runner_start(); at least 1 */
+	runner_done_fn done;	 /* called once, from runner_dispatch(); may start commands */
 	void *arg;
 };
 
@@ -100,7 +100,7 @@ struct runner_slot {
 	pid_t pid; /* 0 until the spawn thread has started the process */
 	int pid_fd, output_fd;
 	uint64_t start_ms, deadline_ms; /* absolute, on CLOCK_BOOTTIME */
-	uint64_t drain_ms; /* when to resume reading the output; 0 if not paused */
+	uint64_t drain_ms;		/* when to resume reading the output; 0 if not paused */
 	runner_done_fn done;
 	runner_output_fn output;
 	bool terminate; /* send SIGTERM as soon as the process exists */
@@ -113,10 +113,10 @@ struct runner_slot {
 struct runner {
 	int epoll_fd, timer_fd;
 	int request_fd, result_fd; /* pipes to and from the spawn thread; -1 until it starts */
-	uint64_t armed_ms; /* time at which the timer fires; 0 if it is disarmed */
-	uint64_t strays_ms; /* time of the next scan for strays */
-	unsigned stray_scans; /* remaining scans for strays */
-	char path[768];		/* "PATH=..." */
+	uint64_t armed_ms;	   /* time at which the timer fires; 0 if it is disarmed */
+	uint64_t strays_ms;	   /* time of the next scan for strays */
+	unsigned stray_scans;	   /* remaining scans for strays */
+	char path[768];		   /* "PATH=..." */
 	struct runner_slot slot[RUNNER_SLOTS];
 };
 

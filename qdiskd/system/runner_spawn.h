@@ -20,11 +20,11 @@ struct runner_fds {
 /** A self-contained request to spawn a process, and its result. */
 struct runner_start {
 	uint32_t slot;
-	pid_t pid; /* set by the spawn thread; a negative errno on failure */
+	pid_t pid;  /* set by the spawn thread; a negative errno on failure */
 	int pid_fd; /* pidfd of the process; the runner takes ownership */
 	struct runner_fds fds;
 	char *argv[4 + RUNNER_ARGS_MAX + 1], *env[RUNNER_ENV_MAX + 2];
-	size_t used; /* bytes of `text` in use */
+	size_t used;	 /* bytes of `text` in use */
 	char text[4096]; /* storage for the strings in `argv` and `env` */
 };
 

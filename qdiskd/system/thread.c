@@ -28,7 +28,8 @@ static int attr_inherit_realtime(pthread_attr_t *attr)
 	return rc;
 }
 
-int thread_start(size_t stack_bytes, void *(*start_routine)(void *arg), void *arg, pthread_t *ret_thread)
+int thread_start(size_t stack_bytes, void *(*start_routine)(void *arg), void *arg,
+		 pthread_t *ret_thread)
 {
 	sigset_t all, before;
 	pthread_attr_t attr;

@@ -11,6 +11,7 @@
  *
  * @return 0 or a negative errno
  */
-int thread_start(size_t stack_bytes, void *(*start_routine)(void *arg), void *arg, pthread_t *ret_thread);
+int thread_start(size_t stack_bytes, void *(*start_routine)(void *arg), void *arg,
+		 pthread_t *ret_thread);
 
 #endif

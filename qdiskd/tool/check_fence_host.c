@@ -64,24 +64,29 @@ static bool has_volatile_scsi_keys(const struct qd_config *c)
 
 void tool_check_fence_host(const struct qd_config *c, command_output_fn on_line, void *arg)
 {
-	bool uses_bmc = has_agent(c, "ipmilan idrac ilo ilo2 ilo3 ilo4 ilo5 ilo_moonshot imm redfish");
+	bool uses_bmc =
+		has_agent(c, "ipmilan idrac ilo ilo2 ilo3 ilo4 ilo5 ilo_moonshot imm redfish");
 
 	if (uses_bmc && tool_check_file_contains("/etc/systemd/logind.conf", "[Login]") &&
-	    !tool_check_file_contains("/etc/systemd/logind.conf{,.d/*.conf}", "\nHandlePowerKey=ignore"))
+	    !tool_check_file_contains("/etc/systemd/logind.conf{,.d/*.conf}",
+				      "\nHandlePowerKey=ignore"))
 		on_line(arg, "warning power-key: a board that presses the power button shuts this "
-			  "machine down cleanly, for minutes; remedy: HandlePowerKey=ignore in "
-			  "/etc/systemd/logind.conf");
+			     "machine down cleanly, for minutes; remedy: HandlePowerKey=ignore in "
+			     "/etc/systemd/logind.conf");
 	if (uses_bmc && tool_check_file_contains("/sys/kernel/kexec_crash_loaded", "1") &&
 	    !has_agent(c, "kdump"))
-		on_line(arg, "warning crash-dump: this machine writes a crash dump, and its fencing "
-			  "cuts that off; remedy: fence_kdump as the first method");
+		on_line(arg,
+			"warning crash-dump: this machine writes a crash dump, and its fencing "
+			"cuts that off; remedy: fence_kdump as the first method");
 	if (has_volatile_scsi_keys(c))
-		on_line(arg, "warning scsi-aptpl: fence_scsi registers its keys without aptpl, so a "
-			  "restart of the storage drops them and fencing has no effect; remedy: "
-			  "add aptpl=\"1\" to the <fencedevice>, and restart each node");
+		on_line(arg,
+			"warning scsi-aptpl: fence_scsi registers its keys without aptpl, so a "
+			"restart of the storage drops them and fencing has no effect; remedy: "
+			"add aptpl=\"1\" to the <fencedevice>, and restart each node");
 	if (getenv("https_proxy") &&
 	    has_agent(c, "aliyun aws azure_arm gce ibm_vpc ibm_powervs openstack") &&
 	    !tool_check_file_contains("/etc/qdisk/agents.env", "https_proxy="))
-		on_line(arg, "warning proxy: https_proxy is set here, and fence agents do not get it; "
-			  "remedy: write it into /etc/qdisk/agents.env");
+		on_line(arg,
+			"warning proxy: https_proxy is set here, and fence agents do not get it; "
+			"remedy: write it into /etc/qdisk/agents.env");
 }

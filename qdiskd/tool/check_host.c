@@ -109,25 +109,28 @@ static bool is_fabric_fenced_device(const struct qd_config *config, dev_t rdev)
 void tool_check_disk(const struct qd_config *config, struct check_disk_info *ret_disk)
 {
 	const struct disk_identity_name name = { .label = config->label,
-					 .uuid = config->uuid,
-					 .device = config->device,
-					 .cluster = config->cluster };
+						 .uuid = config->uuid,
+						 .device = config->device,
+						 .cluster = config->cluster };
 	static struct discover_list list; /* large */
 	const struct discover_probe *probe = &list.disk[0].probe;
 	struct disk_identity identity;
 	int rc;
 
-	(void)disk_identity_read(DISK_IDENTITY_FILE, &identity); /* qdiskd reports a damaged file at startup */
+	(void)disk_identity_read(DISK_IDENTITY_FILE,
+				 &identity); /* qdiskd reports a damaged file at startup */
 	rc = disk_identity_find(&identity, &name, &list);
 	if (rc != 0) {
-		disk_identity_explain(rc, &identity, &name, &list, ret_disk->error, sizeof(ret_disk->error));
+		disk_identity_explain(rc, &identity, &name, &list, ret_disk->error,
+				      sizeof(ret_disk->error));
 		return;
 	}
 	(void)snprintf(ret_disk->path, sizeof(ret_disk->path), "%s", list.disk[0].path);
 	if (probe->error || probe->corruption != QD_CORRUPT_NONE) {
-		(void)snprintf(
-			ret_disk->error, sizeof(ret_disk->error), "%.150s: %.80s", ret_disk->path,
-			probe->error ? strerror(-probe->error) : qd_corrupt_text(probe->corruption));
+		(void)snprintf(ret_disk->error, sizeof(ret_disk->error), "%.150s: %.80s",
+			       ret_disk->path,
+			       probe->error ? strerror(-probe->error)
+					    : qd_corrupt_text(probe->corruption));
 		return;
 	}
 	ret_disk->known = true;
@@ -214,7 +217,7 @@ void tool_check_pacemaker(struct check_inputs *inputs, command_output_fn on_line
  * qdiskd.service. systemd stops units in reverse order, so only the services in that list are sure
  * to outlast qdiskd. systemctl prints one paragraph per unit, and qdiskd.service comes first.
  */
-#define UNIT_ORDER_CHECK                                                                              \
+#define UNIT_ORDER_CHECK                                                                         \
 	"systemctl show --property=Id,LoadState,ActiveState,After qdiskd.service iscsi.service " \
 	"iscsid.service open-iscsi.service iscsi-shutdown.service multipathd.service "           \
 	"blk-availability.service fcoe.service rbdmap.service nvmf-autoconnect.service | "       \
@@ -235,7 +238,9 @@ void tool_check_units(command_output_fn on_line, void *arg)
 	if (access("/run/systemd/system", F_OK) != 0)
 		return;
 	(void)command_output_read(argv[0], argv, on_line, arg);
-	if (access("/usr/sbin/pcs", F_OK) == 0 && access("/usr/sbin/corosync-qdevice-tool", F_OK) != 0)
-		on_line(arg, "warning pcs-package: pcs is installed, and cannot stop or start a node with a quorum disk; "
-			  "remedy: install the package qdisk-pcs");
+	if (access("/usr/sbin/pcs", F_OK) == 0 &&
+	    access("/usr/sbin/corosync-qdevice-tool", F_OK) != 0)
+		on_line(arg,
+			"warning pcs-package: pcs is installed, and cannot stop or start a node with a quorum disk; "
+			"remedy: install the package qdisk-pcs");
 }

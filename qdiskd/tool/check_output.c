@@ -28,7 +28,8 @@ static void show_timeouts(const struct qd_params *p, FILE *out)
 		  qd_withdraw_timeout_ms(&p->timings) },
 		{ "replaced", "K*I, no sooner is a silent node replaced",
 		  qd_heartbeat_timeout_ms(&p->timings) },
-		{ "dead", "D, no sooner is a node without a sign of life fenced", p->eviction_timeout_ms },
+		{ "dead", "D, no sooner is a node without a sign of life fenced",
+		  p->eviction_timeout_ms },
 		{ "path_timeout", "so long a node may live without its LUN", p->path_timeout_ms },
 		{ "token", "in force", p->token_ms },
 		{ "consensus", "in force", p->consensus_ms },
@@ -40,8 +41,8 @@ static void show_timeouts(const struct qd_params *p, FILE *out)
 	(void)fprintf(
 		out,
 		"tko K %u, tko_up U %u, upgrade_wait W %u, master_wait M %u, votes %u, nodes %u\n",
-		p->timings.tko, p->timings.tko_up, p->timings.upgrade_wait, p->timings.master_wait, p->votes,
-		p->node_count);
+		p->timings.tko, p->timings.tko_up, p->timings.upgrade_wait, p->timings.master_wait,
+		p->votes, p->node_count);
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
 		if (rows[i].ms == UINT64_MAX)
 			(void)fprintf(out, "%-13s  never     %s\n", rows[i].name, rows[i].words);
@@ -51,7 +52,8 @@ static void show_timeouts(const struct qd_params *p, FILE *out)
 	}
 }
 
-void tool_check_show(const struct check_inputs *inputs, const struct check_report *report, FILE *out)
+void tool_check_show(const struct check_inputs *inputs, const struct check_report *report,
+		     FILE *out)
 {
 	char chart[CHECK_CHART_BYTES];
 
@@ -59,7 +61,7 @@ void tool_check_show(const struct check_inputs *inputs, const struct check_repor
 	tool_text_show(out, inputs->config->file);
 	(void)fprintf(out, "%s\n",
 		      inputs->corosync->known ? ", with the corosync that runs"
-					     : ", without a corosync");
+					      : ", without a corosync");
 	if (inputs->params->timings.interval_ms) {
 		show_timeouts(inputs->params, out);
 		check_timing_chart(inputs->params, "", chart);
@@ -90,7 +92,8 @@ void tool_findings_json(struct out *o, const struct check_report *report)
 	put_close(o, ']');
 }
 
-void tool_check_json(const struct check_inputs *inputs, const struct check_report *report, FILE *out)
+void tool_check_json(const struct check_inputs *inputs, const struct check_report *report,
+		     FILE *out)
 {
 	static char text[TOOL_JSON_MAX]; /* large */
 	struct out json = { .text = text, .size = sizeof(text) }, *o = &json;

@@ -128,8 +128,9 @@ static void add_daemon_problems(struct check_report *report)
 
 		if (strcmp(reply_string(p, "name"), "path-lost") == 0)
 			continue; /* tool_check_paths() has just checked this */
-		check_add_finding(report, error ? QD_SEV_ERROR : QD_SEV_WARNING, reply_string(p, "name"),
-			   reply_string(p, "remedy"), "%s", reply_string(p, "text"));
+		check_add_finding(report, error ? QD_SEV_ERROR : QD_SEV_WARNING,
+				  reply_string(p, "name"), reply_string(p, "remedy"), "%s",
+				  reply_string(p, "text"));
 	}
 	all = reply_get(r, "nodes");
 	for (size_t i = 0; i < reply_count(all); i++) {
@@ -137,9 +138,10 @@ static void add_daemon_problems(struct check_report *report)
 		long long ms = reply_number(n, "fence_devices_ms");
 
 		if (ms > 0)
-			check_add_finding(report, QD_SEV_INFO, "fence-time", "",
-				   "%s: its fence devices answer in %lld ms, fencing takes longer",
-				   reply_string(n, "name"), ms);
+			check_add_finding(
+				report, QD_SEV_INFO, "fence-time", "",
+				"%s: its fence devices answer in %lld ms, fencing takes longer",
+				reply_string(n, "name"), ms);
 	}
 	(void)json_object_put(r);
 }
@@ -152,10 +154,10 @@ int cmd_check(const struct options *o)
 	if (rc != TOOL_OK)
 		return rc;
 	g->inputs = (struct check_inputs){ .config = &g->config,
-					 .corosync = &g->corosync,
-					 .params = &g->params,
-					 .findings = &g->findings,
-					 .agents = &g->agents };
+					   .corosync = &g->corosync,
+					   .params = &g->params,
+					   .findings = &g->findings,
+					   .agents = &g->agents };
 	(void)qd_params_resolve(&g->config, &g->corosync, &g->params, &g->findings);
 	tool_check_disk(&g->config, &g->inputs.disk);
 	tool_check_paths(&g->inputs.disk, collect_finding_line, &g->agents);

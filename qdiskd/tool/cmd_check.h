@@ -105,7 +105,8 @@ void tool_path_timeouts(const char *sys, dev_t rdev, struct disk_report_paths *r
 /* ---- Output ---- */
 
 /** Print the timeouts, the timing chart and the findings as text. */
-void tool_check_show(const struct check_inputs *inputs, const struct check_report *report, FILE *out);
+void tool_check_show(const struct check_inputs *inputs, const struct check_report *report,
+		     FILE *out);
 
 /** Maximum size of one string in the JSON output, in bytes. Remedies and names are shorter. */
 #define TOOL_TEXT_MAX 800u
@@ -117,6 +118,7 @@ void tool_check_show(const struct check_inputs *inputs, const struct check_repor
 void tool_findings_json(struct out *o, const struct check_report *report);
 
 /** Print the result of a check as one JSON object. See qdisk-tool(8), "JSON". */
-void tool_check_json(const struct check_inputs *inputs, const struct check_report *report, FILE *out);
+void tool_check_json(const struct check_inputs *inputs, const struct check_report *report,
+		     FILE *out);
 
 #endif

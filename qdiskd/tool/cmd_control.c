@@ -20,10 +20,10 @@
 #include "system/pidfd.h"
 #include "client/text.h"
 
-#define PID_FILE      "/run/qdiskd.pid"
-#define TIMEOUT_MS    3000u
-#define REPLY_MAX     1024
-#define REQUEST_MAX   300 /* the longest request that qdiskd accepts */
+#define PID_FILE	 "/run/qdiskd.pid"
+#define TIMEOUT_MS	 3000u
+#define REPLY_MAX	 1024
+#define REQUEST_MAX	 300 /* the longest request that qdiskd accepts */
 #define POLL_INTERVAL_MS 100u
 /*
  * A rejected reload is polled for another second. corosync may be about to notify qdiskd of its own
@@ -104,7 +104,8 @@ int cmd_reload(const struct options *o)
 	if (r < 0)
 		return signal_starting(o->socket)
 			       ? print_message(stdout, "reload",
-				      "qdiskd starts, and reads it then; see its log", TOOL_OK)
+					       "qdiskd starts, and reads it then; see its log",
+					       TOOL_OK)
 			       : print_message(stderr, "reload", tool_ask_error(r), TOOL_COROSYNC);
 	for (unsigned ms = 0; ms < 60000; ms += POLL_INTERVAL_MS) {
 		if (!begins(reply, "runs") &&
@@ -117,18 +118,20 @@ int cmd_reload(const struct options *o)
 		 */
 		if (ask_quietly(o->socket, "reload-wait", reply) < 0)
 			return print_message(stdout, "reload",
-				    "qdiskd stops, or restarts with it; see its log", TOOL_OK);
+					     "qdiskd stops, or restarts with it; see its log",
+					     TOOL_OK);
 	}
 	if (begins(reply, "done"))
 		return TOOL_OK;
 	if (begins(reply, "waits "))
 		return print_message(stdout, "reload", reply, TOOL_OK);
-	return print_message(stderr, "reload",
-		    begins(reply, "{")
-			    ? "the daemon that runs is older; send it SIGHUP, and see its log"
-		    : begins(reply, "runs") ? "the configuration is still being read; see the log"
-					    : reply,
-		    TOOL_NO);
+	return print_message(
+		stderr, "reload",
+		begins(reply, "{")
+			? "the daemon that runs is older; send it SIGHUP, and see its log"
+		: begins(reply, "runs") ? "the configuration is still being read; see the log"
+					: reply,
+		TOOL_NO);
 }
 
 /* ---- restart ---- */
@@ -139,10 +142,11 @@ int cmd_reexec(const struct options *o)
 	int r = 0, code = ask(o->socket, "restart-wait", reply); /* only queries */
 
 	if (code == TOOL_OK && begins(reply, "{"))
-		return print_message(stderr, "restart",
-			    "the daemon that runs is older than 0.2.0; stop and start it, on one "
-			    "node after the other",
-			    TOOL_NO);
+		return print_message(
+			stderr, "restart",
+			"the daemon that runs is older than 0.2.0; stop and start it, on one "
+			"node after the other",
+			TOOL_NO);
 	if (code == TOOL_OK)
 		code = cmd_reload(o); /* the new program starts with the active configuration */
 	if (code == TOOL_OK)
@@ -159,10 +163,10 @@ int cmd_reexec(const struct options *o)
 		return print_message(stderr, "restart", tool_ask_error(r), TOOL_COROSYNC);
 	if (!begins(reply, "done "))
 		return print_message(stderr, "restart",
-			    begins(reply, "runs ")
-				    ? "the new program has no master yet; see its log"
-				    : reply,
-			    TOOL_NO);
+				     begins(reply, "runs ")
+					     ? "the new program has no master yet; see its log"
+					     : reply,
+				     TOOL_NO);
 	(void)printf("qdiskd %s runs\n", reply + strlen("done "));
 	return TOOL_OK;
 }
@@ -177,9 +181,9 @@ int cmd_maintenance(const struct options *o)
 
 	if (seconds < 0 || seconds > (int64_t)QD_MAINTENANCE_MAX_S)
 		return tool_error(TOOL_USAGE,
-				     "maintenance: %s: expected a time of at most 24h, such as "
-				     "30m, 90s or 2h, or the word end",
-				     o->node);
+				  "maintenance: %s: expected a time of at most 24h, such as "
+				  "30m, 90s or 2h, or the word end",
+				  o->node);
 	(void)snprintf(request, sizeof(request), "maintenance %d %.200s", (int)seconds,
 		       o->second ? o->second : "");
 	code = ask(o->socket, request, reply);
@@ -189,10 +193,13 @@ int cmd_maintenance(const struct options *o)
 		return print_message(stderr, "maintenance", reply, TOOL_NO);
 	tool_text_show(stdout, reply + 3);
 	(void)putchar('\n');
-	for (unsigned ms = 0; ask_quietly(o->socket, "maintenance-wait", reply) >= 0 && begins(reply, "runs ");
+	for (unsigned ms = 0;
+	     ask_quietly(o->socket, "maintenance-wait", reply) >= 0 && begins(reply, "runs ");
 	     ms += POLL_INTERVAL_MS) {
 		if (ms >= 10000)
-			return tool_error(TOOL_NO, "maintenance: %s has not read it yet; see its status", reply + 5);
+			return tool_error(TOOL_NO,
+					  "maintenance: %s has not read it yet; see its status",
+					  reply + 5);
 		clock_pause(POLL_INTERVAL_MS);
 	}
 	return TOOL_OK;
@@ -254,10 +261,11 @@ static int pacemaker_confirm(const char *node)
 			"Pacemaker is not running on this node. If it waits for the node after it "
 			"has started, run 'qdisk-tool fence-ack' for that node again.");
 	else if (outcome != FENCE_UNDEFINED)
-		return print_message(stderr, "fence-ack",
-			    "qdiskd has accepted the confirmation, but Pacemaker has not; run the "
-			    "command again, or 'stonith_admin --confirm NODE'",
-			    TOOL_NO);
+		return print_message(
+			stderr, "fence-ack",
+			"qdiskd has accepted the confirmation, but Pacemaker has not; run the "
+			"command again, or 'stonith_admin --confirm NODE'",
+			TOOL_NO);
 	return TOOL_OK;
 }
 

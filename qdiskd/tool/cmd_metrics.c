@@ -16,7 +16,7 @@
 
 #define PREFIX	    "ha_cluster_qdisk_"
 #define TIMEOUT_MS  3000u
-#define POWER_FIRST 7u /* the first histogram bucket ends at 2^7 us = 128 us */
+#define POWER_FIRST 7u	/* the first histogram bucket ends at 2^7 us = 128 us */
 #define POWER_LAST  25u /* the last finite bucket ends at 2^25 us = 33.6 s */
 
 /*
@@ -227,7 +227,7 @@ static void print_problems(FILE *out, json_object *found)
 
 		for (size_t k = 0; k < reply_count(found); k++)
 			present |= strcmp(reply_string(json_object_array_get_idx(found, k), "name"),
-					names[i]) == 0;
+					  names[i]) == 0;
 		series(out, "problem", present, "problem", names[i]);
 	}
 }

@@ -70,7 +70,16 @@ static void show_problems(const struct screen *s, json_object *all)
 
 /* ---- Node table ---- */
 
-enum column { COL_NODE, COL_STATE, COL_DISK, COL_MEMBERSHIP, COL_VOTE, COL_SCORE, COL_SINCE, COLUMNS };
+enum column {
+	COL_NODE,
+	COL_STATE,
+	COL_DISK,
+	COL_MEMBERSHIP,
+	COL_VOTE,
+	COL_SCORE,
+	COL_SINCE,
+	COLUMNS
+};
 
 typedef char row[COLUMNS][CELL_LEN];
 
@@ -82,16 +91,19 @@ static void row_fill(json_object *r, json_object *node, row cells)
 	const char *state = reply_string(node, "state"), *disk = reply_string(node, "disk");
 	bool none = strcmp(state, "none") == 0, up = reply_bool(node, "up");
 	bool member = reply_has(reply_get(r, "corosync.members"), reply_number(node, "id"));
-	bool spare = up && member && strcmp(state, "running") == 0 && reply_bool(r, "vote.master_wins");
+	bool spare =
+		up && member && strcmp(state, "running") == 0 && reply_bool(r, "vote.master_wins");
 	const char *values[COLUMNS] = {
 		[COL_NODE] = reply_string(node, "name"),
-		[COL_STATE] = strcmp(disk, "?") == 0	     ? "?"
+		[COL_STATE] = strcmp(disk, "?") == 0	    ? "?"
 			      : reply_bool(node, "evicted") ? "evicted"
-			      : up			     ? (none ? "unfit" : state)
-							     : (none ? "off" : "SILENT"),
+			      : up			    ? (none ? "unfit" : state)
+							    : (none ? "off" : "SILENT"),
 		[COL_DISK] = disk,
 		[COL_MEMBERSHIP] = member ? "member" : "-",
-		[COL_VOTE] = reply_bool(node, "voting") ? "yes" : spare ? "spare" : "no",
+		[COL_VOTE] = reply_bool(node, "voting") ? "yes"
+			     : spare			? "spare"
+							: "no",
 		[COL_SCORE] = "-",
 		[COL_SINCE] = "",
 	};
@@ -135,9 +147,9 @@ static void show_nodes(const struct screen *s, json_object *r)
 	for (size_t i = 0; i < count; i++) {
 		unsigned used = width[0], left = 0;
 
-		screen_color(s, i == 0					? SCREEN_DIM
-				 : strcmp(rows[i][COL_DISK], "ok") != 0 ? SCREEN_WARN
-									: SCREEN_PLAIN);
+		screen_color(s, i == 0				       ? SCREEN_DIM
+				: strcmp(rows[i][COL_DISK], "ok") != 0 ? SCREEN_WARN
+								       : SCREEN_PLAIN);
 		for (int c = 0; c < COLUMNS && used <= s->width;
 		     used += GAP + (++c < COLUMNS ? width[c] : 0)) {
 			(void)fprintf(s->out, "%*s", c ? (int)(left + GAP) : 0, "");
@@ -169,7 +181,8 @@ static void show_losses(const struct screen *s, json_object *all)
 		any = true;
 		if (column > 2)
 			(void)fprintf(s->out, "%*s",
-				      (int)screen_cell(s, reply_string(loss, "what"), column - 1) + 1,
+				      (int)screen_cell(s, reply_string(loss, "what"), column - 1) +
+					      1,
 				      "");
 		else
 			(void)screen_cell(s, reply_string(loss, "what"), s->width),

@@ -15,10 +15,10 @@
 #include "system/clock.h"
 #include "client/text.h"
 
-#define TOKEN_MS    3000u /* corosync's default */
-#define STALL_REPORT_MS   1000u /* report a stall after this long without a completed cycle */
-#define END_MS	    5000u /* time to finish the last I/O and to remove the test marker */
-#define TIMED_NODES 2u /* number of slots that qdiskd is assumed to read if the nodes are unknown */
+#define TOKEN_MS	3000u /* corosync's default */
+#define STALL_REPORT_MS 1000u /* report a stall after this long without a completed cycle */
+#define END_MS		5000u /* time to finish the last I/O and to remove the test marker */
+#define TIMED_NODES	2u /* number of slots that qdiskd is assumed to read if the nodes are unknown */
 
 static volatile sig_atomic_t interrupted;
 
@@ -41,14 +41,16 @@ static void duplicate_label_find(struct disk_report_inputs *f, dev_t rdev)
 
 		if (p->rdev == rdev || strcmp(p->label.name, f->disk.label.name) != 0)
 			continue;
-		(void)snprintf(f->duplicate_path, sizeof(f->duplicate_path), "%.*s", (int)sizeof(f->duplicate_path) - 1,
-			       list.disk[i].path);
-		f->duplicate_is_same_lun = p->label.has_ext &&
-				memcmp(p->label.uuid, f->disk.label.uuid, QD_UUID_LEN) == 0;
+		(void)snprintf(f->duplicate_path, sizeof(f->duplicate_path), "%.*s",
+			       (int)sizeof(f->duplicate_path) - 1, list.disk[i].path);
+		f->duplicate_is_same_lun =
+			p->label.has_ext &&
+			memcmp(p->label.uuid, f->disk.label.uuid, QD_UUID_LEN) == 0;
 	}
 }
 
-static void inputs_gather(struct test_disk_results *m, const char *path, const struct discover_probe *p)
+static void inputs_gather(struct test_disk_results *m, const char *path,
+			  const struct discover_probe *p)
 {
 	struct disk_report_inputs *f = &m->inputs;
 
@@ -78,11 +80,11 @@ static int node_choose(struct test_disk_results *m, const char *node)
 
 	m->inputs.node_id = m->params.node_id <= capacity ? m->params.node_id : 0;
 	if (node && !tool_number(node, 1, capacity, &m->inputs.node_id))
-		return tool_error(TOOL_USAGE, "%.60s: this is no node id, expected 1 to %u",
-				     node, capacity);
+		return tool_error(TOOL_USAGE, "%.60s: this is no node id, expected 1 to %u", node,
+				  capacity);
 	m->inputs.stop = !m->inputs.labeled || m->inputs.disk.content[0] ? DISK_TEST_NO_LABEL
-			: m->inputs.node_id			      ? DISK_TEST_WROTE
-								      : DISK_TEST_NO_NODE_ID;
+			 : m->inputs.node_id				 ? DISK_TEST_WROTE
+									 : DISK_TEST_NO_NODE_ID;
 	return TOOL_OK;
 }
 
@@ -166,7 +168,8 @@ static void test_watch(struct test_disk_results *m, struct disk_test *t)
 		m->seconds = (unsigned)((now - start_ms) / 1000);
 		if (shown)
 			test_disk_progress(
-				m, now - last_ms >= STALL_REPORT_MS ? (uint32_t)(now - last_ms) : 0, &s);
+				m, now - last_ms >= STALL_REPORT_MS ? (uint32_t)(now - last_ms) : 0,
+				&s);
 	}
 	m->seconds = (unsigned)((clock_now_ms() - start_ms) / 1000);
 	if (!disk_test_stop(t, END_MS))
@@ -219,7 +222,8 @@ int cmd_test_disk(const struct options *o)
 	if (!tool_effective_params(&m->params)) {
 		uint32_t id = m->params.node_id;
 
-		disk_report_defaults(m->params.token_ms ? m->params.token_ms : TOKEN_MS, &m->params);
+		disk_report_defaults(m->params.token_ms ? m->params.token_ms : TOKEN_MS,
+				     &m->params);
 		m->params.node_id = id;
 	}
 	inputs_gather(m, o->node, &probe);

@@ -29,7 +29,7 @@ struct test_disk_results {
 	struct qd_params params; /* the cluster parameters against which the disk is evaluated */
 	struct disk_report result;
 	struct qd_latency reads, writes;
-	uint64_t size; /* size of the device, in bytes */
+	uint64_t size;			     /* size of the device, in bytes */
 	unsigned seconds, requested_seconds; /* actual and requested duration, in seconds */
 };
 
@@ -44,6 +44,7 @@ void test_disk_json(const struct test_disk_results *m, FILE *out);
  *
  * @param stalled_ms  how long the device has not responded; 0 if it is responding
  */
-void test_disk_progress(const struct test_disk_results *m, uint32_t stalled_ms, const struct screen *s);
+void test_disk_progress(const struct test_disk_results *m, uint32_t stalled_ms,
+			const struct screen *s);
 
 #endif

@@ -18,10 +18,10 @@
 #include "status/server.h"
 #include "client/text.h"
 
-#define TIMEOUT_MS 3000u
-#define REPORT_PERIOD_S	   86400u /* the period that the HTML report covers by default */
-#define DATE	   "%A, %-d %B %Y, %H:%M:%S"
-#define BEFORE_S   10u /* the event list starts this long before the incident */
+#define TIMEOUT_MS	3000u
+#define REPORT_PERIOD_S 86400u /* the period that the HTML report covers by default */
+#define DATE		"%A, %-d %B %Y, %H:%M:%S"
+#define BEFORE_S	10u /* the event list starts this long before the incident */
 
 /* ---- --since ---- */
 
@@ -68,8 +68,8 @@ bool tool_since(const char *text, uint64_t now_s, uint64_t *ret_s)
  * Print one event: its time, the node that recorded it, the message and, in brackets, the event's
  * name and the affected node if that is a different one. `width` is that of the node column.
  */
-static void event_show(const struct timeline *timeline, const struct timeline_event *e, unsigned width,
-		       const struct screen *screen)
+static void event_show(const struct timeline *timeline, const struct timeline_event *e,
+		       unsigned width, const struct screen *screen)
 {
 	char name[QD_NAME_LEN], at[TOOL_TIME_LEN],
 		text[QD_EVENT_TEXT_LEN + QD_EVENT_NAME_LEN + QD_NAME_LEN + 8];
@@ -78,13 +78,16 @@ static void event_show(const struct timeline *timeline, const struct timeline_ev
 	(void)fprintf(screen->out, "%s.%u  ", tool_time("%Y-%m-%d %H:%M:%S", e->at_ms, at),
 		      (unsigned)(e->at_ms % 1000 / 100));
 	(void)fprintf(screen->out, "%*s",
-		      (int)screen_cell(screen, timeline_node_name(timeline, e->data.writer, name), width) + 2,
+		      (int)screen_cell(screen, timeline_node_name(timeline, e->data.writer, name),
+				       width) +
+			      2,
 		      "");
 	(void)snprintf(text, sizeof(text), "%s  [%s%s%s]", e->data.text, e->data.name,
-		       another ? " " : "", another ? timeline_node_name(timeline, e->data.node, name) : "");
-	screen_color(screen, e->data.level <= 3	 ? SCREEN_BAD
-			      : e->data.level == 4 ? SCREEN_WARN
-						 : SCREEN_PLAIN);
+		       another ? " " : "",
+		       another ? timeline_node_name(timeline, e->data.node, name) : "");
+	screen_color(screen, e->data.level <= 3	  ? SCREEN_BAD
+			     : e->data.level == 4 ? SCREEN_WARN
+						  : SCREEN_PLAIN);
 	screen_wrap(screen, 25 + width, 25 + width, text);
 	screen_color(screen, SCREEN_PLAIN);
 	if (e->data.lost)
@@ -98,8 +101,8 @@ int tool_events_show(const struct timeline *timeline, uint64_t since_s, const st
 	char text[QD_NAME_LEN];
 
 	for (uint32_t i = 0; i < timeline->count; i++) {
-		unsigned columns =
-			screen_columns(timeline_node_name(timeline, timeline->event[i].data.writer, text));
+		unsigned columns = screen_columns(
+			timeline_node_name(timeline, timeline->event[i].data.writer, text));
 
 		width = columns > width ? columns : width;
 	}
@@ -118,8 +121,8 @@ int tool_events_show(const struct timeline *timeline, uint64_t since_s, const st
 /* What the user has asked for. */
 struct why {
 	enum { WHY_LAST, WHY_EVENTS, WHY_CYCLES, WHY_PAGE } what;
-	const char *node; /* node ID or name; NULL for all nodes */
-	uint32_t local_id; /* ID of the local node; 0 if unknown */
+	const char *node;	 /* node ID or name; NULL for all nodes */
+	uint32_t local_id;	 /* ID of the local node; 0 if unknown */
 	uint64_t since_s, now_s; /* seconds since the epoch, by the local clock */
 };
 
@@ -241,7 +244,7 @@ static int area_show(const struct tool_area *area, const struct why *why)
 
 	if (why->node && id == 0)
 		return tool_error(TOOL_USAGE, "%s: no node of this name, and no id of 1 to %u",
-				     why->node, area->slots);
+				  why->node, area->slots);
 	return why->what == WHY_CYCLES
 		       ? tool_cycles_show(id, tool_area_slot(area, id), QD_SLOT_BYTES, stdout)
 		       : timeline_show(area, why, id);

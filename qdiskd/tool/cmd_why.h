@@ -20,7 +20,8 @@ int tool_why(const struct options *o);
  * @param since_s  omit events before this time, in seconds since the epoch
  * @return TOOL_OK, or TOOL_NO if no event was printed
  */
-int tool_events_show(const struct timeline *timeline, uint64_t since_s, const struct screen *screen);
+int tool_events_show(const struct timeline *timeline, uint64_t since_s,
+		     const struct screen *screen);
 
 /**
  * Parse the argument of --since: a duration before now, or a local date or time. A time of day

@@ -31,7 +31,8 @@
 static bool has_just_started(const char *reply)
 {
 	json_object *r = reply_parse(reply);
-	const bool young = r && !reply_bool(r, "corosync.connected") && reply_number(r, "uptime_ms") < START_MS;
+	const bool young = r && !reply_bool(r, "corosync.connected") &&
+			   reply_number(r, "uptime_ms") < START_MS;
 
 	(void)json_object_put(r);
 	return young;

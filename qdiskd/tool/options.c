@@ -117,7 +117,7 @@ int options_read(int argc, char **argv, struct options *ret)
 			return -EINVAL; /* getopt_long() has printed the error */
 		if (c == 'n' && !tool_number(optarg, SECONDS_MIN, SECONDS_MAX, &ret->seconds)) {
 			(void)tool_error(TOOL_USAGE, "--seconds %s: expected %u to %u", optarg,
-					    SECONDS_MIN, SECONDS_MAX);
+					 SECONDS_MIN, SECONDS_MAX);
 			return -EINVAL;
 		}
 		if (c == 'c')

@@ -10,13 +10,13 @@
 /** A parsed command line. The strings point into argv, and are NULL if they were not given. */
 struct options {
 	const struct command *command;
-	const char *socket; /* --socket; STATUS_SOCKET by default */
-	const char *node; /* first operand: a node, a device or a duration */
-	const char *second; /* second operand: the reason for maintenance, the node for test */
-	unsigned seconds; /* --seconds: duration of the disk test */
-	const char *where; /* -c: a file for check and fence, a device or label for why */
+	const char *socket;   /* --socket; STATUS_SOCKET by default */
+	const char *node;     /* first operand: a node, a device or a duration */
+	const char *second;   /* second operand: the reason for maintenance, the node for test */
+	unsigned seconds;     /* --seconds: duration of the disk test */
+	const char *where;    /* -c: a file for check and fence, a device or label for why */
 	const char *textfile; /* --textfile, for metrics */
-	const char *since; /* --since, for why */
+	const char *since;    /* --since, for why */
 	bool json, watch, verbose, test, html;
 	unsigned yes; /* number of -y options, for fence-ack */
 };
@@ -27,7 +27,7 @@ struct command {
 	const char *options; /* letters of the options that it accepts besides --socket */
 	unsigned operands_min, operands_max; /* minimum and maximum number of operands */
 	int (*run)(const struct options *o); /* returns the exit status */
-	const char *missing; /* error message for a missing operand */
+	const char *missing;		     /* error message for a missing operand */
 	/* If not NULL, a program that implements the command and parses its options. */
 	const char *script;
 };

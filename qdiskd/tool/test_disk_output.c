@@ -22,7 +22,8 @@ static const char *time_text(uint64_t us, char text[24])
 
 /* ---- Progress ---- */
 
-void test_disk_progress(const struct test_disk_results *m, uint32_t stalled_ms, const struct screen *s)
+void test_disk_progress(const struct test_disk_results *m, uint32_t stalled_ms,
+			const struct screen *s)
 {
 	char text[LINE_LEN] = "", read[24], write[24] = "none";
 
@@ -166,8 +167,9 @@ void test_disk_json(const struct test_disk_results *m, FILE *out)
 	put_number(o, "wait_s", disk_report_path_s(&f->paths));
 	put_number(o, "scsi_timeout_s", f->paths.scsi_s);
 	put_close(o, '}');
-	put_numbers(o, { "interval_ms", m->params.timings.interval_ms }, { "tko", m->params.timings.tko },
-		    { "token_ms", m->params.token_ms }, { "fit_token_ms", m->result.token_ms });
+	put_numbers(o, { "interval_ms", m->params.timings.interval_ms },
+		    { "tko", m->params.timings.tko }, { "token_ms", m->params.token_ms },
+		    { "fit_token_ms", m->result.token_ms });
 	tool_findings_json(o, &m->result.report);
 	put_close(o, '}');
 	(void)fprintf(out, "%s\n", text);

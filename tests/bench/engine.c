@@ -69,7 +69,8 @@ static void on_corosync(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs)
 	*ret_cs = n->cs;
 }
 
-static void on_vote(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast, uint64_t good_until_ms)
+static void on_vote(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast,
+		    uint64_t good_until_ms)
 {
 	struct node *n = ctx;
 
@@ -169,10 +170,10 @@ static void node_open(uint32_t id, const struct qd_label *label)
 		.nodes = all,
 		.node_count = node_count,
 		.timings = { .interval_ms = interval_ms,
-		       .tko = 8,
-		       .tko_up = 2,
-		       .upgrade_wait = 2,
-		       .master_wait = 3 },
+			     .tko = 8,
+			     .tko_up = 2,
+			     .upgrade_wait = 2,
+			     .master_wait = 3 },
 		.token_ms = 15 * interval_ms,
 		.consensus_ms = 18 * interval_ms,
 		.device_timeout_ms = 7 * interval_ms,
@@ -187,14 +188,34 @@ static void node_open(uint32_t id, const struct qd_label *label)
 		n->params.node_votes[i] = 1;
 	(void)snprintf(n->params.node_name, sizeof(n->params.node_name), "node%u.example.org", id);
 	n->cs = (struct qd_corosync){
-		.connected = true, .registered = true, .ring = { .node_id = 1, .seq = 8 },
-		.members = all, .view = all, .quorate = true, .quorum = node_count,
+		.connected = true,
+		.registered = true,
+		.ring = { .node_id = 1, .seq = 8 },
+		.members = all,
+		.view = all,
+		.quorate = true,
+		.quorum = node_count,
 	};
 	n->ops = (struct qd_engine_ops){
-		.ctx = n, .clock = on_clock, .random = on_random, .read = on_read, .write = on_write,
-		.corosync = on_corosync, .vote = on_vote, .unregister = on_nothing, .kill_local_corosync = on_nothing, .kill_peer_corosync = on_node, .send_liveness = on_send_liveness,
-		.fence = on_fence, .score = on_score, .pet = on_pet, .self_fence = on_self_fence,
-		.exit = on_exit_wanted, .log_message = on_log, .alarm = on_alarm, .publish = on_publish,
+		.ctx = n,
+		.clock = on_clock,
+		.random = on_random,
+		.read = on_read,
+		.write = on_write,
+		.corosync = on_corosync,
+		.vote = on_vote,
+		.unregister = on_nothing,
+		.kill_local_corosync = on_nothing,
+		.kill_peer_corosync = on_node,
+		.send_liveness = on_send_liveness,
+		.fence = on_fence,
+		.score = on_score,
+		.pet = on_pet,
+		.self_fence = on_self_fence,
+		.exit = on_exit_wanted,
+		.log_message = on_log,
+		.alarm = on_alarm,
+		.publish = on_publish,
 	};
 	qd_engine_init(&n->engine, &n->ops, &n->params, label, 512, node_count);
 }
@@ -229,8 +250,12 @@ int main(int argc, char **argv)
 	unsigned long count = argc == 4 ? strtoul(argv[1], NULL, 10) : 0;
 	unsigned long of = argc == 4 ? strtoul(argv[2], NULL, 10) : 0;
 	unsigned long cycles = argc == 4 ? strtoul(argv[3], NULL, 10) : 0;
-	struct qd_label label = { .created_s = 1, .name = "bench", .sector_size = 512, .has_ext = true,
-				  .uuid = "bench", .capacity = QD_NODE_MAX };
+	struct qd_label label = { .created_s = 1,
+				  .name = "bench",
+				  .sector_size = 512,
+				  .has_ext = true,
+				  .uuid = "bench",
+				  .capacity = QD_NODE_MAX };
 
 	if (count < 2 || count > QD_NODE_MAX || of < 1 || of > count || !cycles) {
 		fputs("usage: bench_engine NODES NODE CYCLES\n", stderr);

@@ -109,7 +109,8 @@ static uint64_t cpu_ns(void)
 static void fds_open(long interval_ms)
 {
 	struct epoll_event tick = { .events = EPOLLIN }, done = { .events = EPOLLIN };
-	struct itimerspec every = { .it_interval = { interval_ms / 1000, interval_ms % 1000 * 1000000 },
+	struct itimerspec every = { .it_interval = { interval_ms / 1000,
+						     interval_ms % 1000 * 1000000 },
 				    .it_value = { 0, 1 } };
 
 	bell_fd = eventfd(0, EFD_CLOEXEC);
@@ -121,7 +122,8 @@ static void fds_open(long interval_ms)
 	check(bell_fd >= 0 && question_fd >= 0 && answer_fd >= 0 && done_fd >= 0, "eventfd");
 	check(tick_fd >= 0 && timerfd_settime(tick_fd, 0, &every, NULL) == 0, "timerfd");
 	check(epoll_fd >= 0 && epoll_ctl(epoll_fd, EPOLL_CTL_ADD, tick_fd, &tick) == 0 &&
-		      epoll_ctl(epoll_fd, EPOLL_CTL_ADD, done_fd, &done) == 0, "epoll");
+		      epoll_ctl(epoll_fd, EPOLL_CTL_ADD, done_fd, &done) == 0,
+	      "epoll");
 	check(io_setup(2, &context) == 0, "io_setup");
 }
 
@@ -166,11 +168,14 @@ int main(int argc, char **argv)
 	uint8_t *buffer;
 	pid_t pid;
 
-	if (device < 0 || size < WRITE_BYTES || offset < (long long)size || interval_ms < 1 || cycles < 1) {
-		fputs("usage: bench_floor DEVICE READ_BYTES WRITE_OFFSET INTERVAL_MS CYCLES\n", stderr);
+	if (device < 0 || size < WRITE_BYTES || offset < (long long)size || interval_ms < 1 ||
+	    cycles < 1) {
+		fputs("usage: bench_floor DEVICE READ_BYTES WRITE_OFFSET INTERVAL_MS CYCLES\n",
+		      stderr);
 		return 2;
 	}
-	buffer = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE, -1, 0);
+	buffer = mmap(NULL, size, PROT_READ | PROT_WRITE,
+		      MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE, -1, 0);
 	check(buffer != MAP_FAILED, "mmap");
 	fds_open(interval_ms);
 	pid = fork();

@@ -34,7 +34,7 @@ int main(int argc, char **argv)
 	for (;;) {
 		struct timespec t;
 
-		(void)clock_gettime(CLOCK_MONOTONIC, &t);	/* cannot fail */
+		(void)clock_gettime(CLOCK_MONOTONIC, &t); /* cannot fail */
 		for (long n = 1; n <= nodes; n++) {
 			uint8_t state;
 
@@ -45,7 +45,8 @@ int main(int argc, char **argv)
 			if (state == last[n])
 				continue;
 			last[n] = state;
-			if (printf("%lld%09ld n%ld %u\n", (long long)t.tv_sec, t.tv_nsec, n, state) < 0 ||
+			if (printf("%lld%09ld n%ld %u\n", (long long)t.tv_sec, t.tv_nsec, n,
+				   state) < 0 ||
 			    fflush(stdout) != 0)
 				return 1;
 		}

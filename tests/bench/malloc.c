@@ -108,7 +108,7 @@ static void __attribute__((constructor)) counts_map(void)
 		perror("bench_malloc: BENCH_MALLOC_FILE");
 		_exit(99); /* a count of zero would look like a good result */
 	}
-	(void)close(fd);	/* the mapping stays */
+	(void)close(fd); /* the mapping stays */
 	atomic_store(&mapped->allocations, atomic_load(&at_start.allocations));
 	atomic_store(&mapped->frees, atomic_load(&at_start.frees));
 	counts = mapped;

@@ -38,7 +38,7 @@
 
 struct thread {
 	pid_t tid;
-	unsigned long long at;	/* address of its last instruction */
+	unsigned long long at; /* address of its last instruction */
 	bool seen[VDSO_BYTES]; /* vDSO offsets executed during the current call */
 };
 
@@ -57,7 +57,7 @@ static uint64_t now_ns(void)
 {
 	struct timespec t;
 
-	(void)clock_gettime(CLOCK_MONOTONIC, &t);	/* cannot fail */
+	(void)clock_gettime(CLOCK_MONOTONIC, &t); /* cannot fail */
 	return (uint64_t)t.tv_sec * 1000000000u + (uint64_t)t.tv_nsec;
 }
 
@@ -124,7 +124,8 @@ static void threads_seize(struct steps *s)
 			errno = E2BIG;
 			fail("threads");
 		}
-		if (ptrace(PTRACE_SEIZE, tid, NULL, NULL) < 0 || ptrace(PTRACE_INTERRUPT, tid, NULL, NULL) < 0)
+		if (ptrace(PTRACE_SEIZE, tid, NULL, NULL) < 0 ||
+		    ptrace(PTRACE_INTERRUPT, tid, NULL, NULL) < 0)
 			fail("ptrace");
 		s->thread[s->thread_count++].tid = tid;
 	}
@@ -159,7 +160,7 @@ static void thread_step(struct steps *s, struct thread *t, int status)
 {
 	long signal = WSTOPSIG(status);
 
-	if (signal == SIGTRAP && status >> 16 == 0) {	/* a step, not the first stop */
+	if (signal == SIGTRAP && status >> 16 == 0) { /* a step, not the first stop */
 		unsigned long long at;
 
 		errno = 0;

@@ -19,7 +19,10 @@ static int timer_fd = -1;
 static int64_t interval_ns, due_ns, late_ns;
 static int completed;
 
-static int64_t ns_of(struct timespec t) { return t.tv_sec * INT64_C(1000000000) + t.tv_nsec; }
+static int64_t ns_of(struct timespec t)
+{
+	return t.tv_sec * INT64_C(1000000000) + t.tv_nsec;
+}
 
 static int64_t now(void)
 {

@@ -88,7 +88,7 @@ char *fuzz_text(struct fuzz *f)
 
 struct block_kind {
 	size_t payload; /* size of the payload in bytes */
-	size_t ext; /* size of the extension that follows it */
+	size_t ext;	/* size of the extension that follows it */
 	/*
 	 * Offset in the payload of the incarnation, which the extension's CRC covers. If this is 0,
 	 * eight zero bytes are used instead.
@@ -108,8 +108,8 @@ static void seal(uint8_t *bytes, size_t size, unsigned how, struct block_kind k)
 		qd_envelope_put(e, payload, k.payload, 0, &unused);
 	}
 	if ((how & FUZZ_SEAL_EXT) && size >= sizeof(*e) + k.payload + k.ext)
-		qd_ext_seal((void *)(payload + k.payload), k.incarnation ? payload + k.incarnation : none, e,
-			    k.ext);
+		qd_ext_seal((void *)(payload + k.payload),
+			    k.incarnation ? payload + k.incarnation : none, e, k.ext);
 }
 
 void fuzz_seal_status(uint8_t *bytes, size_t size, unsigned how, uint32_t node_id)
@@ -120,8 +120,9 @@ void fuzz_seal_status(uint8_t *bytes, size_t size, unsigned how, uint32_t node_i
 		qd_put_be32(&d->magic, QD_MAGIC_STATUS);
 		qd_put_be32(&d->node_id, node_id);
 	}
-	seal(bytes, size, how, (struct block_kind){ sizeof(*d), sizeof(struct qd_disk_status_ext),
-						    offsetof(struct qd_disk_status, incarnation) });
+	seal(bytes, size, how,
+	     (struct block_kind){ sizeof(*d), sizeof(struct qd_disk_status_ext),
+				  offsetof(struct qd_disk_status, incarnation) });
 }
 
 void fuzz_seal_label(uint8_t *bytes, size_t size, unsigned how)
@@ -132,7 +133,8 @@ void fuzz_seal_label(uint8_t *bytes, size_t size, unsigned how)
 		qd_put_be32(&d->magic, QD_MAGIC_LABEL);
 		qd_put_be32(&d->version, QD_LABEL_VERSION);
 	}
-	seal(bytes, size, how, (struct block_kind){ sizeof(*d), sizeof(struct qd_disk_label_ext), 0 });
+	seal(bytes, size, how,
+	     (struct block_kind){ sizeof(*d), sizeof(struct qd_disk_label_ext), 0 });
 }
 
 /* ---- Strings and output ---- */

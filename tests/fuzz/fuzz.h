@@ -14,8 +14,7 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 /* Abort if the condition is false, which makes libFuzzer save the input. */
-#define MUST(condition) \
-	((condition) ? (void)0 : fuzz_fail(__FILE__, __LINE__, #condition))
+#define MUST(condition) ((condition) ? (void)0 : fuzz_fail(__FILE__, __LINE__, #condition))
 _Noreturn void fuzz_fail(const char *file, int line, const char *what);
 
 /* Assert that every byte is initialized. This has an effect only under MemorySanitizer. */
@@ -56,8 +55,8 @@ char *fuzz_text(struct fuzz *f);
  */
 enum {
 	FUZZ_SEAL_MAGIC = 1 << 0, /* payload: magic, and the node ID or label version */
-	FUZZ_SEAL = 1 << 1, /* envelope: magic, length, both CRCs */
-	FUZZ_SEAL_EXT = 1 << 2, /* extension: magic, version, length, CRC */
+	FUZZ_SEAL = 1 << 1,	  /* envelope: magic, length, both CRCs */
+	FUZZ_SEAL_EXT = 1 << 2,	  /* extension: magic, version, length, CRC */
 };
 void fuzz_seal_status(uint8_t *bytes, size_t size, unsigned how, uint32_t node_id);
 void fuzz_seal_label(uint8_t *bytes, size_t size, unsigned how);

@@ -30,7 +30,8 @@ static void output_fill(struct fuzz *f, const char *password, struct runner_slot
 	while (f->left && total < sizeof(all)) {
 		size_t room = sizeof(all) - total, piece = fuzz_u8(f) * 4u;
 		struct fuzz secret = { (const uint8_t *)password, strlen(password) };
-		size_t n = fuzz_bytes(piece ? f : &secret, all + total, piece && piece < room ? piece : room);
+		size_t n = fuzz_bytes(piece ? f : &secret, all + total,
+				      piece && piece < room ? piece : room);
 		char *exact = malloc(n ? n : 1);
 
 		MUST(exact);

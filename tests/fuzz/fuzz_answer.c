@@ -19,10 +19,10 @@
 static int fake_clock(clockid_t clock, struct timespec *t);
 int fence_qdisk_main(int argc, char **argv);
 static FILE *no_agent(const char *command, const char *type);
-#define clock_gettime fake_clock
+#define clock_gettime	     fake_clock
 #define poll(fds, count, ms) ((void)(ms), 0) /* used only to sleep */
-#define main fence_qdisk_main
-#define popen no_agent /* would run a real agent */
+#define main		     fence_qdisk_main
+#define popen		     no_agent /* would run a real agent */
 #include "agents/fence_qdisk.c"
 #undef main
 #undef popen
@@ -62,7 +62,8 @@ bool fence_agent_uses_keys(struct fence_session *s, const char *agent)
 	return false;
 }
 
-bool fence_device_trusted(struct fence_session *s, const char *node, const char *agent, const char *args)
+bool fence_device_trusted(struct fence_session *s, const char *node, const char *agent,
+			  const char *args)
 {
 	(void)s, (void)node, (void)agent, (void)args;
 	return true;
@@ -91,7 +92,8 @@ enum fence_outcome fence_pacemaker_confirm(struct fence_session *s)
  * Answer a request from the fuzz input. One byte decides whether the connection is refused;
  * otherwise the next line is the reply. Once the input is used up, requests time out.
  */
-int tool_ask(const char *path, const char *request, unsigned timeout_ms, char *ret_reply, size_t size)
+int tool_ask(const char *path, const char *request, unsigned timeout_ms, char *ret_reply,
+	     size_t size)
 {
 	char line[300];
 
@@ -130,7 +132,8 @@ static int run(const char *text, bool ack, struct fuzz_out *out)
 	stdin = fmemopen((void *)(uintptr_t)text, strlen(text) + 1, "r"); /* never written to */
 	MUST(stdin);
 	stdout = stderr = out->stream;
-	code = ack ? cmd_fence_ack(&(struct options){ .socket = "/sock", .node = "n2", .yes = 2 }) : fence_qdisk_main(1, argv);
+	code = ack ? cmd_fence_ack(&(struct options){ .socket = "/sock", .node = "n2", .yes = 2 })
+		   : fence_qdisk_main(1, argv);
 	(void)fclose(stdin);
 	stdin = in;
 	stdout = o;

@@ -59,7 +59,8 @@ static void check_same_bytes(const uint8_t *found, const uint8_t *written, bool 
 	MUST(memcmp(&x, &y, sizeof(x)) == 0);
 }
 
-static void check_accepted(const uint8_t *bytes, size_t size, uint32_t node_id, const struct qd_block *block)
+static void check_accepted(const uint8_t *bytes, size_t size, uint32_t node_id,
+			   const struct qd_block *block)
 {
 	const struct qd_disk_envelope *e = (const void *)bytes;
 	static uint8_t written[QD_STATUS_BYTES], again[QD_STATUS_BYTES];

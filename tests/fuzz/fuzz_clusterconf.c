@@ -95,7 +95,8 @@ static void check_params(void)
 	for (uint32_t i = 0; i < config.node_count; i++) {
 		cs_config->node[i].node_id = config.node[i].node_id;
 		cs_config->node[i].votes = config.node[i].votes;
-		memcpy(cs_config->node[i].name, config.node[i].name, sizeof(cs_config->node[i].name));
+		memcpy(cs_config->node[i].name, config.node[i].name,
+		       sizeof(cs_config->node[i].name));
 	}
 	cs_config->node_count = config.node_count;
 	(void)fuzz_params_check(&config, cs_config);
@@ -121,7 +122,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		const char *wrong;
 
 		if (config.corosync_conf_only)
-			memcpy(config.file, path, strlen(path) + 1);	/* as config.c does */
+			memcpy(config.file, path, strlen(path) + 1); /* as config.c does */
 		wrong = config_invalid(&config);
 		MUST(wrong == NULL);
 		(void)config_names_device(&config, error, sizeof(error));

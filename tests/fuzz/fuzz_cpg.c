@@ -165,7 +165,9 @@ static void membership_changes(void)
 /* Submit a vote. The vote is confirmed only when an echo that was sent after it has returned. */
 static void submit_vote(struct cs *cs, bool cast)
 {
-	struct cs_vote vote = { .seq = 1, .ring = { 1, seq }, .cast = cast, .good_until_ms = UINT64_MAX };
+	struct cs_vote vote = {
+		.seq = 1, .ring = { 1, seq }, .cast = cast, .good_until_ms = UINT64_MAX
+	};
 
 	if (cs_echo_vote(&cs->echo, &vote, cs->vote_proven, 1000, fake_ms))
 		cs_echo_polled(&cs->echo, &vote, cast, true, 1000, fake_ms, fake_ms);
@@ -217,7 +219,8 @@ static void check(unsigned node)
 
 	MUST(memcmp(&baseline->echo, &attacked->echo, sizeof(baseline->echo)) == 0);
 	MUST(baseline->vote_proven == attacked->vote_proven);
-	MUST(liveness_msg_disk_failed(&baseline->liveness_msg, 3) == liveness_msg_disk_failed(&attacked->liveness_msg, 3));
+	MUST(liveness_msg_disk_failed(&baseline->liveness_msg, 3) ==
+	     liveness_msg_disk_failed(&attacked->liveness_msg, 3));
 	MUST(baseline->echo.returned <= baseline->echo.sent);
 }
 

@@ -58,7 +58,9 @@ static size_t members_take(struct fuzz *f, struct cpg_address list[GROUP_MAX])
 	size_t count = fuzz_u8(f) % (GROUP_MAX + 1);
 
 	for (size_t i = 0; i < count; i++)
-		list[i] = (struct cpg_address){ .nodeid = fuzz_u8(f) % 5, .pid = fuzz_u8(f) % 4, .reason = 1 };
+		list[i] = (struct cpg_address){ .nodeid = fuzz_u8(f) % 5,
+						.pid = fuzz_u8(f) % 4,
+						.reason = 1 };
 	return count;
 }
 

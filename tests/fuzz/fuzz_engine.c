@@ -25,9 +25,13 @@ static struct {
 	uint32_t score;
 	uint64_t vouched_ms; /* when a peer last acknowledged this node's liveness */
 	bool read_out, ended;
-	uint32_t write_out; /* bit n is set while a write to slot n is in flight */
+	uint32_t write_out;		   /* bit n is set while a write to slot n is in flight */
 	uint64_t heartbeat_seq[SLOTS + 1]; /* heartbeat sequence numbers of the simulated peers */
-	struct { uint64_t seq; struct qd_ring_id ring; bool cast; } asked;
+	struct {
+		uint64_t seq;
+		struct qd_ring_id ring;
+		bool cast;
+	} asked;
 	uint64_t fence_incarnation[SLOTS + 1];
 } w;
 static struct qd_engine engine;
@@ -64,7 +68,8 @@ static void check_own(const struct qd_block *b)
 {
 	MUST((b->online & ~params.nodes) == 0);
 	MUST((b->master_mask & ~params.nodes) == 0);
-	MUST(b->master_mask == 0 || (b->state == QD_STATE_MASTER && qd_has(b->master_mask, LOCAL_ID)));
+	MUST(b->master_mask == 0 ||
+	     (b->state == QD_STATE_MASTER && qd_has(b->master_mask, LOCAL_ID)));
 	MUST(b->state != QD_STATE_EVICTED);
 	MUST(b->has_ext);
 	MUST(b->message != QD_MSG_ACK || is_node(b->argument));
@@ -101,7 +106,8 @@ static void op_corosync(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs)
 	*ret_cs = w.cs;
 }
 
-static void op_vote(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast, uint64_t good_until_ms)
+static void op_vote(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast,
+		    uint64_t good_until_ms)
 {
 	const struct qd_state *s = &engine.state;
 
@@ -162,7 +168,8 @@ static uint32_t op_pet(void *ctx)
 	 * The engine may pet the watchdog only if its heartbeat or a liveness ack is more recent
 	 * than withdraw_timeout, or during a disk outage, when no peer can replace this node.
 	 */
-	MUST(qd_heartbeat_age_ms(&engine.state, w.now_ms) < (TKO - 1) * INTERVAL_MS || w.now_ms - w.vouched_ms < (TKO - 1) * INTERVAL_MS ||
+	MUST(qd_heartbeat_age_ms(&engine.state, w.now_ms) < (TKO - 1) * INTERVAL_MS ||
+	     w.now_ms - w.vouched_ms < (TKO - 1) * INTERVAL_MS ||
 	     engine.state.liveness.disk_outage);
 	return 2000;
 }
@@ -218,11 +225,24 @@ static void op_publish(void *ctx, const struct qd_state *s, uint64_t now_ms, uin
 }
 
 static const struct qd_engine_ops ops = {
-	.clock = op_clock, .random = op_random, .read = op_read, .write = op_write,
-	.corosync = op_corosync, .vote = op_vote, .unregister = op_unregister,
-	.kill_local_corosync = op_kill_local_corosync, .kill_peer_corosync = op_kill_peer_corosync, .fence = op_fence, .score = op_score,
-	.pet = op_pet, .send_liveness = op_send_liveness, .self_fence = op_self_fence, .exit = op_exit, .log_message = op_log_message,
-	.alarm = op_alarm, .publish = op_publish,
+	.clock = op_clock,
+	.random = op_random,
+	.read = op_read,
+	.write = op_write,
+	.corosync = op_corosync,
+	.vote = op_vote,
+	.unregister = op_unregister,
+	.kill_local_corosync = op_kill_local_corosync,
+	.kill_peer_corosync = op_kill_peer_corosync,
+	.fence = op_fence,
+	.score = op_score,
+	.pet = op_pet,
+	.send_liveness = op_send_liveness,
+	.self_fence = op_self_fence,
+	.exit = op_exit,
+	.log_message = op_log_message,
+	.alarm = op_alarm,
+	.publish = op_publish,
 };
 
 /* ---- Events ---- */
@@ -246,12 +266,22 @@ static void peer_writes_heartbeat(struct fuzz *f)
 {
 	uint32_t id = 1 + fuzz_u8(f) % SLOTS;
 	uint8_t how = fuzz_u8(f);
-	static const uint8_t states[] = { QD_STATE_RUN, QD_STATE_MASTER, QD_STATE_INIT, QD_STATE_NONE };
+	static const uint8_t states[] = { QD_STATE_RUN, QD_STATE_MASTER, QD_STATE_INIT,
+					  QD_STATE_NONE };
 	struct qd_block b = {
-		.node_id = id, .writer_id = id, .state = (enum qd_node_state)states[how & 3],
-		.incarnation = 0xA000u + id, .score = 1, .score_max = 1, .has_ext = !(how & 1 << 6),
-		.message = (enum qd_message)(how >> 2 & 3), .wall_s = ++w.heartbeat_seq[id],
-		.ext = { .heartbeat_seq = w.heartbeat_seq[id], .interval_ms = INTERVAL_MS, .tko = TKO, .ring = w.cs.ring,
+		.node_id = id,
+		.writer_id = id,
+		.state = (enum qd_node_state)states[how & 3],
+		.incarnation = 0xA000u + id,
+		.score = 1,
+		.score_max = 1,
+		.has_ext = !(how & 1 << 6),
+		.message = (enum qd_message)(how >> 2 & 3),
+		.wall_s = ++w.heartbeat_seq[id],
+		.ext = { .heartbeat_seq = w.heartbeat_seq[id],
+			 .interval_ms = INTERVAL_MS,
+			 .tko = TKO,
+			 .ring = w.cs.ring,
 			 .members = w.cs.members },
 	};
 
@@ -368,28 +398,55 @@ static void event_happens(struct fuzz *f)
 	uint8_t event = fuzz_u8(f), how;
 
 	switch (event % 16) {
-	case 0: case 1: case 2: cycle_passes(f); break;
-	case 3: peer_writes_heartbeat(f); break;
-	case 4: slot_patch(f); break;
-	case 5: w.now_ms += fuzz_u8(f) * 10u; break;
-	case 6: qd_engine_tick(&engine, fuzz_u8(f) % 4); break;
-	case 7: read_ends(fuzz_u8(f) % 4); break;
-	case 8: writes_end(fuzz_u8(f) % 4); break;
-	case 9: vote_is_answered(fuzz_u8(f) & 1); break;
+	case 0:
+	case 1:
+	case 2:
+		cycle_passes(f);
+		break;
+	case 3:
+		peer_writes_heartbeat(f);
+		break;
+	case 4:
+		slot_patch(f);
+		break;
+	case 5:
+		w.now_ms += fuzz_u8(f) * 10u;
+		break;
+	case 6:
+		qd_engine_tick(&engine, fuzz_u8(f) % 4);
+		break;
+	case 7:
+		read_ends(fuzz_u8(f) % 4);
+		break;
+	case 8:
+		writes_end(fuzz_u8(f) % 4);
+		break;
+	case 9:
+		vote_is_answered(fuzz_u8(f) & 1);
+		break;
 	case 10:
 		membership_set(w.cs.ring.seq + 1, fuzz_u8(f) & params.nodes);
 		qd_engine_corosync_changed(&engine);
 		break;
-	case 11: corosync_changes(f); break;
+	case 11:
+		corosync_changes(f);
+		break;
 	case 12:
 		how = fuzz_u8(f);
 		if (w.fence_incarnation[1 + how % NODES])
-			qd_engine_fenced(&engine, 1 + how % NODES, w.fence_incarnation[1 + how % NODES],
+			qd_engine_fenced(&engine, 1 + how % NODES,
+					 w.fence_incarnation[1 + how % NODES],
 					 (enum qd_fence_result)(1 + how / 16 % 3));
 		break;
-	case 13: w.score = fuzz_u8(f) & 1; break;
-	case 14: label_restore(); break;
-	default: qd_engine_stop(&engine); break;
+	case 13:
+		w.score = fuzz_u8(f) & 1;
+		break;
+	case 14:
+		label_restore();
+		break;
+	default:
+		qd_engine_stop(&engine);
+		break;
 	}
 	if (!w.ended)
 		alarm_fires();
@@ -397,8 +454,11 @@ static void event_happens(struct fuzz *f)
 
 static void world_begin(uint8_t flags)
 {
-	static const struct qd_label label = { .name = "alpha", .sector_size = 512, .has_ext = true,
-					       .capacity = QD_NODE_MAX_CMAN, .uuid = { 1 } };
+	static const struct qd_label label = { .name = "alpha",
+					       .sector_size = 512,
+					       .has_ext = true,
+					       .capacity = QD_NODE_MAX_CMAN,
+					       .uuid = { 1 } };
 
 	memset(&w, 0, sizeof(w));
 	w.now_ms = 100000;
@@ -412,10 +472,10 @@ static void world_begin(uint8_t flags)
 		.node_votes = { 1, 1, 1, 1, 1 },
 		.votes = NODES - 1,
 		.timings = { .interval_ms = INTERVAL_MS,
-		       .tko = TKO,
-		       .tko_up = 2,
-		       .upgrade_wait = 2,
-		       .master_wait = 3 },
+			     .tko = TKO,
+			     .tko_up = 2,
+			     .upgrade_wait = 2,
+			     .master_wait = 3 },
 		.token_ms = 3000,
 		.consensus_ms = 3600,
 		.device_timeout_ms = (TKO - 1) * INTERVAL_MS,

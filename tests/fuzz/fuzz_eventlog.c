@@ -35,7 +35,8 @@ static void fill(struct fuzz *f, uint8_t *eventlog)
 {
 	while (f->left) {
 		unsigned how = fuzz_u8(f), place = fuzz_u8(f) % QD_EVENTLOG_EVENTS;
-		uint8_t *at = eventlog + (how & 1) * QD_EVENTLOG_BYTES + (size_t)place * QD_EVENT_BYTES;
+		uint8_t *at =
+			eventlog + (how & 1) * QD_EVENTLOG_BYTES + (size_t)place * QD_EVENT_BYTES;
 
 		(void)fuzz_bytes(f, at, QD_EVENT_BYTES);
 		if (how & 2)
@@ -49,9 +50,11 @@ static void fill(struct fuzz *f, uint8_t *eventlog)
  */
 static void check_page(const struct tool_area *area, const struct timeline *timeline)
 {
-	struct report r = {
-		.area = area, .timeline = timeline, .since_ms = 0, .now_ms = UINT64_MAX / 2, .host = "n1"
-	};
+	struct report r = { .area = area,
+			    .timeline = timeline,
+			    .since_ms = 0,
+			    .now_ms = UINT64_MAX / 2,
+			    .host = "n1" };
 	char *page = NULL;
 	size_t size = 0;
 	FILE *out = open_memstream(&page, &size);

@@ -45,7 +45,9 @@ static void check_inherit(const uint8_t *found, uint32_t node_id)
 {
 	static uint8_t local[QD_HISTORY_BYTES];
 	static struct qd_history history;
-	struct qd_history_record r = { .cycle = 1, .now_ms = 5, .heartbeat_age_ms = UINT32_MAX, .ring_node = 200 };
+	struct qd_history_record r = {
+		.cycle = 1, .now_ms = 5, .heartbeat_age_ms = UINT32_MAX, .ring_node = 200
+	};
 
 	qd_history_begin(local, &(struct qd_history_head){ .node_id = node_id, .incarnation = 9 });
 	qd_history_inherit(local, found);

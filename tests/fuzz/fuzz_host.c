@@ -14,7 +14,7 @@
 static int host_open(const char *path);
 
 /* These files are included so that every file that they open is served from the input. */
-#define open(path, ...) host_open(path)
+#define open(path, ...)	  host_open(path)
 #define fopen(path, mode) fdopen(host_open(path), "r")
 #include "system/file.c"
 #include "../../mkqdisk/mk_in_use.c"

@@ -52,11 +52,13 @@ static void intruder_sends(struct fuzz *f)
 	size_t size, at;
 
 	if (how & 2) {
-		const struct qd_liveness_msg msg = { .disk_failed = how & 8, .acked = how & 32 ? 7 : 0 };
+		const struct qd_liveness_msg msg = { .disk_failed = how & 8,
+						     .acked = how & 32 ? 7 : 0 };
 
 		intruder.ring = baseline[1].ring;
 		for (uint32_t id = 1; id <= NODES; id++)
-			intruder.heard[id - 1].number = baseline[id].number + (how & 4 ? fuzz_u8(f) : 0);
+			intruder.heard[id - 1].number =
+				baseline[id].number + (how & 4 ? fuzz_u8(f) : 0);
 		size = liveness_msg_encode(&intruder, INTRUDER, &msg, now_ms, bytes);
 		at = fuzz_u8(f) % size;
 		if (how & 16)
@@ -90,7 +92,8 @@ static void check(uint32_t local_id)
 	MUST(attacked[local_id].liveness_acked_ms <= now_ms);
 	for (uint32_t id = 1; id <= NODES; id++)
 		MUST(!qd_has(dead, id) || reported_disk_failed[id]);
-	MUST((liveness_msg_disk_failed(&attacked[local_id], qd_bit(INTRUDER)) & ~qd_bit(INTRUDER)) == 0);
+	MUST((liveness_msg_disk_failed(&attacked[local_id], qd_bit(INTRUDER)) &
+	      ~qd_bit(INTRUDER)) == 0);
 }
 
 static void membership_changes(void)

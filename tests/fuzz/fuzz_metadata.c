@@ -53,7 +53,8 @@ static bool is_required(const struct clusterconf_agent *agent, const char *name)
 	return false;
 }
 
-static void on_finding(void *arg, enum clusterconf_wrong kind, bool device, const char *attribute, const char *other)
+static void on_finding(void *arg, enum clusterconf_wrong kind, bool device, const char *attribute,
+		       const char *other)
 {
 	const struct given *g = arg;
 
@@ -61,8 +62,8 @@ static void on_finding(void *arg, enum clusterconf_wrong kind, bool device, cons
 	MUST(strlen(attribute) < CLUSTERCONF_WORD_LEN);
 	MUST(strlen(other) < CLUSTERCONF_WORD_LEN);
 	MUST(strchr(attribute, '=') == NULL || kind == CLUSTERCONF_MISSING_ATTRIBUTE);
-	MUST(kind == CLUSTERCONF_UNKNOWN_ATTRIBUTE ? is_key(g->args, attribute) :
-						      is_required(g->agent, attribute));
+	MUST(kind == CLUSTERCONF_UNKNOWN_ATTRIBUTE ? is_key(g->args, attribute)
+						   : is_required(g->agent, attribute));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

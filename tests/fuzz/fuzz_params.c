@@ -23,7 +23,8 @@ static void check_constraints(const struct qd_params *p, const struct qd_cs_conf
 	MUST(qd_vote_expiry_wait_ms(p) < UINT32_MAX * 8ull);
 }
 
-const struct qd_params *fuzz_params_check(const struct qd_config *config, const struct qd_cs_config *cs_config)
+const struct qd_params *fuzz_params_check(const struct qd_config *config,
+					  const struct qd_cs_config *cs_config)
 {
 	static struct qd_findings findings;
 	static struct qd_params params;

@@ -8,6 +8,7 @@
 #include "qd_config.h"
 
 /* Return the effective parameters, which are valid until the next call, or NULL on errors. */
-const struct qd_params *fuzz_params_check(const struct qd_config *config, const struct qd_cs_config *facts);
+const struct qd_params *fuzz_params_check(const struct qd_config *config,
+					  const struct qd_cs_config *facts);
 
 #endif

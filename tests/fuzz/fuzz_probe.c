@@ -27,9 +27,16 @@ static void answer_fill(struct answer *a)
 /* Overwrite some bytes of the reply. The input selects a member, an offset and the new bytes. */
 static void answer_patch(struct fuzz *f, struct answer *a)
 {
-	void *const part[] = { a, &a->probe.corruption, &a->probe.label, a->probe.label.name, a->probe.label.cluster,
-			       &a->probe.label.has_ext, &a->probe.content, a->probe.content.text };
-	uint8_t *at = part[fuzz_u8(f) % (sizeof(part) / sizeof(part[0]))], *end = (uint8_t *)(a + 1);
+	void *const part[] = { a,
+			       &a->probe.corruption,
+			       &a->probe.label,
+			       a->probe.label.name,
+			       a->probe.label.cluster,
+			       &a->probe.label.has_ext,
+			       &a->probe.content,
+			       a->probe.content.text };
+	uint8_t *at = part[fuzz_u8(f) % (sizeof(part) / sizeof(part[0]))],
+		*end = (uint8_t *)(a + 1);
 
 	at += fuzz_u8(f) % (end - at);
 	(void)fuzz_bytes(f, at, fuzz_u8(f) % (size_t)(end - at + 1));

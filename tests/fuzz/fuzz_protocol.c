@@ -42,7 +42,8 @@ static void block_take(struct fuzz *f, uint32_t id)
 		slot.result = QD_SLOT_OK;
 	if ((how & 0x10) && slot.result == QD_SLOT_OK) { /* a live peer in this partition */
 		slot.block.has_ext = true;
-		slot.block.ext.heartbeat_seq = with_foreign.slots[id - 1].block.ext.heartbeat_seq + 1;
+		slot.block.ext.heartbeat_seq =
+			with_foreign.slots[id - 1].block.ext.heartbeat_seq + 1;
 		slot.block.ext.ring = in.cs.ring;
 		slot.block.ext.members = in.cs.members;
 	}
@@ -151,7 +152,8 @@ static void cycle(struct fuzz *f, uint8_t how)
 	in.wrote = how & 4 ? (enum qd_io)(fuzz_u8(f) % 3) : QD_IO_OK;
 	if (plain.state.own.completed || plain.state.cycle.write_in_flight)
 		both_step();
-	plain.slots[LOCAL_ID - 1].block = with_foreign.slots[LOCAL_ID - 1].block = plain.state.own.block;
+	plain.slots[LOCAL_ID - 1].block = with_foreign.slots[LOCAL_ID - 1].block =
+		plain.state.own.block;
 	plain.slots[LOCAL_ID - 1].result = with_foreign.slots[LOCAL_ID - 1].result = QD_SLOT_OK;
 	in.cs.polled_seq = plain.state.vote.seq;
 	in.cs.polled_ring = in.cs.ring;
@@ -187,7 +189,8 @@ static void step(struct fuzz *f)
 	uint8_t event = fuzz_u8(f);
 
 	switch (event & 7) {
-	case 0: case 1:
+	case 0:
+	case 1:
 		block_take(f, 1 + fuzz_u8(f) % QD_NODE_MAX);
 		break;
 	case 2:
@@ -218,10 +221,10 @@ static void begin(struct fuzz *f)
 		.nodes = fuzz_u64(f) | qd_bit(LOCAL_ID),
 		.votes = 1,
 		.timings = { .interval_ms = INTERVAL_MS,
-		       .tko = TKO,
-		       .tko_up = 2,
-		       .upgrade_wait = 2,
-		       .master_wait = 3 },
+			     .tko = TKO,
+			     .tko_up = 2,
+			     .upgrade_wait = 2,
+			     .master_wait = 3 },
 		.token_ms = 3000,
 		.consensus_ms = 3600,
 		.device_timeout_ms = (TKO - 1) * INTERVAL_MS,
@@ -238,8 +241,13 @@ static void begin(struct fuzz *f)
 	memset(&plain, 0, sizeof(plain));
 	memset(&with_foreign, 0, sizeof(with_foreign));
 	in = (struct qd_input){ .now_ms = 100000, .random = 0x2222, .score = 1, .score_max = 1 };
-	in.cs = (struct qd_corosync){ .connected = true, .registered = true, .quorate = true, .quorum = 2,
-				      .ring = { 1, 1 }, .members = params.nodes, .view = params.nodes };
+	in.cs = (struct qd_corosync){ .connected = true,
+				      .registered = true,
+				      .quorate = true,
+				      .quorum = 2,
+				      .ring = { 1, 1 },
+				      .members = params.nodes,
+				      .view = params.nodes };
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++)
 		plain.slots[id - 1].result = with_foreign.slots[id - 1].result = QD_SLOT_CORRUPT;
 	qd_state_init(&plain.state, &params, 0x1111, in.now_ms);

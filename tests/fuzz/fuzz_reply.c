@@ -25,12 +25,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	MUST(code == TOOL_OK || code == TOOL_NO || code == TOOL_COROSYNC || code == -EBADMSG);
 	fuzz_out_open(&out);
-	screen = (struct screen){ .out = out.stream, .width = SCREEN_WIDTH_MIN + (unsigned)(size % 100) };
+	screen = (struct screen){ .out = out.stream,
+				  .width = SCREEN_WIDTH_MIN + (unsigned)(size % 100) };
 	shown = tool_status_show(reply, &screen, true);
 	MUST(shown == code);
 	metrics_print(reply, out.stream);
 	fuzz_out_check(&out);
-	state = plugin_evaluate(reply, &(struct plugin_limits){ .warning_ms = 1 }, line, sizeof(line));
+	state = plugin_evaluate(reply, &(struct plugin_limits){ .warning_ms = 1 }, line,
+				sizeof(line));
 	MUST(state <= PLUGIN_UNKNOWN && (code >= 0 || state == PLUGIN_UNKNOWN));
 	MUST(strnlen(line, sizeof(line)) < sizeof(line) && !strpbrk(line, "\n\033"));
 	free(reply);

@@ -19,7 +19,7 @@ static void stub_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t inc
 #define qd_engine_maintenance stub_maintenance
 static void stub_maintenance(struct qd_engine *engine, uint32_t seconds);
 #define pending_reexec_reply stub_restart
-#define reload_reply  stub_reload
+#define reload_reply	     stub_reload
 static size_t stub_restart(struct daemon *daemon, bool begin, char *text, size_t size);
 static size_t stub_reload(struct daemon *daemon, bool begin, char *text, size_t size);
 #include "daemon/control.c"
@@ -98,7 +98,8 @@ bool fence_monitor_test_soon(struct daemon *daemon, uint32_t node_id)
 	return true;
 }
 
-void fence_monitor_record(struct daemon *daemon, uint32_t node_id, enum fence_outcome outcome, const char *reason)
+void fence_monitor_record(struct daemon *daemon, uint32_t node_id, enum fence_outcome outcome,
+			  const char *reason)
 {
 	(void)daemon, (void)outcome;
 	MUST(by_root && qd_has(d.params.nodes, node_id) && reason);
@@ -155,7 +156,8 @@ static void daemon_fill(struct fuzz *f)
 		uint8_t how = fuzz_u8(f);
 
 		d.cs_config.node[i].node_id = i + 1;
-		(void)snprintf(d.cs_config.node[i].name, sizeof(d.cs_config.node[i].name), "%s", names[i]);
+		(void)snprintf(d.cs_config.node[i].name, sizeof(d.cs_config.node[i].name), "%s",
+			       names[i]);
 		m->block_valid = how & 1;
 		m->heartbeat_seen = how & 2;
 		m->fenced = how & 4;
@@ -171,13 +173,15 @@ static void daemon_fill(struct fuzz *f)
 /* Return true if the request begins with a command of fence_qdisk, qdisk-tool or fence_node. */
 static bool is_known_request(const char *request)
 {
-	static const char *const commands[] = { "fence",	    "fence-lun",    "fence-wait",
-					     "fence-power", "fence-list",   "fence-missing",
-					     "fence-done",  "fence-join",   "fence-ack",
-					     "restart",	    "restart-wait", "reload",
-					     "reload-wait", "maintenance",  "fence-tested",
-					     "fence-locked", "maintenance-wait",
-					     "fence-incarnation", "fence-heartbeat" };
+	static const char *const commands[] = {
+		"fence",	  "fence-lun",	      "fence-wait",
+		"fence-power",	  "fence-list",	      "fence-missing",
+		"fence-done",	  "fence-join",	      "fence-ack",
+		"restart",	  "restart-wait",     "reload",
+		"reload-wait",	  "maintenance",      "fence-tested",
+		"fence-locked",	  "maintenance-wait", "fence-incarnation",
+		"fence-heartbeat"
+	};
 	size_t size = strcspn(request, " ");
 
 	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
@@ -211,7 +215,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		text[used - 1] = '\0';
 		MUST(strncmp(request, "fence-list", 10) == 0 || fuzz_one_line(text));
 		/* Running or queued poison-pill fencing does not involve Pacemaker. */
-		if (strcmp(request, "fence-lun n2") == 0 && (m->poison_pill_active || m->poison_pill_wanted))
+		if (strcmp(request, "fence-lun n2") == 0 &&
+		    (m->poison_pill_active || m->poison_pill_wanted))
 			MUST(!strstr(text, "Pacemaker"));
 	}
 	free(request);

@@ -24,7 +24,8 @@ static const char *key_prefix;
 
 /* ---- Stubs for libcmap and the corosync adapter ---- */
 
-cs_error_t cmap_get(cmap_handle_t handle, const char *key, void *value, size_t *size, cmap_value_types_t *type)
+cs_error_t cmap_get(cmap_handle_t handle, const char *key, void *value, size_t *size,
+		    cmap_value_types_t *type)
 {
 	(void)handle;
 	for (unsigned i = 0; i < key_count; i++) {
@@ -55,7 +56,8 @@ cs_error_t cmap_iter_next(cmap_handle_t handle, cmap_iter_handle_t iter, char *k
 			  cmap_value_types_t *type)
 {
 	(void)handle, (void)iter;
-	while (key_next < key_count && strncmp(map[key_next].key, key_prefix, strlen(key_prefix)) != 0)
+	while (key_next < key_count &&
+	       strncmp(map[key_next].key, key_prefix, strlen(key_prefix)) != 0)
 		key_next++;
 	if (key_next == key_count)
 		return CS_ERR_NO_SECTIONS;
@@ -103,8 +105,9 @@ static void value_take(struct fuzz *f, unsigned i, uint8_t how)
 		cmap_value_types_t type;
 		size_t size;
 	} numbers[] = {
-		{ CMAP_VALUETYPE_UINT32, 4 }, { CMAP_VALUETYPE_INT8, 1 }, { CMAP_VALUETYPE_UINT8, 1 },
-		{ CMAP_VALUETYPE_INT64, 8 }, { CMAP_VALUETYPE_UINT64, 8 }, { CMAP_VALUETYPE_INT16, 2 },
+		{ CMAP_VALUETYPE_UINT32, 4 }, { CMAP_VALUETYPE_INT8, 1 },
+		{ CMAP_VALUETYPE_UINT8, 1 },  { CMAP_VALUETYPE_INT64, 8 },
+		{ CMAP_VALUETYPE_UINT64, 8 }, { CMAP_VALUETYPE_INT16, 2 },
 	};
 	unsigned n = (how >> 4) % 8;
 
@@ -126,16 +129,33 @@ static void value_take(struct fuzz *f, unsigned i, uint8_t how)
 static void key_take(struct fuzz *f, unsigned i, uint8_t how)
 {
 	static const char *const known[] = {
-		"runtime.votequorum.this_node_id", "nodelist.local_node_pos", "totem.cluster_name",
-		"runtime.config.totem.token", "runtime.config.totem.consensus", "quorum.device.model",
-		"quorum.device.votes", "quorum.device.timeout", "quorum.device.sync_timeout",
-		"quorum.provider", "quorum.expected_votes", "quorum.two_node", "quorum.wait_for_all",
-		"quorum.device.qdisk.label", "quorum.device.qdisk.interval", "quorum.device.qdisk.tko",
-		"quorum.device.qdisk.fence", "quorum.device.qdisk.status_file",
-		"quorum.device.heuristics.mode", "quorum.device.heuristics.exec_a",
-		"quorum.device.heuristics.score_a", "quorum.device.heuristics.exec_b",
-		"quorum.device.heuristics.interval_b", "logging.to_syslog", "logging.syslog_facility",
-		"logging.logger_subsys.QDISKD.logfile", "logging.logger_subsys.QDISKD.debug",
+		"runtime.votequorum.this_node_id",
+		"nodelist.local_node_pos",
+		"totem.cluster_name",
+		"runtime.config.totem.token",
+		"runtime.config.totem.consensus",
+		"quorum.device.model",
+		"quorum.device.votes",
+		"quorum.device.timeout",
+		"quorum.device.sync_timeout",
+		"quorum.provider",
+		"quorum.expected_votes",
+		"quorum.two_node",
+		"quorum.wait_for_all",
+		"quorum.device.qdisk.label",
+		"quorum.device.qdisk.interval",
+		"quorum.device.qdisk.tko",
+		"quorum.device.qdisk.fence",
+		"quorum.device.qdisk.status_file",
+		"quorum.device.heuristics.mode",
+		"quorum.device.heuristics.exec_a",
+		"quorum.device.heuristics.score_a",
+		"quorum.device.heuristics.exec_b",
+		"quorum.device.heuristics.interval_b",
+		"logging.to_syslog",
+		"logging.syslog_facility",
+		"logging.logger_subsys.QDISKD.logfile",
+		"logging.logger_subsys.QDISKD.debug",
 	};
 	static const char *const field[] = { "nodeid", "quorum_votes", "name", "ring0_addr" };
 	const size_t count = sizeof(known) / sizeof(known[0]);
@@ -170,7 +190,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (rc == 0) {
 		MUST(cs_config->known);
 		MUST(cs_config->node_count <= QD_NODE_MAX);
-		MUST(strnlen(cs_config->cluster, sizeof(cs_config->cluster)) < sizeof(cs_config->cluster));
+		MUST(strnlen(cs_config->cluster, sizeof(cs_config->cluster)) <
+		     sizeof(cs_config->cluster));
 	} else {
 		MUST(rc < 0);
 		MUST(error[0]);

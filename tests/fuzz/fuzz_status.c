@@ -46,8 +46,11 @@ static bool utf8(const char *text)
 	const unsigned char *s = (const void *)text;
 
 	while (*s) {
-		unsigned more = *s < 0x80 ? 0 : *s >= 0xc2 && *s < 0xe0 ? 1 : *s >= 0xe0 && *s < 0xf0 ? 2 :
-				*s >= 0xf0 && *s < 0xf5 ? 3 : 9;
+		unsigned more = *s < 0x80		  ? 0
+				: *s >= 0xc2 && *s < 0xe0 ? 1
+				: *s >= 0xe0 && *s < 0xf0 ? 2
+				: *s >= 0xf0 && *s < 0xf5 ? 3
+							  : 9;
 
 		if (more == 9 || (*s == 0xe0 && s[1] < 0xa0) || (*s == 0xed && s[1] >= 0xa0) ||
 		    (*s == 0xf0 && s[1] < 0x90) || (*s == 0xf4 && s[1] >= 0x90))

@@ -47,9 +47,20 @@ static void wire_fill(void)
 {
 	struct qd_config *c = &wire.config;
 	uint32_t *const unset[] = {
-		&c->interval_ms, &c->tko, &c->tko_up, &c->upgrade_wait, &c->master_wait, &c->votes,
-		&c->min_score, &c->reboot, &c->allow_kill, &c->master_wins, &c->self_fence_on_timeout, &c->token_ms,
-		&c->expected_votes, &c->quorum_dev_poll_ms,
+		&c->interval_ms,
+		&c->tko,
+		&c->tko_up,
+		&c->upgrade_wait,
+		&c->master_wait,
+		&c->votes,
+		&c->min_score,
+		&c->reboot,
+		&c->allow_kill,
+		&c->master_wins,
+		&c->self_fence_on_timeout,
+		&c->token_ms,
+		&c->expected_votes,
+		&c->quorum_dev_poll_ms,
 	};
 
 	memset(&wire, 0, sizeof(wire));
@@ -79,8 +90,11 @@ static void wire_fill(void)
 static void wire_patch(struct fuzz *f)
 {
 	struct qd_config *c = &wire.config;
-	void *const part[] = { &wire, c, &c->interval_ms, c->heuristic, c->node, &c->node[1].method,
-			       &c->token_ms, &c->notice_count, &c->pool_used, &c->device };
+	void *const part[] = { &wire,		c,
+			       &c->interval_ms, c->heuristic,
+			       c->node,		&c->node[1].method,
+			       &c->token_ms,	&c->notice_count,
+			       &c->pool_used,	&c->device };
 	uint8_t *at = part[fuzz_u8(f) % (sizeof(part) / sizeof(part[0]))];
 	size_t room = (size_t)((uint8_t *)(&wire + 1) - at), size;
 
@@ -105,7 +119,8 @@ static void check_usable(const struct qd_config *c)
 
 			for (uint32_t k = 0; k < method->device_count; k++) {
 				sum += strlen(qd_config_text(c, method->device[k].agent));
-				MUST(strlen(qd_config_text(c, method->device[k].args)) < QD_FENCE_ARGS_MAX);
+				MUST(strlen(qd_config_text(c, method->device[k].args)) <
+				     QD_FENCE_ARGS_MAX);
 			}
 		}
 	}

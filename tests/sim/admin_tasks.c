@@ -38,8 +38,10 @@ static void cs_config_write(const struct sim_conf *conf, uint32_t id, struct qd_
 	static struct qd_config c;
 	struct qd_params p;
 
-	*f = (struct qd_cs_config){ .known = true, .node_id = id, .token_ms = conf->token_ms,
-				.consensus_ms = conf->token_ms * 12 / 10 };
+	*f = (struct qd_cs_config){ .known = true,
+				    .node_id = id,
+				    .token_ms = conf->token_ms,
+				    .consensus_ms = conf->token_ms * 12 / 10 };
 	for (uint32_t i = 0; i < SIM_NODES; i++) {
 		if (!(conf->nodes >> i & 1))
 			continue;
@@ -103,15 +105,19 @@ static void corosync_loads(struct sim_world *w, struct sim_node *n)
 	/* The node cannot advertise its smaller quorum, which breaks the assumption
 	 * votequorum-semantics of qdisk-safety(7). */
 	if (n->count.quorum < w->quorum &&
-	    (!n->running || qd_shutdown_recorded(&n->d.engine.state) || w->now - w->storage.completed[n->id] > 2 * w->interval_us))
+	    (!n->running || qd_shutdown_recorded(&n->d.engine.state) ||
+	     w->now - w->storage.completed[n->id] > 2 * w->interval_us))
 		w->check.excused |= 1u << n->index;
 	sim_notify_cs_config(n);
 }
 
 void sim_tasks_begin(struct sim_world *w)
 {
-	w->conf = (struct sim_conf){ .nodes = (1u << sim_regular_count(w)) - 1, .token_ms = w->setup.token_ms,
-				     .spare = (uint32_t)sim_plan_random(w, 0, sim_regular_count(w) - 1), .watchdog = w->setup.watchdog,
+	w->conf = (struct sim_conf){ .nodes = (1u << sim_regular_count(w)) - 1,
+				     .token_ms = w->setup.token_ms,
+				     .spare = (uint32_t)sim_plan_random(w, 0,
+									sim_regular_count(w) - 1),
+				     .watchdog = w->setup.watchdog,
 				     .without_disk = w->setup.without_disk };
 	w->conf.one_file = habit(w, &w->plan, 500);
 	w->conf.status_file = habit(w, &w->plan, 500);
@@ -173,7 +179,8 @@ static void node_loads(struct sim_world *w, struct sim_node *n)
 		sim_push(w, w->now + 1000000, SIM_EV_DAEMON, n->index, 0, n->power_gen);
 }
 
-static void node_applies_task(struct sim_world *w, struct sim_node *n, const struct sim_event *event)
+static void node_applies_task(struct sim_world *w, struct sim_node *n,
+			      const struct sim_event *event)
 {
 	struct sim_node *spare = &w->node[w->conf.spare];
 	/* A removed node is stopped first, and the others are reconfigured afterward. */
@@ -220,8 +227,9 @@ static void disk_heal(struct sim_world *w)
 		const struct pending *p = &w->node[i].d.pending;
 
 		runs[w->node[i].disk] |= w->node[i].running;
-		leaves |= w->node[i].leaving || (w->node[i].running && p->phase == PENDING_STOPPING &&
-						 p->next.kind == RESTART_COORDINATED);
+		leaves |=
+			w->node[i].leaving || (w->node[i].running && p->phase == PENDING_STOPPING &&
+					       p->next.kind == RESTART_COORDINATED);
 	}
 	w->conf.disk = moved(w) || leaves || (runs[1] && !runs[0]);
 	if (!runs[1] && !leaves && !(runs[0] && w->conf.disk))
@@ -266,8 +274,9 @@ void sim_task_distribute(struct sim_world *w, enum sim_fault task)
 	w->conf.changed = true;
 	apart *= sim_fault_duration(w);
 	miss_per_mille = sim_rng_chance(&w->plan, 300) ? 300 : 0;
-	if (habit(w, &w->plan, 300)) {	/* the administrator tries it on one node first */
-		sim_fault_later(w, &w->node[sim_plan_random(w, 0, sim_regular_count(w) - 1)], task, 0);
+	if (habit(w, &w->plan, 300)) { /* the administrator tries it on one node first */
+		sim_fault_later(w, &w->node[sim_plan_random(w, 0, sim_regular_count(w) - 1)], task,
+				0);
 		return;
 	}
 	for (uint32_t i = 0; i < sim_regular_count(w); i++) {
@@ -280,11 +289,13 @@ void sim_task_distribute(struct sim_world *w, enum sim_fault task)
 
 static void token(struct sim_world *w, struct sim_node *n)
 {
-	const uint32_t written_ms = w->conf.older_token_ms ? w->conf.older_token_ms : w->conf.token_ms;
+	const uint32_t written_ms =
+		w->conf.older_token_ms ? w->conf.older_token_ms : w->conf.token_ms;
 
 	(void)n;
 	w->conf.token_ms = (uint32_t)sim_plan_random(w, 1, 10) * 1000;
-	w->conf.older_token_ms = w->conf.token_ms > written_ms && habit(w, &w->plan, 700) ? written_ms : 0;
+	w->conf.older_token_ms =
+		w->conf.token_ms > written_ms && habit(w, &w->plan, 700) ? written_ms : 0;
 }
 
 static void timings(struct sim_world *w, struct sim_node *n)
@@ -364,5 +375,6 @@ const struct sim_fault_row sim_tasks[SIM_F_COUNT] = {
 	[SIM_F_TASK_PATH] = { "another path", path, node_applies_task },
 	[SIM_F_TASK_REEXEC] = { "another program", program, node_applies_task },
 	[SIM_F_TASK_WATCHDOG] = { "another watchdog", watchdog, node_applies_task },
-	[SIM_F_TASK_REMOVE_DISK] = { "disk given up or taken again", toggle_disk_removed, node_applies_task },
+	[SIM_F_TASK_REMOVE_DISK] = { "disk given up or taken again", toggle_disk_removed,
+				     node_applies_task },
 };

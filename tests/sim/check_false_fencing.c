@@ -20,14 +20,17 @@ static bool any_path_timeout_zero(const struct sim_world *w)
  *   - the victim's corosync is stalled;
  *   - the victim's daemon was stopped while its disk hung, which leaves its watchdog armed.
  */
-static bool exempt(const struct sim_world *w, const struct sim_node *by, const struct sim_node *victim)
+static bool exempt(const struct sim_world *w, const struct sim_node *by,
+		   const struct sim_node *victim)
 {
 	const struct sim_node *decider = by ? by : victim;
 
-	return any_path_timeout_zero(w) || decider->disk != victim->disk || decider->is_cman || victim->is_cman || w->setup.spares || w->relabelled ||
+	return any_path_timeout_zero(w) || decider->disk != victim->disk || decider->is_cman ||
+	       victim->is_cman || w->setup.spares || w->relabelled ||
 	       victim->id == w->check.exempt ||
-	       qd_has(w->check.fence_requested | w->check.forged, victim->id) || victim->wrong_disk || w->storage.is_split ||
-	       victim->co.frozen || (!by && victim->watchdog_abandoned) || w->storage.unreadable_since[victim->id] ||
+	       qd_has(w->check.fence_requested | w->check.forged, victim->id) ||
+	       victim->wrong_disk || w->storage.is_split || victim->co.frozen ||
+	       (!by && victim->watchdog_abandoned) || w->storage.unreadable_since[victim->id] ||
 	       decider->blind >> victim->id & 1 || victim->blind >> victim->id & 1;
 }
 
@@ -57,12 +60,15 @@ static bool can_acknowledge(struct sim_world *w, const struct sim_node *n, uint3
 	const struct qd_slot *slot = &n->d.engine.slots[id - 1];
 
 	if ((slot->result == QD_SLOT_OK && slot->block.state == QD_STATE_EVICTED) ||
-	    w->now - w->storage.completed[id] + 4 * w->interval_us >= 1000 * n->d.params.path_timeout_ms)
+	    w->now - w->storage.completed[id] + 4 * w->interval_us >=
+		    1000 * n->d.params.path_timeout_ms)
 		return false;
 	return !rival_outside(w, n) && sim_awake(n) && n->co.up &&
 	       !n->d.engine.state.own.unreadable &&
-	       w->now - n->heartbeat_start < 250u * n->d.engine.state.enforced.eviction_timeout_ms && master &&
-	       qd_has(n->co.members, master->id) && n->d.engine.state.role != QD_STATE_INIT;
+	       w->now - n->heartbeat_start <
+		       250u * n->d.engine.state.enforced.eviction_timeout_ms &&
+	       master && qd_has(n->co.members, master->id) &&
+	       n->d.engine.state.role != QD_STATE_INIT;
 }
 
 /* Record that `by` has received a message in which `from` reports a failed disk. A stalled daemon
@@ -73,7 +79,8 @@ void sim_liveness_received(struct sim_world *w, struct sim_node *from, struct si
 	if (!from->cs_thread.liveness.disk_failed || !sim_awake(by))
 		return;
 	from->heard_at[by->index] = w->now;
-	if (from == by || from->disk != by->disk || by->wrong_disk || !can_acknowledge(w, by, from->id))
+	if (from == by || from->disk != by->disk || by->wrong_disk ||
+	    !can_acknowledge(w, by, from->id))
 		return;
 	if (w->now - from->acked_at > sim_cycles(w, 2))
 		from->acked_since = w->now;
@@ -124,24 +131,28 @@ static bool in_maintenance(const struct sim_world *w, const struct sim_node *by)
 /* Return the last heartbeat that the peers may have read by now. They read once per interval. */
 static uint64_t heartbeat_read(const struct sim_world *w, const struct sim_node *n)
 {
-	return w->now - n->heartbeat_end < w->interval_us ? n->previous_heartbeat_start : n->heartbeat_start;
+	return w->now - n->heartbeat_end < w->interval_us ? n->previous_heartbeat_start
+							  : n->heartbeat_start;
 }
 
 /* Return the last heartbeat that `by` can have seen in its last successful read. */
 static uint64_t heartbeat_found(const struct sim_world *w, const struct sim_node *by, uint32_t id)
 {
-	return by->found[id].completed < w->storage.completed[id] ? by->found[id].completed : w->storage.completed[id];
+	return by->found[id].completed < w->storage.completed[id] ? by->found[id].completed
+								  : w->storage.completed[id];
 }
 
 /* In outage mode, `by` cannot see the heartbeats of a node in another partition. */
 static bool wins_without_disk(const struct sim_node *by, const struct sim_node *victim)
 {
-	return sim_in_outage_mode(by) && by->cs_thread.liveness.disk_failed && !qd_has(by->co.members, victim->id);
+	return sim_in_outage_mode(by) && by->cs_thread.liveness.disk_failed &&
+	       !qd_has(by->co.members, victim->id);
 }
 
 /* Check a decision of `by` to evict or fence the victim. `by` is NULL if the victim self-fences or
  * its watchdog fires. The victim dates a heartbeat from the start of the write. */
-void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by, const struct sim_node *victim, const char *what)
+void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by,
+			     const struct sim_node *victim, const char *what)
 {
 	uint64_t eviction_timeout_ms = sim_times_eviction(w, by, victim->id);
 	const struct qd_params *p = by ? &by->d.params : &victim->d.params;
@@ -152,20 +163,24 @@ void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by, con
 	/* It must be gone before its peers may declare it dead, and its liveness messages count
 	 * from when they were sent. */
 	if (victim->self_fenced)
-		least = sim_drifted(w, 1000u * (eviction_timeout_ms - p->timings.interval_ms) - 500u * p->timings.interval_ms);
-	if (!by && sim_in_outage_mode(victim) && victim->cs_thread.liveness.disk_failed && sim_awake(victim) &&
-	    w->now - victim->run_state_changed_at > least && !(victim->self_fenced && victim->self_fence_reason == QD_SELF_FENCE_QUORATE))
+		least = sim_drifted(w, 1000u * (eviction_timeout_ms - p->timings.interval_ms) -
+					       500u * p->timings.interval_ms);
+	if (!by && sim_in_outage_mode(victim) && victim->cs_thread.liveness.disk_failed &&
+	    sim_awake(victim) && w->now - victim->run_state_changed_at > least &&
+	    !(victim->self_fenced && victim->self_fence_reason == QD_SELF_FENCE_QUORATE))
 		sim_fail(w, "P5", victim->id, "has everybody's promise, and is reset");
 	if (exempt(w, by, victim) || already_declared_dead(w, victim))
 		return;
 	if (in_maintenance(w, by))
 		sim_fail(w, "K1", victim->id, "is given up in maintenance");
-	if (w->now - heartbeat + 4 * w->interval_us >= 1000 * p->path_timeout_ms || (by && wins_without_disk(by, victim)))
+	if (w->now - heartbeat + 4 * w->interval_us >= 1000 * p->path_timeout_ms ||
+	    (by && wins_without_disk(by, victim)))
 		return;
 	last_alive = last_alive > heartbeat ? last_alive : heartbeat;
 	if (w->now - last_alive >= least)
 		return;
-	sim_trace_add(w, victim->id, "gave a sign of life %llu ms ago", (w->now - last_alive) / 1000, 0, 0);
+	sim_trace_add(w, victim->id, "gave a sign of life %llu ms ago",
+		      (w->now - last_alive) / 1000, 0, 0);
 	sim_fail(w, "K1", victim->id, what);
 }
 
@@ -183,13 +198,16 @@ void sim_check_score_reboot(struct sim_world *w, const struct sim_node *victim)
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		const struct sim_node *n = &w->node[i];
 
-		bool writes_heartbeats = n->running || w->now - w->storage.completed[n->id] < 2 * w->interval_us;
+		bool writes_heartbeats =
+			n->running || w->now - w->storage.completed[n->id] < 2 * w->interval_us;
 
-		if (n != victim && (n->is_cman || (writes_heartbeats && n->d.engine.state.ranking.score_sufficient)))
+		if (n != victim && (n->is_cman || (writes_heartbeats &&
+						   n->d.engine.state.ranking.score_sufficient)))
 			return;
 	}
 	if (!w->setup.spares)
-		sim_fail(w, "K1", victim->id, "resets itself for its score though nobody is fitter");
+		sim_fail(w, "K1", victim->id,
+			 "resets itself for its score though nobody is fitter");
 }
 
 /* Peers stop waiting for a node's vote after vote_lifetime. By then, a node that has lost its disk
@@ -197,17 +215,20 @@ void sim_check_score_reboot(struct sim_world *w, const struct sim_node *victim)
 void sim_check_vote_lifetime(struct sim_world *w, struct sim_node *n)
 {
 	uint64_t since =
-		w->now - (n->completed_start > n->run_state_changed_at ? n->completed_start : n->run_state_changed_at);
+		w->now - (n->completed_start > n->run_state_changed_at ? n->completed_start
+								       : n->run_state_changed_at);
 	/* The value that its peers have read. */
-	uint64_t vote_lifetime_ms = n->vote_lifetime_ms ? n->vote_lifetime_ms : qd_vote_lifetime_ms(&n->d.params);
+	uint64_t vote_lifetime_ms =
+		n->vote_lifetime_ms ? n->vote_lifetime_ms : qd_vote_lifetime_ms(&n->d.params);
 	uint64_t limit = 1000 * (vote_lifetime_ms + 2u * (uint64_t)n->d.params.timings.interval_ms);
 
 	if (w->setup.without & SIM_WITHOUT_RULES || n->is_cman || n->d.engine.ended ||
 	    !n->completed_start || n->cs_thread.hung || !n->cs_thread.cs.connected ||
 	    n->id == w->check.exempt || since < limit || w->now < n->leased_until + limit ||
-	    w->now < n->promised_until + limit ||
-	    w->now < n->count.since + 2 * sim_cycles(w, 1))
+	    w->now < n->promised_until + limit || w->now < n->count.since + 2 * sim_cycles(w, 1))
 		return;
-	if (n->co.reported_quorate && (uint32_t)__builtin_popcountll(n->co.reported_view) < n->co.quorum)
-		sim_fail(w, "L2", n->id, "is quorate by the device though others wait for its vote no longer");
+	if (n->co.reported_quorate &&
+	    (uint32_t)__builtin_popcountll(n->co.reported_view) < n->co.quorum)
+		sim_fail(w, "L2", n->id,
+			 "is quorate by the device though others wait for its vote no longer");
 }

@@ -2,8 +2,8 @@
  * properties survivor-quorum and quorum-during-outage. check.c lists the violation codes. */
 #include "sim.h"
 
-#define STOP_LIMIT_MS 4000u	/* after this time the daemon exits regardless */
-#define WITHDRAW_SLACK_US 1500u	/* alarms have millisecond resolution, and calls take time */
+#define STOP_LIMIT_MS	  4000u /* after this time the daemon exits regardless */
+#define WITHDRAW_SLACK_US 1500u /* alarms have millisecond resolution, and calls take time */
 
 static bool evicted(const struct sim_world *w, const struct sim_node *n)
 {
@@ -16,15 +16,19 @@ static bool evicted(const struct sim_world *w, const struct sim_node *n)
 
 /* Return true if `other` is an unevicted master, and the last read of `n` shows it as a trusted
  * one. A single heartbeat after a timeout does not suffice, because it may be a delayed write. */
-static bool seen_as_master(const struct sim_world *w, const struct sim_node *n, const struct sim_node *other)
+static bool seen_as_master(const struct sim_world *w, const struct sim_node *n,
+			   const struct sim_node *other)
 {
 	const struct qd_slot *slot = &n->d.engine.slots[other->id - 1];
 
-	return other != n && !other->is_cman && !other->spare && sim_awake(other) && !other->d.engine.ended && slot->result == QD_SLOT_OK &&
-	       other->d.engine.state.role == QD_STATE_MASTER && slot->block.state == QD_STATE_MASTER &&
-	       slot->block.incarnation == other->d.engine.state.self.incarnation && !evicted(w, other) &&
-	       n->d.engine.state.peer[other->id - 1].missed == 0 &&
-	       n->d.engine.state.peer[other->id - 1].heartbeat_seen && !n->d.engine.state.peer[other->id - 1].heartbeats_until_trusted;
+	return other != n && !other->is_cman && !other->spare && sim_awake(other) &&
+	       !other->d.engine.ended && slot->result == QD_SLOT_OK &&
+	       other->d.engine.state.role == QD_STATE_MASTER &&
+	       slot->block.state == QD_STATE_MASTER &&
+	       slot->block.incarnation == other->d.engine.state.self.incarnation &&
+	       !evicted(w, other) && n->d.engine.state.peer[other->id - 1].missed == 0 &&
+	       n->d.engine.state.peer[other->id - 1].heartbeat_seen &&
+	       !n->d.engine.state.peer[other->id - 1].heartbeats_until_trusted;
 }
 
 /* A cast requires exactly one live master. The node must be in that master's quorate set, and the
@@ -49,7 +53,8 @@ void sim_check_vote(struct sim_world *w, struct sim_node *n, struct qd_ring_id r
 		sim_fail(w, "VOTE", n->id, "casts 1 without exactly one live master");
 	else if (s->role != QD_STATE_MASTER && !qd_has(block->master_mask, n->id))
 		sim_fail(w, "VOTE", n->id, "casts 1 without a seat in the master's mask");
-	else if (s->role != QD_STATE_MASTER && block->has_ext && !qd_ring_id_equal(block->ext.ring, ring))
+	else if (s->role != QD_STATE_MASTER && block->has_ext &&
+		 !qd_ring_id_equal(block->ext.ring, ring))
 		sim_fail(w, "VOTE", n->id, "casts 1 for a master that shows another ring");
 }
 
@@ -59,15 +64,18 @@ void sim_check_vote(struct sim_world *w, struct sim_node *n, struct qd_ring_id r
 void sim_check_vote_expiry(struct sim_world *w, struct sim_node *n)
 {
 	uint64_t withdraw_timeout_ms = qd_withdraw_timeout_ms(&n->d.params.timings);
-	bool withdrawn = !n->cs_thread.vote.cast;	/* its last request, accepted or not */
+	bool withdrawn = !n->cs_thread.vote.cast; /* its last request, accepted or not */
 
-	if (w->setup.without & SIM_WITHOUT_RULES || n->is_cman || w->now <= n->leased_until || n->cast_in_outage_mode)
+	if (w->setup.without & SIM_WITHOUT_RULES || n->is_cman || w->now <= n->leased_until ||
+	    n->cast_in_outage_mode)
 		/* CMAN's qdiskd never withdraws, and the lease and outage mode suspend the
 		 * timeout. */
 		return;
-	if (n->co.cast && sim_awake(n) && !n->cs_thread.hung && !withdrawn && w->now - n->run_state_changed_at >= sim_cycles(w, 1) &&
+	if (n->co.cast && sim_awake(n) && !n->cs_thread.hung && !withdrawn &&
+	    w->now - n->run_state_changed_at >= sim_cycles(w, 1) &&
 	    sim_local(n, w->now) >
-		    1000 * (n->d.engine.state.self.completed_start_ms + withdraw_timeout_ms) + WITHDRAW_SLACK_US)
+		    1000 * (n->d.engine.state.self.completed_start_ms + withdraw_timeout_ms) +
+			    WITHDRAW_SLACK_US)
 		sim_fail(w, "L1", n->id, "corosync has to forget a vote that was not withdrawn");
 }
 
@@ -77,9 +85,13 @@ void sim_check_vote_expiry(struct sim_world *w, struct sim_node *n)
 void sim_check_outage_quorum(struct sim_world *w, struct sim_node *n)
 {
 	const struct qd_state *s = &n->d.engine.state;
-	bool should = sim_in_outage_mode(n) && n->co.up && !n->co.reported_quorate && !s->stop.wanted && !w->conf.changed &&
-		      (s->outage.pair_winner || 2 * (uint32_t)__builtin_popcountll(n->co.members) > sim_regular_count(w)) &&
-		      !n->co.syncing && sim_totem_flows(w, n) && sim_local(n, w->now) / 1000 > s->membership.first_ms + qd_cluster_vote_expiry_wait_ms(s);
+	bool should = sim_in_outage_mode(n) && n->co.up && !n->co.reported_quorate &&
+		      !s->stop.wanted && !w->conf.changed &&
+		      (s->outage.pair_winner ||
+		       2 * (uint32_t)__builtin_popcountll(n->co.members) > sim_regular_count(w)) &&
+		      !n->co.syncing && sim_totem_flows(w, n) &&
+		      sim_local(n, w->now) / 1000 >
+			      s->membership.first_ms + qd_cluster_vote_expiry_wait_ms(s);
 
 	n->inquorate_ticks = should ? n->inquorate_ticks + 1 : 0;
 	if (n->inquorate_ticks > s->params.timings.tko / 2)
@@ -90,8 +102,8 @@ void sim_check_outage_quorum(struct sim_world *w, struct sim_node *n)
  * must elect a master first. */
 void sim_check_answer(struct sim_world *w, struct sim_node *n)
 {
-	if (w->setup.kind == SIM_SPLIT && !w->goal.master_moves && w->goal.quorate >> n->index & 1 &&
-	    w->now - n->co.ring_at > w->interval_us / 2)
+	if (w->setup.kind == SIM_SPLIT && !w->goal.master_moves &&
+	    w->goal.quorate >> n->index & 1 && w->now - n->co.ring_at > w->interval_us / 2)
 		sim_fail(w, "P3", n->id, "the winner of a split answers late");
 }
 
@@ -104,7 +116,8 @@ void sim_check_exit(struct sim_world *w, struct sim_node *n, int status)
 	const struct sim_node *last = &w->node[w->setup.nodes - 1];
 	bool has_duplicate_id = last->spare && last->id == n->id;
 
-	if (status == QD_EXIT_DUPLICATE_ID && !has_duplicate_id && n->id != w->check.exempt && !qd_has(w->check.forged, n->id))
+	if (status == QD_EXIT_DUPLICATE_ID && !has_duplicate_id && n->id != w->check.exempt &&
+	    !qd_has(w->check.forged, n->id))
 		sim_fail(w, "TWIN", n->id, "ends for a second node with its id, and there is none");
 	if (io_in_flight && !status && qd_shutdown_recorded(&e->state) &&
 	    sim_local(n, w->now) / 1000 < e->state.stop.since_ms + STOP_LIMIT_MS)

@@ -21,7 +21,7 @@
  * nodes see the same master. The others would depend on how long the CMAN nodes take. */
 #include "sim.h"
 
-#define PAYLOAD_END 112u	/* see qd_format.h */
+#define PAYLOAD_END 112u /* see qd_format.h */
 
 static uint64_t wall_of(const struct sim_world *w, const struct sim_node *n)
 {
@@ -46,7 +46,8 @@ void sim_cman_start(struct sim_world *w, struct sim_node *n)
 
 /* ---- Observing the peers ---- */
 
-static void peer_observe(const struct sim_node *n, struct sim_cman_seen *seen, const struct qd_block *b)
+static void peer_observe(const struct sim_node *n, struct sim_cman_seen *seen,
+			 const struct qd_block *b)
 {
 	if (seen->known && seen->block.incarnation != b->incarnation) {
 		seen->up = false;
@@ -58,7 +59,8 @@ static void peer_observe(const struct sim_node *n, struct sim_cman_seen *seen, c
 		seen->misses = 0;
 		seen->hits++;
 	}
-	if (b->state == QD_STATE_NONE || b->state == QD_STATE_EVICTED || seen->misses > n->d.params.timings.tko) {
+	if (b->state == QD_STATE_NONE || b->state == QD_STATE_EVICTED ||
+	    seen->misses > n->d.params.timings.tko) {
 		seen->dead = seen->up && seen->misses > n->d.params.timings.tko;
 		seen->up = false;
 		seen->hits = 0;
@@ -97,7 +99,8 @@ static bool all_acked(const struct sim_node *n)
 	for (uint32_t id = 1; id <= SIM_NODES; id++) {
 		const struct sim_cman_seen *seen = &n->cman.seen[id];
 
-		if (is_up(seen) && !(seen->block.message == QD_MSG_ACK && seen->block.argument == n->id))
+		if (is_up(seen) &&
+		    !(seen->block.message == QD_MSG_ACK && seen->block.argument == n->id))
 			return false;
 	}
 	return true;
@@ -149,7 +152,8 @@ static void payload_write(struct sim_world *w, struct sim_node *n, const struct 
 	uint32_t other = w->node[sim_random(w, 0, w->setup.nodes - 1)].id;
 
 	qd_block_encode(b, bytes, sizeof(bytes));
-	memcpy(bytes + PAYLOAD_END, sim_disk_slot(w, 0, other) + PAYLOAD_END, SIM_SECTOR - PAYLOAD_END);
+	memcpy(bytes + PAYLOAD_END, sim_disk_slot(w, 0, other) + PAYLOAD_END,
+	       SIM_SECTOR - PAYLOAD_END);
 	sim_disk_write(w, n, b->node_id, bytes, /* durable */ false);
 }
 
@@ -161,9 +165,12 @@ static void evict_dead_peers(struct sim_world *w, struct sim_node *n)
 		if (cman->state != QD_STATE_MASTER || !cman->seen[id].dead)
 			continue;
 		sim_trace_add(w, n->id, "the daemon of 2011 evicts node %llu", id, 0, 0);
-		payload_write(w, n, &(struct qd_block){ .node_id = id, .writer_id = n->id, .wall_s = wall_of(w, n),
-							.state = QD_STATE_EVICTED,
-							.incarnation = cman->incarnation });
+		payload_write(w, n,
+			      &(struct qd_block){ .node_id = id,
+						  .writer_id = n->id,
+						  .wall_s = wall_of(w, n),
+						  .state = QD_STATE_EVICTED,
+						  .incarnation = cman->incarnation });
 		sim_push(w, w->now + 1000, SIM_EV_KILL, n->index, id, n->co.next_gen);
 	}
 }
@@ -180,9 +187,13 @@ static qd_mask online(const struct sim_node *n)
 static void own_write(struct sim_world *w, struct sim_node *n)
 {
 	struct sim_cman *cman = &n->cman;
-	struct qd_block b = { .node_id = n->id, .writer_id = n->id, .wall_s = wall_of(w, n),
-			      .state = cman->state, .incarnation = cman->incarnation,
-			      .sequence = cman->sequence, .online = online(n) };
+	struct qd_block b = { .node_id = n->id,
+			      .writer_id = n->id,
+			      .wall_s = wall_of(w, n),
+			      .state = cman->state,
+			      .incarnation = cman->incarnation,
+			      .sequence = cman->sequence,
+			      .online = online(n) };
 
 	if (cman->bid_cycles) {
 		b.message = QD_MSG_BID;
@@ -201,8 +212,9 @@ static void own_write(struct sim_world *w, struct sim_node *n)
 static void poll(struct sim_world *w, struct sim_node *n)
 {
 	uint32_t master = master_seen(n);
-	qd_mask mask = n->cman.state == QD_STATE_MASTER ? n->cman.mask :
-		       master ? n->cman.seen[master].block.master_mask : 0;
+	qd_mask mask = n->cman.state == QD_STATE_MASTER ? n->cman.mask
+		       : master				? n->cman.seen[master].block.master_mask
+							: 0;
 
 	if (!n->co.up || n->co.frozen || !sim_vote_register(w, n))
 		return;
@@ -240,7 +252,7 @@ void sim_cman_cycle(struct sim_world *w, struct sim_node *n)
 	struct sim_cman *cman = &n->cman;
 	struct qd_block own;
 
-	if (w->now < n->hang_until || n->own_writes) {	/* it is blocked in an I/O */
+	if (w->now < n->hang_until || n->own_writes) { /* it is blocked in an I/O */
 		sim_push(w, w->now + 50000, SIM_EV_TICK, n->index, 0, n->daemon_gen);
 		return;
 	}

@@ -8,8 +8,8 @@
  * membership. */
 #include "sim.h"
 
-#define IN_FLIGHT_MAX (SIM_INFOS / 2)	/* beyond this, the sender must try again */
-#define TRY_AGAIN_US 5000
+#define IN_FLIGHT_MAX (SIM_INFOS / 2) /* beyond this, the sender must try again */
+#define TRY_AGAIN_US  5000
 
 /* ---- Corosync ---- */
 
@@ -46,13 +46,15 @@ void sim_cpg_deliver(struct sim_world *w, struct sim_node *from, const struct si
 		struct sim_node *n = &w->node[i];
 		struct sim_cs_thread *thread = &n->cs_thread;
 
-		if (!(from->co.machines >> i & 1) || !n->running || !thread->cs.connected || n->is_cman)
+		if (!(from->co.machines >> i & 1) || !n->running || !thread->cs.connected ||
+		    n->is_cman)
 			continue;
 		if (packet->size)
 			sim_liveness_received(w, from, n);
 		/* Drop the oldest, which newer messages supersede. */
 		if (thread->inbox_count == SIM_INBOX)
-			memmove(thread->inbox, thread->inbox + 1, --thread->inbox_count * sizeof(thread->inbox[0]));
+			memmove(thread->inbox, thread->inbox + 1,
+				--thread->inbox_count * sizeof(thread->inbox[0]));
 		thread->inbox[thread->inbox_count] = *packet;
 		thread->inbox_from[thread->inbox_count] = from->id;
 		thread->inbox_count++;
@@ -64,7 +66,8 @@ void sim_cpg_deliver(struct sim_world *w, struct sim_node *from, const struct si
 
 void sim_cpg_begin(struct sim_node *n)
 {
-	liveness_msg_begin(&n->cs_thread.liveness_state, (uint64_t)n->daemon_gen << 32 | (uint64_t)(n->index + 1) << 24);
+	liveness_msg_begin(&n->cs_thread.liveness_state,
+			   (uint64_t)n->daemon_gen << 32 | (uint64_t)(n->index + 1) << 24);
 	liveness_msg_new_membership(&n->cs_thread.liveness_state, n->cs_thread.cs.ring);
 	n->cs_thread.inbox_count = 0;
 }
@@ -80,8 +83,10 @@ static void liveness_schedule(struct sim_world *w, struct sim_node *n, uint64_t 
 void sim_cpg_set_liveness(struct sim_world *w, struct sim_node *n, struct qd_liveness_msg liveness)
 {
 	if (liveness.disk_failed != n->cs_thread.liveness.disk_failed)
-		sim_trace_add(w, n->id, liveness.disk_failed ? "tells the ring that its LUN is dead" :
-						   "tells the ring that its LUN is back", 0, 0, 0);
+		sim_trace_add(w, n->id,
+			      liveness.disk_failed ? "tells the ring that its LUN is dead"
+						   : "tells the ring that its LUN is back",
+			      0, 0, 0);
 	n->cs_thread.liveness = liveness;
 	n->cs_thread.liveness_waits = true;
 	sim_cs_thread_wake(w, n);
@@ -121,14 +126,18 @@ static void inbox_take(struct sim_world *w, struct sim_node *n)
 
 	for (uint32_t i = 0; i < thread->inbox_count; i++) {
 		if (thread->inbox[i].size)
-			(void)liveness_msg_receive(&thread->liveness_state, thread->inbox_from[i], thread->inbox[i].bytes,
-					      thread->inbox[i].size, now_ms);
+			(void)liveness_msg_receive(&thread->liveness_state, thread->inbox_from[i],
+						   thread->inbox[i].bytes, thread->inbox[i].size,
+						   now_ms);
 		else
 			daemon_gone(thread, thread->inbox_from[i], thread->inbox[i].left);
 	}
 	thread->inbox_count = 0;
-	liveness_msg_export(&thread->liveness_state, now_ms - n->d.params.timings.interval_ms, &thread->cs);
-	n->liveness_acked_ms = thread->liveness_state.liveness_acked_ms > n->liveness_acked_ms ? thread->liveness_state.liveness_acked_ms : n->liveness_acked_ms;
+	liveness_msg_export(&thread->liveness_state, now_ms - n->d.params.timings.interval_ms,
+			    &thread->cs);
+	n->liveness_acked_ms = thread->liveness_state.liveness_acked_ms > n->liveness_acked_ms
+				       ? thread->liveness_state.liveness_acked_ms
+				       : n->liveness_acked_ms;
 	if (thread->cs.disk_failed != before)
 		sim_cs_thread_changed(w, n);
 }
@@ -137,9 +146,11 @@ static void liveness_transmit(struct sim_world *w, struct sim_node *n, uint64_t 
 {
 	struct sim_cs_thread *thread = &n->cs_thread;
 	uint8_t bytes[LIVENESS_MSG_BYTES];
-	size_t size = liveness_msg_encode(&thread->liveness_state, n->id, &thread->liveness, now_ms, bytes);
+	size_t size = liveness_msg_encode(&thread->liveness_state, n->id, &thread->liveness, now_ms,
+					  bytes);
 
-	thread->liveness_due_ms = now_ms + n->d.params.timings.interval_ms / LIVENESS_MSG_PER_INTERVAL;
+	thread->liveness_due_ms =
+		now_ms + n->d.params.timings.interval_ms / LIVENESS_MSG_PER_INTERVAL;
 	if (cpg_send(w, n, bytes, size)) {
 		liveness_msg_sent(&thread->liveness_state);
 		thread->liveness_waits = false;
@@ -153,7 +164,9 @@ void sim_cpg_work(struct sim_world *w, struct sim_node *n)
 	uint64_t now_ms = sim_local(n, w->now) / 1000;
 
 	inbox_take(w, n);
-	if (!thread->cs.syncing && !thread->liveness_state.in_flight && (thread->liveness_waits || (has_liveness_to_send(thread) && now_ms >= thread->liveness_due_ms)))
+	if (!thread->cs.syncing && !thread->liveness_state.in_flight &&
+	    (thread->liveness_waits ||
+	     (has_liveness_to_send(thread) && now_ms >= thread->liveness_due_ms)))
 		liveness_transmit(w, n, now_ms);
 	/* Wait for that message to return, or for a new membership. */
 	if (thread->liveness_state.in_flight)
@@ -161,5 +174,8 @@ void sim_cpg_work(struct sim_world *w, struct sim_node *n)
 	if (thread->liveness_waits)
 		liveness_schedule(w, n, TRY_AGAIN_US);
 	else if (has_liveness_to_send(thread))
-		liveness_schedule(w, n, 1000 * (thread->liveness_due_ms > now_ms ? thread->liveness_due_ms - now_ms : 1));
+		liveness_schedule(w, n,
+				  1000 * (thread->liveness_due_ms > now_ms
+						  ? thread->liveness_due_ms - now_ms
+						  : 1));
 }

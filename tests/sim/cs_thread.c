@@ -21,7 +21,8 @@ static bool still_quorate(const struct sim_node *n)
 /* Schedule an attempt to register the quorum device, if it should be registered and is not. */
 static void register_later(struct sim_world *w, struct sim_node *n, uint64_t after)
 {
-	if (n->cs_thread.connect_scheduled || (n->cs_thread.unregister && !n->cs_thread.registering) ||
+	if (n->cs_thread.connect_scheduled ||
+	    (n->cs_thread.unregister && !n->cs_thread.registering) ||
 	    (n->cs_thread.cs.connected && n->cs_thread.cs.registered))
 		return;
 	n->cs_thread.connect_scheduled = true;
@@ -109,7 +110,8 @@ void sim_cs_thread_connect(struct sim_world *w, struct sim_node *n)
 		return;
 	}
 	if (!n->cs_thread.cs.connected) {
-		cs_echo_begin(&n->cs_thread.echo, n->co.registered, n->co.announced_ring.seq != n->co.reported_seq);
+		cs_echo_begin(&n->cs_thread.echo, n->co.registered,
+			      n->co.announced_ring.seq != n->co.reported_seq);
 		if (n->co.registered && n->cs_thread.inherited.cast_ms)
 			cs_echo_inherit(&n->cs_thread.echo, n->cs_thread.inherited.ring);
 		n->cs_thread.inherited.cast_ms = 0;
@@ -171,12 +173,13 @@ static void vote_answer(struct sim_world *w, struct sim_node *n, bool cast, bool
 
 static void polled(struct sim_node *n, bool accepted, uint64_t now_ms)
 {
-	const struct cs_vote vote = { .seq = n->cs_thread.current.seq, .ring = n->cs_thread.current.ring,
+	const struct cs_vote vote = { .seq = n->cs_thread.current.seq,
+				      .ring = n->cs_thread.current.ring,
 				      .cast = n->cs_thread.current.cast,
 				      .good_until_ms = n->cs_thread.current.good_until_ms };
 
-	cs_echo_polled(&n->cs_thread.echo, &vote, vote.cast, accepted, n->count.device_timeout_ms, now_ms,
-		       sim_local(n, n->world->now) / 1000);
+	cs_echo_polled(&n->cs_thread.echo, &vote, vote.cast, accepted, n->count.device_timeout_ms,
+		       now_ms, sim_local(n, n->world->now) / 1000);
 	if (accepted && n->cs_thread.cs.syncing)
 		sim_vote_rename(n->world, n);
 }
@@ -197,7 +200,7 @@ static void vote_poll(struct sim_world *w, struct sim_node *n)
 
 	if (now_ms > n->cs_thread.current.good_until_ms && !(w->setup.lies & SIM_LIE_VOTE))
 		n->cs_thread.current.cast = false;
-	if (n->co.frozen) {	/* the call blocks, and is executed when corosync resumes */
+	if (n->co.frozen) { /* the call blocks, and is executed when corosync resumes */
 		n->cs_thread.hung = true;
 		n->cs_thread.hung_since_ms = now_ms;
 		return;
@@ -213,16 +216,20 @@ static void vote_poll(struct sim_world *w, struct sim_node *n)
 static void vote_take(struct sim_world *w, struct sim_node *n)
 {
 	struct sim_cs_thread *thread = &n->cs_thread;
-	bool proven = thread->echo_back > thread->echo.returned && cs_echo_returned(&thread->echo, thread->echo_back);
-	const struct cs_vote vote = { .seq = thread->vote.seq, .ring = thread->vote.ring, .cast = thread->vote.cast,
+	bool proven = thread->echo_back > thread->echo.returned &&
+		      cs_echo_returned(&thread->echo, thread->echo_back);
+	const struct cs_vote vote = { .seq = thread->vote.seq,
+				      .ring = thread->vote.ring,
+				      .cast = thread->vote.cast,
 				      .good_until_ms = thread->vote.good_until_ms };
 
 	if (!thread->vote_waits) {
 		if (proven) {
 			current_set(thread, &thread->echo.vote);
 			thread->current.incarnation = thread->waiting_incarnation;
-		} else if (thread->echo.repoll && sim_local(n, w->now) / 1000 <= thread->echo.last.good_until_ms) {
-			current_set(thread, &thread->echo.last);	/* same incarnation as `current` */
+		} else if (thread->echo.repoll &&
+			   sim_local(n, w->now) / 1000 <= thread->echo.last.good_until_ms) {
+			current_set(thread, &thread->echo.last); /* same incarnation as `current` */
 		} else {
 			return;
 		}
@@ -231,9 +238,11 @@ static void vote_take(struct sim_world *w, struct sim_node *n)
 	}
 	thread->vote_waits = false;
 	thread->waiting_incarnation = thread->vote.incarnation;
-	if (!cs_echo_vote(&thread->echo, &vote, proven || thread->cs.syncing, n->count.device_timeout_ms,
-			  sim_local(n, w->now) / 1000)) {
-		if (cs_echo_keep_alive(&thread->echo, n->count.device_timeout_ms, sim_local(n, w->now) / 1000) && !n->co.frozen)
+	if (!cs_echo_vote(&thread->echo, &vote, proven || thread->cs.syncing,
+			  n->count.device_timeout_ms, sim_local(n, w->now) / 1000)) {
+		if (cs_echo_keep_alive(&thread->echo, n->count.device_timeout_ms,
+				       sim_local(n, w->now) / 1000) &&
+		    !n->co.frozen)
 			(void)sim_vote_poll(w, n, thread->vote.ring, /* cast */ false);
 		return;
 	}
@@ -264,7 +273,8 @@ static void echo_send(struct sim_world *w, struct sim_node *n)
 	sim_push(w, w->now + 5000, SIM_EV_CALL, n->index, 0, n->daemon_gen);
 }
 
-void sim_cs_thread_echo(struct sim_world *w, struct sim_node *n, uint32_t daemon_gen, uint64_t number)
+void sim_cs_thread_echo(struct sim_world *w, struct sim_node *n, uint32_t daemon_gen,
+			uint64_t number)
 {
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		struct qd_corosync *cs = &w->node[i].cs_thread.cs;
@@ -304,7 +314,7 @@ void sim_cs_thread_run(struct sim_world *w, struct sim_node *n)
 		vote_take(w, n);
 		kill_take(w, n);
 	} else {
-		thread->vote_waits = false;	/* dropped */
+		thread->vote_waits = false; /* dropped */
 	}
 	if (!thread->hung && thread->unregister && !thread->unregistered && !n->co.frozen) {
 		thread->unregistered = true;
@@ -318,9 +328,12 @@ void sim_cs_thread_run(struct sim_world *w, struct sim_node *n)
 		sim_cpg_work(w, n);
 	}
 	echo_state_copy(n);
-	if (thread->cs.stale_cast != before.stale_cast || thread->cs.stale_cast_inherited != before.stale_cast_inherited ||
+	if (thread->cs.stale_cast != before.stale_cast ||
+	    thread->cs.stale_cast_inherited != before.stale_cast_inherited ||
 	    thread->cs.stale_cast_late != before.stale_cast_late ||
-	    thread->cs.late_cast_in_flight != before.late_cast_in_flight || thread->cs.vote_in_flight != before.vote_in_flight || thread->cs.cast_in_flight != before.cast_in_flight)
+	    thread->cs.late_cast_in_flight != before.late_cast_in_flight ||
+	    thread->cs.vote_in_flight != before.vote_in_flight ||
+	    thread->cs.cast_in_flight != before.cast_in_flight)
 		wake_up(w, n);
 }
 
@@ -339,5 +352,5 @@ void sim_cs_thread_resume(struct sim_world *w, struct sim_node *n)
 		return;
 	polled(n, accepted, n->cs_thread.hung_since_ms);
 	vote_answer(w, n, thread->current.cast, accepted);
-	sim_cs_thread_wake(w, n);	/* the thread resumes too */
+	sim_cs_thread_wake(w, n); /* the thread resumes too */
 }

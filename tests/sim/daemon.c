@@ -27,7 +27,8 @@ static bool has_paused;
 
 static void later(struct sim_node *n, uint32_t what, uint64_t low, uint64_t high)
 {
-	sim_push(n->world, n->world->now + sim_random(n->world, low, high), SIM_EV_MAIN, n->index, what, n->daemon_gen);
+	sim_push(n->world, n->world->now + sim_random(n->world, low, high), SIM_EV_MAIN, n->index,
+		 what, n->daemon_gen);
 }
 
 /* ---- Stubs for main.c ---- */
@@ -55,9 +56,10 @@ void daemon_reconfig(struct daemon *d)
 
 	if (d->engine.state.params.timings.interval_ms != d->params.timings.interval_ms) {
 		n->tick_gen++;
-		n->tick_local =
-			sim_local(n, n->world->now) + 1000u * (uint64_t)d->params.timings.interval_ms;
-		sim_push(n->world, sim_local_to_sim(n, n->tick_local), SIM_EV_TICK, n->index, n->tick_gen, n->daemon_gen);
+		n->tick_local = sim_local(n, n->world->now) +
+				1000u * (uint64_t)d->params.timings.interval_ms;
+		sim_push(n->world, sim_local_to_sim(n, n->tick_local), SIM_EV_TICK, n->index,
+			 n->tick_gen, n->daemon_gen);
 	}
 	qd_engine_reconfig(&d->engine, &d->params);
 }
@@ -116,7 +118,8 @@ int config_start(struct config_reader *ret_reader, const char *path, char *error
 	return 0;
 }
 
-int config_receive(struct config_reader *reader, struct qd_config *ret, char *error, size_t error_size)
+int config_receive(struct config_reader *reader, struct qd_config *ret, char *error,
+		   size_t error_size)
 {
 	(void)reader, (void)error, (void)error_size;
 	config_copy(ret, &sim_self->file);
@@ -212,7 +215,8 @@ bool watchdog_stoppable(const struct watchdog *w)
 	return true;
 }
 
-bool daemon_watchdog_usable(const struct qd_config *c, const struct qd_params *p, char *error, size_t size)
+bool daemon_watchdog_usable(const struct qd_config *c, const struct qd_params *p, char *error,
+			    size_t size)
 {
 	(void)c, (void)p, (void)error, (void)size;
 	return true;
@@ -244,7 +248,8 @@ int discover_read(const char *path, uint64_t offset, void *ret_bytes, size_t siz
 {
 	if (!disk_answers())
 		return -ETIMEDOUT;
-	memcpy(ret_bytes, sim_disk_slot(sim_self->world, (uint32_t)(path[0] - '0'), 0) + offset, size);
+	memcpy(ret_bytes, sim_disk_slot(sim_self->world, (uint32_t)(path[0] - '0'), 0) + offset,
+	       size);
 	return 0;
 }
 
@@ -260,10 +265,14 @@ int label_write(struct daemon *d)
 	/* The seconds are mixed in below, because a failed start is retried after a whole number of
 	 * seconds. */
 	const uint64_t now = sim_self->world->now;
-	const uint64_t luck = sim_kind_has_files(sim_self->world->setup.kind) ? (now + now / 1000000) % 16 : 2;
+	const uint64_t luck =
+		sim_kind_has_files(sim_self->world->setup.kind) ? (now + now / 1000000) % 16 : 2;
 
 	if (luck != 0)
-		qd_label_encode(&d->disk.label, sim_disk_slot(sim_self->world, (uint32_t)(d->disk.path[0] - '0'), 0), SIM_SECTOR);
+		qd_label_encode(
+			&d->disk.label,
+			sim_disk_slot(sim_self->world, (uint32_t)(d->disk.path[0] - '0'), 0),
+			SIM_SECTOR);
 	return luck > 1 ? EXIT_OK : startup_fail(d, EXIT_DEVICE, "cannot write its label");
 }
 
@@ -311,8 +320,8 @@ static bool unlisted_node_runs(const struct daemon *d)
 	for (uint32_t i = 0; i < sim_self->world->setup.nodes; i++) {
 		const struct sim_node *n = &sim_self->world->node[i];
 
-		if (n->running && !n->exited && n->disk == (uint32_t)(d->disk.path[0] - '0') && n != sim_self &&
-		    !qd_has(d->params.nodes, n->id))
+		if (n->running && !n->exited && n->disk == (uint32_t)(d->disk.path[0] - '0') &&
+		    n != sim_self && !qd_has(d->params.nodes, n->id))
 			return true;
 	}
 	return false;
@@ -325,7 +334,7 @@ static int start(struct daemon *d, bool check_only)
 	int rc;
 
 	d->startup_message[0] = '\0';
-	d->refused_start.since_s = 1;	/* suppresses output */
+	d->refused_start.since_s = 1; /* suppresses output */
 	d->cs_config = sim_self->cs_config;
 	config_copy(&d->config, &sim_self->file);
 	rc = daemon_params(d, &d->config, &d->params) ? EXIT_CONFIG : disk_find(d);
@@ -335,7 +344,8 @@ static int start(struct daemon *d, bool check_only)
 		rc = startup_check_migration(d);
 	if (!check_only && rc == EXIT_OK)
 		rc = startup_claim_disk(d);
-	if (!check_only && rc == EXIT_OK && d->restarted.kind != RESTART_REEXEC && unlisted_node_runs(d))
+	if (!check_only && rc == EXIT_OK && d->restarted.kind != RESTART_REEXEC &&
+	    unlisted_node_runs(d))
 		rc = startup_fail(d, EXIT_CONFIG, "a node runs that the files do not name");
 	return rc;
 }
@@ -365,7 +375,8 @@ static void startup_check_done(struct sim_node *n)
 void process_exec(struct daemon *d)
 {
 	(void)d;
-	(void)snprintf(sim_self->reexec_state, sizeof(sim_self->reexec_state), "%s", getenv(REEXEC_ENV));
+	(void)snprintf(sim_self->reexec_state, sizeof(sim_self->reexec_state), "%s",
+		       getenv(REEXEC_ENV));
 	sim_self->reexec_power_gen = sim_self->power_gen;
 	longjmp(process, EXECS);
 }
@@ -391,7 +402,8 @@ bool sim_main_leave(struct sim_world *w, struct sim_node *n, bool idle)
 		pending_exec(&n->d, idle);
 		return false;
 	case EXECS:
-		sim_push(w, w->now + sim_random(w, 10000, 2 * w->interval_us), SIM_EV_DAEMON, n->index, 0, n->power_gen);
+		sim_push(w, w->now + sim_random(w, 10000, 2 * w->interval_us), SIM_EV_DAEMON,
+			 n->index, 0, n->power_gen);
 		return true;
 	default:
 		n->leaving = true;
@@ -409,7 +421,8 @@ static void uses_disk(struct sim_node *n, uint32_t disk)
 	if (disk == n->disk)
 		return;
 	n->disk = disk;
-	storage->completed[n->id] = storage->completed_before[n->id] = storage->completed_on_other_disk[n->id];
+	storage->completed[n->id] = storage->completed_before[n->id] =
+		storage->completed_on_other_disk[n->id];
 	storage->completed_on_other_disk[n->id] = before;
 }
 
@@ -454,7 +467,8 @@ bool sim_main_tick(struct sim_node *n)
 	reload_tick(&n->d);
 	/* The peers have migrated to another disk. The administrator follows the advice in the log
 	 * and restarts this daemon. */
-	if (n->world->goal.settled_by && strstr(n->d.reject_reason, "restart qdiskd here") && !n->d.engine.state.stop.wanted)
+	if (n->world->goal.settled_by && strstr(n->d.reject_reason, "restart qdiskd here") &&
+	    !n->d.engine.state.stop.wanted)
 		daemon_stop(&n->d);
 	return false;
 }
@@ -466,7 +480,8 @@ void sim_main_event(struct sim_node *n, uint32_t what)
 	sim_self = n;
 	n->reload_expected |= what == HANGUP;
 	if (what == READ && programs_hang(n))
-		sim_push(n->world, n->file_server_down_until, SIM_EV_MAIN, n->index, READ, n->daemon_gen);
+		sim_push(n->world, n->file_server_down_until, SIM_EV_MAIN, n->index, READ,
+			 n->daemon_gen);
 	else if (what == READ && n->d.reload)
 		reader->fn(reader->fd, reader->data);
 	else if (what == STARTUP_CHECKED)
@@ -479,7 +494,8 @@ void sim_main_event(struct sim_node *n, uint32_t what)
 
 bool sim_main_config_applied(const struct sim_node *n)
 {
-	return !n->d.reload && !n->d.reject_reason[0] && n->d.pending.phase == PENDING_NONE && config_equal(&n->d.config, &n->file);
+	return !n->d.reload && !n->d.reject_reason[0] && n->d.pending.phase == PENDING_NONE &&
+	       config_equal(&n->d.config, &n->file);
 }
 
 void sim_main_stop(struct sim_node *n)

@@ -5,11 +5,11 @@
  * instant between its start and its end. If the writer dies, the write lands later or never. */
 #include "sim.h"
 
-#define OFFSET_TIME 40u	/* see qd_format.h */
-#define OFFSET_STATE 56u
-#define OFFSET_INCARNATION 80u
+#define OFFSET_TIME	     40u /* see qd_format.h */
+#define OFFSET_STATE	     56u
+#define OFFSET_INCARNATION   80u
 #define OFFSET_HEARTBEAT_SEQ 128u
-#define OFFSET_SPOILT 40u
+#define OFFSET_SPOILT	     40u
 
 uint8_t *sim_disk_slot(struct sim_world *w, uint32_t disk, uint32_t slot)
 {
@@ -32,7 +32,8 @@ static void slots_copy(struct sim_world *w, struct sim_node *n, uint64_t slots)
 {
 	for (uint32_t slot = 0; slot <= n->d.engine.slot_count; slot++) {
 		if (slots >> slot & 1)
-			memcpy(n->buffer + (size_t)slot * QD_SLOT_BYTES, sim_disk_slot(w, n->disk, slot), SIM_SECTOR);
+			memcpy(n->buffer + (size_t)slot * QD_SLOT_BYTES,
+			       sim_disk_slot(w, n->disk, slot), SIM_SECTOR);
 	}
 }
 
@@ -63,7 +64,8 @@ void sim_disk_read_end(struct sim_world *w, struct sim_node *n, const struct sim
 	if (n->hang_until == SIM_NEVER)
 		return;
 	if (w->now < n->hang_until) {
-		sim_push(w, n->hang_until + sim_random(w, 100, 5000), SIM_EV_READ, n->index, 0, n->daemon_gen);
+		sim_push(w, n->hang_until + sim_random(w, 100, 5000), SIM_EV_READ, n->index, 0,
+			 n->daemon_gen);
 		return;
 	}
 	if (!n->copied && (altered || !sim_awake(n))) {
@@ -78,7 +80,8 @@ void sim_disk_read_end(struct sim_world *w, struct sim_node *n, const struct sim
 	n->read_in_flight = false;
 	if (n->error_per_mille && sim_rng_chance(&w->rng, n->error_per_mille)) {
 		sim_trace_add(w, n->id, "its read fails", 0, 0, 0);
-		qd_engine_read_done(&n->d.engine, QD_IO_ERROR, NULL, (uint32_t)(w->now - n->read_start));
+		qd_engine_read_done(&n->d.engine, QD_IO_ERROR, NULL,
+				    (uint32_t)(w->now - n->read_start));
 		return;
 	}
 	if (n->copied)
@@ -109,7 +112,7 @@ static struct sim_write *write_new(struct sim_world *w, uint32_t *ret_index)
 			return &w->storage.write[i];
 		}
 	}
-	assert(false);	/* too many writes in flight */
+	assert(false); /* too many writes in flight */
 	return NULL;
 }
 
@@ -123,7 +126,7 @@ static uint64_t eviction_delay(struct sim_world *w, const struct sim_node *n, ui
 }
 
 void sim_disk_write(struct sim_world *w, struct sim_node *n, uint32_t slot, const uint8_t *bytes,
-		   bool durable)
+		    bool durable)
 {
 	uint64_t end = w->now + sim_latency_draw(w, n) + eviction_delay(w, n, slot);
 	uint32_t i;
@@ -143,9 +146,11 @@ void sim_disk_write(struct sim_world *w, struct sim_node *n, uint32_t slot, cons
 	write->error = n->write_protected ||
 		       (n->error_per_mille && sim_rng_chance(&w->rng, n->error_per_mille));
 	memcpy(write->bytes, bytes, SIM_SECTOR);
-	memcpy(&write->incarnation, bytes + OFFSET_INCARNATION, sizeof(write->incarnation));	/* opaque */
+	memcpy(&write->incarnation, bytes + OFFSET_INCARNATION,
+	       sizeof(write->incarnation)); /* opaque */
 	write->heartbeat_seq = get_be64(bytes + (n->is_cman ? OFFSET_TIME : OFFSET_HEARTBEAT_SEQ));
-	sim_hash(w, write->heartbeat_seq ^ (uint64_t)slot << 40, (uint64_t)bytes[OFFSET_STATE] ^ write->incarnation);
+	sim_hash(w, write->heartbeat_seq ^ (uint64_t)slot << 40,
+		 (uint64_t)bytes[OFFSET_STATE] ^ write->incarnation);
 	if (slot == n->id) {
 		if (n->own_writes++)
 			sim_fail(w, "S6", n->id, "two writes to its own slot are in flight");
@@ -158,15 +163,16 @@ void sim_disk_write(struct sim_world *w, struct sim_node *n, uint32_t slot, cons
 		end = w->now + 1000;
 	if (w->wild && !write->cancelled && sim_rng_chance(&w->rng, 300)) {
 		write->events++;
-		sim_push(w, sim_random(w, w->now, write->error ? end + w->interval_us : end), SIM_EV_LAND,
-			 n->index, i, n->daemon_gen);
+		sim_push(w, sim_random(w, w->now, write->error ? end + w->interval_us : end),
+			 SIM_EV_LAND, n->index, i, n->daemon_gen);
 	}
 	sim_push(w, end, SIM_EV_WROTE, n->index, i, n->daemon_gen);
 }
 
 /* Record what a heartbeat tells the peers from now on: the advertised timings, maintenance and the
  * survivor lease. */
-static void record_advertised(const struct sim_world *w, struct sim_node *n, const struct sim_write *write)
+static void record_advertised(const struct sim_world *w, struct sim_node *n,
+			      const struct sim_write *write)
 {
 	struct qd_block block;
 
@@ -176,12 +182,15 @@ static void record_advertised(const struct sim_world *w, struct sim_node *n, con
 	n->vote_lifetime_ms = block.ext.vote_lifetime_ms;
 	if (n->maintenance_order != block.ext.maintenance_order) {
 		n->maintenance_order = block.ext.maintenance_order;
-		n->maintenance_until = w->now + sim_drifted(w, 1000000 * (uint64_t)block.ext.maintenance_s);
+		n->maintenance_until =
+			w->now + sim_drifted(w, 1000000 * (uint64_t)block.ext.maintenance_s);
 	}
 	if (n->d.params.lease_ms)
-		n->leased_until = block.ext.flags & QD_EXT_SURVIVOR_LEASE ?
-				  write->start + 1000 * qd_with_drift_ms(&n->d.params.timings, n->d.params.lease_ms) :
-				  w->now;
+		n->leased_until =
+			block.ext.flags & QD_EXT_SURVIVOR_LEASE
+				? write->start + 1000 * qd_with_drift_ms(&n->d.params.timings,
+									 n->d.params.lease_ms)
+				: w->now;
 }
 
 static void completed_own(struct sim_world *w, struct sim_node *n, const struct sim_write *write)
@@ -192,7 +201,8 @@ static void completed_own(struct sim_world *w, struct sim_node *n, const struct 
 
 	if (least > 1000u * (uint64_t)n->d.params.eviction_timeout_ms)
 		least = 1000u * (uint64_t)n->d.params.eviction_timeout_ms;
-	if (storage->eviction_timeout_ms[write->slot] && least > 1000u * (uint64_t)storage->eviction_timeout_ms[write->slot])
+	if (storage->eviction_timeout_ms[write->slot] &&
+	    least > 1000u * (uint64_t)storage->eviction_timeout_ms[write->slot])
 		/* As advertised by the previous block. */
 		least = 1000u * (uint64_t)storage->eviction_timeout_ms[write->slot];
 	if (write->daemon_gen == n->daemon_gen && n->running) {
@@ -202,11 +212,13 @@ static void completed_own(struct sim_world *w, struct sim_node *n, const struct 
 		record_advertised(w, n, write);
 	}
 	if (storage->unreadable_since[write->slot])
-		return;		/* no node can read it */
+		return; /* no node can read it */
 	sim_times_advertised(w, write->slot, write->bytes);
-	if (n->is_cman && storage->incarnation[write->slot] == write->incarnation && storage->heartbeat_seq[write->slot] == write->heartbeat_seq)
-		return;		/* CMAN's heartbeat is a time in seconds, which has not changed */
-	if (storage->incarnation[write->slot] == write->incarnation && storage->heartbeat_seq[write->slot] >= write->heartbeat_seq) {
+	if (n->is_cman && storage->incarnation[write->slot] == write->incarnation &&
+	    storage->heartbeat_seq[write->slot] == write->heartbeat_seq)
+		return; /* CMAN's heartbeat is a time in seconds, which has not changed */
+	if (storage->incarnation[write->slot] == write->incarnation &&
+	    storage->heartbeat_seq[write->slot] >= write->heartbeat_seq) {
 		/* An older write lands late and overwrites a newer one that most peers have not
 		 * read. */
 		storage->heartbeat_seq[write->slot] = write->heartbeat_seq;
@@ -228,28 +240,33 @@ static void write_land_torn(struct sim_world *w, const struct sim_write *write)
 {
 	uint64_t cut = 4 * sim_random(w, 1, SIM_SECTOR / 4 - 1);
 
-	sim_trace_add(w, w->node[write->node].id, "its last write of slot %llu is torn at byte %llu", write->slot, cut, 0);
+	sim_trace_add(w, w->node[write->node].id,
+		      "its last write of slot %llu is torn at byte %llu", write->slot, cut, 0);
 	memcpy(sim_disk_slot(w, write->disk, write->slot), write->bytes, cut);
 }
 
 static void write_land(struct sim_world *w, struct sim_write *write)
 {
 	struct sim_node *n = &w->node[write->node];
-	uint8_t *bytes = sim_disk_on_other_half(w, n, write->slot) ? w->storage.other_half[write->slot] : sim_disk_slot(w, write->disk, write->slot);
+	uint8_t *bytes = sim_disk_on_other_half(w, n, write->slot)
+				 ? w->storage.other_half[write->slot]
+				 : sim_disk_slot(w, write->disk, write->slot);
 
 	write->completed = true;
 	/* The write goes to the wrong disk. The daemon notices that at its next read, not from this
 	 * write. */
 	if (n->wrong_disk) {
-		if (write->slot == n->id && write->daemon_gen == n->daemon_gen && n->running && write->start > n->completed_start &&
-		    (write->start <= n->wrong_disk_since || w->now - n->wrong_disk_since <= w->interval_us))
+		if (write->slot == n->id && write->daemon_gen == n->daemon_gen && n->running &&
+		    write->start > n->completed_start &&
+		    (write->start <= n->wrong_disk_since ||
+		     w->now - n->wrong_disk_since <= w->interval_us))
 			n->completed_start = write->start;
 		return;
 	}
 	if (write->late || (write->daemon_gen != n->daemon_gen && write->slot == n->id))
 		sim_check_late(w, write);
 	sim_cache_write(w, write);
-	if (write->disk != n->disk) {	/* the node has since moved to the other disk */
+	if (write->disk != n->disk) { /* the node has since moved to the other disk */
 		memcpy(bytes, write->bytes, SIM_SECTOR);
 		bytes[OFFSET_SPOILT] ^= w->storage.unreadable_since[write->slot] ? 0x5A : 0;
 		return;
@@ -291,8 +308,8 @@ static bool write_hangs(struct sim_world *w, struct sim_node *n, const struct si
 		write->stuck++;
 		return true;
 	}
-	sim_push(w, n->hang_until + sim_random(w, 100, 5000), (enum sim_event_kind)event->kind, n->index,
-		 event->arg, event->gen);
+	sim_push(w, n->hang_until + sim_random(w, 100, 5000), (enum sim_event_kind)event->kind,
+		 n->index, event->arg, event->gen);
 	return true;
 }
 
@@ -332,7 +349,8 @@ void sim_disk_write_end(struct sim_world *w, const struct sim_event *event)
 		sim_trace_add(w, n->id, "its write into slot %llu fails", slot, 0, 0);
 	if (n->is_cman)
 		return;
-	if (slot == n->id && !error && !w->storage.unreadable_since[slot] && !n->d.engine.state.own.unreadable) {
+	if (slot == n->id && !error && !w->storage.unreadable_since[slot] &&
+	    !n->d.engine.state.own.unreadable) {
 		n->previous_heartbeat_start = n->heartbeat_start;
 		n->heartbeat_start = w->now - took;
 		n->heartbeat_end = w->now;
@@ -363,7 +381,8 @@ void sim_disk_orphan(struct sim_world *w, struct sim_node *n)
 	for (uint32_t i = 0; i < SIM_WRITES; i++) {
 		const struct sim_write *write = &w->storage.write[i];
 
-		if (write->used && write->node == n->index && write->daemon_gen == n->daemon_gen && !write->completed)
+		if (write->used && write->node == n->index && write->daemon_gen == n->daemon_gen &&
+		    !write->completed)
 			write_orphan(w, i);
 	}
 	n->own_writes = 0;
@@ -379,10 +398,12 @@ void sim_disk_set_unreadable(struct sim_world *w, uint32_t slot, uint64_t since)
 		sim_disk_slot(w, disk, slot)[OFFSET_SPOILT] ^= 0x5A;
 	if (!since)
 		sim_times_advertised(w, slot, sim_disk_slot(w, sim_by_id(w, slot)->disk, slot));
-	sim_trace_add(w, 0, since ? "slot %llu cannot be read" : "slot %llu can be read again", slot, 0, 0);
+	sim_trace_add(w, 0, since ? "slot %llu cannot be read" : "slot %llu can be read again",
+		      slot, 0, 0);
 }
 
 bool sim_disk_block(struct sim_world *w, uint32_t slot, struct qd_block *ret_block)
 {
-	return qd_block_decode(sim_disk_slot(w, 0, slot), SIM_SECTOR, slot, ret_block) == QD_CORRUPT_NONE;
+	return qd_block_decode(sim_disk_slot(w, 0, slot), SIM_SECTOR, slot, ret_block) ==
+	       QD_CORRUPT_NONE;
 }

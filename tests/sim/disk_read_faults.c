@@ -18,7 +18,8 @@ bool sim_disk_read_is_altered(const struct sim_world *w, const struct sim_node *
 /* Disk 1 is the target of migrations. Its label names no cluster, because it is unused. */
 static void label_make(const struct sim_world *w, uint32_t disk, uint8_t version, uint8_t *bytes)
 {
-	struct qd_label label = { .created_s = 1700000000u + version, .has_ext = w->setup.kind != SIM_LEGACY,
+	struct qd_label label = { .created_s = 1700000000u + version,
+				  .has_ext = w->setup.kind != SIM_LEGACY,
 				  .capacity = SIM_NODES };
 
 	label.sector_size = w->setup.sector_size ? w->setup.sector_size : SIM_SECTOR;
@@ -108,7 +109,8 @@ void sim_disk_alter_read(struct sim_world *w, struct sim_node *n)
 	}
 	for (uint32_t slot = 1; slot <= n->d.engine.slot_count; slot++) {
 		if (sim_disk_on_other_half(w, n, slot))
-			memcpy(n->buffer + (size_t)slot * QD_SLOT_BYTES, w->storage.other_half[slot], SIM_SECTOR);
+			memcpy(n->buffer + (size_t)slot * QD_SLOT_BYTES,
+			       w->storage.other_half[slot], SIM_SECTOR);
 		if (n->torn_per_mille)
 			alter_torn(w, n, slot);
 		if (n->blind >> slot & 1)

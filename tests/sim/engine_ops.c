@@ -36,7 +36,8 @@ static void block_lie(struct sim_node *n, uint8_t *bytes)
 		bytes[SIM_SECTOR - 1] ^= 1;
 	if (!(lies & (SIM_LIE_MUTE | SIM_LIE_OLD_ACK)) || n->id != n->world->setup.liar)
 		return;
-	if (qd_block_decode(bytes, SIM_SECTOR, n->id, &block) != QD_CORRUPT_NONE || block.message != QD_MSG_ACK)
+	if (qd_block_decode(bytes, SIM_SECTOR, n->id, &block) != QD_CORRUPT_NONE ||
+	    block.message != QD_MSG_ACK)
 		return;
 	if (lies & SIM_LIE_MUTE)
 		block.message = QD_MSG_NONE;
@@ -66,13 +67,15 @@ static void op_corosync(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs)
 	struct sim_node *n = node_of(ctx);
 
 	*ret_cs = n->cs_thread.cs;
-	if (n->co.lost_at && n->cs_thread.cs.connected && qd_ring_id_equal(n->cs_thread.cs.ring, n->co.ring))
+	if (n->co.lost_at && n->cs_thread.cs.connected &&
+	    qd_ring_id_equal(n->cs_thread.cs.ring, n->co.ring))
 		ret_cs->test_sent_ms = sim_local(n, n->co.lost_at) / 1000;
 	ret_cs->stalled = n->cs_thread.hung &&
 			  now_ms - n->cs_thread.hung_since_ms > n->d.params.timings.interval_ms;
 }
 
-static void op_vote(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast, uint64_t good_until_ms)
+static void op_vote(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast,
+		    uint64_t good_until_ms)
 {
 	struct sim_node *n = node_of(ctx);
 
@@ -106,7 +109,8 @@ static void op_kill_local_corosync(void *ctx)
 
 	n->world->stats.killed_corosyncs++;
 	sim_corosync_stop(n->world, n, /* clean */ false);
-	sim_push(n->world, n->world->now + sim_cycles(n->world, 20), SIM_EV_COROSYNC, n->index, 0, n->power_gen);
+	sim_push(n->world, n->world->now + sim_cycles(n->world, 20), SIM_EV_COROSYNC, n->index, 0,
+		 n->power_gen);
 }
 
 /* Kill the corosync of another member, provided that the message can still be delivered. */
@@ -114,11 +118,13 @@ void sim_kill_hit(struct sim_world *w, struct sim_node *n, uint32_t victim)
 {
 	struct sim_node *v = sim_by_id(w, victim);
 
-	if (!n->co.up || !sim_totem_flows(w, n) || !qd_has(n->co.members, victim) || !v || !v->co.up)
+	if (!n->co.up || !sim_totem_flows(w, n) || !qd_has(n->co.members, victim) || !v ||
+	    !v->co.up)
 		return;
 	sim_trace_add(w, victim, "its corosync is ended by node %llu", n->id, 0, 0);
 	sim_corosync_stop(w, v, /* clean */ false);
-	sim_push(w, w->now + sim_random(w, 10, 60) * w->interval_us, SIM_EV_COROSYNC, v->index, 0, v->power_gen);
+	sim_push(w, w->now + sim_random(w, 10, 60) * w->interval_us, SIM_EV_COROSYNC, v->index, 0,
+		 v->power_gen);
 }
 
 /* ---- Fencing, which succeeds or fails after a random time ---- */
@@ -129,24 +135,28 @@ static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 	struct sim_world *w = n->world;
 	struct sim_fencing *f = &n->fencing[node_id];
 	uint64_t takes = 1000 * sim_random(w, w->setup.fence_min_ms, w->setup.fence_max_ms);
-	bool works = sim_rng_chance(&w->rng, w->setup.fence_ok_per_mille) && sim_reaches_devices(w, n);
-	bool lies = sim_rng_chance(&w->rng, w->setup.fence_false_success_per_mille) && !w->setup.fabric_fencing;
+	bool works =
+		sim_rng_chance(&w->rng, w->setup.fence_ok_per_mille) && sim_reaches_devices(w, n);
+	bool lies = sim_rng_chance(&w->rng, w->setup.fence_false_success_per_mille) &&
+		    !w->setup.fabric_fencing;
 
 	if (!incarnation && !qd_has(w->check.fence_requested | w->check.forged, node_id))
 		sim_fail(w, "K1", node_id, "is fenced though it never ran");
 	if (sim_by_id(w, node_id) && !sim_declared_dead(w, node_id, incarnation))
 		sim_check_false_fencing(w, n, sim_by_id(w, node_id), "is fenced though it lives");
 	f->in_progress = true;
-	f->ends = w->now + takes + 1;	/* this cancels an operation that is still in progress */
+	f->ends = w->now + takes + 1; /* this cancels an operation that is still in progress */
 	f->incarnation = incarnation;
 	f->result = works && w->setup.fabric_fencing ? QD_FENCE_FABRIC
-		    : works || lies		  ? QD_FENCE_SUCCESS
-						  : QD_FENCE_FAILED;
+		    : works || lies		     ? QD_FENCE_SUCCESS
+						     : QD_FENCE_FAILED;
 	f->false_success = lies;
 	w->stats.fences++;
-	sim_trace_add(w, n->id, "fences node %llu, which will take %llu ms", node_id, takes / 1000, 0);
+	sim_trace_add(w, n->id, "fences node %llu, which will take %llu ms", node_id, takes / 1000,
+		      0);
 	if (works && !lies && !w->setup.fabric_fencing)
-		sim_push(w, w->now + sim_random(w, takes / 2, takes), SIM_EV_FENCE_HIT, n->index, node_id, 0);
+		sim_push(w, w->now + sim_random(w, takes / 2, takes), SIM_EV_FENCE_HIT, n->index,
+			 node_id, 0);
 	sim_push(w, f->ends, SIM_EV_FENCED, n->index, node_id, n->daemon_gen);
 }
 
@@ -207,7 +217,8 @@ static void op_self_fence(void *ctx, enum qd_self_fence reason)
 	n->self_fence_reason = reason;
 	n->world->stats.self_fences++;
 	if (reason == QD_SELF_FENCE_HEARTBEAT || reason == QD_SELF_FENCE_QUORATE)
-		sim_check_false_fencing(n->world, NULL, n, "resets itself though others know that it lives");
+		sim_check_false_fencing(n->world, NULL, n,
+					"resets itself though others know that it lives");
 	if (reason == QD_SELF_FENCE_SCORE)
 		sim_check_score_reboot(n->world, n);
 	sim_trace_add(n->world, n->id, "resets itself, and this is why:", 0, 0, 0);
@@ -226,10 +237,12 @@ static void op_exit(void *ctx, int status)
 	n->armed = n->watchdog_abandoned = n->armed && !qd_may_disarm(&n->d.engine.state);
 	if (n->co.up && !n->co.frozen)
 		sim_vote_unregister(n->world, n);
-	if (n->co.up && (qd_vote_outlives_daemon(&n->d.engine.state) || (n->d.engine.state.vote.voting_mark && n->co.frozen))) {
+	if (n->co.up && (qd_vote_outlives_daemon(&n->d.engine.state) ||
+			 (n->d.engine.state.vote.voting_mark && n->co.frozen))) {
 		/* The daemon kills it through a pidfd. */
 		sim_corosync_stop(n->world, n, /* clean */ false);
-		sim_push(n->world, n->world->now + sim_cycles(n->world, 20), SIM_EV_COROSYNC, n->index, 0, n->power_gen);
+		sim_push(n->world, n->world->now + sim_cycles(n->world, 20), SIM_EV_COROSYNC,
+			 n->index, 0, n->power_gen);
 	}
 	sim_daemon_gone(n->world, n);
 	if (n->d.pending.phase == PENDING_STOPPING) {
@@ -240,7 +253,8 @@ static void op_exit(void *ctx, int status)
 	/* Restart a failed daemon if so configured, and a stopped one if the faults have been
 	 * healed. */
 	if ((status ? n->world->setup.restart : n->world->goal.settled_by > 0) && !n->spare)
-		sim_push(n->world, n->world->now + 2000000, SIM_EV_DAEMON, n->index, 0, n->power_gen);
+		sim_push(n->world, n->world->now + 2000000, SIM_EV_DAEMON, n->index, 0,
+			 n->power_gen);
 }
 
 static void op_log(void *ctx, const struct qd_logmsg *logmsg)
@@ -263,7 +277,8 @@ static void op_alarm(void *ctx, uint64_t at_ms)
 
 	n->alarm_at = at > n->world->now ? at : n->world->now;
 	n->alarm_gen++;
-	sim_push(n->world, n->alarm_at, SIM_EV_ALARM, n->index, n->alarm_gen & 0xFFFF, n->daemon_gen);
+	sim_push(n->world, n->alarm_at, SIM_EV_ALARM, n->index, n->alarm_gen & 0xFFFF,
+		 n->daemon_gen);
 }
 
 static void op_publish(void *ctx, const struct qd_state *state, uint64_t now_ms, uint64_t wall_s)

@@ -5,32 +5,58 @@
 #include "qd_logmsg.h"
 
 /* Capacity of the queue, including superseded alarms. An overflow is a bug. */
-#define SIM_EVENTS 16384u
-#define SIM_MOMENT 4096u	/* more events than this at one instant count as a busy loop */
-#define SIM_LINES 4096u		/* number of trace lines that are kept */
+#define SIM_EVENTS	16384u
+#define SIM_MOMENT	4096u /* more events than this at one instant count as a busy loop */
+#define SIM_LINES	4096u /* number of trace lines that are kept */
 #define SIM_LINES_SHOWN 200u
-#define SIM_NEVER (UINT64_MAX / 4)
+#define SIM_NEVER	(UINT64_MAX / 4)
 
 /* ---- Events ---- */
 
 enum sim_event_kind {
 	/* Events for a daemon and its I/O. dispatch() relies on the order of these groups. */
-	SIM_EV_TICK, SIM_EV_READ, SIM_EV_LAND, SIM_EV_WROTE, SIM_EV_ALARM, SIM_EV_CALL,
-	SIM_EV_NOTIFY, SIM_EV_CONNECT, SIM_EV_LIVENESS, SIM_EV_MAIN, SIM_EV_FENCED,
+	SIM_EV_TICK,
+	SIM_EV_READ,
+	SIM_EV_LAND,
+	SIM_EV_WROTE,
+	SIM_EV_ALARM,
+	SIM_EV_CALL,
+	SIM_EV_NOTIFY,
+	SIM_EV_CONNECT,
+	SIM_EV_LIVENESS,
+	SIM_EV_MAIN,
+	SIM_EV_FENCED,
 	/* Events for a machine. */
-	SIM_EV_FENCE_HIT, SIM_EV_KILL, SIM_EV_WATCHDOG, SIM_EV_GUARD,
-	SIM_EV_BOOT, SIM_EV_COROSYNC, SIM_EV_DAEMON, SIM_EV_LEFT, SIM_EV_RESUME, SIM_EV_THAW, SIM_EV_COROSYNC_RESUME,
+	SIM_EV_FENCE_HIT,
+	SIM_EV_KILL,
+	SIM_EV_WATCHDOG,
+	SIM_EV_GUARD,
+	SIM_EV_BOOT,
+	SIM_EV_COROSYNC,
+	SIM_EV_DAEMON,
+	SIM_EV_LEFT,
+	SIM_EV_RESUME,
+	SIM_EV_THAW,
+	SIM_EV_COROSYNC_RESUME,
 	/* Events for corosync. */
-	SIM_EV_FORM, SIM_EV_INSTALL, SIM_EV_REGATHER, SIM_EV_INFO, SIM_EV_TOKEN, SIM_EV_ACTIVATE,
+	SIM_EV_FORM,
+	SIM_EV_INSTALL,
+	SIM_EV_REGATHER,
+	SIM_EV_INFO,
+	SIM_EV_TOKEN,
+	SIM_EV_ACTIVATE,
 	SIM_EV_VOTE_TIMER,
-	SIM_EV_FAULT, SIM_EV_UNDO, SIM_EV_HEAL, SIM_EV_CHECK_GOALS,		/* events of the plan */
+	SIM_EV_FAULT,
+	SIM_EV_UNDO,
+	SIM_EV_HEAL,
+	SIM_EV_CHECK_GOALS, /* events of the plan */
 	SIM_EV_COUNT
 };
 
 struct sim_event {
 	uint64_t at;
-	uint32_t seq;		/* orders events with the same time: the older one comes first */
-	uint32_t gen;		/* the event is stale if its owner's generation has changed */
+	uint32_t seq; /* orders events with the same time: the older one comes first */
+	uint32_t gen; /* the event is stale if its owner's generation has changed */
 	uint16_t arg;
 	uint8_t kind, node;
 };
@@ -52,7 +78,7 @@ struct sim_queue {
  * up to three numbers. It is formatted only when it is printed. */
 struct sim_line {
 	uint64_t at;
-	uint32_t node;		/* node ID; 0 if the line concerns no single node */
+	uint32_t node; /* node ID; 0 if the line concerns no single node */
 	bool is_logmsg;
 	/* %llu prints an argument as a number, and %llx as a set of nodes. */
 	const char *format;
@@ -63,9 +89,9 @@ struct sim_line {
 };
 
 struct sim_trace {
-	bool live;		/* print each line immediately */
+	bool live; /* print each line immediately */
 	uint64_t count;
-	uint64_t hash;		/* of everything that has happened, for deterministic-replay */
+	uint64_t hash; /* of everything that has happened, for deterministic-replay */
 	/* The time and the line at which the scenario proper begins. Printed times are relative to
 	 * origin. */
 	uint64_t origin, origin_line;

@@ -49,7 +49,8 @@ static void one_left(struct sim_world *w, struct sim_node *n)
 	uint64_t takes = sim_cycles(w, w->setup.timings.tko) + sim_fault_duration(w);
 
 	for (uint32_t i = 0; i < sim_regular_count(w); i++) {
-		uint64_t less = i == n->index ? sim_plan_random(w, 0, takes) : sim_plan_random(w, 0, w->interval_us);
+		uint64_t less = i == n->index ? sim_plan_random(w, 0, takes)
+					      : sim_plan_random(w, 0, w->interval_us);
 
 		hang(w, &w->node[i], takes - less);
 	}
@@ -81,7 +82,8 @@ static void errors_end(struct sim_world *w, struct sim_node *n, const struct sim
  * about the same time. */
 static void dies(struct sim_world *w, struct sim_node *n)
 {
-	uint32_t of_ten = (uint32_t)sim_plan_random(w, 0, 1) ? 10 : (uint32_t)sim_plan_random(w, 0, 9);
+	uint32_t of_ten =
+		(uint32_t)sim_plan_random(w, 0, 1) ? 10 : (uint32_t)sim_plan_random(w, 0, 9);
 	bool by_errors = sim_rng_chance(&w->plan, 500);
 	uint64_t takes = sim_fault_duration(w);
 
@@ -105,7 +107,8 @@ static void dies(struct sim_world *w, struct sim_node *n)
  * for all at once, or for each node at a different time. */
 static void outage(struct sim_world *w, struct sim_node *n)
 {
-	uint64_t heartbeat_timeout = sim_cycles(w, w->setup.timings.tko), takes = sim_plan_random(w, heartbeat_timeout / 2, 4 * heartbeat_timeout);
+	uint64_t heartbeat_timeout = sim_cycles(w, w->setup.timings.tko),
+		 takes = sim_plan_random(w, heartbeat_timeout / 2, 4 * heartbeat_timeout);
 	uint64_t apart = sim_rng_chance(&w->plan, 300) ? w->interval_us : 10 * heartbeat_timeout;
 
 	for (uint32_t i = 0; i < sim_regular_count(w); i++) {
@@ -198,7 +201,8 @@ static void random_bytes(struct sim_world *w, uint8_t *bytes, size_t size)
  * make itself master, and there is no guarantee against that. */
 static bool absurd_block(struct sim_world *w, uint32_t slot, uint8_t *bytes)
 {
-	static const enum qd_node_state states[] = { QD_STATE_NONE, QD_STATE_INIT, QD_STATE_RUN, QD_STATE_MASTER };
+	static const enum qd_node_state states[] = { QD_STATE_NONE, QD_STATE_INIT, QD_STATE_RUN,
+						     QD_STATE_MASTER };
 	struct qd_block b;
 
 	if (!sim_disk_block(w, slot, &b) || b.state == QD_STATE_EVICTED || !b.has_ext)
@@ -216,7 +220,8 @@ static bool absurd_block(struct sim_world *w, uint32_t slot, uint8_t *bytes)
 	b.ext.interval_ms = b.ext.tko = (uint32_t)sim_plan_random(w, 0, 1) * UINT32_MAX;
 	b.ext.ring = (struct qd_ring_id){ UINT32_MAX, UINT64_MAX };
 	b.ext.members = UINT64_MAX;
-	b.ext.flags = QD_EXT_VOTING | (sim_rng_chance(&w->plan, 500) ? QD_EXT_LEAVING | QD_EXT_HELD_BACK : 0u);
+	b.ext.flags = QD_EXT_VOTING |
+		      (sim_rng_chance(&w->plan, 500) ? QD_EXT_LEAVING | QD_EXT_HELD_BACK : 0u);
 	b.ext.view = 0;
 	b.ext.successor = (uint32_t)sim_plan_random(w, 0, QD_NODE_MAX);
 	b.ext.victim_incarnation = b.incarnation;
@@ -265,7 +270,8 @@ static void marks_are_lost(struct sim_world *w)
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		const struct sim_corosync *co = &w->node[i].co;
 
-		if ((co->up && co->reported_quorate && (uint32_t)__builtin_popcountll(co->reported_view) < w->quorum) ||
+		if ((co->up && co->reported_quorate &&
+		     (uint32_t)__builtin_popcountll(co->reported_view) < w->quorum) ||
 		    w->node[i].count.quorum < w->quorum || sim_in_outage_mode(&w->node[i]))
 			w->check.excused |= 1u << i;
 	}

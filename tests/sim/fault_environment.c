@@ -24,7 +24,8 @@ void fence_configure(struct fence *f, const struct qd_config *config, uint32_t s
 
 	(void)f, (void)config;
 	if (!n->reload_expected)
-		sim_fail(n->world, "RELOAD", n->id, "loads its configuration again, and nothing has changed");
+		sim_fail(n->world, "RELOAD", n->id,
+			 "loads its configuration again, and nothing has changed");
 	n->reload_expected = false;
 }
 
@@ -67,7 +68,8 @@ void daemon_status_file_open(struct daemon *d)
 }
 
 /* The child that writes the status_file may block, because the daemon does not wait for it. */
-int child_reader(int type, void (*run)(int input, const char *path), const char *path, pid_t *ret_pid)
+int child_reader(int type, void (*run)(int input, const char *path), const char *path,
+		 pid_t *ret_pid)
 {
 	(void)type, (void)run, (void)path;
 	*ret_pid = 0;

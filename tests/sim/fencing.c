@@ -11,10 +11,13 @@ void sim_check_fenced(struct sim_world *w, const struct sim_node *n, uint32_t vi
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		const struct sim_node *v = &w->node[i];
 
-		if (v->id != victim || v->is_cman || v->spare || w->setup.spares || w->check.excused >> i & 1)
+		if (v->id != victim || v->is_cman || v->spare || w->setup.spares ||
+		    w->check.excused >> i & 1)
 			continue;
-		if (v->on && v->daemon_power_gen == v->power_gen && (v->d.engine.state.self.incarnation == incarnation ||
-		     (!v->d.engine.state.self.completed && v->d.engine.state.self.past_incarnation == incarnation)))
+		if (v->on && v->daemon_power_gen == v->power_gen &&
+		    (v->d.engine.state.self.incarnation == incarnation ||
+		     (!v->d.engine.state.self.completed &&
+		      v->d.engine.state.self.past_incarnation == incarnation)))
 			sim_fail(w, "FENCED", n->id, "a node counts as fenced and lives");
 	}
 }
@@ -28,7 +31,8 @@ void sim_request_fence(struct sim_world *w, struct sim_node *n)
 	for (uint32_t i = 0; !master && i < w->setup.nodes; i++)
 		master = &w->node[i] != n && sim_in_outage_mode(&w->node[i]) ? &w->node[i] : NULL;
 	if (!master || master->is_cman || !sim_awake(master) ||
-	    qd_fence_check(&master->d.engine.state, n->id, w->setup.poison_pill) != QD_FENCE_STATUS_ALLOWED)
+	    qd_fence_check(&master->d.engine.state, n->id, w->setup.poison_pill) !=
+		    QD_FENCE_STATUS_ALLOWED)
 		return;
 	sim_trace_add(w, master->id, "is asked to fence node %llu", n->id, 0, 0);
 	sim_check_fence_requested(w, master, n->id);

@@ -39,7 +39,8 @@ void sim_traced_boot(struct sim_world *w, sim_set machines)
 {
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		if (machines >> i & 1)
-			sim_push(w, w->now + i * w->interval_us / 6, SIM_EV_BOOT, i, 0, w->node[i].power_gen);
+			sim_push(w, w->now + i * w->interval_us / 6, SIM_EV_BOOT, i, 0,
+				 w->node[i].power_gen);
 	}
 }
 
@@ -59,10 +60,12 @@ static void put_setup(FILE *to, const struct sim_world *w)
 {
 	const struct sim_setup *s = &w->setup;
 
-	fprintf(to, "%u nodes with one vote each, %u votes of the quorum device, quorum %u.\n"
+	fprintf(to,
+		"%u nodes with one vote each, %u votes of the quorum device, quorum %u.\n"
 		"I = %u ms, tko K %u, tko_up U %u, upgrade_wait W %u, master_wait M %u; token %u ms%s.\n\n",
-		s->nodes, w->device_votes, w->quorum, s->timings.interval_ms, s->timings.tko, s->timings.tko_up,
-		s->timings.upgrade_wait, s->timings.master_wait, s->token_ms, s->explicit_timings ? "; interval and tko by hand" : "");
+		s->nodes, w->device_votes, w->quorum, s->timings.interval_ms, s->timings.tko,
+		s->timings.tko_up, s->timings.upgrade_wait, s->timings.master_wait, s->token_ms,
+		s->explicit_timings ? "; interval and tko by hand" : "");
 }
 
 static const char *role_text(const struct sim_node *n)
@@ -99,8 +102,11 @@ static void put_ending(FILE *to, const struct sim_world *w)
 			fprintf(to, "switched off\n");
 			continue;
 		}
-		fprintf(to, "%s, %s; corosync %s", role_text(n), n->co.cast ? "casts 1" : "no vote of the device",
-			!n->co.up ? "does not run" : n->co.reported_quorate ? "quorate with {" : "NOT quorate with {");
+		fprintf(to, "%s, %s; corosync %s", role_text(n),
+			n->co.cast ? "casts 1" : "no vote of the device",
+			!n->co.up		 ? "does not run"
+			: n->co.reported_quorate ? "quorate with {"
+						 : "NOT quorate with {");
 		for (uint32_t id = 1, many = 0; n->co.up && id <= QD_NODE_MAX; id++) {
 			if (qd_has(n->co.reported_view, id))
 				fprintf(to, many++ ? ",%u" : "%u", id);
@@ -129,7 +135,8 @@ static char *file_text(const char *folder, const struct sim_scenario *scenario, 
 
 /* Run the scenario and return the content of its trace file, which the caller must free. The first
  * paragraph is copied from `expected`, which may be NULL. */
-static char *trace_text(struct sim_world *w, const struct sim_scenario *scenario, const char *expected, const char **ret_reason)
+static char *trace_text(struct sim_world *w, const struct sim_scenario *scenario,
+			const char *expected, const char **ret_reason)
 {
 	const char *end = expected ? strstr(expected, "\n\n") : NULL;
 	char *text = NULL;
@@ -154,7 +161,8 @@ static bool write_one(struct sim_world *w, const char *folder, const struct sim_
 {
 	const char *reason;
 	char path[500];
-	char *expected = file_text(folder, scenario, path), *text = trace_text(w, scenario, expected, &reason);
+	char *expected = file_text(folder, scenario, path),
+	     *text = trace_text(w, scenario, expected, &reason);
 	FILE *to = reason ? NULL : fopen(path, "w");
 	bool good = to && fputs(text, to) >= 0;
 
@@ -171,7 +179,8 @@ int sim_golden_write(struct sim_world *w, const char *folder)
 {
 	bool good = true;
 
-	for (const struct sim_scenario *scenario = sim_scenarios; scenario; scenario = scenario->next)
+	for (const struct sim_scenario *scenario = sim_scenarios; scenario;
+	     scenario = scenario->next)
 		good = (!scenario->traced || write_one(w, folder, scenario)) && good;
 	return good ? 0 : 1;
 }
@@ -193,11 +202,13 @@ static void put_difference(const char *expected, const char *actual)
 	printf("# line %u\n# kept: %.*s\n# told: %.*s\n", line, (int)a, expected, (int)b, actual);
 }
 
-const char *sim_golden_check(struct sim_world *w, const char *folder, const struct sim_scenario *scenario)
+const char *sim_golden_check(struct sim_world *w, const char *folder,
+			     const struct sim_scenario *scenario)
 {
 	const char *reason;
 	char path[500];
-	char *expected = file_text(folder, scenario, path), *actual = trace_text(w, scenario, expected, &reason);
+	char *expected = file_text(folder, scenario, path),
+	     *actual = trace_text(w, scenario, expected, &reason);
 
 	if (!reason && !expected) {
 		reason = "its file cannot be read";
@@ -212,10 +223,12 @@ const char *sim_golden_check(struct sim_world *w, const char *folder, const stru
 
 static bool scenario_exists(const char *file)
 {
-	for (const struct sim_scenario *scenario = sim_scenarios; scenario; scenario = scenario->next) {
+	for (const struct sim_scenario *scenario = sim_scenarios; scenario;
+	     scenario = scenario->next) {
 		size_t length = strlen(scenario->name);
 
-		if (scenario->traced && strncmp(file, scenario->name, length) == 0 && strcmp(file + length, ".txt") == 0)
+		if (scenario->traced && strncmp(file, scenario->name, length) == 0 &&
+		    strcmp(file + length, ".txt") == 0)
 			return true;
 	}
 	return false;

@@ -18,8 +18,8 @@ void sim_queue_push(struct sim_queue *queue, struct sim_event event);
 bool sim_queue_pop(struct sim_queue *queue, struct sim_event *ret_event);
 
 /* trace.c */
-void sim_trace_add(struct sim_world *w, uint32_t node_id, const char *format, uint64_t a, uint64_t b,
-	     uint64_t c);
+void sim_trace_add(struct sim_world *w, uint32_t node_id, const char *format, uint64_t a,
+		   uint64_t b, uint64_t c);
 void sim_trace_logmsg(struct sim_world *w, uint32_t node_id, const struct qd_logmsg *logmsg);
 void sim_hash(struct sim_world *w, uint64_t a, uint64_t b);
 /* Print the last `lines` lines of the trace, each with a prefix. */
@@ -30,7 +30,7 @@ void sim_trace_write(const struct sim_world *w, FILE *to);
 
 /* world.c */
 void sim_world_init(struct sim_world *w, const struct sim_setup *setup);
-void sim_params_init(struct sim_world *w);	/* call again after changing node IDs */
+void sim_params_init(struct sim_world *w); /* call again after changing node IDs */
 /* Handle events until the given time, until w->stop is set, or until a violation. */
 void sim_run(struct sim_world *w, uint64_t until);
 void sim_push(struct sim_world *w, uint64_t at, enum sim_event_kind kind, uint32_t node,
@@ -57,7 +57,8 @@ static inline uint32_t sim_regular_count(const struct sim_world *w)
  * requires two nodes and no heuristics. */
 static inline bool sim_master_wins(const struct sim_world *w)
 {
-	return w->setup.master_wins && (w->setup.validated || (sim_regular_count(w) == 2 && !w->setup.heuristics));
+	return w->setup.master_wins &&
+	       (w->setup.validated || (sim_regular_count(w) == 2 && !w->setup.heuristics));
 }
 
 /* Return true if the node runs in outage mode, having the promises of all its peers. */
@@ -81,18 +82,18 @@ void sim_thaw(struct sim_world *w, struct sim_node *n);
 void sim_park(struct sim_node *n, const struct sim_event *event);
 void sim_tick(struct sim_world *w, struct sim_node *n, const struct sim_event *event);
 void sim_pet(struct sim_world *w, struct sim_node *n);
-uint32_t sim_watchdog_ms(const struct sim_node *n);	/* the watchdog's timeout */
+uint32_t sim_watchdog_ms(const struct sim_node *n); /* the watchdog's timeout */
 void sim_watchdog(struct sim_world *w, struct sim_node *n);
 
 /* daemon.c: the daemon's main loop */
-extern struct sim_node *sim_self;		/* the machine whose daemon code is executing */
+extern struct sim_node *sim_self; /* the machine whose daemon code is executing */
 /* Start a new process. Returns false if the daemon refuses to start. */
 bool sim_main_begin(struct sim_node *n);
-bool sim_main_tick(struct sim_node *n);		/* returns true if the daemon is to re-exec now */
+bool sim_main_tick(struct sim_node *n); /* returns true if the daemon is to re-exec now */
 void sim_main_event(struct sim_node *n, uint32_t what);
 /* Return true if the daemon has applied everything in its configuration file. */
 bool sim_main_config_applied(const struct sim_node *n);
-void sim_main_stop(struct sim_node *n);		/* SIGTERM */
+void sim_main_stop(struct sim_node *n); /* SIGTERM */
 /* Restart the daemon after its engine has stopped. Returns false if it exits instead. */
 bool sim_main_leave(struct sim_world *w, struct sim_node *n, bool idle);
 /* Request a reload, announce a change of corosync's configuration, or run `qdisk-tool restart`.
@@ -115,7 +116,7 @@ void sim_kill_hit(struct sim_world *w, struct sim_node *n, uint32_t victim);
 void sim_disk_init(struct sim_world *w);
 void sim_disk_read(struct sim_world *w, struct sim_node *n);
 void sim_disk_write(struct sim_world *w, struct sim_node *n, uint32_t slot, const uint8_t *bytes,
-		   bool durable);
+		    bool durable);
 void sim_disk_read_end(struct sim_world *w, struct sim_node *n, const struct sim_event *event);
 void sim_disk_land(struct sim_world *w, const struct sim_event *event);
 void sim_disk_write_end(struct sim_world *w, const struct sim_event *event);
@@ -167,7 +168,8 @@ bool sim_linked(const struct sim_world *w, const struct sim_node *a, const struc
 void sim_totem_link(struct sim_world *w, struct sim_node *a, struct sim_node *b, bool whole);
 /* Restore all cut links of a machine. The caller must call sim_totem_change(). */
 void sim_totem_restore_links(struct sim_world *w, struct sim_node *n);
-const struct sim_node *sim_successor(const struct sim_world *w, const struct sim_node *n, sim_set ring);
+const struct sim_node *sim_successor(const struct sim_world *w, const struct sim_node *n,
+				     sim_set ring);
 bool sim_totem_flows(const struct sim_world *w, const struct sim_node *n);
 sim_set sim_heard_by(const struct sim_world *w, const struct sim_node *n);
 sim_set sim_component(const struct sim_world *w, const struct sim_node *n);
@@ -185,7 +187,7 @@ void sim_corosync_resume(struct sim_world *w, struct sim_node *n);
 
 /* votequorum.c */
 void sim_vote_sync(struct sim_world *w, struct sim_node *n);
-void sim_vote_resume(struct sim_world *w, struct sim_node *n);	/* the token circulates again */
+void sim_vote_resume(struct sim_world *w, struct sim_node *n); /* the token circulates again */
 void sim_vote_info(struct sim_world *w, struct sim_node *n);
 void sim_vote_token(struct sim_world *w, struct sim_node *n, uint32_t gen);
 void sim_vote_activate(struct sim_world *w, struct sim_node *n, uint32_t gen);
@@ -208,27 +210,29 @@ void sim_cs_thread_lost(struct sim_world *w, struct sim_node *n);
 void sim_cs_thread_changed(struct sim_world *w, struct sim_node *n);
 void sim_cs_thread_notify(struct sim_world *w, struct sim_node *n);
 void sim_cs_thread_connect(struct sim_world *w, struct sim_node *n);
-void sim_cs_thread_wake(struct sim_world *w, struct sim_node *n);	/* the thread has work */
+void sim_cs_thread_wake(struct sim_world *w, struct sim_node *n); /* the thread has work */
 void sim_cs_thread_run(struct sim_world *w, struct sim_node *n);
-void sim_cs_thread_echo(struct sim_world *w, struct sim_node *n, uint32_t daemon_gen, uint64_t number);
+void sim_cs_thread_echo(struct sim_world *w, struct sim_node *n, uint32_t daemon_gen,
+			uint64_t number);
 void sim_cs_thread_kill_peer(struct sim_world *w, struct sim_node *n, uint32_t victim);
-void sim_cs_thread_resume(struct sim_world *w, struct sim_node *n);	/* corosync responds again */
+void sim_cs_thread_resume(struct sim_world *w, struct sim_node *n); /* corosync responds again */
 
 /* cpg.c */
 void sim_cpg_deliver(struct sim_world *w, struct sim_node *from, const struct sim_info *message);
-void sim_cpg_begin(struct sim_node *n);	/* the daemon has connected */
-void sim_cpg_gone(struct sim_world *w, struct sim_node *n);	/* the daemon has exited */
+void sim_cpg_begin(struct sim_node *n);			    /* the daemon has connected */
+void sim_cpg_gone(struct sim_world *w, struct sim_node *n); /* the daemon has exited */
 void sim_cpg_set_liveness(struct sim_world *w, struct sim_node *n, struct qd_liveness_msg words);
 void sim_cpg_liveness_timer(struct sim_world *w, struct sim_node *n);
 void sim_cpg_work(struct sim_world *w, struct sim_node *n);
 
 /* Tell the checker that fencing was requested for the node's current incarnation, which may be
  * alive. */
-void sim_check_fence_requested(struct sim_world *w, const struct sim_node *master, uint32_t node_id);
+void sim_check_fence_requested(struct sim_world *w, const struct sim_node *master,
+			       uint32_t node_id);
 
 /* check.c */
 void sim_fail(struct sim_world *w, const char *name, uint32_t node_id, const char *text);
-void sim_check_event(struct sim_world *w);	/* after each event that sets check.dirty */
+void sim_check_event(struct sim_world *w); /* after each event that sets check.dirty */
 void sim_check_write(struct sim_world *w, struct sim_node *n, uint32_t slot, const uint8_t *bytes,
 		     size_t size);
 void sim_check_late(struct sim_world *w, const struct sim_write *write);
@@ -256,24 +260,24 @@ void sim_derive_timeouts(const struct sim_setup *s, struct qd_params *p);
 /* check_false_fencing.c */
 /* `by` receives a liveness message from `from`. */
 void sim_liveness_received(struct sim_world *w, struct sim_node *from, struct sim_node *by);
-void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by, const struct sim_node *victim,
-		    const char *what);
+void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by,
+			     const struct sim_node *victim, const char *what);
 void sim_check_split_disk(struct sim_world *w, const struct sim_node *n, uint32_t id);
 void sim_check_score_reboot(struct sim_world *w, const struct sim_node *victim);
-void sim_check_vote_lifetime(struct sim_world *w, struct sim_node *n);	/* after each tick */
+void sim_check_vote_lifetime(struct sim_world *w, struct sim_node *n); /* after each tick */
 
 /* goal.c */
-void sim_goal_started(struct sim_world *w);	/* a daemon has started */
+void sim_goal_started(struct sim_world *w); /* a daemon has started */
 void sim_goal_check(struct sim_world *w);
 /* Return true if the cluster is healthy: all nodes are up and quorate, and all know the one live
  * master. */
 bool sim_goal_settled(const struct sim_world *w);
-struct sim_node *sim_master(struct sim_world *w);	/* NULL unless there is exactly one */
+struct sim_node *sim_master(struct sim_world *w); /* NULL unless there is exactly one */
 bool sim_all_quorate(const struct sim_world *w, sim_set machines);
-uint64_t sim_cycles(const struct sim_world *w, uint64_t count);	/* `count` intervals */
+uint64_t sim_cycles(const struct sim_world *w, uint64_t count); /* `count` intervals */
 
 /* mixed_timings.c */
-void sim_times_mix(struct sim_world *w);	/* at the start of a run */
+void sim_times_mix(struct sim_world *w); /* at the start of a run */
 void sim_times_draw(struct sim_world *w, struct sim_rng *rng, struct qd_params *p);
 void sim_times_change(struct sim_world *w, struct sim_node *n, struct sim_rng *rng);
 void sim_times_advertised(struct sim_world *w, uint32_t slot, const uint8_t *bytes);
@@ -288,8 +292,8 @@ const char *sim_kind_text(enum sim_kind kind);
 /* Return true if runs of this kind derive their parameters from simulated configuration files; see
  * admin_tasks.c. */
 bool sim_kind_has_files(enum sim_kind kind);
-bool sim_kind_draws(enum sim_kind kind);	/* true for SIM_IO, SIM_PAUSE and SIM_CHAOS */
-unsigned sim_timings(void);	/* number of predefined sets of timings */
+bool sim_kind_draws(enum sim_kind kind); /* true for SIM_IO, SIM_PAUSE and SIM_CHAOS */
+unsigned sim_timings(void);		 /* number of predefined sets of timings */
 void sim_setup_draw(struct sim_setup *setup, uint64_t seed, enum sim_kind kind, uint32_t nodes,
 		    int timing);
 void sim_setup_agents(struct sim_setup *setup);
@@ -313,7 +317,8 @@ void sim_tasks_draw(struct sim_setup *s, struct sim_rng *rng);
 void sim_tasks_begin(struct sim_world *w);
 void sim_tasks_heal(struct sim_world *w, struct sim_node *n);
 void sim_tasks_refused(struct sim_world *w, const char *reason);
-void sim_task_distribute(struct sim_world *w, enum sim_fault task);	/* schedule the task on each node */
+void sim_task_distribute(struct sim_world *w,
+			 enum sim_fault task); /* schedule the task on each node */
 
 /* One type of fault: its name, the function that injects it, and the function that handles its
  * SIM_EV_UNDO event (NULL if it has none). */
@@ -345,7 +350,8 @@ bool sim_number_parse(const char *text, uint64_t max, uint64_t *ret);
 bool sim_seconds_parse(const char *text, uint64_t *ret_us);
 void sim_put_seconds(FILE *to, uint64_t us);
 /* Convert a comma-separated list of names to a bit mask. */
-bool sim_flags_parse(const char *text, const char *const *words, unsigned count, uint32_t *ret_bits);
+bool sim_flags_parse(const char *text, const char *const *words, unsigned count,
+		     uint32_t *ret_bits);
 void sim_put_flags(FILE *to, const char *const *words, unsigned count, uint32_t bits);
 /* Parse a plan such as "12.3:node-dies#0,15:split#2", or "none". Each item gives the time, the
  * fault and its random stream. */
@@ -357,7 +363,7 @@ void sim_put_plan(FILE *to, const struct sim_options *o);
 /* Returns false if an option is invalid, which is reported on stderr, or if the options do not make
  * sense together. */
 bool sim_options_parse(int argc, char **argv, struct sim_options *ret);
-int sim_options_usage(const char *program);	/* returns the exit status */
+int sim_options_usage(const char *program); /* returns the exit status */
 void sim_options_setup(const struct sim_options *o, uint64_t seed, struct sim_setup *ret);
 /* Return the options narrowed to one seed and its kind. */
 struct sim_options sim_options_of(const struct sim_options *o, uint64_t seed);
@@ -371,8 +377,8 @@ void sim_options_put(FILE *to, const struct sim_options *o);
 bool sim_seed_run(struct sim_world *w, const struct sim_setup *setup, bool twice);
 /* Returns the exit status. */
 int sim_seeds(struct sim_world *w, const struct sim_options *o);
-double sim_wall(void);	/* real time in seconds, for totals and time limits */
-double sim_cpu(void);	/* CPU seconds used by this process and its children */
+double sim_wall(void); /* real time in seconds, for totals and time limits */
+double sim_cpu(void);  /* CPU seconds used by this process and its children */
 
 /* tap.c: both functions return the exit status */
 int sim_tap(struct sim_world *w, const struct sim_options *o);
@@ -412,16 +418,17 @@ void sim_stage_duplicate_id(struct sim_world *w);
 /* Run until the condition holds, for at most `cycles` intervals. Returns false on a timeout or a
  * violation. */
 bool sim_stage_until(struct sim_world *w, uint64_t cycles, bool (*holds)(struct sim_world *w));
-bool sim_stage_settled(struct sim_world *w);	/* see sim_goal_settled() */
+bool sim_stage_settled(struct sim_world *w); /* see sim_goal_settled() */
 bool sim_stage_has_master(struct sim_world *w);
 /* Put machine i into the network groups[i]. For example, "aab" isolates the third machine. */
 void sim_stage_networks(struct sim_world *w, const char *groups);
 /* Count how often a message was logged since the given time by node `by` about node `about`. 0
  * matches any node. */
-uint32_t sim_stage_log_count(const struct sim_world *w, enum qd_logmsg_id id, uint32_t by, uint32_t about,
-			 uint64_t since);
+uint32_t sim_stage_log_count(const struct sim_world *w, enum qd_logmsg_id id, uint32_t by,
+			     uint32_t about, uint64_t since);
 /* Return when the message was first logged since the given time, or 0 if it was not. */
-uint64_t sim_stage_log_time(const struct sim_world *w, enum qd_logmsg_id id, uint32_t by, uint64_t since);
+uint64_t sim_stage_log_time(const struct sim_world *w, enum qd_logmsg_id id, uint32_t by,
+			    uint64_t since);
 /* Set the node's score to 0 and make it act on that in its next cycle. */
 void sim_stage_drop_score(struct sim_node *n);
 /* Return true if any peer considers this node to be up. */
@@ -449,25 +456,25 @@ struct sim_scenario {
 extern struct sim_scenario *sim_scenarios;
 void sim_scenario_add(struct sim_scenario *scenario);
 
-#define SCENARIO(title) SCENARIO_(title, false)
-#define TRACED_SCENARIO(title)  SCENARIO_(title, true)
-#define SCENARIO_(title, is_traced)                                         \
-	static void title(struct sim_world *w);                        \
-	__attribute__((constructor)) static void title##_register(void) \
-	{                                                              \
-		static struct sim_scenario scenario = { .name = #title,      \
-						  .run = (title),      \
-						  .traced = is_traced };   \
-                                                                       \
-		sim_scenario_add(&scenario);                                 \
-	}                                                              \
+#define SCENARIO(title)	       SCENARIO_(title, false)
+#define TRACED_SCENARIO(title) SCENARIO_(title, true)
+#define SCENARIO_(title, is_traced)                                            \
+	static void title(struct sim_world *w);                                \
+	__attribute__((constructor)) static void title##_register(void)        \
+	{                                                                      \
+		static struct sim_scenario scenario = { .name = #title,        \
+							.run = (title),        \
+							.traced = is_traced }; \
+                                                                               \
+		sim_scenario_add(&scenario);                                   \
+	}                                                                      \
 	static void title(struct sim_world *w)
 
 /* Fail the scenario if the condition is false or the checker has found a violation. This can also
  * be used in functions that the scenario calls. */
-#define EXPECT(condition, words)                                                   \
-	do {                                                                       \
-		if (w->check.failed || !(condition))                               \
+#define EXPECT(condition, words)                                                      \
+	do {                                                                          \
+		if (w->check.failed || !(condition))                                  \
 			sim_scenario_fail(w->check.failed ? w->check.text : (words)); \
 	} while (0)
 void sim_scenario_fail(const char *reason) __attribute__((noreturn));
@@ -490,7 +497,8 @@ void sim_traced_begin(struct sim_world *w, struct sim_setup setup);
 int sim_golden_write(struct sim_world *w, const char *folder);
 /* Run the scenario and compare its trace with the stored one. Returns NULL on success, or the
  * reason for the failure. */
-const char *sim_golden_check(struct sim_world *w, const char *folder, const struct sim_scenario *scenario);
+const char *sim_golden_check(struct sim_world *w, const char *folder,
+			     const struct sim_scenario *scenario);
 /* Return true if every file in the directory belongs to a traced scenario. */
 bool sim_golden_files(const char *folder);
 

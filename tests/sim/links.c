@@ -10,8 +10,10 @@ bool sim_totem_alive(const struct sim_node *n)
 /* Return true if the two machines can communicate directly. */
 bool sim_linked(const struct sim_world *w, const struct sim_node *a, const struct sim_node *b)
 {
-	return a == b || (a->group == b->group && a->listed >> b->index & b->listed >> a->index & 1 && !(a->cut >> b->index & 1) &&
-			  w->now >= a->isolated_until && w->now >= b->isolated_until);
+	return a == b ||
+	       (a->group == b->group && a->listed >> b->index & b->listed >> a->index & 1 &&
+		!(a->cut >> b->index & 1) && w->now >= a->isolated_until &&
+		w->now >= b->isolated_until);
 }
 
 void sim_totem_link(struct sim_world *w, struct sim_node *a, struct sim_node *b, bool whole)
@@ -29,7 +31,8 @@ void sim_totem_restore_links(struct sim_world *w, struct sim_node *n)
 }
 
 /* Return the member to which `n` passes the token, which circulates in the order of node IDs. */
-const struct sim_node *sim_successor(const struct sim_world *w, const struct sim_node *n, sim_set ring)
+const struct sim_node *sim_successor(const struct sim_world *w, const struct sim_node *n,
+				     sim_set ring)
 {
 	sim_set behind = ring & ~((2u << n->index) - 1);
 

@@ -8,22 +8,28 @@ void sim_times_draw(struct sim_world *w, struct sim_rng *rng, struct qd_params *
 	struct qd_timings *t = &p->timings;
 
 	do {
-		t->interval_ms = w->setup.timings.interval_ms * (uint32_t)sim_rng_range(rng, 3, 30) / 10;
+		t->interval_ms =
+			w->setup.timings.interval_ms * (uint32_t)sim_rng_range(rng, 3, 30) / 10;
 		t->tko = (uint32_t)sim_rng_range(rng, 4, SIM_TKO_MAX);
 		t->tko_up = (uint32_t)sim_rng_range(rng, 1, 4);
 		t->upgrade_wait = (uint32_t)sim_rng_range(rng, 1, 4);
 		t->master_wait = (uint32_t)sim_rng_range(rng, 2, 6);
-	} while (t->interval_ms < QD_INTERVAL_MS_MIN || 3 * t->interval_ms > p->device_timeout_ms || qd_withdraw_timeout_ms(t) < p->device_timeout_ms ||
+	} while (t->interval_ms < QD_INTERVAL_MS_MIN || 3 * t->interval_ms > p->device_timeout_ms ||
+		 qd_withdraw_timeout_ms(t) < p->device_timeout_ms ||
 		 qd_min_sync_timeout_ms(t) > p->sync_timeout_ms);
 	sim_derive_timeouts(&w->setup, p);
 }
 
 void sim_times_mix(struct sim_world *w)
 {
-	uint32_t device_timeout = (uint32_t)qd_withdraw_timeout_ms(&w->setup.timings) * (uint32_t)sim_rng_range(&w->plan, 30, 100) / 100;
-	uint32_t sync_timeout = (uint32_t)qd_min_sync_timeout_ms(&w->setup.timings) * (uint32_t)sim_rng_range(&w->plan, 10, 40) / 10;
+	uint32_t device_timeout = (uint32_t)qd_withdraw_timeout_ms(&w->setup.timings) *
+				  (uint32_t)sim_rng_range(&w->plan, 30, 100) / 100;
+	uint32_t sync_timeout = (uint32_t)qd_min_sync_timeout_ms(&w->setup.timings) *
+				(uint32_t)sim_rng_range(&w->plan, 10, 40) / 10;
 
-	device_timeout = device_timeout < 3 * w->setup.timings.interval_ms ? 3 * w->setup.timings.interval_ms : device_timeout;
+	device_timeout = device_timeout < 3 * w->setup.timings.interval_ms
+				 ? 3 * w->setup.timings.interval_ms
+				 : device_timeout;
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		w->node[i].want.device_timeout_ms = device_timeout;
 		w->node[i].want.sync_timeout_ms = sync_timeout;
@@ -38,8 +44,8 @@ void sim_times_change(struct sim_world *w, struct sim_node *n, struct sim_rng *r
 	if (!w->setup.mixed || n->is_cman || (n->running && !sim_awake(n)))
 		return;
 	sim_times_draw(w, rng, &n->want);
-	sim_trace_add(w, n->id, "gets other times: interval %llu, tko %llu, dead after %llu", t->interval_ms, t->tko,
-		n->want.eviction_timeout_ms);
+	sim_trace_add(w, n->id, "gets other times: interval %llu, tko %llu, dead after %llu",
+		      t->interval_ms, t->tko, n->want.eviction_timeout_ms);
 	sim_reload(n);
 }
 
@@ -57,8 +63,9 @@ void sim_times_advertised(struct sim_world *w, uint32_t slot, const uint8_t *byt
  * daemon has not written yet. */
 uint64_t sim_times_withdraw(const struct sim_node *n)
 {
-	return n->completed_start && n->withdraw_timeout_ms ? n->withdraw_timeout_ms
-						    : qd_withdraw_timeout_ms(&n->d.params.timings);
+	return n->completed_start && n->withdraw_timeout_ms
+		       ? n->withdraw_timeout_ms
+		       : qd_withdraw_timeout_ms(&n->d.params.timings);
 }
 
 /* Return the eviction_timeout, in ms, that `by` must grant node `id`: the shorter of the advertised
@@ -78,7 +85,8 @@ uint64_t sim_times_eviction(struct sim_world *w, const struct sim_node *by, uint
 		ms = n->d.params.eviction_timeout_ms;
 	if (!by && n->d.engine.state.enforced.eviction_timeout_ms < ms)
 		ms = n->d.engine.state.enforced.eviction_timeout_ms;
-	return !by && n->armed && n->petted_eviction_timeout_ms < ms ? n->petted_eviction_timeout_ms : ms;
+	return !by && n->armed && n->petted_eviction_timeout_ms < ms ? n->petted_eviction_timeout_ms
+								     : ms;
 }
 
 /* ---- Bounds for the liveness properties ---- */
@@ -89,9 +97,12 @@ uint64_t sim_times_slowest(const struct sim_world *w, uint32_t cycles)
 	uint64_t heartbeat_timeout = 0, interval = 0;
 
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
-		const struct qd_timings *t = w->node[i].is_cman ? &w->setup.timings : &w->node[i].want_first.timings;
+		const struct qd_timings *t =
+			w->node[i].is_cman ? &w->setup.timings : &w->node[i].want_first.timings;
 
-		heartbeat_timeout = qd_heartbeat_timeout_ms(t) > heartbeat_timeout ? qd_heartbeat_timeout_ms(t) : heartbeat_timeout;
+		heartbeat_timeout = qd_heartbeat_timeout_ms(t) > heartbeat_timeout
+					    ? qd_heartbeat_timeout_ms(t)
+					    : heartbeat_timeout;
 		interval = t->interval_ms > interval ? t->interval_ms : interval;
 	}
 	return 1000 * (heartbeat_timeout + cycles * interval);
@@ -101,5 +112,6 @@ uint64_t sim_times_start(const struct sim_world *w)
 {
 	const struct qd_timings *t = &w->setup.timings;
 
-	return sim_times_slowest(w, w->setup.mixed ? 24 : t->tko_up + t->upgrade_wait + t->master_wait + 2);
+	return sim_times_slowest(
+		w, w->setup.mixed ? 24 : t->tko_up + t->upgrade_wait + t->master_wait + 2);
 }

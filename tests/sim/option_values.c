@@ -31,7 +31,8 @@ static const char *seconds_scan(const char *text, uint64_t *ret_us)
 	if (*text == '.') {
 		uint64_t unit = 100000;
 
-		for (text++; *text >= '0' && *text <= '9' && digits < 6; text++, digits++, unit /= 10)
+		for (text++; *text >= '0' && *text <= '9' && digits < 6;
+		     text++, digits++, unit /= 10)
 			us += unit * (uint64_t)(*text - '0');
 	}
 	*ret_us = us;
@@ -48,7 +49,8 @@ bool sim_seconds_parse(const char *text, uint64_t *ret_us)
 void sim_put_seconds(FILE *to, uint64_t us)
 {
 	char text[40];
-	size_t length = (size_t)snprintf(text, sizeof(text), "%" PRIu64 ".%06" PRIu64, us / 1000000, us % 1000000);
+	size_t length = (size_t)snprintf(text, sizeof(text), "%" PRIu64 ".%06" PRIu64, us / 1000000,
+					 us % 1000000);
 
 	while (text[length - 1] == '0')
 		length--;
@@ -63,7 +65,8 @@ bool sim_flags_parse(const char *text, const char *const *names, unsigned count,
 		size_t length = strcspn(text, ",");
 		unsigned i = 0;
 
-		while (i < count && (strlen(names[i]) != length || strncmp(names[i], text, length) != 0))
+		while (i < count &&
+		       (strlen(names[i]) != length || strncmp(names[i], text, length) != 0))
 			i++;
 		if (i == count)
 			return false;
@@ -90,7 +93,7 @@ void sim_put_flags(FILE *to, const char *const *names, unsigned count, uint32_t 
 /* Return the fault's name for the command line, with hyphens instead of spaces. */
 static void fault_name(enum sim_fault fault, char *name, size_t size)
 {
-	(void)snprintf(name, size, "%s", sim_fault_text(fault));	/* all names fit */
+	(void)snprintf(name, size, "%s", sim_fault_text(fault)); /* all names fit */
 	for (; *name; name++) {
 		if (*name == ' ')
 			*name = '-';

@@ -8,8 +8,8 @@
 #define JOBS_MAX 256u
 
 static const char *const withouts[SIM_WITHOUTS] = {
-	"tails", "drift", "wild", "heuristics", "restart", "boot", "fencing", "watchdog", "io-timeout",
-	"mixed", "spares", "rules",
+	"tails",   "drift",    "wild",	     "heuristics", "restart", "boot",
+	"fencing", "watchdog", "io-timeout", "mixed",	   "spares",  "rules",
 };
 
 static const char *const lies[SIM_LIES] = {
@@ -18,7 +18,8 @@ static const char *const lies[SIM_LIES] = {
 
 void sim_options_put(FILE *to, const struct sim_options *o)
 {
-	fprintf(to, "--seeds %" PRIu64 " --kind %s", o->first, sim_kind_text((enum sim_kind)o->kind));
+	fprintf(to, "--seeds %" PRIu64 " --kind %s", o->first,
+		sim_kind_text((enum sim_kind)o->kind));
 	if (o->nodes)
 		fprintf(to, " --nodes %" PRIu32, o->nodes);
 	if (o->timing >= 0)
@@ -205,11 +206,13 @@ static bool value_parse(const char *name, const char *value, struct sim_options 
 		const char *name;
 		bool (*parse)(const char *text, struct sim_options *o);
 	} table[] = {
-		{ "--seeds", seeds_parse }, { "--kind", kind_parse }, { "--nodes", nodes_parse },
-		{ "--timing", timing_parse }, { "--jobs", jobs_parse }, { "--seconds", limit_parse },
-		{ "--without", without_parse }, { "--lie", lie_parse }, { "--liar", liar_parse },
-		{ "--plan", sim_plan_parse }, { "--heal", heal_parse }, { "--until", until_parse },
-		{ "--expect", expect_parse }, { "--traces", traces_parse },
+		{ "--seeds", seeds_parse },	   { "--kind", kind_parse },
+		{ "--nodes", nodes_parse },	   { "--timing", timing_parse },
+		{ "--jobs", jobs_parse },	   { "--seconds", limit_parse },
+		{ "--without", without_parse },	   { "--lie", lie_parse },
+		{ "--liar", liar_parse },	   { "--plan", sim_plan_parse },
+		{ "--heal", heal_parse },	   { "--until", until_parse },
+		{ "--expect", expect_parse },	   { "--traces", traces_parse },
 		{ "--write-traces", write_parse }, { "--story", scenario_parse },
 	};
 
@@ -253,8 +256,13 @@ static bool options_fit(const struct sim_options *o)
 
 bool sim_options_parse(int argc, char **argv, struct sim_options *ret)
 {
-	*ret = (struct sim_options){ .kind = -1, .timing = -1, .first = 1, .last = 0, .jobs = 1,
-				     .program = argv[0], .traces = "tests/sim/traces" };
+	*ret = (struct sim_options){ .kind = -1,
+				     .timing = -1,
+				     .first = 1,
+				     .last = 0,
+				     .jobs = 1,
+				     .program = argv[0],
+				     .traces = "tests/sim/traces" };
 	for (int i = 1; i < argc; i++) {
 		if (flag_parse(argv[i], ret))
 			continue;
@@ -270,13 +278,15 @@ bool sim_options_parse(int argc, char **argv, struct sim_options *ret)
 
 int sim_options_usage(const char *program)
 {
-	fprintf(stderr, "usage: %s --seeds A-B|fresh [--kind KIND] [--nodes 2..%u] [--timing 0..%u] [--laws]\n"
+	fprintf(stderr,
+		"usage: %s --seeds A-B|fresh [--kind KIND] [--nodes 2..%u] [--timing 0..%u] [--laws]\n"
 		"           [--no-guard] [--twice] [--keep-going] [--jobs N] [--seconds N] [--trace] [--hash] [--no-shrink]\n"
 		"           [--expect INVARIANT,...] [--without WORDS] [--lie WORDS] [--liar ID]\n"
 		"           [--plan SECONDS:FAULT#DICE,...|none] [--heal SECONDS] [--until SECONDS]\n"
 		"       %s --tap [--traces FOLDER]\n"
 		"       %s --write-traces FOLDER\n"
-		"       %s --story NAME\nKINDs:", program, SIM_NODES, sim_timings() - 1, program, program, program);
+		"       %s --story NAME\nKINDs:",
+		program, SIM_NODES, sim_timings() - 1, program, program, program);
 	for (unsigned i = 0; i < SIM_KINDS; i++)
 		fprintf(stderr, " %s", sim_kind_text((enum sim_kind)i));
 	fprintf(stderr, "\n--without: ");

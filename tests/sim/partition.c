@@ -55,7 +55,8 @@ void sim_probes_tick(struct sim_world *w, struct sim_node *n)
 	else if (w->setup.kind == SIM_SPLIT || w->setup.kind == SIM_KINDS || hash(w, 0, 3) % 2)
 		probe.results = findings(w, n);
 	else if (hash(w, n->id, s->self.heartbeat_seq) % 8 == 0)
-		probe.results |= QD_EXT_PROBE_RESULTS & 1u << (hash(w, n->id, s->self.heartbeat_seq) / 8 % 8 + 14);
+		probe.results |= QD_EXT_PROBE_RESULTS &
+				 1u << (hash(w, n->id, s->self.heartbeat_seq) / 8 % 8 + 14);
 	qd_engine_probed(&n->d.engine, probe);
 }
 
@@ -74,9 +75,10 @@ static uint32_t merit(const struct sim_world *w, uint32_t group)
 	}
 	if (2 * nodes > w->setup.nodes)
 		any |= QD_EXT_CAN_FENCE;
-	serves = (any & QD_EXT_SERVING) && ((any & QD_EXT_KEEP_SERVICES) || !(any & QD_EXT_CAN_FENCE));
-	return (any & QD_EXT_CAN_FENCE ? 20000u : 0) + (all & QD_EXT_NO_NETWORK ? 0 : 10000u) + 100 * nodes +
-	       (any & QD_EXT_ACTIVE ? 10u : 0) + serves;
+	serves = (any & QD_EXT_SERVING) &&
+		 ((any & QD_EXT_KEEP_SERVICES) || !(any & QD_EXT_CAN_FENCE));
+	return (any & QD_EXT_CAN_FENCE ? 20000u : 0) + (all & QD_EXT_NO_NETWORK ? 0 : 10000u) +
+	       100 * nodes + (any & QD_EXT_ACTIVE ? 10u : 0) + serves;
 }
 
 uint32_t sim_winning_group(const struct sim_world *w, const struct sim_node *master)

@@ -23,15 +23,17 @@ void sim_rival_begin(struct sim_world *w)
 	w->node[rival].group = 1;
 	sim_trace_add(w, 0, "the network splits", 0, 0, 0);
 	sim_totem_change(w, /* clean */ false);
-	sim_push(w, w->now + 1000u * ((uint64_t)w->setup.token_ms + w->setup.consensus_ms) +
-			    sim_plan_random(w, sim_cycles(w, 3), sim_cycles(w, 15)),
+	sim_push(w,
+		 w->now + 1000u * ((uint64_t)w->setup.token_ms + w->setup.consensus_ms) +
+			 sim_plan_random(w, sim_cycles(w, 3), sim_cycles(w, 15)),
 		 SIM_EV_FAULT, 0, RIVAL_STRIKE, 0);
 }
 
 static void strike_master(struct sim_world *w, struct sim_node *master)
 {
-	static const enum sim_fault ways[] = { SIM_F_NODE_DIES, SIM_F_NODE_DIES, SIM_F_NODE_DIES,
-					       SIM_F_COROSYNC_KILLED, SIM_F_STOP, SIM_F_NODE_PAUSED,
+	static const enum sim_fault ways[] = { SIM_F_NODE_DIES,	    SIM_F_NODE_DIES,
+					       SIM_F_NODE_DIES,	    SIM_F_COROSYNC_KILLED,
+					       SIM_F_STOP,	    SIM_F_NODE_PAUSED,
 					       SIM_F_DAEMON_KILLED, SIM_F_SCORE };
 
 	if (sim_plan_random(w, 0, 1))
@@ -45,25 +47,28 @@ static void strike(struct sim_world *w)
 	uint64_t vote_expiry_wait = 1000 * qd_vote_expiry_wait_ms(&w->node[0].d.params);
 
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
-		for (uint64_t count = sim_plan_random(w, 0, 2); w->node[i].group == 0 && count > 0; count--) {
+		for (uint64_t count = sim_plan_random(w, 0, 2); w->node[i].group == 0 && count > 0;
+		     count--) {
 			if (&w->node[i] != master)
-				sim_push(w, w->now + sim_plan_random(w, 0, sim_cycles(w, 5)), SIM_EV_FAULT, i,
-					 RIVAL_FOLLOWER, 0);
+				sim_push(w, w->now + sim_plan_random(w, 0, sim_cycles(w, 5)),
+					 SIM_EV_FAULT, i, RIVAL_FOLLOWER, 0);
 		}
 	}
 	if (master) {
 		/* The master fails before or after its followers. */
-		sim_push(w, w->now + sim_plan_random(w, 0, sim_cycles(w, 4)), SIM_EV_FAULT, master->index,
-			 RIVAL_FOLLOWER + 1, 0);
+		sim_push(w, w->now + sim_plan_random(w, 0, sim_cycles(w, 4)), SIM_EV_FAULT,
+			 master->index, RIVAL_FOLLOWER + 1, 0);
 	}
-	sim_push(w, w->now + vote_expiry_wait + sim_cycles(w, sim_plan_random(w, 0, 40)), SIM_EV_HEAL, 0, 0, 0);
+	sim_push(w, w->now + vote_expiry_wait + sim_cycles(w, sim_plan_random(w, 0, 40)),
+		 SIM_EV_HEAL, 0, 0, 0);
 }
 
 void sim_rival_event(struct sim_world *w, const struct sim_event *event)
 {
-	static const enum sim_fault ways[] = { SIM_F_SCORE, SIM_F_SCORE, SIM_F_DAEMON_KILLED,
-					       SIM_F_DISK_HANGS, SIM_F_SLOT_BAD, SIM_F_DAEMON_PAUSED,
-					       SIM_F_STOP, SIM_F_ONE_WAY };
+	static const enum sim_fault ways[] = { SIM_F_SCORE,	    SIM_F_SCORE,
+					       SIM_F_DAEMON_KILLED, SIM_F_DISK_HANGS,
+					       SIM_F_SLOT_BAD,	    SIM_F_DAEMON_PAUSED,
+					       SIM_F_STOP,	    SIM_F_ONE_WAY };
 	struct sim_node *n = &w->node[event->node];
 
 	if (event->arg == RIVAL_STRIKE)

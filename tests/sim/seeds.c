@@ -14,14 +14,14 @@
 
 struct worker {
 	struct sim_stats stats;
-	uint64_t seed;		/* the seed that is running */
+	uint64_t seed; /* the seed that is running */
 	pid_t pid;
 };
 
 struct shared {
-	_Atomic uint64_t lowest;	/* lowest failing seed; UINT64_MAX if none */
+	_Atomic uint64_t lowest; /* lowest failing seed; UINT64_MAX if none */
 	_Atomic uint64_t violations;
-	double begin, end;		/* real time; end is 0 if there is no limit */
+	double begin, end; /* real time; end is 0 if there is no limit */
 	struct worker worker[];
 };
 
@@ -29,7 +29,7 @@ double sim_wall(void)
 {
 	struct timespec ts;
 
-	(void)clock_gettime(CLOCK_MONOTONIC, &ts);	/* never affects a simulated run */
+	(void)clock_gettime(CLOCK_MONOTONIC, &ts); /* never affects a simulated run */
 	return (double)ts.tv_sec + (double)ts.tv_nsec / 1e9;
 }
 
@@ -37,7 +37,7 @@ static double seconds_of(int who)
 {
 	struct rusage used;
 
-	(void)getrusage(who, &used);	/* for the totals only */
+	(void)getrusage(who, &used); /* for the totals only */
 	return (double)(used.ru_utime.tv_sec + used.ru_stime.tv_sec) +
 	       (double)(used.ru_utime.tv_usec + used.ru_stime.tv_usec) / 1e6;
 }
@@ -75,7 +75,7 @@ static void lower(_Atomic uint64_t *lowest, uint64_t seed)
 	uint64_t seen = atomic_load(lowest);
 
 	while (seed < seen && !atomic_compare_exchange_weak(lowest, &seen, seed))
-		;	/* another worker changed it: retry */
+		; /* another worker changed it: retry */
 }
 
 static bool should_continue(const struct shared *shared, const struct sim_options *o, uint64_t seed)
@@ -92,13 +92,15 @@ static bool is_expected(const struct sim_world *w, const char *names)
 
 	for (const char *at = names; at; at = strchr(at, ',')) {
 		at += *at == ',';
-		if (strncmp(at, w->check.name, length) == 0 && (at[length] == ',' || at[length] == '\0'))
+		if (strncmp(at, w->check.name, length) == 0 &&
+		    (at[length] == ',' || at[length] == '\0'))
 			return true;
 	}
 	return names == NULL;
 }
 
-static void work(struct sim_world *w, const struct sim_options *o, struct shared *shared, uint32_t index)
+static void work(struct sim_world *w, const struct sim_options *o, struct shared *shared,
+		 uint32_t index)
 {
 	for (uint64_t seed = o->first + index; should_continue(shared, o, seed); seed += o->jobs) {
 		struct sim_setup setup;
@@ -126,7 +128,7 @@ static void work(struct sim_world *w, const struct sim_options *o, struct shared
 
 static bool workers_start(struct sim_world *w, const struct sim_options *o, struct shared *shared)
 {
-	(void)fflush(stdout);	/* or each worker would print the buffered output again */
+	(void)fflush(stdout); /* or each worker would print the buffered output again */
 	for (uint32_t i = 0; i < o->jobs; i++) {
 		/* Use a local variable, because the child must not store its 0 in shared memory. */
 		pid_t pid = fork();
@@ -160,7 +162,8 @@ static bool workers_wait(const struct sim_options *o, const struct shared *share
 		if (WIFEXITED(status) && WEXITSTATUS(status) == 0)
 			continue;
 		printf("a worker died by signal %d: %s --seeds %" PRIu64 "\n",
-		       WIFSIGNALED(status) ? WTERMSIG(status) : 0, o->program, shared->worker[i].seed);
+		       WIFSIGNALED(status) ? WTERMSIG(status) : 0, o->program,
+		       shared->worker[i].seed);
 		good = false;
 	}
 	return good;
@@ -205,7 +208,8 @@ static void report_lowest(struct sim_world *w, const struct sim_options *o, uint
 	if (w->check.failed)
 		sim_report_violation(w, o, "");
 	else
-		printf("seed %" PRIu64 " failed in its worker and not here: it is not determined\n", seed);
+		printf("seed %" PRIu64 " failed in its worker and not here: it is not determined\n",
+		       seed);
 }
 
 int sim_seeds(struct sim_world *w, const struct sim_options *o)

@@ -3,14 +3,14 @@
  * only if it still fails with the same code. */
 #include "sim.h"
 
-#define RUNS_MAX 2000u
+#define RUNS_MAX    2000u
 #define SECONDS_MAX 20.0
 
 struct shrink {
 	struct sim_world *w;
-	struct sim_options best;	/* the smallest failing run so far */
-	struct sim_setup setup;		/* its setup */
-	const char *name;	/* code of the violated property */
+	struct sim_options best; /* the smallest failing run so far */
+	struct sim_setup setup;	 /* its setup */
+	const char *name;	 /* code of the violated property */
 	uint64_t failed_at;
 	unsigned runs;
 	double end;
@@ -45,7 +45,8 @@ static bool try_without_faults(struct shrink *s, uint32_t first, uint32_t count)
 {
 	struct sim_options c = s->best;
 
-	memmove(c.fault + first, c.fault + first + count, (c.fault_count - first - count) * sizeof(c.fault[0]));
+	memmove(c.fault + first, c.fault + first + count,
+		(c.fault_count - first - count) * sizeof(c.fault[0]));
 	c.fault_count -= count;
 	return try(s, &c);
 }
@@ -194,12 +195,15 @@ static void shrink(struct shrink *s)
 
 unsigned sim_shrink(struct sim_world *w, struct sim_options *o)
 {
-	struct shrink s = { .w = w, .best = *o, .name = w->check.name, .failed_at = w->check.at,
+	struct shrink s = { .w = w,
+			    .best = *o,
+			    .name = w->check.name,
+			    .failed_at = w->check.at,
 			    .end = sim_wall() + SECONDS_MAX };
 	struct sim_setup setup;
 
 	plan_take(w, &s.best);
-	if (try(&s, &s.best)) {	/* otherwise it is not reproducible: keep the options */
+	if (try(&s, &s.best)) { /* otherwise it is not reproducible: keep the options */
 		shrink(&s);
 		*o = s.best;
 	}

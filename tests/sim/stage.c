@@ -90,20 +90,23 @@ bool sim_stage_until(struct sim_world *w, uint64_t cycles, bool (*holds)(struct 
 
 void sim_stage_networks(struct sim_world *w, const char *groups)
 {
-	sim_set side[3] = { 0 };	/* the trace lists only the networks 'a' to 'c' */
+	sim_set side[3] = { 0 }; /* the trace lists only the networks 'a' to 'c' */
 
 	for (uint32_t i = 0; i < w->setup.nodes && groups[i]; i++) {
 		w->node[i].group = (uint32_t)groups[i];
 		if (groups[i] >= 'a' && groups[i] <= 'c')
 			side[groups[i] - 'a'] |= 1u << i;
 	}
-	sim_trace_add(w, 0, !side[1] ? "the network is whole: %llx" :
-		      !side[2] ? "the network splits: %llx | %llx" : "the network splits: %llx | %llx | %llx",
-		side[0], side[1], side[2]);
+	sim_trace_add(w, 0,
+		      !side[1]	 ? "the network is whole: %llx"
+		      : !side[2] ? "the network splits: %llx | %llx"
+				 : "the network splits: %llx | %llx | %llx",
+		      side[0], side[1], side[2]);
 	sim_totem_change(w, /* clean */ false);
 }
 
-static bool line_is(const struct sim_line *line, enum qd_logmsg_id id, uint32_t by, uint32_t about, uint64_t since)
+static bool line_is(const struct sim_line *line, enum qd_logmsg_id id, uint32_t by, uint32_t about,
+		    uint64_t since)
 {
 	return line->is_logmsg && line->at >= since && line->logmsg.id == id &&
 	       (by == 0 || line->node == by) && (about == 0 || line->logmsg.node == about);
@@ -114,7 +117,8 @@ static uint64_t first_line(const struct sim_world *w)
 	return w->trace.count > SIM_LINES ? w->trace.count - SIM_LINES : 0;
 }
 
-uint32_t sim_stage_log_count(const struct sim_world *w, enum qd_logmsg_id id, uint32_t by, uint32_t about, uint64_t since)
+uint32_t sim_stage_log_count(const struct sim_world *w, enum qd_logmsg_id id, uint32_t by,
+			     uint32_t about, uint64_t since)
 {
 	uint32_t count = 0;
 
@@ -123,7 +127,8 @@ uint32_t sim_stage_log_count(const struct sim_world *w, enum qd_logmsg_id id, ui
 	return count;
 }
 
-uint64_t sim_stage_log_time(const struct sim_world *w, enum qd_logmsg_id id, uint32_t by, uint64_t since)
+uint64_t sim_stage_log_time(const struct sim_world *w, enum qd_logmsg_id id, uint32_t by,
+			    uint64_t since)
 {
 	for (uint64_t i = first_line(w); i < w->trace.count; i++) {
 		if (line_is(&w->trace.line[i % SIM_LINES], id, by, 0, since))

@@ -3,7 +3,7 @@
 
 #include "sim.h"
 
-#define SEEDS 2000u		/* half of them are of the kind "chaos" */
+#define SEEDS 2000u /* half of them are of the kind "chaos" */
 
 static unsigned result(unsigned number, bool good, const char *name, const char *reason)
 {
@@ -16,14 +16,16 @@ static unsigned result(unsigned number, bool good, const char *name, const char 
 /* Mostly common cluster sizes, and sometimes larger ones. */
 static uint32_t nodes_of(unsigned i)
 {
-	static const uint32_t nodes[] = { 3, 2, 4, 5, 2, 3, 6, 3, 4, 2, 5, 3, 8, 2, 3, 4, 12, 3, 5, 2, 4, 3, 16 };
+	static const uint32_t nodes[] = { 3, 2, 4, 5, 2,  3, 6, 3, 4, 2, 5, 3,
+					  8, 2, 3, 4, 12, 3, 5, 2, 4, 3, 16 };
 
 	return nodes[i % (sizeof(nodes) / sizeof(nodes[0]))];
 }
 
 /* Run the seeds of one kind with various cluster sizes and all predefined timings. One run in five
  * uses random valid timings, and one in ten is repeated to check determinism. */
-static unsigned seeds_of_kind(struct sim_world *w, const struct sim_options *o, enum sim_kind kind, unsigned number)
+static unsigned seeds_of_kind(struct sim_world *w, const struct sim_options *o, enum sim_kind kind,
+			      unsigned number)
 {
 	unsigned count = kind == SIM_CHAOS ? SEEDS / 2 : SEEDS / 2 / (SIM_TASKS - 1);
 	struct sim_options options = *o;
@@ -32,7 +34,7 @@ static unsigned seeds_of_kind(struct sim_world *w, const struct sim_options *o, 
 	char name[100];
 
 	if (kind == SIM_TASKS)
-		count = SIM_TASKS_MAX * SIM_TASKS_MAX;	/* each pair of tasks */
+		count = SIM_TASKS_MAX * SIM_TASKS_MAX; /* each pair of tasks */
 	for (unsigned i = 0; i < count && good; i++) {
 		options.first = 10000 * (kind + 1) + i;
 		options.kind = (int)kind;
@@ -43,7 +45,8 @@ static unsigned seeds_of_kind(struct sim_world *w, const struct sim_options *o, 
 		sim_options_setup(&options, options.first, &setup);
 		good = sim_seed_run(w, &setup, options.twice);
 	}
-	(void)snprintf(name, sizeof(name), "%u_seeds_of_kind_%s_violate_nothing", count, sim_kind_text(kind));
+	(void)snprintf(name, sizeof(name), "%u_seeds_of_kind_%s_violate_nothing", count,
+		       sim_kind_text(kind));
 	(void)result(number, good, name, NULL);
 	if (!good)
 		sim_report_violation(w, &options, "# ");
@@ -79,13 +82,15 @@ const char *sim_scenario_run(struct sim_world *w, const struct sim_scenario *sce
 	return scenario_failure;
 }
 
-static unsigned run_as_test(struct sim_world *w, const char *traces, const struct sim_scenario *scenario, unsigned number)
+static unsigned run_as_test(struct sim_world *w, const char *traces,
+			    const struct sim_scenario *scenario, unsigned number)
 {
-	const char *reason =
-		scenario->traced ? sim_golden_check(w, traces, scenario) : sim_scenario_run(w, scenario);
+	const char *reason = scenario->traced ? sim_golden_check(w, traces, scenario)
+					      : sim_scenario_run(w, scenario);
 	char name[100];
 
-	(void)snprintf(name, sizeof(name), scenario->traced ? "trace_%s_is_as_kept" : "%s", scenario->name);
+	(void)snprintf(name, sizeof(name), scenario->traced ? "trace_%s_is_as_kept" : "%s",
+		       scenario->name);
 	if (reason && !scenario->traced) {
 		printf("# ---- the last %u lines ----\n", SIM_LINES_SHOWN);
 		sim_trace_print(w, SIM_LINES_SHOWN, "# ");
@@ -98,9 +103,11 @@ int sim_tap(struct sim_world *w, const struct sim_options *o)
 	unsigned number = 0, failed = 0;
 	double begin = sim_wall(), cpu;
 
-	for (const struct sim_scenario *scenario = sim_scenarios; scenario; scenario = scenario->next)
+	for (const struct sim_scenario *scenario = sim_scenarios; scenario;
+	     scenario = scenario->next)
 		failed += run_as_test(w, o->traces, scenario, ++number);
-	failed += result(++number, sim_golden_files(o->traces), "every_kept_trace_has_its_tale", NULL);
+	failed += result(++number, sim_golden_files(o->traces), "every_kept_trace_has_its_tale",
+			 NULL);
 	memset(&w->stats, 0, sizeof(w->stats));
 	cpu = sim_cpu();
 	for (unsigned kind = 0; kind < SIM_KINDS; kind++)
@@ -112,7 +119,8 @@ int sim_tap(struct sim_world *w, const struct sim_options *o)
 
 int sim_scenario(struct sim_world *w, const char *name)
 {
-	for (const struct sim_scenario *scenario = sim_scenarios; scenario; scenario = scenario->next) {
+	for (const struct sim_scenario *scenario = sim_scenarios; scenario;
+	     scenario = scenario->next) {
 		const char *reason;
 
 		if (strcmp(scenario->name, name) != 0)

@@ -20,7 +20,7 @@ void sim_hash(struct sim_world *w, uint64_t a, uint64_t b)
 
 /* ---- Formatting ---- */
 
-enum { MILLISECONDS = 3, MICROSECONDS = 6 };	/* decimal places of a second */
+enum { MILLISECONDS = 3, MICROSECONDS = 6 }; /* decimal places of a second */
 
 /* Format a node mask as "{1,2}", truncating if necessary. Returns the length written. */
 static size_t put_nodes(char *text, size_t size, uint64_t mask)
@@ -29,7 +29,8 @@ static size_t put_nodes(char *text, size_t size, uint64_t mask)
 
 	for (uint32_t id = 1; id <= QD_NODE_MAX && used < size; id++) {
 		if (qd_has(mask, id))
-			used += (size_t)snprintf(text + used, size - used, used > 1 ? ",%" PRIu32 : "%" PRIu32, id);
+			used += (size_t)snprintf(text + used, size - used,
+						 used > 1 ? ",%" PRIu32 : "%" PRIu32, id);
 	}
 	if (used < size)
 		used += (size_t)snprintf(text + used, size - used, "}");
@@ -50,7 +51,8 @@ static void world_format(const struct sim_line *line, char *text, size_t size)
 			p += 4;
 		} else if (strncmp(p, "%llu", 4) == 0) {
 			assert(next < 3);
-			used += (size_t)snprintf(text + used, size - used, "%" PRIu64, line->arg[next++]);
+			used += (size_t)snprintf(text + used, size - used, "%" PRIu64,
+						 line->arg[next++]);
 			p += 4;
 		} else {
 			text[used++] = *p++;
@@ -98,7 +100,8 @@ static struct sim_line *line_next(struct sim_world *w, uint32_t node_id)
 	return line;
 }
 
-void sim_trace_add(struct sim_world *w, uint32_t node_id, const char *format, uint64_t a, uint64_t b, uint64_t c)
+void sim_trace_add(struct sim_world *w, uint32_t node_id, const char *format, uint64_t a,
+		   uint64_t b, uint64_t c)
 {
 	struct sim_line *line = line_next(w, node_id);
 
@@ -118,7 +121,8 @@ void sim_trace_logmsg(struct sim_world *w, uint32_t node_id, const struct qd_log
 
 	line->is_logmsg = true;
 	line->logmsg = *logmsg;
-	sim_hash(w, (uint64_t)logmsg->id | (uint64_t)node_id << 32, logmsg->a ^ logmsg->b << 21 ^ logmsg->node);
+	sim_hash(w, (uint64_t)logmsg->id | (uint64_t)node_id << 32,
+		 logmsg->a ^ logmsg->b << 21 ^ logmsg->node);
 	if (w->trace.live)
 		line_put(w, stdout, line, node_mask_of(line), "", MICROSECONDS);
 }
@@ -159,8 +163,9 @@ static uint64_t merge_equal_lines(const struct sim_world *w, uint64_t first, boo
 		if (other->at - line->at > w->interval_us)
 			break;
 		line_text(other, same, sizeof(same));
-		if (merged[i % SIM_LINES] || other->is_logmsg != line->is_logmsg || !node_mask_of(other) ||
-		    (nodes & node_mask_of(other)) || strcmp(text, same) != 0)
+		if (merged[i % SIM_LINES] || other->is_logmsg != line->is_logmsg ||
+		    !node_mask_of(other) || (nodes & node_mask_of(other)) ||
+		    strcmp(text, same) != 0)
 			continue;
 		merged[i % SIM_LINES] = true;
 		nodes |= node_mask_of(other);

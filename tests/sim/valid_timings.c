@@ -3,7 +3,7 @@
  * configurations. */
 #include "sim.h"
 
-#define TRIES 100000u	/* if this is reached, validation rejects everything */
+#define TRIES 100000u /* if this is reached, validation rejects everything */
 
 static uint32_t unset_or(struct sim_rng *rng, uint32_t low, uint32_t high)
 {
@@ -69,7 +69,7 @@ static bool without_warning(const struct qd_findings *found)
 /* Draw one configuration. Returns false if it causes an error or a warning. */
 static bool draw(struct sim_rng *rng, struct sim_setup *s, struct qd_params *p)
 {
-	static struct qd_config config;		/* large */
+	static struct qd_config config; /* large */
 	static struct qd_findings found;
 	struct qd_cs_config cs_config = { 0 };
 
@@ -93,7 +93,7 @@ void sim_valid_timings_draw(struct sim_setup *s)
 		tries++;
 	assert(tries < TRIES);
 	s->validated = true;
-	s->mixed = false;	/* all nodes use the same timings */
+	s->mixed = false; /* all nodes use the same timings */
 	s->timings = p.timings;
 	s->token_ms = p.token_ms;
 	s->consensus_ms = p.consensus_ms;

@@ -26,8 +26,10 @@ static void report_view(struct sim_world *w, struct sim_node *n, bool quorate)
 	struct sim_corosync *co = &n->co;
 
 	if (co->reported_quorate != quorate || co->reported_view != co->members)
-		sim_trace_add(w, n->id, quorate ? "corosync: quorate, with %llx" : "corosync: NOT quorate, with %llx",
-			co->members, 0, 0);
+		sim_trace_add(w, n->id,
+			      quorate ? "corosync: quorate, with %llx"
+				      : "corosync: NOT quorate, with %llx",
+			      co->members, 0, 0);
 	co->reported_quorate = quorate;
 	co->reported_view = co->members;
 	co->reported_by_nodes = (uint32_t)__builtin_popcountll(co->members) >= co->quorum;
@@ -48,7 +50,8 @@ static bool master_wins(const struct sim_world *w, const struct sim_node *n)
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		const struct sim_corosync *co = &w->node[i].co;
 
-		if (n->co.machines >> i & 1 && (i == n->index ? co->wins && co->cast : co->heard_wins))
+		if (n->co.machines >> i & 1 &&
+		    (i == n->index ? co->wins && co->cast : co->heard_wins))
 			return true;
 	}
 	return false;
@@ -69,8 +72,8 @@ static uint32_t quorum_of(const struct sim_world *w, const struct sim_node *n)
 static void count_votes(struct sim_world *w, struct sim_node *n)
 {
 	struct sim_corosync *co = &n->co;
-	uint32_t total = (uint32_t)__builtin_popcountll(co->members) +
-			 (co->cast ? n->count.device : 0);
+	uint32_t total =
+		(uint32_t)__builtin_popcountll(co->members) + (co->cast ? n->count.device : 0);
 	const uint32_t quorum = quorum_of(w, n);
 	bool quorate = total >= quorum || master_wins(w, n);
 	bool changed = quorate != co->quorate;
@@ -124,7 +127,7 @@ void sim_vote_message(struct sim_world *w, struct sim_node *n, struct sim_info m
 	struct sim_info *queue;
 	uint32_t *count = queue_of(&n->co, &queue);
 
-	if (*count == SIM_INFOS)	/* drop the oldest, which newer messages supersede */
+	if (*count == SIM_INFOS) /* drop the oldest, which newer messages supersede */
 		memmove(queue, queue + 1, --*count * sizeof(*queue));
 	queue[(*count)++] = message;
 	info_start(w, n);
@@ -134,9 +137,12 @@ static void info_send(struct sim_world *w, struct sim_node *n)
 {
 	const struct sim_corosync *co = &n->co;
 
-	sim_vote_message(w, n, (struct sim_info){
-		.flags = (uint8_t)((co->registered ? INFO_REGISTERED : 0) | (co->alive ? INFO_ALIVE : 0) |
-				   (co->cast ? INFO_CAST : 0) | (co->wins ? INFO_WINS : 0)) });
+	sim_vote_message(
+		w, n,
+		(struct sim_info){ .flags = (uint8_t)((co->registered ? INFO_REGISTERED : 0) |
+						      (co->alive ? INFO_ALIVE : 0) |
+						      (co->cast ? INFO_CAST : 0) |
+						      (co->wins ? INFO_WINS : 0)) });
 }
 
 /* An echo is a CPG message of the daemon, so corosync rejects it during the sync phase. */
@@ -144,7 +150,10 @@ bool sim_vote_echo(struct sim_world *w, struct sim_node *n, uint64_t number)
 {
 	if (!n->co.up || n->co.frozen || n->co.syncing)
 		return false;
-	sim_vote_message(w, n, (struct sim_info){ .kind = SIM_INFO_ECHO, .daemon_gen = n->daemon_gen, .number = number });
+	sim_vote_message(w, n,
+			 (struct sim_info){ .kind = SIM_INFO_ECHO,
+					    .daemon_gen = n->daemon_gen,
+					    .number = number });
 	return true;
 }
 
@@ -276,7 +285,8 @@ static void barrier(struct sim_world *w, struct sim_node *n)
 		if (!(n->co.machines >> i & 1) || co->activating || !co->syncing)
 			continue;
 		co->activating = true;
-		sim_push(w, w->now + sim_random(w, 200, 2500), SIM_EV_ACTIVATE, i, 0, (uint32_t)co->ring.seq);
+		sim_push(w, w->now + sim_random(w, 200, 2500), SIM_EV_ACTIVATE, i, 0,
+			 (uint32_t)co->ring.seq);
 	}
 }
 
@@ -289,7 +299,7 @@ static uint64_t token_rest(const struct sim_world *w)
 	return retransmit * 8 / 10 - 10000;
 }
 
-#define TOKEN_IDLE_US 5000	/* the token is held after 30 rotations without a message */
+#define TOKEN_IDLE_US 5000 /* the token is held after 30 rotations without a message */
 
 /* A poll that changes nothing sends no message, so the sync phase continues only when the token
  * arrives. */
@@ -337,7 +347,7 @@ void sim_vote_activate(struct sim_world *w, struct sim_node *n, uint32_t gen)
 		return;
 	count_votes(w, n);
 	co->syncing = false;
-	co->sync_count = 0;	/* the barrier has waited for these messages */
+	co->sync_count = 0; /* the barrier has waited for these messages */
 	report_view(w, n, co->quorate);
 	info_start(w, n);
 }
@@ -347,7 +357,7 @@ void sim_vote_timer(struct sim_world *w, struct sim_node *n)
 {
 	struct sim_corosync *co = &n->co;
 
-	if (is_stalled(n))	/* this is called again when corosync resumes */
+	if (is_stalled(n)) /* this is called again when corosync resumes */
 		return;
 	if (w->now >= co->deadline_event)
 		co->deadline_event = 0;
@@ -377,12 +387,14 @@ bool sim_vote_poll(struct sim_world *w, struct sim_node *n, struct qd_ring_id ri
 
 	w->stats.polls++;
 	if (!co->up || !co->registered || !qd_ring_id_equal(ring, co->ring)) {
-		sim_trace_add(w, n->id, "corosync refuses the poll %llu of ring %llu.%llu", cast, ring.node_id, ring.seq);
+		sim_trace_add(w, n->id, "corosync refuses the poll %llu of ring %llu.%llu", cast,
+			      ring.node_id, ring.seq);
 		return false;
 	}
 	changed = !co->alive || co->cast != cast;
 	if (changed || co->wait_poll)
-		sim_trace_add(w, n->id, "casts %llu in ring %llu.%llu", cast, ring.node_id, ring.seq);
+		sim_trace_add(w, n->id, "casts %llu in ring %llu.%llu", cast, ring.node_id,
+			      ring.seq);
 	sim_hash(w, cast, ring.seq);
 	co->alive = true;
 	co->cast = cast;

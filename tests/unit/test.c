@@ -20,9 +20,15 @@ static int call(void (*function)(void))
 	return 0;
 }
 
-static int before(void **test) { return call(((struct test *)*test)->before); }
+static int before(void **test)
+{
+	return call(((struct test *)*test)->before);
+}
 
-static void run(void **test) { (void)call(((struct test *)*test)->run); }
+static void run(void **test)
+{
+	(void)call(((struct test *)*test)->run);
+}
 
 void test_after(void (*function)(void))
 {
@@ -61,7 +67,8 @@ void test_has(const char *text, const char *substring, bool wanted, const char *
 {
 	if (text && (strstr(text, substring) != NULL) == wanted)
 		return;
-	print_error("\"%s\" %s \"%s\"\n", text ? text : "(null)", wanted ? "lacks" : "has", substring);
+	print_error("\"%s\" %s \"%s\"\n", text ? text : "(null)", wanted ? "lacks" : "has",
+		    substring);
 	_fail(file, line);
 }
 

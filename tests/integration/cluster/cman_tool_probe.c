@@ -76,7 +76,8 @@ static void probe_list(cman_handle_t h)
 	check(strcmp(nodes[0].cn_name, "n1.example.com") == 0 && nodes[0].cn_member == 1 &&
 		      nodes[0].cn_incarnation > 0 && nodes[0].cn_jointime.tv_sec == 0,
 	      "node_that_is_up_is_a_member");
-	check(nodes[0].cn_address.cna_addrlen == 16 && is_ipv4(nodes[0].cn_address.cna_address, "192.0.2.1"),
+	check(nodes[0].cn_address.cna_addrlen == 16 &&
+		      is_ipv4(nodes[0].cn_address.cna_address, "192.0.2.1"),
 	      "node_that_is_up_has_its_first_address");
 	check(strcmp(nodes[1].cn_name, "n2.example.com") == 0 && nodes[1].cn_member == 0 &&
 		      nodes[1].cn_incarnation == 0 && nodes[1].cn_address.cna_addrlen == 0,
@@ -96,10 +97,13 @@ static void probe_node(cman_handle_t h)
 	cman_node_t node;
 
 	memset(&node, 0, sizeof(node));
-	check(cman_get_node(h, CMAN_NODEID_US, &node) == 0 && node.cn_nodeid == 1, "node_0_is_this_node");
+	check(cman_get_node(h, CMAN_NODEID_US, &node) == 0 && node.cn_nodeid == 1,
+	      "node_0_is_this_node");
 	memset(&node, 0, sizeof(node));
-	check(cman_get_node(h, 2, &node) == 0 && strcmp(node.cn_name, "n2.example.com") == 0, "node_is_found_by_id");
-	check(cman_get_node(h, 99, &node) == 0 && node.cn_nodeid == 2, "node_is_found_by_name_whatever_the_id");
+	check(cman_get_node(h, 2, &node) == 0 && strcmp(node.cn_name, "n2.example.com") == 0,
+	      "node_is_found_by_id");
+	check(cman_get_node(h, 99, &node) == 0 && node.cn_nodeid == 2,
+	      "node_is_found_by_name_whatever_the_id");
 	(void)snprintf(node.cn_name, sizeof(node.cn_name), "n2");
 	check(refused(cman_get_node(h, 2, &node), ENOENT), "node_by_part_of_a_name_is_enoent");
 	memset(node.cn_name, 'x', sizeof(node.cn_name));
@@ -144,7 +148,8 @@ static void probe_addresses(cman_handle_t h)
 	check(cman_get_node_addrs(h, 1, 1, &count, addrs) == 0 && count == 2 &&
 		      addrs[1].cna_addrlen == (int)0xeeeeeeee,
 	      "addresses_beyond_the_maximum_are_counted_not_stored");
-	check(cman_get_node_addrs(h, 1, 0, &count, NULL) == 0 && count == 2, "addresses_can_be_only_counted");
+	check(cman_get_node_addrs(h, 1, 0, &count, NULL) == 0 && count == 2,
+	      "addresses_can_be_only_counted");
 	check(cman_get_node_addrs(h, 2, 4, &count, addrs) == 0 && count == 0,
 	      "addresses_of_a_node_that_is_down_are_none");
 	check(refused(cman_get_node_addrs(h, 0, 4, &count, addrs), EINVAL) &&
@@ -189,7 +194,8 @@ static void probe_extra_info(cman_handle_t h)
 		      u.info.ei_quorum == 3 && u.info.ei_members == 1 && u.info.ei_ports[0] == 1 &&
 		      u.info.ei_ports[31] == 0,
 	      "extra_info_shows_this_nodes_view");
-	check(u.info.ei_num_addresses == 2 && is_ipv4(addresses, "0.0.0.0") && is_ipv4(addresses + one, "0.0.0.0") &&
+	check(u.info.ei_num_addresses == 2 && is_ipv4(addresses, "0.0.0.0") &&
+		      is_ipv4(addresses + one, "0.0.0.0") &&
 		      is_ipv4(addresses + 2 * one, "192.0.2.1") &&
 		      is_ipv4(addresses + 3 * one, "198.51.100.1"),
 	      "extra_info_has_no_multicast_on_knet_then_own_addresses");
@@ -209,7 +215,8 @@ static void probe_device(cman_handle_t h)
 	cman_qdev_info_t device;
 
 	memset(&device, 0xee, sizeof(device));
-	check(cman_get_quorum_device(h, &device) == 0 && strcmp(device.qi_name, "/dev/mapper/qdisk") == 0 &&
+	check(cman_get_quorum_device(h, &device) == 0 &&
+		      strcmp(device.qi_name, "/dev/mapper/qdisk") == 0 &&
 		      device.qi_state == CLUSTER_NODESTATE_MEMBER && device.qi_votes == 2,
 	      "device_that_casts_is_available_with_its_votes");
 	check(refused(cman_get_quorum_device(h, NULL), EINVAL), "device_into_null_is_einval");
@@ -241,7 +248,8 @@ static void probe_nodevice(void)
 	memset(&node, 0, sizeof(node));
 	check(h && cman_get_node_count(h) == 2, "node_count_without_device_counts_nodes");
 	check(refused(cman_get_quorum_device(h, &device), ENOENT), "device_absent_is_enoent");
-	check(refused(cman_get_node(h, CMAN_NODEID_QDISK, &node), ENOENT), "node_minus_1_without_device_is_enoent");
+	check(refused(cman_get_node(h, CMAN_NODEID_QDISK, &node), ENOENT),
+	      "node_minus_1_without_device_is_enoent");
 	check(cman_is_quorate(h) == 0, "cluster_below_its_quorum_is_not_quorate");
 	(void)cman_finish(h);
 }

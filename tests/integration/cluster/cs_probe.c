@@ -33,7 +33,7 @@
 
 #include "corosync/cs.h"
 
-#define GOOD_MS 200u /* how long a new vote is valid */
+#define GOOD_MS	       200u /* how long a new vote is valid */
 #define PROBE_LINE_MAX 2048
 
 static struct cs *cs;
@@ -65,17 +65,19 @@ static void snapshot_format(const struct qd_corosync *s, char *line, size_t size
 	struct cs_updates news;
 
 	cs_updates(cs, &news);
-	(void)snprintf(line, size, "conn=%d stalled=%d ended=%d ring=%u.%" PRIu64 " members=%" PRIx64
+	(void)snprintf(line, size,
+		       "conn=%d stalled=%d ended=%d ring=%u.%" PRIu64 " members=%" PRIx64
 		       " sync=%d quorate=%d view=%" PRIx64 " vseq=%" PRIu64
 		       " quorum=%u total=%u expected=%u device=%u reg=%d seq=%" PRIu64
 		       " acc=%d cast=%d pring=%u.%" PRIu64 " pq=%d facts=%" PRIu64
 		       " errors=%" PRIu64 " past=%d late=%d unheard=%d error=[%s]",
-		       s->connected, s->stalled, s->process_exited, s->ring.node_id, s->ring.seq, s->members,
-		       s->syncing, s->quorate, s->view, s->view_seq, s->quorum, s->total_votes,
-		       s->expected_votes, s->device_votes, s->registered, s->polled_seq,
-		       s->polled_accepted, s->polled_cast, s->polled_ring.node_id,
-		       s->polled_ring.seq, s->polled_quorate, news.config_changes, news.error_changes,
-		       s->stale_cast_inherited, s->late_cast_in_flight, s->vote_in_flight, news.error);
+		       s->connected, s->stalled, s->process_exited, s->ring.node_id, s->ring.seq,
+		       s->members, s->syncing, s->quorate, s->view, s->view_seq, s->quorum,
+		       s->total_votes, s->expected_votes, s->device_votes, s->registered,
+		       s->polled_seq, s->polled_accepted, s->polled_cast, s->polled_ring.node_id,
+		       s->polled_ring.seq, s->polled_quorate, news.config_changes,
+		       news.error_changes, s->stale_cast_inherited, s->late_cast_in_flight,
+		       s->vote_in_flight, news.error);
 }
 
 static void cs_config_print(const struct qd_cs_config *f)
@@ -309,7 +311,8 @@ int main(int argc, char **argv)
 	(void)setvbuf(stdout, NULL, _IOLBF, 0); /* cannot fail on a fresh stream */
 	if (strcmp(argv[1], "--facts") == 0)
 		return cs_config_read_once((uint32_t)strtoul(argv[2], NULL, 10));
-	rc = cs_start(argv[1], (uint32_t)strtoul(argv[2], NULL, 10), (struct qd_ring_id){ 0 }, &(struct cs_disk){ 0 }, &cs);
+	rc = cs_start(argv[1], (uint32_t)strtoul(argv[2], NULL, 10), (struct qd_ring_id){ 0 },
+		      &(struct cs_disk){ 0 }, &cs);
 	if (rc < 0) {
 		fprintf(stderr, "cs_probe: %s\n", strerror(-rc));
 		return 1;

@@ -32,7 +32,7 @@
 #include "libcman.h"
 
 #define HANDLES 4
-#define WORDS 6
+#define WORDS	6
 
 static cman_handle_t handles[HANDLES];
 static int numbers[HANDLES] = { 0, 1, 2, 3 };
@@ -158,7 +158,8 @@ static int call_device(int n, char **words)
 
 	(void)words;
 	if (result == 0)
-		snprintf(more, sizeof(more), "%s state=%d votes=%d", info.qi_name, info.qi_state, info.qi_votes);
+		snprintf(more, sizeof(more), "%s state=%d votes=%d", info.qi_name, info.qi_state,
+			 info.qi_votes);
 	return result;
 }
 
@@ -209,10 +210,13 @@ static int call_extra(int n, char **words)
 	(void)words;
 	if (result != 0)
 		return result;
-	at = snprintf(more, sizeof(more), "flags=%d expected=%d votes=%d families=", u.info.ei_flags,
+	at = snprintf(more, sizeof(more),
+		      "flags=%d expected=%d votes=%d families=", u.info.ei_flags,
 		      u.info.ei_expected_votes, u.info.ei_node_votes);
 	for (i = 0; i < 2 * u.info.ei_num_addresses; i++) {
-		memcpy(&address, u.room + offsetof(cman_extra_info_t, ei_addresses) + (size_t)i * sizeof(address),
+		memcpy(&address,
+		       u.room + offsetof(cman_extra_info_t, ei_addresses) +
+			       (size_t)i * sizeof(address),
 		       sizeof(address));
 		at += snprintf(more + at, sizeof(more) - (size_t)at, "%d,", address.ss_family);
 	}
@@ -236,7 +240,8 @@ static int call_fenceinfo(int n, char **words)
 	result = cman_get_fenceinfo(handles[n], NUMBER(0), &when, &fenced,
 				    strcmp(words[1], "noagent") == 0 ? NULL : agent);
 	if (result == 0)
-		snprintf(more, sizeof(more), "time=%llu fenced=%d agent=%s", (unsigned long long)when, fenced, agent);
+		snprintf(more, sizeof(more), "time=%llu fenced=%d agent=%s",
+			 (unsigned long long)when, fenced, agent);
 	return result;
 }
 
@@ -347,11 +352,11 @@ static int call_threads(int n, char **words)
 	return sum;
 }
 
-#define SIMPLE(name, expression)                  \
+#define SIMPLE(name, expression)                    \
 	static int call_##name(int n, char **words) \
-	{                                         \
-		(void)words;                      \
-		return expression;                \
+	{                                           \
+		(void)words;                        \
+		return expression;                  \
 	}
 SIMPLE(init, (handles[n] = cman_init(&numbers[n])) ? 0 : -1)
 SIMPLE(admin, (handles[n] = cman_admin_init(&numbers[n])) ? 0 : -1)
@@ -386,16 +391,33 @@ static const struct {
 	const char *name;
 	int (*call)(int n, char **words);
 } calls[] = {
-#define CALL(name) { #name, call_##name }
-	CALL(init), CALL(admin), CALL(null), CALL(finish), CALL(ready), CALL(get_fd),
-	CALL(dispatch), CALL(notify), CALL(stop_notify), CALL(confchg), CALL(stop_confchg),
-	CALL(bind), CALL(unbind), CALL(send), CALL(is_listening), CALL(is_active),
-	CALL(is_quorate), CALL(count), CALL(subsys), CALL(nodes), CALL(addresses), CALL(disallowed),
-	CALL(version), CALL(cluster), CALL(set_version), CALL(extra), CALL(device), CALL(register),
-	CALL(unregister), CALL(poll), CALL(set_votes), CALL(set_expected), CALL(kill),
-	CALL(leave), CALL(shutdown), CALL(replyto), CALL(answer), CALL(finish_in_callback),
-	CALL(dirty), CALL(debuglog), CALL(fenced), CALL(fenceinfo), CALL(in_child),
-	CALL(ask_in_callback), CALL(alarm), CALL(threads),
+#define CALL(name)                 \
+	{                          \
+#name, call_##name \
+	}
+	CALL(init),	    CALL(admin),
+	CALL(null),	    CALL(finish),
+	CALL(ready),	    CALL(get_fd),
+	CALL(dispatch),	    CALL(notify),
+	CALL(stop_notify),  CALL(confchg),
+	CALL(stop_confchg), CALL(bind),
+	CALL(unbind),	    CALL(send),
+	CALL(is_listening), CALL(is_active),
+	CALL(is_quorate),   CALL(count),
+	CALL(subsys),	    CALL(nodes),
+	CALL(addresses),    CALL(disallowed),
+	CALL(version),	    CALL(cluster),
+	CALL(set_version),  CALL(extra),
+	CALL(device),	    CALL(register),
+	CALL(unregister),   CALL(poll),
+	CALL(set_votes),    CALL(set_expected),
+	CALL(kill),	    CALL(leave),
+	CALL(shutdown),	    CALL(replyto),
+	CALL(answer),	    CALL(finish_in_callback),
+	CALL(dirty),	    CALL(debuglog),
+	CALL(fenced),	    CALL(fenceinfo),
+	CALL(in_child),	    CALL(ask_in_callback),
+	CALL(alarm),	    CALL(threads),
 };
 
 static long long now_ms(void)

@@ -22,10 +22,10 @@
 
 #include "libcman.h"
 
-#define LIMIT_MS 10000	/* from libcman(3) */
+#define LIMIT_MS 10000 /* from libcman(3) */
 /* The 2 seconds from libcman(3), plus the time until corosync is killed and a margin for load. */
 #define DEATH_MS 4000
-#define LOCAL_MS 1000	/* for calls that do not wait for corosync; only a margin for load */
+#define LOCAL_MS 1000 /* for calls that do not wait for corosync; only a margin for load */
 
 static cman_handle_t h;
 static int factor = 1;
@@ -39,7 +39,8 @@ static void on_event(cman_handle_t handle, void *privdata, int reason, int arg)
 	(void)arg;
 }
 
-static void on_data(cman_handle_t handle, void *privdata, char *buf, int len, uint8_t port, int nodeid)
+static void on_data(cman_handle_t handle, void *privdata, char *buf, int len, uint8_t port,
+		    int nodeid)
 {
 	(void)handle;
 	(void)privdata;
@@ -184,7 +185,7 @@ static int call_get_fd(void)
 	return cman_get_fd(h) < 0 ? -1 : 0;
 }
 
-#define CALL(name, expression)      \
+#define CALL(name, expression)       \
 	static int call_##name(void) \
 	{                            \
 		return expression;   \
@@ -224,11 +225,11 @@ CALL(poll_quorum_device, cman_poll_quorum_device(h, 0))
 /* ---- Expected results ---- */
 
 enum outcome {
-	ASKS,	/* fails with EHOSTDOWN */
-	LOCAL,	/* succeeds immediately, whatever the state of corosync */
-	ENDS,	/* releases something, and succeeds within the limit */
-	OPENS,	/* fails with ETIMEDOUT, or with ECONNREFUSED if corosync is gone */
-	PUMPS,	/* returns 0 immediately, or fails with EHOSTDOWN if corosync is gone */
+	ASKS,  /* fails with EHOSTDOWN */
+	LOCAL, /* succeeds immediately, whatever the state of corosync */
+	ENDS,  /* releases something, and succeeds within the limit */
+	OPENS, /* fails with ETIMEDOUT, or with ECONNREFUSED if corosync is gone */
+	PUMPS, /* returns 0 immediately, or fails with EHOSTDOWN if corosync is gone */
 };
 
 static const struct limit {
@@ -237,7 +238,10 @@ static const struct limit {
 	int (*call)(void);
 	enum outcome outcome;
 } limits[] = {
-#define FUNCTION(before, name, outcome) { #name, before, call_##name, outcome }
+#define FUNCTION(before, name, outcome)             \
+	{                                           \
+#name, before, call_##name, outcome \
+	}
 	FUNCTION(nothing, init, OPENS),
 	FUNCTION(nothing, admin_init, OPENS),
 	FUNCTION(bound, finish, ENDS),
@@ -301,9 +305,10 @@ static int result_good(enum outcome outcome, enum mode mode, int result, int err
 	case ENDS:
 		return result == 0 || (mode == GONE && error == EHOSTDOWN);
 	case OPENS:
-		return result == -1 && (mode == GONE ? error == ECONNREFUSED :
-					mode == STOPPED ? error == ETIMEDOUT :
-					error == ETIMEDOUT || error == ECONNREFUSED);
+		return result == -1 &&
+		       (mode == GONE	  ? error == ECONNREFUSED
+			: mode == STOPPED ? error == ETIMEDOUT
+					  : error == ETIMEDOUT || error == ECONNREFUSED);
 	case PUMPS:
 		return mode == GONE ? result == -1 && error == EHOSTDOWN : result == 0;
 	case ASKS:
@@ -337,16 +342,19 @@ static int run(const struct limit *l, enum mode mode, int ready, int go)
 	error = errno;
 	took = now_ms() - began;
 	printf("%s %s: %d %s after %lld ms, limit %lld ms\n",
-	       result_good(l->outcome, mode, result, error) && took <= limit_ms(l->outcome, mode) ? "good" :
-												   "bad",
-	       l->name, result, result < 0 ? strerrorname_np(error) : "-", took, limit_ms(l->outcome, mode));
+	       result_good(l->outcome, mode, result, error) && took <= limit_ms(l->outcome, mode)
+		       ? "good"
+		       : "bad",
+	       l->name, result, result < 0 ? strerrorname_np(error) : "-", took,
+	       limit_ms(l->outcome, mode));
 	return 0;
 }
 
 int main(int argc, char **argv)
 {
-	enum mode mode = argc > 1 && strcmp(argv[1], "gone") == 0 ? GONE :
-			 argc > 1 && strcmp(argv[1], "killed") == 0 ? KILLED : STOPPED;
+	enum mode mode = argc > 1 && strcmp(argv[1], "gone") == 0     ? GONE
+			 : argc > 1 && strcmp(argv[1], "killed") == 0 ? KILLED
+								      : STOPPED;
 	int ready[2], go[2], i;
 	char bytes[FUNCTIONS] = { 0 };
 

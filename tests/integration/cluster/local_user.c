@@ -73,11 +73,13 @@ static int lingering_socket(void)
 {
 	static const char data[4096];
 	const struct linger hour = { .l_onoff = 1, .l_linger = 3600 };
-	struct sockaddr_in at = { .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
+	struct sockaddr_in at = { .sin_family = AF_INET,
+				  .sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
 	socklen_t size = sizeof(at);
 	int listener = socket(AF_INET, SOCK_STREAM, 0), fd = socket(AF_INET, SOCK_STREAM, 0);
 
-	must(bind(listener, (struct sockaddr *)&at, size) == 0 && listen(listener, 1) == 0, "listen");
+	must(bind(listener, (struct sockaddr *)&at, size) == 0 && listen(listener, 1) == 0,
+	     "listen");
 	must(getsockname(listener, (struct sockaddr *)&at, &size) == 0, "getsockname");
 	must(connect(fd, (struct sockaddr *)&at, size) == 0, "connect");
 	while (send(fd, data, sizeof(data), MSG_DONTWAIT) > 0)
@@ -162,12 +164,14 @@ static int32_t job_add(enum qb_loop_priority p, void *data, qb_loop_job_dispatch
 	return qb_loop_job_add(loop, p, data, fn);
 }
 
-static int32_t dispatch_add(enum qb_loop_priority p, int32_t fd, int32_t events, void *data, qb_ipcs_dispatch_fn_t fn)
+static int32_t dispatch_add(enum qb_loop_priority p, int32_t fd, int32_t events, void *data,
+			    qb_ipcs_dispatch_fn_t fn)
 {
 	return qb_loop_poll_add(loop, p, fd, events, data, fn);
 }
 
-static int32_t dispatch_mod(enum qb_loop_priority p, int32_t fd, int32_t events, void *data, qb_ipcs_dispatch_fn_t fn)
+static int32_t dispatch_mod(enum qb_loop_priority p, int32_t fd, int32_t events, void *data,
+			    qb_ipcs_dispatch_fn_t fn)
 {
 	return qb_loop_poll_mod(loop, p, fd, events, data, fn);
 }

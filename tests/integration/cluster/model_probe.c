@@ -49,7 +49,7 @@ struct probe {
 	votequorum_ring_id_t ring, ring_before;
 	unsigned cast;
 	uint64_t next_ns;		/* time of the next periodic poll */
-	char last_poll[PROBE_LINE_MAX];	/* ring ID and vote of the last recorded poll */
+	char last_poll[PROBE_LINE_MAX]; /* ring ID and vote of the last recorded poll */
 };
 
 static uint64_t now_ns(void)
@@ -112,7 +112,8 @@ static void poll_repeat(struct probe *p)
 	cs_error_t rc = poll_call(p, p->ring, p->cast);
 
 	p->next_ns = now_ns() + PROBE_REPEAT_NS;
-	(void)snprintf(text, sizeof(text), "%u.%" PRIu64 " %u", p->ring.nodeid, p->ring.seq, p->cast);
+	(void)snprintf(text, sizeof(text), "%u.%" PRIu64 " %u", p->ring.nodeid, p->ring.seq,
+		       p->cast);
 	if (rc != CS_OK || strcmp(text, p->last_poll) == 0)
 		return;
 	memcpy(p->last_poll, text, sizeof(p->last_poll));
@@ -125,7 +126,8 @@ static void poll_asked(struct probe *p, votequorum_ring_id_t ring, unsigned cast
 	cs_error_t rc = poll_call(p, ring, cast);
 
 	p->next_ns = now_ns() + PROBE_REPEAT_NS;
-	(void)snprintf(p->last_poll, sizeof(p->last_poll), "%u.%" PRIu64 " %u", ring.nodeid, ring.seq, cast);
+	(void)snprintf(p->last_poll, sizeof(p->last_poll), "%u.%" PRIu64 " %u", ring.nodeid,
+		       ring.seq, cast);
 	answer_record(p, cast ? "poll 1" : "poll 0", rc);
 }
 
@@ -155,7 +157,8 @@ static void probe_connect(struct probe *p)
 
 	if (votequorum_initialize(&p->handle, &callbacks) != CS_OK)
 		return;
-	if (votequorum_fd_get(p->handle, &p->fd) != CS_OK || votequorum_context_set(p->handle, p) != CS_OK ||
+	if (votequorum_fd_get(p->handle, &p->fd) != CS_OK ||
+	    votequorum_context_set(p->handle, p) != CS_OK ||
 	    votequorum_trackstart(p->handle, 0, CS_TRACK_CURRENT | CS_TRACK_CHANGES) != CS_OK) {
 		(void)votequorum_finalize(p->handle); /* an error does not matter: the
 						       * connection was not complete */

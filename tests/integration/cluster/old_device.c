@@ -22,7 +22,8 @@ static int show(cman_handle_t h)
 	if (cman_get_quorum_device(h, &info) < 0)
 		return -1;
 	printf("device %s %s votes %d\n", info.qi_name,
-	       info.qi_state == CLUSTER_NODESTATE_MEMBER ? "available" : "not available", info.qi_votes);
+	       info.qi_state == CLUSTER_NODESTATE_MEMBER ? "available" : "not available",
+	       info.qi_votes);
 	return 0;
 }
 
@@ -32,7 +33,8 @@ static int query_and_poll(cman_handle_t h, int available)
 	cman_node_t nodes[64];
 	int count;
 
-	return cman_get_nodes(h, 64, &count, nodes) < 0 ? -1 : cman_poll_quorum_device(h, available);
+	return cman_get_nodes(h, 64, &count, nodes) < 0 ? -1
+							: cman_poll_quorum_device(h, available);
 }
 
 /* Returns 1 for a character, 0 for none within the pause, -1 at the end of stdin. */

@@ -88,7 +88,8 @@ int main(int argc, char **argv)
 		return 1;
 	}
 	if (follow(h) < 0)
-		printf("the cluster is down: %s\n", errno == EHOSTDOWN ? "EHOSTDOWN" : strerror(errno));
+		printf("the cluster is down: %s\n",
+		       errno == EHOSTDOWN ? "EHOSTDOWN" : strerror(errno));
 	cman_finish(h);
 	return 0;
 }

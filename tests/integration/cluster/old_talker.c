@@ -20,7 +20,8 @@ struct talk {
 	int port;
 };
 
-static void data_callback(cman_handle_t h, void *privdata, char *buf, int len, uint8_t port, int nodeid)
+static void data_callback(cman_handle_t h, void *privdata, char *buf, int len, uint8_t port,
+			  int nodeid)
 {
 	struct talk *talk = (struct talk *)privdata;
 

@@ -18,8 +18,8 @@
 
 #include "../../unit/real.h"
 
-#define SLOT 4096u
-#define SLOTS 16u
+#define SLOT		4096u
+#define SLOTS		16u
 #define LOOP_DISK_BYTES ((1 + SLOTS) * SLOT)
 
 struct disk {

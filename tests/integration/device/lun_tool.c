@@ -49,7 +49,8 @@ static void print_label(const struct qd_device *device)
 		printf("label: %s\n", qd_corrupt_text(reason));
 		return;
 	}
-	printf("label: name=%s host=%s created=%" PRIu64 " sector=%u ext=%d capacity=%u interval=%u\n",
+	printf("label: name=%s host=%s created=%" PRIu64
+	       " sector=%u ext=%d capacity=%u interval=%u\n",
 	       l.name, l.host, l.created_s, l.sector_size, l.has_ext, qd_label_capacity(&l),
 	       l.timings.interval_ms);
 }
@@ -66,8 +67,8 @@ static void print_block(uint32_t id, const uint8_t *slot, size_t size)
 		return;
 	}
 	memcpy(incarnation, &b.incarnation, 8);
-	printf("node %u: upd=%u ts=%" PRIu64 " state=%s fl=%x score=%u/%u ca=%" PRIu64 " lc=%" PRIu64
-	       " inc=",
+	printf("node %u: upd=%u ts=%" PRIu64 " state=%s fl=%x score=%u/%u ca=%" PRIu64
+	       " lc=%" PRIu64 " inc=",
 	       id, b.writer_id, b.wall_s, qd_state_text(b.state), b.flags, b.score, b.score_max,
 	       l.average_us, l.last_us);
 	for (unsigned i = 0; i < 8; i++)
@@ -237,7 +238,8 @@ int main(int argc, char **argv)
 	if (argc == 4 && strcmp(argv[1], "legacy") == 0)
 		return write_cman_block(argv[2], (uint32_t)strtoul(argv[3], NULL, 10));
 	if (argc == 5 && strcmp(argv[1], "beat") == 0)
-		return write_heartbeats(argv[2], (uint32_t)strtoul(argv[3], NULL, 10), (uint32_t)strtoul(argv[4], NULL, 10));
+		return write_heartbeats(argv[2], (uint32_t)strtoul(argv[3], NULL, 10),
+					(uint32_t)strtoul(argv[4], NULL, 10));
 	if (argc == 10 && strcmp(argv[1], "event") == 0)
 		return event(argv[2], argv + 3);
 	if ((argc == 5 || argc == 6) && strcmp(argv[1], "scan") == 0)
@@ -249,7 +251,8 @@ int main(int argc, char **argv)
 			    makedev((unsigned)atoi(argv[3]), (unsigned)atoi(argv[4])), id);
 		return puts(id) == EOF;
 	}
-	fprintf(stderr, "usage: lun_tool decode DEVICE | beat DEVICE NODE INTERVAL_MS | "
-			"legacy DEVICE NODE | hold DEVICE | event ... | scan PARTITIONS DEV SYS [LABEL] | id SYS MAJOR MINOR\n");
+	fprintf(stderr,
+		"usage: lun_tool decode DEVICE | beat DEVICE NODE INTERVAL_MS | "
+		"legacy DEVICE NODE | hold DEVICE | event ... | scan PARTITIONS DEV SYS [LABEL] | id SYS MAJOR MINOR\n");
 	return 2;
 }

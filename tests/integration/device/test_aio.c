@@ -66,15 +66,18 @@ static unsigned long flush_count(const struct disk *disk)
 }
 
 /* Write one sector successfully. Returns how many flushes reached the device. */
-static unsigned long flushes_of_write(struct disk *disk, enum aio_kind kind, enum aio_durability how)
+static unsigned long flushes_of_write(struct disk *disk, enum aio_kind kind,
+				      enum aio_durability how)
 {
 	const uint8_t block[512] = { 1 };
 	const unsigned long before = flush_count(disk);
 	unsigned tries = 0;
 
 	do { /* a device may refuse RWF_NOWAIT */
-		assert_int_equal(kind == AIO_WRITE ? aio_write_block(disk->aio, SLOT, block, 512, how)
-						   : aio_evict(disk->aio, SLOT, block, 512, how), 0);
+		assert_int_equal(kind == AIO_WRITE
+					 ? aio_write_block(disk->aio, SLOT, block, 512, how)
+					 : aio_evict(disk->aio, SLOT, block, 512, how),
+				 0);
 		assert_int_equal(loop_disk_wait(disk, 1, 60000), 1);
 	} while (disk->last.result == -EAGAIN && tries++ < AIO_NOWAIT_TRIES);
 	assert_int_equal(disk->last.result, 0);

@@ -43,7 +43,8 @@ TEST(legacy_32_write_cut_short_does_not_count)
 	uint8_t block[AIO_WRITE_BYTES] = { 1 };
 
 	loop_disk_create(&disk, work_dir, 512, LOOP_DISK_BYTES + 512);
-	assert_int_equal(aio_write_block(disk.aio, LOOP_DISK_BYTES, block, sizeof(block), AIO_CACHED), 0);
+	assert_int_equal(
+		aio_write_block(disk.aio, LOOP_DISK_BYTES, block, sizeof(block), AIO_CACHED), 0);
 	assert_int_equal(loop_disk_wait(&disk, 1, 2000), 1);
 	assert_int_equal(disk.last.result, -ENODATA);
 	assert_int_equal(disk.last.bytes, 512);
@@ -100,7 +101,8 @@ TEST(legacy_17_failed_reads_leak_no_memory)
 		assert_int_equal(disk.last.result, -EIO);
 	}
 	after = rss_bytes(); /* measure first, because printing uses memory too */
-	print_message("# %u failed reads: %ld bytes resident before, %ld after\n", count, before, after);
+	print_message("# %u failed reads: %ld bytes resident before, %ld after\n", count, before,
+		      after);
 	assert_true(before > 0);
 	assert_int_equal(after, before); /* leaking 4 KiB per read would add 400 MB */
 	loop_disk_destroy(&disk);
@@ -224,7 +226,8 @@ static void freezer_drop(struct freezer *f)
 	/* The loop device releases its backing file shortly after its last close. */
 	(void)snprintf(f->command, sizeof(f->command),
 		       "n=0; until umount %s 2>/dev/null || [ $n = 100 ]; do sleep 0.05; "
-		       "n=$((n+1)); done", f->mount);
+		       "n=$((n+1)); done",
+		       f->mount);
 	assert_int_equal(run(f->command), 0);
 	assert_int_equal(rmdir(f->mount), 0);
 	assert_int_equal(unlink(f->image), 0);
@@ -243,7 +246,8 @@ TEST(aio_write_stays_in_flight_while_disk_hangs_and_completes_late)
 	assert_int_equal(ioctl(f.fd, FIFREEZE, 0), 0);
 	assert_int_equal(aio_write_block(disk.aio, SLOT, first, sizeof(first), AIO_CACHED), 0);
 	assert_int_equal(loop_disk_wait(&disk, 1, 300), 0);
-	assert_int_equal(aio_write_block(disk.aio, SLOT, second, sizeof(second), AIO_CACHED), -EBUSY);
+	assert_int_equal(aio_write_block(disk.aio, SLOT, second, sizeof(second), AIO_CACHED),
+			 -EBUSY);
 	assert_int_equal(aio_close(disk.aio), -EBUSY);
 	assert_int_equal(ioctl(f.fd, FITHAW, 0), 0);
 	assert_int_equal(loop_disk_wait(&disk, 1, 5000), 1);

@@ -7,7 +7,7 @@
 
 #include <sys/stat.h>
 
-#define NODE 2u
+#define NODE	    2u
 #define INCARNATION 0x1122334455667788u
 
 /* Write the label that all disks in this test share, and this node's block with this heartbeat. */
@@ -27,7 +27,8 @@ static struct qd_label disk_fill(const struct disk *disk, uint64_t heartbeat_seq
 					.ext = { .heartbeat_seq = heartbeat_seq } };
 	uint8_t bytes[QD_SLOT_BYTES];
 
-	(void)snprintf((char *)label.uuid, sizeof(label.uuid), "%d", (int)getpid()); /* unique per run */
+	(void)snprintf((char *)label.uuid, sizeof(label.uuid), "%d",
+		       (int)getpid()); /* unique per run */
 	qd_label_encode(&label, bytes, sizeof(bytes));
 	assert_int_equal(pwrite(disk->file_fd, bytes, sizeof(bytes), 0), sizeof(bytes));
 	qd_block_encode(&block, bytes, sizeof(bytes));
@@ -48,14 +49,14 @@ static dev_t rdev_of(const struct disk *disk)
  * The block on the other device always has sequence number 7.
  */
 static struct reopen_helper_reply ask(const struct reopen_helper *f, const struct disk *lost,
-				const struct disk *other, uint64_t heartbeat_seq)
+				      const struct disk *other, uint64_t heartbeat_seq)
 {
 	struct reopen_helper_request q = { .lost = true,
-				     .rdev = rdev_of(lost),
-				     .sector_size = 512,
-				     .node_id = NODE,
-				     .incarnation = INCARNATION,
-				     .heartbeat_seq = heartbeat_seq };
+					   .rdev = rdev_of(lost),
+					   .sector_size = 512,
+					   .node_id = NODE,
+					   .incarnation = INCARNATION,
+					   .heartbeat_seq = heartbeat_seq };
 	struct pollfd p = { .fd = f->fd, .events = POLLIN };
 	struct reopen_helper_reply a;
 

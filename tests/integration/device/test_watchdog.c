@@ -33,7 +33,9 @@ static const char *read_events(void)
 		const char *text = strchr(line, ' ');
 
 		line[strcspn(line, "\n")] = '\0';
-		(void)snprintf(event_history + strlen(event_history), sizeof(event_history) - strlen(event_history), "%s;", text ? text + 1 : "?");
+		(void)snprintf(event_history + strlen(event_history),
+			       sizeof(event_history) - strlen(event_history), "%s;",
+			       text ? text + 1 : "?");
 	}
 	if (f)
 		(void)fclose(f);
@@ -59,14 +61,16 @@ static void driver_stop(void)
 
 static void driver_start(const char *option, const char *value)
 {
-	char *argv[] = { getenv("FAKEDOG"), folder, (char *)(uintptr_t)option, (char *)(uintptr_t)value, NULL };
+	char *argv[] = { getenv("FAKEDOG"), folder, (char *)(uintptr_t)option,
+			 (char *)(uintptr_t)value, NULL };
 	posix_spawn_file_actions_t actions;
 
 	test_after(driver_stop);
 	assert_non_null(argv[0]);
 	(void)unlink(events);
 	(void)posix_spawn_file_actions_init(&actions);
-	(void)posix_spawn_file_actions_addopen(&actions, 1, events, 0x241 /* O_WRONLY|O_CREAT|O_TRUNC */, 0600);
+	(void)posix_spawn_file_actions_addopen(&actions, 1, events,
+					       0x241 /* O_WRONLY|O_CREAT|O_TRUNC */, 0600);
 	assert_int_equal(posix_spawn(&driver_pid, argv[0], &actions, NULL, argv, environ), 0);
 	(void)posix_spawn_file_actions_destroy(&actions);
 	await("ready;");

@@ -29,7 +29,7 @@
 #include <unistd.h>
 
 #define INODE 2u /* inode of the watchdog file; the root directory is 1 */
-#define NAME "watchdog"
+#define NAME  "watchdog"
 
 struct dog {
 	int min_s, max_s, timeout_s;
@@ -49,8 +49,7 @@ static uint64_t now_ms(void)
 	return (uint64_t)ts.tv_sec * 1000 + (uint64_t)ts.tv_nsec / 1000000;
 }
 
-__attribute__((format(printf, 1, 2)))
-static void log_event(const char *format, ...)
+__attribute__((format(printf, 1, 2))) static void log_event(const char *format, ...)
 {
 	va_list ap;
 
@@ -154,7 +153,8 @@ static void on_ioctl(fuse_req_t req, fuse_ino_t ino, unsigned int command, void 
 		     size_t out_size)
 {
 	const struct watchdog_info info = { .options = WDIOF_SETTIMEOUT | WDIOF_MAGICCLOSE |
-							WDIOF_KEEPALIVEPING, .identity = "fakedog" };
+						       WDIOF_KEEPALIVEPING,
+					    .identity = "fakedog" };
 	int number, error = 0;
 
 	(void)ino;
@@ -163,7 +163,8 @@ static void on_ioctl(fuse_req_t req, fuse_ino_t ino, unsigned int command, void 
 	(void)flags;
 	switch (command) {
 	case WDIOC_GETSUPPORT:
-		(void)fuse_reply_ioctl(req, 0, &info, sizeof(info) < out_size ? sizeof(info) : out_size);
+		(void)fuse_reply_ioctl(req, 0, &info,
+				       sizeof(info) < out_size ? sizeof(info) : out_size);
 		return;
 	case WDIOC_SETTIMEOUT:
 		number = 0;
@@ -184,7 +185,8 @@ static void on_ioctl(fuse_req_t req, fuse_ino_t ino, unsigned int command, void 
 	if (error)
 		(void)fuse_reply_err(req, error);
 	else
-		(void)fuse_reply_ioctl(req, 0, &number, sizeof(number) < out_size ? sizeof(number) : out_size);
+		(void)fuse_reply_ioctl(req, 0, &number,
+				       sizeof(number) < out_size ? sizeof(number) : out_size);
 }
 
 /* ---- The main loop ---- */
@@ -236,20 +238,26 @@ static bool options_parse(int argc, char **argv)
 int main(int argc, char **argv)
 {
 	static const struct fuse_lowlevel_ops ops = {
-		.lookup = on_lookup, .getattr = on_getattr, .open = on_open, .release = on_release,
-		.write = on_write, .ioctl = on_ioctl,
+		.lookup = on_lookup,
+		.getattr = on_getattr,
+		.open = on_open,
+		.release = on_release,
+		.write = on_write,
+		.ioctl = on_ioctl,
 	};
 	char *mount_argv[] = { argv[0], NULL };
 	struct fuse_args args = FUSE_ARGS_INIT(1, mount_argv);
 	struct fuse_session *session;
 
 	if (!options_parse(argc, argv)) {
-		fprintf(stderr, "usage: fakedog MOUNTPOINT [--min S] [--max S] [--nowayout] [--reset COMMAND]\n");
+		fprintf(stderr,
+			"usage: fakedog MOUNTPOINT [--min S] [--max S] [--nowayout] [--reset COMMAND]\n");
 		return 2;
 	}
 	(void)prctl(PR_SET_PDEATHSIG, SIGTERM);
 	session = fuse_session_new(&args, &ops, sizeof(ops), NULL);
-	if (!session || fuse_set_signal_handlers(session) != 0 || fuse_session_mount(session, argv[1]) != 0)
+	if (!session || fuse_set_signal_handlers(session) != 0 ||
+	    fuse_session_mount(session, argv[1]) != 0)
 		return 1;
 	log_event("ready");
 	loop(session);

@@ -53,7 +53,7 @@
 #include <unistd.h>
 
 #define BACKGROUND_MAX 4096
-#define INODE_OF_PATH 2u /* inode of the first path; the directory is 1 */
+#define INODE_OF_PATH  2u /* inode of the first path; the directory is 1 */
 
 /* ---- FUSE: a directory of files p1..pN ---- */
 
@@ -84,7 +84,7 @@ static int attr_of(const struct faultlun *l, fuse_ino_t inode, struct stat *ret_
 static void ll_lookup(fuse_req_t fuse, fuse_ino_t parent, const char *name)
 {
 	const struct faultlun *l = fuse_req_userdata(fuse);
-	struct fuse_entry_param entry = { 0 };	/* nothing is cached: the size may change */
+	struct fuse_entry_param entry = { 0 }; /* nothing is cached: the size may change */
 	int number = name[0] == 'p' ? atoi(name + 1) : 0;
 
 	entry.ino = INODE_OF_PATH - 1 + (fuse_ino_t)number;
@@ -109,24 +109,29 @@ static void ll_getattr(fuse_req_t fuse, fuse_ino_t inode, struct fuse_file_info 
 static void ll_open(fuse_req_t fuse, fuse_ino_t inode, struct fuse_file_info *fi)
 {
 	(void)inode;
-	fi->direct_io = 1;	/* no cache between a path and the store */
+	fi->direct_io = 1; /* no cache between a path and the store */
 	(void)fuse_reply_open(fuse, fi);
 }
 
-static void ll_read(fuse_req_t fuse, fuse_ino_t inode, size_t size, off_t offset, struct fuse_file_info *fi)
+static void ll_read(fuse_req_t fuse, fuse_ino_t inode, size_t size, off_t offset,
+		    struct fuse_file_info *fi)
 {
-	const struct request like = { .path = (unsigned)(inode - INODE_OF_PATH), .op = READ,
-				      .offset = (uint64_t)offset, .bytes = size };
+	const struct request like = { .path = (unsigned)(inode - INODE_OF_PATH),
+				      .op = READ,
+				      .offset = (uint64_t)offset,
+				      .bytes = size };
 
 	(void)fi;
 	request_enter(fuse_req_userdata(fuse), fuse, &like, NULL);
 }
 
-static void ll_write(fuse_req_t fuse, fuse_ino_t inode, const char *data, size_t size,
-		     off_t offset, struct fuse_file_info *fi)
+static void ll_write(fuse_req_t fuse, fuse_ino_t inode, const char *data, size_t size, off_t offset,
+		     struct fuse_file_info *fi)
 {
-	const struct request like = { .path = (unsigned)(inode - INODE_OF_PATH), .op = WRITE,
-				      .offset = (uint64_t)offset, .bytes = size };
+	const struct request like = { .path = (unsigned)(inode - INODE_OF_PATH),
+				      .op = WRITE,
+				      .offset = (uint64_t)offset,
+				      .bytes = size };
 
 	(void)fi;
 	request_enter(fuse_req_userdata(fuse), fuse, &like, data);
@@ -134,7 +139,8 @@ static void ll_write(fuse_req_t fuse, fuse_ino_t inode, const char *data, size_t
 
 static void ll_fsync(fuse_req_t fuse, fuse_ino_t inode, int datasync, struct fuse_file_info *fi)
 {
-	const struct request like = { .path = (unsigned)(inode - INODE_OF_PATH), .op = WRITE,
+	const struct request like = { .path = (unsigned)(inode - INODE_OF_PATH),
+				      .op = WRITE,
 				      .flush = true };
 
 	(void)datasync;
@@ -143,8 +149,13 @@ static void ll_fsync(fuse_req_t fuse, fuse_ino_t inode, int datasync, struct fus
 }
 
 static const struct fuse_lowlevel_ops operations = {
-	.init = ll_init, .lookup = ll_lookup, .getattr = ll_getattr, .open = ll_open,
-	.read = ll_read, .write = ll_write, .fsync = ll_fsync,
+	.init = ll_init,
+	.lookup = ll_lookup,
+	.getattr = ll_getattr,
+	.open = ll_open,
+	.read = ll_read,
+	.write = ll_write,
+	.fsync = ll_fsync,
 };
 
 /* ---- The control socket: each command and each reply is one datagram ---- */
@@ -168,7 +179,7 @@ static int control_open(const char *path)
 
 	if (fd < 0)
 		return -errno;
-	(void)unlink(path);	/* left by an earlier run */
+	(void)unlink(path); /* left by an earlier run */
 	if (error == 0 && bind(fd, (struct sockaddr *)&a, sizeof(a)) < 0)
 		error = -errno;
 	if (error == 0)
@@ -211,7 +222,8 @@ static int words_join(char **words, char *line, size_t size)
  * rejected or no reply arrived within 5 s. */
 static int control_send(const char *path, char **words)
 {
-	struct sockaddr_un to, local = { .sun_family = AF_UNIX };	/* no name: the kernel chooses one */
+	struct sockaddr_un to,
+		local = { .sun_family = AF_UNIX }; /* no name: the kernel chooses one */
 	struct timeval limit = { .tv_sec = 5 };
 	char line[1024], reply[REPLY_MAX];
 	int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
@@ -277,7 +289,7 @@ static int signals_open(void)
 	sigaddset(&set, SIGTERM);
 	sigaddset(&set, SIGINT);
 	sigaddset(&set, SIGHUP);
-	(void)sigprocmask(SIG_BLOCK, &set, NULL);	/* cannot fail */
+	(void)sigprocmask(SIG_BLOCK, &set, NULL); /* cannot fail */
 	return signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK);
 }
 
@@ -303,7 +315,8 @@ static int session_run(struct faultlun *l, char **argv, int loops_fd)
 	struct fuse_session *session = fuse_session_new(&args, &operations, sizeof(operations), l);
 	int control_fd = control_open(argv[3]), signal_fd = signals_open(), fd;
 
-	if (!session || control_fd < 0 || signal_fd < 0 || fuse_session_mount(session, argv[2]) != 0) {
+	if (!session || control_fd < 0 || signal_fd < 0 ||
+	    fuse_session_mount(session, argv[2]) != 0) {
 		fprintf(stderr, "faultlun: cannot mount %s or listen on %s\n", argv[2], argv[3]);
 		return 1;
 	}
@@ -324,7 +337,7 @@ static int session_run(struct faultlun *l, char **argv, int loops_fd)
 int main(int argc, char **argv)
 {
 	static struct faultlun lun = { .maxhang_ms = 120000, .random = 1 };
-	const struct sched_param priority = { .sched_priority = 50 };	/* the sampler's priority */
+	const struct sched_param priority = { .sched_priority = 50 }; /* the sampler's priority */
 	char help[] = "help", reply[REPLY_MAX] = "";
 	pid_t parent = getppid();
 	int error, loops_fd;
@@ -336,7 +349,8 @@ int main(int argc, char **argv)
 	if (lun.path_count < 1 || lun.path_count > PATHS_MAX) {
 		command_run(&lun, help, reply);
 		printf("usage: faultlun STORE MOUNT SOCKET PATHS SECTOR LOOPS\n"
-		       "       faultlun ctl SOCKET COMMAND...\n%s", reply);
+		       "       faultlun ctl SOCKET COMMAND...\n%s",
+		       reply);
 		return argc == 2 && strcmp(argv[1], "help") == 0 ? 0 : 2;
 	}
 	if (prctl(PR_SET_PDEATHSIG, SIGTERM) != 0 || getppid() != parent)

@@ -10,11 +10,11 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#define PATHS_MAX 16u		/* paths are numbered from 1 */
-#define RULES_MAX 16u		/* for each path and direction */
-#define PENDING_MAX 8192u	/* unanswered requests; further ones fail */
-#define SLOT_BYTES 4096u	/* size of a slot, for sector sizes up to 4096 bytes */
-#define REPLY_MAX 8192u
+#define PATHS_MAX   16u	  /* paths are numbered from 1 */
+#define RULES_MAX   16u	  /* for each path and direction */
+#define PENDING_MAX 8192u /* unanswered requests; further ones fail */
+#define SLOT_BYTES  4096u /* size of a slot, for sector sizes up to 4096 bytes */
+#define REPLY_MAX   8192u
 
 enum op { READ, WRITE, OP_COUNT };
 enum mode { OK, HANG, DELAY, TAIL, ERR, DROP, TEAR, TEARERR, STALE, LAG, ZERO, FLIP, NOISE };
@@ -23,19 +23,19 @@ enum mode { OK, HANG, DELAY, TAIL, ERR, DROP, TEAR, TEARERR, STALE, LAG, ZERO, F
 struct rule {
 	enum mode mode;
 	uint64_t offset, bytes; /* if bytes is 0, the rule matches everything, including flushes */
-	uint64_t low, high;		/* delay: ms; err: errno; tear: bytes */
-	unsigned every, seen; /* apply only to every Nth matching request; seen counts them */
-	uint8_t *image;			/* stale: a copy of the store; the rule owns it */
+	uint64_t low, high;	/* delay: ms; err: errno; tear: bytes */
+	unsigned every, seen;	/* apply only to every Nth matching request; seen counts them */
+	uint8_t *image;		/* stale: a copy of the store; the rule owns it */
 };
 
 struct counter {
 	/* faulty counts the requests to which a rule other than "ok" was applied. */
 	uint64_t requests, failed, faulty;
-	unsigned hung;			/* requests that are currently hanging */
+	unsigned hung; /* requests that are currently hanging */
 };
 
 struct path {
-	struct rule rule[OP_COUNT][RULES_MAX];	/* the newest is last */
+	struct rule rule[OP_COUNT][RULES_MAX]; /* the newest is last */
 	unsigned rule_count[OP_COUNT];
 	struct counter counter[OP_COUNT];
 	bool half; /* the array has split, and this path uses half_fd */
@@ -47,7 +47,7 @@ struct request {
 	fuse_req_t fuse;
 	unsigned path; /* index, starting at 0 */
 	enum op op;
-	bool flush;			/* a flush: a write without bytes */
+	bool flush;  /* a flush: a write without bytes */
 	bool waited; /* a delay has been applied; it is not delayed again */
 	uint64_t offset;
 	size_t bytes;
@@ -58,16 +58,16 @@ struct request {
 
 struct faultlun {
 	int store_fd;
-	int half_fd;			/* copy of the store made when the array split, or -1 */
-	uint64_t store_bytes;		/* size that the paths report; changed by "size" */
-	uint64_t image_bytes;		/* size of the store at the start */
-	uint8_t *before;		/* for each byte, its value before the last write to it */
+	int half_fd;	      /* copy of the store made when the array split, or -1 */
+	uint64_t store_bytes; /* size that the paths report; changed by "size" */
+	uint64_t image_bytes; /* size of the store at the start */
+	uint8_t *before;      /* for each byte, its value before the last write to it */
 	unsigned path_count;
 	struct path path[PATHS_MAX];
 	struct request *pending; /* in order of arrival */
 	unsigned pending_count;
 	uint64_t maxhang_ms;
-	uint64_t random;		/* state of the random number generator; not 0 */
+	uint64_t random; /* state of the random number generator; not 0 */
 };
 
 /* ---- faultlun_serve.c ---- */

@@ -15,7 +15,8 @@
 
 /* ---- Parsing ---- */
 
-static void reply_append(char *reply, const char *format, ...) __attribute__((format(printf, 2, 3)));
+static void reply_append(char *reply, const char *format, ...)
+	__attribute__((format(printf, 2, 3)));
 static void reply_append(char *reply, const char *format, ...)
 {
 	size_t used = strlen(reply);
@@ -105,7 +106,7 @@ struct mode_spec {
 	enum mode mode;
 	unsigned ops; /* bit mask of the directions that the mode supports */
 	enum value value;
-	uint64_t preset;	/* used if no value is given */
+	uint64_t preset; /* used if no value is given */
 	const char *means;
 };
 
@@ -115,7 +116,8 @@ struct mode_spec {
 static const struct mode_spec modes[] = {
 	{ "ok", OK, R | W, NO_VALUE, 0, "work" },
 	{ "hang", HANG, R | W, NO_VALUE, 0, "do not answer; carried out when the rule changes" },
-	{ "delay", DELAY, R | W, MS_RANGE, 0, "delay=MS or delay=MS-MS: do and answer so much later" },
+	{ "delay", DELAY, R | W, MS_RANGE, 0,
+	  "delay=MS or delay=MS-MS: do and answer so much later" },
 	{ "tail", TAIL, R | W, MS, 0, "tail=MS: at least so late, now and then a hundred times" },
 	{ "err", ERR, R | W, ERRNO, EIO, "err[=ERRNO]: fail, nothing done" },
 	{ "ro", ERR, W, NO_VALUE, EROFS, "write-protected" },
@@ -157,7 +159,9 @@ static int parse_value(const struct mode_spec *m, const char *text, struct rule 
 		if (parse_prefix(text, &text, &r->low) < 0 || r->low > 600000)
 			return -EINVAL;
 		r->high = r->low;
-		return *text ? (*text == '-' ? parse_u64(text + 1, r->low, 600000, &r->high) : -EINVAL) : 0;
+		return *text ? (*text == '-' ? parse_u64(text + 1, r->low, 600000, &r->high)
+					     : -EINVAL)
+			     : 0;
 	}
 	return -EINVAL;
 }
@@ -205,7 +209,8 @@ static int rule_add(struct faultlun *l, unsigned path, enum op op, const struct 
 }
 
 /* Parse the arguments that follow the mode. */
-static int parse_options(char **words, unsigned count, const struct mode_spec *m, struct rule *r, unsigned *ret_ops)
+static int parse_options(char **words, unsigned count, const struct mode_spec *m, struct rule *r,
+			 unsigned *ret_ops)
 {
 	unsigned ops = 0;
 	uint64_t every = 1;
@@ -298,7 +303,8 @@ static void do_half(struct faultlun *l, char **words, unsigned count, char *repl
 
 	if (l->half_fd < 0)
 		l->half_fd = memfd_create("half", MFD_CLOEXEC);
-	if (!copy || l->half_fd < 0 || pwrite(l->half_fd, copy, l->image_bytes, 0) != (ssize_t)l->image_bytes)
+	if (!copy || l->half_fd < 0 ||
+	    pwrite(l->half_fd, copy, l->image_bytes, 0) != (ssize_t)l->image_bytes)
 		reply_append(reply, "error: half PATHS, and room for a copy\n");
 	else
 		for (unsigned p = 0; p < l->path_count; p++)
@@ -317,7 +323,8 @@ static void do_size(struct faultlun *l, char **words, unsigned count, char *repl
 {
 	if (count != 2 || parse_u64(words[1], SLOT_BYTES, IMAGE_MAX, &l->store_bytes) < 0)
 		reply_append(reply, "error: size BYTES\n");
-	else if (l->store_bytes > l->image_bytes && ftruncate(l->store_fd, (off_t)l->store_bytes) < 0)
+	else if (l->store_bytes > l->image_bytes &&
+		 ftruncate(l->store_fd, (off_t)l->store_bytes) < 0)
 		reply_append(reply, "error: the store cannot grow\n");
 }
 
@@ -341,9 +348,9 @@ static void status_direction(const struct path *p, enum op op, char *reply)
 {
 	const struct counter *c = &p->counter[op];
 
-	reply_append(reply, " %s=%llu failed=%llu faulty=%llu hung=%u rule=", op == READ ? "reads" : "writes",
-	    (unsigned long long)c->requests, (unsigned long long)c->failed,
-	    (unsigned long long)c->faulty, c->hung);
+	reply_append(reply, " %s=%llu failed=%llu faulty=%llu hung=%u rule=",
+		     op == READ ? "reads" : "writes", (unsigned long long)c->requests,
+		     (unsigned long long)c->failed, (unsigned long long)c->faulty, c->hung);
 	for (unsigned i = 0; i < p->rule_count[op]; i++) {
 		const struct rule *r = &p->rule[op][i];
 		size_t m = 0;
@@ -352,7 +359,8 @@ static void status_direction(const struct path *p, enum op op, char *reply)
 			m++;
 		reply_append(reply, "%s%s", i ? "," : "", modes[m].name);
 		if (r->bytes)
-			reply_append(reply, "@%llu+%llu", (unsigned long long)r->offset, (unsigned long long)r->bytes);
+			reply_append(reply, "@%llu+%llu", (unsigned long long)r->offset,
+				     (unsigned long long)r->bytes);
 	}
 	if (p->rule_count[op] == 0)
 		reply_append(reply, "ok");
@@ -377,7 +385,8 @@ static const struct command {
 	void (*run)(struct faultlun *l, char **words, unsigned count, char *reply);
 	const char *means;
 } commands[] = {
-	{ "corrupt", do_corrupt, "corrupt noise|flip slot=N|at=OFFSET+BYTES: spoil the store itself" },
+	{ "corrupt", do_corrupt,
+	  "corrupt noise|flip slot=N|at=OFFSET+BYTES: spoil the store itself" },
 	{ "purge", do_purge, "purge PATHS: fail what waits there with EIO, nothing done" },
 	{ "half", do_half, "half PATHS: the array splits, these paths lead to the other half" },
 	{ "whole", do_whole, "whole: all paths lead to the store; the other half is lost" },
@@ -395,8 +404,10 @@ static void do_help(struct faultlun *l, char **words, unsigned count, char *repl
 	(void)l;
 	(void)words;
 	(void)count;
-	reply_append(reply, "PATHS MODE [r|w|rw] [slot=N|at=OFFSET+BYTES] [every=N]\n"
-		   "  PATHS: all, 2 or 1,3; slots of %u bytes; every: each Nth request\n", SLOT_BYTES);
+	reply_append(reply,
+		     "PATHS MODE [r|w|rw] [slot=N|at=OFFSET+BYTES] [every=N]\n"
+		     "  PATHS: all, 2 or 1,3; slots of %u bytes; every: each Nth request\n",
+		     SLOT_BYTES);
 	for (size_t i = 0; i < MODE_COUNT; i++)
 		reply_append(reply, "  %-8s %s\n", modes[i].name, modes[i].means);
 	for (size_t i = 0; i < COMMAND_COUNT; i++)
@@ -408,7 +419,8 @@ void command_run(struct faultlun *l, char *line, char *reply)
 	char *words[WORDS_MAX], *rest;
 	unsigned count = 0;
 
-	for (char *w = strtok_r(line, " \n", &rest); w && count < WORDS_MAX; w = strtok_r(NULL, " \n", &rest))
+	for (char *w = strtok_r(line, " \n", &rest); w && count < WORDS_MAX;
+	     w = strtok_r(NULL, " \n", &rest))
 		words[count++] = w;
 	if (count == 0) {
 		reply_append(reply, "error: no command\n");

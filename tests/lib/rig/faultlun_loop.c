@@ -17,7 +17,7 @@
 #include <unistd.h>
 
 #define LOOP_MAJOR 7
-#define TRIES 100	/* other programs attach loop devices at the same time */
+#define TRIES	   100 /* other programs attach loop devices at the same time */
 
 /* Open loop device `number`. Makes the device node if it does not exist. */
 static int loop_node_open(int number)
@@ -52,7 +52,7 @@ static int loop_attach(const char *file, unsigned sector_bytes)
 		int fd = number < 0 ? -1 : loop_node_open(number);
 
 		if (fd >= 0 && ioctl(fd, LOOP_CONFIGURE, &config) == 0) {
-			(void)close(file_fd);	/* the loop device holds its own reference */
+			(void)close(file_fd); /* the loop device holds its own reference */
 			(void)close(control);
 			return number;
 		}
@@ -64,7 +64,8 @@ static int loop_attach(const char *file, unsigned sector_bytes)
 }
 
 /* Attach all devices, then write the list atomically. */
-static int loops_attach(const char *mount, unsigned path_count, unsigned sector_bytes, const char *list)
+static int loops_attach(const char *mount, unsigned path_count, unsigned sector_bytes,
+			const char *list)
 {
 	char new_list[4096], file[4096];
 	FILE *f;
@@ -103,8 +104,8 @@ int loops_fork(const char *mount, unsigned path_count, unsigned sector_bytes, co
 		return ready[1];
 	}
 	(void)close(ready[1]);
-	if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent || read(ready[0], &go, 1) != 1 ||
-	    loops_attach(mount, path_count, sector_bytes, list) != 0)
+	if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent ||
+	    read(ready[0], &go, 1) != 1 || loops_attach(mount, path_count, sector_bytes, list) != 0)
 		_exit(1);
 	for (;;)
 		(void)pause();

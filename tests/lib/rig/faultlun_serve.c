@@ -17,7 +17,7 @@ uint64_t now_ms(void)
 {
 	struct timespec t;
 
-	(void)clock_gettime(CLOCK_MONOTONIC, &t);	/* cannot fail */
+	(void)clock_gettime(CLOCK_MONOTONIC, &t); /* cannot fail */
 	return (uint64_t)t.tv_sec * 1000u + (uint64_t)t.tv_nsec / 1000000u;
 }
 
@@ -86,8 +86,8 @@ static struct rule *rule_for(struct path *p, const struct request *q)
 
 static uint64_t rule_delay_ms(struct faultlun *l, const struct rule *r)
 {
-	uint64_t chance = random_next(l) >> 11;	/* 53 bits */
-	double share = ((double)chance + 1) / 9007199254740992.0;	/* (0, 1] */
+	uint64_t chance = random_next(l) >> 11;			  /* 53 bits */
+	double share = ((double)chance + 1) / 9007199254740992.0; /* (0, 1] */
 	double ms;
 
 	if (r->mode == DELAY)
@@ -108,7 +108,8 @@ static void answer_error(struct faultlun *l, struct request *q, int error)
 }
 
 /* Compute the part of the request that the rule covers, as offsets relative to the request. */
-static void rule_cut(const struct rule *r, const struct request *q, size_t got, size_t *ret_from, size_t *ret_to)
+static void rule_cut(const struct rule *r, const struct request *q, size_t got, size_t *ret_from,
+		     size_t *ret_to)
 {
 	uint64_t from = r->bytes && r->offset > q->offset ? r->offset - q->offset : 0;
 	uint64_t to = r->bytes ? r->offset + r->bytes - q->offset : got;
@@ -118,7 +119,8 @@ static void rule_cut(const struct rule *r, const struct request *q, size_t got, 
 }
 
 /* Corrupt the bytes that were read, according to the rule. */
-static void read_corrupt(struct faultlun *l, const struct rule *r, const struct request *q, uint8_t *bytes, size_t got)
+static void read_corrupt(struct faultlun *l, const struct rule *r, const struct request *q,
+			 uint8_t *bytes, size_t got)
 {
 	size_t from, to;
 
@@ -132,7 +134,8 @@ static void read_corrupt(struct faultlun *l, const struct rule *r, const struct 
 	else if (r->mode == FLIP)
 		bytes[from + (to - from) / 2] ^= 1;
 	else if ((r->mode == STALE || r->mode == LAG) && q->offset + to <= l->image_bytes)
-		memcpy(bytes + from, (r->mode == STALE ? r->image : l->before) + q->offset + from, to - from);
+		memcpy(bytes + from, (r->mode == STALE ? r->image : l->before) + q->offset + from,
+		       to - from);
 }
 
 static void read_serve(struct faultlun *l, struct request *q, const struct rule *r)
@@ -166,7 +169,9 @@ static int store_write(struct faultlun *l, const struct request *q, size_t bytes
 	if (q->offset + bytes <= l->image_bytes &&
 	    pread(store_of(l, q->path), l->before + q->offset, bytes, (off_t)q->offset) < 0)
 		return errno;
-	return pwrite(store_of(l, q->path), q->data, bytes, (off_t)q->offset) == (ssize_t)bytes ? 0 : EIO;
+	return pwrite(store_of(l, q->path), q->data, bytes, (off_t)q->offset) == (ssize_t)bytes
+		       ? 0
+		       : EIO;
 }
 
 static void write_serve(struct faultlun *l, struct request *q, const struct rule *r)
@@ -241,7 +246,8 @@ static void request_serve(struct faultlun *l, struct request *q)
 	}
 }
 
-void request_enter(struct faultlun *l, fuse_req_t fuse, const struct request *like, const void *data)
+void request_enter(struct faultlun *l, fuse_req_t fuse, const struct request *like,
+		   const void *data)
 {
 	struct request *q = malloc(sizeof(*q) + (data ? like->bytes : 0));
 

@@ -54,7 +54,8 @@ static bool request(int fd, uint64_t end_ns, char *answer)
 	size_t used = 0;
 	ssize_t n;
 
-	if (!wait_for(fd, POLLOUT, end_ns) || send(fd, question, sizeof(question) - 1, MSG_NOSIGNAL) < 0)
+	if (!wait_for(fd, POLLOUT, end_ns) ||
+	    send(fd, question, sizeof(question) - 1, MSG_NOSIGNAL) < 0)
 		return false;
 	do {
 		if (!wait_for(fd, POLLIN, end_ns))
@@ -77,8 +78,9 @@ static bool fetch(const struct sockaddr_in *server, char *answer)
 	if (fd < 0)
 		return false;
 	ok = (connect(fd, (const struct sockaddr *)server, sizeof(*server)) == 0 ||
-	      errno == EINPROGRESS) && request(fd, end_ns, answer);
-	(void)close(fd);	/* an error does not matter: no data is lost */
+	      errno == EINPROGRESS) &&
+	     request(fd, end_ns, answer);
+	(void)close(fd); /* an error does not matter: no data is lost */
 	return ok;
 }
 

@@ -22,13 +22,13 @@
 #include <unistd.h>
 
 #define COUNT_MAX 64
-#define RUNS_MAX 8
+#define RUNS_MAX  8
 
 static long now_ms(void)
 {
 	struct timespec t;
 
-	(void)clock_gettime(CLOCK_MONOTONIC, &t);	/* cannot fail */
+	(void)clock_gettime(CLOCK_MONOTONIC, &t); /* cannot fail */
 	return t.tv_sec * 1000 + t.tv_nsec / 1000000;
 }
 

@@ -49,7 +49,8 @@ static void path_check(const char *call, const char *path)
 		if (strncmp(path, memory[i], length) == 0 && strchr("/", path[length]))
 			return; /* the directory itself, or a path below it */
 	}
-	(void)dprintf(STDERR_FILENO, "%s(\"%s\") on the thread that beats: it may hang\n", call, path);
+	(void)dprintf(STDERR_FILENO, "%s(\"%s\") on the thread that beats: it may hang\n", call,
+		      path);
 	abort();
 }
 
@@ -60,7 +61,7 @@ static void path_check(const char *call, const char *path)
 	{                                                          \
 		static type(*real) parameters;                     \
                                                                    \
-		path_check(#name, path);                                 \
+		path_check(#name, path);                           \
 		if (!real)                                         \
 			*(void **)&real = dlsym(RTLD_NEXT, #name); \
 		return real arguments;                             \
@@ -73,7 +74,7 @@ static void path_check(const char *call, const char *path)
 		va_list ap;                                                      \
 		mode_t mode;                                                     \
                                                                                  \
-		path_check(#name, path);                                               \
+		path_check(#name, path);                                         \
 		va_start(ap, flags);                                             \
 		mode = flags & (O_CREAT | __O_TMPFILE) ? va_arg(ap, mode_t) : 0; \
 		va_end(ap);                                                      \
@@ -108,16 +109,20 @@ GUARD(int, chdir, p, (const char *p), (p))
 GUARD(int, mkostemp, p, (char *p, int flags), (p, flags))
 GUARD(int, mkstemp, p, (char *p), (p))
 GUARD(ssize_t, readlink, p, (const char *p, char *to, size_t size), (p, to, size))
-GUARD(ssize_t, __readlink_chk, p, (const char *p, char *to, size_t size, size_t room), (p, to, size, room))
+GUARD(ssize_t, __readlink_chk, p, (const char *p, char *to, size_t size, size_t room),
+      (p, to, size, room))
 GUARD(char *, realpath, p, (const char *p, char *to), (p, to))
 GUARD(char *, __realpath_chk, p, (const char *p, char *to, size_t room), (p, to, room))
-GUARD(int, glob, p, (const char *p, int flags, int (*fn)(const char *, int), glob_t *to), (p, flags, fn, to))
+GUARD(int, glob, p, (const char *p, int flags, int (*fn)(const char *, int), glob_t *to),
+      (p, flags, fn, to))
 
 /* These functions block until a program or library has been read, or query a name service. */
-GUARD(int, posix_spawn, p, (pid_t * pid, const char *p, const posix_spawn_file_actions_t *fa,
+GUARD(int, posix_spawn, p,
+      (pid_t * pid, const char *p, const posix_spawn_file_actions_t *fa,
        const posix_spawnattr_t *attr, char *const *argv, char *const *env),
       (pid, p, fa, attr, argv, env))
-GUARD(int, posix_spawnp, p, (pid_t * pid, const char *p, const posix_spawn_file_actions_t *fa,
+GUARD(int, posix_spawnp, p,
+      (pid_t * pid, const char *p, const posix_spawn_file_actions_t *fa,
        const posix_spawnattr_t *attr, char *const *argv, char *const *env),
       (pid, p, fa, attr, argv, env))
 GUARD(FILE *, popen, p, (const char *p, const char *how), (p, how))
@@ -125,5 +130,6 @@ GUARD(int, system, p, (const char *p), (p))
 GUARD(void *, dlopen, p, (const char *p, int flags), (p, flags))
 GUARD(struct passwd *, getpwnam, p, (const char *p), (p))
 GUARD(struct group *, getgrnam, p, (const char *p), (p))
-GUARD(int, getaddrinfo, p, (const char *p, const char *service, const struct addrinfo *hints, struct addrinfo **to),
+GUARD(int, getaddrinfo, p,
+      (const char *p, const char *service, const struct addrinfo *hints, struct addrinfo **to),
       (p, service, hints, to))

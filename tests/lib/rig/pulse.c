@@ -20,12 +20,12 @@
 #include <sys/wait.h>
 #include <time.h>
 
-#define WAKE_MS 10u
+#define WAKE_MS	 10u
 #define START_MS 500u
 /* The script needs less than this even if the CPUs are overloaded fourfold. For comparison, a
  * heuristic is allowed 1000 ms. */
 #define SCRIPT_MS 300u
-#define LATE_MS 20u
+#define LATE_MS	  20u
 
 static FILE *file;
 
@@ -51,13 +51,15 @@ static void delay_report(uint64_t since_ns, unsigned should_ms)
 
 	if (took_ms < should_ms + LATE_MS)
 		return;
-	if (fprintf(file, "%" PRIu64 " %" PRIu64 "\n", now, took_ms - should_ms) < 0 || fflush(file) != 0)
+	if (fprintf(file, "%" PRIu64 " %" PRIu64 "\n", now, took_ms - should_ms) < 0 ||
+	    fflush(file) != 0)
 		exit(1);
 }
 
 static void *start_often(void *unused)
 {
-	char *const script[] = { "sh", "-c", "true | cat; true | cat", NULL }, *const environment[] = { NULL };
+	char *const script[] = { "sh", "-c", "true | cat; true | cat", NULL },
+		    *const environment[] = { NULL };
 
 	(void)unused;
 	for (;;) {

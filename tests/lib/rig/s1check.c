@@ -174,7 +174,8 @@ static bool file_take(struct store *st, const char *path)
 			line[len - 1] = '\0';
 		good = good && line_take(st, line, &last_ns);
 		if (!good)
-			fprintf(stderr, "s1check: %s:%u: not a sampler's line: %s\n", path, number, line);
+			fprintf(stderr, "s1check: %s:%u: not a sampler's line: %s\n", path, number,
+				line);
 	}
 	(void)fclose(f); /* only read */
 	return good;
@@ -250,7 +251,8 @@ static unsigned store_check(struct store *st, uint64_t origin_ns)
 	return violations;
 }
 
-static int store_run(struct store *st, int count, char **paths, uint64_t nodes, uint64_t origin_ns, bool verbose)
+static int store_run(struct store *st, int count, char **paths, uint64_t nodes, uint64_t origin_ns,
+		     bool verbose)
 {
 	for (int i = 0; i < count; i++)
 		if (!file_take(st, paths[i]))
@@ -271,7 +273,8 @@ static int store_run(struct store *st, int count, char **paths, uint64_t nodes, 
 		events_print(st, origin_ns);
 	if (store_check(st, origin_ns))
 		return 1;
-	printf("S1 holds: %zu samples in %.1f s\n", st->sample_count, seconds(st->last_ns, st->first_ns));
+	printf("S1 holds: %zu samples in %.1f s\n", st->sample_count,
+	       seconds(st->last_ns, st->first_ns));
 	return 0;
 }
 

@@ -57,7 +57,8 @@ static uint64_t now_ns(void)
 static void sampler_record(const char *text)
 {
 	char line[SAMPLER_LINE_MAX];
-	int len = snprintf(line, sizeof(line), "%" PRIu64 " n%u %s\n", now_ns(), sampler.node_id, text);
+	int len = snprintf(line, sizeof(line), "%" PRIu64 " n%u %s\n", now_ns(), sampler.node_id,
+			   text);
 
 	if (len < 0 || (size_t)len >= sizeof(line) || write(sampler.fd, line, (size_t)len) != len) {
 		fprintf(stderr, "sampler: cannot write: %s\n", strerror(errno));
@@ -100,7 +101,8 @@ static void on_nodelist(quorum_handle_t handle, struct quorum_ring_id ring, uint
 
 	(void)handle, (void)joined_count, (void)joined, (void)left_count, (void)left;
 	members_format(list, count, members, sizeof(members));
-	(void)snprintf(text, sizeof(text), "ring %" PRIu32 ".%" PRIx64 " %s", ring.nodeid, ring.seq, members);
+	(void)snprintf(text, sizeof(text), "ring %" PRIu32 ".%" PRIx64 " %s", ring.nodeid, ring.seq,
+		       members);
 	sampler_record(text);
 }
 
@@ -115,7 +117,8 @@ static bool sampler_connect(quorum_handle_t *ret_handle, int *ret_fd)
 	uint32_t type = QUORUM_FREE;
 	quorum_handle_t handle;
 
-	if (quorum_model_initialize(&handle, QUORUM_MODEL_V1, (quorum_model_data_t *)&data, &type, NULL) != CS_OK)
+	if (quorum_model_initialize(&handle, QUORUM_MODEL_V1, (quorum_model_data_t *)&data, &type,
+				    NULL) != CS_OK)
 		return false;
 	if (quorum_fd_get(handle, ret_fd) != CS_OK ||
 	    quorum_trackstart(handle, CS_TRACK_CURRENT | CS_TRACK_CHANGES) != CS_OK) {

@@ -40,12 +40,14 @@ static void blocks_of(struct xp_run *r, uint32_t slot, block_visit *visit, void 
 }
 
 /* Clear the padding between two members. Structure copies may carry garbage in it. */
-#define HOLE(object, after, before, size)                                                       \
-	do {                                                                                    \
-		static_assert(offsetof(__typeof__(*(object)), before) -                         \
-			      offsetof(__typeof__(*(object)), after) -                          \
-			      sizeof((object)->after) == (size), "a field has come in between"); \
-		memset((uint8_t *)&(object)->after + sizeof((object)->after), 0, size);         \
+#define HOLE(object, after, before, size)                                               \
+	do {                                                                            \
+		static_assert(offsetof(__typeof__(*(object)), before) -                 \
+					      offsetof(__typeof__(*(object)), after) -  \
+					      sizeof((object)->after) ==                \
+				      (size),                                           \
+			      "a field has come in between");                           \
+		memset((uint8_t *)&(object)->after + sizeof((object)->after), 0, size); \
 	} while (0)
 
 static void block_clean(struct qd_block *b, void *arg)
@@ -133,7 +135,7 @@ static void incarnations(struct xp_run *r, uint32_t i)
 struct rings {
 	bool renumbers;
 	uint32_t count;
-	uint64_t old[NAMES];	/* ascending */
+	uint64_t old[NAMES]; /* ascending */
 };
 
 static void name_ring(struct rings *rings, struct qd_ring_id *ring)
@@ -147,7 +149,8 @@ static void name_ring(struct rings *rings, struct qd_ring_id *ring)
 		ring->seq = k + 1;
 	} else if (ring->seq && (k == rings->count || rings->old[k] != ring->seq)) {
 		assert(rings->count < NAMES);
-		memmove(&rings->old[k + 1], &rings->old[k], (rings->count++ - k) * sizeof(rings->old[0]));
+		memmove(&rings->old[k + 1], &rings->old[k],
+			(rings->count++ - k) * sizeof(rings->old[0]));
 		rings->old[k] = ring->seq;
 	}
 }
@@ -162,12 +165,16 @@ static void rings_pass(struct xp_run *r, struct rings *rings)
 	for (uint32_t i = 0; i < r->setup.nodes; i++) {
 		struct xp_node *n = &r->w.node[i];
 		struct qd_state *s = &r->engine[i].state;
-		struct qd_ring_id *of_node[] = { &n->co.ring, &n->co.cast_ring,
-			&n->co.reported_ring, &n->co.announced_ring, &n->cs.ring, &n->cs.polled_ring, &n->call.ring,
-			&n->echo.ring, &n->echo.vote.ring, &n->echo.last.ring };
-		struct qd_ring_id *of_state[] = { &s->cs.ring, &s->cs.polled_ring,
-			&s->elect.last_master_ring, &s->vote.ring, &s->vote.killed_ring,
-			&s->membership.first, &s->membership.past };
+		struct qd_ring_id *of_node[] = { &n->co.ring,	       &n->co.cast_ring,
+						 &n->co.reported_ring, &n->co.announced_ring,
+						 &n->cs.ring,	       &n->cs.polled_ring,
+						 &n->call.ring,	       &n->echo.ring,
+						 &n->echo.vote.ring,   &n->echo.last.ring };
+		struct qd_ring_id *of_state[] = {
+			&s->cs.ring,	    &s->cs.polled_ring,	  &s->elect.last_master_ring,
+			&s->vote.ring,	    &s->vote.killed_ring, &s->membership.first,
+			&s->membership.past
+		};
 
 		for (unsigned k = 0; k < sizeof(of_node) / sizeof(of_node[0]); k++)
 			name_ring(rings, of_node[k]);
@@ -308,10 +315,10 @@ static void echoes(struct xp_node *n)
 /* Bids are numbered per bidder. An ack carries the number of the bid that it acknowledges. */
 struct bids {
 	uint32_t bidder; /* node ID */
-	uint32_t slot; /* node ID of the slot being visited */
+	uint32_t slot;	 /* node ID of the slot being visited */
 	bool renumbers;
 	uint32_t count;
-	uint16_t old[NAMES];	/* ascending */
+	uint16_t old[NAMES]; /* ascending */
 };
 
 static void bid(struct bids *bids, uint16_t *value)
@@ -324,7 +331,8 @@ static void bid(struct bids *bids, uint16_t *value)
 		*value = (uint16_t)(k + 1);
 	} else if (*value && (k == bids->count || bids->old[k] != *value)) {
 		assert(bids->count < NAMES);
-		memmove(&bids->old[k + 1], &bids->old[k], (bids->count++ - k) * sizeof(bids->old[0]));
+		memmove(&bids->old[k + 1], &bids->old[k],
+			(bids->count++ - k) * sizeof(bids->old[0]));
 		bids->old[k] = *value;
 	}
 }
@@ -390,14 +398,16 @@ static void counters(struct xp_run *r, uint32_t i)
 	HOLE(&s->liveness.msg, promise, acked, 5);
 	if (!r->setup.outage)
 		s->liveness.msg = (struct qd_liveness_msg){ 0 }; /* no peer reads this message */
-	s->vote.reason = QD_REASON_MASTER; /* only used for messages */
+	s->vote.reason = QD_REASON_MASTER;			 /* only used for messages */
 	s->elect.master_logged = 0;
 	for (uint32_t j = 0; j < r->setup.nodes; j++) {
 		struct qd_peer *m = &s->peer[j];
 
 		m->new_heartbeat = false;
-		m->heartbeats_without_outage = s->outage.promised_to ? m->heartbeats_without_outage : 0;
-		m->heartbeats_without_promise = s->outage.promised_to ? m->heartbeats_without_promise : 0;
+		m->heartbeats_without_outage =
+			s->outage.promised_to ? m->heartbeats_without_outage : 0;
+		m->heartbeats_without_promise =
+			s->outage.promised_to ? m->heartbeats_without_promise : 0;
 		at_most(&m->missed, t->tko + 1);
 		at_most(&m->seen, t->tko_up + 1);
 		at_most(&m->bid_ticks, 2 * t->master_wait + 1);
@@ -424,7 +434,8 @@ static bool write_before(const struct xp_write *a, const struct xp_write *b)
 {
 	if (a->node != b->node)
 		return a->node < b->node;
-	return a->slot != b->slot ? a->slot < b->slot : a->block.ext.heartbeat_seq < b->block.ext.heartbeat_seq;
+	return a->slot != b->slot ? a->slot < b->slot
+				  : a->block.ext.heartbeat_seq < b->block.ext.heartbeat_seq;
 }
 
 static void writes_sort(struct xp_world *w)

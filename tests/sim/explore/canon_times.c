@@ -36,8 +36,10 @@ static void cycle_times(const struct times *t, struct qd_engine *e)
 	struct qd_state *s = &e->state;
 	bool idle = e->phase == QD_PHASE_IDLE;
 	bool outlived = !idle && e->cycle_start_ms < s->self.start_ms;
-	bool wakes = !idle && s->self.heartbeat_lapsed && e->cycle_start_ms < s->self.lapsed_since_ms;
-	uint64_t heartbeat_timeout_ms = qd_heartbeat_timeout_ms(&s->params.timings), most = heartbeat_timeout_ms + 3 * XP_INTERVAL;
+	bool wakes =
+		!idle && s->self.heartbeat_lapsed && e->cycle_start_ms < s->self.lapsed_since_ms;
+	uint64_t heartbeat_timeout_ms = qd_heartbeat_timeout_ms(&s->params.timings),
+		 most = heartbeat_timeout_ms + 3 * XP_INTERVAL;
 
 	past(t, &e->cycle_start_ms, idle ? t->step_ms : most);
 	past(t, &s->cycle.start_ms, most);
@@ -79,7 +81,9 @@ static void peer_times(const struct times *t, struct qd_peer *m, const struct qd
 	evidence_time(t, &m->read_ms, p);
 	evidence_time(t, &m->heartbeat_after_ms, p);
 	/* The additional heartbeat_timeout allows for a late cycle. */
-	past(t, &m->last_alive_ms, (p->without_disk ? 2 : 1) * qd_vote_expiry_wait_ms(p) + qd_heartbeat_timeout_ms(&p->timings));
+	past(t, &m->last_alive_ms,
+	     (p->without_disk ? 2 : 1) * qd_vote_expiry_wait_ms(p) +
+		     qd_heartbeat_timeout_ms(&p->timings));
 	/* This model has no unresponsive peers and no poison-pill fencing. */
 	m->last_traffic_ms = m->last_possible_pet_ms = m->outage_heartbeats_left = 0;
 	m->rank_ms = 0; /* every running node has a sufficient score and may be quorate */
@@ -96,9 +100,11 @@ static void state_times(const struct times *t, struct qd_engine *e, uint32_t nod
 	if (!s->self.completed)
 		s->self.completed_start_ms = 0;
 	past(t, &s->self.completed_start_ms, qd_heartbeat_timeout_ms(&s->params.timings));
-	if (qd_ring_id_equal(s->vote.ring, s->cs.ring) && !waits) /* corosync is not waiting for a poll */
+	if (qd_ring_id_equal(s->vote.ring, s->cs.ring) &&
+	    !waits) /* corosync is not waiting for a poll */
 		s->membership.since_ms = 0;
-	past(t, &s->membership.since_ms, waits ? 2 * qd_vote_expiry_wait_ms(&s->params) : s->params.sync_timeout_ms);
+	past(t, &s->membership.since_ms,
+	     waits ? 2 * qd_vote_expiry_wait_ms(&s->params) : s->params.sync_timeout_ms);
 	past(t, &s->outage.promised_since_ms, 0);
 	if (s->lease.voted_ms <= s->liveness.last_write_ms)
 		s->lease.voted_ms = 0;
@@ -139,7 +145,8 @@ static void vote_times(const struct times *t, struct cs_vote *vote, bool asked)
 static void echo_times(const struct times *t, struct xp_node *n, uint32_t device_timeout_ms)
 {
 	struct cs_echo *p = &n->echo;
-	bool again = p->repoll || p->cast; /* a new membership may require the poll to be repeated */
+	bool again =
+		p->repoll || p->cast; /* a new membership may require the poll to be repeated */
 
 	if (!p->cast && !p->keep_alive) {
 		p->ring = (struct qd_ring_id){ 0 };

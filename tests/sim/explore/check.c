@@ -18,10 +18,12 @@ static void check_quorate(struct xp_run *r)
 	for (uint32_t i = 0; i < r->setup.nodes; i++) {
 		const struct xp_node *a = &r->w.node[i];
 
-		for (uint32_t j = i + 1; j < r->setup.nodes && a->on && a->co.reported_quorate; j++) {
+		for (uint32_t j = i + 1; j < r->setup.nodes && a->on && a->co.reported_quorate;
+		     j++) {
 			const struct xp_node *b = &r->w.node[j];
 
-			if (b->on && b->co.reported_quorate && !(a->co.reported_view & b->co.reported_view))
+			if (b->on && b->co.reported_quorate &&
+			    !(a->co.reported_view & b->co.reported_view))
 				xp_fail(r, "S1 two disjoint memberships are quorate");
 		}
 	}
@@ -36,7 +38,8 @@ static qd_mask voting_partition(const struct xp_run *r, uint32_t master)
 	for (uint32_t i = 0; i < r->setup.nodes; i++) {
 		const struct xp_node *n = &r->w.node[i];
 
-		if (n->on && n->co.cast && !n->outage_cast && qd_has(n->co.members, xp_id(master)) &&
+		if (n->on && n->co.cast && !n->outage_cast &&
+		    qd_has(n->co.members, xp_id(master)) &&
 		    qd_ring_id_equal(n->co.cast_ring, n->co.ring))
 			return n->co.members;
 	}
@@ -109,13 +112,15 @@ void xp_check_write(struct xp_run *r, uint32_t i, uint32_t slot, const uint8_t *
 	if (r->engine[i].out.count > r->setup.nodes * 7 + 32)
 		xp_fail(r, "S6 more actions in one step than a node may take");
 	if (!requested || (slot != xp_id(i) && (r->engine[i].state.role != QD_STATE_MASTER ||
-					    requested->state != QD_STATE_EVICTED || requested->writer_id != xp_id(i)))) {
+						requested->state != QD_STATE_EVICTED ||
+						requested->writer_id != xp_id(i)))) {
 		xp_fail(r, "S3 a node writes into a slot that is not its own");
 		return;
 	}
 	if (qd_block_decode(bytes, XP_SECTOR, slot, &read) != QD_CORRUPT_NONE ||
 	    read.incarnation != requested->incarnation || read.state != requested->state ||
-	    read.ext.heartbeat_seq != requested->ext.heartbeat_seq || read.master_mask != requested->master_mask) {
+	    read.ext.heartbeat_seq != requested->ext.heartbeat_seq ||
+	    read.master_mask != requested->master_mask) {
 		xp_fail(r, "S4 what is written does not decode to what was meant");
 		return;
 	}

@@ -48,8 +48,10 @@ static void in_flight_publish(struct xp_run *r, uint32_t i)
 	struct qd_corosync *cs = &n->cs;
 	bool in_flight = cs_echo_vote_in_flight(p), cast_in_flight = cs_echo_cast_in_flight(p);
 
-	n->notify = n->notify || cs->stale_cast != p->stale_cast || cs->stale_cast_late != p->stale_late ||
-		    cs->stale_cast_inherited != p->stale_past || cs->vote_in_flight != in_flight || cs->cast_in_flight != cast_in_flight;
+	n->notify = n->notify || cs->stale_cast != p->stale_cast ||
+		    cs->stale_cast_late != p->stale_late ||
+		    cs->stale_cast_inherited != p->stale_past || cs->vote_in_flight != in_flight ||
+		    cs->cast_in_flight != cast_in_flight;
 	cs->stale_cast = p->stale_cast;
 	cs->stale_cast_late = p->stale_late;
 	cs->stale_cast_inherited = p->stale_past;
@@ -67,7 +69,8 @@ static void echo_send(struct xp_run *r, uint32_t i)
 }
 
 /* Poll the quorum device. A cast whose validity has expired is turned into a withdrawal. */
-static void vote_poll(struct xp_run *r, uint32_t i, const struct cs_vote *vote, uint64_t incarnation)
+static void vote_poll(struct xp_run *r, uint32_t i, const struct cs_vote *vote,
+		      uint64_t incarnation)
 {
 	struct xp_node *n = &r->w.node[i];
 	bool cast = vote->cast && r->w.now <= vote->good_until_ms;
@@ -75,7 +78,8 @@ static void vote_poll(struct xp_run *r, uint32_t i, const struct cs_vote *vote, 
 
 	xp_check_poll(r, i, incarnation, cast);
 	accepted = xp_poll(r, i, vote->ring, cast);
-	cs_echo_polled(&n->echo, vote, cast, accepted, r->params[i].device_timeout_ms, r->w.now, r->w.now);
+	cs_echo_polled(&n->echo, vote, cast, accepted, r->params[i].device_timeout_ms, r->w.now,
+		       r->w.now);
 	n->last_incarnation = incarnation;
 	same = n->cs.polled_accepted == accepted && n->cs.polled_cast == cast &&
 	       qd_ring_id_equal(n->cs.polled_ring, vote->ring);
@@ -94,12 +98,15 @@ static void vote_poll(struct xp_run *r, uint32_t i, const struct cs_vote *vote, 
 void xp_cs_vote(struct xp_run *r, uint32_t i)
 {
 	struct xp_node *n = &r->w.node[i];
-	const struct cs_vote vote = { .seq = n->call.seq, .ring = n->call.ring, .cast = n->call.cast,
+	const struct cs_vote vote = { .seq = n->call.seq,
+				      .ring = n->call.ring,
+				      .cast = n->call.cast,
 				      .good_until_ms = n->call.good_until_ms };
 	uint64_t incarnation = n->call.incarnation;
 
 	memset(&n->call, 0, sizeof(n->call));
-	if (cs_echo_vote(&n->echo, &vote, n->cs.syncing, r->params[i].device_timeout_ms, r->w.now)) {
+	if (cs_echo_vote(&n->echo, &vote, n->cs.syncing, r->params[i].device_timeout_ms,
+			 r->w.now)) {
 		vote_poll(r, i, &vote, incarnation);
 	} else {
 		n->waiting_incarnation = incarnation;
@@ -162,17 +169,21 @@ void xp_cs_receive_liveness(struct xp_run *r, uint32_t i)
 	struct xp_node *n = &r->w.node[i];
 	qd_mask disk_failed = 0, promised = 0, left = n->cs.left;
 
-	if (!r->setup.outage || !xp_awake(n) || !xp_token_circulates(r, i) || n->co.syncing || !qd_ring_id_equal(n->cs.ring, n->co.ring))
+	if (!r->setup.outage || !xp_awake(n) || !xp_token_circulates(r, i) || n->co.syncing ||
+	    !qd_ring_id_equal(n->cs.ring, n->co.ring))
 		return;
-	for_each_node(id, n->co.members & ~qd_bit(xp_id(i))) {
+	for_each_node (id, n->co.members & ~qd_bit(xp_id(i))) {
 		const struct xp_node *other = &r->w.node[id - 1];
 		const struct qd_liveness_msg *msg = &r->engine[id - 1].state.liveness.msg;
 
 		disk_failed |= other->running && msg->disk_failed ? qd_bit(id) : 0;
-		promised |= other->running && msg->promise && qd_has(msg->acked, xp_id(i)) ? qd_bit(id) : 0;
+		promised |= other->running && msg->promise && qd_has(msg->acked, xp_id(i))
+				    ? qd_bit(id)
+				    : 0;
 		left = !other->running && other->stopped ? left | qd_bit(id) : left & ~qd_bit(id);
 	}
-	n->notify |= disk_failed != n->cs.disk_failed || promised != n->cs.promised_by || left != n->cs.left;
+	n->notify |= disk_failed != n->cs.disk_failed || promised != n->cs.promised_by ||
+		     left != n->cs.left;
 	n->cs.disk_failed = disk_failed;
 	n->cs.promised_by = promised;
 	n->cs.promised_ms = UINT64_MAX;

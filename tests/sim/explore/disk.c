@@ -6,8 +6,11 @@
 
 void xp_disk_init(struct xp_run *r)
 {
-	struct qd_label label = { .created_s = 1, .sector_size = XP_SECTOR, .has_ext = true,
-				  .capacity = QD_NODE_MAX_CMAN, .timings = r->params[0].timings };
+	struct qd_label label = { .created_s = 1,
+				  .sector_size = XP_SECTOR,
+				  .has_ext = true,
+				  .capacity = QD_NODE_MAX_CMAN,
+				  .timings = r->params[0].timings };
 
 	memcpy(label.name, "explored", sizeof("explored"));
 	memset(r->image, 0, sizeof(r->image));
@@ -89,7 +92,8 @@ void xp_write_drop(struct xp_run *r, uint32_t index)
 {
 	assert(index < r->w.writes);
 	r->w.writes--;
-	memmove(&r->w.write[index], &r->w.write[index + 1], (r->w.writes - index) * sizeof(r->w.write[0]));
+	memmove(&r->w.write[index], &r->w.write[index + 1],
+		(r->w.writes - index) * sizeof(r->w.write[0]));
 	memset(&r->w.write[r->w.writes], 0, sizeof(r->w.write[0]));
 }
 
@@ -118,8 +122,11 @@ void xp_orphan(struct xp_run *r, uint32_t i)
 			xp_write_drop(r, k);
 	}
 	if (n->write_in_flight && !n->completed)
-		xp_write_add(r, &(struct xp_write){ .node = (uint8_t)i, .slot = (uint8_t)i, .orphan = true,
-						    .until = until, .block = r->engine[i].state.own.block });
+		xp_write_add(r, &(struct xp_write){ .node = (uint8_t)i,
+						    .slot = (uint8_t)i,
+						    .orphan = true,
+						    .until = until,
+						    .block = r->engine[i].state.own.block });
 	n->read_in_flight = n->read_captured = n->write_in_flight = n->completed = false;
 	memset(n->captured, 0, sizeof(n->captured));
 }

@@ -9,7 +9,8 @@ struct list {
 static void list_add(struct list *list, enum xp_kind kind, uint32_t node, uint32_t arg)
 {
 	assert(list->count < XP_EVENTS);
-	list->event[list->count++] = (struct xp_event){ (uint8_t)kind, (uint8_t)node, (uint8_t)arg };
+	list->event[list->count++] =
+		(struct xp_event){ (uint8_t)kind, (uint8_t)node, (uint8_t)arg };
 }
 
 /* ---- Due events ---- */
@@ -161,27 +162,74 @@ void xp_apply(struct xp_run *r, const struct xp_event *event)
 	if (r->trace_prefix)
 		xp_trace_event(r, event);
 	switch ((enum xp_kind)event->kind) {
-	case XP_TICK:		xp_tick(r, i); break;
-	case XP_READ:		xp_read_end(r, i, QD_IO_OK); break;
-	case XP_WRITE:		xp_write_end(r, i, QD_IO_OK); break;
-	case XP_EVICTION:	eviction_end(r, event); break;
-	case XP_ALARM:		xp_alarm(r, i); break;
-	case XP_NOTIFY:		xp_cs_notify(r, i); break;
-	case XP_PENDING_POLL:		xp_cs_vote(r, i); break;
-	case XP_ANNOUNCE:		xp_announce(r, i); break;
-	case XP_SYNCED:		xp_synced(r, i); break;
-	case XP_EXPIRE:		xp_expire(r, i); break;
-	case XP_GUARD:		xp_power_off(r, i); break;
-	case XP_FENCE:		xp_fence(r, i, event->arg); break;
+	case XP_TICK:
+		xp_tick(r, i);
+		break;
+	case XP_READ:
+		xp_read_end(r, i, QD_IO_OK);
+		break;
+	case XP_WRITE:
+		xp_write_end(r, i, QD_IO_OK);
+		break;
+	case XP_EVICTION:
+		eviction_end(r, event);
+		break;
+	case XP_ALARM:
+		xp_alarm(r, i);
+		break;
+	case XP_NOTIFY:
+		xp_cs_notify(r, i);
+		break;
+	case XP_PENDING_POLL:
+		xp_cs_vote(r, i);
+		break;
+	case XP_ANNOUNCE:
+		xp_announce(r, i);
+		break;
+	case XP_SYNCED:
+		xp_synced(r, i);
+		break;
+	case XP_EXPIRE:
+		xp_expire(r, i);
+		break;
+	case XP_GUARD:
+		xp_power_off(r, i);
+		break;
+	case XP_FENCE:
+		xp_fence(r, i, event->arg);
+		break;
 	case XP_FORM:
-	case XP_QUICK_FORM:	xp_form(r, i); break;
-	case XP_TIME:		time_pass(r); break;
-	case XP_RESUME:		xp_resume(r, i); break;
-	case XP_PATH_RECOVERS:		path_recovers(&r->w.node[i]); break;
-	case XP_ORPHAN:		xp_write_land(r, event->arg); xp_write_drop(r, event->arg); break;
-	case XP_SPLIT: case XP_MERGE: case XP_DEATH: case XP_BOOT: case XP_KILL: case XP_RESTART:
-	case XP_PAUSE: case XP_PAUSE_BEFORE_POLL: case XP_FREEZE: case XP_HANG: case XP_HANG_LATE:
-	case XP_READ_ERROR: case XP_WRITE_ERROR: case XP_WRITE_LOST: case XP_STOP:
+	case XP_QUICK_FORM:
+		xp_form(r, i);
+		break;
+	case XP_TIME:
+		time_pass(r);
+		break;
+	case XP_RESUME:
+		xp_resume(r, i);
+		break;
+	case XP_PATH_RECOVERS:
+		path_recovers(&r->w.node[i]);
+		break;
+	case XP_ORPHAN:
+		xp_write_land(r, event->arg);
+		xp_write_drop(r, event->arg);
+		break;
+	case XP_SPLIT:
+	case XP_MERGE:
+	case XP_DEATH:
+	case XP_BOOT:
+	case XP_KILL:
+	case XP_RESTART:
+	case XP_PAUSE:
+	case XP_PAUSE_BEFORE_POLL:
+	case XP_FREEZE:
+	case XP_HANG:
+	case XP_HANG_LATE:
+	case XP_READ_ERROR:
+	case XP_WRITE_ERROR:
+	case XP_WRITE_LOST:
+	case XP_STOP:
 		r->w.faults--;
 		xp_fault(r, event);
 		break;

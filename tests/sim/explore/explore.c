@@ -16,8 +16,8 @@
 
 #include "search.h"
 
-#define JOBS 48u
-#define WORKERS 2u
+#define JOBS	   48u
+#define WORKERS	   2u
 #define FAULTS_MAX 9u
 
 struct job {
@@ -31,7 +31,8 @@ struct job {
  * exercises the sync-timeout-range constraint. With the long ones, the election finishes first
  * (recovery-within-token).
  */
-static void job_init(struct job *job, uint32_t nodes, uint32_t faults, const char *start, bool together, bool is_long)
+static void job_init(struct job *job, uint32_t nodes, uint32_t faults, const char *start,
+		     bool together, bool is_long)
 {
 	*job = (struct job){
 		.setup = {
@@ -52,8 +53,8 @@ static void job_init(struct job *job, uint32_t nodes, uint32_t faults, const cha
 
 static const char *job_name(const struct job *job, char name[120])
 {
-	(void)snprintf(name, 120, "%u nodes, %s, token %s, %u faults, from %s%s%s", job->setup.nodes,
-		       job->setup.together ? "together" : "in turn",
+	(void)snprintf(name, 120, "%u nodes, %s, token %s, %u faults, from %s%s%s",
+		       job->setup.nodes, job->setup.together ? "together" : "in turn",
 		       job->setup.token_ms > 3 * XP_INTERVAL ? "long" : "short", job->setup.faults,
 		       job->start, job->setup.watchdog ? ", watchdog" : "",
 		       job->setup.guard ? "" : ", no guard");
@@ -64,11 +65,13 @@ static void result_print(const char *before, const struct job *job, const struct
 {
 	char name[120];
 
-	printf("%s%-52s %11llu states %12llu tried %5.1f I %s%s %6.1f s\n", before, job_name(job, name),
-	       (unsigned long long)res->states, (unsigned long long)res->tried,
+	printf("%s%-52s %11llu states %12llu tried %5.1f I %s%s %6.1f s\n", before,
+	       job_name(job, name), (unsigned long long)res->states, (unsigned long long)res->tried,
 	       (double)res->layers / job->setup.steps,
-	       res->violated ? "VIOLATED " : res->complete ? "complete" : res->started ? "stopped by " :
-	       "no such start",
+	       res->violated   ? "VIOLATED "
+	       : res->complete ? "complete"
+	       : res->started  ? "stopped by "
+			       : "no such start",
 	       res->violated ? res->violation : res->stopped_by, res->seconds);
 	(void)fflush(stdout);
 }
@@ -105,7 +108,8 @@ static pid_t job_fork(const struct job *job, struct xp_result *result)
 }
 
 /* Run all jobs. If `verbose` is set, print the result of each job as it finishes. */
-static void jobs_run(const struct job *jobs, uint32_t count, struct xp_result *results, bool verbose)
+static void jobs_run(const struct job *jobs, uint32_t count, struct xp_result *results,
+		     bool verbose)
 {
 	pid_t pids[JOBS] = { 0 }, pid;
 	uint32_t begun = 0, ended = 0;
@@ -147,7 +151,8 @@ static unsigned tap(unsigned number, bool good, const char *name)
 static bool canonical_form_preserves_behavior(uint64_t seed)
 {
 	static uint8_t bytes[2][XP_PACKED_MAX];
-	struct xp_run *one = calloc(1, sizeof(*one)), *raw = calloc(1, sizeof(*raw)), *copy = calloc(1, sizeof(*copy));
+	struct xp_run *one = calloc(1, sizeof(*one)), *raw = calloc(1, sizeof(*raw)),
+		      *copy = calloc(1, sizeof(*copy));
 	struct xp_event event[XP_EVENTS];
 	struct job job;
 	bool same = one && raw && copy;
@@ -233,39 +238,67 @@ struct plan {
 };
 
 static const struct plan tap_plan[] = {
-	{ 3, 0, "cold", false, false, false, 60 }, { 3, 0, "calm", false, false, false, 60 },
-	{ 3, 0, "split", false, false, false, 60 }, { 3, 0, "lost", false, false, false, 60 },
-	{ 3, 0, "hang", false, false, false, 60 }, { 3, 0, "death", false, false, false, 60 },
-	{ 3, 0, "bid", false, false, false, 60 }, { 3, 0, "rival", false, true, false, 60 },
-	{ 2, 1, "calm", true, false, false, 60 }, { 2, 1, "calm", false, true, false, 60 }, { 2, 1, "calm", false, false, true, 60 },
-	{ 2, 1, "cold", false, false, false, 60 }, { 2, 1, "split", false, false, false, 60 },
-	{ 2, 2, "calm", false, false, false, 5 }, { 3, 1, "calm", false, false, false, 5 },
-	{ 2, 0, "outage", false, false, false, 60 }, { 2, 0, "outage-death", false, false, false, 60 },
+	{ 3, 0, "cold", false, false, false, 60 },
+	{ 3, 0, "calm", false, false, false, 60 },
+	{ 3, 0, "split", false, false, false, 60 },
+	{ 3, 0, "lost", false, false, false, 60 },
+	{ 3, 0, "hang", false, false, false, 60 },
+	{ 3, 0, "death", false, false, false, 60 },
+	{ 3, 0, "bid", false, false, false, 60 },
+	{ 3, 0, "rival", false, true, false, 60 },
+	{ 2, 1, "calm", true, false, false, 60 },
+	{ 2, 1, "calm", false, true, false, 60 },
+	{ 2, 1, "calm", false, false, true, 60 },
+	{ 2, 1, "cold", false, false, false, 60 },
+	{ 2, 1, "split", false, false, false, 60 },
+	{ 2, 2, "calm", false, false, false, 5 },
+	{ 3, 1, "calm", false, false, false, 5 },
+	{ 2, 0, "outage", false, false, false, 60 },
+	{ 2, 0, "outage-death", false, false, false, 60 },
 	{ 2, 0, "outage-split", false, false, false, 5 },
 	{ 0 },
 };
 
 /* The full plan. It takes about ten minutes on two idle processors. */
 static const struct plan table_plan[] = {
-	{ 3, 1, "calm", false, false, false, 300 }, { 2, 2, "calm", false, false, false, 200 },
-	{ 2, 1, "calm", false, false, false, 60 }, { 2, 1, "calm", true, false, false, 60 },
-	{ 2, 1, "calm", false, true, false, 60 }, { 2, 1, "calm", false, false, true, 60 },
-	{ 2, 1, "cold", false, false, false, 60 }, { 2, 1, "cold", true, false, false, 60 },
-	{ 2, 1, "split", false, false, false, 60 }, { 2, 1, "split", true, false, false, 60 },
-	{ 2, 1, "split", false, true, false, 60 }, { 2, 1, "split", false, false, true, 60 },
-	{ 2, 1, "hang", false, false, false, 60 }, { 2, 1, "hang", true, false, false, 60 },
-	{ 2, 1, "death", false, false, false, 60 }, { 2, 1, "death", true, false, false, 60 },
-	{ 2, 1, "bid", false, false, false, 60 }, { 2, 1, "bid", true, false, false, 60 },
-	{ 2, 3, "calm", false, false, false, 60 }, { 2, 2, "split", false, false, false, 60 },
-	{ 3, 0, "cold", false, false, false, 60 }, { 3, 0, "calm", true, false, false, 60 },
-	{ 3, 0, "split", false, false, false, 60 }, { 3, 0, "split", false, true, false, 60 },
-	{ 3, 0, "lost", false, false, false, 60 }, { 3, 0, "hang", false, false, false, 60 },
-	{ 3, 0, "death", false, false, false, 60 }, { 3, 0, "bid", false, false, false, 60 },
-	{ 3, 1, "split", false, false, false, 60 }, { 3, 1, "bid", false, false, false, 60 },
-	{ 3, 1, "death", false, false, false, 60 }, { 3, 1, "rival", false, false, false, 60 },
-	{ 3, 1, "rival", false, true, false, 60 }, { 3, 2, "calm", false, false, false, 60 },
-	{ 2, 1, "outage", false, false, false, 60 }, { 2, 0, "outage-split", false, false, false, 200 },
-	{ 2, 1, "outage-death", false, false, false, 60 }, { 3, 0, "outage-split", false, false, false, 60 },
+	{ 3, 1, "calm", false, false, false, 300 },
+	{ 2, 2, "calm", false, false, false, 200 },
+	{ 2, 1, "calm", false, false, false, 60 },
+	{ 2, 1, "calm", true, false, false, 60 },
+	{ 2, 1, "calm", false, true, false, 60 },
+	{ 2, 1, "calm", false, false, true, 60 },
+	{ 2, 1, "cold", false, false, false, 60 },
+	{ 2, 1, "cold", true, false, false, 60 },
+	{ 2, 1, "split", false, false, false, 60 },
+	{ 2, 1, "split", true, false, false, 60 },
+	{ 2, 1, "split", false, true, false, 60 },
+	{ 2, 1, "split", false, false, true, 60 },
+	{ 2, 1, "hang", false, false, false, 60 },
+	{ 2, 1, "hang", true, false, false, 60 },
+	{ 2, 1, "death", false, false, false, 60 },
+	{ 2, 1, "death", true, false, false, 60 },
+	{ 2, 1, "bid", false, false, false, 60 },
+	{ 2, 1, "bid", true, false, false, 60 },
+	{ 2, 3, "calm", false, false, false, 60 },
+	{ 2, 2, "split", false, false, false, 60 },
+	{ 3, 0, "cold", false, false, false, 60 },
+	{ 3, 0, "calm", true, false, false, 60 },
+	{ 3, 0, "split", false, false, false, 60 },
+	{ 3, 0, "split", false, true, false, 60 },
+	{ 3, 0, "lost", false, false, false, 60 },
+	{ 3, 0, "hang", false, false, false, 60 },
+	{ 3, 0, "death", false, false, false, 60 },
+	{ 3, 0, "bid", false, false, false, 60 },
+	{ 3, 1, "split", false, false, false, 60 },
+	{ 3, 1, "bid", false, false, false, 60 },
+	{ 3, 1, "death", false, false, false, 60 },
+	{ 3, 1, "rival", false, false, false, 60 },
+	{ 3, 1, "rival", false, true, false, 60 },
+	{ 3, 2, "calm", false, false, false, 60 },
+	{ 2, 1, "outage", false, false, false, 60 },
+	{ 2, 0, "outage-split", false, false, false, 200 },
+	{ 2, 1, "outage-death", false, false, false, 60 },
+	{ 3, 0, "outage-split", false, false, false, 60 },
 	{ 0 },
 };
 
@@ -277,7 +310,8 @@ static uint32_t jobs_plan(struct job *jobs, const struct plan *plan, uint32_t mi
 		struct job *job = &jobs[count];
 
 		assert(count < JOBS);
-		job_init(job, plan->nodes, plan->faults, plan->start, plan->together, plan->is_long);
+		job_init(job, plan->nodes, plan->faults, plan->start, plan->together,
+			 plan->is_long);
 		job->setup.watchdog = plan->watchdog;
 		job->limits.seconds = plan->seconds;
 		job->limits.bytes = (uint64_t)mib << 20;
@@ -323,8 +357,8 @@ static int table_run(uint32_t mib)
 	printf("complete: with K 3 (7 in an outage), U 1, W 1, M 2 and that many faults a path, no event of the model in\n"
 	       "explore.h leads to a state that was not entered, however long it goes on; else all was\n"
 	       "entered up to that many intervals (I) after the start\n");
-	printf("%llu states, %llu events tried, %.0f s of processor time\n", (unsigned long long)states,
-	       (unsigned long long)tried, seconds);
+	printf("%llu states, %llu events tried, %.0f s of processor time\n",
+	       (unsigned long long)states, (unsigned long long)tried, seconds);
 	return status;
 }
 
@@ -332,12 +366,14 @@ static int table_run(uint32_t mib)
 
 static int usage(void)
 {
-	fprintf(stderr, "usage: explore [--nodes 2|3] [--faults 0..%u] [--start NAME] [--together]\n"
-			"               [--token long|short] [--watchdog] [--no-guard] [--seconds S]\n"
-			"               [--depth STEPS] [--memory MIB]\n"
-			"       explore --all\n"
-			"       explore --tap\n"
-			"starts:", FAULTS_MAX);
+	fprintf(stderr,
+		"usage: explore [--nodes 2|3] [--faults 0..%u] [--start NAME] [--together]\n"
+		"               [--token long|short] [--watchdog] [--no-guard] [--seconds S]\n"
+		"               [--depth STEPS] [--memory MIB]\n"
+		"       explore --all\n"
+		"       explore --tap\n"
+		"starts:",
+		FAULTS_MAX);
 	for (uint32_t k = 0; xp_start_name(k); k++)
 		fprintf(stderr, " %s", xp_start_name(k));
 	fprintf(stderr, "\n");
@@ -391,9 +427,10 @@ static bool value_parse(const char *name, const char *value, struct options *o)
 
 static bool flag_parse(const char *name, struct options *o)
 {
-	bool *flag = strcmp(name, "--together") == 0 ? &o->together :
-		     strcmp(name, "--watchdog") == 0 ? &o->watchdog :
-		     strcmp(name, "--no-guard") == 0 ? &o->no_guard : NULL;
+	bool *flag = strcmp(name, "--together") == 0   ? &o->together
+		     : strcmp(name, "--watchdog") == 0 ? &o->watchdog
+		     : strcmp(name, "--no-guard") == 0 ? &o->no_guard
+						       : NULL;
 
 	if (flag)
 		*flag = true;
@@ -408,7 +445,8 @@ static int one_run(const struct options *o)
 	job_init(&job, (uint32_t)o->nodes, (uint32_t)o->faults, o->start, o->together, o->is_long);
 	job.setup.watchdog = o->watchdog;
 	job.setup.guard = !o->no_guard;
-	job.limits = (struct xp_limits){ .seconds = (double)o->seconds, .layers = (uint32_t)o->depth,
+	job.limits = (struct xp_limits){ .seconds = (double)o->seconds,
+					 .layers = (uint32_t)o->depth,
 					 .bytes = o->memory << 20 };
 	jobs_run(&job, 1, result, /* tell */ true);
 	if (result->violated && !xp_replay(&job.setup, job.start, result, ""))
@@ -418,7 +456,9 @@ static int one_run(const struct options *o)
 
 int main(int argc, char **argv)
 {
-	struct options o = { .nodes = 2, .faults = 1, .seconds = 60, .memory = 2048, .start = "calm" };
+	struct options o = {
+		.nodes = 2, .faults = 1, .seconds = 60, .memory = 2048, .start = "calm"
+	};
 
 	if (argc == 2 && strcmp(argv[1], "--tap") == 0)
 		return tap_run();

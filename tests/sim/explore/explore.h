@@ -54,31 +54,59 @@
 #include "qd_params.h"
 #include "qd_engine.h"
 
-#define XP_NODES 3u
+#define XP_NODES    3u
 #define XP_INTERVAL 120u /* the heartbeat interval, in ms */
-#define XP_SECTOR 512u
-#define XP_WRITES 6u /* limit on eviction notices and orphaned writes in flight */
-#define XP_INFOS 8u /* capacity of each of a node's two message queues */
-#define XP_ECHO 8u /* flag of an echo message; the higher bits hold its number */
-#define XP_EVENTS 64u /* limit on the enabled events of one state */
-#define XP_BASE ((uint64_t)1 << 24) /* the current time of every canonical state, in ms */
+#define XP_SECTOR   512u
+#define XP_WRITES   6u	/* limit on eviction notices and orphaned writes in flight */
+#define XP_INFOS    8u	/* capacity of each of a node's two message queues */
+#define XP_ECHO	    8u	/* flag of an echo message; the higher bits hold its number */
+#define XP_EVENTS   64u /* limit on the enabled events of one state */
+#define XP_BASE	    ((uint64_t)1 << 24) /* the current time of every canonical state, in ms */
 
 /* ---- The world ---- */
 
 enum xp_kind {
 	/* Due events, which must occur before time advances. trace.c describes each event. */
-	XP_TICK, XP_READ, XP_WRITE, XP_EVICTION, XP_ALARM, XP_NOTIFY, XP_PENDING_POLL,
-	XP_ANNOUNCE, XP_SYNCED, XP_EXPIRE, XP_GUARD, XP_FORM, XP_FENCE,
+	XP_TICK,
+	XP_READ,
+	XP_WRITE,
+	XP_EVICTION,
+	XP_ALARM,
+	XP_NOTIFY,
+	XP_PENDING_POLL,
+	XP_ANNOUNCE,
+	XP_SYNCED,
+	XP_EXPIRE,
+	XP_GUARD,
+	XP_FORM,
+	XP_FENCE,
 	/* Possible events, which are enabled once nothing is due. */
-	XP_TIME, XP_RESUME, XP_PATH_RECOVERS, XP_ORPHAN, XP_QUICK_FORM,
+	XP_TIME,
+	XP_RESUME,
+	XP_PATH_RECOVERS,
+	XP_ORPHAN,
+	XP_QUICK_FORM,
 	/* Faults. */
-	XP_SPLIT, XP_MERGE, XP_DEATH, XP_BOOT, XP_KILL, XP_RESTART, XP_PAUSE, XP_PAUSE_BEFORE_POLL,
-	XP_FREEZE, XP_HANG, XP_HANG_LATE, XP_READ_ERROR, XP_WRITE_ERROR, XP_WRITE_LOST, XP_STOP,
+	XP_SPLIT,
+	XP_MERGE,
+	XP_DEATH,
+	XP_BOOT,
+	XP_KILL,
+	XP_RESTART,
+	XP_PAUSE,
+	XP_PAUSE_BEFORE_POLL,
+	XP_FREEZE,
+	XP_HANG,
+	XP_HANG_LATE,
+	XP_READ_ERROR,
+	XP_WRITE_ERROR,
+	XP_WRITE_LOST,
+	XP_STOP,
 	XP_KINDS
 };
 
 struct xp_event {
-	uint8_t kind;		/* enum xp_kind */
+	uint8_t kind; /* enum xp_kind */
 	uint8_t node; /* node index; for XP_SPLIT, the node that is cut off */
 	/*
 	 * XP_EVICTION and XP_ORPHAN: index into xp_world.write. XP_FENCE: 1 if the agent succeeds.
@@ -91,15 +119,15 @@ struct xp_corosync {
 	struct qd_ring_id ring;
 	qd_mask members;
 	uint64_t lost_at; /* when the token stopped; 0 while it circulates */
-	bool gather; /* the token has timed out, so a new membership must form */
+	bool gather;	  /* the token has timed out, so a new membership must form */
 	/* Whether the sync phase is running, whether clients have received the new ring ID, and
 	 * whether the sync phase is still waiting for this node's poll. */
 	bool syncing, announced, wait_poll;
 	/* The flags of the quorum device. */
 	bool registered, alive, cast;
-	bool quorate; /* internal flag, not yet reported during the sync phase */
+	bool quorate;		     /* internal flag, not yet reported during the sync phase */
 	struct qd_ring_id cast_ring; /* ring ID of the last accepted poll */
-	uint64_t deadline; /* when the device's ALIVE flag expires; 0 if not set */
+	uint64_t deadline;	     /* when the device's ALIVE flag expires; 0 if not set */
 	/* Messages sent outside the sync phase, which are also delivered outside it. */
 	uint64_t info_count, info[XP_INFOS];
 	/* Messages sent during the sync phase, which are also delivered during it. */
@@ -120,14 +148,14 @@ struct xp_call {
 };
 
 struct xp_node {
-	bool on; /* the machine and its corosync are up */
-	bool running; /* the daemon process exists */
-	bool paused; /* the daemon is stalled */
-	bool frozen; /* the whole machine is paused */
-	bool lag; /* just resumed, so its due events may occur in any order */
-	bool notify; /* corosync has a change that the daemon has not processed */
-	bool stopped; /* the daemon was asked to stop, or has stopped cleanly */
-	bool hangs; /* the disk path hangs, and requests do not reach the disk */
+	bool on;	 /* the machine and its corosync are up */
+	bool running;	 /* the daemon process exists */
+	bool paused;	 /* the daemon is stalled */
+	bool frozen;	 /* the whole machine is paused */
+	bool lag;	 /* just resumed, so its due events may occur in any order */
+	bool notify;	 /* corosync has a change that the daemon has not processed */
+	bool stopped;	 /* the daemon was asked to stop, or has stopped cleanly */
+	bool hangs;	 /* the disk path hangs, and requests do not reach the disk */
 	bool hangs_late; /* the disk path hangs, and only completions are delayed */
 	/* A read is in flight; and its result is already fixed, in `captured`. */
 	bool read_in_flight, read_captured;
@@ -135,8 +163,8 @@ struct xp_node {
 	bool write_in_flight, completed;
 	bool unregistered;
 	bool outage_cast; /* the last cast was made in outage mode */
-	uint8_t fences; /* mask of the nodes that its fence agents are fencing */
-	uint8_t group; /* network partition; nodes in one group reach each other */
+	uint8_t fences;	  /* mask of the nodes that its fence agents are fencing */
+	uint8_t group;	  /* network partition; nodes in one group reach each other */
 	uint64_t tick_due;
 	uint64_t guard_at; /* when a stalled or dead daemon's node is reset; 0 never */
 	/* Start time of this daemon's last write that reached the disk; 0 if none has. */
@@ -158,7 +186,7 @@ struct xp_node {
 /* A write in flight that is an eviction notice, or was left behind by a dead daemon. */
 struct xp_write {
 	uint8_t node, slot; /* indexes of the writing node and of the target slot */
-	bool orphan;		/* its daemon is dead */
+	bool orphan;	    /* its daemon is dead */
 	bool completed;
 	uint64_t until; /* an orphaned write completes by this time, or never */
 	struct qd_block block;
@@ -167,9 +195,9 @@ struct xp_write {
 struct xp_world {
 	uint64_t now;
 	uint64_t ring_next; /* sequence number of the next ring ID */
-	uint64_t random; /* the highest incarnation number in use */
-	uint8_t faults; /* remaining fault budget */
-	bool failed; /* a safety property is violated */
+	uint64_t random;    /* the highest incarnation number in use */
+	uint8_t faults;	    /* remaining fault budget */
+	bool failed;	    /* a safety property is violated */
 	uint32_t writes;
 	struct xp_write write[XP_WRITES];
 	struct qd_block slot[XP_NODES];
@@ -179,16 +207,16 @@ struct xp_world {
 /* The settings of a search, which are the same in all of its states. */
 struct xp_setup {
 	uint32_t nodes, steps; /* steps: time steps per interval */
-	bool together; /* all nodes tick in the same step; otherwise in turn */
+	bool together;	       /* all nodes tick in the same step; otherwise in turn */
 	/*
 	 * Assume that a node is reset once its daemon has been stalled or dead for vote_lifetime.
 	 */
 	bool guard;
-	bool outage; /* enable without_disk, liveness messages and fencing */
+	bool outage;   /* enable without_disk, liveness messages and fencing */
 	bool watchdog; /* the nodes have a watchdog */
 	uint32_t token_ms, consensus_ms;
 	uint32_t faults; /* the fault budget of each path */
-	uint64_t kinds; /* enabled faults: one bit for each enum xp_kind */
+	uint64_t kinds;	 /* enabled faults: one bit for each enum xp_kind */
 };
 
 /* The context pointer of one node's engine operations. */
@@ -206,11 +234,11 @@ struct xp_run {
 	struct xp_ops_ctx ops_ctx[XP_NODES];
 	struct qd_engine_ops ops[XP_NODES];
 	struct qd_params params[XP_NODES];
-	const char *violation; /* description of the violated property */
-	bool hold_call; /* leave the next requested poll pending */
+	const char *violation;	  /* description of the violated property */
+	bool hold_call;		  /* leave the next requested poll pending */
 	const char *trace_prefix; /* prefix of each trace line; NULL disables the trace */
-	unsigned line; /* number of the last event in the trace */
-	bool raw; /* do not convert states to canonical form */
+	unsigned line;		  /* number of the last event in the trace */
+	bool raw;		  /* do not convert states to canonical form */
 	uint8_t image[(XP_NODES + 1) * QD_SLOT_BYTES];
 	struct qd_block image_block[XP_NODES]; /* the blocks that `image` currently encodes */
 };
@@ -307,7 +335,8 @@ bool xp_start(struct xp_run *r, const char *name, uint32_t variant);
 const char *xp_start_name(uint32_t index); /* NULL after the last one */
 
 /* trace.c */
-void xp_trace(const struct xp_run *r, const char *format, ...) __attribute__((format(printf, 2, 3)));
+void xp_trace(const struct xp_run *r, const char *format, ...)
+	__attribute__((format(printf, 2, 3)));
 void xp_trace_event(struct xp_run *r, const struct xp_event *event);
 void xp_trace_logmsg(const struct xp_run *r, uint32_t i, const struct qd_logmsg *msg);
 

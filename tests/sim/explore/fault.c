@@ -20,7 +20,8 @@ static bool has_orphan(const struct xp_run *r, uint32_t i)
 	return false;
 }
 
-static uint32_t daemon_faults(const struct xp_run *r, uint32_t i, struct xp_event *event, uint32_t count)
+static uint32_t daemon_faults(const struct xp_run *r, uint32_t i, struct xp_event *event,
+			      uint32_t count)
 {
 	const struct xp_node *n = &r->w.node[i];
 	bool path_ok = !n->hangs && !n->hangs_late;
@@ -46,7 +47,8 @@ static uint32_t daemon_faults(const struct xp_run *r, uint32_t i, struct xp_even
 	return count;
 }
 
-static uint32_t node_faults(const struct xp_run *r, uint32_t i, struct xp_event *event, uint32_t count)
+static uint32_t node_faults(const struct xp_run *r, uint32_t i, struct xp_event *event,
+			    uint32_t count)
 {
 	const struct xp_node *n = &r->w.node[i];
 
@@ -163,24 +165,71 @@ void xp_fault(struct xp_run *r, const struct xp_event *event)
 	uint32_t i = event->node;
 
 	switch ((enum xp_kind)event->kind) {
-	case XP_SPLIT:		split(r, i); break;
-	case XP_MERGE:		merge(r); break;
-	case XP_DEATH:		xp_power_off(r, i); break;
-	case XP_BOOT:		xp_boot(r, i, r->w.now); break;
-	case XP_KILL:		daemon_kill(r, i); break;
-	case XP_RESTART:	xp_daemon_start(r, i, r->w.now); break;
-	case XP_PAUSE:		xp_stall(r, i, /* machine */ false); break;
-	case XP_PAUSE_BEFORE_POLL:	pause_before_poll(r, i); break;
-	case XP_FREEZE:		xp_stall(r, i, /* machine */ true); break;
-	case XP_HANG:		hang(r, i, /* late */ false); break;
-	case XP_HANG_LATE:	hang(r, i, /* late */ true); break;
-	case XP_READ_ERROR:	read_error(r, i); break;
-	case XP_WRITE_ERROR:	xp_own_write_land(r, i); xp_write_end(r, i, QD_IO_ERROR); break;
-	case XP_WRITE_LOST:	xp_write_end(r, i, QD_IO_ERROR); break;
-	case XP_STOP:		r->w.node[i].stopped = true; qd_engine_stop(&r->engine[i]); break;
-	case XP_TICK: case XP_READ: case XP_WRITE: case XP_EVICTION: case XP_ALARM: case XP_NOTIFY:
-	case XP_PENDING_POLL: case XP_ANNOUNCE: case XP_SYNCED: case XP_EXPIRE: case XP_GUARD: case XP_FENCE:
-	case XP_FORM: case XP_TIME: case XP_RESUME: case XP_PATH_RECOVERS: case XP_ORPHAN: case XP_QUICK_FORM:
+	case XP_SPLIT:
+		split(r, i);
+		break;
+	case XP_MERGE:
+		merge(r);
+		break;
+	case XP_DEATH:
+		xp_power_off(r, i);
+		break;
+	case XP_BOOT:
+		xp_boot(r, i, r->w.now);
+		break;
+	case XP_KILL:
+		daemon_kill(r, i);
+		break;
+	case XP_RESTART:
+		xp_daemon_start(r, i, r->w.now);
+		break;
+	case XP_PAUSE:
+		xp_stall(r, i, /* machine */ false);
+		break;
+	case XP_PAUSE_BEFORE_POLL:
+		pause_before_poll(r, i);
+		break;
+	case XP_FREEZE:
+		xp_stall(r, i, /* machine */ true);
+		break;
+	case XP_HANG:
+		hang(r, i, /* late */ false);
+		break;
+	case XP_HANG_LATE:
+		hang(r, i, /* late */ true);
+		break;
+	case XP_READ_ERROR:
+		read_error(r, i);
+		break;
+	case XP_WRITE_ERROR:
+		xp_own_write_land(r, i);
+		xp_write_end(r, i, QD_IO_ERROR);
+		break;
+	case XP_WRITE_LOST:
+		xp_write_end(r, i, QD_IO_ERROR);
+		break;
+	case XP_STOP:
+		r->w.node[i].stopped = true;
+		qd_engine_stop(&r->engine[i]);
+		break;
+	case XP_TICK:
+	case XP_READ:
+	case XP_WRITE:
+	case XP_EVICTION:
+	case XP_ALARM:
+	case XP_NOTIFY:
+	case XP_PENDING_POLL:
+	case XP_ANNOUNCE:
+	case XP_SYNCED:
+	case XP_EXPIRE:
+	case XP_GUARD:
+	case XP_FENCE:
+	case XP_FORM:
+	case XP_TIME:
+	case XP_RESUME:
+	case XP_PATH_RECOVERS:
+	case XP_ORPHAN:
+	case XP_QUICK_FORM:
 	case XP_KINDS:
 		assert(false);
 	}

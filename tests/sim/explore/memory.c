@@ -87,7 +87,8 @@ size_t words_unpack(const uint8_t *at, uint8_t *bytes, uint32_t size)
 		memcpy(&map, at, 8);
 		at += 8;
 		for (; map; map &= map - 1)
-			at = word_unpack(at, bytes + (size_t)(w + (uint32_t)__builtin_ctzll(map)) * 8);
+			at = word_unpack(at,
+					 bytes + (size_t)(w + (uint32_t)__builtin_ctzll(map)) * 8);
 	}
 	return (size_t)(at - begin);
 }
@@ -138,7 +139,8 @@ static void hash(const uint8_t *bytes, size_t size, uint64_t *ret_key, uint64_t 
 		memcpy(two, bytes + size - 8, 8);
 		lane[0] = mix(lane[0] ^ two[0], odd[1]);
 	}
-	*ret_key = mix(lane[0] ^ odd[2], lane[1] ^ odd[3]) ^ mix(lane[2] ^ odd[0], lane[3] ^ odd[1]);
+	*ret_key =
+		mix(lane[0] ^ odd[2], lane[1] ^ odd[3]) ^ mix(lane[2] ^ odd[0], lane[3] ^ odd[1]);
 	*ret_place = mix(lane[0] ^ odd[1] ^ lane[2], lane[1] ^ lane[3] ^ odd[0]);
 }
 

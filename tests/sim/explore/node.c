@@ -78,14 +78,19 @@ static void op_corosync(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs)
 	*ret_cs = node_of(ctx)->cs;
 }
 
-static void op_vote(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast, uint64_t good_until_ms)
+static void op_vote(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast,
+		    uint64_t good_until_ms)
 {
 	struct xp_run *r = run_of(ctx);
 	struct xp_node *n = node_of(ctx);
 
-	n->call = (struct xp_call){ .pending = true, .cast = cast, .seq = seq, .ring = ring,
-				    .good_until_ms = good_until_ms,
-				    .incarnation = r->engine[index_of(ctx)].state.self.incarnation };
+	n->call =
+		(struct xp_call){ .pending = true,
+				  .cast = cast,
+				  .seq = seq,
+				  .ring = ring,
+				  .good_until_ms = good_until_ms,
+				  .incarnation = r->engine[index_of(ctx)].state.self.incarnation };
 	n->outage_cast = cast && r->engine[index_of(ctx)].state.vote.reason == QD_REASON_OUTAGE;
 	if (!r->hold_call)
 		xp_cs_vote(r, index_of(ctx));
@@ -149,7 +154,8 @@ static uint32_t op_pet(void *ctx)
 
 static void op_self_fence(void *ctx, enum qd_self_fence reason)
 {
-	xp_trace(run_of(ctx), "        node %u resets itself: %s", xp_id(index_of(ctx)), qd_self_fence_text(reason));
+	xp_trace(run_of(ctx), "        node %u resets itself: %s", xp_id(index_of(ctx)),
+		 qd_self_fence_text(reason));
 	xp_power_off(run_of(ctx), index_of(ctx));
 }
 
@@ -311,8 +317,11 @@ static void params_init(struct xp_run *r, uint32_t i)
 		.node_id = xp_id(i),
 		.nodes = ((qd_mask)1 << r->setup.nodes) - 1,
 		.node_count = r->setup.nodes,
-		.timings = { .interval_ms = XP_INTERVAL, .tko = r->setup.outage ? 7 : 3, .tko_up = 1, .upgrade_wait = 1,
-		       .master_wait = 2 },
+		.timings = { .interval_ms = XP_INTERVAL,
+			     .tko = r->setup.outage ? 7 : 3,
+			     .tko_up = 1,
+			     .upgrade_wait = 1,
+			     .master_wait = 2 },
 		.token_ms = r->setup.token_ms,
 		.consensus_ms = r->setup.consensus_ms,
 		.votes = r->setup.nodes - 1,
@@ -331,11 +340,23 @@ static void params_init(struct xp_run *r, uint32_t i)
 }
 
 static const struct qd_engine_ops ops = {
-	.clock = op_clock, .random = op_random, .read = op_read, .write = op_write,
-	.corosync = op_corosync, .vote = op_vote, .unregister = op_unregister,
+	.clock = op_clock,
+	.random = op_random,
+	.read = op_read,
+	.write = op_write,
+	.corosync = op_corosync,
+	.vote = op_vote,
+	.unregister = op_unregister,
 	.kill_local_corosync = op_kill_local_corosync,
-	.kill_peer_corosync = op_kill_peer_corosync, .fence = op_fence, .score = op_score, .pet = op_pet,
-	.send_liveness = op_send_liveness, .self_fence = op_self_fence, .exit = op_exit, .log_message = op_log, .alarm = op_alarm,
+	.kill_peer_corosync = op_kill_peer_corosync,
+	.fence = op_fence,
+	.score = op_score,
+	.pet = op_pet,
+	.send_liveness = op_send_liveness,
+	.self_fence = op_self_fence,
+	.exit = op_exit,
+	.log_message = op_log,
+	.alarm = op_alarm,
 	.publish = op_publish,
 };
 

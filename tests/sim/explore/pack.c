@@ -20,9 +20,10 @@ static void move(struct cursor *c, void *what, size_t size)
 }
 
 /* Copy the bytes between two members of a structure, excluding both members. */
-#define MOVE_BETWEEN(c, object, after, before)                                               \
-	move(c, (uint8_t *)(object) + offsetof(__typeof__(*(object)), after) +               \
-			sizeof((object)->after),                                             \
+#define MOVE_BETWEEN(c, object, after, before)                                                  \
+	move(c,                                                                                 \
+	     (uint8_t *)(object) + offsetof(__typeof__(*(object)), after) +                     \
+		     sizeof((object)->after),                                                   \
 	     offsetof(__typeof__(*(object)), before) - offsetof(__typeof__(*(object)), after) - \
 		     sizeof((object)->after))
 

@@ -12,12 +12,12 @@
 #include "search.h"
 
 #define EVENTS_PER_STEP 250u
-#define NO_PARENT UINT32_MAX
+#define NO_PARENT	UINT32_MAX
 
 /* The events that led from a state at the start of one layer to one at the start of the next. */
 struct link {
 	uint32_t parent; /* index of the previous link; NO_PARENT for a start state */
-	uint32_t at; /* offset in search.events; for a start state, its variant */
+	uint32_t at;	 /* offset in search.events; for a start state, its variant */
 };
 
 /* A state within a layer, with the events that have led to it since time last advanced. */
@@ -41,7 +41,7 @@ static double seconds(void)
 {
 	struct timespec ts;
 
-	(void)clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &ts);	/* for limits and totals only */
+	(void)clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &ts); /* for limits and totals only */
 	return (double)ts.tv_sec + (double)ts.tv_nsec / 1e9;
 }
 
@@ -98,8 +98,8 @@ static void path_make(struct search *s)
 /* ---- The search ---- */
 
 /* Queue a state that is at the start of a layer. */
-static void frontier_add(struct search *s, struct arena *frontier, uint32_t parent, const uint8_t *bytes,
-			 uint32_t size)
+static void frontier_add(struct search *s, struct arena *frontier, uint32_t parent,
+			 const uint8_t *bytes, uint32_t size)
 {
 	uint32_t head[2] = { parent, size };
 
@@ -114,7 +114,8 @@ static void stack_push(struct search *s, const uint8_t *bytes, uint32_t size)
 	uint8_t *at;
 
 	head.size = size;
-	at = arena_push(&s->stack, size + sizeof(head)); /* the header is on top, to be popped first */
+	at = arena_push(&s->stack,
+			size + sizeof(head)); /* the header is on top, to be popped first */
 	memcpy(at, bytes, size);
 	memcpy(at + size, &head, sizeof(head));
 }
@@ -141,7 +142,8 @@ static void try_event(struct search *s, const struct xp_event *event, uint8_t wh
 	xp_apply(s->run, event);
 	if (s->run->w.failed) {
 		s->result->violated = true;
-		(void)snprintf(s->result->violation, sizeof(s->result->violation), "%s", s->run->violation);
+		(void)snprintf(s->result->violation, sizeof(s->result->violation), "%s",
+			       s->run->violation);
 		path_make(s);
 		return;
 	}
@@ -181,8 +183,8 @@ static void expand(struct search *s)
 static bool limit_reached(struct search *s)
 {
 	struct xp_result *res = s->result;
-	uint64_t used = s->frontier.room + s->next.room + s->stack.room + s->links.room + s->events.room +
-			8 * (s->seen.mask + 1);
+	uint64_t used = s->frontier.room + s->next.room + s->stack.room + s->links.room +
+			s->events.room + 8 * (s->seen.mask + 1);
 
 	if (res->violated || *res->stopped_by)
 		return true;
@@ -294,12 +296,14 @@ void xp_search(const struct xp_setup *setup, const char *start, const struct xp_
 		ret_result->layers++;
 	}
 	(void)signal(SIGABRT, SIG_DFL);
-	ret_result->complete = ret_result->started && !ret_result->violated && !*ret_result->stopped_by;
+	ret_result->complete =
+		ret_result->started && !ret_result->violated && !*ret_result->stopped_by;
 	ret_result->seconds = seconds() - s->begin;
 	search_free(s);
 }
 
-bool xp_replay(const struct xp_setup *setup, const char *start, const struct xp_result *result, const char *before)
+bool xp_replay(const struct xp_setup *setup, const char *start, const struct xp_result *result,
+	       const char *before)
 {
 	struct xp_run *r = calloc(1, sizeof(*r));
 	struct xp_event event[XP_EVENTS];
@@ -318,7 +322,8 @@ bool xp_replay(const struct xp_setup *setup, const char *start, const struct xp_
 		xp_canon(r);
 	}
 	failed = r->w.failed;
-	xp_trace(r, "      %s", failed ? r->violation : "with names as they come nothing is violated");
+	xp_trace(r, "      %s",
+		 failed ? r->violation : "with names as they come nothing is violated");
 	free(r);
 	return failed;
 }

@@ -7,17 +7,17 @@
 struct xp_limits {
 	double seconds;
 	uint32_t layers; /* number of time steps; 0 for no limit */
-	uint64_t bytes; /* memory */
+	uint64_t bytes;	 /* memory */
 };
 
 struct xp_result {
-	bool started; /* the start state exists */
-	bool complete; /* every state within the fault budget was explored */
+	bool started;		/* the start state exists */
+	bool complete;		/* every state within the fault budget was explored */
 	const char *stopped_by; /* the limit that stopped the search, or "" */
 	bool violated;
 	char violation[120];
 	uint64_t states, tried; /* states visited; events tried */
-	uint32_t layers; /* time steps that were explored completely */
+	uint32_t layers;	/* time steps that were explored completely */
 	double seconds;
 	/* The path to the violation, and the variant of the start state at which it begins. */
 	uint32_t variant, length;
@@ -36,6 +36,6 @@ void xp_search(const struct xp_setup *setup, const char *start, const struct xp_
  * each line. NULL prints nothing. Returns true if the replay also violates a property.
  */
 bool xp_replay(const struct xp_setup *setup, const char *start, const struct xp_result *result,
-	      const char *before);
+	       const char *before);
 
 #endif

@@ -98,7 +98,8 @@ static bool outage(struct xp_run *r, const char *name, uint32_t master)
 	if (strcmp(name, "outage") == 0)
 		return true;
 	run_time(r, 60 * XP_INTERVAL);
-	return r->engine[master].state.outage.active && fault(r, strcmp(name, "outage-split") == 0 ? XP_SPLIT : XP_DEATH, master);
+	return r->engine[master].state.outage.active &&
+	       fault(r, strcmp(name, "outage-split") == 0 ? XP_SPLIT : XP_DEATH, master);
 }
 
 /* Apply the named scenario to a healthy cluster. The search adds further faults. */
@@ -134,7 +135,8 @@ static bool scene(struct xp_run *r, const char *name, uint32_t master)
 	return false;
 }
 
-static const char *const names[XP_STARTS] = { "cold", "calm", "split", "lost", "hang", "death", "bid", "rival",
+static const char *const names[XP_STARTS] = { "cold",	"calm",		"split",	"lost",
+					      "hang",	"death",	"bid",		"rival",
 					      "outage", "outage-split", "outage-death", NULL };
 
 const char *xp_start_name(uint32_t index)

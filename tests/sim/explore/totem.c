@@ -22,7 +22,8 @@ bool xp_token_circulates(const struct xp_run *r, uint32_t i)
 
 		if (!qd_has(n->co.members, xp_id(j)))
 			continue;
-		if (!totem_alive(m) || m->group != n->group || m->co.gather || !qd_ring_id_equal(m->co.ring, n->co.ring))
+		if (!totem_alive(m) || m->group != n->group || m->co.gather ||
+		    !qd_ring_id_equal(m->co.ring, n->co.ring))
 			return false;
 	}
 	return true;
@@ -53,7 +54,8 @@ enum xp_form xp_form_due(const struct xp_run *r, uint32_t i)
 	if (!totem_alive(&r->w.node[i]))
 		return XP_FORM_NO;
 	set = xp_component(r, i);
-	if (qd_lowest(set) != xp_id(i) || (r->w.node[i].co.members == set && xp_token_circulates(r, i)))
+	if (qd_lowest(set) != xp_id(i) ||
+	    (r->w.node[i].co.members == set && xp_token_circulates(r, i)))
 		return XP_FORM_NO;
 	for (uint32_t j = 0; j < r->setup.nodes; j++) {
 		const struct xp_corosync *co = &r->w.node[j].co;
@@ -120,7 +122,8 @@ void xp_totem_settle(struct xp_run *r)
 	for (uint32_t i = 0; i < r->setup.nodes; i++) {
 		struct xp_corosync *co = &r->w.node[i].co;
 
-		if (totem_alive(&r->w.node[i]) && co->lost_at && r->w.now - co->lost_at >= r->setup.token_ms)
+		if (totem_alive(&r->w.node[i]) && co->lost_at &&
+		    r->w.now - co->lost_at >= r->setup.token_ms)
 			co->gather = true;
 	}
 }

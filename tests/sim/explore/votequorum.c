@@ -10,9 +10,10 @@ static void view_report(struct xp_run *r, uint32_t i)
 	struct xp_node *n = &r->w.node[i];
 	struct xp_corosync *co = &n->co;
 
-	if (r->trace_prefix && (co->reported_quorate != co->quorate || co->reported_view != co->members))
+	if (r->trace_prefix &&
+	    (co->reported_quorate != co->quorate || co->reported_view != co->members))
 		xp_trace(r, "        node %u is shown %s, members %llx", xp_id(i),
-		       co->quorate ? "quorate" : "NOT quorate", (unsigned long long)co->members);
+			 co->quorate ? "quorate" : "NOT quorate", (unsigned long long)co->members);
 	co->reported_quorate = co->quorate;
 	co->reported_view = co->members;
 	co->reported_ring = co->ring;
@@ -55,7 +56,7 @@ static void message_send(struct xp_corosync *co, uint64_t message)
 static void info_send(struct xp_corosync *co)
 {
 	message_send(co, (co->registered ? INFO_REGISTERED : 0u) | (co->alive ? INFO_ALIVE : 0u) |
-			 (co->cast ? INFO_CAST : 0u));
+				 (co->cast ? INFO_CAST : 0u));
 }
 
 /* Deliver this node's oldest queued message. */
@@ -101,7 +102,8 @@ static bool ring_syncs(const struct xp_run *r, uint32_t i, bool announced)
 {
 	const struct xp_corosync *co = &r->w.node[i].co;
 
-	return co->syncing && co->announced == announced && qd_lowest(co->members) == xp_id(i) && xp_token_circulates(r, i);
+	return co->syncing && co->announced == announced && qd_lowest(co->members) == xp_id(i) &&
+	       xp_token_circulates(r, i);
 }
 
 bool xp_announce_due(const struct xp_run *r, uint32_t i)
@@ -192,7 +194,8 @@ bool xp_poll(struct xp_run *r, uint32_t i, struct qd_ring_id ring, bool cast)
 	}
 	changed = !co->alive || co->cast != cast;
 	if (changed || co->wait_poll)
-		xp_trace(r, "        node %u casts %d in ring %llu", xp_id(i), cast, (unsigned long long)ring.seq);
+		xp_trace(r, "        node %u casts %d in ring %llu", xp_id(i), cast,
+			 (unsigned long long)ring.seq);
 	co->alive = true;
 	co->cast = cast;
 	co->cast_ring = ring;

@@ -10,7 +10,8 @@ void client_poll(struct play *p, uint32_t i)
 	struct client *c = &p->client[i];
 	struct sim_node *n = &p->w->node[i];
 	struct qd_ring_id ring = c->stale ? c->ring_before : c->ring;
-	bool changed = !c->recorded || c->recorded_cast != c->cast || !qd_ring_id_equal(c->recorded_ring, ring);
+	bool changed = !c->recorded || c->recorded_cast != c->cast ||
+		       !qd_ring_id_equal(c->recorded_ring, ring);
 	char text[24];
 	bool good;
 
@@ -25,7 +26,10 @@ void client_poll(struct play *p, uint32_t i)
 		c->recorded_cast = c->cast;
 		c->recorded_ring = ring;
 	}
-	(void)snprintf(text, sizeof(text), "poll %d %s", c->cast, good ? "ok" : !n->co.registered ? "none" : "stale");
+	(void)snprintf(text, sizeof(text), "poll %d %s", c->cast,
+		       good		   ? "ok"
+		       : !n->co.registered ? "none"
+					   : "stale");
 	if (c->requested || (good && changed))
 		record_answer(p->record, (int64_t)p->w->now, n->id, text);
 	c->requested = c->stale = false;

@@ -106,7 +106,8 @@ int main(int argc, char **argv)
 	else if ((argc == 3 || argc == 4) && strcmp(argv[1], "--show") == 0)
 		status = show(w, argv[2], argc == 4 ? strtoull(argv[3], NULL, 10) : 1);
 	else
-		fprintf(stderr, "usage: model --tap SCRIPT... | --compare SCRIPT RECORD | --show SCRIPT [SEED]\n");
+		fprintf(stderr,
+			"usage: model --tap SCRIPT... | --compare SCRIPT RECORD | --show SCRIPT [SEED]\n");
 	free(w);
 	return status;
 }

@@ -17,13 +17,13 @@
 
 #include "../sim.h"
 
-#define MODEL_NODES	4u
-#define MODEL_STEPS	64u
-#define MODEL_WORDS	8u
-#define MODEL_WORD_MAX	16u
-#define MODEL_SEEN	256u /* limit on the observations in one record; asserted */
-#define MODEL_TEXT_MAX	48u
-#define MODEL_SEEDS	200u /* number of simulator runs of each script */
+#define MODEL_NODES    4u
+#define MODEL_STEPS    64u
+#define MODEL_WORDS    8u
+#define MODEL_WORD_MAX 16u
+#define MODEL_SEEN     256u /* limit on the observations in one record; asserted */
+#define MODEL_TEXT_MAX 48u
+#define MODEL_SEEDS    200u /* number of simulator runs of each script */
 
 /* ---- script.c ---- */
 
@@ -57,10 +57,10 @@ sim_set script_nodes(const char *text);
  * them.
  */
 struct model_seen {
-	unsigned node; /* node ID */
-	bool answer; /* true for a call result, false for a callback */
-	unsigned cause; /* script line of the last step for which script_is_cause() */
-	int64_t at_us; /* time since that step */
+	unsigned node;	      /* node ID */
+	bool answer;	      /* true for a call result, false for a callback */
+	unsigned cause;	      /* script line of the last step for which script_is_cause() */
+	int64_t at_us;	      /* time since that step */
 	int64_t at_before_us; /* time since the previous such step */
 	char text[MODEL_TEXT_MAX];
 };
@@ -81,15 +81,16 @@ struct model_record {
 void record_step(struct model_record *r, int64_t now_us, const struct model_step *step);
 void record_ring(struct model_record *r, int64_t now_us, unsigned node, uint64_t ring_seq,
 		 const char *members);
-void record_view(struct model_record *r, int64_t now_us, unsigned node, bool quorate, uint64_t ring_seq,
-		 const char *members);
+void record_view(struct model_record *r, int64_t now_us, unsigned node, bool quorate,
+		 uint64_t ring_seq, const char *members);
 void record_end(struct model_record *r, int64_t now_us, unsigned node);
 void record_answer(struct model_record *r, int64_t now_us, unsigned node, const char *text);
 /*
  * Read a record from real nodes: the output of sampler.c and model_probe.c and the steps, merged in
  * order of time. Returns 0, or -1 after printing the reason on stderr.
  */
-int record_read(const char *path, const struct model_script *script, struct model_record *ret_record);
+int record_read(const char *path, const struct model_script *script,
+		struct model_record *ret_record);
 void record_print(const struct model_record *r, const char *before);
 /* Return true if both records have the same observations in the same order, ignoring times. */
 bool record_same(const struct model_record *a, const struct model_record *b);
@@ -97,7 +98,8 @@ bool record_same(const struct model_record *a, const struct model_record *b);
  * Return true if `real` equals one of the `count` records in `model`, and its times are close to
  * the range of the matching records. Differences are printed as TAP comments.
  */
-bool record_agrees(const struct model_record *model, unsigned count, const struct model_record *real);
+bool record_agrees(const struct model_record *model, unsigned count,
+		   const struct model_record *real);
 
 /* ---- play.c ---- */
 

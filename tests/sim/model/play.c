@@ -4,7 +4,7 @@
 
 #include "play.h"
 
-#define START_US  15000000u /* how long "start" waits for the membership to form */
+#define START_US 15000000u /* how long "start" waits for the membership to form */
 
 static bool each(sim_set set, uint32_t i)
 {
@@ -53,13 +53,15 @@ static void watch_node(struct play *p, uint32_t i)
 
 static uint64_t next_time(const struct play *p, uint64_t until)
 {
-	uint64_t at = p->w->queue.count && p->w->queue.heap[0].at < until ? p->w->queue.heap[0].at : until;
+	uint64_t at = p->w->queue.count && p->w->queue.heap[0].at < until ? p->w->queue.heap[0].at
+									  : until;
 
 	for (uint32_t i = 0; i < MODEL_NODES; i++) {
 		const struct client *c = &p->client[i];
 		const struct sim_corosync *co = &p->w->node[i].co;
 
-		if (c->running && c->repeats && co->up && !co->frozen && !c->registering && c->next < at)
+		if (c->running && c->repeats && co->up && !co->frozen && !c->registering &&
+		    c->next < at)
 			at = c->next;
 	}
 	return at > p->w->now ? at : p->w->now;
@@ -103,13 +105,15 @@ static bool views_are(const struct play *p, sim_set nodes, const char *what, sim
 			continue;
 		if (strcmp(what, "gone") == 0 ? co->up : !co->up || co->reported_view != members)
 			return false;
-		if ((strcmp(what, "yes") == 0 && !co->reported_quorate) || (strcmp(what, "no") == 0 && co->reported_quorate))
+		if ((strcmp(what, "yes") == 0 && !co->reported_quorate) ||
+		    (strcmp(what, "no") == 0 && co->reported_quorate))
 			return false;
 	}
 	return true;
 }
 
-static bool time_until(struct play *p, uint64_t us, sim_set nodes, const char *what, sim_set members)
+static bool time_until(struct play *p, uint64_t us, sim_set nodes, const char *what,
+		       sim_set members)
 {
 	uint64_t until = p->w->now + us;
 
@@ -133,13 +137,16 @@ static bool number_after(const char *word, const char *key, uint32_t *ret)
 
 static void step_device(struct play *p, const struct model_step *s)
 {
-	uint32_t votes = 2, expected = MODEL_NODES + 2, device_timeout_ms = 1000, sync_timeout_ms = 3000, transport;
+	uint32_t votes = 2, expected = MODEL_NODES + 2, device_timeout_ms = 1000,
+		 sync_timeout_ms = 3000, transport;
 
 	for (unsigned i = 1; i < s->count; i++) {
 		const char *word = s->word[i];
 
-		if (!number_after(word, "votes=", &votes) && !number_after(word, "expected=", &expected) &&
-		    !number_after(word, "v=", &device_timeout_ms) && !number_after(word, "y=", &sync_timeout_ms) &&
+		if (!number_after(word, "votes=", &votes) &&
+		    !number_after(word, "expected=", &expected) &&
+		    !number_after(word, "v=", &device_timeout_ms) &&
+		    !number_after(word, "y=", &sync_timeout_ms) &&
 		    !number_after(word, "transport=", &transport))
 			fprintf(stderr, "line %u: %s is left out\n", s->line, word);
 	}
@@ -229,7 +236,9 @@ static void device_do(struct play *p, const struct model_step *s, uint32_t i)
 		if (*what == 'u')
 			sim_vote_unregister(p->w, n);
 		record_answer(p->record, (int64_t)p->w->now, n->id,
-			      *what == 'w' ? done ? "wins ok" : "wins none" : done ? "unregister ok" : "unregister none");
+			      *what == 'w' ? done ? "wins ok" : "wins none"
+			      : done	   ? "unregister ok"
+					   : "unregister none");
 	} else {
 		c->cast = value;
 		c->stale = strcmp(what, "stale") == 0;
@@ -248,7 +257,8 @@ static bool is_command(const struct model_step *s, const char *word)
 static void step_nodes(struct play *p, const struct model_step *s, unsigned from)
 {
 	for (unsigned k = from; k < s->count; k++) {
-		uint32_t i = (uint32_t)__builtin_ctz(script_nodes(s->word[k]) | 1u << MODEL_NODES) % MODEL_NODES;
+		uint32_t i = (uint32_t)__builtin_ctz(script_nodes(s->word[k]) | 1u << MODEL_NODES) %
+			     MODEL_NODES;
 
 		if (is_command(s, "register"))
 			client_register(p, i);
@@ -263,14 +273,15 @@ static void step_nodes(struct play *p, const struct model_step *s, unsigned from
 
 static bool step_pair(struct play *p, const struct model_step *s)
 {
-	struct sim_node *a = &p->w->node[s->word[1][0] - '1'], *b = &p->w->node[s->word[2][0] - '1'];
+	struct sim_node *a = &p->w->node[s->word[1][0] - '1'],
+			*b = &p->w->node[s->word[2][0] - '1'];
 
 	if (is_command(s, "unlink")) {
 		sim_totem_link(p->w, a, b, /* whole */ false);
 	} else if (is_command(s, "deaf")) {
 		a->isolated_until = a->stuck_until = UINT64_MAX;
 		sim_totem_change(p->w, /* clean */ false);
-	} else if (sim_totem_flows(p->w, a)) {	/* killnode */
+	} else if (sim_totem_flows(p->w, a)) { /* killnode */
 		sim_corosync_stop(p->w, b, /* clean */ false);
 	}
 	return true;
@@ -300,11 +311,12 @@ static bool step_do(struct play *p, const struct model_step *s)
 	else if (is_command(s, "pause"))
 		time_pass(p, 1000 * strtoull(s->word[1], NULL, 10));
 	else if (is_command(s, "await"))
-		return time_until(p, 1000 * strtoull(s->word[1], NULL, 10), script_nodes(s->word[2]), s->word[3],
-				  script_nodes(s->word[4]));
+		return time_until(p, 1000 * strtoull(s->word[1], NULL, 10),
+				  script_nodes(s->word[2]), s->word[3], script_nodes(s->word[4]));
 	else if (is_command(s, "expect"))
 		return views_are(p, script_nodes(s->word[1]), s->word[2], script_nodes(s->word[3]));
-	else if (is_command(s, "register") || is_command(s, "unregister") || is_command(s, "mute") || is_command(s, "rename"))
+	else if (is_command(s, "register") || is_command(s, "unregister") ||
+		 is_command(s, "mute") || is_command(s, "rename"))
 		step_nodes(p, s, 1);
 	else if (!is_command(s, "begin"))
 		step_nodes(p, s, 2);
@@ -315,8 +327,12 @@ const char *model_play(struct sim_world *w, const struct model_script *script, u
 		       struct model_record *ret_record)
 {
 	static char failure[160];
-	struct sim_setup setup = { .seed = seed, .nodes = MODEL_NODES, .kind = SIM_KINDS,
-				   .timings = { 200, 8, 2, 2, 3 }, .token_ms = 1000, .consensus_ms = 1200 };
+	struct sim_setup setup = { .seed = seed,
+				   .nodes = MODEL_NODES,
+				   .kind = SIM_KINDS,
+				   .timings = { 200, 8, 2, 2, 3 },
+				   .token_ms = 1000,
+				   .consensus_ms = 1200 };
 	struct play play = { .w = w, .record = ret_record };
 	const struct model_step end = { .count = 1, .word = { "end" } };
 
@@ -330,8 +346,10 @@ const char *model_play(struct sim_world *w, const struct model_script *script, u
 			time_pass(&play, 1000); /* a step takes at least this long on real nodes */
 			continue;
 		}
-		(void)snprintf(failure, sizeof(failure), "line %u does not hold: %s %s %s %s %s (seed %llu)", s->line,
-			       s->word[0], s->word[1], s->word[2], s->word[3], s->word[4], (unsigned long long)seed);
+		(void)snprintf(failure, sizeof(failure),
+			       "line %u does not hold: %s %s %s %s %s (seed %llu)", s->line,
+			       s->word[0], s->word[1], s->word[2], s->word[3], s->word[4],
+			       (unsigned long long)seed);
 		return failure;
 	}
 	record_step(ret_record, (int64_t)w->now, &end);

@@ -7,8 +7,8 @@
 struct client {
 	bool running, repeats;
 	bool registering, polling; /* that call is blocked */
-	bool cast, stale; /* the vote to poll; use the previous ring ID */
-	bool requested; /* the script requested this poll: always record it */
+	bool cast, stale;	   /* the vote to poll; use the previous ring ID */
+	bool requested;		   /* the script requested this poll: always record it */
 	struct qd_ring_id ring, ring_before;
 	struct qd_ring_id recorded_ring; /* the last poll, so that repeats are recorded once */
 	bool recorded, recorded_cast;
@@ -16,7 +16,10 @@ struct client {
 };
 
 /* The last observed state of a node's corosync, with its counts of the two kinds of callback. */
-struct client_watch { bool up; uint32_t nodelist_count, view_count; };
+struct client_watch {
+	bool up;
+	uint32_t nodelist_count, view_count;
+};
 
 struct play {
 	struct sim_world *w;

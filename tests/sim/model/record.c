@@ -12,7 +12,8 @@
 #define EARLY_US 150000
 #define LATE_US	 600000
 
-static void record_add(struct model_record *r, int64_t now_us, unsigned node, bool answer, const char *text)
+static void record_add(struct model_record *r, int64_t now_us, unsigned node, bool answer,
+		       const char *text)
 {
 	struct model_seen *seen;
 
@@ -71,7 +72,8 @@ static unsigned ring_number(struct model_record *r, unsigned node, uint64_t seq)
 	return 0;
 }
 
-void record_ring(struct model_record *r, int64_t now_us, unsigned node, uint64_t ring_seq, const char *members)
+void record_ring(struct model_record *r, int64_t now_us, unsigned node, uint64_t ring_seq,
+		 const char *members)
 {
 	unsigned i = node - 1;
 	char text[MODEL_TEXT_MAX];
@@ -83,16 +85,18 @@ void record_ring(struct model_record *r, int64_t now_us, unsigned node, uint64_t
 	record_add(r, now_us, node, /* answer */ false, text);
 }
 
-void record_view(struct model_record *r, int64_t now_us, unsigned node, bool quorate, uint64_t ring_seq,
-		 const char *members)
+void record_view(struct model_record *r, int64_t now_us, unsigned node, bool quorate,
+		 uint64_t ring_seq, const char *members)
 {
 	char text[MODEL_TEXT_MAX];
 
 	if (r->loose)
-		(void)snprintf(text, sizeof(text), "%s %s", quorate ? "quorate" : "blocked", members);
+		(void)snprintf(text, sizeof(text), "%s %s", quorate ? "quorate" : "blocked",
+			       members);
 	else
-		(void)snprintf(text, sizeof(text), "%s %s in its ring %u", quorate ? "quorate" : "blocked",
-			       members, ring_number(r, node, ring_seq));
+		(void)snprintf(text, sizeof(text), "%s %s in its ring %u",
+			       quorate ? "quorate" : "blocked", members,
+			       ring_number(r, node, ring_seq));
 	record_add(r, now_us, node, /* answer */ false, text);
 }
 
@@ -108,7 +112,8 @@ void record_answer(struct model_record *r, int64_t now_us, unsigned node, const 
 
 /* ---- Reading a record from real nodes ---- */
 
-static bool step_line(struct model_record *r, int64_t us, char *rest, const struct model_script *script)
+static bool step_line(struct model_record *r, int64_t us, char *rest,
+		      const struct model_script *script)
 {
 	char *end;
 	unsigned long line = strtoul(rest, &end, 10);
@@ -159,7 +164,8 @@ static bool raw_line(struct model_record *r, char *text, const struct model_scri
 	return node_line(r, us, (unsigned)(rest[2] - '0'), rest + 4);
 }
 
-int record_read(const char *path, const struct model_script *script, struct model_record *ret_record)
+int record_read(const char *path, const struct model_script *script,
+		struct model_record *ret_record)
 {
 	FILE *file = fopen(path, "re");
 	char text[256];
@@ -192,7 +198,8 @@ void record_print(const struct model_record *r, const char *before)
 
 			if (s->node == node)
 				printf("%sn%u line %2u + %5lld ms %s%s\n", before, node, s->cause,
-				       (long long)s->at_us / 1000, s->answer ? "answer: " : "", s->text);
+				       (long long)s->at_us / 1000, s->answer ? "answer: " : "",
+				       s->text);
 		}
 	}
 }
@@ -200,7 +207,8 @@ void record_print(const struct model_record *r, const char *before)
 /* ---- Comparison ---- */
 
 /* Return the next observation in one stream of one node, from index *at, or NULL at the end. */
-static const struct model_seen *stream_next(const struct model_record *r, unsigned node, bool answer, unsigned *at)
+static const struct model_seen *stream_next(const struct model_record *r, unsigned node,
+					    bool answer, unsigned *at)
 {
 	while (*at < r->count) {
 		const struct model_seen *s = &r->seen[(*at)++];
@@ -225,7 +233,8 @@ static bool contains(const struct model_record *r, const struct model_seen *seen
  * Compare records without regard to order. Every real observation must occur in at least one
  * simulated record, and an observation that occurs in all simulated records must also be real.
  */
-static bool sets_agree(const struct model_record *model, unsigned count, const struct model_record *real)
+static bool sets_agree(const struct model_record *model, unsigned count,
+		       const struct model_record *real)
 {
 	bool good = true;
 
@@ -235,7 +244,8 @@ static bool sets_agree(const struct model_record *model, unsigned count, const s
 		for (unsigned m = 0; m < count; m++)
 			in += contains(&model[m], &real->seen[i]);
 		if (in == 0)
-			printf("# n%u: %s never in the model\n", real->seen[i].node, real->seen[i].text);
+			printf("# n%u: %s never in the model\n", real->seen[i].node,
+			       real->seen[i].text);
 		good = good && in;
 	}
 	for (unsigned i = 0; i < model[0].count; i++) {
@@ -245,13 +255,15 @@ static bool sets_agree(const struct model_record *model, unsigned count, const s
 			in += contains(&model[m], &model[0].seen[i]);
 		if (in < count || contains(real, &model[0].seen[i]))
 			continue;
-		printf("# n%u: %s always in the model\n", model[0].seen[i].node, model[0].seen[i].text);
+		printf("# n%u: %s always in the model\n", model[0].seen[i].node,
+		       model[0].seen[i].text);
 		good = false;
 	}
 	return good;
 }
 
-static bool same_stream(const struct model_record *a, const struct model_record *b, unsigned node, bool answer)
+static bool same_stream(const struct model_record *a, const struct model_record *b, unsigned node,
+			bool answer)
 {
 	unsigned i = 0, j = 0;
 
@@ -276,8 +288,8 @@ bool record_same(const struct model_record *a, const struct model_record *b)
 }
 
 /* Return the observation in `r` that has the same position in its stream as of->seen[index]. */
-static const struct model_seen *counterpart(const struct model_record *r, const struct model_record *of,
-					    unsigned index)
+static const struct model_seen *counterpart(const struct model_record *r,
+					    const struct model_record *of, unsigned index)
 {
 	const struct model_seen *s = &of->seen[index], *found = NULL;
 	unsigned at = 0, i = 0;
@@ -291,7 +303,9 @@ static const struct model_seen *counterpart(const struct model_record *r, const 
 	}
 }
 
-struct times { int64_t low, high; };
+struct times {
+	int64_t low, high;
+};
 
 static void times_add(struct times *t, int64_t us)
 {
@@ -309,7 +323,8 @@ static bool times_hold(const struct times *t, int64_t us)
  * from the last step that caused something or from the one before it. On a busy machine a pause
  * lasts longer than requested, and either of the two steps may have started the timeout.
  */
-static bool times_agree(const struct model_record *model, unsigned count, const struct model_record *real)
+static bool times_agree(const struct model_record *model, unsigned count,
+			const struct model_record *real)
 {
 	bool good = true;
 
@@ -327,15 +342,16 @@ static bool times_agree(const struct model_record *model, unsigned count, const 
 		}
 		if (times_hold(&last, s->at_us) || times_hold(&before, s->at_before_us))
 			continue;
-		printf("# n%u line %u: %s after %lld ms, in the model after %lld to %lld ms\n", s->node, s->cause,
-		       s->text, (long long)s->at_us / 1000, (long long)last.low / 1000,
-		       (long long)last.high / 1000);
+		printf("# n%u line %u: %s after %lld ms, in the model after %lld to %lld ms\n",
+		       s->node, s->cause, s->text, (long long)s->at_us / 1000,
+		       (long long)last.low / 1000, (long long)last.high / 1000);
 		good = false;
 	}
 	return good;
 }
 
-bool record_agrees(const struct model_record *model, unsigned count, const struct model_record *real)
+bool record_agrees(const struct model_record *model, unsigned count,
+		   const struct model_record *real)
 {
 	if (real->loose)
 		return sets_agree(model, count, real);

@@ -15,11 +15,10 @@ static const struct {
 	{ "device", 1, 7, true },     { "start", 1, 4, true },	  { "register", 1, 4, true },
 	{ "unregister", 1, 4, true }, { "cast", 2, 5, true },	  { "once", 2, 5, true },
 	{ "stale", 2, 5, true },      { "mute", 1, 4, true },	  { "wins", 2, 5, true },
-	{ "rename", 1, 4, true },
-	{ "client", 2, 5, true },     { "cut", 2, 4, true },	  { "unlink", 2, 2, true },
-	{ "deaf", 2, 2, true },	      { "heal", 0, 0, true },	  { "corosync", 2, 5, true },
-	{ "killnode", 2, 2, true },   { "pause", 1, 1, false },  { "await", 4, 4, false },
-	{ "expect", 2, 3, false },    { "begin", 0, 5, true },
+	{ "rename", 1, 4, true },     { "client", 2, 5, true },	  { "cut", 2, 4, true },
+	{ "unlink", 2, 2, true },     { "deaf", 2, 2, true },	  { "heal", 0, 0, true },
+	{ "corosync", 2, 5, true },   { "killnode", 2, 2, true }, { "pause", 1, 1, false },
+	{ "await", 4, 4, false },     { "expect", 2, 3, false },  { "begin", 0, 5, true },
 };
 
 static int command_find(const char *word)
@@ -70,7 +69,8 @@ static bool line_parse(char *text, unsigned line, struct model_script *script)
 	if (step->count == 0)
 		return true;
 	known = command_find(step->word[0]);
-	if (known < 0 || step->count - 1 < commands[known].min || step->count - 1 > commands[known].max)
+	if (known < 0 || step->count - 1 < commands[known].min ||
+	    step->count - 1 > commands[known].max)
 		return false;
 	return ++script->count < MODEL_STEPS;
 }
@@ -89,7 +89,8 @@ int script_read(const char *path, struct model_script *ret_script)
 	for (unsigned line = 1; rc == 0 && fgets(text, sizeof(text), file); line++) {
 		if (line_parse(text, line, ret_script))
 			continue;
-		fprintf(stderr, "%s:%u: not understood; the words are in tests/sim/model/README\n", path, line);
+		fprintf(stderr, "%s:%u: not understood; the words are in tests/sim/model/README\n",
+			path, line);
 		rc = -1;
 	}
 	(void)fclose(file); /* opened read-only */

@@ -43,7 +43,8 @@ SCENARIO(duplicate_id_is_detected_two_cycles_after_the_first_write)
 		duplicate_detection_time(w, &s, &takes);
 		longer += takes > 2050;
 		EXPECT(takes <= 3050, "it takes longer than three cycles");
-		EXPECT((duplicate->exited ? duplicate : sim_by_id(w, duplicate->id))->exit_status == QD_EXIT_DUPLICATE_ID,
+		EXPECT((duplicate->exited ? duplicate : sim_by_id(w, duplicate->id))->exit_status ==
+			       QD_EXIT_DUPLICATE_ID,
 		       "it does not end as a twin");
 	}
 	EXPECT(longer <= 5, "it often takes longer than two cycles");
@@ -56,7 +57,7 @@ SCENARIO(duplicate_id_does_not_affect_votes_of_other_nodes)
 	uint64_t takes;
 
 	s.spares = 1;
-	for (s.seed = 2; s.seed <= 80; s.seed += 4) {	/* these seeds duplicate node 3 */
+	for (s.seed = 2; s.seed <= 80; s.seed += 4) { /* these seeds duplicate node 3 */
 		duplicate_detection_time(w, &s, &takes);
 		for (uint32_t i = 0; i < 20; i++) {
 			sim_stage_pass(w, 1000);
@@ -80,14 +81,16 @@ SCENARIO(slow_node_is_timed_out_by_its_own_advertised_timings)
 	slow->want.timings.tko = 23;
 	sim_derive_timeouts(&s, &slow->want);
 	for (uint32_t i = 0; i < 3; i++) {
-		w->node[i].want.sync_timeout_ms = w->node[i].count.sync_timeout_ms = (uint32_t)qd_min_sync_timeout_ms(&slow->want.timings);
+		w->node[i].want.sync_timeout_ms = w->node[i].count.sync_timeout_ms =
+			(uint32_t)qd_min_sync_timeout_ms(&slow->want.timings);
 		sim_boot(w, &w->node[i]);
 	}
 	EXPECT(sim_stage_until(w, 200, sim_stage_settled), "they do not come together");
 	sim_stage_pass(w, 20000);
-	slow->hang_until = w->now + 7000000;	/* less than its own heartbeat_timeout of 8.05 s */
+	slow->hang_until = w->now + 7000000; /* less than its own heartbeat_timeout of 8.05 s */
 	sim_stage_pass(w, 40000);
-	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 3, 0) == 0, "the slow node is judged by fast timings");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 3, 0) == 0,
+	       "the slow node is judged by fast timings");
 	EXPECT(sim_stage_until(w, 200, sim_stage_settled), "it does not come back");
 }
 
@@ -95,7 +98,10 @@ SCENARIO(slow_node_is_timed_out_by_its_own_advertised_timings)
 SCENARIO(quorum_is_kept_while_timings_change_node_by_node)
 {
 	static const struct qd_timings times[] = {
-		{ 1000, 20, 2, 2, 3 }, { 100, 40, 2, 2, 3 }, { 500, 9, 3, 2, 4 }, { 200, 8, 2, 2, 3 },
+		{ 1000, 20, 2, 2, 3 },
+		{ 100, 40, 2, 2, 3 },
+		{ 500, 9, 3, 2, 4 },
+		{ 200, 8, 2, 2, 3 },
 	};
 	struct sim_setup s = sim_stage_setup(3);
 
@@ -164,7 +170,7 @@ SCENARIO(votes_stay_cast_while_a_node_is_removed_and_added)
 	for (s.seed = 1; s.seed <= 20; s.seed++) {
 		sim_stage(w, s);
 		sim_power_off(w, &w->node[2], "is switched off");
-		sim_stage_pass(w, 60000);	/* it is fenced too */
+		sim_stage_pass(w, 60000); /* it is fenced too */
 		EXPECT(third_may_be_removed(w), "a node that was fenced may not be removed");
 		nodes_become(w, 2, 3);
 		sim_stage_pass(w, sim_random(w, 500, 20000));
@@ -173,7 +179,8 @@ SCENARIO(votes_stay_cast_while_a_node_is_removed_and_added)
 		sim_stage_pass(w, sim_random(w, 0, 2000));
 		EXPECT(two_cast(w), "an addition costs a vote");
 		sim_boot(w, &w->node[2]);
-		EXPECT(sim_stage_until(w, 120, sim_stage_settled), "the node that was added is not counted in");
+		EXPECT(sim_stage_until(w, 120, sim_stage_settled),
+		       "the node that was added is not counted in");
 		sim_stage_pass(w, 3000);
 		EXPECT(!third_may_be_removed(w), "a node that runs may be removed");
 	}
@@ -208,7 +215,8 @@ SCENARIO(node_with_outdated_node_list_does_not_take_quorum_from_unlisted_node)
 	sim_stage_pass(w, 60000);
 	sim_boot(w, absent);
 	sim_stage_pass(w, 60000);
-	EXPECT(w->node[2].co.reported_quorate && !absent->co.reported_quorate, "it takes the quorum");
+	EXPECT(w->node[2].co.reported_quorate && !absent->co.reported_quorate,
+	       "it takes the quorum");
 	configure_node_list(w, absent, 7);
 	sim_stage_pass(w, 100000);
 	EXPECT(absent->co.cast, "it is not counted in with the new files");
@@ -230,11 +238,13 @@ SCENARIO(node_that_is_added_does_not_vote_before_all_know_it)
 	sim_daemon_stop(w, &w->node[2]);
 	w->node[1].hang_until = w->now + 7 * w->interval_us;
 	sim_stage_pass(w, 60000);
-	EXPECT(w->node[1].co.reported_quorate && !w->node[0].co.reported_quorate, "the new node has taken the quorum");
+	EXPECT(w->node[1].co.reported_quorate && !w->node[0].co.reported_quorate,
+	       "the new node has taken the quorum");
 	configure_node_list(w, &w->node[1], 7);
 	sim_stage_networks(w, "aaa");
 	sim_stage_pass(w, 60000);
-	EXPECT(w->node[0].co.cast && w->node[1].co.cast, "the new node is not counted in when all know it");
+	EXPECT(w->node[0].co.cast && w->node[1].co.cast,
+	       "the new node is not counted in when all know it");
 }
 
 /* The new configuration gives node 1 the ID of node 3. */
@@ -290,7 +300,7 @@ SCENARIO(node_that_missed_a_disk_migration_does_not_start_on_the_old_disk)
 	struct sim_setup s = sim_stage_setup(4);
 	struct sim_node *absent = &w->node[3];
 
-	s.few_votes = true;	/* three nodes are quorate by themselves */
+	s.few_votes = true; /* three nodes are quorate by themselves */
 	sim_stage(w, s);
 	sim_power_off(w, absent, "is switched off");
 	sim_stage_pass(w, 60000);
@@ -317,7 +327,7 @@ SCENARIO(no_node_votes_on_the_new_disk_before_all_have_left_the_old_one)
 		move(w, 3, 1);
 		EXPECT(sim_stage_until(w, 60, one_has_left), "nobody leaves");
 		n = still_waiting(w);
-		if (!n)	/* all have left at once */
+		if (!n) /* all have left at once */
 			continue;
 		sim_daemon_pause(w, n);
 		n->group = 1;
@@ -328,7 +338,8 @@ SCENARIO(no_node_votes_on_the_new_disk_before_all_have_left_the_old_one)
 		sim_stage_pass(w, 100000);
 		n->group = 0;
 		sim_totem_change(w, /* clean */ false);
-		EXPECT(sim_stage_until(w, 1000, all_have_moved), "they do not come together on the next disk");
+		EXPECT(sim_stage_until(w, 1000, all_have_moved),
+		       "they do not come together on the next disk");
 	}
 }
 
@@ -336,8 +347,11 @@ SCENARIO(no_node_votes_on_the_new_disk_before_all_have_left_the_old_one)
  * two have left and node 3 has not. */
 static bool only_the_third_stays(struct sim_world *w)
 {
-	static const struct qd_cs_config three = { .model = "qdisk", .node_count = 3,
-					       .node = { { 1, 1, "" }, { 2, 1, "" }, { 3, 1, "" } } };
+	static const struct qd_cs_config three = {
+		.model = "qdisk",
+		.node_count = 3,
+		.node = { { 1, 1, "" }, { 2, 1, "" }, { 3, 1, "" } }
+	};
 
 	/* Migration counts the votes in corosync's nodelist. */
 	for (uint32_t i = 0; i < 3; i++)
@@ -368,12 +382,14 @@ SCENARIO(node_left_on_the_old_disk_is_not_quorate_after_its_peers_migrate)
 	}
 	sim_daemon_resume(w, late);
 	sim_stage_pass(w, 200000);
-	EXPECT(w->node[0].co.reported_quorate && late->running && !late->co.reported_quorate, "it is quorate by the old disk");
+	EXPECT(w->node[0].co.reported_quorate && late->running && !late->co.reported_quorate,
+	       "it is quorate by the old disk");
 }
 
 static bool all_are_back(struct sim_world *w)
 {
-	return !w->node[0].disk && !w->node[1].disk && !w->node[2].disk && sim_master(w) && sim_stage_settled(w);
+	return !w->node[0].disk && !w->node[1].disk && !w->node[2].disk && sim_master(w) &&
+	       sim_stage_settled(w);
 }
 
 /* All configurations are reverted after the first node has left the old disk. */
@@ -405,14 +421,16 @@ SCENARIO(isolated_node_stays_inquorate_when_peers_remove_the_quorum_disk)
 		sim_stage(w, s);
 		sim_stage_networks(w, "112");
 		sim_stage_pass(w, 60000);
-		EXPECT(w->node[0].co.reported_quorate && !w->node[2].co.reported_quorate, "the master's side has not won");
+		EXPECT(w->node[0].co.reported_quorate && !w->node[2].co.reported_quorate,
+		       "the master's side has not won");
 		for (uint32_t i = 0; i < 2; i++) {
 			sim_vote_counts(w, &w->node[i], 3, 0);
 			sim_stage_pass(w, sim_random(w, 0, 3000));
 			sim_daemon_stop(w, &w->node[i]);
 		}
 		sim_stage_pass(w, 100000);
-		EXPECT(w->node[0].co.reported_quorate && !w->node[2].co.reported_quorate, "the side without nodes has the disk");
+		EXPECT(w->node[0].co.reported_quorate && !w->node[2].co.reported_quorate,
+		       "the side without nodes has the disk");
 	}
 }
 
@@ -445,7 +463,8 @@ SCENARIO(quorum_is_kept_while_votes_change_on_all_nodes)
 		for (uint32_t i = 0; i < 4; i++) {
 			sim_vote_counts(w, &w->node[i], 5, 1);
 			sim_stage_pass(w, sim_random(w, 0, 3000));
-			EXPECT(sim_all_quorate(w, 15) && w->node[i].co.cast, "another number of votes costs one");
+			EXPECT(sim_all_quorate(w, 15) && w->node[i].co.cast,
+			       "another number of votes costs one");
 		}
 		sim_power_off(w, &w->node[3], "dies");
 		sim_stage_pass(w, 60000);
@@ -468,7 +487,8 @@ SCENARIO(cluster_starts_again_after_power_failure_of_all_nodes)
 		sim_stage_pass(w, sim_random(w, 500, 20000));
 		for (uint32_t i = 0; i < 4; i++)
 			sim_boot(w, &w->node[i]);
-		EXPECT(sim_stage_until(w, 60, sim_stage_settled), "the cluster does not start again");
+		EXPECT(sim_stage_until(w, 60, sim_stage_settled),
+		       "the cluster does not start again");
 	}
 }
 
@@ -479,7 +499,8 @@ SCENARIO(lone_node_is_quorate_after_vote_expiry_wait_following_power_failure)
 	for (uint32_t i = 0; i < 3; i++)
 		sim_power_off(w, &w->node[i], "loses its power");
 	sim_boot(w, &w->node[2]);
-	sim_stage_pass(w, 2000 + (qd_vote_expiry_wait_ms(&w->node[2].d.params) + 1000) * 1000 / w->setup.timings.interval_ms);
+	sim_stage_pass(w, 2000 + (qd_vote_expiry_wait_ms(&w->node[2].d.params) + 1000) * 1000 /
+					  w->setup.timings.interval_ms);
 	EXPECT(sim_master(w) == &w->node[2], "it does not rule after Z");
 	EXPECT(w->node[2].co.reported_quorate, "the last man is not quorate");
 }

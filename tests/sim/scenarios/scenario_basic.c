@@ -42,7 +42,8 @@ SCENARIO(two_nodes_started_together_make_one_master)
 			sim_boot(w, &w->node[i]);
 			sim_daemon_start(w, &w->node[i]);
 		}
-		EXPECT(sim_stage_until(w, 8 + 2 + 2 + 3 + 2, sim_stage_has_master), "no master in time");
+		EXPECT(sim_stage_until(w, 8 + 2 + 2 + 3 + 2, sim_stage_has_master),
+		       "no master in time");
 		EXPECT(sim_stage_until(w, 3, sim_stage_settled), "not both are quorate");
 	}
 }
@@ -57,8 +58,10 @@ SCENARIO(master_dies_is_replaced_in_time_and_quorum_stays)
 	sim_power_off(w, &w->node[0], "dies");
 	EXPECT(sim_stage_until(w, 20, sim_stage_has_master), "no new master");
 	EXPECT(w->now - last <= sim_cycles(w, 8 + 3 + 4), "the new master comes after (K+M+4)*I");
-	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 2, 1, 0) == 1, "the dead node is not evicted");
-	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_START, 2, 1, 0) == 1, "the dead node is not fenced");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 2, 1, 0) == 1,
+	       "the dead node is not evicted");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_START, 2, 1, 0) == 1,
+	       "the dead node is not fenced");
 	sim_stage_pass(w, 80000);
 	EXPECT(w->node[1].co.reported_view == 6, "no new membership");
 }
@@ -77,9 +80,12 @@ SCENARIO(clean_stop_hands_over_within_two_intervals)
 		EXPECT(sim_stage_until(w, 20, master_moved), "nobody takes over");
 		EXPECT(w->now - asked <= sim_cycles(w, 2), "the hand-over takes more than 2*I");
 		sim_stage_pass(w, 30000);
-		EXPECT(w->node[0].exited && w->node[0].exit_status == 0, "the leaver has not ended well");
-		EXPECT(sim_stage_log_count(w, QD_LOGMSG_BID, 0, 0, asked) == 0, "there was an election");
-		EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0, "the leaver is evicted");
+		EXPECT(w->node[0].exited && w->node[0].exit_status == 0,
+		       "the leaver has not ended well");
+		EXPECT(sim_stage_log_count(w, QD_LOGMSG_BID, 0, 0, asked) == 0,
+		       "there was an election");
+		EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0,
+		       "the leaver is evicted");
 	}
 }
 
@@ -96,7 +102,8 @@ SCENARIO(clean_stop_causes_no_fencing_when_the_disk_hangs)
 		sim_daemon_stop(w, &w->node[2]);
 		sim_stage_pass(w, 150000); /* 30 s, beyond the vote lifetime */
 		EXPECT(w->node[2].exited && w->node[2].exit_status == 0, "it does not stop");
-		EXPECT(w->node[2].on && sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0, "it is fenced");
+		EXPECT(w->node[2].on && sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0,
+		       "it is fenced");
 	}
 }
 
@@ -134,16 +141,28 @@ static void split(struct sim_world *w, uint32_t nodes, const char *groups, char 
 		sim_stage_networks(w, groups);
 		sim_stage_pass(w, 40000);
 		EXPECT(sim_all_quorate(w, side), "the winner is not quorate");
-		EXPECT(quorate_count(w) == (uint32_t)__builtin_popcount(side), "a loser is quorate");
+		EXPECT(quorate_count(w) == (uint32_t)__builtin_popcount(side),
+		       "a loser is quorate");
 		sim_stage_networks(w, "aaaaaaaa");
-		EXPECT(sim_stage_until(w, 30, sim_stage_settled), "the merged cluster does not come together");
-		EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0, "somebody is evicted");
+		EXPECT(sim_stage_until(w, 30, sim_stage_settled),
+		       "the merged cluster does not come together");
+		EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0,
+		       "somebody is evicted");
 	}
 }
 
-SCENARIO(split_with_master_in_minority_majority_wins) { split(w, 3, "abb", 'b'); }
-SCENARIO(split_with_master_in_majority_masters_side_wins) { split(w, 3, "aab", 'a'); }
-SCENARIO(split_into_equal_sides_exactly_one_wins) { split(w, 4, "abab", 'a'); }
+SCENARIO(split_with_master_in_minority_majority_wins)
+{
+	split(w, 3, "abb", 'b');
+}
+SCENARIO(split_with_master_in_majority_masters_side_wins)
+{
+	split(w, 3, "aab", 'a');
+}
+SCENARIO(split_into_equal_sides_exactly_one_wins)
+{
+	split(w, 4, "abab", 'a');
+}
 
 SCENARIO(survivors_stay_quorate_down_to_the_last_node)
 {
@@ -169,7 +188,8 @@ SCENARIO(master_is_replaced_when_its_disk_hangs)
 	EXPECT(!w->node[0].co.cast, "the hung master still votes after L1");
 	EXPECT(sim_stage_until(w, 8, master_moved), "no new master in time");
 	sim_stage_pass(w, 20000);
-	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 1, begin) > 0, "the hung master is not evicted");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 1, begin) > 0,
+	       "the hung master is not evicted");
 }
 
 /* There is no watchdog and no fencing, so this tests only the daemon's own reaction. */
@@ -187,7 +207,8 @@ SCENARIO(incarnation_ends_when_daemon_is_paused_past_its_eviction)
 		sim_daemon_resume(w, &w->node[2]);
 		sim_stage_pass(w, 2000);
 		EXPECT(w->node[2].self_fenced || w->node[2].d.engine.state.self.incarnation !=
-		       w->check.evicted[3].incarnation[0], "the evicted life goes on");
+							 w->check.evicted[3].incarnation[0],
+		       "the evicted life goes on");
 	}
 }
 
@@ -201,9 +222,12 @@ SCENARIO(restart_within_an_interval_evicts_no_node)
 		sim_daemon_kill(w, &w->node[2]);
 		sim_stage_pass(w, 300);
 		sim_daemon_start(w, &w->node[2]);
-		EXPECT(sim_stage_until(w, 20, sim_stage_settled), "the restarted node does not come back");
-		EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0, "somebody is evicted");
-		EXPECT(sim_stage_log_count(w, QD_LOGMSG_NODE_DOWN, 1, 3, 0) == 1, "the new life went unseen");
+		EXPECT(sim_stage_until(w, 20, sim_stage_settled),
+		       "the restarted node does not come back");
+		EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0,
+		       "somebody is evicted");
+		EXPECT(sim_stage_log_count(w, QD_LOGMSG_NODE_DOWN, 1, 3, 0) == 1,
+		       "the new life went unseen");
 	}
 }
 
@@ -250,7 +274,7 @@ SCENARIO(voter_self_fences_when_disk_hangs_and_no_membership_forms)
 	w->node[0].isolated_until = w->node[0].stuck_until = w->now + sim_cycles(w, 300);
 	w->node[0].hang_until = w->now + sim_cycles(w, 300);
 	sim_totem_change(w, /* clean */ false);
-	sim_stage_pass(w, 54000);	/* vote_lifetime is 55 intervals */
+	sim_stage_pass(w, 54000); /* vote_lifetime is 55 intervals */
 	EXPECT(!w->node[0].self_fenced, "it ends itself while others wait for its vote");
 	sim_stage_pass(w, 3000);
 	EXPECT(w->node[0].self_fenced && w->node[0].self_fence_reason == QD_SELF_FENCE_QUORATE,
@@ -278,16 +302,24 @@ SCENARIO(score_too_low_with_reboot_reboots)
  * full vote_expiry_wait. */
 SCENARIO(voting_mark_found_at_start_is_waited_for)
 {
-	struct qd_block voter = { .node_id = 2, .writer_id = 2, .state = QD_STATE_MASTER, .has_ext = true,
-				  .incarnation = 77, .ext = { .heartbeat_seq = 5, .interval_ms = 200, .tko = 8,
-				  .flags = QD_EXT_VOTING, .view = 2 } };
+	struct qd_block voter = { .node_id = 2,
+				  .writer_id = 2,
+				  .state = QD_STATE_MASTER,
+				  .has_ext = true,
+				  .incarnation = 77,
+				  .ext = { .heartbeat_seq = 5,
+					   .interval_ms = 200,
+					   .tko = 8,
+					   .flags = QD_EXT_VOTING,
+					   .view = 2 } };
 	uint64_t vote_expiry_wait;
 
 	sim_stage_empty(w, sim_stage_setup(2));
 	vote_expiry_wait = 1000 * qd_vote_expiry_wait_ms(&w->node[0].d.params);
 	qd_block_encode(&voter, w->storage.image + 2 * QD_SLOT_BYTES, SIM_SECTOR);
 	sim_boot(w, &w->node[0]);
-	EXPECT(!sim_stage_until(w, vote_expiry_wait / w->interval_us, sim_stage_has_master), "it does not wait for the mark");
+	EXPECT(!sim_stage_until(w, vote_expiry_wait / w->interval_us, sim_stage_has_master),
+	       "it does not wait for the mark");
 	EXPECT(sim_stage_until(w, 30, sim_stage_has_master), "it waits for longer than Z");
 }
 
@@ -333,9 +365,11 @@ static void boot_duplicate(struct sim_world *w, const struct sim_setup *s)
 	EXPECT(sim_stage_until(w, 3, duplicate_wrote), "the stranger writes nothing");
 	wrote = w->now;
 	EXPECT(foreign_block_withdraws_vote(w, 60), "who notices the second node 2 votes on");
-	EXPECT(sim_stage_log_time(w, QD_LOGMSG_FOREIGN, 2, begin) != 0, "nobody notices the second node 2");
+	EXPECT(sim_stage_log_time(w, QD_LOGMSG_FOREIGN, 2, begin) != 0,
+	       "nobody notices the second node 2");
 	EXPECT(sim_stage_log_count(w, QD_LOGMSG_DUPLICATE_ID, 2, 2, begin) > 0, "it is not told");
-	EXPECT(sim_stage_log_time(w, QD_LOGMSG_DUPLICATE_ID, 2, begin) - wrote <= sim_cycles(w, 2) + w->interval_us / 20,
+	EXPECT(sim_stage_log_time(w, QD_LOGMSG_DUPLICATE_ID, 2, begin) - wrote <=
+		       sim_cycles(w, 2) + w->interval_us / 20,
 	       "it is told later than two cycles after the stranger's first write");
 	EXPECT(w->node[1].exited || w->node[2].exited, "both nodes 2 go on");
 	EXPECT(!w->node[2].co.reported_quorate, "the stranger is quorate");

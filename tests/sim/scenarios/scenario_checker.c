@@ -24,7 +24,10 @@ static void lie(struct sim_world *w, uint32_t lies, uint32_t liar, const char *n
 }
 
 /* This causes a real split brain, through the models of membership and polling. */
-SCENARIO(checker_reports_split_brain_when_votes_ignore_the_master) { lie(w, SIM_LIE_VOTE, 0, "S1"); }
+SCENARIO(checker_reports_split_brain_when_votes_ignore_the_master)
+{
+	lie(w, SIM_LIE_VOTE, 0, "S1");
+}
 
 SCENARIO(checker_reports_split_brain_for_two_quorate_views)
 {
@@ -52,8 +55,14 @@ SCENARIO(checker_reports_two_voting_masters)
 	reported(w, "S2");
 }
 
-SCENARIO(checker_reports_write_to_slot_of_another_node) { lie(w, SIM_LIE_SLOT, 0, "S3"); }
-SCENARIO(checker_reports_encoding_error_for_flipped_bit) { lie(w, SIM_LIE_BYTES, 0, "S4"); }
+SCENARIO(checker_reports_write_to_slot_of_another_node)
+{
+	lie(w, SIM_LIE_SLOT, 0, "S3");
+}
+SCENARIO(checker_reports_encoding_error_for_flipped_bit)
+{
+	lie(w, SIM_LIE_BYTES, 0, "S4");
+}
 
 SCENARIO(checker_reports_vote_after_eviction)
 {
@@ -62,13 +71,20 @@ SCENARIO(checker_reports_vote_after_eviction)
 	w->check.evicted[2].incarnation[0] = w->node[1].d.engine.state.self.incarnation;
 	/* The master knows of the eviction. */
 	w->node[0].d.engine.state.peer[1].evicted = true;
-	w->node[0].d.engine.state.peer[1].evicted_incarnation = w->node[1].d.engine.state.self.incarnation;
+	w->node[0].d.engine.state.peer[1].evicted_incarnation =
+		w->node[1].d.engine.state.self.incarnation;
 	sim_stage_pass(w, 2000);
 	reported(w, "S5");
 }
 
-SCENARIO(checker_reports_second_write_in_flight) { lie(w, SIM_LIE_TWICE, 0, "S6"); }
-SCENARIO(checker_reports_early_eviction_of_node_that_writes_heartbeats) { lie(w, SIM_LIE_STALE, 2, "S7"); }
+SCENARIO(checker_reports_second_write_in_flight)
+{
+	lie(w, SIM_LIE_TWICE, 0, "S6");
+}
+SCENARIO(checker_reports_early_eviction_of_node_that_writes_heartbeats)
+{
+	lie(w, SIM_LIE_STALE, 2, "S7");
+}
 
 SCENARIO(checker_reports_watchdog_pet_after_withdraw_timeout)
 {
@@ -88,7 +104,7 @@ SCENARIO(checker_reports_late_initial_election)
 	sim_stage_empty(w, s);
 	for (uint32_t i = 0; i < 3; i++)
 		sim_boot(w, &w->node[i]);
-	sim_stage_pass(w, 5500);	/* let the daemons start, which needs a working disk */
+	sim_stage_pass(w, 5500); /* let the daemons start, which needs a working disk */
 	for (uint32_t i = 0; i < 3; i++)
 		w->node[i].hang_until = sim_cycles(w, 60);
 	sim_stage_pass(w, 40000);
@@ -122,8 +138,14 @@ static void violate_quorum_goal(struct sim_world *w, const char *name)
 	reported(w, name);
 }
 
-SCENARIO(checker_reports_survivor_without_quorum) { violate_quorum_goal(w, "P3"); }
-SCENARIO(checker_reports_quorum_lost_during_failover) { violate_quorum_goal(w, "P4"); }
+SCENARIO(checker_reports_survivor_without_quorum)
+{
+	violate_quorum_goal(w, "P3");
+}
+SCENARIO(checker_reports_quorum_lost_during_failover)
+{
+	violate_quorum_goal(w, "P4");
+}
 
 SCENARIO(checker_reports_nondeterministic_replay)
 {
@@ -137,8 +159,8 @@ SCENARIO(checker_reports_nondeterministic_replay)
 
 /* ---- Shrinking and reproducing a violation ---- */
 
-#define FAULTS_BEFORE 4u	/* minimum number of faults before shrinking */
-#define WORDS_MAX 40u
+#define FAULTS_BEFORE 4u /* minimum number of faults before shrinking */
+#define WORDS_MAX     40u
 
 /* Starting at seed o->first, find a run with many faults that violates this property. */
 static bool find_broken(struct sim_world *w, struct sim_options *o, const char *name)
@@ -178,7 +200,8 @@ static const char too_many[] = "too many faults are left";
 
 /* Shrink a failing run to at most `most` faults, and reproduce it from the printed command. Returns
  * NULL on success, or the reason for the failure. */
-static const char *shrink(struct sim_world *w, struct sim_options o, const char *name, uint32_t most)
+static const char *shrink(struct sim_world *w, struct sim_options o, const char *name,
+			  uint32_t most)
 {
 	char *command = NULL;
 	uint64_t hash;

@@ -17,7 +17,7 @@ static void node_2_casts(struct sim_world *w, struct qd_ring_id ring)
 	struct sim_node *n = &w->node[1];
 
 	n->ops.vote(n->ops.ctx, n->d.engine.state.vote.seq + 1, ring, /* cast */ true,
-		      sim_local(n, w->now) / 1000 + 1000);
+		    sim_local(n, w->now) / 1000 + 1000);
 }
 
 /* ---- withdraw_timeout and vote_lifetime ---- */
@@ -75,7 +75,7 @@ SCENARIO(checker_reports_eviction_of_live_node)
 	sim_stage(w, sim_stage_default_times(3));
 	w->node[1].hang_until = w->now + 100000000;
 	sim_stage_pass(w, 20000);
-	w->node[0].d.engine.state.params.path_timeout_ms = 0;	/* the master ignores path_timeout */
+	w->node[0].d.engine.state.params.path_timeout_ms = 0; /* the master ignores path_timeout */
 	sim_stage_pass(w, 20000);
 	reported(w, "K1", "is evicted though it lives");
 }

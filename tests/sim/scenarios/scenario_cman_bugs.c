@@ -45,7 +45,7 @@ SCENARIO(legacy_02_corosync_crash_evicts_no_node)
 SCENARIO(legacy_03_bad_slot_concerns_its_own_node_only)
 {
 	sim_stage_empty(w, sim_stage_setup(3));
-	w->node[2].id = 7;	/* slots 3 to 6 are unused */
+	w->node[2].id = 7; /* slots 3 to 6 are unused */
 	sim_params_init(w);
 	memset(w->storage.image + 3 * QD_SLOT_BYTES, 0xA5, 2 * QD_SLOT_BYTES);
 	for (uint32_t i = 0; i < 3; i++)
@@ -56,7 +56,8 @@ SCENARIO(legacy_03_bad_slot_concerns_its_own_node_only)
 		sim_stage_pass(w, 1000);
 		EXPECT(all_cast(w, 5), "a bad slot costs others their vote");
 	}
-	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0, "a bad slot evicts a member of the ring");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0,
+	       "a bad slot evicts a member of the ring");
 	sim_disk_set_unreadable(w, 2, 0);
 	EXPECT(sim_stage_until(w, 20, sim_stage_settled), "the node does not come back");
 }
@@ -97,17 +98,24 @@ SCENARIO(legacy_04_node_obeys_its_eviction_after_hung_io_completes)
 	sim_stage_pass(w, 101000);
 	EXPECT(w->check.evicted[3].count == 1, "the hung node was not evicted");
 	EXPECT(w->check.evicted[3].incarnation[0] == incarnation, "another life was evicted");
-	EXPECT(n->self_fenced && n->self_fence_reason == QD_SELF_FENCE_EVICTED, "it does not obey its eviction");
-	EXPECT(sim_disk_block(w, 3, &block) && block.state == QD_STATE_EVICTED, "it overwrites its eviction");
+	EXPECT(n->self_fenced && n->self_fence_reason == QD_SELF_FENCE_EVICTED,
+	       "it does not obey its eviction");
+	EXPECT(sim_disk_block(w, 3, &block) && block.state == QD_STATE_EVICTED,
+	       "it overwrites its eviction");
 }
 
 SCENARIO(legacy_05_blocks_of_earlier_incarnations_cause_no_eviction)
 {
 	sim_stage_empty(w, sim_stage_setup(3));
 	for (uint32_t id = 2; id <= 3; id++) {
-		struct qd_block old = { .node_id = id, .writer_id = id, .state = QD_STATE_RUN,
-					.incarnation = 100 + id, .has_ext = true,
-					.ext = { .heartbeat_seq = 9, .interval_ms = 200, .tko = 8 } };
+		struct qd_block old = {
+			.node_id = id,
+			.writer_id = id,
+			.state = QD_STATE_RUN,
+			.incarnation = 100 + id,
+			.has_ext = true,
+			.ext = { .heartbeat_seq = 9, .interval_ms = 200, .tko = 8 }
+		};
 
 		qd_block_encode(&old, w->storage.image + (size_t)id * QD_SLOT_BYTES, SIM_SECTOR);
 	}
@@ -116,9 +124,12 @@ SCENARIO(legacy_05_blocks_of_earlier_incarnations_cause_no_eviction)
 	/* Wait until no peer can still count this node from before its boot. */
 	sim_run(w, w->now + 1000 * qd_vote_expiry_wait_ms(&w->node[0].d.params));
 	EXPECT(sim_master(w) == &w->node[0], "old blocks hinder the election");
-	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0, "a node that has not started is evicted");
-	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_START, 0, 0, 0) == 0, "a node that has not started is fenced");
-	EXPECT(sim_stage_log_count(w, QD_LOGMSG_KILL, 0, 0, 0) == 0, "a node that has not started is killed");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0,
+	       "a node that has not started is evicted");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_START, 0, 0, 0) == 0,
+	       "a node that has not started is fenced");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_KILL, 0, 0, 0) == 0,
+	       "a node that has not started is killed");
 }
 
 /* Return the number of cycles from node 1's first bid until it is master, or 0 on failure. */
@@ -133,8 +144,9 @@ static uint64_t election_takes(struct sim_world *w, uint32_t lie)
 		sim_boot(w, &w->node[i]);
 	if (!sim_stage_until(w, 60, sim_stage_has_master))
 		return 0;
-	return (sim_stage_log_time(w, QD_LOGMSG_MASTER, 1, 0) - sim_stage_log_time(w, QD_LOGMSG_BID, 1, 0) +
-		w->interval_us / 2) / w->interval_us;
+	return (sim_stage_log_time(w, QD_LOGMSG_MASTER, 1, 0) -
+		sim_stage_log_time(w, QD_LOGMSG_BID, 1, 0) + w->interval_us / 2) /
+	       w->interval_us;
 }
 
 SCENARIO(legacy_09_election_completes_when_a_node_never_acks)
@@ -157,7 +169,7 @@ SCENARIO(legacy_11_read_error_in_first_cycle_does_not_reboot)
 	w->node[0].error_per_mille = 1000;
 	sim_boot(w, &w->node[0]);
 	sim_boot(w, &w->node[1]);
-	sim_stage_pass(w, 25000);	/* more than tko intervals after the daemon's start */
+	sim_stage_pass(w, 25000); /* more than tko intervals after the daemon's start */
 	w->node[0].error_per_mille = 0;
 	EXPECT(!w->node[0].self_fenced && w->node[0].running, "errors at the start end the daemon");
 	EXPECT(sim_stage_until(w, 60, sim_stage_settled), "the cluster does not start");
@@ -168,7 +180,8 @@ SCENARIO(legacy_18_quick_restart_is_a_new_incarnation)
 	uint64_t before;
 
 	sim_stage(w, sim_stage_setup(3));
-	EXPECT(w->node[0].d.engine.state.self.incarnation != w->node[1].d.engine.state.self.incarnation,
+	EXPECT(w->node[0].d.engine.state.self.incarnation !=
+		       w->node[1].d.engine.state.self.incarnation,
 	       "two nodes have one incarnation");
 	/* All within one or two seconds of wall-clock time. */
 	for (uint32_t i = 0; i < 4; i++) {
@@ -178,7 +191,8 @@ SCENARIO(legacy_18_quick_restart_is_a_new_incarnation)
 		sim_daemon_start(w, &w->node[2]);
 		sim_stage_pass(w, 500);
 		EXPECT(w->node[2].running, "a new life does not begin");
-		EXPECT(w->node[2].d.engine.state.self.incarnation != before, "a new life has the old incarnation");
+		EXPECT(w->node[2].d.engine.state.self.incarnation != before,
+		       "a new life has the old incarnation");
 	}
 	sim_stage_pass(w, 1500);
 	EXPECT(!sim_stage_up(w, 3), "a restart within a millisecond goes unseen");
@@ -190,7 +204,7 @@ SCENARIO(legacy_21_slow_cycle_keeps_detection_time)
 
 	sim_stage(w, sim_stage_setup(3));
 	for (uint32_t i = 0; i < 3; i++)
-		w->node[i].latency = 90000;	/* a read and a write: 180 of 200 ms */
+		w->node[i].latency = 90000; /* a read and a write: 180 of 200 ms */
 	sim_stage_pass(w, 10000);
 	sim_power_off(w, &w->node[2], "dies");
 	sim_stage_pass(w, 12000);
@@ -209,7 +223,7 @@ SCENARIO(legacy_22_wall_clock_step_changes_nothing)
 		EXPECT(all_cast(w, 7), "a step of the wall clock costs a vote");
 	}
 	EXPECT(no_node_evicted(w), "a step of the wall clock evicts somebody");
-	for (uint32_t i = 0; i < 300; i++) {	/* now the wall clock is stopped */
+	for (uint32_t i = 0; i < 300; i++) { /* now the wall clock is stopped */
 		w->node[2].wall_s = 1000000 - (int64_t)(w->now / 1000000);
 		sim_stage_pass(w, 200);
 		EXPECT(all_cast(w, 7), "a wall clock that stands still costs a vote");
@@ -225,7 +239,8 @@ SCENARIO(legacy_26_corosync_death_does_not_end_the_daemon)
 	sim_corosync_stop(w, &w->node[1], /* clean */ false);
 	sim_stage_pass(w, 2000);
 	EXPECT(w->node[1].running, "the daemon ends with corosync");
-	EXPECT(sim_disk_block(w, 2, &block) && block.state == QD_STATE_NONE, "its block does not say none");
+	EXPECT(sim_disk_block(w, 2, &block) && block.state == QD_STATE_NONE,
+	       "its block does not say none");
 	sim_stage_pass(w, 40000);
 	sim_corosync_start(w, &w->node[1]);
 	EXPECT(sim_stage_until(w, 60, sim_stage_settled), "it does not find back to corosync");
@@ -310,11 +325,13 @@ SCENARIO(legacy_35_all_peers_reject_an_undead_node)
 		sim_stage_pass(w, 500);
 		EXPECT(!sim_stage_up(w, 3), "an undead node is taken back");
 	}
-	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION_AGAIN, 1, 3, 0) > 1, "it is not evicted again");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION_AGAIN, 1, 3, 0) > 1,
+	       "it is not evicted again");
 	w->setup.lies = 0;
 	w->setup.fence_ok_per_mille = 1000;
 	w->setup.boot_min_ms = w->setup.boot_max_ms = 2000;
 	w->node[2].boot_ms = 1;
 	EXPECT(sim_stage_until(w, 200, sim_stage_settled), "its new life is not taken back");
-	EXPECT(w->node[2].d.engine.state.self.incarnation != incarnation, "it still is the old life");
+	EXPECT(w->node[2].d.engine.state.self.incarnation != incarnation,
+	       "it still is the old life");
 }

@@ -23,16 +23,20 @@ SCENARIO(legacy_13_in_10000_hours_no_heuristic_is_late)
 	n->base_local = 5000000;
 	now = sim_local(n, 0) / 1000;
 	for (uint32_t i = 0; i < 3; i++) {
-		config.heuristic[i] = (struct qd_heuristic){ .score = 1, .interval_ms = intervals[i], .tko = 3 };
+		config.heuristic[i] =
+			(struct qd_heuristic){ .score = 1, .interval_ms = intervals[i], .tko = 3 };
 		started[i] = now;
 	}
 	qd_score_init(&score, &config, &n->d.params, now);
-	for (n->tick_local = n->base_local; w->now < HOURS_13 * UINT64_C(3600000000); n->tick_local += w->interval_us) {
+	for (n->tick_local = n->base_local; w->now < HOURS_13 * UINT64_C(3600000000);
+	     n->tick_local += w->interval_us) {
 		w->now = sim_local_to_sim(n, n->tick_local);
 		now = sim_local(n, w->now) / 1000;
 		for (uint32_t i = 0; i < 3; i++) {
 			if (ends[i] && ends[i] <= now) {
-				(void)qd_score_ended(&score, i, sim_random(w, 0, 1) ? QD_RUN_OK : QD_RUN_FAILED, ends[i]);
+				(void)qd_score_ended(
+					&score, i, sim_random(w, 0, 1) ? QD_RUN_OK : QD_RUN_FAILED,
+					ends[i]);
 				ends[i] = 0;
 			}
 		}

@@ -23,7 +23,8 @@ SCENARIO(permanent_disk_hang_ends_the_incarnation)
 	sim_stage_pass(w, 7000 + 1050);
 	EXPECT(!casts(w, 3), "it casts after L1");
 	sim_stage_pass(w, 1000);
-	EXPECT(n->self_fenced || n->d.engine.state.self.incarnation != incarnation, "its life goes on after L2");
+	EXPECT(n->self_fenced || n->d.engine.state.self.incarnation != incarnation,
+	       "its life goes on after L2");
 	for (uint32_t i = 0; i < 50; i++) {
 		sim_stage_pass(w, 1000);
 		EXPECT(!casts(w, 3), "it casts again");
@@ -46,7 +47,8 @@ SCENARIO(node_withdraws_its_vote_when_its_path_leads_to_the_wrong_disk)
 	begin = w->now;
 	n->wrong_disk = true;
 	sim_stage_pass(w, 7000 + 1050);
-	EXPECT(sim_stage_log_count(w, QD_LOGMSG_LABEL_MISMATCH, 3, 0, begin) == 1, "it is not said once");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_LABEL_MISMATCH, 3, 0, begin) == 1,
+	       "it is not said once");
 	EXPECT(!casts(w, 3), "it casts on a LUN of its own");
 	EXPECT(casts(w, 1) && casts(w, 2), "it costs others their vote");
 	sim_stage_pass(w, 10000);
@@ -78,22 +80,26 @@ SCENARIO(fresh_disk_gives_no_vote_before_all_nodes_have_used_it)
 		sim_stage_empty(w, s);
 		sim_boot(w, &w->node[0]);
 		sim_stage_pass(w, 100000);
-		EXPECT(!casts(w, 1) && !w->node[0].co.reported_quorate, "the first node has a vote of a new LUN");
+		EXPECT(!casts(w, 1) && !w->node[0].co.reported_quorate,
+		       "the first node has a vote of a new LUN");
 		sim_boot(w, &w->node[1]);
 		sim_stage_pass(w, 60000);
-		EXPECT(!casts(w, 1) && !casts(w, 2), "there are votes before the third node has used it");
+		EXPECT(!casts(w, 1) && !casts(w, 2),
+		       "there are votes before the third node has used it");
 		if (s.seed & 1)
 			sim_boot(w, &w->node[2]);
 		else
 			qd_engine_fenced(&sim_master(w)->d.engine, 3, 0, QD_FENCE_SUCCESS);
 		sim_stage_pass(w, 60000);
-		EXPECT(casts(w, 1) && casts(w, 2), "there are no votes when all have used it, or are off");
+		EXPECT(casts(w, 1) && casts(w, 2),
+		       "there are no votes when all have used it, or are off");
 		sim_power_off(w, &w->node[1], "dies");
 		sim_power_off(w, &w->node[2], "dies");
 		sim_power_off(w, &w->node[0], "dies");
 		sim_boot(w, &w->node[0]);
 		sim_stage_pass(w, 400000);
-		EXPECT(casts(w, 1) && w->node[0].co.reported_quorate, "it is not known any more that the LUN is in use");
+		EXPECT(casts(w, 1) && w->node[0].co.reported_quorate,
+		       "it is not known any more that the LUN is in use");
 	}
 }
 
@@ -168,7 +174,8 @@ SCENARIO(disk_hang_on_all_nodes_causes_no_fencing_and_keeps_quorum)
 		EXPECT(!self_fenced(w) && sim_all_quorate(w, 7), "it costs a node, or quorum");
 		EXPECT(w->node[0].on && w->node[1].on && w->node[2].on, "a watchdog fires");
 	}
-	EXPECT(sim_stage_until(w, 60, sim_stage_settled), "the LUN is back, and the cluster does not come together");
+	EXPECT(sim_stage_until(w, 60, sim_stage_settled),
+	       "the LUN is back, and the cluster does not come together");
 }
 
 /* Only node 2 regains the disk. It acknowledges the liveness of the others until path_timeout
@@ -219,9 +226,11 @@ SCENARIO(no_node_is_declared_dead_until_maintenance_ends)
 	EXPECT(!self_fenced(w) && sim_all_quorate(w, 7), "maintenance costs a node, or quorum");
 	qd_engine_maintenance(&w->node[1].d.engine, 0);
 	sim_run(w, w->now + 1000u * (s.path_timeout_ms - 2000));
-	EXPECT(!self_fenced(w) && sim_all_quorate(w, 7), "maintenance was taken for a time without a path");
+	EXPECT(!self_fenced(w) && sim_all_quorate(w, 7),
+	       "maintenance was taken for a time without a path");
 	sim_run(w, w->now + sim_cycles(w, 100));
-	EXPECT(self_fenced(w) == 5 || !(w->node[0].on && w->node[2].on), "maintenance does not end");
+	EXPECT(self_fenced(w) == 5 || !(w->node[0].on && w->node[2].on),
+	       "maintenance does not end");
 }
 
 /* An array splits into two halves that both keep working. No node votes and none is declared dead,
@@ -253,10 +262,12 @@ SCENARIO(dead_node_is_fenced_as_soon_as_maintenance_ends)
 	sim_stage_pass(w, 3000);
 	sim_power_off(w, &w->node[0], "dies");
 	sim_stage_pass(w, 100000);
-	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 2, 1, 0) == 0, "a node is evicted in maintenance");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 2, 1, 0) == 0,
+	       "a node is evicted in maintenance");
 	qd_engine_maintenance(&w->node[1].d.engine, 0);
 	sim_stage_pass(w, 5000);
-	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_START, 2, 1, 0) == 1, "the dead node is not fenced");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_START, 2, 1, 0) == 1,
+	       "the dead node is not fenced");
 }
 
 /* Two of three nodes need the disk's vote. When both lose the disk, they cannot know whether the
@@ -305,7 +316,8 @@ SCENARIO(no_survivor_self_fences_when_a_node_dies_during_a_disk_hang)
 	sim_stage_pass(w, 30000);
 	sim_power_off(w, &w->node[4], "dies");
 	sim_stage_pass(w, 150000);
-	EXPECT(!self_fenced(w) && sim_all_quorate(w, 15), "the death of one costs others their life, or quorum");
+	EXPECT(!self_fenced(w) && sim_all_quorate(w, 15),
+	       "the death of one costs others their life, or quorum");
 }
 
 /* The cluster has power fencing, so the survivor's watchdog has no reason to reset it. */

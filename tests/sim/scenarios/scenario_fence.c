@@ -45,7 +45,8 @@ SCENARIO(poison_pill_never_succeeds_without_a_watchdog)
 	sim_power_off(w, &w->node[2], "dies");
 	sim_stage_pass(w, 100000);
 	EXPECT(!fenced(w), "it counts as fenced");
-	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_UNARMED, 1, 3, 0) == 1, "it is not said once why not");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_UNARMED, 1, 3, 0) == 1,
+	       "it is not said once why not");
 }
 
 /* Make a write of node 3 land early but report its completion several intervals later, which causes
@@ -83,7 +84,7 @@ SCENARIO(poison_pill_allows_for_a_late_last_watchdog_pet)
 		if (!last_pet_is_late(w, n))
 			continue;
 		staged++;
-		sim_stage_pass(w, 60000);	/* the checker verifies fenced-is-dead */
+		sim_stage_pass(w, 60000); /* the checker verifies fenced-is-dead */
 		EXPECT(fenced(w) && !n->on, "it is not dead and fenced in the end");
 	}
 	EXPECT(staged >= 3, "no seed shows it");
@@ -137,7 +138,10 @@ SCENARIO(fabric_fenced_node_is_reported_as_fenced_but_not_considered_dead)
 	master = &sim_master(w)->d.engine.state;
 	sim_daemon_kill(w, &w->node[master->params.node_id == 3 ? 1 : 2]);
 	sim_stage_pass(w, 100000);
-	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_FABRIC, master->params.node_id, 0, 0) == 1, "it is not locked out once");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_FABRIC, master->params.node_id, 0, 0) == 1,
+	       "it is not locked out once");
 	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 0, 0, 0) == 0, "it counts as dead");
-	EXPECT(qd_fence_check(master, master->fenced.victim, false) == QD_FENCE_STATUS_FABRIC_FENCED, "a resource manager waits");
+	EXPECT(qd_fence_check(master, master->fenced.victim, false) ==
+		       QD_FENCE_STATUS_FABRIC_FENCED,
+	       "a resource manager waits");
 }

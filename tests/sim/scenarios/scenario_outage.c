@@ -38,7 +38,9 @@ static void outage(struct sim_world *w, uint32_t nodes)
  * quorate. */
 static void stay_quorate(struct sim_world *w, sim_set machines, uint64_t seconds)
 {
-	w->goal = (struct sim_goal){ .quorate = machines, .quorate_from = w->now, .quorate_name = "P5" };
+	w->goal = (struct sim_goal){ .quorate = machines,
+				     .quorate_from = w->now,
+				     .quorate_name = "P5" };
 	sim_stage_pass(w, seconds * SECOND);
 	EXPECT(sim_all_quorate(w, machines), "they do not go on");
 	w->goal.quorate = 0;
@@ -99,7 +101,8 @@ SCENARIO(peers_stay_quorate_when_a_node_shuts_down_during_an_outage)
 		outage(w, 2 + k / 2);
 		shut_down(w, &w->node[k % 2]);
 		stay_quorate_past_outage(w, (1u << w->setup.nodes) - 1 - (1u << k % 2));
-		EXPECT(w->node[k % 2].on && !fence_count(w), "who was shut down is fenced, or reset");
+		EXPECT(w->node[k % 2].on && !fence_count(w),
+		       "who was shut down is fenced, or reset");
 	}
 }
 
@@ -196,11 +199,13 @@ SCENARIO(node_fenced_during_an_outage_counts_as_fenced_only_until_it_rejoins)
 	outage(w, 2);
 	sim_power_off(w, &w->node[1], "dies");
 	stay_quorate(w, 1, 20);
-	EXPECT(qd_fence_check(&w->node[0].d.engine.state, 2, false) == QD_FENCE_STATUS_DONE, "it is not fenced");
+	EXPECT(qd_fence_check(&w->node[0].d.engine.state, 2, false) == QD_FENCE_STATUS_DONE,
+	       "it is not fenced");
 	w->node[1].hang_until = SIM_NEVER;
 	sim_boot(w, &w->node[1]);
 	stay_quorate(w, 1, 20);
-	EXPECT(qd_fence_check(&w->node[0].d.engine.state, 2, false) == QD_FENCE_STATUS_ALLOWED, "it counts as fenced, and runs");
+	EXPECT(qd_fence_check(&w->node[0].d.engine.state, 2, false) == QD_FENCE_STATUS_ALLOWED,
+	       "it counts as fenced, and runs");
 	stay_quorate_past_outage(w, 1);
 	EXPECT(fence_count(w) == 1, "it is fenced again, for the time without the disk");
 }
@@ -215,7 +220,8 @@ SCENARIO(heartbeats_hidden_by_an_outage_do_not_disprove_successful_fencing)
 	sim_stage_pass(w, 20 * SECOND);
 	sim_power_off(w, &w->node[1], "dies");
 	stay_quorate_past_outage(w, 1);
-	EXPECT(!sim_stage_log_count(w, QD_LOGMSG_FENCE_FALSE_SUCCESS, 0, 0, 0), "the agent is said to have lied");
+	EXPECT(!sim_stage_log_count(w, QD_LOGMSG_FENCE_FALSE_SUCCESS, 0, 0, 0),
+	       "the agent is said to have lied");
 }
 
 /* Node 2 behaves like an older qdiskd without outage mode. */
@@ -227,7 +233,8 @@ SCENARIO(no_outage_promise_is_sent_when_one_node_disables_outage_mode)
 	sim_stage_pass(w, SECOND);
 	disk_is_with(w, 0);
 	sim_stage_pass(w, 20 * SECOND);
-	EXPECT(!w->node[0].cs_thread.liveness.promise && sim_all_quorate(w, 3), "it is told what it would not understand");
+	EXPECT(!w->node[0].cs_thread.liveness.promise && sim_all_quorate(w, 3),
+	       "it is told what it would not understand");
 }
 
 SCENARIO(node_that_boots_alone_fences_peers_that_may_be_in_outage_mode)
@@ -238,7 +245,8 @@ SCENARIO(node_that_boots_alone_fences_peers_that_may_be_in_outage_mode)
 		sim_power_off(w, &w->node[i], "loses its power");
 	sim_boot(w, &w->node[2]);
 	sim_stage_pass(w, 24 * SECOND);
-	EXPECT(sim_all_quorate(w, 4) && fence_count(w) == 1, "it does not begin, or fences one that had left");
+	EXPECT(sim_all_quorate(w, 4) && fence_count(w) == 1,
+	       "it does not begin, or fences one that had left");
 }
 
 /* Node 3 could not be fenced, but node 1 knows that it is not in outage mode. */

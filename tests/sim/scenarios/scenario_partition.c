@@ -20,11 +20,18 @@ static void master_is_isolated(struct sim_world *w, bool master_wins)
 	sim_request_fence(w, &w->node[0]);
 	sim_stage_pass(w, 20000);
 	EXPECT(!w->node[0].on, "the isolated node was not fenced");
-	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_FALSE_SUCCESS, 0, 0, 0) == 0, "its last heartbeat is taken for a false success");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_FALSE_SUCCESS, 0, 0, 0) == 0,
+	       "its last heartbeat is taken for a false success");
 }
 
-SCENARIO(peer_of_an_isolated_master_never_loses_quorum) { master_is_isolated(w, false); }
-SCENARIO(peer_of_an_isolated_master_never_loses_quorum_with_master_wins) { master_is_isolated(w, true); }
+SCENARIO(peer_of_an_isolated_master_never_loses_quorum)
+{
+	master_is_isolated(w, false);
+}
+SCENARIO(peer_of_an_isolated_master_never_loses_quorum_with_master_wins)
+{
+	master_is_isolated(w, true);
+}
 
 /* Both nodes reach the devices when they probe. The master loses them afterwards. */
 SCENARIO(master_whose_fencing_keeps_failing_steps_down_and_resets_no_node)
@@ -50,6 +57,7 @@ SCENARIO(master_whose_fencing_keeps_failing_steps_down_and_resets_no_node)
 	}
 	sim_stage_pass(w, 20000);
 	EXPECT(loser->on && !loser->self_fenced, "the other node was reset");
-	EXPECT(sim_master(w) == loser && loser->co.reported_quorate, "the other node has not taken over");
+	EXPECT(sim_master(w) == loser && loser->co.reported_quorate,
+	       "the other node has not taken over");
 	EXPECT(!winner->co.reported_quorate, "the former master is still quorate");
 }

@@ -7,7 +7,8 @@ static struct sim_write *write_in_flight(struct sim_world *w, uint32_t by, uint3
 	for (uint32_t i = 0; i < SIM_WRITES; i++) {
 		struct sim_write *write = &w->storage.write[i];
 
-		if (write->used && !write->completed && w->node[write->node].id == by && write->slot == slot)
+		if (write->used && !write->completed && w->node[write->node].id == by &&
+		    write->slot == slot)
 			return write;
 	}
 	return NULL;
@@ -48,10 +49,12 @@ SCENARIO(evicted_node_woken_by_membership_change_casts_no_vote)
 	sim_daemon_resume(w, n);
 	sim_cs_thread_notify(w, n);
 	until = w->now + w->interval_us;
-	while (w->now < until && !(n->d.engine.cycles == cycles + 2 && n->d.engine.phase == QD_PHASE_WRITING))
+	while (w->now < until &&
+	       !(n->d.engine.cycles == cycles + 2 && n->d.engine.phase == QD_PHASE_WRITING))
 		sim_run(w, w->now + 10);
 	EXPECT(w->now < until, "it does not read twice");
-	sim_push(w, w->now, SIM_EV_LAND, 1, (uint32_t)(write_in_flight(w, 2, 1) - w->storage.write), w->node[1].daemon_gen);
+	sim_push(w, w->now, SIM_EV_LAND, 1, (uint32_t)(write_in_flight(w, 2, 1) - w->storage.write),
+		 w->node[1].daemon_gen);
 	write_in_flight(w, 2, 1)->events++;
 	w->node[1].hang_until = w->now;
 	sim_stage_pass(w, 10000);
@@ -64,7 +67,8 @@ SCENARIO(evicted_node_woken_by_membership_change_casts_no_vote)
  * write hangs, between two ticks of node 2. That write then overwrites the eviction, and the
  * master's block that removes node 2 from the quorate set is delayed. The checker verifies
  * no-vote-after-eviction. */
-static void hung_past_eviction(struct sim_world *w, uint64_t seed, uint64_t ends, uint64_t *ret_evicted)
+static void hung_past_eviction(struct sim_world *w, uint64_t seed, uint64_t ends,
+			       uint64_t *ret_evicted)
 {
 	struct sim_setup s = sim_stage_setup(3);
 	struct sim_node *n = &w->node[1];
@@ -96,7 +100,9 @@ SCENARIO(heartbeat_that_overwrites_an_eviction_does_not_undo_it)
 			continue;
 		hung_past_eviction(w, seed, evicted + 1000, &evicted);
 		write_in_flight(w, 1, 2)->events++;
-		sim_push(w, w->now, SIM_EV_LAND, 0, (uint32_t)(write_in_flight(w, 1, 2) - w->storage.write), w->node[0].daemon_gen);
+		sim_push(w, w->now, SIM_EV_LAND, 0,
+			 (uint32_t)(write_in_flight(w, 1, 2) - w->storage.write),
+			 w->node[0].daemon_gen);
 		sim_run(w, w->now);
 		w->node[0].hang_until = w->now + sim_cycles(w, 3);
 		sim_stage_pass(w, 10000);
@@ -111,13 +117,18 @@ SCENARIO(heartbeat_that_overwrites_an_eviction_does_not_undo_it)
 /* Return the requested device_timeout if validation accepts it, and withdraw_timeout otherwise. */
 static uint32_t accepted_device_timeout(const struct sim_setup *s, uint32_t device_timeout_ms)
 {
-	static struct qd_config config;		/* large */
+	static struct qd_config config; /* large */
 	static struct qd_findings found;
-	struct qd_cs_config f = { .known = true, .node_id = 1, .node_count = s->nodes,
-			      .token_ms = s->token_ms, .consensus_ms = s->consensus_ms,
-			      .provider = "corosync_votequorum", .model = "qdisk",
-			      .device_timeout_ms = device_timeout_ms, .device_votes = s->nodes - 1,
-			      .expected_votes = 2 * s->nodes - 1 };
+	struct qd_cs_config f = { .known = true,
+				  .node_id = 1,
+				  .node_count = s->nodes,
+				  .token_ms = s->token_ms,
+				  .consensus_ms = s->consensus_ms,
+				  .provider = "corosync_votequorum",
+				  .model = "qdisk",
+				  .device_timeout_ms = device_timeout_ms,
+				  .device_votes = s->nodes - 1,
+				  .expected_votes = 2 * s->nodes - 1 };
 	struct qd_params p;
 
 	memset(&config, 0, sizeof(config));
@@ -135,7 +146,9 @@ static uint32_t accepted_device_timeout(const struct sim_setup *s, uint32_t devi
 		f.node[i].node_id = i + 1;
 		f.node[i].votes = 1;
 	}
-	return qd_params_resolve(&config, &f, &p, &found) ? (uint32_t)qd_withdraw_timeout_ms(&s->timings) : p.device_timeout_ms;
+	return qd_params_resolve(&config, &f, &p, &found)
+		       ? (uint32_t)qd_withdraw_timeout_ms(&s->timings)
+		       : p.device_timeout_ms;
 }
 
 static bool quorate_3(struct sim_world *w)

@@ -69,9 +69,11 @@ SCENARIO(heartbeat_hidden_by_unreadable_slot_causes_no_early_eviction)
 		sim_disk_set_unreadable(w, 3, w->now);
 		begin = w->now;
 		sim_stage_pass(w, 7000);
-		EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 1, 3, begin) == 0, "it is evicted at once");
+		EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 1, 3, begin) == 0,
+		       "it is evicted at once");
 		sim_stage_pass(w, 3500);
-		EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 1, 3, begin) == 1, "it is never evicted");
+		EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 1, 3, begin) == 1,
+		       "it is never evicted");
 	}
 }
 
@@ -100,19 +102,21 @@ SCENARIO(eviction_that_did_not_land_is_repeated)
 	w->node[0].d.engine.state.params.allow_kill = false;
 	n->hang_until = w->now + 10500000;
 	while (!evicts_3(w) && w->now < n->hang_until)
-		sim_run(w, w->now + 50);	/* stop while the eviction is in flight */
+		sim_run(w, w->now + 50); /* stop while the eviction is in flight */
 	EXPECT(evicts_3(w), "it is not evicted");
 	for (uint32_t i = 0; i < SIM_WRITES; i++) {
-		if (w->storage.write[i].used && w->storage.write[i].slot == 3 && w->storage.write[i].node == 0)
+		if (w->storage.write[i].used && w->storage.write[i].slot == 3 &&
+		    w->storage.write[i].node == 0)
 			w->storage.write[i].error = w->storage.write[i].cancelled = true;
 	}
-	w->node[0].error_per_mille = 1000;	/* the master cannot retry yet */
+	w->node[0].error_per_mille = 1000; /* the master cannot retry yet */
 	while (w->now < n->hang_until || w->storage.completed[3] != w->now)
 		sim_run(w, w->now + 1);
 	sim_stage_pass(w, 2500);
 	w->node[0].error_per_mille = 0;
 	sim_stage_pass(w, 3000);
-	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION_AGAIN, 1, 3, 0) > 0, "it is not evicted again");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION_AGAIN, 1, 3, 0) > 0,
+	       "it is not evicted again");
 }
 
 static bool undone_2(struct sim_world *w)
@@ -154,7 +158,7 @@ static void slow_writes(struct sim_world *w, struct sim_node *n, uint64_t per_mi
 	uint64_t end = w->now + w->interval_us * per_mille / 1000;
 
 	while (w->now < end && !w->check.failed) {
-		n->latency = n->read_in_flight ? 450000 : 50000;	/* applies to its next I/O */
+		n->latency = n->read_in_flight ? 450000 : 50000; /* applies to its next I/O */
 		sim_run(w, w->now + w->interval_us / 200);
 	}
 }
@@ -173,7 +177,8 @@ SCENARIO(bidder_yields_to_slow_bidder_that_is_never_up)
 		for (uint32_t i = 0; i < 3; i++)
 			sim_boot(w, &w->node[i]);
 		slow_writes(w, n, 60000);
-		EXPECT(sim_master(w) == &w->node[1] && n->d.engine.state.role == QD_STATE_RUN, "the stage is not set");
+		EXPECT(sim_master(w) == &w->node[1] && n->d.engine.state.role == QD_STATE_RUN,
+		       "the stage is not set");
 		while (!n->read_in_flight)
 			slow_writes(w, n, 10);
 		/* So that its next read is the first after the score drops. */
@@ -224,11 +229,12 @@ static void stage_late_cast(struct sim_world *w)
 	n->want.allow_kill = n->d.engine.state.params.allow_kill = false;
 	sim_stage_networks(w, "abb");
 	sim_corosync_freeze(w, n);
-	sim_stage_pass(w, 8500);	/* any longer, and the daemon would kill corosync */
+	sim_stage_pass(w, 8500); /* any longer, and the daemon would kill corosync */
 	EXPECT(n->cs_thread.hung && n->cs_thread.current.cast, "no poll 1 hangs");
 	EXPECT(sim_all_quorate(w, 6), "the others are not quorate");
 	sim_corosync_resume(w, n);
-	EXPECT(n->cs_thread.echo.late_in_flight && n->co.members == 7, "it is not carried out while the token is lost");
+	EXPECT(n->cs_thread.echo.late_in_flight && n->co.members == 7,
+	       "it is not carried out while the token is lost");
 }
 
 /* The daemon must kill that corosync within two intervals and before the new membership, because
@@ -294,7 +300,8 @@ SCENARIO(node_that_boots_into_a_membership_change_keeps_its_corosync)
 		sim_run(w, begin + 1000 * joined_ms);
 		sim_stage_networks(w, "aba");
 		sim_stage_pass(w, 60000);
-		EXPECT(sim_stage_log_count(w, QD_LOGMSG_STALE_VOTE, 1, 0, begin) == 0, "its corosync is ended");
+		EXPECT(sim_stage_log_count(w, QD_LOGMSG_STALE_VOTE, 1, 0, begin) == 0,
+		       "its corosync is ended");
 		EXPECT(sim_all_quorate(w, 5), "it does not come back");
 	}
 }
@@ -302,7 +309,8 @@ SCENARIO(node_that_boots_into_a_membership_change_keeps_its_corosync)
 /* One of three nodes is off. Another one reboots into a separate network within the token timeout,
  * and the master's path hangs. The master's corosync still reports a view that contains the
  * rebooted node. The checker verifies no-split-brain. */
-static void boots_beside_a_hanging_master(struct sim_world *w, struct sim_setup s, uint64_t hangs_us)
+static void boots_beside_a_hanging_master(struct sim_world *w, struct sim_setup s,
+					  uint64_t hangs_us)
 {
 	for (uint64_t hang_ms = 1000; hang_ms <= 3000; hang_ms += 250) {
 		uint64_t begin;
@@ -336,7 +344,8 @@ SCENARIO(rebooted_node_has_no_vote_alone_while_an_old_view_may_count_it)
 /* Return true if the node will win its bid when the read in flight completes. */
 static bool reads_to_win(const struct sim_world *w, const struct sim_node *n)
 {
-	return n->read_in_flight && n->d.engine.state.elect.bid_ticks + 1 == w->setup.timings.master_wait;
+	return n->read_in_flight &&
+	       n->d.engine.state.elect.bid_ticks + 1 == w->setup.timings.master_wait;
 }
 
 /* The network is split, and the master's daemon is restarted. The other node wins the election, but
@@ -353,17 +362,20 @@ SCENARIO(bidder_whose_write_hangs_is_not_master_beside_a_node_that_starts)
 		sim_stage_networks(w, "ab");
 		sim_stage_pass(w, 100000);
 		sim_daemon_stop(w, &w->node[0]);
-		for (uint64_t end = w->now + sim_cycles(w, 20); w->now < end && !w->check.failed && !reads_to_win(w, winner);)
+		for (uint64_t end = w->now + sim_cycles(w, 20);
+		     w->now < end && !w->check.failed && !reads_to_win(w, winner);)
 			sim_run(w, w->now + 50);
 		EXPECT(reads_to_win(w, winner), "it does not bid");
 		winner->slow_per_mille = 1000;
 		winner->slow_us = 6000000;
 		sim_stage_pass(w, 100);
 		winner->slow_per_mille = 0;
-		EXPECT(sim_master(w) == winner && winner->own_writes, "it has not won, or that is written");
+		EXPECT(sim_master(w) == winner && winner->own_writes,
+		       "it has not won, or that is written");
 		sim_daemon_start(w, &w->node[0]);
 		sim_stage_pass(w, 100000);
 		EXPECT(!w->check.failed, w->check.text);
-		EXPECT(sim_all_quorate(w, 1) + sim_all_quorate(w, 2) == 1, "not one side is quorate");
+		EXPECT(sim_all_quorate(w, 1) + sim_all_quorate(w, 2) == 1,
+		       "not one side is quorate");
 	}
 }

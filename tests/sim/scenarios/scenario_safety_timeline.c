@@ -36,7 +36,8 @@ SCENARIO(safety_timeline_of_the_manual_page)
 		EXPECT(!w->node[2].co.reported_quorate, "node 3 has not waited");
 	}
 	EXPECT(sim_stage_log_count(w, QD_LOGMSG_BID_HELD, 3, 0, last) > 0, "node 3 has not bid");
-	EXPECT(sim_stage_log_time(w, QD_LOGMSG_BID_HELD, 3, last) - last <= 2000000, "node 3 has bid late");
+	EXPECT(sim_stage_log_time(w, QD_LOGMSG_BID_HELD, 3, last) - last <= 2000000,
+	       "node 3 has bid late");
 	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_START, 3, 0, last) == 0, "a loser fences");
 	EXPECT(sim_stage_until(w, 20, master_3), "node 3 is not master");
 	blocked = w->now;

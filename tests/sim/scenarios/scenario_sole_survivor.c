@@ -108,7 +108,8 @@ SCENARIO(sole_survivor_releases_its_lease_when_another_node_starts)
 		sim_stage_pass(w, 8 * SECOND);
 		hangs(w, &w->node[0], 600);
 		sim_stage_pass(w, 30 * SECOND);
-		EXPECT(sim_all_quorate(w, 2) && !sim_all_quorate(w, 1), "the newcomer waits for a lease that is over");
+		EXPECT(sim_all_quorate(w, 2) && !sim_all_quorate(w, 1),
+		       "the newcomer waits for a lease that is over");
 	}
 }
 
@@ -130,7 +131,8 @@ SCENARIO(starting_node_fences_or_waits_out_a_dead_sole_survivor)
 			sim_stage_pass(w, SECOND);
 			seconds++;
 		}
-		EXPECT(s.fencing ? seconds <= 25 : seconds >= 40 && seconds <= 65, "it waits for another time than it must");
+		EXPECT(s.fencing ? seconds <= 25 : seconds >= 40 && seconds <= 65,
+		       "it waits for another time than it must");
 	}
 }
 
@@ -138,7 +140,8 @@ SCENARIO(starting_node_fences_or_waits_out_a_dead_sole_survivor)
  * before a normal start had watched the disk and won an election. */
 SCENARIO(sole_survivor_keeps_quorum_during_reexec)
 {
-	struct sim_setup s[] = { sim_stage_default_times(2), sim_stage_default_times(3), sim_stage_setup(2) };
+	struct sim_setup s[] = { sim_stage_default_times(2), sim_stage_default_times(3),
+				 sim_stage_setup(2) };
 
 	for (unsigned i = 0; i < sizeof(s) / sizeof(s[0]); i++) {
 		alone(w, &s[i]);

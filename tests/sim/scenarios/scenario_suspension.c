@@ -41,7 +41,8 @@ SCENARIO(dead_node_is_fenced_only_when_pacemaker_resumes_fencing)
 	/* The last block of node 3 still reports the suspension, which must not prolong it. */
 	pacemaker_reports(w, 3, QD_PACEMAKER_FENCES);
 	sim_stage_pass(w, 5000);
-	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_START, 1, 3, 0) == 1, "the dead node is not fenced");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_START, 1, 3, 0) == 1,
+	       "the dead node is not fenced");
 }
 
 SCENARIO(master_without_pacemaker_follows_a_peer_and_still_fences_on_request)
@@ -49,10 +50,12 @@ SCENARIO(master_without_pacemaker_follows_a_peer_and_still_fences_on_request)
 	stage_three_nodes(w);
 	pacemaker_reports(w, 4, QD_PACEMAKER_SUSPENDS);
 	node_3_dies(w);
-	EXPECT(!master_acted_on(w, 3), "the master ignores the suspension that node 3 has reported");
+	EXPECT(!master_acted_on(w, 3),
+	       "the master ignores the suspension that node 3 has reported");
 	qd_engine_fence(&w->node[0].d.engine, 3, /* lun */ false);
 	sim_stage_pass(w, 100000);
-	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 1, 3, 0) == 1, "the request is not carried out");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 1, 3, 0) == 1,
+	       "the request is not carried out");
 	EXPECT(!w->node[0].d.engine.state.suspension.active, "a fenced node suspends fencing");
 }
 

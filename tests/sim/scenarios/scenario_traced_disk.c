@@ -46,13 +46,15 @@ TRACED_SCENARIO(disk_returns_for_one_node_first)
 	hang(w, &w->node[2], 400);
 	sim_stage_pass(w, 160000);
 	EXPECT(w->node[0].on && w->node[1].on, "nodes 1 and 2 do not live on");
-	EXPECT(sim_stage_log_count(w, QD_LOGMSG_PATH_TIMEOUT, 0, 3, 0) > 0, "node 3 is not given up");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_PATH_TIMEOUT, 0, 3, 0) > 0,
+	       "node 3 is not given up");
 }
 
 /* Each read and each write of node 2 takes longer than an interval. */
 static void slow_for(struct sim_world *w, uint64_t cycles)
 {
-	sim_trace_add(w, 2, "its LUN takes 240 ms for each read and each write, for %llu intervals", cycles, 0, 0);
+	sim_trace_add(w, 2, "its LUN takes 240 ms for each read and each write, for %llu intervals",
+		      cycles, 0, 0);
 	w->node[1].latency = 240000;
 	sim_stage_pass(w, 1000 * cycles);
 	sim_trace_add(w, 2, "its LUN is as quick as before", 0, 0, 0);
@@ -91,7 +93,8 @@ TRACED_SCENARIO(duplicate_id)
 	EXPECT(sim_all_quorate(w, 3), "the two real nodes are not quorate");
 	w->trace.origin = w->now;
 	w->trace.origin_line = w->trace.count;
-	sim_trace_add(w, 0, "a third machine is configured as node 2 too, on another network", 0, 0, 0);
+	sim_trace_add(w, 0, "a third machine is configured as node 2 too, on another network", 0, 0,
+		      0);
 	sim_boot(w, &w->node[2]);
 	sim_stage_pass(w, 12000);
 	EXPECT(w->node[1].exited || w->node[2].exited, "both nodes 2 go on");
@@ -111,13 +114,16 @@ TRACED_SCENARIO(undead)
 	w->setup.liar = 3;
 	for (uint32_t i = 0; i < 3; i++)
 		w->node[i].d.engine.state.params.allow_kill = false;
-	sim_stage_pass(w, 2000);	/* let the lie record a block */
+	sim_stage_pass(w, 2000); /* let the lie record a block */
 	while (w->storage.completed[3] != w->now)
 		sim_run(w, w->now + 1);
 	w->trace.origin = w->now;
 	w->trace.origin_line = w->trace.count;
 	EXPECT(sim_disk_block(w, 3, &block), "no block of node 3");
-	sim_trace_add(w, 0, "an eviction of node 3 stands on the LUN, and node 3 is shown its block from before", 0, 0, 0);
+	sim_trace_add(
+		w, 0,
+		"an eviction of node 3 stands on the LUN, and node 3 is shown its block from before",
+		0, 0, 0);
 	block.state = QD_STATE_EVICTED;
 	block.writer_id = 1;
 	block.ext.victim_incarnation = block.incarnation;

@@ -46,9 +46,18 @@ static void split(struct sim_world *w, uint32_t nodes, const char *groups)
 	EXPECT(sim_stage_until(w, 30, sim_stage_settled), "the cluster does not come together");
 }
 
-TRACED_SCENARIO(split_master_alone) { split(w, 3, "abb"); }
-TRACED_SCENARIO(split_master_in_majority) { split(w, 3, "aab"); }
-TRACED_SCENARIO(split_equal_sides) { split(w, 4, "abba"); }
+TRACED_SCENARIO(split_master_alone)
+{
+	split(w, 3, "abb");
+}
+TRACED_SCENARIO(split_master_in_majority)
+{
+	split(w, 3, "aab");
+}
+TRACED_SCENARIO(split_equal_sides)
+{
+	split(w, 4, "abba");
+}
 
 TRACED_SCENARIO(sole_survivor)
 {
@@ -119,12 +128,19 @@ TRACED_SCENARIO(master_wins_with_two_nodes)
 }
 
 /* Write a block as an earlier incarnation of the node would have left it. */
-static void leave_block(struct sim_world *w, uint32_t id, enum qd_node_state state, uint32_t flags, qd_mask view)
+static void leave_block(struct sim_world *w, uint32_t id, enum qd_node_state state, uint32_t flags,
+			qd_mask view)
 {
-	struct qd_block block = { .node_id = id, .writer_id = id, .state = state, .has_ext = true,
+	struct qd_block block = { .node_id = id,
+				  .writer_id = id,
+				  .state = state,
+				  .has_ext = true,
 				  .incarnation = 100 + id,
-				  .ext = { .heartbeat_seq = 9, .interval_ms = w->setup.timings.interval_ms,
-					   .tko = w->setup.timings.tko, .flags = flags, .view = view } };
+				  .ext = { .heartbeat_seq = 9,
+					   .interval_ms = w->setup.timings.interval_ms,
+					   .tko = w->setup.timings.tko,
+					   .flags = flags,
+					   .view = view } };
 
 	qd_block_encode(&block, w->storage.image + (size_t)id * QD_SLOT_BYTES, SIM_SECTOR);
 }
@@ -132,14 +148,19 @@ static void leave_block(struct sim_world *w, uint32_t id, enum qd_node_state sta
 SCENARIO(cold_start_with_stale_blocks)
 {
 	sim_traced_empty(w, sim_traced_setup(3));
-	sim_trace_add(w, 0, "the power is back; on the LUN stand node 1 running, node 2 master, node 3 running", 0, 0, 0);
+	sim_trace_add(
+		w, 0,
+		"the power is back; on the LUN stand node 1 running, node 2 master, node 3 running",
+		0, 0, 0);
 	leave_block(w, 1, QD_STATE_RUN, 0, 0);
 	leave_block(w, 2, QD_STATE_MASTER, 0, 0);
 	leave_block(w, 3, QD_STATE_RUN, 0, 0);
 	sim_traced_boot(w, 1);
 	EXPECT(sim_stage_until(w, 120, sim_stage_has_master), "node 1 is not master alone");
-	EXPECT(w->now >= 1000 * qd_vote_expiry_wait_ms(&w->node[0].d.params), "the others may still count it as it was");
-	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0, "a node that has not started is evicted");
+	EXPECT(w->now >= 1000 * qd_vote_expiry_wait_ms(&w->node[0].d.params),
+	       "the others may still count it as it was");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0,
+	       "a node that has not started is evicted");
 	sim_traced_boot(w, 6);
 	EXPECT(sim_stage_until(w, 40, sim_stage_settled), "the cluster does not come together");
 }
@@ -151,7 +172,8 @@ TRACED_SCENARIO(voting_mark_waited_for)
 	leave_block(w, 2, QD_STATE_MASTER, QD_EXT_VOTING, 2);
 	sim_traced_boot(w, 1);
 	EXPECT(sim_stage_until(w, 120, sim_stage_has_master), "node 1 waits for ever");
-	EXPECT(w->now >= 1000 * qd_vote_expiry_wait_ms(&w->node[0].d.params), "it does not wait for Z");
+	EXPECT(w->now >= 1000 * qd_vote_expiry_wait_ms(&w->node[0].d.params),
+	       "it does not wait for Z");
 	sim_stage_pass(w, 3000);
 }
 
@@ -160,7 +182,8 @@ TRACED_SCENARIO(two_masters)
 	sim_traced_begin(w, sim_traced_setup(3));
 	sim_trace_add(w, 2, "takes itself for master, by hand: no rule leads there", 0, 0, 0);
 	w->node[1].d.engine.state.role = QD_STATE_MASTER;
-	EXPECT(sim_stage_until(w, 1, sim_stage_settled) || sim_stage_until(w, 30, sim_stage_settled),
+	EXPECT(sim_stage_until(w, 1, sim_stage_settled) ||
+		       sim_stage_until(w, 30, sim_stage_settled),
 	       "the cluster does not come together");
 	sim_stage_pass(w, 5000);
 	EXPECT(sim_master(w) == &w->node[0], "the higher id has not given way");

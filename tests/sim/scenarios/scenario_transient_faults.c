@@ -96,7 +96,8 @@ SCENARIO(node_with_hung_path_is_not_fenced_when_another_node_dies)
 		sim_stage_pass(w, 60 * SECOND);
 		EXPECT(machines_off(w) == 4, "the living one is fenced");
 		EXPECT(sim_all_quorate(w, 3), "the living are not quorate");
-		EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 0, 3, 0) > 0, "the dead one is not fenced");
+		EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 0, 3, 0) > 0,
+		       "the dead one is not fenced");
 	}
 }
 
@@ -125,7 +126,8 @@ SCENARIO(node_that_dies_while_the_other_path_hangs_is_fenced_afterwards)
 	sim_stage_pass(w, 1500); /* let the survivor read the last heartbeat */
 	w->node[1].hang_until = in_seconds(w, 12);
 	sim_stage_pass(w, 40 * SECOND);
-	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 2, 1, 0) == 1, "the dead one is not fenced");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 2, 1, 0) == 1,
+	       "the dead one is not fenced");
 	EXPECT(sim_all_quorate(w, 2), "the survivor is not quorate");
 }
 
@@ -170,7 +172,8 @@ SCENARIO(node_that_dies_is_fenced_after_the_token)
 		sim_power_off(w, &w->node[i], "dies");
 		sim_stage_pass(w, 20 * SECOND);
 		at = sim_stage_log_time(w, QD_LOGMSG_FENCE_START, 0, begin);
-		EXPECT(at >= begin + 2700000 && at <= begin + 3400000, "fencing does not begin with the token's end");
+		EXPECT(at >= begin + 2700000 && at <= begin + 3400000,
+		       "fencing does not begin with the token's end");
 		EXPECT(sim_all_quorate(w, 2u >> i), "the survivor is not quorate");
 	}
 }
@@ -248,7 +251,8 @@ SCENARIO(master_that_recovers_during_its_replacement_causes_no_split_brain)
 			sim_stage_networks(w, "abb");
 			sim_stage_pass(w, 9 * SECOND);
 			EXPECT(!w->check.failed, w->check.text);
-			EXPECT(sim_all_quorate(w, 1) + sim_all_quorate(w, 6) == 1, "not one side is quorate");
+			EXPECT(sim_all_quorate(w, 1) + sim_all_quorate(w, 6) == 1,
+			       "not one side is quorate");
 		}
 	}
 }

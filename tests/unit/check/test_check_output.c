@@ -10,10 +10,9 @@
 
 static char shown[65536], wanted[65536];
 
-static const char bad_inside[] =
-	"<cman two_node=\"1\"/><totem token=\"9000\"/>" NODES("")
-	"<quorumd label=\"l\" interval=\"1\" tko=\"10\" votes=\"2\" device=\"/dev/md0\" reboot=\"0\">"
-	"<heuristic program=\"ping -c1 -t1 192.0.2.1\" interval=\"3\" tko=\"4\"/></quorumd>";
+static const char bad_inside[] = "<cman two_node=\"1\"/><totem token=\"9000\"/>" NODES(
+	"") "<quorumd label=\"l\" interval=\"1\" tko=\"10\" votes=\"2\" device=\"/dev/md0\" reboot=\"0\">"
+	    "<heuristic program=\"ping -c1 -t1 192.0.2.1\" interval=\"3\" tko=\"4\"/></quorumd>";
 
 static void gather_bad(void)
 {
@@ -34,7 +33,8 @@ static void show(bool json)
 		char *at = strstr(report.finding[i].text, conf_path);
 
 		if (at)
-			(void)memmove(at, at + strlen(conf_path), strlen(at + strlen(conf_path)) + 1);
+			(void)memmove(at, at + strlen(conf_path),
+				      strlen(at + strlen(conf_path)) + 1);
 	}
 	(json ? tool_check_json : tool_check_show)(&inputs, &report, f);
 	assert_int_equal(fclose(f), 0);
@@ -87,8 +87,11 @@ TEST(timing_chart_fits_its_buffer_for_extreme_timings)
 
 	for (unsigned i = 0; i < 3; i++) {
 		for (unsigned k = 0; k < 3; k++) {
-			struct qd_params p = { .timings = { .interval_ms = intervals[i], .tko = cycles[k],
-						      .master_wait = cycles[k], .tko_up = 2, .upgrade_wait = 2 },
+			struct qd_params p = { .timings = { .interval_ms = intervals[i],
+							    .tko = cycles[k],
+							    .master_wait = cycles[k],
+							    .tko_up = 2,
+							    .upgrade_wait = 2 },
 					       .token_ms = 30 };
 
 			check_timing_chart(&p, "# ", text);

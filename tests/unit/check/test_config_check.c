@@ -19,13 +19,15 @@ static void assert_only(const char *name, enum qd_severity severity, const char 
 	check_configuration(&inputs, &report);
 	for (unsigned i = 0; i < report.count; i++) {
 		if (strcmp(report.finding[i].name, name) != 0)
-			fail_msg("%s: besides %s: %s", name, report.finding[i].name, report.finding[i].text);
+			fail_msg("%s: besides %s: %s", name, report.finding[i].name,
+				 report.finding[i].text);
 	}
 	if (!find_name(name) || !strstr(find_name(name)->text, text))
 		fail_msg("no %s that says \"%s\"", name, text);
 	assert_int_equal(find_name(name)->severity, severity);
 	assert_int_equal(report.errors > 0, severity == QD_SEV_ERROR);
-	assert_true(strcmp(name, "law") == 0 || strcmp(name, "notice") == 0 || find_name(name)->remedy[0]);
+	assert_true(strcmp(name, "law") == 0 || strcmp(name, "notice") == 0 ||
+		    find_name(name)->remedy[0]);
 }
 
 TEST(good_configuration_has_no_findings)
@@ -39,7 +41,7 @@ TEST(good_configuration_has_no_findings)
 
 /* ---- Mistakes in the configuration file ---- */
 
-#define TOTEM "<totem token=\"21000\"/>"
+#define TOTEM	 "<totem token=\"21000\"/>"
 #define WATCHDOG "watchdog=\"/dev/watchdog\" "
 
 static const struct row {
@@ -49,35 +51,50 @@ static const struct row {
 } rows[] = {
 	{ "law", QD_SEV_ERROR, "too slow for configured token timeout",
 	  "<totem token=\"20500\"/>" NODES("") QUORUMD(WATCHDOG "master_wait=\"9\"", PING) },
-	{ "law", QD_SEV_WARNING, "Master-wins mode disabled", TOTEM NODES("") QUORUMD(WATCHDOG "master_wins=\"1\"", PING) },
-	{ "law", QD_SEV_WARNING, "both label and device", TOTEM NODES("") QUORUMD(WATCHDOG "device=\"/dev/sdb\"", PING) },
+	{ "law", QD_SEV_WARNING, "Master-wins mode disabled",
+	  TOTEM NODES("") QUORUMD(WATCHDOG "master_wins=\"1\"", PING) },
+	{ "law", QD_SEV_WARNING, "both label and device",
+	  TOTEM NODES("") QUORUMD(WATCHDOG "device=\"/dev/sdb\"", PING) },
 	{ "law", QD_SEV_ERROR, "remedy: leave it out",
 	  "<cman expected_votes=\"2\"/>" TOTEM NODES("") QUORUMD(WATCHDOG, PING) },
 	{ "notice", QD_SEV_INFO, "two_node=\"1\" is dropped",
 	  "<cman two_node=\"1\"/>" TOTEM NODES("") QUORUMD(WATCHDOG, PING) },
 	{ "notice", QD_SEV_INFO, "two_node=\"1\" and expected_votes=\"1\" are dropped",
 	  "<cman two_node=\"1\" expected_votes=\"1\"/>" TOTEM NODES("") QUORUMD(WATCHDOG, PING) },
-	{ "notice", QD_SEV_INFO, "use_uptime=\"0\" has no effect", TOTEM NODES("") QUORUMD(WATCHDOG "use_uptime=\"0\"", PING) },
+	{ "notice", QD_SEV_INFO, "use_uptime=\"0\" has no effect",
+	  TOTEM NODES("") QUORUMD(WATCHDOG "use_uptime=\"0\"", PING) },
 	{ "token-guide", QD_SEV_INFO, "not above 2 * interval * tko = 20000 ms",
 	  "<totem token=\"20000\"/>" NODES("") QUORUMD(WATCHDOG, PING) },
-	{ "node-votes", QD_SEV_WARNING, "node 1 has 2 votes", TOTEM NODES("votes=\"2\"") QUORUMD(WATCHDOG, PING) },
+	{ "node-votes", QD_SEV_WARNING, "node 1 has 2 votes",
+	  TOTEM NODES("votes=\"2\"") QUORUMD(WATCHDOG, PING) },
 	{ "law", QD_SEV_WARNING, "a failure moves the mastership after up to 49000 ms",
-	  TOTEM NODES("") QUORUMD(WATCHDOG, "<heuristic program=\"true\" interval=\"2\" tko=\"15\"/>") },
+	  TOTEM NODES("")
+		  QUORUMD(WATCHDOG, "<heuristic program=\"true\" interval=\"2\" tko=\"15\"/>") },
 	{ "ping-deadline", QD_SEV_WARNING, "without -w ping",
 	  TOTEM NODES("") QUORUMD(WATCHDOG, "<heuristic program=\"ping -c1 r\"/>") },
 	{ "ping-ttl", QD_SEV_WARNING, "-t of ping is the time to live",
-	  TOTEM NODES("") QUORUMD(WATCHDOG, "<heuristic program=\"/usr/bin/ping -c1 -t1 -w1 r\"/>") },
-	{ "reboot", QD_SEV_WARNING, "reboot is off", TOTEM NODES("") QUORUMD(WATCHDOG "reboot=\"0\"", PING) },
-	{ "allow-kill", QD_SEV_WARNING, "allow_kill is off", TOTEM NODES("") QUORUMD(WATCHDOG "allow_kill=\"0\"", PING) },
+	  TOTEM NODES("")
+		  QUORUMD(WATCHDOG, "<heuristic program=\"/usr/bin/ping -c1 -t1 -w1 r\"/>") },
+	{ "reboot", QD_SEV_WARNING, "reboot is off",
+	  TOTEM NODES("") QUORUMD(WATCHDOG "reboot=\"0\"", PING) },
+	{ "allow-kill", QD_SEV_WARNING, "allow_kill is off",
+	  TOTEM NODES("") QUORUMD(WATCHDOG "allow_kill=\"0\"", PING) },
 	{ "no-watchdog", QD_SEV_INFO, "no watchdog", TOTEM NODES("") QUORUMD("", PING) },
 	{ "no-fencing", QD_SEV_WARNING, "node n2 has no fence method",
-	  TOTEM "<clusternodes>" NODE("n1", "1", "") "<clusternode name=\"n2\" nodeid=\"2\"/></clusternodes>"
-	  "<fencedevices><fencedevice name=\"d\" agent=\"fence_x\"/></fencedevices>" QUORUMD(WATCHDOG, PING) },
+	  TOTEM "<clusternodes>" NODE(
+		  "n1", "1",
+		  "") "<clusternode name=\"n2\" nodeid=\"2\"/></clusternodes>"
+		      "<fencedevices><fencedevice name=\"d\" agent=\"fence_x\"/></fencedevices>" QUORUMD(
+			      WATCHDOG, PING) },
 	{ "last-man", QD_SEV_WARNING, "with 1 votes of the device and 3 of the nodes",
-	  TOTEM "<clusternodes>" NODE("n1", "1", "") NODE("n2", "2", "") NODE("n3", "3", "") "</clusternodes>"
-	  "<fencedevices><fencedevice name=\"d\" agent=\"fence_x\"/></fencedevices>" QUORUMD(WATCHDOG, PING) },
+	  TOTEM "<clusternodes>" NODE("n1", "1", "") NODE("n2", "2", "") NODE(
+		  "n3", "3",
+		  "") "</clusternodes>"
+		      "<fencedevices><fencedevice name=\"d\" agent=\"fence_x\"/></fencedevices>" QUORUMD(
+			      WATCHDOG, PING) },
 	{ "device-votes", QD_SEV_WARNING, "the device has 2 votes, the 2 nodes have 2",
-	  TOTEM NODES("") "<quorumd label=\"l\" interval=\"1\" tko=\"10\" votes=\"2\" " WATCHDOG ">" PING "</quorumd>" },
+	  TOTEM NODES("") "<quorumd label=\"l\" interval=\"1\" tko=\"10\" votes=\"2\" " WATCHDOG
+			  ">" PING "</quorumd>" },
 };
 
 TEST(check_reports_each_configuration_mistake_separately)
@@ -88,9 +105,10 @@ TEST(check_reports_each_configuration_mistake_separately)
 	}
 }
 
-CASE(check_does_not_mistake_other_programs_for_ping, NULL, gather(TOTEM NODES("")
+CASE(check_does_not_mistake_other_programs_for_ping, NULL,
+     gather(TOTEM NODES("")
 		    QUORUMD(WATCHDOG, "<heuristic program=\"qdisk-ping r\"/><heuristic "
-				 "program=\"/x/fping r\"/><heuristic program=\"pingpong\"/>")),
+				      "program=\"/x/fping r\"/><heuristic program=\"pingpong\"/>")),
      check_configuration(&inputs, &report), is(report.count, 0))
 
 /* ---- Problems of the host and the quorum disk ---- */
@@ -100,7 +118,9 @@ TEST(check_reports_an_error_if_the_disk_is_not_truly_shared)
 	static const struct {
 		enum check_kind kind;
 		const char *text;
-	} kinds[] = { { CHECK_DRBD, "DRBD" }, { CHECK_MD, "md array" }, { CHECK_MIRROR, "LVM mirror" },
+	} kinds[] = { { CHECK_DRBD, "DRBD" },
+		      { CHECK_MD, "md array" },
+		      { CHECK_MIRROR, "LVM mirror" },
 		      { CHECK_NETWORK_FILE, "network or FUSE file system" } };
 
 	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
@@ -157,8 +177,8 @@ CASE(check_reports_an_error_if_the_disk_has_a_partition_table, NULL, good(),
      (void)snprintf(inputs.disk.content, sizeof(inputs.disk.content), "dos partition table"),
      assert_only("lun-shared", QD_SEV_ERROR, "and over it dos partition table"))
 
-CASE(check_reports_an_error_if_a_node_name_resolves_to_loopback, NULL, good(), inputs.loopback_name = "n1",
-     inputs.loopback_address = "127.0.1.1",
+CASE(check_reports_an_error_if_a_node_name_resolves_to_loopback, NULL, good(),
+     inputs.loopback_name = "n1", inputs.loopback_address = "127.0.1.1",
      assert_only("node-loopback", QD_SEV_ERROR, "/etc/hosts: n1 is 127.0.1.1"))
 
 TEST(check_reports_an_error_if_a_watchdog_is_configured_while_sbd_runs)
@@ -171,8 +191,9 @@ TEST(check_reports_an_error_if_a_watchdog_is_configured_while_sbd_runs)
 	assert_int_equal(report.count, 0);
 }
 
-CASE(check_reports_an_error_if_sync_timeout_exceeds_the_sbd_watchdog_timeout, NULL, good(), config.watchdog[0] = '\0',
-     corosync.sbd_watchdog_ms = 5000, (void)qd_params_resolve(&config, &corosync, &params, &param_findings),
+CASE(check_reports_an_error_if_sync_timeout_exceeds_the_sbd_watchdog_timeout, NULL, good(),
+     config.watchdog[0] = '\0', corosync.sbd_watchdog_ms = 5000,
+     (void)qd_params_resolve(&config, &corosync, &params, &param_findings),
      assert_only("law", QD_SEV_ERROR, "longer than sbd's watchdog timeout of 5000"))
 
 TEST(check_reports_pacemaker_with_fencing_disabled_or_quorum_ignored)
@@ -197,7 +218,8 @@ TEST(check_reports_an_error_if_pacemaker_and_qdiskd_delegate_fencing_to_each_oth
 	check_configuration(&inputs, &report);
 	assert_int_equal(report.count, 0); /* qdiskd uses the fence methods in cluster.conf */
 	config.fence = QD_FENCE_PACEMAKER;
-	assert_only("fence-circle", QD_SEV_ERROR, "which asks qdiskd, which asks Pacemaker: nothing fences");
+	assert_only("fence-circle", QD_SEV_ERROR,
+		    "which asks qdiskd, which asks Pacemaker: nothing fences");
 	config.fence = QD_FENCE_AUTO;
 	for (uint32_t i = 0; i < config.node_count; i++)
 		config.node[i].method_count = 0;
@@ -227,7 +249,8 @@ TEST(check_turns_the_output_of_the_agent_check_into_findings)
 
 	good();
 	inputs.agents = &agents;
-	(void)snprintf(agents.line[0], CHECK_LINE_LEN, "error agent-missing: f:3: node n1: agent fence_x: TEXT; remedy: R");
+	(void)snprintf(agents.line[0], CHECK_LINE_LEN,
+		       "error agent-missing: f:3: node n1: agent fence_x: TEXT; remedy: R");
 	assert_only("agent-missing", QD_SEV_ERROR, "f:3: node n1: agent fence_x: TEXT");
 	assert_string_equal(find_name("agent-missing")->text, "f:3: node n1: agent fence_x: TEXT");
 	assert_string_equal(find_name("agent-missing")->remedy, "R");
@@ -243,8 +266,8 @@ TEST(check_turns_the_output_of_the_agent_check_into_findings)
 	assert_int_equal(report.warnings, 1);
 }
 
-CASE(check_warns_of_missing_fencing_without_cluster_conf_and_pacemaker, NULL, good(), config.corosync_conf_only = true,
-     config.node_count = 0,
+CASE(check_warns_of_missing_fencing_without_cluster_conf_and_pacemaker, NULL, good(),
+     config.corosync_conf_only = true, config.node_count = 0,
      assert_only("no-fencing", QD_SEV_WARNING, "corosync.conf has no fence methods"),
      inputs.pacemaker = true, check_configuration(&inputs, &report), is(report.count, 0))
 
@@ -261,8 +284,9 @@ TEST(check_counts_findings_that_do_not_fit_in_the_report)
 	config.notice_count = QD_NOTICES_MAX;
 	config.heuristic_count = QD_HEURISTICS_MAX;
 	for (unsigned i = 0; i < QD_HEURISTICS_MAX; i++)
-		config.heuristic[i] = (struct qd_heuristic){ .program = "ping -t", .score = 1, .interval_ms = 20000,
-							     .tko = 9 };
+		config.heuristic[i] = (struct qd_heuristic){
+			.program = "ping -t", .score = 1, .interval_ms = 20000, .tko = 9
+		};
 	check_configuration(&inputs, &report);
 	assert_int_equal(report.count, CHECK_FINDINGS_MAX);
 	assert_int_equal(report.errors, QD_FINDINGS_MAX);

@@ -41,7 +41,8 @@ static void finds(const char *name, enum qd_severity severity, const char *text)
 	const struct check_finding *c = found(name);
 
 	if (!c || !strstr(c->text, text))
-		fail_msg("no %s that says \"%s\": %s", name, text, c ? c->text : v.report.finding[0].text);
+		fail_msg("no %s that says \"%s\": %s", name, text,
+			 c ? c->text : v.report.finding[0].text);
 	assert_int_equal(c->severity, severity);
 	assert_int_equal(v.report.errors, severity == QD_SEV_ERROR);
 	assert_int_equal(v.report.warnings, severity == QD_SEV_WARNING);
@@ -64,7 +65,8 @@ TEST(disk_report_recommends_a_longer_token_for_a_slow_disk, good_disk)
 	f.reads.latency = (struct qd_percentiles){ 60000, 100000, 150000 };
 	assert_null(found("lun-slow"));
 	f.reads.latency.p99_us = 180000;
-	finds("lun-slow", QD_SEV_WARNING, "takes 180 ms or more: more than half the interval of 200 ms");
+	finds("lun-slow", QD_SEV_WARNING,
+	      "takes 180 ms or more: more than half the interval of 200 ms");
 	assert_int_equal(v.token_ms, 5500);
 	has(found("lun-slow")->remedy, "token: 5500 in corosync.conf, section totem");
 	disk_report_defaults(v.token_ms, &other);
@@ -79,7 +81,8 @@ TEST(disk_report_has_an_error_if_io_stalled_for_too_long, good_disk)
 	f.writes.latency.max_us = 4900000;
 	assert_null(found("lun-slow"));
 	f.writes.latency.max_us = 7000000;
-	finds("lun-slow", QD_SEV_ERROR, "took 7000 ms: after 6200 ms without one a node loses its vote");
+	finds("lun-slow", QD_SEV_ERROR,
+	      "took 7000 ms: after 6200 ms without one a node loses its vote");
 	assert_true(v.token_ms > 3000);
 	disk_report_defaults(v.token_ms, &p);
 	assert_null(found("lun-slow"));
@@ -119,8 +122,9 @@ TEST(disk_report_explains_the_effect_of_path_timeouts, good_disk)
 	f.paths.iscsi_replace_s = 5; /* the recommended value, so there is no remedy */
 	finds("path-wait", QD_SEV_INFO, "up to 15 s");
 	assert_string_equal(found("path-wait")->remedy, "");
-	f.paths =
-		(struct disk_report_paths){ .count = 1, .iscsi_notice_s = 10, .iscsi_replace_s = 120 };
+	f.paths = (struct disk_report_paths){ .count = 1,
+					      .iscsi_notice_s = 10,
+					      .iscsi_replace_s = 120 };
 	finds("path-single", QD_SEV_INFO, "there is one path");
 }
 
@@ -162,11 +166,13 @@ TEST(disk_report_explains_why_the_disk_was_not_written, good_disk)
 		const char *name, *words;
 		enum qd_severity severity;
 	} rows[] = {
-		{ DISK_TEST_NO_NODE_ID, "only-read", "which node this is was not said", QD_SEV_INFO },
+		{ DISK_TEST_NO_NODE_ID, "only-read", "which node this is was not said",
+		  QD_SEV_INFO },
 		{ DISK_TEST_BUSY, "only-read", "this machine uses it", QD_SEV_INFO },
 		{ DISK_TEST_HEARTBEATS_SEEN, "only-read",
 		  "not written any more, since a cluster uses it: node 3 beats", QD_SEV_INFO },
-		{ DISK_TEST_DUPLICATE_ID, "node-twice", "n7 writes to the slot of node 1 too", QD_SEV_ERROR },
+		{ DISK_TEST_DUPLICATE_ID, "node-twice", "n7 writes to the slot of node 1 too",
+		  QD_SEV_ERROR },
 		{ DISK_TEST_RELABELED, "lun-label", "while the test ran", QD_SEV_ERROR },
 		{ DISK_TEST_READ_ONLY, "lun-read-only", "cannot be opened for writing: Read-only",
 		  QD_SEV_ERROR },

@@ -40,7 +40,8 @@ static void schema_load(void)
 /* Return 0 if the file matches the schema, 1 if it does not, or -EBADMSG if it is not XML. */
 static int schema_validate(const char *path)
 {
-	xmlDocPtr doc = xmlReadFile(path, NULL, XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
+	xmlDocPtr doc =
+		xmlReadFile(path, NULL, XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
 	int got = doc ? xmlRelaxNGValidateDoc(validator, doc) != 0 : -EBADMSG;
 
 	xmlFreeDoc(doc);
@@ -70,9 +71,11 @@ static unsigned check_files(const char *kind, int reader, int schema)
 		(void)snprintf(path, sizeof(path), CORPUS "%s", entry->d_name);
 		got = clusterconf_parse(path, &config, error, sizeof(error));
 		if (got != reader)
-			fail_msg("%s: the reader says %d: %s", entry->d_name, got, got ? error : "valid");
+			fail_msg("%s: the reader says %d: %s", entry->d_name, got,
+				 got ? error : "valid");
 		if (got && strncmp(error, path, strlen(path)) != 0)
-			fail_msg("%s: the refusal does not name the file: %s", entry->d_name, error);
+			fail_msg("%s: the refusal does not name the file: %s", entry->d_name,
+				 error);
 		got = schema_validate(path);
 		if (got != schema)
 			fail_msg("%s: the schema says %d", entry->d_name, got);
@@ -81,7 +84,11 @@ static unsigned check_files(const char *kind, int reader, int schema)
 	return files;
 }
 
-CASE(parser_and_schema_accept_valid_files, NULL, assert_in_range(check_files("good-", 0, 0), 8, 1000))
-CASE(parser_and_schema_reject_invalid_files, NULL, assert_in_range(check_files("bad-", -EINVAL, 1), 30, 1000))
-CASE(parser_rejects_errors_that_schema_cannot_express, NULL, assert_in_range(check_files("worse-", -EINVAL, 0), 12, 1000))
-CASE(parser_and_schema_reject_malformed_xml, NULL, assert_in_range(check_files("torn-", -EBADMSG, -EBADMSG), 4, 1000))
+CASE(parser_and_schema_accept_valid_files, NULL,
+     assert_in_range(check_files("good-", 0, 0), 8, 1000))
+CASE(parser_and_schema_reject_invalid_files, NULL,
+     assert_in_range(check_files("bad-", -EINVAL, 1), 30, 1000))
+CASE(parser_rejects_errors_that_schema_cannot_express, NULL,
+     assert_in_range(check_files("worse-", -EINVAL, 0), 12, 1000))
+CASE(parser_and_schema_reject_malformed_xml, NULL,
+     assert_in_range(check_files("torn-", -EBADMSG, -EBADMSG), 4, 1000))

@@ -129,8 +129,10 @@ TEST(invalid_command_line_gets_cman_error_message)
 
 TEST(join_options_are_parsed)
 {
-	assert_int_equal(parse("cman_tool -t 60 -w join -c alpha -n n1 -v 2 -e 3 -m 239.1.2.3 -p 6809 "
-			       "-N 4096 -k /key -C xmlconfig -X -P -o x -q -d2"), PARSE_RUN);
+	assert_int_equal(
+		parse("cman_tool -t 60 -w join -c alpha -n n1 -v 2 -e 3 -m 239.1.2.3 -p 6809 "
+		      "-N 4096 -k /key -C xmlconfig -X -P -o x -q -d2"),
+		PARSE_RUN);
 	assert_int_equal(o.timeout_s, 60);
 	assert_true(o.wait);
 	assert_true(o.wait_quorate);
@@ -169,9 +171,12 @@ TEST(check_option_is_matched_by_first_letter)
 		const char *line;
 		enum cman_tool_check check;
 	} table[] = {
-		{ "cman_tool join", CHECK_FAIL },	{ "cman_tool join -D", CHECK_NONE },
-		{ "cman_tool join -DWARN", CHECK_WARN }, { "cman_tool join -Dwhatever", CHECK_WARN },
-		{ "cman_tool join -DFail", CHECK_FAIL }, { "cman_tool join -DN", CHECK_NONE },
+		{ "cman_tool join", CHECK_FAIL },
+		{ "cman_tool join -D", CHECK_NONE },
+		{ "cman_tool join -DWARN", CHECK_WARN },
+		{ "cman_tool join -Dwhatever", CHECK_WARN },
+		{ "cman_tool join -DFail", CHECK_FAIL },
+		{ "cman_tool join -DN", CHECK_NONE },
 	};
 
 	for (size_t i = 0; i < sizeof(table) / sizeof(table[0]); i++) {
@@ -180,10 +185,10 @@ TEST(check_option_is_matched_by_first_letter)
 	}
 }
 
-CASE(leave_accepts_its_keywords_in_any_order, NULL, is(parse("cman_tool remove leave -w"), PARSE_RUN),
-     assert_true(o.leave_removed), assert_false(o.leave_forced),
-     is(parse("cman_tool leave force"), PARSE_RUN), assert_false(o.leave_removed),
-     assert_true(o.leave_forced))
+CASE(leave_accepts_its_keywords_in_any_order, NULL,
+     is(parse("cman_tool remove leave -w"), PARSE_RUN), assert_true(o.leave_removed),
+     assert_false(o.leave_forced), is(parse("cman_tool leave force"), PARSE_RUN),
+     assert_false(o.leave_removed), assert_true(o.leave_forced))
 CASE(version_number_of_a_reload_is_ignored_with_a_warning, NULL,
      is(parse("cman_tool version -r5"), PARSE_RUN), assert_true(o.reload),
      assert_string_equal(error, "cman_tool: the version number of -r is ignored, that of the "

@@ -15,7 +15,11 @@ static char error[CMAN_TOOL_ERROR_LEN];
 static struct cman_tool_options o;
 
 static const struct cman_tool_options nothing = {
-	.votes = -1, .expected = -1, .port = -1, .node_id = -1, .timeout_s = -1,
+	.votes = -1,
+	.expected = -1,
+	.port = -1,
+	.node_id = -1,
+	.timeout_s = -1,
 };
 
 /* Configure two nodes with one vote each and no quorum disk. */
@@ -26,7 +30,8 @@ static void two_nodes(void)
 	for (uint32_t i = 0; i < 2; i++) {
 		config.node[i].node_id = i + 1;
 		config.node[i].votes = 1;
-		(void)snprintf(config.node[i].name, sizeof(config.node[i].name), "n%u.example.com", i + 1);
+		(void)snprintf(config.node[i].name, sizeof(config.node[i].name), "n%u.example.com",
+			       i + 1);
 	}
 	error[0] = '\0';
 	o = nothing;
@@ -57,14 +62,16 @@ TEST(host_name_is_matched_to_node_in_same_order_as_cman, two_nodes)
 		{ "n2.other.org", "n2", "n2.example.com", 1 }, /* the short name is preferred */
 		{ "n2.other.org", "n2.example.com", "n2.example.com", 1 },
 		{ "n2.a", "n2.b", "n2.c", 0 }, /* the first of equal matches wins */
-		{ "N1", "N2", "n2", -1 }, /* matching is case-sensitive */
+		{ "N1", "N2", "n2", -1 },      /* matching is case-sensitive */
 		{ "n11", "n1x", "n1", -1 },
 		{ "192.0.2.1", "192.0.2.2", "n1", -1 },
 	};
 
 	for (size_t i = 0; i < sizeof(table) / sizeof(table[0]); i++) {
-		(void)snprintf(config.node[0].name, sizeof(config.node[0].name), "%s", table[i].first);
-		(void)snprintf(config.node[1].name, sizeof(config.node[1].name), "%s", table[i].second);
+		(void)snprintf(config.node[0].name, sizeof(config.node[0].name), "%s",
+			       table[i].first);
+		(void)snprintf(config.node[1].name, sizeof(config.node[1].name), "%s",
+			       table[i].second);
 		assert_int_equal(cman_tool_node_by_host(&config, table[i].host), table[i].node);
 	}
 }
@@ -134,5 +141,6 @@ TEST(two_node_mode_requires_two_nodes_with_one_vote_each, two_nodes)
 
 CASE(two_node_mode_is_ignored_with_a_quorum_disk, two_nodes, o.two_node = true,
      config.quorumd_line = 5, assert_true(override()), is(config.two_node, 0))
-CASE(join_without_configuration_is_rejected, two_nodes, o.no_config = true, assert_false(override()),
+CASE(join_without_configuration_is_rejected, two_nodes, o.no_config = true,
+     assert_false(override()),
      has(error, "-X: corosync 3 needs the list of all nodes, which is in cluster.conf"))

@@ -106,7 +106,8 @@ CASE(status_omits_device_votes_without_quorum_device, example, status.has_device
 CASE(status_flag_is_followed_by_a_space, example, extra.info.ei_flags = CMAN_EXTRA_FLAG_2NODE,
      has(status_text(), "\nFlags: 2node \n"))
 CASE(status_flags_are_in_cman_order, example, extra.info.ei_flags = 63,
-     has(status_text(), "\nFlags: 2node Shutdown Error DisallowedNodes DisallowedEnabled HaveState \n"))
+     has(status_text(),
+	 "\nFlags: 2node Shutdown Error DisallowedNodes DisallowedEnabled HaveState \n"))
 CASE(status_lists_ports_up_to_255_in_ascending_order, example, extra.info.ei_ports[1] = 1 << 3,
      extra.info.ei_ports[22] = 1 << 1, extra.info.ei_ports[31] = (char)0x80,
      has(status_text(), "\nPorts Bound: 0 11 177 255  \n"))
@@ -153,7 +154,10 @@ static const struct cman_tool_row rows[] = {
 
 static struct cman_tool_row row;
 
-static void node_1(void) { row = rows[1]; }
+static void node_1(void)
+{
+	row = rows[1];
+}
 
 TEST(nodes_as_a_list_is_byte_exact)
 {
@@ -186,9 +190,11 @@ CASE(nodes_with_addresses_shows_them_below_the_row, node_1, row.address_count = 
 			 "   1   M   2372   2026-11-21 19:54:40  n1.example.com\n       Addresses: "
 			 "192.0.2.1 198.51.100.1 \n"))
 CASE(nodes_without_addresses_shows_the_row, NULL,
-     assert_string_equal(row_text(&rows[2], NULL), "   2   X      0                        n2.example.com\n"))
+     assert_string_equal(row_text(&rows[2], NULL),
+			 "   2   X      0                        n2.example.com\n"))
 CASE(nodes_leaves_unknown_join_time_blank, node_1, row.node.cn_jointime.tv_sec = 0,
-     assert_string_equal(row_text(&row, NULL), "   1   M   2372                        n1.example.com\n"))
+     assert_string_equal(row_text(&row, NULL),
+			 "   1   M   2372                        n1.example.com\n"))
 
 TEST(nodes_with_columns_prints_a_space_after_each_value)
 {

@@ -223,7 +223,8 @@ TEST(cmap_key_is_split_at_its_number)
 	assert_true(text_split_key("nodelist.node.12.name", "nodelist.node.", &number, &field));
 	assert_int_equal(number, 12);
 	assert_string_equal(field, "name");
-	assert_true(text_split_key("runtime.members.4294967295.ip", "runtime.members.", &number, &field));
+	assert_true(text_split_key("runtime.members.4294967295.ip", "runtime.members.", &number,
+				   &field));
 	assert_int_equal(number, 4294967295u);
 }
 
@@ -259,14 +260,18 @@ TEST(member_address_is_the_first_of_the_list)
 TEST(invalid_member_address_has_length_0)
 {
 	static const char *const bad[] = { "",
-					   "ip(", "r(0) ip()", "ip(n1.example.com)", "ip(192.0.2.1",
+					   "ip(",
+					   "r(0) ip()",
+					   "ip(n1.example.com)",
+					   "ip(192.0.2.1",
 					   "ip(1111111111111111111111111111111111111111111111)" };
 
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
 		struct cman_node_address a = text_member_address(bad[i]);
 
 		assert_int_equal(a.cna_addrlen, 0);
-		assert_int_equal(((const struct sockaddr *)(const void *)a.cna_address)->sa_family, AF_INET);
+		assert_int_equal(((const struct sockaddr *)(const void *)a.cna_address)->sa_family,
+				 AF_INET);
 	}
 }
 

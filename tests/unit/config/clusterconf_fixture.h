@@ -81,7 +81,7 @@ static inline int parse_inside(const char *inside)
  * Assert that the parser rejected the file, and that the error names this line and contains all of
  * the given strings. If `line` is 0, the error must not name a line.
  */
-#define assert_rejected(status, line, ...)                                      \
+#define assert_rejected(status, line, ...) \
 	check_rejected(status, line, (const char *const[]){ __VA_ARGS__, NULL })
 
 static inline void check_rejected(int status, unsigned line, const char *const *texts)

@@ -21,38 +21,91 @@ struct row {
 };
 
 #define FLAGS "0, no, off, 1, yes, on"
-#define FLAG_ROW(field)                                                                      \
-	{ "quorumd", #field, Q(field), QD_UNSET, FLAGS,                                      \
-	  { { "0", 0 }, { "1", 1 }, { "no", 0 }, { "yes", 1 }, { "off", 0 }, { "on", 1 },    \
-	    { "YES", 1 } }, { "", "2", "-1", "true", "01", " 1", "y" } }
-#define CYCLES_ROW(field, min, below)                                                        \
-	{ "quorumd", #field, Q(field), QD_UNSET, "a whole number, " #min " .. 1000",         \
-	  { { #min, min }, { "10", 10 }, { "1000", 1000 }, { "007", 7 } },                   \
-	  { "", #below, "-1", "1001", "4294967301", "18446744073709551621", "3.5", "8x", "+8" } }
+#define FLAG_ROW(field)                                                         \
+	{                                                                       \
+		"quorumd", #field, Q(field), QD_UNSET, FLAGS,                   \
+			{ { "0", 0 },	{ "1", 1 },  { "no", 0 }, { "yes", 1 }, \
+			  { "off", 0 }, { "on", 1 }, { "YES", 1 } },            \
+		{                                                               \
+			"", "2", "-1", "true", "01", " 1", "y"                  \
+		}                                                               \
+	}
+#define CYCLES_ROW(field, min, below)                                                          \
+	{                                                                                      \
+		"quorumd", #field, Q(field), QD_UNSET, "a whole number, " #min " .. 1000",     \
+			{ { #min, min }, { "10", 10 }, { "1000", 1000 }, { "007", 7 } },       \
+		{                                                                              \
+			"", #below, "-1", "1001", "4294967301", "18446744073709551621", "3.5", \
+				"8x", "+8"                                                     \
+		}                                                                              \
+	}
 
 static const struct row rows[] = {
-	{ "quorumd", "interval", Q(interval_ms), QD_UNSET,
+	{ "quorumd",
+	  "interval",
+	  Q(interval_ms),
+	  QD_UNSET,
 	  "0.02 .. 60 seconds (\"1\", \"0.2\"), or with a unit (\"200ms\", \"2s\")",
-	  { { "1", 1000 }, { "0.2", 200 }, { "200ms", 200 }, { "2s", 2000 }, { ".25", 250 },
-	    { "0.02", 20 }, { "60", 60000 }, { "0.2500000", 250 } },
+	  { { "1", 1000 },
+	    { "0.2", 200 },
+	    { "200ms", 200 },
+	    { "2s", 2000 },
+	    { ".25", 250 },
+	    { "0.02", 20 },
+	    { "60", 60000 },
+	    { "0.2500000", 250 } },
 	  { "", "0", "-1", "0.0205", "19ms", "60.001", "1 s", "0.2ms", "1,5", "99999999999" } },
-	CYCLES_ROW(tko, 3, 2), CYCLES_ROW(tko_up, 1, 0), CYCLES_ROW(upgrade_wait, 1, 0),
+	CYCLES_ROW(tko, 3, 2),
+	CYCLES_ROW(tko_up, 1, 0),
+	CYCLES_ROW(upgrade_wait, 1, 0),
 	CYCLES_ROW(master_wait, 2, 1),
-	{ "quorumd", "votes", Q(votes), QD_UNSET, "a whole number, 1 .. 255",
-	  { { "1", 1 }, { "2", 2 }, { "255", 255 } }, { "", "0", "-1", "256", "one" } },
-	{ "quorumd", "min_score", Q(min_score), QD_UNSET, "a whole number, 0 .. 65535",
-	  { { "0", 0 }, { "3", 3 }, { "65535", 65535 } }, { "", "-1", "65536", "x" } },
-	FLAG_ROW(reboot), FLAG_ROW(allow_kill), FLAG_ROW(master_wins), FLAG_ROW(watchdog_outside),
-	{ "quorumd", "fence", Q(fence), QD_FENCE_AUTO, "auto, pacemaker, agents, lun, kill, none",
-	  { { "auto", QD_FENCE_AUTO }, { "agents", QD_FENCE_AGENTS }, { "kill", QD_FENCE_KILL },
-	    { "none", QD_FENCE_OFF } }, { "", "off", "stonith", "0" } },
-	{ "heuristic", "score", H(score), 1, "a whole number, 1 .. 65535",
-	  { { "1", 1 }, { "65535", 65535 } }, { "", "0", "-1", "65536", "x" } },
-	{ "heuristic", "interval", H(interval_ms), QD_UNSET,
+	{ "quorumd",
+	  "votes",
+	  Q(votes),
+	  QD_UNSET,
+	  "a whole number, 1 .. 255",
+	  { { "1", 1 }, { "2", 2 }, { "255", 255 } },
+	  { "", "0", "-1", "256", "one" } },
+	{ "quorumd",
+	  "min_score",
+	  Q(min_score),
+	  QD_UNSET,
+	  "a whole number, 0 .. 65535",
+	  { { "0", 0 }, { "3", 3 }, { "65535", 65535 } },
+	  { "", "-1", "65536", "x" } },
+	FLAG_ROW(reboot),
+	FLAG_ROW(allow_kill),
+	FLAG_ROW(master_wins),
+	FLAG_ROW(watchdog_outside),
+	{ "quorumd",
+	  "fence",
+	  Q(fence),
+	  QD_FENCE_AUTO,
+	  "auto, pacemaker, agents, lun, kill, none",
+	  { { "auto", QD_FENCE_AUTO },
+	    { "agents", QD_FENCE_AGENTS },
+	    { "kill", QD_FENCE_KILL },
+	    { "none", QD_FENCE_OFF } },
+	  { "", "off", "stonith", "0" } },
+	{ "heuristic",
+	  "score",
+	  H(score),
+	  1,
+	  "a whole number, 1 .. 65535",
+	  { { "1", 1 }, { "65535", 65535 } },
+	  { "", "0", "-1", "65536", "x" } },
+	{ "heuristic",
+	  "interval",
+	  H(interval_ms),
+	  QD_UNSET,
 	  "0.02 .. 3600 seconds (\"1\", \"0.2\"), or with a unit (\"200ms\", \"2s\")",
 	  { { "2", 2000 }, { "0.5", 500 }, { "500ms", 500 }, { "3600", 3600000 } },
 	  { "", "0", "-1", "3601", "fast" } },
-	{ "heuristic", "tko", H(tko), QD_UNSET, "a whole number, 1 .. 1000",
+	{ "heuristic",
+	  "tko",
+	  H(tko),
+	  QD_UNSET,
+	  "a whole number, 1 .. 1000",
 	  { { "1", 1 }, { "1000", 1000 } },
 	  { "", "0", "-1", "1001", "x" } },
 };
@@ -146,8 +199,10 @@ static int parse_text_row(const struct text_row *r, const char *value)
 	char inside[1200];
 
 	if (strcmp(r->name, "program") == 0)
-		(void)snprintf(inside, sizeof(inside), "\n<quorumd>\n<heuristic program=\"%s\"/>"
-			       "</quorumd>", value);
+		(void)snprintf(inside, sizeof(inside),
+			       "\n<quorumd>\n<heuristic program=\"%s\"/>"
+			       "</quorumd>",
+			       value);
 	else if (strcmp(r->name, "label") == 0)
 		(void)snprintf(inside, sizeof(inside), "\n<quorumd label=\"%s\"/>", value);
 	else
@@ -179,12 +234,14 @@ TEST(strings_are_accepted_up_to_maximum_length_and_default_to_empty)
 	}
 }
 
-static void assert_text_row_rejected(const struct text_row *r, const char *text, const char *allowed)
+static void assert_text_row_rejected(const struct text_row *r, const char *text,
+				     const char *allowed)
 {
 	char what[64];
 
 	(void)snprintf(what, sizeof(what), "%s=\"", r->name);
-	assert_rejected(parse_text_row(r, text), strcmp(r->name, "program") == 0 ? 4 : 3, what, allowed);
+	assert_rejected(parse_text_row(r, text), strcmp(r->name, "program") == 0 ? 4 : 3, what,
+			allowed);
 }
 
 TEST(empty_or_overlong_strings_are_rejected)
@@ -203,33 +260,36 @@ TEST(empty_or_overlong_strings_are_rejected)
 
 /* ---- Individual cases ---- */
 
-CASE(quorumd_line_is_0_if_element_is_absent, NULL, is(parse_inside(""), 0), is(config.quorumd_line, 0),
-     is(parse_inside("\n<quorumd/>"), 0), is(config.quorumd_line, 3))
+CASE(quorumd_line_is_0_if_element_is_absent, NULL, is(parse_inside(""), 0),
+     is(config.quorumd_line, 0), is(parse_inside("\n<quorumd/>"), 0), is(config.quorumd_line, 3))
 
 TEST(unknown_quorumd_attribute_is_rejected)
 {
-	assert_rejected(parse_inside("<quorumd label=\"l\"\n intervall=\"1\"/>"), 2,
-		       "<quorumd> intervall=\"***\" is refused", "no such attribute",
-		       "allowed: interval tko tko_up upgrade_wait master_wait path_timeout votes device label");
+	assert_rejected(
+		parse_inside("<quorumd label=\"l\"\n intervall=\"1\"/>"), 2,
+		"<quorumd> intervall=\"***\" is refused", "no such attribute",
+		"allowed: interval tko tko_up upgrade_wait master_wait path_timeout votes device label");
 	assert_rejected(parse_inside("<quorumd label=\"l\" tk=\"1\"/>"), 2, "<quorumd> tk=\"***\"");
 }
 
 CASE(unknown_heuristic_attribute_is_rejected, NULL,
-     assert_rejected(parse_inside("<quorumd>\n<heuristic program=\"x\" weight=\"1\"/></quorumd>"), 3,
-		    "<heuristic> weight=\"***\" is refused", "allowed: program score interval tko"))
+     assert_rejected(parse_inside("<quorumd>\n<heuristic program=\"x\" weight=\"1\"/></quorumd>"),
+		     3, "<heuristic> weight=\"***\" is refused",
+		     "allowed: program score interval tko"))
 
 TEST(unknown_element_in_quorumd_is_rejected)
 {
 	assert_rejected(parse_inside("<quorumd>\n<heuristics/></quorumd>"), 3,
-		       "<heuristics> is refused inside <quorumd>", "allowed: <heuristic>");
-	assert_rejected(parse_inside("<quorumd><heuristic program=\"x\">\n<a/></heuristic></quorumd>"),
-		       3, "<a> is refused inside <heuristic>", "allowed: no element");
+			"<heuristics> is refused inside <quorumd>", "allowed: <heuristic>");
+	assert_rejected(
+		parse_inside("<quorumd><heuristic program=\"x\">\n<a/></heuristic></quorumd>"), 3,
+		"<a> is refused inside <heuristic>", "allowed: no element");
 }
 
 CASE(quorumd_watchdog_is_a_path, NULL, is(parse_inside("<quorumd watchdog=\"/dev/watchdog\"/>"), 0),
      assert_string_equal(config.watchdog, "/dev/watchdog"),
      assert_rejected(parse_inside("<quorumd watchdog=\"1\"/>"), 2,
-		    "<quorumd> watchdog=\"1\" is refused", "an absolute path"))
+		     "<quorumd> watchdog=\"1\" is refused", "an absolute path"))
 
 TEST(all_fence_modes_are_accepted)
 {
@@ -253,7 +313,7 @@ CASE(second_quorumd_is_ignored_with_notice, NULL,
      assert_noticed(":3: <quorumd> is there twice; only the first, in line 2, counts"))
 CASE(heuristic_without_program_is_rejected, NULL,
      assert_rejected(parse_inside("<quorumd>\n\n<heuristic score=\"1\"/></quorumd>"), 4,
-		    "<heuristic> needs an attribute program=", "allowed: a command"))
+		     "<heuristic> needs an attribute program=", "allowed: a command"))
 
 static int parse_heuristics(unsigned count, unsigned score)
 {
@@ -262,7 +322,8 @@ static int parse_heuristics(unsigned count, unsigned score)
 
 	for (unsigned i = 1; i <= count; i++)
 		used += (size_t)snprintf(inside + used, sizeof(inside) - used,
-					 "\n<heuristic program=\"test %u\" score=\"%u\"/>", i, score);
+					 "\n<heuristic program=\"test %u\" score=\"%u\"/>", i,
+					 score);
 	(void)snprintf(inside + used, sizeof(inside) - used, "</quorumd>");
 	return parse_inside(inside);
 }
@@ -274,12 +335,12 @@ TEST(at_most_32_heuristics_are_accepted)
 	assert_string_equal(config.heuristic[31].program, "test 32");
 	assert_int_equal(config.heuristic[31].line, 34);
 	assert_rejected(parse_heuristics(33, 1), 35,
-		       "<heuristic> number 33 of one <quorumd> is refused", "at most 32");
+			"<heuristic> number 33 of one <quorumd> is refused", "at most 32");
 }
 
 CASE(total_heuristic_score_above_65535_is_rejected, NULL, is(parse_heuristics(3, 21845), 0),
      assert_rejected(parse_heuristics(3, 21846), 5, "score=\"21846\"",
-		    "the sum of all scores is 65538", "at most 65535"))
+		     "the sum of all scores is 65538", "at most 65535"))
 CASE(xml_entities_in_heuristic_program_are_resolved, NULL,
      is(parse_inside("<quorumd><heuristic program=\"test &lt;a -a &quot;b&quot; &amp;&amp; c "
 		     "&#x3e; 'd'\"/></quorumd>"),
@@ -289,8 +350,8 @@ CASE(xml_entities_in_heuristic_program_are_resolved, NULL,
 TEST(attribute_with_line_break_is_rejected)
 {
 	assert_rejected(parse_inside("<quorumd>\n<heuristic program=\"a&#10;b\"/></quorumd>"), 3,
-		       "<heuristic> program= holds a line break", "byte 0x0a",
-		       "allowed: text in one line");
+			"<heuristic> program= holds a line break", "byte 0x0a",
+			"allowed: text in one line");
 	assert_rejected(parse_inside("<quorumd label=\"a&#13;b\"/>"), 2, "byte 0x0d");
 }
 
@@ -300,17 +361,20 @@ TEST(attribute_with_line_break_is_rejected)
  */
 TEST(obsolete_cman_attributes_are_accepted_with_notice)
 {
-	static const char *const names[] = { "log_level", "log_facility", "use_uptime", "scheduler", "priority",
-					     "stop_cman", "max_error_cycles", "io_timeout", "paranoid" };
+	static const char *const names[] = { "log_level",	 "log_facility", "use_uptime",
+					     "scheduler",	 "priority",	 "stop_cman",
+					     "max_error_cycles", "io_timeout",	 "paranoid" };
 	char inside[100], notice[100];
 
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
 		(void)snprintf(inside, sizeof(inside), "<quorumd %s=\"1\"/>", names[i]);
-		(void)snprintf(notice, sizeof(notice), ":2: <quorumd> %s=\"1\" has no effect", names[i]);
+		(void)snprintf(notice, sizeof(notice), ":2: <quorumd> %s=\"1\" has no effect",
+			       names[i]);
 		assert_int_equal(parse_inside(inside), 0);
 		assert_int_equal(config.notice_count, 1);
 		assert_noticed(notice);
 		assert_int_equal(config.self_fence_on_timeout, i < 7 ? QD_UNSET : 1);
 	}
-	assert_rejected(parse_inside("<quorumd paranoid=\"perhaps\"/>"), 2, "paranoid=\"perhaps\"", FLAGS);
+	assert_rejected(parse_inside("<quorumd paranoid=\"perhaps\"/>"), 2, "paranoid=\"perhaps\"",
+			FLAGS);
 }

@@ -6,7 +6,10 @@
 
 #include <sys/stat.h>
 
-static const char *text_of(qd_text text) { return qd_config_text(&config, text); }
+static const char *text_of(qd_text text)
+{
+	return qd_config_text(&config, text);
+}
 
 /* Parse a file with one node, which starts on line 2 and contains `in_node`, and these devices. */
 static int parse_fencing(const char *in_node, const char *fencedevices)
@@ -14,25 +17,29 @@ static int parse_fencing(const char *in_node, const char *fencedevices)
 	char inside[20000];
 	int n = snprintf(inside, sizeof(inside),
 			 "<clusternodes><clusternode name=\"n1\" nodeid=\"1\">%s</clusternode>"
-			 "</clusternodes>\n<fencedevices>%s</fencedevices>", in_node, fencedevices);
+			 "</clusternodes>\n<fencedevices>%s</fencedevices>",
+			 in_node, fencedevices);
 
 	assert_in_range(n, 1, (int)sizeof(inside) - 1);
 	return parse_inside(inside);
 }
 
 #define METHOD(devices) "<fence><method name=\"m\">" devices "</method></fence>"
-#define IPMI "<fencedevice name=\"ipmi\" agent=\"fence_ipmilan\" passwd=\"s\" login=\"l\"/>"
+#define IPMI		"<fencedevice name=\"ipmi\" agent=\"fence_ipmilan\" passwd=\"s\" login=\"l\"/>"
 
 TEST(fence_args_are_device_then_nodename_then_fencedevice)
 {
-	assert_int_equal(parse_fencing(METHOD("<device port=\"3\" name=\"ipmi\" action=\"off\"/>"), IPMI), 0);
+	assert_int_equal(
+		parse_fencing(METHOD("<device port=\"3\" name=\"ipmi\" action=\"off\"/>"), IPMI),
+		0);
 	assert_int_equal(config.node[0].method_count, 1);
 	assert_string_equal(text_of(config.node[0].method[0].name), "m");
 	assert_int_equal(config.node[0].method[0].device_count, 1);
 	assert_string_equal(text_of(config.node[0].method[0].device[0].name), "ipmi");
 	assert_string_equal(text_of(config.node[0].method[0].device[0].agent), "fence_ipmilan");
-	assert_string_equal(text_of(config.node[0].method[0].device[0].args),
-			    "port=3\naction=off\nnodename=n1\nagent=fence_ipmilan\npasswd=s\nlogin=l\n");
+	assert_string_equal(
+		text_of(config.node[0].method[0].device[0].args),
+		"port=3\naction=off\nnodename=n1\nagent=fence_ipmilan\npasswd=s\nlogin=l\n");
 }
 
 CASE(fence_args_nodename_of_device_is_not_sent_twice, NULL,
@@ -42,20 +49,23 @@ CASE(fence_args_nodename_of_device_is_not_sent_twice, NULL,
 
 TEST(fence_args_with_line_break_are_rejected_without_showing_the_value)
 {
-	assert_rejected(parse_fencing(METHOD("<device name=\"ipmi\" a=\"S3cret&#10;action=on\"/>"),
-				     IPMI), 2, "<device> a= holds a line break", "byte 0x0a");
+	assert_rejected(
+		parse_fencing(METHOD("<device name=\"ipmi\" a=\"S3cret&#10;action=on\"/>"), IPMI),
+		2, "<device> a= holds a line break", "byte 0x0a");
 	lacks(error, "S3cret");
 	assert_rejected(parse_fencing("", "<fencedevice name=\"x\" agent=\"y\" p=\"1&#xA;\"/>"), 3,
-		       "<fencedevice> p= holds a line break");
+			"<fencedevice> p= holds a line break");
 }
 
 TEST(fence_methods_and_devices_keep_their_order)
 {
-	assert_int_equal(parse_fencing("<fence><method name=\"2\"><device name=\"b\"/><device "
-				       "name=\"a\"/></method><method name=\"1\"><device name=\"a\"/>"
-				       "</method></fence>",
-				       "<fencedevice name=\"a\" agent=\"fa\"/>"
-				       "<fencedevice name=\"b\" agent=\"fb\"/>"), 0);
+	assert_int_equal(
+		parse_fencing("<fence><method name=\"2\"><device name=\"b\"/><device "
+			      "name=\"a\"/></method><method name=\"1\"><device name=\"a\"/>"
+			      "</method></fence>",
+			      "<fencedevice name=\"a\" agent=\"fa\"/>"
+			      "<fencedevice name=\"b\" agent=\"fb\"/>"),
+		0);
 	assert_int_equal(config.node[0].method_count, 2);
 	assert_string_equal(text_of(config.node[0].method[0].name), "2");
 	assert_string_equal(text_of(config.node[0].method[0].device[0].agent), "fb");
@@ -66,7 +76,8 @@ TEST(fence_methods_and_devices_keep_their_order)
 
 TEST(unfence_devices_are_parsed)
 {
-	assert_int_equal(parse_fencing("<unfence><device name=\"ipmi\" action=\"on\"/></unfence>", IPMI), 0);
+	assert_int_equal(
+		parse_fencing("<unfence><device name=\"ipmi\" action=\"on\"/></unfence>", IPMI), 0);
 	assert_int_equal(config.node[0].unfence_count, 1);
 	assert_string_equal(text_of(config.node[0].unfence[0].args),
 			    "action=on\nnodename=n1\nagent=fence_ipmilan\npasswd=s\nlogin=l\n");
@@ -75,30 +86,37 @@ TEST(unfence_devices_are_parsed)
 TEST(device_without_fencedevice_is_rejected)
 {
 	assert_rejected(parse_fencing("\n" METHOD("<device name=\"apc\"/>"), IPMI), 3,
-		       "<device> name=\"apc\" is refused", "allowed: ipmi");
+			"<device> name=\"apc\" is refused", "allowed: ipmi");
 	assert_rejected(parse_fencing(METHOD("<device name=\"apc\"/>"), ""), 2, "none is there");
-	assert_rejected(parse_fencing(METHOD("<device port=\"1\"/>"), IPMI), 2, "<device> needs an attribute name=");
+	assert_rejected(parse_fencing(METHOD("<device port=\"1\"/>"), IPMI), 2,
+			"<device> needs an attribute name=");
 	assert_rejected(parse_fencing("<unfence><device name=\"apc\"/></unfence>", IPMI), 2,
-		       "<device> name=\"apc\" is refused");
+			"<device> name=\"apc\" is refused");
 }
 
 TEST(incomplete_or_duplicate_fencedevice_is_rejected)
 {
-	assert_rejected(parse_fencing("", "<fencedevice agent=\"x\"/>"), 3, "<fencedevice> needs an attribute name=");
-	assert_rejected(parse_fencing("", "<fencedevice name=\"x\"/>"), 3, "<fencedevice> needs an attribute agent=");
-	assert_rejected(parse_fencing("", IPMI "\n" IPMI), 4, "<fencedevice> name=\"ipmi\" is refused: "
-		       "line 3 has it too");
+	assert_rejected(parse_fencing("", "<fencedevice agent=\"x\"/>"), 3,
+			"<fencedevice> needs an attribute name=");
+	assert_rejected(parse_fencing("", "<fencedevice name=\"x\"/>"), 3,
+			"<fencedevice> needs an attribute agent=");
+	assert_rejected(parse_fencing("", IPMI "\n" IPMI), 4,
+			"<fencedevice> name=\"ipmi\" is refused: "
+			"line 3 has it too");
 }
 
 TEST(invalid_method_causes_error_or_notice)
 {
-	assert_rejected(parse_fencing("<fence><method><device name=\"ipmi\"/></method></fence>", IPMI),
-		       2, "<method> needs an attribute name=");
+	assert_rejected(
+		parse_fencing("<fence><method><device name=\"ipmi\"/></method></fence>", IPMI), 2,
+		"<method> needs an attribute name=");
 	assert_int_equal(parse_fencing(METHOD(""), IPMI), 0);
 	assert_noticed("<method> of node n1 has no <device> and can never succeed");
-	assert_int_equal(parse_fencing("<fence><method name=\"m\"><device name=\"ipmi\"/></method>"
-				       "<method name=\"m\"><device name=\"ipmi\"/></method></fence>",
-				       IPMI), 0);
+	assert_int_equal(
+		parse_fencing("<fence><method name=\"m\"><device name=\"ipmi\"/></method>"
+			      "<method name=\"m\"><device name=\"ipmi\"/></method></fence>",
+			      IPMI),
+		0);
 	assert_int_equal(config.node[0].method_count, 2);
 	assert_noticed("<method> name=\"m\" of node n1 is there twice");
 }
@@ -122,11 +140,12 @@ TEST(more_than_8_methods_or_devices_are_rejected)
 
 	assert_int_equal(parse_many("<fence>", method, 8, "</fence>"), 0);
 	assert_rejected(parse_many("<fence>", method, 9, "</fence>"), 11,
-		       "<method> number 9 of one <fence>", "at most 8");
+			"<method> number 9 of one <fence>", "at most 8");
 	assert_int_equal(parse_many(open, device, 8, "</method></fence>"), 0);
 	assert_rejected(parse_many(open, device, 9, "</method></fence>"), 11,
-		       "<device> number 9 of one <method>", "at most 8");
-	assert_rejected(parse_many("<unfence>", device, 9, "</unfence>"), 11, "<device> number 9 of one <unfence>");
+			"<device> number 9 of one <method>", "at most 8");
+	assert_rejected(parse_many("<unfence>", device, 9, "</unfence>"), 11,
+			"<device> number 9 of one <unfence>");
 }
 
 TEST(more_than_256_fencedevices_are_rejected)
@@ -144,11 +163,13 @@ TEST(fence_args_above_16_KiB_are_rejected)
 {
 	static char device[17000];
 
-	(void)snprintf(device, sizeof(device), "<fencedevice name=\"ipmi\" agent=\"a\" key=\"%016300d\"/>", 0);
+	(void)snprintf(device, sizeof(device),
+		       "<fencedevice name=\"ipmi\" agent=\"a\" key=\"%016300d\"/>", 0);
 	assert_int_equal(parse_fencing(METHOD("<device name=\"ipmi\"/>"), device), 0);
-	(void)snprintf(device, sizeof(device), "<fencedevice name=\"ipmi\" agent=\"a\" key=\"%016384d\"/>", 0);
+	(void)snprintf(device, sizeof(device),
+		       "<fencedevice name=\"ipmi\" agent=\"a\" key=\"%016384d\"/>", 0);
 	assert_rejected(parse_fencing(METHOD("<device name=\"ipmi\"/>"), device), 3,
-		       "<fencedevice> key= is too much", "more than 16383 bytes");
+			"<fencedevice> key= is too much", "more than 16383 bytes");
 }
 
 TEST(fence_args_that_overflow_the_string_pool_are_rejected)
@@ -156,12 +177,16 @@ TEST(fence_args_that_overflow_the_string_pool_are_rejected)
 	static char inside[280000];
 	size_t used = 0;
 
-	used += (size_t)snprintf(inside, sizeof(inside), "<fencedevices><fencedevice name=\"d\" "
-				 "agent=\"a\" key=\"%016000d\"/></fencedevices><clusternodes>", 0);
+	used += (size_t)snprintf(inside, sizeof(inside),
+				 "<fencedevices><fencedevice name=\"d\" "
+				 "agent=\"a\" key=\"%016000d\"/></fencedevices><clusternodes>",
+				 0);
 	for (unsigned i = 1; i <= 17; i++)
-		used += (size_t)snprintf(inside + used, sizeof(inside) - used, "\n<clusternode "
-					 "name=\"n%u\" nodeid=\"%u\">" METHOD("<device name=\"d\"/>")
-					 "</clusternode>", i, i);
+		used += (size_t)snprintf(inside + used, sizeof(inside) - used,
+					 "\n<clusternode "
+					 "name=\"n%u\" nodeid=\"%u\">" METHOD(
+						 "<device name=\"d\"/>") "</clusternode>",
+					 i, i);
 	(void)snprintf(inside + used, sizeof(inside) - used, "</clusternodes>");
 	assert_rejected(parse_inside(inside), 19, "more than 262144 bytes");
 }
@@ -169,11 +194,18 @@ TEST(fence_args_that_overflow_the_string_pool_are_rejected)
 /* The parser must warn if the file contains a password and other users can read the file. */
 TEST(world_readable_file_with_password_causes_notice)
 {
-	static const char devices[] = "<fencedevices><fencedevice name=\"a\" agent=\"b\" %s=\"x\"/></fencedevices>"
-				      "<clusternodes><clusternode name=\"n\" nodeid=\"1\"><fence><method name=\"m\">"
-				      "<device name=\"a\"/></method></fence></clusternode></clusternodes>";
-	static const struct { const char *key; mode_t mode; bool noticed; } rows[] = {
-		{ "passwd", 0644, true }, { "passwd", 0600, false }, { "login", 0644, false },
+	static const char devices[] =
+		"<fencedevices><fencedevice name=\"a\" agent=\"b\" %s=\"x\"/></fencedevices>"
+		"<clusternodes><clusternode name=\"n\" nodeid=\"1\"><fence><method name=\"m\">"
+		"<device name=\"a\"/></method></fence></clusternode></clusternodes>";
+	static const struct {
+		const char *key;
+		mode_t mode;
+		bool noticed;
+	} rows[] = {
+		{ "passwd", 0644, true },
+		{ "passwd", 0600, false },
+		{ "login", 0644, false },
 	};
 	char text[sizeof(devices) + 32];
 

@@ -18,17 +18,21 @@ TEST(cluster_name_and_version_are_parsed)
 
 TEST(cluster_without_name_or_version_is_rejected)
 {
-	assert_rejected(parse("\n<cluster config_version=\"1\"/>"), 2, "<cluster> needs an attribute "
-		       "name=");
+	assert_rejected(parse("\n<cluster config_version=\"1\"/>"), 2,
+			"<cluster> needs an attribute "
+			"name=");
 	assert_rejected(parse("<cluster name=\"\" config_version=\"1\"/>"), 1, "name=\"\"");
-	assert_rejected(parse("<cluster name=\"c\"/>"), 1, "<cluster> needs an attribute "
-		       "config_version=", "grows");
+	assert_rejected(parse("<cluster name=\"c\"/>"), 1,
+			"<cluster> needs an attribute "
+			"config_version=",
+			"grows");
 	assert_rejected(parse("<cluster name=\"c\" config_version=\"4294967295\"/>"), 1,
-		       "config_version=\"4294967295\"", "0 .. 4294967294");
+			"config_version=\"4294967295\"", "0 .. 4294967294");
 }
 
-CASE(unknown_root_element_is_rejected, NULL, assert_rejected(parse("<?xml version=\"1.0\"?>\n<corosync/>"), 2,
-		    "the outermost element is <corosync>", "allowed: <cluster>"))
+CASE(unknown_root_element_is_rejected, NULL,
+     assert_rejected(parse("<?xml version=\"1.0\"?>\n<corosync/>"), 2,
+		     "the outermost element is <corosync>", "allowed: <cluster>"))
 
 TEST(absent_cman_and_totem_values_have_their_defaults)
 {
@@ -44,9 +48,11 @@ TEST(absent_cman_and_totem_values_have_their_defaults)
 
 TEST(cman_and_totem_values_are_parsed)
 {
-	assert_int_equal(parse_inside("<cman two_node=\"1\" expected_votes=\"1\" port=\"5405\" "
-				      "quorum_dev_poll=\"21000\"><multicast addr=\"239.0.0.1\"/></cman>"
-				      "<totem token=\"21000\" consensus=\"4800\"><interface/></totem>"), 0);
+	assert_int_equal(
+		parse_inside("<cman two_node=\"1\" expected_votes=\"1\" port=\"5405\" "
+			     "quorum_dev_poll=\"21000\"><multicast addr=\"239.0.0.1\"/></cman>"
+			     "<totem token=\"21000\" consensus=\"4800\"><interface/></totem>"),
+		0);
 	assert_int_equal(config.two_node, 1);
 	assert_int_equal(config.expected_votes, 1);
 	assert_int_equal(config.quorum_dev_poll_ms, 21000);
@@ -58,10 +64,13 @@ TEST(cman_and_totem_values_are_parsed)
 
 TEST(invalid_cman_and_totem_values_are_rejected)
 {
-	assert_rejected(parse_inside("<cman expected_votes=\"0\"/>"), 2, "<cman> expected_votes=\"0\"", "1 .. 255");
+	assert_rejected(parse_inside("<cman expected_votes=\"0\"/>"), 2,
+			"<cman> expected_votes=\"0\"", "1 .. 255");
 	assert_rejected(parse_inside("<cman two_node=\"2\"/>"), 2, "<cman> two_node=\"2\"");
-	assert_rejected(parse_inside("<cman quorum_dev_poll=\"-1\"/>"), 2, "quorum_dev_poll=\"-1\"");
-	assert_rejected(parse_inside("\n<totem token=\"10s\"/>"), 3, "<totem> token=\"10s\"", "30 .. 3600000");
+	assert_rejected(parse_inside("<cman quorum_dev_poll=\"-1\"/>"), 2,
+			"quorum_dev_poll=\"-1\"");
+	assert_rejected(parse_inside("\n<totem token=\"10s\"/>"), 3, "<totem> token=\"10s\"",
+			"30 .. 3600000");
 }
 
 CASE(two_node_is_ignored_with_notice_if_quorumd_is_present, NULL,
@@ -70,15 +79,18 @@ CASE(two_node_is_ignored_with_notice_if_quorumd_is_present, NULL,
 
 TEST(fence_daemon_delays_are_parsed)
 {
-	assert_int_equal(parse_inside("<fence_daemon post_fail_delay=\"3\" post_join_delay=\"20\"/>"), 0);
+	assert_int_equal(
+		parse_inside("<fence_daemon post_fail_delay=\"3\" post_join_delay=\"20\"/>"), 0);
 	assert_int_equal(config.post_fail_delay_s, 3);
 	assert_int_equal(config.post_join_delay_s, 20);
 	assert_int_equal(config.notice_count, 0);
-	assert_int_equal(parse_inside("<fence_daemon post_join_delay=\"-1\" clean_start=\"1\"/>"), 0);
+	assert_int_equal(parse_inside("<fence_daemon post_join_delay=\"-1\" clean_start=\"1\"/>"),
+			 0);
 	assert_int_equal(config.post_join_delay_s, 6);
 	assert_noticed("post_join_delay=\"-1\" is negative and passed over: 6 is in force");
 	assert_noticed("clean_start=\"1\" has no effect");
-	assert_rejected(parse_inside("<fence_daemon post_fail_delay=\"-x\"/>"), 2, "\"-x\"", "0 .. 86400");
+	assert_rejected(parse_inside("<fence_daemon post_fail_delay=\"-x\"/>"), 2, "\"-x\"",
+			"0 .. 86400");
 }
 
 /* ---- logging ---- */
@@ -101,7 +113,8 @@ TEST(logging_daemon_for_qdiskd_overrides_logging)
 				      "syslog_priority=\"error\" logfile=\"/l\">"
 				      "<logging_daemon name=\"corosync\" debug=\"on\"/>"
 				      "<logging_daemon name=\"QDISKD\" to_syslog=\"yes\" "
-				      "to_logfile=\"off\" logfile_priority=\"crit\"/></logging>"), 0);
+				      "to_logfile=\"off\" logfile_priority=\"crit\"/></logging>"),
+			 0);
 	assert_true(config.log.to_syslog);
 	assert_false(config.log.to_logfile);
 	assert_false(config.log.debug);
@@ -111,15 +124,18 @@ TEST(logging_daemon_for_qdiskd_overrides_logging)
 	assert_string_equal(config.log.logfile, "/l");
 }
 
-CASE(logging_debug_sets_logfile_priority_to_debug, NULL, is(parse_inside("<logging debug=\"on\"/>"), 0),
-     assert_true(config.log.debug), assert_string_equal(config.log.logfile_priority, "debug"),
+CASE(logging_debug_sets_logfile_priority_to_debug, NULL,
+     is(parse_inside("<logging debug=\"on\"/>"), 0), assert_true(config.log.debug),
+     assert_string_equal(config.log.logfile_priority, "debug"),
      assert_string_equal(config.log.priority, "info"))
 
 TEST(invalid_logging_values_are_rejected)
 {
 	assert_rejected(parse_inside("<logging syslog_facility=\"local8\"/>"), 2,
-		       "<logging> syslog_facility=\"local8\"", "allowed: auth, authpriv", "local7");
-	assert_rejected(parse_inside("<logging syslog_priority=\"loud\"/>"), 2, "allowed: emerg, alert");
+			"<logging> syslog_facility=\"local8\"", "allowed: auth, authpriv",
+			"local7");
+	assert_rejected(parse_inside("<logging syslog_priority=\"loud\"/>"), 2,
+			"allowed: emerg, alert");
 	assert_rejected(parse_inside("<logging to_syslog=\"maybe\"/>"), 2, "to_syslog=\"maybe\"");
 	assert_rejected(parse_inside("<logging logfile=\"log\"/>"), 2, "an absolute path");
 }
@@ -128,9 +144,11 @@ TEST(invalid_logging_values_are_rejected)
 
 TEST(nodes_are_stored_in_file_order)
 {
-	assert_int_equal(parse_inside("<clusternodes>\n<clusternode name=\"b\" nodeid=\"64\"/>\n"
-				      "<clusternode name=\"a\" votes=\"0\" nodeid=\"1\" weight=\"1\">"
-				      "<altname name=\"a2\"/></clusternode></clusternodes>"), 0);
+	assert_int_equal(
+		parse_inside("<clusternodes>\n<clusternode name=\"b\" nodeid=\"64\"/>\n"
+			     "<clusternode name=\"a\" votes=\"0\" nodeid=\"1\" weight=\"1\">"
+			     "<altname name=\"a2\"/></clusternode></clusternodes>"),
+		0);
 	assert_int_equal(config.node_count, 2);
 	assert_string_equal(config.node[0].name, "b");
 	assert_int_equal(config.node[0].node_id, 64);
@@ -146,34 +164,39 @@ static int parse_two_nodes(const char *first, const char *second)
 {
 	char inside[1024];
 
-	(void)snprintf(inside, sizeof(inside), "<clusternodes><clusternode %s/>\n<clusternode %s/>"
-		       "</clusternodes>", first, second);
+	(void)snprintf(inside, sizeof(inside),
+		       "<clusternodes><clusternode %s/>\n<clusternode %s/>"
+		       "</clusternodes>",
+		       first, second);
 	return parse_inside(inside);
 }
 
 TEST(missing_or_out_of_range_node_id_is_rejected)
 {
 	assert_rejected(parse_two_nodes("name=\"a\" nodeid=\"1\"", "name=\"b\" nodeid=\"0\""), 3,
-		       "<clusternode> nodeid=\"0\"", "1 .. 4096");
+			"<clusternode> nodeid=\"0\"", "1 .. 4096");
 	assert_rejected(parse_two_nodes("name=\"a\" nodeid=\"4097\"", "name=\"b\" nodeid=\"2\""), 2,
-		       "<clusternode> nodeid=\"4097\"");
-	assert_rejected(parse_inside("<clusternodes><clusternode name=\"a\" nodeid=\"65\"/></clusternodes>"
-				    "<quorumd label=\"l\"/>"), 2, "<clusternode> nodeid=\"65\"",
-		       "the node's slot on the quorum disk", "1 .. 64");
-	assert_int_equal(parse_two_nodes("name=\"a\" nodeid=\"65\"", "name=\"b\" nodeid=\"4096\""), 0);
+			"<clusternode> nodeid=\"4097\"");
+	assert_rejected(
+		parse_inside("<clusternodes><clusternode name=\"a\" nodeid=\"65\"/></clusternodes>"
+			     "<quorumd label=\"l\"/>"),
+		2, "<clusternode> nodeid=\"65\"", "the node's slot on the quorum disk", "1 .. 64");
+	assert_int_equal(parse_two_nodes("name=\"a\" nodeid=\"65\"", "name=\"b\" nodeid=\"4096\""),
+			 0);
 	assert_rejected(parse_two_nodes("name=\"a\" nodeid=\"1\"", "name=\"b\""), 3,
-		       "<clusternode> needs an attribute nodeid=", "1 .. 4096");
+			"<clusternode> needs an attribute nodeid=", "1 .. 4096");
 	assert_rejected(parse_two_nodes("nodeid=\"1\"", "name=\"b\" nodeid=\"2\""), 2,
-		       "<clusternode> needs an attribute name=");
-	assert_rejected(parse_two_nodes("name=\"a\" nodeid=\"1\" votes=\"256\"", ""), 2, "votes=\"256\"", "0 .. 255");
+			"<clusternode> needs an attribute name=");
+	assert_rejected(parse_two_nodes("name=\"a\" nodeid=\"1\" votes=\"256\"", ""), 2,
+			"votes=\"256\"", "0 .. 255");
 }
 
 CASE(duplicate_clusternode_id_is_rejected, NULL,
      assert_rejected(parse_two_nodes("name=\"a\" nodeid=\"1\"", "name=\"b\" nodeid=\"1\""), 3,
-		    "<clusternode> nodeid=\"1\" is refused: a in line 2 has it too"))
+		     "<clusternode> nodeid=\"1\" is refused: a in line 2 has it too"))
 CASE(duplicate_clusternode_name_is_rejected, NULL,
      assert_rejected(parse_two_nodes("name=\"a\" nodeid=\"1\"", "name=\"a\" nodeid=\"2\""), 3,
-		    "<clusternode> name=\"a\" is refused: line 2 has it too"))
+		     "<clusternode> name=\"a\" is refused: line 2 has it too"))
 
 TEST(more_than_64_nodes_are_rejected)
 {
@@ -189,7 +212,7 @@ TEST(more_than_64_nodes_are_rejected)
 	(void)snprintf(inside + used, sizeof(inside) - used,
 		       "\n<clusternode name=\"n\" nodeid=\"1\"/></clusternodes>");
 	assert_rejected(parse_inside(inside), 67,
-		       "<clusternode> number 65 of one <clusternodes> is refused", "at most 64");
+			"<clusternode> number 65 of one <clusternodes> is refused", "at most 64");
 }
 
 /* ---- Ignored and unknown elements ---- */
@@ -198,16 +221,19 @@ TEST(elements_of_other_cman_components_are_ignored_silently)
 {
 	assert_int_equal(parse_inside("<dlm/><gfs_controld/><group/><rm><failoverdomains>"
 				      "<a b=\"&#10;\"/></failoverdomains><quorumd/></rm><clvmd/>"
-				      "<fence_xvmd/><event/><amf/><aisexec/><service/><uidgid/>"), 0);
+				      "<fence_xvmd/><event/><amf/><aisexec/><service/><uidgid/>"),
+			 0);
 	assert_int_equal(config.notice_count, 0);
 	assert_int_equal(config.quorumd_line, 0);
 }
 
 TEST(unknown_elements_and_attributes_cause_notices)
 {
-	assert_int_equal(parse_inside("<qourumd/>\n<clusternodes><node/><clusternode name=\"a\" "
-				      "nodeid=\"1\" vote=\"1\"><fence>\n<mehtod/></fence></clusternode>"
-				      "</clusternodes>"), 0);
+	assert_int_equal(
+		parse_inside("<qourumd/>\n<clusternodes><node/><clusternode name=\"a\" "
+			     "nodeid=\"1\" vote=\"1\"><fence>\n<mehtod/></fence></clusternode>"
+			     "</clusternodes>"),
+		0);
 	assert_int_equal(config.notice_count, 4);
 	assert_noticed(":2: <qourumd> inside <cluster> is not known and passed over");
 	assert_noticed(":3: <node> inside <clusternodes> is not known and passed over");

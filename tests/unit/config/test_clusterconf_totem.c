@@ -6,12 +6,15 @@ TEST(corosync_network_settings_are_parsed)
 {
 	const struct qd_totem_config *t = &config.totem;
 
-	assert_int_equal(parse_inside("<cman transport=\"UDPU\" port=\"6000\" keyfile=\"/a\"/>"
-				      "<totem secauth=\"yes\" keyfile=\"/b\" consensus=\"4800\" netmtu=\"1400\">"
-				      "<interface ringnumber=\"2\" mcastport=\"7000\"/></totem>"
-				      "<clusternodes><clusternode name=\"a\" nodeid=\"1\"><altname name=\"a1\"/>"
-				      "<altname name=\"a2\"/><altname name=\"a3\" port=\"8000\"/></clusternode>"
-				      "</clusternodes>"), 0);
+	assert_int_equal(
+		parse_inside(
+			"<cman transport=\"UDPU\" port=\"6000\" keyfile=\"/a\"/>"
+			"<totem secauth=\"yes\" keyfile=\"/b\" consensus=\"4800\" netmtu=\"1400\">"
+			"<interface ringnumber=\"2\" mcastport=\"7000\"/></totem>"
+			"<clusternodes><clusternode name=\"a\" nodeid=\"1\"><altname name=\"a1\"/>"
+			"<altname name=\"a2\"/><altname name=\"a3\" port=\"8000\"/></clusternode>"
+			"</clusternodes>"),
+		0);
 	assert_int_equal(t->transport, QD_TRANSPORT_UDPU);
 	assert_int_equal(t->secauth, 1);
 	assert_string_equal(t->keyfile, "/b");
@@ -28,27 +31,36 @@ TEST(corosync_network_settings_are_parsed)
 
 TEST(invalid_corosync_network_settings_are_rejected)
 {
-	assert_rejected(parse_inside("<cman transport=\"tcp\"/>"), 2, "<cman> transport=\"tcp\"", "knet");
-	assert_rejected(parse_inside("<cman port=\"70000\"/>"), 2, "<cman> port=\"70000\"", "1 .. ");
-	assert_rejected(parse_inside("<cman keyfile=\"key\"/>"), 2, "keyfile=\"key\"", "absolute path");
+	assert_rejected(parse_inside("<cman transport=\"tcp\"/>"), 2, "<cman> transport=\"tcp\"",
+			"knet");
+	assert_rejected(parse_inside("<cman port=\"70000\"/>"), 2, "<cman> port=\"70000\"",
+			"1 .. ");
+	assert_rejected(parse_inside("<cman keyfile=\"key\"/>"), 2, "keyfile=\"key\"",
+			"absolute path");
 	assert_rejected(parse_inside("<totem consensus=\"soon\"/>"), 2, "consensus=\"soon\"");
-	assert_rejected(parse_inside("<totem><interface ringnumber=\"8\"/></totem>"), 2, "ringnumber=\"8\"", "0 .. 7");
+	assert_rejected(parse_inside("<totem><interface ringnumber=\"8\"/></totem>"), 2,
+			"ringnumber=\"8\"", "0 .. 7");
 	assert_rejected(parse_inside("<clusternodes><clusternode name=\"a\" nodeid=\"1\"><altname/>"
-				    "</clusternode></clusternodes>"), 2, "<altname>", "name=");
-	assert_rejected(parse_inside("<clusternodes><clusternode name=\"a\" nodeid=\"1\">"
-				    "<altname name=\"1\"/><altname name=\"2\"/><altname name=\"3\"/>"
-				    "<altname name=\"4\"/><altname name=\"5\"/><altname name=\"6\"/>"
-				    "<altname name=\"7\"/>\n<altname name=\"8\"/></clusternode></clusternodes>"),
-		       3, "<altname> number 8", "at most 7");
+				     "</clusternode></clusternodes>"),
+			2, "<altname>", "name=");
+	assert_rejected(
+		parse_inside(
+			"<clusternodes><clusternode name=\"a\" nodeid=\"1\">"
+			"<altname name=\"1\"/><altname name=\"2\"/><altname name=\"3\"/>"
+			"<altname name=\"4\"/><altname name=\"5\"/><altname name=\"6\"/>"
+			"<altname name=\"7\"/>\n<altname name=\"8\"/></clusternode></clusternodes>"),
+		3, "<altname> number 8", "at most 7");
 }
 
 TEST(corosync_subsystem_logging_inherits_and_overrides_daemon_settings)
 {
 	const struct qd_totem_config *t = &config.totem;
 
-	assert_int_equal(parse_inside("<logging syslog_facility=\"user\">"
-				      "<logging_daemon name=\"corosync\" subsys=\"TOTEM\" debug=\"on\"/>"
-				      "<logging_daemon name=\"Corosync\" to_syslog=\"no\"/></logging>"), 0);
+	assert_int_equal(
+		parse_inside("<logging syslog_facility=\"user\">"
+			     "<logging_daemon name=\"corosync\" subsys=\"TOTEM\" debug=\"on\"/>"
+			     "<logging_daemon name=\"Corosync\" to_syslog=\"no\"/></logging>"),
+		0);
 	assert_true(config.log.to_syslog);
 	assert_string_equal(t->log.facility, "user");
 	assert_string_equal(t->log.logfile, "/var/log/cluster/corosync.log");

@@ -28,7 +28,8 @@ static int open_status(const char *path)
 }
 
 CASE(missing_cluster_conf_is_reported, NULL, is(open_status("/nonexistent/cluster.conf"), -ENOENT),
-     assert_string_equal(error, "/nonexistent/cluster.conf: cannot read: No such file or directory"))
+     assert_string_equal(error,
+			 "/nonexistent/cluster.conf: cannot read: No such file or directory"))
 
 TEST(non_regular_file_is_rejected)
 {
@@ -50,33 +51,39 @@ CASE(empty_cluster_conf_is_rejected, NULL, assert_rejected(parse(""), 0, "the fi
 
 TEST(malformed_xml_is_rejected_with_line_number)
 {
-	assert_rejected(parse("totem {\n\tversion: 2\n}\n"), 1, "not well-formed XML: Start tag "
-		       "expected");
-	assert_rejected(parse("<cluster name=\"c\" config_version=\"1\">\n<quorumd>\n</cluster>"), 3,
-		       "not well-formed XML: Opening and ending tag mismatch: quorumd line 2 and "
-		       "cluster");
-	assert_rejected(parse("<cluster name=\"c\" config_version=\"1\">\n<quorumd"), 2, "not well-formed XML");
+	assert_rejected(parse("totem {\n\tversion: 2\n}\n"), 1,
+			"not well-formed XML: Start tag "
+			"expected");
+	assert_rejected(parse("<cluster name=\"c\" config_version=\"1\">\n<quorumd>\n</cluster>"),
+			3,
+			"not well-formed XML: Opening and ending tag mismatch: quorumd line 2 and "
+			"cluster");
+	assert_rejected(parse("<cluster name=\"c\" config_version=\"1\">\n<quorumd"), 2,
+			"not well-formed XML");
 	assert_rejected(parse("<cluster name=\"c\" config_version=\"1\"/>\n<cluster/>"), 2,
-		       "not well-formed XML: Extra content");
+			"not well-formed XML: Extra content");
 }
 
 CASE(duplicate_attribute_is_rejected, NULL,
-     assert_rejected(parse_inside("\n<quorumd reboot=\"1\" reboot=\"0\"/>"), 3, "Attribute reboot redefined"))
+     assert_rejected(parse_inside("\n<quorumd reboot=\"1\" reboot=\"0\"/>"), 3,
+		     "Attribute reboot redefined"))
 
 TEST(doctype_is_rejected_with_line_number)
 {
 	assert_rejected(parse("<?xml version=\"1.0\"?>\n<!DOCTYPE cluster>\n<cluster/>"), 2,
-		       "a document type (<!DOCTYPE cluster) is refused");
+			"a document type (<!DOCTYPE cluster) is refused");
 	assert_rejected(parse("<!DOCTYPE cluster SYSTEM \"file:///etc/passwd\">\n<cluster/>"), 1,
-		       "a document type");
+			"a document type");
 }
 
 TEST(entity_bomb_is_rejected_at_its_doctype)
 {
-	assert_rejected(parse("<?xml version=\"1.0\"?>\n\n<!DOCTYPE c [\n<!ENTITY a \"aaaaaaaaaa\">\n"
-			     "<!ENTITY b \"&a;&a;&a;&a;&a;&a;&a;&a;&a;&a;\">\n"
-			     "<!ENTITY x SYSTEM \"/etc/passwd\">\n]>\n"
-			     "<cluster name=\"&b;&x;\" config_version=\"1\"/>"), 3, "a document type");
+	assert_rejected(
+		parse("<?xml version=\"1.0\"?>\n\n<!DOCTYPE c [\n<!ENTITY a \"aaaaaaaaaa\">\n"
+		      "<!ENTITY b \"&a;&a;&a;&a;&a;&a;&a;&a;&a;&a;\">\n"
+		      "<!ENTITY x SYSTEM \"/etc/passwd\">\n]>\n"
+		      "<cluster name=\"&b;&x;\" config_version=\"1\"/>"),
+		3, "a document type");
 }
 
 CASE(undeclared_entity_is_rejected, NULL,
@@ -114,7 +121,8 @@ TEST(nesting_depth_of_33_is_rejected)
 
 TEST(unbounded_nesting_is_rejected)
 {
-	size_t size = fill("<cluster name=\"c\" config_version=\"1\">\n", "<rm>", CLUSTERCONF_BYTES_MAX, "");
+	size_t size = fill("<cluster name=\"c\" config_version=\"1\">\n", "<rm>",
+			   CLUSTERCONF_BYTES_MAX, "");
 
 	assert_rejected(parse_bytes(big, size), 2, "nested deeper than 32");
 }
@@ -128,8 +136,8 @@ TEST(file_size_is_limited_to_1_MiB)
 	assert_int_equal(parse_bytes(big, CLUSTERCONF_BYTES_MAX), 0);
 	assert_string_equal(config.cluster, "c");
 	big[CLUSTERCONF_BYTES_MAX] = '\n';
-	assert_rejected(parse_bytes(big, CLUSTERCONF_BYTES_MAX + 1), 0, "the file has 1048577 bytes",
-		       "at most 1048576");
+	assert_rejected(parse_bytes(big, CLUSTERCONF_BYTES_MAX + 1), 0,
+			"the file has 1048577 bytes", "at most 1048576");
 }
 
 TEST(file_with_very_many_elements_is_accepted)
@@ -146,7 +154,8 @@ CASE(declared_latin1_is_accepted, NULL,
 	0),
      assert_string_equal(config.cluster, "k\xc3\xb6ln"))
 CASE(undeclared_latin1_is_rejected, NULL,
-     assert_rejected(parse("<?xml version=\"1.0\"?>\n<cluster name=\"k\xf6ln\" config_version=\"1\"/>"), 2,
+     assert_rejected(
+	     parse("<?xml version=\"1.0\"?>\n<cluster name=\"k\xf6ln\" config_version=\"1\"/>"), 2,
 	     "not well-formed XML: "))
 CASE(utf8_with_byte_order_mark_is_accepted, NULL,
      is(parse("\xef\xbb\xbf<cluster name=\"k\xc3\xb6ln\" config_version=\"1\"/>"), 0),
@@ -168,11 +177,13 @@ TEST(nul_byte_is_rejected_with_line_number)
 
 CASE(unknown_encoding_is_rejected, NULL,
      assert_rejected(parse("<?xml version=\"1.0\" encoding=\"klingon\"?>\n<cluster/>"), 1,
-		    "not well-formed XML: Unsupported encoding", "klingon"))
+		     "not well-formed XML: Unsupported encoding", "klingon"))
 CASE(error_in_multiline_tag_names_its_first_line, NULL,
-     assert_rejected(parse_inside("<quorumd\n label=\"a\n\nb\"\n tko=\"x\"\n>\n</quorumd>"), 2, "tko=\"x\""),
+     assert_rejected(parse_inside("<quorumd\n label=\"a\n\nb\"\n tko=\"x\"\n>\n</quorumd>"), 2,
+		     "tko=\"x\""),
      assert_rejected(parse_inside("<quorumd\r\n label=\"a\"\r\n\r\n tko=\"x\"/>"), 2, "tko=\"x\""))
-CASE(prefixed_elements_are_ignored_with_notice, NULL, is(parse("<cluster xmlns=\"urn:a\" xmlns:x=\"urn:b\" name=\"c\" "
+CASE(prefixed_elements_are_ignored_with_notice, NULL,
+     is(parse("<cluster xmlns=\"urn:a\" xmlns:x=\"urn:b\" name=\"c\" "
 	      "config_version=\"1\"><x:quorumd/><y:z/></cluster>"),
 	0),
      is(config.quorumd_line, 0), is(config.notice_count, 2))

@@ -108,7 +108,10 @@ static const struct config_wire good_head = {
 
 /* ---- The real reader ---- */
 
-static void real_reader(void) { assert_int_equal(setenv("QDISK_LIBEXECDIR", real_dir, 1), 0); }
+static void real_reader(void)
+{
+	assert_int_equal(setenv("QDISK_LIBEXECDIR", real_dir, 1), 0);
+}
 
 TEST(reader_sends_the_same_config_as_the_parser, real_reader)
 {
@@ -138,7 +141,8 @@ TEST(reader_passes_on_the_parser_error, real_reader)
 	char expected[CLUSTERCONF_ERROR_LEN];
 
 	write_bytes("<cluster/>", 10);
-	assert_int_equal(clusterconf_parse(conf_path, &parsed, expected, sizeof(expected)), -EINVAL);
+	assert_int_equal(clusterconf_parse(conf_path, &parsed, expected, sizeof(expected)),
+			 -EINVAL);
 	assert_load_fails(LIMIT_MS, -EINVAL, expected);
 	write_bytes(good, sizeof(good) - 1);
 }
@@ -149,7 +153,8 @@ TEST(reader_relative_path_is_made_absolute, real_reader)
 
 	assert_non_null(getcwd(here, sizeof(here)));
 	assert_int_equal(chdir(work_dir), 0);
-	assert_int_equal(config_load(strrchr(conf_path, '/') + 1, &config, error, sizeof(error)), 0);
+	assert_int_equal(config_load(strrchr(conf_path, '/') + 1, &config, error, sizeof(error)),
+			 0);
 	assert_string_equal(config.file, conf_path);
 	assert_int_equal(chdir(here), 0);
 }
@@ -189,11 +194,13 @@ TEST(reader_can_be_used_asynchronously, real_reader)
 
 /* ---- Missing and misbehaving readers ---- */
 
-CASE(missing_reader_is_reported_with_its_path, NULL, is(setenv("QDISK_LIBEXECDIR", "/nonexistent", 1), 0),
+CASE(missing_reader_is_reported_with_its_path, NULL,
+     is(setenv("QDISK_LIBEXECDIR", "/nonexistent", 1), 0),
      assert_load_fails(LIMIT_MS, -ENOENT, "cannot run /nonexistent/qdisk-readconf"))
 CASE(reader_that_hangs_is_killed_at_the_deadline, NULL, fake_reader("exec sleep 1000"),
      assert_load_fails(100, -ETIMEDOUT, "has not answered within 100 ms"))
-CASE(reader_that_hangs_in_the_middle_is_killed_at_the_deadline, NULL, fake_answer(&good_head, "exec sleep 1000"),
+CASE(reader_that_hangs_in_the_middle_is_killed_at_the_deadline, NULL,
+     fake_answer(&good_head, "exec sleep 1000"),
      assert_load_fails(100, -ETIMEDOUT, "has not answered"))
 
 TEST(reader_that_exits_without_full_reply_is_reported)
@@ -232,7 +239,8 @@ TEST(reader_with_invalid_status_is_rejected)
 
 CASE(reader_that_sends_zeros_is_rejected, NULL, fake_answer(&good_head, "exec cat /dev/zero"),
      assert_load_fails(LIMIT_MS, -EPROTO, "sent an invalid"))
-CASE(reader_that_sends_random_bytes_is_rejected, NULL, fake_answer(&good_head, "exec cat /dev/urandom"),
+CASE(reader_that_sends_random_bytes_is_rejected, NULL,
+     fake_answer(&good_head, "exec cat /dev/urandom"),
      assert_load_fails(LIMIT_MS, -EPROTO, "sent an invalid"))
 
 TEST(reader_error_text_arrives_without_control_characters)
@@ -329,7 +337,8 @@ TEST(legacy_33_reloads_do_not_grow_resident_memory)
 		for (unsigned end = i + count; i < end; i++)
 			reload(i);
 		after = rss_bytes();
-		print_message("# %u reloads: %ld bytes resident before, %ld after\n", count, before, after);
+		print_message("# %u reloads: %ld bytes resident before, %ld after\n", count, before,
+			      after);
 	}
 	assert_true(before > 0);
 	assert_int_equal(after, before);

@@ -15,14 +15,18 @@ static struct {
 	char text[65536];
 } keys;
 
-static void no_keys(void) { memset(&keys, 0, sizeof(keys)); }
+static void no_keys(void)
+{
+	memset(&keys, 0, sizeof(keys));
+}
 
 static void keys_add(const char *key, const char *value)
 {
 	size_t used = strlen(keys.text);
 
-	assert_in_range(snprintf(keys.text + used, sizeof(keys.text) - used, "%s: %s\n", key, value), 1,
-			sizeof(keys.text) - used - 1);
+	assert_in_range(
+		snprintf(keys.text + used, sizeof(keys.text) - used, "%s: %s\n", key, value), 1,
+		sizeof(keys.text) - used - 1);
 	keys.count++;
 }
 
@@ -30,13 +34,17 @@ static int keys_read_of(const char *cluster)
 {
 	static char text[sizeof(keys.text) + 64];
 
-	(void)snprintf(text, sizeof(text), "%s%s\n%s", cluster[0] ? "totem.cluster_name: " : "", cluster, keys.text);
+	(void)snprintf(text, sizeof(text), "%s%s\n%s", cluster[0] ? "totem.cluster_name: " : "",
+		       cluster, keys.text);
 	memset(error, 0, sizeof(error));
 	memset(&config, 0xA5, sizeof(config));
 	return clusterconf_corosync_file(text, &config, error, sizeof(error));
 }
 
-static int keys_read(void) { return keys_read_of("c"); }
+static int keys_read(void)
+{
+	return keys_read_of("c");
+}
 
 /*
  * Intended to compare the results for the two files, except for the fields that necessarily differ,
@@ -95,7 +103,10 @@ static const struct row {
 	{ "quorumd", "watchdog", { "/dev/watchdog" }, { "watchdog", "" } },
 	{ "quorumd", "watchdog_outside", { "0", "1" }, { "2", "maybe" } },
 	{ "quorumd", "without_disk", { "0", "1" }, { "2", "maybe" } },
-	{ "quorumd", "uuid", { "0f3c2a10-5b6d-4e7f-8a9b-0c1d2e3f4a5b" }, { "0f3c2a10", "0f3c2a10-5b6d-4e7f-8a9b-0c1d2e3f4a5g" } },
+	{ "quorumd",
+	  "uuid",
+	  { "0f3c2a10-5b6d-4e7f-8a9b-0c1d2e3f4a5b" },
+	  { "0f3c2a10", "0f3c2a10-5b6d-4e7f-8a9b-0c1d2e3f4a5g" } },
 	{ "quorumd", "use_uptime", { "0" }, { NULL } },
 	{ "quorumd", "log_level", { "7" }, { NULL } },
 	{ "quorumd", "log_facility", { "local1" }, { NULL } },
@@ -124,13 +135,17 @@ static int parse_row(const struct row *r, const char *value)
 	char inside[512];
 
 	if (strcmp(r->element, "quorumd") == 0)
-		(void)snprintf(inside, sizeof(inside), LOGGING "<quorumd %s=\"%s\"/>", r->name, quoted(value));
+		(void)snprintf(inside, sizeof(inside), LOGGING "<quorumd %s=\"%s\"/>", r->name,
+			       quoted(value));
 	else if (strcmp(r->name, "program") == 0)
-		(void)snprintf(inside, sizeof(inside), LOGGING "<quorumd><heuristic program=\"%s\"/></quorumd>",
+		(void)snprintf(inside, sizeof(inside),
+			       LOGGING "<quorumd><heuristic program=\"%s\"/></quorumd>",
 			       quoted(value));
 	else
-		(void)snprintf(inside, sizeof(inside), LOGGING "<quorumd><heuristic program=\"true\" %s=\"%s\"/>"
-			       "</quorumd>", r->name, quoted(value));
+		(void)snprintf(inside, sizeof(inside),
+			       LOGGING "<quorumd><heuristic program=\"true\" %s=\"%s\"/>"
+				       "</quorumd>",
+			       r->name, quoted(value));
 	return parse_inside(inside);
 }
 
@@ -189,7 +204,8 @@ TEST(invalid_values_are_rejected_in_both_files)
 			if (keys_read() != -EINVAL)
 				fail_msg("%s: \"%s\" is accepted", key, rows[i].bad[k]);
 			(void)snprintf(begin, sizeof(begin), "corosync.conf: %s: ", key);
-			if (strncmp(error, begin, strlen(begin)) != 0 && !strchr(rows[i].bad[k], '\t'))
+			if (strncmp(error, begin, strlen(begin)) != 0 &&
+			    !strchr(rows[i].bad[k], '\t'))
 				fail_msg("\"%s\" does not begin with \"%s\"", error, begin);
 			assert_string_equal(allowed_of(error), allowed_of(xml_error));
 		}
@@ -212,7 +228,8 @@ TEST(every_attribute_of_the_schema_has_a_row)
 			size_t i = 0;
 
 			while (i < sizeof(rows) / sizeof(rows[0]) &&
-			       (strcmp(rows[i].name, word) != 0 || strcmp(rows[i].element, elements[e]) != 0))
+			       (strcmp(rows[i].name, word) != 0 ||
+				strcmp(rows[i].element, elements[e]) != 0))
 				i++;
 			if (i == sizeof(rows) / sizeof(rows[0]))
 				fail_msg("<%s> %s= has no row here", elements[e], word);
@@ -229,13 +246,15 @@ static void assert_key_rejected(const char *key, const char *value, const char *
 	keys_add("quorum.device.heuristics.exec_a", "true");
 	keys_add(key, value);
 	assert_int_equal(keys_read(), -EINVAL);
-	if (strncmp(error, "corosync.conf: ", 15) != 0 || !strstr(error, key) || !strstr(error, text))
+	if (strncmp(error, "corosync.conf: ", 15) != 0 || !strstr(error, key) ||
+	    !strstr(error, text))
 		fail_msg("\"%s\" does not say \"%s\" and \"%s\"", error, key, text);
 }
 
 TEST(unknown_corosync_key_is_rejected)
 {
-	assert_key_rejected("quorum.device.qdisk.tk0", "3", "there is no such key; allowed: interval tko ");
+	assert_key_rejected("quorum.device.qdisk.tk0", "3",
+			    "there is no such key; allowed: interval tko ");
 	assert_key_rejected("quorum.device.qdisk.votes", "3", "allowed: quorum.device.votes");
 	assert_key_rejected("quorum.device.qdisk.a.b", "3", "there is no such key");
 	assert_key_rejected("quorum.device.qdisk.", "3", "there is no such key");
@@ -243,7 +262,8 @@ TEST(unknown_corosync_key_is_rejected)
 	assert_key_rejected("quorum.device.heuristics.exec_", "true", "exec_NAME");
 	assert_key_rejected("quorum.device.heuristics.interval", "30000", "interval_NAME");
 	assert_key_rejected("quorum.device.heuristics.score_b", "1", "for a NAME with exec_NAME");
-	assert_key_rejected("quorum.device.heuristics.mode", "maybe", "allowed: on, sync (the same), off");
+	assert_key_rejected("quorum.device.heuristics.mode", "maybe",
+			    "allowed: on, sync (the same), off");
 }
 
 TEST(heuristics_are_ordered_by_name, no_keys)
@@ -291,7 +311,8 @@ TEST(file_with_256_keys_is_accepted, no_keys)
 
 	for (size_t n = 0; n < 5; n++) {
 		for (int i = 0; i < 32; i++) {
-			(void)snprintf(key, sizeof(key), "quorum.device.heuristics.%s_%d", names[n], i);
+			(void)snprintf(key, sizeof(key), "quorum.device.heuristics.%s_%d", names[n],
+				       i);
 			keys_add(key, "1");
 		}
 	}
@@ -344,11 +365,12 @@ TEST(cluster_name_is_optional_in_corosync_conf, no_keys)
 TEST(nested_sections_are_equivalent_to_dotted_keys, no_keys)
 {
 	static struct qd_config from_keys;
-	char text[] = "# quorum {\ntotem {\n cluster_name: c\n interface {\n  linknumber: 0\n }\n}\n"
-		      "logging {\n to_syslog: no\n logger_subsys {\n  debug: on\n  subsys: QDISKD\n }\n"
-		      " logger_subsys {\n  subsys: QUORUM\n  logfile: /x\n }\n debug: off\n}\n"
-		      "quorum {\n\tprovider: corosync_votequorum\n\tdevice {\r\n\t\tvotes: 1\n\t\tqdisk {\n"
-		      "label: old\n label :  my disk \n}\n heuristics {\n exec_b: test : = :\n exec_a: true\n}\n}\n}\n";
+	char text[] =
+		"# quorum {\ntotem {\n cluster_name: c\n interface {\n  linknumber: 0\n }\n}\n"
+		"logging {\n to_syslog: no\n logger_subsys {\n  debug: on\n  subsys: QDISKD\n }\n"
+		" logger_subsys {\n  subsys: QUORUM\n  logfile: /x\n }\n debug: off\n}\n"
+		"quorum {\n\tprovider: corosync_votequorum\n\tdevice {\r\n\t\tvotes: 1\n\t\tqdisk {\n"
+		"label: old\n label :  my disk \n}\n heuristics {\n exec_b: test : = :\n exec_a: true\n}\n}\n}\n";
 
 	keys_add("logging.debug", "off");
 	keys_add("logging.logger_subsys.QDISKD.debug", "on");

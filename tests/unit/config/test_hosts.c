@@ -26,7 +26,8 @@ static const char *found(const char *hosts)
 }
 
 CASE(loopback_entry_of_debian_installer_is_found, NULL,
-     assert_string_equal(found("127.0.0.1\tlocalhost\n127.0.1.1\tn1.example n1\n10.0.0.1 n1\n"), "n1 127.0.1.1"),
+     assert_string_equal(found("127.0.0.1\tlocalhost\n127.0.1.1\tn1.example n1\n10.0.0.1 n1\n"),
+			 "n1 127.0.1.1"),
      assert_string_equal(found("10.0.0.2 n2\n::1 localhost N2\n"), "N2 ::1"))
 CASE(correct_hosts_file_has_no_finding, NULL,
      assert_string_equal(found("127.0.0.1 localhost # n1\n#127.0.1.1 n1\n10.0.0.1 n1\n10.0.0.2 "

@@ -8,8 +8,9 @@
 
 #define NOON_S 1767268800u /* 2026-01-01 12:00:00 UTC */
 
-#define HISTORY(attributes) \
-	"<pacemaker-result><list name=\"Fencing history\"><fence_event " attributes "/></list></pacemaker-result>"
+#define HISTORY(attributes)                                                         \
+	"<pacemaker-result><list name=\"Fencing history\"><fence_event " attributes \
+	"/></list></pacemaker-result>"
 #define SUCCESS_AT(time) HISTORY("action='reboot' status='success' completed='" time "'")
 
 static struct pacemaker_history at_noon(const char *xml)
@@ -29,19 +30,26 @@ TEST(success_does_not_count_outside_the_period_or_with_an_unclear_time)
 	assert_false(at_noon(SUCCESS_AT("2026-01-01 11:59:59Z")).fenced);
 	assert_false(at_noon(SUCCESS_AT("2026-01-01 12:00:01Z")).fenced);
 	assert_false(at_noon(SUCCESS_AT("2026-01-01 12:00:00")).fenced);
-	assert_false(at_noon(HISTORY("action='reboot' status='failed' completed='2026-01-01 12:00:00Z'")).fenced);
+	assert_false(
+		at_noon(HISTORY("action='reboot' status='failed' completed='2026-01-01 12:00:00Z'"))
+			.fenced);
 	assert_false(at_noon("error: not connected").fenced);
 }
 
 TEST(failures_are_counted_within_the_period)
 {
-	is(at_noon(HISTORY("action='reboot' status='failed' completed='2026-01-01 12:00:00Z'")).failures, 1);
-	is(at_noon(HISTORY("action='reboot' status='failed' completed='2026-01-01 11:59:59Z'")).failures, 0);
+	is(at_noon(HISTORY("action='reboot' status='failed' completed='2026-01-01 12:00:00Z'"))
+		   .failures,
+	   1);
+	is(at_noon(HISTORY("action='reboot' status='failed' completed='2026-01-01 11:59:59Z'"))
+		   .failures,
+	   0);
 	is(at_noon(SUCCESS_AT("2026-01-01 12:00:00Z")).failures, 0);
 }
 
-#define MONITOR(resources, failures) \
-	"<pacemaker-result><resources>" resources "</resources><failures>" failures "</failures></pacemaker-result>"
+#define MONITOR(resources, failures)                                                \
+	"<pacemaker-result><resources>" resources "</resources><failures>" failures \
+	"</failures></pacemaker-result>"
 #define STOPPED(id)	 "<resource id='" id "' active='false' failed='false'/>"
 #define FAILED_START(id) "<failure op_key='" id "_start_0' task='start'/>"
 
@@ -54,16 +62,22 @@ TEST(device_has_failed_only_if_pacemaker_records_a_failure_of_it)
 {
 	is(f1_failed(MONITOR(STOPPED("f1"), "")), 0);
 	is(f1_failed(MONITOR(STOPPED("f1") STOPPED("f1_b"), FAILED_START("f1_b"))), 0);
-	is(f1_failed(MONITOR("<resource id='f1' active='true' failed='false'/>", FAILED_START("f1"))), 0);
+	is(f1_failed(
+		   MONITOR("<resource id='f1' active='true' failed='false'/>", FAILED_START("f1"))),
+	   0);
 	is(f1_failed(MONITOR(STOPPED("f1"), FAILED_START("f1"))), 1);
-	is(f1_failed(MONITOR("<group id='g'><resource id='f1' active='true' failed='true'/></group>", "")), 1);
+	is(f1_failed(MONITOR(
+		   "<group id='g'><resource id='f1' active='true' failed='true'/></group>", "")),
+	   1);
 	is(f1_failed("crm_mon: not connected"), -EBADMSG);
 }
 
-#define CLUSTER(nodes, resources) \
-	"<pacemaker-result><nodes>" nodes "</nodes><resources>" resources "</resources></pacemaker-result>"
-#define RUNS(agent, role, id) \
-	"<resource resource_agent='" agent "' role='" role "' active='true'><node id='" id "'/></resource>"
+#define CLUSTER(nodes, resources)                                         \
+	"<pacemaker-result><nodes>" nodes "</nodes><resources>" resources \
+	"</resources></pacemaker-result>"
+#define RUNS(agent, role, id)                                                              \
+	"<resource resource_agent='" agent "' role='" role "' active='true'><node id='" id \
+	"'/></resource>"
 
 static struct pacemaker_nodes nodes_of(const char *xml)
 {
@@ -75,10 +89,12 @@ static struct pacemaker_nodes nodes_of(const char *xml)
 
 TEST(node_states_are_read_and_remote_nodes_are_ignored)
 {
-	struct pacemaker_nodes nodes = nodes_of(CLUSTER("<node id='1' online='true' standby='false'/>"
-							"<node id='2' online='true' standby='true'/>"
-							"<node id='3' online='false' unclean='true'/>"
-							"<node id='4th' online='true'/>", ""));
+	struct pacemaker_nodes nodes =
+		nodes_of(CLUSTER("<node id='1' online='true' standby='false'/>"
+				 "<node id='2' online='true' standby='true'/>"
+				 "<node id='3' online='false' unclean='true'/>"
+				 "<node id='4th' online='true'/>",
+				 ""));
 
 	is(nodes.online, qd_bit(1) | qd_bit(2));
 	is(nodes.standby, qd_bit(2));
@@ -88,16 +104,23 @@ TEST(node_states_are_read_and_remote_nodes_are_ignored)
 
 TEST(fence_devices_and_unpromoted_clone_instances_are_not_services)
 {
-	is(nodes_of(CLUSTER("", RUNS("stonith:fence_ipmilan", "Started", "1")
-				"<group>" RUNS("systemd:httpd", "Started", "2") "</group>")).serving, qd_bit(2));
+	is(nodes_of(CLUSTER("", RUNS("stonith:fence_ipmilan", "Started", "1") "<group>" RUNS(
+					"systemd:httpd", "Started", "2") "</group>"))
+		   .serving,
+	   qd_bit(2));
 	is(nodes_of(CLUSTER("", "<clone>" RUNS("ocf:linbit:drbd", "Promoted", "1")
-				RUNS("ocf:linbit:drbd", "Unpromoted", "2") "</clone>")).serving, qd_bit(1));
-	is(nodes_of(CLUSTER("", "<clone><group>" RUNS("ocf:pacemaker:controld", "Started", "1")
-				"</group></clone>")).serving, 0);
+					RUNS("ocf:linbit:drbd", "Unpromoted", "2") "</clone>"))
+		   .serving,
+	   qd_bit(1));
+	is(nodes_of(CLUSTER("", "<clone><group>" RUNS("ocf:pacemaker:controld", "Started",
+						      "1") "</group></clone>"))
+		   .serving,
+	   0);
 }
 
-#define OPTIONS(attributes) \
-	"<pacemaker-result><summary><cluster_options " attributes "/></summary><nodes/></pacemaker-result>"
+#define OPTIONS(attributes)                                       \
+	"<pacemaker-result><summary><cluster_options " attributes \
+	"/></summary><nodes/></pacemaker-result>"
 
 static struct pacemaker_cluster cluster_of(const char *xml)
 {

@@ -62,12 +62,15 @@ static void connected(void)
 
 CASE(first_cast_waits_for_an_echo, connected, assert_false(request_vote(ring_8, true, false, NOW)),
      assert_true(p.waits), assert_true(echo()), is(p.vote.seq, 1), assert_false(p.waits))
-CASE(withdrawal_never_waits_and_cancels_a_waiting_cast, connected, assert_false(request_vote(ring_8, true, false, NOW)),
-     assert_true(request_vote(ring_8, false, false, NOW)), assert_false(p.waits), assert_false(echo()))
+CASE(withdrawal_never_waits_and_cancels_a_waiting_cast, connected,
+     assert_false(request_vote(ring_8, true, false, NOW)),
+     assert_true(request_vote(ring_8, false, false, NOW)), assert_false(p.waits),
+     assert_false(echo()))
 CASE(cast_repeated_in_the_same_membership_does_not_wait, casting,
-     assert_true(request_vote(ring_8, true, false, NOW + DEVICE_TIMEOUT_MS - 20)), polled(ring_8, true, NOW + DEVICE_TIMEOUT_MS - 20),
-     assert_false(cs_echo_vote_in_flight(&p)))
-CASE(cast_waits_if_the_previous_cast_may_have_expired, casting, assert_false(request_vote(ring_8, true, false, NOW + DEVICE_TIMEOUT_MS - 10)))
+     assert_true(request_vote(ring_8, true, false, NOW + DEVICE_TIMEOUT_MS - 20)),
+     polled(ring_8, true, NOW + DEVICE_TIMEOUT_MS - 20), assert_false(cs_echo_vote_in_flight(&p)))
+CASE(cast_waits_if_the_previous_cast_may_have_expired, casting,
+     assert_false(request_vote(ring_8, true, false, NOW + DEVICE_TIMEOUT_MS - 10)))
 
 TEST(cast_in_a_new_membership_waits_except_in_the_sync_phase, casting)
 {
@@ -116,7 +119,8 @@ TEST(cast_in_flight_is_stale_in_the_next_membership, connected)
 	assert_false(cs_echo_vote_in_flight(&p));
 }
 
-CASE(delivered_cast_is_not_stale_in_the_next_membership, casting, cs_echo_new_membership(&p), assert_false(p.stale_cast))
+CASE(delivered_cast_is_not_stale_in_the_next_membership, casting, cs_echo_new_membership(&p),
+     assert_false(p.stale_cast))
 
 /* corosync sends a message of its own when the vote expires, and that may be in flight too. */
 TEST(every_new_membership_needs_its_own_echo, casting)
@@ -143,7 +147,8 @@ TEST(repeated_cast_waits_for_the_first_echo_of_a_new_membership, casting)
 	polled(ring_12, true, NOW + 20);
 	cs_echo_synced(&p);
 	assert_false(request_vote(ring_12, true, false, NOW + 30));
-	assert_false(cs_echo_keep_alive(&p, DEVICE_TIMEOUT_MS, NOW + 30)); /* a cast that may count is not withdrawn */
+	assert_false(cs_echo_keep_alive(&p, DEVICE_TIMEOUT_MS,
+					NOW + 30)); /* a cast that may count is not withdrawn */
 	assert_true(echo());
 }
 
@@ -167,8 +172,9 @@ TEST(keepalive_withdrawal_is_in_flight_and_requests_only_one_echo, casting)
 	assert_false(p.want);
 }
 
-CASE(withdrawal_in_flight_is_not_reported_as_a_stale_cast, casting, polled(ring_8, false, NOW + 10), cs_echo_new_membership(&p),
-     assert_false(p.stale_cast), assert_true(cs_echo_vote_in_flight(&p)))
+CASE(withdrawal_in_flight_is_not_reported_as_a_stale_cast, casting, polled(ring_8, false, NOW + 10),
+     cs_echo_new_membership(&p), assert_false(p.stale_cast),
+     assert_true(cs_echo_vote_in_flight(&p)))
 
 /* The withdrawal may be delivered after the cast that answered the new membership, and undo it. */
 TEST(cast_is_repeated_after_a_stale_withdrawal, casting)
@@ -188,7 +194,8 @@ TEST(cast_that_corosync_processed_late_is_marked_stale_and_late, casting)
 {
 	const struct cs_vote v = vote(ring_8, true);
 
-	cs_echo_polled(&p, &v, true, true, DEVICE_TIMEOUT_MS, NOW + 10, NOW + 10 + DEVICE_TIMEOUT_MS);
+	cs_echo_polled(&p, &v, true, true, DEVICE_TIMEOUT_MS, NOW + 10,
+		       NOW + 10 + DEVICE_TIMEOUT_MS);
 	cs_echo_new_membership(&p);
 	assert_true(p.stale_cast);
 	assert_true(p.stale_late);
@@ -199,7 +206,8 @@ TEST(vote_expires_by_the_timeout_in_effect_when_it_was_cast, casting)
 {
 	const struct cs_vote v = vote(ring_8, true);
 
-	assert_false(cs_echo_vote(&p, &v, /* heard */ false, 4 * DEVICE_TIMEOUT_MS, NOW + DEVICE_TIMEOUT_MS));
+	assert_false(cs_echo_vote(&p, &v, /* heard */ false, 4 * DEVICE_TIMEOUT_MS,
+				  NOW + DEVICE_TIMEOUT_MS));
 }
 
 TEST(vote_of_the_previous_daemon_is_stale_until_the_first_echo)
@@ -244,8 +252,10 @@ TEST(no_vote_is_stale_if_corosync_had_no_quorum_device)
 	assert_false(p.stale_past);
 }
 
-CASE(membership_change_cancels_a_waiting_cast, connected, assert_false(request_vote(ring_8, true, false, NOW)),
-     cs_echo_sent(&p), cs_echo_new_membership(&p), assert_false(cs_echo_returned(&p, p.sent)))
-CASE(echo_with_an_unexpected_number_is_ignored, connected, assert_false(request_vote(ring_8, true, false, NOW)),
+CASE(membership_change_cancels_a_waiting_cast, connected,
+     assert_false(request_vote(ring_8, true, false, NOW)), cs_echo_sent(&p),
+     cs_echo_new_membership(&p), assert_false(cs_echo_returned(&p, p.sent)))
+CASE(echo_with_an_unexpected_number_is_ignored, connected,
+     assert_false(request_vote(ring_8, true, false, NOW)),
      assert_false(cs_echo_returned(&p, p.sent + 1)), assert_false(cs_echo_returned(&p, p.returned)),
      assert_true(p.waits))

@@ -11,12 +11,12 @@
 
 enum { NOW = 100000, NODES = 3, SHORT = 40 };
 
-static struct liveness_msg node[NODES + 1];	/* by node id */
+static struct liveness_msg node[NODES + 1]; /* by node id */
 static uint8_t bytes[LIVENESS_MSG_BYTES];
 static size_t size;
 static const struct qd_ring_id ring_8 = { 1, 8 }, ring_12 = { 1, 12 };
-static const struct qd_liveness_msg disk_failed = { .disk_failed = true }, disk_ok = { .disk_failed = false },
-			     probe = { .probe = true };
+static const struct qd_liveness_msg disk_failed = { .disk_failed = true },
+				    disk_ok = { .disk_failed = false }, probe = { .probe = true };
 
 /* Three nodes share one membership and have not sent any message yet. */
 static void three(void)
@@ -50,7 +50,10 @@ static void acknowledge(uint32_t id, uint32_t peer_id, uint64_t now_ms)
 	broadcast(id, &msg, now_ms);
 }
 
-static qd_mask disk_failures_seen_by(uint32_t id) { return liveness_msg_disk_failed(&node[id], 7); }
+static qd_mask disk_failures_seen_by(uint32_t id)
+{
+	return liveness_msg_disk_failed(&node[id], 7);
+}
 
 /* ---- Reports of disk failure ---- */
 
@@ -62,16 +65,23 @@ TEST(disk_failure_report_reaches_all_peers, three)
 		assert_int_equal(disk_failures_seen_by(id), 6 & ~qd_bit(id));
 }
 
-CASE(disk_failure_report_is_cleared_by_a_later_message, three, broadcast(2, &disk_failed, NOW), broadcast(2, &disk_ok, NOW + 50), is(disk_failures_seen_by(1), 0))
+CASE(disk_failure_report_is_cleared_by_a_later_message, three, broadcast(2, &disk_failed, NOW),
+     broadcast(2, &disk_ok, NOW + 50), is(disk_failures_seen_by(1), 0))
 CASE(disk_ok_report_counts_only_while_it_is_recent, three, broadcast(2, &probe, NOW),
-     is(liveness_msg_disk_ok(&node[1], 7, NOW - 1), 2), is(liveness_msg_disk_ok(&node[1], 7, NOW), 0),
-     broadcast(2, &disk_failed, NOW + 50), is(liveness_msg_disk_ok(&node[1], 7, NOW - 1), 0))
-CASE(disk_failure_reports_are_limited_to_the_requested_nodes, three, broadcast(2, &disk_failed, NOW), broadcast(3, &disk_failed, NOW),
+     is(liveness_msg_disk_ok(&node[1], 7, NOW - 1), 2),
+     is(liveness_msg_disk_ok(&node[1], 7, NOW), 0), broadcast(2, &disk_failed, NOW + 50),
+     is(liveness_msg_disk_ok(&node[1], 7, NOW - 1), 0))
+CASE(disk_failure_reports_are_limited_to_the_requested_nodes, three,
+     broadcast(2, &disk_failed, NOW), broadcast(3, &disk_failed, NOW),
      is(liveness_msg_disk_failed(&node[1], 1 | 4), qd_bit(3)))
-CASE(disk_failure_report_is_cleared_by_a_membership_change, three, broadcast(2, &disk_failed, NOW), liveness_msg_new_membership(&node[1], ring_12), is(disk_failures_seen_by(1), 0))
-CASE(disk_failure_report_is_cleared_when_its_daemon_exits, three, broadcast(2, &disk_failed, NOW), liveness_msg_gone(&node[1], 2), is(disk_failures_seen_by(1), 0))
-CASE(liveness_msg_from_another_membership_is_ignored, three, put(2, &disk_failed, NOW), liveness_msg_new_membership(&node[1], ring_12),
-     assert_false(liveness_msg_receive(&node[1], 2, bytes, size, 0)), is(disk_failures_seen_by(1), 0))
+CASE(disk_failure_report_is_cleared_by_a_membership_change, three, broadcast(2, &disk_failed, NOW),
+     liveness_msg_new_membership(&node[1], ring_12), is(disk_failures_seen_by(1), 0))
+CASE(disk_failure_report_is_cleared_when_its_daemon_exits, three, broadcast(2, &disk_failed, NOW),
+     liveness_msg_gone(&node[1], 2), is(disk_failures_seen_by(1), 0))
+CASE(liveness_msg_from_another_membership_is_ignored, three, put(2, &disk_failed, NOW),
+     liveness_msg_new_membership(&node[1], ring_12),
+     assert_false(liveness_msg_receive(&node[1], 2, bytes, size, 0)),
+     is(disk_failures_seen_by(1), 0))
 
 /* ---- Round trips, which prove that corosync delivers messages ---- */
 
@@ -79,26 +89,32 @@ TEST(round_trip_is_dated_by_its_send_time, three)
 {
 	put(1, &probe, NOW);
 	assert_int_equal(node[1].round_trip_sent_ms, 0);
-	assert_true(liveness_msg_receive(&node[1], 1, bytes, size, 0)); /* arrival time is ignored */
+	assert_true(
+		liveness_msg_receive(&node[1], 1, bytes, size, 0)); /* arrival time is ignored */
 	assert_int_equal(node[1].round_trip_sent_ms, NOW);
 }
 
-CASE(liveness_msg_is_in_flight_until_it_returns_to_the_sender, three, put(1, &probe, NOW), assert_true(node[1].in_flight),
-     assert_true(liveness_msg_receive(&node[1], 1, bytes, size, 0)), assert_false(node[1].in_flight))
-CASE(round_trip_is_not_completed_across_a_membership_change, three, put(1, &probe, NOW), liveness_msg_new_membership(&node[1], ring_12),
-     assert_false(node[1].in_flight), assert_false(liveness_msg_receive(&node[1], 1, bytes, size, 0)),
+CASE(liveness_msg_is_in_flight_until_it_returns_to_the_sender, three, put(1, &probe, NOW),
+     assert_true(node[1].in_flight), assert_true(liveness_msg_receive(&node[1], 1, bytes, size, 0)),
+     assert_false(node[1].in_flight))
+CASE(round_trip_is_not_completed_across_a_membership_change, three, put(1, &probe, NOW),
+     liveness_msg_new_membership(&node[1], ring_12), assert_false(node[1].in_flight),
+     assert_false(liveness_msg_receive(&node[1], 1, bytes, size, 0)),
      is(node[1].round_trip_sent_ms, 0))
-CASE(round_trip_is_not_completed_by_the_message_of_a_peer, three, broadcast(2, &probe, NOW), is(node[1].round_trip_sent_ms, 0))
+CASE(round_trip_is_not_completed_by_the_message_of_a_peer, three, broadcast(2, &probe, NOW),
+     is(node[1].round_trip_sent_ms, 0))
 
 /* ---- Liveness acks ---- */
 
-CASE(liveness_ack_is_dated_by_the_message_that_it_answers, three, broadcast(1, &disk_failed, NOW), acknowledge(2, 1, NOW + 70),
-     is(node[1].liveness_acked_ms, NOW), broadcast(1, &disk_failed, NOW + 80), acknowledge(2, 1, NOW + 90),
+CASE(liveness_ack_is_dated_by_the_message_that_it_answers, three, broadcast(1, &disk_failed, NOW),
+     acknowledge(2, 1, NOW + 70), is(node[1].liveness_acked_ms, NOW),
+     broadcast(1, &disk_failed, NOW + 80), acknowledge(2, 1, NOW + 90),
      is(node[1].liveness_acked_ms, NOW + 80))
-CASE(liveness_ack_is_omitted_for_a_node_that_has_sent_nothing, three, acknowledge(2, 1, NOW), is(size, SHORT),
-     is(node[1].liveness_acked_ms, 0))
-CASE(liveness_ack_counts_only_for_the_node_that_it_names, three, broadcast(1, &disk_failed, NOW), broadcast(3, &disk_failed, NOW),
-     acknowledge(2, 3, NOW + 10), is(node[1].liveness_acked_ms, 0), is(node[3].liveness_acked_ms, NOW))
+CASE(liveness_ack_is_omitted_for_a_node_that_has_sent_nothing, three, acknowledge(2, 1, NOW),
+     is(size, SHORT), is(node[1].liveness_acked_ms, 0))
+CASE(liveness_ack_counts_only_for_the_node_that_it_names, three, broadcast(1, &disk_failed, NOW),
+     broadcast(3, &disk_failed, NOW), acknowledge(2, 3, NOW + 10), is(node[1].liveness_acked_ms, 0),
+     is(node[3].liveness_acked_ms, NOW))
 
 /* The ack was queued while the token was lost. Node 1's later messages were never delivered. */
 TEST(delayed_liveness_ack_is_dated_by_the_message_that_it_answers, three)
@@ -140,7 +156,9 @@ TEST(liveness_ack_for_the_previous_daemon_is_ignored, three)
 
 TEST(promises_are_dated_by_the_oldest_message_that_they_answer, three)
 {
-	const struct qd_liveness_msg promise = { .disk_failed = true, .promise = true, .acked = qd_bit(1) };
+	const struct qd_liveness_msg promise = { .disk_failed = true,
+						 .promise = true,
+						 .acked = qd_bit(1) };
 	struct qd_corosync cs = { .members = 7 };
 
 	broadcast(1, &disk_failed, NOW);

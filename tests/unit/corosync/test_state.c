@@ -53,11 +53,12 @@ TEST(new_membership_starts_the_sync_phase_and_keeps_the_view, connected)
 	assert_int_equal(s.members, 3);
 }
 
-CASE(view_of_the_current_membership_ends_the_sync_phase, connected, cs_state_membership(&s, ring8, both, 2),
-     cs_state_view(&s, false, 8, both, 2), assert_false(s.syncing), assert_false(s.quorate),
-     is(s.view, 3))
-CASE(view_of_an_older_membership_does_not_end_the_sync_phase, connected, cs_state_membership(&s, ring8, both, 2),
-     cs_state_view(&s, true, 4, alone, 1), assert_true(s.syncing))
+CASE(view_of_the_current_membership_ends_the_sync_phase, connected,
+     cs_state_membership(&s, ring8, both, 2), cs_state_view(&s, false, 8, both, 2),
+     assert_false(s.syncing), assert_false(s.quorate), is(s.view, 3))
+CASE(view_of_an_older_membership_does_not_end_the_sync_phase, connected,
+     cs_state_membership(&s, ring8, both, 2), cs_state_view(&s, true, 4, alone, 1),
+     assert_true(s.syncing))
 
 TEST(repeated_poll_result_is_not_a_change, connected)
 {
@@ -100,7 +101,8 @@ TEST(change_of_any_state_field_is_detected)
 	const struct qd_corosync a = { .connected = true };
 	struct qd_corosync b;
 
-#define ASSERT_DETECTED(field, value) (b = a, b.field = (value), assert_true(cs_state_differs(&a, &b)))
+#define ASSERT_DETECTED(field, value) \
+	(b = a, b.field = (value), assert_true(cs_state_differs(&a, &b)))
 	ASSERT_DETECTED(connected, false);
 	ASSERT_DETECTED(process_exited, true);
 	ASSERT_DETECTED(ring, ring4);
@@ -134,8 +136,8 @@ CASE(error_repeated_is_counted_once, connected, cs_state_error(&news, "node %d",
      cs_state_error(&news, "node %d", 1), is(news.error_changes, 1),
      cs_state_error(&news, "node %d", 2), is(news.error_changes, 2),
      assert_string_equal(news.error, "node 2"))
-CASE(error_text_is_truncated_if_too_long, connected, cs_state_error(&news, "%*s", 2 * CS_ERROR_LEN, "x"),
-     is(strlen(news.error), CS_ERROR_LEN - 1))
+CASE(error_text_is_truncated_if_too_long, connected,
+     cs_state_error(&news, "%*s", 2 * CS_ERROR_LEN, "x"), is(strlen(news.error), CS_ERROR_LEN - 1))
 CASE(vote_in_time_is_cast, connected, v.good_until_ms = 1200, assert_true(cs_vote_due(&v, 1000)),
      assert_true(cs_vote_due(&v, 1200)))
 CASE(overdue_cast_becomes_a_withdrawal, connected, v.good_until_ms = 1200,

@@ -39,7 +39,8 @@ TEST(vote_event_records_its_reason)
 TEST(outage_mode_is_distinguished_from_overdue_heartbeat)
 {
 	is(detail_of(QD_LOGMSG_OUTAGE, 0, 0).reason, QD_EVENT_REASON(QD_REASON_OUTAGE));
-	is(detail_of(QD_LOGMSG_HEARTBEAT_OVERDUE, 6200, 0).reason, QD_EVENT_REASON(QD_REASON_HEARTBEAT_OVERDUE));
+	is(detail_of(QD_LOGMSG_HEARTBEAT_OVERDUE, 6200, 0).reason,
+	   QD_EVENT_REASON(QD_REASON_HEARTBEAT_OVERDUE));
 }
 
 TEST(heartbeat_age_is_recorded_only_for_a_dead_node)
@@ -62,7 +63,8 @@ TEST(self_fence_event_records_its_reason)
 TEST(event_names_fit_in_the_event_log)
 {
 	for (unsigned id = 0; id < QD_LOGMSG_COUNT; id++) {
-		const char *name = qd_logmsg_event(&(struct qd_logmsg){ .id = (enum qd_logmsg_id)id });
+		const char *name =
+			qd_logmsg_event(&(struct qd_logmsg){ .id = (enum qd_logmsg_id)id });
 
 		assert_true(!name || strlen(name) < QD_EVENT_NAME_LEN);
 	}

@@ -74,17 +74,23 @@ static void fill(const struct row *r)
 TEST(fence_join_assigns_the_fencing_to_exactly_one_party)
 {
 	static const struct row rows[] = {
-		{ "I fence it", .is_master = true, .dead = true, .fencing = true, .wanted = "runs " },
-		{ "I fence it to become master", .is_bidding = true, .dead = true, .fencing = true, .wanted = "runs " },
-		{ "I have fenced it", .is_master = true, .dead = true, .fenced = true, .wanted = "done " },
-		{ "the master fences it", .peer_is_master = true, .dead = true, .evicted = true, .wanted = "elsewhere " },
+		{ "I fence it", .is_master = true, .dead = true, .fencing = true,
+		  .wanted = "runs " },
+		{ "I fence it to become master", .is_bidding = true, .dead = true, .fencing = true,
+		  .wanted = "runs " },
+		{ "I have fenced it", .is_master = true, .dead = true, .fenced = true,
+		  .wanted = "done " },
+		{ "the master fences it", .peer_is_master = true, .dead = true, .evicted = true,
+		  .wanted = "elsewhere " },
 		{ "the master will", .peer_is_master = true, .dead = true, .wanted = "elsewhere " },
 		{ "a bidder does", .dead = true, .wanted = "elsewhere " },
 		{ "I have tried", .is_master = true, .dead = true, .wanted = "yours " },
-		{ "I have tried, as a bidder", .is_bidding = true, .dead = true, .wanted = "yours " },
+		{ "I have tried, as a bidder", .is_bidding = true, .dead = true,
+		  .wanted = "yours " },
 		{ "it lives, I rule", .is_master = true, .wanted = "yours " },
 		{ "it lives, another one rules", .peer_is_master = true, .wanted = "yours " },
-		{ "we have lost", .peer_is_master = true, .lost_quorum = true, .wanted = "refused " },
+		{ "we have lost", .peer_is_master = true, .lost_quorum = true,
+		  .wanted = "refused " },
 	};
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {

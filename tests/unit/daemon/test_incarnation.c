@@ -88,7 +88,8 @@ void status_refresh(struct daemon *daemon)
 	(void)daemon;
 }
 
-void event_emit(struct daemon *daemon, int level, const char *event, uint32_t node, const char *text)
+void event_emit(struct daemon *daemon, int level, const char *event, uint32_t node,
+		const char *text)
 {
 	(void)daemon, (void)level, (void)event, (void)node, (void)text;
 }
@@ -110,8 +111,12 @@ static void setup(void)
 	d.cs_config.node[0].node_id = 2;
 	(void)snprintf(d.cs_config.node[0].name, sizeof(d.cs_config.node[0].name), "n2");
 	*n2 = (struct qd_peer){ .block_valid = true, .up = true };
-	n2->block = (struct qd_block){ .state = QD_STATE_RUN, .incarnation = FAILED_ONE, .has_ext = true };
-	n2->block.ext = (struct qd_status_ext){ .flags = QD_EXT_BOOTED, .interval_ms = 200, .heartbeat_seq = 18000 };
+	n2->block = (struct qd_block){ .state = QD_STATE_RUN,
+				       .incarnation = FAILED_ONE,
+				       .has_ext = true };
+	n2->block.ext = (struct qd_status_ext){ .flags = QD_EXT_BOOTED,
+						.interval_ms = 200,
+						.heartbeat_seq = 18000 };
 }
 
 static void cycle(void)
@@ -153,14 +158,15 @@ CASE(reboot_satisfies_the_request, requested, n2_restarts(QD_EXT_BOOTED),
      replies("fence-wait n2 5", "done "), replies("fence-join n2 5", "done "))
 CASE(daemon_restart_does_not_satisfy_the_request, requested, n2_restarts(0),
      replies("fence-wait n2 5", "may "), replies("fence-join n2 5", "yours "))
-CASE(single_late_write_does_not_prove_a_reboot, requested, n2->up = false, n2_restarts(QD_EXT_BOOTED),
-     replies("fence-wait n2 5", "runs "), n2->dead = true, replies("fence-wait n2 5", "may "))
+CASE(single_late_write_does_not_prove_a_reboot, requested, n2->up = false,
+     n2_restarts(QD_EXT_BOOTED), replies("fence-wait n2 5", "runs "), n2->dead = true,
+     replies("fence-wait n2 5", "may "))
 CASE(repeated_request_is_satisfied_just_after_the_reboot, requested, n2_restarts(QD_EXT_BOOTED),
      replies("fence-incarnation n2", "ok 5\n"), replies("fence n2 5", "done "))
 CASE(request_for_the_new_incarnation_is_not_satisfied_by_its_own_boot, requested,
      n2_restarts(QD_EXT_BOOTED), replies("fence-wait n2 6", "may "))
-CASE(request_without_an_incarnation_is_not_satisfied_by_a_reboot, requested, n2_restarts(QD_EXT_BOOTED),
-     replies("fence-wait n2", "may "))
+CASE(request_without_an_incarnation_is_not_satisfied_by_a_reboot, requested,
+     n2_restarts(QD_EXT_BOOTED), replies("fence-wait n2", "may "))
 
 TEST(old_request_is_forgotten_once_resources_may_have_started, requested)
 {
@@ -183,13 +189,14 @@ TEST(request_is_forgotten_once_the_node_is_fenced, requested)
 }
 
 /* The machine may have run for days without qdiskd. */
-CASE(first_start_after_a_clean_stop_does_not_satisfy_the_request, setup, n2->block.state = QD_STATE_NONE,
-     replies("fence n2 5", "runs "), n2_restarts(QD_EXT_BOOTED), replies("fence-wait n2 5", "may "))
+CASE(first_start_after_a_clean_stop_does_not_satisfy_the_request, setup,
+     n2->block.state = QD_STATE_NONE, replies("fence n2 5", "runs "), n2_restarts(QD_EXT_BOOTED),
+     replies("fence-wait n2 5", "may "))
 
 /* ---- Results of agents ---- */
 
-CASE(reported_success_is_credited_to_the_named_incarnation, setup, replies("fence-done n2 5", "ok "),
-     is(credited, FAILED_ONE))
+CASE(reported_success_is_credited_to_the_named_incarnation, setup,
+     replies("fence-done n2 5", "ok "), is(credited, FAILED_ONE))
 CASE(reported_success_is_not_credited_to_the_next_incarnation, setup, n2_restarts(QD_EXT_BOOTED),
      replies("fence-done n2 5", "refused "), replies("fence-locked n2 5", "refused "),
      replies("fence-done n2", "refused "), is(credited, 0))
@@ -219,8 +226,8 @@ TEST(next_incarnation_is_fenced_by_an_operation_of_its_own, setup)
 }
 
 CASE(own_failure_is_ignored_after_a_reported_success, setup, fencing_request(&d, 2, FAILED_ONE),
-     replies("fence-done n2 5", "ok "), assert_true(dropped), credited = 0, agent_ends(QD_FENCE_FAILED),
-     is(credited, 0))
+     replies("fence-done n2 5", "ok "), assert_true(dropped), credited = 0,
+     agent_ends(QD_FENCE_FAILED), is(credited, 0))
 
 /* The node cannot reach the quorum disk, but corosync still hears it. */
 TEST(confirmation_is_rejected_while_the_node_is_a_corosync_member, setup)

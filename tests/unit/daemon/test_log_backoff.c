@@ -54,7 +54,8 @@ TEST(repeated_fencing_failure_is_logged_less_and_less_often)
 
 	memset(&w, 0, sizeof(w));
 	for (uint64_t n = 1; n <= 1440; n++) {
-		bool start = !suppressed(QD_LOGMSG_FENCE_START, 2, n, 60 * n), agent = !fence_log_limit_hides_agents(&w);
+		bool start = !suppressed(QD_LOGMSG_FENCE_START, 2, n, 60 * n),
+		     agent = !fence_log_limit_hides_agents(&w);
 
 		assert_true(start || n > 7);
 		assert_int_equal(agent, start);

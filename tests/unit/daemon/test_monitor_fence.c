@@ -11,7 +11,7 @@
 
 static struct daemon d;
 static uint64_t now_s;
-static uint32_t fenced; /* the node that is being fenced; 0 if none */
+static uint32_t fenced;	  /* the node that is being fenced; 0 if none */
 static char tested[1024]; /* the nodes whose devices were tested, such as "n2 n3 " */
 static unsigned cancelled;
 static enum fence_outcome outcome_of_n2;
@@ -36,7 +36,9 @@ bool fence_busy(const struct fence *f, uint32_t node_id)
 struct fence_task fence_task_of(const struct qd_config *config, uint32_t node_id, uint32_t self_id,
 				const char *name)
 {
-	return (struct fence_task){ .config = config, .node_id = node_id, .self_id = self_id, .name = name };
+	return (struct fence_task){
+		.config = config, .node_id = node_id, .self_id = self_id, .name = name
+	};
 }
 
 int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
@@ -55,7 +57,7 @@ void fence_helper_cancel(struct fence_helper *helper, struct runner *runner)
 }
 
 void event_emit(struct daemon *daemon, int level, const char *event, uint32_t node,
-		 const char *text)
+		const char *text)
 {
 	(void)daemon, (void)level, (void)event, (void)node, (void)text;
 }
@@ -95,7 +97,8 @@ static const char *pass(unsigned seconds)
 		now_s++;
 		if (d.fence_monitor.node) {
 			helper->on_message(helper->arg, FENCE_MSG_STEP, "the device answers");
-			helper->done(helper->arg, d.fence_monitor.node == 2 ? outcome_of_n2 : FENCE_SUCCEEDED,
+			helper->done(helper->arg,
+				     d.fence_monitor.node == 2 ? outcome_of_n2 : FENCE_SUCCEEDED,
 				     daemon_now_ms());
 		}
 		fence_monitor_tick(&d);
@@ -139,9 +142,9 @@ TEST(fence_devices_are_not_tested_while_a_node_is_being_fenced, setup)
 	has(pass(120), "n2 ");
 }
 
-CASE(fence_devices_are_not_tested_just_after_a_node_failure, setup, (void)pass(60), d.snapshot.node[2].up = false,
-     d.snapshot.node[2].since_ms = daemon_now_ms(), assert_string_equal(pass(119), ""),
-     has(pass(10), "n2 "))
+CASE(fence_devices_are_not_tested_just_after_a_node_failure, setup, (void)pass(60),
+     d.snapshot.node[2].up = false, d.snapshot.node[2].since_ms = daemon_now_ms(),
+     assert_string_equal(pass(119), ""), has(pass(10), "n2 "))
 
 /* Return the whole minutes until the next test of n2 starts. */
 static unsigned minutes_until_n2_is_tested(void)
@@ -173,6 +176,7 @@ TEST(success_resets_the_pause, setup)
 	is(minutes_until_n2_is_tested(), 5);
 }
 
-CASE(problem_stays_if_a_test_learns_nothing, setup, fence_monitor_record(&d, 2, FENCE_REPORTED_OFF, "off"),
+CASE(problem_stays_if_a_test_learns_nothing, setup,
+     fence_monitor_record(&d, 2, FENCE_REPORTED_OFF, "off"),
      fence_monitor_record(&d, 2, FENCE_UNDEFINED, ""), is(d.fence_monitor.reported_off, qd_bit(2)),
      assert_string_equal(d.fence_monitor.problem[1], "off"))

@@ -20,7 +20,9 @@ uint64_t daemon_now_ms(void)
 struct fence_task fence_task_of(const struct qd_config *config, uint32_t node_id, uint32_t self_id,
 				const char *name)
 {
-	return (struct fence_task){ .config = config, .node_id = node_id, .self_id = self_id, .name = name };
+	return (struct fence_task){
+		.config = config, .node_id = node_id, .self_id = self_id, .name = name
+	};
 }
 
 int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
@@ -38,7 +40,8 @@ bool fence_monitor_test_soon(struct daemon *daemon, uint32_t id)
 	return true;
 }
 
-void event_emit(struct daemon *daemon, int level, const char *event, uint32_t node, const char *text)
+void event_emit(struct daemon *daemon, int level, const char *event, uint32_t node,
+		const char *text)
 {
 	(void)daemon, (void)level, (void)node, (void)text;
 	qd_text_add(events, sizeof(events), "%s ", event);

@@ -30,7 +30,9 @@ bool fence_busy(const struct fence *f, uint32_t node_id)
 struct fence_task fence_task_of(const struct qd_config *config, uint32_t node_id, uint32_t self_id,
 				const char *name)
 {
-	return (struct fence_task){ .config = config, .node_id = node_id, .self_id = self_id, .name = name };
+	return (struct fence_task){
+		.config = config, .node_id = node_id, .self_id = self_id, .name = name
+	};
 }
 
 int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,

@@ -160,8 +160,9 @@ TEST(added_node_takes_effect_at_the_end_of_the_cycle, running)
 }
 
 /* The removed node may still be running in another partition. */
-CASE(removed_node_counts_until_it_has_left, running, cs_config_fill(2), load(CONF("lun", "", ""), true),
-     is(d.params.node_count, 2), is(d.engine.state.params.nodes, 7))
+CASE(removed_node_counts_until_it_has_left, running, cs_config_fill(2),
+     load(CONF("lun", "", ""), true), is(d.params.node_count, 2),
+     is(d.engine.state.params.nodes, 7))
 
 TEST(rejected_file_leaves_the_parameters_unchanged, running)
 {
@@ -169,7 +170,8 @@ TEST(rejected_file_leaves_the_parameters_unchanged, running)
 
 	load(CONF("lun", "votes=\"many\"", ""), true);
 	has(d.reject_reason, "votes=\"many\"");
-	load("<cluster name=\"alpha\" config_version=\"1\"><clusternodes/><quorumdd label=\"lun\"/></cluster>", true);
+	load("<cluster name=\"alpha\" config_version=\"1\"><clusternodes/><quorumdd label=\"lun\"/></cluster>",
+	     true);
 	has(d.reject_reason, "there is no <quorumd> element");
 	load(CONF("lun", "watchdog=\"/dev/none\"", ""), true);
 	has(d.reject_reason, "/dev/none");
@@ -234,23 +236,26 @@ TEST(vote_is_disabled_while_device_timeout_is_too_long, running)
 }
 
 /* The restart is not begun, because the nodes that are present have no quorum without the disk. */
-CASE(change_of_disk_is_rejected_if_the_restart_would_lose_quorum, running, load(CONF("other", "", ""), true),
+CASE(change_of_disk_is_rejected_if_the_restart_would_lose_quorum, running,
+     load(CONF("other", "", ""), true),
      has(d.reject_reason, "that needs a restart of qdiskd on all nodes"),
      assert_string_equal(d.config.label, "lun"))
 
 /* An automatic restart cannot change the node ID. */
-CASE(change_of_node_id_is_rejected_even_with_a_change_of_disk, running, d.cs_config.node_id = ME % 3 + 1,
-     load(CONF("other", "", ""), true), has(d.reject_reason, "the id of this node changed"),
-     is(d.pending.phase, PENDING_NONE))
+CASE(change_of_node_id_is_rejected_even_with_a_change_of_disk, running,
+     d.cs_config.node_id = ME % 3 + 1, load(CONF("other", "", ""), true),
+     has(d.reject_reason, "the id of this node changed"), is(d.pending.phase, PENDING_NONE))
 
-CASE(node_without_a_slot_in_corosync_conf_is_named_as_the_reason, running, d.disk.label.has_ext = false,
-     cs_config_fill(4), d.cs_config.node[3].node_id = QD_NODE_MAX_CMAN + 1, load(CONF("lun", "", ""), false),
+CASE(node_without_a_slot_in_corosync_conf_is_named_as_the_reason, running,
+     d.disk.label.has_ext = false, cs_config_fill(4),
+     d.cs_config.node[3].node_id = QD_NODE_MAX_CMAN + 1, load(CONF("lun", "", ""), false),
      has(d.reject_reason, "no room for the id of a new node"), is(d.engine.state.params.nodes, 7))
 
 /* This reload is automatic, such as when corosync rereads a file that holds qdiskd's settings. */
-CASE(pending_restart_is_canceled_when_the_file_is_reverted, running, d.pending.phase = PENDING_WAITING,
-     d.pending.next.kind = RESTART_COORDINATED, d.pending.setting = "label or device",
-     load(CONF("lun", "", ""), false), is(d.pending.phase, PENDING_NONE))
+CASE(pending_restart_is_canceled_when_the_file_is_reverted, running,
+     d.pending.phase = PENDING_WAITING, d.pending.next.kind = RESTART_COORDINATED,
+     d.pending.setting = "label or device", load(CONF("lun", "", ""), false),
+     is(d.pending.phase, PENDING_NONE))
 
 /* ---- Nodes with different configurations report the values that differ ---- */
 
@@ -258,8 +263,8 @@ TEST(differing_values_are_reported_for_the_local_node_and_the_peer)
 {
 	/* Each value is sent plus 1, so that 0 means unknown. Node 3 sends only the token. */
 	struct cs_values announced[QD_NODE_MAX] = { { { 3001, 3, 6, 201 } },
-					       { { 4001, 3, 6, 261 } },
-					       { { 4001 } } };
+						    { { 4001, 3, 6, 261 } },
+						    { { 4001 } } };
 	char text[STATUS_REASON_LEN];
 
 	values_differ(announced, 1, text, sizeof(text));

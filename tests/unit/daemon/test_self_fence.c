@@ -37,11 +37,11 @@ static struct {
 } world;
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-static char steps[512]; /* the steps so far, such as "hasten;log;" */
-static unsigned writers; /* the number of writes to sysrq */
+static char steps[512];	   /* the steps so far, such as "hasten;log;" */
+static unsigned writers;   /* the number of writes to sysrq */
 static sem_t helper_delay; /* posted to end the delay of a helper thread */
-static sem_t hung; /* posted to release a hanging step */
-static sem_t ended; /* posted when a helper thread has called reboot() */
+static sem_t hung;	   /* posted to release a hanging step */
+static sem_t ended;	   /* posted when a helper thread has called reboot() */
 static _Thread_local bool is_helper, has_waited;
 
 static void record_step(const char *step)
@@ -211,7 +211,8 @@ int aio_write_block(struct aio *a, uint64_t offset, const void *bytes, size_t si
 	record_step("lun");
 	return -EIO;
 }
-const uint8_t *qd_engine_final_record(struct qd_engine *e, enum qd_self_fence reason, uint32_t *offset, uint32_t *size)
+const uint8_t *qd_engine_final_record(struct qd_engine *e, enum qd_self_fence reason,
+				      uint32_t *offset, uint32_t *size)
 {
 	(void)e;
 	(void)reason;
@@ -308,8 +309,8 @@ CASE(self_fence_does_not_use_sysrq_in_a_container, begin, world.pid_namespace = 
      assert_steps("hasten;log;lun;kmsg;reboot;log;log;exit;"))
 CASE(self_fence_does_not_use_sysrq_on_a_test_node, begin, world.test_node = true,
      assert_steps("hasten;log;lun;kmsg;reboot;log;log;exit;"))
-CASE(self_fence_uses_neither_sysrq_nor_reboot_if_denied, begin, is(setenv("QDISK_REBOOT", "deny", 1), 0),
-     assert_steps("hasten;lun;kmsg;log;exit;"))
+CASE(self_fence_uses_neither_sysrq_nor_reboot_if_denied, begin,
+     is(setenv("QDISK_REBOOT", "deny", 1), 0), assert_steps("hasten;lun;kmsg;log;exit;"))
 
 TEST(self_fence_resets_the_node_whichever_step_hangs, begin)
 {
@@ -346,7 +347,8 @@ TEST(self_fence_resets_the_node_if_the_console_blocks_two_threads, begin)
  */
 static bool is_harmless(void)
 {
-	if (geteuid() == 0 && (setresgid(65534, 65534, 65534) != 0 || setresuid(65534, 65534, 65534) != 0))
+	if (geteuid() == 0 &&
+	    (setresgid(65534, 65534, 65534) != 0 || setresuid(65534, 65534, 65534) != 0))
 		return false;
 	return syscall(SYS_access, "/proc/sysrq-trigger", W_OK) != 0 &&
 	       syscall(SYS_reboot, 0, 0, 0, 0) != 0 && errno == EPERM;

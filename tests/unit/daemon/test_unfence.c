@@ -25,7 +25,9 @@ const char *daemon_node_name(const struct daemon *daemon, uint32_t id)
 struct fence_task fence_task_of(const struct qd_config *config, uint32_t node_id, uint32_t self_id,
 				const char *name)
 {
-	return (struct fence_task){ .config = config, .node_id = node_id, .self_id = self_id, .name = name };
+	return (struct fence_task){
+		.config = config, .node_id = node_id, .self_id = self_id, .name = name
+	};
 }
 
 int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
@@ -48,7 +50,8 @@ void fence_helper_cancel(struct fence_helper *helper, struct runner *runner)
 	helper->running = false;
 }
 
-void event_emit(struct daemon *daemon, int level, const char *event, uint32_t node, const char *text)
+void event_emit(struct daemon *daemon, int level, const char *event, uint32_t node,
+		const char *text)
 {
 	(void)daemon, (void)level, (void)event, (void)node, (void)text;
 }
@@ -83,12 +86,12 @@ static void setup(void)
 #define SHOWS(wanted) is(d.unfencing.status.state, STATUS_STORAGE_##wanted)
 
 CASE(node_is_unfenced_only_when_it_is_quorate, setup, d.engine.state.cs.quorate = false, pass(100),
-     is(unfencings, 0), SHOWS(NOT_UNFENCED), d.engine.state.cs.quorate = true, pass(2), is(unfencings, 1),
-     SHOWS(OK))
+     is(unfencings, 0), SHOWS(NOT_UNFENCED), d.engine.state.cs.quorate = true, pass(2),
+     is(unfencings, 1), SHOWS(OK))
 CASE(unfencing_is_cancelled_when_quorum_is_lost, setup, pass(1), d.engine.state.cs.quorate = false,
      unfence_tick(&d), assert_false(d.unfencing.helper.running))
-CASE(node_without_unfence_devices_runs_nothing, setup, d.config.node[0].unfence_count = 0, pass(100),
-     is(unfencings + checks, 0), SHOWS(OK))
+CASE(node_without_unfence_devices_runs_nothing, setup, d.config.node[0].unfence_count = 0,
+     pass(100), is(unfencings + checks, 0), SHOWS(OK))
 
 TEST(failed_unfencing_is_shown_and_retried_until_it_succeeds, setup)
 {
@@ -131,5 +134,5 @@ TEST(node_that_pacemaker_unfences_is_cut_off_only_after_it_had_access, setup)
 CASE(no_check_runs_while_a_node_is_being_fenced, setup, pass(2),
      d.fence.job[1] = (struct fence_job){ .state = FENCE_RUNNING, .stage = FENCE_STAGE_METHODS },
      pass(100), is(checks, 0), d.fence.job[1].state = FENCE_IDLE, pass(1), is(checks, 1))
-CASE(check_that_fails_is_shown_and_repeated_less_often, setup, check_outcome = FENCE_FAILED, pass(3600),
-     SHOWS(UNKNOWN), assert_in_range(checks, 10, 20))
+CASE(check_that_fails_is_shown_and_repeated_less_often, setup, check_outcome = FENCE_FAILED,
+     pass(3600), SHOWS(UNKNOWN), assert_in_range(checks, 10, 20))

@@ -12,7 +12,9 @@
 
 #include "disk/identity.h"
 
-static const struct disk_identity_name alpha = { .label = "alpha", .device = "", .cluster = "prod" };
+static const struct disk_identity_name alpha = { .label = "alpha",
+						 .device = "",
+						 .cluster = "prod" };
 
 static struct discover_list list; /* large */
 
@@ -25,16 +27,19 @@ static struct qd_label *find(const char *path, uint8_t uuid, const char *wwid)
 	struct discover_disk *disk = &list.disk[list.count++];
 
 	*disk = (struct discover_disk){ .probe = { .label = { .created_s = 1,
-							    .host = "n1",
-							    .name = "alpha",
-							    .has_ext = uuid != 0,
-							    .uuid = { uuid } } } };
+							      .host = "n1",
+							      .name = "alpha",
+							      .has_ext = uuid != 0,
+							      .uuid = { uuid } } } };
 	(void)snprintf(disk->path, sizeof(disk->path), "%s", path);
 	(void)snprintf(disk->wwid, sizeof(disk->wwid), "%s", wwid);
 	return &disk->probe.label;
 }
 
-static void clear(void) { memset(&list, 0, sizeof(list)); }
+static void clear(void)
+{
+	memset(&list, 0, sizeof(list));
+}
 
 /* Return the identity that the node remembers after it has used such a disk. */
 static struct disk_identity used(uint8_t uuid, const char *wwid)
@@ -153,8 +158,12 @@ TEST(replacement_disk_is_chosen_by_a_node_that_missed_one_replacement, clear)
 TEST(remembered_disk_is_ignored_if_the_configuration_names_another, clear)
 {
 	const struct disk_identity_name beta = { .label = "beta", .device = "", .cluster = "prod" },
-				device = { .label = "", .device = "/dev/new", .cluster = "prod" },
-				moved = { .label = "alpha", .device = "", .cluster = "test" };
+					device = { .label = "",
+						   .device = "/dev/new",
+						   .cluster = "prod" },
+					moved = { .label = "alpha",
+						  .device = "",
+						  .cluster = "test" };
 	const struct disk_identity known = used(7, "");
 
 	(void)find("/dev/new", 8, "");
@@ -166,8 +175,10 @@ TEST(remembered_disk_is_ignored_if_the_configuration_names_another, clear)
 
 TEST(configured_uuid_decides_if_no_disk_is_remembered, clear)
 {
-	const struct disk_identity_name name = { .label = "alpha", .device = "", .cluster = "prod",
-					 .uuid = "07000000-0000-0000-0000-000000000000" };
+	const struct disk_identity_name name = { .label = "alpha",
+						 .device = "",
+						 .cluster = "prod",
+						 .uuid = "07000000-0000-0000-0000-000000000000" };
 	const struct disk_identity none = { .name = "" }, later = used(8, "");
 	char text[DISCOVER_REASON_MAX];
 
@@ -184,8 +195,10 @@ TEST(configured_uuid_decides_if_no_disk_is_remembered, clear)
 /* The order matters, because mkqdisk copies only the first entries into the next label. */
 TEST(configured_uuid_is_remembered_first_among_the_replaced, clear)
 {
-	const struct disk_identity_name name = { .label = "alpha", .device = "", .cluster = "prod",
-					 .uuid = "07000000-0000-0000-0000-000000000000" };
+	const struct disk_identity_name name = { .label = "alpha",
+						 .device = "",
+						 .cluster = "prod",
+						 .uuid = "07000000-0000-0000-0000-000000000000" };
 	struct qd_label *label = find("/dev/fifth", 11, "");
 	struct disk_identity known;
 
@@ -226,7 +239,8 @@ TEST(disks_with_the_same_wwid_are_reported_as_paths_of_one_lun, clear)
 
 	(void)find("/dev/a", 7, "0:naa.1");
 	(void)find("/dev/b", 7, "0:naa.1");
-	assert_rejected(&known, -EMLINK, "is on 2 paths of one LUN: /dev/a, /dev/b; use the multipath device");
+	assert_rejected(&known, -EMLINK,
+			"is on 2 paths of one LUN: /dev/a, /dev/b; use the multipath device");
 }
 
 /* ---- The identity file ---- */

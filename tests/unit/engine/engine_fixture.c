@@ -78,7 +78,8 @@ static void op_corosync(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs)
 	*ret_cs = w.cs;
 }
 
-static void op_vote(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast, uint64_t good_until_ms)
+static void op_vote(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast,
+		    uint64_t good_until_ms)
 {
 	(void)ctx;
 	assert_true(cast ? good_until_ms >= w.now : good_until_ms == 0);
@@ -148,7 +149,8 @@ static void op_self_fence(void *ctx, enum qd_self_fence reason)
 	assert_int_equal(w.self_fence, -1);
 	assert_int_equal(w.exit, -1);
 	w.self_fence = (int)reason;
-	w.final_record.bytes = qd_engine_final_record(&engine, reason, &w.final_record.offset, &w.final_record.size);
+	w.final_record.bytes = qd_engine_final_record(&engine, reason, &w.final_record.offset,
+						      &w.final_record.size);
 }
 
 static void op_exit(void *ctx, int status)
@@ -187,10 +189,23 @@ static void op_publish(void *ctx, const struct qd_state *state, uint64_t now_ms,
 }
 
 static const struct qd_engine_ops ops = {
-	.clock = op_clock, .random = op_random, .read = op_read, .write = op_write,
-	.corosync = op_corosync, .vote = op_vote, .unregister = op_unregister, .kill_local_corosync = op_kill_local_corosync,
-	.kill_peer_corosync = op_kill_peer_corosync, .fence = op_fence, .score = op_score, .pet = op_pet, .send_liveness = op_send_liveness,
-	.self_fence = op_self_fence, .exit = op_exit, .log_message = op_log_message, .alarm = op_alarm,
+	.clock = op_clock,
+	.random = op_random,
+	.read = op_read,
+	.write = op_write,
+	.corosync = op_corosync,
+	.vote = op_vote,
+	.unregister = op_unregister,
+	.kill_local_corosync = op_kill_local_corosync,
+	.kill_peer_corosync = op_kill_peer_corosync,
+	.fence = op_fence,
+	.score = op_score,
+	.pet = op_pet,
+	.send_liveness = op_send_liveness,
+	.self_fence = op_self_fence,
+	.exit = op_exit,
+	.log_message = op_log_message,
+	.alarm = op_alarm,
 	.publish = op_publish,
 };
 
@@ -203,10 +218,17 @@ void slot_put(uint32_t id, const struct qd_block *block)
 
 struct qd_block peer_block(uint32_t id, enum qd_node_state state, uint64_t heartbeat_seq)
 {
-	return (struct qd_block){ .node_id = id, .writer_id = id, .state = state, .has_ext = true,
-				  .incarnation = PEER_INCARNATION(id), .master_mask = state == QD_STATE_MASTER ? 7 : 0,
-				  .ext = { .heartbeat_seq = heartbeat_seq, .interval_ms = INTERVAL, .tko = TKO,
-					   .ring = w.cs.ring, .members = w.cs.members } };
+	return (struct qd_block){ .node_id = id,
+				  .writer_id = id,
+				  .state = state,
+				  .has_ext = true,
+				  .incarnation = PEER_INCARNATION(id),
+				  .master_mask = state == QD_STATE_MASTER ? 7 : 0,
+				  .ext = { .heartbeat_seq = heartbeat_seq,
+					   .interval_ms = INTERVAL,
+					   .tko = TKO,
+					   .ring = w.cs.ring,
+					   .members = w.cs.members } };
 }
 
 void ring(uint64_t seq, qd_mask members)
@@ -226,11 +248,18 @@ void world(uint32_t nodes, uint32_t sector_size)
 	w.score = 1;
 	w.self_fence = w.exit = -1;
 	w.alarm_ms = UINT64_MAX;
-	w.cs = (struct qd_corosync){ .connected = true, .registered = true, .quorate = true,
-				     .quorum = nodes };
+	w.cs = (struct qd_corosync){
+		.connected = true, .registered = true, .quorate = true, .quorum = nodes
+	};
 	ring(1, p.nodes);
-	label = (struct qd_label){ .created_s = 5, .name = "lun", .host = "h", .has_ext = true,
-				   .sector_size = sector_size, .capacity = 64, .uuid = { 1, 2, 3 }, .timings = p.timings };
+	label = (struct qd_label){ .created_s = 5,
+				   .name = "lun",
+				   .host = "h",
+				   .has_ext = true,
+				   .sector_size = sector_size,
+				   .capacity = 64,
+				   .uuid = { 1, 2, 3 },
+				   .timings = p.timings };
 	qd_label_encode(&label, w.disk, 512);
 	for (uint32_t id = 1; id <= nodes; id++) {
 		struct qd_block b = peer_block(id, QD_STATE_NONE, 1);

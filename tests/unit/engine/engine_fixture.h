@@ -21,9 +21,13 @@ struct engine_world {
 	uint32_t write_in_flight[QD_NODE_MAX + 1]; /* by slot */
 	uint32_t writes_in_flight;
 	unsigned reads, writes, evictions;
-	unsigned durable_writes[QD_NODE_MAX + 1];	/* by slot */
-	uint64_t read_ms[4096]; /* the start time of each read */
-	struct { uint32_t slot; size_t size; uint8_t bytes[SLOT]; } write; /* the latest write */
+	unsigned durable_writes[QD_NODE_MAX + 1]; /* by slot */
+	uint64_t read_ms[4096];			  /* the start time of each read */
+	struct {
+		uint32_t slot;
+		size_t size;
+		uint8_t bytes[SLOT];
+	} write; /* the latest write */
 	/* Other operations. votes[0] counts withdrawals, and votes[1] counts casts. */
 	unsigned votes[2], pets, publishes, kills, fences, unregisters, alarms, liveness_msgs;
 	bool reports_disk_failed; /* from the latest liveness message */
@@ -31,7 +35,10 @@ struct engine_world {
 	uint64_t random, alarm_ms;
 	/* The self-fence reason and the exit status; -1 until the engine requests them. */
 	int self_fence, exit;
-	struct { const uint8_t *bytes; uint32_t offset, size; } final_record; /* set on self-fence */
+	struct {
+		const uint8_t *bytes;
+		uint32_t offset, size;
+	} final_record; /* set on self-fence */
 	/* The operations called so far: R read, W write, V vote, P pet, p publish. */
 	char order[64];
 	bool votes_unanswered; /* corosync does not answer vote requests */
@@ -39,7 +46,7 @@ struct engine_world {
 
 extern struct engine_world w;
 extern struct qd_engine engine;
-extern struct qd_label label; /* as passed to the engine; the disk holds a copy */
+extern struct qd_label label;	    /* as passed to the engine; the disk holds a copy */
 extern uint64_t peer_heartbeat_seq; /* the latest heartbeat written for the peers */
 
 /* Put nodes 1 to `nodes` in one membership, format the disk and initialize the engine. */

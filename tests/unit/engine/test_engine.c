@@ -10,7 +10,8 @@ static struct qd_block block;
 
 /* ---- One cycle ---- */
 
-CASE(engine_starts_nothing_before_the_first_tick, three, is(w.reads + w.writes + w.votes[0] + w.votes[1], 0))
+CASE(engine_starts_nothing_before_the_first_tick, three,
+     is(w.reads + w.writes + w.votes[0] + w.votes[1], 0))
 CASE(engine_cycle_reads_writes_pets_votes_and_publishes, following, follow(1),
      assert_string_equal(w.order, "RWPVPp"))
 CASE(engine_cycle_is_one_read_and_one_write, following, follow(100), is(w.reads, 100),
@@ -47,7 +48,8 @@ TEST(engine_cycle_is_recorded_in_the_history_of_the_next_write, following)
 	assert_int_equal(history.recent[history.recent_count - 1].cycle, engine.history_cycle - 1);
 	assert_int_equal(history.recent[history.recent_count - 1].master, 1);
 	assert_int_equal(history.recent[history.recent_count - 1].vote, QD_VOTE_CAST);
-	assert_int_equal(history.recent[history.recent_count - 1].flags & 7, QD_HISTORY_TICK | QD_HISTORY_READ | QD_HISTORY_WROTE);
+	assert_int_equal(history.recent[history.recent_count - 1].flags & 7,
+			 QD_HISTORY_TICK | QD_HISTORY_READ | QD_HISTORY_WROTE);
 }
 
 TEST(engine_final_record_is_the_last_history_record, following)
@@ -60,7 +62,8 @@ TEST(engine_final_record_is_the_last_history_record, following)
 	assert_int_equal(offset, QD_HISTORY_OFFSET);
 	assert_int_equal(size, QD_HISTORY_BYTES);
 	assert_true(qd_history_read(record, ME, &history));
-	assert_int_equal(history.recent[history.recent_count - 1].self_fence, 1 + QD_SELF_FENCE_EVICTED);
+	assert_int_equal(history.recent[history.recent_count - 1].self_fence,
+			 1 + QD_SELF_FENCE_EVICTED);
 	assert_int_equal(history.recent[history.recent_count - 2].self_fence, 0);
 }
 
@@ -82,7 +85,8 @@ TEST(engine_final_record_preserves_eviction_notice_with_4096_byte_sectors)
 	assert_int_equal(qd_block_decode(w.final_record.bytes, SLOT, ME, &block), QD_CORRUPT_NONE);
 	assert_int_equal(block.state, QD_STATE_EVICTED);
 	assert_true(qd_history_read(w.final_record.bytes + QD_HISTORY_OFFSET, ME, &history));
-	assert_int_equal(history.recent[history.recent_count - 1].self_fence, 1 + QD_SELF_FENCE_EVICTED);
+	assert_int_equal(history.recent[history.recent_count - 1].self_fence,
+			 1 + QD_SELF_FENCE_EVICTED);
 }
 
 TEST(engine_keeps_last_history_records_of_previous_daemon_after_restart, following)
@@ -97,7 +101,8 @@ TEST(engine_keeps_last_history_records_of_previous_daemon_after_restart, followi
 	follow(2);
 	assert_true(qd_history_read(w.write.bytes + QD_HISTORY_OFFSET, ME, &history));
 	assert_int_equal(history.earlier_count, QD_HISTORY_EARLIER);
-	assert_int_equal(history.earlier[QD_HISTORY_EARLIER - 1].cycle, before.recent[before.recent_count - 1].cycle);
+	assert_int_equal(history.earlier[QD_HISTORY_EARLIER - 1].cycle,
+			 before.recent[before.recent_count - 1].cycle);
 	assert_true(history.recent_count < before.recent_count);
 }
 
@@ -107,12 +112,14 @@ TEST(engine_late_ticks_are_recorded_in_the_history, following)
 	tick();
 	tick(); /* the previous tick's read is still in flight */
 	assert_true(qd_history_read(engine.own_slot_bytes + QD_HISTORY_OFFSET, ME, &history));
-	assert_int_equal(history.recent[history.recent_count - 1].flags & (QD_HISTORY_READ | QD_HISTORY_WROTE), 0);
+	assert_int_equal(history.recent[history.recent_count - 1].flags &
+				 (QD_HISTORY_READ | QD_HISTORY_WROTE),
+			 0);
 }
 
 CASE(engine_armed_watchdog_is_in_the_block, following, follow(2),
      is(qd_block_decode(w.write.bytes, w.write.size, ME, &block), QD_CORRUPT_NONE),
-     assert_true(block.ext.flags & QD_EXT_ARMED), is(block.ext.watchdog_ms, 2000))
+     assert_true(block.ext.flags &QD_EXT_ARMED), is(block.ext.watchdog_ms, 2000))
 CASE(engine_failed_read_writes_nothing, following, tick(), read_ends(QD_IO_ERROR), is(w.writes, 0),
      is(engine.phase, QD_PHASE_IDLE), tick(), is(w.reads, 2))
 CASE(engine_corrupt_slot_is_decoded_as_corrupt, following, w.disk[3 * SLOT + 40] ^= 1, cycle(),
@@ -159,15 +166,17 @@ TEST(engine_eviction_is_one_sector_of_4096)
 		assert_int_equal(w.disk[SLOT + i], 0x5a);
 }
 
-CASE(engine_cycle_ends_only_when_all_its_writes_have_completed, NULL, evicts_with(512), is(w.writes_in_flight, 2),
-     w.write_in_flight[1] = 0, w.writes_in_flight--, qd_engine_write_done(&engine, 1, QD_IO_OK, 400),
-     is(engine.phase, QD_PHASE_WRITING), writes_end(QD_IO_OK), is(engine.phase, QD_PHASE_IDLE))
+CASE(engine_cycle_ends_only_when_all_its_writes_have_completed, NULL, evicts_with(512),
+     is(w.writes_in_flight, 2), w.write_in_flight[1] = 0, w.writes_in_flight--,
+     qd_engine_write_done(&engine, 1, QD_IO_OK, 400), is(engine.phase, QD_PHASE_WRITING),
+     writes_end(QD_IO_OK), is(engine.phase, QD_PHASE_IDLE))
 
 /* ---- Only one cycle's I/O is in flight at a time ---- */
 
-CASE(engine_submits_no_io_while_a_read_is_in_flight, following, tick(), storm(), is(w.reads, 1), is(w.writes, 0))
-CASE(engine_submits_no_io_while_a_write_is_in_flight, following, tick(), read_ends(QD_IO_OK), storm(),
-     is(w.reads, 1), is(w.writes, 1))
+CASE(engine_submits_no_io_while_a_read_is_in_flight, following, tick(), storm(), is(w.reads, 1),
+     is(w.writes, 0))
+CASE(engine_submits_no_io_while_a_write_is_in_flight, following, tick(), read_ends(QD_IO_OK),
+     storm(), is(w.reads, 1), is(w.writes, 1))
 
 /* External events must cause neither extra I/O nor a change of the vote. */
 TEST(legacy_01_event_flood_causes_no_extra_io_or_votes, following)
@@ -190,7 +199,8 @@ TEST(legacy_01_event_flood_causes_no_extra_io_or_votes, following)
 CASE(engine_writes_nothing_when_the_label_is_replaced, following, label.uuid[0] ^= 1,
      qd_label_encode(&label, w.disk, 512), follow(3), is(w.writes, 0),
      is(w.logged[QD_LOGMSG_LABEL_MISMATCH], 1))
-CASE(engine_writes_nothing_when_the_label_is_invalid, following, memset(w.disk, 0, 512), follow(3), is(w.writes, 0))
+CASE(engine_writes_nothing_when_the_label_is_invalid, following, memset(w.disk, 0, 512), follow(3),
+     is(w.writes, 0))
 CASE(engine_writes_nothing_when_the_label_has_other_timings, following, label.timings.tko++,
      qd_label_encode(&label, w.disk, 512), follow(3), is(w.writes, 0))
 
@@ -206,5 +216,5 @@ TEST(engine_writes_again_when_the_label_is_restored, following)
 	assert_int_equal(w.writes, 2);
 }
 
-CASE(engine_writes_nothing_when_the_label_is_replaced_before_the_first_read, three, label.created_s++,
-     qd_label_encode(&label, w.disk, 512), cycle(), is(w.writes, 0))
+CASE(engine_writes_nothing_when_the_label_is_replaced_before_the_first_read, three,
+     label.created_s++, qd_label_encode(&label, w.disk, 512), cycle(), is(w.writes, 0))

@@ -75,7 +75,8 @@ TEST(engine_does_nothing_after_self_fencing, following)
 	assert_int_equal(w.writes + w.votes[0] + w.votes[1] + w.pets, 0);
 }
 
-CASE(fencing_result_reaches_the_protocol_state, following, qd_engine_fenced(&engine, 3, PEER_INCARNATION(3), QD_FENCE_SUCCESS),
+CASE(fencing_result_reaches_the_protocol_state, following,
+     qd_engine_fenced(&engine, 3, PEER_INCARNATION(3), QD_FENCE_SUCCESS),
      is(engine.state.fenced.victim, 3), is(engine.state.fenced.result, QD_FENCE_SUCCESS),
      assert_true(engine.state.peer[2].fenced))
 

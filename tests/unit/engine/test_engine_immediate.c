@@ -22,7 +22,8 @@ static void membership_changes_at_a_tick(void)
 
 CASE(immediate_cycle_starts_on_a_membership_change, following, membership_changes(), is(w.reads, 1),
      is(engine.immediate_cycles, 1))
-CASE(immediate_cycle_does_not_start_if_the_membership_is_unchanged, following, w.cs.quorate = false, qd_engine_corosync_changed(&engine), is(w.reads, 0))
+CASE(immediate_cycle_does_not_start_if_the_membership_is_unchanged, following, w.cs.quorate = false,
+     qd_engine_corosync_changed(&engine), is(w.reads, 0))
 CASE(immediate_cycle_waits_for_the_running_cycle, following, tick(), membership_changes(),
      is(w.reads, 1), read_ends(QD_IO_OK), writes_end(QD_IO_OK), is(w.reads, 2))
 
@@ -60,7 +61,7 @@ TEST(immediate_cycle_records_the_new_ring_id, following)
 /* The cycle's I/O may hang, and the vote must still be withdrawn in time. */
 TEST(immediate_cycle_leaves_the_alarm_set, following)
 {
-	membership_changes();	/* another cycle follows */
+	membership_changes(); /* another cycle follows */
 	read_ends(QD_IO_OK);
 	writes_end(QD_IO_OK);
 	w.now = w.alarm_ms;

@@ -3,7 +3,8 @@
 
 CASE(engine_tick_is_late_if_a_read_takes_a_whole_interval, following, tick(), tick(),
      is(engine.late_ticks, 1), is(w.reads, 1))
-CASE(engine_late_tick_is_reported_to_the_protocol, following, tick(), tick(), assert_false(engine.state.cycle.read_ok))
+CASE(engine_late_tick_is_reported_to_the_protocol, following, tick(), tick(),
+     assert_false(engine.state.cycle.read_ok))
 
 /* A write that outlasts a tick does not invalidate the data that the cycle has read. */
 CASE(engine_late_tick_of_a_slow_write_keeps_the_read, following, tick(), read_ends(QD_IO_OK),
@@ -45,7 +46,8 @@ TEST(engine_next_tick_after_a_late_one_is_on_schedule, following)
 	assert_int_equal(w.read_ms[0], start + INTERVAL);
 }
 
-CASE(engine_missed_ticks_are_reported, following, qd_engine_tick(&engine, 5), is(engine.late_ticks, 5))
+CASE(engine_missed_ticks_are_reported, following, qd_engine_tick(&engine, 5),
+     is(engine.late_ticks, 5))
 
 /* Start an immediate cycle 5 ms before a tick, and deliver the tick while its read is in flight. */
 static void immediate_cycle_before_the_tick(void)
@@ -74,10 +76,11 @@ TEST(engine_tick_during_a_just_started_cycle_is_neither_late_nor_lost, following
 	assert_int_equal(engine.immediate_cycles, w.reads - 1); /* only one cycle was the tick's */
 }
 
-CASE(engine_pending_tick_counts_misses, following, immediate_cycle_before_the_tick(), read_ends(QD_IO_OK),
-     writes_end(QD_IO_OK), read_ends(QD_IO_OK), is(engine.state.peer[0].missed, 1))
-CASE(engine_second_tick_during_one_cycle_is_late, following, immediate_cycle_before_the_tick(), tick(),
-     is(engine.late_ticks, 1), is(w.reads, 1))
+CASE(engine_pending_tick_counts_misses, following, immediate_cycle_before_the_tick(),
+     read_ends(QD_IO_OK), writes_end(QD_IO_OK), read_ends(QD_IO_OK),
+     is(engine.state.peer[0].missed, 1))
+CASE(engine_second_tick_during_one_cycle_is_late, following, immediate_cycle_before_the_tick(),
+     tick(), is(engine.late_ticks, 1), is(w.reads, 1))
 
 /* Ticks have absolute times, so I/O that fits in the interval delays no cycle. */
 TEST(legacy_21_slow_reads_do_not_stretch_the_cycle, following)

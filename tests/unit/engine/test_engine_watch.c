@@ -109,16 +109,18 @@ TEST(latency_monitor_logs_a_read_hung_for_two_intervals_and_its_completion, quic
 }
 
 /* Only a successful write shows that the disk has recovered; a failed write does not. */
-CASE(latency_monitor_logs_recovery_from_a_hung_write_only_after_a_success, quick, tick(), read_ends(QD_IO_OK), tick(),
-     tick(), is(w.logged[QD_LOGMSG_IO_IN_FLIGHT], 1), writes_end(QD_IO_ERROR), is(w.logged[QD_LOGMSG_IO_RECOVERED], 0),
-     tick(), read_ends(QD_IO_OK), writes_end(QD_IO_OK), is(w.logged[QD_LOGMSG_IO_RECOVERED], 1))
-CASE(latency_monitor_logs_nothing_if_io_completes_within_two_intervals, quick, tick(), tick(), w.now += INTERVAL - 1,
-     read_ends(QD_IO_OK), writes_end(QD_IO_OK), is(w.logged[QD_LOGMSG_IO_IN_FLIGHT], 0),
-     is(w.logged[QD_LOGMSG_IO_RECOVERED], 0))
+CASE(latency_monitor_logs_recovery_from_a_hung_write_only_after_a_success, quick, tick(),
+     read_ends(QD_IO_OK), tick(), tick(), is(w.logged[QD_LOGMSG_IO_IN_FLIGHT], 1),
+     writes_end(QD_IO_ERROR), is(w.logged[QD_LOGMSG_IO_RECOVERED], 0), tick(), read_ends(QD_IO_OK),
+     writes_end(QD_IO_OK), is(w.logged[QD_LOGMSG_IO_RECOVERED], 1))
+CASE(latency_monitor_logs_nothing_if_io_completes_within_two_intervals, quick, tick(), tick(),
+     w.now += INTERVAL - 1, read_ends(QD_IO_OK), writes_end(QD_IO_OK),
+     is(w.logged[QD_LOGMSG_IO_IN_FLIGHT], 0), is(w.logged[QD_LOGMSG_IO_RECOVERED], 0))
 
 /* The status must show a hanging I/O while it still hangs. */
-CASE(engine_publishes_the_status_on_a_late_tick, following, tick(), w.publishes = 0, tick(), is(w.publishes, 1),
-     is(engine.state.vote.state, QD_VOTE_UNCHANGED), assert_true(engine.reads.since_ms != 0))
+CASE(engine_publishes_the_status_on_a_late_tick, following, tick(), w.publishes = 0, tick(),
+     is(w.publishes, 1), is(engine.state.vote.state, QD_VOTE_UNCHANGED),
+     assert_true(engine.reads.since_ms != 0))
 
 /* An administrator may set device_timeout shorter than withdraw_timeout, as it is here. */
 TEST(latency_monitor_logs_an_expired_vote_once, following)

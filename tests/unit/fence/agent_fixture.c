@@ -65,8 +65,12 @@ static qd_text text(struct qd_config *c, const char *s)
 static const char *agent_of(const char *args)
 {
 	static const char *const agents[][2] = {
-		{ "?", "" },		   { "!", "fence_nobody" },	      { "san", "fence_san" },
-		{ "key", "fence_keys" }, { "ping", "fence_heuristics_x" }, { "site", "fence_site" },
+		{ "?", "" },
+		{ "!", "fence_nobody" },
+		{ "san", "fence_san" },
+		{ "key", "fence_keys" },
+		{ "ping", "fence_heuristics_x" },
+		{ "site", "fence_site" },
 	};
 
 	for (size_t i = 0; i < sizeof(agents) / sizeof(agents[0]); i++) {
@@ -117,10 +121,13 @@ void agents_setup(void)
 {
 	test_after(agents_teardown);
 	agent_install("fence_test", METADATA(POWER_ACTIONS));
-	agent_install("fence_heuristics_x", METADATA(ACTION("on") ACTION("reboot") ACTION("monitor")));
-	agent_install("fence_san", METADATA("<action name=\"on\" automatic=\"1\"/>" ACTION("status")));
-	agent_install("fence_keys",
-		      METADATA("<action name=\"on\" automatic=\"1\" on_target=\"1\"/>" ACTION("status")));
+	agent_install("fence_heuristics_x",
+		      METADATA(ACTION("on") ACTION("reboot") ACTION("monitor")));
+	agent_install("fence_san",
+		      METADATA("<action name=\"on\" automatic=\"1\"/>" ACTION("status")));
+	agent_install(
+		"fence_keys",
+		METADATA("<action name=\"on\" automatic=\"1\" on_target=\"1\"/>" ACTION("status")));
 	agent_install("fence_site", ":");
 	memset(&config2, 0, sizeof(config2));
 	retries = 0;

@@ -6,7 +6,7 @@
 #include "fence_fixture.h"
 
 extern struct qd_config config2; /* the configuration after a reload */
-extern unsigned retries; /* how many times a finished operation is restarted */
+extern unsigned retries;	 /* how many times a finished operation is restarted */
 
 /*
  * Add a node with this ID and the name "n<id>" to the configuration.

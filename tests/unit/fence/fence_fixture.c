@@ -66,11 +66,12 @@ void cib_write(const char *properties, const char *resources)
 {
 	char text[4096];
 
-	(void)snprintf(text, sizeof(text),
-		       "<cib><configuration><crm_config><cluster_property_set id='o'>%s"
-		       "</cluster_property_set></crm_config><nodes><node id='1' uname='n1'/>"
-		       "<node id='2' uname='n2'/></nodes><resources>%s</resources></configuration></cib>",
-		       properties, resources);
+	(void)snprintf(
+		text, sizeof(text),
+		"<cib><configuration><crm_config><cluster_property_set id='o'>%s"
+		"</cluster_property_set></crm_config><nodes><node id='1' uname='n1'/>"
+		"<node id='2' uname='n2'/></nodes><resources>%s</resources></configuration></cib>",
+		properties, resources);
 	file("cib.xml", 0644, text);
 }
 

@@ -18,16 +18,17 @@
 #define WAIT_LIMIT_MS 60000u
 
 /* A script's reply to "-o metadata", with these actions. */
-#define METADATA(actions) \
-	"echo '<resource-agent name=\"x\"><parameters/><actions>" actions "</actions></resource-agent>'"
+#define METADATA(actions)                                                 \
+	"echo '<resource-agent name=\"x\"><parameters/><actions>" actions \
+	"</actions></resource-agent>'"
 #define ACTION(name)  "<action name=\"" name "\"/>"
 #define POWER_ACTIONS ACTION("on") ACTION("off") ACTION("reboot") ACTION("status")
 
 /* Parts of a CIB. */
 #define NVPAIR(name, value) "<nvpair id='x' name='" name "' value='" value "'/>"
-#define DEVICE(id, type, pairs)                                                          \
-	"<primitive id='" id "' class='stonith' type='" type "'><instance_attributes id='s'>" pairs \
-	"</instance_attributes></primitive>"
+#define DEVICE(id, type, pairs)                              \
+	"<primitive id='" id "' class='stonith' type='" type \
+	"'><instance_attributes id='s'>" pairs "</instance_attributes></primitive>"
 
 extern struct runner runner;
 extern struct fence fence;
@@ -36,7 +37,7 @@ extern unsigned done_count;
 extern uint32_t done_node;
 extern enum qd_fence_result done_result;
 extern void (*on_end)(uint32_t node_id); /* called when an operation finishes; may be NULL */
-extern char notes[16384]; /* all log messages, one per line */
+extern char notes[16384];		 /* all log messages, one per line */
 
 /* Return the path of a file in the test's directory. It is valid until the next call. */
 const char *in_dir(const char *name);

@@ -4,7 +4,8 @@
 #include <sys/resource.h>
 
 /* The agents of the fence-agents package surround the error with warnings and a usage hint. */
-CASE(agent_error_is_logged_without_warnings_and_usage_hint, agents_setup, is(fence_2("do=hint"), QD_FENCE_FAILED),
+CASE(agent_error_is_logged_without_warnings_and_usage_hint, agents_setup,
+     is(fence_2("do=hint"), QD_FENCE_FAILED),
      has(notes, ", said: ERROR: Failed: Unable to obtain correct plug status\n"))
 CASE(password_in_agent_output_is_masked, agents_setup,
      is(fence_2("do=fail passwd=x\npasswd=no route"), QD_FENCE_FAILED),

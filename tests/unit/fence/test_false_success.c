@@ -53,17 +53,19 @@ CASE(condition_before_a_storage_device_is_not_power_fencing, agents_setup,
      is(fence_2("ping=1,san=1"), QD_FENCE_FABRIC))
 CASE(condition_before_a_power_device_is_power_fencing, agents_setup,
      is(fence_2("ping=1,psu=1"), QD_FENCE_SUCCESS))
-CASE(condition_alone_does_not_count_as_fencing, agents_setup, is(fence_2("ping=1"), QD_FENCE_FAILED),
-     has(notes, "only check conditions"))
-CASE(agent_without_metadata_is_not_power_fencing, agents_setup, is(fence_2("site=1"), QD_FENCE_FABRIC),
-     has(notes, "\nfence n2 success\n"), has(notes, "is known to cut the power"))
+CASE(condition_alone_does_not_count_as_fencing, agents_setup,
+     is(fence_2("ping=1"), QD_FENCE_FAILED), has(notes, "only check conditions"))
+CASE(agent_without_metadata_is_not_power_fencing, agents_setup,
+     is(fence_2("site=1"), QD_FENCE_FABRIC), has(notes, "\nfence n2 success\n"),
+     has(notes, "is known to cut the power"))
 CASE(network_fencing_is_not_power_fencing, agents_setup,
      is(fence_2("a=1\nnetwork_fencing=on"), QD_FENCE_FABRIC))
 CASE(method_that_only_turns_on_fails_and_is_not_run, agents_setup,
      is(fence_2("action=on|option=On,action=on|action=status"), QD_FENCE_FAILED),
      assert_string_equal(calls(), ""))
 CASE(storage_access_is_not_returned_to_a_node_that_may_run, agents_setup,
-     is(fence_2("san=1\naction=off,san=1\naction=on"), QD_FENCE_FABRIC), lacks(calls(), "action=on"))
+     is(fence_2("san=1\naction=off,san=1\naction=on"), QD_FENCE_FABRIC),
+     lacks(calls(), "action=on"))
 CASE(storage_access_is_returned_as_configured_after_power_fencing, agents_setup,
      is(fence_2("san=1\naction=off,psu=1,san=1\naction=on"), QD_FENCE_SUCCESS),
      has(calls(), "san=1 action=on"))
@@ -175,7 +177,8 @@ CASE(device_stays_trusted_if_the_node_reboots_during_the_test, wrong_outlet, pol
      is(test_2(1000), FENCE_SUCCEEDED), fencing_ends(QD_FENCE_SUCCESS))
 
 CASE(test_fails_for_a_method_that_cannot_fence, agents_setup, plan(&config, 2, "action=on|ping=1"),
-     is(test_2(0), FENCE_FAILED), has(notes, "n2: method 0 FAILS"), has(notes, "n2: method 1 FAILS"))
+     is(test_2(0), FENCE_FAILED), has(notes, "n2: method 0 FAILS"),
+     has(notes, "n2: method 1 FAILS"))
 
 /* ---- Timeouts ---- */
 
@@ -198,7 +201,9 @@ TEST(timeout_follows_the_agents_parameters_and_defaults, agents_setup)
 	is(timeout_ms("power_timeout=20\n"), 100000);
 }
 
-CASE(slow_agent_completes_within_its_own_timeout, agents_setup, fence.defaults.base_timeout_ms = 500,
+CASE(slow_agent_completes_within_its_own_timeout, agents_setup,
+     fence.defaults.base_timeout_ms = 500,
      is(fence_2("do=slow\npower_timeout=30"), QD_FENCE_SUCCESS))
-CASE(slow_agent_completes_within_pacemakers_timeout, agents_setup, fence.defaults.base_timeout_ms = 500,
-     cib_write(NVPAIR("stonith-timeout", "60s"), ""), is(fence_2("do=slow"), QD_FENCE_SUCCESS))
+CASE(slow_agent_completes_within_pacemakers_timeout, agents_setup,
+     fence.defaults.base_timeout_ms = 500, cib_write(NVPAIR("stonith-timeout", "60s"), ""),
+     is(fence_2("do=slow"), QD_FENCE_SUCCESS))

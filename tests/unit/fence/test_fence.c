@@ -6,7 +6,8 @@
 
 #include <errno.h>
 
-CASE(second_method_is_not_tried_if_first_succeeds, agents_setup, is(fence_2("a=1|b=1"), QD_FENCE_SUCCESS),
+CASE(second_method_is_not_tried_if_first_succeeds, agents_setup,
+     is(fence_2("a=1|b=1"), QD_FENCE_SUCCESS),
      assert_string_equal(calls(), "a=1 nodename=n2 n2/2\n"),
      assert_string_equal(notes, "fencing node n2\nfence n2 dev 0.0 agent fence_test result: "
 				"success\nfence n2 success\n"))
@@ -20,8 +21,9 @@ TEST(second_method_is_tried_if_first_fails, agents_setup)
 	has(notes, "fence n2 dev 1.0 agent fence_test result: success\n");
 }
 
-CASE(fencing_fails_if_all_methods_fail, agents_setup, is(fence_2("do=fail|do=die"), QD_FENCE_FAILED),
-     has(notes, "killed by signal 9"), has(notes, "\nfence n2 failed\n"))
+CASE(fencing_fails_if_all_methods_fail, agents_setup,
+     is(fence_2("do=fail|do=die"), QD_FENCE_FAILED), has(notes, "killed by signal 9"),
+     has(notes, "\nfence n2 failed\n"))
 
 #define OFF(device) device " nodename=n2 action=off n2/2\n"
 #define ON(device)  device " nodename=n2 action=on n2/2\n"
@@ -38,9 +40,11 @@ TEST(all_devices_are_turned_off_before_any_is_turned_on, agents_setup)
 
 TEST(explicit_off_actions_run_before_explicit_on_actions, agents_setup)
 {
-	assert_int_equal(fence_2("psu=1\naction=off,psu=1\naction=on,psu=2\noption=off,psu=2\noption=on"),
+	assert_int_equal(
+		fence_2("psu=1\naction=off,psu=1\naction=on,psu=2\noption=off,psu=2\noption=on"),
 		QD_FENCE_SUCCESS);
-	assert_string_equal(calls(), "psu=1 action=off nodename=n2 n2/2\npsu=2 option=off nodename=n2 n2/2\n"
+	assert_string_equal(calls(),
+			    "psu=1 action=off nodename=n2 n2/2\npsu=2 option=off nodename=n2 n2/2\n"
 			    "psu=1 action=on nodename=n2 n2/2\npsu=2 option=on nodename=n2 n2/2\n");
 }
 
@@ -61,7 +65,8 @@ CASE(single_storage_device_counts_as_fabric_fencing, agents_setup,
      is(fence_2("do=fail|san=1\naction=off"), QD_FENCE_FABRIC))
 CASE(method_fails_if_its_second_device_fails, agents_setup,
      is(fence_2("psu=1,do=fail,psu=3|do=fail"), QD_FENCE_FAILED),
-     assert_string_equal(calls(), OFF("psu=1") OFF("do=fail") ON("psu=1") "do=fail nodename=n2 n2/2\n"))
+     assert_string_equal(calls(),
+			 OFF("psu=1") OFF("do=fail") ON("psu=1") "do=fail nodename=n2 n2/2\n"))
 CASE(fence_result_is_undefined_without_methods, agents_setup, is(fence_2(""), QD_FENCE_UNDEFINED),
      assert_string_equal(notes, "fencing node n2\nfence n2 dev 0.0 agent none result: error no "
 				"method\nfence n2 undefined\n"))
@@ -83,7 +88,8 @@ TEST(agent_that_hangs_is_killed_and_next_method_runs, agents_setup)
 	has(notes, "timed out and was killed");
 }
 
-CASE(agent_that_floods_its_output_does_not_hang, agents_setup, is(fence_2("do=flood"), QD_FENCE_SUCCESS))
+CASE(agent_that_floods_its_output_does_not_hang, agents_setup,
+     is(fence_2("do=flood"), QD_FENCE_SUCCESS))
 
 TEST(second_operation_for_same_node_is_rejected, agents_setup)
 {
@@ -109,8 +115,9 @@ TEST(concurrent_operations_for_64_nodes_all_finish, agents_setup)
 	assert_int_equal(done_result, QD_FENCE_SUCCESS);
 }
 
-CASE(completion_callback_can_restart_the_operation, agents_setup, retries = 2, fence_2_begin("do=fail"),
-     turn(3, WAIT_LIMIT_MS), is(done_count, 3), assert_false(fence_busy(&fence, 2)))
+CASE(completion_callback_can_restart_the_operation, agents_setup, retries = 2,
+     fence_2_begin("do=fail"), turn(3, WAIT_LIMIT_MS), is(done_count, 3),
+     assert_false(fence_busy(&fence, 2)))
 
 CASE(reload_does_not_interrupt_a_method, agents_setup, plan(&config2, 2, "new=1,new=2"),
      fence_2_begin("old=1,old=2"), reload_during_operation(), is(done_result, QD_FENCE_SUCCESS),
@@ -175,11 +182,12 @@ TEST(method_turns_the_node_on_again_after_the_daemon_has_stopped, agents_setup)
 	wait_for_file("waiting");
 	fence_close(&fence);
 	file("go", 0644, "");
-	for (uint64_t end_ms = now_ms() + WAIT_LIMIT_MS; !strstr(calls(), ON("do=wait")); turn_once(20))
+	for (uint64_t end_ms = now_ms() + WAIT_LIMIT_MS; !strstr(calls(), ON("do=wait"));
+	     turn_once(20))
 		assert_true(now_ms() < end_ms);
 	has(calls(), ON("psu=1"));
 	is(done_count, 0);
 }
 
-CASE(poison_pill_mode_runs_the_methods_on_request, agents_setup, config.fence = QD_FENCE_POISON_PILL,
-     is(fence_2("a=1"), QD_FENCE_SUCCESS))
+CASE(poison_pill_mode_runs_the_methods_on_request, agents_setup,
+     config.fence = QD_FENCE_POISON_PILL, is(fence_2("a=1"), QD_FENCE_SUCCESS))

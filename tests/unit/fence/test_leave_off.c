@@ -12,8 +12,8 @@ static enum qd_fence_result turn_off(const char *methods)
 	return done_result;
 }
 
-CASE(device_without_an_action_turns_the_node_off, agents_setup, is(turn_off("a=1"), QD_FENCE_SUCCESS),
-     assert_string_equal(calls(), CALL("a=1", "off")))
+CASE(device_without_an_action_turns_the_node_off, agents_setup,
+     is(turn_off("a=1"), QD_FENCE_SUCCESS), assert_string_equal(calls(), CALL("a=1", "off")))
 
 CASE(two_power_supplies_stay_off, agents_setup, is(turn_off("psu=1,psu=2"), QD_FENCE_SUCCESS),
      assert_string_equal(calls(), CALL("psu=1", "off") CALL("psu=2", "off")))

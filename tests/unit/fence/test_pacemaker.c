@@ -21,12 +21,15 @@ static const char stonith_script[] =
 	"*--reboot*) while [ -e slow ]; do sleep 0.05; done;;\n"
 	"esac\n";
 
-static const char agent_script[] = "#!/bin/sh\n"
-				   "[ \"$1\" != -o ] || { " METADATA(POWER_ACTIONS) "; exit; }\n"
-				   "echo fence_test >>\"${0%/*}/calls\"\n";
+static const char agent_script[] =
+	"#!/bin/sh\n"
+	"[ \"$1\" != -o ] || { " METADATA(POWER_ACTIONS) "; exit; }\n"
+							 "echo fence_test >>\"${0%/*}/calls\"\n";
 
-#define EVENT(action) "<fence_event action=\"" action "\" target=\"n2\" client=\"pacemaker-controld.91\" origin=\"n1\" "
-#define REBOOT EVENT("reboot")
+#define EVENT(action)                   \
+	"<fence_event action=\"" action \
+	"\" target=\"n2\" client=\"pacemaker-controld.91\" origin=\"n1\" "
+#define REBOOT	EVENT("reboot")
 #define PENDING REBOOT "status=\"pending\" extended-status=\"1\"/>\n"
 
 static void setup(void)
@@ -63,7 +66,8 @@ static void with_a_method(void)
 /* Start fencing node 2, whose last heartbeat was this many seconds ago. */
 static void begin(unsigned heartbeat_age_s)
 {
-	struct fence_seen seen = { .name = "n2", .since_s = (uint64_t)time(NULL) - heartbeat_age_s };
+	struct fence_seen seen = { .name = "n2",
+				   .since_s = (uint64_t)time(NULL) - heartbeat_age_s };
 
 	assert_int_equal(fence_start(&fence, 2, &seen), 0);
 }
@@ -81,13 +85,16 @@ static void done_ago(const char *event, int s)
 
 		(void)strftime(when[i], sizeof(when[i]), "%Y-%m-%d %H:%M:%SZ", gmtime(&t));
 	}
-	(void)snprintf(text, sizeof(text), "%sstatus=\"success\" delegate=\"n1\" completed=\"%s\"/>\n"
-		       REBOOT "status=\"success\" delegate=\"n1\" completed=\"%s\"/>\n", event, when[0], when[1]);
+	(void)snprintf(text, sizeof(text),
+		       "%sstatus=\"success\" delegate=\"n1\" completed=\"%s\"/>\n" REBOOT
+		       "status=\"success\" delegate=\"n1\" completed=\"%s\"/>\n",
+		       event, when[0], when[1]);
 	file("xml", 0644, text);
 }
 
-CASE(pending_pacemaker_operation_is_joined, setup, with_a_method(), file("xml", 0644, PENDING), begin(3),
-     ends(QD_FENCE_SUCCESS), has(notes, "Pacemaker fences this node already, waiting for it\n"),
+CASE(pending_pacemaker_operation_is_joined, setup, with_a_method(), file("xml", 0644, PENDING),
+     begin(3), ends(QD_FENCE_SUCCESS),
+     has(notes, "Pacemaker fences this node already, waiting for it\n"),
      has(calls(), "--reboot n2 --timeout 60\n"), lacks(calls(), "fence_test"))
 
 CASE(pending_power_off_is_joined_without_a_reboot, setup,
@@ -109,37 +116,43 @@ static void counts(const char *event, int s, bool expected, const char *instead)
 	begin(3);
 	ends(QD_FENCE_SUCCESS);
 	assert_int_equal(!strstr(calls(), instead), expected);
-	assert_int_equal(!!strstr(notes, "Pacemaker has fenced this node since its last heartbeat\n"), expected);
+	assert_int_equal(
+		!!strstr(notes, "Pacemaker has fenced this node since its last heartbeat\n"),
+		expected);
 }
 
 /* cluster.conf may have fully qualified names while corosync and Pacemaker use short ones. */
 CASE(pacemaker_is_asked_by_the_name_that_it_knows, setup,
      (void)snprintf(config.node[0].name, sizeof(config.node[0].name), "n2.example.com"), begin(3),
      ends(QD_FENCE_SUCCESS), has(calls(), "--reboot n2 --timeout 60\n"))
-CASE(fencing_since_the_last_heartbeat_counts, setup, with_a_method(), counts(REBOOT, 2, true, "fence_test"))
+CASE(fencing_since_the_last_heartbeat_counts, setup, with_a_method(),
+     counts(REBOOT, 2, true, "fence_test"))
 /* Pacemaker does not report which device it used, so qdiskd must assume the weakest one. */
 CASE(pacemaker_success_is_fabric_fencing_if_a_storage_device_exists, setup,
      cib_write("", DEVICE("f", "fence_test", "") DEVICE("g", "fence_san", "")),
-     file("fence_san", 0755, "#!/bin/sh\n" METADATA("<action name=\"on\" automatic=\"1\"/>")), begin(3),
-     ends(QD_FENCE_FABRIC), has(calls(), "--reboot n2"), done_ago(REBOOT, 2), begin(3), turn(2, WAIT_LIMIT_MS),
-     is(done_result, QD_FENCE_FABRIC), has(notes, "Pacemaker has fenced this node since its last heartbeat\n"))
+     file("fence_san", 0755, "#!/bin/sh\n" METADATA("<action name=\"on\" automatic=\"1\"/>")),
+     begin(3), ends(QD_FENCE_FABRIC), has(calls(), "--reboot n2"), done_ago(REBOOT, 2), begin(3),
+     turn(2, WAIT_LIMIT_MS), is(done_result, QD_FENCE_FABRIC),
+     has(notes, "Pacemaker has fenced this node since its last heartbeat\n"))
 CASE(success_of_an_unknown_device_is_not_power_fencing, setup,
      cib_write("", DEVICE("f", "fence_test", "") DEVICE("g", "fence_nobody", "")), begin(3),
      ends(QD_FENCE_FABRIC))
-CASE(success_with_an_untrusted_agent_does_not_count, setup, file("n2:fence_test", 0644, ""), begin(3),
-     ends(QD_FENCE_FAILED), has(notes, "Pacemaker's success does not count"))
+CASE(success_with_an_untrusted_agent_does_not_count, setup, file("n2:fence_test", 0644, ""),
+     begin(3), ends(QD_FENCE_FAILED), has(notes, "Pacemaker's success does not count"))
 CASE(success_of_network_fencing_is_not_power_fencing, setup,
      cib_write("", DEVICE("f", "fence_test", NVPAIR("network_fencing", "on"))), begin(3),
      ends(QD_FENCE_FABRIC))
-CASE(success_is_not_power_fencing_if_the_cib_is_unreadable, setup, file("cib.xml", 0644, "<cib>"), begin(3),
-     ends(QD_FENCE_FABRIC))
+CASE(success_is_not_power_fencing_if_the_cib_is_unreadable, setup, file("cib.xml", 0644, "<cib>"),
+     begin(3), ends(QD_FENCE_FABRIC))
 CASE(device_of_another_node_does_not_weaken_the_success, setup,
-     cib_write("", DEVICE("f", "fence_test", "") DEVICE("g", "fence_nobody", NVPAIR("pcmk_host_list", "n1"))),
+     cib_write("", DEVICE("f", "fence_test", "")
+			   DEVICE("g", "fence_nobody", NVPAIR("pcmk_host_list", "n1"))),
      begin(3), ends(QD_FENCE_SUCCESS))
 CASE(request_has_pacemakers_own_timeout, setup,
      cib_write(NVPAIR("stonith-timeout", "5min"), DEVICE("f", "fence_test", "")), begin(3),
      ends(QD_FENCE_SUCCESS), has(calls(), "--reboot n2 --timeout 300\n"))
-CASE(fencing_before_the_last_heartbeat_does_not_count, setup, with_a_method(), counts(REBOOT, 20, false, "fence_test"))
+CASE(fencing_before_the_last_heartbeat_does_not_count, setup, with_a_method(),
+     counts(REBOOT, 20, false, "fence_test"))
 CASE(fencing_with_future_timestamp_does_not_count, setup, with_a_method(),
      counts(REBOOT, -3600, false, "fence_test"))
 CASE(unfencing_does_not_count, setup, with_a_method(), counts(EVENT("on"), 2, false, "fence_test"))
@@ -151,17 +164,18 @@ CASE(unfencing_does_not_count, setup, with_a_method(), counts(EVENT("on"), 2, fa
  */
 CASE(request_is_skipped_if_node_was_fenced_since_last_heartbeat, setup,
      config.fence = QD_FENCE_PACEMAKER, counts(REBOOT, 2, true, "--reboot"))
-CASE(request_is_sent_despite_fencing_with_future_timestamp, setup, config.fence = QD_FENCE_PACEMAKER,
-     counts(REBOOT, -3600, false, "--reboot n2 --timeout 60\n"))
-CASE(earlier_fencing_does_not_count_if_no_heartbeat_was_seen, setup, config.fence = QD_FENCE_PACEMAKER,
-     done_ago(REBOOT, 1), is(fence_start(&fence, 2, NULL), 0),
+CASE(request_is_sent_despite_fencing_with_future_timestamp, setup,
+     config.fence = QD_FENCE_PACEMAKER, counts(REBOOT, -3600, false, "--reboot n2 --timeout 60\n"))
+CASE(earlier_fencing_does_not_count_if_no_heartbeat_was_seen, setup,
+     config.fence = QD_FENCE_PACEMAKER, done_ago(REBOOT, 1), is(fence_start(&fence, 2, NULL), 0),
      ends(QD_FENCE_SUCCESS), has(calls(), "--reboot n2"))
 
 /*
  * Simulate a read of the slots at wall-clock time wall_s that shows this time for the last
  * heartbeat of node 2. Return the wall-clock time from which a fencing operation counts.
  */
-static uint64_t read_slots(struct fence_heartbeats *heartbeats, uint64_t heartbeat_ms, uint64_t wall_s)
+static uint64_t read_slots(struct fence_heartbeats *heartbeats, uint64_t heartbeat_ms,
+			   uint64_t wall_s)
 {
 	fence_heartbeats_record(heartbeats, 2, heartbeat_ms);
 	fence_heartbeats_read_done(heartbeats, wall_s);
@@ -218,9 +232,10 @@ TEST(join_is_abandoned_if_pacemaker_waits_for_qdiskd, setup)
 	has(calls(), "fence_test");
 }
 
-CASE(join_is_skipped_if_pacemaker_already_waits_for_qdiskd, setup, with_a_method(), file("xml", 0644, PENDING), begin(3),
-     assert_true(fence_awaited(&fence, 2, now_ms())), ends(QD_FENCE_SUCCESS),
-     lacks(notes, "waiting for it\n"), lacks(calls(), "--reboot"), has(calls(), "fence_test"))
+CASE(join_is_skipped_if_pacemaker_already_waits_for_qdiskd, setup, with_a_method(),
+     file("xml", 0644, PENDING), begin(3), assert_true(fence_awaited(&fence, 2, now_ms())),
+     ends(QD_FENCE_SUCCESS), lacks(notes, "waiting for it\n"), lacks(calls(), "--reboot"),
+     has(calls(), "fence_test"))
 
 /*
  * Only Pacemaker can fence the node, and qdiskd has asked it to. When Pacemaker calls back through
@@ -230,7 +245,8 @@ TEST(request_that_loops_back_to_qdiskd_is_detected, setup)
 {
 	file("slow", 0644, "");
 	begin(3);
-	for (uint64_t end_ms = now_ms() + WAIT_LIMIT_MS; !strstr(calls(), "--reboot") && now_ms() < end_ms;)
+	for (uint64_t end_ms = now_ms() + WAIT_LIMIT_MS;
+	     !strstr(calls(), "--reboot") && now_ms() < end_ms;)
 		turn_once(20);
 	assert_non_null(fence_running_job(&fence, 2));
 	assert_int_equal(fence_running_job(&fence, 2)->stage, FENCE_STAGE_PACEMAKER);

@@ -37,7 +37,8 @@ TEST(device_of_pacemaker_is_asked_with_its_own_parameters, agents_setup)
 {
 	plan(&config, 2, "");
 	cib_write("", DEVICE("f1", "fence_test", NVPAIR("psu", "1") NVPAIR("pcmk_host_list", "n1"))
-		      DEVICE("f2", "fence_test", NVPAIR("psu", "2") NVPAIR("pcmk_host_map", "n2:7")));
+			      DEVICE("f2", "fence_test",
+				     NVPAIR("psu", "2") NVPAIR("pcmk_host_map", "n2:7")));
 	is(fence_probe_device(session_for(2)), FENCE_SUCCEEDED);
 	has(notes, ANSWERS);
 	has(calls(), "plug=7");

@@ -11,8 +11,9 @@
 #include "../test.h"
 
 /* These agents have the widest variety of secrets. An agent that is missing prints nothing. */
-static const char metadata[] = "for a in apc_snmp aws docker gce ibm_powervs ibm_vpc ipmilan mpath openstack; do\n"
-			       "fence_$a -o metadata </dev/null 2>/dev/null; done";
+static const char metadata[] =
+	"for a in apc_snmp aws docker gce ibm_powervs ibm_vpc ipmilan mpath openstack; do\n"
+	"fence_$a -o metadata </dev/null 2>/dev/null; done";
 
 static bool is_masked(const char *name)
 {
@@ -36,13 +37,17 @@ TEST(attributes_that_agents_call_secret_are_masked)
 	FILE *agents = popen(metadata, "r"); /* NOLINT(cert-env33-c): a constant command */
 
 	assert_non_null(agents);
-	assert_int_equal(regcomp(&secret, "\\<(passw|passphrase|secret|(api|access|kg|client) key|token|community)",
-				 REG_EXTENDED | REG_ICASE | REG_NOSUB), 0);
+	assert_int_equal(
+		regcomp(&secret,
+			"\\<(passw|passphrase|secret|(api|access|kg|client) key|token|community)",
+			REG_EXTENDED | REG_ICASE | REG_NOSUB),
+		0);
 	while (fgets(line, sizeof(line), agents)) {
 		if (sscanf(line, " <parameter name=\"%63[^\"]\"", name) == 1)
 			is_text = false;
 		is_text |= strstr(line, "<content type=\"string\"") != NULL;
-		if (!is_text || !strstr(line, "<shortdesc") || regexec(&secret, line, 0, NULL, 0) != 0)
+		if (!is_text || !strstr(line, "<shortdesc") ||
+		    regexec(&secret, line, 0, NULL, 0) != 0)
 			continue;
 		seen++;
 		if (!is_masked(name))
@@ -60,7 +65,8 @@ CASE(unknown_agent_attribute_is_masked, NULL, assert_true(is_masked("pin")),
 
 TEST(known_harmless_attributes_are_not_masked)
 {
-	static const char *const names[] = { "action", "ip", "ipaddr", "username", "login", "plug", "port", "nodename",
+	static const char *const names[] = { "action",	   "ip",	 "ipaddr",  "username",
+					     "login",	   "plug",	 "port",    "nodename",
 					     "power_wait", "power-wait", "lanplus", "zone" };
 
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)

@@ -38,8 +38,9 @@ CASE(wrapped_storage_agent_counts_as_fabric_fencing, setup, begin(WRAPS("fence_s
 CASE(pacemaker_is_asked_if_wrapped_agent_fails, setup,
      begin(WRAPS("fence_test", NVPAIR("do", "fail"))), ends(QD_FENCE_SUCCESS),
      has(strstr(calls(), "do=fail"), "--reboot n2"))
-CASE(node_without_a_wrapped_agent_is_left_to_pacemaker, setup, begin(DEVICE("f2", "fence_test", "")),
-     ends(QD_FENCE_SUCCESS), lacks(calls(), "plug="), has(calls(), "--reboot n2"))
+CASE(node_without_a_wrapped_agent_is_left_to_pacemaker, setup,
+     begin(DEVICE("f2", "fence_test", "")), ends(QD_FENCE_SUCCESS), lacks(calls(), "plug="),
+     has(calls(), "--reboot n2"))
 
 /*
  * Pacemaker's fence_qdisk device is waiting for this operation and can run the agent itself. qdiskd
@@ -79,8 +80,10 @@ TEST(password_in_a_file_is_read, setup)
 	assert_int_equal(mkdir(in_dir("f1"), 0700), 0);
 	file("f1/password", 0600, "s3 cret \n");
 	file("f1/lines", 0600, "a\naction=on\n");
-	assert_string_equal(args_with_secrets("ip=x\npassword=lrm://\nplug=n2\n", 0), "ip=x\npassword=s3 cret\nplug=n2\n");
-	assert_string_equal(args_with_secrets("password=s\nip=lrm://x\n", 0), "password=s\nip=lrm://x\n");
+	assert_string_equal(args_with_secrets("ip=x\npassword=lrm://\nplug=n2\n", 0),
+			    "ip=x\npassword=s3 cret\nplug=n2\n");
+	assert_string_equal(args_with_secrets("password=s\nip=lrm://x\n", 0),
+			    "password=s\nip=lrm://x\n");
 	assert_string_equal(args_with_secrets("token=lrm://\n", -ENOENT), "token=lrm://\n");
 	assert_string_equal(args_with_secrets("../status=lrm://\n", -ENOENT), "../status=lrm://\n");
 	assert_string_equal(args_with_secrets("lines=lrm://\n", -EINVAL), "lines=lrm://\n");

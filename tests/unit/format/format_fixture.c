@@ -67,84 +67,81 @@ void seal_ext(uint8_t *bytes, size_t offset, size_t length)
 /* ---- The status block and the label, as byte tables and as structures ---- */
 
 static const struct row status_rows[] = {
-	{ 0, "1ebbde00" },			/* envelope magic, little-endian */
-	{ 12, "50000000" },			/* length 80 */
-	{ 16, "00000000 00000000" },		/* view */
-	{ 24, "4df7016b 00000000" },		/* wall-clock seconds 0x6b01f74d */
-	{ 32 + 0, "47bacef8" },			/* status magic, big-endian from here */
-	{ 32 + 4, "00000003" },			/* last writer */
-	{ 32 + 8, "00000000 6b01f74d" },	/* time */
-	{ 32 + 16, "00000002" },		/* node id */
+	{ 0, "1ebbde00" },		 /* envelope magic, little-endian */
+	{ 12, "50000000" },		 /* length 80 */
+	{ 16, "00000000 00000000" },	 /* view */
+	{ 24, "4df7016b 00000000" },	 /* wall-clock seconds 0x6b01f74d */
+	{ 32 + 0, "47bacef8" },		 /* status magic, big-endian from here */
+	{ 32 + 4, "00000003" },		 /* last writer */
+	{ 32 + 8, "00000000 6b01f74d" }, /* time */
+	{ 32 + 16, "00000002" },	 /* node id */
 	{ 32 + 20, "00000000" },
-	{ 32 + 24, "05" },			/* state running */
+	{ 32 + 24, "05" }, /* state running */
 	{ 32 + 25, "00" },
-	{ 32 + 26, "8001" },			/* flags */
-	{ 32 + 28, "0102" },			/* score 258 */
-	{ 32 + 30, "0304" },			/* max score 772 */
-	{ 32 + 32, "00000001 000001f4" },	/* average write 1 s 500 us */
-	{ 32 + 40, "00000000 0001e240" },	/* last write 0 s 123456 us */
-	{ 32 + 48, "a1a2a3a4a5a6a7a8" },	/* incarnation, opaque */
-	{ 32 + 56, "0002" },			/* message ack */
-	{ 32 + 58, "1234" },			/* sequence */
-	{ 32 + 60, "00000001" },		/* argument */
-	{ 32 + 64, "0701000000000080" },	/* online 1 2 3 9 64 */
-	{ 32 + 72, "0300000000000000" }, /* quorate set 1 2 */
+	{ 32 + 26, "8001" },		  /* flags */
+	{ 32 + 28, "0102" },		  /* score 258 */
+	{ 32 + 30, "0304" },		  /* max score 772 */
+	{ 32 + 32, "00000001 000001f4" }, /* average write 1 s 500 us */
+	{ 32 + 40, "00000000 0001e240" }, /* last write 0 s 123456 us */
+	{ 32 + 48, "a1a2a3a4a5a6a7a8" },  /* incarnation, opaque */
+	{ 32 + 56, "0002" },		  /* message ack */
+	{ 32 + 58, "1234" },		  /* sequence */
+	{ 32 + 60, "00000001" },	  /* argument */
+	{ 32 + 64, "0701000000000080" },  /* online 1 2 3 9 64 */
+	{ 32 + 72, "0300000000000000" },  /* quorate set 1 2 */
 };
 
 const struct row status_ext_rows[] = {
-	{ 112 + 0, "51445831" },		/* "QDX1" */
-	{ 112 + 8, "0001" },			/* version */
-	{ 112 + 10, "0190" },			/* length 400 */
+	{ 112 + 0, "51445831" }, /* "QDX1" */
+	{ 112 + 8, "0001" },	 /* version */
+	{ 112 + 10, "0190" },	 /* length 400 */
 	{ 112 + 12, "00000000" },
 	{ 112 + 16, "0102030405060708" }, /* heartbeat sequence number */
-	{ 112 + 24, "000000c8" },		/* interval 200 ms */
-	{ 112 + 28, "00000008" },		/* tko */
-	{ 112 + 32, "00000001" },		/* ring: node */
-	{ 112 + 36, "00000003" },		/* successor */
-	{ 112 + 40, "00000000000001a4" },	/* ring: seq 420 */
-	{ 112 + 48, "0700000000000000" },	/* members 1 2 3 */
-	{ 112 + 56, "0500000000000000" },	/* view 1 3 */
-	{ 112 + 64, "b1b2b3b4b5b6b7b8" },	/* victim's incarnation, opaque */
-	{ 112 + 72, "00000011" },		/* voting, armed */
-	{ 112 + 76, "00001388" },		/* watchdog 5000 ms */
-	{ 112 + 80, "0000012c" },		/* read 300 us */
-	{ 112 + 84, "00000190" },		/* write 400 us */
-	{ 112 + 88, "00000004" },		/* last fence: node 4 */
-	{ 112 + 92, "00000002" },		/* failed */
-	{ 112 + 96, "000000006b01f700" },	/* when */
-	{ 112 + 104, "6e6f64652d32" },		/* "node-2" */
-	{ 112 + 220, "00003a98" }, /* vote_lifetime 15000 ms */
-	{ 112 + 364, "302e322e30" },		/* "0.2.0" */
+	{ 112 + 24, "000000c8" },	  /* interval 200 ms */
+	{ 112 + 28, "00000008" },	  /* tko */
+	{ 112 + 32, "00000001" },	  /* ring: node */
+	{ 112 + 36, "00000003" },	  /* successor */
+	{ 112 + 40, "00000000000001a4" }, /* ring: seq 420 */
+	{ 112 + 48, "0700000000000000" }, /* members 1 2 3 */
+	{ 112 + 56, "0500000000000000" }, /* view 1 3 */
+	{ 112 + 64, "b1b2b3b4b5b6b7b8" }, /* victim's incarnation, opaque */
+	{ 112 + 72, "00000011" },	  /* voting, armed */
+	{ 112 + 76, "00001388" },	  /* watchdog 5000 ms */
+	{ 112 + 80, "0000012c" },	  /* read 300 us */
+	{ 112 + 84, "00000190" },	  /* write 400 us */
+	{ 112 + 88, "00000004" },	  /* last fence: node 4 */
+	{ 112 + 92, "00000002" },	  /* failed */
+	{ 112 + 96, "000000006b01f700" }, /* when */
+	{ 112 + 104, "6e6f64652d32" },	  /* "node-2" */
+	{ 112 + 220, "00003a98" },	  /* vote_lifetime 15000 ms */
+	{ 112 + 364, "302e322e30" },	  /* "0.2.0" */
 };
 
 static const struct row label_rows[] = {
-	{ 0, "1ebbde00" },
-	{ 12, "10010000" },			/* length 272 */
-	{ 24, "c9f6016b 00000000" },
-	{ 32 + 0, "eb7a62c2" },
-	{ 32 + 4, "389fabc4" },
-	{ 32 + 8, "00000000 6b01f6c9" },
-	{ 32 + 16, "616c706861" },		/* host "alpha" */
-	{ 32 + 144, "73616e2d31" },		/* label "san-1" */
-	{ 32 + 264, "00000200" },		/* sector size 512 */
+	{ 0, "1ebbde00" },	     { 12, "10010000" }, /* length 272 */
+	{ 24, "c9f6016b 00000000" }, { 32 + 0, "eb7a62c2" },
+	{ 32 + 4, "389fabc4" },	     { 32 + 8, "00000000 6b01f6c9" },
+	{ 32 + 16, "616c706861" },  /* host "alpha" */
+	{ 32 + 144, "73616e2d31" }, /* label "san-1" */
+	{ 32 + 264, "00000200" },   /* sector size 512 */
 	{ 32 + 268, "00000000" },
 };
 
 static const struct row label_ext_rows[] = {
 	{ 304 + 0, "51445831" },
 	{ 304 + 8, "0001" },
-	{ 304 + 10, "00d0" },			/* length 208 */
-	{ 304 + 16, "00112233445566778899aabbccddeeff" },	/* UUID */
-	{ 304 + 32, "70726f64" },		/* cluster "prod" */
-	{ 304 + 96, "00000040" },		/* capacity 64 */
-	{ 304 + 100, "000000c8" }, /* interval 200 ms */
-	{ 304 + 104, "00000008" }, /* tko */
-	{ 304 + 108, "00000002" }, /* tko_up */
-	{ 304 + 112, "00000003" }, /* upgrade_wait */
-	{ 304 + 116, "00000004" }, /* master_wait */
-	{ 304 + 120, "00000001" }, /* reserved for a disk migration */
-	{ 304 + 124, "ff00" }, /* the most recently replaced disk */
-	{ 304 + 172, "ee00" }, /* the fourth replaced disk */
+	{ 304 + 10, "00d0" },				  /* length 208 */
+	{ 304 + 16, "00112233445566778899aabbccddeeff" }, /* UUID */
+	{ 304 + 32, "70726f64" },			  /* cluster "prod" */
+	{ 304 + 96, "00000040" },			  /* capacity 64 */
+	{ 304 + 100, "000000c8" },			  /* interval 200 ms */
+	{ 304 + 104, "00000008" },			  /* tko */
+	{ 304 + 108, "00000002" },			  /* tko_up */
+	{ 304 + 112, "00000003" },			  /* upgrade_wait */
+	{ 304 + 116, "00000004" },			  /* master_wait */
+	{ 304 + 120, "00000001" },			  /* reserved for a disk migration */
+	{ 304 + 124, "ff00" },				  /* the most recently replaced disk */
+	{ 304 + 172, "ee00" },				  /* the fourth replaced disk */
 };
 
 void expect_status(uint8_t bytes[4096], bool ext)
@@ -171,7 +168,10 @@ void expect_label(uint8_t bytes[4096], uint32_t sector_size, bool ext)
 }
 
 const struct qd_latencies some_latencies = {
-	.average_us = 1000500, .last_us = 123456, .read_us = 300, .write_us = 400,
+	.average_us = 1000500,
+	.last_us = 123456,
+	.read_us = 300,
+	.write_us = 400,
 };
 
 struct qd_block make_block(bool ext)

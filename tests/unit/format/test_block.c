@@ -56,7 +56,8 @@ TEST(status_block_with_unknown_state_is_rejected)
 		expect_status(bytes, true);
 		bytes[32 + 24] = (uint8_t)state;
 		seal_payload(bytes, 80);
-		assert_int_equal(qd_block_decode(bytes, 512, 2, &block), known ? QD_CORRUPT_NONE : QD_BAD_STATE);
+		assert_int_equal(qd_block_decode(bytes, 512, 2, &block),
+				 known ? QD_CORRUPT_NONE : QD_BAD_STATE);
 		if (known)
 			assert_int_equal(block.state, state);
 	}
@@ -69,7 +70,8 @@ TEST(status_block_with_unknown_message_is_rejected_unless_its_state_is_none)
 		bytes[32 + 56] = (uint8_t)(message >> 8);
 		bytes[32 + 57] = (uint8_t)message;
 		seal_payload(bytes, 80);
-		assert_int_equal(qd_block_decode(bytes, 512, 2, &block), message <= 3 ? QD_CORRUPT_NONE : QD_BAD_MESSAGE);
+		assert_int_equal(qd_block_decode(bytes, 512, 2, &block),
+				 message <= 3 ? QD_CORRUPT_NONE : QD_BAD_MESSAGE);
 		bytes[32 + 24] = 0;
 		seal_payload(bytes, 80);
 		assert_int_equal(qd_block_decode(bytes, 512, 2, &block), QD_CORRUPT_NONE);
@@ -80,11 +82,11 @@ TEST(status_block_with_unknown_message_is_rejected_unless_its_state_is_none)
 TEST(trusted_decoding_gives_the_same_block_and_checks_all_but_the_crcs)
 {
 	static const struct row wrong[] = {
-		{ 0, "00" },		/* envelope magic */
-		{ 12, "51" },		/* length */
-		{ 32, "00" },		/* payload magic */
-		{ 32 + 16, "00000007" },	/* node id */
-		{ 32 + 24, "09" },	/* state */
+		{ 0, "00" },		 /* envelope magic */
+		{ 12, "51" },		 /* length */
+		{ 32, "00" },		 /* payload magic */
+		{ 32 + 16, "00000007" }, /* node id */
+		{ 32 + 24, "09" },	 /* state */
 	};
 	struct qd_block a, b;
 
@@ -147,12 +149,12 @@ TEST(block_out_of_range_is_not_valid)
 {
 	struct qd_block b;
 
-#define BREAKS(field, value)                                                                       \
-	do {                                                                                       \
-		b = make_block(true);                                                              \
-		assert_true(qd_block_valid(&b));                                                   \
-		b.field = value;                                                                   \
-		assert_false(qd_block_valid(&b));                                                  \
+#define BREAKS(field, value)                      \
+	do {                                      \
+		b = make_block(true);             \
+		assert_true(qd_block_valid(&b));  \
+		b.field = value;                  \
+		assert_false(qd_block_valid(&b)); \
 	} while (0)
 	BREAKS(node_id, 0);
 	BREAKS(node_id, 65);

@@ -41,11 +41,13 @@ TEST(legacy_07_every_buffer_size_is_read_within_its_bounds)
 
 		assert_non_null(p);
 		memcpy(p, bytes, size);
-		assert_int_equal(qd_block_decode(p, size, 2, &block), size < 112 ? QD_BAD_SHORT : QD_CORRUPT_NONE);
+		assert_int_equal(qd_block_decode(p, size, 2, &block),
+				 size < 112 ? QD_BAD_SHORT : QD_CORRUPT_NONE);
 		if (size >= 112)
 			assert_int_equal(block.has_ext, size >= 512);
 		memcpy(p, label_bytes, size);
-		assert_int_equal(qd_label_decode(p, size, &label), size < 304 ? QD_BAD_SHORT : QD_CORRUPT_NONE);
+		assert_int_equal(qd_label_decode(p, size, &label),
+				 size < 304 ? QD_BAD_SHORT : QD_CORRUPT_NONE);
 		if (size >= 304)
 			assert_int_equal(label.has_ext, size >= 512);
 		free(p);
@@ -56,13 +58,15 @@ TEST(legacy_08_node_id_that_does_not_match_the_slot_is_rejected)
 {
 	expect_status(bytes, true);
 	for (uint32_t id = 0; id <= 100; id++)
-		assert_int_equal(qd_block_decode(bytes, 512, id, &block), id == 2 ? QD_CORRUPT_NONE : QD_BAD_NODE_ID);
+		assert_int_equal(qd_block_decode(bytes, 512, id, &block),
+				 id == 2 ? QD_CORRUPT_NONE : QD_BAD_NODE_ID);
 	for (unsigned bit = 0; bit < 32; bit++) {
 		uint32_t id = 1u << bit;
 
 		put_be32(bytes + 32 + 16, id);
 		seal_payload(bytes, 80);
-		assert_int_equal(qd_block_decode(bytes, 512, 2, &block), id == 2 ? QD_CORRUPT_NONE : QD_BAD_NODE_ID);
+		assert_int_equal(qd_block_decode(bytes, 512, 2, &block),
+				 id == 2 ? QD_CORRUPT_NONE : QD_BAD_NODE_ID);
 	}
 	/* An ID that does not fit in a node mask is rejected even if the caller expects that ID. */
 	put_be32(bytes + 32 + 16, 65);

@@ -53,9 +53,9 @@ static void plain_block(enum zero_crc which, uint64_t x)
 		uint8_t b = (uint8_t)(x >> 8 * i);
 
 		if (which == ZERO_DATA)
-			bytes[32 + 64 + i] = b;		/* online mask */
+			bytes[32 + 64 + i] = b; /* online mask */
 		else if (which == ZERO_HEADER)
-			bytes[24 + i] = bytes[32 + 15 - i] = b;	/* both times */
+			bytes[24 + i] = bytes[32 + 15 - i] = b; /* both times */
 		else
 			bytes[112 + 16 + 7 - i] = b; /* heartbeat sequence number */
 	}

@@ -36,7 +36,9 @@ TEST(event_text_cannot_control_a_terminal)
 {
 	struct qd_eventlog_event event = full;
 
-	(void)snprintf(event.text, sizeof(event.text), "a\033[2J\xc2\x9b" "b");
+	(void)snprintf(event.text, sizeof(event.text),
+		       "a\033[2J\xc2\x9b"
+		       "b");
 	qd_event_encode(&event, uuid, bytes);
 	assert_int_equal(qd_event_decode(bytes, uuid, 3, &out), QD_EVENT_OK);
 	assert_string_equal(out.text, "a?[2J??b");

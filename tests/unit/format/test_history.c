@@ -8,7 +8,9 @@
 static uint8_t history[QD_HISTORY_BYTES];
 static struct qd_history out;
 
-static const struct qd_history_head head = { .node_id = 3, .incarnation = 0x0102030405060708u, .start_s = 99 };
+static const struct qd_history_head head = { .node_id = 3,
+					     .incarnation = 0x0102030405060708u,
+					     .start_s = 99 };
 
 static void empty_history(void)
 {
@@ -18,16 +20,33 @@ static void empty_history(void)
 
 static void put(uint32_t cycle)
 {
-	qd_history_put(history, &(struct qd_history_record){ .cycle = cycle, .now_ms = 1000 * (uint64_t)cycle });
+	qd_history_put(history, &(struct qd_history_record){ .cycle = cycle,
+							     .now_ms = 1000 * (uint64_t)cycle });
 }
 
 static struct qd_history_record full_record(void)
 {
 	return (struct qd_history_record){
-		.cycle = 5, .now_ms = 0x1122334455u, .wall_s = 1700000000, .read_us = 300, .write_us = 400,
-		.heartbeat_age_ms = 1234, .score = 2, .score_max = 10, .state = QD_STATE_MASTER, .vote = 1, .reason = 3,
-		.flags = QD_HISTORY_TICK | QD_HISTORY_BIDS, .master = 3, .ack_to = 2, .self_fence = 4, .ticks_late = 7,
-		.up = 7, .members = 6, .ring_node = 2, .ring_seq = 28,
+		.cycle = 5,
+		.now_ms = 0x1122334455u,
+		.wall_s = 1700000000,
+		.read_us = 300,
+		.write_us = 400,
+		.heartbeat_age_ms = 1234,
+		.score = 2,
+		.score_max = 10,
+		.state = QD_STATE_MASTER,
+		.vote = 1,
+		.reason = 3,
+		.flags = QD_HISTORY_TICK | QD_HISTORY_BIDS,
+		.master = 3,
+		.ack_to = 2,
+		.self_fence = 4,
+		.ticks_late = 7,
+		.up = 7,
+		.members = 6,
+		.ring_node = 2,
+		.ring_seq = 28,
 	};
 }
 
@@ -54,9 +73,10 @@ TEST(history_record_round_trips, empty_history)
 TEST(history_record_has_the_documented_layout, empty_history)
 {
 	static const uint8_t bytes[60] = {
-		0, 0, 0, 5, 0, 0, 0, 0x11, 0x22, 0x33, 0x44, 0x55, 0x65, 0x53, 0xf1, 0x00, 0, 0, 1, 0x2c,
-		0, 0, 1, 0x90, 0, 2, 0, 10, 6, 1, 3, 0x81, 3, 2, 4, 7, 7, 0, 0, 0, 0, 0, 0, 0, 6, 0, 0, 0, 0, 0,
-		0, 0, 0, 0, 0, 28, 2, 0, 4, 0xd2,
+		0,    0,    0, 5, 0,	0, 0, 0x11, 0x22, 0x33, 0x44, 0x55, 0x65, 0x53, 0xf1,
+		0x00, 0,    0, 1, 0x2c, 0, 0, 1,    0x90, 0,	2,    0,    10,	  6,	1,
+		3,    0x81, 3, 2, 4,	7, 7, 0,    0,	  0,	0,    0,    0,	  0,	6,
+		0,    0,    0, 0, 0,	0, 0, 0,    0,	  0,	28,   2,    0,	  4,	0xd2,
 	};
 	struct qd_history_record r = full_record();
 
@@ -86,10 +106,11 @@ TEST(history_keeps_the_newest_records_in_order, empty_history)
 }
 
 CASE(history_cycle_number_may_wrap, empty_history, put(UINT32_MAX - 1), put(UINT32_MAX), put(1),
-     assert_true(qd_history_read(history, 3, &out)), is(out.recent_count, 3), is(out.recent[2].cycle, 1))
-CASE(history_loses_only_the_torn_record, empty_history, put(1), put(2), put(3), history[3 * 64 + 40] ^= 1,
-     assert_true(qd_history_read(history, 3, &out)), is(out.recent_count, 2), is(out.recent[0].cycle, 1),
-     is(out.recent[1].cycle, 3))
+     assert_true(qd_history_read(history, 3, &out)), is(out.recent_count, 3),
+     is(out.recent[2].cycle, 1))
+CASE(history_loses_only_the_torn_record, empty_history, put(1), put(2), put(3),
+     history[3 * 64 + 40] ^= 1, assert_true(qd_history_read(history, 3, &out)),
+     is(out.recent_count, 2), is(out.recent[0].cycle, 1), is(out.recent[1].cycle, 3))
 
 TEST(history_is_rejected_if_its_header_is_corrupt_or_names_another_node, empty_history)
 {
@@ -135,7 +156,9 @@ TEST(history_inherits_nothing_from_garbage, empty_history)
 
 TEST(history_heartbeat_age_saturates_at_three_bytes, empty_history)
 {
-	qd_history_put(history, &(struct qd_history_record){ .cycle = 1, .heartbeat_age_ms = UINT32_MAX, .ring_node = 64 });
+	qd_history_put(history, &(struct qd_history_record){ .cycle = 1,
+							     .heartbeat_age_ms = UINT32_MAX,
+							     .ring_node = 64 });
 	assert_true(qd_history_read(history, 3, &out));
 	assert_int_equal(out.recent[0].heartbeat_age_ms, 0xFFFFFF);
 	assert_int_equal(out.recent[0].ring_node, 64);
@@ -159,7 +182,7 @@ TEST(history_is_unaffected_by_a_disk_test_marker, empty_history)
 	assert_true(qd_history_read(history, 3, &marked));
 	assert_true(marked.head.incarnation == head.incarnation);
 	assert_int_equal(marked.recent_count, 1);
-	assert_memory_equal(history + 64, before + 64, sizeof(history) - 64);	/* records */
+	assert_memory_equal(history + 64, before + 64, sizeof(history) - 64); /* records */
 }
 
 TEST(disk_test_marker_in_an_empty_slot_creates_no_history, empty_history)

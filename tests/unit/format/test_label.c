@@ -94,7 +94,11 @@ TEST(label_text_cannot_control_a_terminal)
 {
 	expect_label(bytes, 512, false);
 	memcpy(bytes + 32 + 16, "vm\033[2J\n", 8);
-	memcpy(bytes + 32 + 144, "\xd0\x9b\xc3\xbc\xe2\x82\xac\xc2\x9b" "2J\x9b" "2J\x7f", 15);
+	memcpy(bytes + 32 + 144,
+	       "\xd0\x9b\xc3\xbc\xe2\x82\xac\xc2\x9b"
+	       "2J\x9b"
+	       "2J\x7f",
+	       15);
 	seal_payload(bytes, 272);
 	assert_int_equal(qd_label_decode(bytes, 512, &label), QD_CORRUPT_NONE);
 	assert_string_equal(label.host, "vm?[2J?");
@@ -132,9 +136,12 @@ TEST(label_with_wrong_magic_version_or_sector_size_is_rejected)
 		uint32_t value;
 		enum qd_corrupt why;
 	} rows[] = {
-		{ 32, 0x47BACEF8, QD_BAD_MAGIC },	{ 32 + 4, 0, QD_BAD_VERSION },
-		{ 32 + 264, 0, QD_BAD_SECTOR_SIZE },	{ 32 + 264, 256, QD_BAD_SECTOR_SIZE },
-		{ 32 + 264, 513, QD_BAD_SECTOR_SIZE },	{ 32 + 264, 8192, QD_BAD_SECTOR_SIZE },
+		{ 32, 0x47BACEF8, QD_BAD_MAGIC },
+		{ 32 + 4, 0, QD_BAD_VERSION },
+		{ 32 + 264, 0, QD_BAD_SECTOR_SIZE },
+		{ 32 + 264, 256, QD_BAD_SECTOR_SIZE },
+		{ 32 + 264, 513, QD_BAD_SECTOR_SIZE },
+		{ 32 + 264, 8192, QD_BAD_SECTOR_SIZE },
 		{ 32 + 264, 0x80000000, QD_BAD_SECTOR_SIZE },
 	};
 
@@ -151,8 +158,8 @@ TEST(label_with_wrong_magic_version_or_sector_size_is_rejected)
 TEST(label_extension_is_ignored_if_a_value_is_out_of_range)
 {
 	static const struct row rows[] = {
-		{ 304 + 96, "0000000f" },	/* capacity 15 */
-		{ 304 + 96, "00000041" },	/* capacity 65 */
+		{ 304 + 96, "0000000f" }, /* capacity 15 */
+		{ 304 + 96, "00000041" }, /* capacity 65 */
 	};
 	struct qd_label expected = make_label(512, false);
 

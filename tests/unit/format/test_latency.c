@@ -14,17 +14,22 @@ enum { MANY = 20000 };
 static struct qd_latency l;
 static uint32_t all[MANY];
 
-static void begin(void) { memset(&l, 0, sizeof(l)); }
+static void begin(void)
+{
+	memset(&l, 0, sizeof(l));
+}
 
-static void assert_percentiles(const struct qd_percentiles *s, uint32_t median, uint32_t p99, uint32_t max)
+static void assert_percentiles(const struct qd_percentiles *s, uint32_t median, uint32_t p99,
+			       uint32_t max)
 {
 	assert_int_equal(s->median_us, median);
 	assert_int_equal(s->p99_us, p99);
 	assert_int_equal(s->max_us, max);
 }
 
-CASE(latency_single_sample_is_median_p99_and_maximum, begin, assert_percentiles(&l.last, 0, 0, 0), qd_latency_add(&l, 777),
-     assert_percentiles(&l.last, 777, 777, 777), assert_percentiles(&l.ever, 777, 777, 777))
+CASE(latency_single_sample_is_median_p99_and_maximum, begin, assert_percentiles(&l.last, 0, 0, 0),
+     qd_latency_add(&l, 777), assert_percentiles(&l.last, 777, 777, 777),
+     assert_percentiles(&l.ever, 777, 777, 777))
 
 /* One slow sample changes only the maximum. A second one raises the 99th percentile too. */
 TEST(latency_p99_of_64_is_the_second_longest, begin)
@@ -44,9 +49,9 @@ TEST(latency_times_are_counted_by_powers_of_two, begin)
 
 	for (unsigned i = 0; i < sizeof(us) / sizeof(us[0]); i++)
 		qd_latency_add(&l, us[i]);
-	assert_int_equal(l.times.power[0], 2);	/* 0 and 1 */
+	assert_int_equal(l.times.power[0], 2); /* 0 and 1 */
 	assert_int_equal(l.times.power[1], 1);
-	assert_int_equal(l.times.power[2], 2);	/* 3 and 4 */
+	assert_int_equal(l.times.power[2], 2); /* 3 and 4 */
 	assert_int_equal(l.times.power[3], 1);
 	assert_int_equal(l.times.power[10], 1);
 	assert_int_equal(l.times.power[11], 1);
@@ -132,8 +137,8 @@ TEST(latency_percentiles_of_the_last_64_match_sorting, begin)
 
 		all[i] = draw(&seed, i);
 		qd_latency_add(&l, all[i]);
-		assert_percentiles(&l.last, sorted_rank(last, count, 50), sorted_rank(last, count, 99),
-			      sorted_rank(last, count, 100));
+		assert_percentiles(&l.last, sorted_rank(last, count, 50),
+				   sorted_rank(last, count, 99), sorted_rank(last, count, 100));
 	}
 }
 

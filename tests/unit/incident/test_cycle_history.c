@@ -11,7 +11,9 @@ static uint8_t slot[QD_SLOT_BYTES];
 static char *text;
 static int code;
 
-static const struct qd_history_head head = { .node_id = 2, .incarnation = 1, .start_s = 1700000000 };
+static const struct qd_history_head head = { .node_id = 2,
+					     .incarnation = 1,
+					     .start_s = 1700000000 };
 
 static void forget(void)
 {
@@ -23,7 +25,11 @@ static void evicted(void)
 {
 	test_after(forget);
 	const struct qd_block block = {
-		.node_id = 2, .writer_id = 1, .wall_s = 1700000100, .state = QD_STATE_EVICTED, .has_ext = true,
+		.node_id = 2,
+		.writer_id = 1,
+		.wall_s = 1700000100,
+		.state = QD_STATE_EVICTED,
+		.has_ext = true,
 		.ext = { .flags = QD_EXT_FENCED, .node_name = "n2\033[2J" },
 	};
 
@@ -34,13 +40,29 @@ static void evicted(void)
 
 static void put(uint32_t cycle, uint8_t end)
 {
-	qd_history_put(slot + QD_HISTORY_OFFSET, &(struct qd_history_record){
-		.cycle = cycle, .now_ms = 5000 + 200 * (uint64_t)cycle, .wall_s = 1700000000 + cycle,
-		.read_us = 300, .write_us = 450, .score = 10, .score_max = 10, .state = QD_STATE_RUN,
-		.vote = QD_VOTE_CAST, .reason = QD_REASON_MASTER, .master = 1, .up = 7, .members = 6,
-		.ring_node = 2, .ring_seq = 0x1c, .self_fence = end, .heartbeat_age_ms = end ? 1600 : 100,
-		.flags = end ? 0 : QD_HISTORY_TICK | QD_HISTORY_READ | QD_HISTORY_WROTE | QD_HISTORY_CONNECTED | QD_HISTORY_QUORATE,
-	});
+	qd_history_put(slot + QD_HISTORY_OFFSET,
+		       &(struct qd_history_record){
+			       .cycle = cycle,
+			       .now_ms = 5000 + 200 * (uint64_t)cycle,
+			       .wall_s = 1700000000 + cycle,
+			       .read_us = 300,
+			       .write_us = 450,
+			       .score = 10,
+			       .score_max = 10,
+			       .state = QD_STATE_RUN,
+			       .vote = QD_VOTE_CAST,
+			       .reason = QD_REASON_MASTER,
+			       .master = 1,
+			       .up = 7,
+			       .members = 6,
+			       .ring_node = 2,
+			       .ring_seq = 0x1c,
+			       .self_fence = end,
+			       .heartbeat_age_ms = end ? 1600 : 100,
+			       .flags = end ? 0
+					    : QD_HISTORY_TICK | QD_HISTORY_READ | QD_HISTORY_WROTE |
+							QD_HISTORY_CONNECTED | QD_HISTORY_QUORATE,
+		       });
 }
 
 static void show(void)
@@ -66,19 +88,26 @@ TEST(cycles_tells_the_block_and_each_cycle, evicted)
 	put(2, 0);
 	show();
 	assert_int_equal(code, 0);
-	assert_shown("node 2 (n2?[2J): Evicted by node 1, 2023-11-14 22:15:00, fenced with success\n");
+	assert_shown(
+		"node 2 (n2?[2J): Evicted by node 1, 2023-11-14 22:15:00, fenced with success\n");
 	assert_shown("the daemon started 2023-11-14 22:13:20\n");
 	assert_shown("its last cycles, until 2023-11-14 22:13:22:\n");
-	assert_shown("    -0.200 s  read   0.30 ms  write   0.45 ms  Running      score 10/10  master 1  up {1,2,3}"
-		     "  ring 2.1c {2,3} quorate  vote cast: the master counts this node in\n");
+	assert_shown(
+		"    -0.200 s  read   0.30 ms  write   0.45 ms  Running      score 10/10  master 1  up {1,2,3}"
+		"  ring 2.1c {2,3} quorate  vote cast: the master counts this node in\n");
 	assert_shown("    -0.000 s  read");
 }
 
 TEST(cycles_tells_how_its_lun_was, evicted)
 {
-	const struct qd_latencies l = { .read = { 250, 61000, 90000 }, .read_ever = { 240, 300, 2000000 } };
+	const struct qd_latencies l = { .read = { 250, 61000, 90000 },
+					.read_ever = { 240, 300, 2000000 } };
 	const struct qd_block block = {
-		.node_id = 2, .writer_id = 1, .state = QD_STATE_EVICTED, .has_ext = true, .ext = { .node_name = "n2" },
+		.node_id = 2,
+		.writer_id = 1,
+		.state = QD_STATE_EVICTED,
+		.has_ext = true,
+		.ext = { .node_name = "n2" },
 	};
 
 	put(1, 0);
@@ -101,7 +130,7 @@ TEST(cycles_of_another_version_says_so, evicted)
 	assert_int_equal(code, 1);
 	assert_shown("its cycles are recorded in version 2, this program reads version 1\n");
 	free(text);
-	slot[QD_HISTORY_OFFSET + 4] ^= 1;	/* the magic */
+	slot[QD_HISTORY_OFFSET + 4] ^= 1; /* the magic */
 	show();
 	assert_int_equal(code, 1);
 	assert_shown("no cycle is recorded here\n");
@@ -122,21 +151,28 @@ TEST(cycles_of_the_daemon_before_comes_first, evicted)
 	show();
 	assert_int_equal(code, 0);
 	assert_shown("the daemon before, until");
-	assert_true(strstr(text, "ENDED ITSELF: evicted by the master") < strstr(text, "the daemon started"));
+	assert_true(strstr(text, "ENDED ITSELF: evicted by the master") <
+		    strstr(text, "the daemon started"));
 }
 
-CASE(cycles_without_a_box_says_so, evicted, memset(slot + QD_HISTORY_OFFSET, 0, QD_HISTORY_BYTES), show(),
-     is(code, 1), assert_shown("no cycle is recorded here\n"))
+CASE(cycles_without_a_box_says_so, evicted, memset(slot + QD_HISTORY_OFFSET, 0, QD_HISTORY_BYTES),
+     show(), is(code, 1), assert_shown("no cycle is recorded here\n"))
 
 /* Anyone can write the LUN: nothing there may hurt, and numbers may be unknown. */
 TEST(cycles_of_noise_is_no_harm, evicted)
 {
 	srandom(7);
 	for (unsigned round = 0; round < 300; round++) {
-		qd_history_put(slot + QD_HISTORY_OFFSET, &(struct qd_history_record){
-			.cycle = round + 1, .state = (uint8_t)random(), .vote = (uint8_t)random(),
-			.reason = (uint8_t)random(), .self_fence = (uint8_t)random(), .flags = (uint8_t)random(),
-			.ring_node = (uint8_t)random(), .up = (qd_mask)random(), .wall_s = (uint32_t)random() });
+		qd_history_put(slot + QD_HISTORY_OFFSET,
+			       &(struct qd_history_record){ .cycle = round + 1,
+							    .state = (uint8_t)random(),
+							    .vote = (uint8_t)random(),
+							    .reason = (uint8_t)random(),
+							    .self_fence = (uint8_t)random(),
+							    .flags = (uint8_t)random(),
+							    .ring_node = (uint8_t)random(),
+							    .up = (qd_mask)random(),
+							    .wall_s = (uint32_t)random() });
 		for (unsigned i = 0; i < 20; i++)
 			slot[(size_t)random() % sizeof(slot)] = (uint8_t)random();
 		show();

@@ -17,17 +17,19 @@ static struct incident incidents[INCIDENTS_MAX];
 static char title[INCIDENT_TEXT_LEN], text[INCIDENT_TEXT_LEN];
 
 /* `members`: of the writer's ring. */
-static void put(double at_s, uint32_t writer, const char *name, uint32_t node, qd_mask members, const char *line)
+static void put(double at_s, uint32_t writer, const char *name, uint32_t node, qd_mask members,
+		const char *line)
 {
 	struct timeline_event *e = &events[timeline.count++];
 
 	*e = (struct timeline_event){ .at_ms = NIGHT_MS + (uint64_t)(at_s * 1000),
-				   .data = { .number = timeline.count,
-					   .writer = (uint8_t)writer,
-					   .node = (uint8_t)node,
-					   .flags = QD_EVENT_CONNECTED |
-						    (strstr(name, "lost") ? 0 : QD_EVENT_QUORATE),
-					   .members = members } };
+				      .data = { .number = timeline.count,
+						.writer = (uint8_t)writer,
+						.node = (uint8_t)node,
+						.flags = QD_EVENT_CONNECTED |
+							 (strstr(name, "lost") ? 0
+									       : QD_EVENT_QUORATE),
+						.members = members } };
 	(void)snprintf(e->data.name, sizeof(e->data.name), "%s", name);
 	(void)snprintf(e->data.text, sizeof(e->data.text), "%s", line);
 }
@@ -64,20 +66,23 @@ static void assert_told(const char *wanted_title, const char *words)
 
 TEST(fenced_master_without_a_word_lost_its_power_or_crashed, well)
 {
-	put(103.9, 3, "node-dead", 1, 7, "node 1 is dead: no update for 3900 ms, and no other sign of life");
+	put(103.9, 3, "node-dead", 1, 7,
+	    "node 1 is dead: no update for 3900 ms, and no other sign of life");
 	last()->age_ms = 3900;
 	put(105, 2, "node-fenced", 1, 7, "fence node 1 success");
 	put(106, 2, "master", 2, 7, "");
 	put(130, 1, "started", 1, 0, "");
 	put(133, 1, "quorum-back", 1, 7, "");
-	assert_told("n1 was fenced by n2",
+	assert_told(
+		"n1 was fenced by n2",
 		"n1 gave its last sign of life at 22:15:00, and had told of no trouble before.");
 	assert_told("n1 was fenced by n2", "It was the master; n2 took over after 6.0 s. n2 and n3 "
 					   "stayed quorate all the time. "
 					   "n1 was quorate again at 22:15:33, 33.0 s later.");
 }
 
-CASE(fenced_node_that_nobody_saw_die_has_no_time_of_death, well, put(105, 2, "node-fenced", 1, 7, ""),
+CASE(fenced_node_that_nobody_saw_die_has_no_time_of_death, well,
+     put(105, 2, "node-fenced", 1, 7, ""),
      assert_told("n1 was fenced by n2", "n1 gave its last sign of life some time before 22:15:05"))
 
 TEST(fenced_node_whose_disk_hung_before_tells_of_the_disk, well)
@@ -126,16 +131,20 @@ TEST(quorum_that_was_lost_just_before_another_node_has_not_stayed, well)
 
 TEST(node_that_is_lost_while_the_disk_is_away_may_live, well)
 {
-	put(100, 2, "disk-lost-for-all", 2, 7, "the quorum disk is away for all nodes: the cluster goes on without it");
+	put(100, 2, "disk-lost-for-all", 2, 7,
+	    "the quorum disk is away for all nodes: the cluster goes on without it");
 	last()->reason = QD_EVENT_REASON(QD_REASON_OUTAGE);
 	put(115, 2, "ring", 2, 6, "");
 	put(118, 2, "node-fenced", 1, 6, "");
 	put(125, 2, "master", 2, 6, "");
 	put(125, 2, "disk-decides", 2, 6, "");
-	put(126, 2, "node-dead", 1, 6, "node 1 is dead: no update for 29000 ms, and no other sign of life");
+	put(126, 2, "node-dead", 1, 6,
+	    "node 1 is dead: no update for 29000 ms, and no other sign of life");
 	last()->age_ms = 29000;
-	assert_told("n1 was fenced by n2", "without its quorum disk since 22:15:00, and corosync's ring lost n1 shortly before "
-					   "22:15:15. It died, or the network to it failed");
+	assert_told(
+		"n1 was fenced by n2",
+		"without its quorum disk since 22:15:00, and corosync's ring lost n1 shortly before "
+		"22:15:15. It died, or the network to it failed");
 	assert_null(strstr(text, "took over"));
 }
 
@@ -156,7 +165,8 @@ CASE(daemon_that_changes_is_no_incident, well, put(200, 1, "started", 1, 7, ""),
 TEST(cut_network_names_both_sides, well)
 {
 	for (uint32_t id = 2; id <= 3; id++) {
-		put(100, id, "vote-lost", id, 6, "vote withdrawn: the master is in another partition");
+		put(100, id, "vote-lost", id, 6,
+		    "vote withdrawn: the master is in another partition");
 		last()->reason = QD_EVENT_REASON(QD_REASON_OTHER_PARTITION);
 		put(100, id, "ring", id, 6, "");
 		put(100, id, "quorum-lost", id, 6, "");
@@ -214,7 +224,8 @@ TEST(node_without_corosync_is_neither_quorate_nor_not, well)
 	conditions_apply(&c, 1, &events[timeline.count - 1]);
 	assert_int_equal(c.now, 1u << IS_INQUORATE);
 	put(120, 1, "quorum-lost", 1, 1, "this node is no longer quorate");
-	assert_told("n1 lost its corosync", "Whether n1 was quorate while corosync did not answer is not known. "
+	assert_told("n1 lost its corosync",
+		    "Whether n1 was quorate while corosync did not answer is not known. "
 		    "n1 has not been quorate since.");
 }
 
@@ -234,7 +245,8 @@ TEST(clean_reboot_is_no_crash, well)
 	assert_told("qdiskd was stopped on n2", "Somebody stopped it at 22:15:00, cleanly");
 }
 
-CASE(node_that_rebooted_itself_says_why, well, put(100, 2, "ended-itself", 2, 7, "score insufficient - REBOOTING"),
+CASE(node_that_rebooted_itself_says_why, well,
+     put(100, 2, "ended-itself", 2, 7, "score insufficient - REBOOTING"),
      assert_told("n2 rebooted itself", "It said: score insufficient - REBOOTING."))
 
 TEST(quiet_time_parts_incidents, well)
@@ -257,7 +269,7 @@ TEST(too_many_incidents_leave_the_newest)
 
 	for (uint32_t i = 0; i < 100; i++) {
 		many[i] = (struct timeline_event){ .at_ms = NIGHT_MS + i * 100000ull,
-						.data = { .writer = 1, .node = 1 } };
+						   .data = { .writer = 1, .node = 1 } };
 		(void)snprintf(many[i].data.name, sizeof(many[i].data.name), "disk-hangs");
 	}
 	assert_int_equal(incidents_find(&long_story, 0, incidents), INCIDENTS_MAX);
@@ -268,7 +280,8 @@ TEST(too_many_incidents_leave_the_newest)
 /* ---- Codes decide, and the wording of a message does not ---- */
 
 /* This text contains every phrase that once influenced the explanation. */
-#define MISLEADING "'x' for 9000 ms: score, evicted, another partition, master_wins, goes on without it"
+#define MISLEADING \
+	"'x' for 9000 ms: score, evicted, another partition, master_wins, goes on without it"
 
 TEST(time_of_death_comes_from_heartbeat_age, well)
 {
@@ -346,7 +359,8 @@ static void assert_stands(double at_s, bool well, const char *wanted)
 {
 	static char said[SUMMARY_LEN];
 
-	assert_int_equal(summary_format(&timeline, NIGHT_MS + (uint64_t)(at_s * 1000), true, said), well);
+	assert_int_equal(summary_format(&timeline, NIGHT_MS + (uint64_t)(at_s * 1000), true, said),
+			 well);
 	assert_string_equal(said, wanted);
 }
 
@@ -371,7 +385,8 @@ TEST(end_tells_what_a_node_still_lacks, well)
 	put(104, 1, "node-dead", 3, 7, "node 3 is dead: no update for 4000 ms, and");
 	last()->age_ms = 4000;
 	put(105, 1, "fencing-failed", 3, 7, "");
-	assert_stands(130, false, "n2 is quorate, but still fails a heuristic (since 22:15:00) and gives no "
+	assert_stands(130, false,
+		      "n2 is quorate, but still fails a heuristic (since 22:15:00) and gives no "
 		      "votes of the quorum disk (since 22:15:03).\n"
 		      "n3 gives no sign of life (since 22:15:00), and could not be fenced (since "
 		      "22:15:05).\n"
@@ -385,11 +400,14 @@ TEST(end_without_heartbeats_is_not_well, well)
 		timeline.node[i].clock_known = true;
 		timeline.node[i].last_heartbeat_ms = NIGHT_MS + 100000;
 	}
-	assert_stands(86400, false, "No node has written to the quorum disk since 14 November, 22:15:00. This is "
+	assert_stands(
+		86400, false,
+		"No node has written to the quorum disk since 14 November, 22:15:00. This is "
 		"how it stood then:\n"
 		"All is well again since 14 November, 22:13:20: n1, n2 and n3 are quorate.\n");
 	timeline.node[0].last_heartbeat_ms = NIGHT_MS + 200000;
 	timeline.node[1].last_heartbeat_ms = NIGHT_MS + 200000;
-	assert_stands(200, false, "n3 gives no sign of life (since 22:15:00).\n"
+	assert_stands(200, false,
+		      "n3 gives no sign of life (since 22:15:00).\n"
 		      "All is well elsewhere: n1 and n2 are quorate.\n");
 }

@@ -42,18 +42,20 @@ static void begin(void)
 }
 
 /* `clock_node` and `ahead_s`: what the writer says of its clock. */
-static void put(uint32_t writer, uint32_t at_s, const char *name, uint32_t clock_node, int32_t ahead_s)
+static void put(uint32_t writer, uint32_t at_s, const char *name, uint32_t clock_node,
+		int32_t ahead_s)
 {
 	struct qd_eventlog_event e = { .number = ++numbers[writer - 1],
-				    .writer = (uint8_t)writer,
-				    .node = (uint8_t)writer,
-				    .wall_ms = (uint64_t)at_s * 1000,
-				    .clock_node = (uint8_t)clock_node,
-				    .ahead_s = ahead_s };
+				       .writer = (uint8_t)writer,
+				       .node = (uint8_t)writer,
+				       .wall_ms = (uint64_t)at_s * 1000,
+				       .clock_node = (uint8_t)clock_node,
+				       .ahead_s = ahead_s };
 
 	(void)snprintf(e.name, sizeof(e.name), "%s", name);
 	(void)snprintf(e.text, sizeof(e.text), "%s", name);
-	qd_event_encode(&e, area.label.uuid, diary + (writer - 1) * QD_EVENTLOG_BYTES +
+	qd_event_encode(&e, area.label.uuid,
+			diary + (writer - 1) * QD_EVENTLOG_BYTES +
 				e.number % QD_EVENTLOG_EVENTS * QD_EVENT_BYTES);
 }
 
@@ -106,9 +108,10 @@ CASE(story_is_told_by_the_clock_of_the_node_that_asks, begin, put(1, NIGHT + 1, 
      is(timeline.event[0].at_ms, (NIGHT + 101) * 1000ull))
 
 /* It booted in another year, and has the right time since. */
-CASE(clock_that_was_set_leaves_the_events_of_before_in_their_place, begin, put(2, NIGHT + 1, "a", 1, 0),
-     put(1, NIGHT + 2, "b", 2, 0), put(2, NIGHT - 900000 + 3, "c", 0, 0),
-     put(2, NIGHT - 900000 + 4, "d", 1, -900000), put(1, NIGHT + 5, "e", 2, 900000), put(2, NIGHT + 6, "f", 1, 0),
+CASE(clock_that_was_set_leaves_the_events_of_before_in_their_place, begin,
+     put(2, NIGHT + 1, "a", 1, 0), put(1, NIGHT + 2, "b", 2, 0),
+     put(2, NIGHT - 900000 + 3, "c", 0, 0), put(2, NIGHT - 900000 + 4, "d", 1, -900000),
+     put(1, NIGHT + 5, "e", 2, 900000), put(2, NIGHT + 6, "f", 1, 0),
      assert_story(1, "a b c d e f"))
 
 /* Three hundred events: the oldest are gone, and the rest has its order. */
@@ -133,10 +136,13 @@ TEST(last_words_come_from_the_slot, begin)
 	uint8_t *slot = area.bytes + 2 * QD_SLOT_BYTES;
 
 	qd_block_encode(&block, slot, QD_SLOT_BYTES);
-	qd_history_begin(slot + QD_HISTORY_OFFSET, &(struct qd_history_head){ .node_id = 2, .incarnation = 1, .start_s = NIGHT });
-	qd_history_put(slot + QD_HISTORY_OFFSET, &(struct qd_history_record){ .cycle = 5,
-								  .wall_s = NIGHT + 10,
-								  .self_fence = 1 + QD_SELF_FENCE_EVICTED });
+	qd_history_begin(
+		slot + QD_HISTORY_OFFSET,
+		&(struct qd_history_head){ .node_id = 2, .incarnation = 1, .start_s = NIGHT });
+	qd_history_put(slot + QD_HISTORY_OFFSET,
+		       &(struct qd_history_record){ .cycle = 5,
+						    .wall_s = NIGHT + 10,
+						    .self_fence = 1 + QD_SELF_FENCE_EVICTED });
 	put(2, NIGHT + 1, "started", 1, 0); /* the slot has it too */
 	assert_story(1, "started node-evicted ended-itself");
 	is(timeline.event[2].data.detail.reason, QD_EVENT_REASON(QD_SELF_FENCE_EVICTED));
@@ -183,8 +189,8 @@ TEST(since_takes_what_its_message_names)
 		{ "2023-11-14 03:00:07", 1699930807 },
 	};
 	static const char *const bad[] = {
-		"",	 "2",	  "h",	       "-2h",	     "2 h",
-		"2h30m", "25:00", "tomorrow",  "2023-13-01", "999999999999d"
+		"",	 "2",	  "h",	      "-2h",	    "2 h",
+		"2h30m", "25:00", "tomorrow", "2023-13-01", "999999999999d"
 	};
 	uint64_t s;
 

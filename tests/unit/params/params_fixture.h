@@ -12,7 +12,7 @@
 
 extern struct qd_config config;
 extern struct qd_cs_config cs_config;
-extern struct qd_params params; /* result of the last check() */
+extern struct qd_params params;	    /* result of the last check() */
 extern struct qd_findings findings; /* result of the last check() */
 
 #define FILE_NAME "/etc/cluster/cluster.conf"

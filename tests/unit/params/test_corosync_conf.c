@@ -86,21 +86,25 @@ static void assert_converted(const char *name)
 	assert_int_equal(conf.length, strlen(conf.text));
 }
 
-static const char *const names[] = { "guide", "two_node", "rings", "udpu", "logging", "gone", "cman" };
+static const char *const names[] = {
+	"guide", "two_node", "rings", "udpu", "logging", "gone", "cman"
+};
 
 CASE(example_from_the_red_hat_guide_is_converted, NULL, assert_converted("guide"))
 CASE(two_node_without_a_device_is_kept, NULL, assert_converted("two_node"))
 CASE(altnames_become_links_if_every_node_has_them, NULL, assert_converted("rings"),
      assert_string_equal(conf.keyfile, "/etc/corosync/authkey"))
-CASE(udpu_has_one_link_and_no_key, NULL, assert_converted("udpu"), assert_string_equal(conf.keyfile, ""))
+CASE(udpu_has_one_link_and_no_key, NULL, assert_converted("udpu"),
+     assert_string_equal(conf.keyfile, ""))
 CASE(logging_and_numeric_totem_settings_are_converted, NULL, assert_converted("logging"))
 CASE(settings_without_an_equivalent_produce_remarks, NULL, assert_converted("gone"))
 CASE(settings_that_libcman_reports_are_preserved, NULL, assert_converted("cman"))
 
 /* ---- Configurations that cannot be converted ---- */
 
-#define NODES "<clusternodes><clusternode name=\"a\" nodeid=\"1\"/>" \
-	      "<clusternode name=\"b\" nodeid=\"2\"/></clusternodes>"
+#define NODES                                                  \
+	"<clusternodes><clusternode name=\"a\" nodeid=\"1\"/>" \
+	"<clusternode name=\"b\" nodeid=\"2\"/></clusternodes>"
 
 static void assert_unwritable(const char *inside, const char *text)
 {
@@ -121,16 +125,20 @@ TEST(conversion_fails_for_text_that_corosync_would_misparse)
 	assert_unwritable("<logging logfile=\"/a{b\"/>" NODES, "logfile \"/a{b\"");
 	assert_unwritable("<totem keyfile=\"/a \"/>" NODES, "keyfile \"/a \"");
 	assert_unwritable("<clusternodes><clusternode name=\"a\" nodeid=\"1\"><altname name=\"{\"/>"
-			  "</clusternode></clusternodes>", "<altname> name \"{\"");
+			  "</clusternode></clusternodes>",
+			  "<altname> name \"{\"");
 }
 
 TEST(conversion_fails_for_two_node_with_one_node_or_extra_votes)
 {
-	assert_unwritable("<cman two_node=\"1\"/><clusternodes><clusternode name=\"a\" nodeid=\"1\"/>"
-			  "</clusternodes>", "two_node=\"1\" is refused");
-	assert_unwritable("<cman two_node=\"1\"/><clusternodes><clusternode name=\"a\" nodeid=\"1\"/>"
-			  "<clusternode name=\"b\" nodeid=\"2\" votes=\"2\"/></clusternodes>",
-			  "two nodes of one vote each");
+	assert_unwritable(
+		"<cman two_node=\"1\"/><clusternodes><clusternode name=\"a\" nodeid=\"1\"/>"
+		"</clusternodes>",
+		"two_node=\"1\" is refused");
+	assert_unwritable(
+		"<cman two_node=\"1\"/><clusternodes><clusternode name=\"a\" nodeid=\"1\"/>"
+		"<clusternode name=\"b\" nodeid=\"2\" votes=\"2\"/></clusternodes>",
+		"two nodes of one vote each");
 }
 
 /* ---- Limits ---- */
@@ -145,11 +153,11 @@ TEST(largest_cluster_fits)
 	assert_non_null(inside);
 	used += (size_t)snprintf(inside, 300000, "<clusternodes>");
 	for (int n = 1; n <= 64; n++) {
-		used += (size_t)snprintf(inside + used, 300000 - used, "<clusternode name=\"%0255d\" nodeid=\"%d\">",
-					 n, n);
+		used += (size_t)snprintf(inside + used, 300000 - used,
+					 "<clusternode name=\"%0255d\" nodeid=\"%d\">", n, n);
 		for (int i = 0; i < 7; i++)
-			used += (size_t)snprintf(inside + used, 300000 - used, "<altname name=\"%0255d\"/>",
-						 1000 * n + i);
+			used += (size_t)snprintf(inside + used, 300000 - used,
+						 "<altname name=\"%0255d\"/>", 1000 * n + i);
 		used += (size_t)snprintf(inside + used, 300000 - used, "</clusternode>");
 	}
 	(void)snprintf(inside + used, 300000 - used, "</clusternodes>");
@@ -168,9 +176,16 @@ TEST(largest_cluster_fits)
  */
 TEST(generated_timeouts_come_from_the_effective_parameters)
 {
-	struct qd_params params = { .token_ms = 4321, .votes = 1, .nodes = 3, .node_count = 2,
-				    .node_votes = { 1, 1 }, .timings = { .interval_ms = 100, .tko = 8,
-				    .tko_up = 2, .upgrade_wait = 2, .master_wait = 3 } };
+	struct qd_params params = { .token_ms = 4321,
+				    .votes = 1,
+				    .nodes = 3,
+				    .node_count = 2,
+				    .node_votes = { 1, 1 },
+				    .timings = { .interval_ms = 100,
+						 .tko = 8,
+						 .tko_up = 2,
+						 .upgrade_wait = 2,
+						 .master_wait = 3 } };
 
 	assert_int_equal(parse_inside("<totem token=\"9999\"/>" NODES "<quorumd label=\"l\"/>"), 0);
 	assert_true(corosync_conf_write(&config, &params, &conf, error, sizeof(error)));
@@ -184,11 +199,12 @@ TEST(generated_timeouts_come_from_the_effective_parameters)
 static int golden_write(void)
 {
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-		FILE *text = golden_open(names[i], ".conf", "w"), *remarks = golden_open(names[i], ".said", "w");
+		FILE *text = golden_open(names[i], ".conf", "w"),
+		     *remarks = golden_open(names[i], ".said", "w");
 
 		golden_convert(names[i]);
-		if (!text || !remarks || fputs(conf.text, text) < 0 || fputs(remarks_text(), remarks) < 0 ||
-		    fclose(text) != 0 || fclose(remarks) != 0)
+		if (!text || !remarks || fputs(conf.text, text) < 0 ||
+		    fputs(remarks_text(), remarks) < 0 || fclose(text) != 0 || fclose(remarks) != 0)
 			return 1;
 	}
 	return 0;

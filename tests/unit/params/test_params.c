@@ -26,23 +26,26 @@ TEST(default_timings_yield_the_documented_timeouts, three)
 	assert_int_equal(params.path_timeout_ms, 150000);
 	assert_int_equal(params.score_stable_ms, 2000);
 	assert_int_equal(qd_vote_lifetime_ms(&params), 6200 + 3000 + 3600 + 3000);
-	assert_int_equal(qd_vote_expiry_wait_ms(&params), 15800 + 247 + 400);	/* drift: 1 in 64 */
+	assert_int_equal(qd_vote_expiry_wait_ms(&params), 15800 + 247 + 400); /* drift: 1 in 64 */
 }
 
 /* The interval is read from the disk, so it may have any value. */
 CASE(activity_watch_lasts_two_intervals_within_limits, NULL, is(qd_activity_watch_ms(0), 3000),
      is(qd_activity_watch_ms(1500), 3000), is(qd_activity_watch_ms(1501), 3002),
-     is(qd_activity_watch_ms(QD_INTERVAL_MS_MAX), 120000), is(qd_activity_watch_ms(0x80000000u), 120000))
-CASE(default_timings_satisfy_all_constraints, three, assert_accepted(), is(findings.count, 0), is(params.device_timeout_ms, 6200),
-     is(params.sync_timeout_ms, 3000), is(params.node_id, 2), is(params.nodes, 7), is(params.votes, 2),
-     assert_string_equal(params.node_name, "n2"))
+     is(qd_activity_watch_ms(QD_INTERVAL_MS_MAX), 120000),
+     is(qd_activity_watch_ms(0x80000000u), 120000))
+CASE(default_timings_satisfy_all_constraints, three, assert_accepted(), is(findings.count, 0),
+     is(params.device_timeout_ms, 6200), is(params.sync_timeout_ms, 3000), is(params.node_id, 2),
+     is(params.nodes, 7), is(params.votes, 2), assert_string_equal(params.node_name, "n2"))
 CASE(device_timeout_above_withdraw_timeout_is_rejected, three, cs_config.device_timeout_ms = 6201,
      assert_rejected("corosync.conf", "quorum.device.timeout", "6201", "6200"))
 
 /* corosync's own defaults violate device-timeout-max. */
 CASE(default_device_timeout_of_corosync_is_rejected, three, cs_config.device_timeout_ms = 10000,
-     cs_config.device_sync_timeout_ms = 30000, assert_rejected("quorum.device.timeout", "10000", "6200"))
-CASE(master_recovery_shorter_than_the_token_is_accepted, three, explicit_timings(), cs_config.token_ms = 2601, assert_accepted())
+     cs_config.device_sync_timeout_ms = 30000,
+     assert_rejected("quorum.device.timeout", "10000", "6200"))
+CASE(master_recovery_shorter_than_the_token_is_accepted, three, explicit_timings(),
+     cs_config.token_ms = 2601, assert_accepted())
 
 TEST(master_recovery_as_long_as_the_token_is_rejected, three)
 {
@@ -51,14 +54,17 @@ TEST(master_recovery_as_long_as_the_token_is_rejected, three)
 	assert_rejected("Quorum disk timings are too slow for configured token timeout");
 	assert_finding(QD_SEV_ERROR, " * Totem Token timeout: 2600ms");
 	assert_finding(QD_SEV_ERROR, " * Min. Master recovery time: 2600ms");
-	assert_finding(QD_SEV_ERROR, "Please set token timeout to at least 2800ms, or remove interval and tko: then they follow from it");
+	assert_finding(
+		QD_SEV_ERROR,
+		"Please set token timeout to at least 2800ms, or remove interval and tko: then they follow from it");
 }
 
 CASE(sync_timeout_below_the_minimum_is_rejected, three, cs_config.device_sync_timeout_ms = 2999,
      assert_rejected("corosync.conf", "quorum.device.sync_timeout", "2999", "3000"))
-CASE(sync_timeout_equal_to_the_sbd_watchdog_timeout_is_accepted, three, cs_config.sbd_watchdog_ms = 3000,
-     assert_accepted())
-CASE(sync_timeout_above_the_sbd_watchdog_timeout_is_rejected, three, cs_config.sbd_watchdog_ms = 2999,
+CASE(sync_timeout_equal_to_the_sbd_watchdog_timeout_is_accepted, three,
+     cs_config.sbd_watchdog_ms = 3000, assert_accepted())
+CASE(sync_timeout_above_the_sbd_watchdog_timeout_is_rejected, three,
+     cs_config.sbd_watchdog_ms = 2999,
      assert_rejected("corosync.conf", "quorum.device.sync_timeout", "3000", "2999", "sbd"))
 
 /* The watchdog timeout is eviction_timeout plus two intervals, rounded up. */
@@ -67,10 +73,10 @@ TEST(watchdog_timeout_is_rounded_up_to_whole_seconds, three)
 	(void)strcpy(config.watchdog, "/dev/watchdog");
 	assert_accepted();
 	assert_true(params.watchdog && params.self_fence_on_timeout);
-	assert_int_equal(qd_watchdog_timeout_s(&params), 4);	/* 3.4 s */
+	assert_int_equal(qd_watchdog_timeout_s(&params), 4); /* 3.4 s */
 	explicit_timings();
 	assert_accepted();
-	assert_int_equal(qd_watchdog_timeout_s(&params), 2);	/* 2.0 s */
+	assert_int_equal(qd_watchdog_timeout_s(&params), 2); /* 2.0 s */
 }
 
 /*
@@ -93,7 +99,8 @@ TEST(watchdog_is_rejected_if_it_could_fire_after_vote_expiry_wait, three)
 	assert_accepted();
 }
 
-CASE(device_timeout_below_the_minimum_is_a_warning, three, explicit_timings(), cs_config.device_timeout_ms = 1399, assert_accepted(),
+CASE(device_timeout_below_the_minimum_is_a_warning, three, explicit_timings(),
+     cs_config.device_timeout_ms = 1399, assert_accepted(),
      assert_finding(QD_SEV_WARNING, "master_wait", "1400", "1399"))
 
 TEST(minimum_device_timeout_is_checked_without_corosync_too, three)
@@ -109,9 +116,9 @@ TEST(minimum_device_timeout_is_checked_without_corosync_too, three)
 
 /* ---- eviction_timeout and path_timeout ---- */
 
-CASE(explicit_timings_select_the_eviction_and_path_timeouts_of_cman, three, explicit_timings(), assert_accepted(),
-     is(params.eviction_timeout_ms, 1600), is(params.path_timeout_ms, 0), config.path_timeout_ms = 30000,
-     assert_accepted(), is(params.path_timeout_ms, 30000))
+CASE(explicit_timings_select_the_eviction_and_path_timeouts_of_cman, three, explicit_timings(),
+     assert_accepted(), is(params.eviction_timeout_ms, 1600), is(params.path_timeout_ms, 0),
+     config.path_timeout_ms = 30000, assert_accepted(), is(params.path_timeout_ms, 30000))
 
 /* The file sets no timings. These are in use by an older daemon that does not advertise its own. */
 TEST(eviction_timeout_is_at_least_the_token_with_timings_of_an_older_daemon, three)
@@ -125,14 +132,21 @@ TEST(eviction_timeout_is_at_least_the_token_with_timings_of_an_older_daemon, thr
 }
 
 /* Less than ten intervals is too short to distinguish a dead node from a hanging storage path. */
-CASE(eviction_timeout_equals_heartbeat_timeout_if_the_token_is_short, three, cs_config.token_ms = 900,
-     cs_config.consensus_ms = 1080, cs_config.device_timeout_ms = 700, assert_accepted(),
-     is(params.timings.interval_ms, 100), is(params.eviction_timeout_ms, qd_heartbeat_timeout_ms(&params.timings)))
+CASE(eviction_timeout_equals_heartbeat_timeout_if_the_token_is_short, three,
+     cs_config.token_ms = 900, cs_config.consensus_ms = 1080, cs_config.device_timeout_ms = 700,
+     assert_accepted(), is(params.timings.interval_ms, 100),
+     is(params.eviction_timeout_ms, qd_heartbeat_timeout_ms(&params.timings)))
 
 TEST(path_timeout_may_be_0_long_or_never, three)
 {
-	static const struct { uint32_t ms; uint64_t want_ms; } rows[] = {
-		{ 0, 0 }, { 3000, 3000 }, { 86400000, 86400000 }, { QD_NEVER, UINT64_MAX },
+	static const struct {
+		uint32_t ms;
+		uint64_t want_ms;
+	} rows[] = {
+		{ 0, 0 },
+		{ 3000, 3000 },
+		{ 86400000, 86400000 },
+		{ QD_NEVER, UINT64_MAX },
 	};
 
 	for (unsigned i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
@@ -148,8 +162,11 @@ CASE(path_timeout_below_the_token_is_rejected, three, config.path_timeout_ms = 2
 TEST(heuristic_slower_than_a_membership_change_is_a_warning, three)
 {
 	config.heuristic_count = 1;
-	config.heuristic[0] = (struct qd_heuristic){ .program = "p", .score = 1, .interval_ms = QD_UNSET,
-						     .tko = QD_UNSET, .timeout_ms = QD_UNSET };
+	config.heuristic[0] = (struct qd_heuristic){ .program = "p",
+						     .score = 1,
+						     .interval_ms = QD_UNSET,
+						     .tko = QD_UNSET,
+						     .timeout_ms = QD_UNSET };
 	assert_accepted();
 	assert_int_equal(findings.count, 0);
 	config.heuristic[0].interval_ms = 1000;
@@ -161,7 +178,10 @@ TEST(heuristic_slower_than_a_membership_change_is_a_warning, three)
 
 TEST(out_of_range_timing_is_rejected_with_its_name_value_and_limits, three)
 {
-	static const struct { uint32_t i, k, u, w, mw; const char *name, *value, *limits; } rows[] = {
+	static const struct {
+		uint32_t i, k, u, w, mw;
+		const char *name, *value, *limits;
+	} rows[] = {
 		{ 19, 8, 2, 2, 3, "interval", "19", "20 to 60000" },
 		{ 60001, 8, 2, 2, 3, "interval", "60001", "20 to 60000" },
 		{ 200, 2, 2, 2, 3, "tko", "value 2 ", "3 to 1000" },
@@ -179,7 +199,8 @@ TEST(out_of_range_timing_is_rejected_with_its_name_value_and_limits, three)
 		config.tko_up = rows[i].u;
 		config.upgrade_wait = rows[i].w;
 		config.master_wait = rows[i].mw;
-		assert_rejected(FILE_NAME, "<quorumd>", rows[i].name, rows[i].value, rows[i].limits);
+		assert_rejected(FILE_NAME, "<quorumd>", rows[i].name, rows[i].value,
+				rows[i].limits);
 	}
 }
 

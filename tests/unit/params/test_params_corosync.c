@@ -8,17 +8,21 @@
 
 CASE(node_missing_from_cluster_conf_is_a_warning, three, config.node_count = 2, assert_accepted(),
      assert_finding(QD_SEV_WARNING, FILE_NAME, "node 3 (n3)", "clusternodes", "fence"))
-CASE(node_missing_from_corosync_is_ignored_with_a_warning, three, cs_config.node_count = 2, cs_config.device_votes = 2,
-     assert_accepted(), assert_finding(QD_SEV_WARNING, FILE_NAME ":13", "n3", "nodeid 3", "nodelist"),
+CASE(node_missing_from_corosync_is_ignored_with_a_warning, three, cs_config.node_count = 2,
+     cs_config.device_votes = 2, assert_accepted(),
+     assert_finding(QD_SEV_WARNING, FILE_NAME ":13", "n3", "nodeid 3", "nodelist"),
      is(params.nodes, 3))
 CASE(node_name_mismatch_is_a_warning, three,
      (void)snprintf(cs_config.node[0].name, QD_NODE_NAME_LEN, "other"), assert_accepted(),
      assert_finding(QD_SEV_WARNING, FILE_NAME ":11", "node 1", "n1", "other"))
-CASE(node_votes_of_corosync_override_cluster_conf, three, cs_config.node[0].votes = 3, assert_accepted(),
+CASE(node_votes_of_corosync_override_cluster_conf, three, cs_config.node[0].votes = 3,
+     assert_accepted(),
      assert_finding(QD_SEV_WARNING, FILE_NAME ":11", "n1", "votes 1", "3 in corosync.conf"),
      is(params.node_votes[0], 3))
-CASE(node_without_a_name_in_corosync_is_accepted, three, cs_config.node[0].name[0] = '\0', assert_accepted())
-CASE(node_list_of_corosync_is_used_if_cluster_conf_has_none, three, config.node_count = 0, assert_accepted(), is(params.nodes, 7))
+CASE(node_without_a_name_in_corosync_is_accepted, three, cs_config.node[0].name[0] = '\0',
+     assert_accepted())
+CASE(node_list_of_corosync_is_used_if_cluster_conf_has_none, three, config.node_count = 0,
+     assert_accepted(), is(params.nodes, 7))
 CASE(own_node_id_outside_the_nodelist_is_rejected, three, cs_config.node_id = 9,
      assert_rejected("corosync.conf", "nodelist", "9"))
 CASE(own_node_name_is_truncated_if_too_long, three, config.node_count = 0,
@@ -26,26 +30,32 @@ CASE(own_node_name_is_truncated_if_too_long, three, config.node_count = 0,
      is(strlen(params.node_name), QD_NAME_LEN - 1))
 /* The ID is rejected at startup, before anything is written to the disk. */
 CASE(legacy_20_node_id_above_64_is_rejected, three, config.node_count = 0,
-     cs_config.node[2].node_id = 65, assert_rejected("corosync.conf", "nodelist", "n3", "65", "1 to 64"))
+     cs_config.node[2].node_id = 65,
+     assert_rejected("corosync.conf", "nodelist", "n3", "65", "1 to 64"))
 CASE(legacy_20_node_id_0_is_rejected, three, config.node_count = 0, cs_config.node[2].node_id = 0,
      assert_rejected("corosync.conf", "nodelist", "n3", "nodeid 0 ", "1 to 64"))
-CASE(legacy_20_node_id_above_64_in_cluster_conf_is_reported_with_its_line, three, cs_config.known = false,
-     config.node[2].node_id = 65, assert_rejected(FILE_NAME ":13", "n3", "65", "1 to 64"))
-CASE(cluster_name_mismatch_is_rejected, three, (void)snprintf(cs_config.cluster, sizeof(cs_config.cluster), "beta"),
+CASE(legacy_20_node_id_above_64_in_cluster_conf_is_reported_with_its_line, three,
+     cs_config.known = false, config.node[2].node_id = 65,
+     assert_rejected(FILE_NAME ":13", "n3", "65", "1 to 64"))
+CASE(cluster_name_mismatch_is_rejected, three,
+     (void)snprintf(cs_config.cluster, sizeof(cs_config.cluster), "beta"),
      assert_rejected(FILE_NAME, "<cluster>", "name", "alpha", "beta"))
-CASE(token_in_cluster_conf_is_ignored_with_a_warning_if_corosync_differs, three, config.token_ms = 10000,
-     assert_accepted(), assert_finding(QD_SEV_WARNING, FILE_NAME, "<totem>", "token", "10000", "3000"),
+CASE(token_in_cluster_conf_is_ignored_with_a_warning_if_corosync_differs, three,
+     config.token_ms = 10000, assert_accepted(),
+     assert_finding(QD_SEV_WARNING, FILE_NAME, "<totem>", "token", "10000", "3000"),
      is(params.token_ms, 3000))
-CASE(timings_are_derived_from_the_token_of_corosync, three, cs_config.token_ms = 3650, cs_config.consensus_ms = 4380,
-     cs_config.device_timeout_ms = 1680, cs_config.device_sync_timeout_ms = 3600, assert_accepted(),
-     is(params.token_ms, 3650), is(params.consensus_ms, 4380), is(params.timings.interval_ms, 240))
-CASE(configuration_without_nodes_is_rejected_if_corosync_is_not_running, three, cs_config.known = false, config.token_ms = 3000,
-     config.node_count = 0, assert_rejected("no clusternodes, and corosync does not run"))
+CASE(timings_are_derived_from_the_token_of_corosync, three, cs_config.token_ms = 3650,
+     cs_config.consensus_ms = 4380, cs_config.device_timeout_ms = 1680,
+     cs_config.device_sync_timeout_ms = 3600, assert_accepted(), is(params.token_ms, 3650),
+     is(params.consensus_ms, 4380), is(params.timings.interval_ms, 240))
+CASE(configuration_without_nodes_is_rejected_if_corosync_is_not_running, three,
+     cs_config.known = false, config.token_ms = 3000, config.node_count = 0,
+     assert_rejected("no clusternodes, and corosync does not run"))
 
 /* ---- Votes ---- */
 
-CASE(device_votes_default_to_the_node_count_minus_1, three, cs_config.known = false, config.token_ms = 3000,
-     assert_accepted(), is(params.votes, 2))
+CASE(device_votes_default_to_the_node_count_minus_1, three, cs_config.known = false,
+     config.token_ms = 3000, assert_accepted(), is(params.votes, 2))
 
 TEST(device_votes_are_required_if_a_node_has_more_than_one_vote, three)
 {
@@ -57,24 +67,27 @@ TEST(device_votes_are_required_if_a_node_has_more_than_one_vote, three)
 	assert_finding(QD_SEV_ERROR, "Unable to determine qdiskd votes automatically");
 }
 
-CASE(device_votes_default_to_the_value_in_corosync, three, cs_config.device_votes = 1, cs_config.expected_votes = 4,
-     assert_accepted(), is(params.votes, 1))
-CASE(device_votes_of_0_are_rejected, three, config.votes = 0, assert_rejected(FILE_NAME ":7", "votes", "value 0", "1 to 255"))
+CASE(device_votes_default_to_the_value_in_corosync, three, cs_config.device_votes = 1,
+     cs_config.expected_votes = 4, assert_accepted(), is(params.votes, 1))
+CASE(device_votes_of_0_are_rejected, three, config.votes = 0,
+     assert_rejected(FILE_NAME ":7", "votes", "value 0", "1 to 255"))
 CASE(device_votes_of_corosync_override_cluster_conf, three, config.votes = 1, assert_accepted(),
      assert_finding(QD_SEV_WARNING, FILE_NAME ":7", "votes", "1 here", "counts 2"),
      is(params.votes, 2))
 CASE(device_votes_and_expected_votes_are_computed_if_both_are_missing, three,
-     cs_config.device_votes = cs_config.expected_votes = QD_UNSET, assert_accepted(), is(findings.count, 0),
-     is(params.votes, 2), is(params.expected, 5))
+     cs_config.device_votes = cs_config.expected_votes = QD_UNSET, assert_accepted(),
+     is(findings.count, 0), is(params.votes, 2), is(params.expected, 5))
 
 /* Without expected_votes, n1 and n2 could be quorate by themselves, and n3 with the device. */
 CASE(device_votes_without_expected_votes_are_rejected, three, cs_config.expected_votes = QD_UNSET,
-     assert_rejected("corosync.conf", "quorum.device.votes: 2", "delete the line", "expected_votes: 5"))
+     assert_rejected("corosync.conf", "quorum.device.votes: 2", "delete the line",
+		     "expected_votes: 5"))
 
 CASE(expected_votes_too_low_are_a_warning, three, cs_config.expected_votes = 3, assert_accepted(),
      assert_finding(QD_SEV_WARNING, "corosync.conf", "quorum.expected_votes", "3", "write 5"),
      is(params.expected, 3))
-CASE(expected_votes_wrong_in_cluster_conf_are_a_warning, three, config.expected_votes = 3, assert_accepted(),
+CASE(expected_votes_wrong_in_cluster_conf_are_a_warning, three, config.expected_votes = 3,
+     assert_accepted(),
      assert_finding(QD_SEV_WARNING, FILE_NAME, "<cman>", "expected_votes", "3", "5"))
 CASE(expected_votes_of_255_are_accepted, three, config.votes = cs_config.device_votes = 252,
      cs_config.expected_votes = 255, assert_accepted())
@@ -85,7 +98,8 @@ CASE(expected_votes_above_255_are_rejected, three, config.votes = cs_config.devi
 
 CASE(missing_quorum_device_is_rejected, three, cs_config.model[0] = '\0',
      assert_rejected("corosync.conf", "quorum.device", "missing", "qdiskd -t"))
-CASE(quorum_device_of_another_model_is_rejected, three, (void)snprintf(cs_config.model, sizeof(cs_config.model), "net"),
+CASE(quorum_device_of_another_model_is_rejected, three,
+     (void)snprintf(cs_config.model, sizeof(cs_config.model), "net"),
      assert_rejected("corosync.conf", "quorum.device.model", "'net'", "qdisk"))
 CASE(quorum_provider_other_than_votequorum_is_rejected, three, cs_config.provider[0] = '\0',
      assert_rejected("corosync.conf", "quorum.provider", "corosync_votequorum"))

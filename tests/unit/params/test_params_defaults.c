@@ -4,7 +4,8 @@
  */
 #include "params_fixture.h"
 
-static void assert_timings(uint32_t i, uint32_t tko, uint32_t tko_up, uint32_t upgrade_wait, uint32_t master_wait)
+static void assert_timings(uint32_t i, uint32_t tko, uint32_t tko_up, uint32_t upgrade_wait,
+			   uint32_t master_wait)
 {
 	struct qd_timings t = resolve_timings(&config, cs_config.token_ms);
 
@@ -22,9 +23,12 @@ CASE(defaults_at_token_3000, two, assert_timings(200, 32, 2, 2, 3))
 TEST(default_interval_is_a_fifteenth_of_the_token_in_steps_of_10_ms, two)
 {
 	/* tko * interval is a little less than token + consensus, which is 2.2 * token. */
-	static const struct { uint32_t token_ms, interval_ms, tko; } rows[] = {
-		{ 10000, 660, 32 }, { 3650, 240, 32 }, { 3000, 200, 32 }, { 1650, 110, 32 }, { 1500, 100, 32 },
-		{ 1499, 100, 31 }, { 1000, 100, 21 }, { 30000, 2000, 32 }, { 300, 100, 8 },
+	static const struct {
+		uint32_t token_ms, interval_ms, tko;
+	} rows[] = {
+		{ 10000, 660, 32 }, { 3650, 240, 32 },	 { 3000, 200, 32 },
+		{ 1650, 110, 32 },  { 1500, 100, 32 },	 { 1499, 100, 31 },
+		{ 1000, 100, 21 },  { 30000, 2000, 32 }, { 300, 100, 8 },
 	};
 
 	for (unsigned i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
@@ -36,16 +40,19 @@ TEST(default_interval_is_a_fifteenth_of_the_token_in_steps_of_10_ms, two)
 /* tko = (token - interval) / (2 * interval), but at least 4. */
 TEST(default_tko_follows_from_an_explicit_interval, two)
 {
-	static const struct { uint32_t token_ms, interval_ms, tko, tko_up, master_wait; } rows[] = {
-		{ 10000, 1000, 4, 2, 3 }, { 21000, 1000, 10, 3, 5 }, { 54000, 2000, 13, 4, 6 },
-		{ 3000, 200, 7, 2, 3 }, { 3000, 1000, 4, 2, 3 }, { 1000, 1000, 4, 2, 3 },
-		{ 500, 1000, 4, 2, 3 }, { 41000, 1000, 20, 6, 10 },
+	static const struct {
+		uint32_t token_ms, interval_ms, tko, tko_up, master_wait;
+	} rows[] = {
+		{ 10000, 1000, 4, 2, 3 }, { 21000, 1000, 10, 3, 5 },  { 54000, 2000, 13, 4, 6 },
+		{ 3000, 200, 7, 2, 3 },	  { 3000, 1000, 4, 2, 3 },    { 1000, 1000, 4, 2, 3 },
+		{ 500, 1000, 4, 2, 3 },	  { 41000, 1000, 20, 6, 10 },
 	};
 
 	for (unsigned i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
 		cs_config.token_ms = rows[i].token_ms;
 		config.interval_ms = rows[i].interval_ms;
-		assert_timings(rows[i].interval_ms, rows[i].tko, rows[i].tko_up, 2, rows[i].master_wait);
+		assert_timings(rows[i].interval_ms, rows[i].tko, rows[i].tko_up, 2,
+			       rows[i].master_wait);
 	}
 }
 
@@ -98,9 +105,12 @@ TEST(default_timings_still_fit_corosync_conf_after_a_token_change, two)
 
 TEST(defaults_are_the_nearest_that_corosync_conf_allows, two)
 {
-	static const struct { uint32_t token_ms, device_timeout_ms, sync_timeout_ms, interval_ms, tko; } rows[] = {
-		{ 3000, 6200, 3000, 200, 32 }, { 4000, 6200, 3000, 200, 32 }, { 2000, 6200, 3000, 200, 32 },
-		{ 3000, 20460, 9900, 660, 32 }, { 4000, 6400, 3000, 200, 33 }, /* for token 3149 */
+	static const struct {
+		uint32_t token_ms, device_timeout_ms, sync_timeout_ms, interval_ms, tko;
+	} rows[] = {
+		{ 3000, 6200, 3000, 200, 32 }, { 4000, 6200, 3000, 200, 32 },
+		{ 2000, 6200, 3000, 200, 32 }, { 3000, 20460, 9900, 660, 32 },
+		{ 4000, 6400, 3000, 200, 33 },				       /* for token 3149 */
 		{ 4500, 6000, 4000, 260, 32 }, { 2000, 6000, 30000, 200, 32 }, /* set manually */
 	};
 
@@ -115,9 +125,10 @@ TEST(defaults_are_the_nearest_that_corosync_conf_allows, two)
 	}
 }
 
-CASE(policy_settings_have_the_documented_defaults, three, assert_accepted(), assert_true(params.reboot),
-     assert_true(params.allow_kill), assert_true(params.fencing), assert_false(params.self_fence_on_timeout),
-     assert_false(params.master_wins), is(params.min_score, 0))
+CASE(policy_settings_have_the_documented_defaults, three, assert_accepted(),
+     assert_true(params.reboot), assert_true(params.allow_kill), assert_true(params.fencing),
+     assert_false(params.self_fence_on_timeout), assert_false(params.master_wins),
+     is(params.min_score, 0))
 
 TEST(policy_defaults_can_be_overridden, three)
 {
@@ -146,7 +157,8 @@ TEST(poison_pill_fencing_in_a_virtual_machine_needs_watchdog_outside, three)
 	config.fence = QD_FENCE_POISON_PILL;
 	memcpy(config.watchdog, "/dev/watchdog", sizeof("/dev/watchdog"));
 	cs_config.virtual_machine = true;
-	assert_rejected("<quorumd>: attribute fence: lun is not safe in a virtual machine", "watchdog_outside=\"1\"");
+	assert_rejected("<quorumd>: attribute fence: lun is not safe in a virtual machine",
+			"watchdog_outside=\"1\"");
 	config.watchdog_outside = 1;
 	assert_accepted();
 }
@@ -170,8 +182,8 @@ TEST(generated_corosync_settings_apply_if_corosync_is_not_running, three)
 	assert_int_equal(params.nodes, 7);
 }
 
-CASE(token_defaults_to_10_s_as_in_cman_if_corosync_is_not_running, three, cs_config.known = false, assert_accepted(),
-     is(params.token_ms, 10000), is(params.timings.interval_ms, 660))
+CASE(token_defaults_to_10_s_as_in_cman_if_corosync_is_not_running, three, cs_config.known = false,
+     assert_accepted(), is(params.token_ms, 10000), is(params.timings.interval_ms, 660))
 
 TEST(generated_quorum_section_has_the_expected_text, three)
 {
@@ -182,15 +194,15 @@ TEST(generated_quorum_section_has_the_expected_text, three)
 	size = qd_corosync_lines(&params, text, sizeof(text));
 	assert_int_equal(size, strlen(text));
 	assert_string_equal(text, "quorum {\n"
-			    "\tprovider: corosync_votequorum\n"
-			    "\texpected_votes: 5\n"
-			    "\tdevice {\n"
-			    "\t\tmodel: qdisk\n"
-			    "\t\tvotes: 2\n"
-			    "\t\ttimeout: 6200\n"
-			    "\t\tsync_timeout: 3000\n"
-			    "\t}\n"
-			    "}\n");
+				  "\tprovider: corosync_votequorum\n"
+				  "\texpected_votes: 5\n"
+				  "\tdevice {\n"
+				  "\t\tmodel: qdisk\n"
+				  "\t\tvotes: 2\n"
+				  "\t\ttimeout: 6200\n"
+				  "\t\tsync_timeout: 3000\n"
+				  "\t}\n"
+				  "}\n");
 }
 
 TEST(generated_quorum_section_is_truncated_to_fit_the_buffer, three)

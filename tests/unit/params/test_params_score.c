@@ -10,7 +10,8 @@ static void heuristic(uint32_t score, const char *program)
 	(void)snprintf(h->program, sizeof(h->program), "%s", program);
 }
 
-CASE(score_sum_of_65535_is_accepted, three, heuristic(65534, "true"), heuristic(1, "true"), assert_accepted())
+CASE(score_sum_of_65535_is_accepted, three, heuristic(65534, "true"), heuristic(1, "true"),
+     assert_accepted())
 CASE(score_sum_above_65535_is_rejected, three, heuristic(65535, "true"), heuristic(1, "true"),
      assert_rejected(FILE_NAME ":7", "65536", "65535"))
 CASE(heuristic_without_a_program_is_rejected, three, heuristic(1, ""),
@@ -26,10 +27,12 @@ TEST(min_score_out_of_reach_is_a_warning, three)
 	config.min_score = 3;
 	assert_accepted();
 	assert_int_equal(params.min_score, 3);
-	assert_finding(QD_SEV_WARNING, "Minimum score (3) is impossible to achieve (heuristic total = 2)");
+	assert_finding(QD_SEV_WARNING,
+		       "Minimum score (3) is impossible to achieve (heuristic total = 2)");
 }
 
-CASE(master_wins_is_enabled_automatically_for_two_nodes, two, assert_accepted(), assert_true(params.master_wins),
+CASE(master_wins_is_enabled_automatically_for_two_nodes, two, assert_accepted(),
+     assert_true(params.master_wins),
      assert_finding(QD_SEV_INFO, "Enabling master-wins mode for simple two-node cluster"))
 CASE(master_wins_is_not_automatic_with_explicit_votes, two, config.votes = 1, assert_accepted(),
      assert_false(params.master_wins))
@@ -55,13 +58,13 @@ TEST(errors_name_the_corosync_conf_key_if_there_is_no_cluster_conf, two)
 	assert_rejected("corosync.conf: quorum.device.votes: value 0 is not allowed");
 }
 
-CASE(master_wins_is_not_automatic_if_disabled_explicitly, two, config.master_wins = 0, assert_accepted(),
-     assert_false(params.master_wins))
+CASE(master_wins_is_not_automatic_if_disabled_explicitly, two, config.master_wins = 0,
+     assert_accepted(), assert_false(params.master_wins))
 CASE(master_wins_is_not_automatic_with_heuristics, two, heuristic(1, "true"), assert_accepted(),
      assert_false(params.master_wins))
-CASE(explicit_master_wins_is_disabled_with_a_warning_if_there_are_heuristics, two, config.master_wins = 1,
-     heuristic(1, "true"), assert_accepted(), assert_false(params.master_wins),
-     assert_finding(QD_SEV_WARNING, "Master-wins mode disabled"))
+CASE(explicit_master_wins_is_disabled_with_a_warning_if_there_are_heuristics, two,
+     config.master_wins = 1, heuristic(1, "true"), assert_accepted(),
+     assert_false(params.master_wins), assert_finding(QD_SEV_WARNING, "Master-wins mode disabled"))
 CASE(explicit_master_wins_is_accepted_for_two_nodes, two, config.master_wins = 1, config.votes = 1,
      assert_accepted(), assert_true(params.master_wins))
 

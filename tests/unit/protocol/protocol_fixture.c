@@ -19,7 +19,10 @@ void reset_record(void)
 	m.immediate_requested = false;
 }
 
-static uint32_t quorum_of(const struct qd_params *p) { return (p->node_count + p->votes) / 2 + 1; }
+static uint32_t quorum_of(const struct qd_params *p)
+{
+	return (p->node_count + p->votes) / 2 + 1;
+}
 
 /* Simulate votequorum: recompute whether the membership is quorate. */
 static void quorate_update(void)
@@ -82,7 +85,8 @@ struct qd_block *peer(uint32_t id)
 
 void peers_are(qd_mask peers, enum qd_node_state state)
 {
-	for_each_node(id, peers) peer(id)->state = state;
+	for_each_node (id, peers)
+		peer(id)->state = state;
 	m.heartbeating |= peers;
 	m.following |= peers;
 }
@@ -129,8 +133,7 @@ static void peers_write(bool tick)
 {
 	const struct qd_block *own = &m.slot[m.s.params.node_id - 1].block;
 
-	for_each_node(id, m.heartbeating & ~qd_bit(m.s.params.node_id))
-	{
+	for_each_node (id, m.heartbeating & ~qd_bit(m.s.params.node_id)) {
 		struct qd_block *b = peer(id);
 
 		if (tick)

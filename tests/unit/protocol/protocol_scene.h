@@ -11,32 +11,33 @@
 /** The node under test, its simulated environment, and a record of its actions. */
 struct rules {
 	struct qd_state s;
-	struct qd_input in; /* input of the next step; `cs` is corosync's current state */
+	struct qd_input in;    /* input of the next step; `cs` is corosync's current state */
 	struct qd_actions out; /* actions of the last step */
 	struct qd_slot slot[QD_NODE_MAX]; /* the quorum disk, indexed by node ID - 1 */
-	uint64_t tick_ms; /* time of the last tick */
+	uint64_t tick_ms;		  /* time of the last tick */
 	/* Behavior of the environment. */
-	qd_mask heartbeating; /* peers that write a heartbeat at every tick */
-	qd_mask following; /* peers that record this node's membership */
-	qd_mask acking; /* peers that acknowledge this node's bid in the next cycle */
+	qd_mask heartbeating;  /* peers that write a heartbeat at every tick */
+	qd_mask following;     /* peers that record this node's membership */
+	qd_mask acking;	       /* peers that acknowledge this node's bid in the next cycle */
 	bool votes_unanswered; /* corosync does not answer vote requests */
-	bool stays_quorate; /* the quorate flag is frozen, as if a withdrawal were not delivered */
+	bool stays_quorate;  /* the quorate flag is frozen, as if a withdrawal were not delivered */
 	bool evictions_lost; /* evictions do not reach the disk */
 	bool unregister_stuck; /* corosync ignores the request to unregister */
 	/* Actions since the last reset. The kills of the local corosync are never reset. */
-	unsigned logged[QD_LOGMSG_COUNT]; /* number of log messages of each type */
+	unsigned logged[QD_LOGMSG_COUNT];	  /* number of log messages of each type */
 	struct qd_logmsg logmsg[QD_LOGMSG_COUNT]; /* the latest message of each type */
-	unsigned votes[2]; /* number of withdrawals [0] and casts [1] */
-	unsigned liveness_msgs[2]; /* liveness messages that report a working [0] or failed [1] disk */
-	int cast; /* the latest vote: 1 cast, 0 withdrawn, -1 none */
+	unsigned votes[2];			  /* number of withdrawals [0] and casts [1] */
+	unsigned liveness_msgs
+		[2];	       /* liveness messages that report a working [0] or failed [1] disk */
+	int cast;	       /* the latest vote: 1 cast, 0 withdrawn, -1 none */
 	struct qd_action vote; /* the latest vote request; survives a reset */
 	struct qd_liveness_msg liveness_msg; /* the latest liveness message; survives a reset */
 	qd_mask evicted, killed, fenced;
 	unsigned evictions, kills, fences, pets, own_writes, unregisters, local_corosync_kills;
-	struct qd_block eviction; /* the latest eviction; survives a reset */
+	struct qd_block eviction;    /* the latest eviction; survives a reset */
 	uint64_t fenced_incarnation; /* target of the latest fencing request; survives a reset */
-	int self_fence, exit; /* the reason and the exit status; -1 if not requested */
-	bool immediate_requested; /* an immediate cycle was requested */
+	int self_fence, exit;	     /* the reason and the exit status; -1 if not requested */
+	bool immediate_requested;    /* an immediate cycle was requested */
 };
 extern struct rules m;
 
@@ -156,12 +157,12 @@ void fenced(void);
 
 /* ---- Observations ---- */
 
-#define written()  ((const struct qd_block *)&m.s.own.block) /* this node's latest block */
-#define own()	   peer(m.s.params.node_id) /* this node's slot on the disk */
-#define peer_state(id)	   (&m.s.peer[(id)-1]) /* this node's state for a peer */
-#define has_voting_mark()   ((written()->ext.flags & QD_EXT_VOTING) != 0)
-#define bidding()  (written()->message == QD_MSG_BID)
-#define requests() (m.votes[0] + m.votes[1]) /* withdrawals and casts */
+#define written()	  ((const struct qd_block *)&m.s.own.block) /* this node's latest block */
+#define own()		  peer(m.s.params.node_id) /* this node's slot on the disk */
+#define peer_state(id)	  (&m.s.peer[(id)-1])	   /* this node's state for a peer */
+#define has_voting_mark() ((written()->ext.flags & QD_EXT_VOTING) != 0)
+#define bidding()	  (written()->message == QD_MSG_BID)
+#define requests()	  (m.votes[0] + m.votes[1]) /* withdrawals and casts */
 
 /* ---- Events ---- */
 

@@ -48,6 +48,6 @@ TEST(corosync_restart_between_two_cycles_is_detected, follower)
 	assert_int_equal(m.s.membership.first.seq, 9);
 }
 
-CASE(no_action_follows_exit, follower, own()->ext.heartbeat_seq = m.s.self.heartbeat_seq + 1, tick_and_read(),
-     is(m.exit, QD_EXIT_DUPLICATE_ID), reset_record(), cycles(3),
+CASE(no_action_follows_exit, follower, own()->ext.heartbeat_seq = m.s.self.heartbeat_seq + 1,
+     tick_and_read(), is(m.exit, QD_EXIT_DUPLICATE_ID), reset_record(), cycles(3),
      is(m.own_writes + m.votes[0] + m.votes[1], 0))

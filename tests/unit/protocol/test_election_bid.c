@@ -4,11 +4,12 @@
 
 /* ---- Bids ---- */
 
-CASE(bid_starts_after_upgrade_wait, first_of_3, cycles(UPGRADE_WAIT - 1), assert_false(bidding()), cycle(),
-     assert_true(bidding()))
-CASE(node_does_not_bid_if_lower_id_runs_in_its_partition, second_of_3, cycles(5 * MASTER_WAIT), is(m.logged[QD_LOGMSG_BID], 0))
-CASE(node_bids_if_lower_id_is_still_initializing, second_of_3,
-     peer(1)->state = QD_STATE_INIT, run_until_bid())
+CASE(bid_starts_after_upgrade_wait, first_of_3, cycles(UPGRADE_WAIT - 1), assert_false(bidding()),
+     cycle(), assert_true(bidding()))
+CASE(node_does_not_bid_if_lower_id_runs_in_its_partition, second_of_3, cycles(5 * MASTER_WAIT),
+     is(m.logged[QD_LOGMSG_BID], 0))
+CASE(node_bids_if_lower_id_is_still_initializing, second_of_3, peer(1)->state = QD_STATE_INIT,
+     run_until_bid())
 
 TEST(node_bids_if_lower_id_is_in_other_partition, second_of_3)
 {
@@ -17,14 +18,14 @@ TEST(node_bids_if_lower_id_is_in_other_partition, second_of_3)
 	run_until_bid();
 }
 
-CASE(node_does_not_bid_while_master_is_live, first_of_3, peer_is_master(3, 7), cycles(5 * MASTER_WAIT),
-     is(m.logged[QD_LOGMSG_BID], 0))
+CASE(node_does_not_bid_while_master_is_live, first_of_3, peer_is_master(3, 7),
+     cycles(5 * MASTER_WAIT), is(m.logged[QD_LOGMSG_BID], 0))
 
 /* A master stays live until it has missed more than tko updates. */
 CASE(master_stays_live_for_tko_missed_updates, follower, m.heartbeating &= ~qd_bit(1), cycles(TKO),
      is(m.s.master, 1), cycle(), is(m.s.master, 0))
-CASE(master_with_unreadable_slot_stays_live_for_tko_updates, follower, m.slot[0].result = QD_SLOT_CORRUPT,
-     cycles(TKO), is(m.s.master, 1), cycle(), is(m.s.master, 0))
+CASE(master_with_unreadable_slot_stays_live_for_tko_updates, follower,
+     m.slot[0].result = QD_SLOT_CORRUPT, cycles(TKO), is(m.s.master, 1), cycle(), is(m.s.master, 0))
 
 TEST(bid_does_not_start_in_immediate_cycle, first_of_3)
 {
@@ -52,10 +53,12 @@ TEST(each_bid_has_new_sequence_number, first_of_3)
 	assert_int_not_equal(written()->sequence, before);
 }
 
-CASE(bid_is_withdrawn_after_stall, first_of_3, m.acking = 0, run_until_bid(), m.tick_ms += WITHDRAW_TIMEOUT - INTERVAL,
-     cycle(), assert_false(bidding()), is(m.logged[QD_LOGMSG_BID_RESCINDED], 1))
-CASE(bid_does_not_win_in_first_cycle_after_stall, first_of_3, run_until_bid(), cycles(MASTER_WAIT - 1),
-     m.tick_ms += WITHDRAW_TIMEOUT - INTERVAL, cycle(), is(m.s.role, QD_STATE_RUN))
+CASE(bid_is_withdrawn_after_stall, first_of_3, m.acking = 0, run_until_bid(),
+     m.tick_ms += WITHDRAW_TIMEOUT - INTERVAL, cycle(), assert_false(bidding()),
+     is(m.logged[QD_LOGMSG_BID_RESCINDED], 1))
+CASE(bid_does_not_win_in_first_cycle_after_stall, first_of_3, run_until_bid(),
+     cycles(MASTER_WAIT - 1), m.tick_ms += WITHDRAW_TIMEOUT - INTERVAL, cycle(),
+     is(m.s.role, QD_STATE_RUN))
 
 TEST(bid_does_not_start_in_first_cycle_after_stall, first_of_3)
 {
@@ -66,8 +69,9 @@ TEST(bid_does_not_start_in_first_cycle_after_stall, first_of_3)
 	assert_int_equal(m.logged[QD_LOGMSG_BID], 0);
 }
 
-CASE(bid_does_not_start_during_shutdown, first_of_3, cycles(UPGRADE_WAIT - 1), m.votes_unanswered = true,
-     event(QD_INPUT_STOP, 50), cycle(), assert_false(bidding()), is(m.logged[QD_LOGMSG_BID], 0))
+CASE(bid_does_not_start_during_shutdown, first_of_3, cycles(UPGRADE_WAIT - 1),
+     m.votes_unanswered = true, event(QD_INPUT_STOP, 50), cycle(), assert_false(bidding()),
+     is(m.logged[QD_LOGMSG_BID], 0))
 CASE(bid_sequence_number_skips_zero, first_of_3, m.s.elect.bid_sequence = 65535, run_until_bid(),
      is(written()->sequence, 1))
 CASE(bid_is_withdrawn_on_shutdown, first_of_3, run_until_bid(), event(QD_INPUT_STOP, 50), cycle(),
@@ -82,9 +86,12 @@ TEST(held_bidder_reads_again_as_soon_as_old_master_must_have_timed_out, follower
 	uint64_t incarnation_end_ms;
 
 	m.s.params.timings.tko = 2 * TKO;
-	m.s.params.eviction_timeout_ms = 12 * INTERVAL; /* the election ends before heartbeat_timeout */
+	m.s.params.eviction_timeout_ms =
+		12 * INTERVAL; /* the election ends before heartbeat_timeout */
 	timings_settle();
-	incarnation_end_ms = m.tick_ms + qd_with_drift_ms(&m.s.params.timings, qd_heartbeat_timeout_ms(&m.s.params.timings));
+	incarnation_end_ms =
+		m.tick_ms +
+		qd_with_drift_ms(&m.s.params.timings, qd_heartbeat_timeout_ms(&m.s.params.timings));
 	set_membership(2, 6);
 	m.heartbeating &= ~qd_bit(1);
 	while (m.tick_ms + INTERVAL < incarnation_end_ms)
@@ -122,13 +129,13 @@ TEST(bid_is_held_by_voting_mark_whose_view_excludes_bidder, first_of_3)
 
 CASE(held_bid_is_logged_once, first_of_3, rival_votes(), cycles(UPGRADE_WAIT + 5 * MASTER_WAIT),
      is(m.logged[QD_LOGMSG_BID_HELD], 1), is(m.logmsg[QD_LOGMSG_BID_HELD].node, 3))
-CASE(bid_is_held_by_voting_mark_that_appears_later, first_of_3, rival_votes(), peer(3)->ext.flags = 0,
-     run_until_bid(), peer_votes(3, 4), cycles(5 * MASTER_WAIT), is(m.s.role, QD_STATE_RUN),
-     is(m.logged[QD_LOGMSG_BID_HELD], 1))
-CASE(bid_is_not_held_by_voting_mark_whose_view_includes_bidder, first_of_3, rival_votes(), peer_votes(3, 5), run_until_bid(),
-     cycles(MASTER_WAIT), is(m.s.role, QD_STATE_MASTER))
-CASE(held_bid_wins_when_voting_mark_is_cleared, first_of_3, rival_votes(), run_until_bid(), cycles(3 * MASTER_WAIT),
-     peer(3)->ext.flags = 0, cycle(), is(m.s.role, QD_STATE_MASTER))
+CASE(bid_is_held_by_voting_mark_that_appears_later, first_of_3, rival_votes(),
+     peer(3)->ext.flags = 0, run_until_bid(), peer_votes(3, 4), cycles(5 * MASTER_WAIT),
+     is(m.s.role, QD_STATE_RUN), is(m.logged[QD_LOGMSG_BID_HELD], 1))
+CASE(bid_is_not_held_by_voting_mark_whose_view_includes_bidder, first_of_3, rival_votes(),
+     peer_votes(3, 5), run_until_bid(), cycles(MASTER_WAIT), is(m.s.role, QD_STATE_MASTER))
+CASE(held_bid_wins_when_voting_mark_is_cleared, first_of_3, rival_votes(), run_until_bid(),
+     cycles(3 * MASTER_WAIT), peer(3)->ext.flags = 0, cycle(), is(m.s.role, QD_STATE_MASTER))
 
 TEST(voting_mark_of_timed_out_peer_holds_bid_for_vote_expiry_wait, first_of_3)
 {

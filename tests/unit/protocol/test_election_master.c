@@ -4,8 +4,8 @@
 
 /* ---- Becoming master ---- */
 
-CASE(bidder_with_all_acks_becomes_master_after_master_wait, first_of_3, run_until_bid(), cycles(MASTER_WAIT - 1),
-     is(m.s.role, QD_STATE_RUN), cycle(), is(m.s.role, QD_STATE_MASTER),
+CASE(bidder_with_all_acks_becomes_master_after_master_wait, first_of_3, run_until_bid(),
+     cycles(MASTER_WAIT - 1), is(m.s.role, QD_STATE_RUN), cycle(), is(m.s.role, QD_STATE_MASTER),
      is(m.logged[QD_LOGMSG_MASTER], 1), is(written()->message, QD_MSG_NONE),
      is(written()->state, QD_STATE_MASTER))
 CASE(new_and_lost_master_are_each_logged_once, first_of_3, peer_is_master(3, 7), cycles(5),
@@ -48,12 +48,14 @@ CASE(legacy_09_missing_ack_blocks_bid_only_for_twice_master_wait, first_of_3, m.
      run_until_bid(), cycles(2 * MASTER_WAIT - 1), is(m.s.role, QD_STATE_RUN), cycle(),
      is(m.s.role, QD_STATE_MASTER))
 CASE(legacy_09_initializing_peer_need_not_acknowledge_bid, first_of_3, m.acking = qd_bit(2),
-     peer(3)->state = QD_STATE_INIT, run_until_bid(), cycles(MASTER_WAIT), is(m.s.role, QD_STATE_MASTER))
+     peer(3)->state = QD_STATE_INIT, run_until_bid(), cycles(MASTER_WAIT),
+     is(m.s.role, QD_STATE_MASTER))
 
 /* Otherwise two bidders could each consider itself the better one, ignore the other as not
  * answering, and both become master. */
-CASE(competing_bid_blocks_election_without_time_limit, first_of_3, m.acking = qd_bit(2), run_until_bid(),
-     peer_bids(3, 7), cycles(10 * MASTER_WAIT), is(m.s.role, QD_STATE_RUN), assert_true(bidding()))
+CASE(competing_bid_blocks_election_without_time_limit, first_of_3, m.acking = qd_bit(2),
+     run_until_bid(), peer_bids(3, 7), cycles(10 * MASTER_WAIT), is(m.s.role, QD_STATE_RUN),
+     assert_true(bidding()))
 
 TEST(competing_bid_blocks_election_even_if_peer_is_not_up, first_of_3)
 {
@@ -71,7 +73,8 @@ TEST(competing_bid_blocks_election_even_if_peer_is_not_up, first_of_3)
 	assert_int_equal(m.s.role, QD_STATE_RUN);
 }
 
-CASE(only_remaining_node_becomes_master, first_of_3, m.heartbeating = 0, cycles(TKO + 1 + UPGRADE_WAIT + MASTER_WAIT), is(m.s.role, QD_STATE_MASTER))
+CASE(only_remaining_node_becomes_master, first_of_3, m.heartbeating = 0,
+     cycles(TKO + 1 + UPGRADE_WAIT + MASTER_WAIT), is(m.s.role, QD_STATE_MASTER))
 
 /* ---- Two masters ---- */
 
@@ -107,9 +110,10 @@ CASE(former_master_casts_vote_once_in_quorate_set_of_new_master, first_of_3,
 CASE(master_records_own_ring_id_as_that_of_last_master, master, set_membership(2, 7), cycle(),
      is(m.s.elect.last_master, 1),
      assert_true(qd_ring_id_equal(m.s.elect.last_master_ring, m.in.cs.ring)))
-CASE(former_master_waits_upgrade_wait_before_bidding_again, first_of_3, master_steps_down_for_second_master_with_lower_id(),
-     write_done(10), peer(1)->state = QD_STATE_INIT, cycles(UPGRADE_WAIT - 1), assert_false(bidding()),
-     cycle(), assert_true(bidding()))
+CASE(former_master_waits_upgrade_wait_before_bidding_again, first_of_3,
+     master_steps_down_for_second_master_with_lower_id(), write_done(10),
+     peer(1)->state = QD_STATE_INIT, cycles(UPGRADE_WAIT - 1), assert_false(bidding()), cycle(),
+     assert_true(bidding()))
 
 /* ---- Handover ---- */
 
@@ -124,7 +128,8 @@ static void leaves_to(uint32_t successor)
 CASE(handover_makes_successor_master_at_first_tick, follower, leaves_to(2), cycle(),
      is(m.s.role, QD_STATE_MASTER), is(m.logged[QD_LOGMSG_TAKEOVER], 1), is(m.cast, 1),
      is(m.votes[0], 0))
-CASE(handover_is_not_accepted_in_immediate_cycle, follower, leaves_to(2), immediate_cycle(50), is(m.s.role, QD_STATE_RUN))
+CASE(handover_is_not_accepted_in_immediate_cycle, follower, leaves_to(2), immediate_cycle(50),
+     is(m.s.role, QD_STATE_RUN))
 CASE(handover_first_seen_in_immediate_cycle_is_accepted_at_next_tick, follower, leaves_to(2),
      m.heartbeating &= ~qd_bit(1), immediate_cycle(50), cycle(), is(m.s.role, QD_STATE_MASTER))
 CASE(handover_to_other_node_is_ignored, follower, leaves_to(3), cycle(), is(m.s.role, QD_STATE_RUN))
@@ -141,14 +146,14 @@ TEST(handover_expires_after_first_tick, follower)
 	assert_int_equal(m.s.role, QD_STATE_RUN);
 }
 
-CASE(handover_is_not_accepted_after_stall, follower, leaves_to(2), m.tick_ms += WITHDRAW_TIMEOUT - INTERVAL, cycle(),
-     is(m.s.role, QD_STATE_RUN))
-CASE(handover_is_not_accepted_from_other_ring_id, follower, peer_ring(1, 77, 7), leaves_to(2), cycle(),
-     is(m.s.role, QD_STATE_RUN))
+CASE(handover_is_not_accepted_after_stall, follower, leaves_to(2),
+     m.tick_ms += WITHDRAW_TIMEOUT - INTERVAL, cycle(), is(m.s.role, QD_STATE_RUN))
+CASE(handover_is_not_accepted_from_other_ring_id, follower, peer_ring(1, 77, 7), leaves_to(2),
+     cycle(), is(m.s.role, QD_STATE_RUN))
 CASE(handover_is_not_accepted_while_peer_bids, follower, peer_bids(3, 3), leaves_to(2), cycle(),
      is(m.s.role, QD_STATE_RUN))
-CASE(handover_is_not_accepted_while_voting_mark_blocks_takeover, follower, peer_votes(3, 4), leaves_to(2), cycle(),
-     is(m.s.role, QD_STATE_RUN))
+CASE(handover_is_not_accepted_while_voting_mark_blocks_takeover, follower, peer_votes(3, 4),
+     leaves_to(2), cycle(), is(m.s.role, QD_STATE_RUN))
 
 TEST(handover_is_not_accepted_from_timed_out_master, follower)
 {
@@ -173,15 +178,18 @@ static void quorum_mismatch(void)
 	peer(3)->ext.quorum = 1;
 }
 
-CASE(quorum_mismatch_prevents_bid, first_of_3, quorum_mismatch(), cycles(UPGRADE_WAIT + 5), is(m.logged[QD_LOGMSG_BID], 0))
+CASE(quorum_mismatch_prevents_bid, first_of_3, quorum_mismatch(), cycles(UPGRADE_WAIT + 5),
+     is(m.logged[QD_LOGMSG_BID], 0))
 /* The next change of the votes could make this partition quorate with the disk. */
-CASE(quorum_mismatch_prevents_bid_even_if_partition_cannot_be_quorate, first_of_3, quorum_mismatch(),
-     m.s.params.expected = 9, m.in.cs.quorum = 5, cycles(UPGRADE_WAIT + 5), is(m.logged[QD_LOGMSG_BID], 0))
+CASE(quorum_mismatch_prevents_bid_even_if_partition_cannot_be_quorate, first_of_3,
+     quorum_mismatch(), m.s.params.expected = 9, m.in.cs.quorum = 5, cycles(UPGRADE_WAIT + 5),
+     is(m.logged[QD_LOGMSG_BID], 0))
 CASE(quorum_mismatch_persists_when_slot_becomes_unreadable, first_of_3, quorum_mismatch(), cycle(),
      m.slot[2].result = QD_SLOT_CORRUPT, cycle(), is(quorum_mismatch_peer(&m.s), 3))
-CASE(quorum_mismatch_withdraws_bid, first_of_3, run_until_bid(), quorum_mismatch(), cycle(), assert_false(bidding()))
-CASE(quorum_mismatch_prevents_handover, follower, quorum_mismatch(), cycle(), leaves_to(2),
-     cycle(), is(m.logged[QD_LOGMSG_TAKEOVER], 0))
+CASE(quorum_mismatch_withdraws_bid, first_of_3, run_until_bid(), quorum_mismatch(), cycle(),
+     assert_false(bidding()))
+CASE(quorum_mismatch_prevents_handover, follower, quorum_mismatch(), cycle(), leaves_to(2), cycle(),
+     is(m.logged[QD_LOGMSG_TAKEOVER], 0))
 
 /* ---- A slower peer ---- */
 

@@ -44,10 +44,10 @@ TEST(bidder_with_higher_id_is_acked, second_of_3)
 
 CASE(lower_id_of_two_bidders_is_acked, second_of_3, peer_bids(3, 5), cycle(), peer_bids(1, 6),
      cycle(), is(acks(), 1))
-CASE(ack_is_logged_once_per_bid, second_of_3, peer_bids(1, 42), cycles(5), is(m.logged[QD_LOGMSG_ACK], 1),
-     peer_bids(1, 43), cycles(5), is(m.logged[QD_LOGMSG_ACK], 2))
-CASE(ack_is_dropped_when_bidder_becomes_master, second_of_3, peer_bids(1, 42), cycle(), peer_bids(1, 0),
-     peer_is_master(1, 7), cycle(), is(acks(), 0), is(m.cast, 1))
+CASE(ack_is_logged_once_per_bid, second_of_3, peer_bids(1, 42), cycles(5),
+     is(m.logged[QD_LOGMSG_ACK], 1), peer_bids(1, 43), cycles(5), is(m.logged[QD_LOGMSG_ACK], 2))
+CASE(ack_is_dropped_when_bidder_becomes_master, second_of_3, peer_bids(1, 42), cycle(),
+     peer_bids(1, 0), peer_is_master(1, 7), cycle(), is(acks(), 0), is(m.cast, 1))
 
 TEST(ack_and_bid_are_dropped_when_node_steps_down_for_score, second_of_3)
 {
@@ -66,11 +66,12 @@ TEST(ack_and_bid_are_dropped_when_node_steps_down_for_score, second_of_3)
 	assert_int_equal(written()->state, QD_STATE_NONE);
 }
 
-CASE(bid_is_dropped_when_corosync_disconnects, first_of_3, run_until_bid(), m.in.cs.connected = false, cycle(),
-     is(written()->message, QD_MSG_NONE))
-CASE(ack_is_dropped_when_bid_is_withdrawn, second_of_3, peer_bids(1, 42), cycle(), peer_bids(1, 0), cycle(), is(acks(), 0))
-CASE(bid_of_initializing_peer_is_not_acked, second_of_3,
-     peer_bids(1, 42)->state = QD_STATE_INIT, cycle(), is(acks(), 0))
+CASE(bid_is_dropped_when_corosync_disconnects, first_of_3, run_until_bid(),
+     m.in.cs.connected = false, cycle(), is(written()->message, QD_MSG_NONE))
+CASE(ack_is_dropped_when_bid_is_withdrawn, second_of_3, peer_bids(1, 42), cycle(), peer_bids(1, 0),
+     cycle(), is(acks(), 0))
+CASE(bid_of_initializing_peer_is_not_acked, second_of_3, peer_bids(1, 42)->state = QD_STATE_INIT,
+     cycle(), is(acks(), 0))
 CASE(bidder_withdraws_and_acks_better_bidder, second_of_3, peer(1)->state = QD_STATE_INIT,
      run_until_bid(), peer_bids(1, 3)->state = QD_STATE_RUN, cycle(), is(acks(), 1),
      is(m.logmsg[QD_LOGMSG_BID_RESCINDED].a, 1))
@@ -95,9 +96,9 @@ CASE(bidder_order_ignores_partition_after_twice_master_wait, first_of_3,
      cycles(2 * MASTER_WAIT), is(acks(), 3), cycle(), is(acks(), 1))
 
 /* One old bid is enough, because the bidders may disagree about the last master's partition. */
-CASE(bidder_order_ignores_partition_if_only_one_bid_is_old, first_of_3, other_ring_had_the_master(2),
-     cycle(), peer_bids(1, 3), m.in.cs.members = 7, cycles(2 * MASTER_WAIT), peer_bids(3, 3), cycle(),
-     is(acks(), 1))
+CASE(bidder_order_ignores_partition_if_only_one_bid_is_old, first_of_3,
+     other_ring_had_the_master(2), cycle(), peer_bids(1, 3), m.in.cs.members = 7,
+     cycles(2 * MASTER_WAIT), peer_bids(3, 3), cycle(), is(acks(), 1))
 
 TEST(bid_age_restarts_with_new_or_resumed_bid, first_of_3)
 {
@@ -130,10 +131,12 @@ TEST(bidder_order_ignores_ring_id_that_no_node_records, first_of_3)
 	assert_int_equal(acks(), 1);
 }
 
-CASE(other_partition_bids_after_twice_master_wait_without_bids, first_of_3, other_ring_had_the_master(1),
-     m.acking = 2, cycles(2 * MASTER_WAIT - 1), assert_false(bidding()), cycle(), assert_true(bidding()))
-CASE(other_partition_does_not_bid_while_partition_of_last_master_bids, first_of_3, other_ring_had_the_master(1),
-     cycle(), peer_bids(3, 3), cycles(6 * MASTER_WAIT), assert_false(bidding()))
+CASE(other_partition_bids_after_twice_master_wait_without_bids, first_of_3,
+     other_ring_had_the_master(1), m.acking = 2, cycles(2 * MASTER_WAIT - 1),
+     assert_false(bidding()), cycle(), assert_true(bidding()))
+CASE(other_partition_does_not_bid_while_partition_of_last_master_bids, first_of_3,
+     other_ring_had_the_master(1), cycle(), peer_bids(3, 3), cycles(6 * MASTER_WAIT),
+     assert_false(bidding()))
 CASE(other_partition_bids_immediately_if_ring_id_of_last_master_is_gone, first_of_3,
      other_ring_had_the_master(1), peer_ring(3, 10, 4), cycles(2), assert_true(bidding()))
 
@@ -166,10 +169,11 @@ static void other_partition_bids(void)
 }
 
 /* Corosync may still count the vote that was cast before. */
-CASE(bidder_in_other_partition_is_not_acked_before_withdrawal, second_of_3, m.votes_unanswered = false, other_partition_bids(),
-     m.votes_unanswered = true, cycles(3), is(m.cast, 0), is(acks(), 0))
-CASE(bidder_in_other_partition_is_acked_after_accepted_withdrawal, second_of_3, other_partition_bids(),
-     cycle(), is(acks(), 0), cycle(), is(acks(), 1), is(m.cast, 0))
+CASE(bidder_in_other_partition_is_not_acked_before_withdrawal, second_of_3,
+     m.votes_unanswered = false, other_partition_bids(), m.votes_unanswered = true, cycles(3),
+     is(m.cast, 0), is(acks(), 0))
+CASE(bidder_in_other_partition_is_acked_after_accepted_withdrawal, second_of_3,
+     other_partition_bids(), cycle(), is(acks(), 0), cycle(), is(acks(), 1), is(m.cast, 0))
 
 TEST(ack_to_other_partition_needs_new_withdrawal_after_membership_change, second_of_3)
 {
@@ -182,11 +186,13 @@ TEST(ack_to_other_partition_needs_new_withdrawal_after_membership_change, second
 	assert_int_equal(acks(), 0);
 }
 
-CASE(bidder_in_other_partition_is_not_acked_if_withdrawal_is_rejected, second_of_3, other_partition_bids(), m.votes_unanswered = true,
-     cycle(), m.in.cs.polled_seq = m.s.vote.seq, m.in.cs.polled_accepted = false,
-     m.in.cs.polled_cast = false, m.in.cs.polled_ring = m.in.cs.ring, immediate_cycle(50), is(acks(), 0))
-CASE(vote_is_cast_again_after_bidder_in_other_partition_withdraws, second_of_3, other_partition_bids(), cycles(3), is(m.cast, 0),
-     peer_bids(1, 0), peer_is_master(3, 6), cycles(3), is(m.cast, 1))
+CASE(bidder_in_other_partition_is_not_acked_if_withdrawal_is_rejected, second_of_3,
+     other_partition_bids(), m.votes_unanswered = true, cycle(), m.in.cs.polled_seq = m.s.vote.seq,
+     m.in.cs.polled_accepted = false, m.in.cs.polled_cast = false,
+     m.in.cs.polled_ring = m.in.cs.ring, immediate_cycle(50), is(acks(), 0))
+CASE(vote_is_cast_again_after_bidder_in_other_partition_withdraws, second_of_3,
+     other_partition_bids(), cycles(3), is(m.cast, 0), peer_bids(1, 0), peer_is_master(3, 6),
+     cycles(3), is(m.cast, 1))
 
 TEST(ack_to_member_with_outdated_ring_id_needs_no_withdrawal, second_of_3)
 {

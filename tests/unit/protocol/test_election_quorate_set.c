@@ -9,7 +9,8 @@ static qd_mask mask(void)
 }
 
 CASE(quorate_set_contains_all_running_members, master, is(mask(), 7))
-CASE(quorate_set_excludes_peer_that_is_not_up, master, m.heartbeating &= ~qd_bit(3), cycles(TKO), is(mask(), 3))
+CASE(quorate_set_excludes_peer_that_is_not_up, master, m.heartbeating &= ~qd_bit(3), cycles(TKO),
+     is(mask(), 3))
 CASE(quorate_set_excludes_initializing_peer, master, peer(3)->state = QD_STATE_INIT, is(mask(), 3))
 CASE(quorate_set_excludes_peer_outside_membership, master, set_membership(2, 3), is(mask(), 3))
 CASE(quorate_set_excludes_peer_with_other_ring_id, master, peer_ring(3, 77, 7), is(mask(), 3))
@@ -33,14 +34,16 @@ static bool immediate_cycle_is_requested(void)
 }
 
 /* Immediate cycles repeat until the quorate set matches the membership. */
-CASE(incomplete_quorate_set_requests_immediate_cycle_in_new_membership, master, m.following &= ~qd_bit(3),
-     new_ring(1), assert_true(immediate_cycle_is_requested()))
-CASE(complete_quorate_set_requests_no_immediate_cycle, master, new_ring(2), assert_false(immediate_cycle_is_requested()))
+CASE(incomplete_quorate_set_requests_immediate_cycle_in_new_membership, master,
+     m.following &= ~qd_bit(3), new_ring(1), assert_true(immediate_cycle_is_requested()))
+CASE(complete_quorate_set_requests_no_immediate_cycle, master, new_ring(2),
+     assert_false(immediate_cycle_is_requested()))
 
 /* If a member never records the new ring ID, the master falls back to regular ticks. */
-CASE(incomplete_quorate_set_stops_requesting_immediate_cycles_eventually, master, m.following &= ~qd_bit(3), set_membership(2, 7),
-     cycles(5), reset_record(), immediate_cycle(60), assert_false(m.immediate_requested))
-CASE(follower_requests_no_immediate_cycle_for_lagging_member, follower, m.following &= ~qd_bit(3), new_ring(2),
-     assert_false(immediate_cycle_is_requested()))
+CASE(incomplete_quorate_set_stops_requesting_immediate_cycles_eventually, master,
+     m.following &= ~qd_bit(3), set_membership(2, 7), cycles(5), reset_record(),
+     immediate_cycle(60), assert_false(m.immediate_requested))
+CASE(follower_requests_no_immediate_cycle_for_lagging_member, follower, m.following &= ~qd_bit(3),
+     new_ring(2), assert_false(immediate_cycle_is_requested()))
 CASE(quorate_set_is_updated_within_two_immediate_cycles, master, new_ring(2),
      is(written()->master_mask, 7), is(written()->ext.ring.seq, 2))

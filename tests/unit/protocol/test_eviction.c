@@ -2,20 +2,26 @@
  * (qdiskd/protocol/eviction.c). See qdisk-rules(7), "Death" and "Evictions". */
 #include "protocol_scene.h"
 
-static void corrupt(uint32_t id) { m.slot[id - 1].result = QD_SLOT_CORRUPT; }
+static void corrupt(uint32_t id)
+{
+	m.slot[id - 1].result = QD_SLOT_CORRUPT;
+}
 
 /* ---- Eviction ---- */
 
-CASE(peer_is_not_evicted_after_tko_misses, master, stop_heartbeats(3, TKO), is(m.evictions + m.kills + m.fences, 0))
+CASE(peer_is_not_evicted_after_tko_misses, master, stop_heartbeats(3, TKO),
+     is(m.evictions + m.kills + m.fences, 0))
 CASE(peer_is_evicted_and_fenced_after_more_than_tko_misses, master, stop_heartbeats(3, TKO + 1),
-     is(m.evicted, qd_bit(3)), is(m.fenced, qd_bit(3)), is(m.fenced_incarnation, PEER_INCARNATION(3)))
+     is(m.evicted, qd_bit(3)), is(m.fenced, qd_bit(3)),
+     is(m.fenced_incarnation, PEER_INCARNATION(3)))
 
 /* The kill follows two ticks later. A node that can read its eviction has reset itself by then. */
-CASE(evicted_peer_is_killed_if_it_remains_member, master, stop_heartbeats(3, TKO + 2), is(m.kills, 0),
-     stop_heartbeats(3, 1), is(m.killed, qd_bit(3)))
-CASE(evicted_peer_is_not_killed_after_leaving_membership, master, stop_heartbeats(3, TKO + 1), set_membership(2, 3),
-     stop_heartbeats(3, 3), is(m.kills, 0))
-CASE(dead_peer_is_evicted_killed_and_fenced_once, master, stop_heartbeats(3, 3 * TKO), is(m.evictions, 1), is(m.kills, 1), is(m.fences, 1))
+CASE(evicted_peer_is_killed_if_it_remains_member, master, stop_heartbeats(3, TKO + 2),
+     is(m.kills, 0), stop_heartbeats(3, 1), is(m.killed, qd_bit(3)))
+CASE(evicted_peer_is_not_killed_after_leaving_membership, master, stop_heartbeats(3, TKO + 1),
+     set_membership(2, 3), stop_heartbeats(3, 3), is(m.kills, 0))
+CASE(dead_peer_is_evicted_killed_and_fenced_once, master, stop_heartbeats(3, 3 * TKO),
+     is(m.evictions, 1), is(m.kills, 1), is(m.fences, 1))
 
 TEST(immediate_cycle_never_evicts, master)
 {
@@ -25,7 +31,8 @@ TEST(immediate_cycle_never_evicts, master)
 	assert_int_equal(m.evictions, 0);
 }
 
-CASE(follower_never_evicts, master, follower(), stop_heartbeats(3, 5 * TKO), is(m.evictions + m.kills + m.fences, 0))
+CASE(follower_never_evicts, master, follower(), stop_heartbeats(3, 5 * TKO),
+     is(m.evictions + m.kills + m.fences, 0))
 
 /* The master has never seen a heartbeat from node 3. */
 TEST(legacy_05_peer_without_observed_heartbeat_is_not_evicted, master)
@@ -59,7 +66,8 @@ CASE(lost_eviction_is_written_again, master, m.evictions_lost = true, stop_heart
      m.evictions_lost = false, cycle(), is(m.evictions, 2), cycles(3), is(m.evictions, 2),
      is(m.kills, 1))
 CASE(new_master_evicts_peer_that_died_before_election, master, no_master(1, 3), m.acking = 6,
-     stop_heartbeats(3, TKO + 1), cycles(MASTER_WAIT + UPGRADE_WAIT + 3), is(m.s.role, QD_STATE_MASTER), is(m.evicted, qd_bit(3)))
+     stop_heartbeats(3, TKO + 1), cycles(MASTER_WAIT + UPGRADE_WAIT + 3),
+     is(m.s.role, QD_STATE_MASTER), is(m.evicted, qd_bit(3)))
 
 /* ---- The eviction block ---- */
 
@@ -98,7 +106,7 @@ TEST(eviction_keeps_voting_mark_view_and_ring_id, master)
 }
 
 CASE(eviction_adds_no_voting_mark_to_readable_slot, master, stop_heartbeats(3, TKO + 1),
-     assert_false(m.eviction.ext.flags & QD_EXT_VOTING))
+     assert_false(m.eviction.ext.flags &QD_EXT_VOTING))
 CASE(eviction_drops_held_flag_and_successor, master, peer(3)->ext.flags |= QD_EXT_HELD_BACK,
      peer(3)->ext.successor = 2, cycle(), stop_heartbeats(3, TKO + 1), is(m.eviction.ext.flags, 0),
      is(m.eviction.ext.successor, 0))
@@ -142,10 +150,12 @@ TEST(undead_cman_peer_is_evicted_again, master)
 /* An unreadable slot alone must not cause an eviction, or healthy nodes would be fenced. */
 CASE(corosync_member_with_unreadable_slot_is_not_evicted, master, corrupt(3), cycles(5 * TKO),
      is(m.evictions + m.kills + m.fences, 0), assert_false(peer_state(3)->up))
-CASE(peer_with_unreadable_slot_is_not_evicted_while_others_see_it, master, corrupt(3), peer(2)->online = 7,
-     set_membership(2, 3), cycles(5 * TKO), is(m.evictions + m.kills + m.fences, 0))
-CASE(peer_with_unreadable_slot_is_evicted_if_not_member_and_unseen, master, corrupt(3), peer(2)->online = 3,
-     set_membership(2, 3), cycles(TKO + 1), is(m.evicted, qd_bit(3)), is(m.fenced, qd_bit(3)))
+CASE(peer_with_unreadable_slot_is_not_evicted_while_others_see_it, master, corrupt(3),
+     peer(2)->online = 7, set_membership(2, 3), cycles(5 * TKO),
+     is(m.evictions + m.kills + m.fences, 0))
+CASE(peer_with_unreadable_slot_is_evicted_if_not_member_and_unseen, master, corrupt(3),
+     peer(2)->online = 3, set_membership(2, 3), cycles(TKO + 1), is(m.evicted, qd_bit(3)),
+     is(m.fenced, qd_bit(3)))
 
 /* The node was declared dead long ago, while the master was not quorate and could not evict. A
  * slot that has just become unreadable may mean that the node is writing at this moment. */
@@ -182,8 +192,9 @@ CASE(lost_eviction_of_unreadable_slot_is_written_again, master, corrupt(3), set_
 
 /* ---- Undead ---- */
 
-CASE(undead_peer_is_evicted_and_killed_again, master_fencing_node_3, reset_record(), writes_again(PEER_INCARNATION(3)), cycles(3),
-     is(m.evicted, qd_bit(3)), is(m.killed, qd_bit(3)), is(m.logged[QD_LOGMSG_NODE_UNDEAD], 1))
+CASE(undead_peer_is_evicted_and_killed_again, master_fencing_node_3, reset_record(),
+     writes_again(PEER_INCARNATION(3)), cycles(3), is(m.evicted, qd_bit(3)),
+     is(m.killed, qd_bit(3)), is(m.logged[QD_LOGMSG_NODE_UNDEAD], 1))
 
 TEST(undead_peer_is_fenced_again_after_reported_success, fenced)
 {
@@ -197,12 +208,14 @@ TEST(undead_peer_is_fenced_again_after_reported_success, fenced)
 
 /* The heartbeat may predate the power-off, but it may also carry the voting mark of a master
  * that is still running. */
-CASE(heartbeat_at_first_read_after_fencing_disproves_success, master_fencing_node_3, writes_again(PEER_INCARNATION(3)),
-     fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS), cycle(), is(m.logged[QD_LOGMSG_FENCE_FALSE_SUCCESS], 1))
+CASE(heartbeat_at_first_read_after_fencing_disproves_success, master_fencing_node_3,
+     writes_again(PEER_INCARNATION(3)), fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS),
+     cycle(), is(m.logged[QD_LOGMSG_FENCE_FALSE_SUCCESS], 1))
 
 /* The peer was fenced while this node could not read the disk, and the heartbeat predates that. */
-CASE(heartbeat_at_first_read_after_own_timeout_does_not_disprove_fencing, fenced, peer_state(3)->tick_known = false,
-     writes_again(PEER_INCARNATION(3)), cycle(), is(m.logged[QD_LOGMSG_FENCE_FALSE_SUCCESS], 0), writes_again(PEER_INCARNATION(3)),
+CASE(heartbeat_at_first_read_after_own_timeout_does_not_disprove_fencing, fenced,
+     peer_state(3)->tick_known = false, writes_again(PEER_INCARNATION(3)), cycle(),
+     is(m.logged[QD_LOGMSG_FENCE_FALSE_SUCCESS], 0), writes_again(PEER_INCARNATION(3)),
      peer(3)->ext.heartbeat_seq++, cycle(), is(m.logged[QD_LOGMSG_FENCE_FALSE_SUCCESS], 1))
 
 /* A daemon that cannot read its eviction starts a new incarnation on the machine that survived
@@ -227,19 +240,22 @@ TEST(peer_that_survived_fencing_is_fenced_in_new_incarnation_until_it_boots, fen
 }
 
 CASE(fencing_without_method_is_retried_for_undead_peer, master_fencing_node_3,
-     fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_UNDEFINED), writes_again(PEER_INCARNATION(3)), cycles(2),
-     is(m.fences, 2))
-CASE(undead_peer_is_evicted_again_if_other_master_evicted_it, master, evict(3, 2, PEER_INCARNATION(3)), cycle(),
-     writes_again(PEER_INCARNATION(3)), cycle(), is(m.evicted, qd_bit(3)))
-CASE(delayed_write_of_evicted_incarnation_does_not_get_next_one_fenced, master_fencing_node_3, reset_record(), writes_again(0xBEEF), cycles(2),
-     writes_again(PEER_INCARNATION(3)), cycle(), is(m.evictions + m.fences, 0))
-CASE(new_incarnation_of_evicted_peer_is_not_undead, master_fencing_node_3, reset_record(), writes_again(0xBEEF), cycles(1),
-     is(m.evictions + m.kills + m.fences, 0))
+     fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_UNDEFINED), writes_again(PEER_INCARNATION(3)),
+     cycles(2), is(m.fences, 2))
+CASE(undead_peer_is_evicted_again_if_other_master_evicted_it, master,
+     evict(3, 2, PEER_INCARNATION(3)), cycle(), writes_again(PEER_INCARNATION(3)), cycle(),
+     is(m.evicted, qd_bit(3)))
+CASE(delayed_write_of_evicted_incarnation_does_not_get_next_one_fenced, master_fencing_node_3,
+     reset_record(), writes_again(0xBEEF), cycles(2), writes_again(PEER_INCARNATION(3)), cycle(),
+     is(m.evictions + m.fences, 0))
+CASE(new_incarnation_of_evicted_peer_is_not_undead, master_fencing_node_3, reset_record(),
+     writes_again(0xBEEF), cycles(1), is(m.evictions + m.kills + m.fences, 0))
 
 /* ---- Kill ---- */
 
-CASE(peer_is_evicted_but_not_killed_without_allow_kill, master, m.s.params.allow_kill = false, stop_heartbeats(3, TKO + 1),
-     is(m.kills, 0), is(m.evicted, qd_bit(3)))
+CASE(peer_is_evicted_but_not_killed_without_allow_kill, master, m.s.params.allow_kill = false,
+     stop_heartbeats(3, TKO + 1), is(m.kills, 0), is(m.evicted, qd_bit(3)))
 CASE(master_of_64_nodes_evicts_and_fences_63_in_one_step, NULL, cluster_of(1, QD_NODE_MAX),
      peers_are(~(qd_mask)1, QD_STATE_RUN), m.acking = ~(qd_mask)1, until_it_runs(),
-     cycles(UPGRADE_WAIT + MASTER_WAIT + 2), m.heartbeating = 0, cycles(TKO + 1), is(m.evictions, 63), is(m.fences, 63))
+     cycles(UPGRADE_WAIT + MASTER_WAIT + 2), m.heartbeating = 0, cycles(TKO + 1),
+     is(m.evictions, 63), is(m.fences, 63))

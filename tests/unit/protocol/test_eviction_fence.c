@@ -5,11 +5,13 @@
 CASE(eviction_and_fencing_wait_for_quorum, master, m.stays_quorate = true, m.in.cs.quorate = false,
      stop_heartbeats(3, 2 * TKO), is(m.fences + m.evictions, 0), m.in.cs.quorate = true, cycle(),
      is(m.evicted, qd_bit(3)), is(m.fences, 1))
-CASE(dead_peer_is_not_fenced_if_fencing_is_disabled, master, m.s.params.fencing = false, stop_heartbeats(3, 2 * TKO), is(m.fences, 0))
-CASE(fencing_in_progress_is_not_started_twice, master_fencing_node_3, cycles(10 * TKO), is(m.fences, 1))
+CASE(dead_peer_is_not_fenced_if_fencing_is_disabled, master, m.s.params.fencing = false,
+     stop_heartbeats(3, 2 * TKO), is(m.fences, 0))
+CASE(fencing_in_progress_is_not_started_twice, master_fencing_node_3, cycles(10 * TKO),
+     is(m.fences, 1))
 CASE(failed_fencing_is_retried_after_delay, master_fencing_node_3,
-     fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_FAILED), cycles(1000 / INTERVAL), is(m.fences, 1), cycle(),
-     is(m.fences, 2))
+     fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_FAILED), cycles(1000 / INTERVAL),
+     is(m.fences, 1), cycle(), is(m.fences, 2))
 
 TEST(fencing_retry_delay_doubles_up_to_one_minute, master_fencing_node_3)
 {
@@ -35,14 +37,16 @@ TEST(fencing_retry_is_delayed_if_failure_arrives_in_new_incarnation, master_fenc
 	assert_in_range(m.logmsg[QD_LOGMSG_FENCE_FAILED].a, 1000, 60000);
 }
 
-CASE(successful_fencing_is_not_repeated, master_fencing_node_3, fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS),
-     cycles(10 * TKO), is(m.fences, 1), is(m.logged[QD_LOGMSG_FENCE_OK], 1))
+CASE(successful_fencing_is_not_repeated, master_fencing_node_3,
+     fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS), cycles(10 * TKO), is(m.fences, 1),
+     is(m.logged[QD_LOGMSG_FENCE_OK], 1))
 
 /* An administrator can unfence a running node at any time, so Pacemaker must not be told later
  * that the node is still cut off. */
 CASE(storage_fencing_is_forgotten_if_the_node_runs_on_without_eviction, master,
-     fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_FABRIC), is(qd_fence_check(&m.s, 3, false), QD_FENCE_STATUS_FABRIC_FENCED),
-     cycles(2), is(qd_fence_check(&m.s, 3, false), QD_FENCE_STATUS_ALLOWED))
+     fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_FABRIC),
+     is(qd_fence_check(&m.s, 3, false), QD_FENCE_STATUS_FABRIC_FENCED), cycles(2),
+     is(qd_fence_check(&m.s, 3, false), QD_FENCE_STATUS_ALLOWED))
 
 /* Shared storage is safe, so Pacemaker may start the services. For every other purpose the node
  * counts as not fenced. */
@@ -73,19 +77,22 @@ TEST(successful_fencing_is_recorded_in_eviction, master_fencing_node_3)
 	assert_int_equal(m.evictions, 2);
 }
 
-CASE(successful_fencing_is_recorded_in_block_of_master, master_fencing_node_3, fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS),
-     cycle(), is(written()->ext.fence_victim, 3), is(written()->ext.fence_result, QD_FENCE_SUCCESS),
+CASE(successful_fencing_is_recorded_in_block_of_master, master_fencing_node_3,
+     fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS), cycle(),
+     is(written()->ext.fence_victim, 3), is(written()->ext.fence_result, QD_FENCE_SUCCESS),
      assert_in_range(written()->ext.fence_wall_s, m.tick_ms / 1000 - 1, m.tick_ms / 1000))
 CASE(fencing_result_for_other_incarnation_does_not_count, master_fencing_node_3,
      fencing_ends(3, 0xBEEF, QD_FENCE_SUCCESS), assert_false(peer_state(3)->fenced))
-CASE(fencing_result_for_node_that_is_no_peer_is_ignored, master_fencing_node_3, fencing_ends(64, 1, QD_FENCE_SUCCESS),
-     fencing_ends(0, 1, QD_FENCE_FAILED), fencing_ends(1, INCARNATION, QD_FENCE_SUCCESS),
-     is(m.s.fenced.victim, 0))
-CASE(fencing_without_method_is_not_retried, master_fencing_node_3, fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_UNDEFINED),
-     cycles(10 * TKO), is(m.fences, 1), is(m.logged[QD_LOGMSG_FENCE_UNDEFINED], 1))
+CASE(fencing_result_for_node_that_is_no_peer_is_ignored, master_fencing_node_3,
+     fencing_ends(64, 1, QD_FENCE_SUCCESS), fencing_ends(0, 1, QD_FENCE_FAILED),
+     fencing_ends(1, INCARNATION, QD_FENCE_SUCCESS), is(m.s.fenced.victim, 0))
+CASE(fencing_without_method_is_not_retried, master_fencing_node_3,
+     fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_UNDEFINED), cycles(10 * TKO), is(m.fences, 1),
+     is(m.logged[QD_LOGMSG_FENCE_UNDEFINED], 1))
 CASE(fencing_is_dropped_when_peer_returns_as_new_incarnation, master_fencing_node_3,
-     fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_FAILED), writes_again(0xBEEF), m.heartbeating |= qd_bit(3),
-     cycles(10 * TKO), is(m.fences, 1), is(m.logged[QD_LOGMSG_FENCE_DROPPED], 1))
+     fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_FAILED), writes_again(0xBEEF),
+     m.heartbeating |= qd_bit(3), cycles(10 * TKO), is(m.fences, 1),
+     is(m.logged[QD_LOGMSG_FENCE_DROPPED], 1))
 
 /* Node 3 comes back as a new incarnation while it is being fenced, and dies again. */
 static void next_incarnation_dies(void)
@@ -99,15 +106,15 @@ static void next_incarnation_dies(void)
 	assert_int_equal(m.fenced_incarnation, 0xBEEF);
 }
 
-CASE(fencing_attempt_count_restarts_for_next_incarnation, master_fencing_node_3, next_incarnation_dies(),
-     is(m.logmsg[QD_LOGMSG_FENCE_START].a, 1))
+CASE(fencing_attempt_count_restarts_for_next_incarnation, master_fencing_node_3,
+     next_incarnation_dies(), is(m.logmsg[QD_LOGMSG_FENCE_START].a, 1))
 CASE(fencing_of_next_incarnation_ignores_retry_delay, master_fencing_node_3,
      fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_FAILED), m.s.peer[2].fence_next_ms += 60000,
      next_incarnation_dies())
 CASE(fencing_without_method_is_retried_for_next_incarnation, master_fencing_node_3,
      fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_UNDEFINED), next_incarnation_dies())
-CASE(fencing_does_not_start_during_shutdown, master, stop_heartbeats(3, TKO), m.in.cs.registered = true,
-     event(QD_INPUT_STOP, 50), cycle(), is(m.fences, 0))
+CASE(fencing_does_not_start_during_shutdown, master, stop_heartbeats(3, TKO),
+     m.in.cs.registered = true, event(QD_INPUT_STOP, 50), cycle(), is(m.fences, 0))
 
 /* Node 1 is about to bid. Only the voting mark of node 3, which has died, will hold it back. */
 static void held_bidder(void)
@@ -120,8 +127,9 @@ static void held_bidder(void)
 	m.heartbeating &= ~qd_bit(3);
 }
 
-CASE(bidder_fences_dead_peer_that_holds_its_bid, master, held_bidder(), cycles(TKO + 1 + 2 * MASTER_WAIT),
-     is(m.s.role, QD_STATE_RUN), is(m.fenced, qd_bit(3)), is(m.evictions, 0))
+CASE(bidder_fences_dead_peer_that_holds_its_bid, master, held_bidder(),
+     cycles(TKO + 1 + 2 * MASTER_WAIT), is(m.s.role, QD_STATE_RUN), is(m.fenced, qd_bit(3)),
+     is(m.evictions, 0))
 
 TEST(bidder_does_not_fence_before_master_wait, master)
 {
@@ -134,7 +142,8 @@ TEST(bidder_does_not_fence_before_master_wait, master)
 }
 
 CASE(bidder_does_not_fence_before_winning_election, master, held_bidder(), m.acking = 0,
-     peer_bids(2, 1)->ext.flags |= QD_EXT_HELD_BACK, cycles(TKO + 1 + 2 * MASTER_WAIT), is(m.fences, 0))
+     peer_bids(2, 1)->ext.flags |= QD_EXT_HELD_BACK, cycles(TKO + 1 + 2 * MASTER_WAIT),
+     is(m.fences, 0))
 CASE(bidder_does_not_fence_live_peer, master, held_bidder(), m.heartbeating |= qd_bit(3),
      cycles(3 * TKO), is(m.fences, 0), assert_int_not_equal(m.s.role, QD_STATE_MASTER))
 
@@ -154,8 +163,8 @@ TEST(bidder_does_not_fence_while_live_peer_also_holds_its_bid, master)
 }
 
 CASE(bid_remains_held_after_fabric_fencing, master, held_bidder(),
-     cycles(TKO + 1 + 2 * MASTER_WAIT), fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_FABRIC), cycles(2),
-     is(m.s.role, QD_STATE_RUN))
+     cycles(TKO + 1 + 2 * MASTER_WAIT), fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_FABRIC),
+     cycles(2), is(m.s.role, QD_STATE_RUN))
 
 TEST(bidder_becomes_master_after_successful_fencing, master)
 {

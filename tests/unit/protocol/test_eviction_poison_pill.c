@@ -30,7 +30,10 @@ static unsigned fenced_after(unsigned most)
 /* The expected wait, in milliseconds and in cycles: the watchdog's timeout plus
  * heartbeat_timeout, increased by 1 part in 2 * tko for a slower clock. The last heartbeat is
  * seen at most one tick after it was written. */
-enum { WAIT_MS = (WATCHDOG + TKO * INTERVAL) * (2 * TKO + 1) / (2 * TKO) + 1, WAIT = (WAIT_MS + INTERVAL - 1) / INTERVAL };
+enum {
+	WAIT_MS = (WATCHDOG + TKO * INTERVAL) * (2 * TKO + 1) / (2 * TKO) + 1,
+	WAIT = (WAIT_MS + INTERVAL - 1) / INTERVAL
+};
 
 TEST(poison_pill_succeeds_after_watchdog_and_heartbeat_timeouts, armed)
 {
@@ -61,7 +64,8 @@ TEST(poison_pill_wait_is_canceled_when_other_node_is_master, armed)
  * after its last heartbeat, and it survives that pet by the watchdog's timeout. */
 TEST(poison_pill_wait_outlasts_slowest_allowed_clock, armed)
 {
-	const uint64_t lives_ms = (uint64_t)(WITHDRAW_TIMEOUT + WATCHDOG) * (2 * TKO + 1) / (2 * TKO);
+	const uint64_t lives_ms =
+		(uint64_t)(WITHDRAW_TIMEOUT + WATCHDOG) * (2 * TKO + 1) / (2 * TKO);
 	uint64_t last_ms = peer_state(3)->last_possible_pet_ms;
 
 	assert_true(lives_ms > WATCHDOG + TKO * INTERVAL);
@@ -86,9 +90,9 @@ TEST(poison_pill_wait_restarts_after_local_disk_failure, armed)
 CASE(poison_pill_wait_uses_longer_tko_of_victim, armed, peer(3)->ext.tko = 3 * TKO,
      peer(3)->ext.interval_ms = INTERVAL, cycles(2), m.heartbeating &= ~qd_bit(3),
      assert_in_range(fenced_after(200), WAIT + 2 * TKO, WAIT + 2 * TKO + 1))
-CASE(poison_pill_wait_restarts_after_new_heartbeat, armed, stop_heartbeats(3, WAIT - 1), writes_again(PEER_INCARNATION(3)),
-     peer(3)->ext.flags = QD_EXT_ARMED, assert_in_range(fenced_after(100), WAIT, WAIT + 1 + 1),
-     is(m.logged[QD_LOGMSG_NODE_UNDEAD], 1))
+CASE(poison_pill_wait_restarts_after_new_heartbeat, armed, stop_heartbeats(3, WAIT - 1),
+     writes_again(PEER_INCARNATION(3)), peer(3)->ext.flags = QD_EXT_ARMED,
+     assert_in_range(fenced_after(100), WAIT, WAIT + 1 + 1), is(m.logged[QD_LOGMSG_NODE_UNDEAD], 1))
 
 /* The peer may be writing heartbeats that no node can see. */
 CASE(poison_pill_wait_restarts_after_unreadable_slot, armed, stop_heartbeats(3, TKO + 1),
@@ -148,7 +152,8 @@ TEST(poison_pill_is_rejected_if_eviction_may_hide_shutdown_record, armed)
 }
 
 CASE(poison_pill_is_rejected_for_cman_peer, armed, peer_is_cman(3), cycles(8),
-     m.heartbeating &= ~qd_bit(3), is(fenced_after(20 * WAIT), 0), is(m.logged[QD_LOGMSG_FENCE_UNARMED], 1))
+     m.heartbeating &= ~qd_bit(3), is(fenced_after(20 * WAIT), 0),
+     is(m.logged[QD_LOGMSG_FENCE_UNARMED], 1))
 CASE(fence_agents_take_over_when_reload_disables_poison_pill, armed, stop_heartbeats(3, TKO + 2),
      m.s.params.poison_pill = false, cycles(2), is(m.fences, 1))
 
@@ -174,8 +179,9 @@ static void ask(uint32_t id, bool poison_pill)
 
 CASE(fence_request_evicts_and_fences_live_peer_in_next_cycle, master,
      is(qd_fence_check(&m.s, 3, false), QD_FENCE_STATUS_ALLOWED), ask(3, false),
-     is(qd_fence_check(&m.s, 3, false), QD_FENCE_STATUS_IN_PROGRESS), cycle(), is(m.evicted, qd_bit(3)),
-     is(m.fenced, qd_bit(3)), is(m.fenced_incarnation, PEER_INCARNATION(3)))
+     is(qd_fence_check(&m.s, 3, false), QD_FENCE_STATUS_IN_PROGRESS), cycle(),
+     is(m.evicted, qd_bit(3)), is(m.fenced, qd_bit(3)),
+     is(m.fenced_incarnation, PEER_INCARNATION(3)))
 
 TEST(poison_pill_request_runs_no_agent_and_waits_full_time, armed)
 {
@@ -208,18 +214,21 @@ TEST(poison_pill_request_is_rejected_while_victim_may_assume_disk_outage, armed)
 	assert_int_equal(qd_fence_check(&m.s, 3, true), QD_FENCE_STATUS_ALLOWED);
 }
 
-CASE(fence_agents_take_over_when_watchdog_of_victim_becomes_uncertain, armed, m.s.params.poison_pill = false,
-     ask(3, true), stop_heartbeats(3, 1), disk_fails_briefly(), is(m.logged[QD_LOGMSG_FENCE_UNARMED], 1),
-     is(peer_state(3)->fenced, false), is(m.fences, 0), cycles(1000 / INTERVAL + 1), is(m.fences, 1))
+CASE(fence_agents_take_over_when_watchdog_of_victim_becomes_uncertain, armed,
+     m.s.params.poison_pill = false, ask(3, true), stop_heartbeats(3, 1), disk_fails_briefly(),
+     is(m.logged[QD_LOGMSG_FENCE_UNARMED], 1), is(peer_state(3)->fenced, false), is(m.fences, 0),
+     cycles(1000 / INTERVAL + 1), is(m.fences, 1))
 
-CASE(poison_pill_request_is_accepted_while_fence_agent_runs, armed, m.s.params.poison_pill = false, stop_heartbeats(3, TKO + 2),
-     is(m.fences, 1), is(qd_fence_check(&m.s, 3, false), QD_FENCE_STATUS_IN_PROGRESS),
+CASE(poison_pill_request_is_accepted_while_fence_agent_runs, armed, m.s.params.poison_pill = false,
+     stop_heartbeats(3, TKO + 2), is(m.fences, 1),
+     is(qd_fence_check(&m.s, 3, false), QD_FENCE_STATUS_IN_PROGRESS),
      is(qd_fence_check(&m.s, 3, true), QD_FENCE_STATUS_ALLOWED), ask(3, true),
      assert_int_not_equal(fenced_after(WAIT), 0))
 
 /* A node that was never seen running is not evicted, so only the agents act. */
-CASE(fence_request_only_runs_agents_for_peer_never_seen_running, armed, m.s.params.poison_pill = false,
-     m.heartbeating &= ~qd_bit(3), peer_state(3)->heartbeat_seen = false, ask(3, false), cycle(), is(m.fences, 1),
+CASE(fence_request_only_runs_agents_for_peer_never_seen_running, armed,
+     m.s.params.poison_pill = false, m.heartbeating &= ~qd_bit(3),
+     peer_state(3)->heartbeat_seen = false, ask(3, false), cycle(), is(m.fences, 1),
      is(m.evictions, 0))
 
 TEST(forbidden_fence_request_is_rejected_with_reason, armed)
@@ -239,8 +248,9 @@ TEST(forbidden_fence_request_is_rejected_with_reason, armed)
 	assert_int_equal(qd_fence_check(&m.s, 3, false), QD_FENCE_STATUS_OFF);
 }
 
-CASE(follower_rejects_fence_request, follower, is(qd_fence_check(&m.s, 3, false), QD_FENCE_STATUS_NOT_MASTER),
-     ask(3, false), cycles(3), is(m.fences + m.evictions, 0), m.s.master = 0,
+CASE(follower_rejects_fence_request, follower,
+     is(qd_fence_check(&m.s, 3, false), QD_FENCE_STATUS_NOT_MASTER), ask(3, false), cycles(3),
+     is(m.fences + m.evictions, 0), m.s.master = 0,
      is(qd_fence_check(&m.s, 3, false), QD_FENCE_STATUS_NO_MASTER))
 
 TEST(follower_reports_progress_of_fencing_by_master, follower)
@@ -277,8 +287,9 @@ TEST(fencing_waits_for_post_fail_delay, master)
 }
 
 CASE(fencing_waits_for_post_join_delay_if_node_came_up_meanwhile, master,
-     m.s.params.post_fail_ms = 2000, m.s.params.post_join_ms = 6000, stop_heartbeats(3, 3), m.s.joined_ms = m.tick_ms,
-     cycles(TKO + 1 - 3 + 6000 / INTERVAL - 1), is(m.fences, 0), cycles(2), is(m.fences, 1))
+     m.s.params.post_fail_ms = 2000, m.s.params.post_join_ms = 6000, stop_heartbeats(3, 3),
+     m.s.joined_ms = m.tick_ms, cycles(TKO + 1 - 3 + 6000 / INTERVAL - 1), is(m.fences, 0),
+     cycles(2), is(m.fences, 1))
 
 /* A heartbeat after a reported success is logged. From the second time on, the retry is delayed. */
 TEST(fencing_is_retried_with_delay_after_repeated_false_success, master_fencing_node_3)

@@ -37,14 +37,22 @@ TEST(log_messages_contain_no_placeholder_or_newline)
 TEST(log_messages_about_node_contain_its_id)
 {
 	static const enum qd_logmsg_id ids[] = {
-		QD_LOGMSG_NODE_UP, QD_LOGMSG_NODE_OLDER, QD_LOGMSG_NODE_DOWN, QD_LOGMSG_NODE_SHUTDOWN, QD_LOGMSG_NODE_MISSED,
-		QD_LOGMSG_NODE_TIMED_OUT, QD_LOGMSG_NODE_DEAD, QD_LOGMSG_NODE_EVICTED, QD_LOGMSG_EVICTION,
-		QD_LOGMSG_EVICTION_AGAIN, QD_LOGMSG_NODE_UNDEAD, QD_LOGMSG_KILL, QD_LOGMSG_SLOT_BAD,
-		QD_LOGMSG_SLOT_GOOD, QD_LOGMSG_BID_HELD, QD_LOGMSG_ACK, QD_LOGMSG_TAKEOVER, QD_LOGMSG_MASTER_IS,
-		QD_LOGMSG_MASTER_LOST, QD_LOGMSG_ABDICATE, QD_LOGMSG_TWO_MASTERS, QD_LOGMSG_OWN_SLOT_BAD,
-		QD_LOGMSG_FOREIGN, QD_LOGMSG_DUPLICATE_ID, QD_LOGMSG_FENCE_START, QD_LOGMSG_FENCE_OK,
-		QD_LOGMSG_FENCE_FAILED, QD_LOGMSG_FENCE_UNDEFINED, QD_LOGMSG_FENCE_DROPPED,
-		QD_LOGMSG_FENCE_WANTED, QD_LOGMSG_FENCE_UNARMED, QD_LOGMSG_FENCE_FALSE_SUCCESS,
+		QD_LOGMSG_NODE_UP,	 QD_LOGMSG_NODE_OLDER,
+		QD_LOGMSG_NODE_DOWN,	 QD_LOGMSG_NODE_SHUTDOWN,
+		QD_LOGMSG_NODE_MISSED,	 QD_LOGMSG_NODE_TIMED_OUT,
+		QD_LOGMSG_NODE_DEAD,	 QD_LOGMSG_NODE_EVICTED,
+		QD_LOGMSG_EVICTION,	 QD_LOGMSG_EVICTION_AGAIN,
+		QD_LOGMSG_NODE_UNDEAD,	 QD_LOGMSG_KILL,
+		QD_LOGMSG_SLOT_BAD,	 QD_LOGMSG_SLOT_GOOD,
+		QD_LOGMSG_BID_HELD,	 QD_LOGMSG_ACK,
+		QD_LOGMSG_TAKEOVER,	 QD_LOGMSG_MASTER_IS,
+		QD_LOGMSG_MASTER_LOST,	 QD_LOGMSG_ABDICATE,
+		QD_LOGMSG_TWO_MASTERS,	 QD_LOGMSG_OWN_SLOT_BAD,
+		QD_LOGMSG_FOREIGN,	 QD_LOGMSG_DUPLICATE_ID,
+		QD_LOGMSG_FENCE_START,	 QD_LOGMSG_FENCE_OK,
+		QD_LOGMSG_FENCE_FAILED,	 QD_LOGMSG_FENCE_UNDEFINED,
+		QD_LOGMSG_FENCE_DROPPED, QD_LOGMSG_FENCE_WANTED,
+		QD_LOGMSG_FENCE_UNARMED, QD_LOGMSG_FENCE_FALSE_SUCCESS,
 		QD_LOGMSG_FENCE_FABRIC,
 	};
 
@@ -55,7 +63,12 @@ TEST(log_messages_about_node_contain_its_id)
 /* Administrators who come from CMAN search the log for these texts. */
 TEST(log_messages_keep_cman_wording)
 {
-	static const struct { enum qd_logmsg_id id; uint32_t node; uint64_t a, b; const char *words; } rows[] = {
+	static const struct {
+		enum qd_logmsg_id id;
+		uint32_t node;
+		uint64_t a, b;
+		const char *words;
+	} rows[] = {
 		{ QD_LOGMSG_INITIAL_SCORE, 0, 1, 2, "Initial score 1/2" },
 		{ QD_LOGMSG_INITIALIZED, 0, 0, 0, "Initialization complete" },
 		{ QD_LOGMSG_SCORE_OK, 0, 3, (uint64_t)4 << 32 | 2,
@@ -85,19 +98,22 @@ TEST(log_messages_keep_cman_wording)
 
 	for (unsigned i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
 		assert_int_equal(strncmp(line(rows[i].id, rows[i].node, rows[i].a, rows[i].b),
-					 rows[i].words, strlen(rows[i].words)), 0);
+					 rows[i].words, strlen(rows[i].words)),
+				 0);
 }
 
 /* These messages must appear in `journalctl -p warning`. */
 TEST(death_and_fencing_are_logged_at_least_as_warning)
 {
 	static const enum qd_logmsg_id ids[] = {
-		QD_LOGMSG_NODE_DEAD, QD_LOGMSG_PATH_TIMEOUT, QD_LOGMSG_NODE_EVICTED, QD_LOGMSG_FENCE_START, QD_LOGMSG_FENCE_OK,
-		QD_LOGMSG_FENCE_FAILED, QD_LOGMSG_FENCE_UNDEFINED,
+		QD_LOGMSG_NODE_DEAD,	   QD_LOGMSG_PATH_TIMEOUT, QD_LOGMSG_NODE_EVICTED,
+		QD_LOGMSG_FENCE_START,	   QD_LOGMSG_FENCE_OK,	   QD_LOGMSG_FENCE_FAILED,
+		QD_LOGMSG_FENCE_UNDEFINED,
 	};
 
 	for (unsigned i = 0; i < sizeof(ids) / sizeof(ids[0]); i++)
-		assert_in_range(qd_logmsg_level(&(struct qd_logmsg){ .id = ids[i] }), LOG_EMERG, LOG_WARNING);
+		assert_in_range(qd_logmsg_level(&(struct qd_logmsg){ .id = ids[i] }), LOG_EMERG,
+				LOG_WARNING);
 }
 
 TEST(log_messages_about_waiting_name_the_remedy)
@@ -108,17 +124,20 @@ TEST(log_messages_about_waiting_name_the_remedy)
 	has(line(QD_LOGMSG_BID_HELD, 3, 0, 0), "waits until node 3's block can be read");
 }
 
-CASE(vote_log_message_contains_state_and_reason, NULL, assert_string_equal(line(QD_LOGMSG_VOTE, 2, QD_VOTE_WITHDRAWN, QD_REASON_SCORE),
+CASE(vote_log_message_contains_state_and_reason, NULL,
+     assert_string_equal(line(QD_LOGMSG_VOTE, 2, QD_VOTE_WITHDRAWN, QD_REASON_SCORE),
 			 "vote withdrawn: a node with a better score is running"))
 
 /* If writes succeed, "no write completed" would point the administrator to the wrong fault. */
 TEST(timeout_log_message_distinguishes_unreadable_slot_from_failed_write)
 {
-	assert_string_equal(line(QD_LOGMSG_HEARTBEAT_OVERDUE, 2, 1400, 0), "no write completed for 1400 ms, vote withdrawn");
+	assert_string_equal(line(QD_LOGMSG_HEARTBEAT_OVERDUE, 2, 1400, 0),
+			    "no write completed for 1400 ms, vote withdrawn");
 	assert_string_equal(line(QD_LOGMSG_HEARTBEAT_OVERDUE, 2, 1400, 1),
 			    "this node's own slot has been unreadable for 1400 ms, vote withdrawn");
-	assert_string_equal(line(QD_LOGMSG_NEW_INCARNATION, 2, 1600, 1),
-			    "this node's own slot has been unreadable for 1600 ms, and the other nodes have replaced this one: rejoining");
+	assert_string_equal(
+		line(QD_LOGMSG_NEW_INCARNATION, 2, 1600, 1),
+		"this node's own slot has been unreadable for 1600 ms, and the other nodes have replaced this one: rejoining");
 }
 
 TEST(io_log_message_distinguishes_read_from_write)
@@ -126,7 +145,9 @@ TEST(io_log_message_distinguishes_read_from_write)
 	struct qd_logmsg msg = { .id = QD_LOGMSG_IO_SLOW, .a = 61000, .b = 50000 };
 
 	(void)qd_logmsg_format(&msg, text, sizeof(text));
-	assert_string_equal(text, "quorum disk is slow: reads, p99 of the last 64 is 61000 us, half the interval is 50000 us");
+	assert_string_equal(
+		text,
+		"quorum disk is slow: reads, p99 of the last 64 is 61000 us, half the interval is 50000 us");
 	msg = (struct qd_logmsg){ .id = QD_LOGMSG_IO_RECOVERED, .a = 300, .c = 1 };
 	(void)qd_logmsg_format(&msg, text, sizeof(text));
 	assert_string_equal(text, "quorum disk answers again: write, back after 300 ms");
@@ -136,9 +157,12 @@ TEST(every_vote_state_and_reason_has_text)
 {
 	for (unsigned vote_reason = 0; vote_reason < QD_REASON_COUNT; vote_reason++) {
 		assert_non_null(qd_vote_reason_text((enum qd_vote_reason)vote_reason));
-		assert_string_not_equal(qd_vote_reason_text((enum qd_vote_reason)vote_reason), "unknown");
+		assert_string_not_equal(qd_vote_reason_text((enum qd_vote_reason)vote_reason),
+					"unknown");
 		for (unsigned other = 0; other < vote_reason; other++)
-			assert_string_not_equal(qd_vote_reason_text((enum qd_vote_reason)vote_reason), qd_vote_reason_text((enum qd_vote_reason)other));
+			assert_string_not_equal(
+				qd_vote_reason_text((enum qd_vote_reason)vote_reason),
+				qd_vote_reason_text((enum qd_vote_reason)other));
 	}
 	for (unsigned vote = 0; vote <= QD_VOTE_WITHDRAWN; vote++)
 		assert_string_not_equal(qd_vote_text((enum qd_vote)vote), "unknown");
@@ -184,7 +208,9 @@ TEST(unknown_log_message_id_yields_empty_text)
 /* For every buffer size, the text is terminated and nothing is written beyond the buffer. */
 TEST(log_message_is_truncated_to_buffer_size)
 {
-	struct qd_logmsg msg = { .id = QD_LOGMSG_SCORE_INSUFFICIENT, .node = 64, .a = UINT64_MAX, .b = UINT64_MAX };
+	struct qd_logmsg msg = {
+		.id = QD_LOGMSG_SCORE_INSUFFICIENT, .node = 64, .a = UINT64_MAX, .b = UINT64_MAX
+	};
 
 	for (size_t size = 1; size < 120; size++) {
 		for (unsigned id = 0; id < QD_LOGMSG_COUNT; id++) {
@@ -203,11 +229,14 @@ TEST(log_message_is_truncated_to_buffer_size)
 
 TEST(log_messages_have_expected_levels)
 {
-	static const struct { enum qd_logmsg_id id; int level; } rows[] = {
-		{ QD_LOGMSG_SCORE_OK, LOG_NOTICE }, { QD_LOGMSG_MASTER, LOG_INFO },
-		{ QD_LOGMSG_NODE_MISSED, LOG_DEBUG }, { QD_LOGMSG_NODE_UNDEAD, LOG_CRIT },
+	static const struct {
+		enum qd_logmsg_id id;
+		int level;
+	} rows[] = {
+		{ QD_LOGMSG_SCORE_OK, LOG_NOTICE },	 { QD_LOGMSG_MASTER, LOG_INFO },
+		{ QD_LOGMSG_NODE_MISSED, LOG_DEBUG },	 { QD_LOGMSG_NODE_UNDEAD, LOG_CRIT },
 		{ QD_LOGMSG_EVICTION_AGAIN, LOG_ALERT }, { QD_LOGMSG_EVICTION, LOG_NOTICE },
-		{ QD_LOGMSG_ABDICATE, LOG_WARNING }, { QD_LOGMSG_TWO_MASTERS, LOG_CRIT },
+		{ QD_LOGMSG_ABDICATE, LOG_WARNING },	 { QD_LOGMSG_TWO_MASTERS, LOG_CRIT },
 	};
 
 	for (unsigned i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {

@@ -29,10 +29,11 @@ TEST(own_block_records_identity_timings_and_membership, follower)
 
 CASE(own_block_records_score_0_of_0_without_heuristics, follower, is(written()->score, 0),
      is(written()->score_max, 0))
-CASE(own_block_records_score_of_heuristics, follower, m.s.params.heuristic_count = 2, m.in.score = 3,
-     m.in.score_max = 4, cycle(), is(written()->score, 3), is(written()->score_max, 4))
-CASE(own_block_lists_this_node_and_peers_that_are_up_as_online, follower, m.heartbeating &= ~qd_bit(3), cycles(TKO + 1),
-     is(written()->online, qd_bit(1) | qd_bit(2)))
+CASE(own_block_records_score_of_heuristics, follower, m.s.params.heuristic_count = 2,
+     m.in.score = 3, m.in.score_max = 4, cycle(), is(written()->score, 3),
+     is(written()->score_max, 4))
+CASE(own_block_lists_this_node_and_peers_that_are_up_as_online, follower,
+     m.heartbeating &= ~qd_bit(3), cycles(TKO + 1), is(written()->online, qd_bit(1) | qd_bit(2)))
 CASE(own_block_is_read_before_it_is_written, follower, own()->state = QD_STATE_EVICTED,
      own()->ext.victim_incarnation = INCARNATION, immediate_cycle(50), is(m.own_writes, 0))
 CASE(failed_read_writes_nothing, follower, read_fails(QD_IO_ERROR), is(m.own_writes, 0))
@@ -47,9 +48,10 @@ TEST(label_mismatch_prevents_writes, follower)
 
 /* ---- Unreadable ---- */
 
-CASE(unreadable_own_slot_is_overwritten, follower, m.slot[1].result = QD_SLOT_CORRUPT, cycle(), is(m.own_writes, 1))
-CASE(unreadable_own_slot_leaves_vote_unchanged, follower, m.slot[1].result = QD_SLOT_CORRUPT, cycle(),
-     is(m.votes[0] + m.votes[1], 0), is(m.s.vote.state, QD_VOTE_UNCHANGED))
+CASE(unreadable_own_slot_is_overwritten, follower, m.slot[1].result = QD_SLOT_CORRUPT, cycle(),
+     is(m.own_writes, 1))
+CASE(unreadable_own_slot_leaves_vote_unchanged, follower, m.slot[1].result = QD_SLOT_CORRUPT,
+     cycle(), is(m.votes[0] + m.votes[1], 0), is(m.s.vote.state, QD_VOTE_UNCHANGED))
 
 TEST(write_to_unreadable_own_slot_does_not_count_as_heartbeat, follower)
 {
@@ -62,18 +64,20 @@ TEST(write_to_unreadable_own_slot_does_not_count_as_heartbeat, follower)
 }
 
 CASE(torn_own_slot_leaves_vote_unchanged, follower, own()->has_ext = false, cycle(),
-     is(m.logged[QD_LOGMSG_OWN_SLOT_BAD], 1), is(m.own_writes, 1), is(m.s.vote.state, QD_VOTE_UNCHANGED))
-CASE(vote_is_cast_when_own_slot_is_readable_again, follower, m.slot[1].result = QD_SLOT_CORRUPT, cycle(),
-     cycles(2 * TKO), is(m.cast, 1), is(m.votes[0], 0), is(m.logged[QD_LOGMSG_OWN_SLOT_BAD], 1))
+     is(m.logged[QD_LOGMSG_OWN_SLOT_BAD], 1), is(m.own_writes, 1),
+     is(m.s.vote.state, QD_VOTE_UNCHANGED))
+CASE(vote_is_cast_when_own_slot_is_readable_again, follower, m.slot[1].result = QD_SLOT_CORRUPT,
+     cycle(), cycles(2 * TKO), is(m.cast, 1), is(m.votes[0], 0),
+     is(m.logged[QD_LOGMSG_OWN_SLOT_BAD], 1))
 
 /* ---- Evicted ---- */
 
-CASE(node_self_fences_on_eviction_of_current_incarnation, follower, evict(2, 1, INCARNATION), cycle(),
-     is(m.self_fence, QD_SELF_FENCE_EVICTED))
+CASE(node_self_fences_on_eviction_of_current_incarnation, follower, evict(2, 1, INCARNATION),
+     cycle(), is(m.self_fence, QD_SELF_FENCE_EVICTED))
 
 /* A node that was evicted before its reboot starts normally. */
-CASE(eviction_of_earlier_incarnation_is_overwritten_at_startup, fresh, evict(2, 1, PEER_INCARNATION(2)), cycle(),
-     is(m.self_fence, -1), is(m.own_writes, 1))
+CASE(eviction_of_earlier_incarnation_is_overwritten_at_startup, fresh,
+     evict(2, 1, PEER_INCARNATION(2)), cycle(), is(m.self_fence, -1), is(m.own_writes, 1))
 
 TEST(delayed_eviction_of_earlier_incarnation_is_overwritten, follower)
 {
@@ -100,8 +104,12 @@ CASE(no_action_follows_self_fence, follower, evict(2, 2, INCARNATION), cycles(3)
 
 static void foreign(uint64_t heartbeat_seq)
 {
-	*own() = (struct qd_block){ .node_id = 2, .writer_id = 2, .state = QD_STATE_RUN,
-				    .incarnation = 0xF00, .has_ext = true, .ext = { .heartbeat_seq = heartbeat_seq } };
+	*own() = (struct qd_block){ .node_id = 2,
+				    .writer_id = 2,
+				    .state = QD_STATE_RUN,
+				    .incarnation = 0xF00,
+				    .has_ext = true,
+				    .ext = { .heartbeat_seq = heartbeat_seq } };
 }
 
 /* Another writer has used this node's slot. */
@@ -111,16 +119,17 @@ CASE(legacy_19_foreign_block_withdraws_vote_and_is_overwritten, follower, foreig
 /* A delayed write of an earlier incarnation looks like this. */
 CASE(delayed_write_of_earlier_incarnation_does_not_stop_daemon, follower, foreign(5), cycles(2),
      foreign(5), cycles(3), is(m.exit, -1), is(m.cast, 1))
-CASE(legacy_19_duplicate_node_id_is_detected_within_two_cycles, follower, foreign(5), cycle(), foreign(6), cycle(),
-     is(m.exit, QD_EXIT_DUPLICATE_ID), is(m.logged[QD_LOGMSG_DUPLICATE_ID], 1))
-CASE(duplicate_node_id_is_not_assumed_before_own_write_succeeds, follower, foreign(5), tick_and_read(),
-     write_fails(10), foreign(6), cycle(), is(m.exit, -1))
+CASE(legacy_19_duplicate_node_id_is_detected_within_two_cycles, follower, foreign(5), cycle(),
+     foreign(6), cycle(), is(m.exit, QD_EXIT_DUPLICATE_ID), is(m.logged[QD_LOGMSG_DUPLICATE_ID], 1))
+CASE(duplicate_node_id_is_not_assumed_before_own_write_succeeds, follower, foreign(5),
+     tick_and_read(), write_fails(10), foreign(6), cycle(), is(m.exit, -1))
 CASE(restored_snapshot_exits_on_heartbeat_that_it_did_not_write, follower, cycle(),
-     own()->ext.heartbeat_seq = m.s.self.heartbeat_seq + 1, cycle(), is(m.exit, QD_EXIT_DUPLICATE_ID),
-     is(m.logged[QD_LOGMSG_DUPLICATE_ID], 1))
-CASE(two_different_foreign_incarnations_are_no_duplicate_node_id, follower, foreign(5), cycle(), foreign(6),
-     own()->incarnation = 0xF01, cycle(), is(m.exit, -1))
-CASE(old_block_in_own_slot_is_not_foreign_at_startup, fresh, foreign(5), cycle(), is(m.logged[QD_LOGMSG_FOREIGN], 0))
+     own()->ext.heartbeat_seq = m.s.self.heartbeat_seq + 1, cycle(),
+     is(m.exit, QD_EXIT_DUPLICATE_ID), is(m.logged[QD_LOGMSG_DUPLICATE_ID], 1))
+CASE(two_different_foreign_incarnations_are_no_duplicate_node_id, follower, foreign(5), cycle(),
+     foreign(6), own()->incarnation = 0xF01, cycle(), is(m.exit, -1))
+CASE(old_block_in_own_slot_is_not_foreign_at_startup, fresh, foreign(5), cycle(),
+     is(m.logged[QD_LOGMSG_FOREIGN], 0))
 CASE(legacy_19_block_of_other_writer_withdraws_vote, follower, own()->writer_id = 3,
      own()->state = QD_STATE_INIT, cycle(), is(m.cast, 0), is(m.s.vote.reason, QD_REASON_FOREIGN))
 CASE(stale_own_block_is_rewritten, follower, cycle(), own()->ext.heartbeat_seq--, reset_record(),
@@ -137,8 +146,9 @@ TEST(write_after_stale_read_does_not_count_as_heartbeat, follower)
 	assert_int_equal(m.s.self.completed_start_ms, since);
 }
 
-CASE(stale_own_block_is_logged_once_per_occurrence, follower, cycle(), own()->ext.heartbeat_seq--, cycles(3),
-     is(m.logged[QD_LOGMSG_OWN_STALE], 1), own()->ext.heartbeat_seq = m.s.self.heartbeat_seq, cycle(), own()->ext.heartbeat_seq--,
+CASE(stale_own_block_is_logged_once_per_occurrence, follower, cycle(), own()->ext.heartbeat_seq--,
+     cycles(3), is(m.logged[QD_LOGMSG_OWN_STALE], 1),
+     own()->ext.heartbeat_seq = m.s.self.heartbeat_seq, cycle(), own()->ext.heartbeat_seq--,
      cycle(), is(m.logged[QD_LOGMSG_OWN_STALE], 2))
 CASE(stale_read_counts_no_misses_for_peers, follower, m.heartbeating &= ~qd_bit(3),
      own()->ext.heartbeat_seq--, cycle(), is(m.s.peer[2].missed, 0))

@@ -33,7 +33,8 @@ static void finds(uint32_t id, uint32_t results)
 	if (id == m.s.params.node_id)
 		m.in.probe = (struct qd_probe){ .id = m.s.partition.probe_id, .results = results };
 	else
-		peer(id)->ext.flags = (peer(id)->ext.flags & ~(uint32_t)QD_EXT_PROBE_RESULTS) | results;
+		peer(id)->ext.flags =
+			(peer(id)->ext.flags & ~(uint32_t)QD_EXT_PROBE_RESULTS) | results;
 }
 
 /* This node's corosync forms a membership of `members`. The other nodes still show the old one. */

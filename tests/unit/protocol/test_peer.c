@@ -12,16 +12,19 @@ TEST(peer_is_not_up_after_tko_up_heartbeats, fresh)
 	assert_false(peer_state(3)->up);
 }
 
-CASE(peer_is_up_after_more_than_tko_up_heartbeats, fresh, cycle(), peers_are(qd_bit(3), QD_STATE_RUN),
-     cycles(TKO_UP + 1), assert_true(peer_state(3)->up), is(m.logged[QD_LOGMSG_NODE_UP], 1))
+CASE(peer_is_up_after_more_than_tko_up_heartbeats, fresh, cycle(),
+     peers_are(qd_bit(3), QD_STATE_RUN), cycles(TKO_UP + 1), assert_true(peer_state(3)->up),
+     is(m.logged[QD_LOGMSG_NODE_UP], 1))
 CASE(initializing_peer_with_heartbeats_is_up, fresh, peers_are(qd_bit(3), QD_STATE_INIT),
      cycles(TKO_UP + 2), assert_true(peer_state(3)->up))
 CASE(peer_in_state_none_is_not_up_despite_heartbeats, fresh, peers_are(qd_bit(3), QD_STATE_NONE),
      cycles(3 * TKO), assert_false(peer_state(3)->up), assert_false(peer_state(3)->timed_out))
-CASE(one_miss_does_not_reset_heartbeat_count, fresh, cycle(), peers_are(qd_bit(3), QD_STATE_RUN), cycles(TKO_UP),
-     stop_heartbeats(3, 1), m.heartbeating |= qd_bit(3), cycle(), assert_true(peer_state(3)->up))
-CASE(two_consecutive_misses_reset_heartbeat_count, fresh, cycle(), peers_are(qd_bit(3), QD_STATE_RUN),
-     cycles(TKO_UP), stop_heartbeats(3, 2), m.heartbeating |= qd_bit(3), cycle(), assert_false(peer_state(3)->up))
+CASE(one_miss_does_not_reset_heartbeat_count, fresh, cycle(), peers_are(qd_bit(3), QD_STATE_RUN),
+     cycles(TKO_UP), stop_heartbeats(3, 1), m.heartbeating |= qd_bit(3), cycle(),
+     assert_true(peer_state(3)->up))
+CASE(two_consecutive_misses_reset_heartbeat_count, fresh, cycle(),
+     peers_are(qd_bit(3), QD_STATE_RUN), cycles(TKO_UP), stop_heartbeats(3, 2),
+     m.heartbeating |= qd_bit(3), cycle(), assert_false(peer_state(3)->up))
 
 TEST(heartbeats_seen_only_in_immediate_cycles_do_not_bring_peer_up, fresh)
 {
@@ -34,11 +37,13 @@ TEST(heartbeats_seen_only_in_immediate_cycles_do_not_bring_peer_up, fresh)
 	assert_false(peer_state(3)->up);
 }
 
-CASE(peer_in_state_master_is_recognized_as_master, fresh, peer_is_master(1, 7), cycles(TKO_UP + 2), is(m.s.master, 1))
+CASE(peer_in_state_master_is_recognized_as_master, fresh, peer_is_master(1, 7), cycles(TKO_UP + 2),
+     is(m.s.master, 1))
 
 /* ---- Misses ---- */
 
-CASE(peer_stays_up_after_tko_misses, follower, stop_heartbeats(3, TKO), assert_true(peer_state(3)->up), assert_false(peer_state(3)->timed_out))
+CASE(peer_stays_up_after_tko_misses, follower, stop_heartbeats(3, TKO),
+     assert_true(peer_state(3)->up), assert_false(peer_state(3)->timed_out))
 CASE(peer_times_out_after_more_than_tko_misses, follower, stop_heartbeats(3, TKO + 1),
      assert_true(peer_state(3)->timed_out), assert_false(peer_state(3)->up))
 
@@ -75,8 +80,8 @@ TEST(peer_does_not_time_out_before_heartbeat_timeout_despite_miss_count, followe
 	assert_false(peer_state(3)->up);
 }
 
-CASE(heartbeat_resets_miss_count, follower, stop_heartbeats(3, TKO),
-     m.heartbeating |= qd_bit(3), cycle(), stop_heartbeats(3, TKO), assert_true(peer_state(3)->up))
+CASE(heartbeat_resets_miss_count, follower, stop_heartbeats(3, TKO), m.heartbeating |= qd_bit(3),
+     cycle(), stop_heartbeats(3, TKO), assert_true(peer_state(3)->up))
 
 TEST(failed_reads_count_no_misses, follower)
 {
@@ -99,7 +104,8 @@ TEST(heartbeat_during_failed_read_counts_at_next_read, follower)
 /* Misses are counted only at ticks, however many other inputs arrive. */
 TEST(legacy_01_event_storm_evicts_no_node, master)
 {
-	static const enum qd_input_type storm[] = { QD_INPUT_COROSYNC, QD_INPUT_TIMER, QD_INPUT_CYCLE };
+	static const enum qd_input_type storm[] = { QD_INPUT_COROSYNC, QD_INPUT_TIMER,
+						    QD_INPUT_CYCLE };
 
 	m.heartbeating = 0; /* no peer writes between two ticks */
 	for (unsigned i = 0; i < 1000; i++) {
@@ -136,21 +142,26 @@ TEST(stale_peer_block_does_not_replace_newer_one, follower)
 /* ---- Advertised timings ---- */
 
 CASE(peer_times_out_by_its_advertised_longer_timings, follower, peer(3)->ext.tko = 2 * TKO, cycle(),
-     stop_heartbeats(3, 2 * TKO), assert_true(peer_state(3)->up), cycle(), assert_true(peer_state(3)->timed_out))
+     stop_heartbeats(3, 2 * TKO), assert_true(peer_state(3)->up), cycle(),
+     assert_true(peer_state(3)->timed_out))
 CASE(peer_times_out_by_its_advertised_shorter_timings, follower, peer(3)->ext.tko = 4, cycle(),
-     stop_heartbeats(3, 4), assert_true(peer_state(3)->up), cycle(), assert_true(peer_state(3)->timed_out))
+     stop_heartbeats(3, 4), assert_true(peer_state(3)->up), cycle(),
+     assert_true(peer_state(3)->timed_out))
 CASE(peer_with_implausible_timings_times_out_by_local_ones, follower, peer(3)->ext.tko = 0xffffffff,
-     peer(3)->ext.interval_ms = 0xffffffff, cycle(), stop_heartbeats(3, TKO + 1), assert_true(peer_state(3)->timed_out))
+     peer(3)->ext.interval_ms = 0xffffffff, cycle(), stop_heartbeats(3, TKO + 1),
+     assert_true(peer_state(3)->timed_out))
 
 /* A torn block must not be mistaken for one of CMAN. */
-CASE(peer_block_that_lost_its_extension_counts_as_unreadable, follower, peer(3)->has_ext = false, cycle(),
-     assert_false(peer_state(3)->readable), is(m.logged[QD_LOGMSG_SLOT_BAD], 1), peer(3)->has_ext = true,
-     cycle(), assert_true(peer_state(3)->readable), assert_true(peer_state(3)->up))
+CASE(peer_block_that_lost_its_extension_counts_as_unreadable, follower, peer(3)->has_ext = false,
+     cycle(), assert_false(peer_state(3)->readable), is(m.logged[QD_LOGMSG_SLOT_BAD], 1),
+     peer(3)->has_ext = true, cycle(), assert_true(peer_state(3)->readable),
+     assert_true(peer_state(3)->up))
 
 /* CMAN's heartbeat is a timestamp in whole seconds, so its timeout is tko times the longer of
  * interval and one second. */
-CASE(cman_peer_timeout_assumes_interval_of_at_least_one_second, follower, peer_is_cman(3), cycles(TKO_UP + 2),
-     stop_heartbeats(3, TKO * 5 + 4), assert_true(peer_state(3)->up), cycle(), assert_true(peer_state(3)->timed_out))
+CASE(cman_peer_timeout_assumes_interval_of_at_least_one_second, follower, peer_is_cman(3),
+     cycles(TKO_UP + 2), stop_heartbeats(3, TKO * 5 + 4), assert_true(peer_state(3)->up), cycle(),
+     assert_true(peer_state(3)->timed_out))
 
 /* Liveness depends on the heartbeat sequence number, not on the wall clock. */
 TEST(legacy_22_peer_with_frozen_wall_clock_stays_up, follower)
@@ -173,6 +184,7 @@ TEST(legacy_22_wall_clock_steps_do_not_count_as_heartbeats, follower)
 }
 
 /* The master has been writing heartbeats all along, to a slot that this node could not read. */
-CASE(master_is_live_again_as_soon_as_its_slot_shows_heartbeat, follower, m.slot[0].result = QD_SLOT_CORRUPT,
-     cycles(4 * TKO), is(bidding(), true), m.slot[0].result = QD_SLOT_OK, immediate_cycle(50), is(m.s.master, 1),
+CASE(master_is_live_again_as_soon_as_its_slot_shows_heartbeat, follower,
+     m.slot[0].result = QD_SLOT_CORRUPT, cycles(4 * TKO), is(bidding(), true),
+     m.slot[0].result = QD_SLOT_OK, immediate_cycle(50), is(m.s.master, 1),
      is(m.s.role, QD_STATE_RUN))

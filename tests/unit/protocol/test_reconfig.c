@@ -29,7 +29,10 @@ static void leaves(uint32_t id)
 	cycle();
 }
 
-static bool may_remove(uint32_t id) { return qd_may_remove(&m.s, id, m.tick_ms); }
+static bool may_remove(uint32_t id)
+{
+	return qd_may_remove(&m.s, id, m.tick_ms);
+}
 
 TEST(reconfig_applies_new_parameters, follower)
 {
@@ -62,7 +65,8 @@ static void reconfig_tko(uint32_t tko, uint64_t after_ms)
 
 /* Peers may apply the shorter timings as soon as they are on the disk. */
 CASE(reconfig_enforces_shorter_timings_immediately, follower, reconfig_tko(TKO - 2, 50),
-     is(m.s.enforced.withdraw_timeout_ms, WITHDRAW_TIMEOUT - 2 * INTERVAL), is(m.s.enforced.eviction_timeout_ms, HEARTBEAT_TIMEOUT - 2 * INTERVAL))
+     is(m.s.enforced.withdraw_timeout_ms, WITHDRAW_TIMEOUT - 2 * INTERVAL),
+     is(m.s.enforced.eviction_timeout_ms, HEARTBEAT_TIMEOUT - 2 * INTERVAL))
 
 /* The disk hangs, so the slot keeps advertising the longer timings, and peers apply those. */
 TEST(reconfig_with_shorter_timings_does_not_advance_self_fence, follower)
@@ -88,8 +92,10 @@ TEST(reconfig_enforces_longer_timings_after_they_are_read_back, follower)
 	assert_int_equal(m.s.enforced.eviction_timeout_ms, 2 * HEARTBEAT_TIMEOUT);
 }
 
-CASE(older_daemon_is_reported_while_peer_advertises_no_eviction_timeout, master, peer(2)->ext.eviction_timeout_ms = HEARTBEAT_TIMEOUT, cycle(),
-     assert_true(qd_older_daemon_is_running(&m.s)), peer(3)->ext.eviction_timeout_ms = HEARTBEAT_TIMEOUT, cycle(),
+CASE(older_daemon_is_reported_while_peer_advertises_no_eviction_timeout, master,
+     peer(2)->ext.eviction_timeout_ms = HEARTBEAT_TIMEOUT, cycle(),
+     assert_true(qd_older_daemon_is_running(&m.s)),
+     peer(3)->ext.eviction_timeout_ms = HEARTBEAT_TIMEOUT, cycle(),
      assert_false(qd_older_daemon_is_running(&m.s)))
 
 /* The new node's slot may hold any old block, which must not count without a heartbeat. */
@@ -135,7 +141,8 @@ TEST(node_that_left_may_be_removed_and_is_forgotten, master)
 TEST(node_that_runs_may_not_be_removed, master)
 {
 	assert_false(may_remove(3));
-	set_membership(m.in.cs.ring.seq + 4, 0x3); /* node 3 is not a member, but writes heartbeats */
+	set_membership(m.in.cs.ring.seq + 4,
+		       0x3); /* node 3 is not a member, but writes heartbeats */
 	cycle();
 	assert_false(may_remove(3));
 }
@@ -143,15 +150,17 @@ TEST(node_that_runs_may_not_be_removed, master)
 CASE(stopped_node_may_not_be_removed_while_it_is_member, master, leaves(3),
      set_membership(m.in.cs.ring.seq + 4, 0x7), cycle(), assert_false(may_remove(3)))
 CASE(this_node_may_not_be_removed, master, assert_false(may_remove(1)))
-CASE(node_that_is_being_fenced_may_not_be_removed, master_fencing_node_3, set_membership(m.in.cs.ring.seq + 4, 0x3),
-     cycle(), assert_true(peer_state(3)->fencing), assert_false(may_remove(3)))
-CASE(node_that_was_fenced_may_be_removed, fenced, set_membership(m.in.cs.ring.seq + 4, 0x3), cycle(),
-     assert_true(may_remove(3)))
+CASE(node_that_is_being_fenced_may_not_be_removed, master_fencing_node_3,
+     set_membership(m.in.cs.ring.seq + 4, 0x3), cycle(), assert_true(peer_state(3)->fencing),
+     assert_false(may_remove(3)))
+CASE(node_that_was_fenced_may_be_removed, fenced, set_membership(m.in.cs.ring.seq + 4, 0x3),
+     cycle(), assert_true(may_remove(3)))
 
 /* The node has timed out but was not fenced, so its corosync may still count the vote. */
 CASE(node_with_voting_mark_may_be_removed_after_vote_expiry_wait, master, peer_votes(3, qd_bit(3)),
-     m.s.params.fencing = false, set_membership(m.in.cs.ring.seq + 4, 0x3), cycle(), m.heartbeating &= ~qd_bit(3),
-     cycles(2 * TKO), assert_false(may_remove(3)), cycles(VOTE_EXPIRY_WAIT / INTERVAL + 1), assert_true(may_remove(3)))
+     m.s.params.fencing = false, set_membership(m.in.cs.ring.seq + 4, 0x3), cycle(),
+     m.heartbeating &= ~qd_bit(3), cycles(2 * TKO), assert_false(may_remove(3)),
+     cycles(VOTE_EXPIRY_WAIT / INTERVAL + 1), assert_true(may_remove(3)))
 CASE(node_whose_slot_is_unreadable_may_not_be_removed, master, leaves(3),
      m.slot[2].result = QD_SLOT_CORRUPT, cycle(), assert_false(may_remove(3)))
 

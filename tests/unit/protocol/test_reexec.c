@@ -10,20 +10,22 @@ static void inherit(qd_mask members, uint64_t alone_ms)
 	set_membership(8, members);
 	own()->ext.ring = m.in.cs.ring;
 	qd_reexec_restore(&m.s, &(struct qd_reexec_state){ .incarnation = 0x9999,
-						       .ring = m.in.cs.ring,
-						       .cast_ms = now_ms - 100,
-						       .sole_master_until_ms = alone_ms });
+							   .ring = m.in.cs.ring,
+							   .cast_ms = now_ms - 100,
+							   .sole_master_until_ms = alone_ms });
 }
 
-CASE(reexec_of_sole_survivor_resumes_as_master_immediately, fresh, inherit(1 << 1, m.tick_ms + WITHDRAW_TIMEOUT), cycle(),
-     is(m.s.role, QD_STATE_MASTER), is(m.votes[0], 0), is(m.cast, 1))
+CASE(reexec_of_sole_survivor_resumes_as_master_immediately, fresh,
+     inherit(1 << 1, m.tick_ms + WITHDRAW_TIMEOUT), cycle(), is(m.s.role, QD_STATE_MASTER),
+     is(m.votes[0], 0), is(m.cast, 1))
 
-CASE(reexec_of_sole_survivor_votes_despite_recent_corosync_restart, fresh, inherit(1 << 1, m.tick_ms + WITHDRAW_TIMEOUT),
-     own()->ext.flags |= QD_EXT_COROSYNC_RESTARTED, cycle(), is(m.votes[0], 0), is(m.cast, 1))
+CASE(reexec_of_sole_survivor_votes_despite_recent_corosync_restart, fresh,
+     inherit(1 << 1, m.tick_ms + WITHDRAW_TIMEOUT), own()->ext.flags |= QD_EXT_COROSYNC_RESTARTED,
+     cycle(), is(m.votes[0], 0), is(m.cast, 1))
 
 /* After withdraw_timeout the node may have been replaced. */
-CASE(reexec_of_sole_survivor_starts_normally_after_deadline, fresh, inherit(1 << 1, m.tick_ms), cycle(),
-     is(m.s.role, QD_STATE_INIT), is(m.s.vote.state, QD_VOTE_HELD))
+CASE(reexec_of_sole_survivor_starts_normally_after_deadline, fresh, inherit(1 << 1, m.tick_ms),
+     cycle(), is(m.s.role, QD_STATE_INIT), is(m.s.vote.state, QD_VOTE_HELD))
 
 TEST(reexec_holds_vote_and_withdraws_it_before_device_timeout, fresh)
 {
@@ -37,8 +39,8 @@ TEST(reexec_holds_vote_and_withdraws_it_before_device_timeout, fresh)
 	assert_int_equal(m.votes[1], 0);
 }
 
-CASE(reexec_withdraws_held_vote_in_new_membership, fresh, inherit(7, 0), cycle(), is(m.votes[0], 0), set_membership(12, 6),
-     cycle(), is(m.cast, 0))
+CASE(reexec_withdraws_held_vote_in_new_membership, fresh, inherit(7, 0), cycle(), is(m.votes[0], 0),
+     set_membership(12, 6), cycle(), is(m.cast, 0))
 
 TEST(reexec_obeys_eviction_of_previous_incarnation, fresh)
 {

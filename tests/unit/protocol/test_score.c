@@ -7,7 +7,9 @@
 
 static struct qd_config config;
 static struct qd_score score;
-static const struct qd_params tko_10 = { .timings = { 1000, 10, 3, 2, 5 }, .token_ms = 21000, .consensus_ms = 25200 };
+static const struct qd_params tko_10 = { .timings = { 1000, 10, 3, 2, 5 },
+					 .token_ms = 21000,
+					 .consensus_ms = 25200 };
 #define NEXT UINT64_C(5000000)
 
 static void empty(void)
@@ -88,8 +90,10 @@ TEST(score_before_the_first_run_is_0, one)
 
 TEST(required_score_is_min_score_or_majority)
 {
-	static const struct { uint32_t min, max, required; } rows[] = {
-		{ 0, 1, 1 }, { 0, 2, 2 }, { 0, 3, 2 }, { 0, 4, 3 }, { 0, 10, 6 },
+	static const struct {
+		uint32_t min, max, required;
+	} rows[] = {
+		{ 0, 1, 1 },  { 0, 2, 2 },    { 0, 3, 2 },    { 0, 4, 3 },	   { 0, 10, 6 },
 		{ 1, 10, 1 }, { 10, 10, 10 }, { 11, 10, 11 }, { 0, 65535, 32768 },
 	};
 
@@ -103,20 +107,24 @@ TEST(required_score_is_min_score_or_majority)
  * time that corosync needs to form a new membership. */
 TEST(default_heuristic_interval_fits_membership_change, empty)
 {
-	static const struct { uint32_t token_ms, interval_ms, want_ms; } rows[] = {
-		{ 3000, 200, 900 }, { 3650, 240, 1100 }, { 1500, 100, 400 }, { 1000, 100, 100 }, { 500, 100, 100 },
-		{ 10000, 660, 2000 }, { 21000, 1000, 2000 },
+	static const struct {
+		uint32_t token_ms, interval_ms, want_ms;
+	} rows[] = {
+		{ 3000, 200, 900 }, { 3650, 240, 1100 },  { 1500, 100, 400 },	 { 1000, 100, 100 },
+		{ 500, 100, 100 },  { 10000, 660, 2000 }, { 21000, 1000, 2000 },
 	};
 
 	heuristic(1, QD_UNSET, QD_UNSET);
 	for (unsigned i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-		struct qd_params p = { .timings = { rows[i].interval_ms, 32, 2, 2, 3 }, .token_ms = rows[i].token_ms,
+		struct qd_params p = { .timings = { rows[i].interval_ms, 32, 2, 2, 3 },
+				       .token_ms = rows[i].token_ms,
 				       .consensus_ms = rows[i].token_ms * 6 / 5 };
 
 		qd_score_init(&score, &config, &p, NEXT);
 		assert_int_equal(score.heuristic[0].interval_ms, rows[i].want_ms);
 		assert_int_equal(score.heuristic[0].tko, 3);
-		assert_int_equal(qd_heuristic_down_ms(&config.heuristic[0], &p), 4 * rows[i].want_ms);
+		assert_int_equal(qd_heuristic_down_ms(&config.heuristic[0], &p),
+				 4 * rows[i].want_ms);
 	}
 }
 
@@ -138,14 +146,17 @@ TEST(legacy_29_thirty_two_heuristics_all_run, empty)
 TEST(legacy_29_heuristic_defaults_are_valid_for_all_timings, empty)
 {
 	heuristic(1, QD_UNSET, QD_UNSET);
-	for (uint32_t cycle_interval_ms = 20; cycle_interval_ms <= 60000; cycle_interval_ms = cycle_interval_ms * 3 / 2) {
+	for (uint32_t cycle_interval_ms = 20; cycle_interval_ms <= 60000;
+	     cycle_interval_ms = cycle_interval_ms * 3 / 2) {
 		for (uint32_t tko = 3; tko <= 1000; tko++) {
-			struct qd_params p = { .timings = { cycle_interval_ms, tko, 2, 2, 3 }, .token_ms = 3 * cycle_interval_ms,
+			struct qd_params p = { .timings = { cycle_interval_ms, tko, 2, 2, 3 },
+					       .token_ms = 3 * cycle_interval_ms,
 					       .consensus_ms = 4 * cycle_interval_ms };
 
 			qd_score_init(&score, &config, &p, NEXT);
 			assert_in_range(score.heuristic[0].interval_ms, 100, 2000);
-			assert_int_equal(score.heuristic[0].timeout_ms, score.heuristic[0].interval_ms);
+			assert_int_equal(score.heuristic[0].timeout_ms,
+					 score.heuristic[0].interval_ms);
 		}
 	}
 }
@@ -154,8 +165,9 @@ TEST(legacy_29_heuristic_defaults_are_valid_for_all_timings, empty)
 
 CASE(heuristic_is_up_after_one_success, one, is(run(QD_RUN_OK), QD_HEUR_UP),
      assert_true(score.heuristic[0].up), is(run(QD_RUN_OK), QD_HEUR_SAME))
-CASE(heuristic_stays_up_after_fewer_than_tko_failures, one_up, is(run(QD_RUN_FAILED), QD_HEUR_MISSED),
-     is(run(QD_RUN_FAILED), QD_HEUR_MISSED), assert_true(score.heuristic[0].up))
+CASE(heuristic_stays_up_after_fewer_than_tko_failures, one_up,
+     is(run(QD_RUN_FAILED), QD_HEUR_MISSED), is(run(QD_RUN_FAILED), QD_HEUR_MISSED),
+     assert_true(score.heuristic[0].up))
 CASE(heuristic_is_down_after_tko_consecutive_failures, one_up, (void)run(QD_RUN_FAILED),
      (void)run(QD_RUN_FAILED), is(run(QD_RUN_FAILED), QD_HEUR_DOWN),
      assert_false(score.heuristic[0].up), is(run(QD_RUN_FAILED), QD_HEUR_SAME))
@@ -215,8 +227,12 @@ TEST(legacy_13_heuristics_stay_on_schedule_for_10000_hours, empty)
 
 TEST(explicit_heuristic_timeout_is_used, one)
 {
-	static const struct { uint32_t timeout_ms, want_ms; } rows[] = {
-		{ 500, 500 }, { 9000, 9000 }, { QD_UNSET, 2000 },
+	static const struct {
+		uint32_t timeout_ms, want_ms;
+	} rows[] = {
+		{ 500, 500 },
+		{ 9000, 9000 },
+		{ QD_UNSET, 2000 },
 	};
 
 	for (unsigned i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
@@ -288,7 +304,10 @@ TEST(reload_keeps_new_heuristic_up_until_its_first_success, empty)
 {
 	change(/* was_fit */ true);
 	for (int i = 0; i < 9; i++)
-		assert_int_equal(qd_score_ended(&score, 1, QD_RUN_FAILED, NEXT), i < 2 ? QD_HEUR_MISSED : i == 2 ? QD_HEUR_UNPROVEN : QD_HEUR_SAME);
+		assert_int_equal(qd_score_ended(&score, 1, QD_RUN_FAILED, NEXT),
+				 i < 2	  ? QD_HEUR_MISSED
+				 : i == 2 ? QD_HEUR_UNPROVEN
+					  : QD_HEUR_SAME);
 	assert_true(score.heuristic[1].up);
 	(void)qd_score_ended(&score, 1, QD_RUN_OK, NEXT);
 	for (int i = 0; i < 3; i++)

@@ -2,7 +2,8 @@
  * device, write the shutdown record, and exit. See qdisk-rules(7), "Election". */
 #include "protocol_scene.h"
 
-CASE(shutdown_withdraws_vote_immediately, follower, event(QD_INPUT_STOP, 50), is(m.cast, 0), is(m.unregisters, 0))
+CASE(shutdown_withdraws_vote_immediately, follower, event(QD_INPUT_STOP, 50), is(m.cast, 0),
+     is(m.unregisters, 0))
 
 /* The shutdown record must not be written before the quorum device is unregistered. */
 TEST(shutdown_unregisters_device_before_writing_record, follower)
@@ -19,7 +20,7 @@ TEST(shutdown_unregisters_device_before_writing_record, follower)
 }
 
 CASE(shutdown_exits_0_after_record_is_written, follower, event(QD_INPUT_STOP, 50), cycles(4),
-     is(m.exit, 0), is(own()->state, QD_STATE_NONE), assert_true(own()->ext.flags & QD_EXT_LEAVING))
+     is(m.exit, 0), is(own()->state, QD_STATE_NONE), assert_true(own()->ext.flags &QD_EXT_LEAVING))
 
 TEST(shutdown_does_not_exit_before_record_is_written, follower)
 {
@@ -31,9 +32,9 @@ TEST(shutdown_does_not_exit_before_record_is_written, follower)
 	assert_int_equal(m.exit, -1);
 }
 
-CASE(shutdown_waits_one_interval_for_voting_mark_to_clear, follower, alone_and_quorate(), immediate_cycle(40),
-     event(QD_INPUT_STOP, 50), alarm_at(50 + INTERVAL - 1), is(m.unregisters, 0), alarm_at(50 + INTERVAL),
-     is(m.unregisters, 1))
+CASE(shutdown_waits_one_interval_for_voting_mark_to_clear, follower, alone_and_quorate(),
+     immediate_cycle(40), event(QD_INPUT_STOP, 50), alarm_at(50 + INTERVAL - 1),
+     is(m.unregisters, 0), alarm_at(50 + INTERVAL), is(m.unregisters, 1))
 
 /* A cast may be in flight. A daemon that exits before its delivery must kill corosync. */
 TEST(shutdown_waits_longer_for_cast_in_flight, follower)
@@ -66,8 +67,9 @@ TEST(shutdown_waits_longer_for_withdrawal_that_ends_quorum, follower)
 }
 
 CASE(shutdown_does_not_wait_for_echo_if_nodes_alone_are_quorate, follower, m.stays_quorate = true,
-     set_membership(2, 7), m.in.cs.quorate = true, m.in.cs.vote_in_flight = true, immediate_cycle(40), event(QD_INPUT_STOP, 50),
-     alarm_at(50 + INTERVAL), is(m.unregisters, 1), assert_false(qd_vote_outlives_daemon(&m.s)))
+     set_membership(2, 7), m.in.cs.quorate = true, m.in.cs.vote_in_flight = true,
+     immediate_cycle(40), event(QD_INPUT_STOP, 50), alarm_at(50 + INTERVAL), is(m.unregisters, 1),
+     assert_false(qd_vote_outlives_daemon(&m.s)))
 
 TEST(shutdown_unregisters_device_as_soon_as_voting_mark_clears, follower)
 {
@@ -154,7 +156,8 @@ TEST(shutdown_of_master_names_no_successor_outside_quorate_set, master)
 	assert_int_equal(own()->ext.successor, 3);
 }
 
-CASE(shutdown_of_follower_names_no_successor, follower, event(QD_INPUT_STOP, 50), cycles(4), is(own()->ext.successor, 0))
+CASE(shutdown_of_follower_names_no_successor, follower, event(QD_INPUT_STOP, 50), cycles(4),
+     is(own()->ext.successor, 0))
 
 /* The quorum disk is removed from the configuration while this master waits for its successor. */
 static void quorum_shrinks_after_the_leaving_block(void)
@@ -179,7 +182,8 @@ TEST(shutdown_record_is_rewritten_if_quorum_shrinks, quorum_shrinks_after_the_le
 }
 
 /* Peers have read the first shutdown record, and so expect the watchdog to be disarmed. */
-TEST(shutdown_disarms_watchdog_even_if_rewrite_of_record_fails, quorum_shrinks_after_the_leaving_block)
+TEST(shutdown_disarms_watchdog_even_if_rewrite_of_record_fails,
+     quorum_shrinks_after_the_leaving_block)
 {
 	for (unsigned i = 0; i < 5000 / INTERVAL && m.exit == -1; i++) {
 		tick_and_read();

@@ -14,15 +14,15 @@ static void lost(void)
 CASE(stale_cast_kills_corosync_in_losing_partition, follower, m.in.cs.stale_cast = true, lost(),
      is(m.local_corosync_kills, 1), is(requests(), 0), is(m.logged[QD_LOGMSG_STALE_VOTE], 1),
      event(QD_INPUT_COROSYNC, 70), is(m.local_corosync_kills, 1))
-CASE(stale_cast_is_tolerated_if_nodes_alone_reach_quorum, follower,
-     m.in.cs.quorum = 2, cycle(), m.in.cs.stale_cast = true, lost(), is(m.local_corosync_kills, 0),
-     is(m.cast, 0))
-CASE(stale_cast_is_tolerated_in_winning_partition, follower, m.in.cs.stale_cast = true, membership_changes(2, 3),
-     immediate_cycle(60), is(m.local_corosync_kills, 0), is(m.cast, 1))
-CASE(late_stale_cast_kills_corosync_even_in_winning_partition, follower, m.in.cs.stale_cast_late = true,
-     membership_changes(2, 3), is(m.local_corosync_kills, 1))
+CASE(stale_cast_is_tolerated_if_nodes_alone_reach_quorum, follower, m.in.cs.quorum = 2, cycle(),
+     m.in.cs.stale_cast = true, lost(), is(m.local_corosync_kills, 0), is(m.cast, 0))
+CASE(stale_cast_is_tolerated_in_winning_partition, follower, m.in.cs.stale_cast = true,
+     membership_changes(2, 3), immediate_cycle(60), is(m.local_corosync_kills, 0), is(m.cast, 1))
+CASE(late_stale_cast_kills_corosync_even_in_winning_partition, follower,
+     m.in.cs.stale_cast_late = true, membership_changes(2, 3), is(m.local_corosync_kills, 1))
 CASE(stale_cast_of_previous_daemon_kills_corosync_in_losing_partition, follower,
-     m.in.cs.stale_cast_inherited = true, assert_true(m.s.vote.voting_mark), lost(), is(m.local_corosync_kills, 1))
+     m.in.cs.stale_cast_inherited = true, assert_true(m.s.vote.voting_mark), lost(),
+     is(m.local_corosync_kills, 1))
 
 /* This daemon has just started, and the previous one may have cast the vote. Only the voting
  * mark in the slot shows whether it did. */
@@ -44,7 +44,8 @@ TEST(sync_answer_at_startup_waits_until_own_slot_is_read, just_started)
 }
 
 CASE(sync_answer_at_startup_is_withdrawal_if_slot_has_no_voting_mark, just_started,
-     read_done(/* tick */ false, 60), is(m.local_corosync_kills, 0), is(m.cast, 0), is(m.votes[0], 1))
+     read_done(/* tick */ false, 60), is(m.local_corosync_kills, 0), is(m.cast, 0),
+     is(m.votes[0], 1))
 
 /* A slot that cannot be read may hold a voting mark. */
 TEST(corosync_is_killed_at_startup_if_slot_that_may_hold_vote_is_unread, just_started)
@@ -90,10 +91,11 @@ CASE(undelivered_late_cast_kills_corosync_while_vote_is_held, follower,
 CASE(late_cast_is_tolerated_during_sync_phase, follower, late_and_unwanted(),
      m.in.cs.syncing = true, cycles(4), is(m.local_corosync_kills, 0))
 CASE(late_cast_is_tolerated_once_delivered, follower, late_and_unwanted(),
-     m.in.cs.vote_in_flight = m.in.cs.cast_in_flight = m.in.cs.late_cast_in_flight = false, cycles(3),
-     is(m.local_corosync_kills, 0))
+     m.in.cs.vote_in_flight = m.in.cs.cast_in_flight = m.in.cs.late_cast_in_flight = false,
+     cycles(3), is(m.local_corosync_kills, 0))
 CASE(late_cast_is_tolerated_while_vote_is_justified, follower,
-     m.in.cs.vote_in_flight = m.in.cs.cast_in_flight = m.in.cs.late_cast_in_flight = true, cycles(3), is(m.cast, 1),
-     is(m.local_corosync_kills, 0))
-CASE(previous_daemon_is_assumed_not_to_have_voted_without_voting_mark, follower, m.in.cs.stale_cast_inherited = true,
-     m.s.vote.voting_mark = false, lost(), is(m.local_corosync_kills, 0), is(m.cast, 0))
+     m.in.cs.vote_in_flight = m.in.cs.cast_in_flight = m.in.cs.late_cast_in_flight = true,
+     cycles(3), is(m.cast, 1), is(m.local_corosync_kills, 0))
+CASE(previous_daemon_is_assumed_not_to_have_voted_without_voting_mark, follower,
+     m.in.cs.stale_cast_inherited = true, m.s.vote.voting_mark = false, lost(),
+     is(m.local_corosync_kills, 0), is(m.cast, 0))

@@ -15,7 +15,8 @@ TEST(startup_initializes_for_tko_cycles, fresh)
 	assert_int_not_equal(written()->state, QD_STATE_INIT);
 }
 
-CASE(startup_with_sufficient_score_runs_after_tko_cycles, fresh, cycles(TKO + 2), is(written()->state, QD_STATE_RUN))
+CASE(startup_with_sufficient_score_runs_after_tko_cycles, fresh, cycles(TKO + 2),
+     is(written()->state, QD_STATE_RUN))
 
 TEST(startup_is_not_shortened_by_immediate_cycles, fresh)
 {
@@ -25,23 +26,25 @@ TEST(startup_is_not_shortened_by_immediate_cycles, fresh)
 	assert_int_equal(written()->state, QD_STATE_INIT);
 }
 
-CASE(startup_stays_in_state_none_without_corosync, fresh, m.in.cs.connected = false, cycles(3 * TKO),
-     is(written()->state, QD_STATE_NONE))
-CASE(startup_waits_until_active_peers_know_this_node, fresh, peers_are(4, QD_STATE_RUN), peer_ring(3, 8, 4), peer(3)->online = 4,
-     cycles(3 * TKO), is(written()->state, QD_STATE_INIT), is(m.s.vote.reason, QD_REASON_NODE_LIST_MISMATCH), peer(3)->online = 6, cycles(3),
+CASE(startup_stays_in_state_none_without_corosync, fresh, m.in.cs.connected = false,
+     cycles(3 * TKO), is(written()->state, QD_STATE_NONE))
+CASE(startup_waits_until_active_peers_know_this_node, fresh, peers_are(4, QD_STATE_RUN),
+     peer_ring(3, 8, 4), peer(3)->online = 4, cycles(3 * TKO), is(written()->state, QD_STATE_INIT),
+     is(m.s.vote.reason, QD_REASON_NODE_LIST_MISMATCH), peer(3)->online = 6, cycles(3),
      is(written()->state, QD_STATE_RUN))
-CASE(startup_also_waits_for_unaware_peer_in_state_none, fresh, peers_are(4, QD_STATE_NONE), peer_ring(3, 8, 4), peer(3)->online = 4,
-     cycles(3 * TKO), is(written()->state, QD_STATE_INIT), peer(3)->ext.flags |= QD_EXT_LEAVING, cycles(3),
-     is(written()->state, QD_STATE_RUN))
+CASE(startup_also_waits_for_unaware_peer_in_state_none, fresh, peers_are(4, QD_STATE_NONE),
+     peer_ring(3, 8, 4), peer(3)->online = 4, cycles(3 * TKO), is(written()->state, QD_STATE_INIT),
+     peer(3)->ext.flags |= QD_EXT_LEAVING, cycles(3), is(written()->state, QD_STATE_RUN))
 /* Node 1 may still count both other nodes. Node 3 wrote its block before its corosync started. */
-CASE(bid_is_held_while_block_of_member_predates_its_corosync, fresh, set_membership(9, 6), peers_are(4, QD_STATE_RUN),
-     peer_ring(3, 0, 0), cycles(2 * TKO), is(m.s.elect.bid_held, true), peer_ring(3, 9, 6), cycles(TKO),
-     is(m.s.role, QD_STATE_MASTER))
+CASE(bid_is_held_while_block_of_member_predates_its_corosync, fresh, set_membership(9, 6),
+     peers_are(4, QD_STATE_RUN), peer_ring(3, 0, 0), cycles(2 * TKO), is(m.s.elect.bid_held, true),
+     peer_ring(3, 9, 6), cycles(TKO), is(m.s.role, QD_STATE_MASTER))
 /* Node 1 has begun a sync phase with the new local corosync, but its view still dates from the
  * previous one. */
-CASE(bid_is_held_by_view_of_peer_that_never_completed_sync_phase, fresh, set_membership(9, 3), m.in.cs.syncing = true,
-     peers_are(5, QD_STATE_RUN), peer_ring(1, 9, 3), peer_votes(1, 3), cycle(), set_membership(13, 6), cycles(2 * TKO),
-     is(m.s.elect.bid_held, true), is(m.s.role, QD_STATE_RUN))
+CASE(bid_is_held_by_view_of_peer_that_never_completed_sync_phase, fresh, set_membership(9, 3),
+     m.in.cs.syncing = true, peers_are(5, QD_STATE_RUN), peer_ring(1, 9, 3), peer_votes(1, 3),
+     cycle(), set_membership(13, 6), cycles(2 * TKO), is(m.s.elect.bid_held, true),
+     is(m.s.role, QD_STATE_RUN))
 
 static void third_is_shown_fenced(void)
 {
@@ -58,15 +61,17 @@ static void corosync_starts_again_alone(void)
 	membership_changes(20, 2);
 }
 
-CASE(restart_check_accepts_fencing_after_corosync_start, follower, corosync_starts_again_alone(), cycle(),
-     third_is_shown_fenced(), is(m.s.membership.met, 6))
+CASE(restart_check_accepts_fencing_after_corosync_start, follower, corosync_starts_again_alone(),
+     cycle(), third_is_shown_fenced(), is(m.s.membership.met, 6))
 /* Node 3 may have booted since its fencing, and joined a membership with the previous corosync. */
-CASE(restart_check_ignores_fencing_that_may_predate_corosync, follower, corosync_starts_again_alone(),
-     third_is_shown_fenced(), is(m.s.membership.met, 2))
-CASE(restart_check_ignores_old_fencing_reread_by_new_incarnation, follower, third_is_shown_fenced(), corosync_starts_again_alone(),
-     cycle(), m.tick_ms += HEARTBEAT_TIMEOUT, cycles(2), is(m.s.membership.met, 2))
+CASE(restart_check_ignores_fencing_that_may_predate_corosync, follower,
+     corosync_starts_again_alone(), third_is_shown_fenced(), is(m.s.membership.met, 2))
+CASE(restart_check_ignores_old_fencing_reread_by_new_incarnation, follower, third_is_shown_fenced(),
+     corosync_starts_again_alone(), cycle(), m.tick_ms += HEARTBEAT_TIMEOUT, cycles(2),
+     is(m.s.membership.met, 2))
 
-CASE(startup_does_not_cast_vote_while_initializing, fresh, peer_is_master(1, 7), cycles(TKO - 1), is(m.votes[1], 0))
+CASE(startup_does_not_cast_vote_while_initializing, fresh, peer_is_master(1, 7), cycles(TKO - 1),
+     is(m.votes[1], 0))
 
 TEST(startup_with_hung_disk_does_not_self_fence, fresh)
 {
@@ -78,12 +83,13 @@ TEST(startup_with_hung_disk_does_not_self_fence, fresh)
 }
 
 CASE(startup_schedules_wake_up_only_for_withdraw_timeout, fresh, event(QD_INPUT_COROSYNC, 1),
-     is(m.s.wake_ms, m.tick_ms + WITHDRAW_TIMEOUT), alarm_at(WITHDRAW_TIMEOUT), assert_true(m.s.wake_ms == UINT64_MAX))
+     is(m.s.wake_ms, m.tick_ms + WITHDRAW_TIMEOUT), alarm_at(WITHDRAW_TIMEOUT),
+     assert_true(m.s.wake_ms == UINT64_MAX))
 
 /* The heartbeat age counts from the start of the daemon until a write has succeeded. */
 CASE(legacy_11_read_error_in_first_cycle_does_not_self_fence, fresh,
-     m.s.params.self_fence_on_timeout = m.s.params.reboot = true, read_fails(QD_IO_ERROR), alarm_at(1),
-     is(m.self_fence, -1), is(m.exit, -1))
+     m.s.params.self_fence_on_timeout = m.s.params.reboot = true, read_fails(QD_IO_ERROR),
+     alarm_at(1), is(m.self_fence, -1), is(m.exit, -1))
 
 /* ---- The voting mark found at startup ---- */
 
@@ -98,13 +104,14 @@ CASE(startup_inherits_voting_mark_from_own_slot, fresh_without_corosync, peer_vo
 CASE(startup_inherits_voting_mark_from_eviction, fresh_without_corosync, peer_votes(2, 3),
      evict(2, 1, 0), cycle(), assert_true(has_voting_mark()))
 CASE(startup_with_unreadable_slot_sets_voting_mark_with_empty_view, fresh_without_corosync,
-     m.slot[1].result = QD_SLOT_CORRUPT, cycle(), assert_true(has_voting_mark()), is(written()->ext.view, 0))
+     m.slot[1].result = QD_SLOT_CORRUPT, cycle(), assert_true(has_voting_mark()),
+     is(written()->ext.view, 0))
 
 /* The block is torn or was written by CMAN. Either way a daemon has run there and may have
  * voted. */
 CASE(startup_with_torn_slot_sets_voting_mark_with_empty_view, fresh_without_corosync,
-     own()->incarnation = PEER_INCARNATION(2), own()->has_ext = false, cycle(), assert_true(has_voting_mark()),
-     is(written()->ext.view, 0))
+     own()->incarnation = PEER_INCARNATION(2), own()->has_ext = false, cycle(),
+     assert_true(has_voting_mark()), is(written()->ext.view, 0))
 CASE(startup_sets_no_voting_mark_if_slot_has_none, fresh, cycle(), assert_false(has_voting_mark()))
 
 /* Peers may rely on the old value: corosync kept running, and its nodes may be quorate without
@@ -125,16 +132,18 @@ TEST(startup_advertises_quorum_from_slot_until_corosync_reports_one, fresh_witho
 }
 
 /* The quorum disk is removed while corosync is unavailable, so this block may be the last. */
-CASE(smaller_configured_quorum_is_advertised_without_corosync, fresh_without_corosync, own()->has_ext = true, own()->ext.quorum = 3,
-     cycle(), m.s.params.expected = 3, cycle(), is(written()->ext.quorum, 2))
-
-CASE(configured_quorum_is_advertised_if_neither_slot_nor_corosync_has_one, fresh_without_corosync, m.s.params.expected = 3, cycle(),
+CASE(smaller_configured_quorum_is_advertised_without_corosync, fresh_without_corosync,
+     own()->has_ext = true, own()->ext.quorum = 3, cycle(), m.s.params.expected = 3, cycle(),
      is(written()->ext.quorum, 2))
 
+CASE(configured_quorum_is_advertised_if_neither_slot_nor_corosync_has_one, fresh_without_corosync,
+     m.s.params.expected = 3, cycle(), is(written()->ext.quorum, 2))
+
 /* Node 1 has never written to this disk. */
-CASE(torn_read_does_not_put_fresh_disk_in_use, fresh, m.s.disk_in_use = false, peer(1)->incarnation = 0,
-     peers_are(qd_bit(3), QD_STATE_RUN), peer(3)->has_ext = false, cycle(), peer(3)->has_ext = true, cycles(3),
-     peer(3)->has_ext = false, cycles(3), is(m.s.disk_in_use, false))
+CASE(torn_read_does_not_put_fresh_disk_in_use, fresh, m.s.disk_in_use = false,
+     peer(1)->incarnation = 0, peers_are(qd_bit(3), QD_STATE_RUN), peer(3)->has_ext = false,
+     cycle(), peer(3)->has_ext = true, cycles(3), peer(3)->has_ext = false, cycles(3),
+     is(m.s.disk_in_use, false))
 
 /* Node 3 writes no heartbeats, but it may have won an election and have a write in flight. */
 static void third_writes_no_heartbeats(void)
@@ -144,9 +153,12 @@ static void third_writes_no_heartbeats(void)
 	m.heartbeating = 0;
 }
 
-CASE(startup_waits_heartbeat_timeout_for_bidder_without_heartbeats, third_writes_no_heartbeats, peer(3)->message = QD_MSG_BID,
-     cycle(), assert_true(peer_blocks_takeover(&m.s, 3, m.tick_ms)), cycles(TKO - 1), assert_true(peer_blocks_takeover(&m.s, 3, m.tick_ms)),
-     cycles(2), assert_false(peer_blocks_takeover(&m.s, 3, m.tick_ms)))
+CASE(startup_waits_heartbeat_timeout_for_bidder_without_heartbeats, third_writes_no_heartbeats,
+     peer(3)->message = QD_MSG_BID, cycle(), assert_true(peer_blocks_takeover(&m.s, 3, m.tick_ms)),
+     cycles(TKO - 1), assert_true(peer_blocks_takeover(&m.s, 3, m.tick_ms)), cycles(2),
+     assert_false(peer_blocks_takeover(&m.s, 3, m.tick_ms)))
 CASE(startup_waits_for_master_without_heartbeats_or_voting_mark, third_writes_no_heartbeats,
-     peer(3)->state = QD_STATE_MASTER, cycle(), assert_true(peer_blocks_takeover(&m.s, 3, m.tick_ms)))
-CASE(startup_does_not_wait_for_follower_without_heartbeats, third_writes_no_heartbeats, cycle(), assert_false(peer_blocks_takeover(&m.s, 3, m.tick_ms)))
+     peer(3)->state = QD_STATE_MASTER, cycle(),
+     assert_true(peer_blocks_takeover(&m.s, 3, m.tick_ms)))
+CASE(startup_does_not_wait_for_follower_without_heartbeats, third_writes_no_heartbeats, cycle(),
+     assert_false(peer_blocks_takeover(&m.s, 3, m.tick_ms)))

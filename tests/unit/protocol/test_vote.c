@@ -4,7 +4,8 @@
 
 /* ---- Casting and withdrawing ---- */
 
-CASE(vote_is_cast_in_each_completed_cycle, follower, cycles(3), is(m.votes[1], 3), is(m.votes[0], 0))
+CASE(vote_is_cast_in_each_completed_cycle, follower, cycles(3), is(m.votes[1], 3),
+     is(m.votes[0], 0))
 CASE(vote_request_carries_ring_id_and_deadline, follower, cycle(),
      assert_true(qd_ring_id_equal(m.vote.vote.ring, m.in.cs.ring)),
      assert_true(m.vote.vote.good_until_ms >= m.tick_ms + INTERVAL))
@@ -29,8 +30,8 @@ CASE(vote_is_withdrawn_outside_quorate_set, follower, peer(1)->master_mask = 5, 
      is(m.cast, 0), is(m.s.vote.reason, QD_REASON_NOT_IN_QUORATE_SET))
 
 /* The vote is withdrawn in the same step in which the node loses its eligibility. */
-CASE(legacy_27_vote_is_withdrawn_immediately_on_leaving_quorate_set, follower, peer(1)->master_mask = 5, tick_and_read(),
-     is(m.votes[0], 1))
+CASE(legacy_27_vote_is_withdrawn_immediately_on_leaving_quorate_set, follower,
+     peer(1)->master_mask = 5, tick_and_read(), is(m.votes[0], 1))
 CASE(vote_is_withdrawn_if_master_records_other_ring_id, follower, peer_ring(1, 77, 7), cycle(),
      is(m.cast, 0), is(m.s.vote.reason, QD_REASON_OTHER_PARTITION))
 CASE(vote_under_cman_master_depends_only_on_quorate_set, follower, peer(1)->has_ext = false,
@@ -68,8 +69,9 @@ TEST(lone_node_votes_only_vote_expiry_wait_after_corosync_start, fresh)
 }
 
 /* The CMAN node may have restarted too, and cannot report that. Node 1 may still count both. */
-CASE(cman_peer_counts_as_recently_restarted_while_this_node_does, fresh, set_membership(9, 6), peers_are(4, QD_STATE_RUN), peer_is_cman(3),
-     m.heartbeating = 4, cycles(5), is(m.s.up, 4), is(restart_blocker(&m.s, m.tick_ms), 1))
+CASE(cman_peer_counts_as_recently_restarted_while_this_node_does, fresh, set_membership(9, 6),
+     peers_are(4, QD_STATE_RUN), peer_is_cman(3), m.heartbeating = 4, cycles(5), is(m.s.up, 4),
+     is(restart_blocker(&m.s, m.tick_ms), 1))
 
 /* Both peers were fenced, so nothing that starts there later can count the previous corosync. */
 TEST(lone_node_keeps_vote_when_fenced_peers_start, fresh)
@@ -79,7 +81,8 @@ TEST(lone_node_keeps_vote_when_fenced_peers_start, fresh)
 	cycle();
 	for (uint32_t id = 1; id <= 3; id += 2)
 		fencing_ends(id, PEER_INCARNATION(id), QD_FENCE_SUCCESS);
-	for (const uint64_t start_ms = m.tick_ms; m.votes[1] == 0 && m.tick_ms < start_ms + VOTE_EXPIRY_WAIT / 2;)
+	for (const uint64_t start_ms = m.tick_ms;
+	     m.votes[1] == 0 && m.tick_ms < start_ms + VOTE_EXPIRY_WAIT / 2;)
 		cycle();
 	assert_int_not_equal(m.votes[1], 0);
 	reset_record();
@@ -94,18 +97,19 @@ TEST(lone_node_keeps_vote_when_fenced_peers_start, fresh)
 	assert_int_equal(m.votes[1], 5);
 }
 
-CASE(withdrawal_is_repeated_in_each_cycle, follower, peer(1)->master_mask = 5, cycle(), reset_record(),
-     cycles(5), is(m.votes[0], 5))
+CASE(withdrawal_is_repeated_in_each_cycle, follower, peer(1)->master_mask = 5, cycle(),
+     reset_record(), cycles(5), is(m.votes[0], 5))
 CASE(no_vote_is_requested_while_corosync_is_gone, follower, m.in.cs.connected = false, cycles(3),
      is(requests(), 0), is(m.s.vote.state, QD_VOTE_NONE))
-CASE(no_vote_is_requested_while_corosync_is_stalled, follower, m.in.cs.stalled = true, cycles(3), is(requests(), 0))
+CASE(no_vote_is_requested_while_corosync_is_stalled, follower, m.in.cs.stalled = true, cycles(3),
+     is(requests(), 0))
 CASE(vote_is_withdrawn_first_after_corosync_stall, follower, m.in.cs.stalled = true, cycle(),
      m.in.cs.stalled = false, event(QD_INPUT_COROSYNC, 50), is(m.cast, 0))
 
 /* ---- Holding ---- */
 
-CASE(vote_is_held_when_master_times_out, follower, m.heartbeating &= ~qd_bit(1), cycles(TKO), reset_record(), cycle(),
-     is(m.s.vote.state, QD_VOTE_HELD), is(requests(), 0))
+CASE(vote_is_held_when_master_times_out, follower, m.heartbeating &= ~qd_bit(1), cycles(TKO),
+     reset_record(), cycle(), is(m.s.vote.state, QD_VOTE_HELD), is(requests(), 0))
 CASE(vote_is_held_when_master_shuts_down, follower, peer(1)->state = QD_STATE_NONE, cycle(),
      is(m.s.vote.state, QD_VOTE_HELD), is(requests(), 0))
 
@@ -156,20 +160,23 @@ TEST(vote_is_logged_only_when_it_changes, follower)
 	assert_int_equal(m.logged[QD_LOGMSG_VOTE], 2);
 }
 
-CASE(vote_is_not_held_if_master_is_in_other_partition, follower, peer_ring(1, 77, 5), tick_and_read(), is(m.cast, 0))
+CASE(vote_is_not_held_if_master_is_in_other_partition, follower, peer_ring(1, 77, 5),
+     tick_and_read(), is(m.cast, 0))
 
 /* ---- master_wins ---- */
 
-CASE(vote_with_master_wins_is_not_cast_by_a_follower, follower, m.s.params.master_wins = true, cycles(3),
-     is(m.votes[1], 0), is(m.cast, 0), is(m.s.vote.reason, QD_REASON_MASTER_WINS))
-CASE(vote_with_master_wins_is_cast_by_the_master, master, m.s.params.master_wins = true, cycle(), is(m.cast, 1))
-CASE(sync_answer_of_follower_is_withdrawal_with_master_wins, follower, m.s.params.master_wins = true,
-     membership_changes(2, 7), is(m.cast, 0))
+CASE(vote_with_master_wins_is_not_cast_by_a_follower, follower, m.s.params.master_wins = true,
+     cycles(3), is(m.votes[1], 0), is(m.cast, 0), is(m.s.vote.reason, QD_REASON_MASTER_WINS))
+CASE(vote_with_master_wins_is_cast_by_the_master, master, m.s.params.master_wins = true, cycle(),
+     is(m.cast, 1))
+CASE(sync_answer_of_follower_is_withdrawal_with_master_wins, follower,
+     m.s.params.master_wins = true, membership_changes(2, 7), is(m.cast, 0))
 
 /* ---- Helper functions ---- */
 
-CASE(node_votes_are_summed, follower, m.s.params.node_votes[2] = 4, is(node_votes(&m.s.params, 0), 0),
-     is(node_votes(&m.s.params, 3), 2), is(node_votes(&m.s.params, 7), 6))
+CASE(node_votes_are_summed, follower, m.s.params.node_votes[2] = 4,
+     is(node_votes(&m.s.params, 0), 0), is(node_votes(&m.s.params, 3), 2),
+     is(node_votes(&m.s.params, 7), 6))
 
 TEST(quorum_through_device_is_distinguished_from_quorum_of_nodes, follower)
 {
@@ -178,7 +185,7 @@ TEST(quorum_through_device_is_distinguished_from_quorum_of_nodes, follower)
 		qd_mask view;
 		bool by_device;
 	} rows[] = {
-		{ true, true, 7, false }, { true, true, 3, true }, { true, true, 2, true },
+		{ true, true, 7, false },  { true, true, 3, true },   { true, true, 2, true },
 		{ true, false, 3, false }, { false, true, 3, false },
 	};
 

@@ -19,26 +19,29 @@ static uint64_t membership_unrecorded_by_master(void)
 	return m.tick_ms + 50;
 }
 
-CASE(sync_answer_does_not_repeat_previous_vote, follower, (void)membership_unrecorded_by_master(), immediate_cycle(60),
-     is(requests(), 0), is(m.s.vote.state, QD_VOTE_NONE), assert_true(m.immediate_requested))
-CASE(sync_answer_is_cast_when_master_includes_node_in_new_membership, follower, membership_changes(2, 3), immediate_cycle(60),
-     is(m.cast, 1), is(m.votes[0], 0), is(m.vote.vote.ring.seq, 2))
-CASE(sync_answer_is_not_cast_by_cycle_from_old_membership, follower, tick_and_read(), set_membership(2, 7),
-     peer(1)->ext.ring = m.in.cs.ring, write_done(10), is(m.votes[1], 0))
+CASE(sync_answer_does_not_repeat_previous_vote, follower, (void)membership_unrecorded_by_master(),
+     immediate_cycle(60), is(requests(), 0), is(m.s.vote.state, QD_VOTE_NONE),
+     assert_true(m.immediate_requested))
+CASE(sync_answer_is_cast_when_master_includes_node_in_new_membership, follower,
+     membership_changes(2, 3), immediate_cycle(60), is(m.cast, 1), is(m.votes[0], 0),
+     is(m.vote.vote.ring.seq, 2))
+CASE(sync_answer_is_not_cast_by_cycle_from_old_membership, follower, tick_and_read(),
+     set_membership(2, 7), peer(1)->ext.ring = m.in.cs.ring, write_done(10), is(m.votes[1], 0))
 
 /* Neither this node's membership nor the master's contains the other node. */
-CASE(sync_answer_is_withdrawal_when_master_is_in_other_partition, follower, peer_ring(1, 2, 1), membership_changes(3, 6),
-     read_done(/* tick */ false, 60), is(m.cast, 0), is(m.vote.vote.ring.seq, 3))
+CASE(sync_answer_is_withdrawal_when_master_is_in_other_partition, follower, peer_ring(1, 2, 1),
+     membership_changes(3, 6), read_done(/* tick */ false, 60), is(m.cast, 0),
+     is(m.vote.vote.ring.seq, 3))
 
 /* The master still records the membership of nodes 1 to 3. */
-CASE(sync_answer_waits_while_master_records_old_membership_with_node, follower, m.following &= ~qd_bit(1),
-     membership_changes(2, 6), immediate_cycle(60), is(requests(), 0))
+CASE(sync_answer_waits_while_master_records_old_membership_with_node, follower,
+     m.following &= ~qd_bit(1), membership_changes(2, 6), immediate_cycle(60), is(requests(), 0))
 
 /* The master lags behind, and still records a membership without this node. */
-CASE(sync_answer_waits_for_lagging_master_in_same_partition, follower, peer_ring(1, 2, 1), membership_changes(3, 7),
-     immediate_cycle(60), is(requests(), 0))
-CASE(sync_answer_waits_while_master_is_replaced, follower, master_dies(), reset_record(), membership_changes(2, 6),
-     immediate_cycle(60), is(requests(), 0))
+CASE(sync_answer_waits_for_lagging_master_in_same_partition, follower, peer_ring(1, 2, 1),
+     membership_changes(3, 7), immediate_cycle(60), is(requests(), 0))
+CASE(sync_answer_waits_while_master_is_replaced, follower, master_dies(), reset_record(),
+     membership_changes(2, 6), immediate_cycle(60), is(requests(), 0))
 
 TEST(sync_answer_waits_at_most_sync_timeout_minus_interval, follower)
 {
@@ -64,14 +67,14 @@ TEST(sync_answer_deadline_schedules_wake_up, follower)
 }
 
 /* One slow storage path must not hold up the sync phase of the whole partition. */
-CASE(sync_answer_is_withdrawal_when_io_is_over_one_interval_late, follower, (void)membership_unrecorded_by_master(),
-     read_fails(QD_IO_LATE), read_fails(QD_IO_LATE), is(requests(), 0), read_fails(QD_IO_LATE),
-     is(m.cast, 0))
+CASE(sync_answer_is_withdrawal_when_io_is_over_one_interval_late, follower,
+     (void)membership_unrecorded_by_master(), read_fails(QD_IO_LATE), read_fails(QD_IO_LATE),
+     is(requests(), 0), read_fails(QD_IO_LATE), is(m.cast, 0))
 
 TEST(sync_answer_is_withdrawal_on_late_write_even_in_quorate_set, follower)
 {
 	membership_changes(2, 7);
-	tick_and_read(); /* this node is in the quorate set */
+	tick_and_read();	/* this node is in the quorate set */
 	read_fails(QD_IO_LATE); /* but its write hangs */
 	read_fails(QD_IO_LATE);
 	read_fails(QD_IO_LATE);
@@ -131,19 +134,21 @@ TEST(sync_answer_waits_two_intervals_for_cman_master, follower)
 }
 
 CASE(sync_answer_is_withdrawal_during_startup, fresh, event(QD_INPUT_COROSYNC, 10), is(m.cast, 0))
-CASE(sync_answer_is_immediate_withdrawal_if_vote_was_not_cast, follower, peer(1)->master_mask = 5, cycles(2), reset_record(),
-     membership_changes(2, 7), is(m.votes[0], 1))
-CASE(sync_answer_after_two_membership_changes_names_newer_ring_id, follower, membership_changes(2, 7), set_membership(3, 7),
-     event(QD_INPUT_COROSYNC, 55), immediate_cycle(60), is(requests(), 1), is(m.vote.vote.ring.seq, 3))
+CASE(sync_answer_is_immediate_withdrawal_if_vote_was_not_cast, follower, peer(1)->master_mask = 5,
+     cycles(2), reset_record(), membership_changes(2, 7), is(m.votes[0], 1))
+CASE(sync_answer_after_two_membership_changes_names_newer_ring_id, follower,
+     membership_changes(2, 7), set_membership(3, 7), event(QD_INPUT_COROSYNC, 55),
+     immediate_cycle(60), is(requests(), 1), is(m.vote.vote.ring.seq, 3))
 
 /* The losing side of a partition withdraws in the immediate cycle, without waiting for a tick. */
-CASE(sync_answer_of_losing_partition_comes_in_immediate_cycle, follower, peer_ring(1, 2, 1), peer_ring(3, 2, 6),
-     membership_changes(2, 6), immediate_cycle(55), is(m.votes[0] > 0, 1), is(m.votes[1], 0))
+CASE(sync_answer_of_losing_partition_comes_in_immediate_cycle, follower, peer_ring(1, 2, 1),
+     peer_ring(3, 2, 6), membership_changes(2, 6), immediate_cycle(55), is(m.votes[0] > 0, 1),
+     is(m.votes[1], 0))
 
 /* The block was built while corosync still reported the old view. */
-CASE(cast_waits_for_voting_mark_with_current_view, follower, set_membership(2, 7), m.in.cs.syncing = true,
-     m.in.cs.view = 3, m.stays_quorate = true, tick_and_read(), set_membership(2, 7), write_done(10),
-     is(m.votes[1], 0), cycle(), is(m.votes[1], 1))
+CASE(cast_waits_for_voting_mark_with_current_view, follower, set_membership(2, 7),
+     m.in.cs.syncing = true, m.in.cs.view = 3, m.stays_quorate = true, tick_and_read(),
+     set_membership(2, 7), write_done(10), is(m.votes[1], 0), cycle(), is(m.votes[1], 1))
 
 static void sync_phase_begins(uint64_t seq)
 {
@@ -153,5 +158,6 @@ static void sync_phase_begins(uint64_t seq)
 	event(QD_INPUT_COROSYNC, 50);
 }
 
-CASE(withdrawal_waits_one_interval_after_interrupted_sync_phase, follower, sync_phase_begins(8), cycles(2),
-     is(m.cast, 0), reset_record(), sync_phase_begins(12), is(requests(), 0), cycles(2), is(m.cast, 0))
+CASE(withdrawal_waits_one_interval_after_interrupted_sync_phase, follower, sync_phase_begins(8),
+     cycles(2), is(m.cast, 0), reset_record(), sync_phase_begins(12), is(requests(), 0), cycles(2),
+     is(m.cast, 0))

@@ -5,8 +5,8 @@
 
 CASE(vote_is_unchanged_while_write_is_in_flight, follower, tick_and_read(), is(requests(), 0),
      is(m.s.vote.state, QD_VOTE_UNCHANGED))
-CASE(vote_is_unchanged_after_failed_write, follower, tick_and_read(), write_fails(10), is(requests(), 0),
-     is(m.s.vote.state, QD_VOTE_UNCHANGED))
+CASE(vote_is_unchanged_after_failed_write, follower, tick_and_read(), write_fails(10),
+     is(requests(), 0), is(m.s.vote.state, QD_VOTE_UNCHANGED))
 
 /* Slow I/O has no effect on quorum until withdraw_timeout. */
 TEST(vote_is_unchanged_with_late_reads_until_withdraw_timeout, follower)
@@ -19,7 +19,8 @@ TEST(vote_is_unchanged_with_late_reads_until_withdraw_timeout, follower)
 	assert_int_equal(m.s.vote.reason, QD_REASON_HEARTBEAT_OVERDUE);
 }
 
-CASE(vote_is_cast_by_cycle_that_takes_one_interval, follower, tick_and_read(), write_done(INTERVAL), is(m.cast, 1))
+CASE(vote_is_cast_by_cycle_that_takes_one_interval, follower, tick_and_read(), write_done(INTERVAL),
+     is(m.cast, 1))
 
 /* Run a cycle whose read and write start at the tick, and whose write completes after this time. */
 static void cycle_completes_after(uint64_t after_ms)

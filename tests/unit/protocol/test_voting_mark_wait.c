@@ -10,8 +10,10 @@ static bool waits_for_3(void)
 }
 
 CASE(takeover_is_not_blocked_by_peer_without_voting_mark, follower, assert_false(waits_for_3()))
-CASE(takeover_is_blocked_by_view_without_this_node, follower, peer_votes(3, 5), assert_true(waits_for_3()))
-CASE(takeover_is_not_blocked_by_view_with_this_node, follower, peer_votes(3, 6), assert_false(waits_for_3()))
+CASE(takeover_is_blocked_by_view_without_this_node, follower, peer_votes(3, 5),
+     assert_true(waits_for_3()))
+CASE(takeover_is_not_blocked_by_view_with_this_node, follower, peer_votes(3, 6),
+     assert_false(waits_for_3()))
 
 /* The local corosync has restarted since that view was formed. */
 TEST(takeover_is_blocked_by_view_from_before_corosync_restart, fresh)
@@ -20,19 +22,23 @@ TEST(takeover_is_blocked_by_view_from_before_corosync_restart, fresh)
 	peer_ring(3, 8, 6);
 	peer_votes(3, 6);
 	assert_true(waits_for_3());
-	m.s.membership.past = m.s.membership.first; /* no restart: the previous daemon had this ring ID */
+	m.s.membership.past =
+		m.s.membership.first; /* no restart: the previous daemon had this ring ID */
 	assert_false(waits_for_3());
 }
 
 CASE(takeover_is_blocked_by_empty_view, follower, peer_votes(3, 0), assert_true(waits_for_3()))
-CASE(takeover_is_blocked_by_evicted_voter, follower, peer_votes(3, 5), evict(3, 3, PEER_INCARNATION(3)),
+CASE(takeover_is_blocked_by_evicted_voter, follower, peer_votes(3, 5),
+     evict(3, 3, PEER_INCARNATION(3)), assert_true(waits_for_3()))
+CASE(takeover_is_not_blocked_by_fenced_voter, follower, peer_votes(3, 5),
+     evict(3, 3, PEER_INCARNATION(3)), peer(3)->ext.flags |= QD_EXT_FENCED,
+     assert_false(waits_for_3()))
+CASE(takeover_is_blocked_indefinitely_by_unreadable_slot, follower,
+     m.slot[2].result = QD_SLOT_CORRUPT, cycles(2 * VOTE_EXPIRY_WAIT / INTERVAL),
      assert_true(waits_for_3()))
-CASE(takeover_is_not_blocked_by_fenced_voter, follower, peer_votes(3, 5), evict(3, 3, PEER_INCARNATION(3)),
-     peer(3)->ext.flags |= QD_EXT_FENCED, assert_false(waits_for_3()))
-CASE(takeover_is_blocked_indefinitely_by_unreadable_slot, follower, m.slot[2].result = QD_SLOT_CORRUPT,
-     cycles(2 * VOTE_EXPIRY_WAIT / INTERVAL), assert_true(waits_for_3()))
-CASE(takeover_is_unblocked_when_slot_is_readable_again, follower, m.slot[2].result = QD_SLOT_CORRUPT,
-     cycles(5), m.slot[2].result = QD_SLOT_OK, assert_false(waits_for_3()))
+CASE(takeover_is_unblocked_when_slot_is_readable_again, follower,
+     m.slot[2].result = QD_SLOT_CORRUPT, cycles(5), m.slot[2].result = QD_SLOT_OK,
+     assert_false(waits_for_3()))
 
 TEST(takeover_is_blocked_by_timed_out_voter_for_vote_expiry_wait, follower)
 {
@@ -59,23 +65,26 @@ TEST(takeover_waits_for_longer_of_local_and_advertised_vote_lifetime, follower)
 	heartbeat_ms = m.tick_ms;
 	m.heartbeating &= ~qd_bit(3);
 	cycles(VOTE_EXPIRY_WAIT / INTERVAL - 1);
-	assert_true(voting_mark_blocks_takeover(&m.s, 3, heartbeat_ms + VOTE_EXPIRY_WAIT + 5000 - 1));
-	assert_false(voting_mark_blocks_takeover(&m.s, 3, heartbeat_ms + VOTE_EXPIRY_WAIT + 5000 + 5000 / (2 * TKO) + 2));
+	assert_true(
+		voting_mark_blocks_takeover(&m.s, 3, heartbeat_ms + VOTE_EXPIRY_WAIT + 5000 - 1));
+	assert_false(voting_mark_blocks_takeover(
+		&m.s, 3, heartbeat_ms + VOTE_EXPIRY_WAIT + 5000 + 5000 / (2 * TKO) + 2));
 	peer(3)->ext.vote_lifetime_ms = 1; /* a shorter value does not shorten the wait */
 	m.heartbeating |= qd_bit(3);
 	cycle();
 	assert_true(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms + VOTE_EXPIRY_WAIT - 1));
 }
 
-CASE(takeover_is_blocked_indefinitely_by_voter_with_heartbeats, follower, peer_votes(3, 5), cycles(2 * VOTE_EXPIRY_WAIT / INTERVAL),
-     assert_true(waits_for_3()))
+CASE(takeover_is_blocked_indefinitely_by_voter_with_heartbeats, follower, peer_votes(3, 5),
+     cycles(2 * VOTE_EXPIRY_WAIT / INTERVAL), assert_true(waits_for_3()))
 
 /* The wait for a block that is found at startup begins with that first read. */
 CASE(takeover_wait_for_leftover_voting_mark_starts_at_first_read, fresh, peer_votes(3, 5), cycle(),
      assert_true(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms + VOTE_EXPIRY_WAIT - 1)),
      assert_false(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms + VOTE_EXPIRY_WAIT)))
 CASE(takeover_wait_for_leftover_evicted_voter_starts_at_first_read, fresh, peer_votes(3, 5),
-     evict(3, 3, PEER_INCARNATION(3)), cycle(), assert_true(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms + VOTE_EXPIRY_WAIT - 1)),
+     evict(3, 3, PEER_INCARNATION(3)), cycle(),
+     assert_true(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms + VOTE_EXPIRY_WAIT - 1)),
      assert_false(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms + VOTE_EXPIRY_WAIT)))
 
 TEST(takeover_wait_restarts_with_new_incarnation_of_voter, follower)
@@ -88,10 +97,12 @@ TEST(takeover_wait_restarts_with_new_incarnation_of_voter, follower)
 	assert_false(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms + VOTE_EXPIRY_WAIT));
 }
 
-CASE(takeover_is_blocked_by_slot_that_was_never_read, fresh, assert_true(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms)))
+CASE(takeover_is_blocked_by_slot_that_was_never_read, fresh,
+     assert_true(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms)))
 
 /* The extension is lost, and the voting mark with it. */
-CASE(takeover_is_blocked_by_torn_block, follower, peer(3)->has_ext = false, assert_true(waits_for_3()))
+CASE(takeover_is_blocked_by_torn_block, follower, peer(3)->has_ext = false,
+     assert_true(waits_for_3()))
 CASE(takeover_is_blocked_by_torn_eviction, follower, peer_votes(3, 4), cycle(), evict(3, 1, 0),
      peer(3)->has_ext = false, assert_true(waits_for_3()))
 CASE(takeover_is_not_blocked_by_cman_peer, follower, peer_is_cman(3), assert_false(waits_for_3()))

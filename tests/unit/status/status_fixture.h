@@ -26,7 +26,7 @@
 
 extern char socket_path[64], file_path[64]; /* in work_dir; the file does not exist yet */
 extern struct status *status;
-extern struct status_snapshot snapshot; /* see snapshot_fill() */
+extern struct status_snapshot snapshot;	 /* see snapshot_fill() */
 extern char reply[STATUS_REPLY_MAX + 1]; /* the last reply to client_ask() or ask() */
 
 /*

@@ -85,8 +85,8 @@ TEST(status_request_gets_one_json_object_and_the_connection_closes, setup)
 		"\"uptime_ms\":12345}";
 	json_object *o = request_json("status");
 
-	assert_string_equal(json_object_to_json_string_ext(o, JSON_C_TO_STRING_PLAIN |
-							      JSON_C_TO_STRING_NOSLASHESCAPE),
+	assert_string_equal(json_object_to_json_string_ext(
+				    o, JSON_C_TO_STRING_PLAIN | JSON_C_TO_STRING_NOSLASHESCAPE),
 			    expected);
 	(void)json_object_put(o);
 }
@@ -109,9 +109,10 @@ TEST(status_lists_the_nodes_being_fenced, setup)
 	snapshot_fences();
 	o = request_json("status");
 	assert_true(json_object_object_get_ex(o, "fencing", &fencing));
-	assert_string_equal(json_object_to_json_string_ext(fencing, JSON_C_TO_STRING_PLAIN),
-			    "[{\"node\":2,\"tries\":2,\"by\":\"fence_apc\",\"method\":1,\"device\":2,\"for_ms\":3200},"
-			    "{\"node\":3,\"tries\":3,\"next_ms\":900}]");
+	assert_string_equal(
+		json_object_to_json_string_ext(fencing, JSON_C_TO_STRING_PLAIN),
+		"[{\"node\":2,\"tries\":2,\"by\":\"fence_apc\",\"method\":1,\"device\":2,\"for_ms\":3200},"
+		"{\"node\":3,\"tries\":3,\"next_ms\":900}]");
 	(void)json_object_put(o);
 }
 
@@ -120,13 +121,15 @@ CASE(status_unknown_request_gets_an_error, setup, (void)json_object_put(request_
 
 TEST(status_hostile_texts_stay_valid_json, setup)
 {
-	static const char bad[] = "\xc0\xaf \xed\xa0\x80 \xf5\x80\x80\x80 \xe2\x82 \xff \xf0\x8f\xbf\xbf";
+	static const char bad[] =
+		"\xc0\xaf \xed\xa0\x80 \xf5\x80\x80\x80 \xe2\x82 \xff \xf0\x8f\xbf\xbf";
 	json_object *o, *label;
 
 	for (int i = 1; i < QD_LABEL_LEN; i++)
 		snapshot.label[i - 1] = (char)(i + (i > 60 ? 100 : 0));
 	(void)snprintf(snapshot.cluster, sizeof(snapshot.cluster), "%s", bad);
-	(void)snprintf(snapshot.node_name, sizeof(snapshot.node_name), "gr\xc3\xbc\xc3\x9f \xf0\x9f\x90\x8c");
+	(void)snprintf(snapshot.node_name, sizeof(snapshot.node_name),
+		       "gr\xc3\xbc\xc3\x9f \xf0\x9f\x90\x8c");
 	o = request_json("status");
 	assert_true(json_object_object_get_ex(o, "label", &label));
 	assert_int_equal(json_object_get_string(label)[0], 1);
@@ -161,7 +164,8 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 		LONGEST(s->heuristic[i].program);
 		s->heuristic[i].up = false;
 	}
-	s->master_wins = s->failing.write = s->outage.active = s->outage.possible = s->outage.pair_winner = false;
+	s->master_wins = s->failing.write = s->outage.active = s->outage.possible =
+		s->outage.pair_winner = false;
 	s->maintenance_s = 0;
 	s->fences = s->fences_by_disk = s->pacemaker.action_off = true;
 	s->pacemaker.state = SURVEY_RUNNING;

@@ -135,10 +135,10 @@ TEST(status_file_child_that_hangs_is_killed_at_the_next_close, opened)
 	assert_int_equal(kill(hung, 0), -1);
 }
 
-CASE(status_file_publish_returns_epipe_if_the_writer_was_killed, opened, is(kill(f.pid, SIGKILL), 0),
-     is(waitpid(f.pid, NULL, 0), f.pid), is(status_file_publish(&f, &snapshot), -EPIPE))
-CASE(status_file_writer_survives_sigterm, opened, is(kill(f.pid, SIGTERM), 0),
-     assert_written(1))
+CASE(status_file_publish_returns_epipe_if_the_writer_was_killed, opened,
+     is(kill(f.pid, SIGKILL), 0), is(waitpid(f.pid, NULL, 0), f.pid),
+     is(status_file_publish(&f, &snapshot), -EPIPE))
+CASE(status_file_writer_survives_sigterm, opened, is(kill(f.pid, SIGTERM), 0), assert_written(1))
 
 /* The writer process logs the error, because even checking the path could block the daemon. */
 TEST(status_file_that_cannot_be_written_is_logged, begin)

@@ -14,8 +14,9 @@ static const char *screen(unsigned width, bool color)
 
 	assert_non_null(out);
 	(void)status_json(&snapshot, NOW_MS, reply, sizeof(reply));
-	assert_true(tool_status_show(reply, &(struct screen){ .out = out, .width = width, .color = color },
-			    false) >= 0);
+	assert_true(tool_status_show(reply,
+				     &(struct screen){ .out = out, .width = width, .color = color },
+				     false) >= 0);
 	(void)fclose(out);
 	return shown;
 }
@@ -58,7 +59,8 @@ static void two_nodes(void)
 TEST(status_of_a_healthy_cluster_is_one_screen_without_warnings, setup)
 {
 	two_nodes();
-	assert_string_equal(screen(SCREEN_WIDTH, false), "Cluster rig would survive the next failure.\n"
+	assert_string_equal(screen(SCREEN_WIDTH, false),
+			    "Cluster rig would survive the next failure.\n"
 			    "\n"
 			    "NODE  STATE    DISK  RING    VOTE   SCORE  SINCE\n"
 			    "n1    master   ok    member  yes    1/2    12.0 s\n"
@@ -91,32 +93,38 @@ TEST(status_names_the_member_that_is_not_on_the_disk, setup)
 	snapshot.node[1].state = QD_STATE_NONE;
 	snapshot.visible = 1;
 	assert_shows("would NOT survive");
-	assert_shows("  ! n2 is in corosync's ring, but not on the quorum disk\n    > on n2: systemctl "
-	     "start qdiskd; qdisk-tool status\n");
+	assert_shows(
+		"  ! n2 is in corosync's ring, but not on the quorum disk\n    > on n2: systemctl "
+		"start qdiskd; qdisk-tool status\n");
 	assert_shows("  ! the cluster stops if it now loses n1\n");
 	assert_shows("n1 (master)       n2 STOPS: 1 of 3 votes, 2 are needed\n");
 }
 
 /* The peer has reported its disk failure, although its heartbeat has not timed out yet. */
-CASE(status_names_the_member_that_reports_a_disk_failure, setup, two_nodes(), snapshot.corosync.disk_failed = qd_bit(2),
-     assert_shows("would NOT survive"), assert_shows("n2    running  FAILS "),
-     assert_shows("  ! n2 is in corosync's ring, but not on the quorum disk\n    > on n2: qdisk-tool status\n"))
+CASE(status_names_the_member_that_reports_a_disk_failure, setup, two_nodes(),
+     snapshot.corosync.disk_failed = qd_bit(2), assert_shows("would NOT survive"),
+     assert_shows("n2    running  FAILS "),
+     assert_shows(
+	     "  ! n2 is in corosync's ring, but not on the quorum disk\n    > on n2: qdisk-tool status\n"))
 
 /* Latencies and node states that were read before the disk failed would be misleading. */
 TEST(status_shows_no_stale_data_while_the_disk_fails, setup)
 {
 	all_healthy();
 	snapshot.failing = (struct status_failing){ .error = EIO, .since_ms = NOW_MS - 20000 };
-	assert_shows("  ! the quorum disk fails on this node for 20.0 s: read /dev/qlun: Input/output\n    "
-	     "error\n");
-	assert_shows("Cluster rig cannot be judged here: this node does not see the quorum disk.\n");
+	assert_shows(
+		"  ! the quorum disk fails on this node for 20.0 s: read /dev/qlun: Input/output\n    "
+		"error\n");
+	assert_shows(
+		"Cluster rig cannot be judged here: this node does not see the quorum disk.\n");
 	assert_shows("n1    master  FAILS  ");
 	assert_shows("n2    ?       ?      ");
 	assert_does_not_show("IF THIS FAILS");
 	snapshot.failing.error = EBADE; /* strerror() would give "Invalid exchange" */
 	assert_shows("reserved by another host\n    > sg_persist --in --read-reservation");
 	snapshot.failing.error = ESTALE; /* a blank disk under the old name */
-	assert_shows("it has\n    another label than the cluster's, and nothing is written to it\n    > mkqdisk -L");
+	assert_shows(
+		"it has\n    another label than the cluster's, and nothing is written to it\n    > mkqdisk -L");
 	snapshot.failing.error = 0;
 	snapshot.io_since_ms = NOW_MS - 1000;
 	assert_shows("  ! the quorum disk has not answered this node for 1.0 s: /dev/qlun\n");
@@ -124,26 +132,33 @@ TEST(status_shows_no_stale_data_while_the_disk_fails, setup)
 }
 
 CASE(status_reports_a_lost_storage_path, setup, all_healthy(),
-     (void)snprintf(snapshot.paths, sizeof(snapshot.paths), "/dev/qlun has only 1 of 2 paths; remedy: multipath -ll"),
+     (void)snprintf(snapshot.paths, sizeof(snapshot.paths),
+		    "/dev/qlun has only 1 of 2 paths; remedy: multipath -ll"),
      assert_shows("  ! /dev/qlun has only 1 of 2 paths\n    > multipath -ll\n"))
 CASE(lost_path_is_reported_when_message_has_no_remedy, setup, all_healthy(),
-     (void)snprintf(snapshot.paths, sizeof(snapshot.paths), "any text"), assert_shows("  ! any text\n"))
+     (void)snprintf(snapshot.paths, sizeof(snapshot.paths), "any text"),
+     assert_shows("  ! any text\n"))
 CASE(status_gives_the_remedy_when_fencing_fails, setup, snapshot_fences(),
-     assert_shows("  ! n3 is dead, and no fencing has worked yet: its services wait\n    > if it is off "
-	  "for certain: qdisk-tool fence-ack n3\n"))
+     assert_shows(
+	     "  ! n3 is dead, and no fencing has worked yet: its services wait\n    > if it is off "
+	     "for certain: qdisk-tool fence-ack n3\n"))
 /* Node 3 was the last node to fail, but it has since been removed from the cluster. */
-CASE(status_omits_the_fencing_failure_of_a_removed_node, setup, two_nodes(), snapshot.fence_node = 3,
-     snapshot.fence_result = QD_FENCE_UNDEFINED, assert_does_not_show("nothing can fence"), snapshot.node_count = 3,
+CASE(status_omits_the_fencing_failure_of_a_removed_node, setup, two_nodes(),
+     snapshot.fence_node = 3, snapshot.fence_result = QD_FENCE_UNDEFINED,
+     assert_does_not_show("nothing can fence"), snapshot.node_count = 3,
      assert_shows("nothing can fence n3"))
 CASE(status_reports_a_failing_fence_device, setup,
-     (void)snprintf(snapshot.node[2].device, STATUS_REASON_LEN, "pdu (fence_apc) FAILS, error: no route"),
-     assert_shows("  ! a fence device of n3 fails: pdu (fence_apc) FAILS, error: no route\n    > mend it; "
-	  "qdisk-tool fence --test\n"))
+     (void)snprintf(snapshot.node[2].device, STATUS_REASON_LEN,
+		    "pdu (fence_apc) FAILS, error: no route"),
+     assert_shows(
+	     "  ! a fence device of n3 fails: pdu (fence_apc) FAILS, error: no route\n    > mend it; "
+	     "qdisk-tool fence --test\n"))
 
 TEST(status_reports_loss_of_quorum_first, setup)
 {
 	snapshot.corosync.quorate = false;
-	assert_memory_equal(screen(SCREEN_WIDTH, false), "Cluster rig HAS NO QUORUM on this node.\n"
+	assert_memory_equal(screen(SCREEN_WIDTH, false),
+			    "Cluster rig HAS NO QUORUM on this node.\n"
 			    "  ! this node has no quorum: 4 of 5 votes, 3 are needed\n",
 			    90);
 	assert_does_not_show("IF THIS FAILS");
@@ -196,13 +211,17 @@ TEST(status_shows_the_duration_and_the_risks_of_a_disk_outage, setup)
 	two_nodes();
 	snapshot.master = 0;
 	snapshot.corosync.disk_failed = 3;
-	snapshot.outage = (struct status_outage){ .active = true, .pair_winner = true, .since_ms = NOW_MS - 20000 };
+	snapshot.outage = (struct status_outage){ .active = true,
+						  .pair_winner = true,
+						  .since_ms = NOW_MS - 20000 };
 	assert_shows("would survive the next failure");
 	assert_shows("has been away for 20.0 s; the cluster goes on without it");
 	assert_shows("network           n1 keeps quorum with 2 of 3 votes, n2 stops");
-	assert_shows("n1                n2 keeps quorum with 2 of 3 votes, after a pause to fence it");
+	assert_shows(
+		"n1                n2 keeps quorum with 2 of 3 votes, after a pause to fence it");
 	snapshot.outage.pair_winner = false;
-	assert_shows("n2                n1 keeps quorum with 2 of 3 votes, after a pause to fence it");
+	assert_shows(
+		"n2                n1 keeps quorum with 2 of 3 votes, after a pause to fence it");
 	snapshot.node[0].votes = 2;
 	snapshot.corosync.quorum = 1; /* either node now has quorum by itself */
 	assert_shows("n1                n2 keeps quorum with 1 of 3 votes\n");

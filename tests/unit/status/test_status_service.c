@@ -65,7 +65,8 @@ static void tools_agree(const char *verdict, bool safe)
 		plugin_evaluate(reply, &(struct plugin_limits){ 0 }, line, sizeof(line));
 
 	assert_non_null(out);
-	assert_true(tool_status_show(reply, &(struct screen){ .out = out, .width = 200 }, false) >= 0);
+	assert_true(tool_status_show(reply, &(struct screen){ .out = out, .width = 200 }, false) >=
+		    0);
 	metrics_print(reply, out);
 	(void)fclose(out);
 	has(text, verdict);
@@ -156,8 +157,9 @@ TEST(node_with_a_failing_device_is_the_worst_loss, trio)
 	has(reply, "\"loss\": \"node\", \"survives\": false, \"node\": 3,");
 }
 
-CASE(own_device_counts_if_a_peer_finds_it_failing, pair, snapshot.node[1].finds_device_failing = true,
-     expect(FAILS, "node disk "), has(reply, "a fence device of n1 fails"))
+CASE(own_device_counts_if_a_peer_finds_it_failing, pair,
+     snapshot.node[1].finds_device_failing = true, expect(FAILS, "node disk "),
+     has(reply, "a fence device of n1 fails"))
 
 CASE(device_that_has_failed_in_pacemaker_counts, pair, cluster->device_failed = N1,
      expect(FAILS, "node disk "))

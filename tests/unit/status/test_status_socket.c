@@ -93,10 +93,8 @@ TEST(status_root_is_privileged_only_on_the_control_socket, setup)
 TEST(status_redacted_command_keeps_only_a_plain_program_name)
 {
 	static const char *const rows[][2] = {
-		{ "/usr/bin/true", "/usr/bin/true" },
-		{ "snmpget -c secret switch", "snmpget ..." },
-		{ "TOKEN=secret probe", "..." },
-		{ "probe<<<secret", "..." },
+		{ "/usr/bin/true", "/usr/bin/true" }, { "snmpget -c secret switch", "snmpget ..." },
+		{ "TOKEN=secret probe", "..." },      { "probe<<<secret", "..." },
 		{ " probe secret", "..." },
 	};
 	char command[QD_PROGRAM_LEN];
@@ -143,7 +141,7 @@ TEST(status_server_disconnects_new_clients_when_out_of_descriptors, setup)
 	assert_int_equal(getrlimit(RLIMIT_NOFILE, &old), 0);
 	none = (struct rlimit){ .rlim_cur = (rlim_t)fd, .rlim_max = old.rlim_max };
 	assert_int_equal(setrlimit(RLIMIT_NOFILE, &none), 0);
-	serve();	/* asserts that nothing is left readable */
+	serve(); /* asserts that nothing is left readable */
 	assert_int_equal(setrlimit(RLIMIT_NOFILE, &old), 0);
 	assert_int_equal(recv(fd, reply, sizeof(reply), MSG_DONTWAIT), 0);
 	(void)close(fd);

@@ -27,7 +27,8 @@ static char *shown(const char *json, int *ret_code)
 	FILE *out = open_memstream(&text, &size);
 
 	assert_non_null(out);
-	*ret_code = tool_status_show(json, &(struct screen){ .out = out, .width = SCREEN_WIDTH }, true);
+	*ret_code =
+		tool_status_show(json, &(struct screen){ .out = out, .width = SCREEN_WIDTH }, true);
 	(void)fclose(out);
 	return text;
 }
@@ -75,8 +76,9 @@ TEST(tool_queries_the_daemon_and_displays_the_whole_reply, setup)
 TEST(tool_shows_fencing_operations_and_their_agents, setup)
 {
 	snapshot_fences();
-	assert_shows("\nfencing:            node 2, tries 2, by fence_apc, method 1, device 2, for 3200 ms\n"
-	     "fencing:            node 3, tries 3, next 900 ms\n");
+	assert_shows(
+		"\nfencing:            node 2, tries 2, by fence_apc, method 1, device 2, for 3200 ms\n"
+		"fencing:            node 3, tries 3, next 900 ms\n");
 }
 
 TEST(tool_shows_what_waits_for_a_restart, setup)
@@ -84,9 +86,11 @@ TEST(tool_shows_what_waits_for_a_restart, setup)
 	assert_shows("\nrestart:            none\n");
 	memcpy(snapshot.restart, "label", 6);
 	snapshot.restart_awaits = 6;
-	assert_shows("! a new configuration (label) waits for n2 n3\n    > the new file there, and systemctl reload qdiskd\n");
+	assert_shows(
+		"! a new configuration (label) waits for n2 n3\n    > the new file there, and systemctl reload qdiskd\n");
 	snapshot.restart_awaits = 0;
-	assert_shows("! a new configuration (label) waits for a quorum of node votes\n    > start the missing nodes\n");
+	assert_shows(
+		"! a new configuration (label) waits for a quorum of node votes\n    > start the missing nodes\n");
 }
 
 CASE(tool_shows_a_rejected_configuration, setup, memcpy(snapshot.reject_reason, "tko=\"0\"", 8),
@@ -108,14 +112,17 @@ TEST(tool_reports_that_an_older_daemon_gives_no_verdict, setup)
 	int code;
 
 	(void)status_json(&snapshot, NOW_MS, reply, sizeof(reply));
-	for (const char *const *name = (const char *const[]){ "\"problems\"", "\"verdict\"", NULL }; *name; name++) {
+	for (const char *const *name = (const char *const[]){ "\"problems\"", "\"verdict\"", NULL };
+	     *name; name++) {
 		at = strstr(reply, *name);
 		assert_non_null(at);
 		at[1] = 'x';
 	}
 	text = shown(reply, &code);
 	assert_int_equal(code, TOOL_OK);
-	assert_memory_equal(text, "Cluster rig cannot be judged here.\n  ! the qdiskd that runs is an older one", 75);
+	assert_memory_equal(
+		text,
+		"Cluster rig cannot be judged here.\n  ! the qdiskd that runs is an older one", 75);
 	free(text);
 }
 
@@ -143,11 +150,13 @@ TEST(tool_shows_an_expired_vote, setup)
 {
 	snapshot.vote = QD_VOTE_UNCHANGED;
 	snapshot.cast_ms = NOW_MS - 1400;
-	assert_shows("vote:               stands, votes 2, why the master counts on me, expired no");
+	assert_shows(
+		"vote:               stands, votes 2, why the master counts on me, expired no");
 	snapshot.cast_ms--;
 	assert_shows("! the quorum disk's vote has expired here: the master counts on me\n");
 	snapshot.vote = QD_VOTE_WITHDRAWN;
-	assert_shows("vote:               withdrawn, votes 2, why the master counts on me, expired no");
+	assert_shows(
+		"vote:               withdrawn, votes 2, why the master counts on me, expired no");
 }
 
 TEST(tool_replaces_control_characters_in_texts, setup)
@@ -155,7 +164,9 @@ TEST(tool_replaces_control_characters_in_texts, setup)
 	int code;
 	char *text;
 
-	(void)snprintf(snapshot.label, sizeof(snapshot.label), "a\033[2Jb\xc2\x9b" "c\x7f");
+	(void)snprintf(snapshot.label, sizeof(snapshot.label),
+		       "a\033[2Jb\xc2\x9b"
+		       "c\x7f");
 	(void)status_json(&snapshot, NOW_MS, reply, sizeof(reply));
 	text = shown(reply, &code);
 	assert_null(strchr(text, '\033'));
@@ -165,7 +176,8 @@ TEST(tool_replaces_control_characters_in_texts, setup)
 
 TEST(tool_query_returns_enoent_without_a_daemon, setup)
 {
-	assert_int_equal(tool_ask("/no/such/socket", "status", 1000, reply, sizeof(reply)), -ENOENT);
+	assert_int_equal(tool_ask("/no/such/socket", "status", 1000, reply, sizeof(reply)),
+			 -ENOENT);
 	status_close(status);
 	setup();
 	assert_int_equal(tool_ask(file_path, "status", 1000, reply, sizeof(reply)), -ENOENT);

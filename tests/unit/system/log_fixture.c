@@ -11,8 +11,11 @@ int syslogd;
 
 struct qd_log_config config_default(void)
 {
-	struct qd_log_config c = { .to_syslog = true, .to_logfile = true, .facility = "local4",
-				   .priority = "info", .logfile_priority = "info" };
+	struct qd_log_config c = { .to_syslog = true,
+				   .to_logfile = true,
+				   .facility = "local4",
+				   .priority = "info",
+				   .logfile_priority = "info" };
 
 	(void)snprintf(c.logfile, sizeof(c.logfile), "%s", file_path);
 	return c;
@@ -20,7 +23,8 @@ struct qd_log_config config_default(void)
 
 void init(bool foreground, bool debug)
 {
-	const struct log_options options = { .foreground = foreground, .debug = debug,
+	const struct log_options options = { .foreground = foreground,
+					     .debug = debug,
 					     .syslog_path = syslog_path,
 					     .journal_path = journal_path,
 					     .blackbox_path = blackbox_path };

@@ -55,8 +55,9 @@ TEST(log_event_has_fields_in_the_journal, log_setup)
 	log_event(LOG_WARNING, "node-fenced", "n2", "fence node 2 success\nPRIORITY=0");
 	n = recv(journal, text, sizeof(text) - 1, 0);
 	text[n > 0 ? n : 0] = '\0';
-	assert_like(text, "^PRIORITY=4\nSYSLOG_FACILITY=20\nSYSLOG_IDENTIFIER=qdiskd\nSYSLOG_PID=[0-9]+\n"
-			  "QDISK_EVENT=node-fenced\nQDISK_NODE=n2\nMESSAGE=fence node 2 success\n$");
+	assert_like(text,
+		    "^PRIORITY=4\nSYSLOG_FACILITY=20\nSYSLOG_IDENTIFIER=qdiskd\nSYSLOG_PID=[0-9]+\n"
+		    "QDISK_EVENT=node-fenced\nQDISK_NODE=n2\nMESSAGE=fence node 2 success\n$");
 	log_line(LOG_WARNING, "no event");
 	assert_true(recv(journal, text, sizeof(text), 0) < 0);
 	assert_like(syslog_text(), "no event$"); /* the event was not also sent to syslog */
@@ -120,7 +121,8 @@ TEST(log_file_open_failure_is_reported_and_retried, log_setup)
 	(void)snprintf(c.logfile, sizeof(c.logfile), "%s/deep/x.log", dir);
 	init(false, false);
 	assert_int_equal(log_apply(&c), 0);
-	assert_like(syslog_await(), "^<164>.* log file .*/log/deep/x.log: No such file or directory$");
+	assert_like(syslog_await(),
+		    "^<164>.* log file .*/log/deep/x.log: No such file or directory$");
 	log_line(LOG_INFO, "still said");
 	has(syslog_text(), "still said");
 	(void)snprintf(c.logfile, sizeof(c.logfile), "%s", file_path);
@@ -144,8 +146,8 @@ TEST(legacy_14_debug_can_be_toggled_on_and_off, log_running)
 	assert_like(file_text("end"), "^[^\n]* two\n[^\n]* end\n$");
 }
 
-CASE(legacy_15_debug_option_survives_reloads, log_setup, init(false, true), apply(),
-     apply(), log_line(LOG_DEBUG, "lasting"), (void)file_text("lasting"))
+CASE(legacy_15_debug_option_survives_reloads, log_setup, init(false, true), apply(), apply(),
+     log_line(LOG_DEBUG, "lasting"), (void)file_text("lasting"))
 CASE(log_debug_without_a_file_goes_to_syslog, log_setup, init(false, true),
      log_line(LOG_DEBUG, "no file yet"), has(syslog_text(), "no file yet"), apply(),
      log_line(LOG_DEBUG, "now there is one"), (void)file_text("now there is one"),
@@ -171,12 +173,14 @@ static unsigned lines_kept(unsigned count)
 	char command[128], text[32] = "";
 	FILE *f;
 
-	(void)snprintf(command, sizeof(command), "cat %s* | grep -o 'line [0-9]*' | sort -u | wc -l", file_path);
+	(void)snprintf(command, sizeof(command),
+		       "cat %s* | grep -o 'line [0-9]*' | sort -u | wc -l", file_path);
 	f = popen(command, "r");
 	assert_non_null(f);
 	assert_non_null(fgets(text, sizeof(text), f));
 	assert_int_equal(pclose(f), 0);
-	return (unsigned)strtoul(text, NULL, 10) < count ? (unsigned)strtoul(text, NULL, 10) : count;
+	return (unsigned)strtoul(text, NULL, 10) < count ? (unsigned)strtoul(text, NULL, 10)
+							 : count;
 }
 
 /*
@@ -188,7 +192,8 @@ static void line_wait(unsigned number)
 {
 	char command[192];
 
-	(void)snprintf(command, sizeof(command), "zcat -f %s* 2>/dev/null | grep -qw 'line %u'", file_path, number);
+	(void)snprintf(command, sizeof(command), "zcat -f %s* 2>/dev/null | grep -qw 'line %u'",
+		       file_path, number);
 	for (int i = 0; i < 300 && system(command) != 0; i++)
 		(void)usleep(100000);
 }
@@ -201,11 +206,13 @@ TEST(packaged_logrotate_configuration_loses_no_line, log_running)
 
 	if (access("/usr/sbin/logrotate", X_OK) != 0)
 		skip();
-	(void)snprintf(command, sizeof(command),
-		       "cd %s && sed 's|/var/log/cluster/qdiskd.log|%s|; s/^.rotate .*/rotate 99/' "
-		       TESTS "/../qdiskd/packages/qdisk.logrotate >conf && chmod 644 conf && "
-		       "for i in 1 2 3 4 5 6 7 8 9; do /usr/sbin/logrotate -f -s state conf || exit; "
-		       "until [ -e %s ]; do sleep 0.01; done; done", work_dir, file_path, file_path);
+	(void)snprintf(
+		command, sizeof(command),
+		"cd %s && sed 's|/var/log/cluster/qdiskd.log|%s|; s/^.rotate .*/rotate 99/' " TESTS
+		"/../qdiskd/packages/qdisk.logrotate >conf && chmod 644 conf && "
+		"for i in 1 2 3 4 5 6 7 8 9; do /usr/sbin/logrotate -f -s state conf || exit; "
+		"until [ -e %s ]; do sleep 0.01; done; done",
+		work_dir, file_path, file_path);
 	for (int round = 0; round < 5; round++) {
 		pid_t pid = fork();
 
@@ -218,13 +225,14 @@ TEST(packaged_logrotate_configuration_loses_no_line, log_running)
 		}
 	}
 	log_line(LOG_INFO, "the last one");
-	(void)file_text("the last one");	/* in the new file */
+	(void)file_text("the last one"); /* in the new file */
 	(void)snprintf(command, sizeof(command), "gunzip %s.*.gz", file_path);
 	(void)snprintf(rotated, sizeof(rotated), "%s.1", file_path);
 	assert_int_equal(access(rotated, F_OK), 0);
 	assert_int_equal(system(command), 0);
 	assert_int_equal(lines_kept(count), count);
-	(void)snprintf(command, sizeof(command), "rm -f %s.* %s/conf %s/state", file_path, work_dir, work_dir);
+	(void)snprintf(command, sizeof(command), "rm -f %s.* %s/conf %s/state", file_path, work_dir,
+		       work_dir);
 	assert_int_equal(system(command), 0);
 }
 

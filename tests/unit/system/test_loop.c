@@ -61,7 +61,8 @@ static void begin(void)
 	assert_true(write(first[1], "x", 1) == 1 && write(second[1], "x", 1) == 1);
 }
 
-CASE(loop_runs_urgent_callbacks_first, begin, is(loop_add(&loop, first[0], LOOP_LAST, stop_later, "n"), 0),
+CASE(loop_runs_urgent_callbacks_first, begin,
+     is(loop_add(&loop, first[0], LOOP_LAST, stop_later, "n"), 0),
      is(loop_add(&loop, second[0], LOOP_FIRST, byte_read, "u"), 0), loop_run(&loop),
      assert_string_equal(called, "un."))
 
@@ -74,7 +75,8 @@ TEST(loop_skips_callback_removed_in_same_iteration, begin)
 	assert_int_equal(loop_add(&loop, second[0], LOOP_LAST, byte_read, "n"), 0);
 }
 
-CASE(loop_runs_no_callback_after_stop, begin, is(loop_add(&loop, first[0], LOOP_FIRST, stop, NULL), 0),
+CASE(loop_runs_no_callback_after_stop, begin,
+     is(loop_add(&loop, first[0], LOOP_FIRST, stop, NULL), 0),
      is(loop_add(&loop, second[0], LOOP_FIRST, stop, NULL), 0), loop_run(&loop),
      assert_string_equal(called, "."))
 

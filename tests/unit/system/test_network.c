@@ -7,13 +7,15 @@
 #include "../test.h"
 
 #define IPV6_ANY "00000000000000000000000000000000"
-#define IPV6_DEFAULT(gateway, metric) IPV6_ANY " 00 " IPV6_ANY " 00 " gateway " " metric " 1 0 3 eth1\n"
+#define IPV6_DEFAULT(gateway, metric) \
+	IPV6_ANY " 00 " IPV6_ANY " 00 " gateway " " metric " 1 0 3 eth1\n"
 
 /* Return the default gateway in these routing tables, or "" if there is none. */
 static const char *gateway_in(char *ipv4_text, char *ipv6_text)
 {
 	static char gateway[NETWORK_GATEWAY_LEN];
-	FILE *ipv4 = fmemopen(ipv4_text, strlen(ipv4_text), "r"), *ipv6 = fmemopen(ipv6_text, strlen(ipv6_text), "r");
+	FILE *ipv4 = fmemopen(ipv4_text, strlen(ipv4_text), "r"),
+	     *ipv6 = fmemopen(ipv6_text, strlen(ipv6_text), "r");
 	const bool found = network_gateway_read(ipv4, ipv6, gateway);
 
 	is(fclose(ipv4), 0);
@@ -47,7 +49,8 @@ TEST(ipv6_gateway_is_used_without_an_ipv4_one)
 
 static int carrier_of(const char *text)
 {
-	const struct sockaddr_in ipv4 = { .sin_family = AF_INET, .sin_addr.s_addr = inet_addr(text) };
+	const struct sockaddr_in ipv4 = { .sin_family = AF_INET,
+					  .sin_addr.s_addr = inet_addr(text) };
 	struct sockaddr_storage address = { .ss_family = AF_UNSPEC };
 
 	memcpy(&address, &ipv4, sizeof(ipv4));

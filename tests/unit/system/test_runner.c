@@ -26,7 +26,10 @@ CASE(runner_finds_program_in_path_and_reports_its_status, setup, command.agent =
      (void)command_run(RUNNER_ANY), is(seen.last.end, RUNNER_EXITED), is(seen.last.code, 0),
      has(seen.output, "uid="))
 
-static int start(uint32_t slot) { return runner_start(&runner, slot, &command, now_ms()); }
+static int start(uint32_t slot)
+{
+	return runner_start(&runner, slot, &command, now_ms());
+}
 
 TEST(runner_rejects_invalid_command, setup)
 {

@@ -37,10 +37,13 @@ TEST(legacy_29_timed_out_command_is_killed_with_its_group, setup)
 	char shell[512];
 	uint64_t start_ms = now_ms();
 
-	(void)snprintf(shell, sizeof(shell), "trap '' TERM INT HUP; cd %s; echo $$ >group; "
-		       "for i in 1 2 3; do (trap '' TERM; sh -c 'echo $$ >>group; sleep 60'; :) & done; "
-		       "wait", work_dir);
-	shell_run(shell, NULL, 2000);	/* a busy machine needs a second to start them all */
+	(void)snprintf(
+		shell, sizeof(shell),
+		"trap '' TERM INT HUP; cd %s; echo $$ >group; "
+		"for i in 1 2 3; do (trap '' TERM; sh -c 'echo $$ >>group; sleep 60'; :) & done; "
+		"wait",
+		work_dir);
+	shell_run(shell, NULL, 2000); /* a busy machine needs a second to start them all */
 	assert_int_equal(seen.last.end, RUNNER_TIMED_OUT);
 	assert_in_range(seen.last.took_ms, 2000, 20000);
 	assert_true(now_ms() - start_ms < 30000); /* well below the 60 s that they sleep */
@@ -53,7 +56,8 @@ TEST(runner_setsid_child_of_a_timed_out_command_is_killed, setup)
 
 	(void)snprintf(shell, sizeof(shell),
 		       "cd %s; setsid sh -c 'echo $$ >>away; (setsid sh -c \"echo \\$\\$ >>away; "
-		       "sleep 60\") & sleep 60' & sleep 60", work_dir);
+		       "sleep 60\") & sleep 60' & sleep 60",
+		       work_dir);
 	shell_run(shell, NULL, 2000); /* a busy machine needs time to start them all */
 	assert_int_equal(seen.last.end, RUNNER_TIMED_OUT);
 	assert_gone("away", 2);
@@ -63,9 +67,11 @@ TEST(runner_kills_processes_left_behind_by_a_command, setup)
 {
 	char shell[512];
 
-	(void)snprintf(shell, sizeof(shell), "cd %s; sh -c 'echo $$ >>left; exec sleep 60' & "
+	(void)snprintf(shell, sizeof(shell),
+		       "cd %s; sh -c 'echo $$ >>left; exec sleep 60' & "
 		       "setsid -f sh -c 'echo $$ >>left; exec sleep 60'; "
-		       "until [ \"$(wc -l <left)\" = 2 ]; do :; done", work_dir);
+		       "until [ \"$(wc -l <left)\" = 2 ]; do :; done",
+		       work_dir);
 	shell_run(shell, NULL, 5000);
 	assert_int_equal(seen.last.end, RUNNER_EXITED);
 	assert_int_equal(seen.last.code, 0);
@@ -103,7 +109,7 @@ TEST(runner_environment_is_clean, setup)
 
 TEST(runner_descriptors_of_the_daemon_are_not_inherited, setup)
 {
-	int fd = open("/dev/null", O_RDONLY);	/* NOLINT: without O_CLOEXEC on purpose */
+	int fd = open("/dev/null", O_RDONLY); /* NOLINT: without O_CLOEXEC on purpose */
 
 	shell_run("ls /proc/$$/fd; :", NULL, 5000);
 	assert_string_equal(seen.output, "0\n1\n2\n");
@@ -148,7 +154,7 @@ TEST(runner_scheduling_is_normal_without_reset_on_fork, setup)
 		skip();
 	shell_run("cut -d' ' -f18,19,41 /proc/self/stat", NULL, 5000);
 	assert_int_equal(sched_setscheduler(0, SCHED_OTHER, &other), 0);
-	assert_string_equal(seen.output, "20 0 0\n");	/* priority, nice, policy */
+	assert_string_equal(seen.output, "20 0 0\n"); /* priority, nice, policy */
 }
 
 TEST(runner_kills_canceled_command_without_callback, setup)
@@ -157,7 +163,8 @@ TEST(runner_kills_canceled_command_without_callback, setup)
 
 	command.shell = shell;
 	command.deadline_ms = 60000;
-	(void)snprintf(shell, sizeof(shell), "cd %s; echo $$ >new; mv new cancelled; sleep 60", work_dir);
+	(void)snprintf(shell, sizeof(shell), "cd %s; echo $$ >new; mv new cancelled; sleep 60",
+		       work_dir);
 	(void)snprintf(path, sizeof(path), "%s/cancelled", work_dir);
 	assert_int_equal(runner_start(&runner, 2, &command, now_ms()), 2);
 	for (int i = 0; i < 500 && access(path, F_OK) < 0; i++)
