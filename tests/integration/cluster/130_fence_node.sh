@@ -57,7 +57,8 @@ method() { echo "<method name='$1'>${*:2}</method>"; }
 fence_node_fails_without_corosync() {
 	nodes_are "" ""
 	fence_node n2
-	[ $code = 1 ] && output_is "cannot connect to cman"
+	[ $code = 1 ]
+	output_is "cannot connect to cman"
 	corosync_start 1
 }
 
@@ -68,15 +69,18 @@ fence_node_reports_undefined_without_methods() {
 	output_is "fence n2 dev 0.0 agent none result: error no method
 fence n2 undefined"
 	fence_node n9
-	[ $code = 2 ] && output_is "fence n9 undefined"
+	[ $code = 2 ]
+	output_is "fence n9 undefined"
 	fence_node -U
-	[ $code = 2 ] && output_is "unfence n1 undefined"
+	[ $code = 2 ]
+	output_is "unfence n1 undefined"
 }
 
 method_works() {
 	nodes_are "" "<fence>$(method a "<device name='told' port='7'/>")</fence>"
 	fence_node n2
-	[ $code = 0 ] && output_is "fence n2 success"
+	[ $code = 0 ]
+	output_is "fence n2 success"
 	[ "$(told)" = "port=7 nodename=n2 passwd=s3cret login=root " ]
 	fence_node -v n2
 	output_is "fence n2 dev 0.0 agent fence_told result: success
@@ -124,10 +128,12 @@ unfencing_tries_all_devices() {
 	nodes_are "<unfence><device name='told' do='fail' action='on'/><device name='told' action='on'/></unfence>" \
 		"<unfence><device name='told' action='on'/></unfence>"
 	fence_node -U
-	[ $code = 1 ] && output_is "unfence n1 failed"
+	[ $code = 1 ]
+	output_is "unfence n1 failed"
 	[ "$(told | wc -l)" = 2 ]
 	fence_node -U n2
-	[ $code = 0 ] && output_is "unfence n2 success"
+	[ $code = 0 ]
+	output_is "unfence n2 success"
 }
 
 # Pacemaker has a device with the same agent and would unfence the node itself. An explicit

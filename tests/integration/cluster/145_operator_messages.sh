@@ -81,7 +81,8 @@ waiting_startup_logs_its_maximum_wait() {
 	await $RIG_MASTER_S log_contains "$back" "bid for master waits for up to"
 	ms=$(sed -n "s/.*bid for master waits for up to \([0-9]*\) ms: node $last .*/\1/p" "$RIG_ST/n$back/qdiskd.out" | tail -n 1)
 	diag "$ms ms"
-	[ "$ms" -gt 0 ] && [ "$ms" -le $((CONF_VOTE_EXPIRY_MS + 45000)) ]
+	[ "$ms" -gt 0 ]
+	[ "$ms" -le $((CONF_VOTE_EXPIRY_MS + 45000)) ]
 	await "$RIG_VOTE_EXPIRY_S" typed "$back" "bid for master waits for up to"
 	await $RIG_MASTER_S status_is "$back" .corosync.quorate true
 	cluster_restore

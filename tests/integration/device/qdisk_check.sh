@@ -224,7 +224,7 @@ agent_finds() {
 	local agent=$4
 	conf "$dev"
 	if [ "$2" = none ]; then finds "$1" no-watchdog; else finds "$1" "$2" no-watchdog; fi || return 1
-	! grep -q s3cret "$tmp/out" "$tmp/err" || because "a password is shown"
+	! grep -q s3cret "$tmp/out" "$tmp/err" || because "a password is shown" || return 1
 	[ "$2" = none ] || jq -r '.findings[].text' "$tmp/out" | grep -qF -- "$3" || because "it does not say $3"
 }
 device_and_method() { agent_finds 0 agent-attribute "$tmp/conf:4: node n1, method 1, device d: fence_ignorant does not know the attribute passwd of <fencedevice>" fence_ignorant && told_once; }
@@ -274,7 +274,7 @@ hanging() {
 		"$1" "$0/conf"
 		[ -s /run/hanging ]
 		! kill -0 "$(cat /run/hanging)" 2> /dev/null' "$tmp" "$BUILD/qdisk-agents" > "$tmp/out" ||
-		because "exit status $?, or it lives on"
+		because "exit status $?, or it lives on" || return 1
 	grep -qF "fence_hanging -o metadata has not ended within 10 s" "$tmp/out"
 }
 
@@ -335,7 +335,7 @@ on_the_day() {
 		: > "$0/etc/hosts"
 		chmod 644 "$0/etc/qdisk/agents.env"
 		"$@"
-		! grep -q https_proxy "$0/env"
+		if grep -q https_proxy "$0/env"; then exit 1; fi
 		[ "$(grep ^ip= "$0/given" | tail -n 1)" = ip=192.0.2.7 ]
 		rm -r /var/lib/qdisk
 		echo 1 > "$0/status"

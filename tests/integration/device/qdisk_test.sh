@@ -213,7 +213,7 @@ terminal() {
 	NO_COLOR=1 TERM=xterm DEV=$dev TOOL=$BUILD/qdisk-tool timeout 60 script -qec \
 		'stty cols 20; "$TOOL" test "$DEV" --seconds 5 > "'"$tmp"'/stdout"' "$tmp/typescript" > /dev/null || return 1
 	grep -q $'\r[0-9]* of 5 s' "$tmp/typescript" || because "no progress: $(head -c 200 "$tmp/typescript")" || return 1
-	! grep -q $'\033' "$tmp/typescript" || because "colours"
+	! grep -q $'\033' "$tmp/typescript" || because "colours" || return 1
 	! grep -q ' of 5 s, ' "$tmp/stdout"
 }
 
