@@ -191,11 +191,13 @@ bench-cycle: all $(helpers) $T/sim
 
 # ---- Lint: two compilers with warnings as errors, static analyzers, sanitizers ----
 
-.PHONY: lint lint-run lint-c lint-text lint-sanitize
+.PHONY: lint lint-run lint-format lint-c lint-text lint-sanitize
 lint:
 	$(Q)tests/lib/tools/packages.sh --lint
 	$(Q)$(MAKE) --no-print-directory lint-run
-lint-run: lint-c lint-text lint-sanitize
+lint-run: lint-format lint-c lint-text lint-sanitize
+lint-format:
+	$(Q)find include qdiskd mkqdisk cman-shim tests -name '*.[ch]' | xargs -P $(cores) -n 80 clang-format --dry-run -Werror
 c_files = $(archive_src) $(libcman_src) $(foreach p,$(programs),$($p_main))
 lint-c:
 	$(Q)$(MAKE) --no-print-directory -j $(cores) B=build/gcc CC=gcc WERROR=1 tests >/dev/null
@@ -297,7 +299,7 @@ help:
 	@echo 'bench          beside two_node, qnetd, sbd and fencing alone: failover, splits, lives lost, cost; 45 minutes'
 	@echo 'bench-full     the same with every cell, five rounds; goes on where it was interrupted'
 	@echo 'bench-cycle    cost of a cycle: I/O, system calls, allocations, instructions'
-	@echo 'lint           warnings, analysers, sanitizers, shell and man pages'
+	@echo 'lint           format, warnings, analysers, sanitizers, shell and man pages'
 	@echo 'html           the manual for a browser, in build/html'
 	@echo 'install        DESTDIR= prefix= sbindir= libdir= ... are respected'
 	@echo 'deb            packages for this release of Debian or Ubuntu, in build/deb'

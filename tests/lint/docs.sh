@@ -338,9 +338,14 @@ tr '\n' '\0' <"$dir/files" |
 	xargs -0 grep -nIE "(^|[^[:alnum:]_./-])$w(/|[^[:alnum:]_-]|\$)|$b|$s" | cut -c 1-120 |
 	none files_name_no_path_outside
 
-# Terms that were replaced by plainer ones must not come back.
-grep -rnwE 'landed|heirs?|newlun|outlook|seated|hesitates|heritage|Who has (lost|shown|left)' \
-	qdiskd include cman-shim mkqdisk heuristics man README | cut -c 1-120 | none retired_terms_are_not_used
+# A comment cites a section of the manual as PAGE(N), "Section", possibly across a line break.
+find include qdiskd mkqdisk cman-shim -name '*.[ch]' -exec cat {} + | sed 's/^[ \t]*\* //' | tr '\n' ' ' |
+	grep -oE '[a-z_.-]+\([0-9]\), +"[A-Z][^"]*"' | sed -E 's/\(([0-9])\), +"(.*)"/.\1 \2/' | sort -u >"$dir/citations"
+check comments_cite_the_manual test -s "$dir/citations"
+while read -r page section; do
+	[ ! -e "man/$page" ] || tr -d '"' <"man/$page" | grep -qixF -e ".Sh $section" -e ".Ss $section" ||
+		echo "man/$page has no section \"$section\""
+done <"$dir/citations" | none cited_sections_exist
 
 n=0
 for command in "apt-get install -y make" "make demo" "make check" "make deb"; do

@@ -37,7 +37,7 @@ case ${1:-} in
 --machines) want="mmdebstrap iproute2 util-linux mount" ;;
 --demo) want=$demo ;;
 --bench) want="$test corosync-qdevice corosync-qnetd" ;;
---lint) want="$test clang-tidy cppcheck shellcheck prometheus" ;;
+--lint) want="$test clang-format clang-tidy cppcheck shellcheck prometheus" ;;
 --coverage) want="$test llvm acl" ;;
 --all) want="$test mmdebstrap tgt rpm rpm2cpio gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user" ;;
 *) want=$test ;;
