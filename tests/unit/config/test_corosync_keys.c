@@ -46,16 +46,13 @@ static int keys_read(void)
 	return keys_read_of("c");
 }
 
-/*
- * Intended to compare the results for the two files, except for the fields that necessarily differ,
- * such as line numbers and notices. Note that both sides of the comparison come from `config`,
- * which holds only the most recent result.
- */
+/* The configuration that was read from cluster.conf, before `config` was overwritten. */
+static struct qd_config xml;
+
+/* Compare `xml` with `config`, except for the fields that necessarily differ, such as line numbers
+ * and notices. */
 static void assert_same_config(const char *name)
 {
-	static struct qd_config xml;
-
-	xml = config;
 	memcpy(xml.file, config.file, sizeof(xml.file));
 	xml.corosync_conf_only = true;
 	xml.config_version = 0;
@@ -173,6 +170,7 @@ TEST(every_attribute_is_equivalent_to_its_corosync_key)
 		for (size_t k = 0; k < 3 && rows[i].good[k]; k++) {
 			if (parse_row(&rows[i], rows[i].good[k]) != 0)
 				fail_msg("%s: %s", rows[i].name, error);
+			xml = config;
 			keys_row(&rows[i], rows[i].good[k], key);
 			if (keys_read() != 0)
 				fail_msg("%s: %s", key, error);
