@@ -130,7 +130,7 @@ top_level() {
 
 check the_top_level_is_as_prescribed test "$(top_level)" = \
 	'LICENSE Makefile README cman-shim heuristics include man mkqdisk qdiskd tests '
-find tests -maxdepth 1 -type f ! -name tests.mk | sed 's/$/ lies loose in tests/' | nothing every_test_has_a_folder
+find tests -maxdepth 1 -type f ! -name tests.mk ! -name README | sed 's/$/ lies loose in tests/' | nothing every_test_has_a_folder
 wrong_includes | nothing directories_include_only_lower_layers
 wrong_libraries | nothing libraries_are_included_only_where_allowed
 
