@@ -1,6 +1,14 @@
 /*
  * The state of the local corosync, as last observed by the adapter in qdiskd/corosync/. The engine
  * passes a snapshot of it to every step of the protocol.
+ *
+ * The daemons send three kinds of message over CPG:
+ *   - an echo proves to its sender that a vote has been or can be delivered, and names the
+ *     sender's quorum disk (qdiskd/corosync/echo.h);
+ *   - a liveness message is sent only while heartbeats are failing or missing, and distinguishes a
+ *     node without the disk from a dead one (include/qd_liveness.h);
+ *   - a test message is sent periodically, so that a network failure is noticed before corosync
+ *     forms a new membership (qdiskd/protocol/partition.c).
  */
 #ifndef QD_COROSYNC_H
 #define QD_COROSYNC_H
@@ -49,10 +57,11 @@ struct qd_corosync {
 	/* True if the vote was cast. A cast that misses its deadline is sent as a withdrawal. */
 	bool polled_cast;
 	struct qd_ring_id polled_ring; /* the ring ID for which the request was made */
-	/* After an accepted withdrawal: whether votequorum's QUORATE flag or the view that clients
-	 * see still indicates quorum. Both are read after the withdrawal and again after each
-	 * callback. After any other request, this is true. False proves that the node is not
-	 * quorate, even if a new membership is about to form. */
+	/* The node may be quorate: false proves that it is not, even if a new membership is about
+	 * to form, whereas true proves nothing. After an accepted withdrawal, this tells whether
+	 * votequorum's QUORATE flag or the view that clients see still indicates quorum. Both are
+	 * read after the withdrawal and again after each callback. After any other request they are
+	 * not read, and this is true. */
 	bool polled_quorate;
 
 	/* Corosync distributes a vote in a message that is not tied to a ring ID, so the vote can
@@ -79,14 +88,17 @@ struct qd_corosync {
 	qd_mask disk_ok;
 	/* Current or former members whose latest echo names a different quorum disk. */
 	qd_mask other_disk;
-	/* When this node sent the latest of its messages that has come back to it in the current
-	 * membership; 0 if none has. It proves that corosync's traffic flowed after that time. */
+	/* When this node sent the latest of its liveness messages that has come back to it in the
+	 * current membership; 0 if none has. It proves that corosync's traffic flowed after that
+	 * time. */
 	uint64_t round_trip_sent_ms;
 	uint64_t test_sent_ms; /* when a test message was sent that has not returned; 0 if none */
 	/* A peer has acknowledged this node's liveness at some point after this time; 0 if none
 	 * has. */
 	uint64_t liveness_acked_ms;
-	/* Members that report an outstanding promise to this node. See qdiskd/protocol/outage.c. */
+	/* Members that have promised not to conclude from this node's missing heartbeats that it
+	 * has lost quorum. Outage mode needs that promise from all running peers. See
+	 * qdiskd/protocol/outage.c. */
 	qd_mask promised_by;
 	uint64_t promised_ms; /* each of those members has reported its promise after this time */
 };

@@ -30,13 +30,16 @@ enum {
 	QD_EVENT_VOTES = 1 << 2,     /* the writer was casting the quorum disk's vote */
 };
 
-/** Encode an enum qd_vote_reason or enum qd_self_fence as a reason code; 0 is reserved for "none". */
+/**
+ * Encode an enum qd_vote_reason or enum qd_self_fence as a reason code; 0 is reserved for "none".
+ */
 #define QD_EVENT_REASON(value) ((uint8_t)((value) + 1))
 
 /** The facts of an event that programs evaluate, so that none of them has to parse its text. */
 struct qd_event_detail {
-	/* QD_EVENT_REASON() of an enum qd_self_fence for "ended-itself", and of an enum qd_vote_reason
-	 * for "vote-lost", "vote-back", "disk-lost" and "disk-lost-for-all". Otherwise 0. */
+	/* QD_EVENT_REASON() of an enum qd_self_fence for "ended-itself", the event of self-fencing,
+	 * and of an enum qd_vote_reason for "vote-lost", "vote-back", "disk-lost" and
+	 * "disk-lost-for-all". Otherwise 0. */
 	uint8_t reason;
 	/* For "heuristic-up" and "heuristic-down": the position of the heuristic's command in
 	 * the text, in bytes. The range may extend past the end of a truncated text. */

@@ -39,7 +39,7 @@ struct qd_history_record {
 	uint64_t now_ms;	    /* the writer's CLOCK_BOOTTIME */
 	uint32_t wall_s;	    /* the same moment, in seconds since 1970 */
 	uint32_t read_us, write_us; /* latency of the most recently completed read and write */
-	/* Time since the last successful write began. The disk stores at most 2^24 - 1. */
+	/* The heartbeat age; see qd_heartbeat_age_ms(). The disk stores at most 2^24 - 1. */
 	uint32_t heartbeat_age_ms;
 	uint16_t score, score_max;
 	uint8_t state, vote, reason; /* enum qd_node_state, enum qd_vote, enum qd_vote_reason */
@@ -76,7 +76,8 @@ void qd_history_begin(uint8_t *history, const struct qd_history_head *head);
  * same node.
  *
  * @param[in,out] history  the new history, QD_HISTORY_BYTES bytes
- * @param found            the QD_HISTORY_BYTES bytes read from offset QD_HISTORY_OFFSET of the node's slot
+ * @param found            the QD_HISTORY_BYTES bytes read from offset QD_HISTORY_OFFSET of the
+ *                         node's slot
  */
 void qd_history_inherit(uint8_t *history, const uint8_t *found);
 
@@ -133,7 +134,8 @@ struct qd_test_marker {
  * Store a test marker in a history header. If the header was valid, its CRC is updated so that it
  * stays valid. The slot need not contain a history.
  *
- * @param[in,out] history  the bytes at offset QD_HISTORY_OFFSET of the slot; the first 64 are accessed
+ * @param[in,out] history  the bytes at offset QD_HISTORY_OFFSET of the slot; the first 64 are
+ *                         accessed
  */
 void qd_test_marker_put(uint8_t *history, const struct qd_test_marker *marker);
 

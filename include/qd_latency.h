@@ -27,10 +27,10 @@ struct qd_latency_times {
 	uint32_t power[QD_LATENCY_POWERS];
 };
 
-/** The position of a percentile in the histogram. */
+/** The type of two unused members of struct qd_latency. No code reads or writes its fields. */
 struct qd_latency_rank {
-	uint32_t bucket; /* index of the bucket that contains the percentile */
-	uint32_t below;	 /* number of samples in all earlier buckets */
+	uint32_t bucket;
+	uint32_t below;
 };
 
 /** The statistics of one kind of I/O. Initialize it by setting it to all zeros. */
@@ -43,7 +43,7 @@ struct qd_latency {
 	uint32_t recent[QD_LATENCY_RECENT];  /* circular buffer of samples, in microseconds */
 	uint32_t sorted[QD_LATENCY_RECENT];  /* the same samples in ascending order */
 	uint32_t bucket[QD_LATENCY_BUCKETS]; /* histogram of all samples */
-	struct qd_latency_rank median, p99;  /* currently unused */
+	struct qd_latency_rank median, p99;  /* unused; the results are in `last` and `ever` */
 	struct qd_latency_times times;
 	struct qd_percentiles last, ever; /* results for the last 64 samples and for all samples */
 };

@@ -15,6 +15,13 @@
  *
  * REASON(id, text) defines a reason for the state of the vote. The position of a reason in the list
  * is stored on the disk, so add new reasons only at the end.
+ *
+ * Some texts use other words than the code: "LUN" for the quorum disk, "beat" for heartbeat, "rule"
+ * for being master, "leaving block" for shutdown record, and "away" for unreachable.
+ *
+ * Two commands appear as advice. 'qdisk-tool fence-ack' confirms that one node is powered off, so
+ * that it counts as fenced. 'qdisk-tool go' does the same for all nodes that this node is waiting
+ * for, so that it can continue without them.
  */
 
 #ifdef LOGMSG
@@ -33,6 +40,8 @@ LOGMSG(PROBING, NOTICE, NULL,
 LOGMSG(BETTER_PARTITION, WARNING, NULL,
        "stepping down as master in favor of node %N, whose partition %C")
 LOGMSG(NODE_UP, INFO, "node-back", "Node %N is UP")
+/* The peer's older daemon fences any node that writes no heartbeat for `a` milliseconds, even if
+ * that node is alive. */
 LOGMSG(NODE_OLDER, WARNING, NULL,
        "node %N runs an older version of qdiskd, which has a node fenced that is silent on "
        "the LUN for %A ms: upgrade it")
@@ -55,7 +64,8 @@ LOGMSG(SLOT_GOOD, NOTICE, NULL, "node %N's block is readable again")
 LOGMSG(BID, DEBUG, NULL, "Making bid for master (%A)")
 /* a is 0 if the bid was rescinded for another reason, such as this node's heartbeats failing. */
 LOGMSG(BID_RESCINDED, DEBUG, NULL, "bid for master rescinded (better bidder: %A)")
-/* a is 0 if the node's slot is unreadable; qd_logmsg_format() then uses a different text. */
+/* The node may still be master, or its vote may still count in another partition. a is 0 if its
+ * slot is unreadable; qd_logmsg_format() then uses a different text. */
 LOGMSG(BID_HELD, NOTICE, NULL,
        "bid for master waits for up to %A ms: node %N may still rule, or be counted in "
        "another partition; if it is off for certain: qdisk-tool fence-ack %N")
@@ -66,6 +76,8 @@ LOGMSG(TAKEOVER, INFO, "master", "Assuming master role, handed over by node %N")
 LOGMSG(MASTER_IS, INFO, "master", "Node %N is the master")
 LOGMSG(MASTER_LOST, NOTICE, NULL, "master (node %N) is gone")
 LOGMSG(ABDICATE, WARNING, NULL, "Master conflict: abdicating (node %N is master too)")
+/* This node gives up the master role and the vote, because the nodes outside its partition use a
+ * smaller quorum and could reach it without the disk. */
 LOGMSG(QUORUM_MISMATCH, CRIT, NULL,
        "node %N and the nodes with it are quorate without the quorum disk, by another configuration: "
        "this side gives it up. Give all nodes the same corosync.conf, and reload it")
@@ -85,11 +97,14 @@ LOGMSG(STALLED_VOTE, CRIT, NULL,
 /* The heartbeat age has reached withdraw_timeout. b is 1 if the cause is that this node's own slot
  * is unreadable; qd_logmsg_format() then uses a different text. */
 LOGMSG(HEARTBEAT_OVERDUE, WARNING, NULL, "no write completed for %A ms, vote withdrawn")
-/* The heartbeat age has reached heartbeat_timeout. b has the same meaning as above. */
+/* The heartbeat age has reached heartbeat_timeout, so this node begins a new incarnation. The peers
+ * may have replaced it as master; despite the text, nothing checks that they have. b has the same
+ * meaning as above. */
 LOGMSG(NEW_INCARNATION, ERR, NULL,
        "no write completed for %A ms, and the other nodes have replaced this one: rejoining")
 LOGMSG(OWN_SLOT_BAD, ERR, NULL,
        "this node's own slot (node %N) is unreadable; until it can be read no write counts")
+/* The read was stale: it returned heartbeat number a, although number b has been written. */
 LOGMSG(OWN_STALE, ERR, NULL,
        "quorum disk shows an old block of this node (beat %A, written %B); what it shows is "
        "not believed")
@@ -105,6 +120,8 @@ LOGMSG(COROSYNC_STALLED, ERR, NULL,
 LOGMSG(FENCE_WANTED, NOTICE, NULL, "fencing of node %N was asked for")
 LOGMSG(FENCE_START, WARNING, NULL, "fencing node %N (try %A)")
 LOGMSG(FENCE_OK, WARNING, "node-fenced", "fence node %N success")
+/* The node is cut off from shared storage but may still be running, so a takeover still waits for
+ * its voting mark. */
 LOGMSG(FENCE_FABRIC, WARNING, "node-fenced",
        "fence node %N success: it is locked out of its data, and may still run; its votes are waited "
        "for")
@@ -112,15 +129,19 @@ LOGMSG(FENCE_FAILED, ERR, "fencing-failed",
        "fence node %N failed, next try in %A ms; if it is off for certain: qdisk-tool fence-ack %N")
 LOGMSG(FENCE_UNDEFINED, WARNING, "fencing-failed",
        "fence node %N undefined: there is no fence method for it, data is not protected")
+/* Poison-pill fencing cannot rely on the node's watchdog. The watchdog was not seen armed, or the
+ * node may be petting it indefinitely because it assumes that the disk has failed for all nodes. */
 LOGMSG(FENCE_UNARMED, ERR, "fencing-failed",
        "fence node %N over the LUN refused: it was not seen with an armed watchdog, or may pet it "
        "since the quorum disk was away; nothing would reset it")
+/* The node has written a heartbeat after its fencing succeeded. */
 LOGMSG(FENCE_FALSE_SUCCESS, ALERT, NULL,
        "node %N beats although its fencing reported success: it was not fenced, fencing it again")
 LOGMSG(FENCE_DROPPED, NOTICE, NULL, "node %N came back as a new incarnation, no more fencing")
 LOGMSG(STOPPING, INFO, "stopping", "stopping: withdrawing the vote")
 LOGMSG(HANDED_OVER, INFO, NULL, "mastership handed over to node %N")
 LOGMSG(STOPPED, INFO, NULL, "stopped")
+/* The daemon exits without having written its shutdown record. */
 LOGMSG(STOP_UNWRITTEN, WARNING, NULL,
        "stopped without a leaving block: the quorum disk does not answer")
 /* The next five messages come from the engine's latency monitor, not from the protocol. */
@@ -134,12 +155,16 @@ LOGMSG(IO_IN_FLIGHT, WARNING, NULL,
 LOGMSG(IO_RECOVERED, NOTICE, NULL, "quorum disk answers again: %D, back after %A ms")
 LOGMSG(VOTE_EXPIRED, WARNING, NULL,
        "the vote that stands was cast %A ms ago, corosync counts it for %B ms")
+/* During the maintenance window, no node is declared dead or evicted automatically. */
 LOGMSG(MAINTENANCE, NOTICE, "maintenance",
        "maintenance for %A s, announced by node %N: meanwhile no node is given up")
 LOGMSG(MAINTENANCE_OVER, NOTICE, "maintenance-over", "maintenance is over")
+/* This node enters outage mode. */
 LOGMSG(OUTAGE, WARNING, "disk-lost-for-all",
        "the quorum disk is away for all nodes: the cluster goes on without it")
+/* This node leaves outage mode, so its vote depends on the quorum disk again. */
 LOGMSG(OUTAGE_OVER, NOTICE, "disk-decides", "the quorum disk decides again")
+/* This node has an outstanding promise to a missing node, which may be quorate in outage mode. */
 LOGMSG(OUTAGE_WAITS, WARNING, NULL,
        "node %N may go on without the quorum disk: no vote here until it is back or fenced; if it is "
        "off for certain: qdisk-tool go")
@@ -153,14 +178,20 @@ LOGMSG(SPLIT_DISK, CRIT, "disk-split",
 REASON(MASTER, "the master counts this node in")
 REASON(IO_IN_FLIGHT, "this cycle's I/O has not completed yet")
 REASON(ELECTION, "a new master is being elected")
+/* The answer to a membership change is being delayed. Despite the text, this also covers an
+ * election, a master that has yet to add this node to its quorate set, and this node's own
+ * incomplete cycle. */
 REASON(MASTER_SLOW, "the master has not shown the new ring yet")
 REASON(NOT_CONNECTED, "corosync does not answer")
 REASON(STOPPING, "stopping")
 REASON(STARTING, "still starting")
+/* This node is outranked. The other node's score need not be better: it also ranks higher if its
+ * partition can be quorate and this one cannot. */
 REASON(SCORE, "a node with a better score is running")
 REASON(HEARTBEAT_OVERDUE, "writes to the quorum disk do not complete")
 REASON(NO_MASTER, "no master")
 REASON(TWO_MASTERS, "more than one master")
+/* Also reported for a node in the quorate set until its first cast; see choose(). */
 REASON(NOT_IN_QUORATE_SET, "the master does not count this node in")
 REASON(OTHER_PARTITION, "the master is in another partition")
 REASON(MASTER_WINS, "only the master votes (master_wins)")
@@ -169,6 +200,7 @@ REASON(BETTER_PARTITION, "another partition is better placed to run the services
 REASON(FOREIGN, "somebody else writes this node's block")
 REASON(QUORUM_MISMATCH, "nodes with another configuration are quorate without the quorum disk")
 REASON(VOTE_DISABLED, "quorum.device.timeout in corosync.conf is too long for a vote")
+/* A current or former member uses a different quorum disk. */
 REASON(OTHER_DISK, "another node votes by another quorum disk")
 REASON(SPLIT_DISK, "the quorum disk does not show what another node writes; is it off for certain? "
 		   "qdisk-tool fence-ack")
@@ -177,6 +209,7 @@ REASON(FRESH_DISK, "the quorum disk is new, and not every node has used it yet; 
 REASON(MAY_BE_QUORATE,
        "another partition may still be quorate; if it is off for certain: qdisk-tool "
        "fence-ack")
+/* A running peer's list of nodes differs from this node's; see node_lists_disagree(). */
 REASON(NODE_LIST_MISMATCH, "a node that runs names other nodes: load the new corosync.conf on all")
 REASON(OUTAGE, "the cluster goes on without the quorum disk")
 REASON(OUTAGE_PROMISE,

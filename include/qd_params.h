@@ -16,8 +16,10 @@
 /**
  * Get withdraw_timeout, the heartbeat age at which a node must withdraw its vote.
  *
- * Peers may elect a new master once a heartbeat is tko intervals old. Withdrawing one interval
- * earlier ensures that the old vote is withdrawn before that can happen.
+ * Peers may elect a new master once a heartbeat is tko intervals old, so the node stops relying on
+ * its last read one interval earlier. The withdrawal alone does not prevent split brain, because
+ * corosync may apply it much later. The new master therefore also waits for this node's voting
+ * mark; see qdiskd/protocol/vote.c.
  *
  * @return (tko - 1) * interval, in milliseconds
  */
@@ -43,7 +45,7 @@ static inline uint64_t qd_heartbeat_timeout_ms(const struct qd_timings *timings)
  * Length of the survivor lease: how long a sole survivor may keep its vote without access to the
  * quorum disk. It covers the failover of a storage array, which takes up to 30 seconds. A node that
  * starts meanwhile must wait equally long, so all nodes need the same value and it is not
- * configurable. See qdisk-rules(7), "The last man".
+ * configurable. The manual describes the lease in qdisk-rules(7), "The last man".
  */
 #define QD_LEASE_MS 40000u
 

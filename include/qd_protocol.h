@@ -10,13 +10,22 @@
  *
  * Times are milliseconds of CLOCK_BOOTTIME unless a name says otherwise. The main terms are:
  *
- *   heartbeat      a successful write of a node's own status block
+ *   heartbeat      a successful write of a node's own status block, provided that the preceding
+ *                  read found the slot readable and not stale
  *   heartbeat age  the time since the write of the last heartbeat began
  *   incarnation    a random ID for one period of a node's participation; a node chooses a new one
  *                  when its daemon starts and when its heartbeat age reaches heartbeat_timeout
- *   view           the member list of a corosync membership
+ *   membership     the newest set of nodes that corosync has formed, identified by a ring ID
+ *   view           the member list that corosync reports to its clients with the quorate flag;
+ *                  until the sync phase of a new membership ends, it is that of an older one
  *   voting mark    a flag that a node writes to its slot before it casts the vote, and clears only
  *                  when corosync provably no longer counts that vote
+ *   quorate set    the nodes that the master allows to cast the vote
+ *   outage mode    the cluster stays quorate although no node can reach the quorum disk
+ *   promise        a node's commitment to a peer, made before outage mode, not to conclude from
+ *                  the peer's missing heartbeats that the peer has lost quorum
+ *
+ * qdiskd/README explains these and the other concepts, with the reasons why they are safe.
  *
  * qdisk-rules(7) specifies the protocol; its section "Why" gives the rationale. Each source file in
  * qdiskd/protocol/ begins by stating what it decides. include/qd_params.h derives the parameters.
@@ -80,7 +89,9 @@ enum qd_pacemaker_fencing {
 /** What the daemon has learned about fencing from outside the protocol. */
 struct qd_fencing_input {
 	enum qd_pacemaker_fencing pacemaker;
-	/* A peer's fence device has failed its test; only for the status block. */
+	/* The periodic test of some peer's fence device has failed on this node. The protocol makes
+	 * no decision from this; it only publishes it as QD_EXT_DEVICE_FAILS for status
+	 * displays. */
 	bool device_fails;
 };
 
@@ -89,12 +100,14 @@ struct qd_input {
 	enum qd_input_type event;
 	/* The current time; all decisions of this step use this one value. */
 	uint64_t now_ms;
-	/* Seconds since 1970, for time stamps and for numbering maintenance orders. No timeout is
-	 * measured with it. */
+	/* Seconds since 1970. They are used for time stamps, and as the serial number of a command
+	 * to begin or end maintenance. No timeout is measured with them. */
 	uint64_t wall_s;
 	uint64_t random; /* a nonzero random number, in case a new incarnation begins */
 	struct qd_corosync cs;
-	uint32_t score, score_max; /* from the heuristics; both are 1 if there are none */
+	/* From the heuristics. Both are 1 if there are none; own_write() then records 0 for both in
+	 * the status block, as CMAN does. */
+	uint32_t score, score_max;
 	struct qd_probe probe;
 	struct qd_fencing_input fencing;
 
@@ -121,11 +134,12 @@ struct qd_input {
 	/* For QD_INPUT_FENCE_REQUEST, whose target is `fenced_node`. */
 	bool poison_pill; /* use poison-pill fencing, regardless of the fence= setting */
 
-	/* For QD_INPUT_MAINTENANCE: the length of the window, at most QD_MAINTENANCE_MAX_S. 0 ends the
-	 * current window. */
+	/* For QD_INPUT_MAINTENANCE: the length of the window, at most QD_MAINTENANCE_MAX_S. 0 ends
+	 * the current window. */
 	uint32_t maintenance_s;
 
-	/* For QD_INPUT_RECONFIG: the new parameters, which are copied. The node ID must not change. */
+	/* For QD_INPUT_RECONFIG: the new parameters, which are copied. The node ID must not
+	 * change. */
 	const struct qd_params *params;
 };
 
@@ -234,22 +248,25 @@ void qd_step(struct qd_state *state, const struct qd_input *in, struct qd_action
  *
  * @param node_id  1 to QD_NODE_MAX
  * @return true if the node is a peer and all of the following hold:
- *         - it is in neither corosync's membership nor its view;
- *         - its slot has been read, and it has not been seen writing heartbeats, or has timed out,
- *           been evicted or become inactive;
+ *         - it is neither in corosync's newest membership nor in the view that corosync still
+ *           reports to its clients;
+ *         - its slot has been read;
+ *         - it is not writing heartbeats, which means any one of these: none was ever seen, it has
+ *           timed out, it has been evicted, or its state is QD_STATE_NONE;
  *         - it is not being fenced;
  *         - its voting mark does not block a takeover;
- *         - this node has no outstanding promise to it.
+ *         - this node has no outstanding outage promise to it; see qd_outage_promised_to().
  */
 bool qd_may_remove(const struct qd_state *state, uint32_t node_id, uint64_t now_ms);
 
 /* ---- Disk outages: qdisk-rules(7), "An outage of the quorum disk" ---- */
 
 /**
- * Check whether this node is running in outage mode.
+ * Check whether this node is running in outage mode and is still without the disk. The comment on
+ * struct qd_outage compares this test with the related flags.
  *
- * @return true if the quorum disk failed for all nodes, is still unavailable to this node, and the
- *         peers have promised to let this node continue without it
+ * @return true if the quorum disk failed for all nodes, is still unavailable to this node, and
+ *         all running peers have made their promise to this node
  */
 bool qd_in_outage_mode(const struct qd_state *state);
 
@@ -258,7 +275,9 @@ bool qd_outage_mode_possible(const struct qd_state *state);
 
 /**
  * Get the peers to which this node has an outstanding promise. They may be running in outage mode,
- * so their missing heartbeats do not show that they have lost quorum.
+ * so this node has promised not to conclude from their missing heartbeats that they have lost
+ * quorum. The promise to a peer is released when that peer shuts down, is fenced, or writes
+ * heartbeats that show that it has left outage mode.
  */
 qd_mask qd_outage_promised_to(const struct qd_state *state);
 
@@ -270,7 +289,7 @@ qd_mask qd_outage_promised_to(const struct qd_state *state);
  */
 qd_mask qd_outage_blockers(const struct qd_state *state);
 
-/* ---- Re-exec: qdisk-rules(7), "Change of the program" ---- */
+/* ---- Re-exec, which the manual describes in qdisk-rules(7), "Change of the program" ---- */
 
 /** The state that a daemon passes to the program that replaces it in the same process. */
 struct qd_reexec_state {
@@ -302,7 +321,7 @@ struct qd_reexec_state qd_reexec_save(const struct qd_state *state, uint64_t cas
  */
 void qd_reexec_restore(struct qd_state *state, const struct qd_reexec_state *saved);
 
-/* ---- Coordinated restart: qdisk(5), "Restart in step" ---- */
+/* ---- Coordinated restart, which the manual describes in qdisk(5), "Restart in step" ---- */
 
 /**
  * Get the peers that must still publish a restart request before this node may stop for it.
@@ -439,8 +458,9 @@ bool qd_older_daemon_is_running(const struct qd_state *state);
 uint32_t qd_enforced_watchdog_ms(const struct qd_state *state);
 
 /**
- * Get this node's heartbeat age: the milliseconds since its last successful write began, or since
- * its incarnation began if no write has succeeded yet.
+ * Get this node's heartbeat age: the milliseconds since the write of its last heartbeat began, or
+ * since its incarnation began if that has had no heartbeat yet. A successful write to a slot that
+ * was unreadable or stale is not a heartbeat.
  */
 uint64_t qd_heartbeat_age_ms(const struct qd_state *state, uint64_t now_ms);
 
@@ -459,8 +479,9 @@ const char *qd_self_fence_text(enum qd_self_fence reason);
 const char *qd_fence_status_text(enum qd_fence_status status);
 
 /**
- * Return the fixed code of a vote's reason, such as "no-master", or "unknown" if `why` is out of
- * range. Scripts and metrics depend on these codes; qdisk-tool(8) lists them.
+ * Return the fixed code of a vote's reason, such as "no-master", or "unknown" if `reason` is out of
+ * range. Unlike the sentences of qd_vote_reason_text(), these codes are meant for programs. Scripts
+ * and metrics depend on them; qdisk-tool(8) lists them.
  */
 const char *qd_why_code(enum qd_vote_reason reason);
 

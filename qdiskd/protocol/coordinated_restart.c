@@ -1,11 +1,11 @@
 /* Coordinated restart. Settings that cannot be reloaded are changed on all nodes together: each
  * daemon shuts down cleanly and starts with the new values. This file determines which nodes
  * have yet to request the restart, and when this node can stop without a loss of quorum. See
- * qdisk(5), "Restart in step". */
+ * qdisk(5), "Restart in step", which is the manual's term for a coordinated restart. */
 #include "internal.h"
 
-/* Return true if the block's node takes no part: it was fenced, has never used the slot, or has
- * shut down cleanly and its corosync no longer counts the vote. */
+/* Return true if the block's node takes no part in the restart: it was fenced, has never used the
+ * slot, or has shut down cleanly and its corosync no longer counts the vote. */
 static bool takes_no_part(const struct qd_block *b)
 {
 	if (b->state == QD_STATE_EVICTED)

@@ -4,7 +4,13 @@
  * its block, and the other running nodes acknowledge the best bidder in theirs. The bidder
  * becomes master when it has the acks, master_wait cycles have passed, and no peer can still be
  * master or quorate in another partition. The master publishes the quorate set, which lists the
- * nodes that may cast the vote. See qdisk-rules(7), "Election". */
+ * nodes that may cast the vote.
+ *
+ * A bid is "held back" while a peer keeps the bidder from becoming master; see
+ * peer_blocks_takeover(). That is unrelated to holding the vote. Waits that are given in cycles,
+ * such as master_wait, are measured in intervals of the slowest node, and immediate cycles do not
+ * count. See qdisk-rules(7), "Election".
+ */
 #include "internal.h"
 
 /* The properties by which bidders are ordered. */
@@ -26,7 +32,7 @@ static struct bidder bidder_of(const struct qd_state *s, uint32_t id)
 }
 
 /* Return true if bidder `a` takes precedence over `b`. The criteria are, in this order:
- *   - not being held back, since such a bidder can take over immediately;
+ *   - a bid that is not held back, because its bidder can take over without waiting for a peer;
  *   - being in the last master's partition;
  *   - the lower node ID.
  *
@@ -48,8 +54,9 @@ static bool bidder_before(const struct qd_state *s, const struct bidder *a, cons
 
 /* ---- Masters ---- */
 
-/* Return true if nodes outside this partition may be quorate without the quorum disk, because of
- * a quorum mismatch or outage mode. This node must then neither bid nor be master. */
+/* Return true if nodes outside this partition may be quorate without the quorum disk. Either their
+ * configuration gives them a smaller quorum (a quorum mismatch), or they may be in outage mode.
+ * This node must then neither bid nor be master. */
 static bool master_role_forbidden(const struct qd_state *s)
 {
 	return quorum_mismatch_peer(s) || qd_outage_blockers(s);
@@ -116,9 +123,12 @@ static void quorate_set_update(struct qd_state *s)
 	}
 }
 
-/* Another partition may keep sending liveness acks, and its members may keep petting their
- * watchdogs, until it sees this node bid or become master. Allow the longest heartbeat_timeout
- * for that before the wait of poison-pill fencing starts. */
+/* Postpone the start of poison-pill fencing's wait for the nodes outside this partition.
+ *
+ * That wait assumes that the victim has stopped petting its watchdog. But a node without the disk
+ * keeps petting for as long as a member of its partition sends it liveness acks, and this node
+ * cannot hear those. That member stops sending them only when it sees this node bid or become
+ * master, or when its own heartbeats lapse. Allow the longest heartbeat_timeout for that. */
 static void outsiders_may_pet(struct qd_state *s, uint64_t now_ms)
 {
 	for_each_node (id, peers(s) & ~s->cs.members)
@@ -136,7 +146,8 @@ void master_become(struct qd_state *s, uint64_t now_ms, struct qd_actions *out,
 	masters_find(s, out);
 }
 
-/* Give up the master role. vote_step() withdraws the vote in the same step. */
+/* Give up the master role, but stay in QD_STATE_RUN. vote_step() withdraws the vote in the same
+ * step. The function of the same name in rank.c goes further, to QD_STATE_NONE. */
 static void step_down(struct qd_state *s, struct qd_actions *out)
 {
 	role_set(s, QD_STATE_RUN);
@@ -245,8 +256,9 @@ static uint32_t bidder_first(const struct qd_state *s)
 	return best.id;
 }
 
-/* Return for how many ticks the other partitions wait for a bid from the preferred one. A successor
- * cannot bid before its corosync has formed the new membership. */
+/* Return for how many ticks the other partitions wait for a bid from the preferred one, which is
+ * that of the last master or of the successor that it named. A successor gets token + consensus in
+ * addition, because it cannot bid before its corosync has formed the new membership. */
 static uint32_t first_turn_ticks(const struct qd_state *s)
 {
 	const uint32_t ticks = slowest_cycles_to_ticks(s, 2 * s->params.timings.master_wait);
@@ -292,9 +304,10 @@ static bool acked(const struct qd_state *s, const struct qd_peer *m)
 
 /* Return true if this node has won the election, leaving aside peers that hold the bid back.
  *
- * The bid must be master_wait cycles old, so that competing bids have had time to appear, and
- * every running peer must have acknowledged it. A peer that does not answer is ignored after 2 *
- * master_wait cycles. A peer that bids is never ignored, or both bidders could win. */
+ * The bid must be master_wait intervals of the slowest node old, so that competing bids have had
+ * time to appear, and every running peer must have acknowledged it. A peer that does not answer is
+ * ignored after twice that time. A peer that bids is never ignored, or both bidders could win.
+ */
 static bool bid_acked(const struct qd_state *s)
 {
 	if (!s->elect.bidding ||
@@ -377,8 +390,9 @@ static uint32_t bid_held_by(const struct qd_state *s, uint64_t now_ms)
 	return 0;
 }
 
-/* Log which peer holds back the bid, and for how many more milliseconds at most. The time is 0,
- * meaning unknown, while the peer's slot is unreadable. */
+/* Log which peer holds back the bid, and for how many more milliseconds at most. The time 0 means
+ * "unknown" and is used while the peer's slot is unreadable. If the time has already passed and
+ * only the next read is outstanding, 1 is logged so that it is not mistaken for "unknown". */
 static void bid_held_log(const struct qd_state *s, uint32_t id, uint64_t now_ms,
 			 struct qd_actions *out)
 {
@@ -443,11 +457,12 @@ static void bid_advance(struct qd_state *s, const struct qd_input *in, struct qd
 	if (in->tick && on_disk)
 		s->elect.bid_ticks++;
 	if (!s->elect.bid_held && bid_acked(s))
-		master_become(s, in->now_ms, out, /* leaver */ 0);
+		master_become(s, in->now_ms, out, /* predecessor */ 0);
 }
 
-/* Acknowledge a bid. A bidder in another partition is acknowledged only after corosync has
- * accepted a withdrawal in the current membership, because an earlier cast may still count here. */
+/* Acknowledge a bid. A bidder in another partition is acknowledged only after corosync has accepted
+ * a withdrawal in the current membership. Until then an earlier cast may still count here, and the
+ * ack would help a second partition to get the vote. */
 static void ack(struct qd_state *s, uint32_t id, struct qd_actions *out)
 {
 	uint16_t sequence = peer_of(s, id)->block.sequence;

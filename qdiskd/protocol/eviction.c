@@ -3,8 +3,8 @@
  * qdisk-rules(7), "Death" and "Evictions". */
 #include "internal.h"
 
-/* Intervals of the victim between its eviction and the kill request. A victim that can read the
- * disk has self-fenced by then. */
+/* The delay between an eviction and the request to kill the victim's corosync, in intervals of the
+ * victim. A victim that can read the disk has self-fenced by then. */
 #define KILL_AFTER 2u
 
 /* Request the write of an eviction. It is a copy of the victim's last valid block, so that the
@@ -29,8 +29,8 @@ static void eviction_write(struct qd_state *s, uint32_t id, uint64_t wall_s, str
 		      QD_EXT_OUTAGE_PROMISED;
 	ext->successor = 0;
 
-	/* An unreadable slot may hide a voting mark. An empty view makes every bidder wait for
-	 * it. */
+	/* An unreadable slot may hide a voting mark, so the eviction carries one. A bidder ignores
+	 * a mark whose view contains it, so an empty view makes every bidder wait. */
 	if (!m->readable) {
 		ext->flags |= QD_EXT_VOTING;
 		ext->view = 0;
@@ -50,8 +50,8 @@ static void evict(struct qd_state *s, uint32_t id, uint64_t wall_s, struct qd_ac
 	m->seen = 0;
 	s->up &= ~qd_bit(id);
 
-	/* Do not wait for the next read: a delayed write of the victim may overwrite the
-	 * eviction. */
+	/* Remove the victim from the quorate set now, instead of when the eviction is read back. A
+	 * delayed write of the victim may overwrite the eviction before then. */
 	s->elect.quorate_set &= ~qd_bit(id);
 	m->kill_in = (uint8_t)(KILL_AFTER * peer_interval_ticks(m, &s->params));
 }
@@ -80,9 +80,12 @@ static bool may_be_writing_now(const struct qd_state *s, const struct qd_peer *m
 	       s->cycle.start_ms - m->read_ms < 2 * (uint64_t)s->params.timings.interval_ms;
 }
 
-/* A running node resets itself when it reads its eviction. If the node is in another partition and
- * its fence device then fails, neither partition could run the services. Such a node is therefore
- * evicted only after its fence agent has succeeded. */
+/* Return true if a request to fence the peer calls for its eviction now.
+ *
+ * A running node resets itself when it reads its eviction. Suppose that it is in another partition,
+ * and that its fence device then fails. This partition could not take over the services without a
+ * successful fencing, and the other one would be gone. Such a node is therefore evicted only after
+ * its fence agent has succeeded. */
 static bool eviction_requested(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);

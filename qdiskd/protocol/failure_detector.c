@@ -8,9 +8,10 @@
 
 /* ---- Signs of life ---- */
 
-/* A report that a peer's disk works shows that the peer is alive now. A report that its disk has
- * failed counts for as long as the membership lasts: a single dead member stops all corosync
- * traffic, and the peer could then not repeat its report. */
+/* The reports below are the peers' liveness messages. A report that a peer's disk works shows that
+ * the peer is alive now. A report that its disk has failed counts as a sign of life for as long as
+ * the membership lasts. The reason is that a single dead member stops all corosync traffic, so a
+ * live peer could not repeat its report, and would be declared dead as well. */
 void signs_of_life_update(struct qd_state *s, bool forming, uint64_t now_ms)
 {
 	const struct qd_corosync *cs = &s->cs;
@@ -90,10 +91,10 @@ static uint32_t slower_interval_ms(const struct qd_state *s, const struct qd_pee
 	return peer_ms > s->params.timings.interval_ms ? peer_ms : s->params.timings.interval_ms;
 }
 
-/* Return until when a sign of life at `heard_ms` must be assumed to have lasted. Evidence from
- * corosync is sampled once per interval, so it counts for one more interval. The longer of the
- * two nodes' intervals is used, because the local one may have been as long as the peer's until
- * now. */
+/* Return until when a sign of life at `heard_ms` must be assumed to have lasted. This node samples
+ * the evidence from corosync once per interval, so the peer may have been alive for up to one
+ * interval after the last sample. The longer of the two nodes' intervals is used, because this
+ * node's own interval may only just have been shortened by a reload. */
 static uint64_t evidence_valid_until_ms(const struct qd_state *s, const struct qd_peer *m,
 					uint64_t heard_ms)
 {
@@ -136,7 +137,7 @@ static uint64_t unresponsive_ms(const struct qd_state *s, uint32_t id)
 	return elapsed_ms < observed_ms ? elapsed_ms : observed_ms;
 }
 
-/* Return true if another peer that is up lists this node as online. */
+/* Return true if another peer that is up lists node `id` as online. */
 static bool seen_by_others(const struct qd_state *s, uint32_t id)
 {
 	for_each_node (other, s->up & peers(s) & ~qd_bit(id)) {
@@ -175,8 +176,10 @@ static bool peer_is_dead(const struct qd_state *s, uint32_t id)
 	if (other_peer_also_failing(s, id))
 		timeout_ms = qd_vote_lifetime_ms(&s->params);
 
-	/* If the peer's corosync still runs, only its qdiskd has failed. The node runs its services and
-	 * may be fencing this node, so it gets as long as a daemon has before it must self-fence. */
+	/* If the peer's corosync still runs, only its qdiskd has failed. The node still runs its
+	 * services, and its Pacemaker may be in the middle of fencing another node. It therefore
+	 * gets vote_lifetime, which is also how long a daemon may go without a heartbeat before it
+	 * must self-fence. */
 	if (s->cycle.start_ms < last_alive_ms(s, m) + timeout_ms)
 		timeout_ms = qd_vote_lifetime_ms(&s->params);
 
@@ -229,8 +232,9 @@ void detect_failures(struct qd_state *s, uint64_t now_ms, struct qd_actions *out
 		bool dead;
 
 		/* A peer may have shut down cleanly without being able to write its shutdown
-		 * record. That does not count with poison-pill fencing, because its watchdog
-		 * stays armed. */
+		 * record, and is then not declared dead. Poison-pill fencing makes no such
+		 * exception: without the record, the peer leaves its watchdog armed and is reset
+		 * anyway. */
 		m->left_cleanly =
 			m->missed > 0 && !s->params.poison_pill &&
 			(m->left_cleanly || qd_has(s->cs.left, id) ||
@@ -246,8 +250,9 @@ void detect_failures(struct qd_state *s, uint64_t now_ms, struct qd_actions *out
 			m->heartbeats_until_trusted = 2;
 		dead = peer_is_dead(s, id);
 		if (dead && !m->dead) {
-			/* If a node has come up since this peer's last heartbeat, the peer may
-			 * be starting too, so the delay for joining nodes applies. */
+			/* As in CMAN, fencing is delayed by post_join_delay if a node has come up
+			 * since this peer's last heartbeat, because the peer may be starting too.
+			 * Otherwise it is delayed by post_fail_delay. */
 			m->fence_next_ms = now_ms + (s->joined_ms > m->last_heartbeat_ms
 							     ? s->params.post_join_ms
 							     : s->params.post_fail_ms);

@@ -1,8 +1,11 @@
 /* Fencing decisions: which peers this node may fence, when it retries, and what a result means.
  *
  * The daemon runs the fence agents on QD_ACT_FENCE and reports the result. Poison-pill fencing
- * needs no agent and is implemented here: it consists of waiting until the victim's watchdog
- * must have fired. See qdisk-rules(7), "Fencing" and "Fencing over the LUN". */
+ * needs no agent. The pill is the eviction notice: a victim that reads it self-fences, and one that
+ * cannot read it stops petting its watchdog. The victim confirms nothing, so this file waits until
+ * the watchdog must have fired, and then reports success. See qdisk-rules(7), "Fencing" and, for
+ * the poison pill, qdisk-rules(7), "Fencing over the LUN".
+ */
 #include "internal.h"
 
 #define FENCE_PAUSE_MIN_MS 1000u
@@ -200,7 +203,8 @@ static bool poison_pill_certain(const struct qd_state *s, const struct qd_peer *
 
 /* Advance poison-pill fencing at a tick. Give up if the watchdog cannot be relied on; that
  * counts as a failure if fence agents can be tried next. Success is never reported for a peer
- * that holds this node's promise, because a peer in outage mode keeps petting its watchdog. */
+ * to which this node has an outstanding outage promise, because that peer may be in outage mode
+ * and keep petting its watchdog. */
 static void poison_pill_step(struct qd_state *s, uint32_t id, const struct qd_input *in,
 			     struct qd_actions *out)
 {
@@ -249,7 +253,8 @@ void fence_peer_step(struct qd_state *s, uint32_t id, const struct qd_input *in,
 	if (m->poison_pill_active && !s->params.poison_pill && !m->poison_pill_wanted)
 		m->fencing = m->poison_pill_active = false;
 
-	/* Cancel it too if another node may be master, because that node may send liveness acks. */
+	/* Cancel it too if this node is neither master nor bidding. Another node may then be master
+	 * and send the victim liveness acks, which allow it to keep petting its watchdog. */
 	if (m->poison_pill_active && s->role != QD_STATE_MASTER && !s->elect.bidding)
 		m->fencing = m->poison_pill_active = false;
 	if (fence_due(s, id, in->now_ms) && !s->self.heartbeat_lapsed && !s->stop.wanted)
@@ -272,8 +277,9 @@ enum qd_fence_status qd_fence_check(const struct qd_state *s, uint32_t id, bool 
 		return QD_FENCE_STATUS_SELF;
 	m = peer_of(s, id);
 
-	/* The eviction is a safeguard against a false success. Without the disk it cannot be
-	 * written, and Pacemaker must not wait for it. */
+	/* After an agent has fenced a running node on request, the result is reported only once the
+	 * node has been evicted too, so that it self-fences if the agent's success was false.
+	 * Without the disk the eviction cannot be written, and Pacemaker must not wait for it. */
 	if (m->evict_next_tick && !s->liveness.msg.disk_failed)
 		return QD_FENCE_STATUS_IN_PROGRESS;
 	if (peer_fenced(m) && m->block_valid)

@@ -1,4 +1,4 @@
-/* Withholds the vote of a fresh quorum disk until the whole cluster uses that disk.
+/* Withholds the vote of a fresh quorum disk, which is one that not all nodes have used yet.
  *
  * A node that is moved to a new disk alone would become master there, while the other nodes keep
  * using the old disk. After a network failure both sides would be quorate. A disk therefore
@@ -9,10 +9,11 @@
 
 /* Return true if the block proves that the cluster already uses this disk.
  *
- * Older daemons, which advertise no eviction_timeout, do not set the flag, so their voting mark
- * counts instead. The voting mark of a current daemon does not, because it may be set at startup
- * without a vote. A block of CMAN counts as such, but only after more than one read, because a
- * torn read looks the same. */
+ * A current daemon sets QD_EXT_IN_USE. Older daemons, which advertise no eviction_timeout, do not
+ * know that flag, so their voting mark counts instead. The voting mark of a current daemon does
+ * not, because it may be set at startup without a vote. A block without an extension, as CMAN
+ * writes it, is proof too, but only after more than one read, because a torn block looks the same.
+ */
 static bool shows_use(const struct qd_block *b, const struct qd_peer *m)
 {
 	const uint32_t signs = QD_EXT_IN_USE | (b->ext.eviction_timeout_ms ? 0u : QD_EXT_VOTING);

@@ -3,7 +3,8 @@
  * Conventions for all functions: `s` is the protocol state, `in` is the input of the current
  * step, and actions and log messages are appended to `out`. `id` is a node ID from 1 to
  * QD_NODE_MAX, and `m` is the state of a peer. Times are in milliseconds of CLOCK_BOOTTIME. No
- * function blocks, performs I/O or allocates memory. qdisk-rules(7) describes the protocol. */
+ * function blocks, performs I/O or allocates memory. qdiskd/README defines the concepts, such as
+ * the voting mark and outage promises, and qdisk-rules(7) specifies the protocol. */
 #ifndef QD_PROTOCOL_INTERNAL_H
 #define QD_PROTOCOL_INTERNAL_H
 
@@ -13,7 +14,8 @@
 #include "qd_params.h"
 
 /**
- * Check a deadline, and schedule a wake-up for it if it is still in the future.
+ * Check a deadline, and schedule a wake-up for it if it is still in the future. Despite its name,
+ * this is not a pure test: it lowers s->wake_ms, and so does every function that calls it.
  *
  * The wake-up time is reset in every step, so use this only for deadlines that every step checks
  * after processing its input. Deadlines that only cycles check rely on the ticks instead.
@@ -86,7 +88,10 @@ static inline bool fences_by_agents(const struct qd_state *s)
 }
 
 /* ---- qdiskd/protocol/peer_timings.c ---- */
-/** The timings that apply to one peer. */
+/**
+ * The timings that apply to one peer, as it advertises them in its block. The name is unrelated to
+ * the promises of outage mode.
+ */
 struct promise {
 	uint32_t interval_ms;
 	uint64_t heartbeat_timeout_ms; /* tko * interval */
@@ -134,7 +139,10 @@ uint64_t vote_expiry_wait_ms(const struct qd_state *s, const struct qd_peer *m);
  */
 void longest_timings_update(struct qd_state *s);
 
-/** Convert a number of cycles of the slowest node to local ticks, rounding up. */
+/**
+ * Convert a wait such as master_wait to local ticks, rounding up. `cycles` counts intervals of the
+ * slowest node, so that every node gets that many regular cycles. Immediate cycles do not count.
+ */
 uint32_t slowest_cycles_to_ticks(const struct qd_state *s, uint32_t cycles);
 
 /* ---- qdiskd/protocol/peer.c ---- */
@@ -241,7 +249,7 @@ void elect_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 void master_become(struct qd_state *s, uint64_t now_ms, struct qd_actions *out,
 		   uint32_t predecessor);
 
-/** Drop this node's bid and ack without logging. */
+/** Drop this node's bid and ack without logging. This does not withdraw the vote. */
 void elect_withdraw(struct qd_state *s);
 
 /** Reset the election state for a new incarnation. */
@@ -276,8 +284,8 @@ bool voting_mark_blocks_takeover(const struct qd_state *s, uint32_t id, uint64_t
 uint32_t node_votes(const struct qd_params *p, qd_mask nodes);
 
 /**
- * Return true if corosync reports a quorate view whose nodes alone do not reach the effective
- * quorum, so that the view depends on the quorum disk vote.
+ * Return true if corosync reports a quorate view whose nodes alone do not reach effective_quorum().
+ * As far as the peers can tell, such a view depends on the quorum disk vote.
  */
 bool quorate_by_device(const struct qd_state *s);
 
@@ -318,19 +326,25 @@ uint32_t count_votes(const struct qd_params *p, qd_mask nodes);
 uint32_t advertised_quorum(const struct qd_state *s);
 
 /**
- * Return the quorum that this node's safety checks must use. Peers rely on the advertised quorum,
- * so a reduction counts only after a block that records it has been written.
+ * Return the quorum that this node's safety checks must use: the larger of corosync's quorum and
+ * the one in this node's slot.
+ *
+ * They differ if corosync's quorum has just dropped. This partition may then be quorate without the
+ * disk, but the peers still read the larger quorum and cannot know that. If this node cleared its
+ * voting mark, they could take the vote and be quorate too. It therefore acts as if it still needed
+ * the vote until the smaller quorum has been written.
  */
 uint32_t effective_quorum(const struct qd_state *s);
 
 /** Return true if the quorum to advertise is smaller than in the last block that was written. */
 bool quorum_reduced(const struct qd_state *s);
 
-/** Return true if such a reduction is unpublished and corosync has reported its quorum. */
+/** Return true if quorum_reduced() is true and is based on a quorum that corosync has reported. */
 bool quorum_reduction_unpublished(const struct qd_state *s);
 
 /**
- * Check for a quorum mismatch. While there is one, this node must not vote, bid or be master.
+ * Check for a quorum mismatch: nodes outside this partition use a quorum so small that they could
+ * reach it without the quorum disk. While there is one, this node must not vote, bid or be master.
  *
  * @return a peer whose advertised quorum the nodes outside this partition could reach without the
  *         quorum disk, or 0 if there is none
@@ -340,12 +354,17 @@ uint32_t quorum_mismatch_peer(const struct qd_state *s);
 /** Return true if the local corosync may have started less than vote_expiry_wait ago. */
 bool corosync_recently_restarted(const struct qd_state *s, uint64_t now_ms);
 
-/** Return true if the peer's view may date from before the local corosync restarted. */
+/**
+ * Return true if the view in the peer's voting mark may date from before the local corosync
+ * restarted. If that view lists this node, it may mean the previous corosync process.
+ */
 bool view_predates_restart(const struct qd_state *s, uint32_t id);
 
 /**
- * Check whether this partition needs recently restarted members to be quorate, while another
- * partition may still be counting them. See qdisk-rules(7), "A node that has just started".
+ * Check whether this partition must wait because corosync has recently restarted on some of its
+ * members. It must if it needs their votes to be quorate, while another partition may still be
+ * counting their previous corosync processes. See qdisk-rules(7), "A node that has just started".
+ * This is unrelated to a coordinated restart or a re-exec of the daemon.
  *
  * @return a peer outside the partition that may be counting them, or 0 if there is none
  */
@@ -367,7 +386,10 @@ void split_disk_update(struct qd_state *s, uint64_t now_ms, struct qd_actions *o
 /** Start or end a maintenance window at an administrator's request on this node. */
 void maintenance_order(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
-/** Adopt maintenance orders and suspensions from the peers' blocks, and log the end of a window. */
+/**
+ * Adopt the newest maintenance command and the suspensions of fencing from the peers' blocks, and
+ * log the end of a maintenance window.
+ */
 void maintenance_update(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
 
 /** Update the suspension by Pacemaker's settings. Call this at the start of every step. */
@@ -430,7 +452,10 @@ uint64_t disk_failure_report_delay_ms(uint32_t eviction_timeout_ms, uint32_t int
 /** Update the disk outage state and the liveness message, and send the message if it changed. */
 void liveness_send(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
 
-/** Postpone self-fencing for an expired vote. Call this before new votes or timings apply. */
+/**
+ * Postpone self-fencing with QD_SELF_FENCE_QUORATE, so that a change of the quorum or the timings
+ * does not trigger it by itself. Call this before the new values apply.
+ */
 void self_fence_postpone(struct qd_state *s, uint64_t now_ms);
 
 /** Pet the watchdog if one is configured, a pet is due, and this node may keep running. */
@@ -477,8 +502,8 @@ void outage_apply_slots(struct qd_state *s, const struct qd_input *in);
 void outage_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
 /**
- * Record that a peer has shut down or was fenced. This releases the promise to it, because its next
- * daemon starts with a promise to every node.
+ * Record that a peer has shut down or was fenced. This releases this node's promise to it. The peer
+ * is no longer in outage mode, and its next daemon needs new promises to enter that mode.
  */
 void outage_record_peer_end(struct qd_state *s, uint32_t id);
 
@@ -571,7 +596,9 @@ void fence_by_agent(struct qd_state *s, uint32_t id, struct qd_actions *out);
 /** Process the result of a fencing operation. Results for nodes that are not peers are ignored. */
 void fence_ended(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
-/** Accept a fencing request if qd_fence_check() allows it. The operation starts at the next tick. */
+/**
+ * Accept a fencing request if qd_fence_check() allows it. The operation starts at the next tick.
+ */
 void fence_requested(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
 /**

@@ -1,6 +1,12 @@
 /* Local liveness. Reports this node's disk state to its peers, acknowledges the liveness of
  * peers that have lost the disk, tracks how long this node is safe from eviction, and decides
- * when to pet the watchdog and when to self-fence. See qdisk-rules(7), "Death" and "Self-fence". */
+ * when to pet the watchdog and when to self-fence.
+ *
+ * A node that cannot write heartbeats reports that over corosync in a liveness message. A member
+ * may answer with a liveness ack, which assures the node that no peer is fencing it. The ack takes
+ * the place of a heartbeat as the node's permission to keep running and to pet its watchdog, but
+ * gives it no vote. See qdisk-rules(7), "Death" and "Self-fence".
+ */
 #include "internal.h"
 
 /* ---- Safety from eviction ---- */
@@ -82,8 +88,8 @@ static bool disk_has_failed(const struct qd_state *s, uint64_t now_ms)
 					    (uint32_t)s->enforced.interval_ms);
 }
 
-/* Return true if a member's heartbeats have stopped or do not appear on this disk. This node
- * then probes corosync to find out whether its traffic has stopped too. */
+/* Return true if a member's heartbeats have stopped or do not appear on this disk. This node then
+ * sends liveness messages to find out whether corosync's traffic has stopped too. */
 static bool heartbeat_missing(const struct qd_state *s)
 {
 	for_each_node (id, peers(s) & s->cs.members) {
@@ -136,14 +142,16 @@ static qd_mask liveness_acks(const struct qd_state *s, bool disk_failed, uint64_
 	if (!cs_usable(&s->cs) || !failed)
 		return 0;
 
-	/* Without the disk this node cannot see evictions. It may acknowledge only if no member
-	 * has the disk and the membership is quorate by itself, so that no other partition can
-	 * be. */
+	/* Without the disk this node cannot see whether a peer has been evicted. It may acknowledge
+	 * only if no node can be evicting: no member has the disk, and the membership is quorate
+	 * without the disk's vote, so that no other partition can be quorate. */
 	if (disk_failed)
 		return failed == others && quorate_without_disk(s) ? failed : 0;
 
-	/* This node needs an up-to-date picture of the disk. A master in another partition does
-	 * not hear the ack, which matters unless this partition is quorate by its nodes alone. */
+	/* This node needs an up-to-date picture of the disk, or it could miss an eviction. A master
+	 * in another partition does not hear the ack, and might fence the receiver regardless. That
+	 * is ruled out only if there can be no such master, or if this partition is quorate by its
+	 * nodes alone, because a master fences only while it is quorate. */
 	if (s->self.heartbeat_lapsed || !s->self.completed || s->role == QD_STATE_INIT ||
 	    (!quorate_without_disk(s) && master_possible_outside(s)))
 		return 0;
@@ -222,9 +230,11 @@ static uint64_t vote_deadline_ms(const struct qd_state *s)
 	return voted_ms + s->enforced.vote_lifetime_ms;
 }
 
-/* Corosync reports the new quorum and the quorate flag separately, so they may be inconsistent
- * for a moment: allow at least one interval. Peers also keep waiting for the vote_lifetime that
- * they last read, so the old deadline remains valid. */
+/* The quorum or the timings are about to change, and the new values could make self_fence_check()
+ * fire at once, for two wrong reasons. First, corosync reports the new quorum and the quorate flag
+ * separately, so they may be inconsistent for a moment: allow at least one interval. Second, a
+ * shorter vote_lifetime makes the deadline earlier, although peers keep waiting for the one that
+ * they last read: keep the old deadline. */
 void self_fence_postpone(struct qd_state *s, uint64_t now_ms)
 {
 	uint64_t soon_ms = now_ms + s->params.timings.interval_ms;
@@ -254,8 +264,8 @@ static bool quorate_by_itself(const struct qd_state *s)
 	return s->cs.quorum && count_votes(&s->params, s->cs.view) >= s->cs.quorum;
 }
 
-/* The first condition below prevents split brain and cannot be disabled. The second one depends
- * on the configuration. */
+/* There are two conditions for self-fencing. The first prevents split brain and cannot be disabled.
+ * The second applies only with io_timeout, paranoid or a watchdog. */
 void self_fence_check(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
 	uint64_t now_ms = in->now_ms;
@@ -264,14 +274,17 @@ void self_fence_check(struct qd_state *s, const struct qd_input *in, struct qd_a
 	if (in->event == QD_INPUT_WRITTEN && in->wrote == QD_IO_OK && !s->own.unreadable)
 		record_sign_of_life(s, in->write_start_ms); /* peers can read this heartbeat now */
 
-	/* No peer depends on a node that has never written a heartbeat, and peers wait for a
-	 * lease. */
+	/* No peer depends on a node that has never written a heartbeat. While the survivor lease is
+	 * valid, peers wait for it to expire, so neither condition applies. */
 	if (s->finished || !s->liveness.last_write_ms || survivor_lease_valid(s, now_ms))
 		return;
 
-	/* Self-fence if the view still depends on the quorum disk vote when peers stop waiting
-	 * for that vote. If only an unpublished, smaller quorum makes the view quorate, the node
-	 * may keep running for as long as it is safe from eviction.
+	/*
+	 * Self-fence if the view still depends on the quorum disk vote when peers stop waiting for
+	 * that vote, because another partition may now become quorate. There is one exception:
+	 * corosync's quorum may have dropped, so that the view is quorate without the disk, while
+	 * the peers have not been able to read the new quorum. The node may then keep running for
+	 * as long as it is safe from eviction.
 	 *
 	 * Otherwise self-fence if no peer has had evidence of this node for too long, except
 	 * during a disk outage. */

@@ -2,7 +2,12 @@
  *
  * While fencing is suspended, this node neither evicts nor fences a node on its own initiative, and
  * does not reboot because of its score. Votes, elections and all safety waits are unchanged, so the
- * nodes need not agree on the suspension. See qdisk-rules(7), "Maintenance". */
+ * nodes need not agree on the suspension.
+ *
+ * An "order" is an administrator's command to begin or end a maintenance window. Each order gets a
+ * number, and the nodes pass the one with the highest number on in their blocks. See
+ * qdisk-rules(7), "Maintenance".
+ */
 #include "internal.h"
 
 /* Log the end of the maintenance window, if its start was logged. `by` is the node that ended
@@ -38,7 +43,8 @@ void maintenance_order(struct qd_state *s, const struct qd_input *in, struct qd_
 	order_apply(s, order, in->maintenance_s, s->params.node_id, in->now_ms, out);
 }
 
-/* The report of a peer that has timed out still counts, because that peer may only be paused. */
+/* Return true if the peer reports that its Pacemaker suspends fencing. The report of a peer that
+ * has timed out still counts, because that peer may only be paused. */
 static bool peer_suspends(const struct qd_peer *m)
 {
 	const uint32_t flags = m->block.ext.flags;

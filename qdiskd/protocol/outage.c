@@ -3,12 +3,17 @@
  * The cluster then behaves as it would without a quorum disk. A partition with more than half of
  * the nodes' votes stays quorate; of two nodes with equal votes (a pair), the master does.
  *
- * The danger is a node that regains the disk, sees no heartbeats and concludes that the others
- * are dead. Before outage mode begins, each node therefore promises its peers not to draw that
- * conclusion. The promise is outstanding until the peer has shut down, was fenced, or writes
- * heartbeats that show that it has left outage mode. Promises are not stored: a daemon that
- * starts assumes that it has made one to every peer. See qdisk-rules(7), "An outage of the
- * quorum disk". */
+ * The danger is a node that regains the disk, sees no heartbeats, concludes that the others are
+ * dead and takes the vote, while they are still quorate in outage mode. Before outage mode begins,
+ * each node therefore promises its peers not to draw that conclusion. While a peer to which it has
+ * made the promise is outside its partition, a node does not vote, bid or stay master, unless its
+ * own partition is the one that stays quorate; see qd_outage_blockers().
+ *
+ * The promise to a peer is outstanding until it is released: that peer has shut down, was fenced,
+ * or writes heartbeats that show that it has left outage mode. Promises are not stored: a daemon
+ * that starts assumes that it has made one to every peer. struct qd_outage describes the stages.
+ * See qdisk-rules(7), "An outage of the quorum disk".
+ */
 #include "internal.h"
 
 /* The number of heartbeats that release a promise. Two are not enough, because they may be
@@ -84,8 +89,10 @@ bool outage_peer_has_ended(const struct qd_peer *m)
 	return m->readable && m->ended_incarnation && m->ended_incarnation == m->block.incarnation;
 }
 
-/* Before it ended, the peer may have released a third node whose start this node has not seen.
- * Except in a pair, this node must therefore read the disk again before it makes a promise. */
+/* The promise to a peer that has ended is released. Before it ended, however, the peer's heartbeats
+ * may have released the promise of a third node whose start this node has not seen. Except in a
+ * pair, which has no third node, this node must therefore read the disk again before it makes a
+ * promise. */
 void outage_record_peer_end(struct qd_state *s, uint32_t id)
 {
 	s->outage.ready &= is_pair(s);
@@ -124,8 +131,9 @@ static void promises_release(struct qd_state *s, uint32_t id)
 		s->outage.promised_to = 0;
 }
 
-/* The slots count only after this node has written its own. Of two daemons that start at the
- * same time, at least one then sees the other. */
+/* The slots count only after this node has written its own. Of two daemons that start at the same
+ * time, at least one then sees the other's new block. Otherwise both could read the other's old
+ * shutdown record, and both would consider their promise released. */
 void outage_apply_slots(struct qd_state *s, const struct qd_input *in)
 {
 	const struct qd_status_ext *own = &in->slots[s->params.node_id - 1].block.ext;
@@ -177,10 +185,13 @@ static bool may_promise(const struct qd_state *s, uint64_t now_ms)
 	    (running(s) & ~(s->cs.members & s->cs.disk_failed)))
 		return false;
 
-	/* Do not promise to a peer that is being fenced: its next incarnation would receive the
-	 * promise, and the success of the fencing would then release it. Do not promise to an
-	 * evicted peer until its next incarnation has been seen: the eviction may still be in
-	 * its slot, where it could release a node that starts. */
+	/* Do not promise to a peer that is being fenced. Its next incarnation could receive the
+	 * promise and rely on it, and the success of the fencing would then release the promise
+	 * wrongly.
+	 *
+	 * Do not promise to an evicted peer until its next incarnation has been seen. The eviction
+	 * may still be in its slot. A daemon that starts during the outage could read it, conclude
+	 * that the peer was fenced, and consider its own promise released. */
 	for_each_node (id, running(s)) {
 		if (peer_of(s, id)->fencing || peer_evicted(peer_of(s, id)))
 			return false;
@@ -212,8 +223,9 @@ static void promises_exchange(struct qd_state *s, uint64_t now_ms, struct qd_act
 	if (!o->promised_since_ms)
 		o->promised_since_ms = now_ms;
 
-	/* Each promise must answer a message that was sent after this node's own promise began.
-	 * An older one may have been released by this node's heartbeats. */
+	/* A peer's promise counts only if it answers a message that this node sent after its own
+	 * promise began. From then on this node's blocks carry QD_EXT_OUTAGE_MODE. An older promise
+	 * may have been released since, by heartbeats of this node that lacked the flag. */
 	if (o->active ||
 	    (others && ((others & ~s->cs.promised_by) || s->cs.promised_ms < o->promised_since_ms)))
 		return;
@@ -244,10 +256,10 @@ bool outage_votes(const struct qd_state *s, uint64_t now_ms)
 	       !quorum_mismatch_peer(s) && !restart_blocker(s, now_ms);
 }
 
-/* Outage mode ends when no peer reports a failed disk, and leaving does not cost the vote: the
- * disk provides it again, this node has none to lose, or it should not vote anyway because of
- * its score or master_wins. The winner of a pair leaves last, after its own promise has been
- * released. */
+/* Outage mode ends when no peer reports a failed disk, and leaving it does not cost a vote that
+ * this node should have. That is so if the disk provides the vote again, if this node has no voting
+ * mark and so no vote to lose, or if it should not vote anyway because of its rank or master_wins.
+ * The winner of a pair leaves last, after its own promise has been released. */
 void outage_end(struct qd_state *s, enum qd_vote_reason reason, struct qd_actions *out)
 {
 	struct qd_outage *o = &s->outage;
@@ -262,7 +274,8 @@ void outage_end(struct qd_state *s, enum qd_vote_reason reason, struct qd_action
 		logmsg_add(out, QD_LOGMSG_OUTAGE_OVER, s->params.node_id, 0, 0);
 	}
 
-	/* From now on this node's heartbeats release the peers from their promises. */
+	/* From now on this node's blocks lack QD_EXT_OUTAGE_MODE, so its heartbeats release the
+	 * peers from their promises to it. */
 	if (!o->active && settled)
 		o->promised_since_ms = 0;
 }

@@ -34,8 +34,9 @@ static void voting_mark_inherit(struct qd_state *s, const struct qd_slot *slot)
 	if (conclusive) {
 		s->own.recorded_quorum = slot->block.ext.quorum;
 
-		/* Finding this ring ID again proves a long-running corosync only if the block
-		 * does not itself report a recent restart. */
+		/* If corosync still has the ring ID in this block, it has not restarted since the
+		 * block was written; see has_restarted(). That is not enough if the block itself
+		 * reports a recent restart, because the wait after that restart may not be over. */
 		if (!(slot->block.ext.flags & QD_EXT_COROSYNC_RESTARTED))
 			s->membership.past = slot->block.ext.ring;
 	}
@@ -79,8 +80,9 @@ static enum own exit_duplicate_id(struct qd_state *s, const struct qd_block *b,
 	return OWN_TERMINATE;
 }
 
-/* Handle a foreign block that appears after this incarnation has completed a write. Return false
- * if the daemon must exit.
+/* Handle a foreign block, which is one that this incarnation did not write and that is no
+ * eviction. It matters only after this incarnation has completed a write. Return false if the
+ * daemon must exit.
  *
  * A single such block may be a delayed write of an earlier incarnation, so it only withdraws the
  * vote. A new heartbeat of the same foreign incarnation, after this node has overwritten the

@@ -1,11 +1,13 @@
 /* Choose the partition that keeps quorum when the network fails.
  *
  * When corosync's traffic stalls while all nodes keep writing heartbeats, each node probes its
- * surroundings once (daemon/probe.c) and records the results in its block. Corosync needs several
- * seconds to form the new membership. At that moment, and before it casts the vote there, the master
- * ranks the partitions. If another partition ranks higher, the master steps down and names a
- * successor, whose partition gets the first turn in the election. Corosync waits for the votes
- * meanwhile, so the winning partition does not lose quorum.
+ * surroundings once (qdiskd/daemon/probe.c) and records the results in its block. The probes check
+ * a peer's fence device, the network and Pacemaker. Corosync needs several seconds to form the new
+ * membership. At that moment, and before it casts the vote there, the master ranks the partitions.
+ * If another partition ranks higher, the master steps down and names a successor, whose partition
+ * gets the first turn in the election. Corosync waits for the votes meanwhile, so the winning
+ * partition does not lose quorum. This ranking is separate from the ranks of individual nodes in
+ * qdiskd/protocol/rank.c.
  *
  * Only the master decides, so the nodes need not agree on the ranking. This file affects who is
  * elected and nothing else: the voting marks alone keep two partitions from being quorate.
@@ -16,7 +18,8 @@
  * timeout. A message normally returns within milliseconds. */
 #define STALL_TOKEN_FRACTION 4u
 
-/* A peer that has missed more heartbeats than this may be dead, and is not offered the master role. */
+/* A peer that has missed more heartbeats than this may be dead, and is not offered the master
+ * role. */
 #define MISSED_MAX 2u
 
 static bool is_running(const struct qd_state *s)
@@ -42,8 +45,9 @@ static qd_mask eligible_peers(const struct qd_state *s)
 	return eligible;
 }
 
-/* Each node probes the fence device of the next node, in the cyclic order of their IDs. Each node's
- * device then sees one login, and every partition has a node that probes a device of another partition. */
+/* Return the node whose fence device node `id` probes: the one with the next higher ID among
+ * `nodes`, or the lowest if there is none. Each node's device then sees one login, and every
+ * partition has a node that probes a device of another partition. */
 static uint32_t probe_target(qd_mask nodes, uint32_t id)
 {
 	return qd_next(nodes, id);
@@ -64,7 +68,9 @@ static void probes_begin(struct qd_state *s, qd_mask members, struct qd_actions 
 	logmsg_add(out, QD_LOGMSG_PROBING, p->probe_target, 0, 0);
 }
 
-/* The time must also be long enough for a dead peer to miss more than MISSED_MAX heartbeats. */
+/* Return for how long a test message must be under way before the traffic counts as stalled. The
+ * time must also be long enough for a dead peer to miss more than MISSED_MAX heartbeats, so that a
+ * death is not mistaken for a network failure. */
 static uint32_t stall_ms(const struct qd_state *s)
 {
 	const uint32_t token_ms = s->params.token_ms / STALL_TOKEN_FRACTION,
@@ -138,8 +144,8 @@ static bool is_majority(const struct qd_state *s, uint32_t votes)
 	return 2 * votes > node_votes(&s->params, s->params.nodes);
 }
 
-/* A majority of the nodes would keep quorum without the quorum disk. It must not lose because a single
- * probe is slow, so it counts as able to fence until its fencing has failed. */
+/* A majority of the nodes would keep quorum without the quorum disk. It must not lose because a
+ * single probe is slow, so it counts as able to fence until its fencing has failed. */
 static bool can_fence_others(const struct qd_state *s, qd_mask members, qd_mask running)
 {
 	if (nodes_with(s, running, QD_EXT_FENCING_FAILS))
@@ -153,9 +159,13 @@ static bool can_fence_others(const struct qd_state *s, qd_mask members, qd_mask 
 	return false;
 }
 
-/* A node that runs the services and can fence may still be cut off from its clients, if it reaches
- * the fence devices over another network. Its services therefore count only if something speaks for
- * them, or if they could not be taken over anyway. */
+/* Return true if the partition runs services that should stay there.
+ *
+ * A node that runs the services and can fence may still be cut off from its clients, if it reaches
+ * the fence devices over another network. Its services therefore count only if it sets
+ * QD_EXT_KEEP_SERVICES, because its gateway answers or the administrator prefers it. If the
+ * partition cannot fence, they always count: this criterion is reached only if the other partition
+ * cannot fence either, and so could not take them over. */
 static bool keeps_services(const struct qd_state *s, qd_mask running, bool can_fence)
 {
 	const qd_mask serving = nodes_with(s, running, QD_EXT_SERVING);
@@ -196,7 +206,8 @@ static enum qd_criterion outranks(const struct ranking *a, const struct ranking 
 }
 
 /* Return the partition of a separated node. The other side may form its membership a little later
- * than this one. Until then, all separated nodes that have not formed one are assumed to be together. */
+ * than this one. Until then, all separated nodes that have not formed one are assumed to be
+ * together. */
 static qd_mask partition_of(const struct qd_state *s, uint32_t id)
 {
 	qd_mask undecided = 0;
@@ -210,7 +221,8 @@ static qd_mask partition_of(const struct qd_state *s, uint32_t id)
 	return undecided;
 }
 
-/* Return the reason for the log. A majority may not have reached any fence device. */
+/* Return the criterion to name in the log. A majority counts as able to fence without having
+ * reached any fence device, so its votes are named instead. */
 static enum qd_criterion reason_of(const struct qd_state *s, const struct ranking *winner,
 				   const struct ranking *loser)
 {
@@ -219,8 +231,8 @@ static enum qd_criterion reason_of(const struct qd_state *s, const struct rankin
 	return c == QD_BY_FENCING && is_majority(s, winner->value[QD_BY_VOTES]) ? QD_BY_VOTES : c;
 }
 
-/* Name a successor if one of these nodes is in a better partition than this node. If `must_fence` is
- * true, only a partition that can fence is considered. */
+/* Name a successor if one of these nodes is in a better partition than this node. If `must_fence`
+ * is true, only a partition that can fence is considered. */
 static void successor_choose(struct qd_state *s, qd_mask candidates, bool must_fence,
 			     struct qd_actions *out)
 {
@@ -242,9 +254,11 @@ static void successor_choose(struct qd_state *s, qd_mask candidates, bool must_f
 			   reason_of(s, &best, &own), 0);
 }
 
-/* A master that has cast the vote may have begun to fence, so a late probe result does not depose
- * it. It reconsiders once, after repeated failures and between two attempts, so that its fencing
- * cannot cross that of the other partition. */
+/* Return true if the master must rank the partitions again because its fencing keeps failing.
+ *
+ * A master that has cast the vote may have begun to fence, so a late probe result does not depose
+ * it. It steps down at most once, after repeated failures and only between two attempts. Otherwise
+ * both partitions could be fencing each other at the same time. */
 static bool must_reconsider(const struct qd_state *s)
 {
 	if (s->partition.reconsidered || !(s->partition.results & QD_EXT_FENCING_FAILS))

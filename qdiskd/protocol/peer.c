@@ -149,9 +149,10 @@ static void peer_apply_block(struct qd_state *s, uint32_t id, const struct qd_bl
 		else
 			m->evicted = false;
 	} else if (qd_block_heartbeat_seq(b) != qd_block_heartbeat_seq(&m->block)) {
-		/* A heartbeat proves that the fencing failed, unless it may predate the fencing.
-		 * It may on the first read after this node's own timeout, and if the peer was
-		 * running until its agent succeeded a moment ago. */
+		/* A new heartbeat proves that a successful fencing did not stop the peer, unless
+		 * the heartbeat may have been written before the fencing. That is possible in two
+		 * cases: this is the first read after this node's own timeout, or the peer was
+		 * fenced on request while running, and its agent succeeded only a moment ago. */
 		if (peer_fenced(m) && m->tick_known && !m->evict_next_tick)
 			fence_disproved(s, id, in->now_ms, out);
 		/* An administrator can unfence a running node that is not evicted at any time. */
@@ -168,7 +169,8 @@ static void peer_apply_block(struct qd_state *s, uint32_t id, const struct qd_bl
 	m->block = *b;
 	m->read_ms = in->cycle_start_ms;
 
-	/* An undead peer stays down until it has a new incarnation. */
+	/* A peer that keeps writing after its eviction ("undead") stays down until it has a new
+	 * incarnation. */
 	if (peer_evicted(m))
 		peer_down(m);
 }
@@ -282,16 +284,16 @@ void peer_update(struct qd_state *s, uint32_t id, const struct qd_slot *slot,
 	if (m->slot_read ? readable != m->readable : !readable)
 		logmsg_add(out, readable ? QD_LOGMSG_SLOT_GOOD : QD_LOGMSG_SLOT_BAD, id, 0, 0);
 
-	/* The damage hides any heartbeat since the previous read, which was long ago if this node has
-	 * been paused. */
+	/* A slot that has just become unreadable may hide any heartbeat since the previous read,
+	 * which was long ago if this node has been paused. Count it as a sign of life. */
 	if (m->readable && !readable && !m->timed_out && m->last_alive_ms < in->cycle_start_ms)
 		m->last_alive_ms = in->cycle_start_ms;
 	m->slot_read = true;
 	m->new_heartbeat = false;
 	m->readable = readable;
 	if (!readable) {
-		/* The damage may hide heartbeats, or a shutdown unless the peer has already
-		 * timed out. */
+		/* An unreadable slot may hide heartbeats, after which the peer pets its watchdog.
+		 * Unless the peer has already timed out, it may also hide a shutdown record. */
 		m->last_possible_pet_ms = in->now_ms;
 		m->may_have_left = m->may_have_left || !m->timed_out;
 	}

@@ -2,11 +2,13 @@
  *
  * Quorum mismatch. All nodes normally compute the same quorum. They differ while a configuration
  * change is in progress, or if a node has missed one. A partition that is quorate by its own
- * configuration does not need the quorum disk, and may have stopped writing to it. Each block
- * therefore advertises its node's quorum, and no node votes while the nodes outside its
+ * configuration does not need the quorum disk, and may have stopped writing to it. For example, two
+ * of three nodes remove the disk from their configuration while the third is cut off. Their two
+ * votes are now a quorum, and the third node would find no voting marks and take the disk's votes.
+ *
+ * Each block therefore advertises its node's quorum, and no node votes while the nodes outside its
  * partition could reach a quorum that one of them advertises. With identical configurations this
- * never blocks a partition that could be quorate. See qdisk-rules(7), "Nodes that count
- * otherwise".
+ * never blocks a partition that could be quorate. See qdisk-rules(7), "Nodes that count otherwise".
  *
  * Recent restart of corosync: see the second half of this file. */
 #include "internal.h"
@@ -60,8 +62,11 @@ uint32_t count_votes(const struct qd_params *p, qd_mask nodes)
 /* ---- Recently restarted corosync ---- */
 
 /* When corosync restarts on a node, the other nodes keep counting its previous instance as a
- * member until they form a new membership. If the network fails in that period, the node is
- * counted on both sides. See qdisk-rules(7), "A node that has just started".
+ * member until they form a new membership. If the network fails in that period, the node is counted
+ * on both sides: in the others' old view, and in its own new partition. The old view may be quorate
+ * without the disk, so no voting mark need reveal it. For vote_expiry_wait after a restart, a node
+ * therefore sets QD_EXT_COROSYNC_RESTARTED, and a partition that needs such nodes for its quorum
+ * waits. See qdisk-rules(7), "A node that has just started".
  *
  * Return true unless the first ring ID seen on this connection is the one that the previous
  * daemon recorded, which proves that corosync kept running. */

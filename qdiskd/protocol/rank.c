@@ -1,8 +1,11 @@
 /* Node ranking and startup: decides whether this node runs or steps down.
  *
  * An insufficient score is relative. A node steps down only in favor of a higher-ranked running
- * node, so a heuristic that fails on all nodes does not stop the cluster. See qdisk-rules(7),
- * "Score" and "Start". */
+ * node, so a heuristic that fails on all nodes does not stop the cluster. Here "running" means
+ * QD_STATE_RUN or QD_STATE_MASTER; a node that steps down keeps writing heartbeats in
+ * QD_STATE_NONE. These ranks are separate from the ranking of partitions in
+ * qdiskd/protocol/partition.c. See qdisk-rules(7), "Score" and "Start".
+ */
 #include "internal.h"
 #include "qd_score.h"
 
@@ -51,7 +54,7 @@ static uint32_t rank_of_peer(const struct qd_state *s, struct counted *last,
 
 	/* CMAN records no membership, and runs only with a sufficient score: assume the best. */
 	if (!m->block.has_ext)
-		return rank_of(s, last, s->params.nodes, /* fit */ true);
+		return rank_of(s, last, s->params.nodes, /* score_sufficient */ true);
 	return rank_of(s, last, m->block.ext.members, !(m->block.ext.flags & QD_EXT_SCORE_LOW));
 }
 
@@ -122,9 +125,9 @@ static void step_down(struct qd_state *s, uint64_t now_ms, struct qd_actions *ou
 	s->elect.quorate_set = 0;
 }
 
-/* Two nodes that do not know of each other could both become master. This happens if a peer
- * neither lists this node as online nor has it as a member, or if the peer sees a node that is
- * not configured here. */
+/* Two nodes that do not know of each other could both become master, because neither evaluates the
+ * other's slot. Their node lists may differ in this way if a peer neither lists this node as online
+ * nor has it as a member, or if the peer sees a node that is not configured here. */
 bool node_lists_disagree(const struct qd_state *s, uint64_t now_ms)
 {
 	if (s->role != QD_STATE_INIT ||

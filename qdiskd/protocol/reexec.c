@@ -1,6 +1,6 @@
 /* Re-exec: replaces the running program without a shutdown. Corosync keeps counting the vote
  * that the old program cast, and the new program holds that vote while it starts. See
- * qdisk-rules(7), "Change of the program". */
+ * qdisk-rules(7), "Change of the program", which is the manual's term for a re-exec. */
 #include "internal.h"
 
 /* Return true if corosync has accepted the intended vote and delivered it to the membership. The
@@ -74,7 +74,7 @@ void qd_reexec_restore(struct qd_state *s, const struct qd_reexec_state *saved)
 	s->vote.cast = saved->cast_ms != 0;
 	s->vote.ring = saved->ring;
 
-	/* A re-exec is not allowed while a promise is outstanding, so there is none to inherit. */
+	/* A re-exec is not allowed while an outage promise is outstanding, so none is inherited. */
 	s->outage.promised_to = 0;
 	s->reexec.sole_master_until_ms = saved->sole_master_until_ms;
 }
@@ -86,8 +86,10 @@ bool reexec_holds_vote(const struct qd_state *s, uint64_t now_ms)
 		       s->params.device_timeout_ms;
 }
 
-/* A sole survivor has no time for the startup cycles and an election: with a long interval, its
- * vote would expire first. It resumes like a master that was stalled for a moment. */
+/* A master that is the only member has no time for the startup cycles and an election: with a long
+ * interval, its vote would expire first. It resumes the role directly, like a master that was
+ * stalled for a moment. That is safe until sole_master_until_ms, because no peer can have replaced
+ * it by then. */
 void reexec_resume_master(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
 	if (s->role != QD_STATE_INIT || now_ms >= s->reexec.sole_master_until_ms ||
@@ -95,10 +97,10 @@ void reexec_resume_master(struct qd_state *s, uint64_t now_ms, struct qd_actions
 	    !cs_usable(&s->cs) || !reexec_holds_vote(s, now_ms))
 		return;
 
-	/* The old program voted alone, so it has already waited for all other nodes after
-	 * corosync's start. See qdiskd/protocol/quorum_mismatch.c. */
+	/* The old program voted alone, so it had already completed the wait that follows a restart
+	 * of corosync; see restart_blocker(). Do not repeat that wait. */
 	s->membership.met = s->params.nodes;
 	role_set(s, QD_STATE_NONE);
 	role_set(s, QD_STATE_RUN);
-	master_become(s, now_ms, out, /* leaver */ 0);
+	master_become(s, now_ms, out, /* predecessor */ 0);
 }

@@ -6,8 +6,9 @@
 /* The daemon exits after this time even if the disk or corosync holds up the shutdown. */
 #define STOP_LIMIT_MS 4000u
 
-/* How long to wait for a vote in flight to be delivered. Totem may hold an idle token for a
- * fifth of the token timeout. If the daemon exits before the delivery, it must kill corosync. */
+/* How long to wait for a vote in flight, which is a cast or withdrawal whose message corosync has
+ * not delivered yet. Totem may hold an idle token for a fifth of the token timeout. If the daemon
+ * exits before the delivery, it must kill corosync. */
 #define STOP_DELIVERY_MS 2000u
 
 void stop_begin(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)

@@ -19,8 +19,9 @@ void logmsg_add(struct qd_actions *out, enum qd_logmsg_id id, uint32_t node, uin
 		(struct qd_logmsg){ .id = id, .node = node, .a = a, .b = b };
 }
 
-/* Return the time from which the heartbeat age is measured: the start of the last successful
- * write, or the start of the incarnation if no write has succeeded yet. */
+/* Return the time from which the heartbeat age is measured: the start of the write that was the
+ * last heartbeat, or the start of the incarnation if it has had none. written() decides which
+ * writes count as heartbeats. */
 static uint64_t heartbeat_age_origin_ms(const struct qd_state *s)
 {
 	return s->self.completed ? s->self.completed_start_ms : s->self.start_ms;
@@ -31,7 +32,12 @@ uint64_t qd_heartbeat_age_ms(const struct qd_state *s, uint64_t now_ms)
 	return now_ms > heartbeat_age_origin_ms(s) ? now_ms - heartbeat_age_origin_ms(s) : 0;
 }
 
-/* Return true if this node's role may change from `from` to `to`. */
+/* Return true if this node's role may change from `from` to `to`.
+ *
+ * A normal start goes from INIT through NONE to RUN. A node stays in NONE until the conditions for
+ * running hold, such as a usable corosync and a sufficient rank; see start_step(). It returns there
+ * if it loses corosync or is outranked, and can then resume without repeating the startup cycles.
+ * Every role can go back to INIT, which begins a new incarnation. */
 static bool role_may_follow(enum qd_node_state from, enum qd_node_state to)
 {
 	switch (from) {
@@ -120,7 +126,8 @@ void qd_state_init(struct qd_state *s, const struct qd_params *params, uint64_t 
 	memset(s, 0, sizeof(*s));
 	s->params = *params;
 
-	/* Promises are not stored, so assume that the previous daemon made one to every peer. */
+	/* Outage promises are not stored, so assume that the previous daemon made one to every
+	 * peer. See qdiskd/protocol/outage.c. */
 	s->outage.promised_to = peers(s);
 	enforced_timeouts_reset(s);
 	longest_timings_update(s);
@@ -181,7 +188,8 @@ static void check_own_heartbeat(struct qd_state *s, const struct qd_input *in,
 {
 	uint64_t age_ms = qd_heartbeat_age_ms(s, in->now_ms);
 
-	/* Neither timeout applies while the survivor lease is valid. */
+	/* Neither timeout applies while the survivor lease is valid. A valid lease is never due, so
+	 * the call to due() only schedules a wake-up for its expiry. */
 	if (survivor_lease_valid(s, in->now_ms) && !due(s, s->lease.until_ms, in->now_ms))
 		return;
 	if (!due(s, withdraw_at_ms(s), in->now_ms))
@@ -205,8 +213,7 @@ static void check_own_heartbeat(struct qd_state *s, const struct qd_input *in,
 	    !due(s, heartbeat_age_origin_ms(s) + s->enforced.heartbeat_timeout_ms, in->now_ms))
 		return;
 
-	/* In outage mode the vote remains and no node is replaced, so the message would be
-	 * wrong. */
+	/* In outage mode the vote remains and no node is replaced, so nothing is logged. */
 	if (!s->outage.active)
 		logmsg_add(out, QD_LOGMSG_NEW_INCARNATION, s->params.node_id, age_ms,
 			   s->own.unreadable);
@@ -230,7 +237,8 @@ static void corosync_state_apply(struct qd_state *s, const struct qd_corosync *c
 	else if (s->membership.was_connected && !before && after)
 		logmsg_add(out, QD_LOGMSG_COROSYNC_BACK, 0, 0, 0);
 
-	/* This is a new connection, so corosync may have restarted. See qdiskd/protocol/quorum_mismatch.c. */
+	/* This is a new connection, so corosync may have restarted. Remember its first ring ID for
+	 * has_restarted() in qdiskd/protocol/quorum_mismatch.c. */
 	if (cs->connected && !s->cs.ring.seq) {
 		s->membership.first = cs->ring;
 		s->membership.first_ms = now_ms;
@@ -337,6 +345,11 @@ static void cycle(struct qd_state *s, const struct qd_input *in, struct qd_actio
 		return;
 	}
 	own = own_check(s, in, out);
+
+	/* After a stale read the peers' slots are ignored, but this node still writes its own. The
+	 * old block may really be on the disk, because a delayed write has overwritten a newer one,
+	 * and only another write repairs that. It does not count as a heartbeat; see
+	 * own_stale(). */
 	if (own == OWN_STALE_READ)
 		own_write(s, in, out);
 	if (own != OWN_OK)
@@ -379,8 +392,14 @@ static void written(struct qd_state *s, const struct qd_input *in)
 		return; /* the write failed, or belongs to an earlier incarnation */
 	s->own.completed = true;
 	s->own.recorded_quorum = s->own.block.ext.quorum;
+
+	/* Once the peers can read the current vote_lifetime, the postponement of self-fencing by
+	 * self_fence_postpone() is no longer needed. */
 	if (s->own.block.ext.vote_lifetime_ms == (uint32_t)qd_vote_lifetime_ms(&s->params))
-		s->liveness.recount_ms = 0; /* peers can now read the new vote_lifetime */
+		s->liveness.recount_ms = 0;
+
+	/* Any foreign block that the last read found has now been overwritten; see
+	 * own_foreign(). */
 	s->own.foreign_written = true;
 	s->self.completed_heartbeat_seq = s->own.block.ext.heartbeat_seq;
 	if (s->membership.recorded_ms == 0 && qd_ring_id_equal(s->own.block.ext.ring, s->cs.ring))
@@ -463,7 +482,9 @@ void qd_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *o
 		maintenance_order(s, in, out);
 		break;
 	case QD_INPUT_COROSYNC:
-		/* A reduced quorum counts only once it is on the disk, so write it immediately. */
+		/* If corosync's quorum has dropped, this node's safety checks keep using the larger
+		 * one until the smaller one is in its slot, where the peers can read it; see
+		 * effective_quorum(). Write it immediately. */
 		if (quorum_reduction_unpublished(s))
 			out->want_immediate_cycle = true;
 		break;

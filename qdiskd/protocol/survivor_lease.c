@@ -2,10 +2,12 @@
  *
  * A node normally withdraws its vote when it cannot write heartbeats, because a peer may be
  * about to take over. If it is the only node left, no peer can, and withdrawing would stop the
- * cluster for something as routine as a storage failover. The master therefore sets QD_EXT_SURVIVOR_LEASE
- * in its block while it is alone. Each such block is a lease during which the master keeps its
- * vote without the disk, and a node that starts in the meantime waits until the lease has
- * expired. See qdisk-rules(7), "The last man". */
+ * cluster for something as routine as a storage failover. The master therefore sets
+ * QD_EXT_SURVIVOR_LEASE in its block while it is alone. Each such block is a lease during which the
+ * master keeps its vote without the disk. This is safe because a node that starts in the meantime
+ * finds the flag, and adds the length of the lease to its wait for the master's voting mark. See
+ * qdisk-rules(7), "The last man", which is the manual's term for the sole survivor.
+ */
 #include "internal.h"
 
 /* Return true if the peer is neither a member nor active on the disk, and its daemon would honor
@@ -66,7 +68,8 @@ void survivor_write_completed(struct qd_state *s, uint64_t write_start_ms)
 				    : s->params.lease_ms;
 
 	if (s->own.block.ext.flags & QD_EXT_SURVIVOR_LEASE)
-		/* The holder gives up the lease one interval early. */
+		/* The holder gives up the lease one interval early, so that it has done so before
+		 * any peer stops waiting. */
 		s->lease.until_ms = write_start_ms + lease_ms - s->params.timings.interval_ms;
 }
 

@@ -7,13 +7,18 @@
  *   - withdraws it;
  *   - delays its answer to a membership change, which corosync waits for in its sync phase.
  *
- * It always withdraws explicitly, and never lets device_timeout decide.
+ * If the node decides against the vote, it withdraws it explicitly instead of waiting for
+ * corosync's device_timeout. A vote that is left unchanged is not renewed, however. If the I/O
+ * hangs, corosync may therefore drop it at device_timeout, before this node withdraws it at
+ * withdraw_timeout. That is safe, because losing a vote cannot make a second partition quorate.
  *
- * Corosync applies a withdrawal only when the message has been delivered to the membership,
- * which takes token + consensus if a member is dead. Having withdrawn is therefore no proof that
- * the vote is gone. The voting mark provides that proof: it is on the disk before the vote is
- * cast, and is cleared only when corosync no longer counts the vote. See qdisk-rules(7), "Vote"
- * and "Voting mark". */
+ * Corosync applies a withdrawal only when the message has been delivered to the membership, which
+ * takes token + consensus if a member is dead. Having withdrawn is therefore no proof that the vote
+ * is gone, so peers rely on the voting mark instead. A node writes the mark to its slot before it
+ * casts the vote, and clears it only when its corosync no longer counts the vote. The absence of
+ * the mark thus proves that the vote is gone. See qdisk-rules(7), "Vote" and "Voting mark", and the
+ * concepts in qdiskd/README.
+ */
 #include "internal.h"
 
 /* ---- What corosync counts ---- */
@@ -62,8 +67,13 @@ bool voting_mark_blocks_takeover(const struct qd_state *s, uint32_t id, uint64_t
 	if (!m->readable)
 		return true;
 
-	/* CMAN's blocks have no voting mark. A view that contains this node is no rival, unless
-	 * it may predate the restart of the local corosync. */
+	/* CMAN's blocks have no voting mark, so there is nothing to wait for.
+	 *
+	 * A mark is also harmless if its view contains this node. Split brain needs two quorate
+	 * views without a common node, and that view shares this node with any partition of which
+	 * this node becomes master. The exception is a restart of the local corosync. The peer's
+	 * view may then list the previous corosync process, which is a different member with the
+	 * same node ID, so this node must wait as if it were not in the view. */
 	if (!m->block.has_ext || !(ext->flags & QD_EXT_VOTING) ||
 	    (qd_has(ext->view, s->params.node_id) && !view_predates_restart(s, id)))
 		return false;
@@ -74,8 +84,10 @@ bool voting_mark_blocks_takeover(const struct qd_state *s, uint32_t id, uint64_t
 }
 
 /* Return the view to record with the voting mark. Normally that is the current membership.
- * During a sync phase, corosync's clients may still see an older view that depends on the vote;
- * then only the nodes in both are recorded, so that all others wait. */
+ *
+ * During a sync phase, corosync's clients may still see an older view that depends on the vote, and
+ * the vote is about to count in the new membership as well. A peer skips the wait for the mark if
+ * it finds itself in the recorded view, so only the nodes that are in both are recorded. */
 static qd_mask voting_mark_view(const struct qd_state *s)
 {
 	if (s->cs.syncing && quorate_by_device(s))
@@ -117,8 +129,9 @@ void voting_mark_update(struct qd_state *s, struct qd_actions *out)
 
 /* ---- Vote ---- */
 
-/* Return true if this node, as master, may cast the vote. A master without a vote may have been
- * replaced in another partition long ago, so it waits for the voting marks there like a bidder. */
+/* Return true if this node, as master, may cast the vote. If its vote is currently withdrawn,
+ * another partition may have elected a master of its own and be voting. It must therefore first
+ * wait for the voting marks there, as a bidder does. `reason` is set as in in_quorate_set(). */
 static bool master_may_vote(const struct qd_state *s, uint64_t now_ms, enum qd_vote_reason *reason)
 {
 	*reason = QD_REASON_MAY_BE_QUORATE;
@@ -132,7 +145,11 @@ static bool master_may_vote(const struct qd_state *s, uint64_t now_ms, enum qd_v
 
 /* Return true if exactly one live master is seen, it records this node's ring ID, and its
  * quorate set contains this node. CMAN records no ring ID, so its quorate set alone decides.
- * With master_wins, only the master qualifies. `reason` explains a result of false. */
+ * With master_wins, only the master qualifies.
+ *
+ * `reason` is always set, but is accurate only if the result is false. If the result is true, it is
+ * left at QD_REASON_NOT_IN_QUORATE_SET.
+ */
 static bool in_quorate_set(const struct qd_state *s, uint64_t now_ms, enum qd_vote_reason *reason)
 {
 	const struct qd_peer *m;
@@ -153,8 +170,11 @@ static bool in_quorate_set(const struct qd_state *s, uint64_t now_ms, enum qd_vo
 	return has_ring && qd_has(m->block.master_mask, s->params.node_id);
 }
 
-/* Return true if this node is in the quorate set, and no other partition can still be counting
- * recently restarted members that this partition needs. */
+/* Return true if this node is in the quorate set and need not wait after a restart of corosync.
+ *
+ * For example, corosync restarts on node 2 of two, and the network fails at the same time. Node 1
+ * still reports the old view {1, 2} as quorate. If node 2 cast the vote now, {2} would be quorate
+ * too. restart_blocker() detects such cases. */
 static bool may_vote(const struct qd_state *s, uint64_t now_ms, enum qd_vote_reason *reason)
 {
 	bool eligible = in_quorate_set(s, now_ms, reason);
@@ -168,14 +188,15 @@ static bool may_vote(const struct qd_state *s, uint64_t now_ms, enum qd_vote_rea
 /* Return true, and set `reason`, if this node must not vote regardless of the master. The first
  * matching reason is reported:
  *   - the daemon is stopping, or the parameters disable the vote;
- *   - this node has stepped down for a higher-ranked one;
+ *   - this node has stepped down for a higher-ranked one, whose score need not be better;
  *   - a missing peer may be quorate in outage mode;
  *   - this node is not running yet;
  *   - its heartbeat is overdue and no survivor lease covers it, so it may have been replaced;
  *   - another daemon has written to its slot;
- *   - another partition may be quorate because of a quorum mismatch;
- *   - a peer uses another quorum disk, or the disk is split or fresh, so the disk cannot
- *     arbitrate;
+ *   - the nodes outside this partition use a smaller quorum, and could reach it without the disk
+ *     (a quorum mismatch);
+ *   - the disk cannot arbitrate, because not all nodes are known to share it: a peer uses another
+ *     disk or a copy of this one (a split disk), or has yet to write to it (a fresh disk);
  *   - this node has just given up the master role;
  *   - it is about to acknowledge a bidder in another partition. */
 static bool forbidden(const struct qd_state *s, uint64_t now_ms, enum qd_vote_reason *reason)
@@ -248,7 +269,11 @@ static uint64_t vote_good_until(const struct qd_state *s, uint64_t now_ms)
 		return s->lease.until_ms < slow_ms ? s->lease.until_ms : slow_ms;
 	}
 
-	/* While a new voting mark was being written, no peer had to wait for this node. */
+	/* The extension assumes that a peer waits for this node before it takes over. A daemon that
+	 * has just started has seen none of this node's heartbeats, so it waits only if it finds
+	 * the voting mark. If this cycle is the first to write the mark, such a peer may have
+	 * become master while the write was slow. This node must then read the disk again before it
+	 * casts the vote. */
 	if (s->vote.voting_mark_new)
 		return until_ms;
 	if (s->master != s->params.node_id) {
@@ -334,7 +359,8 @@ static bool answer_may_wait(const struct qd_state *s, const struct qd_input *in)
 
 /* Return true if the answer to a membership change can wait no longer: one interval before
  * sync_timeout, or when this node's own I/O is more than an interval late. One slow storage path
- * must not hold up the sync phase of all nodes. */
+ * must not hold up the sync phase of all nodes. This also schedules a wake-up for the first
+ * limit. */
 static bool answer_overdue(struct qd_state *s, uint64_t now_ms)
 {
 	uint64_t interval_ms = s->params.timings.interval_ms;
@@ -343,8 +369,11 @@ static bool answer_overdue(struct qd_state *s, uint64_t now_ms)
 	       qd_heartbeat_age_ms(s, now_ms) > 2 * interval_ms;
 }
 
-/* Start holding the vote if necessary, and return true while the hold may continue. It ends one
- * interval before device_timeout. After a re-exec, the time counts from the old program's cast. */
+/* Return true while the vote may be held, that is, neither renewed nor withdrawn. This is not a
+ * pure test: the first call starts the hold, and each call schedules a wake-up for its end.
+ *
+ * The hold ends one interval before device_timeout. After a re-exec, the time counts from the old
+ * program's cast. The name has nothing to do with a fresh disk. */
 static bool hold_fresh(struct qd_state *s, uint64_t now_ms)
 {
 	if (s->vote.hold_since_ms == 0)
@@ -380,6 +409,7 @@ static enum qd_vote choose(struct qd_state *s, const struct qd_input *in,
 	if (sync_answer_pending(s)) {
 		if (answer_overdue(s, in->now_ms) || (!eligible && !answer_may_wait(s, in)))
 			return QD_VOTE_WITHDRAWN;
+		/* This reason stands for every delayed answer, whatever the master has recorded. */
 		*reason = QD_REASON_MASTER_SLOW;
 		return QD_VOTE_NONE;
 	}
@@ -394,6 +424,10 @@ static enum qd_vote choose(struct qd_state *s, const struct qd_input *in,
 	if (*reason == QD_REASON_NOT_IN_QUORATE_SET && reexec_holds_vote(s, in->now_ms) &&
 	    hold_fresh(s, in->now_ms))
 		return QD_VOTE_HELD; /* re-exec: the master has yet to see this node running */
+
+	/* An eligible node also gets here if it has not cast the vote in this membership and its
+	 * cycle is not complete yet. `reason` is then still QD_REASON_NOT_IN_QUORATE_SET, although
+	 * the node is in the quorate set. */
 	return QD_VOTE_WITHDRAWN;
 }
 
@@ -426,8 +460,8 @@ static void vote_request(struct qd_state *s, bool cast, uint64_t now_ms, struct 
 	s->vote.cast = cast;
 	s->reexec.cast_ms = 0;
 
-	/* A withdrawal cancels this cycle's intention to cast, so that the voting mark can
-	 * clear. */
+	/* A withdrawal cancels this cycle's intention to cast, so that the voting mark can be
+	 * cleared. A cast in outage mode belongs to no cycle, and leaves the intention as it is. */
 	s->vote.voting_mark_wanted = cast && (by_disk || s->vote.voting_mark_wanted);
 	a->vote.seq = s->vote.seq;
 	a->vote.ring = s->cs.ring;
@@ -450,11 +484,12 @@ static void vote_log(struct qd_state *s, enum qd_vote vote, enum qd_vote_reason 
 	logmsg_add(out, QD_LOGMSG_VOTE, s->params.node_id, vote, reason);
 }
 
-/* Return true if the local corosync must be killed because of a stale cast.
+/* Return true if the local corosync must be killed because of a stale cast: one that was made in an
+ * older membership and whose message may not have been delivered yet.
  *
- * A cast from an older membership that is still in flight may be counted after the sync phase,
- * whatever this node answers. That could make a losing partition quorate, and only killing
- * corosync prevents it. The cast is harmless if the members reach the quorum by themselves.
+ * Corosync may deliver that message after the sync phase and count the vote, whatever this node
+ * answers. That could make a losing partition quorate, and only killing corosync prevents it. The
+ * cast is harmless if the members reach the quorum by themselves.
  *
  * If a stalled corosync executed the cast late, it is killed on any membership change: that cast
  * may outlive this daemon, and nothing would then withdraw it. */
@@ -506,8 +541,10 @@ static void kill_local_corosync(struct qd_state *s, enum qd_logmsg_id reason,
 	action_add(out, QD_ACT_KILL_LOCAL_COROSYNC);
 }
 
-/* By the end of the token timeout, the other nodes have dropped a stalled corosync from their
- * membership. */
+/* The limit is the longer of the token timeout and heartbeat_timeout, so that corosync is not
+ * killed for a pause that the cluster would survive. Until the token times out, the other nodes
+ * keep the stalled corosync as a member, and until heartbeat_timeout they would tolerate a pause of
+ * this daemon too. Meanwhile the voting mark stays set and keeps other partitions waiting. */
 uint64_t stall_limit_ms(const struct qd_state *s)
 {
 	uint64_t heartbeat_timeout_ms = qd_heartbeat_timeout_ms(&s->params.timings);
