@@ -1,14 +1,14 @@
-# What tests/ is built into, and the targets that run it; included by ../Makefile, whose
-# variables and rules it uses. Paths are from there.
+# Rules that build the test programs, and the targets that run them. The top-level Makefile includes
+# this file and provides the variables and rules used here. Paths are relative to the top directory.
 
-# ---- Unit tests: tests/unit has the folders of the programs ----
+# ---- Unit tests: the directories in tests/unit mirror the source directories ----
 
 T := $B/tests
 unit_src := $(sort $(wildcard tests/unit/*/test_*.c))
 unit_programs := $(unit_src:tests/unit/%.c=$T/unit/%)
 $(call obj,$(unit_src)): extra_cppflags = -DTESTS='"$(CURDIR)/tests"'
 
-# fixtures, and what no other archive has: libcman's own objects
+# The test fixtures, plus libcman's objects, which are in no other archive.
 $T/fixtures.a: $(call obj,$(sort $(filter-out $(unit_src),$(wildcard tests/unit/*.c tests/unit/*/*.c))) $(libcman_src))
 	$(archive)
 $(unit_programs): $T/%: $B/obj/tests/%.o $$(call obj,$$(wildcard tests/$$(*D)/*_fixture.c)) $T/fixtures.a $B/libqdisk.a
@@ -16,12 +16,13 @@ $(unit_programs): $T/%: $B/obj/tests/%.o $$(call obj,$$(wildcard tests/$$(*D)/*_
 $T/unit/config/test_config $T/unit/config/test_validate: | $B/qdisk-readconf
 $(filter $T/unit/fence/%,$(unit_programs)): | $B/qdisk-fence $B/qdisk-agent $B/qdisk-readconf
 
-# ---- The simulator, its model of corosync, the explorer ----
+# ---- The simulator, its model of corosync, and the explorer ----
 
 sim_libs = $(call pkg_libs,libdeflate) -lm
 $T/sim.a: $(call obj,$(sort $(filter-out tests/sim/sim.c,$(wildcard tests/sim/*.c tests/sim/scenarios/*.c))))
 	$(archive)
-# its objects, not the archive: nobody calls a story by its name
+# Link the objects, not sim.a. No code refers to a scenario by name, so the linker would omit the
+# scenarios if they came from an archive.
 $T/sim: $(call obj,$(sort $(wildcard tests/sim/*.c tests/sim/scenarios/*.c))) $B/libqdisk.a
 	$(call link,$(sim_libs))
 $T/model: $(call obj,$(sort $(wildcard tests/sim/model/*.c))) $T/sim.a $B/libqdisk.a
@@ -29,7 +30,8 @@ $T/model: $(call obj,$(sort $(wildcard tests/sim/model/*.c))) $T/sim.a $B/libqdi
 $T/explore: $(call obj,$(sort $(wildcard tests/sim/explore/*.c))) $B/libqdisk.a
 	$(call link,$(sim_libs))
 
-# which commit a failing seed was found with: only the file that prints it is built again
+# Record the commit, so that the report of a failing seed can name it. When the commit changes, only
+# the file that prints it is recompiled.
 .PHONY: FORCE
 $B/commit.h: FORCE
 	$(Q)mkdir -p $(@D); commit=$$(test -e .git && git describe --always --dirty 2>/dev/null) || commit=unknown; \
@@ -48,7 +50,7 @@ helpers := $T/vm/witness $T/rig/wallclock.so $T/rig/nopaths.so $(rig_programs:%=
 
 .PHONY: tests tests-short
 tests: tests-short $T/explore $T/vm/witness
-# what `check` runs
+# The programs that `make check` needs.
 tests-short: all $(unit_programs) $T/sim $(filter-out $T/vm/witness,$(helpers))
 
 with_fuse := faultlun fakedog
@@ -58,7 +60,7 @@ $T/rig/faultlun: $(call obj,$(faultlun_src))
 $(rig_programs:%=$T/rig/%): $T/rig/%: $B/obj/tests/lib/rig/%.o
 	$(call link,$(if $(filter $*,$(with_fuse)),$(call pkg_libs,fuse3)) $(libs) -lm)
 
-# goes into whatever a node runs
+# These libraries are preloaded into the programs that run on a test node.
 $(call obj,tests/lib/rig/wallclock.c tests/lib/rig/nopaths.c): extra_cppflags = -fPIC
 $T/rig/wallclock.so $T/rig/nopaths.so: $T/rig/%.so: $B/obj/tests/lib/rig/%.o
 	$(call say,LD,$@)
@@ -73,13 +75,13 @@ $T/cluster/cs_probe $T/cluster/local_user $T/cluster/model_probe: $T/cluster/%: 
 	$(call link,$(libs))
 $T/cluster/cman_tool_probe: $B/obj/tests/integration/cluster/cman_tool_probe.o $B/libcman.so.3
 	$(call link,$(libs) -L$B -lcman -Wl$(comma)-rpath$(comma)$(CURDIR)/$B)
-# as a program of old was built: no more than -Wall, and -lcman
+# Build these as an existing libcman client would be built: with only -Wall and -lcman.
 $T/cluster/libcman_client $T/cluster/libcman_limits: $T/cluster/%: tests/integration/cluster/%.c include/libcman.h $B/libcman.so.3
 	$(call say,CC,$<)
 	$(Q)mkdir -p $(@D)
 	$(Q)$(CC) -Wall $(if $(WERROR),-Werror) $(CFLAGS) -Iinclude -o $@ $< $(LDFLAGS) -L$B -lcman -Wl$(comma)-rpath$(comma)$(CURDIR)/$B
 
-# ---- What is run ----
+# ---- Test groups and the targets that run them ----
 
 check_unit := $(unit_programs) tests/unit/engine/undefined.sh tests/lib/tools/run_test.sh
 check_text := $(patsubst %,tests/lint/%.sh,layers libc docs bench_report)
@@ -98,29 +100,29 @@ check_cman := $(sort $(wildcard tests/integration/cluster/cman_tool_*.sh tests/i
 check_cluster := tests/lib/rig/s1check_test.sh tests/lib/rig/faultlun_test.sh tests/lib/rig/faults_test.sh \
 	tests/integration/service/service.sh tests/integration/service/cable.sh \
 	$(filter-out tests/integration/cluster/cluster.sh $(check_cman),$(sort $(wildcard tests/integration/cluster/*.sh)))
-# one script for each promise of the README, on real corosync; the longest first
+# One script for each guarantee in the README, run on real corosync. The longest comes first.
 check_promises := $(patsubst %,tests/integration/cluster/%.sh,136_false_success 110_watchdog 20_death 190_local_user 80_two_nodes 30_split \
 	libcman_data cman_tool_single)
-# these mostly wait, and how long is no matter
+# Parallelism for tests that mostly wait and do not depend on timing.
 pairs := -j 2
-# clusters wait still more
+# Parallelism for cluster tests, which spend even more of their time waiting.
 lanes := -j 3
-# programs and helpers of the shell tests
+# The test runner, with the paths of the programs and helpers that the shell tests use.
 run := CMAN_TOOL=$(CURDIR)/$B/cman_tool CMAN_TOOL_PROBE=$(CURDIR)/$T/cluster/cman_tool_probe \
 	BARE_CLIENT=$(CURDIR)/$T/cluster/model_probe LIBCMAN_DIR=$(CURDIR)/$B \
 	MKQDISK=$(CURDIR)/$B/mkqdisk LUN_TOOL=$(CURDIR)/$T/device/lun_tool \
 	FAKEDOG=$(CURDIR)/$T/rig/fakedog RIG_BUILD=$(CURDIR)/$B BUILD=$(CURDIR)/$B QDISK_LIBEXECDIR=$(CURDIR)/$B FUZZ_TARGETS="$(fuzz_targets)" tests/lib/tools/run
 
 cores := $(shell nproc)
-# `check` is for people: five minutes on two processors. `check-all` is whatever fits into an hour.
-# Both install what is missing.
+# `check` is for interactive use and takes five minutes on two CPUs. `check-all` runs everything
+# that fits into an hour. Both install missing packages.
 .PHONY: check check-all check-short check-whole check-unit check-sim check-mutants check-fuzz check-device check-cluster
 check check-all:
 	$(Q)tests/lib/tools/packages.sh $(if $(filter check-all,$@),--all)
 	$(Q)$(MAKE) --no-print-directory -j $(cores) $(if $(filter check-all,$@),tests fuzz-programs,tests-short)
 	$(Q)$(MAKE) --no-print-directory $(if $(filter check,$@),check-short,check-whole)
-# All beside each other, since the clusters mostly wait. The longest test comes first; what keeps all
-# processors busy is left to check-all.
+# Run these tests in parallel, because the cluster tests mostly wait. The longest test comes first.
+# Tests that load all CPUs are left to check-all.
 check-short: tests-short
 	$(Q)$(as_root) ROUNDS=3 EVERYDAY_ONLY='!(processors*)' $(run) -j 5 $(check_everyday) tests/integration/service/cable.sh $(short_sim) $(check_unit) \
 		$(check_promises) $(check_heuristics) $(check_device)
@@ -140,7 +142,8 @@ check-device: all $(device_programs:%=$T/device/%) $T/rig/fakedog $T/rig/faultlu
 check-cluster: all $(helpers)
 	$(Q)$(as_root) $(run) $(lanes) $(check_cman) $(check_cluster)
 
-# Line coverage of `make check`, or of the test programs in COVERAGE_OF, with a build of its own.
+# Measure the line coverage of `make check`, or of the test programs in COVERAGE_OF. This uses a
+# separate build.
 .PHONY: coverage coverage-run check-some
 coverage:
 	$(Q)tests/lib/tools/packages.sh --coverage
@@ -151,7 +154,7 @@ coverage-run:
 check-some:
 	$(Q)$(as_root) $(run) $(COVERAGE_OF)
 
-# the simulator as one test program, its model of corosync as another, and the explorer
+# Wrapper scripts that run the simulator, its model of corosync and the explorer as test programs.
 tests check-sim: $(check_sim)
 tests-short: $(short_sim)
 $T/model-check: $T/model tests/tests.mk $(wildcard tests/sim/model/*.txt)
@@ -162,17 +165,19 @@ $T/sim-check: $T/sim tests/tests.mk
 $T/explore-check: $T/explore tests/tests.mk
 	$(Q)printf '#!/bin/sh\nexec %s --tap\n' '$(CURDIR)/$T/explore' > $@ && chmod +x $@
 
-# every order of events in a small world: ten minutes on two processors; prints the table
+# Explore every order of events in small configurations, and print a table of the results. This
+# takes ten minutes on two CPUs.
 .PHONY: explore
 explore: $T/explore
 	$(Q)$T/explore --all
 
-# write the traces anew that check-sim compares; read what changed before you keep it
+# Regenerate the reference traces that check-sim compares. Review the changes before committing.
 .PHONY: traces
 traces: $T/sim
 	$(Q)$T/sim --write-traces tests/sim/traces
 
-# random faults on real corosync for so many seconds; SEED=, CAMPAIGN= and PLAN= replay
+# `make random` injects random faults on real corosync for SECONDS seconds. To replay a run, set
+# SEED, CAMPAIGN and PLAN.
 SECONDS ?= 180
 random := RIG_BUILD=$(CURDIR)/$B RANDOM_SEED=$(SEED) RANDOM_CAMPAIGN=$(CAMPAIGN) RANDOM_PLAN=$(PLAN) \
 	tests/integration/cluster/95_random.sh
@@ -191,8 +196,8 @@ soak: all $(helpers) soak-sim soak-memory soak-cman soak-vm explore
 	$(Q)$(as_root) PAIRS=all tests/lib/tools/days 10 tests/system/machines/random_days.sh
 	$(Q)$(MAKE) --no-print-directory check-debian12
 
-# our packages on fresh machines with systemd, for this release of Debian; the first time takes
-# ten minutes more
+# Test the packages on freshly installed machines with systemd and this Debian release. The first
+# run takes ten minutes longer.
 .PHONY: check-debian12 check-debian13
 check-debian12: export RELEASE := bookworm
 check-debian13: export RELEASE := trixie
@@ -201,35 +206,39 @@ check-debian12 check-debian13:
 	$(Q)$(as_root) tests/system/machines/build.sh $$RELEASE
 	$(Q)$(as_root) RELEASE=$$RELEASE TESTS_TELL=1 $(run) -j 2 $(addprefix tests/system/machines/,managed_cluster.sh first_cluster.sh pcs_habits.sh ordinary_days.sh)
 
-# the package for Debian 13 is built, installed and started once: two minutes
+# Build and install the Debian 13 package, and start it once. This takes two minutes.
 .PHONY: check-package13
 check-package13:
 	$(Q)tests/lib/tools/packages.sh --machines
 	$(Q)$(as_root) tests/system/machines/starts_once.sh trixie
 
-# Does a service survive what it survives without a quorum disk? See tests/integration/service/service.sh.
+# Check that a service survives every fault that it survives without a quorum disk. See
+# tests/integration/service/service.sh.
 .PHONY: service
 service:
 	$(Q)tests/lib/tools/packages.sh --all
 	$(Q)$(MAKE) --no-print-directory -j $(cores) all $(helpers)
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B SERVICE_RESULTS=$(CURDIR)/$B/service tests/integration/service/service.sh $(or $(CASES),all)
 
-# what an ordinary month brings, every line in full; more than an hour
+# Inject all transient faults of normal operation, each at full length. This takes over an hour.
 everyday: all $(helpers)
 	$(Q)$(as_root) RIG_LONG=1 RIG_BUILD=$(CURDIR)/$B tests/integration/transient_faults/everyday.sh
 
-# a million failed reads and ten thousand reloads, and no page more than before; minutes
+# Check that memory use does not grow over a million failed reads and ten thousand reloads. This
+# takes several minutes.
 .PHONY: soak-memory
 soak-memory: all $T/device/test_aio_errors $T/unit/config/test_config
 	$(Q)$(as_root) QDISK_TEST_READS=1000000 QDISK_TEST_RELOADS=10000 $(run) $T/device/test_aio_errors $T/unit/config/test_config
 
-# whatever hangs, the node ends; and what storage does to it: on a kernel of its own, in an emulated machine
+# Run all scenarios that need a real kernel, in an emulated virtual machine. They check that a node
+# self-fences or is reset whatever hangs, and how it handles storage failures.
 soak-vm: all $(helpers)
 	$(Q)tests/lib/tools/packages.sh --all
 	$(Q)$(as_root) RIG_LONG=1 BUILD=$(CURDIR)/$B tests/lib/tools/run -t 7000 $(check_vm)
 
-# libcman and the programs over it: under valgrind, where waiting is all they do; then built
-# with sanitizers, beside a corosync and a qdiskd that are not
+# Check libcman and its client programs for memory errors. First run the tests that do not depend on
+# speed under valgrind. Then test a build with sanitizers against a corosync and a qdiskd that were
+# built without them.
 .PHONY: soak-cman soak-cman-sanitized
 memcheck := valgrind -q --vgdb=no --leak-check=full --show-leak-kinds=definite --errors-for-leak-kinds=definite
 soak-cman: all $(helpers)
@@ -241,14 +250,14 @@ soak-cman-sanitized: $B/cman_tool $B/fence_node $B/ccs_config_validate $B/qdisk-
 	$(Q)$(as_root) LIBCMAN_FROM=$(CURDIR)/$B LIBCMAN_CLIENT=$(CURDIR)/$T/cluster/libcman_client \
 		$(subst RIG_BUILD=$(CURDIR)/$B,RIG_BUILD=$(LIBCMAN_BESIDE),$(run)) $(filter-out %_abi.sh %_old.sh,$(check_cman))
 
-# every cluster scenario ROUNDS times; stops at the first failure
+# Run every cluster scenario ROUNDS times, and stop after the first round that fails.
 ROUNDS ?= 10
 ROUNDS_OF ?= $(filter-out %_random.sh %/everyday.sh,$(check_cluster)) $(check_cman)
 rounds: all $(helpers)
 	$(Q)for i in $$(seq $(ROUNDS)); do echo "round $$i"; \
 		$(as_root) TESTS_TELL=1 RIG_LONG=1 $(run) $(ROUNDS_OF) || exit 1; done
 
-# seeds that nobody has run before, on all processors, for so many seconds
+# Run the simulator with fresh random seeds on all CPUs, for SECONDS seconds per campaign.
 .PHONY: soak-sim
 soak-sim: $T/sim
 	$(Q)PROCESSORS="arm64 ppc64el" $(run) tests/sim/processors.sh
