@@ -16,7 +16,7 @@
 #include "qd_format.h"
 
 /**
- * A snapshot of corosync's state. While the daemon is not connected, all members are 0 except
+ * A snapshot of corosync's state. While the daemon is not connected, all fields are 0 except
  * `process_exited` and `disconnect_count`. Times are milliseconds of CLOCK_BOOTTIME.
  */
 struct qd_corosync {
@@ -57,11 +57,13 @@ struct qd_corosync {
 	/* True if the vote was cast. A cast that misses its deadline is sent as a withdrawal. */
 	bool polled_cast;
 	struct qd_ring_id polled_ring; /* the ring ID for which the request was made */
-	/* The node may be quorate: false proves that it is not, even if a new membership is about
-	 * to form, whereas true proves nothing. After an accepted withdrawal, this tells whether
-	 * votequorum's QUORATE flag or the view that clients see still indicates quorum. Both are
-	 * read after the withdrawal and again after each callback. After any other request they are
-	 * not read, and this is true. */
+	/* Whether the node may still be quorate after a withdrawal. The value false proves that it
+	 * is not, even if a new membership is about to form. The value true proves nothing.
+	 *
+	 * The field is set to false only after an accepted withdrawal, outside the sync phase, if
+	 * neither votequorum's QUORATE flag nor the view that clients see indicates quorum. Both
+	 * are read after the withdrawal and again after each callback. After any other request, the
+	 * field is set to true without asking corosync. */
 	bool polled_quorate;
 
 	/* Corosync distributes a vote in a message that is not tied to a ring ID, so the vote can
@@ -83,8 +85,10 @@ struct qd_corosync {
 	qd_mask daemons_since_join;
 	/* Nodes whose qdiskd has exited cleanly, whether or not it wrote its shutdown record. */
 	qd_mask left;
-	/* Members that currently report a working quorum disk. A node reports this only while it is
-	 * missing a peer's heartbeats. */
+	/* Members whose latest liveness message arrived within the last interval and did not have
+	 * `disk_failed` set. A node with a working disk sends such messages only if it has a
+	 * reason, such as missing a peer's heartbeats, so a healthy member is usually not in this
+	 * set. */
 	qd_mask disk_ok;
 	/* Current or former members whose latest echo names a different quorum disk. */
 	qd_mask other_disk;
@@ -93,14 +97,17 @@ struct qd_corosync {
 	 * time. */
 	uint64_t round_trip_sent_ms;
 	uint64_t test_sent_ms; /* when a test message was sent that has not returned; 0 if none */
-	/* A peer has acknowledged this node's liveness at some point after this time; 0 if none
-	 * has. */
+	/* When this node sent the latest of its liveness messages that a peer has acknowledged in
+	 * the current membership; 0 if there is none. The ack itself was given at some later
+	 * time. */
 	uint64_t liveness_acked_ms;
 	/* Members that have promised not to conclude from this node's missing heartbeats that it
 	 * has lost quorum. Outage mode needs that promise from all running peers. See
 	 * qdiskd/protocol/outage.c. */
 	qd_mask promised_by;
-	uint64_t promised_ms; /* each of those members has reported its promise after this time */
+	/* Each of those promises answers a liveness message of this node. This is when the oldest
+	 * of these messages was sent, so every promise was reported later; 0 if there is none. */
+	uint64_t promised_ms;
 };
 
 #endif

@@ -33,7 +33,8 @@
 
 /**
  * The operations that the engine needs from its environment. All of them are required. An operation
- * must not block and must not call the engine; the result of asynchronous work is reported later.
+ * must not block and, except for self_fence(), must not call the engine. The result of asynchronous
+ * work is reported later.
  */
 struct qd_engine_ops {
 	void *ctx; /* passed to each operation */
@@ -77,7 +78,7 @@ struct qd_engine_ops {
 	uint32_t (*pet)(void *ctx);
 	/**
 	 * Send a liveness message to the other members, and repeat it until the next call. A
-	 * message whose members are all 0 ends the repetition.
+	 * message whose fields are all 0 ends the repetition.
 	 */
 	void (*send_liveness)(void *ctx, struct qd_liveness_msg msg);
 	/** Self-fence. As an exception, this operation may call qd_engine_final_record(). */

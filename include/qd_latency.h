@@ -27,7 +27,10 @@ struct qd_latency_times {
 	uint32_t power[QD_LATENCY_POWERS];
 };
 
-/** The type of two unused members of struct qd_latency. No code reads or writes its fields. */
+/**
+ * The type of two unused fields of struct qd_latency. No code reads or writes them, and no disk
+ * format or library interface depends on them.
+ */
 struct qd_latency_rank {
 	uint32_t bucket;
 	uint32_t below;

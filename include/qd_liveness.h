@@ -9,12 +9,13 @@
 
 #include "qd_format.h"
 
-/** The content of a liveness message. If all members are 0, the node has nothing to report. */
+/** The content of a liveness message. If all fields are 0, the node has nothing to report. */
 struct qd_liveness_msg {
 	bool disk_failed; /* the sender cannot write heartbeats to the quorum disk */
-	/* The sender is missing a peer's heartbeats. It sends liveness messages even if it has
-	 * nothing else to report, because their return shows that corosync's traffic still flows.
-	 * This flag is not transmitted, and is unrelated to the probes of struct qd_probe. */
+	/* A member's heartbeats are missing, so this node wants to test corosync's traffic. It
+	 * sends liveness messages even if it has nothing to report, because their return shows that
+	 * the traffic still flows. The flag only causes the messages to be sent, and is not part of
+	 * them. It is unrelated to the partition probes of struct qd_probe. */
 	bool probe;
 	/* The sender promises the nodes in `acked` not to conclude from their missing heartbeats
 	 * that they have lost quorum, so that they can enter outage mode. See

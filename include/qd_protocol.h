@@ -11,7 +11,7 @@
  * Times are milliseconds of CLOCK_BOOTTIME unless a name says otherwise. The main terms are:
  *
  *   heartbeat      a successful write of a node's own status block, provided that the preceding
- *                  read found the slot readable and not stale
+ *                  read found the slot readable and not stale (older than the node's last write)
  *   heartbeat age  the time since the write of the last heartbeat began
  *   incarnation    a random ID for one period of a node's participation; a node chooses a new one
  *                  when its daemon starts and when its heartbeat age reaches heartbeat_timeout
@@ -19,7 +19,7 @@
  *   view           the member list that corosync reports to its clients with the quorate flag;
  *                  until the sync phase of a new membership ends, it is that of an older one
  *   voting mark    a flag that a node writes to its slot before it casts the vote, and clears only
- *                  when corosync provably no longer counts that vote
+ *                  when its corosync provably cannot report quorum because of that vote
  *   quorate set    the nodes that the master allows to cast the vote
  *   outage mode    the cluster stays quorate although no node can reach the quorum disk
  *   promise        a node's commitment to a peer, made before outage mode, not to conclude from
@@ -276,8 +276,9 @@ bool qd_outage_mode_possible(const struct qd_state *state);
 /**
  * Get the peers to which this node has an outstanding promise. They may be running in outage mode,
  * so this node has promised not to conclude from their missing heartbeats that they have lost
- * quorum. The promise to a peer is released when that peer shuts down, is fenced, or writes
- * heartbeats that show that it has left outage mode.
+ * quorum. The promise to a peer is normally released when that peer shuts down, is fenced, or
+ * writes heartbeats that show that it has left outage mode. promises_release() in
+ * qdiskd/protocol/outage.c lists all cases.
  */
 qd_mask qd_outage_promised_to(const struct qd_state *state);
 
@@ -328,8 +329,12 @@ void qd_reexec_restore(struct qd_state *state, const struct qd_reexec_state *sav
  *
  * The request is needed from each peer that writes heartbeats or is in corosync's membership. A
  * peer is exempt if it has shut down and its vote no longer counts, has been fenced, or has written
- * no heartbeat for vote_expiry_wait. A peer whose slot is unreadable is waited for, unless it has
- * been a member without a running qdiskd for so long that it cannot have a vote or a lease.
+ * no heartbeat for vote_expiry_wait.
+ *
+ * A peer whose slot is unreadable is waited for, unless corosync shows that it runs no qdiskd: it
+ * is a member, and no daemon there has sent a CPG message since it joined. In addition,
+ * vote_expiry_wait plus QD_LEASE_MS must have passed since the membership formed and since the slot
+ * was last readable, so that any vote or survivor lease has expired.
  *
  * @param digests  the digest of each node's restart request, indexed by node ID - 1, from the same
  *                 read as the status blocks in `state`

@@ -35,7 +35,8 @@ static bool fence_is_open(const struct qd_state *s, const struct qd_peer *m)
 /* Return true if this node must start to fence the peer now.
  *
  * A quorate master fences evicted peers and those that it was asked to fence. A bidder that has
- * won the election fences the dead peers that hold back its bid, because success ends that wait. */
+ * won the election cannot become master while its bid is held back. If only dead peers hold it
+ * back, the bidder fences them, because success ends that wait. It need not be quorate for that. */
 static bool fence_due(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 {
 	const struct qd_peer *m = peer_of(s, id);
@@ -158,18 +159,24 @@ static bool surely_armed(const struct qd_peer *m)
 
 /* Return how long, by the local clock, the peer can survive its last sign of life.
  *
- * The watchdog's timeout alone is not enough, because the peer keeps petting for up to
- * eviction_timeout. If its membership excludes this node, its partition may have seen later
- * signs of life, so heartbeat_timeout is used instead. The peer's clock may be slower by 1 part
- * in 2 * tko. A survivor lease adds its duration.
+ * The watchdog's timeout alone is not enough, because the peer keeps petting for a while. may_pet()
+ * in qdiskd/protocol/liveness.c stops that at the earlier of two limits:
+ *   - one interval before eviction_timeout, counted from the peer's last sign of life, which may be
+ *     corosync traffic;
+ *   - one interval before heartbeat_timeout, counted from its last heartbeat or liveness ack.
  *
- * Example with interval 200 ms, tko 32, token 3000 ms and a watchdog timeout of 4000 ms, in
- * local time since the last sign of life:
- *   - 2844 ms: the last pet, at 2800 ms by the peer's clock;
+ * The shorter of the two timeouts is therefore added. If the peer's membership excludes this node,
+ * its partition may have seen later signs of life, so heartbeat_timeout is always used. The peer's
+ * clock may be slower by 1 part in 2 * tko. A survivor lease adds its duration.
+ *
+ * Example with interval 200 ms, tko 32, eviction_timeout 3000 ms and a watchdog timeout of 4000 ms,
+ * in local time since the last sign of life:
+ *   - 2844 ms: the last pet, at 3000 - 200 = 2800 ms by the peer's clock;
  *   - 6907 ms: the watchdog fires, 4000 ms later by the peer's clock;
  *   - 7110 ms: this wait ends, (4000 + 3000) * (1 + 1/64). */
 static uint64_t poison_pill_wait_ms(const struct qd_state *s, const struct qd_peer *m)
 {
+	/* struct promise holds advertised timings, and is unrelated to outage promises. */
 	struct promise timings = advertised_timings(m, &s->params);
 	uint64_t pets_ms = timings.heartbeat_timeout_ms;
 

@@ -24,11 +24,16 @@ void liveness_record_write(struct qd_state *s, uint64_t at_ms)
 	record_sign_of_life(s, at_ms);
 }
 
+/* In the names of the next two functions, "confirmed" means that a later read has found the same
+ * quorum disk; read_back_write_ms records that. In last_confirmed_ms, the word means that the peers
+ * knew this node to be alive. */
 void liveness_confirm_write(struct qd_state *s)
 {
 	s->liveness.read_back_write_ms = s->liveness.last_write_ms;
 }
 
+/* The peers cannot have seen a write that went to another disk. If such a write was the latest sign
+ * of life, fall back to the last confirmed write or the last liveness ack, whichever is later. */
 void liveness_discard_unconfirmed(struct qd_state *s)
 {
 	if (s->liveness.last_confirmed_ms == s->liveness.last_write_ms)
@@ -107,6 +112,9 @@ uint32_t configured_quorum(const struct qd_params *p)
 	return (node_votes(p, p->nodes) + p->votes) / 2 + 1;
 }
 
+/* This is the strict test, for decisions that rely on this partition being quorate: it requires a
+ * completed sync phase, and the configured quorum as well as corosync's. Compare
+ * quorate_by_itself(). */
 bool quorate_without_disk(const struct qd_state *s)
 {
 	const struct qd_corosync *cs = &s->cs;
@@ -133,8 +141,9 @@ static bool master_possible_outside(const struct qd_state *s)
 
 /* Return the members that have lost the disk and whose liveness this node acknowledges.
  *
- * The receiver of a liveness ack keeps running and petting its watchdog, so the ack must
- * guarantee that no node is fencing it. */
+ * The receiver of a liveness ack keeps running and petting its watchdog, so this node withholds
+ * the ack if a master may be evicting or fencing the receiver. While this node is making an outage
+ * promise, liveness_send() does not use this function. */
 static qd_mask liveness_acks(const struct qd_state *s, bool disk_failed, uint64_t now_ms)
 {
 	qd_mask others = s->cs.members & peers(s), failed = s->cs.disk_failed & others, nodes = 0;
@@ -149,9 +158,13 @@ static qd_mask liveness_acks(const struct qd_state *s, bool disk_failed, uint64_
 		return failed == others && quorate_without_disk(s) ? failed : 0;
 
 	/* This node needs an up-to-date picture of the disk, or it could miss an eviction. A master
-	 * in another partition does not hear the ack, and might fence the receiver regardless. That
-	 * is ruled out only if there can be no such master, or if this partition is quorate by its
-	 * nodes alone, because a master fences only while it is quorate. */
+	 * or bidder in another partition does not hear the ack, and might fence the receiver
+	 * regardless, so there must be none.
+	 *
+	 * That test is skipped if this partition is quorate by its nodes alone. No other partition
+	 * can then be quorate, and a master fences only while it is quorate. This argument does not
+	 * cover a bidder, which needs no quorum to fence a peer that it considers dead and that
+	 * holds back its bid; see fence_due(). */
 	if (s->self.heartbeat_lapsed || !s->self.completed || s->role == QD_STATE_INIT ||
 	    (!quorate_without_disk(s) && master_possible_outside(s)))
 		return 0;
@@ -203,6 +216,11 @@ void liveness_send(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 	s->liveness.disk_outage =
 		in_disk_outage(s, msg.disk_failed) || (msg.disk_failed && s->outage.active);
 	peers_may_assume_outage(s, msg.disk_failed, now_ms);
+
+	/* A promise also serves as a liveness ack, with the conditions of may_promise() in place of
+	 * those of liveness_acks(). Every peer that may be running is then a member and has lost
+	 * the disk, so no node can write an eviction. In addition, this node is fencing none of
+	 * them and has seen none of them evicted. */
 	msg.promise = s->outage.promising;
 	msg.acked = msg.promise ? s->outage.promised_to & s->cs.disk_failed
 				: liveness_acks(s, msg.disk_failed, now_ms);
@@ -220,7 +238,9 @@ void liveness_send(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 
 /* ---- Self-fencing and the watchdog ---- */
 
-/* Return the time at which peers stop waiting for this node's vote to expire. */
+/* Return the time by which corosync must have stopped counting this node's vote: vote_lifetime
+ * after the last heartbeat, or after the last cast without one. Peers wait slightly longer, for
+ * vote_expiry_wait, before they take over. */
 static uint64_t vote_deadline_ms(const struct qd_state *s)
 {
 	uint64_t voted_ms = s->liveness.last_write_ms > s->lease.voted_ms
@@ -245,8 +265,13 @@ void self_fence_postpone(struct qd_state *s, uint64_t now_ms)
 /* Return the time at which a node that has had neither a heartbeat nor a liveness ack
  * self-fences, if so configured.
  *
- * The delay is vote_lifetime: peers wait that long for its vote anyway, and corosync forms a new
- * membership sooner. A shorter path_timeout reduces the delay, but not below heartbeat_timeout. */
+ * The delay is vote_lifetime: peers wait at least that long for its vote anyway, and corosync forms
+ * a new membership sooner. A shorter path_timeout reduces the delay, but not below
+ * heartbeat_timeout.
+ *
+ * This uses the configured vote_lifetime, so a longer value applies before it has been read back.
+ * The deadlines that prevent split brain and that poison-pill fencing relies on use the enforced
+ * timeouts instead; see vote_deadline_ms() and may_pet(). */
 static uint64_t liveness_deadline_ms(const struct qd_state *s)
 {
 	uint64_t limit_ms = qd_vote_lifetime_ms(&s->params),
@@ -258,7 +283,11 @@ static uint64_t liveness_deadline_ms(const struct qd_state *s)
 }
 
 /* Return true if the view is quorate without the quorum disk by corosync's current quorum. That
- * quorum may have dropped since the last heartbeat, in which case the peers do not know of it. */
+ * quorum may have dropped since the last heartbeat, in which case the peers do not know of it.
+ * quorate_by_device() uses the larger quorum that they do know, so both can be true at once.
+ *
+ * Unlike quorate_without_disk(), this only compares the view's votes with that one number. It uses
+ * count_votes(), which differs from node_votes() in assuming one vote for an unconfigured node. */
 static bool quorate_by_itself(const struct qd_state *s)
 {
 	return s->cs.quorum && count_votes(&s->params, s->cs.view) >= s->cs.quorum;
@@ -280,8 +309,8 @@ void self_fence_check(struct qd_state *s, const struct qd_input *in, struct qd_a
 		return;
 
 	/*
-	 * Self-fence if the view still depends on the quorum disk vote when peers stop waiting for
-	 * that vote, because another partition may now become quorate. There is one exception:
+	 * Self-fence if the view still depends on the quorum disk vote after vote_lifetime, because
+	 * peers are about to stop waiting, and may then become quorate. There is one exception:
 	 * corosync's quorum may have dropped, so that the view is quorate without the disk, while
 	 * the peers have not been able to read the new quorum. The node may then keep running for
 	 * as long as it is safe from eviction.
@@ -298,8 +327,11 @@ void self_fence_check(struct qd_state *s, const struct qd_input *in, struct qd_a
 }
 
 /* Return true if the watchdog may be petted: during a disk outage, under the survivor lease, or
- * while this node is safe from eviction. Corosync traffic alone extends that to withdraw_timeout
- * at most, because a peer may have left the membership unnoticed. */
+ * while this node is safe from eviction.
+ *
+ * In the last case, petting always stops withdraw_timeout after the last heartbeat or liveness ack.
+ * Without this limit, working corosync traffic could keep the node safe from eviction indefinitely,
+ * although a peer may have left the membership unnoticed. poison_pill_wait_ms() relies on it. */
 static bool may_pet(const struct qd_state *s, uint64_t now_ms)
 {
 	return s->liveness.disk_outage || survivor_lease_valid(s, now_ms) ||
@@ -324,6 +356,8 @@ void liveness_pet_watchdog(struct qd_state *s, const struct qd_input *in, struct
 		if (may_pet(s, now_ms))
 			action_add(out, QD_ACT_PET);
 	}
+
+	/* Only the side effect of due() is needed: it schedules a wake-up for the next pet. */
 	if (slow)
 		(void)due(s, s->liveness.pet_ms + s->enforced.interval_ms, now_ms);
 }

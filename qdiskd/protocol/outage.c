@@ -9,10 +9,11 @@
  * made the promise is outside its partition, a node does not vote, bid or stay master, unless its
  * own partition is the one that stays quorate; see qd_outage_blockers().
  *
- * The promise to a peer is outstanding until it is released: that peer has shut down, was fenced,
- * or writes heartbeats that show that it has left outage mode. Promises are not stored: a daemon
- * that starts assumes that it has made one to every peer. struct qd_outage describes the stages.
- * See qdisk-rules(7), "An outage of the quorum disk".
+ * The promise to a peer is outstanding until it is released, normally because that peer has shut
+ * down, was fenced, or writes heartbeats that show that it has left outage mode; promises_release()
+ * lists all cases. Promises are not stored: a daemon that starts assumes that it has made one to
+ * every peer. struct qd_outage describes the stages. See qdisk-rules(7), "An outage of the quorum
+ * disk".
  */
 #include "internal.h"
 
@@ -89,10 +90,14 @@ bool outage_peer_has_ended(const struct qd_peer *m)
 	return m->readable && m->ended_incarnation && m->ended_incarnation == m->block.incarnation;
 }
 
-/* The promise to a peer that has ended is released. Before it ended, however, the peer's heartbeats
- * may have released the promise of a third node whose start this node has not seen. Except in a
- * pair, which has no third node, this node must therefore read the disk again before it makes a
- * promise. */
+/* Record that a peer has shut down or was fenced, which releases the promise to it. If this node is
+ * one of a pair and in outage mode, it is now the winner, even if it was not master.
+ *
+ * Except in a pair, this node must also read the disk again before it makes a promise. Suppose that
+ * its last read showed a third node as shut down. It would not ask that node for a promise, because
+ * the node's next daemon starts with a promise to every peer. That daemon may have started since
+ * the read, however, and the heartbeats of the peer that has now ended may have released all of its
+ * promises. This node could then enter outage mode while the third node is free to vote. */
 void outage_record_peer_end(struct qd_state *s, uint32_t id)
 {
 	s->outage.ready &= is_pair(s);
@@ -110,7 +115,11 @@ static uint8_t heartbeats_without(const struct qd_peer *m, uint32_t flags, uint8
 		       : (uint8_t)(so_far + (m->new_heartbeat && so_far < RELEASE_HEARTBEATS));
 }
 
-/* Release promises according to a peer's block. */
+/* Release promises according to a peer's block.
+ *
+ * The promise to this peer is released if the peer was fenced, has shut down, cannot enter outage
+ * mode, or has written RELEASE_HEARTBEATS heartbeats in a row without QD_EXT_OUTAGE_MODE. The last
+ * test below releases the promises to all other peers too. */
 static void promises_release(struct qd_state *s, uint32_t id)
 {
 	struct qd_peer *m = peer_mut(s, id);
@@ -125,8 +134,10 @@ static void promises_release(struct qd_state *s, uint32_t id)
 	if (!(flags & QD_EXT_OUTAGE_CAPABLE) || m->heartbeats_without_outage == RELEASE_HEARTBEATS)
 		s->outage.promised_to &= ~qd_bit(id);
 
-	/* Outage mode needs the promises of all nodes. If this peer has no outstanding promise,
-	 * no node can be in outage mode, and all of this node's promises are released. */
+	/* A node in outage mode has a promise from every peer that is running: the peer either made
+	 * it in the exchange, or has started since and assumed it. This peer is running, has no
+	 * outstanding promise and is not in outage mode itself. No node can therefore be in outage
+	 * mode, and all of this node's promises are released. */
 	if (m->heartbeats_without_promise == RELEASE_HEARTBEATS && (flags & QD_EXT_OUTAGE_CAPABLE))
 		s->outage.promised_to = 0;
 }
@@ -137,6 +148,9 @@ static void promises_release(struct qd_state *s, uint32_t id)
 void outage_apply_slots(struct qd_state *s, const struct qd_input *in)
 {
 	const struct qd_status_ext *own = &in->slots[s->params.node_id - 1].block.ext;
+	/* This node's own slot must already show that it can enter outage mode, and show its
+	 * current quorum. The peers use both values to decide whether to wait for this node; see
+	 * qd_outage_promised_to() and qd_outage_blockers(). */
 	bool ready = s->params.without_disk && (own->flags & QD_EXT_OUTAGE_CAPABLE) &&
 		     own->quorum == advertised_quorum(s);
 
@@ -155,8 +169,10 @@ void outage_apply_slots(struct qd_state *s, const struct qd_input *in)
 
 /* ---- Making the promise ---- */
 
-/* Return the peers whose daemon may be running. The others need not promise, because their next
- * daemon starts with a promise to every node. */
+/* Return the peers whose daemon may be running: all that are not known to have shut down or been
+ * fenced, and any that reports a failed disk. That includes a peer that has crashed and has not
+ * been fenced yet, so the result says nothing about heartbeats or QD_STATE_RUN. The other peers
+ * need not promise, because their next daemon starts with a promise to every node. */
 static qd_mask running(const struct qd_state *s)
 {
 	qd_mask nodes = s->cs.disk_failed & peers(s);
@@ -205,8 +221,10 @@ static void promises_exchange(struct qd_state *s, uint64_t now_ms, struct qd_act
 	struct qd_outage *o = &s->outage;
 	qd_mask others;
 
-	/* The winner of a pair is the node that is master, with its vote cast, from before its
-	 * own promise until it has the peer's. At most one node can meet that condition. */
+	/* The winner of a pair is normally the node that is master, with its vote cast, from before
+	 * its own promise until it has the peer's. At most one node can meet that condition. A node
+	 * also wins if its peer has shut down or was fenced, either before outage mode begins (see
+	 * below) or later (see outage_record_peer_end()). */
 	if (!o->active)
 		o->pair_winner = s->master == s->params.node_id && s->vote.cast &&
 				 !s->self.heartbeat_lapsed && (o->pair_winner || !o->promised_to);
@@ -229,6 +247,8 @@ static void promises_exchange(struct qd_state *s, uint64_t now_ms, struct qd_act
 	if (o->active ||
 	    (others && ((others & ~s->cs.promised_by) || s->cs.promised_ms < o->promised_since_ms)))
 		return;
+
+	/* In a pair, a node whose peer is not running wins even if it was not master. */
 	o->pair_winner = is_pair(s) && (o->pair_winner || !others);
 	o->active = o->pair_winner || is_majority(s);
 	if (o->active)
@@ -256,10 +276,15 @@ bool outage_votes(const struct qd_state *s, uint64_t now_ms)
 	       !quorum_mismatch_peer(s) && !restart_blocker(s, now_ms);
 }
 
-/* Outage mode ends when no peer reports a failed disk, and leaving it does not cost a vote that
- * this node should have. That is so if the disk provides the vote again, if this node has no voting
- * mark and so no vote to lose, or if it should not vote anyway because of its rank or master_wins.
- * The winner of a pair leaves last, after its own promise has been released. */
+/* Leave outage mode if this node has the disk again and all of the following hold:
+ *   - No peer reports a failed disk.
+ *   - Leaving does not cost this node a vote that it should have. That is the case if the normal
+ *     rules let it cast the vote again (QD_REASON_MASTER), if it has no voting mark and so no vote
+ *     to lose, or if it should not vote anyway, because it is outranked (QD_REASON_SCORE) or is a
+ *     follower under master_wins.
+ *   - If it is the winner of a pair, its own promise has been released, so that it leaves last.
+ *
+ * `reason` is the result of the normal rules for the vote in this step. */
 void outage_end(struct qd_state *s, enum qd_vote_reason reason, struct qd_actions *out)
 {
 	struct qd_outage *o = &s->outage;
@@ -304,9 +329,11 @@ static uint64_t fence_wait_ms(const struct qd_state *s, uint32_t id)
 
 /* Return the peers to fence now.
  *
- * Without the disk, these are all missing peers, unless they may be the majority. With the disk
- * and no master, they are the peers that block this node's vote. No peer is fenced until the
- * wait has passed for all of them, or while the disk suggests that one of them may be alive. */
+ * In outage mode without the disk, these are all missing peers to which this node has a promise
+ * outstanding, provided that this partition has the majority or the cluster is a pair. In an even
+ * split of a larger cluster, neither side fences. With the disk and no master, they are the peers
+ * that block this node's vote. No peer is fenced until the wait has passed for all of them, or
+ * while the disk suggests that one of them may be alive. */
 static qd_mask to_fence(const struct qd_state *s, uint64_t now_ms)
 {
 	qd_mask nodes = 0;
