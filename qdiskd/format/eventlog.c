@@ -28,11 +28,16 @@ static_assert(offsetof(struct disk_event, read_us) == 60, "event, latencies");
 static_assert(offsetof(struct disk_event, name) == 84, "event, name");
 static_assert(offsetof(struct disk_event, age_ms) == 104, "event, age");
 
-#define EVENT_FIELDS(FIELD)                                                              \
-	FIELD(be32, number)                                                              \
-	FIELD(be64, wall_ms)                                                             \
-	FIELD(be16, lost) FIELD(be16, score) FIELD(be16, score_max) FIELD(be32, read_us) \
-		FIELD(be32, write_us) FIELD(le64, up) FIELD(le64, members)
+#define EVENT_FIELDS(FIELD)    \
+	FIELD(be32, number)    \
+	FIELD(be64, wall_ms)   \
+	FIELD(be16, lost)      \
+	FIELD(be16, score)     \
+	FIELD(be16, score_max) \
+	FIELD(be32, read_us)   \
+	FIELD(be32, write_us)  \
+	FIELD(le64, up)        \
+	FIELD(le64, members)
 QD_FIELDS(fields, struct disk_event, struct qd_eventlog_event, EVENT_FIELDS)
 
 static uint32_t crc(const struct disk_event *d)

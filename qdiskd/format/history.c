@@ -50,11 +50,17 @@ static_assert((1 + QD_HISTORY_RECENT + QD_HISTORY_EARLIER) * HISTORY_RECORD_BYTE
 		      QD_HISTORY_BYTES,
 	      "black box");
 
-#define RECORD_FIELDS(FIELD)                                                              \
-	FIELD(be32, cycle)                                                                \
-	FIELD(be64, now_ms)                                                               \
-	FIELD(be32, wall_s) FIELD(be32, read_us) FIELD(be32, write_us) FIELD(be16, score) \
-		FIELD(be16, score_max) FIELD(le64, up) FIELD(le64, members) FIELD(be32, ring_seq)
+#define RECORD_FIELDS(FIELD)   \
+	FIELD(be32, cycle)     \
+	FIELD(be64, now_ms)    \
+	FIELD(be32, wall_s)    \
+	FIELD(be32, read_us)   \
+	FIELD(be32, write_us)  \
+	FIELD(be16, score)     \
+	FIELD(be16, score_max) \
+	FIELD(le64, up)        \
+	FIELD(le64, members)   \
+	FIELD(be32, ring_seq)
 QD_FIELDS(fields, struct disk_record, struct qd_history_record, RECORD_FIELDS)
 
 /* Return the CRC of a header or record. It excludes the first four bytes, in which it is stored. */
