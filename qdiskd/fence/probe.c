@@ -17,6 +17,9 @@
 /* When a failed request to a fence device is repeated, counted from its start. */
 #define RETRY_AFTER_MS 2500u
 
+/* The limit for the ping of a fence device. ping's own timeout does not cover name resolution. */
+#define DEVICE_PING_LIMIT_MS 2000u
+
 /* The exit status with which ping reports that no reply has arrived. */
 #define PING_NO_REPLY 1
 
@@ -53,13 +56,14 @@ static bool device_answers_ping(struct fence_session *s, const struct qd_config 
 	if (!agent_args_get(qd_config_text(config, device->args), "ip ipaddr", address,
 			    sizeof(address)))
 		return false;
-	return command_run(s, &command, ping) == 0;
+	fence_command_start(s, &command, ping);
+	return fence_command_finish(s, &command, DEVICE_PING_LIMIT_MS) == 0;
 }
 
 /* All nodes probe at the same moment, and a device that they share may allow only one session. A
  * request that fails early is therefore repeated once. The node is running, so a device that
- * reports
- * it as off would not fence it. An agent that cannot report anything is assumed to work. */
+ * reports it as off would not fence it. An agent that cannot report anything is assumed to
+ * work. */
 static bool device_answers_agent(struct fence_session *s, const struct qd_config *config,
 				 const struct qd_fence_device *device)
 {
