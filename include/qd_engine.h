@@ -110,7 +110,10 @@ struct qd_io_watch {
 	uint32_t fast_in_a_row; /* consecutive I/Os after which p99 was within its limit */
 };
 
-/** The state of the engine. The caller allocates it and initializes it with qd_engine_init(). */
+/**
+ * The state of the engine. The caller allocates it and initializes it with qd_engine_init(). The
+ * caller may read the members, but changes them only through the functions in this header.
+ */
 struct qd_engine {
 	const struct qd_engine_ops *ops;
 	struct qd_state state; /* the protocol's state */
@@ -129,8 +132,7 @@ struct qd_engine {
 	/* The digest of each node's restart request as last read, indexed by node ID - 1; 0 if
 	 * none. */
 	uint32_t restart_digests[QD_NODE_MAX];
-	/* Passed to every step. The caller sets this member directly, between calls to the
-	 * engine. */
+	/* Passed to every step; see qd_engine_set_fencing(). */
 	struct qd_fencing_input fencing;
 
 	/* The current cycle. */
@@ -201,6 +203,22 @@ void qd_engine_init(struct qd_engine *engine, const struct qd_engine_ops *ops,
 		    const struct qd_params *params, const struct qd_label *label,
 		    uint32_t sector_size, uint32_t slot_count);
 
+/**
+ * State whether this is the first daemon since the node has booted. If so, the status blocks of the
+ * first incarnation have the flag QD_EXT_BOOTED. The default is false. Call this before the first
+ * tick.
+ */
+void qd_engine_set_booted(struct qd_engine *engine, bool booted);
+
+/**
+ * Pass on the ring ID that the previous daemon has last recorded, after a restart for a new
+ * configuration. The protocol uses it to recognize that corosync has not restarted, which a slot on
+ * another quorum disk cannot show. Call this before the first tick.
+ *
+ * @param ring  the ring ID; all zero if it is unknown
+ */
+void qd_engine_set_past_ring(struct qd_engine *engine, struct qd_ring_id ring);
+
 /** Restore the state that was saved before a re-exec. Call this directly after qd_engine_init(). */
 void qd_engine_reexec_restore(struct qd_engine *engine, const struct qd_reexec_state *saved);
 
@@ -248,6 +266,12 @@ void qd_engine_write_done(struct qd_engine *engine, uint32_t slot, enum qd_io io
  * Results of probes that the protocol no longer wants are ignored.
  */
 void qd_engine_probed(struct qd_engine *engine, struct qd_probe probe);
+
+/**
+ * Report what the daemon knows about Pacemaker's fencing and the peers' fence devices. The value
+ * applies from the next step until the next call. This function does not itself run a step.
+ */
+void qd_engine_set_fencing(struct qd_engine *engine, struct qd_fencing_input fencing);
 
 /**
  * Add a final record to the cycle history that states why this node self-fences. The caller writes

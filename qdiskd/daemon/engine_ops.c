@@ -264,7 +264,7 @@ int engine_ops_open(struct daemon *d)
 	qd_score_init(&d->score, &d->config, &d->params, d->start_ms);
 	qd_engine_init(&d->engine, &d->ops, &d->params, &d->disk.label, d->disk.device.sector_size,
 		       slot_count(d->params.nodes));
-	d->engine.state.booted = instance_first_since_boot(RUN_DIR "/has-run");
+	qd_engine_set_booted(&d->engine, instance_first_since_boot(RUN_DIR "/has-run"));
 	pacemaker_watch_begin(d);
 	unfence_begin(d);
 	restart_inherit(d);

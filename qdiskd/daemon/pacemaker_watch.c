@@ -202,7 +202,8 @@ void pacemaker_watch_tick(struct daemon *d)
 	w->members = d->cs_state.members;
 	if (!w->helper.running && survey_due(w, now_ms))
 		survey_start(d, now_ms);
-	d->engine.fencing = (struct qd_fencing_input){ .pacemaker = fencing_of(&w->survey),
-						       .device_fails = peer_device_fails(d) };
+	qd_engine_set_fencing(&d->engine,
+			      (struct qd_fencing_input){ .pacemaker = fencing_of(&w->survey),
+							 .device_fails = peer_device_fails(d) });
 	suspension_update(d);
 }

@@ -62,13 +62,17 @@ void restart_inherit(struct daemon *d)
 
 	/* Keep advertising the request: on the same disk, a slower peer may not have read it
 	 * yet. */
-	if (r->kind == RESTART_COORDINATED)
-		d->engine.restart_request.digest =
+	if (r->kind == RESTART_COORDINATED) {
+		struct qd_restart_request request = { 0 };
+
+		request.digest =
 			qd_restart_request_digest(d->disk.label.uuid, quorum_device_name(d));
+		qd_engine_set_restart_request(&d->engine, &request);
+	}
 	if (r->kind == RESTART_REEXEC)
 		qd_engine_reexec_restore(&d->engine, &r->inherited);
 	else /* a slot on another disk cannot show that corosync was already running */
-		d->engine.state.membership.past = r->inherited.ring;
+		qd_engine_set_past_ring(&d->engine, r->inherited.ring);
 }
 
 /* ---- Startup messages ---- */

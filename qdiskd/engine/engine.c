@@ -364,6 +364,11 @@ void qd_engine_probed(struct qd_engine *e, struct qd_probe probe)
 	e->probe = probe;
 }
 
+void qd_engine_set_fencing(struct qd_engine *e, struct qd_fencing_input fencing)
+{
+	e->fencing = fencing;
+}
+
 void qd_engine_fence(struct qd_engine *e, uint32_t node_id, bool poison_pill)
 {
 	struct qd_input in;
@@ -437,6 +442,16 @@ void qd_engine_init(struct qd_engine *e, const struct qd_engine_ops *ops,
 	qd_state_init(&e->state, params, e->next_incarnation, now_ms);
 	engine_history_begin(e, wall_s);
 	e->next_incarnation = ops->random(ops->ctx);
+}
+
+void qd_engine_set_booted(struct qd_engine *e, bool booted)
+{
+	e->state.booted = booted;
+}
+
+void qd_engine_set_past_ring(struct qd_engine *e, struct qd_ring_id ring)
+{
+	e->state.membership.past = ring;
 }
 
 void qd_engine_reexec_restore(struct qd_engine *e, const struct qd_reexec_state *saved)
