@@ -435,6 +435,49 @@ enum qd_fence_status qd_fence_check(const struct qd_state *state, uint32_t node_
  */
 bool qd_peer_may_be_running(const struct qd_state *state, uint32_t node_id);
 
+/**
+ * Check whether this node is waiting for confirmation that a peer is powered off. It is if:
+ *
+ *  - fencing the peer has failed, or has only cut it off from shared storage;
+ *  - the peer is not a member, and has neither shut down nor been fenced; or
+ *  - the quorum disk is fresh, and the peer has never written to it.
+ *
+ * @param node_id  a configured node. The result is false for this node itself.
+ */
+bool qd_peer_awaited(const struct qd_state *state, uint32_t node_id);
+
+/**
+ * Check whether another node, the master or a bidder, is responsible for fencing a peer. If so,
+ * fencing it from this node as well would fence it twice.
+ *
+ * @param node_id  the target; any value is allowed
+ * @param status   the result of qd_fence_check() for that target
+ */
+bool qd_fenced_elsewhere(const struct qd_state *state, uint32_t node_id,
+			 enum qd_fence_status status);
+
+/**
+ * Return true if the peer's slot holds the first incarnation after a boot, and that incarnation is
+ * too young for Pacemaker to have started a resource on the peer.
+ */
+bool qd_peer_just_booted(const struct qd_peer *peer);
+
+/** What a peer's slot shows about the end of one of its incarnations. */
+enum qd_reboot_evidence {
+	QD_NOT_REBOOTED,     /* nothing shows that a reboot has ended the incarnation */
+	QD_PERHAPS_REBOOTED, /* the slot suggests a reboot, but heartbeats must still confirm it */
+	QD_REBOOTED,
+};
+
+/**
+ * Decide whether a reboot has ended an incarnation of a peer. That is as good as fencing, and
+ * spares the peer a second reboot. A restart of qdiskd alone does not count.
+ *
+ * @param incarnation  an incarnation that was running when its fencing was requested. The caller
+ *                     must know that no later one has had time to start resources.
+ */
+enum qd_reboot_evidence qd_peer_reboot_evidence(const struct qd_peer *peer, uint64_t incarnation);
+
 /* ---- Other queries ---- */
 
 /** Return the remaining length of the maintenance window in seconds, rounded up; 0 if none. */

@@ -93,7 +93,7 @@ static size_t on_fence_incarnation(const struct request *q)
 
 	if (!qd_has(q->d->engine.state.params.nodes, q->id))
 		return reply(q, "unknown", qd_fence_status_text(QD_FENCE_STATUS_NO_SUCH_NODE));
-	if (m && q->d->fence_requested[q->id - 1] && fencing_peer_just_booted(m))
+	if (m && q->d->fence_requested[q->id - 1] && qd_peer_just_booted(m))
 		incarnation = q->d->fence_requested[q->id - 1];
 	(void)snprintf(text, sizeof(text), "%" PRIu64, incarnation);
 	return reply(q, "ok", text);
@@ -137,29 +137,24 @@ static void action_record(const struct request *q)
 						   .leave_off = strcmp(action, "off") == 0 };
 }
 
-enum reboot_evidence { NOT_REBOOTED, PERHAPS_REBOOTED, REBOOTED };
-
-/* Decide whether the incarnation that the request names has been ended by a reboot. That is as good
- * as fencing, and spares the node a second reboot. A restart of qdiskd alone does not count. */
-static enum reboot_evidence reboot_evidence(const struct request *q)
+/* Decide whether a reboot has ended the incarnation that the request names. */
+static enum qd_reboot_evidence reboot_evidence(const struct request *q)
 {
 	const struct qd_peer *m = peer_named(q);
 	const uint64_t named = incarnation_named(q);
 
-	if (!m || named == 0 || named != q->d->fence_requested[q->id - 1])
-		return NOT_REBOOTED;
-	if (named == m->block.incarnation || !fencing_peer_just_booted(m) || m->dead ||
-	    m->timed_out)
-		return NOT_REBOOTED;
+	if (!m || named == 0)
+		return QD_NOT_REBOOTED;
 
-	/* A single block may be a late write of an older incarnation. Only one that keeps writing
-	 * heartbeats is certain to be the newer one. */
-	return m->up && m->missed == 0 ? REBOOTED : PERHAPS_REBOOTED;
+	/* A boot proves something only about the incarnation that Pacemaker is still waiting for. */
+	if (named != q->d->fence_requested[q->id - 1])
+		return QD_NOT_REBOOTED;
+	return qd_peer_reboot_evidence(m, named);
 }
 
-static size_t reply_rebooted(const struct request *q, enum reboot_evidence evidence)
+static size_t reply_rebooted(const struct request *q, enum qd_reboot_evidence evidence)
 {
-	if (evidence == REBOOTED)
+	if (evidence == QD_REBOOTED)
 		return reply(q, "done", "the node has rebooted since fencing was requested");
 	return reply(q, "runs", "the node appears to have rebooted; waiting for its heartbeats");
 }
@@ -228,15 +223,6 @@ static bool may_wait(const struct request *q, enum qd_fence_status answer)
 	       (m->fence_wanted && m->poison_pill_wanted);
 }
 
-/* Return true if another node, the master or a bidder, is responsible for fencing node `id`. */
-static bool fenced_elsewhere(const struct qd_state *s, uint32_t id, enum qd_fence_status answer)
-{
-	const struct qd_peer *m = qd_has(s->params.nodes, id) ? &s->peer[id - 1] : NULL;
-
-	return answer == QD_FENCE_STATUS_MASTER_FENCES ||
-	       (m && m->block_valid && m->dead && s->role != QD_STATE_MASTER && !s->elect.bidding);
-}
-
 /* Return true if the daemon cannot fence the node, although the node's methods could. */
 static bool only_the_caller_can_fence(const struct request *q, enum qd_fence_status answer)
 {
@@ -257,7 +243,7 @@ static size_t reply_caller_fences(const struct request *q, enum qd_fence_status 
 {
 	const struct qd_state *s = &q->d->engine.state;
 
-	if (!is_fenced(answer) && fenced_elsewhere(s, q->id, answer))
+	if (!is_fenced(answer) && qd_fenced_elsewhere(s, q->id, answer))
 		return reply(q, "later", "another node is about to fence it");
 	if (!s->cs.connected || !s->cs.quorate)
 		return reply(q, "later", qd_fence_status_text(QD_FENCE_STATUS_NO_QUORUM));
@@ -271,7 +257,7 @@ static size_t on_fence(const struct request *q)
 		qd_fence_check(&engine->state, q->id, q->command->poison_pill);
 	char reason[QD_NODE_NAME_LEN + 200];
 
-	if (reboot_evidence(q) != NOT_REBOOTED)
+	if (reboot_evidence(q) != QD_NOT_REBOOTED)
 		return reply_rebooted(q, reboot_evidence(q));
 	if (only_the_caller_can_fence(q, answer))
 		return reply_caller_fences(q, answer);
@@ -306,13 +292,13 @@ static size_t on_fence_join(const struct request *q)
 	enum qd_fence_status answer = qd_fence_check(s, q->id, false);
 	bool waits = may_wait(q, answer);
 
-	if (reboot_evidence(q) != NOT_REBOOTED)
+	if (reboot_evidence(q) != QD_NOT_REBOOTED)
 		return reply_rebooted(q, reboot_evidence(q));
 	if (is_fenced(answer) && !qd_has(q->d->fence_returned, q->id))
 		return reply(q, "done", qd_fence_status_text(answer));
 	if (waits)
 		return reply(q, "runs", qd_fence_status_text(answer));
-	if (fenced_elsewhere(s, q->id, answer)) {
+	if (qd_fenced_elsewhere(s, q->id, answer)) {
 		request_record(q);
 		return reply(q, "elsewhere", qd_fence_status_text(answer));
 	}
@@ -353,29 +339,6 @@ static size_t on_fence_list(const struct request *q)
 	return strlen(q->text);
 }
 
-/*
- * Return true if this node is waiting for node `id` to be confirmed dead. That is the case if:
- *
- *  - fencing the node has failed, or has only cut it off from shared storage;
- *  - the node is not a member, and has neither shut down nor been fenced; or
- *  - the quorum disk is fresh, and the node has never written to it.
- */
-static bool awaited(const struct qd_state *s, uint32_t id)
-{
-	const struct qd_peer *m = &s->peer[id - 1];
-	const struct qd_block *b = &m->block;
-
-	if (id == s->params.node_id ||
-	    (qd_fence_check(s, id, false) == QD_FENCE_STATUS_DONE &&
-	     (s->cs.quorate || qd_has(s->membership.met, id))) ||
-	    (qd_has(s->cs.members, id) && !m->fence_attempts))
-		return false;
-	if (b->incarnation == 0)
-		return !s->disk_in_use;
-	return b->state != QD_STATE_NONE || (b->ext.flags & QD_EXT_VOTING) != 0 ||
-	       qd_has(s->outage.promised_to, id);
-}
-
 /* Reply with the names of the nodes that this node is waiting for, one per line. */
 static size_t on_fence_missing(const struct request *q)
 {
@@ -383,7 +346,7 @@ static size_t on_fence_missing(const struct request *q)
 
 	(void)snprintf(q->text, q->size, "ok\n");
 	for_each_node (id, s->params.nodes) {
-		if (awaited(s, id))
+		if (qd_peer_awaited(s, id))
 			qd_text_add(q->text, q->size, "%s\n", daemon_node_name(q->d, id));
 	}
 	return strlen(q->text);

@@ -6,9 +6,6 @@
 
 #include "daemon.h"
 
-/* Pacemaker starts after qdiskd, and needs longer than this to join the cluster and probe. */
-#define JUST_BOOTED_MS 5000u
-
 const char *daemon_node_name(const struct daemon *d, uint32_t id)
 {
 	for (uint32_t i = 0; i < d->cs_config.node_count; i++) {
@@ -93,19 +90,13 @@ static bool fenced_still(const struct qd_peer *m)
 				  m->fabric_fenced_incarnation == m->block.incarnation);
 }
 
-bool fencing_peer_just_booted(const struct qd_peer *m)
-{
-	return (m->block.ext.flags & QD_EXT_BOOTED) && m->block.state != QD_STATE_EVICTED &&
-	       m->block.ext.heartbeat_seq * m->block.ext.interval_ms < JUST_BOOTED_MS;
-}
-
 /* Forget Pacemaker's request once it has been met, or once a later incarnation may have started
  * resources. From then on, a boot proves nothing about what Pacemaker wants fenced. */
 static void request_expire(struct daemon *d, uint32_t id, const struct qd_peer *m)
 {
 	uint64_t *requested = &d->fence_requested[id - 1];
 
-	if (*requested == m->block.incarnation ? fenced_still(m) : !fencing_peer_just_booted(m))
+	if (*requested == m->block.incarnation ? fenced_still(m) : !qd_peer_just_booted(m))
 		*requested = 0;
 }
 

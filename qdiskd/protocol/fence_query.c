@@ -1,0 +1,99 @@
+/*
+ * Decisions about fencing requests from outside the daemon: whether another node will fence the
+ * target, whether a reboot has made fencing unnecessary, and which nodes an administrator may have
+ * to confirm as powered off. The daemon uses them to answer fence_qdisk and qdisk-tool. None of
+ * these functions changes the state. See qdisk-rules(7), "Fencing".
+ */
+#include "internal.h"
+
+/* Pacemaker starts after qdiskd, and needs longer than this to join the cluster and probe. */
+#define JUST_BOOTED_MS 5000u
+
+/*
+ * Return true if the peer has been fenced and that is sufficient. Without quorum, this node may
+ * still be waiting for a peer that it has not met since its corosync started.
+ */
+static bool fencing_settles_it(const struct qd_state *s, uint32_t id)
+{
+	if (qd_fence_check(s, id, /* poison_pill */ false) != QD_FENCE_STATUS_DONE)
+		return false;
+	return s->cs.quorate || qd_has(s->membership.met, id);
+}
+
+bool qd_peer_awaited(const struct qd_state *s, uint32_t id)
+{
+	const struct qd_peer *peer = peer_of(s, id);
+
+	if (id == s->params.node_id)
+		return false;
+	if (fencing_settles_it(s, id))
+		return false;
+
+	/* A member is running, and is no obstacle unless this node has tried to fence it. */
+	if (qd_has(s->cs.members, id) && !peer->fence_attempts)
+		return false;
+
+	/* A peer that has never written to the disk matters only while the disk is fresh. */
+	if (peer->block.incarnation == 0)
+		return !s->disk_in_use;
+
+	/* The peer has not shut down. */
+	if (peer->block.state != QD_STATE_NONE)
+		return true;
+
+	/* The peer has shut down, but its corosync may still count the vote. */
+	if (peer->block.ext.flags & QD_EXT_VOTING)
+		return true;
+
+	/* The peer may be running in outage mode, without writing to the disk. */
+	return qd_has(s->outage.promised_to, id);
+}
+
+bool qd_fenced_elsewhere(const struct qd_state *s, uint32_t id, enum qd_fence_status status)
+{
+	const struct qd_peer *peer;
+
+	if (status == QD_FENCE_STATUS_MASTER_FENCES)
+		return true;
+	if (!qd_has(s->params.nodes, id))
+		return false;
+
+	/* Without a request, a node is fenced only after it has been seen and declared dead. */
+	peer = peer_of(s, id);
+	if (!peer->block_valid || !peer->dead)
+		return false;
+
+	/* The master or a bidder fences a dead peer. If this node is neither, another one does. */
+	return s->role != QD_STATE_MASTER && !s->elect.bidding;
+}
+
+bool qd_peer_just_booted(const struct qd_peer *peer)
+{
+	const struct qd_status_ext *ext = &peer->block.ext;
+
+	if (!(ext->flags & QD_EXT_BOOTED))
+		return false;
+
+	/* An eviction notice is written by the master, and does not show the incarnation's age. */
+	if (peer->block.state == QD_STATE_EVICTED)
+		return false;
+	return ext->heartbeat_seq * ext->interval_ms < JUST_BOOTED_MS;
+}
+
+enum qd_reboot_evidence qd_peer_reboot_evidence(const struct qd_peer *peer, uint64_t incarnation)
+{
+	if (peer->block.incarnation == incarnation)
+		return QD_NOT_REBOOTED;
+
+	/* Only qdiskd has restarted, or the new incarnation may already have started resources. */
+	if (!qd_peer_just_booted(peer))
+		return QD_NOT_REBOOTED;
+
+	/* The new incarnation has stopped writing, so its block no longer shows its age. */
+	if (peer->dead || peer->timed_out)
+		return QD_NOT_REBOOTED;
+
+	/* A single block may be a late write of an older incarnation. Only one that keeps writing
+	 * heartbeats is certain to be the newer one. */
+	return peer->up && peer->missed == 0 ? QD_REBOOTED : QD_PERHAPS_REBOOTED;
+}

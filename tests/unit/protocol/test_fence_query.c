@@ -1,0 +1,110 @@
+/* Tests of the decisions about fencing requests (qdiskd/protocol/fence_query.c). */
+#include <string.h>
+
+#include "../test.h"
+
+#include "qd_protocol.h"
+
+enum { OLD = 5, NEW = 6 }; /* incarnations of node 2 */
+
+static struct qd_state s;
+static struct qd_peer *const peer = &s.peer[1];
+
+/* This is node 1 of three, and it is not the master. Node 2 is active but is not a member. */
+static void missing(void)
+{
+	memset(&s, 0, sizeof(s));
+	s.params.node_id = 1;
+	s.params.nodes = 7;
+	s.params.fencing = s.disk_in_use = s.cs.connected = true;
+	s.cs.members = qd_bit(1);
+	s.role = QD_STATE_RUN;
+	peer->block_valid = true;
+	peer->block =
+		(struct qd_block){ .state = QD_STATE_RUN, .incarnation = OLD, .has_ext = true };
+}
+
+/* ---- Nodes that are awaited ---- */
+
+static void fenced(void)
+{
+	missing();
+	peer->fenced = true;
+	peer->fenced_incarnation = OLD;
+}
+
+static void shut_down(void)
+{
+	missing();
+	peer->block.state = QD_STATE_NONE;
+}
+
+#define AWAITED(wanted) is(qd_peer_awaited(&s, 2), wanted)
+
+CASE(missing_peer_is_awaited, missing, AWAITED(true))
+CASE(local_node_is_never_awaited, missing, s.cs.members = 0, s.disk_in_use = false,
+     assert_false(qd_peer_awaited(&s, 1)))
+CASE(member_is_awaited_only_after_a_fencing_attempt, missing, s.cs.members |= qd_bit(2),
+     AWAITED(false), peer->fence_attempts = 1, AWAITED(true))
+CASE(fenced_peer_is_not_awaited_with_quorum, fenced, s.cs.quorate = true, AWAITED(false))
+CASE(fenced_peer_is_awaited_without_quorum_until_it_was_met, fenced, AWAITED(true),
+     s.membership.met = qd_bit(2), AWAITED(false))
+CASE(fabric_fenced_peer_is_awaited, missing, s.cs.quorate = true,
+     peer->fabric_fenced_incarnation = OLD, AWAITED(true))
+CASE(unseen_peer_is_awaited_only_on_a_fresh_disk, missing, *peer = (struct qd_peer){ 0 },
+     AWAITED(false), s.disk_in_use = false, AWAITED(true))
+CASE(stopped_peer_is_not_awaited, shut_down, AWAITED(false))
+CASE(stopped_peer_is_awaited_if_it_left_a_voting_mark, shut_down,
+     peer->block.ext.flags = QD_EXT_VOTING, AWAITED(true))
+CASE(stopped_peer_is_awaited_if_it_holds_an_outage_promise, shut_down,
+     s.outage.promised_to = qd_bit(2), AWAITED(true))
+
+/* ---- Fencing by another node ---- */
+
+static void dead(void)
+{
+	missing();
+	peer->dead = true;
+}
+
+#define ELSEWHERE(wanted) is(qd_fenced_elsewhere(&s, 2, QD_FENCE_STATUS_NO_MASTER), wanted)
+
+CASE(evicted_peer_is_left_to_the_master, missing,
+     assert_true(qd_fenced_elsewhere(&s, 2, QD_FENCE_STATUS_MASTER_FENCES)))
+CASE(dead_peer_is_left_to_another_node, dead, ELSEWHERE(true))
+CASE(live_peer_is_not_left_to_another_node, missing, ELSEWHERE(false))
+CASE(unseen_peer_is_not_left_to_another_node, dead, peer->block_valid = false, ELSEWHERE(false))
+CASE(master_leaves_no_peer_to_another_node, dead, s.role = QD_STATE_MASTER, ELSEWHERE(false))
+CASE(bidder_leaves_no_peer_to_another_node, dead, s.elect.bidding = true, ELSEWHERE(false))
+CASE(unconfigured_node_is_not_left_to_another_node, dead, s.params.nodes = 5, ELSEWHERE(false),
+     assert_false(qd_fenced_elsewhere(&s, 0, QD_FENCE_STATUS_NO_SUCH_NODE)))
+
+/* ---- Reboots ---- */
+
+/* Node 2 has booted, and its new incarnation has written heartbeats for one second. */
+static void booted(void)
+{
+	missing();
+	peer->up = true;
+	peer->block.incarnation = NEW;
+	peer->block.ext = (struct qd_status_ext){ .flags = QD_EXT_BOOTED,
+						  .interval_ms = 200,
+						  .heartbeat_seq = 5 };
+}
+
+#define EVIDENCE(wanted) is(qd_peer_reboot_evidence(peer, OLD), QD_##wanted)
+
+CASE(boot_ends_the_previous_incarnation, booted, EVIDENCE(REBOOTED))
+CASE(boot_does_not_end_its_own_incarnation, booted, peer->block.incarnation = OLD,
+     EVIDENCE(NOT_REBOOTED))
+CASE(daemon_restart_is_no_reboot, booted, peer->block.ext.flags = 0, EVIDENCE(NOT_REBOOTED))
+CASE(boot_counts_for_less_than_five_seconds, booted, peer->block.ext.heartbeat_seq = 24,
+     EVIDENCE(REBOOTED), peer->block.ext.heartbeat_seq = 25, EVIDENCE(NOT_REBOOTED))
+CASE(boot_does_not_count_after_an_eviction, booted, peer->block.state = QD_STATE_EVICTED,
+     EVIDENCE(NOT_REBOOTED))
+CASE(boot_does_not_count_if_the_peer_is_dead, booted, peer->dead = true, EVIDENCE(NOT_REBOOTED))
+CASE(boot_does_not_count_if_the_peer_has_timed_out, booted, peer->timed_out = true,
+     EVIDENCE(NOT_REBOOTED))
+CASE(boot_is_uncertain_until_the_peer_is_up, booted, peer->up = false, EVIDENCE(PERHAPS_REBOOTED))
+CASE(boot_is_uncertain_after_a_missed_heartbeat, booted, peer->missed = 1,
+     EVIDENCE(PERHAPS_REBOOTED))
