@@ -31,13 +31,6 @@ struct word {
 	enum qd_fence_result result; /* the result to record for an external fencing operation */
 };
 
-size_t request_reply(char *text, size_t size, const char *word, const char *reason)
-{
-	int n = snprintf(text, size, "%s %s\n", word, reason);
-
-	return n < 0 ? 0 : (size_t)n < size ? (size_t)n : size - 1;
-}
-
 static size_t reply(const struct request *q, const char *word, const char *reason)
 {
 	return request_reply(q->text, q->size, word, reason);

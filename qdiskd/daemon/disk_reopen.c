@@ -132,7 +132,7 @@ void disk_reopen_tick(struct daemon *d)
 	request_search(d, disk_is_lost(d, now_ms));
 }
 
-void disk_reopen_apply(struct daemon *d)
+bool disk_reopen_apply(struct daemon *d)
 {
 	struct disk_reopen *l = &d->reopen;
 	struct reopen_helper_reply *f = &l->found;
@@ -143,10 +143,10 @@ void disk_reopen_apply(struct daemon *d)
 		reopen_helper_close(&l->helper, f->device.fd,
 				    f->claim_fd); /* the old device works again */
 		f->found = false;
-		return;
+		return false;
 	}
 	if (aio_move(d->aio, f->device.fd) != 0)
-		return; /* I/O is still in flight; try again before the next cycle */
+		return false; /* I/O is still in flight; try again before the next cycle */
 	log_line(LOG_NOTICE, "quorum disk %s %s %s, which is used from now on", quorum_disk->path,
 		 f->map ? "has a multipath map:" : "is found again:", f->path);
 	quorum_disk->device = f->device;
@@ -154,8 +154,8 @@ void disk_reopen_apply(struct daemon *d)
 	(void)snprintf(quorum_disk->path, sizeof(quorum_disk->path), "%s", f->path);
 	if (f->id[0])
 		(void)snprintf(quorum_disk->id, sizeof(quorum_disk->id), "%s", f->id);
-	d->reads_health = d->writes_health = (struct io_health){ 0 };
 	d->snapshot.node_count = 0; /* make snapshot_take() pick up the new path */
 	f->found = false;
 	reopen_helper_close(&l->helper, old_fd, old_hold_fd);
+	return true;
 }

@@ -2,7 +2,6 @@
  * Implement the engine's operations with the daemon's subsystems, open and close those subsystems,
  * and pass changes of corosync's state to the engine.
  */
-#include <assert.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/random.h>
@@ -164,23 +163,15 @@ static void op_exit(void *ctx, int status)
 
 /* ---- Opening and closing ---- */
 
-void daemon_status_file_open(struct daemon *d)
+/* Stop the daemon, because its watchdog could not be armed. */
+static void stop_for_watchdog(int fd, void *data)
 {
-	int rc;
+	struct daemon *d = data;
 
-	status_file_close(&d->status_file);
-	if (d->config.status_file[0] == '\0')
-		return;
-	rc = status_file_open(d->config.status_file, &d->status_file);
-	if (rc != 0)
-		log_line(LOG_ERR, "status_file %s: %s; it is not written", d->config.status_file,
-			 strerror(-rc));
-}
-
-/* Return the number of slots to read, which is the highest ID among `nodes`. */
-static uint32_t slot_count(qd_mask nodes)
-{
-	return nodes ? QD_NODE_MAX - (uint32_t)__builtin_clzll(nodes) : 0;
+	(void)fd;
+	d->exit_override = true;
+	d->exit_status = EXIT_DEVICE;
+	daemon_stop(d);
 }
 
 static int parts_open(struct daemon *d)
@@ -191,8 +182,9 @@ static int parts_open(struct daemon *d)
 
 	d->status_file.fd = -1;
 	d->watchdog.fd = -1;
-	rc = aio_open(dev->fd, slot_count(d->params.nodes), dev->slot_size, dev->sector_size,
-		      &d->aio);
+	d->on_watchdog_failure = stop_for_watchdog;
+	rc = aio_open(dev->fd, disk_io_slot_count(d->params.nodes), dev->slot_size,
+		      dev->sector_size, &d->aio);
 
 	if (rc == 0)
 		rc = runner_open(&d->runner, QD_HEURISTICSDIR);
@@ -218,6 +210,14 @@ static int parts_open(struct daemon *d)
 	return 0;
 }
 
+static void on_runner(int fd, void *data)
+{
+	struct daemon *d = data;
+
+	(void)fd;
+	runner_dispatch(&d->runner, daemon_now_ms());
+}
+
 static int parts_watch(struct daemon *d)
 {
 	int rc = loop_add(&d->loop, aio_fd(d->aio), LOOP_FIRST | LOOP_EVENT, disk_io_on_event, d);
@@ -225,7 +225,7 @@ static int parts_watch(struct daemon *d)
 	if (rc == 0)
 		rc = loop_add(&d->loop, cs_fd(d->cs), LOOP_FIRST, on_corosync, d);
 	if (rc == 0)
-		rc = loop_add(&d->loop, runner_fd(&d->runner), LOOP_LAST, daemon_on_runner, d);
+		rc = loop_add(&d->loop, runner_fd(&d->runner), LOOP_LAST, on_runner, d);
 	if (rc == 0)
 		rc = loop_add(&d->loop, fence_fd(&d->fence), LOOP_LAST, fencing_on_event, d);
 	return rc;
@@ -263,45 +263,15 @@ int engine_ops_open(struct daemon *d)
 	d->start_ms = daemon_now_ms();
 	qd_score_init(&d->score, &d->config, &d->params, d->start_ms);
 	qd_engine_init(&d->engine, &d->ops, &d->params, &d->disk.label, d->disk.device.sector_size,
-		       slot_count(d->params.nodes));
+		       disk_io_slot_count(d->params.nodes));
 	qd_engine_set_booted(&d->engine, instance_first_since_boot(RUN_DIR "/has-run"));
 	pacemaker_watch_begin(d);
 	unfence_begin(d);
 	restart_inherit(d);
 	snapshot_take(d, &d->engine.state, d->start_ms, (uint64_t)time(NULL));
 	events_begin(d, "started", "qdiskd " QD_VERSION " has started");
+	d->status_threads.handler = control_handle_request;
 	return status_threads_start(d);
-}
-
-bool daemon_io_idle(const struct daemon *d)
-{
-	return qd_engine_idle(&d->engine) && aio_busy(d->aio) == 0;
-}
-
-/* The read buffer has a fixed size, so reading more slots needs a new AIO context. */
-int disk_io_grow(struct daemon *d, qd_mask nodes)
-{
-	const struct qd_device *dev = &d->disk.device;
-	struct aio *more;
-	int rc;
-
-	if (slot_count(nodes) <= d->engine.slot_count)
-		return 0;
-	assert(daemon_io_idle(d));
-	rc = aio_open(dev->fd, slot_count(nodes), dev->slot_size, dev->sector_size, &more);
-	if (rc == 0) {
-		rc = loop_add(&d->loop, aio_fd(more), LOOP_FIRST | LOOP_EVENT, disk_io_on_event, d);
-		if (rc != 0)
-			(void)aio_close(more);
-	}
-	if (rc != 0)
-		return rc;
-	aio_learn_from(more, d->aio);
-	loop_remove(&d->loop, aio_fd(d->aio));
-	(void)aio_close(d->aio); /* cannot fail: no I/O is in flight */
-	d->aio = more;
-	qd_engine_grow(&d->engine, slot_count(nodes));
-	return 0;
 }
 
 void engine_ops_close(struct daemon *d)

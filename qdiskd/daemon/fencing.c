@@ -6,15 +6,6 @@
 
 #include "daemon.h"
 
-const char *daemon_node_name(const struct daemon *d, uint32_t id)
-{
-	for (uint32_t i = 0; i < d->cs_config.node_count; i++) {
-		if (d->cs_config.node[i].node_id == id)
-			return d->cs_config.node[i].name;
-	}
-	return "";
-}
-
 /* The action of an explicit request takes precedence over stonith-action. */
 static bool leaves_off(const struct daemon *d, uint32_t node_id, uint64_t incarnation)
 {

@@ -93,11 +93,3 @@ void heuristics_score(void *ctx, uint32_t *ret_score, uint32_t *ret_max)
 
 	qd_score_sum(&d->score, ret_score, ret_max);
 }
-
-void daemon_on_runner(int fd, void *data)
-{
-	struct daemon *d = data;
-
-	(void)fd;
-	runner_dispatch(&d->runner, daemon_now_ms());
-}

@@ -17,24 +17,12 @@
 
 #include "daemon.h"
 
-#define DELETED		  " (deleted)"
 #define DEADLINE_MS	  20000u
 #define FIRST_AFTER_MS	  60000u
 #define EVERY_MS	  300000u
 #define CONFIRM_MS	  20000u
 #define FAILING_PERIOD_MS 60000u
 #define DISK_HEALTHY_MS	  5000u
-
-/* Do not examine the file itself: its disk may hang, and the main loop must keep running. */
-void installed_program_path(char path[PATH_MAX])
-{
-	ssize_t n = readlink("/proc/self/exe", path, PATH_MAX - 1);
-	ssize_t tail = (ssize_t)strlen(DELETED);
-
-	path[n > 0 ? n : 0] = '\0';
-	if (n > tail && strcmp(path + n - tail, DELETED) == 0)
-		path[n - tail] = '\0';
-}
 
 /* Extract the last line of the output, which has the reason, without the prefix "qdiskd: ". */
 static void last_line(const char *output, char ret_line[RUNNER_TAIL])
@@ -79,20 +67,31 @@ static void would_be_refused(struct daemon *d, const char *reason, uint64_t now_
 	n->failed = true;
 }
 
-/* Handle the end of a dry run, which was either for a pending restart or a periodic check. */
-static void on_dry_run_done(void *arg, const struct runner_result *r)
+/* Return true if the result of a dry run shows that the installed program would start. */
+static bool dry_run_passed(const struct runner_result *r)
+{
+	return r->end == RUNNER_EXITED && (r->code == EXIT_OK || r->code == EXIT_NO);
+}
+
+/* Handle the end of a dry run that startup_monitor_dry_run() has started. */
+static void on_requested_dry_run_done(void *arg, const struct runner_result *r)
 {
 	struct daemon *d = arg;
-	const bool starts = r->end == RUNNER_EXITED && (r->code == EXIT_OK || r->code == EXIT_NO);
 	char line[RUNNER_TAIL];
 
 	last_line(r->output, line);
-	if (d->pending.phase == PENDING_DRY_RUN && r->slot == d->pending.slot) {
-		pending_dry_run_done(d, starts, line);
-		return;
-	}
+	d->startup_monitor.dry_run_done(d, dry_run_passed(r), line);
+}
+
+/* Handle the end of the dry run of a periodic check. */
+static void on_dry_run_done(void *arg, const struct runner_result *r)
+{
+	struct daemon *d = arg;
+	char line[RUNNER_TAIL];
+
+	last_line(r->output, line);
 	d->startup_monitor.running = false;
-	if (starts)
+	if (dry_run_passed(r))
 		would_start(d, r->code == EXIT_NO ? line : "");
 	/* A timeout, or no answer from corosync, may only mean that the machine is busy. */
 	else if (r->end == RUNNER_EXITED && r->code != EXIT_COROSYNC)
@@ -100,7 +99,7 @@ static void on_dry_run_done(void *arg, const struct runner_result *r)
 				 r->now_ms);
 }
 
-int startup_monitor_dry_run(struct daemon *d, bool prepare_restart)
+static int dry_run_start(struct daemon *d, bool prepare_restart, runner_done_fn done)
 {
 	char program[PATH_MAX], leaves[DISCOVER_UUID_MAX + 16] = CURRENT_DISK_VARIABLE "=";
 	const char *file = d->options.config_file, *const env[] = { prepare_restart ? leaves : NULL,
@@ -110,7 +109,7 @@ int startup_monitor_dry_run(struct daemon *d, bool prepare_restart)
 					  .env = env,
 					  .deadline_ms = DEADLINE_MS,
 					  .keep_output = true,
-					  .done = on_dry_run_done,
+					  .done = done,
 					  .arg = d };
 	uint8_t identity[QD_UUID_LEN];
 
@@ -118,6 +117,12 @@ int startup_monitor_dry_run(struct daemon *d, bool prepare_restart)
 	qd_label_identity(&d->disk.label, identity);
 	discover_uuid_text(identity, leaves + strlen(leaves));
 	return runner_start(&d->runner, RUNNER_ANY, &c, daemon_now_ms());
+}
+
+int startup_monitor_dry_run(struct daemon *d, bool prepare_restart, dry_run_done_fn done)
+{
+	d->startup_monitor.dry_run_done = done;
+	return dry_run_start(d, prepare_restart, on_requested_dry_run_done);
 }
 
 /* Report failed paths separately, because they neither affect quorum yet nor prevent a start. */
@@ -156,25 +161,25 @@ static void paths_check(struct daemon *d)
 }
 
 /* Skip the check during a configuration change or a disk failure, which are reported elsewhere. */
-static bool may_check(const struct daemon *d, uint64_t now_ms)
+static bool may_check(const struct daemon *d, bool config_changing, uint64_t now_ms)
 {
-	return d->pending.phase == PENDING_NONE && !d->reload && !d->reject_reason[0] &&
+	return !config_changing &&
 	       now_ms - d->engine.state.liveness.last_write_ms < DISK_HEALTHY_MS;
 }
 
-void startup_monitor_tick(struct daemon *d)
+void startup_monitor_tick(struct daemon *d, bool config_changing)
 {
 	struct startup_monitor *n = &d->startup_monitor;
 	const uint64_t now_ms = daemon_now_ms();
 
 	if (n->due_ms == 0)
 		n->due_ms = now_ms + FIRST_AFTER_MS;
-	if (n->running || now_ms < n->due_ms || !may_check(d, now_ms))
+	if (n->running || now_ms < n->due_ms || !may_check(d, config_changing, now_ms))
 		return;
 	n->due_ms = now_ms + EVERY_MS;
 	/* Do not add another process while an earlier one is still stuck on a dead disk. */
 	if (runner_reap_strays(&d->runner) == 0) {
-		n->running = startup_monitor_dry_run(d, /* moves */ false) >= 0;
+		n->running = dry_run_start(d, /* prepare_restart */ false, on_dry_run_done) >= 0;
 		paths_check(d);
 	}
 }

@@ -20,6 +20,8 @@
 #include "daemon.h"
 #include "system/file.h"
 
+#define DELETED " (deleted)"
+
 bool process_pause(uint32_t ms)
 {
 	const struct timespec limit = { .tv_sec = ms / 1000,
@@ -44,6 +46,17 @@ void process_stdio_close(void)
 		(void)dup2(fd, i);
 	if (fd > 2)
 		(void)close(fd);
+}
+
+/* Do not examine the file itself: its disk may hang, and the main loop must keep running. */
+void installed_program_path(char path[PATH_MAX])
+{
+	ssize_t n = readlink("/proc/self/exe", path, PATH_MAX - 1);
+	ssize_t tail = (ssize_t)strlen(DELETED);
+
+	path[n > 0 ? n : 0] = '\0';
+	if (n > tail && strcmp(path + n - tail, DELETED) == 0)
+		path[n - tail] = '\0';
 }
 
 void process_exec(struct daemon *d)

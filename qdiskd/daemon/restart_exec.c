@@ -7,7 +7,6 @@
  * A service that keeps failing to start also retries in this way. See qdiskd(8), "EXIT STATUS".
  */
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -75,27 +74,7 @@ void restart_inherit(struct daemon *d)
 		qd_engine_set_past_ring(&d->engine, r->inherited.ring);
 }
 
-/* ---- Startup messages ---- */
-
-/* After a restart in the background, stderr is /dev/null, so use the log. */
-static void startup_emit(struct daemon *d, const char *text)
-{
-	if (d->restarted.kind == RESTART_NONE || d->options.foreground)
-		fprintf(stderr, "qdiskd: %s\n", text);
-	else if (daemon_log(d) == 0)
-		log_line(LOG_ERR, "%s", text);
-}
-
-void startup_log(struct daemon *d, const char *format, ...)
-{
-	va_list ap;
-
-	va_start(ap, format);
-	(void)vsnprintf(d->startup_message, sizeof(d->startup_message), format, ap);
-	va_end(ap);
-	if (!d->refused_start.since_s)
-		startup_emit(d, d->startup_message);
-}
+/* ---- Failed starts ---- */
 
 /*
  * Record a failed start in a file, for the next attempt and for qdisk-tool, and log a summary if

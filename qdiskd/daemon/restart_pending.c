@@ -87,16 +87,7 @@ void daemon_stop(struct daemon *d)
 
 /* ---- The request and its dry run ---- */
 
-static bool dry_run_start(struct daemon *d)
-{
-	const int slot = startup_monitor_dry_run(d, d->pending.next.kind != RESTART_REEXEC);
-
-	d->pending.phase = PENDING_DRY_RUN;
-	d->pending.slot = (uint32_t)slot;
-	return slot >= 0 || reject(d, "the installed program cannot be tried");
-}
-
-void pending_dry_run_done(struct daemon *d, bool starts, const char *output)
+static void on_dry_run_done(struct daemon *d, bool starts, const char *output)
 {
 	struct pending *p = &d->pending;
 	const bool reexec = p->next.kind == RESTART_REEXEC;
@@ -111,6 +102,16 @@ void pending_dry_run_done(struct daemon *d, bool starts, const char *output)
 		p->next.kind = RESTART_COORDINATED; /* no node stops until all request the same */
 		qd_engine_set_restart_request(&d->engine, &p->request);
 	}
+}
+
+static bool dry_run_start(struct daemon *d)
+{
+	const int slot =
+		startup_monitor_dry_run(d, d->pending.next.kind != RESTART_REEXEC, on_dry_run_done);
+
+	d->pending.phase = PENDING_DRY_RUN;
+	d->pending.slot = (uint32_t)slot;
+	return slot >= 0 || reject(d, "the installed program cannot be tried");
 }
 
 bool pending_request(struct daemon *d, const struct qd_config *next, const struct qd_params *params)

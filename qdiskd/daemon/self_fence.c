@@ -15,65 +15,26 @@
  * prints the reason and exits with status 74 instead. If the node is still quorate, the process
  * also kills the local corosync, so that no stale vote counts.
  *
- * The file /run/qdisk-node marks a test node. It must contain the inode number of this process's
- * PID namespace. If it names another namespace, reboots are denied as well.
+ * reboot_policy.c decides whether reboots are denied, and whether this is a real machine.
  */
 #include <fcntl.h>
 #include <poll.h>
 #include <pthread.h>
 #include <sched.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/reboot.h>
-#include <sys/stat.h>
 #include <unistd.h>
 #include <syslog.h>
 
 #include "daemon.h"
 
-#define FINAL_WRITE_MS	    100u
-#define HELPERS_MS	    (2 * FINAL_WRITE_MS)
-#define HELPERS		    2u
-#define WATCHDOG_LATE_MS    1000u /* how late a watchdog may expire */
-#define STACK_BYTES	    8192u
-#define NODE_MARKER	    "/run/qdisk-node"
-#define SYSRQ		    "/proc/sysrq-trigger"
-#define FIRST_PID_NAMESPACE 0xEFFFFFFCu /* the kernel's PROC_PID_INIT_INO; it is constant */
-
-enum marker { MARKER_NONE, MARKER_OURS, MARKER_FOREIGN };
-
-static enum marker marker_read(void)
-{
-	unsigned long long inode = 0;
-	struct stat st;
-	FILE *f = fopen(NODE_MARKER, "re");
-
-	if (!f)
-		return MARKER_NONE; /* a real machine */
-	if (fscanf(f, "%llu", &inode) != 1)
-		inode = 0;
-	(void)fclose(f);
-	return stat("/proc/self/ns/pid", &st) == 0 && st.st_ino == inode ? MARKER_OURS
-									 : MARKER_FOREIGN;
-}
-
-static bool denied_by_environment(void)
-{
-	const char *how = getenv("QDISK_REBOOT");
-
-	return how && strcmp(how, "deny") == 0;
-}
-
-static bool reboot_denied(void)
-{
-	return denied_by_environment() || marker_read() == MARKER_FOREIGN;
-}
-
-bool self_fence_is_test(void)
-{
-	return denied_by_environment() || marker_read() == MARKER_OURS;
-}
+#define FINAL_WRITE_MS	 100u
+#define HELPERS_MS	 (2 * FINAL_WRITE_MS)
+#define HELPERS		 2u
+#define WATCHDOG_LATE_MS 1000u /* how late a watchdog may expire */
+#define STACK_BYTES	 8192u
+#define SYSRQ		 "/proc/sysrq-trigger"
 
 /* ---- Final messages ---- */
 
@@ -116,19 +77,6 @@ static void write_final_record(struct daemon *d, enum qd_self_fence reason)
 }
 
 /* ---- Resetting the node ---- */
-
-/*
- * Return true if reboot(2) would restart the machine rather than a container. Like the kernel, this
- * function checks for the initial PID namespace, so a container that shares that namespace (docker
- * --pid=host) counts as the machine.
- */
-static bool machine_is_ours(void)
-{
-	struct stat st;
-
-	return marker_read() == MARKER_NONE && stat("/proc/self/ns/pid", &st) == 0 &&
-	       st.st_ino == FIRST_PID_NAMESPACE;
-}
 
 static void pause_ms(uint32_t ms)
 {

@@ -87,12 +87,6 @@ int startup_load_config(struct daemon *d)
 	return d->findings.errors ? EXIT_CONFIG : EXIT_OK;
 }
 
-const char *quorum_device_name(const struct daemon *d)
-{
-	/* The name must be the same on all nodes, so it cannot be the device path. */
-	return d->config.cman_label[0] ? d->config.cman_label : d->disk.label.name;
-}
-
 /* ---- The quorum disk ---- */
 
 static struct disk_identity_name disk_name(const struct daemon *d)

@@ -56,22 +56,7 @@ int label_write(struct daemon *d)
 	return EXIT_OK;
 }
 
-/*
- * ---- Peers that do not advertise their timings ----
- *
- * Such a peer applies its own timeouts to all nodes, so this node must adapt to them. They are
- * taken from the label. If the label has none, the timings in effect are assumed.
- */
-
-unsigned daemon_params(struct daemon *d, const struct qd_config *config, struct qd_params *ret)
-{
-	d->cs_config.older_timings = (struct qd_timings){ 0 };
-	if (d->peer_without_timings)
-		d->cs_config.older_timings = d->disk.label.timings.interval_ms
-						     ? d->disk.label.timings
-						     : d->params.timings;
-	return qd_params_resolve(config, &d->cs_config, ret, &d->findings);
-}
+/* ---- Peers that do not advertise their timings ---- */
 
 static void check_peers_without_timings(struct daemon *d, const struct node_slots *now)
 {

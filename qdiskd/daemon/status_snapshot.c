@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "daemon.h"
@@ -291,4 +292,12 @@ void snapshot_take(struct daemon *d, const struct qd_state *state, uint64_t now_
 	/* If the writer is behind or has exited, this update is skipped. */
 	if (d->status_file.fd >= 0)
 		(void)status_file_publish(&d->status_file, s);
+}
+
+void status_refresh(struct daemon *d)
+{
+	if (!d->snapshot.node_count) /* a new configuration waits for its first cycle */
+		return;
+	snapshot_take(d, &d->engine.state, daemon_now_ms(), (uint64_t)time(NULL));
+	status_publish(d);
 }

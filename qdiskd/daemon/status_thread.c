@@ -41,7 +41,7 @@ static size_t forward_request(void *arg, const char *request, bool root, char *r
 
 	if (!root)
 		/* An unprivileged request is only rejected, so it needs no main loop. */
-		return control_handle_request(d, request, root, ret_text, size);
+		return d->status_threads.handler(d, request, root, ret_text, size);
 	if (send(d->status_threads.fds[0], request, strlen(request), MSG_NOSIGNAL) < 0)
 		return 0;
 	/* This blocks until the main loop replies or the process ends. */
@@ -141,6 +141,7 @@ static void *serve_public(void *arg)
 static void on_request(int fd, void *data)
 {
 	static char text[STATUS_REPLY_MAX]; /* large */
+	struct daemon *d = data;
 	char request[REQUEST_MAX + 1];
 	ssize_t n = recv(fd, request, REQUEST_MAX, MSG_DONTWAIT);
 
@@ -149,7 +150,7 @@ static void on_request(int fd, void *data)
 	request[n] = '\0';
 	/* The socket cannot be full, because there is only one request at a time. */
 	(void)send(fd, text,
-		   control_handle_request(data, request, /* root */ true, text, sizeof(text)),
+		   d->status_threads.handler(d, request, /* root */ true, text, sizeof(text)),
 		   MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
@@ -166,14 +167,6 @@ void status_publish(struct daemon *d)
 {
 	publish(&d->status_threads.control, &d->snapshot);
 	publish(&d->status_threads.public, &d->snapshot);
-}
-
-void status_refresh(struct daemon *d)
-{
-	if (!d->snapshot.node_count) /* a new configuration waits for its first cycle */
-		return;
-	snapshot_take(d, &d->engine.state, daemon_now_ms(), (uint64_t)time(NULL));
-	status_publish(d);
 }
 
 /* SCHED_RESET_ON_FORK keeps the thread from inheriting real-time priority; see process_priority().

@@ -28,16 +28,6 @@ int startup_check_watchdog(struct daemon *d)
 	return EXIT_DEVICE;
 }
 
-static void stop_for_watchdog(int fd, void *data)
-{
-	struct daemon *d = data;
-
-	(void)fd;
-	d->exit_override = true;
-	d->exit_status = EXIT_DEVICE;
-	daemon_stop(d);
-}
-
 /*
  * Arm the watchdog, or stop the daemon if that fails, because the node must not vote without its
  * configured watchdog. The node is still initializing, so it has not voted yet.
@@ -54,7 +44,7 @@ static void arm(struct daemon *d)
 	}
 	log_line(LOG_CRIT, "%s; leaving", error);
 	d->watchdog_failed = true;
-	loop_later(&d->loop, stop_for_watchdog, d);
+	loop_later(&d->loop, d->on_watchdog_failure, d);
 }
 
 /*

@@ -31,7 +31,7 @@ static void later(struct sim_node *n, uint32_t what, uint64_t low, uint64_t high
 		 what, n->daemon_gen);
 }
 
-/* ---- Stubs for main.c ---- */
+/* ---- Stubs for clock.c and runtime.c ---- */
 
 uint64_t daemon_now_ms(void)
 {
@@ -298,9 +298,9 @@ static bool programs_hang(const struct sim_node *n)
 	return n->world->now < n->file_server_down_until && !n->file.status_file[0];
 }
 
-int startup_monitor_dry_run(struct daemon *d, bool moves)
+int startup_monitor_dry_run(struct daemon *d, bool moves, dry_run_done_fn done)
 {
-	(void)d;
+	d->startup_monitor.dry_run_done = done;
 	sim_self->startup_check_running = true;
 	sim_self->startup_check_migrates = moves;
 	later(sim_self, STARTUP_CHECKED, 5000, 100000);
@@ -367,7 +367,7 @@ static void startup_check_done(struct sim_node *n)
 	program.startup_message[0] = '\0';
 	rc = programs_hang(n) ? EXIT_DEVICE : start(&program, /* looks */ true);
 	program.options.current_uuid = NULL;
-	pending_dry_run_done(&n->d, rc == EXIT_OK, program.startup_message);
+	n->d.startup_monitor.dry_run_done(&n->d, rc == EXIT_OK, program.startup_message);
 }
 
 /* ---- The process ---- */

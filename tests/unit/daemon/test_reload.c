@@ -21,7 +21,7 @@
 static struct daemon d;
 static char path[64];
 
-/* ---- Stubs for the functions in main.c ---- */
+/* ---- Stubs for the functions in clock.c and runtime.c ---- */
 
 uint64_t daemon_now_ms(void)
 {
@@ -43,6 +43,11 @@ int daemon_log(struct daemon *daemon)
 {
 	(void)daemon;
 	return 0;
+}
+
+void daemon_status_file_open(struct daemon *daemon)
+{
+	assert_string_equal(daemon->config.status_file, "");
 }
 
 /* ---- A daemon in a three-node cluster ---- */

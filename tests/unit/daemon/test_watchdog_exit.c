@@ -28,12 +28,6 @@ uint64_t daemon_now_ms(void)
 	return 0;
 }
 
-void daemon_stop(struct daemon *daemon)
-{
-	(void)daemon;
-	fail();
-}
-
 bool self_fence_is_test(void)
 {
 	return true;

@@ -1,0 +1,8 @@
+/* The daemon's clock. It is alone in this file, so that tests can replace it at link time. */
+#include "daemon.h"
+#include "system/clock.h"
+
+uint64_t daemon_now_ms(void)
+{
+	return clock_now_ms();
+}

@@ -1,0 +1,32 @@
+/* Derive values from the configuration that all modules share. Nothing here performs I/O. */
+#include "daemon.h"
+
+const char *daemon_node_name(const struct daemon *d, uint32_t id)
+{
+	for (uint32_t i = 0; i < d->cs_config.node_count; i++) {
+		if (d->cs_config.node[i].node_id == id)
+			return d->cs_config.node[i].name;
+	}
+	return "";
+}
+
+const char *quorum_device_name(const struct daemon *d)
+{
+	/* The name must be the same on all nodes, so it cannot be the device path. */
+	return d->config.cman_label[0] ? d->config.cman_label : d->disk.label.name;
+}
+
+/*
+ * A peer that does not advertise its timings applies its own timeouts to all nodes, so this node
+ * must adapt to them. They are taken from the label. If the label has none, the timings in effect
+ * are assumed.
+ */
+unsigned daemon_params(struct daemon *d, const struct qd_config *config, struct qd_params *ret)
+{
+	d->cs_config.older_timings = (struct qd_timings){ 0 };
+	if (d->peer_without_timings)
+		d->cs_config.older_timings = d->disk.label.timings.interval_ms
+						     ? d->disk.label.timings
+						     : d->params.timings;
+	return qd_params_resolve(config, &d->cs_config, ret, &d->findings);
+}
