@@ -1,5 +1,6 @@
 /* The daemon's clock. It is alone in this file, so that tests can replace it at link time. */
-#include "daemon.h"
+#include "clock.h"
+
 #include "system/clock.h"
 
 uint64_t daemon_now_ms(void)

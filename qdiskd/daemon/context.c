@@ -1,4 +1,6 @@
 /* Derive values from the configuration that all modules share. Nothing here performs I/O. */
+#include "context.h"
+
 #include "daemon.h"
 
 const char *daemon_node_name(const struct daemon *d, uint32_t id)

@@ -3,13 +3,22 @@
  * A request is "WORD", "WORD NODE" or "WORD NODE INCARNATION", and a reply is "WORD TEXT". A tool
  * that fences first asks for the node's incarnation, and names it in each later request. The
  * request "fence" asks for a reboot, unless it ends with the word "off". */
+#include "control.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <syslog.h>
 
+#include "clock.h"
+#include "context.h"
 #include "daemon.h"
+#include "monitor_fence.h"
+#include "reload.h"
+#include "reply.h"
+#include "status_snapshot.h"
+#include "system/log.h"
 
 /* A parsed request, and the buffer for its reply. */
 struct request {
@@ -86,8 +95,8 @@ static size_t on_fence_incarnation(const struct request *q)
 
 	if (!qd_has(q->d->engine.state.params.nodes, q->id))
 		return reply(q, "unknown", qd_fence_status_text(QD_FENCE_STATUS_NO_SUCH_NODE));
-	if (m && q->d->fence_requested[q->id - 1] && qd_peer_just_booted(m))
-		incarnation = q->d->fence_requested[q->id - 1];
+	if (m && q->d->fencing.requested[q->id - 1] && qd_peer_just_booted(m))
+		incarnation = q->d->fencing.requested[q->id - 1];
 	(void)snprintf(text, sizeof(text), "%" PRIu64, incarnation);
 	return reply(q, "ok", text);
 }
@@ -115,7 +124,7 @@ static void request_record(const struct request *q)
 	const struct qd_peer *m = peer_named(q);
 
 	if (m && incarnation_named(q) == m->block.incarnation && m->block.state != QD_STATE_NONE)
-		q->d->fence_requested[q->id - 1] = m->block.incarnation;
+		q->d->fencing.requested[q->id - 1] = m->block.incarnation;
 }
 
 /* Remember the action of the request for the node's current incarnation. */
@@ -125,7 +134,7 @@ static void action_record(const struct request *q)
 	const char *action = q->rest + strspn(q->rest, " 0123456789");
 
 	if (m)
-		q->d->fence_action[q->id - 1] =
+		q->d->fencing.action[q->id - 1] =
 			(struct requested_action){ .incarnation = m->block.incarnation,
 						   .leave_off = strcmp(action, "off") == 0 };
 }
@@ -140,7 +149,7 @@ static enum qd_reboot_evidence reboot_evidence(const struct request *q)
 		return QD_NOT_REBOOTED;
 
 	/* A boot proves something only about the incarnation that Pacemaker is still waiting for. */
-	if (named != q->d->fence_requested[q->id - 1])
+	if (named != q->d->fencing.requested[q->id - 1])
 		return QD_NOT_REBOOTED;
 	return qd_peer_reboot_evidence(m, named);
 }
@@ -224,7 +233,7 @@ static bool only_the_caller_can_fence(const struct request *q, enum qd_fence_sta
 
 	/* The node has rejoined corosync without qdiskd, so it has no incarnation to evict. */
 	if (is_fenced(answer))
-		return qd_has(q->d->fence_returned, q->id);
+		return qd_has(q->d->fencing.returned, q->id);
 	return answer == QD_FENCE_STATUS_NOT_MASTER || answer == QD_FENCE_STATUS_NO_MASTER ||
 	       answer == QD_FENCE_STATUS_UNSEEN;
 }
@@ -254,7 +263,7 @@ static size_t on_fence(const struct request *q)
 		return reply_rebooted(q, reboot_evidence(q));
 	if (only_the_caller_can_fence(q, answer))
 		return reply_caller_fences(q, answer);
-	if (is_fenced(answer) && qd_has(q->d->fence_returned, q->id))
+	if (is_fenced(answer) && qd_has(q->d->fencing.returned, q->id))
 		return reply(q, "refused",
 			     "it was fenced, and has come back into corosync's membership "
 			     "without its qdiskd: it has no life on the LUN that could be fenced");
@@ -287,7 +296,7 @@ static size_t on_fence_join(const struct request *q)
 
 	if (reboot_evidence(q) != QD_NOT_REBOOTED)
 		return reply_rebooted(q, reboot_evidence(q));
-	if (is_fenced(answer) && !qd_has(q->d->fence_returned, q->id))
+	if (is_fenced(answer) && !qd_has(q->d->fencing.returned, q->id))
 		return reply(q, "done", qd_fence_status_text(answer));
 	if (waits)
 		return reply(q, "runs", qd_fence_status_text(answer));
@@ -312,7 +321,7 @@ static size_t on_fence_power(const struct request *q)
 	if (answer == QD_FENCE_STATUS_SELF ||
 	    (s->peer[q->id - 1].heartbeat_seen && qd_peer_may_be_running(s, q->id)))
 		return reply(q, "on", "it beats on the LUN");
-	if (answer == QD_FENCE_STATUS_DONE && !qd_has(q->d->fence_returned, q->id))
+	if (answer == QD_FENCE_STATUS_DONE && !qd_has(q->d->fencing.returned, q->id))
 		return reply(q, "off", "it was fenced, and has not come back");
 	return reply(q, "unknown",
 		     answer == QD_FENCE_STATUS_FABRIC_FENCED
@@ -354,7 +363,7 @@ static void fenced_externally(const struct request *q)
 	struct qd_engine *engine = &q->d->engine;
 
 	fence_drop(&q->d->fence, q->id);
-	q->d->fencing[q->id - 1] = q->d->fencing_next[q->id - 1] = 0;
+	q->d->fencing.running[q->id - 1] = q->d->fencing.next[q->id - 1] = 0;
 	qd_engine_fenced(engine, q->id, engine->state.peer[q->id - 1].block.incarnation,
 			 q->command->result);
 	status_refresh(q->d);

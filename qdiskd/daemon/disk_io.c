@@ -1,9 +1,15 @@
 /* Submit the engine's reads and writes to the quorum disk, report their results, and log errors. */
+#include "disk_io.h"
+
 #include <assert.h>
 #include <errno.h>
 #include <syslog.h>
 
+#include "clock.h"
 #include "daemon.h"
+#include "disk_reopen.h"
+#include "eventlog.h"
+#include "system/log.h"
 
 /* Consecutive successes that end a series of errors. Intermittent errors are thus logged once. */
 #define HEALTHY_AFTER 64u
@@ -34,7 +40,7 @@ static void failure_log(const struct daemon *d, bool write, int result, uint32_t
  */
 static void health_update(struct daemon *d, bool write, int result, uint32_t bytes)
 {
-	struct io_health *h = write ? &d->writes_health : &d->reads_health;
+	struct io_health *h = write ? &d->io.writes_health : &d->io.reads_health;
 
 	if (io_of(result) == QD_IO_ERROR) {
 		if (h->failures == 0 || h->successes)
@@ -61,25 +67,25 @@ static void health_update(struct daemon *d, bool write, int result, uint32_t byt
 static void failures_report(int fd, void *data)
 {
 	struct daemon *d = data;
-	qd_mask slots = d->write_failed;
-	bool read = d->read_failed;
+	qd_mask slots = d->io.write_failed;
+	bool read = d->io.read_failed;
 
 	(void)fd;
-	d->failure_queued = false;
-	d->read_failed = false;
-	d->write_failed = 0;
+	d->io.failure_queued = false;
+	d->io.read_failed = false;
+	d->io.write_failed = 0;
 	if (read)
-		qd_engine_read_done(&d->engine, d->read_io, NULL, 0);
+		qd_engine_read_done(&d->engine, d->io.read_io, NULL, 0);
 	for_each_node (id, slots)
-		qd_engine_write_done(&d->engine, id, d->write_io, 0);
+		qd_engine_write_done(&d->engine, id, d->io.write_io, 0);
 }
 
 static void failure_queue(struct daemon *d, bool write, int result)
 {
 	health_update(d, write, result, 0);
-	if (!d->failure_queued)
+	if (!d->io.failure_queued)
 		loop_later(&d->loop, failures_report, d);
-	d->failure_queued = true;
+	d->io.failure_queued = true;
 }
 
 void disk_io_read(void *ctx)
@@ -88,12 +94,12 @@ void disk_io_read(void *ctx)
 	int rc;
 
 	if (d->reopen.found.found && disk_reopen_apply(d))
-		d->reads_health = d->writes_health = (struct io_health){ 0 };
+		d->io.reads_health = d->io.writes_health = (struct io_health){ 0 };
 	rc = aio_read_slots(d->aio);
 	if (rc == 0)
 		return;
-	d->read_failed = true;
-	d->read_io = io_of(rc);
+	d->io.read_failed = true;
+	d->io.read_io = io_of(rc);
 	failure_queue(d, /* write */ false, rc);
 }
 
@@ -107,8 +113,8 @@ void disk_io_write(void *ctx, uint32_t slot, const void *bytes, size_t size, boo
 
 	if (rc == 0)
 		return;
-	d->write_failed |= qd_bit(slot);
-	d->write_io = io_of(rc);
+	d->io.write_failed |= qd_bit(slot);
+	d->io.write_io = io_of(rc);
 	failure_queue(d, /* write */ true, rc);
 }
 
@@ -119,7 +125,7 @@ static void on_io(void *arg, const struct aio_done *done)
 	struct daemon *d = arg;
 	enum qd_io io = io_of(done->result);
 
-	if (eventlog_done(d, done))
+	if (eventlog_done(&d->eventlog, done))
 		return;
 	if (done->kind != AIO_READ || io != QD_IO_OK)
 		health_update(d, done->kind != AIO_READ, done->result, done->bytes);

@@ -3,10 +3,19 @@
  * the migration, or on the old disk after it. The new disk provides no vote until all nodes have
  * written heartbeats to it; see protocol/fresh_disk.c.
  */
-#include <inttypes.h>
+#include "disk_migration.h"
 
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "context.h"
 #include "daemon.h"
 #include "disk/node_slots.h"
+#include "exit_status.h"
+#include "startup.h"
+#include "startup_disk.h"
+#include "startup_log.h"
 
 /* ---- At startup ---- */
 

@@ -11,13 +11,19 @@
  *     completed. A delayed write could otherwise overwrite newer blocks.
  *  3. The next cycle reads from the new device.
  */
+#include "disk_reopen.h"
+
 #include <stdio.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <syslog.h>
 #include <unistd.h>
 
+#include "clock.h"
 #include "daemon.h"
+#include "exit_status.h"
+#include "runtime.h"
+#include "system/log.h"
 
 #define LOST_MS	     3000u
 #define ASK_EVERY_MS 15000u

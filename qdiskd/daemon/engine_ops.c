@@ -2,6 +2,8 @@
  * Implement the engine's operations with the daemon's subsystems, open and close those subsystems,
  * and pass changes of corosync's state to the engine.
  */
+#include "engine_ops.h"
+
 #include <stdio.h>
 #include <string.h>
 #include <sys/random.h>
@@ -10,7 +12,31 @@
 #include <unistd.h>
 #include <syslog.h>
 
+#include "clock.h"
+#include "context.h"
+#include "control.h"
 #include "daemon.h"
+#include "disk_io.h"
+#include "events.h"
+#include "exit_status.h"
+#include "fencing.h"
+#include "heuristics.h"
+#include "instance_lock.h"
+#include "log_backoff.h"
+#include "monitor_cluster.h"
+#include "monitor_fence.h"
+#include "pacemaker_watch.h"
+#include "process.h"
+#include "reload.h"
+#include "restart_exec.h"
+#include "runtime.h"
+#include "self_fence.h"
+#include "status_snapshot.h"
+#include "status_thread.h"
+#include "system/log.h"
+#include "system/privileges.h"
+#include "unfence.h"
+#include "watchdog.h"
 
 /* ---- Time and random numbers ---- */
 
@@ -103,14 +129,14 @@ static void on_corosync(int fd, void *data)
 	qd_engine_corosync_changed(&d->engine);
 	snapshot_corosync(d);
 	if (d->snapshot.node_count) /* 0 while a new configuration awaits its first cycle */
-		status_publish(d);
+		status_publish(&d->status_threads, &d->snapshot);
 	cs_updates(d->cs, &updates);
-	if (updates.error_changes != d->cs_errors) {
-		d->cs_errors = updates.error_changes;
+	if (updates.error_changes != d->engine_ops.cs_errors) {
+		d->engine_ops.cs_errors = updates.error_changes;
 		log_line(LOG_ERR, "corosync: %s", updates.error);
 	}
-	if (updates.config_changes != d->cs_config_changes) {
-		d->cs_config_changes = updates.config_changes;
+	if (updates.config_changes != d->engine_ops.cs_config_changes) {
+		d->engine_ops.cs_config_changes = updates.config_changes;
 		reload_cs_config(d);
 	}
 }
@@ -122,7 +148,7 @@ static void op_log_message(void *ctx, const struct qd_logmsg *msg)
 	const char *event = events_classify(ctx, msg);
 	uint32_t node = events_node(ctx, msg);
 	struct daemon *d = ctx;
-	bool hidden = fence_log_limit_hides(&d->fence_log_limit, msg, daemon_now_ms() / 1000);
+	bool hidden = fence_log_limit_hides(&d->fencing.log_limit, msg, daemon_now_ms() / 1000);
 	char text[EVENT_TEXT_LEN];
 
 	(void)qd_logmsg_format(msg, text, sizeof(text));
@@ -133,11 +159,13 @@ static void op_log_message(void *ctx, const struct qd_logmsg *msg)
 
 static void op_publish(void *ctx, const struct qd_state *state, uint64_t now_ms, uint64_t wall_s)
 {
-	snapshot_take(ctx, state, now_ms, wall_s);
-	status_publish(ctx);
-	fencing_track_peers(ctx, state, wall_s);
-	cluster_monitor_check(ctx, state, now_ms);
-	events_check_corosync(ctx, state);
+	struct daemon *d = ctx;
+
+	snapshot_take(d, state, now_ms, wall_s);
+	status_publish(&d->status_threads, &d->snapshot);
+	fencing_track_peers(d, state, wall_s);
+	cluster_monitor_check(d, state, now_ms);
+	events_check_corosync(d, state);
 }
 
 static void op_self_fence(void *ctx, enum qd_self_fence reason)
@@ -181,8 +209,8 @@ static int parts_open(struct daemon *d)
 	int rc;
 
 	d->status_file.fd = -1;
-	d->watchdog.fd = -1;
-	d->on_watchdog_failure = stop_for_watchdog;
+	d->watchdog.device.fd = -1;
+	d->watchdog.on_failure = stop_for_watchdog;
 	rc = aio_open(dev->fd, disk_io_slot_count(d->params.nodes), dev->slot_size,
 		      dev->sector_size, &d->aio);
 
@@ -191,7 +219,7 @@ static int parts_open(struct daemon *d)
 	if (rc == 0)
 		rc = fence_open(&d->fence, &d->runner, fencing_on_result, fencing_on_message, d);
 	if (rc == 0)
-		rc = status_open(CONTROL_SOCKET, STATUS_CONTROL, &d->control);
+		rc = status_open(CONTROL_SOCKET, STATUS_CONTROL, &d->status_threads.control_socket);
 	/* Capabilities are per thread, so drop them before a second thread exists. */
 	if (rc == 0)
 		rc = privileges_drop();
@@ -239,7 +267,7 @@ int engine_ops_open(struct daemon *d)
 		rc = parts_watch(d);
 	if (rc != 0)
 		return rc;
-	d->ops = (struct qd_engine_ops){
+	d->engine_ops.table = (struct qd_engine_ops){
 		.ctx = d,
 		.clock = op_clock,
 		.random = op_random,
@@ -262,16 +290,16 @@ int engine_ops_open(struct daemon *d)
 	};
 	d->start_ms = daemon_now_ms();
 	qd_score_init(&d->score, &d->config, &d->params, d->start_ms);
-	qd_engine_init(&d->engine, &d->ops, &d->params, &d->disk.label, d->disk.device.sector_size,
-		       disk_io_slot_count(d->params.nodes));
+	qd_engine_init(&d->engine, &d->engine_ops.table, &d->params, &d->disk.label,
+		       d->disk.device.sector_size, disk_io_slot_count(d->params.nodes));
 	qd_engine_set_booted(&d->engine, instance_first_since_boot(RUN_DIR "/has-run"));
 	pacemaker_watch_begin(d);
 	unfence_begin(d);
 	restart_inherit(d);
 	snapshot_take(d, &d->engine.state, d->start_ms, (uint64_t)time(NULL));
 	events_begin(d, "started", "qdiskd " QD_VERSION " has started");
-	d->status_threads.handler = control_handle_request;
-	return status_threads_start(d);
+	return status_threads_start(&d->status_threads, &d->loop, &d->snapshot,
+				    control_handle_request, d);
 }
 
 void engine_ops_close(struct daemon *d)

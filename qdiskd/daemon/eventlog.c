@@ -5,28 +5,30 @@
  * disk responds. No cycle waits for them; a restart or a self-fence waits only for a limited time.
  * Events wait in a queue until they can be written. If the queue is full, they are only counted.
  */
+#include "eventlog.h"
+
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <syslog.h>
 
-#include "daemon.h"
+#include "clock.h"
 #include "disk/discover.h"
+#include "system/log.h"
 
 #define RETRY_MS 2000u /* delay before a failed write is retried */
 
 /* ---- Startup ---- */
 
 /* Find the newest event, and load the sector that holds it so that its events are preserved. */
-static void find_newest(struct daemon *d, const uint8_t *area)
+static void find_newest(struct eventlog_writer *writer, uint32_t node_id, const uint8_t *area)
 {
-	const uint32_t size = d->disk.device.sector_size;
-	struct eventlog_writer *writer = &d->eventlog;
+	const uint32_t size = writer->target.disk->device.sector_size;
 	struct qd_eventlog_event e;
 
 	for (uint32_t i = 0; i < QD_EVENTLOG_EVENTS; i++) {
-		if (qd_event_decode(area + (size_t)i * QD_EVENT_BYTES, d->disk.label.uuid,
-				    d->params.node_id, &e) == QD_EVENT_OK &&
+		if (qd_event_decode(area + (size_t)i * QD_EVENT_BYTES,
+				    writer->target.disk->label.uuid, node_id, &e) == QD_EVENT_OK &&
 		    e.number > writer->number)
 			writer->number = e.number;
 	}
@@ -35,25 +37,24 @@ static void find_newest(struct daemon *d, const uint8_t *area)
 	       size);
 }
 
-void eventlog_open(struct daemon *d)
+int eventlog_open(struct eventlog_writer *writer, struct eventlog_target target, uint32_t node_id)
 {
-	const uint64_t offset = qd_eventlog_offset(d->params.node_id);
+	const uint64_t offset = qd_eventlog_offset(node_id);
 	uint8_t *area = malloc(QD_EVENTLOG_BYTES);
 	int rc = area ? 0 : -ENOMEM;
 
-	if (rc == 0 && !qd_eventlog_fits(d->disk.device.size, &d->disk.label))
+	writer->target = target;
+	if (rc == 0 && !qd_eventlog_fits(target.disk->device.size, &target.disk->label))
 		goto out;
 	if (rc == 0)
-		rc = discover_read(d->disk.path, offset, area, QD_EVENTLOG_BYTES);
+		rc = discover_read(target.disk->path, offset, area, QD_EVENTLOG_BYTES);
 	if (rc == 0) {
-		find_newest(d, area);
-		d->eventlog.offset = offset;
-	} else {
-		startup_log(d, "%s: the diary cannot be read, and is not kept: %s", d->disk.path,
-			    device_error(-rc));
+		find_newest(writer, node_id, area);
+		writer->offset = offset;
 	}
 out:
 	free(area);
+	return rc;
 }
 
 /* ---- Writing ---- */
@@ -67,21 +68,20 @@ static uint32_t offset_of(uint32_t number)
  * Do not write while other I/O hangs, because this write would hang too. Do not write unless the
  * last read has confirmed the label, because the disk may no longer belong to this cluster.
  */
-static bool may_write(const struct daemon *d)
+static bool may_write(const struct eventlog_writer *writer)
 {
-	const struct qd_engine *e = &d->engine;
+	const struct qd_engine *e = writer->target.engine;
 
 	return e->label_io == QD_IO_OK && !e->reads.late_since_ms && !e->writes.late_since_ms;
 }
 
 /* Write the oldest queued event, and as many later ones as belong in the same sector. */
-static void write_next(struct daemon *d)
+static void write_next(struct eventlog_writer *writer)
 {
-	const uint32_t size = d->disk.device.sector_size;
-	struct eventlog_writer *writer = &d->eventlog;
+	const uint32_t size = writer->target.disk->device.sector_size;
 	uint32_t number = writer->number + 1 - writer->count, sector = offset_of(number) / size;
 
-	if (writer->count == 0 || writer->writing || !may_write(d))
+	if (writer->count == 0 || writer->writing || !may_write(writer))
 		return;
 	if (offset_of(number) % size == 0)
 		memset(writer->sector, 0, size);
@@ -89,17 +89,15 @@ static void write_next(struct daemon *d)
 	     number++, writer->writing++)
 		memcpy(writer->sector + offset_of(number) % size,
 		       writer->queue[number % EVENTLOG_QUEUE], QD_EVENT_BYTES);
-	if (aio_evict(d->aio, writer->offset + (uint64_t)sector * size, writer->sector, size,
-		      AIO_CACHED) == 0)
+	if (aio_evict(*writer->target.aio, writer->offset + (uint64_t)sector * size, writer->sector,
+		      size, AIO_CACHED) == 0)
 		return;
 	writer->writing = 0;
 	writer->retry_ms = daemon_now_ms() + RETRY_MS;
 }
 
-bool eventlog_done(struct daemon *d, const struct aio_done *done)
+bool eventlog_done(struct eventlog_writer *writer, const struct aio_done *done)
 {
-	struct eventlog_writer *writer = &d->eventlog;
-
 	if (done->kind != AIO_EVICT || done->offset < QD_EVENTLOG_OFFSET)
 		return false;
 	if (done->result == 0) {
@@ -114,20 +112,18 @@ bool eventlog_done(struct daemon *d, const struct aio_done *done)
 	}
 	writer->writing = 0;
 	if (done->result == 0)
-		write_next(d);
+		write_next(writer);
 	return true;
 }
 
-void eventlog_tick(struct daemon *d)
+void eventlog_tick(struct eventlog_writer *writer)
 {
-	if (d->eventlog.count && !d->eventlog.writing && daemon_now_ms() >= d->eventlog.retry_ms)
-		write_next(d);
+	if (writer->count && !writer->writing && daemon_now_ms() >= writer->retry_ms)
+		write_next(writer);
 }
 
-void eventlog_put(struct daemon *d, struct qd_eventlog_event *event)
+void eventlog_put(struct eventlog_writer *writer, struct qd_eventlog_event *event)
 {
-	struct eventlog_writer *writer = &d->eventlog;
-
 	if (writer->offset == 0)
 		return;
 	if (writer->count == EVENTLOG_QUEUE) {
@@ -138,8 +134,9 @@ void eventlog_put(struct daemon *d, struct qd_eventlog_event *event)
 	event->number = ++writer->number;
 	event->lost = writer->lost;
 	writer->lost = 0;
-	qd_event_encode(event, d->disk.label.uuid, writer->queue[event->number % EVENTLOG_QUEUE]);
+	qd_event_encode(event, writer->target.disk->label.uuid,
+			writer->queue[event->number % EVENTLOG_QUEUE]);
 	writer->count++;
 	if (daemon_now_ms() >= writer->retry_ms)
-		write_next(d);
+		write_next(writer);
 }

@@ -6,11 +6,18 @@
  * One shell at a time runs the hooks, with a deadline. Further events wait in a short queue, and
  * are only counted if it is full. The cycle never waits for any of this.
  */
+#include "events.h"
+
 #include <stdio.h>
 #include <string.h>
 #include <syslog.h>
+#include <time.h>
 
+#include "clock.h"
+#include "context.h"
 #include "daemon.h"
+#include "eventlog.h"
+#include "system/log.h"
 
 #define HOOKS_DEADLINE_MS 60000u
 #define NO_HOOKS	  3 /* exit status of the HOOKS script if there are no hooks */
@@ -257,7 +264,7 @@ static void record_on_disk(struct daemon *d, int level, const char *name, uint32
 	clock_compare(d, daemon_now_ms(), &e);
 	(void)snprintf(e.name, sizeof(e.name), "%s", name);
 	(void)snprintf(e.text, sizeof(e.text), "%s", text);
-	eventlog_put(d, &e);
+	eventlog_put(&d->eventlog, &e);
 }
 
 /* ---- Reporting to all destinations ---- */

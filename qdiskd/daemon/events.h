@@ -1,11 +1,10 @@
 /*
  * Report events to the log, to the event log on the quorum disk, and to hooks. All functions run in
- * the main thread, and only eventlog_open() blocks.
+ * the main thread, and none of them blocks.
  */
 #ifndef QD_DAEMON_EVENTS_H
 #define QD_DAEMON_EVENTS_H
 
-#include "disk/aio.h"
 #include "qd_protocol.h"
 #include "qd_eventlog.h"
 #include "qd_logmsg.h"
@@ -37,22 +36,6 @@ struct events {
 	bool quorate;		    /* as last reported */
 	qd_mask members;	    /* corosync's membership, as last reported */
 	uint32_t votes_lost_before; /* snapshot.counts.votes_lost when the last I/O became late */
-};
-
-/** Number of events that can wait to be written to the quorum disk. */
-#define EVENTLOG_QUEUE 64u
-
-/** The writer of this node's event log (eventlog.c). */
-struct eventlog_writer {
-	uint64_t offset; /* of the event log on the quorum disk, in bytes; 0 if none is kept */
-	uint32_t number; /* sequence number of the newest event */
-	/* The newest `count` events are queued. The oldest `writing` of those are in flight. */
-	uint32_t count, writing;
-	uint16_t lost;		       /* events dropped since the last one that was queued */
-	bool failed;		       /* the current series of write errors has been logged */
-	uint64_t retry_ms;	       /* after an error, the earliest time for the next write */
-	uint8_t sector[QD_SECTOR_MAX]; /* the sector that was written last */
-	uint8_t queue[EVENTLOG_QUEUE][QD_EVENT_BYTES]; /* encoded, at [number % EVENTLOG_QUEUE] */
 };
 
 /**
@@ -90,20 +73,5 @@ struct qd_event_detail events_detail(const struct qd_logmsg *msg);
 /** Report an event as event_emit() does, and store `detail` with it in the event log. */
 void events_report(struct daemon *d, int level, const char *name, uint32_t node, const char *text,
 		   struct qd_event_detail detail);
-
-/**
- * Read this node's event log at startup, to continue after its newest event. If the disk has no
- * room for an event log, or the read fails, later events are not written to the disk.
- */
-void eventlog_open(struct daemon *d);
-
-/** Assign the next sequence number to `event`, queue a copy, and start a write if possible. */
-void eventlog_put(struct daemon *d, struct qd_eventlog_event *event);
-
-/** Handle a completed I/O request. Return false if it was not a write of the event log. */
-bool eventlog_done(struct daemon *d, const struct aio_done *done);
-
-/** Write queued events that could not be written earlier. Call this at each tick. */
-void eventlog_tick(struct daemon *d);
 
 #endif

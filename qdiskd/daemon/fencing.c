@@ -2,14 +2,22 @@
  * Connect the engine to the code that runs fence agents. This file tracks which incarnation each
  * operation is about, and notices fenced nodes that come back.
  */
+#include "fencing.h"
+
 #include <syslog.h>
 
+#include "clock.h"
+#include "context.h"
 #include "daemon.h"
+#include "log_backoff.h"
+#include "monitor_fence.h"
+#include "status_snapshot.h"
+#include "system/log.h"
 
 /* The action of an explicit request takes precedence over stonith-action. */
 static bool leaves_off(const struct daemon *d, uint32_t node_id, uint64_t incarnation)
 {
-	const struct requested_action *requested = &d->fence_action[node_id - 1];
+	const struct requested_action *requested = &d->fencing.action[node_id - 1];
 
 	return requested->incarnation == incarnation ? requested->leave_off
 						     : d->pacemaker.survey.action_off;
@@ -18,10 +26,10 @@ static bool leaves_off(const struct daemon *d, uint32_t node_id, uint64_t incarn
 static void fencing_start(struct daemon *d, uint32_t node_id, uint64_t incarnation)
 {
 	const struct fence_seen seen = { .name = daemon_node_name(d, node_id),
-					 .since_s = d->heartbeats.heartbeat_s[node_id - 1],
+					 .since_s = d->fencing.heartbeats.heartbeat_s[node_id - 1],
 					 .leave_off = leaves_off(d, node_id, incarnation) };
 
-	d->fencing[node_id - 1] = incarnation;
+	d->fencing.running[node_id - 1] = incarnation;
 	if (fence_start(&d->fence, node_id, &seen) != 0)
 		log_line(LOG_ERR, "fencing node %u could not be started", node_id);
 }
@@ -39,16 +47,17 @@ void fencing_request(void *ctx, uint32_t node_id, uint64_t incarnation)
 	/* An earlier operation is still running. Its agent may have cut the power before this
 	 * incarnation started, so its result does not count, and a new operation follows it. */
 	fence_drop(&d->fence, node_id);
-	d->fencing_next[node_id - 1] = incarnation;
+	d->fencing.next[node_id - 1] = incarnation;
 }
 
 void fencing_on_result(void *arg, uint32_t node_id, enum qd_fence_result result)
 {
 	struct daemon *d = arg;
 	const struct qd_peer *m = &d->engine.state.peer[node_id - 1];
-	const uint64_t fenced = d->fencing[node_id - 1], next = d->fencing_next[node_id - 1];
+	const uint64_t fenced = d->fencing.running[node_id - 1],
+		       next = d->fencing.next[node_id - 1];
 
-	d->fencing_next[node_id - 1] = 0;
+	d->fencing.next[node_id - 1] = 0;
 	if (next != 0 && m->fencing && next == m->block.incarnation)
 		fencing_start(d, node_id, next);
 	else if (fenced != 0)
@@ -60,7 +69,7 @@ void fencing_on_message(void *arg, enum fence_msg kind, const char *text)
 {
 	const struct daemon *d = arg;
 
-	log_line(fence_log_limit_hides_agents(&d->fence_log_limit)	 ? LOG_DEBUG
+	log_line(fence_log_limit_hides_agents(&d->fencing.log_limit)	 ? LOG_DEBUG
 		 : kind == FENCE_MSG_REASON || kind == FENCE_MSG_PROBLEM ? LOG_WARNING
 									 : LOG_NOTICE,
 		 "%s", text);
@@ -85,7 +94,7 @@ static bool fenced_still(const struct qd_peer *m)
  * resources. From then on, a boot proves nothing about what Pacemaker wants fenced. */
 static void request_expire(struct daemon *d, uint32_t id, const struct qd_peer *m)
 {
-	uint64_t *requested = &d->fence_requested[id - 1];
+	uint64_t *requested = &d->fencing.requested[id - 1];
 
 	if (*requested == m->block.incarnation ? fenced_still(m) : !qd_peer_just_booted(m))
 		*requested = 0;
@@ -98,14 +107,14 @@ static void request_expire(struct daemon *d, uint32_t id, const struct qd_peer *
 static void fenced_watch(struct daemon *d, uint32_t id, const struct qd_peer *m, bool member)
 {
 	if (fence_busy(&d->fence, id) && m->block_valid &&
-	    m->block.incarnation != d->fencing[id - 1])
+	    m->block.incarnation != d->fencing.running[id - 1])
 		fence_drop(&d->fence, id);
 	if (!fenced_still(m))
-		d->fence_left &= ~qd_bit(id), d->fence_returned &= ~qd_bit(id);
+		d->fencing.left &= ~qd_bit(id), d->fencing.returned &= ~qd_bit(id);
 	else if (!member)
-		d->fence_left |= qd_bit(id);
-	else if (qd_has(d->fence_left, id))
-		d->fence_returned |= qd_bit(id);
+		d->fencing.left |= qd_bit(id);
+	else if (qd_has(d->fencing.left, id))
+		d->fencing.returned |= qd_bit(id);
 }
 
 void fencing_track_peers(struct daemon *d, const struct qd_state *state, uint64_t wall_s)
@@ -118,14 +127,14 @@ void fencing_track_peers(struct daemon *d, const struct qd_state *state, uint64_
 			(state->outage.active || qd_has(state->outage.promised_to, id)) &&
 			m->last_traffic_ms > m->last_heartbeat_ms;
 
-		fence_heartbeats_record(&d->heartbeats, id,
+		fence_heartbeats_record(&d->fencing.heartbeats, id,
 					by_corosync	    ? m->last_traffic_ms
 					: m->heartbeat_seen ? m->last_heartbeat_ms
 							    : 0);
 		request_expire(d, id, m);
-		if (m->fenced || m->fabric_fenced_incarnation || d->fencing[id - 1] ||
-		    qd_has(d->fence_left, id))
+		if (m->fenced || m->fabric_fenced_incarnation || d->fencing.running[id - 1] ||
+		    qd_has(d->fencing.left, id))
 			fenced_watch(d, id, m, qd_has(state->cs.members, id));
 	}
-	fence_heartbeats_read_done(&d->heartbeats, wall_s);
+	fence_heartbeats_read_done(&d->fencing.heartbeats, wall_s);
 }

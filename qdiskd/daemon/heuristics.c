@@ -1,9 +1,15 @@
 /* Run the heuristics when they are due, update the score from their results, and log changes. */
+#include "heuristics.h"
+
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 #include <syslog.h>
 
+#include "clock.h"
 #include "daemon.h"
+#include "events.h"
+#include "system/log.h"
 
 /* The text that precedes the heuristic's command in the message of an event. */
 #define BEFORE_COMMAND "Heuristic: '"

@@ -6,6 +6,8 @@
  * therefore contains the holder's process ID. If that process is already exiting, the new daemon
  * unlinks the file and locks a new one.
  */
+#include "instance_lock.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -17,10 +19,11 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "daemon.h"
+#include "exit_status.h"
+#include "process.h"
 #include "system/file.h"
+#include "system/log.h"
 
-#define LOCK		RUN_DIR "/daemon.lock"
 #define PROCESS_EXITING 0x4u /* PF_EXITING in the flags of /proc/PID/stat */
 
 /* Return the process ID in the lock file, or 0 if none has been written yet. */
@@ -59,12 +62,13 @@ static int file_open(const char *path)
 /* Lock the file. Return 0, -EWOULDBLOCK if another daemon is running, or another negative errno. */
 static int lock_take(int *ret_fd)
 {
-	int fd = file_open(LOCK);
+	int fd = file_open(INSTANCE_LOCK_FILE);
 
 	if (fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) != 0 && process_exits(holder_pid(fd))) {
 		(void)close(fd);
-		(void)unlink(LOCK); /* the dead process keeps its lock on the unlinked file */
-		fd = file_open(LOCK);
+		/* The dead process keeps its lock on the unlinked file. */
+		(void)unlink(INSTANCE_LOCK_FILE);
+		fd = file_open(INSTANCE_LOCK_FILE);
 	}
 	if (fd < 0)
 		return -errno;
@@ -84,7 +88,7 @@ static int lock_take(int *ret_fd)
  */
 static void instance_hand_over(void)
 {
-	int fd = file_open(LOCK), pid = fd < 0 ? 0 : holder_pid(fd);
+	int fd = file_open(INSTANCE_LOCK_FILE), pid = fd < 0 ? 0 : holder_pid(fd);
 	char text[48];
 
 	(void)snprintf(text, sizeof(text), "READY=1\nMAINPID=%d", pid);
@@ -104,7 +108,7 @@ bool instance_first_since_boot(const char *file)
 	return fd >= 0;
 }
 
-int instance_lock(struct daemon *d)
+int instance_lock(struct instance *instance)
 {
 	int error, start_fd;
 
@@ -116,33 +120,30 @@ int instance_lock(struct daemon *d)
 	start_fd = file_open(RUN_DIR "/start.lock");
 	if (start_fd >= 0)
 		(void)flock(start_fd, LOCK_EX);
-	error = lock_take(&d->disk.lock_fd);
+	error = lock_take(&instance->lock_fd);
 	if (start_fd >= 0)
 		(void)close(start_fd);
-	if (error == 0)
-		return EXIT_OK;
-	if (error != -EWOULDBLOCK) {
-		startup_log(d, LOCK ": %s", strerror(-error));
-		return EXIT_DEVICE;
-	}
+	if (error != -EWOULDBLOCK)
+		return error;
 	puts("QDisk services already running");
 	(void)fflush(stdout);
 	instance_hand_over();
 	exit(EXIT_OK);
 }
 
-void instance_write_pid(const struct daemon *d)
+void instance_write_pid(const struct instance *instance)
 {
 	char text[16];
 	int n = snprintf(text, sizeof(text), "%d\n", (int)getpid());
 
 	/* Without the process ID, a later start cannot tell that this daemon has died. */
-	if (ftruncate(d->disk.lock_fd, 0) != 0 || pwrite(d->disk.lock_fd, text, (size_t)n, 0) != n)
+	if (ftruncate(instance->lock_fd, 0) != 0 ||
+	    pwrite(instance->lock_fd, text, (size_t)n, 0) != n)
 		log_line(LOG_WARNING, "lock file in " RUN_DIR ": %m");
 }
 
-void instance_unlock(const struct daemon *d)
+void instance_unlock(const struct instance *instance)
 {
 	/* Unlock explicitly, because the kernel keeps the descriptor open while I/O hangs. */
-	(void)flock(d->disk.lock_fd, LOCK_UN);
+	(void)flock(instance->lock_fd, LOCK_UN);
 }

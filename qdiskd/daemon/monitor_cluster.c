@@ -2,10 +2,14 @@
  * Log problems that would otherwise go unnoticed until the next failure: a corosync member that
  * writes no heartbeats, a quorum disk that stays unavailable, and nodes whose settings differ.
  */
+#include "monitor_cluster.h"
+
 #include <string.h>
 #include <syslog.h>
 
+#include "context.h"
 #include "daemon.h"
+#include "system/log.h"
 
 /* How long each problem must persist before it is logged. */
 #define ABSENT_MS      30000u /* longer than a start takes */
@@ -95,7 +99,7 @@ static void values_check(struct daemon *d, uint64_t now_ms)
 	values_differ(reported, d->params.node_id, text, sizeof(text));
 	same = strcmp(text, d->snapshot.differs) == 0;
 	memcpy(d->snapshot.differs, text, sizeof(text));
-	if (should_log(&d->differs, text[0] && same, DIFFER_MS, now_ms))
+	if (should_log(&d->cluster_monitor.differs, text[0] && same, DIFFER_MS, now_ms))
 		log_line(LOG_WARNING, "the nodes run with different values: %s", text);
 }
 
@@ -108,7 +112,7 @@ void cluster_monitor_check(struct daemon *d, const struct qd_state *state, uint6
 
 	values_check(d, now_ms);
 	for_each_node (id, state->params.nodes) {
-		struct persistent_condition *l = &d->absent[id - 1];
+		struct persistent_condition *l = &d->cluster_monitor.absent[id - 1];
 		const bool reported = l->logged_ms;
 
 		if (should_log(l, qd_has(absent, id), ABSENT_MS, now_ms))
@@ -122,7 +126,8 @@ void cluster_monitor_check(struct daemon *d, const struct qd_state *state, uint6
 			log_line(LOG_NOTICE, "node %u (%s) is on the quorum disk again", id,
 				 daemon_node_name(d, id));
 	}
-	if (should_log(&d->disk_unavailable, heartbeat_age_ms >= UNAVAILABLE_MS, 0, now_ms))
+	if (should_log(&d->cluster_monitor.disk_unavailable, heartbeat_age_ms >= UNAVAILABLE_MS, 0,
+		       now_ms))
 		log_line(
 			LOG_ERR,
 			"quorum disk %s has taken no write for %llu s; if it is lost for good: "

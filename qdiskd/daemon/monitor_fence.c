@@ -5,12 +5,19 @@
  * No test runs while a node is being fenced, because many devices allow only one login. After a
  * failure the pause grows, because repeated failed logins can lock an account. The schedule is in
  * qdiskd(8), under "a fence device of n3 fails". */
+#include "monitor_fence.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <syslog.h>
 
+#include "clock.h"
+#include "context.h"
 #include "daemon.h"
+#include "events.h"
+#include "log_backoff.h"
+#include "system/log.h"
 
 /* Delays, as divisors of the test period, which is one hour. */
 #define FIRST	60u  /* from the start to the first test */

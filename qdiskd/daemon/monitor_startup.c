@@ -9,13 +9,21 @@
  *
  * Each check also runs qdisk-paths, which reports failed paths to the quorum disk.
  */
+#include "monitor_startup.h"
+
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <syslog.h>
 #include <unistd.h>
 
+#include "clock.h"
 #include "daemon.h"
+#include "events.h"
+#include "exit_status.h"
+#include "options.h"
+#include "process.h"
+#include "system/log.h"
 
 #define DEADLINE_MS	  20000u
 #define FIRST_AFTER_MS	  60000u

@@ -4,12 +4,20 @@
  * file, which it does at its start and at every change of the configuration, and whenever
  * corosync's membership has changed. The state of nodes and fence devices is not in that file, so
  * the survey is also repeated periodically. See qdiskd(8), "PACEMAKER". */
+#include "pacemaker_watch.h"
+
+#include <stdio.h>
+#include <string.h>
 #include <sys/inotify.h>
 #include <syslog.h>
 #include <unistd.h>
 
+#include "clock.h"
 #include "daemon.h"
+#include "events.h"
+#include "monitor_fence.h"
 #include "system/file.h"
+#include "system/log.h"
 
 #define IDLE_PERIOD_MS 30000u
 

@@ -1,4 +1,6 @@
 /* Implement qdiskd -t: print the result of validation and the matching corosync.conf. */
+#include "print_config.h"
+
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
@@ -7,9 +9,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "check/config_check.h"
 #include "config/hosts.h"
 #include "daemon.h"
-#include "check/config_check.h"
+#include "exit_status.h"
 #include "params/corosync_conf.h"
 #include "system/file.h"
 

@@ -2,10 +2,15 @@
 #include "probe.h"
 
 #include <stdlib.h>
+#include <string.h>
 #include <syslog.h>
 #include <time.h>
 
+#include "clock.h"
+#include "context.h"
 #include "daemon.h"
+#include "monitor_fence.h"
+#include "system/log.h"
 
 /* While another partition exists, the master reads Pacemaker's fencing history this often. */
 #define FAILURES_PERIOD_MS 5000u

@@ -1,4 +1,6 @@
 /* Manage the daemon's process: daemonizing, systemd notification, PID file, scheduling, memory. */
+#include "process.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <link.h>
@@ -17,8 +19,9 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "daemon.h"
+#include "exit_status.h"
 #include "system/file.h"
+#include "system/log.h"
 
 #define DELETED " (deleted)"
 
@@ -59,18 +62,18 @@ void installed_program_path(char path[PATH_MAX])
 		path[n - tail] = '\0';
 }
 
-void process_exec(struct daemon *d)
+void process_exec(const struct process *process, bool log_started)
 {
 	const struct sched_param ordinary = { .sched_priority = 0 };
 	char program[PATH_MAX];
 
 	installed_program_path(program);
-	if (d->log_started)
+	if (log_started)
 		log_done();
 	(void)sched_setscheduler(0, SCHED_OTHER, &ordinary); /* as at a normal start */
 	(void)close_range(STDERR_FILENO + 1, ~0u, CLOSE_RANGE_CLOEXEC);
-	(void)execv(program, d->argv);
-	(void)execv("/proc/self/exe", d->argv); /* the file was removed after the dry run */
+	(void)execv(program, process->argv);
+	(void)execv("/proc/self/exe", process->argv); /* the file was removed after the dry run */
 	_exit(EXIT_DEVICE);
 }
 
@@ -79,7 +82,7 @@ void process_exec(struct daemon *d)
  * on a descriptor that child programs do not inherit. A long-lived child would otherwise hold the
  * caller's terminal open, or a pipe that the caller reads until end of file.
  */
-static void stderr_keep(struct daemon *d)
+static void stderr_keep(struct process *process)
 {
 	int fd = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
 	FILE *own = fd < 0 ? NULL : fdopen(fd, "w");
@@ -88,7 +91,7 @@ static void stderr_keep(struct daemon *d)
 	if (!own)
 		return;
 	(void)setvbuf(own, NULL, _IONBF, 0); /* unbuffered, like stderr */
-	d->null_stderr = stderr;
+	process->null_stderr = stderr;
 	stderr = own;
 }
 
@@ -127,7 +130,7 @@ int process_notify(const char *text)
 	return rc;
 }
 
-void process_background(struct daemon *d)
+void process_background(struct process *process)
 {
 	int pipe_fd[2];
 	int status = EXIT_CONFIG;
@@ -137,7 +140,7 @@ void process_background(struct daemon *d)
 	/* A service manager expects the readiness notification from this process, so do not
 	 * fork. */
 	if (service_socket()) {
-		stderr_keep(d);
+		stderr_keep(process);
 		return;
 	}
 	if (pipe2(pipe_fd, O_CLOEXEC) != 0 || (pid = fork()) < 0) {
@@ -153,14 +156,14 @@ void process_background(struct daemon *d)
 		_exit(EXIT_CONFIG);
 	}
 	(void)close(pipe_fd[0]);
-	d->ready_fd = pipe_fd[1];
+	process->ready_fd = pipe_fd[1];
 	(void)setsid(); /* cannot fail: a new child is no group leader */
 	if (chdir("/") != 0)
 		fprintf(stderr, "qdiskd: chdir /: %m\n");
-	stderr_keep(d);
+	stderr_keep(process);
 }
 
-void process_ready(struct daemon *d)
+void process_ready(struct process *process)
 {
 	char ok = EXIT_OK;
 	int rc = process_notify("READY=1\nSTATUS="); /* clear the status of a failed start */
@@ -169,15 +172,15 @@ void process_ready(struct daemon *d)
 		log_line(LOG_WARNING,
 			 "the service manager cannot be told that the start has succeeded: %s",
 			 strerror(-rc));
-	if (d->ready_fd >= 0) {
-		(void)!write(d->ready_fd, &ok, 1); /* fails only if the parent has exited */
-		(void)close(d->ready_fd);
-		d->ready_fd = -1;
+	if (process->ready_fd >= 0) {
+		(void)!write(process->ready_fd, &ok, 1); /* fails only if the parent has exited */
+		(void)close(process->ready_fd);
+		process->ready_fd = -1;
 	}
-	if (d->null_stderr) {
+	if (process->null_stderr) {
 		(void)fclose(stderr); /* cannot fail: nothing is buffered */
-		stderr = d->null_stderr;
-		d->null_stderr = NULL;
+		stderr = process->null_stderr;
+		process->null_stderr = NULL;
 	}
 }
 

@@ -6,12 +6,12 @@
  * The file /run/qdisk-node marks a test node. It must contain the inode number of this process's
  * PID namespace. If it names another namespace, reboots are denied as well.
  */
+#include "reboot_policy.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-
-#include "daemon.h"
 
 #define NODE_MARKER	    "/run/qdisk-node"
 #define FIRST_PID_NAMESPACE 0xEFFFFFFCu /* the kernel's PROC_PID_INIT_INO; it is constant */

@@ -1,7 +1,7 @@
 /* Format the replies to requests on the control socket. */
-#include <stdio.h>
+#include "reply.h"
 
-#include "daemon.h"
+#include <stdio.h>
 
 size_t request_reply(char *text, size_t size, const char *word, const char *reason)
 {

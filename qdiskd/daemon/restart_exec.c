@@ -6,14 +6,25 @@
  *
  * A service that keeps failing to start also retries in this way. See qdiskd(8), "EXIT STATUS".
  */
+#include "restart_exec.h"
+
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <syslog.h>
+#include <time.h>
 #include <unistd.h>
 
+#include "clock.h"
+#include "context.h"
 #include "daemon.h"
+#include "exit_status.h"
+#include "log_backoff.h"
+#include "process.h"
+#include "startup_log.h"
 #include "system/file.h"
 
 /* Its format must stay compatible between versions. Older versions pass only five numbers. */
@@ -30,7 +41,7 @@ void restart_exec(struct daemon *d, const struct restart *next)
 		       h->incarnation, h->ring.node_id, h->ring.seq, h->cast_ms,
 		       h->sole_master_until_ms, (unsigned)next->kind);
 	if (setenv(VARIABLE, text, 1) == 0)
-		process_exec(d);
+		process_exec(&d->process, d->log_started);
 	_exit(EXIT_DEVICE); /* the service manager will start a new daemon */
 }
 

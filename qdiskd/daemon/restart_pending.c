@@ -14,10 +14,26 @@
  * administrator would do manually. See qdisk(5), "Restart in step", and qdisk-rules(7), "Change of
  * the program".
  */
+#include "reload.h"
+
+#include <stdio.h>
+#include <string.h>
 #include <syslog.h>
 
+#include "clock.h"
+#include "context.h"
 #include "daemon.h"
+#include "disk_io.h"
+#include "disk_migration.h"
+#include "exit_status.h"
 #include "format/bytes.h"
+#include "monitor_startup.h"
+#include "process.h"
+#include "reply.h"
+#include "restart_exec.h"
+#include "runtime.h"
+#include "system/log.h"
+#include "watchdog.h"
 
 #define LOG_EVERY_MS	  60000u
 #define REEXEC_TIMEOUT_MS 30000u /* how long a re-exec waits for a safe moment */
@@ -126,7 +142,7 @@ bool pending_request(struct daemon *d, const struct qd_config *next, const struc
 	p->checksum = settings_checksum(next);
 	p->setting = pending_needed(d, next);
 	p->logged_ms = 0;
-	if (!watchdog_stoppable(&d->watchdog))
+	if (!watchdog_stoppable(&d->watchdog.device))
 		return reject(
 			d,
 			"that needs a restart, and the watchdog cannot be stopped (nowayout): stop and start this node");
@@ -149,9 +165,9 @@ size_t pending_reexec_reply(struct daemon *d, bool begin, char *text, size_t siz
 	if (begin && p->phase == PENDING_NONE) {
 		*p = (struct pending){ .next.kind = RESTART_REEXEC };
 		log_line(LOG_NOTICE, "asked to change to the installed program");
-		if (d->reload || d->reject_reason[0])
+		if (d->reload.reading || d->reload.reject_reason[0])
 			(void)reject(d, "the configuration is not in force: qdisk-tool reload");
-		else if (d->watchdog.fd >= 0)
+		else if (d->watchdog.device.fd >= 0)
 			(void)reject(
 				d,
 				"a watchdog is armed; stop and start qdiskd instead, while another node is quorate");

@@ -2,12 +2,16 @@
  * Put the configuration into effect in the parts that all modules share: the tick timer, the
  * engine, the log and the status_file. This file also ends the main loop.
  */
+#include "runtime.h"
+
 #include <errno.h>
 #include <string.h>
 #include <sys/timerfd.h>
 #include <syslog.h>
 
+#include "clock.h"
 #include "daemon.h"
+#include "system/log.h"
 
 int daemon_ticks_begin(struct daemon *d, uint64_t after_ms)
 {

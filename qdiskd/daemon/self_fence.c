@@ -17,6 +17,8 @@
  *
  * reboot_policy.c decides whether reboots are denied, and whether this is a real machine.
  */
+#include "self_fence.h"
+
 #include <fcntl.h>
 #include <poll.h>
 #include <pthread.h>
@@ -27,7 +29,14 @@
 #include <unistd.h>
 #include <syslog.h>
 
+#include "clock.h"
 #include "daemon.h"
+#include "eventlog.h"
+#include "events.h"
+#include "exit_status.h"
+#include "reboot_policy.h"
+#include "system/log.h"
+#include "watchdog.h"
 
 #define FINAL_WRITE_MS	 100u
 #define HELPERS_MS	 (2 * FINAL_WRITE_MS)
@@ -73,7 +82,7 @@ static void write_final_record(struct daemon *d, enum qd_self_fence reason)
 	if (aio_write_block(d->aio, offset, record, size, AIO_CACHED) != 0)
 		return;
 	while (aio_busy(d->aio) && (now_ms = daemon_now_ms()) < end_ms)
-		(void)aio_wait(d->aio, (uint32_t)(end_ms - now_ms), last_done, d);
+		(void)aio_wait(d->aio, (uint32_t)(end_ms - now_ms), last_done, &d->eventlog);
 }
 
 /* ---- Resetting the node ---- */
@@ -165,12 +174,12 @@ int self_fence_prepare(struct daemon *d)
 void self_fence_now(struct daemon *d, enum qd_self_fence reason)
 {
 	const char *text = qd_self_fence_text(reason);
-	const uint32_t watchdog_left_ms = daemon_watchdog_left_ms(d);
+	const uint32_t watchdog_left_ms = daemon_watchdog_left_ms(&d->watchdog);
 
 	d->self_fence.watchdog_wait_ms =
-		d->watchdog.fd >= 0 ? watchdog_left_ms + WATCHDOG_LATE_MS : 0;
+		d->watchdog.device.fd >= 0 ? watchdog_left_ms + WATCHDOG_LATE_MS : 0;
 	helpers_wake(&d->self_fence); /* from here on any call may hang */
-	watchdog_hasten(&d->watchdog, watchdog_left_ms);
+	watchdog_hasten(&d->watchdog.device, watchdog_left_ms);
 	if (!d->self_fence.denied)
 		events_self_fence(d, reason);
 	write_final_record(d, reason);

@@ -2,16 +2,22 @@
  * The first steps of startup: load and validate the configuration, then find, open and check the
  * quorum disk. Nothing in this file writes to the disk. Each error message should name a remedy.
  */
+#include "startup.h"
+
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
+#include "context.h"
 #include "daemon.h"
 #include "disk/kind.h"
+#include "exit_status.h"
+#include "startup_log.h"
 
 #define COROSYNC_DEADLINE_MS 5000u
 

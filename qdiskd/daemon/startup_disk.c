@@ -3,14 +3,20 @@
  * use it. A peer that does not advertise its timings affects this node's parameters. A duplicate
  * node ID or an unconfigured node prevents the start.
  */
+#include "startup_disk.h"
+
 #include <errno.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <sys/param.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include "context.h"
 #include "daemon.h"
 #include "disk/node_slots.h"
+#include "exit_status.h"
+#include "startup.h"
 #include "system/child.h"
 #include "system/clock.h"
 
@@ -25,7 +31,7 @@ static int label_write_in_child(const struct daemon *d)
 	int rc;
 
 	(void)prctl(PR_SET_PDEATHSIG, SIGKILL); /* cannot fail: a valid signal */
-	(void)close(d->disk.lock_fd);
+	(void)close(d->instance.lock_fd);
 	(void)close_range(STDIN_FILENO, STDERR_FILENO, 0);
 	qd_label_encode(&d->disk.label, bytes, dev->sector_size);
 	rc = device_write(dev, 0, bytes, dev->sector_size);

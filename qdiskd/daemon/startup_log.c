@@ -1,9 +1,13 @@
 /* Report problems during startup, to the destination that suits how the daemon was started. */
+#include "startup_log.h"
+
 #include <stdarg.h>
 #include <stdio.h>
 #include <syslog.h>
 
 #include "daemon.h"
+#include "runtime.h"
+#include "system/log.h"
 
 /* After a restart in the background, stderr is /dev/null, so use the log. */
 void startup_emit(struct daemon *d, const char *text)

@@ -2,13 +2,19 @@
  * Collect the status snapshot from the protocol and the daemon's subsystems after each cycle. The
  * constant parts are filled in only at startup and after a change of the configuration or the disk.
  */
+#include "status_snapshot.h"
+
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
+#include "clock.h"
+#include "context.h"
 #include "daemon.h"
+#include "reload.h"
+#include "status_thread.h"
 
 /* Record the program's inode, so that tools can tell if an upgrade has replaced the file. */
 static void program_fill(struct status_snapshot *s)
@@ -56,7 +62,7 @@ static void fixed_fill(struct daemon *d)
 /* Report an I/O error only if no request of the same kind has succeeded since. */
 static void failing_fill(struct daemon *d)
 {
-	const struct io_health *r = &d->reads_health, *w = &d->writes_health;
+	const struct io_health *r = &d->io.reads_health, *w = &d->io.writes_health;
 	bool reads = r->failures && !r->successes, writes = w->failures && !w->successes;
 	const struct io_health *h = reads ? r : w;
 
@@ -240,8 +246,9 @@ static void restart_fill(struct daemon *d)
 	if (d->pending.phase == PENDING_WAITING && d->pending.next.kind != RESTART_REEXEC)
 		(void)snprintf(s->restart, sizeof(s->restart), "%s", d->pending.setting);
 	s->restart_awaits = pending_awaited(d);
-	if (strcmp(s->reject_reason, d->reject_reason) != 0)
-		(void)snprintf(s->reject_reason, sizeof(s->reject_reason), "%s", d->reject_reason);
+	if (strcmp(s->reject_reason, d->reload.reject_reason) != 0)
+		(void)snprintf(s->reject_reason, sizeof(s->reject_reason), "%s",
+			       d->reload.reject_reason);
 	if (strcmp(s->startup_problem, d->startup_monitor.reason) != 0)
 		(void)snprintf(s->startup_problem, sizeof(s->startup_problem), "%s",
 			       d->startup_monitor.reason);
@@ -299,5 +306,5 @@ void status_refresh(struct daemon *d)
 	if (!d->snapshot.node_count) /* a new configuration waits for its first cycle */
 		return;
 	snapshot_take(d, &d->engine.state, daemon_now_ms(), (uint64_t)time(NULL));
-	status_publish(d);
+	status_publish(&d->status_threads, &d->snapshot);
 }

@@ -3,15 +3,19 @@
  * Each socket has its own thread, which runs without real-time priority and answers from a copy of
  * the last cycle's state. The control thread passes all other requests to the main loop, because
  * they concern the engine. The public thread has no way to reach the main loop. */
+#include "status_thread.h"
+
 #include <errno.h>
 #include <linux/close_range.h>
 #include <poll.h>
+#include <signal.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
 
-#include "daemon.h"
+#include "clock.h"
+#include "reply.h"
 
 #define REQUEST_MAX  512u
 #define INTERRUPT_NS 200000
@@ -36,28 +40,28 @@ static void await_client(const struct status *server, struct published *from,
 static size_t forward_request(void *arg, const char *request, bool root, char *ret_text,
 			      size_t size)
 {
-	struct daemon *d = arg;
+	struct status_threads *threads = arg;
 	ssize_t n;
 
 	if (!root)
 		/* An unprivileged request is only rejected, so it needs no main loop. */
-		return d->status_threads.handler(d, request, root, ret_text, size);
-	if (send(d->status_threads.fds[0], request, strlen(request), MSG_NOSIGNAL) < 0)
+		return threads->handler(threads->handler_arg, request, root, ret_text, size);
+	if (send(threads->fds[0], request, strlen(request), MSG_NOSIGNAL) < 0)
 		return 0;
 	/* This blocks until the main loop replies or the process ends. */
-	n = recv(d->status_threads.fds[0], ret_text, size, 0);
+	n = recv(threads->fds[0], ret_text, size, 0);
 	return n > 0 ? (size_t)n : 0;
 }
 
 static void *serve_control(void *arg)
 {
 	static struct status_snapshot snapshot; /* large */
-	struct daemon *d = arg;
+	struct status_threads *threads = arg;
 
-	status_on_request(d->control, forward_request, d);
+	status_on_request(threads->control_socket, forward_request, threads);
 	for (;;) {
-		await_client(d->control, &d->status_threads.control, &snapshot);
-		status_dispatch(d->control, &snapshot, daemon_now_ms());
+		await_client(threads->control_socket, &threads->control, &snapshot);
+		status_dispatch(threads->control_socket, &snapshot, daemon_now_ms());
 	}
 	return NULL;
 }
@@ -112,7 +116,7 @@ static void interrupter_set(timer_t timer, long period_ns)
 static void *serve_public(void *arg)
 {
 	static struct status_snapshot snapshot; /* large */
-	struct daemon *d = arg;
+	struct status_threads *threads = arg;
 	struct status *server = NULL;
 	timer_t timer = NULL;
 	int rc;
@@ -122,13 +126,13 @@ static void *serve_public(void *arg)
 	rc = interrupter_open(&timer);
 	if (rc == 0)
 		rc = status_open(STATUS_SOCKET, STATUS_PUBLIC, &server);
-	d->status_threads.public_result = rc;
-	(void)sem_post(&d->status_threads.public_opened);
+	threads->public_result = rc;
+	(void)sem_post(&threads->public_opened);
 	if (rc != 0)
 		return NULL;
 	status_on_request(server, refuse, NULL);
 	for (;;) {
-		await_client(server, &d->status_threads.public, &snapshot);
+		await_client(server, &threads->public, &snapshot);
 		status_redact(&snapshot);
 		interrupter_set(timer, INTERRUPT_NS);
 		status_dispatch(server, &snapshot, daemon_now_ms());
@@ -141,7 +145,7 @@ static void *serve_public(void *arg)
 static void on_request(int fd, void *data)
 {
 	static char text[STATUS_REPLY_MAX]; /* large */
-	struct daemon *d = data;
+	struct status_threads *threads = data;
 	char request[REQUEST_MAX + 1];
 	ssize_t n = recv(fd, request, REQUEST_MAX, MSG_DONTWAIT);
 
@@ -150,7 +154,8 @@ static void on_request(int fd, void *data)
 	request[n] = '\0';
 	/* The socket cannot be full, because there is only one request at a time. */
 	(void)send(fd, text,
-		   d->status_threads.handler(d, request, /* root */ true, text, sizeof(text)),
+		   threads->handler(threads->handler_arg, request, /* root */ true, text,
+				    sizeof(text)),
 		   MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
@@ -163,43 +168,46 @@ static void publish(struct published *to, const struct status_snapshot *snapshot
 	(void)pthread_mutex_unlock(&to->lock);
 }
 
-void status_publish(struct daemon *d)
+void status_publish(struct status_threads *threads, const struct status_snapshot *snapshot)
 {
-	publish(&d->status_threads.control, &d->snapshot);
-	publish(&d->status_threads.public, &d->snapshot);
+	publish(&threads->control, snapshot);
+	publish(&threads->public, snapshot);
 }
 
 /* SCHED_RESET_ON_FORK keeps the thread from inheriting real-time priority; see process_priority().
  * The thread is never joined, and ends with the process. */
-static int server_start(struct daemon *d, void *(*serve)(void *arg))
+static int server_start(struct status_threads *threads, void *(*serve)(void *arg))
 {
 	pthread_t thread;
-	int rc = -pthread_create(&thread, NULL, serve, d);
+	int rc = -pthread_create(&thread, NULL, serve, threads);
 
 	if (rc == 0)
 		(void)pthread_detach(thread);
 	return rc;
 }
 
-int status_threads_start(struct daemon *d)
+int status_threads_start(struct status_threads *threads, struct loop *loop,
+			 const struct status_snapshot *snapshot, status_request_fn handler,
+			 void *arg)
 {
-	struct status_threads *a = &d->status_threads;
 	int rc;
 
-	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, a->fds) < 0)
+	threads->handler = handler;
+	threads->handler_arg = arg;
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, threads->fds) < 0)
 		return -errno;
-	(void)pthread_mutex_init(&a->control.lock, NULL); /* these three cannot fail */
-	(void)pthread_mutex_init(&a->public.lock, NULL);
-	(void)sem_init(&a->public_opened, 0, 0);
-	status_publish(d);
-	rc = loop_add(&d->loop, a->fds[1], LOOP_LAST, on_request, d);
+	(void)pthread_mutex_init(&threads->control.lock, NULL); /* these three cannot fail */
+	(void)pthread_mutex_init(&threads->public.lock, NULL);
+	(void)sem_init(&threads->public_opened, 0, 0);
+	status_publish(threads, snapshot);
+	rc = loop_add(loop, threads->fds[1], LOOP_LAST, on_request, threads);
 	if (rc == 0)
-		rc = server_start(d, serve_control);
+		rc = server_start(threads, serve_control);
 	if (rc == 0)
-		rc = server_start(d, serve_public);
+		rc = server_start(threads, serve_public);
 	if (rc != 0)
 		return rc;
-	while (sem_wait(&a->public_opened) < 0 && errno == EINTR)
+	while (sem_wait(&threads->public_opened) < 0 && errno == EINTR)
 		;
-	return a->public_result;
+	return threads->public_result;
 }

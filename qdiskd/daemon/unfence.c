@@ -7,10 +7,19 @@
  *
  * Afterwards the node asks the same devices for their status twice a minute. That reveals both a
  * fencing of this node and reservation keys that the storage has lost. */
+#include "unfence.h"
+
+#include <stdio.h>
+#include <string.h>
 #include <syslog.h>
 #include <unistd.h>
 
+#include "clock.h"
+#include "context.h"
 #include "daemon.h"
+#include "events.h"
+#include "log_backoff.h"
+#include "system/log.h"
 
 #define RETRY_FIRST_MS 1000u
 #define RETRY_MAX_MS   30000u

@@ -3,12 +3,19 @@
  * for a pet, which is after this node's first successful write. It is disarmed only at a clean
  * stop; see may_disarm().
  */
+#include "watchdog.h"
+
 #include <stdio.h>
 #include <string.h>
 #include <syslog.h>
 #include <unistd.h>
 
+#include "clock.h"
 #include "daemon.h"
+#include "exit_status.h"
+#include "reboot_policy.h"
+#include "startup_log.h"
+#include "system/log.h"
 
 bool daemon_watchdog_usable(const struct qd_config *c, const struct qd_params *p, char *error,
 			    size_t size)
@@ -36,15 +43,15 @@ static void arm(struct daemon *d)
 {
 	char error[WATCHDOG_ERROR_LEN];
 
-	if (watchdog_arm(d->config.watchdog, qd_watchdog_timeout_s(&d->params), &d->watchdog, error,
-			 sizeof(error)) == 0) {
+	if (watchdog_arm(d->config.watchdog, qd_watchdog_timeout_s(&d->params), &d->watchdog.device,
+			 error, sizeof(error)) == 0) {
 		log_line(LOG_NOTICE, "watchdog %s armed, timeout %u s", d->config.watchdog,
-			 d->watchdog.timeout_s);
+			 d->watchdog.device.timeout_s);
 		return;
 	}
 	log_line(LOG_CRIT, "%s; leaving", error);
-	d->watchdog_failed = true;
-	loop_later(&d->loop, d->on_watchdog_failure, d);
+	d->watchdog.failed = true;
+	loop_later(&d->loop, d->watchdog.on_failure, d);
 }
 
 /*
@@ -62,27 +69,28 @@ uint32_t daemon_watchdog_pet(void *ctx)
 	struct daemon *d = ctx;
 	int rc;
 
-	if (d->watchdog.fd < 0 && !d->watchdog_failed)
+	if (d->watchdog.device.fd < 0 && !d->watchdog.failed)
 		arm(d);
-	if (d->watchdog.fd < 0)
+	if (d->watchdog.device.fd < 0)
 		return 0;
-	watchdog_change(&d->watchdog, (qd_enforced_watchdog_ms(&d->engine.state) + 999) / 1000);
-	rc = watchdog_pet(&d->watchdog);
-	if (rc != 0 && !d->watchdog_failed)
+	watchdog_change(&d->watchdog.device,
+			(qd_enforced_watchdog_ms(&d->engine.state) + 999) / 1000);
+	rc = watchdog_pet(&d->watchdog.device);
+	if (rc != 0 && !d->watchdog.failed)
 		log_line(LOG_ALERT, "watchdog %s cannot be petted: %s", d->config.watchdog,
 			 strerror(-rc));
-	d->watchdog_failed = rc != 0;
+	d->watchdog.failed = rc != 0;
 	if (rc == 0)
-		d->petted_ms = daemon_now_ms();
-	return others_may_rely_on_it(d) ? 1000 * d->watchdog.timeout_s : 0;
+		d->watchdog.petted_ms = daemon_now_ms();
+	return others_may_rely_on_it(d) ? 1000 * d->watchdog.device.timeout_s : 0;
 }
 
-uint32_t daemon_watchdog_left_ms(const struct daemon *d)
+uint32_t daemon_watchdog_left_ms(const struct daemon_watchdog *watchdog)
 {
 	uint64_t now_ms = daemon_now_ms(),
-		 at_ms = d->petted_ms + 1000 * (uint64_t)d->watchdog.timeout_s;
+		 at_ms = watchdog->petted_ms + 1000 * (uint64_t)watchdog->device.timeout_s;
 
-	return d->watchdog.fd >= 0 && at_ms > now_ms ? (uint32_t)(at_ms - now_ms) : 0;
+	return watchdog->device.fd >= 0 && at_ms > now_ms ? (uint32_t)(at_ms - now_ms) : 0;
 }
 
 /*
@@ -99,16 +107,16 @@ static bool may_disarm(const struct daemon *d)
 
 void daemon_watchdog_release(struct daemon *d)
 {
-	if (d->watchdog.fd < 0)
+	if (d->watchdog.device.fd < 0)
 		return;
 	if (!may_disarm(d))
 		log_line(LOG_CRIT, "watchdog %s stays armed, this node ends within %u s",
-			 d->config.watchdog, d->watchdog.timeout_s);
-	else if (watchdog_disarm(&d->watchdog) != 0)
+			 d->config.watchdog, d->watchdog.device.timeout_s);
+	else if (watchdog_disarm(&d->watchdog.device) != 0)
 		log_line(LOG_CRIT,
 			 "watchdog %s cannot be stopped (nowayout), this node ends "
 			 "within %u s",
-			 d->config.watchdog, d->watchdog.timeout_s);
+			 d->config.watchdog, d->watchdog.device.timeout_s);
 	else
 		log_line(LOG_NOTICE, "watchdog %s disarmed", d->config.watchdog);
 }

@@ -9,6 +9,10 @@
 #include <string.h>
 
 #include "daemon/daemon.h"
+#include "daemon/clock.h"
+#include "daemon/control.h"
+#include "daemon/reply.h"
+#include "daemon/status_snapshot.h"
 
 /* Replace the actions that a request can start with stubs that only check and count them. */
 #define qd_engine_fence	 stub_fence
@@ -148,7 +152,7 @@ static void daemon_fill(struct fuzz *f)
 	s->params.timings = (struct qd_timings){ 200, 8, 2, 2, 3 };
 	s->params.fencing = fuzz_u8(f) & 1;
 	d.cs_config.node_count = 3;
-	d.fence_returned = fuzz_u8(f) & 7;
+	d.fencing.returned = fuzz_u8(f) & 7;
 	s->master = fuzz_u8(f) % 4;
 	s->cs.quorate = s->cs.connected = fuzz_u8(f) & 1;
 	for (uint32_t i = 0; i < 3; i++) {

@@ -142,7 +142,7 @@ done
 codes_man() {
 	awk '$1 == ".Sh" { in_section = $2 == "EXIT" } in_section && $1 == ".It" { print $2 }' "man/$1"
 }
-sed -n 's/^\tEXIT_[A-Z]* = \([0-9]*\),.*/\1/p' qdiskd/daemon/daemon.h >"$dir/code"
+sed -n 's/^\tEXIT_[A-Z]* = \([0-9]*\),.*/\1/p' qdiskd/daemon/exit_status.h >"$dir/code"
 sed -n 's/.*exit_with(s, out, \([0-9]*\)).*/\1/p' qdiskd/daemon/*.c >>"$dir/code"
 codes_man qdiskd.8 >"$dir/man"
 same qdiskd_exit_codes_in_the_man_page_are_those_of_the_code man "$dir/man" code "$dir/code"

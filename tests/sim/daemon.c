@@ -11,6 +11,16 @@
 
 #include "disk/discover.h"
 #include "sim.h"
+#include "daemon/clock.h"
+#include "daemon/context.h"
+#include "daemon/disk_migration.h"
+#include "daemon/exit_status.h"
+#include "daemon/heuristics.h"
+#include "daemon/reply.h"
+#include "daemon/restart_exec.h"
+#include "daemon/runtime.h"
+#include "daemon/startup.h"
+#include "daemon/startup_disk.h"
 
 #define REEXEC_ENV "QDISKD_HERITAGE" /* must match qdiskd/daemon/restart_exec.c */
 
@@ -372,9 +382,9 @@ static void startup_check_done(struct sim_node *n)
 
 /* ---- The process ---- */
 
-void process_exec(struct daemon *d)
+void process_exec(const struct process *unused, bool log_started)
 {
-	(void)d;
+	(void)unused, (void)log_started;
 	(void)snprintf(sim_self->reexec_state, sizeof(sim_self->reexec_state), "%s",
 		       getenv(REEXEC_ENV));
 	sim_self->reexec_power_gen = sim_self->power_gen;
@@ -431,19 +441,19 @@ bool sim_main_begin(struct sim_node *n)
 	struct daemon *d = &n->d;
 
 	sim_self = n;
-	free(d->reload);
-	d->reload = NULL;
-	d->reject_reason[0] = '\0';
+	free(d->reload.reading);
+	d->reload.reading = NULL;
+	d->reload.reject_reason[0] = '\0';
 	memset(&d->pending, 0, sizeof(d->pending));
 	memset(&d->restarted, 0, sizeof(d->restarted));
 	d->options.foreground = true;
-	d->watchdog.fd = -1;
+	d->watchdog.device.fd = -1;
 	if (n->reexec_state[0] && n->reexec_power_gen == n->power_gen)
 		(void)setenv(REEXEC_ENV, n->reexec_state, 1);
 	n->reexec_state[0] = '\0';
 	restart_load_state(d);
 	if (start(d, /* looks */ false) == EXIT_OK) {
-		d->next_params = d->params;
+		d->reload.next_params = d->params;
 		n->reload_expected = false;
 		uses_disk(n, d->disk.path[0] == '1');
 		return true;
@@ -467,7 +477,7 @@ bool sim_main_tick(struct sim_node *n)
 	reload_tick(&n->d);
 	/* The peers have migrated to another disk. The administrator follows the advice in the log
 	 * and restarts this daemon. */
-	if (n->world->goal.settled_by && strstr(n->d.reject_reason, "restart qdiskd here") &&
+	if (n->world->goal.settled_by && strstr(n->d.reload.reject_reason, "restart qdiskd here") &&
 	    !n->d.engine.state.stop.wanted)
 		daemon_stop(&n->d);
 	return false;
@@ -482,7 +492,7 @@ void sim_main_event(struct sim_node *n, uint32_t what)
 	if (what == READ && programs_hang(n))
 		sim_push(n->world, n->file_server_down_until, SIM_EV_MAIN, n->index, READ,
 			 n->daemon_gen);
-	else if (what == READ && n->d.reload)
+	else if (what == READ && n->d.reload.reading)
 		reader->fn(reader->fd, reader->data);
 	else if (what == STARTUP_CHECKED)
 		startup_check_done(n);
@@ -494,8 +504,8 @@ void sim_main_event(struct sim_node *n, uint32_t what)
 
 bool sim_main_config_applied(const struct sim_node *n)
 {
-	return !n->d.reload && !n->d.reject_reason[0] && n->d.pending.phase == PENDING_NONE &&
-	       config_equal(&n->d.config, &n->file);
+	return !n->d.reload.reading && !n->d.reload.reject_reason[0] &&
+	       n->d.pending.phase == PENDING_NONE && config_equal(&n->d.config, &n->file);
 }
 
 void sim_main_stop(struct sim_node *n)

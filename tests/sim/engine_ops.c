@@ -1,5 +1,6 @@
 /* The engine's operations (struct qd_engine_ops), implemented on top of the simulator's models. */
 #include "sim.h"
+#include "daemon/exit_status.h"
 
 static struct sim_node *node_of(void *ctx)
 {
@@ -200,7 +201,7 @@ static uint32_t op_pet(void *ctx)
 
 	sim_check_pet(n->world, n);
 	sim_pet(n->world, n);
-	n->d.watchdog.fd = 0;
+	n->d.watchdog.device.fd = 0;
 	return sim_watchdog_ms(n);
 }
 

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "sim.h"
+#include "daemon/runtime.h"
 
 /* ---- Corosync's cmap ---- */
 

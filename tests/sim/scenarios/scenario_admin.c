@@ -256,7 +256,7 @@ SCENARIO(reload_with_another_node_id_is_rejected_and_not_applied)
 	n->want.node_id = 3;
 	sim_reload(n);
 	sim_stage_pass(w, 10000);
-	EXPECT(n->d.reject_reason[0], "it is not refused");
+	EXPECT(n->d.reload.reject_reason[0], "it is not refused");
 	EXPECT(n->d.params.node_id == 1 && n->co.cast, "it is in force");
 }
 

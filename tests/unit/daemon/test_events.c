@@ -4,6 +4,8 @@
 #include "../test.h"
 
 #include "daemon/daemon.h"
+#include "daemon/clock.h"
+#include "daemon/context.h"
 
 static struct qd_eventlog_event logged;
 
@@ -19,9 +21,9 @@ const char *daemon_node_name(const struct daemon *d, uint32_t id)
 	return "n1";
 }
 
-void eventlog_put(struct daemon *d, struct qd_eventlog_event *event)
+void eventlog_put(struct eventlog_writer *writer, struct qd_eventlog_event *event)
 {
-	(void)d;
+	(void)writer;
 	logged = *event;
 }
 

@@ -9,6 +9,9 @@
 #include "../test.h"
 
 #include "daemon/daemon.h"
+#include "daemon/clock.h"
+#include "daemon/control.h"
+#include "daemon/status_snapshot.h"
 
 static struct daemon d;
 
@@ -26,11 +29,6 @@ size_t pending_reexec_reply(struct daemon *daemon, bool begin, char *text, size_
 void status_refresh(struct daemon *daemon)
 {
 	(void)daemon;
-}
-
-void startup_log(struct daemon *daemon, const char *format, ...)
-{
-	(void)daemon, (void)format;
 }
 
 size_t reload_reply(struct daemon *daemon, bool begin, char *text, size_t size)

@@ -6,6 +6,9 @@
 #include "../test.h"
 
 #include "daemon/daemon.h"
+#include "daemon/clock.h"
+#include "daemon/control.h"
+#include "daemon/status_snapshot.h"
 
 enum { FAILED_ONE = 5, NEXT_ONE = 6 }; /* incarnations of n2 */
 
@@ -173,7 +176,7 @@ TEST(old_request_is_forgotten_once_resources_may_have_started, requested)
 	n2_restarts(QD_EXT_BOOTED);
 	n2->block.ext.heartbeat_seq = 25;
 	cycle();
-	is(d.fence_requested[1], 0);
+	is(d.fencing.requested[1], 0);
 	replies("fence-incarnation n2", "ok 6\n");
 	replies("fence-wait n2 5", "may ");
 	replies("fence-wait n2 6", "may ");

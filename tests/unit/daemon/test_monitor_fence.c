@@ -8,6 +8,8 @@
 #include "../test.h"
 
 #include "daemon/daemon.h"
+#include "daemon/clock.h"
+#include "daemon/context.h"
 
 static struct daemon d;
 static uint64_t now_s;

@@ -5,6 +5,7 @@
 #include "../test.h"
 
 #include "daemon/daemon.h"
+#include "daemon/clock.h"
 
 static struct daemon d;
 static uint64_t now_s;

@@ -10,6 +10,9 @@
 #include "../engine/engine_fixture.h"
 #include "daemon/daemon.h"
 #include "disk/aio.h"
+#include "daemon/clock.h"
+#include "daemon/restart_exec.h"
+#include "daemon/runtime.h"
 
 #define CONF(label, quorumd, more)                                                             \
 	"<cluster name=\"alpha\" config_version=\"1\"><clusternodes><clusternode name=\"n1\" " \
@@ -63,8 +66,9 @@ static void write_conf(const char *text)
 
 static void reload_finish(void)
 {
-	while (d.reload) {
-		struct pollfd answer = { .fd = config_fd(&d.reload->reader), .events = POLLIN };
+	while (d.reload.reading) {
+		struct pollfd answer = { .fd = config_fd(&d.reload.reading->reader),
+					 .events = POLLIN };
 
 		assert_int_equal(poll(&answer, 1, 20000), 1);
 		for (unsigned i = 0; i < LOOP_FDS; i++) {
@@ -124,9 +128,9 @@ static void running(void)
 	write_conf(CONF("lun", "", ""));
 	assert_int_equal(config_load(path, &d.config, error, sizeof(error)), 0);
 	assert_int_equal(qd_params_resolve(&d.config, &d.cs_config, &d.params, &d.findings), 0);
-	d.next_params = d.params;
+	d.reload.next_params = d.params;
 	d.disk.label = label;
-	d.watchdog.fd = d.status_file.fd = -1;
+	d.watchdog.device.fd = d.status_file.fd = -1;
 	qd_engine_init(&d.engine, engine.ops, &d.params, &label, 512, 3);
 	assert_int_equal(loop_open(&d.loop), 0);
 	assert_int_equal(runner_open(&d.runner, NULL), 0);
@@ -144,12 +148,13 @@ TEST(reload_of_an_unchanged_file_changes_nothing, running)
 
 	load(CONF("lun", "", ""), false);
 	assert_int_equal(d.config_read_s, read_s);
-	assert_string_equal(d.reject_reason, "");
+	assert_string_equal(d.reload.reject_reason, "");
 }
 
 CASE(reloaded_local_setting_takes_effect_at_once, running,
      load(CONF("lun", "min_score=\"1\" path_timeout=\"20\"", ""), true),
-     assert_string_equal(d.reject_reason, ""), is(d.engine.state.params.path_timeout_ms, 20000))
+     assert_string_equal(d.reload.reject_reason, ""),
+     is(d.engine.state.params.path_timeout_ms, 20000))
 
 TEST(added_node_takes_effect_at_the_end_of_the_cycle, running)
 {
@@ -174,15 +179,15 @@ TEST(rejected_file_leaves_the_parameters_unchanged, running)
 	const struct qd_params before = d.params;
 
 	load(CONF("lun", "votes=\"many\"", ""), true);
-	has(d.reject_reason, "votes=\"many\"");
+	has(d.reload.reject_reason, "votes=\"many\"");
 	load("<cluster name=\"alpha\" config_version=\"1\"><clusternodes/><quorumdd label=\"lun\"/></cluster>",
 	     true);
-	has(d.reject_reason, "there is no <quorumd> element");
+	has(d.reload.reject_reason, "there is no <quorumd> element");
 	load(CONF("lun", "watchdog=\"/dev/none\"", ""), true);
-	has(d.reject_reason, "/dev/none");
+	has(d.reload.reject_reason, "/dev/none");
 	assert_memory_equal(&before, &d.params, sizeof(before));
 	load(CONF("lun", "", ""), false);
-	assert_string_equal(d.reject_reason, "");
+	assert_string_equal(d.reload.reject_reason, "");
 }
 
 /* The main loop does not see the reader's answer for ten ticks, as if the reader were slow. */
@@ -190,12 +195,12 @@ static void ticks_leave_the_reader_alone(void)
 {
 	pid_t reader;
 
-	assert_non_null(d.reload);
-	reader = d.reload->reader.child.pid;
+	assert_non_null(d.reload.reading);
+	reader = d.reload.reading->reader.child.pid;
 	for (unsigned tick = 0; tick < 10; tick++) {
 		w.now += d.params.timings.interval_ms;
 		reload_tick(&d);
-		assert_int_equal(d.reload->reader.child.pid, reader);
+		assert_int_equal(d.reload.reading->reader.child.pid, reader);
 	}
 }
 
@@ -213,7 +218,7 @@ TEST(automatic_retry_completes_when_reading_takes_many_intervals,
 	reload_tick(&d);
 	ticks_leave_the_reader_alone();
 	reload_finish();
-	assert_string_equal(d.reject_reason, "");
+	assert_string_equal(d.reload.reject_reason, "");
 }
 
 TEST(requested_reload_completes_when_a_retry_is_due, rejected_a_minute_ago_and_corrected)
@@ -221,7 +226,7 @@ TEST(requested_reload_completes_when_a_retry_is_due, rejected_a_minute_ago_and_c
 	reload_begin(&d, /* requested */ true);
 	ticks_leave_the_reader_alone();
 	reload_finish();
-	assert_string_equal(d.reject_reason, "");
+	assert_string_equal(d.reload.reject_reason, "");
 }
 
 /*
@@ -233,28 +238,29 @@ TEST(vote_is_disabled_while_device_timeout_is_too_long, running)
 	d.cs_config.device_timeout_ms = 20000;
 	load(CONF("lun", "", ""), false);
 	assert_true(d.engine.state.params.vote_disabled);
-	has(d.reject_reason, "timeout");
+	has(d.reload.reject_reason, "timeout");
 	d.cs_config.device_timeout_ms = 6200;
 	load(CONF("lun", "", ""), false);
 	assert_false(d.engine.state.params.vote_disabled);
-	assert_string_equal(d.reject_reason, "");
+	assert_string_equal(d.reload.reject_reason, "");
 }
 
 /* The restart is not begun, because the nodes that are present have no quorum without the disk. */
 CASE(change_of_disk_is_rejected_if_the_restart_would_lose_quorum, running,
      load(CONF("other", "", ""), true),
-     has(d.reject_reason, "that needs a restart of qdiskd on all nodes"),
+     has(d.reload.reject_reason, "that needs a restart of qdiskd on all nodes"),
      assert_string_equal(d.config.label, "lun"))
 
 /* An automatic restart cannot change the node ID. */
 CASE(change_of_node_id_is_rejected_even_with_a_change_of_disk, running,
      d.cs_config.node_id = ME % 3 + 1, load(CONF("other", "", ""), true),
-     has(d.reject_reason, "the id of this node changed"), is(d.pending.phase, PENDING_NONE))
+     has(d.reload.reject_reason, "the id of this node changed"), is(d.pending.phase, PENDING_NONE))
 
 CASE(node_without_a_slot_in_corosync_conf_is_named_as_the_reason, running,
      d.disk.label.has_ext = false, cs_config_fill(4),
      d.cs_config.node[3].node_id = QD_NODE_MAX_CMAN + 1, load(CONF("lun", "", ""), false),
-     has(d.reject_reason, "no room for the id of a new node"), is(d.engine.state.params.nodes, 7))
+     has(d.reload.reject_reason, "no room for the id of a new node"),
+     is(d.engine.state.params.nodes, 7))
 
 /* This reload is automatic, such as when corosync rereads a file that holds qdiskd's settings. */
 CASE(pending_restart_is_canceled_when_the_file_is_reverted, running,

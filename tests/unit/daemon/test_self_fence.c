@@ -21,6 +21,9 @@
 #include "../test.h"
 
 #include "daemon/daemon.h"
+#include "system/log.h"
+#include "daemon/clock.h"
+#include "daemon/exit_status.h"
 
 #define SYSRQ_FD  9999
 #define MACHINE	  0xEFFFFFFCu /* the inode of the initial PID namespace */
@@ -158,7 +161,7 @@ void events_self_fence(struct daemon *unused, enum qd_self_fence reason)
 	record_step("log");
 }
 
-bool eventlog_done(struct daemon *unused, const struct aio_done *done)
+bool eventlog_done(struct eventlog_writer *unused, const struct aio_done *done)
 {
 	(void)unused;
 	(void)done;
@@ -175,7 +178,7 @@ uint64_t daemon_now_ms(void)
 {
 	return 1;
 }
-uint32_t daemon_watchdog_left_ms(const struct daemon *unused)
+uint32_t daemon_watchdog_left_ms(const struct daemon_watchdog *unused)
 {
 	(void)unused;
 	return 3000;
@@ -290,7 +293,7 @@ static void assert_steps(const char *wanted)
 static void begin(void)
 {
 	world = (typeof(world)){ .pid_namespace = MACHINE };
-	d.watchdog.fd = 3;
+	d.watchdog.device.fd = 3;
 	steps[0] = '\0';
 	writers = 0;
 	(void)sem_init(&helper_delay, 0, 0);
@@ -304,7 +307,7 @@ CASE(self_fence_uses_watchdog_then_sysrq_then_reboot, begin,
 CASE(self_fence_waits_for_the_watchdog_before_reboot, begin, world.no_sysrq = true,
      assert_steps("hasten;log;lun;kmsg;wait 4000;reboot;log;log;exit;"))
 CASE(self_fence_reboots_at_once_without_a_watchdog, begin, world.no_sysrq = true,
-     d.watchdog.fd = -1, assert_steps("hasten;log;lun;kmsg;reboot;log;log;exit;"))
+     d.watchdog.device.fd = -1, assert_steps("hasten;log;lun;kmsg;reboot;log;log;exit;"))
 CASE(self_fence_does_not_use_sysrq_in_a_container, begin, world.pid_namespace = CONTAINER,
      assert_steps("hasten;log;lun;kmsg;reboot;log;log;exit;"))
 CASE(self_fence_does_not_use_sysrq_on_a_test_node, begin, world.test_node = true,

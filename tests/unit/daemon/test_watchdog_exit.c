@@ -9,6 +9,8 @@
 
 #include "../test.h"
 #include "daemon/daemon.h"
+#include "daemon/clock.h"
+#include "daemon/reboot_policy.h"
 
 static struct daemon d;
 static int driver_fd; /* receives what the daemon writes to the watchdog */
@@ -44,8 +46,8 @@ void startup_log(struct daemon *daemon, const char *format, ...)
 static void watchdog_remove(void)
 {
 	(void)close(driver_fd);
-	if (d.watchdog.fd >= 0)
-		(void)close(d.watchdog.fd);
+	if (d.watchdog.device.fd >= 0)
+		(void)close(d.watchdog.device.fd);
 }
 
 static void armed(void)
@@ -55,7 +57,7 @@ static void armed(void)
 	assert_int_equal(pipe2(fds, O_CLOEXEC | O_NONBLOCK), 0);
 	memset(&d, 0, sizeof(d));
 	driver_fd = fds[0];
-	d.watchdog.fd = fds[1];
+	d.watchdog.device.fd = fds[1];
 	machine_shuts_down = false;
 	test_after(watchdog_remove);
 }

@@ -1,0 +1,41 @@
+/* Test the other nodes' fence devices periodically. */
+#ifndef QD_DAEMON_MONITOR_FENCE_H
+#define QD_DAEMON_MONITOR_FENCE_H
+
+#include "fence/task.h"
+#include "status/server.h"
+
+struct daemon;
+
+/** The periodic test of the peers' fence devices. Arrays are at [node ID - 1]. */
+struct fence_monitor {
+	uint32_t period_ms; /* the test period; shorter than an hour in tests */
+	struct fence_helper helper;
+	uint32_t node;	     /* the node whose devices are being tested; 0 if none */
+	uint64_t started_ms; /* of that test */
+	bool agent_ran;	     /* that test has run an agent, not only asked Pacemaker */
+	char first_problem[STATUS_REASON_LEN]; /* of that test; "" if none so far */
+	uint64_t due_ms[QD_NODE_MAX];	       /* when to test next; UINT64_MAX for never */
+	uint32_t failures[QD_NODE_MAX];	       /* consecutive failed tests */
+	uint32_t took_ms[QD_NODE_MAX]; /* how long the devices took to answer; 0 if unknown */
+	char problem[QD_NODE_MAX][STATUS_REASON_LEN]; /* what is failing; "" if nothing */
+	qd_mask reported_off; /* running nodes that one of their devices reports as off */
+};
+
+/** Schedule the first test of each peer's fence devices, at startup and after a reload. */
+void fence_monitor_reset(struct daemon *d);
+
+/** Start a test if one is due. Call this at each tick. */
+void fence_monitor_tick(struct daemon *d);
+
+/** Cancel and postpone the running test, if any, because a fence device may be needed. */
+void fence_monitor_stop(struct daemon *d);
+
+/** Test a node's devices without delay. Return false if the daemon does not test devices. */
+bool fence_monitor_test_soon(struct daemon *d, uint32_t id);
+
+/** Record the outcome of a test of node `id`. `problem` is one line, and is copied. */
+void fence_monitor_record(struct daemon *d, uint32_t id, enum fence_outcome outcome,
+			  const char *problem);
+
+#endif

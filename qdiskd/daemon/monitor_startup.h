@@ -1,0 +1,47 @@
+/* Check whether the installed program would start on this node, by running it with -n. */
+#ifndef QD_DAEMON_MONITOR_STARTUP_H
+#define QD_DAEMON_MONITOR_STARTUP_H
+
+#include "qd_params.h"
+#include "system/runner.h"
+
+struct daemon;
+
+/**
+ * Receives the result of startup_monitor_dry_run().
+ *
+ * @param starts  true if the installed program would start
+ * @param output  the last line of its output; valid only during the call
+ */
+typedef void (*dry_run_done_fn)(struct daemon *d, bool starts, const char *output);
+
+/** The periodic check whether qdiskd could start again on this node. */
+struct startup_monitor {
+	bool running;		     /* a check is running */
+	bool failed;		     /* the last check found that a start would fail */
+	uint64_t due_ms;	     /* when the next check is due; 0 until the first tick */
+	char reason[QD_FINDING_LEN]; /* why a start would fail; "" until two checks have failed */
+	/* The last warning about other disks with the same label. */
+	char duplicate_warning[RUNNER_TAIL];
+	char paths[QD_FINDING_LEN];   /* what is wrong with the paths to the disk; "" if nothing */
+	dry_run_done_fn dry_run_done; /* of the last call to startup_monitor_dry_run() */
+};
+
+/**
+ * Check periodically whether the installed program would start. Call this at each tick.
+ *
+ * @param config_changing  true to postpone the check, because a configuration change is unfinished
+ */
+void startup_monitor_tick(struct daemon *d, bool config_changing);
+
+/**
+ * Run the installed program with -n and this daemon's configuration file, in the background. The
+ * caller may have only one such run at a time, and can cancel it with runner_cancel().
+ *
+ * @param prepare_restart  true to let the program reserve a newly configured quorum disk
+ * @param done             called from the main loop when the run has ended, unless it was canceled
+ * @return the runner's slot, or negative errno
+ */
+int startup_monitor_dry_run(struct daemon *d, bool prepare_restart, dry_run_done_fn done);
+
+#endif

@@ -1,0 +1,22 @@
+/* The command-line options of qdiskd. main.c parses them, and they never change afterwards. */
+#ifndef QD_DAEMON_OPTIONS_H
+#define QD_DAEMON_OPTIONS_H
+
+#include <stdbool.h>
+
+/** Environment variable in which a running daemon passes its disk's UUID to qdiskd -n. */
+#define CURRENT_DISK_VARIABLE "QDISKD_LEAVES"
+
+/** Command-line options, and the environment variables that act as options. */
+struct options {
+	const char *config_file; /* path of cluster.conf; NULL if only corosync.conf is used */
+	const char *output;	 /* -o: the corosync.conf to write; NULL to print it */
+	bool foreground, debug, check, quiet; /* -f, -d, -t, -Q */
+	bool check_running;		      /* -t -t: validate against the running corosync */
+	bool dry_run; /* -n: check whether a start would succeed, including the disk */
+	/* With -n, from CURRENT_DISK_VARIABLE: the UUID of the quorum disk that the running daemon uses.
+	 * NULL unless that daemon is preparing a restart with a new configuration. */
+	const char *current_uuid;
+};
+
+#endif

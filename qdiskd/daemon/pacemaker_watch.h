@@ -1,0 +1,31 @@
+/* Follow the settings and the state of the local Pacemaker, without ever waiting for it. */
+#ifndef QD_DAEMON_PACEMAKER_WATCH_H
+#define QD_DAEMON_PACEMAKER_WATCH_H
+
+#include "fence/survey.h"
+#include "fence/task.h"
+#include "status/server.h"
+
+struct daemon;
+
+/** What the daemon knows about the local Pacemaker. */
+struct pacemaker_watch {
+	struct survey survey; /* the latest one */
+	uint64_t survey_ms;   /* when it ended, or when the daemon started */
+	struct fence_helper helper;
+	bool received;			   /* the running helper has sent its survey */
+	bool outdated;			   /* something has changed since the last survey started */
+	uint64_t changed_ms;		   /* when the CIB file or the membership last changed */
+	qd_mask members;		   /* corosync's members at that time */
+	bool watching;			   /* inotify reports changes of the CIB file */
+	bool missing_logged;		   /* the lack of that watch has been logged */
+	enum status_suspension suspension; /* as last logged */
+};
+
+/** Start to watch the CIB file. Call this once, after qd_engine_init(). It may wait for a disk. */
+void pacemaker_watch_begin(struct daemon *d);
+
+/** Start a survey if one is due, and pass the settings to the engine. Call this at each tick. */
+void pacemaker_watch_tick(struct daemon *d);
+
+#endif

@@ -1,0 +1,22 @@
+/* The quorum disk that the daemon uses. startup.c opens it. */
+#ifndef QD_DAEMON_QUORUM_DISK_H
+#define QD_DAEMON_QUORUM_DISK_H
+
+#include "disk/device.h"
+#include "disk/discover.h"
+#include "disk/identity.h"
+#include "qd_format.h"
+
+/** The quorum disk, as it was opened at startup or reopened later by disk_reopen.c. */
+struct quorum_disk {
+	struct qd_device device;
+	struct qd_label label;
+	char path[QD_PATH_LEN];
+	char id[DISCOVER_ID_MAX];      /* the storage's identifier; see discover_id() */
+	struct discover_disk found;    /* result of the search at startup, before any write */
+	struct disk_identity identity; /* identity of the disk that an earlier start recorded */
+	bool duplicate_label;	       /* other disks have the same label */
+	int hold_fd; /* exclusive open that keeps tools such as mkfs off the disk; -1 if none */
+};
+
+#endif

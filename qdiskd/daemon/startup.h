@@ -1,0 +1,24 @@
+/*
+ * The first steps of startup, which load the configuration and open the quorum disk. Each step may
+ * block, reports its errors with startup_log(), and returns an exit code, which is EXIT_OK if
+ * startup may continue.
+ */
+#ifndef QD_DAEMON_STARTUP_H
+#define QD_DAEMON_STARTUP_H
+
+struct daemon;
+
+/** Read the configuration file and corosync's runtime configuration, and derive d->params. */
+int startup_load_config(struct daemon *d);
+
+/** Find and open the quorum disk, and check that it suits this cluster. Fills in d->disk. */
+int startup_open_disk(struct daemon *d);
+
+/** Record the quorum disk's identity in a local file for later starts. A failure is only logged. */
+void startup_record_disk_identity(struct daemon *d);
+
+/** Log why the quorum disk cannot be used, prefixed with its path, and return `status`. */
+__attribute__((format(printf, 3, 4))) int startup_fail(struct daemon *d, int status,
+						       const char *format, ...);
+
+#endif
