@@ -101,6 +101,19 @@ static size_t on_fence_incarnation(const struct request *q)
 	return reply(q, "ok", text);
 }
 
+/* Return true if the node that the request names, which may be this one, is writing heartbeats. */
+static bool writes_heartbeats(const struct request *q)
+{
+	const struct qd_state *s = &q->d->engine.state;
+	const struct qd_peer *m = peer_named(q);
+
+	if (m)
+		return m->up && !m->dead;
+	if (q->id != s->params.node_id)
+		return false; /* the node is not configured */
+	return !s->self.heartbeat_lapsed;
+}
+
 /* Reply with the incarnation and sequence number of a running node's last heartbeat. */
 static size_t on_fence_heartbeat(const struct request *q)
 {
@@ -109,7 +122,7 @@ static size_t on_fence_heartbeat(const struct request *q)
 	const struct qd_block *block = m ? &m->block : &s->own.block;
 	char text[64];
 
-	if (m ? !m->up || m->dead : q->id != s->params.node_id || s->self.heartbeat_lapsed)
+	if (!writes_heartbeats(q))
 		return reply(q, "unknown", "the node is not writing heartbeats");
 	(void)snprintf(text, sizeof(text), "%" PRIu64 " %" PRIu64, block->incarnation,
 		       (uint64_t)qd_block_heartbeat_seq(block));
@@ -123,8 +136,11 @@ static void request_record(const struct request *q)
 {
 	const struct qd_peer *m = peer_named(q);
 
-	if (m && incarnation_named(q) == m->block.incarnation && m->block.state != QD_STATE_NONE)
-		q->d->fencing.requested[q->id - 1] = m->block.incarnation;
+	if (!m || incarnation_named(q) != m->block.incarnation)
+		return;
+	if (m->block.state == QD_STATE_NONE)
+		return; /* the incarnation has shut down */
+	q->d->fencing.requested[q->id - 1] = m->block.incarnation;
 }
 
 /* Remember the action of the request for the node's current incarnation. */
@@ -221,8 +237,13 @@ static bool may_wait(const struct request *q, enum qd_fence_status answer)
 		return false;
 	m = &q->d->engine.state.peer[q->id - 1];
 	request_record(q);
-	return fence_awaited(&q->d->fence, q->id, daemon_now_ms()) || m->poison_pill_active ||
-	       (m->fence_wanted && m->poison_pill_wanted);
+	if (fence_awaited(&q->d->fence, q->id, daemon_now_ms()))
+		return true;
+	if (m->poison_pill_active)
+		return true;
+
+	/* Poison-pill fencing starts at the next tick. */
+	return m->fence_wanted && m->poison_pill_wanted;
 }
 
 /* Return true if the daemon cannot fence the node, although the node's methods could. */
@@ -428,6 +449,18 @@ static size_t on_fence_ack(const struct request *q)
 	return reply(q, "ok", daemon_node_name(q->d, q->id));
 }
 
+/* If the node's fence devices are recorded as failing, schedule a test. Return true if one will run. */
+static bool retest_failed_devices(const struct request *q)
+{
+	if (!q->d->fence_monitor.problem[q->id - 1][0])
+		return false;
+
+	/* The daemon tests only the devices of its peers. */
+	if (q->id == q->d->params.node_id)
+		return false;
+	return fence_monitor_test_soon(q->d, q->id);
+}
+
 /* "NODE OUTCOME PROBLEM": an administrator has tested the node's fence devices. */
 static size_t on_fence_tested(const struct request *q)
 {
@@ -441,8 +474,7 @@ static size_t on_fence_tested(const struct request *q)
 
 	/* The administrator has tested the file, which the daemon may not have loaded. A success
 	 * therefore only makes the daemon test its own configuration. */
-	if (outcome == FENCE_SUCCEEDED && q->d->fence_monitor.problem[q->id - 1][0] &&
-	    q->id != q->d->params.node_id && fence_monitor_test_soon(q->d, q->id))
+	if (outcome == FENCE_SUCCEEDED && retest_failed_devices(q))
 		return reply(q, "ok", "qdiskd repeats the test");
 	fence_monitor_record(q->d, q->id, (enum fence_outcome)outcome,
 			     problem + strspn(problem, " "));

@@ -91,6 +91,18 @@ static void request_search(struct daemon *d, bool lost)
 	l->waiting = l->helper.pid && reopen_helper_send(&l->helper, &q) == 0;
 }
 
+/* Decode the label that was read last. Return true if it is a new one with the configured name. */
+static bool relabeled_with_same_name(const struct qd_engine *e, struct qd_label *ret_label)
+{
+	if (qd_label_decode(e->label_bytes, e->slot_size, ret_label) != QD_CORRUPT_NONE)
+		return false;
+
+	/* A new daemon would not accept a disk with another name either. */
+	if (strcmp(ret_label->name, e->label.name) != 0)
+		return false;
+	return !qd_label_same_disk(ret_label, &e->label);
+}
+
 /*
  * Handle a label that changes while the daemon runs, for example because a partitioning tool has
  * overwritten it. The daemon releases the disk, so that an administrator can run mkqdisk on it.
@@ -110,8 +122,7 @@ static void follow_label(struct daemon *d, uint64_t now_ms)
 		(void)close(d->disk.hold_fd); /* it is read-only, so closing flushes nothing */
 		d->disk.hold_fd = -1;
 	}
-	if (!other || qd_label_decode(e->label_bytes, e->slot_size, &now) != QD_CORRUPT_NONE ||
-	    strcmp(now.name, e->label.name) != 0 || qd_label_same_disk(&now, &e->label))
+	if (!other || !relabeled_with_same_name(e, &now))
 		d->reopen.relabeled_ms = now_ms;
 	if (now_ms - d->reopen.relabeled_ms >= qd_cluster_vote_expiry_wait_ms(&d->engine.state)) {
 		log_line(LOG_ERR,
@@ -132,7 +143,11 @@ void disk_reopen_tick(struct daemon *d)
 		l->old_pid = 0;
 	if (l->waiting && pause_ms >= ANSWER_MS)
 		reopen_helper_stop(d);
-	if (l->waiting || l->found.found || l->old_pid || pause_ms < ASK_EVERY_MS)
+	if (l->waiting || l->found.found)
+		return; /* the previous search is not finished */
+	if (l->old_pid)
+		return; /* do not add a helper while a killed one is still stuck */
+	if (pause_ms < ASK_EVERY_MS)
 		return;
 	l->requested_ms = now_ms;
 	request_search(d, disk_is_lost(d, now_ms));

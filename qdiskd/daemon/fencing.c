@@ -86,8 +86,11 @@ void fencing_on_event(int fd, void *data)
 /* Return true if the peer's slot still holds the incarnation that was fenced. */
 static bool fenced_still(const struct qd_peer *m)
 {
-	return m->block_valid && ((m->fenced && m->fenced_incarnation == m->block.incarnation) ||
-				  m->fabric_fenced_incarnation == m->block.incarnation);
+	if (!m->block_valid)
+		return false;
+	if (m->fenced && m->fenced_incarnation == m->block.incarnation)
+		return true;
+	return m->fabric_fenced_incarnation == m->block.incarnation;
 }
 
 /* Forget Pacemaker's request once it has been met, or once a later incarnation may have started
@@ -117,6 +120,21 @@ static void fenced_watch(struct daemon *d, uint32_t id, const struct qd_peer *m,
 		d->fencing.returned |= qd_bit(id);
 }
 
+/* Return true if fenced_watch() may have something to do for this peer. */
+static bool needs_watching(const struct daemon *d, uint32_t id, const struct qd_peer *m)
+{
+	/* A fenced peer may leave the membership and come back. */
+	if (m->fenced || m->fabric_fenced_incarnation)
+		return true;
+
+	/* The incarnation that this daemon has begun to fence may be replaced. */
+	if (d->fencing.running[id - 1])
+		return true;
+
+	/* The record that the peer has left must be cleared when it has a new incarnation. */
+	return qd_has(d->fencing.left, id);
+}
+
 void fencing_track_peers(struct daemon *d, const struct qd_state *state, uint64_t wall_s)
 {
 	for_each_node (id, state->params.nodes & ~qd_bit(state->params.node_id)) {
@@ -132,8 +150,7 @@ void fencing_track_peers(struct daemon *d, const struct qd_state *state, uint64_
 					: m->heartbeat_seen ? m->last_heartbeat_ms
 							    : 0);
 		request_expire(d, id, m);
-		if (m->fenced || m->fabric_fenced_incarnation || d->fencing.running[id - 1] ||
-		    qd_has(d->fencing.left, id))
+		if (needs_watching(d, id, m))
 			fenced_watch(d, id, m, qd_has(state->cs.members, id));
 	}
 	fence_heartbeats_read_done(&d->fencing.heartbeats, wall_s);

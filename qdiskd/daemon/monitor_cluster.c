@@ -23,13 +23,16 @@
  */
 static bool should_log(struct persistent_condition *l, bool now, uint32_t limit_ms, uint64_t now_ms)
 {
-	if (!now)
+	if (!now) {
 		*l = (struct persistent_condition){ 0 };
-	else if (!l->since_ms)
-		l->since_ms = now_ms;
-	if (!now || now_ms - l->since_ms < limit_ms ||
-	    (l->logged_ms && now_ms - l->logged_ms < REPEAT_MS))
 		return false;
+	}
+	if (!l->since_ms)
+		l->since_ms = now_ms;
+	if (now_ms - l->since_ms < limit_ms)
+		return false; /* the condition may still be transient */
+	if (l->logged_ms && now_ms - l->logged_ms < REPEAT_MS)
+		return false; /* it has been logged recently */
 	l->logged_ms = now_ms;
 	return true;
 }

@@ -126,8 +126,11 @@ static bool all_is_quiet(const struct daemon *d, uint64_t now_ms)
 	for (uint32_t i = 0; i < d->snapshot.node_count; i++) {
 		const struct status_node *n = &d->snapshot.node[i];
 
-		if (fence_busy(&d->fence, n->id) ||
-		    (!n->up && now_ms - n->since_ms < d->fence_monitor.period_ms / SETTLED))
+		if (fence_busy(&d->fence, n->id))
+			return false;
+
+		/* Another node, or Pacemaker, may be about to fence a node that has just gone down. */
+		if (!n->up && now_ms - n->since_ms < d->fence_monitor.period_ms / SETTLED)
 			return false;
 	}
 	return true;
@@ -143,8 +146,9 @@ void fence_monitor_tick(struct daemon *d)
 		return;
 	}
 	for (uint32_t id = 1; id <= QD_NODE_MAX && !r->node; id++) {
-		if (qd_has(d->params.nodes, id) && id != d->params.node_id &&
-		    now_ms >= r->due_ms[id - 1])
+		if (!qd_has(d->params.nodes, id) || id == d->params.node_id)
+			continue; /* it is not a peer */
+		if (now_ms >= r->due_ms[id - 1])
 			test(d, id, now_ms);
 	}
 }

@@ -133,20 +133,38 @@ static void failures_poll(struct daemon *d, qd_mask separated)
 {
 	struct probes *p = &d->probes;
 
-	if (p->failures.running || daemon_now_ms() < p->failures_due_ms ||
-	    (p->found.results & QD_EXT_FENCING_FAILS))
+	if (p->failures.running || daemon_now_ms() < p->failures_due_ms)
+		return;
+
+	/* A failure is already known, and the result stays until the next probes start. */
+	if (p->found.results & QD_EXT_FENCING_FAILS)
 		return;
 	p->failures_due_ms = daemon_now_ms() + FAILURES_PERIOD_MS;
 	p->failures_node = qd_next(separated, p->failures_node);
 	helper_start(d, &p->failures, FENCE_TASK_PROBE_FAILURES, p->failures_node);
 }
 
+/* Return true if other nodes are separated from this partition, and this one has kept quorum. */
+static bool partition_has_won(const struct qd_state *s)
+{
+	if (!s->partition.separated)
+		return false;
+
+	/* Traffic is still stalled in the old membership, whose quorum proves nothing. */
+	if (s->cs.test_sent_ms && qd_ring_id_equal(s->partition.ring, s->cs.ring))
+		return false;
+
+	/* During the sync phase, corosync still reports the quorum of the old view. */
+	if (s->cs.syncing)
+		return false;
+	return s->cs.quorate;
+}
+
 void probes_tick(struct daemon *d)
 {
 	const struct qd_state *s = &d->engine.state;
 	const struct qd_partition *partition = &s->partition;
-	const bool stalled = s->cs.test_sent_ms && qd_ring_id_equal(partition->ring, s->cs.ring);
-	const bool has_won = partition->separated && !stalled && !s->cs.syncing && s->cs.quorate;
+	const bool has_won = partition_has_won(s);
 
 	if (!partition->nodes) {
 		probes_cancel(d);

@@ -60,8 +60,15 @@ void restart_load_state(struct daemon *d)
 	    kind <= RESTART_REEXEC)
 		d->restarted = (struct restart){ .kind = kind, .inherited = h };
 	(void)unsetenv(VARIABLE);
-	if (!d->options.check && process_is_service() && stat(STATUS_REFUSED, &st) == 0 &&
-	    time(NULL) - st.st_mtime < RECENT_S && file_read(text, sizeof(text), STATUS_REFUSED))
+
+	/* Only the starts of the service form a series of failed starts. */
+	if (d->options.check || !process_is_service())
+		return;
+
+	/* An old record belongs to a series that has ended. */
+	if (stat(STATUS_REFUSED, &st) != 0 || time(NULL) - st.st_mtime >= RECENT_S)
+		return;
+	if (file_read(text, sizeof(text), STATUS_REFUSED))
 		(void)sscanf(text, "%" SCNu64 " %" SCNu64 " %" SCNu64, &r->since_s,
 			     &r->backoff.logged_s, &r->backoff.pause_s);
 }

@@ -110,14 +110,19 @@ static void on_dry_run_done(struct daemon *d, bool starts, const char *output)
 
 	p->phase = PENDING_WAITING;
 	p->since_ms = daemon_now_ms();
-	if (!starts || (!reexec && !restart_request_parse(output, &p->request))) {
+	if (starts && reexec)
+		return; /* a re-exec needs no restart request */
+	if (!starts || !restart_request_parse(output, &p->request)) {
 		(void)reject(d, output[0] ? output : "the installed program does not start");
-	} else if (!reexec &&
-		   p->request.digest !=
-			   qd_restart_request_digest(d->disk.label.uuid, quorum_device_name(d))) {
-		p->next.kind = RESTART_COORDINATED; /* no node stops until all request the same */
-		qd_engine_set_restart_request(&d->engine, &p->request);
+		return;
 	}
+
+	/* With the same disk and the same device name, the restart concerns only this node. */
+	if (p->request.digest ==
+	    qd_restart_request_digest(d->disk.label.uuid, quorum_device_name(d)))
+		return;
+	p->next.kind = RESTART_COORDINATED; /* no node stops until all request the same */
+	qd_engine_set_restart_request(&d->engine, &p->request);
 }
 
 static bool dry_run_start(struct daemon *d)

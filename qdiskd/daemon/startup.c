@@ -37,16 +37,17 @@ static int corosync_config_load(struct daemon *d)
 {
 	char error[CS_ERROR_LEN] = "";
 	int rc = cs_config_read(COROSYNC_DEADLINE_MS, &d->cs_config, error, sizeof(error));
+	const bool unreachable = rc == -ENOTCONN || rc == -ETIMEDOUT;
 
 	if (rc == 0)
 		return EXIT_OK;
-	if (d->options.check && d->options.config_file && (rc == -ENOTCONN || rc == -ETIMEDOUT)) {
+	if (unreachable && d->options.check && d->options.config_file) {
 		startup_log(d, "%s; judging the lines to write instead", error);
 		memset(&d->cs_config, 0, sizeof(d->cs_config));
 		return EXIT_OK;
 	}
 	startup_log(d, "%s", error);
-	return rc == -ENOTCONN || rc == -ETIMEDOUT ? EXIT_COROSYNC : EXIT_CONFIG;
+	return unreachable ? EXIT_COROSYNC : EXIT_CONFIG;
 }
 
 /*
@@ -66,9 +67,12 @@ static int config_read(struct daemon *d)
 		startup_log(d, "%s", error);
 		return EXIT_CONFIG;
 	}
+	if (!file)
+		return EXIT_OK; /* corosync has already been asked */
+
 	/* If the file lists the nodes, a single -t validates the corosync.conf that would be
 	 * generated from it, so the running corosync is irrelevant. */
-	if (!file || (d->options.check && !d->options.check_running && d->config.node_count))
+	if (d->options.check && !d->options.check_running && d->config.node_count)
 		return EXIT_OK;
 	return corosync_config_load(d);
 }

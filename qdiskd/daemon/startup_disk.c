@@ -38,6 +38,18 @@ static int label_write_in_child(const struct daemon *d)
 	return -(rc == 0 ? device_flush(dev) : rc);
 }
 
+/* Read the label into `ret_probe`. Return true if it shows that d->disk.label has been written. */
+static bool label_reads_back(const struct daemon *d, struct discover_probe *ret_probe)
+{
+	if (discover_probe(d->disk.path, ret_probe) != 0 || ret_probe->error)
+		return false;
+	if (ret_probe->corruption != QD_CORRUPT_NONE)
+		return false;
+
+	/* If the reservation differs, the write was lost or another node has overwritten it. */
+	return ret_probe->label.reserved == d->disk.label.reserved;
+}
+
 int label_write(struct daemon *d)
 {
 	static struct discover_probe back; /* large */
@@ -49,9 +61,7 @@ int label_write(struct daemon *d)
 	if (rc > 0)
 		rc = -abs(child_wait(&c, DISCOVER_DEADLINE_MS));
 	child_kill(&c, 0);
-	if (rc == 0 &&
-	    (discover_probe(d->disk.path, &back) != 0 || back.error ||
-	     back.corruption != QD_CORRUPT_NONE || back.label.reserved != d->disk.label.reserved))
+	if (rc == 0 && !label_reads_back(d, &back))
 		rc = back.error ? back.error : -EIO;
 	if (rc != 0)
 		return startup_fail(d, EXIT_DEVICE, "cannot write its label: %s",
@@ -86,9 +96,10 @@ static qd_mask active_nodes(qd_mask nodes, const struct node_slots *before,
 	for_each_node (id, nodes) {
 		const struct qd_slot *slot = &now->slot[id - 1];
 
-		if (slot->block.state == QD_STATE_NONE || slot->block.state == QD_STATE_EVICTED ||
-		    (before && !qd_slot_has_new_heartbeat(&before->slot[id - 1], slot)))
+		if (slot->block.state == QD_STATE_NONE || slot->block.state == QD_STATE_EVICTED)
 			nodes &= ~qd_bit(id);
+		else if (before && !qd_slot_has_new_heartbeat(&before->slot[id - 1], slot))
+			nodes &= ~qd_bit(id); /* a node that has crashed leaves an active state */
 	}
 	return nodes;
 }

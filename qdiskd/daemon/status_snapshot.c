@@ -150,6 +150,30 @@ static void fencing_by(struct status_fencing *f, const struct daemon *d, const s
 	}
 }
 
+/* Return true if this node has failed to fence a peer and will try again. */
+static bool fencing_retry_waits(const struct daemon *d, const struct qd_state *state, uint32_t id)
+{
+	const struct qd_peer *m = &state->peer[id - 1];
+
+	if (!m->block_valid || !m->fence_attempts)
+		return false;
+
+	/* An attempt has succeeded. */
+	if (m->fenced && m->fenced_incarnation == m->block.incarnation)
+		return false;
+	if (m->fabric_fenced_incarnation == m->block.incarnation)
+		return false;
+
+	/* Without a fence method, there is nothing to retry. */
+	if (m->fence_undefined)
+		return false;
+
+	/* The master fences evicted peers, and any node fences a peer that has its outage promise. */
+	if (m->block.state == QD_STATE_EVICTED && state->role == QD_STATE_MASTER)
+		return true;
+	return qd_has(d->snapshot.outage.promised_to, id);
+}
+
 /*
  * Describe this node's running or pending fencing of a peer. Other nodes' operations are unknown.
  */
@@ -157,14 +181,9 @@ static void fencing_fill(struct status_node *row, const struct daemon *d,
 			 const struct qd_state *state)
 {
 	const struct qd_peer *m = &state->peer[row->id - 1];
-	bool done = (m->fenced && m->fenced_incarnation == m->block.incarnation) ||
-		    m->fabric_fenced_incarnation == m->block.incarnation;
-	bool waits = m->block_valid && m->fence_attempts && !done && !m->fence_undefined &&
-		     ((m->block.state == QD_STATE_EVICTED && state->role == QD_STATE_MASTER) ||
-		      qd_has(d->snapshot.outage.promised_to, row->id));
 
 	row->fencing.state = STATUS_FENCING_NONE;
-	if (!m->fencing && !waits)
+	if (!m->fencing && !fencing_retry_waits(d, state, row->id))
 		return;
 	row->fencing = (struct status_fencing){
 		.state = m->fencing ? STATUS_FENCING_RUNS : STATUS_FENCING_WAITS,

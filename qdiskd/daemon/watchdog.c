@@ -100,9 +100,17 @@ uint32_t daemon_watchdog_left_ms(const struct daemon_watchdog *watchdog)
  */
 static bool may_disarm(const struct daemon *d)
 {
-	return qd_may_disarm(&d->engine.state) ||
-	       (d->engine.state.stop.leaving && !d->params.poison_pill &&
-		access(SHUTDOWN_FILE, F_OK) == 0);
+	if (qd_may_disarm(&d->engine.state))
+		return true;
+
+	/* This is not a clean stop, so services may still be running. */
+	if (!d->engine.state.stop.leaving)
+		return false;
+
+	/* With fence="lun", the master relies on the watchdog even during a shutdown. */
+	if (d->params.poison_pill)
+		return false;
+	return access(SHUTDOWN_FILE, F_OK) == 0;
 }
 
 void daemon_watchdog_release(struct daemon *d)
