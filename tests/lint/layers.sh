@@ -5,6 +5,9 @@
 # list below, so no two directories depend on each other. A third-party library's headers may be
 # included only by the directories that list it.
 #
+# Within qdiskd/daemon, no modules may depend on each other in a cycle, whether by includes, by
+# symbols or by using each other's state. See qdiskd/README, "The modules of the daemon".
+#
 # Environment: BUILD  the build directory (default build/); must be a release build
 set -u
 shopt -s lastpipe # run a check at the end of a pipe in this shell, so that it is counted
@@ -53,6 +56,9 @@ impure_calls='^(mem(align|fd_create|frob)|str(n?dup|tok|error|signal|fry))$'
 
 # The headers of third-party libraries. Any other <header> is a system header.
 libraries='^(libaio[.]h|libdeflate[.]h|(qb|blkid|libxml|corosync|json-c|openssl)/)'
+
+# The modules of the daemon that receive only their own state, and must not see struct daemon.
+leaf_modules='clock eventlog instance_lock log_backoff process reboot_policy reply status_thread'
 
 # objects_of KIND...: print the object file of each source file in the directories of these kinds.
 objects_of() {
@@ -113,6 +119,60 @@ calls() {
 		END { for (s in wanted) if (!(s in defined) && (s !~ allowed || s ~ impure)) print s " is called" }'
 }
 
+# ---- The modules of the daemon ----
+#
+# Each of the next three functions prints one line "FILE FILE" for each dependency of the first file
+# on the second.
+
+# daemon_includes: a source file's include of daemon.h is left out. That header includes the state
+# of all modules, and daemon_state_uses finds the parts that the file really uses.
+daemon_includes() {
+	includes_of | awk '$2 == "qdiskd/daemon" && $3 ~ /^qdiskd\/daemon\// &&
+		!($1 ~ /\.c$/ && $3 == "qdiskd/daemon/daemon.h") { print $1, $3 }'
+}
+
+# daemon_symbols DIRECTORY: examine the daemon's object files, which are in DIRECTORY.
+daemon_symbols() {
+	basename -s .c qdiskd/daemon/*.c | sed "s|.*|$1/&.o|" | xargs nm -Ag | awk '
+		{ file = $1; sub(/:[^:]*$/, "", file) }
+		$(NF - 1) == "U" { wanted[file " " $NF]; next }
+		$(NF - 1) ~ /^[TRDB]$/ { owner[$NF] = file }
+		END { for (w in wanted) { split(w, f, " "); if (f[2] in owner) print f[1], owner[f[2]] } }'
+}
+
+# daemon_state_uses: a member of struct daemon belongs to the header that defines its type.
+daemon_state_uses() {
+	local type member header
+	sed -n 's/^\tstruct \([a-z_]*\) \([a-z_]*\);.*/\1 \2/p' qdiskd/daemon/daemon.h | while read -r type member; do
+		header=$(grep -l "^struct $type {" qdiskd/daemon/*.h) || continue
+		grep -lE "(\<d|\<daemon \*\)[a-z]+\))->$member\>" qdiskd/daemon/*.c | sed "s|$| $header|"
+	done
+}
+
+# cycles: read dependencies between files, and print the modules of each cycle on one line. A module
+# is a source file and the header of the same name. restart_pending.c is a part of the module reload.
+cycles() {
+	sed -E 's|[^ ]*/||g; s/\.[cho]\>//g; s/\<restart_pending\>/reload/g' | sort -u | tsort 2>&1 >/dev/null |
+		awk '/loop/ { if (line) print line; line = "cycle:"; next } { line = line " " $NF } END { if (line) print line }'
+}
+
+# leaves_with_daemon: print the leaf modules that use struct daemon.
+leaves_with_daemon() {
+	local module
+	for module in $leaf_modules; do
+		grep -HE '\<struct daemon\>|"daemon\.h"' "qdiskd/daemon/$module".[ch] 2>&1
+	done
+}
+
+# engine_writes: print each line outside the engine that assigns to a member of the engine, or that
+# declares a writable pointer to one.
+engine_writes() {
+	local member='\<engine(\.|->)([][a-z_0-9.]|->| - )+'
+	grep -rnE --include='*.[ch]' --exclude-dir=engine \
+		-e "$member( ([-+*/|&^]|<<|>>)?=( |$)|\+\+|--)" -e "(\+\+|--)[a-z_>-]*$member" \
+		-e "^\s*struct [a-z_]+ \*[a-z_]+ = &[a-z_>-]*$member" -e "\<mem(set|cpy|move)\(&?[a-z_>-]*$member" qdiskd
+}
+
 # nothing NAME: a test that passes if standard input is empty. Each input line describes a problem.
 nothing() {
 	local wrong
@@ -142,6 +202,15 @@ else
 	objects_of pure stateless | variables | nothing pure_and_stateless_folders_keep_no_variable
 fi
 
+check the_daemon_is_built test -e "$objects/qdiskd/daemon/main.o"
+{
+	daemon_includes
+	daemon_symbols "$objects/qdiskd/daemon"
+	daemon_state_uses
+} | cycles | nothing daemon_modules_form_no_cycle
+leaves_with_daemon | nothing leaf_modules_do_not_see_the_daemon
+engine_writes | nothing only_the_engine_writes_to_its_state
+
 # Prove that these checks can fail, by running them on a copy of the tree with planted violations.
 cp -r include qdiskd mkqdisk cman-shim "$toy"
 cd "$toy" || exit 99
@@ -158,4 +227,20 @@ int n = 5; void *f(void); void *f(void) { return malloc(n++); }' >impure.c
 ${CC:-cc} -c impure.c
 echo impure.o | calls | found an_allocation_is_found '^malloc is called'
 echo impure.o | variables | found a_variable_is_found '\.data'
+
+# Each of these plants a dependency of a low module on a module that uses it.
+echo '#include "reload.h"' >>qdiskd/daemon/heuristics.c
+daemon_includes | cycles | found cycle_of_includes_is_detected '^cycle:.* heuristics'
+cp -r "$objects/qdiskd/daemon" objects
+echo 'void daemon_exit(void); void daemon_now_ms(void) { daemon_exit(); }' | ${CC:-cc} -x c -c -o objects/clock.o -
+daemon_symbols objects | cycles | found cycle_of_symbols_is_detected '^cycle:.* clock'
+echo 'd->pending.phase;' >>qdiskd/daemon/monitor_startup.c
+{
+	daemon_symbols "$objects/qdiskd/daemon"
+	daemon_state_uses
+} | cycles | found cycle_through_state_is_detected '^cycle:.* monitor_startup'
+echo '#include "daemon.h"' >>qdiskd/daemon/process.c
+leaves_with_daemon | found leaf_module_that_sees_the_daemon_is_detected '^qdiskd/daemon/process.c'
+echo 'd->engine.state.peer[id - 1].dead = true;' >>qdiskd/daemon/control.c
+engine_writes | found write_to_the_engine_is_detected '^qdiskd/daemon/control.c'
 tap_done
