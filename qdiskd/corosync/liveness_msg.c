@@ -14,20 +14,17 @@
  *       24  u64    message number
  *       32  u64    mask of the nodes whose liveness the sender acknowledges
  *       40  u64[]  for each of those nodes, by ascending ID, the last message number received
- *
- * In version 1, the mask listed all nodes from which a message was received, and acknowledged none.
  */
 #include "liveness_msg.h"
 
 #include <endian.h>
 #include <string.h>
 
-#define MESSAGE_MAGIC	  0x51444C57u /* "QDLW" */
-#define MESSAGE_VERSION	  2u
-#define MESSAGE_VERSION_1 1u
-#define FLAG_DISK_FAILED  1u
-#define FLAG_PROMISE	  2u
-#define HEADER_BYTES	  40u
+#define MESSAGE_MAGIC	 0x51444C57u /* "QDLW" */
+#define MESSAGE_VERSION	 2u
+#define FLAG_DISK_FAILED 1u
+#define FLAG_PROMISE	 2u
+#define HEADER_BYTES	 40u
 
 void liveness_msg_begin(struct liveness_msg *w, uint64_t random)
 {
@@ -126,7 +123,7 @@ static bool is_valid(const struct liveness_msg *w, uint32_t from, const uint8_t 
 					 .seq = size < HEADER_BYTES ? 0 : get64(bytes + 16) };
 
 	return size >= HEADER_BYTES && get32(bytes) == MESSAGE_MAGIC && qd_bit(from) &&
-	       (version(bytes) == MESSAGE_VERSION || version(bytes) == MESSAGE_VERSION_1) &&
+	       version(bytes) == MESSAGE_VERSION &&
 	       !(get32(bytes + 4) & 0xFFFFu & ~(FLAG_DISK_FAILED | FLAG_PROMISE)) &&
 	       get32(bytes + 8) == from && ring.seq && qd_ring_id_equal(ring, w->ring) &&
 	       get64(bytes + 24) != 0 &&
@@ -151,7 +148,7 @@ static uint64_t acked_number(const struct liveness_msg *w, const uint8_t *bytes)
 {
 	qd_mask acked = get64(bytes + 32), self = qd_bit(w->node_id);
 
-	if (!(acked & self) || version(bytes) == MESSAGE_VERSION_1)
+	if (!(acked & self))
 		return 0;
 	return get64(bytes + HEADER_BYTES + 8u * (size_t)__builtin_popcountll(acked & (self - 1)));
 }

@@ -208,18 +208,9 @@ TEST(liveness_msg_has_the_expected_wire_format, three)
 	assert_memory_equal(bytes, wanted, sizeof(wanted));
 }
 
-/* In version 1 the mask listed every node that had sent a message, so it is not an ack. */
-TEST(liveness_msg_of_version_1_reports_disk_failure_but_no_acks, three)
-{
-	const struct qd_liveness_msg msg = { .disk_failed = true, .acked = qd_bit(1) };
-
-	broadcast(1, &disk_failed, NOW);
-	put(2, &msg, NOW + 10);
-	bytes[5] = 1;
-	assert_true(liveness_msg_receive(&node[1], 2, bytes, size, 0));
-	assert_int_equal(disk_failures_seen_by(1), qd_bit(2));
-	assert_int_equal(node[1].liveness_acked_ms, 0);
-}
+CASE(liveness_msg_of_another_version_is_ignored, three, put(2, &disk_failed, NOW), bytes[5] = 1,
+     assert_false(liveness_msg_receive(&node[1], 2, bytes, size, 0)), bytes[5] = 3,
+     assert_false(liveness_msg_receive(&node[1], 2, bytes, size, 0)))
 
 TEST(liveness_msg_of_the_wrong_length_is_ignored, three)
 {
