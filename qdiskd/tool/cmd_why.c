@@ -189,8 +189,7 @@ static int timeline_show(const struct tool_area *area, const struct why *why, ui
 		rc = why->what == WHY_LAST ? last_show(&timeline, why, id, &screen)
 					   : tool_events_show(&timeline, why->since_s, &screen);
 		if (rc != TOOL_OK && why->what == WHY_EVENTS)
-			(void)fprintf(stderr, "qdisk-tool: nothing has happened%s\n",
-				      why->since_s ? " since then" : "");
+			(void)fputs("qdisk-tool: nothing has happened since then\n", stderr);
 		(void)fflush(stdout);
 		timeline_print_limitations(&timeline, area, "qdisk-tool: ", stderr);
 	}
@@ -200,19 +199,18 @@ static int timeline_show(const struct tool_area *area, const struct why *why, ui
 
 /* ---- The command ---- */
 
-/* Choose the form of output. The commands history, events and report of 0.1.0 still work. */
+/* Choose the form of output. */
 static struct why why_of(const struct options *o)
 {
-	const char *name = o->command->name;
 	struct why w = { .what = WHY_LAST, .node = o->node, .now_s = (uint64_t)time(NULL) };
 
-	if (o->since || strcmp(name, "events") == 0)
+	if (o->since)
 		w.what = WHY_EVENTS;
-	if (o->html || strcmp(name, "report") == 0) {
+	if (o->html) {
 		w.what = WHY_PAGE;
 		w.since_s = w.now_s - REPORT_PERIOD_S;
 	}
-	if (o->verbose || strcmp(name, "history") == 0)
+	if (o->verbose)
 		w.what = WHY_CYCLES;
 	return w;
 }

@@ -1,6 +1,7 @@
 #!/bin/bash
 # report.sh FOLDER FAULT [SECONDS [NODES]]: inject one fault into a real cluster, and save the
-# output of `qdisk-tool report` and `events` in FOLDER, to test whether a reader can diagnose it.
+# output of `qdisk-tool why --html` and `--since` in FOLDER, to test whether a reader can
+# diagnose it.
 #
 # FAULT is one of the following, any other from tests/lib/rig/faults.sh, or "random":
 #	power 2		cut its power			cable 2		disconnect its network
@@ -38,8 +39,8 @@ fault_stops() {
 
 # tell_all NODE: save the node's events and report, the disk image and the actual faults in $folder.
 tell_all() {
-	node_exec "$1" "$RIG_BUILD/qdisk-tool" events > "$folder/events.txt" 2>&1
-	node_exec "$1" "$RIG_BUILD/qdisk-tool" report > "$folder/report.html"
+	node_exec "$1" "$RIG_BUILD/qdisk-tool" why --since 1d > "$folder/events.txt" 2>&1
+	node_exec "$1" "$RIG_BUILD/qdisk-tool" why --html > "$folder/report.html"
 	cp "$RIG_LUN" "$folder/lun.img"
 	grep -E 'fault|power|cable|lun|split|death' "$RIG_ST/events" > "$folder/solution.txt"
 }

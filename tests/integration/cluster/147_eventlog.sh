@@ -8,8 +8,8 @@ cluster_enter "$@"
 DIARY=$((1024 * 1024)) # offset of the event log on the disk
 EACH=65536 # bytes per node
 
-# events NODE [OPTION...]: run "qdisk-tool events" on the node.
-events() { node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" events "${@:2}"; }
+# events NODE [OPTION...]: list all events on the node. An OPTION --since overrides the first.
+events() { node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" why --since 30d "${@:2}"; }
 # tells NODE PATTERN: list the events on the node, and succeed if a line matches.
 tells() { events "$1" 2> /dev/null > "$RIG_ST/events.told"; grep -qE -- "$2" "$RIG_ST/events.told"; }
 # line PATTERN: print the number of the first matching line in the last listing.
