@@ -72,18 +72,12 @@ json_object *reply_parse(const char *text)
 {
 	json_object *r = json_tokener_parse(text);
 
-	if (reply_number(r, "version") != 1 || !reply_get(r, "corosync")) {
+	if (reply_number(r, "version") != 1 || !reply_get(r, "corosync") ||
+	    !json_object_is_type(reply_get(r, "problems"), json_type_array)) {
 		(void)json_object_put(r);
 		return NULL;
 	}
-	if (!json_object_is_type(reply_get(r, "problems"), json_type_array)) {
-		(void)json_object_object_add(r, "problems", json_object_new_array());
-		(void)json_object_object_add(r, "verdict",
-					     json_object_new_string("cannot be judged here."));
-		problem_add(
-			r, "old-program", "qdisk-tool restart, one node after the other",
-			"the qdiskd that runs is an older one, which does not say what is wrong");
-	} else if (!reply_number(r, "maintenance_s")) {
+	if (!reply_number(r, "maintenance_s")) {
 		shared_memory_check(r);
 		files_check(r);
 	}

@@ -1,6 +1,6 @@
 /*
  * Access to qdiskd's JSON status reply; see qdisk-tool(8), "JSON". A missing value reads as 0, ""
- * or false, so that the tools also work with an older daemon. All accessors accept a NULL object.
+ * or false. All accessors accept a NULL object.
  */
 #ifndef QD_CLIENT_STATUS_REPLY_H
 #define QD_CLIENT_STATUS_REPLY_H

@@ -32,16 +32,10 @@ static int ask(int fd, const struct sockaddr_un *address, const char *request, c
 	return n == 0 ? -EPIPE : (int)n;
 }
 
-/* Root uses the control socket, which no other user can reach or delay. Only a daemon of an earlier
- * version has a status socket without one: qdiskd creates the control socket first and removes it
- * last. */
+/* Root uses the control socket, which no other user can reach or delay. */
 static const char *socket_for_caller(const char *path)
 {
-	if (geteuid() != 0 || strcmp(path, STATUS_SOCKET) != 0)
-		return path;
-	if (access(STATUS_SOCKET, F_OK) == 0 && access(CONTROL_SOCKET, F_OK) != 0)
-		return path;
-	return CONTROL_SOCKET;
+	return geteuid() == 0 && strcmp(path, STATUS_SOCKET) == 0 ? CONTROL_SOCKET : path;
 }
 
 int tool_ask(const char *path, const char *request, unsigned timeout_ms, char *ret_reply,

@@ -125,13 +125,11 @@ int cmd_reload(const struct options *o)
 		return TOOL_OK;
 	if (begins(reply, "waits "))
 		return print_message(stdout, "reload", reply, TOOL_OK);
-	return print_message(
-		stderr, "reload",
-		begins(reply, "{")
-			? "the daemon that runs is older; send it SIGHUP, and see its log"
-		: begins(reply, "runs") ? "the configuration is still being read; see the log"
-					: reply,
-		TOOL_NO);
+	return print_message(stderr, "reload",
+			     begins(reply, "runs")
+				     ? "the configuration is still being read; see the log"
+				     : reply,
+			     TOOL_NO);
 }
 
 /* ---- restart ---- */
@@ -139,14 +137,8 @@ int cmd_reload(const struct options *o)
 int cmd_reexec(const struct options *o)
 {
 	char reply[REPLY_MAX];
-	int r = 0, code = ask(o->socket, "restart-wait", reply); /* only queries */
+	int r = 0, code = ask(o->socket, "restart-wait", reply); /* does qdiskd answer? */
 
-	if (code == TOOL_OK && begins(reply, "{"))
-		return print_message(
-			stderr, "restart",
-			"the daemon that runs is older than 0.2.0; stop and start it, on one "
-			"node after the other",
-			TOOL_NO);
 	if (code == TOOL_OK)
 		code = cmd_reload(o); /* the new program starts with the active configuration */
 	if (code == TOOL_OK)

@@ -127,14 +127,13 @@ static void print_vote(FILE *out, json_object *r)
 {
 	static const char *const states[] = { "cast", "stands", "held", "withdrawn" };
 	json_object *losses = reply_get(r, "if_lost");
-	const char *reason = reply_string(r, "vote.reason"); /* an older daemon sends none */
 
 	print_header(out, "vote", "What this node does with the quorum disk's votes.");
 	for (size_t i = 0; i < sizeof(states) / sizeof(states[0]); i++)
 		series(out, "vote", strcmp(reply_string(r, "vote.state"), states[i]) == 0, "state",
 		       states[i]);
 	print_header(out, "vote_reason", "Why.");
-	series(out, "vote_reason", 1, "reason", *reason ? reason : "unknown");
+	series(out, "vote_reason", 1, "reason", reply_string(r, "vote.reason"));
 	print_header(out, "survives", "Whether the services would run after this loss.");
 	for (size_t i = 0; i < reply_count(losses); i++) {
 		json_object *loss = json_object_array_get_idx(losses, i);

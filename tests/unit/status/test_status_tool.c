@@ -1,5 +1,6 @@
 /* Tests of qdiskd/tool/cmd_status.c: how qdisk-tool queries the daemon and displays its replies. */
 #include "status_fixture.h"
+#include "client/status_reply.h"
 #include "status/client.h"
 #include "tool/cmd_status.h"
 
@@ -105,25 +106,15 @@ TEST(tool_does_not_predict_survival_if_the_daemon_could_not_restart, setup)
 	assert_shows("qdiskd would not start again on this node: label 'rig' is on 2 devices\n");
 }
 
-/* After an upgrade the old daemon may still be running, and its reply lacks these two keys. */
-TEST(tool_reports_that_an_older_daemon_gives_no_verdict, setup)
+TEST(reply_without_a_list_of_problems_is_rejected, setup)
 {
-	char *text, *at;
-	int code;
+	char *at;
 
 	(void)status_json(&snapshot, NOW_MS, reply, sizeof(reply));
-	for (const char *const *name = (const char *const[]){ "\"problems\"", "\"verdict\"", NULL };
-	     *name; name++) {
-		at = strstr(reply, *name);
-		assert_non_null(at);
-		at[1] = 'x';
-	}
-	text = shown(reply, &code);
-	assert_int_equal(code, TOOL_OK);
-	assert_memory_equal(
-		text,
-		"Cluster rig cannot be judged here.\n  ! the qdiskd that runs is an older one", 75);
-	free(text);
+	at = strstr(reply, "\"problems\"");
+	assert_non_null(at);
+	at[1] = 'x';
+	assert_null(reply_parse(reply));
 }
 
 static int code_of(void)
