@@ -27,7 +27,7 @@
 #include "startup_log.h"
 #include "system/file.h"
 
-/* Its format must stay compatible between versions. Older versions pass only five numbers. */
+/* Its format must stay compatible between versions. */
 #define VARIABLE    "QDISKD_HERITAGE"
 #define TRY_EVERY_S 5u
 #define RECENT_S    60 /* an older record of failed starts is ignored */
@@ -49,14 +49,14 @@ void restart_load_state(struct daemon *d)
 {
 	struct refused_start *r = &d->refused_start;
 	struct qd_reexec_state h = { 0 };
-	unsigned kind = RESTART_REEXEC;
+	unsigned kind = RESTART_NONE;
 	const char *given = getenv(VARIABLE);
 	char text[128];
 	struct stat st;
 
 	if (given &&
 	    sscanf(given, "%" SCNx64 " %u %" SCNu64 " %" SCNu64 " %" SCNu64 " %u", &h.incarnation,
-		   &h.ring.node_id, &h.ring.seq, &h.cast_ms, &h.sole_master_until_ms, &kind) >= 5 &&
+		   &h.ring.node_id, &h.ring.seq, &h.cast_ms, &h.sole_master_until_ms, &kind) == 6 &&
 	    kind <= RESTART_REEXEC)
 		d->restarted = (struct restart){ .kind = kind, .inherited = h };
 	(void)unsetenv(VARIABLE);
