@@ -70,9 +70,9 @@ static int config_read(struct daemon *d)
 	if (!file)
 		return EXIT_OK; /* corosync has already been asked */
 
-	/* If the file lists the nodes, a single -t validates the corosync.conf that would be
+	/* If the file lists the nodes, -t validates the corosync.conf that would be
 	 * generated from it, so the running corosync is irrelevant. */
-	if (d->options.check && !d->options.check_running && d->config.node_count)
+	if (d->options.check && d->config.node_count)
 		return EXIT_OK;
 	return corosync_config_load(d);
 }

@@ -45,7 +45,8 @@ good_values_are_checked_and_shown() {
 # If cluster.conf exists, it takes precedence. qdiskd reports that it ignores the qdisk section.
 cluster_conf_takes_precedence_over_qdisk_section() {
 	conf_cluster > "$RIG_ST/n1/cluster.conf"
-	node_exec 1 "$RIG_BUILD/qdiskd" -t -t > "$RIG_ST/shown" 2>&1
+	node_exec 1 "$RIG_BUILD/qdiskd" -t > "$RIG_ST/shown" 2>&1
+	node_exec 1 "$RIG_BUILD/qdiskd" -n >> "$RIG_ST/shown" 2>&1
 	rm "$RIG_ST/n1/cluster.conf"
 	grep -qx '# /etc/cluster/cluster.conf: valid' "$RIG_ST/shown"
 	grep -qx 'qdiskd: corosync.conf: quorum.device.qdisk is not used: /etc/cluster/cluster.conf is' "$RIG_ST/shown"
@@ -57,7 +58,7 @@ cluster_starts_from_corosync_conf_alone() {
 	status_is 1 '"\(.score)/\(.score_max)"' 1/1
 }
 
-# The check must use the timings in the disk label and corosync's runtime configuration.
+# The check must use corosync's runtime configuration.
 check_of_the_running_cluster_finds_no_error() {
 	node_exec 1 timeout 20 "$RIG_BUILD/qdisk-tool" check --json > "$RIG_ST/check.json"
 	[ "$(jq -r '"\(.ok) \(.corosync) \(.file) \(.timings.interval_ms) \(.votes)"' "$RIG_ST/check.json")" = \
