@@ -396,7 +396,7 @@ static void resolve_policy(struct resolver *l)
 			l, "fence",
 			"lun needs a watchdog on every node, which resets one that cannot "
 			"read its poison pill; add watchdog=\"/dev/watchdog\", or another of "
-			"auto, agents, kill, none");
+			"auto, agents, none");
 	if (p->poison_pill && l->facts->virtual_machine && !or_default(c->watchdog_outside, 0))
 		finding_attribute_error(
 			l, "fence",
