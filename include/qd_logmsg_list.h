@@ -40,11 +40,6 @@ LOGMSG(PROBING, NOTICE, NULL,
 LOGMSG(BETTER_PARTITION, WARNING, NULL,
        "stepping down as master in favor of node %N, whose partition %C")
 LOGMSG(NODE_UP, INFO, "node-back", "Node %N is UP")
-/* The peer's older daemon fences any node that writes no heartbeat for `a` milliseconds, even if
- * that node is alive. */
-LOGMSG(NODE_OLDER, WARNING, NULL,
-       "node %N runs an older version of qdiskd, which has a node fenced that is silent on "
-       "the LUN for %A ms: upgrade it")
 LOGMSG(NODE_DOWN, INFO, NULL, "Node %N DOWN")
 LOGMSG(NODE_SHUTDOWN, INFO, NULL, "Node %N shutdown")
 LOGMSG(NODE_MISSED, DEBUG, NULL, "Node %N missed an update (%A/%B)")

@@ -491,13 +491,13 @@ uint32_t qd_maintenance_s(const struct qd_state *state, uint64_t now_ms);
 bool qd_fencing_suspended(const struct qd_state *state, uint64_t now_ms);
 
 /**
- * Return true if the block's state is active (initializing, running or master) and its writer is
- * too old to advertise an eviction_timeout. CMAN's qdiskd is such a daemon.
+ * Return true if the block's state is active (initializing, running or master) and the block has no
+ * extension, which means that CMAN's qdiskd wrote it.
  */
-bool qd_block_from_older_daemon(const struct qd_block *b);
+bool qd_block_from_running_cman(const struct qd_block *b);
 
-/** Return true if a peer that runs such an older daemon is currently writing heartbeats. */
-bool qd_older_daemon_is_running(const struct qd_state *state);
+/** Return true if a peer that runs CMAN's qdiskd is currently writing heartbeats. */
+bool qd_cman_peer_is_running(const struct qd_state *state);
 
 /**
  * Get the timeout that the watchdog must have now, in milliseconds. After a reload, a longer

@@ -459,8 +459,8 @@ int stack_get_version(struct cman_stack *s, uint64_t *ret_version);
 
 /**
  * The two keys for the configuration version. cman_tool writes the first, which corosync ignores.
- * The second is corosync's own, and occurs in files from other tools or an earlier cman_tool. The
- * higher value applies, because corosync keeps the first key in cmap after it has left the file.
+ * The second is corosync's own, and occurs in files from other tools. The higher value applies,
+ * because corosync keeps the first key in cmap after it has left the file.
  */
 #define CMAN_KEY_VERSION	  "libcman.config_version"
 #define CMAN_KEY_VERSION_COROSYNC "totem.config_version"

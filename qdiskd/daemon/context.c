@@ -19,16 +19,12 @@ const char *quorum_device_name(const struct daemon *d)
 }
 
 /*
- * A peer that does not advertise its timings applies its own timeouts to all nodes, so this node
- * must adapt to them. They are taken from the label. If the label has none, the timings in effect
- * are assumed.
+ * A peer that does not advertise its timings runs CMAN's qdiskd, which applies its own timeouts to
+ * all nodes. While such a peer is running, this node therefore keeps the timings that are in effect.
  */
 unsigned daemon_params(struct daemon *d, const struct qd_config *config, struct qd_params *ret)
 {
-	d->cs_config.older_timings = (struct qd_timings){ 0 };
-	if (d->peer_without_timings)
-		d->cs_config.older_timings = d->disk.label.timings.interval_ms
-						     ? d->disk.label.timings
-						     : d->params.timings;
+	d->cs_config.frozen_timings =
+		d->peer_without_timings ? d->params.timings : (struct qd_timings){ 0 };
 	return qd_params_resolve(config, &d->cs_config, ret, &d->findings);
 }

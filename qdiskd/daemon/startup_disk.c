@@ -76,12 +76,8 @@ int label_write(struct daemon *d)
 
 static void check_peers_without_timings(struct daemon *d, const struct node_slots *now)
 {
-	struct qd_params params;
-
 	for_each_node (id, ~qd_bit(d->params.node_id))
-		d->peer_without_timings |= qd_block_from_older_daemon(&now->slot[id - 1].block);
-	if (d->peer_without_timings && daemon_params(d, &d->config, &params) == 0)
-		d->params = params;
+		d->peer_without_timings |= qd_block_from_running_cman(&now->slot[id - 1].block);
 }
 
 /* ---- Duplicate node IDs and unconfigured nodes ---- */

@@ -10,8 +10,8 @@ struct daemon;
 
 /**
  * Refuse to start if another machine writes heartbeats with this node's ID, or with an ID that is
- * not configured here. Watching the slots can take several intervals. This step also updates
- * d->params if a peer does not advertise its timings.
+ * not configured here. Watching the slots can take several intervals. This step also sets
+ * d->peer_without_timings if a CMAN node is running.
  */
 int startup_check_duplicate_id(struct daemon *d);
 

@@ -71,7 +71,7 @@ static bool slot_is_ours(const struct tester *t)
 
 /*
  * Return true if the disk has been relabeled. Only the identity is compared, because a starting
- * daemon also updates the label, with its timings.
+ * daemon also updates the label, with the cluster's name.
  */
 static bool label_replaced(const struct tester *t)
 {

@@ -8,8 +8,7 @@
 static bool label_same(const struct qd_label *a, const struct qd_label *b)
 {
 	return a->created_s == b->created_s && strcmp(a->name, b->name) == 0 &&
-	       a->has_ext == b->has_ext && memcmp(a->uuid, b->uuid, QD_UUID_LEN) == 0 &&
-	       memcmp(&a->timings, &b->timings, sizeof(a->timings)) == 0;
+	       a->has_ext == b->has_ext && memcmp(a->uuid, b->uuid, QD_UUID_LEN) == 0;
 }
 
 /* Check that the disk still has the label with which the daemon started. A label that matched last

@@ -47,11 +47,6 @@ static enum qd_corrupt label_check(const struct qd_disk_envelope *e, const struc
 	return QD_CORRUPT_NONE;
 }
 
-#define TIMINGS(FIELD)           \
-	FIELD(be32, interval_ms) \
-	FIELD(be32, tko) FIELD(be32, tko_up) FIELD(be32, upgrade_wait) FIELD(be32, master_wait)
-QD_FIELDS(timings, struct qd_disk_label_ext, struct qd_timings, TIMINGS)
-
 /* Decode the label's extension record into `ret`, whose extension members must be 0 on entry. If a
  * value is invalid, return false and leave `ret` unchanged. */
 static bool label_ext_get(const struct qd_disk_label_ext *d, struct qd_label *ret)
@@ -64,7 +59,6 @@ static bool label_ext_get(const struct qd_disk_label_ext *d, struct qd_label *re
 	memcpy(label.uuid, d->uuid, sizeof(label.uuid));
 	qd_get_text(label.cluster, d->cluster, sizeof(label.cluster));
 	label.capacity = qd_get_be32(d->capacity);
-	timings_get(d, &label.timings);
 	label.reserved = qd_get_be32(d->reserved) == 1;
 	memcpy(label.replaces, d->replaces, sizeof(label.replaces));
 	if (!label_ext_valid(&label))
@@ -101,7 +95,6 @@ static void label_ext_put(struct qd_disk_label_ext *d, const struct qd_label *la
 	memcpy(d->uuid, label->uuid, sizeof(d->uuid));
 	qd_put_text(d->cluster, label->cluster, sizeof(d->cluster));
 	qd_put_be32(&d->capacity, label->capacity);
-	timings_put(d, &label->timings);
 	qd_put_be32(&d->reserved, label->reserved);
 	memcpy(d->replaces, label->replaces, sizeof(d->replaces));
 }

@@ -424,10 +424,10 @@ unsigned qd_params_resolve(const struct qd_config *config, const struct qd_cs_co
 	findings->errors = 0;
 	resolve_nodes(&l);
 	resolve_totem(&l);
-	ret_params->timings = cs_config->older_timings.interval_ms
-				      ? cs_config->older_timings
+	ret_params->timings = cs_config->frozen_timings.interval_ms
+				      ? cs_config->frozen_timings
 				      : resolve_timings(config, ret_params->token_ms);
-	if (!cs_config->older_timings.interval_ms && !timings_are_explicit(config) &&
+	if (!cs_config->frozen_timings.interval_ms && !timings_are_explicit(config) &&
 	    cs_config->known && strcmp(cs_config->model, "qdisk") == 0)
 		timings_fit_device(&ret_params->timings, cs_config);
 	check_timings(&l);

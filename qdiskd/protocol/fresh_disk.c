@@ -9,16 +9,12 @@
 
 /* Return true if the block proves that the cluster already uses this disk.
  *
- * A current daemon sets QD_EXT_IN_USE. Older daemons, which advertise no eviction_timeout, do not
- * know that flag, so their voting mark counts instead. The voting mark of a current daemon does
- * not, because it may be set at startup without a vote. A block without an extension, as CMAN
- * writes it, is proof too, but only after more than one read, because a torn block looks the same.
- */
+ * QD_EXT_IN_USE is proof. A voting mark is not, because it may be set at startup without a vote. A
+ * block without an extension, as CMAN writes it, is proof too, but only after more than one read,
+ * because a torn block looks the same. */
 static bool shows_use(const struct qd_block *b, const struct qd_peer *m)
 {
-	const uint32_t signs = QD_EXT_IN_USE | (b->ext.eviction_timeout_ms ? 0u : QD_EXT_VOTING);
-
-	return b->has_ext ? (b->ext.flags & signs) != 0
+	return b->has_ext ? (b->ext.flags & QD_EXT_IN_USE) != 0
 			  : m->readable && (m->missed || m->heartbeat_seen);
 }
 

@@ -224,7 +224,7 @@ static void own_ext(struct qd_state *s, const struct qd_input *in, struct qd_sta
 				? 1000 * qd_watchdog_timeout_s(&s->params)
 				: in->watchdog_ms,
 		.fence_victim = s->fenced.victim,
-		/* Older versions reject a block that contains an unknown result. */
+		/* The disk format has no value for fabric fencing. */
 		.fence_result =
 			s->fenced.result == QD_FENCE_FABRIC ? QD_FENCE_SUCCESS : s->fenced.result,
 		.fence_wall_s = s->fenced.wall_s,

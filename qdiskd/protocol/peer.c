@@ -242,9 +242,6 @@ static void peer_check_timeout(struct qd_state *s, uint32_t id, const struct qd_
 		m->up = true;
 		s->joined_ms = in->now_ms;
 		logmsg_add(out, QD_LOGMSG_NODE_UP, id, 0, 0);
-		if (m->block.has_ext && !(m->block.ext.flags & QD_EXT_HONORS_LEASE))
-			logmsg_add(out, QD_LOGMSG_NODE_OLDER, id,
-				   (uint64_t)m->block.ext.interval_ms * m->block.ext.tko, 0);
 	}
 }
 

@@ -99,14 +99,11 @@ struct promise advertised_timings(const struct qd_peer *m, const struct qd_param
 		   ext->tko <= 1000) {
 		timings.interval_ms = ext->interval_ms;
 		timings.heartbeat_timeout_ms = (uint64_t)ext->tko * ext->interval_ms;
-		if (ext->eviction_timeout_ms)
-			timings.eviction_timeout_ms = ext->eviction_timeout_ms;
-		else if (timings.eviction_timeout_ms >=
-			 qd_heartbeat_timeout_ms(
-				 &p->timings)) /* an older daemon, and explicit timings */
-			timings.eviction_timeout_ms =
-				larger(timings.eviction_timeout_ms,
-				       (uint32_t)timings.heartbeat_timeout_ms);
+		/* No daemon advertises 0. Do not let such a damaged value shorten the wait. */
+		timings.eviction_timeout_ms =
+			ext->eviction_timeout_ms ? ext->eviction_timeout_ms
+						 : larger(p->eviction_timeout_ms,
+							  (uint32_t)timings.heartbeat_timeout_ms);
 		if (ext->vote_lifetime_ms && ext->vote_lifetime_ms <= VOTE_LIFETIME_MS_MAX)
 			timings.vote_lifetime_ms = ext->vote_lifetime_ms;
 	}
@@ -141,19 +138,19 @@ uint64_t qd_cluster_vote_expiry_wait_ms(const struct qd_state *s)
 	return vote_expiry_wait_ms(s, NULL);
 }
 
-/* ---- Older daemons ---- */
+/* ---- CMAN nodes, which advertise no timings ---- */
 
-bool qd_block_from_older_daemon(const struct qd_block *b)
+bool qd_block_from_running_cman(const struct qd_block *b)
 {
-	return state_is_active(b->state) && !b->ext.eviction_timeout_ms;
+	return state_is_active(b->state) && !b->has_ext;
 }
 
-bool qd_older_daemon_is_running(const struct qd_state *s)
+bool qd_cman_peer_is_running(const struct qd_state *s)
 {
 	for_each_node (id, peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
 
-		if (m->heartbeat_seen && !m->timed_out && qd_block_from_older_daemon(&m->block))
+		if (m->heartbeat_seen && !m->timed_out && qd_block_from_running_cman(&m->block))
 			return true;
 	}
 	return false;

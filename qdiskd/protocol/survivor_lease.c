@@ -11,7 +11,7 @@
 #include "internal.h"
 
 /* Return true if the peer is neither a member nor active on the disk, and its daemon would honor
- * a lease if it started again. */
+ * a lease if it started again. CMAN's qdiskd would not. */
 static bool is_off(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);

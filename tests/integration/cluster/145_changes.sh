@@ -65,7 +65,7 @@ rejected_reload_fails_and_reports_the_reason() {
 	agree 1 2 3
 }
 
-# cluster.conf still has the old token timeout, and the disk label has the timings derived from it.
+# cluster.conf still has the old token timeout.
 longer_token_causes_no_disruption() { causes_no_disruption token_grows; }
 token_grows() {
 	edit_all 's/^\ttoken: .*/\ttoken: 5000/'

@@ -77,7 +77,7 @@ node_with_the_old_version_comes_back() {
 	said 0 "6.2.0 config 2" ""
 	unharmed 1 "$since"
 }
-# Versions before 0.2.0 stored the configuration version in totem.config_version, which corosync
+# Other tools store the configuration version in totem.config_version, which corosync
 # compares between nodes.
 totem_config_version_is_used_until_file_is_regenerated() {
 	local n since

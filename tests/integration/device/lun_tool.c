@@ -49,10 +49,8 @@ static void print_label(const struct qd_device *device)
 		printf("label: %s\n", qd_corrupt_text(reason));
 		return;
 	}
-	printf("label: name=%s host=%s created=%" PRIu64
-	       " sector=%u ext=%d capacity=%u interval=%u\n",
-	       l.name, l.host, l.created_s, l.sector_size, l.has_ext, qd_label_capacity(&l),
-	       l.timings.interval_ms);
+	printf("label: name=%s host=%s created=%" PRIu64 " sector=%u ext=%d capacity=%u\n", l.name,
+	       l.host, l.created_s, l.sector_size, l.has_ext, qd_label_capacity(&l));
 }
 
 static void print_block(uint32_t id, const uint8_t *slot, size_t size)

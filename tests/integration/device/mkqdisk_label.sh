@@ -17,7 +17,7 @@ fresh() {	# LABEL SECTOR CAPACITY
 	local got want i
 	"$LUN_TOOL" decode "$dev" > "$tmp/decoded" || return 1
 	got=$(sed -e 's/created=[0-9]*/created=T/' -e 's/ts=[0-9]*/ts=T/' "$tmp/decoded")
-	want="label: name=$1 host=$(uname -n) created=T sector=$2 ext=1 capacity=$3 interval=0"
+	want="label: name=$1 host=$(uname -n) created=T sector=$2 ext=1 capacity=$3"
 	for ((i = 1; i <= $3; i++)); do
 		want="$want
 node $i: upd=0 ts=T state=None fl=0 score=0/0 ca=0 lc=0 inc=0000000000000000 msg=0 seq=0 arg=0 mask=0 mm=0 ext=0 beat=0"

@@ -9,8 +9,7 @@ void xp_disk_init(struct xp_run *r)
 	struct qd_label label = { .created_s = 1,
 				  .sector_size = XP_SECTOR,
 				  .has_ext = true,
-				  .capacity = QD_NODE_MAX_CMAN,
-				  .timings = r->params[0].timings };
+				  .capacity = QD_NODE_MAX_CMAN };
 
 	memcpy(label.name, "explored", sizeof("explored"));
 	memset(r->image, 0, sizeof(r->image));

@@ -224,7 +224,6 @@ SCENARIO(heartbeats_hidden_by_an_outage_do_not_disprove_successful_fencing)
 	       "the agent is said to have lied");
 }
 
-/* Node 2 behaves like an older qdiskd without outage mode. */
 SCENARIO(no_outage_promise_is_sent_when_one_node_disables_outage_mode)
 {
 	cluster_runs(w, 2);
@@ -234,7 +233,7 @@ SCENARIO(no_outage_promise_is_sent_when_one_node_disables_outage_mode)
 	disk_is_with(w, 0);
 	sim_stage_pass(w, 20 * SECOND);
 	EXPECT(!w->node[0].cs_thread.liveness.promise && sim_all_quorate(w, 3),
-	       "it is told what it would not understand");
+	       "a promise is sent although node 2 has disabled outage mode, or quorum is lost");
 }
 
 SCENARIO(node_that_boots_alone_fences_peers_that_may_be_in_outage_mode)

@@ -258,8 +258,7 @@ void world(uint32_t nodes, uint32_t sector_size)
 				   .has_ext = true,
 				   .sector_size = sector_size,
 				   .capacity = 64,
-				   .uuid = { 1, 2, 3 },
-				   .timings = p.timings };
+				   .uuid = { 1, 2, 3 } };
 	qd_label_encode(&label, w.disk, 512);
 	for (uint32_t id = 1; id <= nodes; id++) {
 		struct qd_block b = peer_block(id, QD_STATE_NONE, 1);

@@ -201,8 +201,6 @@ CASE(engine_writes_nothing_when_the_label_is_replaced, following, label.uuid[0] 
      is(w.logged[QD_LOGMSG_LABEL_MISMATCH], 1))
 CASE(engine_writes_nothing_when_the_label_is_invalid, following, memset(w.disk, 0, 512), follow(3),
      is(w.writes, 0))
-CASE(engine_writes_nothing_when_the_label_has_other_timings, following, label.timings.tko++,
-     qd_label_encode(&label, w.disk, 512), follow(3), is(w.writes, 0))
 
 TEST(engine_writes_again_when_the_label_is_restored, following)
 {

@@ -134,11 +134,6 @@ static const struct row label_ext_rows[] = {
 	{ 304 + 16, "00112233445566778899aabbccddeeff" }, /* UUID */
 	{ 304 + 32, "70726f64" },			  /* cluster "prod" */
 	{ 304 + 96, "00000040" },			  /* capacity 64 */
-	{ 304 + 100, "000000c8" },			  /* interval 200 ms */
-	{ 304 + 104, "00000008" },			  /* tko */
-	{ 304 + 108, "00000002" },			  /* tko_up */
-	{ 304 + 112, "00000003" },			  /* upgrade_wait */
-	{ 304 + 116, "00000004" },			  /* master_wait */
 	{ 304 + 120, "00000001" },			  /* reserved for a disk migration */
 	{ 304 + 124, "ff00" },				  /* the most recently replaced disk */
 	{ 304 + 172, "ee00" },				  /* the fourth replaced disk */
@@ -234,11 +229,6 @@ struct qd_label make_label(uint32_t sector_size, bool ext)
 	l.reserved = true;
 	l.replaces[0][0] = 0xff;
 	l.replaces[3][0] = 0xee;
-	l.timings.interval_ms = 200;
-	l.timings.tko = 8;
-	l.timings.tko_up = 2;
-	l.timings.upgrade_wait = 3;
-	l.timings.master_wait = 4;
 	return l;
 }
 
@@ -288,7 +278,6 @@ void assert_same_label(const struct qd_label *a, const struct qd_label *b)
 	assert_memory_equal(a->uuid, b->uuid, QD_UUID_LEN);
 	assert_string_equal(a->cluster, b->cluster);
 	assert_int_equal(a->capacity, b->capacity);
-	assert_memory_equal(&a->timings, &b->timings, sizeof(a->timings));
 	assert_int_equal(a->reserved, b->reserved);
 	assert_memory_equal(a->replaces, b->replaces, sizeof(a->replaces));
 }

@@ -120,10 +120,10 @@ CASE(explicit_timings_select_the_eviction_and_path_timeouts_of_cman, three, expl
      assert_accepted(), is(params.eviction_timeout_ms, 1600), is(params.path_timeout_ms, 0),
      config.path_timeout_ms = 30000, assert_accepted(), is(params.path_timeout_ms, 30000))
 
-/* The file sets no timings. These are in use by an older daemon that does not advertise its own. */
-TEST(eviction_timeout_is_at_least_the_token_with_timings_of_an_older_daemon, three)
+/* The file sets no timings. These stay in effect because a CMAN node is running. */
+TEST(eviction_timeout_is_at_least_the_token_with_frozen_timings, three)
 {
-	cs_config.older_timings = (struct qd_timings){ 200, 8, 2, 2, 3 };
+	cs_config.frozen_timings = (struct qd_timings){ 200, 8, 2, 2, 3 };
 	cs_config.device_timeout_ms = 1400;
 	assert_accepted();
 	assert_int_equal(params.timings.tko, 8);

@@ -46,11 +46,14 @@ CASE(node_with_hung_daemon_is_evicted_after_the_vote_lifetime, master_with_defau
 CASE(timed_out_peer_is_evicted_immediately_with_explicit_timings, master,
      stop_heartbeats(3, TKO + 1), is(m.evicted, qd_bit(3)))
 
-/* With timings agreed on by older daemons, heartbeat_timeout can be shorter than the token. */
+/* While a CMAN node freezes the timings, heartbeat_timeout can be shorter than the token. */
 CASE(timed_out_peer_is_not_evicted_before_token_timeout, master,
      m.s.params.eviction_timeout_ms = TOKEN, m.s.params.path_timeout_ms = 150000, timings_settle(),
      stop_heartbeats(3, TOKEN_TICKS - 1), assert_true(peer_state(3)->timed_out), is(m.evictions, 0),
      cycles(1), is(m.evicted, qd_bit(3)))
+CASE(peer_that_advertises_eviction_timeout_0_is_not_evicted_before_heartbeat_timeout,
+     master_with_default_tko, peer(3)->ext.eviction_timeout_ms = 0, cycle(),
+     stop_heartbeats(3, DEFAULT_TKO - 1), is(m.evictions, 0), cycles(2), is(m.evicted, qd_bit(3)))
 CASE(timed_out_peer_is_not_evicted_while_it_reports_disk_failure, master_with_default_tko,
      m.in.cs.disk_failed = qd_bit(3), stop_heartbeats(3, 10 * DEFAULT_TKO),
      assert_true(peer_state(3)->timed_out), is(m.evictions, 0))

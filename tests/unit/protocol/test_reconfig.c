@@ -92,11 +92,10 @@ TEST(reconfig_enforces_longer_timings_after_they_are_read_back, follower)
 	assert_int_equal(m.s.enforced.eviction_timeout_ms, 2 * HEARTBEAT_TIMEOUT);
 }
 
-CASE(older_daemon_is_reported_while_peer_advertises_no_eviction_timeout, master,
-     peer(2)->ext.eviction_timeout_ms = HEARTBEAT_TIMEOUT, cycle(),
-     assert_true(qd_older_daemon_is_running(&m.s)),
-     peer(3)->ext.eviction_timeout_ms = HEARTBEAT_TIMEOUT, cycle(),
-     assert_false(qd_older_daemon_is_running(&m.s)))
+CASE(cman_peer_is_reported_while_it_writes_heartbeats, master, cycle(),
+     assert_false(qd_cman_peer_is_running(&m.s)), peer_is_cman(3), cycles(2),
+     assert_true(qd_cman_peer_is_running(&m.s)), peer(3)->state = QD_STATE_NONE, cycles(2),
+     assert_false(qd_cman_peer_is_running(&m.s)))
 
 /* The new node's slot may hold any old block, which must not count without a heartbeat. */
 TEST(leftover_block_of_added_node_is_ignored, follower)

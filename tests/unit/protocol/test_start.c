@@ -145,6 +145,12 @@ CASE(torn_read_does_not_put_fresh_disk_in_use, fresh, m.s.disk_in_use = false,
      cycle(), peer(3)->has_ext = true, cycles(3), peer(3)->has_ext = false, cycles(3),
      is(m.s.disk_in_use, false))
 
+/* A daemon may set the voting mark at startup without having voted. */
+CASE(voting_mark_does_not_put_fresh_disk_in_use, fresh, m.s.disk_in_use = false,
+     peer(1)->incarnation = 0, peers_are(qd_bit(3), QD_STATE_RUN), peer_votes(3, 0), cycles(3),
+     is(m.s.disk_in_use, false), peer(3)->ext.flags |= QD_EXT_IN_USE, cycle(),
+     is(m.s.disk_in_use, true))
+
 /* Node 3 writes no heartbeats, but it may have won an election and have a write in flight. */
 static void third_writes_no_heartbeats(void)
 {
