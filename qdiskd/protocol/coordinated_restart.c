@@ -38,9 +38,31 @@ static bool has_no_daemon(const struct qd_state *s, const struct qd_peer *m, uin
 	uint64_t since_ms =
 		m->read_ms > s->membership.since_ms ? m->read_ms : s->membership.since_ms;
 
-	return qd_has(s->cs.members & ~s->cs.daemons_since_join, id) &&
-	       (m->block.has_ext || !state_is_active(m->block.state)) &&
-	       now_ms - since_ms >= vote_expiry_wait_ms(s, m) + QD_LEASE_MS;
+	if (!qd_has(s->cs.members & ~s->cs.daemons_since_join, id))
+		return false;
+
+	/* CMAN's daemon may be running although it has sent no message. */
+	if (!m->block.has_ext && state_is_active(m->block.state))
+		return false;
+	return now_ms - since_ms >= vote_expiry_wait_ms(s, m) + QD_LEASE_MS;
+}
+
+/* Return true if the restart must wait for the peer. `requested` tells whether the peer's slot
+ * holds the same restart request as this node's. */
+static bool is_awaited(const struct qd_state *s, uint32_t id, bool requested, uint64_t now_ms)
+{
+	const struct qd_peer *m = peer_of(s, id);
+
+	/* An unreadable slot may hide a running daemon. */
+	if (!m->slot_read || !m->readable)
+		return !has_no_daemon(s, m, id, now_ms);
+	if (requested || takes_no_part(&m->block))
+		return false;
+
+	/* The peer's daemon has been gone for so long that none of its votes can still count. */
+	if (vote_has_expired(s, m, now_ms))
+		return false;
+	return writes_heartbeats(m) || qd_has(s->cs.members, id);
 }
 
 qd_mask qd_coord_restart_awaited(const struct qd_state *s, const uint32_t digests[QD_NODE_MAX],
@@ -49,13 +71,7 @@ qd_mask qd_coord_restart_awaited(const struct qd_state *s, const uint32_t digest
 	qd_mask awaited = 0;
 
 	for_each_node (id, peers(s)) {
-		const struct qd_peer *m = peer_of(s, id);
-
-		if (!m->slot_read || !m->readable)
-			awaited |= has_no_daemon(s, m, id, now_ms) ? 0 : qd_bit(id);
-		else if (digests[id - 1] != digest && !takes_no_part(&m->block) &&
-			 !vote_has_expired(s, m, now_ms) &&
-			 (writes_heartbeats(m) || qd_has(s->cs.members, id)))
+		if (is_awaited(s, id, digests[id - 1] == digest, now_ms))
 			awaited |= qd_bit(id);
 	}
 	return awaited;
@@ -70,21 +86,28 @@ bool qd_coord_restart_votes_suffice(const struct qd_state *s)
 
 /* Return true if a member's own vote can be relied on. Corosync keeps listing a dead node until
  * the token times out, which may be long after the node was evicted and fenced. A peer therefore
- * counts only if:
- *   - it has shut down its daemon cleanly;
- *   - it is still a member vote_expiry_wait after its last heartbeat;
- *   - it is writing heartbeats; or
- *   - the current membership was formed after its last heartbeat. */
+ * counts only if there is evidence that its corosync is running. */
 static bool vote_is_sure(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
 	const struct qd_block *b = &m->block;
 
-	if (id == s->params.node_id || (b->state == QD_STATE_NONE && takes_no_part(b)) ||
-	    vote_has_expired(s, m, m->read_ms))
+	if (id == s->params.node_id)
 		return true;
-	return (writes_heartbeats(m) && m->missed <= 1) ||
-	       m->last_heartbeat_ms < s->membership.since_ms;
+
+	/* The peer has shut down its daemon cleanly, so its missing heartbeats do not suggest a
+	 * failure. */
+	if (b->state == QD_STATE_NONE && takes_no_part(b))
+		return true;
+
+	/* Corosync would have dropped a dead node by vote_expiry_wait after its last heartbeat. */
+	if (vote_has_expired(s, m, m->read_ms))
+		return true;
+	if (writes_heartbeats(m) && m->missed <= 1)
+		return true;
+
+	/* The current membership includes the peer, and was formed after its last heartbeat. */
+	return m->last_heartbeat_ms < s->membership.since_ms;
 }
 
 /* Return true if the members that are certainly alive reach the quorum without the quorum disk. */
@@ -103,7 +126,16 @@ static bool sure_votes_suffice(const struct qd_state *s)
 
 bool qd_coord_restart_may_leave(const struct qd_state *s)
 {
-	return quorate_without_disk(s) && sure_votes_suffice(s) && cs_usable(&s->cs) &&
-	       s->self.completed && !s->self.heartbeat_lapsed && !s->liveness.msg.disk_failed &&
-	       !s->stop.wanted;
+	/* The partition must stay quorate while the quorum disk provides no vote. */
+	if (!quorate_without_disk(s) || !sure_votes_suffice(s))
+		return false;
+
+	/* Corosync must accept the withdrawal of the vote. */
+	if (!cs_usable(&s->cs))
+		return false;
+
+	/* The shutdown record and the next start both need a working quorum disk. */
+	if (!s->self.completed || s->self.heartbeat_lapsed || s->liveness.msg.disk_failed)
+		return false;
+	return !s->stop.wanted;
 }

@@ -249,8 +249,9 @@ static uint32_t bidder_first(const struct qd_state *s)
 	for_each_node (id, peers(s)) {
 		struct bidder b = bidder_of(s, id);
 
-		if (peer_is_bidding(peer_of(s, id)) &&
-		    (best.id == 0 || bidder_before(s, &b, &best)))
+		if (!peer_is_bidding(peer_of(s, id)))
+			continue;
+		if (best.id == 0 || bidder_before(s, &b, &best))
 			best = b;
 	}
 	return best.id;
@@ -274,10 +275,21 @@ static bool may_bid(const struct qd_state *s)
 {
 	bool ring_up = false;
 
-	/* This node must be healthy and have been running for upgrade_wait cycles. */
-	if (s->self.heartbeat_lapsed || s->stop.wanted || s->own.foreign ||
-	    s->role_ticks < slowest_cycles_to_ticks(s, s->params.timings.upgrade_wait) ||
-	    master_role_forbidden(s))
+	/* A node whose heartbeat is overdue may have missed an election or its own eviction. */
+	if (s->self.heartbeat_lapsed)
+		return false;
+	if (s->stop.wanted)
+		return false;
+
+	/* Another daemon has written to this node's slot, and may be using the same node ID. */
+	if (s->own.foreign)
+		return false;
+
+	/* A node that has just begun to run gives an existing master upgrade_wait cycles to
+	 * appear. */
+	if (s->role_ticks < slowest_cycles_to_ticks(s, s->params.timings.upgrade_wait))
+		return false;
+	if (master_role_forbidden(s))
 		return false;
 	for_each_node (id, s->up & peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
@@ -288,11 +300,17 @@ static bool may_bid(const struct qd_state *s)
 			ring_up = true;
 	}
 
-	/* The last master's partition has the first turn. Other partitions bid if no peer that
-	 * is up records that ring ID, or if the turn has passed without a bid. */
-	return s->elect.last_master == 0 ||
-	       qd_ring_id_equal(s->cs.ring, s->elect.last_master_ring) || !ring_up ||
-	       s->elect.quiet_ticks >= first_turn_ticks(s);
+	/* Without a known last master, no partition is preferred. */
+	if (s->elect.last_master == 0)
+		return true;
+
+	/* The preferred partition has the first turn. */
+	if (qd_ring_id_equal(s->cs.ring, s->elect.last_master_ring))
+		return true;
+
+	/* Other partitions bid if no peer that is up records its ring ID, or if its turn has passed
+	 * without a bid. */
+	return !ring_up || s->elect.quiet_ticks >= first_turn_ticks(s);
 }
 
 /* Return true if the peer acknowledges the current bid. An ack of an earlier bid does not count. */
@@ -343,21 +361,31 @@ static uint64_t incarnation_end_ms(const struct qd_state *s, const struct qd_pee
  * flight. */
 static bool may_be_winning(const struct qd_peer *m)
 {
-	return m->block_valid && !m->heartbeat_seen && m->block.has_ext && !peer_evicted(m) &&
-	       !peer_fenced(m) &&
-	       (m->block.state == QD_STATE_MASTER ||
-		(m->block.state == QD_STATE_RUN && m->block.message == QD_MSG_BID));
+	if (!m->block_valid || m->heartbeat_seen)
+		return false;
+
+	/* CMAN writes no voting mark, so none can be in flight. */
+	if (!m->block.has_ext)
+		return false;
+	if (peer_evicted(m) || peer_fenced(m))
+		return false;
+	if (m->block.state == QD_STATE_MASTER)
+		return true;
+	return m->block.state == QD_STATE_RUN && m->block.message == QD_MSG_BID;
 }
 
-/* Return true if a peer that is not trusted as master may nevertheless be acting as one. An
- * unreadable slot may hide its heartbeats, so the wait does not end while the slot is
- * unreadable. */
+/* Return true if a peer that is not trusted as master may nevertheless be acting as one. */
 static bool may_still_be_master(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
 
-	return (peer_may_be_master(m) || may_be_winning(m)) &&
-	       (!m->readable || s->cycle.start_ms < incarnation_end_ms(s, m));
+	if (!peer_may_be_master(m) && !may_be_winning(m))
+		return false;
+
+	/* An unreadable slot may hide the peer's heartbeats, so the wait cannot end. */
+	if (!m->readable)
+		return true;
+	return s->cycle.start_ms < incarnation_end_ms(s, m);
 }
 
 bool peer_blocks_takeover(const struct qd_state *s, uint32_t id, uint64_t now_ms)
@@ -398,17 +426,16 @@ static void bid_held_log(const struct qd_state *s, uint32_t id, uint64_t now_ms,
 {
 	const struct qd_peer *m = peer_of(s, id);
 	uint64_t until_ms = incarnation_end_ms(s, m);
+	uint64_t left_ms = 0;
 
 	if (voting_mark_blocks_takeover(s, id, now_ms))
 		until_ms = m->last_heartbeat_ms + vote_expiry_wait_ms(s, m) +
 			   survivor_wait_ms(s, &m->block);
 	else if (restart_blocker(s, now_ms) == id)
 		until_ms = s->membership.first_ms + vote_expiry_wait_ms(s, NULL);
-	logmsg_add(out, QD_LOGMSG_BID_HELD, id,
-		   !m->readable	       ? 0
-		   : until_ms > now_ms ? until_ms - now_ms
-				       : 1,
-		   0);
+	if (m->readable)
+		left_ms = until_ms > now_ms ? until_ms - now_ms : 1;
+	logmsg_add(out, QD_LOGMSG_BID_HELD, id, left_ms, 0);
 }
 
 bool elect_won_but_held(const struct qd_state *s)
@@ -489,19 +516,40 @@ static uint32_t handed_over(const struct qd_state *s, const struct qd_input *in)
 	/* The offer is valid only at the first tick after the master was last seen live. A
 	 * successor that was stalled could otherwise take over long after the others have
 	 * elected a master. */
-	if (!in->tick || s->elect.leaver_seen == 0 || s->self.heartbeat_lapsed || s->stop.wanted)
-		return 0;
-	m = peer_of(s, s->elect.leaver_seen);
-	if (m->block.state != QD_STATE_NONE || !(m->block.ext.flags & QD_EXT_LEAVING) ||
-	    m->block.ext.successor != s->params.node_id ||
-	    !qd_ring_id_equal(m->block.ext.ring, s->cs.ring))
+	if (!in->tick || s->elect.leaver_seen == 0)
 		return 0;
 
-	/* An election that has begun takes precedence, and the usual safety waits apply. */
-	if (s->elect.bidding || bidder_first(s) || bid_held_by(s, in->now_ms) ||
-	    master_role_forbidden(s))
+	/* A node whose heartbeat is overdue may have missed an election too. */
+	if (s->self.heartbeat_lapsed)
+		return 0;
+	if (s->stop.wanted)
+		return 0;
+
+	/* The master must have written a shutdown record that names this node. */
+	m = peer_of(s, s->elect.leaver_seen);
+	if (m->block.state != QD_STATE_NONE || !(m->block.ext.flags & QD_EXT_LEAVING))
+		return 0;
+	if (m->block.ext.successor != s->params.node_id)
+		return 0;
+
+	/* The master chose its successor for the membership that it recorded, and for no other. */
+	if (!qd_ring_id_equal(m->block.ext.ring, s->cs.ring))
+		return 0;
+
+	/* An election that has begun takes precedence. */
+	if (s->elect.bidding || bidder_first(s))
+		return 0;
+
+	/* A successor must observe the same safety rules as the winner of an election. */
+	if (bid_held_by(s, in->now_ms) || master_role_forbidden(s))
 		return 0;
 	return s->elect.leaver_seen;
+}
+
+/* Return true if this node is no longer eligible to become master, and so must withdraw its bid. */
+static bool bid_must_end(const struct qd_state *s)
+{
+	return s->self.heartbeat_lapsed || s->stop.wanted || master_role_forbidden(s);
 }
 
 /* Run one cycle as a running node that sees no master: take over, bid, or acknowledge a bidder. */
@@ -520,8 +568,7 @@ static void candidate_step(struct qd_state *s, const struct qd_input *in, struct
 	}
 	if (first)
 		other = bidder_of(s, first);
-	if (s->elect.bidding &&
-	    (s->self.heartbeat_lapsed || s->stop.wanted || master_role_forbidden(s)))
+	if (s->elect.bidding && bid_must_end(s))
 		bid_rescind(s, 0, out);
 	else if (s->elect.bidding && first && bidder_before(s, &other, &self))
 		bid_rescind(s, first, out);

@@ -65,8 +65,22 @@ static void kill_step(struct qd_state *s, uint32_t id, struct qd_actions *out)
 {
 	struct qd_peer *m = peer_mut(s, id);
 
-	if (!m->kill_in || --m->kill_in || !s->params.allow_kill || !peer_evicted(m) ||
-	    !cs_usable(&s->cs) || !qd_has(s->cs.members, id) || peer_fenced(m))
+	if (!m->kill_in)
+		return;
+	m->kill_in--;
+	if (m->kill_in || !s->params.allow_kill)
+		return;
+
+	/* The eviction no longer applies if the peer has begun a new incarnation. */
+	if (!peer_evicted(m))
+		return;
+
+	/* The request travels through corosync, so it can reach only a member. */
+	if (!cs_usable(&s->cs) || !qd_has(s->cs.members, id))
+		return;
+
+	/* A fenced peer is off, so the request could only hit its corosync after the reboot. */
+	if (peer_fenced(m))
 		return;
 	logmsg_add(out, QD_LOGMSG_KILL, id, 0, 0);
 	action_add(out, QD_ACT_KILL_PEER_COROSYNC)->node = id;
@@ -95,6 +109,19 @@ static bool eviction_requested(const struct qd_state *s, uint32_t id)
 	return m->evict_next_tick || (m->fence_wanted && !agent_first);
 }
 
+/* Return true if a peer that has not been evicted yet must be evicted now. */
+static bool eviction_due(const struct qd_state *s, uint32_t id)
+{
+	const struct qd_peer *m = peer_of(s, id);
+
+	/* A peer that has shut down, or has otherwise become inactive, is not evicted. */
+	if (!state_is_active(m->block.state))
+		return false;
+	if (eviction_requested(s, id))
+		return true;
+	return m->dead && !may_be_writing_now(s, m);
+}
+
 /* Evict a peer if necessary, or repair its eviction. The master calls this at each tick. */
 static void evict_peer(struct qd_state *s, uint32_t id, uint64_t wall_s, struct qd_actions *out)
 {
@@ -105,8 +132,7 @@ static void evict_peer(struct qd_state *s, uint32_t id, uint64_t wall_s, struct 
 	if (!m->block_valid || !m->heartbeat_seen)
 		return;
 	if (!peer_evicted(m)) {
-		if (!state_is_active(m->block.state) ||
-		    (!eviction_requested(s, id) && (!m->dead || may_be_writing_now(s, m))))
+		if (!eviction_due(s, id))
 			return;
 		logmsg_add(out, QD_LOGMSG_EVICTION, id, m->missed, 0);
 		evict(s, id, wall_s, out);
@@ -123,6 +149,21 @@ static void evict_peer(struct qd_state *s, uint32_t id, uint64_t wall_s, struct 
 	}
 }
 
+/* Return true if this node may write evictions. Only a master does; a bidder may only fence. */
+static bool may_evict(const struct qd_state *s)
+{
+	if (s->role != QD_STATE_MASTER)
+		return false;
+
+	/* A master whose heartbeat is overdue, or that is handing over its role, may have been
+	 * replaced. */
+	if (s->self.heartbeat_lapsed || s->stop.leaving)
+		return false;
+
+	/* A partition without quorum must not reset the nodes of one that may have it. */
+	return s->cs.connected && s->cs.quorate;
+}
+
 void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
 	if (!in->tick)
@@ -134,11 +175,7 @@ void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 		    !m->poison_pill_active && !s->elect.bid_held)
 			continue; /* nothing to do for this peer */
 		kill_step(s, id, out);
-
-		/* Only a quorate master with a current heartbeat evicts. A bidder may only
-		 * fence. */
-		if (s->role == QD_STATE_MASTER && !s->self.heartbeat_lapsed && !s->stop.leaving &&
-		    s->cs.connected && s->cs.quorate)
+		if (may_evict(s))
 			evict_peer(s, id, in->wall_s, out);
 		m->evict_next_tick = false;
 		fence_peer_step(s, id, in, out);

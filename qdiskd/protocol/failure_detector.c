@@ -42,8 +42,9 @@ static qd_mask active_in_other_partition(const struct qd_state *s)
 	for_each_node (id, peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
 
-		if (m->heartbeat_seen && m->missed <= 1 &&
-		    !qd_has(m->block.ext.members, s->params.node_id) && !peer_evicted(m))
+		if (!m->heartbeat_seen || m->missed > 1)
+			continue;
+		if (!qd_has(m->block.ext.members, s->params.node_id) && !peer_evicted(m))
 			nodes |= qd_bit(id);
 	}
 	return nodes;
@@ -77,8 +78,11 @@ static bool other_peer_also_failing(const struct qd_state *s, uint32_t id)
 	for_each_node (other, peers(s) & s->cs.members & ~s->cs.disk_failed & ~qd_bit(id)) {
 		const struct qd_peer *m = peer_of(s, other);
 
-		if (m->heartbeat_seen &&
-		    (peer_evicted(m) || (state_is_active(m->block.state) && m->missed >= 3)))
+		if (!m->heartbeat_seen)
+			continue;
+		if (peer_evicted(m))
+			return true;
+		if (state_is_active(m->block.state) && m->missed >= 3)
 			return true;
 	}
 	return false;
@@ -114,12 +118,7 @@ static uint64_t last_alive_ms(const struct qd_state *s, const struct qd_peer *m)
  * limited to the ticks at which this node could read the disk.
  *
  * Return 0 if the peer is not failing, or if the early verdict after eviction_timeout must not
- * be used, so that heartbeat_timeout applies:
- *   - fencing is disabled, or eviction_timeout is not the shorter timeout;
- *   - the slot is unreadable and may hide heartbeats;
- *   - eviction_timeout spans too few intervals of the slower node;
- *   - the peer's membership excludes this node, which would not hear its messages;
- *   - another member may be the cause of the stopped traffic. */
+ * be used, so that heartbeat_timeout applies. */
 static uint64_t unresponsive_ms(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
@@ -128,11 +127,28 @@ static uint64_t unresponsive_ms(const struct qd_state *s, uint32_t id)
 	uint64_t heard_ms = last_alive_ms(s, m);
 	uint64_t elapsed_ms = s->cycle.start_ms > heard_ms ? s->cycle.start_ms - heard_ms : 0;
 
-	if (!s->params.fencing || timings.eviction_timeout_ms >= timings.heartbeat_timeout_ms ||
-	    !m->readable || m->missed == 0 ||
-	    timings.eviction_timeout_ms <
-		    qd_min_eviction_timeout_ms(&s->params.timings, slower_interval_ms(s, m)) ||
-	    !qd_has(m->block.ext.members, s->params.node_id) || other_peer_also_failing(s, id))
+	/* The early verdict serves to fence a node before its heartbeat_timeout has passed. */
+	if (!s->params.fencing || timings.eviction_timeout_ms >= timings.heartbeat_timeout_ms)
+		return 0;
+
+	/* An unreadable slot may hide heartbeats. */
+	if (!m->readable)
+		return 0;
+	if (m->missed == 0)
+		return 0;
+
+	/* The peer's eviction_timeout spans too few intervals of the slower node to prove
+	 * anything. */
+	if (timings.eviction_timeout_ms <
+	    qd_min_eviction_timeout_ms(&s->params.timings, slower_interval_ms(s, m)))
+		return 0;
+
+	/* The peer's membership excludes this node, which would therefore not hear its messages. */
+	if (!qd_has(m->block.ext.members, s->params.node_id))
+		return 0;
+
+	/* Another member may be the cause of the stopped traffic. */
+	if (other_peer_also_failing(s, id))
 		return 0;
 	return elapsed_ms < observed_ms ? elapsed_ms : observed_ms;
 }
@@ -186,12 +202,15 @@ static bool peer_is_dead(const struct qd_state *s, uint32_t id)
 	if (peer_evicted(m))
 		return true; /* a master has already decided */
 
-	/* Never declare a peer dead that was not seen running or has shut down, or while fencing
-	 * is suspended. An unreadable slot proves nothing by itself: the peer must also be out
-	 * of the membership, and no other running peer may see it. */
-	if (!m->heartbeat_seen || m->left_cleanly || !state_is_active(m->block.state) ||
-	    qd_fencing_suspended(s, s->cycle.start_ms) ||
-	    (!m->readable && (qd_has(s->cs.members, id) || seen_by_others(s, id))))
+	/* Never declare a peer dead that was not seen running, or that has shut down. */
+	if (!m->heartbeat_seen || m->left_cleanly || !state_is_active(m->block.state))
+		return false;
+	if (qd_fencing_suspended(s, s->cycle.start_ms))
+		return false;
+
+	/* An unreadable slot proves nothing by itself: the peer must also be out of the membership,
+	 * and no other running peer may see it. */
+	if (!m->readable && (qd_has(s->cs.members, id) || seen_by_others(s, id)))
 		return false;
 	if (path_timeout_expired(s, id) || unresponsive_ms(s, id) >= timings.eviction_timeout_ms)
 		return true;
@@ -223,6 +242,40 @@ static enum qd_logmsg_id death_logmsg(const struct qd_state *s, uint32_t id)
 								  : QD_LOGMSG_NODE_DEAD;
 }
 
+/* Return true if the peer's heartbeats are missing because it has shut down cleanly, although it
+ * may have been unable to write its shutdown record. Such a peer is not declared dead. */
+static bool has_left_cleanly(const struct qd_state *s, uint32_t id)
+{
+	const struct qd_peer *m = peer_of(s, id);
+
+	if (m->missed == 0)
+		return false;
+
+	/* Poison-pill fencing makes no exception: without the record, the peer leaves its watchdog
+	 * armed and is reset anyway. */
+	if (s->params.poison_pill)
+		return false;
+
+	/* Corosync reports the clean exit of the peer's daemon, or did so at an earlier tick. */
+	if (m->left_cleanly || qd_has(s->cs.left, id))
+		return true;
+
+	/* The end of this incarnation was recorded for outage mode, and fencing was not the
+	 * cause. */
+	return s->params.without_disk && outage_peer_has_ended(m) && !peer_fenced(m);
+}
+
+/* Return true if the peer claims to be master, but has timed out or is about to be declared
+ * dead. */
+static bool master_is_failing(const struct qd_state *s, uint32_t id)
+{
+	const struct qd_peer *m = peer_of(s, id);
+
+	if (!m->readable || m->block.state != QD_STATE_MASTER)
+		return false;
+	return m->timed_out || master_about_to_be_dead(s, id);
+}
+
 void detect_failures(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
 	qd_mask elsewhere = active_in_other_partition(s);
@@ -231,22 +284,14 @@ void detect_failures(struct qd_state *s, uint64_t now_ms, struct qd_actions *out
 		struct qd_peer *m = peer_mut(s, id);
 		bool dead;
 
-		/* A peer may have shut down cleanly without being able to write its shutdown
-		 * record, and is then not declared dead. Poison-pill fencing makes no such
-		 * exception: without the record, the peer leaves its watchdog armed and is reset
-		 * anyway. */
-		m->left_cleanly =
-			m->missed > 0 && !s->params.poison_pill &&
-			(m->left_cleanly || qd_has(s->cs.left, id) ||
-			 (s->params.without_disk && outage_peer_has_ended(m) && !peer_fenced(m)));
+		m->left_cleanly = has_left_cleanly(s, id);
 		if (m->missed == 0 && !m->dead && !elsewhere)
 			continue; /* the common case: the peer writes heartbeats */
 		if (seen_in_other_partition(s, elsewhere, id))
 			m->last_alive_ms = now_ms;
 
 		/* Trust this master again only after two heartbeats: one may be a delayed write. */
-		if (m->readable && m->block.state == QD_STATE_MASTER &&
-		    (m->timed_out || master_about_to_be_dead(s, id)))
+		if (master_is_failing(s, id))
 			m->heartbeats_until_trusted = 2;
 		dead = peer_is_dead(s, id);
 		if (dead && !m->dead) {

@@ -28,8 +28,33 @@ static bool held_only_by_dead_peers(const struct qd_state *s, uint64_t now_ms)
 /* Return true if the peer can be fenced, and its fencing is neither done nor in progress. */
 static bool fence_is_open(const struct qd_state *s, const struct qd_peer *m)
 {
-	return (s->params.fencing || m->fence_wanted) && m->block_valid && !m->fencing &&
-	       !m->fence_undefined && !peer_fenced(m) && !peer_fabric_fenced(m);
+	if (!s->params.fencing && !m->fence_wanted)
+		return false;
+
+	/* An operation applies to an incarnation, which only the peer's block can provide. */
+	if (!m->block_valid)
+		return false;
+
+	/* Do not start a second operation, or retry if there is no means of fencing the peer. */
+	if (m->fencing || m->fence_undefined)
+		return false;
+	return !peer_fenced(m) && !peer_fabric_fenced(m);
+}
+
+/* Return true if this node may fence the peer now without having been asked to. */
+static bool may_fence_unrequested(const struct qd_state *s, uint32_t id, uint64_t now_ms)
+{
+	const struct qd_peer *m = peer_of(s, id);
+
+	/* A block without an observed heartbeat may be left over from long ago. The exception is a
+	 * dead peer that has left a survivor lease behind. */
+	if (!m->heartbeat_seen && !survivor_presumed_dead(s, id, now_ms))
+		return false;
+
+	/* The delay after the peer's failure, or the pause after a failed attempt, must be over. */
+	if (now_ms < m->fence_next_ms)
+		return false;
+	return !qd_fencing_suspended(s, now_ms);
 }
 
 /* Return true if this node must start to fence the peer now.
@@ -42,28 +67,29 @@ static bool fence_due(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 	const struct qd_peer *m = peer_of(s, id);
 	bool is_master = s->role == QD_STATE_MASTER;
 
-	if (is_master ? !m->fence_wanted && !peer_evicted(m) : !elect_won_but_held(s))
+	if (is_master && !m->fence_wanted && !peer_evicted(m))
+		return false;
+	if (!is_master && !elect_won_but_held(s))
 		return false;
 	if (!fence_is_open(s, m))
 		return false;
-
-	/* Unless fencing was requested, the peer must have been seen running or have left a
-	 * survivor lease behind, any delay must be over, and fencing must not be suspended. */
-	if (!m->fence_wanted && ((!m->heartbeat_seen && !survivor_presumed_dead(s, id, now_ms)) ||
-				 now_ms < m->fence_next_ms || qd_fencing_suspended(s, now_ms)))
+	if (!m->fence_wanted && !may_fence_unrequested(s, id, now_ms))
 		return false;
-	return is_master
-		       ? s->cs.connected && s->cs.quorate
-		       : peer_blocks_takeover(s, id, now_ms) && held_only_by_dead_peers(s, now_ms);
+	if (is_master)
+		return s->cs.connected && s->cs.quorate;
+	return peer_blocks_takeover(s, id, now_ms) && held_only_by_dead_peers(s, now_ms);
 }
 
 /* Return the delay before the next attempt. It doubles with each attempt, up to the maximum. */
 static uint64_t fence_pause_ms(uint32_t attempts)
 {
-	/* The count is 0 if it was reset while the attempt was in progress. */
-	uint32_t doublings = attempts < 1 ? 0 : attempts < 10 ? attempts - 1 : 9;
-	uint64_t pause = (uint64_t)FENCE_PAUSE_MIN_MS << doublings;
+	uint32_t doublings = 0;
+	uint64_t pause;
 
+	/* The count is 0 if it was reset while the attempt was in progress. */
+	if (attempts > 0)
+		doublings = attempts < 10 ? attempts - 1 : 9;
+	pause = (uint64_t)FENCE_PAUSE_MIN_MS << doublings;
 	return pause < FENCE_PAUSE_MAX_MS ? pause : FENCE_PAUSE_MAX_MS;
 }
 
@@ -74,6 +100,7 @@ static void fence_result_apply(struct qd_state *s, uint32_t id, enum qd_fence_re
 			       const struct qd_input *in, struct qd_actions *out)
 {
 	struct qd_peer *m = peer_mut(s, id);
+	const bool succeeded = result == QD_FENCE_SUCCESS || result == QD_FENCE_FABRIC;
 
 	s->fenced.victim = id;
 	s->fenced.result = result;
@@ -82,8 +109,7 @@ static void fence_result_apply(struct qd_state *s, uint32_t id, enum qd_fence_re
 
 	/* A peer that was fenced on request may not have been evicted yet; see
 	 * eviction_requested(). */
-	m->evict_next_tick = m->fence_wanted && !peer_evicted(m) &&
-			     (result == QD_FENCE_SUCCESS || result == QD_FENCE_FABRIC);
+	m->evict_next_tick = m->fence_wanted && !peer_evicted(m) && succeeded;
 	m->fencing = m->poison_pill_active = m->fence_wanted = m->poison_pill_wanted = false;
 	switch (result) {
 	case QD_FENCE_SUCCESS:
@@ -146,15 +172,26 @@ void fence_disproved(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd
 
 /* ---- Poison-pill fencing ---- */
 
-/* Return true if the peer's watchdog is certain to reset it. Its last heartbeat must record an
- * armed watchdog, and none of the following may apply:
- *   - it may have shut down, and disarmed the watchdog, while its slot was unreadable;
- *   - it may assume a disk outage, during which it keeps petting the watchdog;
- *   - its daemon has ended and may have been in outage mode, which the slot would not record. */
+/* Return true if the peer's watchdog is certain to reset it. */
 static bool surely_armed(const struct qd_peer *m)
 {
-	return m->armed_ms && !m->may_have_left && !m->outage_heartbeats_left &&
-	       !(outage_peer_has_ended(m) && (m->block.ext.flags & QD_EXT_OUTAGE_CAPABLE));
+	/* The peer's last heartbeat must record an armed watchdog. */
+	if (!m->armed_ms)
+		return false;
+
+	/* The peer may have shut down, and disarmed the watchdog, while its slot was unreadable. */
+	if (m->may_have_left)
+		return false;
+
+	/* The peer may assume a disk outage, during which it keeps petting the watchdog. */
+	if (m->outage_heartbeats_left)
+		return false;
+
+	/* The peer's daemon has ended, and may have been in outage mode, in which it disarms the
+	 * watchdog without a record in its slot. */
+	if (outage_peer_has_ended(m) && (m->block.ext.flags & QD_EXT_OUTAGE_CAPABLE))
+		return false;
+	return true;
 }
 
 /* Return how long, by the local clock, the peer can survive its last sign of life.
@@ -198,14 +235,34 @@ static uint64_t last_pet_counts_from_ms(const struct qd_peer *m)
 }
 
 /* Return true if the peer's watchdog must have reset it. `read_ms` is the start of a read that
- * showed no new heartbeat.
- *
- * There is no certainty while this node reports its own disk as failed, because that report may
- * allow the peer to keep petting; see qdiskd/protocol/liveness.c. */
+ * showed no new heartbeat. */
 static bool poison_pill_certain(const struct qd_state *s, const struct qd_peer *m, uint64_t read_ms)
 {
-	return !s->liveness.msg.disk_failed && m->readable && surely_armed(m) &&
-	       read_ms >= last_pet_counts_from_ms(m) + poison_pill_wait_ms(s, m);
+	/* This node's report of a failed disk may allow the peer to keep petting; see
+	 * qdiskd/protocol/liveness.c. */
+	if (s->liveness.msg.disk_failed)
+		return false;
+
+	/* An unreadable slot may hide heartbeats, after which the peer pets its watchdog. */
+	if (!m->readable)
+		return false;
+	if (!surely_armed(m))
+		return false;
+	return read_ms >= last_pet_counts_from_ms(m) + poison_pill_wait_ms(s, m);
+}
+
+/* Return true if poison-pill fencing cannot succeed, because the peer's watchdog may not reset
+ * it. */
+static bool poison_pill_hopeless(const struct qd_peer *m)
+{
+	/* The watchdog is not armed, or the peer may keep petting it because it assumes a disk
+	 * outage. */
+	if (!m->armed_ms || m->outage_heartbeats_left)
+		return true;
+
+	/* The peer may have shut down unnoticed. While its slot is unreadable, a block may still
+	 * appear that settles this. */
+	return m->may_have_left && m->readable;
 }
 
 /* Advance poison-pill fencing at a tick. Give up if the watchdog cannot be relied on; that
@@ -217,7 +274,7 @@ static void poison_pill_step(struct qd_state *s, uint32_t id, const struct qd_in
 {
 	const struct qd_peer *m = peer_of(s, id);
 
-	if (!m->armed_ms || m->outage_heartbeats_left || (m->may_have_left && m->readable)) {
+	if (poison_pill_hopeless(m)) {
 		logmsg_add(out, QD_LOGMSG_FENCE_UNARMED, id, 0, 0);
 		fence_result_apply(
 			s, id, fences_by_agents(s) ? QD_FENCE_FAILED : QD_FENCE_UNDEFINED, in, out);
@@ -295,19 +352,30 @@ enum qd_fence_status qd_fence_check(const struct qd_state *s, uint32_t id, bool 
 		return QD_FENCE_STATUS_FABRIC_FENCED;
 	if (!s->params.fencing && !poison_pill)
 		return QD_FENCE_STATUS_OFF;
-	if (m->fence_wanted || (m->fencing && (m->poison_pill_active || !poison_pill)))
+	if (m->fence_wanted)
+		return QD_FENCE_STATUS_IN_PROGRESS;
+
+	/* A running operation covers the request, except that a poison pill may be added to a
+	 * running agent. */
+	if (m->fencing && (m->poison_pill_active || !poison_pill))
 		return QD_FENCE_STATUS_IN_PROGRESS;
 
 	/* Outage mode has no master, so any quorate node may fence. */
-	if (qd_in_outage_mode(s) && !poison_pill)
-		return !s->cs.quorate || s->stop.wanted ? QD_FENCE_STATUS_NO_QUORUM
-		       : m->fence_undefined		? QD_FENCE_STATUS_UNDEFINED
-							: QD_FENCE_STATUS_ALLOWED;
-	if (s->role != QD_STATE_MASTER)
-		return s->master == 0	 ? QD_FENCE_STATUS_NO_MASTER
-		       : peer_evicted(m) ? QD_FENCE_STATUS_MASTER_FENCES
-					 : QD_FENCE_STATUS_NOT_MASTER;
-	if (s->self.heartbeat_lapsed || s->stop.wanted || !s->cs.connected || !s->cs.quorate)
+	if (qd_in_outage_mode(s) && !poison_pill) {
+		if (!s->cs.quorate || s->stop.wanted)
+			return QD_FENCE_STATUS_NO_QUORUM;
+		return m->fence_undefined ? QD_FENCE_STATUS_UNDEFINED : QD_FENCE_STATUS_ALLOWED;
+	}
+	if (s->role != QD_STATE_MASTER) {
+		if (s->master == 0)
+			return QD_FENCE_STATUS_NO_MASTER;
+		return peer_evicted(m) ? QD_FENCE_STATUS_MASTER_FENCES : QD_FENCE_STATUS_NOT_MASTER;
+	}
+
+	/* A master whose heartbeat is overdue, or that is stopping, withdraws its vote. */
+	if (s->self.heartbeat_lapsed || s->stop.wanted)
+		return QD_FENCE_STATUS_NO_QUORUM;
+	if (!s->cs.connected || !s->cs.quorate)
 		return QD_FENCE_STATUS_NO_QUORUM;
 	if (!m->block_valid)
 		return QD_FENCE_STATUS_UNSEEN;
@@ -343,6 +411,13 @@ bool qd_peer_may_be_running(const struct qd_state *s, uint32_t id)
 
 	if (qd_in_outage_mode(s))
 		return qd_has(s->cs.members, id);
-	return m->block_valid && m->block.incarnation &&
-	       (!m->tick_known || m->missed <= peer_miss_limit(m, &s->params));
+
+	/* No daemon is known to have used the slot. */
+	if (!m->block_valid || !m->block.incarnation)
+		return false;
+
+	/* This node has not yet begun to count the peer's missed heartbeats. */
+	if (!m->tick_known)
+		return true;
+	return m->missed <= peer_miss_limit(m, &s->params);
 }

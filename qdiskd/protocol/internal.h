@@ -197,8 +197,11 @@ static inline void peer_record_off(struct qd_state *s, uint32_t id)
  */
 static inline bool peer_is_bidding(const struct qd_peer *m)
 {
-	return m->block.message == QD_MSG_BID && m->block.state == QD_STATE_RUN && m->block_valid &&
-	       m->heartbeat_seen && !m->timed_out && !peer_evicted(m);
+	if (m->block.message != QD_MSG_BID || m->block.state != QD_STATE_RUN || !m->block_valid)
+		return false;
+
+	/* The bid counts only while the peer is known to be writing heartbeats. */
+	return m->heartbeat_seen && !m->timed_out && !peer_evicted(m);
 }
 
 /** Return true if the peer is a master whose heartbeats are current and trusted. */

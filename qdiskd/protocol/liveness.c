@@ -42,6 +42,15 @@ void liveness_discard_unconfirmed(struct qd_state *s)
 	s->liveness.last_write_ms = s->liveness.read_back_write_ms;
 }
 
+/* Return true if the block shows that its daemon has shut down. CMAN has no shutdown record, and
+ * writes only the state "none". */
+static bool shows_shutdown(const struct qd_block *b)
+{
+	if (b->state != QD_STATE_NONE)
+		return false;
+	return !b->has_ext || (b->ext.flags & QD_EXT_LEAVING);
+}
+
 /* Return true if a peer outside the membership may be running. Liveness messages do not reach
  * such a peer. The state "none" without a shutdown record only means that the peer is inactive
  * for now, for example because it lost its corosync; it may have resumed since. */
@@ -49,10 +58,10 @@ static bool peer_runs_outside(const struct qd_state *s)
 {
 	for_each_node (id, peers(s) & ~s->cs.members) {
 		const struct qd_peer *m = peer_of(s, id);
-		bool left = m->block.state == QD_STATE_NONE &&
-			    (!m->block.has_ext || (m->block.ext.flags & QD_EXT_LEAVING));
 
-		if (m->heartbeat_seen && !m->timed_out && !peer_evicted(m) && !left)
+		if (!m->heartbeat_seen || m->timed_out)
+			continue;
+		if (!peer_evicted(m) && !shows_shutdown(&m->block))
 			return true;
 	}
 	return false;
@@ -100,8 +109,12 @@ static bool heartbeat_missing(const struct qd_state *s)
 	for_each_node (id, peers(s) & s->cs.members) {
 		const struct qd_peer *m = peer_of(s, id);
 
-		if (m->unseen_ms ||
-		    (m->missed >= 2 && m->heartbeat_seen && state_is_active(m->block.state)))
+		if (m->unseen_ms)
+			return true;
+
+		/* A single miss is normal, and only an active peer is expected to write
+		 * heartbeats. */
+		if (m->missed >= 2 && m->heartbeat_seen && state_is_active(m->block.state))
 			return true;
 	}
 	return false;
@@ -120,9 +133,13 @@ bool quorate_without_disk(const struct qd_state *s)
 	const struct qd_corosync *cs = &s->cs;
 	uint32_t votes = node_votes(&s->params, cs->members);
 
-	return cs->connected && !cs->syncing && cs->quorate && cs->view == cs->members &&
-	       qd_has(cs->members, s->params.node_id) && votes >= cs->quorum &&
-	       votes >= configured_quorum(&s->params);
+	if (!cs->connected || cs->syncing || !cs->quorate)
+		return false;
+
+	/* The quorate flag describes the view, which must be this node's current membership. */
+	if (cs->view != cs->members || !qd_has(cs->members, s->params.node_id))
+		return false;
+	return votes >= cs->quorum && votes >= configured_quorum(&s->params);
 }
 
 /* Return true if a node outside the membership could have one of its members fenced: a master, a
@@ -157,16 +174,18 @@ static qd_mask liveness_acks(const struct qd_state *s, bool disk_failed, uint64_
 	if (disk_failed)
 		return failed == others && quorate_without_disk(s) ? failed : 0;
 
-	/* This node needs an up-to-date picture of the disk, or it could miss an eviction. A master
-	 * or bidder in another partition does not hear the ack, and might fence the receiver
-	 * regardless, so there must be none.
+	/* This node needs an up-to-date picture of the disk, or it could miss an eviction. */
+	if (s->self.heartbeat_lapsed || !s->self.completed || s->role == QD_STATE_INIT)
+		return 0;
+
+	/* A master or bidder in another partition does not hear the ack, and might fence the
+	 * receiver regardless, so there must be none.
 	 *
 	 * That test is skipped if this partition is quorate by its nodes alone. No other partition
 	 * can then be quorate, and a master fences only while it is quorate. This argument does not
 	 * cover a bidder, which needs no quorum to fence a peer that it considers dead and that
 	 * holds back its bid; see fence_due(). */
-	if (s->self.heartbeat_lapsed || !s->self.completed || s->role == QD_STATE_INIT ||
-	    (!quorate_without_disk(s) && master_possible_outside(s)))
+	if (!quorate_without_disk(s) && master_possible_outside(s))
 		return 0;
 	for_each_node (id, failed) {
 		const struct qd_peer *m = peer_of(s, id);
@@ -189,8 +208,13 @@ static bool in_disk_outage(const struct qd_state *s, bool disk_failed)
 	bool all = cs_usable(&s->cs) && !s->cs.syncing &&
 		   !(peers(s) & ~(s->cs.members & s->cs.disk_failed));
 
-	return disk_failed && fences_by_agents(s) &&
-	       (s->liveness.disk_outage || (all && !s->self.heartbeat_lapsed));
+	if (!disk_failed || !fences_by_agents(s))
+		return false;
+	if (s->liveness.disk_outage)
+		return true;
+
+	/* An outage can begin only before the peers may have replaced or evicted this node. */
+	return all && !s->self.heartbeat_lapsed;
 }
 
 /* While this node's report of a disk failure may still be in effect, which is for vote_lifetime,
@@ -293,6 +317,28 @@ static bool quorate_by_itself(const struct qd_state *s)
 	return s->cs.quorum && count_votes(&s->params, s->cs.view) >= s->cs.quorum;
 }
 
+/* Return true if this node must self-fence to prevent split brain, because its view still depends
+ * on the quorum disk vote after vote_lifetime. Peers are about to stop waiting, and may then become
+ * quorate. This also schedules a wake-up for the first deadline that is still to come. */
+static bool vote_outlasts_lifetime(struct qd_state *s, uint64_t now_ms)
+{
+	if (!due(s, vote_deadline_ms(s), now_ms))
+		return false;
+	if (!quorate_by_device(s))
+		return false;
+
+	/* Wait if the quorum or the timings have just changed; see self_fence_postpone(). */
+	if (!due(s, s->liveness.recount_ms, now_ms))
+		return false;
+
+	/* Corosync's quorum may have dropped, so that the view is quorate without the disk, while
+	 * the peers have not been able to read the new quorum. The node may then keep running for
+	 * as long as it is safe from eviction. */
+	if (quorate_by_itself(s))
+		return due(s, safe_from_eviction_until_ms(s), now_ms);
+	return true;
+}
+
 /* There are two conditions for self-fencing. The first prevents split brain and cannot be disabled.
  * The second applies only with io_timeout, paranoid or a watchdog. */
 void self_fence_check(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
@@ -308,18 +354,9 @@ void self_fence_check(struct qd_state *s, const struct qd_input *in, struct qd_a
 	if (s->finished || !s->liveness.last_write_ms || survivor_lease_valid(s, now_ms))
 		return;
 
-	/*
-	 * Self-fence if the view still depends on the quorum disk vote after vote_lifetime, because
-	 * peers are about to stop waiting, and may then become quorate. There is one exception:
-	 * corosync's quorum may have dropped, so that the view is quorate without the disk, while
-	 * the peers have not been able to read the new quorum. The node may then keep running for
-	 * as long as it is safe from eviction.
-	 *
-	 * Otherwise self-fence if no peer has had evidence of this node for too long, except
-	 * during a disk outage. */
-	if (due(s, vote_deadline_ms(s), now_ms) && quorate_by_device(s) &&
-	    due(s, s->liveness.recount_ms, now_ms) &&
-	    (!quorate_by_itself(s) || due(s, safe_from_eviction_until_ms(s), now_ms)))
+	/* Self-fence if the vote has outlasted its lifetime. Otherwise self-fence if no peer has
+	 * had evidence of this node for too long, except during a disk outage. */
+	if (vote_outlasts_lifetime(s, now_ms))
 		self_fence(s, out, QD_SELF_FENCE_QUORATE);
 	else if (s->params.self_fence_on_timeout && !s->liveness.disk_outage &&
 		 due(s, liveness_deadline_ms(s), now_ms))
@@ -327,16 +364,32 @@ void self_fence_check(struct qd_state *s, const struct qd_input *in, struct qd_a
 }
 
 /* Return true if the watchdog may be petted: during a disk outage, under the survivor lease, or
- * while this node is safe from eviction.
- *
- * In the last case, petting always stops withdraw_timeout after the last heartbeat or liveness ack.
- * Without this limit, working corosync traffic could keep the node safe from eviction indefinitely,
- * although a peer may have left the membership unnoticed. poison_pill_wait_ms() relies on it. */
+ * while this node is safe from eviction. */
 static bool may_pet(const struct qd_state *s, uint64_t now_ms)
 {
-	return s->liveness.disk_outage || survivor_lease_valid(s, now_ms) ||
-	       (now_ms < safe_from_eviction_until_ms(s) &&
-		now_ms - s->liveness.last_confirmed_ms < s->enforced.withdraw_timeout_ms);
+	if (s->liveness.disk_outage || survivor_lease_valid(s, now_ms))
+		return true;
+	if (now_ms >= safe_from_eviction_until_ms(s))
+		return false;
+
+	/* Petting stops withdraw_timeout after the last heartbeat or liveness ack. Without this
+	 * limit, working corosync traffic could keep the node safe from eviction indefinitely,
+	 * although a peer may have left the membership unnoticed. poison_pill_wait_ms() relies on
+	 * it. */
+	return now_ms - s->liveness.last_confirmed_ms < s->enforced.withdraw_timeout_ms;
+}
+
+/* Return true if this step is an occasion to pet the watchdog. `slow` tells whether the configured
+ * interval is longer than the enforced one. */
+static bool pet_is_due(const struct qd_state *s, const struct qd_input *in, bool slow)
+{
+	if (in->event == QD_INPUT_CYCLE || in->event == QD_INPUT_WRITTEN)
+		return true;
+
+	/* In outage mode, disk I/O may never complete, so every step is an occasion. */
+	if (qd_in_outage_mode(s))
+		return true;
+	return slow && in->now_ms >= s->liveness.pet_ms + s->enforced.interval_ms;
 }
 
 /* The watchdog's timeout counts from the last pet. If the interval has been increased, the
@@ -350,8 +403,7 @@ void liveness_pet_watchdog(struct qd_state *s, const struct qd_input *in, struct
 	/* The first pet arms the watchdog, which must not happen before peers can see this node. */
 	if (!s->params.watchdog || !s->liveness.last_confirmed_ms)
 		return;
-	if (in->event == QD_INPUT_CYCLE || in->event == QD_INPUT_WRITTEN || qd_in_outage_mode(s) ||
-	    (slow && now_ms >= s->liveness.pet_ms + s->enforced.interval_ms)) {
+	if (pet_is_due(s, in, slow)) {
 		s->liveness.pet_ms = now_ms;
 		if (may_pet(s, now_ms))
 			action_add(out, QD_ACT_PET);

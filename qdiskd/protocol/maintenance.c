@@ -49,8 +49,15 @@ static bool peer_suspends(const struct qd_peer *m)
 {
 	const uint32_t flags = m->block.ext.flags;
 
-	return (flags & QD_EXT_SUSPENDS) && !(flags & QD_EXT_LEAVING) && m->heartbeat_seen &&
-	       !m->left_cleanly && !peer_fenced(m) && !peer_fabric_fenced(m);
+	if (!(flags & QD_EXT_SUSPENDS) || (flags & QD_EXT_LEAVING))
+		return false;
+
+	/* A block without an observed heartbeat may be left over from long ago. */
+	if (!m->heartbeat_seen)
+		return false;
+
+	/* The report ends when the peer shuts down or is fenced. */
+	return !m->left_cleanly && !peer_fenced(m) && !peer_fabric_fenced(m);
 }
 
 /* Pacemaker's properties apply to the whole cluster, so the local Pacemaker is authoritative. A

@@ -154,8 +154,15 @@ void outage_apply_slots(struct qd_state *s, const struct qd_input *in)
 	bool ready = s->params.without_disk && (own->flags & QD_EXT_OUTAGE_CAPABLE) &&
 		     own->quorum == advertised_quorum(s);
 
-	if (!has_disk(s) || !s->cycle.read_ok || s->own.foreign ||
-	    !(s->params.without_disk || s->outage.promised_to))
+	if (!has_disk(s) || !s->cycle.read_ok)
+		return;
+
+	/* Another daemon has overwritten this node's block, so the peers may not have seen it. */
+	if (s->own.foreign)
+		return;
+
+	/* There is neither a promise to prepare for nor one to release. */
+	if (!s->params.without_disk && !s->outage.promised_to)
 		return;
 	for_each_node (id, peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
@@ -186,19 +193,33 @@ static qd_mask running(const struct qd_state *s)
 
 bool qd_outage_mode_possible(const struct qd_state *s)
 {
-	return s->outage.ready && !(running(s) & outside(s)) && (is_majority(s) || is_pair(s));
+	if (!s->outage.ready)
+		return false;
+
+	/* Every peer that may be running must make a promise, which only a member can do. */
+	if (running(s) & outside(s))
+		return false;
+	return is_majority(s) || is_pair(s);
 }
 
-/* Return true if this node makes its promise now. Every peer that may be running must be a
- * member and report a failed disk. */
+/* Return true if this node makes its promise now. */
 static bool may_promise(const struct qd_state *s, uint64_t now_ms)
 {
-	/* Wait for half of withdraw_timeout. That excludes a disk that is merely slow, and
-	 * leaves time for the exchange before the master must withdraw its vote. */
-	if (!s->outage.ready || !s->liveness.msg.disk_failed ||
-	    now_ms - s->liveness.last_write_ms < s->enforced.withdraw_timeout_ms / 2 ||
-	    !cs_usable(&s->cs) || s->cs.syncing ||
-	    (running(s) & ~(s->cs.members & s->cs.disk_failed)))
+	if (!s->outage.ready || !s->liveness.msg.disk_failed)
+		return false;
+
+	/* Wait for half of withdraw_timeout. That excludes a disk that is merely slow, and leaves
+	 * time for the exchange before the master must withdraw its vote. */
+	if (now_ms - s->liveness.last_write_ms < s->enforced.withdraw_timeout_ms / 2)
+		return false;
+
+	/* The exchange needs a working corosync and a settled membership. */
+	if (!cs_usable(&s->cs) || s->cs.syncing)
+		return false;
+
+	/* Every peer that may be running must be a member and report a failed disk. Otherwise that
+	 * peer may still be using the disk. */
+	if (running(s) & ~(s->cs.members & s->cs.disk_failed))
 		return false;
 
 	/* Do not promise to a peer that is being fenced. Its next incarnation could receive the
@@ -215,19 +236,46 @@ static bool may_promise(const struct qd_state *s, uint64_t now_ms)
 	return true;
 }
 
+/* Return true if this node would be the winner of a pair if outage mode began now.
+ *
+ * The winner is normally the node that is master, with its vote cast, from before its own promise
+ * until it has the peer's. At most one node can meet that condition. A node also wins if its peer
+ * has shut down or was fenced; see promises_exchange() and outage_record_peer_end(). */
+static bool would_win_pair(const struct qd_state *s)
+{
+	if (s->master != s->params.node_id || !s->vote.cast)
+		return false;
+
+	/* A master whose heartbeat is overdue may have been replaced. */
+	if (s->self.heartbeat_lapsed)
+		return false;
+
+	/* While its promise is outstanding, a node can remain the winner but cannot become it. */
+	return s->outage.pair_winner || !s->outage.promised_to;
+}
+
+/* Return true if all of `others` have made their promise to this node. */
+static bool all_have_promised(const struct qd_state *s, qd_mask others)
+{
+	if (!others)
+		return true;
+	if (others & ~s->cs.promised_by)
+		return false;
+
+	/* A peer's promise counts only if it answers a message that this node sent after its own
+	 * promise began. From then on this node's blocks carry QD_EXT_OUTAGE_MODE. An older promise
+	 * may have been released since, by heartbeats of this node that lacked the flag. */
+	return s->cs.promised_ms >= s->outage.promised_since_ms;
+}
+
 /* Make this node's promise, and enter outage mode once all running peers have made theirs. */
 static void promises_exchange(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
 	struct qd_outage *o = &s->outage;
 	qd_mask others;
 
-	/* The winner of a pair is normally the node that is master, with its vote cast, from before
-	 * its own promise until it has the peer's. At most one node can meet that condition. A node
-	 * also wins if its peer has shut down or was fenced, either before outage mode begins (see
-	 * below) or later (see outage_record_peer_end()). */
 	if (!o->active)
-		o->pair_winner = s->master == s->params.node_id && s->vote.cast &&
-				 !s->self.heartbeat_lapsed && (o->pair_winner || !o->promised_to);
+		o->pair_winner = would_win_pair(s);
 	o->promising = may_promise(s, now_ms);
 	if (!o->promising)
 		return;
@@ -240,12 +288,7 @@ static void promises_exchange(struct qd_state *s, uint64_t now_ms, struct qd_act
 		peer_mut(s, id)->ended_incarnation = 0;
 	if (!o->promised_since_ms)
 		o->promised_since_ms = now_ms;
-
-	/* A peer's promise counts only if it answers a message that this node sent after its own
-	 * promise began. From then on this node's blocks carry QD_EXT_OUTAGE_MODE. An older promise
-	 * may have been released since, by heartbeats of this node that lacked the flag. */
-	if (o->active ||
-	    (others && ((others & ~s->cs.promised_by) || s->cs.promised_ms < o->promised_since_ms)))
+	if (o->active || !all_have_promised(s, others))
 		return;
 
 	/* In a pair, a node whose peer is not running wins even if it was not master. */
@@ -271,18 +314,46 @@ uint32_t outage_flags(const struct qd_state *s)
 
 bool outage_votes(const struct qd_state *s, uint64_t now_ms)
 {
-	return s->outage.active && wins(s) && !s->stop.wanted && !s->params.vote_disabled &&
-	       s->disk_in_use && !s->cs.other_disk && !s->split_disk_peers &&
-	       !quorum_mismatch_peer(s) && !restart_blocker(s, now_ms);
+	if (!s->outage.active || !wins(s))
+		return false;
+	if (s->stop.wanted || s->params.vote_disabled)
+		return false;
+
+	/* As outside outage mode, the disk has a vote only if all nodes are known to share it. */
+	if (!s->disk_in_use || s->cs.other_disk || s->split_disk_peers)
+		return false;
+
+	/* Another partition may be quorate without the disk, because it uses a smaller quorum or
+	 * still counts a member whose corosync has restarted. */
+	return !quorum_mismatch_peer(s) && !restart_blocker(s, now_ms);
 }
 
-/* Leave outage mode if this node has the disk again and all of the following hold:
- *   - No peer reports a failed disk.
- *   - Leaving does not cost this node a vote that it should have. That is the case if the normal
- *     rules let it cast the vote again (QD_REASON_MASTER), if it has no voting mark and so no vote
- *     to lose, or if it should not vote anyway, because it is outranked (QD_REASON_SCORE) or is a
- *     follower under master_wins.
- *   - If it is the winner of a pair, its own promise has been released, so that it leaves last.
+/* Return true if a node that is in outage mode and has the disk again may leave that mode. `reason`
+ * is as in outage_end(). `settled` tells whether the normal rules let the node cast the vote again,
+ * or it has no voting mark and so no vote to lose. */
+static bool may_leave_outage_mode(const struct qd_state *s, enum qd_vote_reason reason,
+				  bool settled)
+{
+	/* The winner of a pair leaves last, when its own promise has been released. */
+	if (s->outage.pair_winner && s->outage.promised_to)
+		return false;
+
+	/* The outage is not over while a peer reports a failed disk. */
+	if (s->cs.disk_failed & peers(s))
+		return false;
+
+	/* Leaving must not cost this node a vote that it should have. */
+	if (settled)
+		return true;
+
+	/* An outranked node should not vote anyway, and neither should a follower under
+	 * master_wins. */
+	if (reason == QD_REASON_SCORE)
+		return true;
+	return reason == QD_REASON_MASTER_WINS && qd_has(s->cs.members, s->master);
+}
+
+/* Leave outage mode if this node has the disk again and may_leave_outage_mode() allows it.
  *
  * `reason` is the result of the normal rules for the vote in this step. */
 void outage_end(struct qd_state *s, enum qd_vote_reason reason, struct qd_actions *out)
@@ -292,9 +363,7 @@ void outage_end(struct qd_state *s, enum qd_vote_reason reason, struct qd_action
 
 	if (!o->promised_since_ms || !has_disk(s))
 		return;
-	if (o->active && !(o->pair_winner && o->promised_to) && !(s->cs.disk_failed & peers(s)) &&
-	    (settled || reason == QD_REASON_SCORE ||
-	     (reason == QD_REASON_MASTER_WINS && qd_has(s->cs.members, s->master)))) {
+	if (o->active && may_leave_outage_mode(s, reason, settled)) {
 		o->active = o->pair_winner = false;
 		logmsg_add(out, QD_LOGMSG_OUTAGE_OVER, s->params.node_id, 0, 0);
 	}
@@ -319,12 +388,31 @@ bool qd_in_outage_mode(const struct qd_state *s)
 static uint64_t fence_wait_ms(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
+	const bool goes_second =
+		!has_disk(s) && id < s->params.node_id && m->block.state != QD_STATE_MASTER;
 
 	if (wins(s) && !has_disk(s))
 		return advertised_timings(m, &s->params).eviction_timeout_ms;
-	return vote_expiry_wait_ms(s, m) *
-	       (!has_disk(s) && id < s->params.node_id && m->block.state != QD_STATE_MASTER ? 2
-											    : 1);
+	return vote_expiry_wait_ms(s, m) * (goes_second ? 2 : 1);
+}
+
+/* Return true if a missing peer must not be fenced yet. */
+static bool fencing_must_wait(const struct qd_state *s, uint32_t id, uint64_t now_ms)
+{
+	const struct qd_peer *m = peer_of(s, id);
+	uint64_t since_ms = m->last_alive_ms > s->membership.since_ms ? m->last_alive_ms
+								      : s->membership.since_ms;
+
+	if (now_ms - since_ms < fence_wait_ms(s, id) + s->params.post_fail_ms)
+		return true;
+
+	/* Without the disk, there is no further evidence to consider. */
+	if (!has_disk(s))
+		return false;
+
+	/* The peer may be alive if its slot could hide heartbeats, or if it has not missed enough
+	 * of them. */
+	return !m->readable || m->missed <= peer_miss_limit(m, &s->params);
 }
 
 /* Return the peers to fence now.
@@ -343,13 +431,7 @@ static qd_mask to_fence(const struct qd_state *s, uint64_t now_ms)
 	else if (has_disk(s) && s->cycle.read_ok && s->role == QD_STATE_RUN && !s->master_count)
 		nodes = qd_outage_blockers(s);
 	for_each_node (id, nodes) {
-		const struct qd_peer *m = peer_of(s, id);
-		uint64_t since_ms = m->last_alive_ms > s->membership.since_ms
-					    ? m->last_alive_ms
-					    : s->membership.since_ms;
-
-		if (now_ms - since_ms < fence_wait_ms(s, id) + s->params.post_fail_ms ||
-		    (has_disk(s) && (!m->readable || m->missed <= peer_miss_limit(m, &s->params))))
+		if (fencing_must_wait(s, id, now_ms))
 			return 0;
 	}
 	return nodes;
@@ -369,9 +451,9 @@ static void fence_step(struct qd_state *s, const struct qd_input *in, struct qd_
 
 	for_each_node (id, peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
+		const bool requested = m->fence_wanted && qd_in_outage_mode(s);
 
-		if ((m->fence_wanted && qd_in_outage_mode(s)) ||
-		    (qd_has(nodes, id) && now_ms >= m->fence_next_ms))
+		if (requested || (qd_has(nodes, id) && now_ms >= m->fence_next_ms))
 			fence_by_agent(s, id, out);
 	}
 }
@@ -386,9 +468,12 @@ void outage_apply_corosync(struct qd_state *s, const struct qd_corosync *cs)
 		if (s->liveness.msg.disk_failed || peer_of(s, id)->missed > 1)
 			outage_record_peer_end(s, id);
 	}
-	for_each_node (id, qd_in_outage_mode(s) && !qd_ring_id_equal(cs->ring, s->cs.ring)
-				   ? cs->members & peers(s)
-				   : 0) {
+
+	/* A new membership in outage mode shows that its members are running, even those that were
+	 * fenced. */
+	if (!qd_in_outage_mode(s) || qd_ring_id_equal(cs->ring, s->cs.ring))
+		return;
+	for_each_node (id, cs->members & peers(s)) {
 		struct qd_peer *m = peer_mut(s, id);
 
 		m->fenced = false;
@@ -409,6 +494,11 @@ void outage_step(struct qd_state *s, const struct qd_input *in, struct qd_action
 	for_each_node (id, awaited & ~s->outage.logged)
 		logmsg_add(out, QD_LOGMSG_OUTAGE_WAITS, id, 0, 0);
 	s->outage.logged = awaited;
-	if (in->tick && (awaited || s->outage.active) && cs_usable(&s->cs) && !s->stop.wanted)
+	if (!in->tick || !(awaited || s->outage.active))
+		return;
+
+	/* Only a working corosync shows which peers are missing, and a daemon that is stopping
+	 * starts no fencing. */
+	if (cs_usable(&s->cs) && !s->stop.wanted)
 		fence_step(s, in, out);
 }

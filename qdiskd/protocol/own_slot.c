@@ -5,6 +5,23 @@
 
 static const char version[QD_VERSION_LEN] = QD_VERSION;
 
+/* Return true if the previous daemon may have been in outage mode. `conclusive` tells whether the
+ * slot holds a complete block of that daemon. */
+static bool predecessor_may_be_in_outage(const struct qd_state *s, const struct qd_slot *slot,
+					 bool conclusive)
+{
+	const uint32_t flags = slot->block.ext.flags;
+
+	/* Without such a block, assume that the daemon was configured like this one. */
+	if (!conclusive)
+		return s->params.without_disk;
+
+	/* A daemon that has shut down or was fenced is no longer in outage mode. */
+	if (flags & (QD_EXT_LEAVING | QD_EXT_FENCED))
+		return false;
+	return (flags & QD_EXT_OUTAGE_CAPABLE) != 0;
+}
+
 /* On the first read, take over the previous daemon's voting mark, advertised quorum and ring ID,
  * because corosync may still count that daemon's vote.
  *
@@ -15,14 +32,11 @@ static void voting_mark_inherit(struct qd_state *s, const struct qd_slot *slot)
 {
 	const bool conclusive =
 		slot->result == QD_SLOT_OK && slot->block.has_ext && slot->block.incarnation;
-	const uint32_t ended = slot->block.ext.flags & (QD_EXT_LEAVING | QD_EXT_FENCED);
 
 	if (s->own.voting_mark_inherited)
 		return;
 	s->own.voting_mark_inherited = true;
-	if (s->outage.promised_to &&
-	    (conclusive ? (slot->block.ext.flags & QD_EXT_OUTAGE_CAPABLE) && !ended
-			: s->params.without_disk))
+	if (s->outage.promised_to && predecessor_may_be_in_outage(s, slot, conclusive))
 		s->outage.promised_since_ms = s->self.start_ms;
 	if (!conclusive || s->outage.promised_since_ms) {
 		s->vote.voting_mark = true;
@@ -67,8 +81,9 @@ static bool eviction_applies(const struct qd_state *s, const struct qd_block *b)
 
 	if (!b->has_ext)
 		return (s->self.completed || s->self.past_incarnation) && writer_may_be_cman(s, b);
-	return victim == s->self.incarnation || (!s->self.completed && s->self.past_incarnation &&
-						 victim == s->self.past_incarnation);
+	if (victim == s->self.incarnation)
+		return true;
+	return !s->self.completed && s->self.past_incarnation && victim == s->self.past_incarnation;
 }
 
 /* Exit because another node uses this node's ID. */

@@ -7,14 +7,31 @@
 
 bool peer_is_live_master(const struct qd_peer *m)
 {
-	return m->block.state == QD_STATE_MASTER && m->block_valid && m->heartbeat_seen &&
-	       !m->timed_out && !m->heartbeats_until_trusted && !peer_evicted(m);
+	if (m->block.state != QD_STATE_MASTER || !m->block_valid)
+		return false;
+
+	/* A block without an observed heartbeat may be left over from long ago. */
+	if (!m->heartbeat_seen)
+		return false;
+
+	/* After a timeout, a single new heartbeat may be a delayed write. */
+	if (m->timed_out || m->heartbeats_until_trusted)
+		return false;
+	return !peer_evicted(m);
 }
 
 bool peer_may_be_master(const struct qd_peer *m)
 {
-	return m->heartbeats_until_trusted && m->block.state == QD_STATE_MASTER &&
-	       m->heartbeat_seen && !m->timed_out && !peer_evicted(m) && !peer_fenced(m);
+	if (!m->heartbeats_until_trusted || m->block.state != QD_STATE_MASTER)
+		return false;
+
+	/* may_be_winning() in qdiskd/protocol/election.c covers a master without an observed
+	 * heartbeat. */
+	if (!m->heartbeat_seen)
+		return false;
+
+	/* A master that has timed out, or has been evicted or fenced, may be replaced. */
+	return !m->timed_out && !peer_evicted(m) && !peer_fenced(m);
 }
 
 /* Mark the peer as down. It needs more than tko_up new heartbeats to be up again. */
@@ -28,9 +45,11 @@ static void peer_down(struct qd_peer *m)
  * one. */
 static void peer_new_incarnation(struct qd_peer *m, uint32_t id, struct qd_actions *out)
 {
+	const bool unsuccessful = m->fence_attempts && !peer_fenced(m) && !peer_fabric_fenced(m);
+
 	if (m->up)
 		logmsg_add(out, QD_LOGMSG_NODE_DOWN, id, 0, 0);
-	if (m->fencing || (m->fence_attempts && !peer_fenced(m) && !peer_fabric_fenced(m)))
+	if (m->fencing || unsuccessful)
 		logmsg_add(out, QD_LOGMSG_FENCE_DROPPED, id, 0, 0);
 	peer_down(m);
 	m->dead = false;
@@ -84,8 +103,10 @@ static uint64_t eviction_victim(const struct qd_peer *m, const struct qd_block *
  * to the disk. */
 static bool fenced_since_corosync_start(const struct qd_state *s, const struct qd_peer *m)
 {
-	return m->block_valid && !peer_fenced(m) && !(m->block.ext.flags & QD_EXT_FENCED) &&
-	       m->read_ms >= s->membership.first_ms;
+	/* The previous read must have found a block, and no fencing must have been known then. */
+	if (!m->block_valid || peer_fenced(m) || (m->block.ext.flags & QD_EXT_FENCED))
+		return false;
+	return m->read_ms >= s->membership.first_ms;
 }
 
 /* Process an eviction that was found in a peer's slot. */
@@ -175,18 +196,24 @@ static void peer_apply_block(struct qd_state *s, uint32_t id, const struct qd_bl
 		peer_down(m);
 }
 
+/* Return true if the peer's slot shows a block of its own that has changed since the previous
+ * tick. */
+static bool updated_since_tick(const struct qd_peer *m)
+{
+	/* An eviction is written by the master, and so is no update of the peer's. */
+	if (!m->readable || m->block.state == QD_STATE_EVICTED)
+		return false;
+	return m->tick_heartbeat_seq != qd_block_heartbeat_seq(&m->block) ||
+	       m->tick_incarnation != m->block.incarnation;
+}
+
 /* Count a seen or a missed update by comparing the slot with the previous tick. Call this only
  * at ticks. A peer with a longer interval misses one update per interval of its own. */
 static void peer_count_updates(struct qd_peer *m, const struct qd_params *p)
 {
-	bool hit;
-
 	if (!m->block_valid)
 		return;
-	hit = m->readable && m->block.state != QD_STATE_EVICTED &&
-	      (m->tick_heartbeat_seq != qd_block_heartbeat_seq(&m->block) ||
-	       m->tick_incarnation != m->block.incarnation);
-	if (m->tick_known && hit) {
+	if (m->tick_known && updated_since_tick(m)) {
 		m->missed = m->idle = 0;
 		m->seen += m->seen < UINT32_MAX;
 	} else if (m->tick_known && ++m->idle >= peer_interval_ticks(m, p)) {
@@ -219,6 +246,16 @@ static bool peer_heartbeat_expired(const struct qd_state *s, const struct qd_pee
 		       since_ms + advertised_timings(m, &s->params).heartbeat_timeout_ms;
 }
 
+/* Return true if an active peer has written enough heartbeats to be up. */
+static bool peer_may_come_up(const struct qd_state *s, const struct qd_peer *m)
+{
+	if (!m->readable || m->seen <= s->params.timings.tko_up)
+		return false;
+
+	/* An evicted peer stays down until it has a new incarnation. */
+	return !peer_evicted(m);
+}
+
 /* Decide at a tick whether the peer has timed out or has come up. */
 static void peer_check_timeout(struct qd_state *s, uint32_t id, const struct qd_input *in,
 			       struct qd_actions *out)
@@ -237,8 +274,7 @@ static void peer_check_timeout(struct qd_state *s, uint32_t id, const struct qd_
 	} else if (active && m->up && m->missed > 1) {
 		logmsg_add(out, QD_LOGMSG_NODE_MISSED, id, m->missed, limit);
 	}
-	if (!m->up && active && m->readable && m->seen > s->params.timings.tko_up &&
-	    !peer_evicted(m)) {
+	if (!m->up && active && peer_may_come_up(s, m)) {
 		m->up = true;
 		s->joined_ms = in->now_ms;
 		logmsg_add(out, QD_LOGMSG_NODE_UP, id, 0, 0);
@@ -261,14 +297,18 @@ static bool eviction_torn(const struct qd_state *s, const struct qd_peer *m,
 
 /* Return true if the block lacks the extension although the peer has written one before, in any
  * incarnation. The block is then torn or partly overwritten. Treating it as CMAN's would lose
- * the peer's voting mark and ring ID.
- *
- * An extension without an interval is not the peer's own: a master adds it when it evicts a CMAN
- * node. */
+ * the peer's voting mark and ring ID. */
 static bool block_torn(const struct qd_peer *m, const struct qd_block *b)
 {
-	return !b->has_ext && b->state != QD_STATE_EVICTED && m->block_valid && m->block.has_ext &&
-	       m->block.ext.interval_ms != 0;
+	/* eviction_torn() examines evictions, because another node writes them. */
+	if (b->has_ext || b->state == QD_STATE_EVICTED)
+		return false;
+	if (!m->block_valid || !m->block.has_ext)
+		return false;
+
+	/* An extension without an interval is not the peer's own: a master adds it when it evicts a
+	 * CMAN node. */
+	return m->block.ext.interval_ms != 0;
 }
 
 void peer_update(struct qd_state *s, uint32_t id, const struct qd_slot *slot,
@@ -278,6 +318,7 @@ void peer_update(struct qd_state *s, uint32_t id, const struct qd_slot *slot,
 	bool readable = slot->result == QD_SLOT_OK && !block_torn(m, &slot->block) &&
 			!eviction_torn(s, m, &slot->block);
 
+	/* Log each change. A slot that is good at the first read is not worth a message. */
 	if (m->slot_read ? readable != m->readable : !readable)
 		logmsg_add(out, readable ? QD_LOGMSG_SLOT_GOOD : QD_LOGMSG_SLOT_BAD, id, 0, 0);
 

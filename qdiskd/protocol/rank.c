@@ -98,9 +98,11 @@ static bool is_outranked(const struct qd_state *s, uint64_t now_ms, bool lasting
 	for_each_node (id, s->ranking.highest > s->ranking.rank ? peers(s) : 0) {
 		const struct qd_peer *m = peer_of(s, id);
 
-		if (m->rank > s->ranking.rank &&
-		    (!lasting || (is_stable(s, s->ranking.rank_ms, now_ms) &&
-				  is_stable(s, m->rank_ms, now_ms))))
+		if (m->rank <= s->ranking.rank)
+			continue;
+		if (!lasting)
+			return true;
+		if (is_stable(s, s->ranking.rank_ms, now_ms) && is_stable(s, m->rank_ms, now_ms))
 			return true;
 	}
 	return false;
@@ -140,10 +142,23 @@ bool node_lists_disagree(const struct qd_state *s, uint64_t now_ms)
 		 * it resumes without repeating the startup cycles. */
 		bool stays = b->state != QD_STATE_EVICTED && !(b->ext.flags & QD_EXT_LEAVING);
 
-		if (b->has_ext && m->heartbeat_seen && stays &&
-		    now_ms - m->last_heartbeat_ms < vote_expiry_wait_ms(s, m) &&
-		    (!qd_has(b->online | b->ext.members, s->params.node_id) ||
-		     b->online & ~s->params.nodes))
+		/* A block without an extension, as CMAN writes it, records no membership to
+		 * compare. */
+		if (!b->has_ext)
+			continue;
+
+		/* Only a peer whose daemon may still be running can become master. */
+		if (!m->heartbeat_seen || !stays)
+			continue;
+		if (now_ms - m->last_heartbeat_ms >= vote_expiry_wait_ms(s, m))
+			continue;
+
+		/* The peer may not know of this node. */
+		if (!qd_has(b->online | b->ext.members, s->params.node_id))
+			return true;
+
+		/* The peer sees a node that this node does not know of. */
+		if (b->online & ~s->params.nodes)
 			return true;
 	}
 	return false;
@@ -162,13 +177,19 @@ static void start_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *o
 		logmsg_add(out, QD_LOGMSG_INITIALIZED, s->params.node_id, 0, 0);
 		role_set(s, QD_STATE_NONE);
 	}
-	if (s->role != QD_STATE_NONE || !cs_usable(&s->cs) ||
-	    !qd_has(s->cs.members, s->params.node_id) || s->stop.wanted || s->self.heartbeat_lapsed)
+	if (s->role != QD_STATE_NONE)
+		return;
+
+	/* A running node must be able to vote, which requires a working corosync. */
+	if (!cs_usable(&s->cs) || !qd_has(s->cs.members, s->params.node_id))
+		return;
+	if (s->stop.wanted || s->self.heartbeat_lapsed)
 		return;
 	s->ranking.outranked = is_outranked(s, now_ms, /* lasting */ false);
-	if (s->ranking.outranked ||
-	    (!s->ranking.score_sufficient &&
-	     (uint64_t)s->role_ticks * s->params.timings.interval_ms < s->params.score_stable_ms))
+	if (s->ranking.outranked)
+		return;
+	if (!s->ranking.score_sufficient &&
+	    (uint64_t)s->role_ticks * s->params.timings.interval_ms < s->params.score_stable_ms)
 		return;
 	if (s->ranking.score_sufficient)
 		score_log(s, QD_LOGMSG_SCORE_OK, out);
@@ -188,8 +209,11 @@ void rank_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 	else if (is_outranked(s, now_ms, /* lasting */ true))
 		step_down(s, now_ms, out);
 	runs = s->role == QD_STATE_RUN || s->role == QD_STATE_MASTER;
-	if (runs && !s->ranking.score_sufficient && !is_outranked(s, now_ms, /* lasting */ false) &&
-	    (!s->ranking.logged_ms || now_ms - s->ranking.logged_ms >= LOW_SCORE_LOG_INTERVAL_MS)) {
+	if (!runs || s->ranking.score_sufficient || is_outranked(s, now_ms, /* lasting */ false))
+		return;
+
+	/* This node keeps running despite its insufficient score, because no peer ranks higher. */
+	if (!s->ranking.logged_ms || now_ms - s->ranking.logged_ms >= LOW_SCORE_LOG_INTERVAL_MS) {
 		s->ranking.logged_ms = now_ms;
 		score_log(s, QD_LOGMSG_SCORE_LOW_BUT_BEST, out);
 	}
@@ -205,20 +229,34 @@ static bool has_recent_heartbeat(const struct qd_state *s, const struct qd_peer 
 	return !m->missed && now_ms - after_ms <= 2 * (uint64_t)s->params.timings.interval_ms;
 }
 
-/* A reboot is justified only if a healthy master can take over. The master must have a recent
- * heartbeat and a sufficient score, and must have had its rank before this node's rank dropped.
- * Otherwise both were hit by the same failure, and the master merely recovered first. */
+/* A reboot is justified only if a healthy master can take over. */
 bool score_reboot_check(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
 	const struct qd_peer *m;
 
-	if (!s->params.reboot || !s->ranking.stepped_down_ms || s->master == 0 ||
-	    s->master == s->params.node_id || qd_fencing_suspended(s, now_ms))
+	/* The node reboots only if it has stepped down because of its score. */
+	if (!s->params.reboot || !s->ranking.stepped_down_ms)
 		return false;
+	if (s->master == 0 || s->master == s->params.node_id)
+		return false;
+	if (qd_fencing_suspended(s, now_ms))
+		return false;
+
+	/* The master must be alive and have a sufficient score. CMAN runs only with a sufficient
+	 * one. */
 	m = peer_of(s, s->master);
-	if (!has_recent_heartbeat(s, m, now_ms) ||
-	    (m->block.has_ext && (m->block.ext.flags & QD_EXT_SCORE_LOW)) ||
-	    m->rank_ms > s->ranking.rank_ms || !is_stable(s, s->ranking.stepped_down_ms, now_ms))
+	if (!has_recent_heartbeat(s, m, now_ms))
+		return false;
+	if (m->block.has_ext && (m->block.ext.flags & QD_EXT_SCORE_LOW))
+		return false;
+
+	/* The master must have had its rank before this node's rank dropped. Otherwise both were
+	 * hit by the same failure, and the master merely recovered first. */
+	if (m->rank_ms > s->ranking.rank_ms)
+		return false;
+
+	/* Leave time for the score to recover, or for the master to notice the same failure. */
+	if (!is_stable(s, s->ranking.stepped_down_ms, now_ms))
 		return false;
 	self_fence(s, out, QD_SELF_FENCE_SCORE);
 	return true;

@@ -3,15 +3,21 @@
  * qdisk-rules(7), "Change of the program", which is the manual's term for a re-exec. */
 #include "internal.h"
 
-/* Return true if corosync has accepted the intended vote and delivered it to the membership. The
- * latest request may still be unanswered, because it only repeats that vote. */
+/* Return true if corosync has accepted the intended vote and delivered it to the membership. */
 static bool vote_settled(const struct qd_state *s)
 {
 	const struct qd_corosync *cs = &s->cs;
 
-	return cs_usable(cs) && !cs->syncing && !cs->vote_in_flight && cs->polled_accepted &&
-	       cs->polled_seq + 1 >= s->vote.seq && cs->polled_cast == s->vote.cast &&
-	       qd_ring_id_equal(s->vote.ring, cs->ring);
+	if (!cs_usable(cs) || cs->syncing)
+		return false;
+	if (cs->vote_in_flight || !cs->polled_accepted)
+		return false;
+
+	/* The latest request may still be unanswered, provided that it only repeats the accepted
+	 * vote. */
+	if (cs->polled_seq + 1 < s->vote.seq || cs->polled_cast != s->vote.cast)
+		return false;
+	return qd_ring_id_equal(s->vote.ring, cs->ring);
 }
 
 /* Return true if a member may have died. A new membership is then imminent, and the vote in it
@@ -20,8 +26,13 @@ static bool may_have_died(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
 
-	return qd_has(s->cs.members, id) && m->block_valid && m->block.state != QD_STATE_NONE &&
-	       (m->missed > 1 || peer_evicted(m));
+	if (!qd_has(s->cs.members, id))
+		return false;
+
+	/* Missing heartbeats mean nothing if the peer's daemon is not known to be active. */
+	if (!m->block_valid || m->block.state == QD_STATE_NONE)
+		return false;
+	return m->missed > 1 || peer_evicted(m);
 }
 
 const char *qd_reexec_blocker(const struct qd_state *s)
@@ -81,9 +92,13 @@ void qd_reexec_restore(struct qd_state *s, const struct qd_reexec_state *saved)
 
 bool reexec_holds_vote(const struct qd_state *s, uint64_t now_ms)
 {
-	return s->reexec.cast_ms && s->vote.cast && qd_ring_id_equal(s->vote.ring, s->cs.ring) &&
-	       now_ms - s->reexec.cast_ms + s->params.timings.interval_ms <
-		       s->params.device_timeout_ms;
+	/* A cast is valid only in the membership in which it was made. */
+	if (!s->reexec.cast_ms || !s->vote.cast || !qd_ring_id_equal(s->vote.ring, s->cs.ring))
+		return false;
+
+	/* The hold ends one interval before corosync would drop the vote. */
+	return now_ms - s->reexec.cast_ms + s->params.timings.interval_ms <
+	       s->params.device_timeout_ms;
 }
 
 /* A master that is the only member has no time for the startup cycles and an election: with a long
@@ -92,9 +107,17 @@ bool reexec_holds_vote(const struct qd_state *s, uint64_t now_ms)
  * it by then. */
 void reexec_resume_master(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
-	if (s->role != QD_STATE_INIT || now_ms >= s->reexec.sole_master_until_ms ||
-	    s->stop.wanted || s->cs.syncing || s->cs.members != qd_bit(s->params.node_id) ||
-	    !cs_usable(&s->cs) || !reexec_holds_vote(s, now_ms))
+	if (s->role != QD_STATE_INIT || now_ms >= s->reexec.sole_master_until_ms)
+		return;
+	if (s->stop.wanted)
+		return;
+
+	/* This node must still be the only member of a settled membership. */
+	if (s->cs.syncing || s->cs.members != qd_bit(s->params.node_id))
+		return;
+
+	/* Corosync must still be counting the old program's vote. */
+	if (!cs_usable(&s->cs) || !reexec_holds_vote(s, now_ms))
 		return;
 
 	/* The old program voted alone, so it had already completed the wait that follows a restart

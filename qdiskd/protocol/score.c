@@ -23,7 +23,9 @@ uint32_t qd_heuristic_interval_ms(const struct qd_heuristic *h, const struct qd_
 
 	if (h->interval_ms != QD_UNSET)
 		return h->interval_ms;
-	return ms < 100 ? 100 : ms < INTERVAL_MAX_MS ? ms : INTERVAL_MAX_MS;
+	if (ms < 100)
+		return 100;
+	return ms < INTERVAL_MAX_MS ? ms : INTERVAL_MAX_MS;
 }
 
 static uint32_t heuristic_tko(const struct qd_heuristic *h)

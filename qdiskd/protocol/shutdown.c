@@ -43,9 +43,17 @@ static bool must_await_delivery(const struct qd_state *s)
 
 bool qd_vote_outlives_daemon(const struct qd_state *s)
 {
-	return s->vote.voting_mark && s->cs.connected &&
-	       (s->cs.stalled || must_await_delivery(s) ||
-		(quorum_reduction_unpublished(s) && quorate_by_device(s)));
+	if (!s->vote.voting_mark || !s->cs.connected)
+		return false;
+
+	/* The vote may remain if corosync cannot accept a withdrawal, or has not delivered the last
+	 * request yet. */
+	if (s->cs.stalled || must_await_delivery(s))
+		return true;
+
+	/* The view may also be quorate only by a smaller quorum than the one that the peers can
+	 * read, and no daemon would be left to publish it. */
+	return quorum_reduction_unpublished(s) && quorate_by_device(s);
 }
 
 /* Return how long the shutdown waits for the voting mark to clear. */
@@ -86,19 +94,32 @@ static bool io_ended(const struct qd_input *in)
 	return in->read != QD_IO_LATE || in->wrote != QD_IO_LATE;
 }
 
+/* Return true if the quorum device may be unregistered: the voting mark has cleared, or there is no
+ * point in waiting for that any longer. This may schedule a wake-up for the time limit. */
+static bool may_unregister(struct qd_state *s, uint64_t now_ms)
+{
+	if (!s->vote.voting_mark || !cs_usable(&s->cs))
+		return true;
+	return due(s, s->stop.since_ms + voting_mark_limit_ms(s), now_ms);
+}
+
+/* Return true if the quorum device has been unregistered, or there is no point in waiting for that
+ * any longer. This may schedule a wake-up for the time limit. */
+static bool unregistration_over(struct qd_state *s, uint64_t now_ms)
+{
+	if (!s->cs.registered || !cs_usable(&s->cs))
+		return true;
+	return due(s, s->stop.leave_ms + s->params.timings.interval_ms, now_ms);
+}
+
 /* vote_step() has already withdrawn the vote. Each stage below has a time limit. */
 void stop_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
-	bool usable = cs_usable(&s->cs);
-	uint64_t interval_ms = s->params.timings.interval_ms;
-
 	if (!s->stop.wanted || s->finished)
 		return;
 
 	/* Unregister the quorum device once the voting mark has cleared. */
-	if (!s->stop.unregister_sent &&
-	    (!s->vote.voting_mark || !usable ||
-	     due(s, s->stop.since_ms + voting_mark_limit_ms(s), in->now_ms))) {
+	if (!s->stop.unregister_sent && may_unregister(s, in->now_ms)) {
 		s->stop.unregister_sent = true;
 		s->stop.leave_ms = in->now_ms;
 		if (s->cs.connected)
@@ -106,8 +127,7 @@ void stop_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 	}
 
 	/* Once that is done, make the next block the shutdown record. */
-	if (s->stop.unregister_sent && !s->stop.leaving &&
-	    (!s->cs.registered || !usable || due(s, s->stop.leave_ms + interval_ms, in->now_ms))) {
+	if (s->stop.unregister_sent && !s->stop.leaving && unregistration_over(s, in->now_ms)) {
 		s->stop.leaving = true;
 		s->stop.successor = successor(s);
 	}

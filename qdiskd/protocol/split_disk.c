@@ -35,9 +35,17 @@ static bool writes_elsewhere(const struct qd_state *s, const struct qd_peer *m)
  * this node's own access to the disk is healthy. */
 static bool is_unseen(const struct qd_state *s, const struct qd_peer *m, uint32_t id)
 {
-	return qd_has(s->cs.members & s->cs.daemons, id) && m->readable && !peer_evicted(m) &&
-	       !heartbeats_visible(m) && s->self.completed && !s->self.heartbeat_lapsed &&
-	       !s->liveness.msg.disk_failed;
+	if (!qd_has(s->cs.members & s->cs.daemons, id))
+		return false;
+
+	/* An unreadable slot may hide heartbeats, and an eviction may have overwritten them. */
+	if (!m->readable || peer_evicted(m))
+		return false;
+	if (heartbeats_visible(m))
+		return false;
+
+	/* The missing heartbeats prove nothing if this node's own access to the disk is failing. */
+	return s->self.completed && !s->self.heartbeat_lapsed && !s->liveness.msg.disk_failed;
 }
 
 void split_disk_update(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
@@ -49,13 +57,13 @@ void split_disk_update(struct qd_state *s, uint64_t now_ms, struct qd_actions *o
 
 	for_each_node (id, peers(s)) {
 		struct qd_peer *m = peer_mut(s, id);
+		const bool daemon_ended = cs_usable(&s->cs) && !qd_has(s->cs.daemons, id);
 
 		m->unseen_ms =
 			is_unseen(s, m, id) ? m->unseen_ms + s->params.timings.interval_ms : 0;
 		m->ticks_disk_ok =
 			traffic_works && qd_has(s->cs.disk_ok, id) ? m->ticks_disk_ok + 1 : 0;
-		if (heartbeats_visible(m) || peer_fenced(m) ||
-		    (cs_usable(&s->cs) && !qd_has(s->cs.daemons, id))) {
+		if (heartbeats_visible(m) || peer_fenced(m) || daemon_ended) {
 			s->split_disk_peers &= ~qd_bit(id);
 		} else if (!qd_has(s->split_disk_peers, id) && writes_elsewhere(s, m)) {
 			s->split_disk_peers |= qd_bit(id);

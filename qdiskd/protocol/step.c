@@ -161,9 +161,20 @@ bool qd_may_remove(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 	bool left = !m->heartbeat_seen || m->timed_out || peer_evicted(m) ||
 		    !state_is_active(m->block.state);
 
-	return id != s->params.node_id && !qd_has(s->cs.members | s->cs.view, id) && m->slot_read &&
-	       left && !m->fencing && !voting_mark_blocks_takeover(s, id, now_ms) &&
-	       !qd_has(qd_outage_promised_to(s), id);
+	if (id == s->params.node_id || qd_has(s->cs.members | s->cs.view, id))
+		return false;
+
+	/* The slot must have been read, and the peer must not be writing heartbeats. */
+	if (!m->slot_read || !left)
+		return false;
+
+	/* Removing the peer would discard the state of its fencing, the wait for its voting mark,
+	 * and this node's outage promise to it. */
+	if (m->fencing)
+		return false;
+	if (voting_mark_blocks_takeover(s, id, now_ms))
+		return false;
+	return !qd_has(qd_outage_promised_to(s), id);
 }
 
 /* Return the time from which peers may be about to replace or evict this node: when its
@@ -209,8 +220,9 @@ static void check_own_heartbeat(struct qd_state *s, const struct qd_input *in,
 
 	/* After heartbeat_timeout, peers may have replaced this node, so it starts over. That is
 	 * pointless if the incarnation is still initializing and has never completed a write. */
-	if ((!s->self.completed && s->role == QD_STATE_INIT) ||
-	    !due(s, heartbeat_age_origin_ms(s) + s->enforced.heartbeat_timeout_ms, in->now_ms))
+	if (!s->self.completed && s->role == QD_STATE_INIT)
+		return;
+	if (!due(s, heartbeat_age_origin_ms(s) + s->enforced.heartbeat_timeout_ms, in->now_ms))
 		return;
 
 	/* In outage mode the vote remains and no node is replaced, so nothing is logged. */

@@ -19,26 +19,48 @@ static bool is_off(const struct qd_state *s, uint32_t id)
 	if (!m->block_valid || !m->readable || !(m->block.ext.flags & QD_EXT_HONORS_LEASE) ||
 	    qd_has(s->cs.members, id))
 		return false;
-	return peer_evicted(m) || !state_is_active(m->block.state) ||
-	       (m->tick_known && m->missed > peer_miss_limit(m, &s->params));
+	if (peer_evicted(m) || !state_is_active(m->block.state))
+		return true;
+	return m->tick_known && m->missed > peer_miss_limit(m, &s->params);
 }
 
-/* Return true if this node meets the conditions for both taking and using a lease: it is the
- * only master, has set its voting mark, is not stopping, owns its slot on the right disk, and
- * can reach corosync. */
+/* Return true if this node meets the conditions for both taking and using a lease. */
 static bool may_hold_lease(const struct qd_state *s)
 {
-	return s->role == QD_STATE_MASTER && s->master == s->params.node_id &&
-	       s->vote.voting_mark && !s->stop.wanted && !s->own.foreign &&
-	       !s->cycle.label_mismatch_logged && cs_usable(&s->cs);
+	/* This node must be the only master. */
+	if (s->role != QD_STATE_MASTER || s->master != s->params.node_id)
+		return false;
+
+	/* A peer waits for the lease only as part of its wait for the voting mark. */
+	if (!s->vote.voting_mark)
+		return false;
+	if (s->stop.wanted)
+		return false;
+
+	/* Peers may not find the lease if another daemon has overwritten the slot, or if the path
+	 * now leads to another disk. */
+	if (s->own.foreign || s->cycle.label_mismatch_logged)
+		return false;
+	return cs_usable(&s->cs);
 }
 
 bool is_sole_survivor(const struct qd_state *s)
 {
 	qd_mask self = qd_bit(s->params.node_id);
 
-	if (!s->params.path_timeout_ms || !s->params.lease_ms || !may_hold_lease(s) ||
-	    s->own.unreadable || s->cs.syncing || s->cs.members != self || s->vote.view != self)
+	/* A path_timeout or a lease of 0 disables leases. */
+	if (!s->params.path_timeout_ms || !s->params.lease_ms)
+		return false;
+	if (!may_hold_lease(s))
+		return false;
+
+	/* If this node cannot read its slot, peers may be unable to read a lease there. */
+	if (s->own.unreadable)
+		return false;
+
+	/* This node must be alone, both in a settled membership and in the view of its voting mark.
+	 * A peer that found itself in that view would not wait. */
+	if (s->cs.syncing || s->cs.members != self || s->vote.view != self)
 		return false;
 	for_each_node (id, peers(s)) {
 		if (!is_off(s, id))
@@ -82,9 +104,11 @@ bool survivor_lease_valid(const struct qd_state *s, uint64_t now_ms)
  * casts it at each tick, and immediately after a membership change. */
 bool survivor_votes(const struct qd_state *s, const struct qd_input *in)
 {
-	return survivor_lease_valid(s, in->now_ms) &&
-	       qd_heartbeat_age_ms(s, in->now_ms) >= 2u * (uint64_t)s->params.timings.interval_ms &&
-	       (in->tick || sync_answer_pending(s));
+	if (!survivor_lease_valid(s, in->now_ms))
+		return false;
+	if (qd_heartbeat_age_ms(s, in->now_ms) < 2u * (uint64_t)s->params.timings.interval_ms)
+		return false;
+	return in->tick || sync_answer_pending(s);
 }
 
 uint64_t survivor_wait_ms(const struct qd_state *s, const struct qd_block *b)
@@ -100,12 +124,23 @@ bool survivor_presumed_dead(const struct qd_state *s, uint32_t id, uint64_t now_
 {
 	const struct qd_peer *m = peer_of(s, id);
 	struct promise timings = advertised_timings(m, &s->params);
+	uint64_t timeout_ms = timings.heartbeat_timeout_ms > timings.eviction_timeout_ms
+				      ? timings.heartbeat_timeout_ms
+				      : timings.eviction_timeout_ms;
 
-	return m->block_valid && m->readable && !m->heartbeat_seen &&
-	       (m->block.ext.flags & QD_EXT_SURVIVOR_LEASE) && !qd_has(s->cs.members, id) &&
-	       now_ms - m->last_heartbeat_ms >= vote_expiry_wait_ms(s, m) &&
-	       now_ms - m->last_alive_ms >=
-		       (timings.heartbeat_timeout_ms > timings.eviction_timeout_ms
-				? timings.heartbeat_timeout_ms
-				: timings.eviction_timeout_ms);
+	/* An unreadable slot may hide heartbeats. */
+	if (!m->block_valid || !m->readable)
+		return false;
+
+	/* The normal rules apply to a peer that was seen running, or that holds no lease. */
+	if (m->heartbeat_seen || !(m->block.ext.flags & QD_EXT_SURVIVOR_LEASE))
+		return false;
+	if (qd_has(s->cs.members, id))
+		return false;
+
+	/* The holder may only have lost its path to the disk, so wait as long as for an ordinary
+	 * vote. */
+	if (now_ms - m->last_heartbeat_ms < vote_expiry_wait_ms(s, m))
+		return false;
+	return now_ms - m->last_alive_ms >= timeout_ms;
 }

@@ -42,9 +42,14 @@ bool withdrawal_confirmed(const struct qd_state *s)
 {
 	const struct qd_corosync *cs = &s->cs;
 
-	return !s->vote.cast && qd_ring_id_equal(s->vote.ring, cs->ring) && cs->polled_accepted &&
-	       cs->polled_seq == s->vote.seq && !cs->polled_cast &&
-	       qd_ring_id_equal(cs->polled_ring, cs->ring);
+	/* This node's latest request must be a withdrawal in the current membership. */
+	if (s->vote.cast || !qd_ring_id_equal(s->vote.ring, cs->ring))
+		return false;
+
+	/* Corosync must have accepted that very request. */
+	if (!cs->polled_accepted || cs->polled_seq != s->vote.seq)
+		return false;
+	return !cs->polled_cast && qd_ring_id_equal(cs->polled_ring, cs->ring);
 }
 
 bool sync_answer_pending(const struct qd_state *s)
@@ -67,15 +72,16 @@ bool voting_mark_blocks_takeover(const struct qd_state *s, uint32_t id, uint64_t
 	if (!m->readable)
 		return true;
 
-	/* CMAN's blocks have no voting mark, so there is nothing to wait for.
-	 *
-	 * A mark is also harmless if its view contains this node. Split brain needs two quorate
+	/* CMAN's blocks have no extension and therefore no voting mark. */
+	if (!m->block.has_ext || !(ext->flags & QD_EXT_VOTING))
+		return false;
+
+	/* A voting mark is harmless if its view contains this node. Split brain needs two quorate
 	 * views without a common node, and that view shares this node with any partition of which
 	 * this node becomes master. The exception is a restart of the local corosync. The peer's
 	 * view may then list the previous corosync process, which is a different member with the
 	 * same node ID, so this node must wait as if it were not in the view. */
-	if (!m->block.has_ext || !(ext->flags & QD_EXT_VOTING) ||
-	    (qd_has(ext->view, s->params.node_id) && !view_predates_restart(s, id)))
+	if (qd_has(ext->view, s->params.node_id) && !view_predates_restart(s, id))
 		return false;
 
 	/* Without new heartbeats, the peer's vote and any survivor lease eventually expire. */
@@ -95,6 +101,28 @@ static qd_mask voting_mark_view(const struct qd_state *s)
 	return s->cs.members;
 }
 
+/* Return true if the connected corosync provably cannot report quorum because of this node's
+ * vote. */
+static bool vote_is_gone(const struct qd_state *s)
+{
+	const struct qd_corosync *cs = &s->cs;
+
+	/* A stalled corosync's state is outdated, and during a sync phase its clients still see the
+	 * old view. */
+	if (cs->stalled || cs->syncing)
+		return false;
+
+	/* A withdrawal takes effect only when this node's own message has been delivered.
+	 * Votequorum's total and its cast flag change earlier, so they prove nothing. */
+	if (cs->vote_in_flight || !withdrawal_confirmed(s))
+		return false;
+	if (!cs->polled_quorate)
+		return true;
+
+	/* The view is still quorate, so it must be quorate by its nodes alone. */
+	return cs->quorum && node_votes(&s->params, voting_mark_view(s)) >= effective_quorum(s);
+}
+
 void voting_mark_update(struct qd_state *s, struct qd_actions *out)
 {
 	const struct qd_corosync *cs = &s->cs;
@@ -109,15 +137,7 @@ void voting_mark_update(struct qd_state *s, struct qd_actions *out)
 	} else if (s->vote.voting_mark_wanted) {
 		return; /* this cycle is about to cast the vote */
 	} else {
-		/* A withdrawal takes effect only when this node's own message has been
-		 * delivered. Votequorum's total and its cast flag change earlier, so they prove
-		 * nothing. Require an accepted and delivered withdrawal in a stable membership
-		 * that is either not quorate or quorate by its nodes alone. */
-		cleared = !cs->stalled && !cs->syncing && !cs->vote_in_flight &&
-			  withdrawal_confirmed(s) &&
-			  (!cs->polled_quorate ||
-			   (cs->quorum &&
-			    node_votes(&s->params, voting_mark_view(s)) >= effective_quorum(s)));
+		cleared = vote_is_gone(s);
 	}
 	if (!cleared)
 		return;
@@ -185,6 +205,16 @@ static bool may_vote(const struct qd_state *s, uint64_t now_ms, enum qd_vote_rea
 	return false;
 }
 
+/* Return true if this node's heartbeat is so old that it may have been replaced, and no survivor
+ * lease covers it. */
+static bool heartbeat_overdue(const struct qd_state *s, uint64_t now_ms)
+{
+	if (survivor_lease_valid(s, now_ms))
+		return false;
+	return s->self.heartbeat_lapsed ||
+	       qd_heartbeat_age_ms(s, now_ms) >= s->enforced.withdraw_timeout_ms;
+}
+
 /* Return true, and set `reason`, if this node must not vote regardless of the master. The first
  * matching reason is reported:
  *   - the daemon is stopping, or the parameters disable the vote;
@@ -214,9 +244,7 @@ static bool forbidden(const struct qd_state *s, uint64_t now_ms, enum qd_vote_re
 	else if (!runs)
 		*reason = node_lists_disagree(s, now_ms) ? QD_REASON_NODE_LIST_MISMATCH
 							 : QD_REASON_STARTING;
-	else if (!survivor_lease_valid(s, now_ms) &&
-		 (s->self.heartbeat_lapsed ||
-		  qd_heartbeat_age_ms(s, now_ms) >= s->enforced.withdraw_timeout_ms))
+	else if (heartbeat_overdue(s, now_ms))
 		*reason = QD_REASON_HEARTBEAT_OVERDUE;
 	else if (s->own.foreign)
 		*reason = QD_REASON_FOREIGN;
@@ -293,15 +321,25 @@ static uint64_t vote_good_until(const struct qd_state *s, uint64_t now_ms)
 	return slow_ms > until_ms ? slow_ms : until_ms;
 }
 
-/* Return true if this step completes a cycle that justifies casting the vote. The read and the
- * write must have succeeded, the block must record the current ring ID and a voting mark with
- * the current view, and the cycle must not be too old. */
+/* Return true if this step completes a cycle that justifies casting the vote. */
 static bool cycle_complete(const struct qd_state *s, const struct qd_input *in)
 {
-	return in->event == QD_INPUT_WRITTEN && in->wrote == QD_IO_OK && s->own.completed &&
-	       s->cycle.read_ok && qd_ring_id_equal(s->own.block.ext.ring, s->cs.ring) &&
-	       s->vote.voting_mark_wanted && s->own.block.ext.view == voting_mark_view(s) &&
-	       in->now_ms <= vote_good_until(s, in->now_ms);
+	/* This step must report a successful write of the current incarnation. */
+	if (in->event != QD_INPUT_WRITTEN || in->wrote != QD_IO_OK || !s->own.completed)
+		return false;
+
+	/* Without a valid read, this node may have missed its eviction or a new master. */
+	if (!s->cycle.read_ok)
+		return false;
+
+	/* The cycle's decision is valid only in the membership that its block records. */
+	if (!qd_ring_id_equal(s->own.block.ext.ring, s->cs.ring))
+		return false;
+
+	/* The voting mark must be on the disk, with the current view, before the vote is cast. */
+	if (!s->vote.voting_mark_wanted || s->own.block.ext.view != voting_mark_view(s))
+		return false;
+	return in->now_ms <= vote_good_until(s, in->now_ms);
 }
 
 /* Return true if the master is in another partition. This compares members and not ring IDs,
@@ -317,12 +355,15 @@ static bool master_in_other_partition(const struct qd_state *s)
 	       !qd_has(s->cs.members, s->master);
 }
 
-/* Return true if a withdrawal could cost this node quorum. With master_wins a follower casts no
- * vote, but it has quorum to lose if it must replace the master. */
+/* Return true if a withdrawal could cost this node quorum. */
 static bool has_vote_to_keep(const struct qd_state *s)
 {
-	return s->vote.cast ||
-	       (s->params.master_wins && s->cs.quorate && s->cs.view & ~s->cs.members);
+	if (s->vote.cast)
+		return true;
+
+	/* With master_wins a follower casts no vote, but it has quorum to lose if a node has left
+	 * its quorate view, because it may have to replace the master. */
+	return s->params.master_wins && s->cs.quorate && (s->cs.view & ~s->cs.members);
 }
 
 /* Return true if the answer to a membership change may be delayed in the hope of casting the
@@ -393,12 +434,14 @@ static enum qd_vote choose(struct qd_state *s, const struct qd_input *in,
 	bool cast_here = s->vote.cast && qd_ring_id_equal(s->vote.ring, s->cs.ring);
 	bool eligible, complete = cycle_complete(s, in) || survivor_votes(s, in);
 
-	/* A daemon that is only starting may hold the vote that it inherited through a re-exec. */
-	if (forbidden(s, in->now_ms, reason))
-		return *reason == QD_REASON_STARTING && reexec_holds_vote(s, in->now_ms) &&
-				       hold_fresh(s, in->now_ms)
-			       ? QD_VOTE_HELD
-			       : QD_VOTE_WITHDRAWN;
+	if (forbidden(s, in->now_ms, reason)) {
+		/* A daemon that is only starting may hold the vote that it inherited through a
+		 * re-exec. */
+		if (*reason == QD_REASON_STARTING && reexec_holds_vote(s, in->now_ms) &&
+		    hold_fresh(s, in->now_ms))
+			return QD_VOTE_HELD;
+		return QD_VOTE_WITHDRAWN;
+	}
 	eligible = may_vote(s, in->now_ms, reason);
 	if (eligible)
 		s->vote.hold_since_ms = 0;
@@ -443,9 +486,16 @@ static enum qd_vote choose_in_outage(struct qd_state *s, const struct qd_input *
 		return vote;
 	*reason = QD_REASON_OUTAGE;
 	s->vote.voting_mark = true;
-	return in->tick || !s->vote.cast || s->vote.reason != *reason || sync_answer_pending(s)
-		       ? QD_VOTE_CAST
-		       : QD_VOTE_UNCHANGED;
+
+	/* Renew the vote at each tick. */
+	if (in->tick)
+		return QD_VOTE_CAST;
+
+	/* Between ticks, cast it only if it has not been cast for outage mode in this membership
+	 * yet. */
+	if (!s->vote.cast || s->vote.reason != *reason || sync_answer_pending(s))
+		return QD_VOTE_CAST;
+	return QD_VOTE_UNCHANGED;
 }
 
 /* Ask the engine to cast or withdraw the vote in the current membership. */
@@ -466,9 +516,12 @@ static void vote_request(struct qd_state *s, bool cast, uint64_t now_ms, struct 
 	a->vote.seq = s->vote.seq;
 	a->vote.ring = s->cs.ring;
 	a->vote.cast = cast;
-	a->vote.good_until_ms = !cast	  ? 0
-				: by_disk ? vote_good_until(s, now_ms)
-					  : now_ms + s->params.timings.interval_ms;
+	if (!cast)
+		a->vote.good_until_ms = 0;
+	else if (by_disk)
+		a->vote.good_until_ms = vote_good_until(s, now_ms);
+	else
+		a->vote.good_until_ms = now_ms + s->params.timings.interval_ms;
 }
 
 /* Log a change of the vote or of its reason. */
@@ -479,7 +532,9 @@ static void vote_log(struct qd_state *s, enum qd_vote vote, enum qd_vote_reason 
 	bool was_cast = s->vote.state == QD_VOTE_CAST || s->vote.state == QD_VOTE_UNCHANGED;
 	bool is_cast = vote == QD_VOTE_CAST || vote == QD_VOTE_UNCHANGED;
 
-	if ((was_cast && is_cast) || (s->vote.state == vote && s->vote.reason == reason))
+	if (was_cast && is_cast)
+		return;
+	if (s->vote.state == vote && s->vote.reason == reason)
 		return;
 	logmsg_add(out, QD_LOGMSG_VOTE, s->params.node_id, vote, reason);
 }
@@ -488,11 +543,7 @@ static void vote_log(struct qd_state *s, enum qd_vote vote, enum qd_vote_reason 
  * older membership and whose message may not have been delivered yet.
  *
  * Corosync may deliver that message after the sync phase and count the vote, whatever this node
- * answers. That could make a losing partition quorate, and only killing corosync prevents it. The
- * cast is harmless if the members reach the quorum by themselves.
- *
- * If a stalled corosync executed the cast late, it is killed on any membership change: that cast
- * may outlive this daemon, and nothing would then withdraw it. */
+ * answers. That could make a losing partition quorate, and only killing corosync prevents it. */
 static bool stale_vote_requires_kill(const struct qd_state *s, enum qd_vote vote)
 {
 	/* A cast by the previous daemon is possible unless the slot was read and had no voting
@@ -502,17 +553,31 @@ static bool stale_vote_requires_kill(const struct qd_state *s, enum qd_vote vote
 
 	if (!cs_usable(&s->cs) || !sync_answer_pending(s))
 		return false;
-	return s->cs.stale_cast_late ||
-	       (stale && vote == QD_VOTE_WITHDRAWN &&
-		node_votes(&s->params, s->cs.members) < effective_quorum(s));
+
+	/* A cast that a stalled corosync executed late requires the kill on any membership change.
+	 * That cast may outlive this daemon, and nothing would then withdraw it. */
+	if (s->cs.stale_cast_late)
+		return true;
+
+	/* Any other stale cast matters only if this node has decided against the vote. */
+	if (!stale || vote != QD_VOTE_WITHDRAWN)
+		return false;
+
+	/* The cast is harmless if the members reach the quorum by themselves. */
+	return node_votes(&s->params, s->cs.members) < effective_quorum(s);
 }
 
-/* Return true if the daemon has started during a sync phase and must delay its answer. Only its
- * slot shows whether the previous daemon may have cast the vote, so that must be read first. */
+/* Return true if the daemon has started during a sync phase and must delay its answer. */
 static bool answer_waits_for_own_slot(struct qd_state *s, uint64_t now_ms)
 {
-	return cs_usable(&s->cs) && sync_answer_pending(s) && s->cs.stale_cast_inherited &&
-	       !s->own.voting_mark_inherited && !answer_overdue(s, now_ms);
+	if (!cs_usable(&s->cs) || !sync_answer_pending(s))
+		return false;
+
+	/* Only this node's slot shows whether the previous daemon may have cast the vote, so it
+	 * must be read first. */
+	if (!s->cs.stale_cast_inherited || s->own.voting_mark_inherited)
+		return false;
+	return !answer_overdue(s, now_ms);
 }
 
 /* Return true if corosync must be killed because a cast that it executed late is no longer
@@ -527,8 +592,13 @@ static bool late_vote_requires_kill(struct qd_state *s, enum qd_vote vote, uint6
 		s->vote.late_since_ms = 0;
 	else if (s->vote.late_since_ms == 0)
 		s->vote.late_since_ms = now_ms;
-	return s->vote.late_since_ms && (vote == QD_VOTE_WITHDRAWN || vote == QD_VOTE_HELD) &&
-	       due(s, s->vote.late_since_ms + 2u * s->params.timings.interval_ms, now_ms);
+	if (!s->vote.late_since_ms)
+		return false;
+
+	/* The late cast is no longer justified only if the vote is now withdrawn or held. */
+	if (vote != QD_VOTE_WITHDRAWN && vote != QD_VOTE_HELD)
+		return false;
+	return due(s, s->vote.late_since_ms + 2u * s->params.timings.interval_ms, now_ms);
 }
 
 static void kill_local_corosync(struct qd_state *s, enum qd_logmsg_id reason,
@@ -554,16 +624,20 @@ uint64_t stall_limit_ms(const struct qd_state *s)
 }
 
 /* Return true if a stalled corosync must be killed, because it could count the vote
- * indefinitely. With a quorum mismatch the other nodes may be quorate before the time limit, so
- * it is killed immediately. */
+ * indefinitely. */
 static bool stalls_with_vote(struct qd_state *s, uint64_t now_ms)
 {
 	if (!s->cs.connected || !s->cs.stalled)
 		s->vote.stalled_ms = 0;
 	else if (s->vote.stalled_ms == 0)
 		s->vote.stalled_ms = now_ms;
-	return s->vote.stalled_ms && s->vote.voting_mark &&
-	       (due(s, s->vote.stalled_ms + stall_limit_ms(s), now_ms) || quorum_mismatch_peer(s));
+	if (!s->vote.stalled_ms || !s->vote.voting_mark)
+		return false;
+	if (due(s, s->vote.stalled_ms + stall_limit_ms(s), now_ms))
+		return true;
+
+	/* With a quorum mismatch, the other nodes may be quorate before the time limit. */
+	return quorum_mismatch_peer(s) != 0;
 }
 
 /* Return true if a withdrawal must wait, for up to one interval, because the previous sync phase
@@ -572,9 +646,16 @@ static bool stalls_with_vote(struct qd_state *s, uint64_t now_ms)
  * undone. */
 static bool answer_waits_for_messages(const struct qd_state *s, uint64_t now_ms)
 {
-	return s->membership.interrupts && s->cs.syncing && s->vote.voting_mark && !s->vote.cast &&
-	       sync_answer_pending(s) &&
-	       now_ms - s->membership.since_ms < s->params.timings.interval_ms;
+	if (!s->membership.interrupts || !s->cs.syncing)
+		return false;
+
+	/* An old cast is possible only while the voting mark is set. If the last request was a
+	 * cast, the withdrawal changes the vote and so does send a message. */
+	if (!s->vote.voting_mark || s->vote.cast)
+		return false;
+	if (!sync_answer_pending(s))
+		return false;
+	return now_ms - s->membership.since_ms < s->params.timings.interval_ms;
 }
 
 void vote_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
