@@ -37,7 +37,9 @@ static int cmap_failed(struct cs_cmap *cmap, int rc, char *error, size_t size)
 			       reason);
 	else
 		(void)snprintf(error, size, "no connection to corosync's cmap: %s", reason);
-	return rc == CS_ERR_TRY_AGAIN ? -EAGAIN : rc == CS_ERR_ACCESS ? -EACCES : -ENOTCONN;
+	if (rc == CS_ERR_TRY_AGAIN)
+		return -EAGAIN;
+	return rc == CS_ERR_ACCESS ? -EACCES : -ENOTCONN;
 }
 
 int cs_cmap_open(struct cs_cmap *cmap, struct cs_call *call, char *error, size_t size)

@@ -270,8 +270,13 @@ void cs_cpg_test(struct cs *cs)
 	const bool has_peers = (cs->now.members & (cs->now.members - 1)) != 0;
 	uint32_t magic = TEST_MAGIC;
 
-	if (!has_peers || !cs->cpg_joined || cs->now.test_sent_ms ||
-	    now_ms - cs->test_delivered_ms < cs->local_config.token_ms / TEST_TOKEN_FRACTION)
+	if (!has_peers || !cs->cpg_joined)
+		return;
+
+	/* Only one test message is under way at a time. */
+	if (cs->now.test_sent_ms)
+		return;
+	if (now_ms - cs->test_delivered_ms < cs->local_config.token_ms / TEST_TOKEN_FRACTION)
 		return;
 	if (message_send(cs, &magic, sizeof(magic)))
 		cs->now.test_sent_ms = now_ms;

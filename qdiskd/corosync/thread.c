@@ -200,9 +200,14 @@ static bool cs_has_liveness(const struct cs *cs)
 
 static bool liveness_msg_due(const struct cs *cs)
 {
-	return !cs->liveness_msg.in_flight &&
-	       (cs->liveness.pending ||
-		(cs_has_liveness(cs) && clock_now_ms() >= cs->liveness_due_ms));
+	/* Only one liveness message is in flight at a time. */
+	if (cs->liveness_msg.in_flight)
+		return false;
+	if (cs->liveness.pending)
+		return true;
+
+	/* A message that has something to report is repeated periodically. */
+	return cs_has_liveness(cs) && clock_now_ms() >= cs->liveness_due_ms;
 }
 
 /*
@@ -216,6 +221,22 @@ static bool may_register(const struct cs *cs)
 	return cs->echo.returned != 0 || cs->echo.predecessor_in_flight;
 }
 
+/* Return true if the connection to corosync is open and has not failed. Any call to corosync may
+ * change that. */
+static bool is_connected(const struct cs *cs)
+{
+	return cs->votequorum && !cs->lost;
+}
+
+/* Return true if an attempt to register the quorum device must be made now. */
+static bool registration_due(const struct cs *cs)
+{
+	/* The device is registered already, or the daemon has asked for it to be unregistered. */
+	if (cs->now.registered || cs->unregistered)
+		return false;
+	return may_register(cs) && clock_now_ms() >= cs->retry_ms;
+}
+
 /* Do all work that is due. This runs after every wakeup, regardless of its cause. */
 static void cs_work(struct cs *cs, struct cs_mailbox *mailbox)
 {
@@ -225,14 +246,13 @@ static void cs_work(struct cs *cs, struct cs_mailbox *mailbox)
 		cs->unregistered = true;
 	if (mailbox->liveness.pending)
 		cs->liveness = mailbox->liveness;
-	if (cs->votequorum && !cs->lost && !cs->now.registered && !cs->unregistered &&
-	    may_register(cs) && clock_now_ms() >= cs->retry_ms)
+	if (is_connected(cs) && registration_due(cs))
 		cs_register(cs);
-	if (cs->votequorum && !cs->lost)
+	if (is_connected(cs))
 		cs_vote_apply(cs, mailbox);
-	if (cs->votequorum && !cs->lost && mailbox->unregister)
+	if (is_connected(cs) && mailbox->unregister)
 		cs_drop_device(cs);
-	for (unsigned i = 0; i < CS_INFO_MAX && cs->votequorum && !cs->lost && cs->info_wanted; i++)
+	for (unsigned i = 0; i < CS_INFO_MAX && is_connected(cs) && cs->info_wanted; i++)
 		cs_info(cs);
 	cs->now.stale_cast = cs->echo.stale_cast;
 	cs->now.stale_cast_late = cs->echo.stale_late;
@@ -242,15 +262,15 @@ static void cs_work(struct cs *cs, struct cs_mailbox *mailbox)
 	cs->now.late_cast_in_flight = cs->echo.late_in_flight;
 	liveness_msg_export(&cs->liveness_msg, clock_now_ms() - cs->interval_ms, &cs->now);
 	cs_publish(cs);
-	if (cs->votequorum && !cs->lost)
+	if (is_connected(cs))
 		cs_kill_apply(cs, mailbox);
-	if (cs->votequorum && !cs->lost && cs->echo.want && !cs->now.syncing)
+	if (is_connected(cs) && cs->echo.want && !cs->now.syncing)
 		cs_cpg_echo(cs);
-	if (cs->votequorum && !cs->lost && liveness_msg_due(cs) && !cs->now.syncing)
+	if (is_connected(cs) && liveness_msg_due(cs) && !cs->now.syncing)
 		cs_cpg_liveness(cs);
-	if (cs->votequorum && !cs->lost && mailbox->values.value[0] && !cs->now.syncing)
+	if (is_connected(cs) && mailbox->values.value[0] && !cs->now.syncing)
 		cs_cpg_values(cs, &mailbox->values);
-	if (cs->votequorum && !cs->lost && !cs->now.syncing)
+	if (is_connected(cs) && !cs->now.syncing)
 		cs_cpg_test(cs);
 	if (cs->lost)
 		cs_disconnect(cs);
@@ -279,10 +299,17 @@ static int cs_timeout(const struct cs *cs)
 {
 	bool may_send = cs->votequorum && !cs->now.syncing;
 
-	if (may_send && (cs->echo.want || (cs->liveness.pending && !cs->liveness_msg.in_flight)))
+	/* An echo or a new liveness message is waiting to be sent. */
+	if (may_send && cs->echo.want)
 		return CS_ECHO_MS;
+	if (may_send && cs->liveness.pending && !cs->liveness_msg.in_flight)
+		return CS_ECHO_MS;
+
+	/* The current liveness message must be repeated. */
 	if (may_send && cs_has_liveness(cs) && !cs->liveness_msg.in_flight)
 		return cs_until(cs->liveness_due_ms);
+
+	/* Neither a connection nor a registration is left to retry. */
 	if (cs->votequorum && (cs->now.registered || cs->unregistered || !may_register(cs)))
 		return -1;
 	return cs_until(cs->retry_ms);

@@ -310,7 +310,9 @@ enum fence_outcome fence_unfence(struct fence_session *s, bool leave_to_pacemake
 	const struct qd_config_node *node = qd_config_node_of(s->task.config, s->task.node_id);
 	bool success = true;
 
-	if (!node || !node->unfence_count || (leave_to_pacemaker && !fence_unfence_needed(s)))
+	if (!node || !node->unfence_count)
+		return FENCE_UNDEFINED;
+	if (leave_to_pacemaker && !fence_unfence_needed(s))
 		return FENCE_UNDEFINED;
 	for (uint32_t i = 0; i < node->unfence_count; i++) {
 		const struct step step = step_of(s, "unfence", 0, node->unfence, i);

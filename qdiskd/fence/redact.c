@@ -53,9 +53,10 @@ static size_t secret_at(const char *args, const char *at)
 		const char *end = strchrnul(line, '\n'),
 			   *equal = memchr(line, '=', (size_t)(end - line));
 		size_t size = equal ? (size_t)(end - equal) - 1 : 0;
+		const bool longer_secret =
+			size > longest && key_is_secret(line, (size_t)(equal - line));
 
-		if (size > longest && key_is_secret(line, (size_t)(equal - line)) &&
-		    (!at || strncmp(at, equal + 1, size) == 0))
+		if (longer_secret && (!at || strncmp(at, equal + 1, size) == 0))
 			longest = size;
 		line = *end ? end + 1 : end;
 	}

@@ -151,9 +151,10 @@ void resolve_totem(struct resolver *l)
 	const struct qd_cs_config *f = l->facts;
 	struct qd_params *p = l->params;
 
-	p->token_ms = f->known			? f->token_ms
-		      : c->token_ms == QD_UNSET ? CMAN_TOKEN_MS
-						: c->token_ms;
+	if (f->known)
+		p->token_ms = f->token_ms;
+	else
+		p->token_ms = c->token_ms != QD_UNSET ? c->token_ms : CMAN_TOKEN_MS;
 	if (f->known)
 		p->consensus_ms = f->consensus_ms;
 	else
@@ -246,16 +247,20 @@ void resolve_votes(struct resolver *l)
 	const struct qd_config *c = l->config;
 	const struct qd_cs_config *f = l->facts;
 	struct qd_params *p = l->params;
+	const bool corosync_has_device = f->known && f->model[0];
 
+	/* If corosync has a quorum device, its value or its default overrides the configured
+	 * votes. */
 	if (f->known && f->device_votes != QD_UNSET)
 		p->votes = f->device_votes;
+	else if (c->votes == QD_UNSET || corosync_has_device)
+		p->votes = default_votes(l);
 	else
-		p->votes = c->votes == QD_UNSET || (f->known && f->model[0]) ? default_votes(l)
-									     : c->votes;
+		p->votes = c->votes;
 	if (p->votes < 1 || c->votes < 1)
 		finding_attribute_error(l, "votes", "value 0 is not allowed; use 1 to %u",
 					EXPECTED_MAX);
-	if (f->known && f->model[0] && c->votes != QD_UNSET && c->votes != p->votes)
+	if (corosync_has_device && c->votes != QD_UNSET && c->votes != p->votes)
 		finding_attribute_warning(
 			l, "votes",
 			"%u here, corosync counts %u for the quorum disk; remedy: leave it out",

@@ -334,11 +334,11 @@ static void resolve_master_wins(struct resolver *l)
 	const struct qd_config *c = l->config;
 	struct qd_params *p = l->params;
 	bool simple = c->heuristic_count == 0 && p->node_count == 2;
+	bool left_to_defaults = c->master_wins == QD_UNSET && c->votes == QD_UNSET;
 
 	p->master_wins = or_default(c->master_wins, 0) != 0;
 	/* CMAN enabled it automatically, so a cluster.conf does too. */
-	if (c->master_wins == QD_UNSET && c->votes == QD_UNSET && !c->corosync_conf_only &&
-	    p->votes == 1 && simple) {
+	if (left_to_defaults && !c->corosync_conf_only && p->votes == 1 && simple) {
 		p->master_wins = true;
 		finding_info(l, "Enabling master-wins mode for simple two-node cluster");
 	} else if (p->master_wins && c->heuristic_count > 0) {

@@ -65,9 +65,9 @@ static qd_mask running(const struct status_snapshot *s)
 		       s->corosync.members;
 	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++) {
 		const struct status_node *n = &s->node[i];
+		const bool runs = n->state == QD_STATE_RUN || n->state == QD_STATE_MASTER;
 
-		if (on_disk(s, n) && !n->evicted &&
-		    (n->state == QD_STATE_RUN || n->state == QD_STATE_MASTER))
+		if (on_disk(s, n) && !n->evicted && runs)
 			nodes |= qd_bit(n->id);
 	}
 	return nodes & s->corosync.members;
@@ -90,7 +90,13 @@ static struct outcome partition_outcome(const struct status_snapshot *s, qd_mask
 	else if (helped && s->master_wins)
 		helped = qd_has(helped, s->master) ? qd_bit(s->master) : qd_bit(qd_lowest(helped));
 	o.votes = votes + (helped ? s->votes : 0);
-	o.quorate = votes >= s->corosync.quorum ? side : o.votes >= s->corosync.quorum ? helped : 0;
+
+	/* If the nodes' own votes do not reach the quorum, only the nodes that cast the disk's vote
+	 * can be quorate. */
+	if (votes >= s->corosync.quorum)
+		o.quorate = side;
+	else if (o.votes >= s->corosync.quorum)
+		o.quorate = helped;
 	o.stop = side & ~o.quorate;
 	return o;
 }
@@ -126,6 +132,14 @@ static enum harm harm_of(const struct outcome *o)
 	return o->waits ? HARM_PAUSE : HARM_NONE;
 }
 
+/* Return true if `a` does more harm than `b`, or does the same harm and leaves fewer votes. */
+static bool is_worse(const struct outcome *a, const struct outcome *b)
+{
+	if (harm_of(a) != harm_of(b))
+		return harm_of(a) > harm_of(b);
+	return a->votes < b->votes;
+}
+
 /* Return the worst outcome of the failure of any one of `nodes`. */
 static struct outcome worst_node_failure(const struct status_snapshot *s, qd_mask nodes)
 {
@@ -140,8 +154,7 @@ static struct outcome worst_node_failure(const struct status_snapshot *s, qd_mas
 		o.waits = s->outage.active && is_pair(s) &&
 			  (o.node == s->node_id) == s->outage.pair_winner;
 		services_check(s, qd_bit(o.node), &o);
-		if (!worst.possible || harm_of(&o) > harm_of(&worst) ||
-		    (harm_of(&o) == harm_of(&worst) && o.votes < worst.votes))
+		if (!worst.possible || is_worse(&o, &worst))
 			worst = o;
 	}
 	return worst;
@@ -242,14 +255,18 @@ static bool can_predict(const struct status_snapshot *s, uint64_t now_ms)
 const char *status_disk_text(const struct status_snapshot *s, const struct status_node *n,
 			     uint64_t now_ms)
 {
-	if (n->id != s->node_id)
-		return disk_unavailable(s, now_ms) ? "?"
-		       : on_disk(s, n)		   ? "ok"
-		       : n->up			   ? "FAILS"
-						   : "DOWN";
-	return s->failing.error								  ? "FAILS"
-	       : status_io_in_flight_ms(s, now_ms) > 2 * (uint64_t)s->timings.interval_ms ? "HANGS"
-											  : "ok";
+	if (n->id != s->node_id) {
+		if (disk_unavailable(s, now_ms))
+			return "?";
+		if (on_disk(s, n))
+			return "ok";
+		return n->up ? "FAILS" : "DOWN";
+	}
+	if (s->failing.error)
+		return "FAILS";
+	if (status_io_in_flight_ms(s, now_ms) > 2 * (uint64_t)s->timings.interval_ms)
+		return "HANGS";
+	return "ok";
 }
 
 /* ---- Descriptions ---- */
@@ -388,6 +405,15 @@ static void find_disabled_device(struct problem_list *f)
 			"corosync may not start again with this corosync.conf");
 }
 
+/* Return true if the first attempt to fence a node is in progress and has not taken too long
+ * yet. */
+static bool first_attempt_in_time(const struct status_fencing *n, uint64_t now_ms)
+{
+	if (n->state != STATUS_FENCING_RUNS || n->tries >= 2)
+		return false;
+	return !n->since_ms || now_ms - n->since_ms < FENCING_MS;
+}
+
 static void find_fencing(struct problem_list *f)
 {
 	const struct status_snapshot *s = f->s;
@@ -396,10 +422,8 @@ static void find_fencing(struct problem_list *f)
 	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++) {
 		const struct status_fencing *n = &s->node[i].fencing;
 
-		if (n->state == STATUS_FENCING_NONE ||
-		    (n->state == STATUS_FENCING_RUNS && n->tries < 2 &&
-		     (!n->since_ms || f->now_ms - n->since_ms < FENCING_MS)))
-			continue; /* the first attempt is still in progress */
+		if (n->state == STATUS_FENCING_NONE || first_attempt_in_time(n, f->now_ms))
+			continue;
 		(void)snprintf(remedy, sizeof(remedy),
 			       "if it is off for certain: qdisk-tool fence-ack %s",
 			       node_name(s, s->node[i].id, name));
@@ -633,7 +657,16 @@ static void find_vote(struct problem_list *f)
 	const struct status_snapshot *s = f->s;
 	bool masters_alone = s->master_wins && s->master && s->master != s->node_id;
 
-	if (!s->corosync.connected || (s->failing.error && !s->outage.active) || masters_alone)
+	if (!s->corosync.connected)
+		return;
+
+	/* A failing disk explains a missing vote, except in outage mode, which does not need the
+	 * disk. */
+	if (s->failing.error && !s->outage.active)
+		return;
+
+	/* With master_wins, only the master casts the vote. */
+	if (masters_alone)
 		return;
 	if (status_vote_expired(s, f->now_ms))
 		add_problem(f, WARNING, "vote", "", "the quorum disk's vote has expired here: %s",
