@@ -420,14 +420,23 @@ static bool stored_value_valid(const struct clusterconf_rule *r, const char *at)
 
 	if (is_number(r)) {
 		memcpy(&value, at, sizeof(value));
-		return value == QD_UNSET || (value >= r->min && value <= r->max) ||
-		       (r->kind == AS_MS && r->words && value == QD_NEVER);
+		if (value == QD_UNSET || (value >= r->min && value <= r->max))
+			return true;
+
+		/* Some times may also be "never", which is outside their range. */
+		return r->kind == AS_MS && r->words && value == QD_NEVER;
 	}
 	if (r->kind != AS_TEXT && r->kind != AS_UUID && r->kind != AS_PATH && r->kind != AS_WORD)
 		return true;
-	return qd_text_is_line(at, r->size) &&
-	       (r->kind != AS_PATH || at[0] == '\0' || at[0] == '/' ||
-		(r->words && strcmp(at, r->words) == 0));
+	if (!qd_text_is_line(at, r->size))
+		return false;
+	if (r->kind != AS_PATH)
+		return true;
+
+	/* A path is empty, absolute, or the one keyword that the rule allows instead. */
+	if (at[0] == '\0' || at[0] == '/')
+		return true;
+	return r->words && strcmp(at, r->words) == 0;
 }
 
 const char *clusterconf_wrong(const char *element, const void *values)

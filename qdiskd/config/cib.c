@@ -35,8 +35,9 @@ static const struct clusterconf_element *level_next(const struct cib *c, unsigne
 		unsigned long index = text ? strtoul(text, NULL, 10) : 0;
 
 		/* A level without a target uses a pattern or an attribute, so it may apply. */
-		if ((target && strcasecmp(target, c->node->name) != 0) || index <= *last ||
-		    (found && index >= lowest))
+		if (target && strcasecmp(target, c->node->name) != 0)
+			continue;
+		if (index <= *last || (found && index >= lowest))
 			continue;
 		found = l;
 		lowest = index;

@@ -81,6 +81,18 @@ struct corosync_line corosync_line_parse(char *text)
 				       .value = trim(colon + 1) };
 }
 
+/* Return true if qdisk uses this key of corosync.conf. */
+static bool key_is_used(const char *key)
+{
+	if (strcmp(key, VOTES) == 0 || after_prefix(key, QDISK) || after_prefix(key, HEURISTICS))
+		return true;
+	if (!after_prefix(key, LOGGING))
+		return false;
+
+	/* The general logging keys apply to qdiskd, but those of other subsystems do not. */
+	return !after_prefix(key, SUBSYS) || after_prefix(key, OUR_LOGGING);
+}
+
 /* Record a key and its value if qdisk uses the key. Returns false if the file was rejected. */
 static bool pair_record(struct reading *r, const char *name, const char *value)
 {
@@ -91,10 +103,7 @@ static bool pair_record(struct reading *r, const char *name, const char *value)
 		return true; /* too long for any valid corosync key */
 	if (strcmp(key, "totem.cluster_name") == 0)
 		r->cluster = value;
-	if (strcmp(key, VOTES) != 0 && !after_prefix(key, QDISK) &&
-	    !after_prefix(key, HEURISTICS) &&
-	    (!after_prefix(key, LOGGING) ||
-	     (after_prefix(key, SUBSYS) && !after_prefix(key, OUR_LOGGING))))
+	if (!key_is_used(key))
 		return true;
 	if (r->count == KEYS_MAX)
 		return clusterconf_reject(

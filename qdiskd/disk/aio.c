@@ -56,9 +56,17 @@ static void buffers_place(struct aio *a, uint32_t evict_bytes)
 	for (uint32_t i = 0; i < REQUESTS_MAX; i++) {
 		struct request *r = &a->request[i];
 
-		r->kind = i == 0 ? AIO_READ : i == 1 ? AIO_WRITE : AIO_EVICT;
 		r->buffer = p;
-		p += i == 0 ? a->read_bytes : i == 1 ? AIO_WRITE_BYTES : evict_bytes;
+		if (i == 0) {
+			r->kind = AIO_READ;
+			p += a->read_bytes;
+		} else if (i == 1) {
+			r->kind = AIO_WRITE;
+			p += AIO_WRITE_BYTES;
+		} else {
+			r->kind = AIO_EVICT;
+			p += evict_bytes;
+		}
 	}
 }
 

@@ -83,13 +83,22 @@ static bool is_sector_size(uint32_t size)
  */
 static bool probe_valid(const struct discover_probe *p)
 {
-	return p->error <= 0 && p->error > -4096 && p->corruption >= QD_CORRUPT_NONE &&
-	       p->corruption <= QD_BAD_SHORT && is_bool(&p->label.has_ext) &&
-	       is_bool(&p->label.reserved) && is_bool(&p->content.found) &&
-	       is_bool(&p->content.raid_member) &&
-	       memchr(p->content.text, 0, sizeof(p->content.text)) &&
-	       (p->error != 0 || is_sector_size(p->sector_size)) &&
-	       (p->error != 0 || p->corruption != QD_CORRUPT_NONE || qd_label_valid(&p->label));
+	if (p->error > 0 || p->error <= -4096)
+		return false;
+	if (p->corruption < QD_CORRUPT_NONE || p->corruption > QD_BAD_SHORT)
+		return false;
+	if (!is_bool(&p->label.has_ext) || !is_bool(&p->label.reserved) ||
+	    !is_bool(&p->content.found) || !is_bool(&p->content.raid_member))
+		return false;
+	if (!memchr(p->content.text, 0, sizeof(p->content.text)))
+		return false;
+
+	/* After an error, neither the sector size nor the label is meaningful. */
+	if (p->error != 0)
+		return true;
+	if (!is_sector_size(p->sector_size))
+		return false;
+	return p->corruption != QD_CORRUPT_NONE || qd_label_valid(&p->label);
 }
 
 static void probe_copy_checked(const struct answer *a, struct discover_probe *ret_probe)

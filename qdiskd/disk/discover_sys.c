@@ -172,10 +172,14 @@ void discover_paths(const struct discover_roots *roots, dev_t rdev,
 	while (walk && ret_paths->count < DISCOVER_PATHS_MAX && (e = fts_read(walk)) != NULL) {
 		struct stat st = { .st_mode = 0 };
 
-		if ((e->fts_info != FTS_SL && e->fts_info != FTS_DEFAULT) ||
-		    e->fts_pathlen >= DISCOVER_PATH_MAX ||
-		    (e->fts_info == FTS_SL && !link_is_local(e->fts_path)) ||
-		    stat(e->fts_path, &st) < 0)
+		/* Only a symbolic link or a special file can lead to a block device. */
+		if (e->fts_info != FTS_SL && e->fts_info != FTS_DEFAULT)
+			continue;
+		if (e->fts_pathlen >= DISCOVER_PATH_MAX)
+			continue;
+		if (e->fts_info == FTS_SL && !link_is_local(e->fts_path))
+			continue;
+		if (stat(e->fts_path, &st) < 0)
 			continue;
 		if (S_ISBLK(st.st_mode) && st.st_rdev == rdev)
 			memcpy(ret_paths->path[ret_paths->count++], e->fts_path,

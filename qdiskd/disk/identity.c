@@ -268,11 +268,13 @@ static const struct disk_identity *disk_identity_for(const struct disk_identity 
 	char text[sizeof(known->name)];
 
 	name_text(name, text, sizeof(text));
-	return known->name[0] && strcmp(text, known->name) == 0 &&
-			       (!name->cluster[0] ||
-				strncmp(name->cluster, known->cluster, QD_NAME_LEN - 1) == 0)
-		       ? known
-		       : NULL;
+	if (!known->name[0] || strcmp(text, known->name) != 0)
+		return NULL;
+
+	/* The cluster is compared only if the caller has named one. */
+	if (name->cluster[0] && strncmp(name->cluster, known->cluster, QD_NAME_LEN - 1) != 0)
+		return NULL;
+	return known;
 }
 
 int disk_identity_choose(const struct disk_identity *known, const struct disk_identity_name *name,

@@ -111,10 +111,16 @@ static bool is_the_disk(const struct qd_device *device, const struct reopen_help
 	enum qd_corrupt corruption;
 	struct qd_label label;
 
-	return device->sector_size == q->sector_size &&
-	       device_read_label(device, &corruption, &label) == 0 &&
-	       corruption == QD_CORRUPT_NONE && qd_label_same_disk(&label, &q->label) &&
-	       (q->id[0] || slot_is_current(device, q));
+	if (device->sector_size != q->sector_size)
+		return false;
+	if (device_read_label(device, &corruption, &label) != 0 || corruption != QD_CORRUPT_NONE)
+		return false;
+	if (!qd_label_same_disk(&label, &q->label))
+		return false;
+
+	/* A copy of the disk has the same label. Without a device ID, only this node's slot can
+	 * tell the two apart. */
+	return q->id[0] || slot_is_current(device, q);
 }
 
 /* Runs in a child of the helper. Returns the exit status, which is 0 if a reply was sent. */

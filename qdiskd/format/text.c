@@ -6,21 +6,39 @@
 
 #include "qd_format.h"
 
+/* Return the length of the UTF-8 sequence that begins with this byte, or 0 if none can. */
+static size_t sequence_length(unsigned char first)
+{
+	if (first < 0x80)
+		return 1;
+	if (first < 0xc2)
+		return 0; /* a continuation byte, or the start of an overlong encoding */
+	if (first < 0xe0)
+		return 2;
+	if (first < 0xf0)
+		return 3;
+	return first < 0xf5 ? 4 : 0;
+}
+
 size_t qd_utf8_length(const char *text)
 {
 	const unsigned char *s = (const unsigned char *)text;
-	size_t n = s[0] < 0x80	 ? 1
-		   : s[0] < 0xc2 ? 0
-		   : s[0] < 0xe0 ? 2
-		   : s[0] < 0xf0 ? 3
-		   : s[0] < 0xf5 ? 4
-				 : 0;
+	size_t n = sequence_length(s[0]);
 
 	for (size_t i = 1; i < n; i++)
 		if ((s[i] & 0xc0) != 0x80)
 			return 0;
-	if ((s[0] == 0xe0 && s[1] < 0xa0) || (s[0] == 0xed && s[1] > 0x9f) ||
-	    (s[0] == 0xf0 && s[1] < 0x90) || (s[0] == 0xf4 && s[1] > 0x8f))
+
+	/* Reject overlong encodings. */
+	if ((s[0] == 0xe0 && s[1] < 0xa0) || (s[0] == 0xf0 && s[1] < 0x90))
+		return 0;
+
+	/* Reject UTF-16 surrogates. */
+	if (s[0] == 0xed && s[1] > 0x9f)
+		return 0;
+
+	/* Reject code points above U+10FFFF. */
+	if (s[0] == 0xf4 && s[1] > 0x8f)
 		return 0;
 	return n;
 }

@@ -111,9 +111,11 @@ uint64_t incident_lost_ms(const struct incident *i, uint32_t node)
 	for (uint32_t at = i->first; at <= i->last; at++) {
 		const struct timeline_event *e = &i->timeline->event[at];
 
-		if (e->data.node == node && is_loss(i->timeline, at) &&
-		    !is_one_of(&e->data, "stopping ") &&
-		    (!lost_ms || timeline_event_start_ms(e) < lost_ms))
+		if (e->data.node != node || !is_loss(i->timeline, at))
+			continue;
+		if (is_one_of(&e->data, "stopping "))
+			continue;
+		if (!lost_ms || timeline_event_start_ms(e) < lost_ms)
 			lost_ms = timeline_event_start_ms(e);
 	}
 	return lost_ms;

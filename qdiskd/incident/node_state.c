@@ -54,9 +54,14 @@ static void condition_set(struct conditions *c, enum condition which, bool is, u
 {
 	if (is == condition_is(c, which))
 		return;
-	c->now = is ? (c->now & ~(BIT(which) & EXCLUSIVE_CONDITIONS ? EXCLUSIVE_CONDITIONS : 0)) |
-				 BIT(which)
-		    : c->now & ~BIT(which);
+
+	/* An exclusive condition replaces the other exclusive ones. */
+	if (is && (BIT(which) & EXCLUSIVE_CONDITIONS))
+		c->now &= ~EXCLUSIVE_CONDITIONS;
+	if (is)
+		c->now |= BIT(which);
+	else
+		c->now &= ~BIT(which);
 	c->since_ms[which] = at_ms;
 }
 
@@ -197,9 +202,10 @@ static uint64_t replay(const struct timeline *s, struct conditions node[QD_NODE_
 			conditions_apply(&node[id - 1], id, &s->event[i]);
 			healthy = healthy && (!node[id - 1].now || is_healthy(&node[id - 1]));
 		}
-		healthy_since_ms = !healthy	      ? 0
-				   : healthy_since_ms ? healthy_since_ms
-						      : s->event[i].at_ms;
+		if (!healthy)
+			healthy_since_ms = 0;
+		else if (!healthy_since_ms)
+			healthy_since_ms = s->event[i].at_ms;
 	}
 	return healthy_since_ms;
 }

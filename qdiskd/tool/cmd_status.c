@@ -83,22 +83,35 @@ enum column {
 
 typedef char row[COLUMNS][CELL_LEN];
 
+/* Return the text of a node's STATE column. */
+static const char *state_text(json_object *node)
+{
+	const char *state = reply_string(node, "state");
+	const bool none = strcmp(state, "none") == 0;
+
+	/* This node cannot read the quorum disk, so its knowledge of the peer is outdated. */
+	if (strcmp(reply_string(node, "disk"), "?") == 0)
+		return "?";
+	if (reply_bool(node, "evicted"))
+		return "evicted";
+	if (reply_bool(node, "up"))
+		return none ? "unfit" : state;
+	return none ? "off" : "SILENT";
+}
+
 /* Fill in the table row for a node, or the column titles if `node` is NULL. */
 static void row_fill(json_object *r, json_object *node, row cells)
 {
 	static const char *const titles[COLUMNS] = { "NODE", "STATE", "DISK", "RING",
 						     "VOTE", "SCORE", "SINCE" };
 	const char *state = reply_string(node, "state"), *disk = reply_string(node, "disk");
-	bool none = strcmp(state, "none") == 0, up = reply_bool(node, "up");
+	bool up = reply_bool(node, "up");
 	bool member = reply_has(reply_get(r, "corosync.members"), reply_number(node, "id"));
 	bool spare =
 		up && member && strcmp(state, "running") == 0 && reply_bool(r, "vote.master_wins");
 	const char *values[COLUMNS] = {
 		[COL_NODE] = reply_string(node, "name"),
-		[COL_STATE] = strcmp(disk, "?") == 0	    ? "?"
-			      : reply_bool(node, "evicted") ? "evicted"
-			      : up			    ? (none ? "unfit" : state)
-							    : (none ? "off" : "SILENT"),
+		[COL_STATE] = state_text(node),
 		[COL_DISK] = disk,
 		[COL_MEMBERSHIP] = member ? "member" : "-",
 		[COL_VOTE] = reply_bool(node, "voting") ? "yes"
