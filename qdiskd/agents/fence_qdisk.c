@@ -29,6 +29,7 @@
 #include "status/server.h"
 #include "status/client.h"
 #include "system/clock.h"
+#include "system/command_output.h"
 #include "client/text.h"
 
 #define REQUEST_TIMEOUT_MS 3000u
@@ -211,19 +212,18 @@ static int fence(struct parameters *p)
 static int agent_run(const struct parameters *p, const char *lines)
 {
 	char program[QD_PATH_LEN];
-	FILE *agent = NULL;
+	const char *const argv[] = { program, p->agent, NULL };
+	struct command_pipe agent;
 	int status;
 
-	if (config_program(QDISK_AGENT, program) && setenv("QDISK_AGENT", program, 1) == 0 &&
-	    setenv("AGENT", p->agent, 1) == 0 &&
-	    setenv("PATH", "/usr/sbin:/usr/bin:/sbin:/bin", 1) == 0)
-		agent = popen("exec \"$QDISK_AGENT\" \"$AGENT\"", "we");
-	if (!agent)
+	if (!config_program(QDISK_AGENT, program) ||
+	    setenv("PATH", "/usr/sbin:/usr/bin:/sbin:/bin", 1) != 0 ||
+	    command_pipe_open(program, argv, COMMAND_WRITE, &agent) != 0)
 		return fail(p->agent, "cannot be started");
 	/* An agent that exits without reading prints its own error. */
 	(void)signal(SIGPIPE, SIG_IGN);
-	(void)fputs(lines, agent);
-	status = pclose(agent);
+	(void)fputs(lines, agent.stream);
+	status = command_pipe_close(&agent);
 	if (WIFEXITED(status) && WEXITSTATUS(status) == 127)
 		return fail(p->agent,
 			    "this agent is not installed on this node; install it on every node");

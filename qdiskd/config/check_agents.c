@@ -23,6 +23,7 @@
 #include "agent_args.h"
 #include "config.h"
 #include "agent_metadata.h"
+#include "system/command_output.h"
 
 #define AGENTS_MAX   64u     /* distinct agents */
 #define METADATA_MAX 262144u /* bytes; the largest in fence-agents is about 30,000 */
@@ -44,8 +45,8 @@ enum { AGENTS_DONE = 0, AGENTS_USAGE = 2, AGENTS_CONFIG = 3 };
 
 struct agent {
 	const char *name;
-	FILE *output;	  /* output of "-o metadata"; NULL if the agent could not be started */
-	bool read, known; /* the output has been read; it was valid metadata */
+	struct command_pipe command; /* "-o metadata"; has no stream if it could not be started */
+	bool read, known;	     /* the output has been read; it was valid metadata */
 	struct clusterconf_agent metadata;
 };
 
@@ -140,6 +141,16 @@ static struct agent *agent_of(struct agents *a)
 	return NULL;
 }
 
+/* Run "AGENT -o metadata" with a clean environment and a deadline. agent_read() reports a failure. */
+static void metadata_start(struct agent *g)
+{
+	static const char path[] = "PATH=/usr/sbin:/usr/bin:/sbin:/bin";
+	const char *const argv[] = { "/usr/bin/env", "-i",    path, "timeout",	"-k", "1",
+				     DEADLINE_S,     g->name, "-o", "metadata", NULL };
+
+	(void)command_pipe_open(argv[0], argv, COMMAND_READ_QUIET, &g->command);
+}
+
 /* Start the current device's agent, unless it has been started. Its output is read later. */
 static void agent_start(struct agents *a)
 {
@@ -149,11 +160,7 @@ static void agent_start(struct agents *a)
 		return;
 	g = &a->agent[a->count++];
 	g->name = qd_config_text(&a->config, a->use.device->agent);
-	if (setenv("AGENT", g->name, 1) == 0)
-		g->output = popen(
-			"exec env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin timeout -k 1 " DEADLINE_S
-			" \"$AGENT\" -o metadata 2>/dev/null </dev/null",
-			"re");
+	metadata_start(g);
 }
 
 /* ---- Checking against the metadata ---- */
@@ -163,8 +170,8 @@ static void agent_read(struct agents *a, struct agent *g)
 {
 	static const char remedy[] = "look at what it says; its attributes were not checked";
 	static char xml[METADATA_MAX];
-	size_t n = g->output ? fread(xml, 1, sizeof(xml), g->output) : 0;
-	int status = g->output ? pclose(g->output) : -1, code = WEXITSTATUS(status);
+	size_t n = g->command.stream ? fread(xml, 1, sizeof(xml), g->command.stream) : 0;
+	int status = command_pipe_close(&g->command), code = WEXITSTATUS(status);
 
 	g->read = true;
 	if (n == sizeof(xml))

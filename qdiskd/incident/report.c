@@ -10,6 +10,7 @@
 #include "chart.h"
 #include "report_style.h"
 #include "client/text.h"
+#include "system/command_output.h"
 
 #define JOURNAL_MAX  600u /* lines */
 #define CYCLES_BYTES 65536u
@@ -215,32 +216,45 @@ void report_write(const struct report *r, FILE *out)
 
 /* ---- The command ---- */
 
-static FILE *journal_open(uint64_t since_s)
+/* Start journalctl. The result has no stream if it cannot be run. */
+static struct command_pipe journal_open(uint64_t since_s)
 {
-	char command[256];
+	char since[32], lines[32];
+	const char *const argv[] = { "timeout",
+				     "20",
+				     "journalctl",
+				     "-q",
+				     "--no-pager",
+				     "-oshort-iso",
+				     since,
+				     lines,
+				     "-tqdiskd",
+				     "-tcorosync",
+				     "-tpacemakerd",
+				     "-tpacemaker-fenced",
+				     "-tpacemaker-controld",
+				     NULL };
+	struct command_pipe journal;
 
-	(void)snprintf(
-		command, sizeof(command),
-		"timeout 20 journalctl -q --no-pager -o short-iso --since=@%llu -n %u -t qdiskd -t "
-		"corosync -t pacemakerd -t pacemaker-fenced -t pacemaker-controld 2>/dev/null",
-		(unsigned long long)since_s, JOURNAL_MAX);
-	return popen(command, "re"); // NOLINT: the command contains no external input
+	(void)snprintf(since, sizeof(since), "--since=@%llu", (unsigned long long)since_s);
+	(void)snprintf(lines, sizeof(lines), "--lines=%u", JOURNAL_MAX);
+	(void)command_pipe_open(argv[0], argv, COMMAND_READ_QUIET, &journal);
+	return journal;
 }
 
 void report_make(const struct tool_area *area, const struct timeline *timeline, uint64_t since_s,
 		 uint64_t now_s)
 {
 	char host[QD_HOST_LEN] = "";
+	struct command_pipe journal = journal_open(since_s);
 	struct report r = { .area = area,
 			    .timeline = timeline,
 			    .since_ms = since_s * 1000,
 			    .now_ms = now_s * 1000,
 			    .host = host,
-			    .journal = journal_open(since_s) };
+			    .journal = journal.stream };
 
 	(void)gethostname(host, sizeof(host) - 1);
 	report_write(&r, stdout);
-	if (r.journal)
-		/* The journal is optional, so the exit status is ignored. */
-		(void)pclose(r.journal);
+	(void)command_pipe_close(&journal); /* the journal is optional, so its status is ignored */
 }

@@ -13,19 +13,18 @@
 #include <time.h>
 
 /*
- * The program is included so that its clock, its sleeps and popen() can be replaced. A run
- * therefore never waits in real time.
+ * The program is included so that its clock, its sleeps and command_pipe_open() can be replaced.
+ * A run therefore never waits in real time.
  */
 static int fake_clock(clockid_t clock, struct timespec *t);
 int fence_qdisk_main(int argc, char **argv);
-static FILE *no_agent(const char *command, const char *type);
 #define clock_gettime	     fake_clock
 #define poll(fds, count, ms) ((void)(ms), 0) /* used only to sleep */
 #define main		     fence_qdisk_main
-#define popen		     no_agent /* would run a real agent */
+#define command_pipe_open    no_agent /* would run a real agent */
 #include "agents/fence_qdisk.c"
 #undef main
-#undef popen
+#undef command_pipe_open
 #undef clock_gettime
 #undef poll
 #include "tool/options.h"
@@ -43,10 +42,12 @@ static int fake_clock(clockid_t clock, struct timespec *t)
 	return 0;
 }
 
-static FILE *no_agent(const char *command, const char *type)
+int no_agent(const char *program, const char *const argv[], enum command_mode mode,
+	     struct command_pipe *ret)
 {
-	MUST(strstr(command, "$AGENT") && strchr(type, 'w'));
-	return NULL;
+	MUST(argv[0] == program && argv[1] && !argv[2] && mode == COMMAND_WRITE);
+	ret->stream = NULL;
+	return -ENOENT;
 }
 
 /* These stubs make sure that no real agent and none of Pacemaker's tools is run. */
