@@ -12,6 +12,7 @@
 #include <string.h>
 #include <syslog.h>
 
+#include "check/config_check.h"
 #include "config/config.h"
 #include "fence/session.h"
 #include "status/server.h"
@@ -135,8 +136,13 @@ static void log_result(const struct job *job, const char *word)
 
 static void on_agents_line(void *arg, const char *line)
 {
+	struct check_finding f;
+
 	(void)arg;
-	(void)fprintf(stderr, "%s\n", line);
+	if (check_finding_parse(line, &f))
+		(void)fprintf(stderr, "%s %s: %s%s%s\n",
+			      f.severity == QD_SEV_ERROR ? "error" : "warning", f.name, f.text,
+			      f.remedy[0] ? "; remedy: " : "", f.remedy);
 }
 
 static int report(const struct job *job)

@@ -154,32 +154,22 @@ static bool fences_by_methods(const struct check_inputs *f)
 	       (f->config->fence == QD_FENCE_AUTO || f->config->fence == QD_FENCE_AGENTS);
 }
 
-/* Convert a line of the form "SEVERITY NAME: TEXT; remedy: REMEDY" into a finding. A line in any
- * other form becomes a warning with the whole line as its text. */
-static void add_agent_line(struct checker *j, const char *line)
+static void copy_host_findings(struct checker *j)
 {
-	bool is_error = strncmp(line, "error ", 6) == 0;
-	const char *name = strchr(line, ' '), *text = name ? strstr(name, ": ") : NULL;
-	const char *remedy = text ? strstr(text, "; remedy: ") : NULL;
-	char finding_name[CHECK_NAME_LEN];
+	const struct check_report *host = j->f->host;
 
-	if (!text || (!is_error && strncmp(line, "warning ", 8) != 0)) {
-		warning(j, "agent-metadata", "", "%s", line);
-		return;
+	for (unsigned i = 0; host && i < host->count; i++) {
+		const struct check_finding *c = &host->finding[i];
+
+		find(j, c->severity, c->name, c->remedy, "%s", c->text);
 	}
-	(void)snprintf(finding_name, sizeof(finding_name), "%.*s", (int)(text - name - 1),
-		       name + 1);
-	find(j, is_error ? QD_SEV_ERROR : QD_SEV_WARNING, finding_name, remedy ? remedy + 10 : "",
-	     "%.*s", (int)(remedy ? (size_t)(remedy - text - 2) : strlen(text + 2)), text + 2);
 }
 
 static void check_fence_methods(struct checker *j)
 {
 	const struct qd_config *c = j->f->config;
-	const struct check_agents *a = j->f->agents;
 
-	for (unsigned i = 0; a && i < a->count && i < CHECK_AGENT_LINES; i++)
-		add_agent_line(j, a->line[i]);
+	copy_host_findings(j);
 	for (uint32_t i = 0; i < c->node_count && fences_by_methods(j->f); i++) {
 		if (!node_has_method(&c->node[i]))
 			warning(j, "no-fencing", "a <fence> with a <method> for each node",

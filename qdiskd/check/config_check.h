@@ -55,18 +55,6 @@ struct check_disk_info {
 	bool is_fence_target; /* the disk is among the devices= of a fabric fence agent */
 };
 
-#define CHECK_AGENT_LINES 64u
-#define CHECK_LINE_LEN	  700
-
-/**
- * Output of helpers such as qdisk-agents. Each line has the form "error NAME: TEXT; remedy:
- * REMEDY", or the same with "warning".
- */
-struct check_agents {
-	unsigned count;
-	char line[CHECK_AGENT_LINES][CHECK_LINE_LEN];
-};
-
 /** The inputs of the configuration check. The caller owns everything that the pointers refer to. */
 struct check_inputs {
 	const struct qd_config *config;
@@ -84,7 +72,9 @@ struct check_inputs {
 	bool fence_agent; /* such a device has a wrapped agent */
 	bool fence_late;  /* the CIB has only other fence devices, so only Pacemaker fences */
 	bool fence_none;  /* Pacemaker has fencing enabled, but neither a fence device nor sbd */
-	const struct check_agents *agents; /* NULL if the fence agents were not checked */
+	/* Findings about this host and its fence agents, which are copied into the report. NULL if
+	 * the host was not inspected. */
+	const struct check_report *host;
 };
 
 #define CHECK_FINDINGS_MAX 160
@@ -123,6 +113,23 @@ void check_configuration(const struct check_inputs *inputs, struct check_report 
 void check_add_finding(struct check_report *r, enum qd_severity severity, const char *name,
 		       const char *remedy, const char *format, ...)
 	__attribute__((format(printf, 5, 6)));
+
+/**
+ * Parse one line of output of qdisk-agents or qdisk-paths. A finding is a record of four fields,
+ * which are separated by tabs: "error" or "warning", the name, the text and the remedy. The remedy
+ * may be empty or missing. Fields that are too long are truncated.
+ *
+ * @param line      the record, without a newline
+ * @param[out] ret  the finding; undefined if false is returned
+ * @return false if the line is not such a record
+ */
+bool check_finding_parse(const char *line, struct check_finding *ret);
+
+/**
+ * Append the finding in such a record to the report. A line that is not a record becomes a warning
+ * with the whole line as its text.
+ */
+void check_add_record(struct check_report *r, const char *line);
 
 /**
  * Check whether a block device is suitable for a quorum disk. This may append the findings

@@ -5,9 +5,10 @@
  *	qdisk-agents FILE [NODE]
  *
  * FILE is a cluster.conf or Pacemaker's CIB. The program runs "AGENT -o metadata" once for each
- * agent, in parallel, and prints one line per problem:
+ * agent, in parallel, and prints one record per problem; see check_finding_parse(). The text has
+ * this form:
  *
- *	warning agent-attribute: FILE:LINE: node n1, method power, device bmc1: TEXT; remedy: TEXT
+ *	FILE:LINE: node n1, method power, device bmc1: PROBLEM
  *
  * It never prints a parameter's value, because some are passwords. The exit status is 0 regardless
  * of the findings, 2 for a usage error, and 3 if FILE cannot be loaded.
@@ -33,13 +34,13 @@
 #define LINE_LEN     700
 
 /* Severity and name of each finding. An "error" means that fencing would fail. */
-#define MISSING	  "error agent-missing"
-#define REQUIRED  "error agent-required"
-#define METADATA  "warning agent-metadata"
-#define ATTRIBUTE "warning agent-attribute"
-#define UNFENCE	  "warning agent-unfence"
-#define ACTION	  "error fence-action"
-#define LATE	  "warning fence-late"
+#define MISSING	  "error\tagent-missing"
+#define REQUIRED  "error\tagent-required"
+#define METADATA  "warning\tagent-metadata"
+#define ATTRIBUTE "warning\tagent-attribute"
+#define UNFENCE	  "warning\tagent-unfence"
+#define ACTION	  "error\tfence-action"
+#define LATE	  "warning\tfence-late"
 
 enum { AGENTS_DONE = 0, AGENTS_USAGE = 2, AGENTS_CONFIG = 3 };
 
@@ -71,11 +72,25 @@ struct agents { /* large */
 
 /* ---- Findings ---- */
 
-static void finding_print(struct agents *a, char *line)
+/* Print a record. Control characters in the text and the remedy, including tabs, are replaced. */
+static void record_print(const char *kind, const char *text, const char *remedy)
 {
-	qd_text_clean(line);
+	const char *const fields[] = { text, remedy };
+	char field[LINE_LEN];
+
+	(void)fputs(kind, stdout);
+	for (size_t i = 0; i < sizeof(fields) / sizeof(fields[0]); i++) {
+		(void)snprintf(field, sizeof(field), "%s", fields[i]);
+		qd_text_clean(field);
+		(void)printf("\t%s", field);
+	}
+	(void)putchar('\n');
+}
+
+static void finding_print(struct agents *a, const char *kind, const char *text, const char *remedy)
+{
 	if (a->findings++ < FINDINGS_MAX)
-		(void)puts(line);
+		record_print(kind, text, remedy);
 }
 
 /* Report a finding about the current use of an agent. */
@@ -90,12 +105,11 @@ finding_report(struct agents *a, const char *kind, const char *remedy, const cha
 	va_start(ap, format);
 	(void)vsnprintf(text, sizeof(text), format, ap);
 	va_end(ap);
-	(void)snprintf(line, sizeof(line),
-		       "%s: %.100s:%u: node %.40s, %s%.40s%sdevice %.40s: %s; remedy: %s", kind,
+	(void)snprintf(line, sizeof(line), "%.100s:%u: node %.40s, %s%.40s%sdevice %.40s: %s",
 		       a->config.file, a->use.node->line, a->use.node->name, what,
 		       *what ? method : "", *what ? ", " : "",
-		       qd_config_text(&a->config, a->use.device->name), text, remedy);
-	finding_print(a, line);
+		       qd_config_text(&a->config, a->use.device->name), text);
+	finding_print(a, kind, line, remedy);
 }
 
 /* ---- Iteration over all uses of agents ---- */
@@ -265,7 +279,7 @@ static void device_check(struct agents *a)
 		return;
 	if (a->config.pacemaker && g->metadata.fabric_fencing && g->metadata.on_target)
 		finding_report(
-			a, "error agent-unfence",
+			a, "error\tagent-unfence",
 			"the agent itself as Pacemaker's device, with meta provides=unfencing",
 			"%.60s uses reservation keys, so fence_qdisk refuses to run it", g->name);
 	else if (g->metadata.fabric_fencing && !a->use.node->unfence_count)
@@ -290,12 +304,25 @@ static void left_to_pacemaker(struct agents *a)
 
 	for (uint32_t i = 0;
 	     a->config.pacemaker && i < a->config.notice_count && i < QD_NOTICES_MAX; i++) {
-		const char *text = a->config.notice[i].text,
-			   *kind = a->config.notice[i].invalid_agent ? MISSING : LATE;
+		const struct qd_notice *n = &a->config.notice[i];
+		const int length = n->remedy_offset ? n->problem_length : QD_NOTICE_LEN;
 
-		(void)snprintf(line, sizeof(line), "%s: %s", kind, text);
-		finding_print(a, line);
+		(void)snprintf(line, sizeof(line), "%.*s", length, n->text);
+		finding_print(a, n->invalid_agent ? MISSING : LATE, line,
+			      n->remedy_offset ? n->text + n->remedy_offset : "");
 	}
+}
+
+/* Report the number of findings that were not printed. */
+static void overflow_print(const struct agents *a)
+{
+	char text[LINE_LEN];
+
+	if (a->findings <= FINDINGS_MAX)
+		return;
+	(void)snprintf(text, sizeof(text), "%.100s: %u more mistakes like these", a->config.file,
+		       a->findings - FINDINGS_MAX);
+	record_print(ATTRIBUTE, text, "mend those above");
 }
 
 /* ---- The program ---- */
@@ -318,8 +345,6 @@ int main(int argc, char **argv)
 	walk(a, agent_start);
 	walk(a, device_check);
 	left_to_pacemaker(a);
-	if (a->findings > FINDINGS_MAX)
-		(void)printf("%s: %.100s: %u more mistakes like these; remedy: mend those above\n",
-			     ATTRIBUTE, a->config.file, a->findings - FINDINGS_MAX);
+	overflow_print(a);
 	return AGENTS_DONE;
 }

@@ -6,18 +6,33 @@
 #include <string.h>
 #include <strings.h>
 
+/* Append as much of the remedy to the notice as fits, and record where it begins. */
+static void remedy_append(struct qd_notice *n, const char *remedy)
+{
+	static const char separator[] = "; remedy: ";
+	const size_t length = strlen(n->text), offset = length + strlen(separator);
+
+	if (offset >= sizeof(n->text))
+		return;
+	(void)snprintf(n->text + length, sizeof(n->text) - length, "%s%s", separator, remedy);
+	n->problem_length = (uint16_t)length;
+	n->remedy_offset = (uint16_t)offset;
+}
+
 /* Add a notice that fencing of the current node is left to Pacemaker. */
 static void leave_to_pacemaker(const struct cib *c, uint32_t line, const char *device,
-			       const char *reason)
+			       struct cib_reason reason)
 {
 	struct qd_config *config = c->cc->config;
 	const uint32_t index = config->notice_count;
 
 	clusterconf_notice(c->cc, line,
 			   "Pacemaker alone fences node %.64s, and begins late: device %.64s: %s",
-			   c->node->name, device, reason);
-	if (index < config->notice_count)
-		config->notice[index].invalid_agent = reason == cib_invalid_agent;
+			   c->node->name, device, reason.text);
+	if (index == config->notice_count)
+		return; /* the list is full */
+	config->notice[index].invalid_agent = reason.text == cib_invalid_agent;
+	remedy_append(&config->notice[index], reason.remedy);
 }
 
 /* ---- Fencing levels ---- */
@@ -57,23 +72,26 @@ static bool device_named(const struct cib *c, const char *id, struct cib_device 
 }
 
 /*
- * Return the reason why this level must be left to Pacemaker. If there is none, return NULL and set
- * *ret_device to the level's only device.
+ * Return the reason why this level must be left to Pacemaker. If there is none, the result has no
+ * text, and *ret_device is the level's only device.
  */
-static const char *level_unusable_reason(const struct cib *c,
-					 const struct clusterconf_element *level,
-					 struct cib_device *ret_device)
+static struct cib_reason level_unusable_reason(const struct cib *c,
+					       const struct clusterconf_element *level,
+					       struct cib_device *ret_device)
 {
 	const char *devices = clusterconf_get(level, "devices");
 
 	if (!clusterconf_get(level, "target"))
-		return "a fencing level is for a pattern or an attribute; remedy: levels that name "
-		       "the node";
+		return (struct cib_reason){ "a fencing level is for a pattern or an attribute",
+					    "levels that name the node" };
 	if (!devices || strchr(devices, ','))
-		return "Pacemaker switches off all devices of a level before it switches one on; "
-		       "remedy: none";
+		return (struct cib_reason){
+			"Pacemaker switches off all devices of a level before it switches one on",
+			"none"
+		};
 	if (!device_named(c, devices, ret_device))
-		return "it is not there, or switched off; remedy: a level with a device that is";
+		return (struct cib_reason){ "it is not there, or switched off",
+					    "a level with a device that is" };
 	return cib_device_unusable_reason(c, ret_device);
 }
 
@@ -86,11 +104,11 @@ static bool read_levels(const struct cib *c)
 	while ((level = level_next(c, &index))) {
 		const char *devices = clusterconf_get(level, "devices");
 		struct cib_device d;
-		const char *reason = level_unusable_reason(c, level, &d);
+		const struct cib_reason reason = level_unusable_reason(c, level, &d);
 
-		if (reason && c->node->method_count == 0)
+		if (reason.text && c->node->method_count == 0)
 			leave_to_pacemaker(c, level->line, devices ? devices : "", reason);
-		if (reason)
+		if (reason.text)
 			return true;
 		if (!cib_device_add(c, &d))
 			return false;
@@ -120,11 +138,12 @@ static bool read_devices(const struct cib *c)
 	struct cib_device d = { .primitive = NULL };
 
 	while (cib_device_next(c, &d)) {
-		const char *reason = cib_device_fences(&d, c->node->name) == CIB_FENCES_NOT
-					     ? NULL
-					     : cib_device_unusable_reason(c, &d);
+		struct cib_reason reason;
 
-		if (reason) {
+		if (cib_device_fences(&d, c->node->name) == CIB_FENCES_NOT)
+			continue;
+		reason = cib_device_unusable_reason(c, &d);
+		if (reason.text) {
 			leave_to_pacemaker(c, d.primitive->line, cib_device_id(&d), reason);
 			return true;
 		}

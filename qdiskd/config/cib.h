@@ -91,14 +91,19 @@ enum cib_fences { CIB_FENCES_NOT, CIB_FENCES, CIB_FENCES_PERHAPS };
 /** Evaluate pcmk_host_list, pcmk_host_map and pcmk_host_check for the node with this name. */
 enum cib_fences cib_device_fences(const struct cib_device *d, const char *node);
 
+/** Why fencing is left to Pacemaker, and what would let qdiskd do it. Both strings are static. */
+struct cib_reason {
+	const char *text, *remedy;
+};
+
 /**
  * Check whether qdiskd can safely run this device for c->node ahead of Pacemaker.
  *
- * @return NULL if it can; otherwise a static text with the reason and the remedy
+ * @return the reason why it cannot; its text is NULL if it can
  */
-const char *cib_device_unusable_reason(const struct cib *c, const struct cib_device *d);
+struct cib_reason cib_device_unusable_reason(const struct cib *c, const struct cib_device *d);
 
-/** The result of cib_device_unusable_reason() if agent= does not name a fence agent. Compare by address. */
+/** The reason's text if agent= does not name a fence agent. Compare by address. */
 extern const char cib_invalid_agent[];
 
 /**

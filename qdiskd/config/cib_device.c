@@ -413,46 +413,57 @@ static bool has_placeholder(const struct clusterconf_element *e)
 }
 
 /* Return the reason, with its remedy, for which this reader cannot be sure to give the agent the
- * same parameters as Pacemaker does. Return NULL if it is sure. */
-static const char *parameters_unclear(const struct cib *c, const struct cib_device *d)
+ * same parameters as Pacemaker does. The reason has no text if it is sure. */
+static struct cib_reason parameters_unclear(const struct cib *c, const struct cib_device *d)
 {
 	if (parameters_need_evaluation(d) || inherits_parameters(c, d) ||
 	    has_placeholder(d->primitive) || has_placeholder(d->template))
-		return "its parameters have rules or references; remedy: plain parameters";
+		return (struct cib_reason){ "its parameters have rules or references",
+					    "plain parameters" };
 	if (!hosts_are_plain(d, c->node->name))
-		return "pcmk_host_list or pcmk_host_map uses syntax that only Pacemaker reads; "
-		       "remedy: use one device per node, with pcmk_host_list=NODE and plug=PLUG";
+		return (struct cib_reason){
+			"pcmk_host_list or pcmk_host_map uses syntax that only Pacemaker reads",
+			"use one device per node, with pcmk_host_list=NODE and plug=PLUG"
+		};
 	if (cib_device_fences(d, c->node->name) == CIB_FENCES_PERHAPS)
-		return "only its agent knows which nodes it fences; remedy: pcmk_host_list or "
-		       "pcmk_host_map";
+		return (struct cib_reason){ "only its agent knows which nodes it fences",
+					    "pcmk_host_list or pcmk_host_map" };
 	if (!is_word(cib_device_id(d)) || !is_in_lines(d->primitive) || !is_in_lines(d->template))
-		return "a parameter has a line break or another control character; remedy: one "
-		       "line";
+		return (struct cib_reason){
+			"a parameter has a line break or another control character", "one line"
+		};
 	if (!action_of(c, d))
-		return "its fencing action is not plainly reboot or off; remedy: check "
-		       "stonith-action, pcmk_reboot_action and pcmk_off_action";
-	return NULL;
+		return (struct cib_reason){
+			"its fencing action is not plainly reboot or off",
+			"check stonith-action, pcmk_reboot_action and pcmk_off_action"
+		};
+	return (struct cib_reason){ .text = NULL };
 }
 
-const char cib_invalid_agent[] =
-	"its agent= is no agent that fences; remedy: agent=fence_ipmilan, or another one";
+const char cib_invalid_agent[] = "its agent= is no agent that fences";
 
-const char *cib_device_unusable_reason(const struct cib *c, const struct cib_device *d)
+struct cib_reason cib_device_unusable_reason(const struct cib *c, const struct cib_device *d)
 {
 	const char *agent = cib_device_agent(d);
 
 	if (!agent)
-		return "it has no agent=, may fence the node too, and would do it again; remedy: "
-		       "fence_qdisk agent=... for all devices of the node, or another "
-		       "pcmk_host_list";
+		return (struct cib_reason){
+			"it has no agent=, may fence the node too, and would do it again",
+			"fence_qdisk agent=... for all devices of the node, or another pcmk_host_list"
+		};
 	if (!is_agent(agent))
-		return cib_invalid_agent;
+		return (struct cib_reason){ cib_invalid_agent,
+					    "agent=fence_ipmilan, or another one" };
 	if (!cib_property(c, CIB_FENCING_ENABLED))
-		return "stonith-enabled has rules, references or conflicting values; remedy: set "
-		       "it once, without a rule";
+		return (struct cib_reason){
+			"stonith-enabled has rules, references or conflicting values",
+			"set it once, without a rule"
+		};
 	if (is_banned(c, d))
-		return "constraints keep it off some nodes; remedy: keep it off the node that it "
-		       "fences only, without a rule";
+		return (struct cib_reason){
+			"constraints keep it off some nodes",
+			"keep it off the node that it fences only, without a rule"
+		};
 	return parameters_unclear(c, d);
 }
 

@@ -43,6 +43,9 @@ static const char *check_values(const struct qd_config *c)
 		if (!bool_good(&c->notice[i].corosync) || !bool_good(&c->notice[i].invalid_agent) ||
 		    !qd_text_is_line(c->notice[i].text, sizeof(c->notice[i].text)))
 			return "notice";
+		if (c->notice[i].problem_length > c->notice[i].remedy_offset ||
+		    c->notice[i].remedy_offset > strlen(c->notice[i].text))
+			return "notice";
 	}
 	return c->notice_count > QD_NOTICES_MAX ? "notice_count" : NULL;
 }

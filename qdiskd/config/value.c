@@ -101,6 +101,7 @@ void clusterconf_note(struct clusterconf *cc, bool corosync, uint32_t line, cons
 		n--;
 		n->corosync = false;
 		n->invalid_agent = false;
+		n->problem_length = n->remedy_offset = 0;
 		(void)snprintf(n->text, sizeof(n->text),
 			       "%s: there is more to remark than fits here", cc->file);
 		return;

@@ -136,22 +136,21 @@ int startup_monitor_dry_run(struct daemon *d, bool prepare_restart, dry_run_done
 /* Report failed paths separately, because they neither affect quorum yet nor prevent a start. */
 static void on_paths(void *arg, const struct runner_result *r)
 {
-	static const char begins[] = "warning path-lost: ";
 	struct startup_monitor *n = &((struct daemon *)arg)->startup_monitor;
-	char line[RUNNER_TAIL], *text = line;
+	char line[RUNNER_TAIL];
+	struct check_finding lost;
 
 	last_line(r->output, line);
-	if (strncmp(line, begins, strlen(begins)) == 0)
-		text += strlen(begins);
-	else
-		line[0] = '\0';
-	if (r->end != RUNNER_EXITED || strcmp(text, n->paths) == 0)
+	if (!check_finding_parse(line, &lost))
+		lost.text[0] = '\0';
+	if (r->end != RUNNER_EXITED || strcmp(lost.text, n->paths.text) == 0)
 		return;
-	if (text[0])
-		log_line(LOG_WARNING, "a path to the quorum disk is lost: %s", text);
+	if (lost.text[0])
+		log_line(LOG_WARNING, "a path to the quorum disk is lost: %s; remedy: %s",
+			 lost.text, lost.remedy);
 	else
 		log_line(LOG_NOTICE, "no path to the quorum disk is missing any more");
-	(void)snprintf(n->paths, sizeof(n->paths), "%.*s", (int)sizeof(n->paths) - 1, text);
+	n->paths = lost;
 }
 
 static void paths_check(struct daemon *d)

@@ -2,6 +2,7 @@
 #ifndef QD_DAEMON_MONITOR_STARTUP_H
 #define QD_DAEMON_MONITOR_STARTUP_H
 
+#include "check/config_check.h"
 #include "qd_params.h"
 #include "system/runner.h"
 
@@ -23,7 +24,8 @@ struct startup_monitor {
 	char reason[QD_FINDING_LEN]; /* why a start would fail; "" until two checks have failed */
 	/* The last warning about other disks with the same label. */
 	char duplicate_warning[RUNNER_TAIL];
-	char paths[QD_FINDING_LEN];   /* what is wrong with the paths to the disk; "" if nothing */
+	/* What is wrong with the paths to the disk. Its text is empty if nothing is. */
+	struct check_finding paths;
 	dry_run_done_fn dry_run_done; /* of the last call to startup_monitor_dry_run() */
 };
 

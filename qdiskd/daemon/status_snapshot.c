@@ -271,8 +271,8 @@ static void restart_fill(struct daemon *d)
 	if (strcmp(s->startup_problem, d->startup_monitor.reason) != 0)
 		(void)snprintf(s->startup_problem, sizeof(s->startup_problem), "%s",
 			       d->startup_monitor.reason);
-	if (strcmp(s->paths, d->startup_monitor.paths) != 0)
-		(void)snprintf(s->paths, sizeof(s->paths), "%s", d->startup_monitor.paths);
+	if (strcmp(s->paths.text, d->startup_monitor.paths.text) != 0)
+		s->paths = d->startup_monitor.paths;
 }
 
 void snapshot_take(struct daemon *d, const struct qd_state *state, uint64_t now_ms, uint64_t wall_s)

@@ -563,13 +563,8 @@ static void find_disk(struct problem_list *f)
 /* Report failed paths, which have no other symptom as long as one path still works. */
 static void find_paths(struct problem_list *f)
 {
-	const char *remedy = strstr(f->s->paths, "; remedy: ");
-
-	if (remedy)
-		add_problem(f, WARNING, "path-lost", remedy + strlen("; remedy: "), "%.*s",
-			    (int)(remedy - f->s->paths), f->s->paths);
-	else if (f->s->paths[0])
-		add_problem(f, WARNING, "path-lost", "", "%s", f->s->paths);
+	if (f->s->paths.text[0])
+		add_problem(f, WARNING, "path-lost", f->s->paths.remedy, "%s", f->s->paths.text);
 }
 
 /* Report corosync members that are not on the quorum disk, and so could not stay quorate alone. */

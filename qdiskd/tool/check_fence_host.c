@@ -1,9 +1,9 @@
 /*
  * Detects settings of this host that interfere with fencing even though the fence agent responds.
- * Findings are reported as lines in the format of qdisk-agents.
  * See qdisk-setup(7), "Could each node fence the others?".
  */
 #include "cmd_check.h"
+#include "config/agent_args.h"
 #include "system/file.h"
 
 #include <glob.h>
@@ -17,7 +17,10 @@
 static bool has_agent(const struct qd_config *c, const char *names)
 {
 	for (uint32_t at = 0; at < c->pool_used; at += (uint32_t)strlen(c->pool + at) + 1) {
-		if (strncmp(c->pool + at, "fence_", 6) == 0 && strstr(names, c->pool + at + 6))
+		const char *text = c->pool + at;
+
+		if (strncmp(text, "fence_", 6) == 0 &&
+		    qd_text_is_one_of(text + 6, strlen(text + 6), names))
 			return true;
 	}
 	return false;
@@ -45,9 +48,10 @@ static bool scsi_lacks_aptpl(const struct qd_config *c, const struct qd_fence_de
 {
 	const char *agent = qd_config_text(c, device->agent);
 	const char *args = qd_config_text(c, device->args);
+	char value[1];
 
 	return strcmp(basename(agent), "fence_scsi") == 0 &&
-	       strncmp(args, "aptpl=", strlen("aptpl=")) != 0 && !strstr(args, "\naptpl=");
+	       !agent_args_get(args, "aptpl", value, sizeof(value));
 }
 
 /* Keys are registered by unfencing, so only the devices in <unfence> matter. */
@@ -62,7 +66,7 @@ static bool has_volatile_scsi_keys(const struct qd_config *c)
 	return false;
 }
 
-void tool_check_fence_host(const struct qd_config *c, command_output_fn on_line, void *arg)
+void tool_check_fence_host(const struct qd_config *c, struct check_report *report)
 {
 	bool uses_bmc =
 		has_agent(c, "ipmilan idrac ilo ilo2 ilo3 ilo4 ilo5 ilo_moonshot imm redfish");
@@ -70,23 +74,24 @@ void tool_check_fence_host(const struct qd_config *c, command_output_fn on_line,
 	if (uses_bmc && tool_check_file_contains("/etc/systemd/logind.conf", "[Login]") &&
 	    !tool_check_file_contains("/etc/systemd/logind.conf{,.d/*.conf}",
 				      "\nHandlePowerKey=ignore"))
-		on_line(arg, "warning power-key: a board that presses the power button shuts this "
-			     "machine down cleanly, for minutes; remedy: HandlePowerKey=ignore in "
-			     "/etc/systemd/logind.conf");
+		check_add_finding(
+			report, QD_SEV_WARNING, "power-key",
+			"HandlePowerKey=ignore in /etc/systemd/logind.conf",
+			"a board that presses the power button shuts this machine down cleanly, for minutes");
 	if (uses_bmc && tool_check_file_contains("/sys/kernel/kexec_crash_loaded", "1") &&
 	    !has_agent(c, "kdump"))
-		on_line(arg,
-			"warning crash-dump: this machine writes a crash dump, and its fencing "
-			"cuts that off; remedy: fence_kdump as the first method");
+		check_add_finding(
+			report, QD_SEV_WARNING, "crash-dump", "fence_kdump as the first method",
+			"this machine writes a crash dump, and its fencing cuts that off");
 	if (has_volatile_scsi_keys(c))
-		on_line(arg,
-			"warning scsi-aptpl: fence_scsi registers its keys without aptpl, so a "
-			"restart of the storage drops them and fencing has no effect; remedy: "
-			"add aptpl=\"1\" to the <fencedevice>, and restart each node");
+		check_add_finding(
+			report, QD_SEV_WARNING, "scsi-aptpl",
+			"add aptpl=\"1\" to the <fencedevice>, and restart each node",
+			"fence_scsi registers its keys without aptpl, so a restart of the storage drops them and fencing has no effect");
 	if (getenv("https_proxy") &&
 	    has_agent(c, "aliyun aws azure_arm gce ibm_vpc ibm_powervs openstack") &&
 	    !tool_check_file_contains("/etc/qdisk/agents.env", "https_proxy="))
-		on_line(arg,
-			"warning proxy: https_proxy is set here, and fence agents do not get it; "
-			"remedy: write it into /etc/qdisk/agents.env");
+		check_add_finding(report, QD_SEV_WARNING, "proxy",
+				  "write it into /etc/qdisk/agents.env",
+				  "https_proxy is set here, and fence agents do not get it");
 }

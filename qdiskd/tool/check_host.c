@@ -10,6 +10,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "config/agent_args.h"
 #include "config/config.h"
 #include "disk/kind.h"
 #include "disk/identity.h"
@@ -39,8 +40,7 @@ static void read_scheduler(dev_t rdev, char *ret_name, size_t size)
 
 struct paths {
 	struct check_disk_info *disk;
-	command_output_fn on_line;
-	void *arg;
+	struct check_report *report;
 };
 
 /*
@@ -53,8 +53,8 @@ static void on_path_line(void *arg, const char *line)
 	unsigned long s;
 
 	if (strncmp(line, "queue ", 6) != 0) {
-		if (p->on_line)
-			p->on_line(p->arg, line);
+		if (p->report)
+			check_add_record(p->report, line);
 		return;
 	}
 	s = strtoul(line + 6, NULL, 10);
@@ -62,9 +62,9 @@ static void on_path_line(void *arg, const char *line)
 	p->disk->queue_ms = s > UINT32_MAX / 1000 ? UINT32_MAX : (uint32_t)s * 1000;
 }
 
-void tool_check_paths(struct check_disk_info *disk, command_output_fn on_line, void *arg)
+void tool_check_paths(struct check_disk_info *disk, struct check_report *report)
 {
-	struct paths p = { .disk = disk, .on_line = on_line, .arg = arg };
+	struct paths p = { .disk = disk, .report = report };
 	char program[QD_PATH_LEN];
 	const char *const argv[] = { program, disk->path, NULL };
 
@@ -86,21 +86,20 @@ void tool_check_device(dev_t rdev, struct check_disk_info *ret_disk)
  */
 static bool is_fabric_fenced_device(const struct qd_config *config, dev_t rdev)
 {
-	char path[QD_PATH_LEN];
+	char devices[QD_FENCE_ARGS_MAX];
 	struct stat st;
 
 	for (uint32_t at = 0; at < config->pool_used;
 	     at += (uint32_t)strlen(config->pool + at) + 1) {
-		const char *list = strstr(config->pool + at, "devices=");
+		char *rest = devices;
 
-		for (list = list ? list + strlen("devices=") : "\n"; *list && *list != '\n';
-		     list += strspn(list, ", ")) {
-			size_t size = strcspn(list, ", \n");
+		if (!agent_args_get(config->pool + at, "devices", devices, sizeof(devices)))
+			continue;
+		while (rest) {
+			const char *path = strsep(&rest, ", ");
 
-			(void)snprintf(path, sizeof(path), "%.*s", (int)size, list);
 			if (stat(path, &st) == 0 && S_ISBLK(st.st_mode) && st.st_rdev == rdev)
 				return true;
-			list += size;
 		}
 	}
 	return false;
@@ -158,52 +157,42 @@ static void cib_devices_check(const struct qd_config *cib, struct check_inputs *
 
 /* A fence delay decides a race between two quorate nodes. With a quorum disk only one of them is
  * quorate, so the delay only postpones the recovery. */
-static void cib_delays_check(const struct qd_config *cib, command_output_fn on_line, void *arg)
+static void cib_delays_check(const struct qd_config *cib, struct check_report *report)
 {
 	static const char remedy[] =
 		"remove the delay, or let this command remove and save it: qdisk-tool add";
-	char line[CHECK_LINE_LEN];
 
 	for (uint32_t i = 0; i < cib->cib.device_count; i++) {
-		if (!cib->cib.device[i].delayed)
-			continue;
-		(void)snprintf(line, sizeof(line),
-			       "warning fence-delay: fence device %.64s has pcmk_delay_base, "
-			       "pcmk_delay_max or delay set, so Pacemaker may wait for a node that "
-			       "is already off; remedy: %s",
-			       qd_config_text(cib, cib->cib.device[i].id), remedy);
-		on_line(arg, line);
+		if (cib->cib.device[i].delayed)
+			check_add_finding(
+				report, QD_SEV_WARNING, "fence-delay", remedy,
+				"fence device %.64s has pcmk_delay_base, pcmk_delay_max or delay set, so Pacemaker may wait for a node that is already off",
+				qd_config_text(cib, cib->cib.device[i].id));
 	}
-	if (cib->cib.delayed_by_priority) {
-		(void)snprintf(
-			line, sizeof(line),
-			"warning fence-delay: priority-fencing-delay is set, so Pacemaker may "
-			"wait for a node that is already off; remedy: %s",
-			remedy);
-		on_line(arg, line);
-	}
+	if (cib->cib.delayed_by_priority)
+		check_add_finding(
+			report, QD_SEV_WARNING, "fence-delay", remedy,
+			"priority-fencing-delay is set, so Pacemaker may wait for a node that is already off");
 }
 
-void tool_check_pacemaker(struct check_inputs *inputs, command_output_fn on_line, void *arg)
+void tool_check_pacemaker(struct check_inputs *inputs, struct check_report *report)
 {
 	static struct qd_config config; /* large */
 	const struct qd_cib *cib = &config.cib;
-	char error[CONFIG_ERROR_LEN], line[CHECK_LINE_LEN];
+	char error[CONFIG_ERROR_LEN];
 
 	if (access(CONFIG_CIB, F_OK) != 0)
 		return;
 	inputs->pacemaker = true;
 	if (config_load(CONFIG_CIB, &config, error, sizeof(error)) != 0) {
-		(void)snprintf(
-			line, sizeof(line),
-			"warning cib: Pacemaker's fencing was not checked, and qdiskd leaves "
-			"its devices to Pacemaker: %.400s; remedy: crm_verify --live-check",
+		check_add_finding(
+			report, QD_SEV_WARNING, "cib", "crm_verify --live-check",
+			"Pacemaker's fencing was not checked, and qdiskd leaves its devices to Pacemaker: %.400s",
 			error);
-		on_line(arg, line);
 		return;
 	}
 	cib_devices_check(&config, inputs);
-	cib_delays_check(&config, on_line, arg);
+	cib_delays_check(&config, report);
 	inputs->stonith_off = cib->fencing_disabled;
 	inputs->quorum_ignored = cib->quorum_ignored;
 	inputs->fence_late = !inputs->fence_qdisk && !cib->fencing_disabled && cib->device_count;
@@ -212,35 +201,105 @@ void tool_check_pacemaker(struct check_inputs *inputs, command_output_fn on_line
 
 /* ---- systemd ---- */
 
-/*
- * Print a finding for each active storage service that is missing from the After= list of
- * qdiskd.service. systemd stops units in reverse order, so only the services in that list are sure
- * to outlast qdiskd. systemctl prints one paragraph per unit, and qdiskd.service comes first.
- */
-#define UNIT_ORDER_CHECK                                                                         \
-	"systemctl show --property=Id,LoadState,ActiveState,After qdiskd.service iscsi.service " \
-	"iscsid.service open-iscsi.service iscsi-shutdown.service multipathd.service "           \
-	"blk-availability.service fcoe.service rbdmap.service nvmf-autoconnect.service | "       \
-	"awk -v RS= '{ match($0, /Id=[^\\n]*/); id = substr($0, RSTART + 3, RLENGTH - 3) } "     \
-	"NR == 1 { loaded = /LoadState=loaded/; gsub(/[\\n=]/, \" \"); after = \" \" $0 \" \"; " \
-	"next } "                                                                                \
-	"loaded && /ActiveState=active/ && !index(after, \" \" id \" \") { "                     \
-	"print \"error lun-order: qdiskd.service is not After=\" id \": at a shutdown that may " \
-	"take the LUN away "                                                                     \
-	"before this node has left the cluster; remedy: After= with its name in the section "    \
-	"[Unit]: systemctl edit "                                                                \
-	"qdiskd\" }'"
+/* The properties of one unit. The strings are allocated, and NULL if systemctl did not print them. */
+struct unit {
+	char *id;
+	char *after; /* the units after which it starts, separated by spaces */
+	bool loaded, active;
+};
 
-void tool_check_units(command_output_fn on_line, void *arg)
+static void unit_clear(struct unit *unit)
 {
-	const char *const argv[] = { "timeout", "5", "sh", "-c", UNIT_ORDER_CHECK, NULL };
+	free(unit->id);
+	free(unit->after);
+	*unit = (struct unit){ .id = NULL };
+}
+
+static void unit_property_set(struct unit *unit, const char *name, const char *value)
+{
+	if (strcmp(name, "Id") == 0 && !unit->id)
+		unit->id = strdup(value);
+	else if (strcmp(name, "After") == 0 && !unit->after)
+		unit->after = strdup(value);
+	else if (strcmp(name, "LoadState") == 0)
+		unit->loaded = strcmp(value, "loaded") == 0;
+	else if (strcmp(name, "ActiveState") == 0)
+		unit->active = strcmp(value, "active") == 0;
+}
+
+/*
+ * Replace `unit` with the next one in the output of "systemctl show", which is a paragraph of
+ * NAME=VALUE lines for each unit. Returns false if there is none.
+ */
+static bool unit_read(FILE *in, struct unit *unit)
+{
+	char *line = NULL;
+	size_t size = 0;
+
+	unit_clear(unit);
+	while (getline(&line, &size, in) > 1) {
+		char *value = line;
+		const char *name = strsep(&value, "=");
+
+		if (value)
+			unit_property_set(unit, name, strsep(&value, "\n"));
+	}
+	free(line);
+	return unit->id;
+}
+
+/*
+ * Report each active storage service that is missing from the After= list of qdiskd.service, which
+ * is the first unit in `in`. systemd stops units in reverse order, so only the services in that list
+ * are sure to outlast qdiskd.
+ */
+static void unit_order_check(FILE *in, struct check_report *report)
+{
+	struct unit qdiskd = { .id = NULL }, storage = { .id = NULL };
+	const bool installed = unit_read(in, &qdiskd) && qdiskd.loaded;
+	const char *after = qdiskd.after ? qdiskd.after : "";
+
+	while (installed && unit_read(in, &storage)) {
+		if (storage.active && !qd_text_is_one_of(storage.id, strlen(storage.id), after))
+			check_add_finding(
+				report, QD_SEV_ERROR, "lun-order",
+				"After= with its name in the section [Unit]: systemctl edit qdiskd",
+				"qdiskd.service is not After=%s: at a shutdown that may take the LUN away before this node has left the cluster",
+				storage.id);
+	}
+	unit_clear(&qdiskd);
+	unit_clear(&storage);
+}
+
+void tool_check_units(struct check_report *report)
+{
+	const char *const argv[] = { "timeout",
+				     "5",
+				     "systemctl",
+				     "show",
+				     "--property=Id,LoadState,ActiveState,After",
+				     "qdiskd.service",
+				     "iscsi.service",
+				     "iscsid.service",
+				     "open-iscsi.service",
+				     "iscsi-shutdown.service",
+				     "multipathd.service",
+				     "blk-availability.service",
+				     "fcoe.service",
+				     "rbdmap.service",
+				     "nvmf-autoconnect.service",
+				     NULL };
+	struct command_pipe systemctl;
 
 	if (access("/run/systemd/system", F_OK) != 0)
 		return;
-	(void)command_output_read(argv[0], argv, on_line, arg);
+	if (command_pipe_open(argv[0], argv, COMMAND_READ, &systemctl) == 0) {
+		unit_order_check(systemctl.stream, report);
+		(void)command_pipe_close(&systemctl);
+	}
 	if (access("/usr/sbin/pcs", F_OK) == 0 &&
 	    access("/usr/sbin/corosync-qdevice-tool", F_OK) != 0)
-		on_line(arg,
-			"warning pcs-package: pcs is installed, and cannot stop or start a node with a quorum disk; "
-			"remedy: install the package qdisk-pcs");
+		check_add_finding(
+			report, QD_SEV_WARNING, "pcs-package", "install the package qdisk-pcs",
+			"pcs is installed, and cannot stop or start a node with a quorum disk");
 }

@@ -29,7 +29,7 @@ struct check_context {
 	struct qd_params params;
 	struct qd_findings findings;
 	struct check_inputs inputs;
-	struct check_agents agents;
+	struct check_report host;
 	struct hosts_loopback loopback;
 	struct check_report report;
 };
@@ -87,21 +87,18 @@ static int read_config(struct check_context *g, const char *file)
 	return rc == 0 ? TOOL_OK : tool_error(TOOL_CONFIG, "%s", error);
 }
 
-static void collect_finding_line(void *arg, const char *line)
+static void on_agents_line(void *report, const char *line)
 {
-	struct check_agents *agents = arg;
-
-	if (agents->count < CHECK_AGENT_LINES)
-		(void)snprintf(agents->line[agents->count++], CHECK_LINE_LEN, "%s", line);
+	check_add_record(report, line);
 }
 
 /*
  * Check that the fence agents accept the parameters that are configured in `file`, which is either
  * cluster.conf or Pacemaker's CIB.
  */
-static void check_fence_agents(const char *file, struct check_agents *agents)
+static void check_fence_agents(const char *file, struct check_report *report)
 {
-	int rc = config_agents(file, NULL, collect_finding_line, agents);
+	int rc = config_agents(file, NULL, on_agents_line, report);
 
 	if (rc < 0)
 		(void)fprintf(stderr,
@@ -157,17 +154,17 @@ int cmd_check(const struct options *o)
 					   .corosync = &g->corosync,
 					   .params = &g->params,
 					   .findings = &g->findings,
-					   .agents = &g->agents };
+					   .host = &g->host };
 	(void)qd_params_resolve(&g->config, &g->corosync, &g->params, &g->findings);
 	tool_check_disk(&g->config, &g->inputs.disk);
-	tool_check_paths(&g->inputs.disk, collect_finding_line, &g->agents);
-	tool_check_pacemaker(&g->inputs, collect_finding_line, &g->agents);
+	tool_check_paths(&g->inputs.disk, &g->host);
+	tool_check_pacemaker(&g->inputs, &g->host);
 	if (!g->config.corosync_conf_only)
-		check_fence_agents(g->config.file, &g->agents);
+		check_fence_agents(g->config.file, &g->host);
 	if (g->inputs.fence_agent)
-		check_fence_agents(CONFIG_CIB, &g->agents);
-	tool_check_fence_host(&g->config, collect_finding_line, &g->agents);
-	tool_check_units(collect_finding_line, &g->agents);
+		check_fence_agents(CONFIG_CIB, &g->host);
+	tool_check_fence_host(&g->config, &g->host);
+	tool_check_units(&g->host);
 	g->loopback = hosts_loopback_local(&g->config);
 	g->inputs.loopback_name = g->loopback.name;
 	g->inputs.loopback_address = g->loopback.address;

@@ -9,7 +9,6 @@
 #include "check/disk_report.h"
 #include "options.h"
 #include "status/writer.h"
-#include "system/command_output.h"
 
 /**
  * Run `qdisk-tool check`.
@@ -55,19 +54,17 @@ void tool_check_device(dev_t rdev, struct check_disk_info *ret_disk);
  *
  * @param[in,out] disk  `path` names the device, or is "" if the device is not known. `queue` and
  *                      `queue_ms` are set if multipath queues I/O while no path is available.
- * @param on_line       called with `arg` for each finding, in the form
- *                      "SEVERITY NAME: TEXT; remedy: REMEDY"; may be NULL
+ * @param report        receives the findings; may be NULL
  */
-void tool_check_paths(struct check_disk_info *disk, command_output_fn on_line, void *arg);
+void tool_check_paths(struct check_disk_info *disk, struct check_report *report);
 
 /**
  * Inspect the fencing and quorum settings in Pacemaker's CIB. Does nothing if there is no CIB file.
  *
  * @param[in,out] inputs  receives the members that describe Pacemaker
- * @param on_line         as for tool_check_paths(), but not NULL; receives warnings about fence
- *                        delays, or about a CIB that cannot be read
+ * @param report          receives warnings about fence delays, or about a CIB that cannot be read
  */
-void tool_check_pacemaker(struct check_inputs *inputs, command_output_fn on_line, void *arg);
+void tool_check_pacemaker(struct check_inputs *inputs, struct check_report *report);
 
 /**
  * Return true if any file that matches the glob(7) pattern contains `text`. The pattern may contain
@@ -78,18 +75,18 @@ bool tool_check_file_contains(const char *pattern, const char *text);
 /**
  * Check for settings of this host that interfere with fencing even though the fence agent responds.
  *
- * @param on_line  as for tool_check_paths(), but not NULL
+ * @param report  receives the findings
  */
-void tool_check_fence_host(const struct qd_config *c, command_output_fn on_line, void *arg);
+void tool_check_fence_host(const struct qd_config *c, struct check_report *report);
 
 /**
  * Check for storage services that systemd may stop before qdiskd at shutdown, which would take the
  * quorum disk away too early. Also warns if pcs is installed without the package qdisk-pcs. Does
  * nothing on a host without systemd. Blocks for up to 5 seconds.
  *
- * @param on_line  as for tool_check_paths(), but not NULL
+ * @param report  receives the findings
  */
-void tool_check_units(command_output_fn on_line, void *arg);
+void tool_check_units(struct check_report *report);
 
 /**
  * Read the kernel's timeouts that determine how long I/O stalls when a storage path fails.

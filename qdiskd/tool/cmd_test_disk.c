@@ -60,7 +60,7 @@ static void inputs_gather(struct test_disk_results *m, const char *path,
 	(void)snprintf(f->disk.path, sizeof(f->disk.path), "%s", path);
 	(void)snprintf(f->disk.content, sizeof(f->disk.content), "%s", p->content.text);
 	tool_check_device(p->rdev, &f->disk);
-	tool_check_paths(&f->disk, /* take */ NULL, NULL);
+	tool_check_paths(&f->disk, /* report */ NULL);
 	tool_path_timeouts("/sys", p->rdev, &f->paths);
 	if (f->labeled) {
 		f->disk.label = p->label;

@@ -243,24 +243,31 @@ TEST(check_notes_the_delay_if_only_pacemaker_fences)
 	assert_only("fence-late", QD_SEV_INFO, "only when corosync has its new membership");
 }
 
+/* Make this line of a helper program the only finding about the host. */
+static void host_reports(const char *line)
+{
+	static struct check_report host;
+
+	memset(&host, 0, sizeof(host));
+	check_add_record(&host, line);
+	inputs.host = &host;
+}
+
 TEST(check_turns_the_output_of_the_agent_check_into_findings)
 {
-	static struct check_agents agents = { .count = 1 };
-
 	good();
-	inputs.agents = &agents;
-	(void)snprintf(agents.line[0], CHECK_LINE_LEN,
-		       "error agent-missing: f:3: node n1: agent fence_x: TEXT; remedy: R");
+	host_reports("error\tagent-missing\tf:3: node n1: agent fence_x: TEXT\tR");
 	assert_only("agent-missing", QD_SEV_ERROR, "f:3: node n1: agent fence_x: TEXT");
 	assert_string_equal(find_name("agent-missing")->text, "f:3: node n1: agent fence_x: TEXT");
 	assert_string_equal(find_name("agent-missing")->remedy, "R");
-	(void)snprintf(agents.line[0], CHECK_LINE_LEN, "warning agent-attribute: TEXT; remedy: R");
-	assert_only("agent-attribute", QD_SEV_WARNING, "TEXT");
-	(void)snprintf(agents.line[0], CHECK_LINE_LEN, "error agent-missing: no remedy given");
+	host_reports("warning\tagent-attribute\tTEXT; remedy: part of the text\tR");
+	assert_only("agent-attribute", QD_SEV_WARNING, "TEXT; remedy: part of the text");
+	assert_string_equal(find_name("agent-attribute")->remedy, "R");
+	host_reports("error\tagent-missing\tno remedy given");
 	check_configuration(&inputs, &report);
 	assert_int_equal(report.errors, 1);
 	assert_string_equal(find_name("agent-missing")->text, "no remedy given");
-	(void)snprintf(agents.line[0], CHECK_LINE_LEN, "what is this");
+	host_reports("what is this");
 	check_configuration(&inputs, &report);
 	assert_string_equal(report.finding[0].text, "what is this");
 	assert_int_equal(report.warnings, 1);

@@ -217,6 +217,17 @@ TEST(notice_is_flagged_only_when_the_agent_is_invalid)
 	assert_false(config.notice[0].invalid_agent);
 }
 
+TEST(notice_locates_its_remedy_even_if_a_device_id_looks_like_one)
+{
+	const struct qd_notice *n = &config.notice[0];
+
+	is(parse_cib("", DEVICE("a; remedy: b", "fence_qdisk", NVPAIR("agent", "true") FOR_N1), ""),
+	   0);
+	assert_string_equal(n->text + n->remedy_offset, "agent=fence_ipmilan, or another one");
+	assert_string_equal(n->text + n->problem_length,
+			    "; remedy: agent=fence_ipmilan, or another one");
+}
+
 TEST(levels_are_used_in_index_order_until_one_needs_pacemaker)
 {
 	assert_int_equal(

@@ -132,11 +132,11 @@ TEST(status_shows_no_stale_data_while_the_disk_fails, setup)
 }
 
 CASE(status_reports_a_lost_storage_path, setup, all_healthy(),
-     (void)snprintf(snapshot.paths, sizeof(snapshot.paths),
-		    "/dev/qlun has only 1 of 2 paths; remedy: multipath -ll"),
+     (void)check_finding_parse("warning\tpath-lost\t/dev/qlun has only 1 of 2 paths\tmultipath -ll",
+			       &snapshot.paths),
      assert_shows("  ! /dev/qlun has only 1 of 2 paths\n    > multipath -ll\n"))
 CASE(lost_path_is_reported_when_message_has_no_remedy, setup, all_healthy(),
-     (void)snprintf(snapshot.paths, sizeof(snapshot.paths), "any text"),
+     (void)check_finding_parse("warning\tpath-lost\tany text", &snapshot.paths),
      assert_shows("  ! any text\n"))
 CASE(status_gives_the_remedy_when_fencing_fails, setup, snapshot_fences(),
      assert_shows(
