@@ -13,8 +13,6 @@
 #include "config/clusterconf.h"
 #include "config/config.h"
 
-#define ERRORS_BYTES 65536u
-
 /* Exit codes. CMAN's program returned the last three as -3, -2 and -1. */
 enum { VALID = 0, NO_XML = 1, INVALID = 3, NO_VERSION = 253, NOT_NEWER = 254, USAGE = 255 };
 
@@ -120,17 +118,11 @@ static void parse_options(int argc, char **argv, struct options *o)
 		usage_error("only one of -f, -l, -r and -C is allowed");
 }
 
-/*
- * Print a parser error, which has the form "FILE:LINE: TEXT" or "FILE: TEXT", in CMAN's format.
- * Scripts match its wording, including the file name "tempfile".
- */
-static void print_validity_error(const char *file, const char *error)
+/* Print a parser error in CMAN's format. Scripts match its wording, including the name "tempfile". */
+static void print_validity_error(const struct clusterconf_error *error)
 {
-	char *text = strstr(error + strlen(file), ": ");
-	unsigned long line = strtoul(error + strlen(file) + 1, NULL, 10);
-
-	(void)printf("tempfile:%lu: Relax-NG validity error : %s\n", line ? line : 1,
-		     text ? text + 2 : error);
+	(void)printf("tempfile:%u: Relax-NG validity error : %s\n", error->line ? error->line : 1,
+		     error->text);
 }
 
 /* Check the version: a valid file may still be too old. */
@@ -148,15 +140,13 @@ static int check_version(const struct options *o, const struct qd_config *config
 	return NOT_NEWER;
 }
 
-static int fail(const struct options *o, int status, char *errors)
+static int fail(const struct options *o, int status, const struct clusterconf_errors *errors)
 {
-	char *line;
-
-	while ((line = strsep(&errors, "\n"))) {
+	for (unsigned i = 0; i < errors->count; i++) {
 		if (status == -EINVAL || status == -EBADMSG)
-			print_validity_error(o->file, line);
+			print_validity_error(&errors->error[i]);
 		else
-			(void)puts(line);
+			(void)printf("%s: %s\n", o->file, errors->error[i].text);
 	}
 	(void)puts("Configuration fails to validate");
 	return status == -EINVAL ? INVALID : NO_XML;
@@ -164,17 +154,17 @@ static int fail(const struct options *o, int status, char *errors)
 
 int main(int argc, char **argv)
 {
-	static char errors[ERRORS_BYTES];
-	static struct qd_config config; /* large */
+	static struct clusterconf_errors errors; /* large */
+	static struct qd_config config;		 /* large */
 	struct options o;
 	int status;
 
 	parse_options(argc, argv, &o);
 	if (o.verbose)
 		(void)printf("Validating %s\n", o.file);
-	status = clusterconf_parse(o.file, &config, errors, sizeof(errors));
+	status = clusterconf_validate(o.file, &config, &errors);
 	if (status < 0)
-		return fail(&o, status, errors);
+		return fail(&o, status, &errors);
 	for (uint32_t i = 0; o.verbose && i < config.notice_count; i++)
 		(void)puts(config.notice[i].text);
 	if (!o.quiet)

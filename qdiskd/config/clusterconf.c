@@ -280,26 +280,32 @@ static bool parse_bytes(struct clusterconf *cc, const char *bytes, size_t size)
 		cc, root->line, "the outermost element is <%.64s>; allowed: <cluster>", root->name);
 }
 
-int clusterconf_open(const char *path, char *error, size_t error_size)
+static int file_open(struct clusterconf *cc)
 {
-	struct clusterconf cc = { .file = path, .error = error, .error_size = error_size };
-	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
+	int fd = open(cc->file, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
 	int status = -EINVAL;
 	struct stat st;
 
 	if (fd < 0 || fstat(fd, &st) < 0) {
 		status = -errno;
-		(void)clusterconf_reject(&cc, 0, "cannot read: %s", strerror(errno));
+		(void)clusterconf_reject(cc, 0, "cannot read: %s", strerror(errno));
 	} else if (!S_ISREG(st.st_mode)) {
-		(void)clusterconf_reject(&cc, 0, "not a regular file");
+		(void)clusterconf_reject(cc, 0, "not a regular file");
 	} else if (st.st_size > (off_t)CLUSTERCONF_BYTES_MAX) {
-		(void)clusterconf_reject(&cc, 0, "the file has %lld bytes; allowed: at most %u",
+		(void)clusterconf_reject(cc, 0, "the file has %lld bytes; allowed: at most %u",
 					 (long long)st.st_size, CLUSTERCONF_BYTES_MAX);
 	} else {
 		return fd;
 	}
 	fd_close(&fd);
 	return status;
+}
+
+int clusterconf_open(const char *path, char *error, size_t error_size)
+{
+	struct clusterconf cc = { .file = path, .error = error, .error_size = error_size };
+
+	return file_open(&cc);
 }
 
 /*
@@ -357,44 +363,76 @@ static void check_mode(struct clusterconf *cc, int fd)
 	}
 }
 
-int clusterconf_read(int fd, const char *path, struct qd_config *ret, char *error,
-		     size_t error_size)
+/* Parse corosync.conf, whose reader reports only its first error. */
+static bool corosync_file_parse(struct clusterconf *cc, char *text)
+{
+	char error[CLUSTERCONF_ERROR_LEN];
+
+	if (!cc->errors)
+		return clusterconf_corosync_file(text, cc->config, cc->error, cc->error_size) == 0;
+	return clusterconf_corosync_file(text, cc->config, error, sizeof(error)) == 0 ||
+	       clusterconf_reject(cc, 0, "%s", error);
+}
+
+static int fd_parse(struct clusterconf *cc, int fd, struct qd_config *ret)
 {
 	static char bytes[CLUSTERCONF_BYTES_MAX + 1];
 	static struct qd_config config; /* too large for the stack */
-	struct clusterconf cc = {
-		.file = path, .config = &config, .error = error, .error_size = error_size
-	};
 	ssize_t size;
 
+	cc->config = &config;
 	(void)prctl(PR_SET_DUMPABLE, 0, 0, 0, 0); /* the file contains passwords: no core file */
 	size = read_all(fd, bytes);
 	if (size < 0) {
-		(void)clusterconf_reject(&cc, 0, "cannot read: %s", strerror((int)-size));
+		(void)clusterconf_reject(cc, 0, "cannot read: %s", strerror((int)-size));
 		return (int)size;
 	}
-	if (strcmp(path, CONFIG_COROSYNC) == 0) {
+	if (strcmp(cc->file, CONFIG_COROSYNC) == 0) {
 		bytes[size] = '\0';
-		if (clusterconf_corosync_file(bytes, &config, error, error_size) != 0)
+		if (!corosync_file_parse(cc, bytes))
 			return -EINVAL;
 	} else {
-		clusterconf_init(&config, path);
-		if (!parse_bytes(&cc, bytes, (size_t)size))
-			return cc.malformed ? -EBADMSG : -EINVAL;
-		check_mode(&cc, fd);
+		clusterconf_init(&config, cc->file);
+		if (!parse_bytes(cc, bytes, (size_t)size))
+			return cc->malformed ? -EBADMSG : -EINVAL;
+		check_mode(cc, fd);
 	}
 	*ret = config;
 	return 0;
 }
 
-int clusterconf_parse(const char *path, struct qd_config *ret, char *error, size_t error_size)
+static int file_parse(struct clusterconf *cc, struct qd_config *ret)
 {
-	int fd = clusterconf_open(path, error, error_size);
+	int fd = file_open(cc);
 	int status;
 
 	if (fd < 0)
 		return fd;
-	status = clusterconf_read(fd, path, ret, error, error_size);
+	status = fd_parse(cc, fd, ret);
 	(void)close(fd); /* an error does not matter: it was only read */
 	return status;
+}
+
+int clusterconf_read(int fd, const char *path, struct qd_config *ret, char *error,
+		     size_t error_size)
+{
+	struct clusterconf cc = { .file = path, .error = error, .error_size = error_size };
+
+	return fd_parse(&cc, fd, ret);
+}
+
+int clusterconf_parse(const char *path, struct qd_config *ret, char *error, size_t error_size)
+{
+	struct clusterconf cc = { .file = path, .error = error, .error_size = error_size };
+
+	return file_parse(&cc, ret);
+}
+
+int clusterconf_validate(const char *path, struct qd_config *ret,
+			 struct clusterconf_errors *ret_errors)
+{
+	struct clusterconf cc = { .file = path, .errors = ret_errors };
+
+	ret_errors->count = 0;
+	return file_parse(&cc, ret);
 }

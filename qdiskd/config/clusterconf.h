@@ -42,8 +42,8 @@ int clusterconf_open(const char *path, char *error, size_t error_size);
  * @param path        file name for messages. CONFIG_COROSYNC selects the corosync.conf syntax.
  * @param[out] ret    the configuration; unchanged on failure
  * @param[out] error  on failure, one line without control characters that gives the file, line,
- *                    element, attribute, value and allowed values. If `error_size` exceeds
- *                    CLUSTERCONF_ERROR_LEN, the buffer receives one line per error instead.
+ *                    element, attribute, value and allowed values. Only the first error is
+ *                    reported.
  * @return 0, -EBADMSG if the file is empty or not well-formed XML, -EINVAL if it is rejected for
  *         another reason, or the negative errno of a failed read
  */
@@ -52,6 +52,30 @@ int clusterconf_read(int fd, const char *path, struct qd_config *ret, char *erro
 
 /** Open, parse and close a file. Returns as clusterconf_open() and clusterconf_read(). */
 int clusterconf_parse(const char *path, struct qd_config *ret, char *error, size_t error_size);
+
+/** Maximum number of errors that clusterconf_validate() reports. */
+#define CLUSTERCONF_ERRORS_MAX 1024u
+
+/** One reason for which a file was rejected. */
+struct clusterconf_error {
+	uint32_t line; /* 0 if the error does not concern one line */
+	char text
+		[CLUSTERCONF_ERROR_LEN]; /* one line of text, without the file name and line number */
+};
+
+/** All reasons for which a file was rejected. Too large for the stack. */
+struct clusterconf_errors {
+	unsigned count;
+	struct clusterconf_error error[CLUSTERCONF_ERRORS_MAX];
+};
+
+/**
+ * Like clusterconf_parse(), but report all errors, each with its line number as a separate field.
+ *
+ * @param[out] ret_errors  the errors in the order of detection; previous contents are discarded
+ */
+int clusterconf_validate(const char *path, struct qd_config *ret,
+			 struct clusterconf_errors *ret_errors);
 
 /** The name under which messages refer to corosync's configuration file. */
 #define CLUSTERCONF_COROSYNC_FILE "corosync.conf"

@@ -42,9 +42,10 @@ struct clusterconf_element {
 struct clusterconf {
 	const char *file;	  /* file name for messages */
 	struct qd_config *config; /* the result; if NULL, notices are dropped */
-	char *error;		  /* the caller's buffer for error messages */
+	char *error;		  /* the caller's buffer for the first error message */
 	size_t error_size;
-	bool failed;	/* the file has been rejected */
+	struct clusterconf_errors *errors; /* if not NULL, receives all errors */
+	bool failed;			   /* the file has been rejected */
 	bool malformed; /* the file was rejected because it is empty or not well-formed XML */
 };
 

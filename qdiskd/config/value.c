@@ -50,18 +50,29 @@ __attribute__((format(printf, 5, 0))) static void message_format(const struct cl
 	one_line(ret_text);
 }
 
+__attribute__((format(printf, 3, 0))) static void
+error_append(struct clusterconf_errors *errors, uint32_t line, const char *format, va_list args)
+{
+	struct clusterconf_error *e;
+
+	if (errors->count == CLUSTERCONF_ERRORS_MAX)
+		return;
+	e = &errors->error[errors->count++];
+	e->line = line;
+	(void)vsnprintf(e->text, sizeof(e->text), format, args);
+	one_line(e->text);
+}
+
 bool clusterconf_reject(struct clusterconf *cc, uint32_t line, const char *format, ...)
 {
-	size_t used = cc->failed && cc->error_size ? strlen(cc->error) + 1 : 0; /* with a newline */
 	va_list args;
 
-	if (used < cc->error_size && (!cc->failed || cc->error_size > CLUSTERCONF_ERROR_LEN)) {
-		if (cc->failed)
-			cc->error[used - 1] = '\n';
-		va_start(args, format);
-		message_format(cc, line, cc->error + used, cc->error_size - used, format, args);
-		va_end(args);
-	}
+	va_start(args, format);
+	if (cc->errors)
+		error_append(cc->errors, line, format, args);
+	else if (!cc->failed && cc->error_size)
+		message_format(cc, line, cc->error, cc->error_size, format, args);
+	va_end(args);
 	cc->failed = true;
 	return false;
 }
