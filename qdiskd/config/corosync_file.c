@@ -123,11 +123,22 @@ static bool pair_record(struct reading *r, const char *name, const char *value)
  */
 static void subsys_name(const char *rest, char ret_name[32])
 {
-	const char *end = strchrnul(rest, '}'), *at = strstr(rest, "subsys:");
+	char text[KEY_LEN];
 
 	(void)snprintf(ret_name, 32, "none");
-	if (at && at < end)
-		(void)sscanf(at + 7, "%31s", ret_name);
+	for (size_t length; *rest; rest += length + (rest[length] == '\n')) {
+		struct corosync_line line;
+
+		length = strcspn(rest, "\n");
+		(void)snprintf(text, sizeof(text), "%.*s", (int)length, rest);
+		line = corosync_line_parse(text);
+		if (line.kind == COROSYNC_LINE_BEGIN || line.kind == COROSYNC_LINE_END)
+			return;
+		if (line.kind == COROSYNC_LINE_VALUE && strcmp(line.name, "subsys") == 0) {
+			(void)snprintf(ret_name, 32, "%s", line.value);
+			return;
+		}
+	}
 }
 
 static void section_begin(struct reading *r, const char *name, const char *rest)
