@@ -14,6 +14,7 @@ $T/fixtures.a: $(call obj,$(sort $(filter-out $(unit_src),$(wildcard tests/unit/
 $(unit_programs): $T/%: $B/obj/tests/%.o $$(call obj,$$(wildcard tests/$$(*D)/*_fixture.c)) $T/fixtures.a $B/libqdisk.a
 	$(call link,-lcmocka $(libs))
 $T/unit/config/test_config $T/unit/config/test_validate: | $B/qdisk-readconf
+$(filter $T/unit/system/test_log%,$(unit_programs)): | $B/qdisk-log-writer
 $(filter $T/unit/fence/%,$(unit_programs)): | $B/qdisk-fence $B/qdisk-agent $B/qdisk-readconf
 
 # ---- The simulator, its model of corosync, and the explorer ----

@@ -31,6 +31,7 @@
 #include "system/clock.h"
 #include "system/command_output.h"
 #include "client/text.h"
+#include "system/libexec.h"
 
 #define REQUEST_TIMEOUT_MS 3000u
 #define LIST_MS		   1000u /* shorter, because Pacemaker asks for the list before it fences */
@@ -216,7 +217,7 @@ static int agent_run(const struct parameters *p, const char *lines)
 	struct command_pipe agent;
 	int status;
 
-	if (!config_program(QDISK_AGENT, program) ||
+	if (!libexec_path(QDISK_AGENT, program) ||
 	    setenv("PATH", "/usr/sbin:/usr/bin:/sbin:/bin", 1) != 0 ||
 	    command_pipe_open(program, argv, COMMAND_WRITE, &agent) != 0)
 		return fail(p->agent, "cannot be started");

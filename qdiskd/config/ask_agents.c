@@ -3,13 +3,14 @@
 
 #include "config.h"
 #include "system/command_output.h"
+#include "system/libexec.h"
 
 int config_agents(const char *path, const char *node, config_agents_fn report, void *arg)
 {
 	const char *const argv[] = { CONFIG_AGENTS, path, node, NULL };
 	char program[QD_PATH_LEN];
 
-	return config_program(CONFIG_AGENTS, program)
+	return libexec_path(CONFIG_AGENTS, program)
 		       ? command_output_read(program, argv, report, arg)
 		       : -ENAMETOOLONG;
 }

@@ -14,44 +14,10 @@
 #include "clusterconf.h"
 #include "config.h"
 #include "system/file.h"
-
-#ifndef QD_LIBEXECDIR
-#define QD_LIBEXECDIR "/usr/libexec/qdisk"
-#endif
+#include "system/libexec.h"
 
 #define REAP_MS		100  /* wait for a killed reader during a reload */
 #define REAP_WAITING_MS 2000 /* the same at startup, when a delay is harmless */
-
-/* Build the path DIR/NAME. Returns false if it is too long. */
-static bool join(char ret_path[QD_PATH_LEN], const char *dir, size_t dir_length, const char *name)
-{
-	int n = snprintf(ret_path, QD_PATH_LEN, "%.*s/%s", (int)dir_length, dir, name);
-
-	return n > 0 && n < QD_PATH_LEN;
-}
-
-/* Find the directory of the helper programs. */
-static bool helpers_find(char ret_dir[QD_PATH_LEN])
-{
-	char self[QD_PATH_LEN], reader[QD_PATH_LEN];
-	ssize_t n = readlink("/proc/self/exe", self, sizeof(self));
-
-	while (n > 0 && self[n - 1] != '/')
-		n--;
-	if (n > 1 && join(reader, self, (size_t)n - 1, CONFIG_READER) && access(reader, X_OK) == 0)
-		return snprintf(ret_dir, QD_PATH_LEN, "%.*s", (int)n - 1, self) > 0;
-	return snprintf(ret_dir, QD_PATH_LEN, "%s", QD_LIBEXECDIR) > 0;
-}
-
-bool config_program(const char *name, char ret_path[QD_PATH_LEN])
-{
-	const char *dir = secure_getenv("QDISK_LIBEXECDIR");
-	static char found[QD_PATH_LEN];
-
-	if (dir && dir[0] == '/')
-		return join(ret_path, dir, strnlen(dir, QD_PATH_LEN), name);
-	return (found[0] || helpers_find(found)) && join(ret_path, found, strlen(found), name);
-}
 
 /* Make a path absolute. Returns 0 or a negative errno. */
 static int absolute(const char *path, char ret_path[QD_PATH_LEN])
@@ -133,7 +99,7 @@ int config_start(struct config_reader *ret_reader, const char *path, char *error
 			       strerror(-status), QD_PATH_LEN - 1);
 		return status;
 	}
-	if (!config_program(CONFIG_READER, program)) {
+	if (!libexec_path(CONFIG_READER, program)) {
 		(void)snprintf(error, error_size, "the path of " CONFIG_READER " is too long");
 		return -ENAMETOOLONG;
 	}

@@ -24,6 +24,7 @@
 #include "options.h"
 #include "process.h"
 #include "system/log.h"
+#include "system/libexec.h"
 
 #define DEADLINE_MS	  20000u
 #define FIRST_AFTER_MS	  60000u
@@ -163,7 +164,7 @@ static void paths_check(struct daemon *d)
 					  .done = on_paths,
 					  .arg = d };
 
-	if (config_program("qdisk-paths", program))
+	if (libexec_path("qdisk-paths", program))
 		(void)runner_start(&d->runner, RUNNER_ANY, &c, daemon_now_ms());
 }
 

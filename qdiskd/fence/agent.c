@@ -8,6 +8,7 @@
 
 #include "config/agent_args.h"
 #include "config/config.h"
+#include "system/libexec.h"
 
 #define METADATA_MAX	    262144u /* bytes; the largest in fence-agents is about 30,000 */
 #define METADATA_TIMEOUT_MS 20000u
@@ -21,7 +22,7 @@ static void agent_start(struct fence_session *s, struct fence_command *command,
 {
 	char program[QD_PATH_LEN];
 
-	what.agent = config_program(QDISK_AGENT, program) ? program : NULL;
+	what.agent = libexec_path(QDISK_AGENT, program) ? program : NULL;
 	fence_command_start(s, command, what);
 }
 

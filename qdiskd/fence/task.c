@@ -12,6 +12,7 @@
 
 #include "config/agent_args.h"
 #include "config/config.h"
+#include "system/libexec.h"
 
 /* The helper limits each command itself. This deadline only removes a helper that hangs. */
 #define HELPER_DEADLINE_MS (4u * QD_MS_MAX)
@@ -257,7 +258,7 @@ int fence_helper_start(struct fence_helper *helper, struct runner *runner, const
 					  .arg = helper };
 	int slot;
 
-	if (!config_program(QDISK_FENCE, program))
+	if (!libexec_path(QDISK_FENCE, program))
 		return -ENAMETOOLONG;
 	command.input = description = task_describe(task);
 	if (!description)

@@ -11,16 +11,10 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "libexec.h"
 #include "log.h"
 
-/*
- * Append each input line to the file $0, and reopen the file if logrotate has renamed it. Rotation
- * thus needs no signal and loses no lines. If the new file cannot be opened, keep using the old
- * one.
- */
-static char script[] =
-	"umask 027; while IFS= read -r line || [ -n \"$line\" ]; do [ \"$0\" -ef /proc/self/fd/1 ] "
-	"|| ! { :; } >>\"$0\" || exec >>\"$0\"; printf '%s\\n' \"$line\"; done 2>/dev/null";
+#define SCRIPT "qdisk-log-writer"
 
 static const char *dir_of(const char *path, char dir[QD_PATH_LEN])
 {
@@ -53,9 +47,8 @@ static int file_open(const char *path)
 
 void log_writer_run(int input, const char *path)
 {
-	char file[QD_PATH_LEN];
-	char *argv[] = { (char[]){ "sh" }, (char[]){ "-c" }, script, file, NULL },
-	     *env[] = { NULL };
+	char script[QD_PATH_LEN], file[QD_PATH_LEN];
+	char *argv[] = { (char[]){ "sh" }, script, file, NULL }, *env[] = { NULL };
 	sigset_t stops;
 	int fd;
 
@@ -63,6 +56,11 @@ void log_writer_run(int input, const char *path)
 	if (dup2(input, STDIN_FILENO) < 0)
 		return;
 	(void)close_range(STDERR_FILENO + 1, ~0u, 0); /* before anything that may hang */
+	if (!libexec_path(SCRIPT, script) || access(script, R_OK) != 0) {
+		log_line_of_child(LOG_WARNING,
+				  "log file %s is not written: " SCRIPT " is not installed", path);
+		return;
+	}
 	fd = file_open(path);
 	if (fd < 0) {
 		log_line_of_child(LOG_WARNING, "log file %s: %s", path, strerror(-fd));

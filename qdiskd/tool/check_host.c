@@ -16,6 +16,7 @@
 #include "disk/identity.h"
 #include "system/file.h"
 #include "system/command_output.h"
+#include "system/libexec.h"
 
 /* Read a sysfs attribute of a block device into the array `text`. */
 #define read_sys(text, rdev, name) \
@@ -68,7 +69,7 @@ void tool_check_paths(struct check_disk_info *disk, struct check_report *report)
 	char program[QD_PATH_LEN];
 	const char *const argv[] = { program, disk->path, NULL };
 
-	if (config_program("qdisk-paths", program))
+	if (libexec_path("qdisk-paths", program))
 		(void)command_output_read(program, argv, on_path_line, &p);
 }
 

@@ -17,6 +17,7 @@
 #include "cmd_status.h"
 #include "cmd_why.h"
 #include "client/text.h"
+#include "system/libexec.h"
 
 #define TIMEOUT_MS 3000u
 #define WATCH_S	   1u
@@ -80,7 +81,7 @@ static int program_run(const char *name, char **argv)
 {
 	char program[QD_PATH_LEN];
 
-	if (config_program(name, program)) {
+	if (libexec_path(name, program)) {
 		argv[0] = program;
 		(void)execv(program, argv);
 	}
@@ -93,7 +94,7 @@ static int fence(const struct options *o)
 
 	if (!o->test)
 		return tool_error(TOOL_USAGE, "fence needs --test; fence_node shoots");
-	if (config_program("qdisk-fence", program))
+	if (libexec_path("qdisk-fence", program))
 		(void)execl(program, program, "-t", o->where ? o->where : "", o->node,
 			    (char *)NULL);
 	return tool_error(TOOL_NO, "qdisk-fence cannot be run: %m");
