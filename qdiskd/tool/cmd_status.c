@@ -306,12 +306,69 @@ static void show_member(FILE *out, const char *name, json_object *value)
 	}
 }
 
-/* ---- Entry point ---- */
+/* ---- Single values for scripts ---- */
+
+/* Return the member whose name is the first `length` bytes of `name`, or NULL. */
+static json_object *member_of(json_object *object, const char *name, size_t length)
+{
+	char text[64];
+	json_object *member;
+
+	(void)snprintf(text, sizeof(text), "%.*s", (int)length, name);
+	return json_object_object_get_ex(object, text, &member) ? member : NULL;
+}
+
+/* Print what `path` selects within `value`. Missing values, null and objects print nothing. */
+static void path_print(FILE *out, json_object *value, const char *path)
+{
+	const size_t length = strcspn(path, ".,");
+
+	if (json_object_is_type(value, json_type_array)) {
+		for (size_t i = 0; i < reply_count(value); i++) {
+			(void)fputs(i ? " " : "", out);
+			path_print(out, json_object_array_get_idx(value, i), path);
+		}
+	} else if (path[length] == ',') {
+		path_print(out, member_of(value, path, length), "");
+		(void)fputc(',', out);
+		path_print(out, value, path + length + 1);
+	} else if (path[0]) {
+		path_print(out, member_of(value, path, length),
+			   path + length + (path[length] == '.'));
+	} else if (value && !json_object_is_type(value, json_type_object)) {
+		tool_text_show(out, json_object_get_string(value));
+	}
+}
+
+/* ---- Entry points ---- */
+
+static int exit_status_of(json_object *r)
+{
+	if (!reply_bool(r, "corosync.connected"))
+		return TOOL_COROSYNC;
+	return reply_bool(r, "corosync.quorate") ? TOOL_OK : TOOL_NO;
+}
+
+int tool_status_get(const char *reply, const char *const *keys, unsigned count, FILE *out)
+{
+	json_object *r = reply_parse(reply);
+	int code;
+
+	if (!r)
+		return -EBADMSG;
+	for (unsigned i = 0; i < count; i++) {
+		path_print(out, r, keys[i]);
+		(void)fputc('\n', out);
+	}
+	code = exit_status_of(r);
+	(void)json_object_put(r);
+	return code;
+}
 
 int tool_status_show(const char *reply, const struct screen *screen, bool detail)
 {
 	json_object *r = reply_parse(reply);
-	int code = TOOL_COROSYNC;
+	int code;
 
 	if (!r)
 		return -EBADMSG;
@@ -329,8 +386,7 @@ int tool_status_show(const char *reply, const struct screen *screen, bool detail
 				show_member(screen->out, key, value);
 		}
 	}
-	if (reply_bool(r, "corosync.connected"))
-		code = reply_bool(r, "corosync.quorate") ? TOOL_OK : TOOL_NO;
+	code = exit_status_of(r);
 	(void)json_object_put(r);
 	return code;
 }

@@ -31,6 +31,15 @@ int tool_request_failed(const char *path, int error);
 int tool_status_show(const char *reply, const struct screen *screen, bool detail);
 
 /**
+ * Print values from a status reply, one line for each key. See qdisk-tool(8), option --get.
+ *
+ * @param reply  the JSON text
+ * @param keys   `count` paths such as "vote.state" or "nodes.id,name"
+ * @return the same as tool_status_show()
+ */
+int tool_status_get(const char *reply, const char *const *keys, unsigned count, FILE *out);
+
+/**
  * Print a problem and, unless `remedy` is "", its remedy. The color SCREEN_PLAIN marks the entry as
  * purely informational.
  */

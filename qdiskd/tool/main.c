@@ -52,7 +52,10 @@ static int status_once(const struct options *o)
 	}
 	if (r < 0)
 		return tool_request_failed(o->socket, r);
-	r = tool_status_show(reply, o->json ? NULL : &screen, o->verbose);
+	if (o->key_count)
+		r = tool_status_get(reply, o->key, o->key_count, stdout);
+	else
+		r = tool_status_show(reply, o->json ? NULL : &screen, o->verbose);
 	if (r < 0)
 		return tool_request_failed(o->socket, r);
 	if (o->json)
@@ -105,7 +108,7 @@ const struct command commands[] = {
 	{ "join", .script = "qdisk-setup" },
 	{ "add", .script = "qdisk-add" },
 	{ "remove", .script = "qdisk-add" },
-	{ "status", "jwv", 0, 0, status, NULL, NULL },
+	{ "status", "gjwv", 0, 0, status, NULL, NULL },
 	{ "why", "cSHv", 0, 1, tool_why, NULL, NULL },
 	{ "check", "cj", 0, 0, cmd_check, NULL, NULL },
 	{ "test", "jn", 1, 2, cmd_test_disk, "the path of a device is missing", NULL },

@@ -20,6 +20,7 @@ static const char usage[] =
 	"  setup DEVICE, join DEVICE       a first cluster: setup here, join elsewhere\n"
 	"  add DEVICE, remove              a quorum disk for a cluster that exists\n"
 	"  status [-v] [--json] [--watch]  is all well, and would it survive a failure?\n"
+	"  status --get KEY                values of the JSON status, for scripts\n"
 	"  why [NODE] [-v] [--since TIME] [--html] [-c DEVICE|LABEL]\n"
 	"                                  what went wrong last, why, and what to do\n"
 	"  check [--json] [-c FILE]        the configuration: its times, its mistakes\n"
@@ -36,7 +37,7 @@ static const char usage[] =
 	"  -h, --help, -V, --version       this text, the version\n"
 	"in short:\n"
 	"  -j, --json  -w, --watch  -v, --verbose  -S, --since  -H, --html  -n, --seconds\n"
-	"  -c FILE, DEVICE or LABEL  -t, --test  -y, --yes  -o, --textfile\n"
+	"  -c FILE, DEVICE or LABEL  -t, --test  -y, --yes  -o, --textfile  -g, --get\n"
 	"exit: 0 quorate or done, 1 not quorate, nothing happened, refused or a check or test\n"
 	"that failed, 2 usage, 3 no configuration, 4 disk, 5 no qdiskd or it has no corosync\n";
 
@@ -86,6 +87,15 @@ static int command_read(int count, char **args, const char *given, struct option
 	return -EINVAL;
 }
 
+/* Record the argument of --get. Return 0, or -EINVAL after printing an error. */
+static int key_add(const char *key, struct options *ret)
+{
+	if (ret->key_count == OPTIONS_KEYS_MAX)
+		return tool_error(-EINVAL, "--get can be given at most %u times", OPTIONS_KEYS_MAX);
+	ret->key[ret->key_count++] = key;
+	return 0;
+}
+
 int options_read(int argc, char **argv, struct options *ret)
 {
 	static const struct option longs[] = {
@@ -94,6 +104,7 @@ int options_read(int argc, char **argv, struct options *ret)
 		{ "verbose", no_argument, NULL, 'v' },
 		{ "yes", no_argument, NULL, 'y' },
 		{ "test", no_argument, NULL, 't' },
+		{ "get", required_argument, NULL, 'g' },
 		{ "socket", required_argument, NULL, 's' },
 		{ "textfile", required_argument, NULL, 'o' },
 		{ "seconds", required_argument, NULL, 'n' },
@@ -108,7 +119,7 @@ int options_read(int argc, char **argv, struct options *ret)
 	int c;
 
 	*ret = (struct options){ .socket = STATUS_SOCKET, .seconds = TEST_DISK_DEFAULT_S };
-	while ((c = getopt_long(argc, argv, "jwvytHc:o:n:S:s:hV", longs, NULL)) != -1) {
+	while ((c = getopt_long(argc, argv, "jwvytHc:g:o:n:S:s:hV", longs, NULL)) != -1) {
 		if (c == 'h' || c == 'V') {
 			(void)fputs(c == 'h' ? usage : "qdisk-tool " QD_VERSION "\n", stdout);
 			exit(TOOL_OK);
@@ -120,6 +131,8 @@ int options_read(int argc, char **argv, struct options *ret)
 					 SECONDS_MIN, SECONDS_MAX);
 			return -EINVAL;
 		}
+		if (c == 'g' && key_add(optarg, ret) < 0)
+			return -EINVAL;
 		if (c == 'c')
 			ret->where = optarg;
 		else if (c == 's')
@@ -129,7 +142,7 @@ int options_read(int argc, char **argv, struct options *ret)
 		else if (c == 'S')
 			ret->since = optarg;
 		ret->yes += c == 'y';
-		if (c != 's' && count < sizeof(given) - 1)
+		if (c != 's' && !strchr(given, c) && count < sizeof(given) - 1)
 			given[count++] = (char)c;
 	}
 	ret->json = strchr(given, 'j');
@@ -137,5 +150,7 @@ int options_read(int argc, char **argv, struct options *ret)
 	ret->verbose = strchr(given, 'v');
 	ret->test = strchr(given, 't');
 	ret->html = strchr(given, 'H');
+	if (ret->key_count && (ret->json || ret->verbose))
+		return tool_error(-EINVAL, "--get cannot be combined with --json or --verbose");
 	return command_read(argc - optind, argv + optind, given, ret);
 }

@@ -7,6 +7,9 @@
 /** Error message for commands that require a node as their operand. */
 #define NODE_MISSING "a node is missing, its id or name"
 
+/** Maximum number of --get options. */
+#define OPTIONS_KEYS_MAX 32u
+
 /** A parsed command line. The strings point into argv, and are NULL if they were not given. */
 struct options {
 	const struct command *command;
@@ -17,6 +20,8 @@ struct options {
 	const char *where;    /* -c: a file for check and fence, a device or label for why */
 	const char *textfile; /* --textfile, for metrics */
 	const char *since;    /* --since, for why */
+	const char *key[OPTIONS_KEYS_MAX]; /* the arguments of --get, for status */
+	unsigned key_count;
 	bool json, watch, verbose, test, html;
 	unsigned yes; /* number of -y options, for fence-ack */
 };

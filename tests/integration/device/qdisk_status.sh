@@ -1,5 +1,6 @@
 #!/bin/bash
-# qdisk-status builds its reply from the JSON status, and not from the text meant for people.
+# Tests "qdisk-tool status --get", and that qdisk-status builds its reply with it and not from the
+# text meant for people.
 # shellcheck source=tests/integration/device/common.inc
 . "$(dirname "$0")/common.inc"
 tmp=$(mktemp -d "${TMPDIR:-/tmp}/qdisk-status.XXXXXX") || exit 1
@@ -24,11 +25,33 @@ reply_has() {
 	done
 }
 
+# get_prints TEXT KEY...: the command succeeds, and prints TEXT with a newline in place of each "|".
+get_prints() {
+	local found options=() key
+	for key in "${@:2}"; do options+=(--get "$key"); done
+	"$BUILD/qdisk-tool" status --socket "$tmp/sock" "${options[@]}" > "$tmp/values" || return 1
+	found=$(tr '\n' '|' < "$tmp/values")
+	[ "$found" = "$1" ] || because "it prints '$found', not '$1'"
+}
+# get_fails STATUS ARGUMENT...: the command exits with STATUS, and prints nothing on standard output.
+get_fails() {
+	"$BUILD/qdisk-tool" "${@:2}" --socket "$tmp/sock" --get master > "$tmp/values"
+	[ $? = "$1" ] && [ ! -s "$tmp/values" ]
+}
+
 for _ in {1..100}; do [ -S "$tmp/sock" ] || sleep 0.1; done
-plan 2
+plan 10
+check get_prints_one_line_per_key get_prints 'cast|true|2|' vote.state corosync.quorate corosync.quorum
+check get_separates_array_elements_by_spaces get_prints '1 2|n1 n2|' visible nodes.name
+check get_separates_members_by_commas get_prints '1,n1,true 2,n2,true|cast,1|' nodes.id,name,up vote.state,votes
+check get_prints_empty_line_for_missing_value get_prints '|||||' nothing master.nothing last_fence vote fencing
+check get_is_rejected_with_json get_fails 2 status --json
+check get_is_rejected_by_other_commands get_fails 2 metrics
+check get_is_rejected_more_than_32_times get_fails 2 status -g{1..32}
 check reply_is_built_from_json_status reply_has 'Node ID: *[1-9]' 'State: *Connected' \
 	'Master: *[1-9]' 'LUN: */dev/[^",]*' \
 	'Vote: *cast, votes 1, why the master counts on me, expired no, master_wins yes'
 kill $daemon
 wait $daemon
 check state_is_disconnected_without_a_daemon reply_has 'State: *Disconnected' 'Vote: *'
+check get_prints_nothing_without_a_daemon get_fails 5 status
