@@ -25,9 +25,12 @@ cat > "$tmp/bin/qdisk-tool" <<-END
 	#!/bin/sh
 	[ "\$1" != fence ] || { echo "tested \$3"; exit; }
 	# If $tmp/reason exists, the node is not quorate, and the file contains the reason code.
-	[ "\$2" = --json ] || { [ "\$1" != status ] || [ ! -e "$tmp/reason" ]; exit; }
-	echo "{ \"visible\": [\$(cat "$tmp/up")], \"x\": [9],"
-	echo "\"vote\": {\"state\": \"cast\", \"reason\": \"\$(cat "$tmp/reason")\", \"why\": \"any text\"}}"
+	case \$* in
+	"status --get visible") tr , ' ' < "$tmp/up" ;;
+	"status --get vote.state") echo cast ;;
+	"status --get vote.reason") cat "$tmp/reason" ;;
+	status*) [ ! -e "$tmp/reason" ] ;;
+	esac
 END
 chmod 755 "$tmp/bin"/*
 

@@ -9,10 +9,10 @@ daemon=$!
 trap 'kill $daemon 2> /dev/null; clean_up' EXIT
 : > "$tmp/why"
 
-# This wrapper supports only the JSON form of the status.
+# This wrapper supports only the form of the status that is meant for scripts.
 cat > "$tmp/qdisk-tool" <<-END
 	#!/bin/sh
-	[ "\$*" = "status --json" ] && exec "$BUILD/qdisk-tool" "\$@" --socket "$tmp/sock"
+	[ "\$1 \$2" = "status --get" ] && exec "$BUILD/qdisk-tool" "\$@" --socket "$tmp/sock"
 END
 chmod 755 "$tmp/qdisk-tool"
 

@@ -4,12 +4,17 @@
  *   status_daemon SOCKET well      two healthy nodes
  *   status_daemon SOCKET ill       quorate but with many problems; counters grow with each reply
  *   status_daemon SOCKET blocked   no quorum
+ *   status_daemon SOCKET file PATH whatever this file contains at the time of the request
  */
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
 
 #include "../../unit/status/status_fixture.h"
+#include "system/file.h"
 
 static void two_nodes(struct status_snapshot *s)
 {
@@ -52,10 +57,32 @@ static void advance_counters(struct status_snapshot *s)
 	s->read_times.sum_us += 2600000;
 }
 
+/* Answer each request with the contents of a file. Returns an exit status if the socket fails. */
+static int file_serve(const char *socket_path, const char *path)
+{
+	static char text[STATUS_REPLY_MAX];
+	struct sockaddr_un address = { .sun_family = AF_UNIX };
+	int client, server = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+	(void)snprintf(address.sun_path, sizeof(address.sun_path), "%s", socket_path);
+	if (server < 0 || bind(server, (struct sockaddr *)&address, sizeof(address)) < 0 ||
+	    listen(server, 4) < 0)
+		return 2;
+	while ((client = accept(server, NULL, NULL)) >= 0) {
+		if (read(client, text, sizeof(text)) > 0 &&
+		    file_read(text, sizeof(text), "%s", path))
+			(void)send(client, text, strlen(text), MSG_NOSIGNAL);
+		(void)close(client);
+	}
+	return 2;
+}
+
 int main(int argc, char **argv)
 {
 	bool unhealthy = argc == 3 && strcmp(argv[2], "ill") == 0;
 
+	if (argc == 4 && strcmp(argv[2], "file") == 0)
+		return file_serve(argv[1], argv[3]);
 	if (argc != 3 || status_open(argv[1], STATUS_PUBLIC, &status) != 0)
 		return 2;
 	(void)setenv("TZ", "UTC", 1);

@@ -1,12 +1,18 @@
 #!/bin/sh
 # Tests the result of qdisk-owner for various replies from Pacemaker and qdiskd, and when they do
-# not respond. Scripts stand in for both; tests/integration/cluster/160_health.sh uses the real ones.
+# not respond. Both are faked, but qdisk-tool is real; tests/integration/cluster/160_health.sh fakes nothing.
 # shellcheck disable=SC2086	# commands are kept as lists of words
 # shellcheck source=tests/integration/heuristics/tap.inc
 . "$(dirname "$0")/tap.inc"
 
 mkdir "$dir/bin"
 clean="env -i PATH=$dir/bin:/usr/sbin:/usr/bin:/sbin:/bin:$top/heuristics"
+
+build=$(cd "$top" && realpath -m "${BUILD:-build}")
+"$build/tests/device/status_daemon" "$dir/sock" file "$dir/status" &
+daemon=$!
+cleanup() { kill "$daemon"; }
+for _ in $(seq 100); do [ -S "$dir/sock" ] || sleep 0.1; done
 
 # pacemaker_says LINE...: set the output of the fake crm_resource.
 pacemaker_says() {
@@ -16,7 +22,7 @@ pacemaker_says() {
 }
 runs_on() { pacemaker_says "resource web is running on: $1"; }
 
-# qdiskd_says LOCAL MASTER MEMBERS STATE2 UP2 VOTE TOTAL: set the status that the fake qdisk-tool
+# qdiskd_says LOCAL MASTER MEMBERS STATE2 UP2 VOTE TOTAL: set the status that the fake qdiskd
 # reports on node LOCAL. The cluster has the nodes n1, n2 and n3, a quorum disk with two votes, and
 # a quorum of 3. STATE2 and UP2 describe node 2.
 qdiskd_says() {
@@ -38,13 +44,13 @@ qdiskd_says() {
  {"program": "qdisk-owner web", "score": 1, "up": true, "misses": 0, "tko": 2}],
 "latency": {"read_us": 129, "write_us": 39, "out_ms": 0}}
 END
-	printf '#!/bin/sh\ncat %s\nexit 1\n' "$dir/status" >"$dir/bin/qdisk-tool"
+	printf '#!/bin/sh\n%s "$@" --socket %s\nexit 1\n' "$build/qdisk-tool" "$dir/sock" >"$dir/bin/qdisk-tool"
 	chmod +x "$dir/bin/qdisk-tool"
 }
 # verdict_is NAME STATUS PATTERN [ARGUMENTS OF qdiskd_says...]: run qdisk-owner as one test.
 verdict_is() {
 	[ $# = 3 ] || qdiskd_says "$4" "$5" "$6" "$7" "$8" "$9" "${10}"
-	check "$1" "$2" "$3" $clean qdisk-owner web
+	check "$1" "$2" "$3" $clean qdisk-owner -w 10 web
 }
 down='qdisk-owner: down: n2 runs web and is fit to be master'
 
