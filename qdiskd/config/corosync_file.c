@@ -66,7 +66,8 @@ struct corosync_line corosync_line_parse(char *text)
 	char *line = trim(text), *brace = strchr(line, '{'), *colon = strchr(line, ':');
 
 	if (line[0] == '#')
-		return (struct corosync_line){ .kind = COROSYNC_LINE_OTHER };
+		return (struct corosync_line){ .kind = COROSYNC_LINE_OTHER,
+					       .comment = trim(line + 1) };
 	if (brace) {
 		*brace = '\0';
 		return (struct corosync_line){ .kind = COROSYNC_LINE_BEGIN, .name = trim(line) };

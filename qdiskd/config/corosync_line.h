@@ -13,8 +13,9 @@ enum corosync_line_kind {
 /** One parsed line. */
 struct corosync_line {
 	enum corosync_line_kind kind;
-	const char *name;  /* of the section or the key; otherwise NULL */
-	const char *value; /* only for COROSYNC_LINE_VALUE; otherwise NULL */
+	const char *name;    /* of the section or the key; otherwise NULL */
+	const char *value;   /* only for COROSYNC_LINE_VALUE; otherwise NULL */
+	const char *comment; /* for a comment line, the text after the '#'; otherwise NULL */
 };
 
 /**

@@ -1,9 +1,13 @@
 /* qdisk-setup-helper: the steps of qdisk-setup and qdisk-add that need a parser or a library.
  *
  *	get FILE KEY		print a value of corosync.conf
+ *	nodes FILE		print "NAME ADDRESS ID" for each node in corosync.conf
+ *	comments FILE		print the text of each comment in corosync.conf
  *	edit FILE LINES KEY...	print corosync.conf without the keys, and with LINES added to its
  *				quorum section
  *	trial FILE		print the configuration for a trial start of corosync
+ *	device-section TIMEOUTS SETTINGS
+ *				print the section quorum.device; see generate_device_section()
  *	startup-options		print the active quorum options that conflict with a quorum device
  *				and that corosync reads only when it starts
  *	device-counted		succeed if corosync counts the quorum device, and all nodes use it
@@ -15,6 +19,16 @@
  *	agent-kind AGENT	print how Pacemaker should use this fence agent; see agent_kind()
  *	agent-test AGENT	test a fence device, whose key=value lines are on standard input
  *
+ * The following commands read a description of nodes from standard input; see setup_nodes_read().
+ *
+ *	cluster-conf COMMENT NAME TOKEN_MS UUID
+ *				print a new cluster.conf; TOKEN_MS and UUID may be empty
+ *	corosync-conf COMMENT NAME TOKEN_MS TIMEOUTS SETTINGS
+ *				print a new corosync.conf
+ *	primitive		print the node's fence device for the CIB
+ *	cluster-conf-add FILE	print cluster.conf with the node added
+ *	corosync-conf-add FILE	print corosync.conf with the node added
+ *
  * The exit status is 0, or 1 with the reason on standard error, or 2 for a usage error. */
 #include <corosync/corotypes.h>
 #include <corosync/votequorum.h>
@@ -23,6 +37,7 @@
 #include <libxml/xpath.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/utsname.h>
@@ -31,6 +46,8 @@
 #include "fence/session.h"
 #include "disk/discover.h"
 #include "disk/kind.h"
+#include "cluster_file.h"
+#include "generate.h"
 #include "quorum_file.h"
 
 #define COROSYNC_TIMEOUT_MS 10000u
@@ -54,6 +71,18 @@ static int file_get(FILE *in, char **args)
 	return quorum_file_get(in, args[0], stdout);
 }
 
+static int file_nodes(FILE *in, char **args)
+{
+	(void)args;
+	return quorum_file_nodes(in, stdout);
+}
+
+static int file_comments(FILE *in, char **args)
+{
+	(void)args;
+	return quorum_file_comments(in, stdout);
+}
+
 static int file_edit(FILE *in, char **args)
 {
 	return quorum_file_edit(in, args + 1, args[0], stdout);
@@ -67,6 +96,14 @@ static int file_trial(FILE *in, char **args)
 	return uname(&host) < 0 ? -errno : quorum_file_trial(in, host.nodename, stdout);
 }
 
+/* Convert the result of a quorum_file_*() function into an exit status, and print its reason. */
+static int file_status(const char *file, int error)
+{
+	if (error == -EINVAL)
+		return fail("%s: the braces of its sections do not match", file);
+	return error == 0 ? 0 : fail("%s: %s", file, strerror(-error));
+}
+
 /* Open the file args[0], and run `command` on it with the remaining arguments. */
 static int file_run(int (*command)(FILE *in, char **args), char **args)
 {
@@ -75,11 +112,85 @@ static int file_run(int (*command)(FILE *in, char **args), char **args)
 
 	if (in)
 		(void)fclose(in); /* read only */
-	if (error == -EINVAL)
-		return fail("%s: the braces of its sections do not match", args[0]);
 	if (error == -ENODATA)
 		return fail("%s has no quorum section; see votequorum(5)", args[0]);
-	return error == 0 ? 0 : fail("%s: %s", args[0], strerror(-error));
+	return file_status(args[0], error);
+}
+
+/* ---- New files and new nodes ---- */
+
+static int cluster_conf(const struct setup_nodes *nodes, char **args)
+{
+	const struct setup_cluster cluster = {
+		.comment = args[0], .name = args[1], .token_ms = args[2], .nodes = nodes
+	};
+
+	generate_cluster_conf(&cluster, args[3], stdout);
+	return 0;
+}
+
+static int corosync_conf(const struct setup_nodes *nodes, char **args)
+{
+	const struct setup_cluster cluster = {
+		.comment = args[0], .name = args[1], .token_ms = args[2], .nodes = nodes
+	};
+
+	generate_corosync_conf(&cluster, args[3], args[4], stdout);
+	return 0;
+}
+
+static int primitive(const struct setup_nodes *nodes, char **args)
+{
+	(void)args;
+	if (!nodes->node[0].agent)
+		return fail("node %s has no fence agent", nodes->node[0].name);
+	generate_primitive(&nodes->node[0], stdout);
+	return 0;
+}
+
+static int cluster_conf_add(const struct setup_nodes *nodes, char **args)
+{
+	FILE *in = fopen(args[0], "re");
+	const char *problem = "cannot be read";
+	char *text = NULL;
+	size_t size = 0;
+
+	/* getdelim() reaches the end of the file unless the file contains a NUL. */
+	if (in && getdelim(&text, &size, '\0', in) > 0 && feof(in))
+		problem = cluster_file_add_node(text, &nodes->node[0], stdout);
+	if (in)
+		(void)fclose(in); /* read only */
+	free(text);
+	return problem ? fail("cluster.conf %s", problem) : 0;
+}
+
+static int corosync_conf_add(const struct setup_nodes *nodes, char **args)
+{
+	FILE *in = fopen(args[0], "re");
+	int error = in ? quorum_file_add_node(in, &nodes->node[0], stdout) : -errno;
+
+	if (in)
+		(void)fclose(in); /* read only */
+	return error == -ENODATA ? fail("%s has no nodelist", args[0])
+				 : file_status(args[0], error);
+}
+
+/* Read the description of the nodes from standard input, and run `command` on it. */
+static int nodes_run(int (*command)(const struct setup_nodes *nodes, char **args), char **args)
+{
+	struct setup_nodes nodes;
+	int status = setup_nodes_read(stdin, &nodes)
+			     ? command(&nodes, args)
+			     : fail("the description of the nodes is not valid");
+
+	setup_nodes_free(&nodes);
+	return status;
+}
+
+static int device_section(char **args)
+{
+	generate_device_section(args[0], args[1], stdout);
+	return 0;
 }
 
 /* ---- The running corosync ---- */
@@ -353,6 +464,22 @@ static int run(const char *command, int count, char **args)
 		return file_run(file_edit, args);
 	if (strcmp(command, "trial") == 0 && count == 1)
 		return file_run(file_trial, args);
+	if (strcmp(command, "nodes") == 0 && count == 1)
+		return file_run(file_nodes, args);
+	if (strcmp(command, "comments") == 0 && count == 1)
+		return file_run(file_comments, args);
+	if (strcmp(command, "device-section") == 0 && count == 2)
+		return device_section(args);
+	if (strcmp(command, "cluster-conf") == 0 && count == 4)
+		return nodes_run(cluster_conf, args);
+	if (strcmp(command, "corosync-conf") == 0 && count == 5)
+		return nodes_run(corosync_conf, args);
+	if (strcmp(command, "primitive") == 0 && count == 0)
+		return nodes_run(primitive, args);
+	if (strcmp(command, "cluster-conf-add") == 0 && count == 1)
+		return nodes_run(cluster_conf_add, args);
+	if (strcmp(command, "corosync-conf-add") == 0 && count == 1)
+		return nodes_run(corosync_conf_add, args);
 	if (strcmp(command, "startup-options") == 0 && count == 0)
 		return startup_options();
 	if (strcmp(command, "device-counted") == 0 && count == 0)

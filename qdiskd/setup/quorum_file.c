@@ -1,4 +1,4 @@
-/* Read and edit the quorum section of corosync.conf; see quorum_file.h. */
+/* Read and edit corosync.conf; see quorum_file.h. */
 #include "quorum_file.h"
 
 #include <errno.h>
@@ -94,6 +94,71 @@ int quorum_file_get(FILE *in, const char *key, FILE *out)
 			fprintf(out, "%s\n", w.line.value);
 	}
 	return walk_done(&w);
+}
+
+/* Is the current line the address of a node's link, such as ring0_addr? */
+static bool walk_is_at_address(const struct walk *w)
+{
+	char key[KEY_MAX];
+
+	for (unsigned link = 0; link < QD_LINKS_MAX; link++) {
+		(void)snprintf(key, sizeof(key), "nodelist.node.ring%u_addr", link);
+		if (walk_is_at(w, COROSYNC_LINE_VALUE, key))
+			return true;
+	}
+	return false;
+}
+
+int quorum_file_nodes(FILE *in, FILE *out)
+{
+	struct walk w = { .in = in };
+	char name[QD_NODE_NAME_LEN] = "", address[QD_NODE_NAME_LEN] = "", id[16] = "";
+
+	while (walk_next(&w)) {
+		if (walk_is_at(&w, COROSYNC_LINE_BEGIN, "nodelist.node"))
+			name[0] = address[0] = id[0] = '\0';
+		else if (walk_is_at(&w, COROSYNC_LINE_VALUE, "nodelist.node.name"))
+			(void)snprintf(name, sizeof(name), "%s", w.line.value);
+		else if (walk_is_at(&w, COROSYNC_LINE_VALUE, "nodelist.node.nodeid"))
+			(void)snprintf(id, sizeof(id), "%s", w.line.value);
+		else if (!address[0] && walk_is_at_address(&w))
+			(void)snprintf(address, sizeof(address), "%s", w.line.value);
+		else if (address[0] && walk_is_at(&w, COROSYNC_LINE_END, "nodelist.node"))
+			fprintf(out, "%s %s %s\n", name[0] ? name : address, address, id);
+	}
+	return walk_done(&w);
+}
+
+int quorum_file_comments(FILE *in, FILE *out)
+{
+	struct walk w = { .in = in };
+
+	while (walk_next(&w)) {
+		if (w.line.comment)
+			fprintf(out, "%s\n", w.line.comment);
+	}
+	return walk_done(&w);
+}
+
+int quorum_file_add_node(FILE *in, const struct setup_node *node, FILE *out)
+{
+	struct walk w = { .in = in };
+	bool added = false;
+	int error;
+
+	while (walk_next(&w)) {
+		if (walk_is_at(&w, COROSYNC_LINE_VALUE, "quorum.votes") ||
+		    walk_is_at(&w, COROSYNC_LINE_VALUE, "quorum.expected_votes") ||
+		    walk_is_at(&w, COROSYNC_LINE_VALUE, "quorum.device.votes"))
+			continue;
+		if (!added && walk_is_at(&w, COROSYNC_LINE_END, "nodelist")) {
+			generate_node_section(node, out);
+			added = true;
+		}
+		fputs(w.text, out);
+	}
+	error = walk_done(&w);
+	return error == 0 && !added ? -ENODATA : error;
 }
 
 int quorum_file_edit(FILE *in, char *const *remove, const char *append, FILE *out)

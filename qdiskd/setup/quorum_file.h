@@ -1,4 +1,4 @@
-/* Read and edit the quorum section of corosync.conf, and keep every other byte of the file.
+/* Read and edit corosync.conf, and keep every byte of the file that is not to be changed.
  *
  * A key is named as in corosync's cmap, such as "quorum.device.votes". Each function reads `in`
  * to its end and writes to `out`; the caller closes both and checks `out` for write errors. Each
@@ -7,6 +7,8 @@
 #define QD_SETUP_QUORUM_FILE_H
 
 #include <stdio.h>
+
+#include "generate.h"
 
 /** Print the value of `key`, one line for each time that the file sets it. */
 int quorum_file_get(FILE *in, const char *key, FILE *out);
@@ -19,6 +21,23 @@ int quorum_file_get(FILE *in, const char *key, FILE *out);
  * @return as above, or -ENODATA if the file has no quorum section
  */
 int quorum_file_edit(FILE *in, char *const *remove, const char *append, FILE *out);
+
+/**
+ * Print a line "NAME ADDRESS ID" for each node that has an address. ADDRESS is the first one in the
+ * node's section, and also serves as the NAME of a node without a name. ID is empty if it is not set.
+ */
+int quorum_file_nodes(FILE *in, FILE *out);
+
+/** Print the text of each comment line, without the '#' and the surrounding blanks. */
+int quorum_file_comments(FILE *in, FILE *out);
+
+/**
+ * Copy the file with a node added to the nodelist. The keys votes and expected_votes are left out of
+ * the quorum section, so that corosync derives them from the nodelist.
+ *
+ * @return as above, or -ENODATA if the file has no nodelist
+ */
+int quorum_file_add_node(FILE *in, const struct setup_node *node, FILE *out);
 
 /**
  * Write a configuration on which an isolated corosync can try the quorum section.
