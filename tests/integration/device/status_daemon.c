@@ -58,13 +58,13 @@ static void advance_counters(struct status_snapshot *s)
 }
 
 /* Answer each request with the contents of a file. Returns an exit status if the socket fails. */
-static int file_serve(const char *socket_path, const char *path)
+static int file_serve(const char *socket_name, const char *path)
 {
 	static char text[STATUS_REPLY_MAX];
 	struct sockaddr_un address = { .sun_family = AF_UNIX };
-	int client, server = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	int client, server = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
 
-	(void)snprintf(address.sun_path, sizeof(address.sun_path), "%s", socket_path);
+	(void)snprintf(address.sun_path, sizeof(address.sun_path), "%s", socket_name);
 	if (server < 0 || bind(server, (struct sockaddr *)&address, sizeof(address)) < 0 ||
 	    listen(server, 4) < 0)
 		return 2;

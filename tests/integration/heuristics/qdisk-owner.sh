@@ -11,6 +11,7 @@ clean="env -i PATH=$dir/bin:/usr/sbin:/usr/bin:/sbin:/bin:$top/heuristics"
 build=$(cd "$top" && realpath -m "${BUILD:-build}")
 "$build/tests/device/status_daemon" "$dir/sock" file "$dir/status" &
 daemon=$!
+# shellcheck disable=SC2317	# called on exit
 cleanup() { kill "$daemon"; }
 for _ in $(seq 100); do [ -S "$dir/sock" ] || sleep 0.1; done
 
@@ -27,7 +28,7 @@ runs_on() { pacemaker_says "resource web is running on: $1"; }
 # a quorum of 3. STATE2 and UP2 describe node 2.
 qdiskd_says() {
 	cat >"$dir/status" <<END
-{"version": 1,
+{"version": 1, "problems": [],
 "cluster": "rig", "node_id": ${1#n}, "node_name": "$1", 
 "device": "/dev/loop5", "label": "rig", 
 "state": "running", "score": 1, "score_max": 1, "score_required": 1,
