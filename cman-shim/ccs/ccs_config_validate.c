@@ -118,7 +118,7 @@ static void parse_options(int argc, char **argv, struct options *o)
 		usage_error("only one of -f, -l, -r and -C is allowed");
 }
 
-/* Print a parser error in CMAN's format. Scripts match its wording, including the name "tempfile". */
+/* Print an error in CMAN's format. Scripts match its wording, including the name "tempfile". */
 static void print_validity_error(const struct clusterconf_error *error)
 {
 	(void)printf("tempfile:%u: Relax-NG validity error : %s\n", error->line ? error->line : 1,

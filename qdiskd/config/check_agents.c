@@ -155,7 +155,7 @@ static struct agent *agent_of(struct agents *a)
 	return NULL;
 }
 
-/* Run "AGENT -o metadata" with a clean environment and a deadline. agent_read() reports a failure. */
+/* Run the agent with a clean environment and a deadline. agent_read() reports a failure. */
 static void metadata_start(struct agent *g)
 {
 	static const char path[] = "PATH=/usr/sbin:/usr/bin:/sbin:/bin";

@@ -58,9 +58,8 @@ int clusterconf_parse(const char *path, struct qd_config *ret, char *error, size
 
 /** One reason for which a file was rejected. */
 struct clusterconf_error {
-	uint32_t line; /* 0 if the error does not concern one line */
-	char text
-		[CLUSTERCONF_ERROR_LEN]; /* one line of text, without the file name and line number */
+	uint32_t line;			  /* 0 if the error does not concern one line */
+	char text[CLUSTERCONF_ERROR_LEN]; /* without the file name and the line number */
 };
 
 /** All reasons for which a file was rejected. Too large for the stack. */

@@ -25,7 +25,7 @@ struct places {
 
 /* ---- Locating the tags ---- */
 
-/* Return the '<' of the tag that the parser has just read. Attribute values cannot contain a '<'. */
+/* Return the '<' of the tag that the parser has just read. No attribute can contain a '<'. */
 static const char *current_tag(const struct places *p)
 {
 	const long offset = xmlByteConsumed(p->parser);
@@ -86,7 +86,7 @@ static bool places_find(struct places *p)
 	return well_formed;
 }
 
-/* Return the start of the line of an end tag, or NULL unless `tag` is an end tag that begins its line. */
+/* Return the start of the tag's line, or NULL unless `tag` is an end tag that begins its line. */
 static const char *end_tag_line(const char *text, const char *tag)
 {
 	if (!tag || tag[1] != '/')
@@ -98,7 +98,7 @@ static const char *end_tag_line(const char *text, const char *tag)
 
 /* ---- Writing ---- */
 
-/* Return the end of the attribute whose name begins at `name`. The syntax must have been checked. */
+/* Return the end of the attribute whose name begins at `name`. The XML must be well-formed. */
 static const char *attribute_end(const char *name)
 {
 	const char *quote = name + strcspn(name, "\"'");
@@ -106,7 +106,7 @@ static const char *attribute_end(const char *name)
 	return strchr(quote + 1, *quote) + 1;
 }
 
-/* Copy <quorumd with its attributes, and set master_wins to 0. Returns the end of what was copied. */
+/* Copy the tag up to its last attribute, with master_wins="0". Returns where the copy ended. */
 static const char *quorumd_write(const char *tag, FILE *out)
 {
 	static const char replaced[] = "master_wins";

@@ -79,7 +79,7 @@ static const char *value_of(const char *parameter)
 
 /* ---- XML ---- */
 
-/* Write an attribute value in quotes. A parser would turn a literal tab or carriage return into a blank. */
+/* Write an attribute value. A parser would turn a literal tab or carriage return into a blank. */
 static void quoted_write(const char *text, FILE *out)
 {
 	static const char special[] = "&<>\"\t\r";

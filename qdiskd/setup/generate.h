@@ -64,10 +64,10 @@ void generate_cluster_conf(const struct setup_cluster *cluster, const char *uuid
 /** Write the lines of the node's <clusternode> element for cluster.conf. */
 void generate_clusternode(const struct setup_node *node, FILE *out);
 
-/** Write the line of the node's <fencedevice> element for cluster.conf, if the node has an agent. */
+/** Write the node's <fencedevice> element for cluster.conf, if the node has an agent. */
 void generate_fencedevice(const struct setup_node *node, FILE *out);
 
-/** Write the node's fence device for the CIB, as "pcs stonith create" does. It must have an agent. */
+/** Write the node's fence device for the CIB, as pcs does. The node must have an agent. */
 void generate_primitive(const struct setup_node *node, FILE *out);
 
 /**

@@ -24,7 +24,7 @@ int quorum_file_edit(FILE *in, char *const *remove, const char *append, FILE *ou
 
 /**
  * Print a line "NAME ADDRESS ID" for each node that has an address. ADDRESS is the first one in the
- * node's section, and also serves as the NAME of a node without a name. ID is empty if it is not set.
+ * node's section, and also serves as the NAME of a node without a name. ID is empty if not set.
  */
 int quorum_file_nodes(FILE *in, FILE *out);
 
@@ -32,8 +32,8 @@ int quorum_file_nodes(FILE *in, FILE *out);
 int quorum_file_comments(FILE *in, FILE *out);
 
 /**
- * Copy the file with a node added to the nodelist. The keys votes and expected_votes are left out of
- * the quorum section, so that corosync derives them from the nodelist.
+ * Copy the file with a node added to the nodelist. The keys votes and expected_votes are left out
+ * of the quorum section, so that corosync derives them from the nodelist.
  *
  * @return as above, or -ENODATA if the file has no nodelist
  */

@@ -6,8 +6,8 @@
 #define QD_SYSTEM_LOG_WRITER_H
 
 /**
- * Open the log file and exec the shell script qdisk-log-writer, which appends the lines from `input`
- * to it. Runs in a child of child_reader(), and returns only on failure.
+ * Open the log file and exec the shell script qdisk-log-writer, which appends the lines from
+ * `input` to it. Runs in a child of child_reader(), and returns only on failure.
  *
  * The file is created with mode 0640, and its directory is created if missing. If the file cannot
  * be opened, the child logs a warning, and the shell tries again for each line. The file is never

@@ -202,7 +202,7 @@ void tool_check_pacemaker(struct check_inputs *inputs, struct check_report *repo
 
 /* ---- systemd ---- */
 
-/* The properties of one unit. The strings are allocated, and NULL if systemctl did not print them. */
+/* The properties of one unit. The strings are allocated, or NULL if systemctl omitted them. */
 struct unit {
 	char *id;
 	char *after; /* the units after which it starts, separated by spaces */
@@ -251,8 +251,8 @@ static bool unit_read(FILE *in, struct unit *unit)
 
 /*
  * Report each active storage service that is missing from the After= list of qdiskd.service, which
- * is the first unit in `in`. systemd stops units in reverse order, so only the services in that list
- * are sure to outlast qdiskd.
+ * is the first unit in `in`. systemd stops units in reverse order, so only the services in that
+ * list are sure to outlast qdiskd.
  */
 static void unit_order_check(FILE *in, struct check_report *report)
 {

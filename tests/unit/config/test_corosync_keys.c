@@ -365,7 +365,7 @@ TEST(nested_sections_are_equivalent_to_dotted_keys, no_keys)
 	static struct qd_config from_keys;
 	char text[] =
 		"# quorum {\ntotem {\n cluster_name: c\n interface {\n  linknumber: 0\n }\n}\n"
-		"logging {\n to_syslog: no\n logger_subsys {\n  debug: on\n  subsys: QDISKD\n }\n"
+		"logging {\n to_syslog: no\n logger_subsys {\n  debug: on\n  # subsys: QUORUM }\n  subsys: QDISKD\n }\n"
 		" logger_subsys {\n  subsys: QUORUM\n  logfile: /x\n }\n debug: off\n}\n"
 		"quorum {\n\tprovider: corosync_votequorum\n\tdevice {\r\n\t\tvotes: 1\n\t\tqdisk {\n"
 		"label: old\n label :  my disk \n}\n heuristics {\n exec_b: test : = :\n exec_a: true\n}\n}\n}\n";
