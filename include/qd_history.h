@@ -119,7 +119,7 @@ uint32_t qd_history_version(const uint8_t *bytes);
 #define QD_TEST_MARKER_HOST_LEN 12
 
 /**
- * The marker that 'qdisk-tool test' writes repeatedly to its node's slot. Tests that run on other
+ * The marker that 'qdisk-tool test-disk' writes repeatedly to its node's slot. Tests that run on other
  * nodes see it change, which proves that the nodes share the disk. The marker occupies otherwise
  * unused bytes of the history header, so it does not change the meaning of the slot.
  */

@@ -20,7 +20,7 @@
  * for being master, "leaving block" for shutdown record, and "away" for unreachable.
  *
  * Two commands appear as advice. 'qdisk-tool fence-ack' confirms that one node is powered off, so
- * that it counts as fenced. 'qdisk-tool go' does the same for all nodes that this node is waiting
+ * that it counts as fenced. 'qdisk-tool fence-ack --all' does the same for all nodes that this node is waiting
  * for, so that it can continue without them.
  */
 
@@ -162,7 +162,7 @@ LOGMSG(OUTAGE_OVER, NOTICE, "disk-decides", "the quorum disk decides again")
 /* This node has an outstanding promise to a missing node, which may be quorate in outage mode. */
 LOGMSG(OUTAGE_WAITS, WARNING, NULL,
        "node %N may go on without the quorum disk: no vote here until it is back or fenced; if it is "
-       "off for certain: qdisk-tool go")
+       "off for certain: qdisk-tool fence-ack --all")
 LOGMSG(SPLIT_DISK, CRIT, "disk-split",
        "the quorum disk answers on node %N, and does not show its writes here: the array has "
        "split in two, or a path leads to a copy; this side has no vote until both see one "
@@ -201,7 +201,7 @@ REASON(OTHER_DISK, "another node votes by another quorum disk")
 REASON(SPLIT_DISK, "the quorum disk does not show what another node writes; is it off for certain? "
 		   "qdisk-tool fence-ack")
 REASON(FRESH_DISK, "the quorum disk is new, and not every node has used it yet; if one is off for "
-		   "certain: qdisk-tool go")
+		   "certain: qdisk-tool fence-ack --all")
 REASON(MAY_BE_QUORATE,
        "another partition may still be quorate; if it is off for certain: qdisk-tool "
        "fence-ack")
@@ -210,5 +210,5 @@ REASON(NODE_LIST_MISMATCH, "a node that runs names other nodes: load the new cor
 REASON(OUTAGE, "the cluster goes on without the quorum disk")
 REASON(OUTAGE_PROMISE,
        "missing nodes may go on without the quorum disk, and must be fenced first; if a minute passes, "
-       "and they are off for certain: qdisk-tool go")
+       "and they are off for certain: qdisk-tool fence-ack --all")
 #endif

@@ -58,7 +58,7 @@ void fence_client_fenced(const char *socket, const char *node, uint64_t incarnat
 	if (incarnation == 0 || (result != QD_FENCE_SUCCESS && result != QD_FENCE_FABRIC))
 		return;
 	ask(socket, reply, "%s %s %" PRIu64,
-	    result == QD_FENCE_SUCCESS ? "fence-done" : "fence-locked", node, incarnation);
+	    result == QD_FENCE_SUCCESS ? "fence-done" : "fence-done-fabric", node, incarnation);
 }
 
 bool fence_client_heartbeat(const char *socket, const char *node, uint64_t *ret_incarnation,

@@ -1,7 +1,7 @@
 /* qdisk-fence: the helper program that runs fence agents and Pacemaker's tools.
  *
  *	qdisk-fence --task NAME		run a task for qdiskd; see fence/task.h
- *	qdisk-fence -t [FILE [NODE]]	test fence devices, for 'qdisk-tool fence --test'
+ *	qdisk-fence -t [FILE [NODE]]	test fence devices, for 'qdisk-tool test-fence'
  *	qdisk-fence --wait-unfenced	wait until this node is unfenced, for qdisk-unfence.service
  *
  * The last two forms exit with the statuses of qdisk-tool. */

@@ -172,7 +172,7 @@ static bool daemon_is_gone(const char *answer, uint64_t *answered_ms)
 static int fence(struct parameters *p)
 {
 	const bool poison_pill = is(p->method, "lun");
-	const char *begin = poison_pill ? "fence-lun" : "fence";
+	const char *begin = poison_pill ? "fence-poison-pill" : "fence";
 	const uint64_t limit_ms = 1000u * (uint64_t)(p->timeout_s ? p->timeout_s : TIMEOUT_S);
 	uint64_t end_ms = clock_now_ms() + limit_ms, answered_ms = clock_now_ms();
 	bool joined = false;

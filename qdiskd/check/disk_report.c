@@ -211,7 +211,7 @@ static void report_write_status(struct evaluation *j)
 		break;
 	case DISK_TEST_NO_NODE_ID:
 		find(j, QD_SEV_INFO, "only-read",
-		     "qdisk-tool test DEVICE NODE, with the id of this node",
+		     "qdisk-tool test-disk DEVICE NODE, with the id of this node",
 		     "it was only read: which node this is was not said, and corosync does not "
 		     "run");
 		break;
@@ -255,7 +255,8 @@ static void check_sharing(struct evaluation *j)
 	if (f->stop != DISK_TEST_WROTE || f->writes.count == 0)
 		return;
 	if (f->tests == 0)
-		find(j, QD_SEV_INFO, "lun-nodes", "qdisk-tool test on all nodes at the same time",
+		find(j, QD_SEV_INFO, "lun-nodes",
+		     "qdisk-tool test-disk on all nodes at the same time",
 		     "no other node was seen on it: whether they have the same LUN is not known");
 	nodes_text(f->tests & f->seen_by, nodes);
 	if (nodes[0])

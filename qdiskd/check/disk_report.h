@@ -1,7 +1,7 @@
 /*
  * The report of a disk test, which says whether a block device is suitable as a quorum disk.
  *
- * qdiskd/tool/cmd_test_disk.c takes the measurements for 'qdisk-tool test'. The functions in this header
+ * qdiskd/tool/cmd_test_disk.c takes the measurements for 'qdisk-tool test-disk'. The functions in this header
  * perform no I/O; they turn the measurements into findings, each with a remedy. qdisk-tool(8),
  * "TEST", lists the names of the findings.
  */

@@ -59,7 +59,7 @@ static void files_check(json_object *r)
 
 	if (*program == '/' && stat(program, &st) == 0 &&
 	    (int64_t)st.st_ino != json_object_get_int64(reply_get(r, "daemon.inode")))
-		problem_add(r, "old-program", "qdisk-tool restart, one node after the other",
+		problem_add(r, "old-program", "qdisk-tool reexec, one node after the other",
 			    "qdiskd was upgraded, and the old one still runs");
 	if (*file == '/' && !*reply_string(r, "refused") && stat(file, &st) == 0 &&
 	    st.st_mtime > reply_number(r, "daemon.read_s"))

@@ -483,7 +483,7 @@ static size_t on_fence_tested(const struct request *q)
 
 /* ---- Other requests ---- */
 
-static size_t on_restart(const struct request *q)
+static size_t on_reexec(const struct request *q)
 {
 	return pending_reexec_reply(q->d, q->command->begin, q->text, q->size);
 }
@@ -533,7 +533,10 @@ size_t control_handle_request(void *arg, const char *text, bool root, char *ret_
 	static const struct word all[] = {
 		{ .word = "fence", .handler = on_fence, .begin = true },
 		{ .word = "fence-wait", .handler = on_fence },
-		{ .word = "fence-lun", .handler = on_fence, .begin = true, .poison_pill = true },
+		{ .word = "fence-poison-pill",
+		  .handler = on_fence,
+		  .begin = true,
+		  .poison_pill = true },
 		{ .word = "fence-join", .handler = on_fence_join, .begin = true },
 		{ .word = "fence-incarnation", .handler = on_fence_incarnation },
 		{ .word = "fence-heartbeat", .handler = on_fence_heartbeat },
@@ -542,10 +545,12 @@ size_t control_handle_request(void *arg, const char *text, bool root, char *ret_
 		{ .word = "fence-missing", .handler = on_fence_missing },
 		{ .word = "fence-ack", .handler = on_fence_ack, .result = QD_FENCE_SUCCESS },
 		{ .word = "fence-done", .handler = on_fence_done, .result = QD_FENCE_SUCCESS },
-		{ .word = "fence-locked", .handler = on_fence_done, .result = QD_FENCE_FABRIC },
+		{ .word = "fence-done-fabric",
+		  .handler = on_fence_done,
+		  .result = QD_FENCE_FABRIC },
 		{ .word = "fence-tested", .handler = on_fence_tested },
-		{ .word = "restart", .handler = on_restart, .begin = true },
-		{ .word = "restart-wait", .handler = on_restart },
+		{ .word = "reexec", .handler = on_reexec, .begin = true },
+		{ .word = "reexec-wait", .handler = on_reexec },
 		{ .word = "reload", .handler = on_reload, .begin = true },
 		{ .word = "reload-wait", .handler = on_reload },
 		{ .word = "maintenance", .handler = on_maintenance },

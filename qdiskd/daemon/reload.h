@@ -126,7 +126,7 @@ qd_mask pending_awaited(const struct daemon *d);
 void pending_text(const struct daemon *d, char *text, size_t size);
 
 /**
- * Answer a request of "qdisk-tool restart", which asks for a re-exec of the installed program.
+ * Answer a request of "qdisk-tool reexec", which asks for a re-exec of the installed program.
  *
  * @param begin  true to start the re-exec, false only to report its progress
  * @return the length of the reply in `text`, a buffer of `size` bytes

@@ -45,7 +45,7 @@ const char *qd_reexec_blocker(const struct qd_state *s)
 	    s->own.unreadable)
 		return "the LUN does not answer";
 	if (s->outage.promised_since_ms || qd_outage_promised_to(s))
-		return "a node may go on without the quorum disk; if it is off for certain: qdisk-tool go";
+		return "a node may go on without the quorum disk; if it is off for certain: qdisk-tool fence-ack --all";
 	if (!vote_settled(s))
 		return "corosync does not answer, or forms a new ring";
 	for_each_node (id, peers(s)) {

@@ -442,11 +442,11 @@ static void find_fencing(struct problem_list *f)
 				"correct the device's plug, address or key and run 'qdisk-tool "
 				"reload', or "
 				"reboot the node if it was fenced from storage; then run 'qdisk-tool "
-				"fence --test'",
+				"test-fence'",
 				"a fence device of %s fails: %s", node_name(s, s->node[i].id, name),
 				s->node[i].device);
 		else if (s->node[i].device[0]) /* fencing would fail when it is needed */
-			add_problem(f, WARNING, "fence-device", "mend it; qdisk-tool fence --test",
+			add_problem(f, WARNING, "fence-device", "mend it; qdisk-tool test-fence",
 				    "a fence device of %s fails: %s",
 				    node_name(s, s->node[i].id, name), s->node[i].device);
 	}
@@ -639,7 +639,7 @@ static void find_no_recovery(struct problem_list *f)
 			    s->pacemaker.state == SURVEY_RUNNING &&
 					    o.obstacle.kind != OBSTACLE_DEVICE_FAILS
 				    ? "crm_mon -1; qdisk-tool check"
-				    : "on each node: qdisk-tool fence --test",
+				    : "on each node: qdisk-tool test-fence",
 			    "the services would not recover from the loss of %s, because %s",
 			    loss_name(s, (enum loss)loss, &o, name), reason);
 		return;

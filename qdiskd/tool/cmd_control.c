@@ -1,6 +1,6 @@
 /*
- * The commands of qdisk-tool that send control requests to qdiskd: reload, restart, maintenance,
- * fence-ack and go.
+ * The commands of qdisk-tool that send control requests to qdiskd: reload, reexec, maintenance
+ * and fence-ack.
  */
 #include "options.h"
 
@@ -132,29 +132,29 @@ int cmd_reload(const struct options *o)
 			     TOOL_NO);
 }
 
-/* ---- restart ---- */
+/* ---- reexec ---- */
 
 int cmd_reexec(const struct options *o)
 {
 	char reply[REPLY_MAX];
-	int r = 0, code = ask(o->socket, "restart-wait", reply); /* does qdiskd answer? */
+	int r = 0, code = ask(o->socket, "reexec-wait", reply); /* does qdiskd answer? */
 
 	if (code == TOOL_OK)
 		code = cmd_reload(o); /* the new program starts with the active configuration */
 	if (code == TOOL_OK)
-		code = ask(o->socket, "restart", reply);
+		code = ask(o->socket, "reexec", reply);
 	/* Wait until the new program is running. Requests may briefly fail during the re-exec. */
 	for (unsigned ms = 0; code == TOOL_OK && ms < 120000 && (r < 0 || begins(reply, "runs "));
 	     ms += POLL_INTERVAL_MS) {
 		clock_pause(POLL_INTERVAL_MS);
-		r = ask_quietly(o->socket, "restart-wait", reply);
+		r = ask_quietly(o->socket, "reexec-wait", reply);
 	}
 	if (code != TOOL_OK)
 		return code;
 	if (r < 0)
-		return print_message(stderr, "restart", tool_ask_error(r), TOOL_COROSYNC);
+		return print_message(stderr, "reexec", tool_ask_error(r), TOOL_COROSYNC);
 	if (!begins(reply, "done "))
-		return print_message(stderr, "restart",
+		return print_message(stderr, "reexec",
 				     begins(reply, "runs ")
 					     ? "the new program has no master yet; see its log"
 					     : reply,
@@ -197,7 +197,7 @@ int cmd_maintenance(const struct options *o)
 	return TOOL_OK;
 }
 
-/* ---- fence-ack, go ---- */
+/* ---- fence-ack ---- */
 
 /* Read one line from standard input, without its newline. The line is empty at end of file. */
 static void answer_read(char line[REPLY_MAX])
@@ -303,7 +303,7 @@ int cmd_fence_ack_all(const struct options *o)
 	if (code != TOOL_OK)
 		return code;
 	if (!begins(reply, "ok"))
-		return print_message(stderr, "go", reply, TOOL_NO);
+		return print_message(stderr, "fence-ack", reply, TOOL_NO);
 	if (strlen(reply) <= strlen("ok\n")) {
 		(void)printf("qdiskd is not waiting for any node. If Pacemaker shows a node as "
 			     "UNCLEAN, and you "

@@ -1,5 +1,5 @@
 /*
- * The command `qdisk-tool test`. Inspects a block device, runs the disk test on it, collects the
+ * The command `qdisk-tool test-disk`. Inspects a block device, runs the disk test on it, collects the
  * measurements and has them evaluated.
  */
 #include "cmd_test_disk.h"

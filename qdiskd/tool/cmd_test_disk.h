@@ -1,4 +1,4 @@
-/* The command `qdisk-tool test`: determines whether a device is suitable as a quorum disk. */
+/* The command `qdisk-tool test-disk`: determines whether a device is suitable as a quorum disk. */
 #ifndef QD_TOOL_CMD_TEST_DISK_H
 #define QD_TOOL_CMD_TEST_DISK_H
 
@@ -11,7 +11,7 @@
 #define TEST_DISK_DEFAULT_S 60u
 
 /**
- * Run `qdisk-tool test`: access the device as qdiskd would for o->seconds, and print the result.
+ * Run `qdisk-tool test-disk`: access the device as qdiskd would for o->seconds, and print the result.
  *
  * The test uses the slot of the node ID on the command line, or else that of corosync's local node.
  * It installs handlers for SIGINT, SIGTERM and SIGHUP, which end the test early.

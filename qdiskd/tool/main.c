@@ -91,16 +91,25 @@ static int program_run(const char *name, char **argv)
 	return tool_error(TOOL_NO, "%s cannot be run: %m", name);
 }
 
-static int fence(const struct options *o)
+static int test_fence(const struct options *o)
 {
 	char program[QD_PATH_LEN];
 
-	if (!o->test)
-		return tool_error(TOOL_USAGE, "fence needs --test; fence_node shoots");
 	if (libexec_path("qdisk-fence", program))
 		(void)execl(program, program, "-t", o->where ? o->where : "", o->node,
 			    (char *)NULL);
 	return tool_error(TOOL_NO, "qdisk-fence cannot be run: %m");
+}
+
+static int fence_ack(const struct options *o)
+{
+	if (o->all && (o->node || o->yes))
+		return tool_error(TOOL_USAGE, "fence-ack: --all accepts neither a node nor -y");
+	if (o->all)
+		return cmd_fence_ack_all(o);
+	if (!o->node)
+		return tool_error(TOOL_USAGE, "fence-ack: " NODE_MISSING);
+	return cmd_fence_ack(o);
 }
 
 const struct command commands[] = {
@@ -111,15 +120,14 @@ const struct command commands[] = {
 	{ "status", "gjwv", 0, 0, status, NULL, NULL },
 	{ "why", "cSHv", 0, 1, tool_why, NULL, NULL },
 	{ "check", "cj", 0, 0, cmd_check, NULL, NULL },
-	{ "test", "jn", 1, 2, cmd_test_disk, "the path of a device is missing", NULL },
+	{ "test-disk", "jn", 1, 2, cmd_test_disk, "the path of a device is missing", NULL },
 	{ "metrics", "o", 0, 0, cmd_metrics, NULL, NULL },
-	{ "fence", "ct", 0, 1, fence, NULL, NULL },
-	{ "fence-ack", "y", 1, 1, cmd_fence_ack, NODE_MISSING, NULL },
-	{ "go", "", 0, 0, cmd_fence_ack_all, NULL, NULL },
+	{ "test-fence", "c", 0, 1, test_fence, NULL, NULL },
+	{ "fence-ack", "ay", 0, 1, fence_ack, NULL, NULL },
 	{ "maintenance", "", 1, 2, cmd_maintenance,
 	  "a time is missing, such as 30m, or the word end", NULL },
 	{ "reload", "", 0, 0, cmd_reload, NULL, NULL },
-	{ "restart", "", 0, 0, cmd_reexec, NULL, NULL },
+	{ "reexec", "", 0, 0, cmd_reexec, NULL, NULL },
 	{ .name = NULL },
 };
 

@@ -24,20 +24,20 @@ static const char usage[] =
 	"  why [NODE] [-v] [--since TIME] [--html] [-c DEVICE|LABEL]\n"
 	"                                  what went wrong last, why, and what to do\n"
 	"  check [--json] [-c FILE]        the configuration: its times, its mistakes\n"
-	"  test DEVICE [NODE] [--json] [-n SECONDS]\n"
+	"  test-disk DEVICE [NODE] [--json] [-n SECONDS]\n"
 	"                                  is this disk fit, on all nodes? a minute\n"
-	"  fence --test [NODE] [-c FILE]   ask the fence devices for their status\n"
+	"  test-fence [NODE] [-c FILE]     ask the fence devices for their status\n"
 	"  fence-ack [-y -y] NODE          this node is off, by your word\n"
-	"  go                              go on without the nodes that are waited for\n"
+	"  fence-ack --all                 confirm that all awaited nodes are powered off\n"
 	"  maintenance TIME|end [REASON]   for so long (30m, 2h) no node is given up\n"
 	"  reload                          read the configuration again\n"
-	"  restart                         change to the program that was installed\n"
+	"  reexec                          change to the program that was installed\n"
 	"  metrics [--textfile PATH]       for Prometheus\n"
 	"  -s, --socket PATH               ask there, not at " STATUS_SOCKET "\n"
 	"  -h, --help, -V, --version       this text, the version\n"
 	"in short:\n"
 	"  -j, --json  -w, --watch  -v, --verbose  -S, --since  -H, --html  -n, --seconds\n"
-	"  -c FILE, DEVICE or LABEL  -t, --test  -y, --yes  -o, --textfile  -g, --get\n"
+	"  -c FILE, DEVICE or LABEL  -a, --all  -y, --yes  -o, --textfile  -g, --get\n"
 	"exit: 0 quorate or done, 1 not quorate, nothing happened, refused or a check or test\n"
 	"that failed, 2 usage, 3 no configuration, 4 disk, 5 no qdiskd or it has no corosync\n";
 
@@ -103,7 +103,7 @@ int options_read(int argc, char **argv, struct options *ret)
 		{ "watch", no_argument, NULL, 'w' },
 		{ "verbose", no_argument, NULL, 'v' },
 		{ "yes", no_argument, NULL, 'y' },
-		{ "test", no_argument, NULL, 't' },
+		{ "all", no_argument, NULL, 'a' },
 		{ "get", required_argument, NULL, 'g' },
 		{ "socket", required_argument, NULL, 's' },
 		{ "textfile", required_argument, NULL, 'o' },
@@ -119,7 +119,7 @@ int options_read(int argc, char **argv, struct options *ret)
 	int c;
 
 	*ret = (struct options){ .socket = STATUS_SOCKET, .seconds = TEST_DISK_DEFAULT_S };
-	while ((c = getopt_long(argc, argv, "jwvytHc:g:o:n:S:s:hV", longs, NULL)) != -1) {
+	while ((c = getopt_long(argc, argv, "jwvyaHc:g:o:n:S:s:hV", longs, NULL)) != -1) {
 		if (c == 'h' || c == 'V') {
 			(void)fputs(c == 'h' ? usage : "qdisk-tool " QD_VERSION "\n", stdout);
 			exit(TOOL_OK);
@@ -148,7 +148,7 @@ int options_read(int argc, char **argv, struct options *ret)
 	ret->json = strchr(given, 'j');
 	ret->watch = strchr(given, 'w');
 	ret->verbose = strchr(given, 'v');
-	ret->test = strchr(given, 't');
+	ret->all = strchr(given, 'a');
 	ret->html = strchr(given, 'H');
 	if (ret->key_count && (ret->json || ret->verbose))
 		return tool_error(-EINVAL, "--get cannot be combined with --json or --verbose");

@@ -15,14 +15,14 @@ struct options {
 	const struct command *command;
 	const char *socket;   /* --socket; STATUS_SOCKET by default */
 	const char *node;     /* first operand: a node, a device or a duration */
-	const char *second;   /* second operand: the reason for maintenance, the node for test */
+	const char *second;   /* second operand: a reason for maintenance, a node for test-disk */
 	unsigned seconds;     /* --seconds: duration of the disk test */
-	const char *where;    /* -c: a file for check and fence, a device or label for why */
+	const char *where;    /* -c: a file for check and test-fence, a disk for why */
 	const char *textfile; /* --textfile, for metrics */
 	const char *since;    /* --since, for why */
 	const char *key[OPTIONS_KEYS_MAX]; /* the arguments of --get, for status */
 	unsigned key_count;
-	bool json, watch, verbose, test, html;
+	bool json, watch, verbose, all, html;
 	unsigned yes; /* number of -y options, for fence-ack */
 };
 

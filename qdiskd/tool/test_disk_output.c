@@ -1,4 +1,4 @@
-/* Prints the progress and the results of `qdisk-tool test`, as text or as JSON. */
+/* Prints the progress and the results of `qdisk-tool test-disk`, as text or as JSON. */
 #include <inttypes.h>
 
 #include "cmd_check.h"

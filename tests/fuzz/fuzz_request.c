@@ -177,15 +177,25 @@ static void daemon_fill(struct fuzz *f)
 /* Return true if the request begins with a command of fence_qdisk, qdisk-tool or fence_node. */
 static bool is_known_request(const char *request)
 {
-	static const char *const commands[] = {
-		"fence",	  "fence-lun",	      "fence-wait",
-		"fence-power",	  "fence-list",	      "fence-missing",
-		"fence-done",	  "fence-join",	      "fence-ack",
-		"restart",	  "restart-wait",     "reload",
-		"reload-wait",	  "maintenance",      "fence-tested",
-		"fence-locked",	  "maintenance-wait", "fence-incarnation",
-		"fence-heartbeat"
-	};
+	static const char *const commands[] = { "fence",
+						"fence-poison-pill",
+						"fence-wait",
+						"fence-power",
+						"fence-list",
+						"fence-missing",
+						"fence-done",
+						"fence-join",
+						"fence-ack",
+						"reexec",
+						"reexec-wait",
+						"reload",
+						"reload-wait",
+						"maintenance",
+						"fence-tested",
+						"fence-done-fabric",
+						"maintenance-wait",
+						"fence-incarnation",
+						"fence-heartbeat" };
 	size_t size = strcspn(request, " ");
 
 	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
@@ -219,7 +229,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		text[used - 1] = '\0';
 		MUST(strncmp(request, "fence-list", 10) == 0 || fuzz_one_line(text));
 		/* Running or queued poison-pill fencing does not involve Pacemaker. */
-		if (strcmp(request, "fence-lun n2") == 0 &&
+		if (strcmp(request, "fence-poison-pill n2") == 0 &&
 		    (m->poison_pill_active || m->poison_pill_wanted))
 			MUST(!strstr(text, "Pacemaker"));
 	}

@@ -96,7 +96,7 @@ bool sim_main_config_applied(const struct sim_node *n);
 void sim_main_stop(struct sim_node *n); /* SIGTERM */
 /* Restart the daemon after its engine has stopped. Returns false if it exits instead. */
 bool sim_main_leave(struct sim_world *w, struct sim_node *n, bool idle);
-/* Request a reload, announce a change of corosync's configuration, or run `qdisk-tool restart`.
+/* Request a reload, announce a change of corosync's configuration, or run `qdisk-tool reexec`.
  * sim_reexec() returns false if the daemon rejects the request. */
 void sim_reload(struct sim_node *n);
 void sim_notify_cs_config(struct sim_node *n);

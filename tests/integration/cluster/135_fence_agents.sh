@@ -77,7 +77,7 @@ broken_fence_device_is_reported_before_it_is_needed() {
 	await 5 event_log_contains "a fence device of n1 fails: $fails.*fence-device-down"
 	node_exec 3 "$RIG_BUILD/qdisk-tool" metrics | grep -q 'problem="fence-device"} 1'
 	: > "$RIG_ST/unlocked"
-	node_exec 3 timeout 60 "$RIG_BUILD/qdisk-tool" fence --test n1
+	node_exec 3 timeout 60 "$RIG_BUILD/qdisk-tool" test-fence n1
 	await 5 status_is 3 '.fence_devices | length' 0
 	log_contains 3 "the fence devices of n1 answer again"
 }
@@ -86,7 +86,7 @@ event_log_contains() { node_exec 1 "$RIG_BUILD/qdisk-tool" why --since 1h | grep
 unresponsive_fence_device_is_reported_on_every_node() {
 	local n
 	: > "$RIG_ST/power-broken"
-	refute node_exec 2 timeout 60 "$RIG_BUILD/qdisk-tool" fence --test n1
+	refute node_exec 2 timeout 60 "$RIG_BUILD/qdisk-tool" test-fence n1
 	# Node 2 reports the failure immediately, because the test above was run on request.
 	await 2 status_is 2 '[.fence_devices[] | select(.node == 1)] | length' 1
 	for n in 2 3; do await 90 status_is "$n" '[.fence_devices[] | select(.node == 1)] | length' 1; done

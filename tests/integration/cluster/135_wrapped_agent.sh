@@ -102,7 +102,7 @@ fence_test_queries_devices_without_fencing() {
 	local since
 	all_nodes_restore
 	since=$(rig_now)
-	node_exec 1 timeout 20 "$RIG_BUILD/qdisk-tool" fence --test > "$RIG_ST/tested"
+	node_exec 1 timeout 20 "$RIG_BUILD/qdisk-tool" test-fence > "$RIG_ST/tested"
 	sed 's/^/# /' "$RIG_ST/tested"
 	grep -qx "n2: fence (fence_rig) answers, the node is on" "$RIG_ST/tested"
 	[ "$(fence_count 2 "$since")" = 0 ]

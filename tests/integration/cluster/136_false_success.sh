@@ -101,7 +101,7 @@ lost_keys_are_reported_and_storage_fencing_fails() {
 	run 2 fence_node -U
 	await 20 keys_pass_the_test
 }
-keys_pass_the_test() { { run 1 qdisk-tool fence --test && run 2 qdisk-tool fence --test; } > /dev/null && no_problems; }
+keys_pass_the_test() { { run 1 qdisk-tool test-fence && run 2 qdisk-tool test-fence; } > /dev/null && no_problems; }
 
 # A restarted daemon must not unfence: its node may still have old writes in its buffers.
 node_that_fence_node_has_cut_off_is_reported_and_stays_cut_off() {
@@ -109,7 +109,7 @@ node_that_fence_node_has_cut_off_is_reported_and_stays_cut_off() {
 	run 1 fence_node n2
 	said "fence n2 success, locked out"
 	await 20 has_problem 1 "critical fence-device"
-	run 2 qdisk-tool restart
+	run 2 qdisk-tool reexec
 	await 20 has_problem 2 "critical storage-access"
 	[ ! -e "$RIG_ST/key-n2" ]
 	run 2 fence_node -U
@@ -119,7 +119,7 @@ node_that_fence_node_has_cut_off_is_reported_and_stays_cut_off() {
 device_that_reports_a_running_node_as_off_is_an_error_and_is_not_trusted() {
 	printf off > "$RIG_ST/outlet"
 	configure outlet
-	refute run 1 qdisk-tool fence --test n2
+	refute run 1 qdisk-tool test-fence n2
 	said "reports the node as off, but the node is running"
 	await 5 has_problem 1 "critical fence-device"
 	status_is 1 .safe false
@@ -130,7 +130,7 @@ device_that_reports_a_running_node_as_off_is_an_error_and_is_not_trusted() {
 	refute run 1 fence_node -v n2
 	said "fence_dummy is not used"
 	printf on > "$RIG_ST/outlet"
-	run 1 qdisk-tool fence --test n2
+	run 1 qdisk-tool test-fence n2
 	await 5 status_is 1 '.fence_devices | length' 0
 }
 

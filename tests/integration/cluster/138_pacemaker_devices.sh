@@ -100,7 +100,7 @@ stale_node_entry_does_not_disturb_the_fence_test() {
 	node_exec 1 cibadmin --create --scope nodes --xml-text '<node id="1084752129" uname="old"/>'
 	node_exec 1 cibadmin --create --scope nodes --xml-text '<node id="7" uname="older"/>'
 	await 10 cib_file_has older
-	tool fence --test
+	tool test-fence
 	said "n2: fence (fence_cloud) answers, the node is on"
 }
 
@@ -146,7 +146,7 @@ one_confirmation_starts_the_service() {
 	await 30 resource_runs db 1
 	said "Pacemaker has accepted the confirmation"
 }
-confirmation_is_accepted() { echo n2 | tool go && said "counts as fenced"; }
+confirmation_is_accepted() { echo n2 | tool fence-ack --all && said "counts as fenced"; }
 
 scenario_reset() { rm -f "$RIG_ST/power-broken"; }
 

@@ -166,7 +166,7 @@ fresh_disk_gives_no_votes_even_after_reexec() {
 	qdiskd_start 3
 	await $RIG_MASTER_S log_contains 3 "$new"
 	count=$(log_count 3 "$new")
-	node_exec 3 "$RIG_BUILD/qdisk-tool" restart
+	node_exec 3 "$RIG_BUILD/qdisk-tool" reexec
 	await $RIG_MASTER_S log_grown 3 "$new" "$count"
 	node_blocked 3 3
 	qdiskd_stop 3

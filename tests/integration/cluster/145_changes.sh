@@ -194,7 +194,7 @@ one_disk_again_gives_votes() {
 
 # Node 1 is alone on a disk that node 2 has never used. With a vote, both nodes would be quorate.
 new='the quorum disk is new, and not every node has used it yet'
-go() { printf '%s\n' "$2" | node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" go > "$RIG_ST/said" 2>&1; }
+fence_ack_all() { printf '%s\n' "$2" | node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" fence-ack --all > "$RIG_ST/said" 2>&1; }
 new_disk_gives_no_vote_to_one_node_alone() {
 	rig_split 1 2
 	mkqdisk_in 1 -y --overwrite -c /dev/qdata -l new > /dev/null 2>&1
@@ -206,11 +206,11 @@ new_disk_gives_no_vote_to_one_node_alone() {
 # Node 2 is gone for good, as after the loss of a site. The administrator confirms that it is off.
 last_node_is_quorate_on_fresh_disk_after_manual_confirmation() {
 	node_power_cut 2
-	refute go 1 "" || { diag "$(cat "$RIG_ST/said")"; return 1; }
+	refute fence_ack_all 1 "" || { diag "$(cat "$RIG_ST/said")"; return 1; }
 	grep -q '^n2$' "$RIG_ST/said"
-	await "$RIG_MASTER_S" go 1 n2 || { diag "$(cat "$RIG_ST/said")"; return 1; }
+	await "$RIG_MASTER_S" fence_ack_all 1 n2 || { diag "$(cat "$RIG_ST/said")"; return 1; }
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) nodes_quorate 1
-	go 1 "" && grep -q 'is not waiting for any node' "$RIG_ST/said"
+	fence_ack_all 1 "" && grep -q 'is not waiting for any node' "$RIG_ST/said"
 }
 
 cluster_start 2 votes=1 data=4194304 quorumd='master_wins="0"'

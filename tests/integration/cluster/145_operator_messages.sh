@@ -99,13 +99,13 @@ lost_disk_is_replaced_by_following_the_log() {
 	lun_limited 20 mkqdisk_in "$m" -y --overwrite -c /dev/qdata -l rig > "$RIG_ST/mkqdisk.out" 2>&1
 	qdiskd_kill "$m"
 	qdiskd_start "$m"
-	await "$RIG_VOTE_EXPIRY_S" log_contains "$m" "if one is off for certain: qdisk-tool go"
+	await "$RIG_VOTE_EXPIRY_S" log_contains "$m" "if one is off for certain: qdisk-tool fence-ack --all"
 	await "$RIG_MASTER_S" goes "$m"
 	await "$((RIG_MASTER_S + RIG_VOTE_EXPIRY_S))" status_is "$m" .corosync.quorate true
 	lun_all ok
 }
 # Confirm that the other node is off by typing its name, as an administrator would.
-goes() { echo "n$(others "$1")" | node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" go > "$RIG_ST/go.out" 2>&1; }
+goes() { echo "n$(others "$1")" | node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" fence-ack --all > "$RIG_ST/fence-ack.out" 2>&1; }
 
 # Maintenance that is announced on one node must take effect, and be displayed, on both.
 maintenance_is_announced_once() {

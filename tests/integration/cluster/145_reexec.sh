@@ -1,5 +1,5 @@
 #!/bin/bash
-# 145_reexec.sh: check that "qdisk-tool restart" re-executes qdiskd from the installed binary
+# 145_reexec.sh: check that "qdisk-tool reexec" re-executes qdiskd from the installed binary
 # without losing the vote, even on a sole survivor.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
@@ -21,7 +21,7 @@ qdiskd_start() {
 		service_start qdiskd "$n" "$RIG_ST/program/qdiskd" -f -c /etc/cluster/cluster.conf || return 1
 	done
 }
-restart() { node_exec "$1" "$RIG_BUILD/qdisk-tool" restart; }
+reexec() { node_exec "$1" "$RIG_BUILD/qdisk-tool" reexec; }
 version_is() { status_is "$1" .daemon_version "$2"; }
 
 all_agree() { two_agree; }
@@ -32,7 +32,7 @@ rolling_reexec_keeps_quorum_on_all_nodes() {
 	install_version "$next"
 	for n in 2 1; do
 		version_is $n "$version"
-		restart $n
+		reexec $n
 		version_is $n "$next"
 		await "$RIG_MASTER_S" two_agree
 	done
@@ -46,10 +46,10 @@ reexec_is_rejected_if_binary_is_missing_or_rejects_configuration() {
 	printf '#!/bin/sh\necho "qdiskd: this is refused" >&2; exit 78\n' > "$RIG_ST/program/new"
 	chmod 755 "$RIG_ST/program/new"
 	mv "$RIG_ST/program/new" "$RIG_ST/program/qdiskd"
-	refute restart 1 2> "$RIG_ST/refusal"
+	refute reexec 1 2> "$RIG_ST/refusal"
 	grep -q "refused this is refused" "$RIG_ST/refusal"
 	rm "$RIG_ST/program/qdiskd"
-	refute restart 1 2> "$RIG_ST/refusal"
+	refute reexec 1 2> "$RIG_ST/refusal"
 	grep -q "refused .*/program/qdiskd: \(not found\|No such file\)" "$RIG_ST/refusal"
 	install_version "$version"
 	[ "$(service_pid qdiskd 1)" = "$pid" ]
@@ -64,7 +64,7 @@ sole_survivor_keeps_quorum_across_reexec() {
 	await 10 fenced_once 2 "$since"
 	since=$(rig_now)
 	pid=$(service_pid qdiskd 1)
-	restart 1
+	reexec 1
 	version_is 1 "$version"
 	agree 1
 	never_lost_quorum 1 "$since"

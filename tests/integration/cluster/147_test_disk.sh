@@ -1,5 +1,5 @@
 #!/bin/bash
-# 147_test_disk.sh: check that "qdisk-tool test" stops writing when a daemon starts, and that it
+# 147_test_disk.sh: check that "qdisk-tool test-disk" stops writing when a daemon starts, and that it
 # does not disturb a running cluster.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
@@ -7,7 +7,7 @@ cluster_enter "$@"
 
 # lun_test NODE: run the disk test in the background until lun_test_end interrupts it. Its output
 # goes to $RIG_ST/test.NODE.
-lun_test() { node_spawn "$1" "$RIG_BUILD/qdisk-tool" test /dev/qlun --seconds 600 --json > "$RIG_ST/test.$1" 2>&1; }
+lun_test() { node_spawn "$1" "$RIG_BUILD/qdisk-tool" test-disk /dev/qlun --seconds 600 --json > "$RIG_ST/test.$1" 2>&1; }
 lun_test_end() {
 	# shellcheck disable=SC2016	# for the shell in the node
 	node_exec "$1" bash -c 'for p in /proc/[0-9]*; do

@@ -86,7 +86,7 @@ path() {
 program() {
 	local n
 	for n in $(nodes); do
-		if has watchdog:; then page_run_command "$n" 'systemctl restart qdiskd'; else node_exec "$n" "$RIG_BUILD/qdisk-tool" restart; fi
+		if has watchdog:; then page_run_command "$n" 'systemctl restart qdiskd'; else node_exec "$n" "$RIG_BUILD/qdisk-tool" reexec; fi
 		await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) all_is_well
 	done
 }

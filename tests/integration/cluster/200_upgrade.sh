@@ -75,7 +75,7 @@ upgrade_by_reexec_keeps_the_vote_on_all_nodes() {
 	for n in $(follower_then_master); do
 		install_version "$n" "$CURRENT"
 		refute runs_installed_version "$n"
-		node_exec "$n" "$(programs "$n")/qdisk-tool" restart
+		node_exec "$n" "$(programs "$n")/qdisk-tool" reexec
 		runs_installed_version "$n"
 		await "$RIG_MASTER_S" agree 1 2
 	done

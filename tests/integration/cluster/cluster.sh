@@ -38,7 +38,7 @@ comma() { echo "${*// /,}" | tr ' ' ,; }
 # confirm_others_off NODE: confirm on NODE, as an administrator would, that all other nodes are off.
 # A fresh quorum disk provides no votes until every node has used it or is confirmed to be off.
 confirm_others_off() {
-	others "$1" | sed "s/[0-9][0-9]*/$CONF_name&/g" | node_exec "$1" timeout 30 "$RIG_BUILD/qdisk-tool" go > "$RIG_ST/go.out" 2>&1
+	others "$1" | sed "s/[0-9][0-9]*/$CONF_name&/g" | node_exec "$1" timeout 30 "$RIG_BUILD/qdisk-tool" fence-ack --all > "$RIG_ST/fence-ack.out" 2>&1
 }
 
 # has_device NODE: succeed if corosync-quorumtool reports a registered quorum device on the node.

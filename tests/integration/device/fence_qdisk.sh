@@ -55,7 +55,7 @@ refused() { echo 'refused the master is n1' | agent 1 "fence n2 5" "n2: the mast
 check fence_qdisk_reports_rejection_immediately refused
 later() { printf 'later no master\nruns x\ndone x\n' | agent 0 "fence n2 5,fence n2 5,fence-wait n2 5" "" plug=n2; }
 check fence_qdisk_retries_during_election later
-pill() { printf 'runs x\ndone x\n' | agent 0 "fence-lun n2 5,fence-wait n2 5" "" plug=n2 method=lun; }
+pill() { printf 'runs x\ndone x\n' | agent 0 "fence-poison-pill n2 5,fence-wait n2 5" "" plug=n2 method=lun; }
 check fence_qdisk_method_lun_requests_poison_pill pill
 timed_out() { echo 'runs it is being fenced' | agent 1 any "fence_qdisk: n2: it is being fenced" plug=n2 timeout=1; }
 check fence_qdisk_fails_on_timeout timed_out

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Tests "qdisk-tool check" and "qdisk-tool fence --test" with a real block device: the inputs that
+# Tests "qdisk-tool check" and "qdisk-tool test-fence" with a real block device: the inputs that
 # they gather from the machine, their exit status and their output. The evaluation of those inputs
 # is covered by tests/unit/check/test_config_check.c. Needs root, loop devices, namespaces and jq.
 umask 077	# the configuration files contain passwords
@@ -278,9 +278,9 @@ hanging() {
 	grep -qF "fence_hanging -o metadata has not ended within 10 s" "$tmp/out"
 }
 
-# ---- fence --test: queries the fence devices without fencing any node ----
+# ---- test-fence: queries the fence devices without fencing any node ----
 
-# asked STATUS AGENT AGENT_OUTPUT AGENT_STATUS TEXT [NODE]: run "fence --test" with an agent that
+# asked STATUS AGENT AGENT_OUTPUT AGENT_STATUS TEXT [NODE]: run "test-fence" with an agent that
 # behaves as specified. Expect the exit status STATUS and the line TEXT.
 asked() {
 	local agent=fence_$2
@@ -288,7 +288,7 @@ asked() {
 	echo "$4" > "$tmp/status"
 	rm -f "$tmp/shots" "$tmp/given"
 	conf /dev/null
-	tool "$1" fence --test -c "$tmp/conf" "${@:6}" || return 1
+	tool "$1" test-fence -c "$tmp/conf" "${@:6}" || return 1
 	! grep -q s3cret "$tmp/out" || because "a password is shown" || return 1
 	grep -qxF -- "$5" "$tmp/out" || because "it does not say $5"
 }
@@ -339,7 +339,7 @@ on_the_day() {
 		[ "$(grep ^ip= "$0/given" | tail -n 1)" = ip=192.0.2.7 ]
 		rm -r /var/lib/qdisk
 		echo 1 > "$0/status"
-		! "$@"' "$tmp" "$BUILD/qdisk-tool" fence --test -c "$tmp/conf" n1 > "$tmp/out" 2>&1 || because "$(cat "$tmp/out")" || return 1
+		! "$@"' "$tmp" "$BUILD/qdisk-tool" test-fence -c "$tmp/conf" n1 > "$tmp/out" 2>&1 || because "$(cat "$tmp/out")" || return 1
 	grep -q "FAILS, error: .*agents.env is not used: .* bmc.example does not resolve, and none of its addresses is remembered$" "$tmp/out" ||
 		because "$(cat "$tmp/out")"
 }
@@ -347,7 +347,7 @@ agent_away() { asked 1 nobody '' 0 "n1: d (fence_nobody) FAILS, error: the agent
 no_method() {
 	conf /dev/null
 	sed -i 's|<fence>.*</fence>||' "$tmp/conf"
-	tool 1 fence --test -c "$tmp/conf" && grep -q '^n1: NO FENCE METHOD' "$tmp/out"
+	tool 1 test-fence -c "$tmp/conf" && grep -q '^n1: NO FENCE METHOD' "$tmp/out"
 }
 
 # cib_with NAME=VALUE...: write a CIB whose only fence device is fence_qdisk with these parameters.
@@ -383,16 +383,16 @@ carried_asked() {
 	echo 'Status: ON' > "$tmp/says"
 	echo 0 > "$tmp/status"
 	rm -f "$tmp/shots" "$tmp/given"
-	cib_with agent=fence_bmc pcmk_host_list=n1 passwd=s3cret && tool 0 fence --test &&
+	cib_with agent=fence_bmc pcmk_host_list=n1 passwd=s3cret && tool 0 test-fence &&
 		grep -qxF "n1: f1 (fence_bmc) answers, the node is on" "$tmp/out" && [ ! -e "$tmp/shots" ] &&
 		grep -qx action=status "$tmp/given" && grep -qx passwd=s3cret "$tmp/given" &&
-		cib_with agent=fence_qdisk pcmk_host_list=n1 && tool 3 fence --test && grep -q 'remedy: agent=fence_ipmilan' "$tmp/err"
+		cib_with agent=fence_qdisk pcmk_host_list=n1 && tool 3 test-fence && grep -q 'remedy: agent=fence_ipmilan' "$tmp/err"
 	local rc=$?
 	rm "$tmp/cib"
 	return $rc
 }
-fence_without_file() { tool 3 fence --test && grep -q 'only Pacemaker can fence here' "$tmp/err"; }
-fence_usage() { tool 2 fence -c "$tmp/conf" && tool 2 fence --test n1 n2 && tool 2 check --test && tool 1 fence --test -c "$tmp/conf" n9; }
+fence_without_file() { tool 3 test-fence && grep -q 'only Pacemaker can fence here' "$tmp/err"; }
+fence_usage() { tool 2 fence -c "$tmp/conf" && tool 2 test-fence n1 n2 && tool 2 check --all && tool 1 test-fence -c "$tmp/conf" n9; }
 
 plan 42
 agents_make

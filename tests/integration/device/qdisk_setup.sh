@@ -23,7 +23,7 @@ cat > "$tmp/bin/systemctl" <<-END
 END
 cat > "$tmp/bin/qdisk-tool" <<-END
 	#!/bin/sh
-	[ "\$1" != fence ] || { echo "tested \$3"; exit; }
+	[ "\$1" != test-fence ] || { echo "tested \$2"; exit; }
 	# If $tmp/reason exists, the node is not quorate, and the file contains the reason code.
 	case \$* in
 	"status --get visible") tr , ' ' < "$tmp/up" ;;

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Tests "qdisk-tool test" on real block devices. The command must write only where it is allowed to
+# Tests "qdisk-tool test-disk" on real block devices. The command must write only where it is allowed to
 # and leave nothing behind. If the disk is slow, fails or hangs, it must end with an explanation.
 # The evaluation of the measurements is covered by tests/unit/check/test_disk_report.c.
 #
@@ -15,7 +15,7 @@ faultlun=$BUILD/tests/rig/faultlun
 begin() {
 	local name=$1
 	shift
-	"$BUILD/qdisk-tool" test "$@" --seconds 600 --json > "$tmp/$name.json" 2> "$tmp/$name.err" &
+	"$BUILD/qdisk-tool" test-disk "$@" --seconds 600 --json > "$tmp/$name.json" 2> "$tmp/$name.err" &
 	eval "pid_$name=$!"
 	at_end "kill -9 $!"
 }
@@ -71,7 +71,7 @@ same_id() {
 	lun
 	begin a "$dev" 1
 	written_again 1 || return 1
-	run "$BUILD/qdisk-tool" test "$dev" 1 --seconds 5 --json
+	run "$BUILD/qdisk-tool" test-disk "$dev" 1 --seconds 5 --json
 	cp "$tmp/stdout" "$tmp/b.json"
 	want_rc 1 && finding b node-twice "writes to the slot of node 1 too" && says b '.writes.count == 0' && finish a 0
 }
@@ -99,7 +99,7 @@ beaten_before() {
 	lun && beats 3 || return 1
 	local before
 	before=$(slot 1 | md5sum)
-	run "$BUILD/qdisk-tool" test "$dev" 1 --seconds 5 --json
+	run "$BUILD/qdisk-tool" test-disk "$dev" 1 --seconds 5 --json
 	kill "$beater"
 	cp "$tmp/stdout" "$tmp/a.json"
 	want_rc 0 && finding a only-read "node 3 beats" && says a '.writes.count == 0 and .beat == [3]' &&
@@ -164,19 +164,19 @@ fails() { broken a 1 err && finding a lun-fails "reads failed: Input/output erro
 hangs() { broken a 1 hang && finding a lun-silent "has had no answer for"; }
 hangs_before() {
 	path hang || return 1
-	run "$BUILD/qdisk-tool" test "$dev" 1
+	run "$BUILD/qdisk-tool" test-disk "$dev" 1
 	path ok
 	want_rc 4 && want_stderr_has "$dev did not answer within 2000 ms"
 }
 read_only() {
 	lun && at_end "blockdev --setrw $dev" && blockdev --setro "$dev" || return 1
-	run "$BUILD/qdisk-tool" test "$dev" 1 --seconds 5
+	run "$BUILD/qdisk-tool" test-disk "$dev" 1 --seconds 5
 	blockdev --setrw "$dev" # otherwise the loop device stays read-only for its next user
 	want_rc 1 && grep -q "cannot be opened for writing" "$tmp/stdout"
 }
 file_system() {
 	loop 1M 512 && mkfs.ext2 -q "$dev" && local before && before=$(whole) || return 1
-	run "$BUILD/qdisk-tool" test "$dev" 1 --seconds 5
+	run "$BUILD/qdisk-tool" test-disk "$dev" 1 --seconds 5
 	want_rc 1 && grep -q 'it holds ext2 filesystem' "$tmp/stdout" && [ "$(whole)" = "$before" ]
 }
 label_twice() {
@@ -184,12 +184,12 @@ label_twice() {
 	local one=$dev name
 	name=$("$LUN_TOOL" decode "$dev" | sed -n 's/^label: name=\([^ ]*\) .*/\1/p')
 	loop 1M 512 && label "$dev" "$name" || return 1
-	run "$BUILD/qdisk-tool" test "$dev" --seconds 5
+	run "$BUILD/qdisk-tool" test-disk "$dev" --seconds 5
 	want_rc 1 && grep -q "$one has the same label" "$tmp/stdout"
 }
 
 refused() { # STATUS WORDS ARG...
-	run "$BUILD/qdisk-tool" test "${@:3}"
+	run "$BUILD/qdisk-tool" test-disk "${@:3}"
 	want_rc "$1" && want_stderr_has "$2"
 }
 bad_input() {
@@ -202,7 +202,7 @@ bad_input() {
 }
 no_permission() {
 	lun
-	run setpriv --reuid 65534 --regid 65534 --clear-groups "$BUILD/qdisk-tool" test "$dev"
+	run setpriv --reuid 65534 --regid 65534 --clear-groups "$BUILD/qdisk-tool" test-disk "$dev"
 	want_rc 4 && want_stderr_has "run as root"
 }
 # On a terminal with 20 columns, the progress display must fit on one line. NO_COLOR disables
@@ -211,7 +211,7 @@ terminal() {
 	lun
 	# shellcheck disable=SC2016 # expanded inside
 	NO_COLOR=1 TERM=xterm DEV=$dev TOOL=$BUILD/qdisk-tool timeout 60 script -qec \
-		'stty cols 20; "$TOOL" test "$DEV" --seconds 5 > "'"$tmp"'/stdout"' "$tmp/typescript" > /dev/null || return 1
+		'stty cols 20; "$TOOL" test-disk "$DEV" --seconds 5 > "'"$tmp"'/stdout"' "$tmp/typescript" > /dev/null || return 1
 	grep -q $'\r[0-9]* of 5 s' "$tmp/typescript" || because "no progress: $(head -c 200 "$tmp/typescript")" || return 1
 	! grep -q $'\033' "$tmp/typescript" || because "colours" || return 1
 	! grep -q ' of 5 s, ' "$tmp/stdout"

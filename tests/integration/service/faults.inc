@@ -276,7 +276,7 @@ fault_power_beside_standby() { fault_power "$1"; }
 
 prepare_power_with_broken_bmc() {
 	bmc_remove "$1"
-	[ "$kind" = none ] || refute node_exec "$(another_node "$1")" qdisk-tool fence --test "n$1"
+	[ "$kind" = none ] || refute node_exec "$(another_node "$1")" qdisk-tool test-fence "n$1"
 	status_warns "$(another_node "$1")"
 }
 fault_power_with_broken_bmc() { fault_power "$1"; }

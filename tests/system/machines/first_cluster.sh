@@ -59,7 +59,7 @@ second_node() {
 	code > "$M/answers"
 	typed 2 'qdisk-tool join /dev/quorum' && wait "$setup"
 }
-both_can_fence() { machine 1 qdisk-tool fence --test && machine 2 qdisk-tool fence --test; }
+both_can_fence() { machine 1 qdisk-tool test-fence && machine 2 qdisk-tool test-fence; }
 
 virtual_address() {
 	machine 1 cibadmin -o resources -C -X '<primitive id="address" class="ocf" provider="heartbeat" type="IPaddr2">
@@ -79,7 +79,7 @@ third_node() {
 	setup=$!
 	await has_code && code > "$M/answers" || return 1
 	typed 3 'qdisk-tool join /dev/quorum' && typed 2 'qdisk-tool join /dev/quorum' && wait "$setup" &&
-		await all_three_are_safe && [ "$(harm)" = "$before" ] && machine 2 qdisk-tool fence --test | grep n3
+		await all_three_are_safe && [ "$(harm)" = "$before" ] && machine 2 qdisk-tool test-fence | grep n3
 }
 harm() { for n in 1 2; do cat "$M/n$n/boot"; machine $n journalctl -b -u corosync | grep -c 'non-primary component'; done; }
 all_three_are_safe() {

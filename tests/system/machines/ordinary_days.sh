@@ -163,7 +163,7 @@ restart_alone() {
 	machine_off 2
 	await alone || return 1
 	before=$(machine 1 systemctl show -P MainPID qdiskd) losses=$(quorum_losses 1)
-	transcript 1 qdisk-tool restart || return 1
+	transcript 1 qdisk-tool reexec || return 1
 	sleep 10 # longer than it takes for an unrenewed vote to expire
 	quorate 1 && [ "$(quorum_losses 1)" = "$losses" ] || return 1
 	[ "$before" = "$(machine 1 systemctl show -P MainPID qdiskd)" ] && [ "$(state 1 qdiskd)" = active ] || return 1

@@ -67,7 +67,7 @@ adopted() {
 		machine 1 systemctl stop qdiskd && ! machine 1 grep -x qdiskd /proc/[0-9]*/comm && machine 1 systemctl start qdiskd
 }
 removed() { machine 1 dpkg -r qdisk && [ "$(daemon)" = 0 ] && ! machine 1 grep -x qdiskd /proc/[0-9]*/comm; }
-votes() { machine 1 qdisk-tool status || { echo n2 | machine 1 qdisk-tool go; return 1; }; }
+votes() { machine 1 qdisk-tool status || { echo n2 | machine 1 qdisk-tool fence-ack --all; return 1; }; }
 installed_again() { machine 1 sh -c 'dpkg -i /root/qdisk_*.deb && systemctl start qdiskd' && await votes; }
 upgraded() {
 	local before

@@ -1,4 +1,4 @@
-/* Tests of the disk report, which turns the measurements of `qdisk-tool test` into findings. */
+/* Tests of the disk report, which turns the measurements of `qdisk-tool test-disk` into findings. */
 #include <stdio.h>
 #include <string.h>
 #include "../test.h"

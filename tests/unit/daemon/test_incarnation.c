@@ -201,7 +201,7 @@ CASE(first_start_after_a_clean_stop_does_not_satisfy_the_request, setup,
 CASE(reported_success_is_credited_to_the_named_incarnation, setup,
      replies("fence-done n2 5", "ok "), is(credited, FAILED_ONE))
 CASE(reported_success_is_not_credited_to_the_next_incarnation, setup, n2_restarts(QD_EXT_BOOTED),
-     replies("fence-done n2 5", "refused "), replies("fence-locked n2 5", "refused "),
+     replies("fence-done n2 5", "refused "), replies("fence-done-fabric n2 5", "refused "),
      replies("fence-done n2", "refused "), is(credited, 0))
 
 static void agent_ends(enum qd_fence_result result)

@@ -152,7 +152,7 @@ CASE(status_reports_a_failing_fence_device, setup,
 		    "pdu (fence_apc) FAILS, error: no route"),
      assert_shows(
 	     "  ! a fence device of n3 fails: pdu (fence_apc) FAILS, error: no route\n    > mend it; "
-	     "qdisk-tool fence --test\n"))
+	     "qdisk-tool test-fence\n"))
 
 TEST(status_reports_loss_of_quorum_first, setup)
 {

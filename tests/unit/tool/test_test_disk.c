@@ -1,4 +1,4 @@
-/* qdisk-tool test: the time-outs of the paths as sysfs tells them, and what is shown. */
+/* qdisk-tool test-disk: the time-outs of the paths as sysfs tells them, and what is shown. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
