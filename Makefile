@@ -81,17 +81,17 @@ qdisk-tool_main := qdiskd/tool/main.c
 check_qdisk_main := qdiskd/agents/check_qdisk.c
 fence_qdisk_main := qdiskd/agents/fence_qdisk.c
 qdisk-readconf_main := qdiskd/config/readconf.c
-qdisk-agents_main := qdiskd/config/check_agents.c
-qdisk-fence_main := qdiskd/agents/fence_helper.c
-qdisk-parcel_main := qdiskd/setup/bundle.c
+qdisk-check-agents_main := qdiskd/config/check_agents.c
+qdisk-fence-helper_main := qdiskd/agents/fence_helper.c
+qdisk-bundle_main := qdiskd/setup/bundle.c
 qdisk-setup-helper_main := qdiskd/setup/helper.c
 mkqdisk_main := mkqdisk/mkqdisk.c
 ccs_config_validate_main := cman-shim/ccs/ccs_config_validate.c
 cman_tool_main := cman-shim/cman_tool/main.c
 fence_node_main := cman-shim/fence_node.c
 
-programs := qdiskd qdisk-tool check_qdisk fence_qdisk qdisk-readconf qdisk-agents qdisk-fence qdisk-parcel qdisk-setup-helper mkqdisk ccs_config_validate cman_tool fence_node
-scripts := qdisk-setup qdisk-add qdisk-setup-common qdisk-agent qdisk-paths
+programs := qdiskd qdisk-tool check_qdisk fence_qdisk qdisk-readconf qdisk-check-agents qdisk-fence-helper qdisk-bundle qdisk-setup-helper mkqdisk ccs_config_validate cman_tool fence_node
+scripts := qdisk-setup qdisk-add qdisk-setup-common qdisk-run-agent qdisk-check-paths
 scripts += qdisk-log-writer
 old_programs := cman_tool fence_node	# linked against libcman, like their CMAN originals
 
@@ -234,7 +234,7 @@ install: all
 	$(foreach p,$(old_programs),$(CC) $(all_cflags) $(all_ldflags) -o $(DESTDIR)$(sbindir)/$p \
 		$(call obj,$($p_main)) $B/libqdisk.a -L$B -lcman $(libs) &&) true
 	$(INSTALL) -D -m 755 $B/check_qdisk $(DESTDIR)$(pluginsdir)/check_qdisk
-	$(INSTALL) -m 755 $(addprefix $B/,qdisk-readconf qdisk-agents qdisk-fence qdisk-parcel qdisk-setup-helper $(scripts)) \
+	$(INSTALL) -m 755 $(addprefix $B/,qdisk-readconf qdisk-check-agents qdisk-fence-helper qdisk-bundle qdisk-setup-helper $(scripts)) \
 		qdiskd/packages/qdisk-before-removal $(DESTDIR)$(libexecdir)
 	$(INSTALL) -d $(DESTDIR)$(schemadir)
 	$(INSTALL) -m 644 $B/cluster.rng $(DESTDIR)$(schemadir)

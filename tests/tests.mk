@@ -15,7 +15,7 @@ $(unit_programs): $T/%: $B/obj/tests/%.o $$(call obj,$$(wildcard tests/$$(*D)/*_
 	$(call link,-lcmocka $(libs))
 $T/unit/config/test_config $T/unit/config/test_validate: | $B/qdisk-readconf
 $(filter $T/unit/system/test_log%,$(unit_programs)): | $B/qdisk-log-writer
-$(filter $T/unit/fence/%,$(unit_programs)): | $B/qdisk-fence $B/qdisk-agent $B/qdisk-readconf
+$(filter $T/unit/fence/%,$(unit_programs)): | $B/qdisk-fence-helper $B/qdisk-run-agent $B/qdisk-readconf
 
 # ---- The simulator, its model of corosync, and the explorer ----
 

@@ -1,8 +1,8 @@
-/* qdisk-fence: the helper program that runs fence agents and Pacemaker's tools.
+/* qdisk-fence-helper: the helper program that runs fence agents and Pacemaker's tools.
  *
- *	qdisk-fence --task NAME		run a task for qdiskd; see fence/task.h
- *	qdisk-fence -t [FILE [NODE]]	test fence devices, for 'qdisk-tool test-fence'
- *	qdisk-fence --wait-unfenced	wait until this node is unfenced, for qdisk-unfence.service
+ *	qdisk-fence-helper --task NAME		run a task for qdiskd; see fence/task.h
+ *	qdisk-fence-helper -t [FILE [NODE]]	test fence devices for 'qdisk-tool test-fence'
+ *	qdisk-fence-helper --wait-unfenced	wait until this node is unfenced, for qdisk-unfence.service
  *
  * The last two forms exit with the statuses of qdisk-tool. */
 #include <stdio.h>
@@ -333,7 +333,7 @@ int main(int argc, char **argv)
 		return test_main(&config, argc > 2 && argv[2][0] ? argv[2] : NULL,
 				 argc > 3 ? argv[3] : NULL);
 	(void)fprintf(stderr,
-		      "usage: qdisk-fence --task NAME | -t [FILE [NODE]] | --wait-unfenced\n"
+		      "usage: qdisk-fence-helper --task NAME | -t [FILE [NODE]] | --wait-unfenced\n"
 		      "This program is run by qdiskd, qdisk-tool and systemd.\n");
 	return TOOL_USAGE;
 }

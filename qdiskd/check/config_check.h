@@ -115,7 +115,7 @@ void check_add_finding(struct check_report *r, enum qd_severity severity, const 
 	__attribute__((format(printf, 5, 6)));
 
 /**
- * Parse one line of output of qdisk-agents or qdisk-paths. A finding is a record of four fields,
+ * Parse one line of output of qdisk-check-agents or qdisk-check-paths. A finding is a record of four fields,
  * which are separated by tabs: "error" or "warning", the name, the text and the remedy. The remedy
  * may be empty or missing. Fields that are too long are truncated.
  *

@@ -1,8 +1,8 @@
 /*
- * qdisk-agents: compare the parameters that a configuration passes to the fence agents with
+ * qdisk-check-agents: compare the parameters that a configuration passes to the fence agents with
  * the agents' metadata. qdisk-tool check and fence_node run this program.
  *
- *	qdisk-agents FILE [NODE]
+ *	qdisk-check-agents FILE [NODE]
  *
  * FILE is a cluster.conf or Pacemaker's CIB. The program runs "AGENT -o metadata" once for each
  * agent, in parallel, and prints one record per problem; see check_finding_parse(). The text has
@@ -333,12 +333,13 @@ int main(int argc, char **argv)
 	char error[CONFIG_ERROR_LEN] = "";
 
 	if (argc < 2 || argc > 3 || argv[1][0] == '-') {
-		(void)fprintf(stderr, "usage: qdisk-agents FILE [NODE]; run by qdisk-tool check "
-				      "and fence_node\n");
+		(void)fprintf(stderr,
+			      "usage: qdisk-check-agents FILE [NODE]; run by qdisk-tool check "
+			      "and fence_node\n");
 		return AGENTS_USAGE;
 	}
 	if (config_load(argv[1], &a->config, error, sizeof(error)) != 0) {
-		(void)fprintf(stderr, "qdisk-agents: %s\n", error);
+		(void)fprintf(stderr, "qdisk-check-agents: %s\n", error);
 		return AGENTS_CONFIG;
 	}
 	a->node = argv[2];

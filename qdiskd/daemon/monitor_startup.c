@@ -7,7 +7,7 @@
  * after 20 seconds, because a path failover is not worth reporting. If that check fails too, the
  * problem appears in the log and the status, and checks run once a minute until it is fixed.
  *
- * Each check also runs qdisk-paths, which reports failed paths to the quorum disk.
+ * Each check also runs qdisk-check-paths, which reports failed paths to the quorum disk.
  */
 #include "monitor_startup.h"
 
@@ -164,7 +164,7 @@ static void paths_check(struct daemon *d)
 					  .done = on_paths,
 					  .arg = d };
 
-	if (libexec_path("qdisk-paths", program))
+	if (libexec_path("qdisk-check-paths", program))
 		(void)runner_start(&d->runner, RUNNER_ANY, &c, daemon_now_ms());
 }
 

@@ -24,7 +24,7 @@
 #include "task.h"
 
 /** The script through which every fence agent is run. */
-#define QDISK_AGENT "qdisk-agent"
+#define QDISK_AGENT "qdisk-run-agent"
 
 /** Where Pacemaker keeps passwords that are not in its configuration. */
 #define FENCE_SECRETS_DIR "/var/lib/pacemaker/lrm/secrets"

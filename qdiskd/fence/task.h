@@ -1,4 +1,4 @@
-/* The interface between qdiskd and its helper program, qdisk-fence.
+/* The interface between qdiskd and its helper program, qdisk-fence-helper.
  *
  * Fence agents and Pacemaker's tools may block for minutes, so the daemon runs every task that
  * needs them in a helper process. The helper receives the task's name as an argument and a task
@@ -18,7 +18,7 @@
 #include "system/runner.h"
 
 /** Name of the helper program. */
-#define QDISK_FENCE "qdisk-fence"
+#define QDISK_FENCE "qdisk-fence-helper"
 
 /** The shortest time that any agent is given. This is Pacemaker's default fencing timeout. */
 #define FENCE_BASE_TIMEOUT_MS 60000u

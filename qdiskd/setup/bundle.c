@@ -1,5 +1,5 @@
 /*
- * qdisk-parcel: passes a join bundle, a few small files, to the other nodes through the quorum
+ * qdisk-bundle: passes a join bundle, a few small files, to the other nodes through the quorum
  * disk. It is run by qdisk-setup.
  *
  *	put DEVICE	encrypt standard input, write it as the bundle, and print the join code
@@ -321,6 +321,6 @@ int main(int argc, char **argv)
 	}
 	(void)fprintf(
 		stderr,
-		"usage: qdisk-parcel put|get|wipe|sign|signed|uuid DEVICE; run by qdisk-tool\n");
+		"usage: qdisk-bundle put|get|wipe|sign|signed|uuid DEVICE; run by qdisk-tool\n");
 	return BUNDLE_USAGE;
 }

@@ -164,7 +164,8 @@ struct status_snapshot {
 	struct qd_latencies latencies; /* of the last 64 requests, and since startup */
 	uint64_t io_since_ms;	       /* when the I/O in flight began; 0 if there is none */
 	struct status_failing failing;
-	struct check_finding paths; /* problem that qdisk-paths reports; its text is "" if none */
+	struct check_finding
+		paths; /* problem that qdisk-check-paths reports; its text is "" if none */
 	struct qd_latency_times read_times, write_times; /* histograms */
 	struct status_counts counts;
 	char program[QD_PATH_LEN]; /* path of the daemon's executable */

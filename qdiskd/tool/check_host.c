@@ -45,7 +45,7 @@ struct paths {
 };
 
 /*
- * Handle one line from qdisk-paths. "queue SECONDS" reports how long multipath queues I/O
+ * Handle one line from qdisk-check-paths. "queue SECONDS" reports how long multipath queues I/O
  * while no path is available; 0 means forever. Any other line is a finding.
  */
 static void on_path_line(void *arg, const char *line)
@@ -69,7 +69,7 @@ void tool_check_paths(struct check_disk_info *disk, struct check_report *report)
 	char program[QD_PATH_LEN];
 	const char *const argv[] = { program, disk->path, NULL };
 
-	if (libexec_path("qdisk-paths", program))
+	if (libexec_path("qdisk-check-paths", program))
 		(void)command_output_read(program, argv, on_path_line, &p);
 }
 

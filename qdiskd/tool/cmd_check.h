@@ -50,7 +50,7 @@ void tool_check_disk(const struct qd_config *config, struct check_disk_info *ret
 void tool_check_device(dev_t rdev, struct check_disk_info *ret_disk);
 
 /**
- * Run qdisk-paths to check the storage paths to the quorum disk. Blocks for up to 5 seconds.
+ * Run qdisk-check-paths to check the storage paths to the quorum disk. Blocks for up to 5 seconds.
  *
  * @param[in,out] disk  `path` names the device, or is "" if the device is not known. `queue` and
  *                      `queue_ms` are set if multipath queues I/O while no path is available.

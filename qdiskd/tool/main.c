@@ -95,10 +95,10 @@ static int test_fence(const struct options *o)
 {
 	char program[QD_PATH_LEN];
 
-	if (libexec_path("qdisk-fence", program))
+	if (libexec_path("qdisk-fence-helper", program))
 		(void)execl(program, program, "-t", o->where ? o->where : "", o->node,
 			    (char *)NULL);
-	return tool_error(TOOL_NO, "qdisk-fence cannot be run: %m");
+	return tool_error(TOOL_NO, "qdisk-fence-helper cannot be run: %m");
 }
 
 static int fence_ack(const struct options *o)

@@ -24,7 +24,7 @@ without_disk() { rig_start 2 token="$TOKEN" name=pcmk- model=none expected=2 fen
 peer_qdisk() {
 	local n
 	cluster_start 2 token="$TOKEN" default_times=1 name=pcmk- votes=1 lun=faulty
-	for n in 1 2; do node_exec "$n" install -m 755 "$RIG_BUILD"/{fence_qdisk,qdisk-{fence,agent,readconf}} /usr/sbin; done
+	for n in 1 2; do node_exec "$n" install -m 755 "$RIG_BUILD"/{fence_qdisk,qdisk-{fence-helper,run-agent,readconf}} /usr/sbin; done
 	primitive fence stonith:fence_qdisk | service_configure
 	corosync_start 1 2
 	qdiskd_start "$MASTER"

@@ -1,6 +1,6 @@
 /*
  * Fuzzes the code with which "qdisk-tool check", mkqdisk and qdiskd inspect the local machine,
- * using arbitrary text for the files in /sys and /proc and for the output of qdisk-paths.
+ * using arbitrary text for the files in /sys and /proc and for the output of qdisk-check-paths.
  * Pacemaker's CIB is covered by fuzz_clusterconf.c.
  */
 #include "fuzz.h"

@@ -185,7 +185,7 @@ begin() {
 		"$RIG_ST"/n?/cluster.conf
 	for n in $(all_nodes); do
 		bmc_start "$n"
-		node_exec "$n" install -m 755 "$RIG_BUILD"/{fence_qdisk,qdisk-{fence,agent,readconf}} /usr/sbin
+		node_exec "$n" install -m 755 "$RIG_BUILD"/{fence_qdisk,qdisk-{fence-helper,run-agent,readconf}} /usr/sbin
 	done
 	{ primitive fence stonith:fence_qdisk; primitive service ocf:pacemaker:Dummy; } | pacemaker_configure
 }

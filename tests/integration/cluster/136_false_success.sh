@@ -81,7 +81,7 @@ unfencing_is_retried_and_shown_and_pacemaker_waits_for_it() {
 	await 20 unfencings_at_least 2 2
 	await 5 has_problem 2 "critical unfencing"
 	status_is 2 .safe false
-	node_exec 2 timeout 120 "$RIG_BUILD/qdisk-fence" --wait-unfenced > "$RIG_ST/waiter" &
+	node_exec 2 timeout 120 "$RIG_BUILD/qdisk-fence-helper" --wait-unfenced > "$RIG_ST/waiter" &
 	waiter=$!
 	await 10 grep -q "Pacemaker waits" "$RIG_ST/waiter"
 	kill -0 "$waiter"

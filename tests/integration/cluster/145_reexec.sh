@@ -73,7 +73,7 @@ sole_survivor_keeps_quorum_across_reexec() {
 
 cluster_start 2 default_times=1 token=3000 votes=1 votes_unset=1
 mkdir "$RIG_ST/program"
-cp "$RIG_BUILD"/qdisk-{readconf,agents,agent,fence} "$RIG_ST/program/"
+cp "$RIG_BUILD"/qdisk-{readconf,check-agents,run-agent,fence-helper} "$RIG_ST/program/"
 install_version "$version"
 scenario cluster_starts
 scenario rolling_reexec_keeps_quorum_on_all_nodes

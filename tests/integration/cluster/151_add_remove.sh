@@ -87,7 +87,7 @@ add_succeeds() {
 	vote_is_counted	# at once: add has waited for it
 	said '^-.*expected_votes: 2'
 	refute grep -E 'expected_votes|two_node' "$RIG_ST"/n[12]/corosync.conf
-	grep -q "uuid: $(node_exec 1 "$RIG_BUILD/qdisk-parcel" uuid /dev/qlun)" "$RIG_ST/n2/corosync.conf"
+	grep -q "uuid: $(node_exec 1 "$RIG_BUILD/qdisk-bundle" uuid /dev/qlun)" "$RIG_ST/n2/corosync.conf"
 }
 
 add_refuses_option_that_needs_a_restart() {

@@ -273,7 +273,7 @@ hanging() {
 		mount -t overlay agents -o "lowerdir=$0/sbin:/usr/sbin" /usr/sbin
 		"$1" "$0/conf"
 		[ -s /run/hanging ]
-		! kill -0 "$(cat /run/hanging)" 2> /dev/null' "$tmp" "$BUILD/qdisk-agents" > "$tmp/out" ||
+		! kill -0 "$(cat /run/hanging)" 2> /dev/null' "$tmp" "$BUILD/qdisk-check-agents" > "$tmp/out" ||
 		because "exit status $?, or it lives on" || return 1
 	grep -qF "fence_hanging -o metadata has not ended within 10 s" "$tmp/out"
 }

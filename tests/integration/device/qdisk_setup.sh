@@ -156,7 +156,7 @@ second_node() {
 	grep -q "<quorumd label=.alpha. uuid=.$(uuid)./>" "$tmp/n2/etc/cluster/cluster.conf" || because "the disk has no uuid there" || return 1
 	grep -qx 'n2: start qdiskd' "$tmp/services" && spare_is_empty && refuses "has joined already" join 2
 }
-uuid() { "$BUILD/qdisk-parcel" uuid "$dev"; }
+uuid() { "$BUILD/qdisk-bundle" uuid "$dev"; }
 spare_is_empty() { cmp -i 69632:0 -n 4096 "$dev" /dev/zero; }
 third_node() {
 	cp "$tmp/bin/systemctl" "$tmp/bin/corosync-cfgtool"
@@ -273,7 +273,7 @@ setup_keeps_data() {
 	data_make
 	refuses "add --overwrite" setup 1 "$data" "${answers[@]}" && has_ext4 && untouched 1 || return 1
 	echo 1,2 > "$tmp/up"
-	setup 1 "$data" "${answers[@]}" --overwrite > "$tmp/out" && "$BUILD/qdisk-parcel" uuid "$data"
+	setup 1 "$data" "${answers[@]}" --overwrite > "$tmp/out" && "$BUILD/qdisk-bundle" uuid "$data"
 }
 setup_after_failed_join() {
 	local status=0
@@ -397,7 +397,7 @@ pacemaker_cluster() {
 		setting_is quorum.expected_votes "" && device_type_is n1 fence_qdisk && device_type_is n2 fence_qdisk &&
 		device_has n2 agent fence_ipmilan && device_has n2 pcmk_host_list n2 && device_has n2 password "$awkward" &&
 		device_has n1 pcmk_host_argument port && ! grep -rF '$x' "$tmp/n1/lib/qdisk" "$tmp/n2" "$tmp/first" &&
-		node 1 qdisk-fence -t "" n1 && node 1 qdisk-fence -t "" n2	# these fail unless qdiskd would use the device
+		node 1 qdisk-fence-helper -t "" n1 && node 1 qdisk-fence-helper -t "" n2	# these fail unless qdiskd would use the device
 }
 # n2 has no record of a join, like a node that pcs has added.
 pacemaker_third_node() {

@@ -74,7 +74,7 @@ fence_device() {
 # fence_qdisk. This also installs fence_qdisk on the nodes.
 wrapped_fence_device() {
 	local n
-	for n in $(seq "$RIG_N"); do node_exec "$n" install -m 755 "$RIG_BUILD"/{fence_qdisk,qdisk-agent,qdisk-readconf} /usr/sbin; done
+	for n in $(seq "$RIG_N"); do node_exec "$n" install -m 755 "$RIG_BUILD"/{fence_qdisk,qdisk-run-agent,qdisk-readconf} /usr/sbin; done
 	fence_device agent=fence_rig "$@" | sed 's/stonith. *type=.fence_rig/stonith'"' type='"'fence_qdisk/'
 }
 

@@ -23,7 +23,7 @@ read -ra libraries <<< "$(pkg-config --libs libcmap libvotequorum libquorum libc
 # build NAME PROGRAM DIR: build the mutated unit test and helper in DIR.
 build() {
 	local dir=$3 file fixtures
-	mkdir -p "$dir" && cp -r qdiskd include "$dir" && cp "$BUILD"/qdisk-{agent,readconf} "$dir" || return
+	mkdir -p "$dir" && cp -r qdiskd include "$dir" && cp "$BUILD"/qdisk-{run-agent,readconf} "$dir" || return
 	file=$(mutate "$1" "$dir") || { echo "$file"; return 1; }
 	mapfile -t fixtures < <(find "$BUILD/obj/tests/unit/${2%/*}" -name '*_fixture.o')
 	${CC:-gcc} -std=gnu11 -D_GNU_SOURCE -DQD_VERSION='"0"' -I"$dir/include" -iquote "$dir/qdiskd" \
@@ -31,7 +31,7 @@ build() {
 		${CC:-gcc} -o "$dir/test" "$BUILD/obj/tests/unit/$2.o" "$dir/mutant.o" "${fixtures[@]}" \
 			"$BUILD/tests/fixtures.a" "$BUILD/libqdisk.a" "${libraries[@]}" || return
 	[[ $file != qdiskd/fence/* ]] ||
-		${CC:-gcc} -o "$dir/qdisk-fence" "$BUILD/obj/qdiskd/agents/fence_helper.o" "$dir/mutant.o" \
+		${CC:-gcc} -o "$dir/qdisk-fence-helper" "$BUILD/obj/qdiskd/agents/fence_helper.o" "$dir/mutant.o" \
 			"$BUILD/libqdisk.a" "${libraries[@]}"
 }
 

@@ -60,7 +60,7 @@ programs_copy() {
 	for p in $programs; do program_copy "$root" "$p" "$p"; done
 	for p in qdiskd qdisk-tool mkqdisk; do program_copy "$root" "$build/$p" "/usr/sbin/$p"; done
 	program_copy "$root" "$build/tests/vm/witness" /usr/sbin/witness
-	for p in qdisk-readconf qdisk-agents; do program_copy "$root" "$build/$p" "/usr/libexec/qdisk/$p"; done
+	for p in qdisk-readconf qdisk-check-agents; do program_copy "$root" "$build/$p" "/usr/libexec/qdisk/$p"; done
 	install -D "$build/qdisk-log-writer" "$root/usr/libexec/qdisk/qdisk-log-writer"
 	busybox_copy "$root"
 }
