@@ -37,7 +37,7 @@ enum {
 
 /** The facts of an event that programs evaluate, so that none of them has to parse its text. */
 struct qd_event_detail {
-	/* QD_EVENT_REASON() of an enum qd_self_fence for "ended-itself", the event of self-fencing,
+	/* QD_EVENT_REASON() of an enum qd_self_fence for "self-fenced", the event of self-fencing,
 	 * and of an enum qd_vote_reason for "vote-lost", "vote-back", "disk-lost" and
 	 * "disk-lost-for-all". Otherwise 0. */
 	uint8_t reason;
@@ -69,7 +69,7 @@ struct qd_eventlog_event {
 	/* The nodes that are up according to the quorum disk, and corosync's membership. */
 	qd_mask up, members;
 	struct qd_event_detail detail;
-	char name[QD_EVENT_NAME_LEN]; /* such as "node-silent"; see qdiskd(8), "EVENTS" */
+	char name[QD_EVENT_NAME_LEN]; /* such as "node-timed-out"; see qdiskd(8), "EVENTS" */
 	char text[QD_EVENT_TEXT_LEN]; /* the log message */
 };
 

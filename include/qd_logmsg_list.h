@@ -43,7 +43,7 @@ LOGMSG(NODE_UP, INFO, "node-back", "Node %N is UP")
 LOGMSG(NODE_DOWN, INFO, NULL, "Node %N DOWN")
 LOGMSG(NODE_SHUTDOWN, INFO, NULL, "Node %N shutdown")
 LOGMSG(NODE_MISSED, DEBUG, NULL, "Node %N missed an update (%A/%B)")
-LOGMSG(NODE_TIMED_OUT, NOTICE, "node-silent", "node %N missed %A of %B updates, no longer up")
+LOGMSG(NODE_TIMED_OUT, NOTICE, "node-timed-out", "node %N missed %A of %B updates, no longer up")
 LOGMSG(NODE_DEAD, WARNING, "node-dead",
        "node %N is dead: no update for %A ms, and no other sign of life")
 /* The node is evicted even though it may be alive. */
@@ -142,7 +142,7 @@ LOGMSG(STOP_UNWRITTEN, WARNING, NULL,
 /* The next five messages come from the engine's latency monitor, not from the protocol. */
 LOGMSG(IO_SLOW, WARNING, "disk-slow",
        "quorum disk is slow: %Ds, p99 of the last 64 is %A us, half the interval is %B us")
-LOGMSG(IO_LATENCY_OK, NOTICE, "disk-quick",
+LOGMSG(IO_LATENCY_OK, NOTICE, "disk-latency-ok",
        "quorum disk latency is back to normal: %Ds, p99 of the last 64 is %A us, half the "
        "interval is %B us")
 LOGMSG(IO_IN_FLIGHT, WARNING, NULL,
@@ -158,7 +158,7 @@ LOGMSG(MAINTENANCE_OVER, NOTICE, "maintenance-over", "maintenance is over")
 LOGMSG(OUTAGE, WARNING, "disk-lost-for-all",
        "the quorum disk is away for all nodes: the cluster goes on without it")
 /* This node leaves outage mode, so its vote depends on the quorum disk again. */
-LOGMSG(OUTAGE_OVER, NOTICE, "disk-decides", "the quorum disk decides again")
+LOGMSG(OUTAGE_OVER, NOTICE, "outage-ended", "the quorum disk decides again")
 /* This node has an outstanding promise to a missing node, which may be quorate in outage mode. */
 LOGMSG(OUTAGE_WAITS, WARNING, NULL,
        "node %N may go on without the quorum disk: no vote here until it is back or fenced; if it is "

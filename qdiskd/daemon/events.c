@@ -309,7 +309,7 @@ void events_self_fence(struct daemon *d, enum qd_self_fence reason)
 	char text[EVENT_TEXT_LEN];
 
 	(void)snprintf(text, sizeof(text), "%s - REBOOTING", qd_self_fence_text(reason));
-	record_event(d, LOG_EMERG, "ended-itself", d->params.node_id, text,
+	record_event(d, LOG_EMERG, "self-fenced", d->params.node_id, text,
 		     (struct qd_event_detail){ .reason = QD_EVENT_REASON(reason) });
 }
 
@@ -319,7 +319,7 @@ static void report_membership(struct daemon *d, qd_mask members)
 
 	for_each_node (id, members)
 		qd_text_add(text, sizeof(text), " %s", daemon_node_name(d, id));
-	event_emit(d, LOG_INFO, "ring", d->params.node_id, text);
+	event_emit(d, LOG_INFO, "membership-changed", d->params.node_id, text);
 }
 
 void events_check_corosync(struct daemon *d, const struct qd_state *state)

@@ -43,7 +43,7 @@ static bool vote_lost_to_partition(const struct timeline_event *vote)
 /* Return true if the node's first self-fence in the incident had this reason. */
 static bool self_fenced_for(const struct incident *i, uint32_t id, enum qd_self_fence reason)
 {
-	const struct timeline_event *e = incident_event(i, id, "ended-itself ");
+	const struct timeline_event *e = incident_event(i, id, "self-fenced ");
 
 	return e && e->data.detail.reason == QD_EVENT_REASON(reason);
 }
@@ -89,7 +89,7 @@ static uint64_t membership_loss_ms(const struct incident *i, uint32_t id, qd_mas
 	for (uint32_t at = 0; at <= i->last; at++) {
 		const struct timeline_event *e = &i->timeline->event[at];
 
-		if (e->data.writer != id || strcmp(e->data.name, "ring") != 0)
+		if (e->data.writer != id || strcmp(e->data.name, "membership-changed") != 0)
 			continue;
 		*ret_kept = e->data.members;
 		*ret_lost = ring & ~e->data.members;
@@ -104,7 +104,7 @@ static uint64_t membership_loss_ms(const struct incident *i, uint32_t id, qd_mas
 static bool was_lost(const struct incident *i, uint32_t id)
 {
 	return incident_event(i, id,
-			      "node-fenced fencing-failed node-evicted ended-itself started ");
+			      "node-fenced fencing-failed node-evicted self-fenced started ");
 }
 
 /*
@@ -156,9 +156,9 @@ static uint64_t fenced_in_outage_mode(const struct incident *i, uint32_t id, uin
 
 		if (strcmp(name, "disk-lost-for-all") == 0 && has_vote_reason(e, QD_REASON_OUTAGE))
 			since_ms = e->at_ms;
-		else if (strcmp(name, "disk-decides") == 0 || strcmp(name, "started") == 0)
+		else if (strcmp(name, "outage-ended") == 0 || strcmp(name, "started") == 0)
 			since_ms = 0;
-		else if (strcmp(name, "ring") == 0 &&
+		else if (strcmp(name, "membership-changed") == 0 &&
 			 (qd_has(e->data.members, id) || !*ret_left_ms))
 			*ret_left_ms = qd_has(e->data.members, id) ? 0 : e->at_ms;
 	}
@@ -199,7 +199,7 @@ void incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 		    timeline_node_name(i->timeline, fenced->data.writer, list));
 	else if (event_time_ms(i, id, "fencing-failed "))
 		add(text, "%s should have been fenced, and that failed", node_name);
-	else if (event_time_ms(i, id, "ended-itself "))
+	else if (event_time_ms(i, id, "self-fenced "))
 		add(text, "%s rebooted itself", node_name);
 	else if (event_time_ms(i, id, "started "))
 		add(text, "%s went down unseen",
@@ -329,7 +329,7 @@ static void explain_cause(const struct incident *i, uint32_t id, const char *nod
 			  corosync_ms = event_time_ms(i, id, "corosync-lost "),
 			  lost_ms = incident_lost_ms(i, id);
 	const struct timeline_event *vote = incident_event(i, id, "vote-lost "),
-				    *self_fence = incident_event(i, id, "ended-itself ");
+				    *self_fence = incident_event(i, id, "self-fenced ");
 	char list[TIMELINE_NAMES_LEN], at[TOOL_TIME_LEN];
 	qd_mask kept, lost;
 	uint64_t ring = membership_loss_ms(i, id, &kept, &lost);

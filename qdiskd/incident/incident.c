@@ -6,7 +6,7 @@
 #define SAME_CAUSE_MS 10000u /* nodes lost within this time probably share a cause */
 
 /* The events that can start an incident: the loss of a node, or another failure. */
-#define LOSSES "node-silent node-dead node-evicted node-fenced stopping ended-itself "
+#define LOSSES "node-timed-out node-dead node-evicted node-fenced stopping self-fenced "
 #define FAILURES                                                                              \
 	"vote-lost fencing-failed disk-slow disk-hangs disk-lost quorum-lost heuristic-down " \
 	"corosync-lost disk-lost-for-all disk-split "
@@ -125,12 +125,12 @@ unsigned incident_severity(const struct incident *i, uint32_t node)
 {
 	/* Ordered from the least to the most severe. */
 	static const char *const severities[] = {
-		"node-silent node-dead disk-slow ",
+		"node-timed-out node-dead disk-slow ",
 		"disk-hangs disk-lost disk-lost-for-all corosync-lost heuristic-down stopping ",
 		"vote-lost ",
 		"quorum-lost ",
 		"node-evicted ",
-		"ended-itself started ",
+		"self-fenced started ",
 		"fencing-failed ",
 		"node-fenced "
 	};

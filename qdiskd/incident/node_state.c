@@ -28,7 +28,7 @@ static const struct {
 } events[] = {
 	{ "started", 0, EXCLUSIVE_CONDITIONS | DAEMON_CONDITIONS | BIT(IS_NOT_FENCED) },
 	{ "stopping", BIT(IS_OFF), DAEMON_CONDITIONS },
-	{ "ended-itself", BIT(IS_OFF), DAEMON_CONDITIONS },
+	{ "self-fenced", BIT(IS_OFF), DAEMON_CONDITIONS },
 	{ "node-dead", BIT(IS_UNRESPONSIVE), DAEMON_CONDITIONS },
 	{ "node-evicted", BIT(IS_UNRESPONSIVE), DAEMON_CONDITIONS },
 	{ "node-fenced", BIT(IS_OFF), DAEMON_CONDITIONS | BIT(IS_NOT_FENCED) },
@@ -40,7 +40,7 @@ static const struct {
 	{ "heuristic-down", BIT(FAILS_HEURISTIC), 0 },
 	{ "heuristic-up", 0, BIT(FAILS_HEURISTIC) },
 	{ "disk-slow", BIT(HAS_SLOW_DISK), 0 },
-	{ "disk-quick", 0, BIT(HAS_SLOW_DISK) },
+	{ "disk-latency-ok", 0, BIT(HAS_SLOW_DISK) },
 	{ "disk-hangs", BIT(LACKS_DISK), 0 },
 	{ "disk-lost", BIT(LACKS_DISK), 0 },
 	{ "disk-lost-for-all", BIT(LACKS_DISK), 0 },

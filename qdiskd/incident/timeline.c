@@ -80,7 +80,7 @@ static void add_self_fence_event(struct timeline *s, uint32_t id,
 	const struct qd_history_record *last = count ? &list[count - 1] : NULL;
 
 	if (last && last->self_fence)
-		add_slot_event(s, id, id, last->wall_s, "ended-itself",
+		add_slot_event(s, id, id, last->wall_s, "self-fenced",
 			       qd_self_fence_text((enum qd_self_fence)(last->self_fence - 1)),
 			       QD_EVENT_REASON(last->self_fence - 1));
 }

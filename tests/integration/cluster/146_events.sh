@@ -32,7 +32,7 @@ hooks_receive_events_with_their_details() {
 		await 5 hook_received "$n" "^vote-back n$n $n rig 0: vote cast: the master counts this node in"
 	done
 	node_power_cut "$other"
-	await $RIG_MASTER_S hook_received "$m" "^node-silent n$other "
+	await $RIG_MASTER_S hook_received "$m" "^node-timed-out n$other "
 	await $RIG_MASTER_S hook_received "$m" "^node-evicted n$other "
 	await $RIG_MASTER_S hook_received "$m" "^node-fenced n$other $other rig 0: fence node $other success"
 	cluster_restore

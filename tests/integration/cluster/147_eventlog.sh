@@ -25,8 +25,8 @@ any_node_lists_the_events_of_a_dead_node() {
 	node_power_cut "$dead"
 	await $((RIG_MASTER_S + 10)) tells "$left" "  n$m +fence node $dead success +\[node-fenced n$dead\]"
 	# The events must be in chronological order.
-	[ "$(line "  n$dead .*\[started\]")" -lt "$(line "  n$m .*\[node-silent n$dead\]")" ]
-	[ "$(line "\[node-silent n$dead\]")" -lt "$(line "\[node-fenced n$dead\]")" ]
+	[ "$(line "  n$dead .*\[started\]")" -lt "$(line "  n$m .*\[node-timed-out n$dead\]")" ]
+	[ "$(line "\[node-timed-out n$dead\]")" -lt "$(line "\[node-fenced n$dead\]")" ]
 	refute tells "$left" "  n$dead .*\[stopping\]"
 	cluster_restore
 }

@@ -58,7 +58,7 @@ TEST(self_fence_event_records_its_reason)
 	static struct daemon d;
 
 	events_self_fence(&d, QD_SELF_FENCE_EVICTED);
-	assert_string_equal(logged.name, "ended-itself");
+	assert_string_equal(logged.name, "self-fenced");
 	is(logged.detail.reason, QD_EVENT_REASON(QD_SELF_FENCE_EVICTED));
 }
 

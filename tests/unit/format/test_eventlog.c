@@ -28,7 +28,7 @@ static const struct qd_eventlog_event full = {
 	.up = 7,
 	.members = 6,
 	.detail = { .reason = 5, .command_offset = 12, .command_length = 13, .age_ms = 0x0a0b0c0d },
-	.name = "node-silent",
+	.name = "node-timed-out",
 	.text = "node 2 missed 9 of 8 updates, no longer up",
 };
 

@@ -47,7 +47,7 @@ static void well(void)
 	timeline = (struct timeline){ .event = events };
 	for (uint32_t id = 1; id <= 3; id++) {
 		(void)snprintf(timeline.node[id - 1].name, QD_NAME_LEN, "n%u", id);
-		put(0, id, "ring", id, 7, "");
+		put(0, id, "membership-changed", id, 7, "");
 		put(0, id, "quorum-back", id, 7, "");
 	}
 	put(1, 1, "master", 1, 7, "");
@@ -134,10 +134,10 @@ TEST(node_that_is_lost_while_the_disk_is_away_may_live, well)
 	put(100, 2, "disk-lost-for-all", 2, 7,
 	    "the quorum disk is away for all nodes: the cluster goes on without it");
 	last()->reason = QD_EVENT_REASON(QD_REASON_OUTAGE);
-	put(115, 2, "ring", 2, 6, "");
+	put(115, 2, "membership-changed", 2, 6, "");
 	put(118, 2, "node-fenced", 1, 6, "");
 	put(125, 2, "master", 2, 6, "");
-	put(125, 2, "disk-decides", 2, 6, "");
+	put(125, 2, "outage-ended", 2, 6, "");
 	put(126, 2, "node-dead", 1, 6,
 	    "node 1 is dead: no update for 29000 ms, and no other sign of life");
 	last()->age_ms = 29000;
@@ -168,10 +168,10 @@ TEST(cut_network_names_both_sides, well)
 		put(100, id, "vote-lost", id, 6,
 		    "vote withdrawn: the master is in another partition");
 		last()->reason = QD_EVENT_REASON(QD_REASON_OTHER_PARTITION);
-		put(100, id, "ring", id, 6, "");
+		put(100, id, "membership-changed", id, 6, "");
 		put(100, id, "quorum-lost", id, 6, "");
 	}
-	put(101, 1, "ring", 1, 1, "");
+	put(101, 1, "membership-changed", 1, 1, "");
 	assert_told("n2 and n3 lost the quorum",
 		    "n2 and n3 on one side, n1 on the other. Probably the network between them "
 		    "failed, because both sides went on writing to the quorum disk.");
@@ -183,7 +183,7 @@ TEST(node_left_alone_by_a_crash_does_not_blame_the_network, well)
 {
 	put(104, 2, "node-dead", 1, 7, "node 1 is dead: no update for 4000 ms, and no other sign");
 	last()->age_ms = 4000;
-	put(104, 2, "ring", 2, 6, "");
+	put(104, 2, "membership-changed", 2, 6, "");
 	put(104, 2, "quorum-lost", 2, 6, "");
 	assert_told("n2 lost the quorum", "The network is probably well, because n1 had stopped, "
 					  "fallen silent or lost corosync just before.");
@@ -195,7 +195,7 @@ TEST(failed_heuristic_is_named, well)
 	*last() = (struct qd_event_detail){ .command_offset = 12, .command_length = 12 };
 	put(103, 3, "vote-lost", 3, 7, "vote withdrawn: a node with a better score is running");
 	last()->reason = QD_EVENT_REASON(QD_REASON_SCORE);
-	put(105, 3, "ended-itself", 3, 7, "score insufficient and reboot=\"1\" - REBOOTING");
+	put(105, 3, "self-fenced", 3, 7, "score insufficient and reboot=\"1\" - REBOOTING");
 	last()->reason = QD_EVENT_REASON(QD_SELF_FENCE_SCORE);
 	assert_told("n3 rebooted itself", "The heuristic \"sh -c \"it's\"\" failed on n3 at "
 					  "22:15:00. Another node was fitter");
@@ -246,7 +246,7 @@ TEST(clean_reboot_is_no_crash, well)
 }
 
 CASE(node_that_rebooted_itself_says_why, well,
-     put(100, 2, "ended-itself", 2, 7, "score insufficient - REBOOTING"),
+     put(100, 2, "self-fenced", 2, 7, "score insufficient - REBOOTING"),
      assert_told("n2 rebooted itself", "It said: score insufficient - REBOOTING."))
 
 TEST(quiet_time_parts_incidents, well)
@@ -302,7 +302,7 @@ TEST(partition_is_recognized_by_reason_code, well)
 
 TEST(eviction_is_recognized_by_reason_code, well)
 {
-	put(100, 2, "ended-itself", 2, 7, MISLEADING);
+	put(100, 2, "self-fenced", 2, 7, MISLEADING);
 	assert_told("n2 rebooted itself", MISLEADING);
 	last()->reason = QD_EVENT_REASON(QD_SELF_FENCE_EVICTED);
 	events[timeline.count - 1].data.text[0] = '\0';
@@ -314,7 +314,7 @@ TEST(outage_mode_is_recognized_by_reason_code, well)
 	struct qd_eventlog_event *outage = &events[timeline.count].data;
 
 	put(100, 2, "disk-lost-for-all", 2, 7, MISLEADING);
-	put(115, 2, "ring", 2, 6, "");
+	put(115, 2, "membership-changed", 2, 6, "");
 	put(118, 2, "node-fenced", 1, 6, "");
 	assert_told("n1 was fenced by n2", "n1 gave its last sign of life");
 	outage->detail.reason = QD_EVENT_REASON(QD_REASON_OUTAGE);

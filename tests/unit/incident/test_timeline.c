@@ -144,13 +144,13 @@ TEST(last_words_come_from_the_slot, begin)
 						    .wall_s = NIGHT + 10,
 						    .self_fence = 1 + QD_SELF_FENCE_EVICTED });
 	put(2, NIGHT + 1, "started", 1, 0); /* the slot has it too */
-	assert_story(1, "started node-evicted ended-itself");
+	assert_story(1, "started node-evicted self-fenced");
 	is(timeline.event[2].data.detail.reason, QD_EVENT_REASON(QD_SELF_FENCE_EVICTED));
 	show(NIGHT + 10, TOOL_OK);
-	has(text, "  <b>n2?  evicted by the master [ended-itself]\n");
+	has(text, "  <b>n2?  evicted by the master [self-fenced]\n");
 	lacks(text, "[started]");
-	put(2, NIGHT + 10, "ended-itself", 1, 0);
-	assert_story(1, "started node-evicted ended-itself");
+	put(2, NIGHT + 10, "self-fenced", 1, 0);
+	assert_story(1, "started node-evicted self-fenced");
 }
 
 TEST(damaged_and_foreign_events_are_counted, begin)
