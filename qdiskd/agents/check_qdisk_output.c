@@ -46,7 +46,7 @@ static void data_put(json_object *r, const struct plugin_limits *l, char *text, 
 	qd_text_add(text, size,
 		    ";0 out=%.3fs;;;0 votes=%" PRId64 ";;;0;%" PRId64
 		    " nodes=%zu;;;0;%zu late=%" PRId64 "c",
-		    (double)reply_number(r, "latency.out_ms") / 1e3,
+		    (double)reply_number(r, "latency.in_flight_ms") / 1e3,
 		    reply_number(r, "corosync.total_votes"),
 		    reply_number(r, "corosync.expected_votes"),
 		    reply_count(reply_get(r, "visible")), reply_count(reply_get(r, "nodes")),

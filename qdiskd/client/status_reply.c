@@ -61,7 +61,7 @@ static void files_check(json_object *r)
 	    (int64_t)st.st_ino != json_object_get_int64(reply_get(r, "daemon.inode")))
 		problem_add(r, "old-program", "qdisk-tool reexec, one node after the other",
 			    "qdiskd was upgraded, and the old one still runs");
-	if (*file == '/' && !*reply_string(r, "refused") && stat(file, &st) == 0 &&
+	if (*file == '/' && !*reply_string(r, "config_rejected") && stat(file, &st) == 0 &&
 	    st.st_mtime > reply_number(r, "daemon.read_s"))
 		problem_add(r, "old-configuration",
 			    "systemctl reload qdiskd; journalctl -u qdiskd | tail",

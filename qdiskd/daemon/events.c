@@ -105,9 +105,9 @@ const char *events_classify(struct daemon *d, const struct qd_logmsg *msg)
 	else if (msg->id == QD_LOGMSG_FENCE_OK || msg->id == QD_LOGMSG_FENCE_FABRIC)
 		c->fenced++;
 	else if (msg->id == QD_LOGMSG_FENCE_FAILED)
-		c->fencings_failed++;
+		c->fencing_failed++;
 	else if (msg->id == QD_LOGMSG_FENCE_UNDEFINED || msg->id == QD_LOGMSG_FENCE_UNARMED)
-		c->fencings_impossible++;
+		c->fencing_impossible++;
 	return qd_logmsg_event(msg);
 }
 

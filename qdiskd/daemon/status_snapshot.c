@@ -136,7 +136,7 @@ static void fencing_by(struct status_fencing *f, const struct daemon *d, const s
 	const struct fence_job *now = fence_running_job(&d->fence, id);
 
 	if (m->poison_pill_active) {
-		(void)snprintf(f->by, sizeof(f->by), "lun");
+		(void)snprintf(f->by, sizeof(f->by), "poison-pill");
 		f->since_ms = m->last_heartbeat_ms;
 	} else if (now) {
 		f->has_device = now->agent[0] != '\0';
@@ -231,7 +231,7 @@ static void nodes_fill(struct daemon *d, const struct qd_state *state, uint64_t 
 	struct status_snapshot *s = &d->snapshot;
 	uint32_t master = state->master;
 
-	s->initialising = 0;
+	s->initializing = 0;
 	for (uint32_t i = 0; i < s->node_count; i++) {
 		struct status_node *row = &s->node[i];
 
@@ -247,7 +247,7 @@ static void nodes_fill(struct daemon *d, const struct qd_state *state, uint64_t 
 			memcpy(row->device, d->fence_monitor.problem[row->id - 1],
 			       sizeof(row->device));
 		if (row->state == QD_STATE_INIT && row->missed == 0)
-			s->initialising |= qd_bit(row->id);
+			s->initializing |= qd_bit(row->id);
 	}
 	s->state = state->role;
 	s->master = master;

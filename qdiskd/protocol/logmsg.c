@@ -79,7 +79,7 @@ const char *qd_vote_text(enum qd_vote vote)
 {
 	static const char *const texts[] = {
 		[QD_VOTE_NONE] = "none",	   [QD_VOTE_CAST] = "cast",
-		[QD_VOTE_UNCHANGED] = "stands",	   [QD_VOTE_HELD] = "held",
+		[QD_VOTE_UNCHANGED] = "unchanged", [QD_VOTE_HELD] = "held",
 		[QD_VOTE_WITHDRAWN] = "withdrawn",
 	};
 

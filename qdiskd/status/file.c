@@ -45,7 +45,7 @@ size_t status_text(const struct status_snapshot *snapshot, char *ret_text, size_
 	put(&o, "Score: %u/%u (Minimum required = %u)\n", s->score, s->score_max,
 	    s->score_required);
 	put(&o, "Current state: %s\n", qd_state_text(s->state));
-	put_set(&o, "Initializing Set", s->initialising);
+	put_set(&o, "Initializing Set", s->initializing);
 	put_set(&o, "Visible Set", s->visible);
 	if (s->state != QD_STATE_INIT && s->master)
 		put(&o, "Master Node ID: %u\n", s->master);

@@ -108,7 +108,7 @@ static const char *state_name(enum qd_node_state state)
 {
 	static const char *const names[] = { [QD_STATE_NONE] = "none",
 					     [QD_STATE_EVICTED] = "evicted",
-					     [QD_STATE_INIT] = "initialising",
+					     [QD_STATE_INIT] = "initializing",
 					     [QD_STATE_RUN] = "running",
 					     [QD_STATE_MASTER] = "master" };
 
@@ -129,7 +129,7 @@ static void put_self(struct out *o, const struct status_snapshot *s)
 	put_text(o, "daemon_version", QD_VERSION, SHORT_MAX_BYTES);
 	put_number(o, "master", s->master);
 	put_mask(o, "visible", s->visible);
-	put_mask(o, "initialising", s->initialising);
+	put_mask(o, "initializing", s->initializing);
 	put_mask(o, "quorate_set", s->quorate_set);
 	put_open(o, "timings", '{');
 	put_numbers(o, { "interval_ms", s->timings.interval_ms }, { "tko", s->timings.tko },
@@ -147,7 +147,7 @@ static void put_votes(struct out *o, const struct status_snapshot *s, uint64_t n
 		 SHORT_MAX_BYTES);
 	put_number(o, "votes", s->votes);
 	put_text(o, "reason", s->reason, SHORT_MAX_BYTES);
-	put_text(o, "why", s->vote_reason, TEXT_MAX_BYTES);
+	put_text(o, "reason_text", s->vote_reason, TEXT_MAX_BYTES);
 	put_flag(o, "expired", status_vote_expired(s, now_ms));
 	put_flag(o, "master_wins", s->master_wins);
 	put_close(o, '}');
@@ -159,7 +159,7 @@ static void put_votes(struct out *o, const struct status_snapshot *s, uint64_t n
 	put_flag(o, "connected", s->corosync.connected);
 	(void)snprintf(ring, sizeof(ring), "%x.%llx", s->corosync.ring.node_id,
 		       (unsigned long long)s->corosync.ring.seq);
-	put_text(o, "ring", ring, sizeof(ring));
+	put_text(o, "ring_id", ring, sizeof(ring));
 	put_mask(o, "members", s->corosync.members);
 	put_flag(o, "quorate", s->corosync.quorate);
 	put_numbers(o, { "expected_votes", s->corosync.expected_votes },
@@ -277,7 +277,7 @@ static void put_latency(struct out *o, const struct status_snapshot *s, uint64_t
 
 	put_open(o, "latency", '{');
 	put_numbers(o, { "read_us", s->read_us }, { "write_us", s->write_us },
-		    { "out_ms", status_io_in_flight_ms(s, now_ms) });
+		    { "in_flight_ms", status_io_in_flight_ms(s, now_ms) });
 	if (s->failing.error) {
 		put_open(o, "failing", '{');
 		put_text(o, "io", s->failing.write ? "write" : "read", SHORT_MAX_BYTES);
@@ -295,8 +295,8 @@ static void put_latency(struct out *o, const struct status_snapshot *s, uint64_t
 static void put_counts(struct out *o, const struct status_counts *c)
 {
 	put_open(o, "counts", '{');
-	put_numbers(o, { "fenced", c->fenced }, { "fencings_failed", c->fencings_failed },
-		    { "fencings_impossible", c->fencings_impossible },
+	put_numbers(o, { "fenced", c->fenced }, { "fencing_failed", c->fencing_failed },
+		    { "fencing_impossible", c->fencing_impossible },
 		    { "votes_lost", c->votes_lost }, { "masters", c->masters },
 		    { "io_errors", c->io_errors }, { "io_late", c->io_late },
 		    { "io_late_harmless", c->io_late_harmless });
@@ -312,7 +312,7 @@ static void put_daemon(struct out *o, const struct status_snapshot *s)
 	put_text(o, "file", s->file, NAME_MAX_BYTES);
 	put_number(o, "read_s", s->file_read_s);
 	put_close(o, '}');
-	put_text_or_null(o, "refused", s->reject_reason, TEXT_MAX_BYTES);
+	put_text_or_null(o, "config_rejected", s->reject_reason, TEXT_MAX_BYTES);
 	put_text_or_null(o, "next_start", s->startup_problem, TEXT_MAX_BYTES);
 	if (s->restart[0]) {
 		put_open(o, "restart", '{');
@@ -354,9 +354,9 @@ static void put_pacemaker(struct out *o, const struct status_snapshot *s, uint64
 static void put_rest(struct out *o, const struct status_snapshot *s, uint64_t now_ms)
 {
 	static const char *const results[] = {
-		[QD_FENCE_NONE] = "undefined",	  [QD_FENCE_SUCCESS] = "success",
-		[QD_FENCE_FAILED] = "failed",	  [QD_FENCE_UNDEFINED] = "undefined",
-		[QD_FENCE_FABRIC] = "locked out",
+		[QD_FENCE_NONE] = "undefined",	     [QD_FENCE_SUCCESS] = "success",
+		[QD_FENCE_FAILED] = "failed",	     [QD_FENCE_UNDEFINED] = "undefined",
+		[QD_FENCE_FABRIC] = "fabric-fenced",
 	};
 
 	if (s->fence_node) {

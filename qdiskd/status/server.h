@@ -46,7 +46,7 @@
 /** This node's attempts to fence one peer. */
 struct status_fencing {
 	enum { STATUS_FENCING_NONE, STATUS_FENCING_RUNS, STATUS_FENCING_WAITS } state;
-	char by[STATUS_FENCE_BY_LEN]; /* an agent, "Pacemaker" or "lun"; "" if not started */
+	char by[STATUS_FENCE_BY_LEN]; /* an agent, "Pacemaker" or "poison-pill"; "" if not started */
 	bool has_device;	      /* `method` and `device` are valid; both count from 0 */
 	uint32_t method, device;
 	uint64_t since_ms; /* start of this attempt; 0 if it has not started yet */
@@ -111,7 +111,7 @@ struct status_failing {
 
 /** Counters since the daemon started. */
 struct status_counts {
-	uint32_t fenced, fencings_failed, fencings_impossible; /* this node's operations */
+	uint32_t fenced, fencing_failed, fencing_impossible; /* this node's operations */
 	uint32_t votes_lost; /* how often this node has withdrawn the vote */
 	uint32_t masters;    /* how often a node became master, including the first time */
 	uint32_t io_errors;
@@ -133,7 +133,7 @@ struct status_snapshot {
 	enum qd_node_state state;
 	uint32_t score, score_max, score_required;
 	uint32_t master; /* node ID; 0 if there is no master */
-	qd_mask visible, initialising, quorate_set;
+	qd_mask visible, initializing, quorate_set;
 	struct qd_timings timings;
 
 	enum qd_vote vote;	    /* never QD_VOTE_NONE */

@@ -109,7 +109,8 @@ void tool_check_json(const struct check_inputs *inputs, const struct check_repor
 	put_numbers(o, { "interval_ms", p->timings.interval_ms }, { "tko", p->timings.tko },
 		    { "tko_up", p->timings.tko_up }, { "upgrade_wait", p->timings.upgrade_wait },
 		    { "master_wait", p->timings.master_wait }, { "token_ms", p->token_ms },
-		    { "consensus_ms", p->consensus_ms }, { "timeout_ms", p->device_timeout_ms },
+		    { "consensus_ms", p->consensus_ms },
+		    { "device_timeout_ms", p->device_timeout_ms },
 		    { "sync_timeout_ms", p->sync_timeout_ms });
 	put_close(o, '}');
 	put_numbers(o, { "votes", p->votes }, { "nodes", p->node_count });

@@ -33,7 +33,7 @@ static const struct {
 	{ "safe", "safe", "Whether the cluster would survive the next failure, whatever it is." },
 	{ "score", "score", "Score of this node." },
 	{ "score_required", "score_required", "Score that a fit node has." },
-	{ "io_out_seconds", "latency.out_ms",
+	{ "io_out_seconds", "latency.in_flight_ms",
 	  "Age of the oldest read or write that has not returned." },
 	{ "io_failing_seconds", "latency.failing.for_ms",
 	  "For how long reads or writes have failed." },
@@ -117,15 +117,14 @@ static void print_rows(FILE *out, json_object *r)
 	       reply_string(r, "label"));
 	print_header(out, "fencings_total", "Fencings by this node, by their result.");
 	series(out, "fencings_total", reply_number(r, "counts.fenced"), "result", "success");
-	series(out, "fencings_total", reply_number(r, "counts.fencings_failed"), "result",
-	       "failed");
-	series(out, "fencings_total", reply_number(r, "counts.fencings_impossible"), "result",
+	series(out, "fencings_total", reply_number(r, "counts.fencing_failed"), "result", "failed");
+	series(out, "fencings_total", reply_number(r, "counts.fencing_impossible"), "result",
 	       "undefined");
 }
 
 static void print_vote(FILE *out, json_object *r)
 {
-	static const char *const states[] = { "cast", "stands", "held", "withdrawn" };
+	static const char *const states[] = { "cast", "unchanged", "held", "withdrawn" };
 	json_object *losses = reply_get(r, "if_lost");
 
 	print_header(out, "vote", "What this node does with the quorum disk's votes.");

@@ -265,7 +265,7 @@ static void name_show(FILE *out, const char *name, int length)
 }
 
 /*
- * Print a member on one line, such as "vote:  cast, votes 1, why ...". Each nested object and each
+ * Print a member on one line, such as "vote:  cast, votes 1, reason_text ...". Each nested object and each
  * object in an array gets a line of its own.
  */
 static void show_member(FILE *out, const char *name, json_object *value)

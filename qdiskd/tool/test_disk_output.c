@@ -155,12 +155,12 @@ void test_disk_json(const struct test_disk_results *m, FILE *out)
 	put_text(o, "device", f->disk.path, TOOL_TEXT_MAX);
 	put_text(o, "label", f->labeled ? f->disk.label.name : "", TOOL_TEXT_MAX);
 	put_numbers(o, { "size", m->size }, { "sector_size", f->sector_size },
-		    { "seconds", m->seconds }, { "silent_ms", f->hung_ms });
+		    { "seconds", m->seconds }, { "hung_ms", f->hung_ms });
 	put_io(o, "reads", &f->reads, &m->reads);
 	put_io(o, "writes", &f->writes, &m->writes);
-	put_mask(o, "beat", f->heartbeat_nodes);
-	put_mask(o, "test", f->tests);
-	put_mask(o, "see_us", f->seen_by);
+	put_mask(o, "heartbeat_nodes", f->heartbeat_nodes);
+	put_mask(o, "testing_nodes", f->tests);
+	put_mask(o, "seen_by", f->seen_by);
 	put_open(o, "paths", '{');
 	put_number(o, "count", f->paths.count);
 	put_flag(o, "multipath", f->paths.multipath);
@@ -169,7 +169,7 @@ void test_disk_json(const struct test_disk_results *m, FILE *out)
 	put_close(o, '}');
 	put_numbers(o, { "interval_ms", m->params.timings.interval_ms },
 		    { "tko", m->params.timings.tko }, { "token_ms", m->params.token_ms },
-		    { "fit_token_ms", m->result.token_ms });
+		    { "suitable_token_ms", m->result.token_ms });
 	tool_findings_json(o, &m->result.report);
 	put_close(o, '}');
 	(void)fprintf(out, "%s\n", text);

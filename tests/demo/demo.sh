@@ -47,7 +47,7 @@ votes() {
 }
 disk_votes() {
 	case $(qdisk_status "$1" .vote.state) in
-	cast | stands | held) echo " (disk $CONF_votes)" ;;
+	cast | unchanged | held) echo " (disk $CONF_votes)" ;;
 	*) echo " (disk 0)" ;;
 	esac
 }

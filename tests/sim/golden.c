@@ -82,7 +82,7 @@ static const char *role_text(const struct sim_node *n)
 	case QD_STATE_EVICTED:
 		return "evicted";
 	case QD_STATE_INIT:
-		return "initialising";
+		return "initializing";
 	case QD_STATE_RUN:
 		return "running";
 	case QD_STATE_MASTER:

@@ -25,7 +25,7 @@ all_agree() {
 	if [ "$RIG_N" = 2 ]; then two_agree; else agree 1 2 3; fi || return 1
 	for n in $(all_nodes); do refute says "$n" "goes on without" || return 1; done
 }
-says() { qdisk_status "$1" '.vote.why, .problems[].text' | grep -qF "$2"; }
+says() { qdisk_status "$1" '.vote.reason_text, .problems[].text' | grep -qF "$2"; }
 # Count boots instead of power requests. The agent does not switch off a node that is already off,
 # and it finishes with "on", which ipmitool repeats if the reply is late.
 fenced_times() { [ "$(awk -v since="$since" -v n="n$1" '$1 >= since && $2 == n && $3 == "boot"' "$RIG_ST/events" | wc -l)" = "$2" ]; }

@@ -155,7 +155,7 @@ fabric_fenced_node_is_unfenced_only_after_reboot() {
 	await $((RIG_MASTER_S + 10)) log_grown 1 "$locked" "$before"
 	[ ! -e "$RIG_ST/writes-n3" ]
 	node_exec 1 timeout 20 "$RIG_BUILD/fence_qdisk" -o off -n n3
-	status_is 1 .last_fence.result "locked out"
+	status_is 1 .last_fence.result "fabric-fenced"
 	node_on 3
 	qdiskd_kill 3
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 # the master has killed its corosync

@@ -55,13 +55,13 @@ rejected_reload_fails_and_reports_the_reason() {
 	node_exec 1 timeout 60 "$tool" reload > "$RIG_ST/said" 2>&1 || code=$?
 	[ "$code" = 1 ]
 	grep -q '^qdisk-tool: reload: refused: .*paranoid="perhaps"' "$RIG_ST/said"
-	await 5 status_is 1 '.refused | test("perhaps")' true
+	await 5 status_is 1 '.config_rejected | test("perhaps")' true
 	node_exec 1 timeout 20 "$tool" status | tr -s '[:space:]' ' ' > "$RIG_ST/said" # undo line wrapping
 	grep -q 'the configuration is refused, the old one is in force: .*perhaps' "$RIG_ST/said"
 	cat "$RIG_ST/good.conf" > "$RIG_ST/n1/cluster.conf"
 	node_exec 1 timeout 60 "$tool" reload > "$RIG_ST/said" 2>&1
 	[ ! -s "$RIG_ST/said" ]
-	await 5 status_is 1 .refused null
+	await 5 status_is 1 .config_rejected null
 	agree 1 2 3
 }
 
@@ -118,7 +118,7 @@ isolated_node_stays_inquorate_when_peers_remove_the_disk() {
 	await 10 service_ended qdiskd 1
 	await 10 service_ended qdiskd 2
 	[ "$(service_status qdiskd 1)" = 0 ]
-	await 10 status_is 3 .vote.why "nodes with another configuration are quorate without the quorum disk"
+	await 10 status_is 3 .vote.reason_text "nodes with another configuration are quorate without the quorum disk"
 	nap $((CONF_VOTE_EXPIRY_MS / 1000 + 1)) # long enough for it to become master
 	node_blocked 3 3
 	nodes_quorate 1,2 # except for a few ms while corosync recalculated quorum
@@ -172,8 +172,8 @@ other='another node votes by another quorum disk'
 two_disks_in_one_cluster_give_no_votes() {
 	mkqdisk_in 1 -y --overwrite -c /dev/qdata -l other > /dev/null 2>&1
 	use_disk 1 other
-	await $((2 * RIG_MEMBERSHIP_S)) status_is 1 .vote.why "$other"
-	await $((2 * RIG_MEMBERSHIP_S)) status_is 2 .vote.why "$other"
+	await $((2 * RIG_MEMBERSHIP_S)) status_is 1 .vote.reason_text "$other"
+	await $((2 * RIG_MEMBERSHIP_S)) status_is 2 .vote.reason_text "$other"
 	log_contains 2 "node 1 votes by the quorum disk 'other', and this node by another one, 'rig'"
 	nodes_quorate 1,2 # the node votes are enough
 }
@@ -200,7 +200,7 @@ new_disk_gives_no_vote_to_one_node_alone() {
 	mkqdisk_in 1 -y --overwrite -c /dev/qdata -l new > /dev/null 2>&1
 	use_disk 1 new
 	await $((2 * RIG_MEMBERSHIP_S + RIG_VOTE_EXPIRY_S)) nodes_quorate 2
-	await "$RIG_VOTE_EXPIRY_S" status_is 1 ".vote.why | startswith(\"$new\")" true
+	await "$RIG_VOTE_EXPIRY_S" status_is 1 ".vote.reason_text | startswith(\"$new\")" true
 	node_blocked 1 1
 }
 # Node 2 is gone for good, as after the loss of a site. The administrator confirms that it is off.

@@ -40,7 +40,7 @@ status_reports_failing_disk_with_its_error() {
 	await 5 quietly status_contains 1 "the quorum disk fails on this node for"
 	await "$RIG_VOTE_EXPIRY_S" log_contains 1 "$ANEW"
 	status_contains 1 ": Input/output error"
-	await 5 status_is 1 .vote.why "the quorum disk fails"
+	await 5 status_is 1 .vote.reason_text "the quorum disk fails"
 	await 5 status_is 1 .vote.reason disk-failing
 	lun_all ok
 	cluster_restore

@@ -161,8 +161,8 @@ secrets_in_the_configuration_are_shown_only_to_root() {
 	# The reason for rejecting a file quotes the file.
 	sed -i 's/<heuristic /&tko="s3cret" /' "$RIG_ST/n1/cluster.conf"
 	refute node_exec 1 "$RIG_BUILD/qdisk-tool" reload 2> "$RIG_ST/said"
-	await 5 status_is 1 '.refused | tostring | contains("s3cret")' true
-	await 5 user_status_is 1 '.refused != null' true
+	await 5 status_is 1 '.config_rejected | tostring | contains("s3cret")' true
+	await 5 user_status_is 1 '.config_rejected != null' true
 	no_secret_in as_user 1 "$RIG_BUILD/qdisk-tool" status --json
 	sed -i 's/tko="s3cret" //' "$RIG_ST/n1/cluster.conf"
 	node_exec 1 "$RIG_BUILD/qdisk-tool" reload

@@ -49,7 +49,7 @@ has_device() { quorumtool "$1" 2> /dev/null | grep -q "^Flags:.*Qdevice"; }
 casts() {
 	local s
 	s=$(qdisk_status "$1" '"\(.vote.state) \(.master)"')
-	[ "$s" = "cast $2" ] || [ "$s" = "stands $2" ]
+	[ "$s" = "cast $2" ] || [ "$s" = "unchanged $2" ]
 }
 
 # agree NODE...: succeed if exactly these nodes form a quorate membership, all of them cast the

@@ -102,7 +102,7 @@ beaten_before() {
 	run "$BUILD/qdisk-tool" test-disk "$dev" 1 --seconds 5 --json
 	kill "$beater"
 	cp "$tmp/stdout" "$tmp/a.json"
-	want_rc 0 && finding a only-read "node 3 beats" && says a '.writes.count == 0 and .beat == [3]' &&
+	want_rc 0 && finding a only-read "node 3 beats" && says a '.writes.count == 0 and .heartbeat_nodes == [3]' &&
 		[ "$(slot 1 | md5sum)" = "$before" ]
 }
 # The local node's daemon starts while the disk test is writing to its slot.
@@ -159,7 +159,7 @@ broken() {
 	path ok
 	return $rc
 }
-slow() { broken a 0 delay=150-200 && finding a lun-slow "more than half the interval" && says a '.fit_token_ms > 3000'; }
+slow() { broken a 0 delay=150-200 && finding a lun-slow "more than half the interval" && says a '.suitable_token_ms > 3000'; }
 fails() { broken a 1 err && finding a lun-fails "reads failed: Input/output error"; }
 hangs() { broken a 1 hang && finding a lun-silent "has had no answer for"; }
 hangs_before() {

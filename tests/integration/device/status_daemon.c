@@ -50,7 +50,7 @@ static void advance_counters(struct status_snapshot *s)
 {
 	struct status_counts *c = &s->counts;
 
-	c->fenced++, c->fencings_failed++, c->fencings_impossible++, c->votes_lost++, c->masters++;
+	c->fenced++, c->fencing_failed++, c->fencing_impossible++, c->votes_lost++, c->masters++;
 	c->io_errors++, c->io_late++, c->io_late_harmless++;
 	s->late_ticks++;
 	s->read_times.power[18] += 10;

@@ -32,18 +32,18 @@ qdiskd_says() {
 "cluster": "rig", "node_id": ${1#n}, "node_name": "$1", 
 "device": "/dev/loop5", "label": "rig", 
 "state": "running", "score": 1, "score_max": 1, "score_required": 1,
-"master": $2, "visible": [1,2,3], "initialising": [], "quorate_set": [1,2],
+"master": $2, "visible": [1,2,3], "initializing": [], "quorate_set": [1,2],
 "timings": {"interval_ms": 100, "tko": 8, "tko_up": 2, "upgrade_wait": 2, "master_wait": 3},
-"vote": {"state": "$6", "votes": 2, "why": "the master counts this node in", "expired": false},
+"vote": {"state": "$6", "votes": 2, "reason_text": "the master counts this node in", "expired": false},
 "voting_mark": {"voting": true, "view": [1,2]},
-"corosync": {"connected": true, "ring": "1.e", "members": [$3], "quorate": true, "expected_votes": 5, "total_votes": $7, "quorum": 3},
+"corosync": {"connected": true, "ring_id": "1.e", "members": [$3], "quorate": true, "expected_votes": 5, "total_votes": $7, "quorum": 3},
 "nodes": [
  {"id": 1, "name": "n1", "state": "running", "up": true, "missed": 0, "voting": true, "evicted": false},
  {"id": 2, "name": "n2", "state": "$4", "up": $5, "missed": 0, "voting": true, "evicted": false},
  {"id": 3, "name": "n3", "state": "running", "up": true, "missed": 0, "voting": true, "evicted": false}],
 "heuristics": [
  {"program": "qdisk-owner web", "score": 1, "up": true, "misses": 0, "tko": 2}],
-"latency": {"read_us": 129, "write_us": 39, "out_ms": 0}}
+"latency": {"read_us": 129, "write_us": 39, "in_flight_ms": 0}}
 END
 	printf '#!/bin/sh\n%s "$@" --socket %s\nexit 1\n' "$build/qdisk-tool" "$dir/sock" >"$dir/bin/qdisk-tool"
 	chmod +x "$dir/bin/qdisk-tool"
@@ -66,7 +66,7 @@ verdict_is owner_that_is_dead_is_not_waited_for 0 '' n1 1 1,2,3 running false ca
 verdict_is node_partitioned_from_live_owner_is_down 1 "$down" n1 1 1,3 running true cast 4
 verdict_is node_partitioned_from_owning_master_is_down 1 "$down" n1 2 1,3 master true withdrawn 2
 verdict_is master_stays_up_if_quorum_needs_the_disk_votes 0 '' n1 1 1,2 running true cast 4
-verdict_is unchanged_vote_counts_as_cast_for_owner_heuristic 0 '' n1 1 1,2,3 running true stands 4
+verdict_is unchanged_vote_counts_as_cast_for_owner_heuristic 0 '' n1 1 1,2,3 running true unchanged 4
 
 runs_on n9
 verdict_is owner_without_a_quorum_disk_is_not_waited_for 0 '' n1 1 1,2,3 running true cast 5

@@ -105,7 +105,7 @@ logs_since() {
 # heuristics only the master casts the vote, so withdrawals for that reason are not counted.
 votes_lost() {
 	awk -v from="${COST_LINE[$1]}" '
-		/ vote (cast|stands|held): / { cast = 1 }
+		/ vote (cast|unchanged|held): / { cast = 1 }
 		/ vote withdrawn: / { if (cast && NR > from && !/only the master votes/) c++; cast = 0 }
 		END { print c + 0 }' "$RIG_ST/n$1/qdiskd.out"
 }

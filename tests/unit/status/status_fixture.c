@@ -22,7 +22,7 @@ void snapshot_fill(struct status_snapshot *s)
 		.score_required = 1,
 		.master = 1,
 		.visible = 5,
-		.initialising = 2,
+		.initializing = 2,
 		.quorate_set = 5,
 		.timings = { .interval_ms = 200,
 			     .tko = 8,

@@ -35,7 +35,7 @@ TEST(status_request_gets_one_json_object_and_the_connection_closes, setup)
 		"\"device\":\"/dev/qlun\",\"label\":\"rig\",\"state\":\"master\",\"score\":1,"
 		"\"score_max\":2,\"score_required\":1,\"daemon_version\":\"" QD_VERSION
 		"\",\"master\":1,"
-		"\"visible\":[1,3],\"initialising\":[2],\"quorate_set\":[1,3],"
+		"\"visible\":[1,3],\"initializing\":[2],\"quorate_set\":[1,3],"
 		"\"timings\":{\"interval_ms\":200,\"tko\":8,\"tko_up\":2,\"upgrade_wait\":2,"
 		"\"master_wait\":3},\"if_lost\":[{\"loss\":\"master\",\"survives\":true,"
 		"\"node\":1,\"what\":\"n1 (master)\",\"then\":\"n3 keeps quorum with 3 of 5 votes\"},"
@@ -52,9 +52,9 @@ TEST(status_request_gets_one_json_object_and_the_connection_closes, setup)
 		"\"text\":\"a heuristic fails on this node: false\","
 		"\"remedy\":\"run it by hand; its status must be 0\"}],"
 		"\"vote\":{\"state\":\"cast\",\"votes\":2,\"reason\":\"in-quorate-set\","
-		"\"why\":\"the master counts on me\","
+		"\"reason_text\":\"the master counts on me\","
 		"\"expired\":false,\"master_wins\":false},\"voting_mark\":{\"voting\":true,"
-		"\"view\":[1,3]},\"corosync\":{\"connected\":true,\"ring\":\"1.2c\","
+		"\"view\":[1,3]},\"corosync\":{\"connected\":true,\"ring_id\":\"1.2c\","
 		"\"members\":[1,3],\"quorate\":true,\"expected_votes\":5,\"total_votes\":4,"
 		"\"quorum\":3},\"nodes\":[{\"id\":1,\"name\":\"n1\",\"state\":\"master\","
 		"\"up\":true,\"disk\":\"ok\",\"missed\":0,\"votes\":1,\"score\":1,"
@@ -69,16 +69,16 @@ TEST(status_request_gets_one_json_object_and_the_connection_closes, setup)
 		"\"heuristics\":[{\"program\":\"qdisk-ping \\\"gw\\\"\",\"score\":1,\"up\":true,"
 		"\"misses\":0,\"tko\":2},{\"program\":\"false\",\"score\":1,\"up\":false,"
 		"\"misses\":3,\"tko\":3}],\"fencing\":[],\"fence_devices\":[],"
-		"\"latency\":{\"read_us\":120,\"write_us\":90,\"out_ms\":0,\"failing\":null,"
+		"\"latency\":{\"read_us\":120,\"write_us\":90,\"in_flight_ms\":0,\"failing\":null,"
 		"\"read\":{\"median_us\":118,\"p99_us\":240,\"max_us\":302,"
 		"\"ever\":{\"median_us\":119,\"p99_us\":255,\"max_us\":31000},\"sum_us\":0,"
 		"\"powers\":[" ZEROS
 		"]},\"write\":{\"median_us\":88,\"p99_us\":140,\"max_us\":1002,"
 		"\"ever\":{\"median_us\":89,\"p99_us\":155,\"max_us\":41000},\"sum_us\":0,"
-		"\"powers\":[" ZEROS "]}},\"counts\":{\"fenced\":1,\"fencings_failed\":0,"
-		"\"fencings_impossible\":0,\"votes_lost\":2,\"masters\":3,\"io_errors\":0,"
+		"\"powers\":[" ZEROS "]}},\"counts\":{\"fenced\":1,\"fencing_failed\":0,"
+		"\"fencing_impossible\":0,\"votes_lost\":2,\"masters\":3,\"io_errors\":0,"
 		"\"io_late\":4,\"io_late_harmless\":3},\"daemon\":{\"program\":\"\",\"inode\":0,"
-		"\"file\":\"\",\"read_s\":0},\"refused\":null,\"next_start\":null,"
+		"\"file\":\"\",\"read_s\":0},\"config_rejected\":null,\"next_start\":null,"
 		"\"restart\":null,\"maintenance_s\":0,\"fencing_suspended\":null,"
 		"\"pacemaker\":null,\"last_fence\":{\"node\":2,"
 		"\"result\":\"success\",\"age_ms\":1200},\"cycles\":1234,\"late_ticks\":1,"
@@ -213,7 +213,7 @@ TEST(status_text_matches_cman_while_initializing, setup)
 	snapshot.state = QD_STATE_INIT;
 	snapshot.score_max = 1;
 	snapshot.master = 2;
-	snapshot.initialising = 6;
+	snapshot.initializing = 6;
 	snapshot.visible = 1;
 	text_is("Time Stamp: Sat Nov 21 19:54:47 2026\nNode ID: 1\n"
 		"Score: 1/1 (Minimum required = 1)\nCurrent state: Initializing\n"
@@ -227,7 +227,7 @@ TEST(status_text_matches_cman_while_running_without_a_master, setup)
 	snapshot.score_max = 1;
 	snapshot.node_id = 2;
 	snapshot.master = 0;
-	snapshot.initialising = 5;
+	snapshot.initializing = 5;
 	snapshot.visible = 2;
 	text_is("Time Stamp: Sat Nov 21 19:54:53 2026\nNode ID: 2\n"
 		"Score: 1/1 (Minimum required = 1)\nCurrent state: Running\n"
@@ -237,7 +237,7 @@ TEST(status_text_matches_cman_while_running_without_a_master, setup)
 TEST(status_text_matches_cman_on_the_master, setup)
 {
 	snapshot.score_max = 1;
-	snapshot.initialising = 0;
+	snapshot.initializing = 0;
 	text_is("Time Stamp: Sat Nov 21 19:55:18 2026\nNode ID: 1\n"
 		"Score: 1/1 (Minimum required = 1)\nCurrent state: Master\n"
 		"Initializing Set: { }\nVisible Set: { 1 3 }\nMaster Node ID: 1\n"

@@ -52,9 +52,9 @@ TEST(tool_queries_the_daemon_and_displays_the_whole_reply, setup)
 	static const char *const expected[] = {
 		"\nmaster:             1\n",
 		"\ntimings:            interval 200 ms, tko 8, tko_up 2, upgrade_wait 2, master_wait 3\n",
-		"\nvote:               cast, votes 2, why the master counts on me, expired no, master_wins no\n",
+		"\nvote:               cast, votes 2, reason_text the master counts on me, expired no, master_wins no\n",
 		"\nvoting_mark:        voting yes, view 1 3\n",
-		"\ncorosync:           connected yes, ring 1.2c, members 1 3, quorate yes, expected_votes 5, total_votes 4, quorum 3\n",
+		"\ncorosync:           connected yes, ring_id 1.2c, members 1 3, quorate yes, expected_votes 5, total_votes 4, quorum 3\n",
 		"\nlatency.read:       median 0.118 ms, p99 0.240 ms, max 0.302 ms\n",
 		"\nlast_fence:         node 2, result success, age 1200 ms\n",
 		"\nnodes:              id 2, name n2, evicted, up no, disk DOWN, missed 9, votes 1,",
@@ -142,12 +142,12 @@ TEST(tool_shows_an_expired_vote, setup)
 	snapshot.vote = QD_VOTE_UNCHANGED;
 	snapshot.cast_ms = NOW_MS - 1400;
 	assert_shows(
-		"vote:               stands, votes 2, why the master counts on me, expired no");
+		"vote:               unchanged, votes 2, reason_text the master counts on me, expired no");
 	snapshot.cast_ms--;
 	assert_shows("! the quorum disk's vote has expired here: the master counts on me\n");
 	snapshot.vote = QD_VOTE_WITHDRAWN;
 	assert_shows(
-		"vote:               withdrawn, votes 2, why the master counts on me, expired no");
+		"vote:               withdrawn, votes 2, reason_text the master counts on me, expired no");
 }
 
 TEST(tool_replaces_control_characters_in_texts, setup)
