@@ -33,7 +33,7 @@ static const struct {
 	{ "safe", "safe", "Whether the cluster would survive the next failure, whatever it is." },
 	{ "score", "score", "Score of this node." },
 	{ "score_required", "score_required", "Score that a fit node has." },
-	{ "io_out_seconds", "latency.in_flight_ms",
+	{ "io_in_flight_seconds", "latency.in_flight_ms",
 	  "Age of the oldest read or write that has not returned." },
 	{ "io_failing_seconds", "latency.failing.for_ms",
 	  "For how long reads or writes have failed." },
@@ -115,11 +115,13 @@ static void print_rows(FILE *out, json_object *r)
 	series(out, "info", 1, "cluster", reply_string(r, "cluster"), "node",
 	       reply_string(r, "node_name"), "device", reply_string(r, "device"), "disk",
 	       reply_string(r, "label"));
-	print_header(out, "fencings_total", "Fencings by this node, by their result.");
-	series(out, "fencings_total", reply_number(r, "counts.fenced"), "result", "success");
-	series(out, "fencings_total", reply_number(r, "counts.fencing_failed"), "result", "failed");
-	series(out, "fencings_total", reply_number(r, "counts.fencing_impossible"), "result",
-	       "undefined");
+	print_header(out, "fence_operations_total", "Fencings by this node, by their result.");
+	series(out, "fence_operations_total", reply_number(r, "counts.fenced"), "result",
+	       "success");
+	series(out, "fence_operations_total", reply_number(r, "counts.fencing_failed"), "result",
+	       "failed");
+	series(out, "fence_operations_total", reply_number(r, "counts.fencing_impossible"),
+	       "result", "undefined");
 }
 
 static void print_vote(FILE *out, json_object *r)

@@ -36,12 +36,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has the problem {{ $labels.problem }}: qdisk-tool status"
       - alert: NodeFenced
-        expr: increase(ha_cluster_qdisk_fencings_total{result="success"}[15m]) > 0
+        expr: increase(ha_cluster_qdisk_fence_operations_total{result="success"}[15m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has fenced a node: journalctl -u qdiskd -p warning"
       - alert: FencingFails
-        expr: increase(ha_cluster_qdisk_fencings_total{result!="success"}[15m]) > 0
+        expr: increase(ha_cluster_qdisk_fence_operations_total{result!="success"}[15m]) > 0
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot fence a dead node, whose services wait: qdisk-tool status"
