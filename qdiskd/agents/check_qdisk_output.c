@@ -71,7 +71,7 @@ static enum plugin_state problems_put(json_object *r, bool own_limit, char *text
 	for (size_t i = 0; i < reply_count(all); i++) {
 		json_object *p = json_object_array_get_idx(all, i);
 
-		if (own_limit && strcmp(reply_string(p, "name"), "lun-slow") == 0)
+		if (own_limit && strcmp(reply_string(p, "name"), "disk-slow") == 0)
 			continue;
 		first = count++ ? first : p;
 		if (strcmp(reply_string(p, "level"), "critical") == 0)

@@ -42,7 +42,8 @@ static void copy_findings(struct checker *j)
 	const struct qd_config *c = j->f->config;
 
 	for (uint32_t i = 0; i < findings->count; i++)
-		find(j, findings->finding[i].severity, "law", "", "%s", findings->finding[i].text);
+		find(j, findings->finding[i].severity, "parameters", "", "%s",
+		     findings->finding[i].text);
 	for (uint32_t i = 0; i < c->notice_count; i++) {
 		if (!c->notice[i].corosync)
 			info(j, "notice", "", "%s", c->notice[i].text);
@@ -65,7 +66,7 @@ static void check_votes(struct checker *j)
 				id, p->node_votes[id - 1]);
 	}
 	if (p->node_count > 1 && p->votes + 1 < p->node_count)
-		warning(j, "last-man", "votes = nodes - 1, expected_votes = 2 * nodes - 1",
+		warning(j, "sole-survivor", "votes = nodes - 1, expected_votes = 2 * nodes - 1",
 			"with %u votes of the device and %u of the nodes a single node is not "
 			"quorate: no last man standing",
 			p->votes, votes);
@@ -254,12 +255,12 @@ static void check_disk_label(struct checker *j)
 
 	if (cs->known && l->cluster[0] &&
 	    strncmp(l->cluster, cs->cluster, sizeof(l->cluster) - 1) != 0)
-		error(j, "lun-cluster", "another LUN, or a new label if that cluster is gone",
+		error(j, "disk-cluster", "another LUN, or a new label if that cluster is gone",
 		      "%s belongs to cluster '%s', this is '%s'", j->f->disk.path, l->cluster,
 		      cs->cluster);
 	for (uint32_t id = capacity + 1; id <= QD_NODE_MAX; id++) {
 		if (qd_has(j->f->params->nodes, id))
-			error(j, "lun-capacity", "mkqdisk on a larger LUN",
+			error(j, "disk-capacity", "mkqdisk on a larger LUN",
 			      "%s has room for node ids 1 to %u, node %u is configured",
 			      j->f->disk.path, capacity, id);
 	}
@@ -270,18 +271,18 @@ static void check_quorum_disk(struct checker *j)
 	const struct check_disk_info *disk = &j->f->disk;
 
 	if (!disk->known && disk->error[0])
-		error(j, "lun", "mkqdisk -L lists the quorum disks that this node sees", "%s",
-		      disk->error);
+		error(j, "disk-unavailable",
+		      "mkqdisk -L lists the quorum disks that this node sees", "%s", disk->error);
 	if (!disk->known)
 		return;
 	if (disk->content[0])
-		error(j, "lun-shared",
+		error(j, "disk-shared",
 		      "a LUN that only this cluster sees; look for the machine that writes to this "
 		      "one",
 		      "%s has the label of a quorum disk, and over it %s: another machine uses it",
 		      disk->path, disk->content);
 	if (disk->is_fence_target)
-		error(j, "lun-locked", "devices= with the disks of the services alone",
+		error(j, "disk-is-fence-target", "devices= with the disks of the services alone",
 		      "%s is among the devices= of a fence agent: a node that is locked out of the "
 		      "quorum disk cannot read its eviction",
 		      disk->path);

@@ -133,7 +133,7 @@ void check_add_record(struct check_report *r, const char *line);
 
 /**
  * Check whether a block device is suitable for a quorum disk. This may append the findings
- * "lun-kind", "multipath-queue" and "lun-scheduler" to the report.
+ * "disk-kind", "multipath-queue" and "disk-scheduler" to the report.
  *
  * @param t  the timings with which multipath's queueing time is compared
  */

@@ -32,7 +32,7 @@ const char *check_kind_remedy(enum check_kind kind)
 static void check_device_kind(struct check_report *r, const struct check_disk_info *disk)
 {
 	if (disk->kind != CHECK_DISK)
-		check_add_finding(r, QD_SEV_ERROR, "lun-kind", check_kind_remedy(disk->kind),
+		check_add_finding(r, QD_SEV_ERROR, "disk-kind", check_kind_remedy(disk->kind),
 				  "%s is %s", disk->path, check_kind_problem(disk->kind));
 }
 
@@ -65,7 +65,7 @@ void check_block_device(struct check_report *r, const struct check_disk_info *di
 	if (disk->scheduler[0] && strcmp(disk->scheduler, "mq-deadline") != 0 &&
 	    strcmp(disk->scheduler, "none") != 0)
 		check_add_finding(
-			r, QD_SEV_WARNING, "lun-scheduler", "mq-deadline or none, by a udev rule",
+			r, QD_SEV_WARNING, "disk-scheduler", "mq-deadline or none, by a udev rule",
 			"%s: its I/O scheduler is %s: beside much other I/O a beat can wait for "
 			"seconds",
 			disk->path, disk->scheduler);

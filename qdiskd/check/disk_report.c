@@ -95,12 +95,12 @@ static void check_latency(struct evaluation *j)
 		remedy = text;
 	}
 	if (!max_latency_acceptable(f, t))
-		find(j, QD_SEV_ERROR, "lun-slow", remedy,
+		find(j, QD_SEV_ERROR, "disk-slow", remedy,
 		     "the longest read or write took %u ms: after %llu ms without one a node loses "
 		     "its vote",
 		     longest_us(f) / 1000, (unsigned long long)qd_withdraw_timeout_ms(t));
 	else
-		find(j, QD_SEV_WARNING, "lun-slow", remedy,
+		find(j, QD_SEV_WARNING, "disk-slow", remedy,
 		     "one read or write in a hundred takes %u ms or more: more than half the "
 		     "interval of %u ms",
 		     worst_p99_us(f) / 1000, t->interval_ms);
@@ -113,13 +113,13 @@ static void check_io_errors(struct evaluation *j)
 	const struct disk_report_inputs *f = j->f;
 
 	if (f->hung_ms)
-		find(j, QD_SEV_ERROR, "lun-silent", remedy,
+		find(j, QD_SEV_ERROR, "disk-hangs", remedy,
 		     "the last read or write has had no answer for %u s", f->hung_ms / 1000);
 	if (f->reads.failed)
-		find(j, QD_SEV_ERROR, "lun-fails", remedy, "%u of %u reads failed: %s",
+		find(j, QD_SEV_ERROR, "disk-fails", remedy, "%u of %u reads failed: %s",
 		     f->reads.failed, f->reads.count, f->reads.error);
 	if (f->writes.failed)
-		find(j, QD_SEV_ERROR, "lun-fails", remedy, "%u of %u writes failed: %s",
+		find(j, QD_SEV_ERROR, "disk-fails", remedy, "%u of %u writes failed: %s",
 		     f->writes.failed, f->writes.count, f->writes.error);
 }
 
@@ -171,23 +171,23 @@ static void check_content(struct evaluation *j)
 	const struct check_disk_info *disk = &f->disk;
 
 	if (disk->content[0] && f->labeled)
-		find(j, QD_SEV_ERROR, "lun-shared", "a LUN that only this cluster sees",
+		find(j, QD_SEV_ERROR, "disk-shared", "a LUN that only this cluster sees",
 		     "over its label lies %s: another machine uses it", disk->content);
 	else if (disk->content[0])
-		find(j, QD_SEV_ERROR, "lun-content",
+		find(j, QD_SEV_ERROR, "disk-content",
 		     "another LUN; mkqdisk --candidates lists what is empty",
 		     "it holds %s; mkqdisk would destroy that", disk->content);
 	if (f->labeled && disk->label.sector_size != f->sector_size)
-		find(j, QD_SEV_ERROR, "lun-sector", "mkqdisk on it again, when no node uses it",
+		find(j, QD_SEV_ERROR, "disk-sector", "mkqdisk on it again, when no node uses it",
 		     "its label was made for sectors of %u bytes, the kernel says %u",
 		     disk->label.sector_size, f->sector_size);
 	if (f->duplicate_path[0] && f->duplicate_is_same_lun)
-		find(j, QD_SEV_ERROR, "lun-twice", "multipath, and its device",
+		find(j, QD_SEV_ERROR, "disk-duplicate", "multipath, and its device",
 		     "%s is another path to this LUN: without multipath a node uses one of them, "
 		     "and loses it",
 		     f->duplicate_path);
 	else if (f->duplicate_path[0])
-		find(j, QD_SEV_ERROR, "lun-twice", "another label for one of them",
+		find(j, QD_SEV_ERROR, "disk-duplicate", "another label for one of them",
 		     "%s has the same label, and is another LUN: nodes may take different ones",
 		     f->duplicate_path);
 }
@@ -210,38 +210,39 @@ static void report_write_status(struct evaluation *j)
 	case DISK_TEST_WROTE:
 		break;
 	case DISK_TEST_NO_NODE_ID:
-		find(j, QD_SEV_INFO, "only-read",
+		find(j, QD_SEV_INFO, "write-test-skipped",
 		     "qdisk-tool test-disk DEVICE NODE, with the id of this node",
 		     "it was only read: which node this is was not said, and corosync does not "
 		     "run");
 		break;
 	case DISK_TEST_NO_LABEL:
 		if (!f->disk.content[0])
-			find(j, QD_SEV_INFO, "only-read",
+			find(j, QD_SEV_INFO, "write-test-skipped",
 			     "mkqdisk -c DEVICE -l LABEL, and test it again",
 			     "it was only read, since it has no label of a quorum disk");
 		break;
 	case DISK_TEST_BUSY:
-		find(j, QD_SEV_INFO, "only-read", "",
+		find(j, QD_SEV_INFO, "write-test-skipped", "",
 		     "it was only read, since this machine uses it: qdiskd, or a mount");
 		break;
 	case DISK_TEST_HEARTBEATS_SEEN:
-		find(j, QD_SEV_INFO, "only-read", "",
+		find(j, QD_SEV_INFO, "write-test-skipped", "",
 		     "it was not written%s, since a cluster uses it%s%s%s",
 		     f->writes.count ? " any more" : "", nodes[0] ? ": node " : "", nodes,
 		     nodes[0] ? " beats" : "");
 		break;
 	case DISK_TEST_DUPLICATE_ID:
-		find(j, QD_SEV_ERROR, "node-twice", "on each machine the id of its own node",
+		find(j, QD_SEV_ERROR, "duplicate-node-id", "on each machine the id of its own node",
 		     "%s%swrites to the slot of node %u too", f->duplicate_host,
 		     f->duplicate_host[0] ? " " : "another machine ", f->node_id);
 		break;
 	case DISK_TEST_RELABELED:
-		find(j, QD_SEV_ERROR, "lun-label", "test it again",
+		find(j, QD_SEV_ERROR, "disk-label", "test it again",
 		     "its label was written while the test ran");
 		break;
 	case DISK_TEST_READ_ONLY:
-		find(j, QD_SEV_ERROR, "lun-read-only", "write access for this node, in the storage",
+		find(j, QD_SEV_ERROR, "disk-read-only",
+		     "write access for this node, in the storage",
 		     "it cannot be opened for writing: %s", f->writes.error);
 		break;
 	}
@@ -255,16 +256,16 @@ static void check_sharing(struct evaluation *j)
 	if (f->stop != DISK_TEST_WROTE || f->writes.count == 0)
 		return;
 	if (f->tests == 0)
-		find(j, QD_SEV_INFO, "lun-nodes",
+		find(j, QD_SEV_INFO, "disk-nodes",
 		     "qdisk-tool test-disk on all nodes at the same time",
 		     "no other node was seen on it: whether they have the same LUN is not known");
 	nodes_text(f->tests & f->seen_by, nodes);
 	if (nodes[0])
-		find(j, QD_SEV_INFO, "lun-nodes", "",
+		find(j, QD_SEV_INFO, "disk-nodes", "",
 		     "the same LUN on node %s: each sees what the other writes", nodes);
 	nodes_text(f->tests & ~f->seen_by, nodes);
 	if (nodes[0])
-		find(j, QD_SEV_WARNING, "lun-one-way",
+		find(j, QD_SEV_WARNING, "disk-one-way",
 		     "test it again; if it stays, look for a cache in between",
 		     "node %s writes to it, but has not seen what this node writes", nodes);
 }

@@ -522,7 +522,7 @@ static void find_outage(struct problem_list *f)
 	if (!f->s->outage.active || !quorate(f->s))
 		return;
 	qd_text_add_time(since, sizeof(since), f->now_ms - f->s->outage.since_ms);
-	add_problem(f, WARNING, "without-disk",
+	add_problem(f, WARNING, "outage-mode",
 		    "bring it back; until then qdiskd cannot start on a node that reboots",
 		    "the quorum disk has been away for %s; the cluster goes on without it", since);
 }
@@ -538,7 +538,7 @@ static void find_disk(struct problem_list *f)
 
 	if (s->failing.error) {
 		qd_text_add_time(since, sizeof(since), f->now_ms - s->failing.since_ms);
-		add_problem(f, WARNING, "lun-fails",
+		add_problem(f, WARNING, "disk-fails",
 			    s->failing.error == EBADE ? "sg_persist --in --read-reservation DEVICE"
 			    : s->failing.error == ESTALE
 				    ? "mkqdisk -L; if it was overwritten, a new label"
@@ -548,12 +548,12 @@ static void find_disk(struct problem_list *f)
 			    device_error(s->failing.error));
 	} else if (status_io_in_flight_ms(s, f->now_ms) > 2 * (uint64_t)s->timings.interval_ms) {
 		qd_text_add_time(since, sizeof(since), status_io_in_flight_ms(s, f->now_ms));
-		add_problem(f, WARNING, "lun-hangs", paths,
+		add_problem(f, WARNING, "disk-hangs", paths,
 			    "the quorum disk has not answered this node for %s: %.80s", since,
 			    s->device);
 	} else if (worst_us > half_us) {
 		add_problem(
-			f, WARNING, "lun-slow", "iostat -x 1; a longer interval: man qdisk",
+			f, WARNING, "disk-slow", "iostat -x 1; a longer interval: man qdisk",
 			"the quorum disk is slow: one in a hundred takes %u ms, half the interval is "
 			"%u ms",
 			worst_us / 1000, half_us / 1000);
@@ -696,7 +696,7 @@ static void find_configuration(struct problem_list *f)
 					      : "start the missing nodes",
 			    "a new configuration (%.60s) waits for %s", s->restart, names);
 	if (s->reject_reason[0])
-		add_problem(f, WARNING, "refused",
+		add_problem(f, WARNING, "config-rejected",
 			    "qdisk-tool check tells more; mend it; qdisk-tool reload",
 			    "the configuration is refused, the old one is in force: %s",
 			    s->reject_reason);

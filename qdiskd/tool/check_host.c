@@ -263,7 +263,7 @@ static void unit_order_check(FILE *in, struct check_report *report)
 	while (installed && unit_read(in, &storage)) {
 		if (storage.active && !qd_text_is_one_of(storage.id, strlen(storage.id), after))
 			check_add_finding(
-				report, QD_SEV_ERROR, "lun-order",
+				report, QD_SEV_ERROR, "disk-order",
 				"After= with its name in the section [Unit]: systemctl edit qdiskd",
 				"qdiskd.service is not After=%s: at a shutdown that may take the LUN away before this node has left the cluster",
 				storage.id);

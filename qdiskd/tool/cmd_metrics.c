@@ -208,15 +208,15 @@ static void print_histogram(FILE *out, json_object *l, const char *io)
 static void print_problems(FILE *out, json_object *found)
 {
 	static const char *const names[] = { "corosync",	"quorum",
-					     "lun-fails",	"lun-hangs",
-					     "lun-slow",	"vote",
+					     "disk-fails",	"disk-hangs",
+					     "disk-slow",	"vote",
 					     "fence-device",	"node-absent",
 					     "fencing",		"heuristic",
 					     "shared-memory",	"restart",
 					     "old-program",	"old-configuration",
-					     "refused",		"differs",
+					     "config-rejected", "differs",
 					     "next-start",	"next-failure",
-					     "path-lost",	"without-disk",
+					     "path-lost",	"outage-mode",
 					     "device-disabled", "unfencing",
 					     "storage-access",	"fencing-suspended",
 					     "pacemaker",	"no-recovery" };

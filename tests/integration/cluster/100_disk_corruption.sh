@@ -126,7 +126,7 @@ all_wait_for_the_lun() {
 	"$@"
 	for n in 1 2 3; do
 		await 3 total_votes_are "$n" 3
-		status_is "$n" '[.problems[].name] | index("lun-fails") != null' true
+		status_is "$n" '[.problems[].name] | index("disk-fails") != null' true
 	done
 	written=$(lun_count 1 w requests)
 	steadily 1 nodes_quorate 1,2,3

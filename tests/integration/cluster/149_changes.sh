@@ -120,7 +120,7 @@ all_is_well() {
 		want="$count nodes, $((count + CONF_votes)) votes, $disk, $heuristics heuristics, upgrade_wait $wait, master ${master:=$(master_of "$n")}: "
 		qdisk_status "$n" '"\(.nodes | length) nodes, \(.corosync.total_votes) votes, \(.label), \(.heuristics | length) heuristics, " +
 			"upgrade_wait \(.timings.upgrade_wait), master \(.master): " + (if .vote.state == "cast" then "" else "no vote; " end) +
-			([.problems[] | select(.name != "next-failure" and .name != "lun-slow" and .name != "fencing-suspended").text] | join("; "))' > "$RIG_ST/seen"
+			([.problems[] | select(.name != "next-failure" and .name != "disk-slow" and .name != "fencing-suspended").text] | join("; "))' > "$RIG_ST/seen"
 		[[ "$(cat "$RIG_ST/seen")" = "$want" && $master != 0 ]] || { echo "n$n has not: $want" >> "$RIG_ST/seen"; return 1; }
 	done
 }

@@ -103,14 +103,14 @@ good_lun() {
 		checked 0 -c "$tmp/conf" && grep -q '^worst cases' "$tmp/out" && grep -q '^0 errors' "$tmp/out"
 }
 by_label() { conf "$dev" && sed -i 's/device="[^"]*" interval/label="'"$lun_name"'" interval/' "$tmp/conf" && finds 0 no-watchdog; }
-without_label() { dd if=/dev/zero of="$dev" bs=4096 count=1 oflag=direct status=none && finds 1 lun no-watchdog; }
+without_label() { dd if=/dev/zero of="$dev" bs=4096 count=1 oflag=direct status=none && finds 1 disk-unavailable no-watchdog; }
 # A tool that writes a DOS partition table preserves the rest of the sector, so the label stays
 # valid.
 partitioned() {
 	label_lun && conf "$dev" || return 1
 	printf '\0\1\1\0\203\376\377\377\10\0\0\0\100\0\0\0' | dd of="$dev" bs=1 seek=446 conv=notrunc status=none
 	printf '\125\252' | dd of="$dev" bs=1 seek=510 conv=notrunc,fsync status=none
-	finds 1 lun-shared no-watchdog && jq -r '.findings[].text' "$tmp/out" | grep -q 'over it dos partition table'
+	finds 1 disk-shared no-watchdog && jq -r '.findings[].text' "$tmp/out" | grep -q 'over it dos partition table'
 	local rc=$?
 	label_lun
 	return $rc
@@ -127,7 +127,7 @@ stopped_before_us() {
 		done
 	END
 	chmod 755 "$tmp/sbin/systemctl"
-	finds 1 lun-order no-watchdog && [ "$(jq .errors "$tmp/out")" = 1 ] && grep -q 'After=multipathd.service' "$tmp/out"
+	finds 1 disk-order no-watchdog && [ "$(jq .errors "$tmp/out")" = 1 ] && grep -q 'After=multipathd.service' "$tmp/out"
 	local rc=$?
 	rm "$tmp/sbin/systemctl"
 	return $rc
@@ -185,12 +185,12 @@ lost_portal() {
 	rm -r "$tmp/nodes" "$tmp/sbin/iscsiadm"
 	return $rc
 }
-no_device() { conf /dev/nonexistent && finds 1 lun no-watchdog; }
+no_device() { conf /dev/nonexistent && finds 1 disk-unavailable no-watchdog; }
 not_well_formed() { echo '<cluster' > "$tmp/conf"; checked 3 -c "$tmp/conf" && grep -q 'not well-formed' "$tmp/err"; }
 nothing() { checked 3 && grep -q corosync "$tmp/err"; }
 law_broken() {
 	conf "$dev" && sed -i 's/21000/9000/' "$tmp/conf" && checked 1 --json -c "$tmp/conf" &&
-		jq -e '.findings[] | select(.severity == "error" and .name == "law")' "$tmp/out" > /dev/null
+		jq -e '.findings[] | select(.severity == "error" and .name == "parameters")' "$tmp/out" > /dev/null
 }
 usage() { checked 2 --watch && checked 2 extra; }
 pacemaker() {
@@ -232,7 +232,7 @@ told_once() { [ "$(jq '[.findings[] | select(.name == "agent-attribute")] | leng
 needy() { agent_finds 1 agent-required "fence_needy needs the attribute ip" fence_needy && [ "$(jq .errors "$tmp/out")" = 2 ]; }
 storage() {
 	local agent=fence_storage
-	label_lun && conf "$dev" && sed -i "s|passwd=|devices=\"/dev/null,$dev\" &|" "$tmp/conf" && finds 1 agent-unfence lun-locked no-watchdog || return 1
+	label_lun && conf "$dev" && sed -i "s|passwd=|devices=\"/dev/null,$dev\" &|" "$tmp/conf" && finds 1 agent-unfence disk-is-fence-target no-watchdog || return 1
 	sed -i 's|</fence>|&<unfence><device name="d" action="on"/></unfence>|; s|,/dev[^"]*||' "$tmp/conf" && finds 0 no-watchdog
 }
 volatile_keys() {

@@ -84,7 +84,7 @@ third_node() {
 harm() { for n in 1 2; do cat "$M/n$n/boot"; machine $n journalctl -b -u corosync | grep -c 'non-primary component'; done; }
 all_three_are_safe() {
 	for n in 1 2 3; do
-		machine $n qdisk-tool status --json | jq -e '.safe and .corosync.total_votes == 5 and all(.problems[]; .name == "lun-slow")' > "$M/jq" || return 1
+		machine $n qdisk-tool status --json | jq -e '.safe and .corosync.total_votes == 5 and all(.problems[]; .name == "disk-slow")' > "$M/jq" || return 1
 	done
 }
 state() {

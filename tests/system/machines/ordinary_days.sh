@@ -188,10 +188,10 @@ lun_goes_last() {
 	# A custom unit without the After= ordering must be reported by "qdisk-tool check".
 	machine 2 sh -c 'sed /^After=/d /lib/systemd/system/qdiskd.service > /etc/systemd/system/qdiskd.service; systemctl daemon-reload'
 	machine 2 qdisk-tool check > "$M/check" 2>&1
-	grep 'lun-order' "$M/check" | sed 's/^/# /'
+	grep 'disk-order' "$M/check" | sed 's/^/# /'
 	grep -q 'is not After=iscsi-shutdown.service' "$M/check" || return 1
 	machine 2 sh -c 'rm /etc/systemd/system/qdiskd.service; systemctl daemon-reload'
-	machine 2 qdisk-tool check 2>&1 | grep lun-order && return 1
+	machine 2 qdisk-tool check 2>&1 | grep disk-order && return 1
 	machine_reboot 2
 	diag "qdiskd, when the LUN went: $(machine 2 cat /root/qdiskd-at-the-end)"
 	[ "$(machine 2 cat /root/qdiskd-at-the-end)" = inactive ]

@@ -90,7 +90,7 @@ switch_of() { echo "--fence 'n$1 fence_ipmilan ip=192.0.2.1$1 username=fence pas
 all_agree() {
 	local n
 	for n in "${members[@]}"; do
-		machine "$n" qdisk-tool status --json | jq -c '[.safe, .label, .corosync.expected_votes, [.problems[] | select(.name != "lun-slow").text], .master]'
+		machine "$n" qdisk-tool status --json | jq -c '[.safe, .label, .corosync.expected_votes, [.problems[] | select(.name != "disk-slow").text], .master]'
 	done 2>&1 | sort -u > "$M/seen"
 	[[ $(< "$M/seen") = "[true,\"$label\",$((2 * ${#members[@]} - 1)),[],"[1-9]"]" ]]
 }
@@ -98,7 +98,7 @@ finding() { machine "$1" qdisk-tool check --json 2> /dev/null | jq -r ".findings
 check_passes() {
 	local n
 	for n in "${members[@]}"; do
-		finding "$n" '.severity == "error" or (.name == "law" and .severity == "warning")' .text
+		finding "$n" '.severity == "error" or (.name == "parameters" and .severity == "warning")' .text
 	done > "$M/seen"
 	[ ! -s "$M/seen" ]
 }

@@ -26,7 +26,7 @@ static void assert_only(const char *name, enum qd_severity severity, const char 
 		fail_msg("no %s that says \"%s\"", name, text);
 	assert_int_equal(find_name(name)->severity, severity);
 	assert_int_equal(report.errors > 0, severity == QD_SEV_ERROR);
-	assert_true(strcmp(name, "law") == 0 || strcmp(name, "notice") == 0 ||
+	assert_true(strcmp(name, "parameters") == 0 || strcmp(name, "notice") == 0 ||
 		    find_name(name)->remedy[0]);
 }
 
@@ -49,13 +49,13 @@ static const struct row {
 	enum qd_severity severity;
 	const char *text, *inside;
 } rows[] = {
-	{ "law", QD_SEV_ERROR, "too slow for configured token timeout",
+	{ "parameters", QD_SEV_ERROR, "too slow for configured token timeout",
 	  "<totem token=\"20500\"/>" NODES("") QUORUMD(WATCHDOG "master_wait=\"9\"", PING) },
-	{ "law", QD_SEV_WARNING, "Master-wins mode disabled",
+	{ "parameters", QD_SEV_WARNING, "Master-wins mode disabled",
 	  TOTEM NODES("") QUORUMD(WATCHDOG "master_wins=\"1\"", PING) },
-	{ "law", QD_SEV_WARNING, "both label and device",
+	{ "parameters", QD_SEV_WARNING, "both label and device",
 	  TOTEM NODES("") QUORUMD(WATCHDOG "device=\"/dev/sdb\"", PING) },
-	{ "law", QD_SEV_ERROR, "remedy: leave it out",
+	{ "parameters", QD_SEV_ERROR, "remedy: leave it out",
 	  "<cman expected_votes=\"2\"/>" TOTEM NODES("") QUORUMD(WATCHDOG, PING) },
 	{ "notice", QD_SEV_INFO, "two_node=\"1\" is dropped",
 	  "<cman two_node=\"1\"/>" TOTEM NODES("") QUORUMD(WATCHDOG, PING) },
@@ -67,7 +67,7 @@ static const struct row {
 	  "<totem token=\"20000\"/>" NODES("") QUORUMD(WATCHDOG, PING) },
 	{ "node-votes", QD_SEV_WARNING, "node 1 has 2 votes",
 	  TOTEM NODES("votes=\"2\"") QUORUMD(WATCHDOG, PING) },
-	{ "law", QD_SEV_WARNING, "a failure moves the mastership after up to 49000 ms",
+	{ "parameters", QD_SEV_WARNING, "a failure moves the mastership after up to 49000 ms",
 	  TOTEM NODES("")
 		  QUORUMD(WATCHDOG, "<heuristic program=\"true\" interval=\"2\" tko=\"15\"/>") },
 	{ "ping-deadline", QD_SEV_WARNING, "without -w ping",
@@ -86,7 +86,7 @@ static const struct row {
 		  "") "<clusternode name=\"n2\" nodeid=\"2\"/></clusternodes>"
 		      "<fencedevices><fencedevice name=\"d\" agent=\"fence_x\"/></fencedevices>" QUORUMD(
 			      WATCHDOG, PING) },
-	{ "last-man", QD_SEV_WARNING, "with 1 votes of the device and 3 of the nodes",
+	{ "sole-survivor", QD_SEV_WARNING, "with 1 votes of the device and 3 of the nodes",
 	  TOTEM "<clusternodes>" NODE("n1", "1", "") NODE("n2", "2", "") NODE(
 		  "n3", "3",
 		  "") "</clusternodes>"
@@ -126,7 +126,7 @@ TEST(check_reports_an_error_if_the_disk_is_not_truly_shared)
 	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
 		good();
 		inputs.disk.kind = kinds[i].kind;
-		assert_only("lun-kind", QD_SEV_ERROR, kinds[i].text);
+		assert_only("disk-kind", QD_SEV_ERROR, kinds[i].text);
 	}
 }
 
@@ -136,7 +136,7 @@ TEST(check_warns_of_an_unsuitable_io_scheduler)
 
 	good();
 	(void)snprintf(inputs.disk.scheduler, sizeof(inputs.disk.scheduler), "bfq");
-	assert_only("lun-scheduler", QD_SEV_WARNING, "its I/O scheduler is bfq");
+	assert_only("disk-scheduler", QD_SEV_WARNING, "its I/O scheduler is bfq");
 	for (size_t i = 0; i < 3; i++) {
 		(void)snprintf(inputs.disk.scheduler, sizeof(inputs.disk.scheduler), "%s", fine[i]);
 		check_configuration(&inputs, &report);
@@ -161,21 +161,21 @@ TEST(check_reports_an_error_if_the_disk_is_too_small_foreign_or_missing)
 {
 	good();
 	inputs.disk.label.capacity = 1;
-	assert_only("lun-capacity", QD_SEV_ERROR, "node ids 1 to 1, node 2 is configured");
+	assert_only("disk-capacity", QD_SEV_ERROR, "node ids 1 to 1, node 2 is configured");
 	good();
 	(void)snprintf(inputs.disk.label.cluster, sizeof(inputs.disk.label.cluster), "other");
 	corosync.known = true; /* the parameters are not validated again */
 	(void)snprintf(corosync.cluster, sizeof(corosync.cluster), "c");
-	assert_only("lun-cluster", QD_SEV_ERROR, "belongs to cluster 'other', this is 'c'");
+	assert_only("disk-cluster", QD_SEV_ERROR, "belongs to cluster 'other', this is 'c'");
 	good();
 	inputs.disk.known = false;
 	(void)snprintf(inputs.disk.error, sizeof(inputs.disk.error), "no device has the label 'l'");
-	assert_only("lun", QD_SEV_ERROR, "no device has the label 'l'");
+	assert_only("disk-unavailable", QD_SEV_ERROR, "no device has the label 'l'");
 }
 
 CASE(check_reports_an_error_if_the_disk_has_a_partition_table, NULL, good(),
      (void)snprintf(inputs.disk.content, sizeof(inputs.disk.content), "dos partition table"),
-     assert_only("lun-shared", QD_SEV_ERROR, "and over it dos partition table"))
+     assert_only("disk-shared", QD_SEV_ERROR, "and over it dos partition table"))
 
 CASE(check_reports_an_error_if_a_node_name_resolves_to_loopback, NULL, good(),
      inputs.loopback_name = "n1", inputs.loopback_address = "127.0.1.1",
@@ -194,7 +194,7 @@ TEST(check_reports_an_error_if_a_watchdog_is_configured_while_sbd_runs)
 CASE(check_reports_an_error_if_sync_timeout_exceeds_the_sbd_watchdog_timeout, NULL, good(),
      config.watchdog[0] = '\0', corosync.sbd_watchdog_ms = 5000,
      (void)qd_params_resolve(&config, &corosync, &params, &param_findings),
-     assert_only("law", QD_SEV_ERROR, "longer than sbd's watchdog timeout of 5000"))
+     assert_only("parameters", QD_SEV_ERROR, "longer than sbd's watchdog timeout of 5000"))
 
 TEST(check_reports_pacemaker_with_fencing_disabled_or_quorum_ignored)
 {

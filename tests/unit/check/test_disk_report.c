@@ -49,7 +49,7 @@ static void finds(const char *name, enum qd_severity severity, const char *text)
 }
 
 CASE(disk_report_has_a_single_notice_for_a_good_disk, good_disk,
-     finds("lun-nodes", QD_SEV_INFO, "the same LUN on node 2"), is(v.report.count, 1),
+     finds("disk-nodes", QD_SEV_INFO, "the same LUN on node 2"), is(v.report.count, 1),
      is(v.token_ms, 3000))
 
 /* ---- Latency ---- */
@@ -63,12 +63,12 @@ TEST(disk_report_recommends_a_longer_token_for_a_slow_disk, good_disk)
 	struct qd_params other;
 
 	f.reads.latency = (struct qd_percentiles){ 60000, 100000, 150000 };
-	assert_null(found("lun-slow"));
+	assert_null(found("disk-slow"));
 	f.reads.latency.p99_us = 180000;
-	finds("lun-slow", QD_SEV_WARNING,
+	finds("disk-slow", QD_SEV_WARNING,
 	      "takes 180 ms or more: more than half the interval of 200 ms");
 	assert_int_equal(v.token_ms, 5500);
-	has(found("lun-slow")->remedy, "token: 5500 in corosync.conf, section totem");
+	has(found("disk-slow")->remedy, "token: 5500 in corosync.conf, section totem");
 	disk_report_defaults(v.token_ms, &other);
 	assert_true(other.timings.interval_ms >= 360);
 	disk_report_defaults(v.token_ms - 500, &other);
@@ -79,31 +79,31 @@ TEST(disk_report_recommends_a_longer_token_for_a_slow_disk, good_disk)
 TEST(disk_report_has_an_error_if_io_stalled_for_too_long, good_disk)
 {
 	f.writes.latency.max_us = 4900000;
-	assert_null(found("lun-slow"));
+	assert_null(found("disk-slow"));
 	f.writes.latency.max_us = 7000000;
-	finds("lun-slow", QD_SEV_ERROR,
+	finds("disk-slow", QD_SEV_ERROR,
 	      "took 7000 ms: after 6200 ms without one a node loses its vote");
 	assert_true(v.token_ms > 3000);
 	disk_report_defaults(v.token_ms, &p);
-	assert_null(found("lun-slow"));
+	assert_null(found("disk-slow"));
 }
 
 TEST(disk_report_recommends_another_disk_if_no_token_is_long_enough, good_disk)
 {
 	f.reads.latency = (struct qd_percentiles){ 2000000, 3000000, 4000000 };
-	finds("lun-slow", QD_SEV_WARNING, "3000 ms");
+	finds("disk-slow", QD_SEV_WARNING, "3000 ms");
 	assert_int_equal(v.token_ms, 0);
-	has(found("lun-slow")->remedy, "another LUN");
+	has(found("disk-slow")->remedy, "another LUN");
 }
 
 TEST(disk_report_has_an_error_if_io_fails_or_hangs, good_disk)
 {
 	f.reads.failed = 3;
 	(void)snprintf(f.reads.error, sizeof(f.reads.error), "Input/output error");
-	finds("lun-fails", QD_SEV_ERROR, "3 of 300 reads failed: Input/output error");
+	finds("disk-fails", QD_SEV_ERROR, "3 of 300 reads failed: Input/output error");
 	good_disk();
 	f.hung_ms = 55000;
-	finds("lun-silent", QD_SEV_ERROR, "no answer for 55 s");
+	finds("disk-hangs", QD_SEV_ERROR, "no answer for 55 s");
 }
 
 /* ---- Path failures ---- */
@@ -137,26 +137,26 @@ CASE(disk_report_names_the_setting_if_multipath_queues_io, good_disk,
 TEST(disk_report_flags_foreign_content_and_unsuitable_devices, good_disk)
 {
 	(void)snprintf(f.disk.content, sizeof(f.disk.content), "dos partition table");
-	finds("lun-shared", QD_SEV_ERROR, "over its label lies dos partition table");
+	finds("disk-shared", QD_SEV_ERROR, "over its label lies dos partition table");
 	f.labeled = false;
 	f.stop = DISK_TEST_NO_LABEL;
-	finds("lun-content", QD_SEV_ERROR, "mkqdisk would destroy that");
+	finds("disk-content", QD_SEV_ERROR, "mkqdisk would destroy that");
 	f.disk.content[0] = '\0';
-	finds("only-read", QD_SEV_INFO, "no label of a quorum disk");
+	finds("write-test-skipped", QD_SEV_INFO, "no label of a quorum disk");
 	good_disk();
 	f.sector_size = 4096;
-	finds("lun-sector", QD_SEV_ERROR, "sectors of 512 bytes, the kernel says 4096");
+	finds("disk-sector", QD_SEV_ERROR, "sectors of 512 bytes, the kernel says 4096");
 	good_disk();
 	f.disk.kind = CHECK_DRBD;
-	finds("lun-kind", QD_SEV_ERROR, "DRBD");
+	finds("disk-kind", QD_SEV_ERROR, "DRBD");
 }
 
 TEST(disk_report_has_an_error_if_two_devices_have_the_label, good_disk)
 {
 	(void)snprintf(f.duplicate_path, sizeof(f.duplicate_path), "/dev/sdc");
-	finds("lun-twice", QD_SEV_ERROR, "/dev/sdc has the same label, and is another LUN");
+	finds("disk-duplicate", QD_SEV_ERROR, "/dev/sdc has the same label, and is another LUN");
 	f.duplicate_is_same_lun = true;
-	finds("lun-twice", QD_SEV_ERROR, "/dev/sdc is another path to this LUN");
+	finds("disk-duplicate", QD_SEV_ERROR, "/dev/sdc is another path to this LUN");
 }
 
 TEST(disk_report_explains_why_the_disk_was_not_written, good_disk)
@@ -166,15 +166,15 @@ TEST(disk_report_explains_why_the_disk_was_not_written, good_disk)
 		const char *name, *words;
 		enum qd_severity severity;
 	} rows[] = {
-		{ DISK_TEST_NO_NODE_ID, "only-read", "which node this is was not said",
+		{ DISK_TEST_NO_NODE_ID, "write-test-skipped", "which node this is was not said",
 		  QD_SEV_INFO },
-		{ DISK_TEST_BUSY, "only-read", "this machine uses it", QD_SEV_INFO },
-		{ DISK_TEST_HEARTBEATS_SEEN, "only-read",
+		{ DISK_TEST_BUSY, "write-test-skipped", "this machine uses it", QD_SEV_INFO },
+		{ DISK_TEST_HEARTBEATS_SEEN, "write-test-skipped",
 		  "not written any more, since a cluster uses it: node 3 beats", QD_SEV_INFO },
-		{ DISK_TEST_DUPLICATE_ID, "node-twice", "n7 writes to the slot of node 1 too",
-		  QD_SEV_ERROR },
-		{ DISK_TEST_RELABELED, "lun-label", "while the test ran", QD_SEV_ERROR },
-		{ DISK_TEST_READ_ONLY, "lun-read-only", "cannot be opened for writing: Read-only",
+		{ DISK_TEST_DUPLICATE_ID, "duplicate-node-id",
+		  "n7 writes to the slot of node 1 too", QD_SEV_ERROR },
+		{ DISK_TEST_RELABELED, "disk-label", "while the test ran", QD_SEV_ERROR },
+		{ DISK_TEST_READ_ONLY, "disk-read-only", "cannot be opened for writing: Read-only",
 		  QD_SEV_ERROR },
 	};
 
@@ -190,5 +190,5 @@ TEST(disk_report_explains_why_the_disk_was_not_written, good_disk)
 }
 
 CASE(disk_report_notes_nodes_that_do_not_see_each_other, good_disk, f.tests = 6,
-     finds("lun-one-way", QD_SEV_WARNING, "node 3 writes to it, but has not seen"), f.tests = 0,
-     finds("lun-nodes", QD_SEV_INFO, "no other node was seen on it"))
+     finds("disk-one-way", QD_SEV_WARNING, "node 3 writes to it, but has not seen"), f.tests = 0,
+     finds("disk-nodes", QD_SEV_INFO, "no other node was seen on it"))
