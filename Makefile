@@ -169,7 +169,7 @@ include tests/tests.mk tests/fuzz/fuzz.mk
 .PHONY: demo
 demo:
 	$(Q)tests/lib/tools/packages.sh --demo
-	$(Q)$(MAKE) --no-print-directory -s -j $(cores) all $(addprefix $T/rig/,sampler s1check mono nodereboot)
+	$(Q)$(MAKE) --no-print-directory -s -j $(cores) all $(addprefix $T/rig/,sampler split_brain_check mono nodereboot)
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/demo/demo.sh
 
 .PHONY: demo-failover

@@ -43,7 +43,7 @@ $B/obj/tests/sim/report.o: extra_cppflags = -include $B/commit.h
 
 # ---- Programs that the shell tests use ----
 
-rig_programs := sampler s1check mono nodereboot faultlun lunprobe fakedog mountwatch fetch pulse
+rig_programs := sampler split_brain_check mono nodereboot faultlun lunprobe fakedog mountwatch fetch pulse
 cluster_programs := cs_probe cman_tool_probe libcman_client libcman_limits local_user model_probe
 device_programs := test_aio test_aio_errors test_reopen_helper test_runner_hung test_watchdog lun_tool status_daemon
 helpers := $T/vm/witness $T/rig/wallclock.so $T/rig/nopaths.so $(rig_programs:%=$T/rig/%) $(cluster_programs:%=$T/cluster/%) \
@@ -98,7 +98,7 @@ check_elsewhere := tests/system/machines/rpm.sh tests/sim/processors.sh
 check_vm := tests/system/vm/san.sh tests/system/vm/vm.sh
 check_everyday := tests/integration/transient_faults/everyday.sh
 check_cman := $(sort $(wildcard tests/integration/cluster/cman_tool_*.sh tests/integration/cluster/libcman_*.sh))
-check_cluster := tests/lib/rig/s1check_test.sh tests/lib/rig/faultlun_test.sh tests/lib/rig/faults_test.sh \
+check_cluster := tests/lib/rig/split_brain_check_test.sh tests/lib/rig/faultlun_test.sh tests/lib/rig/faults_test.sh \
 	tests/integration/service/service.sh tests/integration/service/cable.sh \
 	$(filter-out tests/integration/cluster/cluster.sh $(check_cman),$(sort $(wildcard tests/integration/cluster/*.sh)))
 # One script for each guarantee in the README, run on real corosync. The longest comes first.

@@ -11,13 +11,13 @@ cluster_enter "$@"
 # story: print the samplers' events since the chapter began. The same event on several nodes is
 # merged into one line.
 story() {
-	"$RIG_BIN/s1check" -v -f "$since" "$RIG_ST"/n[0-9]*/samples | awk '
+	"$RIG_BIN/split_brain_check" -v -f "$since" "$RIG_ST"/n[0-9]*/samples | awk '
 		function flush() { if (text != "") printf "    %7.2f s  %-10s %s\n", at, nodes, text; text = "" }
 		function news(t) {
 			if (t == text && $1 - at < 0.5 && index(nodes, $2) == 0) { nodes = nodes " " $2; return }
 			flush(); at = $1; nodes = $2; text = t
 		}
-		/^S1/ { next }
+		/^no-split-brain/ { next }
 		$3 == "ring"   { news("sees {" $5 "}") }
 		$3 == "quorum" { news(($4 ? "quorate with {" : "NOT quorate, blocked with {") $6 "}") }
 		$3 == "dead"   { news($4 == "power" ? "is without power" : "reboots") }
@@ -143,7 +143,7 @@ story
 title "Was there ever a moment with two quorate sides?"
 assert_no_split_brain
 [ "$(grep -c ' ok$' "$RIG_ST/fence.log")" = 2 ]
-say "No: $(sed 's/^S1 holds: //' "$RIG_ST/s1.out") from three nodes, and never two disjoint quorate memberships." \
+say "No: $(sed 's/^no-split-brain holds: //' "$RIG_ST/split_brain.out") from three nodes, and never two disjoint quorate memberships." \
 	"Fencings in all: $(grep -c ' ok$' "$RIG_ST/fence.log"), one for each node that died." \
 	"" "It took $(ms_between "$began" "$(rig_now)" | sed 's/...$//') s; nothing of it is left on this machine."
 echo

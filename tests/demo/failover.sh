@@ -117,6 +117,6 @@ assert_no_split_brain
 mounts_never_overlap
 say "" "The file system was mounted $(mounts_count 0) times, never on both nodes at once: a process in each node" \
 	"was woken by the kernel at every change of its mount table. And never were both nodes" \
-	"quorate apart: $(sed 's/^S1 holds: //' "$RIG_ST/s1.out")." \
+	"quorate apart: $(sed 's/^no-split-brain holds: //' "$RIG_ST/split_brain.out")." \
 	"" "It took $(ms_between "$began" "$(rig_now)" | sed 's/...$//') s; nothing of it is left on this machine."
 echo

@@ -168,11 +168,12 @@ void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by,
 	if (!by && sim_in_outage_mode(victim) && victim->cs_thread.liveness.disk_failed &&
 	    sim_awake(victim) && w->now - victim->run_state_changed_at > least &&
 	    !(victim->self_fenced && victim->self_fence_reason == QD_SELF_FENCE_QUORATE))
-		sim_fail(w, "P5", victim->id, "has everybody's promise, and is reset");
+		sim_fail(w, "quorum-during-outage", victim->id,
+			 "has everybody's promise, and is reset");
 	if (exempt(w, by, victim) || already_declared_dead(w, victim))
 		return;
 	if (in_maintenance(w, by))
-		sim_fail(w, "K1", victim->id, "is given up in maintenance");
+		sim_fail(w, "no-false-fencing", victim->id, "is given up in maintenance");
 	if (w->now - heartbeat + 4 * w->interval_us >= 1000 * p->path_timeout_ms ||
 	    (by && wins_without_disk(by, victim)))
 		return;
@@ -181,7 +182,7 @@ void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by,
 		return;
 	sim_trace_add(w, victim->id, "gave a sign of life %llu ms ago",
 		      (w->now - last_alive) / 1000, 0, 0);
-	sim_fail(w, "K1", victim->id, what);
+	sim_fail(w, "no-false-fencing", victim->id, what);
 }
 
 /* A daemon may report a split or copied disk only if the peer really writes to storage that `n`
@@ -189,7 +190,7 @@ void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by,
 void sim_check_split_disk(struct sim_world *w, const struct sim_node *n, uint32_t id)
 {
 	if (!exempt(w, n, sim_by_id(w, id)) && !n->wrong_disk && !w->setup.lies)
-		sim_fail(w, "K1", id, "is said to write to another quorum disk");
+		sim_fail(w, "no-false-fencing", id, "is said to write to another quorum disk");
 }
 
 /* With reboot="1", a node may reboot only if a peer with a sufficient score is running. */
@@ -206,7 +207,7 @@ void sim_check_score_reboot(struct sim_world *w, const struct sim_node *victim)
 			return;
 	}
 	if (!w->setup.spares)
-		sim_fail(w, "K1", victim->id,
+		sim_fail(w, "no-false-fencing", victim->id,
 			 "resets itself for its score though nobody is fitter");
 }
 
@@ -229,6 +230,6 @@ void sim_check_vote_lifetime(struct sim_world *w, struct sim_node *n)
 		return;
 	if (n->co.reported_quorate &&
 	    (uint32_t)__builtin_popcountll(n->co.reported_view) < n->co.quorum)
-		sim_fail(w, "L2", n->id,
+		sim_fail(w, "vote_lifetime", n->id,
 			 "is quorate by the device though others wait for its vote no longer");
 }

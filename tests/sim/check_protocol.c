@@ -50,12 +50,14 @@ void sim_check_vote(struct sim_world *w, struct sim_node *n, struct qd_ring_id r
 	for (uint32_t i = 0; i < w->setup.nodes; i++)
 		masters += seen_as_master(w, n, &w->node[i]);
 	if (s->master == 0 || masters > 1)
-		sim_fail(w, "VOTE", n->id, "casts 1 without exactly one live master");
+		sim_fail(w, "vote-conditions", n->id, "casts 1 without exactly one live master");
 	else if (s->role != QD_STATE_MASTER && !qd_has(block->master_mask, n->id))
-		sim_fail(w, "VOTE", n->id, "casts 1 without a seat in the master's mask");
+		sim_fail(w, "vote-conditions", n->id,
+			 "casts 1 without a seat in the master's mask");
 	else if (s->role != QD_STATE_MASTER && block->has_ext &&
 		 !qd_ring_id_equal(block->ext.ring, ring))
-		sim_fail(w, "VOTE", n->id, "casts 1 for a master that shows another ring");
+		sim_fail(w, "vote-conditions", n->id,
+			 "casts 1 for a master that shows another ring");
 }
 
 /* A running daemon must withdraw its vote itself at withdraw_timeout. If it does not, corosync
@@ -76,7 +78,8 @@ void sim_check_vote_expiry(struct sim_world *w, struct sim_node *n)
 	    sim_local(n, w->now) >
 		    1000 * (n->d.engine.state.self.completed_start_ms + withdraw_timeout_ms) +
 			    WITHDRAW_SLACK_US)
-		sim_fail(w, "L1", n->id, "corosync has to forget a vote that was not withdrawn");
+		sim_fail(w, "withdraw_timeout", n->id,
+			 "corosync has to forget a vote that was not withdrawn");
 }
 
 /* quorum-during-outage: a node in outage mode must be quorate if its membership works and has a
@@ -95,16 +98,17 @@ void sim_check_outage_quorum(struct sim_world *w, struct sim_node *n)
 
 	n->inquorate_ticks = should ? n->inquorate_ticks + 1 : 0;
 	if (n->inquorate_ticks > s->params.timings.tko / 2)
-		sim_fail(w, "P5", n->id, "has everybody's promise, and is not quorate");
+		sim_fail(w, "quorum-during-outage", n->id,
+			 "has everybody's promise, and is not quorate");
 }
 
-/* P3: on a healthy disk, the winner of a partition answers within a few cycles of I/O, unless it
+/* survivor-quorum: on a healthy disk, the winner of a partition answers within a few cycles of I/O, unless it
  * must elect a master first. */
 void sim_check_answer(struct sim_world *w, struct sim_node *n)
 {
 	if (w->setup.kind == SIM_SPLIT && !w->goal.master_moves &&
 	    w->goal.quorate >> n->index & 1 && w->now - n->co.ring_at > w->interval_us / 2)
-		sim_fail(w, "P3", n->id, "the winner of a split answers late");
+		sim_fail(w, "survivor-quorum", n->id, "the winner of a split answers late");
 }
 
 /* A daemon may exit for a duplicate node ID only if there is one. After a clean stop it must have
@@ -118,8 +122,9 @@ void sim_check_exit(struct sim_world *w, struct sim_node *n, int status)
 
 	if (status == QD_EXIT_DUPLICATE_ID && !has_duplicate_id && n->id != w->check.exempt &&
 	    !qd_has(w->check.forged, n->id))
-		sim_fail(w, "TWIN", n->id, "ends for a second node with its id, and there is none");
+		sim_fail(w, "no-false-duplicate-id", n->id,
+			 "ends for a second node with its id, and there is none");
 	if (io_in_flight && !status && qd_shutdown_recorded(&e->state) &&
 	    sim_local(n, w->now) / 1000 < e->state.stop.since_ms + STOP_LIMIT_MS)
-		sim_fail(w, "STOP", n->id, "has left, and ends while an I/O is out");
+		sim_fail(w, "no-io-at-exit", n->id, "has left, and ends while an I/O is out");
 }

@@ -40,7 +40,7 @@ static void slots_copy(struct sim_world *w, struct sim_node *n, uint64_t slots)
 void sim_disk_read(struct sim_world *w, struct sim_node *n)
 {
 	if (n->read_in_flight)
-		sim_fail(w, "S6", n->id, "a second read is submitted while one is out");
+		sim_fail(w, "bounded-work", n->id, "a second read is submitted while one is out");
 	n->read_in_flight = true;
 	n->read_start = w->now;
 	n->copied = false;
@@ -153,7 +153,8 @@ void sim_disk_write(struct sim_world *w, struct sim_node *n, uint32_t slot, cons
 		 (uint64_t)bytes[OFFSET_STATE] ^ write->incarnation);
 	if (slot == n->id) {
 		if (n->own_writes++)
-			sim_fail(w, "S6", n->id, "two writes to its own slot are in flight");
+			sim_fail(w, "bounded-work", n->id,
+				 "two writes to its own slot are in flight");
 		if (w->setup.liar == n->id)
 			memcpy(w->storage.own_of_liar, bytes, SIM_SECTOR);
 	}

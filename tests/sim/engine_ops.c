@@ -142,7 +142,7 @@ static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 		    !w->setup.fabric_fencing;
 
 	if (!incarnation && !qd_has(w->check.fence_requested | w->check.forged, node_id))
-		sim_fail(w, "K1", node_id, "is fenced though it never ran");
+		sim_fail(w, "no-false-fencing", node_id, "is fenced though it never ran");
 	if (sim_by_id(w, node_id) && !sim_declared_dead(w, node_id, incarnation))
 		sim_check_false_fencing(w, n, sim_by_id(w, node_id), "is fenced though it lives");
 	f->in_progress = true;

@@ -25,7 +25,7 @@ void fence_configure(struct fence *f, const struct qd_config *config, uint32_t s
 
 	(void)f, (void)config;
 	if (!n->reload_expected)
-		sim_fail(n->world, "RELOAD", n->id,
+		sim_fail(n->world, "no-spurious-reload", n->id,
 			 "loads its configuration again, and nothing has changed");
 	n->reload_expected = false;
 }
@@ -45,7 +45,8 @@ static int path_touched(void)
 	struct sim_node *n = sim_self;
 
 	if (n->world->now < n->file_server_down_until)
-		sim_fail(n->world, "PATH", n->id, "the thread that beats waits for a file server");
+		sim_fail(n->world, "no-blocking-file-io", n->id,
+			 "the thread that beats waits for a file server");
 	errno = ENOENT;
 	return -1;
 }

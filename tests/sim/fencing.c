@@ -18,7 +18,7 @@ void sim_check_fenced(struct sim_world *w, const struct sim_node *n, uint32_t vi
 		    (v->d.engine.state.self.incarnation == incarnation ||
 		     (!v->d.engine.state.self.completed &&
 		      v->d.engine.state.self.past_incarnation == incarnation)))
-			sim_fail(w, "FENCED", n->id, "a node counts as fenced and lives");
+			sim_fail(w, "fenced-is-dead", n->id, "a node counts as fenced and lives");
 	}
 }
 

@@ -64,7 +64,7 @@ bool sim_seed_run(struct sim_world *w, const struct sim_setup *setup, bool twice
 	if (w->check.failed || !twice)
 		return !w->check.failed;
 	if (run_once(w, setup) != hash)
-		sim_fail(w, "D1", 0, "the same seed gave another run");
+		sim_fail(w, "deterministic-replay", 0, "the same seed gave another run");
 	return !w->check.failed;
 }
 

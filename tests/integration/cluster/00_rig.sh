@@ -154,7 +154,7 @@ real_split_brain_is_found() {
 	assert_no_split_brain || return 1
 	rig_split 1 2
 	await "$RIG_MEMBERSHIP_S" node_quorate 1 1 && await "$RIG_MEMBERSHIP_S" node_quorate 2 2 || return 1
-	"$RIG_BIN/s1check" -n 1,2 "$RIG_ST"/n[12]/samples | grep -q "^S1 violated: n1 {1} and n2 {2}"
+	"$RIG_BIN/split_brain_check" -n 1,2 "$RIG_ST"/n[12]/samples | grep -q "^no-split-brain violated: n1 {1} and n2 {2}"
 }
 
 rig_start 3 model=none expected=3

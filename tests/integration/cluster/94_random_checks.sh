@@ -51,7 +51,7 @@ voter_that_ignores_the_split_is_found() {
 	await 10 total_votes_are 3 5 || return 1
 	storm_of "0 split 1,2/3 9000" # a membership change takes 3.3 s, or more on a busy machine
 	kill $pid
-	is_found "S1 violated: n* {1,2} and n* {3}*" && violation_is_in_the_timeline
+	is_found "no-split-brain violated: n* {1,2} and n* {3}*" && violation_is_in_the_timeline
 }
 
 # The printed timeline must end with the violation and include the logs of both partitions.

@@ -5,7 +5,7 @@
 # Evaluate everything that has happened since $STORM_SINCE.
 storm_judge() {
 	no_split_brain_among "$(all_members)" "$STORM_SINCE" ||
-		campaign_fails "$(grep -m 1 -e violated -e '^s1check' "$RIG_ST/s1.out")" || return 1
+		campaign_fails "$(grep -m 1 -e violated -e '^split_brain_check' "$RIG_ST/split_brain.out")" || return 1
 	watchers_running sampler || campaign_fails "a sampler died" || return 1
 	judge_says judge_ends && judge_says judge_words && judge_says judge_spared
 }
@@ -89,7 +89,7 @@ timeline_save() {
 	kept=$(mktemp -d "${RIG_FAILED:-/tmp}/qdisk-random.XXXXXX") || return
 	chmod 755 "$kept"
 	cp "$1" "$kept/plan"
-	cp "$RIG_ST"/{events,fence.log,rig.out,lun.img,s1.out} "$kept/" 2> /dev/null
+	cp "$RIG_ST"/{events,fence.log,rig.out,lun.img,split_brain.out} "$kept/" 2> /dev/null
 	for n in $(all_nodes); do
 		mkdir "$kept/n$n"
 		cp -L "$RIG_ST/n$n"/{*.log,*.out,*.conf,samples,console,power} "$kept/n$n/" 2> /dev/null
@@ -120,11 +120,11 @@ story_tell() {
 		$1 >= since - 1e9 && $1 <= limit { t = $1; sub(/^[0-9]+ /, ""); printf "%9.3f %s\n", (t - since) / 1e9, $0 }'
 }
 
-# Print the end time of the timeline: 1 s after the start of the first split brain that s1check
+# Print the end time of the timeline: 1 s after the start of the first split brain that split_brain_check
 # found, or a time far in the future if it found none.
 scenario_end() {
 	local from
-	from=$(sed -n 's/^S1 violated.* from \(-\{0,1\}[0-9.]*\) to .*/\1/p' "$RIG_ST/s1.out" | sort -n | head -n 1)
+	from=$(sed -n 's/^no-split-brain violated.* from \(-\{0,1\}[0-9.]*\) to .*/\1/p' "$RIG_ST/split_brain.out" | sort -n | head -n 1)
 	awk -v from="${from:-1e6}" -v since="$STORM_SINCE" 'BEGIN { printf "%.0f\n", since + from * 1e9 + 1e9 }'
 }
 

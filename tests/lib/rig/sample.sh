@@ -75,13 +75,13 @@ assert_no_split_brain() {
 		[ ! -e "$RIG_ST/n$n/corosync.exit" ] || sampled=$sampled,$n
 	done
 	[ -n "$sampled" ] || return 0 # corosync has not run yet, so there is nothing to check
-	no_split_brain_among "${sampled#,}" "${1:-0}" || { sed 's/^/# /' "$RIG_ST/s1.out"; return 1; }
+	no_split_brain_among "${sampled#,}" "${1:-0}" || { sed 's/^/# /' "$RIG_ST/split_brain.out"; return 1; }
 	watchers_running sampler
 }
 
 # no_split_brain_among NODES SINCE: succeed if these nodes, such as 1,2,3, have delivered samples
-# and there has been no split brain since that time. The output of s1check is in $RIG_ST/s1.out.
-no_split_brain_among() { "$RIG_BIN/s1check" -n "$1" -f "$2" "$RIG_ST"/n[0-9]*/samples > "$RIG_ST/s1.out" 2>&1; }
+# and there has been no split brain since that time. The output of split_brain_check is in $RIG_ST/split_brain.out.
+no_split_brain_among() { "$RIG_BIN/split_brain_check" -n "$1" -f "$2" "$RIG_ST"/n[0-9]*/samples > "$RIG_ST/split_brain.out" 2>&1; }
 
 # watchers_running sampler|mountwatch: succeed if the program is running on every node that is on.
 watchers_running() {
@@ -94,4 +94,4 @@ watchers_running() {
 }
 
 # samples_since NS: print all samples since that time in chronological order.
-samples_since() { "$RIG_BIN/s1check" -v -f "$1" "$RIG_ST"/n[0-9]*/samples; }
+samples_since() { "$RIG_BIN/split_brain_check" -v -f "$1" "$RIG_ST"/n[0-9]*/samples; }

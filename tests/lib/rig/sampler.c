@@ -12,7 +12,7 @@
  *	<ns> n<id> end <why>                          corosync is gone
  *
  * <ns> is CLOCK_MONOTONIC, which all nodes of a rig share. Each "quorum" line is a
- * sample for the split-brain check (s1check.c). A sample lasts until the node's next
+ * sample for the split-brain check (split_brain_check.c). A sample lasts until the node's next
  * "quorum" or "end" line, or until the "dead" line that chassis.sh appends when the
  * node dies. Whenever corosync is not running, the sampler keeps trying to connect.
  */

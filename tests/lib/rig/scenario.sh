@@ -45,11 +45,11 @@ scenario_try() {
 	rc=$?
 	lun_release
 	judged=$(rig_now)
-	assert_no_split_brain "${SCENARIO_CHECKED_UNTIL:-0}" || rc=S1
+	assert_no_split_brain "${SCENARIO_CHECKED_UNTIL:-0}" || rc=split_brain
 	SCENARIO_CHECKED_UNTIL=$judged
 	case $rc in
 	0) return 0 ;;
-	S1) return 2 ;;
+	split_brain) return 2 ;;
 	*) return 1 ;;
 	esac
 }

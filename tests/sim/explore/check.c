@@ -24,7 +24,7 @@ static void check_quorate(struct xp_run *r)
 
 			if (b->on && b->co.reported_quorate &&
 			    !(a->co.reported_view & b->co.reported_view))
-				xp_fail(r, "S1 two disjoint memberships are quorate");
+				xp_fail(r, "no-split-brain: two disjoint memberships are quorate");
 		}
 	}
 }
@@ -60,7 +60,8 @@ static void check_masters(struct xp_run *r)
 		members = voting_partition(r, i);
 		for (uint32_t k = 0; k < count && members; k++) {
 			if (!(seen[k] & members))
-				xp_fail(r, "S2 two masters, and both partitions vote");
+				xp_fail(r,
+					"single-voting-master: two masters, and both partitions vote");
 		}
 		if (members)
 			seen[count++] = members;
@@ -96,7 +97,7 @@ static void check_eviction(struct xp_run *r, uint32_t slot)
 		return;
 	if (victim->slot_gap_end && r->w.now - victim->slot_gap_end <= 2 * XP_INTERVAL)
 		return;
-	xp_fail(r, "S7 a node is evicted that was not silent for K*I");
+	xp_fail(r, "no-early-eviction: a node is evicted that was not silent for K*I");
 }
 
 /*
@@ -110,23 +111,24 @@ void xp_check_write(struct xp_run *r, uint32_t i, uint32_t slot, const uint8_t *
 	uint8_t again[XP_SECTOR];
 
 	if (r->engine[i].out.count > r->setup.nodes * 7 + 32)
-		xp_fail(r, "S6 more actions in one step than a node may take");
+		xp_fail(r, "bounded-work: more actions in one step than a node may take");
 	if (!requested || (slot != xp_id(i) && (r->engine[i].state.role != QD_STATE_MASTER ||
 						requested->state != QD_STATE_EVICTED ||
 						requested->writer_id != xp_id(i)))) {
-		xp_fail(r, "S3 a node writes into a slot that is not its own");
+		xp_fail(r, "slot-ownership: a node writes into a slot that is not its own");
 		return;
 	}
 	if (qd_block_decode(bytes, XP_SECTOR, slot, &read) != QD_CORRUPT_NONE ||
 	    read.incarnation != requested->incarnation || read.state != requested->state ||
 	    read.ext.heartbeat_seq != requested->ext.heartbeat_seq ||
 	    read.master_mask != requested->master_mask) {
-		xp_fail(r, "S4 what is written does not decode to what was meant");
+		xp_fail(r,
+			"encoding-round-trip: what is written does not decode to what was meant");
 		return;
 	}
 	qd_block_encode(&read, again, sizeof(again));
 	if (memcmp(bytes, again, sizeof(again)) != 0)
-		xp_fail(r, "S4 what is decoded does not encode to what was read");
+		xp_fail(r, "encoding-round-trip: what is decoded does not encode to what was read");
 	if (slot != xp_id(i))
 		check_eviction(r, slot);
 }
@@ -158,13 +160,14 @@ void xp_check_poll(struct xp_run *r, uint32_t i, uint64_t incarnation, bool cast
 	if (!cast || r->w.node[i].outage_cast)
 		return;
 	if (r->w.node[i].evicted == incarnation)
-		xp_fail(r, "S5 an evicted incarnation casts 1");
+		xp_fail(r, "no-vote-after-eviction: an evicted incarnation casts 1");
 	if (heartbeat_too_old(r, i))
-		xp_fail(r, "L1 a node casts 1 after (K-1)*I without a completion");
+		xp_fail(r, "withdraw_timeout: a node casts 1 after (K-1)*I without a completion");
 }
 
 void xp_check_pet(struct xp_run *r, uint32_t i)
 {
 	if (heartbeat_too_old(r, i))
-		xp_fail(r, "L1 a node pets its watchdog after (K-1)*I without a completion");
+		xp_fail(r,
+			"withdraw_timeout: a node pets its watchdog after (K-1)*I without a completion");
 }

@@ -20,7 +20,7 @@ void xp_disk_init(struct xp_run *r)
 
 		qd_block_encode(&empty, bytes, XP_SECTOR);
 		if (qd_block_decode(bytes, XP_SECTOR, xp_id(i), &r->w.slot[i]) != QD_CORRUPT_NONE)
-			xp_fail(r, "S4 an empty block does not decode");
+			xp_fail(r, "encoding-round-trip: an empty block does not decode");
 		r->image_block[i] = r->w.slot[i];
 	}
 }

@@ -42,7 +42,7 @@ static void op_read(void *ctx)
 	struct xp_node *n = node_of(ctx);
 
 	if (n->read_in_flight)
-		xp_fail(run_of(ctx), "S6 a second read is submitted while one is out");
+		xp_fail(run_of(ctx), "bounded-work: a second read is submitted while one is out");
 	n->read_in_flight = true;
 	if (n->hangs_late)
 		xp_read_capture(run_of(ctx), index_of(ctx));
@@ -66,7 +66,7 @@ static void op_write(void *ctx, uint32_t slot, const void *bytes, size_t size, b
 		return;
 	}
 	if (n->write_in_flight)
-		xp_fail(r, "S6 two writes to its own slot are in flight");
+		xp_fail(r, "bounded-work: two writes to its own slot are in flight");
 	n->write_in_flight = true;
 	if (n->hangs_late)
 		xp_own_write_land(r, write.node);
@@ -192,7 +192,7 @@ static void op_publish(void *ctx, const struct qd_state *state, uint64_t now_ms,
 	(void)wall_s;
 	(void)state;
 	if (run_of(ctx)->engine[index_of(ctx)].immediate_count > QD_IMMEDIATE_CYCLES_PER_TICK)
-		xp_fail(run_of(ctx), "S6 more express cycles than a tick may have");
+		xp_fail(run_of(ctx), "bounded-work: more express cycles than a tick may have");
 }
 
 /* ---- Machines and daemons ---- */
@@ -203,7 +203,7 @@ void xp_daemon_start(struct xp_run *r, uint32_t i, uint64_t first_tick)
 	struct qd_label label;
 
 	if (qd_label_decode(r->image, XP_SECTOR, &label) != QD_CORRUPT_NONE)
-		xp_fail(r, "S4 the label does not decode");
+		xp_fail(r, "encoding-round-trip: the label does not decode");
 	n->running = true;
 	n->paused = n->stopped = n->lag = n->unregistered = false;
 	n->guard_at = 0;

@@ -19,13 +19,13 @@ export BUILD
 out=$BUILD/explored
 
 table="
-vote_ignores_ring_id		S1	--nodes 3 --faults 1
-quorate_set_ignores_ring_id	S1	--nodes 3 --faults 1
-quorate_set_ignores_membership	S1	--nodes 2 --faults 1
-peer_times_out_early		S7	--nodes 2 --faults 1
-follower_writes_eviction	S3	--nodes 2 --faults 1
-voting_mark_ignored		S1	--nodes 3 --faults 1 --start rival --token long
-cast_without_echo		S1	--nodes 2 --faults 1 --start split --token long
+vote_ignores_ring_id		no-split-brain		--nodes 3 --faults 1
+quorate_set_ignores_ring_id	no-split-brain		--nodes 3 --faults 1
+quorate_set_ignores_membership	no-split-brain		--nodes 2 --faults 1
+peer_times_out_early		no-early-eviction	--nodes 2 --faults 1
+follower_writes_eviction	slot-ownership		--nodes 2 --faults 1
+voting_mark_ignored		no-split-brain		--nodes 3 --faults 1 --start rival --token long
+cast_without_echo		no-split-brain		--nodes 2 --faults 1 --start split --token long
 "
 
 # row NAME: print the expected violation, followed by the explorer's arguments.
@@ -59,7 +59,7 @@ for name in "${names[@]}"; do
 	read -r breaks _ <<<"$(row "$name")"
 	run "$name" >"$out/$name.explored"
 	# Both the search and the replay of its events must report the violation.
-	if grep -q "VIOLATED $breaks" "$out/$name.explored" && grep -q "^ *$breaks " "$out/$name.explored"; then
+	if grep -q "VIOLATED $breaks:" "$out/$name.explored" && grep -q "^ *$breaks: " "$out/$name.explored"; then
 		echo "ok $number - explorer finds mutant $name: $(grep -c '^ *[0-9]*\. ' "$out/$name.explored") events to $breaks"
 	else
 		echo "not ok $number - explorer finds mutant $name: $(head -n 1 "$out/$name.explored")"

@@ -84,7 +84,7 @@ found() {
 	0) echo nothing ;;
 	1) # Either a property was violated or a scenario's own expectation failed.
 		grep -q '^VIOLATION' "$out/$1/run" || { sed -n '$s/:.*//p' "$out/$1/run"; return; }
-		sed -n 's/^VIOLATION \([A-Z0-9]*\):.*/\1/p' "$out/$1/run" ;;
+		sed -n 's/^VIOLATION \([^:]*\):.*/\1/p' "$out/$1/run" ;;
 	*) echo "status $2" ;;
 	esac
 }

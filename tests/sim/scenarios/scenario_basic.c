@@ -21,7 +21,7 @@ static void keep_quorate(struct sim_world *w, sim_set set)
 {
 	w->goal.quorate = set;
 	w->goal.quorate_from = w->now;
-	w->goal.quorate_name = "P4";
+	w->goal.quorate_name = "quorum-across-failover";
 }
 
 SCENARIO(start_of_three_nodes_makes_one_master)
@@ -185,7 +185,7 @@ SCENARIO(master_is_replaced_when_its_disk_hangs)
 	begin = w->now;
 	w->node[0].hang_until = w->now + sim_cycles(w, 40);
 	sim_stage_pass(w, 7500);
-	EXPECT(!w->node[0].co.cast, "the hung master still votes after L1");
+	EXPECT(!w->node[0].co.cast, "the hung master still votes after withdraw_timeout");
 	EXPECT(sim_stage_until(w, 8, master_moved), "no new master in time");
 	sim_stage_pass(w, 20000);
 	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 1, begin) > 0,

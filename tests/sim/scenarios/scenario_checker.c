@@ -26,7 +26,7 @@ static void lie(struct sim_world *w, uint32_t lies, uint32_t liar, const char *n
 /* This causes a real split brain, through the models of membership and polling. */
 SCENARIO(checker_reports_split_brain_when_votes_ignore_the_master)
 {
-	lie(w, SIM_LIE_VOTE, 0, "S1");
+	lie(w, SIM_LIE_VOTE, 0, "no-split-brain");
 }
 
 SCENARIO(checker_reports_split_brain_for_two_quorate_views)
@@ -35,7 +35,7 @@ SCENARIO(checker_reports_split_brain_for_two_quorate_views)
 	w->node[0].co.reported_view = 1;
 	w->node[1].co.reported_view = w->node[2].co.reported_view = 6;
 	sim_check_event(w);
-	reported(w, "S1");
+	reported(w, "no-split-brain");
 }
 
 SCENARIO(checker_reports_two_voting_masters)
@@ -52,16 +52,16 @@ SCENARIO(checker_reports_two_voting_masters)
 	EXPECT(true, "");
 	w->node[2].d.engine.state.role = QD_STATE_MASTER;
 	sim_check_event(w);
-	reported(w, "S2");
+	reported(w, "single-voting-master");
 }
 
 SCENARIO(checker_reports_write_to_slot_of_another_node)
 {
-	lie(w, SIM_LIE_SLOT, 0, "S3");
+	lie(w, SIM_LIE_SLOT, 0, "slot-ownership");
 }
 SCENARIO(checker_reports_encoding_error_for_flipped_bit)
 {
-	lie(w, SIM_LIE_BYTES, 0, "S4");
+	lie(w, SIM_LIE_BYTES, 0, "encoding-round-trip");
 }
 
 SCENARIO(checker_reports_vote_after_eviction)
@@ -74,16 +74,16 @@ SCENARIO(checker_reports_vote_after_eviction)
 	w->node[0].d.engine.state.peer[1].evicted_incarnation =
 		w->node[1].d.engine.state.self.incarnation;
 	sim_stage_pass(w, 2000);
-	reported(w, "S5");
+	reported(w, "no-vote-after-eviction");
 }
 
 SCENARIO(checker_reports_second_write_in_flight)
 {
-	lie(w, SIM_LIE_TWICE, 0, "S6");
+	lie(w, SIM_LIE_TWICE, 0, "bounded-work");
 }
 SCENARIO(checker_reports_early_eviction_of_node_that_writes_heartbeats)
 {
-	lie(w, SIM_LIE_STALE, 2, "S7");
+	lie(w, SIM_LIE_STALE, 2, "no-early-eviction");
 }
 
 SCENARIO(checker_reports_watchdog_pet_after_withdraw_timeout)
@@ -93,7 +93,7 @@ SCENARIO(checker_reports_watchdog_pet_after_withdraw_timeout)
 	sim_stage_pass(w, 7500);
 	EXPECT(true, "");
 	sim_check_pet(w, &w->node[1]);
-	reported(w, "L1");
+	reported(w, "withdraw_timeout");
 }
 
 SCENARIO(checker_reports_late_initial_election)
@@ -108,7 +108,7 @@ SCENARIO(checker_reports_late_initial_election)
 	for (uint32_t i = 0; i < 3; i++)
 		w->node[i].hang_until = sim_cycles(w, 60);
 	sim_stage_pass(w, 40000);
-	reported(w, "P1");
+	reported(w, "initial-election");
 }
 
 SCENARIO(checker_reports_late_re_election)
@@ -118,10 +118,10 @@ SCENARIO(checker_reports_late_re_election)
 		w->node[i].hang_until = w->now + sim_cycles(w, 30);
 	sim_power_off(w, &w->node[0], "dies");
 	w->goal.master_by = w->now + sim_cycles(w, 15);
-	w->goal.master_name = "P2";
+	w->goal.master_name = "re-election";
 	sim_push(w, w->goal.master_by, SIM_EV_CHECK_GOALS, 0, 1, 0);
 	sim_stage_pass(w, 40000);
-	reported(w, "P2");
+	reported(w, "re-election");
 }
 
 /* Two of three nodes die while the disk of the third hangs, so it cannot take over. */
@@ -140,11 +140,11 @@ static void violate_quorum_goal(struct sim_world *w, const char *name)
 
 SCENARIO(checker_reports_survivor_without_quorum)
 {
-	violate_quorum_goal(w, "P3");
+	violate_quorum_goal(w, "survivor-quorum");
 }
 SCENARIO(checker_reports_quorum_lost_during_failover)
 {
-	violate_quorum_goal(w, "P4");
+	violate_quorum_goal(w, "quorum-across-failover");
 }
 
 SCENARIO(checker_reports_nondeterministic_replay)
@@ -154,7 +154,7 @@ SCENARIO(checker_reports_nondeterministic_replay)
 	sim_setup_draw(&s, 7, SIM_CALM, 3, 0);
 	s.lies = SIM_LIE_DICE;
 	(void)sim_seed_run(w, &s, /* twice */ true);
-	reported(w, "D1");
+	reported(w, "deterministic-replay");
 }
 
 /* ---- Shrinking and reproducing a violation ---- */
@@ -240,7 +240,7 @@ SCENARIO(violations_with_many_faults_usually_shrink_to_two_and_reproduce)
 	/* Try several plans. If some faults matter only in combination, the shrinker cannot remove
 	 * them one at a time, so one result in ten may keep more than two. */
 	for (o.first = 1; o.first < 2000; o.first += 200) {
-		const char *reason = shrink(w, o, "S1", 2);
+		const char *reason = shrink(w, o, "no-split-brain", 2);
 
 		if (reason && (reason != too_many || stubborn++))
 			sim_scenario_fail(reason);
@@ -255,7 +255,7 @@ SCENARIO(violation_that_needs_no_fault_shrinks_to_none_and_reproduces)
 				       .first = 1,
 				       .lies = SIM_LIE_STALE,
 				       .liar = 2 };
-	const char *reason = shrink(w, o, "P1", 0);
+	const char *reason = shrink(w, o, "initial-election", 0);
 
 	if (reason || w->setup.nodes != 2)
 		sim_scenario_fail(reason ? reason : "more than two nodes are left");

@@ -35,7 +35,7 @@ SCENARIO(checker_reports_cast_after_withdraw_timeout)
 	sim_stage_pass(w, 50);
 	node_2_casts(w, w->node[1].co.ring);
 	sim_stage_pass(w, 100);
-	reported(w, "L1", "casts 1");
+	reported(w, "withdraw_timeout", "casts 1");
 }
 
 /* The daemon exists but does nothing, so its vote expires after device_timeout. */
@@ -44,7 +44,7 @@ SCENARIO(checker_reports_vote_that_expires_without_withdrawal)
 	sim_stage(w, sim_stage_setup(3));
 	w->node[1].d.engine.ended = true;
 	sim_stage_pass(w, 30000);
-	reported(w, "L1", "forget");
+	reported(w, "withdraw_timeout", "forget");
 }
 
 /* The daemon of node 1 is made to believe that its writes still succeed, and its totem forms no
@@ -64,7 +64,7 @@ SCENARIO(checker_reports_vote_counted_beyond_vote_lifetime)
 		n->d.engine.state.liveness.last_write_ms = sim_local(n, w->now) / 1000;
 		sim_stage_pass(w, 100);
 	}
-	reported(w, "L2", "wait for its vote no longer");
+	reported(w, "vote_lifetime", "wait for its vote no longer");
 }
 
 /* ---- no-false-fencing ---- */
@@ -77,7 +77,7 @@ SCENARIO(checker_reports_eviction_of_live_node)
 	sim_stage_pass(w, 20000);
 	w->node[0].d.engine.state.params.path_timeout_ms = 0; /* the master ignores path_timeout */
 	sim_stage_pass(w, 20000);
-	reported(w, "K1", "is evicted though it lives");
+	reported(w, "no-false-fencing", "is evicted though it lives");
 }
 
 SCENARIO(checker_reports_watchdog_reset_of_live_node)
@@ -88,14 +88,14 @@ SCENARIO(checker_reports_watchdog_reset_of_live_node)
 	sim_stage(w, s);
 	w->node[1].watchdog_at = w->now;
 	sim_watchdog(w, &w->node[1]);
-	reported(w, "K1", "is reset by its watchdog though it lives");
+	reported(w, "no-false-fencing", "is reset by its watchdog though it lives");
 }
 
 SCENARIO(checker_reports_self_fence_of_live_node)
 {
 	sim_stage(w, sim_stage_default_times(3));
 	w->node[1].ops.self_fence(w->node[1].ops.ctx, QD_SELF_FENCE_HEARTBEAT);
-	reported(w, "K1", "resets itself though others know that it lives");
+	reported(w, "no-false-fencing", "resets itself though others know that it lives");
 }
 
 SCENARIO(checker_reports_score_reboot_when_no_peer_has_sufficient_score)
@@ -107,7 +107,7 @@ SCENARIO(checker_reports_score_reboot_when_no_peer_has_sufficient_score)
 	w->node[0].score = w->node[1].score = 0;
 	sim_stage_pass(w, 3000);
 	w->node[1].ops.self_fence(w->node[1].ops.ctx, QD_SELF_FENCE_SCORE);
-	reported(w, "K1", "nobody is fitter");
+	reported(w, "no-false-fencing", "nobody is fitter");
 }
 
 /* ---- Conditions for a cast; duplicate node ID ---- */
@@ -119,7 +119,7 @@ SCENARIO(checker_reports_vote_without_a_master)
 	EXPECT(true, "");
 	w->node[1].d.engine.state.master = 0;
 	node_2_casts(w, w->node[1].co.ring);
-	reported(w, "VOTE", "exactly one live master");
+	reported(w, "vote-conditions", "exactly one live master");
 }
 
 SCENARIO(checker_reports_vote_with_two_masters)
@@ -130,7 +130,7 @@ SCENARIO(checker_reports_vote_with_two_masters)
 	sim_stage(w, sim_stage_setup(3));
 	w->node[2].d.engine.state.role = slot->block.state = QD_STATE_MASTER;
 	node_2_casts(w, w->node[1].co.ring);
-	reported(w, "VOTE", "exactly one live master");
+	reported(w, "vote-conditions", "exactly one live master");
 }
 
 SCENARIO(checker_reports_vote_from_outside_the_quorate_set)
@@ -138,7 +138,7 @@ SCENARIO(checker_reports_vote_from_outside_the_quorate_set)
 	sim_stage(w, sim_stage_setup(3));
 	w->node[1].d.engine.state.peer[0].block.master_mask &= ~qd_bit(2);
 	node_2_casts(w, w->node[1].co.ring);
-	reported(w, "VOTE", "without a seat");
+	reported(w, "vote-conditions", "without a seat");
 }
 
 SCENARIO(checker_reports_vote_for_master_with_another_ring_id)
@@ -149,7 +149,7 @@ SCENARIO(checker_reports_vote_for_master_with_another_ring_id)
 	other = w->node[1].co.ring;
 	other.seq += 4;
 	node_2_casts(w, other);
-	reported(w, "VOTE", "another ring");
+	reported(w, "vote-conditions", "another ring");
 }
 
 /* Blocks of another incarnation appear in the slot of node 3, but no machine has written them. */
@@ -165,5 +165,5 @@ SCENARIO(checker_reports_false_duplicate_id_exit)
 		qd_block_encode(&block, w->storage.image + 3 * QD_SLOT_BYTES, SIM_SECTOR);
 		sim_stage_pass(w, 50);
 	}
-	reported(w, "TWIN", "there is none");
+	reported(w, "no-false-duplicate-id", "there is none");
 }

@@ -73,10 +73,10 @@ SCENARIO(legacy_04_node_self_fences_while_its_io_hangs)
 	sim_stage(w, s);
 	n->hang_until = w->now + 20000000;
 	sim_stage_pass(w, 3000 + 50);
-	EXPECT(!n->co.cast, "the vote is still there after L1");
+	EXPECT(!n->co.cast, "the vote is still there after withdraw_timeout");
 	sim_stage_pass(w, 1000);
 	EXPECT(n->self_fenced && n->self_fence_reason == QD_SELF_FENCE_HEARTBEAT,
-	       "no self-fence by L2 while the I/O hangs");
+	       "no self-fence by heartbeat_timeout while the I/O hangs");
 }
 
 /* The same without io_timeout. When the I/O completes, the node reads first, finds its eviction,

@@ -21,10 +21,10 @@ SCENARIO(permanent_disk_hang_ends_the_incarnation)
 	incarnation = n->d.engine.state.self.incarnation;
 	n->hang_until = SIM_NEVER;
 	sim_stage_pass(w, 7000 + 1050);
-	EXPECT(!casts(w, 3), "it casts after L1");
+	EXPECT(!casts(w, 3), "it casts after withdraw_timeout");
 	sim_stage_pass(w, 1000);
 	EXPECT(n->self_fenced || n->d.engine.state.self.incarnation != incarnation,
-	       "its life goes on after L2");
+	       "its life goes on after heartbeat_timeout");
 	for (uint32_t i = 0; i < 50; i++) {
 		sim_stage_pass(w, 1000);
 		EXPECT(!casts(w, 3), "it casts again");

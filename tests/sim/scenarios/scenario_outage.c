@@ -40,7 +40,7 @@ static void stay_quorate(struct sim_world *w, sim_set machines, uint64_t seconds
 {
 	w->goal = (struct sim_goal){ .quorate = machines,
 				     .quorate_from = w->now,
-				     .quorate_name = "P5" };
+				     .quorate_name = "quorum-during-outage" };
 	sim_stage_pass(w, seconds * SECOND);
 	EXPECT(sim_all_quorate(w, machines), "they do not go on");
 	w->goal.quorate = 0;

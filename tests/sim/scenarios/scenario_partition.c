@@ -11,7 +11,7 @@ static void master_is_isolated(struct sim_world *w, bool master_wins)
 	sim_stage(w, s);
 	w->goal.quorate = 1u << 1;
 	w->goal.quorate_from = w->now;
-	w->goal.quorate_name = "P3";
+	w->goal.quorate_name = "survivor-quorum";
 	w->node[0].group = 1;
 	sim_totem_change(w, /* clean */ false);
 	sim_stage_pass(w, 60000);

@@ -111,7 +111,7 @@ service_runs() {
 	done | awk '{ print } END { exit NR != 1 }'
 	return "${PIPESTATUS[1]}"
 }
-never_two_quorate_sides() { "$rig/s1check" "$M"/samples* "$M"/n?/upper/root/samples > "$M/seen"; }
+never_two_quorate_sides() { "$rig/split_brain_check" "$M"/samples* "$M"/n?/upper/root/samples > "$M/seen"; }
 settles() {
 	await all_agree && await pacemaker_has_all && await service_runs > "$M/seen" && await check_passes && never_two_quorate_sides
 }

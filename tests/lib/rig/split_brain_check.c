@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* s1check: check the samplers' files for a split brain.
+/* split_brain_check: check the samplers' files for a split brain.
  *
- *	s1check [-n 1,2,3] [-f NS] [-v] FILE...
+ *	split_brain_check [-n 1,2,3] [-f NS] [-v] FILE...
  *
- * The no-split-brain property, which the output calls S1, states that two disjoint
- * memberships are never quorate at the same time. A sample is one quorum callback, with
+ * The no-split-brain property states that two disjoint memberships are never quorate at
+ * the same time. A sample is one quorum callback, with
  * its quorate flag and member list. It lasts until the node's next sample, until its
  * corosync exits, or until it dies. The property is violated if two quorate samples of
  * different nodes overlap in time and have disjoint member lists.
@@ -26,8 +26,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#define S1_NODES_MAX   64
-#define S1_SAMPLES_MAX 65536
+#define NODES_MAX   64
+#define SAMPLES_MAX 65536
 
 struct sample {
 	uint64_t from_ns;
@@ -49,8 +49,8 @@ struct store {
 	struct event *event;
 	size_t sample_count;
 	size_t event_count;
-	size_t open[S1_NODES_MAX + 1]; /* per node: index + 1 of its open sample, or 0 */
-	bool seen[S1_NODES_MAX + 1];
+	size_t open[NODES_MAX + 1]; /* per node: index + 1 of its open sample, or 0 */
+	bool seen[NODES_MAX + 1];
 	uint64_t first_ns;
 	uint64_t last_ns;
 };
@@ -68,7 +68,7 @@ static bool members_parse(const char *text, uint64_t *ret_members)
 		char *end;
 		unsigned long id = strtoul(text, &end, 10);
 
-		if (end == text || id < 1 || id > S1_NODES_MAX)
+		if (end == text || id < 1 || id > NODES_MAX)
 			return false;
 		members |= UINT64_C(1) << (id - 1);
 		if (*end == '\0')
@@ -102,7 +102,7 @@ static bool sample_begin(struct store *st, unsigned node_id, uint64_t at_ns, con
 	if (sscanf(rest, "%u %63s %255s", &quorate, ring, members) != 3 || quorate > 1 ||
 	    !members_parse(members, &s.members))
 		return false;
-	if (st->sample_count == S1_SAMPLES_MAX)
+	if (st->sample_count == SAMPLES_MAX)
 		return false;
 	s.quorate = quorate == 1;
 	sample_end(st, node_id, at_ns);
@@ -116,7 +116,7 @@ static bool event_add(struct store *st, unsigned node_id, uint64_t at_ns, const 
 {
 	struct event *e;
 
-	if (st->event_count == S1_SAMPLES_MAX)
+	if (st->event_count == SAMPLES_MAX)
 		return false;
 	e = &st->event[st->event_count++];
 	e->at_ns = at_ns;
@@ -134,7 +134,7 @@ static bool line_take(struct store *st, const char *line, uint64_t *last_ns)
 
 	if (sscanf(line, "%" SCNu64 " n%u %15s%n", &at_ns, &node_id, word, &at) != 3)
 		return false;
-	if (node_id < 1 || node_id > S1_NODES_MAX || at_ns < *last_ns)
+	if (node_id < 1 || node_id > NODES_MAX || at_ns < *last_ns)
 		return false;
 	*last_ns = at_ns;
 	if (st->first_ns == 0 || at_ns < st->first_ns)
@@ -161,7 +161,7 @@ static bool file_take(struct store *st, const char *path)
 	bool good = true;
 
 	if (!f) {
-		fprintf(stderr, "s1check: %s: %s\n", path, strerror(errno));
+		fprintf(stderr, "split_brain_check: %s: %s\n", path, strerror(errno));
 		return false;
 	}
 	while (good && fgets(line, sizeof(line), f)) {
@@ -174,8 +174,8 @@ static bool file_take(struct store *st, const char *path)
 			line[len - 1] = '\0';
 		good = good && line_take(st, line, &last_ns);
 		if (!good)
-			fprintf(stderr, "s1check: %s:%u: not a sampler's line: %s\n", path, number,
-				line);
+			fprintf(stderr, "split_brain_check: %s:%u: not a sampler's line: %s\n",
+				path, number, line);
 	}
 	(void)fclose(f); /* only read */
 	return good;
@@ -186,7 +186,7 @@ static void members_print(uint64_t members)
 	const char *comma = "";
 
 	putchar('{');
-	for (unsigned id = 1; id <= S1_NODES_MAX; id++) {
+	for (unsigned id = 1; id <= NODES_MAX; id++) {
 		if (members & (UINT64_C(1) << (id - 1))) {
 			printf("%s%u", comma, id);
 			comma = ",";
@@ -209,7 +209,7 @@ static bool pair_violates(const struct sample *a, const struct sample *b, uint64
 	if (a->node_id == b->node_id || !a->quorate || !b->quorate || (a->members & b->members) ||
 	    from >= to || to <= origin_ns)
 		return false;
-	printf("S1 violated: n%u ", a->node_id);
+	printf("no-split-brain violated: n%u ", a->node_id);
 	members_print(a->members);
 	printf(" and n%u ", b->node_id);
 	members_print(b->members);
@@ -257,14 +257,15 @@ static int store_run(struct store *st, int count, char **paths, uint64_t nodes, 
 	for (int i = 0; i < count; i++)
 		if (!file_take(st, paths[i]))
 			return 2;
-	for (unsigned id = 1; id <= S1_NODES_MAX; id++) {
+	for (unsigned id = 1; id <= NODES_MAX; id++) {
 		if ((nodes & (UINT64_C(1) << (id - 1))) && !st->seen[id]) {
-			fprintf(stderr, "s1check: no sample of n%u: nothing is proven\n", id);
+			fprintf(stderr, "split_brain_check: no sample of n%u: nothing is proven\n",
+				id);
 			return 2;
 		}
 	}
 	if (st->sample_count == 0) {
-		fprintf(stderr, "s1check: no sample at all: nothing is proven\n");
+		fprintf(stderr, "split_brain_check: no sample at all: nothing is proven\n");
 		return 2;
 	}
 	if (origin_ns == 0)
@@ -273,7 +274,7 @@ static int store_run(struct store *st, int count, char **paths, uint64_t nodes, 
 		events_print(st, origin_ns);
 	if (store_check(st, origin_ns))
 		return 1;
-	printf("S1 holds: %zu samples in %.1f s\n", st->sample_count,
+	printf("no-split-brain holds: %zu samples in %.1f s\n", st->sample_count,
 	       seconds(st->last_ns, st->first_ns));
 	return 0;
 }
@@ -303,13 +304,13 @@ int main(int argc, char **argv)
 		}
 	}
 	if (optind == argc) {
-		fprintf(stderr, "usage: s1check [-n 1,2,3] [-f NS] [-v] FILE...\n");
+		fprintf(stderr, "usage: split_brain_check [-n 1,2,3] [-f NS] [-v] FILE...\n");
 		return 2;
 	}
-	st.sample = calloc(S1_SAMPLES_MAX, sizeof(*st.sample));
-	st.event = calloc(S1_SAMPLES_MAX, sizeof(*st.event));
+	st.sample = calloc(SAMPLES_MAX, sizeof(*st.sample));
+	st.event = calloc(SAMPLES_MAX, sizeof(*st.event));
 	if (!st.sample || !st.event) {
-		fprintf(stderr, "s1check: out of memory\n");
+		fprintf(stderr, "split_brain_check: out of memory\n");
 		return 2;
 	}
 	return store_run(&st, argc - optind, argv + optind, nodes, origin_ns, verbose);

@@ -1,22 +1,22 @@
 #!/bin/bash
-# s1check_test.sh: check that s1check detects a split brain and rejects malformed input. The samples
+# split_brain_check_test.sh: check that split_brain_check detects a split brain and rejects malformed input. The samples
 # are synthetic, so this test needs neither a rig nor root.
 set -u
 RIG_DIR=$(cd "$(dirname "$0")" && pwd)
 RIG_BIN=${RIG_BIN:-$RIG_DIR/../../../build/tests/rig}
 # shellcheck source=tests/lib/rig/tap.sh
 . "$RIG_DIR/tap.sh"
-[ -x "$RIG_BIN/s1check" ] || { echo "Bail out! $RIG_BIN/s1check is not built"; exit 99; }
-T=$(mktemp -d /tmp/qdisk-s1.XXXXXX)
+[ -x "$RIG_BIN/split_brain_check" ] || { echo "Bail out! $RIG_BIN/split_brain_check is not built"; exit 99; }
+T=$(mktemp -d /tmp/qdisk-split-brain.XXXXXX)
 trap 'rm -rf "$T"' EXIT
 
 # say FILE LINE...: write the lines to the sample file $T/FILE.
-# judge STATUS NAME [OPTION...]: run s1check on $T/1 and $T/2, and expect this exit status.
+# judge STATUS NAME [OPTION...]: run split_brain_check on $T/1 and $T/2, and expect this exit status.
 say() { printf '%s\n' "${@:2}" > "$T/$1"; }
 judge() {
 	local want=$1 name=$2 rc
 	shift 2
-	"$RIG_BIN/s1check" "$@" "$T/1" "$T/2" > "$T/out" 2>&1
+	"$RIG_BIN/split_brain_check" "$@" "$T/1" "$T/2" > "$T/out" 2>&1
 	rc=$?
 	if [ $rc = "$want" ]; then ok "$name"; else
 		not_ok "$name"
