@@ -264,6 +264,6 @@ soak-sim: $T/sim
 	$(Q)PROCESSORS="arm64 ppc64el" $(run) tests/sim/processors.sh
 	$(Q)$T/sim --seeds fresh --jobs $$(nproc) --seconds $(SECONDS)
 	$(Q)$T/sim --seeds fresh --kind tasks --jobs $$(nproc) --seconds $(SECONDS)
-	$(Q)$T/sim --seeds fresh --kind away --jobs $$(nproc) --seconds $(SECONDS)
+	$(Q)$T/sim --seeds fresh --kind outage --jobs $$(nproc) --seconds $(SECONDS)
 	$(Q)$T/sim --seeds fresh --kind habits --jobs $$(nproc) --seconds $(SECONDS)
 	$(Q)$T/sim --seeds fresh --kind cache --jobs $$(nproc) --seconds $(SECONDS)

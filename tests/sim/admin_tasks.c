@@ -366,15 +366,15 @@ static void toggle_disk_removed(struct sim_world *w, struct sim_node *n)
 
 const struct sim_fault_row sim_tasks[SIM_F_COUNT] = {
 	[SIM_F_TASK_TOKEN] = { "another token", token, node_applies_task },
-	[SIM_F_TASK_TIMINGS] = { "timings by hand", timings, node_applies_task },
+	[SIM_F_TASK_TIMINGS] = { "explicit timings", timings, node_applies_task },
 	[SIM_F_TASK_HEURISTIC] = { "another heuristic", heuristic, node_applies_task },
 	[SIM_F_TASK_VOTES] = { "other votes of the disk", votes, node_applies_task },
 	[SIM_F_TASK_ADD_NODE] = { "a node more", add_node, node_applies_task },
 	[SIM_F_TASK_REMOVE_NODE] = { "a node less", remove_node, node_applies_task },
 	[SIM_F_TASK_DISK] = { "another disk", disk, node_applies_task },
 	[SIM_F_TASK_PATH] = { "another path", path, node_applies_task },
-	[SIM_F_TASK_REEXEC] = { "another program", program, node_applies_task },
+	[SIM_F_TASK_REEXEC] = { "reexec", program, node_applies_task },
 	[SIM_F_TASK_WATCHDOG] = { "another watchdog", watchdog, node_applies_task },
-	[SIM_F_TASK_REMOVE_DISK] = { "disk given up or taken again", toggle_disk_removed,
+	[SIM_F_TASK_REMOVE_DISK] = { "disk removed or added again", toggle_disk_removed,
 				     node_applies_task },
 };

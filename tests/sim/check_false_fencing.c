@@ -189,7 +189,7 @@ void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by,
  * does not read. */
 void sim_check_split_disk(struct sim_world *w, const struct sim_node *n, uint32_t id)
 {
-	if (!exempt(w, n, sim_by_id(w, id)) && !n->wrong_disk && !w->setup.lies)
+	if (!exempt(w, n, sim_by_id(w, id)) && !n->wrong_disk && !w->setup.defects)
 		sim_fail(w, "no-false-fencing", id, "is said to write to another quorum disk");
 }
 

@@ -33,11 +33,11 @@ parallel_workers_give_the_same_results_as_one() {
 	cmp -s "$out/sum1" "$out/sum3"
 }
 
-# A deliberate defect (--lie) makes many seeds fail. The lowest one must be reported, whichever
+# A deliberate defect (--defect) makes many seeds fail. The lowest one must be reported, whichever
 # worker fails first.
 lowest_failing_seed_is_reported() {
-	"$SIM" --seeds 20-60 --kind split --lie vote --no-shrink >"$out/one"
-	"$SIM" --seeds 20-60 --kind split --lie vote --no-shrink --jobs 4 >"$out/four"
+	"$SIM" --seeds 20-60 --kind split --defect vote --no-shrink >"$out/one"
+	"$SIM" --seeds 20-60 --kind split --defect vote --no-shrink --jobs 4 >"$out/four"
 	grep -o '^seed [0-9]*' "$out/one" >"$out/seed1"
 	grep -o '^seed [0-9]*' "$out/four" >"$out/seed4"
 	[ -s "$out/seed1" ] && cmp -s "$out/seed1" "$out/seed4"
@@ -46,7 +46,7 @@ lowest_failing_seed_is_reported() {
 # The last command in a report must give the same violation with the same hash.
 printed_command_reproduces_the_violation() {
 	local command
-	"$SIM" --seeds 1-60 --kind chaos --nodes 2 --lie vote >"$out/found"
+	"$SIM" --seeds 1-60 --kind chaos --nodes 2 --defect vote >"$out/found"
 	[ $? = 1 ] || return
 	command=$(grep -A1 '^hash' "$out/found" | tail -1)
 	case $command in *' --until '*) ;; *) return 1 ;; esac
@@ -70,7 +70,7 @@ invalid_simulator_options_are_rejected() {
 	local words
 	for words in '' '--seeds x' '--seeds 5-4' '--seeds 1 --kind none' '--seeds 1 --nodes 1' '--seeds 1 --jobs 0' \
 		'--seeds 1 --plan 3:nothing#1' '--seeds 1 --plan 3:split' '--seeds 1 --plan none' '--seeds 1 --until 0' \
-		'--seeds 1 --without air' '--story no_such_scenario'; do
+		'--seeds 1 --without air' '--scenario no_such_scenario'; do
 		# shellcheck disable=SC2086	# lists of words
 		"$SIM" $words >/dev/null 2>&1
 		[ $? = 2 ] || { echo "# not refused: $words"; return 1; }

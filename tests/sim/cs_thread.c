@@ -198,7 +198,7 @@ static void vote_poll(struct sim_world *w, struct sim_node *n)
 	uint64_t now_ms = sim_local(n, w->now) / 1000;
 	bool accepted;
 
-	if (now_ms > n->cs_thread.current.good_until_ms && !(w->setup.lies & SIM_LIE_VOTE))
+	if (now_ms > n->cs_thread.current.good_until_ms && !(w->setup.defects & SIM_DEFECT_VOTE))
 		n->cs_thread.current.cast = false;
 	if (n->co.frozen) { /* the call blocks, and is executed when corosync resumes */
 		n->cs_thread.hung = true;

@@ -155,12 +155,12 @@ void sim_disk_write(struct sim_world *w, struct sim_node *n, uint32_t slot, cons
 		if (n->own_writes++)
 			sim_fail(w, "bounded-work", n->id,
 				 "two writes to its own slot are in flight");
-		if (w->setup.liar == n->id)
-			memcpy(w->storage.own_of_liar, bytes, SIM_SECTOR);
+		if (w->setup.defect_node == n->id)
+			memcpy(w->storage.own_of_defect_node, bytes, SIM_SECTOR);
 	}
 	if (write->error && sim_rng_chance(&w->rng, 800))
 		write->cancelled = true;
-	if (w->setup.lies & SIM_LIE_TWICE)
+	if (w->setup.defects & SIM_DEFECT_TWICE)
 		end = w->now + 1000;
 	if (w->wild && !write->cancelled && sim_rng_chance(&w->rng, 300)) {
 		write->events++;
@@ -344,7 +344,7 @@ void sim_disk_write_end(struct sim_world *w, const struct sim_event *event)
 	write_drop(write);
 	if (n->daemon_gen != event->gen)
 		return;
-	if (slot == n->id && !(w->setup.lies & SIM_LIE_TWICE))
+	if (slot == n->id && !(w->setup.defects & SIM_DEFECT_TWICE))
 		n->own_writes--;
 	if (error)
 		sim_trace_add(w, n->id, "its write into slot %llu fails", slot, 0, 0);

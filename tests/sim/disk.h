@@ -51,8 +51,8 @@ struct sim_storage {
 	/* Content of each slot on the half that its node does not use. */
 	uint8_t other_half[SIM_SLOTS][SIM_SECTOR];
 	bool stale_set;
-	/* The blocks that reads return with SIM_LIE_OWN and SIM_LIE_STALE. */
-	uint8_t own_of_liar[SIM_SECTOR], stale_of_liar[SIM_SECTOR];
+	/* The blocks that reads return with SIM_DEFECT_OWN and SIM_DEFECT_STALE. */
+	uint8_t own_of_defect_node[SIM_SECTOR], stale_of_defect_node[SIM_SECTOR];
 	/* Content of disk 1. */
 	uint8_t second_image[SIM_SLOTS * QD_SLOT_BYTES] __attribute__((aligned(64)));
 	/* Content of disk 0. */

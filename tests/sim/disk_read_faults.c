@@ -10,7 +10,7 @@ const char *const sim_disk_labels[] = { "simulated", "next" };
 bool sim_disk_read_is_altered(const struct sim_world *w, const struct sim_node *n)
 {
 	return n->early || n->blind || n->torn_per_mille || n->wrong_disk || w->storage.is_split ||
-	       w->setup.lies & (SIM_LIE_OWN | SIM_LIE_STALE);
+	       w->setup.defects & (SIM_DEFECT_OWN | SIM_DEFECT_STALE);
 }
 
 /* ---- Labels ---- */
@@ -64,19 +64,20 @@ static void alter_wrong_disk(struct sim_world *w, struct sim_node *n)
 	label_make(w, 0, 100, n->buffer);
 }
 
-/* Apply SIM_LIE_OWN and SIM_LIE_STALE. */
+/* Apply SIM_DEFECT_OWN and SIM_DEFECT_STALE. */
 static void alter_for_lie(struct sim_world *w, struct sim_node *n)
 {
-	uint32_t liar = w->setup.liar;
-	uint8_t *bytes_read = n->buffer + (size_t)liar * QD_SLOT_BYTES;
+	uint32_t defect_node = w->setup.defect_node;
+	uint8_t *bytes_read = n->buffer + (size_t)defect_node * QD_SLOT_BYTES;
 
-	if (w->setup.lies & SIM_LIE_OWN && n->id == liar)
-		memcpy(bytes_read, w->storage.own_of_liar, SIM_SECTOR);
-	if (w->setup.lies & SIM_LIE_STALE && n->id != liar) {
+	if (w->setup.defects & SIM_DEFECT_OWN && n->id == defect_node)
+		memcpy(bytes_read, w->storage.own_of_defect_node, SIM_SECTOR);
+	if (w->setup.defects & SIM_DEFECT_STALE && n->id != defect_node) {
 		if (!w->storage.stale_set)
-			memcpy(w->storage.stale_of_liar, sim_disk_slot(w, 0, liar), SIM_SECTOR);
+			memcpy(w->storage.stale_of_defect_node, sim_disk_slot(w, 0, defect_node),
+			       SIM_SECTOR);
 		w->storage.stale_set = true;
-		memcpy(bytes_read, w->storage.stale_of_liar, SIM_SECTOR);
+		memcpy(bytes_read, w->storage.stale_of_defect_node, SIM_SECTOR);
 	}
 }
 
@@ -116,7 +117,7 @@ void sim_disk_alter_read(struct sim_world *w, struct sim_node *n)
 		if (n->blind >> slot & 1)
 			n->buffer[(size_t)slot * QD_SLOT_BYTES + OFFSET_SPOILT] ^= 0x5A;
 	}
-	if (w->setup.lies & (SIM_LIE_OWN | SIM_LIE_STALE))
+	if (w->setup.defects & (SIM_DEFECT_OWN | SIM_DEFECT_STALE))
 		alter_for_lie(w, n);
 }
 

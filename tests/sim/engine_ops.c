@@ -27,20 +27,21 @@ static void op_read(void *ctx)
 	sim_disk_read(n->world, n);
 }
 
-/* Apply the lies that alter a block. */
+/* Apply the defects that alter a block. */
 static void block_lie(struct sim_node *n, uint8_t *bytes)
 {
-	uint32_t lies = n->world->setup.lies;
+	uint32_t defects = n->world->setup.defects;
 	struct qd_block block;
 
-	if (lies & SIM_LIE_BYTES)
+	if (defects & SIM_DEFECT_BYTES)
 		bytes[SIM_SECTOR - 1] ^= 1;
-	if (!(lies & (SIM_LIE_MUTE | SIM_LIE_OLD_ACK)) || n->id != n->world->setup.liar)
+	if (!(defects & (SIM_DEFECT_NO_ACK | SIM_DEFECT_OLD_ACK)) ||
+	    n->id != n->world->setup.defect_node)
 		return;
 	if (qd_block_decode(bytes, SIM_SECTOR, n->id, &block) != QD_CORRUPT_NONE ||
 	    block.message != QD_MSG_ACK)
 		return;
-	if (lies & SIM_LIE_MUTE)
+	if (defects & SIM_DEFECT_NO_ACK)
 		block.message = QD_MSG_NONE;
 	else
 		block.sequence--;
@@ -54,11 +55,11 @@ static void op_write(void *ctx, uint32_t slot, const void *bytes, size_t size, b
 	uint8_t copy[SIM_SECTOR];
 
 	memcpy(copy, bytes, sizeof(copy));
-	if (w->setup.lies)
+	if (w->setup.defects)
 		block_lie(n, copy);
-	if (w->setup.lies & SIM_LIE_SLOT && slot == n->id)
+	if (w->setup.defects & SIM_DEFECT_SLOT && slot == n->id)
 		slot = slot % w->setup.nodes + 1;
-	if (!(w->setup.lies & (SIM_LIE_MUTE | SIM_LIE_OLD_ACK)))
+	if (!(w->setup.defects & (SIM_DEFECT_NO_ACK | SIM_DEFECT_OLD_ACK)))
 		sim_check_write(w, n, slot, copy, size);
 	sim_disk_write(w, n, slot, copy, durable);
 }
@@ -83,7 +84,7 @@ static void op_vote(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast,
 	sim_check_vote(n->world, n, ring, cast);
 	n->cs_thread.vote.seq = seq;
 	n->cs_thread.vote.ring = ring;
-	n->cs_thread.vote.cast = cast || n->world->setup.lies & SIM_LIE_VOTE;
+	n->cs_thread.vote.cast = cast || n->world->setup.defects & SIM_DEFECT_VOTE;
 	n->cs_thread.vote.good_until_ms = good_until_ms;
 	n->cs_thread.vote.incarnation = n->d.engine.state.self.incarnation;
 	n->cs_thread.vote_waits = true;

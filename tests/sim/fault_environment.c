@@ -99,6 +99,6 @@ static void restarts_later(struct sim_world *w, struct sim_node *n, const struct
 
 const struct sim_fault_row sim_habits[SIM_F_COUNT] = {
 	[SIM_F_FOREIGN_KEY] = { "foreign key", foreign_key, NULL },
-	[SIM_F_FILE_SERVER_DOWN] = { "file server away", file_server_down, NULL },
+	[SIM_F_FILE_SERVER_DOWN] = { "file server down", file_server_down, NULL },
 	[SIM_F_NO_RELOAD] = { "restart for a reload", restarts, restarts_later },
 };

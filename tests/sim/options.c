@@ -12,8 +12,8 @@ static const char *const withouts[SIM_WITHOUTS] = {
 	"fencing", "watchdog", "io-timeout", "mixed",	   "spares",  "rules",
 };
 
-static const char *const lies[SIM_LIES] = {
-	"vote", "slot", "bytes", "own", "twice", "stale", "dice", "mute", "old-ack",
+static const char *const defects[SIM_DEFECTS] = {
+	"vote", "slot", "bytes", "own", "twice", "stale", "random", "no-ack", "old-ack",
 };
 
 void sim_options_put(FILE *to, const struct sim_options *o)
@@ -27,17 +27,17 @@ void sim_options_put(FILE *to, const struct sim_options *o)
 	if (o->no_guard)
 		fprintf(to, " --no-guard");
 	if (o->validated)
-		fprintf(to, " --laws");
+		fprintf(to, " --valid-timings");
 	if (o->without) {
 		fprintf(to, " --without ");
 		sim_put_flags(to, withouts, SIM_WITHOUTS, o->without);
 	}
-	if (o->lies) {
-		fprintf(to, " --lie ");
-		sim_put_flags(to, lies, SIM_LIES, o->lies);
+	if (o->defects) {
+		fprintf(to, " --defect ");
+		sim_put_flags(to, defects, SIM_DEFECTS, o->defects);
 	}
-	if (o->liar)
-		fprintf(to, " --liar %" PRIu32, o->liar);
+	if (o->defect_node)
+		fprintf(to, " --defect-node %" PRIu32, o->defect_node);
 	if (o->planned)
 		sim_put_plan(to, o);
 	if (o->until) {
@@ -67,8 +67,8 @@ void sim_options_setup(const struct sim_options *o, uint64_t seed, struct sim_se
 	sim_setup_without(ret, o->without);
 	ret->guard = !o->no_guard;
 	ret->trace = o->trace;
-	ret->lies = o->lies;
-	ret->liar = o->liar;
+	ret->defects = o->defects;
+	ret->defect_node = o->defect_node;
 	ret->planned = o->planned;
 	ret->fault_count = o->fault_count;
 	memcpy(ret->fault, o->fault, sizeof(ret->fault));
@@ -153,14 +153,14 @@ static bool without_parse(const char *text, struct sim_options *o)
 	return sim_flags_parse(text, withouts, SIM_WITHOUTS, &o->without);
 }
 
-static bool lie_parse(const char *text, struct sim_options *o)
+static bool defect_parse(const char *text, struct sim_options *o)
 {
-	return sim_flags_parse(text, lies, SIM_LIES, &o->lies);
+	return sim_flags_parse(text, defects, SIM_DEFECTS, &o->defects);
 }
 
-static bool liar_parse(const char *text, struct sim_options *o)
+static bool defect_node_parse(const char *text, struct sim_options *o)
 {
-	return count_parse(text, 1, SIM_NODES, &o->liar);
+	return count_parse(text, 1, SIM_NODES, &o->defect_node);
 }
 
 static bool heal_parse(const char *text, struct sim_options *o)
@@ -206,14 +206,22 @@ static bool value_parse(const char *name, const char *value, struct sim_options 
 		const char *name;
 		bool (*parse)(const char *text, struct sim_options *o);
 	} table[] = {
-		{ "--seeds", seeds_parse },	   { "--kind", kind_parse },
-		{ "--nodes", nodes_parse },	   { "--timing", timing_parse },
-		{ "--jobs", jobs_parse },	   { "--seconds", limit_parse },
-		{ "--without", without_parse },	   { "--lie", lie_parse },
-		{ "--liar", liar_parse },	   { "--plan", sim_plan_parse },
-		{ "--heal", heal_parse },	   { "--until", until_parse },
-		{ "--expect", expect_parse },	   { "--traces", traces_parse },
-		{ "--write-traces", write_parse }, { "--story", scenario_parse },
+		{ "--seeds", seeds_parse },
+		{ "--kind", kind_parse },
+		{ "--nodes", nodes_parse },
+		{ "--timing", timing_parse },
+		{ "--jobs", jobs_parse },
+		{ "--seconds", limit_parse },
+		{ "--without", without_parse },
+		{ "--defect", defect_parse },
+		{ "--defect-node", defect_node_parse },
+		{ "--plan", sim_plan_parse },
+		{ "--heal", heal_parse },
+		{ "--until", until_parse },
+		{ "--expect", expect_parse },
+		{ "--traces", traces_parse },
+		{ "--write-traces", write_parse },
+		{ "--scenario", scenario_parse },
 	};
 
 	for (unsigned i = 0; i < sizeof(table) / sizeof(table[0]); i++) {
@@ -227,7 +235,7 @@ static bool flag_parse(const char *name, struct sim_options *o)
 {
 	if (strcmp(name, "--no-guard") == 0)
 		o->no_guard = true;
-	else if (strcmp(name, "--laws") == 0)
+	else if (strcmp(name, "--valid-timings") == 0)
 		o->validated = true;
 	else if (strcmp(name, "--twice") == 0)
 		o->twice = true;
@@ -279,20 +287,20 @@ bool sim_options_parse(int argc, char **argv, struct sim_options *ret)
 int sim_options_usage(const char *program)
 {
 	fprintf(stderr,
-		"usage: %s --seeds A-B|fresh [--kind KIND] [--nodes 2..%u] [--timing 0..%u] [--laws]\n"
+		"usage: %s --seeds A-B|fresh [--kind KIND] [--nodes 2..%u] [--timing 0..%u] [--valid-timings]\n"
 		"           [--no-guard] [--twice] [--keep-going] [--jobs N] [--seconds N] [--trace] [--hash] [--no-shrink]\n"
-		"           [--expect INVARIANT,...] [--without WORDS] [--lie WORDS] [--liar ID]\n"
-		"           [--plan SECONDS:FAULT#DICE,...|none] [--heal SECONDS] [--until SECONDS]\n"
+		"           [--expect INVARIANT,...] [--without WORDS] [--defect WORDS] [--defect-node ID]\n"
+		"           [--plan SECONDS:FAULT#NUMBER,...|none] [--heal SECONDS] [--until SECONDS]\n"
 		"       %s --tap [--traces FOLDER]\n"
 		"       %s --write-traces FOLDER\n"
-		"       %s --story NAME\nKINDs:",
+		"       %s --scenario NAME\nKINDs:",
 		program, SIM_NODES, sim_timings() - 1, program, program, program);
 	for (unsigned i = 0; i < SIM_KINDS; i++)
 		fprintf(stderr, " %s", sim_kind_text((enum sim_kind)i));
 	fprintf(stderr, "\n--without: ");
 	sim_put_flags(stderr, withouts, SIM_WITHOUTS, UINT32_MAX);
-	fprintf(stderr, "\n--lie: ");
-	sim_put_flags(stderr, lies, SIM_LIES, UINT32_MAX);
+	fprintf(stderr, "\n--defect: ");
+	sim_put_flags(stderr, defects, SIM_DEFECTS, UINT32_MAX);
 	fprintf(stderr, "\n");
 	return 2;
 }

@@ -132,6 +132,6 @@ int sim_scenario(struct sim_world *w, const char *name)
 		printf("%s: %s\n", name, reason ? reason : "holds");
 		return reason ? 1 : 0;
 	}
-	fprintf(stderr, "%s: no such story\n", name);
+	fprintf(stderr, "%s: no such scenario\n", name);
 	return 2;
 }

@@ -1,4 +1,4 @@
-/* Random timings and corosync settings for --laws. They are redrawn until qd_params_resolve()
+/* Random timings and corosync settings for --valid-timings. They are redrawn until qd_params_resolve()
  * accepts them without an error or a warning, because there are no guarantees for other
  * configurations. */
 #include "sim.h"

@@ -450,7 +450,7 @@ static int one_run(const struct options *o)
 					 .bytes = o->memory << 20 };
 	jobs_run(&job, 1, result, /* tell */ true);
 	if (result->violated && !xp_replay(&job.setup, job.start, result, ""))
-		printf("the story does not violate it: two states were taken for one\n");
+		printf("the replay does not violate it: two states were taken for one\n");
 	return job_good(result) ? 0 : 1;
 }
 

@@ -2,7 +2,7 @@
 # explore.sh: check that the state-space explorer finds deliberately introduced bugs. Prints TAP.
 #
 #   tests/sim/mutants/explore.sh [NAME...]      test these mutants (default: all in the table below)
-#   tests/sim/mutants/explore.sh --story NAME   print the events that lead to the violation
+#   tests/sim/mutants/explore.sh --trace NAME   print the events that lead to the violation
 #
 # The mutants are defined in tests/sim/mutants/*.txt; see mutants.sh. Each row of the table names a
 # mutant, the property that it must violate, and the explorer's arguments.
@@ -45,7 +45,7 @@ run() {
 
 mkdir -p "$out"
 case ${1:-} in
---story) [ -n "$(row "${2:-}")" ] || { echo "explore.sh: no mutant ${2:-}" >&2; exit 2; }
+--trace) [ -n "$(row "${2:-}")" ] || { echo "explore.sh: no mutant ${2:-}" >&2; exit 2; }
 	run "$2"; exit ;;
 esac
 if [ $# -eq 0 ]; then

@@ -7,7 +7,7 @@
 #   tests/sim/mutants/mutants.sh --table          print each mutant's requirement and name, and the
 #                                             result and number of seeds of its last run
 #   tests/sim/mutants/mutants.sh --trace NAME     run one mutant and print the full output
-#   tests/sim/mutants/mutants.sh --telling NAME   print only the key events; this generates legacy.trace
+#   tests/sim/mutants/mutants.sh --key-events NAME   print only the key events; this generates legacy.trace
 #   tests/sim/mutants/mutants.sh --build NAME     only build the mutant and print the simulator's path
 #
 # A mutant is the production code with one check removed or broken. The mutants are defined in the
@@ -21,9 +21,9 @@
 #   Breaks:     The properties of which at least one must be reported as violated. "assert" stands
 #               for a failed assertion, and a scenario's name for a failed expectation in it.
 #   Seeds:      Arguments for the simulator. "--seeds 1-10000" is added if there is no --seeds.
-#               A mutant of a timing constraint uses --laws, which skips the configurations that
+#               A mutant of a timing constraint uses --valid-timings, which skips the configurations that
 #               validation rejects or warns about.
-#   Story:      A scenario to run instead of random seeds, for a situation that they do not reach.
+#   Scenario:   A scenario to run instead of random seeds, for a situation that they do not reach.
 #               Without "Breaks:", one of the scenario's own expectations must fail.
 #   Test:       A test in tests/unit/protocol that must fail. This is for a mutant that violates no
 #               property even in many seeds.
@@ -53,15 +53,15 @@ out=$BUILD/mutants
 build() { mutant_build "$1" "$([ -n "$(head_of "$1" Test)" ] && echo unit/protocol || echo sim)" "$out/$1"; }
 
 # breaks_of NAME: print the properties, scenario or unit test that the mutant must break.
-breaks_of() { head_of "$1" Breaks | grep . || head_of "$1" Story | grep . || head_of "$1" Test; }
+breaks_of() { head_of "$1" Breaks | grep . || head_of "$1" Scenario | grep . || head_of "$1" Test; }
 
 # seeds_of NAME: print the simulator's arguments for this mutant.
 seeds_of() {
-	local seeds story breaks
+	local seeds scenario breaks
 	seeds=$(head_of "$1" Seeds)
-	story=$(head_of "$1" Story)
+	scenario=$(head_of "$1" Scenario)
 	breaks=$(breaks_of "$1")
-	[ -z "$story" ] || { echo "--story $story"; return; }
+	[ -z "$scenario" ] || { echo "--scenario $scenario"; return; }
 	case $seeds in
 	*--seeds*) ;;
 	*) seeds="--seeds 1-10000 $seeds" ;;
@@ -110,7 +110,7 @@ one() {
 	took=$(((${EPOCHREALTIME/./} - start) / 10000))
 	what=$(found "$name" $status)
 	seeds=$(sed -n 's/^\([0-9]*\) seeds, .*/\1/p' "$out/$name/run")
-	case $(head_of "$name" '\(Story\|Test\)') in ?*) seeds=staged ;; esac
+	case $(head_of "$name" '\(Scenario\|Test\)') in ?*) seeds=staged ;; esac
 	for word in $breaks; do
 		case " $what " in *" $word "*) verdict=ok what=$word; break ;; esac
 	done
@@ -147,9 +147,9 @@ trace() {
 	cat "$out/$1/run"
 }
 
-# telling NAME: print the key events of the mutant's run from the network partition onward: changes
+# key_events NAME: print the key events of the mutant's run from the network partition onward: changes
 # of membership, vote and quorum, and the final violation.
-telling() {
+key_events() {
 	sed -n '/the network splits/,$p' "$out/$1/run" |
 		sed -nE '/the network splits|new ring|vote (cast|held|withdrawn)|casts [01]|corosync: (NOT )?quorate/p
 			/^VIOLATION/ { p; q }'
@@ -170,10 +170,10 @@ case ${1:-} in
 --one) one "$2"; exit ;;
 --table) table; exit ;;
 --trace) trace "$2"; exit ;;
---telling)
+--key-events)
 	trace "$2" >/dev/null
 	sed -n '/^hash.*again by:/ { n; s/^[^ ]* /again by: sim /p; }' "$out/$2/run"
-	telling "$2"
+	key_events "$2"
 	exit ;;
 --build) build "$2" && echo "$out/$2/sim"; exit ;;
 esac
@@ -195,7 +195,7 @@ if [ -e "$out/legacy/sim" ]; then
 		echo "ok $number - legacy.trace ends as it says"
 	else
 		echo "not ok $number - legacy.trace ends as it says"
-		echo "# tests/sim/mutants/mutants.sh --telling legacy >tests/sim/mutants/legacy.trace"
+		echo "# tests/sim/mutants/mutants.sh --key-events legacy >tests/sim/mutants/legacy.trace"
 		failed=$((failed + 1))
 	fi
 fi

@@ -1,4 +1,4 @@
-/* Tests of the checker and the shrinker. Each checker scenario violates one property, through a lie
+/* Tests of the checker and the shrinker. Each checker scenario violates one property, through a defect
  * or by manipulating state, and expects the checker to report it. */
 #include <stdlib.h>
 
@@ -13,11 +13,12 @@ static void reported(const struct sim_world *w, const char *name)
 		sim_scenario_fail(w->check.name);
 }
 
-static void lie(struct sim_world *w, uint32_t lies, uint32_t liar, const char *name)
+static void reported_with_defects(struct sim_world *w, uint32_t defects, uint32_t defect_node,
+				  const char *name)
 {
 	sim_stage(w, sim_stage_setup(3));
-	w->setup.lies = lies;
-	w->setup.liar = liar;
+	w->setup.defects = defects;
+	w->setup.defect_node = defect_node;
 	sim_stage_networks(w, "abb");
 	sim_stage_pass(w, 60000);
 	reported(w, name);
@@ -26,7 +27,7 @@ static void lie(struct sim_world *w, uint32_t lies, uint32_t liar, const char *n
 /* This causes a real split brain, through the models of membership and polling. */
 SCENARIO(checker_reports_split_brain_when_votes_ignore_the_master)
 {
-	lie(w, SIM_LIE_VOTE, 0, "no-split-brain");
+	reported_with_defects(w, SIM_DEFECT_VOTE, 0, "no-split-brain");
 }
 
 SCENARIO(checker_reports_split_brain_for_two_quorate_views)
@@ -57,11 +58,11 @@ SCENARIO(checker_reports_two_voting_masters)
 
 SCENARIO(checker_reports_write_to_slot_of_another_node)
 {
-	lie(w, SIM_LIE_SLOT, 0, "slot-ownership");
+	reported_with_defects(w, SIM_DEFECT_SLOT, 0, "slot-ownership");
 }
 SCENARIO(checker_reports_encoding_error_for_flipped_bit)
 {
-	lie(w, SIM_LIE_BYTES, 0, "encoding-round-trip");
+	reported_with_defects(w, SIM_DEFECT_BYTES, 0, "encoding-round-trip");
 }
 
 SCENARIO(checker_reports_vote_after_eviction)
@@ -79,11 +80,11 @@ SCENARIO(checker_reports_vote_after_eviction)
 
 SCENARIO(checker_reports_second_write_in_flight)
 {
-	lie(w, SIM_LIE_TWICE, 0, "bounded-work");
+	reported_with_defects(w, SIM_DEFECT_TWICE, 0, "bounded-work");
 }
 SCENARIO(checker_reports_early_eviction_of_node_that_writes_heartbeats)
 {
-	lie(w, SIM_LIE_STALE, 2, "no-early-eviction");
+	reported_with_defects(w, SIM_DEFECT_STALE, 2, "no-early-eviction");
 }
 
 SCENARIO(checker_reports_watchdog_pet_after_withdraw_timeout)
@@ -152,7 +153,7 @@ SCENARIO(checker_reports_nondeterministic_replay)
 	struct sim_setup s;
 
 	sim_setup_draw(&s, 7, SIM_CALM, 3, 0);
-	s.lies = SIM_LIE_DICE;
+	s.defects = SIM_DEFECT_RANDOM;
 	(void)sim_seed_run(w, &s, /* twice */ true);
 	reported(w, "deterministic-replay");
 }
@@ -210,7 +211,7 @@ static const char *shrink(struct sim_world *w, struct sim_options o, const char 
 	bool good;
 
 	if (!find_broken(w, &o, name))
-		return "the lie breaks nothing";
+		return "the defect breaks nothing";
 	(void)sim_shrink(w, &o);
 	if (!w->check.failed || strcmp(w->check.name, name) != 0)
 		return "what is left violates something else";
@@ -233,7 +234,7 @@ static const char *shrink(struct sim_world *w, struct sim_options o, const char 
 SCENARIO(violations_with_many_faults_usually_shrink_to_two_and_reproduce)
 {
 	struct sim_options o = {
-		.kind = SIM_CHAOS, .timing = -1, .nodes = 2, .lies = SIM_LIE_VOTE
+		.kind = SIM_CHAOS, .timing = -1, .nodes = 2, .defects = SIM_DEFECT_VOTE
 	};
 	unsigned stubborn = 0;
 
@@ -253,8 +254,8 @@ SCENARIO(violation_that_needs_no_fault_shrinks_to_none_and_reproduces)
 				       .timing = -1,
 				       .nodes = 4,
 				       .first = 1,
-				       .lies = SIM_LIE_STALE,
-				       .liar = 2 };
+				       .defects = SIM_DEFECT_STALE,
+				       .defect_node = 2 };
 	const char *reason = shrink(w, o, "initial-election", 0);
 
 	if (reason || w->setup.nodes != 2)

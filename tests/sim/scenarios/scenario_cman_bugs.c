@@ -133,12 +133,12 @@ SCENARIO(legacy_05_blocks_of_earlier_incarnations_cause_no_eviction)
 }
 
 /* Return the number of cycles from node 1's first bid until it is master, or 0 on failure. */
-static uint64_t election_takes(struct sim_world *w, uint32_t lie)
+static uint64_t election_takes(struct sim_world *w, uint32_t defect)
 {
 	struct sim_setup s = sim_stage_setup(3);
 
-	s.lies = lie;
-	s.liar = 2;
+	s.defects = defect;
+	s.defect_node = 2;
 	sim_stage_empty(w, s);
 	for (uint32_t i = 0; i < 3; i++)
 		sim_boot(w, &w->node[i]);
@@ -152,12 +152,12 @@ static uint64_t election_takes(struct sim_world *w, uint32_t lie)
 SCENARIO(legacy_09_election_completes_when_a_node_never_acks)
 {
 	EXPECT(election_takes(w, 0) == 3, "an answered bid does not take M cycles");
-	EXPECT(election_takes(w, SIM_LIE_MUTE) == 6, "a mute node does not cost 2*M cycles");
+	EXPECT(election_takes(w, SIM_DEFECT_NO_ACK) == 6, "a mute node does not cost 2*M cycles");
 }
 
 SCENARIO(legacy_10_old_ack_does_not_count)
 {
-	EXPECT(election_takes(w, SIM_LIE_OLD_ACK) == 6, "an ack of another bid counts");
+	EXPECT(election_takes(w, SIM_DEFECT_OLD_ACK) == 6, "an ack of another bid counts");
 }
 
 SCENARIO(legacy_11_read_error_in_first_cycle_does_not_reboot)
@@ -294,8 +294,8 @@ static uint64_t evict_unseen(struct sim_world *w)
 	struct qd_block block;
 
 	w->check.exempt = 3;
-	w->setup.lies = SIM_LIE_OWN;
-	w->setup.liar = 3;
+	w->setup.defects = SIM_DEFECT_OWN;
+	w->setup.defect_node = 3;
 	for (uint32_t i = 0; i < 3; i++)
 		w->node[i].d.engine.state.params.allow_kill = false;
 	sim_stage_pass(w, 2000);
@@ -327,7 +327,7 @@ SCENARIO(legacy_35_all_peers_reject_an_undead_node)
 	}
 	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION_AGAIN, 1, 3, 0) > 1,
 	       "it is not evicted again");
-	w->setup.lies = 0;
+	w->setup.defects = 0;
 	w->setup.fence_ok_per_mille = 1000;
 	w->setup.boot_min_ms = w->setup.boot_max_ms = 2000;
 	w->node[2].boot_ms = 1;

@@ -110,11 +110,11 @@ TRACED_SCENARIO(undead)
 	s.fence_ok_per_mille = 0;
 	sim_traced_begin(w, s);
 	w->check.exempt = 3;
-	w->setup.lies = SIM_LIE_OWN;
-	w->setup.liar = 3;
+	w->setup.defects = SIM_DEFECT_OWN;
+	w->setup.defect_node = 3;
 	for (uint32_t i = 0; i < 3; i++)
 		w->node[i].d.engine.state.params.allow_kill = false;
-	sim_stage_pass(w, 2000); /* let the lie record a block */
+	sim_stage_pass(w, 2000); /* let the defect record a block */
 	while (w->storage.completed[3] != w->now)
 		sim_run(w, w->now + 1);
 	w->trace.origin = w->now;
