@@ -42,7 +42,7 @@ agent() {
 		{ [ -z "$said" ] || grep -qF -- "$said" "$tmp/said"; }
 }
 
-plan 26
+plan 28
 metadata_is_xml() { "$AGENT" -o metadata > "$tmp/xml" && { ! command -v xmllint > /dev/null || xmllint --noout "$tmp/xml"; } && grep -q '<action name="validate-all"' "$tmp/xml"; }
 check metadata_is_xml metadata_is_xml
 joins() { printf 'runs x\ndone x\n' | agent 0 "fence n2 5,fence-wait n2 5" "" action=reboot plug=n2; }
@@ -186,4 +186,17 @@ ack_not_confirmed() {
 check fence_ack_confirms_to_pacemaker_with_the_name_in_corosync ack_confirms
 check fence_ack_fails_if_pacemaker_rejects_the_confirmation ack_not_confirmed
 check fence_ack_reports_rejection_by_daemon ack_refused
+
+# ack_requests STATUS REQUESTS ARG...: run fence-ack with only these arguments. Expect this exit
+# status and these requests.
+ack_requests() {
+	local code=0
+	: > "$tmp/requests"
+	"$TOOL" fence-ack --socket "$sock" "${@:3}" < /dev/null > "$tmp/said" 2>&1 || code=$?
+	[ "$code" = "$1" ] && [ "$(cat "$tmp/requests")" = "$2" ]
+}
+ack_all() { echo ok > "$tmp/answers" && ack_requests 0 fence-missing --all; }
+ack_usage() { ack_requests 2 '' && ack_requests 2 '' --all n2 && ack_requests 2 '' --all -y -y; }
+check fence_ack_all_asks_for_the_awaited_nodes ack_all
+check fence_ack_rejects_missing_node_and_all_with_node_or_yes ack_usage
 exit "$tap_failed"

@@ -392,7 +392,7 @@ carried_asked() {
 	return $rc
 }
 fence_without_file() { tool 3 test-fence && grep -q 'only Pacemaker can fence here' "$tmp/err"; }
-fence_usage() { tool 2 fence -c "$tmp/conf" && tool 2 test-fence n1 n2 && tool 2 check --all && tool 1 test-fence -c "$tmp/conf" n9; }
+fence_usage() { tool 2 test-fence --json -c "$tmp/conf" && tool 2 test-fence n1 n2 && tool 2 check --all && tool 1 test-fence -c "$tmp/conf" n9; }
 
 plan 42
 agents_make
