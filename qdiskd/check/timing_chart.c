@@ -7,10 +7,9 @@
 #define COLUMNS	   60u
 #define EVENTS_MAX 4u
 
-/* A marker on a bar. A list of markers ends after EVENTS_MAX entries, or at one whose letter is
- * 0. */
+/* A marker on a bar. Markers are numbered by their position in the list, from 1. A list ends after
+ * EVENTS_MAX entries, or at one whose text is NULL. */
 struct event {
-	char letter;
 	uint64_t at_ms;
 	const char *words;
 };
@@ -30,12 +29,12 @@ static uint64_t last_of(const struct event *events)
 {
 	uint64_t last_ms = 0;
 
-	for (unsigned i = 0; i < EVENTS_MAX && events[i].letter; i++)
+	for (unsigned i = 0; i < EVENTS_MAX && events[i].words; i++)
 		last_ms = events[i].at_ms > last_ms ? events[i].at_ms : last_ms;
 	return last_ms;
 }
 
-/* Draw the bar for one failure, such as "a node dies  |-----D-------C", and then its legend. */
+/* Draw the bar for one failure, such as "a node dies  |-----1-------2", and then its legend. */
 static void draw_case(struct chart *d, const char *name, const struct event *events)
 {
 	size_t end = (size_t)(last_of(events) * COLUMNS / d->longest_ms);
@@ -43,17 +42,17 @@ static void draw_case(struct chart *d, const char *name, const struct event *eve
 
 	memset(bar, '-', end + 1);
 	bar[end + 1] = '\0';
-	for (unsigned i = 0; i < EVENTS_MAX && events[i].letter; i++) {
+	for (unsigned i = 0; i < EVENTS_MAX && events[i].words; i++) {
 		size_t at = (size_t)(events[i].at_ms * COLUMNS / d->longest_ms);
 
 		while (at > 0 && bar[at] != '-')
 			at--; /* the column is taken, so use the nearest free one to the left */
-		bar[at] = events[i].letter;
+		bar[at] = (char)('1' + i);
 	}
 	(void)snprintf(line, sizeof(line), "%-14s |%s", name, bar);
 	put(d, line);
-	for (unsigned i = 0; i < EVENTS_MAX && events[i].letter; i++) {
-		(void)snprintf(line, sizeof(line), "%-14s  %c %6llu ms  %s", "", events[i].letter,
+	for (unsigned i = 0; i < EVENTS_MAX && events[i].words; i++) {
+		(void)snprintf(line, sizeof(line), "%-14s  %u %6llu ms  %s", "", i + 1,
 			       (unsigned long long)events[i].at_ms, events[i].words);
 		put(d, line);
 	}
@@ -81,34 +80,33 @@ void check_timing_chart(const struct qd_params *p, const char *prefix, char text
 		 master_ms = (uint64_t)(t->tko + t->master_wait + 4) * interval_ms;
 	char buffer[80];
 	const struct event node[EVENTS_MAX] = {
-		{ 'D', failure_ms, "no sign of life: evicted, its fencing begins" },
-		{ 'C', membership_ms, "corosync's new membership" },
+		{ failure_ms, "no sign of life: evicted, its fencing begins" },
+		{ membership_ms, "corosync's new membership" },
 	};
 	const struct event master[EVENTS_MAX] = {
-		{ 'D', failure_ms, "no sign of life: fenced, and replaced when that has worked" },
-		{ 'M', master_ms, "replaced at the latest; quorum holds meanwhile" },
-		{ 'C', membership_ms, "corosync's new membership" },
+		{ failure_ms, "no sign of life: fenced, and replaced when that has worked" },
+		{ master_ms, "replaced at the latest; quorum holds meanwhile" },
+		{ membership_ms, "corosync's new membership" },
 	};
 	const struct event split[EVENTS_MAX] = {
-		{ 'C', membership_ms, "corosync's new memberships on both sides" },
-		{ 'A', membership_ms + interval_ms,
+		{ membership_ms, "corosync's new memberships on both sides" },
+		{ membership_ms + interval_ms,
 		  "answered by the LUN: one side is quorate, the other not" },
-		{ 'Y', membership_ms + p->sync_timeout_ms, "at the very latest: sync_timeout" },
+		{ membership_ms + p->sync_timeout_ms, "at the very latest: sync_timeout" },
 	};
 	const struct event hang[EVENTS_MAX] = {
-		{ 'F', (t->tko - 2) * interval_ms, "a path that comes back by now costs nothing" },
-		{ 'W', qd_withdraw_timeout_ms(t), "the vote is withdrawn" },
-		{ 'D', (t->tko + 2) * interval_ms, path_hang_text(p, buffer, sizeof(buffer)) },
+		{ (t->tko - 2) * interval_ms, "a path that comes back by now costs nothing" },
+		{ qd_withdraw_timeout_ms(t), "the vote is withdrawn" },
+		{ (t->tko + 2) * interval_ms, path_hang_text(p, buffer, sizeof(buffer)) },
 	};
 	const struct event stall[EVENTS_MAX] = {
-		{ 'S',
-		  p->eviction_timeout_ms > interval_ms ? p->eviction_timeout_ms - interval_ms : 0,
+		{ p->eviction_timeout_ms > interval_ms ? p->eviction_timeout_ms - interval_ms : 0,
 		  "a standstill that ends by now costs no life" },
 	};
 	const struct event router[EVENTS_MAX] = {
-		{ 'G', p->score_stable_ms,
+		{ p->score_stable_ms,
 		  "after its score fell short a node gives way, if another one is fit;" },
-		{ 'R', 2 * (uint64_t)p->score_stable_ms,
+		{ 2 * (uint64_t)p->score_stable_ms,
 		  "with reboot it ends itself then. Away for all: nothing happens" },
 	};
 	const struct {

@@ -23,31 +23,33 @@ static void show_timeouts(const struct qd_params *p, FILE *out)
 		const char *name, *words;
 		unsigned long long ms;
 	} rows[] = {
-		{ "interval", "I, from one cycle to the next", p->timings.interval_ms },
-		{ "vote gone", "(K-1)*I, silence after which a node casts 0",
+		{ "interval", "time from one cycle to the next", p->timings.interval_ms },
+		{ "withdraw_timeout", "a node without heartbeats withdraws its vote",
 		  qd_withdraw_timeout_ms(&p->timings) },
-		{ "replaced", "K*I, no sooner is a silent node replaced",
+		{ "heartbeat_timeout", "a node without heartbeats may be replaced",
 		  qd_heartbeat_timeout_ms(&p->timings) },
-		{ "dead", "D, no sooner is a node without a sign of life fenced",
+		{ "eviction_timeout", "an unresponsive node may be fenced",
 		  p->eviction_timeout_ms },
 		{ "path_timeout", "so long a node may live without its LUN", p->path_timeout_ms },
 		{ "token", "in force", p->token_ms },
 		{ "consensus", "in force", p->consensus_ms },
-		{ "timeout", "V, quorum.device.timeout, at most (K-1)*I", p->device_timeout_ms },
-		{ "sync_timeout", "Y, at least I*(min(K,8)+M+W+2)", p->sync_timeout_ms },
-		{ "forget", "Z, how long a silent vote may count", qd_vote_expiry_wait_ms(p) },
+		{ "device_timeout", "quorum.device.timeout, at most withdraw_timeout",
+		  p->device_timeout_ms },
+		{ "sync_timeout", "quorum.device.sync_timeout, covers an election",
+		  p->sync_timeout_ms },
+		{ "vote_expiry_wait", "how long a timed-out node's vote may count",
+		  qd_vote_expiry_wait_ms(p) },
 	};
 
-	(void)fprintf(
-		out,
-		"tko K %u, tko_up U %u, upgrade_wait W %u, master_wait M %u, votes %u, nodes %u\n",
-		p->timings.tko, p->timings.tko_up, p->timings.upgrade_wait, p->timings.master_wait,
-		p->votes, p->node_count);
+	(void)fprintf(out,
+		      "tko %u, tko_up %u, upgrade_wait %u, master_wait %u, votes %u, nodes %u\n",
+		      p->timings.tko, p->timings.tko_up, p->timings.upgrade_wait,
+		      p->timings.master_wait, p->votes, p->node_count);
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
 		if (rows[i].ms == UINT64_MAX)
-			(void)fprintf(out, "%-13s  never     %s\n", rows[i].name, rows[i].words);
+			(void)fprintf(out, "%-17s  never     %s\n", rows[i].name, rows[i].words);
 		else
-			(void)fprintf(out, "%-13s %6llu ms  %s\n", rows[i].name, rows[i].ms,
+			(void)fprintf(out, "%-17s %6llu ms  %s\n", rows[i].name, rows[i].ms,
 				      rows[i].words);
 	}
 }

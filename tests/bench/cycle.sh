@@ -255,7 +255,7 @@ state_first() {
 }
 
 # event NAME MS EXPECTED: print one row of the table of reaction times.
-event() { printf '  %-46s %7s ms  = %5s I   law: %s\n' "$1" "$2" "$(per "$2" "$CONF_INTERVAL_MS")" "$3"; }
+event() { printf '  %-46s %7s ms  = %5s intervals   expected: %s\n' "$1" "$2" "$(per "$2" "$CONF_INTERVAL_MS")" "$3"; }
 
 event_stop() {
 	local since old at
@@ -264,7 +264,7 @@ event_stop() {
 	qdiskd_stop "$old" || die "no clean stop"
 	await 20 state_first "$since" 6 > /dev/null || die "no new master"
 	at=$(state_first "$since" 6)
-	event "master stopped cleanly -> new master" "$(ms_between "$since" "$at")" "2 I = $((2 * CONF_INTERVAL_MS)) ms"
+	event "master stopped cleanly -> new master" "$(ms_between "$since" "$at")" "2 intervals = $((2 * CONF_INTERVAL_MS)) ms"
 }
 
 event_follower() {
@@ -274,7 +274,7 @@ event_follower() {
 	node_power_cut "$victim"
 	await 20 state_first "$since" 1 "$victim" > /dev/null || die "no eviction"
 	event "node killed -> evicted" "$(ms_between "$since" "$(state_first "$since" 1 "$victim")")" \
-		"K+1..K+2 I after its last beat = $(((CONF_tko + 1) * CONF_INTERVAL_MS))..$(((CONF_tko + 2) * CONF_INTERVAL_MS)) ms"
+		"tko + 1 to tko + 2 intervals after its last beat = $(((CONF_tko + 1) * CONF_INTERVAL_MS))..$(((CONF_tko + 2) * CONF_INTERVAL_MS)) ms"
 	corosync_told "$(others "$victim")" "$since"
 }
 
@@ -285,7 +285,7 @@ event_master() {
 	node_power_cut "$victim"
 	await 20 state_first "$since" 6 > /dev/null || die "no new master"
 	event "master killed -> new master" "$(ms_between "$since" "$(state_first "$since" 6)")" \
-		"K+M+4 I = $(((CONF_tko + CONF_master_wait + 4) * CONF_INTERVAL_MS)) ms"
+		"tko + master_wait + 4 intervals = $(((CONF_tko + CONF_master_wait + 4) * CONF_INTERVAL_MS)) ms"
 	corosync_told "$(others "$victim")" "$since"
 }
 
@@ -324,7 +324,7 @@ over() { awk -v m="$1" -v b="$2" 'BEGIN { if (m != "-" && m + 0 > b + 0) printf 
 row() { printf '  %-46s %9s %12s%-5s %9s%-5s\n' "$1" "<= $2" "$3" "$(over "$3" "$2")" "$4" "$(over "$4" "$2")"; }
 
 cycle_table() {
-	printf '%-48s %9s %12s %14s\n' "per cycle, steady state, $RIG_N nodes, I $CONF_INTERVAL_MS ms" budget master follower
+	printf '%-48s %9s %12s %14s\n' "per cycle, steady state, $RIG_N nodes, interval $CONF_INTERVAL_MS ms" budget master follower
 	row "LUN I/O operations" 2 "${ios[m]}" "${ios[f]}"
 	row "system calls, all threads" 12 "${calls[m]}" "${calls[f]}"
 	row "context switches" 6 "${switches[m]}" "${switches[f]}"
@@ -350,7 +350,7 @@ engine_table() {
 # Measure the simulator's speed with three nodes, an interval of 1 s and no faults. The figure is
 # based on CPU time, so it does not depend on the load.
 simulator_row() {
-	printf '  simulated hours per second of one core, 3 nodes, I 1000 ms (>= 20): %6s\n' \
+	printf '  simulated hours per second of one core, 3 nodes, interval 1000 ms (>= 20): %6s\n' \
 		"$("$BENCH_SIM" --seeds 1-300 --kind calm --nodes 3 --timing 1 | sed -n 's/.*: \([0-9.]*\) hours a second.*/\1/p')"
 }
 
@@ -386,7 +386,7 @@ echo "  load $(load)"
 [ "$rounds" -gt 0 ] || exit 0
 
 echo
-echo "events (I $CONF_INTERVAL_MS ms, K $CONF_tko, M $CONF_master_wait, token $CONF_TOKEN_MS ms, consensus $CONF_consensus ms)"
+echo "events (interval $CONF_INTERVAL_MS ms, tko $CONF_tko, master_wait $CONF_master_wait, token $CONF_TOKEN_MS ms, consensus $CONF_consensus ms)"
 "$bin/lun" "$RIG_LUN" "$RIG_N" > "$RIG_ST/states" &
 for ((i = 0; i < rounds; i++)); do
 	for e in event_stop event_split event_follower event_master; do

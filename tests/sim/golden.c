@@ -62,7 +62,7 @@ static void put_setup(FILE *to, const struct sim_world *w)
 
 	fprintf(to,
 		"%u nodes with one vote each, %u votes of the quorum device, quorum %u.\n"
-		"I = %u ms, tko K %u, tko_up U %u, upgrade_wait W %u, master_wait M %u; token %u ms%s.\n\n",
+		"interval %u ms, tko %u, tko_up %u, upgrade_wait %u, master_wait %u; token %u ms%s.\n\n",
 		s->nodes, w->device_votes, w->quorum, s->timings.interval_ms, s->timings.tko,
 		s->timings.tko_up, s->timings.upgrade_wait, s->timings.master_wait, s->token_ms,
 		s->explicit_timings ? "; interval and tko by hand" : "");

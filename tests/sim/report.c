@@ -27,11 +27,11 @@ void sim_report_summary(const struct sim_world *w, const struct sim_options *o, 
 /* Print the cluster's size, timings and features. */
 static void report_setup(const struct sim_setup *s, const char *prefix)
 {
-	printf("%s%u nodes; I %u ms, K %u, U %u, W %u, M %u; token %u ms, consensus %u ms\n",
+	printf("%s%u nodes; interval %u ms, tko %u, tko_up %u, upgrade_wait %u, master_wait %u; token %u ms, consensus %u ms\n",
 	       prefix, s->nodes, s->timings.interval_ms, s->timings.tko, s->timings.tko_up,
 	       s->timings.upgrade_wait, s->timings.master_wait, s->token_ms, s->consensus_ms);
-	printf("%s%s the assumption that what is frozen for K*I is reset%s%s%s%s%s%s%s%s\n", prefix,
-	       s->guard ? "with" : "without", s->watchdog ? "; watchdog" : "",
+	printf("%s%s the assumption that what is frozen for heartbeat_timeout is reset%s%s%s%s%s%s%s%s\n",
+	       prefix, s->guard ? "with" : "without", s->watchdog ? "; watchdog" : "",
 	       s->io_timeout ? "; io_timeout" : "",
 	       s->poison_pill ? "; fencing over the LUN"
 	       : s->fencing   ? "; fencing"

@@ -79,8 +79,8 @@ static void line_put(const struct sim_world *w, FILE *to, const struct sim_line 
 	line_text(line, text, sizeof(text));
 	(void)put_nodes(ids, sizeof(ids), nodes);
 	(void)snprintf(who, sizeof(who), "node %.*s", (int)strlen(ids) - 2, ids + 1); /* fits */
-	fprintf(to, "%s%*.*f s %7.*f I  %-8s %s%s\n", before, digits + 5, digits, since / 1e6,
-		digits / 2, since / (double)w->interval_us, nodes ? who : "world",
+	fprintf(to, "%s%*.*f s %7.*f intervals  %-8s %s%s\n", before, digits + 5, digits,
+		since / 1e6, digits / 2, since / (double)w->interval_us, nodes ? who : "world",
 		line->is_logmsg ? "qdiskd: " : "", text);
 }
 

@@ -38,7 +38,7 @@ loser_takes_over_after_vote_expiry_wait_when_winner_loses_disk() {
 	diag "the winner blocked $(ms_between "$cut" "$(sample_first "$winner" "$cut" 0)") ms after the fault, law $CONF_DEVICE_TIMEOUT_MS ms"
 	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$loser"
 	took=$(ms_between "$cut" "$(sample_first "$loser" "$cut" 1 "$loser")")
-	diag "the other was quorate $took ms after the fault, Z is $CONF_VOTE_EXPIRY_MS ms"
+	diag "the other was quorate $took ms after the fault, vote_expiry_wait is $CONF_VOTE_EXPIRY_MS ms"
 	[ "$took" -ge $((CONF_VOTE_EXPIRY_MS - 2 * CONF_INTERVAL_MS)) ]
 	[ -z "$(node_deaths "$winner" "$since")" ]
 	lun_path "$winner" ok

@@ -98,7 +98,7 @@ frozen_node_is_reset_in_time() {
 	began=$(awk '$3 == "freeze" { t = $1 } END { print t }' "$RIG_ST/events")
 	ended=$(awk '$3 == "death" { t = $1 } END { print t }' "$RIG_ST/events")
 	ms=$(ms_between "$began" "$ended")
-	diag "reset after $ms ms, K*I $((CONF_tko * CONF_INTERVAL_MS)) ms"
+	diag "reset after $ms ms, heartbeat_timeout $((CONF_tko * CONF_INTERVAL_MS)) ms"
 	[ "$ms" -ge $((CONF_tko * CONF_INTERVAL_MS - 50)) ] && [ "$ms" -lt "$freeze" ]
 }
 

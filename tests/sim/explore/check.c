@@ -97,7 +97,8 @@ static void check_eviction(struct xp_run *r, uint32_t slot)
 		return;
 	if (victim->slot_gap_end && r->w.now - victim->slot_gap_end <= 2 * XP_INTERVAL)
 		return;
-	xp_fail(r, "no-early-eviction: a node is evicted that was not silent for K*I");
+	xp_fail(r,
+		"no-early-eviction: a node is evicted that was not silent for heartbeat_timeout");
 }
 
 /*
@@ -162,12 +163,13 @@ void xp_check_poll(struct xp_run *r, uint32_t i, uint64_t incarnation, bool cast
 	if (r->w.node[i].evicted == incarnation)
 		xp_fail(r, "no-vote-after-eviction: an evicted incarnation casts 1");
 	if (heartbeat_too_old(r, i))
-		xp_fail(r, "withdraw_timeout: a node casts 1 after (K-1)*I without a completion");
+		xp_fail(r,
+			"withdraw_timeout: a node casts 1 after withdraw_timeout without a completion");
 }
 
 void xp_check_pet(struct xp_run *r, uint32_t i)
 {
 	if (heartbeat_too_old(r, i))
 		xp_fail(r,
-			"withdraw_timeout: a node pets its watchdog after (K-1)*I without a completion");
+			"withdraw_timeout: a node pets its watchdog after withdraw_timeout without a completion");
 }

@@ -65,7 +65,7 @@ static void result_print(const char *before, const struct job *job, const struct
 {
 	char name[120];
 
-	printf("%s%-52s %11llu states %12llu tried %5.1f I %s%s %6.1f s\n", before,
+	printf("%s%-52s %11llu states %12llu tried %5.1f intervals %s%s %6.1f s\n", before,
 	       job_name(job, name), (unsigned long long)res->states, (unsigned long long)res->tried,
 	       (double)res->layers / job->setup.steps,
 	       res->violated   ? "VIOLATED "
@@ -354,9 +354,10 @@ static int table_run(uint32_t mib)
 		if (!job_good(&results[k]))
 			status = 1;
 	}
-	printf("complete: with K 3 (7 in an outage), U 1, W 1, M 2 and that many faults a path, no event of the model in\n"
+	printf("complete: with tko 3 (7 in an outage), tko_up 1, upgrade_wait 1, master_wait 2\n"
+	       "and that many faults a path, no event of the model in\n"
 	       "explore.h leads to a state that was not entered, however long it goes on; else all was\n"
-	       "entered up to that many intervals (I) after the start\n");
+	       "entered up to that many intervals after the start\n");
 	printf("%llu states, %llu events tried, %.0f s of processor time\n",
 	       (unsigned long long)states, (unsigned long long)tried, seconds);
 	return status;

@@ -42,7 +42,7 @@ static const char *event_text(enum xp_kind kind)
 	case XP_EXPIRE:
 		return "node %u: corosync has lost contact with the quorum device";
 	case XP_GUARD:
-		return "node %u: is reset, its daemon was away for K intervals";
+		return "node %u: is reset, its daemon was away for tko intervals";
 	case XP_FORM:
 		return "node %u and all it can reach form a ring";
 	case XP_FENCE:

@@ -501,6 +501,6 @@ SCENARIO(lone_node_is_quorate_after_vote_expiry_wait_following_power_failure)
 	sim_boot(w, &w->node[2]);
 	sim_stage_pass(w, 2000 + (qd_vote_expiry_wait_ms(&w->node[2].d.params) + 1000) * 1000 /
 					  w->setup.timings.interval_ms);
-	EXPECT(sim_master(w) == &w->node[2], "it does not rule after Z");
+	EXPECT(sim_master(w) == &w->node[2], "it does not rule after vote_expiry_wait");
 	EXPECT(w->node[2].co.reported_quorate, "the last man is not quorate");
 }

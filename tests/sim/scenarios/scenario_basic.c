@@ -57,7 +57,8 @@ SCENARIO(master_dies_is_replaced_in_time_and_quorum_stays)
 	last = w->storage.completed[1];
 	sim_power_off(w, &w->node[0], "dies");
 	EXPECT(sim_stage_until(w, 20, sim_stage_has_master), "no new master");
-	EXPECT(w->now - last <= sim_cycles(w, 8 + 3 + 4), "the new master comes after (K+M+4)*I");
+	EXPECT(w->now - last <= sim_cycles(w, 8 + 3 + 4),
+	       "the new master comes after tko + master_wait + 4 intervals");
 	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 2, 1, 0) == 1,
 	       "the dead node is not evicted");
 	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_START, 2, 1, 0) == 1,
@@ -78,7 +79,8 @@ SCENARIO(clean_stop_hands_over_within_two_intervals)
 		asked = w->now;
 		sim_daemon_stop(w, &w->node[0]);
 		EXPECT(sim_stage_until(w, 20, master_moved), "nobody takes over");
-		EXPECT(w->now - asked <= sim_cycles(w, 2), "the hand-over takes more than 2*I");
+		EXPECT(w->now - asked <= sim_cycles(w, 2),
+		       "the hand-over takes more than 2 intervals");
 		sim_stage_pass(w, 30000);
 		EXPECT(w->node[0].exited && w->node[0].exit_status == 0,
 		       "the leaver has not ended well");
@@ -320,7 +322,8 @@ SCENARIO(voting_mark_found_at_start_is_waited_for)
 	sim_boot(w, &w->node[0]);
 	EXPECT(!sim_stage_until(w, vote_expiry_wait / w->interval_us, sim_stage_has_master),
 	       "it does not wait for the mark");
-	EXPECT(sim_stage_until(w, 30, sim_stage_has_master), "it waits for longer than Z");
+	EXPECT(sim_stage_until(w, 30, sim_stage_has_master),
+	       "it waits for longer than vote_expiry_wait");
 }
 
 static bool duplicate_wrote(struct sim_world *w)

@@ -151,8 +151,9 @@ static uint64_t election_takes(struct sim_world *w, uint32_t defect)
 
 SCENARIO(legacy_09_election_completes_when_a_node_never_acks)
 {
-	EXPECT(election_takes(w, 0) == 3, "an answered bid does not take M cycles");
-	EXPECT(election_takes(w, SIM_DEFECT_NO_ACK) == 6, "a mute node does not cost 2*M cycles");
+	EXPECT(election_takes(w, 0) == 3, "an answered bid does not take master_wait cycles");
+	EXPECT(election_takes(w, SIM_DEFECT_NO_ACK) == 6,
+	       "a mute node does not cost 2 * master_wait cycles");
 }
 
 SCENARIO(legacy_10_old_ack_does_not_count)

@@ -173,7 +173,7 @@ TRACED_SCENARIO(voting_mark_waited_for)
 	sim_traced_boot(w, 1);
 	EXPECT(sim_stage_until(w, 120, sim_stage_has_master), "node 1 waits for ever");
 	EXPECT(w->now >= 1000 * qd_vote_expiry_wait_ms(&w->node[0].d.params),
-	       "it does not wait for Z");
+	       "it does not wait for vote_expiry_wait");
 	sim_stage_pass(w, 3000);
 }
 
