@@ -91,8 +91,7 @@ cman_tool_main := cman-shim/cman_tool/main.c
 fence_node_main := cman-shim/fence_node.c
 
 programs := qdiskd qdisk-tool check_qdisk fence_qdisk qdisk-readconf qdisk-check-agents qdisk-fence-helper qdisk-bundle qdisk-setup-helper mkqdisk ccs_config_validate cman_tool fence_node
-scripts := qdisk-setup qdisk-add qdisk-setup-common qdisk-run-agent qdisk-check-paths
-scripts += qdisk-log-writer
+scripts := qdisk-setup qdisk-add qdisk-setup-common qdisk-run-agent qdisk-check-paths qdisk-log-writer qdisk-run-hooks
 old_programs := cman_tool fence_node	# linked against libcman, like their CMAN originals
 
 libcman_src := $(sort $(wildcard cman-shim/libcman/*.c))
@@ -209,7 +208,7 @@ lint-c:
 	$(Q)printf '%s\n' $(c_files) | xargs -P $(cores) -n 12 clang-tidy --quiet --config-file=tests/lint/clang-tidy.yaml \
 		$(addprefix --extra-arg=,-std=gnu11 $(all_cppflags)) 2>/dev/null
 lint-text:
-	$(Q)printf '%s\n' $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/lib/rig/fence_rig tests/lib/rig/ocf_web tests/lib/rig/manager_stand_in tests/lib/rig/systemctl_stand_in heuristics/* qdiskd/setup/qdisk-* qdiskd/system/qdisk-log-writer qdiskd/packages/html/build.sh qdiskd/packages/qdisk-before-removal)) tests/lib/tools/run tests/lib/tools/coverage tests/lib/tools/days tests/lib/tools/root .ci/run | xargs -P $(cores) -n 8 shellcheck -x
+	$(Q)printf '%s\n' $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/lib/rig/fence_rig tests/lib/rig/ocf_web tests/lib/rig/manager_stand_in tests/lib/rig/systemctl_stand_in heuristics/* qdiskd/setup/qdisk-* qdiskd/system/qdisk-log-writer qdiskd/daemon/qdisk-run-hooks qdiskd/packages/html/build.sh qdiskd/packages/qdisk-before-removal)) tests/lib/tools/run tests/lib/tools/coverage tests/lib/tools/days tests/lib/tools/root .ci/run | xargs -P $(cores) -n 8 shellcheck -x
 	$(Q)mandoc -T lint -W warning $(sort $(wildcard man/*))
 lint-sanitize:
 	$(Q)$(MAKE) --no-print-directory -j $(cores) SANITIZE=address,undefined tests >/dev/null

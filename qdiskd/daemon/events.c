@@ -17,26 +17,11 @@
 #include "context.h"
 #include "daemon.h"
 #include "eventlog.h"
+#include "system/libexec.h"
 #include "system/log.h"
 
 #define HOOKS_DEADLINE_MS 60000u
-#define NO_HOOKS	  3 /* exit status of the HOOKS script if there are no hooks */
-
-/* Run each hook for at most ten seconds. Skip hooks that a user other than root could modify. */
-#define HOOKS                                                                                      \
-	"cd /etc/qdisk/events.d 2>/dev/null || exit 3; n=3\n"                                      \
-	"for f in *; do\n"                                                                         \
-	"case $f in *[!A-Za-z0-9_-]*) continue;; esac; [ -f \"$f\" ] && [ -x \"$f\" ] || "         \
-	"continue\n"                                                                               \
-	"n=0\n"                                                                                    \
-	"if [ \"$(find -L \"$f\" . .. -maxdepth 0 ! -user 0 -o -maxdepth 0 -perm /022 2>&1)\" ]; " \
-	"then\n"                                                                                   \
-	"echo \"$f is not run: others than root can write to it or to its folder\"; continue; "    \
-	"fi\n"                                                                                     \
-	"timeout -k 1 10 \"./$f\" >/dev/null 2>&1; s=$?\n"                                         \
-	"[ $s = 0 ] || echo \"$f has ended with status $s\"\n"                                     \
-	"done; exit $n"
-static_assert(sizeof(HOOKS) < RUNNER_SHELL_MAX - 100, "the runner puts a line before it");
+#define NO_HOOKS	  3 /* exit status of qdisk-run-hooks if there are no hooks */
 
 /* ---- Counting ---- */
 
@@ -165,8 +150,9 @@ static void hooks_start(struct daemon *d)
 	const struct event *next = &e->queue[e->first];
 	char name[64], node[32], node_name[QD_NODE_NAME_LEN + 32], cluster[QD_NODE_NAME_LEN + 32];
 	char message[EVENT_TEXT_LEN + 32], at[64], lost[64];
+	char program[QD_PATH_LEN];
 	const char *const env[] = { name, node, node_name, cluster, message, at, lost, NULL };
-	const struct runner_command c = { .shell = HOOKS,
+	const struct runner_command c = { .agent = program,
 					  .env = env,
 					  .keep_output = true,
 					  .deadline_ms = HOOKS_DEADLINE_MS,
@@ -174,6 +160,8 @@ static void hooks_start(struct daemon *d)
 					  .arg = d };
 
 	if (e->running || !e->count)
+		return;
+	if (!libexec_path("qdisk-run-hooks", program))
 		return;
 	(void)snprintf(name, sizeof(name), "QDISK_EVENT=%s", next->name);
 	(void)snprintf(node, sizeof(node), "QDISK_NODE_ID=%u", next->node);

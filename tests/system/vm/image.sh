@@ -61,7 +61,7 @@ programs_copy() {
 	for p in qdiskd qdisk-tool mkqdisk; do program_copy "$root" "$build/$p" "/usr/sbin/$p"; done
 	program_copy "$root" "$build/tests/vm/witness" /usr/sbin/witness
 	for p in qdisk-readconf qdisk-check-agents; do program_copy "$root" "$build/$p" "/usr/libexec/qdisk/$p"; done
-	install -D "$build/qdisk-log-writer" "$root/usr/libexec/qdisk/qdisk-log-writer"
+	install -D -t "$root/usr/libexec/qdisk" "$build"/qdisk-{log-writer,run-hooks}
 	busybox_copy "$root"
 }
 
