@@ -171,19 +171,19 @@ LOGMSG(SPLIT_DISK, CRIT, "disk-split",
 
 #ifdef REASON
 /* This node casts the vote because it is in the master's quorate set. It need not be the master. */
-REASON(MASTER, "the master counts this node in")
+REASON(IN_QUORATE_SET, "the master counts this node in")
 REASON(IO_IN_FLIGHT, "this cycle's I/O has not completed yet")
 REASON(ELECTION, "a new master is being elected")
-/* This node is delaying its answer to a membership change. Despite the name and the text, the
- * master need not be slow: this also covers an election, a master that has yet to add this node to
- * its quorate set, and this node's own incomplete cycle. */
-REASON(MASTER_SLOW, "the master has not shown the new ring yet")
+/* This node is delaying its answer to a membership change. Despite the text, the master need not be
+ * slow: this also covers an election, a master that has yet to add this node to its quorate set,
+ * and this node's own incomplete cycle. */
+REASON(ANSWER_DELAYED, "the master has not shown the new ring yet")
 REASON(NOT_CONNECTED, "corosync does not answer")
 REASON(STOPPING, "stopping")
 REASON(STARTING, "still starting")
-/* This node is outranked. Despite the name and the text, the other node's score need not be better:
- * it also ranks higher if its partition can be quorate and this one cannot. */
-REASON(SCORE, "a node with a better score is running")
+/* This node is outranked. Despite the text, the other node's score need not be better: it also
+ * ranks higher if its partition can be quorate and this one cannot. */
+REASON(OUTRANKED, "a node with a better score is running")
 REASON(HEARTBEAT_OVERDUE, "writes to the quorum disk do not complete")
 REASON(NO_MASTER, "no master")
 REASON(TWO_MASTERS, "more than one master")

@@ -531,6 +531,6 @@ const char *qd_fence_status_text(enum qd_fence_status status);
  * range. Unlike the sentences of qd_vote_reason_text(), these codes are meant for programs. Scripts
  * and metrics depend on them; qdisk-tool(8) lists them.
  */
-const char *qd_why_code(enum qd_vote_reason reason);
+const char *qd_vote_reason_code(enum qd_vote_reason reason);
 
 #endif

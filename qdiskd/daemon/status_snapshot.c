@@ -89,7 +89,7 @@ static const char *vote_reason_text(const struct daemon *d, const struct qd_stat
 		*ret_code = "disk-unresponsive";
 		return "the quorum disk does not answer";
 	}
-	*ret_code = qd_why_code(state->vote.reason);
+	*ret_code = qd_vote_reason_code(state->vote.reason);
 	return qd_vote_reason_text(state->vote.reason);
 }
 
@@ -253,7 +253,7 @@ static void nodes_fill(struct daemon *d, const struct qd_state *state, uint64_t 
 	s->master = master;
 	s->visible = state->up | qd_bit(state->params.node_id);
 	s->quorate_set = master == state->params.node_id ? state->elect.quorate_set
-			 : master			 ? state->peer[master - 1].block.master_mask
+			 : master			 ? state->peer[master - 1].block.quorate_set
 							 : 0;
 }
 

@@ -61,7 +61,7 @@ static bool block_unchanged(const struct qd_block *before, const struct qd_block
 	       before->score == after->score && before->score_max == after->score_max &&
 	       before->incarnation == after->incarnation && before->message == after->message &&
 	       before->sequence == after->sequence && before->argument == after->argument &&
-	       before->online == after->online && before->master_mask == after->master_mask &&
+	       before->online == after->online && before->quorate_set == after->quorate_set &&
 	       before->has_ext == after->has_ext && ext_unchanged(&before->ext, &after->ext);
 }
 

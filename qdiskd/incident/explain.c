@@ -238,7 +238,7 @@ static void explain_heuristic(const struct incident *i, uint32_t id, const char 
 	add(text, "The heuristic \"%.*s\" failed on %s at %s.", e->data.detail.command_length,
 	    command, node_name, tool_time("%H:%M:%S", e->at_ms, at));
 	if (self_fenced_for(i, id, QD_SELF_FENCE_SCORE) ||
-	    has_vote_reason(incident_event(i, id, "vote-lost "), QD_REASON_SCORE))
+	    has_vote_reason(incident_event(i, id, "vote-lost "), QD_REASON_OUTRANKED))
 		add(text, " Another node was fitter, so %s gave way to it.", node_name);
 }
 

@@ -135,7 +135,7 @@ bool qd_coord_restart_may_leave(const struct qd_state *s)
 		return false;
 
 	/* The shutdown record and the next start both need a working quorum disk. */
-	if (!s->self.completed || s->self.heartbeat_lapsed || s->liveness.msg.disk_failed)
+	if (!s->self.has_heartbeat || s->self.heartbeat_lapsed || s->liveness.msg.disk_failed)
 		return false;
 	return !s->stop.wanted;
 }

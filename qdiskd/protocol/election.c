@@ -139,7 +139,7 @@ void master_become(struct qd_state *s, uint64_t now_ms, struct qd_actions *out,
 		   uint32_t predecessor)
 {
 	logmsg_add(out, predecessor ? QD_LOGMSG_TAKEOVER : QD_LOGMSG_MASTER, predecessor, 0, 0);
-	elect_withdraw(s);
+	drop_bid_and_ack(s);
 	role_set(s, QD_STATE_MASTER);
 	outsiders_may_pet(s, now_ms);
 	s->partition.successor = 0;
@@ -198,7 +198,7 @@ static void master_step(struct qd_state *s, struct qd_actions *out)
 
 /* ---- Bids ---- */
 
-void elect_withdraw(struct qd_state *s)
+void drop_bid_and_ack(struct qd_state *s)
 {
 	s->elect.bidding = false;
 	s->elect.bid_held = false;
@@ -209,11 +209,11 @@ void elect_withdraw(struct qd_state *s)
 
 void elect_reset(struct qd_state *s)
 {
-	elect_withdraw(s);
+	drop_bid_and_ack(s);
 	s->master = 0;
 	s->master_count = 0;
 	s->elect.last_master = 0;
-	s->elect.leaver_seen = 0;
+	s->elect.master_at_last_tick = 0;
 	s->elect.quorate_set = 0;
 	s->elect.quiet_ticks = 0;
 }
@@ -391,7 +391,7 @@ static bool may_still_be_master(const struct qd_state *s, uint32_t id)
 bool peer_blocks_takeover(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 {
 	return voting_mark_blocks_takeover(s, id, now_ms) || may_still_be_master(s, id) ||
-	       restart_blocker(s, now_ms) == id;
+	       corosync_restart_blocker(s, now_ms) == id;
 }
 
 bool elect_read_due(struct qd_state *s, uint64_t now_ms)
@@ -402,7 +402,7 @@ bool elect_read_due(struct qd_state *s, uint64_t now_ms)
 		const struct qd_peer *m = peer_of(s, id);
 
 		if (m->readable && may_still_be_master(s, id) &&
-		    due(s, incarnation_end_ms(s, m), now_ms))
+		    check_deadline(s, incarnation_end_ms(s, m), now_ms))
 			return true;
 	}
 	return false;
@@ -431,7 +431,7 @@ static void bid_held_log(const struct qd_state *s, uint32_t id, uint64_t now_ms,
 	if (voting_mark_blocks_takeover(s, id, now_ms))
 		until_ms = m->last_heartbeat_ms + vote_expiry_wait_ms(s, m) +
 			   survivor_wait_ms(s, &m->block);
-	else if (restart_blocker(s, now_ms) == id)
+	else if (corosync_restart_blocker(s, now_ms) == id)
 		until_ms = s->membership.first_ms + vote_expiry_wait_ms(s, NULL);
 	if (m->readable)
 		left_ms = until_ms > now_ms ? until_ms - now_ms : 1;
@@ -465,7 +465,7 @@ static void bid_start(struct qd_state *s, uint64_t now_ms, struct qd_actions *ou
 /* Withdraw the bid. `better` is the bidder that takes precedence, or 0 for any other reason. */
 static void bid_rescind(struct qd_state *s, uint32_t better, struct qd_actions *out)
 {
-	elect_withdraw(s);
+	drop_bid_and_ack(s);
 	logmsg_add(out, QD_LOGMSG_BID_RESCINDED, s->params.node_id, better, 0);
 }
 
@@ -516,7 +516,7 @@ static uint32_t handed_over(const struct qd_state *s, const struct qd_input *in)
 	/* The offer is valid only at the first tick after the master was last seen live. A
 	 * successor that was stalled could otherwise take over long after the others have
 	 * elected a master. */
-	if (!in->tick || s->elect.leaver_seen == 0)
+	if (!in->tick || s->elect.master_at_last_tick == 0)
 		return 0;
 
 	/* A node whose heartbeat is overdue may have missed an election too. */
@@ -526,7 +526,7 @@ static uint32_t handed_over(const struct qd_state *s, const struct qd_input *in)
 		return 0;
 
 	/* The master must have written a shutdown record that names this node. */
-	m = peer_of(s, s->elect.leaver_seen);
+	m = peer_of(s, s->elect.master_at_last_tick);
 	if (m->block.state != QD_STATE_NONE || !(m->block.ext.flags & QD_EXT_LEAVING))
 		return 0;
 	if (m->block.ext.successor != s->params.node_id)
@@ -543,7 +543,7 @@ static uint32_t handed_over(const struct qd_state *s, const struct qd_input *in)
 	/* A successor must observe the same safety rules as the winner of an election. */
 	if (bid_held_by(s, in->now_ms) || master_role_forbidden(s))
 		return 0;
-	return s->elect.leaver_seen;
+	return s->elect.master_at_last_tick;
 }
 
 /* Return true if this node is no longer eligible to become master, and so must withdraw its bid. */
@@ -581,7 +581,7 @@ static void candidate_step(struct qd_state *s, const struct qd_input *in, struct
 	if (first && !s->self.heartbeat_lapsed)
 		ack(s, first, out);
 	else
-		elect_withdraw(s);
+		drop_bid_and_ack(s);
 }
 
 void elect_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
@@ -594,11 +594,11 @@ void elect_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 	if (s->role == QD_STATE_RUN && s->master_count == 0)
 		candidate_step(s, in, out);
 	else
-		elect_withdraw(s);
+		drop_bid_and_ack(s);
 	if (s->role == QD_STATE_MASTER)
 		master_step(s, out);
 	else
 		s->elect.quorate_set = 0;
 	if (in->tick)
-		s->elect.leaver_seen = s->master != s->params.node_id ? s->master : 0;
+		s->elect.master_at_last_tick = s->master != s->params.node_id ? s->master : 0;
 }

@@ -122,7 +122,7 @@ static uint64_t last_alive_ms(const struct qd_state *s, const struct qd_peer *m)
 static uint64_t unresponsive_ms(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
-	struct promise timings = advertised_timings(m, &s->params);
+	struct peer_timings timings = advertised_timings(m, &s->params);
 	uint64_t observed_ms = ((uint64_t)m->missed + 1) * peer_interval_ms(m, &s->params);
 	uint64_t heard_ms = last_alive_ms(s, m);
 	uint64_t elapsed_ms = s->cycle.start_ms > heard_ms ? s->cycle.start_ms - heard_ms : 0;
@@ -179,7 +179,7 @@ static bool path_timeout_expired(const struct qd_state *s, uint32_t id)
 static bool peer_is_dead(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
-	struct promise timings = advertised_timings(m, &s->params);
+	struct peer_timings timings = advertised_timings(m, &s->params);
 	uint64_t timeout_ms = timings.heartbeat_timeout_ms > timings.eviction_timeout_ms
 				      ? timings.heartbeat_timeout_ms
 				      : timings.eviction_timeout_ms;

@@ -213,8 +213,7 @@ static bool surely_armed(const struct qd_peer *m)
  *   - 7110 ms: this wait ends, (4000 + 3000) * (1 + 1/64). */
 static uint64_t poison_pill_wait_ms(const struct qd_state *s, const struct qd_peer *m)
 {
-	/* struct promise holds advertised timings, and is unrelated to outage promises. */
-	struct promise timings = advertised_timings(m, &s->params);
+	struct peer_timings timings = advertised_timings(m, &s->params);
 	uint64_t pets_ms = timings.heartbeat_timeout_ms;
 
 	if (qd_has(m->block.ext.members, s->params.node_id) &&

@@ -14,15 +14,15 @@
 #include "qd_params.h"
 
 /**
- * Check a deadline, and schedule a wake-up for it if it is still in the future. Despite its name,
- * this is not a pure test: it lowers s->wake_ms, and so does every function that calls it.
+ * Check a deadline, and schedule a wake-up for it if it is still in the future. This is not a pure
+ * test: it lowers s->wake_ms, and so does every function that calls it.
  *
  * The wake-up time is reset in every step, so use this only for deadlines that every step checks
  * after processing its input. Deadlines that only cycles check rely on the ticks instead.
  *
  * @return true if `at_ms` has been reached
  */
-static inline bool due(struct qd_state *s, uint64_t at_ms, uint64_t now_ms)
+static inline bool check_deadline(struct qd_state *s, uint64_t at_ms, uint64_t now_ms)
 {
 	if (at_ms > now_ms && at_ms < s->wake_ms)
 		s->wake_ms = at_ms;
@@ -89,10 +89,9 @@ static inline bool fences_by_agents(const struct qd_state *s)
 
 /* ---- qdiskd/protocol/peer_timings.c ---- */
 /**
- * The timings that apply to one peer, as it advertises them in its block. The name is unrelated to
- * the promises of outage mode.
+ * The timings that apply to one peer, as it advertises them in its block.
  */
-struct promise {
+struct peer_timings {
 	uint32_t interval_ms;
 	uint64_t heartbeat_timeout_ms; /* tko * interval */
 	uint32_t eviction_timeout_ms;  /* time without any sign of life until it is dead */
@@ -100,7 +99,7 @@ struct promise {
 };
 
 /** Return the timings that a peer advertises, with local values from `p` for any that it lacks. */
-struct promise advertised_timings(const struct qd_peer *m, const struct qd_params *p);
+struct peer_timings advertised_timings(const struct qd_peer *m, const struct qd_params *p);
 
 /** Return the peer's interval in local ticks, rounded up: the ticks that make one missed update. */
 uint32_t peer_interval_ticks(const struct qd_peer *m, const struct qd_params *p);
@@ -253,7 +252,7 @@ void master_become(struct qd_state *s, uint64_t now_ms, struct qd_actions *out,
 		   uint32_t predecessor);
 
 /** Drop this node's bid and ack without logging. This does not withdraw the vote. */
-void elect_withdraw(struct qd_state *s);
+void drop_bid_and_ack(struct qd_state *s);
 
 /** Reset the election state for a new incarnation. */
 void elect_reset(struct qd_state *s);
@@ -367,11 +366,10 @@ bool view_predates_restart(const struct qd_state *s, uint32_t id);
  * Check whether this partition must wait because corosync has recently restarted on some of its
  * members. It must if it needs their votes to be quorate, while another partition may still be
  * counting their previous corosync processes. See qdisk-rules(7), "A node that has just started".
- * This is unrelated to a coordinated restart or a re-exec of the daemon.
  *
  * @return a peer outside the partition that may be counting them, or 0 if there is none
  */
-uint32_t restart_blocker(const struct qd_state *s, uint64_t now_ms);
+uint32_t corosync_restart_blocker(const struct qd_state *s, uint64_t now_ms);
 
 /* ---- qdiskd/protocol/fresh_disk.c ---- */
 /**

@@ -14,8 +14,8 @@
 /* Record that the peers had evidence at this time that this node was alive. */
 static void record_sign_of_life(struct qd_state *s, uint64_t at_ms)
 {
-	if (at_ms > s->liveness.last_confirmed_ms)
-		s->liveness.last_confirmed_ms = at_ms;
+	if (at_ms > s->liveness.known_alive_ms)
+		s->liveness.known_alive_ms = at_ms;
 }
 
 void liveness_record_write(struct qd_state *s, uint64_t at_ms)
@@ -25,8 +25,7 @@ void liveness_record_write(struct qd_state *s, uint64_t at_ms)
 }
 
 /* In the names of the next two functions, "confirmed" means that a later read has found the same
- * quorum disk; read_back_write_ms records that. In last_confirmed_ms, the word means that the peers
- * knew this node to be alive. */
+ * quorum disk; read_back_write_ms records that. */
 void liveness_confirm_write(struct qd_state *s)
 {
 	s->liveness.read_back_write_ms = s->liveness.last_write_ms;
@@ -36,8 +35,8 @@ void liveness_confirm_write(struct qd_state *s)
  * of life, fall back to the last confirmed write or the last liveness ack, whichever is later. */
 void liveness_discard_unconfirmed(struct qd_state *s)
 {
-	if (s->liveness.last_confirmed_ms == s->liveness.last_write_ms)
-		s->liveness.last_confirmed_ms = s->liveness.read_back_write_ms;
+	if (s->liveness.known_alive_ms == s->liveness.last_write_ms)
+		s->liveness.known_alive_ms = s->liveness.read_back_write_ms;
 	record_sign_of_life(s, s->cs.liveness_acked_ms);
 	s->liveness.last_write_ms = s->liveness.read_back_write_ms;
 }
@@ -74,7 +73,7 @@ static bool peer_runs_outside(const struct qd_state *s)
 uint64_t safe_from_eviction_until_ms(const struct qd_state *s)
 {
 	uint64_t enforced_interval_ms = s->enforced.interval_ms,
-		 evidence_ms = s->liveness.last_confirmed_ms;
+		 evidence_ms = s->liveness.known_alive_ms;
 
 	if (cs_usable(&s->cs) &&
 	    s->liveness.round_trip_sent_ms > evidence_ms + enforced_interval_ms &&
@@ -127,7 +126,7 @@ uint32_t configured_quorum(const struct qd_params *p)
 
 /* This is the strict test, for decisions that rely on this partition being quorate: it requires a
  * completed sync phase, and the configured quorum as well as corosync's. Compare
- * quorate_by_itself(). */
+ * view_reaches_cs_quorum(). */
 bool quorate_without_disk(const struct qd_state *s)
 {
 	const struct qd_corosync *cs = &s->cs;
@@ -175,7 +174,7 @@ static qd_mask liveness_acks(const struct qd_state *s, bool disk_failed, uint64_
 		return failed == others && quorate_without_disk(s) ? failed : 0;
 
 	/* This node needs an up-to-date picture of the disk, or it could miss an eviction. */
-	if (s->self.heartbeat_lapsed || !s->self.completed || s->role == QD_STATE_INIT)
+	if (s->self.heartbeat_lapsed || !s->self.has_heartbeat || s->role == QD_STATE_INIT)
 		return 0;
 
 	/* A master or bidder in another partition does not hear the ack, and might fence the
@@ -283,7 +282,7 @@ void self_fence_postpone(struct qd_state *s, uint64_t now_ms)
 {
 	uint64_t soon_ms = now_ms + s->params.timings.interval_ms;
 
-	s->liveness.recount_ms = vote_deadline_ms(s) > soon_ms ? vote_deadline_ms(s) : soon_ms;
+	s->liveness.grace_until_ms = vote_deadline_ms(s) > soon_ms ? vote_deadline_ms(s) : soon_ms;
 }
 
 /* Return the time at which a node that has had neither a heartbeat nor a liveness ack
@@ -303,7 +302,7 @@ static uint64_t liveness_deadline_ms(const struct qd_state *s)
 
 	if (s->params.path_timeout_ms < limit_ms)
 		limit_ms = s->params.path_timeout_ms;
-	return s->liveness.last_confirmed_ms + (limit_ms > least_ms ? limit_ms : least_ms);
+	return s->liveness.known_alive_ms + (limit_ms > least_ms ? limit_ms : least_ms);
 }
 
 /* Return true if the view is quorate without the quorum disk by corosync's current quorum. That
@@ -312,7 +311,7 @@ static uint64_t liveness_deadline_ms(const struct qd_state *s)
  *
  * Unlike quorate_without_disk(), this only compares the view's votes with that one number. It uses
  * count_votes(), which differs from node_votes() in assuming one vote for an unconfigured node. */
-static bool quorate_by_itself(const struct qd_state *s)
+static bool view_reaches_cs_quorum(const struct qd_state *s)
 {
 	return s->cs.quorum && count_votes(&s->params, s->cs.view) >= s->cs.quorum;
 }
@@ -322,20 +321,20 @@ static bool quorate_by_itself(const struct qd_state *s)
  * quorate. This also schedules a wake-up for the first deadline that is still to come. */
 static bool vote_outlasts_lifetime(struct qd_state *s, uint64_t now_ms)
 {
-	if (!due(s, vote_deadline_ms(s), now_ms))
+	if (!check_deadline(s, vote_deadline_ms(s), now_ms))
 		return false;
 	if (!quorate_by_device(s))
 		return false;
 
 	/* Wait if the quorum or the timings have just changed; see self_fence_postpone(). */
-	if (!due(s, s->liveness.recount_ms, now_ms))
+	if (!check_deadline(s, s->liveness.grace_until_ms, now_ms))
 		return false;
 
 	/* Corosync's quorum may have dropped, so that the view is quorate without the disk, while
 	 * the peers have not been able to read the new quorum. The node may then keep running for
 	 * as long as it is safe from eviction. */
-	if (quorate_by_itself(s))
-		return due(s, safe_from_eviction_until_ms(s), now_ms);
+	if (view_reaches_cs_quorum(s))
+		return check_deadline(s, safe_from_eviction_until_ms(s), now_ms);
 	return true;
 }
 
@@ -359,7 +358,7 @@ void self_fence_check(struct qd_state *s, const struct qd_input *in, struct qd_a
 	if (vote_outlasts_lifetime(s, now_ms))
 		self_fence(s, out, QD_SELF_FENCE_QUORATE);
 	else if (s->params.self_fence_on_timeout && !s->liveness.disk_outage &&
-		 due(s, liveness_deadline_ms(s), now_ms))
+		 check_deadline(s, liveness_deadline_ms(s), now_ms))
 		self_fence(s, out, QD_SELF_FENCE_HEARTBEAT);
 }
 
@@ -376,7 +375,7 @@ static bool may_pet(const struct qd_state *s, uint64_t now_ms)
 	 * limit, working corosync traffic could keep the node safe from eviction indefinitely,
 	 * although a peer may have left the membership unnoticed. poison_pill_wait_ms() relies on
 	 * it. */
-	return now_ms - s->liveness.last_confirmed_ms < s->enforced.withdraw_timeout_ms;
+	return now_ms - s->liveness.known_alive_ms < s->enforced.withdraw_timeout_ms;
 }
 
 /* Return true if this step is an occasion to pet the watchdog. `slow` tells whether the configured
@@ -401,7 +400,7 @@ void liveness_pet_watchdog(struct qd_state *s, const struct qd_input *in, struct
 	const bool slow = s->params.timings.interval_ms > s->enforced.interval_ms;
 
 	/* The first pet arms the watchdog, which must not happen before peers can see this node. */
-	if (!s->params.watchdog || !s->liveness.last_confirmed_ms)
+	if (!s->params.watchdog || !s->liveness.known_alive_ms)
 		return;
 	if (pet_is_due(s, in, slow)) {
 		s->liveness.pet_ms = now_ms;
@@ -409,7 +408,8 @@ void liveness_pet_watchdog(struct qd_state *s, const struct qd_input *in, struct
 			action_add(out, QD_ACT_PET);
 	}
 
-	/* Only the side effect of due() is needed: it schedules a wake-up for the next pet. */
+	/* Only the side effect of check_deadline() is needed: it schedules a wake-up for the next
+	 * pet. */
 	if (slow)
-		(void)due(s, s->liveness.pet_ms + s->enforced.interval_ms, now_ms);
+		(void)check_deadline(s, s->liveness.pet_ms + s->enforced.interval_ms, now_ms);
 }

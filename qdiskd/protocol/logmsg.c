@@ -41,17 +41,17 @@ const char *qd_vote_reason_text(enum qd_vote_reason reason)
 	return reason < QD_REASON_COUNT ? reason_texts[reason] : "unknown";
 }
 
-const char *qd_why_code(enum qd_vote_reason reason)
+const char *qd_vote_reason_code(enum qd_vote_reason reason)
 {
 	static const char *const codes[QD_REASON_COUNT] = {
-		[QD_REASON_MASTER] = "in-quorate-set",
+		[QD_REASON_IN_QUORATE_SET] = "in-quorate-set",
 		[QD_REASON_IO_IN_FLIGHT] = "io-pending",
 		[QD_REASON_ELECTION] = "election",
-		[QD_REASON_MASTER_SLOW] = "master-view-pending",
+		[QD_REASON_ANSWER_DELAYED] = "master-view-pending",
 		[QD_REASON_NOT_CONNECTED] = "corosync-unavailable",
 		[QD_REASON_STOPPING] = "stopping",
 		[QD_REASON_STARTING] = "starting",
-		[QD_REASON_SCORE] = "score-insufficient",
+		[QD_REASON_OUTRANKED] = "score-insufficient",
 		[QD_REASON_HEARTBEAT_OVERDUE] = "heartbeat-overdue",
 		[QD_REASON_NO_MASTER] = "no-master",
 		[QD_REASON_TWO_MASTERS] = "multiple-masters",

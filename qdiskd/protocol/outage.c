@@ -28,7 +28,7 @@ static qd_mask outside(const struct qd_state *s)
 
 static bool has_disk(const struct qd_state *s)
 {
-	return s->self.completed && !s->liveness.msg.disk_failed;
+	return s->self.has_heartbeat && !s->liveness.msg.disk_failed;
 }
 
 /* ---- Which partition stays quorate ---- */
@@ -180,7 +180,7 @@ void outage_apply_slots(struct qd_state *s, const struct qd_input *in)
  * fenced, and any that reports a failed disk. That includes a peer that has crashed and has not
  * been fenced yet, so the result says nothing about heartbeats or QD_STATE_RUN. The other peers
  * need not promise, because their next daemon starts with a promise to every node. */
-static qd_mask running(const struct qd_state *s)
+static qd_mask possibly_running(const struct qd_state *s)
 {
 	qd_mask nodes = s->cs.disk_failed & peers(s);
 
@@ -197,7 +197,7 @@ bool qd_outage_mode_possible(const struct qd_state *s)
 		return false;
 
 	/* Every peer that may be running must make a promise, which only a member can do. */
-	if (running(s) & outside(s))
+	if (possibly_running(s) & outside(s))
 		return false;
 	return is_majority(s) || is_pair(s);
 }
@@ -219,7 +219,7 @@ static bool may_promise(const struct qd_state *s, uint64_t now_ms)
 
 	/* Every peer that may be running must be a member and report a failed disk. Otherwise that
 	 * peer may still be using the disk. */
-	if (running(s) & ~(s->cs.members & s->cs.disk_failed))
+	if (possibly_running(s) & ~(s->cs.members & s->cs.disk_failed))
 		return false;
 
 	/* Do not promise to a peer that is being fenced. Its next incarnation could receive the
@@ -229,7 +229,7 @@ static bool may_promise(const struct qd_state *s, uint64_t now_ms)
 	 * Do not promise to an evicted peer until its next incarnation has been seen. The eviction
 	 * may still be in its slot. A daemon that starts during the outage could read it, conclude
 	 * that the peer was fenced, and consider its own promise released. */
-	for_each_node (id, running(s)) {
+	for_each_node (id, possibly_running(s)) {
 		if (peer_of(s, id)->fencing || peer_evicted(peer_of(s, id)))
 			return false;
 	}
@@ -279,7 +279,7 @@ static void promises_exchange(struct qd_state *s, uint64_t now_ms, struct qd_act
 	o->promising = may_promise(s, now_ms);
 	if (!o->promising)
 		return;
-	others = running(s);
+	others = possibly_running(s);
 	o->promised_to |= others;
 	for_each_node (id, peers(s))
 		peer_mut(s, id)->heartbeats_without_outage =
@@ -325,7 +325,7 @@ bool outage_votes(const struct qd_state *s, uint64_t now_ms)
 
 	/* Another partition may be quorate without the disk, because it uses a smaller quorum or
 	 * still counts a member whose corosync has restarted. */
-	return !quorum_mismatch_peer(s) && !restart_blocker(s, now_ms);
+	return !quorum_mismatch_peer(s) && !corosync_restart_blocker(s, now_ms);
 }
 
 /* Return true if a node that is in outage mode and has the disk again may leave that mode. `reason`
@@ -348,7 +348,7 @@ static bool may_leave_outage_mode(const struct qd_state *s, enum qd_vote_reason 
 
 	/* An outranked node should not vote anyway, and neither should a follower under
 	 * master_wins. */
-	if (reason == QD_REASON_SCORE)
+	if (reason == QD_REASON_OUTRANKED)
 		return true;
 	return reason == QD_REASON_MASTER_WINS && qd_has(s->cs.members, s->master);
 }
@@ -359,7 +359,7 @@ static bool may_leave_outage_mode(const struct qd_state *s, enum qd_vote_reason 
 void outage_end(struct qd_state *s, enum qd_vote_reason reason, struct qd_actions *out)
 {
 	struct qd_outage *o = &s->outage;
-	bool settled = reason == QD_REASON_MASTER || !s->vote.voting_mark;
+	bool settled = reason == QD_REASON_IN_QUORATE_SET || !s->vote.voting_mark;
 
 	if (!o->promised_since_ms || !has_disk(s))
 		return;

@@ -80,10 +80,12 @@ static bool eviction_applies(const struct qd_state *s, const struct qd_block *b)
 	uint64_t victim = b->ext.victim_incarnation;
 
 	if (!b->has_ext)
-		return (s->self.completed || s->self.past_incarnation) && writer_may_be_cman(s, b);
+		return (s->self.has_heartbeat || s->self.past_incarnation) &&
+		       writer_may_be_cman(s, b);
 	if (victim == s->self.incarnation)
 		return true;
-	return !s->self.completed && s->self.past_incarnation && victim == s->self.past_incarnation;
+	return !s->self.has_heartbeat && s->self.past_incarnation &&
+	       victim == s->self.past_incarnation;
 }
 
 /* Exit because another node uses this node's ID. */
@@ -106,7 +108,7 @@ static bool own_foreign(struct qd_state *s, const struct qd_block *b, struct qd_
 {
 	bool again = s->own.foreign_incarnation == b->incarnation;
 
-	if (again && s->own.foreign_written &&
+	if (again && s->own.foreign_overwritten &&
 	    s->own.foreign_heartbeat_seq != qd_block_heartbeat_seq(b)) {
 		(void)exit_duplicate_id(s, b, out);
 		return false;
@@ -115,7 +117,7 @@ static bool own_foreign(struct qd_state *s, const struct qd_block *b, struct qd_
 		logmsg_add(out, QD_LOGMSG_FOREIGN, s->params.node_id, b->writer_id,
 			   (uint64_t)b->state);
 	if (!again || s->own.foreign_heartbeat_seq != qd_block_heartbeat_seq(b))
-		s->own.foreign_written = false;
+		s->own.foreign_overwritten = false;
 	s->own.foreign = true;
 	s->own.foreign_incarnation = b->incarnation;
 	s->own.foreign_heartbeat_seq = qd_block_heartbeat_seq(b);
@@ -178,12 +180,12 @@ enum own own_check(struct qd_state *s, const struct qd_input *in, struct qd_acti
 		 * from a memory snapshot, so leave the slot to the instance that kept running. */
 		if (b->has_ext && b->ext.heartbeat_seq > s->self.heartbeat_seq)
 			return exit_duplicate_id(s, b, out);
-		if (s->self.completed &&
+		if (s->self.has_heartbeat &&
 		    qd_block_heartbeat_seq(b) < s->self.completed_heartbeat_seq)
 			return own_stale(s, b, out);
 		s->vote.stale_read_logged = false;
 		s->own.foreign = false;
-	} else if (s->self.completed && !own_foreign(s, b, out)) {
+	} else if (s->self.has_heartbeat && !own_foreign(s, b, out)) {
 		return OWN_TERMINATE;
 	}
 	s->cycle.read_ok = true;
@@ -273,7 +275,7 @@ void own_write(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 		.score_max = (uint16_t)(scored ? s->ranking.score_max : 0),
 		.incarnation = s->self.incarnation,
 		.online = s->stop.leaving ? 0 : s->up | qd_bit(s->params.node_id),
-		.master_mask =
+		.quorate_set =
 			s->role == QD_STATE_MASTER && !s->stop.leaving ? s->elect.quorate_set : 0,
 		.has_ext = true,
 	};

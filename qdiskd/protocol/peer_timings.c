@@ -4,8 +4,8 @@
  * the nodes need not be configured alike. A node must never allow itself more time than a peer
  * may have read. It therefore enforces shorter timings immediately, and longer ones only after
  * it has read them back from its slot. Waits that involve several nodes, such as elections,
- * follow the slowest one. See qdisk-rules(7), "Promises". That title, like the name of struct
- * promise, refers to advertised timings and not to the promises of outage mode. */
+ * follow the slowest one. See qdisk-rules(7), "Promises". That title refers to advertised timings
+ * and not to the promises of outage mode. */
 #include "internal.h"
 
 /* A larger advertised vote_lifetime is ignored, so that no peer can cause an endless wait. */
@@ -85,11 +85,12 @@ uint32_t qd_enforced_watchdog_ms(const struct qd_state *s)
 
 /* Missing or implausible values are replaced by the local ones. With implausible values, a peer
  * might never time out. */
-struct promise advertised_timings(const struct qd_peer *m, const struct qd_params *p)
+struct peer_timings advertised_timings(const struct qd_peer *m, const struct qd_params *p)
 {
 	const struct qd_status_ext *ext = &m->block.ext;
-	struct promise timings = { p->timings.interval_ms, qd_heartbeat_timeout_ms(&p->timings),
-				   p->eviction_timeout_ms, qd_vote_lifetime_ms(p) };
+	struct peer_timings timings = { p->timings.interval_ms,
+					qd_heartbeat_timeout_ms(&p->timings),
+					p->eviction_timeout_ms, qd_vote_lifetime_ms(p) };
 
 	if (m->block_valid && !m->block.has_ext) {
 		/* CMAN's heartbeat is a timestamp in whole seconds. */
@@ -122,9 +123,9 @@ uint32_t peer_miss_limit(const struct qd_peer *m, const struct qd_params *p)
 
 uint64_t vote_expiry_wait_ms(const struct qd_state *s, const struct qd_peer *m)
 {
-	const struct promise of_all = { .interval_ms = s->longest_interval_ms,
-					.vote_lifetime_ms = s->vote_lifetime_ms };
-	const struct promise timings = m ? advertised_timings(m, &s->params) : of_all;
+	const struct peer_timings of_all = { .interval_ms = s->longest_interval_ms,
+					     .vote_lifetime_ms = s->vote_lifetime_ms };
+	const struct peer_timings timings = m ? advertised_timings(m, &s->params) : of_all;
 	uint64_t local_ms = qd_vote_lifetime_ms(&s->params);
 
 	return qd_with_drift_ms(&s->params.timings, timings.vote_lifetime_ms > local_ms
@@ -165,7 +166,7 @@ void longest_timings_update(struct qd_state *s)
 	s->vote_lifetime_ms = qd_vote_lifetime_ms(&s->params);
 	for_each_node (id, peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
-		struct promise timings = advertised_timings(m, &s->params);
+		struct peer_timings timings = advertised_timings(m, &s->params);
 
 		/* Include peers without heartbeats, because their corosync may still be running. */
 		s->vote_lifetime_ms = s->vote_lifetime_ms > timings.vote_lifetime_ms

@@ -108,7 +108,7 @@ static qd_mask members_not_restarted(const struct qd_state *s, uint64_t now_ms)
 	return steady;
 }
 
-uint32_t restart_blocker(const struct qd_state *s, uint64_t now_ms)
+uint32_t corosync_restart_blocker(const struct qd_state *s, uint64_t now_ms)
 {
 	if (!s->cs.connected ||
 	    count_votes(&s->params, members_not_restarted(s, now_ms)) + s->params.votes >=

@@ -122,7 +122,7 @@ static void step_down(struct qd_state *s, uint64_t now_ms, struct qd_actions *ou
 		  out);
 	s->ranking.outranked = true;
 	s->ranking.stepped_down_ms = s->ranking.score_sufficient ? 0 : now_ms;
-	elect_withdraw(s);
+	drop_bid_and_ack(s);
 	role_set(s, QD_STATE_NONE);
 	s->elect.quorate_set = 0;
 }

@@ -41,7 +41,7 @@ const char *qd_reexec_blocker(const struct qd_state *s)
 
 	if (!runs || s->stop.wanted || s->own.foreign)
 		return "this node does not run yet, or stops";
-	if (!s->self.completed || s->self.heartbeat_lapsed || !s->own.completed ||
+	if (!s->self.has_heartbeat || s->self.heartbeat_lapsed || !s->own.completed ||
 	    s->own.unreadable)
 		return "the LUN does not answer";
 	if (s->outage.promised_since_ms || qd_outage_promised_to(s))
@@ -121,7 +121,7 @@ void reexec_resume_master(struct qd_state *s, uint64_t now_ms, struct qd_actions
 		return;
 
 	/* The old program voted alone, so it had already completed the wait that follows a restart
-	 * of corosync; see restart_blocker(). Do not repeat that wait. */
+	 * of corosync; see corosync_restart_blocker(). Do not repeat that wait. */
 	s->membership.met = s->params.nodes;
 	role_set(s, QD_STATE_NONE);
 	role_set(s, QD_STATE_RUN);

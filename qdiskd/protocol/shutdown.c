@@ -100,7 +100,7 @@ static bool may_unregister(struct qd_state *s, uint64_t now_ms)
 {
 	if (!s->vote.voting_mark || !cs_usable(&s->cs))
 		return true;
-	return due(s, s->stop.since_ms + voting_mark_limit_ms(s), now_ms);
+	return check_deadline(s, s->stop.since_ms + voting_mark_limit_ms(s), now_ms);
 }
 
 /* Return true if the quorum device has been unregistered, or there is no point in waiting for that
@@ -109,7 +109,7 @@ static bool unregistration_over(struct qd_state *s, uint64_t now_ms)
 {
 	if (!s->cs.registered || !cs_usable(&s->cs))
 		return true;
-	return due(s, s->stop.leave_ms + s->params.timings.interval_ms, now_ms);
+	return check_deadline(s, s->stop.leave_ms + s->params.timings.interval_ms, now_ms);
 }
 
 /* vote_step() has already withdrawn the vote. Each stage below has a time limit. */
@@ -143,7 +143,7 @@ void stop_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 			logmsg_add(out, QD_LOGMSG_HANDED_OVER, s->stop.successor, 0, 0);
 		logmsg_add(out, QD_LOGMSG_STOPPED, s->params.node_id, 0, 0);
 		exit_with(s, out, 0);
-	} else if (due(s, s->stop.since_ms + STOP_LIMIT_MS, in->now_ms)) {
+	} else if (check_deadline(s, s->stop.since_ms + STOP_LIMIT_MS, in->now_ms)) {
 		logmsg_add(out,
 			   qd_shutdown_recorded(s) ? QD_LOGMSG_STOPPED : QD_LOGMSG_STOP_UNWRITTEN,
 			   s->params.node_id, 0, 0);

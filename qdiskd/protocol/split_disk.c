@@ -22,7 +22,7 @@ static bool heartbeats_visible(const struct qd_peer *m)
  * heartbeats while its own disk hangs. */
 static bool writes_elsewhere(const struct qd_state *s, const struct qd_peer *m)
 {
-	struct promise timings = advertised_timings(m, &s->params);
+	struct peer_timings timings = advertised_timings(m, &s->params);
 	uint64_t report_delay_ms =
 		disk_failure_report_delay_ms(timings.eviction_timeout_ms, timings.interval_ms);
 
@@ -45,7 +45,7 @@ static bool is_unseen(const struct qd_state *s, const struct qd_peer *m, uint32_
 		return false;
 
 	/* The missing heartbeats prove nothing if this node's own access to the disk is failing. */
-	return s->self.completed && !s->self.heartbeat_lapsed && !s->liveness.msg.disk_failed;
+	return s->self.has_heartbeat && !s->self.heartbeat_lapsed && !s->liveness.msg.disk_failed;
 }
 
 void split_disk_update(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)

@@ -24,7 +24,7 @@ void logmsg_add(struct qd_actions *out, enum qd_logmsg_id id, uint32_t node, uin
  * writes count as heartbeats. */
 static uint64_t heartbeat_age_origin_ms(const struct qd_state *s)
 {
-	return s->self.completed ? s->self.completed_start_ms : s->self.start_ms;
+	return s->self.has_heartbeat ? s->self.completed_start_ms : s->self.start_ms;
 }
 
 uint64_t qd_heartbeat_age_ms(const struct qd_state *s, uint64_t now_ms)
@@ -108,11 +108,11 @@ static void incarnation_begin(struct qd_state *s, uint64_t incarnation, uint64_t
 	s->lease.until_ms = 0;
 
 	/* A master may still evict the previous incarnation, and this node must obey that. */
-	if (s->self.completed)
+	if (s->self.has_heartbeat)
 		s->self.past_incarnation = s->self.incarnation;
 	s->self.incarnation = incarnation;
 	s->self.start_ms = now_ms;
-	s->self.completed = false;
+	s->self.has_heartbeat = false;
 	s->role = QD_STATE_INIT;
 	s->role_ticks = 0;
 	s->membership.recorded_ms = 0;
@@ -184,7 +184,7 @@ static uint64_t withdraw_at_ms(const struct qd_state *s)
 {
 	uint64_t at_ms = heartbeat_age_origin_ms(s) + s->enforced.withdraw_timeout_ms;
 
-	return s->self.completed && safe_from_eviction_until_ms(s) < at_ms
+	return s->self.has_heartbeat && safe_from_eviction_until_ms(s) < at_ms
 		       ? safe_from_eviction_until_ms(s)
 		       : at_ms;
 }
@@ -200,10 +200,11 @@ static void check_own_heartbeat(struct qd_state *s, const struct qd_input *in,
 	uint64_t age_ms = qd_heartbeat_age_ms(s, in->now_ms);
 
 	/* Neither timeout applies while the survivor lease is valid. A valid lease is never due, so
-	 * the call to due() only schedules a wake-up for its expiry. */
-	if (survivor_lease_valid(s, in->now_ms) && !due(s, s->lease.until_ms, in->now_ms))
+	 * the call to check_deadline() only schedules a wake-up for its expiry. */
+	if (survivor_lease_valid(s, in->now_ms) &&
+	    !check_deadline(s, s->lease.until_ms, in->now_ms))
 		return;
-	if (!due(s, withdraw_at_ms(s), in->now_ms))
+	if (!check_deadline(s, withdraw_at_ms(s), in->now_ms))
 		return;
 
 	/* This makes vote_step() withdraw the vote until a later cycle has read and written the
@@ -211,18 +212,20 @@ static void check_own_heartbeat(struct qd_state *s, const struct qd_input *in,
 	if (!s->self.heartbeat_lapsed)
 		s->self.lapsed_since_ms = in->now_ms;
 	s->self.heartbeat_lapsed = true;
-	if (!due(s, heartbeat_age_origin_ms(s) + s->enforced.withdraw_timeout_ms, in->now_ms))
+	if (!check_deadline(s, heartbeat_age_origin_ms(s) + s->enforced.withdraw_timeout_ms,
+			    in->now_ms))
 		return;
-	if (s->self.completed && !s->self.lapse_logged && !s->outage.active)
+	if (s->self.has_heartbeat && !s->self.lapse_logged && !s->outage.active)
 		logmsg_add(out, QD_LOGMSG_HEARTBEAT_OVERDUE, s->params.node_id, age_ms,
 			   s->own.unreadable);
 	s->self.lapse_logged = true;
 
 	/* After heartbeat_timeout, peers may have replaced this node, so it starts over. That is
 	 * pointless if the incarnation is still initializing and has never completed a write. */
-	if (!s->self.completed && s->role == QD_STATE_INIT)
+	if (!s->self.has_heartbeat && s->role == QD_STATE_INIT)
 		return;
-	if (!due(s, heartbeat_age_origin_ms(s) + s->enforced.heartbeat_timeout_ms, in->now_ms))
+	if (!check_deadline(s, heartbeat_age_origin_ms(s) + s->enforced.heartbeat_timeout_ms,
+			    in->now_ms))
 		return;
 
 	/* In outage mode the vote remains and no node is replaced, so nothing is logged. */
@@ -261,7 +264,7 @@ static void corosync_state_apply(struct qd_state *s, const struct qd_corosync *c
 	if (s->cs.quorum != cs->quorum)
 		self_fence_postpone(s, now_ms);
 	if (new_ring)
-		s->membership.interrupts = s->cs.syncing;
+		s->membership.interrupted_sync = s->cs.syncing;
 	outage_apply_corosync(s, cs);
 	s->cs = *cs;
 	signs_of_life_update(s, forming, now_ms);
@@ -280,7 +283,7 @@ static void corosync_state_apply(struct qd_state *s, const struct qd_corosync *c
 
 	/* Without corosync this node cannot vote, so it must not remain master or candidate. */
 	if (!after && (s->role == QD_STATE_RUN || s->role == QD_STATE_MASTER)) {
-		elect_withdraw(s);
+		drop_bid_and_ack(s);
 		role_set(s, QD_STATE_NONE);
 		s->elect.quorate_set = 0;
 	}
@@ -408,11 +411,11 @@ static void written(struct qd_state *s, const struct qd_input *in)
 	/* Once the peers can read the current vote_lifetime, the postponement of self-fencing by
 	 * self_fence_postpone() is no longer needed. */
 	if (s->own.block.ext.vote_lifetime_ms == (uint32_t)qd_vote_lifetime_ms(&s->params))
-		s->liveness.recount_ms = 0;
+		s->liveness.grace_until_ms = 0;
 
 	/* Any foreign block that the last read found has now been overwritten; see
 	 * own_foreign(). */
-	s->own.foreign_written = true;
+	s->own.foreign_overwritten = true;
 	s->self.completed_heartbeat_seq = s->own.block.ext.heartbeat_seq;
 	if (s->membership.recorded_ms == 0 && qd_ring_id_equal(s->own.block.ext.ring, s->cs.ring))
 		s->membership.recorded_ms = in->now_ms;
@@ -421,7 +424,7 @@ static void written(struct qd_state *s, const struct qd_input *in)
 	 * overwritten an eviction, and peers may be unable to read it. */
 	if (!s->own.unreadable) {
 		survivor_write_completed(s, in->write_start_ms);
-		s->self.completed = true;
+		s->self.has_heartbeat = true;
 		s->self.completed_start_ms = in->write_start_ms;
 
 		/* Recovery is complete only if this cycle's read began after the delay was

@@ -123,7 +123,7 @@ uint64_t survivor_wait_ms(const struct qd_state *s, const struct qd_block *b)
 bool survivor_presumed_dead(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 {
 	const struct qd_peer *m = peer_of(s, id);
-	struct promise timings = advertised_timings(m, &s->params);
+	struct peer_timings timings = advertised_timings(m, &s->params);
 	uint64_t timeout_ms = timings.heartbeat_timeout_ms > timings.eviction_timeout_ms
 				      ? timings.heartbeat_timeout_ms
 				      : timings.eviction_timeout_ms;

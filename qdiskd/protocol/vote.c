@@ -187,19 +187,19 @@ static bool in_quorate_set(const struct qd_state *s, uint64_t now_ms, enum qd_vo
 	if (m->block.has_ext)
 		has_ring = qd_ring_id_equal(m->block.ext.ring, s->cs.ring);
 	*reason = has_ring ? QD_REASON_NOT_IN_QUORATE_SET : QD_REASON_OTHER_PARTITION;
-	return has_ring && qd_has(m->block.master_mask, s->params.node_id);
+	return has_ring && qd_has(m->block.quorate_set, s->params.node_id);
 }
 
 /* Return true if this node is in the quorate set and need not wait after a restart of corosync.
  *
  * For example, corosync restarts on node 2 of two, and the network fails at the same time. Node 1
  * still reports the old view {1, 2} as quorate. If node 2 cast the vote now, {2} would be quorate
- * too. restart_blocker() detects such cases. */
+ * too. corosync_restart_blocker() detects such cases. */
 static bool may_vote(const struct qd_state *s, uint64_t now_ms, enum qd_vote_reason *reason)
 {
 	bool eligible = in_quorate_set(s, now_ms, reason);
 
-	if (!eligible || !restart_blocker(s, now_ms))
+	if (!eligible || !corosync_restart_blocker(s, now_ms))
 		return eligible;
 	*reason = QD_REASON_MAY_BE_QUORATE;
 	return false;
@@ -238,7 +238,7 @@ static bool forbidden(const struct qd_state *s, uint64_t now_ms, enum qd_vote_re
 	else if (s->params.vote_disabled)
 		*reason = QD_REASON_VOTE_DISABLED;
 	else if (s->ranking.outranked)
-		*reason = QD_REASON_SCORE;
+		*reason = QD_REASON_OUTRANKED;
 	else if ((runs || qd_in_outage_mode(s)) && qd_outage_blockers(s))
 		*reason = QD_REASON_OUTAGE_PROMISE;
 	else if (!runs)
@@ -306,7 +306,7 @@ static uint64_t vote_good_until(const struct qd_state *s, uint64_t now_ms)
 		return until_ms;
 	if (s->master != s->params.node_id) {
 		const struct qd_peer *m = peer_of(s, s->master);
-		struct promise timings = advertised_timings(m, &s->params);
+		struct peer_timings timings = advertised_timings(m, &s->params);
 
 		/* Without a lower bound on the time of the master's heartbeat, nothing is
 		 * proven. */
@@ -406,7 +406,8 @@ static bool answer_overdue(struct qd_state *s, uint64_t now_ms)
 {
 	uint64_t interval_ms = s->params.timings.interval_ms;
 
-	return due(s, s->membership.since_ms + s->params.sync_timeout_ms - interval_ms, now_ms) ||
+	return check_deadline(s, s->membership.since_ms + s->params.sync_timeout_ms - interval_ms,
+			      now_ms) ||
 	       qd_heartbeat_age_ms(s, now_ms) > 2 * interval_ms;
 }
 
@@ -414,15 +415,15 @@ static bool answer_overdue(struct qd_state *s, uint64_t now_ms)
  * pure test: the first call starts the hold, and each call schedules a wake-up for its end.
  *
  * The hold ends one interval before device_timeout. After a re-exec, the time counts from the old
- * program's cast. The name has nothing to do with a fresh disk. */
-static bool hold_fresh(struct qd_state *s, uint64_t now_ms)
+ * program's cast. */
+static bool try_hold_vote(struct qd_state *s, uint64_t now_ms)
 {
 	if (s->vote.hold_since_ms == 0)
 		s->vote.hold_since_ms = s->reexec.cast_ms ? s->reexec.cast_ms : now_ms;
-	return !due(s,
-		    s->vote.hold_since_ms + s->params.device_timeout_ms -
-			    s->params.timings.interval_ms,
-		    now_ms);
+	return !check_deadline(s,
+			       s->vote.hold_since_ms + s->params.device_timeout_ms -
+				       s->params.timings.interval_ms,
+			       now_ms);
 }
 
 /* Decide what to do with the vote, and set `reason`. Casting needs a completed cycle or the
@@ -438,7 +439,7 @@ static enum qd_vote choose(struct qd_state *s, const struct qd_input *in,
 		/* A daemon that is only starting may hold the vote that it inherited through a
 		 * re-exec. */
 		if (*reason == QD_REASON_STARTING && reexec_holds_vote(s, in->now_ms) &&
-		    hold_fresh(s, in->now_ms))
+		    try_hold_vote(s, in->now_ms))
 			return QD_VOTE_HELD;
 		return QD_VOTE_WITHDRAWN;
 	}
@@ -446,26 +447,26 @@ static enum qd_vote choose(struct qd_state *s, const struct qd_input *in,
 	if (eligible)
 		s->vote.hold_since_ms = 0;
 	if (eligible && complete) {
-		*reason = QD_REASON_MASTER;
+		*reason = QD_REASON_IN_QUORATE_SET;
 		return QD_VOTE_CAST;
 	}
 	if (sync_answer_pending(s)) {
 		if (answer_overdue(s, in->now_ms) || (!eligible && !answer_may_wait(s, in)))
 			return QD_VOTE_WITHDRAWN;
 		/* This reason stands for every delayed answer, whatever the master has recorded. */
-		*reason = QD_REASON_MASTER_SLOW;
+		*reason = QD_REASON_ANSWER_DELAYED;
 		return QD_VOTE_NONE;
 	}
 	if (cast_here && eligible) {
 		*reason = QD_REASON_IO_IN_FLIGHT;
 		return QD_VOTE_UNCHANGED;
 	}
-	if (cast_here && s->master_count == 0 && hold_fresh(s, in->now_ms)) {
+	if (cast_here && s->master_count == 0 && try_hold_vote(s, in->now_ms)) {
 		*reason = QD_REASON_ELECTION;
 		return QD_VOTE_HELD;
 	}
 	if (*reason == QD_REASON_NOT_IN_QUORATE_SET && reexec_holds_vote(s, in->now_ms) &&
-	    hold_fresh(s, in->now_ms))
+	    try_hold_vote(s, in->now_ms))
 		return QD_VOTE_HELD; /* re-exec: the master has yet to see this node running */
 
 	/* An eligible node also gets here if it has not cast the vote in this membership and its
@@ -598,7 +599,8 @@ static bool late_vote_requires_kill(struct qd_state *s, enum qd_vote vote, uint6
 	/* The late cast is no longer justified only if the vote is now withdrawn or held. */
 	if (vote != QD_VOTE_WITHDRAWN && vote != QD_VOTE_HELD)
 		return false;
-	return due(s, s->vote.late_since_ms + 2u * s->params.timings.interval_ms, now_ms);
+	return check_deadline(s, s->vote.late_since_ms + 2u * s->params.timings.interval_ms,
+			      now_ms);
 }
 
 static void kill_local_corosync(struct qd_state *s, enum qd_logmsg_id reason,
@@ -633,7 +635,7 @@ static bool stalls_with_vote(struct qd_state *s, uint64_t now_ms)
 		s->vote.stalled_ms = now_ms;
 	if (!s->vote.stalled_ms || !s->vote.voting_mark)
 		return false;
-	if (due(s, s->vote.stalled_ms + stall_limit_ms(s), now_ms))
+	if (check_deadline(s, s->vote.stalled_ms + stall_limit_ms(s), now_ms))
 		return true;
 
 	/* With a quorum mismatch, the other nodes may be quorate before the time limit. */
@@ -646,7 +648,7 @@ static bool stalls_with_vote(struct qd_state *s, uint64_t now_ms)
  * undone. */
 static bool answer_waits_for_messages(const struct qd_state *s, uint64_t now_ms)
 {
-	if (!s->membership.interrupts || !s->cs.syncing)
+	if (!s->membership.interrupted_sync || !s->cs.syncing)
 		return false;
 
 	/* An old cast is possible only while the voting mark is set. If the last request was a

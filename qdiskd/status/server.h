@@ -141,7 +141,7 @@ struct status_snapshot {
 	uint64_t cast_ms;	    /* when the vote was last cast; 0 if it was withdrawn since */
 	uint32_t device_timeout_ms; /* how long corosync counts a cast */
 	char vote_reason[STATUS_REASON_LEN]; /* the reason for the state of the vote */
-	char reason[32]; /* the fixed code that corresponds to `why`; see qd_why_code() */
+	char reason[32]; /* the fixed code that corresponds to `why`; see qd_vote_reason_code() */
 	struct status_outage {
 		bool active;	     /* this node is in outage mode */
 		bool possible;	     /* it would enter outage mode if the disk became unavailable */

@@ -67,9 +67,9 @@ static void op_read(void *ctx)
 static void check_own(const struct qd_block *b)
 {
 	MUST((b->online & ~params.nodes) == 0);
-	MUST((b->master_mask & ~params.nodes) == 0);
-	MUST(b->master_mask == 0 ||
-	     (b->state == QD_STATE_MASTER && qd_has(b->master_mask, LOCAL_ID)));
+	MUST((b->quorate_set & ~params.nodes) == 0);
+	MUST(b->quorate_set == 0 ||
+	     (b->state == QD_STATE_MASTER && qd_has(b->quorate_set, LOCAL_ID)));
 	MUST(b->state != QD_STATE_EVICTED);
 	MUST(b->has_ext);
 	MUST(b->message != QD_MSG_ACK || is_node(b->argument));
@@ -116,7 +116,7 @@ static void op_vote(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast,
 	MUST(seq > w.asked.seq);
 	if (cast) {
 		MUST(qd_ring_id_equal(ring, w.cs.ring));
-		MUST(s->self.completed);
+		MUST(s->self.has_heartbeat);
 		MUST(good_until_ms >= w.now_ms);
 		MUST(good_until_ms <= s->self.completed_start_ms + (TKO - 1) * INTERVAL_MS);
 		MUST(engine.label_io == QD_IO_OK);
@@ -288,12 +288,12 @@ static void peer_writes_heartbeat(struct fuzz *f)
 	if (how & 1 << 7) {
 		b.argument = fuzz_u8(f);
 		b.sequence = fuzz_u8(f);
-		b.master_mask = fuzz_u8(f);
+		b.quorate_set = fuzz_u8(f);
 		b.ext.flags = fuzz_u8(f) & QD_EXT_FLAGS_KNOWN;
 		b.ext.view = fuzz_u8(f);
 		b.incarnation += fuzz_u8(f);
 	} else {
-		b.master_mask = b.state == QD_STATE_MASTER ? params.nodes : 0;
+		b.quorate_set = b.state == QD_STATE_MASTER ? params.nodes : 0;
 		b.argument = LOCAL_ID;
 		b.sequence = engine.state.elect.bid_sequence;
 	}

@@ -100,7 +100,7 @@ static bool already_declared_dead(const struct sim_world *w, const struct sim_no
 	const struct qd_state *s = &n->d.engine.state;
 
 	return sim_declared_dead(w, n->id, s->self.incarnation) ||
-	       (!s->self.completed && s->self.past_incarnation &&
+	       (!s->self.has_heartbeat && s->self.past_incarnation &&
 		sim_declared_dead(w, n->id, s->self.past_incarnation));
 }
 

@@ -51,7 +51,7 @@ void sim_check_vote(struct sim_world *w, struct sim_node *n, struct qd_ring_id r
 		masters += seen_as_master(w, n, &w->node[i]);
 	if (s->master == 0 || masters > 1)
 		sim_fail(w, "vote-conditions", n->id, "casts 1 without exactly one live master");
-	else if (s->role != QD_STATE_MASTER && !qd_has(block->master_mask, n->id))
+	else if (s->role != QD_STATE_MASTER && !qd_has(block->quorate_set, n->id))
 		sim_fail(w, "vote-conditions", n->id,
 			 "casts 1 without a seat in the master's mask");
 	else if (s->role != QD_STATE_MASTER && block->has_ext &&

@@ -204,7 +204,7 @@ static void own_write(struct sim_world *w, struct sim_node *n)
 		b.sequence = cman->seen[cman->ack_to].block.sequence;
 	}
 	cman->mask = cman->state == QD_STATE_MASTER ? online(n) & n->co.members : 0;
-	b.master_mask = cman->mask;
+	b.quorate_set = cman->mask;
 	payload_write(w, n, &b);
 }
 
@@ -213,7 +213,7 @@ static void poll(struct sim_world *w, struct sim_node *n)
 {
 	uint32_t master = master_seen(n);
 	qd_mask mask = n->cman.state == QD_STATE_MASTER ? n->cman.mask
-		       : master				? n->cman.seen[master].block.master_mask
+		       : master				? n->cman.seen[master].block.quorate_set
 							: 0;
 
 	if (!n->co.up || n->co.frozen || !sim_vote_register(w, n))

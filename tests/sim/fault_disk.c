@@ -216,7 +216,7 @@ static bool absurd_block(struct sim_world *w, uint32_t slot, uint8_t *bytes)
 	b.message = (enum qd_message)sim_plan_random(w, 0, 3);
 	b.sequence = (uint16_t)sim_plan_random(w, 0, UINT16_MAX);
 	b.argument = (uint32_t)sim_plan_random(w, 0, UINT32_MAX);
-	b.online = b.master_mask = UINT64_MAX;
+	b.online = b.quorate_set = UINT64_MAX;
 	b.ext.interval_ms = b.ext.tko = (uint32_t)sim_plan_random(w, 0, 1) * UINT32_MAX;
 	b.ext.ring = (struct qd_ring_id){ UINT32_MAX, UINT64_MAX };
 	b.ext.members = UINT64_MAX;

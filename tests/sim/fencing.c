@@ -16,7 +16,7 @@ void sim_check_fenced(struct sim_world *w, const struct sim_node *n, uint32_t vi
 			continue;
 		if (v->on && v->daemon_power_gen == v->power_gen &&
 		    (v->d.engine.state.self.incarnation == incarnation ||
-		     (!v->d.engine.state.self.completed &&
+		     (!v->d.engine.state.self.has_heartbeat &&
 		      v->d.engine.state.self.past_incarnation == incarnation)))
 			sim_fail(w, "fenced-is-dead", n->id, "a node counts as fenced and lives");
 	}

@@ -72,7 +72,7 @@ static void print_block(uint32_t id, const uint8_t *slot, size_t size)
 	for (unsigned i = 0; i < 8; i++)
 		printf("%02x", incarnation[i]);
 	printf(" msg=%d seq=%u arg=%u mask=%" PRIx64 " mm=%" PRIx64 " ext=%d beat=%" PRIu64 "\n",
-	       (int)b.message, b.sequence, b.argument, b.online, b.master_mask, b.has_ext,
+	       (int)b.message, b.sequence, b.argument, b.online, b.quorate_set, b.has_ext,
 	       b.ext.heartbeat_seq);
 }
 

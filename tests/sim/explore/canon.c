@@ -263,7 +263,7 @@ static void heartbeats(struct xp_run *r, uint32_t i)
 	struct qd_state *s = &r->engine[i].state;
 
 	if (r->w.node[i].running) {
-		if (!s->self.completed)
+		if (!s->self.has_heartbeat)
 			s->self.completed_heartbeat_seq = 0;
 		rank_add(&ranks, &s->self.heartbeat_seq, s->self.incarnation);
 		rank_add(&ranks, &s->self.completed_heartbeat_seq, s->self.incarnation);
@@ -398,7 +398,7 @@ static void counters(struct xp_run *r, uint32_t i)
 	HOLE(&s->liveness.msg, promise, acked, 5);
 	if (!r->setup.outage)
 		s->liveness.msg = (struct qd_liveness_msg){ 0 }; /* no peer reads this message */
-	s->vote.reason = QD_REASON_MASTER;			 /* only used for messages */
+	s->vote.reason = QD_REASON_IN_QUORATE_SET;		 /* only used for messages */
 	s->elect.master_logged = 0;
 	for (uint32_t j = 0; j < r->setup.nodes; j++) {
 		struct qd_peer *m = &s->peer[j];

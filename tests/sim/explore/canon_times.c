@@ -50,7 +50,7 @@ static void cycle_times(const struct times *t, struct qd_engine *e)
 		s->cycle.start_ms = 0;
 	/* Until its first heartbeat, an incarnation measures its heartbeat age from its start. */
 	past(t, &s->self.start_ms, outlived || idle ? heartbeat_timeout_ms : most + XP_INTERVAL);
-	if (s->self.completed)
+	if (s->self.has_heartbeat)
 		s->self.start_ms = outlived ? e->cycle_start_ms + 1 : 0;
 	s->self.lapsed_since_ms = wakes ? e->cycle_start_ms + 1 : 0;
 }
@@ -97,7 +97,7 @@ static void state_times(const struct times *t, struct qd_engine *e, uint32_t nod
 	struct qd_state *s = &e->state;
 	bool waits = s->params.without_disk && (s->outage.promised_to & ~s->cs.members);
 
-	if (!s->self.completed)
+	if (!s->self.has_heartbeat)
 		s->self.completed_start_ms = 0;
 	past(t, &s->self.completed_start_ms, qd_heartbeat_timeout_ms(&s->params.timings));
 	if (qd_ring_id_equal(s->vote.ring, s->cs.ring) &&
@@ -116,10 +116,10 @@ static void state_times(const struct times *t, struct qd_engine *e, uint32_t nod
 	past(t, &s->stop.leave_ms, 2 * XP_INTERVAL);
 	past(t, &s->stop.left_ms, 2 * XP_INTERVAL);
 	past(t, &s->liveness.last_write_ms, qd_vote_lifetime_ms(&s->params));
-	past(t, &s->liveness.last_confirmed_ms, s->params.eviction_timeout_ms);
-	if (s->liveness.recount_ms <= t->now)
-		s->liveness.recount_ms = 0;
-	future(t, &s->liveness.recount_ms);
+	past(t, &s->liveness.known_alive_ms, s->params.eviction_timeout_ms);
+	if (s->liveness.grace_until_ms <= t->now)
+		s->liveness.grace_until_ms = 0;
+	future(t, &s->liveness.grace_until_ms);
 	s->liveness.read_back_write_ms = 0; /* in this model, no path leads to a different disk */
 	s->liveness.last_traffic_ms = s->liveness.disk_failure_reported_ms = s->ranking.rank_ms = 0;
 	s->fenced.ms = s->fenced.wall_s = 0;

@@ -122,7 +122,7 @@ void xp_check_write(struct xp_run *r, uint32_t i, uint32_t slot, const uint8_t *
 	if (qd_block_decode(bytes, XP_SECTOR, slot, &read) != QD_CORRUPT_NONE ||
 	    read.incarnation != requested->incarnation || read.state != requested->state ||
 	    read.ext.heartbeat_seq != requested->ext.heartbeat_seq ||
-	    read.master_mask != requested->master_mask) {
+	    read.quorate_set != requested->quorate_set) {
 		xp_fail(r,
 			"encoding-round-trip: what is written does not decode to what was meant");
 		return;

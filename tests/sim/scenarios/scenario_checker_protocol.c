@@ -136,7 +136,7 @@ SCENARIO(checker_reports_vote_with_two_masters)
 SCENARIO(checker_reports_vote_from_outside_the_quorate_set)
 {
 	sim_stage(w, sim_stage_setup(3));
-	w->node[1].d.engine.state.peer[0].block.master_mask &= ~qd_bit(2);
+	w->node[1].d.engine.state.peer[0].block.quorate_set &= ~qd_bit(2);
 	node_2_casts(w, w->node[1].co.ring);
 	reported(w, "vote-conditions", "without a seat");
 }

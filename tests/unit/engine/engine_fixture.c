@@ -223,7 +223,7 @@ struct qd_block peer_block(uint32_t id, enum qd_node_state state, uint64_t heart
 				  .state = state,
 				  .has_ext = true,
 				  .incarnation = PEER_INCARNATION(id),
-				  .master_mask = state == QD_STATE_MASTER ? 7 : 0,
+				  .quorate_set = state == QD_STATE_MASTER ? 7 : 0,
 				  .ext = { .heartbeat_seq = heartbeat_seq,
 					   .interval_ms = INTERVAL,
 					   .tko = TKO,

@@ -24,12 +24,12 @@ TEST(engine_late_read_still_updates_the_blocks_of_peers, following)
 {
 	struct qd_block one = peer_block(1, QD_STATE_MASTER, ++peer_heartbeat_seq);
 
-	one.master_mask = 3;
+	one.quorate_set = 3;
 	slot_put(1, &one);
 	tick();
 	tick();
 	read_ends(QD_IO_OK);
-	assert_int_equal(engine.state.peer[0].block.master_mask, 3);
+	assert_int_equal(engine.state.peer[0].block.quorate_set, 3);
 }
 
 TEST(engine_next_tick_after_a_late_one_is_on_schedule, following)

@@ -186,7 +186,7 @@ struct qd_block make_block(bool ext)
 	b.sequence = 0x1234;
 	b.argument = 1;
 	b.online = qd_bit(1) | qd_bit(2) | qd_bit(3) | qd_bit(9) | qd_bit(64);
-	b.master_mask = qd_bit(1) | qd_bit(2);
+	b.quorate_set = qd_bit(1) | qd_bit(2);
 	b.has_ext = ext;
 	if (!ext)
 		return b;
@@ -246,7 +246,7 @@ void assert_same_block(const struct qd_block *a, const struct qd_block *b)
 	assert_int_equal(a->sequence, b->sequence);
 	assert_int_equal(a->argument, b->argument);
 	assert_true(a->online == b->online);
-	assert_true(a->master_mask == b->master_mask);
+	assert_true(a->quorate_set == b->quorate_set);
 }
 
 void assert_same_ext(const struct qd_status_ext *a, const struct qd_status_ext *b)

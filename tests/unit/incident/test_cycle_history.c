@@ -51,7 +51,7 @@ static void put(uint32_t cycle, uint8_t end)
 			       .score_max = 10,
 			       .state = QD_STATE_RUN,
 			       .vote = QD_VOTE_CAST,
-			       .reason = QD_REASON_MASTER,
+			       .reason = QD_REASON_IN_QUORATE_SET,
 			       .master = 1,
 			       .up = 7,
 			       .members = 6,

@@ -194,7 +194,7 @@ TEST(failed_heuristic_is_named, well)
 	put(100, 3, "heuristic-down", 3, 7, "Heuristic: 'sh -c \"it's\"' DOWN (2/2)");
 	*last() = (struct qd_event_detail){ .command_offset = 12, .command_length = 12 };
 	put(103, 3, "vote-lost", 3, 7, "vote withdrawn: a node with a better score is running");
-	last()->reason = QD_EVENT_REASON(QD_REASON_SCORE);
+	last()->reason = QD_EVENT_REASON(QD_REASON_OUTRANKED);
 	put(105, 3, "self-fenced", 3, 7, "score insufficient and reboot=\"1\" - REBOOTING");
 	last()->reason = QD_EVENT_REASON(QD_SELF_FENCE_SCORE);
 	assert_told("n3 rebooted itself", "The heuristic \"sh -c \"it's\"\" failed on n3 at "
@@ -328,7 +328,7 @@ TEST(heuristic_and_low_score_are_recognized_by_detail, well)
 	*last() = (struct qd_event_detail){ .command_offset = 5, .command_length = 4 };
 	put(103, 3, "vote-lost", 3, 7, MISLEADING);
 	assert_told("A heuristic failed on n3", "\"ping\" failed on n3 at 22:15:00.\n");
-	last()->reason = QD_EVENT_REASON(QD_REASON_SCORE);
+	last()->reason = QD_EVENT_REASON(QD_REASON_OUTRANKED);
 	events[timeline.count - 1].data.text[0] = '\0';
 	assert_told("A heuristic failed on n3", "Another node was fitter");
 }
@@ -379,7 +379,7 @@ TEST(end_tells_what_a_node_still_lacks, well)
 {
 	put(100, 2, "heuristic-down", 2, 7, "");
 	put(103, 2, "vote-lost", 2, 7, "vote withdrawn: a node with a better score is running");
-	last()->reason = QD_EVENT_REASON(QD_REASON_SCORE);
+	last()->reason = QD_EVENT_REASON(QD_REASON_OUTRANKED);
 	events[timeline.count - 1].data.flags |= QD_EVENT_QUORATE;
 	events[timeline.count - 1].data.score_max = 1;
 	put(104, 1, "node-dead", 3, 7, "node 3 is dead: no update for 4000 ms, and");

@@ -94,7 +94,7 @@ void peers_are(qd_mask peers, enum qd_node_state state)
 void peer_is_master(uint32_t id, qd_mask mask)
 {
 	peers_are(qd_bit(id), QD_STATE_MASTER);
-	peer(id)->master_mask = mask;
+	peer(id)->quorate_set = mask;
 }
 
 void peer_is_cman(uint32_t id)

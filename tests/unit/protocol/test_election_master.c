@@ -120,7 +120,7 @@ CASE(former_master_waits_upgrade_wait_before_bidding_again, first_of_3,
 static void leaves_to(uint32_t successor)
 {
 	peer(1)->state = QD_STATE_NONE;
-	peer(1)->master_mask = 0;
+	peer(1)->quorate_set = 0;
 	peer(1)->ext.flags = QD_EXT_LEAVING;
 	peer(1)->ext.successor = successor;
 }

@@ -5,7 +5,7 @@
 static qd_mask mask(void)
 {
 	cycle();
-	return written()->master_mask;
+	return written()->quorate_set;
 }
 
 CASE(quorate_set_contains_all_running_members, master, is(mask(), 7))
@@ -46,4 +46,4 @@ CASE(incomplete_quorate_set_stops_requesting_immediate_cycles_eventually, master
 CASE(follower_requests_no_immediate_cycle_for_lagging_member, follower, m.following &= ~qd_bit(3),
      new_ring(2), assert_false(immediate_cycle_is_requested()))
 CASE(quorate_set_is_updated_within_two_immediate_cycles, master, new_ring(2),
-     is(written()->master_mask, 7), is(written()->ext.ring.seq, 2))
+     is(written()->quorate_set, 7), is(written()->ext.ring.seq, 2))

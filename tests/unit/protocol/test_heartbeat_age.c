@@ -110,7 +110,7 @@ TEST(new_incarnation_remembers_peers_but_reevaluates_their_state, follower)
 	assert_int_equal(m.s.master, 0);
 	assert_int_equal(m.s.master_count, 0);
 	assert_int_equal(m.s.elect.last_master, 0);
-	assert_int_equal(m.s.elect.leaver_seen, 0);
+	assert_int_equal(m.s.elect.master_at_last_tick, 0);
 }
 
 CASE(new_incarnation_drops_election_message, follower, peer_bids(1, 5)->state = QD_STATE_RUN,
@@ -124,7 +124,7 @@ CASE(master_role_is_dropped_at_heartbeat_timeout, master, alarm_at(HEARTBEAT_TIM
 /* A write that completes after heartbeat_timeout does not save the incarnation. */
 CASE(write_completing_after_heartbeat_timeout_does_not_save_incarnation, follower, tick_and_read(),
      write_done(HEARTBEAT_TIMEOUT), is(m.s.self.incarnation, NEXT_INCARNATION),
-     assert_false(m.s.self.completed), is(m.votes[1], 0))
+     assert_false(m.s.self.has_heartbeat), is(m.votes[1], 0))
 CASE(node_self_fences_at_heartbeat_timeout_if_configured, follower,
      m.s.params.self_fence_on_timeout = true, alarm_at(HEARTBEAT_TIMEOUT),
      is(m.self_fence, QD_SELF_FENCE_HEARTBEAT))
@@ -153,7 +153,7 @@ TEST(legacy_04_hung_disk_withdraws_vote_then_self_fences, follower)
 
 CASE(write_of_earlier_incarnation_does_not_count, follower, tick_and_read(),
      alarm_at(HEARTBEAT_TIMEOUT), write_done(HEARTBEAT_TIMEOUT + 5),
-     assert_false(m.s.self.completed))
+     assert_false(m.s.self.has_heartbeat))
 
 static void evict_previous_incarnation(void)
 {

@@ -140,7 +140,7 @@ TEST(log_messages_about_waiting_name_the_remedy)
 }
 
 CASE(vote_log_message_contains_state_and_reason, NULL,
-     assert_string_equal(line(QD_LOGMSG_VOTE, 2, QD_VOTE_WITHDRAWN, QD_REASON_SCORE),
+     assert_string_equal(line(QD_LOGMSG_VOTE, 2, QD_VOTE_WITHDRAWN, QD_REASON_OUTRANKED),
 			 "vote withdrawn: a node with a better score is running"))
 
 /* If writes succeed, "no write completed" would point the administrator to the wrong fault. */
@@ -187,21 +187,22 @@ TEST(every_vote_state_and_reason_has_text)
 TEST(every_vote_reason_has_a_short_unique_code)
 {
 	for (unsigned vote_reason = 0; vote_reason < QD_REASON_COUNT; vote_reason++) {
-		const char *code = qd_why_code((enum qd_vote_reason)vote_reason);
+		const char *code = qd_vote_reason_code((enum qd_vote_reason)vote_reason);
 
 		assert_non_null(code);
 		assert_in_range(strlen(code), 1, 27);
 		assert_int_equal(strspn(code, "abcdefghijklmnopqrstuvwxyz-"), strlen(code));
 		for (unsigned other = 0; other < vote_reason; other++)
-			assert_string_not_equal(code, qd_why_code((enum qd_vote_reason)other));
+			assert_string_not_equal(code,
+						qd_vote_reason_code((enum qd_vote_reason)other));
 	}
-	assert_string_equal(qd_why_code(QD_REASON_COUNT), "unknown");
+	assert_string_equal(qd_vote_reason_code(QD_REASON_COUNT), "unknown");
 }
 
 TEST(vote_reason_codes_used_by_qdisk_setup_are_fixed)
 {
-	assert_string_equal(qd_why_code(QD_REASON_FRESH_DISK), "fresh-disk");
-	assert_string_equal(qd_why_code(QD_REASON_NODE_LIST_MISMATCH), "nodelist-mismatch");
+	assert_string_equal(qd_vote_reason_code(QD_REASON_FRESH_DISK), "fresh-disk");
+	assert_string_equal(qd_vote_reason_code(QD_REASON_NODE_LIST_MISMATCH), "nodelist-mismatch");
 }
 
 TEST(every_self_fence_reason_has_text)

@@ -144,5 +144,5 @@ TEST(legacy_05_leftover_running_block_is_neither_up_nor_timed_out, fresh)
 }
 
 CASE(legacy_05_leftover_master_block_does_not_count_as_master, fresh,
-     peer(1)->state = QD_STATE_MASTER, peer(1)->master_mask = 7, cycles(3), is(m.s.master, 0),
+     peer(1)->state = QD_STATE_MASTER, peer(1)->quorate_set = 7, cycles(3), is(m.s.master, 0),
      is(m.s.elect.last_master, 0))

@@ -20,7 +20,7 @@ TEST(node_with_low_score_steps_down_once_ranks_are_stable, follower)
 	cycle();
 	assert_int_equal(m.s.role, QD_STATE_NONE);
 	assert_int_equal(m.cast, 0);
-	assert_int_equal(m.s.vote.reason, QD_REASON_SCORE);
+	assert_int_equal(m.s.vote.reason, QD_REASON_OUTRANKED);
 	assert_int_equal(m.logged[QD_LOGMSG_SCORE_INSUFFICIENT], 1);
 }
 

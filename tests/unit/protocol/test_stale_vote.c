@@ -61,7 +61,7 @@ TEST(corosync_is_killed_at_startup_if_slot_that_may_hold_vote_is_unread, just_st
 static void late_and_unwanted(void)
 {
 	m.in.cs.vote_in_flight = m.in.cs.cast_in_flight = m.in.cs.late_cast_in_flight = true;
-	peer(1)->master_mask = 1;
+	peer(1)->quorate_set = 1;
 	cycle();
 	assert_int_equal(m.s.vote.state, QD_VOTE_WITHDRAWN);
 }

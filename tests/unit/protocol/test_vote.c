@@ -26,12 +26,12 @@ TEST(voting_mark_is_on_disk_before_first_cast, fresh)
 	assert_int_equal(m.slot[1].block.ext.view, 7);
 }
 
-CASE(vote_is_withdrawn_outside_quorate_set, follower, peer(1)->master_mask = 5, cycle(),
+CASE(vote_is_withdrawn_outside_quorate_set, follower, peer(1)->quorate_set = 5, cycle(),
      is(m.cast, 0), is(m.s.vote.reason, QD_REASON_NOT_IN_QUORATE_SET))
 
 /* The vote is withdrawn in the same step in which the node loses its eligibility. */
 CASE(legacy_27_vote_is_withdrawn_immediately_on_leaving_quorate_set, follower,
-     peer(1)->master_mask = 5, tick_and_read(), is(m.votes[0], 1))
+     peer(1)->quorate_set = 5, tick_and_read(), is(m.votes[0], 1))
 CASE(vote_is_withdrawn_if_master_records_other_ring_id, follower, peer_ring(1, 77, 7), cycle(),
      is(m.cast, 0), is(m.s.vote.reason, QD_REASON_OTHER_PARTITION))
 CASE(vote_under_cman_master_depends_only_on_quorate_set, follower, peer(1)->has_ext = false,
@@ -71,7 +71,7 @@ TEST(lone_node_votes_only_vote_expiry_wait_after_corosync_start, fresh)
 /* The CMAN node may have restarted too, and cannot report that. Node 1 may still count both. */
 CASE(cman_peer_counts_as_recently_restarted_while_this_node_does, fresh, set_membership(9, 6),
      peers_are(4, QD_STATE_RUN), peer_is_cman(3), m.heartbeating = 4, cycles(5), is(m.s.up, 4),
-     is(restart_blocker(&m.s, m.tick_ms), 1))
+     is(corosync_restart_blocker(&m.s, m.tick_ms), 1))
 
 /* Both peers were fenced, so nothing that starts there later can count the previous corosync. */
 TEST(lone_node_keeps_vote_when_fenced_peers_start, fresh)
@@ -97,7 +97,7 @@ TEST(lone_node_keeps_vote_when_fenced_peers_start, fresh)
 	assert_int_equal(m.votes[1], 5);
 }
 
-CASE(withdrawal_is_repeated_in_each_cycle, follower, peer(1)->master_mask = 5, cycle(),
+CASE(withdrawal_is_repeated_in_each_cycle, follower, peer(1)->quorate_set = 5, cycle(),
      reset_record(), cycles(5), is(m.votes[0], 5))
 CASE(no_vote_is_requested_while_corosync_is_gone, follower, m.in.cs.connected = false, cycles(3),
      is(requests(), 0), is(m.s.vote.state, QD_VOTE_NONE))
@@ -127,7 +127,7 @@ TEST(held_vote_is_withdrawn_one_interval_before_device_timeout, follower)
 	assert_int_equal(m.cast, 0);
 }
 
-CASE(withdrawn_vote_is_not_held, follower, peer(1)->master_mask = 5, cycles(2),
+CASE(withdrawn_vote_is_not_held, follower, peer(1)->quorate_set = 5, cycles(2),
      peer(1)->state = QD_STATE_NONE, cycle(), is(m.s.vote.state, QD_VOTE_WITHDRAWN))
 CASE(held_vote_is_cast_under_new_master, follower, peer(1)->state = QD_STATE_NONE, cycle(),
      peer_is_master(3, 6), cycle(), is(m.cast, 1), is(m.votes[0], 0))
@@ -150,12 +150,12 @@ TEST(vote_is_logged_only_when_it_changes, follower)
 {
 	cycles(5);
 	assert_int_equal(m.logged[QD_LOGMSG_VOTE], 0);
-	peer(1)->master_mask = 5;
+	peer(1)->quorate_set = 5;
 	cycles(5);
 	assert_int_equal(m.logged[QD_LOGMSG_VOTE], 1);
 	assert_int_equal(m.logmsg[QD_LOGMSG_VOTE].a, QD_VOTE_WITHDRAWN);
 	assert_int_equal(m.logmsg[QD_LOGMSG_VOTE].b, QD_REASON_NOT_IN_QUORATE_SET);
-	peer(1)->master_mask = 7;
+	peer(1)->quorate_set = 7;
 	cycles(5);
 	assert_int_equal(m.logged[QD_LOGMSG_VOTE], 2);
 }

@@ -93,7 +93,7 @@ TEST(sync_answer_of_master_is_withdrawal_when_io_is_late, master)
  * node to its quorate set. */
 TEST(sync_answer_waits_two_intervals_for_master_to_add_node, follower)
 {
-	peer(1)->master_mask = 1;
+	peer(1)->quorate_set = 1;
 	membership_changes(2, 7);
 	immediate_cycle(60); /* the write completes at 70 ms */
 	cycles(2);
@@ -124,7 +124,7 @@ TEST(sync_answer_waits_two_intervals_for_cman_master, follower)
 	peer_is_cman(1);
 	cycle();
 	reset_record();
-	peer(1)->master_mask = 1;
+	peer(1)->quorate_set = 1;
 	membership_changes(2, 7);
 	immediate_cycle(60);
 	assert_int_equal(requests(), 0);
@@ -134,7 +134,7 @@ TEST(sync_answer_waits_two_intervals_for_cman_master, follower)
 }
 
 CASE(sync_answer_is_withdrawal_during_startup, fresh, event(QD_INPUT_COROSYNC, 10), is(m.cast, 0))
-CASE(sync_answer_is_immediate_withdrawal_if_vote_was_not_cast, follower, peer(1)->master_mask = 5,
+CASE(sync_answer_is_immediate_withdrawal_if_vote_was_not_cast, follower, peer(1)->quorate_set = 5,
      cycles(2), reset_record(), membership_changes(2, 7), is(m.votes[0], 1))
 CASE(sync_answer_after_two_membership_changes_names_newer_ring_id, follower,
      membership_changes(2, 7), set_membership(3, 7), event(QD_INPUT_COROSYNC, 55),

@@ -76,10 +76,10 @@ CASE(expired_cast_counts_as_withdrawal, follower, m.in.cs.polled_cast = false, t
  * have taken its place. */
 TEST(slow_cycle_with_new_voting_mark_does_not_cast_vote, follower)
 {
-	peer(1)->master_mask = qd_bit(1);
+	peer(1)->quorate_set = qd_bit(1);
 	cycles(4);
 	assert_false(has_voting_mark());
-	peer(1)->master_mask = 7;
+	peer(1)->quorate_set = 7;
 	cycle_completes_after(INTERVAL + 1);
 	assert_true(has_voting_mark());
 	assert_int_equal(m.cast, 0);

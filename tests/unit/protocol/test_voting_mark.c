@@ -5,7 +5,7 @@
 /* Remove this node from the quorate set, and run until it has withdrawn and written a block. */
 static void vote_ends(void)
 {
-	peer(1)->master_mask = 5;
+	peer(1)->quorate_set = 5;
 	cycles(3);
 }
 
@@ -57,10 +57,10 @@ CASE(voting_mark_stays_during_sync_phase, follower, m.in.cs.syncing = true, vote
 CASE(voting_mark_stays_while_withdrawal_is_unanswered, follower, m.votes_unanswered = true,
      vote_ends(), assert_true(has_voting_mark()))
 CASE(voting_mark_stays_if_withdrawal_is_rejected, follower, m.votes_unanswered = true,
-     peer(1)->master_mask = 5, cycle(), m.in.cs.polled_seq = m.s.vote.seq,
+     peer(1)->quorate_set = 5, cycle(), m.in.cs.polled_seq = m.s.vote.seq,
      m.in.cs.polled_accepted = false, m.in.cs.polled_cast = false, event(QD_INPUT_COROSYNC, 50),
      assert_true(m.s.vote.voting_mark))
-CASE(voting_mark_stays_if_withdrawal_was_in_older_membership, follower, peer(1)->master_mask = 5,
+CASE(voting_mark_stays_if_withdrawal_was_in_older_membership, follower, peer(1)->quorate_set = 5,
      m.in.cs.syncing = true, cycle(), m.votes_unanswered = true, set_membership(2, 3),
      m.in.cs.quorate = m.in.cs.polled_quorate = false, event(QD_INPUT_COROSYNC, 50),
      assert_true(m.s.vote.voting_mark))
@@ -69,7 +69,7 @@ TEST(voting_mark_stays_if_smaller_membership_is_still_quorate, follower)
 {
 	/* The last block recorded the view of nodes 1 to 3. The new membership is nodes 1 and 2. */
 	m.stays_quorate = true;
-	peer(1)->master_mask = 5;
+	peer(1)->quorate_set = 5;
 	set_membership(2, 3);
 	m.in.cs.quorate = true;
 	m.s.ranking.outranked = true; /* withdraws before any write in this membership */
@@ -84,10 +84,10 @@ TEST(voting_mark_stays_if_smaller_membership_is_still_quorate, follower)
 static void rejoin_quorate_set(void)
 {
 	set_membership(2, 3); /* two of three nodes, quorate only with the quorum disk */
-	peer(1)->master_mask = 1;
+	peer(1)->quorate_set = 1;
 	cycles(4);
 	assert_false(has_voting_mark());
-	peer(1)->master_mask = 3;
+	peer(1)->quorate_set = 3;
 	cycle();
 	assert_int_equal(m.cast, 1);
 	reset_record();
@@ -96,11 +96,11 @@ static void rejoin_quorate_set(void)
 CASE(voting_mark_for_new_cast_is_not_cleared_by_earlier_withdrawal, follower, rejoin_quorate_set(),
      assert_true(m.s.vote.voting_mark), is(m.logged[QD_LOGMSG_MARK_CLEARED], 0))
 CASE(voting_mark_stays_in_block_of_cycle_that_withdraws_vote, follower, rejoin_quorate_set(),
-     m.stays_quorate = true, peer(1)->master_mask = 1, tick_and_read(), is(m.cast, 0),
+     m.stays_quorate = true, peer(1)->quorate_set = 1, tick_and_read(), is(m.cast, 0),
      assert_true(has_voting_mark()))
 CASE(voting_mark_is_cleared_if_intended_vote_was_never_cast, follower, set_membership(2, 3),
-     peer(1)->master_mask = 1, cycles(4), peer(1)->master_mask = 3, tick_and_read(),
-     write_fails(10), peer(1)->master_mask = 1, cycles(3), assert_false(has_voting_mark()))
+     peer(1)->quorate_set = 1, cycles(4), peer(1)->quorate_set = 3, tick_and_read(),
+     write_fails(10), peer(1)->quorate_set = 1, cycles(3), assert_false(has_voting_mark()))
 CASE(voting_mark_is_cleared_when_corosync_has_exited, follower,
      m.in.cs = (struct qd_corosync){ .process_exited = true }, cycles(2),
      assert_false(has_voting_mark()))
@@ -109,7 +109,7 @@ CASE(voting_mark_is_cleared_when_corosync_has_exited, follower,
 CASE(voting_mark_stays_when_corosync_connection_is_lost, follower,
      m.in.cs = (struct qd_corosync){ 0 }, cycles(3 * TKO), assert_true(has_voting_mark()),
      is(written()->ext.view, 7))
-CASE(cleared_voting_mark_is_written_in_immediate_cycle, follower, peer(1)->master_mask = 5, cycle(),
+CASE(cleared_voting_mark_is_written_in_immediate_cycle, follower, peer(1)->quorate_set = 5, cycle(),
      assert_true(has_voting_mark()), assert_true(m.immediate_requested), immediate_cycle(50),
      assert_false(has_voting_mark()))
 CASE(voting_mark_stays_while_corosync_is_stalled, follower, m.in.cs.stalled = true, cycles(3),
