@@ -11,7 +11,7 @@
 . "$(dirname "$0")/cluster.sh"
 
 # The previous version as long as there is no release tag.
-PINNED_COMMIT=616a7e49
+PINNED_COMMIT=780b4091a96f
 
 top=$(cd "$(dirname "$0")/../../.." && pwd)
 previous=$(git -C "$top" describe --tags --abbrev=0 --match 'v[0-9]*' 2> /dev/null) || previous=$PINNED_COMMIT
