@@ -55,9 +55,9 @@ runs_installed_version() { node_exec "$1" test "/proc/$(service_pid qdiskd "$1")
 # follower_then_master: print nodes 1 and 2 in the order that the manual recommends.
 follower_then_master() { if [ "$(a_master)" = 1 ]; then echo 2 1; else echo 1 2; fi; }
 
-# A daemon that starts within vote_expiry_wait (16.5 s) of its corosync withholds the vote while a
+# A daemon that starts within vote_expiry_wait of its corosync withholds the vote while a
 # node is missing. See qdisk-rules(7), "A node that has just started".
-corosync_start_has_aged() { [ "$(ms_between "$1" "$(rig_now)")" -gt 17500 ]; }
+corosync_start_has_aged() { [ "$(ms_between "$1" "$(rig_now)")" -gt $((CONF_VOTE_EXPIRY_MS + 1000)) ]; }
 
 previous_version_keeps_two_of_three_nodes_quorate() {
 	local started
@@ -102,7 +102,7 @@ roll_by_stop_and_start() {
 downgrade_by_stop_and_start_keeps_the_vote_on_the_other_node() { roll_by_stop_and_start "$PREVIOUS"; }
 upgrade_by_stop_and_start_keeps_the_vote_on_the_other_node() { roll_by_stop_and_start "$CURRENT"; }
 
-cluster_start 3 default_times=1 token=3000
+cluster_start 3 default_times=1 token=1500 transport=udpu
 for node in 1 2 3; do install_version $node "$PREVIOUS"; done
 scenario previous_version_keeps_two_of_three_nodes_quorate
 scenario upgrade_by_reexec_keeps_the_vote_on_all_nodes
