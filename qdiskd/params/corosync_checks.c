@@ -84,29 +84,29 @@ static void add_node(struct resolver *l, uint32_t id, uint32_t votes, const char
 static void compare_node(struct resolver *l, uint32_t i)
 {
 	const struct qd_config *c = l->config;
-	const struct qd_config_node *n = config_node(c, l->facts->node[i].node_id);
+	const struct qd_config_node *n = config_node(c, l->cs_config->node[i].node_id);
 
 	if (!n) {
 		finding_warning(l,
 				"%s: node %u (%s) of corosync's nodelist is not in <clusternodes>: "
 				"qdiskd does not know how to fence it",
-				c->file, l->facts->node[i].node_id, l->facts->node[i].name);
+				c->file, l->cs_config->node[i].node_id, l->cs_config->node[i].name);
 		return;
 	}
-	if (l->facts->node[i].name[0] && strcmp(n->name, l->facts->node[i].name) != 0)
+	if (l->cs_config->node[i].name[0] && strcmp(n->name, l->cs_config->node[i].name) != 0)
 		finding_warning(
 			l, "%s:%u: node %u is called %s here and %s in corosync.conf, which counts",
-			c->file, n->line, n->node_id, n->name, l->facts->node[i].name);
-	if (n->votes != l->facts->node[i].votes)
+			c->file, n->line, n->node_id, n->name, l->cs_config->node[i].name);
+	if (n->votes != l->cs_config->node[i].votes)
 		finding_warning(
 			l, "%s:%u: node %s has votes %u here and %u in corosync.conf, which counts",
-			c->file, n->line, n->name, n->votes, l->facts->node[i].votes);
+			c->file, n->line, n->name, n->votes, l->cs_config->node[i].votes);
 }
 
 void resolve_nodes(struct resolver *l)
 {
 	const struct qd_config *c = l->config;
-	const struct qd_cs_config *f = l->facts;
+	const struct qd_cs_config *f = l->cs_config;
 
 	l->params->node_id = f->node_id;
 	for (uint32_t i = 0; f->known && i < f->node_count; i++)
@@ -148,7 +148,7 @@ void resolve_nodes(struct resolver *l)
 void resolve_totem(struct resolver *l)
 {
 	const struct qd_config *c = l->config;
-	const struct qd_cs_config *f = l->facts;
+	const struct qd_cs_config *f = l->cs_config;
 	struct qd_params *p = l->params;
 
 	if (f->known)
@@ -193,7 +193,7 @@ static uint32_t default_votes(struct resolver *l)
 static void check_expected(struct resolver *l, uint32_t expected)
 {
 	const struct qd_config *c = l->config;
-	const struct qd_cs_config *f = l->facts;
+	const struct qd_cs_config *f = l->cs_config;
 
 	if (expected > EXPECTED_MAX)
 		finding_error(
@@ -245,7 +245,7 @@ static void check_expected(struct resolver *l, uint32_t expected)
 void resolve_votes(struct resolver *l)
 {
 	const struct qd_config *c = l->config;
-	const struct qd_cs_config *f = l->facts;
+	const struct qd_cs_config *f = l->cs_config;
 	struct qd_params *p = l->params;
 	const bool corosync_has_device = f->known && f->model[0];
 
@@ -282,7 +282,7 @@ static void reject_conflicting_option(struct resolver *l, bool set, const char *
 
 void resolve_device(struct resolver *l)
 {
-	const struct qd_cs_config *f = l->facts;
+	const struct qd_cs_config *f = l->cs_config;
 	struct qd_params *p = l->params;
 
 	p->device_timeout_ms = (uint32_t)qd_withdraw_timeout_ms(&p->timings);

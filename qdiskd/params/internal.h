@@ -7,7 +7,7 @@
 /** The inputs and outputs of one call of qd_params_resolve(). */
 struct resolver {
 	const struct qd_config *config;
-	const struct qd_cs_config *facts;
+	const struct qd_cs_config *cs_config;
 	struct qd_params *params;
 	struct qd_findings *findings;
 	char overflow_text

@@ -192,12 +192,12 @@ static void check_device_times(struct resolver *l)
 			"corosync.conf: quorum.device.sync_timeout: %u is too short; at least "
 			"%llu, interval*(tko, at most 8, +master_wait+upgrade_wait+2)",
 			p->sync_timeout_ms, (unsigned long long)sync_ms);
-	if (l->facts->sbd_watchdog_ms && p->sync_timeout_ms > l->facts->sbd_watchdog_ms)
+	if (l->cs_config->sbd_watchdog_ms && p->sync_timeout_ms > l->cs_config->sbd_watchdog_ms)
 		finding_error(
 			l,
 			"corosync.conf: quorum.device.sync_timeout: %u is longer than sbd's "
 			"watchdog timeout of %u; sbd would fence this node during a ring change",
-			p->sync_timeout_ms, l->facts->sbd_watchdog_ms);
+			p->sync_timeout_ms, l->cs_config->sbd_watchdog_ms);
 	if (held_ms(p) > p->device_timeout_ms)
 		finding_warning(l,
 				"quorum may flap when a master dies: until its successor rules, "
@@ -397,7 +397,7 @@ static void resolve_policy(struct resolver *l)
 			"lun needs a watchdog on every node, which resets one that cannot "
 			"read its poison pill; add watchdog=\"/dev/watchdog\", or another of "
 			"auto, agents, none");
-	if (p->poison_pill && l->facts->virtual_machine && !or_default(c->watchdog_outside, 0))
+	if (p->poison_pill && l->cs_config->virtual_machine && !or_default(c->watchdog_outside, 0))
 		finding_attribute_error(
 			l, "fence",
 			"lun is not safe in a virtual machine: one that is paused stands "
@@ -416,7 +416,7 @@ unsigned qd_params_resolve(const struct qd_config *config, const struct qd_cs_co
 			   struct qd_params *ret_params, struct qd_findings *findings)
 {
 	struct resolver l = {
-		.config = config, .facts = cs_config, .params = ret_params, .findings = findings
+		.config = config, .cs_config = cs_config, .params = ret_params, .findings = findings
 	};
 
 	memset(ret_params, 0, sizeof(*ret_params));

@@ -119,12 +119,12 @@ cell_cable() {
 	await $((RIG_MEMBERSHIP_S + 10 + ${BMC_S%.*})) node_lost "$since" >&2 || :
 	value quorate "$since" "$(for n in 1 2; do sample_first "$n" "$since" 1 "$n" || :; done | sort -n | head -n 1)"
 	[ "$1" = fencing ] || echo "both $(both_quorate_ms "$since")" # with fencing alone, both nodes ignore quorum
-	echo "died $(lives_lost "$since")"
+	echo "died $(deaths_since "$since")"
 }
-node_lost() { [ "$(lives_lost "$1")" != 0 ]; }
+node_lost() { [ "$(deaths_since "$1")" != 0 ]; }
 
-# lives_lost SINCE: print the number of node deaths since that time.
-lives_lost() { awk -v since="$1" '$1 >= since && $3 == "death" { n++ } END { print n + 0 }' "$RIG_ST/events"; }
+# deaths_since SINCE: print the number of node deaths since that time.
+deaths_since() { awk -v since="$1" '$1 >= since && $3 == "death" { n++ } END { print n + 0 }' "$RIG_ST/events"; }
 
 # both_quorate_ms SINCE: print how long both nodes were quorate while at least one of them was alone
 # in its membership.
@@ -150,16 +150,16 @@ cell_everyday() {
 	sbd) data_path 1 hang; nap 6; data_path 1 ok ;;
 	esac >&2
 	nap 10
-	echo "path $(lives_lost "$since")"
+	echo "path $(deaths_since "$since")"
 	since=$(rig_now)
 	{ node_freeze 1; nap 2.5; node_thaw 1; nap 15; } >&2
-	echo "still $(lives_lost "$since")"
+	echo "still $(deaths_since "$since")"
 	since=$(rig_now)
 	in_switch ip addr del "$ARBITER/24" dev br0 2> /dev/null || :
 	nap 10
 	in_switch ip addr add "$ARBITER/24" dev br0
 	nap 15
-	echo "gateway $(lives_lost "$since")"
+	echo "gateway $(deaths_since "$since")"
 }
 
 # Measure the processes other than corosync and Pacemaker, on the node that does not run the

@@ -23,11 +23,11 @@ story() {
 		$3 == "dead"   { news($4 == "power" ? "is without power" : "reboots") }
 		$3 == "up"     { news("is switched on") }
 		$3 == "end"    { news("has lost its corosync") }
-		END { flush() }' | story_brief
+		END { flush() }' | timeline_filter
 }
 # Omit the membership callbacks, because each is followed by a quorum callback with the same
 # members.
-story_brief() { grep -v ' sees {' || :; }
+timeline_filter() { grep -v ' sees {' || :; }
 
 # votes: print a table of each node's state, members and votes, as that node reports them.
 votes() {

@@ -9,6 +9,6 @@
 
 /* Return the effective parameters, which are valid until the next call, or NULL on errors. */
 const struct qd_params *fuzz_params_check(const struct qd_config *config,
-					  const struct qd_cs_config *facts);
+					  const struct qd_cs_config *cs_config);
 
 #endif

@@ -65,7 +65,7 @@ static void alter_wrong_disk(struct sim_world *w, struct sim_node *n)
 }
 
 /* Apply SIM_DEFECT_OWN and SIM_DEFECT_STALE. */
-static void alter_for_lie(struct sim_world *w, struct sim_node *n)
+static void alter_for_defect(struct sim_world *w, struct sim_node *n)
 {
 	uint32_t defect_node = w->setup.defect_node;
 	uint8_t *bytes_read = n->buffer + (size_t)defect_node * QD_SLOT_BYTES;
@@ -118,7 +118,7 @@ void sim_disk_alter_read(struct sim_world *w, struct sim_node *n)
 			n->buffer[(size_t)slot * QD_SLOT_BYTES + OFFSET_SPOILT] ^= 0x5A;
 	}
 	if (w->setup.defects & (SIM_DEFECT_OWN | SIM_DEFECT_STALE))
-		alter_for_lie(w, n);
+		alter_for_defect(w, n);
 }
 
 void sim_disk_heal(struct sim_world *w, struct sim_node *n)

@@ -28,7 +28,7 @@ static void op_read(void *ctx)
 }
 
 /* Apply the defects that alter a block. */
-static void block_lie(struct sim_node *n, uint8_t *bytes)
+static void block_falsify(struct sim_node *n, uint8_t *bytes)
 {
 	uint32_t defects = n->world->setup.defects;
 	struct qd_block block;
@@ -56,7 +56,7 @@ static void op_write(void *ctx, uint32_t slot, const void *bytes, size_t size, b
 
 	memcpy(copy, bytes, sizeof(copy));
 	if (w->setup.defects)
-		block_lie(n, copy);
+		block_falsify(n, copy);
 	if (w->setup.defects & SIM_DEFECT_SLOT && slot == n->id)
 		slot = slot % w->setup.nodes + 1;
 	if (!(w->setup.defects & (SIM_DEFECT_NO_ACK | SIM_DEFECT_OLD_ACK)))
@@ -139,8 +139,8 @@ static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 	uint64_t takes = 1000 * sim_random(w, w->setup.fence_min_ms, w->setup.fence_max_ms);
 	bool works =
 		sim_rng_chance(&w->rng, w->setup.fence_ok_per_mille) && sim_reaches_devices(w, n);
-	bool lies = sim_rng_chance(&w->rng, w->setup.fence_false_success_per_mille) &&
-		    !w->setup.fabric_fencing;
+	bool false_success = sim_rng_chance(&w->rng, w->setup.fence_false_success_per_mille) &&
+			     !w->setup.fabric_fencing;
 
 	if (!incarnation && !qd_has(w->check.fence_requested | w->check.forged, node_id))
 		sim_fail(w, "no-false-fencing", node_id, "is fenced though it never ran");
@@ -150,13 +150,13 @@ static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 	f->ends = w->now + takes + 1; /* this cancels an operation that is still in progress */
 	f->incarnation = incarnation;
 	f->result = works && w->setup.fabric_fencing ? QD_FENCE_FABRIC
-		    : works || lies		     ? QD_FENCE_SUCCESS
+		    : works || false_success	     ? QD_FENCE_SUCCESS
 						     : QD_FENCE_FAILED;
-	f->false_success = lies;
+	f->false_success = false_success;
 	w->stats.fences++;
 	sim_trace_add(w, n->id, "fences node %llu, which will take %llu ms", node_id, takes / 1000,
 		      0);
-	if (works && !lies && !w->setup.fabric_fencing)
+	if (works && !false_success && !w->setup.fabric_fencing)
 		sim_push(w, w->now + sim_random(w, takes / 2, takes), SIM_EV_FENCE_HIT, n->index,
 			 node_id, 0);
 	sim_push(w, f->ends, SIM_EV_FENCED, n->index, node_id, n->daemon_gen);

@@ -7,20 +7,20 @@
 [ -c /dev/fuse ] || rig_skip "no /dev/fuse"
 cluster_enter "$@"
 
-ANEW="the other nodes have replaced this one: rejoining"
+REJOINING="the other nodes have replaced this one: rejoining"
 PATH_MS=8000	# path_timeout
 
 # lose MODE1 MODE2 MODE3: break the path of each node, and wait until each node starts a new
 # incarnation because none of its writes has succeeded for heartbeat_timeout.
 lose() {
 	local n before=()
-	for n in 1 2 3; do before[n]=$(log_count "$n" "$ANEW"); done
+	for n in 1 2 3; do before[n]=$(log_count "$n" "$REJOINING"); done
 	for n in 1 2 3; do
 		# shellcheck disable=SC2086	# a list of words
 		lun_path "$n" $1
 		shift
 	done
-	for n in 1 2 3; do await "$RIG_MASTER_S" log_grown "$n" "$ANEW" "${before[n]}"; done
+	for n in 1 2 3; do await "$RIG_MASTER_S" log_grown "$n" "$REJOINING" "${before[n]}"; done
 }
 
 # The node votes are enough for quorum, and the nodes acknowledge each other's liveness. No node may

@@ -38,7 +38,7 @@ status_reports_failing_disk_with_its_error() {
 	cluster_restore
 	lun_all err
 	await 5 quietly status_contains 1 "the quorum disk fails on this node for"
-	await "$RIG_VOTE_EXPIRY_S" log_contains 1 "$ANEW"
+	await "$RIG_VOTE_EXPIRY_S" log_contains 1 "$REJOINING"
 	status_contains 1 ": Input/output error"
 	await 5 status_is 1 .vote.reason_text "the quorum disk fails"
 	await 5 status_is 1 .vote.reason disk-failing
@@ -125,7 +125,7 @@ maintenance_is_announced_once() {
 	refute node_exec 1 "$tool" maintenance 25h > "$RIG_ST/said" 2>&1
 }
 
-ANEW="the other nodes have replaced this one: rejoining"
+REJOINING="the other nodes have replaced this one: rejoining"
 cluster_start 2 votes=1 votes_unset=1 lun=faulty data=4194304 quorumd='reboot="0" fence="agents"'
 scenario cluster_is_safe
 scenario maintenance_is_announced_once

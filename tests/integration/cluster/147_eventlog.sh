@@ -5,7 +5,7 @@
 . "$(dirname "$0")/cluster.sh"
 cluster_enter "$@"
 
-DIARY=$((1024 * 1024)) # offset of the event log on the disk
+EVENT_LOG=$((1024 * 1024)) # offset of the event log on the disk
 EACH=65536 # bytes per node
 
 # events NODE [OPTION...]: list all events on the node. An OPTION --since overrides the first.
@@ -44,10 +44,10 @@ damaged_and_foreign_events_are_omitted_and_reported() {
 	local good
 	good=$(events 1 2> /dev/null | wc -l)
 	# Flip a bit in the text of node 1's first event, which is stored in the second entry.
-	lun_do corrupt flip at=$((DIARY + 256 + 110))+1
+	lun_do corrupt flip at=$((EVENT_LOG + 256 + 110))+1
 	# Copy the second event of node 2 into the last entry of node 1.
 	dd if="$RIG_LUN" of="$RIG_LUN" bs=256 count=1 conv=notrunc status=none \
-		skip=$(((DIARY + EACH + 512) / 256)) seek=$(((DIARY + EACH - 256) / 256))
+		skip=$(((EVENT_LOG + EACH + 512) / 256)) seek=$(((EVENT_LOG + EACH - 256) / 256))
 	await 5 both_omissions_reported
 	[ "$(events 1 2> /dev/null | wc -l)" -ge $((good - 1)) ]
 }
@@ -92,7 +92,7 @@ a_restart_waits_for_the_last_event() {
 		starts[n]=$(log_count $n "Quorum Daemon Initializing")
 	done
 	since=$(rig_now)
-	lun_all delay=300 w at=$DIARY+$((16 * EACH))
+	lun_all delay=300 w at=$EVENT_LOG+$((16 * EACH))
 	conf_set quorumd='path_timeout="20s" cman_label="other"'
 	told 1 2 3
 	for n in 1 2 3; do await 20 log_grown $n "Quorum Daemon Initializing" "${starts[n]}"; done

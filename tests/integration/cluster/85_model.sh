@@ -20,9 +20,9 @@ client_start() {
 	[ -p "$D/probe.in" ] || mkfifo "$D/probe.in"
 	node_exec "$1" setsid "$RIG_BUILD/model_probe" "$1" "$D/probe" <> "$D/probe.in" >> "$D/probe.out" 2>&1 &
 	disown
-	await 5 client_lives "$1"
+	await 5 client_is_running "$1"
 }
-client_lives() { node_exec "$1" pidof model_probe > /dev/null; }
+client_is_running() { node_exec "$1" pidof model_probe > /dev/null; }
 # shellcheck disable=SC2016	# for the shell in the node
 client_kill() { node_exec "$1" sh -c 'kill -KILL $(pidof model_probe)'; }
 
@@ -139,7 +139,7 @@ clear() {
 			service_signal corosync "$n" KILL
 			await 10 service_ended corosync "$n"
 		fi
-		client_lives "$n" || client_start "$n"
+		client_is_running "$n" || client_start "$n"
 	done
 	await 5 views_are "$(seq -s , "$RIG_N")" gone
 	for n in $(seq "$RIG_N"); do

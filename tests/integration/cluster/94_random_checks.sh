@@ -57,7 +57,7 @@ voter_that_ignores_the_split_is_found() {
 # The printed timeline must end with the violation and include the logs of both partitions.
 violation_is_in_the_timeline() {
 	local part
-	story_tell > "$RIG_ST/story"
+	timeline_print > "$RIG_ST/story"
 	for part in "quorum: n3 quorum 1 .* 3$" "n1 qdiskd: " "n2 corosync: .*[Mm]embers" "split {1 2}"; do
 		grep -q "$part" "$RIG_ST/story" || { diag "not in the story: $part"; return 1; }
 	done

@@ -87,14 +87,14 @@ check legacy_12_every_byte_is_defined_512 every_byte 512
 check legacy_12_every_byte_is_defined_4096 every_byte 4096
 
 # Relabeling must erase the previous quorum disk's event log, which ends at an offset of 5 MiB.
-diary_gone() {
+event_log_is_erased() {
 	loop 6M 512
 	tr '\0' '\252' < /dev/zero | dd of="$dev" bs=64k count=96 iflag=fullblock oflag=direct status=none
 	label "$dev" san-1 || return 1
 	! bytes $((1 << 20)) $((4 << 20)) | grep -q '[^0]' || because "something is left" || return 1
 	[ "$(bytes $((5 << 20)) 4)" = aaaaaaaa ] || because "written behind the diary"
 }
-check relabeling_erases_previous_event_log diary_gone
+check relabeling_erases_previous_event_log event_log_is_erased
 
 valgrind_clean() {
 	loop 1M 512

@@ -92,7 +92,7 @@ check legacy_24_disk_with_heartbeats_is_rejected_4096 beating 4096 200
 # The interval exceeds the usual 3 s of watching, so mkqdisk must take it from the status block.
 check legacy_24_disk_with_slow_heartbeats_is_rejected beating 512 4000
 
-beating_forced() {
+disk_in_use_is_relabeled() {
 	local rc2=0
 	loop 1M 512
 	label "$dev" old && beater 200 || return 1
@@ -100,10 +100,10 @@ beating_forced() {
 	beater_end
 	return $rc2
 }
-check disk_with_heartbeats_is_relabeled_with_force beating_forced
+check disk_with_heartbeats_is_relabeled_with_force disk_in_use_is_relabeled
 
 # In a heartbeat of CMAN's qdiskd, only the timestamp changes.
-legacy_beating() {
+cman_disk_in_use_is_rejected() {
 	local rc2=0
 	loop 1M 512
 	label "$dev" old && "$LUN_TOOL" legacy "$dev" 1 || return 1
@@ -115,7 +115,7 @@ legacy_beating() {
 	wait $pid 2> /dev/null
 	return $rc2
 }
-check legacy_24_disk_with_cman_heartbeats_is_rejected legacy_beating
+check legacy_24_disk_with_cman_heartbeats_is_rejected cman_disk_in_use_is_rejected
 
 silent() {
 	loop 1M 512

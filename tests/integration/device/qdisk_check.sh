@@ -188,7 +188,7 @@ lost_portal() {
 no_device() { conf /dev/nonexistent && finds 1 disk-unavailable no-watchdog; }
 not_well_formed() { echo '<cluster' > "$tmp/conf"; checked 3 -c "$tmp/conf" && grep -q 'not well-formed' "$tmp/err"; }
 nothing() { checked 3 && grep -q corosync "$tmp/err"; }
-law_broken() {
+timing_constraint_is_violated() {
 	conf "$dev" && sed -i 's/21000/9000/' "$tmp/conf" && checked 1 --json -c "$tmp/conf" &&
 		jq -e '.findings[] | select(.severity == "error" and .name == "parameters")' "$tmp/out" > /dev/null
 }
@@ -406,7 +406,7 @@ check check_reports_storage_service_that_stops_before_qdiskd stopped_before_us
 check check_detects_multipath_queueing_from_kernel_table as_a_map queueing
 check check_reports_failed_path as_a_map lost_path
 check check_reports_iscsi_portal_without_session lost_portal
-check check_fails_for_violated_timing_constraint law_broken
+check check_fails_for_violated_timing_constraint timing_constraint_is_violated
 check check_exits_3_for_malformed_xml not_well_formed
 check check_exits_3_without_configuration nothing
 check check_exits_2_for_usage_error usage

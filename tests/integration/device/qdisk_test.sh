@@ -110,12 +110,12 @@ beaten_meanwhile() {
 	lun
 	begin a "$dev" 1
 	wait_for 60 marked 1 && beats 1 && wait_for 60 unmarked 1 || return 1
-	wait_for 60 beats_undisturbed || because "the test goes on writing" || return 1
+	wait_for 60 heartbeats_are_undisturbed || because "the test goes on writing" || return 1
 	kill "$beater"
 	finish a 0 && finding a write-test-skipped "not written any more, since a cluster uses it: node 1 beats" || return 1
 	"$LUN_TOOL" decode "$dev" | grep -q '^node 1: .*state=Running.* ext=1' || because "the daemon's block is gone"
 }
-beats_undisturbed() {
+heartbeats_are_undisturbed() {
 	local i
 	for i in 1 2 3 4 5 6 7 8 9 10; do
 		marked 1 && return 1

@@ -12,7 +12,7 @@
 # NO_GUARD is set.
 
 declare -A SILENT_SINCE=() # per node: when a fault stopped its heartbeats, in microseconds
-declare -A SILENT_BEAT=() # per node: its heartbeat sequence number when that fault ended
+declare -A SILENT_HEARTBEAT=() # per node: its heartbeat sequence number when that fault ended
 
 now_us() { NOW=${EPOCHREALTIME/./}; }
 
@@ -126,7 +126,7 @@ storm_play() {
 		"fault_$what" "$kind" "$target"
 	done
 	STORM_FAULTS=()
-	SILENT_SINCE=() SILENT_BEAT=()
+	SILENT_SINCE=() SILENT_HEARTBEAT=()
 	faults_clear
 	now_us
 	began=$NOW
@@ -182,20 +182,20 @@ guard_note() {
 	if [ "$1" = begin ]; then
 		! node_off "$3" || return 0
 		: "${SILENT_SINCE[$3]:=$NOW}"
-		SILENT_BEAT[$3]=
+		SILENT_HEARTBEAT[$3]=
 	else
-		SILENT_BEAT[$3]=$(beat_of "$3")
+		SILENT_HEARTBEAT[$3]=$(heartbeat_seq_of "$3")
 	fi
 }
 
 # Print the heartbeat sequence number in the node's status block. An eviction does not change it.
-beat_of() { od -A n -t x8 -j $(($1 * 4096 + 128)) -N 8 "$RIG_LUN"; }
+heartbeat_seq_of() { od -A n -t x8 -j $(($1 * 4096 + 128)) -N 8 "$RIG_LUN"; }
 
 guard_look() {
 	local n
 	[ -z "${NO_GUARD:-}" ] || return 0
 	for n in "${!SILENT_SINCE[@]}"; do
-		if node_off "$n" || { [ -n "${SILENT_BEAT[$n]}" ] && [ "$(beat_of "$n")" != "${SILENT_BEAT[$n]}" ]; }; then
+		if node_off "$n" || { [ -n "${SILENT_HEARTBEAT[$n]}" ] && [ "$(heartbeat_seq_of "$n")" != "${SILENT_HEARTBEAT[$n]}" ]; }; then
 			unset "SILENT_SINCE[$n]"
 		elif [ $((NOW - SILENT_SINCE[$n])) -ge "$CAMPAIGN_GUARD_US" ]; then
 			mark "n$n watchdog resets"

@@ -96,7 +96,7 @@ timeline_save() {
 		! node_on "$n" || node_exec "$n" timeout 5 "$RIG_BUILD/qdisk-tool" status --json > "$kept/n$n/status.json" 2>&1
 	done
 	printf '%s\n' "violated: $CAMPAIGN_WHY" "replay: $2" > "$kept/README"
-	story_tell >> "$kept/README"
+	timeline_print >> "$kept/README"
 	grep -v ' corosync: ' "$kept/README" | grep -F -B 12 -A 3 ' violated: ' | sed 's/^/# /'
 	diag "the story from the storm's begin on is $kept/README"
 	diag "replay: $2"
@@ -104,7 +104,7 @@ timeline_save() {
 
 # Merge all logs of the storm by time, up to shortly after the first violation. Times are printed in
 # seconds since the start of the storm.
-story_tell() {
+timeline_print() {
 	local n wall mono
 	mono=$(rig_now)
 	wall=${EPOCHREALTIME/./}
@@ -114,7 +114,7 @@ story_tell() {
 		for n in $(all_nodes); do
 			sed 's/ n/ quorum: n/' "$RIG_ST/n$n/samples"
 			sed "s/ / n$n qdiskd: /" "$RIG_ST/n$n/qdiskd.out"
-			story_corosync "$n" "$wall" "$mono"
+			timeline_of_corosync "$n" "$wall" "$mono"
 		done
 	} | sort -n -s -k 1,1 | awk -v since="$STORM_SINCE" -v limit="$(scenario_end)" '
 		$1 >= since - 1e9 && $1 <= limit { t = $1; sub(/^[0-9]+ /, ""); printf "%9.3f %s\n", (t - since) / 1e9, $0 }'
@@ -129,7 +129,7 @@ scenario_end() {
 }
 
 # Convert corosync's wall-clock timestamps ("Nov 22 01:32:20.123 [pid] n1 ...") to monotonic time.
-story_corosync() {
+timeline_of_corosync() {
 	local year
 	year=$(date +%Y)
 	awk -v n="$1" -v wall="$2" -v mono="$3" -v year="$year" '

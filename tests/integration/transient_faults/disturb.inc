@@ -66,9 +66,9 @@ path_slow() {
 
 # --- Nodes and daemons
 
-# node_stands_still NODE SECONDS: pause the node, like a virtual machine during live migration. The
+# node_is_paused NODE SECONDS: pause the node, like a virtual machine during live migration. The
 # check for writes is made well before the end, so that it cannot lengthen the pause.
-node_stands_still() {
+node_is_paused() {
 	local writes
 	node_freeze "$1"
 	fault_begins
@@ -88,7 +88,7 @@ all_stand_still() {
 	local n
 	for n in $UP; do
 		await 10 links_are_up || return 1
-		node_stands_still "$n" "$1" || return 1
+		node_is_paused "$n" "$1" || return 1
 	done
 }
 

@@ -198,8 +198,8 @@ lun_trouble() {
 two_nodes() {
 	cluster_is 2 votes=1 votes_unset=1
 	paths_hang "" "master, vote" master follower
-	row "follower stands still for 2.5 s" nothing follower node_stands_still follower 2.5
-	row_long "master stands still for 2.5 s" nothing master node_stands_still master 2.5
+	row "follower stands still for 2.5 s" nothing follower node_is_paused follower 2.5
+	row_long "master stands still for 2.5 s" nothing master node_is_paused master 2.5
 	row_long "both stand still for 2.5 s, in turn" nothing - all_stand_still 2.5
 	lun_trouble ""
 	row_long "daemon of the master is killed, away for 5 s" "master, vote" master daemon_away master kill 5
@@ -243,7 +243,7 @@ pacemaker() {
 three_nodes() {
 	cluster_is 3 votes=2 votes_unset=1
 	paths_hang ", of three" "master, vote" master follower
-	row "follower stands still for 2.5 s, of three" nothing follower node_stands_still follower 2.5
+	row "follower stands still for 2.5 s, of three" nothing follower node_is_paused follower 2.5
 	lun_trouble ", of three"
 }
 

@@ -71,7 +71,7 @@ lun_do() {
 # this function therefore unplugs the node and discards its I/O in flight, as a power cut would. It
 # repeats that until init is gone. It also makes the node's path to the data disk fail: all nodes
 # share one kernel, which must not cleanly unmount a file system that the dead node had mounted.
-mortician() {
+discard_io_at_exit() {
 	local line
 	[ -S "$RIG_ST/lun.sock" ] || [ -S "$RIG_ST/data.sock" ] || return 0
 	while read -r line < "/proc/$init/stat"; do
@@ -88,9 +88,9 @@ mortician() {
 }
 
 # Wait until the node's init exits, and record the cause of death.
-bury() {
+wait_for_death() {
 	local rc helper file
-	mortician &
+	discard_io_at_exit &
 	helper=$!
 	wait "$outer"
 	rc=$?
@@ -114,6 +114,6 @@ bury() {
 while :; do
 	until power_is_on; do nap 0.05; done
 	boot
-	bury
+	wait_for_death
 	[ "$(cat "$D/power")" = off ] || nap "$(cat "$D/respawn")"
 done

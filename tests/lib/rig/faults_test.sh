@@ -17,8 +17,8 @@ node_work() {
 	local pid
 	for pid in $(node_pids "$1"); do cat "/proc/$pid"/task/*/schedstat; done 2> /dev/null
 }
-# stands_still NODE: succeed if the node has processes and none of them runs for one second.
-stands_still() {
+# is_paused NODE: succeed if the node has processes and none of them runs for one second.
+is_paused() {
 	local before
 	before=$(node_work "$1")
 	nap 1
@@ -59,12 +59,12 @@ lasts() {
 # All processes must freeze, whether node-keeper.sh, service_start or the node's init started them.
 freeze_fault_pauses_all_processes() {
 	service_start ticker 1 sh -c 'while sleep 0.1; do :; done'
-	refute stands_still 1
+	refute is_paused 1
 	fault_begin freeze 1
-	await 10 stands_still 1
-	refute stands_still 2
+	await 10 is_paused 1
+	refute is_paused 2
 	fault_end freeze 1
-	refute stands_still 1
+	refute is_paused 1
 }
 
 freeze_fault_pauses_all_processes_after_reboot() {

@@ -97,7 +97,7 @@ machine_on() {
 		printf 'a%031x\n' "$1" > "$d/upper/etc/machine-id"
 	fi
 	rm -f "$d/off"
-	{ machine_lives "$1"; rm "$d/power"; } < /dev/null >> "$d/console" 2>&1 &
+	{ machine_run "$1"; rm "$d/power"; } < /dev/null >> "$d/console" 2>&1 &
 	echo $! > "$d/power"
 	machine_up "$1"
 }
@@ -115,7 +115,7 @@ machine_up() {
 }
 
 # Boot the machine, and boot it again whenever it requests a reboot, until it is powered off.
-machine_lives() {
+machine_run() {
 	local n=$1 d=$M/n$1 group=$M_CGROUP/n$1 outer init status
 	trap - EXIT
 	while :; do

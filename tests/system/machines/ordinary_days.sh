@@ -109,7 +109,7 @@ format_refused() {
 }
 # Erase the label, as a partitioning tool would. Both daemons release the disk when they notice, and
 # it can then be relabeled.
-label_anew() {
+label_again() {
 	machine 1 dd if=/dev/zero of=/dev/quorum bs=4096 count=1 oflag=direct status=none
 	await machine 1 mkqdisk -y --overwrite -c /dev/quorum -l alpha > "$M/mkqdisk" 2>&1 || { sed 's/^/# /' "$M/mkqdisk"; return 1; }
 	await was_relabelled 1 && await was_relabelled 2
@@ -230,7 +230,7 @@ day power_is_cut power_cut
 day power_of_both_is_cut power_cut_of_both
 day daemon_is_killed kill_daemon
 day quorum_disk_in_use_cannot_be_formatted format_refused
-day label_is_overwritten_and_written_again label_anew
+day label_is_overwritten_and_written_again label_again
 day node_joins_when_quorum_disk_appears_after_boot lun_comes_late
 day daemon_start_waits_for_slow_multipathd multipathd_is_slow
 day package_is_removed_and_installed removed_and_installed

@@ -216,7 +216,7 @@ reboots() { machine_reboot "$1"; }
 corosync_is_upgraded() { typed "$1" '/var/lib/dpkg/info/corosync.postinst configure 3.0'; }
 is_stopped_by_pcs() { typed "$1" 'pcs cluster stop --force' && await service_runs > "$M/seen" && typed "$1" 'pcs cluster start'; }
 is_stopped_by_crmsh() { typed "$1" 'crm cluster stop' && await service_runs > "$M/seen" && typed "$1" 'crm cluster start'; }
-is_installed_anew() {
+is_reinstalled() {
 	dies 2 && mv "$M/n2/upper/root/samples" "$M/samples.$SECONDS" && rm -r "$M/n2" && installed 2 &&
 		set_up "$(first_command "A node installed anew, in a cluster that setup has made")" 2
 }
@@ -244,7 +244,7 @@ free=(token heuristic votes another_disk disk_is_lost_for_good nodes_change host
 	package_is_purged_and_installed daemon_is_started_by_hand daemon_is_killed maintenance
 	reboot_is_off fencing_is_off quorum_is_ignored fence_devices_are_deleted fence_delay_is_set one_file_is_changed
 	package_for_pcs_is_missing daemon_is_left_off)
-all=("${free[@]}" nodes_change another_disk power_fails reboots corosync_is_upgraded is_stopped_by_pcs is_installed_anew
+all=("${free[@]}" nodes_change another_disk power_fails reboots corosync_is_upgraded is_stopped_by_pcs is_reinstalled
 	is_stopped_by_crmsh cable_is_pulled power_of_all_fails)
 steps_of() {	# SEED
 	RANDOM=$1
@@ -262,7 +262,7 @@ pairs_of() {	# TASK
 step() {	# TASK NODE
 	case $1 in
 	nodes_change) if [ ${#members[@]} = 2 ]; then spares "1 2" node_more; else spares "1 2" node_less; fi ;;
-	is_installed_anew) spares "$(others 2)" "$1" ;;
+	is_reinstalled) spares "$(others 2)" "$1" ;;
 	cable_is_pulled) spares "$(winner "$2")" "$1" "$2" "$(winner "$2")" ;;
 	power_of_all_fails) spares "" "$1" ;;
 	*) if [[ " ${free[*]} " = *" $1 "* ]]; then spares "${members[*]}" "$@"; else spares "$(others "$2")" "$@"; fi ;;

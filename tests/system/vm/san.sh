@@ -154,7 +154,7 @@ ends_by_itself() {	# COMMAND...
 	"$@" && await tells 'Starting qdiskd' && [ "$(cuts)" = "$before" ]
 }
 cuts() { grep -c . "$M"/n2/upper/root/power.log 2> /dev/null; }
-says_good_bye() { in_vm 'systemctl --no-block reboot' && await tells 'reboot: Restarting'; }
+reboots_cleanly() { in_vm 'systemctl --no-block reboot' && await tells 'reboot: Restarting'; }
 is_fenced() { [ "$(resets)" -gt "$1" ]; }
 
 # The watchdog must be disarmed when the old daemon ends.
@@ -163,12 +163,12 @@ its_program_is_upgraded() {
 		qdisk-tool reexec || systemctl restart qdiskd
 		[ "/proc/$(systemctl show -P MainPID qdiskd)/exe" -ef /usr/sbin/qdiskd ]' && tells 'watchdog .* disarmed'
 }
-it_is_rebooted() { ends_by_itself says_good_bye && await tells 'Started qdiskd' && ! tells 'paths of one LUN.*/dev/(dm|mapper)'; }
+it_is_rebooted() { ends_by_itself reboots_cleanly && await tells 'Started qdiskd' && ! tells 'paths of one LUN.*/dev/(dm|mapper)'; }
 it_boots_while_a_portal_is_dead() {
-	ends_by_itself says_good_bye_and_loses_a_portal && await whole && check_finds 'no session with 10.77.2.254' &&
+	ends_by_itself reboots_and_loses_a_portal && await whole && check_finds 'no session with 10.77.2.254' &&
 		cable 2 up && in_vm 'systemctl start open-iscsi; iscsiadm -m node --loginall=automatic || :' && ! check_finds path-lost
 }
-says_good_bye_and_loses_a_portal() { says_good_bye && cable 2 down; }
+reboots_and_loses_a_portal() { reboots_cleanly && cable 2 down; }
 # Fencing is made to fail, so that only the watchdog can reset n1.
 it_hangs_until_its_watchdog_resets_it() {
 	machine 2 mv /root/power.password /root/aside
@@ -176,10 +176,10 @@ it_hangs_until_its_watchdog_resets_it() {
 	await happened "$lab" WATCHDOG && await whole_again && machine 2 mv /root/aside /root/power.password
 }
 whole_again() { tells 'Starting qdiskd' && whole; }
-it_is_rebooted_while_its_disk_is_dead() { target_off; n2_hears_of_it && ends_by_itself says_good_bye_and_has_a_disk; }
-says_good_bye_and_has_a_disk() { says_good_bye && tells 'watchdog .* disarmed' && target_on; }
-it_rejoins_when_disk_appears_after_boot() { ends_by_itself says_good_bye_and_has_a_disk_later; }
-says_good_bye_and_has_a_disk_later() { says_good_bye && target_off; await tells 'open-iscsi' && sleep 30 && target_on; }
+it_is_rebooted_while_its_disk_is_dead() { target_off; n2_hears_of_it && ends_by_itself reboots_and_regains_its_disk; }
+reboots_and_regains_its_disk() { reboots_cleanly && tells 'watchdog .* disarmed' && target_on; }
+it_rejoins_when_disk_appears_after_boot() { ends_by_itself reboots_and_regains_its_disk_later; }
+reboots_and_regains_its_disk_later() { reboots_cleanly && target_off; await tells 'open-iscsi' && sleep 30 && target_on; }
 it_rejoins_after_forced_reboot() { in_vm 'reboot -f' & await tells 'reboot: Restarting'; }
 its_kernel_panics() { in_vm 'echo c > /proc/sysrq-trigger' & await tells 'sysrq: Trigger a crash'; }
 it_is_fenced_during_long_vm_pause() {
@@ -238,7 +238,7 @@ causes_no_disruption() {
 	before=$(harm)
 	"$@" && await whole && [ "$(harm)" = "$before" ]
 }
-costs_a_life() {
+causes_a_reset() {
 	local losses
 	losses=$(quorum_losses)
 	"$@" && await tells 'Starting qdiskd' && await whole && [ "$(quorum_losses)" = "$losses" ]
@@ -252,7 +252,7 @@ scene one_session_is_enough_to_start start
 	it_boots_while_a_portal_is_dead it_hangs_until_its_watchdog_resets_it
 	it_rejoins_after_forced_reboot its_kernel_panics it_is_fenced_during_long_vm_pause}
 for name; do
-	case $name in it_* | its_*) scene "$name" costs_a_life "$name" ;; *) scene "$name" causes_no_disruption "$name" ;; esac
+	case $name in it_* | its_*) scene "$name" causes_a_reset "$name" ;; *) scene "$name" causes_no_disruption "$name" ;; esac
 done
 [ "$tap_failed" = 0 ] || { tail -n 40 "$lab/console"; machine 2 journalctl -b -u qdiskd -n 20; } | tr -d '\r' | sed 's/^/# /'
 tap_done

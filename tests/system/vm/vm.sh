@@ -52,7 +52,7 @@ vm_end() {
 
 says() { grep -asqF "vm: $1" "$vm/console"; }
 ended() { ! kill -0 "$qemu" 2> /dev/null; }
-says_or_ended() { says "$1" || ended; }
+printed_or_ended() { says "$1" || ended; }
 # took_ms EVENT: print the milliseconds from $since to QEMU's timestamp of this event.
 took_ms() {
 	local at
@@ -65,7 +65,7 @@ not_before() { diag "$1 after $2 ms, law: $3 at least"; [ "$2" -ge "$3" ]; }
 
 # begins SCENARIO TEXT: boot the machine, and wait until it is quorate and has printed TEXT.
 begins() {
-	vm_begin "$1" && await 540 says_or_ended "$2" && says "$2" && says "sysrq of a container 1:3, else 0:0" && says "quorate: Yes" &&
+	vm_begin "$1" && await 540 printed_or_ended "$2" && says "$2" && says "sysrq of a container 1:3, else 0:0" && says "quorate: Yes" &&
 		case $1 in hang | console) ! says "watchdog" ;; *) says "watchdog /dev/watchdog armed, timeout 10 s" ;; esac
 	local rc=$?
 	since=$(now_ms)

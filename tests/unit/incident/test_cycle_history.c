@@ -122,7 +122,7 @@ TEST(cycles_tells_how_its_lun_was, evicted)
 }
 
 /* By a daemon that is newer than this program. */
-TEST(cycles_of_another_version_says_so, evicted)
+TEST(history_of_another_version_is_reported, evicted)
 {
 	put(1, 0);
 	slot[QD_HISTORY_OFFSET + 9] = 2;
@@ -155,7 +155,7 @@ TEST(cycles_of_the_daemon_before_comes_first, evicted)
 		    strstr(text, "the daemon started"));
 }
 
-CASE(cycles_without_a_box_says_so, evicted, memset(slot + QD_HISTORY_OFFSET, 0, QD_HISTORY_BYTES),
+CASE(missing_history_is_reported, evicted, memset(slot + QD_HISTORY_OFFSET, 0, QD_HISTORY_BYTES),
      show(), is(code, 1), assert_shown("no cycle is recorded here\n"))
 
 /* Anyone can write the LUN: nothing there may hurt, and numbers may be unknown. */

@@ -245,7 +245,7 @@ TEST(clean_reboot_is_no_crash, well)
 	assert_told("qdiskd was stopped on n2", "Somebody stopped it at 22:15:00, cleanly");
 }
 
-CASE(node_that_rebooted_itself_says_why, well,
+CASE(self_fence_is_reported_with_its_reason, well,
      put(100, 2, "self-fenced", 2, 7, "score insufficient - REBOOTING"),
      assert_told("n2 rebooted itself", "It said: score insufficient - REBOOTING."))
 
@@ -265,14 +265,14 @@ TEST(quiet_time_parts_incidents, well)
 TEST(too_many_incidents_leave_the_newest)
 {
 	static struct timeline_event many[100];
-	struct timeline long_story = { .event = many, .count = 100 };
+	struct timeline long_timeline = { .event = many, .count = 100 };
 
 	for (uint32_t i = 0; i < 100; i++) {
 		many[i] = (struct timeline_event){ .at_ms = NIGHT_MS + i * 100000ull,
 						   .data = { .writer = 1, .node = 1 } };
 		(void)snprintf(many[i].data.name, sizeof(many[i].data.name), "disk-hangs");
 	}
-	assert_int_equal(incidents_find(&long_story, 0, incidents), INCIDENTS_MAX);
+	assert_int_equal(incidents_find(&long_timeline, 0, incidents), INCIDENTS_MAX);
 	assert_int_equal(incidents[INCIDENTS_MAX - 1].first, 99);
 	assert_int_equal(incidents[0].first, 100 - INCIDENTS_MAX);
 }
@@ -355,7 +355,7 @@ TEST(master_wins_is_recognized_by_reason_code, well)
 
 /* ---- How it stands at the end ---- */
 
-static void assert_stands(double at_s, bool well, const char *wanted)
+static void assert_summary(double at_s, bool well, const char *wanted)
 {
 	static char said[SUMMARY_LEN];
 
@@ -372,7 +372,7 @@ TEST(end_with_all_quorate_is_well_again_since_the_last_trouble, well)
 	put(110, 2, "vote-back", 2, 7, "");
 	put(112, 2, "quorum-back", 2, 7, "");
 	put(120, 1, "reloaded", 1, 7, "");
-	assert_stands(130, true, "All is well again since 22:15:10: n1, n2 and n3 are quorate.\n");
+	assert_summary(130, true, "All is well again since 22:15:10: n1, n2 and n3 are quorate.\n");
 }
 
 TEST(end_tells_what_a_node_still_lacks, well)
@@ -385,12 +385,12 @@ TEST(end_tells_what_a_node_still_lacks, well)
 	put(104, 1, "node-dead", 3, 7, "node 3 is dead: no update for 4000 ms, and");
 	last()->age_ms = 4000;
 	put(105, 1, "fencing-failed", 3, 7, "");
-	assert_stands(130, false,
-		      "n2 is quorate, but still fails a heuristic (since 22:15:00) and gives no "
-		      "votes of the quorum disk (since 22:15:03).\n"
-		      "n3 gives no sign of life (since 22:15:00), and could not be fenced (since "
-		      "22:15:05).\n"
-		      "All is well elsewhere: n1 is quorate.\n");
+	assert_summary(130, false,
+		       "n2 is quorate, but still fails a heuristic (since 22:15:00) and gives no "
+		       "votes of the quorum disk (since 22:15:03).\n"
+		       "n3 gives no sign of life (since 22:15:00), and could not be fenced (since "
+		       "22:15:05).\n"
+		       "All is well elsewhere: n1 is quorate.\n");
 }
 
 /* All lost their power at once: nobody was left to write that down. */
@@ -400,14 +400,14 @@ TEST(end_without_heartbeats_is_not_well, well)
 		timeline.node[i].clock_known = true;
 		timeline.node[i].last_heartbeat_ms = NIGHT_MS + 100000;
 	}
-	assert_stands(
+	assert_summary(
 		86400, false,
 		"No node has written to the quorum disk since 14 November, 22:15:00. This is "
 		"how it stood then:\n"
 		"All is well again since 14 November, 22:13:20: n1, n2 and n3 are quorate.\n");
 	timeline.node[0].last_heartbeat_ms = NIGHT_MS + 200000;
 	timeline.node[1].last_heartbeat_ms = NIGHT_MS + 200000;
-	assert_stands(200, false,
-		      "n3 gives no sign of life (since 22:15:00).\n"
-		      "All is well elsewhere: n1 and n2 are quorate.\n");
+	assert_summary(200, false,
+		       "n3 gives no sign of life (since 22:15:00).\n"
+		       "All is well elsewhere: n1 and n2 are quorate.\n");
 }

@@ -15,7 +15,7 @@
 
 static struct tool_area area;
 static struct timeline timeline;
-static uint8_t diary[NODES * QD_EVENTLOG_BYTES];
+static uint8_t event_log[NODES * QD_EVENTLOG_BYTES];
 static uint32_t numbers[NODES];
 static char *text;
 
@@ -31,7 +31,7 @@ static void begin(void)
 {
 	test_after(end);
 	setenv("TZ", "UTC", 1);
-	memset(diary, 0, sizeof(diary));
+	memset(event_log, 0, sizeof(event_log));
 	memset(numbers, 0, sizeof(numbers));
 	area = (struct tool_area){ .path = "/dev/quorum",
 				   .size = 8 << 20,
@@ -55,17 +55,17 @@ static void put(uint32_t writer, uint32_t at_s, const char *name, uint32_t clock
 	(void)snprintf(e.name, sizeof(e.name), "%s", name);
 	(void)snprintf(e.text, sizeof(e.text), "%s", name);
 	qd_event_encode(&e, area.label.uuid,
-			diary + (writer - 1) * QD_EVENTLOG_BYTES +
+			event_log + (writer - 1) * QD_EVENTLOG_BYTES +
 				e.number % QD_EVENTLOG_EVENTS * QD_EVENT_BYTES);
 }
 
 /* The names of all events, in their order. */
-static void assert_story(uint32_t me, const char *wanted)
+static void assert_timeline(uint32_t me, const char *wanted)
 {
 	char all[512] = "";
 
 	timeline_free(&timeline);
-	assert_int_equal(timeline_build(&area, diary, NODES, me, &timeline), 0);
+	assert_int_equal(timeline_build(&area, event_log, NODES, me, &timeline), 0);
 	for (uint32_t i = 0; i < timeline.count; i++)
 		(void)snprintf(all + strlen(all), sizeof(all) - strlen(all), "%s%s", i ? " " : "",
 			       timeline.event[i].data.name);
@@ -83,9 +83,9 @@ static void show(uint64_t since_s, int wanted)
 	(void)fclose(screen.out);
 }
 
-CASE(story_is_in_the_order_of_time, begin, put(1, NIGHT + 3, "c", 2, 0),
+CASE(timeline_is_in_chronological_order, begin, put(1, NIGHT + 3, "c", 2, 0),
      put(2, NIGHT + 1, "a", 1, 0), put(1, NIGHT + 4, "d", 2, 0), put(2, NIGHT + 2, "b", 1, 0),
-     assert_story(1, "a b c d"))
+     assert_timeline(1, "a b c d"))
 
 /* Node 3 compares itself with node 2 only, whose clock is wrong, too. */
 TEST(clocks_are_compared_over_others, begin)
@@ -94,7 +94,7 @@ TEST(clocks_are_compared_over_others, begin)
 	put(2, NIGHT + 100 + 2, "b", 1, 100);
 	put(3, NIGHT + 40 + 3, "c", 2, -60);
 	put(1, NIGHT + 4, "d", 0, 0);
-	assert_story(1, "a b c d");
+	assert_timeline(1, "a b c d");
 	show(0, TOOL_OK);
 	has(text, "2023-11-14 22:13:22.0  node 2  b [b]\n");
 	has(text, "! node 3: its clock is 40 s ahead of that of node 1, by "
@@ -102,8 +102,8 @@ TEST(clocks_are_compared_over_others, begin)
 	assert_int_equal(timeline.event[2].at_ms, (NIGHT + 3) * 1000ull);
 }
 
-CASE(story_is_told_by_the_clock_of_the_node_that_asks, begin, put(1, NIGHT + 1, "a", 0, 0),
-     put(2, NIGHT + 100 + 2, "b", 1, 100), assert_story(2, "a b"),
+CASE(timeline_uses_the_clock_of_the_local_node, begin, put(1, NIGHT + 1, "a", 0, 0),
+     put(2, NIGHT + 100 + 2, "b", 1, 100), assert_timeline(2, "a b"),
      is(timeline.event[1].at_ms, (NIGHT + 102) * 1000ull),
      is(timeline.event[0].at_ms, (NIGHT + 101) * 1000ull))
 
@@ -112,14 +112,14 @@ CASE(clock_that_was_set_leaves_the_events_of_before_in_their_place, begin,
      put(2, NIGHT + 1, "a", 1, 0), put(1, NIGHT + 2, "b", 2, 0),
      put(2, NIGHT - 900000 + 3, "c", 0, 0), put(2, NIGHT - 900000 + 4, "d", 1, -900000),
      put(1, NIGHT + 5, "e", 2, 900000), put(2, NIGHT + 6, "f", 1, 0),
-     assert_story(1, "a b c d e f"))
+     assert_timeline(1, "a b c d e f"))
 
 /* Three hundred events: the oldest are gone, and the rest has its order. */
 TEST(ring_tells_the_last_events, begin)
 {
 	for (uint32_t i = 1; i <= 300; i++)
 		put(1, NIGHT + i, "x", 0, 0);
-	assert_int_equal(timeline_build(&area, diary, NODES, 1, &timeline), 0);
+	assert_int_equal(timeline_build(&area, event_log, NODES, 1, &timeline), 0);
 	assert_int_equal(timeline.count, QD_EVENTLOG_EVENTS);
 	assert_int_equal(timeline.event[0].data.number, 300 - QD_EVENTLOG_EVENTS + 1);
 }
@@ -144,28 +144,28 @@ TEST(last_words_come_from_the_slot, begin)
 						    .wall_s = NIGHT + 10,
 						    .self_fence = 1 + QD_SELF_FENCE_EVICTED });
 	put(2, NIGHT + 1, "started", 1, 0); /* the slot has it too */
-	assert_story(1, "started node-evicted self-fenced");
+	assert_timeline(1, "started node-evicted self-fenced");
 	is(timeline.event[2].data.detail.reason, QD_EVENT_REASON(QD_SELF_FENCE_EVICTED));
 	show(NIGHT + 10, TOOL_OK);
 	has(text, "  <b>n2?  evicted by the master [self-fenced]\n");
 	lacks(text, "[started]");
 	put(2, NIGHT + 10, "self-fenced", 1, 0);
-	assert_story(1, "started node-evicted self-fenced");
+	assert_timeline(1, "started node-evicted self-fenced");
 }
 
 TEST(damaged_and_foreign_events_are_counted, begin)
 {
 	put(1, NIGHT, "a", 0, 0);
 	put(1, NIGHT, "b", 0, 0);
-	diary[QD_EVENT_BYTES + 120] ^= 1;
-	memcpy(diary + QD_EVENTLOG_BYTES, diary + 2 * QD_EVENT_BYTES, QD_EVENT_BYTES);
-	assert_story(1, "b");
+	event_log[QD_EVENT_BYTES + 120] ^= 1;
+	memcpy(event_log + QD_EVENTLOG_BYTES, event_log + 2 * QD_EVENT_BYTES, QD_EVENT_BYTES);
+	assert_timeline(1, "b");
 	show(0, TOOL_OK);
 	has(text, "! node 1: 1 event in its diary left out: damaged\n");
 	has(text, "! node 2: 1 event in its diary left out: of another quorum disk or node\n");
 }
 
-CASE(small_disk_says_that_it_has_no_diary, begin, area.size = 4 << 20,
+CASE(missing_event_log_is_reported_on_small_disk, begin, area.size = 4 << 20,
      is(timeline_build(&area, NULL, 0, 1, &timeline), 0), show(0, TOOL_NO),
      assert_string_equal(text, "! /dev/quorum is smaller than 5 MiB and has no diary: only the "
 			       "last events are known\n"))

@@ -64,14 +64,14 @@ TEST(poison_pill_wait_is_canceled_when_other_node_is_master, armed)
  * after its last heartbeat, and it survives that pet by the watchdog's timeout. */
 TEST(poison_pill_wait_outlasts_slowest_allowed_clock, armed)
 {
-	const uint64_t lives_ms =
+	const uint64_t alive_ms =
 		(uint64_t)(WITHDRAW_TIMEOUT + WATCHDOG) * (2 * TKO + 1) / (2 * TKO);
 	uint64_t last_ms = peer_state(3)->last_possible_pet_ms;
 
-	assert_true(lives_ms > WATCHDOG + TKO * INTERVAL);
+	assert_true(alive_ms > WATCHDOG + TKO * INTERVAL);
 	m.heartbeating &= ~qd_bit(3);
 	assert_int_not_equal(fenced_after(100), 0);
-	assert_true(m.in.cycle_start_ms > last_ms + lives_ms);
+	assert_true(m.in.cycle_start_ms > last_ms + alive_ms);
 }
 
 /* This node's report of a failed disk may have let node 3 pet its watchdog without a heartbeat. */

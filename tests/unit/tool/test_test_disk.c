@@ -43,7 +43,7 @@ static void sys_make(void)
 	"mkdir -p dev/block devices/dm-3/slaves; put mpath-36001405 devices/dm-3/dm/uuid; " \
 	"ln -s ../../devices/dm-3 dev/block/253:3; "
 
-TEST(paths_of_iscsi_take_what_the_session_says, sys_make)
+TEST(iscsi_path_timeouts_come_from_the_session, sys_make)
 {
 	shell(PUT MAP "for n in 1 2; do d=devices/platform/host$n/session$n/target/$n:0:0:0; "
 		      "put 30 $d/timeout; mkdir -p $d/block/sd$n; ln -s ../../../$n:0:0:0 "
