@@ -258,6 +258,14 @@ member() {
 	fixture_reset
 	return $rc
 }
+member_with_syntax_error() {
+	mkdir -p "$tmp/n1/etc/corosync"
+	printf 'totem {\n}\n}\nnodelist {\n node {\n ring0_addr: old1\n }\n}\n' > "$tmp/n1/etc/corosync/corosync.conf"
+	refuses "corosync.conf cannot be read, so this node may be in a cluster" setup 1 "$dev" "${answers[@]}"
+	local rc=$?
+	fixture_reset
+	return $rc
+}
 read_only() { read_only=1 refuses "cannot be written; nothing was changed" setup 1 "$dev" "${answers[@]}" && untouched 1 lun; }
 no_device() {
 	refuses "/dev/nowhere is no block device here" setup 1 /dev/nowhere && refuses "which device?" setup 1 && said "$dev" &&
@@ -474,6 +482,7 @@ check data_disk_behind_multipath_is_offered_once data_disk
 check setup_rejects_duplicate_node_name_or_address twice
 check setup_keeps_existing_quorum_disk_without_overwrite content
 check setup_rejects_node_of_existing_cluster member
+check setup_rejects_node_whose_corosync_conf_has_a_syntax_error member_with_syntax_error
 check setup_changes_nothing_if_etc_is_read_only read_only
 check setup_reports_missing_device no_device
 check setup_prints_join_code_and_waits setup_begin
