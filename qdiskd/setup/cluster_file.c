@@ -18,6 +18,7 @@ struct places {
 	xmlParserCtxt *parser;
 	const char *text;
 	size_t size;
+	bool converted;			     /* the file is not in UTF-8 */
 	unsigned depth;			     /* the number of open elements */
 	const char *nodes_end, *devices_end; /* the '<' of </clusternodes> and of </fencedevices> */
 	const char *quorumd;		     /* the '<' of <quorumd> */
@@ -48,6 +49,7 @@ static void on_start(void *data, const xmlChar *name, const xmlChar *prefix, con
 
 	(void)uri, (void)namespace_count, (void)namespaces;
 	(void)attribute_count, (void)defaulted_count, (void)attributes;
+	p->converted = p->parser->input->buf && p->parser->input->buf->encoder;
 	p->depth++;
 	if (!p->quorumd && !prefix && is_section(p, name, "quorumd"))
 		p->quorumd = current_tag(p);
@@ -133,6 +135,10 @@ const char *cluster_file_add_node(const char *text, const struct setup_node *nod
 
 	if (!places_find(&p))
 		return "is not well-formed XML";
+
+	/* The new text is in UTF-8. In another encoding, it would silently change a password. */
+	if (p.converted)
+		return "is not in UTF-8; convert it, and remove the encoding from its first line";
 	node_line = end_tag_line(text, p.nodes_end);
 	device_line = end_tag_line(text, p.devices_end);
 	if (!node_line)

@@ -121,7 +121,7 @@ TEST(node_is_added_to_indented_nodelist_and_vote_counts_are_removed)
 }
 
 #define HEAD \
-	"<?xml version='1.0' encoding='ISO-8859-1'?>\n<!-- \xe4\xe4\xe4\n</clusternodes> <quorumd a -->\n<cluster>\n"
+	"<?xml version='1.0' encoding='UTF-8'?>\n<!-- \xc3\xa4\xc3\xa4\xc3\xa4\n</clusternodes> <quorumd a -->\n<cluster>\n"
 #define NODES	"<clusternodes>\n<clusternode  name='n1'\n/>\n"
 #define DEVICES "\t</clusternodes>\n<fencedevices>\n<fencedevice p=' master_wins=\"1\"'/>\n"
 
@@ -165,4 +165,12 @@ TEST(cluster_conf_is_not_extended_if_a_place_is_missing)
 		    "<cluster><clusternodes>\n</clusternodes><fencedevices>\n</fencedevices></cluster>"),
 	    "<quorumd>");
 	assert_string_equal(output, "");
+}
+
+TEST(cluster_conf_is_extended_only_if_it_is_in_utf8)
+{
+#define BODY "<cluster><clusternodes>\n</clusternodes><quorumd/></cluster>"
+	assert_true(nodes_parse(N3));
+	has(cluster_conf_add("<?xml version='1.0' encoding='ISO-8859-1'?>" BODY), "not in UTF-8");
+	assert_string_equal(cluster_conf_add("<?xml version='1.0' encoding='UTF-8'?>" BODY), "");
 }
