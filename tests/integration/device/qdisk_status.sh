@@ -50,7 +50,7 @@ check get_is_rejected_by_other_commands get_fails 2 metrics
 check get_is_rejected_more_than_32_times get_fails 2 status -g{1..32}
 check reply_is_built_from_json_status reply_has 'Node ID: *[1-9]' 'State: *Connected' \
 	'Master: *[1-9]' 'LUN: */dev/[^",]*' \
-	'Vote: *cast, votes 1, reason_text the master counts on me, expired no, master_wins yes'
+	'Vote: *cast, votes 1, reason the master counts on me, expired no, master_wins yes'
 kill $daemon
 wait $daemon
 check state_is_disconnected_without_a_daemon reply_has 'State: *Disconnected' 'Vote: *'
