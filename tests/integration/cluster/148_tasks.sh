@@ -20,7 +20,7 @@ disk_is_chosen() {
 	grep -q "^latency.read: .* p99 " "$RIG_ST/typed"
 	grep -q "^timings: .*interval " "$RIG_ST/typed"
 	storage "For how long may a path hang?"
-	grep -q "^LUN hangs .*F" "$RIG_ST/typed"
+	grep -A 1 "^LUN hangs .*1" "$RIG_ST/typed" | grep -q " 1 .* a path that comes back"
 }
 nodes_could_fence() {
 	storage "Could this node fence the others?"
