@@ -113,7 +113,7 @@ check resolver_that_hangs_is_down 1 "*; no answer: $name" $named qdisk-ping $nam
 took_between resolver_that_hangs_keeps_deadline 900 1700
 ns_is_empty
 verdict resolver_that_hangs_leaves_no_ping $? "still in the namespace: $(ip netns pids $ns | tr "\n" " ")"
-check hung_resolver_with_another_reachable_target_is_up 0 '' $named qdisk-ping $name 192.0.2.2
+check hung_resolver_with_another_reachable_target_is_up 0 '' $named qdisk-ping -w 4 $name 192.0.2.2
 ip -n $ns link set qa down
 check interface_down_is_down 1 '*; no answer: 192.0.2.2; *' $real qdisk-ping -w 10 192.0.2.2
 
