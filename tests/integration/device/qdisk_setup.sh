@@ -214,11 +214,11 @@ services_fail() { # running the command again resumes the setup
 undone() {
 	fixture_reset
 	mkdir -p "$tmp/n1/etc/corosync"
-	echo 'totem { }' > "$tmp/n1/etc/corosync/corosync.conf"
+	printf 'totem {\n}\n' > "$tmp/n1/etc/corosync/corosync.conf"
 	echo 1,2 > "$tmp/up"
 	setup 1 "$dev" "${answers[@]}" > "$tmp/out" && grep -q alpha "$tmp/n1/etc/corosync/corosync.conf" || return 1
 	refuses "nobody is here to answer" setup 1 --undo || return 1
-	setup 1 --undo --yes > "$tmp/out" && [ "$(cat "$tmp/n1/etc/corosync/corosync.conf")" = 'totem { }' ] &&
+	setup 1 --undo --yes > "$tmp/out" && [ "$(cat "$tmp/n1/etc/corosync/corosync.conf")" = $'totem {\n}' ] &&
 		[ ! -f "$tmp/n1/etc/corosync/authkey" ] && grep -q 'disable --now qdiskd' "$tmp/services" &&
 		refuses "nothing to undo" setup 1 --undo --yes
 }
