@@ -81,12 +81,26 @@ static int cs_pid_fd_open(int fd)
 	return pidfd_of(peer.pid);
 }
 
+/*
+ * Remove the connections from the epoll set. Closing them does not do that while a child that has
+ * just been forked holds copies, and their hangup would then be reported over and over.
+ */
+static void cs_unwatch(struct cs *cs)
+{
+	const int fds[] = { cs->cpg_fd, cs->votequorum_fd, cs->quorum_fd, cs->cmap.fd };
+
+	/* The call fails for a connection that was not opened or not watched, which is harmless. */
+	for (size_t i = 0; i < sizeof(fds) / sizeof(fds[0]); i++)
+		(void)epoll_ctl(cs->epoll_fd, EPOLL_CTL_DEL, fds[i], NULL);
+}
+
 static void cs_disconnect(struct cs *cs)
 {
 	if (cs->now.connected)
 		cs_state_error(&cs->updates, "connection to corosync lost");
 	cs_state_reset(&cs->now);
 	cs_publish(cs); /* publish before closing, which may take a moment */
+	cs_unwatch(cs);
 	cs_cmap_close(&cs->cmap);
 	cs_cpg_close(cs);
 	cs_quorum_close(cs);

@@ -141,6 +141,16 @@ int status_fd(const struct status *s)
 
 /* ---- Serving ---- */
 
+/*
+ * End a connection. Closing alone does not remove it from the epoll set while a child that has just
+ * been forked holds a copy, and the thread would spin until that copy is closed too.
+ */
+static void client_close(struct status *s, struct client *c)
+{
+	(void)epoll_ctl(s->epoll_fd, EPOLL_CTL_DEL, c->fd, NULL); /* fails only if it is closed */
+	fd_close(&c->fd);
+}
+
 static uid_t peer_uid(int fd)
 {
 	struct ucred peer;
@@ -182,7 +192,7 @@ static uint32_t client_entry_find(struct status *s)
 			victim = i;
 		}
 	}
-	fd_close(&s->client[victim].fd);
+	client_close(s, &s->client[victim]);
 	return victim;
 }
 
@@ -246,7 +256,7 @@ static void client_serve(struct status *s, struct client *c, const struct status
 	}
 	if (!gone)
 		(void)send(c->fd, reply, size, MSG_DONTWAIT | MSG_NOSIGNAL);
-	fd_close(&c->fd);
+	client_close(s, c);
 }
 
 void status_dispatch(struct status *s, const struct status_snapshot *snapshot, uint64_t now_ms)

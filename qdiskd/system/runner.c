@@ -288,13 +288,25 @@ static void slot_report(struct runner *r, uint32_t i, enum runner_end end, int c
 		done(s->arg, &result);
 }
 
+/*
+ * Close the slot's pidfd. Closing alone does not remove it from the epoll set while a child that
+ * has just been forked holds a copy. The pidfd would remain readable, and the main loop would spin
+ * at real-time priority, which in turn can keep that child from running.
+ */
+static void slot_close_pidfd(struct runner *r, struct runner_slot *s)
+{
+	if (s->pid_fd >= 0)
+		(void)epoll_ctl(r->epoll_fd, EPOLL_CTL_DEL, s->pid_fd, NULL);
+	fd_close(&s->pid_fd);
+}
+
 /* Free a slot whose process no longer exists, and report the result. */
 static void slot_end(struct runner *r, uint32_t i, enum runner_end end, int code, uint64_t now_ms)
 {
 	struct runner_slot *s = &r->slot[i];
 
 	fd_close(&s->output_fd);
-	fd_close(&s->pid_fd);
+	slot_close_pidfd(r, s);
 	s->state = RUNNER_IDLE;
 	s->drain_ms = 0;
 	r->stray_scans = 2;

@@ -181,3 +181,28 @@ TEST(runner_descriptor_is_not_readable_when_idle, setup)
 	turn_until_idle();
 	assert_int_equal(poll(&p, 1, 300), 0);
 }
+
+/*
+ * A child that the daemon has just forked holds copies of all its descriptors. If the runner only
+ * closed the pidfd of a finished command, that copy would keep the runner's descriptor readable.
+ */
+TEST(runner_is_quiet_after_a_command_whose_pidfd_has_a_copy, setup)
+{
+	struct pollfd events = { .fd = runner_fd(&runner), .events = POLLIN };
+	int copy;
+
+	command.shell = "exec sleep 60";
+	command.deadline_ms = 60000;
+	assert_int_equal(start(0), 0);
+	while (runner.slot[0].pid == 0) {
+		assert_int_equal(poll(&events, 1, 20000), 1);
+		runner_dispatch(&runner, now_ms());
+	}
+	copy = dup(runner.slot[0].pid_fd);
+	assert_true(copy >= 0);
+	runner_cancel(&runner, 0);
+	turn_until_idle();
+	runner_dispatch(&runner, now_ms());
+	assert_int_equal(poll(&events, 1, 0), 0);
+	(void)close(copy);
+}
