@@ -38,6 +38,7 @@ bmc_of() { echo "ip=192.0.2.1$1 username=fence password=secret"; }
 # cluster_set_up OPTION...: make a cluster of n1 and n2.
 cluster_set_up() {
 	local setup
+	: > "$M/setup" # the background job may truncate it too late to hide the previous join code
 	machine 1 qdisk-tool setup /dev/quorum --yes --name alpha "$@" \
 		--node "n1 192.0.2.1" --fence "n1 fence_ipmilan $(bmc_of 1)" \
 		--node "n2 192.0.2.2" --fence "n2 fence_ipmilan $(bmc_of 2)" < /dev/null > "$M/setup" 2>&1 &
