@@ -82,7 +82,7 @@ static bool eventlog_erase(const struct mk_options *o, const struct qd_device *d
 		return true; /* the device is too small for an event log */
 	for (uint32_t id = 1; id <= QD_NODE_MAX && error == 0; id++)
 		error = device_write(device, qd_eventlog_offset(id), nothing, sizeof(nothing));
-	return written(o, error, "the diary cannot be erased");
+	return written(o, error, "cannot erase the event log");
 }
 
 /*

@@ -289,7 +289,7 @@ int timeline_read(const struct tool_area *area, uint32_t local_id, struct timeli
 	free(eventlog);
 	if (rc == 0)
 		return TOOL_OK;
-	return tool_error(TOOL_DEVICE, "%s: the diary cannot be read: %s", area->path,
+	return tool_error(TOOL_DEVICE, "%s: cannot read the event log: %s", area->path,
 			  strerror(-rc));
 }
 

@@ -259,10 +259,10 @@ static void check_heuristic_times(struct resolver *l, const struct qd_heuristic 
 	if (takeover_ms > membership_ms)
 		finding_warning(
 			l,
-			"heuristic %.100s: with interval %u ms a failure moves the mastership "
-			"after up to %llu ms, corosync has a new ring after %llu: when a split "
-			"begins with that failure, the unfit side may go on for a moment, and "
-			"the quorum then changes sides; a shorter interval or tko mends it",
+			"heuristic %.100s: with interval %u ms, replacing a master on which it fails "
+			"takes up to %llu ms, but corosync forms a new membership in %llu ms. In a "
+			"network partition, the failing side may be quorate first. Reduce the "
+			"heuristic's interval or tko",
 			h->program, interval_ms, (unsigned long long)takeover_ms,
 			(unsigned long long)membership_ms);
 }

@@ -274,7 +274,7 @@ event_follower() {
 	node_power_cut "$victim"
 	await 20 state_first "$since" 1 "$victim" > /dev/null || die "no eviction"
 	event "node killed -> evicted" "$(ms_between "$since" "$(state_first "$since" 1 "$victim")")" \
-		"tko + 1 to tko + 2 intervals after its last beat = $(((CONF_tko + 1) * CONF_INTERVAL_MS))..$(((CONF_tko + 2) * CONF_INTERVAL_MS)) ms"
+		"expected tko + 1 to tko + 2 intervals after the node's last heartbeat: $(((CONF_tko + 1) * CONF_INTERVAL_MS))..$(((CONF_tko + 2) * CONF_INTERVAL_MS)) ms"
 	corosync_told "$(others "$victim")" "$since"
 }
 

@@ -50,14 +50,15 @@ void sim_check_vote(struct sim_world *w, struct sim_node *n, struct qd_ring_id r
 	for (uint32_t i = 0; i < w->setup.nodes; i++)
 		masters += seen_as_master(w, n, &w->node[i]);
 	if (s->master == 0 || masters > 1)
-		sim_fail(w, "vote-conditions", n->id, "casts 1 without exactly one live master");
+		sim_fail(w, "vote-conditions", n->id,
+			 "the node cast the vote although it sees no master, or several");
 	else if (s->role != QD_STATE_MASTER && !qd_has(block->quorate_set, n->id))
 		sim_fail(w, "vote-conditions", n->id,
-			 "casts 1 without a seat in the master's mask");
+			 "the node cast the vote although it is not in the master's quorate set");
 	else if (s->role != QD_STATE_MASTER && block->has_ext &&
 		 !qd_ring_id_equal(block->ext.ring, ring))
 		sim_fail(w, "vote-conditions", n->id,
-			 "casts 1 for a master that shows another ring");
+			 "the node cast the vote although the master's block has another ring ID");
 }
 
 /* A running daemon must withdraw its vote itself at withdraw_timeout. If it does not, corosync

@@ -161,7 +161,7 @@ void xp_check_poll(struct xp_run *r, uint32_t i, uint64_t incarnation, bool cast
 	if (!cast || r->w.node[i].outage_cast)
 		return;
 	if (r->w.node[i].evicted == incarnation)
-		xp_fail(r, "no-vote-after-eviction: an evicted incarnation casts 1");
+		xp_fail(r, "no-vote-after-eviction: the node cast the vote after its eviction");
 	if (heartbeat_too_old(r, i))
 		xp_fail(r,
 			"withdraw_timeout: a node casts 1 after withdraw_timeout without a completion");

@@ -119,7 +119,7 @@ SCENARIO(checker_reports_vote_without_a_master)
 	EXPECT(true, "");
 	w->node[1].d.engine.state.master = 0;
 	node_2_casts(w, w->node[1].co.ring);
-	reported(w, "vote-conditions", "exactly one live master");
+	reported(w, "vote-conditions", "no master, or several");
 }
 
 SCENARIO(checker_reports_vote_with_two_masters)
@@ -130,7 +130,7 @@ SCENARIO(checker_reports_vote_with_two_masters)
 	sim_stage(w, sim_stage_setup(3));
 	w->node[2].d.engine.state.role = slot->block.state = QD_STATE_MASTER;
 	node_2_casts(w, w->node[1].co.ring);
-	reported(w, "vote-conditions", "exactly one live master");
+	reported(w, "vote-conditions", "no master, or several");
 }
 
 SCENARIO(checker_reports_vote_from_outside_the_quorate_set)
@@ -138,7 +138,7 @@ SCENARIO(checker_reports_vote_from_outside_the_quorate_set)
 	sim_stage(w, sim_stage_setup(3));
 	w->node[1].d.engine.state.peer[0].block.quorate_set &= ~qd_bit(2);
 	node_2_casts(w, w->node[1].co.ring);
-	reported(w, "vote-conditions", "without a seat");
+	reported(w, "vote-conditions", "not in the master's quorate set");
 }
 
 SCENARIO(checker_reports_vote_for_master_with_another_ring_id)

@@ -24,7 +24,7 @@ SCENARIO(permanent_disk_hang_ends_the_incarnation)
 	EXPECT(!casts(w, 3), "it casts after withdraw_timeout");
 	sim_stage_pass(w, 1000);
 	EXPECT(n->self_fenced || n->d.engine.state.self.incarnation != incarnation,
-	       "its life goes on after heartbeat_timeout");
+	       "the node kept its incarnation although heartbeat_timeout had expired");
 	for (uint32_t i = 0; i < 50; i++) {
 		sim_stage_pass(w, 1000);
 		EXPECT(!casts(w, 3), "it casts again");

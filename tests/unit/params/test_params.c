@@ -171,7 +171,7 @@ TEST(heuristic_slower_than_a_membership_change_is_a_warning, three)
 	assert_int_equal(findings.count, 0);
 	config.heuristic[0].interval_ms = 1000;
 	assert_accepted();
-	assert_finding(QD_SEV_WARNING, "heuristic p", "7000 ms", "6600", "changes sides");
+	assert_finding(QD_SEV_WARNING, "heuristic p", "7000 ms", "6600", "quorate first");
 }
 
 /* ---- Ranges ---- */
