@@ -108,6 +108,9 @@ LOGMSG(LABEL_MISMATCH, ERR, NULL,
 LOGMSG(FOREIGN, ERR, NULL,
        "this node's own slot (node %N) was written by node %A with state %B, vote withdrawn")
 LOGMSG(DUPLICATE_ID, CRIT, NULL, "another node uses node id %N on this quorum disk, exiting")
+LOGMSG(STALE_VIEW, CRIT, NULL,
+       "killing corosync: it still reports quorum, but node %N has been in a membership without "
+       "this node for %A ms. Check for one-way packet loss, then restart the cluster services here")
 LOGMSG(COROSYNC_GONE, ERR, NULL, "corosync is gone, heartbeating as state none until it is back")
 LOGMSG(COROSYNC_BACK, NOTICE, NULL, "corosync is back")
 LOGMSG(COROSYNC_STALLED, ERR, NULL,

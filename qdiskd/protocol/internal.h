@@ -383,6 +383,14 @@ void fresh_disk_update(struct qd_state *s, const struct qd_slot *slots);
 /** Update the set of peers that write to another copy of the quorum disk. Call this at ticks. */
 void split_disk_update(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
 
+/* ---- qdiskd/protocol/stale_view.c ---- */
+/**
+ * Request that the local corosync be killed if it has kept reporting a quorate view for
+ * vote_lifetime after members of that view took over without this node. Call this in each cycle,
+ * after the peers and the master have been updated.
+ */
+void stale_view_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
+
 /* ---- qdiskd/protocol/maintenance.c ---- */
 /** Start or end a maintenance window at an administrator's request on this node. */
 void maintenance_order(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);

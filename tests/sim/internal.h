@@ -266,6 +266,10 @@ void sim_check_split_disk(struct sim_world *w, const struct sim_node *n, uint32_
 void sim_check_score_reboot(struct sim_world *w, const struct sim_node *victim);
 void sim_check_vote_lifetime(struct sim_world *w, struct sim_node *n); /* after each tick */
 
+/* check_view_overlap.c */
+/** Check bounded-view-overlap for the view that `n` reports. Call this after each of its ticks. */
+void sim_check_view_overlap(struct sim_world *w, struct sim_node *n);
+
 /* goal.c */
 void sim_goal_started(struct sim_world *w); /* a daemon has started */
 void sim_goal_check(struct sim_world *w);

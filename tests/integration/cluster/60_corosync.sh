@@ -1,8 +1,10 @@
 #!/bin/bash
 # 60_corosync.sh: check that qdiskd survives the death of corosync, a flood of events and corrupt
-# slots, without disturbing the other nodes.
+# slots, without disturbing the other nodes, and that it kills a corosync that reports a stale view.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
+# shellcheck source=tests/lib/rig/faults.sh
+. "$RIG_DIR/faults.sh"
 cluster_enter "$@"
 
 # Print the CPU ticks that all threads of n3's qdiskd have used.
@@ -98,6 +100,24 @@ legacy_03_corrupt_slot_concerns_its_own_node_only() {
 	unharmed 1 2 3 "$since"
 }
 
+# n1 cannot pass the token to n2. With udpu, its corosync then forms no membership, and would report
+# all three nodes as quorate for as long as the fault lasts. Restarting its daemon first makes
+# another node the master.
+corosync_with_a_stale_view_is_killed() {
+	qdiskd_stop 1
+	cluster_restore
+	[ "$(a_master)" != 1 ]
+	path_cut 1 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) nodes_quorate 2,3
+	node_quorate 1 1,2,3
+	await "$RIG_VOTE_EXPIRY_S" service_ended corosync 1
+	log_contains 1 "killing corosync: it still reports quorum"
+	path_restore 1 2
+	cluster_restore
+	unharmed 2 3 "$since"
+	no_node_died "$since"
+}
+
 cluster_start 3
 scenario cluster_starts
 scenario legacy_26_daemon_keeps_running_in_state_none_after_corosync_dies
@@ -107,4 +127,9 @@ scenario master_is_replaced_when_its_corosync_is_killed
 scenario stopping_daemon_kills_stalled_corosync
 scenario legacy_01_event_storm_evicts_no_node
 scenario legacy_03_corrupt_slot_concerns_its_own_node_only
+rig_stop
+
+cluster_start 3 transport=udpu
+cluster_restore || { echo "Bail out! the cluster does not start"; exit 99; }
+scenario corosync_with_a_stale_view_is_killed
 tap_done

@@ -124,6 +124,8 @@ static void state_times(const struct times *t, struct qd_engine *e, uint32_t nod
 	s->liveness.last_traffic_ms = s->liveness.disk_failure_reported_ms = s->ranking.rank_ms = 0;
 	s->fenced.ms = s->fenced.wall_s = 0;
 	s->joined_ms = 0;
+	/* In this model, corosync always forms a new membership, so no view stays stale. */
+	s->stale_view.view_seq = s->stale_view.since_ms = 0;
 	future(t, &s->wake_ms);
 	for (uint32_t j = 0; j < nodes; j++)
 		peer_times(t, &s->peer[j], &s->params);

@@ -1,0 +1,66 @@
+/* The property bounded-view-overlap: a node does not keep reporting a quorate view while a member
+ * of that view is quorate without it. qdisk-safety(7) defines the property and its exemptions. */
+#include "sim.h"
+
+/* The allowance beyond vote_lifetime, in intervals. A block must be written and read both at the
+ * beginning of the wait and at its end. */
+#define MARGIN_INTERVALS 6u
+
+/* Return the longer of the two nodes' intervals, in microseconds. */
+static uint64_t longer_interval(const struct sim_node *a, const struct sim_node *b)
+{
+	const uint32_t a_ms = a->d.params.timings.interval_ms,
+		       b_ms = b->d.params.timings.interval_ms;
+
+	return 1000u * (uint64_t)(a_ms > b_ms ? a_ms : b_ms);
+}
+
+/* Return true if the node's daemon runs, is connected to corosync, and has no delayed I/O. */
+static bool daemon_works(const struct sim_world *w, const struct sim_node *n)
+{
+	if (!sim_awake(n) || n->is_cman || n->d.engine.ended || !n->cs_thread.cs.connected)
+		return false;
+	return w->now - n->heartbeat_start <= 2000u * (uint64_t)n->d.params.timings.interval_ms;
+}
+
+/* Return true if `n` reports a quorate view with `peer`, which reports one without `n`. */
+static bool views_overlap(const struct sim_node *n, const struct sim_node *peer)
+{
+	if (!n->co.reported_quorate || !qd_has(n->co.reported_view, peer->id))
+		return false;
+	return peer->co.reported_quorate && !qd_has(peer->co.reported_view, n->id);
+}
+
+/* Return true if `n` can read on the quorum disk what `peer` is doing. */
+static bool can_observe(const struct sim_world *w, const struct sim_node *n,
+			const struct sim_node *peer)
+{
+	const struct qd_state *s = &n->d.engine.state;
+
+	if (!daemon_works(w, n) || !daemon_works(w, peer))
+		return false;
+	return qd_has(s->up, peer->id) && s->peer[peer->id - 1].missed < 2;
+}
+
+void sim_check_view_overlap(struct sim_world *w, struct sim_node *n)
+{
+	const uint64_t now = sim_local(n, w->now);
+	const bool applies = n->co.reported_seq == n->overlap_seq &&
+			     !qd_fencing_suspended(&n->d.engine.state, now / 1000);
+
+	n->overlap_seq = n->co.reported_seq;
+	for (uint32_t i = 0; i < w->setup.nodes; i++) {
+		const struct sim_node *peer = &w->node[i];
+		const uint64_t limit = 1000 * qd_vote_lifetime_ms(&n->d.params) +
+				       MARGIN_INTERVALS * longer_interval(n, peer);
+
+		if (!applies || !views_overlap(n, peer) || !can_observe(w, n, peer))
+			n->overlap_since[i] = 0;
+		else if (!n->overlap_since[i])
+			n->overlap_since[i] = now;
+		else if (now - n->overlap_since[i] > limit)
+			sim_fail(
+				w, "bounded-view-overlap", n->id,
+				"still reports a quorate view whose members are quorate without it");
+	}
+}

@@ -1,0 +1,128 @@
+/* Scenarios in which one-way packet loss keeps a corosync from forming any membership, so that it
+ * goes on reporting its old view as quorate. All use the default timings. */
+#include "../sim.h"
+
+/* Cut the node off for this many intervals, during which its corosync forms no membership. */
+static void get_stuck(struct sim_world *w, struct sim_node *n, uint32_t intervals)
+{
+	n->isolated_until = n->stuck_until = w->now + sim_cycles(w, intervals);
+	sim_totem_change(w, /* clean */ false);
+	sim_fault_later(w, n, SIM_F_ONE_WAY, sim_cycles(w, intervals));
+}
+
+static bool node_1_has_dropped_node_2(struct sim_world *w)
+{
+	return w->node[0].co.reported_quorate && !qd_has(w->node[0].co.reported_view, 2);
+}
+
+/* Let node 2 get stuck, and run until master 1 is quorate without it. */
+static void stage_stuck_follower(struct sim_world *w, uint32_t nodes, uint32_t intervals)
+{
+	sim_stage(w, sim_stage_default_times(nodes));
+	get_stuck(w, &w->node[1], intervals);
+	EXPECT(sim_stage_until(w, 60, node_1_has_dropped_node_2), "node 1 keeps its old view");
+	EXPECT(w->node[1].co.reported_quorate, "the views do not overlap");
+}
+
+static uint32_t kills(const struct sim_world *w)
+{
+	return sim_stage_log_count(w, QD_LOGMSG_STALE_VIEW, 0, 0, 0);
+}
+
+/* vote_lifetime is 79 intervals. */
+static void stale_view_ends(struct sim_world *w, uint32_t nodes)
+{
+	stage_stuck_follower(w, nodes, 400);
+	w->goal.quorate = 1u << 0;
+	w->goal.quorate_from = w->now;
+	w->goal.quorate_name = "survivor-quorum";
+	sim_stage_pass(w, 77000);
+	EXPECT(w->node[1].co.up, "corosync is killed before vote_lifetime");
+	sim_stage_pass(w, 12000);
+	EXPECT(kills(w) == 1 && !w->node[1].co.reported_quorate, "the stale view remains");
+	EXPECT(w->node[1].on && w->node[1].running, "the node or its daemon has ended");
+}
+
+SCENARIO(stale_view_ends_after_vote_lifetime_beside_a_majority)
+{
+	stale_view_ends(w, 3);
+}
+
+SCENARIO(stale_view_ends_after_vote_lifetime_beside_the_master_of_a_pair)
+{
+	stale_view_ends(w, 2);
+}
+
+static bool nodes_2_and_3_are_quorate(struct sim_world *w)
+{
+	return sim_all_quorate(w, 6);
+}
+
+/* The other nodes get no vote while the master believes that they are still in its membership. */
+SCENARIO(majority_takes_over_from_a_master_with_a_stale_view)
+{
+	sim_stage(w, sim_stage_default_times(3));
+	get_stuck(w, &w->node[0], 400);
+	sim_stage_pass(w, 120000);
+	EXPECT(!w->node[0].co.reported_quorate, "the stale view remains");
+	EXPECT(sim_stage_until(w, 100, nodes_2_and_3_are_quorate), "the majority is not quorate");
+}
+
+/* Each of the two faults is shorter than vote_lifetime, but together they are longer. */
+SCENARIO(stale_view_is_tolerated_if_the_node_rejoins_in_time)
+{
+	stage_stuck_follower(w, 3, 100);
+	EXPECT(sim_stage_until(w, 100, sim_stage_settled), "node 2 does not rejoin");
+	get_stuck(w, &w->node[1], 100);
+	sim_stage_pass(w, 150000);
+	EXPECT(kills(w) == 0, "corosync was killed");
+	EXPECT(sim_stage_settled(w), "node 2 does not rejoin again");
+}
+
+/* Node 2 forms a membership of its own, but gets no vote. Node 1 remains the only quorate node. */
+SCENARIO(stale_view_is_tolerated_beside_a_minority_without_the_vote)
+{
+	sim_stage(w, sim_stage_default_times(2));
+	get_stuck(w, &w->node[0], 400);
+	sim_stage_pass(w, 300000);
+	EXPECT(w->node[1].co.members == qd_bit(2), "node 2 has formed no membership");
+	EXPECT(!w->node[1].co.reported_quorate, "node 2 is quorate");
+	EXPECT(kills(w) == 0, "corosync was killed");
+}
+
+SCENARIO(stale_view_is_tolerated_while_fencing_is_suspended)
+{
+	stage_stuck_follower(w, 3, 400);
+	w->node[1].d.engine.fencing.pacemaker = QD_PACEMAKER_SUSPENDS;
+	sim_stage_pass(w, 200000);
+	EXPECT(kills(w) == 0, "corosync was killed");
+	w->node[1].d.engine.fencing.pacemaker = QD_PACEMAKER_FENCES;
+	sim_stage_pass(w, 85000);
+	EXPECT(kills(w) == 1, "the stale view outlasts the suspension");
+}
+
+/* The daemons of the other partition stall shortly before the wait ends. Their last blocks do not
+ * prove that this partition still exists. */
+SCENARIO(stale_view_is_tolerated_without_a_new_heartbeat)
+{
+	stage_stuck_follower(w, 3, 400);
+	sim_stage_pass(w, 74000);
+	sim_daemon_pause(w, &w->node[0]);
+	sim_daemon_pause(w, &w->node[2]);
+	sim_stage_pass(w, 10000);
+	EXPECT(kills(w) == 0, "corosync was killed");
+}
+
+/* The daemon of node 2 is made to restart its wait again and again. */
+SCENARIO(checker_reports_view_overlap_beyond_the_bound)
+{
+	stage_stuck_follower(w, 3, 400);
+	for (uint32_t i = 0; i < 90 && !w->check.failed; i++) {
+		w->node[1].d.engine.state.stale_view.since_ms = 0;
+		sim_stage_pass(w, 1000);
+	}
+	if (!w->check.failed)
+		sim_scenario_fail("nothing is reported");
+	if (strcmp(w->check.name, "bounded-view-overlap") != 0)
+		sim_scenario_fail(w->check.text);
+}
