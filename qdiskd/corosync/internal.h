@@ -116,6 +116,8 @@ struct cs {
 	qd_mask kill; /* nodes to kill once echo number `kill_after` has returned */
 	uint64_t kill_after;
 	char kill_reason[CS_REASON_LEN];
+	/* The last membership in whose sync phase end_token_hold() has sent its message. */
+	struct qd_ring_id hold_ended_ring;
 	struct cs_cmap cmap;
 	struct qd_cs_config local_config; /* the helper thread's own copy of the configuration */
 	bool lost;			  /* the connection has failed and must be closed */

@@ -330,11 +330,18 @@ static void poll_refused(struct cs *cs, int rc)
  * Speed up the sync phase. Corosync checks for the device's answer when the token arrives, but an
  * idle token is held for a fifth of the token timeout. Any message releases it, so send one that
  * has no effect: rename the device to its current name.
+ *
+ * This must be done only once per membership. The message has over 500 bytes. With the UDP
+ * transports, corosync fragments what a node sends between two visits of the token if that exceeds
+ * one packet. If the sync phase ends between two such fragments, corosync 3.1 keeps the first one
+ * for the next sync phase, discards the packet that follows it, and never completes that phase.
  */
-static void end_token_hold(struct cs *cs)
+static void end_token_hold(struct cs *cs, struct qd_ring_id ring)
 {
-	if (cs->now.syncing &&
-	    cs_gone(CS_CALL(&cs->call,
+	if (!cs->now.syncing || qd_ring_id_equal(cs->hold_ended_ring, ring))
+		return;
+	cs->hold_ended_ring = ring;
+	if (cs_gone(CS_CALL(&cs->call,
 			    votequorum_qdevice_update(cs->votequorum, cs->name, cs->name))))
 		cs->lost = true;
 }
@@ -361,7 +368,7 @@ void cs_poll(struct cs *cs, const struct cs_vote *vote)
 	if (cs_state_polled(&cs->now, vote, cast, rc == CS_OK) || (rc == CS_OK && !cast))
 		cs->info_wanted = true;
 	if (rc == CS_OK)
-		end_token_hold(cs);
+		end_token_hold(cs, vote->ring);
 	else if (cs->now.registered)
 		poll_refused(cs, rc);
 }
