@@ -167,25 +167,33 @@ static void slot_bad_ends(struct sim_world *w, struct sim_node *n, const struct 
 	sim_disk_set_unreadable(w, n->id, 0);
 }
 
-static void slot_blind(struct sim_world *w, struct sim_node *n)
+void sim_disk_blind(struct sim_world *w, struct sim_node *n, uint32_t slot)
 {
-	uint32_t slot = w->node[sim_plan_random(w, 0, sim_regular_count(w) - 1)].id;
-
 	sim_trace_add(w, n->id, "cannot read slot %llu", slot, 0, 0);
 	if (!(n->blind >> slot & 1))
 		n->blind_since[slot] = w->now;
 	n->blind |= 1u << slot;
+}
+
+void sim_disk_unblind(struct sim_world *w, struct sim_node *n)
+{
+	if (n->blind)
+		trace_node(w, n, "can read every slot again");
+	n->was_blind = n->blind;
+	n->blind_ended_at = w->now;
+	n->blind = 0;
+}
+
+static void slot_blind(struct sim_world *w, struct sim_node *n)
+{
+	sim_disk_blind(w, n, w->node[sim_plan_random(w, 0, sim_regular_count(w) - 1)].id);
 	sim_fault_later(w, n, SIM_F_SLOT_BLIND, sim_fault_duration(w));
 }
 
 static void slot_blind_ends(struct sim_world *w, struct sim_node *n, const struct sim_event *event)
 {
 	(void)event;
-	if (n->blind)
-		trace_node(w, n, "can read every slot again");
-	n->was_blind = n->blind;
-	n->blind_ended_at = w->now;
-	n->blind = 0;
+	sim_disk_unblind(w, n);
 }
 
 /* ---- Writes from outside the cluster ---- */

@@ -334,6 +334,20 @@ struct sim_fault_row {
 extern const struct sim_fault_row sim_faults[SIM_F_COUNT], sim_disk_faults[SIM_F_COUNT],
 	sim_admin_faults[SIM_F_COUNT], sim_tasks[SIM_F_COUNT], sim_habits[SIM_F_COUNT];
 
+/**
+ * Make the node's corosync reload a corosync.conf with other votes.
+ *
+ * @param machines  the machines in the new node list, which have one vote each
+ * @param device    the votes of the quorum device; 0 removes the device
+ */
+void sim_votes_reload(struct sim_world *w, struct sim_node *n, sim_set machines, uint32_t device);
+
+/** Make a slot unreadable for this node only, until sim_disk_unblind(). */
+void sim_disk_blind(struct sim_world *w, struct sim_node *n, uint32_t slot);
+
+/** Let the node read all slots again. */
+void sim_disk_unblind(struct sim_world *w, struct sim_node *n);
+
 /* Restore the node's score and configuration, and end maintenance. */
 void sim_admin_heal(struct sim_world *w, struct sim_node *n);
 
@@ -422,6 +436,20 @@ void sim_stage_duplicate_id(struct sim_world *w);
 /* Run until the condition holds, for at most `cycles` intervals. Returns false on a timeout or a
  * violation. */
 bool sim_stage_until(struct sim_world *w, uint64_t cycles, bool (*holds)(struct sim_world *w));
+/** Run for this many milliseconds, or until a violation. */
+void sim_stage_wait(struct sim_world *w, uint64_t ms);
+/**
+ * Run in steps of `step_us` until `condition` holds. The scenario fails if that takes longer than
+ * a minute.
+ */
+#define AWAIT(condition, step_us)                                                \
+	do {                                                                     \
+		const uint64_t await_end = w->now + 60000000;                    \
+                                                                                 \
+		while (!(condition) && w->now < await_end && !w->check.failed)   \
+			sim_run(w, w->now + (step_us));                          \
+		EXPECT(condition, "the scenario waits in vain for " #condition); \
+	} while (0)
 bool sim_stage_settled(struct sim_world *w); /* see sim_goal_settled() */
 bool sim_stage_has_master(struct sim_world *w);
 /* Put machine i into the network groups[i]. For example, "aab" isolates the third machine. */

@@ -63,6 +63,11 @@ void sim_stage_pass(struct sim_world *w, uint64_t per_mille)
 	sim_run(w, w->now + w->interval_us * per_mille / 1000);
 }
 
+void sim_stage_wait(struct sim_world *w, uint64_t ms)
+{
+	sim_run(w, w->now + 1000 * ms);
+}
+
 void sim_stage_drop_score(struct sim_node *n)
 {
 	n->score = 0;
