@@ -182,6 +182,7 @@ void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t victim)
 		sim_trace_add(w, v->id, "is not dead, whatever its fencing says", 0, 0, 0);
 		w->check.excused |= 1u << v->index;
 		v->undead = true;
+		v->false_success_at = w->now;
 	}
 	qd_engine_fenced(&n->d.engine, victim, f->incarnation, f->result);
 }

@@ -88,6 +88,8 @@ static void count_votes(struct sim_world *w, struct sim_node *n)
 /* Reload corosync.conf with different votes. */
 void sim_vote_counts(struct sim_world *w, struct sim_node *n, uint32_t expected, uint32_t device)
 {
+	if (expected / 2 + 1 < n->count.quorum)
+		n->count.lowered_at = w->now;
 	n->count.quorum = expected / 2 + 1;
 	n->count.device = device;
 	if (!n->co.up)
@@ -165,10 +167,21 @@ void sim_vote_resume(struct sim_world *w, struct sim_node *n)
 	sync_advance(w, n);
 }
 
+/* Return true if this message is a cast from an older membership, and the daemon that would have
+ * killed corosync because of it was killed or paused first. This breaks the assumption
+ * stalled-node-is-fenced of qdisk-safety(7). A daemon that has exited by itself is no excuse. */
+static bool is_abandoned_cast(const struct sim_node *n, uint8_t flags)
+{
+	if (!(flags & INFO_CAST) || n->co.syncing || qd_ring_id_equal(n->co.cast_ring, n->co.ring))
+		return false;
+	return n->running ? n->paused : n->killed;
+}
+
 static void info_received(struct sim_world *w, struct sim_node *n, uint8_t flags)
 {
 	struct sim_corosync *co = &n->co;
 
+	co->orphan = co->orphan || is_abandoned_cast(n, flags);
 	co->registered = flags & INFO_REGISTERED;
 	co->alive = flags & INFO_ALIVE;
 	co->cast = flags & INFO_CAST;
