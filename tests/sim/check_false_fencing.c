@@ -76,9 +76,16 @@ static bool can_acknowledge(struct sim_world *w, const struct sim_node *n, uint3
  * resumes. */
 void sim_liveness_received(struct sim_world *w, struct sim_node *from, struct sim_node *by)
 {
+	const bool first_in_membership = from->delivered_at[by->index] < by->co.ring_at;
+
 	if (!from->cs_thread.liveness.disk_failed || !sim_awake(by))
 		return;
-	from->heard_at[by->index] = w->now;
+	from->delivered_at[by->index] = w->now;
+
+	/* A message is normally acknowledged soon after the previous one was. That does not hold
+	 * across a sync phase, and the daemon of `by` may end before it has answered. */
+	if (first_in_membership)
+		return;
 	if (from == by || from->disk != by->disk || by->wrong_disk ||
 	    !can_acknowledge(w, by, from->id))
 		return;
@@ -87,11 +94,32 @@ void sim_liveness_received(struct sim_world *w, struct sim_node *from, struct si
 	from->acked_at = w->now;
 }
 
-/* Return when a peer last knew that `n` is alive, provided that `n` can know this too. The
- * acknowledgment takes time, so the first two intervals do not count. Returns 0 otherwise. */
+void sim_liveness_processed(struct sim_world *w, const struct sim_node *by)
+{
+	for (uint32_t i = 0; i < w->setup.nodes; i++)
+		w->node[i].heard_at[by->index] = w->node[i].delivered_at[by->index];
+}
+
+/* Return the longest interval that `n` or one of its members uses now, in microseconds. */
+static uint64_t longest_interval(const struct sim_world *w, const struct sim_node *n)
+{
+	uint64_t longest = w->interval_us;
+
+	for (uint32_t i = 0; i < w->setup.nodes; i++) {
+		const uint64_t interval = 1000u * (uint64_t)w->node[i].d.params.timings.interval_ms;
+
+		if (n->co.machines >> i & 1 && interval > longest)
+			longest = interval;
+	}
+	return longest;
+}
+
+/* Return when a peer last knew that `n` is alive, provided that `n` can know this too. Sending the
+ * acknowledgment and acting on it may each have to wait for a tick, so the first two intervals do
+ * not count. Returns 0 otherwise. */
 static uint64_t last_acknowledged(const struct sim_world *w, const struct sim_node *n)
 {
-	return n->acked_at - n->acked_since >= sim_cycles(w, 2) ? n->acked_at : 0;
+	return n->acked_at - n->acked_since >= 2 * longest_interval(w, n) ? n->acked_at : 0;
 }
 
 /* Declaring a node dead is final, so later actions against it are not checked again. */
@@ -193,15 +221,21 @@ void sim_check_split_disk(struct sim_world *w, const struct sim_node *n, uint32_
 		sim_fail(w, "no-false-fencing", id, "is said to write to another quorum disk");
 }
 
-/* With reboot="1", a node may reboot only if a peer with a sufficient score is running. */
+/* With reboot="1", a node may reboot only if a peer with a sufficient score is running. The node
+ * learns of a change through the disk, so a heartbeat from the last two intervals counts too. */
 void sim_check_score_reboot(struct sim_world *w, const struct sim_node *victim)
 {
+	const uint64_t recent = 2000u * (uint64_t)victim->d.params.timings.interval_ms;
+
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		const struct sim_node *n = &w->node[i];
 
 		bool writes_heartbeats =
 			n->running || w->now - w->storage.completed[n->id] < 2 * w->interval_us;
 
+		if (n != victim && n->sufficient_score_at &&
+		    w->now - n->sufficient_score_at < recent)
+			return;
 		if (n != victim && (n->is_cman || (writes_heartbeats &&
 						   n->d.engine.state.ranking.score_sufficient)))
 			return;

@@ -15,14 +15,15 @@ static bool evicted(const struct sim_world *w, const struct sim_node *n)
 }
 
 /* Return true if `other` is an unevicted master, and the last read of `n` shows it as a trusted
- * one. A single heartbeat after a timeout does not suffice, because it may be a delayed write. */
+ * one. A single heartbeat after a timeout does not suffice, because it may be a delayed write. A
+ * block that was read without its extension is torn, and shows nothing. */
 static bool seen_as_master(const struct sim_world *w, const struct sim_node *n,
 			   const struct sim_node *other)
 {
 	const struct qd_slot *slot = &n->d.engine.slots[other->id - 1];
 
 	return other != n && !other->is_cman && !other->spare && sim_awake(other) &&
-	       !other->d.engine.ended && slot->result == QD_SLOT_OK &&
+	       !other->d.engine.ended && slot->result == QD_SLOT_OK && slot->block.has_ext &&
 	       other->d.engine.state.role == QD_STATE_MASTER &&
 	       slot->block.state == QD_STATE_MASTER &&
 	       slot->block.incarnation == other->d.engine.state.self.incarnation &&
@@ -97,6 +98,9 @@ void sim_check_outage_quorum(struct sim_world *w, struct sim_node *n)
 		      sim_local(n, w->now) / 1000 >
 			      s->membership.first_ms + qd_cluster_vote_expiry_wait_ms(s);
 
+	/* The daemon may not have connected to a restarted corosync yet. */
+	if (w->now - n->co_started < 1000 * qd_cluster_vote_expiry_wait_ms(s))
+		should = false;
 	n->inquorate_ticks = should ? n->inquorate_ticks + 1 : 0;
 	if (n->inquorate_ticks > s->params.timings.tko / 2)
 		sim_fail(w, "quorum-during-outage", n->id,

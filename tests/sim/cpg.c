@@ -132,6 +132,8 @@ static void inbox_take(struct sim_world *w, struct sim_node *n)
 		else
 			daemon_gone(thread, thread->inbox_from[i], thread->inbox[i].left);
 	}
+	if (thread->inbox_count)
+		sim_liveness_processed(w, n);
 	thread->inbox_count = 0;
 	liveness_msg_export(&thread->liveness_state, now_ms - n->d.params.timings.interval_ms,
 			    &thread->cs);

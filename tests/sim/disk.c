@@ -48,6 +48,7 @@ void sim_disk_read(struct sim_world *w, struct sim_node *n)
 	for (uint32_t slot = 1; slot <= n->d.engine.slot_count; slot++) {
 		n->finds[slot].completed = w->storage.completed[slot];
 		n->finds[slot].eviction_timeout_ms = w->storage.eviction_timeout_ms[slot];
+		n->finds[slot].evictions = w->check.evicted[slot].count;
 	}
 	if (n->stale_per_mille && sim_rng_chance(&w->rng, n->stale_per_mille)) {
 		n->early = sim_rng_next(&w->rng);
@@ -86,8 +87,11 @@ void sim_disk_read_end(struct sim_world *w, struct sim_node *n, const struct sim
 	}
 	if (n->copied)
 		bytes = n->buffer;
-	for (uint32_t slot = 1; slot <= n->d.engine.slot_count; slot++)
-		n->found[slot] = n->blind >> slot & 1 ? n->found[slot] : n->finds[slot];
+	for (uint32_t slot = 1; slot <= n->d.engine.slot_count; slot++) {
+		if (!(n->blind >> slot & 1) && !w->storage.unreadable_since[slot])
+			n->found[slot] = n->finds[slot];
+	}
+	n->last_read_blind = n->blind;
 	qd_engine_read_done(&n->d.engine, QD_IO_OK, bytes, (uint32_t)(w->now - n->read_start));
 }
 
@@ -170,8 +174,8 @@ void sim_disk_write(struct sim_world *w, struct sim_node *n, uint32_t slot, cons
 	sim_push(w, end, SIM_EV_WROTE, n->index, i, n->daemon_gen);
 }
 
-/* Record what a heartbeat tells the peers from now on: the advertised timings, maintenance and the
- * survivor lease. */
+/* Record what a heartbeat tells the peers from now on: the score, the advertised timings,
+ * maintenance and the survivor lease. */
 static void record_advertised(const struct sim_world *w, struct sim_node *n,
 			      const struct sim_write *write)
 {
@@ -179,6 +183,8 @@ static void record_advertised(const struct sim_world *w, struct sim_node *n,
 
 	if (qd_block_decode(write->bytes, SIM_SECTOR, n->id, &block) != QD_CORRUPT_NONE)
 		return;
+	if (!(block.ext.flags & QD_EXT_SCORE_LOW))
+		n->sufficient_score_at = w->now;
 	n->withdraw_timeout_ms = (uint64_t)(block.ext.tko - 1) * block.ext.interval_ms;
 	n->vote_lifetime_ms = block.ext.vote_lifetime_ms;
 	if (n->maintenance_order != block.ext.maintenance_order) {

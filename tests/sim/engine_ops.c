@@ -144,8 +144,10 @@ static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 
 	if (!incarnation && !qd_has(w->check.fence_requested | w->check.forged, node_id))
 		sim_fail(w, "no-false-fencing", node_id, "is fenced though it never ran");
-	if (sim_by_id(w, node_id) && !sim_declared_dead(w, node_id, incarnation))
+	if (sim_by_id(w, node_id) && !sim_declared_dead(w, node_id, incarnation)) {
 		sim_check_false_fencing(w, n, sim_by_id(w, node_id), "is fenced though it lives");
+		sim_check_fence_start(w, n, node_id, incarnation);
+	}
 	f->in_progress = true;
 	f->ends = w->now + takes + 1; /* this cancels an operation that is still in progress */
 	f->incarnation = incarnation;

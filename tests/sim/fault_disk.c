@@ -170,7 +170,8 @@ static void slot_bad_ends(struct sim_world *w, struct sim_node *n, const struct 
 void sim_disk_blind(struct sim_world *w, struct sim_node *n, uint32_t slot)
 {
 	sim_trace_add(w, n->id, "cannot read slot %llu", slot, 0, 0);
-	if (!(n->blind >> slot & 1))
+	/* An earlier period continues if the node has not read the slot in between. */
+	if (!((n->blind | n->last_read_blind) >> slot & 1))
 		n->blind_since[slot] = w->now;
 	n->blind |= 1u << slot;
 }

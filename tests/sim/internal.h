@@ -247,6 +247,9 @@ void sim_check_vote_expiry(struct sim_world *w, struct sim_node *n);
 /* Called when the node answers a membership change with a poll. */
 void sim_check_answer(struct sim_world *w, struct sim_node *n);
 void sim_check_exit(struct sim_world *w, struct sim_node *n, int status);
+/** Record that `by` starts to fence this incarnation of node `id`. */
+void sim_check_fence_start(struct sim_world *w, const struct sim_node *by, uint32_t id,
+			   uint64_t incarnation);
 /* Return true if this incarnation has already been evicted or declared dead. */
 bool sim_declared_dead(const struct sim_world *w, uint32_t node_id, uint64_t incarnation);
 /* Return the shortest time that a period of `us` on one node's clock can last on another's. */
@@ -260,6 +263,8 @@ void sim_derive_timeouts(const struct sim_setup *s, struct qd_params *p);
 /* check_false_fencing.c */
 /* `by` receives a liveness message from `from`. */
 void sim_liveness_received(struct sim_world *w, struct sim_node *from, struct sim_node *by);
+/** The daemon of `by` processes the liveness messages that it has received. */
+void sim_liveness_processed(struct sim_world *w, const struct sim_node *by);
 void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by,
 			     const struct sim_node *victim, const char *what);
 void sim_check_split_disk(struct sim_world *w, const struct sim_node *n, uint32_t id);

@@ -133,6 +133,17 @@ SCENARIO(checker_reports_vote_with_two_masters)
 	reported(w, "vote-conditions", "no master, or several");
 }
 
+SCENARIO(checker_accepts_vote_if_the_block_of_a_second_master_was_read_torn)
+{
+	struct qd_slot *slot = &w->node[1].d.engine.slots[2];
+
+	sim_stage(w, sim_stage_setup(3));
+	w->node[2].d.engine.state.role = slot->block.state = QD_STATE_MASTER;
+	slot->block.has_ext = false;
+	node_2_casts(w, w->node[1].co.ring);
+	EXPECT(true, "");
+}
+
 SCENARIO(checker_reports_vote_from_outside_the_quorate_set)
 {
 	sim_stage(w, sim_stage_setup(3));
