@@ -174,6 +174,16 @@ static bool path_timeout_expired(const struct qd_state *s, uint32_t id)
 	       !qd_has(s->split_disk_peers, id);
 }
 
+/* Return true if the peer is a member here, but has recorded a newer membership without this node.
+ * The local corosync has then not caught up with a partition yet. */
+static bool has_left_for_newer_membership(const struct qd_state *s, uint32_t id)
+{
+	const struct qd_status_ext *ext = &peer_of(s, id)->block.ext;
+
+	return qd_has(s->cs.members, id) && ext->ring.seq > s->cs.ring.seq &&
+	       !qd_has(ext->members, s->params.node_id);
+}
+
 /* Decide whether a peer is dead and may be evicted. Missing heartbeats are not enough, because
  * the peer may only have lost its path to the disk. */
 static bool peer_is_dead(const struct qd_state *s, uint32_t id)
@@ -206,6 +216,11 @@ static bool peer_is_dead(const struct qd_state *s, uint32_t id)
 	if (!m->heartbeat_seen || m->left_cleanly || !state_is_active(m->block.state))
 		return false;
 	if (qd_fencing_suspended(s, s->cycle.start_ms))
+		return false;
+
+	/* The peer's partition may be quorate by its nodes alone and keep the peer running with
+	 * liveness acks. Only this node's next membership shows whether it has lost that split. */
+	if (has_left_for_newer_membership(s, id))
 		return false;
 
 	/* An unreadable slot proves nothing by itself: the peer must also be out of the membership,

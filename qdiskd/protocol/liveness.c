@@ -181,9 +181,10 @@ static qd_mask liveness_acks(const struct qd_state *s, bool disk_failed, uint64_
 	 * receiver regardless, so there must be none.
 	 *
 	 * That test is skipped if this partition is quorate by its nodes alone. No other partition
-	 * can then be quorate, and a master fences only while it is quorate. This argument does not
-	 * cover a bidder, which needs no quorum to fence a peer that it considers dead and that
-	 * holds back its bid; see fence_due(). */
+	 * can then be quorate, and a master fences only while it is quorate. A bidder needs no
+	 * quorum to fence, but a node does not bid while the nodes outside its membership can reach
+	 * their quorum. If its membership is outdated, it may bid, but does not declare the receiver
+	 * dead; see peer_is_dead(). */
 	if (!quorate_without_disk(s) && master_possible_outside(s))
 		return 0;
 	for_each_node (id, failed) {

@@ -98,6 +98,7 @@ TEST(eviction_keeps_voting_mark_view_and_ring_id, master)
 {
 	peer_votes(3, 6);
 	peer_ring(3, 55, 6);
+	set_membership(2, qd_bit(1) | qd_bit(2)); /* a member with a newer ring is not evicted */
 	cycle();
 	stop_heartbeats(3, TKO + 1);
 	assert_true(m.eviction.ext.flags & QD_EXT_VOTING);
