@@ -143,6 +143,11 @@ bool cs_echo_returned(struct cs_echo *p, uint64_t number)
 		p->stale_cast = p->stale_late = p->stale_past = false;
 		p->repoll = p->cast;
 	}
+
+	/* A withdrawal that was polled after this echo was sent has not been delivered yet, and
+	 * would undo the cast. The cast therefore waits for the echo that follows the withdrawal. */
+	if (p->in_flight)
+		return false;
 	p->waits = false;
 	return waited;
 }

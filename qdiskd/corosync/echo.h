@@ -114,7 +114,12 @@ uint64_t cs_echo_next(const struct cs_echo *p);
 /** Record that corosync has accepted the echo with the number from cs_echo_next(). */
 void cs_echo_sent(struct cs_echo *p);
 
-/** Record that an echo has returned. Return true if p->vote was waiting and must be polled now. */
+/**
+ * Record that an echo has returned.
+ *
+ * @return true if p->vote was waiting and must be polled now. It keeps waiting if the message about
+ *         an earlier vote is still in flight.
+ */
 bool cs_echo_returned(struct cs_echo *p, uint64_t number);
 
 /** Record that a new membership has formed. A waiting cast is dropped. */

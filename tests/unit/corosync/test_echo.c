@@ -259,3 +259,15 @@ CASE(echo_with_an_unexpected_number_is_ignored, connected,
      assert_false(request_vote(ring_8, true, false, NOW)),
      assert_false(cs_echo_returned(&p, p.sent + 1)), assert_false(cs_echo_returned(&p, p.returned)),
      assert_true(p.waits))
+
+/* The vote is cast, withdrawn and requested again within one rotation of the token. */
+TEST(cast_is_not_released_by_an_echo_that_precedes_a_withdrawal, connected)
+{
+	polled(ring_8, true, NOW);
+	cs_echo_sent(&p);
+	polled(ring_8, false, NOW + 2);
+	cs_echo_sent(&p);
+	assert_false(request_vote(ring_8, true, false, NOW + 4));
+	assert_false(cs_echo_returned(&p, p.sent - 1));
+	assert_true(cs_echo_returned(&p, p.sent));
+}
