@@ -5,7 +5,7 @@
  *
  *   1. Read the label and all slots in a single I/O, and decode them.
  *   2. Call qd_step() with QD_INPUT_CYCLE.
- *   3. Write this node's slot, and any eviction notices.
+ *   3. Write this node's slot, and those of evicted peers that run CMAN's qdiskd.
  *   4. Call qd_step() with QD_INPUT_WRITTEN, which normally casts the vote and pets the watchdog.
  *   5. Publish the state.
  *
@@ -143,7 +143,7 @@ struct qd_engine {
 	bool tick_pending;
 	/* When the read, and the write of this node's slot, were submitted. */
 	uint64_t cycle_start_ms, write_start_ms;
-	uint32_t writes_in_flight; /* including writes of eviction notices */
+	uint32_t writes_in_flight; /* including evictions of CMAN peers */
 
 	/* Immediate cycles. */
 	bool immediate_wanted;	  /* one is scheduled */
@@ -173,12 +173,14 @@ struct qd_engine {
 	bool vote_expired;	/* that vote has expired, and this has been logged */
 	uint32_t ticks_missed;	/* ticks skipped since the last history record */
 	uint32_t history_cycle; /* number of the last history record */
-	bool history_inherited; /* the previous daemon's history has been copied */
+	bool history_inherited; /* the previous daemon's history and notices have been copied */
 	/* The caller's read buffer while qd_engine_read_done() runs; otherwise NULL. */
 	const uint8_t *read_bytes;
-	uint8_t eviction_bytes[QD_STATUS_BYTES]; /* buffer for encoding an eviction notice */
-	uint8_t own_slot_bytes
-		[QD_STATUS_BYTES]; /* this node's slot: status block and cycle history */
+	uint8_t eviction_bytes[QD_STATUS_BYTES]; /* buffer for the eviction of a CMAN peer */
+	/* This node's slot: status block, cycle history and eviction notices. */
+	uint8_t own_slot_bytes[QD_STATUS_BYTES];
+	qd_mask own_notices;  /* the nodes whose notices are in own_slot_bytes */
+	bool notices_changed; /* the last encoding of the slot has changed one of those notices */
 
 	/* The latest write to this node's slot. See qdiskd/engine/durability.c. */
 	struct {
@@ -277,8 +279,9 @@ void qd_engine_set_fencing(struct qd_engine *engine, struct qd_fencing_input fen
  * Add a final record to the cycle history that states why this node self-fences. The caller writes
  * the result to this node's slot.
  *
- * The status block that precedes the history may be an eviction notice, which must be preserved.
- * With 512-byte sectors, the result therefore excludes the block. With larger sectors, it includes
+ * The status block that precedes the history must be preserved: a CMAN master may have replaced it
+ * with an eviction, and this daemon may not have written one yet. With 512-byte sectors, the result
+ * therefore excludes the block. With larger sectors, it includes
  * the block as just read or, if no read is being processed, as this node last encoded it.
  *
  * @param[out] ret_offset  byte offset within the slot at which to write

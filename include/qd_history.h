@@ -6,7 +6,8 @@
  * The history occupies 3584 bytes at offset 512 of the slot: a header and 55 records, 64 bytes
  * each. The first 47 records are a circular buffer of the latest cycles. The other 8 preserve the
  * last cycles of the previous daemon. Each record has its own CRC, so adding a record is cheap and
- * a torn write damages only one record. qdisk-format(5) gives the byte layout.
+ * a torn write damages only one record. An eviction notice takes the place of a record, which then
+ * counts as damaged; see qd_notice_offset(). qdisk-format(5) gives the byte layout.
  *
  * The functions in this header work on the caller's buffers and perform no I/O.
  */
@@ -87,6 +88,12 @@ void qd_history_inherit(uint8_t *history, const uint8_t *found);
  * @param[in,out] history  buffer of QD_HISTORY_BYTES bytes, initialized by qd_history_begin()
  */
 void qd_history_put(uint8_t *history, const struct qd_history_record *record);
+
+/**
+ * Return the nodes whose eviction notices would be overwritten by storing the record with this
+ * number.
+ */
+qd_mask qd_history_overlaps(uint32_t cycle);
 
 /** A decoded history. Both arrays hold only records with a valid CRC, oldest first. */
 struct qd_history {

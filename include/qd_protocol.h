@@ -185,7 +185,9 @@ struct qd_action {
 	uint32_t node; /* ID of the target node; 0 if the action has none */
 	union {
 		struct qd_logmsg logmsg;
-		struct qd_block block; /* this node's status block, or an eviction notice */
+		/* This node's status block, which goes with the notices from qd_peer_notice(); or
+		 * the block that evicts a peer that runs CMAN's qdiskd. */
+		struct qd_block block;
 		struct {
 			uint64_t seq;		/* incremented with each request */
 			struct qd_ring_id ring; /* the membership for which the request is made */
@@ -479,6 +481,21 @@ enum qd_reboot_evidence {
 enum qd_reboot_evidence qd_peer_reboot_evidence(const struct qd_peer *peer, uint64_t incarnation);
 
 /* ---- Other queries ---- */
+
+/** Return true if the peer's current incarnation has been evicted. */
+static inline bool qd_peer_evicted(const struct qd_peer *peer)
+{
+	return peer->evicted && peer->block_valid &&
+	       peer->evicted_incarnation == peer->block.incarnation;
+}
+
+/**
+ * Get an eviction notice that must be written together with this node's status block. Call this
+ * directly after the step that has requested the write.
+ *
+ * @param node_id  one of the nodes in the block's ext.notices
+ */
+struct qd_eviction_notice qd_peer_notice(const struct qd_state *state, uint32_t node_id);
 
 /** Return the remaining length of the maintenance window in seconds, rounded up; 0 if none. */
 uint32_t qd_maintenance_s(const struct qd_state *state, uint64_t now_ms);

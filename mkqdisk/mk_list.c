@@ -60,12 +60,15 @@ static void block_print(const struct qd_block *b, const struct qd_latencies *l)
 static void blocks_print(const struct discover_disk *disk)
 {
 	static uint8_t bytes[(QD_NODE_MAX + 1) * QD_SLOT_BYTES];
+	static struct qd_slot slots[QD_NODE_MAX]; /* large */
 	const uint32_t capacity = qd_label_capacity(&disk->probe.label);
 	const size_t size = (size_t)(capacity + 1) * QD_SLOT_BYTES;
 	int error = size <= disk->probe.size ? discover_read(disk->path, 0, bytes, size) : -ENOSPC;
 
 	if (error < 0)
 		mk_warn("%s: status blocks cannot be read: %s", disk->path, device_error(-error));
+	else
+		qd_slots_decode_for_display(&bytes[QD_SLOT_BYTES], capacity, slots);
 	for (uint32_t id = 1; error == 0 && id <= capacity; id++) {
 		const uint8_t *slot = &bytes[id * QD_SLOT_BYTES];
 		const struct qd_latencies latencies = qd_block_latencies(slot);
@@ -75,8 +78,8 @@ static void blocks_print(const struct discover_disk *disk)
 		if (reason != QD_CORRUPT_NONE)
 			mk_warn("%s: status block of node %u: %s", disk->path, id,
 				qd_corrupt_text(reason));
-		else if (block.state != QD_STATE_NONE)
-			block_print(&block, &latencies);
+		else if (slots[id - 1].block.state != QD_STATE_NONE)
+			block_print(&slots[id - 1].block, &latencies);
 	}
 }
 

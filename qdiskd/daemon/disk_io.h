@@ -43,7 +43,7 @@ void disk_io_read(void *ctx);
  * Engine operation: submit a write to the start of a slot. The result, even a failure to submit,
  * reaches the engine later through qd_engine_write_done().
  *
- * @param slot     node ID: this node's for a heartbeat, a peer's for an eviction notice
+ * @param slot     node ID: this node's for a heartbeat, a CMAN peer's for its eviction
  * @param bytes    `size` bytes, which are copied
  * @param durable  true if the data must reach stable storage, not only the disk's cache
  */

@@ -169,7 +169,7 @@ static bool fencing_retry_waits(const struct daemon *d, const struct qd_state *s
 		return false;
 
 	/* The master fences evicted peers, and any node fences a peer that has its outage promise. */
-	if (m->block.state == QD_STATE_EVICTED && state->role == QD_STATE_MASTER)
+	if (qd_peer_evicted(m) && state->role == QD_STATE_MASTER)
 		return true;
 	return qd_has(d->snapshot.outage.promised_to, id);
 }
@@ -216,13 +216,13 @@ static void peer_fill(struct status_node *row, const struct qd_peer *m, uint64_t
 	const struct qd_block *b = &m->block; /* all zero until a block has been read */
 	const bool fenced = m->fenced && m->fenced_incarnation == b->incarnation;
 
-	state_fill(row, b->state, m->up, now_ms);
+	state_fill(row, qd_peer_evicted(m) ? QD_STATE_EVICTED : b->state, m->up, now_ms);
 	row->score = b->score;
 	row->score_max = b->score_max;
 	row->finds_device_failing = m->up && (b->ext.flags & QD_EXT_DEVICE_FAILS);
 	row->missed = m->block_valid ? m->missed : 0;
 	row->voting = (b->ext.flags & QD_EXT_VOTING) && !fenced;
-	row->evicted = b->state == QD_STATE_EVICTED || (fenced && b->incarnation);
+	row->evicted = qd_peer_evicted(m) || (fenced && b->incarnation);
 	memcpy(row->version, b->ext.version, sizeof(row->version));
 }
 

@@ -15,13 +15,10 @@ int node_slots_read(const char *path, uint32_t capacity, struct node_slots *ret)
 	int error = bytes ? discover_read(path, QD_SLOT_BYTES, bytes, size) : -ENOMEM;
 
 	memset(ret, 0, sizeof(*ret));
+	if (error == 0)
+		qd_slots_decode_for_display(bytes, capacity, ret->slot);
 	for (uint32_t i = 0; error == 0 && i < capacity; i++) {
-		struct qd_slot *slot = &ret->slot[i];
-		enum qd_corrupt corruption =
-			qd_block_decode(bytes[i], QD_SLOT_BYTES, i + 1, &slot->block);
-
-		slot->result = corruption == QD_CORRUPT_NONE ? QD_SLOT_OK : QD_SLOT_CORRUPT;
-		if (slot->block.ext.flags & QD_EXT_LEAVING)
+		if (ret->slot[i].block.ext.flags & QD_EXT_LEAVING)
 			ret->restart_request[i] = qd_block_restart_request(bytes[i]);
 	}
 	free(bytes);

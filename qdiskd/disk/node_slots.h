@@ -15,7 +15,8 @@ struct node_slots {
 };
 
 /**
- * Read and decode the slots of nodes 1 to `capacity`. Blocks like discover_read().
+ * Read and decode the slots of nodes 1 to `capacity`. Blocks like discover_read(). An evicted
+ * node has the state QD_STATE_EVICTED; see qd_slots_decode_for_display().
  *
  * @param[out] ret  the slots; zeroed on error
  * @return as discover_read()

@@ -89,7 +89,7 @@ int reopen_helper_claim(const char *path, dev_t rdev)
 
 /*
  * Return true if the local node's slot on this device is up to date: it contains the last block
- * that the daemon wrote, a newer one, or an eviction notice for the daemon's current incarnation.
+ * that the daemon wrote, or a newer one.
  */
 static bool slot_is_current(const struct qd_device *device, const struct reopen_helper_request *q)
 {
@@ -101,8 +101,6 @@ static bool slot_is_current(const struct qd_device *device, const struct reopen_
 		    0 ||
 	    qd_block_decode(bytes, sizeof(bytes), q->node_id, &b) != QD_CORRUPT_NONE)
 		return false;
-	if (b.state == QD_STATE_EVICTED)
-		return b.has_ext && b.ext.victim_incarnation == q->incarnation;
 	return b.incarnation == q->incarnation && qd_block_heartbeat_seq(&b) >= q->heartbeat_seq;
 }
 

@@ -37,8 +37,7 @@ static bool timings_unchanged(const struct qd_status_ext *before, const struct q
 
 static bool fencing_unchanged(const struct qd_status_ext *before, const struct qd_status_ext *after)
 {
-	return before->victim_incarnation == after->victim_incarnation &&
-	       before->fence_victim == after->fence_victim &&
+	return before->notices == after->notices && before->fence_victim == after->fence_victim &&
 	       before->fence_result == after->fence_result &&
 	       before->fence_wall_s == after->fence_wall_s;
 }
@@ -75,7 +74,11 @@ static bool medium_is_current(const struct qd_engine *e, const struct qd_block *
 	if (!e->last_write.succeeded)
 		return false;
 
-	/* An eviction notice or a late write has replaced our block, possibly on the medium too. */
+	/* The block lists the victims of its eviction notices, but not what the notices contain. */
+	if (e->notices_changed)
+		return false;
+
+	/* A CMAN master or a late write has replaced our block, possibly on the medium too. */
 	if (read->result != QD_SLOT_OK || !block_unchanged(&read->block, block))
 		return false;
 
@@ -102,7 +105,7 @@ bool engine_write_begin(struct qd_engine *e, uint32_t slot, const struct qd_bloc
 	bool durable;
 
 	if (slot != e->state.params.node_id)
-		return true; /* an eviction notice */
+		return true; /* the eviction of a CMAN peer */
 	durable = !medium_is_current(e, block) || !all_peers_are_reading(&e->state);
 	e->last_write.block = *block;
 	e->last_write.restart_request = e->restart_request;

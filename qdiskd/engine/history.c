@@ -12,10 +12,25 @@ void engine_history_begin(struct qd_engine *e, uint64_t wall_s)
 	qd_history_begin(e->own_slot_bytes + QD_HISTORY_OFFSET, &head);
 }
 
+/* The protocol publishes the notices again in its first block. They are copied here because the
+ * final record of a node that self-fences before then must not erase them. */
+static void notices_inherit(struct qd_engine *e, const uint8_t *slot)
+{
+	const struct qd_slot *own = &e->slots[e->state.params.node_id - 1];
+
+	e->own_notices = own->result == QD_SLOT_OK ? own->block.ext.notices : 0;
+	for_each_node (victim, e->own_notices) {
+		memcpy(e->own_slot_bytes + qd_notice_offset(victim),
+		       slot + qd_notice_offset(victim), sizeof(struct qd_disk_notice));
+	}
+}
+
 void engine_history_inherit(struct qd_engine *e, const uint8_t *slot)
 {
-	if (!e->history_inherited)
-		qd_history_inherit(e->own_slot_bytes + QD_HISTORY_OFFSET, slot + QD_HISTORY_OFFSET);
+	if (e->history_inherited)
+		return;
+	qd_history_inherit(e->own_slot_bytes + QD_HISTORY_OFFSET, slot + QD_HISTORY_OFFSET);
+	notices_inherit(e, slot);
 	e->history_inherited = true;
 }
 
@@ -40,9 +55,11 @@ void engine_history_record(struct qd_engine *e, uint64_t now_ms, uint64_t wall_s
 	uint64_t age_ms = qd_heartbeat_age_ms(s, now_ms);
 	bool runs = s->role == QD_STATE_RUN || s->role == QD_STATE_MASTER;
 
-	/* Skip 0 on wraparound, because it marks an unused record. */
-	if (++e->history_cycle == 0)
-		e->history_cycle = 1;
+	/* Skip 0 on wraparound, because it marks an unused record, and skip the positions that
+	 * eviction notices occupy. Notices can take only half of them. */
+	do
+		e->history_cycle++;
+	while (e->history_cycle == 0 || (qd_history_overlaps(e->history_cycle) & e->own_notices));
 	qd_history_put(
 		e->own_slot_bytes + QD_HISTORY_OFFSET,
 		&(struct qd_history_record){

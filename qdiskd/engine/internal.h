@@ -17,10 +17,11 @@
 void engine_history_begin(struct qd_engine *e, uint64_t wall_s);
 
 /**
- * Preserve the last records of the previous daemon. Call this after each successful read; only the
- * first call has an effect.
+ * Preserve the last records and the eviction notices of the previous daemon. Call this after each
+ * successful read; only the first call has an effect.
  *
- * @param slot  this node's slot as it was read, at least QD_SLOT_BYTES bytes
+ * @param slot  this node's slot as it was read, at least QD_SLOT_BYTES bytes. It must already have
+ *              been decoded into e->slots.
  */
 void engine_history_inherit(struct qd_engine *e, const uint8_t *slot);
 
@@ -45,10 +46,10 @@ void engine_history_record(struct qd_engine *e, uint64_t now_ms, uint64_t wall_s
 enum qd_io engine_decode(struct qd_engine *e, const uint8_t *bytes);
 
 /**
- * Encode this node's status block, or an eviction notice for another node's slot.
+ * Encode this node's status block, or the block that evicts a peer that runs CMAN's qdiskd.
  *
- * This node's slot also carries its latencies, its restart request and its cycle history. An
- * eviction notice preserves the victim's latencies and history as they were just read.
+ * This node's slot also carries its latencies, its restart request, its cycle history and its
+ * eviction notices. The eviction of a CMAN peer preserves the latencies that were just read.
  *
  * @return the bytes to write. They belong to the engine, and the next call may overwrite them.
  */

@@ -38,13 +38,22 @@ static enum qd_corrupt slot_decode(const struct qd_engine *e, uint32_t id, const
 	return qd_block_decode(bytes, e->sector_size, id, ret_block);
 }
 
+/* Return the digest of the restart request in a slot, or 0. A request ends with an eviction. */
+static uint32_t restart_digest(const struct qd_slot *slot, const uint8_t *bytes)
+{
+	if (slot->result != QD_SLOT_OK || !slot->block.has_ext || slot->eviction.victim)
+		return 0;
+	return qd_block_restart_digest(bytes);
+}
+
 enum qd_io engine_decode(struct qd_engine *e, const uint8_t *bytes)
 {
 	enum qd_io io = engine_label(e, bytes);
+	qd_mask decoded = 0;
 
-	if (io == QD_IO_OK)
-		engine_history_inherit(e, bytes + (size_t)e->state.params.node_id * e->slot_size);
-	for (uint32_t id = 1; io == QD_IO_OK && id <= e->slot_count; id++) {
+	if (io != QD_IO_OK)
+		return io;
+	for (uint32_t id = 1; id <= e->slot_count; id++) {
 		const uint8_t *at = bytes + (size_t)id * e->slot_size;
 		struct qd_slot *slot = &e->slots[id - 1];
 
@@ -53,44 +62,51 @@ enum qd_io engine_decode(struct qd_engine *e, const uint8_t *bytes)
 		slot->result = slot_decode(e, id, at, &slot->block) == QD_CORRUPT_NONE
 				       ? QD_SLOT_OK
 				       : QD_SLOT_CORRUPT;
-		e->restart_digests[id - 1] = slot->result == QD_SLOT_OK && slot->block.has_ext
-						     ? qd_block_restart_digest(at)
-						     : 0;
+		decoded |= qd_bit(id);
 	}
-	return io;
+	qd_slots_apply_notices(bytes + e->slot_size, decoded, e->slots);
+	for_each_node (id, decoded) {
+		e->restart_digests[id - 1] =
+			restart_digest(&e->slots[id - 1], bytes + (size_t)id * e->slot_size);
+	}
+	engine_history_inherit(e, bytes + (size_t)e->state.params.node_id * e->slot_size);
+	return QD_IO_OK;
 }
 
 /* ---- Encoding ---- */
 
-/* An eviction notice is written as one sector, and must not change the victim's cycle history. If
- * that sector overlaps the history, copy the history into the buffer as it was just read. */
-static void eviction_keep_history(struct qd_engine *e, uint32_t slot)
+static const uint8_t *own_slot_encode(struct qd_engine *e, const struct qd_block *block)
 {
-	if (e->sector_size <= QD_HISTORY_OFFSET)
-		return;
-	assert(e->read_bytes); /* a node is evicted only after a read has succeeded */
-	memcpy(e->eviction_bytes + QD_HISTORY_OFFSET,
-	       e->read_bytes + (size_t)slot * e->slot_size + QD_HISTORY_OFFSET, QD_HISTORY_BYTES);
+	const struct qd_latencies measured = qd_engine_latencies(e);
+
+	qd_block_encode_with(block, &measured, &e->restart_request, e->own_slot_bytes,
+			     QD_HISTORY_OFFSET);
+	e->own_notices = block->ext.notices;
+	e->notices_changed = false;
+	for_each_node (victim, e->own_notices) {
+		const struct qd_eviction_notice notice = qd_peer_notice(&e->state, victim);
+
+		if (qd_notice_encode(&notice, e->own_slot_bytes))
+			e->notices_changed = true;
+	}
+	return e->own_slot_bytes;
 }
 
-/* Return the latencies in the victim's slot, so that the eviction notice preserves them. */
-static struct qd_latencies eviction_latencies(const struct qd_engine *e, uint32_t slot)
+/* The block keeps the victim's latencies, which mkqdisk displays. */
+static const uint8_t *cman_eviction_encode(struct qd_engine *e, const struct qd_block *block)
 {
-	if (!e->read_bytes || e->slots[slot - 1].result != QD_SLOT_OK)
-		return (struct qd_latencies){ 0 };
-	return qd_block_latencies(e->read_bytes + (size_t)slot * e->slot_size);
+	struct qd_latencies latencies = { 0 };
+
+	assert(e->read_bytes); /* a node is evicted only after a read has succeeded */
+	if (e->slots[block->node_id - 1].result == QD_SLOT_OK)
+		latencies =
+			qd_block_latencies(e->read_bytes + (size_t)block->node_id * e->slot_size);
+	qd_block_encode_with(block, &latencies, NULL, e->eviction_bytes, QD_HISTORY_OFFSET);
+	return e->eviction_bytes;
 }
 
 const uint8_t *engine_encode(struct qd_engine *e, uint32_t slot, const struct qd_block *block)
 {
-	bool own_slot = slot == e->state.params.node_id;
-	const struct qd_latencies measured =
-		own_slot ? qd_engine_latencies(e) : eviction_latencies(e, slot);
-	uint8_t *bytes = own_slot ? e->own_slot_bytes : e->eviction_bytes;
-
-	qd_block_encode_with(block, &measured, own_slot ? &e->restart_request : NULL, bytes,
-			     QD_HISTORY_OFFSET);
-	if (!own_slot)
-		eviction_keep_history(e, slot);
-	return bytes;
+	return slot == e->state.params.node_id ? own_slot_encode(e, block)
+					       : cman_eviction_encode(e, block);
 }

@@ -118,6 +118,16 @@ void qd_history_put(uint8_t *history, const struct qd_history_record *r)
 	       sizeof(d));
 }
 
+qd_mask qd_history_overlaps(uint32_t cycle)
+{
+	const uint32_t start = (1 + cycle % QD_HISTORY_RECENT) * HISTORY_RECORD_BYTES;
+	const uint32_t victim =
+		(uint32_t)((QD_HISTORY_BYTES - start) / sizeof(struct qd_disk_notice));
+
+	/* A record is as large as two notices. */
+	return qd_bit(victim) | qd_bit(victim - 1);
+}
+
 /* ---- Decoding ---- */
 
 /* Decode one record. Return false if it is unused or its CRC is wrong. */

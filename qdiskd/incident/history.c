@@ -87,9 +87,10 @@ static void percentiles_show(FILE *out, const char *what, const struct qd_percen
 			      ever->median_us / 1e3, ever->p99_us / 1e3, ever->max_us / 1e3);
 }
 
-/* Print the node's status block and I/O latencies. An eviction notice preserves the latencies. */
-static void block_show(FILE *out, const struct qd_block *b, const uint8_t *slot)
+/* Print the node's status block and I/O latencies. `slot` is the encoded form of `decoded`. */
+static void block_show(FILE *out, const struct qd_slot *decoded, const uint8_t *slot)
 {
+	const struct qd_block *b = &decoded->block;
 	const struct qd_latencies l = qd_block_latencies(slot);
 	char text[TOOL_TIME_LEN];
 
@@ -99,7 +100,7 @@ static void block_show(FILE *out, const struct qd_block *b, const uint8_t *slot)
 	if (b->state == QD_STATE_EVICTED)
 		(void)fprintf(out, " by node %u", b->writer_id);
 	(void)fprintf(out, ", %s%s%s\n", date_of(b->wall_s, text),
-		      b->ext.flags & QD_EXT_FENCED ? ", fenced with success" : "",
+		      decoded->eviction.fenced ? ", fenced with success" : "",
 		      b->ext.flags & QD_EXT_LEAVING ? ", left by a clean stop" : "");
 	if (!b->has_ext)
 		return;
@@ -107,15 +108,17 @@ static void block_show(FILE *out, const struct qd_block *b, const uint8_t *slot)
 	percentiles_show(out, "writes", &l.write, &l.write_ever);
 }
 
-int tool_cycles_show(uint32_t node_id, const uint8_t *slot, size_t size, FILE *out)
+int tool_cycles_show(uint32_t node_id, const uint8_t *slots, uint32_t count, FILE *out)
 {
-	static struct qd_history history; /* large */
-	uint32_t version = size < QD_SLOT_BYTES ? 0 : qd_history_version(slot + QD_HISTORY_OFFSET);
-	struct qd_block block;
+	static struct qd_history history;	    /* large */
+	static struct qd_slot decoded[QD_NODE_MAX]; /* large */
+	const uint8_t *slot = slots + (size_t)(node_id - 1) * QD_SLOT_BYTES;
+	uint32_t version = qd_history_version(slot + QD_HISTORY_OFFSET);
 	char text[TOOL_TIME_LEN];
 
-	if (qd_block_decode(slot, size, node_id, &block) == QD_CORRUPT_NONE)
-		block_show(out, &block, slot);
+	qd_slots_decode_for_display(slots, count, decoded);
+	if (decoded[node_id - 1].result == QD_SLOT_OK)
+		block_show(out, &decoded[node_id - 1], slot);
 	else
 		(void)fprintf(out, "node %u: its block cannot be read\n", node_id);
 	if (version && version != QD_HISTORY_VERSION) {

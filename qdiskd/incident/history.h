@@ -9,10 +9,11 @@
 /**
  * Print a node's status block and the last cycles of its current and previous daemon.
  *
- * @param slot  the contents of the node's slot
- * @param size  the length of `slot`; the history is read only if this is at least QD_SLOT_BYTES
+ * @param slots  the slots of nodes 1 to `count`, QD_SLOT_BYTES bytes each. The other nodes' slots
+ *               show whether this node was evicted.
+ * @param count  from `node_id` to QD_NODE_MAX
  * @return TOOL_OK, or TOOL_NO if the slot has no history or one in an unsupported version
  */
-int tool_cycles_show(uint32_t node_id, const uint8_t *slot, size_t size, FILE *out);
+int tool_cycles_show(uint32_t node_id, const uint8_t *slots, uint32_t count, FILE *out);
 
 #endif

@@ -94,13 +94,15 @@ static bool vote_is_withdrawn(const struct qd_history *history)
 	return last && last->vote == QD_VOTE_WITHDRAWN && last->reason != QD_REASON_MASTER_WINS;
 }
 
-static void read_slot(struct timeline *s, const uint8_t *slot, uint32_t id)
+/* Add what a node's slot shows. `decoded` is the result of qd_slots_decode_for_display() for it. */
+static void read_slot(struct timeline *s, const uint8_t *slot, const struct qd_slot *decoded,
+		      uint32_t id)
 {
 	static struct qd_history history; /* large */
-	struct qd_block b;
+	const struct qd_block b = decoded->block;
 	bool fenced;
 
-	if (qd_block_decode(slot, QD_SLOT_BYTES, id, &b) != QD_CORRUPT_NONE)
+	if (decoded->result != QD_SLOT_OK)
 		return;
 	(void)snprintf(s->node[id - 1].name, sizeof(s->node[id - 1].name), "%s", b.ext.node_name);
 	if (b.writer_id == id) {
@@ -123,6 +125,15 @@ static void read_slot(struct timeline *s, const uint8_t *slot, uint32_t id)
 	add_slot_event(s, id, id, history.head.start_s, "started", "qdiskd has started", 0);
 	add_self_fence_event(s, id, history.earlier, history.earlier_count);
 	add_self_fence_event(s, id, history.recent, history.recent_count);
+}
+
+static void read_slots(struct timeline *s, const struct tool_area *area)
+{
+	static struct qd_slot decoded[QD_NODE_MAX]; /* large */
+
+	qd_slots_decode_for_display(tool_area_slot(area, 1), area->slots, decoded);
+	for (uint32_t id = 1; id <= area->slots; id++)
+		read_slot(s, tool_area_slot(area, id), &decoded[id - 1], id);
 }
 
 /* ---- Clocks ---- */
@@ -239,8 +250,7 @@ int timeline_build(const struct tool_area *area, const uint8_t *eventlog, uint32
 	for (uint32_t id = 1; id <= nodes && eventlog; id++)
 		add_logged_events(s, &area->label, eventlog + (size_t)(id - 1) * QD_EVENTLOG_BYTES,
 				  id);
-	for (uint32_t id = 1; id <= area->slots; id++)
-		read_slot(s, tool_area_slot(area, id), id);
+	read_slots(s, area);
 	for (uint32_t i = 0; i < s->count; i++) {
 		uint32_t writer = s->event[i].data.writer;
 

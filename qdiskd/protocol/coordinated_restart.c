@@ -4,12 +4,14 @@
  * qdisk(5), "Restart in step", which is the manual's term for a coordinated restart. */
 #include "internal.h"
 
-/* Return true if the block's node takes no part in the restart: it was fenced, has never used the
- * slot, or has shut down cleanly and its corosync no longer counts the vote. */
-static bool takes_no_part(const struct qd_block *b)
+/* Return true if the peer takes no part in the restart: it was evicted and fenced, has never used
+ * the slot, or has shut down cleanly and its corosync no longer counts the vote. */
+static bool takes_no_part(const struct qd_peer *m)
 {
-	if (b->state == QD_STATE_EVICTED)
-		return b->has_ext && (b->ext.flags & QD_EXT_FENCED);
+	const struct qd_block *b = &m->block;
+
+	if (peer_evicted(m))
+		return peer_fenced(m);
 	if (b->state != QD_STATE_NONE)
 		return false;
 	return b->incarnation == 0 ||
@@ -56,7 +58,7 @@ static bool is_awaited(const struct qd_state *s, uint32_t id, bool requested, ui
 	/* An unreadable slot may hide a running daemon. */
 	if (!m->slot_read || !m->readable)
 		return !has_no_daemon(s, m, id, now_ms);
-	if (requested || takes_no_part(&m->block))
+	if (requested || takes_no_part(m))
 		return false;
 
 	/* The peer's daemon has been gone for so long that none of its votes can still count. */
@@ -97,7 +99,7 @@ static bool vote_is_sure(const struct qd_state *s, uint32_t id)
 
 	/* The peer has shut down its daemon cleanly, so its missing heartbeats do not suggest a
 	 * failure. */
-	if (b->state == QD_STATE_NONE && takes_no_part(b))
+	if (b->state == QD_STATE_NONE && !peer_evicted(m) && takes_no_part(m))
 		return true;
 
 	/* Corosync would have dropped a dead node by vote_expiry_wait after its last heartbeat. */

@@ -1,57 +1,50 @@
-/* Eviction. The master writes an eviction into the slot of a dead node, which self-fences if it
- * reads it, and can ask corosync to kill the node. Fencing follows in qdiskd/protocol/fence.c. See
- * qdisk-rules(7), "Death" and "Evictions". */
+/* Eviction. The master publishes an eviction notice for a dead node in its own slot, and can ask
+ * corosync to kill the node. The victim self-fences if it reads the notice. Fencing follows in
+ * qdiskd/protocol/fence.c.
+ *
+ * The master must not write to the victim's slot, because that write could be delayed and then
+ * erase a voting mark that the victim has written since. The exception is a victim that runs CMAN's
+ * qdiskd, which looks nowhere else and has no voting mark. See qdisk-rules(7), "Death" and
+ * "Evictions". */
 #include "internal.h"
 
 /* The delay between an eviction and the request to kill the victim's corosync, in intervals of the
  * victim. A victim that can read the disk has self-fenced by then. */
 #define KILL_AFTER 2u
 
-/* Request the write of an eviction. It is a copy of the victim's last valid block, so that the
- * voting mark, its view and the ring ID survive: the victim's corosync may still count the vote. */
-static void eviction_write(struct qd_state *s, uint32_t id, uint64_t wall_s, struct qd_actions *out)
+/* Overwrite the block of an evicted peer if the peer runs CMAN's qdiskd, unless that has been done.
+ * The new block has no extension, and keeps the victim's incarnation. */
+static void cman_eviction_write(struct qd_state *s, uint32_t id, uint64_t wall_s,
+				struct qd_actions *out)
 {
 	const struct qd_peer *m = peer_of(s, id);
-	struct qd_action *a = action_add(out, QD_ACT_WRITE);
-	struct qd_status_ext *ext = &a->block.ext;
+	struct qd_action *a;
 
+	if (!qd_block_from_running_cman(&m->block))
+		return;
+	a = action_add(out, QD_ACT_WRITE);
 	a->node = id;
 	a->block = m->block;
 	a->block.state = QD_STATE_EVICTED;
-	a->block.node_id = id;
 	a->block.writer_id = s->params.node_id;
 	a->block.wall_s = wall_s;
 	a->block.message = QD_MSG_NONE;
-	a->block.has_ext = true;
-	ext->victim_incarnation = m->block.incarnation;
-	ext->flags &= QD_EXT_VOTING | QD_EXT_ARMED | QD_EXT_HONORS_LEASE | QD_EXT_SURVIVOR_LEASE |
-		      QD_EXT_IN_USE | QD_EXT_OUTAGE_CAPABLE | QD_EXT_OUTAGE_MODE |
-		      QD_EXT_OUTAGE_PROMISED;
-	ext->successor = 0;
-
-	/* An unreadable slot may hide a voting mark, so the eviction carries one. A bidder ignores
-	 * a mark whose view contains it, so an empty view makes every bidder wait. */
-	if (!m->readable) {
-		ext->flags |= QD_EXT_VOTING;
-		ext->view = 0;
-	}
-	if (peer_fenced(m))
-		ext->flags |= QD_EXT_FENCED;
 }
 
-static void evict(struct qd_state *s, uint32_t id, uint64_t wall_s, struct qd_actions *out)
+/* Evict the peer's current incarnation. The block that this cycle writes publishes the notice. */
+static void evict(struct qd_state *s, uint32_t id, uint64_t wall_s)
 {
 	struct qd_peer *m = peer_mut(s, id);
 
-	eviction_write(s, id, wall_s, out);
 	m->evicted = true;
 	m->evicted_incarnation = m->block.incarnation;
+	m->evictor = s->params.node_id;
+	m->evicted_wall_s = wall_s;
 	m->up = false;
 	m->seen = 0;
 	s->up &= ~qd_bit(id);
 
-	/* Remove the victim from the quorate set now, instead of when the eviction is read back. A
-	 * delayed write of the victim may overwrite the eviction before then. */
+	/* The block that publishes the notice must not allow the victim to vote. */
 	s->elect.quorate_set &= ~qd_bit(id);
 	m->kill_in = (uint8_t)(KILL_AFTER * peer_interval_ticks(m, &s->params));
 }
@@ -122,11 +115,10 @@ static bool eviction_due(const struct qd_state *s, uint32_t id)
 	return m->dead && !may_be_writing_now(s, m);
 }
 
-/* Evict a peer if necessary, or repair its eviction. The master calls this at each tick. */
+/* Evict a peer if necessary. The master calls this at each tick. */
 static void evict_peer(struct qd_state *s, uint32_t id, uint64_t wall_s, struct qd_actions *out)
 {
 	struct qd_peer *m = peer_mut(s, id);
-	bool written = m->readable && m->block.state == QD_STATE_EVICTED;
 
 	/* A block without an observed heartbeat may be left over from long ago. */
 	if (!m->block_valid || !m->heartbeat_seen)
@@ -135,21 +127,19 @@ static void evict_peer(struct qd_state *s, uint32_t id, uint64_t wall_s, struct 
 		if (!eviction_due(s, id))
 			return;
 		logmsg_add(out, QD_LOGMSG_EVICTION, id, m->missed, 0);
-		evict(s, id, wall_s, out);
-	} else if (m->readable && !written && m->missed == 0) {
-		/* The evicted incarnation has overwritten its eviction: it is undead. */
+		evict(s, id, wall_s);
+	} else if (m->readable && m->block.state != QD_STATE_EVICTED && m->missed == 0) {
+		/* The evicted incarnation has written another heartbeat: it is undead. The notice
+		 * still applies, but the victim must be killed and fenced again. */
 		logmsg_add(out, QD_LOGMSG_NODE_UNDEAD, id, 0, 0);
 		logmsg_add(out, QD_LOGMSG_EVICTION_AGAIN, id, 0, 0);
 		m->fence_undefined = false;
-		evict(s, id, wall_s, out);
-	} else if (!written && (m->readable || m->dead)) {
-		eviction_write(s, id, wall_s, out); /* the eviction is not on the disk yet */
-	} else if (written && peer_fenced(m) && !(m->block.ext.flags & QD_EXT_FENCED)) {
-		eviction_write(s, id, wall_s, out); /* record the successful fencing */
+		evict(s, id, wall_s);
 	}
+	cman_eviction_write(s, id, wall_s, out);
 }
 
-/* Return true if this node may write evictions. Only a master does; a bidder may only fence. */
+/* Return true if this node may evict peers. Only a master does; a bidder may only fence. */
 static bool may_evict(const struct qd_state *s)
 {
 	if (s->role != QD_STATE_MASTER)
@@ -180,4 +170,50 @@ void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 		m->evict_next_tick = false;
 		fence_peer_step(s, id, in, out);
 	}
+}
+
+/* ---- Publishing the notices ---- */
+
+/* Return true if this node must publish the notice for an evicted peer. */
+static bool notice_wanted(const struct qd_state *s, const struct qd_peer *m)
+{
+	/* Every node repeats a notice that has been on the disk, so that the notice outlives the
+	 * master's slot. */
+	if (m->eviction_published)
+		return true;
+
+	/* Writing a notice for the first time resets the victim, so a master whose write has failed
+	 * may try again only while it may still evict. */
+	return m->heartbeat_seen && may_evict(s);
+}
+
+qd_mask notices_to_publish(const struct qd_state *s)
+{
+	qd_mask victims = 0;
+
+	for_each_node (id, peers(s)) {
+		if (peer_evicted(peer_of(s, id)) && notice_wanted(s, peer_of(s, id)))
+			victims |= qd_bit(id);
+	}
+	return victims;
+}
+
+void notices_written(struct qd_state *s)
+{
+	for_each_node (id, s->own.block.ext.notices & peers(s))
+		peer_mut(s, id)->eviction_published = true;
+}
+
+struct qd_eviction_notice qd_peer_notice(const struct qd_state *s, uint32_t id)
+{
+	const struct qd_peer *m = peer_of(s, id);
+
+	return (struct qd_eviction_notice){
+		.victim = id,
+		.evictor = m->evictor,
+		.incarnation = m->evicted_incarnation,
+		.wall_s = m->evicted_wall_s,
+		.fenced = peer_fenced(m),
+		.fenced_seq = peer_fenced(m) ? qd_block_heartbeat_seq(&m->block) : 0,
+	};
 }

@@ -160,7 +160,7 @@ void fence_disproved(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd
 {
 	struct qd_peer *m = peer_mut(s, id);
 
-	m->fenced = false;
+	m->fenced = m->fencing_published = false;
 	m->survived_fencing = true;
 	m->ended_incarnation = 0;
 	logmsg_add(out, QD_LOGMSG_FENCE_FALSE_SUCCESS, id, 0, 0);

@@ -74,8 +74,8 @@ bool qd_peer_just_booted(const struct qd_peer *peer)
 	if (!(ext->flags & QD_EXT_BOOTED))
 		return false;
 
-	/* An eviction notice is written by the master, and does not show the incarnation's age. */
-	if (peer->block.state == QD_STATE_EVICTED)
+	/* An evicted incarnation has stopped writing, so its block does not show its age. */
+	if (peer_evicted(peer))
 		return false;
 	return ext->heartbeat_seq * ext->interval_ms < JUST_BOOTED_MS;
 }

@@ -162,8 +162,20 @@ static inline bool peer_is_running(const struct qd_peer *m)
 /** Return true if the peer's current incarnation has been evicted. */
 static inline bool peer_evicted(const struct qd_peer *m)
 {
-	return m->evicted && m->block_valid && m->evicted_incarnation == m->block.incarnation;
+	return qd_peer_evicted(m);
 }
+
+/** Return true if the peer is expected to write heartbeats: it is active, and not evicted. */
+static inline bool peer_is_active(const struct qd_peer *m)
+{
+	return m->block_valid && state_is_active(m->block.state) && !peer_evicted(m);
+}
+
+/**
+ * Return true if `b` is an eviction that a CMAN master may have written into the victim's slot.
+ * That is ruled out if the writer is this node, is not configured, or writes extensions.
+ */
+bool evicted_by_cman(const struct qd_state *s, const struct qd_block *b);
 
 /** Return true if the peer's current incarnation has been fenced and is known to be stopped. */
 static inline bool peer_fenced(const struct qd_peer *m)
@@ -590,6 +602,12 @@ uint32_t partition_successor(const struct qd_state *s);
 /* ---- qdiskd/protocol/eviction.c ---- */
 /** Evict, kill and fence peers as necessary. Does nothing unless the cycle is a tick. */
 void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+/** Return the peers whose eviction notices this node's next block must publish. */
+qd_mask notices_to_publish(const struct qd_state *s);
+
+/** Record that the notices in this node's last block have reached the disk. */
+void notices_written(struct qd_state *s);
 
 /* ---- qdiskd/protocol/fence.c ---- */
 /** Start, cancel or advance the fencing of one peer. Call this at ticks. */

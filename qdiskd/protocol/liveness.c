@@ -113,7 +113,7 @@ static bool heartbeat_missing(const struct qd_state *s)
 
 		/* A single miss is normal, and only an active peer is expected to write
 		 * heartbeats. */
-		if (m->missed >= 2 && m->heartbeat_seen && state_is_active(m->block.state))
+		if (m->missed >= 2 && m->heartbeat_seen && peer_is_active(m))
 			return true;
 	}
 	return false;

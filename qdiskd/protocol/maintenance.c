@@ -56,8 +56,8 @@ static bool peer_suspends(const struct qd_peer *m)
 	if (!m->heartbeat_seen)
 		return false;
 
-	/* The report ends when the peer shuts down or is fenced. */
-	return !m->left_cleanly && !peer_fenced(m) && !peer_fabric_fenced(m);
+	/* The report ends when the peer shuts down, is evicted or is fenced. */
+	return !m->left_cleanly && !peer_evicted(m) && !peer_fenced(m) && !peer_fabric_fenced(m);
 }
 
 /* Pacemaker's properties apply to the whole cluster, so the local Pacemaker is authoritative. A

@@ -226,8 +226,8 @@ static bool may_promise(const struct qd_state *s, uint64_t now_ms)
 	 * promise and rely on it, and the success of the fencing would then release the promise
 	 * wrongly.
 	 *
-	 * Do not promise to an evicted peer until its next incarnation has been seen. The eviction
-	 * may still be in its slot. A daemon that starts during the outage could read it, conclude
+	 * Do not promise to an evicted peer until its next incarnation has been seen. The notice
+	 * may still match its slot. A daemon that starts during the outage could read it, conclude
 	 * that the peer was fenced, and consider its own promise released. */
 	for_each_node (id, possibly_running(s)) {
 		if (peer_of(s, id)->fencing || peer_evicted(peer_of(s, id)))
@@ -388,8 +388,8 @@ bool qd_in_outage_mode(const struct qd_state *s)
 static uint64_t fence_wait_ms(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
-	const bool goes_second =
-		!has_disk(s) && id < s->params.node_id && m->block.state != QD_STATE_MASTER;
+	const bool was_master = m->block.state == QD_STATE_MASTER && !peer_evicted(m);
+	const bool goes_second = !has_disk(s) && id < s->params.node_id && !was_master;
 
 	if (wins(s) && !has_disk(s))
 		return advertised_timings(m, &s->params).eviction_timeout_ms;

@@ -17,7 +17,7 @@ static bool predecessor_may_be_in_outage(const struct qd_state *s, const struct 
 		return s->params.without_disk;
 
 	/* A daemon that has shut down or was fenced is no longer in outage mode. */
-	if (flags & (QD_EXT_LEAVING | QD_EXT_FENCED))
+	if ((flags & QD_EXT_LEAVING) || slot->eviction.fenced)
 		return false;
 	return (flags & QD_EXT_OUTAGE_CAPABLE) != 0;
 }
@@ -56,32 +56,21 @@ static void voting_mark_inherit(struct qd_state *s, const struct qd_slot *slot)
 	}
 }
 
-/* Return true if the writer of an eviction may be CMAN. Only CMAN writes evictions without an
- * extension; from any other writer such a block is torn, and its victim is unknown. */
-static bool writer_may_be_cman(const struct qd_state *s, const struct qd_block *b)
-{
-	const struct qd_peer *writer;
-
-	if (!qd_has(s->params.nodes, b->writer_id) || b->writer_id == s->params.node_id)
-		return false;
-	writer = peer_of(s, b->writer_id);
-	return !(writer->block_valid && writer->block.has_ext);
-}
-
-/* Return true if this node must obey the eviction in its slot.
+/* Return true if this node has been evicted and must self-fence.
  *
- * An eviction applies if it names the current incarnation. Until that incarnation has completed
+ * A notice applies if it names the current incarnation. Until that incarnation has completed
  * a write, one that names the previous incarnation of this process applies too, so that a
- * stalled daemon cannot escape by starting over. Older evictions are ignored; otherwise the node
- * would self-fence after every boot. An eviction by CMAN names no incarnation, and applies once
- * this process has completed a write. */
-static bool eviction_applies(const struct qd_state *s, const struct qd_block *b)
+ * stalled daemon cannot escape by starting over. Older notices are ignored; otherwise the node
+ * would self-fence after every boot. A CMAN master overwrites this node's block instead. That names
+ * no incarnation, and applies once this process has completed a write. */
+static bool eviction_applies(const struct qd_state *s, const struct qd_slot *slot)
 {
-	uint64_t victim = b->ext.victim_incarnation;
+	const uint64_t victim = slot->eviction.incarnation;
 
-	if (!b->has_ext)
-		return (s->self.has_heartbeat || s->self.past_incarnation) &&
-		       writer_may_be_cman(s, b);
+	if (evicted_by_cman(s, &slot->block))
+		return s->self.has_heartbeat || s->self.past_incarnation;
+	if (!slot->eviction.victim)
+		return false;
 	if (victim == s->self.incarnation)
 		return true;
 	return !s->self.has_heartbeat && s->self.past_incarnation &&
@@ -170,11 +159,12 @@ enum own own_check(struct qd_state *s, const struct qd_input *in, struct qd_acti
 	if (s->own.unreadable && !s->vote.stale_read_logged)
 		logmsg_add(out, QD_LOGMSG_SLOT_GOOD, s->params.node_id, 0, 0);
 	s->own.unreadable = false;
+	if (eviction_applies(s, slot)) {
+		self_fence(s, out, QD_SELF_FENCE_EVICTED);
+		return OWN_TERMINATE;
+	}
 	if (b->state == QD_STATE_EVICTED) {
-		if (eviction_applies(s, b)) {
-			self_fence(s, out, QD_SELF_FENCE_EVICTED);
-			return OWN_TERMINATE;
-		}
+		/* The eviction was meant for an earlier daemon, and is simply overwritten. */
 	} else if (b->incarnation == s->self.incarnation && b->writer_id == s->params.node_id) {
 		/* This daemon never wrote such a high sequence number. The machine was restored
 		 * from a memory snapshot, so leave the slot to the instance that kept running. */
@@ -236,6 +226,7 @@ static void own_ext(struct qd_state *s, const struct qd_input *in, struct qd_sta
 		.view = s->vote.voting_mark ? s->vote.view : 0,
 		.successor = s->stop.leaving ? s->stop.successor : s->partition.successor,
 		.quorum = advertised_quorum(s),
+		.notices = notices_to_publish(s),
 		.watchdog_ms =
 			in->watchdog_ms && in->watchdog_ms < qd_watchdog_timeout_ms(&s->params)
 				? 1000 * qd_watchdog_timeout_s(&s->params)

@@ -57,7 +57,7 @@ static void peer_new_incarnation(struct qd_peer *m, uint32_t id, struct qd_actio
 	m->fencing = false;
 	m->fence_attempts = 0;
 	m->fence_undefined = false;
-	m->evict_next_tick = false;
+	m->evict_next_tick = m->eviction_published = m->fencing_published = false;
 	m->poison_pill_active = m->fence_wanted = m->poison_pill_wanted = false;
 	m->fence_next_ms = 0;
 	m->bid_ticks = 0;
@@ -88,56 +88,95 @@ static void peer_record_heartbeat(struct qd_peer *m, const struct qd_block *b, u
 			      : 0;
 }
 
-/* Return the incarnation that an eviction applies to. An eviction by CMAN names no victim and
- * carries the master's own incarnation, so it applies to the one last seen in the slot. */
-static uint64_t eviction_victim(const struct qd_peer *m, const struct qd_block *b)
+bool evicted_by_cman(const struct qd_state *s, const struct qd_block *b)
 {
-	if (b->has_ext)
-		return b->ext.victim_incarnation;
-	return m->block_valid ? m->block.incarnation : b->incarnation;
-}
-
-/* The peer's slot now records successful fencing. Return true if an earlier read, made after the
- * local corosync started, did not. Only then is the fencing known to be newer than that
- * corosync. After an older one, the peer may have booted and joined a membership without writing
- * to the disk. */
-static bool fenced_since_corosync_start(const struct qd_state *s, const struct qd_peer *m)
-{
-	/* The previous read must have found a block, and no fencing must have been known then. */
-	if (!m->block_valid || peer_fenced(m) || (m->block.ext.flags & QD_EXT_FENCED))
+	if (b->state != QD_STATE_EVICTED || !qd_has(peers(s), b->writer_id))
 		return false;
-	return m->read_ms >= s->membership.first_ms;
+	return !peer_of(s, b->writer_id)->block.has_ext;
 }
 
-/* Process an eviction that was found in a peer's slot. */
-static void peer_apply_eviction(struct qd_state *s, uint32_t id, const struct qd_block *b,
-				const struct qd_input *in, struct qd_actions *out)
+/* Record an eviction of incarnation `victim` that was found on the disk. */
+static void peer_record_eviction(struct qd_peer *m, uint64_t victim, uint32_t evictor,
+				 uint64_t wall_s)
+{
+	m->evicted = true;
+	m->evicted_incarnation = victim;
+	m->evictor = evictor;
+	m->evicted_wall_s = wall_s;
+	peer_down(m);
+}
+
+/* Process a block with which a master has overwritten the peer's own, as is done if either of them
+ * runs CMAN's qdiskd. */
+static void peer_apply_overwrite(struct qd_state *s, uint32_t id, const struct qd_block *b,
+				 const struct qd_input *in)
 {
 	struct qd_peer *m = peer_mut(s, id);
-	uint64_t victim = eviction_victim(m, b);
+	uint64_t victim = b->incarnation;
 
+	/* A CMAN master writes its own incarnation, and means the one last seen in the slot. */
+	if (m->block_valid && evicted_by_cman(s, b))
+		victim = m->block.incarnation;
 	if (!m->block_valid)
 		m->last_heartbeat_ms = in->now_ms;
-	else if (!m->evicted || m->evicted_incarnation != victim)
-		logmsg_add(out, QD_LOGMSG_NODE_EVICTED, id, b->writer_id, 0);
+
 	/* The eviction may have overwritten heartbeats that this node never saw, and the peer
 	 * may have petted its watchdog after them. That is ruled out only if it was already
 	 * declared dead. */
 	if (m->block.state != QD_STATE_EVICTED && !m->dead)
 		m->last_possible_pet_ms = in->now_ms;
-	m->evicted = true;
-	m->evicted_incarnation = victim;
-	if (b->has_ext && (b->ext.flags & QD_EXT_FENCED)) {
-		if (fenced_since_corosync_start(s, m))
-			peer_record_off(s, id);
-		m->fenced = true;
-		m->fenced_incarnation = victim;
-	}
+
+	/* A notice that this node has seen was for another incarnation. */
+	if (victim != m->block.incarnation)
+		m->eviction_published = m->fencing_published = false;
+	peer_record_eviction(m, victim, b->writer_id, b->wall_s);
 	m->block_valid = true;
 	m->block = *b;
 	m->block.incarnation = victim;
 	m->read_ms = in->cycle_start_ms;
-	peer_down(m);
+}
+
+/* A notice now records that the peer was fenced. Return true if the previous read, which began at
+ * `previous_read_ms`, shows that the fencing is newer than the local corosync. After an older one,
+ * the peer may have booted and joined a membership without writing to the disk. */
+static bool fenced_since_corosync_start(const struct qd_state *s, const struct qd_peer *m,
+					uint64_t previous_read_ms)
+{
+	/* An unreadable slot may have hidden the notice from the previous read. */
+	if (!previous_read_ms || !s->cycle.all_readable)
+		return false;
+
+	/* The fencing was already known then. */
+	if (peer_fenced(m) || m->fencing_published)
+		return false;
+	return previous_read_ms >= s->membership.first_ms;
+}
+
+/* Process the notice that names the incarnation in the peer's slot, if there is one. The slot's
+ * block has just been stored, unless the read was stale. */
+static void peer_apply_notice(struct qd_state *s, uint32_t id,
+			      const struct qd_eviction_notice *notice, uint64_t previous_read_ms)
+{
+	struct qd_peer *m = peer_mut(s, id);
+	const bool fenced =
+		notice->fenced && notice->fenced_seq == qd_block_heartbeat_seq(&m->block);
+
+	if (!notice->victim || notice->incarnation != m->block.incarnation)
+		return;
+
+	/* This incarnation has had a successor, so its block is a delayed write. Its notice may
+	 * remain in the slot of a node that has stopped, and must not get the successor fenced. */
+	if (!m->evicted && m->evicted_incarnation == notice->incarnation)
+		return;
+	if (!peer_evicted(m))
+		peer_record_eviction(m, notice->incarnation, notice->evictor, notice->wall_s);
+	m->eviction_published = true;
+	if (!fenced)
+		return;
+	if (fenced_since_corosync_start(s, m, previous_read_ms))
+		peer_record_off(s, id);
+	m->fenced = m->fencing_published = true;
+	m->fenced_incarnation = notice->incarnation;
 }
 
 /* Process a valid block that the peer wrote itself. */
@@ -196,6 +235,28 @@ static void peer_apply_block(struct qd_state *s, uint32_t id, const struct qd_bl
 		peer_down(m);
 }
 
+/* Process a readable slot, and the eviction notice that applies to it. */
+static void peer_apply_slot(struct qd_state *s, uint32_t id, const struct qd_slot *slot,
+			    const struct qd_input *in, struct qd_actions *out)
+{
+	const struct qd_peer *m = peer_of(s, id);
+	const bool was_valid = m->block_valid;
+	const uint64_t previous_read_ms = was_valid ? m->read_ms : 0;
+	const uint64_t known_victim = m->evicted ? m->evicted_incarnation : 0;
+
+	if (slot->block.state == QD_STATE_EVICTED)
+		peer_apply_overwrite(s, id, &slot->block, in);
+	else
+		peer_apply_block(s, id, &slot->block, in, out);
+	peer_apply_notice(s, id, &slot->eviction, previous_read_ms);
+
+	/* Log an eviction that another node has carried out since the previous read. */
+	if (!was_valid || !peer_evicted(m) || m->evicted_incarnation == known_victim)
+		return;
+	if (m->eviction_published || m->block.state == QD_STATE_EVICTED)
+		logmsg_add(out, QD_LOGMSG_NODE_EVICTED, id, m->evictor, 0);
+}
+
 /* Return true if the peer's slot shows a block of its own that has changed since the previous
  * tick. */
 static bool updated_since_tick(const struct qd_peer *m)
@@ -249,11 +310,7 @@ static bool peer_heartbeat_expired(const struct qd_state *s, const struct qd_pee
 /* Return true if an active peer has written enough heartbeats to be up. */
 static bool peer_may_come_up(const struct qd_state *s, const struct qd_peer *m)
 {
-	if (!m->readable || m->seen <= s->params.timings.tko_up)
-		return false;
-
-	/* An evicted peer stays down until it has a new incarnation. */
-	return !peer_evicted(m);
+	return m->readable && m->seen > s->params.timings.tko_up;
 }
 
 /* Decide at a tick whether the peer has timed out or has come up. */
@@ -262,7 +319,7 @@ static void peer_check_timeout(struct qd_state *s, uint32_t id, const struct qd_
 {
 	struct qd_peer *m = peer_mut(s, id);
 	uint32_t limit = m->missed ? peer_miss_limit(m, &s->params) : 0;
-	bool active = m->block_valid && state_is_active(m->block.state);
+	bool active = peer_is_active(m);
 
 	if (m->missed == 0) {
 		m->timed_out = false;
@@ -281,42 +338,23 @@ static void peer_check_timeout(struct qd_state *s, uint32_t id, const struct qd_
 	}
 }
 
-/* Return true if an eviction lacks the extension although its writer normally writes one. The
- * block is then torn, and the victim's incarnation is lost. If the writer is no longer
- * configured, assume that it ran the same kind of daemon as the victim. */
-static bool eviction_torn(const struct qd_state *s, const struct qd_peer *m,
-			  const struct qd_block *b)
-{
-	const struct qd_peer *writer;
-
-	if (b->state != QD_STATE_EVICTED || b->has_ext)
-		return false;
-	writer = qd_has(s->params.nodes, b->writer_id) ? peer_of(s, b->writer_id) : m;
-	return b->writer_id == s->params.node_id || (writer->block_valid && writer->block.has_ext);
-}
-
 /* Return true if the block lacks the extension although the peer has written one before, in any
  * incarnation. The block is then torn or partly overwritten. Treating it as CMAN's would lose
  * the peer's voting mark and ring ID. */
-static bool block_torn(const struct qd_peer *m, const struct qd_block *b)
+static bool block_torn(const struct qd_state *s, const struct qd_peer *m, const struct qd_block *b)
 {
-	/* eviction_torn() examines evictions, because another node writes them. */
-	if (b->has_ext || b->state == QD_STATE_EVICTED)
-		return false;
-	if (!m->block_valid || !m->block.has_ext)
+	if (b->has_ext || !m->block_valid || !m->block.has_ext)
 		return false;
 
-	/* An extension without an interval is not the peer's own: a master adds it when it evicts a
-	 * CMAN node. */
-	return m->block.ext.interval_ms != 0;
+	/* A CMAN master overwrites the block of any node that it evicts. */
+	return !evicted_by_cman(s, b);
 }
 
 void peer_update(struct qd_state *s, uint32_t id, const struct qd_slot *slot,
 		 const struct qd_input *in, struct qd_actions *out)
 {
 	struct qd_peer *m = peer_mut(s, id);
-	bool readable = slot->result == QD_SLOT_OK && !block_torn(m, &slot->block) &&
-			!eviction_torn(s, m, &slot->block);
+	bool readable = slot->result == QD_SLOT_OK && !block_torn(s, m, &slot->block);
 
 	/* Log each change. A slot that is good at the first read is not worth a message. */
 	if (m->slot_read ? readable != m->readable : !readable)
@@ -335,10 +373,8 @@ void peer_update(struct qd_state *s, uint32_t id, const struct qd_slot *slot,
 		m->last_possible_pet_ms = in->now_ms;
 		m->may_have_left = m->may_have_left || !m->timed_out;
 	}
-	if (readable && slot->block.state == QD_STATE_EVICTED)
-		peer_apply_eviction(s, id, &slot->block, in, out);
-	else if (readable)
-		peer_apply_block(s, id, &slot->block, in, out);
+	if (readable)
+		peer_apply_slot(s, id, slot, in, out);
 	if (!in->tick)
 		return;
 	peer_count_updates(m, &s->params);

@@ -140,7 +140,7 @@ bool node_lists_disagree(const struct qd_state *s, uint64_t now_ms)
 		const struct qd_block *b = &m->block;
 		/* A peer in the state "none" counts too. After losing corosync or stepping down,
 		 * it resumes without repeating the startup cycles. */
-		bool stays = b->state != QD_STATE_EVICTED && !(b->ext.flags & QD_EXT_LEAVING);
+		bool stays = !peer_evicted(m) && !(b->ext.flags & QD_EXT_LEAVING);
 
 		/* A block without an extension, as CMAN writes it, records no membership to
 		 * compare. */

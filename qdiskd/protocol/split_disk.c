@@ -38,7 +38,7 @@ static bool is_unseen(const struct qd_state *s, const struct qd_peer *m, uint32_
 	if (!qd_has(s->cs.members & s->cs.daemons, id))
 		return false;
 
-	/* An unreadable slot may hide heartbeats, and an eviction may have overwritten them. */
+	/* An unreadable slot may hide heartbeats, and an evicted peer must write none. */
 	if (!m->readable || peer_evicted(m))
 		return false;
 	if (heartbeats_visible(m))

@@ -80,7 +80,7 @@ void exit_with(struct qd_state *s, struct qd_actions *out, int status)
  *
  * The peers' last blocks are kept, and so is the fact that they were seen running. Otherwise a
  * peer that died in the meantime would never be fenced. Successful fencing is forgotten, because
- * the peer may have come back; if it has not, its slot records the fencing. */
+ * the peer may have come back; if it has not, its eviction notice records the fencing. */
 static void peers_reset(struct qd_state *s)
 {
 	for_each_node (id, peers(s)) {
@@ -294,12 +294,16 @@ static void corosync_state_apply(struct qd_state *s, const struct qd_corosync *c
 /* Update the state of every peer from the slots that were just read. */
 static void peers_update(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
+	bool all_readable = !s->own.unreadable;
+
 	s->up = 0;
 	for_each_node (id, peers(s)) {
 		peer_update(s, id, &in->slots[id - 1], in, out);
 		if (peer_of(s, id)->up)
 			s->up |= qd_bit(id);
+		all_readable = all_readable && peer_of(s, id)->readable;
 	}
+	s->cycle.all_readable = all_readable;
 	longest_timings_update(s);
 }
 
@@ -398,6 +402,23 @@ static void cycle(struct qd_state *s, const struct qd_input *in, struct qd_actio
 		out->want_immediate_cycle = true;
 }
 
+/* Return true if this cycle's read would have shown an eviction that was written while this node's
+ * heartbeat had lapsed. */
+static bool read_rules_out_eviction(const struct qd_state *s)
+{
+	/* The read must have begun after the delay was noticed. */
+	if (!s->cycle.read_ok || s->cycle.start_ms < s->self.lapsed_since_ms)
+		return false;
+
+	/* The notice may be in the slot of any running peer. A peer whose slot stays unreadable
+	 * times out, and is then no longer up. */
+	for_each_node (id, s->up) {
+		if (!peer_of(s, id)->readable)
+			return false;
+	}
+	return true;
+}
+
 /* Process the completion of a write to this node's own slot. */
 static void written(struct qd_state *s, const struct qd_input *in)
 {
@@ -407,6 +428,7 @@ static void written(struct qd_state *s, const struct qd_input *in)
 	if (s->own.block.incarnation != s->self.incarnation || in->wrote != QD_IO_OK)
 		return; /* the write failed, or belongs to an earlier incarnation */
 	s->own.completed = true;
+	notices_written(s);
 	s->own.recorded_quorum = s->own.block.ext.quorum;
 
 	/* Once the peers can read the current vote_lifetime, the postponement of self-fencing by
@@ -421,18 +443,13 @@ static void written(struct qd_state *s, const struct qd_input *in)
 	if (s->membership.recorded_ms == 0 && qd_ring_id_equal(s->own.block.ext.ring, s->cs.ring))
 		s->membership.recorded_ms = in->now_ms;
 
-	/* A write is a heartbeat only if the slot was readable: otherwise it may have
-	 * overwritten an eviction, and peers may be unable to read it. */
+	/* A write is a heartbeat only if the slot was readable: otherwise this node may have
+	 * missed its eviction, and peers may be unable to read the block. */
 	if (!s->own.unreadable) {
 		survivor_write_completed(s, in->write_start_ms);
 		s->self.has_heartbeat = true;
 		s->self.completed_start_ms = in->write_start_ms;
-
-		/* Recovery is complete only if this cycle's read began after the delay was
-		 * noticed. */
-		s->self.heartbeat_lapsed =
-			s->self.heartbeat_lapsed &&
-			(!s->cycle.read_ok || s->cycle.start_ms < s->self.lapsed_since_ms);
+		s->self.heartbeat_lapsed = s->self.heartbeat_lapsed && !read_rules_out_eviction(s);
 		s->self.lapse_logged = false;
 	}
 }

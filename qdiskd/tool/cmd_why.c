@@ -244,7 +244,7 @@ static int area_show(const struct tool_area *area, const struct why *why)
 		return tool_error(TOOL_USAGE, "%s: no node of this name, and no id of 1 to %u",
 				  why->node, area->slots);
 	return why->what == WHY_CYCLES
-		       ? tool_cycles_show(id, tool_area_slot(area, id), QD_SLOT_BYTES, stdout)
+		       ? tool_cycles_show(id, tool_area_slot(area, 1), area->slots, stdout)
 		       : timeline_show(area, why, id);
 }
 

@@ -4,10 +4,11 @@
  *	bench_lun IMAGE NODES
  *
  * For each change it prints "TIME nN STATE": CLOCK_MONOTONIC in nanoseconds, the node ID, and the
- * state byte of the node's status block (1 evicted, 2 initializing, 5 running, 6 master). IMAGE is
- * the backing file of the rig's loop device. It polls every 2 ms, until its output is closed or a
- * signal ends it.
+ * state byte of the node's status block (2 initializing, 5 running, 6 master). The state is 1
+ * while any slot lists an eviction notice for the node. IMAGE is the backing file of the rig's loop
+ * device. It polls every 2 ms, until its output is closed or a signal ends it.
  */
+#include <endian.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdint.h>
@@ -16,9 +17,25 @@
 #include <time.h>
 #include <unistd.h>
 
-#define NODES_MAX    64
-#define SLOT_BYTES   4096
-#define STATE_OFFSET (32 + 24) /* envelope size + offset in the status payload */
+#define NODES_MAX      64
+#define SLOT_BYTES     4096
+#define STATE_OFFSET   (32 + 24)  /* envelope size + offset in the status payload */
+#define NOTICES_OFFSET (112 + 64) /* offset of the extension + offset of the mask in it */
+#define STATE_EVICTED  1
+
+/* Return the nodes for which any slot lists an eviction notice. Node n is bit n - 1. A read error
+ * is ignored, because the caller's next read reports it. */
+static uint64_t evicted_nodes(int fd, long nodes)
+{
+	uint64_t all = 0, listed;
+
+	for (long n = 1; n <= nodes; n++) {
+		if (pread(fd, &listed, sizeof(listed), n * SLOT_BYTES + NOTICES_OFFSET) ==
+		    sizeof(listed))
+			all |= le64toh(listed);
+	}
+	return all;
+}
 
 int main(int argc, char **argv)
 {
@@ -32,6 +49,7 @@ int main(int argc, char **argv)
 		return 2;
 	}
 	for (;;) {
+		const uint64_t evicted = evicted_nodes(fd, nodes);
 		struct timespec t;
 
 		(void)clock_gettime(CLOCK_MONOTONIC, &t); /* cannot fail */
@@ -42,6 +60,8 @@ int main(int argc, char **argv)
 				perror(argv[1]);
 				return 1;
 			}
+			if (evicted >> (n - 1) & 1)
+				state = STATE_EVICTED;
 			if (state == last[n])
 				continue;
 			last[n] = state;

@@ -72,6 +72,7 @@ static void check_own(const struct qd_block *b)
 	     (b->state == QD_STATE_MASTER && qd_has(b->quorate_set, LOCAL_ID)));
 	MUST(b->state != QD_STATE_EVICTED);
 	MUST(b->has_ext);
+	MUST((b->ext.notices & ~(params.nodes & ~qd_bit(LOCAL_ID))) == 0);
 	MUST(b->message != QD_MSG_ACK || is_node(b->argument));
 	MUST(b->ext.successor == 0 || is_node(b->ext.successor));
 }
@@ -91,8 +92,11 @@ static void op_write(void *ctx, uint32_t slot, const void *bytes, size_t size, b
 	MUST(b.writer_id == LOCAL_ID);
 	if (slot == LOCAL_ID) {
 		check_own(&b);
+		for_each_node (victim, b.ext.notices)
+			MUST(qd_notice_decode(bytes, victim).victim == victim);
 	} else {
-		MUST(b.state == QD_STATE_EVICTED);
+		MUST(b.state == QD_STATE_EVICTED && !b.has_ext);
+		MUST(!engine.state.peer[slot - 1].block.has_ext); /* the victim runs CMAN */
 		MUST(engine.label_io == QD_IO_OK); /* never evict after a label mismatch */
 		MUST(engine.state.role == QD_STATE_MASTER);
 	}
@@ -258,6 +262,25 @@ static void membership_set(uint64_t seq, qd_mask members)
 	w.cs.quorate = __builtin_popcountll(members) >= 3;
 }
 
+/* Put a valid eviction notice into the slot of `id`, and return the mask of its victim. The notice
+ * names the victim's block as it was last read, or differs from it slightly. */
+static qd_mask notice_put(struct fuzz *f, uint32_t id)
+{
+	const uint32_t victim = 1 + fuzz_u8(f) % SLOTS;
+	const struct qd_block *b = &engine.slots[victim - 1].block;
+	const uint8_t how = fuzz_u8(f);
+	const struct qd_eviction_notice notice = {
+		.victim = victim,
+		.evictor = fuzz_u8(f),
+		.incarnation = b->incarnation + (how & 1u),
+		.fenced = (how & 2u) != 0,
+		.fenced_seq = qd_block_heartbeat_seq(b) + (how >> 2 & 1u),
+	};
+
+	(void)qd_notice_encode(&notice, w.lun + (size_t)id * QD_SLOT_BYTES);
+	return qd_bit(victim);
+}
+
 /*
  * Write a valid heartbeat with the current ring ID to a slot, which the fuzzer could hardly produce
  * by itself. The input selects the slot and the remaining fields.
@@ -297,6 +320,8 @@ static void peer_writes_heartbeat(struct fuzz *f)
 		b.argument = LOCAL_ID;
 		b.sequence = engine.state.elect.bid_sequence;
 	}
+	if (how & 1 << 7 && how & 1 << 5)
+		b.ext.notices = notice_put(f, id);
 	qd_block_encode(&b, w.lun + (size_t)id * QD_SLOT_BYTES, QD_HISTORY_OFFSET);
 }
 

@@ -67,11 +67,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct fuzz f = { data, size };
 	unsigned how = fuzz_u8(&f);
 	uint32_t node_id = 1 + fuzz_u8(&f) % QD_NODE_MAX;
-	uint8_t *slot = calloc(1, QD_SLOT_BYTES);
+	uint8_t *slots = calloc(node_id, QD_SLOT_BYTES), *slot;
 	struct fuzz_out out;
 	int code;
 
-	MUST(slot);
+	MUST(slots);
+	slot = slots + (size_t)(node_id - 1) * QD_SLOT_BYTES;
 	(void)fuzz_bytes(&f, slot + QD_HISTORY_OFFSET, QD_HISTORY_BYTES);
 	(void)fuzz_bytes(&f, slot, QD_HISTORY_OFFSET);
 	fuzz_seal_status(slot, QD_SLOT_BYTES, how, node_id);
@@ -84,9 +85,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	}
 	check_inherit(slot + QD_HISTORY_OFFSET, node_id);
 	fuzz_out_open(&out);
-	code = tool_cycles_show(node_id, slot, QD_SLOT_BYTES, out.stream);
+	code = tool_cycles_show(node_id, slots, node_id, out.stream);
 	MUST(code == TOOL_OK || code == TOOL_NO);
 	fuzz_out_check(&out);
-	free(slot);
+	free(slots);
 	return 0;
 }

@@ -49,6 +49,13 @@ static void block_take(struct fuzz *f, uint32_t id)
 	}
 	if ((how & 0x20) && slot.result == QD_SLOT_OK)
 		slot.block.state = how & 0x40 ? QD_STATE_MASTER : QD_STATE_RUN;
+	if ((how & 0x80) && slot.result == QD_SLOT_OK) /* the incarnation has been evicted */
+		slot.eviction = (struct qd_eviction_notice){
+			.victim = id,
+			.incarnation = slot.block.incarnation,
+			.fenced = (at & 1) != 0,
+			.fenced_seq = qd_block_heartbeat_seq(&slot.block),
+		};
 	with_foreign.slots[id - 1] = slot;
 	if (is_node)
 		plain.slots[id - 1] = slot;

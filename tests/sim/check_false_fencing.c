@@ -60,6 +60,7 @@ static bool can_acknowledge(struct sim_world *w, const struct sim_node *n, uint3
 	const struct qd_slot *slot = &n->d.engine.slots[id - 1];
 
 	if ((slot->result == QD_SLOT_OK && slot->block.state == QD_STATE_EVICTED) ||
+	    slot->eviction.victim ||
 	    w->now - w->storage.completed[id] + 4 * w->interval_us >=
 		    1000 * n->d.params.path_timeout_ms)
 		return false;

@@ -154,7 +154,7 @@ static void payload_write(struct sim_world *w, struct sim_node *n, const struct 
 	qd_block_encode(b, bytes, sizeof(bytes));
 	memcpy(bytes + PAYLOAD_END, sim_disk_slot(w, 0, other) + PAYLOAD_END,
 	       SIM_SECTOR - PAYLOAD_END);
-	sim_disk_write(w, n, b->node_id, bytes, /* durable */ false);
+	sim_disk_write(w, n, b->node_id, bytes, /* notices */ NULL, /* durable */ false);
 }
 
 static void evict_dead_peers(struct sim_world *w, struct sim_node *n)

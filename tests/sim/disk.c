@@ -31,9 +31,13 @@ void sim_disk_init(struct sim_world *w)
 static void slots_copy(struct sim_world *w, struct sim_node *n, uint64_t slots)
 {
 	for (uint32_t slot = 0; slot <= n->d.engine.slot_count; slot++) {
-		if (slots >> slot & 1)
-			memcpy(n->buffer + (size_t)slot * QD_SLOT_BYTES,
-			       sim_disk_slot(w, n->disk, slot), SIM_SECTOR);
+		const uint8_t *from = sim_disk_slot(w, n->disk, slot);
+		uint8_t *to = n->buffer + (size_t)slot * QD_SLOT_BYTES;
+
+		if (!(slots >> slot & 1))
+			continue;
+		memcpy(to, from, SIM_SECTOR);
+		memcpy(to + SIM_NOTICE_OFFSET, from + SIM_NOTICE_OFFSET, SIM_NOTICE_BYTES);
 	}
 }
 
@@ -120,8 +124,8 @@ static struct sim_write *write_new(struct sim_world *w, uint32_t *ret_index)
 	return NULL;
 }
 
-/* With extreme timings, some evictions are delayed for long, because they go to a different part of
- * the disk than the writer's heartbeats. */
+/* With extreme timings, some writes to another node's slot are delayed for long, because they go to
+ * a different part of the disk than the writer's heartbeats. */
 static uint64_t eviction_delay(struct sim_world *w, const struct sim_node *n, uint32_t slot)
 {
 	if (!w->wild || slot == n->id || !sim_rng_chance(&w->rng, 100))
@@ -130,7 +134,7 @@ static uint64_t eviction_delay(struct sim_world *w, const struct sim_node *n, ui
 }
 
 void sim_disk_write(struct sim_world *w, struct sim_node *n, uint32_t slot, const uint8_t *bytes,
-		    bool durable)
+		    const uint8_t *notices, bool durable)
 {
 	uint64_t end = w->now + sim_latency_draw(w, n) + eviction_delay(w, n, slot);
 	uint32_t i;
@@ -150,6 +154,9 @@ void sim_disk_write(struct sim_world *w, struct sim_node *n, uint32_t slot, cons
 	write->error = n->write_protected ||
 		       (n->error_per_mille && sim_rng_chance(&w->rng, n->error_per_mille));
 	memcpy(write->bytes, bytes, SIM_SECTOR);
+	write->has_notices = notices != NULL;
+	if (notices)
+		memcpy(write->notices, notices, SIM_NOTICE_BYTES);
 	memcpy(&write->incarnation, bytes + OFFSET_INCARNATION,
 	       sizeof(write->incarnation)); /* opaque */
 	write->heartbeat_seq = get_be64(bytes + (n->is_cman ? OFFSET_TIME : OFFSET_HEARTBEAT_SEQ));
@@ -159,8 +166,6 @@ void sim_disk_write(struct sim_world *w, struct sim_node *n, uint32_t slot, cons
 		if (n->own_writes++)
 			sim_fail(w, "bounded-work", n->id,
 				 "two writes to its own slot are in flight");
-		if (w->setup.defect_node == n->id)
-			memcpy(w->storage.own_of_defect_node, bytes, SIM_SECTOR);
 	}
 	if (write->error && sim_rng_chance(&w->rng, 800))
 		write->cancelled = true;
@@ -252,6 +257,18 @@ static void write_land_torn(struct sim_world *w, const struct sim_write *write)
 	memcpy(sim_disk_slot(w, write->disk, write->slot), write->bytes, cut);
 }
 
+/* The notices are in another sector than the block, so a torn write may leave the old ones. Like
+ * the rest of the slot, they are overwritten even if the block lists none. */
+static void notices_land(struct sim_world *w, const struct sim_write *write)
+{
+	uint8_t *to = sim_disk_on_other_half(w, &w->node[write->node], write->slot)
+			      ? w->storage.other_half_notices[write->slot]
+			      : sim_disk_slot(w, write->disk, write->slot) + SIM_NOTICE_OFFSET;
+
+	if (write->has_notices && !(write->torn && write->start % 2))
+		memcpy(to, write->notices, SIM_NOTICE_BYTES);
+}
+
 static void write_land(struct sim_world *w, struct sim_write *write)
 {
 	struct sim_node *n = &w->node[write->node];
@@ -273,6 +290,7 @@ static void write_land(struct sim_world *w, struct sim_write *write)
 	if (write->late || (write->daemon_gen != n->daemon_gen && write->slot == n->id))
 		sim_check_late(w, write);
 	sim_cache_write(w, write);
+	notices_land(w, write);
 	if (write->disk != n->disk) { /* the node has since moved to the other disk */
 		memcpy(bytes, write->bytes, SIM_SECTOR);
 		bytes[OFFSET_SPOILT] ^= w->storage.unreadable_since[write->slot] ? 0x5A : 0;
@@ -292,8 +310,7 @@ static void write_land(struct sim_world *w, struct sim_write *write)
 		bytes[OFFSET_SPOILT] ^= 0x5A;
 	if (write->slot == n->id)
 		completed_own(w, n, write);
-	else if (write->bytes[OFFSET_STATE] == QD_STATE_EVICTED)
-		sim_check_evicted(w, write);
+	sim_check_evicted(w, write);
 }
 
 static void write_drop(struct sim_write *write)

@@ -7,6 +7,10 @@
 
 #define SIM_WRITES 256u /* maximum number of writes in flight */
 #define SIM_SECTOR 512u /* significant bytes of a block, whatever the sector size */
+/* The end of a slot, which has room for the eviction notices of all simulated nodes. The bytes
+ * between the block and the notices belong to the cycle history, and are not simulated. */
+#define SIM_NOTICE_BYTES  (SIM_NODES * sizeof(struct qd_disk_notice))
+#define SIM_NOTICE_OFFSET (QD_SLOT_BYTES - SIM_NOTICE_BYTES)
 
 struct sim_write {
 	bool used;
@@ -21,12 +25,14 @@ struct sim_write {
 	uint64_t heartbeat_seq, incarnation;
 	uint64_t previous_incarnation; /* in the slot when the write was submitted */
 	uint8_t bytes[SIM_SECTOR];
+	bool has_notices; /* the write covers the whole slot, and not only the block */
+	uint8_t notices[SIM_NOTICE_BYTES];
 };
 
 /* One slot in the target's write cache. Reads see the image, which includes cached writes. */
 struct sim_cached {
-	bool dirty;		    /* the image is newer than the medium */
-	uint8_t medium[SIM_SECTOR]; /* valid if dirty */
+	bool dirty; /* the image is newer than the medium */
+	uint8_t medium[SIM_SECTOR], medium_notices[SIM_NOTICE_BYTES]; /* valid if dirty */
 };
 
 /* The shared storage: the original quorum disk (0), a second disk to migrate to (1), and the
@@ -50,9 +56,10 @@ struct sim_storage {
 	bool is_split; /* the array has split; see sim_node.other_half */
 	/* Content of each slot on the half that its node does not use. */
 	uint8_t other_half[SIM_SLOTS][SIM_SECTOR];
+	uint8_t other_half_notices[SIM_SLOTS][SIM_NOTICE_BYTES];
 	bool stale_set;
-	/* The blocks that reads return with SIM_DEFECT_OWN and SIM_DEFECT_STALE. */
-	uint8_t own_of_defect_node[SIM_SECTOR], stale_of_defect_node[SIM_SECTOR];
+	/* The block that reads return with SIM_DEFECT_STALE. */
+	uint8_t stale_of_defect_node[SIM_SECTOR];
 	/* Content of disk 1. */
 	uint8_t second_image[SIM_SLOTS * QD_SLOT_BYTES] __attribute__((aligned(64)));
 	/* Content of disk 0. */

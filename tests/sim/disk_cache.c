@@ -35,6 +35,9 @@ void sim_cache_write(struct sim_world *w, const struct sim_write *write)
 	} else if (!cached->dirty) {
 		copy_slot(w, write->slot, cached->medium,
 			  sim_disk_slot(w, write->disk, write->slot));
+		memcpy(cached->medium_notices,
+		       sim_disk_slot(w, write->disk, write->slot) + SIM_NOTICE_OFFSET,
+		       SIM_NOTICE_BYTES);
 		cached->dirty = true;
 	}
 }
@@ -44,6 +47,8 @@ static void slot_revert(struct sim_world *w, uint32_t disk, uint32_t slot)
 	if (!w->storage.cache[disk][slot].dirty)
 		return;
 	copy_slot(w, slot, sim_disk_slot(w, disk, slot), w->storage.cache[disk][slot].medium);
+	memcpy(sim_disk_slot(w, disk, slot) + SIM_NOTICE_OFFSET,
+	       w->storage.cache[disk][slot].medium_notices, SIM_NOTICE_BYTES);
 	sim_cache_flush(w, disk, slot);
 	/* The peers may not have read the newest heartbeat. */
 	w->storage.completed[slot] = w->storage.completed_before[slot];

@@ -70,8 +70,11 @@ static void alter_for_defect(struct sim_world *w, struct sim_node *n)
 	uint32_t defect_node = w->setup.defect_node;
 	uint8_t *bytes_read = n->buffer + (size_t)defect_node * QD_SLOT_BYTES;
 
-	if (w->setup.defects & SIM_DEFECT_OWN && n->id == defect_node)
-		memcpy(bytes_read, w->storage.own_of_defect_node, SIM_SECTOR);
+	if (w->setup.defects & SIM_DEFECT_OWN && n->id == defect_node) {
+		for (uint32_t slot = 1; slot <= n->d.engine.slot_count; slot++)
+			memset(n->buffer + (size_t)slot * QD_SLOT_BYTES + SIM_NOTICE_OFFSET, 0,
+			       SIM_NOTICE_BYTES);
+	}
 	if (w->setup.defects & SIM_DEFECT_STALE && n->id != defect_node) {
 		if (!w->storage.stale_set)
 			memcpy(w->storage.stale_of_defect_node, sim_disk_slot(w, 0, defect_node),
@@ -95,11 +98,23 @@ bool sim_disk_on_other_half(const struct sim_world *w, const struct sim_node *n,
 void sim_disk_split(struct sim_world *w, sim_set other)
 {
 	sim_trace_add(w, 0, "the array splits, the other half is for %llx", other, 0, 0);
-	for (uint32_t slot = 0; slot < SIM_SLOTS; slot++)
+	for (uint32_t slot = 0; slot < SIM_SLOTS; slot++) {
 		memcpy(w->storage.other_half[slot], sim_disk_slot(w, 0, slot), SIM_SECTOR);
+		memcpy(w->storage.other_half_notices[slot],
+		       sim_disk_slot(w, 0, slot) + SIM_NOTICE_OFFSET, SIM_NOTICE_BYTES);
+	}
 	for (uint32_t i = 0; i < w->setup.nodes; i++)
 		w->node[i].other_half = other >> i & 1;
 	w->storage.is_split = true;
+}
+
+static void alter_other_half(struct sim_world *w, struct sim_node *n, uint32_t slot)
+{
+	uint8_t *bytes_read = n->buffer + (size_t)slot * QD_SLOT_BYTES;
+
+	memcpy(bytes_read, w->storage.other_half[slot], SIM_SECTOR);
+	memcpy(bytes_read + SIM_NOTICE_OFFSET, w->storage.other_half_notices[slot],
+	       SIM_NOTICE_BYTES);
 }
 
 void sim_disk_alter_read(struct sim_world *w, struct sim_node *n)
@@ -110,8 +125,7 @@ void sim_disk_alter_read(struct sim_world *w, struct sim_node *n)
 	}
 	for (uint32_t slot = 1; slot <= n->d.engine.slot_count; slot++) {
 		if (sim_disk_on_other_half(w, n, slot))
-			memcpy(n->buffer + (size_t)slot * QD_SLOT_BYTES,
-			       w->storage.other_half[slot], SIM_SECTOR);
+			alter_other_half(w, n, slot);
 		if (n->torn_per_mille)
 			alter_torn(w, n, slot);
 		if (n->blind >> slot & 1)

@@ -52,16 +52,17 @@ static void op_write(void *ctx, uint32_t slot, const void *bytes, size_t size, b
 {
 	struct sim_node *n = node_of(ctx);
 	struct sim_world *w = n->world;
-	uint8_t copy[SIM_SECTOR];
+	const bool whole_slot = size == QD_SLOT_BYTES;
+	uint8_t copy[QD_SLOT_BYTES];
 
-	memcpy(copy, bytes, sizeof(copy));
+	memcpy(copy, bytes, size);
 	if (w->setup.defects)
 		block_falsify(n, copy);
 	if (w->setup.defects & SIM_DEFECT_SLOT && slot == n->id)
 		slot = slot % w->setup.nodes + 1;
 	if (!(w->setup.defects & (SIM_DEFECT_NO_ACK | SIM_DEFECT_OLD_ACK)))
 		sim_check_write(w, n, slot, copy, size);
-	sim_disk_write(w, n, slot, copy, durable);
+	sim_disk_write(w, n, slot, copy, whole_slot ? copy + SIM_NOTICE_OFFSET : NULL, durable);
 }
 
 static void op_corosync(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs)

@@ -233,7 +233,7 @@ static bool absurd_block(struct sim_world *w, uint32_t slot, uint8_t *bytes)
 		      (sim_rng_chance(&w->plan, 500) ? QD_EXT_LEAVING | QD_EXT_HELD_BACK : 0u);
 	b.ext.view = 0;
 	b.ext.successor = (uint32_t)sim_plan_random(w, 0, QD_NODE_MAX);
-	b.ext.victim_incarnation = b.incarnation;
+	b.ext.notices = UINT64_MAX;
 	qd_block_encode(&b, bytes, SIM_SECTOR);
 	w->check.forged |= qd_bit(slot);
 	return true;

@@ -115,8 +115,10 @@ void sim_kill_hit(struct sim_world *w, struct sim_node *n, uint32_t victim);
 /* disk.c */
 void sim_disk_init(struct sim_world *w);
 void sim_disk_read(struct sim_world *w, struct sim_node *n);
+/* Submit a write of the block `bytes`. `notices` are the last SIM_NOTICE_BYTES bytes of the slot,
+ * or NULL if the write does not cover them. */
 void sim_disk_write(struct sim_world *w, struct sim_node *n, uint32_t slot, const uint8_t *bytes,
-		    bool durable);
+		    const uint8_t *notices, bool durable);
 void sim_disk_read_end(struct sim_world *w, struct sim_node *n, const struct sim_event *event);
 void sim_disk_land(struct sim_world *w, const struct sim_event *event);
 void sim_disk_write_end(struct sim_world *w, const struct sim_event *event);
@@ -236,6 +238,7 @@ void sim_check_event(struct sim_world *w); /* after each event that sets check.d
 void sim_check_write(struct sim_world *w, struct sim_node *n, uint32_t slot, const uint8_t *bytes,
 		     size_t size);
 void sim_check_late(struct sim_world *w, const struct sim_write *write);
+/* Called when a write has landed, to record the evictions in it. */
 void sim_check_evicted(struct sim_world *w, const struct sim_write *write);
 void sim_check_poll(struct sim_world *w, struct sim_node *n, uint64_t incarnation, bool cast);
 /* Called when the daemon decides to cast or withdraw the vote. */
@@ -467,6 +470,9 @@ uint32_t sim_stage_log_count(const struct sim_world *w, enum qd_logmsg_id id, ui
 uint64_t sim_stage_log_time(const struct sim_world *w, enum qd_logmsg_id id, uint32_t by,
 			    uint64_t since);
 /* Set the node's score to 0 and make it act on that in its next cycle. */
+/* Make `master` evict the running node `victim` without cause, and hide all eviction notices from
+ * the victim, so that it keeps writing heartbeats. Returns the evicted incarnation. */
+uint64_t sim_stage_evict_unseen(struct sim_world *w, uint32_t master, uint32_t victim);
 void sim_stage_drop_score(struct sim_node *n);
 /* Return true if any peer considers this node to be up. */
 bool sim_stage_up(const struct sim_world *w, uint32_t id);

@@ -152,3 +152,18 @@ bool sim_stage_up(const struct sim_world *w, uint32_t id)
 	}
 	return false;
 }
+
+uint64_t sim_stage_evict_unseen(struct sim_world *w, uint32_t master, uint32_t victim)
+{
+	struct qd_peer *peer = &w->node[master - 1].d.engine.state.peer[victim - 1];
+
+	w->check.exempt = victim;
+	w->setup.defects = SIM_DEFECT_OWN;
+	w->setup.defect_node = victim;
+	for (uint32_t i = 0; i < w->setup.nodes; i++)
+		w->node[i].d.engine.state.params.allow_kill = false;
+	peer->evicted = true;
+	peer->evicted_incarnation = peer->block.incarnation;
+	peer->evictor = master;
+	return peer->evicted_incarnation;
+}

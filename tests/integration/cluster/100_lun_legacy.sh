@@ -27,7 +27,7 @@ legacy_11_read_error_in_the_first_cycle_does_not_reboot() {
 }
 
 # While its I/O still hangs, the node must withdraw its vote after withdraw_timeout and self-fence
-# after heartbeat_timeout. The path recovers later. The eviction notice must stay in the slot until
+# after heartbeat_timeout. The path recovers later. The eviction notice must stay on the disk until
 # the node's next incarnation starts.
 legacy_04_node_self_fences_while_its_io_still_hangs() {
 	local since victim other took

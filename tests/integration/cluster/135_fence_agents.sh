@@ -117,13 +117,13 @@ agent_of_debian_cuts_the_power_over_ipmi() {
 }
 
 # Node 3 is alive but must be fenced. It cannot see its eviction notice, because its path returns a
-# stale copy of its slot. It therefore keeps writing heartbeats after the agent has reported
+# stale copy of the disk. It therefore keeps writing heartbeats after the agent has reported
 # success. While the second attempt fails, qdiskd on node 3 starts a new incarnation without a
 # reboot, which must not count as fencing.
 node_is_fenced_again_after_agent_falsely_reports_success() {
 	local since
 	since=$(rig_now)
-	lun_path 3 stale r slot=3
+	lun_path 3 stale r
 	await 30 false_success_is_detected
 	await 30 node_died 3 "$since" power
 	diag "dead $(ms_between "$since" "$(died_at 3 "$since")") ms after the request that was lied about"

@@ -53,17 +53,19 @@ static void print_label(const struct qd_device *device)
 	       l.host, l.created_s, l.sector_size, l.has_ext, qd_label_capacity(&l));
 }
 
-static void print_block(uint32_t id, const uint8_t *slot, size_t size)
+/* `shown` is the block as mkqdisk displays it, with any eviction notice applied. */
+static void print_block(uint32_t id, const uint8_t *slot, const struct qd_block *shown)
 {
 	const struct qd_latencies l = qd_block_latencies(slot);
 	struct qd_block b;
 	uint8_t incarnation[8];
-	enum qd_corrupt reason = qd_block_decode(slot, size, id, &b);
+	enum qd_corrupt reason = qd_block_decode(slot, QD_SLOT_BYTES, id, &b);
 
 	if (reason != QD_CORRUPT_NONE) {
 		printf("node %u: %s\n", id, qd_corrupt_text(reason));
 		return;
 	}
+	b = *shown;
 	memcpy(incarnation, &b.incarnation, 8);
 	printf("node %u: upd=%u ts=%" PRIu64 " state=%s fl=%x score=%u/%u ca=%" PRIu64
 	       " lc=%" PRIu64 " inc=",
@@ -78,19 +80,23 @@ static void print_block(uint32_t id, const uint8_t *slot, size_t size)
 
 static int decode(const char *path)
 {
+	static uint8_t bytes[QD_NODE_MAX][QD_SLOT_BYTES]; /* large */
+	static struct qd_slot shown[QD_NODE_MAX];
 	struct qd_device device;
-	uint8_t slot[QD_SLOT_BYTES];
 	int error = device_open(path, DEVICE_ALLOW_FILE, &device);
 
 	if (error < 0)
 		return fail(path, error);
 	print_label(&device);
 	for (uint32_t id = 1; id <= device_capacity(&device); id++) {
-		error = device_read(&device, (uint64_t)id * device.slot_size, slot, sizeof(slot));
+		error = device_read(&device, (uint64_t)id * device.slot_size, bytes[id - 1],
+				    QD_SLOT_BYTES);
 		if (error < 0)
 			return fail(path, error);
-		print_block(id, slot, sizeof(slot));
 	}
+	qd_slots_decode_for_display(bytes, device_capacity(&device), shown);
+	for (uint32_t id = 1; id <= device_capacity(&device); id++)
+		print_block(id, bytes[id - 1], &shown[id - 1].block);
 	device_close(&device);
 	return 0;
 }

@@ -23,19 +23,37 @@ typedef void block_visit(struct qd_block *block, void *arg);
 
 static void blocks_of(struct xp_run *r, uint32_t slot, block_visit *visit, void *arg)
 {
-	visit(&r->w.slot[slot], arg);
+	visit(&r->w.slot[slot].block, arg);
 	for (uint32_t k = 0; k < r->w.writes; k++) {
-		if (r->w.write[k].slot == slot)
-			visit(&r->w.write[k].block, arg);
+		if (r->w.write[k].node == slot)
+			visit(&r->w.write[k].slot.block, arg);
 	}
 	for (uint32_t j = 0; j < r->setup.nodes; j++) {
 		struct qd_state *s = &r->engine[j].state;
 
 		if (r->w.node[j].read_captured)
-			visit(&r->w.node[j].captured[slot], arg);
+			visit(&r->w.node[j].captured[slot].block, arg);
 		if (!r->w.node[j].running)
 			continue;
 		visit(j == slot ? &s->own.block : &s->peer[slot].block, arg);
+	}
+}
+
+/* ---- Visiting every copy of the eviction notices for one node ---- */
+
+typedef void notice_visit(struct xp_notice *notice, void *arg);
+
+static void notices_for(struct xp_run *r, uint32_t victim, notice_visit *visit, void *arg)
+{
+	for (uint32_t k = 0; k < r->w.writes; k++)
+		visit(&r->w.write[k].slot.notice[victim], arg);
+	for (uint32_t j = 0; j < r->setup.nodes; j++) {
+		struct xp_node *n = &r->w.node[j];
+
+		visit(&r->w.slot[j].notice[victim], arg);
+		visit(&n->writing[victim], arg);
+		for (uint32_t k = 0; k < r->setup.nodes && n->read_captured; k++)
+			visit(&n->captured[k].notice[victim], arg);
 	}
 }
 
@@ -97,7 +115,11 @@ static void name(struct names *names, uint64_t *value)
 static void name_block(struct qd_block *b, void *arg)
 {
 	name(arg, &b->incarnation);
-	name(arg, &b->ext.victim_incarnation);
+}
+
+static void name_notice(struct xp_notice *notice, void *arg)
+{
+	name(arg, &notice->incarnation);
 }
 
 static void incarnations(struct xp_run *r, uint32_t i)
@@ -113,6 +135,7 @@ static void incarnations(struct xp_run *r, uint32_t i)
 		name(&names, &e->next_incarnation);
 	}
 	blocks_of(r, i, name_block, &names);
+	notices_for(r, i, name_notice, &names);
 	for (uint32_t j = 0; j < r->setup.nodes; j++) {
 		struct qd_peer *m = &r->engine[j].state.peer[i];
 
@@ -257,6 +280,11 @@ static void rank_block_heartbeat(struct qd_block *b, void *arg)
 	rank_add(arg, &b->ext.heartbeat_seq, b->incarnation);
 }
 
+static void rank_notice(struct xp_notice *notice, void *arg)
+{
+	rank_add(arg, &notice->fenced_seq, notice->incarnation);
+}
+
 static void heartbeats(struct xp_run *r, uint32_t i)
 {
 	struct ranks ranks = { 0 };
@@ -270,6 +298,7 @@ static void heartbeats(struct xp_run *r, uint32_t i)
 		rank_add(&ranks, &s->own.foreign_heartbeat_seq, s->own.foreign_incarnation);
 	}
 	blocks_of(r, i, rank_block_heartbeat, &ranks);
+	notices_for(r, i, rank_notice, &ranks);
 	for (uint32_t j = 0; j < r->setup.nodes; j++) {
 		struct qd_peer *m = &r->engine[j].state.peer[i];
 
@@ -404,6 +433,8 @@ static void counters(struct xp_run *r, uint32_t i)
 		struct qd_peer *m = &s->peer[j];
 
 		m->new_heartbeat = false;
+		m->evictor = 0;
+		m->evicted_wall_s = 0;
 		m->heartbeats_without_outage =
 			s->outage.promised_to ? m->heartbeats_without_outage : 0;
 		m->heartbeats_without_promise =
@@ -434,8 +465,7 @@ static bool write_before(const struct xp_write *a, const struct xp_write *b)
 {
 	if (a->node != b->node)
 		return a->node < b->node;
-	return a->slot != b->slot ? a->slot < b->slot
-				  : a->block.ext.heartbeat_seq < b->block.ext.heartbeat_seq;
+	return a->slot.block.ext.heartbeat_seq < b->slot.block.ext.heartbeat_seq;
 }
 
 static void writes_sort(struct xp_world *w)

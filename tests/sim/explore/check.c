@@ -101,6 +101,22 @@ static void check_eviction(struct xp_run *r, uint32_t slot)
 		"no-early-eviction: a node is evicted that was not silent for heartbeat_timeout");
 }
 
+/* Any node may repeat a notice that has reached the disk, but only a master may write a new one. */
+static void check_notice(struct xp_run *r, uint32_t i, uint32_t victim)
+{
+	const uint64_t incarnation = r->w.node[i].writing[victim - 1].incarnation;
+
+	if (incarnation != r->engine[i].state.peer[victim - 1].evicted_incarnation)
+		xp_fail(r,
+			"encoding-round-trip: an eviction notice does not decode to what was meant");
+	if (incarnation == r->w.node[victim - 1].evicted ||
+	    r->engine[i].state.peer[victim - 1].eviction_published)
+		return;
+	if (r->engine[i].state.role != QD_STATE_MASTER)
+		xp_fail(r, "slot-ownership: a node evicts another without being master");
+	check_eviction(r, victim);
+}
+
 /*
  * Check a write as it is submitted. The bytes must decode to the block that the protocol requested,
  * and encoding that block again must produce the same bytes.
@@ -113,9 +129,7 @@ void xp_check_write(struct xp_run *r, uint32_t i, uint32_t slot, const uint8_t *
 
 	if (r->engine[i].out.count > r->setup.nodes * 7 + 32)
 		xp_fail(r, "bounded-work: more actions in one step than a node may take");
-	if (!requested || (slot != xp_id(i) && (r->engine[i].state.role != QD_STATE_MASTER ||
-						requested->state != QD_STATE_EVICTED ||
-						requested->writer_id != xp_id(i)))) {
+	if (!requested || slot != xp_id(i)) {
 		xp_fail(r, "slot-ownership: a node writes into a slot that is not its own");
 		return;
 	}
@@ -130,18 +144,17 @@ void xp_check_write(struct xp_run *r, uint32_t i, uint32_t slot, const uint8_t *
 	qd_block_encode(&read, again, sizeof(again));
 	if (memcmp(bytes, again, sizeof(again)) != 0)
 		xp_fail(r, "encoding-round-trip: what is decoded does not encode to what was read");
-	if (slot != xp_id(i))
-		check_eviction(r, slot);
+	for_each_node (victim, read.ext.notices)
+		check_notice(r, i, victim);
 }
 
-void xp_check_completed(struct xp_run *r, uint32_t slot, const struct qd_block *block)
+void xp_check_completed(struct xp_run *r, uint32_t i)
 {
-	struct xp_node *n = &r->w.node[slot];
+	const struct xp_slot *slot = &r->w.slot[i];
+	struct xp_node *n = &r->w.node[i];
 
-	if (block->state == QD_STATE_EVICTED) {
-		n->evicted = block->ext.victim_incarnation;
-		return;
-	}
+	for_each_node (victim, slot->block.ext.notices)
+		r->w.node[victim - 1].evicted = slot->notice[victim - 1].incarnation;
 	if (r->w.now - n->slot_completed >= qd_heartbeat_timeout_ms(&r->params[0].timings))
 		n->slot_gap_end = r->w.now;
 	n->slot_completed = r->w.now;

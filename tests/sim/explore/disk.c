@@ -19,9 +19,10 @@ void xp_disk_init(struct xp_run *r)
 		struct qd_block empty = { .node_id = xp_id(i), .writer_id = xp_id(i) };
 
 		qd_block_encode(&empty, bytes, XP_SECTOR);
-		if (qd_block_decode(bytes, XP_SECTOR, xp_id(i), &r->w.slot[i]) != QD_CORRUPT_NONE)
+		if (qd_block_decode(bytes, XP_SECTOR, xp_id(i), &r->w.slot[i].block) !=
+		    QD_CORRUPT_NONE)
 			xp_fail(r, "encoding-round-trip: an empty block does not decode");
-		r->image_block[i] = r->w.slot[i];
+		r->image_slot[i] = r->w.slot[i];
 	}
 }
 
@@ -35,13 +36,28 @@ void xp_read_capture(struct xp_run *r, uint32_t i)
 	n->read_captured = true;
 }
 
-static void image_make(struct xp_run *r, const struct qd_block *block)
+static void slot_encode(const struct xp_slot *slot, uint8_t *bytes)
+{
+	qd_block_encode(&slot->block, bytes, XP_SECTOR);
+	for_each_node (victim, slot->block.ext.notices) {
+		const struct xp_notice *notice = &slot->notice[victim - 1];
+
+		(void)qd_notice_encode(
+			&(struct qd_eviction_notice){ .victim = victim,
+						      .incarnation = notice->incarnation,
+						      .fenced = notice->fenced_seq != 0,
+						      .fenced_seq = notice->fenced_seq },
+			bytes);
+	}
+}
+
+static void image_make(struct xp_run *r, const struct xp_slot *slot)
 {
 	for (uint32_t k = 0; k < r->setup.nodes; k++) {
-		if (memcmp(&block[k], &r->image_block[k], sizeof(block[k])) == 0)
+		if (memcmp(&slot[k], &r->image_slot[k], sizeof(slot[k])) == 0)
 			continue;
-		qd_block_encode(&block[k], r->image + (size_t)xp_id(k) * QD_SLOT_BYTES, XP_SECTOR);
-		r->image_block[k] = block[k];
+		slot_encode(&slot[k], r->image + (size_t)xp_id(k) * QD_SLOT_BYTES);
+		r->image_slot[k] = slot[k];
 	}
 }
 
@@ -57,6 +73,13 @@ void xp_read_end(struct xp_run *r, uint32_t i, enum qd_io io)
 
 /* ---- Writes to the node's own slot ---- */
 
+/* Get the content of the node's write that is in flight. */
+static void slot_being_written(const struct xp_run *r, uint32_t i, struct xp_slot *ret)
+{
+	ret->block = r->engine[i].state.own.block;
+	memcpy(ret->notice, r->w.node[i].writing, sizeof(ret->notice));
+}
+
 void xp_own_write_land(struct xp_run *r, uint32_t i)
 {
 	struct xp_node *n = &r->w.node[i];
@@ -65,8 +88,8 @@ void xp_own_write_land(struct xp_run *r, uint32_t i)
 		return;
 	n->completed = true;
 	n->completed_start = r->engine[i].write_start_ms;
-	r->w.slot[i] = r->engine[i].state.own.block;
-	xp_check_completed(r, i, &r->w.slot[i]);
+	slot_being_written(r, i, &r->w.slot[i]);
+	xp_check_completed(r, i);
 }
 
 void xp_write_end(struct xp_run *r, uint32_t i, enum qd_io io)
@@ -76,16 +99,11 @@ void xp_write_end(struct xp_run *r, uint32_t i, enum qd_io io)
 	if (io == QD_IO_OK)
 		xp_own_write_land(r, i);
 	n->write_in_flight = n->completed = false;
+	memset(n->writing, 0, sizeof(n->writing));
 	qd_engine_write_done(&r->engine[i], xp_id(i), io, 0);
 }
 
-/* ---- Eviction notices, and writes left in flight by dead daemons ---- */
-
-void xp_write_add(struct xp_run *r, const struct xp_write *write)
-{
-	assert(r->w.writes < XP_WRITES);
-	r->w.write[r->w.writes++] = *write;
-}
+/* ---- Writes left in flight by dead daemons ---- */
 
 void xp_write_drop(struct xp_run *r, uint32_t index)
 {
@@ -98,34 +116,26 @@ void xp_write_drop(struct xp_run *r, uint32_t index)
 
 void xp_write_land(struct xp_run *r, uint32_t index)
 {
-	struct xp_write *write = &r->w.write[index];
+	const struct xp_write *write = &r->w.write[index];
 
-	if (write->completed)
-		return;
-	write->completed = true;
-	r->w.slot[write->slot] = write->block;
-	xp_check_completed(r, write->slot, &write->block);
+	r->w.slot[write->node] = write->slot;
+	xp_check_completed(r, (uint32_t)write->node);
 }
 
 void xp_orphan(struct xp_run *r, uint32_t i)
 {
 	struct xp_node *n = &r->w.node[i];
-	uint64_t until = r->w.now + 2 * XP_INTERVAL;
 
-	for (uint32_t k = r->w.writes; k-- > 0;) {
-		if (r->w.write[k].node != i || r->w.write[k].orphan)
-			continue;
-		r->w.write[k].orphan = true;
-		r->w.write[k].until = until;
-		if (r->w.write[k].completed)
-			xp_write_drop(r, k);
+	if (n->write_in_flight && !n->completed) {
+		struct xp_write *write = &r->w.write[r->w.writes];
+
+		assert(r->w.writes < XP_WRITES);
+		r->w.writes++;
+		write->node = i;
+		write->until = r->w.now + 2 * XP_INTERVAL;
+		slot_being_written(r, i, &write->slot);
 	}
-	if (n->write_in_flight && !n->completed)
-		xp_write_add(r, &(struct xp_write){ .node = (uint8_t)i,
-						    .slot = (uint8_t)i,
-						    .orphan = true,
-						    .until = until,
-						    .block = r->engine[i].state.own.block });
 	n->read_in_flight = n->read_captured = n->write_in_flight = n->completed = false;
+	memset(n->writing, 0, sizeof(n->writing));
 	memset(n->captured, 0, sizeof(n->captured));
 }

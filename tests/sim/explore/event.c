@@ -25,10 +25,6 @@ static void due_io(const struct xp_run *r, uint32_t i, struct list *list)
 		list_add(list, XP_READ, i, 0);
 	if (n->write_in_flight)
 		list_add(list, XP_WRITE, i, 0);
-	for (uint32_t k = 0; k < r->w.writes; k++) {
-		if (r->w.write[k].node == i && !r->w.write[k].orphan)
-			list_add(list, XP_EVICTION, i, k);
-	}
 }
 
 /*
@@ -111,10 +107,8 @@ static void possible(const struct xp_run *r, struct list *list)
 		if (n->on && xp_form_due(r, i) == XP_FORM_MAY)
 			list_add(list, XP_QUICK_FORM, i, 0);
 	}
-	for (uint32_t k = 0; k < r->w.writes; k++) {
-		if (r->w.write[k].orphan)
-			list_add(list, XP_ORPHAN, r->w.write[k].node, k);
-	}
+	for (uint32_t k = 0; k < r->w.writes; k++)
+		list_add(list, XP_ORPHAN, (uint32_t)r->w.write[k].node, k);
 }
 
 uint32_t xp_events(const struct xp_run *r, struct xp_event event[XP_EVENTS])
@@ -135,18 +129,9 @@ static void time_pass(struct xp_run *r)
 	for (uint32_t i = 0; i < r->setup.nodes; i++)
 		r->w.node[i].lag = r->w.node[i].lag && !xp_awake(&r->w.node[i]);
 	for (uint32_t k = r->w.writes; k-- > 0;) {
-		if (r->w.write[k].orphan && r->w.write[k].until <= r->w.now)
+		if (r->w.write[k].until <= r->w.now)
 			xp_write_drop(r, k);
 	}
-}
-
-static void eviction_end(struct xp_run *r, const struct xp_event *event)
-{
-	uint32_t slot = r->w.write[event->arg].slot;
-
-	xp_write_land(r, event->arg);
-	xp_write_drop(r, event->arg);
-	qd_engine_write_done(&r->engine[event->node], xp_id(slot), QD_IO_OK, 0);
 }
 
 static void path_recovers(struct xp_node *n)
@@ -170,9 +155,6 @@ void xp_apply(struct xp_run *r, const struct xp_event *event)
 		break;
 	case XP_WRITE:
 		xp_write_end(r, i, QD_IO_OK);
-		break;
-	case XP_EVICTION:
-		eviction_end(r, event);
 		break;
 	case XP_ALARM:
 		xp_alarm(r, i);

@@ -57,7 +57,7 @@
 #define XP_NODES    3u
 #define XP_INTERVAL 120u /* the heartbeat interval, in ms */
 #define XP_SECTOR   512u
-#define XP_WRITES   6u	/* limit on eviction notices and orphaned writes in flight */
+#define XP_WRITES   6u	/* limit on orphaned writes in flight */
 #define XP_INFOS    8u	/* capacity of each of a node's two message queues */
 #define XP_ECHO	    8u	/* flag of an echo message; the higher bits hold its number */
 #define XP_EVENTS   64u /* limit on the enabled events of one state */
@@ -70,7 +70,6 @@ enum xp_kind {
 	XP_TICK,
 	XP_READ,
 	XP_WRITE,
-	XP_EVICTION,
 	XP_ALARM,
 	XP_NOTIFY,
 	XP_PENDING_POLL,
@@ -109,7 +108,7 @@ struct xp_event {
 	uint8_t kind; /* enum xp_kind */
 	uint8_t node; /* node index; for XP_SPLIT, the node that is cut off */
 	/*
-	 * XP_EVICTION and XP_ORPHAN: index into xp_world.write. XP_FENCE: 1 if the agent succeeds.
+	 * XP_ORPHAN: index into xp_world.write. XP_FENCE: 1 if the agent succeeds.
 	 */
 	uint8_t arg;
 };
@@ -147,6 +146,18 @@ struct xp_call {
 	struct qd_ring_id ring;
 };
 
+/* The parts of an eviction notice that affect decisions. Both are 0 if there is no notice. */
+struct xp_notice {
+	uint64_t incarnation;
+	uint64_t fenced_seq; /* 0 if the victim was not fenced */
+};
+
+/* The content of a slot. The notices are indexed by victim. */
+struct xp_slot {
+	struct qd_block block;
+	struct xp_notice notice[XP_NODES];
+};
+
 struct xp_node {
 	bool on;	 /* the machine and its corosync are up */
 	bool running;	 /* the daemon process exists */
@@ -180,16 +191,15 @@ struct xp_node {
 	uint64_t echo_returned; /* last echo delivered, even if not yet processed */
 	/* The incarnations that requested echo.vote and echo.last. */
 	uint64_t waiting_incarnation, last_incarnation;
-	struct qd_block captured[XP_NODES];
+	struct xp_notice writing[XP_NODES]; /* the notices in the write that is in flight */
+	struct xp_slot captured[XP_NODES];
 };
 
-/* A write in flight that is an eviction notice, or was left behind by a dead daemon. */
+/* An orphaned write: one that a dead daemon has left in flight to its slot. */
 struct xp_write {
-	uint8_t node, slot; /* indexes of the writing node and of the target slot */
-	bool orphan;	    /* its daemon is dead */
-	bool completed;
-	uint64_t until; /* an orphaned write completes by this time, or never */
-	struct qd_block block;
+	uint64_t node;	/* index of the writing node */
+	uint64_t until; /* the write completes by this time, or never */
+	struct xp_slot slot;
 };
 
 struct xp_world {
@@ -200,7 +210,7 @@ struct xp_world {
 	bool failed;	    /* a safety property is violated */
 	uint32_t writes;
 	struct xp_write write[XP_WRITES];
-	struct qd_block slot[XP_NODES];
+	struct xp_slot slot[XP_NODES];
 	struct xp_node node[XP_NODES];
 };
 
@@ -240,7 +250,7 @@ struct xp_run {
 	unsigned line;		  /* number of the last event in the trace */
 	bool raw;		  /* do not convert states to canonical form */
 	uint8_t image[(XP_NODES + 1) * QD_SLOT_BYTES];
-	struct qd_block image_block[XP_NODES]; /* the blocks that `image` currently encodes */
+	struct xp_slot image_slot[XP_NODES]; /* the slots that `image` currently encodes */
 };
 
 /* event.c */
@@ -274,7 +284,6 @@ void xp_read_capture(struct xp_run *r, uint32_t i); /* fix the result of the nod
 void xp_read_end(struct xp_run *r, uint32_t i, enum qd_io io);
 void xp_own_write_land(struct xp_run *r, uint32_t i); /* the node's own block reaches the disk */
 void xp_write_end(struct xp_run *r, uint32_t i, enum qd_io io);
-void xp_write_add(struct xp_run *r, const struct xp_write *write);
 void xp_write_drop(struct xp_run *r, uint32_t index);
 void xp_write_land(struct xp_run *r, uint32_t index);
 void xp_orphan(struct xp_run *r, uint32_t i); /* orphan the writes of a daemon that has died */
@@ -315,7 +324,7 @@ void xp_check(struct xp_run *r);
 void xp_check_write(struct xp_run *r, uint32_t i, uint32_t slot, const uint8_t *bytes);
 void xp_check_poll(struct xp_run *r, uint32_t i, uint64_t incarnation, bool cast);
 void xp_check_pet(struct xp_run *r, uint32_t i);
-void xp_check_completed(struct xp_run *r, uint32_t slot, const struct qd_block *block);
+void xp_check_completed(struct xp_run *r, uint32_t i); /* a write has landed in slot i */
 
 /* canon.c: convert the current state to its canonical form. */
 void xp_canon(struct xp_run *r);

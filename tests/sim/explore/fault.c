@@ -14,7 +14,7 @@ static uint32_t add(const struct xp_run *r, struct xp_event *event, uint32_t cou
 static bool has_orphan(const struct xp_run *r, uint32_t i)
 {
 	for (uint32_t k = 0; k < r->w.writes; k++) {
-		if (r->w.write[k].orphan && r->w.write[k].node == i)
+		if (r->w.write[k].node == i)
 			return true;
 	}
 	return false;
@@ -141,10 +141,6 @@ static void hang(struct xp_run *r, uint32_t i, bool late)
 		xp_read_capture(r, i);
 	if (n->write_in_flight)
 		xp_own_write_land(r, i);
-	for (uint32_t k = 0; k < r->w.writes; k++) {
-		if (r->w.write[k].node == i && !r->w.write[k].orphan)
-			xp_write_land(r, k);
-	}
 }
 
 static void read_error(struct xp_run *r, uint32_t i)
@@ -215,7 +211,6 @@ void xp_fault(struct xp_run *r, const struct xp_event *event)
 	case XP_TICK:
 	case XP_READ:
 	case XP_WRITE:
-	case XP_EVICTION:
 	case XP_ALARM:
 	case XP_NOTIFY:
 	case XP_PENDING_POLL:

@@ -52,24 +52,22 @@ static void op_write(void *ctx, uint32_t slot, const void *bytes, size_t size, b
 {
 	struct xp_run *r = run_of(ctx);
 	struct xp_node *n = node_of(ctx);
-	struct xp_write write = { .node = (uint8_t)index_of(ctx), .slot = (uint8_t)(slot - 1) };
+	const uint32_t i = index_of(ctx);
 
 	(void)durable; /* this disk has no cache */
 	(void)size;
-	xp_check_write(r, write.node, slot, bytes);
-	if (slot != xp_id(write.node)) {
-		if (qd_block_decode(bytes, XP_SECTOR, slot, &write.block) != QD_CORRUPT_NONE)
-			return; /* xp_check_write() has reported this */
-		xp_write_add(r, &write);
-		if (n->hangs_late)
-			xp_write_land(r, r->w.writes - 1);
-		return;
+	for_each_node (victim, r->engine[i].state.own.block.ext.notices) {
+		const struct qd_eviction_notice notice = qd_notice_decode(bytes, victim);
+
+		n->writing[victim - 1] =
+			(struct xp_notice){ notice.incarnation, notice.fenced_seq };
 	}
+	xp_check_write(r, i, slot, bytes);
 	if (n->write_in_flight)
 		xp_fail(r, "bounded-work: two writes to its own slot are in flight");
 	n->write_in_flight = true;
 	if (n->hangs_late)
-		xp_own_write_land(r, write.node);
+		xp_own_write_land(r, i);
 }
 
 static void op_corosync(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs)

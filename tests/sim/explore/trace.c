@@ -27,8 +27,6 @@ static const char *event_text(enum xp_kind kind)
 		return "node %u: its read ends";
 	case XP_WRITE:
 		return "node %u: its write completes";
-	case XP_EVICTION:
-		return "node %u: the eviction that it wrote completes";
 	case XP_ALARM:
 		return "node %u: an alarm";
 	case XP_NOTIFY:

@@ -70,10 +70,6 @@ SCENARIO(checker_reports_vote_after_eviction)
 	sim_stage(w, sim_stage_setup(3));
 	w->check.evicted[2].count = 1;
 	w->check.evicted[2].incarnation[0] = w->node[1].d.engine.state.self.incarnation;
-	/* The master knows of the eviction. */
-	w->node[0].d.engine.state.peer[1].evicted = true;
-	w->node[0].d.engine.state.peer[1].evicted_incarnation =
-		w->node[1].d.engine.state.self.incarnation;
 	sim_stage_pass(w, 2000);
 	reported(w, "no-vote-after-eviction");
 }

@@ -76,6 +76,7 @@ SCENARIO(checker_reports_eviction_of_live_node)
 	w->node[1].hang_until = w->now + 100000000;
 	sim_stage_pass(w, 20000);
 	w->node[0].d.engine.state.params.path_timeout_ms = 0; /* the master ignores path_timeout */
+	w->node[0].d.engine.state.params.fencing = false;     /* or the fencing is reported first */
 	sim_stage_pass(w, 20000);
 	reported(w, "no-false-fencing", "is evicted though it lives");
 }

@@ -100,8 +100,8 @@ SCENARIO(legacy_04_node_obeys_its_eviction_after_hung_io_completes)
 	EXPECT(w->check.evicted[3].incarnation[0] == incarnation, "another life was evicted");
 	EXPECT(n->self_fenced && n->self_fence_reason == QD_SELF_FENCE_EVICTED,
 	       "it does not obey its eviction");
-	EXPECT(sim_disk_block(w, 3, &block) && block.state == QD_STATE_EVICTED,
-	       "it overwrites its eviction");
+	EXPECT(sim_disk_block(w, 3, &block) && block.incarnation == incarnation,
+	       "it writes as a new incarnation despite its eviction");
 }
 
 SCENARIO(legacy_05_blocks_of_earlier_incarnations_cause_no_eviction)
@@ -288,30 +288,6 @@ SCENARIO(legacy_28_stop_at_any_instant_is_clean)
 	}
 }
 
-/* Write an eviction of node 3 into its slot just after one of its heartbeats, and hide the eviction
- * from node 3. Returns the evicted incarnation. */
-static uint64_t evict_unseen(struct sim_world *w)
-{
-	struct qd_block block;
-
-	w->check.exempt = 3;
-	w->setup.defects = SIM_DEFECT_OWN;
-	w->setup.defect_node = 3;
-	for (uint32_t i = 0; i < 3; i++)
-		w->node[i].d.engine.state.params.allow_kill = false;
-	sim_stage_pass(w, 2000);
-	while (w->storage.completed[3] != w->now)
-		sim_run(w, w->now + 1);
-	if (!sim_disk_block(w, 3, &block))
-		return 0;
-	block.state = QD_STATE_EVICTED;
-	block.writer_id = 1;
-	block.ext.victim_incarnation = block.incarnation;
-	qd_block_encode(&block, w->storage.image + 3 * QD_SLOT_BYTES, SIM_SECTOR);
-	sim_stage_pass(w, 1500);
-	return block.incarnation;
-}
-
 /* No peer accepts the node again until it has a new incarnation. */
 SCENARIO(legacy_35_all_peers_reject_an_undead_node)
 {
@@ -320,7 +296,8 @@ SCENARIO(legacy_35_all_peers_reject_an_undead_node)
 
 	s.fence_ok_per_mille = 0;
 	sim_stage(w, s);
-	incarnation = evict_unseen(w);
+	incarnation = sim_stage_evict_unseen(w, 1, 3);
+	sim_stage_pass(w, 2500);
 	EXPECT(incarnation != 0, "no block of node 3");
 	for (uint32_t i = 0; i < 30; i++) {
 		sim_stage_pass(w, 500);

@@ -14,12 +14,14 @@ static struct sim_write *write_in_flight(struct sim_world *w, uint32_t by, uint3
 	return NULL;
 }
 
-/* Run until `by` submits the eviction of `victim`. Returns that time, or 0 if it does not. */
+/* Run until `by` submits the eviction notice for `victim`. Returns that time, or 0 if it does
+ * not. */
 static uint64_t eviction_begins(struct sim_world *w, uint32_t by, uint32_t victim)
 {
 	uint64_t end = w->now + sim_cycles(w, 20);
 
-	while (w->now < end && !write_in_flight(w, by, victim))
+	while (w->now < end &&
+	       !qd_has(w->node[by - 1].d.engine.state.own.block.ext.notices, victim))
 		sim_run(w, w->now + 10);
 	return w->now < end ? w->now : 0;
 }
@@ -27,7 +29,7 @@ static uint64_t eviction_begins(struct sim_world *w, uint32_t by, uint32_t victi
 /* ---- Any event can be the first one after a pause ---- */
 
 /* The daemon of master 1 is stalled. Node 2 takes over, and its eviction of node 1 stays in flight
- * for long. A membership change wakes node 1, which reads twice and finds its slot intact. The
+ * for long. A membership change wakes node 1, which reads twice and finds no notice. The
  * eviction then lands just before node 1 would cast. The checker verifies
  * no-vote-after-eviction. */
 SCENARIO(evicted_node_woken_by_membership_change_casts_no_vote)
@@ -53,9 +55,9 @@ SCENARIO(evicted_node_woken_by_membership_change_casts_no_vote)
 	       !(n->d.engine.cycles == cycles + 2 && n->d.engine.phase == QD_PHASE_WRITING))
 		sim_run(w, w->now + 10);
 	EXPECT(w->now < until, "it does not read twice");
-	sim_push(w, w->now, SIM_EV_LAND, 1, (uint32_t)(write_in_flight(w, 2, 1) - w->storage.write),
+	sim_push(w, w->now, SIM_EV_LAND, 1, (uint32_t)(write_in_flight(w, 2, 2) - w->storage.write),
 		 w->node[1].daemon_gen);
-	write_in_flight(w, 2, 1)->events++;
+	write_in_flight(w, 2, 2)->events++;
 	w->node[1].hang_until = w->now;
 	sim_stage_pass(w, 10000);
 	EXPECT(w->check.evicted[1].count == 1, "its eviction has not completed");
@@ -64,8 +66,8 @@ SCENARIO(evicted_node_woken_by_membership_change_casts_no_vote)
 /* ---- heartbeat_timeout has its own timer, and a late write does not undo its expiry ---- */
 
 /* The clock of master 1 runs almost as fast as bounded-clock-drift allows. It evicts node 2, whose
- * write hangs, between two ticks of node 2. That write then overwrites the eviction, and the
- * master's block that removes node 2 from the quorate set is delayed. The checker verifies
+ * write hangs, between two ticks of node 2. That write lands just after the eviction notice, and
+ * the master's next cycles are delayed. The checker verifies
  * no-vote-after-eviction. */
 static void hung_past_eviction(struct sim_world *w, uint64_t seed, uint64_t ends,
 			       uint64_t *ret_evicted)
@@ -88,7 +90,7 @@ static void hung_past_eviction(struct sim_world *w, uint64_t seed, uint64_t ends
 	EXPECT(*ret_evicted, "node 2 is not evicted");
 }
 
-SCENARIO(heartbeat_that_overwrites_an_eviction_does_not_undo_it)
+SCENARIO(heartbeat_that_lands_after_an_eviction_does_not_undo_it)
 {
 	struct sim_node *n = &w->node[1];
 	uint64_t evicted, tick;
@@ -99,9 +101,9 @@ SCENARIO(heartbeat_that_overwrites_an_eviction_does_not_undo_it)
 		if (tick - evicted < w->interval_us / 10 || tick - evicted > w->interval_us)
 			continue;
 		hung_past_eviction(w, seed, evicted + 1000, &evicted);
-		write_in_flight(w, 1, 2)->events++;
+		write_in_flight(w, 1, 1)->events++;
 		sim_push(w, w->now, SIM_EV_LAND, 0,
-			 (uint32_t)(write_in_flight(w, 1, 2) - w->storage.write),
+			 (uint32_t)(write_in_flight(w, 1, 1) - w->storage.write),
 			 w->node[0].daemon_gen);
 		sim_run(w, w->now);
 		w->node[0].hang_until = w->now + sim_cycles(w, 3);

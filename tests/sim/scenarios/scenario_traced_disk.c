@@ -105,29 +105,12 @@ TRACED_SCENARIO(duplicate_id)
 TRACED_SCENARIO(undead)
 {
 	struct sim_setup s = sim_traced_setup(3);
-	struct qd_block block;
 
 	s.fence_ok_per_mille = 0;
 	sim_traced_begin(w, s);
-	w->check.exempt = 3;
-	w->setup.defects = SIM_DEFECT_OWN;
-	w->setup.defect_node = 3;
-	for (uint32_t i = 0; i < 3; i++)
-		w->node[i].d.engine.state.params.allow_kill = false;
-	sim_stage_pass(w, 2000); /* let the defect record a block */
-	while (w->storage.completed[3] != w->now)
-		sim_run(w, w->now + 1);
-	w->trace.origin = w->now;
-	w->trace.origin_line = w->trace.count;
-	EXPECT(sim_disk_block(w, 3, &block), "no block of node 3");
-	sim_trace_add(
-		w, 0,
-		"an eviction of node 3 stands on the LUN, and node 3 is shown its block from before",
-		0, 0, 0);
-	block.state = QD_STATE_EVICTED;
-	block.writer_id = 1;
-	block.ext.victim_incarnation = block.incarnation;
-	qd_block_encode(&block, w->storage.image + 3 * QD_SLOT_BYTES, SIM_SECTOR);
+	sim_trace_add(w, 0, "the master evicts node 3, whose reads do not show the notice", 0, 0,
+		      0);
+	(void)sim_stage_evict_unseen(w, 1, 3);
 	sim_stage_pass(w, 12000);
 	EXPECT(!sim_stage_up(w, 3), "an undead node is taken back");
 }

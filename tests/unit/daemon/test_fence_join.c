@@ -65,8 +65,9 @@ static void fill(const struct row *r)
 	m->dead = r->dead;
 	m->fencing = r->fencing;
 	m->fenced = r->fenced;
-	m->block.incarnation = m->fenced_incarnation = 5;
-	m->block.state = r->evicted ? QD_STATE_EVICTED : QD_STATE_RUN;
+	m->evicted = r->evicted;
+	m->block.incarnation = m->fenced_incarnation = m->evicted_incarnation = 5;
+	m->block.state = QD_STATE_RUN;
 }
 
 TEST(fence_join_assigns_the_fencing_to_exactly_one_party)

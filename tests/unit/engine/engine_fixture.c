@@ -56,10 +56,12 @@ static void op_write(void *ctx, uint32_t slot, const void *bytes, size_t size, b
 	assert_int_equal(VALGRIND_CHECK_MEM_IS_DEFINED(bytes, size), 0); /* needs valgrind */
 	assert_int_equal(qd_block_decode(bytes, size, slot, &block), QD_CORRUPT_NONE);
 	assert_int_equal(block.writer_id, ME);
-	assert_true(slot == ME || block.state == QD_STATE_EVICTED); /* slot-ownership */
+	/* slot-ownership */
+	assert_true(slot == ME || (block.state == QD_STATE_EVICTED && !block.has_ext));
 	w.write_in_flight[slot]++;
 	w.writes_in_flight++;
 	w.durable_writes[slot] += durable;
+	w.write_size[slot] = size;
 	w.write.slot = slot;
 	w.write.size = size;
 	memcpy(w.write.bytes, bytes, size);
@@ -214,6 +216,22 @@ static const struct qd_engine_ops ops = {
 void slot_put(uint32_t id, const struct qd_block *block)
 {
 	qd_block_encode(block, w.disk + (size_t)id * SLOT, 512);
+}
+
+void notice_put(uint32_t writer, uint32_t victim)
+{
+	uint8_t *slot = w.disk + (size_t)writer * SLOT;
+	struct qd_block block;
+
+	assert_int_equal(qd_block_decode(w.disk + (size_t)victim * SLOT, SLOT, victim, &block),
+			 QD_CORRUPT_NONE);
+	(void)qd_notice_encode(&(struct qd_eviction_notice){ .victim = victim,
+							     .evictor = writer,
+							     .incarnation = block.incarnation },
+			       slot);
+	assert_int_equal(qd_block_decode(slot, SLOT, writer, &block), QD_CORRUPT_NONE);
+	block.ext.notices |= qd_bit(victim);
+	slot_put(writer, &block);
 }
 
 struct qd_block peer_block(uint32_t id, enum qd_node_state state, uint64_t heartbeat_seq)

@@ -22,6 +22,7 @@ struct engine_world {
 	uint32_t writes_in_flight;
 	unsigned reads, writes, evictions;
 	unsigned durable_writes[QD_NODE_MAX + 1]; /* by slot */
+	size_t write_size[QD_NODE_MAX + 1];	  /* of the latest write, by slot */
 	uint64_t read_ms[4096];			  /* the start time of each read */
 	struct {
 		uint32_t slot;
@@ -62,6 +63,9 @@ void following(void);
 /* Build a peer's status block in the current membership; store a block in a slot of the disk. */
 struct qd_block peer_block(uint32_t id, enum qd_node_state state, uint64_t heartbeat_seq);
 void slot_put(uint32_t id, const struct qd_block *block);
+
+/** Add a notice to the slot of `writer` that evicts the incarnation in the slot of `victim`. */
+void notice_put(uint32_t writer, uint32_t victim);
 
 /* Change corosync's membership without notifying the engine. */
 void ring(uint64_t seq, qd_mask members);

@@ -67,16 +67,14 @@ TEST(engine_final_record_is_the_last_history_record, following)
 	assert_int_equal(history.recent[history.recent_count - 2].self_fence, 0);
 }
 
-/* The eviction notice shares a 4096-byte sector with the cycle history and must be preserved. */
-TEST(engine_final_record_preserves_eviction_notice_with_4096_byte_sectors)
+/* The eviction of a CMAN master shares a 4096-byte sector with the cycle history. */
+TEST(engine_final_record_preserves_cman_eviction_with_4096_byte_sectors)
 {
-	world(2, 4096);
-	follow(3);
-	assert_int_equal(qd_block_decode(w.disk + ME * SLOT, SLOT, ME, &block), QD_CORRUPT_NONE);
-	block.state = QD_STATE_EVICTED;
-	block.writer_id = 1;
-	block.ext.victim_incarnation = block.incarnation;
-	qd_block_encode(&block, w.disk + ME * SLOT, 512);
+	world(3, 4096);
+	slot_put(3, &(struct qd_block){ .node_id = 3, .writer_id = 3 });
+	cycle();
+	slot_put(ME,
+		 &(struct qd_block){ .node_id = ME, .writer_id = 3, .state = QD_STATE_EVICTED });
 	tick();
 	read_ends(QD_IO_OK);
 	assert_int_equal(w.self_fence, QD_SELF_FENCE_EVICTED);
@@ -125,48 +123,65 @@ CASE(engine_failed_read_writes_nothing, following, tick(), read_ends(QD_IO_ERROR
 CASE(engine_corrupt_slot_is_decoded_as_corrupt, following, w.disk[3 * SLOT + 40] ^= 1, cycle(),
      is(engine.slots[2].result, QD_SLOT_CORRUPT), is(engine.slots[0].result, QD_SLOT_OK))
 
-/*
- * Make this node master and let it evict node 1. The eviction notice is one sector long. It must
- * preserve node 1's cycle history (filled with 0x5a here), which follows the status block and may
- * share its sector.
- */
-static void evicts_with(uint32_t sector_size)
+/* Make this node master, and run until it has submitted the eviction of node 1. */
+static void evicts(uint32_t sector_size, bool cman)
 {
 	world(2, sector_size);
 	for (unsigned i = 0; i < 2 * TKO; i++) { /* node 1 stays in the initializing state */
 		struct qd_block one = peer_block(1, QD_STATE_INIT, ++peer_heartbeat_seq);
 
+		one.has_ext = !cman;
+		one.wall_s = peer_heartbeat_seq;
 		slot_put(1, &one);
 		cycle();
 	}
-	assert_int_equal(engine.state.role, QD_STATE_MASTER);
-	memset(w.disk + SLOT + QD_HISTORY_OFFSET, 0x5a, QD_HISTORY_BYTES);
-	for (unsigned i = 0; i < TKO + 1; i++) {
-		w.write.slot = 0;
+	for (unsigned i = 0; i < 10 * TKO; i++) {
+		w.durable_writes[ME] = 0;
 		tick();
 		read_ends(QD_IO_OK);
-		if (w.evictions)
+		if (engine.own_notices)
 			break;
 		writes_end(QD_IO_OK);
 	}
-	assert_int_equal(w.evictions, 1);
+	assert_int_equal(engine.own_notices, qd_bit(1));
+	assert_int_equal(w.evictions, cman);
 }
 
-CASE(engine_eviction_is_one_sector_of_512, NULL, evicts_with(512),
-     is(w.disk[SLOT + QD_HISTORY_OFFSET], 0x5a), is(w.disk[2 * SLOT - 1], 0x5a))
+#define evicts_cman_with(sector_size) evicts(sector_size, /* cman */ true)
 
-CASE(engine_eviction_is_durable, NULL, evicts_with(512), is(w.durable_writes[1], 1))
-
-TEST(engine_eviction_is_one_sector_of_4096)
+TEST(engine_writes_eviction_notice_durably_to_its_own_slot)
 {
-	evicts_with(4096);
-	assert_int_equal(qd_block_decode(w.disk + SLOT, SLOT, 1, &block), QD_CORRUPT_NONE);
-	assert_int_equal(block.state, QD_STATE_EVICTED);
-	for (unsigned i = QD_HISTORY_OFFSET; i < SLOT; i++)
-		assert_int_equal(w.disk[SLOT + i], 0x5a);
+	evicts(512, /* cman */ false);
+	assert_int_equal(w.durable_writes[ME], 1);
+	assert_int_equal(qd_notice_decode(w.disk + ME * SLOT, 1).incarnation, PEER_INCARNATION(1));
 }
 
-CASE(engine_cycle_ends_only_when_all_its_writes_have_completed, NULL, evicts_with(512),
+/* Node 64's notice is in the circular buffer of the history. */
+TEST(engine_history_does_not_overwrite_an_eviction_notice)
+{
+	const struct qd_block last = { .node_id = QD_NODE_MAX, .incarnation = 7 };
+	const uint8_t *record;
+	uint32_t offset, size;
+
+	world(QD_NODE_MAX, 4096);
+	slot_put(QD_NODE_MAX, &last);
+	follow(1);
+	notice_put(ME, QD_NODE_MAX);
+	for (unsigned i = 0; i < QD_HISTORY_RECENT; i++) {
+		follow(1);
+		record = qd_engine_final_record(&engine, QD_SELF_FENCE_SCORE, &offset, &size);
+		assert_int_equal(qd_notice_decode(record, QD_NODE_MAX).incarnation, 7);
+		record = qd_engine_final_record(&engine, QD_SELF_FENCE_SCORE, &offset, &size);
+		assert_int_equal(qd_notice_decode(record, QD_NODE_MAX).incarnation, 7);
+	}
+}
+
+CASE(engine_cman_eviction_is_one_sector_of_512, NULL, evicts_cman_with(512),
+     is(w.write_size[1], 512))
+CASE(engine_cman_eviction_is_one_sector_of_4096, NULL, evicts_cman_with(4096),
+     is(w.write_size[1], 4096))
+CASE(engine_cman_eviction_is_durable, NULL, evicts_cman_with(512), is(w.durable_writes[1], 1))
+CASE(engine_cycle_ends_only_when_all_its_writes_have_completed, NULL, evicts_cman_with(512),
      is(w.writes_in_flight, 2), w.write_in_flight[1] = 0, w.writes_in_flight--,
      qd_engine_write_done(&engine, 1, QD_IO_OK, 400), is(engine.phase, QD_PHASE_WRITING),
      writes_end(QD_IO_OK), is(engine.phase, QD_PHASE_IDLE))

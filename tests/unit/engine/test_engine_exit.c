@@ -59,13 +59,7 @@ TEST(each_new_incarnation_gets_a_different_number, following)
 
 TEST(engine_does_nothing_after_self_fencing, following)
 {
-	struct qd_block own;
-
-	assert_int_equal(qd_block_decode(w.disk + ME * SLOT, 512, ME, &own), QD_CORRUPT_NONE);
-	own.state = QD_STATE_EVICTED;
-	own.writer_id = 1;
-	own.ext.victim_incarnation = own.incarnation;
-	slot_put(ME, &own);
+	notice_put(1, ME);
 	tick();
 	read_ends(QD_IO_OK);
 	assert_int_equal(w.self_fence, QD_SELF_FENCE_EVICTED);

@@ -159,7 +159,7 @@ TEST(eviction_notice_preserves_the_latencies_of_the_evicted_node, following)
 	struct qd_latencies l;
 
 	qd_block_encode_with(&one, &of_one, NULL, w.disk + SLOT, 512);
-	for (unsigned i = 0; i < 4 * TKO && w.evictions == 0; i++) {
+	for (unsigned i = 0; i < 4 * TKO && !engine.own_notices; i++) {
 		struct qd_block three_ = peer_block(3, QD_STATE_RUN, ++peer_heartbeat_seq);
 
 		three_.message = engine.state.elect.bidding ? QD_MSG_ACK : QD_MSG_NONE;
@@ -168,7 +168,7 @@ TEST(eviction_notice_preserves_the_latencies_of_the_evicted_node, following)
 		slot_put(3, &three_);
 		cycle();
 	}
-	assert_int_equal(w.evictions, 1);
+	assert_int_equal(engine.own_notices, qd_bit(1));
 	l = qd_block_latencies(w.disk + SLOT);
 	assert_memory_equal(&l, &of_one, sizeof(l));
 }
@@ -205,8 +205,7 @@ TEST(restart_request_of_a_peer_is_seen_until_the_peer_is_evicted, following)
 	cycle();
 	assert_int_equal(engine.restart_digests[0], 7);
 	assert_int_equal(engine.restart_digests[2], 0);
-	one.state = QD_STATE_EVICTED;
-	slot_put(1, &one);
+	notice_put(ME, 1);
 	cycle();
 	assert_int_equal(engine.restart_digests[0], 0);
 	w.disk[SLOT + 40] ^= 1;

@@ -104,7 +104,7 @@ const struct row status_ext_rows[] = {
 	{ 112 + 40, "00000000000001a4" }, /* ring: seq 420 */
 	{ 112 + 48, "0700000000000000" }, /* members 1 2 3 */
 	{ 112 + 56, "0500000000000000" }, /* view 1 3 */
-	{ 112 + 64, "b1b2b3b4b5b6b7b8" }, /* victim's incarnation, opaque */
+	{ 112 + 64, "b1b2b3b4b5b6b7b8" }, /* nodes with an eviction notice */
 	{ 112 + 72, "00000011" },	  /* voting, armed */
 	{ 112 + 76, "00001388" },	  /* watchdog 5000 ms */
 	{ 112 + 80, "0000012c" },	  /* read 300 us */
@@ -199,7 +199,7 @@ struct qd_block make_block(bool ext)
 	b.ext.flags = QD_EXT_VOTING | QD_EXT_ARMED;
 	b.ext.view = qd_bit(1) | qd_bit(3);
 	b.ext.successor = 3;
-	memcpy(&b.ext.victim_incarnation, "\xb1\xb2\xb3\xb4\xb5\xb6\xb7\xb8", 8);
+	b.ext.notices = 0xb8b7b6b5b4b3b2b1u;
 	b.ext.watchdog_ms = 5000;
 	b.ext.vote_lifetime_ms = 15000;
 	b.ext.fence_victim = 4;
@@ -259,7 +259,7 @@ void assert_same_ext(const struct qd_status_ext *a, const struct qd_status_ext *
 	assert_int_equal(a->flags, b->flags);
 	assert_true(a->view == b->view);
 	assert_int_equal(a->successor, b->successor);
-	assert_true(a->victim_incarnation == b->victim_incarnation);
+	assert_true(a->notices == b->notices);
 	assert_int_equal(a->watchdog_ms, b->watchdog_ms);
 	assert_int_equal(a->fence_victim, b->fence_victim);
 	assert_int_equal(a->fence_result, b->fence_result);

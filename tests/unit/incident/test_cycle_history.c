@@ -7,7 +7,8 @@
 #include "incident/history.h"
 #include "qd_protocol.h"
 
-static uint8_t slot[QD_SLOT_BYTES];
+static uint8_t slots[2 * QD_SLOT_BYTES]; /* of nodes 1 and 2 */
+static uint8_t *const slot = slots + QD_SLOT_BYTES;
 static char *text;
 static int code;
 
@@ -24,17 +25,24 @@ static void forget(void)
 static void evicted(void)
 {
 	test_after(forget);
+	const struct qd_block master = { .node_id = 1,
+					 .has_ext = true,
+					 .ext = { .notices = qd_bit(2) } };
+	const struct qd_eviction_notice notice = {
+		.victim = 2, .evictor = 1, .wall_s = 1700000100, .fenced = true
+	};
 	const struct qd_block block = {
 		.node_id = 2,
-		.writer_id = 1,
-		.wall_s = 1700000100,
-		.state = QD_STATE_EVICTED,
+		.writer_id = 2,
+		.state = QD_STATE_RUN,
 		.has_ext = true,
-		.ext = { .flags = QD_EXT_FENCED, .node_name = "n2\033[2J" },
+		.ext = { .node_name = "n2\033[2J" },
 	};
 
 	setenv("TZ", "UTC", 1);
-	qd_block_encode(&block, slot, sizeof(slot));
+	qd_block_encode(&master, slots, QD_SLOT_BYTES);
+	(void)qd_notice_encode(&notice, slots);
+	qd_block_encode(&block, slot, QD_SLOT_BYTES);
 	qd_history_begin(slot + QD_HISTORY_OFFSET, &head);
 }
 
@@ -71,7 +79,7 @@ static void show(void)
 	FILE *out = open_memstream(&text, &size);
 
 	assert_non_null(out);
-	code = tool_cycles_show(2, slot, sizeof(slot), out);
+	code = tool_cycles_show(2, slots, 2, out);
 	(void)fclose(out);
 }
 
@@ -174,7 +182,7 @@ TEST(cycles_of_noise_is_no_harm, evicted)
 							    .up = (qd_mask)random(),
 							    .wall_s = (uint32_t)random() });
 		for (unsigned i = 0; i < 20; i++)
-			slot[(size_t)random() % sizeof(slot)] = (uint8_t)random();
+			slot[(size_t)random() % QD_SLOT_BYTES] = (uint8_t)random();
 		show();
 		forget();
 	}

@@ -127,14 +127,17 @@ TEST(ring_tells_the_last_events, begin)
 /* It died before the diary had its last event; the black box has it. */
 TEST(last_words_come_from_the_slot, begin)
 {
+	const struct qd_block master = { .node_id = 1, .has_ext = true, .ext.notices = qd_bit(2) };
+	const struct qd_eviction_notice notice = { .victim = 2, .evictor = 1, .wall_s = NIGHT + 9 };
 	const struct qd_block block = { .node_id = 2,
-					.writer_id = 1,
-					.wall_s = NIGHT + 9,
-					.state = QD_STATE_EVICTED,
+					.writer_id = 2,
+					.state = QD_STATE_RUN,
 					.has_ext = true,
 					.ext = { .node_name = "<b>n2\033" } };
 	uint8_t *slot = area.bytes + 2 * QD_SLOT_BYTES;
 
+	qd_block_encode(&master, area.bytes + QD_SLOT_BYTES, QD_SLOT_BYTES);
+	(void)qd_notice_encode(&notice, area.bytes + QD_SLOT_BYTES);
 	qd_block_encode(&block, slot, QD_SLOT_BYTES);
 	qd_history_begin(
 		slot + QD_HISTORY_OFFSET,

@@ -2,8 +2,8 @@
  * interface is described in protocol_scene.h.
  *
  * Every step is checked against these invariants: only a master writes to a peer's slot, and
- * only an eviction; a step writes the node's own slot at most once; all blocks are valid; and
- * votes name the current ring ID. */
+ * only to evict a CMAN peer; a step writes the node's own slot at most once; all blocks are valid;
+ * and votes name the current ring ID. */
 #include "protocol_scene.h"
 
 struct rules m;
@@ -15,6 +15,7 @@ void reset_record(void)
 	m.votes[0] = m.votes[1] = m.liveness_msgs[0] = m.liveness_msgs[1] = 0;
 	m.cast = m.self_fence = m.exit = -1;
 	m.evicted = m.killed = m.fenced = 0;
+	m.cman_evictions = 0;
 	m.evictions = m.kills = m.fences = m.pets = m.own_writes = m.unregisters = 0;
 	m.immediate_requested = false;
 }
@@ -185,14 +186,31 @@ static void vote_done(const struct qd_action *a)
 	quorate_update();
 }
 
-static void eviction_done(const struct qd_action *a)
+/* The notices are stored at once, but they count only when the block that lists them has landed. */
+static void own_write_started(const struct qd_action *a)
+{
+	const qd_mask listed_before = own()->ext.notices;
+
+	m.own_writes++;
+	for_each_node (victim, a->block.ext.notices) {
+		const struct qd_eviction_notice notice = qd_peer_notice(&m.s, victim);
+
+		if (!qd_notice_encode(&notice, m.slot_bytes[a->node - 1]) &&
+		    qd_has(listed_before, victim))
+			continue;
+		m.evictions++;
+		m.evicted |= qd_bit(victim);
+		m.eviction = notice;
+	}
+}
+
+static void cman_eviction_done(const struct qd_action *a)
 {
 	assert_int_equal(a->block.state, QD_STATE_EVICTED);
 	assert_int_equal(m.s.role, QD_STATE_MASTER);
 	assert_true(qd_has(m.s.params.nodes, a->node));
-	m.evictions++;
-	m.evicted |= qd_bit(a->node);
-	m.eviction = a->block;
+	assert_false(peer(a->node)->has_ext);
+	m.cman_evictions++;
 	if (m.evictions_lost)
 		return;
 	m.slot[a->node - 1].result = QD_SLOT_OK;
@@ -212,9 +230,9 @@ static void action_done(const struct qd_action *a)
 		assert_int_equal(a->block.node_id, a->node);
 		assert_int_equal(a->block.writer_id, m.s.params.node_id);
 		if (a->node == m.s.params.node_id)
-			m.own_writes++;
+			own_write_started(a);
 		else
-			eviction_done(a);
+			cman_eviction_done(a);
 		break;
 	case QD_ACT_VOTE:
 		vote_done(a);
@@ -259,6 +277,7 @@ static void step(enum qd_input_type event, uint64_t after_ms)
 	m.in.now_ms = m.tick_ms + after_ms;
 	m.in.wall_s = m.in.now_ms / 1000;
 	m.in.slots = m.slot;
+	qd_slots_apply_notices(m.slot_bytes, m.s.params.nodes, m.slot);
 	qd_step(&m.s, &m.in, &m.out);
 	assert_in_range(m.out.count, 0, QD_ACTIONS_MAX);
 	for (uint32_t i = 0; i < m.out.count; i++)
@@ -309,7 +328,7 @@ static void written_is(enum qd_io io, uint64_t after_ms)
 	m.in.wrote = io;
 	m.in.write_start_ms = m.in.cycle_start_ms;
 	if (io == QD_IO_OK)
-		m.slot[m.s.params.node_id - 1] = (struct qd_slot){ QD_SLOT_OK, m.s.own.block };
+		m.slot[m.s.params.node_id - 1] = (struct qd_slot){ .block = m.s.own.block };
 	step(QD_INPUT_WRITTEN, after_ms);
 }
 

@@ -70,12 +70,35 @@ void stop_heartbeats(uint32_t id, unsigned ticks)
 	cycles(ticks);
 }
 
+static void notice_put(struct qd_eviction_notice notice)
+{
+	m.heartbeating &= ~qd_bit(notice.victim);
+	peer(notice.evictor)->ext.notices |= qd_bit(notice.victim);
+	(void)qd_notice_encode(&notice, m.slot_bytes[notice.evictor - 1]);
+}
+
 void evict(uint32_t id, uint32_t writer, uint64_t victim)
 {
+	notice_put((struct qd_eviction_notice){
+		.victim = id, .evictor = writer, .incarnation = victim });
+}
+
+void evict_as_fenced(uint32_t id, uint32_t writer)
+{
+	notice_put((struct qd_eviction_notice){ .victim = id,
+						.evictor = writer,
+						.incarnation = peer(id)->incarnation,
+						.fenced = true,
+						.fenced_seq = qd_block_heartbeat_seq(peer(id)) });
+}
+
+void evict_by_overwriting(uint32_t id, uint32_t writer)
+{
 	m.heartbeating &= ~qd_bit(id);
-	peer(id)->state = QD_STATE_EVICTED;
-	peer(id)->writer_id = writer;
-	peer(id)->ext.victim_incarnation = victim;
+	*peer(id) = (struct qd_block){ .node_id = id,
+				       .writer_id = writer,
+				       .state = QD_STATE_EVICTED,
+				       .incarnation = peer(writer)->incarnation };
 }
 
 void writes_again(uint64_t incarnation)
@@ -86,7 +109,6 @@ void writes_again(uint64_t incarnation)
 	b->writer_id = 3;
 	b->incarnation = incarnation;
 	b->ext.flags = 0;
-	b->ext.victim_incarnation = 0;
 	b->ext.heartbeat_seq++;
 }
 

@@ -14,14 +14,16 @@ struct rules {
 	struct qd_input in;    /* input of the next step; `cs` is corosync's current state */
 	struct qd_actions out; /* actions of the last step */
 	struct qd_slot slot[QD_NODE_MAX]; /* the quorum disk, indexed by node ID - 1 */
-	uint64_t tick_ms;		  /* time of the last tick */
+	/* The bytes of the slots, of which only the eviction notices are used. */
+	uint8_t slot_bytes[QD_NODE_MAX][QD_SLOT_BYTES];
+	uint64_t tick_ms; /* time of the last tick */
 	/* Behavior of the environment. */
 	qd_mask heartbeating;  /* peers that write a heartbeat at every tick */
 	qd_mask following;     /* peers that record this node's membership */
 	qd_mask acking;	       /* peers that acknowledge this node's bid in the next cycle */
 	bool votes_unanswered; /* corosync does not answer vote requests */
 	bool stays_quorate;  /* the quorate flag is frozen, as if a withdrawal were not delivered */
-	bool evictions_lost; /* evictions do not reach the disk */
+	bool evictions_lost; /* writes to the slots of CMAN peers do not reach the disk */
 	bool unregister_stuck; /* corosync ignores the request to unregister */
 	/* Actions since the last reset. The kills of the local corosync are never reset. */
 	unsigned logged[QD_LOGMSG_COUNT];	  /* number of log messages of each type */
@@ -33,8 +35,10 @@ struct rules {
 	struct qd_action vote; /* the latest vote request; survives a reset */
 	struct qd_liveness_msg liveness_msg; /* the latest liveness message; survives a reset */
 	qd_mask evicted, killed, fenced;
-	unsigned evictions, kills, fences, pets, own_writes, unregisters, local_corosync_kills;
-	struct qd_block eviction;    /* the latest eviction; survives a reset */
+	unsigned evictions;	 /* notices that were new or changed when this node wrote them */
+	unsigned cman_evictions; /* writes to the slots of CMAN peers */
+	unsigned kills, fences, pets, own_writes, unregisters, local_corosync_kills;
+	struct qd_eviction_notice eviction; /* the latest of those notices; survives a reset */
 	uint64_t fenced_incarnation; /* target of the latest fencing request; survives a reset */
 	int self_fence, exit;	     /* the reason and the exit status; -1 if not requested */
 	bool immediate_requested;    /* an immediate cycle was requested */
@@ -178,10 +182,16 @@ void alone_and_quorate(void);
 /** Stop one peer's heartbeats, and run `ticks` cycles. The peer does not resume by itself. */
 void stop_heartbeats(uint32_t id, unsigned ticks);
 
-/** Put an eviction of incarnation `victim` into a node's slot, and stop that node's heartbeats. */
+/** Put a notice for incarnation `victim` of a node into the slot of `writer`, and stop the node. */
 void evict(uint32_t id, uint32_t writer, uint64_t victim);
 
-/** Let node 3 overwrite its eviction once, as a running node with this incarnation. */
+/** Like evict(), for the node's current incarnation, with a notice that records its fencing. */
+void evict_as_fenced(uint32_t id, uint32_t writer);
+
+/** Let `writer` overwrite a node's block with an eviction, as CMAN does, and stop the node. */
+void evict_by_overwriting(uint32_t id, uint32_t writer);
+
+/** Let node 3 write one more block, as a running node with this incarnation. */
 void writes_again(uint64_t incarnation);
 
 /** Run cycles until this node bids after upgrade_wait, and reset the record of actions. */

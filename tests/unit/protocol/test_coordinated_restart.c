@@ -119,8 +119,7 @@ TEST(restart_stop_does_not_count_dead_member, all_run)
 	stop_heartbeats(3, 2);
 	assert_false(qd_coord_restart_may_leave(&m.s));
 	stop_heartbeats(3, TKO);
-	peer(3)->state = QD_STATE_EVICTED;
-	peer(3)->ext.flags = QD_EXT_FENCED;
+	evict_as_fenced(3, 1);
 	cycle();
 	assert_false(qd_coord_restart_may_leave(&m.s));
 	set_membership(8, qd_bit(1) | qd_bit(2));

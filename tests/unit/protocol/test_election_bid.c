@@ -163,8 +163,7 @@ TEST(voting_mark_counts_again_if_fenced_peer_keeps_writing, first_of_3)
 	rival_votes();
 	cycles(TKO_UP + 2);
 	live = *peer(3);
-	evict(3, 2, live.incarnation);
-	peer(3)->ext.flags |= QD_EXT_FENCED;
+	evict_as_fenced(3, 2);
 	cycle();
 	assert_false(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms));
 	live.ext.heartbeat_seq += 5; /* the fence agent falsely reported success */

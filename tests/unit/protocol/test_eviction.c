@@ -62,88 +62,135 @@ TEST(master_does_not_evict_in_first_cycle_after_stall, master)
 	assert_int_equal(m.evictions, 1);
 }
 
-CASE(lost_eviction_is_written_again, master, m.evictions_lost = true, stop_heartbeats(3, TKO + 1),
-     m.evictions_lost = false, cycle(), is(m.evictions, 2), cycles(3), is(m.evictions, 2),
-     is(m.kills, 1))
 CASE(new_master_evicts_peer_that_died_before_election, master, no_master(1, 3), m.acking = 6,
      stop_heartbeats(3, TKO + 1), cycles(MASTER_WAIT + UPGRADE_WAIT + 3),
      is(m.s.role, QD_STATE_MASTER), is(m.evicted, qd_bit(3)))
 
-/* ---- The eviction block ---- */
+/* ---- The notice ---- */
 
-TEST(eviction_copies_last_valid_block_of_victim, master)
+TEST(master_publishes_eviction_in_its_own_slot, master)
 {
+	stop_heartbeats(3, TKO + 1);
+	assert_int_equal(written()->ext.notices, qd_bit(3));
+	assert_false(qd_has(written()->quorate_set, 3));
+	assert_int_equal(m.eviction.victim, 3);
+	assert_int_equal(m.eviction.evictor, 1);
+	assert_int_equal(m.eviction.incarnation, PEER_INCARNATION(3));
+	assert_int_equal(m.eviction.wall_s, m.tick_ms / 1000);
+	assert_false(m.eviction.fenced);
+}
+
+TEST(eviction_leaves_slot_of_victim_unchanged, master)
+{
+	const uint32_t flags = QD_EXT_VOTING | QD_EXT_COROSYNC_RESTARTED;
 	struct qd_block before;
 
-	peer_votes(3, 6);
-	peer(3)->online = 7;
+	peer(3)->ext.flags = flags;
 	cycle();
-	before = *peer(3);
-	stop_heartbeats(3, TKO + 1);
-	assert_int_equal(m.eviction.state, QD_STATE_EVICTED);
-	assert_int_equal(m.eviction.node_id, 3);
-	assert_int_equal(m.eviction.writer_id, 1);
-	assert_int_equal(m.eviction.incarnation, before.incarnation);
-	assert_int_equal(m.eviction.ext.heartbeat_seq, before.ext.heartbeat_seq);
-	assert_int_equal(m.eviction.online, before.online);
-	assert_int_equal(m.eviction.wall_s, m.tick_ms / 1000);
+	memcpy(&before, peer(3), sizeof(before));
+	stop_heartbeats(3, 2 * TKO);
+	assert_int_equal(m.evicted, qd_bit(3));
+	assert_memory_equal(peer(3), &before, sizeof(before));
+	assert_int_equal(peer_state(3)->block.ext.flags, flags);
 }
 
-CASE(eviction_drops_election_message, master, m.acking = 0, peer_bids(3, 5), cycle(),
-     stop_heartbeats(3, TKO + 1), is(m.eviction.message, QD_MSG_NONE))
-CASE(eviction_names_incarnation_of_victim, master, stop_heartbeats(3, TKO + 1),
-     is(m.eviction.ext.victim_incarnation, PEER_INCARNATION(3)))
-
-TEST(eviction_keeps_voting_mark_view_and_ring_id, master)
+/* The previous daemon's corosync had just restarted. Its ring ID must not end the wait that follows
+ * a restart, even though that daemon was evicted. */
+TEST(startup_after_eviction_still_knows_that_corosync_has_recently_restarted, fresh)
 {
-	peer_votes(3, 6);
-	peer_ring(3, 55, 6);
-	set_membership(2, qd_bit(1) | qd_bit(2)); /* a member with a newer ring is not evicted */
+	own()->ext.flags = QD_EXT_COROSYNC_RESTARTED;
+	own()->ext.ring = m.in.cs.ring;
+	evict(2, 1, PEER_INCARNATION(2));
 	cycle();
-	stop_heartbeats(3, TKO + 1);
-	assert_true(m.eviction.ext.flags & QD_EXT_VOTING);
-	assert_int_equal(m.eviction.ext.view, 6);
-	assert_int_equal(m.eviction.ext.ring.seq, 55);
+	assert_true(written()->ext.flags & QD_EXT_COROSYNC_RESTARTED);
 }
 
-CASE(eviction_adds_no_voting_mark_to_readable_slot, master, stop_heartbeats(3, TKO + 1),
-     assert_false(m.eviction.ext.flags &QD_EXT_VOTING))
-CASE(eviction_drops_held_flag_and_successor, master, peer(3)->ext.flags |= QD_EXT_HELD_BACK,
-     peer(3)->ext.successor = 2, cycle(), stop_heartbeats(3, TKO + 1), is(m.eviction.ext.flags, 0),
-     is(m.eviction.ext.successor, 0))
-
-TEST(eviction_keeps_armed_flag_and_watchdog_timeout, master)
+/* The master decides on the eviction, and the write that should publish it fails. */
+static void eviction_not_written(void)
 {
-	peer(3)->ext.flags |= QD_EXT_ARMED;
-	peer(3)->ext.watchdog_ms = 5000;
-	cycle();
-	stop_heartbeats(3, TKO + 1);
-	assert_true(m.eviction.ext.flags & QD_EXT_ARMED);
-	assert_int_equal(m.eviction.ext.watchdog_ms, 5000);
+	master();
+	stop_heartbeats(3, TKO);
+	tick_and_read();
+	assert_int_equal(written()->ext.notices, qd_bit(3));
+	write_fails(10);
 }
 
-CASE(eviction_of_cman_peer_names_its_incarnation, master, peer_is_cman(3), cycles(TKO_UP + 2),
-     stop_heartbeats(3, 5 * (TKO + 1)), is(m.evicted, qd_bit(3)), assert_true(m.eviction.has_ext),
-     is(m.eviction.ext.victim_incarnation, CMAN_INCARNATION(3)))
+CASE(lost_eviction_is_written_again, eviction_not_written, cycle(),
+     is(own()->ext.notices, qd_bit(3)), cycles(3), is(m.kills, 1))
 
-/* The master's eviction has an extension. The CMAN daemon overwrites it with a block that has
- * none, which must not count as torn. */
-TEST(undead_cman_peer_is_evicted_again, master)
+/* The victim may be quorate in another partition by now. */
+CASE(lost_eviction_is_not_written_again_without_quorum, eviction_not_written,
+     m.stays_quorate = true, m.in.cs.quorate = false, cycle(), is(own()->ext.notices, 0))
+CASE(notice_that_was_written_stays_without_quorum, master, stop_heartbeats(3, TKO + 1), corrupt(3),
+     m.stays_quorate = true, m.in.cs.quorate = false, cycle(), is(own()->ext.notices, qd_bit(3)))
+
+TEST(follower_repeats_notice_until_victim_has_new_incarnation, follower)
 {
+	evict_as_fenced(3, 1);
+	cycle();
+	peer(1)->ext.notices = 0;
+	cycles(2);
+	assert_int_equal(own()->ext.notices, qd_bit(3));
+	assert_int_equal(m.eviction.evictor, 1);
+	assert_true(m.eviction.fenced);
+	writes_again(0xBEEF);
+	cycle();
+	assert_int_equal(own()->ext.notices, 0);
+}
+
+CASE(startup_inherits_notice_from_own_slot, fresh, evict_as_fenced(3, 2), cycle(),
+     is(written()->ext.notices, qd_bit(3)), assert_true(peer_fenced(peer_state(3))))
+CASE(heartbeat_after_fencing_voids_the_fencing_but_not_the_eviction, fresh, evict_as_fenced(3, 1),
+     writes_again(PEER_INCARNATION(3)), cycle(), assert_true(peer_evicted(peer_state(3))),
+     assert_false(peer_fenced(peer_state(3))))
+CASE(fencing_is_not_adopted_from_a_stale_read_of_the_victim, follower, stop_heartbeats(3, 1),
+     peer(3)->ext.heartbeat_seq--, evict_as_fenced(3, 1), cycle(),
+     assert_false(peer_fenced(peer_state(3))))
+CASE(notice_does_not_apply_to_unreadable_slot, follower, evict_as_fenced(3, 1), corrupt(3), cycle(),
+     assert_false(peer_fenced(peer_state(3))))
+
+/* ---- Peers that run CMAN's qdiskd ---- */
+
+static void cman_peer_dies(void)
+{
+	master();
 	peer_is_cman(3);
 	cycles(TKO_UP + 2);
-	stop_heartbeats(3, 5 * (TKO + 1));
-	assert_int_equal(m.evicted, qd_bit(3));
-	cycle();
+	m.heartbeating &= ~qd_bit(3);
+}
+
+TEST(eviction_of_cman_peer_is_also_written_to_its_slot, cman_peer_dies)
+{
+	cycles(5 * (TKO + 1));
+	assert_int_equal(m.cman_evictions, 1);
+	assert_int_equal(peer(3)->state, QD_STATE_EVICTED);
+	assert_int_equal(peer(3)->writer_id, 1);
+	assert_false(peer(3)->has_ext);
+	assert_int_equal(m.eviction.incarnation, CMAN_INCARNATION(3));
+}
+
+CASE(lost_eviction_of_cman_peer_is_written_again, cman_peer_dies, m.evictions_lost = true,
+     cycles(5 * (TKO + 1)), m.evictions_lost = false, reset_record(), cycles(3),
+     is(m.cman_evictions, 1), is(peer(3)->state, QD_STATE_EVICTED))
+
+TEST(fencing_of_cman_peer_is_recorded_in_notice, cman_peer_dies)
+{
+	cycles(5 * (TKO + 1));
+	fencing_ends(3, CMAN_INCARNATION(3), QD_FENCE_SUCCESS);
+	cycles(2);
+	assert_true(m.slot[2].eviction.fenced);
+}
+
+TEST(undead_cman_peer_is_evicted_again, cman_peer_dies)
+{
+	cycles(5 * (TKO + 1));
 	reset_record();
-	peer_is_cman(3);
 	peer(3)->state = QD_STATE_RUN;
 	peer(3)->writer_id = 3;
 	peer(3)->wall_s++;
 	cycle();
-	assert_true(peer_state(3)->readable);
 	assert_int_equal(m.logged[QD_LOGMSG_NODE_UNDEAD], 1);
-	assert_int_equal(m.evicted, qd_bit(3));
+	assert_int_equal(m.cman_evictions, 1);
 }
 
 /* ---- Unreadable slots ---- */
@@ -175,26 +222,10 @@ TEST(eviction_is_delayed_if_slot_has_just_become_unreadable, master)
 	assert_int_equal(m.evicted, qd_bit(3));
 }
 
-/* A view of all nodes would make no bidder wait. */
-TEST(eviction_of_unreadable_slot_has_voting_mark_with_empty_view, master)
-{
-	peer(3)->ext.view = 6; /* without a voting mark */
-	cycle();
-	corrupt(3);
-	set_membership(2, 3);
-	cycles(TKO + 1);
-	assert_true(m.eviction.ext.flags & QD_EXT_VOTING);
-	assert_int_equal(m.eviction.ext.view, 0);
-}
-
-CASE(lost_eviction_of_unreadable_slot_is_written_again, master, corrupt(3), set_membership(2, 3),
-     m.evictions_lost = true, cycles(TKO + 1), m.evictions_lost = false, cycles(3),
-     is(m.evictions, 2))
-
 /* ---- Undead ---- */
 
 CASE(undead_peer_is_evicted_and_killed_again, master_fencing_node_3, reset_record(),
-     writes_again(PEER_INCARNATION(3)), cycles(3), is(m.evicted, qd_bit(3)),
+     writes_again(PEER_INCARNATION(3)), cycles(3), is(written()->ext.notices, qd_bit(3)),
      is(m.killed, qd_bit(3)), is(m.logged[QD_LOGMSG_NODE_UNDEAD], 1))
 
 TEST(undead_peer_is_fenced_again_after_reported_success, fenced)
@@ -204,7 +235,7 @@ TEST(undead_peer_is_fenced_again_after_reported_success, fenced)
 	assert_int_equal(m.fenced, qd_bit(3));
 	assert_int_equal(m.logmsg[QD_LOGMSG_FENCE_START].a, 2);
 	assert_int_equal(m.logged[QD_LOGMSG_FENCE_FALSE_SUCCESS], 1);
-	assert_false(m.eviction.ext.flags & QD_EXT_FENCED);
+	assert_false(m.eviction.fenced);
 }
 
 /* The heartbeat may predate the power-off, but it may also carry the voting mark of a master
@@ -245,10 +276,15 @@ CASE(fencing_without_method_is_retried_for_undead_peer, master_fencing_node_3,
      cycles(2), is(m.fences, 2))
 CASE(undead_peer_is_evicted_again_if_other_master_evicted_it, master,
      evict(3, 2, PEER_INCARNATION(3)), cycle(), writes_again(PEER_INCARNATION(3)), cycle(),
-     is(m.evicted, qd_bit(3)))
+     is(m.logged[QD_LOGMSG_EVICTION_AGAIN], 1), is(written()->ext.notices, qd_bit(3)))
 CASE(delayed_write_of_evicted_incarnation_does_not_get_next_one_fenced, master_fencing_node_3,
      reset_record(), writes_again(0xBEEF), cycles(2), writes_again(PEER_INCARNATION(3)), cycle(),
      is(m.evictions + m.fences, 0))
+
+/* Node 2 has stopped, so its slot still has the notice when the delayed write lands. */
+CASE(leftover_notice_and_delayed_write_do_not_get_next_incarnation_fenced, master_fencing_node_3,
+     evict(3, 2, PEER_INCARNATION(3)), reset_record(), writes_again(0xBEEF), cycles(2),
+     writes_again(PEER_INCARNATION(3)), cycle(), is(m.evictions + m.fences, 0))
 CASE(new_incarnation_of_evicted_peer_is_not_undead, master_fencing_node_3, reset_record(),
      writes_again(0xBEEF), cycles(1), is(m.evictions + m.kills + m.fences, 0))
 

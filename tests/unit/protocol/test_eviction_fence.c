@@ -58,7 +58,7 @@ TEST(fabric_fencing_is_not_repeated_and_does_not_count_as_power_fencing, master_
 	assert_int_equal(m.logged[QD_LOGMSG_FENCE_FABRIC], 1);
 	assert_int_equal(qd_fence_check(&m.s, 3, false), QD_FENCE_STATUS_FABRIC_FENCED);
 	assert_int_equal(qd_fence_check(&m.s, 3, true), QD_FENCE_STATUS_UNARMED);
-	assert_false(m.eviction.ext.flags & QD_EXT_FENCED);
+	assert_false(m.eviction.fenced);
 	assert_int_equal(written()->ext.fence_result, QD_FENCE_SUCCESS);
 	writes_again(PEER_INCARNATION(3));
 	cycle();
@@ -71,8 +71,8 @@ TEST(successful_fencing_is_recorded_in_eviction, master_fencing_node_3)
 	fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS);
 	cycle();
 	assert_int_equal(m.evictions, 2);
-	assert_true(m.eviction.ext.flags & QD_EXT_FENCED);
-	assert_int_equal(m.eviction.ext.victim_incarnation, PEER_INCARNATION(3));
+	assert_true(m.eviction.fenced);
+	assert_int_equal(m.eviction.incarnation, PEER_INCARNATION(3));
 	cycles(3);
 	assert_int_equal(m.evictions, 2);
 }
@@ -174,5 +174,5 @@ TEST(bidder_becomes_master_after_successful_fencing, master)
 	cycle();
 	assert_int_equal(m.s.role, QD_STATE_MASTER);
 	cycle();
-	assert_true(m.eviction.ext.flags & QD_EXT_FENCED);
+	assert_true(m.eviction.fenced);
 }

@@ -43,7 +43,7 @@ TEST(poison_pill_succeeds_after_watchdog_and_heartbeat_timeouts, armed)
 	assert_int_equal(m.evicted, qd_bit(3));
 	assert_int_equal(m.logged[QD_LOGMSG_FENCE_OK], 1);
 	cycles(2);
-	assert_true(m.eviction.ext.flags & QD_EXT_FENCED);
+	assert_true(m.eviction.fenced);
 }
 
 /* Node 2 has become master and may send liveness acks to node 3, which would then keep petting
@@ -96,9 +96,8 @@ CASE(poison_pill_wait_restarts_after_new_heartbeat, armed, stop_heartbeats(3, WA
 
 /* The peer may be writing heartbeats that no node can see. */
 CASE(poison_pill_wait_restarts_after_unreadable_slot, armed, stop_heartbeats(3, TKO + 1),
-     m.evictions_lost = true, m.slot[2].result = QD_SLOT_CORRUPT, cycles(WAIT),
-     assert_false(peer_state(3)->fenced), m.slot[2].result = QD_SLOT_OK,
-     assert_in_range(fenced_after(100), WAIT, WAIT + 1))
+     m.slot[2].result = QD_SLOT_CORRUPT, cycles(WAIT), assert_false(peer_state(3)->fenced),
+     m.slot[2].result = QD_SLOT_OK, assert_in_range(fenced_after(100), WAIT, WAIT + 1))
 
 /* Reads that do not complete prove nothing. The next one that does shows that no heartbeat was
  * written in the meantime. */
@@ -113,9 +112,26 @@ TEST(poison_pill_wait_is_not_restarted_by_late_reads, armed)
 	assert_int_equal(fenced_after(3), 1);
 }
 
-/* The eviction may have overwritten heartbeats that this node never saw. */
-CASE(poison_pill_wait_restarts_if_other_node_evicts_peer_not_yet_dead, armed, stop_heartbeats(3, 3),
-     evict(3, 2, PEER_INCARNATION(3)), assert_in_range(fenced_after(100), WAIT, WAIT + 1))
+/* Let a CMAN node overwrite the block of node 3, `ticks` after its last visible heartbeat. Return
+ * after how many more cycles node 3 counts as fenced. */
+static unsigned fenced_after_overwrite(unsigned ticks)
+{
+	armed();
+	peer_is_cman(2);
+	stop_heartbeats(3, ticks);
+	evict_by_overwriting(3, 2);
+	return fenced_after(100);
+}
+
+/* The write of a CMAN master may have replaced heartbeats that this node never saw. */
+TEST(poison_pill_wait_restarts_if_other_node_evicts_peer_not_yet_dead)
+{
+	const unsigned wait = fenced_after_overwrite(1);
+
+	assert_true(wait >= WAIT);
+	assert_int_equal(fenced_after_overwrite(4), wait);
+}
+
 CASE(poison_pill_is_rejected_once_without_armed_watchdog, armed,
      peer(3)->ext.flags &= ~(uint32_t)QD_EXT_ARMED, cycles(2), m.heartbeating &= ~qd_bit(3),
      is(fenced_after(10 * WAIT), 0), is(m.logged[QD_LOGMSG_FENCE_UNARMED], 1),
@@ -126,7 +142,6 @@ CASE(poison_pill_is_rejected_once_without_armed_watchdog, armed,
 TEST(poison_pill_never_succeeds_for_peer_that_shut_down, armed)
 {
 	stop_heartbeats(3, TKO + 1);
-	m.evictions_lost = true;
 	m.slot[2].result = QD_SLOT_CORRUPT;
 	peer(3)->state = QD_STATE_NONE;
 	peer(3)->ext.flags |= QD_EXT_LEAVING;
@@ -136,7 +151,7 @@ TEST(poison_pill_never_succeeds_for_peer_that_shut_down, armed)
 	assert_int_equal(fenced_after(10 * WAIT), 0);
 }
 
-/* As above, but an eviction has overwritten the shutdown record before any node could read it. */
+/* As above, but a CMAN master has overwritten the shutdown record before any node could read it. */
 TEST(poison_pill_is_rejected_if_eviction_may_hide_shutdown_record, armed)
 {
 	stop_heartbeats(3, 2);
@@ -146,7 +161,9 @@ TEST(poison_pill_is_rejected_if_eviction_may_hide_shutdown_record, armed)
 	peer(2)->online = 3;
 	cycles(2 * TKO);
 	assert_int_equal(m.evicted, qd_bit(3));
-	m.slot[2] = (struct qd_slot){ .result = QD_SLOT_OK, .block = m.eviction };
+	m.slot[2].result = QD_SLOT_OK;
+	peer_is_cman(2);
+	evict_by_overwriting(3, 2);
 	assert_int_equal(fenced_after(10 * WAIT), 0);
 	assert_int_equal(m.logged[QD_LOGMSG_FENCE_UNARMED], 1);
 }
@@ -255,13 +272,11 @@ CASE(follower_rejects_fence_request, follower,
 
 TEST(follower_reports_progress_of_fencing_by_master, follower)
 {
-	struct qd_block *b = peer(3);
-
 	stop_heartbeats(3, TKO);
 	evict(3, 1, PEER_INCARNATION(3));
 	cycle();
 	assert_int_equal(qd_fence_check(&m.s, 3, false), QD_FENCE_STATUS_MASTER_FENCES);
-	b->ext.flags |= QD_EXT_FENCED;
+	evict_as_fenced(3, 1);
 	cycle();
 	assert_int_equal(qd_fence_check(&m.s, 3, false), QD_FENCE_STATUS_DONE);
 }

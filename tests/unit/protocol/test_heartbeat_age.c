@@ -165,8 +165,8 @@ CASE(new_incarnation_obeys_eviction_of_previous_one, follower, alarm_at(HEARTBEA
      m.tick_ms += HEARTBEAT_TIMEOUT, evict_previous_incarnation(), reset_record(), cycle(),
      is(m.self_fence, QD_SELF_FENCE_EVICTED), is(m.own_writes, 0))
 CASE(new_incarnation_obeys_cman_eviction_of_previous_one, follower, alarm_at(HEARTBEAT_TIMEOUT),
-     m.tick_ms += HEARTBEAT_TIMEOUT, evict_previous_incarnation(), own()->has_ext = false,
-     peer_is_cman(1), cycle(), is(m.self_fence, QD_SELF_FENCE_EVICTED))
+     m.tick_ms += HEARTBEAT_TIMEOUT, peer_is_cman(1), evict_by_overwriting(2, 1), cycle(),
+     is(m.self_fence, QD_SELF_FENCE_EVICTED))
 CASE(new_incarnation_overwrites_old_eviction_after_first_heartbeat, follower,
      alarm_at(HEARTBEAT_TIMEOUT), m.tick_ms += HEARTBEAT_TIMEOUT, cycle(),
      evict_previous_incarnation(), cycle(), is(m.self_fence, -1),

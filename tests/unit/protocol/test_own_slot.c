@@ -34,8 +34,8 @@ CASE(own_block_records_score_of_heuristics, follower, m.s.params.heuristic_count
      is(written()->score_max, 4))
 CASE(own_block_lists_this_node_and_peers_that_are_up_as_online, follower,
      m.heartbeating &= ~qd_bit(3), cycles(TKO + 1), is(written()->online, qd_bit(1) | qd_bit(2)))
-CASE(own_block_is_read_before_it_is_written, follower, own()->state = QD_STATE_EVICTED,
-     own()->ext.victim_incarnation = INCARNATION, immediate_cycle(50), is(m.own_writes, 0))
+CASE(own_block_is_read_before_it_is_written, follower, evict(2, 1, INCARNATION),
+     immediate_cycle(50), is(m.own_writes, 0))
 CASE(failed_read_writes_nothing, follower, read_fails(QD_IO_ERROR), is(m.own_writes, 0))
 
 TEST(label_mismatch_prevents_writes, follower)
@@ -75,11 +75,30 @@ CASE(vote_is_cast_when_own_slot_is_readable_again, follower, m.slot[1].result = 
 CASE(node_self_fences_on_eviction_of_current_incarnation, follower, evict(2, 1, INCARNATION),
      cycle(), is(m.self_fence, QD_SELF_FENCE_EVICTED))
 
-/* A node that was evicted before its reboot starts normally. */
-CASE(eviction_of_earlier_incarnation_is_overwritten_at_startup, fresh,
-     evict(2, 1, PEER_INCARNATION(2)), cycle(), is(m.self_fence, -1), is(m.own_writes, 1))
+CASE(node_obeys_notice_that_only_a_follower_repeats, follower, evict(2, 3, INCARNATION), cycle(),
+     is(m.self_fence, QD_SELF_FENCE_EVICTED))
+CASE(own_write_that_lands_after_the_eviction_does_not_hide_it, follower, tick_and_read(),
+     evict(2, 1, INCARNATION), write_done(10), cycle(), is(m.self_fence, QD_SELF_FENCE_EVICTED))
 
-TEST(delayed_eviction_of_earlier_incarnation_is_overwritten, follower)
+/* The node was stalled for long enough to be evicted, and the notice would be in the master's
+ * slot. */
+TEST(vote_is_not_cast_after_a_stall_while_slot_of_running_peer_is_unreadable, follower)
+{
+	alarm_at(WITHDRAW_TIMEOUT);
+	m.tick_ms += WITHDRAW_TIMEOUT - INTERVAL + 20;
+	m.slot[0].result = QD_SLOT_CORRUPT;
+	cycles(3);
+	assert_int_equal(m.votes[1], 0);
+	m.slot[0].result = QD_SLOT_OK;
+	cycles(2);
+	assert_int_equal(m.cast, 1);
+}
+
+/* A node that was evicted before its reboot starts normally. */
+CASE(eviction_of_earlier_incarnation_is_ignored_at_startup, fresh, evict(2, 1, PEER_INCARNATION(2)),
+     cycle(), is(m.self_fence, -1), is(m.own_writes, 1))
+
+TEST(delayed_eviction_of_earlier_incarnation_is_ignored, follower)
 {
 	/* The eviction reaches the disk after this node's own write. */
 	evict(2, 1, 0x77);
@@ -88,15 +107,15 @@ TEST(delayed_eviction_of_earlier_incarnation_is_overwritten, follower)
 	assert_int_equal(m.own_writes, 1);
 }
 
-CASE(cman_eviction_is_overwritten_at_startup, fresh, evict(2, 1, 0), own()->has_ext = false,
-     cycle(), is(m.self_fence, -1))
+CASE(cman_eviction_is_overwritten_at_startup, fresh, evict_by_overwriting(2, 1), cycle(),
+     is(m.self_fence, -1))
 
-/* This master writes extensions, so the eviction is torn and may name an earlier incarnation. */
-CASE(torn_eviction_in_own_slot_is_overwritten, follower, evict(2, 1, 0), own()->has_ext = false,
+/* This master is not CMAN, so its write was meant for the CMAN daemon that ran here before. */
+CASE(delayed_eviction_of_cman_predecessor_is_overwritten, follower, evict_by_overwriting(2, 1),
      cycle(), is(m.self_fence, -1), is(written()->state, QD_STATE_RUN))
 CASE(node_self_fences_on_cman_eviction_after_first_heartbeat, follower, peer_is_cman(1), cycles(3),
-     evict(2, 1, 0), own()->has_ext = false, cycle(), is(m.self_fence, QD_SELF_FENCE_EVICTED))
-CASE(no_action_follows_self_fence, follower, evict(2, 2, INCARNATION), cycles(3), reset_record(),
+     evict_by_overwriting(2, 1), cycle(), is(m.self_fence, QD_SELF_FENCE_EVICTED))
+CASE(no_action_follows_self_fence, follower, evict(2, 1, INCARNATION), cycles(3), reset_record(),
      cycles(3), is(m.own_writes + m.votes[0] + m.votes[1] + m.pets, 0),
      assert_true(m.s.wake_ms == UINT64_MAX))
 

@@ -82,9 +82,10 @@ CASE(timed_out_peer_comes_up_again_on_follower_when_heartbeats_resume, follower,
      stop_heartbeats(3, TKO + 1), m.heartbeating |= qd_bit(3), cycles(TKO_UP + 1),
      assert_true(peer_state(3)->up), assert_false(peer_state(3)->timed_out))
 
-/* A torn eviction has lost its victim's incarnation, so the slot counts as unreadable. */
-CASE(torn_eviction_of_peer_counts_as_unreadable, follower, cycles(3), evict(3, 1, 0),
-     peer(3)->has_ext = false, cycle(), assert_false(m.s.peer[2].readable),
+/* The master is not CMAN, so its write was meant for a CMAN daemon and has landed late. It may hide
+ * a voting mark. */
+CASE(delayed_overwrite_of_upgraded_peer_counts_as_unreadable, follower, cycles(3),
+     evict_by_overwriting(3, 1), cycle(), assert_false(m.s.peer[2].readable),
      assert_false(m.s.peer[2].evicted))
 CASE(peer_is_down_when_its_eviction_is_read, follower, evict(3, 1, PEER_INCARNATION(3)), cycles(3),
      assert_false(peer_state(3)->up), is(m.logged[QD_LOGMSG_NODE_EVICTED], 1),
@@ -108,10 +109,7 @@ TEST(legacy_35_undead_peer_is_not_up_after_cman_eviction, follower)
 
 	peer_is_cman(1);
 	cycles(2);
-	evict(3, 1, 0);
-	peer(3)->has_ext = false;
-	peer(3)->incarnation = peer(1)->incarnation;
-	memset(&peer(3)->ext, 0, sizeof(ext));
+	evict_by_overwriting(3, 1);
 	cycle();
 	peer(3)->has_ext = true;
 	peer(3)->ext = ext;
@@ -125,7 +123,7 @@ TEST(undead_master_is_not_live, follower)
 {
 	struct qd_block live = *peer(1);
 
-	evict(1, 1, PEER_INCARNATION(1));
+	evict(1, 3, PEER_INCARNATION(1));
 	cycle();
 	live.ext.heartbeat_seq += 2;
 	*peer(1) = live;

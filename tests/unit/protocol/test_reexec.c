@@ -45,12 +45,8 @@ CASE(reexec_withdraws_held_vote_in_new_membership, fresh, inherit(7, 0), cycle()
 TEST(reexec_obeys_eviction_of_previous_incarnation, fresh)
 {
 	inherit(7, 0);
-	m.slot[1].block = (struct qd_block){ .node_id = 2,
-					     .writer_id = 1,
-					     .state = QD_STATE_EVICTED,
-					     .incarnation = 0x9999,
-					     .has_ext = true,
-					     .ext.victim_incarnation = 0x9999 };
+	own()->incarnation = 0x9999;
+	evict(2, 1, 0x9999);
 	read_done(true, 0);
 	assert_int_equal(m.self_fence, QD_SELF_FENCE_EVICTED);
 }

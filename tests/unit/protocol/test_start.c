@@ -48,8 +48,7 @@ CASE(bid_is_held_by_view_of_peer_that_never_completed_sync_phase, fresh, set_mem
 
 static void third_is_shown_fenced(void)
 {
-	evict(3, 1, PEER_INCARNATION(3));
-	peer(3)->ext.flags |= QD_EXT_FENCED;
+	evict_as_fenced(3, 1);
 	cycle();
 }
 
@@ -66,6 +65,10 @@ CASE(restart_check_accepts_fencing_after_corosync_start, follower, corosync_star
 /* Node 3 may have booted since its fencing, and joined a membership with the previous corosync. */
 CASE(restart_check_ignores_fencing_that_may_predate_corosync, follower,
      corosync_starts_again_alone(), third_is_shown_fenced(), is(m.s.membership.met, 2))
+/* The previous read could not see whether the master's slot already recorded the fencing. */
+CASE(restart_check_ignores_fencing_that_an_unreadable_slot_may_have_hidden, follower,
+     corosync_starts_again_alone(), m.slot[0].result = QD_SLOT_CORRUPT, cycle(),
+     m.slot[0].result = QD_SLOT_OK, third_is_shown_fenced(), is(m.s.membership.met, 2))
 CASE(restart_check_ignores_old_fencing_reread_by_new_incarnation, follower, third_is_shown_fenced(),
      corosync_starts_again_alone(), cycle(), m.tick_ms += HEARTBEAT_TIMEOUT, cycles(2),
      is(m.s.membership.met, 2))
@@ -102,7 +105,7 @@ static void fresh_without_corosync(void)
 CASE(startup_inherits_voting_mark_from_own_slot, fresh_without_corosync, peer_votes(2, 3), cycle(),
      assert_true(has_voting_mark()), is(written()->ext.view, 3))
 CASE(startup_inherits_voting_mark_from_eviction, fresh_without_corosync, peer_votes(2, 3),
-     evict(2, 1, 0), cycle(), assert_true(has_voting_mark()))
+     evict(2, 1, PEER_INCARNATION(2)), cycle(), assert_true(has_voting_mark()))
 CASE(startup_with_unreadable_slot_sets_voting_mark_with_empty_view, fresh_without_corosync,
      m.slot[1].result = QD_SLOT_CORRUPT, cycle(), assert_true(has_voting_mark()),
      is(written()->ext.view, 0))

@@ -29,9 +29,8 @@ TEST(takeover_is_blocked_by_view_from_before_corosync_restart, fresh)
 
 CASE(takeover_is_blocked_by_empty_view, follower, peer_votes(3, 0), assert_true(waits_for_3()))
 CASE(takeover_is_blocked_by_evicted_voter, follower, peer_votes(3, 5),
-     evict(3, 3, PEER_INCARNATION(3)), assert_true(waits_for_3()))
-CASE(takeover_is_not_blocked_by_fenced_voter, follower, peer_votes(3, 5),
-     evict(3, 3, PEER_INCARNATION(3)), peer(3)->ext.flags |= QD_EXT_FENCED,
+     evict(3, 1, PEER_INCARNATION(3)), assert_true(waits_for_3()))
+CASE(takeover_is_not_blocked_by_fenced_voter, follower, peer_votes(3, 5), evict_as_fenced(3, 1),
      assert_false(waits_for_3()))
 CASE(takeover_is_blocked_indefinitely_by_unreadable_slot, follower,
      m.slot[2].result = QD_SLOT_CORRUPT, cycles(2 * VOTE_EXPIRY_WAIT / INTERVAL),
@@ -83,7 +82,7 @@ CASE(takeover_wait_for_leftover_voting_mark_starts_at_first_read, fresh, peer_vo
      assert_true(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms + VOTE_EXPIRY_WAIT - 1)),
      assert_false(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms + VOTE_EXPIRY_WAIT)))
 CASE(takeover_wait_for_leftover_evicted_voter_starts_at_first_read, fresh, peer_votes(3, 5),
-     evict(3, 3, PEER_INCARNATION(3)), cycle(),
+     evict(3, 1, PEER_INCARNATION(3)), cycle(),
      assert_true(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms + VOTE_EXPIRY_WAIT - 1)),
      assert_false(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms + VOTE_EXPIRY_WAIT)))
 
@@ -103,8 +102,8 @@ CASE(takeover_is_blocked_by_slot_that_was_never_read, fresh,
 /* The extension is lost, and the voting mark with it. */
 CASE(takeover_is_blocked_by_torn_block, follower, peer(3)->has_ext = false,
      assert_true(waits_for_3()))
-CASE(takeover_is_blocked_by_torn_eviction, follower, peer_votes(3, 4), cycle(), evict(3, 1, 0),
-     peer(3)->has_ext = false, assert_true(waits_for_3()))
+CASE(takeover_is_blocked_by_delayed_eviction_of_cman_predecessor, follower, peer_votes(3, 4),
+     cycle(), evict_by_overwriting(3, 1), assert_true(waits_for_3()))
 CASE(takeover_is_not_blocked_by_cman_peer, follower, peer_is_cman(3), assert_false(waits_for_3()))
 
 /* The peer has a longer token timeout. Its daemon is waiting for corosync, which still reports
