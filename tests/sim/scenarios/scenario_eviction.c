@@ -117,7 +117,7 @@ static bool node_1_is_master_of_all(struct sim_world *w)
 {
 	const struct qd_state *s = &w->node[0].d.engine.state;
 
-	return s->role == QD_STATE_MASTER && s->elect.quorate_set == 7;
+	return sim_master(w) == &w->node[0] && s->elect.quorate_set == 7;
 }
 
 static bool node_2_has_taken_over(struct sim_world *w)
