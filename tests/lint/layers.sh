@@ -26,6 +26,7 @@ trap 'rm -rf "$toy"' EXIT
 list='
 include               pure
 qdiskd/format         pure       libdeflate.h
+qdiskd/guard          pure
 qdiskd/protocol       pure
 qdiskd/params         pure
 qdiskd/check          pure

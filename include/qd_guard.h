@@ -1,0 +1,325 @@
+/*
+ * The vote guard keeps two disjoint partitions from both being quorate, whatever the rest of the
+ * protocol asks for. The election decides which nodes try to cast the quorum disk vote; the guard
+ * decides which nodes may. Every vote, and every block for this node's slot, passes through it.
+ *
+ * The method is to write first and read second:
+ *
+ *   1. Announce. The node writes a voting mark to its slot. The mark is a set of nodes that is part
+ *      of every view in which this node's corosync may count the vote.
+ *   2. Check. After that write has completed, the node reads all slots. It receives a grant for its
+ *      membership if no other mark conflicts, that is, if each mark of a node outside the
+ *      membership contains a member. Of two nodes that do this at the same time, at least one
+ *      finds the other's mark.
+ *   3. Vote. A cast passes only with a grant.
+ *   4. Release. The mark is cleared when corosync provably no longer counts the vote.
+ *   5. Expire. Peers ignore a mark whose block has not changed for vote_expiry_wait. If corosync
+ *      may still count the vote shortly before that, the guard has it killed.
+ *
+ * The guard is pure: it performs no I/O, reads no clock and allocates no memory. It never sees the
+ * protocol's state. qdisk-safety(7) gives the proof, and tests/model/guard.pml is the model.
+ *
+ * Conventions for all functions: `params` are the parameters in effect, `id` is a node ID from 1 to
+ * QD_NODE_MAX, and times are milliseconds of CLOCK_BOOTTIME. No function can fail, and none keeps a
+ * pointer. Only the guard's own functions may modify struct qd_guard.
+ */
+#ifndef QD_GUARD_H
+#define QD_GUARD_H
+
+#include "qd_corosync.h"
+#include "qd_params.h"
+
+/** What the guard has read in a peer's slot. */
+struct qd_guard_peer {
+	bool readable; /* the last read found a valid block */
+	/* Consecutive reads, up to 2, that found a block without an extension. */
+	uint8_t plain_reads;
+	bool fenced;	     /* the incarnation below has been fenced */
+	uint64_t read_ms;    /* start of the last read that found a valid block */
+	uint64_t changed_ms; /* when the newest block was first seen */
+
+	/* From the newest block; 0 if there is none, or if it lacks the value. */
+	uint64_t incarnation, heartbeat_seq;
+	uint32_t flags; /* QD_EXT_* flags */
+	uint32_t quorum, interval_ms, vote_lifetime_ms;
+	qd_mask view, members;
+	struct qd_ring_id ring;
+};
+
+/** A vote that the guard has passed on to corosync. */
+struct qd_guard_vote {
+	uint64_t seq; /* incremented with each vote; 0 if this daemon has not voted yet */
+	struct qd_ring_id ring;
+	bool cast;
+	uint64_t sent_ms; /* when the guard passed it on */
+	/* A cast that cannot be passed to corosync by this time must become a withdrawal. */
+	uint64_t good_until_ms;
+};
+
+/** The complete state of the guard. */
+struct qd_guard {
+	struct qd_corosync cs; /* corosync's state at the latest step */
+
+	/* The newest membership. */
+	struct {
+		uint64_t since_ms; /* when the guard learned of it */
+		/* It formed before the previous one had completed its sync phase. */
+		bool interrupted_sync;
+	} membership;
+
+	/* The running corosync process. A restarted corosync is a new member with an old node ID,
+	 * and the old views of other nodes may still list its predecessor. */
+	struct {
+		struct qd_ring_id first; /* the first ring ID that this daemon has seen from it */
+		uint64_t first_ms;	 /* when it saw that ring ID */
+		/* A ring ID that the previous daemon knew, at a time when its corosync was no longer
+		 * new; zero if there is none. If it equals `first`, corosync has not restarted. */
+		struct qd_ring_id past;
+		/* The peers that have completed a sync phase with this process, or have been fenced
+		 * since it started. Their views cannot list its predecessor. */
+		qd_mask met;
+	} process;
+
+	/* The views in which corosync may count this node's vote. */
+	struct {
+		bool any;	/* there may be such a view */
+		qd_mask common; /* the nodes that all of them contain; 0 if they are unknown */
+	} counted;
+
+	/* This node's slot. */
+	struct {
+		bool inherited; /* it has been read, and the previous daemon's mark is adopted */
+		/* The quorum in the last block written successfully or, before that, in the block
+		 * found at startup; 0 if there is none. */
+		uint32_t recorded_quorum;
+		uint64_t renewed_seq; /* heartbeat_seq of the last block that was read back */
+		/* Peers may ignore the mark soon after this time, so corosync must not count the
+		 * vote any longer. */
+		uint64_t mark_until_ms;
+	} slot;
+
+	/* The block that was submitted last. */
+	struct {
+		uint64_t incarnation, heartbeat_seq;
+		bool marked;  /* it has a voting mark */
+		qd_mask view; /* the nodes in that mark */
+		uint32_t quorum;
+		bool completed; /* the write has succeeded */
+		/* The values of grant.until_ms and slot.mark_until_ms that the block justifies. */
+		uint64_t grant_until_ms, mark_until_ms;
+	} write;
+
+	/* The permission to cast the vote. */
+	struct {
+		/* The last read began after a mark for the current membership had been written, and
+		 * found that mark. The peers' blocks from that read can therefore justify a grant. */
+		bool checked;
+		bool given; /* the current membership has a grant */
+		/* A grant was given for this node alone, and the mark has not changed since. That
+		 * grant holds for every membership, because each one contains this node. */
+		bool alone;
+		uint64_t
+			until_ms; /* a grant ends at this time, unless a later block is read back */
+	} grant;
+
+	struct qd_guard_vote vote; /* the last vote that was passed on */
+	/* Since when a cast that corosync executed late has been in flight; 0 if none is. */
+	uint64_t late_cast_since_ms;
+	/* Every configured node has written to this disk or has been fenced, or a block shows that
+	 * this was once so. Until then the disk is "fresh" and provides no votes. */
+	bool disk_in_use;
+	/* qd_guard_decide() must be called again by this time; UINT64_MAX if there is no deadline. */
+	uint64_t wake_ms;
+	struct qd_guard_peer peer[QD_NODE_MAX]; /* indexed by node ID - 1 */
+};
+
+/* ---- Startup ---- */
+
+/**
+ * Initialize the guard. Until it has read this node's slot, it assumes that the previous daemon has
+ * left a vote behind.
+ *
+ * @param[out] guard  overwritten completely
+ */
+void qd_guard_init(struct qd_guard *guard, const struct qd_params *params, uint64_t now_ms);
+
+/**
+ * Tell the guard that the local corosync had already been running for vote_expiry_wait, or had met
+ * all peers, when it had this ring ID. Call this directly after qd_guard_init().
+ */
+void qd_guard_set_past_ring(struct qd_guard *guard, struct qd_ring_id ring);
+
+/**
+ * Tell the guard about the last vote before a re-exec. This gives no grant; it only spares the new
+ * program a withdrawal. Call this directly after qd_guard_init().
+ */
+void qd_guard_inherit_vote(struct qd_guard *guard, struct qd_ring_id ring, bool cast);
+
+/**
+ * Tell the guard that the previous daemon may have cast the vote in outage mode, without a mark.
+ * The mark then conflicts with every other partition until corosync has confirmed a withdrawal.
+ */
+void qd_guard_inherit_outage_vote(struct qd_guard *guard);
+
+/* ---- Observations ---- */
+
+/** Adopt corosync's current state. Call this first in every step. */
+void qd_guard_observe_corosync(struct qd_guard *guard, const struct qd_params *params,
+			       const struct qd_corosync *cs, uint64_t now_ms);
+
+/**
+ * Process a successful read. The read must not have begun while a write to this node's slot was in
+ * flight.
+ *
+ * @param slots     QD_NODE_MAX decoded slots, indexed by node ID - 1. Only those of the configured
+ *                  nodes are used.
+ * @param start_ms  when the read was submitted
+ */
+void qd_guard_observe_read(struct qd_guard *guard, const struct qd_params *params,
+			   const struct qd_slot *slots, uint64_t start_ms, uint64_t now_ms);
+
+/** Record that the block from the last qd_guard_stamp() has been written successfully. */
+void qd_guard_observe_write(struct qd_guard *guard);
+
+/**
+ * Report whether a peer counts as fenced, which voids its mark. The guard trusts this report.
+ *
+ * @param incarnation  the fenced incarnation, or 0 if no block of the peer has been read. The report
+ *                     has no effect if the guard has read another incarnation.
+ */
+void qd_guard_observe_fencing(struct qd_guard *guard, const struct qd_params *params, uint32_t id,
+			      bool fenced, uint64_t incarnation);
+
+/** Record that a peer has been powered off at some time since the local corosync started. */
+void qd_guard_observe_power_off(struct qd_guard *guard, uint32_t id);
+
+/** Forget a peer that has been removed from the configuration. */
+void qd_guard_forget(struct qd_guard *guard, uint32_t id);
+
+/* ---- Decisions ---- */
+
+/**
+ * Complete a block that is about to be written to this node's slot.
+ *
+ * @param[in,out] block  a block with an extension. The caller sets QD_EXT_VOTING to ask for a grant
+ *                       for the current membership. The guard overwrites that flag, the view,
+ *                       QD_EXT_COROSYNC_RESTARTED, QD_EXT_IN_USE, the ring ID, the members, the
+ *                       quorum, the interval and vote_lifetime.
+ */
+void qd_guard_stamp(struct qd_guard *guard, const struct qd_params *params, struct qd_block *block,
+		    uint64_t now_ms);
+
+/** What the protocol wants to do with the vote in one step. */
+enum qd_guard_wish { QD_GUARD_LEAVE_UNCHANGED, QD_GUARD_CAST, QD_GUARD_WITHDRAW };
+
+/** The protocol's request in one step. */
+struct qd_guard_request {
+	enum qd_guard_wish wish;
+	uint64_t good_until_ms; /* for a cast: the protocol's own deadline for it */
+	bool unregisters;	/* the quorum device is being unregistered */
+
+	/* The guard trusts the next two members. See qdisk-safety(7), "Trusted code". */
+	bool outage_grant; /* outage mode allows a cast without a grant from the disk */
+	/* The marks cannot arbitrate, because the disk is split or a peer outside the membership may
+	 * be in outage mode. */
+	bool forbidden;
+};
+
+/** What the caller must do. Each value that begins with QD_GUARD_KILL requires that the local
+ * corosync be killed, and gives the reason. */
+enum qd_guard_verdict {
+	QD_GUARD_NOTHING,
+	QD_GUARD_VOTE,	       /* pass guard->vote to corosync */
+	QD_GUARD_KILL_EXPIRED, /* it may count the vote after the peers stop waiting for the mark */
+	QD_GUARD_KILL_STALE,   /* it may count an older cast in a membership without a grant */
+	QD_GUARD_KILL_LATE,    /* it executed a cast late, and that cast may outlive the daemon */
+	QD_GUARD_KILL_STALLED, /* it is stalled with the vote, and other nodes may be quorate */
+};
+
+/**
+ * Decide on a request, and enforce the guard's deadlines. Call this last in every step, and again
+ * no later than guard->wake_ms.
+ *
+ * A cast that is not allowed becomes a withdrawal. A withdrawal may be dropped, in which case the
+ * caller must repeat it in a later step. The guard may also withdraw the vote unasked.
+ */
+enum qd_guard_verdict qd_guard_decide(struct qd_guard *guard, const struct qd_params *params,
+				      const struct qd_guard_request *request, uint64_t now_ms);
+
+/**
+ * Check whether corosync could keep counting the vote if the daemon exited now. Nothing would be
+ * left to withdraw that vote, so in this case the caller must kill corosync before it exits.
+ */
+bool qd_guard_vote_outlives_daemon(const struct qd_guard *guard, const struct qd_params *params);
+
+/* ---- Queries ---- */
+
+/** Return true if corosync is known or must be assumed to count a vote that this node has cast. */
+static inline bool qd_guard_voting(const struct qd_guard *guard)
+{
+	return guard->slot.inherited && guard->counted.any;
+}
+
+/** Return true if the current membership has a grant. */
+static inline bool qd_guard_granted(const struct qd_guard *guard, uint64_t now_ms)
+{
+	return guard->grant.given && now_ms < guard->grant.until_ms;
+}
+
+/**
+ * Return true if, as of the last read, the peer's mark stands in the way of a grant for the current
+ * membership. The result is false for a member.
+ */
+bool qd_guard_mark_conflicts(const struct qd_guard *guard, const struct qd_params *params,
+			     uint32_t id);
+
+/** Return the time at which the peer's mark expires, unless its block changes. */
+uint64_t qd_guard_mark_expiry_ms(const struct qd_guard *guard, const struct qd_params *params,
+				 uint32_t id);
+
+/**
+ * Get vote_expiry_wait: how long after a node's last heartbeat its corosync may still count the
+ * vote. It uses the longer of the local and the peer's timings, and allows for clock drift.
+ *
+ * @param id  the peer, or 0 for the longest wait of all configured nodes
+ * @return the time in milliseconds, without any survivor lease
+ */
+uint64_t qd_guard_expiry_wait_ms(const struct qd_guard *guard, const struct qd_params *params,
+				 uint32_t id);
+
+/**
+ * Check for a quorum mismatch: the nodes outside this partition use a quorum so small that they
+ * could reach it without the quorum disk. No cast passes while there is one.
+ *
+ * @return a peer that advertises such a quorum, or 0 if there is none
+ */
+uint32_t qd_guard_quorum_mismatch(const struct qd_guard *guard, const struct qd_params *params);
+
+/**
+ * Check whether this partition needs the votes of members whose corosync has recently restarted,
+ * while another partition may still count their previous corosync. No cast passes in that case.
+ *
+ * @return a peer outside the partition that may be counting them, or 0 if there is none
+ */
+uint32_t qd_guard_restart_blocker(const struct qd_guard *guard, const struct qd_params *params,
+				  uint64_t now_ms);
+
+/** Return the quorum that this node's next block advertises: the smallest that corosync may use. */
+uint32_t qd_guard_advertised_quorum(const struct qd_guard *guard, const struct qd_params *params);
+
+/** Return true if the quorum to advertise is smaller than the one in this node's slot. */
+bool qd_guard_quorum_reduced(const struct qd_guard *guard, const struct qd_params *params);
+
+/**
+ * Return true if corosync reports a quorate view that, as far as the peers can tell from this
+ * node's slot, depends on the quorum disk vote.
+ */
+bool qd_guard_quorate_by_device(const struct qd_guard *guard, const struct qd_params *params);
+
+/**
+ * Return true if the message about a vote is in flight, and corosync would count the vote
+ * indefinitely if that message were never delivered or were delivered in another membership.
+ */
+bool qd_guard_awaits_delivery(const struct qd_guard *guard, const struct qd_params *params);
+
+#endif

@@ -1,0 +1,153 @@
+/* Tests how the guard reads the peers' slots, which marks conflict, when they expire, and when a
+ * disk is in use (qdiskd/guard/peers.c). */
+#include "guard_fixture.h"
+
+#define expiry_wait(id) qd_guard_expiry_wait_ms(&guard, &params, id)
+#define mark_expiry(id) qd_guard_mark_expiry_ms(&guard, &params, id)
+
+/* Node 3 has a mark that contains only itself, and the guard has read it. */
+static void marked(void)
+{
+	started();
+	mark(3, N3);
+	read_slots();
+}
+
+/* ---- Which marks conflict ---- */
+
+CASE(mark_conflicts_if_it_contains_no_member, marked, is(conflicts(3), true))
+CASE(mark_conflicts_if_it_is_empty, started, mark(3, 0), read_slots(), is(conflicts(3), true))
+CASE(mark_is_harmless_if_it_contains_this_node, started, mark(3, N1 | N3), read_slots(),
+     is(conflicts(3), false))
+CASE(mark_is_harmless_if_it_contains_another_member, started, mark(3, N2 | N3), read_slots(),
+     is(conflicts(3), false))
+CASE(mark_is_harmless_if_its_writer_is_a_member, started, mark(2, 0), read_slots(),
+     is(conflicts(2), false))
+CASE(mark_is_harmless_if_its_writer_is_fenced, marked, fence(3), is(conflicts(3), false))
+CASE(slot_is_harmless_without_mark, started, is(conflicts(3), false))
+CASE(slot_conflicts_before_first_read, connected, is(conflicts(3), true))
+CASE(slot_conflicts_if_unreadable, started, corrupt(3), read_slots(), is(conflicts(3), true))
+CASE(slot_conflicts_if_unreadable_after_harmless_mark, started, mark(3, N1 | N3), read_slots(),
+     corrupt(3), read_slots(), is(conflicts(3), true))
+CASE(unreadable_slot_is_harmless_if_its_node_is_a_member, started, corrupt(2), read_slots(),
+     is(conflicts(2), false))
+CASE(unreadable_slot_is_harmless_if_its_node_is_fenced, started, corrupt(3), read_slots(), fence(3),
+     is(conflicts(3), false))
+CASE(unreadable_slot_still_conflicts_after_expiry_wait, marked, corrupt(3), now += EXPIRY_WAIT,
+     read_slots(), is(conflicts(3), true))
+CASE(unreadable_slot_does_not_replace_remembered_block, marked, renew(3)->flags = 0, corrupt(3),
+     now += 7, read_slots(), is(mark_expiry(3), START + EXPIRY_WAIT))
+CASE(peer_counts_as_unread_after_it_is_forgotten, started, qd_guard_forget(&guard, 3),
+     is(conflicts(3), true))
+
+/* ---- Blocks without an extension ---- */
+
+/* Replace node 3's block with an eviction notice from CMAN's master. */
+static void cman_evicts(void)
+{
+	strip(3);
+	block_of(3)->state = QD_STATE_EVICTED;
+	block_of(3)->incarnation = 0xC0;
+}
+
+CASE(unused_slot_is_believed_at_first_read, connected, erase(3), read_slots(),
+     is(conflicts(3), false))
+CASE(cman_block_is_believed_only_at_second_read, connected, strip(3), read_slots(),
+     is(conflicts(3), true), read_slots(), is(conflicts(3), false))
+CASE(cman_block_is_still_believed_at_third_read, connected, strip(3), read_slots(), read_slots(),
+     read_slots(), is(conflicts(3), false))
+CASE(cman_block_is_not_believed_if_its_reads_are_not_consecutive, connected, strip(3), read_slots(),
+     corrupt(3), read_slots(), slots[2].result = QD_SLOT_OK, read_slots(), is(conflicts(3), true))
+CASE(plain_block_counts_as_torn_after_block_with_extension, started, strip(3), read_slots(),
+     read_slots(), is(conflicts(3), true))
+CASE(cman_eviction_is_believed_only_at_second_read, started, cman_evicts(), read_slots(),
+     is(conflicts(3), true), read_slots(), is(conflicts(3), false))
+CASE(cman_eviction_keeps_mark_of_its_victim, marked, cman_evicts(), read_slots(), read_slots(),
+     is(conflicts(3), true), now += EXPIRY_WAIT, read_slots(), is(conflicts(3), false))
+CASE(cman_eviction_is_remembered_if_no_block_is_known, connected, cman_evicts(), read_slots(),
+     read_slots(), is(guard.peer[2].incarnation, 0xC0))
+
+/* ---- Which block is the newest ---- */
+
+CASE(block_replaces_mark_if_its_sequence_number_is_higher, marked, renew(3)->flags = 0,
+     read_slots(), is(conflicts(3), false))
+CASE(block_does_not_replace_mark_if_its_sequence_number_is_equal, marked,
+     block_of(3)->ext.flags = 0, read_slots(), is(conflicts(3), true))
+CASE(block_does_not_replace_mark_if_its_sequence_number_is_lower, marked,
+     block_of(3)->ext.flags = 0, block_of(3)->ext.heartbeat_seq--, read_slots(),
+     is(conflicts(3), true))
+CASE(block_replaces_mark_if_its_incarnation_differs, marked, block_of(3)->ext.flags = 0,
+     block_of(3)->incarnation++, read_slots(), is(conflicts(3), false))
+CASE(eviction_with_extension_brings_its_mark_if_it_is_newer, started, mark(3, N3),
+     block_of(3)->state = QD_STATE_EVICTED, read_slots(), is(conflicts(3), true))
+CASE(fencing_is_forgotten_if_peer_writes_again, marked, fence(3), renew(3), read_slots(),
+     is(conflicts(3), true))
+CASE(fencing_is_forgotten_if_cman_peer_restarts, connected, strip(3), read_slots(), read_slots(),
+     fence(3), block_of(3)->incarnation++, read_slots(), corrupt(3), read_slots(),
+     is(conflicts(3), true))
+
+/* ---- Expiry ---- */
+
+CASE(mark_expires_if_unchanged_for_expiry_wait, marked, now += EXPIRY_WAIT - 1, read_slots(),
+     is(conflicts(3), true), now++, read_slots(), is(conflicts(3), false))
+CASE(mark_does_not_expire_if_read_began_before_expiry, marked, now += EXPIRY_WAIT,
+     qd_guard_observe_read(&guard, &params, slots, now - 1, now), is(conflicts(3), true))
+CASE(mark_expiry_counts_from_end_of_read_that_found_it, started, mark(3, N3),
+     qd_guard_observe_read(&guard, &params, slots, now, now + 50),
+     is(mark_expiry(3), START + 50 + EXPIRY_WAIT))
+CASE(mark_expiry_restarts_with_newer_block, marked, now += 70, renew(3), read_slots(),
+     is(mark_expiry(3), START + 70 + EXPIRY_WAIT))
+CASE(mark_expiry_includes_lease_if_block_claims_one, marked,
+     renew(3)->flags |= QD_EXT_SURVIVOR_LEASE, read_slots(),
+     is(mark_expiry(3), START + EXPIRY_WAIT + LEASE_WITH_DRIFT))
+
+CASE(expiry_wait_uses_vote_lifetime_of_peer_if_longer, started,
+     renew(3)->vote_lifetime_ms = VOTE_LIFETIME + 1000, read_slots(),
+     is(expiry_wait(3), EXPIRY_WAIT + 1050))
+CASE(expiry_wait_uses_local_vote_lifetime_if_longer, started, renew(3)->vote_lifetime_ms = 1,
+     read_slots(), is(expiry_wait(3), EXPIRY_WAIT))
+CASE(expiry_wait_ignores_vote_lifetime_above_ten_minutes, started,
+     renew(3)->vote_lifetime_ms = 600000, read_slots(), is(expiry_wait(3), 630001 + 2 * INTERVAL),
+     renew(3)->vote_lifetime_ms++, read_slots(), is(expiry_wait(3), EXPIRY_WAIT))
+CASE(expiry_wait_uses_interval_of_peer_if_longer, started, renew(3)->interval_ms = INTERVAL + 10,
+     read_slots(), is(expiry_wait(3), EXPIRY_WAIT + 20))
+CASE(expiry_wait_uses_local_interval_if_longer, started, renew(3)->interval_ms = 1, read_slots(),
+     is(expiry_wait(3), EXPIRY_WAIT))
+CASE(expiry_wait_ignores_interval_above_one_minute, started, renew(3)->interval_ms = 60000,
+     read_slots(), is(expiry_wait(3), EXPIRY_WAIT + 2 * (60000 - INTERVAL)),
+     renew(3)->interval_ms++, read_slots(), is(expiry_wait(3), EXPIRY_WAIT))
+CASE(expiry_wait_for_one_peer_ignores_other_peers, started, renew(2)->interval_ms = INTERVAL + 10,
+     read_slots(), is(expiry_wait(3), EXPIRY_WAIT))
+CASE(expiry_wait_for_cluster_covers_all_peers, started, renew(2)->interval_ms = INTERVAL + 10,
+     renew(3)->vote_lifetime_ms = VOTE_LIFETIME + 1000, read_slots(),
+     is(expiry_wait(0), EXPIRY_WAIT + 1050 + 20))
+
+/* ---- A fresh disk ---- */
+
+/* Node 2 has never written to the disk, which the guard has not read yet. */
+static void fresh_disk(void)
+{
+	connected();
+	erase(2);
+}
+
+static void fence_unknown(uint32_t id)
+{
+	qd_guard_observe_fencing(&guard, &params, id, /* fenced */ true, /* incarnation */ 0);
+}
+
+CASE(disk_is_in_use_if_all_peers_have_written, started, is(guard.disk_in_use, true))
+CASE(disk_is_fresh_if_a_peer_has_not_written, fresh_disk, read_slots(),
+     is(guard.disk_in_use, false))
+CASE(disk_is_in_use_if_missing_peer_is_fenced, fresh_disk, read_slots(), fence_unknown(2),
+     is(guard.disk_in_use, true))
+CASE(disk_is_fresh_before_first_read_even_if_all_peers_are_fenced, connected, fence_unknown(2),
+     fence_unknown(3), is(guard.disk_in_use, false))
+CASE(disk_is_in_use_if_block_of_peer_says_so, connected, erase(3), renew(2)->flags = QD_EXT_IN_USE,
+     read_slots(), is(guard.disk_in_use, true))
+CASE(disk_is_in_use_if_own_block_says_so, fresh_disk, renew(1)->flags = QD_EXT_IN_USE, read_slots(),
+     is(guard.disk_in_use, true))
+CASE(disk_is_in_use_if_cman_has_written, fresh_disk, strip(3), read_slots(), read_slots(),
+     is(guard.disk_in_use, true))
+CASE(disk_stays_in_use_if_node_is_added, started, params.nodes |= N4, read_slots(),
+     is(guard.disk_in_use, true))
