@@ -105,6 +105,7 @@ struct qd_corosync {
 	 * has lost quorum. Outage mode needs that promise from all running peers. See
 	 * qdiskd/protocol/outage.c. */
 	qd_mask promised_by;
+	qd_mask pair_claimed_by; /* those of `promised_by` whose promise has `claims_pair` set */
 	/* Each of those promises answers a liveness message of this node. This is when the oldest
 	 * of these messages was sent, so every promise was reported later; 0 if there is none. */
 	uint64_t promised_ms;

@@ -94,6 +94,10 @@ struct qd_engine_ops {
 	 * tick at which a cycle is late. The times are those that clock() has just returned.
 	 */
 	void (*publish)(void *ctx, const struct qd_state *state, uint64_t now_ms, uint64_t wall_s);
+
+	/** If this is not NULL, it is called instead of qd_step(). Only the simulator sets it. */
+	void (*step)(void *ctx, struct qd_state *state, const struct qd_input *in,
+		     struct qd_actions *out);
 };
 
 /** The progress of the current cycle. QD_PHASE_IDLE means that no I/O is in flight. */

@@ -86,6 +86,9 @@ LOGMSG(STALE_VOTE, CRIT, NULL,
 LOGMSG(LATE_VOTE, CRIT, NULL,
        "corosync stalled while voting, and that vote could count in the next membership: "
        "killing corosync")
+LOGMSG(EXPIRED_VOTE, CRIT, NULL,
+       "killing corosync: it may still count the quorum disk vote, which this node can no longer "
+       "renew on the disk; check the storage path")
 LOGMSG(STALLED_VOTE, CRIT, NULL,
        "corosync does not answer, and may count a vote that the other nodes no longer expect: "
        "killing corosync")
@@ -194,7 +197,6 @@ REASON(TWO_MASTERS, "more than one master")
 REASON(NOT_IN_QUORATE_SET, "the master does not count this node in")
 REASON(OTHER_PARTITION, "the master is in another partition")
 REASON(MASTER_WINS, "only the master votes (master_wins)")
-REASON(ACK_OTHER_PARTITION, "a node of another partition bids for master")
 REASON(BETTER_PARTITION, "another partition is better placed to run the services")
 REASON(FOREIGN, "somebody else writes this node's block")
 REASON(QUORUM_MISMATCH, "nodes with another configuration are quorate without the quorum disk")

@@ -244,6 +244,20 @@ void qd_state_init(struct qd_state *state, const struct qd_params *params, uint6
  */
 void qd_step(struct qd_state *state, const struct qd_input *in, struct qd_actions *out);
 
+/*
+ * The three parts of qd_step(), in order. They are public only so that the simulator's adversary
+ * can falsify the decisions of the second part. Their parameters are those of qd_step().
+ */
+
+/** Empty `out`, and show the input to the vote guard. */
+void qd_step_observe(struct qd_state *state, const struct qd_input *in, struct qd_actions *out);
+
+/** Run the rules of the protocol. Their votes and status blocks are only requests to the guard. */
+void qd_step_decide(struct qd_state *state, const struct qd_input *in, struct qd_actions *out);
+
+/** Pass the actions in `out` through the guard, which may change, drop and add actions. */
+void qd_step_enforce(struct qd_state *state, const struct qd_input *in, struct qd_actions *out);
+
 /**
  * Check whether QD_INPUT_RECONFIG may remove a node from the configuration. Adding a node needs no
  * such check, because the protocol holds no state about it.
@@ -256,10 +270,10 @@ void qd_step(struct qd_state *state, const struct qd_input *in, struct qd_action
  *         - it is not writing heartbeats, which means any one of these: none was ever seen, it has
  *           timed out, it has been evicted, or its state is QD_STATE_NONE;
  *         - it is not being fenced;
- *         - its voting mark does not block a takeover;
+ *         - its voting mark does not conflict with this membership;
  *         - this node has no outstanding outage promise to it; see qd_outage_promised_to().
  */
-bool qd_may_remove(const struct qd_state *state, uint32_t node_id, uint64_t now_ms);
+bool qd_may_remove(const struct qd_state *state, uint32_t node_id);
 
 /* ---- Disk outages: qdisk-rules(7), "An outage of the quorum disk" ---- */
 
@@ -381,12 +395,6 @@ bool qd_shutdown_recorded(const struct qd_state *state);
  *         shutdown record has been written or the node is stopping in outage mode
  */
 bool qd_may_disarm(const struct qd_state *state);
-
-/**
- * Check whether corosync could keep counting the vote if the daemon exited now. Nothing would be
- * left to withdraw that vote, so in this case the caller must kill corosync before it exits.
- */
-bool qd_vote_outlives_daemon(const struct qd_state *state);
 
 /* ---- Fencing on request ---- */
 

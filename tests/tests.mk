@@ -263,6 +263,7 @@ rounds: all $(helpers)
 soak-sim: $T/sim
 	$(Q)PROCESSORS="arm64 ppc64el" $(run) tests/sim/processors.sh
 	$(Q)$T/sim --seeds fresh --jobs $$(nproc) --seconds $(SECONDS)
+	$(Q)$T/sim --seeds fresh --adversary --jobs $$(nproc) --seconds $(SECONDS)
 	$(Q)$T/sim --seeds fresh --kind tasks --jobs $$(nproc) --seconds $(SECONDS)
 	$(Q)$T/sim --seeds fresh --kind outage --jobs $$(nproc) --seconds $(SECONDS)
 	$(Q)$T/sim --seeds fresh --kind habits --jobs $$(nproc) --seconds $(SECONDS)

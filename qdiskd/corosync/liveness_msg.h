@@ -44,6 +44,7 @@ struct liveness_msg {
 		/* If it makes a promise to this node, the send time of the message that it
 		 * acknowledges; otherwise 0. */
 		uint64_t promised_ms;
+		bool claims_pair; /* the peer claims to be the winner of a pair */
 	} heard[QD_NODE_MAX];
 };
 

@@ -1,7 +1,7 @@
 /*
  * Guard the migration of all nodes to another quorum disk. No node may start on the new disk before
  * the migration, or on the old disk after it. The new disk provides no vote until all nodes have
- * written heartbeats to it; see protocol/fresh_disk.c.
+ * written heartbeats to it; see guard/peers.c.
  */
 #include "disk_migration.h"
 

@@ -179,7 +179,7 @@ static void op_exit(void *ctx, int status)
 
 	if (status != EXIT_OK) /* a clean stop has already withdrawn the vote */
 		cs_unregister(d->cs);
-	if (qd_vote_outlives_daemon(&d->engine.state)) {
+	if (qd_guard_vote_outlives_daemon(&d->engine.state.guard, &d->engine.state.params)) {
 		/* Corosync may still count the vote, and no daemon will be left to withdraw it. */
 		log_line(LOG_CRIT, "corosync %s and may still count the quorum device, ending it",
 			 d->cs_state.stalled ? "does not answer" : "has a vote on its way");

@@ -117,8 +117,8 @@ static void vote_fill(struct daemon *d, const struct qd_state *state)
 		(void)snprintf(s->reason, sizeof(s->reason), "%s", code);
 	s->cast_ms = d->engine.cast_ms;
 	s->device_timeout_ms = d->params.device_timeout_ms;
-	s->mark_voting = state->vote.voting_mark;
-	s->mark_view = state->vote.view;
+	s->mark_voting = qd_guard_voting(&state->guard);
+	s->mark_view = qd_guard_voting(&state->guard) ? state->guard.counted.common : 0;
 	s->outage = (struct status_outage){
 		.active = qd_in_outage_mode(state),
 		.possible = qd_outage_mode_possible(state),
@@ -207,7 +207,7 @@ static void self_fill(struct status_node *row, const struct qd_state *state, uin
 	state_fill(row, state->role, /* up */ true, now_ms);
 	row->score = state->ranking.score;
 	row->score_max = state->ranking.score_max;
-	row->voting = state->vote.voting_mark;
+	row->voting = qd_guard_voting(&state->guard);
 	memcpy(row->version, state->own.block.ext.version, sizeof(row->version));
 }
 

@@ -155,7 +155,10 @@ static void engine_step(struct qd_engine *e, const struct qd_input *in)
 	assert(!e->stepping);
 	e->stepping = true;
 	ring = e->state.cs.ring;
-	qd_step(&e->state, in, &e->out);
+	if (e->ops->step)
+		e->ops->step(e->ops->ctx, &e->state, in, &e->out);
+	else
+		qd_step(&e->state, in, &e->out);
 	if (e->state.self.incarnation == e->next_incarnation)
 		e->next_incarnation = e->ops->random(e->ops->ctx);
 	for (uint32_t i = 0; i < e->out.count && !e->ended; i++)
@@ -451,7 +454,7 @@ void qd_engine_set_booted(struct qd_engine *e, bool booted)
 
 void qd_engine_set_past_ring(struct qd_engine *e, struct qd_ring_id ring)
 {
-	e->state.membership.past = ring;
+	qd_guard_set_past_ring(&e->state.guard, ring);
 }
 
 void qd_engine_reexec_restore(struct qd_engine *e, const struct qd_reexec_state *saved)

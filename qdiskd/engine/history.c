@@ -44,7 +44,7 @@ static uint8_t flags(const struct qd_engine *e)
 			 (s->cs.connected ? QD_HISTORY_CONNECTED : 0) |
 			 (s->cs.syncing ? QD_HISTORY_SYNC : 0) |
 			 (s->cs.quorate ? QD_HISTORY_QUORATE : 0) |
-			 (s->vote.voting_mark ? QD_HISTORY_VOTING : 0) |
+			 (qd_guard_voting(&s->guard) ? QD_HISTORY_VOTING : 0) |
 			 (s->elect.bidding ? QD_HISTORY_BIDS : 0));
 }
 

@@ -62,6 +62,15 @@ static void notice_apply(struct qd_eviction_notice notice, struct qd_slot *slot)
 		slot->eviction = notice;
 }
 
+/* A corrupt slot shows no incarnation, so attach the most recent notice, whichever it names. */
+static void notice_apply_to_corrupt(struct qd_eviction_notice notice, struct qd_slot *slot)
+{
+	if (!notice.victim || notice.wall_s < slot->eviction.wall_s)
+		return;
+	if (notice.wall_s > slot->eviction.wall_s || !slot->eviction.fenced)
+		slot->eviction = notice;
+}
+
 void qd_slots_apply_notices(const void *bytes, qd_mask nodes, struct qd_slot slots[QD_NODE_MAX])
 {
 	qd_mask valid = 0;
@@ -80,6 +89,8 @@ void qd_slots_apply_notices(const void *bytes, qd_mask nodes, struct qd_slot slo
 			if (!slots[victim - 1].eviction.fenced)
 				notice_apply(qd_notice_decode(slot, victim), &slots[victim - 1]);
 		}
+		for_each_node (victim, slots[id - 1].block.ext.notices & nodes & ~valid)
+			notice_apply_to_corrupt(qd_notice_decode(slot, victim), &slots[victim - 1]);
 	}
 }
 
@@ -102,7 +113,7 @@ void qd_slots_decode_for_display(const void *bytes, uint32_t count,
 	for_each_node (id, nodes) {
 		struct qd_slot *slot = &ret_slots[id - 1];
 
-		if (!slot->eviction.victim)
+		if (slot->result != QD_SLOT_OK || !slot->eviction.victim)
 			continue;
 		slot->block.state = QD_STATE_EVICTED;
 		slot->block.writer_id = slot->eviction.evictor;

@@ -35,7 +35,6 @@ static bool has_vote_reason(const struct timeline_event *e, enum qd_vote_reason 
 static bool vote_lost_to_partition(const struct timeline_event *vote)
 {
 	return has_vote_reason(vote, QD_REASON_OTHER_PARTITION) ||
-	       has_vote_reason(vote, QD_REASON_ACK_OTHER_PARTITION) ||
 	       has_vote_reason(vote, QD_REASON_BETTER_PARTITION) ||
 	       has_vote_reason(vote, QD_REASON_MAY_BE_QUORATE);
 }

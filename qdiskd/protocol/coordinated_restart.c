@@ -25,9 +25,10 @@ static bool writes_heartbeats(const struct qd_peer *m)
 
 /* Return true if vote_expiry_wait has passed since the peer's last heartbeat, so that none of
  * its votes can still count. Until then, a member's daemon may be about to write again. */
-static bool vote_has_expired(const struct qd_state *s, const struct qd_peer *m, uint64_t now_ms)
+static bool vote_has_expired(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 {
-	return now_ms >= m->last_heartbeat_ms + vote_expiry_wait_ms(s, m);
+	return now_ms >= peer_of(s, id)->last_heartbeat_ms +
+				 qd_guard_expiry_wait_ms(&s->guard, &s->params, id);
 }
 
 /* Return true if corosync shows that no daemon has run on this member for so long that its vote
@@ -37,8 +38,9 @@ static bool vote_has_expired(const struct qd_state *s, const struct qd_peer *m, 
 static bool has_no_daemon(const struct qd_state *s, const struct qd_peer *m, uint32_t id,
 			  uint64_t now_ms)
 {
-	uint64_t since_ms =
-		m->read_ms > s->membership.since_ms ? m->read_ms : s->membership.since_ms;
+	uint64_t since_ms = m->read_ms > s->guard.membership.since_ms
+				    ? m->read_ms
+				    : s->guard.membership.since_ms;
 
 	if (!qd_has(s->cs.members & ~s->cs.daemons_since_join, id))
 		return false;
@@ -46,7 +48,8 @@ static bool has_no_daemon(const struct qd_state *s, const struct qd_peer *m, uin
 	/* CMAN's daemon may be running although it has sent no message. */
 	if (!m->block.has_ext && state_is_active(m->block.state))
 		return false;
-	return now_ms - since_ms >= vote_expiry_wait_ms(s, m) + QD_LEASE_MS;
+	return now_ms - since_ms >=
+	       qd_guard_expiry_wait_ms(&s->guard, &s->params, id) + QD_LEASE_MS;
 }
 
 /* Return true if the restart must wait for the peer. `requested` tells whether the peer's slot
@@ -62,7 +65,7 @@ static bool is_awaited(const struct qd_state *s, uint32_t id, bool requested, ui
 		return false;
 
 	/* The peer's daemon has been gone for so long that none of its votes can still count. */
-	if (vote_has_expired(s, m, now_ms))
+	if (vote_has_expired(s, id, now_ms))
 		return false;
 	return writes_heartbeats(m) || qd_has(s->cs.members, id);
 }
@@ -103,13 +106,13 @@ static bool vote_is_sure(const struct qd_state *s, uint32_t id)
 		return true;
 
 	/* Corosync would have dropped a dead node by vote_expiry_wait after its last heartbeat. */
-	if (vote_has_expired(s, m, m->read_ms))
+	if (vote_has_expired(s, id, m->read_ms))
 		return true;
 	if (writes_heartbeats(m) && m->missed <= 1)
 		return true;
 
 	/* The current membership includes the peer, and was formed after its last heartbeat. */
-	return m->last_heartbeat_ms < s->membership.since_ms;
+	return m->last_heartbeat_ms < s->guard.membership.since_ms;
 }
 
 /* Return true if the members that are certainly alive reach the quorum without the quorum disk. */

@@ -59,7 +59,7 @@ static bool bidder_before(const struct qd_state *s, const struct bidder *a, cons
  * This node must then neither bid nor be master. */
 static bool master_role_forbidden(const struct qd_state *s)
 {
-	return quorum_mismatch_peer(s) || qd_outage_blockers(s);
+	return qd_guard_quorum_mismatch(&s->guard, &s->params) || qd_outage_blockers(s);
 }
 
 /* The last master's partition has the first turn in an election, unless the master has passed that
@@ -146,12 +146,10 @@ void master_become(struct qd_state *s, uint64_t now_ms, struct qd_actions *out,
 	masters_find(s, out);
 }
 
-/* Give up the master role, but stay in QD_STATE_RUN. vote_step() withdraws the vote in the same
- * step. The function of the same name in rank.c goes further, to QD_STATE_NONE. */
+/* Give up the master role, but stay in QD_STATE_RUN. The function of the same name in rank.c goes further, to QD_STATE_NONE. */
 static void step_down(struct qd_state *s, struct qd_actions *out)
 {
 	role_set(s, QD_STATE_RUN);
-	s->elect.abdicated = true;
 	s->elect.quorate_set = 0;
 	masters_find(s, out);
 }
@@ -168,7 +166,7 @@ static void abdicate(struct qd_state *s, enum qd_logmsg_id reason, uint32_t othe
  * quorate set. */
 static void master_step(struct qd_state *s, struct qd_actions *out)
 {
-	uint32_t elsewhere = quorum_mismatch_peer(s);
+	uint32_t elsewhere = qd_guard_quorum_mismatch(&s->guard, &s->params);
 
 	if (s->partition.successor) {
 		step_down(s, out);
@@ -204,7 +202,6 @@ void drop_bid_and_ack(struct qd_state *s)
 	s->elect.bid_held = false;
 	s->elect.bid_ticks = 0;
 	s->elect.ack_to = 0;
-	s->elect.ack_other_partition = false;
 }
 
 void elect_reset(struct qd_state *s)
@@ -356,22 +353,13 @@ static uint64_t incarnation_end_ms(const struct qd_state *s, const struct qd_pee
 				advertised_timings(m, &s->params).heartbeat_timeout_ms);
 }
 
-/* Return true if the peer's block records a master or a bid, but this node has never seen a
- * heartbeat from it. The peer may just have won, and the write of its voting mark may be in
- * flight. */
-static bool may_be_winning(const struct qd_peer *m)
+/* Return true if the peer's block records a master, but this daemon has not seen it write yet. Its
+ * I/O may merely be slow, and a second master would make all nodes withdraw the vote. */
+static bool master_not_seen_yet(const struct qd_peer *m)
 {
-	if (!m->block_valid || m->heartbeat_seen)
+	if (m->heartbeat_seen || !m->block.has_ext || m->block.state != QD_STATE_MASTER)
 		return false;
-
-	/* CMAN writes no voting mark, so none can be in flight. */
-	if (!m->block.has_ext)
-		return false;
-	if (peer_evicted(m) || peer_fenced(m))
-		return false;
-	if (m->block.state == QD_STATE_MASTER)
-		return true;
-	return m->block.state == QD_STATE_RUN && m->block.message == QD_MSG_BID;
+	return !peer_evicted(m) && !peer_fenced(m);
 }
 
 /* Return true if a peer that is not trusted as master may nevertheless be acting as one. */
@@ -379,7 +367,10 @@ static bool may_still_be_master(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
 
-	if (!peer_may_be_master(m) && !may_be_winning(m))
+	/* A master whose slot only this node cannot read stays master for all other nodes. */
+	if (!m->readable && m->block.state == QD_STATE_MASTER && qd_has(s->cs.members, id))
+		return !peer_evicted(m) && !peer_fenced(m);
+	if (!peer_may_be_master(m) && !master_not_seen_yet(m))
 		return false;
 
 	/* An unreadable slot may hide the peer's heartbeats, so the wait cannot end. */
@@ -390,8 +381,7 @@ static bool may_still_be_master(const struct qd_state *s, uint32_t id)
 
 bool peer_blocks_takeover(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 {
-	return voting_mark_blocks_takeover(s, id, now_ms) || may_still_be_master(s, id) ||
-	       corosync_restart_blocker(s, now_ms) == id;
+	return guard_waits_for(s, id, now_ms) || may_still_be_master(s, id);
 }
 
 bool elect_read_due(struct qd_state *s, uint64_t now_ms)
@@ -428,11 +418,11 @@ static void bid_held_log(const struct qd_state *s, uint32_t id, uint64_t now_ms,
 	uint64_t until_ms = incarnation_end_ms(s, m);
 	uint64_t left_ms = 0;
 
-	if (voting_mark_blocks_takeover(s, id, now_ms))
-		until_ms = m->last_heartbeat_ms + vote_expiry_wait_ms(s, m) +
-			   survivor_wait_ms(s, &m->block);
-	else if (corosync_restart_blocker(s, now_ms) == id)
-		until_ms = s->membership.first_ms + vote_expiry_wait_ms(s, NULL);
+	if (qd_guard_mark_conflicts(&s->guard, &s->params, id))
+		until_ms = qd_guard_mark_expiry_ms(&s->guard, &s->params, id);
+	else if (qd_guard_restart_blocker(&s->guard, &s->params, now_ms) == id)
+		until_ms = s->guard.process.first_ms +
+			   qd_guard_expiry_wait_ms(&s->guard, &s->params, 0);
 	if (m->readable)
 		left_ms = until_ms > now_ms ? until_ms - now_ms : 1;
 	logmsg_add(out, QD_LOGMSG_BID_HELD, id, left_ms, 0);
@@ -487,18 +477,10 @@ static void bid_advance(struct qd_state *s, const struct qd_input *in, struct qd
 		master_become(s, in->now_ms, out, /* predecessor */ 0);
 }
 
-/* Acknowledge a bid. A bidder in another partition is acknowledged only after corosync has accepted
- * a withdrawal in the current membership. Until then an earlier cast may still count here, and the
- * ack would help a second partition to get the vote. */
 static void ack(struct qd_state *s, uint32_t id, struct qd_actions *out)
 {
 	uint16_t sequence = peer_of(s, id)->block.sequence;
 
-	s->elect.ack_other_partition = !qd_has(s->cs.members, id);
-	if (s->elect.ack_other_partition && !withdrawal_confirmed(s)) {
-		s->elect.ack_to = 0;
-		return;
-	}
 	if (s->elect.ack_to != id || s->elect.ack_sequence != sequence)
 		logmsg_add(out, QD_LOGMSG_ACK, id, sequence, 0);
 	s->elect.ack_to = id;

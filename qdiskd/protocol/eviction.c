@@ -107,6 +107,11 @@ static bool eviction_due(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
 
+	/* The other members cannot vote while this slot is unreadable, unless a notice tells them of
+	 * the fencing. */
+	if (peer_fenced(m) && !m->readable)
+		return true;
+
 	/* A peer that has shut down, or has otherwise become inactive, is not evicted. */
 	if (!state_is_active(m->block.state))
 		return false;
@@ -162,7 +167,7 @@ void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 		struct qd_peer *m = peer_mut(s, id);
 
 		if (!m->dead && !m->evicted && !m->fence_wanted && !m->evict_next_tick &&
-		    !m->poison_pill_active && !s->elect.bid_held)
+		    !m->poison_pill_active && !s->elect.bid_held && m->readable)
 			continue; /* nothing to do for this peer */
 		kill_step(s, id, out);
 		if (may_evict(s))

@@ -163,6 +163,20 @@ static bool seen_by_others(const struct qd_state *s, uint32_t id)
 	return false;
 }
 
+bool peer_unreadable_and_absent(const struct qd_state *s, uint32_t id)
+{
+	const struct qd_peer *m = peer_of(s, id);
+
+	if (m->readable || qd_has(s->cs.members, id) || seen_by_others(s, id))
+		return false;
+
+	/* A node that has never used the disk is not fenced. */
+	if (!m->block.incarnation)
+		return false;
+	return s->cycle.start_ms >=
+	       m->read_ms + advertised_timings(m, &s->params).heartbeat_timeout_ms;
+}
+
 /* Return true if the peer has been without the disk for path_timeout, although it may be alive.
  * This does not apply to a peer that writes to the other half of a split disk. */
 static bool path_timeout_expired(const struct qd_state *s, uint32_t id)

@@ -57,26 +57,51 @@ static bool may_fence_unrequested(const struct qd_state *s, uint32_t id, uint64_
 	return !qd_fencing_suspended(s, now_ms);
 }
 
+/* Return true if this node is master and must fence the peer in order to cast the vote.
+ *
+ * The guard refuses a grant for a new membership while the slot of a node outside it is unreadable,
+ * because the slot may hide a voting mark. Such a mark never expires, so only fencing ends the
+ * wait. That also applies to a peer that had shut down, since it may have started again. */
+static bool unreadable_slot_blocks_vote(const struct qd_state *s, uint32_t id, uint64_t now_ms)
+{
+	if (s->role != QD_STATE_MASTER || qd_guard_granted(&s->guard, now_ms))
+		return false;
+
+	/* The members do not need the vote. */
+	if (!cs_usable(&s->cs) || node_votes(&s->params, s->cs.members) >= s->cs.quorum)
+		return false;
+	if (now_ms < peer_of(s, id)->fence_next_ms || qd_fencing_suspended(s, now_ms))
+		return false;
+
+	/* If a peer that may be alive is in the way too, its partition may be quorate. */
+	for_each_node (other, peers(s)) {
+		if (guard_waits_for(s, other, now_ms) && !peer_of(s, other)->dead &&
+		    !peer_unreadable_and_absent(s, other))
+			return false;
+	}
+	return peer_unreadable_and_absent(s, id);
+}
+
 /* Return true if this node must start to fence the peer now.
  *
  * A quorate master fences evicted peers and those that it was asked to fence. A bidder that has
  * won the election cannot become master while its bid is held back. If only dead peers hold it
- * back, the bidder fences them, because success ends that wait. It need not be quorate for that. */
+ * back, the bidder fences them, because success ends that wait. It need not be quorate for that,
+ * and neither need a master whose vote is blocked by an unreadable slot. */
 static bool fence_due(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 {
 	const struct qd_peer *m = peer_of(s, id);
-	bool is_master = s->role == QD_STATE_MASTER;
 
-	if (is_master && !m->fence_wanted && !peer_evicted(m))
-		return false;
-	if (!is_master && !elect_won_but_held(s))
-		return false;
 	if (!fence_is_open(s, m))
 		return false;
+	if (unreadable_slot_blocks_vote(s, id, now_ms))
+		return true;
 	if (!m->fence_wanted && !may_fence_unrequested(s, id, now_ms))
 		return false;
-	if (is_master)
-		return s->cs.connected && s->cs.quorate;
+	if (s->role == QD_STATE_MASTER)
+		return s->cs.connected && s->cs.quorate && (m->fence_wanted || peer_evicted(m));
+	if (!elect_won_but_held(s))
+		return false;
 	return peer_blocks_takeover(s, id, now_ms) && held_only_by_dead_peers(s, now_ms);
 }
 

@@ -17,7 +17,7 @@ static bool fencing_settles_it(const struct qd_state *s, uint32_t id)
 {
 	if (qd_fence_check(s, id, /* poison_pill */ false) != QD_FENCE_STATUS_DONE)
 		return false;
-	return s->cs.quorate || qd_has(s->membership.met, id);
+	return s->cs.quorate || qd_has(s->guard.process.met, id);
 }
 
 bool qd_peer_awaited(const struct qd_state *s, uint32_t id)
@@ -35,7 +35,7 @@ bool qd_peer_awaited(const struct qd_state *s, uint32_t id)
 
 	/* A peer that has never written to the disk matters only while the disk is fresh. */
 	if (peer->block.incarnation == 0)
-		return !s->disk_in_use;
+		return !s->guard.disk_in_use;
 
 	/* The peer has not shut down. */
 	if (peer->block.state != QD_STATE_NONE)

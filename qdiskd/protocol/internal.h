@@ -95,7 +95,6 @@ struct peer_timings {
 	uint32_t interval_ms;
 	uint64_t heartbeat_timeout_ms; /* tko * interval */
 	uint32_t eviction_timeout_ms;  /* time without any sign of life until it is dead */
-	uint64_t vote_lifetime_ms;     /* device_timeout + token + consensus + sync_timeout */
 };
 
 /** Return the timings that a peer advertises, with local values from `p` for any that it lacks. */
@@ -125,16 +124,7 @@ void enforced_timeouts_reconfigure(struct qd_state *s);
 void enforced_timeouts_read_back(struct qd_state *s, const struct qd_block *b);
 
 /**
- * Return vote_expiry_wait: how long after a node's last heartbeat its corosync may still count the
- * vote. Uses the longer of the local and the peer's timings, and allows for clock drift.
- *
- * @param m the peer, or NULL for the longest wait of all nodes
- */
-uint64_t vote_expiry_wait_ms(const struct qd_state *s, const struct qd_peer *m);
-
-/**
- * Recompute the longest interval and heartbeat_timeout of all nodes that may be alive, and the
- * longest vote_lifetime of all configured nodes.
+ * Recompute the longest interval and heartbeat_timeout of all nodes that may be alive.
  */
 void longest_timings_update(struct qd_state *s);
 
@@ -199,7 +189,7 @@ static inline bool peer_fabric_fenced(const struct qd_peer *m)
  */
 static inline void peer_record_off(struct qd_state *s, uint32_t id)
 {
-	s->membership.met |= qd_bit(id);
+	qd_guard_observe_power_off(&s->guard, id);
 }
 
 /**
@@ -288,34 +278,18 @@ bool elect_read_due(struct qd_state *s, uint64_t now_ms);
 /* ---- qdiskd/protocol/vote.c ---- */
 
 /**
- * Return true if the peer's corosync may still count the quorum disk vote in a partition that
- * excludes this node. Becoming master meanwhile could make both partitions quorate. See
- * qdisk-rules(7), "Voting mark".
+ * Return true if the guard refuses a new grant because of this peer: its voting mark conflicts, or
+ * it may still count a member of this partition from before that member's corosync restarted.
  */
-bool voting_mark_blocks_takeover(const struct qd_state *s, uint32_t id, uint64_t now_ms);
+bool guard_waits_for(const struct qd_state *s, uint32_t id, uint64_t now_ms);
 
 /** Return the sum of the configured votes of `nodes`, without the quorum disk's votes. */
 uint32_t node_votes(const struct qd_params *p, qd_mask nodes);
 
-/**
- * Return true if corosync reports a quorate view whose nodes alone do not reach effective_quorum().
- * As far as the peers can tell, such a view depends on the quorum disk vote.
- */
-bool quorate_by_device(const struct qd_state *s);
+/** Return true if this node intends to cast the vote, so that its block must ask for a grant. */
+bool vote_wanted(const struct qd_state *s, uint64_t now_ms);
 
-/** Clear the voting mark if corosync provably no longer counts the vote. */
-void voting_mark_update(struct qd_state *s, struct qd_actions *out);
-
-/**
- * Set the voting mark if this cycle intends to cast the vote, and update its view. Call this before
- * building the block: the voting mark must be on the disk before the vote is cast.
- */
-void voting_mark_prepare(struct qd_state *s, uint64_t now_ms);
-
-/**
- * Decide on the vote and send it to corosync. Requests that the local corosync be killed if it
- * could count a vote that can no longer be withdrawn. Call this in every step.
- */
+/** Decide on the vote, and request it from the guard. Call this in every step. */
 void vote_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
 /**
@@ -324,72 +298,15 @@ void vote_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
  */
 uint64_t stall_limit_ms(const struct qd_state *s);
 
-/** Return true if the latest request was a withdrawal that corosync accepted in this membership. */
-bool withdrawal_confirmed(const struct qd_state *s);
-
 /** Return true if this node has yet to cast or withdraw the vote in the current membership. */
 bool sync_answer_pending(const struct qd_state *s);
 
-/* ---- qdiskd/protocol/quorum_mismatch.c ---- */
-/**
- * Return the sum of the votes of `nodes`, assuming one vote for each node that is not configured.
- */
-uint32_t count_votes(const struct qd_params *p, qd_mask nodes);
+/* ---- qdiskd/protocol/gate.c ---- */
+/** Tell the guard which peers are fenced. Call this when that may have changed. */
+void guard_report_fencing(struct qd_state *s);
 
-/** Return the quorum that this node's next block advertises: the smallest that corosync may use. */
-uint32_t advertised_quorum(const struct qd_state *s);
-
-/**
- * Return the quorum that this node's safety checks must use: the larger of corosync's quorum and
- * the one in this node's slot.
- *
- * They differ if corosync's quorum has just dropped. This partition may then be quorate without the
- * disk, but the peers still read the larger quorum and cannot know that. If this node cleared its
- * voting mark, they could take the vote and be quorate too. It therefore acts as if it still needed
- * the vote until the smaller quorum has been written.
- */
-uint32_t effective_quorum(const struct qd_state *s);
-
-/** Return true if the quorum to advertise is smaller than in the last block that was written. */
-bool quorum_reduced(const struct qd_state *s);
-
-/** Return true if quorum_reduced() is true and is based on a quorum that corosync has reported. */
-bool quorum_reduction_unpublished(const struct qd_state *s);
-
-/**
- * Check for a quorum mismatch: nodes outside this partition use a quorum so small that they could
- * reach it without the quorum disk. While there is one, this node must not vote, bid or be master.
- *
- * @return a peer whose advertised quorum the nodes outside this partition could reach without the
- *         quorum disk, or 0 if there is none
- */
-uint32_t quorum_mismatch_peer(const struct qd_state *s);
-
-/** Return true if the local corosync may have started less than vote_expiry_wait ago. */
-bool corosync_recently_restarted(const struct qd_state *s, uint64_t now_ms);
-
-/**
- * Return true if the view in the peer's voting mark may date from before the local corosync
- * restarted. If that view lists this node, it may mean the previous corosync process.
- */
-bool view_predates_restart(const struct qd_state *s, uint32_t id);
-
-/**
- * Check whether this partition must wait because corosync has recently restarted on some of its
- * members. It must if it needs their votes to be quorate, while another partition may still be
- * counting their previous corosync processes. See qdisk-rules(7), "A node that has just started".
- *
- * @return a peer outside the partition that may be counting them, or 0 if there is none
- */
-uint32_t corosync_restart_blocker(const struct qd_state *s, uint64_t now_ms);
-
-/* ---- qdiskd/protocol/fresh_disk.c ---- */
-/**
- * Determine whether the quorum disk is in use by the cluster and may provide a vote.
- *
- * @param slots the slots that were read, indexed by node ID - 1
- */
-void fresh_disk_update(struct qd_state *s, const struct qd_slot *slots);
+/** Log `reason` and request that the local corosync be killed, at most once per membership. */
+void kill_local_corosync(struct qd_state *s, enum qd_logmsg_id reason, struct qd_actions *out);
 
 /* ---- qdiskd/protocol/split_disk.c ---- */
 /** Update the set of peers that write to another copy of the quorum disk. Call this at ticks. */
@@ -561,6 +478,12 @@ void reexec_resume_master(struct qd_state *s, uint64_t now_ms, struct qd_actions
  * @param forming true if a membership was forming at any time since the previous step
  */
 void signs_of_life_update(struct qd_state *s, bool forming, uint64_t now_ms);
+
+/**
+ * Return true if the peer's slot has been unreadable for its heartbeat_timeout, it is not a member,
+ * and no running peer sees it.
+ */
+bool peer_unreadable_and_absent(const struct qd_state *s, uint32_t id);
 
 /** Decide for each peer whether it is dead. Call this at ticks. See qdisk-rules(7), "Death". */
 void detect_failures(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);

@@ -232,6 +232,12 @@ static void peers_may_assume_outage(struct qd_state *s, bool disk_failed, uint64
 		peer_mut(s, id)->outage_heartbeats_left = 2;
 }
 
+static bool liveness_msg_equal(const struct qd_liveness_msg *a, const struct qd_liveness_msg *b)
+{
+	return a->disk_failed == b->disk_failed && a->probe == b->probe &&
+	       a->promise == b->promise && a->claims_pair == b->claims_pair && a->acked == b->acked;
+}
+
 void liveness_send(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
 	struct qd_liveness_msg msg = { .disk_failed = disk_has_failed(s, now_ms),
@@ -246,10 +252,10 @@ void liveness_send(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 	 * the disk, so no node can write an eviction. In addition, this node is fencing none of
 	 * them and has seen none of them evicted. */
 	msg.promise = s->outage.promising;
+	msg.claims_pair = msg.promise && s->outage.pair_winner;
 	msg.acked = msg.promise ? s->outage.promised_to & s->cs.disk_failed
 				: liveness_acks(s, msg.disk_failed, now_ms);
-	if (msg.disk_failed == s->liveness.msg.disk_failed && msg.probe == s->liveness.msg.probe &&
-	    msg.promise == s->liveness.msg.promise && msg.acked == s->liveness.msg.acked)
+	if (liveness_msg_equal(&msg, &s->liveness.msg))
 		return;
 	if (s->liveness.msg.disk_failed && !msg.disk_failed) {
 		/* Until now, peers may have petted their watchdogs without this node seeing it. */
@@ -308,13 +314,17 @@ static uint64_t liveness_deadline_ms(const struct qd_state *s)
 
 /* Return true if the view is quorate without the quorum disk by corosync's current quorum. That
  * quorum may have dropped since the last heartbeat, in which case the peers do not know of it.
- * quorate_by_device() uses the larger quorum that they do know, so both can be true at once.
+ * qd_guard_quorate_by_device() uses the larger quorum that they do know, so both can be true at once.
  *
- * Unlike quorate_without_disk(), this only compares the view's votes with that one number. It uses
- * count_votes(), which differs from node_votes() in assuming one vote for an unconfigured node. */
+ * Unlike quorate_without_disk(), this only compares the view's votes with that one number. It
+ * assumes one vote for an unconfigured node. */
 static bool view_reaches_cs_quorum(const struct qd_state *s)
 {
-	return s->cs.quorum && count_votes(&s->params, s->cs.view) >= s->cs.quorum;
+	uint32_t votes = 0;
+
+	for_each_node (id, s->cs.view)
+		votes += qd_has(s->params.nodes, id) ? s->params.node_votes[id - 1] : 1;
+	return s->cs.quorum && votes >= s->cs.quorum;
 }
 
 /* Return true if this node must self-fence to prevent split brain, because its view still depends
@@ -324,7 +334,7 @@ static bool vote_outlasts_lifetime(struct qd_state *s, uint64_t now_ms)
 {
 	if (!check_deadline(s, vote_deadline_ms(s), now_ms))
 		return false;
-	if (!quorate_by_device(s))
+	if (!qd_guard_quorate_by_device(&s->guard, &s->params))
 		return false;
 
 	/* Wait if the quorum or the timings have just changed; see self_fence_postpone(). */
@@ -333,8 +343,9 @@ static bool vote_outlasts_lifetime(struct qd_state *s, uint64_t now_ms)
 
 	/* Corosync's quorum may have dropped, so that the view is quorate without the disk, while
 	 * the peers have not been able to read the new quorum. The node may then keep running for
-	 * as long as it is safe from eviction. */
-	if (view_reaches_cs_quorum(s))
+	 * as long as it is safe from eviction. The same applies to a node without a vote, whose view
+	 * only seems to need one because the quorum has risen during a sync phase. */
+	if (view_reaches_cs_quorum(s) || !qd_guard_voting(&s->guard))
 		return check_deadline(s, safe_from_eviction_until_ms(s), now_ms);
 	return true;
 }

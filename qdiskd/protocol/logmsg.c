@@ -58,7 +58,6 @@ const char *qd_vote_reason_code(enum qd_vote_reason reason)
 		[QD_REASON_NOT_IN_QUORATE_SET] = "not-in-quorate-set",
 		[QD_REASON_OTHER_PARTITION] = "master-in-other-partition",
 		[QD_REASON_MASTER_WINS] = "master-wins",
-		[QD_REASON_ACK_OTHER_PARTITION] = "bid-in-other-partition",
 		[QD_REASON_BETTER_PARTITION] = "better-partition",
 		[QD_REASON_FOREIGN] = "slot-overwritten",
 		[QD_REASON_QUORUM_MISMATCH] = "quorum-mismatch",

@@ -79,7 +79,8 @@ qd_mask qd_outage_blockers(const struct qd_state *s)
 	qd_mask awaited = 0;
 
 	for_each_node (id, s->cs.connected ? qd_outage_promised_to(s) & outside(s) : 0) {
-		if (!wins(s) || peer_of(s, id)->block.ext.quorum < advertised_quorum(s))
+		if (!wins(s) || peer_of(s, id)->block.ext.quorum <
+					qd_guard_advertised_quorum(&s->guard, &s->params))
 			awaited |= qd_bit(id);
 	}
 	return awaited;
@@ -152,7 +153,7 @@ void outage_apply_slots(struct qd_state *s, const struct qd_input *in)
 	 * current quorum. The peers use both values to decide whether to wait for this node; see
 	 * qd_outage_promised_to() and qd_outage_blockers(). */
 	bool ready = s->params.without_disk && (own->flags & QD_EXT_OUTAGE_CAPABLE) &&
-		     own->quorum == advertised_quorum(s);
+		     own->quorum == qd_guard_advertised_quorum(&s->guard, &s->params);
 
 	if (!has_disk(s) || !s->cycle.read_ok)
 		return;
@@ -236,14 +237,15 @@ static bool may_promise(const struct qd_state *s, uint64_t now_ms)
 	return true;
 }
 
-/* Return true if this node would be the winner of a pair if outage mode began now.
+/* Return true if this node claims to be the winner of a pair, should outage mode begin now.
  *
- * The winner is normally the node that is master, with its vote cast, from before its own promise
- * until it has the peer's. At most one node can meet that condition. A node also wins if its peer
- * has shut down or was fenced; see promises_exchange() and outage_record_peer_end(). */
-static bool would_win_pair(const struct qd_state *s)
+ * The master claims that, if its vote is cast. Safety does not depend on there being only one
+ * master: a node wins only if the peer's promise carries no claim, and the peer cannot raise one
+ * while that promise is outstanding. A node also wins if its peer has shut down or was fenced; see
+ * promises_exchange() and outage_record_peer_end(). */
+static bool claims_pair(const struct qd_state *s)
 {
-	if (s->master != s->params.node_id || !s->vote.cast)
+	if (s->master != s->params.node_id || !s->guard.vote.cast)
 		return false;
 
 	/* A master whose heartbeat is overdue may have been replaced. */
@@ -275,7 +277,7 @@ static void promises_exchange(struct qd_state *s, uint64_t now_ms, struct qd_act
 	qd_mask others;
 
 	if (!o->active)
-		o->pair_winner = would_win_pair(s);
+		o->pair_winner = claims_pair(s);
 	o->promising = may_promise(s, now_ms);
 	if (!o->promising)
 		return;
@@ -290,6 +292,10 @@ static void promises_exchange(struct qd_state *s, uint64_t now_ms, struct qd_act
 		o->promised_since_ms = now_ms;
 	if (o->active || !all_have_promised(s, others))
 		return;
+
+	/* If both nodes of a pair claim to be the winner, this one gives way. */
+	if (others & s->cs.pair_claimed_by)
+		o->pair_winner = false;
 
 	/* In a pair, a node whose peer is not running wins even if it was not master. */
 	o->pair_winner = is_pair(s) && (o->pair_winner || !others);
@@ -320,12 +326,13 @@ bool outage_votes(const struct qd_state *s, uint64_t now_ms)
 		return false;
 
 	/* As outside outage mode, the disk has a vote only if all nodes are known to share it. */
-	if (!s->disk_in_use || s->cs.other_disk || s->split_disk_peers)
+	if (!s->guard.disk_in_use || s->cs.other_disk || s->split_disk_peers)
 		return false;
 
 	/* Another partition may be quorate without the disk, because it uses a smaller quorum or
 	 * still counts a member whose corosync has restarted. */
-	return !quorum_mismatch_peer(s) && !corosync_restart_blocker(s, now_ms);
+	return !qd_guard_quorum_mismatch(&s->guard, &s->params) &&
+	       !qd_guard_restart_blocker(&s->guard, &s->params, now_ms);
 }
 
 /* Return true if a node that is in outage mode and has the disk again may leave that mode. `reason`
@@ -359,7 +366,7 @@ static bool may_leave_outage_mode(const struct qd_state *s, enum qd_vote_reason 
 void outage_end(struct qd_state *s, enum qd_vote_reason reason, struct qd_actions *out)
 {
 	struct qd_outage *o = &s->outage;
-	bool settled = reason == QD_REASON_IN_QUORATE_SET || !s->vote.voting_mark;
+	bool settled = reason == QD_REASON_IN_QUORATE_SET || !qd_guard_voting(&s->guard);
 
 	if (!o->promised_since_ms || !has_disk(s))
 		return;
@@ -393,15 +400,16 @@ static uint64_t fence_wait_ms(const struct qd_state *s, uint32_t id)
 
 	if (wins(s) && !has_disk(s))
 		return advertised_timings(m, &s->params).eviction_timeout_ms;
-	return vote_expiry_wait_ms(s, m) * (goes_second ? 2 : 1);
+	return qd_guard_expiry_wait_ms(&s->guard, &s->params, id) * (goes_second ? 2 : 1);
 }
 
 /* Return true if a missing peer must not be fenced yet. */
 static bool fencing_must_wait(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 {
 	const struct qd_peer *m = peer_of(s, id);
-	uint64_t since_ms = m->last_alive_ms > s->membership.since_ms ? m->last_alive_ms
-								      : s->membership.since_ms;
+	uint64_t since_ms = m->last_alive_ms > s->guard.membership.since_ms
+				    ? m->last_alive_ms
+				    : s->guard.membership.since_ms;
 
 	if (now_ms - since_ms < fence_wait_ms(s, id) + s->params.post_fail_ms)
 		return true;

@@ -22,38 +22,20 @@ static bool predecessor_may_be_in_outage(const struct qd_state *s, const struct 
 	return (flags & QD_EXT_OUTAGE_CAPABLE) != 0;
 }
 
-/* On the first read, take over the previous daemon's voting mark, advertised quorum and ring ID,
- * because corosync may still count that daemon's vote.
- *
- * The slot does not show how that daemon voted if it is unreadable, torn, written by CMAN or
- * unused (the daemon may have used another disk), or if the daemon may have been in outage mode.
- * In those cases, assume a vote in an empty view, which makes every bidder wait. */
-static void voting_mark_inherit(struct qd_state *s, const struct qd_slot *slot)
+/* On the first read, assume the state of the previous daemon if it may have been in outage mode. It
+ * may then have cast the vote without writing a voting mark. */
+static void outage_inherit(struct qd_state *s, const struct qd_slot *slot)
 {
 	const bool conclusive =
 		slot->result == QD_SLOT_OK && slot->block.has_ext && slot->block.incarnation;
 
-	if (s->own.voting_mark_inherited)
+	if (s->own.was_read)
 		return;
-	s->own.voting_mark_inherited = true;
-	if (s->outage.promised_to && predecessor_may_be_in_outage(s, slot, conclusive))
-		s->outage.promised_since_ms = s->self.start_ms;
-	if (!conclusive || s->outage.promised_since_ms) {
-		s->vote.voting_mark = true;
-		s->vote.view = 0;
-	} else if (slot->block.ext.flags & QD_EXT_VOTING) {
-		s->vote.voting_mark = true;
-		s->vote.view = slot->block.ext.view;
-	}
-	if (conclusive) {
-		s->own.recorded_quorum = slot->block.ext.quorum;
-
-		/* If corosync still has the ring ID in this block, it has not restarted since the
-		 * block was written; see has_restarted(). That is not enough if the block itself
-		 * reports a recent restart, because the wait after that restart may not be over. */
-		if (!(slot->block.ext.flags & QD_EXT_COROSYNC_RESTARTED))
-			s->membership.past = slot->block.ext.ring;
-	}
+	s->own.was_read = true;
+	if (!s->outage.promised_to || !predecessor_may_be_in_outage(s, slot, conclusive))
+		return;
+	s->outage.promised_since_ms = s->self.start_ms;
+	qd_guard_inherit_outage_vote(&s->guard);
 }
 
 /* Return true if this node has been evicted and must self-fence.
@@ -149,7 +131,7 @@ enum own own_check(struct qd_state *s, const struct qd_input *in, struct qd_acti
 	s->cycle.read_ok = false;
 	if (slot->result == QD_SLOT_OK)
 		enforced_timeouts_read_back(s, b);
-	voting_mark_inherit(s, slot);
+	outage_inherit(s, slot);
 	if (slot->result != QD_SLOT_OK || own_torn(s, b)) {
 		if (!s->own.unreadable)
 			logmsg_add(out, QD_LOGMSG_OWN_SLOT_BAD, s->params.node_id, 0, 0);
@@ -198,7 +180,8 @@ static void own_message(const struct qd_state *s, struct qd_block *b)
 	}
 }
 
-/* Fill in the block's extension, and advance the heartbeat sequence number. */
+/* Fill in the block's extension, and advance the heartbeat sequence number. The guard adds the
+ * values on which safety depends; see qd_guard_stamp(). */
 static void own_ext(struct qd_state *s, const struct qd_input *in, struct qd_status_ext *ext)
 {
 	/* During a disk outage the watchdog is petted indefinitely, so peers must not rely on
@@ -207,25 +190,16 @@ static void own_ext(struct qd_state *s, const struct qd_input *in, struct qd_sta
 
 	*ext = (struct qd_status_ext){
 		.heartbeat_seq = ++s->self.heartbeat_seq,
-		.interval_ms = s->params.timings.interval_ms,
 		.tko = s->params.timings.tko,
 		.eviction_timeout_ms = s->params.eviction_timeout_ms,
-		.vote_lifetime_ms = (uint32_t)qd_vote_lifetime_ms(&s->params),
-		.ring = s->cs.ring,
-		.members = s->cs.members,
-		.flags = (s->vote.voting_mark ? QD_EXT_VOTING : 0u) |
+		.flags = (vote_wanted(s, in->now_ms) ? QD_EXT_VOTING : 0u) |
 			 (s->stop.leaving ? QD_EXT_LEAVING : 0u) |
 			 (s->elect.bidding && s->elect.bid_held ? QD_EXT_HELD_BACK : 0u) |
 			 (armed ? QD_EXT_ARMED : 0u) |
 			 (s->ranking.score_sufficient ? 0u : QD_EXT_SCORE_LOW) |
 			 QD_EXT_HONORS_LEASE | (is_sole_survivor(s) ? QD_EXT_SURVIVOR_LEASE : 0u) |
-			 (s->disk_in_use ? QD_EXT_IN_USE : 0u) |
-			 (corosync_recently_restarted(s, in->now_ms) ? QD_EXT_COROSYNC_RESTARTED
-								     : 0u) |
 			 (s->booted ? QD_EXT_BOOTED : 0u) | outage_flags(s) | s->partition.results,
-		.view = s->vote.voting_mark ? s->vote.view : 0,
 		.successor = s->stop.leaving ? s->stop.successor : s->partition.successor,
-		.quorum = advertised_quorum(s),
 		.notices = notices_to_publish(s),
 		.watchdog_ms =
 			in->watchdog_ms && in->watchdog_ms < qd_watchdog_timeout_ms(&s->params)
@@ -252,7 +226,7 @@ void own_write(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 
 	/* The shutdown record is the last block, unless the quorum has dropped since it was
 	 * written. */
-	if (qd_shutdown_recorded(s) && !quorum_reduced(s))
+	if (qd_shutdown_recorded(s) && !qd_guard_quorum_reduced(&s->guard, &s->params))
 		return;
 	a = action_add(out, QD_ACT_WRITE);
 	b = &a->block;

@@ -25,8 +25,7 @@ bool peer_may_be_master(const struct qd_peer *m)
 	if (!m->heartbeats_until_trusted || m->block.state != QD_STATE_MASTER)
 		return false;
 
-	/* may_be_winning() in qdiskd/protocol/election.c covers a master without an observed
-	 * heartbeat. */
+	/* A block without an observed heartbeat may be left over from long ago. */
 	if (!m->heartbeat_seen)
 		return false;
 
@@ -149,17 +148,18 @@ static bool fenced_since_corosync_start(const struct qd_state *s, const struct q
 	/* The fencing was already known then. */
 	if (peer_fenced(m) || m->fencing_published)
 		return false;
-	return previous_read_ms >= s->membership.first_ms;
+	return previous_read_ms >= s->guard.process.first_ms;
 }
 
 /* Process the notice that names the incarnation in the peer's slot, if there is one. The slot's
- * block has just been stored, unless the read was stale. */
+ * block has just been stored, unless the read was stale. If the slot is unreadable, the notice is
+ * compared with the last valid block, which may precede the victim's last heartbeat. */
 static void peer_apply_notice(struct qd_state *s, uint32_t id,
 			      const struct qd_eviction_notice *notice, uint64_t previous_read_ms)
 {
 	struct qd_peer *m = peer_mut(s, id);
 	const bool fenced =
-		notice->fenced && notice->fenced_seq == qd_block_heartbeat_seq(&m->block);
+		notice->fenced && notice->fenced_seq >= qd_block_heartbeat_seq(&m->block);
 
 	if (!notice->victim || notice->incarnation != m->block.incarnation)
 		return;
@@ -375,6 +375,8 @@ void peer_update(struct qd_state *s, uint32_t id, const struct qd_slot *slot,
 	}
 	if (readable)
 		peer_apply_slot(s, id, slot, in, out);
+	else if (m->block_valid)
+		peer_apply_notice(s, id, &slot->eviction, /* previous_read_ms */ 0);
 	if (!in->tick)
 		return;
 	peer_count_updates(m, &s->params);

@@ -8,9 +8,6 @@
  * and not to the promises of outage mode. */
 #include "internal.h"
 
-/* A larger advertised vote_lifetime is ignored, so that no peer can cause an endless wait. */
-#define VOTE_LIFETIME_MS_MAX 600000u
-
 static uint32_t larger(uint32_t a, uint32_t b)
 {
 	return a > b ? a : b;
@@ -70,7 +67,7 @@ void enforced_timeouts_read_back(struct qd_state *s, const struct qd_block *b)
 	    ext->eviction_timeout_ms == s->params.eviction_timeout_ms &&
 	    ext->vote_lifetime_ms == (uint32_t)qd_vote_lifetime_ms(&s->params))
 		enforced_timeouts_reset(s);
-	else if (!s->own.voting_mark_inherited) /* the block is the previous daemon's */
+	else if (!s->own.was_read) /* the block is the previous daemon's */
 		enforced_timeouts_lower(s, ext->interval_ms, ext->tko, ext->eviction_timeout_ms,
 					ext->watchdog_ms ? ext->watchdog_ms : UINT64_MAX,
 					ext->vote_lifetime_ms ? ext->vote_lifetime_ms : UINT64_MAX);
@@ -90,7 +87,7 @@ struct peer_timings advertised_timings(const struct qd_peer *m, const struct qd_
 	const struct qd_status_ext *ext = &m->block.ext;
 	struct peer_timings timings = { p->timings.interval_ms,
 					qd_heartbeat_timeout_ms(&p->timings),
-					p->eviction_timeout_ms, qd_vote_lifetime_ms(p) };
+					p->eviction_timeout_ms };
 
 	if (m->block_valid && !m->block.has_ext) {
 		/* CMAN's heartbeat is a timestamp in whole seconds. */
@@ -105,8 +102,6 @@ struct peer_timings advertised_timings(const struct qd_peer *m, const struct qd_
 			ext->eviction_timeout_ms ? ext->eviction_timeout_ms
 						 : larger(p->eviction_timeout_ms,
 							  (uint32_t)timings.heartbeat_timeout_ms);
-		if (ext->vote_lifetime_ms && ext->vote_lifetime_ms <= VOTE_LIFETIME_MS_MAX)
-			timings.vote_lifetime_ms = ext->vote_lifetime_ms;
 	}
 	return timings;
 }
@@ -121,22 +116,9 @@ uint32_t peer_miss_limit(const struct qd_peer *m, const struct qd_params *p)
 	return rounded_up(advertised_timings(m, p).heartbeat_timeout_ms, peer_interval_ms(m, p));
 }
 
-uint64_t vote_expiry_wait_ms(const struct qd_state *s, const struct qd_peer *m)
-{
-	const struct peer_timings of_all = { .interval_ms = s->longest_interval_ms,
-					     .vote_lifetime_ms = s->vote_lifetime_ms };
-	const struct peer_timings timings = m ? advertised_timings(m, &s->params) : of_all;
-	uint64_t local_ms = qd_vote_lifetime_ms(&s->params);
-
-	return qd_with_drift_ms(&s->params.timings, timings.vote_lifetime_ms > local_ms
-							    ? timings.vote_lifetime_ms
-							    : local_ms) +
-	       2 * (uint64_t)larger(timings.interval_ms, s->params.timings.interval_ms);
-}
-
 uint64_t qd_cluster_vote_expiry_wait_ms(const struct qd_state *s)
 {
-	return vote_expiry_wait_ms(s, NULL);
+	return qd_guard_expiry_wait_ms(&s->guard, &s->params, 0);
 }
 
 /* ---- CMAN nodes, which advertise no timings ---- */
@@ -163,15 +145,10 @@ void longest_timings_update(struct qd_state *s)
 {
 	s->longest_interval_ms = s->params.timings.interval_ms;
 	s->longest_heartbeat_timeout_ms = qd_heartbeat_timeout_ms(&s->params.timings);
-	s->vote_lifetime_ms = qd_vote_lifetime_ms(&s->params);
 	for_each_node (id, peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
 		struct peer_timings timings = advertised_timings(m, &s->params);
 
-		/* Include peers without heartbeats, because their corosync may still be running. */
-		s->vote_lifetime_ms = s->vote_lifetime_ms > timings.vote_lifetime_ms
-					      ? s->vote_lifetime_ms
-					      : timings.vote_lifetime_ms;
 		if (!m->block_valid || !state_is_active(m->block.state) || peer_evicted(m) ||
 		    m->missed > peer_miss_limit(m, &s->params))
 			continue;

@@ -150,7 +150,8 @@ bool node_lists_disagree(const struct qd_state *s, uint64_t now_ms)
 		/* Only a peer whose daemon may still be running can become master. */
 		if (!m->heartbeat_seen || !stays)
 			continue;
-		if (now_ms - m->last_heartbeat_ms >= vote_expiry_wait_ms(s, m))
+		if (now_ms - m->last_heartbeat_ms >=
+		    qd_guard_expiry_wait_ms(&s->guard, &s->params, id))
 			continue;
 
 		/* The peer may not know of this node. */

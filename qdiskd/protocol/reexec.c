@@ -15,9 +15,9 @@ static bool vote_settled(const struct qd_state *s)
 
 	/* The latest request may still be unanswered, provided that it only repeats the accepted
 	 * vote. */
-	if (cs->polled_seq + 1 < s->vote.seq || cs->polled_cast != s->vote.cast)
+	if (cs->polled_seq + 1 < s->guard.vote.seq || cs->polled_cast != s->guard.vote.cast)
 		return false;
-	return qd_ring_id_equal(s->vote.ring, cs->ring);
+	return qd_ring_id_equal(s->guard.vote.ring, cs->ring);
 }
 
 /* Return true if a member may have died. A new membership is then imminent, and the vote in it
@@ -72,8 +72,8 @@ static uint64_t sole_master_deadline_ms(const struct qd_state *s)
 struct qd_reexec_state qd_reexec_save(const struct qd_state *s, uint64_t cast_ms)
 {
 	return (struct qd_reexec_state){ .incarnation = s->self.incarnation,
-					 .ring = s->vote.ring,
-					 .cast_ms = s->vote.cast ? cast_ms : 0,
+					 .ring = s->guard.vote.ring,
+					 .cast_ms = s->guard.vote.cast ? cast_ms : 0,
 					 .sole_master_until_ms = sole_master_deadline_ms(s) };
 }
 
@@ -82,8 +82,12 @@ void qd_reexec_restore(struct qd_state *s, const struct qd_reexec_state *saved)
 	assert(s->role == QD_STATE_INIT);
 	s->self.past_incarnation = saved->incarnation; /* its eviction still applies */
 	s->reexec.cast_ms = saved->cast_ms;
-	s->vote.cast = saved->cast_ms != 0;
-	s->vote.ring = saved->ring;
+	qd_guard_inherit_vote(&s->guard, saved->ring, saved->cast_ms != 0);
+
+	/* If the old program voted alone, it had completed the wait that follows a restart of
+	 * corosync. Do not repeat that wait. */
+	if (saved->cast_ms && saved->sole_master_until_ms)
+		qd_guard_set_past_ring(&s->guard, saved->ring);
 
 	/* A re-exec is not allowed while an outage promise is outstanding, so none is inherited. */
 	s->outage.promised_to = 0;
@@ -93,7 +97,8 @@ void qd_reexec_restore(struct qd_state *s, const struct qd_reexec_state *saved)
 bool reexec_holds_vote(const struct qd_state *s, uint64_t now_ms)
 {
 	/* A cast is valid only in the membership in which it was made. */
-	if (!s->reexec.cast_ms || !s->vote.cast || !qd_ring_id_equal(s->vote.ring, s->cs.ring))
+	if (!s->reexec.cast_ms || !s->guard.vote.cast ||
+	    !qd_ring_id_equal(s->guard.vote.ring, s->cs.ring))
 		return false;
 
 	/* The hold ends one interval before corosync would drop the vote. */
@@ -119,10 +124,6 @@ void reexec_resume_master(struct qd_state *s, uint64_t now_ms, struct qd_actions
 	/* Corosync must still be counting the old program's vote. */
 	if (!cs_usable(&s->cs) || !reexec_holds_vote(s, now_ms))
 		return;
-
-	/* The old program voted alone, so it had already completed the wait that follows a restart
-	 * of corosync; see corosync_restart_blocker(). Do not repeat that wait. */
-	s->membership.met = s->params.nodes;
 	role_set(s, QD_STATE_NONE);
 	role_set(s, QD_STATE_RUN);
 	master_become(s, now_ms, out, /* predecessor */ 0);

@@ -33,36 +33,14 @@ static uint32_t successor(const struct qd_state *s)
 	return 0;
 }
 
-/* Return true if a vote in flight must be waited for: a cast, or a withdrawal while the view is
- * quorate only because of the quorum disk. If totem never forms another membership, the message
- * is never delivered, and no daemon would be left to kill corosync. */
-static bool must_await_delivery(const struct qd_state *s)
-{
-	return s->cs.cast_in_flight || (s->cs.vote_in_flight && quorate_by_device(s));
-}
-
-bool qd_vote_outlives_daemon(const struct qd_state *s)
-{
-	if (!s->vote.voting_mark || !s->cs.connected)
-		return false;
-
-	/* The vote may remain if corosync cannot accept a withdrawal, or has not delivered the last
-	 * request yet. */
-	if (s->cs.stalled || must_await_delivery(s))
-		return true;
-
-	/* The view may also be quorate only by a smaller quorum than the one that the peers can
-	 * read, and no daemon would be left to publish it. */
-	return quorum_reduction_unpublished(s) && quorate_by_device(s);
-}
-
 /* Return how long the shutdown waits for the voting mark to clear. */
 static uint64_t voting_mark_limit_ms(const struct qd_state *s)
 {
 	uint64_t interval_ms = s->params.timings.interval_ms;
 
-	return must_await_delivery(s) && interval_ms < STOP_DELIVERY_MS ? STOP_DELIVERY_MS
-									: interval_ms;
+	return qd_guard_awaits_delivery(&s->guard, &s->params) && interval_ms < STOP_DELIVERY_MS
+		       ? STOP_DELIVERY_MS
+		       : interval_ms;
 }
 
 bool qd_shutdown_recorded(const struct qd_state *s)
@@ -98,7 +76,7 @@ static bool io_ended(const struct qd_input *in)
  * point in waiting for that any longer. This may schedule a wake-up for the time limit. */
 static bool may_unregister(struct qd_state *s, uint64_t now_ms)
 {
-	if (!s->vote.voting_mark || !cs_usable(&s->cs))
+	if (!qd_guard_voting(&s->guard) || !cs_usable(&s->cs))
 		return true;
 	return check_deadline(s, s->stop.since_ms + voting_mark_limit_ms(s), now_ms);
 }
@@ -137,8 +115,8 @@ void stop_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 
 	/* Exit when the record is on the disk with the current quorum and the successor has
 	 * taken over. */
-	if (qd_shutdown_recorded(s) && !quorum_reduced(s) && io_ended(in) &&
-	    taken_over(s, in->now_ms)) {
+	if (qd_shutdown_recorded(s) && !qd_guard_quorum_reduced(&s->guard, &s->params) &&
+	    io_ended(in) && taken_over(s, in->now_ms)) {
 		if (s->stop.successor)
 			logmsg_add(out, QD_LOGMSG_HANDED_OVER, s->stop.successor, 0, 0);
 		logmsg_add(out, QD_LOGMSG_STOPPED, s->params.node_id, 0, 0);

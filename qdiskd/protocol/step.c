@@ -1,4 +1,4 @@
-/* The protocol's entry point, qd_step(). This file fixes the order in which the other modules
+/* The entry point of the protocol's rules, qd_step_decide(). This file fixes the order in which the other modules
  * run, starts new incarnations and enforces the timeouts on this node's own heartbeat.
  *
  * A step cannot fail: for any state and input it finishes in bounded time and returns at most
@@ -96,8 +96,8 @@ static void peers_reset(struct qd_state *s)
 	}
 }
 
-/* Start a new incarnation in the initializing state. The voting mark is kept, because it
- * describes what corosync may count, and that does not change with the incarnation. */
+/* Start a new incarnation in the initializing state. The guard is unaffected, because what corosync
+ * may count does not change with the incarnation. */
 static void incarnation_begin(struct qd_state *s, uint64_t incarnation, uint64_t now_ms)
 {
 	elect_reset(s);
@@ -125,6 +125,7 @@ void qd_state_init(struct qd_state *s, const struct qd_params *params, uint64_t 
 	assert(qd_has(params->nodes, params->node_id));
 	memset(s, 0, sizeof(*s));
 	s->params = *params;
+	qd_guard_init(&s->guard, params, now_ms);
 
 	/* Outage promises are not stored, so assume that the previous daemon made one to every
 	 * peer. See qdiskd/protocol/outage.c. */
@@ -140,8 +141,10 @@ static void reconfig(struct qd_state *s, const struct qd_params *next)
 {
 	assert(next->node_id == s->params.node_id);
 	assert(qd_has(next->nodes, next->node_id));
-	for_each_node (id, s->params.nodes & ~next->nodes)
+	for_each_node (id, s->params.nodes & ~next->nodes) {
 		memset(peer_mut(s, id), 0, sizeof(*peer_mut(s, id)));
+		qd_guard_forget(&s->guard, id);
+	}
 
 	/* The promises of outage mode were exchanged for the old set of nodes and votes. */
 	if (!next->without_disk || next->nodes != s->params.nodes ||
@@ -155,7 +158,7 @@ static void reconfig(struct qd_state *s, const struct qd_params *next)
 	enforced_timeouts_reconfigure(s);
 }
 
-bool qd_may_remove(const struct qd_state *s, uint32_t id, uint64_t now_ms)
+bool qd_may_remove(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
 	bool left = !m->heartbeat_seen || m->timed_out || peer_evicted(m) ||
@@ -172,7 +175,7 @@ bool qd_may_remove(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 	 * and this node's outage promise to it. */
 	if (m->fencing)
 		return false;
-	if (voting_mark_blocks_takeover(s, id, now_ms))
+	if (qd_guard_mark_conflicts(&s->guard, &s->params, id))
 		return false;
 	return !qd_has(qd_outage_promised_to(s), id);
 }
@@ -252,33 +255,16 @@ static void corosync_state_apply(struct qd_state *s, const struct qd_corosync *c
 	else if (s->membership.was_connected && !before && after)
 		logmsg_add(out, QD_LOGMSG_COROSYNC_BACK, 0, 0, 0);
 
-	/* This is a new connection, so corosync may have restarted. Remember its first ring ID for
-	 * has_restarted() in qdiskd/protocol/quorum_mismatch.c. */
-	if (cs->connected && !s->cs.ring.seq) {
-		s->membership.first = cs->ring;
-		s->membership.first_ms = now_ms;
-		s->membership.met = 0;
-	}
-	if (!cs->syncing)
-		s->membership.met |= cs->members;
 	if (s->cs.quorum != cs->quorum)
 		self_fence_postpone(s, now_ms);
-	if (new_ring)
-		s->membership.interrupted_sync = s->cs.syncing;
 	outage_apply_corosync(s, cs);
 	s->cs = *cs;
 	signs_of_life_update(s, forming, now_ms);
 	if (new_ring) {
-		s->membership.since_ms = now_ms;
 		s->membership.ticks = 0;
 		s->membership.recorded_ms = 0;
 		s->vote.hold_since_ms = 0;
 	}
-	/* The thread that calls corosync turns a cast into a withdrawal if the request has
-	 * expired. */
-	if (s->cs.polled_seq == s->vote.seq && s->cs.polled_accepted && !s->cs.polled_cast)
-		s->vote.cast = false;
-	voting_mark_update(s, out);
 	s->membership.was_connected = s->membership.was_connected || s->cs.connected;
 
 	/* Without corosync this node cannot vote, so it must not remain master or candidate. */
@@ -375,7 +361,7 @@ static void cycle(struct qd_state *s, const struct qd_input *in, struct qd_actio
 		return;
 	liveness_confirm_write(s);
 	peers_update(s, in, out);
-	fresh_disk_update(s, in->slots);
+	guard_report_fencing(s);
 	outage_apply_slots(s, in);
 	maintenance_update(s, in->now_ms, out);
 
@@ -394,7 +380,6 @@ static void cycle(struct qd_state *s, const struct qd_input *in, struct qd_actio
 	if (score_reboot_check(s, in->now_ms, out))
 		return;
 	evict_step(s, in, out);
-	voting_mark_prepare(s, in->now_ms);
 	own_write(s, in, out);
 
 	/* Longer timings take effect only after they have been read back from this node's slot. */
@@ -429,7 +414,6 @@ static void written(struct qd_state *s, const struct qd_input *in)
 		return; /* the write failed, or belongs to an earlier incarnation */
 	s->own.completed = true;
 	notices_written(s);
-	s->own.recorded_quorum = s->own.block.ext.quorum;
 
 	/* Once the peers can read the current vote_lifetime, the postponement of self-fencing by
 	 * self_fence_postpone() is no longer needed. */
@@ -471,13 +455,8 @@ static bool run_deadline_checks(struct qd_state *s, const struct qd_input *in,
 	return !s->finished;
 }
 
-void qd_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
+void qd_step_decide(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
-	out->count = 0;
-	out->want_immediate_cycle = false;
-	if (s->finished)
-		return;
-
 	/* If corosync has restarted since the previous step, process the disconnection first. */
 	if (s->cs.connected && in->cs.disconnect_count != s->cs.disconnect_count)
 		corosync_state_apply(
@@ -499,6 +478,7 @@ void qd_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *o
 		break;
 	case QD_INPUT_FENCE_RESULT:
 		fence_ended(s, in, out);
+		guard_report_fencing(s);
 		break;
 	case QD_INPUT_FENCE_REQUEST:
 		fence_requested(s, in, out);
@@ -515,10 +495,9 @@ void qd_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *o
 		maintenance_order(s, in, out);
 		break;
 	case QD_INPUT_COROSYNC:
-		/* If corosync's quorum has dropped, this node's safety checks keep using the larger
-		 * one until the smaller one is in its slot, where the peers can read it; see
-		 * effective_quorum(). Write it immediately. */
-		if (quorum_reduction_unpublished(s))
+		/* If corosync's quorum has dropped, the guard keeps using the larger one until the
+		 * smaller one is in the slot, where the peers can read it. Write it immediately. */
+		if (s->cs.quorum && qd_guard_quorum_reduced(&s->guard, &s->params))
 			out->want_immediate_cycle = true;
 		break;
 	case QD_INPUT_TIMER:

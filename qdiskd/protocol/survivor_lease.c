@@ -32,7 +32,7 @@ static bool may_hold_lease(const struct qd_state *s)
 		return false;
 
 	/* A peer waits for the lease only as part of its wait for the voting mark. */
-	if (!s->vote.voting_mark)
+	if (!qd_guard_voting(&s->guard))
 		return false;
 	if (s->stop.wanted)
 		return false;
@@ -60,7 +60,7 @@ bool is_sole_survivor(const struct qd_state *s)
 
 	/* This node must be alone, both in a settled membership and in the view of its voting mark.
 	 * A peer that found itself in that view would not wait. */
-	if (s->cs.syncing || s->cs.members != self || s->vote.view != self)
+	if (s->cs.syncing || s->cs.members != self || s->guard.counted.common != self)
 		return false;
 	for_each_node (id, peers(s)) {
 		if (!is_off(s, id))
@@ -140,7 +140,7 @@ bool survivor_presumed_dead(const struct qd_state *s, uint32_t id, uint64_t now_
 
 	/* The holder may only have lost its path to the disk, so wait as long as for an ordinary
 	 * vote. */
-	if (now_ms - m->last_heartbeat_ms < vote_expiry_wait_ms(s, m))
+	if (now_ms - m->last_heartbeat_ms < qd_guard_expiry_wait_ms(&s->guard, &s->params, id))
 		return false;
 	return now_ms - m->last_alive_ms >= timeout_ms;
 }

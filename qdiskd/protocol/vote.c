@@ -1,4 +1,4 @@
-/* The quorum disk vote and the voting mark.
+/* The protocol's wishes for the quorum disk vote.
  *
  * In each step, this node does one of the following:
  *   - casts the vote;
@@ -12,16 +12,12 @@
  * hangs, corosync may therefore drop it at device_timeout, before this node withdraws it at
  * withdraw_timeout. That is safe, because losing a vote cannot make a second partition quorate.
  *
- * Corosync applies a withdrawal only when the message has been delivered to the membership, which
- * takes token + consensus if a member is dead. Having withdrawn is therefore no proof that the vote
- * is gone, so peers rely on the voting mark instead. A node writes the mark to its slot before it
- * casts the vote, and clears it only when its corosync no longer counts the vote. The absence of
- * the mark thus proves that the vote is gone. See qdisk-rules(7), "Vote" and "Voting mark", and the
- * concepts in qdiskd/README.
+ * This file only makes requests. The vote guard (include/qd_guard.h) decides whether a cast is safe,
+ * so a mistake here can cost quorum, but cannot make two partitions quorate. The rules below ask
+ * the guard in advance, so that they can wait for its grant and report why there is none. See
+ * qdisk-rules(7), "Vote".
  */
 #include "internal.h"
-
-/* ---- What corosync counts ---- */
 
 uint32_t node_votes(const struct qd_params *p, qd_mask nodes)
 {
@@ -32,135 +28,37 @@ uint32_t node_votes(const struct qd_params *p, qd_mask nodes)
 	return sum;
 }
 
-bool quorate_by_device(const struct qd_state *s)
-{
-	return s->cs.connected && s->cs.quorate &&
-	       node_votes(&s->params, s->cs.view) < effective_quorum(s);
-}
-
-bool withdrawal_confirmed(const struct qd_state *s)
-{
-	const struct qd_corosync *cs = &s->cs;
-
-	/* This node's latest request must be a withdrawal in the current membership. */
-	if (s->vote.cast || !qd_ring_id_equal(s->vote.ring, cs->ring))
-		return false;
-
-	/* Corosync must have accepted that very request. */
-	if (!cs->polled_accepted || cs->polled_seq != s->vote.seq)
-		return false;
-	return !cs->polled_cast && qd_ring_id_equal(cs->polled_ring, cs->ring);
-}
-
 bool sync_answer_pending(const struct qd_state *s)
 {
 	return cs_usable(&s->cs) && s->cs.ring.seq != 0 &&
-	       !qd_ring_id_equal(s->vote.ring, s->cs.ring);
+	       !qd_ring_id_equal(s->guard.vote.ring, s->cs.ring);
 }
 
-/* ---- Voting mark ---- */
-
-bool voting_mark_blocks_takeover(const struct qd_state *s, uint32_t id, uint64_t now_ms)
+/* Return true if this node has cast the vote in the current membership. */
+static bool is_cast_here(const struct qd_state *s)
 {
-	const struct qd_peer *m = peer_of(s, id);
-	const struct qd_status_ext *ext = &m->block.ext;
+	return s->guard.vote.cast && qd_ring_id_equal(s->guard.vote.ring, s->cs.ring);
+}
 
-	if (peer_fenced(m))
-		return false;
-
-	/* An unreadable slot may hide a voting mark, so assume that it does. */
-	if (!m->readable)
+bool guard_waits_for(const struct qd_state *s, uint32_t id, uint64_t now_ms)
+{
+	if (qd_guard_restart_blocker(&s->guard, &s->params, now_ms) == id)
 		return true;
-
-	/* CMAN's blocks have no extension and therefore no voting mark. */
-	if (!m->block.has_ext || !(ext->flags & QD_EXT_VOTING))
-		return false;
-
-	/* A voting mark is harmless if its view contains this node. Split brain needs two quorate
-	 * views without a common node, and that view shares this node with any partition of which
-	 * this node becomes master. The exception is a restart of the local corosync. The peer's
-	 * view may then list the previous corosync process, which is a different member with the
-	 * same node ID, so this node must wait as if it were not in the view. */
-	if (qd_has(ext->view, s->params.node_id) && !view_predates_restart(s, id))
-		return false;
-
-	/* Without new heartbeats, the peer's vote and any survivor lease eventually expire. */
-	return now_ms - m->last_heartbeat_ms <
-	       vote_expiry_wait_ms(s, m) + survivor_wait_ms(s, &m->block);
+	return qd_guard_mark_conflicts(&s->guard, &s->params, id);
 }
 
-/* Return the view to record with the voting mark. Normally that is the current membership.
- *
- * During a sync phase, corosync's clients may still see an older view that depends on the vote, and
- * the vote is about to count in the new membership as well. A peer skips the wait for the mark if
- * it finds itself in the recorded view, so only the nodes that are in both are recorded. */
-static qd_mask voting_mark_view(const struct qd_state *s)
+/* Return true if the guard would refuse a cast because another partition may still be quorate. */
+static bool guard_waits(const struct qd_state *s, uint64_t now_ms)
 {
-	if (s->cs.syncing && quorate_by_device(s))
-		return s->cs.view & s->cs.members;
-	return s->cs.members;
-}
-
-/* Return true if the connected corosync provably cannot report quorum because of this node's
- * vote. */
-static bool vote_is_gone(const struct qd_state *s)
-{
-	const struct qd_corosync *cs = &s->cs;
-
-	/* A stalled corosync's state is outdated, and during a sync phase its clients still see the
-	 * old view. */
-	if (cs->stalled || cs->syncing)
-		return false;
-
-	/* A withdrawal takes effect only when this node's own message has been delivered.
-	 * Votequorum's total and its cast flag change earlier, so they prove nothing. */
-	if (cs->vote_in_flight || !withdrawal_confirmed(s))
-		return false;
-	if (!cs->polled_quorate)
+	if (qd_guard_restart_blocker(&s->guard, &s->params, now_ms))
 		return true;
-
-	/* The view is still quorate, so it must be quorate by its nodes alone. */
-	return cs->quorum && node_votes(&s->params, voting_mark_view(s)) >= effective_quorum(s);
-}
-
-void voting_mark_update(struct qd_state *s, struct qd_actions *out)
-{
-	const struct qd_corosync *cs = &s->cs;
-	bool cleared;
-
-	if (!s->vote.voting_mark)
-		return;
-	if (!cs->connected) {
-		/* A corosync that has exited reports no quorum. A lost connection proves
-		 * nothing. */
-		cleared = cs->process_exited;
-	} else if (s->vote.voting_mark_wanted) {
-		return; /* this cycle is about to cast the vote */
-	} else {
-		cleared = vote_is_gone(s);
+	if (qd_guard_granted(&s->guard, now_ms))
+		return false;
+	for_each_node (id, peers(s) & ~s->cs.members) {
+		if (qd_guard_mark_conflicts(&s->guard, &s->params, id))
+			return true;
 	}
-	if (!cleared)
-		return;
-	s->vote.voting_mark = false;
-	s->vote.view = 0;
-	out->want_immediate_cycle = true;
-	logmsg_add(out, QD_LOGMSG_MARK_CLEARED, s->params.node_id, 0, 0);
-}
-
-/* ---- Vote ---- */
-
-/* Return true if this node, as master, may cast the vote. If its vote is currently withdrawn,
- * another partition may have elected a master of its own and be voting. It must therefore first
- * wait for the voting marks there, as a bidder does. `reason` is set as in in_quorate_set(). */
-static bool master_may_vote(const struct qd_state *s, uint64_t now_ms, enum qd_vote_reason *reason)
-{
-	*reason = QD_REASON_MAY_BE_QUORATE;
-	for_each_node (id, s->vote.cast ? 0 : peers(s)) {
-		if (voting_mark_blocks_takeover(s, id, now_ms))
-			return false;
-	}
-	*reason = QD_REASON_NOT_IN_QUORATE_SET;
-	return qd_has(s->elect.quorate_set, s->params.node_id);
+	return false;
 }
 
 /* Return true if exactly one live master is seen, it records this node's ring ID, and its
@@ -170,7 +68,7 @@ static bool master_may_vote(const struct qd_state *s, uint64_t now_ms, enum qd_v
  * `reason` is always set, but is accurate only if the result is false. If the result is true, it is
  * left at QD_REASON_NOT_IN_QUORATE_SET.
  */
-static bool in_quorate_set(const struct qd_state *s, uint64_t now_ms, enum qd_vote_reason *reason)
+static bool in_quorate_set(const struct qd_state *s, enum qd_vote_reason *reason)
 {
 	const struct qd_peer *m;
 	bool has_ring = true;
@@ -178,8 +76,9 @@ static bool in_quorate_set(const struct qd_state *s, uint64_t now_ms, enum qd_vo
 	*reason = s->master_count > 1 ? QD_REASON_TWO_MASTERS : QD_REASON_NO_MASTER;
 	if (s->master == 0)
 		return false;
+	*reason = QD_REASON_NOT_IN_QUORATE_SET;
 	if (s->master == s->params.node_id)
-		return master_may_vote(s, now_ms, reason);
+		return qd_has(s->elect.quorate_set, s->params.node_id);
 	m = peer_of(s, s->master);
 	*reason = QD_REASON_MASTER_WINS;
 	if (s->params.master_wins)
@@ -190,16 +89,12 @@ static bool in_quorate_set(const struct qd_state *s, uint64_t now_ms, enum qd_vo
 	return has_ring && qd_has(m->block.quorate_set, s->params.node_id);
 }
 
-/* Return true if this node is in the quorate set and need not wait after a restart of corosync.
- *
- * For example, corosync restarts on node 2 of two, and the network fails at the same time. Node 1
- * still reports the old view {1, 2} as quorate. If node 2 cast the vote now, {2} would be quorate
- * too. corosync_restart_blocker() detects such cases. */
+/* Return true if this node is in the quorate set, and the guard does not wait for a peer. */
 static bool may_vote(const struct qd_state *s, uint64_t now_ms, enum qd_vote_reason *reason)
 {
-	bool eligible = in_quorate_set(s, now_ms, reason);
+	bool eligible = in_quorate_set(s, reason);
 
-	if (!eligible || !corosync_restart_blocker(s, now_ms))
+	if (!eligible || !guard_waits(s, now_ms))
 		return eligible;
 	*reason = QD_REASON_MAY_BE_QUORATE;
 	return false;
@@ -227,8 +122,7 @@ static bool heartbeat_overdue(const struct qd_state *s, uint64_t now_ms)
  *     (a quorum mismatch);
  *   - the disk cannot arbitrate, because not all nodes are known to share it: a peer uses another
  *     disk or a copy of this one (a split disk), or has yet to write to it (a fresh disk);
- *   - this node has just given up the master role;
- *   - it is about to acknowledge a bidder in another partition. */
+ *   - this node has given up the master role to a better partition. */
 static bool forbidden(const struct qd_state *s, uint64_t now_ms, enum qd_vote_reason *reason)
 {
 	bool runs = s->role == QD_STATE_RUN || s->role == QD_STATE_MASTER;
@@ -248,36 +142,26 @@ static bool forbidden(const struct qd_state *s, uint64_t now_ms, enum qd_vote_re
 		*reason = QD_REASON_HEARTBEAT_OVERDUE;
 	else if (s->own.foreign)
 		*reason = QD_REASON_FOREIGN;
-	else if (quorum_mismatch_peer(s))
+	else if (qd_guard_quorum_mismatch(&s->guard, &s->params))
 		*reason = QD_REASON_QUORUM_MISMATCH;
 	else if (s->cs.other_disk)
 		*reason = QD_REASON_OTHER_DISK;
 	else if (s->split_disk_peers)
 		*reason = QD_REASON_SPLIT_DISK;
-	else if (!s->disk_in_use)
+	else if (!s->guard.disk_in_use)
 		*reason = QD_REASON_FRESH_DISK;
 	else if (s->partition.successor)
 		*reason = QD_REASON_BETTER_PARTITION;
-	else if (s->elect.abdicated)
-		*reason = QD_REASON_TWO_MASTERS;
-	else if (s->elect.ack_other_partition)
-		*reason = QD_REASON_ACK_OTHER_PARTITION;
 	else
 		return false;
 	return true;
 }
 
-void voting_mark_prepare(struct qd_state *s, uint64_t now_ms)
+bool vote_wanted(const struct qd_state *s, uint64_t now_ms)
 {
 	enum qd_vote_reason reason;
 
-	s->vote.voting_mark_wanted =
-		cs_usable(&s->cs) && !forbidden(s, now_ms, &reason) && may_vote(s, now_ms, &reason);
-	s->vote.voting_mark_new = !s->own.completed || !(s->own.block.ext.flags & QD_EXT_VOTING);
-	if (s->vote.voting_mark_wanted)
-		s->vote.voting_mark = true;
-	if (s->vote.voting_mark && s->cs.connected)
-		s->vote.view = voting_mark_view(s);
+	return cs_usable(&s->cs) && !forbidden(s, now_ms, &reason) && may_vote(s, now_ms, &reason);
 }
 
 /* Return until when the vote may be cast on the basis of this cycle's read. The deadline
@@ -285,59 +169,36 @@ void voting_mark_prepare(struct qd_state *s, uint64_t now_ms)
  *
  * It is normally one interval after the start of the cycle. A slow disk would never meet that,
  * so the deadline is extended for as long as completed writes prove that no peer can have
- * replaced this node or its master, or declared this node dead. */
+ * replaced this node or declared it dead. */
 static uint64_t vote_good_until(const struct qd_state *s, uint64_t now_ms)
 {
 	uint64_t until_ms = s->cycle.start_ms + s->params.timings.interval_ms;
-	uint64_t slow_ms = s->self.completed_start_ms + s->enforced.withdraw_timeout_ms - 1,
-		 master_ms;
+	uint64_t slow_ms = s->self.completed_start_ms + s->enforced.withdraw_timeout_ms - 1;
 
 	if (survivor_lease_valid(s, now_ms)) {
 		slow_ms = now_ms + s->params.timings.interval_ms;
 		return s->lease.until_ms < slow_ms ? s->lease.until_ms : slow_ms;
-	}
-
-	/* The extension assumes that a peer waits for this node before it takes over. A daemon that
-	 * has just started has seen none of this node's heartbeats, so it waits only if it finds
-	 * the voting mark. If this cycle is the first to write the mark, such a peer may have
-	 * become master while the write was slow. This node must then read the disk again before it
-	 * casts the vote. */
-	if (s->vote.voting_mark_new)
-		return until_ms;
-	if (s->master != s->params.node_id) {
-		const struct qd_peer *m = peer_of(s, s->master);
-		struct peer_timings timings = advertised_timings(m, &s->params);
-
-		/* Without a lower bound on the time of the master's heartbeat, nothing is
-		 * proven. */
-		if (m->heartbeat_after_ms == 0)
-			return until_ms;
-		master_ms = m->heartbeat_after_ms + timings.heartbeat_timeout_ms -
-			    timings.interval_ms - 1;
-		slow_ms = master_ms < slow_ms ? master_ms : slow_ms;
 	}
 	if (slow_ms >= safe_from_eviction_until_ms(s))
 		slow_ms = safe_from_eviction_until_ms(s) - 1;
 	return slow_ms > until_ms ? slow_ms : until_ms;
 }
 
-/* Return true if this step completes a cycle that justifies casting the vote. */
-static bool cycle_complete(const struct qd_state *s, const struct qd_input *in)
+/* Return true if this step is an occasion to cast the vote.
+ *
+ * The vote is renewed at the end of each cycle. The first cast in a membership follows the read
+ * that brings the guard's grant, without waiting for that cycle's write. */
+static bool cast_is_due(const struct qd_state *s, const struct qd_input *in)
 {
-	/* This step must report a successful write of the current incarnation. */
-	if (in->event != QD_INPUT_WRITTEN || in->wrote != QD_IO_OK || !s->own.completed)
+	const bool written =
+		in->event == QD_INPUT_WRITTEN && in->wrote == QD_IO_OK && s->own.completed;
+	const bool read = in->event == QD_INPUT_CYCLE && in->read == QD_IO_OK;
+
+	if (!written && !(read && !is_cast_here(s) && s->self.has_heartbeat))
 		return false;
 
 	/* Without a valid read, this node may have missed its eviction or a new master. */
 	if (!s->cycle.read_ok)
-		return false;
-
-	/* The cycle's decision is valid only in the membership that its block records. */
-	if (!qd_ring_id_equal(s->own.block.ext.ring, s->cs.ring))
-		return false;
-
-	/* The voting mark must be on the disk, with the current view, before the vote is cast. */
-	if (!s->vote.voting_mark_wanted || s->own.block.ext.view != voting_mark_view(s))
 		return false;
 	return in->now_ms <= vote_good_until(s, in->now_ms);
 }
@@ -358,7 +219,7 @@ static bool master_in_other_partition(const struct qd_state *s)
 /* Return true if a withdrawal could cost this node quorum. */
 static bool has_vote_to_keep(const struct qd_state *s)
 {
-	if (s->vote.cast)
+	if (s->guard.vote.cast)
 		return true;
 
 	/* With master_wins a follower casts no vote, but it has quorum to lose if a node has left
@@ -370,6 +231,7 @@ static bool has_vote_to_keep(const struct qd_state *s)
  * vote. Corosync waits for every member's answer, so a delay holds up the whole partition. */
 static bool answer_may_wait(const struct qd_state *s, const struct qd_input *in)
 {
+	enum qd_vote_reason reason;
 	const struct qd_peer *m;
 
 	/* A node that has nothing to lose, or has already lost, withdraws immediately. */
@@ -379,13 +241,17 @@ static bool answer_may_wait(const struct qd_state *s, const struct qd_input *in)
 	/* An election is in progress, or this node is master and needs to complete a cycle. */
 	if (s->master == 0 || s->master == s->params.node_id)
 		return true;
+
+	/* Only the guard is in the way, and the master may be fencing the node that it waits for. */
+	if (in_quorate_set(s, &reason))
+		return true;
 	if (s->params.master_wins && qd_has(s->cs.members, s->master))
 		return false;
 	m = peer_of(s, s->master);
 
 	/* CMAN records no ring ID, so allow a fixed time for it to update its quorate set. */
 	if (!m->block.has_ext)
-		return in->now_ms - s->membership.since_ms <
+		return in->now_ms - s->guard.membership.since_ms <
 		       2 * (uint64_t)s->params.timings.interval_ms;
 
 	/* The master knows the new membership, and needs time to read this node's block. */
@@ -406,8 +272,9 @@ static bool answer_overdue(struct qd_state *s, uint64_t now_ms)
 {
 	uint64_t interval_ms = s->params.timings.interval_ms;
 
-	return check_deadline(s, s->membership.since_ms + s->params.sync_timeout_ms - interval_ms,
-			      now_ms) ||
+	return check_deadline(
+		       s, s->guard.membership.since_ms + s->params.sync_timeout_ms - interval_ms,
+		       now_ms) ||
 	       qd_heartbeat_age_ms(s, now_ms) > 2 * interval_ms;
 }
 
@@ -426,14 +293,15 @@ static bool try_hold_vote(struct qd_state *s, uint64_t now_ms)
 			       now_ms);
 }
 
-/* Decide what to do with the vote, and set `reason`. Casting needs a completed cycle or the
- * survivor lease; a withdrawal is immediate. QD_VOTE_NONE delays the answer to a membership
+/* Decide what to do with the vote, and set `reason`. Casting needs a working disk or the survivor
+ * lease, and the guard's grant; a withdrawal is immediate. QD_VOTE_NONE delays the answer to a membership
  * change. */
 static enum qd_vote choose(struct qd_state *s, const struct qd_input *in,
 			   enum qd_vote_reason *reason)
 {
-	bool cast_here = s->vote.cast && qd_ring_id_equal(s->vote.ring, s->cs.ring);
-	bool eligible, complete = cycle_complete(s, in) || survivor_votes(s, in);
+	const bool cast_here = is_cast_here(s);
+	const bool due = cast_is_due(s, in) || survivor_votes(s, in);
+	bool eligible;
 
 	if (forbidden(s, in->now_ms, reason)) {
 		/* A daemon that is only starting may hold the vote that it inherited through a
@@ -446,7 +314,7 @@ static enum qd_vote choose(struct qd_state *s, const struct qd_input *in,
 	eligible = may_vote(s, in->now_ms, reason);
 	if (eligible)
 		s->vote.hold_since_ms = 0;
-	if (eligible && complete) {
+	if (eligible && due && qd_guard_granted(&s->guard, in->now_ms)) {
 		*reason = QD_REASON_IN_QUORATE_SET;
 		return QD_VOTE_CAST;
 	}
@@ -469,8 +337,8 @@ static enum qd_vote choose(struct qd_state *s, const struct qd_input *in,
 	    try_hold_vote(s, in->now_ms))
 		return QD_VOTE_HELD; /* re-exec: the master has yet to see this node running */
 
-	/* An eligible node also gets here if it has not cast the vote in this membership and its
-	 * cycle is not complete yet. `reason` is then still QD_REASON_NOT_IN_QUORATE_SET, although
+	/* An eligible node also gets here if it has not cast the vote in this membership and has
+	 * no grant yet. `reason` is then still QD_REASON_NOT_IN_QUORATE_SET, although
 	 * the node is in the quorate set. */
 	return QD_VOTE_WITHDRAWN;
 }
@@ -486,7 +354,6 @@ static enum qd_vote choose_in_outage(struct qd_state *s, const struct qd_input *
 	if (!outage_votes(s, in->now_ms))
 		return vote;
 	*reason = QD_REASON_OUTAGE;
-	s->vote.voting_mark = true;
 
 	/* Renew the vote at each tick. */
 	if (in->tick)
@@ -494,28 +361,18 @@ static enum qd_vote choose_in_outage(struct qd_state *s, const struct qd_input *
 
 	/* Between ticks, cast it only if it has not been cast for outage mode in this membership
 	 * yet. */
-	if (!s->vote.cast || s->vote.reason != *reason || sync_answer_pending(s))
+	if (!s->guard.vote.cast || s->vote.reason != *reason || sync_answer_pending(s))
 		return QD_VOTE_CAST;
 	return QD_VOTE_UNCHANGED;
 }
 
-/* Ask the engine to cast or withdraw the vote in the current membership. */
-static void vote_request(struct qd_state *s, bool cast, uint64_t now_ms, struct qd_actions *out)
+/* Ask the guard to cast or withdraw the vote in the current membership. */
+static void vote_request(const struct qd_state *s, bool cast, uint64_t now_ms,
+			 struct qd_actions *out)
 {
 	struct qd_action *a = action_add(out, QD_ACT_VOTE);
 	bool by_disk = s->vote.reason != QD_REASON_OUTAGE;
 
-	assert(!cast || s->vote.voting_mark);
-	s->vote.seq++;
-	s->vote.ring = s->cs.ring;
-	s->vote.cast = cast;
-	s->reexec.cast_ms = 0;
-
-	/* A withdrawal cancels this cycle's intention to cast, so that the voting mark can be
-	 * cleared. A cast in outage mode belongs to no cycle, and leaves the intention as it is. */
-	s->vote.voting_mark_wanted = cast && (by_disk || s->vote.voting_mark_wanted);
-	a->vote.seq = s->vote.seq;
-	a->vote.ring = s->cs.ring;
 	a->vote.cast = cast;
 	if (!cast)
 		a->vote.good_until_ms = 0;
@@ -540,34 +397,6 @@ static void vote_log(struct qd_state *s, enum qd_vote vote, enum qd_vote_reason 
 	logmsg_add(out, QD_LOGMSG_VOTE, s->params.node_id, vote, reason);
 }
 
-/* Return true if the local corosync must be killed because of a stale cast: one that was made in an
- * older membership and whose message may not have been delivered yet.
- *
- * Corosync may deliver that message after the sync phase and count the vote, whatever this node
- * answers. That could make a losing partition quorate, and only killing corosync prevents it. */
-static bool stale_vote_requires_kill(const struct qd_state *s, enum qd_vote vote)
-{
-	/* A cast by the previous daemon is possible unless the slot was read and had no voting
-	 * mark. */
-	bool marked = s->vote.voting_mark || !s->own.voting_mark_inherited;
-	bool stale = s->cs.stale_cast || (s->cs.stale_cast_inherited && marked);
-
-	if (!cs_usable(&s->cs) || !sync_answer_pending(s))
-		return false;
-
-	/* A cast that a stalled corosync executed late requires the kill on any membership change.
-	 * That cast may outlive this daemon, and nothing would then withdraw it. */
-	if (s->cs.stale_cast_late)
-		return true;
-
-	/* Any other stale cast matters only if this node has decided against the vote. */
-	if (!stale || vote != QD_VOTE_WITHDRAWN)
-		return false;
-
-	/* The cast is harmless if the members reach the quorum by themselves. */
-	return node_votes(&s->params, s->cs.members) < effective_quorum(s);
-}
-
 /* Return true if the daemon has started during a sync phase and must delay its answer. */
 static bool answer_waits_for_own_slot(struct qd_state *s, uint64_t now_ms)
 {
@@ -576,41 +405,9 @@ static bool answer_waits_for_own_slot(struct qd_state *s, uint64_t now_ms)
 
 	/* Only this node's slot shows whether the previous daemon may have cast the vote, so it
 	 * must be read first. */
-	if (!s->cs.stale_cast_inherited || s->own.voting_mark_inherited)
+	if (!s->cs.stale_cast_inherited || s->guard.slot.inherited)
 		return false;
 	return !answer_overdue(s, now_ms);
-}
-
-/* Return true if corosync must be killed because a cast that it executed late is no longer
- * justified and has not been delivered for two intervals. The next membership would receive it,
- * perhaps after this daemon has exited.
- *
- * Delivery normally takes milliseconds. A message that is sent during a sync phase is delivered
- * in that phase, so that time does not count. */
-static bool late_vote_requires_kill(struct qd_state *s, enum qd_vote vote, uint64_t now_ms)
-{
-	if (!cs_usable(&s->cs) || !s->cs.late_cast_in_flight || s->cs.syncing)
-		s->vote.late_since_ms = 0;
-	else if (s->vote.late_since_ms == 0)
-		s->vote.late_since_ms = now_ms;
-	if (!s->vote.late_since_ms)
-		return false;
-
-	/* The late cast is no longer justified only if the vote is now withdrawn or held. */
-	if (vote != QD_VOTE_WITHDRAWN && vote != QD_VOTE_HELD)
-		return false;
-	return check_deadline(s, s->vote.late_since_ms + 2u * s->params.timings.interval_ms,
-			      now_ms);
-}
-
-static void kill_local_corosync(struct qd_state *s, enum qd_logmsg_id reason,
-				struct qd_actions *out)
-{
-	if (qd_ring_id_equal(s->vote.killed_ring, s->cs.ring))
-		return; /* already requested in this membership */
-	s->vote.killed_ring = s->cs.ring;
-	logmsg_add(out, reason, s->params.node_id, 0, 0);
-	action_add(out, QD_ACT_KILL_LOCAL_COROSYNC);
 }
 
 /* The limit is the longer of the token timeout and heartbeat_timeout, so that corosync is not
@@ -625,39 +422,25 @@ uint64_t stall_limit_ms(const struct qd_state *s)
 							 : heartbeat_timeout_ms;
 }
 
-/* Return true if a stalled corosync must be killed, because it could count the vote
- * indefinitely. */
+/* Return true if a stalled corosync must be killed, because this node's voting mark would otherwise
+ * keep the other partitions waiting indefinitely. */
 static bool stalls_with_vote(struct qd_state *s, uint64_t now_ms)
 {
 	if (!s->cs.connected || !s->cs.stalled)
 		s->vote.stalled_ms = 0;
 	else if (s->vote.stalled_ms == 0)
 		s->vote.stalled_ms = now_ms;
-	if (!s->vote.stalled_ms || !s->vote.voting_mark)
+	if (!s->vote.stalled_ms || !qd_guard_voting(&s->guard))
 		return false;
-	if (check_deadline(s, s->vote.stalled_ms + stall_limit_ms(s), now_ms))
-		return true;
-
-	/* With a quorum mismatch, the other nodes may be quorate before the time limit. */
-	return quorum_mismatch_peer(s) != 0;
+	return check_deadline(s, s->vote.stalled_ms + stall_limit_ms(s), now_ms);
 }
 
-/* Return true if a withdrawal must wait, for up to one interval, because the previous sync phase
- * was interrupted. Its remaining messages are delivered at the start of this one and may restore
- * an old cast. A withdrawal before that would change nothing, send no message, and then be
- * undone. */
-static bool answer_waits_for_messages(const struct qd_state *s, uint64_t now_ms)
+/* Return true if this node's mark has just been written and must be read back to obtain a grant. */
+static bool grant_needs_read(const struct qd_state *s, const struct qd_input *in)
 {
-	if (!s->membership.interrupted_sync || !s->cs.syncing)
+	if (in->event != QD_INPUT_WRITTEN || in->wrote != QD_IO_OK || !s->cycle.read_ok)
 		return false;
-
-	/* An old cast is possible only while the voting mark is set. If the last request was a
-	 * cast, the withdrawal changes the vote and so does send a message. */
-	if (!s->vote.voting_mark || s->vote.cast)
-		return false;
-	if (!sync_answer_pending(s))
-		return false;
-	return now_ms - s->membership.since_ms < s->params.timings.interval_ms;
+	return !qd_guard_granted(&s->guard, in->now_ms) && vote_wanted(s, in->now_ms);
 }
 
 void vote_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
@@ -675,24 +458,13 @@ void vote_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 	vote_log(s, vote, reason, out);
 	s->vote.state = vote;
 	s->vote.reason = reason;
-	s->elect.abdicated = false;
 	if (stalls_with_vote(s, in->now_ms)) {
 		kill_local_corosync(s, QD_LOGMSG_STALLED_VOTE, out);
 		return;
 	}
-	if (late_vote_requires_kill(s, vote, in->now_ms)) {
-		kill_local_corosync(s, QD_LOGMSG_LATE_VOTE, out);
-		return;
-	}
-	if (stale_vote_requires_kill(s, vote)) {
-		kill_local_corosync(s, QD_LOGMSG_STALE_VOTE, out);
-		return;
-	}
-	if (vote == QD_VOTE_WITHDRAWN && answer_waits_for_messages(s, in->now_ms))
-		return;
 
 	/* This cast does not follow a heartbeat, so vote_lifetime must be counted from now. */
-	if (vote == QD_VOTE_CAST && in->event != QD_INPUT_WRITTEN)
+	if (vote == QD_VOTE_CAST && (reason == QD_REASON_OUTAGE || survivor_votes(s, in)))
 		s->lease.voted_ms = in->now_ms;
 	if (vote == QD_VOTE_CAST) {
 		vote_request(s, /* cast */ true, in->now_ms, out);
@@ -700,10 +472,10 @@ void vote_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 		/* Withdraw immediately, and repeat it in each cycle so that the quorum device
 		 * stays alive. */
 		again = in->event == QD_INPUT_WRITTEN && in->wrote == QD_IO_OK;
-		if (s->vote.cast || sync_answer_pending(s) || again)
+		if (s->guard.vote.cast || sync_answer_pending(s) || again)
 			vote_request(s, /* cast */ false, in->now_ms, out);
 		s->vote.hold_since_ms = 0;
 	}
-	if (vote == QD_VOTE_NONE && sync_answer_pending(s))
+	if ((vote == QD_VOTE_NONE && sync_answer_pending(s)) || grant_needs_read(s, in))
 		out->want_immediate_cycle = true;
 }

@@ -80,7 +80,10 @@ static void check_vote(const struct qd_action *a, const struct qd_action *b)
 {
 	MUST(a->vote.seq == b->vote.seq && a->vote.cast == b->vote.cast);
 	MUST(a->vote.good_until_ms == b->vote.good_until_ms);
-	MUST(!a->vote.cast || qd_ring_id_equal(a->vote.ring, in.cs.ring));
+	if (!a->vote.cast)
+		return;
+	MUST(qd_ring_id_equal(a->vote.ring, in.cs.ring));
+	MUST(qd_guard_granted(&plain.state.guard, in.now_ms) || plain.state.outage.active);
 }
 
 static void check_logmsg(const struct qd_logmsg *a, const struct qd_logmsg *b)
@@ -162,9 +165,9 @@ static void cycle(struct fuzz *f, uint8_t how)
 	plain.slots[LOCAL_ID - 1].block = with_foreign.slots[LOCAL_ID - 1].block =
 		plain.state.own.block;
 	plain.slots[LOCAL_ID - 1].result = with_foreign.slots[LOCAL_ID - 1].result = QD_SLOT_OK;
-	in.cs.polled_seq = plain.state.vote.seq;
+	in.cs.polled_seq = plain.state.guard.vote.seq;
 	in.cs.polled_ring = in.cs.ring;
-	in.cs.polled_cast = plain.state.vote.cast;
+	in.cs.polled_cast = plain.state.guard.vote.cast;
 	in.cs.polled_accepted = !(how & 8);
 }
 

@@ -83,14 +83,13 @@ void sim_liveness_received(struct sim_world *w, struct sim_node *from, struct si
 		return;
 	from->delivered_at[by->index] = w->now;
 
-	/* A message is normally acknowledged soon after the previous one was. That does not hold
-	 * across a sync phase, and the daemon of `by` may end before it has answered. */
-	if (first_in_membership)
-		return;
 	if (from == by || from->disk != by->disk || by->wrong_disk ||
 	    !can_acknowledge(w, by, from->id))
 		return;
-	if (w->now - from->acked_at > sim_cycles(w, 2))
+
+	/* A message is normally acknowledged soon after the previous one was. That does not hold
+	 * across a sync phase, and the daemon of `by` may end before it has answered. */
+	if (first_in_membership || w->now - from->acked_at > sim_cycles(w, 2))
 		from->acked_since = w->now;
 	from->acked_at = w->now;
 }
@@ -262,6 +261,9 @@ void sim_check_vote_lifetime(struct sim_world *w, struct sim_node *n)
 	    !n->completed_start || n->cs_thread.hung || !n->cs_thread.cs.connected ||
 	    n->id == w->check.exempt || since < limit || w->now < n->leased_until + limit ||
 	    w->now < n->promised_until + limit || w->now < n->count.since + 2 * sim_cycles(w, 1))
+		return;
+	/* During a sync phase, the quorum may have risen since the view was reported. */
+	if (n->co.syncing && n->co.reported_by_nodes)
 		return;
 	if (n->co.reported_quorate &&
 	    (uint32_t)__builtin_popcountll(n->co.reported_view) < n->co.quorum)

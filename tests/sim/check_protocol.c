@@ -96,7 +96,7 @@ void sim_check_outage_quorum(struct sim_world *w, struct sim_node *n)
 		       2 * (uint32_t)__builtin_popcountll(n->co.members) > sim_regular_count(w)) &&
 		      !n->co.syncing && sim_totem_flows(w, n) &&
 		      sim_local(n, w->now) / 1000 >
-			      s->membership.first_ms + qd_cluster_vote_expiry_wait_ms(s);
+			      s->guard.process.first_ms + qd_cluster_vote_expiry_wait_ms(s);
 
 	/* The daemon may not have connected to a restarted corosync yet. */
 	if (w->now - n->co_started < 1000 * qd_cluster_vote_expiry_wait_ms(s))

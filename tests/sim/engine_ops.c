@@ -243,8 +243,9 @@ static void op_exit(void *ctx, int status)
 	n->armed = n->watchdog_abandoned = n->armed && !qd_may_disarm(&n->d.engine.state);
 	if (n->co.up && !n->co.frozen)
 		sim_vote_unregister(n->world, n);
-	if (n->co.up && (qd_vote_outlives_daemon(&n->d.engine.state) ||
-			 (n->d.engine.state.vote.voting_mark && n->co.frozen))) {
+	if (n->co.up &&
+	    (qd_guard_vote_outlives_daemon(&n->d.engine.state.guard, &n->d.engine.state.params) ||
+	     (qd_guard_voting(&n->d.engine.state.guard) && n->co.frozen))) {
 		/* The daemon kills it through a pidfd. */
 		sim_corosync_stop(n->world, n, /* clean */ false);
 		sim_push(n->world, n->world->now + sim_cycles(n->world, 20), SIM_EV_COROSYNC,
@@ -320,5 +321,6 @@ void sim_engine_ops_init(struct sim_node *n)
 		.log_message = op_log,
 		.alarm = op_alarm,
 		.publish = op_publish,
+		.step = n->world->setup.adversary ? sim_adversary_step : NULL,
 	};
 }

@@ -104,6 +104,10 @@ bool sim_reexec(struct sim_node *n);
 
 /* engine_ops.c */
 void sim_engine_ops_init(struct sim_node *n);
+
+/** Run one step of the protocol under the adversary, in place of qd_step(). `ctx` is the machine. */
+void sim_adversary_step(void *ctx, struct qd_state *s, const struct qd_input *in,
+			struct qd_actions *out);
 void sim_fence_hit(struct sim_world *w, uint32_t victim);
 void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t victim);
 

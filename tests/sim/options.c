@@ -16,6 +16,12 @@ static const char *const defects[SIM_DEFECTS] = {
 	"vote", "slot", "bytes", "own", "twice", "stale", "random", "no-ack", "old-ack",
 };
 
+/* Without --kind, the adversary's seeds rotate through these kinds, which have random faults. */
+static const enum sim_kind adversary_kinds[] = { SIM_CHAOS,	    SIM_IO,	SIM_PAUSE,
+						 SIM_SOLE_SURVIVOR, SIM_CHAOS,	SIM_TASKS,
+						 SIM_OUTAGE,	    SIM_HABITS, SIM_CHAOS,
+						 SIM_CACHE };
+
 void sim_options_put(FILE *to, const struct sim_options *o)
 {
 	fprintf(to, "--seeds %" PRIu64 " --kind %s", o->first,
@@ -24,8 +30,10 @@ void sim_options_put(FILE *to, const struct sim_options *o)
 		fprintf(to, " --nodes %" PRIu32, o->nodes);
 	if (o->timing >= 0)
 		fprintf(to, " --timing %d", o->timing);
-	if (o->no_guard)
-		fprintf(to, " --no-guard");
+	if (o->adversary)
+		fprintf(to, " --adversary");
+	if (o->no_stall_reset)
+		fprintf(to, " --no-stall-reset");
 	if (o->validated)
 		fprintf(to, " --valid-timings");
 	if (o->without) {
@@ -53,7 +61,13 @@ struct sim_options sim_options_of(const struct sim_options *o, uint64_t seed)
 	struct sim_options one = *o;
 
 	one.first = one.last = seed;
-	one.kind = o->kind >= 0 ? o->kind : (int)(seed % SIM_TASKS);
+	if (o->kind >= 0)
+		one.kind = o->kind;
+	else if (o->adversary)
+		one.kind = (int)adversary_kinds[seed % (sizeof(adversary_kinds) /
+							sizeof(adversary_kinds[0]))];
+	else
+		one.kind = (int)(seed % SIM_TASKS);
 	return one;
 }
 
@@ -65,7 +79,8 @@ void sim_options_setup(const struct sim_options *o, uint64_t seed, struct sim_se
 	if (o->validated && kind != SIM_LEGACY && !sim_kind_has_files(kind))
 		sim_valid_timings_draw(ret);
 	sim_setup_without(ret, o->without);
-	ret->guard = !o->no_guard;
+	ret->stall_reset = !o->no_stall_reset;
+	ret->adversary = o->adversary;
 	ret->trace = o->trace;
 	ret->defects = o->defects;
 	ret->defect_node = o->defect_node;
@@ -233,8 +248,10 @@ static bool value_parse(const char *name, const char *value, struct sim_options 
 
 static bool flag_parse(const char *name, struct sim_options *o)
 {
-	if (strcmp(name, "--no-guard") == 0)
-		o->no_guard = true;
+	if (strcmp(name, "--no-stall-reset") == 0)
+		o->no_stall_reset = true;
+	else if (strcmp(name, "--adversary") == 0)
+		o->adversary = true;
 	else if (strcmp(name, "--valid-timings") == 0)
 		o->validated = true;
 	else if (strcmp(name, "--twice") == 0)
@@ -288,8 +305,8 @@ int sim_options_usage(const char *program)
 {
 	fprintf(stderr,
 		"usage: %s --seeds A-B|fresh [--kind KIND] [--nodes 2..%u] [--timing 0..%u] [--valid-timings]\n"
-		"           [--no-guard] [--twice] [--keep-going] [--jobs N] [--seconds N] [--trace] [--hash] [--no-shrink]\n"
-		"           [--expect INVARIANT,...] [--without WORDS] [--defect WORDS] [--defect-node ID]\n"
+		"           [--no-stall-reset] [--twice] [--keep-going] [--jobs N] [--seconds N] [--trace] [--hash] [--no-shrink]\n"
+		"           [--adversary] [--expect INVARIANT,...] [--without WORDS] [--defect WORDS] [--defect-node ID]\n"
 		"           [--plan SECONDS:FAULT#NUMBER,...|none] [--heal SECONDS] [--until SECONDS]\n"
 		"       %s --tap [--traces FOLDER]\n"
 		"       %s --write-traces FOLDER\n"

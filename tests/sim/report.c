@@ -31,7 +31,7 @@ static void report_setup(const struct sim_setup *s, const char *prefix)
 	       prefix, s->nodes, s->timings.interval_ms, s->timings.tko, s->timings.tko_up,
 	       s->timings.upgrade_wait, s->timings.master_wait, s->token_ms, s->consensus_ms);
 	printf("%s%s the assumption that what is frozen for heartbeat_timeout is reset%s%s%s%s%s%s%s%s\n",
-	       prefix, s->guard ? "with" : "without", s->watchdog ? "; watchdog" : "",
+	       prefix, s->stall_reset ? "with" : "without", s->watchdog ? "; watchdog" : "",
 	       s->io_timeout ? "; io_timeout" : "",
 	       s->poison_pill ? "; fencing over the LUN"
 	       : s->fencing   ? "; fencing"

@@ -3,7 +3,8 @@
 
 #include "sim.h"
 
-#define SEEDS 2000u /* half of them are of the kind "chaos" */
+#define SEEDS		2000u /* half of them are of the kind "chaos" */
+#define ADVERSARY_SEEDS 150u
 
 static unsigned result(unsigned number, bool good, const char *name, const char *reason)
 {
@@ -48,6 +49,24 @@ static unsigned seeds_of_kind(struct sim_world *w, const struct sim_options *o, 
 	(void)snprintf(name, sizeof(name), "%u_seeds_of_kind_%s_violate_nothing", count,
 		       sim_kind_text(kind));
 	(void)result(number, good, name, NULL);
+	if (!good)
+		sim_report_violation(w, &options, "# ");
+	return good ? 0 : 1;
+}
+
+static unsigned adversary_seeds(struct sim_world *w, const struct sim_options *o, unsigned number)
+{
+	struct sim_options options = *o;
+	struct sim_setup setup;
+	bool good = true;
+
+	options.adversary = true;
+	for (unsigned i = 1; i <= ADVERSARY_SEEDS && good; i++) {
+		options.first = i;
+		sim_options_setup(&options, options.first, &setup);
+		good = sim_seed_run(w, &setup, /* twice */ false);
+	}
+	(void)result(number, good, "adversary_causes_no_split_brain", NULL);
 	if (!good)
 		sim_report_violation(w, &options, "# ");
 	return good ? 0 : 1;
@@ -112,6 +131,7 @@ int sim_tap(struct sim_world *w, const struct sim_options *o)
 	cpu = sim_cpu();
 	for (unsigned kind = 0; kind < SIM_KINDS; kind++)
 		failed += seeds_of_kind(w, o, (enum sim_kind)kind, ++number);
+	failed += adversary_seeds(w, o, ++number);
 	printf("1..%u\n", number);
 	sim_report_totals(&w->stats, sim_wall() - begin, sim_cpu() - cpu, "# ");
 	return failed ? 1 : 0;

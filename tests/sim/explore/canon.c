@@ -133,6 +133,7 @@ static void incarnations(struct xp_run *r, uint32_t i)
 		name(&names, &e->state.self.past_incarnation);
 		name(&names, &e->state.own.foreign_incarnation);
 		name(&names, &e->next_incarnation);
+		name(&names, &e->state.guard.write.incarnation);
 	}
 	blocks_of(r, i, name_block, &names);
 	notices_for(r, i, name_notice, &names);
@@ -145,6 +146,7 @@ static void incarnations(struct xp_run *r, uint32_t i)
 		name(&names, &m->evicted_incarnation);
 		name(&names, &m->fenced_incarnation);
 		name(&names, &m->ended_incarnation);
+		name(&names, &r->engine[j].state.guard.peer[i].incarnation);
 	}
 	name(&names, &n->evicted);
 	name(&names, &n->call.incarnation);
@@ -194,15 +196,17 @@ static void rings_pass(struct xp_run *r, struct rings *rings)
 						 &n->call.ring,	       &n->echo.ring,
 						 &n->echo.vote.ring,   &n->echo.last.ring };
 		struct qd_ring_id *of_state[] = {
-			&s->cs.ring,	    &s->cs.polled_ring,	  &s->elect.last_master_ring,
-			&s->vote.ring,	    &s->vote.killed_ring, &s->membership.first,
-			&s->membership.past
+			&s->cs.ring,	       &s->cs.polled_ring,   &s->elect.last_master_ring,
+			&s->guard.vote.ring,   &s->vote.killed_ring, &s->guard.process.first,
+			&s->guard.process.past
 		};
 
 		for (unsigned k = 0; k < sizeof(of_node) / sizeof(of_node[0]); k++)
 			name_ring(rings, of_node[k]);
 		for (unsigned k = 0; k < sizeof(of_state) / sizeof(of_state[0]) && n->running; k++)
 			name_ring(rings, of_state[k]);
+		for (uint32_t j = 0; j < r->setup.nodes && n->running; j++)
+			name_ring(rings, &s->guard.peer[j].ring);
 		blocks_of(r, i, name_block_ring, rings);
 	}
 }
@@ -285,6 +289,22 @@ static void rank_notice(struct xp_notice *notice, void *arg)
 	rank_add(arg, &notice->fenced_seq, notice->incarnation);
 }
 
+/*
+ * A daemon's sequence numbers continue across its incarnations, and the guard compares them. Until a
+ * new incarnation has written, its counter is therefore ranked with the last block of the old one.
+ */
+static void rank_last_write(struct ranks *ranks, struct qd_state *s)
+{
+	struct qd_guard *g = &s->guard;
+
+	/* The guard only asks whether the last block has been read back. */
+	if (g->slot.renewed_seq != g->write.heartbeat_seq)
+		g->slot.renewed_seq = 0;
+	rank_add(ranks, &s->self.heartbeat_seq, g->write.incarnation);
+	rank_add(ranks, &g->write.heartbeat_seq, g->write.incarnation);
+	rank_add(ranks, &g->slot.renewed_seq, g->write.incarnation);
+}
+
 static void heartbeats(struct xp_run *r, uint32_t i)
 {
 	struct ranks ranks = { 0 };
@@ -293,7 +313,7 @@ static void heartbeats(struct xp_run *r, uint32_t i)
 	if (r->w.node[i].running) {
 		if (!s->self.has_heartbeat)
 			s->self.completed_heartbeat_seq = 0;
-		rank_add(&ranks, &s->self.heartbeat_seq, s->self.incarnation);
+		rank_last_write(&ranks, s);
 		rank_add(&ranks, &s->self.completed_heartbeat_seq, s->self.incarnation);
 		rank_add(&ranks, &s->own.foreign_heartbeat_seq, s->own.foreign_incarnation);
 	}
@@ -301,9 +321,12 @@ static void heartbeats(struct xp_run *r, uint32_t i)
 	notices_for(r, i, rank_notice, &ranks);
 	for (uint32_t j = 0; j < r->setup.nodes; j++) {
 		struct qd_peer *m = &r->engine[j].state.peer[i];
+		struct qd_guard_peer *seen = &r->engine[j].state.guard.peer[i];
 
-		if (r->w.node[j].running)
-			rank_add(&ranks, &m->tick_heartbeat_seq, m->tick_incarnation);
+		if (!r->w.node[j].running)
+			continue;
+		rank_add(&ranks, &m->tick_heartbeat_seq, m->tick_incarnation);
+		rank_add(&ranks, &seen->heartbeat_seq, seen->incarnation);
 	}
 	ranks_apply(&ranks);
 }
@@ -315,7 +338,7 @@ static void requests(struct xp_run *r, uint32_t i)
 
 	if (!n->running)
 		return;
-	rank_add(&ranks, &r->engine[i].state.vote.seq, 0);
+	rank_add(&ranks, &r->engine[i].state.guard.vote.seq, 0);
 	rank_add(&ranks, &r->engine[i].state.cs.polled_seq, 0);
 	rank_add(&ranks, &n->cs.polled_seq, 0);
 	rank_add(&ranks, &n->call.seq, 0);
@@ -448,6 +471,16 @@ static void counters(struct xp_run *r, uint32_t i)
 	e->cycles = e->immediate_cycles = e->late_ticks = 0;
 }
 
+/* Complete the guard's canonical form. Everything in the protocol's state must be renumbered. */
+static void guard_clean(struct qd_state *s, uint32_t nodes)
+{
+	/* After each step, the guard and the rules have the same copy of corosync's state. */
+	memcpy(&s->guard.cs, &s->cs, sizeof(s->cs));
+	HOLE(&s->guard.vote, cast, sent_ms, 7);
+	for (uint32_t j = 0; j < nodes; j++)
+		s->guard.peer[j].plain_reads = 0; /* no block is torn or written by CMAN */
+}
+
 static void groups(struct xp_run *r)
 {
 	uint64_t group[XP_NODES];
@@ -500,4 +533,8 @@ void xp_canon(struct xp_run *r)
 			counters(r, i);
 	}
 	rings(r);
+	for (uint32_t i = 0; i < r->setup.nodes; i++) {
+		if (r->w.node[i].running)
+			guard_clean(&r->engine[i].state, r->setup.nodes);
+	}
 }

@@ -100,10 +100,10 @@ static void state_times(const struct times *t, struct qd_engine *e, uint32_t nod
 	if (!s->self.has_heartbeat)
 		s->self.completed_start_ms = 0;
 	past(t, &s->self.completed_start_ms, qd_heartbeat_timeout_ms(&s->params.timings));
-	if (qd_ring_id_equal(s->vote.ring, s->cs.ring) &&
+	if (qd_ring_id_equal(s->guard.vote.ring, s->cs.ring) &&
 	    !waits) /* corosync is not waiting for a poll */
-		s->membership.since_ms = 0;
-	past(t, &s->membership.since_ms,
+		s->guard.membership.since_ms = 0;
+	past(t, &s->guard.membership.since_ms,
 	     waits ? 2 * qd_vote_expiry_wait_ms(&s->params) : s->params.sync_timeout_ms);
 	past(t, &s->outage.promised_since_ms, 0);
 	if (s->lease.voted_ms <= s->liveness.last_write_ms)
@@ -111,7 +111,7 @@ static void state_times(const struct times *t, struct qd_engine *e, uint32_t nod
 	past(t, &s->lease.voted_ms, qd_vote_lifetime_ms(&s->params));
 	past(t, &s->vote.hold_since_ms, s->params.device_timeout_ms);
 	past(t, &s->membership.recorded_ms, 2 * XP_INTERVAL);
-	past(t, &s->membership.first_ms, qd_vote_expiry_wait_ms(&s->params));
+	past(t, &s->guard.process.first_ms, qd_vote_expiry_wait_ms(&s->params));
 	past(t, &s->stop.since_ms, 5000);
 	past(t, &s->stop.leave_ms, 2 * XP_INTERVAL);
 	past(t, &s->stop.left_ms, 2 * XP_INTERVAL);
@@ -130,6 +130,73 @@ static void state_times(const struct times *t, struct qd_engine *e, uint32_t nod
 	for (uint32_t j = 0; j < nodes; j++)
 		peer_times(t, &s->peer[j], &s->params);
 }
+
+/* ---- The vote guard ---- */
+
+/* Rebase a deadline without rounding it. All deadlines that have been reached become 0. */
+static void deadline(const struct times *t, uint64_t *at)
+{
+	*at = *at > t->now ? *at - t->now + XP_BASE : 0;
+}
+
+/*
+ * Three things matter about a peer's mark: whether it has expired, whether the read in flight would
+ * let it expire, and when a later read would. That read began `read_age_ms` ago, which the canonical
+ * form has capped at `capped_age_ms`; both are 0 if no read is in flight.
+ */
+static void mark_times(const struct times *t, struct qd_state *s, uint32_t id, uint64_t read_age_ms,
+		       uint64_t capped_age_ms)
+{
+	struct qd_guard_peer *peer = &s->guard.peer[id - 1];
+	const uint64_t expiry_ms = qd_guard_mark_expiry_ms(&s->guard, &s->params, id);
+	uint64_t most = expiry_ms - peer->changed_ms + capped_age_ms;
+
+	if (!(peer->flags & QD_EXT_VOTING)) {
+		peer->read_ms = peer->changed_ms = 0;
+		return;
+	}
+	peer->read_ms = peer->read_ms >= expiry_ms ? XP_BASE : 0;
+
+	/* The read must not appear to have begun after the expiry because its age was capped. */
+	if (t->now - read_age_ms < expiry_ms)
+		most--;
+	past(t, &peer->changed_ms, most);
+}
+
+/* Return true if the guard has a grant, or can give one without reading back another block. */
+static bool grant_possible(const struct qd_guard *g)
+{
+	if (g->grant.given || g->grant.checked || g->grant.alone)
+		return true;
+	return g->write.marked && g->slot.renewed_seq == g->write.heartbeat_seq;
+}
+
+/* `read_age_ms` is the true age of the read in flight, or 0. Call this after engine_times(). */
+static void guard_times(const struct times *t, struct qd_engine *e, uint64_t read_age_ms)
+{
+	struct qd_state *s = &e->state;
+	struct qd_guard *g = &s->guard;
+
+	/* The block that makes a grant possible again also replaces these deadlines. */
+	if (!grant_possible(g))
+		g->grant.until_ms = 0;
+	if (!grant_possible(g) && !g->counted.any)
+		g->slot.mark_until_ms = 0;
+
+	/* Only outage mode can cast the vote after a block without a mark. */
+	if (!g->write.marked && !s->params.without_disk)
+		g->write.grant_until_ms = g->write.mark_until_ms = 0;
+	deadline(t, &g->grant.until_ms);
+	deadline(t, &g->slot.mark_until_ms);
+	deadline(t, &g->write.grant_until_ms);
+	deadline(t, &g->write.mark_until_ms);
+	g->vote.sent_ms = 0; /* in this model, corosync never executes a cast late */
+	g->vote.good_until_ms = g->wake_ms = 0; /* only read in the step that sets them */
+	for_each_node (id, s->params.nodes)
+		mark_times(t, s, id, read_age_ms, read_age_ms ? XP_BASE - e->cycle_start_ms : 0);
+}
+
+/* ---- Corosync and the machines ---- */
 
 static void good_until(const struct times *t, uint64_t *at)
 {
@@ -169,7 +236,7 @@ static void node_times(const struct times *t, struct xp_run *r, uint32_t i)
 	uint64_t heartbeat_timeout_ms = qd_heartbeat_timeout_ms(&r->params[i].timings);
 
 	n->tick_due = n->tick_due ? n->tick_due - t->now + XP_BASE : 0; /* keeps its lateness */
-	future(t, &n->guard_at);
+	future(t, &n->stall_reset_at);
 	past(t, &n->completed_start, heartbeat_timeout_ms);
 	past(t, &n->slot_completed, heartbeat_timeout_ms);
 	past(t, &n->slot_gap_end, 2 * XP_INTERVAL + 1);
@@ -178,8 +245,12 @@ static void node_times(const struct times *t, struct xp_run *r, uint32_t i)
 	past(t, &n->co.lost_at, r->setup.token_ms + r->setup.consensus_ms);
 	future(t, &n->co.deadline);
 	if (n->running) {
-		engine_times(t, &r->engine[i], n->write_in_flight);
-		state_times(t, &r->engine[i], r->setup.nodes);
+		struct qd_engine *e = &r->engine[i];
+		uint64_t read_age_ms = n->read_in_flight ? t->now - e->cycle_start_ms : 0;
+
+		engine_times(t, e, n->write_in_flight);
+		state_times(t, e, r->setup.nodes);
+		guard_times(t, e, read_age_ms);
 	}
 }
 

@@ -137,7 +137,7 @@ static void snapshot(struct xp_run *r, uint32_t i)
 
 	if (cs->ring.seq && !qd_ring_id_equal(cs->ring, co->announced_ring)) {
 		cs_echo_new_membership(&n->echo);
-		cs->disk_failed = cs->promised_by = 0;
+		cs->disk_failed = cs->promised_by = cs->pair_claimed_by = 0;
 	}
 	cs->ring = co->announced_ring;
 	cs->members = co->announced_members;
@@ -167,7 +167,7 @@ void xp_cs_notify(struct xp_run *r, uint32_t i)
 void xp_cs_receive_liveness(struct xp_run *r, uint32_t i)
 {
 	struct xp_node *n = &r->w.node[i];
-	qd_mask disk_failed = 0, promised = 0, left = n->cs.left;
+	qd_mask disk_failed = 0, promised = 0, claimed = 0, left = n->cs.left;
 
 	if (!r->setup.outage || !xp_awake(n) || !xp_token_circulates(r, i) || n->co.syncing ||
 	    !qd_ring_id_equal(n->cs.ring, n->co.ring))
@@ -180,12 +180,14 @@ void xp_cs_receive_liveness(struct xp_run *r, uint32_t i)
 		promised |= other->running && msg->promise && qd_has(msg->acked, xp_id(i))
 				    ? qd_bit(id)
 				    : 0;
+		claimed |= msg->claims_pair ? promised & qd_bit(id) : 0;
 		left = !other->running && other->stopped ? left | qd_bit(id) : left & ~qd_bit(id);
 	}
 	n->notify |= disk_failed != n->cs.disk_failed || promised != n->cs.promised_by ||
 		     left != n->cs.left;
 	n->cs.disk_failed = disk_failed;
 	n->cs.promised_by = promised;
+	n->cs.pair_claimed_by = claimed;
 	n->cs.promised_ms = UINT64_MAX;
 	n->cs.left = left;
 }

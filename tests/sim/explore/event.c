@@ -87,8 +87,8 @@ static void due(const struct xp_run *r, struct list *list)
 		if (xp_awake(n))
 			due_of_daemon(r, i, list);
 		due_of_corosync(r, i, list);
-		if (n->guard_at && n->guard_at <= r->w.now)
-			list_add(list, XP_GUARD, i, 0);
+		if (n->stall_reset_at && n->stall_reset_at <= r->w.now)
+			list_add(list, XP_STALL_RESET, i, 0);
 	}
 }
 
@@ -174,7 +174,7 @@ void xp_apply(struct xp_run *r, const struct xp_event *event)
 	case XP_EXPIRE:
 		xp_expire(r, i);
 		break;
-	case XP_GUARD:
+	case XP_STALL_RESET:
 		xp_power_off(r, i);
 		break;
 	case XP_FENCE:

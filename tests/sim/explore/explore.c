@@ -1,7 +1,7 @@
 /* The explorer's command line and its plans of search jobs; see explore.h.
  *
  *	explore [--nodes N] [--faults F] [--start NAME] [--together] [--token long]
- *		[--watchdog] [--no-guard] [--seconds S] [--depth STEPS] [--memory MIB]
+ *		[--watchdog] [--no-stall-reset] [--seconds S] [--depth STEPS] [--memory MIB]
  *	explore --all		run the full plan, two jobs at a time; about ten minutes
  *	explore --tap		run the short plan and the self-tests, as `make check-all` does
  *
@@ -39,7 +39,7 @@ static void job_init(struct job *job, uint32_t nodes, uint32_t faults, const cha
 			.nodes = nodes,
 			.steps = together ? 2 : nodes,
 			.together = together,
-			.guard = true,
+			.stall_reset = true,
 			.outage = strncmp(start, "outage", strlen("outage")) == 0,
 			.token_ms = (is_long ? 7 : 2) * XP_INTERVAL,
 			.consensus_ms = (is_long ? 9 : 3) * XP_INTERVAL,
@@ -57,7 +57,7 @@ static const char *job_name(const struct job *job, char name[120])
 		       job->setup.nodes, job->setup.together ? "together" : "in turn",
 		       job->setup.token_ms > 3 * XP_INTERVAL ? "long" : "short", job->setup.faults,
 		       job->start, job->setup.watchdog ? ", watchdog" : "",
-		       job->setup.guard ? "" : ", no guard");
+		       job->setup.stall_reset ? "" : ", no stall reset");
 	return name;
 }
 
@@ -222,7 +222,7 @@ static unsigned tap_assumption(unsigned number)
 	bool found;
 
 	job_init(&job, 2, 1, "split", false, false);
-	job.setup.guard = false;
+	job.setup.stall_reset = false;
 	job.setup.kinds = (uint64_t)1 << XP_FREEZE;
 	jobs_run(&job, 1, result, /* tell */ false);
 	result_print("# ", &job, result);
@@ -369,7 +369,7 @@ static int usage(void)
 {
 	fprintf(stderr,
 		"usage: explore [--nodes 2|3] [--faults 0..%u] [--start NAME] [--together]\n"
-		"               [--token long|short] [--watchdog] [--no-guard] [--seconds S]\n"
+		"               [--token long|short] [--watchdog] [--no-stall-reset] [--seconds S]\n"
 		"               [--depth STEPS] [--memory MIB]\n"
 		"       explore --all\n"
 		"       explore --tap\n"
@@ -401,7 +401,7 @@ static const char *start_parse(const char *text)
 struct options {
 	uint64_t nodes, faults, seconds, depth, memory;
 	const char *start;
-	bool together, is_long, watchdog, no_guard;
+	bool together, is_long, watchdog, no_stall_reset;
 };
 
 static bool value_parse(const char *name, const char *value, struct options *o)
@@ -428,10 +428,10 @@ static bool value_parse(const char *name, const char *value, struct options *o)
 
 static bool flag_parse(const char *name, struct options *o)
 {
-	bool *flag = strcmp(name, "--together") == 0   ? &o->together
-		     : strcmp(name, "--watchdog") == 0 ? &o->watchdog
-		     : strcmp(name, "--no-guard") == 0 ? &o->no_guard
-						       : NULL;
+	bool *flag = strcmp(name, "--together") == 0	     ? &o->together
+		     : strcmp(name, "--watchdog") == 0	     ? &o->watchdog
+		     : strcmp(name, "--no-stall-reset") == 0 ? &o->no_stall_reset
+							     : NULL;
 
 	if (flag)
 		*flag = true;
@@ -445,7 +445,7 @@ static int one_run(const struct options *o)
 
 	job_init(&job, (uint32_t)o->nodes, (uint32_t)o->faults, o->start, o->together, o->is_long);
 	job.setup.watchdog = o->watchdog;
-	job.setup.guard = !o->no_guard;
+	job.setup.stall_reset = !o->no_stall_reset;
 	job.limits = (struct xp_limits){ .seconds = (double)o->seconds,
 					 .layers = (uint32_t)o->depth,
 					 .bytes = o->memory << 20 };

@@ -76,7 +76,7 @@ enum xp_kind {
 	XP_ANNOUNCE,
 	XP_SYNCED,
 	XP_EXPIRE,
-	XP_GUARD,
+	XP_STALL_RESET,
 	XP_FORM,
 	XP_FENCE,
 	/* Possible events, which are enabled once nothing is due. */
@@ -177,7 +177,7 @@ struct xp_node {
 	uint8_t fences;	  /* mask of the nodes that its fence agents are fencing */
 	uint8_t group;	  /* network partition; nodes in one group reach each other */
 	uint64_t tick_due;
-	uint64_t guard_at; /* when a stalled or dead daemon's node is reset; 0 never */
+	uint64_t stall_reset_at; /* when a stalled or dead daemon's node is reset; 0 never */
 	/* Start time of this daemon's last write that reached the disk; 0 if none has. */
 	uint64_t completed_start;
 	/* The history of its slot, for the no-vote-after-eviction and no-early-eviction checks. */
@@ -221,7 +221,7 @@ struct xp_setup {
 	/*
 	 * Assume that a node is reset once its daemon has been stalled or dead for vote_lifetime.
 	 */
-	bool guard;
+	bool stall_reset;
 	bool outage;   /* enable without_disk, liveness messages and fencing */
 	bool watchdog; /* the nodes have a watchdog */
 	uint32_t token_ms, consensus_ms;
@@ -331,7 +331,7 @@ void xp_canon(struct xp_run *r);
 void xp_canon_times(struct xp_run *r); /* in canon_times.c */
 
 /* pack.c: serialize everything that affects future behavior. xp_pack() returns the size. */
-#define XP_PACKED_MAX 16384u
+#define XP_PACKED_MAX 20480u
 size_t xp_pack(struct xp_run *r, uint8_t bytes[XP_PACKED_MAX]);
 void xp_unpack(struct xp_run *r, const uint8_t *bytes);
 

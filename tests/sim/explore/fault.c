@@ -113,8 +113,8 @@ static void daemon_kill(struct xp_run *r, uint32_t i)
 	struct xp_node *n = &r->w.node[i];
 
 	xp_daemon_gone(r, i);
-	if (r->setup.guard)
-		n->guard_at = r->w.now + qd_vote_lifetime_ms(&r->params[i]);
+	if (r->setup.stall_reset)
+		n->stall_reset_at = r->w.now + qd_vote_lifetime_ms(&r->params[i]);
 }
 
 /* Complete the daemon's write, and stall it after it has decided its vote but before it polls. */
@@ -217,7 +217,7 @@ void xp_fault(struct xp_run *r, const struct xp_event *event)
 	case XP_ANNOUNCE:
 	case XP_SYNCED:
 	case XP_EXPIRE:
-	case XP_GUARD:
+	case XP_STALL_RESET:
 	case XP_FENCE:
 	case XP_FORM:
 	case XP_TIME:

@@ -163,7 +163,7 @@ static void op_exit(void *ctx, int status)
 	uint32_t i = index_of(ctx);
 
 	xp_trace(r, "        the daemon of node %u ends with status %d", xp_id(i), status);
-	if (qd_vote_outlives_daemon(&r->engine[i].state)) {
+	if (qd_guard_vote_outlives_daemon(&r->engine[i].state.guard, &r->engine[i].state.params)) {
 		xp_power_off(r, i);
 		return;
 	}
@@ -204,7 +204,7 @@ void xp_daemon_start(struct xp_run *r, uint32_t i, uint64_t first_tick)
 		xp_fail(r, "encoding-round-trip: the label does not decode");
 	n->running = true;
 	n->paused = n->stopped = n->lag = n->unregistered = false;
-	n->guard_at = 0;
+	n->stall_reset_at = 0;
 	n->completed_start = 0;
 	n->tick_due = first_tick;
 	qd_engine_init(&r->engine[i], &r->ops[i], &r->params[i], &label, XP_SECTOR, r->setup.nodes);
@@ -227,7 +227,7 @@ void xp_daemon_gone(struct xp_run *r, uint32_t i)
 	n->running = n->paused = n->lag = n->notify = n->stopped = false;
 	n->hangs = n->hangs_late = false;
 	n->fences = 0;
-	n->tick_due = n->guard_at = n->completed_start = 0;
+	n->tick_due = n->stall_reset_at = n->completed_start = 0;
 	memset(&n->call, 0, sizeof(n->call));
 	xp_cs_disconnect(r, i);
 }
@@ -239,7 +239,7 @@ void xp_power_off(struct xp_run *r, uint32_t i)
 	if (n->running)
 		xp_daemon_gone(r, i);
 	n->on = n->frozen = n->stopped = false;
-	n->guard_at = 0;
+	n->stall_reset_at = 0;
 	memset(&n->co, 0, sizeof(n->co));
 }
 
@@ -252,8 +252,8 @@ void xp_stall(struct xp_run *r, uint32_t i, bool machine)
 		n->frozen = true;
 	else
 		n->paused = true;
-	if (r->setup.guard)
-		n->guard_at = r->w.now + qd_vote_lifetime_ms(&r->params[i]);
+	if (r->setup.stall_reset)
+		n->stall_reset_at = r->w.now + qd_vote_lifetime_ms(&r->params[i]);
 	if (n->read_in_flight && !n->read_captured && !n->hangs)
 		xp_read_capture(r, i);
 	if (n->write_in_flight && !n->hangs)
@@ -269,7 +269,7 @@ void xp_resume(struct xp_run *r, uint32_t i)
 	struct xp_node *n = &r->w.node[i];
 
 	n->paused = n->frozen = false;
-	n->guard_at = 0;
+	n->stall_reset_at = 0;
 	n->lag = true;
 }
 

@@ -31,7 +31,14 @@ static void engine_move(struct cursor *c, struct qd_engine *e, uint32_t nodes)
 {
 	struct qd_state *s = &e->state;
 
-	MOVE_BETWEEN(c, s, params, peer);
+	/* Each array of peers is copied only up to the last node. */
+	static_assert(offsetof(struct qd_state, guard) ==
+			      offsetof(struct qd_state, params) + sizeof(s->params),
+		      "the guard must follow the parameters");
+	static_assert(offsetof(struct qd_guard, peer) + sizeof(s->guard.peer) == sizeof(s->guard),
+		      "the peers must be the last member of the guard");
+	move(c, &s->guard, offsetof(struct qd_guard, peer) + nodes * sizeof(s->guard.peer[0]));
+	MOVE_BETWEEN(c, s, guard, peer);
 	move(c, s->peer, nodes * sizeof(s->peer[0]));
 	move(c, (uint8_t *)s + offsetof(struct qd_state, peer) + sizeof(s->peer),
 	     sizeof(*s) - offsetof(struct qd_state, peer) - sizeof(s->peer));

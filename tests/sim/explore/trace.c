@@ -39,7 +39,7 @@ static const char *event_text(enum xp_kind kind)
 		return "node %u and all in its ring: sync ends";
 	case XP_EXPIRE:
 		return "node %u: corosync has lost contact with the quorum device";
-	case XP_GUARD:
+	case XP_STALL_RESET:
 		return "node %u: is reset, its daemon was away for tko intervals";
 	case XP_FORM:
 		return "node %u and all it can reach form a ring";

@@ -57,7 +57,7 @@ mutant_build() {
 	# If a header has changed, recompile the I/O-free parts of the daemon.
 	# The simulator's checker keeps the original header.
 	case $touched in
-	*.h*) touched=$(cd "$dir" && printf '%s\n' qdiskd/{format,protocol,params,check,engine}/*.c) ;;
+	*.h*) touched=$(cd "$dir" && printf '%s\n' qdiskd/{format,guard,protocol,params,check,engine}/*.c) ;;
 	esac
 	for file in $(sort -u <<<"$touched"); do
 		(cd "$dir" && ${CC:-gcc} -std=gnu11 -O2 -g -D_GNU_SOURCE -DQD_VERSION='"0"' -Iinclude -iquote qdiskd -c -o "${file%.c}.o" "$file") \

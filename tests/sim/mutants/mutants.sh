@@ -7,7 +7,6 @@
 #   tests/sim/mutants/mutants.sh --table          print each mutant's requirement and name, and the
 #                                             result and number of seeds of its last run
 #   tests/sim/mutants/mutants.sh --trace NAME     run one mutant and print the full output
-#   tests/sim/mutants/mutants.sh --key-events NAME   print only the key events; this generates legacy.trace
 #   tests/sim/mutants/mutants.sh --build NAME     only build the mutant and print the simulator's path
 #
 # A mutant is the production code with one check removed or broken. The mutants are defined in the
@@ -147,34 +146,10 @@ trace() {
 	cat "$out/$1/run"
 }
 
-# key_events NAME: print the key events of the mutant's run from the network partition onward: changes
-# of membership, vote and quorum, and the final violation.
-key_events() {
-	sed -n '/the network splits/,$p' "$out/$1/run" |
-		sed -nE '/the network splits|new ring|vote (cast|held|withdrawn)|casts [01]|corosync: (NOT )?quorate/p
-			/^VIOLATION/ { p; q }'
-}
-
-# Check that the run recorded in legacy.trace still ends in the same violation. The file's first
-# line has the simulator's arguments, and its last line names the violated property.
-trace_still_true() {
-	local again want
-	again=$(sed -n '1s/^again by: sim //p' tests/sim/mutants/legacy.trace)
-	want=$(sed -n '$s/^VIOLATION \([^:]*\):.*/\1/p' tests/sim/mutants/legacy.trace)
-	[ -n "$again" ] && [ -n "$want" ] || return
-	# shellcheck disable=SC2086	# word splitting is intended
-	"$out/legacy/sim" $again --no-shrink | grep -q "^VIOLATION $want:"
-}
-
 case ${1:-} in
 --one) one "$2"; exit ;;
 --table) table; exit ;;
 --trace) trace "$2"; exit ;;
---key-events)
-	trace "$2" >/dev/null
-	sed -n '/^hash.*again by:/ { n; s/^[^ ]* /again by: sim /p; }' "$out/$2/run"
-	key_events "$2"
-	exit ;;
 --build) build "$2" && echo "$out/$2/sim"; exit ;;
 esac
 if [ $# -eq 0 ]; then
@@ -189,15 +164,5 @@ for name in "${names[@]}"; do
 	number=$((number + 1))
 	tell $number "$name" || failed=$((failed + 1))
 done
-if [ -e "$out/legacy/sim" ]; then
-	number=$((number + 1))
-	if trace_still_true; then
-		echo "ok $number - legacy.trace ends as it says"
-	else
-		echo "not ok $number - legacy.trace ends as it says"
-		echo "# tests/sim/mutants/mutants.sh --key-events legacy >tests/sim/mutants/legacy.trace"
-		failed=$((failed + 1))
-	fi
-fi
 echo "1..$number"
 [ $failed = 0 ]

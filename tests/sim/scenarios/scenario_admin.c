@@ -157,8 +157,8 @@ static bool two_cast(struct sim_world *w)
 
 static bool third_may_be_removed(struct sim_world *w)
 {
-	return qd_may_remove(&w->node[0].d.engine.state, 3, w->now / 1000) &&
-	       qd_may_remove(&w->node[1].d.engine.state, 3, w->now / 1000);
+	return qd_may_remove(&w->node[0].d.engine.state, 3) &&
+	       qd_may_remove(&w->node[1].d.engine.state, 3);
 }
 
 /* The third node is removed and added again while the other two cast the vote. Its slot still holds

@@ -170,6 +170,9 @@ SCENARIO(checker_excuses_inquorate_master_that_survived_its_fencing)
 	s.few_votes = true;
 	s.fence_false_success_per_mille = 1000;
 	sim_stage(w, s);
+
+	/* With a slow read the master finds both peers alone, and does not step down for them. */
+	w->node[0].latency = 100000;
 	sim_stage_networks(w, "abc");
 	sim_stage_wait(w, 10000);
 	sim_freeze(w, &w->node[0]);

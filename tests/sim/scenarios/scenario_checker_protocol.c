@@ -16,7 +16,7 @@ static void node_2_casts(struct sim_world *w, struct qd_ring_id ring)
 {
 	struct sim_node *n = &w->node[1];
 
-	n->ops.vote(n->ops.ctx, n->d.engine.state.vote.seq + 1, ring, /* cast */ true,
+	n->ops.vote(n->ops.ctx, n->d.engine.state.guard.vote.seq + 1, ring, /* cast */ true,
 		    sim_local(n, w->now) / 1000 + 1000);
 }
 
@@ -62,6 +62,7 @@ SCENARIO(checker_reports_vote_counted_beyond_vote_lifetime)
 	sim_totem_change(w, /* clean */ false);
 	for (uint32_t i = 0; i < 700 && !w->check.failed; i++) {
 		n->d.engine.state.liveness.last_write_ms = sim_local(n, w->now) / 1000;
+		n->d.engine.state.guard.slot.mark_until_ms = UINT64_MAX;
 		sim_stage_pass(w, 100);
 	}
 	reported(w, "vote_lifetime", "wait for its vote no longer");

@@ -74,7 +74,7 @@ SCENARIO(node_with_killed_daemon_is_fenced_only_after_the_vote_lifetime)
 	for (uint32_t i = 0; i < 2; i++) {
 		struct sim_setup s = sim_stage_default_times(2);
 
-		s.guard = false; /* nothing but fencing resets the node */
+		s.stall_reset = false; /* nothing but fencing resets the node */
 		sim_stage(w, s);
 		sim_daemon_kill(w, &w->node[i]);
 		expect_no_disruption(w, 15, 3);

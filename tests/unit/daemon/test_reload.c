@@ -298,5 +298,5 @@ TEST(corosync_does_not_count_as_restarted_after_a_change_of_disk, running)
 
 	d.restarted = (struct restart){ .kind = RESTART_COORDINATED, .inherited.ring = ring };
 	restart_inherit(&d);
-	assert_true(qd_ring_id_equal(d.engine.state.membership.past, ring));
+	assert_true(qd_ring_id_equal(d.engine.state.guard.process.past, ring));
 }

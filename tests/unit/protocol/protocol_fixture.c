@@ -106,12 +106,14 @@ void peer_is_cman(uint32_t id)
 	memset(&b->ext, 0, sizeof(b->ext));
 	b->incarnation = CMAN_INCARNATION(id);
 	m.s.peer[id - 1].block.has_ext = false; /* otherwise the block would count as torn */
+	qd_guard_forget(&m.s.guard, id);
 }
 
 void peer_votes(uint32_t id, qd_mask view)
 {
 	peer(id)->ext.flags |= QD_EXT_VOTING;
 	peer(id)->ext.view = view;
+	peer(id)->ext.heartbeat_seq++;
 }
 
 void peer_ring(uint32_t id, uint64_t seq, qd_mask members)
@@ -361,13 +363,30 @@ void tick(void)
 	peers_write(/* tick */ true);
 }
 
-static void rest_of_cycle(bool tick, uint64_t after_ms)
+/* Read, and complete the write if the node requests one. Return true if it did. */
+static bool read_and_write(bool tick, uint64_t read_ms, uint64_t written_ms)
 {
 	unsigned before = m.own_writes;
 
-	read_done(tick, after_ms);
-	if (m.own_writes > before && !m.s.finished)
-		write_done(after_ms + 10);
+	read_done(tick, read_ms);
+	if (m.own_writes == before || m.s.finished)
+		return false;
+	write_done(written_ms);
+	return true;
+}
+
+/* Return true if the last step asked for an immediate cycle in order to obtain a grant. */
+static bool grant_check_requested(void)
+{
+	if (!m.out.want_immediate_cycle || !vote_wanted(&m.s, m.in.now_ms))
+		return false;
+	return !qd_guard_granted(&m.s.guard, m.in.now_ms);
+}
+
+static void rest_of_cycle(bool tick, uint64_t after_ms)
+{
+	if (read_and_write(tick, after_ms, after_ms + 10) && grant_check_requested())
+		(void)read_and_write(/* tick */ false, after_ms + 10, after_ms + 10);
 }
 
 void tick_and_read(void)

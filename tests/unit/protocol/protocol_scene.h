@@ -76,7 +76,7 @@ void peer_is_master(uint32_t id, qd_mask mask);
 /** Restart a peer as CMAN's qdiskd, which writes no extension. */
 void peer_is_cman(uint32_t id);
 
-/** Set a peer's voting mark, with this view. */
+/** Let a peer write a block that has the voting mark, with this view. */
 void peer_votes(uint32_t id, qd_mask view);
 
 /** Make a peer record this membership instead of following the local one. */
@@ -121,13 +121,16 @@ void tick(void);
 /** Run the first half of a cycle: the tick and its read. The write does not complete. */
 void tick_and_read(void);
 
-/** Run a whole cycle: the tick, the read, and a write that completes 10 ms later. */
+/**
+ * Run a whole cycle: the tick, the read, and a write that completes 10 ms later. If the node then
+ * asks for an immediate cycle to obtain the guard's grant, that cycle follows and takes no time.
+ */
 void cycle(void);
 
 /** Run `count` whole cycles. */
 void cycles(unsigned count);
 
-/** Run an immediate cycle that starts at this time. */
+/** Run an immediate cycle that starts at this time. It continues as cycle() does. */
 void immediate_cycle(uint64_t after_ms);
 
 /** Run cycles until the node is in the state "running". */

@@ -45,7 +45,7 @@ TEST(corosync_restart_between_two_cycles_is_detected, follower)
 	set_membership(9, 7);
 	cycle();
 	assert_int_equal(m.logged[QD_LOGMSG_COROSYNC_GONE], 1);
-	assert_int_equal(m.s.membership.first.seq, 9);
+	assert_int_equal(m.s.guard.process.first.seq, 9);
 }
 
 CASE(no_action_follows_exit, follower, own()->ext.heartbeat_seq = m.s.self.heartbeat_seq + 1,

@@ -153,8 +153,13 @@ TEST(voting_mark_of_timed_out_peer_holds_bid_for_vote_expiry_wait, first_of_3)
 	assert_int_equal(m.s.role, QD_STATE_MASTER);
 }
 
-CASE(bid_is_held_by_unreadable_slot, first_of_3, m.slot[2].result = QD_SLOT_CORRUPT,
-     cycles(UPGRADE_WAIT + 10 * MASTER_WAIT), is(m.s.role, QD_STATE_RUN))
+CASE(bid_is_held_by_unreadable_slot, first_of_3, set_membership(2, 3),
+     m.slot[2].result = QD_SLOT_CORRUPT, cycles(UPGRADE_WAIT + 10 * MASTER_WAIT),
+     is(m.s.role, QD_STATE_RUN))
+
+/* Each view of a member contains that member, whatever mark its slot may hide. */
+CASE(bid_is_not_held_by_unreadable_slot_of_member, first_of_3, m.slot[2].result = QD_SLOT_CORRUPT,
+     cycles(UPGRADE_WAIT + 10 * MASTER_WAIT), is(m.s.role, QD_STATE_MASTER))
 
 TEST(voting_mark_counts_again_if_fenced_peer_keeps_writing, first_of_3)
 {
@@ -165,9 +170,9 @@ TEST(voting_mark_counts_again_if_fenced_peer_keeps_writing, first_of_3)
 	live = *peer(3);
 	evict_as_fenced(3, 2);
 	cycle();
-	assert_false(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms));
+	assert_false(qd_guard_mark_conflicts(&m.s.guard, &m.s.params, 3));
 	live.ext.heartbeat_seq += 5; /* the fence agent falsely reported success */
 	*peer(3) = live;
 	cycle();
-	assert_true(voting_mark_blocks_takeover(&m.s, 3, m.tick_ms));
+	assert_true(qd_guard_mark_conflicts(&m.s.guard, &m.s.params, 3));
 }

@@ -91,7 +91,7 @@ TEST(master_steps_down_for_second_master_with_lower_id, first_of_3)
 	peer_is_master(1, 7);
 	tick_and_read();
 	assert_int_equal(m.s.role, QD_STATE_RUN);
-	assert_int_equal(m.cast, 0); /* withdrawn in the same step */
+	assert_int_equal(m.votes[0], 0); /* the new master's quorate set contains this node */
 	assert_int_equal(written()->state, QD_STATE_RUN);
 	assert_int_equal(m.logged[QD_LOGMSG_ABDICATE], 1);
 }
@@ -152,8 +152,8 @@ CASE(handover_is_not_accepted_from_other_ring_id, follower, peer_ring(1, 77, 7),
      cycle(), is(m.s.role, QD_STATE_RUN))
 CASE(handover_is_not_accepted_while_peer_bids, follower, peer_bids(3, 3), leaves_to(2), cycle(),
      is(m.s.role, QD_STATE_RUN))
-CASE(handover_is_not_accepted_while_voting_mark_blocks_takeover, follower, peer_votes(3, 4),
-     leaves_to(2), cycle(), is(m.s.role, QD_STATE_RUN))
+CASE(handover_is_not_accepted_while_voting_mark_blocks_takeover, follower, set_membership(2, 3),
+     cycle(), peer_votes(3, 4), leaves_to(2), cycle(), is(m.s.role, QD_STATE_RUN))
 
 TEST(handover_is_not_accepted_from_timed_out_master, follower)
 {
@@ -185,7 +185,8 @@ CASE(quorum_mismatch_prevents_bid_even_if_partition_cannot_be_quorate, first_of_
      quorum_mismatch(), m.s.params.expected = 9, m.in.cs.quorum = 5, cycles(UPGRADE_WAIT + 5),
      is(m.logged[QD_LOGMSG_BID], 0))
 CASE(quorum_mismatch_persists_when_slot_becomes_unreadable, first_of_3, quorum_mismatch(), cycle(),
-     m.slot[2].result = QD_SLOT_CORRUPT, cycle(), is(quorum_mismatch_peer(&m.s), 3))
+     m.slot[2].result = QD_SLOT_CORRUPT, cycle(),
+     is(qd_guard_quorum_mismatch(&m.s.guard, &m.s.params), 3))
 CASE(quorum_mismatch_withdraws_bid, first_of_3, run_until_bid(), quorum_mismatch(), cycle(),
      assert_false(bidding()))
 CASE(quorum_mismatch_prevents_handover, follower, quorum_mismatch(), cycle(), leaves_to(2), cycle(),

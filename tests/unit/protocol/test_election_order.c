@@ -86,7 +86,7 @@ TEST(bidder_in_partition_of_last_master_ranks_first, first_of_3)
 	cycle(); /* the master times out */
 	peer_bids(1, 3);
 	peer_bids(3, 3);
-	m.in.cs.members = 7; /* node 3 is a member, so the ack needs no withdrawal */
+	m.in.cs.members = 7;
 	cycle();
 	assert_int_equal(acks(), 3);
 }
@@ -168,30 +168,12 @@ static void other_partition_bids(void)
 	reset_record();
 }
 
-/* Corosync may still count the vote that was cast before. */
-CASE(bidder_in_other_partition_is_not_acked_before_withdrawal, second_of_3,
-     m.votes_unanswered = false, other_partition_bids(), m.votes_unanswered = true, cycles(3),
-     is(m.cast, 0), is(acks(), 0))
-CASE(bidder_in_other_partition_is_acked_after_accepted_withdrawal, second_of_3,
-     other_partition_bids(), cycle(), is(acks(), 0), cycle(), is(acks(), 1), is(m.cast, 0))
+/* This node's voting mark keeps the bidder from voting while corosync may count the vote. */
+CASE(bidder_in_other_partition_is_acked_without_withdrawal, second_of_3, other_partition_bids(),
+     cycle(), is(acks(), 1), is(m.votes[0], 0), assert_true(has_voting_mark()))
 
-TEST(ack_to_other_partition_needs_new_withdrawal_after_membership_change, second_of_3)
-{
-	other_partition_bids();
-	cycles(2);
-	assert_int_equal(acks(), 1);
-	m.votes_unanswered = true; /* the withdrawal in the new membership stays unconfirmed */
-	set_membership(5, 6);
-	cycle();
-	assert_int_equal(acks(), 0);
-}
-
-CASE(bidder_in_other_partition_is_not_acked_if_withdrawal_is_rejected, second_of_3,
-     other_partition_bids(), m.votes_unanswered = true, cycle(), m.in.cs.polled_seq = m.s.vote.seq,
-     m.in.cs.polled_accepted = false, m.in.cs.polled_cast = false,
-     m.in.cs.polled_ring = m.in.cs.ring, immediate_cycle(50), is(acks(), 0))
 CASE(vote_is_cast_again_after_bidder_in_other_partition_withdraws, second_of_3,
-     other_partition_bids(), cycles(3), is(m.cast, 0), peer_bids(1, 0), peer_is_master(3, 6),
+     other_partition_bids(), cycles(3), is(m.votes[1], 0), peer_bids(1, 0), peer_is_master(3, 6),
      cycles(3), is(m.cast, 1))
 
 TEST(ack_to_member_with_outdated_ring_id_needs_no_withdrawal, second_of_3)

@@ -146,8 +146,10 @@ CASE(heartbeat_after_fencing_voids_the_fencing_but_not_the_eviction, fresh, evic
 CASE(fencing_is_not_adopted_from_a_stale_read_of_the_victim, follower, stop_heartbeats(3, 1),
      peer(3)->ext.heartbeat_seq--, evict_as_fenced(3, 1), cycle(),
      assert_false(peer_fenced(peer_state(3))))
-CASE(notice_does_not_apply_to_unreadable_slot, follower, evict_as_fenced(3, 1), corrupt(3), cycle(),
-     assert_false(peer_fenced(peer_state(3))))
+CASE(notice_applies_to_last_valid_block_of_unreadable_slot, follower, evict_as_fenced(3, 1),
+     corrupt(3), cycle(), assert_true(peer_fenced(peer_state(3))))
+CASE(notice_does_not_apply_to_slot_that_was_never_readable, fresh, evict_as_fenced(3, 1),
+     corrupt(3), cycle(), assert_false(peer_fenced(peer_state(3))))
 
 /* ---- Peers that run CMAN's qdiskd ---- */
 
@@ -201,8 +203,8 @@ CASE(corosync_member_with_unreadable_slot_is_not_evicted, master, corrupt(3), cy
 CASE(peer_with_unreadable_slot_is_not_evicted_while_others_see_it, master, corrupt(3),
      peer(2)->online = 7, set_membership(2, 3), cycles(5 * TKO),
      is(m.evictions + m.kills + m.fences, 0))
-CASE(peer_with_unreadable_slot_is_evicted_if_not_member_and_unseen, master, corrupt(3),
-     peer(2)->online = 3, set_membership(2, 3), cycles(TKO + 1), is(m.evicted, qd_bit(3)),
+CASE(peer_with_unreadable_slot_is_evicted_if_not_member_and_unseen, master, set_membership(2, 3),
+     cycle(), corrupt(3), peer(2)->online = 3, cycles(TKO + 1), is(m.evicted, qd_bit(3)),
      is(m.fenced, qd_bit(3)))
 
 /* The node was declared dead long ago, while the master was not quorate and could not evict. A

@@ -176,3 +176,35 @@ TEST(bidder_becomes_master_after_successful_fencing, master)
 	cycle();
 	assert_true(m.eviction.fenced);
 }
+
+/* Node 3 has left the membership, and its unreadable slot keeps the master from getting a grant. */
+static void blocked_master(void)
+{
+	master();
+	m.slot[2].result = QD_SLOT_CORRUPT;
+	set_membership(2, 3);
+}
+
+TEST(master_without_quorum_fences_peer_whose_unreadable_slot_blocks_grant, blocked_master)
+{
+	cycles(TKO - 1);
+	assert_int_equal(m.fences, 0);
+	cycles(2);
+	assert_false(m.in.cs.quorate);
+	assert_int_equal(m.fenced, qd_bit(3));
+	assert_int_equal(m.evictions + m.votes[1], 0);
+	fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS);
+	cycle();
+	assert_int_equal(m.cast, 1);
+}
+
+CASE(master_without_quorum_fences_unreadable_peer_that_had_shut_down, master,
+     peer(3)->state = QD_STATE_NONE, cycle(), m.slot[2].result = QD_SLOT_CORRUPT,
+     set_membership(2, 3), cycles(TKO + 1), is(m.fenced, qd_bit(3)))
+CASE(master_without_quorum_does_not_fence_unreadable_peer_that_others_see, blocked_master,
+     peer(2)->online = 7, cycles(3 * TKO), is(m.fences, 0))
+CASE(master_without_quorum_does_not_fence_while_live_peer_also_blocks_grant, blocked_master,
+     set_membership(3, 1), peer_ring(2, 4, 6), peer_votes(2, 6), cycles(3 * TKO), is(m.fences, 0))
+CASE(master_without_quorum_retries_failed_fencing_after_delay, blocked_master, cycles(TKO + 1),
+     fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_FAILED), cycles(1000 / INTERVAL),
+     is(m.fences, 1), cycle(), is(m.fences, 2), is(m.votes[1], 0))

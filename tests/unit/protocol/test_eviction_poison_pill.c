@@ -154,9 +154,9 @@ TEST(poison_pill_never_succeeds_for_peer_that_shut_down, armed)
 /* As above, but a CMAN master has overwritten the shutdown record before any node could read it. */
 TEST(poison_pill_is_rejected_if_eviction_may_hide_shutdown_record, armed)
 {
+	set_membership(2, 3);
 	stop_heartbeats(3, 2);
 	m.slot[2].result = QD_SLOT_CORRUPT;
-	set_membership(2, 3);
 	peer_ring(2, 2, 3);
 	peer(2)->online = 3;
 	cycles(2 * TKO);

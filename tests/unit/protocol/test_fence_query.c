@@ -16,7 +16,7 @@ static void missing(void)
 	memset(&s, 0, sizeof(s));
 	s.params.node_id = 1;
 	s.params.nodes = 7;
-	s.params.fencing = s.disk_in_use = s.cs.connected = true;
+	s.params.fencing = s.guard.disk_in_use = s.cs.connected = true;
 	s.cs.members = qd_bit(1);
 	s.role = QD_STATE_RUN;
 	peer->block_valid = true;
@@ -42,17 +42,17 @@ static void shut_down(void)
 #define AWAITED(wanted) is(qd_peer_awaited(&s, 2), wanted)
 
 CASE(missing_peer_is_awaited, missing, AWAITED(true))
-CASE(local_node_is_never_awaited, missing, s.cs.members = 0, s.disk_in_use = false,
+CASE(local_node_is_never_awaited, missing, s.cs.members = 0, s.guard.disk_in_use = false,
      assert_false(qd_peer_awaited(&s, 1)))
 CASE(member_is_awaited_only_after_a_fencing_attempt, missing, s.cs.members |= qd_bit(2),
      AWAITED(false), peer->fence_attempts = 1, AWAITED(true))
 CASE(fenced_peer_is_not_awaited_with_quorum, fenced, s.cs.quorate = true, AWAITED(false))
 CASE(fenced_peer_is_awaited_without_quorum_until_it_was_met, fenced, AWAITED(true),
-     s.membership.met = qd_bit(2), AWAITED(false))
+     s.guard.process.met = qd_bit(2), AWAITED(false))
 CASE(fabric_fenced_peer_is_awaited, missing, s.cs.quorate = true,
      peer->fabric_fenced_incarnation = OLD, AWAITED(true))
 CASE(unseen_peer_is_awaited_only_on_a_fresh_disk, missing, *peer = (struct qd_peer){ 0 },
-     AWAITED(false), s.disk_in_use = false, AWAITED(true))
+     AWAITED(false), s.guard.disk_in_use = false, AWAITED(true))
 CASE(stopped_peer_is_not_awaited, shut_down, AWAITED(false))
 CASE(stopped_peer_is_awaited_if_it_left_a_voting_mark, shut_down,
      peer->block.ext.flags = QD_EXT_VOTING, AWAITED(true))

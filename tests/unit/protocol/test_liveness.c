@@ -117,7 +117,7 @@ CASE(vote_is_withdrawn_when_node_is_no_longer_safe_from_eviction, follower_with_
      is(m.s.self.incarnation, INCARNATION))
 /* The same limit applies to the vote of a slow cycle. */
 CASE(vote_request_expires_when_node_is_no_longer_safe_from_eviction, follower_with_default_tko,
-     cycle(), is(m.vote.vote.good_until_ms, m.tick_ms + TOKEN - INTERVAL - 1))
+     cycles(2), is(m.vote.vote.good_until_ms, m.tick_ms + TOKEN - INTERVAL - 1))
 CASE(corosync_traffic_postpones_withdrawal, follower_with_default_tko,
      m.in.cs.round_trip_sent_ms = m.tick_ms + 2 * INTERVAL, alarm_at(TOKEN - 1), is(m.votes[0], 0),
      alarm_at(TOKEN), is(m.cast, 0))

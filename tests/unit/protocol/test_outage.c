@@ -154,6 +154,16 @@ CASE(outage_follower_of_pair_votes_only_after_fencing_master, other_of_pair, rin
      is(m.fenced, 1), is(m.cast, 0), fencing_ends(1, PEER_INCARNATION(1), QD_FENCE_SUCCESS),
      is(m.cast, 1))
 
+CASE(outage_promise_of_master_claims_pair, master_of_pair, is(m.liveness_msg.claims_pair, true))
+
+CASE(outage_promise_of_follower_does_not_claim_pair, other_of_pair,
+     is(m.liveness_msg.promise, true), is(m.liveness_msg.claims_pair, false))
+
+/* Both nodes take themselves for the master, so neither may rely on being the only one. */
+CASE(outage_master_of_pair_gives_way_if_peer_claims_pair_too, NULL, runs_as(1, 2),
+     disk_fails_for_all(), m.in.cs.pair_claimed_by = others(), ticks_without_disk(LONG), ring_is(1),
+     is(m.cast, 0), ticks_without_disk(TKO + 1), is(m.cast, 0), is(m.fences, 0))
+
 CASE(outage_mode_ends_when_node_votes_change, one_of_3, votes_change(), ticks_without_disk(1),
      is(m.cast, 0), is(promised_to(), 5))
 
@@ -192,7 +202,7 @@ CASE(outage_does_not_fence_node_that_never_ran, starts_alone, peer(1)->ext.flags
      peer(1)->incarnation = 0, cycles(LONG), is(m.fenced, 4))
 
 CASE(outage_promise_blocks_removal_of_peer, starts_alone, m.s.params.fencing = false, cycles(LONG),
-     is(qd_may_remove(&m.s, 3, m.tick_ms), false))
+     is(qd_may_remove(&m.s, 3), false))
 
 CASE(outage_fencing_does_not_start_after_failed_read, starts_alone, m.s.params.fencing = false,
      cycles(LONG), m.s.params.fencing = true, ticks_without_disk(1), is(m.fences, 0), cycle(),

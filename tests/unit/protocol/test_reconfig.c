@@ -31,7 +31,7 @@ static void leaves(uint32_t id)
 
 static bool may_remove(uint32_t id)
 {
-	return qd_may_remove(&m.s, id, m.tick_ms);
+	return qd_may_remove(&m.s, id);
 }
 
 TEST(reconfig_applies_new_parameters, follower)

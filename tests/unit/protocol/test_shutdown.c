@@ -63,13 +63,13 @@ TEST(shutdown_waits_longer_for_withdrawal_that_ends_quorum, follower)
 	assert_int_equal(m.unregisters, 0);
 	cycles(2000 / INTERVAL + 1);
 	assert_int_equal(m.unregisters, 1);
-	assert_true(qd_vote_outlives_daemon(&m.s));
+	assert_true(qd_guard_vote_outlives_daemon(&m.s.guard, &m.s.params));
 }
 
 CASE(shutdown_does_not_wait_for_echo_if_nodes_alone_are_quorate, follower, m.stays_quorate = true,
      set_membership(2, 7), m.in.cs.quorate = true, m.in.cs.vote_in_flight = true,
      immediate_cycle(40), event(QD_INPUT_STOP, 50), alarm_at(50 + INTERVAL), is(m.unregisters, 1),
-     assert_false(qd_vote_outlives_daemon(&m.s)))
+     assert_false(qd_guard_vote_outlives_daemon(&m.s.guard, &m.s.params)))
 
 TEST(shutdown_unregisters_device_as_soon_as_voting_mark_clears, follower)
 {
@@ -190,7 +190,7 @@ TEST(shutdown_disarms_watchdog_even_if_rewrite_of_record_fails,
 		write_fails(10);
 	}
 	assert_int_equal(written()->ext.quorum, 2);
-	assert_true(quorum_reduced(&m.s));
+	assert_true(qd_guard_quorum_reduced(&m.s.guard, &m.s.params));
 	assert_int_equal(m.exit, 0);
 	assert_true(qd_may_disarm(&m.s));
 }

@@ -1,12 +1,20 @@
 /* Tests when the daemon kills the local corosync because it may still count a cast from an older
- * membership or from the previous daemon (qdiskd/protocol/vote.c). See qdisk-rules(7), "Vote". */
+ * membership or from the previous daemon (qdiskd/guard/vote.c). See qdisk-rules(7), "Vote". */
 #include "protocol_scene.h"
+
+/* Begin the sync phase of a new membership. Corosync waits for this node's answer. */
+static void sync_begins(uint64_t seq, qd_mask members)
+{
+	set_membership(seq, members);
+	m.in.cs.syncing = true;
+	event(QD_INPUT_COROSYNC, 50);
+}
 
 /* Put this node into a partition without the master. */
 static void lost(void)
 {
 	peer_ring(1, 2, 1);
-	membership_changes(3, 6);
+	sync_begins(3, 6);
 	read_done(/* tick */ false, 60);
 }
 
@@ -17,11 +25,11 @@ CASE(stale_cast_kills_corosync_in_losing_partition, follower, m.in.cs.stale_cast
 CASE(stale_cast_is_tolerated_if_nodes_alone_reach_quorum, follower, m.in.cs.quorum = 2, cycle(),
      m.in.cs.stale_cast = true, lost(), is(m.local_corosync_kills, 0), is(m.cast, 0))
 CASE(stale_cast_is_tolerated_in_winning_partition, follower, m.in.cs.stale_cast = true,
-     membership_changes(2, 3), immediate_cycle(60), is(m.local_corosync_kills, 0), is(m.cast, 1))
+     sync_begins(2, 3), immediate_cycle(60), is(m.local_corosync_kills, 0), is(m.cast, 1))
 CASE(late_stale_cast_kills_corosync_even_in_winning_partition, follower,
-     m.in.cs.stale_cast_late = true, membership_changes(2, 3), is(m.local_corosync_kills, 1))
+     m.in.cs.stale_cast_late = true, sync_begins(2, 3), is(m.local_corosync_kills, 1))
 CASE(stale_cast_of_previous_daemon_kills_corosync_in_losing_partition, follower,
-     m.in.cs.stale_cast_inherited = true, assert_true(m.s.vote.voting_mark), lost(),
+     m.in.cs.stale_cast_inherited = true, assert_true(qd_guard_voting(&m.s.guard)), lost(),
      is(m.local_corosync_kills, 1))
 
 /* This daemon has just started, and the previous one may have cast the vote. Only the voting
@@ -30,7 +38,7 @@ static void just_started(void)
 {
 	fresh();
 	m.in.cs.stale_cast_inherited = true;
-	membership_changes(3, 2);
+	sync_begins(3, 2);
 }
 
 TEST(sync_answer_at_startup_waits_until_own_slot_is_read, just_started)
@@ -71,7 +79,7 @@ TEST(undelivered_late_cast_kills_corosync_after_two_intervals, follower)
 	uint64_t end;
 
 	late_and_unwanted();
-	end = m.s.vote.late_since_ms + 2 * INTERVAL;
+	end = m.s.guard.late_cast_since_ms + 2 * INTERVAL;
 	assert_int_equal(m.local_corosync_kills, 0);
 	assert_true(m.s.wake_ms <= end);
 	alarm_at(end - 1 - m.tick_ms);
@@ -97,5 +105,5 @@ CASE(late_cast_is_tolerated_while_vote_is_justified, follower,
      m.in.cs.vote_in_flight = m.in.cs.cast_in_flight = m.in.cs.late_cast_in_flight = true,
      cycles(3), is(m.cast, 1), is(m.local_corosync_kills, 0))
 CASE(previous_daemon_is_assumed_not_to_have_voted_without_voting_mark, follower,
-     m.in.cs.stale_cast_inherited = true, m.s.vote.voting_mark = false, lost(),
+     m.in.cs.stale_cast_inherited = true, m.s.guard.counted.any = false, lost(),
      is(m.local_corosync_kills, 0), is(m.cast, 0))

@@ -61,17 +61,17 @@ static void corosync_starts_again_alone(void)
 }
 
 CASE(restart_check_accepts_fencing_after_corosync_start, follower, corosync_starts_again_alone(),
-     cycle(), third_is_shown_fenced(), is(m.s.membership.met, 6))
+     cycle(), third_is_shown_fenced(), is(m.s.guard.process.met, 6))
 /* Node 3 may have booted since its fencing, and joined a membership with the previous corosync. */
 CASE(restart_check_ignores_fencing_that_may_predate_corosync, follower,
-     corosync_starts_again_alone(), third_is_shown_fenced(), is(m.s.membership.met, 2))
+     corosync_starts_again_alone(), third_is_shown_fenced(), is(m.s.guard.process.met, 2))
 /* The previous read could not see whether the master's slot already recorded the fencing. */
 CASE(restart_check_ignores_fencing_that_an_unreadable_slot_may_have_hidden, follower,
      corosync_starts_again_alone(), m.slot[0].result = QD_SLOT_CORRUPT, cycle(),
-     m.slot[0].result = QD_SLOT_OK, third_is_shown_fenced(), is(m.s.membership.met, 2))
+     m.slot[0].result = QD_SLOT_OK, third_is_shown_fenced(), is(m.s.guard.process.met, 2))
 CASE(restart_check_ignores_old_fencing_reread_by_new_incarnation, follower, third_is_shown_fenced(),
      corosync_starts_again_alone(), cycle(), m.tick_ms += HEARTBEAT_TIMEOUT, cycles(2),
-     is(m.s.membership.met, 2))
+     is(m.s.guard.process.met, 2))
 
 CASE(startup_does_not_cast_vote_while_initializing, fresh, peer_is_master(1, 7), cycles(TKO - 1),
      is(m.votes[1], 0))
@@ -99,7 +99,7 @@ CASE(legacy_11_read_error_in_first_cycle_does_not_self_fence, fresh,
 static void fresh_without_corosync(void)
 {
 	fresh();
-	m.in.cs.connected = false;
+	m.in.cs = (struct qd_corosync){ 0 };
 }
 
 CASE(startup_inherits_voting_mark_from_own_slot, fresh_without_corosync, peer_votes(2, 3), cycle(),
@@ -143,18 +143,18 @@ CASE(configured_quorum_is_advertised_if_neither_slot_nor_corosync_has_one, fresh
      m.s.params.expected = 3, cycle(), is(written()->ext.quorum, 2))
 
 /* Node 1 has never written to this disk. */
-CASE(torn_read_does_not_put_fresh_disk_in_use, fresh, m.s.disk_in_use = false,
+CASE(torn_read_does_not_put_fresh_disk_in_use, fresh, m.s.guard.disk_in_use = false,
      peer(1)->incarnation = 0, peers_are(qd_bit(3), QD_STATE_RUN), peer(3)->has_ext = false,
      cycle(), peer(3)->has_ext = true, cycles(3), peer(3)->has_ext = false, cycles(3),
-     is(m.s.disk_in_use, false))
+     is(m.s.guard.disk_in_use, false))
 
 /* A daemon may set the voting mark at startup without having voted. */
-CASE(voting_mark_does_not_put_fresh_disk_in_use, fresh, m.s.disk_in_use = false,
+CASE(voting_mark_does_not_put_fresh_disk_in_use, fresh, m.s.guard.disk_in_use = false,
      peer(1)->incarnation = 0, peers_are(qd_bit(3), QD_STATE_RUN), peer_votes(3, 0), cycles(3),
-     is(m.s.disk_in_use, false), peer(3)->ext.flags |= QD_EXT_IN_USE, cycle(),
-     is(m.s.disk_in_use, true))
+     is(m.s.guard.disk_in_use, false), peer(3)->ext.flags |= QD_EXT_IN_USE, cycle(),
+     is(m.s.guard.disk_in_use, true))
 
-/* Node 3 writes no heartbeats, but it may have won an election and have a write in flight. */
+/* Node 3's block records it as running, but it writes no heartbeats. */
 static void third_writes_no_heartbeats(void)
 {
 	fresh();
@@ -162,10 +162,6 @@ static void third_writes_no_heartbeats(void)
 	m.heartbeating = 0;
 }
 
-CASE(startup_waits_heartbeat_timeout_for_bidder_without_heartbeats, third_writes_no_heartbeats,
-     peer(3)->message = QD_MSG_BID, cycle(), assert_true(peer_blocks_takeover(&m.s, 3, m.tick_ms)),
-     cycles(TKO - 1), assert_true(peer_blocks_takeover(&m.s, 3, m.tick_ms)), cycles(2),
-     assert_false(peer_blocks_takeover(&m.s, 3, m.tick_ms)))
 CASE(startup_waits_for_master_without_heartbeats_or_voting_mark, third_writes_no_heartbeats,
      peer(3)->state = QD_STATE_MASTER, cycle(),
      assert_true(peer_blocks_takeover(&m.s, 3, m.tick_ms)))

@@ -10,20 +10,20 @@ CASE(vote_request_carries_ring_id_and_deadline, follower, cycle(),
      assert_true(qd_ring_id_equal(m.vote.vote.ring, m.in.cs.ring)),
      assert_true(m.vote.vote.good_until_ms >= m.tick_ms + INTERVAL))
 
+/* The first cast follows the read that finds the mark, and not the write of the mark. */
 TEST(voting_mark_is_on_disk_before_first_cast, fresh)
 {
 	peer_is_master(1, 7);
-	for (unsigned i = 0; i < 2 * TKO; i++) {
+	for (unsigned i = 0; i < 2 * TKO && !has_voting_mark(); i++) {
 		tick_and_read();
-		if (!(m.s.own.block.ext.flags & QD_EXT_VOTING))
-			assert_int_equal(m.votes[1], 0);
 		write_done(10);
-		if (m.votes[1])
-			break;
 	}
+	assert_true(own()->ext.flags & QD_EXT_VOTING);
+	assert_int_equal(own()->ext.view, 7);
+	assert_int_equal(m.votes[1], 0);
+	assert_true(m.out.want_immediate_cycle);
+	read_done(/* tick */ false, 20);
 	assert_int_equal(m.votes[1], 1);
-	assert_true(m.slot[1].block.ext.flags & QD_EXT_VOTING);
-	assert_int_equal(m.slot[1].block.ext.view, 7);
 }
 
 CASE(vote_is_withdrawn_outside_quorate_set, follower, peer(1)->quorate_set = 5, cycle(),
@@ -46,7 +46,7 @@ TEST(master_without_vote_waits_for_voting_marks_of_peers, master)
 	set_membership(9, 3);
 	peer_ring(3, 8, 4);
 	peer_votes(3, 4);
-	m.s.vote.cast = false;
+	m.s.guard.vote.cast = false;
 	reset_record();
 	cycles(2);
 	assert_int_equal(m.votes[1], 0);
@@ -55,6 +55,10 @@ TEST(master_without_vote_waits_for_voting_marks_of_peers, master)
 	cycles(2);
 	assert_int_not_equal(m.votes[1], 0);
 }
+
+CASE(follower_waits_for_voting_marks_of_peers_in_new_membership, follower, set_membership(9, 3),
+     peer_ring(3, 8, 4), peer_votes(3, 4), cycles(2), is(m.votes[1], 0), peer(3)->ext.flags = 0,
+     cycle(), is(m.cast, 1))
 
 /* Other nodes may still count this node's previous corosync as a member. */
 TEST(lone_node_votes_only_vote_expiry_wait_after_corosync_start, fresh)
@@ -71,7 +75,7 @@ TEST(lone_node_votes_only_vote_expiry_wait_after_corosync_start, fresh)
 /* The CMAN node may have restarted too, and cannot report that. Node 1 may still count both. */
 CASE(cman_peer_counts_as_recently_restarted_while_this_node_does, fresh, set_membership(9, 6),
      peers_are(4, QD_STATE_RUN), peer_is_cman(3), m.heartbeating = 4, cycles(5), is(m.s.up, 4),
-     is(corosync_restart_blocker(&m.s, m.tick_ms), 1))
+     is(qd_guard_restart_blocker(&m.s.guard, &m.s.params, m.tick_ms), 1))
 
 /* Both peers were fenced, so nothing that starts there later can count the previous corosync. */
 TEST(lone_node_keeps_vote_when_fenced_peers_start, fresh)
@@ -181,18 +185,20 @@ CASE(node_votes_are_summed, follower, m.s.params.node_votes[2] = 4,
 TEST(quorum_through_device_is_distinguished_from_quorum_of_nodes, follower)
 {
 	static const struct {
-		bool connected, quorate;
+		bool quorate;
 		qd_mask view;
 		bool by_device;
 	} rows[] = {
-		{ true, true, 7, false },  { true, true, 3, true },   { true, true, 2, true },
-		{ true, false, 3, false }, { false, true, 3, false },
+		{ true, 7, false },
+		{ true, 3, true },
+		{ true, 2, true },
+		{ false, 3, false },
 	};
 
 	for (unsigned i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-		m.s.cs.connected = rows[i].connected;
-		m.s.cs.quorate = rows[i].quorate;
-		m.s.cs.view = rows[i].view;
-		assert_int_equal(quorate_by_device(&m.s), rows[i].by_device);
+		m.s.guard.cs.quorate = rows[i].quorate;
+		m.s.guard.cs.view = rows[i].view;
+		assert_int_equal(qd_guard_quorate_by_device(&m.s.guard, &m.s.params),
+				 rows[i].by_device);
 	}
 }

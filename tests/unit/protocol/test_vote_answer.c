@@ -73,8 +73,8 @@ CASE(sync_answer_is_withdrawal_when_io_is_over_one_interval_late, follower,
 
 TEST(sync_answer_is_withdrawal_on_late_write_even_in_quorate_set, follower)
 {
-	membership_changes(2, 7);
-	tick_and_read();	/* this node is in the quorate set */
+	membership_changes(2, 3);
+	tick_and_read();	/* this node is in the quorate set, and needs a new mark */
 	read_fails(QD_IO_LATE); /* but its write hangs */
 	read_fails(QD_IO_LATE);
 	read_fails(QD_IO_LATE);
@@ -138,17 +138,17 @@ CASE(sync_answer_is_immediate_withdrawal_if_vote_was_not_cast, follower, peer(1)
      cycles(2), reset_record(), membership_changes(2, 7), is(m.votes[0], 1))
 CASE(sync_answer_after_two_membership_changes_names_newer_ring_id, follower,
      membership_changes(2, 7), set_membership(3, 7), event(QD_INPUT_COROSYNC, 55),
-     immediate_cycle(60), is(requests(), 1), is(m.vote.vote.ring.seq, 3))
+     peer(1)->ext.ring = m.in.cs.ring, peer(1)->ext.heartbeat_seq++,
+     read_done(/* tick */ false, 60), is(requests(), 1), is(m.vote.vote.ring.seq, 3))
 
 /* The losing side of a partition withdraws in the immediate cycle, without waiting for a tick. */
 CASE(sync_answer_of_losing_partition_comes_in_immediate_cycle, follower, peer_ring(1, 2, 1),
      peer_ring(3, 2, 6), membership_changes(2, 6), immediate_cycle(55), is(m.votes[0] > 0, 1),
      is(m.votes[1], 0))
 
-/* The block was built while corosync still reported the old view. */
-CASE(cast_waits_for_voting_mark_with_current_view, follower, set_membership(2, 7),
-     m.in.cs.syncing = true, m.in.cs.view = 3, m.stays_quorate = true, tick_and_read(),
-     set_membership(2, 7), write_done(10), is(m.votes[1], 0), cycle(), is(m.votes[1], 1))
+/* The mark on the disk still contains node 3, which has left the membership. */
+CASE(cast_waits_for_voting_mark_with_current_view, follower, set_membership(2, 3), tick_and_read(),
+     write_done(10), is(m.votes[1], 0), read_done(/* tick */ false, 20), is(m.votes[1], 1))
 
 static void sync_phase_begins(uint64_t seq)
 {

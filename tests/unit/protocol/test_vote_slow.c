@@ -1,5 +1,5 @@
 /* Tests that slow I/O has no effect on the vote until withdraw_timeout (qdiskd/protocol/vote.c).
- * The vote stays unchanged, or is cast if this node and the master both have a recent heartbeat.
+ * The vote stays unchanged, or is cast if this node has a recent heartbeat.
  * See qdisk-rules(7), "Vote". */
 #include "protocol_scene.h"
 
@@ -29,48 +29,23 @@ static void cycle_completes_after(uint64_t after_ms)
 	write_done(after_ms);
 }
 
-/* Both nodes have a recent heartbeat, so neither can have been replaced or declared dead. */
+/* This node has a recent heartbeat, so it cannot have been declared dead. */
 CASE(slow_cycle_casts_vote_while_node_and_master_have_recent_heartbeats, follower, cycles(2),
      cycle_completes_after(WITHDRAW_TIMEOUT - INTERVAL - 1), is(m.cast, 1),
-     is(m.vote.vote.good_until_ms, m.tick_ms - INTERVAL + WITHDRAW_TIMEOUT - 1))
+     is(m.vote.vote.good_until_ms, m.tick_ms + WITHDRAW_TIMEOUT - 1))
 
-TEST(slow_cycle_leaves_vote_unchanged_if_master_missed_update, follower)
-{
-	unsigned before;
-
-	cycles(2);
-	m.heartbeating &= ~qd_bit(1);
-	cycles(1);
-	before = requests();
-	cycle_completes_after(WITHDRAW_TIMEOUT - INTERVAL - 1);
-	assert_int_equal(requests(), before);
-	assert_int_equal(m.s.vote.state, QD_VOTE_UNCHANGED);
-}
+CASE(slow_cycle_casts_vote_even_if_master_missed_update, follower, stop_heartbeats(1, 1),
+     reset_record(), cycle_completes_after(WITHDRAW_TIMEOUT - INTERVAL - 1), is(m.cast, 1))
 
 CASE(slow_cycle_of_master_casts_vote_until_withdraw_timeout, master, cycles(2),
      cycle_completes_after(WITHDRAW_TIMEOUT - INTERVAL - 1), is(m.cast, 1))
 
-/* A failed read between two good ones proves nothing about the time of the heartbeat. */
-TEST(slow_cycle_dates_heartbeat_of_master_from_last_good_read, follower)
-{
-	unsigned before;
-
-	cycles(2);
-	m.slot[0].result = QD_SLOT_CORRUPT;
-	cycles(1);
-	m.slot[0].result = QD_SLOT_OK;
-	before = requests();
-	cycle_completes_after(WITHDRAW_TIMEOUT - INTERVAL - 1);
-	assert_int_equal(requests(), before);
-	assert_int_equal(m.s.vote.state, QD_VOTE_UNCHANGED);
-}
-
-CASE(slow_cycle_leaves_vote_unchanged_under_cman_master, follower, peer_is_cman(1), cycles(20),
-     is(m.cast, 1), cycle_completes_after(INTERVAL + 1), is(m.s.vote.state, QD_VOTE_UNCHANGED))
+CASE(slow_cycle_casts_vote_under_cman_master, follower, peer_is_cman(1), cycles(20), reset_record(),
+     cycle_completes_after(INTERVAL + 1), is(m.cast, 1))
 
 /* The thread that calls corosync found the request expired, and withdrew the vote instead. */
-CASE(expired_cast_counts_as_withdrawal, follower, m.in.cs.polled_cast = false, tick_and_read(),
-     is(m.s.vote.state, QD_VOTE_WITHDRAWN), write_done(10), is(m.cast, 1))
+CASE(expired_cast_counts_as_withdrawal, follower, m.in.cs.polled_cast = false,
+     event(QD_INPUT_COROSYNC, 50), is(m.s.vote.state, QD_VOTE_WITHDRAWN), cycle(), is(m.cast, 1))
 
 /* While the voting mark was being written, the master may have shut down and a starting node may
  * have taken its place. */

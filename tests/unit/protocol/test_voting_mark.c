@@ -1,5 +1,5 @@
 /* Tests when this node's voting mark is set and cleared, and which view it records
- * (qdiskd/protocol/vote.c). See qdisk-rules(7), "Voting mark". */
+ * (qdiskd/guard/). See qdisk-rules(7), "Voting mark". */
 #include "protocol_scene.h"
 
 /* Remove this node from the quorate set, and run until it has withdrawn and written a block. */
@@ -14,7 +14,9 @@ CASE(voting_mark_view_is_current_membership, follower, set_membership(2, 3), imm
 
 TEST(voting_mark_view_in_sync_phase_is_intersection_with_old_view, follower)
 {
-	set_membership(2, 6);
+	set_membership(2, 3);
+	cycle();
+	set_membership(3, 6);
 	m.in.cs.syncing = m.in.cs.quorate = true;
 	m.in.cs.view = 3; /* two of three nodes, quorate only with the quorum disk */
 	m.stays_quorate = true;
@@ -57,13 +59,13 @@ CASE(voting_mark_stays_during_sync_phase, follower, m.in.cs.syncing = true, vote
 CASE(voting_mark_stays_while_withdrawal_is_unanswered, follower, m.votes_unanswered = true,
      vote_ends(), assert_true(has_voting_mark()))
 CASE(voting_mark_stays_if_withdrawal_is_rejected, follower, m.votes_unanswered = true,
-     peer(1)->quorate_set = 5, cycle(), m.in.cs.polled_seq = m.s.vote.seq,
+     peer(1)->quorate_set = 5, cycle(), m.in.cs.polled_seq = m.s.guard.vote.seq,
      m.in.cs.polled_accepted = false, m.in.cs.polled_cast = false, event(QD_INPUT_COROSYNC, 50),
-     assert_true(m.s.vote.voting_mark))
+     assert_true(qd_guard_voting(&m.s.guard)))
 CASE(voting_mark_stays_if_withdrawal_was_in_older_membership, follower, peer(1)->quorate_set = 5,
      m.in.cs.syncing = true, cycle(), m.votes_unanswered = true, set_membership(2, 3),
      m.in.cs.quorate = m.in.cs.polled_quorate = false, event(QD_INPUT_COROSYNC, 50),
-     assert_true(m.s.vote.voting_mark))
+     assert_true(qd_guard_voting(&m.s.guard)))
 
 TEST(voting_mark_stays_if_smaller_membership_is_still_quorate, follower)
 {
@@ -76,7 +78,7 @@ TEST(voting_mark_stays_if_smaller_membership_is_still_quorate, follower)
 	event(QD_INPUT_COROSYNC, 50);
 	assert_int_equal(m.cast, 0);
 	event(QD_INPUT_COROSYNC, 60);
-	assert_true(m.s.vote.voting_mark);
+	assert_true(qd_guard_voting(&m.s.guard));
 }
 
 /* Take this node out of the quorate set and add it again. The withdrawal that was confirmed in
@@ -94,7 +96,7 @@ static void rejoin_quorate_set(void)
 }
 
 CASE(voting_mark_for_new_cast_is_not_cleared_by_earlier_withdrawal, follower, rejoin_quorate_set(),
-     assert_true(m.s.vote.voting_mark), is(m.logged[QD_LOGMSG_MARK_CLEARED], 0))
+     assert_true(qd_guard_voting(&m.s.guard)), is(m.logged[QD_LOGMSG_MARK_CLEARED], 0))
 CASE(voting_mark_stays_in_block_of_cycle_that_withdraws_vote, follower, rejoin_quorate_set(),
      m.stays_quorate = true, peer(1)->quorate_set = 1, tick_and_read(), is(m.cast, 0),
      assert_true(has_voting_mark()))

@@ -1,0 +1,73 @@
+/* Scenarios in which an unreadable slot keeps the vote guard from giving a grant. */
+#include "../sim.h"
+
+static void expect_quorum_throughout(struct sim_world *w, uint32_t index)
+{
+	w->goal.quorate = 1u << index;
+	w->goal.quorate_from = w->now;
+	w->goal.quorate_name = "survivor-quorum";
+}
+
+/* The follower dies in the middle of a write, and its slot may hide a voting mark from then on. */
+static void follower_dies_with_unreadable_slot(struct sim_world *w)
+{
+	sim_power_off(w, &w->node[1], "dies");
+	sim_disk_set_unreadable(w, 2, w->now);
+}
+
+SCENARIO(master_keeps_quorum_by_fencing_a_dead_node_whose_slot_is_unreadable)
+{
+	sim_stage(w, sim_stage_default_times(2));
+	expect_quorum_throughout(w, 0);
+	follower_dies_with_unreadable_slot(w);
+	sim_stage_pass(w, 200000);
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 1, 2, 0) == 1,
+	       "node 2 was not fenced once");
+}
+
+/* Fencing fails until the master has lost quorum, and the master must keep trying without it. */
+SCENARIO(master_without_quorum_fences_a_dead_node_whose_slot_is_unreadable)
+{
+	struct sim_setup s = sim_stage_default_times(2);
+
+	s.fence_ok_per_mille = 0;
+	sim_stage(w, s);
+	follower_dies_with_unreadable_slot(w);
+	sim_stage_pass(w, 100000);
+	EXPECT(!w->node[0].co.reported_quorate, "the master ignores the unreadable slot");
+	w->setup.fence_ok_per_mille = 1000;
+	sim_stage_pass(w, 200000);
+	EXPECT(w->node[0].co.reported_quorate, "the master has not regained quorum");
+}
+
+/* Node 3 has shut down, so it is never declared dead. Its slot is damaged afterward, which matters
+ * only at the next membership change. */
+SCENARIO(master_keeps_quorum_by_fencing_a_stopped_node_whose_slot_is_unreadable)
+{
+	sim_stage(w, sim_stage_default_times(3));
+	sim_daemon_stop(w, &w->node[2]);
+	sim_stage_pass(w, 10000);
+	sim_power_off(w, &w->node[2], "is shut down");
+	sim_stage_pass(w, 100000);
+	sim_disk_set_unreadable(w, 3, w->now);
+	sim_stage_pass(w, 100000);
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_START, 0, 3, 0) == 0,
+	       "node 3 is fenced although it is no obstacle");
+	expect_quorum_throughout(w, 0);
+	sim_power_off(w, &w->node[1], "dies");
+	sim_stage_pass(w, 200000);
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 1, 3, 0) == 1,
+	       "node 3 was not fenced once");
+}
+
+/* Each member needs a grant of its own, so the followers must learn of the master's fencing. */
+SCENARIO(follower_keeps_quorum_when_the_master_fences_a_node_whose_slot_is_unreadable)
+{
+	sim_stage(w, sim_stage_default_times(3));
+	expect_quorum_throughout(w, 1);
+	sim_power_off(w, &w->node[2], "dies");
+	sim_disk_set_unreadable(w, 3, w->now);
+	sim_stage_pass(w, 200000);
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 0, 3, 0) == 1,
+	       "node 3 was not fenced once");
+}
