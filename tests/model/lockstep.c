@@ -1,0 +1,387 @@
+/*
+ * Run the guard's C code in lock step with its specification, guard.pml.
+ *
+ * This file includes the verifier that Spin generates, whose variable `now` is the model's state.
+ * Whenever the model's guard takes a step, the model calls one of the functions below. That
+ * function gives the same input to the C code and compares the results: the block, the verdict, the
+ * grant, the counted views and the deadlines. Any difference fails the run, so the code may be
+ * neither more nor less permissive than the model.
+ *
+ * Spin saves and restores the C state when it backtracks, but does not use it to tell states apart.
+ * Every transition of the model is thus executed on the code, after one of the paths that lead to it.
+ *
+ * The environment selects the configuration, in numbers that check.sh derives from names:
+ *   MODEL_NODES    the features and the memberships of A, B and C, as six bit masks
+ *   MODEL_BROKEN   the rule or assumption to remove from the model; 0 for none
+ *   MODEL_ALONE    if this is set, the results are not compared
+ */
+#include <stddef.h>
+
+#include "qd_guard.h"
+
+#define NODES 3
+
+/* Everything about one node that the model does not have. */
+struct node {
+	uint64_t now_ms;
+	struct qd_corosync cs;		 /* only the fields that the model lacks are kept here */
+	uint64_t incarnation, write_seq; /* of the block submitted last */
+	struct version {
+		uint64_t incarnation, seq;
+	} slot, read[NODES]; /* what the node's slot holds, and what its last read has found */
+	uint64_t read_start_ms;
+	bool ticked;	       /* only time has passed since the last decision */
+	struct qd_guard guard; /* must be last, because the unused peers are not saved */
+};
+
+#define NODE_BYTES offsetof(struct node, guard.peer[NODES])
+
+/* Spin copies `saved` at every step, so the nodes themselves are kept on a separate stack. Each
+ * event works on copies of the nodes that it touches, and then pushes those. */
+static struct {
+	uint32_t top, position[NODES];
+	bool copied[NODES];
+} saved;
+static char (*stack_of_nodes)[NODE_BYTES];
+static struct node copies[NODES];
+
+static void lockstep_configure(void), lockstep_daemon_starts(void), lockstep_corosync_exits(void),
+	lockstep_new_ring(int index), lockstep_poll(void), lockstep_stamp(bool wanted),
+	lockstep_write_ends(void), lockstep_read_begins(void), lockstep_read_ends(void),
+	lockstep_fenced(void), lockstep_tick(void), lockstep_observe(void), lockstep_decide(void),
+	lockstep_event_ends(void);
+
+#include "pan.c"
+
+/* The model's constants. */
+enum { NO_MARK = 15, LEAVE = 0, CAST = 1, WITHDRAW = 2, KILL = 3, OWN = 1, INHERITED = 2 };
+
+/* The current node: its part of the model's state, and of the state in this file. */
+#define SPEC	(now.guards[now.i])
+#define SPEC_CS (now.corosyncs[now.i])
+#define NODE	(*node_of(now.i))
+#define GUARD	(&NODE.guard)
+#define PARAMS	(&params[now.i])
+
+#define TICK_MS 1000u
+
+/* With these timings, each deadline of the code falls into the tick that the model gives it. The
+ * waits are only just long enough: vote_expiry_wait is 2001 ms, and 4060 ms with the lease. */
+static const struct qd_params common_params = {
+	.nodes = 7,
+	.node_count = NODES,
+	.node_votes = { 1, 1, 1 },
+	.votes = 2,
+	.expected = 5,
+	.timings = { .interval_ms = 100, .tko = 9 },
+	.device_timeout_ms = 256,
+	.token_ms = 200,
+	.consensus_ms = 200,
+	.sync_timeout_ms = 1050,
+	.lease_ms = 1950,
+};
+
+static struct qd_params params[NODES];
+static bool compares;
+
+/* ---- Saving and restoring ---- */
+
+static struct node *node_of(int index)
+{
+	if (!saved.copied[index])
+		memcpy(&copies[index], stack_of_nodes[saved.position[index]], NODE_BYTES);
+	saved.copied[index] = true;
+	return &copies[index];
+}
+
+static void lockstep_event_ends(void)
+{
+	static size_t capacity;
+
+	if (saved.top + NODES > capacity) {
+		capacity = 2 * capacity + 1024;
+		stack_of_nodes = realloc(stack_of_nodes, capacity * NODE_BYTES);
+		if (!stack_of_nodes)
+			Uerror("out of memory");
+	}
+	for (int index = 0; index < NODES; index++) {
+		if (!saved.copied[index])
+			continue;
+		memcpy(stack_of_nodes[saved.top], &copies[index], NODE_BYTES);
+		saved.position[index] = saved.top++;
+		saved.copied[index] = false;
+	}
+}
+
+/* ---- Comparing ---- */
+
+static void expect_equal(const char *what, uint64_t code, uint64_t model)
+{
+	if (code == model || !compares)
+		return;
+	printf("DIFFERENCE on node %c: %s is %llu in the code and %llu in the model\n", 'A' + now.i,
+	       what, (unsigned long long)code, (unsigned long long)model);
+	uerror("the code differs from the model");
+}
+
+#define EXPECT(code, model) expect_equal(#code, code, model)
+
+/* Print an event if Spin is replaying a counterexample. */
+#define TRACE(format, ...) \
+	(readtrail ? printf("event: %c " format "\n", 'A' + now.i, ##__VA_ARGS__) : 0)
+
+static uint64_t ticks_until(uint64_t at_ms)
+{
+	return at_ms > NODE.now_ms ? (at_ms - NODE.now_ms + TICK_MS - 1) / TICK_MS : 0;
+}
+
+static qd_mask ids_of(unsigned view)
+{
+	return (view | view >> NODES) & 7;
+}
+
+static void state_compare(void)
+{
+	const struct qd_guard *guard = GUARD;
+
+	EXPECT(guard->counted.any ? guard->counted.common : NO_MARK, SPEC.counted);
+	EXPECT(qd_guard_voting(guard), SPEC.inherited && SPEC.counted != NO_MARK);
+	EXPECT(qd_guard_granted(guard, NODE.now_ms), SPEC.given && SPEC.grant_left);
+	EXPECT(guard->slot.recorded_quorum, SPEC.recorded_quorum);
+	EXPECT(guard->grant.alone, SPEC.alone);
+	EXPECT(ticks_until(guard->grant.until_ms), SPEC.grant_left);
+	EXPECT(ticks_until(guard->slot.mark_until_ms), SPEC.mark_left);
+}
+
+/* ---- Events ---- */
+
+static void lockstep_configure(void)
+{
+	const char *text = getenv("MODEL_NODES"), *rule = getenv("MODEL_BROKEN");
+
+	if (!text || sscanf(text, "%d %d %d %d %d %d", &features[0], &memberships[0], &features[1],
+			    &memberships[1], &features[2], &memberships[2]) != 2 * NODES)
+		Uerror("MODEL_NODES is not set; run tests/model/check.sh");
+	broken = rule ? atoi(rule) : 0;
+	compares = !getenv("MODEL_ALONE");
+	blank.mark = NO_MARK;
+	for (uint32_t index = 0; index < NODES; index++) {
+		params[index] = common_params;
+		params[index].node_id = index + 1;
+		saved.copied[index] = true;
+		copies[index] = (struct node){ .now_ms = 100 * TICK_MS,
+					       .cs.ring = { index + 1, 1 },
+					       .incarnation = 1,
+					       .slot = { 1, 1 } };
+	}
+}
+
+static void lockstep_daemon_starts(void)
+{
+	TRACE("starts its daemon");
+	qd_guard_init(GUARD, PARAMS, NODE.now_ms);
+	NODE.cs = (struct qd_corosync){ .ring = NODE.cs.ring };
+	NODE.incarnation++;
+	NODE.write_seq = 0;
+}
+
+static void lockstep_corosync_exits(void)
+{
+	TRACE("loses its corosync");
+	NODE.cs = (struct qd_corosync){ .ring = NODE.cs.ring,
+					.disconnect_count = NODE.cs.disconnect_count + 1 };
+}
+
+/* Each node has its own series of ring IDs. slot_build() translates between them. */
+static void lockstep_new_ring(int index)
+{
+	TRACE("causes membership %d on %c", now.corosyncs[index].members, 'A' + index);
+	node_of(index)->cs.ring.seq++;
+}
+
+static void lockstep_poll(void)
+{
+	TRACE("polls corosync");
+	NODE.cs.polled_seq = GUARD->vote.seq;
+	NODE.cs.polled_ring = GUARD->vote.ring;
+	NODE.cs.polled_accepted = qd_ring_id_equal(GUARD->vote.ring, NODE.cs.ring);
+	NODE.cs.polled_cast = GUARD->vote.cast && NODE.now_ms <= GUARD->vote.good_until_ms;
+	EXPECT(NODE.cs.polled_accepted, SPEC.answered);
+	if (SPEC.answered)
+		EXPECT(NODE.cs.polled_cast, SPEC_CS.polled == CAST);
+}
+
+static void lockstep_stamp(bool wanted)
+{
+	const struct Block *model = &SPEC.write;
+	struct qd_block block = { .incarnation = NODE.incarnation, .has_ext = true };
+	const struct qd_status_ext *ext = &block.ext;
+
+	TRACE("submits a block: mark %d, quorum %d, restarted %d, lease %d", model->mark,
+	      model->quorum, model->restarted, model->lease);
+	block.ext.heartbeat_seq = ++NODE.write_seq;
+
+	/* The guard must overwrite what the policy has put into its fields. */
+	block.ext.view = 7;
+	block.ext.flags = QD_EXT_COROSYNC_RESTARTED | (wanted ? QD_EXT_VOTING : 0) |
+			  (model->lease ? QD_EXT_SURVIVOR_LEASE : 0);
+	qd_guard_stamp(GUARD, PARAMS, &block, NODE.now_ms);
+	EXPECT(ext->flags & QD_EXT_VOTING ? ext->view : NO_MARK, model->mark);
+	EXPECT((ext->flags & QD_EXT_COROSYNC_RESTARTED) != 0, model->restarted);
+	EXPECT(ext->quorum, model->quorum);
+	EXPECT(ext->members, ids_of(SPEC_CS.members));
+
+	/* slot_build() relies on these values. */
+	EXPECT(ext->ring.seq, SPEC_CS.up ? NODE.cs.ring.seq : 0);
+	EXPECT(ext->interval_ms, PARAMS->timings.interval_ms);
+	EXPECT(ext->vote_lifetime_ms, qd_vote_lifetime_ms(PARAMS));
+	EXPECT(ext->flags & QD_EXT_IN_USE, QD_EXT_IN_USE);
+}
+
+static void lockstep_write_ends(void)
+{
+	TRACE("ends its write: the slot has mark %d, success %d", now.disk[now.i].mark,
+	      SPEC.completed);
+
+	/* Without slow writes, every write lands and succeeds. Otherwise bit 0 says if it has landed. */
+	if (SPEC.completed || now.choice & 1)
+		NODE.slot = (struct version){ NODE.incarnation, NODE.write_seq };
+	if (SPEC.completed)
+		qd_guard_observe_write(GUARD);
+}
+
+static void lockstep_read_begins(void)
+{
+	TRACE("begins a read; unreadable slots: %d", now.choice);
+	NODE.read_start_ms = NODE.now_ms;
+	for (int index = 0; index < NODES; index++) {
+		const uint64_t last_seq = NODE.read[index].seq;
+
+		NODE.read[index] = node_of(index)->slot;
+
+		/* A peer without the feature "ages" has always written a new heartbeat. */
+		if (index != now.i && !(ageing >> index & 1))
+			NODE.read[index].seq = last_seq + 1;
+	}
+}
+
+/* Convert a block that the model has read. lockstep_stamp() has checked that the code wrote it. */
+static void slot_build(int index, struct qd_slot *slot)
+{
+	const struct Block *model = &now.ios[now.i].slot[index];
+	struct qd_status_ext *ext = &slot->block.ext;
+
+	*slot = (struct qd_slot){ .result = QD_SLOT_CORRUPT };
+	if (now.ios[now.i].unreadable >> index & 1)
+		return;
+	slot->result = QD_SLOT_OK;
+	slot->block.state = QD_STATE_RUN;
+	slot->block.has_ext = true;
+	slot->block.incarnation = NODE.read[index].incarnation;
+	ext->heartbeat_seq = NODE.read[index].seq;
+	ext->flags = QD_EXT_IN_USE | (model->mark != NO_MARK ? QD_EXT_VOTING : 0) |
+		     (model->restarted ? QD_EXT_COROSYNC_RESTARTED : 0) |
+		     (model->lease ? QD_EXT_SURVIVOR_LEASE : 0);
+	ext->view = model->mark != NO_MARK ? model->mark : 0;
+	ext->quorum = model->quorum;
+	ext->ring = model->ring >> now.i & 1 ? NODE.cs.ring : (struct qd_ring_id){ 9, 9 };
+	ext->interval_ms = PARAMS->timings.interval_ms;
+	ext->vote_lifetime_ms = (uint32_t)qd_vote_lifetime_ms(PARAMS);
+
+	/* The first read compares the node's own block with the ring ID at the daemon's start. */
+	if (index == now.i && SPEC.same_corosync)
+		ext->ring = GUARD->process.first;
+}
+
+static void lockstep_read_ends(void)
+{
+	static struct qd_slot slots[QD_NODE_MAX];
+
+	TRACE("ends its read: grant %d", SPEC.given);
+	for (int index = 0; index < NODES; index++)
+		slot_build(index, &slots[index]);
+	qd_guard_observe_read(GUARD, PARAMS, slots, NODE.read_start_ms, NODE.now_ms);
+	for_each_node (id, PARAMS->nodes & ~qd_bit(PARAMS->node_id))
+		EXPECT(qd_guard_mark_conflicts(GUARD, PARAMS, id), qd_has(blockers, id));
+}
+
+/* The current node has fenced node j. */
+static void lockstep_fenced(void)
+{
+	TRACE("has fenced %c: grant %d", 'A' + j, SPEC.given);
+	qd_guard_observe_power_off(GUARD, j + 1u);
+	qd_guard_observe_fencing(GUARD, PARAMS, j + 1u, true, GUARD->peer[j].incarnation);
+}
+
+static void lockstep_tick(void)
+{
+	TRACE("is one tick older");
+	NODE.now_ms += TICK_MS;
+	NODE.ticked = true;
+}
+
+/* Report the model's corosync to the code, as qdiskd/corosync/ would. */
+static void lockstep_observe(void)
+{
+	const struct Corosync *model = &SPEC_CS;
+	struct qd_corosync cs = NODE.cs;
+
+	cs.connected = true;
+	cs.stalled = model->stalled;
+	cs.syncing = model->syncing;
+	cs.members = ids_of(model->members);
+	cs.quorate = model->shown != 0;
+	cs.view = model->shown ? ids_of(model->shown) : cs.members;
+	cs.quorum = model->quorum;
+	cs.polled_quorate = cs.quorate || cs.syncing || cs.polled_cast || !cs.polled_accepted;
+	cs.vote_in_flight = model->in_flight;
+	cs.cast_in_flight = (model->casts | model->stale) & OWN;
+	cs.stale_cast = model->stale & OWN;
+	cs.stale_cast_inherited = model->stale & INHERITED;
+	if (!model->up)
+		cs = (struct qd_corosync){ .process_exited = true,
+					   .disconnect_count = cs.disconnect_count };
+	qd_guard_observe_corosync(GUARD, PARAMS, &cs, NODE.now_ms);
+}
+
+/* The model has one veto. The code has two, which take turns. */
+static void veto_apply(struct qd_guard_request *request)
+{
+	static bool turn;
+
+	turn ^= now.veto;
+	request->forbidden = now.veto && turn;
+	NODE.cs.other_disk = now.veto && !turn;
+}
+
+static void lockstep_decide(void)
+{
+	static const enum qd_guard_wish wishes[] = { [LEAVE] = QD_GUARD_LEAVE_UNCHANGED,
+						     [CAST] = QD_GUARD_CAST,
+						     [WITHDRAW] = QD_GUARD_WITHDRAW };
+	struct qd_guard_request request = { .wish = wishes[now.wish], .good_until_ms = UINT64_MAX };
+	const bool woken = GUARD->wake_ms <= NODE.now_ms;
+	unsigned code_verdict = KILL;
+
+	TRACE("wish %d, verdict %d; members %d, syncing %d, quorate view %d, counted %d", now.wish,
+	      verdict, SPEC_CS.members, SPEC_CS.syncing, SPEC_CS.shown, SPEC.counted);
+	veto_apply(&request);
+	lockstep_observe();
+	switch (qd_guard_decide(GUARD, PARAMS, &request, NODE.now_ms)) {
+	case QD_GUARD_NOTHING:
+		code_verdict = LEAVE;
+		break;
+	case QD_GUARD_VOTE:
+		code_verdict = GUARD->vote.cast ? CAST : WITHDRAW;
+		break;
+	default:
+		break;
+	}
+	EXPECT(code_verdict, verdict);
+
+	/* If time alone calls for a kill, the code must have asked to be woken for it. */
+	if (NODE.ticked && verdict == KILL)
+		EXPECT(woken, true);
+	NODE.ticked = false;
+	state_compare();
+}
