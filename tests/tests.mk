@@ -89,6 +89,7 @@ check_text := $(patsubst %,tests/lint/%.sh,layers libc docs bench_report)
 short_sim := $T/sim-check $T/model-check
 check_sim := $(short_sim) tests/sim/command.sh $T/explore-check
 check_mutants := tests/sim/mutants/mutants.sh tests/sim/mutants/explore.sh tests/sim/mutants/fencing.sh
+check_model := tests/model/check.sh tests/model/mutants.sh
 check_heuristics := $(sort $(wildcard tests/integration/heuristics/*.sh))
 check_device := $(filter $T/device/test_%,$(device_programs:%=$T/device/%)) $(sort $(wildcard tests/integration/device/*.sh))
 fuzz_targets := label block history eventlog engine protocol clusterconf wire runtime_config reply status request answer agent metadata \
@@ -129,13 +130,18 @@ check-short: tests-short
 		$(check_promises) $(check_heuristics) $(check_device)
 check-whole: tests fuzz-programs
 	$(Q)$(as_root) $(run) $(pairs) $(check_unit) $(check_text) $(check_device) $(check_heuristics) $(check_cman) -j 1 \
-		$(check_sim) $(check_mutants) $(check_fuzz) $(check_elsewhere) $(check_everyday) $(lanes) $(check_vm) $(check_cluster)
+		$(check_sim) $(check_model) $(check_mutants) $(check_fuzz) $(check_elsewhere) $(check_everyday) $(lanes) $(check_vm) $(check_cluster)
 check-unit: $(unit_programs) all
 	$(Q)$(run) $(pairs) $(check_unit) $(check_text)
 check-sim: $T/sim $T/model $T/explore
 	$(Q)$(run) $(check_sim)
 check-mutants: $T/sim $T/explore all $(unit_programs)
 	$(Q)$(run) $(check_mutants)
+.PHONY: check-model soak-model
+check-model:
+	$(Q)$(run) $(check_model)
+soak-model:
+	$(Q)MODEL_SOAK=1 $(run) $(check_model)
 check-fuzz: fuzz-programs
 	$(Q)$(run) $(check_fuzz)
 check-device: all $(device_programs:%=$T/device/%) $T/rig/fakedog $T/rig/faultlun
@@ -185,7 +191,7 @@ random := RIG_BUILD=$(CURDIR)/$B RANDOM_SEED=$(SEED) RANDOM_CAMPAIGN=$(CAMPAIGN)
 .PHONY: random soak soak-vm rounds everyday
 random: all $(helpers)
 	$(Q)$(as_root) RANDOM_SECONDS=$(SECONDS) $(random)
-soak: all $(helpers) soak-sim soak-memory soak-cman soak-vm explore
+soak: all $(helpers) soak-model soak-sim soak-memory soak-cman soak-vm explore
 	$(Q)$(as_root) RANDOM_SECONDS=1800 $(random)
 	$(Q)$(as_root) CHANGES="1 2 3 4 5 6 7 8 9 10" RIG_LIMIT=7000 $(run) -t 7100 tests/integration/cluster/149_changes.sh
 	$(Q)$(as_root) tests/lib/tools/days 20
