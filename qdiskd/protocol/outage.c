@@ -103,8 +103,13 @@ void outage_record_peer_end(struct qd_state *s, uint32_t id)
 {
 	s->outage.ready &= is_pair(s);
 	peer_mut(s, id)->ended_incarnation = peer_of(s, id)->block.incarnation;
-	s->outage.promised_to &= ~qd_bit(id);
 	s->outage.pair_winner |= s->outage.active && is_pair(s);
+
+	/* Until this daemon has written, its slot may hold its predecessor's shutdown record. The
+	 * peer's next daemon could read that record and enter outage mode without asking for a promise,
+	 * so the promise must remain. */
+	if (s->liveness.last_write_ms)
+		s->outage.promised_to &= ~qd_bit(id);
 }
 
 /* Update a count of consecutive heartbeats that have none of `flags` set. The count stops at the
@@ -476,6 +481,11 @@ void outage_apply_corosync(struct qd_state *s, const struct qd_corosync *cs)
 		if (s->liveness.msg.disk_failed || peer_of(s, id)->missed > 1)
 			outage_record_peer_end(s, id);
 	}
+
+	/* A peer that begins to report a failed disk is running, even if it has recovered by the time
+	 * that this node makes its promise. It must then make a promise too. */
+	for_each_node (id, cs->disk_failed & ~s->cs.disk_failed & peers(s))
+		peer_mut(s, id)->ended_incarnation = 0;
 
 	/* A new membership in outage mode shows that its members are running, even those that were
 	 * fenced. */

@@ -138,6 +138,29 @@ CASE(outage_mode_requires_promise_of_every_peer, begins, m.in.cs.promised_by = 1
 CASE(outage_mode_requires_promises_newer_than_own_promise, begins, m.in.cs.promised_ms = m.tick_ms,
      ticks_without_disk(LONG), is(m.cast, 0))
 
+static void runs_as_one_of_3(void)
+{
+	runs_as(2, 3);
+}
+
+/* Node 3 has shut down, starts again unseen, and briefly reports a failed disk. */
+TEST(outage_mode_requires_promise_of_stopped_peer_that_was_heard_again, runs_as_one_of_3)
+{
+	peer(3)->ext.flags |= QD_EXT_LEAVING;
+	peer(3)->state = QD_STATE_NONE;
+	cycle();
+	ticks_without_disk(1);
+	m.in.cs.disk_failed = qd_bit(3);
+	ticks_without_disk(1);
+	m.in.cs.disk_failed = m.in.cs.promised_by = qd_bit(1);
+	m.in.cs.promised_ms = UINT64_MAX;
+	ticks_without_disk(LONG);
+	assert_false(m.s.outage.active);
+}
+
+CASE(outage_promise_is_not_released_before_the_first_write, starts_alone, ticks_without_disk(LONG),
+     m.in.cs.left = qd_bit(3), ticks_without_disk(1), is(promised_to(), 5))
+
 /* ---- Which partition stays quorate ---- */
 
 CASE(outage_majority_stays_quorate_and_fences_missing_node, one_of_3, ring_is(6),
