@@ -449,7 +449,8 @@ bool qd_peer_may_be_running(const struct qd_state *state, uint32_t node_id);
  * Check whether this node is waiting for confirmation that a peer is powered off. It is if:
  *
  *  - fencing the peer has failed, or has only cut it off from shared storage;
- *  - the peer is not a member, and has neither shut down nor been fenced; or
+ *  - the peer is not a member, and has neither shut down nor been fenced;
+ *  - the peer is not a member, and its slot has never been readable; or
  *  - the quorum disk is fresh, and the peer has never written to it.
  *
  * @param node_id  a configured node. The result is false for this node itself.

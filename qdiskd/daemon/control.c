@@ -424,9 +424,14 @@ static size_t on_fence_done(const struct request *q)
 static size_t on_fence_ack(const struct request *q)
 {
 	const struct qd_state *s = &q->d->engine.state;
+	const struct qd_peer *peer = peer_named(q);
+
+	/* No eviction notice applies to a slot that this daemon has never been able to read, so each
+	 * node needs its own confirmation. */
+	const bool never_readable = peer && peer->slot_read && !peer->block_valid;
 	char reason[QD_NODE_NAME_LEN + 200];
 
-	if (peer_refusal(q))
+	if (peer_refusal(q) && !never_readable)
 		return reply(q, "refused", peer_refusal(q));
 	if (qd_peer_may_be_running(s, q->id))
 		return reply(q, "refused",
@@ -437,7 +442,7 @@ static size_t on_fence_ack(const struct request *q)
 			q, "refused",
 			"corosync still lists it as a member, so it may be running; if it has just "
 			"failed, try again in a few seconds");
-	if (s->master && s->master != s->params.node_id) {
+	if (s->master && s->master != s->params.node_id && !never_readable) {
 		(void)snprintf(reason, sizeof(reason),
 			       "only the master's word counts; the master is %s",
 			       daemon_node_name(q->d, s->master));

@@ -102,14 +102,19 @@ static bool eviction_requested(const struct qd_state *s, uint32_t id)
 	return m->evict_next_tick || (m->fence_wanted && !agent_first);
 }
 
+/* Return true if the peer has been fenced, and its slot keeps other nodes from voting unless a notice
+ * tells them so. That includes daemons that start later. */
+static bool fencing_must_be_published(const struct qd_peer *m)
+{
+	return peer_fenced(m) && (!m->readable || (m->block.ext.flags & QD_EXT_VOTING));
+}
+
 /* Return true if a peer that has not been evicted yet must be evicted now. */
 static bool eviction_due(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
 
-	/* The other members cannot vote while this slot is unreadable, unless a notice tells them of
-	 * the fencing. */
-	if (peer_fenced(m) && !m->readable)
+	if (fencing_must_be_published(m))
 		return true;
 
 	/* A peer that has shut down, or has otherwise become inactive, is not evicted. */
@@ -126,7 +131,7 @@ static void evict_peer(struct qd_state *s, uint32_t id, uint64_t wall_s, struct 
 	struct qd_peer *m = peer_mut(s, id);
 
 	/* A block without an observed heartbeat may be left over from long ago. */
-	if (!m->block_valid || !m->heartbeat_seen)
+	if (!m->block_valid || (!m->heartbeat_seen && !fencing_must_be_published(m)))
 		return;
 	if (!peer_evicted(m)) {
 		if (!eviction_due(s, id))
@@ -167,7 +172,7 @@ void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 		struct qd_peer *m = peer_mut(s, id);
 
 		if (!m->dead && !m->evicted && !m->fence_wanted && !m->evict_next_tick &&
-		    !m->poison_pill_active && !s->elect.bid_held && m->readable)
+		    !m->poison_pill_active && !s->elect.bid_held && m->readable && !m->fenced)
 			continue; /* nothing to do for this peer */
 		kill_step(s, id, out);
 		if (may_evict(s))
@@ -189,7 +194,7 @@ static bool notice_wanted(const struct qd_state *s, const struct qd_peer *m)
 
 	/* Writing a notice for the first time resets the victim, so a master whose write has failed
 	 * may try again only while it may still evict. */
-	return m->heartbeat_seen && may_evict(s);
+	return (m->heartbeat_seen || peer_fenced(m)) && may_evict(s);
 }
 
 qd_mask notices_to_publish(const struct qd_state *s)

@@ -169,7 +169,9 @@ void fence_ended(struct qd_state *s, const struct qd_input *in, struct qd_action
 	if (!qd_has(peers(s), in->fenced_node))
 		return;
 	m = peer_of(s, in->fenced_node);
-	if (m->block_valid && m->block.incarnation == in->fenced_incarnation) {
+
+	/* The incarnation is 0 if the slot has never held a valid block. */
+	if (m->slot_read && m->block.incarnation == in->fenced_incarnation) {
 		fence_result_apply(s, in->fenced_node, in->fenced, in, out);
 		return;
 	}

@@ -33,6 +33,10 @@ bool qd_peer_awaited(const struct qd_state *s, uint32_t id)
 	if (qd_has(s->cs.members, id) && !peer->fence_attempts)
 		return false;
 
+	/* The slot has never been readable, and may hide a voting mark. */
+	if (peer->slot_read && !peer->block_valid)
+		return !peer_fenced(peer);
+
 	/* A peer that has never written to the disk matters only while the disk is fresh. */
 	if (peer->block.incarnation == 0)
 		return !s->guard.disk_in_use;

@@ -82,7 +82,7 @@ void qd_reexec_restore(struct qd_state *s, const struct qd_reexec_state *saved)
 	assert(s->role == QD_STATE_INIT);
 	s->self.past_incarnation = saved->incarnation; /* its eviction still applies */
 	s->reexec.cast_ms = saved->cast_ms;
-	qd_guard_inherit_vote(&s->guard, saved->ring, saved->cast_ms != 0);
+	qd_guard_inherit_vote(&s->guard, &s->params, saved->ring, saved->cast_ms);
 
 	/* If the old program voted alone, it had completed the wait that follows a restart of
 	 * corosync. Do not repeat that wait. */

@@ -1,4 +1,4 @@
-/* Scenarios in which an unreadable slot keeps the vote guard from giving a grant. */
+/* Scenarios in which the slot of an absent node keeps the vote guard from giving a grant. */
 #include "../sim.h"
 
 static void expect_quorum_throughout(struct sim_world *w, uint32_t index)
@@ -70,4 +70,39 @@ SCENARIO(follower_keeps_quorum_when_the_master_fences_a_node_whose_slot_is_unrea
 	sim_stage_pass(w, 200000);
 	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 0, 3, 0) == 1,
 	       "node 3 was not fenced once");
+}
+
+/* The last of three nodes to run is node 3. It dies, and leaves a mark that excludes the others and
+ * a survivor lease. Node 1 then boots and takes over. */
+static void first_node_succeeds_dead_sole_survivor(struct sim_world *w, bool fencing)
+{
+	struct sim_setup s = sim_stage_default_times(3);
+
+	s.fencing = fencing;
+	sim_stage(w, s);
+	sim_power_off(w, &w->node[0], "dies");
+	sim_power_off(w, &w->node[1], "dies");
+	sim_stage_wait(w, 40000);
+	EXPECT(w->node[2].co.reported_quorate, "node 3 has not taken over");
+	sim_power_off(w, &w->node[2], "dies");
+	sim_boot(w, &w->node[0]);
+	sim_stage_wait(w, 90000);
+	EXPECT(w->node[0].co.reported_quorate, "node 1 has not taken over");
+}
+
+SCENARIO(reexec_keeps_quorum_beside_the_expired_mark_of_a_dead_node)
+{
+	first_node_succeeds_dead_sole_survivor(w, /* fencing */ false);
+	expect_quorum_throughout(w, 0);
+	EXPECT(sim_reexec(&w->node[0]), "the re-exec is refused");
+	sim_stage_wait(w, 30000);
+	EXPECT(w->node[0].d.restarted.kind == RESTART_REEXEC, "the re-exec has not happened");
+}
+
+SCENARIO(joining_node_does_not_wait_for_the_mark_of_a_node_that_was_fenced_earlier)
+{
+	first_node_succeeds_dead_sole_survivor(w, /* fencing */ true);
+	sim_boot(w, &w->node[1]);
+	sim_stage_wait(w, 12000);
+	EXPECT(w->node[1].co.reported_quorate, "node 2 waits for the mark of node 3");
 }
