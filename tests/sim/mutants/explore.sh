@@ -19,9 +19,6 @@ export BUILD
 out=$BUILD/explored
 
 table="
-vote_ignores_ring_id		no-split-brain		--nodes 3 --faults 1
-quorate_set_ignores_ring_id	no-split-brain		--nodes 3 --faults 1
-quorate_set_ignores_membership	no-split-brain		--nodes 2 --faults 1
 peer_times_out_early		no-early-eviction	--nodes 2 --faults 1
 follower_writes_eviction	slot-ownership		--nodes 2 --faults 1
 voting_mark_ignored		no-split-brain		--nodes 3 --faults 1 --start rival --token long

@@ -200,8 +200,8 @@ TEST(undead_cman_peer_is_evicted_again, cman_peer_dies)
 /* An unreadable slot alone must not cause an eviction, or healthy nodes would be fenced. */
 CASE(corosync_member_with_unreadable_slot_is_not_evicted, master, corrupt(3), cycles(5 * TKO),
      is(m.evictions + m.kills + m.fences, 0), assert_false(peer_state(3)->up))
-CASE(peer_with_unreadable_slot_is_not_evicted_while_others_see_it, master, corrupt(3),
-     peer(2)->online = 7, set_membership(2, 3), cycles(5 * TKO),
+CASE(peer_with_unreadable_slot_is_not_evicted_while_others_see_it, master, set_membership(2, 3),
+     cycle(), corrupt(3), peer(2)->online = 7, cycles(5 * TKO),
      is(m.evictions + m.kills + m.fences, 0))
 CASE(peer_with_unreadable_slot_is_evicted_if_not_member_and_unseen, master, set_membership(2, 3),
      cycle(), corrupt(3), peer(2)->online = 3, cycles(TKO + 1), is(m.evicted, qd_bit(3)),

@@ -108,16 +108,3 @@ CASE(boot_does_not_count_if_the_peer_has_timed_out, booted, peer->timed_out = tr
 CASE(boot_is_uncertain_until_the_peer_is_up, booted, peer->up = false, EVIDENCE(PERHAPS_REBOOTED))
 CASE(boot_is_uncertain_after_a_missed_heartbeat, booted, peer->missed = 1,
      EVIDENCE(PERHAPS_REBOOTED))
-
-/* The slot may hide a voting mark, and has no incarnation to which a notice could apply. */
-TEST(node_whose_slot_was_never_readable_is_awaited_until_it_is_confirmed_off, fresh)
-{
-	m.slot[2].result = QD_SLOT_CORRUPT;
-	set_membership(2, qd_bit(1) | qd_bit(2));
-	cycle();
-	assert_true(qd_peer_awaited(&m.s, 3));
-	assert_true(qd_guard_mark_conflicts(&m.s.guard, &m.s.params, 3));
-	fencing_ends(3, 0, QD_FENCE_SUCCESS);
-	assert_false(qd_peer_awaited(&m.s, 3));
-	assert_false(qd_guard_mark_conflicts(&m.s.guard, &m.s.params, 3));
-}

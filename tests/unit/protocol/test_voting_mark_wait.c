@@ -132,3 +132,16 @@ CASE(takeover_is_not_blocked_by_cman_peer, alone, peer_is_cman(3), cycle(),
 CASE(cluster_vote_expiry_wait_includes_inactive_peer, alone, peer(3)->state = QD_STATE_NONE,
      peer(3)->ext.vote_lifetime_ms = (uint32_t)qd_vote_lifetime_ms(&m.s.params) + 5000, cycles(2),
      assert_true(qd_cluster_vote_expiry_wait_ms(&m.s) >= VOTE_EXPIRY_WAIT + 5000))
+
+/* The slot may hide a voting mark, and has no incarnation to which a notice could apply. */
+TEST(node_whose_slot_was_never_readable_is_awaited_until_it_is_confirmed_off, fresh)
+{
+	m.slot[2].result = QD_SLOT_CORRUPT;
+	set_membership(2, qd_bit(1) | qd_bit(2));
+	cycle();
+	assert_true(qd_peer_awaited(&m.s, 3));
+	assert_true(qd_guard_mark_conflicts(&m.s.guard, &m.s.params, 3));
+	fencing_ends(3, 0, QD_FENCE_SUCCESS);
+	assert_false(qd_peer_awaited(&m.s, 3));
+	assert_false(qd_guard_mark_conflicts(&m.s.guard, &m.s.params, 3));
+}
