@@ -215,24 +215,9 @@ latency_of_half_an_interval_causes_no_disruption() {
 }
 latency_of_nine_tenths_of_an_interval_causes_no_disruption() { causes_no_disruption slow_for_long $((CONF_INTERVAL_MS * 9 / 10)); }
 
-# A cycle takes three intervals. By the time a follower's write completes, the master's heartbeat
-# that it read is older than withdraw_timeout. The follower therefore cannot renew its vote, which
-# expires after device_timeout and is logged as expired. No node is declared dead, and the node
-# votes keep the cluster quorate.
-follower_votes_expire_at_latency_of_one_and_a_half_intervals() {
-	local master follower
-	master=$(a_master)
-	follower=$(a_follower 1)
-	lun_all "delay=$((CONF_INTERVAL_MS * 3 / 2))"
-	await 5 status_is "$follower" .vote.expired true
-	await 2 log_contains "$follower" "corosync counts it for $CONF_DEVICE_TIMEOUT_MS ms"
-	steadily 1 nodes_quorate 1,2,3
-	casts "$master" "$master"
-	lun_all ok
-	await "$RIG_MASTER_S" agree 1 2 3
-	[ "$(a_master)" = "$master" ]
-	cluster_undisturbed "$since"
-}
+# A cycle takes three intervals, which is still less than withdraw_timeout and device_timeout. The
+# master and the followers therefore keep their votes.
+latency_of_one_and_a_half_intervals_causes_no_disruption() { causes_no_disruption slow_for_long $((CONF_INTERVAL_MS * 3 / 2)); }
 
 # All nodes are up, so the node votes are enough for quorum. The quorum disk vote is withdrawn after
 # withdraw_timeout, and is cast again when the disk returns.
@@ -354,7 +339,7 @@ scenario hang_shorter_than_withdraw_timeout_causes_no_disruption
 scenario legacy_34_latency_is_reported_and_slow_disk_causes_warning
 scenario_long latency_of_half_an_interval_causes_no_disruption
 scenario latency_of_nine_tenths_of_an_interval_causes_no_disruption
-scenario follower_votes_expire_at_latency_of_one_and_a_half_intervals
+scenario latency_of_one_and_a_half_intervals_causes_no_disruption
 scenario cluster_recovers_from_hang_of_exactly_heartbeat_timeout
 scenario_long disk_outage_removes_only_the_quorum_disk_votes
 scenario master_whose_path_hangs_is_fenced_and_replaced
