@@ -70,7 +70,7 @@ files_of_a_user_do_not_block_startup() {
 	first=$(head -n 1 "$RIG_ST/n2/user.out")
 	qdiskd_start 2
 	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) two_agree && started=$(service_pid qdiskd 2)
-	node_exec 2 find /dev/shm /tmp -maxdepth 1 -user 65534 -name '*-blackbox-*' -delete
+	node_exec 2 find /dev/shm /tmp -ignore_readdir_race -maxdepth 1 -user 65534 -name '*-blackbox-*' -delete
 	[ "$started" -gt "$first" ]
 	[ "$started" -lt "$((first + 1000))" ]
 }
