@@ -16,6 +16,9 @@
  *   5. Expire. Peers ignore a mark whose block has not changed for vote_expiry_wait. If corosync
  *      may still count the vote shortly before that, the guard has it killed.
  *
+ * The guard reads only the slots of configured nodes. While a node has missed the addition of another
+ * one, safety therefore still depends on the election.
+ *
  * The guard is pure: it performs no I/O, reads no clock and allocates no memory. It never sees the
  * protocol's state. qdisk-safety(7) gives the proof, and tests/model/guard.pml is the model.
  *
@@ -52,7 +55,8 @@ struct qd_guard_vote {
 	struct qd_ring_id ring;
 	bool cast;
 	uint64_t sent_ms; /* when the guard passed it on */
-	/* A cast that cannot be passed to corosync by this time must become a withdrawal. */
+	/* A cast that cannot be passed to corosync by this time must become a withdrawal. For a vote
+	 * from before a re-exec, this is the time at which corosync drops that vote. */
 	uint64_t good_until_ms;
 };
 
@@ -273,7 +277,7 @@ static inline bool qd_guard_granted(const struct qd_guard *guard, uint64_t now_m
 }
 
 /**
- * Return true if, as of the last read, the peer's mark stands in the way of a grant for the current
+ * Return true if the last read found a mark of this peer that prevents a grant for the current
  * membership. The result is false for a member.
  */
 bool qd_guard_mark_conflicts(const struct qd_guard *guard, const struct qd_params *params,

@@ -122,7 +122,7 @@ static bool heartbeat_overdue(const struct qd_state *s, uint64_t now_ms)
  *     (a quorum mismatch);
  *   - the disk cannot arbitrate, because not all nodes are known to share it: a peer uses another
  *     disk or a copy of this one (a split disk), or has yet to write to it (a fresh disk);
- *   - this node has given up the master role to a better partition. */
+ *   - this node has stepped down as master, because another partition ranks higher. */
 static bool forbidden(const struct qd_state *s, uint64_t now_ms, enum qd_vote_reason *reason)
 {
 	bool runs = s->role == QD_STATE_RUN || s->role == QD_STATE_MASTER;

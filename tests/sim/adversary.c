@@ -41,8 +41,8 @@ static void block_falsify(struct sim_node *n, struct qd_block *b)
 		b->ext.flags |= QD_EXT_VOTING;
 }
 
-/* Falsify one action, and return false if it is to be dropped. The protocol's state is adjusted so
- * that it goes on without the action. */
+/* Falsify one action, and return false if it is to be dropped. In that case, undo what the rules
+ * have recorded about the action. */
 static bool action_falsify(struct sim_node *n, struct qd_state *s, struct qd_action *a)
 {
 	if (a->type == QD_ACT_VOTE)

@@ -128,8 +128,8 @@ static bool node_2_has_taken_over(struct sim_world *w)
 	       shown_evicted(w, 1, false);
 }
 
-/* Node 3 runs CMAN's qdiskd and cannot read notices. It goes on seeing a master's block in the slot
- * of the evicted node 1, and must conclude from its own timeout that node 1 is gone. */
+/* Node 3 runs CMAN's qdiskd and cannot read notices. The slot of the evicted node 1 still holds a
+ * master's block, so node 3 must conclude from its own timeout that node 1 is gone. */
 SCENARIO(cman_node_follows_the_new_master_without_reading_the_eviction_of_the_old_one)
 {
 	struct sim_setup s = sim_stage_setup(3);

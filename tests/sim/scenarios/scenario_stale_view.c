@@ -1,5 +1,5 @@
-/* Scenarios in which one-way packet loss keeps a corosync from forming any membership, so that it
- * goes on reporting its old view as quorate. All use the default timings. */
+/* Scenarios in which one-way packet loss keeps a corosync from forming any membership. Its clients
+ * therefore still see the old view as quorate. All use the default timings. */
 #include "../sim.h"
 
 /* Cut the node off for this many intervals, during which its corosync forms no membership. */
