@@ -173,6 +173,25 @@ static uint64_t held_ms(const struct qd_params *p)
 		       : election_ms;
 }
 
+/* Warn if corosync may end the sync phase that follows a master's death before a successor can
+ * vote. Without fencing, the election begins only at heartbeat_timeout. The default timings put that
+ * before the new membership, but not if they were fitted to a device_timeout for a longer token. */
+static void check_sync_outlasts_election(struct resolver *l)
+{
+	const struct qd_params *p = l->params;
+	const uint64_t successor_ms =
+		(uint64_t)p->timings.interval_ms * (p->timings.tko + p->timings.master_wait + 5);
+	const uint64_t membership_ms = (uint64_t)p->token_ms + p->consensus_ms;
+
+	if (membership_ms + p->sync_timeout_ms >= successor_ms)
+		return;
+	finding_warning(
+		l,
+		"corosync.conf: quorum.device.sync_timeout: %u is too short to replace a dead "
+		"master, so quorum may be lost briefly; set it to at least %llu",
+		p->sync_timeout_ms, (unsigned long long)(successor_ms - membership_ms));
+}
+
 /* Check corosync's timeouts for the quorum device against the constraints device-timeout-max,
  * sync-timeout-range and device-timeout-min. */
 static void check_device_times(struct resolver *l)
@@ -192,6 +211,8 @@ static void check_device_times(struct resolver *l)
 			"corosync.conf: quorum.device.sync_timeout: %u is too short; at least "
 			"%llu, interval*(tko, at most 8, +master_wait+upgrade_wait+2)",
 			p->sync_timeout_ms, (unsigned long long)sync_ms);
+	else
+		check_sync_outlasts_election(l);
 	if (l->cs_config->sbd_watchdog_ms && p->sync_timeout_ms > l->cs_config->sbd_watchdog_ms)
 		finding_error(
 			l,

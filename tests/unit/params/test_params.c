@@ -103,6 +103,20 @@ CASE(device_timeout_below_the_minimum_is_a_warning, three, explicit_timings(),
      cs_config.device_timeout_ms = 1399, assert_accepted(),
      assert_finding(QD_SEV_WARNING, "master_wait", "1400", "1399"))
 
+/* The token was shortened from 3000 ms, and the device's timeouts were left as they were. */
+TEST(sync_timeout_that_ends_before_the_election_is_a_warning, two)
+{
+	cs_config.token_ms = 1000;
+	cs_config.consensus_ms = 1200;
+	cs_config.device_timeout_ms = 6200;
+	cs_config.device_sync_timeout_ms = 3000;
+	assert_accepted();
+	assert_finding(QD_SEV_WARNING, "sync_timeout: 3000", "at least 5800");
+	cs_config.device_sync_timeout_ms = 5800;
+	assert_accepted();
+	assert_false(found(QD_SEV_WARNING, (const char *const[]){ "sync_timeout", NULL }));
+}
+
 TEST(minimum_device_timeout_is_checked_without_corosync_too, three)
 {
 	cs_config.known = false;
