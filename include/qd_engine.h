@@ -3,7 +3,8 @@
  *
  * A periodic timer, the tick, starts one cycle in each interval:
  *
- *   1. Read the label and all slots in a single I/O, and decode them.
+ *   1. Read the label and the slots of the configured nodes in a single I/O, and decode them. The
+ *      read covers all other slots too if the vote guard needs them, and otherwise occasionally.
  *   2. Call qd_step() with QD_INPUT_CYCLE.
  *   3. Write this node's slot, and those of evicted peers that run CMAN's qdiskd.
  *   4. Call qd_step() with QD_INPUT_WRITTEN, which normally casts the vote and pets the watchdog.
@@ -43,10 +44,10 @@ struct qd_engine_ops {
 	/** Return a random number other than 0. */
 	uint64_t (*random)(void *ctx);
 	/**
-	 * Start one read of the label and of slots 1 to slot_count. Report its completion with
+	 * Start one read of the label and of slots 1 to `slot_count`. Report its completion with
 	 * qd_engine_read_done().
 	 */
-	void (*read)(void *ctx);
+	void (*read)(void *ctx, uint32_t slot_count);
 	/**
 	 * Start a write at the beginning of a slot, copying the bytes before returning. Report its
 	 * completion with qd_engine_write_done(). If `durable` is true, success may be reported
@@ -123,9 +124,11 @@ struct qd_engine {
 	struct qd_state state; /* the protocol's state */
 	struct qd_actions out; /* the actions from the latest step */
 
-	/* The quorum disk. The sizes are in bytes; slot_count is the highest node ID that is
-	 * read. */
+	/* The quorum disk. The sizes are in bytes; slot_count is the highest node ID that has
+	 * a slot. */
 	uint32_t sector_size, slot_size, slot_count;
+	/* The latest read covers all slots. Otherwise it ends with the last configured node. */
+	bool reads_all_slots;
 	struct qd_label label; /* the label with which the daemon started */
 	/* The label as last read. It is decoded again only if these bytes change. */
 	uint8_t label_bytes[512];
@@ -203,7 +206,8 @@ struct qd_engine {
  * @param label        the label that was read at startup, which is copied. Each cycle verifies that
  *                     the disk still has this label.
  * @param sector_size  the disk's logical sector size in bytes
- * @param slot_count   the highest node ID whose slot is read: from params->node_id to QD_NODE_MAX
+ * @param slot_count   the highest node ID that has a slot on the disk: at least that of each
+ *                     configured node, and at most QD_NODE_MAX
  */
 void qd_engine_init(struct qd_engine *engine, const struct qd_engine_ops *ops,
 		    const struct qd_params *params, const struct qd_label *label,
@@ -251,8 +255,8 @@ void qd_engine_tick(struct qd_engine *engine, uint32_t missed);
  * Report the completion of the read that the `read` operation started.
  *
  * @param io     QD_IO_OK or QD_IO_ERROR
- * @param bytes  the label and the slots, (slot_count + 1) * slot_size bytes; NULL if the read
- *               failed. The buffer is used only during this call.
+ * @param bytes  the label and the requested slots, slot_size bytes each; NULL if the read failed.
+ *               The buffer is used only during this call.
  */
 void qd_engine_read_done(struct qd_engine *engine, enum qd_io io, const uint8_t *bytes,
 			 uint32_t latency_us);
@@ -343,21 +347,13 @@ void qd_engine_maintenance(struct qd_engine *engine, uint32_t seconds);
  * Apply new parameters after a reload.
  *
  * @param params  validated parameters, which are copied. The node ID must be unchanged. Each
- *                removed node must satisfy qd_may_remove(), and an added node may require
- *                qd_engine_grow().
+ *                removed node must satisfy qd_may_remove(), and each added node must have a
+ *                slot on the disk. The set of nodes must not change while a read is in flight.
  */
 void qd_engine_reconfig(struct qd_engine *engine, const struct qd_params *params);
 
 /** Return true if the engine is between two cycles, so that none of its I/O is in flight. */
 bool qd_engine_idle(const struct qd_engine *engine);
-
-/**
- * Increase the number of slots that each cycle reads. Call this before qd_engine_reconfig() adds a
- * node whose ID exceeds the current slot count. The engine must be idle (asserted).
- *
- * @param slot_count  from the current slot count to QD_NODE_MAX
- */
-void qd_engine_grow(struct qd_engine *engine, uint32_t slot_count);
 
 /**
  * Begin a clean shutdown: withdraw the vote, unregister the quorum device and write the shutdown

@@ -16,8 +16,8 @@
  *   5. Expire. Peers ignore a mark whose block has not changed for vote_expiry_wait. If corosync
  *      may still count the vote shortly before that, the guard has it killed.
  *
- * The guard reads only the slots of configured nodes. While a node has missed the addition of another
- * one, safety therefore still depends on the election.
+ * The check covers every slot on the disk, and not only those of the configured nodes, because this
+ * node may have missed the addition of another one.
  *
  * The guard is pure: it performs no I/O, reads no clock and allocates no memory. It never sees the
  * protocol's state. qdisk-safety(7) gives the proof, and tests/model/guard.pml is the model.
@@ -38,8 +38,12 @@ struct qd_guard_peer {
 	/* Consecutive reads, up to 2, that found a block without an extension. */
 	uint8_t plain_reads;
 	bool fenced;	     /* the incarnation below has been fenced */
-	uint64_t read_ms;    /* start of the last read that found a valid block */
+	uint64_t read_ms;    /* start of the last read of the slot; 0 if there has been none */
 	uint64_t changed_ms; /* when the newest block was first seen */
+
+	/* While the slot is unreadable: the digest of its bytes, and when those were first seen. */
+	uint32_t digest;
+	uint64_t digest_since_ms;
 
 	/* From the newest block; 0 if there is none, or if it lacks the value. */
 	uint64_t incarnation, heartbeat_seq;
@@ -115,8 +119,8 @@ struct qd_guard {
 
 	/* The permission to cast the vote. */
 	struct {
-		/* The last read began after a mark for the current membership had been written, and
-		 * found that mark. The peers' blocks from that read can therefore justify a grant. */
+		/* The last read covered all slots, began after a mark for the current membership had
+		 * been written, and found that mark. It can therefore justify a grant. */
 		bool checked;
 		bool given; /* the current membership has a grant */
 		/* A grant was given for this node alone, and the mark has not changed since. That
@@ -126,6 +130,7 @@ struct qd_guard {
 			until_ms; /* a grant ends at this time, unless a later block is read back */
 	} grant;
 
+	qd_mask disk_slots; /* the slots on the disk; 0 until a read has covered all of them */
 	struct qd_guard_vote vote; /* the last vote that was passed on */
 	/* Since when a cast that corosync executed late has been in flight; 0 if none is. */
 	uint64_t late_cast_since_ms;
@@ -178,15 +183,24 @@ void qd_guard_observe_corosync(struct qd_guard *guard, const struct qd_params *p
 			       const struct qd_corosync *cs, uint64_t now_ms);
 
 /**
+ * Return true if the next read must cover all slots on the disk. Otherwise the slots of the
+ * configured nodes are enough, which is the case for as long as the membership has a grant.
+ */
+bool qd_guard_needs_all_slots(const struct qd_guard *guard, const struct qd_params *params,
+			      uint64_t now_ms);
+
+/**
  * Process a successful read. The read must not have begun while a write to this node's slot was in
  * flight.
  *
- * @param slots     QD_NODE_MAX decoded slots, indexed by node ID - 1. Only those of the configured
- *                  nodes are used.
- * @param start_ms  when the read was submitted
+ * @param slots       QD_NODE_MAX decoded slots, indexed by node ID - 1. Only those of the configured
+ *                    nodes and those in `disk_slots` are used.
+ * @param disk_slots  the set of all slots on the disk if the read has covered them, and otherwise 0
+ * @param start_ms    when the read was submitted
  */
 void qd_guard_observe_read(struct qd_guard *guard, const struct qd_params *params,
-			   const struct qd_slot *slots, uint64_t start_ms, uint64_t now_ms);
+			   const struct qd_slot *slots, qd_mask disk_slots, uint64_t start_ms,
+			   uint64_t now_ms);
 
 /** Record that the block from the last qd_guard_stamp() has been written successfully. */
 void qd_guard_observe_write(struct qd_guard *guard);
@@ -202,9 +216,6 @@ void qd_guard_observe_fencing(struct qd_guard *guard, const struct qd_params *pa
 
 /** Record that a peer has been powered off at some time since the local corosync started. */
 void qd_guard_observe_power_off(struct qd_guard *guard, uint32_t id);
-
-/** Forget a peer that has been removed from the configuration. */
-void qd_guard_forget(struct qd_guard *guard, uint32_t id);
 
 /* ---- Decisions ---- */
 
@@ -283,7 +294,13 @@ static inline bool qd_guard_granted(const struct qd_guard *guard, uint64_t now_m
 bool qd_guard_mark_conflicts(const struct qd_guard *guard, const struct qd_params *params,
 			     uint32_t id);
 
-/** Return the time at which the peer's mark expires, unless its block changes. */
+/** Return the nodes, whether configured or not, for which qd_guard_mark_conflicts() is true. */
+qd_mask qd_guard_conflicting_nodes(const struct qd_guard *guard, const struct qd_params *params);
+
+/**
+ * Return the time at which the peer's mark expires, unless its slot changes. For an unreadable slot,
+ * this is the time by which any mark that it may hide has expired.
+ */
 uint64_t qd_guard_mark_expiry_ms(const struct qd_guard *guard, const struct qd_params *params,
 				 uint32_t id);
 

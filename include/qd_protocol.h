@@ -119,6 +119,9 @@ struct qd_input {
 	enum qd_io read;
 	/* QD_NODE_MAX decoded slots, indexed by node ID - 1. Valid only if `read` is QD_IO_OK. */
 	const struct qd_slot *slots;
+	/* The set of all slots on the disk, if the read has covered them. If this is 0, only the
+	 * slots of the configured nodes are valid. */
+	qd_mask disk_slots;
 	/* The armed watchdog's timeout, to be recorded in the status block; 0 if not armed. */
 	uint32_t watchdog_ms;
 

@@ -1,7 +1,6 @@
 /* Submit the engine's reads and writes to the quorum disk, report their results, and log errors. */
 #include "disk_io.h"
 
-#include <assert.h>
 #include <errno.h>
 #include <syslog.h>
 
@@ -88,14 +87,14 @@ static void failure_queue(struct daemon *d, bool write, int result)
 	d->io.failure_queued = true;
 }
 
-void disk_io_read(void *ctx)
+void disk_io_read(void *ctx, uint32_t slot_count)
 {
 	struct daemon *d = ctx;
 	int rc;
 
 	if (d->reopen.found.found && disk_reopen_apply(d))
 		d->io.reads_health = d->io.writes_health = (struct io_health){ 0 };
-	rc = aio_read_slots(d->aio);
+	rc = aio_read_slots(d->aio, slot_count);
 	if (rc == 0)
 		return;
 	d->io.read_failed = true;
@@ -162,40 +161,7 @@ bool disk_io_drain(struct daemon *d, uint32_t limit_ms)
 	return aio_busy(d->aio) == 0;
 }
 
-/* ---- The number of slots ---- */
-
-uint32_t disk_io_slot_count(qd_mask nodes)
-{
-	return nodes ? QD_NODE_MAX - (uint32_t)__builtin_clzll(nodes) : 0;
-}
-
 bool daemon_io_idle(const struct daemon *d)
 {
 	return qd_engine_idle(&d->engine) && aio_busy(d->aio) == 0;
-}
-
-/* The read buffer has a fixed size, so reading more slots needs a new AIO context. */
-int disk_io_grow(struct daemon *d, qd_mask nodes)
-{
-	const struct qd_device *dev = &d->disk.device;
-	struct aio *more;
-	int rc;
-
-	if (disk_io_slot_count(nodes) <= d->engine.slot_count)
-		return 0;
-	assert(daemon_io_idle(d));
-	rc = aio_open(dev->fd, disk_io_slot_count(nodes), dev->slot_size, dev->sector_size, &more);
-	if (rc == 0) {
-		rc = loop_add(&d->loop, aio_fd(more), LOOP_FIRST | LOOP_EVENT, disk_io_on_event, d);
-		if (rc != 0)
-			(void)aio_close(more);
-	}
-	if (rc != 0)
-		return rc;
-	aio_learn_from(more, d->aio);
-	loop_remove(&d->loop, aio_fd(d->aio));
-	(void)aio_close(d->aio); /* cannot fail: no I/O is in flight */
-	d->aio = more;
-	qd_engine_grow(&d->engine, disk_io_slot_count(nodes));
-	return 0;
 }

@@ -29,15 +29,10 @@ struct disk_io {
 bool daemon_io_idle(const struct daemon *d);
 
 /**
- * Make later reads cover the slots of all `nodes`. If that needs more slots than before,
- * daemon_io_idle() must be true.
- *
- * @return 0, or negative errno if nothing was changed
+ * Engine operation: submit a read of the label and of slots 1 to `slot_count`. `ctx` is the struct
+ * daemon.
  */
-int disk_io_grow(struct daemon *d, qd_mask nodes);
-
-/** Engine operation: submit a read of the label and all slots. `ctx` is the struct daemon. */
-void disk_io_read(void *ctx);
+void disk_io_read(void *ctx, uint32_t slot_count);
 
 /**
  * Engine operation: submit a write to the start of a slot. The result, even a failure to submit,
@@ -54,8 +49,5 @@ void disk_io_on_event(int fd, void *data);
 
 /** Block for at most `limit_ms` until all disk I/O has completed. Return true if it has. */
 bool disk_io_drain(struct daemon *d, uint32_t limit_ms);
-
-/** Return the number of slots to read, which is the highest ID among `nodes`. */
-uint32_t disk_io_slot_count(qd_mask nodes);
 
 #endif

@@ -211,8 +211,8 @@ static int parts_open(struct daemon *d)
 	d->status_file.fd = -1;
 	d->watchdog.device.fd = -1;
 	d->watchdog.on_failure = stop_for_watchdog;
-	rc = aio_open(dev->fd, disk_io_slot_count(d->params.nodes), dev->slot_size,
-		      dev->sector_size, &d->aio);
+	rc = aio_open(dev->fd, qd_label_capacity(&d->disk.label), dev->slot_size, dev->sector_size,
+		      &d->aio);
 
 	if (rc == 0)
 		rc = runner_open(&d->runner, QD_HEURISTICSDIR);
@@ -291,7 +291,7 @@ int engine_ops_open(struct daemon *d)
 	d->start_ms = daemon_now_ms();
 	qd_score_init(&d->score, &d->config, &d->params, d->start_ms);
 	qd_engine_init(&d->engine, &d->engine_ops.table, &d->params, &d->disk.label,
-		       d->disk.device.sector_size, disk_io_slot_count(d->params.nodes));
+		       d->disk.device.sector_size, qd_label_capacity(&d->disk.label));
 	qd_engine_set_booted(&d->engine, instance_first_since_boot(RUN_DIR "/has-run"));
 	pacemaker_watch_begin(d);
 	unfence_begin(d);

@@ -102,6 +102,18 @@ void snapshot_corosync(struct daemon *d)
 	c->quorate = d->cs_state.quorate && d->cs_state.connected;
 }
 
+/* Return the slots for status_snapshot.unreadable_slots. */
+static qd_mask unreadable_slots(const struct qd_state *state)
+{
+	qd_mask slots = 0;
+
+	for_each_node (id, qd_guard_conflicting_nodes(&state->guard, &state->params)) {
+		if (state->guard.peer[id - 1].read_ms && !state->guard.peer[id - 1].readable)
+			slots |= qd_bit(id);
+	}
+	return slots;
+}
+
 static void vote_fill(struct daemon *d, const struct qd_state *state)
 {
 	struct status_snapshot *s = &d->snapshot;
@@ -119,6 +131,7 @@ static void vote_fill(struct daemon *d, const struct qd_state *state)
 	s->device_timeout_ms = d->params.device_timeout_ms;
 	s->mark_voting = qd_guard_voting(&state->guard);
 	s->mark_view = qd_guard_voting(&state->guard) ? state->guard.counted.common : 0;
+	s->unreadable_slots = unreadable_slots(state);
 	s->outage = (struct status_outage){
 		.active = qd_in_outage_mode(state),
 		.possible = qd_outage_mode_possible(state),

@@ -26,7 +26,7 @@ struct request {
 	uint64_t start_us;
 };
 
-/* Whether RWF_NOWAIT works. Tracked separately for reads and writes, because their sizes differ. */
+/* Whether RWF_NOWAIT works. Tracked separately for each size of request. */
 struct nowait {
 	bool used, proven;
 	uint32_t eagain_count; /* consecutive -EAGAIN completions */
@@ -36,16 +36,19 @@ struct aio {
 	int fd, event_fd;
 	io_context_t context;
 	size_t mapped_bytes;
-	uint32_t read_bytes, sector_bytes;
-	struct nowait nowait_read, nowait_write;
+	uint32_t read_bytes; /* the size of the label and all slots */
+	uint32_t slot_bytes, sector_bytes;
+	struct nowait nowait_read_all, nowait_read_part, nowait_write;
 	struct request request[REQUESTS_MAX]; /* read, slot write, single-sector writes */
 };
 
 static_assert(sizeof(struct aio) <= 4 * PAGE, "the buffers start behind it");
 
-static struct nowait *nowait_of(struct aio *a, enum aio_kind kind)
+static struct nowait *nowait_of(struct aio *a, const struct request *r)
 {
-	return kind == AIO_READ ? &a->nowait_read : &a->nowait_write;
+	if (r->kind != AIO_READ)
+		return &a->nowait_write;
+	return r->iocb.u.c.nbytes == a->read_bytes ? &a->nowait_read_all : &a->nowait_read_part;
 }
 
 /* Assign each request its buffer. The buffers follow `*a` in the same mapping. */
@@ -112,7 +115,8 @@ int aio_open(int fd, uint32_t slot_count, uint32_t slot_size, uint32_t sector_si
 		return r;
 	assert(a);
 	a->fd = fd;
-	a->nowait_read.used = a->nowait_write.used = true;
+	a->slot_bytes = slot_size;
+	a->nowait_read_all.used = a->nowait_read_part.used = a->nowait_write.used = true;
 	a->event_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	if (a->event_fd < 0) {
 		r = -errno;
@@ -126,12 +130,6 @@ int aio_open(int fd, uint32_t slot_count, uint32_t slot_size, uint32_t sector_si
 out:
 	(void)aio_close(a); /* cannot be busy: nothing has been submitted */
 	return r;
-}
-
-void aio_learn_from(struct aio *a, const struct aio *before)
-{
-	a->nowait_read = before->nowait_read;
-	a->nowait_write = before->nowait_write;
 }
 
 int aio_move(struct aio *a, int fd)
@@ -166,7 +164,7 @@ int aio_fd(const struct aio *a)
  */
 static int submit(struct aio *a, struct request *r, unsigned rw_flags)
 {
-	struct nowait *n = nowait_of(a, r->kind);
+	struct nowait *n = nowait_of(a, r);
 	struct iocb *one = &r->iocb;
 	int ret;
 
@@ -189,13 +187,16 @@ static int submit(struct aio *a, struct request *r, unsigned rw_flags)
 	return 0;
 }
 
-int aio_read_slots(struct aio *a)
+int aio_read_slots(struct aio *a, uint32_t slot_count)
 {
+	const size_t bytes = (1 + (size_t)slot_count) * a->slot_bytes;
 	struct request *r = &a->request[0];
 
+	if (bytes > a->read_bytes)
+		return -EINVAL;
 	if (r->in_flight)
 		return -EBUSY;
-	io_prep_pread(&r->iocb, a->fd, r->buffer, a->read_bytes, 0);
+	io_prep_pread(&r->iocb, a->fd, r->buffer, bytes, 0);
 	return submit(a, r, /* rw_flags */ 0);
 }
 
@@ -273,7 +274,7 @@ static void complete(struct aio *a, const struct io_event *e, aio_done_fn done, 
 	assert(r >= a->request && r < a->request + REQUESTS_MAX);
 	assert(r->in_flight);
 	r->in_flight = false;
-	nowait_learn(nowait_of(a, r->kind), r, res);
+	nowait_learn(nowait_of(a, r), r, res);
 	d.latency_us = took_us < UINT32_MAX ? (uint32_t)took_us : UINT32_MAX;
 	d.bytes = res > 0 ? (uint32_t)res : 0;
 	if (res < 0)
@@ -318,7 +319,7 @@ unsigned aio_busy(const struct aio *a)
 	return busy;
 }
 
-bool aio_nowait(const struct aio *a, enum aio_kind kind)
+bool aio_nowait(struct aio *a, enum aio_kind kind)
 {
-	return kind == AIO_READ ? a->nowait_read.used : a->nowait_write.used;
+	return nowait_of(a, &a->request[kind == AIO_READ ? 0 : 1])->used;
 }

@@ -9,8 +9,8 @@
  * long that takes.
  *
  * io_submit() itself can block if the device's queue is full. Requests therefore carry RWF_NOWAIT,
- * which makes them fail with -EAGAIN instead. The flag is dropped permanently, for reads and for
- * writes separately, in two cases:
+ * which makes them fail with -EAGAIN instead. The flag is dropped permanently in two cases, separately
+ * for writes, for reads of all slots and for shorter reads:
  *   - The kernel or the device does not support it.
  *   - AIO_NOWAIT_TRIES consecutive requests complete with -EAGAIN. This happens if the device's
  *     maximum request size is smaller than our requests, possibly only after a path or a limit has
@@ -70,7 +70,7 @@ typedef void (*aio_done_fn)(void *arg, const struct aio_done *done);
  *
  * @param fd            the disk, opened with O_DIRECT. The caller keeps ownership and must keep it
  *                      open while the context uses it.
- * @param slot_count    number of node slots that each read covers, in addition to the label
+ * @param slot_count    number of node slots on the disk, in addition to the label
  * @param slot_size     size of a slot in bytes, a multiple of sector_size
  * @param sector_size   unit of writes in bytes, a power of two from 512 to 4096
  * @param[out] ret_aio  the new context; release it with aio_close()
@@ -79,14 +79,6 @@ typedef void (*aio_done_fn)(void *arg, const struct aio_done *done);
  */
 int aio_open(int fd, uint32_t slot_count, uint32_t slot_size, uint32_t sector_size,
 	     struct aio **ret_aio);
-
-/**
- * Copy the RWF_NOWAIT state from `before`, an earlier context for the same device.
- *
- * This avoids repeating the failed requests that detection takes. On some devices the first write
- * succeeds with the flag and all later ones fail.
- */
-void aio_learn_from(struct aio *a, const struct aio *before);
 
 /**
  * Switch to another descriptor that reaches the same disk by a different path.
@@ -115,15 +107,16 @@ int aio_close(struct aio *a);
 int aio_fd(const struct aio *a);
 
 /**
- * Submit a read of the label and all slots.
+ * Submit a read of the label and of slots 1 to `slot_count`.
  *
- * @return 0, -EBUSY if a read is already in flight, -EAGAIN if the kernel rejected the request
- *         (treat it as late), or another negative errno. No completion follows an error.
+ * @return 0, -EBUSY if a read is already in flight, -EINVAL if aio_open() was given fewer slots,
+ *         -EAGAIN if the kernel rejected the request (treat it as late), or another negative errno.
+ *         No completion follows an error.
  */
-int aio_read_slots(struct aio *a);
+int aio_read_slots(struct aio *a, uint32_t slot_count);
 
 /**
- * Return the buffer of the last read: (1 + slot_count) * slot_size bytes.
+ * Return the buffer of the last read: the label and the requested slots, slot_size bytes each.
  *
  * The contents are valid only if that read completed with result 0, and only until the next
  * aio_read_slots(). Returns NULL while a read is in flight.
@@ -162,7 +155,7 @@ int aio_wait(struct aio *a, uint32_t limit_ms, aio_done_fn done, void *arg);
 /** Return the request types that are in flight, as a mask of 1 << enum aio_kind. */
 unsigned aio_busy(const struct aio *a);
 
-/** Return true if requests of this type are still submitted with RWF_NOWAIT. */
-bool aio_nowait(const struct aio *a, enum aio_kind kind);
+/** Return true if requests like the latest one of this type are still submitted with RWF_NOWAIT. */
+bool aio_nowait(struct aio *a, enum aio_kind kind);
 
 #endif

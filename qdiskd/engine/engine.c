@@ -11,6 +11,11 @@
 /* The number of immediate cycles after each tick that may run without the usual pause. */
 #define IMMEDIATE_CYCLES_WITHOUT_PAUSE 5u
 
+/* One read in this many covers all slots, which is about once a minute with the default timings. If
+ * the unused part of the disk has become unreadable, the error is thus logged before the vote guard
+ * needs that part for a failover. */
+#define CYCLES_PER_READ_OF_ALL_SLOTS 256u
+
 static void engine_cycle_start(struct qd_engine *e, bool tick);
 
 /* Fill in the part of the protocol's input that is common to all input types. */
@@ -26,6 +31,7 @@ static void engine_input(struct qd_engine *e, enum qd_input_type event, struct q
 		.read = QD_IO_LATE,
 		.wrote = QD_IO_LATE,
 		.slots = e->slots,
+		.disk_slots = e->reads_all_slots ? qd_nodes_up_to(e->slot_count) : 0,
 		.watchdog_ms = e->watchdog_ms,
 		.probe = e->probe,
 		.params = &e->state.params,
@@ -218,6 +224,18 @@ static void engine_cycle_end(struct qd_engine *e)
 	engine_run_immediate(e, now_ms);
 }
 
+/* Start this cycle's read. With two nodes, the configured slots are a twentieth of all slots. A
+ * starting node reads them all, to find the nodes that were added while it was away. */
+static void engine_read(struct qd_engine *e)
+{
+	const struct qd_state *s = &e->state;
+
+	e->reads_all_slots = s->role == QD_STATE_INIT ||
+			     e->cycles % CYCLES_PER_READ_OF_ALL_SLOTS == 0 ||
+			     qd_guard_needs_all_slots(&s->guard, &s->params, e->cycle_start_ms);
+	e->ops->read(e->ops->ctx, e->reads_all_slots ? e->slot_count : qd_highest(s->params.nodes));
+}
+
 static void engine_cycle_start(struct qd_engine *e, bool tick)
 {
 	uint64_t wall_s;
@@ -237,7 +255,7 @@ static void engine_cycle_start(struct qd_engine *e, bool tick)
 		e->immediate_count++;
 		e->immediate_cycles++;
 	}
-	e->ops->read(e->ops->ctx);
+	engine_read(e);
 }
 
 void qd_engine_tick(struct qd_engine *e, uint32_t missed)
@@ -405,15 +423,6 @@ bool qd_engine_idle(const struct qd_engine *e)
 	return e->phase == QD_PHASE_IDLE;
 }
 
-void qd_engine_grow(struct qd_engine *e, uint32_t slot_count)
-{
-	assert(qd_engine_idle(e));
-	assert(slot_count >= e->slot_count);
-	assert(slot_count <= QD_NODE_MAX);
-	e->slot_count = slot_count;
-	e->read_bytes = NULL; /* the caller replaces its read buffer with a larger one */
-}
-
 void qd_engine_set_restart_request(struct qd_engine *e, const struct qd_restart_request *request)
 {
 	e->restart_request = request ? *request : (struct qd_restart_request){ 0 };
@@ -430,7 +439,7 @@ void qd_engine_init(struct qd_engine *e, const struct qd_engine_ops *ops,
 {
 	uint64_t now_ms, wall_s;
 
-	assert(slot_count >= params->node_id);
+	assert(slot_count >= qd_highest(params->nodes));
 	assert(slot_count <= QD_NODE_MAX);
 	memset(e, 0, sizeof(*e));
 	e->ops = ops;

@@ -36,10 +36,10 @@ void engine_history_record(struct qd_engine *e, uint64_t now_ms, uint64_t wall_s
 /* ---- Decoding and encoding of slots ---- */
 
 /**
- * Verify the label, and decode the slots of all configured nodes into e->slots and
+ * Verify the label, and decode the slots that the read has covered into e->slots and
  * e->restart_digests.
  *
- * @param bytes  the label and the slots, (slot_count + 1) * slot_size bytes
+ * @param bytes  the label and those slots, slot_size bytes each
  * @return QD_IO_OK, or QD_IO_LABEL_MISMATCH if the label is not the one with which the daemon started. In
  *         that case no slot is decoded.
  */

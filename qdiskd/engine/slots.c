@@ -48,24 +48,23 @@ static uint32_t restart_digest(const struct qd_slot *slot, const uint8_t *bytes)
 
 enum qd_io engine_decode(struct qd_engine *e, const uint8_t *bytes)
 {
+	const qd_mask configured = e->state.params.nodes;
 	enum qd_io io = engine_label(e, bytes);
-	qd_mask decoded = 0;
 
 	if (io != QD_IO_OK)
 		return io;
-	for (uint32_t id = 1; id <= e->slot_count; id++) {
+	for_each_node (id, e->reads_all_slots ? qd_nodes_up_to(e->slot_count) : configured) {
 		const uint8_t *at = bytes + (size_t)id * e->slot_size;
 		struct qd_slot *slot = &e->slots[id - 1];
 
-		if (!qd_has(e->state.params.nodes, id))
-			continue;
 		slot->result = slot_decode(e, id, at, &slot->block) == QD_CORRUPT_NONE
 				       ? QD_SLOT_OK
 				       : QD_SLOT_CORRUPT;
-		decoded |= qd_bit(id);
+		if (slot->result != QD_SLOT_OK || !slot->block.has_ext)
+			slot->digest = qd_slot_digest(at);
 	}
-	qd_slots_apply_notices(bytes + e->slot_size, decoded, e->slots);
-	for_each_node (id, decoded) {
+	qd_slots_apply_notices(bytes + e->slot_size, configured, e->slots);
+	for_each_node (id, configured) {
 		e->restart_digests[id - 1] =
 			restart_digest(&e->slots[id - 1], bytes + (size_t)id * e->slot_size);
 	}

@@ -135,16 +135,29 @@ void qd_guard_observe_write(struct qd_guard *g)
 
 /* ---- Check ---- */
 
+/* Return true if the block that was submitted last has a mark for the current membership. */
+static bool membership_announced(const struct qd_guard *g)
+{
+	return g->write.marked && !(g->write.view & ~g->cs.members);
+}
+
+/* The first read starts the wait for the marks of dead nodes that are no longer configured, so that
+ * those marks have expired before a failover needs a grant. */
+bool qd_guard_needs_all_slots(const struct qd_guard *g, const struct qd_params *p, uint64_t now_ms)
+{
+	if (!g->disk_slots)
+		return true;
+	if (qd_guard_granted(g, now_ms))
+		return false;
+	return membership_announced(g) || (qd_guard_conflicting_nodes(g, p) & ~p->nodes);
+}
+
 /* Give a grant if the last read justifies one. A grant that has been given stays when a peer writes
  * a conflicting mark later, because that peer's own check finds this node's mark. */
 static void grant_try(struct qd_guard *g, const struct qd_params *p)
 {
-	if (!g->grant.checked)
+	if (!g->grant.checked || qd_guard_conflicting_nodes(g, p))
 		return;
-	for_each_node (id, guard_peers(p) & ~g->cs.members) {
-		if (qd_guard_mark_conflicts(g, p, id))
-			return;
-	}
 	g->grant.given = true;
 	g->grant.alone = g->grant.alone || g->cs.members == qd_bit(p->node_id);
 }
@@ -178,17 +191,19 @@ static void own_slot_read(struct qd_guard *g, const struct qd_params *p, const s
 	}
 	if (now_ms >= g->grant.until_ms)
 		return;
-	g->grant.checked = g->write.marked && !(g->write.view & ~g->cs.members);
+	g->grant.checked = membership_announced(g);
 }
 
 void qd_guard_observe_read(struct qd_guard *g, const struct qd_params *p,
-			   const struct qd_slot *slots, uint64_t start_ms, uint64_t now_ms)
+			   const struct qd_slot *slots, qd_mask disk_slots, uint64_t start_ms,
+			   uint64_t now_ms)
 {
 	const struct qd_slot *own = &slots[p->node_id - 1];
 
 	if (!g->slot.inherited)
 		slot_inherit(g, own);
-	for_each_node (id, guard_peers(p))
+	g->disk_slots |= disk_slots;
+	for_each_node (id, (p->nodes | disk_slots) & ~qd_bit(p->node_id))
 		guard_peer_read(&g->peer[id - 1], &slots[id - 1], start_ms, now_ms);
 
 	/* Peers may have ignored the mark since the grant ended, so only a new check counts. */
@@ -197,6 +212,8 @@ void qd_guard_observe_read(struct qd_guard *g, const struct qd_params *p,
 	g->grant.checked = false;
 	if (own->result == QD_SLOT_OK && own->block.has_ext)
 		own_slot_read(g, p, &own->block, now_ms);
+	if (!disk_slots)
+		g->grant.checked = false;
 	guard_disk_use_update(g, p);
 	grant_try(g, p);
 }

@@ -63,19 +63,17 @@ void guard_peer_read(struct qd_guard_peer *peer, const struct qd_slot *slot, uin
 {
 	const bool valid = slot->result == QD_SLOT_OK;
 	const bool plain = valid && !slot->block.has_ext;
+	const bool was_unreadable = peer->read_ms && !peer->readable;
 
 	peer->plain_reads = plain ? (uint8_t)min_of(peer->plain_reads + 1u, PLAIN_READS_NEEDED) : 0;
 	peer->readable = plain ? plain_block_is_complete(peer, &slot->block) : valid;
-	if (!peer->readable)
-		return;
-	if (is_newer(peer, &slot->block))
-		block_remember(peer, &slot->block, now_ms);
 	peer->read_ms = start_ms;
-}
-
-void qd_guard_forget(struct qd_guard *g, uint32_t id)
-{
-	memset(&g->peer[id - 1], 0, sizeof(g->peer[id - 1]));
+	if (peer->readable && is_newer(peer, &slot->block))
+		block_remember(peer, &slot->block, now_ms);
+	if (!peer->readable && (!was_unreadable || slot->digest != peer->digest)) {
+		peer->digest = slot->digest;
+		peer->digest_since_ms = now_ms;
+	}
 }
 
 /* ---- Marks and their expiry ---- */
@@ -98,11 +96,14 @@ uint64_t qd_guard_expiry_wait_ms(const struct qd_guard *g, const struct qd_param
 uint64_t qd_guard_mark_expiry_ms(const struct qd_guard *g, const struct qd_params *p, uint32_t id)
 {
 	const struct qd_guard_peer *peer = &g->peer[id - 1];
-	uint64_t wait_ms = qd_guard_expiry_wait_ms(g, p, id);
+	const uint64_t lease_ms = qd_with_drift_ms(&p->timings, p->lease_ms);
 
-	if (peer->flags & QD_EXT_SURVIVOR_LEASE)
-		wait_ms += qd_with_drift_ms(&p->timings, p->lease_ms);
-	return peer->changed_ms + wait_ms;
+	/* The owner can renew a mark only by changing the bytes of its slot, whether or not they are
+	 * readable here. They may hide a lease, and the longest timings that any node uses. */
+	if (!peer->readable)
+		return peer->digest_since_ms + qd_guard_expiry_wait_ms(g, p, 0) + lease_ms;
+	return peer->changed_ms + qd_guard_expiry_wait_ms(g, p, id) +
+	       (peer->flags & QD_EXT_SURVIVOR_LEASE ? lease_ms : 0);
 }
 
 bool guard_peer_marked(const struct qd_guard *g, const struct qd_params *p, uint32_t id)
@@ -112,10 +113,9 @@ bool guard_peer_marked(const struct qd_guard *g, const struct qd_params *p, uint
 	if (peer->fenced)
 		return false;
 
-	/* An unreadable slot may hide a mark, so assume that it does. */
-	if (!peer->readable)
-		return true;
-	if (!(peer->flags & QD_EXT_VOTING))
+	/* An unreadable slot may hide a mark, so assume that it does. Damage to a slot that no
+	 * configured node uses must not stop the cluster, so there the last valid block counts. */
+	if (!(peer->flags & QD_EXT_VOTING) && (peer->readable || !qd_has(p->nodes, id)))
 		return false;
 
 	/* Only a read that began after the expiry proves that the mark was not renewed. */
@@ -134,6 +134,17 @@ bool qd_guard_mark_conflicts(const struct qd_guard *g, const struct qd_params *p
 	if (!peer->readable)
 		return true;
 	return !(peer->view & guard_members_known_to(g, p, id));
+}
+
+qd_mask qd_guard_conflicting_nodes(const struct qd_guard *g, const struct qd_params *p)
+{
+	qd_mask nodes = 0;
+
+	for_each_node (id, (p->nodes | g->disk_slots) & ~qd_bit(p->node_id)) {
+		if (qd_guard_mark_conflicts(g, p, id))
+			nodes |= qd_bit(id);
+	}
+	return nodes;
 }
 
 /* ---- A fresh disk ---- */

@@ -60,8 +60,9 @@ static bool may_fence_unrequested(const struct qd_state *s, uint32_t id, uint64_
 /* Return true if this node is master and must fence the peer in order to cast the vote.
  *
  * The guard refuses a grant for a new membership while the slot of a node outside it is unreadable,
- * because the slot may hide a voting mark. Such a mark never expires, so only fencing ends the
- * wait. That also applies to a peer that had shut down, since it may have started again. */
+ * because the slot may hide a voting mark. Such a mark expires only when the slot has not changed
+ * for vote_expiry_wait and a survivor lease, so fencing ends the wait much earlier.
+ * That also applies to a peer that had shut down, since it may have started again. */
 static bool unreadable_slot_blocks_vote(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 {
 	if (s->role != QD_STATE_MASTER || qd_guard_granted(&s->guard, now_ms))
@@ -79,7 +80,8 @@ static bool unreadable_slot_blocks_vote(const struct qd_state *s, uint32_t id, u
 		    !peer_unreadable_and_absent(s, other))
 			return false;
 	}
-	return peer_unreadable_and_absent(s, id);
+	return peer_unreadable_and_absent(s, id) &&
+	       qd_guard_mark_conflicts(&s->guard, &s->params, id);
 }
 
 /* Return true if this node must start to fence the peer now.

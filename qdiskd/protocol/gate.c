@@ -30,8 +30,8 @@ void qd_step_observe(struct qd_state *s, const struct qd_input *in, struct qd_ac
 		logmsg_add(out, QD_LOGMSG_MARK_CLEARED, s->params.node_id, 0, 0);
 	}
 	if (in->event == QD_INPUT_CYCLE && in->read == QD_IO_OK)
-		qd_guard_observe_read(&s->guard, &s->params, in->slots, in->cycle_start_ms,
-				      in->now_ms);
+		qd_guard_observe_read(&s->guard, &s->params, in->slots, in->disk_slots,
+				      in->cycle_start_ms, in->now_ms);
 	if (in->event == QD_INPUT_WRITTEN && in->wrote == QD_IO_OK)
 		qd_guard_observe_write(&s->guard);
 }

@@ -129,12 +129,16 @@ static void step_down(struct qd_state *s, uint64_t now_ms, struct qd_actions *ou
 
 /* Two nodes that do not know of each other could both become master, because neither evaluates the
  * other's slot. Their node lists may differ in this way if a peer neither lists this node as online
- * nor has it as a member, or if the peer sees a node that is not configured here. */
+ * nor has it as a member, if the peer sees a node that is not configured here, or if such a node has
+ * a voting mark. */
 bool node_lists_disagree(const struct qd_state *s, uint64_t now_ms)
 {
 	if (s->role != QD_STATE_INIT ||
 	    s->role_ticks <= slowest_cycles_to_ticks(s, qd_startup_cycles(&s->params.timings)))
 		return false;
+	if (!qd_guard_granted(&s->guard, now_ms) &&
+	    (qd_guard_conflicting_nodes(&s->guard, &s->params) & ~s->params.nodes))
+		return true;
 	for_each_node (id, peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
 		const struct qd_block *b = &m->block;

@@ -141,10 +141,8 @@ static void reconfig(struct qd_state *s, const struct qd_params *next)
 {
 	assert(next->node_id == s->params.node_id);
 	assert(qd_has(next->nodes, next->node_id));
-	for_each_node (id, s->params.nodes & ~next->nodes) {
+	for_each_node (id, s->params.nodes & ~next->nodes)
 		memset(peer_mut(s, id), 0, sizeof(*peer_mut(s, id)));
-		qd_guard_forget(&s->guard, id);
-	}
 
 	/* The promises of outage mode were exchanged for the old set of nodes and votes. */
 	if (!next->without_disk || next->nodes != s->params.nodes ||

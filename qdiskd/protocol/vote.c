@@ -52,13 +52,8 @@ static bool guard_waits(const struct qd_state *s, uint64_t now_ms)
 {
 	if (qd_guard_restart_blocker(&s->guard, &s->params, now_ms))
 		return true;
-	if (qd_guard_granted(&s->guard, now_ms))
-		return false;
-	for_each_node (id, peers(s) & ~s->cs.members) {
-		if (qd_guard_mark_conflicts(&s->guard, &s->params, id))
-			return true;
-	}
-	return false;
+	return !qd_guard_granted(&s->guard, now_ms) &&
+	       qd_guard_conflicting_nodes(&s->guard, &s->params);
 }
 
 /* Return true if exactly one live master is seen, it records this node's ring ID, and its

@@ -567,6 +567,19 @@ static void find_paths(struct problem_list *f)
 		add_problem(f, WARNING, "path-lost", f->s->paths.remedy, "%s", f->s->paths.text);
 }
 
+static void find_unreadable_slots(struct problem_list *f)
+{
+	char names[PROBLEM_LEN] = "";
+
+	if (!f->s->unreadable_slots)
+		return;
+	add_nodes(names, sizeof(names), f->s, f->s->unreadable_slots);
+	add_problem(f, WARNING, "slot-unreadable",
+		    "wait two minutes; if this persists, find out what else writes to the disk",
+		    "a membership change may cost quorum, because the slot of %s is unreadable",
+		    names);
+}
+
 /* Report corosync members that are not on the quorum disk, and so could not stay quorate alone. */
 static void find_absent(struct problem_list *f)
 {
@@ -749,6 +762,9 @@ static void put_verdict(struct out *o, const struct status_snapshot *s, bool kno
 			    "cannot be judged here: this node does not see the quorum disk.");
 	} else if (harm > HARM_UNKNOWN || s->startup_problem[0] || takeover_blocked(s)) {
 		qd_text_add(text, sizeof(text), "would NOT survive the next failure.");
+	} else if (s->unreadable_slots) {
+		qd_text_add(text, sizeof(text),
+			    "cannot be judged here: a slot on the quorum disk is unreadable.");
 	} else if (service_unknown_reason(s)) {
 		qd_text_add(text, sizeof(text), "cannot be judged here: %s.",
 			    service_unknown_reason(s));
@@ -786,6 +802,7 @@ void put_health(struct out *o, const struct status_snapshot *s, uint64_t now_ms)
 	find_outage(&f);
 	find_disk(&f);
 	find_paths(&f);
+	find_unreadable_slots(&f);
 	find_absent(&f);
 	find_risk(&f);
 	find_no_recovery(&f);

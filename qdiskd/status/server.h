@@ -152,6 +152,9 @@ struct status_snapshot {
 	bool master_wins;  /* only the master casts the vote */
 	bool mark_voting;  /* this node's voting mark is set */
 	qd_mask mark_view; /* the view that the voting mark records */
+	/* The absent nodes whose slots are unreadable and may hide a voting mark. They would keep
+	 * this node from voting after a membership change. */
+	qd_mask unreadable_slots;
 
 	struct qd_corosync corosync; /* `connected` is false while corosync is stalled */
 

@@ -49,9 +49,9 @@ static uint64_t on_random(void *ctx)
 }
 
 /* cycle_run() reports the completion of the read, as the daemon's event loop would. */
-static void on_read(void *ctx)
+static void on_read(void *ctx, uint32_t slot_count)
 {
-	(void)ctx;
+	(void)ctx, (void)slot_count;
 }
 
 static void on_write(void *ctx, uint32_t slot, const void *bytes, size_t size, bool durable)

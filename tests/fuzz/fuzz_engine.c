@@ -57,9 +57,10 @@ static uint64_t op_random(void *ctx)
 	return w.random++;
 }
 
-static void op_read(void *ctx)
+static void op_read(void *ctx, uint32_t slot_count)
 {
 	(void)ctx;
+	MUST(slot_count <= SLOTS);
 	MUST(!w.ended && !w.read_out && !w.write_out);
 	w.read_out = true;
 }

@@ -128,6 +128,7 @@ static void check_action(const struct qd_action *a, const struct qd_action *b)
 
 static void both_step(void)
 {
+	in.disk_slots = plain.state.params.nodes;
 	in.slots = with_foreign.slots;
 	qd_step(&with_foreign.state, &in, &with_foreign.out);
 	in.slots = plain.slots;

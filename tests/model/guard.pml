@@ -11,7 +11,8 @@
 /* What can happen to a node. A configuration gives each node some of these features. */
 mtype = { arbitrary, contends, vetoes, slow_writes, slow_reads, bad_slots, sync_phase, messages, stalls, ages, no_clock, leases, is_fenced,
 	  daemon_restarts, corosync_restarts, shared_member, quorum_drops };
-mtype = { no_progress, announce, mark_covers_old_views, check, unreadable_conflicts, check_again,
+mtype = { no_progress, announce, mark_covers_old_views, check, unreadable_conflicts, unreadable_renews,
+	  unreadable_lease, check_again,
 	  alone_holds, alone_needs_own_mark, stamp_revokes, release_after_sync, release_after_delivery,
 	  grant_ends, kill_on_expiry, expiry_wait, lease_wait,
 	  stamp_shortens, inherit_mark, kill_on_stale_cast, fencing_ends, quorum_mismatch,
@@ -47,7 +48,7 @@ hidden int features[3], memberships[3], broken, ageing;
 
 /* `ring` is the set of nodes whose current ring ID is the one in the block. */
 typedef Block { byte mark = NO_MARK, quorum, ring; bit restarted, lease };
-typedef Peer { Block block; byte wait; bit readable, expired, fenced };
+typedef Peer { Block block; byte wait, unreadable_wait; bit readable, expired, fenced };
 typedef Guard {
 	byte counted = NO_MARK;	/* the nodes common to all views in which the vote may count */
 	Block write;		/* the block submitted last, and the deadlines that it justifies */
@@ -78,6 +79,7 @@ Corosync corosyncs[3];
 Io ios[3];
 Block disk[3], late;
 byte unseen[3] = ALL;		/* the nodes that have not read the newest block in a slot */
+byte same_bytes[3];		/* the nodes that have found its present bytes unreadable */
 byte i, wish, choice, todo;	/* the current event: its node, its inputs, and the nodes affected */
 bit veto, a_has_voted;
 hidden byte j, k, verdict, blockers, barred, may_cast;
@@ -100,10 +102,9 @@ hidden Block blank;
 #define has_restarted	(cs.up && !(g.inherited && g.same_corosync))
 #define needs_disk	(count(ring_ids) < cs.quorum || count(ring_ids) < g.recorded_quorum)
 
-/* A peer may be voting unless it was fenced, or its slot shows no mark or an expired one. */
-#define marked(k)	(!g.peer[k].fenced && (g.peer[k].readable -> \
-			 g.peer[k].block.mark != NO_MARK && !g.peer[k].expired : \
-			 !BROKEN(unreadable_conflicts)))
+/* A peer may be voting unless it was fenced, its slot shows no mark, or any mark has expired. */
+#define marked(k)	(!g.peer[k].fenced && !g.peer[k].expired && (g.peer[k].readable -> \
+			 g.peer[k].block.mark != NO_MARK : !BROKEN(unreadable_conflicts)))
 
 /* A node ID in a peer's mark stands for a member only if that member has not restarted since. */
 #define steady(k)	(!outside(k) && (!g.peer[k].block.restarted || BROKEN(restarted_member)) && \
@@ -160,8 +161,13 @@ inline observe_read() {
 	when(!g.inherited, g.inherited = 1; g.same_corosync = g.same_corosync && !(io.unreadable & me));
 	each(k) {
 		g.peer[k].readable = k != i && !(io.unreadable & node(k));
+		when(g.peer[k].readable, g.peer[k].unreadable_wait = 0);
 		if
-		:: !g.peer[k].readable
+		:: k == i
+		:: !g.peer[k].readable && io.changed & node(k) -> /* it may hide a mark with a lease */
+			g.peer[k].expired = 0;
+			g.peer[k].unreadable_wait = has(k, ages) * (WAIT_TICKS + LEASE_TICKS * !BROKEN(unreadable_lease))
+		:: !g.peer[k].readable -> g.peer[k].expired = (io.overdue & node(k)) != 0
 		:: io.changed & node(k) ->
 			copy(g.peer[k].block, io.slot[k]);
 			g.peer[k].fenced = g.peer[k].fenced && BROKEN(fencing_ends); g.peer[k].expired = 0;
@@ -251,8 +257,9 @@ inline daemon_starts() {
 	g.write_grant = 0; g.write_mark = 0; g.recorded_quorum = 0; g.completed = 0; g.inherited = 0;
 	g.grant_left = 0; g.answered = 0; g.cast = 0; g.interrupted = 0; g.waited = 0; g.met = 0;
 	each(k) {
-		copy(g.peer[k].block, blank); unseen[k] = unseen[k] | me;
-		g.peer[k].wait = 0; g.peer[k].readable = 0; g.peer[k].expired = 0; g.peer[k].fenced = 0
+		copy(g.peer[k].block, blank); unseen[k] = unseen[k] | me; same_bytes[k] = same_bytes[k] & ~me;
+		g.peer[k].wait = 0; g.peer[k].unreadable_wait = 0;
+		g.peer[k].readable = 0; g.peer[k].expired = 0; g.peer[k].fenced = 0
 	}
 	io.on = 1; cs.pending = 0; cs.polled = LEAVE;
 	cs.casts = (cs.casts -> INHERITED : 0); cs.stale = (cs.stale -> INHERITED : 0);
@@ -278,7 +285,7 @@ inline deliver(stale_wins) {
 }
 
 inline write_ends(lands, succeeds) {
-	when(lands, copy(disk[i], g.write); unseen[i] = ALL);
+	when(lands, copy(disk[i], g.write); unseen[i] = ALL; same_bytes[i] = same_bytes[i] * BROKEN(unreadable_renews));
 	when(!lands && BROKEN(writes_in_order) && i == 0, copy(late, g.write));
 	when(succeeds, g.completed = 1; g.recorded_quorum = g.write.quorum);
 	when(!succeeds, copy(g.write, blank); g.write_grant = 0; g.write_mark = 0);
@@ -289,9 +296,17 @@ inline write_ends(lands, succeeds) {
 inline read_begins() {
 	each(k) {
 		copy(io.slot[k], disk[k]);
-		io.changed = io.changed | (unseen[k] & me || !has(k, ages) -> node(k) : 0);
-		io.overdue = io.overdue | (g.peer[k].wait -> 0 : node(k));
-		when(has(k, ages) && k != i && !(choice & node(k)), unseen[k] = unseen[k] & ~me)
+		if
+		:: !has(k, ages) || k == i -> io.changed = io.changed | node(k)
+		:: choice & node(k) ->
+			when(!(same_bytes[k] & me), io.changed = io.changed | node(k));
+			when(!g.peer[k].unreadable_wait, io.overdue = io.overdue | node(k));
+			same_bytes[k] = same_bytes[k] | me
+		:: else ->
+			when(unseen[k] & me, io.changed = io.changed | node(k));
+			when(!g.peer[k].wait, io.overdue = io.overdue | node(k));
+			unseen[k] = unseen[k] & ~me; same_bytes[k] = same_bytes[k] & ~me
+		fi
 	}
 	io.unreadable = choice; io.reading = 1;
 	CODE(read_begins())
@@ -305,7 +320,7 @@ inline io_ends() {
 #define age(ticks)	ticks = (ticks -> ticks - 1 : 0)
 inline tick() {
 	age(g.grant_left); age(g.mark_left); age(g.cast_left); age(g.write_grant); age(g.write_mark);
-	age(g.young); each(k) { age(g.peer[k].wait) }
+	age(g.young); each(k) { age(g.peer[k].wait); age(g.peer[k].unreadable_wait) }
 	g.waited = 1; todo = todo | me; CODE(tick())
 }
 

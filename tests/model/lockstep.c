@@ -272,6 +272,7 @@ static void slot_build(int index, struct qd_slot *slot)
 	struct qd_status_ext *ext = &slot->block.ext;
 
 	*slot = (struct qd_slot){ .result = QD_SLOT_CORRUPT };
+	slot->digest = (uint32_t)(NODE.read[index].incarnation << 16 ^ NODE.read[index].seq);
 	if (now.ios[now.i].unreadable >> index & 1)
 		return;
 	slot->result = QD_SLOT_OK;
@@ -300,7 +301,7 @@ static void lockstep_read_ends(void)
 	TRACE("ends its read: grant %d", SPEC.given);
 	for (int index = 0; index < NODES; index++)
 		slot_build(index, &slots[index]);
-	qd_guard_observe_read(GUARD, PARAMS, slots, NODE.read_start_ms, NODE.now_ms);
+	qd_guard_observe_read(GUARD, PARAMS, slots, PARAMS->nodes, NODE.read_start_ms, NODE.now_ms);
 	for_each_node (id, PARAMS->nodes & ~qd_bit(PARAMS->node_id))
 		EXPECT(qd_guard_mark_conflicts(GUARD, PARAMS, id), qd_has(blockers, id));
 }

@@ -183,12 +183,6 @@ bool daemon_io_idle(const struct daemon *d)
 	return qd_engine_idle(&d->engine) && !sim_self->own_writes && !sim_self->read_in_flight;
 }
 
-int disk_io_grow(struct daemon *d, qd_mask nodes)
-{
-	(void)d, (void)nodes; /* all slots are read from the start */
-	return 0;
-}
-
 void heuristics_replace(struct daemon *d, const struct qd_config *next)
 {
 	(void)d, (void)next;

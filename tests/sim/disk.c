@@ -61,6 +61,24 @@ void sim_disk_read(struct sim_world *w, struct sim_node *n)
 	sim_push(w, w->now + sim_latency_draw(w, n), SIM_EV_READ, n->index, 0, n->daemon_gen);
 }
 
+/* Return true if the read in the node's buffer has a corrupt block of a running node whose addition
+ * it has missed. */
+static bool new_node_is_unreadable(const struct sim_world *w, const struct sim_node *n)
+{
+	for (uint32_t i = 0; i < w->setup.nodes; i++) {
+		const uint32_t id = w->node[i].id;
+		struct qd_block block;
+
+		if (!w->node[i].running || qd_has(n->d.params.nodes, id))
+			continue;
+		if (qd_block_decode(n->buffer + (size_t)id * QD_SLOT_BYTES, SIM_SECTOR, id,
+				    &block) != QD_CORRUPT_NONE ||
+		    !block.has_ext)
+			return true;
+	}
+	return false;
+}
+
 void sim_disk_read_end(struct sim_world *w, struct sim_node *n, const struct sim_event *event)
 {
 	const uint8_t *bytes = sim_disk_slot(w, n->disk, 0);
@@ -96,6 +114,8 @@ void sim_disk_read_end(struct sim_world *w, struct sim_node *n, const struct sim
 			n->found[slot] = n->finds[slot];
 	}
 	n->last_read_blind = n->blind;
+	if (n->d.engine.reads_all_slots && !n->d.engine.state.guard.grant.given)
+		n->overlooks_new_node = altered && new_node_is_unreadable(w, n);
 	qd_engine_read_done(&n->d.engine, QD_IO_OK, bytes, (uint32_t)(w->now - n->read_start));
 }
 

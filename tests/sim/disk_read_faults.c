@@ -33,12 +33,18 @@ static void label_make(const struct sim_world *w, uint32_t disk, uint8_t version
 
 void sim_disk_format(struct sim_world *w, uint32_t disk, uint8_t version, bool wipe)
 {
-	label_make(w, disk, version, sim_disk_slot(w, disk, 0));
-	for (uint32_t i = 0; i < w->setup.nodes && wipe; i++) {
-		struct qd_block empty = { .node_id = w->node[i].id, .writer_id = w->node[i].id };
+	qd_mask ids = 0;
 
-		qd_block_encode(&empty, sim_disk_slot(w, disk, w->node[i].id), SIM_SECTOR);
-		sim_cache_flush(w, disk, w->node[i].id);
+	label_make(w, disk, version, sim_disk_slot(w, disk, 0));
+	for (uint32_t i = 0; i < w->setup.nodes; i++)
+		ids |= qd_bit(w->node[i].id);
+
+	/* The daemons read no slot above the highest node ID. */
+	for (uint32_t id = 1; id <= qd_highest(ids) && wipe; id++) {
+		struct qd_block empty = { .node_id = id, .writer_id = id };
+
+		qd_block_encode(&empty, sim_disk_slot(w, disk, id), SIM_SECTOR);
+		sim_cache_flush(w, disk, id);
 	}
 }
 

@@ -20,10 +20,11 @@ static uint64_t op_random(void *ctx)
 	return sim_rng_next(&node_of(ctx)->world->rng) | 1;
 }
 
-static void op_read(void *ctx)
+static void op_read(void *ctx, uint32_t slot_count)
 {
 	struct sim_node *n = node_of(ctx);
 
+	(void)slot_count; /* the engine decodes only the slots that it has asked for */
 	sim_disk_read(n->world, n);
 }
 

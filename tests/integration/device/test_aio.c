@@ -36,7 +36,7 @@ static void round_trip(unsigned sector_size)
 	assert_int_equal(disk.last.result, 0);
 	assert_int_equal(disk.last.bytes, sizeof(block));
 	assert_int_equal(disk.last.offset, 3 * SLOT);
-	assert_int_equal(aio_read_slots(disk.aio), 0);
+	assert_int_equal(aio_read_slots(disk.aio, SLOTS), 0);
 	assert_int_equal(loop_disk_wait(&disk, 1, 2000), 1);
 	assert_int_equal(disk.last.kind, AIO_READ);
 	assert_int_equal(disk.last.result, 0);
@@ -141,10 +141,23 @@ TEST(aio_64_concurrent_eviction_writes_all_complete)
 	assert_int_equal(aio_evict(disk.aio, 64 * 512, block, 512, AIO_CACHED), -ENOBUFS);
 	assert_int_equal(loop_disk_wait(&disk, AIO_EVICT_MAX, 2000), AIO_EVICT_MAX);
 	assert_int_equal(aio_busy(disk.aio), 0);
-	assert_int_equal(aio_read_slots(disk.aio), 0);
+	assert_int_equal(aio_read_slots(disk.aio, SLOTS), 0);
 	assert_int_equal(loop_disk_wait(&disk, 1, 2000), 1);
 	for (unsigned i = 0; i < AIO_EVICT_MAX; i++)
 		assert_int_equal(aio_slots(disk.aio)[i * 512 + 511], i + 1);
+	loop_disk_destroy(&disk);
+}
+
+TEST(aio_read_covers_only_the_requested_slots)
+{
+	struct disk disk;
+
+	loop_disk_create(&disk, work_dir, 512, LOOP_DISK_BYTES);
+	assert_int_equal(aio_read_slots(disk.aio, SLOTS + 1), -EINVAL);
+	assert_int_equal(aio_read_slots(disk.aio, 2), 0);
+	assert_int_equal(loop_disk_wait(&disk, 1, 2000), 1);
+	assert_int_equal(disk.last.result, 0);
+	assert_int_equal(disk.last.bytes, 3 * SLOT);
 	loop_disk_destroy(&disk);
 }
 
@@ -154,8 +167,8 @@ TEST(aio_second_request_is_rejected_while_first_is_in_flight)
 	uint8_t block[AIO_WRITE_BYTES] = { 1 };
 
 	loop_disk_create(&disk, work_dir, 512, LOOP_DISK_BYTES);
-	assert_int_equal(aio_read_slots(disk.aio), 0);
-	assert_int_equal(aio_read_slots(disk.aio), -EBUSY);
+	assert_int_equal(aio_read_slots(disk.aio, SLOTS), 0);
+	assert_int_equal(aio_read_slots(disk.aio, SLOTS), -EBUSY);
 	assert_null(aio_slots(disk.aio));
 	assert_int_equal(aio_write_block(disk.aio, SLOT, block, sizeof(block), AIO_CACHED), 0);
 	assert_int_equal(aio_write_block(disk.aio, SLOT, block, sizeof(block), AIO_CACHED), -EBUSY);
@@ -190,7 +203,7 @@ TEST(legacy_30_io_has_no_thread)
 	DIR *d;
 
 	loop_disk_create(&disk, work_dir, 512, LOOP_DISK_BYTES);
-	assert_int_equal(aio_read_slots(disk.aio), 0);
+	assert_int_equal(aio_read_slots(disk.aio, SLOTS), 0);
 	assert_int_equal(loop_disk_wait(&disk, 1, 2000), 1);
 	d = opendir("/proc/self/task");
 	assert_non_null(d);

@@ -74,7 +74,7 @@ TEST(aio_read_of_too_small_disk_is_short)
 	struct disk disk;
 
 	loop_disk_create(&disk, work_dir, 512, 5 * SLOT);
-	assert_int_equal(aio_read_slots(disk.aio), 0);
+	assert_int_equal(aio_read_slots(disk.aio, SLOTS), 0);
 	assert_int_equal(loop_disk_wait(&disk, 1, 2000), 1);
 	assert_int_equal(disk.last.result, -ENODATA);
 	assert_int_equal(disk.last.bytes, 5 * SLOT);
@@ -96,7 +96,7 @@ TEST(legacy_17_failed_reads_leak_no_memory)
 	for (unsigned i = 0; i < warm + count; i++) {
 		if (i == warm)
 			before = rss_bytes();
-		assert_int_equal(aio_read_slots(disk.aio), 0);
+		assert_int_equal(aio_read_slots(disk.aio, SLOTS), 0);
 		assert_int_equal(loop_disk_wait(&disk, 1, 5000), 1);
 		assert_int_equal(disk.last.result, -EIO);
 	}
@@ -137,7 +137,7 @@ static unsigned small_requests(struct disk *disk)
 	(void)snprintf(path, sizeof(path), "/sys/block/%s/queue/max_sectors_kb", disk->device + 5);
 	limit = number_exchange(path, 16);
 	do {
-		other += aio_read_slots(disk->aio) < 0 || loop_disk_wait(disk, 1, 2000) != 1;
+		other += aio_read_slots(disk->aio, SLOTS) < 0 || loop_disk_wait(disk, 1, 2000) != 1;
 		refused += disk->last.result == -EAGAIN;
 	} while (disk->last.result != 0 && !other && ++tries < 100);
 	other += aio_write_block(disk->aio, SLOT, block, sizeof(block), AIO_CACHED) < 0;
@@ -172,7 +172,7 @@ TEST(aio_read_succeeds_after_request_limit_shrinks)
 	struct disk disk;
 
 	loop_disk_create(&disk, work_dir, 512, LOOP_DISK_BYTES);
-	assert_int_equal(aio_read_slots(disk.aio), 0);
+	assert_int_equal(aio_read_slots(disk.aio, SLOTS), 0);
 	assert_int_equal(loop_disk_wait(&disk, 1, 2000), 1);
 	assert_int_equal(disk.last.result, 0);
 	(void)small_requests(&disk);
@@ -253,7 +253,7 @@ TEST(aio_write_stays_in_flight_while_disk_hangs_and_completes_late)
 	assert_int_equal(loop_disk_wait(&disk, 1, 5000), 1);
 	assert_int_equal(disk.last.result, 0);
 	assert_true(disk.last.latency_us >= 300000);
-	assert_int_equal(aio_read_slots(disk.aio), 0);
+	assert_int_equal(aio_read_slots(disk.aio, SLOTS), 0);
 	assert_int_equal(loop_disk_wait(&disk, 1, 5000), 1);
 	assert_memory_equal(aio_slots(disk.aio) + SLOT, first, sizeof(first));
 	loop_disk_destroy(&disk);

@@ -90,7 +90,7 @@ TEST(reopen_helper_accepts_disk_with_latest_block_but_not_stale_copy)
 	assert_string_equal(a.path, other.device);
 	assert_int_equal(aio_move(lost.aio, a.device.fd), 0);
 	assert_int_equal(pwrite(other.file_fd, "other", 5, 3 * SLOT), 5);
-	assert_int_equal(aio_read_slots(lost.aio), 0);
+	assert_int_equal(aio_read_slots(lost.aio, SLOTS), 0);
 	assert_int_equal(aio_move(lost.aio, lost.fd), -EBUSY);
 	assert_int_equal(loop_disk_wait(&lost, 1, 2000), 1);
 	assert_memory_equal(aio_slots(lost.aio) + 3 * SLOT, "other", 5);

@@ -37,10 +37,11 @@ static uint64_t op_random(void *ctx)
 	return ++run_of(ctx)->w.random;
 }
 
-static void op_read(void *ctx)
+static void op_read(void *ctx, uint32_t slot_count)
 {
 	struct xp_node *n = node_of(ctx);
 
+	(void)slot_count; /* the engine decodes only the slots that it has asked for */
 	if (n->read_in_flight)
 		xp_fail(run_of(ctx), "bounded-work: a second read is submitted while one is out");
 	n->read_in_flight = true;

@@ -60,6 +60,85 @@ SCENARIO(master_keeps_quorum_by_fencing_a_stopped_node_whose_slot_is_unreadable)
 	       "node 3 was not fenced once");
 }
 
+/* The same, but the slot has been damaged for longer than any mark can last. */
+SCENARIO(master_keeps_quorum_without_fencing_beside_a_slot_that_was_damaged_long_ago)
+{
+	struct sim_setup s = sim_stage_default_times(3);
+
+	s.fencing = false;
+	sim_stage(w, s);
+	sim_daemon_stop(w, &w->node[2]);
+	sim_stage_pass(w, 10000);
+	sim_power_off(w, &w->node[2], "is shut down");
+	sim_disk_set_unreadable(w, 3, w->now);
+	sim_stage_wait(w, 70000);
+	expect_quorum_throughout(w, 0);
+	sim_power_off(w, &w->node[1], "dies");
+	sim_stage_pass(w, 200000);
+}
+
+SCENARIO(master_regains_quorum_without_fencing_when_an_unreadable_slot_stays_unchanged)
+{
+	struct sim_setup s = sim_stage_default_times(2);
+
+	s.fencing = false;
+	sim_stage(w, s);
+	follower_dies_with_unreadable_slot(w);
+	sim_stage_wait(w, 30000);
+	EXPECT(!w->node[0].co.reported_quorate, "the slot may hide a lease, which is ignored");
+	sim_stage_wait(w, 40000);
+	EXPECT(w->node[0].co.reported_quorate, "the master has not regained quorum");
+}
+
+/* Node 1 is cut off from the network and the disk while node 2 is added. When its disk returns, node
+ * 2 is the only other node left, so no slot of a configured node shows that the cluster runs. */
+static void node_returns_beside_unknown_survivor(struct sim_world *w, bool blind)
+{
+	struct sim_setup s = sim_stage_default_times(3);
+	struct sim_node *old = &w->node[0];
+
+	s.fencing = false;
+	sim_stage(w, s);
+	sim_daemon_stop(w, &w->node[1]);
+	sim_stage_wait(w, 2000);
+	sim_power_off(w, &w->node[1], "is shut down");
+	sim_daemon_stop(w, old);
+	sim_stage_wait(w, 10000);
+	old->want.nodes &= ~qd_bit(2);
+	sim_daemon_start(w, old);
+	sim_stage_wait(w, 10000);
+
+	qd_engine_maintenance(&w->node[2].d.engine, /* seconds */ 90); /* prevents the eviction */
+	sim_stage_wait(w, 2000);
+	sim_stage_networks(w, "abb");
+	old->hang_until = w->now + 80000000;
+	sim_stage_wait(w, 30000);
+	sim_boot(w, &w->node[1]);
+	sim_stage_wait(w, 30000);
+	sim_daemon_stop(w, &w->node[2]);
+	sim_stage_wait(w, 2000);
+	sim_power_off(w, &w->node[2], "is shut down");
+	if (blind)
+		sim_disk_blind(w, old, 2);
+	else
+		expect_quorum_throughout(w, 1);
+	sim_stage_wait(w, 90000);
+	EXPECT(old->running && !qd_has(old->d.params.nodes, 2),
+	       "node 1 does not run without node 2");
+}
+
+SCENARIO(node_that_missed_an_addition_does_not_vote_beside_the_new_node)
+{
+	node_returns_beside_unknown_survivor(w, /* blind */ false);
+	EXPECT(!w->node[0].co.reported_quorate, "node 1 is quorate beside node 2");
+}
+
+SCENARIO(checker_excuses_node_that_cannot_read_the_slot_of_an_unknown_node)
+{
+	node_returns_beside_unknown_survivor(w, /* blind */ true);
+	EXPECT(w->node[0].co.reported_quorate, "node 1 has not overlooked node 2");
+}
+
 /* Each member needs a grant of its own, so the followers must learn of the master's fencing. */
 SCENARIO(follower_keeps_quorum_when_the_master_fences_a_node_whose_slot_is_unreadable)
 {

@@ -131,7 +131,7 @@ static void running(void)
 	d.reload.next_params = d.params;
 	d.disk.label = label;
 	d.watchdog.device.fd = d.status_file.fd = -1;
-	qd_engine_init(&d.engine, engine.ops, &d.params, &label, 512, 3);
+	qd_engine_init(&d.engine, engine.ops, &d.params, &label, 512, qd_label_capacity(&label));
 	assert_int_equal(loop_open(&d.loop), 0);
 	assert_int_equal(runner_open(&d.runner, NULL), 0);
 	d.disk.device.slot_size = SLOT;

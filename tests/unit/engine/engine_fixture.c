@@ -35,9 +35,10 @@ static uint64_t op_random(void *ctx)
 	return w.random++;
 }
 
-static void op_read(void *ctx)
+static void op_read(void *ctx, uint32_t slot_count)
 {
 	(void)ctx;
+	w.slots_in_read = slot_count;
 	assert_false(w.read_in_flight);
 	assert_int_equal(w.writes_in_flight, 0);
 	w.read_in_flight = true;

@@ -23,6 +23,7 @@ struct engine_world {
 	unsigned reads, writes, evictions;
 	unsigned durable_writes[QD_NODE_MAX + 1]; /* by slot */
 	size_t write_size[QD_NODE_MAX + 1];	  /* of the latest write, by slot */
+	uint32_t slots_in_read;			  /* of the latest read */
 	uint64_t read_ms[4096];			  /* the start time of each read */
 	struct {
 		uint32_t slot;

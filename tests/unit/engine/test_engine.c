@@ -16,6 +16,22 @@ CASE(engine_cycle_reads_writes_pets_votes_and_publishes, following, follow(1),
      assert_string_equal(w.order, "RWPVPp"))
 CASE(engine_cycle_is_one_read_and_one_write, following, follow(100), is(w.reads, 100),
      is(w.writes, 100), is(w.publishes, 100))
+
+TEST(engine_reads_unconfigured_slots_once_in_256_cycles_while_it_votes, following)
+{
+	unsigned long_reads = 0;
+
+	engine.slot_count = 4;
+	for (unsigned i = 0; i < 256; i++) {
+		follow(1);
+		assert_in_range(w.slots_in_read, 3, 4);
+		long_reads += w.slots_in_read == 4;
+	}
+	assert_int_equal(long_reads, 1);
+}
+
+CASE(engine_first_read_covers_unconfigured_slots, three, engine.slot_count = 4, tick(),
+     is(w.slots_in_read, 4))
 CASE(engine_own_slot_is_written_whole, following, follow(1), is(w.write.slot, ME),
      is(w.write.size, QD_STATUS_BYTES))
 

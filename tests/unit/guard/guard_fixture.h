@@ -86,7 +86,7 @@ static inline void erase(uint32_t id)
 /** Show the guard a read of all slots that takes no time. */
 static inline void read_slots(void)
 {
-	qd_guard_observe_read(&guard, &params, slots, now, now);
+	qd_guard_observe_read(&guard, &params, slots, params.nodes, now, now);
 }
 
 /** Submit this node's next block with these QD_EXT_* flags. It does not reach the disk yet. */

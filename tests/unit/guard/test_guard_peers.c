@@ -36,9 +36,85 @@ CASE(unreadable_slot_is_harmless_if_its_node_is_fenced, started, corrupt(3), rea
 CASE(unreadable_slot_still_conflicts_after_expiry_wait, marked, corrupt(3), now += EXPIRY_WAIT,
      read_slots(), is(conflicts(3), true))
 CASE(unreadable_slot_does_not_replace_remembered_block, marked, renew(3)->flags = 0, corrupt(3),
-     now += 7, read_slots(), is(mark_expiry(3), START + EXPIRY_WAIT))
-CASE(peer_counts_as_unread_after_it_is_forgotten, started, qd_guard_forget(&guard, 3),
+     now += 7, read_slots(), is(guard.peer[2].flags &QD_EXT_VOTING, QD_EXT_VOTING))
+
+/* ---- Expiry of an unreadable slot ---- */
+
+enum { UNREADABLE_WAIT = EXPIRY_WAIT + LEASE_WITH_DRIFT };
+
+static void unreadable(void)
+{
+	started();
+	corrupt(3);
+	read_slots();
+}
+
+CASE(unreadable_slot_expires_if_unchanged_for_expiry_wait_and_lease, unreadable,
+     now += UNREADABLE_WAIT - 1, read_slots(), is(conflicts(3), true), now++, read_slots(),
+     is(conflicts(3), false))
+CASE(unreadable_slot_conflicts_again_if_its_bytes_change, unreadable, now += UNREADABLE_WAIT,
+     slots[2].digest++, read_slots(), is(conflicts(3), true),
+     is(mark_expiry(3), now + UNREADABLE_WAIT))
+CASE(unreadable_slot_conflicts_again_if_it_was_readable_in_between, unreadable,
+     slots[2].result = QD_SLOT_OK, read_slots(), now += UNREADABLE_WAIT, corrupt(3), read_slots(),
      is(conflicts(3), true))
+CASE(unreadable_slot_conflicts_at_first_read, connected, now += UNREADABLE_WAIT, corrupt(3),
+     read_slots(), is(conflicts(3), true))
+CASE(unreadable_slot_is_awaited_for_longest_timings_of_any_node, unreadable,
+     renew(2)->interval_ms = INTERVAL + 50, read_slots(),
+     is(mark_expiry(3), START + UNREADABLE_WAIT + 2 * 50))
+
+/* ---- Nodes that are not configured ---- */
+
+static void read_with_slot_4(void)
+{
+	qd_guard_observe_read(&guard, &params, slots, params.nodes | N4, now, now);
+}
+
+static void read_configured_slots(void)
+{
+	qd_guard_observe_read(&guard, &params, slots, /* disk_slots */ 0, now, now);
+}
+
+static bool needs_all_slots(void)
+{
+	return qd_guard_needs_all_slots(&guard, &params, now);
+}
+
+/* Write a mark for the membership, without reading it back. */
+static void announced(void)
+{
+	started();
+	stamp(QD_EXT_VOTING);
+	*block_of(1) = stamped;
+	qd_guard_observe_write(&guard);
+}
+
+static void node_4_votes(void)
+{
+	*block_of(4) = *block_of(3);
+	mark(4, N4);
+}
+
+CASE(mark_of_unconfigured_node_prevents_grant, announced, node_4_votes(), read_with_slot_4(),
+     is(qd_guard_granted(&guard, now), false), is(qd_guard_conflicting_nodes(&guard, &params), N4))
+CASE(unused_slot_of_unconfigured_node_allows_grant, announced, erase(4), read_with_slot_4(),
+     is(qd_guard_granted(&guard, now), true), is(needs_all_slots(), false))
+CASE(damaged_slot_of_unconfigured_node_allows_grant, announced, corrupt(4), read_with_slot_4(),
+     is(qd_guard_granted(&guard, now), true))
+CASE(mark_of_unconfigured_node_still_counts_if_its_slot_becomes_unreadable, announced,
+     node_4_votes(), read_with_slot_4(), corrupt(4), read_with_slot_4(),
+     is(qd_guard_granted(&guard, now), false))
+CASE(read_of_configured_slots_gives_no_grant, announced, is(needs_all_slots(), true),
+     read_configured_slots(), is(qd_guard_granted(&guard, now), false))
+CASE(read_of_configured_slots_renews_grant, announced, read_slots(), now += GRANT_DURATION - 1,
+     stamp(QD_EXT_VOTING), *block_of(1) = stamped, qd_guard_observe_write(&guard),
+     read_configured_slots(), now++, is(qd_guard_granted(&guard, now), true))
+CASE(all_slots_are_needed_only_once_without_a_mark, connected, is(needs_all_slots(), true),
+     read_slots(), is(needs_all_slots(), false))
+CASE(all_slots_are_needed_until_mark_of_unconfigured_node_expires, started, node_4_votes(),
+     read_with_slot_4(), is(needs_all_slots(), true), now += EXPIRY_WAIT, read_with_slot_4(),
+     is(needs_all_slots(), false))
 
 /* ---- Blocks without an extension ---- */
 
@@ -91,9 +167,10 @@ CASE(fencing_is_forgotten_if_cman_peer_restarts, connected, strip(3), read_slots
 CASE(mark_expires_if_unchanged_for_expiry_wait, marked, now += EXPIRY_WAIT - 1, read_slots(),
      is(conflicts(3), true), now++, read_slots(), is(conflicts(3), false))
 CASE(mark_does_not_expire_if_read_began_before_expiry, marked, now += EXPIRY_WAIT,
-     qd_guard_observe_read(&guard, &params, slots, now - 1, now), is(conflicts(3), true))
+     qd_guard_observe_read(&guard, &params, slots, params.nodes, now - 1, now),
+     is(conflicts(3), true))
 CASE(mark_expiry_counts_from_end_of_read_that_found_it, started, mark(3, N3),
-     qd_guard_observe_read(&guard, &params, slots, now, now + 50),
+     qd_guard_observe_read(&guard, &params, slots, params.nodes, now, now + 50),
      is(mark_expiry(3), START + 50 + EXPIRY_WAIT))
 CASE(mark_expiry_restarts_with_newer_block, marked, now += 70, renew(3), read_slots(),
      is(mark_expiry(3), START + 70 + EXPIRY_WAIT))

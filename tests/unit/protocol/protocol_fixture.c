@@ -106,7 +106,7 @@ void peer_is_cman(uint32_t id)
 	memset(&b->ext, 0, sizeof(b->ext));
 	b->incarnation = CMAN_INCARNATION(id);
 	m.s.peer[id - 1].block.has_ext = false; /* otherwise the block would count as torn */
-	qd_guard_forget(&m.s.guard, id);
+	m.s.guard.peer[id - 1] = (struct qd_guard_peer){ 0 };
 }
 
 void peer_votes(uint32_t id, qd_mask view)
@@ -279,6 +279,7 @@ static void step(enum qd_input_type event, uint64_t after_ms)
 	m.in.now_ms = m.tick_ms + after_ms;
 	m.in.wall_s = m.in.now_ms / 1000;
 	m.in.slots = m.slot;
+	m.in.disk_slots = m.s.params.nodes;
 	qd_slots_apply_notices(m.slot_bytes, m.s.params.nodes, m.slot);
 	qd_step(&m.s, &m.in, &m.out);
 	assert_in_range(m.out.count, 0, QD_ACTIONS_MAX);

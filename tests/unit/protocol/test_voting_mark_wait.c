@@ -21,7 +21,7 @@ static bool blocked_at(uint64_t read_ms)
 {
 	struct qd_guard guard = m.s.guard;
 
-	qd_guard_observe_read(&guard, &m.s.params, m.slot, read_ms, read_ms);
+	qd_guard_observe_read(&guard, &m.s.params, m.slot, m.s.params.nodes, read_ms, read_ms);
 	return qd_guard_mark_conflicts(&guard, &m.s.params, 3);
 }
 
@@ -57,8 +57,9 @@ CASE(takeover_is_blocked_by_evicted_voter, alone, peer_votes(3, 5),
      evict(3, 1, PEER_INCARNATION(3)), assert_true(waits_for_3()))
 CASE(takeover_is_not_blocked_by_fenced_voter, alone, peer_votes(3, 5), evict_as_fenced(3, 1),
      assert_false(waits_for_3()))
-CASE(takeover_is_blocked_indefinitely_by_unreadable_slot, alone, m.slot[2].result = QD_SLOT_CORRUPT,
-     cycles(2 * VOTE_EXPIRY_WAIT / INTERVAL), assert_true(waits_for_3()))
+CASE(takeover_is_blocked_by_unreadable_slot_until_it_expires, alone,
+     m.slot[2].result = QD_SLOT_CORRUPT, cycles(2), assert_true(waits_for_3()),
+     cycles(2 * VOTE_EXPIRY_WAIT / INTERVAL), assert_false(waits_for_3()))
 CASE(takeover_is_unblocked_when_slot_is_readable_again, alone, m.slot[2].result = QD_SLOT_CORRUPT,
      cycles(5), m.slot[2].result = QD_SLOT_OK, assert_false(waits_for_3()))
 
