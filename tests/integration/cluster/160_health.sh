@@ -11,10 +11,11 @@ failover_enter "$@"
 HEALTH=/usr/lib/ocf/resource.d/qdisk/health
 
 # Print three heuristics. The first pings the gateway and tolerates a minute of failures. The second
-# checks for the owner of the group. The third does not finish while /run/hold exists.
+# checks for the owner of the group. The third does not finish while /run/hold exists. The time
+# limits are long, because a single late run turns the node red and moves the service.
 health_heuristics() {
-	echo "<heuristic program=\"qdisk-ping -w 0.3 $GATEWAY\" score=\"1\" interval=\"0.5\" tko=\"120\"/>"
-	echo "<heuristic program=\"qdisk-owner web\" score=\"1\" interval=\"1\" tko=\"1\"/>"
+	echo "<heuristic program=\"qdisk-ping -w 10 $GATEWAY\" score=\"1\" interval=\"0.5\" tko=\"120\" timeout=\"30\"/>"
+	echo "<heuristic program=\"qdisk-owner -w 10 web\" score=\"1\" interval=\"1\" tko=\"1\" timeout=\"30\"/>"
 	echo '<heuristic program="while test -e /run/hold; do sleep 0.1; done" score="1" interval="1" timeout="120"/>'
 }
 
@@ -34,14 +35,27 @@ health_boot() {
 # attribute_of NODE NAME: print the node's attribute in the cluster.
 attribute_of() { node_exec 2 attrd_updater -n "$2" -N "$(node_name "$1")" -Q 2> /dev/null | sed -n 's/.* value="\(.*\)"$/\1/p'; }
 attribute_is() { [ "$(attribute_of "$1" "$2")" = "$3" ]; }
+has_attribute() { [ -n "$(attribute_of "$1" "$2")" ]; }
+
+# health_is NODE COLOR SCORE: succeed if the node has both attributes. The agent publishes them one
+# after the other, and a color alone can have several causes.
+health_is() { attribute_is "$1" qdisk-score "$3" && attribute_is "$1" '#health-qdisk' "$2"; }
+
+# Wait until node 1, which runs the service, has become master and both nodes are green. Until then,
+# qdisk-owner can still change the color of node 2.
+cluster_settles() {
+	local n
+	for n in 1 2; do
+		await 40 attribute_is "$n" qdisk-master 1
+		await 40 health_is "$n" green 3
+	done
+}
 
 both_nodes_are_green() {
 	cluster_restore
-	await 40 attribute_is 1 '#health-qdisk' green
-	await 40 attribute_is 2 '#health-qdisk' green
-	attribute_is 1 qdisk-score 3
-	await 40 attribute_is 2 qdisk-master "$(a_master)"
-	[ -n "$(attribute_of 1 qdisk-latency)" ]
+	cluster_settles
+	[ "$(a_master)" = 1 ]
+	await 10 has_attribute 1 qdisk-latency
 }
 
 failing_heuristic_moves_service_before_score_is_insufficient() {
@@ -52,9 +66,11 @@ failing_heuristic_moves_service_before_score_is_insufficient() {
 	status_is 1 '.heuristics[0].up' true # it has not yet failed for a minute
 	no_node_fenced "$since"
 	no_node_died "$since"
+	await 40 status_is 1 .master 2 # otherwise qdisk-owner could turn node 1 red again
 	node_exec 1 ip route del blackhole "$GATEWAY/32"
 	await 40 attribute_is 1 '#health-qdisk' green
 	await 50 page_from 1
+	cluster_settles
 	no_node_fenced "$since"
 	no_node_died "$since"
 	mounts_never_overlap "$since"
@@ -62,8 +78,7 @@ failing_heuristic_moves_service_before_score_is_insufficient() {
 
 daemon_that_is_gone_makes_its_node_yellow_and_moves_nothing() {
 	qdiskd_stop 2
-	await 40 attribute_is 2 '#health-qdisk' yellow
-	attribute_is 2 qdisk-score ''
+	await 40 health_is 2 yellow ''
 	qdiskd_start 2
 	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
 	await 40 attribute_is 2 '#health-qdisk' green
@@ -76,10 +91,10 @@ restarted_daemon_moves_nothing_while_it_waits_for_its_heuristics() {
 	node_exec 1 touch /run/hold
 	qdiskd_start 1
 	await 40 attribute_is 1 qdisk-score 2
-	attribute_is 1 '#health-qdisk' yellow
+	attribute_is 1 '#health-qdisk' yellow # the agent publishes the color before the score
 	node_exec 1 rm /run/hold
 	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
-	await 40 attribute_is 1 '#health-qdisk' green
+	cluster_settles
 	page_stays_from 1 "$since"
 }
 
@@ -89,7 +104,7 @@ owner_of_the_service_becomes_master() {
 	qdiskd_start 1
 	await 40 status_is 2 .master 1
 	await "$RIG_MASTER_S" agree 1 2
-	log_contains 2 "Heuristic: 'qdisk-owner web' DOWN"
+	log_contains 2 "Heuristic: 'qdisk-owner -w 10 web' DOWN"
 	unharmed 1 2 "$since"
 	page_stays_from 1 "$since"
 }
