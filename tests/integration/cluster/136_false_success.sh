@@ -50,8 +50,8 @@ configure() {
 			s|</fence>|&<unfence><device name=\"keys\" action=\"on\"/></unfence>|
 			s|<fencedevices>|&<fencedevice name=\"keys\" agent=\"fence_keys\"/><fencedevice name=\"broken\" agent=\"fence_102\"/>\
 			<fencedevice name=\"outlet\" agent=\"fence_dummy\" type=\"file\" status_file=\"$RIG_ST/outlet\"/>\
-			<fencedevice name=\"ping\" agent=\"fence_heuristics_ping\" ping_targets=\"127.0.0.1\" ping_count=\"1\" ping_good_count=\"1\"/>|" \
-			> "$RIG_ST/n$n/cluster.conf"
+			<fencedevice name=\"ping\" agent=\"fence_heuristics_ping\" ping_targets=\"127.0.0.1\" ping_count=\"1\" ping_good_count=\"1\"/>|" |
+			file_replace "$RIG_ST/n$n/cluster.conf"
 		! qdiskd_running "$n" || run "$n" qdisk-tool reload
 	done
 }

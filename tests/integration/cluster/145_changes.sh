@@ -9,10 +9,7 @@ cluster_enter "$@"
 # edit SED NODE...: change the corosync.conf of these nodes.
 edit() {
 	local n
-	for n in "${@:2}"; do
-		sed "$1" "$RIG_ST/n$n/corosync.conf" > "$RIG_ST/n$n/new"
-		cat "$RIG_ST/n$n/new" > "$RIG_ST/n$n/corosync.conf"
-	done
+	for n in "${@:2}"; do sed -i "$1" "$RIG_ST/n$n/corosync.conf"; done
 }
 # shellcheck disable=SC2046	# a list of words
 edit_all() { edit "$1" $(all_nodes); }

@@ -80,6 +80,7 @@ cluster_join() {
 	for n; do
 		node_respawn "$n" off
 		autostart off "$n"
+		await 10 refute node_dying "$n" || return 1
 		if ! node_on "$n"; then node_boot "$n" || return 1; fi
 		if ! service_pid corosync "$n" > /dev/null; then corosync_start "$n" || return 1; fi
 		if ! qdiskd_running "$n"; then qdiskd_start "$n" || return 1; fi
@@ -202,7 +203,7 @@ told() {
 	local n
 	conf_derive
 	for n; do
-		conf_cluster > "$RIG_ST/n$n/cluster.conf"
+		conf_cluster | file_replace "$RIG_ST/n$n/cluster.conf"
 		service_signal qdiskd "$n" HUP
 	done
 }
@@ -210,16 +211,11 @@ told() {
 # corosync_conf_only QDISK [HEURISTICS]: remove cluster.conf, and write a corosync.conf with these
 # lines in the sections quorum.device.qdisk and quorum.device.heuristics. Separate lines with ';'.
 corosync_conf_only() {
-	local n qdisk=${1//;/$'\n'} heuristics=${2:-}
+	local qdisk=${1//;/$'\n'} heuristics=${2:-}
 	heuristics=${heuristics//;/$'\n'}
-	conf_write
-	for n in $(all_nodes); do
-		rm -f "$RIG_ST/n$n/cluster.conf"
-		awk -v qdisk="$qdisk" -v heuristics="$heuristics" '{ print }
-			/sync_timeout:/ { print "qdisk {\n" qdisk "\n}\nheuristics {\n" heuristics "\n}" }' \
-			"$RIG_ST/n$n/corosync.conf" > "$RIG_ST/n$n/new"
-		cp "$RIG_ST/n$n/new" "$RIG_ST/n$n/corosync.conf"
-	done
+	rm -f "$RIG_ST"/n?/cluster.conf
+	conf_write_corosync awk -v qdisk="$qdisk" -v heuristics="$heuristics" '{ print }
+		/sync_timeout:/ { print "qdisk {\n" qdisk "\n}\nheuristics {\n" heuristics "\n}" }'
 }
 
 # qdiskd_without_cluster_conf: redefine qdiskd_start so that it no longer passes cluster.conf.

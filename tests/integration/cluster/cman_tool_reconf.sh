@@ -16,7 +16,7 @@ cluster_conf() {
 	done
 	text+="</clusternodes><fencedevices><fencedevice name=\"power\" agent=\"fence_rig\" "
 	text+="sock=\"$RIG_ST/power.sock\"/></fencedevices>$3</cluster>"
-	for n in $(all_nodes); do echo "$text" > "$RIG_ST/n$n/cluster.conf"; done
+	for n in $(all_nodes); do file_replace "$RIG_ST/n$n/cluster.conf" <<< "$text"; done
 }
 
 # reload NODE...: load the new version on one node after the other.

@@ -71,14 +71,25 @@ conf_derive() {
 	RIG_VOTE_EXPIRY_S=$((2 * CONF_VOTE_EXPIRY_MS / 1000 + 3))
 }
 
+# file_replace FILE: replace the file with standard input, atomically. Use this for the
+# configuration of a running node, where a reload or a fence device test may be reading it. corosync
+# even accepts an empty file: it then drops its node list and can be quorate alone.
+file_replace() { cat > "$1.next" && mv "$1.next" "$1"; }
+
 # conf_write: write both files for every node. They take effect when the daemons next start.
 conf_write() {
 	local n
+	conf_write_corosync cat
+	for n in $(seq "$RIG_N"); do conf_cluster | file_replace "$RIG_ST/n$n/cluster.conf"; done
+}
+
+# conf_write_corosync FILTER...: write corosync.conf for every node, filtered by this command.
+conf_write_corosync() {
+	local n
 	conf_derive
-	conf_generate > "$RIG_ST/corosync.conf"
+	conf_generate | "$@" > "$RIG_ST/corosync.conf"
 	for n in $(seq "$RIG_N"); do
-		sed "s|LOGFILE|$RIG_ST/n$n/corosync.log|" "$RIG_ST/corosync.conf" > "$RIG_ST/n$n/corosync.conf"
-		conf_cluster > "$RIG_ST/n$n/cluster.conf"
+		sed "s|LOGFILE|$RIG_ST/n$n/corosync.log|" "$RIG_ST/corosync.conf" | file_replace "$RIG_ST/n$n/corosync.conf"
 	done
 }
 

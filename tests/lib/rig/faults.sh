@@ -125,20 +125,12 @@ conf_changed() {
 	0) sed "s/^\ttoken: .*/\ttoken: $((CONF_TOKEN_MS * 3 / 2))/" "$file.good" ;;
 	1) sed '/^\texpected_votes:/d; /^\t\tvotes:/d' "$file.good" ;;
 	2) sed "s/^\texpected_votes: .*/\texpected_votes: $((RIG_N + 1))/; s/^\t\tvotes: .*/\t\tvotes: 1/" "$file.good" ;;
-	esac | conf_replace "$1"
+	esac | file_replace "$file"
 	conf_loaded "$1"
 }
 conf_restored() {
-	[ ! -e "$RIG_ST/n$1/corosync.conf.good" ] || conf_replace "$1" < "$RIG_ST/n$1/corosync.conf.good"
+	[ ! -e "$RIG_ST/n$1/corosync.conf.good" ] || file_replace "$RIG_ST/n$1/corosync.conf" < "$RIG_ST/n$1/corosync.conf.good"
 	conf_loaded "$1"
-}
-
-# conf_replace NODE: replace the node's corosync.conf with standard input, atomically. An earlier
-# reload may still be under way, and corosync accepts an empty file: it then drops its node list and
-# can be quorate alone.
-conf_replace() {
-	local file=$RIG_ST/n$1/corosync.conf next
-	next=$(mktemp "$file.XXXXXX") && cat > "$next" && chmod 644 "$next" && mv "$next" "$file"
 }
 
 conf_loaded() {

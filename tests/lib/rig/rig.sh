@@ -302,6 +302,13 @@ node_boot() {
 node_on() { [ -s "$RIG_ST/n$1/pid" ] && [ -e "$RIG_ST/n$1/booted" ]; }
 node_off() { [ ! -s "$RIG_ST/n$1/pid" ]; }
 
+# node_dying NODE: succeed if the node's init has exited, but chassis.sh has not finished recording
+# that. node_died may already succeed then, and node_on still does.
+node_dying() {
+	local pid
+	read -r pid 2> /dev/null < "$RIG_ST/n$1/pid" && pid_gone "$pid"
+}
+
 # node_power_cut NODE...: unplug the node and kill its init. The node stays off.
 node_power_cut() {
 	local n

@@ -120,7 +120,8 @@ busybox_copy "$boot"
 install -m 755 tests/system/vm/guest-boot "$boot/init"
 (cd "$boot" && find . | cpio --quiet -o -H newc | gzip -1) > "$vm/initramfs.new"
 mv "$vm/initramfs.new" "$vm/initramfs.gz"
-cp "$debian"/boot/vmlinuz-* "$vm/vmlinuz"
+cp "$debian"/boot/vmlinuz-* "$vm/vmlinuz.new" # the other test's QEMU may be reading the kernel
+mv "$vm/vmlinuz.new" "$vm/vmlinuz"
 case $1 in
 tiny) tiny_make && rm -f "$vm/root.img" && mke2fs -q -t ext4 -d "$root" "$vm/root.img" 128M ;;
 debian) debian_make && rm -f "$vm/debian.img" && mke2fs -q -t ext4 -d "$debian" "$vm/debian.img" 2G ;;
