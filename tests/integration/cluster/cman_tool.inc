@@ -36,6 +36,10 @@ tool_shows() {
 	[ "$code" = 0 ] && [ "$out" = "$want" ]
 }
 
+# runs NODE PROGRAM: succeed if the program is running on the node. A process that has exited does
+# not count, even if its parent has not reaped it yet.
+runs() { node_exec "$1" pgrep --runstates R,S,D,T -x "$2" > /dev/null; }
+
 # cmap NODE KEY: print a value of corosync's cmap.
 cmap() { node_exec "$1" corosync-cmapctl -g "$2" 2> /dev/null | sed 's/.* = //'; }
 cmap_is() { [ "$(cmap "$1" "$2")" = "$3" ]; }

@@ -121,6 +121,13 @@ kill_ends_the_victims_corosync() {
 	cluster_restore
 }
 
+# node_has_left NODE: both daemons must have exited already. The rig records that a moment later.
+node_has_left() {
+	local name
+	for name in corosync qdiskd; do refute runs "$1" $name; done
+	for name in corosync qdiskd; do await 5 service_ended $name "$1"; done
+}
+
 # If a program objects, the node stays in the cluster, and so does its quorum disk.
 leave_fails_while_a_client_vetoes_it() {
 	client objector 2
@@ -134,8 +141,7 @@ leave_fails_while_a_client_vetoes_it() {
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
 	tool 2 leave force -w # a program cannot veto a forced leave
 	said 0 "" ""
-	service_ended corosync 2
-	refute node_exec 2 pgrep -x qdiskd
+	node_has_left 2
 	await 10 block_state 2 None
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1
 }
@@ -145,8 +151,7 @@ leave_also_stops_qdiskd() {
 	since=$(rig_now)
 	tool 2 -t 60 -w leave
 	said 0 "" ""
-	service_ended corosync 2
-	service_ended qdiskd 2
+	node_has_left 2
 	[ "$(service_status qdiskd 2)" = 0 ]
 	[ "$(service_status corosync 2)" = 0 ]
 	block_state 2 None
@@ -160,7 +165,7 @@ leave_remove_warns_that_expected_votes_are_unchanged() {
 	tool 2 leave remove -w
 	said 0 "" "cman_tool: remove: corosync cannot lower the expected votes of the nodes that stay; \
 take this node out of their configuration"
-	service_ended corosync 2
+	node_has_left 2
 	cluster_restore
 }
 

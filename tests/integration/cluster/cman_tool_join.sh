@@ -8,7 +8,6 @@ libcman_under
 
 join="-t 60 -w join -P"
 is_file() { node_exec "$1" test -e "$2"; }
-runs() { node_exec "$1" pgrep -x "$2" > /dev/null; }
 
 # edit NODE SED: edit the node's cluster.conf with a sed script.
 edit() { sed -i "$2" "$RIG_ST/n$1/cluster.conf"; }

@@ -19,5 +19,6 @@ rc=$?
 # A daemon whose I/O hangs may exit long after its successor has started. In that case the files
 # belong to the successor and must be left alone.
 [ "$(cat "/run/rig-$name.pid")" = $pid ] || exit 0
-echo $rc > "$D/$name.exit"
+# The exit status comes last, because a test may start the next daemon as soon as it appears.
 rm -f "/run/rig-$name.pid"
+echo $rc > "$D/$name.exit"

@@ -21,7 +21,10 @@ service_signal() {
 }
 
 # service_ended NAME NODE: succeed if the daemon has exited. service_status prints its exit status.
-service_ended() { [ -s "$RIG_ST/n$2/$1.exit" ] && [ "$(cat "$RIG_ST/n$2/$1.exit")" != started ]; }
+service_ended() {
+	local status
+	read -r status 2> /dev/null < "$RIG_ST/n$2/$1.exit" && [ "$status" != started ]
+}
 service_status() { cat "$RIG_ST/n$2/$1.exit"; }
 
 # --- corosync
