@@ -141,13 +141,11 @@ faulty() {
 	wait_for 20 test -s "$tmp/loops" && dev=$(head -n 1 "$tmp/loops") && label "$dev" faulty
 }
 path() { "$faultlun" ctl "$tmp/sock" 1 "$@" > /dev/null; }
-# Print the number of reads that have hit a fault, and the number that are still hanging.
-struck() { "$faultlun" ctl "$tmp/sock" status | sed -n 's/.* reads=[^w]* faulty=\([0-9]*\) hung=\([0-9]*\) .*writes.*/\1 \2/p'; }
-struck_since() {
-	local now
-	now=$(struck)
-	[ "${now#* }" != 0 ] || [ "${now% *}" -ge $((${1% *} + 8)) ]
-}
+# Print the number of reads that have hit a fault.
+struck() { "$faultlun" ctl "$tmp/sock" status | sed -n 's/.* reads=[^w]* faulty=\([0-9]*\) .*writes.*/\1/p'; }
+# A hang may hit a write first, and the disk test then issues no further read.
+io_hangs() { "$faultlun" ctl "$tmp/sock" status | grep -q ' hung=[1-9]'; }
+struck_since() { io_hangs || [ "$(struck)" -ge $(($1 + 8)) ]; }
 # broken NAME STATUS MODE...: inject a fault during a disk test, then stop the disk test and check
 # its exit status.
 broken() {

@@ -142,9 +142,9 @@ fence_request_succeeds() { printf 'action=off\nport=n3\nsock=%s\n' "$RIG_ST/powe
 
 lun_fails() {
 	fault_begin lunhang 2
-	await 10 lun_hangs 2 r
+	await 10 io_hangs 2
 	fault_end lunhang 2
-	[ "$(lun_count 2 r hung)" = 0 ]
+	refute io_hangs 2
 	fault_begin luneio 2
 	refute lun_reads 2
 	fault_end luneio 2
@@ -154,6 +154,8 @@ lun_fails() {
 	[ "$lun_took" -ge 100 ]
 	fault_end lunslow 2
 }
+# io_hangs NODE: the fault may hit qdiskd's write first, and qdiskd then issues no further read.
+io_hangs() { lun_hangs "$1" r || lun_hangs "$1" w; }
 # lun_reads NODE: succeed if the node can read the LUN. Sets $lun_took to the duration in ms.
 lun_reads() {
 	local said
