@@ -138,13 +138,14 @@ daemonized_start_closes_inherited_descriptors() {
 }
 
 # Send signals continuously, from the start of main() until well after the first heartbeat.
+# qdiskd resets its umask at the start of main(), which shows that the dynamic linker has finished.
 daemon_survives_signals_during_startup() {
 	cluster_restore
 	qdiskd_stop 3
 	# shellcheck disable=SC2016	# for the shell in the node
-	node_exec 3 bash -c '"$1" -f -c /etc/cluster/cluster.conf > /dev/null 2>&1 & p=$!
-		until [ "$(readlink /proc/$p/exe)" = "$1" ]; do :; done
-		sleep 0.02
+	node_exec 3 bash -c 'umask 077
+		"$1" -f -c /etc/cluster/cluster.conf > /dev/null 2>&1 & p=$!
+		while grep -q "^Umask:.0077" /proc/$p/status; do :; done
 		for ((i = 0; i < 200; i++)); do
 			kill -HUP $p && kill -USR1 $p && kill -USR2 $p || break
 			sleep 0.005

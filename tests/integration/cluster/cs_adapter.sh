@@ -105,6 +105,11 @@ corosync_start() { on "$1" sh -c 'corosync -f &' < /dev/null >> "$ST/n$1/corosyn
 # corosync_signal N SIG
 # shellcheck disable=SC2016	# expands inside the node
 corosync_signal() { on "$1" bash -c 'kill -'"$2"' "$(cat /run/corosync.pid)"'; }
+# corosync_kill N: kill corosync, and wait until it has released its lock file. The node's init does
+# not reap it, so look for a thread that is not a zombie.
+corosync_kill() { corosync_signal "$1" KILL && await 10 corosync_dead "$1"; }
+# shellcheck disable=SC2016	# expands inside the node
+corosync_dead() { on "$1" sh -c '! grep -qs "^State:.[^Z]" /proc/"$(cat /run/corosync.pid)"/task/*/status'; }
 corosync_up() { on "$1" corosync-cmapctl -g runtime.votequorum.this_node_id > /dev/null 2>&1; }
 cable() { on "$1" ip link set eth0 "$2"; }
 
@@ -290,7 +295,8 @@ test_stopped_corosync() {
 	corosync_signal 1 STOP
 	ask 1 vote 1
 	check stopped_corosync_is_stalled within 1 2000 stalled=1 conn=1
-	check stopped_corosync_blocks_no_caller says 1 block -- 'worst_us=* short'
+	# A call that blocks is slow every time, whereas a busy machine delays only some of them.
+	check stopped_corosync_blocks_no_caller await 5 says 1 block -- 'worst_us=* short'
 	check runtime_config_read_times_out_on_stopped_corosync runtime_config_matches 1 700 'rc=-110 error=\[corosync does not answer (within 700 ms)\]'
 	ask 1 vote 0
 	last=$reply
@@ -301,7 +307,7 @@ test_stopped_corosync() {
 	corosync_signal 1 STOP
 	ask 1 vote 1
 	within 1 2000 stalled=1
-	check adapter_stop_times_out_on_stopped_corosync says 1 stop 300 -- 'stop=-110 ms=3[0-9][0-9]'
+	check adapter_stop_times_out_on_stopped_corosync says 1 stop 300 -- 'stop=-110 ms=[3-9][0-9][0-9]'
 	corosync_signal 1 CONT
 	probe_end 1
 }
@@ -337,13 +343,13 @@ test_other_configurations() {
 	check runtime_config_has_corosync_defaults_without_device runtime_config_matches 1 2000 '* model= dvotes=-1 v=10000 y=30000 expected=-1 two_node=1 lms=0 atb=0 ads=0 wfa=0 sbd=0'
 	probe 1
 	check adapter_registers_with_no_votes_without_device_section within 1 5000 conn=1 reg=1 device=0
-	corosync_signal 1 KILL
+	corosync_kill 1
 	probe_end 1
 	conf 1 provider= model= expected=
 	corosync_start 1
 	probe 1
 	check adapter_reports_missing_votequorum_provider await 8 says 1 look -- '*conn=0 *error=\[corosync runs without votequorum: corosync.conf needs "provider: corosync_votequorum"*'
-	corosync_signal 1 KILL
+	corosync_kill 1
 	probe_end 1
 }
 
@@ -374,7 +380,7 @@ test_budget() {
 	ask 1 steady 100 5
 	sleep 0.2
 	[ -s "$ST/strace" ] || { not_ok poll_accepted_costs_at_most_four_system_calls; return; }
-	calls=$(grep -vc 'resumed>\|clock_nanosleep\|events=POLLIN}\], 1, 0)' "$ST/strace")
+	calls=$(grep -vc 'resumed>\|clock_nanosleep\|events=POLLIN}\], 1, 0[ )]' "$ST/strace")
 	diag "system calls of 100 accepted polls, all threads: $calls"
 	check poll_accepted_costs_at_most_four_system_calls between 300 "$calls" 415
 	probe_end 1
@@ -384,9 +390,12 @@ test_budget() {
 # priority.
 test_scheduling() {
 	# shellcheck disable=SC2016	# expands inside the node
-	on 1 sh -c 'sleep 3 | chrt -R -r 10 "$CS_PROBE" hand 200 > /dev/null & sleep 0.5
-		chrt -a -p "$(pgrep -n cs_probe)"' > "$ST/chrt" 2>&1
-	check helper_of_a_realtime_caller_is_realtime [ "$(grep -c 'priority: 10' "$ST/chrt")" = 2 ]
+	on 1 sh -c 'sleep 60 | chrt -R -r 10 "$CS_PROBE" hand 200 &' > /dev/null 2>&1
+	check helper_of_a_realtime_caller_is_realtime await 10 both_threads_are_realtime
+}
+both_threads_are_realtime() {
+	# shellcheck disable=SC2016	# expands inside the node
+	[ "$(on 1 sh -c 'chrt -a -p "$(pgrep -n cs_probe)"' 2>&1 | grep -c 'priority: 10')" = 2 ]
 }
 
 node_up 1

@@ -66,9 +66,9 @@ check target_by_ipv6_is_up 0 '' $real qdisk-ping -w 10 2001:db8::2
 check all_of_two_families_up_is_up 0 '' $real qdisk-ping -w 10 -a 192.0.2.2 2001:db8::2
 check name_by_ipv4_is_up 0 '' $named qdisk-ping -w 10 -4 both.test
 check name_by_ipv6_is_down 1 '*; no answer: both.test*' $named qdisk-ping -6 both.test
-timeout 10 $real qdisk-ping 192.0.2.2 </dev/null >/dev/null 2>&1
+timeout 20 $real qdisk-ping -w 10 192.0.2.2 </dev/null >/dev/null 2>&1
 verdict stdio_on_null_is_up $? "status not 0"
-timeout 10 $real qdisk-ping 192.0.2.2 <&- >&- 2>&-
+timeout 20 $real qdisk-ping -w 10 192.0.2.2 <&- >&- 2>&-
 verdict stdio_closed_is_up $? "status not 0"
 check parent_that_ignores_sigchld_is_up 0 '' env --ignore-signal=CHLD,PIPE $real qdisk-ping -w 10 192.0.2.2
 
@@ -99,7 +99,7 @@ check two_of_three_with_n_2_is_up 0 '' $real qdisk-ping -w 10 -n 2 192.0.2.2 $ho
 check one_of_three_with_n_2_is_down 1 '*1 of 3 targets answered, 2 needed*; no answer: 192.0.2.98 192.0.2.99' \
 	$real qdisk-ping -n2 192.0.2.98 192.0.2.2 192.0.2.99
 
-check three_answers_wanted_is_up 0 '' $real qdisk-ping -c 3 192.0.2.2
+check three_answers_wanted_is_up 0 '' $real qdisk-ping -w 10 -c 3 192.0.2.2
 took_between three_answers_wanted_takes_three_pings 380 990
 check reply_count_unreachable_within_deadline_is_down 1 '*; no answer: 192.0.2.2' $real qdisk-ping -c 50 192.0.2.2
 

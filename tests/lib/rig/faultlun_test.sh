@@ -81,9 +81,9 @@ delay_rule_slows_only_its_own_path() {
 	lun_path 1 tail=50
 	put_ok 1 4096 4096 ac
 	took 50 5000
-	put_ok 2 8192 4096 ad
-	took 0 45
+	await 5 other_path_is_fast # the rule would delay every write, and a busy machine only some
 }
+other_path_is_fast() { put_ok 2 8192 4096 ad && took 0 45; }
 
 hung_write_completes_when_released_and_not_before() {
 	lun_path 1 hang w
@@ -314,7 +314,7 @@ faultlun_fails_io_and_unmounts_when_its_parent_is_killed() {
 	await 5 pid_gone $child
 	grep -qx "late EIO" "$at/probe"
 	await 5 loops_free "$at" "$(cat "$at/lun.loops")"
-	refute grep -q "$at/lun.mnt" /proc/mounts
+	await 5 refute grep -q "$at/lun.mnt" /proc/mounts
 }
 
 rig_killed_leaves_no_loop_and_no_mount() {

@@ -75,7 +75,9 @@ target_off() { kill -9 "$tgtd"; wait "$tgtd"; } 2> /dev/null
 # --- Observation. To avoid load on n1, read its console (which has its journal) or ask n2.
 
 marked() { mark=$(($(stat -c %s "$lab/console") + 1)); }
-tells() { tail -c "+$mark" "$lab/console" | grep -aqE "$1"; } # REGEX: search the console output since the last call of "marked"
+# tells REGEX: search the console output since the last call of "marked". A pipeline would fail
+# under pipefail if grep exits before tail has finished.
+tells() { grep -aqE "$1" < <(tail -c "+$mark" "$lab/console"); }
 paths() { await tells "quorum: remaining active paths: $1"; }
 # The status field "safe" cannot be used, because n1 has no fence agent. Check instead that quorum
 # would survive the next failure.
