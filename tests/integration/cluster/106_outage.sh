@@ -105,7 +105,7 @@ service_moves_when_its_node_dies_in_outage() {
 	disk_outage_begin err
 	node_power_cut "$master"
 	service_moves
-	fenced_times "$master" 1
+	await 20 fenced_times "$master" 1
 	[ "$RIG_N" = 2 ] || go_on "$(others "$master")"
 	disk_returns "$(others "$master")"
 }
@@ -126,7 +126,7 @@ service_moves_when_master_is_isolated_in_outage() {
 	disk_outage_begin hang
 	cable_down "$master"
 	service_moves
-	fenced_times "$master" 1
+	await 20 fenced_times "$master" 1
 	cable_up "$master"
 	disk_returns "$(others "$master")"
 }
@@ -137,7 +137,7 @@ survivors_keep_quorum_after_clean_shutdown_in_outage() {
 	qdiskd_stop "$master"
 	corosync_stop "$master"
 	go_on "$(others "$master")"
-	service_has_left
+	await 20 service_has_left
 	disk_returns "$(others "$master")"
 	no_node_died "$since"
 }

@@ -95,7 +95,7 @@ watchdog_change_restarts_only_the_local_daemon() {
 	sed -i 's|watchdog="/run/dog/watchdog"||' "$RIG_ST/n1/cluster.conf"
 	service_signal qdiskd 1 HUP
 	await $((10 + RIG_MASTER_S)) log_grown 1 "Quorum Daemon Initializing" "$starts"
-	dog_last 1 disarmed
+	await 2 dog_last 1 disarmed
 	await $RIG_MASTER_S agree 1 2
 	cp "$RIG_ST/with-watchdog" "$RIG_ST/n1/cluster.conf"
 	service_signal qdiskd 1 HUP
@@ -210,7 +210,7 @@ watchdog_of_another_program_is_refused() {
 	service_start holder 2 sh -c "exec sleep 600 9> /run/dog/watchdog"
 	await 5 dog_last 2 armed
 	refused "sbd and qdiskd cannot share one"
-	status_is 1 .vote.state cast
+	await "$RIG_MASTER_S" status_is 1 .vote.state cast # node 2 may have been the master
 	service_signal holder 2 TERM
 	await 5 service_ended holder 2
 }
@@ -219,7 +219,7 @@ watchdog_with_too_long_minimum_timeout_is_rejected_and_disarmed() {
 	dog_end 2
 	dog_start 2 --min 10
 	refused "grants 10 s, qdiskd needs 1"
-	dog_last 2 disarmed
+	await 2 dog_last 2 disarmed
 	dog_end 2
 }
 

@@ -77,13 +77,18 @@ command_set_only_in_cmap_is_not_run() {
 }
 
 reload_changes_heuristics_without_disruption() {
-	corosync_conf_only "label: rig;$timings" 'exec_a: true;score_a: 2;exec_b: test ! -e /run/unfit;interval_b: 100ms;tko_b: 10'
+	corosync_conf_only "label: rig;$timings" 'exec_a: true;score_a: 2;exec_b: test ! -e /run/unfit && true > /run/fit;interval_b: 100ms;tko_b: 10'
 	causes_no_disruption reloaded 3/3
 }
+# The score is the same before the reload, so wait for the new heuristic too. It can go down only
+# after its first success.
 reloaded() {
+	local n
 	reload
-	await 5 status_is 1 '"\(.score)/\(.score_max)"' "$1"
-	await 5 status_is 2 '"\(.score)/\(.score_max)"' "$1"
+	for n in 1 2; do
+		await 5 node_exec $n test -e /run/fit
+		await 5 status_is $n '"\(.score)/\(.score_max)"' "$1"
+	done
 }
 
 reloaded_heuristic_affects_the_score() {

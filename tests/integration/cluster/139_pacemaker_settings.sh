@@ -25,7 +25,7 @@ file_of_a_stopped_pacemaker_neither_suspends_fencing_nor_promises_survival() {
 settings_suspend_fencing_and_resume_it() {
 	pacemaker_start 1 2
 	await 60 suspended_because 1 stonith-enabled
-	property_set stonith-enabled true
+	await 30 property_set stonith-enabled true # Pacemaker on node 2 may still be starting
 	await 60 status_is 1 .safe true
 	await 5 log_contains 1 "settings no longer suspend fencing"
 }

@@ -140,7 +140,8 @@ stop_during_pending_migration_keeps_old_disk_usable() {
 	mkqdisk_in 1 -y --overwrite -c /dev/qlun -l rig3 > "$RIG_ST/mkqdisk.out" 2>&1
 	conf_set tko=10 label=rig3
 	told 2
-	await 10 log_contains 2 "(label or device) waits for nodes 1 3 to be told of it"
+	await 10 status_is 2 '.restart.awaits | join(" ")' "1 3" # the previous scenario has logged the same line
+	log_contains 2 "(label or device) waits for nodes 1 3 to be told of it"
 	await 2 has_no_zombie 2
 	qdiskd_stop 2
 	conf_set label=rig2

@@ -25,6 +25,7 @@ diagnostic_commands_succeed() { follow "What is wrong?"; }
 history_explains_why_a_node_was_fenced() {
 	node_power_cut 2
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) nodes_quorate 1
+	await "$RIG_MASTER_S" block_state 2 Evicted
 	follow "Why was n2 fenced?"
 	grep -q '^node 2 (n2): Evicted by node 1' "$RIG_ST/typed"
 	cluster_restore
@@ -47,9 +48,11 @@ one_node_is_back_after_a_power_failure() {
 }
 
 other_site_is_gone() {
+	local failed="fence node 2 failed, next try in" before
+	before=$(log_count 1 "$failed") # the previous scenario may have logged it too
 	: > "$RIG_ST/power-broken"
 	node_power_cut 2
-	await "$RIG_MASTER_S" log_contains 1 "fence node 2 failed, next try in"
+	await "$RIG_MASTER_S" log_grown 1 "$failed" "$before"
 	follow "The other site is gone, and the quorum disk is here"
 	await 5 status_is 1 '.fencing | length' 0
 	quorate 1

@@ -10,6 +10,7 @@ failover_enter "$@"
 mounted_on_both_is_noticed() {
 	node_exec 1 mount -t ext4 -o ro,noload /dev/qdata "$RIG_DATA"
 	node_exec 2 mount -t ext4 -o ro,noload /dev/qdata "$RIG_DATA"
+	await 2 mounted_on 1
 	await 2 mounted_on 2
 	refute mounts_never_overlap "$since"
 	node_exec 1 umount "$RIG_DATA"

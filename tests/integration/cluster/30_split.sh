@@ -41,8 +41,8 @@ winners_of_a_split_die_and_the_loser_takes_over() {
 	await "$RIG_MEMBERSHIP_S" node_blocked "$loser" "$loser"
 	node_power_cut "$master" "$partner"
 	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$loser"
-	fenced_once "$master" "$since"
-	fenced_once "$partner" "$since"
+	await 10 fenced_once "$master" "$since"
+	await 10 fenced_once "$partner" "$since"
 	rig_heal
 	cluster_restore
 }

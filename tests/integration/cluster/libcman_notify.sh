@@ -262,15 +262,16 @@ device_vote_counts_after_membership_change() {
 	device_begins a 0
 	total_votes_are 1 4
 	corosync_stop 2
-	await 5 device_votes a
+	await 5 device_votes a 1
 	total_votes_are 1 3
 	corosync_start 2
-	await 5 device_votes a
+	await 10 device_votes a 1,2
 	await 10 total_votes_are 1 4
 	device_ends a 0
 }
-# Cast the vote again, because the sync phase waits for it, and succeed if node 1 is quorate.
-device_votes() { works "$1" "0 poll 1" && node_view 1 | grep -q '^1 '; }
+# device_votes NAME MEMBERS: cast the vote again, because the sync phase waits for it, and succeed
+# if node 1 is quorate with these members.
+device_votes() { works "$1" "0 poll 1" && node_quorate 1 "$2"; }
 
 check init_without_corosync rig_start 2 transport=udpu token=1000 v=3000 y=1000 fence=none
 for name in init_without_corosync_is_econnrefused calls_without_a_handle_are_einval; do scenario $name; done

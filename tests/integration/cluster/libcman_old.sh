@@ -75,7 +75,7 @@ device_casts_vote_only_while_available() {
 	await 5 total_votes_are 1 2
 	echo -n + >&"$in"
 	await 5 total_votes_are 1 4
-	says device "device /dev/old available votes 2"
+	await 5 says device "device /dev/old available votes 2"
 	echo -n . >&"$in"
 	wait $!
 	[ "$(tail -n 1 "$RIG_ST/device.said")" = "no device" ]
