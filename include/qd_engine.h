@@ -115,6 +115,16 @@ struct qd_io_watch {
 	uint32_t fast_in_a_row; /* consecutive I/Os after which p99 was within its limit */
 };
 
+/** How many slots the reads cover. See qdiskd/engine/extent.c. */
+struct qd_read_extent {
+	uint32_t slot_count; /* the latest read covers the slots from 1 to this one */
+	/* Its result is passed to the vote guard as that of all slots on the disk. */
+	bool complete;
+	bool long_read_failed; /* the previous read included the unused slots, and has failed */
+	/* How often in a row such a read has ended with an I/O error, while the others succeeded. */
+	uint8_t long_read_errors;
+};
+
 /**
  * The state of the engine. The caller allocates it and initializes it with qd_engine_init(). The
  * caller may read the members, but changes them only through the functions in this header.
@@ -127,8 +137,7 @@ struct qd_engine {
 	/* The quorum disk. The sizes are in bytes; slot_count is the highest node ID that has
 	 * a slot. */
 	uint32_t sector_size, slot_size, slot_count;
-	/* The latest read covers all slots. Otherwise it ends with the last configured node. */
-	bool reads_all_slots;
+	struct qd_read_extent extent;
 	struct qd_label label; /* the label with which the daemon started */
 	/* The label as last read. It is decoded again only if these bytes change. */
 	uint8_t label_bytes[512];
@@ -351,6 +360,12 @@ void qd_engine_maintenance(struct qd_engine *engine, uint32_t seconds);
  *                slot on the disk. The set of nodes must not change while a read is in flight.
  */
 void qd_engine_reconfig(struct qd_engine *engine, const struct qd_params *params);
+
+/**
+ * Return true if the slots above that of the highest configured node cannot be read, so that the
+ * vote guard has to do without them.
+ */
+bool qd_engine_unused_slots_fail(const struct qd_engine *engine);
 
 /** Return true if the engine is between two cycles, so that none of its I/O is in flight. */
 bool qd_engine_idle(const struct qd_engine *engine);

@@ -107,7 +107,8 @@ static qd_mask unreadable_slots(const struct qd_state *state)
 {
 	qd_mask slots = 0;
 
-	for_each_node (id, qd_guard_conflicting_nodes(&state->guard, &state->params)) {
+	for_each_node (id, qd_guard_conflicting_nodes(&state->guard, &state->params) &
+				   state->params.nodes) {
 		if (state->guard.peer[id - 1].read_ms && !state->guard.peer[id - 1].readable)
 			slots |= qd_bit(id);
 	}
@@ -132,6 +133,7 @@ static void vote_fill(struct daemon *d, const struct qd_state *state)
 	s->mark_voting = qd_guard_voting(&state->guard);
 	s->mark_view = qd_guard_voting(&state->guard) ? state->guard.counted.common : 0;
 	s->unreadable_slots = unreadable_slots(state);
+	s->unused_slots_fail = qd_engine_unused_slots_fail(&d->engine);
 	s->outage = (struct status_outage){
 		.active = qd_in_outage_mode(state),
 		.possible = qd_outage_mode_possible(state),

@@ -26,7 +26,7 @@ struct request {
 	uint64_t start_us;
 };
 
-/* Whether RWF_NOWAIT works. Tracked separately for each size of request. */
+/* Whether RWF_NOWAIT works. Tracked separately for long reads, short reads and writes. */
 struct nowait {
 	bool used, proven;
 	uint32_t eagain_count; /* consecutive -EAGAIN completions */

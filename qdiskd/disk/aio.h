@@ -1,7 +1,7 @@
 /*
  * Asynchronous I/O on the quorum disk. This is the only module that uses libaio.
  *
- * The following requests can be in flight at the same time: one read of the label and all slots,
+ * The following requests can be in flight at the same time: one read of the label and the slots,
  * one write of the local slot, and up to 64 single-sector writes (eviction notices and one event
  * log entry). Requests are never canceled, and the caller enforces its own deadlines. Only
  * aio_wait() waits for a completion; otherwise the caller polls aio_fd(). The buffer of a submitted

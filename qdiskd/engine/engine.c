@@ -11,11 +11,6 @@
 /* The number of immediate cycles after each tick that may run without the usual pause. */
 #define IMMEDIATE_CYCLES_WITHOUT_PAUSE 5u
 
-/* One read in this many covers all slots, which is about once a minute with the default timings. If
- * the unused part of the disk has become unreadable, the error is thus logged before the vote guard
- * needs that part for a failover. */
-#define CYCLES_PER_READ_OF_ALL_SLOTS 256u
-
 static void engine_cycle_start(struct qd_engine *e, bool tick);
 
 /* Fill in the part of the protocol's input that is common to all input types. */
@@ -31,7 +26,7 @@ static void engine_input(struct qd_engine *e, enum qd_input_type event, struct q
 		.read = QD_IO_LATE,
 		.wrote = QD_IO_LATE,
 		.slots = e->slots,
-		.disk_slots = e->reads_all_slots ? qd_nodes_up_to(e->slot_count) : 0,
+		.disk_slots = e->extent.complete ? qd_nodes_up_to(e->extent.slot_count) : 0,
 		.watchdog_ms = e->watchdog_ms,
 		.probe = e->probe,
 		.params = &e->state.params,
@@ -224,18 +219,6 @@ static void engine_cycle_end(struct qd_engine *e)
 	engine_run_immediate(e, now_ms);
 }
 
-/* Start this cycle's read. With two nodes, the configured slots are a twentieth of all slots. A
- * starting node reads them all, to find the nodes that were added while it was away. */
-static void engine_read(struct qd_engine *e)
-{
-	const struct qd_state *s = &e->state;
-
-	e->reads_all_slots = s->role == QD_STATE_INIT ||
-			     e->cycles % CYCLES_PER_READ_OF_ALL_SLOTS == 0 ||
-			     qd_guard_needs_all_slots(&s->guard, &s->params, e->cycle_start_ms);
-	e->ops->read(e->ops->ctx, e->reads_all_slots ? e->slot_count : qd_highest(s->params.nodes));
-}
-
 static void engine_cycle_start(struct qd_engine *e, bool tick)
 {
 	uint64_t wall_s;
@@ -255,7 +238,7 @@ static void engine_cycle_start(struct qd_engine *e, bool tick)
 		e->immediate_count++;
 		e->immediate_cycles++;
 	}
-	engine_read(e);
+	e->ops->read(e->ops->ctx, engine_extent_choose(e));
 }
 
 void qd_engine_tick(struct qd_engine *e, uint32_t missed)
@@ -302,6 +285,7 @@ void qd_engine_read_done(struct qd_engine *e, enum qd_io io, const uint8_t *byte
 	assert(e->phase == QD_PHASE_READING);
 	e->read_us = latency_us;
 	e->phase = QD_PHASE_WRITING; /* the step below may start writes */
+	engine_extent_learn(e, io);
 	if (io == QD_IO_OK)
 		io = engine_decode(e, bytes);
 	e->read_io = io;

@@ -5,6 +5,14 @@
 #include "qd_history.h"
 #include "qd_engine.h"
 
+/* ---- extent.c ---- */
+
+/** Set e->extent for the read that is about to start, and return its number of slots. */
+uint32_t engine_extent_choose(struct qd_engine *e);
+
+/** Record the result of that read, before its label is checked. */
+void engine_extent_learn(struct qd_engine *e, enum qd_io io);
+
 /* ---- The cycle history ----
  * The history is kept in the buffer of this node's slot, so it is written with each status
  * block. */

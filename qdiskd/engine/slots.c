@@ -53,7 +53,7 @@ enum qd_io engine_decode(struct qd_engine *e, const uint8_t *bytes)
 
 	if (io != QD_IO_OK)
 		return io;
-	for_each_node (id, e->reads_all_slots ? qd_nodes_up_to(e->slot_count) : configured) {
+	for_each_node (id, e->extent.complete ? qd_nodes_up_to(e->extent.slot_count) : configured) {
 		const uint8_t *at = bytes + (size_t)id * e->slot_size;
 		struct qd_slot *slot = &e->slots[id - 1];
 

@@ -139,7 +139,7 @@ static qd_mask peers_not_restarted(const struct qd_guard *g, const struct qd_par
 
 qd_mask guard_members_known_to(const struct qd_guard *g, const struct qd_params *p, uint32_t id)
 {
-	const bool may_list_predecessor = has_restarted(g) && !qd_has(g->process.met, id);
+	const bool may_list_predecessor = has_restarted(g) && qd_has(unmet_peers(g, p), id);
 
 	return peers_not_restarted(g, p, /* conclusive */ true) |
 	       (may_list_predecessor ? 0 : qd_bit(p->node_id));

@@ -202,7 +202,8 @@ void qd_guard_observe_read(struct qd_guard *g, const struct qd_params *p,
 
 	if (!g->slot.inherited)
 		slot_inherit(g, own);
-	g->disk_slots |= disk_slots;
+	if (disk_slots)
+		g->disk_slots = disk_slots;
 	for_each_node (id, (p->nodes | disk_slots) & ~qd_bit(p->node_id))
 		guard_peer_read(&g->peer[id - 1], &slots[id - 1], start_ms, now_ms);
 

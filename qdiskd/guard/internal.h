@@ -51,7 +51,7 @@ bool guard_announces_restart(const struct qd_guard *g, const struct qd_params *p
 
 /**
  * Return the members that are certain to be the same corosync processes in this membership and in
- * any view of peer `id` that lists their node IDs. That peer must not be a member itself.
+ * any view of peer `id` that lists their node IDs.
  */
 qd_mask guard_members_known_to(const struct qd_guard *g, const struct qd_params *p, uint32_t id);
 

@@ -78,6 +78,13 @@ void guard_peer_read(struct qd_guard_peer *peer, const struct qd_slot *slot, uin
 
 /* ---- Marks and their expiry ---- */
 
+/* Return true if the slot is unreadable and must be assumed to hide a mark. Damage to a slot that no
+ * configured node uses must not stop the cluster, so there the last valid block counts instead. */
+static bool may_hide_mark(const struct qd_guard *g, const struct qd_params *p, uint32_t id)
+{
+	return !g->peer[id - 1].readable && qd_has(p->nodes, id);
+}
+
 uint64_t qd_guard_expiry_wait_ms(const struct qd_guard *g, const struct qd_params *p, uint32_t id)
 {
 	uint64_t lifetime_ms = qd_vote_lifetime_ms(p), interval_ms = p->timings.interval_ms;
@@ -99,8 +106,8 @@ uint64_t qd_guard_mark_expiry_ms(const struct qd_guard *g, const struct qd_param
 	const uint64_t lease_ms = qd_with_drift_ms(&p->timings, p->lease_ms);
 
 	/* The owner can renew a mark only by changing the bytes of its slot, whether or not they are
-	 * readable here. They may hide a lease, and the longest timings that any node uses. */
-	if (!peer->readable)
+	 * readable here. They may hide a lease, and the longest timings known here. */
+	if (may_hide_mark(g, p, id))
 		return peer->digest_since_ms + qd_guard_expiry_wait_ms(g, p, 0) + lease_ms;
 	return peer->changed_ms + qd_guard_expiry_wait_ms(g, p, id) +
 	       (peer->flags & QD_EXT_SURVIVOR_LEASE ? lease_ms : 0);
@@ -112,10 +119,7 @@ bool guard_peer_marked(const struct qd_guard *g, const struct qd_params *p, uint
 
 	if (peer->fenced)
 		return false;
-
-	/* An unreadable slot may hide a mark, so assume that it does. Damage to a slot that no
-	 * configured node uses must not stop the cluster, so there the last valid block counts. */
-	if (!(peer->flags & QD_EXT_VOTING) && (peer->readable || !qd_has(p->nodes, id)))
+	if (!(peer->flags & QD_EXT_VOTING) && !may_hide_mark(g, p, id))
 		return false;
 
 	/* Only a read that began after the expiry proves that the mark was not renewed. */
@@ -131,8 +135,13 @@ bool qd_guard_mark_conflicts(const struct qd_guard *g, const struct qd_params *p
 		return false;
 	if (!guard_peer_marked(g, p, id))
 		return false;
-	if (!peer->readable)
+	if (may_hide_mark(g, p, id))
 		return true;
+
+	/* A removed node's last mark stays on the disk, and must not delay every later start. A
+	 * daemon refuses to start while an unconfigured node runs, so restarts need no check here. */
+	if (!qd_has(p->nodes, id))
+		return !(peer->view & g->cs.members);
 	return !(peer->view & guard_members_known_to(g, p, id));
 }
 

@@ -182,14 +182,23 @@ static void check_sync_outlasts_election(struct resolver *l)
 	const uint64_t successor_ms =
 		(uint64_t)p->timings.interval_ms * (p->timings.tko + p->timings.master_wait + 5);
 	const uint64_t membership_ms = (uint64_t)p->token_ms + p->consensus_ms;
+	const struct qd_timings for_token = resolve_timings(l->config, p->token_ms);
 
 	if (membership_ms + p->sync_timeout_ms >= successor_ms)
 		return;
-	finding_warning(
-		l,
-		"corosync.conf: quorum.device.sync_timeout: %u is too short to replace a dead "
-		"master, so quorum may be lost briefly; set it to at least %llu",
-		p->sync_timeout_ms, (unsigned long long)(successor_ms - membership_ms));
+	if (p->device_timeout_ms > qd_withdraw_timeout_ms(&for_token))
+		finding_warning(
+			l,
+			"corosync.conf: quorum.device.timeout: %u is too long for the token, so "
+			"quorum may be lost briefly if the master dies; set it to %llu",
+			p->device_timeout_ms,
+			(unsigned long long)qd_withdraw_timeout_ms(&for_token));
+	else
+		finding_warning(
+			l,
+			"corosync.conf: quorum.device.sync_timeout: %u is too short, so quorum may be lost "
+			"briefly if the master dies; set it to at least %llu",
+			p->sync_timeout_ms, (unsigned long long)(successor_ms - membership_ms));
 }
 
 /* Check corosync's timeouts for the quorum device against the constraints device-timeout-max,

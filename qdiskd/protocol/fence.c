@@ -75,6 +75,8 @@ static bool unreadable_slot_blocks_vote(const struct qd_state *s, uint32_t id, u
 		return false;
 
 	/* If a peer that may be alive is in the way too, its partition may be quorate. */
+	if (qd_guard_conflicting_nodes(&s->guard, &s->params) & ~s->params.nodes)
+		return false;
 	for_each_node (other, peers(s)) {
 		if (guard_waits_for(s, other, now_ms) && !peer_of(s, other)->dead &&
 		    !peer_unreadable_and_absent(s, other))

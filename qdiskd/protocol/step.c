@@ -135,8 +135,8 @@ void qd_state_init(struct qd_state *s, const struct qd_params *params, uint64_t 
 	incarnation_begin(s, incarnation, now_ms);
 }
 
-/* Apply new parameters. The state of a removed node is cleared, so a node that is added always
- * starts as one whose slot has never been read. */
+/* Apply new parameters. The protocol's state of a removed node is cleared, so a node that is added
+ * starts as one that has never been seen. The guard keeps track of all slots in any case. */
 static void reconfig(struct qd_state *s, const struct qd_params *next)
 {
 	assert(next->node_id == s->params.node_id);

@@ -571,13 +571,18 @@ static void find_unreadable_slots(struct problem_list *f)
 {
 	char names[PROBLEM_LEN] = "";
 
+	if (f->s->unused_slots_fail)
+		add_problem(
+			f, WARNING, "slot-unreadable",
+			"replace the quorum disk; see man qdisk-storage",
+			"the unused part of the quorum disk cannot be read; it may have a bad sector");
 	if (!f->s->unreadable_slots)
 		return;
 	add_nodes(names, sizeof(names), f->s, f->s->unreadable_slots);
-	add_problem(f, WARNING, "slot-unreadable",
-		    "wait two minutes; if this persists, find out what else writes to the disk",
-		    "a membership change may cost quorum, because the slot of %s is unreadable",
-		    names);
+	add_problem(
+		f, WARNING, "slot-unreadable",
+		"find out what else has written to the disk; starting that node repairs its slot",
+		"a membership change may cost quorum, because the slot of %s is corrupt", names);
 }
 
 /* Report corosync members that are not on the quorum disk, and so could not stay quorate alone. */
@@ -764,7 +769,7 @@ static void put_verdict(struct out *o, const struct status_snapshot *s, bool kno
 		qd_text_add(text, sizeof(text), "would NOT survive the next failure.");
 	} else if (s->unreadable_slots) {
 		qd_text_add(text, sizeof(text),
-			    "cannot be judged here: a slot on the quorum disk is unreadable.");
+			    "cannot be judged here: a slot on the quorum disk is corrupt.");
 	} else if (service_unknown_reason(s)) {
 		qd_text_add(text, sizeof(text), "cannot be judged here: %s.",
 			    service_unknown_reason(s));

@@ -155,6 +155,7 @@ struct status_snapshot {
 	/* The absent nodes whose slots are unreadable and may hide a voting mark. They would keep
 	 * this node from voting after a membership change. */
 	qd_mask unreadable_slots;
+	bool unused_slots_fail; /* see qd_engine_unused_slots_fail() */
 
 	struct qd_corosync corosync; /* `connected` is false while corosync is stalled */
 

@@ -61,9 +61,10 @@ void sim_disk_read(struct sim_world *w, struct sim_node *n)
 	sim_push(w, w->now + sim_latency_draw(w, n), SIM_EV_READ, n->index, 0, n->daemon_gen);
 }
 
-/* Return true if the read in the node's buffer has a corrupt block of a running node whose addition
- * it has missed. */
-static bool new_node_is_unreadable(const struct sim_world *w, const struct sim_node *n)
+/* Return true if a read lacks a valid block of a running node whose addition the reader has
+ * missed. */
+static bool new_node_is_unreadable(const struct sim_world *w, const struct sim_node *n,
+				   const uint8_t *bytes)
 {
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		const uint32_t id = w->node[i].id;
@@ -71,8 +72,10 @@ static bool new_node_is_unreadable(const struct sim_world *w, const struct sim_n
 
 		if (!w->node[i].running || qd_has(n->d.params.nodes, id))
 			continue;
-		if (qd_block_decode(n->buffer + (size_t)id * QD_SLOT_BYTES, SIM_SECTOR, id,
-				    &block) != QD_CORRUPT_NONE ||
+		if (id > n->d.engine.extent.slot_count)
+			return true;
+		if (qd_block_decode(bytes + (size_t)id * QD_SLOT_BYTES, SIM_SECTOR, id, &block) !=
+			    QD_CORRUPT_NONE ||
 		    !block.has_ext)
 			return true;
 	}
@@ -114,8 +117,8 @@ void sim_disk_read_end(struct sim_world *w, struct sim_node *n, const struct sim
 			n->found[slot] = n->finds[slot];
 	}
 	n->last_read_blind = n->blind;
-	if (n->d.engine.reads_all_slots && !n->d.engine.state.guard.grant.given)
-		n->overlooks_new_node = altered && new_node_is_unreadable(w, n);
+	if (n->d.engine.extent.complete && !n->d.engine.state.guard.grant.given)
+		n->overlooks_new_node = new_node_is_unreadable(w, n, bytes);
 	qd_engine_read_done(&n->d.engine, QD_IO_OK, bytes, (uint32_t)(w->now - n->read_start));
 }
 

@@ -172,6 +172,20 @@ split_array_withdraws_votes_and_fences_no_node() {
 	all_recover "$since"
 }
 
+# Only reads of all slots fail, and the vote needs such a read in each new membership.
+bad_sector_in_unused_slot_is_reported_and_tolerated() {
+	local n
+	cluster_restore
+	lun_path all err r slot=12
+	qdiskd_stop 3
+	corosync_stop 3
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
+	for n in 1 2; do
+		await 10 status_is $n '[.problems[].name] | index("slot-unreadable") != null' true
+	done
+	lun_path all ok
+}
+
 cluster_start 3 lun=faulty sector=4096
 mkqdisk_in 1 -y --overwrite -c /dev/qlun -l other > /dev/null 2>&1 && cp "$RIG_LUN" "$RIG_ST/other"
 mkqdisk_in 1 -y --overwrite -c /dev/qlun -l "$CONF_label" > /dev/null 2>&1
@@ -189,4 +203,5 @@ scenario overwritten_disk_is_not_written_until_label_is_restored
 scenario relabeled_disk_is_not_written_until_label_is_restored
 scenario shrunk_disk_removes_only_the_quorum_disk_votes
 scenario split_array_withdraws_votes_and_fences_no_node
+scenario bad_sector_in_unused_slot_is_reported_and_tolerated
 tap_done

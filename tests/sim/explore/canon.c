@@ -468,7 +468,7 @@ static void counters(struct xp_run *r, uint32_t i)
 	}
 	e->read_us = e->write_us = 0;
 	e->write_us_sum = e->write_count = 0;
-	e->reads_all_slots = e->reads_all_slots && e->phase == QD_PHASE_READING;
+	e->extent.complete = e->extent.complete && e->phase == QD_PHASE_READING;
 	e->cycles = e->immediate_cycles = e->late_ticks = 0;
 }
 

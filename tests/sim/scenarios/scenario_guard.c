@@ -139,6 +139,26 @@ SCENARIO(checker_excuses_node_that_cannot_read_the_slot_of_an_unknown_node)
 	EXPECT(w->node[0].co.reported_quorate, "node 1 has not overlooked node 2");
 }
 
+/* The last mark of node 3 stays on the disk for good. */
+SCENARIO(mark_of_a_dead_node_that_was_removed_does_not_delay_a_cold_start)
+{
+	sim_stage(w, sim_stage_default_times(3));
+	sim_power_off(w, &w->node[2], "dies");
+	sim_stage_wait(w, 30000);
+	for (uint32_t i = 0; i < 2; i++) {
+		sim_daemon_stop(w, &w->node[i]);
+		sim_stage_wait(w, 3000);
+	}
+	for (uint32_t i = 0; i < 2; i++) {
+		sim_power_off(w, &w->node[i], "is shut down");
+		sim_boot(w, &w->node[i]);
+		w->node[i].want.nodes &= ~qd_bit(3);
+	}
+	sim_stage_wait(w, 8000);
+	EXPECT(!qd_has(w->node[0].d.params.nodes, 3), "node 3 is still configured");
+	EXPECT(w->node[0].co.cast && w->node[1].co.cast, "the nodes wait for the mark of node 3");
+}
+
 /* Each member needs a grant of its own, so the followers must learn of the master's fencing. */
 SCENARIO(follower_keeps_quorum_when_the_master_fences_a_node_whose_slot_is_unreadable)
 {

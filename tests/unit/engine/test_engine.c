@@ -30,6 +30,43 @@ TEST(engine_reads_unconfigured_slots_once_in_256_cycles_while_it_votes, followin
 	assert_int_equal(long_reads, 1);
 }
 
+/* Complete the next read of a starting node on a disk whose slot 4 has a bad sector. */
+static void read_with_bad_sector(void)
+{
+	engine.slot_count = 4;
+	writes_end(QD_IO_OK);
+	if (!w.read_in_flight)
+		tick();
+	read_ends(w.slots_in_read == 4 ? QD_IO_ERROR : QD_IO_OK);
+}
+
+TEST(engine_does_without_unused_slots_after_three_errors_in_them, three)
+{
+	for (unsigned i = 0; i < 5; i++) {
+		assert_false(qd_engine_unused_slots_fail(&engine));
+		read_with_bad_sector();
+		assert_int_equal(engine.state.guard.disk_slots, 0);
+	}
+	read_with_bad_sector();
+	assert_true(qd_engine_unused_slots_fail(&engine));
+	assert_int_equal(engine.state.guard.disk_slots, 7);
+
+	/* The sector is repaired. */
+	for (unsigned i = 0; i < 256; i++)
+		cycle();
+	assert_false(qd_engine_unused_slots_fail(&engine));
+}
+
+TEST(engine_does_not_blame_unused_slots_if_all_reads_fail, three)
+{
+	engine.slot_count = 4;
+	for (unsigned i = 0; i < 10; i++) {
+		tick();
+		read_ends(QD_IO_ERROR);
+		assert_false(qd_engine_unused_slots_fail(&engine));
+	}
+}
+
 CASE(engine_first_read_covers_unconfigured_slots, three, engine.slot_count = 4, tick(),
      is(w.slots_in_read, 4))
 CASE(engine_own_slot_is_written_whole, following, follow(1), is(w.write.slot, ME),

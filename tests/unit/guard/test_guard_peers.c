@@ -105,6 +105,13 @@ CASE(damaged_slot_of_unconfigured_node_allows_grant, announced, corrupt(4), read
 CASE(mark_of_unconfigured_node_still_counts_if_its_slot_becomes_unreadable, announced,
      node_4_votes(), read_with_slot_4(), corrupt(4), read_with_slot_4(),
      is(qd_guard_granted(&guard, now), false))
+CASE(expired_mark_of_unconfigured_node_stays_void_if_its_slot_becomes_unreadable, started,
+     node_4_votes(), read_with_slot_4(), now += EXPIRY_WAIT, corrupt(4), read_with_slot_4(),
+     is(conflicts(4), false))
+CASE(mark_of_removed_node_does_not_conflict_with_its_restarted_members, started, node_4_votes(),
+     mark(4, N1 | N4), read_with_slot_4(), is(conflicts(4), false))
+CASE(mark_of_unconfigured_node_is_dropped_if_its_slot_cannot_be_read_any_more, announced,
+     node_4_votes(), read_with_slot_4(), read_slots(), is(qd_guard_granted(&guard, now), true))
 CASE(read_of_configured_slots_gives_no_grant, announced, is(needs_all_slots(), true),
      read_configured_slots(), is(qd_guard_granted(&guard, now), false))
 CASE(read_of_configured_slots_renews_grant, announced, read_slots(), now += GRANT_DURATION - 1,

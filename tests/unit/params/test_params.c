@@ -111,10 +111,20 @@ TEST(sync_timeout_that_ends_before_the_election_is_a_warning, two)
 	cs_config.device_timeout_ms = 6200;
 	cs_config.device_sync_timeout_ms = 3000;
 	assert_accepted();
-	assert_finding(QD_SEV_WARNING, "sync_timeout: 3000", "at least 5800");
-	cs_config.device_sync_timeout_ms = 5800;
+	assert_finding(QD_SEV_WARNING, "device.timeout: 6200", "set it to 2000");
+	cs_config.device_timeout_ms = 2000;
 	assert_accepted();
-	assert_false(found(QD_SEV_WARNING, (const char *const[]){ "sync_timeout", NULL }));
+	assert_false(found(QD_SEV_WARNING, (const char *const[]){ "lost briefly", NULL }));
+}
+
+TEST(sync_timeout_that_is_too_short_for_a_short_consensus_is_a_warning, two)
+{
+	cs_config.token_ms = 3000;
+	cs_config.consensus_ms = 600;
+	cs_config.device_timeout_ms = 6200;
+	cs_config.device_sync_timeout_ms = 3000;
+	assert_accepted();
+	assert_finding(QD_SEV_WARNING, "sync_timeout: 3000", "at least 4400");
 }
 
 TEST(minimum_device_timeout_is_checked_without_corosync_too, three)

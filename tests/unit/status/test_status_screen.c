@@ -140,7 +140,7 @@ CASE(lost_path_is_reported_when_message_has_no_remedy, setup, all_healthy(),
      assert_shows("  ! any text\n"))
 CASE(status_makes_no_prediction_while_an_unreadable_slot_may_hide_a_mark, setup, all_healthy(),
      snapshot.unreadable_slots = qd_bit(9),
-     assert_shows("cannot be judged here: a slot on the quorum disk is unreadable."),
+     assert_shows("cannot be judged here: a slot on the quorum disk is corrupt."),
      assert_shows("may cost quorum, because the slot of node 9"))
 CASE(status_gives_the_remedy_when_fencing_fails, setup, snapshot_fences(),
      assert_shows(
