@@ -39,6 +39,9 @@ LOGMSG(PROBING, NOTICE, NULL,
 /* a is the enum qd_criterion that decided. */
 LOGMSG(BETTER_PARTITION, WARNING, NULL,
        "stepping down as master in favor of node %N, whose partition %C")
+LOGMSG(MEMBERSHIP_LATE, WARNING, NULL,
+       "stepping down as master in favor of node %N: it formed a membership %A ms ago, and the "
+       "local corosync has formed none. Check for one-way packet loss")
 LOGMSG(NODE_UP, INFO, "node-back", "Node %N is UP")
 LOGMSG(NODE_DOWN, INFO, NULL, "Node %N DOWN")
 LOGMSG(NODE_SHUTDOWN, INFO, NULL, "Node %N shutdown")

@@ -288,6 +288,8 @@ static bool may_bid(const struct qd_state *s)
 		return false;
 	if (master_role_forbidden(s))
 		return false;
+	if (partition_bids_early(s))
+		return true;
 	for_each_node (id, s->up & peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
 

@@ -313,6 +313,9 @@ void kill_local_corosync(struct qd_state *s, enum qd_logmsg_id reason, struct qd
 void split_disk_update(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
 
 /* ---- qdiskd/protocol/stale_view.c ---- */
+/** Return the members of the reported view that are up and record a membership without this node. */
+qd_mask departed_members(const struct qd_state *s);
+
 /**
  * Request that the local corosync be killed if it has kept reporting a quorate view for
  * vote_lifetime after members of that view took over without this node. Call this in each cycle,
@@ -521,6 +524,13 @@ void partition_step(struct qd_state *s, const struct qd_input *in, struct qd_act
  * Return the running node in whose favor the last master has stepped down, or 0 if there is none.
  */
 uint32_t partition_successor(const struct qd_state *s);
+
+/**
+ * Return true if this node is that successor, and may bid without waiting for its new membership
+ * because the members that have not departed are a majority. With one broken link, that membership
+ * can take so long that the former master would otherwise be elected again.
+ */
+bool partition_bids_early(const struct qd_state *s);
 
 /* ---- qdiskd/protocol/eviction.c ---- */
 /** Evict, kill and fence peers as necessary. Does nothing unless the cycle is a tick. */

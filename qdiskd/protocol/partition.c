@@ -9,6 +9,9 @@
  * partition does not lose quorum. This ranking is separate from the ranks of individual nodes in
  * qdiskd/protocol/rank.c.
  *
+ * With one-way packet loss, the master's corosync may form its membership late or never. The master
+ * then ranks the partitions that the blocks show, without waiting for its own.
+ *
  * Only the master decides, so the nodes need not agree on the ranking. This file affects who is
  * elected and nothing else: the voting marks alone keep two partitions from being quorate.
  * See qdisk-rules(7), "Partitions". */
@@ -17,6 +20,11 @@
 /* Traffic counts as stalled when a test message has been under way for this fraction of the token
  * timeout. A message normally returns within milliseconds. */
 #define STALL_TOKEN_FRACTION 4u
+
+/* A master's membership is late when the other side has had one for this fraction of the token
+ * timeout. In an ordinary partition the two sides differ by the time for which an idle node holds
+ * the token, at most a fifth of the timeout. The rest of sync_timeout is needed for the election. */
+#define LATE_TOKEN_FRACTION 3u
 
 /* A peer that has missed more heartbeats than this may be dead, and is not offered the master
  * role. */
@@ -205,15 +213,22 @@ static enum qd_criterion outranks(const struct ranking *a, const struct ranking 
 	return QD_CRITERIA;
 }
 
-/* Return the partition of a separated node. The other side may form its membership a little later
+/* Return the members of this node's membership that have not formed another one. */
+static qd_mask remaining_members(const struct qd_state *s)
+{
+	return s->cs.members & ~departed_members(s);
+}
+
+/* Return the partition of a separated or departed node. The other side may form its membership a little later
  * than this one. Until then, all separated nodes that have not formed one are assumed to be
  * together. */
 static qd_mask partition_of(const struct qd_state *s, uint32_t id)
 {
+	const qd_mask own = qd_has(s->cs.members, id) ? remaining_members(s) : s->cs.members;
 	qd_mask undecided = 0;
 
 	if (!qd_has(peer_of(s, id)->block.ext.members, s->params.node_id))
-		return (peer_of(s, id)->block.ext.members & peers(s) & ~s->cs.members) | qd_bit(id);
+		return (peer_of(s, id)->block.ext.members & peers(s) & ~own) | qd_bit(id);
 	for_each_node (other, s->partition.separated) {
 		if (qd_has(peer_of(s, other)->block.ext.members, s->params.node_id))
 			undecided |= qd_bit(other);
@@ -231,24 +246,35 @@ static enum qd_criterion reason_of(const struct qd_state *s, const struct rankin
 	return c == QD_BY_FENCING && is_majority(s, winner->value[QD_BY_VOTES]) ? QD_BY_VOTES : c;
 }
 
-/* Name a successor if one of these nodes is in a better partition than this node. If `must_fence`
- * is true, only a partition that can fence is considered. */
-static void successor_choose(struct qd_state *s, qd_mask candidates, bool must_fence,
-			     struct qd_actions *out)
+/* Return the first candidate in the best partition that outranks `*best`, and store that
+ * partition's ranking there. Return 0 if there is none. If `must_fence` is true, only a partition
+ * that can fence is considered. */
+static uint32_t best_candidate(const struct qd_state *s, qd_mask candidates, bool must_fence,
+			       struct ranking *best)
 {
-	const struct ranking own = ranking_of(s, s->cs.members);
-	struct ranking best = own;
+	uint32_t found = 0;
 
 	for_each_node (id, candidates & eligible_peers(s)) {
 		const struct ranking other = ranking_of(s, partition_of(s, id));
 
 		if (!other.value[QD_BY_QUORUM] || (must_fence && !other.value[QD_BY_FENCING]))
 			continue;
-		if (outranks(&other, &best) != QD_CRITERIA) {
-			best = other;
-			s->partition.successor = id;
+		if (outranks(&other, best) != QD_CRITERIA) {
+			*best = other;
+			found = id;
 		}
 	}
+	return found;
+}
+
+/* Name a successor if one of these nodes is in a better partition than this node. */
+static void successor_choose(struct qd_state *s, qd_mask candidates, bool must_fence,
+			     struct qd_actions *out)
+{
+	const struct ranking own = ranking_of(s, s->cs.members);
+	struct ranking best = own;
+
+	s->partition.successor = best_candidate(s, candidates, must_fence, &best);
 	if (s->partition.successor)
 		logmsg_add(out, QD_LOGMSG_BETTER_PARTITION, s->partition.successor,
 			   reason_of(s, &best, &own), 0);
@@ -268,6 +294,60 @@ static bool must_reconsider(const struct qd_state *s)
 			return false;
 	}
 	return true;
+}
+
+/* ---- A late membership ---- */
+
+/* Return the successor of a master whose membership is late, or 0 if the master keeps its role.
+ *
+ * The usual ranking applies, but a tie goes to the partition whose corosync works. The exception is
+ * a master whose side alone runs services: the other side loses nothing by waiting, and its victory
+ * would move those services. */
+static uint32_t late_master_successor(const struct qd_state *s, qd_mask candidates)
+{
+	const qd_mask remaining = remaining_members(s) & s->params.nodes;
+	const struct ranking own = ranking_of(s, remaining);
+	struct ranking best = { 0 };
+	const uint32_t id = best_candidate(s, candidates, /* must_fence */ false, &best);
+
+	if (!id || outranks(&own, &best) != QD_CRITERIA)
+		return 0;
+	if (outranks(&best, &own) != QD_CRITERIA)
+		return id;
+	if (nodes_with(s, partition_of(s, id), QD_EXT_SERVING))
+		return id;
+	return nodes_with(s, remaining, QD_EXT_SERVING) ? 0 : id;
+}
+
+/* Let a master whose corosync has formed no membership name a successor among the departed members,
+ * while their sync phase still waits for the vote. */
+static void late_membership_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
+{
+	struct qd_partition *p = &s->partition;
+	const qd_mask departed = departed_members(s) & eligible_peers(s);
+
+	/* A restarted corosync is alone at once, so it does not show that the local one is late. */
+	const qd_mask candidates = departed & ~nodes_with(s, departed, QD_EXT_COROSYNC_RESTARTED);
+
+	/* If the traffic flows, the peers have rejoined and their blocks are outdated. */
+	if (s->role != QD_STATE_MASTER || !candidates || !traffic_stalled(s, now_ms)) {
+		p->departed_ms = 0;
+		return;
+	}
+	if (!p->departed_ms)
+		p->departed_ms = now_ms;
+	if (now_ms - p->departed_ms < s->params.token_ms / LATE_TOKEN_FRACTION)
+		return;
+	p->successor = late_master_successor(s, candidates);
+	if (p->successor)
+		logmsg_add(out, QD_LOGMSG_MEMBERSHIP_LATE, p->successor, now_ms - p->departed_ms,
+			   0);
+}
+
+bool partition_bids_early(const struct qd_state *s)
+{
+	return partition_successor(s) == s->params.node_id &&
+	       is_majority(s, node_votes(&s->params, remaining_members(s)));
 }
 
 /* ---- The interface ---- */
@@ -301,9 +381,11 @@ void partition_step(struct qd_state *s, const struct qd_input *in, struct qd_act
 		probes_begin(s, p->members | p->separated, out); /* no stall was noticed */
 	p->members = s->cs.members;
 	probes_step(s, in, out);
-	if (!qd_has(p->separated, p->successor) || (s->role != QD_STATE_MASTER && s->master_count))
+	if (!qd_has(p->separated | departed_members(s), p->successor) ||
+	    (s->role != QD_STATE_MASTER && s->master_count))
 		p->successor = 0;
-	if (s->role != QD_STATE_MASTER)
+	late_membership_step(s, in->now_ms, out);
+	if (s->role != QD_STATE_MASTER || p->successor)
 		return;
 	if (left) {
 		successor_choose(s, left, /* must_fence */ false, out);

@@ -11,13 +11,11 @@
  * See qdisk-rules(7), "Stale view". */
 #include "internal.h"
 
-/* Return the members of the reported view that are up and record a membership without this node.
- *
- * Ring IDs need not be compared. Corosync reports a view only after all its members have installed
+/* Ring IDs need not be compared. Corosync reports a view only after all its members have installed
  * that membership, so a member that now has another one has left later, even if its corosync has
  * restarted and lost its ring sequence number. A block that predates the view is replaced by the
  * peer's next heartbeat. */
-static qd_mask departed_members(const struct qd_state *s)
+qd_mask departed_members(const struct qd_state *s)
 {
 	qd_mask departed = 0;
 

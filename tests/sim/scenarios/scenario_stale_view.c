@@ -29,13 +29,19 @@ static uint32_t kills(const struct sim_world *w)
 	return sim_stage_log_count(w, QD_LOGMSG_STALE_VIEW, 0, 0, 0);
 }
 
+/* From now on, these machines must be quorate at all times. */
+static void must_stay_quorate(struct sim_world *w, sim_set machines)
+{
+	w->goal.quorate = machines;
+	w->goal.quorate_from = w->now;
+	w->goal.quorate_name = "survivor-quorum";
+}
+
 /* vote_lifetime is 79 intervals. */
 static void stale_view_ends(struct sim_world *w, uint32_t nodes)
 {
 	stage_stuck_follower(w, nodes, 400);
-	w->goal.quorate = 1u << 0;
-	w->goal.quorate_from = w->now;
-	w->goal.quorate_name = "survivor-quorum";
+	must_stay_quorate(w, 1u << 0);
 	sim_stage_pass(w, 77000);
 	EXPECT(w->node[1].co.up, "corosync is killed before vote_lifetime");
 	sim_stage_pass(w, 12000);
@@ -53,19 +59,57 @@ SCENARIO(stale_view_ends_after_vote_lifetime_beside_the_master_of_a_pair)
 	stale_view_ends(w, 2);
 }
 
-static bool nodes_2_and_3_are_quorate(struct sim_world *w)
+/* Start a cluster, and run until no corosync counts as recently restarted. */
+static void stage_steady(struct sim_world *w, uint32_t nodes, bool master_wins)
 {
-	return sim_all_quorate(w, 6);
+	struct sim_setup s = sim_stage_default_times(nodes);
+
+	s.master_wins = master_wins;
+	sim_stage(w, s);
+	sim_stage_pass(w, 90000);
 }
 
-/* The other nodes get no vote while the master believes that they are still in its membership. */
-SCENARIO(majority_takes_over_from_a_master_with_a_stale_view)
+static void stuck_master_is_replaced(struct sim_world *w, uint32_t nodes, bool master_wins)
 {
-	sim_stage(w, sim_stage_default_times(3));
+	const sim_set others = (1u << nodes) - 2;
+
+	stage_steady(w, nodes, master_wins);
+	must_stay_quorate(w, master_wins ? 1u << 1 : others);
 	get_stuck(w, &w->node[0], 400);
-	sim_stage_pass(w, 120000);
-	EXPECT(!w->node[0].co.reported_quorate, "the stale view remains");
-	EXPECT(sim_stage_until(w, 100, nodes_2_and_3_are_quorate), "the majority is not quorate");
+	sim_stage_pass(w, 60000);
+	EXPECT(sim_master(w) == &w->node[1], "node 2 is not master");
+	EXPECT(!qd_has(w->node[1].co.reported_view, 1), "node 2 keeps its old view");
+	sim_stage_pass(w, 80000);
+	EXPECT(kills(w) == 1 && !w->node[0].co.reported_quorate, "the stale view remains");
+}
+
+SCENARIO(majority_replaces_a_stuck_master_without_losing_quorum)
+{
+	stuck_master_is_replaced(w, 3, /* master_wins */ false);
+}
+
+SCENARIO(peer_replaces_a_stuck_master_without_losing_quorum)
+{
+	stuck_master_is_replaced(w, 2, /* master_wins */ false);
+}
+
+SCENARIO(peer_replaces_a_stuck_master_without_losing_quorum_with_master_wins)
+{
+	stuck_master_is_replaced(w, 2, /* master_wins */ true);
+}
+
+/* The master forms a membership alone and steps down, while the other two nodes form none for 20
+ * seconds. Real corosync does this with knet if one of three links is broken. */
+SCENARIO(stuck_majority_keeps_quorum_beside_a_master_that_is_alone)
+{
+	stage_steady(w, 3, /* master_wins */ false);
+	must_stay_quorate(w, 6);
+	w->node[1].stuck_until = w->now + sim_cycles(w, 100);
+	w->node[0].group = 1;
+	sim_totem_change(w, /* clean */ false);
+	sim_stage_pass(w, 140000);
+	EXPECT(sim_master(w) == &w->node[1], "node 2 is not master");
+	EXPECT(w->node[1].co.reported_view == 6, "node 2 keeps its old view");
 }
 
 /* Each of the two faults is shorter than vote_lifetime, but together they are longer. */
@@ -79,12 +123,18 @@ SCENARIO(stale_view_is_tolerated_if_the_node_rejoins_in_time)
 	EXPECT(sim_stage_settled(w), "node 2 does not rejoin again");
 }
 
-/* Node 2 forms a membership of its own, but gets no vote. Node 1 remains the only quorate node. */
+/* Node 2 forms a membership of its own, but gets no vote, because the services run on the master.
+ * Node 1 remains the only quorate node. */
 SCENARIO(stale_view_is_tolerated_beside_a_minority_without_the_vote)
 {
-	sim_stage(w, sim_stage_default_times(2));
+	struct qd_engine *master = &w->node[0].d.engine;
+
+	stage_steady(w, 2, /* master_wins */ false);
 	get_stuck(w, &w->node[0], 400);
-	sim_stage_pass(w, 300000);
+	sim_stage_pass(w, 10000);
+	qd_engine_probed(master, (struct qd_probe){ .id = master->state.partition.probe_id,
+						    .results = QD_EXT_SERVING });
+	sim_stage_pass(w, 290000);
 	EXPECT(w->node[1].co.members == qd_bit(2), "node 2 has formed no membership");
 	EXPECT(!w->node[1].co.reported_quorate, "node 2 is quorate");
 	EXPECT(kills(w) == 0, "corosync was killed");
