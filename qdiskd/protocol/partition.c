@@ -319,15 +319,22 @@ static uint32_t late_master_successor(const struct qd_state *s, qd_mask candidat
 	return nodes_with(s, remaining, QD_EXT_SERVING) ? 0 : id;
 }
 
+/* Return the nodes among `nodes` that may have departed by restarting corosync. A new corosync is
+ * alone at once, so its membership does not show that the local one is late. The flag is also set
+ * after a daemon's first start, but then the voting mark from the old membership is still there. */
+static qd_mask restarted_nodes(const struct qd_state *s, qd_mask nodes)
+{
+	return nodes_with(s, nodes, QD_EXT_COROSYNC_RESTARTED) &
+	       ~nodes_with(s, nodes, QD_EXT_VOTING);
+}
+
 /* Let a master whose corosync has formed no membership name a successor among the departed members,
  * while their sync phase still waits for the vote. */
 static void late_membership_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
 	struct qd_partition *p = &s->partition;
 	const qd_mask departed = departed_members(s) & eligible_peers(s);
-
-	/* A restarted corosync is alone at once, so it does not show that the local one is late. */
-	const qd_mask candidates = departed & ~nodes_with(s, departed, QD_EXT_COROSYNC_RESTARTED);
+	const qd_mask candidates = departed & ~restarted_nodes(s, departed);
 
 	/* If the traffic flows, the peers have rejoined and their blocks are outdated. */
 	if (s->role != QD_STATE_MASTER || !candidates || !traffic_stalled(s, now_ms)) {
