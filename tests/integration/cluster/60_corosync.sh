@@ -100,9 +100,21 @@ legacy_03_corrupt_slot_concerns_its_own_node_only() {
 	unharmed 1 2 3 "$since"
 }
 
-# n1 cannot pass the token to n2. With udpu, its corosync then forms no membership, and would report
-# all three nodes as quorate for as long as the fault lasts. Restarting its daemon first makes
-# another node the master.
+# The master n1 cannot pass the token to n2. With udpu, its corosync then forms no membership.
+majority_replaces_a_master_whose_corosync_forms_no_membership() {
+	local since
+	[ "$(a_master)" = 1 ]
+	since=$(rig_now)
+	path_cut 1 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 2 3
+	log_contains 1 "the local corosync has formed none"
+	path_restore 1 2
+	cluster_restore
+	unharmed 2 3 "$since"
+}
+
+# After the same fault, n1 would report all three nodes as quorate for as long as the fault lasts.
+# Restarting its daemon first makes another node the master.
 corosync_with_a_stale_view_is_killed() {
 	qdiskd_stop 1
 	cluster_restore
@@ -131,5 +143,6 @@ rig_stop
 
 cluster_start 3 transport=udpu
 cluster_restore || { echo "Bail out! the cluster does not start"; exit 99; }
+scenario majority_replaces_a_master_whose_corosync_forms_no_membership
 scenario corosync_with_a_stale_view_is_killed
 tap_done

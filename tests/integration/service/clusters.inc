@@ -10,6 +10,7 @@
 # The fence agent is Debian's fence_ipmilan. Each node reaches the simulated BMCs over its only
 # network cable, so a network fault affects fencing. All timings are the defaults. n1 is the master
 # of the quorum disk. A node that has been reset boots, but does not rejoin the cluster.
+# Corosync uses $TRANSPORT, which is knet or udpu.
 
 WEB_ADDRESS=$RIG_NET.100
 
@@ -31,7 +32,7 @@ web_service() {
 # nodes_boot COUNT: boot nodes that have our programs installed, with a blank LUN and their BMCs.
 nodes_boot() {
 	local n
-	rig_start "$1" token=3000 model=none expected=none quorum_extra="two_node: $(($1 == 2))"
+	rig_start "$1" token=3000 transport="$TRANSPORT" model=none expected=none quorum_extra="two_node: $(($1 == 2))"
 	in_switch ip link set br0 address 02:51:44:00:02:00	# otherwise it follows the ports
 	in_switch ip addr add "$RIG_NET.253/24" dev br0		# the client's
 	in_switch sh -c 'echo 1 > /proc/sys/net/ipv4/conf/br0/promote_secondaries'
@@ -95,11 +96,18 @@ tool_spawn() {
 }
 tool_succeeds() { await 120 test -s "$RIG_ST/n$1/tool.exit" && [ "$(cat "$RIG_ST/n$1/tool.exit")" = 0 ]; }
 
+# setup always writes knet, so its file is edited before corosync starts. udpu has no encryption.
+setup_changes_to_udpu() {	# NODE
+	program_wrap "$1" systemctl 'case $* in *"restart corosync")
+		sed -i "/crypto_/d; /transport:/d; s/^totem {/&\ntransport: udpu/" /etc/corosync/corosync.conf ;; esac'
+}
+
 cluster_setup() {	# SERVICE_NODE
 	local n code options=()
 	for n in $(all_nodes); do
 		node_exec "$n" sh -c 'rm -f /etc/corosync/corosync.conf /usr/bin/systemctl /var/lib/pacemaker/cib/*'
 		node_exec "$n" install -m 755 "$RIG_DIR/systemctl_stand_in" /usr/bin/systemctl
+		[ "$TRANSPORT" = knet ] || setup_changes_to_udpu "$n"
 		options+=(--node "n$n $RIG_NET.$n" --fence "n$n fence_ipmilan $(ipmi_parameters "$n")")
 	done
 	tool_spawn 1 "" setup /dev/qlun --yes --name rig "${options[@]}"
@@ -118,7 +126,9 @@ cluster_setup() {	# SERVICE_NODE
 
 cluster_conf_print() {
 	local n
-	echo '<cluster name="rig" config_version="1"><totem token="3000" keyfile="/etc/corosync/authkey"/><clusternodes>'
+	echo '<cluster name="rig" config_version="1"><totem token="3000" keyfile="/etc/corosync/authkey"/>'
+	[ "$TRANSPORT" = knet ] || echo "<cman transport='$TRANSPORT'/>"
+	echo '<clusternodes>'
 	for n in $(all_nodes); do
 		echo "<clusternode name='n$n' nodeid='$n' address='$RIG_NET.$n'>"
 		echo "<fence><method name='power'><device name='bmc$n'/></method></fence></clusternode>"

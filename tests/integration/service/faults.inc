@@ -16,7 +16,8 @@ SPECIAL_CASES="port:3:3:3:fast direct_cable:1:2:2:fast cluster_cable:1:2:2:fast 
 	no_bmc:1:1:2:fast no_bmc:1:2:2:fast read_only_bmc:1:1:2:fast port_with_slow_agent:1:1:2:fast
 	cluster_traffic_with_gateway:1:2:2:fast power_beside_standby:1:1:2:fast power_with_broken_bmc:1:1:2:fast
 	request_without_qdiskd_with_freeze:1:2:2:slow request_with_hung_qdiskd_with_freeze:1:2:2:slow
-	switch_with_one_vote:1:2:3:fast service_port_with_slow_agent:2:2:2:fast"
+	switch_with_one_vote:1:2:3:fast service_port_with_slow_agent:2:2:2:fast
+	one_way:1:1:2:fast one_way:1:2:2:fast one_way_with_udpu:1:2:2:fast one_way_with_udpu:1:2:3:fast"
 
 # loss_of FAULT: print which prediction of 'qdisk-tool status' covers the fault, or nothing.
 loss_of() {
@@ -215,6 +216,19 @@ fault_no_bmc() {
 	local n
 	for n in $(all_nodes); do bmc_remove "$n"; done
 	fault_cluster_traffic "$1"
+}
+
+# The node's packets to one other node are dropped, and the opposite direction works. The node's
+# corosync then forms its membership late, or never with udpu and three nodes. No case has three
+# nodes and knet, because the memberships differ from run to run even without a quorum disk.
+fault_one_way() {
+	path_cut "$1" "$(another_node "$1")"
+	unreachable "$(another_node "$1")" "$1"
+}
+fault_one_way_with_udpu() {
+	local n
+	for n in $(all_nodes); do node_exec "$n" corosync-cmapctl -g totem.transport | grep -q '= udpu$'; done
+	fault_one_way "$1"
 }
 
 # program_wrap NODE PROGRAM LINE: run this line of shell before every call of the program.

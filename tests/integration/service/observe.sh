@@ -138,6 +138,8 @@ run() {
 	IFS=+ read -r fault second <<< "$fault"
 	POWER_WAIT=0
 	[ "$device" = fast ] || POWER_WAIT=4
+	TRANSPORT=knet
+	[[ $fault != *_with_udpu ]] || TRANSPORT=udpu
 	cluster_make "$kind" "$count" "$home"
 	! declare -F "prepare_$fault" > /dev/null || "prepare_$fault" "$target"
 	await 10 served_by "$home"

@@ -307,3 +307,118 @@ TEST(former_master_bids_again_only_if_its_successor_does_not)
 	is(m.s.role, QD_STATE_MASTER);
 	is(written()->ext.successor, 0);
 }
+
+/* ---- A late membership ---- */
+
+/* The number of cycles after which a master's membership is late. */
+#define LATE_CYCLES ((TOKEN / 3 + INTERVAL - 1) / INTERVAL)
+
+/* These nodes form a membership, while this node's corosync keeps the old one. */
+static void depart(qd_mask nodes)
+{
+	for_each_node (id, nodes)
+		peer_ring(id, 2, nodes);
+}
+
+/* Return the node that is to be master of a pair in which only the follower forms a membership. */
+static uint32_t winner_beside_late_master(uint32_t master_finds, uint32_t follower_finds)
+{
+	master_of_pair();
+	traffic_stalls();
+	finds(1, master_finds);
+	finds(2, follower_finds);
+	depart(qd_bit(2));
+	cycles(3 * LATE_CYCLES);
+	is(m.cast, m.s.role == QD_STATE_MASTER);
+	return m.s.role == QD_STATE_MASTER ? 1 : written()->ext.successor;
+}
+
+TEST(late_master_steps_down_for_a_majority_after_a_third_of_the_token_timeout, master)
+{
+	traffic_stalls();
+	finds(1, FENCES | SERVING | KEEP);
+	depart(6);
+	cycles(LATE_CYCLES);
+	is(m.s.role, QD_STATE_MASTER);
+	cycle();
+	is(m.s.role, QD_STATE_RUN);
+	is(written()->ext.successor, 2);
+	is(m.logged[QD_LOGMSG_MEMBERSHIP_LATE], 1);
+}
+
+TEST(late_master_keeps_its_role_if_a_minority_departs, master)
+{
+	traffic_stalls();
+	finds(2, FENCES | SERVING | KEEP);
+	depart(qd_bit(2));
+	cycles(3 * LATE_CYCLES);
+	is(m.s.role, QD_STATE_MASTER);
+}
+
+TEST(late_master_loses_a_tie_unless_it_alone_runs_services)
+{
+	is(winner_beside_late_master(FENCES | ACTIVE, FENCES | ACTIVE), 2);
+	is(winner_beside_late_master(FENCES | ACTIVE, FENCES | SERVING), 2);
+	is(winner_beside_late_master(FENCES | SERVING, FENCES | SERVING), 2);
+	is(winner_beside_late_master(FENCES | SERVING, FENCES | ACTIVE), 1);
+}
+
+TEST(late_master_follows_the_usual_ranking)
+{
+	is(winner_beside_late_master(FENCES | ACTIVE, SERVING), 1);
+	is(winner_beside_late_master(SERVING, FENCES | ACTIVE), 2);
+}
+
+TEST(incumbent_wins_a_tie_if_its_membership_follows_in_time, master_of_pair)
+{
+	traffic_stalls();
+	depart(qd_bit(2));
+	cycles(LATE_CYCLES);
+	m.in.cs.test_sent_ms = 0;
+	set_membership(2, qd_bit(1));
+	cycles(3 * LATE_CYCLES);
+	is(m.s.role, QD_STATE_MASTER);
+}
+
+TEST(master_is_not_late_while_its_traffic_flows, master_of_pair)
+{
+	depart(qd_bit(2));
+	cycles(3 * LATE_CYCLES);
+	is(m.s.role, QD_STATE_MASTER);
+}
+
+TEST(master_is_not_late_beside_a_restarted_corosync, master_of_pair)
+{
+	traffic_stalls();
+	depart(qd_bit(2));
+	peer(2)->ext.flags |= QD_EXT_COROSYNC_RESTARTED;
+	cycles(3 * LATE_CYCLES);
+	is(m.s.role, QD_STATE_MASTER);
+}
+
+TEST(master_is_late_beside_a_recently_started_peer_that_has_voted, master_of_pair)
+{
+	traffic_stalls();
+	depart(qd_bit(2));
+	peer_votes(2, 3);
+	peer(2)->ext.flags |= QD_EXT_COROSYNC_RESTARTED;
+	cycles(LATE_CYCLES + 1);
+	is(m.s.role, QD_STATE_RUN);
+}
+
+/* Return how often node 2 bids in its old membership after node 1 has formed one alone and has
+ * named it as the successor. */
+static unsigned bids_of_late_successor(uint32_t nodes)
+{
+	no_master(2, nodes);
+	peer_ring(1, 2, qd_bit(1));
+	peer(1)->ext.successor = 2;
+	cycles(4 * MASTER_WAIT);
+	return m.logged[QD_LOGMSG_BID];
+}
+
+TEST(successor_bids_in_its_old_membership_only_with_a_majority)
+{
+	is(bids_of_late_successor(3), 1);
+	is(bids_of_late_successor(2), 0);
+}
