@@ -151,7 +151,7 @@ uint32_t qd_guard_restart_blocker(const struct qd_guard *g, const struct qd_para
 	bool restarted;
 	qd_mask steady;
 
-	if (!g->cs.connected || !unmet_peers(g, p))
+	if (!g->cs.connected)
 		return 0;
 
 	/* A member without a conclusive block is assumed to have restarted if this node has. */
