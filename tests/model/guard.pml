@@ -10,7 +10,7 @@
 
 /* What can happen to a node. A configuration gives each node some of these features. */
 mtype = { arbitrary, contends, vetoes, slow_writes, slow_reads, bad_slots, sync_phase, messages, stalls, ages, no_clock, leases, is_fenced,
-	  daemon_restarts, corosync_restarts, shared_member, quorum_drops };
+	  daemon_restarts, corosync_restarts, shared_member, quorum_drops, fresh_disk, late_writes };
 mtype = { no_progress, announce, mark_covers_old_views, check, unreadable_conflicts, check_again,
 	  alone_holds, alone_needs_own_mark, stamp_revokes, release_after_sync, release_after_delivery,
 	  grant_ends, kill_on_expiry, expiry_wait, lease_wait,
@@ -197,7 +197,7 @@ inline observe_corosync() {
 
 /* Rule 3, vote, and rule 5, expire. `veto` stands for the reasons that the guard takes on trust. */
 inline decide() {
-	barred = veto || !g.inherited || any_peer(mismatch) || restart_blocks;
+	barred = veto || !g.inherited || has(i, fresh_disk) || any_peer(mismatch) || restart_blocks;
 	may_cast = wish == CAST && !barred && g.given && (g.grant_left || BROKEN(grant_ends));
 	if
 	:: !cs.up -> verdict = LEAVE
@@ -279,7 +279,7 @@ inline deliver(stale_wins) {
 
 inline write_ends(lands, succeeds) {
 	when(lands, copy(disk[i], g.write); unseen[i] = ALL);
-	when(!lands && BROKEN(writes_in_order) && i == 0, copy(late, g.write));
+	when(!lands && (has(i, late_writes) || BROKEN(writes_in_order)) && i == 0, copy(late, g.write));
 	when(succeeds, g.completed = 1; g.recorded_quorum = g.write.quorum);
 	when(!succeeds, copy(g.write, blank); g.write_grant = 0; g.write_mark = 0);
 	io.writing = 0;
@@ -337,7 +337,7 @@ inline react() {
 #define can_restart	(has(i, daemon_restarts) || has(i, corosync_restarts) || has(i, is_fenced))
 inline forget() {
 	when(!cs.pending, g.cast_left = 0);
-	when(!cs.syncing, g.interrupted = 0; g.waited = 0);
+	when(!cs.syncing, g.interrupted = g.interrupted && !g.answered; g.waited = 0);
 	when(!has(i == 0, is_fenced), g.checked = 0);
 	each(k) {
 		when(!can_restart && !has(k, is_fenced) && !io.reading && unseen[k] & me,
@@ -395,7 +395,8 @@ end:	do
 		:: io.writing -> if :: choice = 3 :: choice = 1 :: choice = 0 fi;
 			d_step { write_ends((choice % 2), (choice / 2)) }
 		:: d_step { io.reading -> read_ends() }
-		:: d_step { i == 0 && late.quorum -> copy(disk[0], late); copy(late, blank); g.completed = 0 }
+		:: d_step { i == 0 && late.quorum -> copy(disk[0], late); copy(late, blank); g.completed = 0;
+			CODE(late_write_lands()) }
 
 		/* Corosync. Only a shared member installs a membership together with another node. */
 		:: cs.up && !cs.stalled ->

@@ -22,9 +22,11 @@ translate() { cp "tests/model/$1.pml" "$out/$1" && (cd "$out/$1" && spin -a "$1.
 # verifiers_build: build $out/guard/pan and $out/outage/pan, unless they are up to date.
 verifiers_build() {
 	mkdir -p "$out/guard" "$out/outage" || return
-	is_current "$out/guard/lockstep.o" tests/model/{guard.pml,lockstep.c,model.inc} include || {
+	is_current "$out/guard/lockstep.o" tests/model/{guard.pml,lockstep.c,forms.h,lemmas.h,model.inc} include || {
 		translate guard &&
-			compile -O1 -Iinclude -I"$out/guard" -c -o "$out/guard/lockstep.o" tests/model/lockstep.c
+			compile -O1 -Iinclude -I"$out/guard" -DFEATURE_bad_slots="$(number_of guard bad_slots)" \
+				-DFEATURE_fresh_disk="$(number_of guard fresh_disk)" \
+				-c -o "$out/guard/lockstep.o" tests/model/lockstep.c
 	} || return
 	is_current "$out/guard/pan" "$out/guard/lockstep.o" qdiskd/guard || {
 		cp -r qdiskd/guard "$out/guard" && guard_link "$out/guard" -O1

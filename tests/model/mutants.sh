@@ -53,7 +53,6 @@ code_mutant() {
 		not_ok "$name does not apply exactly once"
 		return
 	fi
-	[ "$3" != none ] || return 0
 	is_selected "$1" || return 0
 	rm -rf "$dir" && mkdir -p "$dir" && cp -r qdiskd/guard "$dir"
 	printf '%s\n' "${text%%"$old"*}$5${text#*"$old"}" >"$dir/guard/$2"
