@@ -126,6 +126,14 @@ static void form_of_timings(struct qd_params *local)
 	}
 }
 
+/* A read that takes no time needs to cover all slots only if the guard asks for that. */
+static qd_mask form_of_read_extent(void)
+{
+	if (HAS(slow_reads) || qd_guard_needs_all_slots(GUARD, PARAMS, NODE.now_ms))
+		return PARAMS->nodes;
+	return FORM(2) ? PARAMS->nodes : 0;
+}
+
 /* ---- The evidence that the cluster uses the disk ---- */
 
 /* Choose the evidence for a daemon's first read. C's slot can take another form only if C never

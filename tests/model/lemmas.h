@@ -30,15 +30,21 @@ static void observe(struct qd_guard *guard, const struct qd_corosync *cs, uint64
 	qd_guard_observe_corosync(guard, PARAMS, cs, now_ms);
 }
 
-/* Let the guard read a disk on which only one slot is readable. */
-static void read_one(struct qd_guard *guard, int index, const struct qd_slot *slot, uint64_t now_ms)
+/* Return a disk on which only one slot is readable. It is valid until the next call. */
+static const struct qd_slot *slots_with(int index, const struct qd_slot *slot)
 {
 	static struct qd_slot slots[QD_NODE_MAX];
 
 	for (int other = 0; other < NODES; other++)
 		slots[other].result = QD_SLOT_CORRUPT;
 	slots[index] = *slot;
-	qd_guard_observe_read(guard, PARAMS, slots, now_ms, now_ms);
+	return slots;
+}
+
+static void read_one(struct qd_guard *guard, int index, const struct qd_slot *slot, uint64_t now_ms)
+{
+	qd_guard_observe_read(guard, PARAMS, slots_with(index, slot), PARAMS->nodes, now_ms,
+			      now_ms);
 }
 
 /* Let the guard read the block that was submitted last. */
@@ -361,18 +367,68 @@ static void lemma_configured_quorum(void)
 	EXPECT(qd_guard_advertised_quorum(GUARD, &without_disk), VOTES(2));
 }
 
-/* A peer that is removed and added again counts as one whose slot has not been read. */
-static void lemma_removed_peer(void)
+/* The guard asks for all slots in its first read, and whenever a read could bring a grant. */
+static void lemma_read_extent(void)
+{
+	const bool announced =
+		SPEC.write.mark != NO_MARK && !(SPEC.write.mark & ~ids_of(SPEC_CS.members));
+	const bool all = qd_guard_needs_all_slots(GUARD, PARAMS, NODE.now_ms);
+
+	if (!SPEC.inherited)
+		EXPECT(all, true);
+	else if (SPEC.given && SPEC.grant_left)
+		EXPECT(all, false);
+	else if (SPEC.completed)
+		EXPECT(all, announced);
+}
+
+/* A read that does not cover all slots brings no grant. Call this before the real read of `slots`. */
+static void lemma_partial_read(const struct qd_slot *slots)
 {
 	struct qd_guard *guard = guard_copy();
 
-	for_each_node (id, PARAMS->nodes & ~ids_of(SPEC_CS.members)) {
-		qd_guard_forget(guard, id);
-		EXPECT(qd_guard_mark_conflicts(guard, PARAMS, id), true);
-	}
+	if (guard->grant.given)
+		return;
+	qd_guard_observe_read(guard, PARAMS, slots, 0, NODE.read_start_ms, NODE.now_ms);
+	EXPECT(guard->grant.given, false);
 }
 
-/* A peer's longer timings extend the wait for that peer and the longest wait, but no other. */
+/* Let the guard read the slot of a peer that is missing from `local`. Return true if it conflicts. */
+static bool unconfigured_read(struct qd_guard *guard, const struct qd_params *local,
+			      const struct qd_slot *slot, qd_mask disk_slots)
+{
+	qd_guard_observe_read(guard, local, slots_with(NEXT, slot), disk_slots, NODE.now_ms,
+			      NODE.now_ms);
+	return qd_has(qd_guard_conflicting_nodes(guard, local), NEXT + 1u);
+}
+
+/* The mark of a node that is not configured here conflicts until a read of its slot shows that the
+ * mark is gone, and the guard asks for such reads. Damage to that slot neither hides a mark nor
+ * creates one. */
+static void lemma_unconfigured_peer(void)
+{
+	const struct qd_slot corrupt = { .result = QD_SLOT_CORRUPT };
+	struct qd_guard *guard = guard_copy();
+	struct qd_params local = *PARAMS;
+	struct qd_slot marked, unmarked;
+
+	if (!SPEC.inherited || qd_has(ids_of(SPEC_CS.members), NEXT + 1u))
+		return;
+	local.nodes &= ~qd_bit(NEXT + 1u);
+	new_block_build(1u << NEXT, &marked);
+	new_block_build(NO_MARK, &unmarked);
+	unmarked.block.ext.heartbeat_seq++;
+	EXPECT(unconfigured_read(guard, &local, &marked, PARAMS->nodes), true);
+	EXPECT(qd_guard_needs_all_slots(guard, &local, NODE.now_ms),
+	       !(SPEC.given && SPEC.grant_left));
+	EXPECT(unconfigured_read(guard, &local, &unmarked, 0), true);
+	EXPECT(unconfigured_read(guard, &local, &corrupt, PARAMS->nodes), true);
+	EXPECT(unconfigured_read(guard, &local, &unmarked, PARAMS->nodes), false);
+	EXPECT(unconfigured_read(guard, &local, &corrupt, PARAMS->nodes), false);
+}
+
+/* A peer's longer timings extend the wait for that peer, the longest wait, and the wait for a slot
+ * that has become unreadable, but no other. */
 static void lemma_slow_peer(void)
 {
 	const uint32_t other_id = (NEXT + 1u) % NODES + 1, lifetime_ms = 10 * TICK_MS;
@@ -385,6 +441,9 @@ static void lemma_slow_peer(void)
 	EXPECT(qd_guard_expiry_wait_ms(guard, PARAMS, NEXT + 1u) > lifetime_ms, true);
 	EXPECT(qd_guard_expiry_wait_ms(guard, PARAMS, 0) > lifetime_ms, true);
 	EXPECT(qd_guard_expiry_wait_ms(guard, PARAMS, other_id), qd_vote_expiry_wait_ms(PARAMS));
+	if (SPEC.peer[other_id - 1].readable)
+		EXPECT(qd_guard_mark_expiry_ms(guard, PARAMS, other_id) > NODE.now_ms + lifetime_ms,
+		       true);
 }
 
 /* The fencing of a node that runs CMAN ends when that node has booted. */
@@ -446,7 +505,8 @@ static void lemmas_check(void)
 		lemma_outage_grant,
 		lemma_repeated_block,
 		lemma_configured_quorum,
-		lemma_removed_peer,
+		lemma_read_extent,
+		lemma_unconfigured_peer,
 		lemma_slow_peer,
 		lemma_cman_boots,
 		lemma_repeated_fencing,

@@ -76,6 +76,7 @@ static void lockstep_configure(void), lockstep_daemon_starts(void), lockstep_cor
 	lockstep_read_ends(void), lockstep_fenced(void), lockstep_tick(void),
 	lockstep_observe(void), lockstep_decide(void), lockstep_event_ends(void);
 
+#include "features.inc"
 #include "pan.c"
 
 /* The model's constants. */
@@ -422,6 +423,11 @@ static void peer_slot_build(int index, struct qd_slot *slot)
 		form_of_unchanged_peer(index, slot);
 	}
 	seen->plain = slot->result == QD_SLOT_OK && !slot->block.has_ext;
+	slot->digest = (uint32_t)(NODE.read[index].incarnation << 16 ^ NODE.read[index].seq);
+
+	/* No digest has a special meaning, not even the one with which the guard starts. */
+	if (!NODE.has_read && !(ageing >> index & 1))
+		slot->digest = 0;
 }
 
 /* Complete the evidence that the cluster uses the disk, after a daemon's first read. */
@@ -433,7 +439,8 @@ static void evidence_complete(const struct qd_slot *slots)
 	/* A block of CMAN counts from the second read. */
 	if (NODE.evidence == C_RUNS_CMAN || NODE.evidence == C_IS_EVICTED) {
 		EXPECT(qd_guard_mark_conflicts(GUARD, PARAMS, C + 1), true);
-		qd_guard_observe_read(GUARD, PARAMS, slots, NODE.read_start_ms, NODE.now_ms);
+		qd_guard_observe_read(GUARD, PARAMS, slots, PARAMS->nodes, NODE.read_start_ms,
+				      NODE.now_ms);
 	}
 }
 
@@ -452,7 +459,9 @@ static void lockstep_read_ends(void)
 		NODE.evidence = evidence_draw(now.ios[now.i].unreadable);
 	form_of_evidence(slots);
 	form_of_timings(&local);
-	qd_guard_observe_read(GUARD, &local, slots, NODE.read_start_ms, NODE.now_ms);
+	lemma_partial_read(slots);
+	qd_guard_observe_read(GUARD, &local, slots, form_of_read_extent(), NODE.read_start_ms,
+			      NODE.now_ms);
 	if (!NODE.has_read)
 		evidence_complete(slots);
 	if (inherits_outage)
