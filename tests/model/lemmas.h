@@ -382,6 +382,14 @@ static void lemma_read_extent(void)
 		EXPECT(all, announced);
 }
 
+/* Before the first read, every peer outside the membership may have a mark. */
+static void lemma_unread_peers(void)
+{
+	if (!SPEC.inherited && !SPEC.peer[NEXT].fenced)
+		EXPECT(qd_has(qd_guard_conflicting_nodes(GUARD, PARAMS), NEXT + 1u),
+		       !qd_has(ids_of(SPEC_CS.members), NEXT + 1u));
+}
+
 /* A read that does not cover all slots brings no grant. Call this before the real read of `slots`. */
 static void lemma_partial_read(const struct qd_slot *slots)
 {
@@ -506,6 +514,7 @@ static void lemmas_check(void)
 		lemma_repeated_block,
 		lemma_configured_quorum,
 		lemma_read_extent,
+		lemma_unread_peers,
 		lemma_unconfigured_peer,
 		lemma_slow_peer,
 		lemma_cman_boots,

@@ -273,7 +273,6 @@ static void lockstep_configure(void)
 	compares = !getenv("MODEL_ALONE");
 	soaks = getenv("MODEL_SOAK");
 	c_stays_outside = !features[C] && (memberships[0] | memberships[1]) < 1 << (1 << C);
-	saved.random = getenv("FS") ? atoi(getenv("FS")) : 0;
 	blank.mark = NO_MARK;
 	for (uint32_t index = 0; index < NODES; index++) {
 		params[index] = common_params;
