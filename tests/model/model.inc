@@ -19,11 +19,19 @@ guard_link() {
 # translate MODEL: generate the verifier's source in $out/MODEL.
 translate() { cp "tests/model/$1.pml" "$out/$1" && (cd "$out/$1" && spin -a "$1.pml" >&2); }
 
+# features_define: print the numbers of the features that lockstep.c tests, as C macros.
+features_define() {
+	local name
+	for name in bad_slots fresh_disk slow_reads; do
+		echo "#define FEATURE_$name $(number_of guard $name)"
+	done
+}
+
 # verifiers_build: build $out/guard/pan and $out/outage/pan, unless they are up to date.
 verifiers_build() {
 	mkdir -p "$out/guard" "$out/outage" || return
-	is_current "$out/guard/lockstep.o" tests/model/{guard.pml,lockstep.c,model.inc} include || {
-		translate guard &&
+	is_current "$out/guard/lockstep.o" tests/model/{guard.pml,lockstep.c,forms.h,lemmas.h,model.inc} include || {
+		translate guard && features_define >"$out/guard/features.inc" &&
 			compile -O1 -Iinclude -I"$out/guard" -c -o "$out/guard/lockstep.o" tests/model/lockstep.c
 	} || return
 	is_current "$out/guard/pan" "$out/guard/lockstep.o" qdiskd/guard || {
