@@ -49,7 +49,8 @@ struct qd_guard_peer {
 	uint64_t incarnation, heartbeat_seq;
 	uint32_t flags; /* QD_EXT_* flags */
 	uint32_t quorum, interval_ms, vote_lifetime_ms;
-	qd_mask view, members;
+	qd_mask view;
+	qd_mask nodes; /* its members, and the nodes in its configuration */
 	struct qd_ring_id ring;
 };
 
@@ -225,7 +226,7 @@ void qd_guard_observe_power_off(struct qd_guard *guard, uint32_t id);
  * @param[in,out] block  a block with an extension. The caller sets QD_EXT_VOTING to ask for a grant
  *                       for the current membership. The guard overwrites that flag, the view,
  *                       QD_EXT_COROSYNC_RESTARTED, QD_EXT_IN_USE, the ring ID, the members, the
- *                       quorum, the interval and vote_lifetime.
+ *                       configured nodes, the quorum, the interval and vote_lifetime.
  */
 void qd_guard_stamp(struct qd_guard *guard, const struct qd_params *params, struct qd_block *block,
 		    uint64_t now_ms);

@@ -115,6 +115,7 @@ void qd_guard_stamp(struct qd_guard *g, const struct qd_params *p, struct qd_blo
 		ext->flags |= QD_EXT_IN_USE;
 	ext->ring = g->cs.ring;
 	ext->members = g->cs.members;
+	ext->nodes = p->nodes;
 	ext->quorum = qd_guard_advertised_quorum(g, p);
 	ext->interval_ms = p->timings.interval_ms;
 	ext->vote_lifetime_ms = (uint32_t)qd_vote_lifetime_ms(p);

@@ -159,6 +159,21 @@ static void lemma_unconfigured_members(void)
 	EXPECT(qd_guard_quorum_mismatch(guard, PARAMS) == NEXT + 1u, false);
 }
 
+/* A peer outside the membership may reach its quorum together with nodes that only it has in its
+ * configuration, even if they have never been its members. */
+static void lemma_peer_with_more_nodes(void)
+{
+	struct qd_guard *guard = guard_copy();
+	struct qd_slot slot;
+
+	if (qd_has(ids_of(SPEC_CS.members), NEXT + 1u))
+		return;
+	new_block_build(NO_MARK, &slot);
+	slot.block.ext.nodes = qd_nodes_up_to(NODES + VOTES(2));
+	read_one(guard, NEXT, &slot, NODE.now_ms);
+	EXPECT(qd_guard_quorum_mismatch(guard, PARAMS) != 0, true);
+}
+
 /* ---- Casts that corosync has executed late ---- */
 
 /* Report whether the cast in flight is late, and return the verdict, some intervals from now. */
@@ -435,6 +450,25 @@ static void lemma_unconfigured_peer(void)
 	EXPECT(unconfigured_read(guard, &local, &corrupt, PARAMS->nodes), false);
 }
 
+/* The last mark of a removed node does not conflict if it lists a member, even a restarted one.
+ * Neither does a mark in a slot that reads of the whole disk have stopped covering. */
+static void lemma_removed_peer(void)
+{
+	struct qd_guard *guard = guard_copy();
+	struct qd_params local = *PARAMS;
+	struct qd_slot slot;
+
+	if (!SPEC.inherited || qd_has(ids_of(SPEC_CS.members), NEXT + 1u))
+		return;
+	local.nodes &= ~qd_bit(NEXT + 1u);
+	new_block_build(1u << NEXT | 1u << now.i, &slot);
+	EXPECT(unconfigured_read(guard, &local, &slot, PARAMS->nodes), false);
+	slot.block.ext.view = qd_bit(NEXT + 1u);
+	slot.block.ext.heartbeat_seq++;
+	EXPECT(unconfigured_read(guard, &local, &slot, PARAMS->nodes), true);
+	EXPECT(unconfigured_read(guard, &local, &slot, local.nodes), false);
+}
+
 /* A peer's longer timings extend the wait for that peer, the longest wait, and the wait for a slot
  * that has become unreadable, but no other. */
 static void lemma_slow_peer(void)
@@ -505,6 +539,7 @@ static void lemmas_check(void)
 		lemma_quick_reconnection,
 		lemma_unknown_quorum,
 		lemma_unconfigured_members,
+		lemma_peer_with_more_nodes,
 		lemma_late_cast,
 		lemma_late_cast_confirmed,
 		lemma_late_stale_cast,
@@ -516,6 +551,7 @@ static void lemmas_check(void)
 		lemma_read_extent,
 		lemma_unread_peers,
 		lemma_unconfigured_peer,
+		lemma_removed_peer,
 		lemma_slow_peer,
 		lemma_cman_boots,
 		lemma_repeated_fencing,

@@ -344,6 +344,7 @@ static void lockstep_stamp(bool wanted)
 	EXPECT((ext->flags & QD_EXT_COROSYNC_RESTARTED) != 0, model->restarted);
 	EXPECT(ext->quorum, VOTES(model->quorum));
 	EXPECT(ext->members, ids_of(SPEC_CS.members));
+	EXPECT(ext->nodes, PARAMS->nodes);
 
 	/* slot_build() relies on these values. */
 	EXPECT(ext->ring.seq, SPEC_CS.up ? NODE.cs.ring.seq : 0);

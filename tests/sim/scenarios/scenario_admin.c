@@ -434,6 +434,37 @@ SCENARIO(isolated_node_stays_inquorate_when_peers_remove_the_quorum_disk)
 	}
 }
 
+/* Nodes 1 and 3 are a pair. While node 3 is cut off, node 2 is added and the quorum disk is removed,
+ * so node 2 never runs qdiskd. Node 3 learns of node 2 only from the last block of node 1. */
+SCENARIO(isolated_node_stays_inquorate_when_a_new_node_replaces_the_quorum_disk)
+{
+	struct sim_node *peer = &w->node[0], *added = &w->node[1], *isolated = &w->node[2];
+
+	sim_stage_empty(w, sim_stage_setup(3));
+	for (uint32_t i = 0; i < 3; i += 2) {
+		w->node[i].want.votes = 1;
+		w->node[i].want.expected = 3;
+		sim_vote_counts(w, &w->node[i], /* expected */ 3, /* device */ 1);
+	}
+	isolated->want.nodes &= ~qd_bit(added->id);
+	sim_boot(w, peer);
+	sim_boot(w, isolated);
+	sim_stage_pass(w, 150000);
+	EXPECT(isolated->co.cast, "the pair does not use the quorum disk");
+
+	sim_stage_networks(w, "112");
+	sim_stage_pass(w, 60000);
+	sim_vote_counts(w, peer, /* expected */ 3, /* device */ 0);
+	sim_daemon_stop(w, peer);
+	sim_stage_pass(w, 20000);
+	sim_vote_counts(w, added, /* expected */ 3, /* device */ 0);
+	w->setup.daemon_min_ms = w->setup.daemon_max_ms = 1000000;
+	sim_boot(w, added);
+	sim_stage_pass(w, 200000);
+	EXPECT(peer->co.reported_quorate && !isolated->co.reported_quorate,
+	       "the isolated node has the disk");
+}
+
 /* The master is alone in its partition and its path hangs. Its corosync is then given a quorum of
  * 1, which the daemon cannot advertise. The other node waits only for the master's vote to expire.
  * The checker verifies no-split-brain. */

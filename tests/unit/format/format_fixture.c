@@ -96,25 +96,26 @@ const struct row status_ext_rows[] = {
 	{ 112 + 8, "0001" },	 /* version */
 	{ 112 + 10, "0190" },	 /* length 400 */
 	{ 112 + 12, "00000000" },
-	{ 112 + 16, "0102030405060708" }, /* heartbeat sequence number */
-	{ 112 + 24, "000000c8" },	  /* interval 200 ms */
-	{ 112 + 28, "00000008" },	  /* tko */
-	{ 112 + 32, "00000001" },	  /* ring: node */
-	{ 112 + 36, "00000003" },	  /* successor */
-	{ 112 + 40, "00000000000001a4" }, /* ring: seq 420 */
-	{ 112 + 48, "0700000000000000" }, /* members 1 2 3 */
-	{ 112 + 56, "0500000000000000" }, /* view 1 3 */
-	{ 112 + 64, "b1b2b3b4b5b6b7b8" }, /* nodes with an eviction notice */
-	{ 112 + 72, "00000011" },	  /* voting, armed */
-	{ 112 + 76, "00001388" },	  /* watchdog 5000 ms */
-	{ 112 + 80, "0000012c" },	  /* read 300 us */
-	{ 112 + 84, "00000190" },	  /* write 400 us */
-	{ 112 + 88, "00000004" },	  /* last fence: node 4 */
-	{ 112 + 92, "00000002" },	  /* failed */
-	{ 112 + 96, "000000006b01f700" }, /* when */
-	{ 112 + 104, "6e6f64652d32" },	  /* "node-2" */
-	{ 112 + 220, "00003a98" },	  /* vote_lifetime 15000 ms */
-	{ 112 + 364, "302e322e30" },	  /* "0.2.0" */
+	{ 112 + 16, "0102030405060708" },  /* heartbeat sequence number */
+	{ 112 + 24, "000000c8" },	   /* interval 200 ms */
+	{ 112 + 28, "00000008" },	   /* tko */
+	{ 112 + 32, "00000001" },	   /* ring: node */
+	{ 112 + 36, "00000003" },	   /* successor */
+	{ 112 + 40, "00000000000001a4" },  /* ring: seq 420 */
+	{ 112 + 48, "0700000000000000" },  /* members 1 2 3 */
+	{ 112 + 56, "0500000000000000" },  /* view 1 3 */
+	{ 112 + 64, "b1b2b3b4b5b6b7b8" },  /* nodes with an eviction notice */
+	{ 112 + 72, "00000011" },	   /* voting, armed */
+	{ 112 + 76, "00001388" },	   /* watchdog 5000 ms */
+	{ 112 + 80, "0000012c" },	   /* read 300 us */
+	{ 112 + 84, "00000190" },	   /* write 400 us */
+	{ 112 + 88, "00000004" },	   /* last fence: node 4 */
+	{ 112 + 92, "00000002" },	   /* failed */
+	{ 112 + 96, "000000006b01f700" },  /* when */
+	{ 112 + 104, "6e6f64652d32" },	   /* "node-2" */
+	{ 112 + 220, "00003a98" },	   /* vote_lifetime 15000 ms */
+	{ 112 + 364, "302e322e30" },	   /* "0.2.0" */
+	{ 112 + 380, "0f00000000000000" }, /* configured nodes 1 2 3 4 */
 };
 
 static const struct row label_rows[] = {
@@ -198,6 +199,7 @@ struct qd_block make_block(bool ext)
 	b.ext.members = qd_bit(1) | qd_bit(2) | qd_bit(3);
 	b.ext.flags = QD_EXT_VOTING | QD_EXT_ARMED;
 	b.ext.view = qd_bit(1) | qd_bit(3);
+	b.ext.nodes = qd_nodes_up_to(4);
 	b.ext.successor = 3;
 	b.ext.notices = 0xb8b7b6b5b4b3b2b1u;
 	b.ext.watchdog_ms = 5000;
@@ -256,6 +258,7 @@ void assert_same_ext(const struct qd_status_ext *a, const struct qd_status_ext *
 	assert_int_equal(a->tko, b->tko);
 	assert_true(qd_ring_id_equal(a->ring, b->ring));
 	assert_true(a->members == b->members);
+	assert_true(a->nodes == b->nodes);
 	assert_int_equal(a->flags, b->flags);
 	assert_true(a->view == b->view);
 	assert_int_equal(a->successor, b->successor);

@@ -52,6 +52,8 @@ CASE(mismatch_is_absent_if_peer_advertises_no_quorum, started, renew(3)->quorum 
      is(mismatch(), 0))
 CASE(mismatch_counts_one_vote_for_unconfigured_member_of_peer, started, renew(3)->members = N3 | N4,
      is(mismatch(), 0), renew(3)->quorum = 2, is(mismatch(), 3))
+CASE(mismatch_counts_one_vote_for_node_that_only_the_peer_has_configured, started,
+     renew(3)->quorum = 2, is(mismatch(), 0), renew(3)->nodes = N3 | N4, is(mismatch(), 3))
 CASE(mismatch_ignores_unconfigured_node_that_is_a_member_here, started,
      change_membership(N1 | N2 | N4), renew(3)->members = N3 | N4, renew(3)->quorum = 2,
      is(mismatch(), 0))
