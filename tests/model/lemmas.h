@@ -461,8 +461,12 @@ static void lemma_removed_peer(void)
 	if (!SPEC.inherited || qd_has(ids_of(SPEC_CS.members), NEXT + 1u))
 		return;
 	local.nodes &= ~qd_bit(NEXT + 1u);
-	new_block_build(1u << NEXT | 1u << now.i, &slot);
-	EXPECT(unconfigured_read(guard, &local, &slot, PARAMS->nodes), false);
+	new_block_build(1u << NEXT, &slot);
+	for_each_node (member, ids_of(SPEC_CS.members)) {
+		slot.block.ext.view = qd_bit(NEXT + 1u) | qd_bit(member);
+		slot.block.ext.heartbeat_seq++;
+		EXPECT(unconfigured_read(guard, &local, &slot, PARAMS->nodes), false);
+	}
 	slot.block.ext.view = qd_bit(NEXT + 1u);
 	slot.block.ext.heartbeat_seq++;
 	EXPECT(unconfigured_read(guard, &local, &slot, PARAMS->nodes), true);
