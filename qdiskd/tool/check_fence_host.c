@@ -26,6 +26,12 @@ static bool has_agent(const struct qd_config *c, const char *names)
 	return false;
 }
 
+/* The same for cluster.conf and the CIB together. `cib` may be NULL. */
+static bool uses_agent(const struct qd_config *c, const struct qd_config *cib, const char *names)
+{
+	return has_agent(c, names) || (cib && has_agent(cib, names));
+}
+
 bool tool_check_file_contains(const char *pattern, const char *text)
 {
 	char content[4096];
@@ -66,10 +72,11 @@ static bool has_volatile_scsi_keys(const struct qd_config *c)
 	return false;
 }
 
-void tool_check_fence_host(const struct qd_config *c, struct check_report *report)
+void tool_check_fence_host(const struct qd_config *c, const struct qd_config *cib,
+			   struct check_report *report)
 {
-	bool uses_bmc =
-		has_agent(c, "ipmilan idrac ilo ilo2 ilo3 ilo4 ilo5 ilo_moonshot imm redfish");
+	bool uses_bmc = uses_agent(
+		c, cib, "ipmilan idrac ilo ilo2 ilo3 ilo4 ilo5 ilo_moonshot imm redfish");
 
 	if (uses_bmc && tool_check_file_contains("/etc/systemd/logind.conf", "[Login]") &&
 	    !tool_check_file_contains("/etc/systemd/logind.conf{,.d/*.conf}",
@@ -79,7 +86,7 @@ void tool_check_fence_host(const struct qd_config *c, struct check_report *repor
 			"HandlePowerKey=ignore in /etc/systemd/logind.conf",
 			"a board that presses the power button shuts this machine down cleanly, for minutes");
 	if (uses_bmc && tool_check_file_contains("/sys/kernel/kexec_crash_loaded", "1") &&
-	    !has_agent(c, "kdump"))
+	    !uses_agent(c, cib, "kdump"))
 		check_add_finding(
 			report, QD_SEV_WARNING, "crash-dump", "fence_kdump as the first method",
 			"this machine writes a crash dump, and its fencing cuts that off");
@@ -89,7 +96,7 @@ void tool_check_fence_host(const struct qd_config *c, struct check_report *repor
 			"add aptpl=\"1\" to the <fencedevice>, and restart each node",
 			"fence_scsi registers its keys without aptpl, so a restart of the storage drops them and fencing has no effect");
 	if (getenv("https_proxy") &&
-	    has_agent(c, "aliyun aws azure_arm gce ibm_vpc ibm_powervs openstack") &&
+	    uses_agent(c, cib, "aliyun aws azure_arm gce ibm_vpc ibm_powervs openstack") &&
 	    !tool_check_file_contains("/etc/qdisk/agents.env", "https_proxy="))
 		check_add_finding(report, QD_SEV_WARNING, "proxy",
 				  "write it into /etc/qdisk/agents.env",

@@ -176,21 +176,22 @@ static void cib_delays_check(const struct qd_config *cib, struct check_report *r
 			"priority-fencing-delay is set, so Pacemaker may wait for a node that is already off");
 }
 
-void tool_check_pacemaker(struct check_inputs *inputs, struct check_report *report)
+const struct qd_config *tool_check_pacemaker(struct check_inputs *inputs,
+					     struct check_report *report)
 {
 	static struct qd_config config; /* large */
 	const struct qd_cib *cib = &config.cib;
 	char error[CONFIG_ERROR_LEN];
 
 	if (access(CONFIG_CIB, F_OK) != 0)
-		return;
+		return NULL;
 	inputs->pacemaker = true;
 	if (config_load(CONFIG_CIB, &config, error, sizeof(error)) != 0) {
 		check_add_finding(
 			report, QD_SEV_WARNING, "cib", "crm_verify --live-check",
 			"Pacemaker's fencing was not checked, and qdiskd leaves its devices to Pacemaker: %.400s",
 			error);
-		return;
+		return NULL;
 	}
 	cib_devices_check(&config, inputs);
 	cib_delays_check(&config, report);
@@ -198,6 +199,7 @@ void tool_check_pacemaker(struct check_inputs *inputs, struct check_report *repo
 	inputs->quorum_ignored = cib->quorum_ignored;
 	inputs->fence_late = !inputs->fence_qdisk && !cib->fencing_disabled && cib->device_count;
 	inputs->fence_none = !cib->fencing_disabled && !cib->device_count && !cib->have_watchdog;
+	return &config;
 }
 
 /* ---- systemd ---- */

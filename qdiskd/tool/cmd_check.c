@@ -147,6 +147,7 @@ int cmd_check(const struct options *o)
 {
 	static struct check_context all, *const g = &all;
 	int rc = read_config(g, choose_file(o->where));
+	const struct qd_config *cib;
 
 	if (rc != TOOL_OK)
 		return rc;
@@ -158,12 +159,12 @@ int cmd_check(const struct options *o)
 	(void)qd_params_resolve(&g->config, &g->corosync, &g->params, &g->findings);
 	tool_check_disk(&g->config, &g->inputs.disk);
 	tool_check_paths(&g->inputs.disk, &g->host);
-	tool_check_pacemaker(&g->inputs, &g->host);
+	cib = tool_check_pacemaker(&g->inputs, &g->host);
 	if (!g->config.corosync_conf_only)
 		check_fence_agents(g->config.file, &g->host);
 	if (g->inputs.fence_agent)
 		check_fence_agents(CONFIG_CIB, &g->host);
-	tool_check_fence_host(&g->config, &g->host);
+	tool_check_fence_host(&g->config, cib, &g->host);
 	tool_check_units(&g->host);
 	g->loopback = hosts_loopback_local(&g->config);
 	g->inputs.loopback_name = g->loopback.name;

@@ -63,8 +63,10 @@ void tool_check_paths(struct check_disk_info *disk, struct check_report *report)
  *
  * @param[in,out] inputs  receives the members that describe Pacemaker
  * @param report          receives warnings about fence delays, or about a CIB that cannot be read
+ * @return the CIB's contents in static memory, or NULL if there is no CIB that can be read
  */
-void tool_check_pacemaker(struct check_inputs *inputs, struct check_report *report);
+const struct qd_config *tool_check_pacemaker(struct check_inputs *inputs,
+					     struct check_report *report);
 
 /**
  * Return true if any file that matches the glob(7) pattern contains `text`. The pattern may contain
@@ -75,9 +77,11 @@ bool tool_check_file_contains(const char *pattern, const char *text);
 /**
  * Check for settings of this host that interfere with fencing even though the fence agent responds.
  *
+ * @param cib     the result of tool_check_pacemaker(), whose fence devices count too; may be NULL
  * @param report  receives the findings
  */
-void tool_check_fence_host(const struct qd_config *c, struct check_report *report);
+void tool_check_fence_host(const struct qd_config *c, const struct qd_config *cib,
+			   struct check_report *report);
 
 /**
  * Check for storage services that systemd may stop before qdiskd at shutdown, which would take the

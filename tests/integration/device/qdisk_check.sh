@@ -243,6 +243,11 @@ volatile_keys() {
 		finds 0 no-watchdog scsi-aptpl || return 1
 	sed -i 's|passwd=|aptpl="1" &|' "$tmp/conf" && finds 0 no-watchdog
 }
+# "setup" puts the fence devices into the CIB and not into a cluster.conf.
+bmc_in_cib_is_noticed() {
+	cib_with agent=fence_ipmilan ip=192.0.2.11 pcmk_host_list=n1
+	checked 0 --json -c "$tmp/conf" && [[ " $(names)" == *" crash-dump "*" power-key "* ]] || because "finds $(names)"
+}
 habits() {
 	local agent=fence_ipmilan https_proxy=http://10.0.0.1:3128
 	export https_proxy
@@ -250,9 +255,9 @@ habits() {
 	printf '[Login]\n#HandlePowerKey=ignore\n' > "$tmp/logind.conf"
 	echo crashkernel=256M > "$tmp/dumps"
 	checked 0 --json -c "$tmp/conf" && [[ " $(names)" == *" crash-dump "*" power-key "* && $(names) != *proxy* ]] || because "finds $(names)" || return 1
-	agent=fence_aws conf "$dev" && finds 0 no-watchdog proxy
+	agent=fence_aws conf "$dev" && finds 0 no-watchdog proxy && bmc_in_cib_is_noticed
 	local rc=$?
-	rm "$tmp/logind.conf" "$tmp/dumps"
+	rm -f "$tmp/logind.conf" "$tmp/dumps" "$tmp/cib"
 	return $rc
 }
 only_turns_on() {

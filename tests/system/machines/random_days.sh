@@ -220,17 +220,10 @@ is_reinstalled() {
 	dies 2 && mv "$M/n2/upper/root/samples" "$M/samples.$SECONDS" && rm -r "$M/n2" && installed 2 &&
 		set_up "$(first_command "A node installed anew, in a cluster that setup has made")" 2
 }
-master() { machine 1 qdisk-tool status --json | jq .master; }
-# Print a node on the side that stays quorate when this node's cable is pulled. That is the master,
-# unless the link heuristic is configured, in which case the disconnected node loses.
-winner() { if has heuristic; then others "$1" | head -n 1; else master; fi; }
-cable_is_pulled() {	# NODE WINNER
-	local n losers=$1
-	[ "$1" != "$2" ] || losers=$(others "$1")
+# The disconnected node loses even if it is the master, because its link has no carrier.
+cable_is_pulled() {
 	in_switch ip link set "port$1" down
-	for n in $losers; do await is_fenced "$n" "$2" || return 1; done
-	await service_runs > "$M/seen" && { ! node_on "$1" || in_switch ip link set "port$1" up; } || return 1
-	for n in $losers; do machine_on "$n" || return 1; done
+	await is_fenced "$1" "$(others "$1" | head -n 1)" && await service_runs > "$M/seen" && machine_on "$1"
 }
 power_of_all_fails() {
 	local n
@@ -263,7 +256,6 @@ step() {	# TASK NODE
 	case $1 in
 	nodes_change) if [ ${#members[@]} = 2 ]; then spares "1 2" node_more; else spares "1 2" node_less; fi ;;
 	is_reinstalled) spares "$(others 2)" "$1" ;;
-	cable_is_pulled) spares "$(winner "$2")" "$1" "$2" "$(winner "$2")" ;;
 	power_of_all_fails) spares "" "$1" ;;
 	*) if [[ " ${free[*]} " = *" $1 "* ]]; then spares "${members[*]}" "$@"; else spares "$(others "$2")" "$@"; fi ;;
 	esac
