@@ -246,7 +246,8 @@ volatile_keys() {
 # "setup" puts the fence devices into the CIB and not into a cluster.conf.
 bmc_in_cib_is_noticed() {
 	cib_with agent=fence_ipmilan ip=192.0.2.11 pcmk_host_list=n1
-	checked 0 --json -c "$tmp/conf" && [[ " $(names)" == *" crash-dump "*" power-key "* ]] || because "finds $(names)"
+	checked 0 --json -c "$tmp/conf" || return 1
+	[[ " $(names)" == *" crash-dump "*" power-key "* ]] || because "finds $(names)"
 }
 habits() {
 	local agent=fence_ipmilan https_proxy=http://10.0.0.1:3128
