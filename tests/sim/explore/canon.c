@@ -469,7 +469,7 @@ static void counters(struct xp_run *r, uint32_t i)
 	e->read_us = e->write_us = 0;
 	e->write_us_sum = e->write_count = 0;
 	e->extent.complete = e->extent.complete && e->phase == QD_PHASE_READING;
-	e->cycles = e->immediate_cycles = e->late_ticks = 0;
+	e->immediate_cycles = e->late_ticks = 0;
 }
 
 /* Complete the guard's canonical form. Everything in the protocol's state must be renumbered. */
@@ -517,6 +517,10 @@ static void writes_sort(struct xp_world *w)
 void xp_canon(struct xp_run *r)
 {
 	writes_sort(&r->w); /* even in raw mode, because events refer to writes by index */
+
+	/* The cycle count only schedules the occasional read of all slots, which is not explored. */
+	for (uint32_t i = 0; i < r->setup.nodes; i++)
+		r->engine[i].cycles = 1;
 	if (r->raw)
 		return;
 	xp_canon_times(r);
