@@ -198,6 +198,15 @@ static bool has_left_for_newer_membership(const struct qd_state *s, uint32_t id)
 	       !qd_has(ext->members, s->params.node_id);
 }
 
+/* Return the timeout for a peer that may well be alive. It is vote_lifetime, unless the peer's own
+ * `timeout_ms` is longer, as it can be if the peer has not advertised a shorter token timeout yet. */
+static uint64_t extended_timeout_ms(const struct qd_state *s, uint64_t timeout_ms)
+{
+	const uint64_t lifetime_ms = qd_vote_lifetime_ms(&s->params);
+
+	return lifetime_ms > timeout_ms ? lifetime_ms : timeout_ms;
+}
+
 /* Decide whether a peer is dead and may be evicted. Missing heartbeats are not enough, because
  * the peer may only have lost its path to the disk. */
 static bool peer_is_dead(const struct qd_state *s, uint32_t id)
@@ -214,14 +223,14 @@ static bool peer_is_dead(const struct qd_state *s, uint32_t id)
 	/* One dead node stops corosync traffic for the whole partition. If another peer is
 	 * failing too, either may be the cause: wait long enough for a new membership. */
 	if (other_peer_also_failing(s, id))
-		timeout_ms = qd_vote_lifetime_ms(&s->params);
+		timeout_ms = extended_timeout_ms(s, timeout_ms);
 
 	/* If the peer's corosync still runs, only its qdiskd has failed. The node still runs its
 	 * services, and its Pacemaker may be in the middle of fencing another node. It therefore
 	 * gets vote_lifetime, which is also how long a daemon may go without a heartbeat before it
 	 * must self-fence. */
 	if (s->cycle.start_ms < last_alive_ms(s, m) + timeout_ms)
-		timeout_ms = qd_vote_lifetime_ms(&s->params);
+		timeout_ms = extended_timeout_ms(s, timeout_ms);
 
 	if (peer_evicted(m))
 		return true; /* a master has already decided */

@@ -43,6 +43,12 @@ CASE(node_with_hung_daemon_is_evicted_after_the_vote_lifetime, master_with_defau
      cycles_with_corosync_traffic((unsigned)qd_vote_lifetime_ms(&m.s.params) / INTERVAL - 1),
      is(m.evictions, 0), cycles_with_corosync_traffic(2), is(m.evicted, qd_bit(3)),
      is(m.logged[QD_LOGMSG_NODE_DEAD], 1))
+
+/* The token timeout has been shortened, but the peer cannot advertise that without the disk. */
+CASE(peer_is_not_evicted_within_an_eviction_timeout_that_exceeds_the_local_vote_lifetime,
+     master_with_default_tko, peer(3)->ext.eviction_timeout_ms = 60000, cycle(),
+     stop_heartbeats(3, 60000 / INTERVAL - 1), is(m.evictions, 0), cycles(2),
+     is(m.evicted, qd_bit(3)))
 CASE(timed_out_peer_is_evicted_immediately_with_explicit_timings, master,
      stop_heartbeats(3, TKO + 1), is(m.evicted, qd_bit(3)))
 
