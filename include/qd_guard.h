@@ -243,7 +243,7 @@ struct qd_guard_request {
 	/* The guard trusts the next two members. See qdisk-safety(7), "Trusted code". */
 	bool outage_grant; /* outage mode allows a cast without a grant from the disk */
 	/* The marks cannot arbitrate, because the disk is split or a peer outside the membership may
-	 * be in outage mode. */
+	 * be in outage mode. This also ends the grant. */
 	bool forbidden;
 };
 

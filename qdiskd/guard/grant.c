@@ -53,11 +53,6 @@ static void slot_inherit(struct qd_guard *g, const struct qd_slot *own)
 
 /* ---- Announce ---- */
 
-static void grant_revoke(struct qd_guard *g)
-{
-	g->grant.checked = g->grant.given = g->grant.alone = false;
-}
-
 /* End the grant unless the slot's mark is part of every membership for which the grant holds. */
 static void grant_limit_to_mark(struct qd_guard *g, const struct qd_params *p, bool marked,
 				qd_mask view)

@@ -20,6 +20,12 @@ static inline qd_mask guard_peers(const struct qd_params *p)
 	return p->nodes & ~qd_bit(p->node_id);
 }
 
+/** End the grant. Only a new read of all slots can bring another one. */
+static inline void grant_revoke(struct qd_guard *g)
+{
+	g->grant.checked = g->grant.given = g->grant.alone = false;
+}
+
 /* ---- qdiskd/guard/peers.c ---- */
 
 /** Update a peer from its slot, after a successful read that began at `start_ms`. */

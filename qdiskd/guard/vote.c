@@ -231,12 +231,18 @@ static enum qd_guard_verdict kill_verdict(struct qd_guard *g, const struct qd_pa
 
 /* ---- Vote ---- */
 
+/* Return true if some node may be writing its marks to another disk, or may be casting the vote in
+ * outage mode. Such a node does not check this node's mark. */
+static bool marks_are_bypassed(const struct qd_guard *g, const struct qd_guard_request *request)
+{
+	return g->cs.other_disk || request->forbidden;
+}
+
 /* Return true if another partition could be quorate without a mark that this node can read. */
 static bool marks_are_insufficient(const struct qd_guard *g, const struct qd_params *p,
 				   const struct qd_guard_request *request, uint64_t now_ms)
 {
-	/* Some node may be writing its marks to another disk, or may be voting without a disk. */
-	if (!g->disk_in_use || g->cs.other_disk || request->forbidden)
+	if (!g->disk_in_use || marks_are_bypassed(g, request))
 		return true;
 	return qd_guard_quorum_mismatch(g, p) || qd_guard_restart_blocker(g, p, now_ms);
 }
@@ -295,6 +301,11 @@ enum qd_guard_verdict qd_guard_decide(struct qd_guard *g, const struct qd_params
 	g->wake_ms = UINT64_MAX;
 	if (!g->cs.connected || !g->cs.ring.seq)
 		return QD_GUARD_NOTHING;
+
+	/* A grant lasts only because later voters must check this node's mark. One that has not done
+	 * so may still be counted when it leaves outage mode, and only a new check finds its mark. */
+	if (marks_are_bypassed(g, request))
+		grant_revoke(g);
 	barred = marks_are_insufficient(g, p, request, now_ms);
 	casts = request->wish == QD_GUARD_CAST && !barred &&
 		(request->outage_grant || qd_guard_granted(g, now_ms));

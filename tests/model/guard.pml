@@ -13,7 +13,8 @@ mtype = { arbitrary, contends, vetoes, slow_writes, slow_reads, bad_slots, sync_
 	  daemon_restarts, corosync_restarts, shared_member, quorum_drops, fresh_disk, late_writes };
 mtype = { no_progress, announce, mark_covers_old_views, check, unreadable_conflicts, unreadable_renews,
 	  unreadable_lease, check_again,
-	  alone_holds, alone_needs_own_mark, stamp_revokes, release_after_sync, release_after_delivery,
+	  alone_holds, alone_needs_own_mark, stamp_revokes, veto_revokes,
+	  release_after_sync, release_after_delivery,
 	  grant_ends, kill_on_expiry, expiry_wait, lease_wait,
 	  stamp_shortens, inherit_mark, kill_on_stale_cast, fencing_ends, quorum_mismatch,
 	  restart_wait, restarted_self, restarted_member, conclusive_block, writes_in_order,
@@ -203,6 +204,7 @@ inline observe_corosync() {
 
 /* Rule 3, vote, and rule 5, expire. `veto` stands for the reasons that the guard takes on trust. */
 inline decide() {
+	when(veto && cs.up && !BROKEN(veto_revokes), revoke());
 	barred = veto || !g.inherited || has(i, fresh_disk) || any_peer(mismatch) || restart_blocks;
 	may_cast = wish == CAST && !barred && g.given && (g.grant_left || BROKEN(grant_ends));
 	if

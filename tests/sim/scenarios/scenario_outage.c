@@ -261,3 +261,38 @@ SCENARIO(starting_node_is_released_from_promises_by_a_released_peer)
 	shut_down(w, &w->node[0]);
 	stay_quorate(w, 2, 30);
 }
+
+/* Node 2 asks for a grant while it waits for node 1, whose slot still shows the mark from before the
+ * outage. Node 1 later shuts down with its withdrawal in flight. That releases the promise of node
+ * 2, which must then find the newer mark. */
+SCENARIO(grant_from_an_outage_is_checked_again_when_the_promise_is_released)
+{
+	struct sim_setup s = sim_stage_default_times(3);
+	struct sim_node *first = &w->node[0], *loser = &w->node[1];
+
+	s.without_disk = true;
+	s.fencing = false;
+	sim_stage(w, s);
+	sim_stage_pass(w, 20 * SECOND);
+	disk_is_with(w, 0);
+	sim_stage_pass(w, 20 * SECOND);
+	sim_stage_networks(w, "aba");
+	sim_stage_pass(w, 10 * SECOND);
+
+	w->setup.adversary = true;
+	loser->adversary = (struct sim_adversary){ .until = SIM_NEVER, .voting = SIM_ALWAYS_CASTS };
+	loser->ops.step = sim_adversary_step;
+	disk_is_with(w, 2);
+	sim_stage_pass(w, 3 * SECOND);
+	disk_is_with(w, 7);
+	sim_daemon_stop(w, &w->node[2]);
+	sim_stage_pass(w, SECOND);
+	EXPECT(sim_in_outage_mode(first) && sim_all_quorate(w, 1), "node 1 has left outage mode");
+
+	sim_stage_networks(w, "abc");
+	sim_daemon_stop(w, first);
+	sim_stage_pass(w, 5 * SECOND);
+	EXPECT(!sim_all_quorate(w, 2), "node 2 has ignored the mark of node 1");
+	sim_stage_pass(w, 25 * SECOND);
+	EXPECT(sim_all_quorate(w, 2), "node 2 has not taken over");
+}

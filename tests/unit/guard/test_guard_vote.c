@@ -15,6 +15,8 @@ CASE(cast_is_refused_on_fresh_disk, connected, erase(3), read_slots(), announce_
 CASE(cast_is_refused_if_a_node_uses_another_disk, granted, cs.other_disk = N2, observe(),
      cast_is_refused())
 CASE(cast_is_refused_if_request_forbids_it, granted, request.forbidden = true, cast_is_refused())
+CASE(grant_ends_when_request_forbids_a_cast, granted, request.forbidden = true, leave(),
+     request.forbidden = false, cast_is_refused(), read_slots(), cast_passes())
 CASE(cast_is_refused_in_outage_mode_if_request_forbids_it, started,
      request.outage_grant = request.forbidden = true, cast_is_refused())
 CASE(cast_is_refused_during_quorum_mismatch, granted, renew(3)->quorum = 1, read_slots(),
