@@ -200,7 +200,9 @@ void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by,
 			 "has everybody's promise, and is reset");
 	if (exempt(w, by, victim) || already_declared_dead(w, victim))
 		return;
-	if (in_maintenance(w, by))
+
+	/* A new master still publishes the eviction of a node that it has fenced as a bidder. */
+	if (in_maintenance(w, by) && !by->d.engine.state.peer[victim->id - 1].fenced)
 		sim_fail(w, "no-false-fencing", victim->id, "is given up in maintenance");
 	if (w->now - heartbeat + 4 * w->interval_us >= 1000 * p->path_timeout_ms ||
 	    (by && wins_without_disk(by, victim)))

@@ -20,6 +20,10 @@ static bool daemon_works(const struct sim_world *w, const struct sim_node *n)
 {
 	if (!sim_awake(n) || n->is_cman || n->d.engine.ended || !n->cs_thread.cs.connected)
 		return false;
+
+	/* The daemon learns nothing from corosync until the registration of the device returns. */
+	if (n->cs_thread.registering)
+		return false;
 	return w->now - n->heartbeat_start <= 2000u * (uint64_t)n->d.params.timings.interval_ms;
 }
 
@@ -29,6 +33,19 @@ static bool views_overlap(const struct sim_node *n, const struct sim_node *peer)
 	if (!n->co.reported_quorate || !qd_has(n->co.reported_view, peer->id))
 		return false;
 	return peer->co.reported_quorate && !qd_has(peer->co.reported_view, n->id);
+}
+
+/* Return true if `peer` is in a membership without `n` that is entitled to take over: one with a
+ * majority of the nodes, or one in which it casts the vote. Otherwise the peer's view is about to
+ * end, because `n` has rejoined it or because it has lost the vote. */
+static bool peer_prevails(const struct sim_world *w, const struct sim_node *n,
+			  const struct sim_node *peer)
+{
+	const qd_mask members = peer->co.announced_members;
+
+	if (qd_has(members, n->id))
+		return false;
+	return 2 * (uint32_t)__builtin_popcountll(members) > sim_regular_count(w) || peer->co.cast;
 }
 
 /* Return true if `n` can read on the quorum disk what `peer` is doing. */
@@ -54,11 +71,14 @@ void sim_check_view_overlap(struct sim_world *w, struct sim_node *n)
 		const uint64_t limit = 1000 * qd_vote_lifetime_ms(&n->d.params) +
 				       MARGIN_INTERVALS * longer_interval(n, peer);
 
-		if (!applies || !views_overlap(n, peer) || !can_observe(w, n, peer))
+		if (!n->overlap_since[i] || limit > n->overlap_limit[i])
+			n->overlap_limit[i] = limit;
+		if (!applies || !views_overlap(n, peer) || !peer_prevails(w, n, peer) ||
+		    !can_observe(w, n, peer))
 			n->overlap_since[i] = 0;
 		else if (!n->overlap_since[i])
 			n->overlap_since[i] = now;
-		else if (now - n->overlap_since[i] > limit)
+		else if (now - n->overlap_since[i] > n->overlap_limit[i])
 			sim_fail(
 				w, "bounded-view-overlap", n->id,
 				"still reports a quorate view whose members are quorate without it");

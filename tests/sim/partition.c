@@ -18,6 +18,15 @@ bool sim_reaches_devices(const struct sim_world *w, const struct sim_node *n)
 	return !w->setup.devices_in_group_0 || n->group == 0;
 }
 
+/* Return true if the probes' results are certain to reach the master before the new membership. A
+ * node needs five intervals to notice the stall, and three more to probe and to publish the results.
+ * If the timings are mixed, its interval may be too long for that. */
+static bool probes_are_in_time(const struct sim_world *w)
+{
+	return !w->setup.mixed &&
+	       w->setup.token_ms + w->setup.consensus_ms >= 8 * w->setup.timings.interval_ms;
+}
+
 /* Return what the node's probes find. An isolated node has lost its carrier in half of the runs. */
 static uint32_t findings(const struct sim_world *w, const struct sim_node *n)
 {
@@ -25,8 +34,8 @@ static uint32_t findings(const struct sim_world *w, const struct sim_node *n)
 	const bool reaches = sim_reaches_devices(w, n), active = bits % 4 != 0;
 	uint32_t flags = 0;
 
-	/* A node with a long interval may deliver its results too late, so the winner is not certain. */
-	if (w->setup.kind == SIM_SPLIT && w->setup.mixed)
+	/* With results that may be late, the winner would not be certain. */
+	if (w->setup.kind == SIM_SPLIT && !probes_are_in_time(w))
 		return 0;
 	if (reaches || !w->setup.fencing || w->setup.poison_pill)
 		flags |= QD_EXT_CAN_FENCE;

@@ -89,6 +89,29 @@ SCENARIO(checker_excuses_partition_that_a_rebooted_node_makes_quorate_by_nodes)
 	EXPECT(!sim_all_quorate(w, 1), "node 1 stays quorate in its new membership");
 }
 
+/* The quorum device has one vote of five, and {2,3,4} is quorate by its nodes. Node 2 boots and joins
+ * node 1, whose vote makes the two quorate before nodes 3 and 4 have replaced their view. */
+SCENARIO(checker_excuses_vote_beside_an_old_view_that_is_quorate_by_a_rebooted_node)
+{
+	struct sim_setup s = sim_stage_default_times(4);
+	struct sim_node *first = &w->node[0];
+
+	s.few_votes = true;
+	s.fencing = false;
+	sim_stage(w, s);
+	sim_stage_wait(w, 20000);
+	sim_stage_networks(w, "abbb");
+	sim_stage_wait(w, 20000);
+	sim_power_off(w, &w->node[1], "reboots");
+	sim_stage_networks(w, "aabb");
+	sim_boot(w, &w->node[1]);
+	AWAIT(first->co.reported_view == 3, 1000);
+	sim_vote_poll(w, first, first->co.ring, /* cast */ true);
+	AWAIT(first->co.reported_quorate, LATENCY_STEP_US);
+	sim_check_event(w);
+	EXPECT(sim_all_quorate(w, 13), "the two partitions are not both quorate");
+}
+
 /* ---- stalled-node-is-fenced ---- */
 
 /* The network splits while a cast of node 3 is in flight, and its daemon dies before the next
@@ -179,4 +202,23 @@ SCENARIO(checker_excuses_inquorate_master_that_survived_its_fencing)
 	sim_stage_networks(w, "abb");
 	AWAIT(sim_all_quorate(w, 6), 1000);
 	EXPECT(w->node[0].undead && w->node[0].co.cast, "the old master has no vote");
+}
+
+/* The master loses the disk and survives its fencing. Its vote ends but its mark stays, so it may
+ * still have a grant and cast the vote again beside node 2, which ignores that mark. */
+SCENARIO(checker_excuses_mark_that_survives_false_fencing)
+{
+	struct sim_setup s = sim_stage_default_times(2);
+	struct sim_node *victim = &w->node[0];
+
+	s.fence_false_success_per_mille = 1000;
+	s.fence_min_ms = s.fence_max_ms = 2000;
+	sim_stage(w, s);
+	sim_stage_wait(w, 20000);
+	victim->hang_until = SIM_NEVER;
+	sim_stage_networks(w, "ab");
+	AWAIT(victim->undead, 1000);
+	AWAIT(!victim->co.cast && !victim->co.reported_quorate, 1000);
+	sim_check_event(w);
+	EXPECT(w->check.excused & 1, "the exemption has ended although the node has kept its mark");
 }

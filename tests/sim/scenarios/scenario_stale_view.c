@@ -176,3 +176,17 @@ SCENARIO(checker_reports_view_overlap_beyond_the_bound)
 	if (strcmp(w->check.name, "bounded-view-overlap") != 0)
 		sim_scenario_fail(w->check.text);
 }
+
+/* The daemon starts while corosync forms no membership, so its registration does not return. */
+SCENARIO(checker_excuses_stale_view_of_a_daemon_that_cannot_register)
+{
+	struct sim_node *n = &w->node[1];
+
+	stage_steady(w, 2, /* master_wins */ false);
+	sim_daemon_stop(w, n);
+	sim_stage_wait(w, 2000);
+	get_stuck(w, n, 400);
+	sim_daemon_start(w, n);
+	sim_stage_wait(w, 50000);
+	EXPECT(n->cs_thread.registering && n->co.reported_quorate, "the stale view has ended");
+}
