@@ -473,11 +473,22 @@ static void fence_step(struct qd_state *s, const struct qd_input *in, struct qd_
 
 /* ---- At each step ---- */
 
+/* Return true if corosync's report that the peer's daemon has left concerns the incarnation in the
+ * peer's last block. If the daemon restarts while the token is lost, that report arrives after the
+ * first blocks of its successor. The successor registers the quorum device only after one of its
+ * own messages has been delivered, and that message follows the report. */
+static bool departure_matches_block(const struct qd_state *s, uint32_t id)
+{
+	return !(peer_of(s, id)->block.ext.flags & QD_EXT_UNREGISTERED);
+}
+
 /* Without the disk, only corosync shows that a peer's daemon has shut down or that a fenced node
  * has rejoined. */
 void outage_apply_corosync(struct qd_state *s, const struct qd_corosync *cs)
 {
 	for_each_node (id, cs->left & ~s->cs.left & peers(s)) {
+		if (!departure_matches_block(s, id))
+			continue;
 		if (s->liveness.msg.disk_failed || peer_of(s, id)->missed > 1)
 			outage_record_peer_end(s, id);
 	}

@@ -187,6 +187,7 @@ static void own_ext(struct qd_state *s, const struct qd_input *in, struct qd_sta
 	/* During a disk outage the watchdog is petted indefinitely, so peers must not rely on
 	 * it. */
 	const bool armed = in->watchdog_ms && !(s->liveness.disk_outage && fences_by_agents(s));
+	const bool has_registered = s->cs.registered || s->stop.unregister_sent;
 
 	*ext = (struct qd_status_ext){
 		.heartbeat_seq = ++s->self.heartbeat_seq,
@@ -195,7 +196,7 @@ static void own_ext(struct qd_state *s, const struct qd_input *in, struct qd_sta
 		.flags = (vote_wanted(s, in->now_ms) ? QD_EXT_VOTING : 0u) |
 			 (s->stop.leaving ? QD_EXT_LEAVING : 0u) |
 			 (s->elect.bidding && s->elect.bid_held ? QD_EXT_HELD_BACK : 0u) |
-			 (armed ? QD_EXT_ARMED : 0u) |
+			 (has_registered ? 0u : QD_EXT_UNREGISTERED) | (armed ? QD_EXT_ARMED : 0u) |
 			 (s->ranking.score_sufficient ? 0u : QD_EXT_SCORE_LOW) |
 			 QD_EXT_HONORS_LEASE | (is_sole_survivor(s) ? QD_EXT_SURVIVOR_LEASE : 0u) |
 			 (s->booted ? QD_EXT_BOOTED : 0u) | outage_flags(s) | s->partition.results,

@@ -296,3 +296,32 @@ SCENARIO(grant_from_an_outage_is_checked_again_when_the_promise_is_released)
 	sim_stage_pass(w, 25 * SECOND);
 	EXPECT(sim_all_quorate(w, 2), "node 2 has not taken over");
 }
+
+/* The daemon of node 2 restarts while the token is lost, and node 1 loses the disk. When the token
+ * returns, node 1 learns that the previous daemon has left. The new one is running, has the disk and
+ * has made no promise, so node 1 must not enter outage mode. */
+SCENARIO(late_report_of_a_shutdown_does_not_end_the_next_incarnation)
+{
+	struct sim_setup s = sim_stage_default_times(2);
+	struct sim_node *restarts = &w->node[1];
+
+	s.without_disk = true;
+	s.fencing = false;
+	sim_stage(w, s);
+	sim_stage_pass(w, 20 * SECOND);
+	sim_stage_networks(w, "ab");
+	sim_daemon_stop(w, restarts);
+	AWAIT(!restarts->running, 1000);
+	sim_daemon_start(w, restarts);
+	sim_stage_pass(w, 2 * SECOND);
+	disk_is_with(w, 2);
+	sim_stage_pass(w, SECOND);
+
+	/* The pause lets node 1 act on the report before it hears from the new daemon. */
+	sim_daemon_pause(w, restarts);
+	sim_stage_networks(w, "aa");
+	AWAIT(qd_has(w->node[0].d.engine.state.cs.left, 2), 1000);
+	sim_daemon_resume(w, restarts);
+	sim_stage_pass(w, 20 * SECOND);
+	EXPECT(!sim_in_outage_mode(&w->node[0]), "node 1 is in outage mode without a promise");
+}
