@@ -50,6 +50,17 @@ static bool rival_outside(const struct sim_world *w, const struct sim_node *n)
 	return false;
 }
 
+/* Return true if `n` has stalled for long enough to be evicted, and cannot read a slot that might
+ * hold the eviction notice. */
+static bool eviction_may_be_hidden(const struct sim_world *w, const struct sim_node *n)
+{
+	for (uint32_t i = 0; i < w->setup.nodes && n->d.engine.state.self.heartbeat_lapsed; i++) {
+		if (n->d.engine.slots[w->node[i].id - 1].result != QD_SLOT_OK)
+			return true;
+	}
+	return false;
+}
+
 /* Return true if `n` could acknowledge the liveness of node `id`. It must be able to use the disk
  * and its own slot, and see no possible master outside its membership. It must see no eviction of
  * `id`, which might concern the current incarnation, and its own path_timeout for `id` must not be
@@ -63,6 +74,8 @@ static bool can_acknowledge(struct sim_world *w, const struct sim_node *n, uint3
 	    slot->eviction.victim ||
 	    w->now - w->storage.completed[id] + 4 * w->interval_us >=
 		    1000 * n->d.params.path_timeout_ms)
+		return false;
+	if (eviction_may_be_hidden(w, n))
 		return false;
 	return !rival_outside(w, n) && sim_awake(n) && n->co.up &&
 	       !n->d.engine.state.own.unreadable &&

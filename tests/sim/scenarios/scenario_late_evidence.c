@@ -258,3 +258,19 @@ SCENARIO(checker_accepts_loss_of_quorum_in_outage_mode_until_the_daemon_reconnec
 	EXPECT(true, "");
 	AWAIT(sim_all_quorate(w, 1), 1000);
 }
+
+/* Node 4 is down, and the others lose the disk. Only the master regains it, after it may have been
+ * evicted. An unreadable slot could hide that notice, so the master sends no liveness acks. */
+SCENARIO(checker_accepts_watchdog_reset_if_an_unreadable_slot_prevents_liveness_acks)
+{
+	struct sim_setup s = sim_stage_default_times(4);
+
+	s.watchdog = true;
+	sim_stage(w, s);
+	sim_corosync_stop(w, &w->node[3], /* clean */ true);
+	for (uint32_t i = 0; i < 4; i++)
+		w->node[i].hang_until = i == 0 ? w->now + 4000000 : SIM_NEVER;
+	sim_disk_set_unreadable(w, 3, w->now);
+	sim_stage_wait(w, 10000);
+	EXPECT(!w->node[1].on, "node 2 has not been reset");
+}
