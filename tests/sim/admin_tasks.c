@@ -76,6 +76,22 @@ static void cs_config_edited(const struct sim_conf *conf, uint32_t id, struct qd
 	f->consensus_ms = conf->token_ms * 12 / 10;
 }
 
+/* Return true if every running peer can read what this node writes now. */
+static bool all_peers_can_read(const struct sim_world *w, const struct sim_node *n)
+{
+	if (!n->running || qd_shutdown_recorded(&n->d.engine.state))
+		return false;
+	if (w->now - w->storage.completed[n->id] > 2 * w->interval_us)
+		return false;
+
+	/* A daemon that was restarted by hand on another disk has bypassed the migration. */
+	for (uint32_t i = 0; i < sim_regular_count(w); i++) {
+		if (w->node[i].running && w->node[i].disk != n->disk)
+			return false;
+	}
+	return true;
+}
+
 /* Make the node's corosync reload its configuration. */
 static void corosync_loads(struct sim_world *w, struct sim_node *n)
 {
@@ -102,11 +118,9 @@ static void corosync_loads(struct sim_world *w, struct sim_node *n)
 	w->setup.token_ms = f->token_ms;
 	w->setup.consensus_ms = f->consensus_ms;
 	sim_vote_counts(w, n, f->expected_votes, f->device_votes);
-	/* The node cannot advertise its smaller quorum, which breaks the assumption
+	/* The node cannot advertise its smaller quorum to all peers, which breaks the assumption
 	 * votequorum-semantics of qdisk-safety(7). */
-	if (n->count.quorum < w->quorum &&
-	    (!n->running || qd_shutdown_recorded(&n->d.engine.state) ||
-	     w->now - w->storage.completed[n->id] > 2 * w->interval_us))
+	if (n->count.quorum < w->quorum && !all_peers_can_read(w, n))
 		w->check.excused |= 1u << n->index;
 	sim_notify_cs_config(n);
 }
