@@ -76,20 +76,39 @@ static void cs_config_edited(const struct sim_conf *conf, uint32_t id, struct qd
 	f->consensus_ms = conf->token_ms * 12 / 10;
 }
 
-/* Return true if every running peer can read what this node writes now. */
-static bool all_peers_can_read(const struct sim_world *w, const struct sim_node *n)
+/* Return true if a node has left the old disk as part of a migration. */
+static bool moved(struct sim_world *w)
+{
+	for (uint32_t i = 0; i < sim_regular_count(w); i++) {
+		uint32_t id = w->node[i].id;
+		struct qd_block b;
+
+		if (sim_disk_block(w, id, &b) && b.ext.flags & QD_EXT_LEAVING &&
+		    qd_block_restart_request(sim_disk_slot(w, 0, id)).uuid[0])
+			return true;
+	}
+	return false;
+}
+
+/* Return true if a running peer uses another disk because daemons were restarted by hand. A
+ * coordinated migration does not count, because qdiskd must keep that safe by itself. */
+static bool migration_was_bypassed(struct sim_world *w, const struct sim_node *n)
+{
+	for (uint32_t i = 0; i < sim_regular_count(w); i++) {
+		if (w->node[i].running && w->node[i].disk != n->disk)
+			return !moved(w);
+	}
+	return false;
+}
+
+/* Return true if the node is in a position to advertise a smaller quorum to its peers. */
+static bool can_advertise(struct sim_world *w, const struct sim_node *n)
 {
 	if (!n->running || qd_shutdown_recorded(&n->d.engine.state))
 		return false;
 	if (w->now - w->storage.completed[n->id] > 2 * w->interval_us)
 		return false;
-
-	/* A daemon that was restarted by hand on another disk has bypassed the migration. */
-	for (uint32_t i = 0; i < sim_regular_count(w); i++) {
-		if (w->node[i].running && w->node[i].disk != n->disk)
-			return false;
-	}
-	return true;
+	return !migration_was_bypassed(w, n);
 }
 
 /* Make the node's corosync reload its configuration. */
@@ -120,7 +139,7 @@ static void corosync_loads(struct sim_world *w, struct sim_node *n)
 	sim_vote_counts(w, n, f->expected_votes, f->device_votes);
 	/* The node cannot advertise its smaller quorum to all peers, which breaks the assumption
 	 * votequorum-semantics of qdisk-safety(7). */
-	if (n->count.quorum < w->quorum && !all_peers_can_read(w, n))
+	if (n->count.quorum < w->quorum && !can_advertise(w, n))
 		w->check.excused |= 1u << n->index;
 	sim_notify_cs_config(n);
 }
@@ -214,20 +233,6 @@ static void node_applies_task(struct sim_world *w, struct sim_node *n,
 		w->conf.disabled = 0;
 		sim_push(w, w->now + 500000, SIM_EV_COROSYNC, n->index, 0, n->power_gen);
 	}
-}
-
-/* Return true if a node has left the old disk as part of a migration. */
-static bool moved(struct sim_world *w)
-{
-	for (uint32_t i = 0; i < sim_regular_count(w); i++) {
-		uint32_t id = w->node[i].id;
-		struct qd_block b;
-
-		if (sim_disk_block(w, id, &b) && b.ext.flags & QD_EXT_LEAVING &&
-		    qd_block_restart_request(sim_disk_slot(w, 0, id)).uuid[0])
-			return true;
-	}
-	return false;
 }
 
 /* Finish a migration as the manuals advise. If a node has migrated, all nodes use the new disk;
