@@ -27,7 +27,7 @@
  *
  * qdiskd/README explains these and the other concepts, with the reasons why they are safe.
  *
- * qdisk-rules(7) specifies the protocol; its section "Why" gives the rationale. Each source file in
+ * qdisk-protocol(7) specifies the protocol; its section "Why" gives the rationale. Each source file in
  * qdiskd/protocol/ begins by stating what it decides. include/qd_params.h derives the parameters.
  */
 #ifndef QD_PROTOCOL_H
@@ -150,7 +150,7 @@ struct qd_input {
 
 /**
  * The reason for which a node self-fences. The values are stored on the disk and must not change.
- * See qdisk-rules(7), "Self-fence".
+ * See qdisk-protocol(7), "Self-fence".
  */
 enum qd_self_fence {
 	/* With reboot="1": the score is insufficient, and a master with a sufficient score runs. */
@@ -282,7 +282,7 @@ void qd_step_enforce(struct qd_state *state, const struct qd_input *in, struct q
  */
 bool qd_may_remove(const struct qd_state *state, uint32_t node_id);
 
-/* ---- Disk outages: qdisk-rules(7), "An outage of the quorum disk" ---- */
+/* ---- Disk outages: qdisk-protocol(7), "An outage of the quorum disk" ---- */
 
 /**
  * Check whether this node is running in outage mode and is still without the disk. The comment on
@@ -313,7 +313,7 @@ qd_mask qd_outage_promised_to(const struct qd_state *state);
  */
 qd_mask qd_outage_blockers(const struct qd_state *state);
 
-/* ---- Re-exec, which the manual describes in qdisk-rules(7), "Change of the program" ---- */
+/* ---- Re-exec, which the manual describes in qdisk-protocol(7), "Change of the program" ---- */
 
 /** The state that a daemon passes to the program that replaces it in the same process. */
 struct qd_reexec_state {
@@ -434,7 +434,7 @@ enum qd_fence_status {
 
 /**
  * Check whether this node would accept a request to fence another node now.
- * See qdisk-rules(7), "Fencing".
+ * See qdisk-protocol(7), "Fencing".
  *
  * @param node_id      the target; any value is allowed
  * @param poison_pill  true to ask for poison-pill fencing, regardless of the fence= setting
@@ -519,7 +519,7 @@ uint32_t qd_maintenance_s(const struct qd_state *state, uint64_t now_ms);
 /**
  * Check whether this node must leave failed nodes alone, because of a maintenance window or of
  * Pacemaker's settings. It then declares no node dead, fences only on request, and does not reboot
- * because of its score. See qdisk-rules(7), "Maintenance".
+ * because of its score. See qdisk-protocol(7), "Maintenance".
  */
 bool qd_fencing_suspended(const struct qd_state *state, uint64_t now_ms);
 

@@ -61,7 +61,7 @@ bool cs_state_differs(const struct qd_corosync *a, const struct qd_corosync *b);
 
 /**
  * Return true if the request is a cast that is still valid at `now_ms` (CLOCK_BOOTTIME). Otherwise
- * the vote must be withdrawn. See qdisk-rules(7), "Vote".
+ * the vote must be withdrawn. See qdisk-protocol(7), "Vote".
  */
 bool cs_vote_due(const struct cs_vote *vote, uint64_t now_ms);
 

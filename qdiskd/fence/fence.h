@@ -10,7 +10,7 @@
  *	4. Ask Pacemaker to fence the node.
  *
  * A running agent is never killed before its timeout, because that could leave the node powered
- * off between the two halves of a reboot. See qdisk-rules(7), "Fencing". */
+ * off between the two halves of a reboot. See qdisk-protocol(7), "Fencing". */
 #ifndef QD_FENCE_FENCE_H
 #define QD_FENCE_FENCE_H
 

@@ -221,10 +221,11 @@ static enum fence_outcome method_outcome(const struct fence_session *s, uint32_t
 	if (progress->storage)
 		return FENCE_CUT_OFF;
 	if (progress->unknown) {
-		fence_log(s, FENCE_MSG_REASON,
-			  "fence %s: no agent of method %u is known to cut the power, so the node "
-			  "counts as fenced but possibly running; see qdisk-rules(7), \"Fencing\"",
-			  s->task.name, index);
+		fence_log(
+			s, FENCE_MSG_REASON,
+			"fence %s: no agent of method %u is known to cut the power, so the node "
+			"counts as fenced but possibly running; see qdisk-protocol(7), \"Fencing\"",
+			s->task.name, index);
 		return FENCE_SUCCEEDED;
 	}
 	fence_log(s, FENCE_MSG_REASON,

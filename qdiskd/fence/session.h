@@ -12,7 +12,7 @@
  *	redact.c	keep passwords out of messages
  *
  * Pacemaker starts services on the strength of a success, so these functions report a failure
- * whenever they are in doubt. The rules are in qdisk-rules(7), "Fencing". */
+ * whenever they are in doubt. The rules are in qdisk-protocol(7), "Fencing". */
 #ifndef QD_FENCE_SESSION_H
 #define QD_FENCE_SESSION_H
 

@@ -14,7 +14,7 @@
  * peers that have not lost their token yet; see corosync.conf(5).
  *
  * Safety does not depend on this file. All waits are computed from the configured value, and a
- * membership that forms early needs a new grant from the guard like any other. See qdisk-rules(7),
+ * membership that forms early needs a new grant from the guard like any other. See qdisk-protocol(7),
  * "The consensus timeout". */
 #include "internal.h"
 

@@ -9,7 +9,7 @@
  * A bid is "held back" while a peer keeps the bidder from becoming master; see
  * peer_blocks_takeover(). That is unrelated to holding the vote. Waits that are given in cycles,
  * such as master_wait, are measured in intervals of the slowest node, and immediate cycles do not
- * count. See qdisk-rules(7), "Election".
+ * count. See qdisk-protocol(7), "Election".
  */
 #include "internal.h"
 

@@ -4,7 +4,7 @@
  *
  * The master must not write to the victim's slot, because that write could be delayed and then
  * erase a voting mark that the victim has written since. The exception is a victim that runs CMAN's
- * qdiskd, which looks nowhere else and has no voting mark. See qdisk-rules(7), "Death" and
+ * qdiskd, which looks nowhere else and has no voting mark. See qdisk-protocol(7), "Death" and
  * "Evictions". */
 #include "internal.h"
 

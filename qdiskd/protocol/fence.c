@@ -3,8 +3,8 @@
  * The daemon runs the fence agents on QD_ACT_FENCE and reports the result. Poison-pill fencing
  * needs no agent. The pill is the eviction notice: a victim that reads it self-fences, and one that
  * cannot read it stops petting its watchdog. The victim confirms nothing, so this file waits until
- * the watchdog must have fired, and then reports success. See qdisk-rules(7), "Fencing" and, for
- * the poison pill, qdisk-rules(7), "Fencing over the LUN".
+ * the watchdog must have fired, and then reports success. See qdisk-protocol(7), "Fencing" and, for
+ * the poison pill, qdisk-protocol(7), "Fencing over the LUN".
  */
 #include "internal.h"
 

@@ -2,7 +2,7 @@
  * Decisions about fencing requests from outside the daemon: whether another node will fence the
  * target, whether a reboot has made fencing unnecessary, and which nodes an administrator may have
  * to confirm as powered off. The daemon uses them to answer fence_qdisk and qdisk-tool. None of
- * these functions changes the state. See qdisk-rules(7), "Fencing".
+ * these functions changes the state. See qdisk-protocol(7), "Fencing".
  */
 #include "internal.h"
 

@@ -6,7 +6,7 @@
  *
  * An "order" is an administrator's command to begin or end a maintenance window. Each order gets a
  * number, and the nodes pass the one with the highest number on in their blocks. See
- * qdisk-rules(7), "Maintenance".
+ * qdisk-protocol(7), "Maintenance".
  */
 #include "internal.h"
 

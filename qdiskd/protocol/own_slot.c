@@ -1,5 +1,5 @@
 /* This node's own slot. Checks the slot before every write, to detect evictions, stale reads and
- * duplicate node IDs, and builds the status block that is written to it. See qdisk-rules(7),
+ * duplicate node IDs, and builds the status block that is written to it. See qdisk-protocol(7),
  * "Own block". */
 #include "internal.h"
 

@@ -14,7 +14,7 @@
  *
  * Only the master decides, so the nodes need not agree on the ranking. This file affects who is
  * elected and nothing else: the voting marks alone keep two partitions from being quorate.
- * See qdisk-rules(7), "Partitions". */
+ * See qdisk-protocol(7), "Partitions". */
 #include "internal.h"
 
 /* Traffic counts as stalled when a test message has been under way for this fraction of the token

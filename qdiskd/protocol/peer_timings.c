@@ -4,7 +4,7 @@
  * the nodes need not be configured alike. A node must never allow itself more time than a peer
  * may have read. It therefore enforces shorter timings immediately, and longer ones only after
  * it has read them back from its slot. Waits that involve several nodes, such as elections,
- * follow the slowest one. See qdisk-rules(7), "Promises". That title refers to advertised timings
+ * follow the slowest one. See qdisk-protocol(7), "Promises". That title refers to advertised timings
  * and not to the promises of outage mode. */
 #include "internal.h"
 

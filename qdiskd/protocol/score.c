@@ -1,5 +1,5 @@
 /* Schedules the heuristics and turns their results into a score. The daemon runs the programs;
- * this file performs no I/O. See qdisk-rules(7), "Heuristics". */
+ * this file performs no I/O. See qdisk-protocol(7), "Heuristics". */
 #include "internal.h"
 #include "qd_score.h"
 

@@ -15,7 +15,7 @@
  * This file only makes requests. The vote guard (include/qd_guard.h) decides whether a cast is safe,
  * so a mistake here can cost quorum, but cannot make two partitions quorate. The rules below ask
  * the guard in advance, so that they can wait for its grant and report why there is none. See
- * qdisk-rules(7), "Vote".
+ * qdisk-protocol(7), "Vote".
  */
 #include "internal.h"
 

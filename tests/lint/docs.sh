@@ -167,11 +167,11 @@ while read -r message; do
 	done
 done <"$dir/messages" | none messages_in_qdiskd_8_exist_in_the_code
 check messages_in_qdiskd_8_are_found test -s "$dir/messages"
-sed -n 's/^\.It Li "\([^"]*\)"$/\1/p' man/qdisk-rescue.7 | sed 's/ N .*//; s/.*: //' >"$dir/quoted"
+sed -n 's/^\.It Li "\([^"]*\)"$/\1/p' man/qdisk-troubleshooting.7 | sed 's/ N .*//; s/.*: //' >"$dir/quoted"
 while read -r words; do
 	grep -rqF --include='*.c' -- "$words" qdiskd || echo "\"$words\" is nowhere in the code"
-done <"$dir/quoted" | none messages_in_qdisk_rescue_7_exist_in_the_code
-check messages_in_qdisk_rescue_7_are_found test -s "$dir/quoted"
+done <"$dir/quoted" | none messages_in_qdisk_troubleshooting_7_exist_in_the_code
+check messages_in_qdisk_troubleshooting_7_are_found test -s "$dir/quoted"
 
 # ---- Examples and numbers, validated by qdiskd -t ----
 
@@ -216,7 +216,7 @@ table_conf() {
 }
 # tenths MS: seconds with one decimal, rounded.
 tenths() { echo "$((($1 + 50) / 1000)).$((($1 + 50) / 100 % 10))"; }
-# table_row NODES TOKEN: compute a row of the timing table in qdisk-rules(7). Its columns are:
+# table_row NODES TOKEN: compute a row of the timing table in qdisk-protocol(7). Its columns are:
 # nodes token interval from - to master timeout sync_timeout
 table_row() {
 	local i k d
@@ -229,12 +229,12 @@ table_row() {
 		"$(sed -n 's/^\t\ttimeout: //p' "$dir/judged") $(sed -n 's/^\t\tsync_timeout: //p' "$dir/judged")"
 }
 table() {
-	sed -n '/nodes  *token/,/^\.Ed/p' man/qdisk-rules.7 | grep -E '^ +[0-9]' | tr -s ' ' | sed 's/^ //' >"$dir/table"
+	sed -n '/nodes  *token/,/^\.Ed/p' man/qdisk-protocol.7 | grep -E '^ +[0-9]' | tr -s ' ' | sed 's/^ //' >"$dir/table"
 	while read -r nodes token rest; do
 		table_row "$nodes" "$token" >"$dir/row" && grep -qxF "$nodes $token $rest" "$dir/row" ||
-			echo "qdisk-rules.7: $nodes $token $rest; qdiskd -t: $(cat "$dir/row")"
-	done <"$dir/table" | none timings_in_qdisk_rules_7_are_those_of_qdiskd
-	check timings_in_qdisk_rules_7_are_found test -s "$dir/table"
+			echo "qdisk-protocol.7: $nodes $token $rest; qdiskd -t: $(cat "$dir/row")"
+	done <"$dir/table" | none timings_in_qdisk_protocol_7_are_those_of_qdiskd
+	check timings_in_qdisk_protocol_7_are_found test -s "$dir/table"
 }
 
 if [ "$(id -u)" = 0 ] && unshare --net true 2>/dev/null; then
@@ -268,10 +268,10 @@ for page in man/*; do
 	# shellcheck disable=SC2086	# a list of names
 	awk -v n="${name%.*}" '$1 == ".Xr" && $2 == n { found = 1 } END { exit !found }' $others ||
 		echo "no page refers to $name"
-	awk -v n="${name%.*}" '$0 ~ "Xr " n " " { found = 1 } END { exit !found }' man/qdisk-guide.7 ||
-		[ "$name" = qdisk-guide.7 ] || echo "qdisk-guide(7) does not name $name"
+	awk -v n="${name%.*}" '$0 ~ "Xr " n " " { found = 1 } END { exit !found }' man/qdisk-overview.7 ||
+		[ "$name" = qdisk-overview.7 ] || echo "qdisk-overview(7) does not name $name"
 done | none man_pages_are_referred_to
-check readme_names_the_guide grep -qF man/qdisk-guide.7 README
+check readme_names_the_guide grep -qF man/qdisk-overview.7 README
 
 # Every subsection of a page that shows commands must be named by a test that also names the page.
 # Such a test runs all commands of the sections that it names; see tests/integration/cluster/page.inc. The
@@ -300,7 +300,7 @@ if command -v mandoc >/dev/null; then
 		sort -u | awk 'NR == FNR { there[$0]; next }
 			!(($2 ~ /^#/ ? $1 $2 : $2) in there) { print $1 ": " $2 " is not there" }' "$dir/places" - |
 		none html_has_no_dead_link
-	check html_has_links grep -q 'href="qdisk-rescue.7.html"' "$dir/html/index.html"
+	check html_has_links grep -q 'href="qdisk-troubleshooting.7.html"' "$dir/html/index.html"
 else
 	skip html_has_no_dead_link "mandoc is not installed"
 fi

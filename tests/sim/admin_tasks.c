@@ -1,5 +1,5 @@
 /* Tasks: the changes that an administrator makes to a running cluster, as described in
- * qdisk-changes(7). A task reaches the nodes one by one in any order, and reaches some only when
+ * qdisk-admin(7). A task reaches the nodes one by one in any order, and reaches some only when
  * the faults are healed. The parameters are derived by the production code, and each daemon decides
  * how to apply them; see daemon.c. */
 #include "sim.h"

@@ -1,4 +1,4 @@
-/* Checks of individual rules of qdisk-rules(7), made at the moment when the daemon acts, and of the
+/* Checks of individual rules of qdisk-protocol(7), made at the moment when the daemon acts, and of the
  * properties survivor-quorum and quorum-during-outage. check.c lists the violation codes. */
 #include "sim.h"
 

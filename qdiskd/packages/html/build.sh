@@ -1,5 +1,5 @@
 #!/bin/sh
-# build.sh DIR: render the manual pages as HTML in DIR, with qdisk-guide(7) as the index page.
+# build.sh DIR: render the manual pages as HTML in DIR, with qdisk-overview(7) as the index page.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 pages=$(cd "$here/../../../man" && pwd)
@@ -17,4 +17,4 @@ for page in *.[1-8]; do
 done
 cd "$to"
 sed 's|<title>.*</title>|<title>Quorum disk: the manual</title>|; s|^<body>|<body class="index">|' \
-	qdisk-guide.7.html > index.html
+	qdisk-overview.7.html > index.html

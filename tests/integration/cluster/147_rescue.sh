@@ -1,5 +1,5 @@
 #!/bin/bash
-# 147_rescue.sh: run each procedure of qdisk-rescue(7) in the situation for which it is intended.
+# 147_rescue.sh: run each procedure of qdisk-troubleshooting(7) in the situation for which it is intended.
 # Needs FUSE.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"
@@ -17,7 +17,7 @@ follow() {
 	local old new
 	read -r old new < "$RIG_ST/disks"
 	node_exec 1 sh -c "mkdir -p /dev/mapper; ln -sf ../$old /dev/mapper/old; ln -sf ../$new /dev/mapper/new"
-	page_follow 1 qdisk-rescue.7 "$1"
+	page_follow 1 qdisk-troubleshooting.7 "$1"
 }
 
 diagnostic_commands_succeed() { follow "What is wrong?"; }

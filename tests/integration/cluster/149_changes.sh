@@ -1,7 +1,7 @@
 #!/bin/bash
 # 149_changes.sh: run eleven administrative tasks on a running cluster, each directly after every
 # other. No task may cause a loss of quorum, the death of a node or an interruption of the service.
-# The commands come from qdisk-changes(7) and qdisk-nodes(7). The cluster has three nodes, runs
+# The commands come from qdisk-admin(7) and qdisk-nodes(7). The cluster has three nodes, runs
 # Pacemaker, has no cluster.conf, and is never restarted. Needs Pacemaker and FUSE.
 #
 # The 110 ordered pairs of tasks are divided into ten parts. Part N starts at task 0 and steps
@@ -31,7 +31,7 @@ heuristics=$(cd "$(dirname "$0")/../../../heuristics" && pwd)
 
 file=/etc/corosync/corosync.conf
 has() { [[ $(< "$RIG_ST/n1/etc.up/${file#/etc/}") =~ $1 ]]; }
-page() { page_follow 1 qdisk-changes.7 "$1"; }
+page() { page_follow 1 qdisk-admin.7 "$1"; }
 nodes_page() { page_follow 1 qdisk-nodes.7 "$1"; }
 # write SED: edit corosync.conf on every node, including one that was removed from the cluster.
 # edit SED: do the same, and then trigger a reload from node 1.
@@ -153,7 +153,7 @@ play() {
 }
 
 # Wait until corosync no longer counts as recently restarted. Until then, adding a node would cause
-# a loss of quorum if qdiskd has restarted. See qdisk-rules(7), "A node that has just started".
+# a loss of quorum if qdiskd has restarted. See qdisk-protocol(7), "A node that has just started".
 wait_out_corosync_restart() { await $((2 * RIG_VOTE_EXPIRY_S)) corosync_restart_has_aged; }
 corosync_restart_has_aged() { [ "$(ms_between "$since" "$(rig_now)")" -gt $((2 * CONF_VOTE_EXPIRY_MS)) ]; }
 cluster_runs() {

@@ -1,6 +1,6 @@
 #!/bin/bash
 # 81_consensus.sh: qdiskd shortens corosync's consensus timeout while the only peer is silent, and
-# always leaves the configured value behind. See qdisk-rules(7), "The consensus timeout".
+# always leaves the configured value behind. See qdisk-protocol(7), "The consensus timeout".
 #
 # The scenarios pause node 2, and act while node 1 has shortened the timeout. That lasts for half of
 # the token timeout, so the token timeout is long enough for a busy machine. The transport is

@@ -1,5 +1,5 @@
 /* Scenarios for corosync's consensus timeout: when a daemon shortens it, and that the survivor keeps
- * quorum whatever its value is. See qdisk-rules(7), "The consensus timeout". */
+ * quorum whatever its value is. See qdisk-protocol(7), "The consensus timeout". */
 #include "../sim.h"
 
 #define TOKEN_MS 3000u

@@ -1,8 +1,8 @@
 #!/bin/bash
 # shellcheck disable=SC2317,SC2016	# called by name; expanded by the shell there
 # Simulates an administrator who performs the documented tasks in random order, makes mistakes, and
-# applies the suggested remedies. The tasks come from qdisk-changes(7), qdisk-nodes(7),
-# qdisk-storage(7) and qdisk-rescue(7). Needs root. Prints TAP.
+# applies the suggested remedies. The tasks come from qdisk-admin(7), qdisk-nodes(7),
+# qdisk-storage(7) and qdisk-troubleshooting(7). Needs root. Prints TAP.
 #
 # The machines run systemd and the qdisk packages. The cluster is the one in the README: it is
 # created by "qdisk-tool setup" and has power fencing, Pacemaker and a service. It is never rebuilt,

@@ -1,5 +1,5 @@
 /* Tests when a node bids for master, and which voting marks hold its bid back
- * (qdiskd/protocol/election.c). See qdisk-rules(7), "Election". */
+ * (qdiskd/protocol/election.c). See qdisk-protocol(7), "Election". */
 #include "protocol_scene.h"
 
 /* ---- Bids ---- */

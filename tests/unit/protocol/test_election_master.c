@@ -1,5 +1,5 @@
 /* Tests how a bidder becomes master, conflicts between two masters, and handover at shutdown
- * (qdiskd/protocol/election.c). See qdisk-rules(7), "Election". */
+ * (qdiskd/protocol/election.c). See qdisk-protocol(7), "Election". */
 #include "protocol_scene.h"
 
 /* ---- Becoming master ---- */

@@ -1,5 +1,5 @@
 /* Tests which bid a node acknowledges (qdiskd/protocol/election.c): the order of bidders, and bids
- * from another partition. See qdisk-rules(7), "Election". */
+ * from another partition. See qdisk-protocol(7), "Election". */
 #include "protocol_scene.h"
 
 static uint32_t acks(void)

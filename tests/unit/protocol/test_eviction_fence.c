@@ -1,5 +1,5 @@
 /* Tests when dead peers are fenced, how failures are retried, and how results are recorded
- * (qdiskd/protocol/fence.c and qdiskd/protocol/eviction.c). See qdisk-rules(7), "Fencing". */
+ * (qdiskd/protocol/fence.c and qdiskd/protocol/eviction.c). See qdisk-protocol(7), "Fencing". */
 #include "protocol_scene.h"
 
 CASE(eviction_and_fencing_wait_for_quorum, master, m.stays_quorate = true, m.in.cs.quorate = false,

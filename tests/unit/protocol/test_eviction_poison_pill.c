@@ -1,5 +1,5 @@
 /* Tests poison-pill fencing, fencing on request, the fencing delays, and when an administrator
- * may confirm that a node is off (qdiskd/protocol/fence.c). See qdisk-rules(7), "Fencing" and
+ * may confirm that a node is off (qdiskd/protocol/fence.c). See qdisk-protocol(7), "Fencing" and
  * "Fencing over the LUN". */
 #include "protocol_scene.h"
 

@@ -1,5 +1,5 @@
 /* Tests outage mode (qdiskd/protocol/outage.c): the exchange of promises, which partition stays
- * quorate, the return of the disk, and starting during an outage. See qdisk-rules(7), "An outage
+ * quorate, the return of the disk, and starting during an outage. See qdisk-protocol(7), "An outage
  * of the quorum disk". */
 #include "protocol_scene.h"
 

@@ -1,5 +1,5 @@
 /* Tests which partition keeps the master role after a network failure
- * (qdiskd/protocol/partition.c). See qdisk-rules(7), "Partitions". */
+ * (qdiskd/protocol/partition.c). See qdisk-protocol(7), "Partitions". */
 #include "protocol_scene.h"
 
 #define FENCES	QD_EXT_CAN_FENCE

@@ -1,5 +1,5 @@
 /* Tests when a node steps down for a higher-ranked one, resumes, or reboots because of its score
- * (qdiskd/protocol/rank.c). See qdisk-rules(7), "Score". */
+ * (qdiskd/protocol/rank.c). See qdisk-protocol(7), "Score". */
 #include "protocol_scene.h"
 
 enum { SETTLE = 10 }; /* intervals for which both ranks must be stable */

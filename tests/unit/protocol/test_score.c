@@ -1,5 +1,5 @@
 /* Tests the scheduling of heuristics and the score that results from them
- * (qdiskd/protocol/score.c). No program is run. See qdisk-rules(7), "Heuristics". */
+ * (qdiskd/protocol/score.c). No program is run. See qdisk-protocol(7), "Heuristics". */
 #include <stdio.h>
 
 #include "protocol_fixture.h"

@@ -1,5 +1,5 @@
 /* Tests the startup of a daemon: the initial cycles, the waits after a restart of corosync, and
- * the voting mark and quorum that it takes over from its slot. See qdisk-rules(7), "Start" and
+ * the voting mark and quorum that it takes over from its slot. See qdisk-protocol(7), "Start" and
  * "A node that has just started". */
 #include "protocol_scene.h"
 

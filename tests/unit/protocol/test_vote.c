@@ -1,5 +1,5 @@
 /* Tests when a node casts, holds and withdraws the vote, with and without master_wins
- * (qdiskd/protocol/vote.c). See qdisk-rules(7), "Vote". */
+ * (qdiskd/protocol/vote.c). See qdisk-protocol(7), "Vote". */
 #include "protocol_scene.h"
 
 /* ---- Casting and withdrawing ---- */

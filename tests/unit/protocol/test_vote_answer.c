@@ -1,5 +1,5 @@
 /* Tests the vote with which a node answers a membership change (qdiskd/protocol/vote.c): when it
- * casts, when it withdraws, and how long it lets corosync wait. See qdisk-rules(7), "Vote". */
+ * casts, when it withdraws, and how long it lets corosync wait. See qdisk-protocol(7), "Vote". */
 #include "protocol_scene.h"
 
 /* Stop the master's heartbeats until it times out. */

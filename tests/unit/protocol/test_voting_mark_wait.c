@@ -1,5 +1,5 @@
 /* Tests which voting marks of peers block a takeover, and for how long (qdiskd/guard/peers.c).
- * See qdisk-rules(7), "Voting mark". */
+ * See qdisk-protocol(7), "Voting mark". */
 #include "protocol_scene.h"
 
 /* Node 2 of three has been a follower, and is now alone. The mark of a member would never block. */
