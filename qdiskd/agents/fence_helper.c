@@ -63,10 +63,11 @@ static bool wrapped_agents_select(struct fence_session *s)
 	if (!node || !node->method_count)
 		return false;
 	if (fence_secrets_read(cib, &cib->node[node - cib->node], FENCE_SECRETS_DIR) != 0) {
-		fence_log(s, FENCE_MSG_REASON,
-			  "fence %s: a password is not in " FENCE_SECRETS_DIR
-			  " on this node, leaving it to Pacemaker",
-			  s->task.name);
+		fence_log(
+			s, FENCE_MSG_REASON,
+			"fence %s: a secret of the fence device is missing from " FENCE_SECRETS_DIR
+			" on the local node, so fencing is left to Pacemaker",
+			s->task.name);
 		return false;
 	}
 	s->task.config = cib;
@@ -185,11 +186,10 @@ static int report_no_wrapped_agents(const struct qd_config *config)
 {
 	for (uint32_t i = 0; i < config->notice_count; i++)
 		(void)fprintf(stderr, "qdisk-tool: %s\n", config->notice[i].text);
-	return tool_error(TOOL_CONFIG,
-			  "there is no " CONFIG_FILE
-			  ", and no device of Pacemaker's is fence_qdisk with agent=: only "
-			  "Pacemaker can fence here. Its devices: stonith_admin "
-			  "--list-registered; ask one: stonith_admin --query DEVICE");
+	return tool_error(
+		TOOL_CONFIG,
+		"qdiskd runs no fence device itself, so there is none to test: there is no " CONFIG_FILE
+		", and Pacemaker has no usable fence_qdisk device with agent=. List Pacemaker's own devices with 'stonith_admin --list-registered', and test one with 'stonith_admin --query DEVICE'");
 }
 
 /* Return true if any node has a fence method. */
@@ -217,10 +217,11 @@ static bool node_test(struct qd_config *config, struct qd_config_node *node)
 	outcome = fence_test(s);
 	fence_session_free(s);
 	if (outcome == FENCE_UNDEFINED) {
-		(void)printf("%s: NO FENCE METHOD in the file: %s\n", node->name,
-			     config->fence == QD_FENCE_POISON_PILL
-				     ? "fence=\"lun\" needs none"
-				     : "it is fenced only if Pacemaker can do it");
+		(void)printf(
+			"%s: NO FENCE METHOD is configured for qdiskd; %s\n", node->name,
+			config->fence == QD_FENCE_POISON_PILL
+				? "fence=\"lun\" needs none"
+				: "the node can be fenced only if Pacemaker has a device for it");
 		return config->fence == QD_FENCE_POISON_PILL;
 	}
 	(void)snprintf(id, sizeof(id), "%u", node->node_id);

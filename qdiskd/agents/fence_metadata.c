@@ -14,13 +14,8 @@
 
 static const char head[] =
 	"<?xml version=\"1.0\" ?>\n"
-	"<resource-agent name=\"fence_qdisk\" shortdesc=\"Fencing by the master of the quorum "
-	"disk\">\n"
-	"<longdesc>fence_qdisk has the master of the quorum disk fence a node: it joins the "
-	"fencing that runs or has just succeeded, and asks for one otherwise. With method=lun the "
-	"node gets its poison pill over the quorum disk, and counts as fenced when its watchdog "
-	"must have reset it. With agent=, as agent=fence_ipmilan, that agent fences, and has the "
-	"other parameters, as its own metadata describes them.</longdesc>\n"
+	"<resource-agent name=\"fence_qdisk\" shortdesc=\"Fence agent that cooperates with the quorum disk daemon\">\n"
+	"<longdesc>fence_qdisk lets Pacemaker share the fencing that qdiskd starts as soon as a node fails, so that the node is fenced early and only once. Set agent to the real fence agent, such as fence_ipmilan, and add the parameters of that agent. Without agent, qdiskd uses the fence methods in cluster.conf. With method=lun, qdiskd writes a poison pill to the quorum disk and waits until the watchdog must have reset the node.</longdesc>\n"
 	"<vendor-url>qdisk(5)</vendor-url>\n"
 	"<parameters>\n";
 
@@ -29,21 +24,21 @@ static const struct {
 	const char *name, *more, *getopt, *content, *text;
 } own_parameters[] = {
 	{ "action", "required=\"1\"", "-o, --action=[action]",
-	  "type=\"string\" default=\"reboot\" /", "Fencing action: off and reboot are one" },
+	  "type=\"string\" default=\"reboot\" /", "Fencing action" },
 	{ "plug", "required=\"1\" obsoletes=\"port\"", "-n, --plug=[node]", "type=\"string\" /",
-	  "Node to act on, its name in corosync.conf or its id" },
+	  "Name or ID of the node, as in corosync.conf" },
 	{ "agent", "required=\"0\"", NULL, "type=\"string\" /",
-	  "Agent that fences, with the parameters that it has; as fence_ipmilan" },
+	  "Fence agent to wrap, such as fence_ipmilan" },
 	{ "method", "required=\"0\"", "-m, --method=[method]",
 	  "type=\"select\" default=\"configured\">\n\t\t\t<option value=\"configured\" />\n"
 	  "\t\t\t<option value=\"lun\" />\n\t\t</content",
-	  "As qdiskd is configured, or over the LUN" },
+	  "Use the fence setting of qdiskd (configured) or a poison pill (lun)" },
 	{ "timeout", "required=\"0\"", "-t, --timeout=[seconds]", "type=\"second\" /",
 	  "How long to wait for the outcome; by default, as long as qdiskd is fencing" },
 	{ "socket_path", "required=\"0\"", "-S, --socket-path=[path]",
-	  "type=\"string\" default=\"" STATUS_SOCKET "\" /", "Where qdiskd answers" },
+	  "type=\"string\" default=\"" STATUS_SOCKET "\" /", "Socket of qdiskd" },
 	{ "verbose", "required=\"0\"", "-v, --verbose", "type=\"boolean\" /",
-	  "Say what qdiskd answers" },
+	  "Print each request to qdiskd and its reply" },
 };
 
 static const char tail[] = "</parameters>\n"
@@ -111,7 +106,8 @@ bool fence_metadata_show(void)
 	for (const char *at = wrapped_agent_parameters; *at; at += strspn(at, " ")) {
 		int size = (int)strcspn(at, " ");
 
-		parameter_show(at, size, "required=\"0\"", NULL, "type=\"string\" /", "For agent=");
+		parameter_show(at, size, "required=\"0\"", NULL, "type=\"string\" /",
+			       "Passed to the wrapped agent");
 		at += size;
 	}
 	(void)fputs(tail, stdout);

@@ -98,7 +98,8 @@ static const char *ask(const struct parameters *p, const char *keyword, const ch
 		print_message(request, reply);
 	*ret_reason = strchr(reply, ' ');
 	if (!*ret_reason) {
-		*ret_reason = "no qdiskd of this version answers there";
+		*ret_reason =
+			"the reply on qdiskd's socket is not valid; after an upgrade, run 'qdisk-tool reexec'";
 		return "absent";
 	}
 	reply[*ret_reason - reply] = '\0';
@@ -146,7 +147,9 @@ static int fence_here(struct parameters *p)
 	if (outcome == FENCE_UNDEFINED)
 		return -1;
 	if (fence_result_of(outcome) == QD_FENCE_FAILED)
-		return fail(p->plug, "all of its fence methods have failed");
+		return fail(
+			p->plug,
+			"all fence methods have failed, so the node may still be running; run 'qdisk-tool test-fence'");
 	fence_client_fenced(p->socket, p->plug, p->incarnation, outcome);
 	return DONE;
 }
@@ -187,7 +190,9 @@ static int fence(struct parameters *p)
 		if (is(answer, "refused"))
 			return fail(p->plug, reason);
 		if (joined && is(answer, "may"))
-			return fail(p->plug, "its fencing has failed, see the log of qdiskd");
+			return fail(
+				p->plug,
+				"qdiskd failed to fence the node, which may still be running; see 'journalctl -u qdiskd'");
 		if (!poison_pill && (is(answer, "yours") || daemon_is_gone(answer, &answered_ms))) {
 			int rc = fence_here(p);
 
@@ -292,7 +297,9 @@ static int delegate_fence(struct fence_session *s, struct parameters *p, const c
 	if (is(answer, "done"))
 		return DONE;
 	if (is(answer, "refused"))
-		return fail(p->nodename, "this node is not quorate, and fences nobody");
+		return fail(
+			p->nodename,
+			"not fenced, because the local node is not quorate; see 'qdisk-tool status'");
 	return fence_agent_uses_keys(s, p->agent) ? reject_reservation_agent(p)
 						  : agent_fence(s, p, lines);
 }
@@ -309,7 +316,7 @@ static int delegate(struct parameters *p, const char *lines)
 	    is(p->agent, "fence_qdisk"))
 		return fail(
 			p->agent,
-			"agent= is no agent that fences; expected: fence_ipmilan, or another one");
+			"agent= must name another fence agent, such as fence_ipmilan, without a directory");
 	s = fence_session_new(&task, NULL, log_print, p->agent);
 	if (!s)
 		return fail(p->agent, "cannot be started");
@@ -334,8 +341,9 @@ static int power(const struct parameters *p)
 	bool on = is(answer, "on");
 
 	if (is(p->action, "on") && !on)
-		return fail(p->plug,
-			    "it does not beat on the LUN, and this agent cannot switch it on");
+		return fail(
+			p->plug,
+			"the node is not known to be running, and fence_qdisk cannot power it on; use its fence device");
 	if (!on && !is(answer, "off"))
 		return fail(p->plug, reason);
 	(void)printf("Status: %s\n", on ? "ON" : "OFF");
@@ -420,23 +428,22 @@ static void usage(FILE *out)
 		"usage: fence_qdisk [-o ACTION] [-n NODE] [-m configured|lun] [-t SECONDS]\n"
 		"                   [-S SOCKET] [-v] [-h] [-V]\n"
 		"\n"
-		"  -o, --action=ACTION  reboot (default) or off: have the node fenced; on;\n"
+		"  -o, --action=ACTION  reboot (default) or off: fence the node; or on,\n"
 		"                       status, list, monitor, metadata, validate-all\n"
-		"  -n, --plug=NODE      the node, its name or id\n"
-		"  -m, --method=METHOD  configured (default): as qdiskd is configured;\n"
+		"  -n, --plug=NODE      name or ID of the node\n"
+		"  -m, --method=METHOD  configured (default): qdiskd's fence setting;\n"
 		"                       lun: a poison pill over the quorum disk\n"
 		"  -t, --timeout=SECONDS\n"
 		"                       how long to wait for the outcome (default: as long as\n"
 		"                       qdiskd is fencing, otherwise %u)\n"
 		"  -S, --socket-path=PATH\n"
-		"                       where qdiskd answers (%s)\n"
-		"  -v, --verbose        say what qdiskd answers\n"
-		"  -h, --help           this text\n"
-		"  -V, --version        the version\n"
+		"                       socket of qdiskd (default: %s)\n"
+		"  -v, --verbose        print each request to qdiskd and its reply\n"
+		"  -h, --help           print this help\n"
+		"  -V, --version        print the version\n"
 		"\n"
-		"Without options they are read from standard input, one name=value a line. There\n"
-		"agent=AGENT, as fence_ipmilan, names the agent that fences, with its "
-		"parameters.\n",
+		"Without options, fence_qdisk reads name=value lines from standard input. The line\n"
+		"agent=AGENT makes it wrap another fence agent, such as fence_ipmilan.\n",
 		TIMEOUT_S, STATUS_SOCKET);
 }
 
@@ -478,11 +485,11 @@ static void command_line_read(int argc, char **argv, char lines[LINES_MAX])
 static const char *parameters_validate(struct parameters *p, bool needs_plug)
 {
 	if (p->timeout[0] && !tool_number(p->timeout, 1, 86400, &p->timeout_s))
-		return "timeout: expected are whole seconds, 1 to 86400";
+		return "timeout must be given in whole seconds, from 1 to 86400";
 	if (!is(p->method, "configured") && !is(p->method, "lun"))
-		return "method: expected: configured, lun";
+		return "method must be 'configured' or 'lun'";
 	if (needs_plug && !p->plug[0])
-		return "plug: the name of the node is missing";
+		return "no node was specified; use --plug or plug=";
 	return NULL;
 }
 
@@ -515,5 +522,5 @@ int main(int argc, char **argv)
 		return list(&p, is(p.action, "list"));
 	if (is(p.action, "on") || is(p.action, "status"))
 		return power(&p);
-	return fences ? fence(&p) : fail(p.action, "unknown action");
+	return fences ? fence(&p) : fail(p.action, "unknown action; see 'fence_qdisk --help'");
 }

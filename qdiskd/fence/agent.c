@@ -231,6 +231,12 @@ enum fence_status fence_agent_status(struct fence_session *s, const char *agent,
 		return FENCE_STATUS_FAILED;
 	}
 
+	if (s->metadata_status < 0 && !metadata->has_status && !metadata->has_monitor) {
+		(void)snprintf(ret_error, RUNNER_TAIL + 1,
+			       "the agent hung or crashed when it was asked for its metadata");
+		return FENCE_STATUS_FAILED;
+	}
+
 	/* An agent that does not list either action may ignore the action and fence the node. */
 	if (!metadata->has_status && !metadata->has_monitor)
 		return FENCE_STATUS_UNSUPPORTED;

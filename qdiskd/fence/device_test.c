@@ -158,7 +158,8 @@ static enum fence_outcome device_test(struct fence_session *s, struct tested *t)
 		return report(s, t, FENCE_SUCCEEDED, "answers", "");
 	case FENCE_STATUS_UNSUPPORTED:
 		return report(s, t, FENCE_FAILED,
-			      "NOT ASKED: this agent has neither a status nor a monitor", "");
+			      "NOT TESTED: the agent's metadata lists no status or monitor action",
+			      "");
 	case FENCE_STATUS_FAILED:
 		break;
 	}

@@ -167,14 +167,14 @@ static void on_outcome(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 	}
 	if (outcome == FENCE_PENDING && !job->awaited) {
 		job_log(job, FENCE_MSG_REASON,
-			"fence %s: Pacemaker fences this node already, waiting for it", job->name);
+			"fence %s: Pacemaker is already fencing the node; waiting for the result",
+			job->name);
 		job_continue(job, FENCE_STAGE_JOIN, now_ms);
 		return;
 	}
 	if (job->stage == FENCE_STAGE_JOIN && !job->dropped)
 		job_log(job, FENCE_MSG_REASON,
-			"fence %s: Pacemaker has not fenced it, falling back to the methods of the "
-			"configuration",
+			"fence %s: Pacemaker has not fenced the node; qdiskd now runs the configured fence methods itself",
 			job->name);
 	job->failed |= stage_failed(job, outcome);
 	job_continue(job, next_stage(job), now_ms);
@@ -274,7 +274,7 @@ bool fence_awaited(struct fence *f, uint32_t node_id, uint64_t now_ms)
 	if (job->state == FENCE_RUNNING && job->stage == FENCE_STAGE_JOIN) {
 		fence_helper_cancel(&job->helper, f->runner);
 		job_log(job, FENCE_MSG_REASON,
-			"fence %s: Pacemaker itself waits for this fencing, going on without it",
+			"fence %s: Pacemaker has passed its operation on to qdiskd, which now fences the node",
 			job->name);
 		job_continue(job, next_stage(job), now_ms);
 	}

@@ -206,8 +206,7 @@ static void method_turn_on(struct fence_session *s, uint32_t index,
 		    !step_run(s, &step, configured ? NULL : "on"))
 			fence_log(
 				s, FENCE_MSG_REASON,
-				"%s: device %u.%u was switched off and may still be: switch it on "
-				"by hand",
+				"%s: device %u.%u could not be switched on again after fencing, so the node may stay off; switch it on manually",
 				s->task.name, index, i);
 	}
 }

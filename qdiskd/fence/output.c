@@ -85,5 +85,5 @@ void fence_failure_describe(const struct runner_result *result, const char *args
 	if (result->end == RUNNER_EXITED || result->end == RUNNER_SIGNALED)
 		(void)snprintf(code, sizeof(code), " %d", result->code);
 	(void)snprintf(ret_text, size, "%s%s after %llu ms%s%s", how[result->end], code,
-		       (unsigned long long)result->took_ms, line[0] ? ", said: " : "", line);
+		       (unsigned long long)result->took_ms, line[0] ? ", output: " : "", line);
 }

@@ -227,9 +227,10 @@ static enum fence_outcome already_fenced(struct fence_session *s,
 
 	result_log(s, fence_outcome_text(outcome));
 	if (outcome != FENCE_FAILED)
-		fence_log(s, FENCE_MSG_REASON,
-			  "fence %s: Pacemaker has fenced this node since its last heartbeat",
-			  s->task.name);
+		fence_log(
+			s, FENCE_MSG_REASON,
+			"fence %s: Pacemaker has fenced the node since its last heartbeat, so it is not fenced again",
+			s->task.name);
 	return outcome;
 }
 
@@ -238,10 +239,10 @@ enum fence_outcome fence_pacemaker_history(struct fence_session *s)
 	struct pacemaker_history history;
 
 	if (history_read(s, HISTORY_TIMEOUT_MS, &history) < 0)
-		fence_log(s, FENCE_MSG_REASON,
-			  "fence %s: Pacemaker does not say within %u ms whether it fences this "
-			  "node, going on without it",
-			  s->task.name, HISTORY_TIMEOUT_MS);
+		fence_log(
+			s, FENCE_MSG_REASON,
+			"fence %s: Pacemaker did not report within %u ms whether it is fencing the node; qdiskd proceeds, so the node may be fenced twice",
+			s->task.name, HISTORY_TIMEOUT_MS);
 	if (history.pending)
 		return FENCE_PENDING;
 	return history.fenced ? already_fenced(s, &history) : FENCE_UNDEFINED;

@@ -43,7 +43,7 @@ const char *fence_outcome_text(enum fence_outcome outcome)
 	if (outcome == FENCE_POWERED_OFF || outcome == FENCE_SUCCEEDED)
 		return "success";
 	if (outcome == FENCE_CUT_OFF)
-		return "success, locked out";
+		return "success, cut off from shared storage";
 	return outcome == FENCE_UNDEFINED ? "undefined" : "failed";
 }
 

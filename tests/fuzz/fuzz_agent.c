@@ -83,8 +83,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	result.output_size = slot.tail_size;
 	fence_failure_describe(&result, args, description, sizeof(description));
 	MUST(fuzz_one_line(description));
-	text = strstr(description, ", said: ");
+	text = strstr(description, ", output: ");
 	if (text)
-		check_secrets(args, text + 8);
+		check_secrets(args, text + strlen(", output: "));
 	return 0;
 }

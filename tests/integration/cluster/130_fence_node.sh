@@ -154,7 +154,7 @@ passwords_are_masked_everywhere() {
 	fence_node -vv n2
 	[ $code = 1 ]
 	output_has "agent args: do=*** nodename=n2 agent=fence_told passwd=*** login=root"
-	output_has "said: cannot log in as root with ***"
+	output_has "output: cannot log in as root with ***"
 	[[ "$said" != *s3cret* ]]
 	[ "$(node_exec 1 grep -c s3cret /run/processes)" = 0 ]
 }

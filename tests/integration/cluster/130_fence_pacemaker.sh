@@ -147,7 +147,7 @@ hung_pacemaker_fencer_is_logged_and_bypassed() {
 	since=$(rig_now)
 	node_power_cut 1
 	await $((RIG_MASTER_S + 10)) fenced_once 1 "$since"
-	log_contains 2 "Pacemaker does not say within 1500 ms"
+	log_contains 2 "Pacemaker did not report within 1500 ms"
 	node_exec 2 sh -c 'kill -CONT $(pidof pacemaker-fenced)'
 	await 60 resource_runs dummy 2
 }
@@ -191,7 +191,7 @@ fencing_that_pacemaker_has_begun_is_joined() {
 	rm "$RIG_ST/power-slow"
 	fenced_once "$victim" "$since"
 }
-JOINED="Pacemaker fences this node already"
+JOINED="Pacemaker is already fencing the node"
 begun() {
 	node_exec "$1" timeout 30 stonith_admin --output-as=xml --history "n$2" --verbose |
 		grep -q 'status="pending"'
@@ -212,7 +212,7 @@ fencing_that_pacemaker_has_done_is_not_repeated() {
 	await 20 log_grown "$master" "$KNOWN" "$known"
 	fenced_once "$victim" "$since"
 }
-KNOWN="Pacemaker has fenced this node since its last heartbeat"
+KNOWN="Pacemaker has fenced the node since its last heartbeat"
 fenced_by_pacemaker() { [ "$(succeeded "$1" "$2")" -ge "$3" ]; }
 
 # method_held: configure a method that fails, but only after the file "hold" is gone.

@@ -127,7 +127,7 @@ node_is_fenced_again_after_agent_falsely_reports_success() {
 	await 30 false_success_is_detected
 	await 30 node_died 3 "$since" power
 	diag "dead $(ms_between "$since" "$(died_at 3 "$since")") ms after the request that was lied about"
-	log_contains 1 "said: outlet is busy"
+	log_contains 1 "output: outlet is busy"
 	await 5 log_contains 1 "fence n3 dev 0.0 agent fence_liar result: success"
 	await 20 status_is 1 '.fencing | length' 0
 }

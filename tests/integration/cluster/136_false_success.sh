@@ -107,7 +107,7 @@ keys_pass_the_test() { { run 1 qdisk-tool test-fence && run 2 qdisk-tool test-fe
 node_that_fence_node_has_cut_off_is_reported_and_stays_cut_off() {
 	configure ping keys
 	run 1 fence_node n2
-	said "fence n2 success, locked out"
+	said "fence n2 success, cut off from shared storage"
 	await 20 has_problem 1 "critical fence-device"
 	run 2 qdisk-tool reexec
 	await 20 has_problem 2 "critical storage-access"
@@ -169,7 +169,7 @@ daemon_restart_does_not_count_as_a_reboot() {
 	qdiskd_kill "$victim"
 	qdiskd_start "$victim"
 	refute wait "$requester"
-	grep -q "its fencing has failed" "$RIG_ST/requester"
+	grep -q "qdiskd failed to fence the node" "$RIG_ST/requester"
 	rm "$RIG_ST/hang"
 	cluster_restore
 }

@@ -49,7 +49,7 @@ joins() { printf 'runs x\ndone x\n' | agent 0 "fence n2 5,fence-wait n2 5" "" ac
 check fencing_that_runs_is_joined joins
 over() { echo 'done x' | agent 0 "fence n2 5" "" nodename=n2; }
 check fence_qdisk_succeeds_immediately_if_node_is_already_fenced over
-failed() { printf 'runs x\nmay x\n' | agent 1 "fence n2 5 off,fence-wait n2 5" "its fencing has failed" action=off port=n2; }
+failed() { printf 'runs x\nmay x\n' | agent 1 "fence n2 5 off,fence-wait n2 5" "qdiskd failed to fence the node" action=off port=n2; }
 check fence_qdisk_reports_failed_fencing failed
 refused() { echo 'refused the master is n1' | agent 1 "fence n2 5" "n2: the master is n1" plug=n2; }
 check fence_qdisk_reports_rejection_immediately refused
@@ -67,9 +67,9 @@ list() { echo 'n1,1' | agent 0 "fence-list" "n1,1" action=list && echo 'n1,1' | 
 check nodes_are_listed list
 list_error() { echo 'denied any text, with a comma' | agent 1 "fence-list" "" action=monitor; }
 check error_with_a_comma_is_not_taken_for_a_node_list list_error
-bad() { echo x | agent 1 "" "plug: the name of the node is missing" action=off &&
-	echo x | agent 1 "" "method: expected: configured, lun" method=hammer plug=n2 &&
-	echo x | agent 1 "" "timeout: expected" timeout=soon plug=n2 &&
+bad() { echo x | agent 1 "" "no node was specified" action=off &&
+	echo x | agent 1 "" "method must be 'configured' or 'lun'" method=hammer plug=n2 &&
+	echo x | agent 1 "" "timeout must be given in whole seconds" timeout=soon plug=n2 &&
 	echo x | agent 1 "" "unknown action" action=dance &&
 	echo 'done x' | agent 0 "fence n2 5" "colour: unknown parameter, ignored" colour=red plug=n2; }
 check fence_qdisk_rejects_invalid_parameters_with_message bad
@@ -117,8 +117,8 @@ agent_uses_keys() {
 }
 agent_refused() {
 	echo x | agent 1 "" "fence_nobody: this agent is not installed" agent=fence_nobody action=monitor &&
-		echo x | agent 1 "" "agent= is no agent that fences" agent=fence_qdisk action=monitor &&
-		echo x | agent 1 "" "agent= is no agent that fences" agent=fence_/../sh action=monitor
+		echo x | agent 1 "" "agent= must name another fence agent" agent=fence_qdisk action=monitor &&
+		echo x | agent 1 "" "agent= must name another fence agent" agent=fence_/../sh action=monitor
 }
 # pcs and crmsh reject parameters that are not in the metadata. "port" is the old name of "plug".
 agent_parameters() {

@@ -47,6 +47,7 @@ agents_make() {
 	chmod 755 "$tmp/sbin/fence_dump"
 	# shellcheck disable=SC2016
 	agent_make shooter 'echo "$*" >> "'"$tmp"'/shots"; echo "<action name=\"reboot\"/>"'
+	agent_make crashing 'kill -KILL $$'
 	chmod 644 "$tmp/sbin/fence_plain"
 }
 
@@ -333,9 +334,10 @@ bmc_off() { asked 0 bmc 'Status: OFF' 2 "n2: d (fence_bmc) answers, the node is 
 bmc_wrong() { asked 1 bmc 'x
 login s3cret refused' 1 "n2: d (fence_bmc) FAILS, error: x login *** refused"; }
 shooter() {
-	asked 1 shooter '' 0 "n1: d (fence_shooter) NOT ASKED: this agent has neither a status nor a monitor" &&
+	asked 1 shooter '' 0 "n1: d (fence_shooter) NOT TESTED: the agent's metadata lists no status or monitor action" &&
 		[ "$(sort -u "$tmp/shots")" = "-o metadata" ]
 }
+metadata_crash() { asked 1 crashing '' 0 "n1: d (fence_crashing) FAILS, error: the agent hung or crashed when it was asked for its metadata"; }
 # This agent has no status action, like fence_kdump, which only waits for a crash dump.
 monitor() { asked 0 dump '' 0 "n1: d (fence_dump) answers" && grep -qx action=monitor "$tmp/given"; }
 # The real fence_kdump checks whether the running kernel could write a crash dump.
@@ -372,7 +374,7 @@ on_the_day() {
 		rm -r /var/lib/qdisk
 		echo 1 > "$0/status"
 		! "$@"' "$tmp" "$BUILD/qdisk-tool" test-fence -c "$tmp/conf" n1 > "$tmp/out" 2>&1 || because "$(cat "$tmp/out")" || return 1
-	grep -q "FAILS, error: .*agents.env is not used: .* bmc.example does not resolve, and none of its addresses is remembered$" "$tmp/out" ||
+	grep -q "FAILS, error: .*agents.env is not used: .* bmc.example does not resolve, and no earlier address is known$" "$tmp/out" ||
 		because "$(cat "$tmp/out")"
 }
 agent_away() { asked 1 nobody '' 0 "n1: d (fence_nobody) FAILS, error: the agent is not installed"; }
@@ -423,7 +425,7 @@ carried_asked() {
 	rm "$tmp/cib"
 	return $rc
 }
-fence_without_file() { tool 3 test-fence && grep -q 'only Pacemaker can fence here' "$tmp/err"; }
+fence_without_file() { tool 3 test-fence && grep -q 'qdiskd runs no fence device itself' "$tmp/err"; }
 fence_usage() { tool 2 test-fence --json -c "$tmp/conf" && tool 2 test-fence n1 n2 && tool 2 check --all && tool 1 test-fence -c "$tmp/conf" n9; }
 
 plan 42
@@ -466,6 +468,7 @@ check fence_test_queries_status_of_fence_devices bmc_on
 check fence_test_passes_for_powered_off_node bmc_off
 check fence_test_reports_failure_with_password_redacted bmc_wrong
 check fence_test_skips_agent_without_status_or_monitor shooter
+check fence_test_reports_agent_that_crashes_before_its_metadata metadata_crash
 check fence_test_uses_monitor_if_agent_has_no_status monitor
 if command -v fence_kdump > /dev/null; then check fence_test_passes_with_fence_kdump kdump; else skip fence_test_passes_with_fence_kdump "fence-agents is not installed"; fi
 check fence_agent_gets_environment_and_cached_address on_the_day

@@ -6,19 +6,19 @@
 /* The agents of the fence-agents package surround the error with warnings and a usage hint. */
 CASE(agent_error_is_logged_without_warnings_and_usage_hint, agents_setup,
      is(fence_2("do=hint"), QD_FENCE_FAILED),
-     has(notes, ", said: ERROR: Failed: Unable to obtain correct plug status\n"))
+     has(notes, ", output: ERROR: Failed: Unable to obtain correct plug status\n"))
 CASE(password_in_agent_output_is_masked, agents_setup,
      is(fence_2("do=fail passwd=x\npasswd=no route"), QD_FENCE_FAILED),
-     has(notes, ", said: talk *** to bmc\n"))
+     has(notes, ", output: talk *** to bmc\n"))
 CASE(password_with_a_tab_in_it_is_masked, agents_setup,
      is(fence_2("do=tab passwd=x\npasswd=no\troute"), QD_FENCE_FAILED),
-     has(notes, ", said: *** to bmc\n"))
+     has(notes, ", output: *** to bmc\n"))
 CASE(password_with_trailing_space_is_masked, agents_setup,
-     is(fence_2("do=blank\npasswd=route "), QD_FENCE_FAILED), has(notes, ", said: no ***\n"))
+     is(fence_2("do=blank\npasswd=route "), QD_FENCE_FAILED), has(notes, ", output: no ***\n"))
 
 /* Only the end of a long line is kept, and here that end begins in the middle of the password. */
 CASE(partly_truncated_password_is_not_logged, agents_setup,
-     is(fence_2("do=long\npasswd=s3cret"), QD_FENCE_FAILED), has(notes, ", said: 0"))
+     is(fence_2("do=long\npasswd=s3cret"), QD_FENCE_FAILED), has(notes, ", output: 0"))
 
 /* The helper keeps the configuration with which it was started. */
 CASE(password_is_masked_if_a_reload_removes_it_meanwhile, agents_setup, plan(&config2, 2, "new=1"),
@@ -34,7 +34,7 @@ TEST(password_never_reaches_a_core_file_of_the_agent, agents_setup)
 	core.rlim_cur = core.rlim_max;
 	assert_int_equal(setrlimit(RLIMIT_CORE, &core), 0);
 	assert_int_equal(fence_2("do=core"), QD_FENCE_FAILED);
-	has(notes, ", said: limit 0\n");
+	has(notes, ", output: limit 0\n");
 }
 
 TEST(password_among_shown_arguments_is_masked, agents_setup)

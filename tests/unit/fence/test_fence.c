@@ -17,7 +17,7 @@ TEST(second_method_is_tried_if_first_fails, agents_setup)
 	assert_int_equal(fence_2("do=fail|b=1"), QD_FENCE_SUCCESS);
 	assert_string_equal(calls(), "do=fail nodename=n2 n2/2\nb=1 nodename=n2 n2/2\n");
 	has(notes, "fence n2 dev 0.0 agent fence_test result: error from agent\n");
-	has(notes, ", said: talk no route to bmc\n");
+	has(notes, ", output: talk no route to bmc\n");
 	has(notes, "fence n2 dev 1.0 agent fence_test result: success\n");
 }
 
@@ -54,13 +54,15 @@ TEST(device_that_cannot_be_turned_on_again_is_logged, agents_setup)
 	assert_int_equal(fence_2("do=stay,psu=2"), QD_FENCE_SUCCESS);
 	has(calls(), ON("psu=2"));
 	has(notes, "switch on n2 agent fence_test: exit status 1");
-	has(notes, "n2: device 0.0 was switched off and may still be: switch it on by hand\n");
+	has(notes,
+	    "n2: device 0.0 could not be switched on again after fencing, so the node may stay off; switch it on manually\n");
 }
 
 /* A fabric-fenced node may still be running. Turning its ports on would let it write again. */
 CASE(san_switches_count_as_fabric_fencing_and_stay_off, agents_setup,
-     is(fence_2("san=1,san=2"), QD_FENCE_FABRIC), has(notes, "\nfence n2 success, locked out\n"),
-     assert_string_equal(calls(), OFF("san=1") OFF("san=2")), lacks(notes, "by hand"))
+     is(fence_2("san=1,san=2"), QD_FENCE_FABRIC),
+     has(notes, "\nfence n2 success, cut off from shared storage\n"),
+     assert_string_equal(calls(), OFF("san=1") OFF("san=2")), lacks(notes, "manually"))
 CASE(single_storage_device_counts_as_fabric_fencing, agents_setup,
      is(fence_2("do=fail|san=1\naction=off"), QD_FENCE_FABRIC))
 CASE(method_fails_if_its_second_device_fails, agents_setup,

@@ -94,7 +94,7 @@ static void done_ago(const char *event, int s)
 
 CASE(pending_pacemaker_operation_is_joined, setup, with_a_method(), file("xml", 0644, PENDING),
      begin(3), ends(QD_FENCE_SUCCESS),
-     has(notes, "Pacemaker fences this node already, waiting for it\n"),
+     has(notes, "Pacemaker is already fencing the node; waiting for the result\n"),
      has(calls(), "--reboot n2 --timeout 60\n"), lacks(calls(), "fence_test"))
 
 CASE(pending_power_off_is_joined_without_a_reboot, setup,
@@ -117,7 +117,7 @@ static void counts(const char *event, int s, bool expected, const char *instead)
 	ends(QD_FENCE_SUCCESS);
 	assert_int_equal(!strstr(calls(), instead), expected);
 	assert_int_equal(
-		!!strstr(notes, "Pacemaker has fenced this node since its last heartbeat\n"),
+		!!strstr(notes, "Pacemaker has fenced the node since its last heartbeat, so"),
 		expected);
 }
 
@@ -133,7 +133,7 @@ CASE(pacemaker_success_is_fabric_fencing_if_a_storage_device_exists, setup,
      file("fence_san", 0755, "#!/bin/sh\n" METADATA("<action name=\"on\" automatic=\"1\"/>")),
      begin(3), ends(QD_FENCE_FABRIC), has(calls(), "--reboot n2"), done_ago(REBOOT, 2), begin(3),
      turn(2, WAIT_LIMIT_MS), is(done_result, QD_FENCE_FABRIC),
-     has(notes, "Pacemaker has fenced this node since its last heartbeat\n"))
+     has(notes, "Pacemaker has fenced the node since its last heartbeat, so"))
 CASE(success_of_an_unknown_device_is_not_power_fencing, setup,
      cib_write("", DEVICE("f", "fence_test", "") DEVICE("g", "fence_nobody", "")), begin(3),
      ends(QD_FENCE_FABRIC))
@@ -242,16 +242,16 @@ TEST(join_is_abandoned_if_pacemaker_waits_for_qdiskd, setup)
 	file("xml", 0644, PENDING);
 	file("slow", 0644, "");
 	begin(3);
-	noted("waiting for it\n");
+	noted("waiting for the result\n");
 	assert_true(fence_awaited(&fence, 2, now_ms()));
 	ends(QD_FENCE_SUCCESS);
-	has(notes, "Pacemaker itself waits for this fencing, going on without it\n");
+	has(notes, "Pacemaker has passed its operation on to qdiskd, which now fences the node\n");
 	has(calls(), "fence_test");
 }
 
 CASE(join_is_skipped_if_pacemaker_already_waits_for_qdiskd, setup, with_a_method(),
      file("xml", 0644, PENDING), begin(3), assert_true(fence_awaited(&fence, 2, now_ms())),
-     ends(QD_FENCE_SUCCESS), lacks(notes, "waiting for it\n"), lacks(calls(), "--reboot"),
+     ends(QD_FENCE_SUCCESS), lacks(notes, "waiting for the result\n"), lacks(calls(), "--reboot"),
      has(calls(), "fence_test"))
 
 /*
