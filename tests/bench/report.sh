@@ -3,8 +3,8 @@
 #
 #	report.sh CELLS DIRECTORY	read CELLS; write report.md and its plots to DIRECTORY
 #
-# The report's first two code blocks, a table and a text plot, must be copied into README, indented
-# by four spaces. tests/lint/bench_report.sh checks that the copies match.
+# The report's first two code blocks are a table for qdisk-overview(7) and a text plot for README.
+# tests/lint/bench_report.sh checks that those copies match.
 set -eu
 export LC_ALL=C
 cells=$1
@@ -61,7 +61,7 @@ medians() {
 }
 
 # line LABEL CELL NAME DIVISOR FORMAT: print one measurement for all peers, narrow enough for
-# README. A time is the median of all rounds, and a count is their maximum.
+# a manual page. A time is the median of all rounds, and a count is their maximum.
 line() {
 	local peer
 	printf '%-34s' "$1"
@@ -249,4 +249,4 @@ block() { echo '```'; cat; echo '```'; echo; }
 		many | block
 	fi
 } > "$to/report.md"
-echo "$to/report.md is written; its first two blocks belong into README, see tests/lint/bench_report.sh"
+echo "$to/report.md is written; copy its first block into man/qdisk-overview.7 and its second into README"

@@ -1,6 +1,6 @@
 #!/bin/bash
-# bench_report.sh: check that README contains the first table and the plot of the benchmark report.
-# Prints TAP.
+# bench_report.sh: check that qdisk-overview(7) contains the first table of the benchmark report,
+# and that README contains its plot. Prints TAP.
 set -u
 export LC_ALL=C
 cd "$(dirname "$0")/../.." || exit 99
@@ -9,20 +9,20 @@ cd "$(dirname "$0")/../.." || exit 99
 report=${1:-tests/bench/report.md}
 readme=${2:-README}
 
-# block NUMBER: print that code block of the report, indented as in README.
-block() { awk -v n="$1" '/^```/ { b++; next } b == 2 * n - 1 { print ($0 == "" ? "" : "    " $0) }' "$report"; }
+# block NUMBER INDENT: print that code block of the report, with INDENT before each line.
+block() { awk -v n="$1" -v indent="$2" '/^```/ { b++; next } b == 2 * n - 1 { print ($0 == "" ? "" : indent $0) }' "$report"; }
 
-# shows NUMBER: succeed if README contains that block verbatim.
+# shows FILE NUMBER INDENT: succeed if the file contains that block verbatim.
 shows() {
 	local text
-	text=$(block "$1")
-	[ -n "$text" ] && [[ $(< "$readme") == *"$text"* ]]
+	text=$(block "$2" "$3")
+	[ -n "$text" ] && [[ $(< "$1") == *"$text"* ]]
 }
 
 if [ -e "$report" ]; then
-	check readme_has_the_table_of_the_report shows 1
-	check readme_has_the_plot_of_the_report shows 2
+	check overview_has_the_table_of_the_report shows man/qdisk-overview.7 1 ''
+	check readme_has_the_plot_of_the_report shows "$readme" 2 '    '
 else
-	skip readme_has_the_table_of_the_report "there is no report: make bench"
+	skip overview_has_the_table_of_the_report "there is no report: make bench"
 fi
 tap_done

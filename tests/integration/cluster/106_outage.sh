@@ -1,6 +1,6 @@
 #!/bin/bash
 # 106_outage.sh: a second failure occurs during a disk outage, in which no node can reach the quorum
-# disk. The scenarios correspond to the table in qdisk-compared(7). The cluster runs Pacemaker with
+# disk. The scenarios correspond to the table in qdisk-overview(7). The cluster runs Pacemaker with
 # one service, and has watchdogs and IPMI fence devices. The disk returns at the end of each
 # scenario, which must not disturb any node. Needs FUSE, ipmi_sim and fence_ipmilan.
 #

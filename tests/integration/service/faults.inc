@@ -29,7 +29,7 @@ loss_of() {
 }
 
 # documented_cost CASE: print the count that may be higher than without a quorum disk, because the
-# README lists that as a cost and says how to avoid it. A special case tests each of those remedies.
+# manual lists that as a limitation and says how to avoid it. A special case tests each of those remedies.
 documented_cost() {
 	case $1 in
 	request_without_qdiskd:* | request_with_hung_qdiskd:*) echo restarts ;;
@@ -247,7 +247,7 @@ fault_port_with_slow_agent() { fault_port "$1"; }
 prepare_service_port_with_slow_agent() { second_network && agents_slow_down; }
 fault_service_port_with_slow_agent() { fault_port "$1"; }
 
-# The README's remedy for a node that loses quorum because its qdiskd is stopped or hung.
+# The manual's remedy for a node that loses quorum because its qdiskd is stopped or hung.
 prepare_request_without_qdiskd_with_freeze() {
 	property_set no-quorum-policy freeze
 	prepare_request_without_qdiskd "$1"
@@ -256,7 +256,7 @@ fault_request_without_qdiskd_with_freeze() { fault_request_without_qdiskd "$1"; 
 prepare_request_with_hung_qdiskd_with_freeze() { property_set no-quorum-policy freeze; }
 fault_request_with_hung_qdiskd_with_freeze() { fault_request_with_hung_qdiskd "$1"; }
 
-# The README's remedy for a single node that has the others fenced after the switch has restarted.
+# The manual's remedy for a single node that has the others fenced after the switch has restarted.
 prepare_switch_with_one_vote() {
 	local n
 	[ "$kind" != none ] || return 0
