@@ -219,7 +219,7 @@ lint-sanitize:
 
 .PHONY: html
 html:
-	$(Q)command -v mandoc >/dev/null || tests/lib/tools/packages.sh --lint
+	$(Q)command -v mandoc >/dev/null || tests/lib/tools/packages.sh --html
 	$(Q)qdiskd/packages/html/build.sh $B/html
 	@echo $(CURDIR)/$B/html/index.html
 
@@ -273,38 +273,38 @@ clean:
 	rm -rf build 2>/dev/null || $(as_root) rm -rf build	# root owns the test machines
 help:
 	@echo 'all            build (default)'
-	@echo 'check          install what is missing, then test all promises; ends with "N passed, N failed, N skipped"'
-	@echo 'check-all      the same with every test that fits into an hour: all faults, mutants, fuzzing, random'
-	@echo 'coverage       run check on an instrumented build and print line coverage by directory; COVERAGE_OF= some tests'
-	@echo 'check-unit     pure tests, no root; under a minute'
-	@echo 'check-sim      the engine in a simulated world: fixed seeds and named stories'
-	@echo 'traces         write tests/sim/traces anew, the stories that check-sim compares'
-	@echo 'check-mutants  the core with one clause broken at a time: simulator or explorer must find each'
-	@echo 'check-fuzz     every fuzz target for a few seconds, from the kept corpora'
+	@echo 'check          install missing packages and run the main tests; five minutes'
+	@echo 'check-all      run all tests that fit into an hour, including mutants, fuzzing and random faults'
+	@echo 'coverage       print the line coverage of check, or of the tests in COVERAGE_OF='
+	@echo 'check-unit     run the unit tests and check the documentation; needs no root'
+	@echo 'check-sim      run the simulator with fixed seeds and named scenarios'
+	@echo 'traces         regenerate tests/sim/traces, with which check-sim compares its results'
+	@echo 'check-mutants  break one rule of the protocol at a time, and check that a test notices'
+	@echo 'check-fuzz     run every fuzz target for a few seconds, starting from the stored inputs'
 	@echo 'fuzz           fuzz each target for SECONDS=180, or TARGET= alone; fuzz-corpus keeps what was found'
 	@echo 'check-device   mkqdisk, aio and heuristics on loop devices and namespaces'
 	@echo 'check-cluster  real corosync nodes in namespaces'
 	@echo 'check-debian13 the packages on fresh machines with systemd: setup, reboots, power cuts, upgrades; or check-debian12'
 	@echo 'random         random faults on real corosync: SECONDS=180 SEED= CAMPAIGN= PLAN='
 	@echo 'service        compare a service with and without a quorum disk under single faults; hours; CASES= selects some'
-	@echo 'everyday       what an ordinary month brings to a cluster, and what it costs; more than an hour'
-	@echo 'soak           soak-sim, soak-memory, soak-cman, explore, 30 minutes of random, each change after each other one, everyday, a round of all, ten of failover'
+	@echo 'everyday       check that transient faults stop no service; more than an hour'
+	@echo 'soak           run all long tests; many hours'
 	@echo 'soak-vm        self-fencing, iSCSI, NFS, NVMe, storage fencing and GFS2 on virtual machines; more than an hour'
-	@echo 'explore        every order of events in a small world, up to some faults; ten minutes'
-	@echo 'soak-sim       SECONDS=180 of seeds that nobody has simulated before, on all processors'
-	@echo 'soak-memory    a million failed reads, ten thousand reloads, and no page more than before'
+	@echo 'explore        simulate every order of events in a small cluster with few faults; ten minutes'
+	@echo 'soak-sim       run the simulator with new seeds for SECONDS=180, on all processors'
+	@echo 'soak-memory    check that a million failed reads and ten thousand reloads leak no memory'
 	@echo 'soak-cman      libcman, cman_tool and ccs_config_validate under valgrind, and with sanitizers'
 	@echo 'rounds         ROUNDS=10 rounds of the cluster scenarios, the long ones too; ROUNDS_OF= some of them'
-	@echo 'demo           three nodes and a LUN, live: death, last man standing, split'
-	@echo 'demo-failover  Pacemaker and a web server on two nodes, seven faults: how long the page is away'
+	@echo 'demo           show node failures and a network partition on three corosync nodes'
+	@echo 'demo-failover  show the downtime of a web server under Pacemaker during seven faults'
 	@echo 'bench          compare failover times and cost with two_node, qnetd, sbd and fencing alone; two hours'
 	@echo 'bench-full     the same with all benchmarks; both resume after an interruption'
 	@echo 'bench-cycle    cost of a cycle: I/O, system calls, allocations, instructions'
-	@echo 'lint           format, warnings, analysers, sanitizers, shell and man pages'
+	@echo 'lint           check formatting, warnings, scripts and manual pages, and run analyzers and sanitizers'
 	@echo 'html           the manual for a browser, in build/html'
 	@echo 'install        DESTDIR= prefix= sbindir= libdir= ... are respected'
 	@echo 'deb            packages for this release of Debian or Ubuntu, in build/deb'
-	@echo 'rpm            packages for RHEL and its kin, in build/rpm; never run there'
+	@echo 'rpm            build RPM packages in build/rpm; they have not been tested on RHEL'
 	@echo 'clean          remove build/'
 	@echo 'variables      CC CFLAGS LDFLAGS V=1 WERROR=1 SANITIZE=address,undefined'
 

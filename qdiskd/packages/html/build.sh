@@ -11,6 +11,7 @@ cp "$here/style.css" "$to"
 cd "$pages"	# mandoc links to pages in this directory locally, and to all others at Debian
 for page in *.[1-8]; do
 	mandoc -T html -O style=style.css,toc,man='%N.%S.html;https://manpages.debian.org/%N.%S' "$page" |
+		awk -f "$here/section_links.awk" |
 		sed "s|<html>|<html lang=\"en\">|
 			s|<title>.*</title>|<title>${page%.*}(${page##*.})</title>|
 			s|^<body>|&<nav><a href=\"index.html\">Quorum disk: the manual</a></nav>|" > "$to/$page.html"

@@ -2,7 +2,7 @@
 # Install the Debian packages that a make target needs and that are missing, and print their names
 # and size. Except with --build, their services are neither started nor enabled.
 #
-#	tests/lib/tools/packages.sh [--demo | --lint | --coverage | --all | --bench | --build | --deb | --machines]
+#	tests/lib/tools/packages.sh [--demo | --lint | --coverage | --all | --bench | --build | --deb | --machines | --html]
 #
 #	--demo      for `make demo`: a compiler, libraries and corosync
 #	(none)      for `make check`
@@ -11,6 +11,7 @@
 #	--coverage  for `make check` and `make coverage`
 #	--bench     for `make check`, and the solutions that `make bench` compares
 #	--deb       for `make deb`
+#	--html      for `make html`
 #	--machines  for the host side of `make check-debian13`
 #	--build     for building on a real cluster node. Services are not started, but corosync
 #		    stays enabled at boot, as its package sets it up.
@@ -35,6 +36,7 @@ case ${1:-} in
 --build) want=$build ;;
 --deb) want="$build build-essential debhelper" ;;
 --machines) want="mmdebstrap iproute2 util-linux mount" ;;
+--html) want=mandoc ;;
 --demo) want=$demo ;;
 --bench) want="$test corosync-qdevice corosync-qnetd" ;;
 --lint) want="$test clang-format clang-tidy cppcheck shellcheck prometheus" ;;
