@@ -20,7 +20,7 @@ demo_failed() {
 	local line=$1 command=$2
 	[ "$BASH_SUBSHELL" = 0 ] || return 0 # in a subshell, leave the report to the main shell
 	trap - ERR
-	printf '\n%sThe demo did not hold%s, line %s: %s\n' "$bold" "$plain" "$line" "$command"
+	printf '\n%sThe demo failed%s at line %s: %s\n' "$bold" "$plain" "$line" "$command"
 	say "The load is $(cut -d ' ' -f 1 /proc/loadavg), on $(nproc) processors. If other work needs them, try again later."
 	scenario_save demo
 	exit 1

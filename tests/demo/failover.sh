@@ -22,20 +22,20 @@ result() {
 	steadily 1 page_from "$1"
 	away=$(page_downtime_ms "$since")
 	mounts_never_overlap "$since"
-	say "The page comes from pcmk-$1. It was away for $(seconds "$away") s.$(fencings "$2")"
-	table+=("$(printf '%-44s pcmk-%s   %6s s   %s' "$story" "$1" "$(seconds "$away")" "${2:+pcmk-}${2:-nobody}")")
+	say "pcmk-$1 serves the page. The downtime was $(seconds "$away") s.$(fencings "$2")"
+	table+=("$(printf '%-44s pcmk-%s   %6s s   %s' "$fault_name" "$1" "$(seconds "$away")" "${2:+pcmk-}${2:-none}")")
 }
 fencings() {
 	local n
 	for n in 1 2; do
 		[ "$(fence_count "$n" "$since")" = "$([ "$n" = "$1" ] && echo 1 || echo 0)" ]
 	done
-	if [ -n "$1" ]; then echo " Fenced: pcmk-$1, once."; else echo " Nobody was fenced."; fi
+	if [ -n "$1" ]; then echo " pcmk-$1 was fenced once."; else echo " No node was fenced."; fi
 }
 
 # case_begin TEXT and case_end enclose one fault. case_end repairs it and restores the cluster.
 case_begin() {
-	story=$1
+	fault_name=$1
 	title "$1"
 }
 case_end() {
@@ -50,25 +50,24 @@ case_end() {
 began=$(rig_now)
 table=()
 echo
-echo "${bold}Failover beside a quorum disk: two nodes, Pacemaker, a web server${plain}"
-say "" "Real corosync, Pacemaker and qdiskd on two nodes, in namespaces of this machine. A group of" \
-	"three resources prefers pcmk-1: a file system (ext4 on a shared LUN), a virtual address and" \
-	"a web server. A client outside asks for the page twenty times a second. The quorum disk has" \
-	"the third vote; a node that cannot ping the gateway is unfit for it. Corosync's default" \
-	"timings: its floor, from a node's silence to the new membership, is 6.6 s. A node may live" \
-	"without its LUN for ten seconds here (path_timeout; by default 150)."
+echo "${bold}Failover with a quorum disk: two nodes, Pacemaker, a web server${plain}"
+say "" "Two nodes run corosync, Pacemaker and qdiskd in namespaces on this machine. The service" \
+	"prefers pcmk-1, and consists of an ext4 file system on a shared LUN, an IP address and a web" \
+	"server. A client requests the page 20 times a second. The quorum disk has the third vote," \
+	"and a heuristic pings the gateway. The timeouts are the defaults, except that a node" \
+	"without the quorum disk is fenced after 10 seconds instead of 150 (path_timeout)."
 
 title "Both nodes start"
 failover_boot token= default_times=1 quorumd='path_timeout="10"'
 client_start
 cluster_restore
 crm_mon_of 1 | sed -n '/^Node List/,$p' | grep . | excerpt
-say "" "The page says: $(tail -n 1 "$RIG_ST/page.log" | cut -d ' ' -f 3-)"
+say "" "The client receives: $(tail -n 1 "$RIG_ST/page.log" | cut -d ' ' -f 3-)"
 
-case_begin "pcmk-1 loses its power"
+case_begin "pcmk-1 loses power"
 node_power_cut 1
 result 2 1
-say "What Pacemaker on pcmk-2 says:" ""
+say "Pacemaker on pcmk-2 reports:" ""
 crm_mon_of 2 | sed -n '/^Node List/,$p' | grep . | excerpt
 stonith_history 2 1 | sed -n 1p | excerpt
 case_end
@@ -84,7 +83,7 @@ data_path 1 hang rw
 result 2 1
 case_end
 
-case_begin "pcmk-1 does not reach the gateway any more"
+case_begin "pcmk-1 cannot reach the gateway"
 node_exec 1 ip route add blackhole "$GATEWAY/32"
 result 2 1
 case_end
@@ -97,26 +96,25 @@ result 2 ""
 case_end
 
 master_moves_to 1
-case_begin "They lose each other, pcmk-1 is master"
+case_begin "The network splits; pcmk-1 is master"
 path_cut 1 2
 path_cut 2 1
 result 1 2
 case_end
 
 master_moves_to 2
-case_begin "They lose each other, pcmk-2 is master"
+case_begin "The network splits; pcmk-2 is master"
 path_cut 1 2
 path_cut 2 1
 result 2 1
 case_end
 
-title "In short"
-printf '    %-44s %-8s %8s   %s\n' "" "page by" "away" "fenced"
+title "Summary"
+printf '    %-44s %-8s %8s   %s\n' "fault" "server" "downtime" "fenced"
 say "${table[@]}"
 assert_no_split_brain
 mounts_never_overlap
-say "" "The file system was mounted $(mounts_count 0) times, never on both nodes at once: a process in each node" \
-	"was woken by the kernel at every change of its mount table. And never were both nodes" \
-	"quorate apart: $(sed 's/^no-split-brain holds: //' "$RIG_ST/split_brain.out")." \
-	"" "It took $(ms_between "$began" "$(rig_now)" | sed 's/...$//') s; nothing of it is left on this machine."
+say "" "The file system was mounted $(mounts_count 0) times, and never on both nodes at once." \
+	"Two separate partitions were never both quorate ($(sed 's/^no-split-brain holds: //' "$RIG_ST/split_brain.out"))." \
+	"" "The demo took $(ms_between "$began" "$(rig_now)" | sed 's/...$//') s. It now removes its nodes and its disks."
 echo
