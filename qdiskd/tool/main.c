@@ -88,7 +88,7 @@ static int program_run(const char *name, char **argv)
 		argv[0] = program;
 		(void)execv(program, argv);
 	}
-	return tool_error(TOOL_NO, "%s cannot be run: %m", name);
+	return tool_error(TOOL_NO, "cannot run %s: %m; reinstall the qdisk package", name);
 }
 
 static int test_fence(const struct options *o)
@@ -98,7 +98,8 @@ static int test_fence(const struct options *o)
 	if (libexec_path("qdisk-fence-helper", program))
 		(void)execl(program, program, "-t", o->where ? o->where : "", o->node,
 			    (char *)NULL);
-	return tool_error(TOOL_NO, "qdisk-fence-helper cannot be run: %m");
+	return tool_error(TOOL_NO,
+			  "cannot run qdisk-fence-helper: %m; reinstall the qdisk package");
 }
 
 static int fence_ack(const struct options *o)
@@ -118,14 +119,14 @@ const struct command commands[] = {
 	{ "add", .script = "qdisk-add" },
 	{ "remove", .script = "qdisk-add" },
 	{ "status", "gjwv", 0, 0, status, NULL, NULL },
-	{ "why", "cSHv", 0, 1, tool_why, NULL, NULL },
-	{ "check", "cj", 0, 0, cmd_check, NULL, NULL },
+	{ "why", "cSHvj", 0, 1, tool_why, NULL, NULL },
+	{ "check", "cjv", 0, 0, cmd_check, NULL, NULL },
 	{ "test-disk", "jn", 1, 2, cmd_test_disk, "the path of a device is missing", NULL },
 	{ "metrics", "o", 0, 0, cmd_metrics, NULL, NULL },
 	{ "test-fence", "c", 0, 1, test_fence, NULL, NULL },
 	{ "fence-ack", "ay", 0, 1, fence_ack, NULL, NULL },
-	{ "maintenance", "", 1, 2, cmd_maintenance,
-	  "a time is missing, such as 30m, or the word end", NULL },
+	{ "maintenance", "", 1, 2, cmd_maintenance, "specify a duration such as 30m, or 'end'",
+	  NULL },
 	{ "reload", "", 0, 0, cmd_reload, NULL, NULL },
 	{ "reexec", "", 0, 0, cmd_reexec, NULL, NULL },
 	{ .name = NULL },
@@ -139,7 +140,8 @@ int main(int argc, char **argv)
 	if (first && first->script)
 		return program_run(first->script, argv);
 	if (options_read(argc, argv, &options) < 0) {
-		(void)fprintf(stderr, "Try: qdisk-tool --help\n");
+		(void)fprintf(stderr, "Run 'qdisk-tool %s%s--help' for usage.\n",
+			      first ? first->name : "", first ? " " : "");
 		return TOOL_USAGE;
 	}
 	return options.command->run(&options);

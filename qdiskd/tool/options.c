@@ -9,37 +9,12 @@
 
 #include "status/server.h"
 #include "cmd_test_disk.h"
+#include "help.h"
 #include "client/exit_status.h"
 #include "client/text.h"
 
 #define SECONDS_MIN 5u /* the disk test spends about three seconds just watching for heartbeats */
 #define SECONDS_MAX 86400u
-
-static const char usage[] =
-	"usage: qdisk-tool COMMAND\n"
-	"  setup DEVICE, join DEVICE       a first cluster: setup here, join elsewhere\n"
-	"  add DEVICE, remove              a quorum disk for a cluster that exists\n"
-	"  status [-v] [--json] [--watch]  is all well, and would it survive a failure?\n"
-	"  status --get KEY                values of the JSON status, for scripts\n"
-	"  why [NODE] [-v] [--since TIME] [--html] [-c DEVICE|LABEL]\n"
-	"                                  what went wrong last, why, and what to do\n"
-	"  check [--json] [-c FILE]        the configuration: its times, its mistakes\n"
-	"  test-disk DEVICE [NODE] [--json] [-n SECONDS]\n"
-	"                                  is this disk fit, on all nodes? a minute\n"
-	"  test-fence [NODE] [-c FILE]     ask the fence devices for their status\n"
-	"  fence-ack [-y -y] NODE          this node is off, by your word\n"
-	"  fence-ack --all                 confirm that all awaited nodes are powered off\n"
-	"  maintenance TIME|end [REASON]   for so long (30m, 2h) no node is given up\n"
-	"  reload                          read the configuration again\n"
-	"  reexec                          change to the program that was installed\n"
-	"  metrics [--textfile PATH]       for Prometheus\n"
-	"  -s, --socket PATH               ask there, not at " STATUS_SOCKET "\n"
-	"  -h, --help, -V, --version       this text, the version\n"
-	"in short:\n"
-	"  -j, --json  -w, --watch  -v, --verbose  -S, --since  -H, --html  -n, --seconds\n"
-	"  -c FILE, DEVICE or LABEL  -a, --all  -y, --yes  -o, --textfile  -g, --get\n"
-	"exit: 0 quorate or done, 1 not quorate, nothing happened, refused or a check or test\n"
-	"that failed, 2 usage, 3 no configuration, 4 disk, 5 no qdiskd or it has no corosync\n";
 
 const struct command *command_find(const char *name)
 {
@@ -60,31 +35,23 @@ static int command_read(int count, char **args, const char *given, struct option
 	unsigned operands = count ? (unsigned)count - 1 : 0;
 	size_t known = c && c->options ? strspn(given, c->options) : 0;
 
-	if (!c) {
-		if (count)
-			(void)fprintf(stderr, "qdisk-tool: %s: unknown command, ", args[0]);
-		else
-			(void)fputs("qdisk-tool: a command is missing, ", stderr);
-		(void)fputs("expected: ", stderr);
-		for (unsigned i = 0; commands[i].name; i++)
-			(void)fprintf(stderr, "%s%s", i ? ", " : "", commands[i].name);
-		(void)fputc('\n', stderr);
-	} else if (c->script) {
-		(void)fprintf(stderr, "qdisk-tool: %s comes first, and its options behind it\n",
-			      c->name);
-	} else if (operands < c->operands_min) {
-		(void)fprintf(stderr, "qdisk-tool: %s: %s\n", c->name, c->missing);
-	} else if (operands > c->operands_max) {
-		(void)fprintf(stderr, "qdisk-tool: %s: unexpected\n", args[c->operands_max + 1]);
-	} else if (given[known]) {
-		(void)fprintf(stderr, "qdisk-tool: %s does not know -%c\n", c->name, given[known]);
-	} else {
-		ret->node = operands ? args[1] : NULL;
-		ret->second = operands > 1 ? args[2] : NULL;
-		ret->command = c;
-		return 0;
-	}
-	return -EINVAL;
+	if (!count)
+		return tool_error(-EINVAL, "a command is missing");
+	if (!c)
+		return tool_error(-EINVAL, "%s: unknown command", args[0]);
+	if (c->script)
+		return tool_error(-EINVAL, "%s: put the options after the command", c->name);
+	if (operands < c->operands_min)
+		return tool_error(-EINVAL, "%s: %s", c->name, c->missing);
+	if (operands > c->operands_max)
+		return tool_error(-EINVAL, "%s: unexpected argument", args[c->operands_max + 1]);
+	if (given[known])
+		return tool_error(-EINVAL, "%s does not accept the option -%c", c->name,
+				  given[known]);
+	ret->command = c;
+	ret->node = operands ? args[1] : NULL;
+	ret->second = operands > 1 ? args[2] : NULL;
+	return 0;
 }
 
 /* Record the argument of --get. Return 0, or -EINVAL after printing an error. */
@@ -120,8 +87,8 @@ int options_read(int argc, char **argv, struct options *ret)
 
 	*ret = (struct options){ .socket = STATUS_SOCKET, .seconds = TEST_DISK_DEFAULT_S };
 	while ((c = getopt_long(argc, argv, "jwvyaHc:g:o:n:S:s:hV", longs, NULL)) != -1) {
-		if (c == 'h' || c == 'V') {
-			(void)fputs(c == 'h' ? usage : "qdisk-tool " QD_VERSION "\n", stdout);
+		if (c == 'V') {
+			(void)puts("qdisk-tool " QD_VERSION);
 			exit(TOOL_OK);
 		}
 		if (c == '?')
@@ -144,6 +111,10 @@ int options_read(int argc, char **argv, struct options *ret)
 		ret->yes += c == 'y';
 		if (c != 's' && !strchr(given, c) && count < sizeof(given) - 1)
 			given[count++] = (char)c;
+	}
+	if (strchr(given, 'h')) {
+		help_print(argv[optind]);
+		exit(TOOL_OK);
 	}
 	ret->json = strchr(given, 'j');
 	ret->watch = strchr(given, 'w');

@@ -5,7 +5,7 @@
 #include <stdbool.h>
 
 /** Error message for commands that require a node as their operand. */
-#define NODE_MISSING "a node is missing, its id or name"
+#define NODE_MISSING "a node is missing; specify its name or ID"
 
 /** Maximum number of --get options. */
 #define OPTIONS_KEYS_MAX 32u

@@ -65,8 +65,13 @@ options_code() {
 
 # Extract the options from the indented lines of the help text that start with a dash, without "+".
 options_help() { "$build/$1" -h 2>/dev/null || "heuristics/$1" -h; }
+# qdisk-tool lists its options in the help of each command. Its scripts parse their own options.
+commands_help() {
+	[ "$1" != qdisk-tool ] ||
+		sed -n 's/^\t{ "\([a-z-]*\)", ".*/\1/p' qdiskd/tool/main.c | xargs -I {} "$build/$1" {} -h
+}
 options_in_help() {
-	options_help "$1" | awk -F '   *' '/^ +-/ { for (i = 2; i <= NF; i++) if ($i ~ /^-/) print $i }' |
+	{ options_help "$1"; commands_help "$1"; } | awk -F '   *' '/^ +-/ { for (i = 2; i <= NF; i++) if ($i ~ /^-/) print $i }' |
 		tr ',' '\n' | sed -n 's/^ *-\(-*[A-Za-z0-9]*\).*/\1/p' | sed 's/^-/--/'
 }
 

@@ -196,7 +196,7 @@ bad_input() {
 		refused 4 "is not a block device" "$tmp/partitions" && refused 4 "is not a block device" /dev/null &&
 		refused 2 "expected 5 to 86400" "$dev" --seconds 1 && refused 2 "expected 5 to 86400" "$dev" --seconds 9x &&
 		refused 2 "this is no node id, expected 1 to 64" "$dev" 65 && refused 2 "no node id" "$dev" n1 &&
-		refused 2 "unexpected" "$dev" 1 2 && refused 2 "does not know -v" "$dev" -v
+		refused 2 "unexpected" "$dev" 1 2 && refused 2 "does not accept the option -v" "$dev" -v
 }
 no_permission() {
 	lun

@@ -1,0 +1,176 @@
+/* The texts that qdisk-tool prints for --help. See qdisk-tool(8). */
+#include "help.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define SOCKET_OPTION \
+	"  -s, --socket PATH    contact qdiskd at PATH instead of its default socket\n"
+
+static const char overview_help[] =
+	"usage: qdisk-tool COMMAND [OPTION]...\n"
+	"\n"
+	"Set up, inspect and administer a cluster that uses a quorum disk.\n"
+	"\n"
+	"Setting up:\n"
+	"  setup        create a new cluster with a quorum disk\n"
+	"  join         join this machine to a cluster that 'setup' is creating\n"
+	"  add          add a quorum disk to an existing cluster\n"
+	"  remove       remove the quorum disk from a cluster\n"
+	"\n"
+	"Inspecting:\n"
+	"  status       show current problems, and the effect of the next failure\n"
+	"  why          explain the most recent incident\n"
+	"  check        check the configuration for errors and risks\n"
+	"  test-disk    test whether a device is suitable as a quorum disk\n"
+	"  test-fence   query the fence devices, without fencing any node\n"
+	"  metrics      print metrics for Prometheus\n"
+	"\n"
+	"Administering:\n"
+	"  reload       make qdiskd reload its configuration\n"
+	"  reexec       switch qdiskd to the installed version after an upgrade\n"
+	"  maintenance  suspend evictions during planned work\n"
+	"  fence-ack    confirm that a node is powered off (manual fencing)\n"
+	"\n"
+	"Options:\n"
+	"  -h, --help     print this help\n"
+	"  -V, --version  print the version\n"
+	"\n"
+	"Run 'qdisk-tool COMMAND --help' for the options of a command.\n";
+
+static const char status_help[] =
+	"usage: qdisk-tool status [-v | --json | --get KEY...] [--watch]\n"
+	"\n"
+	"Show whether the cluster would survive the next failure, the current problems\n"
+	"with their remedies, and the state of each node, as this node sees them.\n"
+	"\n"
+	"  -v, --verbose        also print all other values that qdiskd reports\n"
+	"  -j, --json           print the status as JSON\n"
+	"  -g, --get KEY        print one value, such as vote.state; may be repeated\n"
+	"  -w, --watch          repeat every second until interrupted\n" SOCKET_OPTION "\n"
+	"The exit status is 0 if this node is quorate, 1 if it is not, and 5 if qdiskd\n"
+	"does not respond or is not connected to corosync.\n";
+
+static const char why_help[] =
+	"usage: qdisk-tool why [NODE] [OPTION]...\n"
+	"\n"
+	"Explain the most recent incident in the cluster, or the most recent one that\n"
+	"involved NODE, from the events that the nodes have recorded.\n"
+	"\n"
+	"  -S, --since TIME     list all events since TIME, such as 30m, 03:00,\n"
+	"                       yesterday or '2026-12-20 03:00'\n"
+	"  -v, --verbose        print the last heartbeat cycles of NODE\n"
+	"  -j, --json           print the explanation as JSON\n"
+	"  -H, --html           print a self-contained HTML report\n"
+	"  -c DEVICE|LABEL      read this quorum disk instead of the one qdiskd uses\n" SOCKET_OPTION;
+
+static const char check_help[] =
+	"usage: qdisk-tool check [-v] [--json] [-c FILE]\n"
+	"\n"
+	"Check the configuration of qdiskd, corosync, Pacemaker, the fence agents and\n"
+	"the quorum disk, and print each finding with a remedy. The command changes\n"
+	"nothing, and does not need a running qdiskd.\n"
+	"\n"
+	"  -v, --verbose        also print the timing table\n"
+	"  -j, --json           print the result as JSON\n"
+	"  -c FILE              check this cluster.conf instead of the installed one\n" SOCKET_OPTION
+	"\n"
+	"The exit status is 0 if no finding is an error, 1 if one is, and 3 if the\n"
+	"configuration cannot be read.\n";
+
+static const char test_disk_help[] =
+	"usage: qdisk-tool test-disk DEVICE [NODE-ID] [--json] [-n SECONDS]\n"
+	"\n"
+	"Test whether DEVICE is suitable as a quorum disk. Run the command on all nodes\n"
+	"at the same time to verify that they see each other's writes. NODE-ID is the\n"
+	"ID of this node; you can omit it if corosync is running.\n"
+	"\n"
+	"Writes are tested only if mkqdisk has labeled DEVICE and no qdiskd is using it.\n"
+	"\n"
+	"  -n, --seconds SECONDS  duration of the test, from 5 to 86400 (default 60)\n"
+	"  -j, --json             print the result as JSON\n"
+	"\n"
+	"The exit status is 0 if the device is suitable, 1 if it is not, and 4 if it\n"
+	"cannot be accessed.\n";
+
+static const char test_fence_help[] =
+	"usage: qdisk-tool test-fence [NODE] [-c FILE]\n"
+	"\n"
+	"Query the status of the fence devices of NODE, or of all nodes. No node is\n"
+	"fenced. Run the command on every node, because any node may have to fence\n"
+	"another one.\n"
+	"\n"
+	"  -c FILE              use this cluster.conf instead of the installed one\n";
+
+static const char metrics_help[] =
+	"usage: qdisk-tool metrics [--textfile PATH]\n"
+	"\n"
+	"Print this node's metrics in the Prometheus text format.\n"
+	"\n"
+	"  -o, --textfile PATH  write them to PATH atomically, for node_exporter\n" SOCKET_OPTION;
+
+static const char reload_help[] =
+	"usage: qdisk-tool reload\n"
+	"\n"
+	"Make qdiskd on this node reload its configuration, and wait for the result.\n"
+	"If qdiskd rejects the new configuration, the old one stays in effect, and the\n"
+	"command prints the reason and exits with status 1. Run it on every node.\n"
+	"\n" SOCKET_OPTION;
+
+static const char reexec_help[] =
+	"usage: qdisk-tool reexec\n"
+	"\n"
+	"After an upgrade, replace the running qdiskd with the installed version. The\n"
+	"node keeps the quorum disk vote. Run the command on one node at a time.\n"
+	"\n" SOCKET_OPTION;
+
+static const char maintenance_help[] =
+	"usage: qdisk-tool maintenance DURATION [REASON]\n"
+	"       qdisk-tool maintenance end\n"
+	"\n"
+	"Start or end a maintenance window on all nodes. During the window, qdiskd\n"
+	"evicts no node for missing heartbeats, and warnings are suppressed. Pacemaker\n"
+	"can still fence nodes. Start the window while the quorum disk is available.\n"
+	"\n"
+	"DURATION is a time such as 90s, 30m or 2h, up to 24h. REASON is logged.\n"
+	"\n" SOCKET_OPTION;
+
+static const char fence_ack_help[] =
+	"usage: qdisk-tool fence-ack [-y [-y]] NODE\n"
+	"       qdisk-tool fence-ack --all\n"
+	"\n"
+	"Confirm to qdiskd and Pacemaker that NODE is powered off, so that the cluster\n"
+	"can recover although fencing has failed. NODE is a node name or ID.\n"
+	"\n"
+	"WARNING: verify first that the node is off. If it is still running, two nodes\n"
+	"can write to the same shared storage and corrupt it.\n"
+	"\n"
+	"  -a, --all            confirm all nodes that this node is waiting for; you\n"
+	"                       must type their names\n"
+	"  -y, --yes            skip one of the two questions; not valid with --all\n" SOCKET_OPTION;
+
+static const struct {
+	const char *command, *text;
+} helps[] = {
+	{ "status", status_help },
+	{ "why", why_help },
+	{ "check", check_help },
+	{ "test-disk", test_disk_help },
+	{ "test-fence", test_fence_help },
+	{ "metrics", metrics_help },
+	{ "reload", reload_help },
+	{ "reexec", reexec_help },
+	{ "maintenance", maintenance_help },
+	{ "fence-ack", fence_ack_help },
+};
+
+void help_print(const char *command)
+{
+	const char *text = overview_help;
+
+	for (size_t i = 0; command && i < sizeof(helps) / sizeof(helps[0]); i++) {
+		if (strcmp(helps[i].command, command) == 0)
+			text = helps[i].text;
+	}
+	(void)printf("%s\nSee qdisk-tool(8) for details.\n", text);
+}
