@@ -3,7 +3,7 @@
  *
  * The protocol's timeouts follow from interval, tko and corosync's timeouts. Each formula is
  * defined once, as a function in this header, so that all code uses the same one. qdisk-protocol(7),
- * "Timings", explains the timeouts and the constraints between them.
+ * "Timeouts", explains the timeouts and the constraints between them.
  *
  * The functions perform no I/O and allocate nothing. Except for qd_params_resolve(), they expect
  * validated values (tko >= QD_TKO_MIN).
@@ -45,7 +45,7 @@ static inline uint64_t qd_heartbeat_timeout_ms(const struct qd_timings *timings)
  * Length of the survivor lease: how long a sole survivor may keep its vote without access to the
  * quorum disk. It covers the failover of a storage array, which takes up to 30 seconds. A node that
  * starts meanwhile must wait equally long, so all nodes need the same value and it is not
- * configurable. The manual describes the lease in qdisk-protocol(7), "The last man".
+ * configurable. The manual describes the lease in qdisk-protocol(7), "Survivor lease".
  */
 #define QD_LEASE_MS 40000u
 

@@ -27,7 +27,7 @@
  *
  * qdiskd/README explains these and the other concepts, with the reasons why they are safe.
  *
- * qdisk-protocol(7) specifies the protocol; its section "Why" gives the rationale. Each source file in
+ * qdisk-protocol(7) specifies the protocol and gives the purpose of each rule. Each source file in
  * qdiskd/protocol/ begins by stating what it decides. include/qd_params.h derives the parameters.
  */
 #ifndef QD_PROTOCOL_H
@@ -150,7 +150,7 @@ struct qd_input {
 
 /**
  * The reason for which a node self-fences. The values are stored on the disk and must not change.
- * See qdisk-protocol(7), "Self-fence".
+ * See qdisk-protocol(7), "Self-fencing".
  */
 enum qd_self_fence {
 	/* With reboot="1": the score is insufficient, and a master with a sufficient score runs. */
@@ -282,7 +282,7 @@ void qd_step_enforce(struct qd_state *state, const struct qd_input *in, struct q
  */
 bool qd_may_remove(const struct qd_state *state, uint32_t node_id);
 
-/* ---- Disk outages: qdisk-protocol(7), "An outage of the quorum disk" ---- */
+/* ---- Disk outages: qdisk-protocol(7), "Outage mode" ---- */
 
 /**
  * Check whether this node is running in outage mode and is still without the disk. The comment on
@@ -313,7 +313,7 @@ qd_mask qd_outage_promised_to(const struct qd_state *state);
  */
 qd_mask qd_outage_blockers(const struct qd_state *state);
 
-/* ---- Re-exec, which the manual describes in qdisk-protocol(7), "Change of the program" ---- */
+/* ---- Re-exec: qdisk-protocol(7), "Re-exec" ---- */
 
 /** The state that a daemon passes to the program that replaces it in the same process. */
 struct qd_reexec_state {

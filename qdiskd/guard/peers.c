@@ -161,7 +161,7 @@ qd_mask qd_guard_conflicting_nodes(const struct qd_guard *g, const struct qd_par
 /* A node that is moved to a new disk alone would find no marks there, while the other nodes keep
  * using the old disk. A disk therefore gives no vote until every configured node has written to it
  * or is known to be fenced. From then on the blocks carry QD_EXT_IN_USE, so adding a node later has
- * no effect. See qdisk-protocol(7), "A new LUN". */
+ * no effect. See qdisk-protocol(7), "Fresh disk". */
 void guard_disk_use_update(struct qd_guard *g, const struct qd_params *p)
 {
 	bool missing = false;

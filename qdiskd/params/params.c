@@ -1,6 +1,6 @@
 /*
  * Derive the effective parameters from the configuration and from corosync's values, and check the
- * timing constraints between them. See qdisk-protocol(7), "Timings".
+ * timing constraints between them. See qdisk-protocol(7), "Timeouts".
  *
  * For two nodes and a token timeout of 3000 ms, the defaults are: interval 200 ms, tko 32, tko_up
  * 2, upgrade_wait 2, master_wait 3, device_timeout 6200 ms and sync_timeout 3000 ms. The following

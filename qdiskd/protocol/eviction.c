@@ -4,8 +4,8 @@
  *
  * The master must not write to the victim's slot, because that write could be delayed and then
  * erase a voting mark that the victim has written since. The exception is a victim that runs CMAN's
- * qdiskd, which looks nowhere else and has no voting mark. See qdisk-protocol(7), "Death" and
- * "Evictions". */
+ * qdiskd, which looks nowhere else and has no voting mark. See qdisk-protocol(7),
+ * "Failure detection" and "Evictions". */
 #include "internal.h"
 
 /* The delay between an eviction and the request to kill the victim's corosync, in intervals of the

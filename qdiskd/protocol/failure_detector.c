@@ -3,7 +3,8 @@
  * A peer whose heartbeats time out only loses its vote and the master role, because it may
  * merely have lost its path to the disk. It is dead if it gives no sign of life at all for too
  * long, or if it stays without the disk for path_timeout. Signs of life are a new heartbeat,
- * being part of a newly formed membership, and a liveness message. See qdisk-protocol(7), "Death". */
+ * being part of a newly formed membership, and a liveness message. See qdisk-protocol(7),
+ * "Failure detection". */
 #include "internal.h"
 
 /* ---- Signs of life ---- */

@@ -4,7 +4,7 @@
  * needs no agent. The pill is the eviction notice: a victim that reads it self-fences, and one that
  * cannot read it stops petting its watchdog. The victim confirms nothing, so this file waits until
  * the watchdog must have fired, and then reports success. See qdisk-protocol(7), "Fencing" and, for
- * the poison pill, qdisk-protocol(7), "Fencing over the LUN".
+ * the poison pill, qdisk-protocol(7), "Poison-pill fencing".
  */
 #include "internal.h"
 

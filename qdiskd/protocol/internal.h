@@ -138,7 +138,7 @@ uint32_t slowest_cycles_to_ticks(const struct qd_state *s, uint32_t cycles);
 
 /**
  * Update a peer from its slot after a successful read. Any cycle can record a heartbeat, but only a
- * tick can count a miss. See qdisk-protocol(7), "Members".
+ * tick can count a miss. See qdisk-protocol(7), "Peer states".
  */
 void peer_update(struct qd_state *s, uint32_t id, const struct qd_slot *slot,
 		 const struct qd_input *in, struct qd_actions *out);
@@ -225,7 +225,7 @@ enum own {
 
 /**
  * Check this node's slot in a successful read. Every write must be preceded by this check. See
- * qdisk-protocol(7), "Own block".
+ * qdisk-protocol(7), "Local slot".
  */
 enum own own_check(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
@@ -381,7 +381,7 @@ void liveness_discard_unconfirmed(struct qd_state *s);
 /** Return the time until which no peer can have declared this node dead. */
 uint64_t safe_from_eviction_until_ms(const struct qd_state *s);
 
-/** Request self-fencing if it is due. See qdisk-protocol(7), "Self-fence". */
+/** Request self-fencing if it is due. See qdisk-protocol(7), "Self-fencing". */
 void self_fence_check(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
 /**
@@ -497,7 +497,10 @@ bool peer_is_dying(const struct qd_state *s, uint32_t id, uint64_t now_ms);
 /** Return true if the peer has been declared dead, is still silent, and is no longer a member. */
 bool peer_is_dead_and_dropped(const struct qd_state *s, uint32_t id);
 
-/** Decide for each peer whether it is dead. Call this at ticks. See qdisk-protocol(7), "Death". */
+/**
+ * Decide for each peer whether it is dead. Call this at ticks. See qdisk-protocol(7),
+ * "Failure detection".
+ */
 void detect_failures(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
 
 /* ---- qdiskd/protocol/consensus.c ---- */

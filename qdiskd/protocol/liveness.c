@@ -5,7 +5,7 @@
  * A node that cannot write heartbeats reports that over corosync in a liveness message. A member
  * may answer with a liveness ack, which assures the node that no peer is fencing it. The ack takes
  * the place of a heartbeat as the node's permission to keep running and to pet its watchdog, but
- * gives it no vote. See qdisk-protocol(7), "Death" and "Self-fence".
+ * gives it no vote. See qdisk-protocol(7), "Failure detection" and "Self-fencing".
  */
 #include "internal.h"
 

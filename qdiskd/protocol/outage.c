@@ -12,8 +12,7 @@
  * The promise to a peer is outstanding until it is released, normally because that peer has shut
  * down, was fenced, or writes heartbeats that show that it has left outage mode; promises_release()
  * lists all cases. Promises are not stored: a daemon that starts assumes that it has made one to
- * every peer. struct qd_outage describes the stages. See qdisk-protocol(7), "An outage of the quorum
- * disk".
+ * every peer. struct qd_outage describes the stages. See qdisk-protocol(7), "Outage mode".
  */
 #include "internal.h"
 

@@ -1,6 +1,6 @@
 /* This node's own slot. Checks the slot before every write, to detect evictions, stale reads and
  * duplicate node IDs, and builds the status block that is written to it. See qdisk-protocol(7),
- * "Own block". */
+ * "Local slot". */
 #include "internal.h"
 
 static const char version[QD_VERSION_LEN] = QD_VERSION;

@@ -2,7 +2,7 @@
  * incarnations and evictions, and whether the peer is up or has timed out.
  *
  * A timeout alone does not get a peer evicted; qdiskd/protocol/failure_detector.c decides that. See
- * qdisk-protocol(7), "Members". */
+ * qdisk-protocol(7), "Peer states". */
 #include "internal.h"
 
 bool peer_is_live_master(const struct qd_peer *m)

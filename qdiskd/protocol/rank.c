@@ -4,7 +4,7 @@
  * node, so a heuristic that fails on all nodes does not stop the cluster. Here "running" means
  * QD_STATE_RUN or QD_STATE_MASTER; a node that steps down keeps writing heartbeats in
  * QD_STATE_NONE. These ranks are separate from the ranking of partitions in
- * qdiskd/protocol/partition.c. See qdisk-protocol(7), "Score" and "Start".
+ * qdiskd/protocol/partition.c. See qdisk-protocol(7), "Score" and "Startup".
  */
 #include "internal.h"
 #include "qd_score.h"

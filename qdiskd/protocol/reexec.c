@@ -1,6 +1,6 @@
 /* Re-exec: replaces the running program without a shutdown. Corosync keeps counting the vote
  * that the old program cast, and the new program holds that vote while it starts. See
- * qdisk-protocol(7), "Change of the program", which is the manual's term for a re-exec. */
+ * qdisk-protocol(7), "Re-exec". */
 #include "internal.h"
 
 /* Return true if corosync has accepted the intended vote and delivered it to the membership. */

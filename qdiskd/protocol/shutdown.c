@@ -1,6 +1,6 @@
 /* Clean shutdown. The daemon withdraws the vote, unregisters the quorum device and only then
  * writes its shutdown record, on which a successor may take over immediately. See
- * qdisk-protocol(7), "Election". */
+ * qdisk-protocol(7), "Shutdown". */
 #include "internal.h"
 
 /* The daemon exits after this time even if the disk or corosync holds up the shutdown. */

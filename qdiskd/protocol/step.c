@@ -2,7 +2,7 @@
  * run, starts new incarnations and enforces the timeouts on this node's own heartbeat.
  *
  * A step cannot fail: for any state and input it finishes in bounded time and returns at most
- * QD_ACTIONS_MAX actions. See qdisk-protocol(7), "Timings" and "Start". */
+ * QD_ACTIONS_MAX actions. See qdisk-protocol(7), "Timeouts" and "Startup". */
 #include "internal.h"
 
 struct qd_action *action_add(struct qd_actions *out, enum qd_action_type type)

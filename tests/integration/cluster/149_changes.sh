@@ -153,7 +153,7 @@ play() {
 }
 
 # Wait until corosync no longer counts as recently restarted. Until then, adding a node would cause
-# a loss of quorum if qdiskd has restarted. See qdisk-protocol(7), "A node that has just started".
+# a loss of quorum if qdiskd has restarted. See qdisk-protocol(7), "Restarted corosync".
 wait_out_corosync_restart() { await $((2 * RIG_VOTE_EXPIRY_S)) corosync_restart_has_aged; }
 corosync_restart_has_aged() { [ "$(ms_between "$since" "$(rig_now)")" -gt $((2 * CONF_VOTE_EXPIRY_MS)) ]; }
 cluster_runs() {

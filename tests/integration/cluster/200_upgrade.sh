@@ -56,7 +56,7 @@ runs_installed_version() { node_exec "$1" test "/proc/$(service_pid qdiskd "$1")
 follower_then_master() { if [ "$(a_master)" = 1 ]; then echo 2 1; else echo 1 2; fi; }
 
 # A daemon that starts within vote_expiry_wait of its corosync withholds the vote while a
-# node is missing. See qdisk-protocol(7), "A node that has just started".
+# node is missing. See qdisk-protocol(7), "Restarted corosync".
 corosync_start_has_aged() { [ "$(ms_between "$1" "$(rig_now)")" -gt $((CONF_VOTE_EXPIRY_MS + 1000)) ]; }
 
 previous_version_keeps_two_of_three_nodes_quorate() {

@@ -1,5 +1,5 @@
 /* Scenarios in which something else fails during a disk outage, with default settings and
- * watchdogs. See qdisk-protocol(7), "An outage of the quorum disk". The checker verifies
+ * watchdogs. See qdisk-protocol(7), "Outage mode". The checker verifies
  * no-split-brain. */
 #include "../sim.h"
 

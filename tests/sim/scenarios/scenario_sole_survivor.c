@@ -1,5 +1,5 @@
 /* Scenarios for the sole survivor and for nodes that start later, mostly with default settings. See
- * qdisk-protocol(7), "The last man". The checker verifies no-split-brain. */
+ * qdisk-protocol(7), "Survivor lease". The checker verifies no-split-brain. */
 #include "../sim.h"
 
 #define SECOND 5000u /* in thousandths of an interval of 200 ms */

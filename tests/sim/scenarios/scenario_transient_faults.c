@@ -1,5 +1,5 @@
 /* Scenarios for the transient faults of an ordinary data center, with default settings. None of
- * them may get a live node fenced. See qdisk-safety(7), "Patience". */
+ * them may get a live node fenced. See qdisk-safety(7), "Transient faults". */
 #include "../sim.h"
 
 #define SECOND 5000u /* in thousandths of an interval of 200 ms */

@@ -1,6 +1,6 @@
 /*
  * Tests of the timing constraints and value ranges in qdiskd/params/params.c.
- * See qdisk-protocol(7), "Timings".
+ * See qdisk-protocol(7), "Timeouts".
  */
 #include "params_fixture.h"
 

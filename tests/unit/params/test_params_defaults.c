@@ -1,6 +1,6 @@
 /*
  * Tests of the default values in qdiskd/params/params.c and qdiskd/params/corosync_checks.c, with and without a
- * running corosync. See qdisk-protocol(7), "Timings".
+ * running corosync. See qdisk-protocol(7), "Timeouts".
  */
 #include "params_fixture.h"
 

@@ -1,5 +1,5 @@
 /* Tests which peers a master evicts, when it does so, and what the eviction contains
- * (qdiskd/protocol/eviction.c). See qdisk-protocol(7), "Death" and "Evictions". */
+ * (qdiskd/protocol/eviction.c). See qdisk-protocol(7), "Failure detection" and "Evictions". */
 #include "protocol_scene.h"
 
 static void corrupt(uint32_t id)

@@ -1,6 +1,6 @@
 /* Tests poison-pill fencing, fencing on request, the fencing delays, and when an administrator
  * may confirm that a node is off (qdiskd/protocol/fence.c). See qdisk-protocol(7), "Fencing" and
- * "Fencing over the LUN". */
+ * "Poison-pill fencing". */
 #include "protocol_scene.h"
 
 enum { WATCHDOG = 2000 };

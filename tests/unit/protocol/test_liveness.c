@@ -1,5 +1,5 @@
 /* Tests local liveness (qdiskd/protocol/liveness.c): liveness messages and acks, self-fencing and the
- * watchdog. See qdisk-protocol(7), "Death" and "Self-fence". */
+ * watchdog. See qdisk-protocol(7), "Failure detection" and "Self-fencing". */
 #include "protocol_scene.h"
 
 enum { REPORT_DELAY = 7 * INTERVAL / 2, SELF_FENCE_DELAY = VOTE_LIFETIME };

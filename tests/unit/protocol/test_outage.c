@@ -1,6 +1,6 @@
 /* Tests outage mode (qdiskd/protocol/outage.c): the exchange of promises, which partition stays
- * quorate, the return of the disk, and starting during an outage. See qdisk-protocol(7), "An outage
- * of the quorum disk". */
+ * quorate, the return of the disk, and starting during an outage. See qdisk-protocol(7),
+ * "Outage mode". */
 #include "protocol_scene.h"
 
 enum { LONG = 4 * VOTE_LIFETIME / INTERVAL }; /* in ticks; longer than any wait */

@@ -1,5 +1,5 @@
 /* Tests how heartbeats and missed updates are counted, and when a peer is up or has timed out
- * (qdiskd/protocol/peer.c). See qdisk-protocol(7), "Members". */
+ * (qdiskd/protocol/peer.c). See qdisk-protocol(7), "Peer states". */
 #include "protocol_scene.h"
 
 /* ---- Up ---- */

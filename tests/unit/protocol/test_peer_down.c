@@ -1,6 +1,6 @@
 /* Tests how a peer's state changes for reasons other than missed heartbeats: a new incarnation,
  * an unreadable slot, an eviction, or a leftover block (qdiskd/protocol/peer.c). See
- * qdisk-protocol(7), "Members". */
+ * qdisk-protocol(7), "Peer states". */
 #include "protocol_scene.h"
 
 static void corrupt(uint32_t id, bool is)

@@ -1,5 +1,5 @@
 /* Tests that the vote survives a re-exec, and when a re-exec is rejected
- * (qdiskd/protocol/reexec.c). See qdisk-protocol(7), "Change of the program". */
+ * (qdiskd/protocol/reexec.c). See qdisk-protocol(7), "Re-exec". */
 #include "protocol_scene.h"
 
 /* Inherit the state of a program that cast the vote in this membership 100 ms ago. */

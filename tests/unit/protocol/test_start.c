@@ -1,6 +1,6 @@
 /* Tests the startup of a daemon: the initial cycles, the waits after a restart of corosync, and
- * the voting mark and quorum that it takes over from its slot. See qdisk-protocol(7), "Start" and
- * "A node that has just started". */
+ * the voting mark and quorum that it takes over from its slot. See qdisk-protocol(7), "Startup" and
+ * "Restarted corosync". */
 #include "protocol_scene.h"
 
 /* ---- Start ---- */
