@@ -86,7 +86,7 @@ $T/cluster/libcman_client $T/cluster/libcman_limits: $T/cluster/%: tests/integra
 # ---- Test groups and the targets that run them ----
 
 check_unit := $(unit_programs) tests/unit/engine/undefined.sh tests/lib/tools/run_test.sh
-check_text := $(patsubst %,tests/lint/%.sh,layers libc docs bench_report)
+check_text := $(patsubst %,tests/lint/%.sh,layers libc docs page_edit bench_report)
 short_sim := $T/sim-check $T/model-check
 check_sim := $(short_sim) tests/sim/command.sh $T/explore-check
 check_mutants := tests/sim/mutants/mutants.sh tests/sim/mutants/explore.sh tests/sim/mutants/fencing.sh

@@ -57,12 +57,18 @@ on_all() { for n in "${members[@]}"; do typed "$n" "$1" || return 1; done; }
 # the current quorum disk and the spare one.
 all_nodes() { echo "${members[@]}"; }
 node_on() { [ -e "$M/n$1/power" ]; }
+page_exec() { machine "$@"; }
+page_adapt() {
+	local text=${1//alpha/$label}
+	text=${text//beta/$label.} text=${text//\/dev\/mapper\/quorum/$disk}
+	printf '%s\n' "${text//\/dev\/mapper\/@(new|old)/$spare}"
+}
 page_run_command() {
-	local command=${2//alpha/$label}
-	command=${command//beta/$label.} command=${command//\/dev\/mapper\/quorum/$disk}
+	local command
+	command=$(page_adapt "$2")
 	case $command in
 	'scp -rp n1:'*) machine 1 tar -c "${command:11:-5}" | machine "$1" tar -x -C / ;;
-	*) echo "${answer:-yes}" | machine "$1" timeout 600 sh -ec "${command//\/dev\/mapper\/@(new|old)/$spare}" ;;
+	*) echo "${answer:-yes}" | machine "$1" timeout 600 sh -ec "$command" ;;
 	esac
 }
 shopt -s extglob
@@ -142,7 +148,7 @@ token() {
 	if has 'token: 4000'; then
 		on_all "sed -i 's/token: 4000/token: 3000/' /etc/corosync/corosync.conf" && typed 1 'corosync-cfgtool -R'
 	else
-		page changes "Another token"
+		page admin "Another token"
 	fi
 }
 edit() { on_all "sed -i '$1' $conf" && typed 1 'corosync-cfgtool -R'; }
@@ -153,7 +159,7 @@ heuristic() {
 		edit 's/model: qdisk/&\nheuristics {\nmode: on\nexec_link: qdisk-link eth0\n}/'
 	fi
 }
-votes() { page changes Votes; }
+votes() { page admin Votes; }
 disks_change() { read -r disk spare <<< "$spare $disk"; }
 # As qdisk-storage(7) describes it for a cluster without cluster.conf.
 another_disk() {
@@ -161,7 +167,7 @@ another_disk() {
 }
 disk_is_lost_for_good() {
 	typed "$1" "dd if=/dev/zero of=$disk bs=4096 count=1 oflag=direct" &&
-		page rescue "The quorum disk is lost for good, and all nodes run" && disks_change
+		page troubleshooting "The quorum disk is lost for good, and all nodes run" && disks_change
 }
 node_more() {
 	corosync_restart_has_aged && set_up "$(first_command "A node more, in a cluster that setup has made") $(switch_of 3)" 2 3 && members=(1 2 3)
