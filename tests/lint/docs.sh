@@ -310,7 +310,7 @@ else
 	skip html_has_no_dead_link "mandoc is not installed"
 fi
 
-# ---- Tests that qdisk-safety(7) names ----
+# ---- The tests behind qdisk-safety(7) ----
 
 { # unit tests, simulator scenarios, scenarios on real nodes, mutants
 	grep -ohE '^(TEST|CASE)\([a-z0-9_]+' tests/unit/*/*.c | cut -d '(' -f 2
@@ -318,9 +318,12 @@ fi
 	grep -ohE '^[a-z0-9_]+\(\)' tests/integration/cluster/*.sh | tr -d '()'
 	sed -n 's/^= \([a-z0-9_]*\): .*/mutant_\1/p' tests/sim/mutants/*.txt
 } >"$dir/tests"
-sed -n 's/^\.Bq Li //p' man/qdisk-safety.7 | tr ',' '\n' | sed 's/^ *\(Li \)\?//; s/ *$//' | grep . | sort -u >"$dir/cited"
-check safety_page_cites_tests test "$(wc -l <"$dir/cited")" -gt 60
-grep -vxFf "$dir/tests" "$dir/cited" | none safety_page_cites_tests_that_exist
+sed -n 's/^\s\+//p' tests/sim/properties.txt | sort -u >"$dir/cited"
+check property_list_cites_tests test "$(wc -l <"$dir/cited")" -gt 60
+grep -vxFf "$dir/tests" "$dir/cited" | none property_list_cites_tests_that_exist
+sed -n '/^\.Sh PROPERTIES/,/^\.Sh /s/^\.It //p' man/qdisk-safety.7 >"$dir/man"
+sed -n 's/^Property: //p' tests/sim/properties.txt >"$dir/listed"
+same properties_in_qdisk_safety_7_have_tests man "$dir/man" properties.txt "$dir/listed"
 
 # ---- Scripts, paths, README ----
 
