@@ -66,7 +66,7 @@ struct bundle {
 	uint8_t data[QD_SLOT_BYTES - 88];
 	qd_be64 signers; /* bit mask of the nodes that have the files; not authenticated */
 };
-static_assert(sizeof(struct bundle) == QD_SLOT_BYTES, "a parcel is a slot");
+static_assert(sizeof(struct bundle) == QD_SLOT_BYTES, "a bundle must fill exactly one slot");
 
 /* The location of the bundle: the quorum disk, the byte offset of its spare slot, and its UUID. */
 struct place {
@@ -99,7 +99,7 @@ static int place_find(const char *path, struct place *ret)
 	if (error < 0)
 		return fail(BUNDLE_IO_ERROR, path, strerror(-error));
 	if (probe.corruption != QD_CORRUPT_NONE)
-		return fail(BUNDLE_NONE, path, "it is no quorum disk");
+		return fail(BUNDLE_NONE, path, "not a quorum disk");
 	*ret = (struct place){ .path = path };
 	ret->offset =
 		(uint64_t)(qd_label_capacity(&probe.label) + 1) * qd_slot_size(probe.sector_size);
@@ -219,13 +219,15 @@ static int put(const struct place *place)
 
 	if (fgetc(stdin) != EOF)
 		return fail(BUNDLE_TOO_LARGE, place->path,
-			    "the configuration is too long for the other nodes' parcel");
+			    "the configuration is too large to pass through the quorum disk; "
+			    "copy the files to the other nodes manually");
 	qd_put_be32(&p.length, (uint32_t)length);
 	qd_put_be64(&p.created_s, wall_s());
 	memcpy(p.uuid, place->uuid, sizeof(p.uuid));
 	if (!code_make(code) || RAND_bytes(p.salt, sizeof(p.salt)) != 1 ||
 	    RAND_bytes(p.nonce, sizeof(p.nonce)) != 1 || !bundle_crypt(&p, code, true))
-		return fail(BUNDLE_IO_ERROR, place->path, "nothing can be encrypted here");
+		return fail(BUNDLE_IO_ERROR, place->path,
+			    "OpenSSL failed to encrypt the configuration");
 	result = bundle_write(place, &p);
 	if (result == BUNDLE_OK)
 		(void)printf("%.4s-%.4s-%.4s\n", code, code + 4, code + 8);

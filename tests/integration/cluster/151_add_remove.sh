@@ -249,7 +249,7 @@ add_enables_early_fencing_and_removes_delays() {
 	cib_is_adapted
 	refute grep s3cret "$RIG_ST/said"
 	fails add --yes
-	said 'has a quorum device already'
+	said 'already has a quorum disk; nothing was changed'
 }
 
 add_adapts_pacemaker_in_a_cluster_that_has_the_disk() {
@@ -294,7 +294,7 @@ add_fast_shortens_the_token_and_the_timeouts_that_depend_on_it() {
 		grep -q 'device.timeout (u32) = 2000$' "$RIG_ST/keys"
 	done
 	fails add /dev/qlun --fast --yes
-	said 'has a quorum device already'
+	said 'already has a quorum disk; nothing was changed'
 }
 
 qdiskd_refuses_to_start_with_wait_for_all() {

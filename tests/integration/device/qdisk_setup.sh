@@ -119,7 +119,7 @@ fast() {
 		grep -q 'token: 1000$' "$file" && grep -q '[^_]timeout: 2000$' "$file" && ! grep consensus "$file" ||
 			because "$(cat "$file")" || return 1
 	done
-	refuses "Going on with the setup" setup 1 "$dev" "${answers[@]}" --fast || return 1
+	refuses "Resuming the interrupted setup" setup 1 "$dev" "${answers[@]}" --fast || return 1
 	fixture_reset
 	: > "$tmp/broken"
 	setup 1 "$dev" "${answers[@]}" > /dev/null 2>&1
@@ -134,14 +134,14 @@ token() {
 	refuses "use only one of them" setup 1 "$dev" "${answers[@]}" --token 10000 --fast || return 1
 	setup 1 "$dev" "${answers[@]}" --token 10000 > /dev/null 2>&1
 	grep -q 'token: 10000$' "$file" && grep -q '[^_]timeout: 20460$' "$file" || because "$(cat "$file")" || return 1
-	refuses "Going on with the setup" setup 1 "$dev" "${answers[@]}" --token 10000 &&
+	refuses "Resuming the interrupted setup" setup 1 "$dev" "${answers[@]}" --token 10000 &&
 		refuses "another token timeout" setup 1 "$dev" "${answers[@]}" --token 5000
 }
 
 # While that setup waits, several invalid joins are attempted. The second node joins last.
-no_code() { refuses "no code was given" join 2 < /dev/null; }
+no_code() { refuses "no valid join code was given" join 2 < /dev/null; }
 wrong_code() {
-	printf '%s\n' 0000-0000-0000 short "$code-1" | refuses "three wrong codes; nothing was changed" join 2 && untouched 2
+	printf '%s\n' 0000-0000-0000 short "$code-1" | refuses "incorrect three times; nothing was changed" join 2 && untouched 2
 }
 old_code() {
 	mkdir -p "$tmp/n2/etc"
@@ -153,15 +153,15 @@ old_code() {
 }
 twin() {	# another machine with the address of the first node
 	mv "$tmp/n1" "$tmp/real"
-	refuses "n1 has set the cluster up, and this is another machine with its address" join 1 <<< "$code"
+	refuses "this machine has the address of n1, the node that is running setup" join 1 <<< "$code"
 	local rc=$?
 	rm -r "$tmp/n1"
 	mv "$tmp/real" "$tmp/n1"
 	return $rc
 }
 stranger() {
-	refuses "no node of this cluster has an address of this machine" join 3 <<< "$code" && untouched 3 &&
-		name=n1 refuses "this machine is called n1, and has the address of n2" join 2 <<< "$code" && untouched 2
+	refuses "this machine has none of the cluster's node addresses" join 3 <<< "$code" && untouched 3 &&
+		name=n1 refuses "this machine is named n1, but has the address of node n2" join 2 <<< "$code" && untouched 2
 }
 # as_mirror N ARG...: run qdisk-tool on node N, where sysfs shows $dev as an md mirror.
 as_mirror() {
@@ -176,7 +176,7 @@ second_node() {
 	tr 'a-z01-' 'A-ZOI ' <<< "$code" | join 2 > "$tmp/out" 2>&1 || { cat "$tmp/out"; return 1; }
 	echo 1,2 > "$tmp/up"
 	wait "$first" || { cat "$tmp/first"; return 1; }
-	said "This is n2 of cluster alpha" || return 1
+	said "Joining cluster alpha as node n2" || return 1
 	for f in cluster/cluster.conf corosync/corosync.conf corosync/authkey; do
 		cmp "$tmp/n1/etc/$f" "$tmp/n2/etc/$f" || return 1
 	done
@@ -184,7 +184,7 @@ second_node() {
 		grep -q 'ip="192.0.2.2" passwd="a &quot;&lt;b&gt; &amp;c" x="1"' "$tmp/n2/etc/cluster/cluster.conf" || because "$(cat "$tmp/n2/etc/cluster/cluster.conf")" || return 1
 	grep -q '<unfence><device name="n2-power" action="on"/></unfence>' "$tmp/n2/etc/cluster/cluster.conf" || because "nothing lets n2 in again" || return 1
 	grep -q "<quorumd label=.alpha. uuid=.$(uuid)./>" "$tmp/n2/etc/cluster/cluster.conf" || because "the disk has no uuid there" || return 1
-	grep -qx 'n2: start qdiskd' "$tmp/services" && spare_is_empty && refuses "has joined already" join 2
+	grep -qx 'n2: start qdiskd' "$tmp/services" && spare_is_empty && refuses "has already joined" join 2
 }
 uuid() { "$BUILD/qdisk-bundle" uuid "$dev"; }
 spare_is_empty() { cmp -i 69632:0 -n 4096 "$dev" /dev/zero; }
@@ -193,7 +193,7 @@ third_node() {
 	echo '# by hand' >> "$tmp/n2/etc/corosync/corosync.conf"
 	refuses "another node has the address 10.99.0.2" setup 1 "$dev" --node "n3 10.99.0.2" || return 1
 	setup 1 "$dev" --node "n3 10.99.0.3" --fence "n3 fence_x ip=192.0.2.3" > "$tmp/more" 2>&1 &
-	wait_for 20 grep -qs 'this code' "$tmp/more" && grep -q 'Now run on n2 n3,' "$tmp/more" || because "$(cat "$tmp/more")" || return 1
+	wait_for 20 grep -qs 'this code' "$tmp/more" && grep -q 'Now run the following command on n2 n3,' "$tmp/more" || because "$(cat "$tmp/more")" || return 1
 	code=$(sed -n 's/.*this code.*: *//p' "$tmp/more")
 	join 3 <<< "$code" > "$tmp/out" && ! grep -qx 'n1: -R' "$tmp/services" || because "it is loaded without n2" || return 1
 	join 2 <<< "$code" > "$tmp/out" && wait_for 20 grep -qx 'n1: -R' "$tmp/services" || return 1
@@ -211,7 +211,7 @@ fourth_node() {
 	wait_for 20 grep -qs 'this code' "$tmp/fourth" && : > "$tmp/broken" || return 1
 	code=$(sed -n 's/.*this code.*: *//p' "$tmp/fourth")
 	join 2 <<< "$code" > "$tmp/out" &
-	join 3 <<< "$code" > "$tmp/out" && wait $! && ! wait "$first" && grep -q 'does not load' "$tmp/fourth" || because "$(cat "$tmp/fourth")" || return 1
+	join 3 <<< "$code" > "$tmp/out" && wait $! && ! wait "$first" && grep -q 'failed to reload' "$tmp/fourth" || because "$(cat "$tmp/fourth")" || return 1
 	rm "$tmp/broken" "$tmp/services"
 	echo 1,2,3,4 > "$tmp/up"
 	"${more[@]}" > "$tmp/out" && grep -qx 'n1: -R' "$tmp/services" && diff -r "$tmp"/n[12]/etc
@@ -221,7 +221,7 @@ node_is_gone() { ! grep -qs "$tmp/n1/etc" /proc/[0-9]*/mountinfo; }
 killed() { # the join code becomes invalid, and the same command can be run again
 	setup_begin || return 1
 	kill "$(pgrep -P "$first")" # this is timeout(1), which forwards the signal
-	! wait "$first" && wait_for 20 node_is_gone && spare_is_empty && refuses "no setup waits on $dev" join 2 <<< "$code" || return 1
+	! wait "$first" && wait_for 20 node_is_gone && spare_is_empty && refuses "no cluster configuration was found on $dev" join 2 <<< "$code" || return 1
 	echo 1,2 > "$tmp/up"
 	setup 1 "$dev" > "$tmp/out" && said "All nodes have joined"
 }
@@ -235,10 +235,10 @@ killed_hard() { # the join bundle stays on the disk; the next run erases it even
 services_fail() { # running the command again resumes the setup
 	fixture_reset
 	: > "$tmp/broken"
-	refuses "the same command goes on" setup 1 "$dev" "${answers[@]}" || return 1
+	refuses "run the same command again to resume" setup 1 "$dev" "${answers[@]}" || return 1
 	rm "$tmp/broken"
 	echo 1,2 > "$tmp/up"
-	setup 1 "$dev" > "$tmp/out" && said "Going on with the setup that was interrupted" && said "All nodes have joined" || return 1
+	setup 1 "$dev" > "$tmp/out" && said "Resuming the interrupted setup" && said "All nodes have joined" || return 1
 	[ -e "$tmp/n1/etc/cluster/cluster.conf" ]
 }
 undone() {
@@ -247,12 +247,12 @@ undone() {
 	printf 'totem {\n}\n' > "$tmp/n1/etc/corosync/corosync.conf"
 	echo 1,2 > "$tmp/up"
 	setup 1 "$dev" "${answers[@]}" > "$tmp/out" && grep -q alpha "$tmp/n1/etc/corosync/corosync.conf" || return 1
-	refuses "nobody is here to answer" setup 1 --undo || return 1
+	refuses "cannot prompt without a terminal" setup 1 --undo || return 1
 	setup 1 --undo --yes > "$tmp/out" && [ "$(cat "$tmp/n1/etc/corosync/corosync.conf")" = $'totem {\n}' ] &&
 		[ ! -f "$tmp/n1/etc/corosync/authkey" ] && grep -q 'disable --now qdiskd' "$tmp/services" &&
 		refuses "nothing to undo" setup 1 --undo --yes
 }
-not_asked() { refuses "nobody is here to answer" setup 1 "$dev" "${nodes[@]}" && untouched 1 lun; }
+not_asked() { refuses "cannot prompt without a terminal" setup 1 "$dev" "${nodes[@]}" && untouched 1 lun; }
 # A multipath map has two links in /dev/disk/by-id: its own name and the WWN of its disk.
 data_disk() {
 	mkdir -p "$tmp/dev/disk/by-id"
@@ -262,13 +262,13 @@ data_disk() {
 	printf '#!/bin/sh\necho "Write Exclusive, registrants only: 1"\n' > "$tmp/bin/sg_persist"
 	chmod 755 "$tmp/bin/sg_persist"
 	# shellcheck disable=SC2016 # expanded inside
-	refuses "nobody is here to answer" node 1 bash -ec 'mount -t overlay dev -o "lowerdir=$0:/dev" /dev; exec "$@"' "$tmp/dev" \
+	refuses "cannot prompt without a terminal" node 1 bash -ec 'mount -t overlay dev -o "lowerdir=$0:/dev" /dev; exec "$@"' "$tmp/dev" \
 		"$BUILD/qdisk-tool" setup "$dev" "${nodes[@]}" < /dev/null && grep -q 'fence_mpath: /dev/disk/by-id/dm-uuid-mpath-a$' "$tmp/out"
 }
 twice() {
-	refuses "two nodes are called n1" setup 1 "$dev" --node "n1 10.99.0.1" --node "n1 10.99.0.2" &&
-		refuses "n1 and n2 have one address, 10.99.0.1" setup 1 "$dev" --node "n1 10.99.0.1" --node "n2 10.99.0.1" &&
-		refuses "only the node itself reaches" setup 1 "$dev" --node "n1 127.0.1.1" &&
+	refuses "two nodes are named n1" setup 1 "$dev" --node "n1 10.99.0.1" --node "n1 10.99.0.2" &&
+		refuses "n1 and n2 have the same address, 10.99.0.1" setup 1 "$dev" --node "n1 10.99.0.1" --node "n2 10.99.0.1" &&
+		refuses "is a loopback address" setup 1 "$dev" --node "n1 127.0.1.1" &&
 		refuses "fence n3: there is no such node" setup 1 "$dev" "${answers[@]}" --fence "n3 none" &&
 		refuses "fence n1: $dev is the quorum disk" setup 1 "$dev" "${answers[@]}" --fence "n1 fence_x devices=/dev/null,$dev" && untouched 1 lun
 }
@@ -283,7 +283,7 @@ content() {
 member() {
 	mkdir -p "$tmp/n1/etc/corosync"
 	printf 'nodelist {\n node {\n ring0_addr: old1\n }\n node {\n ring0_addr: old2\n }\n}\n' > "$tmp/n1/etc/corosync/corosync.conf"
-	refuses "this node is in a cluster already: /etc/corosync/corosync.conf has old1 old2" setup 1 "$dev" "${answers[@]}"
+	refuses "this node already belongs to a cluster: /etc/corosync/corosync.conf lists the nodes old1 old2" setup 1 "$dev" "${answers[@]}"
 	local rc=$?
 	fixture_reset
 	return $rc
@@ -298,8 +298,8 @@ member_with_syntax_error() {
 }
 read_only() { read_only=1 refuses "cannot be written; nothing was changed" setup 1 "$dev" "${answers[@]}" && untouched 1 lun; }
 no_device() {
-	refuses "/dev/nowhere is no block device here" setup 1 /dev/nowhere && refuses "which device?" setup 1 && said "$dev" &&
-		refuses "no setup waits on $dev" join 2 <<< x
+	refuses "/dev/nowhere is not a block device" setup 1 /dev/nowhere && refuses "no device was given" setup 1 && said "$dev" &&
+		refuses "no cluster configuration was found on $dev" join 2 <<< x
 }
 
 # ---- What setup and add refuse to label ----
@@ -318,7 +318,7 @@ setup_after_failed_join() {
 	data_make
 	setup_begin || return 1
 	: > "$tmp/broken"
-	refuses "they do not start" join 2 <<< "$code" && refuses "$data is not a quorum disk" setup 2 "$data" || status=1
+	refuses "corosync or qdiskd failed to start" join 2 <<< "$code" && refuses "$data is not a quorum disk" setup 2 "$data" || status=1
 	has_ext4 || status=1
 	echo 1,2 > "$tmp/up"
 	wait "$first" && return $status
@@ -499,18 +499,18 @@ nothing_run() { [ ! -e "$tmp/services" ] && cmp -n 73728 "$dev" /dev/zero; }
 add_while_one_is_away() {
 	cluster_runs pcs
 	sed -i 's/2.status (str) = joined/2.status (str) = left/' "$tmp/map"
-	refuses "1 of 2 nodes are in the cluster" add --yes && nothing_run
+	refuses "1 of 2 nodes are online" add --yes && nothing_run
 }
 add_refused() {
 	cluster_runs crmsh
 	echo 'quorum.device.model (str) = net' >> "$tmp/map"
-	refuses "has a quorum device already, model net" add --yes || return 1
+	refuses "already has a quorum device of model net" add --yes || return 1
 	cluster_runs nobody
 	partitions_none
 	loop 1M 512
 	label "$dev" old || return 1
 	dev=$first_dev
-	refuses "another quorum disk is called 'old'" add --yes && nothing_run && : > "$tmp/map" && refuses "no corosync runs on this node" add
+	refuses "another quorum disk already has the label 'old'" add --yes && nothing_run && : > "$tmp/map" && refuses "corosync is not running on this node" add
 }
 
 plan 41
