@@ -27,14 +27,17 @@ static void usage(FILE *out)
 		out,
 		"usage: check_qdisk [-w MS] [-c MS] [-t SECONDS] [-s SOCKET]\n"
 		"\n"
-		"  -w MS       warning if one read or write in a hundred takes so long;\n"
-		"              without -w and -c: half an interval of the quorum disk\n"
-		"  -c MS       critical if it takes so long\n"
-		"  -t SECONDS  wait so long for an answer (default %u)\n"
-		"  -s SOCKET   ask there instead of %s\n"
-		"  -h, -V      this text, the version\n"
+		"Report the health of the quorum disk to a Nagios-compatible monitoring system.\n"
 		"\n"
-		"exit: 0 all is well, 1 there is still something to lose, 2 no quorum, 3 unknown\n",
+		"  -w MS       warning threshold for the disk's 99th percentile latency\n"
+		"              (default without -w and -c: half the heartbeat interval)\n"
+		"  -c MS       critical threshold for that latency\n"
+		"  -t SECONDS  how long to wait for qdiskd (default %u)\n"
+		"  -s SOCKET   contact qdiskd at SOCKET instead of %s\n"
+		"  -h          print this help\n"
+		"  -V          print the version\n"
+		"\n"
+		"Exit status: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN. See check_qdisk(8).\n",
 		TIMEOUT_S, STATUS_SOCKET);
 }
 
@@ -60,8 +63,8 @@ static int options_read(int argc, char **argv, struct options *o)
 		if (c == 's') {
 			o->socket = optarg;
 		} else if (c == '?') {
-			(void)printf("QDISK UNKNOWN - -%c: unknown, or its value is missing; try: "
-				     "check_qdisk -h\n",
+			(void)printf("QDISK UNKNOWN - -%c: unknown option or missing value; "
+				     "see 'check_qdisk -h'\n",
 				     optopt);
 			return -1;
 		} else if (!tool_number(optarg, 1, max, number)) {
@@ -72,7 +75,8 @@ static int options_read(int argc, char **argv, struct options *o)
 	}
 	if (optind == argc)
 		return 0;
-	(void)printf("QDISK UNKNOWN - %s: unexpected; try: check_qdisk -h\n", argv[optind]);
+	(void)printf("QDISK UNKNOWN - %s: unexpected argument; see 'check_qdisk -h'\n",
+		     argv[optind]);
 	return -1;
 }
 

@@ -44,7 +44,7 @@ static void data_put(json_object *r, const struct plugin_limits *l, char *text, 
 	if (l->critical_ms)
 		qd_text_add(text, size, "%.3f", l->critical_ms / 1e3);
 	qd_text_add(text, size,
-		    ";0 out=%.3fs;;;0 votes=%" PRId64 ";;;0;%" PRId64
+		    ";0 inflight=%.3fs;;;0 votes=%" PRId64 ";;;0;%" PRId64
 		    " nodes=%zu;;;0;%zu late=%" PRId64 "c",
 		    (double)reply_number(r, "latency.in_flight_ms") / 1e3,
 		    reply_number(r, "corosync.total_votes"),
@@ -85,7 +85,7 @@ static enum plugin_state problems_put(json_object *r, bool own_limit, char *text
 	if (*reply_string(first, "remedy"))
 		qd_text_add(text, size, " (%s)", reply_string(first, "remedy"));
 	if (count > 1)
-		qd_text_add(text, size, ", and %u more: qdisk-tool status", count - 1);
+		qd_text_add(text, size, "; for %u more, run 'qdisk-tool status'", count - 1);
 	return state;
 }
 
@@ -96,7 +96,7 @@ static enum plugin_state summary_put(json_object *r, bool own_limit, char *text,
 	const char *verdict = reply_string(r, "verdict");
 	const size_t length = strnlen(verdict, 200);
 	const bool safe = reply_bool(r, "safe"), in_window = reply_number(r, "maintenance_s") != 0;
-	char problem[640] = "";
+	char problem[1024] = "";
 	const enum plugin_state state = problems_put(r, own_limit, problem, sizeof(problem));
 
 	/* Without quorum the verdict would only repeat the problem. */
@@ -117,7 +117,7 @@ enum plugin_state plugin_evaluate(const char *reply, const struct plugin_limits 
 				  char *ret_line, size_t size)
 {
 	json_object *r = reply_parse(reply);
-	char text[768], slow[128] = "";
+	char text[1408], slow[128] = "";
 	int64_t us = slowest_us(r);
 	enum plugin_state state;
 
@@ -130,7 +130,7 @@ enum plugin_state plugin_evaluate(const char *reply, const struct plugin_limits 
 		state = PLUGIN_WARNING;
 	if (limit_reached(us, limits->critical_ms) || limit_reached(us, limits->warning_ms))
 		(void)snprintf(slow, sizeof(slow),
-			       "the quorum disk is slow, one I/O in a hundred takes %" PRId64
+			       "the quorum disk is slow: its 99th percentile latency is %" PRId64
 			       " ms; ",
 			       us / 1000);
 	line_clean(text);

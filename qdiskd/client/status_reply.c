@@ -44,9 +44,10 @@ static void shared_memory_check(json_object *r)
 		return;
 	left = (unsigned long long)fs.f_bavail * fs.f_frsize >> 20;
 	if (left < SHARED_MIB)
-		problem_add(r, "shared-memory", "ls -lS " SHARED ": remove or end what fills it",
+		problem_add(r, "shared-memory",
+			    "free some space; 'ls -lS " SHARED "' lists the largest files",
 			    "only %llu MiB are left in " SHARED
-			    ": without %u neither corosync nor qdiskd can start again",
+			    "; with less than %u MiB, corosync and qdiskd may fail to restart",
 			    left, SHARED_MIB);
 }
 
@@ -59,13 +60,12 @@ static void files_check(json_object *r)
 
 	if (*program == '/' && stat(program, &st) == 0 &&
 	    (int64_t)st.st_ino != json_object_get_int64(reply_get(r, "daemon.inode")))
-		problem_add(r, "old-program", "qdisk-tool reexec, one node after the other",
-			    "qdiskd was upgraded, and the old one still runs");
+		problem_add(r, "old-program", "run 'qdisk-tool reexec' on one node at a time",
+			    "qdiskd was upgraded, but the old version is still running");
 	if (*file == '/' && !*reply_string(r, "config_rejected") && stat(file, &st) == 0 &&
 	    st.st_mtime > reply_number(r, "daemon.read_s"))
-		problem_add(r, "old-configuration",
-			    "systemctl reload qdiskd; journalctl -u qdiskd | tail",
-			    "%.100s has changed, and is not in force", file);
+		problem_add(r, "old-configuration", "run 'qdisk-tool reload'",
+			    "%.100s has changed since qdiskd loaded it", file);
 }
 
 json_object *reply_parse(const char *text)

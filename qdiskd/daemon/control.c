@@ -216,11 +216,11 @@ static bool is_fenced(enum qd_fence_status answer)
 static size_t reject_circular(const struct request *q)
 {
 	static const char reason[] =
-		"qdiskd itself has asked Pacemaker to fence it, and cannot be Pacemaker's "
-		"device for it: give it fence methods in cluster.conf, or Pacemaker another device";
+		"qdiskd and Pacemaker are asking each other to fence the node; define a fence "
+		"method in cluster.conf, or configure another fence device in Pacemaker";
 
-	log_line(LOG_ERR, "fence %s: fence_qdisk asks for it, but %s",
-		 daemon_node_name(q->d, q->id), reason);
+	log_line(LOG_ERR, "cannot fence %s through fence_qdisk: %s", daemon_node_name(q->d, q->id),
+		 reason);
 	return reply(q, "refused", reason);
 }
 
@@ -286,8 +286,9 @@ static size_t on_fence(const struct request *q)
 		return reply_caller_fences(q, answer);
 	if (is_fenced(answer) && qd_has(q->d->fencing.returned, q->id))
 		return reply(q, "refused",
-			     "it was fenced, and has come back into corosync's membership "
-			     "without its qdiskd: it has no life on the LUN that could be fenced");
+			     "the node has rejoined corosync without qdiskd since it was fenced, "
+			     "so qdiskd cannot fence it again; start qdiskd there, or use "
+			     "another fence device");
 	if (answer == QD_FENCE_STATUS_NOT_MASTER) {
 		(void)snprintf(reason, sizeof(reason), "%s; the master is %s",
 			       qd_fence_status_text(answer),
@@ -327,7 +328,7 @@ static size_t on_fence_join(const struct request *q)
 	}
 	if (!s->cs.connected || !s->cs.quorate)
 		return refuse(q, QD_FENCE_STATUS_NO_QUORUM);
-	return reply(q, "yours", "no fencing of it runs");
+	return reply(q, "yours", "qdiskd is not fencing the node");
 }
 
 /* ---- Queries about nodes ---- */
@@ -341,13 +342,13 @@ static size_t on_fence_power(const struct request *q)
 		return refuse(q, answer);
 	if (answer == QD_FENCE_STATUS_SELF ||
 	    (s->peer[q->id - 1].heartbeat_seen && qd_peer_may_be_running(s, q->id)))
-		return reply(q, "on", "it beats on the LUN");
+		return reply(q, "on", "the node is writing heartbeats");
 	if (answer == QD_FENCE_STATUS_DONE && !qd_has(q->d->fencing.returned, q->id))
-		return reply(q, "off", "it was fenced, and has not come back");
+		return reply(q, "off", "the node was fenced and has not rejoined");
 	return reply(q, "unknown",
 		     answer == QD_FENCE_STATUS_FABRIC_FENCED
 			     ? qd_fence_status_text(answer)
-			     : "it does not beat on the LUN, and was not fenced");
+			     : "the node is not writing heartbeats, but may still be running");
 }
 
 /* Reply with one line per node, in the format of a fence agent's "list" action. */
@@ -396,7 +397,7 @@ static const char *peer_refusal(const struct request *q)
 	if (!qd_has(q->d->engine.state.params.nodes, q->id))
 		return qd_fence_status_text(QD_FENCE_STATUS_NO_SUCH_NODE);
 	if (!peer_named(q))
-		return "this is the node itself";
+		return "a node cannot record itself as fenced";
 	return peer_named(q)->block_valid ? NULL : qd_fence_status_text(QD_FENCE_STATUS_UNSEEN);
 }
 
@@ -408,7 +409,8 @@ static size_t on_fence_done(const struct request *q)
 
 	/* The agent may have cut the power before the current incarnation started. */
 	if (incarnation_named(q) != peer_named(q)->block.incarnation)
-		return reply(q, "refused", "the node has another incarnation by now");
+		return reply(q, "refused",
+			     "the node has started a new incarnation since fencing began");
 	log_line(LOG_NOTICE, "fence %s success, reported by fence_qdisk or fence_node",
 		 daemon_node_name(q->d, q->id));
 	fenced_externally(q);
@@ -417,7 +419,7 @@ static size_t on_fence_done(const struct request *q)
 	 * status. */
 	if (q->command->result == QD_FENCE_FABRIC)
 		fence_monitor_test_soon(q->d, q->id);
-	return reply(q, "ok", "it counts as fenced");
+	return reply(q, "ok", "the node is recorded as fenced");
 }
 
 /* An administrator confirms that the node is off. The reply has the node's name, for Pacemaker. */
@@ -444,7 +446,7 @@ static size_t on_fence_ack(const struct request *q)
 			"failed, try again in a few seconds");
 	if (s->master && s->master != s->params.node_id && !never_readable) {
 		(void)snprintf(reason, sizeof(reason),
-			       "only the master's word counts; the master is %s",
+			       "run this command on the master; the master is %s",
 			       daemon_node_name(q->d, s->master));
 		return reply(q, "refused", reason);
 	}
@@ -475,7 +477,7 @@ static size_t on_fence_tested(const struct request *q)
 	if (!qd_has(q->d->params.nodes, q->id))
 		return refuse(q, QD_FENCE_STATUS_NO_SUCH_NODE);
 	if (outcome != FENCE_SUCCEEDED && outcome != FENCE_FAILED && outcome != FENCE_REPORTED_OFF)
-		return reply(q, "refused", "this is not the outcome of a test");
+		return reply(q, "refused", "the test result is invalid");
 
 	/* The administrator has tested the file, which the daemon may not have loaded. A success
 	 * therefore only makes the daemon test its own configuration. */
@@ -483,7 +485,7 @@ static size_t on_fence_tested(const struct request *q)
 		return reply(q, "ok", "qdiskd repeats the test");
 	fence_monitor_record(q->d, q->id, (enum fence_outcome)outcome,
 			     problem + strspn(problem, " "));
-	return reply(q, "ok", "it is in the status");
+	return reply(q, "ok", "the test result is recorded");
 }
 
 /* ---- Other requests ---- */
@@ -510,7 +512,7 @@ static size_t on_maintenance_wait(const struct request *q)
 		if (s->peer[id - 1].block.ext.maintenance_order < s->maintenance.order)
 			return reply(q, "runs", daemon_node_name(q->d, id));
 	}
-	return reply(q, "done", "all nodes have read it");
+	return reply(q, "done", "all nodes have confirmed the change");
 }
 
 /* "SECONDS REASON"; the reason is for the log. */
@@ -520,15 +522,15 @@ static size_t on_maintenance(const struct request *q)
 	unsigned long seconds = strtoul(q->arguments, &reason, 10);
 
 	if (reason == q->arguments || seconds > QD_MAINTENANCE_MAX_S)
-		return reply(q, "refused", "at most 24 hours");
+		return reply(q, "refused", "a maintenance window can last at most 24 hours");
 	reason += strspn(reason, " ");
 	if (*reason)
 		log_line(LOG_NOTICE, "maintenance: %.200s", reason);
 	qd_engine_maintenance(&q->d->engine, (uint32_t)seconds);
 	return reply(q, "ok",
-		     seconds ? "no node is given up until it is over; the other nodes read of it "
-			       "on the quorum disk"
-			     : "it is over, also for the other nodes");
+		     seconds ? "The maintenance window has started. Evictions are suspended "
+			       "until it ends."
+			     : "The maintenance window has ended.");
 }
 
 /* ---- Dispatching ---- */
@@ -576,7 +578,7 @@ size_t control_handle_request(void *arg, const char *text, bool root, char *ret_
 		if (strlen(all[i].word) == size_of_word &&
 		    strncmp(all[i].word, text, size_of_word) == 0)
 			return root ? all[i].handler(&q)
-				    : reply(&q, "refused", "only root may ask for it");
+				    : reply(&q, "refused", "only root may make this request");
 	}
 	return 0;
 }

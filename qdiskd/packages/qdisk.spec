@@ -18,43 +18,50 @@ Recommends:     fence-agents-ipmilan
 %{?systemd_requires}
 
 %description
-Two nodes and one shared LUN are a cluster, without a third machine. Every
-node writes a heartbeat to the LUN, and through it the nodes elect a master,
-who says which nodes get the votes of the quorum device. The daemon is
-installed disabled: it needs a labelled LUN and a configuration first.
+qdisk is a quorum device for corosync 3 that uses a shared disk as the
+tie-breaker, so a two-node cluster needs no third machine. After a network
+partition, only one side keeps quorum. It replaces CMAN's qdiskd.
+
+This package contains the daemon qdiskd, the tools qdisk-tool and mkqdisk,
+heuristics, and agents for Pacemaker. The daemon stays disabled until you set
+up a quorum disk; see qdisk-setup(7).
 
 %package pcs
-Summary:        Service and status of the quorum disk for pcs
+Summary:        Quorum disk for corosync 3 - pcs integration
 Requires:       %{name} = %{version}-%{release}
 Conflicts:      corosync-qdevice
 BuildArch:      noarch
 
 %description pcs
-For every quorum device pcs starts, stops and enables the service
-corosync-qdevice, and asks corosync-qdevice-tool for the status. This package
-answers under these names for the quorum disk.
+pcs manages every quorum device through the service corosync-qdevice and the
+program corosync-qdevice-tool. This package provides both for the quorum disk,
+so that pcs can start, stop and query qdiskd. It cannot be installed together
+with the real corosync-qdevice.
 
 %package -n libcman3
-Summary:        Client library of cman, over corosync 3
+Summary:        CMAN client library for corosync 3
 
 %description -n libcman3
-Programs that were written for the cluster manager of Red Hat Cluster Suite ask
-this library for nodes, votes and quorum.
+This library lets programs that were written for CMAN, the cluster manager of
+Red Hat Cluster Suite, query nodes, votes and quorum on corosync 3. It has the
+same binary interface as CMAN's libcman.
 
 %package -n libcman-devel
-Summary:        Client library of cman, over corosync 3 - development
+Summary:        CMAN client library for corosync 3 - development files
 Requires:       libcman3%{?_isa} = %{version}-%{release}
 
 %description -n libcman-devel
-The header, the manual page, and what a linker needs for libcman.
+This package contains the header, the manual page and the other files that are
+needed to build programs with libcman, the CMAN client library for corosync 3.
 
 %package -n cman-compat
-Summary:        Commands of cman, over corosync 3
+Summary:        CMAN commands for corosync 3
 Requires:       %{name}%{?_isa} = %{version}-%{release}
 
 %description -n cman-compat
-cman_tool, fence_node and ccs_config_validate, as runbooks for the Red Hat
-Cluster Suite use them.
+This package provides cman_tool, fence_node and ccs_config_validate for scripts
+and procedures that were written for Red Hat Cluster Suite. The commands work
+with cluster.conf, corosync 3 and the quorum disk.
 
 %prep
 %setup -q
@@ -149,4 +156,4 @@ restorecon %{_sbindir}/qdiskd 2>/dev/null || :
 
 %changelog
 * @DATE@ the qdisk authors <maintainers@qdisk.invalid> - @VERSION@-1
-- Built from the tree. What is new in each version: qdiskd(8), NEWS.
+- Built from the source tree. For the changes, see NEWS in qdiskd(8).

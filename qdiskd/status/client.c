@@ -67,13 +67,13 @@ const char *tool_ask_error(int error)
 	switch (error) {
 	case -ENOENT:
 	case -ECONNREFUSED:
-		return "qdiskd does not run on this node: systemctl start qdiskd; journalctl -u "
-		       "qdiskd";
+		return "qdiskd is not running on this node, or is still starting; see "
+		       "'systemctl status qdiskd'";
 	case -ETIMEDOUT:
-		return "qdiskd does not answer";
+		return "qdiskd does not respond; see 'journalctl -u qdiskd'";
 	case -EPIPE:
 	case -EBADMSG:
-		return "no qdiskd of this version answers there";
+		return "no valid reply was received; check that a compatible qdiskd is running";
 	default:
 		return strerror(-error); /* NOLINT(concurrency-mt-unsafe): one thread */
 	}
@@ -109,7 +109,7 @@ void tool_ask_explain(int error, char *ret_text, size_t size)
 	if ((error == -ENOENT || error == -ECONNREFUSED) &&
 	    start_failure_read(reason, sizeof(reason)))
 		(void)snprintf(ret_text, size,
-			       "qdiskd cannot start on this node, and tries again: %s", reason);
+			       "qdiskd cannot start on this node, and keeps retrying: %s", reason);
 	else
 		(void)snprintf(ret_text, size, "%s", tool_ask_error(error));
 }

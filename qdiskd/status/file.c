@@ -104,8 +104,9 @@ static void child_run(const char *path)
 			n = more;
 		rc = child_write(path, text, (size_t)n);
 		if (rc < 0 && rc != logged)
-			log_line_of_child(LOG_ERR, "status_file %s: %s; it is not written", path,
-					  strerror(-rc));
+			log_line_of_child(LOG_ERR,
+					  "cannot write status_file %s: %s; quorum is not affected",
+					  path, strerror(-rc));
 		logged = rc;
 	} while (more < 0);
 }

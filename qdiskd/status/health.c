@@ -3,18 +3,17 @@
  * next failure. The daemon includes the result in its status, so that qdisk-tool, check_qdisk and
  * the metrics only have to print it. All functions are pure.
  */
-#include <errno.h>
 #include <stdarg.h>
 #include <string.h>
 
 #include "disk/device.h"
 #include "writer.h"
+#include "remedy.h"
 #include "service.h"
 #include "server.h"
 
 #define FENCING_MS  10000u /* a first fencing attempt that takes longer is a problem */
 #define NAMES_MAX   4u	   /* nodes to list by name; the rest are only counted */
-#define NAME_LEN    64u	   /* longer names are truncated */
 #define PROBLEM_LEN 256u
 
 /* ---- The next failure ---- */
@@ -125,7 +124,7 @@ static enum harm harm_of(const struct outcome *o)
 		return HARM_NONE;
 	if (!o->quorate)
 		return HARM_NO_QUORUM;
-	if (o->obstacle.kind == OBSTACLE_UNKNOWN)
+	if (o->obstacle.kind == OBSTACLE_UNKNOWN || o->obstacle.kind == OBSTACLE_STORAGE_UNKNOWN)
 		return HARM_UNKNOWN;
 	if (o->obstacle.kind != OBSTACLE_NONE)
 		return HARM_NO_RECOVERY;
@@ -271,24 +270,25 @@ const char *status_disk_text(const struct status_snapshot *s, const struct statu
 
 /* ---- Descriptions ---- */
 
-static const char *node_name(const struct status_snapshot *s, uint32_t id, char text[NAME_LEN])
+/* Append a list of names. `last`, which is " and " or " or ", comes before the last item. */
+static void add_list(char *text, size_t size, const struct status_snapshot *s, qd_mask nodes,
+		     const char *last)
 {
-	(void)snprintf(text, NAME_LEN, "node %u", id);
-	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++) {
-		if (s->node[i].id == id && s->node[i].name[0])
-			(void)snprintf(text, NAME_LEN, "%.*s", (int)NAME_LEN - 1, s->node[i].name);
+	char name[STATUS_NAME_LEN];
+
+	for (unsigned n = 0; nodes && n < NAMES_MAX; nodes &= nodes - 1, n++) {
+		const char *separator = nodes & (nodes - 1) ? ", " : last;
+
+		qd_text_add(text, size, "%s%s", n ? separator : "",
+			    status_node_name(s, qd_lowest(nodes), name));
 	}
-	return text;
+	if (nodes)
+		qd_text_add(text, size, "%s%d more", last, __builtin_popcountll(nodes));
 }
 
 static void add_nodes(char *text, size_t size, const struct status_snapshot *s, qd_mask nodes)
 {
-	char name[NAME_LEN];
-
-	for (unsigned n = 0; nodes && n < NAMES_MAX; nodes &= nodes - 1, n++)
-		qd_text_add(text, size, "%s%s", n ? " " : "", node_name(s, qd_lowest(nodes), name));
-	if (nodes)
-		qd_text_add(text, size, " and %d more", __builtin_popcountll(nodes));
+	add_list(text, size, s, nodes, " and ");
 }
 
 static bool one_of(qd_mask nodes)
@@ -305,30 +305,29 @@ static void add_obstacle(char *text, size_t size, const struct status_snapshot *
 	service_obstacle_add(s, obstacle, names, text, size);
 }
 
-/* Describe an outcome, for example as "n1 keeps quorum with 2 of 3 votes, n2 stops". */
+/* Describe an outcome, for example as "n1 keeps quorum with 2 of 3 votes, n2 loses it". */
 static void outcome_text(const struct status_snapshot *s, const struct outcome *o, char *text,
 			 size_t size)
 {
 	text[0] = '\0';
 	if (!o->quorate && !o->stop) {
-		qd_text_add(text, size, "NOBODY is left");
+		qd_text_add(text, size, "NO NODE is left");
 	} else if (!o->quorate) {
 		add_nodes(text, size, s, o->stop);
-		qd_text_add(text, size, " %s: %u of %u votes, %u are needed",
-			    one_of(o->stop) ? "STOPS" : "STOP", o->votes,
+		qd_text_add(text, size, " %s QUORUM with %u of %u votes (%u needed)",
+			    one_of(o->stop) ? "LOSES" : "LOSE", o->votes,
 			    s->corosync.expected_votes, s->corosync.quorum);
 	} else {
-		qd_text_add(text, size, "%s", o->one_wins ? "one of " : "");
-		add_nodes(text, size, s, o->quorate);
+		add_list(text, size, s, o->quorate, o->one_wins ? " or " : " and ");
 		qd_text_add(text, size, " %s quorum with %u of %u votes",
 			    one_of(o->quorate) || o->one_wins ? "keeps" : "keep", o->votes,
 			    s->corosync.expected_votes);
 		if (o->waits)
-			qd_text_add(text, size, ", after a pause to fence it");
+			qd_text_add(text, size, ", after a pause for fencing");
 		if (o->stop) {
 			qd_text_add(text, size, ", ");
 			add_nodes(text, size, s, o->stop);
-			qd_text_add(text, size, one_of(o->stop) ? " stops" : " stop");
+			qd_text_add(text, size, one_of(o->stop) ? " loses it" : " lose it");
 		}
 	}
 	if (o->obstacle.kind != OBSTACLE_NONE) {
@@ -374,22 +373,29 @@ __attribute__((format(printf, 5, 6))) static void add_problem(struct problem_lis
 	put_close(f->o, '}');
 }
 
+static struct remedy votes_remedy(const struct problem_list *f)
+{
+	return remedy_for_votes(f->s, running(f->s), !disk_unavailable(f->s, f->now_ms));
+}
+
 static void find_quorum(struct problem_list *f)
 {
 	const struct status_snapshot *s = f->s;
 
 	if (!s->corosync.connected)
-		add_problem(f, CRITICAL, "corosync", "systemctl status corosync",
-			    "corosync does not answer");
+		add_problem(f, CRITICAL, "corosync", "run 'systemctl status corosync'",
+			    "corosync is not running or does not respond");
 	else if (!s->corosync.quorate && s->vote == QD_VOTE_CAST &&
 		 s->corosync.total_votes == votes_of(s, s->corosync.members))
 		add_problem(f, CRITICAL, "quorum",
-			    "journalctl -u qdiskd -p err; systemctl restart corosync",
+			    s->corosync.device_disabled
+				    ? "fix corosync.conf before you restart corosync"
+				    : "if this persists, read 'journalctl -u qdiskd -p err' "
+				      "and restart corosync on this node",
 			    "this node has no quorum: corosync does not count the quorum disk");
 	else if (!s->corosync.quorate)
-		add_problem(f, CRITICAL, "quorum",
-			    "start the missing nodes: systemctl start corosync qdiskd",
-			    "this node has no quorum: %u of %u votes, %u are needed",
+		add_problem(f, CRITICAL, "quorum", votes_remedy(f).text,
+			    "this node has no quorum: it has %u of %u votes and needs %u",
 			    s->corosync.total_votes, s->corosync.expected_votes,
 			    s->corosync.quorum);
 }
@@ -399,8 +405,8 @@ static void find_disabled_device(struct problem_list *f)
 	if (f->s->corosync.connected && f->s->corosync.device_disabled)
 		add_problem(
 			f, quorate(f->s) ? WARNING : CRITICAL, "device-disabled",
-			"run qdisk-tool check, fix corosync.conf on all nodes, run corosync-cfgtool "
-			"-R",
+			"run 'qdisk-tool check', fix corosync.conf on all nodes, then run "
+			"'corosync-cfgtool -R'",
 			"corosync has disabled the quorum device: the disk's vote is not counted, and "
 			"corosync may not start again with this corosync.conf");
 }
@@ -417,7 +423,7 @@ static bool first_attempt_in_time(const struct status_fencing *n, uint64_t now_m
 static void find_fencing(struct problem_list *f)
 {
 	const struct status_snapshot *s = f->s;
-	char name[NAME_LEN], remedy[PROBLEM_LEN];
+	char name[STATUS_NAME_LEN], remedy[PROBLEM_LEN];
 
 	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++) {
 		const struct status_fencing *n = &s->node[i].fencing;
@@ -425,30 +431,27 @@ static void find_fencing(struct problem_list *f)
 		if (n->state == STATUS_FENCING_NONE || first_attempt_in_time(n, f->now_ms))
 			continue;
 		(void)snprintf(remedy, sizeof(remedy),
-			       "if it is off for certain: qdisk-tool fence-ack %s",
-			       node_name(s, s->node[i].id, name));
-		add_problem(f, WARNING, "fencing", remedy,
-			    "%s is dead, and no fencing has worked yet: its services wait", name);
+			       "check its fence devices; if you have verified that the node is "
+			       "powered off, run 'qdisk-tool fence-ack %s'",
+			       status_node_name(s, s->node[i].id, name));
+		add_problem(
+			f, WARNING, "fencing", remedy,
+			"fencing of %s has not succeeded yet, so its services cannot be recovered",
+			name);
 	}
 	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++) {
 		if (s->node[i].id == s->fence_node && !qd_has(s->visible, s->fence_node) &&
 		    (s->fence_result == QD_FENCE_UNDEFINED || s->fence_result == QD_FENCE_NONE))
-			add_problem(f, WARNING, "fencing", "qdisk-tool check",
-				    "nothing can fence %s: data is not protected",
-				    node_name(s, s->fence_node, name));
-		if (s->node[i].reported_off)
-			add_problem(
-				f, CRITICAL, "fence-device",
-				"correct the device's plug, address or key and run 'qdisk-tool "
-				"reload', or "
-				"reboot the node if it was fenced from storage; then run 'qdisk-tool "
-				"test-fence'",
-				"a fence device of %s fails: %s", node_name(s, s->node[i].id, name),
-				s->node[i].device);
-		else if (s->node[i].device[0]) /* fencing would fail when it is needed */
-			add_problem(f, WARNING, "fence-device", "mend it; qdisk-tool test-fence",
+			add_problem(f, WARNING, "fencing",
+				    "configure fencing; 'qdisk-tool check' shows what is missing",
+				    "no fence method is available for %s, so shared data is "
+				    "not protected",
+				    status_node_name(s, s->fence_node, name));
+		if (s->node[i].reported_off || s->node[i].device[0])
+			add_problem(f, s->node[i].reported_off ? CRITICAL : WARNING, "fence-device",
+				    remedy_for_fence_device(s, &s->node[i]).text,
 				    "a fence device of %s fails: %s",
-				    node_name(s, s->node[i].id, name), s->node[i].device);
+				    status_node_name(s, s->node[i].id, name), s->node[i].device);
 	}
 }
 
@@ -458,13 +461,15 @@ static void find_pacemaker(struct problem_list *f)
 
 	if (s->suspension != STATUS_NOT_SUSPENDED)
 		add_problem(
-			f, WARNING, "fencing-suspended",
-			"when the work is done, set maintenance-mode=false and stonith-enabled=true",
+			f, WARNING, "fencing-suspended", remedy_for_suspension(s->suspension),
 			"fencing is suspended because %s; a node still self-fences if safety requires "
 			"it",
 			status_suspension_reason(s->suspension));
 	if (service_unknown_reason(s) && s->pacemaker.state != SURVEY_PENDING)
-		add_problem(f, WARNING, "pacemaker", "systemctl status pacemaker; crm_mon -1",
+		add_problem(f, WARNING, "pacemaker",
+			    s->pacemaker.state == SURVEY_STOPPED
+				    ? "start Pacemaker, or run 'qdisk-tool status' on another node"
+				    : "run 'crm_mon -1' to see whether Pacemaker responds",
 			    "%s, so it is not known whether the services would survive a failure",
 			    service_unknown_reason(s));
 }
@@ -472,42 +477,34 @@ static void find_pacemaker(struct problem_list *f)
 static void find_storage(struct problem_list *f)
 {
 	const struct status_storage *storage = &f->s->storage;
+	const struct remedy remedy = remedy_for_storage(f->s);
 
 	switch (storage->state) {
 	case STATUS_STORAGE_OK:
 		break;
 	case STATUS_STORAGE_NOT_UNFENCED:
 		if (storage->in_cib) {
-			add_problem(f, WARNING, "unfencing",
-				    "if this lasts, check the data disks and reboot this node",
+			add_problem(f, WARNING, "unfencing", remedy.text,
 				    "this node's reservation key has not been found yet; Pacemaker "
 				    "registers it when the node joins the cluster");
 			break;
 		}
-		add_problem(f, WARNING, "unfencing",
-			    "qdiskd or Pacemaker unfences this node once it is quorate",
+		add_problem(f, WARNING, "unfencing", remedy.text,
 			    "this node has not been unfenced yet, so no service starts on it");
 		break;
 	case STATUS_STORAGE_UNFENCING_FAILS:
-		add_problem(f, CRITICAL, "unfencing",
-			    "check that the data disks are present; qdiskd keeps retrying",
+		add_problem(f, CRITICAL, "unfencing", remedy.text,
 			    "unfencing fails, so Pacemaker does not start on this node: %s",
 			    storage->why);
 		break;
 	case STATUS_STORAGE_CUT_OFF:
 		add_problem(
-			f, CRITICAL, "storage-access",
-			storage->in_cib
-				? "reboot this node; if you are sure that it was not fenced, "
-				  "'stonith_admin --unfence NODE' is enough"
-				: "reboot this node; if you are sure that it was not fenced, "
-				  "'fence_node -U' is enough",
+			f, CRITICAL, "storage-access", remedy.text,
 			"this node was fenced from shared storage, or its reservation key is lost: %s",
 			storage->why);
 		break;
 	case STATUS_STORAGE_UNKNOWN:
-		add_problem(f, WARNING, "storage-access",
-			    "check the data disks and this node's fence devices",
+		add_problem(f, WARNING, "storage-access", remedy.text,
 			    "this node's access to shared storage cannot be checked: %s",
 			    storage->why);
 		break;
@@ -522,7 +519,7 @@ static bool takeover_blocked(const struct status_snapshot *s)
 		if (s->node[i].reported_off)
 			return true;
 	}
-	return s->storage.state != STATUS_STORAGE_OK && s->storage.state != STATUS_STORAGE_UNKNOWN;
+	return service_lacks_storage(s);
 }
 
 static void find_outage(struct problem_list *f)
@@ -533,16 +530,15 @@ static void find_outage(struct problem_list *f)
 		return;
 	qd_text_add_time(since, sizeof(since), f->now_ms - f->s->outage.since_ms);
 	add_problem(f, WARNING, "outage-mode",
-		    "bring it back; until then qdiskd cannot start on a node that reboots",
-		    "the quorum disk has been away for %s; the cluster goes on without it", since);
+		    "restore the quorum disk; until then, avoid reboots, because qdiskd "
+		    "cannot start without it",
+		    "the quorum disk has been unavailable for %s; the cluster is in outage mode",
+		    since);
 }
 
 static void find_disk(struct problem_list *f)
 {
 	const struct status_snapshot *s = f->s;
-	const bool outside_dev = s->device[0] == '/' && strncmp(s->device, "/dev/", 5) != 0;
-	const char *paths = outside_dev ? "qdiskd -n; journalctl -k | tail"
-					: "multipath -ll; journalctl -k | tail";
 	uint32_t half_us = 500 * s->timings.interval_ms, read_us = s->latencies.read.p99_us,
 		 write_us = s->latencies.write.p99_us,
 		 worst_us = read_us > write_us ? read_us : write_us;
@@ -550,25 +546,23 @@ static void find_disk(struct problem_list *f)
 
 	if (s->failing.error) {
 		qd_text_add_time(since, sizeof(since), f->now_ms - s->failing.since_ms);
-		add_problem(f, WARNING, "disk-fails",
-			    s->failing.error == EBADE ? "sg_persist --in --read-reservation DEVICE"
-			    : s->failing.error == DEVICE_LABEL_CHANGED
-				    ? "mkqdisk -L; if it was overwritten, a new label"
-				    : paths,
-			    "the quorum disk fails on this node for %s: %s %.80s: %s", since,
-			    s->failing.write ? "write" : "read", s->device,
-			    device_error(s->failing.error));
+		add_problem(
+			f, WARNING, "disk-fails", remedy_for_disk(s).text,
+			"quorum disk I/O has been failing on this node for %s: cannot %s %.80s: %s",
+			since, s->failing.write ? "write" : "read", s->device,
+			device_error(s->failing.error));
 	} else if (status_io_in_flight_ms(s, f->now_ms) > 2 * (uint64_t)s->timings.interval_ms) {
 		qd_text_add_time(since, sizeof(since), status_io_in_flight_ms(s, f->now_ms));
-		add_problem(f, WARNING, "disk-hangs", paths,
-			    "the quorum disk has not answered this node for %s: %.80s", since,
+		add_problem(f, WARNING, "disk-hangs", remedy_for_disk(s).text,
+			    "quorum disk I/O has been hanging on this node for %s: %.80s", since,
 			    s->device);
 	} else if (worst_us > half_us) {
-		add_problem(
-			f, WARNING, "disk-slow", "iostat -x 1; a longer interval: man qdisk",
-			"the quorum disk is slow: one in a hundred takes %u ms, half the interval is "
-			"%u ms",
-			worst_us / 1000, half_us / 1000);
+		add_problem(f, WARNING, "disk-slow",
+			    "check the load on the storage with 'iostat -x 1'; if this latency is "
+			    "normal, configure a longer interval as described in qdisk(5)",
+			    "the quorum disk is slow: its 99th percentile latency is %u ms, which "
+			    "exceeds half the heartbeat interval (%u ms)",
+			    worst_us / 1000, half_us / 1000);
 	}
 }
 
@@ -586,7 +580,7 @@ static void find_unreadable_slots(struct problem_list *f)
 	if (f->s->unused_slots_fail)
 		add_problem(
 			f, WARNING, "slot-unreadable",
-			"replace the quorum disk; see man qdisk-storage",
+			"replace the quorum disk; see qdisk-admin(7)",
 			"the unused part of the quorum disk cannot be read; it may have a bad sector");
 	if (!f->s->unreadable_slots)
 		return;
@@ -594,33 +588,31 @@ static void find_unreadable_slots(struct problem_list *f)
 	add_problem(
 		f, WARNING, "slot-unreadable",
 		"find out what else has written to the disk; starting that node repairs its slot",
-		"a membership change may cost quorum, because the slot of %s is corrupt", names);
+		"the slot of %s is corrupt, so a membership change may cause a loss of quorum",
+		names);
 }
 
 /* Report corosync members that are not on the quorum disk, and so could not stay quorate alone. */
 static void find_absent(struct problem_list *f)
 {
 	const struct status_snapshot *s = f->s;
-	char name[NAME_LEN], remedy[PROBLEM_LEN];
+	char name[STATUS_NAME_LEN];
 
 	for (uint32_t i = 0;
 	     i < s->node_count && i < QD_NODE_MAX && !disk_unavailable(s, f->now_ms); i++) {
 		if (on_disk(s, &s->node[i]) || !qd_has(s->corosync.members, s->node[i].id))
 			continue;
-		(void)snprintf(remedy, sizeof(remedy), "on %s: %s",
-			       node_name(s, s->node[i].id, name),
-			       s->node[i].up ? "qdisk-tool status"
-					     : "systemctl start qdiskd; qdisk-tool status");
-		add_problem(f, WARNING, "node-absent", remedy,
-			    "%s is in corosync's ring, but not on the quorum disk", name);
+		add_problem(f, WARNING, "node-absent", remedy_for_member(s, &s->node[i]).text,
+			    "%s is a corosync member, but is not active on the quorum disk",
+			    status_node_name(s, s->node[i].id, name));
 	}
 }
 
 static const char *loss_name(const struct status_snapshot *s, enum loss loss,
-			     const struct outcome *o, char name[NAME_LEN])
+			     const struct outcome *o, char name[STATUS_NAME_LEN])
 {
 	if (o->node)
-		return node_name(s, o->node, name);
+		return status_node_name(s, o->node, name);
 	return loss == LOSS_DISK ? "the quorum disk" : "the network";
 }
 
@@ -628,35 +620,25 @@ static const char *loss_name(const struct status_snapshot *s, enum loss loss,
 static void find_risk(struct problem_list *f)
 {
 	const struct status_snapshot *s = f->s;
-	qd_mask missing = 0;
-	char text[PROBLEM_LEN] = "", remedy[PROBLEM_LEN] = "qdisk-tool check", name[NAME_LEN];
+	char text[PROBLEM_LEN] = "", name[STATUS_NAME_LEN];
 
 	for (int loss = 0; can_predict(s, f->now_ms) && loss < LOSSES; loss++) {
 		struct outcome o = outcome_of(s, (enum loss)loss);
 
 		if (o.possible && !o.quorate)
-			qd_text_add(text, sizeof(text), "%s%s", text[0] ? ", or " : "",
+			qd_text_add(text, sizeof(text), "%s%s", text[0] ? " or " : "",
 				    loss_name(s, (enum loss)loss, &o, name));
 	}
-	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++)
-		missing |= s->node[i].id == s->node_id ? 0 : qd_bit(s->node[i].id) & ~running(s);
-	if (s->outage.active) {
-		(void)snprintf(remedy, sizeof(remedy), "bring back the quorum disk");
-	} else if (missing) {
-		(void)snprintf(remedy, sizeof(remedy), "bring back ");
-		add_nodes(remedy, sizeof(remedy), s, missing);
-		qd_text_add(remedy, sizeof(remedy), ": systemctl start corosync qdiskd");
-	}
 	if (text[0])
-		add_problem(f, WARNING, "next-failure", remedy,
-			    "the cluster stops if it now loses %s", text);
+		add_problem(f, WARNING, "next-failure", votes_remedy(f).text,
+			    "the cluster would lose quorum if %s failed now", text);
 }
 
 /* Report the first failure that would leave the cluster quorate but without its services. */
 static void find_no_recovery(struct problem_list *f)
 {
 	const struct status_snapshot *s = f->s;
-	char reason[PROBLEM_LEN] = "", name[NAME_LEN];
+	char reason[PROBLEM_LEN] = "", name[STATUS_NAME_LEN];
 
 	for (int loss = 0; can_predict(s, f->now_ms) && loss < LOSSES; loss++) {
 		const struct outcome o = outcome_of(s, (enum loss)loss);
@@ -664,12 +646,10 @@ static void find_no_recovery(struct problem_list *f)
 		/* Maintenance mode has been reported as a suspension of fencing. */
 		if (harm_of(&o) != HARM_NO_RECOVERY || o.obstacle.kind == OBSTACLE_MAINTENANCE)
 			continue;
+		if (o.obstacle.kind == OBSTACLE_NO_STORAGE)
+			continue; /* find_storage() has reported it */
 		add_obstacle(reason, sizeof(reason), s, o.obstacle);
-		add_problem(f, WARNING, "no-recovery",
-			    s->pacemaker.state == SURVEY_RUNNING &&
-					    o.obstacle.kind != OBSTACLE_DEVICE_FAILS
-				    ? "crm_mon -1; qdisk-tool check"
-				    : "on each node: qdisk-tool test-fence",
+		add_problem(f, WARNING, "no-recovery", remedy_for_obstacle(s, o.obstacle).text,
 			    "the services would not recover from the loss of %s, because %s",
 			    loss_name(s, (enum loss)loss, &o, name), reason);
 		return;
@@ -694,19 +674,20 @@ static void find_vote(struct problem_list *f)
 	if (masters_alone)
 		return;
 	if (status_vote_expired(s, f->now_ms))
-		add_problem(f, WARNING, "vote", "", "the quorum disk's vote has expired here: %s",
-			    s->vote_reason);
+		add_problem(f, WARNING, "vote", remedy_for_vote_reason(s),
+			    "this node's quorum disk vote has expired: %s", s->vote_reason);
 	else if (s->vote == QD_VOTE_WITHDRAWN)
-		add_problem(f, WARNING, "vote", "", "this node has no vote of the quorum disk: %s",
-			    s->vote_reason);
+		add_problem(f, WARNING, "vote", remedy_for_vote_reason(s),
+			    "this node is not casting the quorum disk vote: %s", s->vote_reason);
 }
 
 static void find_heuristics(struct problem_list *f)
 {
 	for (uint32_t i = 0; i < f->s->heuristic_count && i < QD_HEURISTICS_MAX; i++) {
 		if (!f->s->heuristic[i].up || f->s->heuristic[i].misses > f->s->heuristic[i].tko)
-			add_problem(f, WARNING, "heuristic", "run it by hand; its status must be 0",
-				    "a heuristic fails on this node: %.120s",
+			add_problem(f, WARNING, "heuristic",
+				    "run the command manually to see why it fails",
+				    "a heuristic is failing on this node: %.120s",
 				    f->s->heuristic[i].program);
 	}
 }
@@ -714,27 +695,33 @@ static void find_heuristics(struct problem_list *f)
 static void find_configuration(struct problem_list *f)
 {
 	const struct status_snapshot *s = f->s;
-	char names[PROBLEM_LEN] = "a quorum of node votes";
+	char names[PROBLEM_LEN] = "enough nodes to keep quorum without the quorum disk";
 
 	if (s->restart[0] && s->restart_awaits) {
 		names[0] = '\0';
 		add_nodes(names, sizeof(names), s, s->restart_awaits);
 	}
 	if (s->restart[0])
-		add_problem(f, WARNING, "restart",
-			    s->restart_awaits ? "the new file there, and systemctl reload qdiskd"
-					      : "start the missing nodes",
-			    "a new configuration (%.60s) waits for %s", s->restart, names);
+		add_problem(
+			f, WARNING, "restart",
+			s->restart_awaits
+				? "copy the configuration there, and run 'qdisk-tool reload' there"
+				: votes_remedy(f).text,
+			"a configuration change (%.60s) is waiting for %s", s->restart, names);
 	if (s->reject_reason[0])
-		add_problem(f, WARNING, "config-rejected",
-			    "qdisk-tool check tells more; mend it; qdisk-tool reload",
-			    "the configuration is refused, the old one is in force: %s",
-			    s->reject_reason);
+		add_problem(
+			f, WARNING, "config-rejected",
+			"fix the errors that 'qdisk-tool check' reports, then run 'qdisk-tool reload'",
+			"qdiskd rejected the new configuration and kept the old one: %s",
+			s->reject_reason);
 	if (s->differs[0])
-		add_problem(f, WARNING, "differs", "the same files on all nodes; qdisk-tool reload",
-			    "the nodes run with different values: %s", s->differs);
+		add_problem(f, WARNING, "differs",
+			    "copy the same configuration to all nodes, then run "
+			    "'qdisk-tool reload' on each",
+			    "the nodes are using different settings: %s", s->differs);
 	if (s->startup_problem[0])
-		add_problem(f, WARNING, "next-start", "mend it before this node restarts",
+		add_problem(f, WARNING, "next-start",
+			    "fix this before you restart qdiskd or reboot this node",
 			    "qdiskd would not start again on this node: %s", s->startup_problem);
 }
 
@@ -748,16 +735,16 @@ static enum harm put_loss(struct out *o, const struct status_snapshot *s, enum l
 	static const char *const things[LOSSES] = { " (master)", "", "quorum disk", "network" };
 	struct outcome out = outcome_of(s, loss);
 	const enum harm harm = known ? harm_of(&out) : HARM_UNKNOWN;
-	char name[NAME_LEN] = "", text[2 * PROBLEM_LEN] = "";
+	char name[STATUS_NAME_LEN] = "", text[2 * PROBLEM_LEN] = "";
 
 	put_open(o, NULL, '{');
-	put_text(o, "loss", names[loss], NAME_LEN);
+	put_text(o, "loss", names[loss], STATUS_NAME_LEN);
 	put_flag(o, "survives", harm < HARM_UNKNOWN);
 	if (known && out.possible) {
 		if (out.node)
 			put_number(o, "node", out.node);
 		(void)snprintf(text, sizeof(text), "%s%s",
-			       out.node ? node_name(s, out.node, name) : "", things[loss]);
+			       out.node ? status_node_name(s, out.node, name) : "", things[loss]);
 		put_text(o, "what", text, sizeof(text));
 		outcome_text(s, &out, text, sizeof(text));
 		put_text(o, "then", text, sizeof(text));
@@ -776,17 +763,17 @@ static void put_verdict(struct out *o, const struct status_snapshot *s, bool kno
 		qd_text_add(text, sizeof(text), "HAS NO QUORUM on this node.");
 	} else if (!known) {
 		qd_text_add(text, sizeof(text),
-			    "cannot be judged here: this node does not see the quorum disk.");
+			    "cannot be assessed: this node cannot access the quorum disk.");
 	} else if (harm > HARM_UNKNOWN || s->startup_problem[0] || takeover_blocked(s)) {
 		qd_text_add(text, sizeof(text), "would NOT survive the next failure.");
 	} else if (s->unreadable_slots) {
 		qd_text_add(text, sizeof(text),
-			    "cannot be judged here: a slot on the quorum disk is corrupt.");
+			    "cannot be assessed: a slot on the quorum disk is corrupt.");
 	} else if (s->storage.state == STATUS_STORAGE_UNKNOWN) {
 		qd_text_add(text, sizeof(text),
-			    "cannot be judged here: this node may not reach the data disks.");
+			    "cannot be assessed: access to the data disks cannot be checked.");
 	} else if (service_unknown_reason(s)) {
-		qd_text_add(text, sizeof(text), "cannot be judged here: %s.",
+		qd_text_add(text, sizeof(text), "cannot be assessed: %s.",
 			    service_unknown_reason(s));
 	} else if (s->suspension != STATUS_NOT_SUSPENDED) {
 		qd_text_add(text, sizeof(text),

@@ -115,17 +115,28 @@ static struct obstacle pacemaker_obstacle(const struct status_snapshot *s, struc
 	return obstacle_of(OBSTACLE_OFFLINE, after.survivors);
 }
 
+bool service_lacks_storage(const struct status_snapshot *s)
+{
+	return s->storage.state != STATUS_STORAGE_OK && s->storage.state != STATUS_STORAGE_UNKNOWN;
+}
+
 struct obstacle service_obstacle(const struct status_snapshot *s, struct aftermath after)
 {
+	/* Any survivor may be chosen to fence and to take over, and needs the storage for both. */
+	const qd_mask self = after.lost ? after.survivors & qd_bit(s->node_id) : 0;
 	struct obstacle found = { .kind = OBSTACLE_NONE };
 
+	if (self && service_lacks_storage(s))
+		return obstacle_of(OBSTACLE_NO_STORAGE, self);
 	if (s->pacemaker.state == SURVEY_RUNNING)
 		found = pacemaker_obstacle(s, after);
 	if (found.kind == OBSTACLE_NONE)
 		found = fencing_obstacle(s, after);
-	if (found.kind == OBSTACLE_NONE && service_unknown_reason(s))
-		found.kind = OBSTACLE_UNKNOWN;
-	return found;
+	if (found.kind != OBSTACLE_NONE)
+		return found;
+	if (self && s->storage.state == STATUS_STORAGE_UNKNOWN)
+		return obstacle_of(OBSTACLE_STORAGE_UNKNOWN, self);
+	return obstacle_of(service_unknown_reason(s) ? OBSTACLE_UNKNOWN : OBSTACLE_NONE, 0);
 }
 
 void service_obstacle_add(const struct status_snapshot *s, struct obstacle obstacle,
@@ -163,6 +174,13 @@ void service_obstacle_add(const struct status_snapshot *s, struct obstacle obsta
 		break;
 	case OBSTACLE_DEVICE_FAILS:
 		qd_text_add(text, size, "a fence device of %s fails", names);
+		break;
+	case OBSTACLE_NO_STORAGE:
+		qd_text_add(text, size, "%s has no access to shared storage", names);
+		break;
+	case OBSTACLE_STORAGE_UNKNOWN:
+		qd_text_add(text, size, "it is not known whether %s can access shared storage",
+			    names);
 		break;
 	case OBSTACLE_DAEMON_NEEDED:
 		qd_text_add(text, size, "fencing needs a working qdiskd on %s", names);

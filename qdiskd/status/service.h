@@ -23,6 +23,8 @@ struct obstacle {
 		OBSTACLE_NO_DEVICE,	/* `nodes` have no fence device */
 		OBSTACLE_DEVICE_FAILS,	/* a fence device of `nodes` fails */
 		OBSTACLE_DAEMON_NEEDED, /* fencing needs a qdiskd on `nodes`, and there is none */
+		OBSTACLE_NO_STORAGE,	/* this node, `nodes`, has no access to shared storage */
+		OBSTACLE_STORAGE_UNKNOWN, /* its access cannot be checked */
 	} kind;
 	qd_mask nodes; /* the nodes concerned; 0 if the obstacle concerns the whole cluster */
 };
@@ -36,6 +38,9 @@ struct aftermath {
 
 /** Return the most important obstacle after this failure, or one of the kind OBSTACLE_NONE. */
 struct obstacle service_obstacle(const struct status_snapshot *s, struct aftermath after);
+
+/** Return true if this node is known to be cut off from shared storage, or is not unfenced yet. */
+bool service_lacks_storage(const struct status_snapshot *s);
 
 /** Return those of `nodes` on which Pacemaker may start services. If the cluster does not use
  * Pacemaker, or its state is not known, that is all of them. */

@@ -39,6 +39,10 @@ static bool begins(const char *reply, const char *prefix)
 static int print_message(FILE *out, const char *command, const char *text, int code)
 {
 	(void)fprintf(out, "qdisk-tool: %s: ", command);
+	if (begins(text, "refused ")) { /* separate qdiskd's keyword from its reason */
+		(void)fputs("refused:", out);
+		text += strlen("refused");
+	}
 	tool_text_show(out, text);
 	(void)fputc('\n', out);
 	return code;
@@ -104,7 +108,8 @@ int cmd_reload(const struct options *o)
 	if (r < 0)
 		return signal_starting(o->socket)
 			       ? print_message(stdout, "reload",
-					       "qdiskd starts, and reads it then; see its log",
+					       "qdiskd is starting, and will reload afterward; "
+					       "see its log for the result",
 					       TOOL_OK)
 			       : print_message(stderr, "reload", tool_ask_error(r), TOOL_COROSYNC);
 	for (unsigned ms = 0; ms < 60000; ms += POLL_INTERVAL_MS) {
@@ -118,18 +123,20 @@ int cmd_reload(const struct options *o)
 		 */
 		if (ask_quietly(o->socket, "reload-wait", reply) < 0)
 			return print_message(stdout, "reload",
-					     "qdiskd stops, or restarts with it; see its log",
+					     "qdiskd no longer responds, probably because the "
+					     "change makes it restart or stop; see its log",
 					     TOOL_OK);
 	}
 	if (begins(reply, "done"))
 		return TOOL_OK;
 	if (begins(reply, "waits "))
 		return print_message(stdout, "reload", reply, TOOL_OK);
-	return print_message(stderr, "reload",
-			     begins(reply, "runs")
-				     ? "the configuration is still being read; see the log"
-				     : reply,
-			     TOOL_NO);
+	return print_message(
+		stderr, "reload",
+		begins(reply, "runs")
+			? "qdiskd has not finished reloading after a minute; see its log"
+			: reply,
+		TOOL_NO);
 }
 
 /* ---- reexec ---- */
@@ -156,10 +163,11 @@ int cmd_reexec(const struct options *o)
 	if (!begins(reply, "done "))
 		return print_message(stderr, "reexec",
 				     begins(reply, "runs ")
-					     ? "the new program has no master yet; see its log"
+					     ? "the re-exec has not finished after two minutes, or "
+					       "there is no master; run 'qdisk-tool status'"
 					     : reply,
 				     TOOL_NO);
-	(void)printf("qdiskd %s runs\n", reply + strlen("done "));
+	(void)printf("qdiskd %s is now running.\n", reply + strlen("done "));
 	return TOOL_OK;
 }
 
@@ -173,8 +181,8 @@ int cmd_maintenance(const struct options *o)
 
 	if (seconds < 0 || seconds > (int64_t)QD_MAINTENANCE_MAX_S)
 		return tool_error(TOOL_USAGE,
-				  "maintenance: %s: expected a time of at most 24h, such as "
-				  "30m, 90s or 2h, or the word end",
+				  "maintenance: %s: expected a duration of at most 24h, such as "
+				  "90s, 30m or 2h, or 'end'",
 				  o->node);
 	(void)snprintf(request, sizeof(request), "maintenance %d %.200s", (int)seconds,
 		       o->second ? o->second : "");
@@ -190,7 +198,8 @@ int cmd_maintenance(const struct options *o)
 	     ms += POLL_INTERVAL_MS) {
 		if (ms >= 10000)
 			return tool_error(TOOL_NO,
-					  "maintenance: %s has not read it yet; see its status",
+					  "maintenance: %s has not confirmed the change within "
+					  "10 seconds; run 'qdisk-tool status' there",
 					  reply + 5);
 		clock_pause(POLL_INTERVAL_MS);
 	}
@@ -220,7 +229,7 @@ static bool answered(const char *question, const char *wanted)
 
 static int nothing_done(void)
 {
-	(void)printf("Nothing was done.\n");
+	(void)printf("Canceled. Nothing was changed.\n");
 	return TOOL_NO;
 }
 
@@ -272,7 +281,7 @@ static int declare_off(const char *socket, const char *node)
 		return code;
 	if (!begins(reply, "ok "))
 		return print_message(stderr, request, reply, TOOL_NO);
-	(void)printf("node %s counts as fenced\n", node);
+	(void)printf("qdiskd has recorded node %s as fenced.\n", node);
 
 	/*
 	 * The reply has the node's name. A node without one is known to Pacemaker by its host name.
@@ -283,13 +292,12 @@ static int declare_off(const char *socket, const char *node)
 int cmd_fence_ack(const struct options *o)
 {
 	if (strlen(o->node) > 255)
-		return print_message(stderr, "fence-ack", "no node has a name that long", TOOL_NO);
+		return print_message(stderr, "fence-ack", "the node name is too long", TOOL_NO);
 	if (o->yes < 2)
-		(void)printf("Declaring node %s fenced while it runs can destroy all data that it "
-			     "shares with others.\nIt must be switched off, or cut from all "
-			     "storage, and stay so.\n",
+		(void)printf("WARNING: if node %s is still running, this can corrupt shared data.\n"
+			     "The node must be powered off, or cut off from all shared storage.\n",
 			     o->node);
-	if ((o->yes < 1 && !answered("Have you switched it off", "yes")) ||
+	if ((o->yes < 1 && !answered("Have you verified this", "yes")) ||
 	    (o->yes < 2 && !answered("Continue", "absolutely")))
 		return nothing_done();
 	return declare_off(o->socket, o->node);
@@ -310,9 +318,10 @@ int cmd_fence_ack_all(const struct options *o)
 			     "have verified that it is off, run 'qdisk-tool fence-ack NODE'.\n");
 		return TOOL_OK;
 	}
-	(void)printf("This node waits for these, which may run and write elsewhere:\n%s\n"
-		     "It can go on without them if each is switched off, or cut from all storage, "
-		     "and stays so.\nType their names if that is so: ",
+	(void)printf("This node is waiting for the following nodes:\n%s\n"
+		     "WARNING: if one of them is still running, this can corrupt shared data.\n"
+		     "Each must be powered off, or cut off from all shared storage.\n"
+		     "If you have verified this, type their names, separated by spaces: ",
 		     reply + strlen("ok\n"));
 	answer_read(line);
 	(void)snprintf(copy, sizeof(copy), "%s", reply + strlen("ok\n"));

@@ -27,28 +27,31 @@ static const struct {
 	const char *name, *value, *help;
 } rows[] = {
 	{ "quorate", "corosync.quorate", "Whether this node is quorate." },
-	{ "votes", "corosync.total_votes", "Votes that corosync counts here." },
+	{ "votes", "corosync.total_votes", "Total votes that corosync counts on this node." },
 	{ "votes_expected", "corosync.expected_votes", "Votes that corosync expects." },
-	{ "votes_needed", "corosync.quorum", "Votes that make a quorum." },
-	{ "safe", "safe", "Whether the cluster would survive the next failure, whatever it is." },
-	{ "score", "score", "Score of this node." },
-	{ "score_required", "score_required", "Score that a fit node has." },
+	{ "votes_needed", "corosync.quorum", "Votes required for quorum." },
+	{ "safe", "safe",
+	  "Whether the cluster would survive the failure of a node, the disk or the network." },
+	{ "score", "score", "Heuristic score of this node." },
+	{ "score_required", "score_required", "Minimum heuristic score that is sufficient." },
 	{ "io_in_flight_seconds", "latency.in_flight_ms",
-	  "Age of the oldest read or write that has not returned." },
+	  "Age of the quorum disk I/O that is in flight; 0 if there is none." },
 	{ "io_failing_seconds", "latency.failing.for_ms",
-	  "For how long reads or writes have failed." },
-	{ "interval_seconds", "timings.interval_ms", "Time between two cycles." },
-	{ "maintenance_seconds", "maintenance_s", "For how long maintenance is still announced." },
-	{ "uptime_seconds", "uptime_ms", "For how long the daemon has run." },
-	{ "io_errors_total", "counts.io_errors", "Reads and writes that failed." },
-	{ "io_late_total", "counts.io_late", "Reads and writes that were out for two intervals." },
+	  "Time since quorum disk I/O began to fail; 0 if it works." },
+	{ "interval_seconds", "timings.interval_ms", "Heartbeat interval." },
+	{ "maintenance_seconds", "maintenance_s", "Time left in the maintenance window." },
+	{ "uptime_seconds", "uptime_ms", "Time since qdiskd started." },
+	{ "io_errors_total", "counts.io_errors", "Failed reads and writes of the quorum disk." },
+	{ "io_late_total", "counts.io_late",
+	  "Reads and writes that were in flight for two intervals or longer." },
 	{ "faults_harmless_total", "counts.io_late_harmless",
-	  "Of these, those that cost nobody anything." },
+	  "Late reads and writes during which this node did not withdraw its vote." },
 	{ "votes_lost_total", "counts.votes_lost",
-	  "How often this node withdrew the quorum disk's votes." },
-	{ "masters_total", "counts.masters", "How often a node became master." },
-	{ "cycles_total", "cycles", "Cycles of the daemon." },
-	{ "cycles_late_total", "late_ticks", "Cycles that began late." },
+	  "Number of times that this node withdrew the quorum disk vote." },
+	{ "masters_total", "counts.masters",
+	  "Number of times that this node saw a node become master." },
+	{ "cycles_total", "cycles", "Heartbeat cycles that qdiskd has run." },
+	{ "cycles_late_total", "late_ticks", "Heartbeat cycles that started late." },
 };
 
 /* ---- Prometheus text format ---- */
@@ -115,7 +118,7 @@ static void print_rows(FILE *out, json_object *r)
 	series(out, "info", 1, "cluster", reply_string(r, "cluster"), "node",
 	       reply_string(r, "node_name"), "device", reply_string(r, "device"), "disk",
 	       reply_string(r, "label"));
-	print_header(out, "fence_operations_total", "Fencings by this node, by their result.");
+	print_header(out, "fence_operations_total", "Fencing operations of this node, by result.");
 	series(out, "fence_operations_total", reply_number(r, "counts.fenced"), "result",
 	       "success");
 	series(out, "fence_operations_total", reply_number(r, "counts.fencing_failed"), "result",
@@ -129,11 +132,11 @@ static void print_vote(FILE *out, json_object *r)
 	static const char *const states[] = { "cast", "unchanged", "held", "withdrawn" };
 	json_object *losses = reply_get(r, "if_lost");
 
-	print_header(out, "vote", "What this node does with the quorum disk's votes.");
+	print_header(out, "vote", "State of the quorum disk vote on this node.");
 	for (size_t i = 0; i < sizeof(states) / sizeof(states[0]); i++)
 		series(out, "vote", strcmp(reply_string(r, "vote.state"), states[i]) == 0, "state",
 		       states[i]);
-	print_header(out, "vote_reason", "Why.");
+	print_header(out, "vote_reason", "Reason for the state of the quorum disk vote.");
 	series(out, "vote_reason", 1, "reason", reply_string(r, "vote.reason"));
 	print_header(out, "survives", "Whether the services would run after this loss.");
 	for (size_t i = 0; i < reply_count(losses); i++) {
@@ -147,9 +150,9 @@ static void print_vote(FILE *out, json_object *r)
 static void print_nodes(FILE *out, json_object *r)
 {
 	static const char *const names[] = { "node_up", "node_member", "node_master" };
-	static const char *const help[] = { "Whether this node beats on the quorum disk.",
-					    "Whether this node is in corosync's ring.",
-					    "Whether this node is master." };
+	static const char *const help[] = { "Whether the node is writing heartbeats.",
+					    "Whether the node is a corosync member.",
+					    "Whether the node is the master." };
 	json_object *nodes = reply_get(r, "nodes"), *heuristics = reply_get(r, "heuristics");
 	char number[24];
 
@@ -219,7 +222,8 @@ static void print_problems(FILE *out, json_object *found)
 					     "path-lost",	"outage-mode",
 					     "device-disabled", "unfencing",
 					     "storage-access",	"fencing-suspended",
-					     "pacemaker",	"no-recovery" };
+					     "pacemaker",	"no-recovery",
+					     "slot-unreadable" };
 
 	print_header(out, "problem", "Whether qdisk-tool status shows this problem.");
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
@@ -236,15 +240,14 @@ void metrics_print(const char *reply, FILE *out)
 {
 	json_object *r = reply ? reply_parse(reply) : NULL;
 
-	print_header(out, "up", "Whether the quorum disk daemon answers on this node.");
+	print_header(out, "up", "Whether qdiskd responds on this node.");
 	(void)fprintf(out, PREFIX "up %d\n", r != NULL);
 	if (!r)
 		return;
 	print_rows(out, r);
 	print_vote(out, r);
 	print_nodes(out, r);
-	(void)fputs("# HELP " PREFIX
-		    "io_seconds How long reads and writes of the quorum disk took.\n"
+	(void)fputs("# HELP " PREFIX "io_seconds Latency of reads and writes of the quorum disk.\n"
 		    "# TYPE " PREFIX "io_seconds histogram\n",
 		    out);
 	print_histogram(out, reply_get(r, "latency.read"), "read");
@@ -288,6 +291,6 @@ int cmd_metrics(const struct options *o)
 	}
 	rc = file_write(o->textfile, asked < 0 ? NULL : reply);
 	if (rc != 0)
-		return tool_error(TOOL_NO, "%s: %s", o->textfile, strerror(-rc));
+		return tool_error(TOOL_NO, "cannot write %s: %s", o->textfile, strerror(-rc));
 	return TOOL_OK; /* if qdiskd did not reply, the metric "up" in the file reports that */
 }

@@ -38,7 +38,8 @@ static void show_verdict(const struct screen *s, json_object *r)
 				 1000 * (uint64_t)reply_factor(r, "maintenance_s"));
 		(void)snprintf(
 			text, sizeof(text),
-			"Maintenance for another %s: no node is given up, and no warning is shown.",
+			"The maintenance window ends in %s. Until then, evictions are suspended "
+			"and warnings are hidden.",
 			left);
 		screen_wrap(s, 0, 0, text);
 	}
@@ -84,25 +85,32 @@ enum column {
 typedef char row[COLUMNS][CELL_LEN];
 
 /* Return the text of a node's STATE column. */
-static const char *state_text(json_object *node)
+static const char *state_text(json_object *r, json_object *node)
 {
-	const char *state = reply_string(node, "state");
+	const char *state = reply_string(node, "state"), *disk = reply_string(node, "disk");
 	const bool none = strcmp(state, "none") == 0;
 
 	/* This node cannot read the quorum disk, so its knowledge of the peer is outdated. */
-	if (strcmp(reply_string(node, "disk"), "?") == 0)
+	if (strcmp(disk, "?") == 0)
 		return "?";
 	if (reply_bool(node, "evicted"))
 		return "evicted";
-	if (reply_bool(node, "up"))
-		return none ? "unfit" : state;
-	return none ? "off" : "SILENT";
+	if (!reply_bool(node, "up")) {
+		if (reply_has(reply_get(r, "initializing"), reply_number(node, "id")))
+			return state;
+		return none ? "stopped" : "timed-out";
+	}
+
+	/* A disk failure starts a new incarnation, which cannot initialize without the disk. */
+	if (strcmp(state, "initializing") == 0 && strcmp(disk, "ok") != 0)
+		return "no-disk";
+	return none ? "low-score" : state;
 }
 
 /* Fill in the table row for a node, or the column titles if `node` is NULL. */
 static void row_fill(json_object *r, json_object *node, row cells)
 {
-	static const char *const titles[COLUMNS] = { "NODE", "STATE", "DISK", "RING",
+	static const char *const titles[COLUMNS] = { "NODE", "STATE", "DISK", "COROSYNC",
 						     "VOTE", "SCORE", "SINCE" };
 	const char *state = reply_string(node, "state"), *disk = reply_string(node, "disk");
 	bool up = reply_bool(node, "up");
@@ -111,7 +119,7 @@ static void row_fill(json_object *r, json_object *node, row cells)
 		up && member && strcmp(state, "running") == 0 && reply_bool(r, "vote.master_wins");
 	const char *values[COLUMNS] = {
 		[COL_NODE] = reply_string(node, "name"),
-		[COL_STATE] = state_text(node),
+		[COL_STATE] = state_text(r, node),
 		[COL_DISK] = disk,
 		[COL_MEMBERSHIP] = member ? "member" : "-",
 		[COL_VOTE] = reply_bool(node, "voting") ? "yes"

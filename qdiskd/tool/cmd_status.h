@@ -43,7 +43,7 @@ int tool_status_get(const char *reply, const char *const *keys, unsigned count, 
  * Print a problem and, unless `remedy` is "", its remedy. The color SCREEN_PLAIN marks the entry as
  * purely informational.
  */
-void tool_problem_show(const struct screen *s, enum screen_color colour, const char *text,
+void tool_problem_show(const struct screen *s, enum screen_color color, const char *text,
 		       const char *remedy);
 
 #endif

@@ -8,19 +8,19 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "qdiskd does not run on {{ $labels.instance }}: systemctl status qdiskd"
+          summary: "qdiskd does not respond on {{ $labels.instance }}. Run 'systemctl status qdiskd'."
       - alert: QuorumDiskMetricsOld
         expr: time() - node_textfile_mtime_seconds{file=~".*qdisk.prom"} > 300
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Nobody writes the metrics on {{ $labels.instance }}: systemctl status qdisk-metrics.timer"
+          summary: "The quorum disk metrics of {{ $labels.instance }} are out of date. Run 'systemctl status qdisk-metrics.timer'."
       - alert: QuorumLost
         expr: ha_cluster_qdisk_quorate == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has no quorum, and runs no services: qdisk-tool status"
+          summary: "{{ $labels.instance }} has no quorum. Run 'qdisk-tool status'."
       - alert: QuorumAtRisk
         expr: >
           ha_cluster_qdisk_safe == 0 and ha_cluster_qdisk_quorate == 1
@@ -28,23 +28,23 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The cluster would not survive the next failure, as {{ $labels.instance }} sees it: qdisk-tool status"
+          summary: "{{ $labels.instance }} reports that the cluster may not survive the next failure. Run 'qdisk-tool status'."
       - alert: QuorumDiskProblem
         expr: ha_cluster_qdisk_problem{problem!~"corosync|quorum|next-failure|no-recovery"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has the problem {{ $labels.problem }}: qdisk-tool status"
+          summary: "qdiskd on {{ $labels.instance }} reports the problem {{ $labels.problem }}. Run 'qdisk-tool status'."
       - alert: NodeFenced
         expr: increase(ha_cluster_qdisk_fence_operations_total{result="success"}[15m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has fenced a node: journalctl -u qdiskd -p warning"
+          summary: "{{ $labels.instance }} has fenced a node. Run 'qdisk-tool why'."
       - alert: FencingFails
         expr: increase(ha_cluster_qdisk_fence_operations_total{result!="success"}[15m]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} cannot fence a dead node, whose services wait: qdisk-tool status"
+          summary: "{{ $labels.instance }} has failed to fence a node, which may block the recovery of its services. Run 'qdisk-tool status'."
       - alert: QuorumDiskSlow
         expr: >
           histogram_quantile(0.99, sum without (io) (rate(ha_cluster_qdisk_io_seconds_bucket[15m])))
@@ -53,4 +53,4 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The quorum disk is slow on {{ $labels.instance }}, and will cost votes: qdisk-tool status -v"
+          summary: "The quorum disk latency on {{ $labels.instance }} exceeds half the heartbeat interval. Run 'qdisk-tool status -v'."

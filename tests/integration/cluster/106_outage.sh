@@ -23,8 +23,9 @@ cluster_enter "$@"
 all_agree() {
 	local n
 	if [ "$RIG_N" = 2 ]; then two_agree; else agree 1 2 3; fi || return 1
-	for n in $(all_nodes); do refute says "$n" "goes on without" || return 1; done
+	for n in $(all_nodes); do refute in_outage_mode "$n" || return 1; done
 }
+in_outage_mode() { qdisk_status "$1" '.vote.reason, .problems[].name' | grep -qx outage-mode; }
 says() { qdisk_status "$1" '.vote.reason_text, .problems[].text' | grep -qF "$2"; }
 # Count boots instead of power requests. The agent does not switch off a node that is already off,
 # and it finishes with "on", which ipmitool repeats if the reply is late.
@@ -59,7 +60,7 @@ disk_outage_begin() {
 	master=$(a_master) idle=$(a_follower)
 	service_pin "$master"
 	lun_all "$1"
-	for n in $(all_nodes); do await "$RIG_MASTER_S" says "$n" "; the cluster goes on without it"; done
+	for n in $(all_nodes); do await "$RIG_MASTER_S" says "$n" "; the cluster is in outage mode"; done
 	await "$RIG_MASTER_S" status_is "$master" .master 0 # the last election has expired
 	since=$(rig_now)
 }
@@ -170,7 +171,7 @@ node_that_boots_alone_waits_for_manual_confirmation() {
 	node_boot 1
 	dog_start 1
 	cluster_join 1
-	await $((RIG_VOTE_EXPIRY_S + 30)) says 1 "no fencing has worked yet"
+	await $((RIG_VOTE_EXPIRY_S + 30)) says 1 "has not succeeded yet, so its services"
 	node_blocked 1 1
 	confirm_others_off 1
 	await "$RIG_MASTER_S" node_quorate 1

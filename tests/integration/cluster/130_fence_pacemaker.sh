@@ -257,7 +257,7 @@ circular_fence_request_is_rejected_immediately() {
 	diag "$(grep -F "stonith_admin: exit status" "$RIG_ST/n$master/qdiskd.out" | tail -n 1)"
 	check_reports "$master" "fence-circle"
 }
-CIRCLE="qdiskd itself has asked Pacemaker to fence it"
+CIRCLE="qdiskd and Pacemaker are asking each other to fence the node"
 check_reports() { node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" check 2>&1 | grep -q "^ERROR *$2: "; }
 
 export QDISK_FENCE_TEST_S=60 # instead of an hour

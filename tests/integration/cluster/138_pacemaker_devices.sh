@@ -146,7 +146,7 @@ one_confirmation_starts_the_service() {
 	await 30 resource_runs db 1
 	said "Pacemaker has accepted the confirmation"
 }
-confirmation_is_accepted() { echo n2 | tool fence-ack --all && said "counts as fenced"; }
+confirmation_is_accepted() { echo n2 | tool fence-ack --all && said "has recorded node n2 as fenced"; }
 
 scenario_reset() { rm -f "$RIG_ST/power-broken"; }
 

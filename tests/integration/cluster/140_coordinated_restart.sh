@@ -43,7 +43,7 @@ nodes_report_which_configured_values_differ() {
 	told 2
 	await 30 log_contains 1 "$differ interval 100 here, 140 on node 2"
 	await 30 log_contains 2 "$differ interval 140 here, 100 on node 1; interval 140 here, 100 on node 3"
-	status_is 2 "$says" "$differ interval 140 here, 100 on node 1; interval 140 here, 100 on node 3"
+	status_is 2 "$says" "the nodes are using different settings: interval 140 here, 100 on node 1; interval 140 here, 100 on node 3"
 	conf_set interval=100 tko=10
 	told 2
 	await 10 status_is 1 "$says" ""

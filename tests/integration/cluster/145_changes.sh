@@ -54,7 +54,7 @@ rejected_reload_fails_and_reports_the_reason() {
 	grep -q '^qdisk-tool: reload: refused: .*paranoid="perhaps"' "$RIG_ST/said"
 	await 5 status_is 1 '.config_rejected | test("perhaps")' true
 	node_exec 1 timeout 20 "$tool" status | tr -s '[:space:]' ' ' > "$RIG_ST/said" # undo line wrapping
-	grep -q 'the configuration is refused, the old one is in force: .*perhaps' "$RIG_ST/said"
+	grep -q 'qdiskd rejected the new configuration and kept the old one: .*perhaps' "$RIG_ST/said"
 	cat "$RIG_ST/good.conf" > "$RIG_ST/n1/cluster.conf"
 	node_exec 1 timeout 60 "$tool" reload > "$RIG_ST/said" 2>&1
 	[ ! -s "$RIG_ST/said" ]

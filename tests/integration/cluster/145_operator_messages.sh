@@ -25,7 +25,7 @@ cluster_is_safe() {
 # Node 2 is a corosync member but could not take over. The healthy node must report that.
 peers_report_member_that_is_missing_from_the_disk() {
 	qdiskd_stop 2
-	await $RIG_MASTER_S quietly status_contains 1 "n2 is in corosync's ring, but not on the quorum disk > on n2: systemctl start qdiskd"
+	await $RIG_MASTER_S quietly status_contains 1 "n2 is a corosync member, but is not active on the quorum disk > run 'systemctl start qdiskd"
 	status_contains 1 "Cluster rig would NOT survive the next failure."
 	node_exec 1 timeout 30 "$RIG_BUILD/qdisk-tool" check --json 2> /dev/null |
 		jq -e '.findings[] | select(.name == "node-absent" and .severity == "warning")' > /dev/null
@@ -37,7 +37,7 @@ peers_report_member_that_is_missing_from_the_disk() {
 status_reports_failing_disk_with_its_error() {
 	cluster_restore
 	lun_all err
-	await 5 quietly status_contains 1 "the quorum disk fails on this node for"
+	await 5 quietly status_contains 1 "quorum disk I/O has been failing on this node for"
 	await "$RIG_VOTE_EXPIRY_S" log_contains 1 "$REJOINING"
 	status_contains 1 ": Input/output error"
 	await 5 status_is 1 .vote.reason_text "the quorum disk fails"
@@ -62,7 +62,7 @@ logged_command_resolves_failed_fencing() {
 	: > "$RIG_ST/power-broken"
 	node_power_cut "$other"
 	await $RIG_MASTER_S log_contains "$m" "fence node $other failed, next try in"
-	await 5 quietly status_contains "$m" "if it is off for certain: qdisk-tool fence-ack n$other"
+	await 5 quietly status_contains "$m" "is powered off, run 'qdisk-tool fence-ack n$other'"
 	await "$RIG_MEMBERSHIP_S" typed "$m" "fence node $other failed, next try in"
 	await 5 status_is "$m" '.fencing | length' 0
 	cluster_restore
@@ -113,7 +113,7 @@ maintenance_is_announced_once() {
 	node_exec 1 "$tool" maintenance 30m "array firmware" > "$RIG_ST/said"
 	log_contains 1 "maintenance: array firmware"
 	await 5 log_contains 2 "maintenance for 1800 s, announced by node 1"
-	await 5 quietly status_contains 2 "Maintenance for another 30 min"
+	await 5 quietly status_contains 2 "The maintenance window ends in 30 min"
 	node_exec 2 "$tool" maintenance end > "$RIG_ST/said"
 	await 5 log_contains 1 "maintenance is over"
 	await 5 status_is 1 .maintenance_s 0

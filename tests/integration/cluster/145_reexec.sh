@@ -47,10 +47,10 @@ reexec_is_rejected_if_binary_is_missing_or_rejects_configuration() {
 	chmod 755 "$RIG_ST/program/new"
 	mv "$RIG_ST/program/new" "$RIG_ST/program/qdiskd"
 	refute reexec 1 2> "$RIG_ST/refusal"
-	grep -q "refused this is refused" "$RIG_ST/refusal"
+	grep -q "refused: this is refused" "$RIG_ST/refusal"
 	rm "$RIG_ST/program/qdiskd"
 	refute reexec 1 2> "$RIG_ST/refusal"
-	grep -q "refused .*/program/qdiskd: \(not found\|No such file\)" "$RIG_ST/refusal"
+	grep -q "refused: .*/program/qdiskd: \(not found\|No such file\)" "$RIG_ST/refusal"
 	install_version "$version"
 	[ "$(service_pid qdiskd 1)" = "$pid" ]
 	two_agree

@@ -53,9 +53,9 @@ later_starts_retry_in_one_process_and_log_once() {
 
 tools_report_why_the_daemon_cannot_start() {
 	refute node_exec 2 "$RIG_BUILD/qdisk-tool" status 2> "$RIG_ST/told"
-	grep -q "qdiskd cannot start on this node, and tries again: no device has the label 'rig'" "$RIG_ST/told"
+	grep -q "qdiskd cannot start on this node, and keeps retrying: no device has the label 'rig'" "$RIG_ST/told"
 	refute node_exec 2 "$RIG_BUILD/check_qdisk" > "$RIG_ST/told"
-	grep -q "CRITICAL - qdiskd cannot start on this node, and tries again: no device" "$RIG_ST/told"
+	grep -q "CRITICAL - qdiskd cannot start on this node, and keeps retrying: no device" "$RIG_ST/told"
 }
 
 waiting_process_starts_when_disk_appears() {

@@ -43,7 +43,7 @@ has_performance_data() {
 frozen_daemon() {
 	local rc=0
 	kill -STOP "${daemons[0]}"
-	plugin 2 "QDISK CRITICAL - qdiskd does not answer" -s "$dir/well" -t 1 || rc=1
+	plugin 2 "QDISK CRITICAL - qdiskd does not respond" -s "$dir/well" -t 1 || rc=1
 	kill -CONT "${daemons[0]}"
 	return $rc
 }
@@ -61,13 +61,13 @@ full_shared_memory_is_told_in_time() {
 check plugin_reports_ok_for_healthy_node plugin 0 "QDISK OK - cluster rig would survive the next failure | " -s "$dir/well"
 check plugin_performance_data_has_standard_format has_performance_data
 check plugin_reports_warning_for_problem plugin 1 "QDISK WARNING - " -s "$dir/ill"
-check plugin_warning_refers_to_status_command plugin 1 "qdisk-tool status | latency=" -s "$dir/ill"
+check plugin_warning_refers_to_status_command plugin 1 "qdisk-tool status' | latency=" -s "$dir/ill"
 check plugin_reports_critical_without_quorum plugin 2 "QDISK CRITICAL - this node has no quorum" -s "$dir/blocked"
 check plugin_reports_warning_at_latency_threshold plugin 1 "the quorum disk is slow" -s "$dir/ill" -w 100
-check plugin_reports_critical_at_latency_threshold plugin 2 "one I/O in a hundred takes 150 ms" -s "$dir/ill" -c 150
+check plugin_reports_critical_at_latency_threshold plugin 2 "99th percentile latency is 150 ms" -s "$dir/ill" -c 150
 check plugin_only_warns_below_critical_latency plugin 1 "QDISK WARNING" -s "$dir/ill" -c 151
 check full_shared_memory_is_told_in_time full_shared_memory_is_told_in_time
-check plugin_reports_critical_without_daemon plugin 2 "QDISK CRITICAL - qdiskd does not run on this node" -s "$dir/none"
+check plugin_reports_critical_without_daemon plugin 2 "QDISK CRITICAL - qdiskd is not running on this node" -s "$dir/none"
 check plugin_reports_critical_when_daemon_hangs frozen_daemon
 check plugin_reports_unknown_for_invalid_option plugin 3 "QDISK UNKNOWN - -x" -x
 check plugin_reports_unknown_for_invalid_number plugin 3 "QDISK UNKNOWN - -w 1s: not a number" -w 1s

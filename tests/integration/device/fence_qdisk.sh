@@ -73,7 +73,7 @@ bad() { echo x | agent 1 "" "no node was specified" action=off &&
 	echo x | agent 1 "" "unknown action" action=dance &&
 	echo 'done x' | agent 0 "fence n2 5" "colour: unknown parameter, ignored" colour=red plug=n2; }
 check fence_qdisk_rejects_invalid_parameters_with_message bad
-absent() { ! "$AGENT" -o monitor -S "$tmp/nobody" 2> "$tmp/why" && grep -q "qdiskd does not run on this node" "$tmp/why"; }
+absent() { ! "$AGENT" -o monitor -S "$tmp/nobody" 2> "$tmp/why" && grep -q "qdiskd is not running on this node" "$tmp/why"; }
 check fence_qdisk_reports_missing_daemon absent
 
 # ---- With a wrapped agent: fence_dummy keeps the power state of a fake machine in a file ----

@@ -193,8 +193,9 @@ mistake() { await complains "$1" "$2" && diag "remedy: $remedy" && "${@:3}" && a
 attribute_set() { edit "s/\<${remedy%%=*}: .*/${remedy%%=*}: $(cut -d '"' -f 2 <<< "$remedy")/"; }
 property_set() { typed 1 "pcs property set ${remedy%%,*}"; }
 delay_removed() { typed 1 "${remedy##*: } --yes"; }
-daemon_started() { page_run_command "$1" "${remedy##*: }" > "$M/seen"; grep -q ^Cluster "$M/seen" && ! grep -q 'corosync does not' "$M/seen"; }
-file_copied() { machine 1 cat $conf | machine "$1" tee $conf > /dev/null && typed "$1" "${remedy##*; }"; }
+quoted_command() { cut -d "'" -f 2 <<< "$remedy"; }
+daemon_started() { page_run_command "$1" "$(quoted_command)" > "$M/seen"; grep -q ^Cluster "$M/seen" && ! grep -qE 'corosync (does|is) not' "$M/seen"; }
+file_copied() { machine 1 cat $conf | machine "$1" tee $conf > /dev/null && typed "$1" "$(quoted_command)"; }
 package_installed() { typed "$1" "dpkg -i /root/${remedy##* }_*.deb"; }
 line_added() { typed "$1" "echo ${remedy% in *} >> ${remedy##* }"; }
 

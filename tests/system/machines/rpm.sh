@@ -34,7 +34,7 @@ removal() {
 removal_asks_first() {
 	printf '#!/bin/sh\nprintf "Total votes: 2\\nQuorum: 2\\n 0 1 Qdevice\\n"\n' > "$dir/corosync-quorumtool"
 	chmod 755 "$dir/corosync-quorumtool"
-	removal 1 && ! removal 0 && grep -q "has quorum only by the vote" "$dir/log"
+	removal 1 && ! removal 0 && grep -q "needs the quorum disk vote for quorum" "$dir/log"
 }
 
 check packages_have_what_make_install_installs has_what_is_installed

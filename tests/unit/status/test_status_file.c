@@ -170,7 +170,8 @@ TEST(status_file_that_cannot_be_written_is_logged, begin)
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
 		(void)snprintf(path, sizeof(path), "%s%s", work_dir, bad[i].path);
 		(void)snprintf(expected, sizeof(expected),
-			       "qdiskd status_file %s: %s; it is not written\n", path, bad[i].why);
+			       "qdiskd cannot write status_file %s: %s; quorum is not affected\n",
+			       path, bad[i].why);
 		assert_int_equal(status_file_open(path, &f), 0);
 		assert_int_equal(status_file_publish(&f, &snapshot), 0);
 		do

@@ -6,6 +6,8 @@
 #include "status_fixture.h"
 #include "tool/cmd_status.h"
 
+#define UNWRAPPED 400u /* a width at which no line is wrapped */
+
 static char shown[16384];
 
 /* Render the summary for a terminal of this width. */
@@ -24,13 +26,13 @@ static const char *screen(unsigned width, bool color)
 
 static void assert_shows(const char *expected)
 {
-	if (!strstr(screen(SCREEN_WIDTH, false), expected))
+	if (!strstr(screen(UNWRAPPED, false), expected))
 		fail_msg("no \"%s\" in:\n%s", expected, shown);
 }
 
 static void assert_does_not_show(const char *expected)
 {
-	if (strstr(screen(SCREEN_WIDTH, false), expected))
+	if (strstr(screen(UNWRAPPED, false), expected))
 		fail_msg("\"%s\" in:\n%s", expected, shown);
 }
 
@@ -42,6 +44,7 @@ static void all_healthy(void)
 	(void)snprintf(snapshot.node[1].name, sizeof(snapshot.node[1].name), "n2");
 	snapshot.visible = snapshot.corosync.members = snapshot.quorate_set = 7;
 	snapshot.corosync.total_votes = 5;
+	snapshot.initializing = 0;
 	snapshot.heuristic[1].up = true;
 }
 
@@ -63,23 +66,23 @@ TEST(status_of_a_healthy_cluster_is_one_screen_without_warnings, setup)
 	assert_string_equal(screen(SCREEN_WIDTH, false),
 			    "Cluster rig would survive the next failure.\n"
 			    "\n"
-			    "NODE  STATE    DISK  RING    VOTE   SCORE  SINCE\n"
-			    "n1    master   ok    member  yes    1/2    12.0 s\n"
-			    "n2    running  ok    member  spare  2/2    11.5 s\n"
+			    "NODE  STATE    DISK  COROSYNC  VOTE   SCORE  SINCE\n"
+			    "n1    master   ok    member    yes    1/2    12.0 s\n"
+			    "n2    running  ok    member    spare  2/2    11.5 s\n"
 			    "\n"
 			    "IF THIS FAILS NOW\n"
 			    "n1 (master)       n2 keeps quorum with 2 of 3 votes\n"
 			    "n2                n1 keeps quorum with 2 of 3 votes\n"
-			    "quorum disk       n1 n2 keep quorum with 2 of 3 votes\n"
-			    "network           one of n1 n2 keeps quorum with 2 of 3 votes\n");
+			    "quorum disk       n1 and n2 keep quorum with 2 of 3 votes\n"
+			    "network           n1 or n2 keeps quorum with 2 of 3 votes\n");
 }
 
 TEST(status_shows_the_effect_of_the_next_failure, setup)
 {
 	assert_shows("Cluster rig would NOT survive the next failure.\n");
-	assert_shows("  ! the cluster stops if it now loses the quorum disk\n");
-	assert_shows("    > bring back n2: systemctl start corosync qdiskd\n");
-	assert_shows("quorum disk       n1 n3 STOP: 2 of 5 votes, 3 are needed\n");
+	assert_shows("  ! the cluster would lose quorum if the quorum disk failed now\n");
+	assert_shows("    > bring n2 back into the cluster; 'qdisk-tool why'");
+	assert_shows("quorum disk       n1 and n3 LOSE QUORUM with 2 of 5 votes (3 needed)\n");
 	assert_shows("n3                n1 keeps quorum with 3 of 5 votes\n");
 	all_healthy();
 	assert_shows("Cluster rig would survive the next failure.\n");
@@ -94,41 +97,39 @@ TEST(status_names_the_member_that_is_not_on_the_disk, setup)
 	snapshot.node[1].state = QD_STATE_NONE;
 	snapshot.visible = 1;
 	assert_shows("would NOT survive");
-	assert_shows(
-		"  ! n2 is in corosync's ring, but not on the quorum disk\n    > on n2: systemctl "
-		"start qdiskd; qdisk-tool status\n");
-	assert_shows("  ! the cluster stops if it now loses n1\n");
-	assert_shows("n1 (master)       n2 STOPS: 1 of 3 votes, 2 are needed\n");
+	assert_shows("  ! n2 is a corosync member, but is not active on the quorum disk\n"
+		     "    > run 'systemctl start qdiskd; qdisk-tool status' on n2\n");
+	assert_shows("  ! the cluster would lose quorum if n1 failed now\n");
+	assert_shows("n1 (master)       n2 LOSES QUORUM with 1 of 3 votes (2 needed)\n");
 }
 
 /* The peer has reported its disk failure, although its heartbeat has not timed out yet. */
 CASE(status_names_the_member_that_reports_a_disk_failure, setup, two_nodes(),
      snapshot.corosync.disk_failed = qd_bit(2), assert_shows("would NOT survive"),
      assert_shows("n2    running  FAILS "),
-     assert_shows(
-	     "  ! n2 is in corosync's ring, but not on the quorum disk\n    > on n2: qdisk-tool status\n"))
+     assert_shows("  ! n2 is a corosync member, but is not active on the quorum disk\n"
+		  "    > run 'qdisk-tool status' on n2 to see its disk error\n"))
 
 /* Latencies and node states that were read before the disk failed would be misleading. */
 TEST(status_shows_no_stale_data_while_the_disk_fails, setup)
 {
 	all_healthy();
 	snapshot.failing = (struct status_failing){ .error = EIO, .since_ms = NOW_MS - 20000 };
-	assert_shows(
-		"  ! the quorum disk fails on this node for 20.0 s: read /dev/qlun: Input/output\n    "
-		"error\n");
-	assert_shows(
-		"Cluster rig cannot be judged here: this node does not see the quorum disk.\n");
+	assert_shows("  ! quorum disk I/O has been failing on this node for 20.0 s: "
+		     "cannot read /dev/qlun: Input/output error\n");
+	assert_shows("Cluster rig cannot be assessed: this node cannot access the quorum disk.\n");
 	assert_shows("n1    master  FAILS  ");
 	assert_shows("n2    ?       ?      ");
 	assert_does_not_show("IF THIS FAILS");
 	snapshot.failing.error = EBADE; /* strerror() would give "Invalid exchange" */
-	assert_shows("reserved by another host\n    > sg_persist --in --read-reservation");
+	assert_shows("reserved by another host\n    > find the holder with "
+		     "'sg_persist --in --read-reservation /dev/qlun'");
 	snapshot.failing.error = DEVICE_LABEL_CHANGED; /* a blank disk under the old name */
-	assert_shows(
-		"it has\n    another label than the cluster's, and nothing is written to it\n    > mkqdisk -L");
+	assert_shows(device_error(DEVICE_LABEL_CHANGED));
+	assert_shows("> run 'mkqdisk -L'");
 	snapshot.failing.error = 0;
 	snapshot.io_since_ms = NOW_MS - 1000;
-	assert_shows("  ! the quorum disk has not answered this node for 1.0 s: /dev/qlun\n");
+	assert_shows("  ! quorum disk I/O has been hanging on this node for 1.0 s: /dev/qlun\n");
 	assert_shows("n1    master   HANGS  ");
 }
 
@@ -141,34 +142,34 @@ CASE(lost_path_is_reported_when_message_has_no_remedy, setup, all_healthy(),
      assert_shows("  ! any text\n"))
 CASE(status_makes_no_prediction_while_an_unreadable_slot_may_hide_a_mark, setup, all_healthy(),
      snapshot.unreadable_slots = qd_bit(9),
-     assert_shows("cannot be judged here: a slot on the quorum disk is corrupt."),
-     assert_shows("may cost quorum, because the slot of node 9"))
+     assert_shows("cannot be assessed: a slot on the quorum disk is corrupt."),
+     assert_shows("the slot of node 9 is corrupt, so a membership change may"))
 CASE(status_gives_the_remedy_when_fencing_fails, setup, snapshot_fences(),
-     assert_shows(
-	     "  ! n3 is dead, and no fencing has worked yet: its services wait\n    > if it is off "
-	     "for certain: qdisk-tool fence-ack n3\n"))
+     assert_shows("  ! fencing of n3 has not succeeded yet, so its services cannot be recovered\n"),
+     assert_shows("is powered off, run 'qdisk-tool fence-ack n3'\n"))
 /* Node 3 was the last node to fail, but it has since been removed from the cluster. */
 CASE(status_omits_the_fencing_failure_of_a_removed_node, setup, two_nodes(),
      snapshot.fence_node = 3, snapshot.fence_result = QD_FENCE_UNDEFINED,
-     assert_does_not_show("nothing can fence"), snapshot.node_count = 3,
-     assert_shows("nothing can fence n3"))
+     assert_does_not_show("no fence method is available for"), snapshot.node_count = 3,
+     assert_shows("no fence method is available for n3"))
 CASE(status_reports_a_failing_fence_device, setup,
      (void)snprintf(snapshot.node[2].device, STATUS_REASON_LEN,
 		    "pdu (fence_apc) FAILS, error: no route"),
      assert_shows(
-	     "  ! a fence device of n3 fails: pdu (fence_apc) FAILS, error: no route\n    > mend it; "
-	     "qdisk-tool test-fence\n"))
+	     "  ! a fence device of n3 fails: pdu (fence_apc) FAILS, error: no route\n    > fix the "
+	     "device or its settings, then run 'qdisk-tool test-fence'\n"))
 
 TEST(status_reports_loss_of_quorum_first, setup)
 {
 	snapshot.corosync.quorate = false;
 	assert_memory_equal(screen(SCREEN_WIDTH, false),
 			    "Cluster rig HAS NO QUORUM on this node.\n"
-			    "  ! this node has no quorum: 4 of 5 votes, 3 are needed\n",
+			    "  ! this node has no quorum: it has 4 of 5 votes and needs 3\n",
 			    90);
 	assert_does_not_show("IF THIS FAILS");
 	snapshot.corosync.connected = false;
-	assert_shows("  ! corosync does not answer\n    > systemctl status corosync\n");
+	assert_shows("  ! corosync is not running or does not respond\n"
+		     "    > run 'systemctl status corosync'\n");
 }
 
 static unsigned longest_line(const char *text)
@@ -220,14 +221,141 @@ TEST(status_shows_the_duration_and_the_risks_of_a_disk_outage, setup)
 						  .pair_winner = true,
 						  .since_ms = NOW_MS - 20000 };
 	assert_shows("would survive the next failure");
-	assert_shows("has been away for 20.0 s; the cluster goes on without it");
-	assert_shows("network           n1 keeps quorum with 2 of 3 votes, n2 stops");
+	assert_shows("has been unavailable for 20.0 s; the cluster is in outage mode");
+	assert_shows("network           n1 keeps quorum with 2 of 3 votes, n2 loses it");
 	assert_shows(
-		"n1                n2 keeps quorum with 2 of 3 votes, after a pause to fence it");
+		"n1                n2 keeps quorum with 2 of 3 votes, after a pause for fencing");
 	snapshot.outage.pair_winner = false;
 	assert_shows(
-		"n2                n1 keeps quorum with 2 of 3 votes, after a pause to fence it");
+		"n2                n1 keeps quorum with 2 of 3 votes, after a pause for fencing");
 	snapshot.node[0].votes = 2;
 	snapshot.corosync.quorum = 1; /* either node now has quorum by itself */
 	assert_shows("n1                n2 keeps quorum with 1 of 3 votes\n");
+}
+
+/* ---- Each remedy fits its situation ---- */
+
+/* n2 has left the membership of a pair, and is still writing heartbeats. */
+static void partition(void)
+{
+	setup();
+	two_nodes();
+	snapshot.corosync.members = qd_bit(1);
+	snapshot.corosync.total_votes = 2;
+}
+
+static void quorum_lost(void)
+{
+	snapshot.corosync.quorate = false;
+	snapshot.corosync.total_votes = 1;
+	snapshot.vote = QD_VOTE_WITHDRAWN;
+}
+
+TEST(both_sides_of_a_partition_point_to_the_network, partition)
+{
+	assert_shows("failed now\n    > check the cluster network");
+	assert_shows("n2 is writing heartbeats");
+	assert_does_not_show("start");
+	quorum_lost();
+	assert_shows("needs 2\n    > check the cluster network");
+	assert_does_not_show("start");
+}
+
+TEST(node_that_boots_into_a_partition_is_not_shown_as_failed, partition)
+{
+	snapshot.node[1].up = false;
+	snapshot.node[1].state = QD_STATE_INIT;
+	snapshot.initializing = qd_bit(2);
+	assert_shows("n2    initializing");
+	assert_shows("> check the cluster network");
+}
+
+TEST(partition_is_not_claimed_without_recent_heartbeats, partition)
+{
+	snapshot.node[1].missed = 5;
+	assert_shows("> check whether n2 is running");
+	snapshot.node[1].missed = 0;
+	snapshot.failing.error = EIO;
+	quorum_lost();
+	assert_shows("> restore access to the quorum disk, and check whether n2 is running");
+}
+
+TEST(only_a_stopped_node_is_to_be_started, partition)
+{
+	snapshot.node[1].up = false;
+	assert_shows("n2    timed-out");
+	assert_does_not_show("systemctl start");
+	snapshot.node[1].state = QD_STATE_NONE;
+	assert_shows("n2    stopped");
+	assert_shows("> run 'systemctl start corosync qdiskd' on n2\n");
+}
+
+TEST(corosync_is_not_to_be_restarted_with_an_invalid_configuration, partition)
+{
+	quorum_lost();
+	snapshot.vote = QD_VOTE_CAST;
+	assert_shows("and restart corosync");
+	snapshot.corosync.device_disabled = true;
+	assert_does_not_show("and restart corosync");
+}
+
+TEST(withdrawn_vote_has_the_remedy_for_its_reason, partition)
+{
+	quorum_lost();
+	(void)snprintf(snapshot.reason, sizeof(snapshot.reason), "slot-overwritten");
+	assert_shows("> check whether another machine uses this node ID");
+}
+
+TEST(node_with_a_failed_disk_is_not_shown_as_initializing, setup)
+{
+	snapshot.state = snapshot.node[0].state = QD_STATE_INIT;
+	assert_shows("n1    initializing");
+	snapshot.io_since_ms = NOW_MS - 5000;
+	assert_shows("n1    no-disk  HANGS");
+	snapshot.failing.error = EIO;
+	assert_shows("n1    no-disk  FAILS");
+}
+
+TEST(lost_reservation_key_blocks_the_takeover_and_needs_unfencing, setup)
+{
+	two_nodes();
+	snapshot.fences = true;
+	snapshot.storage =
+		(struct status_storage){ .state = STATUS_STORAGE_CUT_OFF, .in_cib = true };
+	assert_shows("n2                n1 keeps quorum with 2 of 3 votes, but n1 has no access");
+	has(reply, "\"loss\": \"node\", \"survives\": false");
+	assert_shows("run 'stonith_admin --unfence n1'");
+
+	/* The storage has lost the peer's key, too. */
+	snapshot.node[1].finds_device_failing = true;
+	assert_shows("> run 'qdisk-tool status' on the other nodes");
+	assert_does_not_show("test-fence");
+	snapshot.node[1].reported_off = true;
+	(void)snprintf(snapshot.node[1].device, STATUS_REASON_LEN, "no key");
+	assert_does_not_show("test-fence");
+}
+
+TEST(takeover_is_not_promised_if_storage_access_is_unknown, setup)
+{
+	two_nodes();
+	snapshot.storage.state = STATUS_STORAGE_UNKNOWN;
+	assert_shows("but it is not known whether n1 can access shared storage");
+	assert_shows("Cluster rig cannot be assessed");
+}
+
+TEST(each_obstacle_in_pacemaker_has_its_own_remedy, setup)
+{
+	struct pacemaker_cluster *cluster = &snapshot.pacemaker.cluster;
+
+	two_nodes();
+	snapshot.pacemaker.state = SURVEY_RUNNING;
+	cluster->nodes.online = qd_bit(1);
+	assert_shows("> start Pacemaker on n2");
+	cluster->nodes.online |= qd_bit(2);
+	cluster->device_failed = qd_bit(2);
+	assert_shows("> fix the fence device that 'crm_mon -1' shows");
+	cluster->no_device = qd_bit(2);
+	assert_shows("> configure a fence device for n2");
+	cluster->nodes.standby = qd_bit(2);
+	assert_shows("take n2 out of standby");
 }

@@ -103,7 +103,7 @@ static void expect(const char *verdict, const char *survived)
 TEST(healthy_pair_survives_and_either_node_may_win_a_partition, pair)
 {
 	expect(SURVIVES, ALL);
-	has(reply, "one of n1 n2 keeps quorum with 2 of 3 votes\"");
+	has(reply, "n1 or n2 keeps quorum with 2 of 3 votes\"");
 	has(reply, "\"problems\": []");
 }
 
@@ -112,7 +112,7 @@ TEST(node_in_standby_neither_takes_over_nor_wins_a_partition, pair)
 	cluster->nodes.standby = N1;
 	expect(FAILS, "master disk network ");
 	has(reply, "would not recover from the loss of n2, because n1 is in standby");
-	has(reply, "n2 keeps quorum with 2 of 3 votes, n1 stops");
+	has(reply, "n2 keeps quorum with 2 of 3 votes, n1 loses it");
 }
 
 TEST(standby_leader_of_a_disk_outage_loses_the_services_in_a_partition, pair)
@@ -125,7 +125,7 @@ TEST(standby_leader_of_a_disk_outage_loses_the_services_in_a_partition, pair)
 }
 
 CASE(one_standby_node_of_three_is_no_risk, trio, cluster->nodes.standby = N1, expect(SURVIVES, ALL),
-     has(reply, "one of n2 n3 keeps quorum with 3 of 5 votes, n1 stops"))
+     has(reply, "n2 or n3 keeps quorum with 3 of 5 votes, n1 loses it"))
 
 CASE(node_without_pacemaker_does_not_take_over, pair, cluster->nodes.online = N1,
      expect(FAILS, "node disk network "), has(reply, "n2 is not online in Pacemaker"))
@@ -139,7 +139,7 @@ TEST(active_node_without_qdiskd_does_not_help_a_node_in_standby, trio)
 	snapshot.node[2].up = false;
 	snapshot.node[2].state = QD_STATE_NONE;
 	expect(FAILS, "node disk network ");
-	has(reply, "n2 keeps quorum with 4 of 5 votes, n3 stops, but n2 is in standby");
+	has(reply, "n2 keeps quorum with 4 of 5 votes, n3 loses it, but n2 is in standby");
 }
 
 CASE(poison_pill_cannot_fence_a_node_without_qdiskd, trio, snapshot.fences_by_disk = true,
@@ -186,11 +186,11 @@ TEST(services_move_without_fencing_but_the_cluster_is_not_safe, pair)
 TEST(survival_is_not_promised_while_the_state_of_pacemaker_is_unknown, pair)
 {
 	snapshot.pacemaker = (struct survey){ .state = SURVEY_PENDING };
-	expect("cannot be judged here: Pacemaker's state has not been read yet", "");
+	expect("cannot be assessed: Pacemaker's state has not been read yet", "");
 	snapshot.pacemaker.state = SURVEY_STOPPED;
-	expect("cannot be judged here: Pacemaker is not running on this node", "");
+	expect("cannot be assessed: Pacemaker is not running on this node", "");
 	snapshot.pacemaker.state = SURVEY_UNCLEAR;
-	expect("cannot be judged here: Pacemaker's state cannot be read", "");
+	expect("cannot be assessed: Pacemaker's state cannot be read", "");
 	device_fails(2);
 	expect(FAILS, "");
 }

@@ -28,8 +28,7 @@ static char *shown(const char *json, int *ret_code)
 	FILE *out = open_memstream(&text, &size);
 
 	assert_non_null(out);
-	*ret_code =
-		tool_status_show(json, &(struct screen){ .out = out, .width = SCREEN_WIDTH }, true);
+	*ret_code = tool_status_show(json, &(struct screen){ .out = out, .width = 300 }, true);
 	(void)fclose(out);
 	return text;
 }
@@ -87,15 +86,15 @@ TEST(tool_shows_what_waits_for_a_restart, setup)
 	assert_shows("\nrestart:            none\n");
 	memcpy(snapshot.restart, "label", 6);
 	snapshot.restart_awaits = 6;
-	assert_shows(
-		"! a new configuration (label) waits for n2 n3\n    > the new file there, and systemctl reload qdiskd\n");
+	assert_shows("! a configuration change (label) is waiting for n2 and n3\n"
+		     "    > copy the configuration there, and run 'qdisk-tool reload' there\n");
 	snapshot.restart_awaits = 0;
-	assert_shows(
-		"! a new configuration (label) waits for a quorum of node votes\n    > start the missing nodes\n");
+	assert_shows("(label) is waiting for enough nodes to keep quorum without the quorum disk\n"
+		     "    > bring n2 back");
 }
 
 CASE(tool_shows_a_rejected_configuration, setup, memcpy(snapshot.reject_reason, "tko=\"0\"", 8),
-     assert_shows("! the configuration is refused, the old one is in force: tko=\"0\"\n"))
+     assert_shows("! qdiskd rejected the new configuration and kept the old one: tko=\"0\"\n"))
 
 TEST(tool_does_not_predict_survival_if_the_daemon_could_not_restart, setup)
 {
@@ -144,7 +143,7 @@ TEST(tool_shows_an_expired_vote, setup)
 	assert_shows(
 		"vote:               unchanged, votes 2, reason_text the master counts on me, expired no");
 	snapshot.cast_ms--;
-	assert_shows("! the quorum disk's vote has expired here: the master counts on me\n");
+	assert_shows("! this node's quorum disk vote has expired: the master counts on me\n");
 	snapshot.vote = QD_VOTE_WITHDRAWN;
 	assert_shows(
 		"vote:               withdrawn, votes 2, reason_text the master counts on me, expired no");
