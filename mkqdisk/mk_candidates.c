@@ -33,7 +33,7 @@ static bool content_text(const struct discover_probe *probe, char ret_text[MK_US
 	struct qd_label label = probe->label;
 
 	if (probe->corruption == QD_CORRUPT_NONE)
-		(void)snprintf(ret_text, MK_USE_MAX, "quorum disk '%s', made by %s", label.name,
+		(void)snprintf(ret_text, MK_USE_MAX, "quorum disk '%s', created by %s", label.name,
 			       label.host);
 	else
 		(void)snprintf(ret_text, MK_USE_MAX, "%s", probe->content.text);
@@ -82,10 +82,10 @@ static void size_text(uint64_t size, char ret_text[32])
 static void lines_print(const struct lines *all, enum kind kind)
 {
 	static const char *const head[KIND_COUNT] = {
-		"nothing known on them",
-		"something on them",
-		"in use by this host",
-		"not readable",
+		"No recognized contents (not necessarily unused)",
+		"Containing data",
+		"In use by this host",
+		"Unreadable",
 	};
 	bool first = true;
 
@@ -112,12 +112,13 @@ int mk_candidates(const struct mk_options *o)
 	all = (struct lines){ .options = o };
 	error = discover_all(&o->roots, on_device, &all);
 	if (error < 0)
-		return mk_warn("devices cannot be listed: %s", device_error(-error));
+		return mk_warn("cannot list the block devices: %s", device_error(-error));
 	for (enum kind kind = KIND_EMPTY; kind < KIND_COUNT; kind++)
 		lines_print(&all, kind);
 	if (all.more > 0)
-		mk_warn("%u more devices than can be listed", all.more);
+		mk_warn("the list is too long; %u more devices are not shown", all.more);
 	if (all.count == 0)
-		mk_warn("no block device of 72 KiB or more is here");
+		mk_warn("no block device of at least 72 KiB was found; check that the shared "
+			"storage is connected to this host");
 	return all.count > 0 ? 0 : MK_EXIT_REFUSED;
 }

@@ -58,7 +58,7 @@ enum mk_content mk_content_check(const struct mk_options *o, const struct discov
 
 	if (probe->corruption == QD_CORRUPT_NONE) {
 		mk_time_text(probe->label.created_s, created);
-		mk_warn("%s holds a quorum disk labelled '%s', made by %s on %s", o->device,
+		mk_warn("%s holds a quorum disk labeled '%s', created by %s on %s", o->device,
 			probe->label.name, probe->label.host, created);
 	}
 	if (probe->content.found) {

@@ -54,8 +54,8 @@ bool mk_use_local(const struct mk_options *o, const struct discover_probe *probe
 	if (errno != EBUSY)
 		return false; /* the error is reported when the device is opened for writing */
 	(void)snprintf(ret_text, MK_USE_MAX,
-		       "it is opened exclusively: mounted in another mount namespace, "
-		       "swap space, a partition of it in use, or another program at work on it");
+		       "it is opened exclusively (possible causes: swap space, a partition in use, "
+		       "a mount in another namespace, or another program)");
 	return true;
 }
 
@@ -66,10 +66,13 @@ static void heartbeat_text(const struct qd_slot *slot, uint32_t node_id, char re
 	const char *name = slot->block.ext.node_name;
 
 	if (slot->result != QD_SLOT_OK)
-		(void)snprintf(ret_text, MK_USE_MAX, "node %u beats on it", node_id);
+		(void)snprintf(ret_text, MK_USE_MAX, "node %u is writing heartbeats to it",
+			       node_id);
 	else
-		(void)snprintf(ret_text, MK_USE_MAX, "node %u%s%s beats on it (%s)", node_id,
-			       name[0] ? " " : "", name, qd_state_text(slot->block.state));
+		(void)snprintf(ret_text, MK_USE_MAX,
+			       "node %u%s%s%s is writing heartbeats to it in state %s", node_id,
+			       name[0] ? " (" : "", name, name[0] ? ")" : "",
+			       qd_state_text(slot->block.state));
 }
 
 int mk_use_heartbeats(const struct mk_options *o, const struct discover_probe *probe,
@@ -84,8 +87,8 @@ int mk_use_heartbeats(const struct mk_options *o, const struct discover_probe *p
 	bool last = wait_ms == 0;
 
 	if (!last)
-		mk_warn("%s: nodes have written here; watching for beats for %u.%u s", o->device,
-			wait_ms / 1000, wait_ms % 1000 / 100);
+		mk_warn("%s has been used by a cluster; checking for heartbeats for %u.%u s",
+			o->device, wait_ms / 1000, wait_ms % 1000 / 100);
 	while (!last && !error) {
 		clock_pause(WATCH_STEP_MS);
 		last = clock_now_ms() >= end_ms;

@@ -31,9 +31,10 @@ static enum answer question_ask(const struct mk_options *o)
 static bool use_forbids(const struct mk_options *o, const char *usage)
 {
 	if (o->force)
-		return !mk_warn("%s: %s; --force: destroyed all the same", o->device, usage);
-	return mk_warn("%s is in use: %s; nothing was written; free it first, or destroy what is "
-		       "there with --force --overwrite",
+		return !mk_warn("%s: %s; continuing because of --force", o->device, usage);
+	return mk_warn("%s is in use: %s; nothing was written; check that it is the right "
+		       "device, and stop using it first. To destroy its contents while it is "
+		       "in use, add --force --overwrite",
 		       o->device, usage);
 }
 
@@ -46,7 +47,7 @@ static bool device_free_to_write(const struct mk_options *o, const struct discov
 		return false;
 	heartbeats = mk_use_heartbeats(o, p, usage);
 	if (heartbeats < 0)
-		return !mk_warn("%s: status blocks cannot be read: %s", o->device,
+		return !mk_warn("%s: cannot read the status blocks: %s", o->device,
 				device_error(-heartbeats));
 	return heartbeats == 0 || !use_forbids(o, usage);
 }
@@ -66,9 +67,11 @@ static bool device_is_suitable(const struct mk_options *o, const struct discover
 static bool label_is_valid(const struct mk_options *o)
 {
 	if (o->label[0] == 0)
-		return !mk_warn("label '' is empty; give 1 to %u characters", QD_LABEL_WRITE_MAX);
+		return !mk_warn("the label is empty; specify a label of 1 to %u bytes",
+				QD_LABEL_WRITE_MAX);
 	if (strlen(o->label) > QD_LABEL_WRITE_MAX)
-		mk_warn("label '%s' is cut to its first %u bytes", o->label, QD_LABEL_WRITE_MAX);
+		mk_warn("label '%s' is too long; only its first %u bytes are used", o->label,
+			QD_LABEL_WRITE_MAX);
 	return true;
 }
 
@@ -109,7 +112,8 @@ static int confirm_and_write(const struct mk_options *o, const struct discover_p
 		return 0;
 	case ANSWER_NONE:
 		printf("\n");
-		return mk_warn("nobody has answered, nothing was written; a script needs -y");
+		return mk_warn(
+			"no confirmation was received; nothing was written; use -y in scripts");
 	case ANSWER_YES:
 		break;
 	}

@@ -67,7 +67,7 @@ static void blocks_print(const struct discover_disk *disk)
 	int error = size <= disk->probe.size ? discover_read(disk->path, 0, bytes, size) : -ENOSPC;
 
 	if (error < 0)
-		mk_warn("%s: status blocks cannot be read: %s", disk->path, device_error(-error));
+		mk_warn("%s: cannot read the status blocks: %s", disk->path, device_error(-error));
 	else
 		qd_slots_decode_for_display(&bytes[QD_SLOT_BYTES], capacity, slots);
 	for (uint32_t id = 1; error == 0 && id <= capacity; id++) {
@@ -104,7 +104,7 @@ int mk_list(const struct mk_options *o)
 	if (error == 0 && o->find)
 		error = discover_single(list);
 	if (error < 0 && !(o->find && is_match_count_error(error)))
-		return mk_warn("devices cannot be listed from %s: %s",
+		return mk_warn("cannot list the block devices from %s: %s",
 			       o->roots.partitions ? o->roots.partitions : "/proc/partitions",
 			       device_error(-error));
 	for (unsigned i = 0; i < list->count; i++) {
@@ -121,6 +121,6 @@ int mk_list(const struct mk_options *o)
 	if (!o->find && list->count == 0)
 		mk_warn("no quorum disk found");
 	if (list->more > 0)
-		mk_warn("%u more devices than can be listed", list->more);
+		mk_warn("the list is too long; %u more devices are not shown", list->more);
 	return list->count > 0 ? 0 : MK_EXIT_REFUSED;
 }

@@ -44,8 +44,10 @@ static int label_write(const struct qd_device *device, const uint8_t *bytes)
 static bool written(const struct mk_options *o, int error, const char *message)
 {
 	if (error < 0)
-		mk_warn("%s: %s: %s; it has no valid label now", o->device, message,
-			error == -EILSEQ ? "what was read back is not what was written"
+		mk_warn("%s: %s: %s; labeling is incomplete. Check the storage, then run "
+			"mkqdisk again",
+			o->device, message,
+			error == -EILSEQ ? "the data read back differs from the data written"
 					 : device_error(-error));
 	return error == 0;
 }
@@ -66,10 +68,10 @@ static bool blocks_write(const struct mk_options *o, const struct qd_device *dev
 		error = slot_write(device, id, bytes);
 		if (error < 0)
 			printf("Error writing node ID block %u\n", id);
-		if (!written(o, error, "a status block cannot be written"))
+		if (!written(o, error, "cannot write a status block"))
 			return false;
 	}
-	return written(o, device_flush(device), "the status blocks are not on the medium");
+	return written(o, device_flush(device), "cannot flush the status blocks");
 }
 
 /* Erase the event log, so that no events of an earlier quorum disk remain. */
@@ -98,7 +100,8 @@ static void replaces_fill(const struct discover_probe *before, struct qd_label *
 	if (before->corruption == QD_CORRUPT_NONE)
 		qd_label_identity(&before->label, label->replaces[n++]);
 	if (disk_identity_read(DISK_IDENTITY_FILE, &current) < 0)
-		mk_warn("%s cannot be read: the label does not say which disk it replaces",
+		mk_warn("cannot read %s, so the new label does not record that it replaces this "
+			"node's quorum disk; other nodes may reject it. See qdisk-storage(7)",
 			DISK_IDENTITY_FILE);
 	if (current.name[0] && !qd_label_replaces(label, current.identity))
 		memcpy(label->replaces[n++], current.identity, QD_UUID_LEN);
@@ -133,9 +136,10 @@ static bool device_prepare(const struct mk_options *o, const struct qd_device *d
 	int error = label_write(device, nothing);
 
 	if (error < 0)
-		return !mk_warn("%s: the old label cannot be erased: %s", o->device,
-				error == -EILSEQ ? "it is still there" : device_error(-error));
-	return written(o, device_erase_signatures(o->device), "what was on it cannot be erased");
+		return !mk_warn("%s: cannot erase the old label: %s", o->device,
+				error == -EILSEQ ? "the device did not store the data"
+						 : device_error(-error));
+	return written(o, device_erase_signatures(o->device), "cannot erase the old signatures");
 }
 
 static int device_write_all(const struct mk_options *o, const struct qd_device *device,
@@ -147,14 +151,14 @@ static int device_write_all(const struct mk_options *o, const struct qd_device *
 	int error = label_make(o, device, before, wall_s, &label);
 
 	if (error < 0)
-		return mk_warn("%s: no label can be made: %s", o->device, device_error(-error));
+		return mk_warn("%s: cannot generate a label: %s; nothing was written", o->device,
+			       device_error(-error));
 	if (!device_prepare(o, device) || !eventlog_erase(o, device) ||
 	    !blocks_write(o, device, wall_s))
 		return MK_EXIT_REFUSED;
 	qd_label_encode(&label, bytes, sizeof(bytes));
-	return written(o, label_write(device, bytes), "the label cannot be written")
-		       ? 0
-		       : MK_EXIT_REFUSED;
+	return written(o, label_write(device, bytes), "cannot write the label") ? 0
+										: MK_EXIT_REFUSED;
 }
 
 int mk_write(const struct mk_options *o, const struct discover_probe *probe)
@@ -167,7 +171,9 @@ int mk_write(const struct mk_options *o, const struct discover_probe *probe)
 		return mk_warn("%s cannot be opened for writing: %s; nothing was written",
 			       o->device, device_error(-error));
 	if (device.rdev != probe->rdev || (probe->inode != 0 && device.inode != probe->inode)) {
-		code = mk_warn("%s is another device now; nothing was written", o->device);
+		code = mk_warn("%s no longer refers to the device that was checked; "
+			       "nothing was written; verify the path and try again",
+			       o->device);
 	} else {
 		if (probe->corruption == QD_CORRUPT_NONE)
 			printf("Warning: Initializing previously initialized partition\n");

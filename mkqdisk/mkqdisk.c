@@ -105,7 +105,7 @@ static int run(int argc, char **argv)
 		return 1;
 	}
 	for (int i = optind; i < argc; i++)
-		mk_warn("argument '%s' belongs to no option and is ignored", argv[i]);
+		mk_warn("ignoring unexpected argument '%s'", argv[i]);
 	o.roots.partitions = getenv("QDISK_PARTITIONS");
 	if (o.candidates)
 		return mk_candidates(&o);

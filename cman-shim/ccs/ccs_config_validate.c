@@ -29,16 +29,16 @@ static void usage(FILE *to)
 		    "       ccs_config_validate -s | -h | -V\n"
 		    "\n"
 		    "  -f FILE     validate this file (default " CONFIG_FILE ")\n"
-		    "  -l FILE     the same\n"
-		    "  -R VERSION  config_version must be greater\n"
-		    "  -v          say also what is passed over\n"
-		    "  -q          say nothing when the file is valid\n"
-		    "  -C LOADER   accepted: xmlconfig\n"
+		    "  -l FILE     same as -f\n"
+		    "  -R VERSION  require a config_version greater than VERSION\n"
+		    "  -v          also report settings that are ignored\n"
+		    "  -q          print nothing if the file is valid\n"
+		    "  -C LOADER   configuration loader; only xmlconfig is supported\n"
 		    "  -t FILE, -n, -o\n"
-		    "              accepted and ignored: no temporary file is made\n"
-		    "  -r          refused: corosync 3 does not hold cluster.conf\n"
-		    "  -s          print the schema of cluster.conf, for editors\n"
-		    "  -h          show this text\n"
+		    "              ignored; accepted for compatibility with CMAN\n"
+		    "  -r          not supported: corosync 3 keeps no copy of cluster.conf\n"
+		    "  -s          print the RELAX NG schema of cluster.conf\n"
+		    "  -h          show this help\n"
 		    "  -V          show the version\n",
 		    to);
 }
@@ -57,7 +57,7 @@ static unsigned long parse_version(const char *text)
 	errno = 0;
 	version = strtoul(text, &end, 10);
 	if (errno || end == text || *end || text[0] == '-')
-		usage_error("-R needs a number; allowed: a config_version, or 0 for none");
+		usage_error("-R requires a config_version number, or 0 to skip the version check");
 	return version;
 }
 
@@ -91,13 +91,12 @@ static void parse_options(int argc, char **argv, struct options *o)
 			break;
 		case 'C':
 			if (strcmp(optarg, "xmlconfig") != 0)
-				usage_error("-C: allowed: xmlconfig");
+				usage_error("-C supports only the loader xmlconfig");
 			o->sources++;
 			break;
 		case 'r':
-			usage_error(
-				"-r: corosync 3 does not hold cluster.conf; validate the file: -f "
-				"FILE");
+			usage_error("-r is not supported, because corosync 3 keeps no copy of "
+				    "cluster.conf; use -f FILE");
 		case 'R':
 			o->newer_than = parse_version(optarg);
 			break;
@@ -111,9 +110,9 @@ static void parse_options(int argc, char **argv, struct options *o)
 		}
 	}
 	if (optind < argc)
-		usage_error("an argument without an option; the file is named with -f");
+		usage_error("unexpected argument; use -f FILE to specify the file");
 	if (o->verbose && o->quiet)
-		usage_error("-v and -q exclude each other");
+		usage_error("-v and -q cannot be used together");
 	if (o->sources > 1)
 		usage_error("only one of -f, -l, -r and -C is allowed");
 }

@@ -38,18 +38,19 @@ static bool override_two_node(struct qd_config *config, uint32_t node)
 bool cman_tool_override(const struct cman_tool_options *o, struct qd_config *config, uint32_t node)
 {
 	if (o->no_config)
-		return !cman_tool_fail("-X: corosync 3 needs the list of all nodes, which is in "
-				       "cluster.conf");
+		return !cman_tool_fail(
+			"-X is not supported, because corosync 3 needs the node list "
+			"in cluster.conf");
 	if (o->cluster)
 		(void)snprintf(config->cluster, sizeof(config->cluster), "%s", o->cluster);
 	if (config->quorumd_line && o->node_id > (int)QD_NODE_MAX)
-		return !cman_tool_fail("-N: with a quorum disk the id is the number of the node's "
-				       "slot on it, 1 to 64");
+		return !cman_tool_fail("-N: with a quorum disk, the node ID must be from 1 to 64");
 	if (o->node_id > 0)
 		config->node[node].node_id = (uint32_t)o->node_id;
 	for (uint32_t i = 0; i < config->node_count; i++) {
 		if (i != node && config->node[i].node_id == config->node[node].node_id)
-			return !cman_tool_fail("-N: another node has this id");
+			return !cman_tool_fail(
+				"-N: another node in cluster.conf already has this ID");
 	}
 	if (o->votes >= 0)
 		config->node[node].votes = (uint32_t)o->votes;
@@ -71,15 +72,13 @@ bool cman_tool_override(const struct cman_tool_options *o, struct qd_config *con
 static void remark_options(const struct cman_tool_options *o, const struct qd_config *config)
 {
 	if (o->two_node && config->quorumd_line)
-		(void)cman_tool_fail("-2 is dropped: there is a quorum disk");
+		(void)cman_tool_fail("-2 is ignored because a quorum disk is configured");
 	if (o->multicast)
-		(void)cman_tool_fail(
-			"-m %s has no equivalent in corosync 3: it sends to each node by "
-			"itself",
-			o->multicast);
+		(void)cman_tool_fail("-m %s is ignored because corosync 3 uses unicast",
+				     o->multicast);
 	if (o->loader && strcmp(o->loader, "xmlconfig") != 0)
-		(void)cman_tool_fail("-C %s has no equivalent in corosync 3: %s is read", o->loader,
-				     config_file());
+		(void)cman_tool_fail("-C %s is ignored; the configuration is always read from %s",
+				     o->loader, config_file());
 }
 
 /* ---- Checks ---- */
@@ -174,7 +173,8 @@ bool cman_tool_conf_foreign(void)
 static int write_new(const struct cman_tool_options *o, const struct cman_tool_conf *conf)
 {
 	char *text;
-	int size = asprintf(&text, GENERATED_HEADER " from %s, which is the file to change\n%s%s",
+	int size = asprintf(&text,
+			    GENERATED_HEADER " from %s; edit that file instead of this one\n%s%s",
 			    conf->file, conf->corosync.text,
 			    o->no_realtime ? "\nsystem {\n\tsched_rr: no\n}\n" : "");
 	int error = 0;
@@ -185,7 +185,8 @@ static int write_new(const struct cman_tool_options *o, const struct cman_tool_c
 		(void)unlink(COROSYNC_CONF_KEPT); /* usually does not exist */
 		error = link(COROSYNC_CONF, COROSYNC_CONF_KEPT) != 0 ? -errno : 0;
 		if (!error)
-			(void)cman_tool_fail(COROSYNC_CONF " is kept as " COROSYNC_CONF_KEPT);
+			(void)cman_tool_fail(COROSYNC_CONF
+					     " has been saved as " COROSYNC_CONF_KEPT);
 	}
 	if (!error)
 		error = file_replace(COROSYNC_CONF, 0644, FILE_SYNC, text, (size_t)size);
@@ -200,8 +201,8 @@ bool cman_tool_conf_install(const struct cman_tool_options *o, const struct cman
 
 	if (keyfile[0] && access(keyfile, R_OK) != 0)
 		return !cman_tool_fail(
-			"%s: %s; make it with corosync-keygen and copy it to all nodes", keyfile,
-			strerror(errno));
+			"%s: %s; create the key with corosync-keygen and copy it to all nodes",
+			keyfile, strerror(errno));
 	(void)mkdir(LOG_DIRECTORY, 0755); /* it may exist; corosync reports any other error */
 	error = write_new(o, conf);
 	return !error || !cman_tool_fail(COROSYNC_CONF ": %s", strerror(-error));

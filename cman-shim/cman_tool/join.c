@@ -33,8 +33,9 @@ static int start(const struct cman_tool_options *o, const struct cman_tool_conf 
 		return EXIT_FAILURE;
 	*ret_handle = await_corosync(COROSYNC_START_TIMEOUT_MS);
 	if (!*ret_handle)
-		return cman_tool_fail("corosync does not answer: %s; its log says why",
-				      cman_tool_error_text(errno));
+		return cman_tool_fail(
+			"corosync was started but does not respond: %s; check its log",
+			cman_tool_error_text(errno));
 	if (conf->has_device && cman_tool_service_start(o, "qdiskd") != 0)
 		return EXIT_FAILURE;
 	return EXIT_SUCCESS;

@@ -38,8 +38,8 @@ static int shut_down(cman_handle_t handle, const struct cman_tool_options *o)
 		(void)cman_tool_service_stop(o, "qdiskd");
 	if (o->leave_removed) {
 		flags |= CMAN_SHUTDOWN_REMOVED;
-		(void)cman_tool_fail("remove: corosync cannot lower the expected votes of the "
-				     "nodes that stay; take this node out of their configuration");
+		(void)cman_tool_fail("remove does not lower the expected votes with corosync 3; "
+				     "delete this node from the other nodes' configuration");
 	}
 	if (cman_shutdown(handle, flags) == 0)
 		return EXIT_SUCCESS;

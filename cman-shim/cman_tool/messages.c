@@ -28,8 +28,8 @@ int cman_tool_fail_open(int error)
 		return cman_tool_fail("Cannot open connection to cman, permission denied.");
 	(void)cman_tool_fail("Cannot open connection to cman, is it running ?");
 	if (error == ENOENT)
-		(void)cman_tool_fail("corosync runs without votequorum; its configuration "
-				     "needs \"provider: corosync_votequorum\" in the quorum "
-				     "section");
+		(void)cman_tool_fail("corosync is running without votequorum; add "
+				     "\"provider: corosync_votequorum\" to the quorum section of "
+				     "corosync.conf and restart corosync");
 	return EXIT_FAILURE;
 }

@@ -52,7 +52,8 @@ static bool set_number(int letter, int max, int *ret_value)
 	if (value < 0)
 		return !cman_tool_fail("argument to %c cannot be negative", letter);
 	if (value > max)
-		return !cman_tool_fail("argument to %c (%ld) is more than %d", letter, value, max);
+		return !cman_tool_fail("argument to %c (%ld) must not exceed %d", letter, value,
+				       max);
 	*ret_value = (int)value;
 	return true;
 }
@@ -74,7 +75,7 @@ static bool set_check(struct cman_tool_options *o)
 
 	o->check = letter == 'f' ? CHECK_FAIL : letter == 'w' ? CHECK_WARN : CHECK_NONE;
 	return letter == 'f' || letter == 'w' || letter == 'n' ||
-	       !cman_tool_fail("argument to D (%s) is not fail, warn or none", optarg);
+	       !cman_tool_fail("argument to D (%s) must be fail, warn or none", optarg);
 }
 
 static bool set_cluster(struct cman_tool_options *o)
@@ -91,8 +92,8 @@ static bool set_reload(struct cman_tool_options *o)
 {
 	o->reload = true;
 	if (optarg)
-		(void)cman_tool_fail("the version number of -r is ignored, that of the "
-				     "configuration counts");
+		(void)cman_tool_fail("the number after -r is ignored; the version is taken from "
+				     "the configuration file");
 	return true;
 }
 
@@ -218,7 +219,7 @@ static bool check_together(const struct cman_tool_options *o)
 	else if (o->two_node && o->expected >= 0 && o->expected != 1)
 		wrong = "expected votes can only be 1 with -2";
 	else if (o->port == 0)
-		wrong = "argument to p (0) is not a port, 1 to 65535";
+		wrong = "argument to p (0) must be a port from 1 to 65535";
 	if (wrong)
 		(void)cman_tool_fail("%s", wrong);
 	return !wrong;

@@ -142,7 +142,8 @@ static int report(const char *what, const char *program, int error)
 {
 	if (error)
 		(void)cman_tool_fail("cannot %s %s: %s", what, program,
-				     error == -ECANCELED ? "it has said why" : strerror(-error));
+				     error == -ECANCELED ? "see the messages above, or its log"
+							 : strerror(-error));
 	return error;
 }
 

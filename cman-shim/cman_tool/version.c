@@ -39,7 +39,8 @@ static int regenerate_conf(const struct cman_tool_options *o, const cman_version
 	if (access(config_file(), F_OK) != 0 || cman_tool_conf_foreign()) {
 		if (o->debug)
 			(void)cman_tool_fail(
-				"corosync.conf is not written by cman_tool, it is only read again");
+				"reloading corosync.conf unchanged, because it is maintained "
+				"manually or cluster.conf does not exist");
 		return EXIT_SUCCESS;
 	}
 	if (!cman_tool_conf_make(o, &conf))

@@ -124,8 +124,8 @@ CMAN_PUBLIC int cman_shutdown(cman_handle_t handle, int flags)
 	if (r.extra_ms < 0)
 		return -1;
 	if (flags & CMAN_SHUTDOWN_REMOVED)
-		syslog(LOG_WARNING, "libcman: the other nodes' expected votes stay as they are: "
-				    "corosync cannot lower them for a node that leaves");
+		syslog(LOG_WARNING, "libcman: corosync cannot lower the expected votes when a node "
+				    "leaves; delete this node from the other nodes' configuration");
 	return handle_call(handle, HANDLE_ADMIN, try_shutdown, r);
 }
 

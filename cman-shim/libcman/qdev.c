@@ -33,8 +33,8 @@ static int register_device(struct cman_stack *s, const struct cman_request *r)
 		return -EALREADY;
 	if (r->number < 0 || (unsigned)r->number != s->own.qdevice_votes) {
 		syslog(LOG_ERR,
-		       "libcman: quorum device registered with %d votes, but quorum.device.votes "
-		       "is %u",
+		       "libcman: cannot register a quorum device with %d votes, because "
+		       "quorum.device.votes in corosync.conf is %u; the two must be equal",
 		       r->number, s->own.qdevice_votes);
 		return -EINVAL;
 	}

@@ -45,7 +45,7 @@ enum check_queue { CHECK_QUEUE_UNKNOWN, CHECK_QUEUE_NO, CHECK_QUEUE_FOREVER, CHE
 struct check_disk_info {
 	bool known; /* false if the disk was not searched for, or was not found */
 	char path[QD_PATH_LEN];
-	char error[256]; /* why the disk was not found; empty if it was not searched for */
+	char error[QD_FINDING_LEN]; /* why the disk was not found; empty if not searched for */
 	struct qd_label label;
 	enum check_kind kind;
 	char scheduler[32]; /* the active I/O scheduler; empty if the device has none */

@@ -50,7 +50,7 @@ struct aio {
 	struct request request[REQUESTS_MAX]; /* read, slot write, single-sector writes */
 };
 
-static_assert(sizeof(struct aio) <= 4 * PAGE, "the buffers start behind it");
+static_assert(sizeof(struct aio) <= 4 * PAGE, "struct aio must end before the buffers start");
 
 static struct nowait *nowait_of(struct aio *a, const struct request *r)
 {

@@ -241,7 +241,7 @@ static void content_describe(blkid_probe probe, struct device_content *c)
 	if (table)
 		add(c, "%s%s partition table", type ? "; " : "", table);
 	if (c->text[0] == 0)
-		add(c, "something that libblkid knows");
+		add(c, "a signature of an unspecified type");
 	qd_text_clean(c->text); /* the values come from the device */
 	c->found = true;
 	c->raid_member = type && strcmp(type, "linux_raid_member") == 0;
@@ -260,7 +260,7 @@ int device_identify_content(const char *path, struct device_content *ret_content
 		content_describe(probe, &content);
 	} else if (result == -2) {
 		content.found = true;
-		add(&content, "several signatures that contradict each other");
+		add(&content, "several conflicting signatures");
 	}
 	blkid_free_probe(probe);
 	(void)close(fd); /* read only */

@@ -55,7 +55,7 @@ static void probe_run(const struct probe_request *q, struct discover_probe *p)
 	if (device_identify_content(q->path, &p->content) < 0) {
 		p->content.found = true;
 		(void)snprintf(p->content.text, sizeof(p->content.text),
-			       "something that libblkid fails to read"); /* it fits */
+			       "data that libblkid could not examine"); /* it fits */
 	}
 }
 
@@ -307,7 +307,7 @@ static void result_classify(void *arg, const char *path, const struct discover_p
 	struct discover_disk *disk = &list->disk[list->count];
 
 	if (p->error == -ETIMEDOUT && p->sector_size == 0) {
-		skip(list, "%s did not answer within %u ms", path, (unsigned)DISCOVER_DEADLINE_MS);
+		skip(list, "%s did not respond within %u ms", path, (unsigned)DISCOVER_DEADLINE_MS);
 	} else if (path_failed(p->error)) {
 		skip(list, "%s cannot be read: %s", path, device_error(-p->error));
 	} else if (p->error == -ENOENT) {
@@ -320,7 +320,7 @@ static void result_classify(void *arg, const char *path, const struct discover_p
 	} else if (p->content.raid_member) {
 		skip(list, "%s is a member of an md array", path);
 	} else if (p->label.sector_size != p->sector_size) {
-		skip(list, "%s has %u-byte sectors but its label says %u", path, p->sector_size,
+		skip(list, "%s has %u-byte sectors, but its label records %u", path, p->sector_size,
 		     p->label.sector_size);
 	} else if (list->count == DISCOVER_DISKS_MAX) {
 		list->more++;

@@ -106,7 +106,7 @@ void discover_explain(int error, const char *label, const struct discover_list *
 		      char *ret_text, size_t size);
 
 /**
- * Format `count` disks, starting at list->disk[first], as "/dev/sdb (UUID ..., made by 'n1'), ...".
+ * Format `count` disks, starting at list->disk[first], as "/dev/sdb (UUID ..., created by 'n1'), ...".
  * The text is truncated to `size` bytes.
  */
 void discover_disks_text(const struct discover_list *list, unsigned first, unsigned count,

@@ -93,7 +93,7 @@ static void add_disks(char *text, size_t size, const struct discover_list *list,
 		if (!with_uuid)
 			continue;
 		discover_uuid_text(label->uuid, uuid);
-		add(text, size, " (%s%s, made by '%s')", label->has_ext ? "UUID " : "no UUID",
+		add(text, size, " (%s%s, created by '%s')", label->has_ext ? "UUID " : "no UUID",
 		    label->has_ext ? uuid : "", label->host);
 	}
 }
@@ -123,8 +123,8 @@ void discover_probe_text(const char *path, const struct discover_probe *p, char 
 		break;
 	case ENOSPC:
 		add(ret_text, size,
-		    "%s is too small: it has %llu bytes, a quorum disk needs at least %llu", path,
-		    (unsigned long long)p->size,
+		    "%s is too small: it has %llu bytes, but a quorum disk needs at least %llu",
+		    path, (unsigned long long)p->size,
 		    (unsigned long long)device_size_min(p->sector_size));
 		break;
 	case EMEDIUMTYPE:
@@ -133,7 +133,7 @@ void discover_probe_text(const char *path, const struct discover_probe *p, char 
 		break;
 	case ETIMEDOUT:
 		add(ret_text, size,
-		    "%s did not answer within %u ms; a quorum disk needs a device that works", path,
+		    "%s did not respond within %u ms; check the storage and the paths to it", path,
 		    (unsigned)DISCOVER_DEADLINE_MS);
 		break;
 	case EACCES:
@@ -142,8 +142,8 @@ void discover_probe_text(const char *path, const struct discover_probe *p, char 
 		    device_error(-p->error));
 		break;
 	default:
-		add(ret_text, size, "%s cannot be read: %s; give a block device that can be", path,
-		    device_error(-p->error));
+		add(ret_text, size, "%s cannot be read: %s; check the device name and the storage",
+		    path, device_error(-p->error));
 		break;
 	}
 }
@@ -161,7 +161,7 @@ void discover_explain(int error, const char *label, const struct discover_list *
 			add(ret_text, size, "; %s", list->skip[i]);
 		if (list->nodeless)
 			add(ret_text, size,
-			    "; %u of the kernel's disks were not looked at, since udev has made no "
+			    "; %u block device(s) could not be searched because udev has not created "
 			    "%s%s",
 			    list->nodeless, list->nodeless_path, list->nodeless > 1 ? " ..." : "");
 	} else if (error == -EMLINK && list->disk[0].wwid[0]) {
@@ -169,18 +169,19 @@ void discover_explain(int error, const char *label, const struct discover_list *
 		add_disks(ret_text, size, list, 0, list->count, false);
 		add(ret_text, size, "; use the multipath device");
 	} else if (error == -EMLINK || error == -EEXIST) {
-		add(ret_text, size, "label '%s' is on %u devices with one UUID: ", label,
+		add(ret_text, size, "label '%s' is on %u devices with the same UUID: ", label,
 		    list->count);
 		add_disks(ret_text, size, list, 0, list->count, false);
 		add(ret_text, size,
-		    error == -EEXIST ? "; one is a copy, as a snapshot is: unmap that"
-				     : "; paths of one LUN? then use the multipath device; is one "
-				       "a copy, as a snapshot is? then unmap that");
+		    error == -EEXIST ? "; one is a copy, such as a snapshot. Unmap the copy"
+				     : "; if they are paths to one LUN, use the multipath device. "
+				       "If one is a copy, such as a snapshot, unmap the copy");
 	} else if (error == -ENOTUNIQ) {
 		add(ret_text, size, "label '%s' is on %u devices: ", label, list->count);
 		add_disks(ret_text, size, list, 0, list->count, true);
-		add(ret_text, size, "; give one of them another label, or name the device");
+		add(ret_text, size,
+		    "; use a unique label, or configure the quorum disk by device path");
 	} else {
-		add(ret_text, size, "devices cannot be listed: %s", device_error(-error));
+		add(ret_text, size, "cannot list the block devices: %s", device_error(-error));
 	}
 }

@@ -8,15 +8,15 @@ const char *device_error(int error)
 {
 	switch (error) {
 	case EBADE:
-		return "it is reserved by another host";
+		return "the disk is reserved by another host";
 	case ENOLINK:
 		return "no path to the storage";
 	case ESTALE:
 		return "stale NFS file handle";
 	case DEVICE_LABEL_CHANGED:
-		return "it has another label than the cluster's, and nothing is written to it";
+		return "the disk label has changed, so writes are suspended";
 	case EREMOTEIO:
-		return "the storage refuses it";
+		return "the storage rejected the request";
 	default:
 		return strerror(error);
 	}

@@ -102,9 +102,9 @@ int disk_identity_read(const char *path, struct disk_identity *ret_known)
  */
 int disk_identity_write(const char *path, const struct disk_identity *k)
 {
-	char text[TEXT_MAX] = "# The quorum disk of this node's cluster, by which qdiskd knows it "
-			      "again: qdisk-storage(7).\n"
-			      "# To have the next start take another one, remove this file.\n";
+	char text[TEXT_MAX] = "# qdiskd uses this file to recognize this cluster's quorum disk.\n"
+			      "# See qdisk-storage(7).\n"
+			      "# Remove this file to accept a different disk at the next start.\n";
 
 	qd_text_add(text, sizeof(text), "name %s\n", k->name);
 	if (k->cluster[0])
@@ -384,22 +384,21 @@ void disk_identity_explain(int error, const struct disk_identity *known,
 			list->disk[0].path, id_without_partition(list->disk[0].wwid),
 			id_without_partition(known->wwid));
 	else if (k && error == -ESTALE)
-		(void)snprintf(
-			ret_text, size,
-			"label '%s' is on %s, and not on this cluster's quorum disk, which "
-			"has UUID %s; has that been replaced by it? then: rm " DISK_IDENTITY_FILE,
-			label, disks, uuid);
+		(void)snprintf(ret_text, size,
+			       "label '%s' is on %s, but this cluster's quorum disk has UUID %s; "
+			       "if the disk was replaced on purpose, run: rm " DISK_IDENTITY_FILE,
+			       label, disks, uuid);
 	else if (error == -ESTALE)
 		(void)snprintf(
 			ret_text, size,
-			"label '%s' is on %s, and the configuration names UUID %s; has that disk been "
-			"replaced by it? then write the new uuid there, on all nodes",
+			"label '%s' is on %s, but the configuration specifies UUID %s; if the disk "
+			"was replaced on purpose, configure the new uuid on all nodes",
 			label, disks, name->uuid);
 	else if (k && error == -EEXIST && k->wwid[0])
 		(void)snprintf(ret_text, size,
-			       "label '%s' is on %s, and that is a copy, as a snapshot is: this "
-			       "cluster's quorum disk has WWID %s; is the copy to take its place? "
-			       "then: rm " DISK_IDENTITY_FILE,
+			       "label '%s' is on %s, which is a copy, such as a snapshot: this "
+			       "cluster's quorum disk has WWID %s; if all nodes are to use the "
+			       "copy instead, run: rm " DISK_IDENTITY_FILE,
 			       label, disks, id_without_partition(k->wwid));
 	else
 		discover_explain(error, label, list, ret_text, size);
@@ -413,8 +412,8 @@ bool disk_identity_others(const struct discover_list *list, char *ret_text, size
 		return false;
 	discover_disks_text(list, list->count, list->others, disks, sizeof(disks));
 	(void)snprintf(ret_text, size,
-		       "label '%s' is also on %s: not this cluster's quorum disk, or a copy of it; "
-		       "unmap it",
+		       "label '%s' is also on %s, which is a copy or an unrelated quorum disk and "
+		       "is ignored; unmap it from this node",
 		       list->disk[0].probe.label.name, disks); /* may be truncated */
 	return true;
 }

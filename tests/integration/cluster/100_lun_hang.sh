@@ -316,7 +316,7 @@ start_fails_promptly_on_broken_path() {
 	victim=$(a_follower 1)
 	qdiskd_stop "$victim"
 	lun_path "$victim" hang
-	refused "$victim" "did not answer within 2000 ms"
+	refused "$victim" "did not respond within 2000 ms"
 	lun_path "$victim" err
 	refused "$victim" "cannot be read: Input/output error"
 	lun_path "$victim" ok

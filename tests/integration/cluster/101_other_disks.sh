@@ -39,14 +39,14 @@ guest_disk_with_same_label_is_logged_and_ignored() {
 	restart 1
 	cluster_restore
 	uses 1 "$RIG_LOOP"
-	log_contains 1 "label 'rig' is also on $(cat "$RIG_ST/guest") (no UUID, made by 'n1')"
+	log_contains 1 "label 'rig' is also on $(cat "$RIG_ST/guest") (no UUID, created by 'n1')"
 }
 
 guest_disk_is_not_used_when_quorum_disk_is_missing() {
 	qdiskd_stop 1
 	disk_pull 1 "$RIG_LOOP"
 	qdiskd_start 1
-	refused 1 "label 'rig' is on $(cat "$RIG_ST/guest") (no UUID, made by 'n1'), and not on this cluster's quorum disk"
+	refused 1 "label 'rig' is on $(cat "$RIG_ST/guest") (no UUID, created by 'n1'), but this cluster's quorum disk has UUID"
 	disk_plug 1 "$RIG_LOOP"
 	cluster_restore
 }
@@ -68,7 +68,7 @@ new_snapshot_and_obstacles_to_next_start_are_reported() {
 	disk_pull 2 "$(cat "$RIG_ST/guest")"
 	node_exec 2 mv /var/lib/qdisk/disk /var/lib/qdisk/aside
 	await 100 log_contains 1 "$(cat "$RIG_ST/copy") (UUID"
-	await 100 log_contains 2 "qdiskd would not start again on this node: label 'rig' is on 2 devices with one UUID"
+	await 100 log_contains 2 "qdiskd would not start again on this node: label 'rig' is on 2 devices with the same UUID"
 	status_is 1 .next_start null
 	await 10 status_is 2 .verdict "would NOT survive the next failure."
 	await 10 path_lost 2 true

@@ -17,7 +17,7 @@ nothing_works_without_corosync() {
 }
 services_command_names_its_replacements() {
 	tool 1 services
-	said 1 "" "cman_tool: services is gone: groups are shown by corosync-cpgtool, services by systemctl"
+	said 1 "" "cman_tool: the services operation is not supported; use corosync-cpgtool to list groups and systemctl to list services"
 }
 
 wait_for_quorum_gives_up_in_time() {
@@ -163,8 +163,8 @@ leave_also_stops_qdiskd() {
 leave_remove_warns_that_expected_votes_are_unchanged() {
 	cluster_restore
 	tool 2 leave remove -w
-	said 0 "" "cman_tool: remove: corosync cannot lower the expected votes of the nodes that stay; \
-take this node out of their configuration"
+	said 0 "" "cman_tool: remove does not lower the expected votes with corosync 3; \
+delete this node from the other nodes' configuration"
 	node_has_left 2
 	cluster_restore
 }

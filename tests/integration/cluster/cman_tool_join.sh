@@ -53,7 +53,7 @@ cman_tool: Not joining, configuration is not valid"
 join_without_key_explains_how_to_create_it() {
 	tool 1 join -k /etc/corosync/nokey
 	[ "$code" = 1 ]
-	[[ $err == *"cman_tool: /etc/corosync/nokey: No such file or directory; make it with corosync-keygen and copy it to all nodes" ]]
+	[[ $err == *"cman_tool: /etc/corosync/nokey: No such file or directory; create the key with corosync-keygen and copy it to all nodes" ]]
 	refute runs 1 corosync
 }
 
@@ -96,10 +96,10 @@ join_keeps_the_administrators_file() {
 	# shellcheck disable=SC2086	# a list of words
 	tool 2 $join
 	[ "$code" = 0 ]
-	[[ $err == *"cman_tool: /etc/corosync/corosync.conf is kept as /etc/corosync/corosync.conf.before-cman_tool"* ]]
+	[[ $err == *"cman_tool: /etc/corosync/corosync.conf has been saved as /etc/corosync/corosync.conf.before-cman_tool"* ]]
 	[ "$(node_exec 2 head -n 1 /etc/corosync/corosync.conf.before-cman_tool)" = "# mine" ]
 	[ "$(node_exec 2 head -n 1 /etc/corosync/corosync.conf)" = \
-		"# written by cman_tool from /etc/cluster/cluster.conf, which is the file to change" ]
+		"# written by cman_tool from /etc/cluster/cluster.conf; edit that file instead of this one" ]
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
 }
 join_options_override_cluster_conf() {
@@ -107,13 +107,13 @@ join_options_override_cluster_conf() {
 	# shellcheck disable=SC2086	# a list of words
 	tool 2 $join -X
 	[ "$code" = 1 ]
-	[[ $err == *"-X: corosync 3 needs the list of all nodes"* ]]
+	[[ $err == *"-X is not supported, because corosync 3 needs the node list"* ]]
 	tool 2 join -N 1
-	[[ $err == *"-N: another node has this id"* ]]
+	[[ $err == *"-N: another node in cluster.conf already has this ID"* ]]
 	tool 2 -w -t 20 join -P -p 6809 -m 239.1.2.3 -C ldap
 	[ "$code" = 0 ]
-	[[ $err == *"-m 239.1.2.3 has no equivalent in corosync 3"* ]]
-	[[ $err == *"-C ldap has no equivalent in corosync 3: /etc/cluster/cluster.conf is read"* ]]
+	[[ $err == *"-m 239.1.2.3 is ignored because corosync 3 uses unicast"* ]]
+	[[ $err == *"-C ldap is ignored; the configuration is always read from /etc/cluster/cluster.conf"* ]]
 	node_exec 2 grep -q "mcastport: 6809" /etc/corosync/corosync.conf
 	tool 2 leave -w
 	# shellcheck disable=SC2086
@@ -204,7 +204,7 @@ join_reports_that_qdiskd_failed_to_start() {
 	# shellcheck disable=SC2086	# a list of words
 	tool 1 $join
 	[ "$code" = 1 ]
-	[[ $err == *"qdiskd: "*nowhere*"cman_tool: cannot start qdiskd: it has said why" ]]
+	[[ $err == *"qdiskd: "*nowhere*"cman_tool: cannot start qdiskd: see the messages above, or its log" ]]
 	tool 1 leave -w
 	said 0 "" ""
 }

@@ -541,8 +541,8 @@ start_corosync
 tool status
 same status_without_votequorum_reports_missing_provider "$code $err" \
 	"1 cman_tool: Cannot open connection to cman, is it running ?
-cman_tool: corosync runs without votequorum; its configuration needs \
-\"provider: corosync_votequorum\" in the quorum section
+cman_tool: corosync is running without votequorum; add \
+\"provider: corosync_votequorum\" to the quorum section of corosync.conf and restart corosync
 ."
 stop_corosync
 

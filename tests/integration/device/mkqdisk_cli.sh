@@ -98,7 +98,7 @@ check answer_other_than_y_writes_nothing_and_exits_0 answer_no
 answer_none() {
 	loop 1M 512
 	run "$MKQDISK" -c "$dev" -l foo </dev/null
-	want_rc 255 && want_stderr_has "nobody has answered, nothing was written; a script needs -y" &&
+	want_rc 255 && want_stderr_has "no confirmation was received; nothing was written; use -y in scripts" &&
 		cmp -s -n 1048576 "$image" /dev/zero
 }
 check mkqdisk_fails_if_prompt_is_not_answered answer_none
@@ -121,7 +121,7 @@ check option_y_answers_the_question option_y
 again() {
 	run "$MKQDISK" -y --overwrite -c "$dev" -l bar
 	want_rc 0 && want_stdout "$(asked "$dev" bar)Warning: Initializing previously initialized partition
-$initializing" && want_stderr_has "$dev holds a quorum disk labelled 'foo', made by $(uname -n)"
+$initializing" && want_stderr_has "$dev holds a quorum disk labeled 'foo', created by $(uname -n)"
 }
 check relabelling_warns_and_names_the_old_label again
 
@@ -146,7 +146,7 @@ check mkqdisk_rejects_non_block_device not_block
 
 empty_label() {
 	run "$MKQDISK" -y -c "$dev" -l ""
-	want_rc 255 && want_stderr_has "label '' is empty; give 1 to 118 characters"
+	want_rc 255 && want_stderr_has "the label is empty; specify a label of 1 to 118 bytes"
 }
 check empty_label_is_refused empty_label
 
@@ -203,7 +203,7 @@ long_label() {
 	local name=
 	name=$(printf 'x%.0s' $(seq 130))
 	run "$MKQDISK" -y --overwrite -c "$dev" -l "$name" --force
-	want_rc 0 && want_stderr_has "is cut to its first 118 bytes" || return 1
+	want_rc 0 && want_stderr_has "is too long; only its first 118 bytes are used" || return 1
 	run "$MKQDISK" -f "$name"
 	want_rc 0 && grep -qx "	Label:                ${name:0:118}" "$tmp/stdout" || return 1
 	run "$MKQDISK" -f "${name:0:117}"

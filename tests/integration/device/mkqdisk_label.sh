@@ -124,7 +124,7 @@ too_small() {
 	for sector in 512 4096; do
 		loop 68K $sector
 		run "$MKQDISK" -y -c "$dev" -l foo
-		want_rc 255 && want_stderr_has "$dev is too small: it has 69632 bytes, a quorum disk needs at least 73728" &&
+		want_rc 255 && want_stderr_has "$dev is too small: it has 69632 bytes, but a quorum disk needs at least 73728" &&
 			cmp -s -n 69632 "$image" /dev/zero || return 1
 		tail -c 20 "$tmp/stdout" | grep -q 'proceed \[N/y\] ? $' || because "more on stdout" || return 1
 	done

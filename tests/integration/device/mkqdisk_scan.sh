@@ -15,7 +15,7 @@ two_luns() {
 	b=$dev
 	label "$a" twin && label "$b" twin || return 1
 	run "$LUN_TOOL" scan "$QDISK_PARTITIONS" - - twin
-	want_rc 1 && grep -q "^label 'twin' is on 2 devices: $a (UUID [0-9a-f-]*, made by '$(uname -n)'), $b (UUID [0-9a-f-]*, made by '$(uname -n)'); give one of them another label" "$tmp/stdout" ||
+	want_rc 1 && grep -q "^label 'twin' is on 2 devices: $a (UUID [0-9a-f-]*, created by '$(uname -n)'), $b (UUID [0-9a-f-]*, created by '$(uname -n)'); use a unique label" "$tmp/stdout" ||
 		because "$(cat "$tmp/stdout")"
 }
 check legacy_23_duplicate_label_is_rejected_with_both_disks_listed two_luns
@@ -128,7 +128,7 @@ disk_without_a_node() {
 	printf ' 240       16      4096 sdzz\n' >> "$QDISK_PARTITIONS"
 	run "$MKQDISK" -f nosuch
 	partitions_none
-	want_rc 255 && want_stderr_has "no device has the label 'nosuch'; 1 of the kernel's disks were not looked at, since udev has made no /dev/sdzz"
+	want_rc 255 && want_stderr_has "no device has the label 'nosuch'; 1 block device(s) could not be searched because udev has not created /dev/sdzz"
 }
 check scan_reports_disk_without_device_node disk_without_a_node
 
@@ -161,7 +161,7 @@ wrong_sector() { # a disk labeled with 512-byte sectors is attached with 4096-by
 	at_end "losetup -d $dev"
 	partitions_add "$dev"
 	run "$MKQDISK" -L
-	want_rc 255 && want_stderr_has "$dev has 4096-byte sectors but its label says 512; not listed"
+	want_rc 255 && want_stderr_has "$dev has 4096-byte sectors, but its label records 512; not listed"
 }
 check scan_skips_and_reports_sector_size_mismatch wrong_sector
 
@@ -209,7 +209,7 @@ check listing_masks_control_characters_in_label hostile_label
 
 partitions_missing() {
 	QDISK_PARTITIONS=$tmp/nosuch run "$MKQDISK" -L
-	want_rc 255 && want_stderr_has "devices cannot be listed from $tmp/nosuch: No such file or directory"
+	want_rc 255 && want_stderr_has "cannot list the block devices from $tmp/nosuch: No such file or directory"
 }
 check scan_reports_missing_partitions_file partitions_missing
 
@@ -229,9 +229,9 @@ candidates() {
 	empty=$dev
 	run "$MKQDISK" --candidates
 	want_rc 0 && want_stderr_empty && tail -n +3 "$tmp/stdout" | cmp - <(
-		printf 'nothing known on them:\n   100.0 KiB  %s\n' "$empty"
-		printf "something on them:\n     1.0 MiB  %s  quorum disk 'theirs', made by %s\n" "$content" "$(uname -n)"
-		printf 'in use by this host:\n     4.0 MiB  %s  it is mounted on %s\n' "$used" "$tmp/mounted") || show_run
+		printf 'No recognized contents (not necessarily unused):\n   100.0 KiB  %s\n' "$empty"
+		printf "Containing data:\n     1.0 MiB  %s  quorum disk 'theirs', created by %s\n" "$content" "$(uname -n)"
+		printf 'In use by this host:\n     4.0 MiB  %s  it is mounted on %s\n' "$used" "$tmp/mounted") || show_run
 }
 check candidate_list_shows_empty_devices_first candidates
 
@@ -239,7 +239,7 @@ no_candidates() {
 	partitions_none
 	loop 64K 512
 	run "$MKQDISK" --candidates
-	want_rc 255 && want_stderr_has "no block device of 72 KiB or more is here"
+	want_rc 255 && want_stderr_has "no block device of at least 72 KiB was found"
 }
 check candidate_list_omits_too_small_device no_candidates
 
@@ -300,7 +300,7 @@ dead_devices() {
 	in_group "$MKQDISK" -f alive
 	took=$((($(date +%s%N) - from) / 1000000))
 	want_rc 0 && grep -qx "$dev:" "$tmp/stdout" &&
-		want_stderr_has "$dead did not answer within 2000 ms; not listed" || return 1
+		want_stderr_has "$dead did not respond within 2000 ms; not listed" || return 1
 	[ "$(grep -c 'did not answer' "$tmp/stderr")" = 8 ] || because "not all eight hung" || return 1
 	[ "$took" -lt 4000 ] || because "the scan took $took ms"
 }
@@ -316,7 +316,7 @@ dead_devices_again() {
 
 dead_device_labelled() {
 	in_group "$MKQDISK" -y -c "$dead" -l new
-	want_rc 255 && want_stderr_has "$dead did not answer within 2000 ms"
+	want_rc 255 && want_stderr_has "$dead did not respond within 2000 ms"
 }
 
 if group_make 2> /dev/null; then

@@ -20,7 +20,7 @@ refused() { # REASON: relabeling must be rejected for this reason, before any wr
 forced() { # REASON: with --force, relabeling must report this reason and succeed
 	run "$MKQDISK" -y --force --overwrite -c "$dev" -l new
 	want_rc 0 && want_stderr_has "$dev: $1" &&
-		want_stderr_has "--force: destroyed all the same" && still new
+		want_stderr_has "continuing because of --force" && still new
 }
 
 mounted() {
@@ -44,7 +44,7 @@ mounted_elsewhere() {
 	local pid=$! rc2=0
 	at_end "kill $pid"
 	wait_for 10 test -s "$tmp/up" || because "not mounted" || return 1
-	refused "it is opened exclusively: mounted in another mount namespace" || rc2=1
+	refused "it is opened exclusively (possible causes: swap space, a partition in use, a mount in another namespace" || rc2=1
 	echo > "$tmp/go"
 	wait $pid
 	return $rc2
@@ -83,7 +83,7 @@ beating() {	# SECTOR INTERVAL_MS
 	local rc2=0
 	loop 1M "$1"
 	label "$dev" old && beater "$2" || return 1
-	refused "node 3 beater beats on it (Running)" && still old || rc2=1
+	refused "node 3 (beater) is writing heartbeats to it in state Running" && still old || rc2=1
 	beater_end
 	return $rc2
 }
@@ -96,7 +96,7 @@ disk_in_use_is_relabeled() {
 	local rc2=0
 	loop 1M 512
 	label "$dev" old && beater 200 || return 1
-	forced "node 3 beater beats on it (Running)" || rc2=1
+	forced "node 3 (beater) is writing heartbeats to it in state Running" || rc2=1
 	beater_end
 	return $rc2
 }
@@ -110,7 +110,7 @@ cman_disk_in_use_is_rejected() {
 	while sleep 0.3; do "$LUN_TOOL" legacy "$dev" 1; done &
 	local pid=$!
 	at_end "kill $pid"
-	refused "node 1 beats on it (Running)" && still old || rc2=1
+	refused "node 1 is writing heartbeats to it in state Running" && still old || rc2=1
 	kill $pid
 	wait $pid 2> /dev/null
 	return $rc2
@@ -121,6 +121,6 @@ silent() {
 	loop 1M 512
 	label "$dev" old && "$LUN_TOOL" legacy "$dev" 1 || return 1
 	run "$MKQDISK" -y --overwrite -c "$dev" -l new
-	want_rc 0 && want_stderr_has "watching for beats for 3.0 s" && still new
+	want_rc 0 && want_stderr_has "checking for heartbeats for 3.0 s" && still new
 }
 check disk_is_relabeled_after_heartbeats_have_stopped silent

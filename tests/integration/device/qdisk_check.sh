@@ -206,7 +206,7 @@ lost_portal() {
 	echo 'node.startup = manual' > "$tmp/nodes/$target/10.0.2.9,3260,1/default"
 	printf '#!/bin/sh\necho "tcp: [1] 10.0.1.90:3260,1 %s (non-flash)"' $target > "$tmp/sbin/iscsiadm"
 	chmod 755 "$tmp/sbin/iscsiadm"
-	finds 0 no-watchdog path-lost && says "no session with 10.0.1.9, a portal of $target" &&
+	finds 0 no-watchdog path-lost && says "no iSCSI session with portal 10.0.1.9 of target $target" &&
 		rm -r "$tmp/nodes/$target/10.0.1.9,3260,1" && finds 0 no-watchdog
 	rc=$?
 	rm -r "$tmp/nodes" "$tmp/sbin/iscsiadm"

@@ -274,7 +274,7 @@ twice() {
 }
 content() {
 	label "$dev" theirs || return 1
-	refuses "holds a quorum disk labelled 'theirs'" setup 1 "$dev" "${answers[@]}" && said "add --overwrite" && untouched 1 &&
+	refuses "holds a quorum disk labeled 'theirs'" setup 1 "$dev" "${answers[@]}" && said "add --overwrite" && untouched 1 &&
 		"$MKQDISK" -f theirs > /dev/null
 	local rc=$?
 	fixture_reset

@@ -164,7 +164,7 @@ hangs_before() {
 	path hang || return 1
 	run "$BUILD/qdisk-tool" test-disk "$dev" 1
 	path ok
-	want_rc 4 && want_stderr_has "$dev did not answer within 2000 ms"
+	want_rc 4 && want_stderr_has "$dev did not respond within 2000 ms"
 }
 read_only() {
 	lun && at_end "blockdev --setrw $dev" && blockdev --setro "$dev" || return 1

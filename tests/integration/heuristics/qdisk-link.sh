@@ -28,7 +28,7 @@ check one_of_three_up_with_n_2_is_down 1 '*1 of 3 links up, 2 needed*' $real qdi
 ip -n $ns link set qb down
 check veth_that_loses_carrier_goes_down 1 '*; qa: no carrier' $real qdisk-link qa
 ip -n $ns link set qb up
-check slave_count_on_plain_interface_is_down 1 '*; qa: is no bond, *' $real qdisk-link -s 1 qa
+check slave_count_on_plain_interface_is_down 1 '*; qa: not a bond, *' $real qdisk-link -s 1 qa
 timeout 10 $real qdisk-link qa </dev/null >/dev/null 2>&1
 verdict stdio_on_null_is_up $? "status not 0"
 
@@ -65,16 +65,16 @@ sysfs_from links.tree
 echo 0 >"$net/bond0/carrier"
 check bond_without_carrier_is_down 1 '*; bond0: no carrier' $recorded bond0
 
-check no_link_is_refused 2 '*: no link given, at least one *' $clean qdisk-link
-check option_unknown_is_refused 2 "*: unknown option '-z', accepted are -a *" $clean qdisk-link -z eth0
-check option_long_unknown_is_refused 2 "*: unknown option '--', accepted are *" $clean qdisk-link --sys eth0
+check no_link_is_refused 2 '*: no link given; at least one *' $clean qdisk-link
+check option_unknown_is_refused 2 "*: unknown option '-z'; the options are -a *" $clean qdisk-link -z eth0
+check option_long_unknown_is_refused 2 "*: unknown option '--'; the options are *" $clean qdisk-link --sys eth0
 check option_without_value_is_refused 2 '*: option -n needs a value*' $clean qdisk-link -n
-check number_zero_is_refused 2 "*: option -n: '0' is no number from 1 to 999*" $clean qdisk-link -n 0 lo
-check number_of_slaves_not_a_number_is_refused 2 "*: option -s: 'x' is no number*" $clean qdisk-link -s x lo
-check number_above_links_is_refused 2 '*: option -n: 2 of 1 links can never be up, at most 1*' $clean qdisk-link -n 2 lo
-check sysfs_missing_is_refused 2 "*: option -S: '/nosuch' is no sysfs tree*" $clean qdisk-link -S /nosuch lo
-check link_with_two_slashes_is_refused 2 "*: 'a/b/c' is no interface *" $clean qdisk-link a/b/c
-check link_empty_is_refused 2 "*: '' is no interface *" $clean qdisk-link ''
-check link_name_with_parent_directory_is_rejected 2 "*: '../x' is no interface *" $clean qdisk-link ../x
+check number_zero_is_refused 2 "*: option -n: '0' is not a number from 1 to 999*" $clean qdisk-link -n 0 lo
+check number_of_slaves_not_a_number_is_refused 2 "*: option -s: 'x' is not a number*" $clean qdisk-link -s x lo
+check number_above_links_is_refused 2 '*: option -n: 2 of 1 links required; specify at most 1*' $clean qdisk-link -n 2 lo
+check sysfs_missing_is_refused 2 "*: option -S: '/nosuch' is not a sysfs tree*" $clean qdisk-link -S /nosuch lo
+check link_with_two_slashes_is_refused 2 "*: 'a/b/c' is not an interface *" $clean qdisk-link a/b/c
+check link_empty_is_refused 2 "*: '' is not an interface *" $clean qdisk-link ''
+check link_name_with_parent_directory_is_rejected 2 "*: '../x' is not an interface *" $clean qdisk-link ../x
 check_help qdisk-link
 finish

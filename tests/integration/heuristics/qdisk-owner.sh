@@ -53,7 +53,7 @@ verdict_is() {
 	[ $# = 3 ] || qdiskd_says "$4" "$5" "$6" "$7" "$8" "$9" "${10}"
 	check "$1" "$2" "$3" $clean qdisk-owner -w 10 web
 }
-down='qdisk-owner: down: n2 runs web and is fit to be master'
+down='qdisk-owner: down: n2 runs web and is preferred as master'
 
 runs_on n2
 verdict_is master_that_is_not_the_owner_is_down 1 "$down" n1 1 1,2,3 running true cast 5
@@ -89,10 +89,10 @@ took_between hung_pacemaker_is_abandoned_at_deadline 300 2000
 rm "$dir/bin/crm_resource"
 check without_pacemaker_a_node_is_up 0 '' env -i PATH="$dir/bin:/usr/bin:/bin:$top/heuristics" qdisk-owner web
 
-check no_resource_is_refused 2 "*0 resources given, one is needed*" $clean qdisk-owner
-check two_resources_are_refused 2 "*2 resources given, one is needed*" $clean qdisk-owner web db
-check bad_resource_is_refused 2 "*'we b' is no name of a resource*" $clean qdisk-owner 'we b'
-check bad_deadline_is_refused 2 "*option -w: '0' is no time from 0.1 to 60 seconds*" $clean qdisk-owner -w 0 web
-check unknown_option_is_refused 2 "*unknown option '-x', accepted are -h -s -w*" $clean qdisk-owner -x web
+check no_resource_is_refused 2 "*0 resources given; specify exactly one*" $clean qdisk-owner
+check two_resources_are_refused 2 "*2 resources given; specify exactly one*" $clean qdisk-owner web db
+check bad_resource_is_refused 2 "*'we b' is not a valid resource name*" $clean qdisk-owner 'we b'
+check bad_deadline_is_refused 2 "*option -w: '0' is not a duration from 0.1 to 60 seconds*" $clean qdisk-owner -w 0 web
+check unknown_option_is_refused 2 "*unknown option '-x'; the options are -h -s -w*" $clean qdisk-owner -x web
 check_help qdisk-owner
 finish

@@ -162,7 +162,7 @@ its_program_is_upgraded() {
 }
 it_is_rebooted() { ends_by_itself reboots_cleanly && await tells 'Started qdiskd' && ! tells 'paths of one LUN.*/dev/(dm|mapper)'; }
 it_boots_while_a_portal_is_dead() {
-	ends_by_itself reboots_and_loses_a_portal && await whole && check_finds 'no session with 10.77.2.254' &&
+	ends_by_itself reboots_and_loses_a_portal && await whole && check_finds 'no iSCSI session with portal 10.77.2.254' &&
 		cable 2 up && in_vm 'systemctl start open-iscsi; iscsiadm -m node --loginall=automatic || :' && ! check_finds path-lost
 }
 reboots_and_loses_a_portal() { reboots_cleanly && cable 2 down; }

@@ -109,15 +109,17 @@ TEST(invalid_command_line_gets_cman_error_message)
 		{ "cman_tool join -t 5", "cman_tool: timeout is only appropriate with wait\n" },
 		{ "cman_tool join -2 -e 2", "cman_tool: expected votes can only be 1 with -2\n" },
 		{ "cman_tool join -p 0",
-		  "cman_tool: argument to p (0) is not a port, 1 to 65535\n" },
+		  "cman_tool: argument to p (0) must be a port from 1 to 65535\n" },
 		{ "cman_tool join -p 65536",
-		  "cman_tool: argument to p (65536) is more than 65535\n" },
-		{ "cman_tool join -N 4097", "cman_tool: argument to N (4097) is more than 4096\n" },
+		  "cman_tool: argument to p (65536) must not exceed 65535\n" },
+		{ "cman_tool join -N 4097",
+		  "cman_tool: argument to N (4097) must not exceed 4096\n" },
 		{ "cman_tool join -c 12345678901234567",
 		  "cman_tool: cluster name 12345678901234567 is longer than 16 characters\n" },
-		{ "cman_tool votes -v 256", "cman_tool: argument to v (256) is more than 255\n" },
+		{ "cman_tool votes -v 256",
+		  "cman_tool: argument to v (256) must not exceed 255\n" },
 		{ "cman_tool version -r -Dmaybe",
-		  "cman_tool: argument to D (maybe) is not fail, warn or none\n" },
+		  "cman_tool: argument to D (maybe) must be fail, warn or none\n" },
 		{ "cman_tool debug -dx", "cman_tool: argument to d (x) is not an integer\n" },
 	};
 
@@ -191,8 +193,8 @@ CASE(leave_accepts_its_keywords_in_any_order, NULL,
      assert_false(o.leave_removed), assert_true(o.leave_forced))
 CASE(version_number_of_a_reload_is_ignored_with_a_warning, NULL,
      is(parse("cman_tool version -r5"), PARSE_RUN), assert_true(o.reload),
-     assert_string_equal(error, "cman_tool: the version number of -r is ignored, that of the "
-				"configuration counts\n"))
+     assert_string_equal(error, "cman_tool: the number after -r is ignored; the version "
+				"is taken from the configuration file\n"))
 CASE(debug_option_without_value_enables_all_flags, NULL, is(parse("cman_tool debug -d"), PARSE_RUN),
      is(o.debug, 255))
 

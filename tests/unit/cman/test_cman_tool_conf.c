@@ -123,7 +123,7 @@ TEST(options_override_the_configuration_file, two_nodes)
 }
 
 CASE(node_id_of_another_node_is_rejected, two_nodes, o.node_id = 1, assert_false(override()),
-     has(error, "-N: another node has this id"))
+     has(error, "-N: another node in cluster.conf already has this ID"))
 
 TEST(two_node_mode_requires_two_nodes_with_one_vote_each, two_nodes)
 {
@@ -143,4 +143,4 @@ CASE(two_node_mode_is_ignored_with_a_quorum_disk, two_nodes, o.two_node = true,
      config.quorumd_line = 5, assert_true(override()), is(config.two_node, 0))
 CASE(join_without_configuration_is_rejected, two_nodes, o.no_config = true,
      assert_false(override()),
-     has(error, "-X: corosync 3 needs the list of all nodes, which is in cluster.conf"))
+     has(error, "-X is not supported, because corosync 3 needs the node list in cluster.conf"))

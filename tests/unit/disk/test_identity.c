@@ -82,7 +82,7 @@ TEST(remembered_disk_is_chosen_over_others_with_the_same_label, clear)
 	(void)find("/dev/san", 7, "");
 	assert_chosen(&known, "/dev/san", 2);
 	assert_true(disk_identity_others(&list, text, sizeof(text)));
-	has(text, "/dev/guest (no UUID, made by 'n1')");
+	has(text, "/dev/guest (no UUID, created by 'n1')");
 	has(text, "/dev/other (UUID 08000000-0000");
 }
 
@@ -91,7 +91,7 @@ TEST(unknown_disk_is_rejected_with_the_expected_uuid_and_a_remedy, clear)
 	const struct disk_identity known = used(7, "");
 
 	(void)find("/dev/guest", 0, "");
-	assert_rejected(&known, -ESTALE, "/dev/guest (no UUID, made by 'n1')");
+	assert_rejected(&known, -ESTALE, "/dev/guest (no UUID, created by 'n1')");
 	assert_rejected(&known, -ESTALE, "UUID 07000000-0000-0000-0000-000000000000");
 	assert_rejected(&known, -ESTALE, "rm /var/lib/qdisk/disk");
 }
@@ -186,7 +186,7 @@ TEST(configured_uuid_decides_if_no_disk_is_remembered, clear)
 	assert_int_equal(disk_identity_choose(&later, &name, &list), 0);
 	assert_int_equal(disk_identity_choose(&none, &name, &list), -ESTALE);
 	disk_identity_explain(-ESTALE, &none, &name, &list, text, sizeof(text));
-	assert_non_null(strstr(text, "the configuration names UUID 07000000-"));
+	assert_non_null(strstr(text, "the configuration specifies UUID 07000000-"));
 	find("/dev/next", 9, "")->replaces[0][0] = 7;
 	assert_int_equal(disk_identity_choose(&none, &name, &list), 0);
 	assert_string_equal(list.disk[0].path, "/dev/next");
@@ -217,7 +217,7 @@ TEST(snapshot_is_distinguished_from_the_disk_by_its_wwid, clear)
 	const struct disk_identity known = used(7, "0:naa.1");
 
 	(void)find("/dev/snapshot", 7, "0:naa.2");
-	assert_rejected(&known, -EEXIST, "that is a copy, as a snapshot is");
+	assert_rejected(&known, -EEXIST, "which is a copy, such as a snapshot");
 	assert_rejected(&known, -EEXIST, "WWID naa.1");
 	(void)find("/dev/san", 7, "0:naa.1");
 	assert_chosen(&known, "/dev/san", 1);
@@ -229,8 +229,8 @@ TEST(indistinguishable_disks_are_reported_as_copies, clear)
 
 	(void)find("/dev/a", 7, "0:naa.1");
 	(void)find("/dev/b", 7, "0:naa.2");
-	assert_rejected(&none, -EEXIST, "one is a copy, as a snapshot is: unmap that");
-	assert_rejected(&known, -EEXIST, "one is a copy, as a snapshot is: unmap that");
+	assert_rejected(&none, -EEXIST, "one is a copy, such as a snapshot. Unmap the copy");
+	assert_rejected(&known, -EEXIST, "one is a copy, such as a snapshot. Unmap the copy");
 }
 
 TEST(disks_with_the_same_wwid_are_reported_as_paths_of_one_lun, clear)
