@@ -301,7 +301,7 @@ dead_devices() {
 	took=$((($(date +%s%N) - from) / 1000000))
 	want_rc 0 && grep -qx "$dev:" "$tmp/stdout" &&
 		want_stderr_has "$dead did not respond within 2000 ms; not listed" || return 1
-	[ "$(grep -c 'did not answer' "$tmp/stderr")" = 8 ] || because "not all eight hung" || return 1
+	[ "$(grep -c 'did not respond' "$tmp/stderr")" = 8 ] || because "not all eight hung" || return 1
 	[ "$took" -lt 4000 ] || because "the scan took $took ms"
 }
 
@@ -310,7 +310,7 @@ dead_devices() {
 dead_devices_again() {
 	in_group "$MKQDISK" --candidates
 	in_group "$MKQDISK" -f alive
-	want_stderr_has "$dead did not answer" || return 1
+	want_stderr_has "$dead did not respond" || return 1
 	[ "$(wc -l < "$group/cgroup.procs")" -le 8 ] || because "$(wc -l < "$group/cgroup.procs") processes hang"
 }
 
