@@ -265,6 +265,9 @@ install: all
 	$(INSTALL) -D -m 644 qdiskd/packages/qdisk.logrotate $(DESTDIR)$(logrotatedir)/qdisk
 	for s in 3 5 7 8; do for m in man/*.$$s; do [ ! -e "$$m" ] || \
 		$(INSTALL) -m 644 "$$m" $(DESTDIR)$(mandir)/man$$s; done; done
+	echo '.so man7/qdisk-heuristics.7' > $B/heuristic-link.8
+	for h in ping link san owner; do \
+		$(INSTALL) -m 644 $B/heuristic-link.8 $(DESTDIR)$(mandir)/man8/qdisk-$$h.8 || exit; done
 
 include qdiskd/packages/packages.mk
 

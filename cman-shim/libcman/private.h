@@ -87,7 +87,7 @@ struct cman_call {
 
 /**
  * Compute the timeout of a call. The cluster tolerates a corosync that is unresponsive for less
- * than the token timeout, so its clients must too. See libcman(3), "Time".
+ * than the token timeout, so its clients must too. See libcman(3), "Timeouts".
  *
  * @return token_ms + CALL_SPARE_MS or CALL_LIMIT_MS, whichever is larger
  */
@@ -325,7 +325,7 @@ enum cache_part {
  * device has voted. If the program that casts that vote waited for any other service, the two would
  * deadlock. The query therefore runs in an additional thread. If the sync phase blocks it, the
  * caller gets the cached state, updated with the new membership. The function waits only for parts
- * that have never been loaded. See libcman(3), "Ring changes".
+ * that have never been loaded. See libcman(3), "Membership changes".
  *
  * @param parts  mask of enum cache_part values
  */

@@ -35,7 +35,7 @@ void child_isolate(int fd, pid_t parent);
  * Wait for the per-device lock. A child calls this before it opens the device.
  *
  * A process that hangs on a dead device cannot be killed, but one that waits for this lock can. At
- * most one process is therefore stuck per device, however often the device is probed. qdisk-san(8)
+ * most one process is therefore stuck per device, however often the device is probed. qdisk-san
  * uses the same lock. It is released when the child exits. If the lock file cannot be opened, the
  * function returns without the lock.
  */

@@ -75,10 +75,19 @@ options_in_help() {
 		tr ',' '\n' | sed -n 's/^ *-\(-*[A-Za-z0-9]*\).*/\1/p' | sed 's/^-/--/'
 }
 
+# manual_of PROGRAM: print the program's page, or its section of qdisk-heuristics(7).
+manual_of() {
+	if [ -e "heuristics/$1" ]; then
+		sed -n "/^\.Sh ${1^^}\$/,/^\.Sh /p" man/qdisk-heuristics.7
+	else
+		cat "man/$1.8"
+	fi
+}
+
 # Extract the options from manual page items such as these:
 # .It Fl c Ar FILE; .It Fl d Ns Op Ar mask; .It Fl h , \-help; .It Fl S Ar DIR , Fl -sysfs Ar DIR
 options_man() {
-	awk '$1 == ".It" && $2 == "Fl" {
+	manual_of "$1" | awk '$1 == ".It" && $2 == "Fl" {
 		mode = name = ""
 		for (i = 2; i <= NF; i++) {
 			word = $i
@@ -90,7 +99,7 @@ options_man() {
 			else if (mode == "Ar" && name !~ /\+$/) name = name "+"
 		}
 		print name
-	}' "man/$1.8"
+	}'
 }
 
 for program in qdiskd qdisk-tool qdisk-ping qdisk-link qdisk-san qdisk-owner; do

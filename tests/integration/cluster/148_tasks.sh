@@ -41,10 +41,10 @@ disk_is_replaced_while_the_cluster_runs_with_another_token() {
 }
 token_is() { [ "$(node_exec 1 corosync-cmapctl -g runtime.config.totem.token | sed 's/.*= //')" = "$1" ]; }
 heuristic_is_tried() {
-	heuristics "Try it"
-	heuristics "What does a failure cost?"
+	heuristics "Run the command manually"
+	heuristics "Check the configuration"
 	grep -q "^router is away " "$RIG_ST/typed"
-	heuristics "How are they now?"
+	heuristics "Show the current results"
 	grep -q "qdisk-ping 192.0.2.1 192.0.2.2" "$RIG_ST/typed"
 }
 

@@ -97,6 +97,10 @@ check installed_library_serves_a_program program_builds_and_runs /opt/qdisk/lib
 check installed_names_are_cmans test "$(readlink "$dir/root/opt/qdisk/lib/libcman.so")" = libcman.so.3 \
 	-a "$(readlink "$dir/root/opt/qdisk/lib/libcman.so.3")" = libcman.so.3.0
 check installed_man_page_is_there test -s "$dir/root/opt/qdisk/share/man/man3/libcman.3"
+link_resolves() (cd "$dir/root/opt/qdisk/share/man" && grep -q "^\.Nm $1" "$(sed 's/^\.so //' "man8/$1.8")")
+for heuristic in ping link san owner; do
+	check "installed_man_page_of_qdisk_${heuristic}_is_a_valid_link" link_resolves "qdisk-$heuristic"
+done
 # libaio.so.1 has another name on Debian 13, so a program that needs it would stop working
 # after an upgrade.
 installed_programs_need_no() {	# LIBRARY

@@ -107,7 +107,8 @@ check_help() {
 	check "$1 -h ends with 0 and empty stderr" 0 '' $clean "$1" -h
 	sed -n 's/^  \(-[^ ].*\)/\1/p' "$dir/out" | sed 's/  .*//' | tr -s ', ' '\n' |
 		grep '^-' | sed 's/^-*//' | sort -u >"$dir/help"
-	grep '^\.It Fl' "$top/man/$1.8" | grep -o 'Fl -*[A-Za-z0-9]*' | sed 's/^Fl -*//' | sort -u >"$dir/man"
+	sed -n "/^\.Sh $1\$/I,/^\.Sh /p" "$top/man/qdisk-heuristics.7" |
+		grep '^\.It Fl' | grep -o 'Fl -*[A-Za-z0-9]*' | sed 's/^Fl -*//' | sort -u >"$dir/man"
 	sed -n 's/^while getopts :\([^ ]*\) .*/\1/p' "$top/heuristics/$1" | grep -o '[A-Za-z0-9]' >"$dir/code"
 	sed -n 's/^\t--\([a-z]*\)).*/\1/p; s/.*= --\([a-z]*\) .*/\1/p' "$top/heuristics/$1" >>"$dir/code"
 	sort -u -o "$dir/code" "$dir/code"
