@@ -181,7 +181,7 @@ server_restart_blocks_no_daemon() {
 	on_nodes "touch /run/go; (cat $FILE & stat $FILE &) > /dev/null 2>&1"
 	for n in 1 2; do
 		await on $n 'grep nfs_start_io_read /proc/$(cat /run/reader)/stack'
-		refuses $n 'qdiskd -n' 'did not answer'
+		refuses $n 'qdiskd -n' 'did not respond'
 		on $n 'qdisk-tool reload' # the main loop answers this request
 		refute on $n 'qdisk-tool reexec'
 		status_is $n .corosync.quorate
