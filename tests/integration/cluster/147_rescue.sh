@@ -20,13 +20,15 @@ follow() {
 	page_follow 1 qdisk-troubleshooting.7 "$1"
 }
 
-diagnostic_commands_succeed() { follow "What is wrong?"; }
+diagnostic_commands_succeed() { follow "Checking the current state"; }
 
 history_explains_why_a_node_was_fenced() {
 	node_power_cut 2
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) nodes_quorate 1
 	await "$RIG_MASTER_S" block_state 2 Evicted
-	follow "Why was n2 fenced?"
+	follow "Collecting information for a report"
+	node_exec 1 grep -q n2 /var/tmp/qdisk-incident.html
+	follow "Finding the cause"
 	grep -q '^node 2 (n2): Evicted by node 1' "$RIG_ST/typed"
 	cluster_restore
 }
@@ -41,7 +43,7 @@ one_node_is_back_after_a_power_failure() {
 	since=$(rig_now)
 	cluster_join 1
 	await "$RIG_MASTER_S" log_contains 1 "bid for master waits for up to"
-	follow "One node is back after a power failure of all"
+	follow "Only one node is back after a power failure"
 	quorate 1
 	diag "quorate $(ms_between "$since" "$(rig_now)") ms after it began to boot"
 	cluster_restore
@@ -53,7 +55,7 @@ other_site_is_gone() {
 	: > "$RIG_ST/power-broken"
 	node_power_cut 2
 	await "$RIG_MASTER_S" log_grown 1 "$failed" "$before"
-	follow "The other site is gone, and the quorum disk is here"
+	follow "A failed node cannot be fenced"
 	await 5 status_is 1 '.fencing | length' 0
 	quorate 1
 	cluster_restore
@@ -64,7 +66,7 @@ other_site_is_gone() {
 old_disk_is_back() {
 	lun_all ok
 	data_path all ok
-	follow "The old disk is back"
+	follow "The old disk has come back"
 	awk '{ print $2, $1 }' "$RIG_ST/disks" > "$RIG_ST/swapped"
 	mv "$RIG_ST/swapped" "$RIG_ST/disks"
 	cluster_restore
@@ -74,7 +76,7 @@ disk_fails() { if grep -q '^qlun' "$RIG_ST/disks"; then lun_all err; else data_p
 disk_is_lost_and_all_nodes_run() {
 	disk_fails
 	await "$RIG_VOTE_EXPIRY_S" log_contains 1 "the cluster goes on without it"
-	follow "The quorum disk is lost for good, and all nodes run"
+	follow "The disk is lost and all nodes are running"
 	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) two_agree
 	old_disk_is_back
 	never_lost_quorum 1 2 "$since"
@@ -86,7 +88,7 @@ last_node_has_lost_the_disk() {
 	node_power_cut 2
 	disk_fails
 	await 60 node_blocked 1 1
-	follow "The last node has lost the quorum disk"
+	follow "The disk is lost and only one node is left"
 	quorate 1
 	old_disk_is_back
 }

@@ -29,11 +29,12 @@ nodes_could_fence() {
 	page_follow 1 qdisk-setup.7 "Would it survive?"
 	grep -q "^Cluster rig would survive the next failure" "$RIG_ST/typed"
 }
+# Follow qdisk-admin(7).
 # The timeouts in corosync.conf and in the old disk's label were derived from the original token.
 disk_is_replaced_while_the_cluster_runs_with_another_token() {
-	page_follow 1 qdisk-admin.7 "Another token"
+	page_follow 1 qdisk-admin.7 "Changing the token timeout"
 	await $RIG_MEMBERSHIP_S token_is 4000
-	storage "Replace it while the cluster runs"
+	page_follow 1 qdisk-admin.7 "Changing cluster.conf"
 	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) status_is 1 .label beta
 	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
 	never_lost_quorum 1 2 "$since"

@@ -1,7 +1,7 @@
 #!/bin/bash
 # 149_changes.sh: run eleven administrative tasks on a running cluster, each directly after every
 # other. No task may cause a loss of quorum, the death of a node or an interruption of the service.
-# The commands come from qdisk-admin(7) and qdisk-nodes(7). The cluster has three nodes, runs
+# The commands come from qdisk-admin(7). The cluster has three nodes, runs
 # Pacemaker, has no cluster.conf, and is never restarted. Needs Pacemaker and FUSE.
 #
 # The 110 ordered pairs of tasks are divided into ten parts. Part N starts at task 0 and steps
@@ -32,7 +32,6 @@ heuristics=$(cd "$(dirname "$0")/../../../heuristics" && pwd)
 file=/etc/corosync/corosync.conf
 has() { [[ $(< "$RIG_ST/n1/etc.up/${file#/etc/}") =~ $1 ]]; }
 page() { page_follow 1 qdisk-admin.7 "$1"; }
-nodes_page() { page_follow 1 qdisk-nodes.7 "$1"; }
 # write SED: edit corosync.conf on every node, including one that was removed from the cluster.
 # edit SED: do the same, and then trigger a reload from node 1.
 write() {
@@ -55,23 +54,26 @@ nodes() { if has 'name: n3'; then echo 1 2 3; else echo 1 2; fi; }
 
 # counts NODES: adjust expected_votes to this number of nodes, if the file sets it.
 counts() { write "s/expected_votes: .*/expected_votes: $(($1 + 1))/"; }
-node_less() { counts 2 && nodes_page "A node less" && await 10 pacemaker_forgot; }
-node_more() { counts 3 && nodes_page "A node more" && await 60 pacemaker_online 1 2 3; }
+node_less() { counts 2 && page "Removing a node" && await 10 pacemaker_forgot; }
+node_more() { counts 3 && page "Adding a node manually" && await 60 pacemaker_online 1 2 3; }
 pacemaker_forgot() { ! node_exec 1 timeout 30 cibadmin --query --scope nodes | grep -q n3; }
 token() {
 	local next=4000
-	if has 'token: 4000'; then next=3000 && edit 's/token: 4000/token: 3000/'; else page "Another token"; fi
+	if has 'token: 4000'; then next=3000 && edit 's/token: 4000/token: 3000/'; else page "Changing the token timeout"; fi
 	await 5 token_is $next
 }
 token_is() { [ "$(node_exec 1 corosync-cmapctl -g runtime.config.totem.token | sed 's/.*= //')" = "$1" ]; }
 timings() { if has upgrade_wait:; then edit '/upgrade_wait:/d'; else edit 's/^qdisk {/&\nupgrade_wait: 1/'; fi; }
-heuristic() { if has exec_link; then edit /exec_link/d; else page "Another heuristic"; fi; }
-votes() { if has $'\n\t*votes: 1'; then page Votes; else edit 's/^\t\tmodel: .*/&\n\t\tvotes: 1/; s/^quorum {/&\n\texpected_votes: '$(($(nodes | wc -w) + 1))/; fi; }
+heuristic() { if has exec_link; then edit /exec_link/d; else page "Adding a heuristic"; fi; }
+votes() { if has $'\n\t*votes: 1'; then page "Letting corosync calculate the votes"; else edit 's/^\t\tmodel: .*/&\n\t\tvotes: 1/; s/^quorum {/&\n\texpected_votes: '$(($(nodes | wc -w) + 1))/; fi; }
 label() { mkqdisk_in 1 -y --overwrite -c "$1" -l "$2" > "$RIG_ST/mkqdisk.out" 2>&1; }
 # Relabel the disk that is not in use, and switch to it.
 disk() {
-	if has 'alpha|qlun'; then
-		label /dev/qdata beta && edit 's/alpha/beta/; s/qlun/qdata/'
+	if has 'label: alpha'; then
+		node_exec 1 sh -c 'mkdir -p /dev/mapper; ln -sf ../qdata /dev/mapper/new'
+		page "Replacing the quorum disk"
+	elif has qlun; then
+		label /dev/qdata beta && edit s/qlun/qdata/
 	else
 		label /dev/qlun alpha && edit 's/beta/alpha/; s/qdata/qlun/'
 	fi
@@ -94,7 +96,7 @@ watchdog() { if has watchdog:; then edit_restarts /watchdog:/d; else edit_restar
 disk_removed_and_readded() {
 	local n
 	for n in 1 2 3; do node_exec $n cp $file /etc/before; done
-	page "Give up the quorum disk"
+	page "Removing the quorum disk"
 	for n in $(nodes); do await "$RIG_MASTER_S" service_ended qdiskd "$n"; done
 	for n in 1 2 3; do node_exec $n cp /etc/before $file; done
 	edit ''
@@ -185,20 +187,33 @@ node_reinstalled() {
 	node_boot 2
 	dog_start 2
 	echo "$hosts" | node_exec 2 tee /etc/hosts > /dev/null
-	nodes_page "A node installed anew"
+	page "Reinstalling a node manually"
 	settles
 }
 reinstalling_a_node_keeps_quorum() {
 	node_reinstalled
 	never_lost_quorum 1 "$since"
 }
-host_renamed() { nodes_page "Another name of a host" && program; }
+host_renamed() { page "Changing a host name" && program; }
 renaming_a_host_causes_no_disruption() { play host_renamed; }
+# A node that was removed from the cluster is still on, but runs no qdiskd.
+# shellcheck disable=SC2317	# called by page_follow
+upgrade() (
+	all_nodes() { nodes; }
+	page "Upgrading qdisk"
+)
+upgrading_causes_no_disruption() { play upgrade; }
+maintenance_causes_no_disruption() { play page "Working on the storage"; }
+longer_timeouts_cause_no_disruption() {
+	play page "Changing the path timeout"
+	play page "Allowing for a slow disk"
+	await 10 status_is 1 .timings.interval_ms 400
+}
 address() {
 	node_exec 2 sh -c "echo 1 > /proc/sys/net/ipv4/conf/eth0/promote_secondaries; ip addr add $RIG_NET.22/24 dev eth0"
-	nodes_page "Another address of a node"
+	page "Changing the address of a node"
 	node_exec 2 ip addr del "$RIG_NET.2/24" dev eth0
-	nap 5	# longer than any token
+	nap 7	# longer than any token
 }
 changing_a_node_address_causes_no_disruption() { play address; } # must run last: the tasks use only the first link
 
@@ -301,6 +316,8 @@ done
 { primitive dummy ocf:pacemaker:Dummy monitor=5; } | pacemaker_configure stonith-enabled=false
 scenario cluster_runs
 scenario unrelated_cmap_key_causes_no_reload
+scenario upgrading_causes_no_disruption
+scenario maintenance_causes_no_disruption
 for part in $CHANGES; do part "$part"; done
 [ -z "$CHANGES" ] || scenario reinstalling_a_node_keeps_quorum
 for seed in $DAYS; do
@@ -311,5 +328,6 @@ eval "given_steps() { steps $STEPS; }"
 [ -z "$STEPS" ] || scenario given_steps
 [ -n "$CHANGES" ] || { tap_done; exit; }
 scenario renaming_a_host_causes_no_disruption
+scenario longer_timeouts_cause_no_disruption
 scenario changing_a_node_address_causes_no_disruption
 tap_done

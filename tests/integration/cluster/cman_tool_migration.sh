@@ -18,28 +18,28 @@ cman_runs_on_both_nodes() { cluster_restore; }
 first_node_moves_and_is_blocked() {
 	local since
 	since=$(rig_now)
-	follow 2 Before
+	follow 2 "Checking the configuration"
 	tool 2 -t 60 -w leave # on CMAN, this would be "service cman stop"
 	sed -i 's/<cman /<cman port="6809" /' "$RIG_ST"/n[12]/cluster.conf
-	follow 2 "Each node"
+	follow 2 "Migrating a node"
 	await "$RIG_MEMBERSHIP_S" node_blocked 2 2
 	steadily 3 node_blocked 2 2
 	node_quorate 1 1
 	never_lost_quorum 1 "$since"
 }
 first_node_goes_back() {
-	follow 2 "The way back"
+	follow 2 "Returning a node to CMAN"
 	refute service_pid corosync 2
-	follow 2 "Each node"
+	follow 2 "Migrating a node"
 }
 last_node_hands_over_and_follows() {
 	local since
 	since=$(rig_now)
 	tool 1 -t 60 -w leave
-	follow 2 "The last node"
+	follow 2 "Switching the services over"
 	node_quorate 2 2
 	diag "quorate $(ms_between "$since" "$(sample_first 2 "$since" 1 2)") ms after the last node of cman began to stop"
-	follow 1 "Each node"
+	follow 1 "Migrating a node"
 	await $((RIG_MEMBERSHIP_S + 3 * RIG_MASTER_S)) agree 1 2
 }
 

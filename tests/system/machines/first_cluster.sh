@@ -3,7 +3,7 @@
 # Turns two fresh Debian machines into a cluster with fencing and a virtual IP address, using the
 # qdisk packages, "qdisk-tool setup" and "qdisk-tool join". The output includes a transcript of the
 # administrator's terminal. One machine then loses power, and a third is added as described in
-# qdisk-nodes(7). Needs root. Prints TAP.
+# qdisk-admin(7). Needs root. Prints TAP.
 #
 # Environment: RELEASE  Debian release (default trixie); run build.sh for it first
 set -u -o pipefail
@@ -67,7 +67,7 @@ virtual_address() {
 		<nvpair id="address-mask" name="cidr_netmask" value="24"/></instance_attributes></primitive>' && await address_up
 }
 
-# Follow qdisk-nodes(7), "A node more, in a cluster that setup has made". The new node joins before
+# Follow qdisk-admin(7), "Adding a node with setup". The new node joins before
 # n2 does, which is the harder order.
 third_node() {
 	local before

@@ -1,8 +1,8 @@
 #!/bin/bash
 # shellcheck disable=SC2317,SC2016	# called by name; expanded by the shell there
 # Simulates an administrator who performs the documented tasks in random order, makes mistakes, and
-# applies the suggested remedies. The tasks come from qdisk-admin(7), qdisk-nodes(7),
-# qdisk-storage(7) and qdisk-troubleshooting(7). Needs root. Prints TAP.
+# applies the suggested remedies. The tasks come from qdisk-admin(7) and
+# qdisk-troubleshooting(7). Needs root. Prints TAP.
 #
 # The machines run systemd and the qdisk packages. The cluster is the one in the README: it is
 # created by "qdisk-tool setup" and has power fencing, Pacemaker and a service. It is never rebuilt,
@@ -68,6 +68,8 @@ page_run_command() {
 	command=$(page_adapt "$2")
 	case $command in
 	'scp -rp n1:'*) machine 1 tar -c "${command:11:-5}" | machine "$1" tar -x -C / ;;
+	# Without a terminal, mkqdisk needs these options for a disk that is not blank.
+	'mkqdisk -c '*) machine "$1" timeout 600 sh -ec "$command -y --overwrite" ;;
 	*) echo "${answer:-yes}" | machine "$1" timeout 600 sh -ec "$command" ;;
 	esac
 }
@@ -87,7 +89,7 @@ set_up() {
 	for n in "${@:2}"; do [ -z "$code" ] || answer=$code typed "$n" "qdisk-tool join $disk" || return 1; done
 	wait "$setup" || { sed 's/^/#     /' "$M/setup"; return 1; }
 }
-first_command() { page_commands qdisk-nodes.7 "$1" | sed -n 's/^n1# //p'; }
+first_command() { page_commands qdisk-admin.7 "$1" | sed -n 's/^n1# //p'; }
 switch_of() { echo "--fence 'n$1 fence_ipmilan ip=192.0.2.1$1 username=fence password=secret'"; }
 
 # ---- Conditions that must hold after each step ----
@@ -148,7 +150,7 @@ token() {
 	if has 'token: 4000'; then
 		on_all "sed -i 's/token: 4000/token: 3000/' /etc/corosync/corosync.conf" && typed 1 'corosync-cfgtool -R'
 	else
-		page admin "Another token"
+		page admin "Changing the token timeout"
 	fi
 }
 edit() { on_all "sed -i '$1' $conf" && typed 1 'corosync-cfgtool -R'; }
@@ -156,25 +158,27 @@ heuristic() {
 	if has heuristics; then
 		edit '/heuristics {/,/}/d'
 	else
-		edit 's/model: qdisk/&\nheuristics {\nmode: on\nexec_link: qdisk-link eth0\n}/'
+		page admin "Adding a heuristic"
 	fi
 }
-votes() { page admin Votes; }
-disks_change() { read -r disk spare <<< "$spare $disk"; }
-# As qdisk-storage(7) describes it for a cluster without cluster.conf.
-another_disk() {
-	typed 1 'mkqdisk -y --overwrite -c /dev/mapper/new -l beta' && edit 's/label: .*/label: beta/' && disks_change && label+=.
+# setup writes no vote counts, so first set them to the values in effect.
+votes() {
+	local count=${#members[@]}
+	edit "s/model: qdisk/&\nvotes: $((count - 1))/; s/^quorum {/&\nexpected_votes: $((2 * count - 1))/" &&
+		page admin "Letting corosync calculate the votes"
 }
+disks_change() { read -r disk spare <<< "$spare $disk"; }
+another_disk() { page admin "Replacing the quorum disk" && disks_change && label+=.; }
 disk_is_lost_for_good() {
 	typed "$1" "dd if=/dev/zero of=$disk bs=4096 count=1 oflag=direct" &&
-		page troubleshooting "The quorum disk is lost for good, and all nodes run" && disks_change
+		page troubleshooting "The disk is lost and all nodes are running" && disks_change
 }
 node_more() {
-	corosync_restart_has_aged && set_up "$(first_command "A node more, in a cluster that setup has made") $(switch_of 3)" 2 3 && members=(1 2 3)
+	corosync_restart_has_aged && set_up "$(first_command "Adding a node with setup") $(switch_of 3)" 2 3 && members=(1 2 3)
 }
-corosync_restart_has_aged() { sleep 60; } # qdisk-nodes(7) requires a minute of uptime
-node_less() { votes && page nodes "A node less" && page nodes "A node less, in a cluster that setup has made" && members=(1 2); }
-host_is_renamed() { page nodes "Another name of a host"; }
+corosync_restart_has_aged() { sleep 60; } # qdisk-admin(7) requires a minute of uptime
+node_less() { page admin "Removing a node" && page admin "Cleaning up after a removed node" && members=(1 2); }
+host_is_renamed() { page admin "Changing a host name"; }
 package_is_upgraded_on_all() { on_all 'dpkg -i /root/*.deb' && on_all 'qdisk-tool reexec'; }
 package_is_purged_and_installed() { typed "$1" 'dpkg --purge qdisk qdisk-pcs; dpkg -i /root/*.deb; systemctl enable --now qdiskd'; }
 daemon_is_started_by_hand() {
@@ -225,7 +229,7 @@ is_stopped_by_pcs() { typed "$1" 'pcs cluster stop --force' && await service_run
 is_stopped_by_crmsh() { typed "$1" 'crm cluster stop' && await service_runs > "$M/seen" && typed "$1" 'crm cluster start'; }
 is_reinstalled() {
 	dies 2 && mv "$M/n2/upper/root/samples" "$M/samples.$SECONDS" && rm -r "$M/n2" && installed 2 &&
-		set_up "$(first_command "A node installed anew, in a cluster that setup has made")" 2
+		set_up "$(first_command "Reinstalling a node with setup")" 2
 }
 # The disconnected node loses even if it is the master, because its link has no carrier.
 cable_is_pulled() {
