@@ -7,7 +7,10 @@
  * Messages that CMAN's qdiskd also logged keep their wording, because administrators search for
  * them. The text may contain these placeholders for the members of struct qd_logmsg:
  *
- *   %N      node
+ *   %N      the name of `node`, or its ID if the name is unknown
+ *   %M      the same for the node whose ID is in a
+ *   %I      the ID of `node`
+ *   %S      " (NAME)" if the name of `node` is known; for the end of CMAN's messages
  *   %A, %B  a and b
  *   %C      the description of the enum qd_criterion in a
  *   %D      "write" if c is nonzero, otherwise "read"
@@ -15,9 +18,6 @@
  *
  * REASON(id, text) defines a reason for the state of the vote. The position of a reason in the list
  * is stored on the disk, so add new reasons only at the end.
- *
- * Some texts use other words than the code: "LUN" for the quorum disk, "beat" for heartbeat, "rule"
- * for being master, "leaving block" for shutdown record, and "away" for unreachable.
  *
  * Two commands appear as advice. 'qdisk-tool fence-ack' confirms that one node is powered off, so
  * that it counts as fenced. 'qdisk-tool fence-ack --all' does the same for all nodes that this node is waiting
@@ -32,8 +32,11 @@ LOGMSG(SCORE_OK, NOTICE, NULL, "Score sufficient for master operation (%L); upgr
 LOGMSG(SCORE_INSUFFICIENT, NOTICE, NULL,
        "Score insufficient for master operation (%L); downgrading")
 LOGMSG(SCORE_LOW_BUT_BEST, WARNING, NULL,
-       "Score insufficient (%L), but no other node has a better one: going on")
-LOGMSG(OUTRANKED, NOTICE, NULL, "the other partition can be quorate, this one cannot: giving way")
+       "Score insufficient (%L), but no other node ranks higher, so this node stays active. "
+       "Check the failing heuristics")
+LOGMSG(OUTRANKED, NOTICE, NULL,
+       "yielding to another partition, because it can be quorate and this one cannot. Check the "
+       "cluster network")
 LOGMSG(PROBING, NOTICE, NULL,
        "the network may be partitioned: probing the network and the fence device of node %N")
 /* a is the enum qd_criterion that decided. */
@@ -42,185 +45,213 @@ LOGMSG(BETTER_PARTITION, WARNING, NULL,
 LOGMSG(MEMBERSHIP_LATE, WARNING, NULL,
        "stepping down as master in favor of node %N: it formed a membership %A ms ago, and the "
        "local corosync has formed none. Check for one-way packet loss")
-LOGMSG(NODE_UP, INFO, "node-back", "Node %N is UP")
-LOGMSG(NODE_DOWN, INFO, NULL, "Node %N DOWN")
-LOGMSG(NODE_SHUTDOWN, INFO, NULL, "Node %N shutdown")
-LOGMSG(NODE_MISSED, DEBUG, NULL, "Node %N missed an update (%A/%B)")
-LOGMSG(NODE_TIMED_OUT, NOTICE, "node-timed-out", "node %N missed %A of %B updates, no longer up")
+LOGMSG(NODE_UP, INFO, "node-back", "Node %I is UP%S")
+LOGMSG(NODE_DOWN, INFO, NULL, "Node %I DOWN%S")
+LOGMSG(NODE_SHUTDOWN, INFO, NULL, "Node %I shutdown%S")
+LOGMSG(NODE_MISSED, DEBUG, NULL, "Node %I missed an update (%A/%B)%S")
+LOGMSG(NODE_TIMED_OUT, NOTICE, "node-timed-out",
+       "node %N has timed out on the quorum disk: %A heartbeats missed, limit %B")
 LOGMSG(NODE_DEAD, WARNING, "node-dead",
-       "node %N is dead: no update for %A ms, and no other sign of life")
+       "node %N is declared dead: no heartbeat for %A ms, and no evidence from corosync that it "
+       "is alive")
 LOGMSG(CONSENSUS_SHORTENED, NOTICE, NULL,
-       "node %N is silent on the quorum disk and on the network; shortening corosync's consensus "
-       "timeout from %A ms to %B ms")
+       "node %N is unresponsive on the quorum disk and on the network; shortening corosync's "
+       "consensus timeout from %A ms to %B ms")
 LOGMSG(CONSENSUS_RESTORED, NOTICE, NULL, "restoring corosync's consensus timeout of %A ms")
 /* The node is evicted even though it may be alive. */
 LOGMSG(PATH_TIMEOUT, ERR, "node-dead",
-       "node %N has not written to the quorum disk for %A ms (path_timeout), evicting it")
-LOGMSG(NODE_EVICTED, WARNING, NULL, "Node %N evicted")
-LOGMSG(EVICTION, NOTICE, "node-evicted", "Writing eviction notice for node %N")
-LOGMSG(EVICTION_AGAIN, ALERT, NULL, "Writing eviction notice (again) for node %N")
-LOGMSG(NODE_UNDEAD, CRIT, NULL, "Node %N is undead.")
-LOGMSG(KILL, DEBUG, NULL, "Telling CMAN to kill the node %N")
-LOGMSG(SLOT_BAD, WARNING, NULL, "Error reading node ID block %N")
-LOGMSG(SLOT_GOOD, NOTICE, NULL, "node %N's block is readable again")
+       "node %N is declared dead: no heartbeat for %A ms, so path_timeout has expired. Check its "
+       "path to the quorum disk")
+LOGMSG(NODE_EVICTED, WARNING, NULL, "Node %I evicted%S")
+LOGMSG(EVICTION, NOTICE, "node-evicted", "Writing eviction notice for node %I%S")
+LOGMSG(EVICTION_AGAIN, ALERT, NULL, "Writing eviction notice (again) for node %I%S")
+LOGMSG(NODE_UNDEAD, CRIT, NULL, "Node %I is undead.%S")
+LOGMSG(KILL, DEBUG, NULL, "Telling CMAN to kill the node %I%S")
+LOGMSG(SLOT_BAD, WARNING, NULL, "Error reading node ID block %I%S")
+LOGMSG(SLOT_GOOD, NOTICE, NULL, "the slot of node %N is readable again")
 LOGMSG(BID, DEBUG, NULL, "Making bid for master (%A)")
 /* a is 0 if the bid was rescinded for another reason, such as this node's heartbeats failing. */
-LOGMSG(BID_RESCINDED, DEBUG, NULL, "bid for master rescinded (better bidder: %A)")
+LOGMSG(BID_RESCINDED, DEBUG, NULL, "withdrawing the bid for master in favor of node %M")
 /* The node may still be master, or its vote may still count in another partition. a is 0 if its
  * slot is unreadable; qd_logmsg_format() then uses a different text. */
 LOGMSG(BID_HELD, NOTICE, NULL,
-       "bid for master waits for up to %A ms: node %N may still rule, or be counted in "
-       "another partition; if it is off for certain: qdisk-tool fence-ack %N")
-LOGMSG(ACK, DEBUG, NULL, "node %N's bid for master acknowledged (%A)")
+       "waiting up to %A ms to become master: node %N may still be master, or its vote may still "
+       "count in another partition. If you have verified that the node is powered off, run "
+       "'qdisk-tool fence-ack %N'")
+LOGMSG(ACK, DEBUG, NULL, "acknowledging the bid of node %N for master (%A)")
 LOGMSG(MASTER, INFO, "master", "Assuming master role")
 /* `node` is the previous master, which named this node as its successor when it shut down. */
 LOGMSG(TAKEOVER, INFO, "master", "Assuming master role, handed over by node %N")
-LOGMSG(MASTER_IS, INFO, "master", "Node %N is the master")
-LOGMSG(MASTER_LOST, NOTICE, NULL, "master (node %N) is gone")
+LOGMSG(MASTER_IS, INFO, "master", "Node %I is the master%S")
+LOGMSG(MASTER_LOST, NOTICE, NULL, "no longer following node %N as master")
 LOGMSG(ABDICATE, WARNING, NULL, "Master conflict: abdicating (node %N is master too)")
 /* This node gives up the master role and the vote, because the nodes outside its partition use a
  * smaller quorum and could reach it without the disk. */
 LOGMSG(QUORUM_MISMATCH, CRIT, NULL,
-       "node %N and the nodes with it are quorate without the quorum disk, by another configuration: "
-       "this side gives it up. Give all nodes the same corosync.conf, and reload it")
+       "withholding the quorum disk vote: node %N requires fewer votes for quorum, so its "
+       "partition may be quorate without the disk. Copy the same corosync.conf to all nodes and "
+       "run 'corosync-cfgtool -R'")
 LOGMSG(TWO_MASTERS, CRIT, NULL, "A master exists, but it's not me?! (node %N)")
 /* a is an enum qd_vote and b an enum qd_vote_reason. The text is composed of their descriptions. */
 LOGMSG(VOTE, NOTICE, NULL, NULL)
 LOGMSG(MARK_CLEARED, DEBUG, NULL,
-       "voting mark cleared: corosync counts the quorum device no longer")
+       "voting mark cleared: corosync's quorum no longer depends on the quorum disk vote")
 LOGMSG(STALE_VOTE, CRIT, NULL,
-       "an old vote could make this losing partition quorate: killing corosync")
+       "killing corosync: an outdated quorum disk vote could make this partition quorate "
+       "although it has lost. Check the cluster network, then restart the cluster services here")
 LOGMSG(LATE_VOTE, CRIT, NULL,
-       "corosync stalled while voting, and that vote could count in the next membership: "
-       "killing corosync")
+       "killing corosync: it stalled while receiving the quorum disk vote, and could count that "
+       "vote in the next membership. Restart the cluster services here")
 LOGMSG(EXPIRED_VOTE, CRIT, NULL,
        "killing corosync: it may still count the quorum disk vote, which this node can no longer "
-       "renew on the disk; check the storage path")
+       "renew on the disk. Check the storage path, then restart the cluster services here")
 LOGMSG(STALLED_VOTE, CRIT, NULL,
-       "corosync does not answer, and may count a vote that the other nodes no longer expect: "
-       "killing corosync")
+       "killing corosync: it is not responding, and could still count the quorum disk vote after "
+       "another node has taken over. Restart the cluster services here")
 /* The heartbeat age has reached withdraw_timeout. b is 1 if the cause is that this node's own slot
  * is unreadable; qd_logmsg_format() then uses a different text. */
-LOGMSG(HEARTBEAT_OVERDUE, WARNING, NULL, "no write completed for %A ms, vote withdrawn")
-/* The heartbeat age has reached heartbeat_timeout, so this node begins a new incarnation. The peers
- * may have replaced it as master; despite the text, nothing checks that they have. b has the same
- * meaning as above. */
+LOGMSG(HEARTBEAT_OVERDUE, WARNING, NULL,
+       "no heartbeat written for %A ms, vote withdrawn. Check the path to the quorum disk")
+/* The heartbeat age has reached heartbeat_timeout, so this node begins a new incarnation. b has the
+ * same meaning as above. */
 LOGMSG(NEW_INCARNATION, ERR, NULL,
-       "no write completed for %A ms, and the other nodes have replaced this one: rejoining")
+       "no heartbeat written for %A ms, so other nodes may have taken over; this node will "
+       "rejoin when the quorum disk is available")
 LOGMSG(OWN_SLOT_BAD, ERR, NULL,
-       "this node's own slot (node %N) is unreadable; until it can be read no write counts")
+       "this node's own slot (node ID %I) is unreadable, so its writes do not count as "
+       "heartbeats. If this persists, check the storage for corruption")
 /* The read was stale: it returned heartbeat number a, although number b has been written. */
 LOGMSG(OWN_STALE, ERR, NULL,
-       "quorum disk shows an old block of this node (beat %A, written %B); what it shows is "
-       "not believed")
+       "ignoring a stale read from the quorum disk: it returned this node's heartbeat %A after "
+       "%B was written. If this repeats, check for a read cache or a split mirror")
 LOGMSG(LABEL_MISMATCH, ERR, NULL,
-       "label of the quorum disk has changed while the daemon runs, nothing is written any more")
+       "the label of the quorum disk has changed, so qdiskd has stopped writing to it. Check "
+       "whether the disk was overwritten, relabeled or replaced")
 LOGMSG(FOREIGN, ERR, NULL,
-       "this node's own slot (node %N) was written by node %A with state %B, vote withdrawn")
-LOGMSG(DUPLICATE_ID, CRIT, NULL, "another node uses node id %N on this quorum disk, exiting")
+       "this node's own slot (node ID %I) was overwritten by node %M with state %B, vote "
+       "withdrawn. Check for a duplicate node ID or a cloned machine")
+LOGMSG(DUPLICATE_ID, CRIT, NULL,
+       "another machine is using node ID %I on this quorum disk; exiting. Give each node a "
+       "unique nodeid in corosync.conf, and check for a cloned machine")
 LOGMSG(STALE_VIEW, CRIT, NULL,
        "killing corosync: it still reports quorum, but node %N has been in a membership without "
        "this node for %A ms. Check for one-way packet loss, then restart the cluster services here")
-LOGMSG(COROSYNC_GONE, ERR, NULL, "corosync is gone, heartbeating as state none until it is back")
-LOGMSG(COROSYNC_BACK, NOTICE, NULL, "corosync is back")
+LOGMSG(COROSYNC_GONE, ERR, NULL,
+       "not connected to corosync; this node keeps writing heartbeats but cannot vote or be "
+       "master. Run 'systemctl status corosync'")
+LOGMSG(COROSYNC_BACK, NOTICE, NULL, "corosync is available")
 LOGMSG(COROSYNC_STALLED, ERR, NULL,
-       "corosync does not answer, heartbeating as state none until it does")
-LOGMSG(FENCE_WANTED, NOTICE, NULL, "fencing of node %N was asked for")
-LOGMSG(FENCE_START, WARNING, NULL, "fencing node %N (try %A)")
+       "corosync is not responding; this node keeps writing heartbeats but cannot vote or be "
+       "master until corosync recovers")
+LOGMSG(FENCE_WANTED, NOTICE, NULL, "received a request to fence node %N")
+LOGMSG(FENCE_START, WARNING, NULL, "fencing node %N (attempt %A)")
 LOGMSG(FENCE_OK, WARNING, "node-fenced", "fence node %N success")
 /* The node is cut off from shared storage but may still be running, so a takeover still waits for
  * its voting mark. */
 LOGMSG(FENCE_FABRIC, WARNING, "node-fenced",
-       "fence node %N success: it is locked out of its data, and may still run; its votes are waited "
-       "for")
+       "fence node %N success: it is cut off from shared storage but may still be running, so a "
+       "takeover still waits for its vote to expire")
 LOGMSG(FENCE_FAILED, ERR, "fencing-failed",
-       "fence node %N failed, next try in %A ms; if it is off for certain: qdisk-tool fence-ack %N")
+       "fence node %N failed, retrying in %A ms. If you have verified that the node is powered "
+       "off, run 'qdisk-tool fence-ack %N'")
 LOGMSG(FENCE_UNDEFINED, WARNING, "fencing-failed",
-       "fence node %N undefined: there is no fence method for it, data is not protected")
+       "fence node %N undefined: qdiskd has no fence method for this node and cannot protect "
+       "shared data from it. Configure a fence device")
 /* Poison-pill fencing cannot rely on the node's watchdog. The watchdog was not seen armed, or the
  * node may be petting it indefinitely because it assumes that the disk has failed for all nodes. */
 LOGMSG(FENCE_UNARMED, ERR, "fencing-failed",
-       "fence node %N over the LUN refused: it was not seen with an armed watchdog, or may pet it "
-       "since the quorum disk was away; nothing would reset it")
+       "cannot fence node %N by poison pill: it was not seen with an armed watchdog, or may "
+       "still be petting it after a disk outage. Power it off, then run 'qdisk-tool fence-ack "
+       "%N'")
 /* The node has written a heartbeat after its fencing succeeded. */
 LOGMSG(FENCE_FALSE_SUCCESS, ALERT, NULL,
-       "node %N beats although its fencing reported success: it was not fenced, fencing it again")
-LOGMSG(FENCE_DROPPED, NOTICE, NULL, "node %N came back as a new incarnation, no more fencing")
+       "node %N is still writing heartbeats although it was reported as fenced; fencing it "
+       "again. Check its fence device")
+LOGMSG(FENCE_DROPPED, NOTICE, NULL, "fencing of node %N is canceled because the node has returned")
 LOGMSG(STOPPING, INFO, "stopping", "stopping: withdrawing the vote")
-LOGMSG(HANDED_OVER, INFO, NULL, "mastership handed over to node %N")
+LOGMSG(HANDED_OVER, INFO, NULL, "handed over the master role to node %N")
 LOGMSG(STOPPED, INFO, NULL, "stopped")
 /* The daemon exits without having written its shutdown record. */
 LOGMSG(STOP_UNWRITTEN, WARNING, NULL,
-       "stopped without a leaving block: the quorum disk does not answer")
+       "stopped without recording the shutdown, because the quorum disk is unavailable; the "
+       "other nodes may treat this node as failed")
 /* The next five messages come from the engine's latency monitor, not from the protocol. */
 LOGMSG(IO_SLOW, WARNING, "disk-slow",
-       "quorum disk is slow: %Ds, p99 of the last 64 is %A us, half the interval is %B us")
+       "quorum disk is slow: %D latency is %A us (99th percentile of the last 64), above half "
+       "the interval (%B us). Check the storage load")
 LOGMSG(IO_LATENCY_OK, NOTICE, "disk-latency-ok",
-       "quorum disk latency is back to normal: %Ds, p99 of the last 64 is %A us, half the "
-       "interval is %B us")
+       "quorum disk latency is back to normal: %D latency is %A us (99th percentile of the last "
+       "64), within half the interval (%B us)")
 LOGMSG(IO_IN_FLIGHT, WARNING, NULL,
-       "quorum disk does not answer: %D, out for %A ms, the interval is %B ms")
-LOGMSG(IO_RECOVERED, NOTICE, NULL, "quorum disk answers again: %D, back after %A ms")
+       "quorum disk is not responding: a %D has been in flight for %A ms (the interval is %B ms)")
+LOGMSG(IO_RECOVERED, NOTICE, NULL, "quorum disk is responding again: the %D returned after %A ms")
 LOGMSG(VOTE_EXPIRED, WARNING, NULL,
-       "the vote that stands was cast %A ms ago, corosync counts it for %B ms")
+       "quorum disk vote expired: last renewed %A ms ago, quorum.device.timeout is %B ms. Check "
+       "the disk's latency")
 /* During the maintenance window, no node is declared dead or evicted automatically. */
 LOGMSG(MAINTENANCE, NOTICE, "maintenance",
-       "maintenance for %A s, announced by node %N: meanwhile no node is given up")
-LOGMSG(MAINTENANCE_OVER, NOTICE, "maintenance-over", "maintenance is over")
+       "maintenance window of %A s announced by node %N; qdiskd does not declare nodes dead "
+       "until it ends")
+LOGMSG(MAINTENANCE_OVER, NOTICE, "maintenance-over", "the maintenance window has ended")
 /* This node enters outage mode. */
 LOGMSG(OUTAGE, WARNING, "disk-lost-for-all",
-       "the quorum disk is away for all nodes: the cluster goes on without it")
+       "entering outage mode: no node can reach the quorum disk, so the vote is cast without it. "
+       "Restore the disk before restarting any node or qdiskd")
 /* This node leaves outage mode, so its vote depends on the quorum disk again. */
-LOGMSG(OUTAGE_OVER, NOTICE, "outage-ended", "the quorum disk decides again")
+LOGMSG(OUTAGE_OVER, NOTICE, "outage-ended",
+       "leaving outage mode: this node's vote depends on the quorum disk again")
 /* This node has an outstanding promise to a missing node, which may be quorate in outage mode. */
 LOGMSG(OUTAGE_WAITS, WARNING, NULL,
-       "node %N may go on without the quorum disk: no vote here until it is back or fenced; if it is "
-       "off for certain: qdisk-tool fence-ack --all")
+       "withholding the quorum disk vote: node %N is unreachable and may still be quorate in "
+       "outage mode; waiting for it to rejoin or be fenced. If you have verified that it is "
+       "powered off, run 'qdisk-tool fence-ack --all'")
 LOGMSG(SPLIT_DISK, CRIT, "disk-split",
-       "the quorum disk answers on node %N, and does not show its writes here: the array has "
-       "split in two, or a path leads to a copy; this side has no vote until both see one "
-       "disk; if that node is off for certain: qdisk-tool fence-ack %N")
+       "the quorum disk appears to be split: node %N reports successful writes that are not "
+       "visible here. Withholding the vote until both nodes see the same disk; check for a split "
+       "mirror or a path to a copy. If you have verified that the node is powered off, run "
+       "'qdisk-tool fence-ack %N'")
 #endif
 
 #ifdef REASON
 /* This node casts the vote because it is in the master's quorate set. It need not be the master. */
-REASON(IN_QUORATE_SET, "the master counts this node in")
-REASON(IO_IN_FLIGHT, "this cycle's I/O has not completed yet")
+REASON(IN_QUORATE_SET, "this node is in the master's quorate set")
+REASON(IO_IN_FLIGHT, "waiting for I/O to the quorum disk to complete")
 REASON(ELECTION, "a new master is being elected")
-/* This node is delaying its answer to a membership change. Despite the text, the master need not be
- * slow: this also covers an election, a master that has yet to add this node to its quorate set,
- * and this node's own incomplete cycle. */
-REASON(ANSWER_DELAYED, "the master has not shown the new ring yet")
-REASON(NOT_CONNECTED, "corosync does not answer")
-REASON(STOPPING, "stopping")
-REASON(STARTING, "still starting")
-/* This node is outranked. Despite the text, the other node's score need not be better: it also
- * ranks higher if its partition can be quorate and this one cannot. */
-REASON(OUTRANKED, "a node with a better score is running")
-REASON(HEARTBEAT_OVERDUE, "writes to the quorum disk do not complete")
-REASON(NO_MASTER, "no master")
-REASON(TWO_MASTERS, "more than one master")
+/* This node is delaying its answer to a membership change, because it is waiting for an election,
+ * for the master's new quorate set, or for its own cycle. */
+REASON(ANSWER_DELAYED, "the vote for the new membership has not been decided yet")
+REASON(NOT_CONNECTED, "corosync is not running or not responding")
+REASON(STOPPING, "qdiskd is stopping")
+REASON(STARTING, "qdiskd is initializing")
+REASON(OUTRANKED, "another node has a better score, or only its partition can be quorate")
+REASON(HEARTBEAT_OVERDUE, "this node cannot write heartbeats to the quorum disk")
+REASON(NO_MASTER, "no master has been elected")
+REASON(TWO_MASTERS, "more than one node claims to be master")
 /* Also reported for a node in the quorate set until its first cast; see choose(). */
-REASON(NOT_IN_QUORATE_SET, "the master does not count this node in")
+REASON(NOT_IN_QUORATE_SET, "waiting to be admitted to the master's quorate set")
 REASON(OTHER_PARTITION, "the master is in another partition")
 REASON(MASTER_WINS, "only the master votes (master_wins)")
 REASON(BETTER_PARTITION, "another partition is better placed to run the services")
-REASON(FOREIGN, "somebody else writes this node's block")
-REASON(QUORUM_MISMATCH, "nodes with another configuration are quorate without the quorum disk")
-REASON(VOTE_DISABLED, "quorum.device.timeout in corosync.conf is too long for a vote")
+REASON(FOREIGN, "another machine has written to this node's slot")
+REASON(QUORUM_MISMATCH,
+       "nodes with a different corosync.conf may be quorate without the quorum disk")
+REASON(VOTE_DISABLED, "quorum.device.timeout in corosync.conf is too long to vote safely")
 /* A current or former member uses a different quorum disk. */
-REASON(OTHER_DISK, "another node votes by another quorum disk")
-REASON(SPLIT_DISK, "the quorum disk does not show what another node writes; is it off for certain? "
-		   "qdisk-tool fence-ack")
-REASON(FRESH_DISK, "the quorum disk is new, and not every node has used it yet; if one is off for "
-		   "certain: qdisk-tool fence-ack --all")
+REASON(OTHER_DISK, "another node uses a different quorum disk")
+REASON(SPLIT_DISK,
+       "another node's writes to the quorum disk are not visible here; check for a split mirror "
+       "or a path to a copy")
+REASON(FRESH_DISK,
+       "the quorum disk is new and some nodes have not used it yet; start them, or verify they "
+       "are off and run 'qdisk-tool fence-ack --all'")
 REASON(MAY_BE_QUORATE,
-       "another partition may still be quorate; if it is off for certain: qdisk-tool "
-       "fence-ack")
+       "another partition may still be quorate; wait, or verify that its nodes are off and run "
+       "'qdisk-tool fence-ack NODE'")
 /* A running peer's list of nodes differs from this node's; see node_lists_disagree(). */
-REASON(NODE_LIST_MISMATCH, "a node that runs names other nodes: load the new corosync.conf on all")
-REASON(OUTAGE, "the cluster goes on without the quorum disk")
+REASON(NODE_LIST_MISMATCH,
+       "a running node has a different node list; load the same corosync.conf on all nodes")
+REASON(OUTAGE, "the cluster is running without the quorum disk (outage mode)")
 REASON(OUTAGE_PROMISE,
-       "missing nodes may go on without the quorum disk, and must be fenced first; if a minute passes, "
-       "and they are off for certain: qdisk-tool fence-ack --all")
+       "missing nodes may be quorate in outage mode; wait for fencing, or verify they are off "
+       "and run 'qdisk-tool fence-ack --all'")
 #endif

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "internal.h"
+#include "qd_logmsg.h"
 
 void cs_kill_nodes(struct cs *cs, qd_mask nodes, const char *reason)
 {
@@ -13,15 +14,17 @@ void cs_kill_nodes(struct cs *cs, qd_mask nodes, const char *reason)
 	int rc = CS_CALL(&cs->call, corosync_cfg_initialize(&handle, NULL));
 
 	if (rc != CS_OK) {
-		cs_state_error(&cs->updates, "kill: no connection to corosync's cfg: %s",
+		cs_state_error(&cs->updates,
+			       "cannot kill corosync on an evicted node: connecting to the cfg "
+			       "service failed: %s",
 			       cs_strerror((cs_error_t)rc));
 		return;
 	}
 	for (; nodes; nodes &= nodes - 1) {
 		rc = CS_CALL(&cs->call, corosync_cfg_kill_node(handle, qd_lowest(nodes), reason));
 		if (rc != CS_OK)
-			cs_state_error(&cs->updates, "kill of node %u refused by corosync: %s",
-				       qd_lowest(nodes),
+			cs_state_error(&cs->updates, "cannot kill corosync on node %s: %s",
+				       QD_NODE_TEXT(&cs->local_config, qd_lowest(nodes)),
 				       rc == CS_ERR_NOT_EXIST ? "not a member"
 							      : cs_strerror((cs_error_t)rc));
 	}

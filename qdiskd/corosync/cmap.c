@@ -62,7 +62,7 @@ static int cmap_failed(struct cs_cmap *cmap, int rc, char *error, size_t size)
 		(void)snprintf(error, size, "corosync is not running on this node (cmap: %s)",
 			       reason);
 	else
-		(void)snprintf(error, size, "no connection to corosync's cmap: %s", reason);
+		(void)snprintf(error, size, "cannot connect to corosync (cmap: %s)", reason);
 	if (rc == CS_ERR_TRY_AGAIN)
 		return -EAGAIN;
 	return rc == CS_ERR_ACCESS ? -EACCES : -ENOTCONN;
@@ -151,7 +151,8 @@ int cs_config_read(uint32_t deadline_ms, struct qd_cs_config *ret_config, char *
 		_exit(0);
 	}
 	if (rc < 0) {
-		(void)snprintf(error, size, "corosync's cmap: %s", strerror(-rc));
+		(void)snprintf(error, size, "cannot read corosync's configuration: %s",
+			       strerror(-rc));
 		goto out;
 	}
 	rc = child_wait(&c, deadline_ms > INT32_MAX ? -1 : (int)deadline_ms);
@@ -161,7 +162,7 @@ int cs_config_read(uint32_t deadline_ms, struct qd_cs_config *ret_config, char *
 	if (rc == 0)
 		*ret_config = r->config;
 	else if (rc == -ETIMEDOUT)
-		(void)snprintf(error, size, "corosync does not answer (within %u ms)", deadline_ms);
+		(void)snprintf(error, size, "corosync did not respond within %u ms", deadline_ms);
 	else
 		(void)snprintf(error, size, "%s", r->error[0] ? r->error : strerror(-rc));
 out:

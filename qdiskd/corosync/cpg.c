@@ -17,6 +17,7 @@
 #include <sys/uio.h>
 
 #include "internal.h"
+#include "qd_logmsg.h"
 #include "system/clock.h"
 #include "ipc_auth.h"
 
@@ -58,12 +59,12 @@ static void peer_echo_received(struct cs *cs, uint32_t node_id, struct cs_disk *
 	}
 	peer_disk->label[sizeof(peer_disk->label) - 1] = '\0';
 	if (!qd_has(cs->now.other_disk, node_id))
-		cs_state_error(
-			&cs->updates,
-			"node %u votes by the quorum disk '%s', and this node by another one, '%s': "
-			"neither has a vote until both have the same; move a cluster to another disk by a "
-			"reload on all nodes, never by a restart",
-			node_id, peer_disk->label, cs->disk.label);
+		cs_state_error(&cs->updates,
+			       "node %s uses the quorum disk '%s', but this node uses a different "
+			       "one, '%s'; neither casts the vote until both use the same disk. "
+			       "Configure the same disk on all nodes; see qdisk-admin(7)",
+			       QD_NODE_TEXT(&cs->local_config, node_id), peer_disk->label,
+			       cs->disk.label);
 	cs->now.other_disk |= qd_bit(node_id);
 }
 
@@ -153,7 +154,8 @@ static void on_members(cpg_handle_t handle, const struct cpg_name *group,
 
 static int failed(struct cs *cs, const char *what, int rc)
 {
-	cs_state_error(&cs->updates, "corosync: %s: %s", what, cs_strerror((cs_error_t)rc));
+	cs_state_error(&cs->updates, "cannot connect to corosync (%s: %s)", what,
+		       cs_strerror((cs_error_t)rc));
 	cs_cpg_close(cs);
 	return -ENOTCONN;
 }
@@ -228,7 +230,8 @@ static bool message_send(struct cs *cs, void *bytes, size_t size)
 	if (cs_gone(rc))
 		cs->lost = true;
 	else if (rc != CS_OK && rc != CS_ERR_TRY_AGAIN)
-		cs_state_error(&cs->updates, "corosync: cpg: %s", cs_strerror((cs_error_t)rc));
+		cs_state_error(&cs->updates, "cannot send a message to the other nodes (cpg: %s)",
+			       cs_strerror((cs_error_t)rc));
 	return rc == CS_OK;
 }
 

@@ -53,7 +53,9 @@ static int number_get(struct cmap_reader *r, const char *key, uint32_t *ret_valu
 	if (rc == CS_ERR_NOT_EXIST)
 		return 0;
 	if (cs_gone(rc))
-		return reader_error(r, -ENOTCONN, "corosync went away while its cmap was read");
+		return reader_error(
+			r, -ENOTCONN,
+			"lost the connection to corosync while reading its configuration");
 	if (rc != CS_OK || !cs_number(type, bytes, &value) || value > UINT32_MAX)
 		return reader_error(r, -EIO, "cmap key %s is not a number from 0 to %u", key,
 				    UINT32_MAX);
@@ -72,11 +74,13 @@ static int text_get(struct cmap_reader *r, const char *key, char *ret_text, size
 	if (rc == CS_ERR_NOT_EXIST)
 		return 0;
 	if (cs_gone(rc))
-		return reader_error(r, -ENOTCONN, "corosync went away while its cmap was read");
+		return reader_error(
+			r, -ENOTCONN,
+			"lost the connection to corosync while reading its configuration");
 	if (rc != CS_OK || type != CMAP_VALUETYPE_STRING || !qd_text_is_line(text, size))
-		return reader_error(r, -EIO,
-				    "cmap key %s is not a text of one line, below %zu bytes", key,
-				    size);
+		return reader_error(
+			r, -EIO, "cmap key %s must be a single line of text shorter than %zu bytes",
+			key, size);
 	memcpy(ret_text, text, strlen(text) + 1);
 	return 1;
 }
@@ -97,8 +101,8 @@ static int node_add(struct cmap_reader *r, const char *key)
 	if (r->config->node_count == QD_NODE_MAX)
 		return reader_error(
 			r, -E2BIG,
-			"corosync's nodelist has more than %d nodes, which is the most that "
-			"a quorum disk has room for",
+			"corosync's nodelist has more than %d nodes, which is the maximum "
+			"for a quorum disk",
 			QD_NODE_MAX);
 	r->position[r->config->node_count++] = position;
 	return 0;
@@ -120,7 +124,8 @@ static int nodes_find(struct cmap_reader *r)
 			found = node_add(r, key);
 	}
 	if (cs_gone(rc))
-		return reader_error(r, -ENOTCONN, "corosync went away while its nodelist was read");
+		return reader_error(r, -ENOTCONN,
+				    "lost the connection to corosync while reading its nodelist");
 	(void)CS_CALL(r->cmap->call, cmap_iter_finalize(r->cmap->handle, iter)); /* freed anyway */
 	return found;
 }
@@ -298,8 +303,9 @@ int cs_cmap_read(struct cs_cmap *cmap, struct qd_cs_config *ret_config, char *er
 		if (rc == -ENOTCONN)
 			return rc;
 		if (cs_cmap_dispatch(cmap) < 0)
-			return reader_error(&r, -ENOTCONN,
-					    "corosync went away while its cmap was read");
+			return reader_error(
+				&r, -ENOTCONN,
+				"lost the connection to corosync while reading its configuration");
 		if (!cmap->changed)
 			break;
 	}

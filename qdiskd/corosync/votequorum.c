@@ -98,7 +98,7 @@ static int open_failed(struct cs *cs, const char *what, int rc)
 {
 	cs_state_error(&cs->updates, "%s (%s: %s)",
 		       cs_gone(rc) ? "corosync is not running on this node"
-				   : "no connection to corosync",
+				   : "cannot connect to corosync",
 		       what, rc_text(rc));
 	cs_quorum_close(cs);
 	return -ENOTCONN;
@@ -272,17 +272,17 @@ static void register_refused(struct cs *cs, int rc)
 
 	if (rc == CS_ERR_EXIST && info_get(cs, &info) == CS_OK)
 		cs_state_error(&cs->updates,
-			       "quorum device \"%s\" refused by corosync: the name registered in "
-			       "this cluster is \"%s\", and it must be the same on all nodes",
+			       "cannot register quorum device \"%s\": the name registered in this "
+			       "cluster is \"%s\"; use the same label and cman_label on all nodes",
 			       cs->name, info.qdevice_name);
 	else if (rc == CS_ERR_ACCESS)
 		cs_state_error(&cs->updates,
-			       "quorum device \"%s\" refused by corosync: its quorum section "
-			       "does not go with a device, see corosync's log",
+			       "cannot register quorum device \"%s\": the quorum section of "
+			       "corosync.conf does not allow one; see corosync's log",
 			       cs->name);
 	else
-		cs_state_error(&cs->updates, "quorum device \"%s\" refused by corosync: %s",
-			       cs->name, rc_text(rc));
+		cs_state_error(&cs->updates, "cannot register quorum device \"%s\": %s", cs->name,
+			       rc_text(rc));
 }
 
 /* Record what the result of a registration or a vote reveals. Corosync has no flag for a disabled
@@ -322,8 +322,8 @@ static void poll_refused(struct cs *cs, int rc)
 	/* These errors mean that another program has unregistered or renamed the device. */
 	if (rc == CS_ERR_NOT_EXIST || rc == CS_ERR_INVALID_PARAM)
 		cs->now.registered = false;
-	cs_state_error(&cs->updates, "vote of quorum device \"%s\" refused by corosync: %s",
-		       cs->name, rc_text(rc));
+	cs_state_error(&cs->updates, "the vote of quorum device \"%s\" was rejected: %s", cs->name,
+		       rc_text(rc));
 }
 
 /*
@@ -403,7 +403,6 @@ void cs_drop_device(struct cs *cs)
 	if (rc == CS_OK || rc == CS_ERR_NOT_EXIST)
 		cs->now.registered = false;
 	else
-		cs_state_error(&cs->updates,
-			       "unregistering quorum device \"%s\" refused by corosync: %s",
-			       cs->name, rc_text(rc));
+		cs_state_error(&cs->updates, "cannot unregister quorum device \"%s\": %s", cs->name,
+			       rc_text(rc));
 }

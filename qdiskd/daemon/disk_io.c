@@ -26,11 +26,14 @@ static void failure_log(const struct daemon *d, bool write, int result, uint32_t
 
 	if (result == -ENODATA && bytes)
 		log_line(LOG_ERR,
-			 "quorum disk %s fails: %s: ended after %u bytes, it has become smaller",
+			 "quorum disk %s: %s failed after %u bytes because the disk has "
+			 "shrunk; restore its size on the storage system",
 			 d->disk.path, what, bytes);
 	else /* ENODATA without any bytes means that the kernel has removed the device */
-		log_line(LOG_ERR, "quorum disk %s fails: %s: %s", d->disk.path, what,
-			 device_error(result == -ENODATA ? ENXIO : -result));
+		log_line(LOG_ERR,
+			 "quorum disk %s: %s failed: %s; retrying. Check the path to the "
+			 "storage",
+			 d->disk.path, what, device_error(result == -ENODATA ? ENXIO : -result));
 }
 
 /*
@@ -51,8 +54,8 @@ static void health_update(struct daemon *d, bool write, int result, uint32_t byt
 		h->shrunk |= result == -ENODATA;
 		h->successes = 0;
 	} else if (io_of(result) == QD_IO_OK && h->failures && ++h->successes == HEALTHY_AFTER) {
-		log_line(LOG_NOTICE, "quorum disk %s works again: %s, %u had failed", d->disk.path,
-			 write ? "write" : "read", h->failures);
+		log_line(LOG_NOTICE, "quorum disk %s: %ss are succeeding again after %u failure(s)",
+			 d->disk.path, write ? "write" : "read", h->failures);
 		*h = (struct io_health){ 0 };
 	}
 }

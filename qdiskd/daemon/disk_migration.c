@@ -31,12 +31,16 @@ int startup_check_migration(struct daemon *d)
 	if (d->disk.label.reserved)
 		return startup_fail(
 			d, EXIT_CONFIG,
-			"nodes that run on another quorum disk are to move to this one, and have "
-			"not yet; have them read their configuration again (qdisk-tool status tells for whom "
-			"they wait), or, if none runs, label this one anew with mkqdisk -c");
+			"this disk is reserved for a migration from another quorum disk, "
+			"which has not finished. Run 'qdisk-tool reload' on the running "
+			"nodes; if qdiskd is not running on any node, relabel the disk with "
+			"'mkqdisk -c'");
 	rc = node_slots_read(d->disk.path, qd_label_capacity(&d->disk.label), &now);
 	if (rc != 0)
-		return startup_fail(d, EXIT_DEVICE, "cannot read the slots: %s", device_error(-rc));
+		return startup_fail(
+			d, EXIT_DEVICE,
+			"cannot read the nodes' slots: %s; check the path to the storage",
+			device_error(-rc));
 	for (uint32_t i = 0; i < QD_NODE_MAX; i++) {
 		const struct qd_restart_request *next = &now.restart_request[i];
 
@@ -44,9 +48,10 @@ int startup_check_migration(struct daemon *d)
 		    memcmp(next->uuid, d->disk.label.uuid, QD_UUID_LEN) != 0)
 			return startup_fail(
 				d, EXIT_CONFIG,
-				"node %u (%s) has moved from this quorum disk to the one labelled "
-				"'%s'; use that one, or label this one anew with mkqdisk -c",
-				i + 1, now.slot[i].block.ext.node_name, next->label);
+				"node %s has migrated from this quorum disk to the one labeled "
+				"'%s'; configure that label here too. To reuse this disk, relabel "
+				"it with 'mkqdisk -c'",
+				QD_NODE_TEXT(&d->cs_config, i + 1), next->label);
 	}
 	return EXIT_OK;
 }
@@ -79,10 +84,11 @@ int startup_prepare_migration(struct daemon *d)
 	moves = strcmp(now, d->options.current_uuid) != 0;
 	if (moves && (!label->has_ext || label->cluster[0]))
 		return startup_fail(
-			d, EXIT_CONFIG, "%s label it anew with mkqdisk -c",
+			d, EXIT_CONFIG, "%s relabel it with 'mkqdisk -c'",
 			label->has_ext
-				? "has been a quorum disk; if other nodes run on it restart qdiskd here, else"
-				: "was labelled by the Cluster Suite; to move to it");
+				? "cannot migrate to a disk that a cluster has already used. If the "
+				  "other nodes are using it now, restart qdiskd here; otherwise"
+				: "cannot migrate to a disk that CMAN has labeled;");
 	if (moves && !label->reserved) {
 		label->reserved = true; /* from now on, no node can start on it alone */
 		if (label_write(d) != EXIT_OK)

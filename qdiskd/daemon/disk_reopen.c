@@ -152,7 +152,8 @@ static void follow_label(struct daemon *d, uint64_t now_ms)
 		d->reopen.relabeled_ms = now_ms;
 	if (now_ms - d->reopen.relabeled_ms >= qd_cluster_vote_expiry_wait_ms(&d->engine.state)) {
 		log_line(LOG_ERR,
-			 "the quorum disk was labelled anew as '%s': ending, for a new start on it",
+			 "the quorum disk has been relabeled as '%s'; exiting, because "
+			 "qdiskd must restart to use the new label",
 			 now.name);
 		daemon_exit(d, EXIT_DEVICE);
 	}
@@ -200,9 +201,9 @@ bool disk_reopen_apply(struct daemon *d)
 	if (device_is_file(&f->device))
 		log_line(LOG_NOTICE, "quorum disk %s has been reopened", f->path);
 	else
-		log_line(LOG_NOTICE, "quorum disk %s %s %s, which is used from now on",
+		log_line(LOG_NOTICE, "quorum disk %s %s %s; switching to that device",
 			 quorum_disk->path,
-			 f->map ? "has a multipath map:" : "is found again:", f->path);
+			 f->map ? "now has the multipath map" : "has reappeared as", f->path);
 	quorum_disk->device = f->device;
 	quorum_disk->hold_fd = f->claim_fd;
 	(void)snprintf(quorum_disk->path, sizeof(quorum_disk->path), "%s", f->path);

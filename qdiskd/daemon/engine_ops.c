@@ -158,7 +158,7 @@ static void op_log_message(void *ctx, const struct qd_logmsg *msg)
 	bool hidden = fence_log_limit_hides(&d->fencing.log_limit, msg, daemon_now_ms() / 1000);
 	char text[EVENT_TEXT_LEN];
 
-	(void)qd_logmsg_format(msg, text, sizeof(text));
+	(void)qd_logmsg_format(msg, &d->cs_config, text, sizeof(text));
 	/* A suppressed message is not an event, or it would flood the event log and the hooks. */
 	events_report(ctx, hidden ? LOG_DEBUG : qd_logmsg_level(msg), hidden ? NULL : event, node,
 		      text, events_detail(msg));
@@ -188,8 +188,12 @@ static void op_exit(void *ctx, int status)
 		cs_unregister(d->cs);
 	if (qd_guard_vote_outlives_daemon(&d->engine.state.guard, &d->engine.state.params)) {
 		/* Corosync may still count the vote, and no daemon will be left to withdraw it. */
-		log_line(LOG_CRIT, "corosync %s and may still count the quorum device, ending it",
-			 d->cs_state.stalled ? "does not answer" : "has a vote on its way");
+		log_line(LOG_CRIT,
+			 "killing corosync: qdiskd is exiting, but corosync %s and may still "
+			 "count the quorum disk vote. Restart the cluster services on this "
+			 "node",
+			 d->cs_state.stalled ? "is not responding"
+					     : "has not confirmed the last vote");
 		(void)cs_kill_local(d->cs);
 	}
 	daemon_watchdog_release(d);

@@ -105,7 +105,8 @@ bool eventlog_done(struct eventlog_writer *writer, const struct aio_done *done)
 		writer->failed = false;
 	} else {
 		if (!writer->failed && done->result != -EAGAIN)
-			log_line(LOG_WARNING, "the diary on the quorum disk cannot be written: %s",
+			log_line(LOG_WARNING,
+				 "cannot write the event log on the quorum disk: %s; retrying",
 				 device_error(-done->result));
 		writer->failed |= done->result != -EAGAIN;
 		writer->retry_ms = daemon_now_ms() + RETRY_MS;

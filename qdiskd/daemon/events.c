@@ -131,12 +131,14 @@ static void on_hooks(void *arg, const struct runner_result *r)
 	e->running = false;
 	e->hooks = r->end == RUNNER_EXITED && r->code == NO_HOOKS ? HOOKS_NONE : HOOKS_SOME;
 	if (r->end == RUNNER_TIMED_OUT)
-		log_line(LOG_WARNING, "events: the hooks have not ended within %u s, killed",
+		log_line(LOG_WARNING,
+			 "event hooks: killed after running for %u s; check the programs in "
+			 "/etc/qdisk/events.d",
 			 HOOKS_DEADLINE_MS / 1000);
 	for (const char *line = r->output; *line; line += strspn(line, "\n")) {
 		size_t size = strcspn(line, "\n");
 
-		log_line(LOG_WARNING, "events: %.*s", (int)size, line);
+		log_line(LOG_WARNING, "event hooks: %.*s", (int)size, line);
 		line += size;
 	}
 	if (e->hooks == HOOKS_NONE)
@@ -188,8 +190,10 @@ static void hooks_enqueue(struct daemon *d, const char *name, uint32_t node, con
 		return;
 	if (e->count == EVENTS_MAX) {
 		if (e->lost++ == 0)
-			log_line(LOG_WARNING,
-				 "events: the hooks are too slow, some events are left out");
+			log_line(
+				LOG_WARNING,
+				"event hooks: dropping events because the queue is full; check for "
+				"slow programs in /etc/qdisk/events.d");
 	} else {
 		*last = (struct event){ .name = name,
 					.node = node,
@@ -303,7 +307,7 @@ void events_self_fence(struct daemon *d, enum qd_self_fence reason)
 
 static void report_membership(struct daemon *d, qd_mask members)
 {
-	char text[EVENT_TEXT_LEN] = "corosync's ring has the nodes";
+	char text[EVENT_TEXT_LEN] = "the corosync membership is now:";
 
 	for_each_node (id, members)
 		qd_text_add(text, sizeof(text), " %s", daemon_node_name(d, id));

@@ -14,7 +14,7 @@ struct daemon;
 /** Number of events that can wait for the hooks. */
 #define EVENTS_MAX 16u
 /** Size of an event's message in bytes, including the NUL. */
-#define EVENT_TEXT_LEN 256u
+#define EVENT_TEXT_LEN 512u
 
 /** An event that is waiting for the hooks. */
 struct event {

@@ -20,6 +20,7 @@ enum {
 	EXIT_DUPLICATE = 76, /* PROTOCOL */
 	EXIT_CONFIG = 78,    /* CONFIG */
 };
-static_assert((int)EXIT_DUPLICATE == (int)QD_EXIT_DUPLICATE_ID, "the rules name the same");
+static_assert((int)EXIT_DUPLICATE == (int)QD_EXIT_DUPLICATE_ID,
+	      "must match the protocol's exit code");
 
 #endif

@@ -31,7 +31,8 @@ static void fencing_start(struct daemon *d, uint32_t node_id, uint64_t incarnati
 
 	d->fencing.running[node_id - 1] = incarnation;
 	if (fence_start(&d->fence, node_id, &seen) != 0)
-		log_line(LOG_ERR, "fencing node %u could not be started", node_id);
+		log_line(LOG_ERR, "cannot start fencing node %s",
+			 QD_NODE_TEXT(&d->cs_config, node_id));
 }
 
 void fencing_request(void *ctx, uint32_t node_id, uint64_t incarnation)

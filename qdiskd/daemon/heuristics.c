@@ -48,8 +48,8 @@ static void on_heuristic(void *arg, const struct runner_result *r)
 		break;
 	case QD_HEUR_UNPROVEN:
 		log_line(LOG_ERR,
-			 "Heuristic: '%s' has never succeeded, and does not count before it does: "
-			 "run it by hand",
+			 "Heuristic: '%s' has never succeeded and is ignored until it does; "
+			 "run the command manually to find out why",
 			 program);
 		break;
 	case QD_HEUR_MISSED:

@@ -139,7 +139,8 @@ void instance_write_pid(const struct instance *instance)
 	/* Without the process ID, a later start cannot tell that this daemon has died. */
 	if (ftruncate(instance->lock_fd, 0) != 0 ||
 	    pwrite(instance->lock_fd, text, (size_t)n, 0) != n)
-		log_line(LOG_WARNING, "lock file in " RUN_DIR ": %m");
+		log_line(LOG_WARNING,
+			 "cannot write the process ID to the lock file in " RUN_DIR ": %m");
 }
 
 void instance_unlock(const struct instance *instance)

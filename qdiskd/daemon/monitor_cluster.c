@@ -7,7 +7,6 @@
 #include <string.h>
 #include <syslog.h>
 
-#include "context.h"
 #include "daemon.h"
 #include "system/log.h"
 
@@ -74,8 +73,8 @@ static struct cs_values values_of(const struct qd_params *p)
 	return v;
 }
 
-void values_differ(const struct cs_values reported[QD_NODE_MAX], uint32_t self_id, char *text,
-		   size_t size)
+void values_differ(const struct cs_values reported[QD_NODE_MAX], uint32_t self_id,
+		   const struct qd_cs_config *names, char *text, size_t size)
 {
 	text[0] = '\0';
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++) {
@@ -84,9 +83,9 @@ void values_differ(const struct cs_values reported[QD_NODE_MAX], uint32_t self_i
 				       remote = reported[id - 1].value[i];
 
 			if (local && remote && remote != local)
-				qd_text_add(text, size, "%s%s %u here, %u on node %u",
+				qd_text_add(text, size, "%s%s %u here, %u on node %s",
 					    text[0] ? "; " : "", value_name[i], local - 1,
-					    remote - 1, id);
+					    remote - 1, QD_NODE_TEXT(names, id));
 		}
 	}
 }
@@ -99,11 +98,14 @@ static void values_check(struct daemon *d, uint64_t now_ms)
 	bool same;
 
 	cs_values(d->cs, d->params.node_id, &local, reported);
-	values_differ(reported, d->params.node_id, text, sizeof(text));
+	values_differ(reported, d->params.node_id, &d->cs_config, text, sizeof(text));
 	same = strcmp(text, d->snapshot.differs) == 0;
 	memcpy(d->snapshot.differs, text, sizeof(text));
 	if (should_log(&d->cluster_monitor.differs, text[0] && same, DIFFER_MS, now_ms))
-		log_line(LOG_WARNING, "the nodes run with different values: %s", text);
+		log_line(LOG_WARNING,
+			 "settings differ between nodes: %s. Load the same configuration on "
+			 "all nodes",
+			 text);
 }
 
 void cluster_monitor_check(struct daemon *d, const struct qd_state *state, uint64_t now_ms)
@@ -121,20 +123,22 @@ void cluster_monitor_check(struct daemon *d, const struct qd_state *state, uint6
 		if (should_log(l, qd_has(absent, id), ABSENT_MS, now_ms))
 			log_line(
 				LOG_WARNING,
-				"node %u (%s) is in corosync's ring, but has not been on the quorum disk for %llu s: "
-				"it cannot take over when others die; on that node: systemctl status qdiskd",
-				id, daemon_node_name(d, id),
+				"node %s is a corosync member but has not been active on the quorum "
+				"disk for %llu s, so it cannot take over if other nodes fail. Run "
+				"'systemctl status qdiskd' on that node",
+				QD_NODE_TEXT(&d->cs_config, id),
 				(unsigned long long)((now_ms - l->since_ms) / 1000));
 		else if (reported && !l->logged_ms && qd_has(state->up, id))
-			log_line(LOG_NOTICE, "node %u (%s) is on the quorum disk again", id,
-				 daemon_node_name(d, id));
+			log_line(LOG_NOTICE, "node %s is active on the quorum disk again",
+				 QD_NODE_TEXT(&d->cs_config, id));
 	}
 	if (should_log(&d->cluster_monitor.disk_unavailable, heartbeat_age_ms >= UNAVAILABLE_MS, 0,
 		       now_ms))
-		log_line(
-			LOG_ERR,
-			"quorum disk %s has taken no write for %llu s; if it is lost for good: "
-			"mkqdisk -c DEVICE -l %s, on another one, then systemctl restart qdiskd on each node",
-			d->disk.path, (unsigned long long)(heartbeat_age_ms / 1000),
-			d->disk.label.name);
+		log_line(LOG_ERR,
+			 "quorum disk %s has not been writable for %llu s; check the "
+			 "storage. If the disk is permanently lost, label a replacement with "
+			 "'mkqdisk -c DEVICE -l %s', then run 'systemctl restart qdiskd' on "
+			 "each node",
+			 d->disk.path, (unsigned long long)(heartbeat_age_ms / 1000),
+			 d->disk.label.name);
 }

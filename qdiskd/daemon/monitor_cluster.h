@@ -27,9 +27,10 @@ void cluster_monitor_check(struct daemon *d, const struct qd_state *state, uint6
  * Describe the settings in which other nodes differ from node `self_id`.
  *
  * @param reported   the settings of each node, at [node ID - 1], from cs_values()
+ * @param names      the source of node names; see qd_node_text()
  * @param[out] text  buffer of `size` bytes; "" if there is no difference
  */
-void values_differ(const struct cs_values reported[QD_NODE_MAX], uint32_t self_id, char *text,
-		   size_t size);
+void values_differ(const struct cs_values reported[QD_NODE_MAX], uint32_t self_id,
+		   const struct qd_cs_config *names, char *text, size_t size);
 
 #endif

@@ -4,7 +4,7 @@
  *
  * No test runs while a node is being fenced, because many devices allow only one login. After a
  * failure the pause grows, because repeated failed logins can lock an account. The schedule is in
- * qdiskd(8), under "a fence device of n3 fails". */
+ * qdiskd(8), "Periodic checks". */
 #include "monitor_fence.h"
 
 #include <stdio.h>
@@ -32,7 +32,7 @@ void fence_monitor_record(struct daemon *d, uint32_t id, enum fence_outcome outc
 	struct fence_monitor *r = &d->fence_monitor;
 	const bool failed = outcome == FENCE_FAILED || outcome == FENCE_REPORTED_OFF;
 	const bool failed_before = r->problem[id - 1][0];
-	char text[STATUS_REASON_LEN + QD_NODE_NAME_LEN + 40];
+	char text[STATUS_REASON_LEN + QD_NODE_NAME_LEN + 96];
 
 	/* A device that answers "off" has accepted the login, so the pause need not grow. */
 	r->failures[id - 1] = outcome == FENCE_FAILED ? r->failures[id - 1] + 1 : 0;
@@ -51,10 +51,12 @@ void fence_monitor_record(struct daemon *d, uint32_t id, enum fence_outcome outc
 				    : "the test gave no reason");
 	if (failed == failed_before)
 		return;
-	(void)snprintf(text, sizeof(text),
-		       failed ? "a fence device of %s fails: %s"
-			      : "the fence devices of %s answer again%s",
-		       daemon_node_name(d, id), r->problem[id - 1]);
+	(void)snprintf(
+		text, sizeof(text),
+		failed ? "a fence device of %s failed its test: %s. Fix the device, then run "
+			 "'qdisk-tool test-fence'"
+		       : "the fence devices of %s are working again%s",
+		daemon_node_name(d, id), r->problem[id - 1]);
 	event_emit(d, failed ? LOG_WARNING : LOG_NOTICE,
 		   failed ? "fence-device-down" : "fence-device-up", id, text);
 }

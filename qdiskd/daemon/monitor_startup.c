@@ -52,7 +52,8 @@ static void would_start(struct daemon *d, const char *duplicate_warning)
 
 	if (n->reason[0])
 		event_emit(d, LOG_NOTICE, "would-start", d->params.node_id,
-			   "qdiskd would start again on this node");
+			   "the problem that would have prevented qdiskd from restarting on "
+			   "this node is fixed");
 	n->reason[0] = '\0';
 	n->failed = false;
 	if (duplicate_warning[0] && strcmp(duplicate_warning, n->duplicate_warning) != 0)
@@ -67,7 +68,7 @@ static void would_be_refused(struct daemon *d, const char *reason, uint64_t now_
 
 	n->due_ms = now_ms + (n->failed ? FAILING_PERIOD_MS : CONFIRM_MS);
 	if (n->failed && strcmp(n->reason, reason) != 0) {
-		(void)snprintf(text, sizeof(text), "qdiskd would not start again on this node: %s",
+		(void)snprintf(text, sizeof(text), "qdiskd would fail to restart on this node: %s",
 			       reason);
 		event_emit(d, LOG_WARNING, "would-not-start", d->params.node_id, text);
 		(void)snprintf(n->reason, sizeof(n->reason), "%.*s", (int)sizeof(n->reason) - 1,
@@ -104,7 +105,7 @@ static void on_dry_run_done(void *arg, const struct runner_result *r)
 		would_start(d, r->code == EXIT_NO ? line : "");
 	/* A timeout, or no answer from corosync, may only mean that the machine is busy. */
 	else if (r->end == RUNNER_EXITED && r->code != EXIT_COROSYNC)
-		would_be_refused(d, line[0] ? line : "the installed program does not run",
+		would_be_refused(d, line[0] ? line : "'qdiskd -n' failed without a message",
 				 r->now_ms);
 }
 
@@ -150,10 +151,10 @@ static void on_paths(void *arg, const struct runner_result *r)
 	if (strcmp(lost.text, n->paths.text) == 0)
 		return;
 	if (lost.text[0])
-		log_line(LOG_WARNING, "a path to the quorum disk is lost: %s; remedy: %s",
+		log_line(LOG_WARNING, "a path to the quorum disk is down: %s; remedy: %s",
 			 lost.text, lost.remedy);
 	else
-		log_line(LOG_NOTICE, "no path to the quorum disk is missing any more");
+		log_line(LOG_NOTICE, "all paths to the quorum disk are available again");
 	n->paths = lost;
 }
 

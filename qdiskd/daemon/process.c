@@ -159,7 +159,7 @@ void process_background(struct process *process)
 	process->ready_fd = pipe_fd[1];
 	(void)setsid(); /* cannot fail: a new child is no group leader */
 	if (chdir("/") != 0)
-		fprintf(stderr, "qdiskd: chdir /: %m\n");
+		fprintf(stderr, "qdiskd: cannot change to the root directory: %m\n");
 	stderr_keep(process);
 }
 
@@ -170,7 +170,8 @@ void process_ready(struct process *process)
 
 	if (rc < 0)
 		log_line(LOG_WARNING,
-			 "the service manager cannot be told that the start has succeeded: %s",
+			 "cannot notify systemd that qdiskd is ready: %s; the start may time "
+			 "out",
 			 strerror(-rc));
 	if (process->ready_fd >= 0) {
 		(void)!write(process->ready_fd, &ok, 1); /* fails only if the parent has exited */
@@ -191,7 +192,7 @@ void process_pid_file(void)
 	int rc = file_replace(PID_FILE, 0644, FILE_NO_SYNC, text, (size_t)n);
 
 	if (rc < 0)
-		log_line(LOG_WARNING, "%s: cannot be written: %s", PID_FILE, strerror(-rc));
+		log_line(LOG_WARNING, "cannot write the PID file %s: %s", PID_FILE, strerror(-rc));
 }
 
 /*
@@ -229,13 +230,18 @@ void process_priority(void)
 	int fd;
 
 	if (sched_setscheduler(0, SCHED_RR | SCHED_RESET_ON_FORK, &param) != 0)
-		log_line(LOG_WARNING, "no real-time priority: %m");
+		log_line(LOG_WARNING,
+			 "cannot set real-time priority: %m; heartbeats may be late under "
+			 "CPU load");
 	if (mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) != 0 ||
 	    dl_iterate_phdr(code_lock, NULL) != 0)
-		log_line(LOG_WARNING, "memory cannot be locked: %m");
+		log_line(LOG_WARNING, "cannot lock memory: %m; heartbeats may be late under memory "
+				      "pressure");
 	fd = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
 	if (fd < 0 || write(fd, "-1000", 5) != 5) /* needs no action, so it is not a warning */
-		log_line(LOG_INFO, "oom_score_adj cannot be set: %m");
+		log_line(LOG_INFO,
+			 "cannot set oom_score_adj: %m; the kernel may kill qdiskd if memory "
+			 "runs out");
 	if (fd >= 0)
 		(void)close(fd);
 }

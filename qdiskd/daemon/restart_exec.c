@@ -101,13 +101,13 @@ void restart_inherit(struct daemon *d)
 static void failure_record(struct daemon *d, uint64_t now_s)
 {
 	struct refused_start *r = &d->refused_start;
-	char text[sizeof(d->startup_message) + 128] = "no start for ";
+	char text[sizeof(d->startup_message) + 128] = "unable to start for ";
 
 	if (!r->since_s) {
 		r->since_s = now_s;
 	} else if (log_backoff_due(&r->backoff, now_s)) {
 		qd_text_add_time(text, sizeof(text), 1000 * (now_s - r->since_s));
-		qd_text_add(text, sizeof(text), ": %s; tried every %u s, told again in ",
+		qd_text_add(text, sizeof(text), ": %s; retrying every %u s, next report in ",
 			    d->startup_message, TRY_EVERY_S);
 		qd_text_add_time(text, sizeof(text), 1000 * r->backoff.pause_s);
 		startup_emit(d, text);
@@ -122,7 +122,7 @@ static void failure_record(struct daemon *d, uint64_t now_s)
 int restart_finish_startup(struct daemon *d, int rc)
 {
 	const uint64_t now_s = daemon_now_ms() / 1000, since_s = d->refused_start.since_s;
-	char text[sizeof(d->startup_message) + 32] = "starts now, after ";
+	char text[sizeof(d->startup_message) + 64] = "starting now, after retrying for ";
 
 	while (waitpid(-1, NULL, WNOHANG) > 0)
 		; /* reap the log writer of the daemon before the restart */
@@ -136,7 +136,8 @@ int restart_finish_startup(struct daemon *d, int rc)
 	failure_record(d, now_s);
 	if (!since_s && d->restarted.kind == RESTART_NONE)
 		return rc; /* report the first failure to the caller of systemctl */
-	(void)snprintf(text, sizeof(text), "READY=1\nSTATUS=waits: %s", d->startup_message);
+	(void)snprintf(text, sizeof(text), "READY=1\nSTATUS=cannot start yet: %s",
+		       d->startup_message);
 	(void)process_notify(text); /* otherwise the service manager would kill and restart it */
 	if (process_pause(1000 * TRY_EVERY_S))
 		restart_exec(d, &d->restarted);

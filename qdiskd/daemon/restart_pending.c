@@ -68,11 +68,13 @@ static bool reject(struct daemon *d, const char *reason)
 
 	p->phase = PENDING_NONE;
 	if (p->next.kind != RESTART_REEXEC) {
-		log_line(LOG_ERR, "%s: %s changed; %s; the old configuration stays", d->config.file,
-			 p->setting, reason);
+		log_line(LOG_ERR,
+			 "%s: cannot apply the new %s: %s; keeping the previous "
+			 "configuration",
+			 d->config.file, p->setting, reason);
 		return reload_record_rejection(d, reason);
 	}
-	log_line(LOG_ERR, "the program is not changed: %s", reason);
+	log_line(LOG_ERR, "re-exec canceled: %s", reason);
 	(void)snprintf(p->reject_reason, sizeof(p->reject_reason), "%s", reason);
 	return false;
 }
@@ -89,15 +91,15 @@ void pending_cancel(struct daemon *d, const char *reason)
 	if (p->next.kind == RESTART_REEXEC)
 		(void)reject(d, reason);
 	else
-		log_line(LOG_NOTICE, "the new configuration (%s) no longer waits: %s", p->setting,
-			 reason);
+		log_line(LOG_NOTICE, "the pending configuration change (%s) is canceled: %s",
+			 p->setting, reason);
 	p->phase = PENDING_NONE;
 }
 
 /* Cancel the restart first, so that this node's last block does not announce a disk migration. */
 void daemon_stop(struct daemon *d)
 {
-	pending_cancel(d, "qdiskd stops");
+	pending_cancel(d, "qdiskd is stopping");
 	qd_engine_stop(&d->engine);
 }
 
@@ -113,7 +115,12 @@ static void on_dry_run_done(struct daemon *d, bool starts, const char *output)
 	if (starts && reexec)
 		return; /* a re-exec needs no restart request */
 	if (!starts || !restart_request_parse(output, &p->request)) {
-		(void)reject(d, output[0] ? output : "the installed program does not start");
+		(void)reject(
+			d,
+			output[0]
+				? output
+				: "the installed qdiskd failed its startup check; run 'qdiskd -n' for "
+				  "details");
 		return;
 	}
 
@@ -132,7 +139,9 @@ static bool dry_run_start(struct daemon *d)
 
 	d->pending.phase = PENDING_DRY_RUN;
 	d->pending.slot = (uint32_t)slot;
-	return slot >= 0 || reject(d, "the installed program cannot be tried");
+	return slot >= 0 ||
+	       reject(d, "cannot run the installed qdiskd to check that it would start; try "
+			 "again");
 }
 
 bool pending_request(struct daemon *d, const struct qd_config *next, const struct qd_params *params)
@@ -142,23 +151,23 @@ bool pending_request(struct daemon *d, const struct qd_config *next, const struc
 
 	if (p->phase != PENDING_NONE && p->checksum == settings_checksum(next))
 		return true;
-	pending_cancel(d, "there is a newer configuration");
+	pending_cancel(d, "a newer configuration has been loaded");
 	p->next = (struct restart){ .kind = RESTART_LOCAL };
 	p->checksum = settings_checksum(next);
 	p->setting = pending_needed(d, next);
 	p->logged_ms = 0;
 	if (!watchdog_stoppable(&d->watchdog.device))
-		return reject(
-			d,
-			"that needs a restart, and the watchdog cannot be stopped (nowayout): stop and start this node");
+		return reject(d,
+			      "qdiskd would have to restart, but the watchdog cannot be disarmed "
+			      "(nowayout); reboot this node to apply the change");
 	if (strcmp(next->watchdog, d->config.watchdog) != 0 &&
 	    !daemon_watchdog_usable(next, params, error, sizeof(error)))
 		return reject(d, error);
 	if (!qd_coord_restart_votes_suffice(&d->engine.state))
-		return reject(
-			d,
-			"that needs a restart of qdiskd on all nodes, and the votes of the nodes that are here are "
-			"too few without it: bring the missing nodes back first");
+		return reject(d,
+			      "qdiskd would have to restart, but the current members have too few "
+			      "votes to keep quorum meanwhile; bring the missing nodes back "
+			      "first");
 	return dry_run_start(d);
 }
 
@@ -169,9 +178,12 @@ size_t pending_reexec_reply(struct daemon *d, bool begin, char *text, size_t siz
 
 	if (begin && p->phase == PENDING_NONE) {
 		*p = (struct pending){ .next.kind = RESTART_REEXEC };
-		log_line(LOG_NOTICE, "asked to change to the installed program");
+		log_line(LOG_NOTICE, "re-exec of the installed qdiskd requested");
 		if (d->reload.reading || d->reload.reject_reason[0])
-			(void)reject(d, "the configuration is not in force: qdisk-tool reload");
+			(void)reject(
+				d,
+				"the latest configuration is not in effect; run 'qdisk-tool reload' "
+				"first");
 		else if (d->watchdog.device.fd >= 0)
 			(void)reject(
 				d,
@@ -180,17 +192,19 @@ size_t pending_reexec_reply(struct daemon *d, bool begin, char *text, size_t siz
 			(void)dry_run_start(d);
 	}
 	if (p->phase != PENDING_NONE && p->next.kind == RESTART_REEXEC)
-		return request_reply(text, size, "runs", "the program is about to be changed");
+		return request_reply(text, size, "runs", "the re-exec is pending");
 	if (begin && p->phase != PENDING_NONE)
-		return request_reply(text, size, "refused",
-				     "a new configuration waits for the other nodes");
+		return request_reply(
+			text, size, "refused",
+			"a configuration change is pending; complete or revert it first");
 	if (p->reject_reason[0] || d->restarted.kind != RESTART_REEXEC)
-		return request_reply(text, size, "refused",
-				     p->reject_reason[0]
-					     ? p->reject_reason
-					     : "this daemon was started in another way");
+		return request_reply(
+			text, size, "refused",
+			p->reject_reason[0]
+				? p->reject_reason
+				: "qdiskd was restarted instead of re-executed; check its log");
 	if (d->engine.state.role < QD_STATE_RUN || d->engine.state.master == 0)
-		return request_reply(text, size, "runs", "it starts");
+		return request_reply(text, size, "runs", "the new qdiskd is initializing");
 	return request_reply(text, size, "done", QD_VERSION);
 }
 
@@ -211,13 +225,15 @@ void pending_text(const struct daemon *d, char *text, size_t size)
 	if (awaited)
 		(void)snprintf(text, size, "for node%s ", awaited & (awaited - 1) ? "s" : "");
 	else
-		(void)snprintf(text, size, "%s",
-			       d->pending.phase == PENDING_STOPPING ||
-					       qd_coord_restart_may_leave(&d->engine.state)
-				       ? "for the restart of qdiskd, which begins now"
-				       : "until the nodes' own votes are a quorum");
-	qd_text_add_nodes(text, size, awaited);
-	qd_text_add(text, size, "%s; the old one is in force", awaited ? " to be told of it" : "");
+		(void)snprintf(
+			text, size, "%s",
+			d->pending.phase == PENDING_STOPPING ||
+					qd_coord_restart_may_leave(&d->engine.state)
+				? "for qdiskd to restart, which is about to happen"
+				: "until the members have quorum without the quorum disk vote");
+	qd_node_list_add(text, size, &d->cs_config, awaited);
+	qd_text_add(text, size, "%s; the previous configuration remains in effect",
+		    awaited ? " to load it too ('qdisk-tool reload')" : "");
 }
 
 static void config_tick(struct daemon *d, uint64_t now_ms)
@@ -231,7 +247,7 @@ static void config_tick(struct daemon *d, uint64_t now_ms)
 		return;
 	if (awaited == 0 && qd_coord_restart_may_leave(&d->engine.state)) {
 		log_line(LOG_NOTICE, "restarting with the new configuration (%s)%s", p->setting,
-			 p->next.kind == RESTART_LOCAL ? "" : ", in step with the other nodes");
+			 p->next.kind == RESTART_LOCAL ? "" : ", together with the other nodes");
 		if (p->request.label[0]) /* the cluster is migrating to another disk */
 			reload_without_disk(d);
 		p->phase = PENDING_STOPPING;
@@ -241,26 +257,32 @@ static void config_tick(struct daemon *d, uint64_t now_ms)
 		p->awaited = awaited;
 		p->logged_ms = now_ms;
 		pending_text(d, text, sizeof(text));
-		log_line(LOG_NOTICE, "the new configuration (%s) waits %s", p->setting, text);
+		log_line(LOG_NOTICE, "the new configuration (%s) is waiting %s", p->setting, text);
 	}
 }
 
 static void reexec_tick(struct daemon *d, uint64_t now_ms)
 {
 	struct pending *p = &d->pending;
-	const char *reason = !reload_settled(d) ? "a node that is no longer configured has not left"
-						: qd_reexec_blocker(&d->engine.state);
+	const char *reason =
+		!reload_settled(d) ? "a node that was removed from the configuration may still be "
+				     "running; stop or fence it first"
+				   : qd_reexec_blocker(&d->engine.state);
 
 	if (fence_agents_running(&d->fence))
 		reason = "a fence agent is running; try again when the fencing has ended";
 	if (!reason && daemon_io_idle(d)) {
 		p->phase = PENDING_STOPPING;
 		p->next.inherited = qd_engine_reexec_save(&d->engine);
-		log_line(LOG_NOTICE, "changing to the installed program, %s",
-			 p->next.inherited.cast_ms ? "the vote stays" : "without a vote");
+		log_line(LOG_NOTICE, "re-executing the installed qdiskd; %s",
+			 p->next.inherited.cast_ms ? "the vote remains cast"
+						   : "this node is not casting the vote");
 		daemon_exit(d, EXIT_OK);
 	} else if (now_ms - p->since_ms > REEXEC_TIMEOUT_MS) {
-		(void)reject(d, reason ? reason : "the LUN is too slow");
+		(void)reject(
+			d,
+			reason ? reason
+			       : "the quorum disk is too slow: I/O was in flight at every attempt");
 	}
 }
 
@@ -282,8 +304,9 @@ void pending_exec(struct daemon *d, bool idle)
 		restart_exec(d, next);
 	if (!idle || !qd_shutdown_recorded(&d->engine.state)) {
 		log_line(LOG_ERR,
-			 "%s does not answer, so this daemon ends instead of starting again; "
-			 "if the service manager does not start it: systemctl start qdiskd",
+			 "quorum disk %s is not responding, so qdiskd is exiting instead of "
+			 "restarting. If systemd does not start it again, run 'systemctl "
+			 "start qdiskd'",
 			 d->disk.path);
 		d->exit_status = EXIT_DEVICE;
 		return;

@@ -49,7 +49,8 @@ int daemon_log(struct daemon *d)
 	d->log_started = true;
 	rc = log_apply(&d->config.log);
 	if (rc != 0)
-		log_line(LOG_WARNING, "log file %s: %s", d->config.log.logfile, strerror(-rc));
+		log_line(LOG_WARNING, "cannot write the log file %s: %s", d->config.log.logfile,
+			 strerror(-rc));
 	(void)log_dump_on_crash(BLACKBOX); /* a failure only loses the report of a crash */
 	return 0;
 }
@@ -63,7 +64,7 @@ void daemon_status_file_open(struct daemon *d)
 		return;
 	rc = status_file_open(d->config.status_file, &d->status_file);
 	if (rc != 0)
-		log_line(LOG_ERR, "status_file %s: %s; it is not written", d->config.status_file,
+		log_line(LOG_ERR, "cannot write the status_file %s: %s", d->config.status_file,
 			 strerror(-rc));
 }
 

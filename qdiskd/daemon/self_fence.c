@@ -165,8 +165,8 @@ int self_fence_prepare(struct daemon *d)
 
 	if (d->self_fence.machine && d->self_fence.sysrq_fd < 0 && !d->params.watchdog)
 		log_line(LOG_WARNING,
-			 "%s cannot be opened: this node cannot end itself while a disk hangs; "
-			 "configure watchdog=\"/dev/watchdog\"",
+			 "cannot open %s, so a hung disk could prevent this node from "
+			 "self-fencing; configure watchdog=\"/dev/watchdog\"",
 			 SYSRQ);
 	return rc;
 }

@@ -42,7 +42,10 @@ static int corosync_config_load(struct daemon *d)
 	if (rc == 0)
 		return EXIT_OK;
 	if (unreachable && d->options.check && d->options.config_file) {
-		startup_log(d, "%s; judging the lines to write instead", error);
+		startup_log(d,
+			    "%s; validating the generated corosync.conf instead of the running "
+			    "configuration",
+			    error);
 		memset(&d->cs_config, 0, sizeof(d->cs_config));
 		return EXIT_OK;
 	}
@@ -86,7 +89,9 @@ int startup_load_config(struct daemon *d)
 	if (rc != EXIT_OK)
 		return rc;
 	if (d->options.config_file && d->cs_config.known && d->cs_config.has_disk)
-		startup_log(d, "corosync.conf: quorum.device.qdisk is not used: %s is",
+		startup_log(d,
+			    "corosync.conf: quorum.device.qdisk is ignored because %s takes "
+			    "precedence",
 			    d->config.file);
 	for (uint32_t i = 0; i < d->config.notice_count; i++) {
 		if (!d->config.notice[i].corosync)
@@ -114,8 +119,11 @@ static int disk_search(struct daemon *d, struct discover_list *list)
 	int rc = disk_identity_read(DISK_IDENTITY_FILE, &d->disk.identity);
 
 	if (rc != 0)
-		startup_log(d, "%s: %s; any quorum disk with the right label is taken",
-			    DISK_IDENTITY_FILE, rc == -EBADMSG ? "damaged" : strerror(-rc));
+		startup_log(d,
+			    "cannot read %s: %s; accepting any quorum disk that has the "
+			    "configured label",
+			    DISK_IDENTITY_FILE,
+			    rc == -EBADMSG ? "the file is corrupt" : strerror(-rc));
 	rc = disk_identity_find(&d->disk.identity, &name, list);
 	if (rc != 0) {
 		disk_identity_explain(rc, &d->disk.identity, &name, list, text, sizeof(text));
@@ -138,7 +146,7 @@ static int disk_find(struct daemon *d)
 	if (list)
 		rc = disk_search(d, list);
 	else
-		startup_log(d, "no memory to look for the LUN");
+		startup_log(d, "cannot search for the quorum disk: out of memory");
 	free(list);
 	return rc;
 }
@@ -156,7 +164,9 @@ void startup_record_disk_identity(struct daemon *d)
 	(void)mkdir(DISK_IDENTITY_DIR, 0755); /* it may exist; other errors make the write fail */
 	rc = disk_identity_write(DISK_IDENTITY_FILE, &now);
 	if (rc != 0)
-		startup_log(d, "%s: %s; the next start takes any disk with this label",
+		startup_log(d,
+			    "cannot write %s: %s; the next start may not be able to distinguish "
+			    "the quorum disk from another disk with the same label",
 			    DISK_IDENTITY_FILE, strerror(-rc));
 }
 
@@ -182,14 +192,14 @@ static int refuse_probe(struct daemon *d, const struct discover_probe *p)
 		return EXIT_DEVICE;
 	}
 	if (p->content.found) /* a name such as /dev/sdb can change at each boot */
-		return startup_fail(
-			d, EXIT_DEVICE,
-			"is no quorum disk: it holds %s; name the quorum disk by label=, "
-			"or by a path that stays, as in /dev/disk/by-id",
-			p->content.text);
+		return startup_fail(d, EXIT_DEVICE,
+				    "not a quorum disk: it contains %s. Device names can change at "
+				    "boot, so specify the quorum disk by its label or by a path in "
+				    "/dev/disk/by-id",
+				    p->content.text);
 	return startup_fail(d, EXIT_DEVICE,
-			    "Specified partition %s does not have a qdisk label (%s); label it "
-			    "with mkqdisk -c %s -l LABEL",
+			    "Specified partition %s does not have a qdisk label (%s); if this "
+			    "is the right device, label it with 'mkqdisk -c %s -l LABEL'",
 			    d->disk.path, qd_corrupt_text(p->corruption), d->disk.path);
 }
 
@@ -201,28 +211,35 @@ static int disk_check(struct daemon *d)
 	uint32_t sector_size = d->disk.device.sector_size;
 
 	if (label->sector_size != sector_size)
-		return startup_fail(d, EXIT_DEVICE,
-				    "Specified device %s does not match kernel's reported sector "
-				    "size (%u != %u); label it anew",
-				    d->disk.path, label->sector_size, sector_size);
+		return startup_fail(
+			d, EXIT_DEVICE,
+			"Specified device %s does not match kernel's reported sector size "
+			"(%u != %u); if no other node is using it, relabel it with 'mkqdisk "
+			"-c'",
+			d->disk.path, label->sector_size, sector_size);
 	if (label->has_ext && label->cluster[0] && !d->cs_config.cluster[0])
 		return startup_fail(
 			d, EXIT_CONFIG,
-			"belongs to cluster '%s', and corosync.conf names none; write "
-			"cluster_name: %s into its section totem on all nodes, then corosync-cfgtool -R",
+			"this disk belongs to cluster '%s', but corosync.conf has no "
+			"cluster name; add 'cluster_name: %s' to its totem section on all "
+			"nodes, then run 'corosync-cfgtool -R'",
 			label->cluster, label->cluster);
 	if (label->has_ext && label->cluster[0] &&
 	    strncmp(label->cluster, d->cs_config.cluster, sizeof(label->cluster) - 1) != 0)
-		return startup_fail(d, EXIT_DEVICE,
-				    "belongs to cluster '%s', this is cluster '%s'; use another "
-				    "LUN, or label it anew if that cluster is gone",
-				    label->cluster, d->cs_config.cluster);
+		return startup_fail(
+			d, EXIT_DEVICE,
+			"this disk belongs to cluster '%s', but this node is in cluster "
+			"'%s'; use another disk, or relabel this one with 'mkqdisk -c' if "
+			"its cluster no longer exists",
+			label->cluster, d->cs_config.cluster);
 	for (uint32_t id = capacity + 1; id <= QD_NODE_MAX; id++) {
 		if (qd_has(d->params.nodes, id))
-			return startup_fail(d, EXIT_CONFIG,
-					    "has room for node ids 1 to %u, node %u is configured; "
-					    "label a larger LUN",
-					    capacity, id);
+			return startup_fail(
+				d, EXIT_CONFIG,
+				"this disk has slots for node IDs 1 to %u, but node ID %u is "
+				"configured; use lower node IDs, or label a larger disk with "
+				"'mkqdisk -c'",
+				capacity, id);
 	}
 	return EXIT_OK;
 }

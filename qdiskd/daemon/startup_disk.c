@@ -64,10 +64,11 @@ int label_write(struct daemon *d)
 	if (rc == 0 && !label_reads_back(d, &back))
 		rc = back.error ? back.error : -EIO;
 	if (rc != 0)
-		return startup_fail(d, EXIT_DEVICE, "cannot write its label: %s",
-				    rc == -ETIMEDOUT
-					    ? "it does not answer; check the path to the storage"
-					    : device_error(-rc));
+		return startup_fail(
+			d, EXIT_DEVICE, "cannot write the label: %s",
+			rc == -ETIMEDOUT
+				? "the disk is not responding; check the path to the storage"
+				: device_error(-rc));
 	d->disk.label = back.label;
 	return EXIT_OK;
 }
@@ -102,20 +103,20 @@ static qd_mask active_nodes(qd_mask nodes, const struct node_slots *before,
 
 static int refuse_unexpected_node(struct daemon *d, const struct qd_block *b)
 {
-	const char *name = b->ext.node_name[0] ? b->ext.node_name : "without a name";
+	const char *name = b->ext.node_name[0] ? b->ext.node_name : "name unknown";
 
 	if (b->node_id == d->params.node_id)
 		return startup_fail(
 			d, EXIT_DUPLICATE,
-			"another machine, %s, beats as node %u, which this one, %s, is configured "
-			"to be; give each node an id of its own in corosync.conf, or a cloned cluster another "
-			"quorum disk",
+			"another machine (%s) is writing heartbeats with node ID %u, which "
+			"is also the ID of this node (%s); give each node a unique nodeid "
+			"in corosync.conf. A cloned cluster needs its own quorum disk",
 			name, b->node_id, d->params.node_name);
-	return startup_fail(
-		d, EXIT_CONFIG,
-		"node %u (%s) runs on it, and corosync.conf here does not name that node: "
-		"copy the file from there; or stop qdiskd there, if it was taken out",
-		b->node_id, name);
+	return startup_fail(d, EXIT_CONFIG,
+			    "node ID %u (%s) is using this disk but is missing from the local "
+			    "corosync.conf; copy corosync.conf from that node or, if it was "
+			    "removed from the cluster, stop qdiskd there",
+			    b->node_id, name);
 }
 
 /* A failed read counts as no activity. The first cycle will report the disk error. */

@@ -82,12 +82,12 @@ static const char *vote_reason_text(const struct daemon *d, const struct qd_stat
 {
 	if (state->vote.reason == QD_REASON_STARTING && d->snapshot.failing.error) {
 		*ret_code = "disk-failing";
-		return "the quorum disk fails";
+		return "I/O to the quorum disk is failing";
 	}
 	if (state->vote.reason == QD_REASON_STARTING &&
 	    (d->engine.reads.late_since_ms || d->engine.writes.late_since_ms)) {
 		*ret_code = "disk-unresponsive";
-		return "the quorum disk does not answer";
+		return "the quorum disk is not responding";
 	}
 	*ret_code = qd_vote_reason_code(state->vote.reason);
 	return qd_vote_reason_text(state->vote.reason);

@@ -80,7 +80,7 @@ static void *serve_control(void *arg)
 static size_t refuse(void *arg, const char *request, bool root, char *ret_text, size_t size)
 {
 	(void)arg, (void)request, (void)root;
-	return request_reply(ret_text, size, "refused", "only root may ask for it");
+	return request_reply(ret_text, size, "refused", "only root may make this request");
 }
 
 static void on_interrupt(int number)

@@ -49,7 +49,8 @@ static void arm(struct daemon *d)
 			 d->watchdog.device.timeout_s);
 		return;
 	}
-	log_line(LOG_CRIT, "%s; leaving", error);
+	log_line(LOG_CRIT, "%s; stopping, because this node must not vote without its watchdog",
+		 error);
 	d->watchdog.failed = true;
 	loop_later(&d->loop, d->watchdog.on_failure, d);
 }
@@ -77,8 +78,10 @@ uint32_t daemon_watchdog_pet(void *ctx)
 			(qd_enforced_watchdog_ms(&d->engine.state) + 999) / 1000);
 	rc = watchdog_pet(&d->watchdog.device);
 	if (rc != 0 && !d->watchdog.failed)
-		log_line(LOG_ALERT, "watchdog %s cannot be petted: %s", d->config.watchdog,
-			 strerror(-rc));
+		log_line(LOG_ALERT,
+			 "cannot pet watchdog %s: %s; it will reset this node if the error "
+			 "persists",
+			 d->config.watchdog, strerror(-rc));
 	d->watchdog.failed = rc != 0;
 	if (rc == 0)
 		d->watchdog.petted_ms = daemon_now_ms();
@@ -118,11 +121,13 @@ void daemon_watchdog_release(struct daemon *d)
 	if (d->watchdog.device.fd < 0)
 		return;
 	if (!may_disarm(d))
-		log_line(LOG_CRIT, "watchdog %s stays armed, this node ends within %u s",
+		log_line(LOG_CRIT,
+			 "watchdog %s stays armed because qdiskd could not stop cleanly; it "
+			 "will reset this node within %u s",
 			 d->config.watchdog, d->watchdog.device.timeout_s);
 	else if (watchdog_disarm(&d->watchdog.device) != 0)
 		log_line(LOG_CRIT,
-			 "watchdog %s cannot be stopped (nowayout), this node ends "
+			 "watchdog %s cannot be disarmed (nowayout); it will reset this node "
 			 "within %u s",
 			 d->config.watchdog, d->watchdog.device.timeout_s);
 	else

@@ -17,7 +17,7 @@ struct disk_head {
 	qd_be64 start_s;
 	uint8_t marker[32]; /* a struct disk_mark, or all zeros */
 };
-static_assert(sizeof(struct disk_head) == HISTORY_RECORD_BYTES, "head of the black box");
+static_assert(sizeof(struct disk_head) == HISTORY_RECORD_BYTES, "history header");
 
 struct disk_marker {
 	qd_be32 magic;
@@ -26,7 +26,7 @@ struct disk_marker {
 	qd_le64 sees;
 	uint8_t host[QD_TEST_MARKER_HOST_LEN];
 };
-static_assert(sizeof(struct disk_marker) == 32, "mark in the black box");
+static_assert(sizeof(struct disk_marker) == 32, "test marker");
 
 struct disk_record {
 	qd_be32 crc; /* covers the rest of the record */
@@ -43,12 +43,12 @@ struct disk_record {
 	/* The high byte is the ring ID's node ID. The low 24 bits are the heartbeat age in ms. */
 	qd_be32 ring_node_and_age;
 };
-static_assert(sizeof(struct disk_record) == HISTORY_RECORD_BYTES, "record of the black box");
+static_assert(sizeof(struct disk_record) == HISTORY_RECORD_BYTES, "history record");
 static_assert(offsetof(struct disk_record, state) == 32, "record, state");
 static_assert(offsetof(struct disk_record, ring_seq) == 56, "record, ring");
 static_assert((1 + QD_HISTORY_RECENT + QD_HISTORY_EARLIER) * HISTORY_RECORD_BYTES ==
 		      QD_HISTORY_BYTES,
-	      "black box");
+	      "cycle history");
 
 #define RECORD_FIELDS(FIELD)   \
 	FIELD(be32, cycle)     \

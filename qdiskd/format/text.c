@@ -127,31 +127,31 @@ const char *qd_corrupt_text(enum qd_corrupt reason)
 	case QD_CORRUPT_NONE:
 		return "fine";
 	case QD_BAD_ENVELOPE_MAGIC:
-		return "no quorum disk block (magic is not 00debb1e)";
+		return "magic number is not 00debb1e";
 	case QD_BAD_LENGTH:
-		return "payload length is wrong";
+		return "invalid payload length";
 	case QD_BAD_HEADER_CRC:
-		return "header crc is wrong";
+		return "header checksum mismatch";
 	case QD_BAD_DATA_CRC:
-		return "data crc is wrong";
+		return "data checksum mismatch";
 	case QD_BAD_MAGIC:
-		return "payload magic is wrong";
+		return "invalid magic number in the payload";
 	case QD_BAD_RHCM12:
 		return "label of Red Hat Cluster Manager 1.2, which is not supported";
 	case QD_BAD_VERSION:
 		return "label version is not 389fabc4";
 	case QD_BAD_NODE_ID:
-		return "node id is not the slot's";
+		return "node ID does not match the slot";
 	case QD_BAD_STATE:
-		return "state is none of 0, 1, 2, 5, 6";
+		return "invalid node state";
 	case QD_BAD_MESSAGE:
-		return "message is none of 0..3";
+		return "invalid message type";
 	case QD_BAD_TEXT:
-		return "label or host is not terminated";
+		return "label or host name is not terminated";
 	case QD_BAD_SECTOR_SIZE:
-		return "recorded sector size is none of 512, 1024, 2048, 4096";
+		return "recorded sector size is not 512, 1024, 2048 or 4096";
 	case QD_BAD_SHORT:
-		return "fewer bytes than a block";
+		return "block is truncated";
 	}
 	return "unknown";
 }

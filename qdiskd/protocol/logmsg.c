@@ -20,13 +20,17 @@ static const struct {
 static const char *logmsg_template(const struct qd_logmsg *msg)
 {
 	if (msg->id == QD_LOGMSG_HEARTBEAT_OVERDUE && msg->b)
-		return "this node's own slot has been unreadable for %A ms, vote withdrawn";
+		return "this node's own slot has been unreadable for %A ms, vote withdrawn. Check "
+		       "the storage for corruption or stale reads";
 	if (msg->id == QD_LOGMSG_NEW_INCARNATION && msg->b)
-		return "this node's own slot has been unreadable for %A ms, and the other nodes "
-		       "have replaced this one: rejoining";
+		return "this node's own slot has been unreadable for %A ms, so other nodes may "
+		       "have taken over; this node will rejoin when the slot is readable";
+	if (msg->id == QD_LOGMSG_BID_RESCINDED && !msg->a)
+		return "withdrawing the bid for master";
 	if (msg->id == QD_LOGMSG_BID_HELD && !msg->a)
-		return "bid for master waits until node %N's block can be read, or the node is fenced: it may be "
-		       "counted in another partition; if it is off for certain: qdisk-tool fence-ack %N";
+		return "cannot become master until the slot of node %N is readable or that node "
+		       "is fenced: its vote may still count in another partition. If you have "
+		       "verified that the node is powered off, run 'qdisk-tool fence-ack %N'";
 	return msg->id < QD_LOGMSG_COUNT ? messages[msg->id].text : NULL;
 }
 
@@ -101,24 +105,29 @@ const char *qd_self_fence_text(enum qd_self_fence reason)
 const char *qd_fence_status_text(enum qd_fence_status status)
 {
 	static const char *const texts[] = {
-		[QD_FENCE_STATUS_ALLOWED] = "it may be fenced",
-		[QD_FENCE_STATUS_DONE] = "it has been fenced with success",
+		[QD_FENCE_STATUS_ALLOWED] = "the node can be fenced",
+		[QD_FENCE_STATUS_DONE] = "the node has been fenced",
 		[QD_FENCE_STATUS_FABRIC_FENCED] =
-			"it may still run, but it has been locked out of its data",
-		[QD_FENCE_STATUS_IN_PROGRESS] = "it is being fenced",
-		[QD_FENCE_STATUS_MASTER_FENCES] = "the master has evicted it, and fences it",
+			"the node is cut off from shared storage but may still be running",
+		[QD_FENCE_STATUS_IN_PROGRESS] = "the node is being fenced",
+		[QD_FENCE_STATUS_MASTER_FENCES] =
+			"the master has evicted the node and is responsible for fencing it",
 		[QD_FENCE_STATUS_NOT_MASTER] =
-			"this node is not the master, only the master fences",
-		[QD_FENCE_STATUS_NO_MASTER] = "there is no master as yet",
+			"only the master can fence, and this node is not the master",
+		[QD_FENCE_STATUS_NO_MASTER] = "no master has been elected yet",
 		[QD_FENCE_STATUS_NO_QUORUM] =
-			"this node is not quorate, stops, or has just been silent itself",
-		[QD_FENCE_STATUS_NO_SUCH_NODE] = "no node of this cluster",
-		[QD_FENCE_STATUS_SELF] = "a node does not fence itself",
-		[QD_FENCE_STATUS_UNSEEN] = "its slot on the LUN has never been read",
-		[QD_FENCE_STATUS_OFF] = "fencing is switched off in <quorumd fence=>",
-		[QD_FENCE_STATUS_UNDEFINED] = "there is no fence method for it",
+			"this node is not quorate, is stopping, or has recently missed heartbeats",
+		[QD_FENCE_STATUS_NO_SUCH_NODE] = "no such node in this cluster",
+		[QD_FENCE_STATUS_SELF] =
+			"a node cannot fence itself; run the command on another node",
+		[QD_FENCE_STATUS_UNSEEN] =
+			"the node's slot on the quorum disk has not been read yet",
+		[QD_FENCE_STATUS_OFF] =
+			"fencing by qdiskd is disabled; see the setting 'fence' in qdisk(5)",
+		[QD_FENCE_STATUS_UNDEFINED] = "no fence method is configured for the node",
 		[QD_FENCE_STATUS_UNARMED] =
-			"it was not seen with an armed watchdog, or may pet it since the quorum disk was away; use a fence device",
+			"the node was not seen with an armed watchdog, or may still be petting it "
+			"after a disk outage; use a fence device",
 	};
 
 	return status < sizeof(texts) / sizeof(texts[0]) ? texts[status] : "unknown";
@@ -132,6 +141,34 @@ int qd_logmsg_level(const struct qd_logmsg *msg)
 const char *qd_logmsg_event(const struct qd_logmsg *msg)
 {
 	return msg->id < QD_LOGMSG_COUNT ? messages[msg->id].event : NULL;
+}
+
+/* Return the node's name, or NULL if it is unknown. */
+static const char *name_find(const struct qd_cs_config *names, uint32_t id)
+{
+	for (uint32_t i = 0; names && i < names->node_count; i++) {
+		if (names->node[i].node_id == id && names->node[i].name[0])
+			return names->node[i].name;
+	}
+	return NULL;
+}
+
+const char *qd_node_text(const struct qd_cs_config *names, uint32_t id,
+			 char buffer[QD_NODE_ID_TEXT_LEN])
+{
+	const char *name = name_find(names, id);
+
+	if (name)
+		return name;
+	(void)snprintf(buffer, QD_NODE_ID_TEXT_LEN, "%u", id);
+	return buffer;
+}
+
+void qd_node_list_add(char *text, size_t size, const struct qd_cs_config *names, qd_mask nodes)
+{
+	for_each_node (id, nodes)
+		qd_text_add(text, size, "%s%s", id == qd_lowest(nodes) ? "" : ", ",
+			    QD_NODE_TEXT(names, id));
 }
 
 static size_t put_number(char *text, size_t size, uint64_t n)
@@ -156,10 +193,19 @@ static const char *criterion_text(uint64_t criterion)
 
 /* Expand the placeholder with the letter `which`. Return the untruncated length, like
  * snprintf(). */
-static size_t put_placeholder(char *text, size_t size, char which, const struct qd_logmsg *msg)
+static size_t put_placeholder(char *text, size_t size, char which, const struct qd_logmsg *msg,
+			      const struct qd_cs_config *names)
 {
+	const char *name = name_find(names, msg->node);
+
 	switch (which) {
 	case 'N':
+		return (size_t)snprintf(text, size, "%s", QD_NODE_TEXT(names, msg->node));
+	case 'M':
+		return (size_t)snprintf(text, size, "%s", QD_NODE_TEXT(names, (uint32_t)msg->a));
+	case 'S':
+		return name ? (size_t)snprintf(text, size, " (%s)", name) : 0;
+	case 'I':
 		return put_number(text, size, msg->node);
 	case 'A':
 		return put_number(text, size, msg->a);
@@ -177,7 +223,8 @@ static size_t put_placeholder(char *text, size_t size, char which, const struct 
 	}
 }
 
-size_t qd_logmsg_format(const struct qd_logmsg *msg, char *text, size_t size)
+size_t qd_logmsg_format(const struct qd_logmsg *msg, const struct qd_cs_config *names, char *text,
+			size_t size)
 {
 	const char *p = logmsg_template(msg);
 	size_t used = 0;
@@ -189,7 +236,7 @@ size_t qd_logmsg_format(const struct qd_logmsg *msg, char *text, size_t size)
 					qd_vote_reason_text((enum qd_vote_reason)msg->b));
 	for (; p && *p && used + 1 < size; p++) {
 		if (*p == '%' && p[1]) {
-			used += put_placeholder(text + used, size - used, *++p, msg);
+			used += put_placeholder(text + used, size - used, *++p, msg, names);
 			if (used >= size)
 				used = size - 1;
 		} else {

@@ -40,19 +40,25 @@ const char *qd_reexec_blocker(const struct qd_state *s)
 	bool runs = s->role == QD_STATE_RUN || s->role == QD_STATE_MASTER;
 
 	if (!runs || s->stop.wanted || s->own.foreign)
-		return "this node does not run yet, or stops";
+		return "qdiskd is initializing or stopping, or another machine has written "
+		       "to its slot";
 	if (!s->self.has_heartbeat || s->self.heartbeat_lapsed || !s->own.completed ||
 	    s->own.unreadable)
-		return "the LUN does not answer";
+		return "this node cannot write heartbeats to the quorum disk; check the "
+		       "storage";
 	if (s->outage.promised_since_ms || qd_outage_promised_to(s))
-		return "a node may go on without the quorum disk; if it is off for certain: qdisk-tool fence-ack --all";
+		return "a node may be in outage mode; wait until all nodes are using the "
+		       "quorum disk. If you have verified that the missing nodes are "
+		       "powered off, run 'qdisk-tool fence-ack --all'";
 	if (!vote_settled(s))
-		return "corosync does not answer, or forms a new ring";
+		return "corosync is not responding or is forming a new membership; try "
+		       "again later";
 	for_each_node (id, peers(s)) {
 		if (peer_of(s, id)->fencing)
-			return "a node is being fenced";
+			return "a node is being fenced; try again when the fencing has ended";
 		if (may_have_died(s, id))
-			return "a member of corosync's ring does not beat on the LUN";
+			return "a corosync member has stopped writing heartbeats; run 'qdisk-tool "
+			       "status'";
 	}
 	return NULL;
 }

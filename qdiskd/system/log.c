@@ -236,7 +236,10 @@ static int blackbox_open(const char *path)
 	(void)qb_log_ctl(QB_LOG_BLACKBOX, QB_LOG_CONF_SIZE, BLACKBOX_BYTES);
 	rc = qb_log_ctl(QB_LOG_BLACKBOX, QB_LOG_CONF_ENABLED, QB_TRUE);
 	if (rc < 0)
-		log_line(LOG_WARNING, "flight recorder %s: %s", path, strerror(-rc));
+		log_line(LOG_WARNING,
+			 "cannot create the blackbox %s: %s; no blackbox will be saved after "
+			 "a crash",
+			 path, strerror(-rc));
 	blackbox_unlink(path);
 	return 0;
 }

@@ -63,7 +63,8 @@ void log_writer_run(int input, const char *path)
 	}
 	fd = file_open(path);
 	if (fd < 0) {
-		log_line_of_child(LOG_WARNING, "log file %s: %s", path, strerror(-fd));
+		log_line_of_child(LOG_WARNING, "cannot write the log file %s: %s", path,
+				  strerror(-fd));
 		fd = open("/dev/null", O_WRONLY | O_CLOEXEC);
 	}
 	/* Disable reopening if another user could replace the file with a symbolic link. */

@@ -25,7 +25,7 @@ static void holder_text(const char *fd, char ret_text[WATCHDOG_HOLDER_LEN])
 
 	(void)file_read(name, sizeof(name), "/proc/%.*s/comm", pid_length, fd + 6);
 	qd_text_clean(name); /* untrusted: a process can choose its own name */
-	(void)snprintf(ret_text, WATCHDOG_HOLDER_LEN, "; %s (process %.*s) has it", name,
+	(void)snprintf(ret_text, WATCHDOG_HOLDER_LEN, "; in use by %s (process %.*s)", name,
 		       pid_length, fd + 6);
 }
 

@@ -215,7 +215,7 @@ static void op_log_message(void *ctx, const struct qd_logmsg *msg)
 	char text[300];
 
 	(void)ctx;
-	MUST(qd_logmsg_format(msg, text, sizeof(text)) < sizeof(text));
+	MUST(qd_logmsg_format(msg, NULL, text, sizeof(text)) < sizeof(text));
 	MUST(text[0] && fuzz_one_line(text));
 	MUST(qd_logmsg_level(msg) >= 0 && qd_logmsg_level(msg) <= 7);
 }

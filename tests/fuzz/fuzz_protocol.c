@@ -91,7 +91,7 @@ static void check_logmsg(const struct qd_logmsg *a, const struct qd_logmsg *b)
 	char text[300];
 
 	MUST(a->id == b->id && a->node == b->node && a->a == b->a && a->b == b->b && a->c == b->c);
-	MUST(qd_logmsg_format(a, text, sizeof(text)) < sizeof(text));
+	MUST(qd_logmsg_format(a, NULL, text, sizeof(text)) < sizeof(text));
 	MUST(fuzz_one_line(text));
 }
 

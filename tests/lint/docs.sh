@@ -41,7 +41,8 @@ from_getopt() { sed 's/^://; s/::*/+/g; s/-+//' | grep -o '[A-Za-z0-9]+\?'; }
 options_code() {
 	case $1 in
 	qdiskd)
-		grep -o 'getopt(argc, argv, "[^"]*"' qdiskd/daemon/main.c | cut -d '"' -f 2 | from_getopt
+		grep -o 'getopt_long(argc, argv, "[^"]*"' qdiskd/daemon/main.c | cut -d '"' -f 2 | from_getopt
+		sed -n 's/.*{ "\([a-z]*\)", no_argument, .*/--\1/p' qdiskd/daemon/main.c
 		;;
 	mkqdisk)
 		grep -o 'getopt(argc, argv, "[^"]*"' mkqdisk/mkqdisk.c | cut -d '"' -f 2 | from_getopt
@@ -110,6 +111,13 @@ for program in qdiskd qdisk-tool qdisk-ping qdisk-link qdisk-san qdisk-owner; do
 	sed -i 's/+$//' "$dir/code"
 	same "${program}_options_in_its_help_are_those_of_the_code" help "$dir/help" code "$dir/code"
 done
+
+# long_option_works LONG SHORT PATTERN: qdiskd succeeds with LONG, and prints the same as with SHORT.
+long_option_works() {
+	"$build/qdiskd" "$1" >"$dir/long" && grep -q "$3" "$dir/long" && "$build/qdiskd" "$2" | cmp -s - "$dir/long"
+}
+check qdiskd_accepts_long_help_option long_option_works --help -h '^usage: qdiskd'
+check qdiskd_accepts_long_version_option long_option_works --version -V '^qdiskd [0-9]'
 
 # mkqdisk -h prints CMAN's usage line byte for byte, so it lacks the options that were added since.
 options_code mkqdisk >"$dir/code"

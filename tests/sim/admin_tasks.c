@@ -273,7 +273,8 @@ void sim_tasks_refused(struct sim_world *w, const char *reason)
 
 	for (uint32_t i = 0; i < sim_regular_count(w); i++)
 		runs |= w->node[i].running || w->node[i].leaving;
-	if (w->now > w->heal_at && !runs && strstr(reason, "label this one anew"))
+	if (w->now > w->heal_at && !runs &&
+	    (strstr(reason, "is reserved for a migration") || strstr(reason, "has migrated from")))
 		sim_disk_format(w, w->conf.disk, 0, /* wipe */ true);
 }
 

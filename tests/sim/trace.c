@@ -64,7 +64,8 @@ static void world_format(const struct sim_line *line, char *text, size_t size)
 static void line_text(const struct sim_line *line, char *text, size_t size)
 {
 	if (line->is_logmsg)
-		(void)qd_logmsg_format(&line->logmsg, text, size); /* truncation is harmless */
+		(void)qd_logmsg_format(&line->logmsg, NULL, text,
+				       size); /* truncation is harmless */
 	else
 		world_format(line, text, size);
 }

@@ -138,7 +138,7 @@ overwritten_disk_is_not_written_until_label_is_restored() {
 	local n
 	block_copy "$RIG_LUN" "$RIG_ST/label"
 	all_wait_for_the_lun lun_noise
-	for n in 1 2 3; do log_contains "$n" "label of the quorum disk has changed while the daemon runs, nothing is written any more"; done
+	for n in 1 2 3; do log_contains "$n" "label of the quorum disk has changed, so qdiskd has stopped writing to it"; done
 	block_copy "$RIG_ST/label" "$RIG_LUN"
 	all_recover "$since"
 }
@@ -154,7 +154,7 @@ relabeled_disk_is_not_written_until_label_is_restored() {
 shrunk_disk_removes_only_the_quorum_disk_votes() {
 	local n
 	all_wait_for_the_lun lun_resize 8192
-	for n in 1 2 3; do log_contains "$n" "fails: read: ended after 8192 bytes, it has become smaller"; done
+	for n in 1 2 3; do log_contains "$n" ": read failed after 8192 bytes because the disk has shrunk"; done
 	lun_resize "$RIG_LUN_BYTES"
 	all_recover "$since"
 }
@@ -164,7 +164,7 @@ split_array_withdraws_votes_and_fences_no_node() {
 	local master n
 	master=$(a_master)
 	lun_do half "$master"
-	for n in 1 2 3; do await 15 log_contains "$n" "and does not show its writes here: the array has split in two"; done
+	for n in 1 2 3; do await 15 log_contains "$n" "the quorum disk appears to be split"; done
 	await 5 total_votes_are 1 3
 	steadily 5 nodes_quorate 1,2,3
 	no_node_fenced "$since"

@@ -46,7 +46,7 @@ daemon_switches_to_new_multipath_map_without_disruption() {
 	ln -s "../../7:$(path_of 1 | tr -dc 0-9)" "$RIG_ST/n1/block/7:${disk#loop}/slaves/path"
 	sysfs_set 1 "$disk" dm/uuid mpath-3600a
 	await 20 used_by 1 "/dev/$disk"
-	log_contains 1 "quorum disk /dev/$(path_of 1) has a multipath map: /dev/$disk"
+	log_contains 1 "quorum disk /dev/$(path_of 1) now has the multipath map /dev/$disk"
 	lun_path 1 hang # qdiskd no longer uses this path
 	steadily 3 two_agree
 	no_node_died "$since"
@@ -78,7 +78,7 @@ daemon_reopens_renamed_disk_and_ignores_copies() {
 	steadily 2 used_by 2 "/dev/$old"
 	lun_path 2 err=6 # ENXIO, as if the kernel had removed the device
 	await 10 used_by 2 "/dev/$disk"
-	log_contains 2 "quorum disk /dev/$old is found again: /dev/$disk"
+	log_contains 2 "quorum disk /dev/$old has reappeared as /dev/$disk"
 	await "$RIG_MASTER_S" two_agree
 	no_node_died "$since"
 }

@@ -41,7 +41,7 @@ follower_whose_path_hangs_is_fenced_and_comes_back() {
 	local victim
 	victim=$(a_follower 1)
 	loses_its_path "$victim" hang
-	log_contains "$victim" "quorum disk does not answer: "
+	log_contains "$victim" "quorum disk is not responding: "
 	comes_back "$victim" "$since"
 }
 
@@ -49,7 +49,7 @@ follower_that_cannot_read_is_fenced_and_comes_back() {
 	local victim
 	victim=$(a_follower 1)
 	loses_its_path "$victim" err r
-	log_contains "$victim" "fails: read: Input/output error"
+	log_contains "$victim" ": read failed: Input/output error"
 	comes_back "$victim" "$since"
 }
 
@@ -118,7 +118,7 @@ latency_is_reported() {
 	node_exec "$1" "$RIG_BUILD/qdisk-tool" status -v | grep -q "^latency.read: *median [0-9.]* ms, p99 "
 	lun_path "$1" ok
 	lun_path "$1" "delay=$((CONF_INTERVAL_MS * 6 / 10))" w
-	await 3 log_contains "$1" "quorum disk is slow: writes, p99 of the last 64 is "
+	await 3 log_contains "$1" "quorum disk is slow: write latency is "
 	lun_path "$1" ok
 }
 # latency_from NODE FIELD US: succeed if the latency is at least US microseconds. Up to five times
@@ -168,8 +168,8 @@ legacy_32_dropped_write_does_not_count_as_heartbeat() {
 	rest=$(others "$victim")
 	lun_path "$victim" drop w
 	await "$RIG_MASTER_S" node_off "$victim"
-	log_contains "$victim" "quorum disk shows an old block of this node"
-	log_contains "$victim" "vote withdrawn: writes to the quorum disk do not complete"
+	log_contains "$victim" "ignoring a stale read from the quorum disk"
+	log_contains "$victim" "vote withdrawn: this node cannot write heartbeats to the quorum disk"
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$rest"
 	comes_back "$victim" "$since"
 }

@@ -18,7 +18,7 @@ legacy_11_read_error_in_the_first_cycle_does_not_reboot() {
 	# and the initial read of all slots.
 	lun_path "$victim" err r slot=2 every=3
 	qdiskd_start "$victim"
-	await 3 log_contains "$victim" "fails: read: Input/output error"
+	await 3 log_contains "$victim" ": read failed: Input/output error"
 	nap "$(conf_seconds "$CONF_INTERVAL_MS")"
 	lun_path "$victim" ok
 	await $((RIG_MASTER_S)) agree 1 2
@@ -41,7 +41,7 @@ legacy_04_node_self_fences_while_its_io_still_hangs() {
 	diag "dead $took ms after the fault, law $((CONF_tko * CONF_INTERVAL_MS)) ms from its last beat"
 	[ "$took" -ge $(((CONF_tko - 2) * CONF_INTERVAL_MS)) ]
 	[ "$took" -le $(((CONF_tko + 5) * CONF_INTERVAL_MS)) ]
-	log_contains "$victim" "quorum disk does not answer: "
+	log_contains "$victim" "quorum disk is not responding: "
 	log_contains "$victim" "ms, vote withdrawn"
 	log_contains "$victim" "Failed to send a heartbeat in time - REBOOTING"
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$other"
@@ -67,7 +67,7 @@ legacy_20_node_id_above_the_capacity_is_refused_and_writes_nothing() {
 	lun_limited 10 node_exec 2 "$RIG_BUILD/qdiskd" -f > "$RIG_ST/start" 2>&1 || rc=$?
 	diag "$(tail -n 1 "$RIG_ST/start")"
 	[ $rc = 78 ]
-	grep -q "has room for node ids 1 to 16, node 17 is configured" "$RIG_ST/start"
+	grep -q "has slots for node IDs 1 to 16, but node ID 17 is configured" "$RIG_ST/start"
 	[ "$(cksum < "$RIG_LUN")" = "$before" ]
 }
 

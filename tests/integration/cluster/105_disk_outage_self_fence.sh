@@ -7,7 +7,7 @@
 [ -c /dev/fuse ] || rig_skip "no /dev/fuse"
 cluster_enter "$@"
 
-REJOINING="the other nodes have replaced this one: rejoining"
+REJOINING="this node will rejoin when"
 PATH_MS=8000	# path_timeout
 
 # lose MODE1 MODE2 MODE3: break the path of each node, and wait until each node starts a new

@@ -153,7 +153,7 @@ loser_stays_inquorate_when_it_regains_disk_and_fencing_fails() {
 	go_on "$(others "$idle")"
 	qdiskd_stop "$idle" # the next daemon does not know about this one's promise
 	qdiskd_start "$idle"
-	await "$RIG_MASTER_S" says "$idle" "missing nodes may go on without the quorum disk"
+	await "$RIG_MASTER_S" says "$idle" "missing nodes may be quorate in outage mode"
 	go_on "$(others "$idle")"
 	node_blocked "$idle" "$idle"
 	node_power_cut "$idle"

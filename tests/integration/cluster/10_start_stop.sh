@@ -48,7 +48,7 @@ master_stopped_cleanly_hands_over() {
 	qdiskd_stop "$old"
 	await "$RIG_MASTER_S" casts "$heir" "$heir"
 	diag "new master $(ms_between "$since" "$(rig_now)") ms after the signal"
-	log_contains "$heir" "handed over by node $old"
+	log_contains "$heir" "handed over by node n$old"
 	block_state "$old" None "$heir"
 	refute has_device "$old"
 	total_votes_are "$old" 3

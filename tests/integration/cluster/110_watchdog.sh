@@ -153,7 +153,7 @@ stalled_corosync_is_killed_and_its_node_stays_up() {
 	victim=$(a_master)
 	service_signal corosync "$victim" STOP
 	await "$RIG_MASTER_S" service_ended corosync "$victim"
-	log_contains "$victim" "corosync does not answer, and may count a vote that the other nodes no longer expect: killing corosync"
+	log_contains "$victim" "killing corosync: it is not responding, and could still count the quorum disk vote"
 	refute dog_logged "$victim" expired
 	[ -z "$(node_deaths "$victim" "$since")" ]
 	both_start
@@ -165,7 +165,7 @@ stalled_corosync_is_killed_and_its_node_stays_up() {
 watchdog_is_petted_while_all_nodes_report_disk_failure() {
 	local n pets=()
 	lun_all hang
-	for n in 1 2; do await "$RIG_MASTER_S" log_contains "$n" "the other nodes have replaced this one: rejoining"; done
+	for n in 1 2; do await "$RIG_MASTER_S" log_contains "$n" "this node will rejoin when"; done
 	for n in 1 2; do pets[n]=$(dog_pets "$n"); done
 	nap 2.2
 	for n in 1 2; do
@@ -182,9 +182,9 @@ watchdog_is_petted_while_all_nodes_report_disk_failure() {
 # watchdog stays open, because the kernel keeps the process until its I/O completes.
 watchdog_expires_when_disk_returns_only_for_peer() {
 	local n puts=()
-	for n in 1 2; do puts[n]=$(log_count "$n" "the other nodes have replaced this one: rejoining"); done
+	for n in 1 2; do puts[n]=$(log_count "$n" "this node will rejoin when"); done
 	lun_all hang
-	for n in 1 2; do await "$RIG_MASTER_S" log_grown "$n" "the other nodes have replaced this one: rejoining" "${puts[n]}"; done
+	for n in 1 2; do await "$RIG_MASTER_S" log_grown "$n" "this node will rejoin when" "${puts[n]}"; done
 	lun_path 1 ok
 	expires_and_is_reset 2
 	lun_all ok
@@ -209,7 +209,7 @@ watchdog_of_another_program_is_refused() {
 	dog_start 2
 	service_start holder 2 sh -c "exec sleep 600 9> /run/dog/watchdog"
 	await 5 dog_last 2 armed
-	refused "sbd and qdiskd cannot share one"
+	refused "qdiskd needs its own watchdog"
 	await "$RIG_MASTER_S" status_is 1 .vote.state cast # node 2 may have been the master
 	service_signal holder 2 TERM
 	await 5 service_ended holder 2
@@ -218,7 +218,7 @@ watchdog_of_another_program_is_refused() {
 watchdog_with_too_long_minimum_timeout_is_rejected_and_disarmed() {
 	dog_end 2
 	dog_start 2 --min 10
-	refused "grants 10 s, qdiskd needs 1"
+	refused "the driver set a timeout of 10 s, but qdiskd needs 1 s"
 	await 2 dog_last 2 disarmed
 	dog_end 2
 }

@@ -76,10 +76,10 @@ death_is_fenced_at_once_and_joined_by_pacemaker() {
 node_that_boots_by_itself_is_not_rebooted_again() {
 	local since
 	both_nodes_restore
-	since=$(log_count 2 "fencing of node 1 was asked for")
+	since=$(log_count 2 "received a request to fence node n1")
 	: > "$RIG_ST/power-broken"
 	node_power_cut 1
-	await 40 log_grown 2 "fencing of node 1 was asked for" "$since"
+	await 40 log_grown 2 "received a request to fence node n1" "$since"
 	echo "qdiskd pacemakerd" > "$RIG_ST/n1/services"
 	autostart 1
 	node_boot 1
@@ -109,7 +109,7 @@ living_node_is_fenced_on_demand() {
 	master=$(master_of 1) victim=$(others "$(master_of 1)")
 	since=$(rig_now)
 	node_exec "$master" timeout 40 stonith_admin --reboot "n$victim" --timeout 30
-	log_contains "$master" "fencing of node $victim was asked for"
+	log_contains "$master" "received a request to fence node n$victim"
 	node_off "$victim"
 	[ "$(fence_count "$victim" "$since")" = 1 ]
 }

@@ -49,7 +49,7 @@ cluster_conf_takes_precedence_over_qdisk_section() {
 	node_exec 1 "$RIG_BUILD/qdiskd" -n >> "$RIG_ST/shown" 2>&1
 	rm "$RIG_ST/n1/cluster.conf"
 	grep -qx '# /etc/cluster/cluster.conf: valid' "$RIG_ST/shown"
-	grep -qx 'qdiskd: corosync.conf: quorum.device.qdisk is not used: /etc/cluster/cluster.conf is' "$RIG_ST/shown"
+	grep -qx 'qdiskd: corosync.conf: quorum.device.qdisk is ignored because /etc/cluster/cluster.conf takes precedence' "$RIG_ST/shown"
 }
 
 cluster_starts_from_corosync_conf_alone() {
@@ -101,7 +101,7 @@ reloaded_heuristic_affects_the_score() {
 wrong_value_in_a_reload_changes_nothing() {
 	corosync_conf_only "label: rig;$timings" 'exec_a: true;score_a: none'
 	reload
-	await 5 log_contains 1 'corosync.conf: quorum.device.heuristics.score_a: "none" is refused; allowed: a whole number, 1 .. 65535; the old one stays'
+	await 5 log_contains 1 'corosync.conf: quorum.device.heuristics.score_a: "none" is refused; allowed: a whole number, 1 .. 65535; keeping the previous configuration'
 	await $RIG_MASTER_S agree 1 2 # on a busy machine, a node may just have timed out
 	status_is 1 '"\(.score)/\(.score_max)"' 3/3
 }

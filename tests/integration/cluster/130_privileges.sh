@@ -115,10 +115,10 @@ a_reload_opens_a_log_of_another_user() {
 	node_exec 1 sh -c 'mv /var/lib/qlog/q.log /var/lib/qlog/old; install -o nobody -m 600 /dev/null /var/lib/qlog/q.log'
 	sed -i 's/<quorumd /&reboot="0" /' "$RIG_ST/n1/cluster.conf"
 	service_signal qdiskd 1 HUP
-	await 20 log_file_contains 1 "configuration loaded again"
+	await 20 log_file_contains 1 "configuration reloaded"
 	node_exec 1 chrt -p "$(daemon 1)" | grep -q 'priority: 99$'
-	refute log_contains 1 "memory cannot be locked"
-	refute log_contains 1 "no real-time priority"
+	refute log_contains 1 "cannot lock memory"
+	refute log_contains 1 "cannot set real-time priority"
 	await $RIG_MASTER_S two_agree
 }
 

@@ -72,14 +72,14 @@ master_is() { [ "$(master_of "$1")" = "$2" ]; }
 broken_fence_device_is_reported_before_it_is_needed() {
 	local fails="locked (fence_locked) FAILS, error: login refused"
 	await 60 status_is 3 '.fence_devices[] | "\(.node) \(.fails)"' "1 $fails"
-	log_contains 3 "a fence device of n1 fails: $fails"
+	log_contains 3 "a fence device of n1 failed its test: $fails"
 	node_exec 3 "$RIG_BUILD/check_qdisk" | grep "WARNING - .* would NOT survive the next failure; a fence device of n1 fails: $fails"
-	await 5 event_log_contains "a fence device of n1 fails: $fails.*fence-device-down"
+	await 5 event_log_contains "a fence device of n1 failed its test: $fails.*fence-device-down"
 	node_exec 3 "$RIG_BUILD/qdisk-tool" metrics | grep -q 'problem="fence-device"} 1'
 	: > "$RIG_ST/unlocked"
 	node_exec 3 timeout 60 "$RIG_BUILD/qdisk-tool" test-fence n1
 	await 5 status_is 3 '.fence_devices | length' 0
-	log_contains 3 "the fence devices of n1 answer again"
+	log_contains 3 "the fence devices of n1 are working again"
 }
 event_log_contains() { node_exec 1 "$RIG_BUILD/qdisk-tool" why --since 1h | grep -q "$1"; }
 
@@ -110,7 +110,7 @@ agent_of_debian_cuts_the_power_over_ipmi() {
 	await 10 node_on 2
 	# Count qdiskd's attempts, not power requests: ipmitool repeats a command if the reply is
 	# late.
-	refute log_contains 1 "fencing node 2 (try 2)"
+	refute log_contains 1 "fencing node n2 (attempt 2)"
 	await 2 status_is 1 '.fencing | length' 0 # updated in the next cycle
 	never_lost_quorum 1 "$since"
 	refute log_contains 1 secret
@@ -139,13 +139,13 @@ node_is_fenced_again_after_agent_falsely_reports_success() {
 false_success_is_detected() {
 	: > "$RIG_ST/lied"
 	node_exec 1 timeout 20 "$RIG_BUILD/fence_qdisk" -o off -n n3 || :
-	log_contains 1 "node 3 beats although its fencing reported success: it was not fenced, fencing it again"
+	log_contains 1 "node n3 is still writing heartbeats although it was reported as fenced; fencing it again"
 }
 
 # Only qdiskd is stalled. The node is fabric-fenced and keeps running. It must regain access to
 # shared storage only after a reboot, and not merely because qdiskd resumes or restarts.
 fabric_fenced_node_is_unfenced_only_after_reboot() {
-	local n before locked="fence node 3 success: it is locked out of its data"
+	local n before locked="fence node n3 success: it is cut off from shared storage"
 	for n in 1 2 3; do sed -i 's|<device name="liar" port="n3"/>|<device name="storage"/>|' "$RIG_ST/n$n/cluster.conf"; done
 	node_exec 1 timeout 60 "$RIG_BUILD/qdisk-tool" reload
 	cluster_restore

@@ -145,11 +145,11 @@ agent_that_exits_with_102_has_failed() {
 request_begin() {
 	master=$(a_master) victim=$(others "$master")
 	local before
-	before=$(log_count "$master" "fencing of node $victim was asked for")
+	before=$(log_count "$master" "received a request to fence node n$victim")
 	qdiskd_freeze "$victim"
 	node_exec "$master" timeout 120 "$RIG_BUILD/fence_qdisk" -o reboot -n "n$victim" > "$RIG_ST/requester" 2>&1 &
 	requester=$!
-	await 10 log_grown "$master" "fencing of node $victim was asked for" "$before"
+	await 10 log_grown "$master" "received a request to fence node n$victim" "$before"
 }
 
 # The agent never ends, so only the victim's new incarnation can end the request.

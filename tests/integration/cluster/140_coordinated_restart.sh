@@ -38,12 +38,12 @@ timings_change_on_one_node_after_the_other() {
 
 # The cluster keeps running, and each node reports which values differ.
 nodes_report_which_configured_values_differ() {
-	local says='[.problems[] | select(.name == "differs").text] | join("")' differ="the nodes run with different values:"
+	local says='[.problems[] | select(.name == "differs").text] | join("")'
 	conf_set interval=140 tko=10
 	told 2
-	await 30 log_contains 1 "$differ interval 100 here, 140 on node 2"
-	await 30 log_contains 2 "$differ interval 140 here, 100 on node 1; interval 140 here, 100 on node 3"
-	status_is 2 "$says" "the nodes are using different settings: interval 140 here, 100 on node 1; interval 140 here, 100 on node 3"
+	await 30 log_contains 1 "settings differ between nodes: interval 100 here, 140 on node n2"
+	await 30 log_contains 2 "settings differ between nodes: interval 140 here, 100 on node n1; interval 140 here, 100 on node n3"
+	status_is 2 "$says" "the nodes are using different settings: interval 140 here, 100 on node n1; interval 140 here, 100 on node n3"
 	conf_set interval=100 tko=10
 	told 2
 	await 10 status_is 1 "$says" ""
@@ -68,7 +68,7 @@ disk_migration_starts_when_all_nodes_have_reloaded() {
 	second_lun_is rig2
 	conf_set tko=10 label=rig2
 	told 1 3
-	await 10 log_contains 3 "(label or device) waits for node 2 to be told of it"
+	await 10 log_contains 3 "(label or device) is waiting for node n2 to load it too"
 	agree "$(all_nodes)"
 	told 2
 	for n in 1 2 3; do await 10 status_is $n .label rig2; done
@@ -86,7 +86,7 @@ node_refuses_to_start_on_old_disk_after_migration() {
 	node_exec 2 timeout 30 "$RIG_BUILD/qdiskd" -f -c /etc/cluster/cluster.conf > "$RIG_ST/refusal" 2>&1 || rc=$?
 	sed 's/^/# /' "$RIG_ST/refusal"
 	[ $rc = 78 ]
-	grep -q "node 1 (n1) has moved from this quorum disk to the one labelled 'rig2'; use that one" "$RIG_ST/refusal"
+	grep -q "node n1 has migrated from this quorum disk to the one labeled 'rig2'; configure that label" "$RIG_ST/refusal"
 	refute qdiskd_running 2
 	conf_cluster > "$RIG_ST/n2/cluster.conf"
 	qdiskd_start 2
@@ -99,7 +99,7 @@ disk_migration_is_rejected_if_node_votes_are_insufficient() {
 	node_power_cut 3
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
 	told 1
-	await 3 log_contains 1 "the votes of the nodes that are here are too few without it"
+	await 3 log_contains 1 "the current members have too few votes to keep quorum"
 	status_is 1 .restart null
 	never_lost_quorum 1 2 "$since"
 	conf_set label=rig3
@@ -116,7 +116,7 @@ reload_cancels_pending_disk_migration() {
 	await 10 status_is 1 '.restart.awaits | join(" ")' 3
 	conf_set label=rig2
 	told 1
-	await 3 log_contains 1 "no longer waits: it was taken back"
+	await 3 log_contains 1 "is canceled: the change was reverted"
 	await 3 status_is 2 '.restart.awaits | join(" ")' "1 3"
 	status_is 1 .restart null
 	told 2
@@ -141,7 +141,7 @@ stop_during_pending_migration_keeps_old_disk_usable() {
 	conf_set tko=10 label=rig3
 	told 2
 	await 10 status_is 2 '.restart.awaits | join(" ")' "1 3" # the previous scenario has logged the same line
-	log_contains 2 "(label or device) waits for nodes 1 3 to be told of it"
+	log_contains 2 "(label or device) is waiting for nodes n1, n3 to load it too"
 	await 2 has_no_zombie 2
 	qdiskd_stop 2
 	conf_set label=rig2
@@ -194,7 +194,7 @@ node_refuses_to_start_on_new_disk_before_migration() {
 	node_exec 3 timeout 30 "$RIG_BUILD/qdiskd" -f -c /etc/cluster/cluster.conf > "$RIG_ST/refusal" 2>&1 || rc=$?
 	sed 's/^/# /' "$RIG_ST/refusal"
 	[ $rc = 78 ]
-	grep -q "nodes that run on another quorum disk are to move to this one, and have not yet" "$RIG_ST/refusal"
+	grep -q "this disk is reserved for a migration from another quorum disk" "$RIG_ST/refusal"
 	told 2
 	for n in 1 2; do await 10 status_is $n .label rig3; done
 	qdiskd_start 3
@@ -212,7 +212,7 @@ disk_migration_waits_only_for_node_vote_of_dead_node() {
 	await 10 status_is 1 '.restart.awaits | join(" ")' 3
 	conf_cluster > "$RIG_ST/n3/cluster.conf"
 	node_power_cut 3
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) log_contains 1 "waits until the nodes' own votes are a quorum"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) log_contains 1 "is waiting until the members have quorum without the quorum disk vote"
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
 	status_is 1 .label rig3
 	node_boot 3

@@ -115,7 +115,7 @@ isolated_node_stays_inquorate_when_peers_remove_the_disk() {
 	await 10 service_ended qdiskd 1
 	await 10 service_ended qdiskd 2
 	[ "$(service_status qdiskd 1)" = 0 ]
-	await 10 status_is 3 .vote.reason_text "nodes with another configuration are quorate without the quorum disk"
+	await 10 status_is 3 .vote.reason_text "nodes with a different corosync.conf may be quorate without the quorum disk"
 	nap $((CONF_VOTE_EXPIRY_MS / 1000 + 1)) # long enough for it to become master
 	node_blocked 3 3
 	nodes_quorate 1,2 # except for a few ms while corosync recalculated quorum
@@ -153,10 +153,10 @@ reload_causes_no_disruption_while_file_server_hangs() {
 loaded_again() {
 	local n before=()
 	for n in 1 2; do
-		before[n]=$(log_count $n "configuration loaded again")
+		before[n]=$(log_count $n "configuration reloaded")
 		service_signal qdiskd $n HUP
 	done
-	for n in 1 2; do await 20 log_grown $n "configuration loaded again" "${before[n]}"; done
+	for n in 1 2; do await 20 log_grown $n "configuration reloaded" "${before[n]}"; done
 }
 
 # use_disk NODE LABEL: switch one node to another quorum disk by editing only its own cluster.conf.
@@ -165,13 +165,13 @@ use_disk() {
 	qdiskd_stop "$1"
 	qdiskd_start "$1"
 }
-other='another node votes by another quorum disk'
+other='another node uses a different quorum disk'
 two_disks_in_one_cluster_give_no_votes() {
 	mkqdisk_in 1 -y --overwrite -c /dev/qdata -l other > /dev/null 2>&1
 	use_disk 1 other
 	await $((2 * RIG_MEMBERSHIP_S)) status_is 1 .vote.reason_text "$other"
 	await $((2 * RIG_MEMBERSHIP_S)) status_is 2 .vote.reason_text "$other"
-	log_contains 2 "node 1 votes by the quorum disk 'other', and this node by another one, 'rig'"
+	log_contains 2 "node n1 uses the quorum disk 'other', but this node uses a different one, 'rig'"
 	nodes_quorate 1,2 # the node votes are enough
 }
 # Each node could become master on its own disk.
@@ -190,7 +190,7 @@ one_disk_again_gives_votes() {
 }
 
 # Node 1 is alone on a disk that node 2 has never used. With a vote, both nodes would be quorate.
-new='the quorum disk is new, and not every node has used it yet'
+new='the quorum disk is new and some nodes have not used it yet'
 fence_ack_all() { printf '%s\n' "$2" | node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" fence-ack --all > "$RIG_ST/said" 2>&1; }
 new_disk_gives_no_vote_to_one_node_alone() {
 	rig_split 1 2

@@ -29,9 +29,9 @@ peers_report_member_that_is_missing_from_the_disk() {
 	status_contains 1 "Cluster rig would NOT survive the next failure."
 	node_exec 1 timeout 30 "$RIG_BUILD/qdisk-tool" check --json 2> /dev/null |
 		jq -e '.findings[] | select(.name == "node-absent" and .severity == "warning")' > /dev/null
-	await 45 log_contains 1 "node 2 (n2) is in corosync's ring, but has not been on the quorum disk for 30 s"
+	await 45 log_contains 1 "node n2 is a corosync member but has not been active on the quorum disk for 30 s"
 	qdiskd_start 2
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) log_contains 1 "node 2 (n2) is on the quorum disk again"
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) log_contains 1 "node n2 is active on the quorum disk again"
 }
 
 status_reports_failing_disk_with_its_error() {
@@ -40,7 +40,7 @@ status_reports_failing_disk_with_its_error() {
 	await 5 quietly status_contains 1 "quorum disk I/O has been failing on this node for"
 	await "$RIG_VOTE_EXPIRY_S" log_contains 1 "$REJOINING"
 	status_contains 1 ": Input/output error"
-	await 5 status_is 1 .vote.reason_text "the quorum disk fails"
+	await 5 status_is 1 .vote.reason_text "I/O to the quorum disk is failing"
 	await 5 status_is 1 .vote.reason disk-failing
 	lun_all ok
 	cluster_restore
@@ -49,7 +49,7 @@ status_reports_failing_disk_with_its_error() {
 # typed NODE TEXT: run the qdisk-tool command at the end of the last log line that contains TEXT.
 typed() {
 	local command
-	command=$(grep -F -- "$2" "$RIG_ST/n$1/qdiskd.out" | tail -n 1 | grep -o 'qdisk-tool .*')
+	command=$(grep -F -- "$2" "$RIG_ST/n$1/qdiskd.out" | tail -n 1 | grep -o "qdisk-tool [^']*")
 	diag "typed on n$1: $command"
 	# shellcheck disable=SC2086	# a command line
 	node_exec "$1" "$RIG_BUILD"/$command -y -y
@@ -61,9 +61,9 @@ logged_command_resolves_failed_fencing() {
 	other=$(others "$m")
 	: > "$RIG_ST/power-broken"
 	node_power_cut "$other"
-	await $RIG_MASTER_S log_contains "$m" "fence node $other failed, next try in"
+	await $RIG_MASTER_S log_contains "$m" "fence node n$other failed, retrying in"
 	await 5 quietly status_contains "$m" "is powered off, run 'qdisk-tool fence-ack n$other'"
-	await "$RIG_MEMBERSHIP_S" typed "$m" "fence node $other failed, next try in"
+	await "$RIG_MEMBERSHIP_S" typed "$m" "fence node n$other failed, retrying in"
 	await 5 status_is "$m" '.fencing | length' 0
 	cluster_restore
 }
@@ -78,12 +78,12 @@ waiting_startup_logs_its_maximum_wait() {
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$last"
 	node_power_cut "$last"
 	cluster_join "$back"
-	await $RIG_MASTER_S log_contains "$back" "bid for master waits for up to"
-	ms=$(sed -n "s/.*bid for master waits for up to \([0-9]*\) ms: node $last .*/\1/p" "$RIG_ST/n$back/qdiskd.out" | tail -n 1)
+	await $RIG_MASTER_S log_contains "$back" "ms to become master"
+	ms=$(sed -n "s/.*waiting up to \([0-9]*\) ms to become master: node n$last .*/\1/p" "$RIG_ST/n$back/qdiskd.out" | tail -n 1)
 	diag "$ms ms"
 	[ "$ms" -gt 0 ]
 	[ "$ms" -le $((CONF_VOTE_EXPIRY_MS + 45000)) ]
-	await "$RIG_VOTE_EXPIRY_S" typed "$back" "bid for master waits for up to"
+	await "$RIG_VOTE_EXPIRY_S" typed "$back" "ms to become master"
 	await $RIG_MASTER_S status_is "$back" .corosync.quorate true
 	cluster_restore
 }
@@ -95,11 +95,11 @@ lost_disk_is_replaced_by_following_the_log() {
 	node_power_cut "$(others "$m")"
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$m"
 	lun_all err
-	await 90 log_contains "$m" "if it is lost for good: mkqdisk -c DEVICE -l rig"
+	await 90 log_contains "$m" "label a replacement with 'mkqdisk -c DEVICE -l rig'"
 	lun_limited 20 mkqdisk_in "$m" -y --overwrite -c /dev/qdata -l rig > "$RIG_ST/mkqdisk.out" 2>&1
 	qdiskd_kill "$m"
 	qdiskd_start "$m"
-	await "$RIG_VOTE_EXPIRY_S" log_contains "$m" "if one is off for certain: qdisk-tool fence-ack --all"
+	await "$RIG_VOTE_EXPIRY_S" log_contains "$m" "start them, or verify they are off and run 'qdisk-tool fence-ack --all'"
 	await "$RIG_MASTER_S" goes "$m"
 	await "$((RIG_MASTER_S + RIG_VOTE_EXPIRY_S))" status_is "$m" .corosync.quorate true
 	lun_all ok
@@ -112,10 +112,10 @@ maintenance_is_announced_once() {
 	local tool="$RIG_BUILD/qdisk-tool"
 	node_exec 1 "$tool" maintenance 30m "array firmware" > "$RIG_ST/said"
 	log_contains 1 "maintenance: array firmware"
-	await 5 log_contains 2 "maintenance for 1800 s, announced by node 1"
+	await 5 log_contains 2 "maintenance window of 1800 s announced by node n1"
 	await 5 quietly status_contains 2 "The maintenance window ends in 30 min"
 	node_exec 2 "$tool" maintenance end > "$RIG_ST/said"
-	await 5 log_contains 1 "maintenance is over"
+	await 5 log_contains 1 "the maintenance window has ended"
 	await 5 status_is 1 .maintenance_s 0
 	for _ in 1 2 3 4 5; do # in quick succession, as a script would
 		node_exec 2 "$tool" maintenance 10m > "$RIG_ST/said"
@@ -125,7 +125,7 @@ maintenance_is_announced_once() {
 	refute node_exec 1 "$tool" maintenance 25h > "$RIG_ST/said" 2>&1
 }
 
-REJOINING="the other nodes have replaced this one: rejoining"
+REJOINING="this node will rejoin when"
 cluster_start 2 votes=1 votes_unset=1 lun=faulty data=4194304 quorumd='reboot="0" fence="agents"'
 scenario cluster_is_safe
 scenario maintenance_is_announced_once

@@ -23,7 +23,7 @@ any_node_lists_the_events_of_a_dead_node() {
 	left=$(others "$m" | tr ' ' '\n' | grep -v "$dead")
 	await 10 tells "$left" "  n$dead +vote cast: .*\[vote-back\]"
 	node_power_cut "$dead"
-	await $((RIG_MASTER_S + 10)) tells "$left" "  n$m +fence node $dead success +\[node-fenced n$dead\]"
+	await $((RIG_MASTER_S + 10)) tells "$left" "  n$m +fence node n$dead success +\[node-fenced n$dead\]"
 	# The events must be in chronological order.
 	[ "$(line "  n$dead .*\[started\]")" -lt "$(line "  n$m .*\[node-timed-out n$dead\]")" ]
 	[ "$(line "\[node-timed-out n$dead\]")" -lt "$(line "\[node-fenced n$dead\]")" ]
@@ -60,10 +60,10 @@ both_omissions_reported() {
 a_hung_disk_loses_no_event() {
 	cluster_restore
 	lun_path 2 hang rw
-	await $((RIG_MASTER_S + 10)) log_contains 2 "vote withdrawn: writes to the quorum disk do not complete"
+	await $((RIG_MASTER_S + 10)) log_contains 2 "vote withdrawn: this node cannot write heartbeats to the quorum disk"
 	refute tells 1 '  n2 .*\[disk-hangs'
 	lun_path 2 ok
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) tells 1 '  n2 +quorum disk does not answer: .*\[disk-hangs\]'
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) tells 1 '  n2 +quorum disk is not responding: .*\[disk-hangs\]'
 	await 10 tells 1 '  n2 .*\[vote-lost\]'
 	cluster_restore
 }

@@ -42,7 +42,7 @@ one_node_is_back_after_a_power_failure() {
 	node_power_cut 2
 	since=$(rig_now)
 	cluster_join 1
-	await "$RIG_MASTER_S" log_contains 1 "bid for master waits for up to"
+	await "$RIG_MASTER_S" log_contains 1 "ms to become master"
 	follow "Only one node is back after a power failure"
 	quorate 1
 	diag "quorate $(ms_between "$since" "$(rig_now)") ms after it began to boot"
@@ -50,7 +50,7 @@ one_node_is_back_after_a_power_failure() {
 }
 
 other_site_is_gone() {
-	local failed="fence node 2 failed, next try in" before
+	local failed="fence node n2 failed, retrying in" before
 	before=$(log_count 1 "$failed") # the previous scenario may have logged it too
 	: > "$RIG_ST/power-broken"
 	node_power_cut 2
@@ -75,7 +75,7 @@ disk_fails() { if grep -q '^qlun' "$RIG_ST/disks"; then lun_all err; else data_p
 
 disk_is_lost_and_all_nodes_run() {
 	disk_fails
-	await "$RIG_VOTE_EXPIRY_S" log_contains 1 "the cluster goes on without it"
+	await "$RIG_VOTE_EXPIRY_S" log_contains 1 "entering outage mode"
 	follow "The disk is lost and all nodes are running"
 	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) two_agree
 	old_disk_is_back

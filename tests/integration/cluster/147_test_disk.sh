@@ -33,7 +33,7 @@ daemons_start_while_their_lun_is_tested() {
 	lun_test_end 2
 	jq -e '.ok and .writes.count > 0 and (.heartbeat_nodes | length) > 0' "$RIG_ST/test.1"
 	jq -e '[.findings[].name] | index("write-test-skipped")' "$RIG_ST/test.2"
-	refute grep -h 'own block' "$RIG_ST"/n[12]/qdiskd.out
+	refute grep -h 'own slot' "$RIG_ST"/n[12]/qdiskd.out
 }
 
 disk_test_only_reads_while_cluster_is_running() {

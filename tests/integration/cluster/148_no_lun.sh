@@ -41,14 +41,14 @@ later_starts_retry_in_one_process_and_log_once() {
 	local i last
 	as_service
 	await 30 notified "READY=1"
-	notified "STATUS=waits: no device has the label"
+	notified "STATUS=cannot start yet: no device has the label"
 	for i in 1 2 3 4; do
 		last=$(tries)
 		await 30 tried_since "$last"
 	done
 	service_runs
 	[ "$(said)" -le 2 ] || { diag "$(cat "$RIG_ST/said")"; return 1; }
-	grep -q "tried every 5 s, told again in 60.0 s" "$RIG_ST/said"
+	grep -q "retrying every 5 s, next report in 60.0 s" "$RIG_ST/said"
 }
 
 tools_report_why_the_daemon_cannot_start() {
@@ -63,7 +63,7 @@ waiting_process_starts_when_disk_appears() {
 	qdiskd_start 1
 	await $((20 + RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
 	service_runs
-	grep -q "^qdiskd: starts now, after" "$RIG_ST/said"
+	grep -q "^qdiskd: starting now, after retrying for" "$RIG_ST/said"
 	refute node_exec 2 test -e /run/qdiskd/refused
 }
 

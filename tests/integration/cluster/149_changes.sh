@@ -171,12 +171,12 @@ cluster_runs() {
 # A change to an unrelated cmap key makes qdiskd reread cmap, but must not cause a reload.
 unrelated_cmap_key_causes_no_reload() {
 	local i before
-	before=$(log_count 1 "configuration loaded again")
+	before=$(log_count 1 "configuration reloaded")
 	for i in 1 2 3; do
 		node_exec 1 corosync-cmapctl -s quorum.foreign str "$i" > "$RIG_ST/cmap.out"
 		nap 1.2
 	done
-	[ "$(log_count 1 "configuration loaded again")" = "$before" ]
+	[ "$(log_count 1 "configuration reloaded")" = "$before" ]
 }
 
 node_reinstalled() {
@@ -232,10 +232,10 @@ part() {
 
 path_hangs() {
 	local before
-	before=$(log_count "$1" "quorum disk does not answer")
+	before=$(log_count "$1" "quorum disk is not responding")
 	lun_path "$1" hang rw
 	data_path "$1" hang rw
-	await 10 log_grown "$1" "quorum disk does not answer" "$before"
+	await 10 log_grown "$1" "quorum disk is not responding" "$before"
 	nap 3
 	lun_release
 }

@@ -117,10 +117,10 @@ node_that_has_lost_its_power_is_fenced_over_the_quorum_disk() {
 	both_join
 	winner=$(a_master)
 	victim=$(others "$winner")
-	before=$(log_count "$winner" "fence node $victim success")
+	before=$(log_count "$winner" "fence node $CONF_name$victim success")
 	since=$(rig_now)
 	node_power_cut "$victim"
-	await $((RIG_MASTER_S + 5)) log_grown "$winner" "fence node $victim success" "$before"
+	await $((RIG_MASTER_S + 5)) log_grown "$winner" "fence node $CONF_name$victim success" "$before"
 	await 2 status_is "$winner" '"\(.last_fence.node) \(.last_fence.result)"' "$victim success"
 	diag "fenced over the LUN $(ms_between "$since" "$(rig_now)") ms after its power was cut"
 	no_node_fenced "$since"

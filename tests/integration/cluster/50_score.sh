@@ -52,11 +52,11 @@ upgrade_casts() {
 # reboot_by_reload 0|1: set the attribute "reboot", and make the running daemons reload it.
 reboot_by_reload() {
 	local n loaded=()
-	for n in 1 2 3; do loaded[n]=$(log_count "$n" "configuration loaded again"); done
+	for n in 1 2 3; do loaded[n]=$(log_count "$n" "configuration reloaded"); done
 	conf_set quorumd="reboot=\"$1\""
 	conf_write
 	for n in 1 2 3; do service_signal qdiskd "$n" HUP; done
-	for n in 1 2 3; do await 5 log_grown "$n" "configuration loaded again" "${loaded[n]}"; done
+	for n in 1 2 3; do await 5 log_grown "$n" "configuration reloaded" "${loaded[n]}"; done
 	await 5 agree 1 2 3
 }
 legacy_33_low_score_reboots_node_after_reload_enables_reboot() {

@@ -61,7 +61,7 @@ stopping_daemon_kills_stalled_corosync() {
 	service_signal corosync "$victim" STOP
 	nap "$(conf_seconds $((3 * CONF_INTERVAL_MS)))"
 	qdiskd_stop "$victim"
-	log_contains "$victim" "corosync does not answer and may still count the quorum device, ending it"
+	log_contains "$victim" "killing corosync: qdiskd is exiting, but corosync is not responding"
 	await 2 service_ended corosync "$victim"
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$rest"
 	unharmed "$rest" "$since"

@@ -24,7 +24,7 @@ stalled_corosync_is_killed_when_vote_is_in_flight() {
 	local master
 	master=$(master_of 1)
 	stall_and_unplug "$master"
-	await 15 log_contains "$master" "corosync does not answer, and may count a vote that the other nodes no longer expect: killing corosync"
+	await 15 log_contains "$master" "killing corosync: it is not responding, and could still count the quorum disk vote"
 	await 5 service_ended corosync "$master"
 	qdiskd_running "$master"
 	[ -z "$(membership_first "$master" "$since" "$master")" ]

@@ -45,7 +45,7 @@ duplicate_node_id_is_refused_with_76() {
 	sed -i "s/nodeid: 1$/nodeid: 9/; s/nodeid: 2$/nodeid: 1/; s/nodeid: 9$/nodeid: 2/" "$RIG_ST/n2/corosync.conf"
 	sed -i 's/nodeid="1"/nodeid="9"/; s/nodeid="2"/nodeid="1"/; s/nodeid="9"/nodeid="2"/' "$RIG_ST/n2/cluster.conf"
 	corosync_start 2
-	second_refused 76 "another machine, n1, beats as node 1, which this one, n2, is configured to be"
+	second_refused 76 "another machine (n1) is writing heartbeats with node ID 1, which is also the ID of this node (n2)"
 	[ -z "$(node_deaths 1 "$since")" ]
 	never_lost_quorum 1 "$since"
 }
@@ -57,7 +57,7 @@ start_is_refused_if_unconfigured_node_uses_the_disk() {
 	sed -i "s/nodeid: 1$/nodeid: 3/" "$RIG_ST/n2/corosync.conf"
 	sed -i 's/nodeid="1"/nodeid="3"/' "$RIG_ST/n2/cluster.conf"
 	corosync_start 2
-	second_refused 78 "node 1 (n1) runs on it, and corosync.conf here does not name that node: copy"
+	second_refused 78 "node ID 1 (n1) is using this disk but is missing from the local corosync.conf; copy"
 }
 
 # The label contains the cluster's name.
@@ -162,7 +162,7 @@ error_does_not_advise_labeling_a_disk_with_data() {
 	node_exec 1 mkfs.ext4 -q -F -L accounts /dev/qdata
 	corosync_with
 	sed -i 's/label="rig"/device="\/dev\/qdata"/' "$RIG_ST/n1/cluster.conf"
-	refused 74 'holds .*ext4'
+	refused 74 'contains .*ext4'
 	refute grep -q 'mkqdisk -c' "$RIG_ST/refusal"
 }
 

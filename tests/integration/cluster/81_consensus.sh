@@ -115,12 +115,12 @@ survivor_replaces_a_dead_master_before_its_heartbeat_timeout() {
 	cluster_restore
 	master=$(a_master)
 	survivor=$(others "$master")
-	before=$(log_count "$survivor" "no longer up")
+	before=$(log_count "$survivor" "has timed out on the quorum disk")
 	since=$(rig_now)
 	: > "$RIG_ST/power-broken"
 	node_power_cut "$master"
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$survivor"
-	refute log_grown "$survivor" "no longer up" "$before"
+	refute log_grown "$survivor" "has timed out on the quorum disk" "$before"
 	never_lost_quorum "$survivor" "$since"
 }
 

@@ -57,12 +57,12 @@ version_shows_protocol_and_configuration() {
 }
 version_reload_reaches_corosync_everywhere_and_qdiskd_here() {
 	local n before
-	before=$(log_count 1 "configuration loaded again")
+	before=$(log_count 1 "configuration reloaded")
 	for n in 1 2; do sed -i 's/config_version: 7/config_version: 8/' "$RIG_ST/n$n/corosync.conf"; done
 	tool 1 version -r -S
 	said 0 "" ""
 	for n in 1 2; do await 5 tool_shows $n "6.2.0 config 8" version; done
-	await 5 log_grown 1 "configuration loaded again" "$before"
+	await 5 log_grown 1 "configuration reloaded" "$before"
 	agree 1 2
 }
 

@@ -140,7 +140,7 @@ version_reload_takes_cluster_conf_into_corosync_and_qdiskd() {
 		tool $n version
 		said 0 "6.2.0 config 2" ""
 		cmap_is $n libcman.cluster_id 4712
-		await 5 node_logged $n "configuration loaded again"
+		await 5 node_logged $n "configuration reloaded"
 	done
 	agree 1 2
 	never_lost_quorum 1 2 "$since"

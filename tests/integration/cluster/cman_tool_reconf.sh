@@ -104,7 +104,7 @@ node_is_added_without_downtime() {
 	await 10 corosync_restart_has_aged
 	cluster_conf 6 "1 2 3" "$(quorumd "" "$true_")"
 	reload 1 2
-	for n in 1 2; do await 5 node_logged $n "the nodes are now 1 2 3"; done
+	for n in 1 2; do await 5 node_logged $n "nodes are now: n1, n2, n3"; done
 	tool 3 -t 30 -w join -P
 	[ "$code" = 0 ]
 	CONF_votes=2
@@ -147,20 +147,20 @@ attribute_changes_are_applied_or_rejected_as_documented() {
 		qdiskd_signal 1 HUP
 		await 5 node_logged 1 "$text" || { diag "$attribute"; return 1; }
 	done <<-'END'
-	reboot="0"|configuration loaded again
-	reboot="1" allow_kill="0"|configuration loaded again
-	paranoid="1" io_timeout="1"|configuration loaded again
+	reboot="0"|configuration reloaded
+	reboot="1" allow_kill="0"|configuration reloaded
+	paranoid="1" io_timeout="1"|configuration reloaded
 	min_score="1" stop_cman="1"|stop_cman="1" has no effect: a node without
 	priority="2" status_file="/run/status"|priority="2" has no effect: the daemon
-	fence="kill"|configuration loaded again
-	watchdog="/dev/none"|watchdog changed; watchdog /dev/none: No such file or directory; load its driver, or softdog; the old configuration stays
-	tko_up="4"|configuration loaded again
-	cman_label="other"|the new configuration (cman_label) waits for nodes 2 3 to be told of it; the old one is in force
-	reboot="1"|no longer waits: it was taken back
+	fence="kill"|configuration reloaded
+	watchdog="/dev/none"|cannot apply the new watchdog: watchdog /dev/none: No such file or directory; load its driver, or the softdog module if there is no hardware watchdog; keeping the previous configuration
+	tko_up="4"|configuration reloaded
+	cman_label="other"|the new configuration (cman_label) is waiting for nodes n2, n3 to load it too ('qdisk-tool reload'); the previous configuration remains in effect
+	reboot="1"|is canceled: the change was reverted
 	END
 	cluster_conf 7 "1 2 3" "$(quorumd 'votes="2"' "$true_" | sed 's/label="rig"/label="other"/')"
 	qdiskd_signal 1 HUP
-	await 30 node_logged 1 "label or device changed; no device has the label 'other'"
+	await 30 node_logged 1 "cannot apply the new label or device: no device has the label 'other'"
 	cluster_conf 7 "1 2 3" "$(quorumd 'votes="2"' "$true_")"
 	qdiskd_signal 1 HUP
 	await 5 agree 1 2 3
@@ -187,7 +187,7 @@ node_is_removed_without_downtime() {
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
 	cluster_conf 10 "1 2" "$(quorumd "" "$true_" | sed 's/tko="10"/tko="9"/')"
 	reload 1 2
-	for n in 1 2; do await 5 node_logged $n "the nodes are now 1 2"; done
+	for n in 1 2; do await 5 node_logged $n "nodes are now: n1, n2"; done
 	CONF_votes=1
 	await $RIG_MASTER_S agree 1 2
 	tool 1 nodes -F id,type,votes,name -n rig -n n1 -n n2 -n n3

@@ -242,7 +242,7 @@ test_sync() {
 test_second_node() {
 	probe 2 other
 	check register_under_another_name_is_refused within 2 8000 conn=1 reg=0 errors=1
-	check register_refusal_names_both says 2 look -- '*"other" refused by corosync: the name registered in this cluster is "hand"*'
+	check register_refusal_names_both says 2 look -- '*cannot register quorum device "other": the name registered in this cluster is "hand"*'
 	probe_end 2
 	probe 2
 	check register_under_the_same_name_is_accepted within 2 8000 conn=1 reg=1 members=3
@@ -271,7 +271,7 @@ test_second_node() {
 
 non_member_kill_is_rejected() {
 	ask 1 kill 9
-	await 3 says 1 look -- '*kill of node 9 refused by corosync: not a member*'
+	await 3 says 1 look -- '*cannot kill corosync on node 9: not a member*'
 }
 
 test_runtime_config_changes() {
@@ -297,7 +297,7 @@ test_stopped_corosync() {
 	check stopped_corosync_is_stalled within 1 2000 stalled=1 conn=1
 	# A call that blocks is slow every time, whereas a busy machine delays only some of them.
 	check stopped_corosync_blocks_no_caller await 5 says 1 block -- 'worst_us=* short'
-	check runtime_config_read_times_out_on_stopped_corosync runtime_config_matches 1 700 'rc=-110 error=\[corosync does not answer (within 700 ms)\]'
+	check runtime_config_read_times_out_on_stopped_corosync runtime_config_matches 1 700 'rc=-110 error=\[corosync did not respond within 700 ms\]'
 	ask 1 vote 0
 	last=$reply
 	corosync_signal 1 CONT

@@ -145,7 +145,7 @@ TEST(watchdog_granting_longer_timeout_is_rejected_and_disarmed)
 	driver_start("--min", "10");
 	w.fd = -1;
 	assert_int_equal(arm(2), -ERANGE);
-	has(error, "grants 10 s, qdiskd needs 2");
+	has(error, "timeout of 10 s, but qdiskd needs 2");
 	assert_int_equal(w.fd, -1);
 	await("ready;armed;timeout 10;disarmed;");
 }
@@ -154,7 +154,7 @@ TEST(watchdog_granting_shorter_timeout_is_rejected)
 {
 	driver_start("--max", "5");
 	assert_int_equal(arm(20), -ERANGE);
-	has(error, "grants 5 s, qdiskd needs 20");
+	has(error, "timeout of 5 s, but qdiskd needs 20");
 }
 
 TEST(watchdog_of_another_program_is_busy)
@@ -164,7 +164,7 @@ TEST(watchdog_of_another_program_is_busy)
 	armed(60);
 	assert_int_equal(watchdog_arm(path, 60, &second, error, sizeof(error)), -EBUSY);
 	has(error, path);
-	has(error, "; test_watchdog (process ");
+	has(error, "; in use by test_watchdog (process ");
 	has(error, "sbd");
 	(void)watchdog_disarm(&w);
 }

@@ -48,7 +48,7 @@ judge_words() {
 	local n
 	for n in $(all_nodes); do
 		awk -v n="$n" -v since="$STORM_SINCE" '$1 >= since &&
-			/BUG|[Aa]ssert|another node uses node id|label of the quorum disk has changed/ {
+			/BUG|[Aa]ssert|another machine is using node ID|label of the quorum disk has changed/ {
 				$1 = "n" n ":"; print }' "$RIG_ST/n$n/qdiskd.out"
 	done
 }
@@ -60,7 +60,7 @@ judge_spared() {
 	for n in $(all_nodes); do [[ $STORM_DOOMED == *" $n "* ]] || spared="$spared$n "; done
 	for n in $(all_nodes); do
 		awk -v n="$n" -v since="$STORM_SINCE" -v spared="$spared" '$1 >= since && /Writing eviction notice/ &&
-			index(spared, " " $NF " ") { print "n" n " evicted n" $NF ", which no fault had touched" }' "$RIG_ST/n$n/qdiskd.out"
+			sub(/.* for node /, "") && index(spared, " " $1 " ") { print "n" n " evicted n" $1 ", which no fault had touched" }' "$RIG_ST/n$n/qdiskd.out"
 		[[ $spared == *" $n "* ]] || continue
 		[ "$(fence_count "$n" "$STORM_SINCE")" = 0 ] || echo "n$n was fenced, and no fault had touched it"
 		[ -z "$(node_deaths "$n" "$STORM_SINCE")" ] || echo "n$n died ($(node_deaths "$n" "$STORM_SINCE")), and no fault had touched it"
@@ -74,7 +74,7 @@ campaign_count() {
 	count_add rings "$(awk '$3 == "ring" && !seen[$4]++ { c++ } END { print c + 0 }' "$RIG_ST"/n[0-9]*/samples)"
 	count_add evictions "$(cat "$RIG_ST"/n[0-9]*/qdiskd.out | grep -c 'Writing eviction notice')"
 	count_add masters "$(cat "$RIG_ST"/n[0-9]*/qdiskd.out | grep -c 'Assuming master role')"
-	count_add new_lives "$(cat "$RIG_ST"/n[0-9]*/qdiskd.out | grep -c 'this one: rejoining')"
+	count_add new_lives "$(cat "$RIG_ST"/n[0-9]*/qdiskd.out | grep -c 'this node will rejoin when')"
 	count_add self_fences "$(grep -c ' death reboot' "$RIG_ST/events")"
 	count_add fences "$(grep -c ' reboot n[0-9]* ok' "$RIG_ST/fence.log")"
 	count_add storms "$(grep -c ' whole again' "$RIG_ST/events")"

@@ -89,7 +89,7 @@ cost_take() {
 		COST_VOTES=$((COST_VOTES + $(votes_lost "$n")))
 	done
 	COST_AWAY=$(tr ' ' '\n' <<< "$COST_AWAY" | grep -v ':0$' | xargs)
-	COST_EVICTED=$(logs_since | sed -n 's/.*Writing eviction notice for node //p' | sort -u | xargs)
+	COST_EVICTED=$(logs_since | sed -n 's/.*Writing eviction notice for node \([0-9]*\).*/\1/p' | sort -u | xargs)
 	COST_MASTERS=$(logs_since | grep -c "Assuming master role")
 	COST_FENCED=$(awk -v since="$COST_SINCE" '$1 >= since && ($2 == "off" || $2 == "reboot") && $4 == "ok" { c++ }
 		END { print c + 0 }' "$RIG_ST/fence.log")

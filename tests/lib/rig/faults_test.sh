@@ -95,9 +95,9 @@ daemon_is_restarted() {
 signals_arrive() {
 	local before
 	await 10 status_is 1 .node_id 1 # until its handlers are installed, SIGHUP kills the daemon
-	before=$(log_count 1 "configuration loaded")
+	before=$(log_count 1 "configuration reloaded")
 	fault_begin storm 1
-	await 10 log_grown 1 "configuration loaded" "$before"
+	await 10 log_grown 1 "configuration reloaded" "$before"
 }
 
 cable_fault_blocks_both_directions() {

@@ -114,6 +114,6 @@ void xp_trace_logmsg(const struct xp_run *r, uint32_t i, const struct qd_logmsg 
 
 	if (!r->trace_prefix)
 		return;
-	(void)qd_logmsg_format(msg, text, sizeof(text));
+	(void)qd_logmsg_format(msg, NULL, text, sizeof(text));
 	xp_trace(r, "        node %u says: %s", xp_id(i), text);
 }

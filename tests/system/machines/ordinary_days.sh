@@ -114,7 +114,7 @@ label_again() {
 	await machine 1 mkqdisk -y --overwrite -c /dev/quorum -l alpha > "$M/mkqdisk" 2>&1 || { sed 's/^/# /' "$M/mkqdisk"; return 1; }
 	await was_relabelled 1 && await was_relabelled 2
 }
-was_relabelled() { machine "$1" journalctl -b -u qdiskd | grep -q 'was labelled anew'; }
+was_relabelled() { machine "$1" journalctl -b -u qdiskd | grep -q 'has been relabeled'; }
 lun_comes_late() {
 	: > "$M/n2/no-lun"
 	machine_reboot 2 || return 1

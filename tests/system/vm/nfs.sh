@@ -10,7 +10,7 @@ NAS=10.77.1.$SERVER
 FILE=/mnt/nas/alpha.qdisk
 SERVER_FILE=/srv/quorum/alpha.qdisk
 MOUNT_OPTIONS=$(grep -o 'hard,nofail,[^ ]*' man/qdisk-storage.7)
-OUTAGE_MODE='away for all nodes'
+OUTAGE_MODE='entering outage mode'
 
 # ---- Helpers ----
 
@@ -223,7 +223,7 @@ stale_handle_leads_to_reopen() {
 	local before
 	before=$(lifetimes)
 	on $SERVER 'sed -i "/quorum/s/fsid=/fsid=1/" /etc/exports; sync; systemctl restart nfsdcld nfs-server'
-	await both_logged 'quorum disk .* fails'
+	await both_logged 'quorum disk .*: (read|write) failed'
 	await logged 1 'cannot be reopened: stale NFS file handle'
 	on_nodes 'umount -l /mnt/nas'
 	await both_logged 'has been reopened'

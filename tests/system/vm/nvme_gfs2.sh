@@ -98,9 +98,9 @@ lost_nvme_path_is_reported_and_costs_no_vote() {
 	logs_mark
 	cable "$node" 1 down
 	await path_is "$node" 1 connecting
-	await logged "$node" 'quorum disk answers again'
+	await logged "$node" 'quorum disk is responding again'
 	await path_findings_are "$node" path-lost
-	await logged "$node" 'a path to the quorum disk is lost: .* has only 1 of 2 paths'
+	await logged "$node" 'a path to the quorum disk is down: .* has only 1 of 2 paths'
 	await status_is "$node" 'any(.problems[]; .name == "path-lost")'
 
 	# The kernel removes a controller that stays unreachable. Its path is still missing then.

@@ -92,9 +92,9 @@ login() { in_vm "iscsiadm -m discovery -t st -p 10.77.$1.254 && iscsiadm -m node
 # --- Scenarios that must cause no reboot, daemon restart or loss of quorum
 
 disk_is_reopened_under_new_device_name() {
-	in_vm 'iscsiadm -m node -u; iscsiadm -m node -p 10.77.1.254 -l' && await tells 'quorum disk .* is found again'
+	in_vm 'iscsiadm -m node -u; iscsiadm -m node -p 10.77.1.254 -l' && await tells 'quorum disk .* has reappeared as'
 }
-multipath_map_created_after_startup_is_adopted() { login 2 && await tells 'quorum disk .* has a multipath map: /dev/mapper/quorum'; }
+multipath_map_created_after_startup_is_adopted() { login 2 && await tells 'quorum disk .* now has the multipath map /dev/mapper/quorum'; }
 path_fails() { cable "$1" down && paths 1 && sleep 30 && cable "$1" up && paths 2; }
 first_path_failure_causes_no_disruption() { path_fails 1; }
 second_path_failure_causes_no_disruption() { path_fails 2; }
@@ -107,7 +107,7 @@ both_paths_fail() { cable 1 down && cable 2 down && n2_hears_of_it && sleep 10 &
 the_target_restarts() { target_off; n2_hears_of_it && target_on; }
 the_nas_reboots_for_three_minutes() {
 	target_off
-	lun_do all hang && await tells 'the cluster goes on without it' && sleep 180 && lun_do all ok && target_on
+	lun_do all hang && await tells 'entering outage mode' && sleep 180 && lun_do all ok && target_on
 }
 disk_resize_causes_no_disruption() {
 	target_off

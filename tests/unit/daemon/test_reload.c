@@ -247,19 +247,18 @@ TEST(vote_is_disabled_while_device_timeout_is_too_long, running)
 
 /* The restart is not begun, because the nodes that are present have no quorum without the disk. */
 CASE(change_of_disk_is_rejected_if_the_restart_would_lose_quorum, running,
-     load(CONF("other", "", ""), true),
-     has(d.reload.reject_reason, "that needs a restart of qdiskd on all nodes"),
+     load(CONF("other", "", ""), true), has(d.reload.reject_reason, "too few votes to keep quorum"),
      assert_string_equal(d.config.label, "lun"))
 
 /* An automatic restart cannot change the node ID. */
 CASE(change_of_node_id_is_rejected_even_with_a_change_of_disk, running,
      d.cs_config.node_id = ME % 3 + 1, load(CONF("other", "", ""), true),
-     has(d.reload.reject_reason, "the id of this node changed"), is(d.pending.phase, PENDING_NONE))
+     has(d.reload.reject_reason, "this node's ID has changed"), is(d.pending.phase, PENDING_NONE))
 
 CASE(node_without_a_slot_in_corosync_conf_is_named_as_the_reason, running,
      d.disk.label.has_ext = false, cs_config_fill(4),
      d.cs_config.node[3].node_id = QD_NODE_MAX_CMAN + 1, load(CONF("lun", "", ""), false),
-     has(d.reload.reject_reason, "no room for the id of a new node"),
+     has(d.reload.reject_reason, "no slot for the ID of a new node"),
      is(d.engine.state.params.nodes, 7))
 
 /* This reload is automatic, such as when corosync rereads a file that holds qdiskd's settings. */
@@ -278,13 +277,13 @@ TEST(differing_values_are_reported_for_the_local_node_and_the_peer)
 						    { { 4001 } } };
 	char text[STATUS_REASON_LEN];
 
-	values_differ(announced, 1, text, sizeof(text));
+	values_differ(announced, 1, NULL, text, sizeof(text));
 	assert_string_equal(text, "token 3000 here, 4000 on node 2; interval 200 here, 260 on node "
 				  "2; token 3000 here, 4000 on node 3");
-	values_differ(announced, 3, text, sizeof(text));
+	values_differ(announced, 3, NULL, text, sizeof(text));
 	assert_string_equal(text, "token 4000 here, 3000 on node 1");
 	announced[0] = announced[2] = announced[1];
-	values_differ(announced, 1, text, sizeof(text));
+	values_differ(announced, 1, NULL, text, sizeof(text));
 	assert_string_equal(text, "");
 }
 

@@ -175,7 +175,7 @@ static void op_log_message(void *ctx, const struct qd_logmsg *msg)
 
 	(void)ctx;
 	assert_in_range(msg->id, 0, QD_LOGMSG_COUNT - 1);
-	assert_true(qd_logmsg_format(msg, text, sizeof(text)) > 0);
+	assert_true(qd_logmsg_format(msg, NULL, text, sizeof(text)) > 0);
 	w.logged[msg->id]++;
 }
 

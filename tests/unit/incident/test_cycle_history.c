@@ -102,7 +102,7 @@ TEST(cycles_tells_the_block_and_each_cycle, evicted)
 	assert_shown("its last cycles, until 2023-11-14 22:13:22:\n");
 	assert_shown(
 		"    -0.200 s  read   0.30 ms  write   0.45 ms  Running      score 10/10  master 1  up {1,2,3}"
-		"  ring 2.1c {2,3} quorate  vote cast: the master counts this node in\n");
+		"  ring 2.1c {2,3} quorate  vote cast: this node is in the master's quorate set\n");
 	assert_shown("    -0.000 s  read");
 }
 

@@ -2,15 +2,16 @@
 #include <syslog.h>
 
 #include "protocol_fixture.h"
+#include "qd_eventlog.h"
 
-static char text[200];
+static char text[512];
 
 static const char *line(enum qd_logmsg_id id, uint32_t node, uint64_t a, uint64_t b)
 {
 	struct qd_logmsg msg = { .id = id, .node = node, .a = a, .b = b };
 
 	memset(text, 'x', sizeof(text));
-	(void)qd_logmsg_format(&msg, text, sizeof(text));
+	(void)qd_logmsg_format(&msg, NULL, text, sizeof(text));
 	return text;
 }
 
@@ -18,7 +19,7 @@ TEST(every_log_message_has_text_and_level)
 {
 	for (unsigned id = 0; id < QD_LOGMSG_COUNT; id++) {
 		struct qd_logmsg msg = { .id = (enum qd_logmsg_id)id, .node = 3, .a = 1, .b = 2 };
-		size_t size = qd_logmsg_format(&msg, text, sizeof(text));
+		size_t size = qd_logmsg_format(&msg, NULL, text, sizeof(text));
 
 		assert_in_range(size, 5, sizeof(text) - 1);
 		assert_int_equal(strlen(text), size);
@@ -73,6 +74,40 @@ TEST(log_messages_about_node_contain_its_id)
 
 	for (unsigned i = 0; i < sizeof(ids) / sizeof(ids[0]); i++)
 		has(line(ids[i], 57, 1, 2), "57");
+}
+
+/* Node 4 is listed without a name, and node 5 is not listed. */
+static const struct qd_cs_config names = {
+	.node_count = 2,
+	.node = { { .node_id = 4 }, { .node_id = 3, .name = "db" } },
+};
+
+static const char *named_line(enum qd_logmsg_id id, uint32_t node, uint64_t a)
+{
+	const struct qd_logmsg msg = { .id = id, .node = node, .a = a };
+
+	(void)qd_logmsg_format(&msg, &names, text, sizeof(text));
+	return text;
+}
+
+TEST(log_messages_identify_nodes_by_name)
+{
+	has(named_line(QD_LOGMSG_FENCE_FAILED, 3, 1000), "fence node db failed");
+	has(text, "'qdisk-tool fence-ack db'");
+	has(named_line(QD_LOGMSG_FOREIGN, 4, 3), "(node ID 4) was overwritten by node db ");
+}
+
+TEST(cman_log_messages_keep_the_id_and_append_a_known_name)
+{
+	assert_string_equal(named_line(QD_LOGMSG_MASTER_IS, 3, 0), "Node 3 is the master (db)");
+	assert_string_equal(named_line(QD_LOGMSG_MASTER_IS, 4, 0), "Node 4 is the master");
+}
+
+TEST(nodes_without_a_name_are_identified_by_id)
+{
+	text[0] = '\0';
+	qd_node_list_add(text, sizeof(text), &names, qd_bit(3) | qd_bit(4) | qd_bit(5));
+	assert_string_equal(text, "db, 4, 5");
 }
 
 /* Administrators who come from CMAN search the log for these texts. */
@@ -134,38 +169,43 @@ TEST(death_and_fencing_are_logged_at_least_as_warning)
 TEST(log_messages_about_waiting_name_the_remedy)
 {
 	has(line(QD_LOGMSG_FENCE_FAILED, 3, 1000, 0), "qdisk-tool fence-ack 3");
-	has(line(QD_LOGMSG_BID_HELD, 3, 12000, 0), "waits for up to 12000 ms");
+	has(line(QD_LOGMSG_BID_HELD, 3, 12000, 0), "waiting up to 12000 ms");
 	has(text, "qdisk-tool fence-ack 3");
-	has(line(QD_LOGMSG_BID_HELD, 3, 0, 0), "waits until node 3's block can be read");
+	has(line(QD_LOGMSG_BID_HELD, 3, 0, 0), "until the slot of node 3 is readable");
 }
 
 CASE(vote_log_message_contains_state_and_reason, NULL,
      assert_string_equal(line(QD_LOGMSG_VOTE, 2, QD_VOTE_WITHDRAWN, QD_REASON_OUTRANKED),
-			 "vote withdrawn: a node with a better score is running"))
+			 "vote withdrawn: another node has a better score, or only its "
+			 "partition can be quorate"))
 
-/* If writes succeed, "no write completed" would point the administrator to the wrong fault. */
+/* If writes succeed, "no heartbeat written" would point the administrator to the wrong fault. */
 TEST(timeout_log_message_distinguishes_unreadable_slot_from_failed_write)
 {
 	assert_string_equal(line(QD_LOGMSG_HEARTBEAT_OVERDUE, 2, 1400, 0),
-			    "no write completed for 1400 ms, vote withdrawn");
+			    "no heartbeat written for 1400 ms, vote withdrawn. "
+			    "Check the path to the quorum disk");
 	assert_string_equal(line(QD_LOGMSG_HEARTBEAT_OVERDUE, 2, 1400, 1),
-			    "this node's own slot has been unreadable for 1400 ms, vote withdrawn");
+			    "this node's own slot has been unreadable for 1400 ms, vote withdrawn. "
+			    "Check the storage for corruption or stale reads");
 	assert_string_equal(
 		line(QD_LOGMSG_NEW_INCARNATION, 2, 1600, 1),
-		"this node's own slot has been unreadable for 1600 ms, and the other nodes have replaced this one: rejoining");
+		"this node's own slot has been unreadable for 1600 ms, so other nodes may have "
+		"taken over; this node will rejoin when the slot is readable");
 }
 
 TEST(io_log_message_distinguishes_read_from_write)
 {
 	struct qd_logmsg msg = { .id = QD_LOGMSG_IO_SLOW, .a = 61000, .b = 50000 };
 
-	(void)qd_logmsg_format(&msg, text, sizeof(text));
-	assert_string_equal(
-		text,
-		"quorum disk is slow: reads, p99 of the last 64 is 61000 us, half the interval is 50000 us");
+	(void)qd_logmsg_format(&msg, NULL, text, sizeof(text));
+	assert_string_equal(text,
+			    "quorum disk is slow: read latency is 61000 us (99th percentile of the "
+			    "last 64), above half the interval (50000 us). Check the storage load");
 	msg = (struct qd_logmsg){ .id = QD_LOGMSG_IO_RECOVERED, .a = 300, .c = 1 };
-	(void)qd_logmsg_format(&msg, text, sizeof(text));
-	assert_string_equal(text, "quorum disk answers again: write, back after 300 ms");
+	(void)qd_logmsg_format(&msg, NULL, text, sizeof(text));
+	assert_string_equal(text,
+			    "quorum disk is responding again: the write returned after 300 ms");
 }
 
 TEST(every_vote_state_and_reason_has_text)
@@ -174,6 +214,9 @@ TEST(every_vote_state_and_reason_has_text)
 		assert_non_null(qd_vote_reason_text((enum qd_vote_reason)vote_reason));
 		assert_string_not_equal(qd_vote_reason_text((enum qd_vote_reason)vote_reason),
 					"unknown");
+		/* The event log must not cut off the remedy. */
+		assert_in_range(strlen(line(QD_LOGMSG_VOTE, 2, QD_VOTE_WITHDRAWN, vote_reason)), 1,
+				QD_EVENT_TEXT_LEN - 1);
 		for (unsigned other = 0; other < vote_reason; other++)
 			assert_string_not_equal(
 				qd_vote_reason_text((enum qd_vote_reason)vote_reason),
@@ -215,7 +258,7 @@ TEST(unknown_log_message_id_yields_empty_text)
 {
 	struct qd_logmsg msg = { .id = (enum qd_logmsg_id)9999 };
 
-	assert_int_equal(qd_logmsg_format(&msg, text, sizeof(text)), 0);
+	assert_int_equal(qd_logmsg_format(&msg, NULL, text, sizeof(text)), 0);
 	assert_string_equal(text, "");
 	assert_in_range(qd_logmsg_level(&msg), LOG_EMERG, LOG_DEBUG);
 	assert_string_equal(qd_vote_reason_text((enum qd_vote_reason)9999), "unknown");
@@ -236,7 +279,7 @@ TEST(log_message_is_truncated_to_buffer_size)
 			else
 				msg.a = msg.b = UINT64_MAX;
 			memset(text, 'x', sizeof(text));
-			(void)qd_logmsg_format(&msg, text, size);
+			(void)qd_logmsg_format(&msg, NULL, text, size);
 			assert_non_null(memchr(text, '\0', size));
 			assert_int_equal(text[size], 'x');
 		}
