@@ -226,6 +226,15 @@ static void self_fill(struct status_node *row, const struct qd_state *state, uin
 	memcpy(row->version, state->own.block.ext.version, sizeof(row->version));
 }
 
+/* Return true if the peer's qdiskd is alive in state "none", as it is after stepping down. */
+static bool peer_is_waiting(const struct qd_peer *m)
+{
+	/* A shutdown record has the same state, but lists no node as online. */
+	if (m->block.state != QD_STATE_NONE || !m->block.online || qd_peer_evicted(m))
+		return false;
+	return m->seen > 0 && m->missed <= 1;
+}
+
 static void peer_fill(struct status_node *row, const struct qd_peer *m, uint64_t now_ms)
 {
 	const struct qd_block *b = &m->block; /* all zero until a block has been read */
@@ -235,6 +244,7 @@ static void peer_fill(struct status_node *row, const struct qd_peer *m, uint64_t
 	row->score = b->score;
 	row->score_max = b->score_max;
 	row->finds_device_failing = m->up && (b->ext.flags & QD_EXT_DEVICE_FAILS);
+	row->waiting = peer_is_waiting(m);
 	row->missed = m->block_valid ? m->missed : 0;
 	row->voting = (b->ext.flags & QD_EXT_VOTING) && !fenced;
 	row->evicted = qd_peer_evicted(m) || (fenced && b->incarnation);

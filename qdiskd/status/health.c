@@ -257,9 +257,9 @@ const char *status_disk_text(const struct status_snapshot *s, const struct statu
 	if (n->id != s->node_id) {
 		if (disk_unavailable(s, now_ms))
 			return "?";
-		if (on_disk(s, n))
-			return "ok";
-		return n->up ? "FAILS" : "DOWN";
+		if (!n->up && !n->waiting)
+			return "DOWN";
+		return qd_has(s->corosync.disk_failed, n->id) ? "FAILS" : "ok";
 	}
 	if (s->failing.error)
 		return "FAILS";

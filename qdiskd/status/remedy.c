@@ -57,7 +57,7 @@ static enum absence absence_of(const struct status_snapshot *s, const struct sta
 		return ABSENCE_MEMBER;
 	if (n->evicted)
 		return ABSENCE_FAILED;
-	if (n->up || qd_has(s->initializing, n->id))
+	if (n->up || n->waiting || qd_has(s->initializing, n->id))
 		return n->missed <= MISSED_MAX ? ABSENCE_PARTITION : ABSENCE_UNCLEAR;
 	return n->state == QD_STATE_NONE ? ABSENCE_STOPPED : ABSENCE_FAILED;
 }
@@ -113,7 +113,7 @@ struct remedy remedy_for_member(const struct status_snapshot *s, const struct st
 	(void)status_node_name(s, node->id, name);
 	if (qd_has(s->corosync.disk_failed, node->id))
 		return remedy_of("run 'qdisk-tool status' on %s to see its disk error", name);
-	if (node->state == QD_STATE_NONE)
+	if (node->state == QD_STATE_NONE && !node->waiting)
 		return remedy_of("run 'systemctl start qdiskd; qdisk-tool status' on %s", name);
 	return remedy_for_absence(ABSENCE_MEMBER, name);
 }

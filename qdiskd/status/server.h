@@ -61,6 +61,7 @@ struct status_node {
 	char version[QD_VERSION_LEN]; /* of its qdiskd; "" if not reported */
 	enum qd_node_state state;
 	bool up, voting, evicted;  /* `voting` means that its voting mark is set */
+	bool waiting;		   /* a peer that writes heartbeats in state "none" */
 	uint32_t missed;	   /* consecutive missed heartbeats */
 	uint32_t votes;		   /* the node's own votes in corosync */
 	uint32_t score, score_max; /* as recorded in its status block */

@@ -95,7 +95,7 @@ static const char *state_text(json_object *r, json_object *node)
 		return "?";
 	if (reply_bool(node, "evicted"))
 		return "evicted";
-	if (!reply_bool(node, "up")) {
+	if (strcmp(disk, "DOWN") == 0) {
 		if (reply_has(reply_get(r, "initializing"), reply_number(node, "id")))
 			return state;
 		return none ? "stopped" : "timed-out";
@@ -104,7 +104,7 @@ static const char *state_text(json_object *r, json_object *node)
 	/* A disk failure starts a new incarnation, which cannot initialize without the disk. */
 	if (strcmp(state, "initializing") == 0 && strcmp(disk, "ok") != 0)
 		return "no-disk";
-	return none ? "low-score" : state;
+	return none ? "waiting" : state;
 }
 
 /* Fill in the table row for a node, or the column titles if `node` is NULL. */

@@ -73,7 +73,7 @@ static const char check_help[] =
 	"\n"
 	"  -v, --verbose        also print the timing table\n"
 	"  -j, --json           print the result as JSON\n"
-	"  -c FILE              check this cluster.conf instead of the installed one\n" SOCKET_OPTION
+	"  -c FILE              check this cluster.conf instead of the installed one\n"
 	"\n"
 	"The exit status is 0 if no finding is an error, 1 if one is, and 3 if the\n"
 	"configuration cannot be read.\n";

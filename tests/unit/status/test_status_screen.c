@@ -270,6 +270,17 @@ TEST(node_that_boots_into_a_partition_is_not_shown_as_failed, partition)
 	assert_shows("> check the cluster network");
 }
 
+TEST(node_that_has_stepped_down_is_not_to_be_started, partition)
+{
+	snapshot.node[1].up = false;
+	snapshot.node[1].waiting = true;
+	snapshot.node[1].state = QD_STATE_NONE;
+	assert_shows("n2    waiting  ok");
+	assert_shows("> check the cluster network");
+	snapshot.corosync.members |= qd_bit(2);
+	assert_does_not_show("start");
+}
+
 TEST(partition_is_not_claimed_without_recent_heartbeats, partition)
 {
 	snapshot.node[1].missed = 5;
