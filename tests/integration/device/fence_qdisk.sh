@@ -85,7 +85,7 @@ machine() { [ "$(cat "$tmp/machine")" = "$1" ]; }
 needs_dummy() { command -v fence_dummy > /dev/null; }
 agent_joins() { printf 'runs x\nelsewhere x\ndone x\n' | carried 0 "fence-join n2 5,fence-join n2 5,fence-join n2 5" "" action=off && machine on; }
 agent_fences() { printf 'yours x\nok x\n' | carried 0 "fence-join n2 5,fence-done n2 5" "" action=off && machine off; }
-agent_not_quorate() { echo 'refused x' | carried 1 any "n2: the local node is not quorate" action=off && machine on; }
+agent_not_quorate() { echo 'refused x' | carried 1 any "n2: not fenced, because the local node is not quorate" action=off && machine on; }
 agent_alone() { echo x | carried 0 "" "Status: ON" action=status && echo x | carried 0 "" "" action=monitor; }
 # stand_in NAME METADATA_OF STATUS: install an agent that has the metadata of a real one, and exits
 # with this status. It is visible only to commands that run under with_stand_ins.
