@@ -204,17 +204,10 @@ judge() {
 		{ sed 's/^/# /' "$dir/refused"; return 1; }
 }
 example() { sed -n "/^ *<cluster /,/^ *<\/cluster>/p" "$1"; }
-# Print one word per line, so that comparisons ignore indentation.
-words() { tr -s ' \t\n' '\n' | grep .; }
 
 examples() {
 	example man/qdisk.5 >"$dir/qdisk.conf"
 	check qdisk_5_example_is_valid judge "$dir/qdisk.conf"
-	example man/qdisk-setup.7 >"$dir/setup.conf"
-	check qdisk_setup_7_example_is_valid judge "$dir/setup.conf"
-	sed -n '/^quorum/,$p' "$dir/judged" | words >"$dir/lines"
-	sed -n '/^quorum {/,/^}/p' man/qdisk-setup.7 | words >"$dir/lines.page"
-	check qdisk_setup_7_lines_for_corosync_are_those_of_its_example cmp -s "$dir/lines" "$dir/lines.page"
 	quorumds man/qdisk-heuristics.7 "$dir/heuristics"
 	check qdisk_heuristics_7_has_examples test -s "$dir/heuristics.4"
 	for f in "$dir"/heuristics.*; do judge "$f"; done | none qdisk_heuristics_7_examples_are_valid
@@ -297,15 +290,14 @@ check readme_names_the_guide grep -qF man/qdisk-overview.7 README
 
 # Every subsection of a page that shows commands must be named by a test that also names the page.
 # Such a test runs all commands of the sections that it names; see tests/integration/cluster/page.inc. The
-# Proxmox VE page is exempt: it has never been tested, and it states that. The tests on virtual
-# machines have their own copies of the commands, with their addresses and without prompts.
+# tests on virtual machines have their own copies of the commands, with their addresses and
+# without prompts.
 for page in man/qdisk-*.7; do
 	name=${page##*/}
-	case $name in qdisk-on-proxmox.7) continue ;; esac
 	awk '/^\.S[sh] / { at = $1 == ".Ss" ? substr($0, 5) : "" } at && /^[a-z0-9]*# / { print at }' "$page" | sort -u >"$dir/sections"
 	# shellcheck disable=SC2046	# a list of files
 	while read -r section; do
-		grep -qF -- "$section" $(grep -lF "${name%.7}(7)" tests/integration/cluster/*.sh tests/system/{machines,vm}/*.sh) /dev/null ||
+		grep -qF -- "$section" $(grep -lF "${name%.7}(7)" tests/integration/{cluster,device}/*.sh tests/system/{machines,vm}/*.sh) /dev/null ||
 			echo "$name, $section: no test types its commands"
 	done <"$dir/sections"
 done | none commands_of_tasks_run_in_a_test

@@ -12,21 +12,21 @@ storage() { page_follow 1 qdisk-storage.7 "$1"; }
 heuristics() { page_follow 2 qdisk-heuristics.7 "$1"; }
 
 disk_is_chosen() {
-	storage "Choose one"
-	storage "Is it the same on all nodes?"
+	storage "Listing the candidates"
+	storage "Checking that all nodes see the disk"
 	grep -q "alpha" "$RIG_ST/typed"
-	storage "Is it fit?"
-	storage "Is it quick enough, also at night?"
+	storage "Testing the disk before use"
+	storage "Checking the latency under load"
 	grep -q "^latency.read: .* p99 " "$RIG_ST/typed"
 	grep -q "^timings: .*interval " "$RIG_ST/typed"
-	storage "For how long may a path hang?"
+	storage "How long I/O may stall"
 	grep -A 1 "^LUN hangs .*1" "$RIG_ST/typed" | grep -q " 1 .* a path that comes back"
 }
 nodes_could_fence() {
-	storage "Could this node fence the others?"
+	storage "Cloud disks"
 	grep -q "^n2: power (fence_rig) answers" "$RIG_ST/typed"
-	page_follow 1 qdisk-setup.7 "Could each node fence the others?"
-	page_follow 1 qdisk-setup.7 "Would it survive?"
+	page_follow 1 qdisk-setup.7 "Testing the fence devices"
+	page_follow 1 qdisk-setup.7 "Testing a failover"
 	grep -q "^Cluster rig would survive the next failure" "$RIG_ST/typed"
 }
 # Follow qdisk-admin(7).

@@ -3,89 +3,17 @@
 # Tests "qdisk-tool setup", "join" and "add": what they write, what they reject, and what they leave
 # behind. The nodes are namespaces that share a real block device and have a fake systemctl.
 # tests/system/machines covers the same commands with a real systemd. Needs root and loop devices.
-#
-# The nodes have no Pacemaker unless $pacemaker is set. If it is, Pacemaker's real tools operate on
-# a CIB file.
 # shellcheck source=tests/integration/device/common.inc
 . "$(dirname "$0")/common.inc"
 start
-unshare --net --mount --uts true 2> /dev/null || skip_all "needs namespaces of its own"
+# shellcheck source=tests/integration/device/setup_nodes.inc
+. ./setup_nodes.inc
 
-# The fake systemctl records its arguments, and fails if $tmp/broken exists. The fake qdisk-tool
-# reports the nodes listed in $tmp/up as writing heartbeats.
-mkdir "$tmp/bin"
-cat > "$tmp/bin/systemctl" <<-END
-	#!/bin/sh
-	echo "\$(uname -n): \$*" >> "$tmp/services"
-	[ ! -e "$tmp/broken" ] || exit 1
-	case \$* in *"--now pacemaker") ;; *) exit 0 ;; esac
-	[ -e "\$CIB_file" ] || { cp "$tmp/empty.xml" "\$CIB_file" && ln -f "\$CIB_file" /var/lib/pacemaker/cib/cib.xml; }
-END
-cat > "$tmp/bin/qdisk-tool" <<-END
-	#!/bin/sh
-	[ "\$1" != test-fence ] || { echo "tested \$2"; exit; }
-	# If $tmp/reason exists, the node is not quorate, and the file contains the reason code.
-	case \$* in
-	"status --get visible") tr , ' ' < "$tmp/up" ;;
-	"status --get vote.state") echo cast ;;
-	"status --get vote.reason") cat "$tmp/reason" ;;
-	status*) [ ! -e "$tmp/reason" ] ;;
-	esac
-END
-chmod 755 "$tmp/bin"/*
-
-# The fence agents. They reject the password "wrong", and quote it. Except for fence_ipmilan, they
-# need unfencing, as fence_scsi does.
-mkdir "$tmp/sbin"
-cat > "$tmp/sbin/fence_x" <<-'END'
-	#!/bin/sh
-	case $0 in *ipmilan) unfence=0 ;; *) unfence=1 ;; esac
-	if [ $# = 0 ]; then
-		! grep -x password=wrong >&2
-		exit
-	fi
-	echo "<resource-agent name='x'><parameters><parameter name='plug'/></parameters><actions>
-		<action name='on' automatic='$unfence'/><action name='reboot'/><action name='status'/></actions></resource-agent>"
-END
-chmod 755 "$tmp/sbin/fence_x"
-for agent in ipmilan scsi mpath; do cp "$tmp/sbin/fence_x" "$tmp/sbin/fence_$agent"; done
-cp "$BUILD/fence_qdisk" "$tmp/sbin"
-
-# The CIB of a new cluster in which three nodes have joined.
-cibadmin --empty > "$tmp/empty.xml"
-for n in 1 2 3; do
-	CIB_file=$tmp/empty.xml cibadmin --create --scope nodes --xml-text "<node id='$n' uname='n$n'/>"
-	CIB_file=$tmp/empty.xml cibadmin --create --scope status --xml-text "<node_state id='$n' uname='n$n' join='member'/>"
-done
-
-# node N COMMAND...: run the command on node N, which has its own host name, address and files.
-node() {
-	local d=$tmp/n$1
-	mkdir -p "$d"/{etc,lib,sbin}{,-work}
-	# shellcheck disable=SC2016 # expanded inside
-	timeout -k 5 600 unshare --net --mount --uts bash -ec 'd=$0 n=$1; shift
-		hostname "${name:-n$n}"
-		ip link set lo up
-		ip addr add "10.99.0.$n/24" dev lo
-		mount -t overlay etc -o "lowerdir=/etc,upperdir=$d/etc,workdir=$d/etc-work${read_only:+,ro}" /etc
-		mount -t overlay lib -o "lowerdir=/var/lib,upperdir=$d/lib,workdir=$d/lib-work" /var/lib
-		mount -t overlay sbin -o "lowerdir=$d/../sbin:/usr/sbin,upperdir=$d/sbin,workdir=$d/sbin-work" /usr/sbin
-		[ -n "${pacemaker:-}" ] || rm -f /usr/sbin/pacemakerd
-		export CIB_file=/var/lib/pacemaker/cib/running.xml	# a link; in cib.xml the tools drop the status
-		mount -t tmpfs log /var/log
-		mkdir /var/log/cluster /var/log/corosync
-		PATH='"$tmp/bin:$BUILD"':$PATH exec "$@"' "$d" "$1" "${@:2}"
-}
 setup() { node "$1" "$BUILD/qdisk-tool" setup "${@:2}" < /dev/null; }
 join() { node "$1" "$BUILD/qdisk-tool" join "$dev"; }
 nodes=(--name alpha --node "n1 10.99.0.1" --node "n2 10.99.0.2" --yes)
 answers=("${nodes[@]}" --fence "n1 none" --fence 'n2 fence_x ip=192.0.2.2 passwd=a "<b> &c x=1')
 
-fixture_reset() { # start over with fresh nodes and a blank disk
-	rm -rf "$tmp"/n? "$tmp/services" "$tmp/broken" "$tmp/first" "$tmp/reason"
-	echo 1 > "$tmp/up"
-	dd if=/dev/zero of="$dev" bs=72K count=1 oflag=direct status=none
-}
 said() { grep -qF -- "$1" "$tmp/out" || { echo "it does not say: $1"; cat "$tmp/out"; return 1; }; }
 untouched() {	# N [lun]: no file or service of node N changed; with "lun", the disk is blank too
 	[ -z "$(find "$tmp/n$1/etc" -type f)" ] && ! grep -q "^n$1:" "$tmp/services" 2> /dev/null || because "n$1 was changed" || return 1
@@ -513,7 +441,7 @@ add_refused() {
 	refuses "another quorum disk already has the label 'old'" add --yes && nothing_run && : > "$tmp/map" && refuses "corosync is not running on this node" add
 }
 
-plan 41
+plan 44
 loop 4M 512
 data=$dev
 loop 72K 512

@@ -1,7 +1,7 @@
 #!/bin/bash
 # shellcheck disable=SC2317	# called by name
-# Runs the commands of qdisk-with-pcs(7) on two fresh Debian machines, and then those of
-# qdisk-with-crmsh(7) on the same cluster. Needs root. Prints TAP.
+# Runs the pcs commands of qdisk-setup(7) on two fresh Debian machines, and then its crmsh
+# commands on the same cluster. Needs root. Prints TAP.
 #
 # Environment: RELEASE  Debian release (default trixie); run build.sh for it first
 set -u -o pipefail
@@ -12,6 +12,8 @@ cd "$(dirname "$0")/../../.." || exit 99
 . tests/system/machines/machine.inc
 # shellcheck source=tests/system/machines/power.inc
 . tests/system/machines/power.inc
+# shellcheck source=tests/integration/cluster/page.inc
+. tests/integration/cluster/page.inc
 machines_or_skip managers pcs crmsh openssh-server sudo
 
 packages() {
@@ -29,17 +31,16 @@ packages() {
 	done
 }
 
-# page SECTION [N]: run the commands in this section of qdisk-with-$manager(7) on machine N (default
-# 1), and show their output. A trailing "\e" continues a line. qdisk-tool gets --yes, because there
-# is no terminal for its prompts.
+# page SECTION [N]: run the commands in this section of qdisk-setup(7) on machine N (default 1), and
+# show their output. qdisk-tool gets --yes, because there is no terminal for its prompts.
 page() {
-	local line n=${2:-1}
-	while read -r line; do
-		case $line in 'qdisk-tool add '* | 'qdisk-tool remove') line="$line --yes" ;; esac
+	local commands line n=${2:-1}
+	commands=$(page_commands qdisk-setup.7 "$1" | grep .) || { diag "there are no commands in '$1'"; return 1; }
+	while read -r _ line; do
+		case $line in 'qdisk-tool add '* | 'qdisk-tool remove') line="${line/mapper\//} --yes" ;; esac
 		diag "n$n# $line"
 		machine "$n" timeout 600 sh -c "$line" < /dev/null 2>&1 | sed 's/^/#     /' || return 1
-	done < <(awk -v section="$1" '$1 == ".Ss" { on = substr($0, 5) == section } on' "man/qdisk-with-$manager.7" |
-		sed -n '/^# / { s///; :more; /\\e$/ { N; s/ *\\e\n */ /; b more; }; p; }')
+	done <<< "$commands"
 }
 two_node() { machine 1 corosync-quorumtool -s | grep -q '^Flags:.*2Node'; }
 state() {
@@ -52,9 +53,9 @@ state() {
 step() { check "$@"; [ "$tap_failed" = 0 ] || { state; tap_done; exit 1; }; }
 
 # Configure fencing and a service, and check that the service survives a power cut.
-service() {
-	step "nodes_can_be_fenced_by_$manager" page "Fencing"
-	step "address_is_created_by_$manager" page "An address that moves"
+service() {	# FENCING_SECTION SERVICE_SECTION
+	step "nodes_can_be_fenced_by_$manager" page "$1"
+	step "address_is_created_by_$manager" page "$2"
 	step "address_is_up_by_$manager" await address_up
 	diag "from fresh machines, or from the change to crmsh, to a service: $((SECONDS - begun)) s"
 	step "power_cut_moves_the_address_by_$manager" address_moves
@@ -66,12 +67,12 @@ power_switch &
 trap 'kill '$!'; machines_end' EXIT
 begun=$SECONDS
 step packages_are_installed packages
-examples_go() { page "A node of Debian that was never in a cluster" 1 && page "A node of Debian that was never in a cluster" 2; }
+examples_go() { page "Removing Debian's sample cluster" 1 && page "Removing Debian's sample cluster" 2; }
 step debian_example_configuration_is_removed examples_go
-step pcs_makes_a_cluster page "A new cluster"
-step quorum_disk_is_added page "The quorum disk"
+step pcs_makes_a_cluster page "Creating a cluster with pcs instead"
+step quorum_disk_is_added page "Adding the quorum disk"
 step quorum_disk_votes await by_the_disk
-check pcs_shows_quorum_disk_status page "Its state"
+check pcs_shows_quorum_disk_status page "Showing the status with pcs"
 status_socket() {
 	machine 1 systemctl start corosync-qdevice-status.socket &&
 		machine 1 python3 -c 'import socket
@@ -81,10 +82,10 @@ s.sendall(b"status verbose\n")
 print(s.makefile().read())' > "$M/said" && sed 's/^/#     /' "$M/said" && grep -q '^Model: *qdisk$' "$M/said" && grep -q '^State: *Connected$' "$M/said"
 }
 check qdevice_status_socket_answers_proxmox_query status_socket
-service
-step cluster_stops_and_starts page "Stop and start"
+service "Creating fence devices with pcs" "Creating a service with pcs"
+step cluster_stops_and_starts page "Stopping and starting with pcs"
 step quorum_disk_votes_again await by_the_disk
-step quorum_disk_is_removed page "Without it again"
+step quorum_disk_is_removed page "Removing the quorum disk"
 check two_node_mode_is_restored_by_pcs await two_node
 
 # crmsh reaches the nodes by ssh, as root.
@@ -101,12 +102,12 @@ pcs_goes() {
 manager=crmsh
 begun=$SECONDS
 step crmsh_takes_over pcs_goes
-step quorum_disk_is_added_by_crmsh page "The quorum disk"
+step quorum_disk_is_added_by_crmsh page "Adding the quorum disk"
 step quorum_disk_votes_by_crmsh await by_the_disk
-check crmsh_shows_quorum_disk_status page "Its state"
-service
-step cluster_stops_and_starts_by_crmsh page "Stop and start"
+check crmsh_shows_quorum_disk_status page "Showing the status with crmsh"
+service "Creating fence devices with crmsh" "Creating a service with crmsh"
+step cluster_stops_and_starts_by_crmsh page "Stopping and starting with crmsh"
 step quorum_disk_votes_again_by_crmsh await by_the_disk
-step quorum_disk_is_removed_by_crmsh page "Without it again"
+step quorum_disk_is_removed_by_crmsh page "Removing the quorum disk"
 check two_node_mode_is_restored_by_crmsh await two_node
 tap_done

@@ -47,7 +47,7 @@ node_fails() {
 }
 fencings_are() { [ "$(fencings "$1")" = "$2" ]; }
 
-# ---- Preparation, with the commands of qdisk-storage(7), "A NAS is enough" ----
+# ---- Preparation, with the commands of qdisk-storage(7), "Mounting the share" ----
 
 # The grace period of NFS 4 is shortened from 90 seconds, only to save time.
 share_is_mounted() {
