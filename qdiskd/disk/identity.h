@@ -4,7 +4,7 @@
  * A label name is enough to find the disk but not to trust it. The same name can appear on a
  * guest's virtual disk, on the disk of a test cluster, or on a backup snapshot. Each node therefore
  * records the identity of the disk that it has used, much as ssh records host keys, and checks it
- * at the next start. See qdisk-storage(7), "Which disk is taken".
+ * at the next start. See qdisk-storage(7), "How nodes identify the disk".
  */
 #ifndef QD_DISK_IDENTITY_H
 #define QD_DISK_IDENTITY_H

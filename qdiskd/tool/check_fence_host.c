@@ -1,6 +1,6 @@
 /*
  * Detects settings of this host that interfere with fencing even though the fence agent responds.
- * See qdisk-setup(7), "Could each node fence the others?".
+ * See qdisk-setup(7), "Common fencing problems".
  */
 #include "cmd_check.h"
 #include "config/agent_args.h"

@@ -98,7 +98,7 @@ disk_labeled_elsewhere_is_used_only_after_confirmation() {
 		qdiskd_start "$n"
 		refused "$n" "label 'rig' is on $new (UUID"
 	done
-	page_follow 1 qdisk-storage.7 "Which disk is taken"
+	page_follow 1 qdisk-storage.7 "How nodes identify the disk"
 	cluster_restore
 	uses 1 "$new"
 	uses 2 "$new"

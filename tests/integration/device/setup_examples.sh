@@ -145,7 +145,7 @@ cman_example() {
 # change in a running cluster. A running qdiskd would have recorded the identity of the old disk.
 disk_replacement() {
 	printf 'name label=alpha\nuuid %s\n' "$("$BUILD/qdisk-bundle" uuid "$dev")" > "$tmp/n1/lib/qdisk/disk"
-	page_follow 1 qdisk-storage.7 "$1" && grep 'label: beta$' "$conf" && daemons_accept
+	page_follow 1 qdisk-admin.7 "$1" && grep 'label: beta$' "$conf" && daemons_accept
 }
 
 plan 6
@@ -153,7 +153,7 @@ loop 8M 512
 spare=$dev
 loop 72K 512
 check example_with_bmcs_is_generated_and_valid setup_example "$first_example"
-check replacement_disk_is_accepted_with_the_old_uuid disk_replacement "Replacing a disk configured in corosync.conf"
+check replacement_disk_is_accepted_with_the_old_uuid disk_replacement "Replacing the quorum disk"
 check example_with_storage_fencing_is_generated_and_valid setup_example "Virtual machines with storage fencing"
 if quietly dd if=/dev/zero of="$tmp/direct" count=1 oflag=direct && ! grep -q __asan_init "$MKQDISK"; then
 	check example_with_nas_is_generated_and_valid nas_example "Two servers and a NAS"
