@@ -156,4 +156,4 @@ restorecon %{_sbindir}/qdiskd 2>/dev/null || :
 
 %changelog
 * @DATE@ the qdisk authors <maintainers@qdisk.invalid> - @VERSION@-1
-- Built from the source tree. For the changes, see NEWS in qdiskd(8).
+- Built from the source tree.

@@ -177,23 +177,18 @@ awk '$1 == ".Sh" { in_section = $2 == "ENVIRONMENT" } in_section && $1 == ".It" 
 	man/*.8 >"$dir/man"
 same environment_in_the_man_pages_is_what_the_code_reads man "$dir/man" code "$dir/code"
 
-# The fixed text of each message in qdiskd(8) must occur in the code. Messages are split at numbers,
-# uppercase placeholders, colons and commas, and each part of five or more characters is looked up.
-awk '$1 == ".Sh" { in_section = $2 == "DIAGNOSTICS" } in_section && $1 == ".It"' man/qdiskd.8 |
-	sed 's/^.It Li "\(.*\)"/\1/' >"$dir/messages"
-tr -d '\n' <include/qd_logmsg_list.h | sed 's/" *"//g' >"$dir/notes" # join string literals that span lines
+# The fixed text of each message in qdisk-troubleshooting(7) must occur in the code. Messages are
+# split at numbers, node names, uppercase placeholders and punctuation, and each part of five or more
+# characters is looked up.
+sed -n 's/^\.It Li "\(.*\)"$/\1/p' man/qdisk-troubleshooting.7 >"$dir/messages"
+cat include/qd_logmsg_list.h qdiskd/*/*.c | tr -d '\n' | sed 's/"\s*"//g' >"$dir/texts" # join string literals that span lines
 while read -r message; do
-	echo "$message" | sed -E 's/^vote [a-z]+//; s/[A-Za-z]*[0-9]+|[A-Z_]{2,}|[:,]/\n/g' | sed 's/^ *//; s/ *$//' |
+	echo "$message" | sed -E 's/^vote [a-z]+//; s/[A-Za-z]*[0-9]+|[A-Z_]{2,}|[:,(]/\n/g' | sed 's/^ *//; s/ *$//' |
 		grep -E '.{5}' | while read -r words; do
-		grep -qF -- "$words" "$dir/notes" || grep -rqF --include='*.c' -- "$words" qdiskd || echo "\"$words\" is nowhere in the code ($message)"
+		grep -qF -- "$words" "$dir/texts" || echo "\"$words\" is nowhere in the code ($message)"
 	done
-done <"$dir/messages" | none messages_in_qdiskd_8_exist_in_the_code
-check messages_in_qdiskd_8_are_found test -s "$dir/messages"
-sed -n 's/^\.It Li "\([^"]*\)"$/\1/p' man/qdisk-troubleshooting.7 | sed 's/ N .*//; s/.*: //' >"$dir/quoted"
-while read -r words; do
-	grep -rqF --include='*.c' -- "$words" qdiskd || echo "\"$words\" is nowhere in the code"
-done <"$dir/quoted" | none messages_in_qdisk_troubleshooting_7_exist_in_the_code
-check messages_in_qdisk_troubleshooting_7_are_found test -s "$dir/quoted"
+done <"$dir/messages" | none messages_in_qdisk_troubleshooting_7_exist_in_the_code
+check messages_in_qdisk_troubleshooting_7_are_found test -s "$dir/messages"
 
 # ---- Examples and numbers, validated by qdiskd -t ----
 
