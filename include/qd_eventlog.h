@@ -35,16 +35,32 @@ enum {
  */
 #define QD_EVENT_REASON(value) ((uint8_t)((value) + 1))
 
+/** The reason codes of "started". The values are stored on the disk. */
+enum {
+	QD_STARTED_BOOT = 1, /* the first start since the node booted */
+	QD_STARTED_AGAIN,    /* a later start */
+	QD_STARTED_REEXEC,   /* a re-exec, which does not interrupt the daemon's work */
+};
+
+/** The reason codes of three other events, whose normal case has the code 0. Stored on the disk. */
+enum {
+	QD_DEAD_PATH_TIMEOUT = 1, /* "node-dead": the node was alive, but wrote no heartbeats */
+	QD_FENCED_FABRIC = 1,	  /* "node-fenced": the node was only cut off from shared storage */
+	QD_COROSYNC_STALLED = 1,  /* "corosync-lost": corosync is connected, but does not respond */
+};
+
 /** The facts of an event that programs evaluate, so that none of them has to parse its text. */
 struct qd_event_detail {
 	/* QD_EVENT_REASON() of an enum qd_self_fence for "self-fenced", the event of self-fencing,
-	 * and of an enum qd_vote_reason for "vote-lost", "vote-back", "disk-lost" and
-	 * "disk-lost-for-all". Otherwise 0. */
+	 * and of an enum qd_vote_reason for "vote-lost", "vote-back", "disk-lost",
+	 * "disk-lost-for-all" and, after a partition, "corosync-killed".
+	 * Otherwise one of the codes above, or 0. */
 	uint8_t reason;
 	/* For "heuristic-up" and "heuristic-down": the position of the heuristic's command in
 	 * the text, in bytes. The range may extend past the end of a truncated text. */
 	uint8_t command_offset, command_length;
-	/* For "node-dead": the time since the node's last heartbeat. Otherwise 0. */
+	/* How long the condition had lasted, for "node-dead" (since the node's last heartbeat),
+	 * "stalled", "disk-hangs", "disk-errors" and overdue heartbeats. Otherwise 0. */
 	uint32_t age_ms;
 };
 
@@ -119,5 +135,14 @@ enum qd_event_result {
  */
 enum qd_event_result qd_event_decode(const uint8_t *bytes, const uint8_t uuid[QD_UUID_LEN],
 				     uint32_t node_id, struct qd_eventlog_event *ret);
+
+/** Size of an event in hexadecimal, including the NUL. The journal stores this form. */
+#define QD_EVENT_HEX_LEN (2 * QD_EVENT_BYTES + 1)
+
+/** Encode an event as qd_event_encode() does, with a UUID of zeros, in hexadecimal. */
+void qd_event_to_hex(const struct qd_eventlog_event *event, char hex[QD_EVENT_HEX_LEN]);
+
+/** Decode the result of qd_event_to_hex(). Return false, leaving `ret` unchanged, if it is invalid. */
+bool qd_event_from_hex(const char *hex, struct qd_eventlog_event *ret);
 
 #endif

@@ -14,6 +14,7 @@
 #include "clock.h"
 #include "context.h"
 #include "daemon.h"
+#include "events.h"
 #include "monitor_fence.h"
 #include "reload.h"
 #include "reply.h"
@@ -270,6 +271,7 @@ static size_t reply_caller_fences(const struct request *q, enum qd_fence_status 
 		return reply(q, "later", "another node is about to fence it");
 	if (!s->cs.connected || !s->cs.quorate)
 		return reply(q, "later", qd_fence_status_text(QD_FENCE_STATUS_NO_QUORUM));
+	events_fence_requested(q->d, q->id);
 	return reply(q, "yours", qd_fence_status_text(answer));
 }
 
@@ -296,6 +298,7 @@ static size_t on_fence(const struct request *q)
 		return reply(q, "refused", reason);
 	}
 	if (answer == QD_FENCE_STATUS_ALLOWED && q->command->begin) {
+		events_fence_requested(q->d, q->id);
 		action_record(q);
 		qd_engine_fence(engine, q->id, q->command->poison_pill);
 		answer = qd_fence_check(&engine->state, q->id, q->command->poison_pill);
@@ -328,6 +331,7 @@ static size_t on_fence_join(const struct request *q)
 	}
 	if (!s->cs.connected || !s->cs.quorate)
 		return refuse(q, QD_FENCE_STATUS_NO_QUORUM);
+	events_fence_requested(q->d, q->id);
 	return reply(q, "yours", "qdiskd is not fencing the node");
 }
 
@@ -391,6 +395,16 @@ static void fenced_externally(const struct request *q)
 	status_refresh(q->d);
 }
 
+/* Report an event with the message "fence NODE OUTCOME". */
+static void report_outcome(const struct request *q, const char *event, const char *outcome)
+{
+	char text[EVENT_TEXT_LEN];
+
+	(void)snprintf(text, sizeof(text), "fence %.128s %s", daemon_node_name(q->d, q->id),
+		       outcome);
+	event_emit(q->d, LOG_NOTICE, event, q->id, text);
+}
+
 /* Return the reason for which the node cannot be recorded as fenced, or NULL if it can. */
 static const char *peer_refusal(const struct request *q)
 {
@@ -411,8 +425,7 @@ static size_t on_fence_done(const struct request *q)
 	if (incarnation_named(q) != peer_named(q)->block.incarnation)
 		return reply(q, "refused",
 			     "the node has started a new incarnation since fencing began");
-	log_line(LOG_NOTICE, "fence %s success, reported by fence_qdisk or fence_node",
-		 daemon_node_name(q->d, q->id));
+	report_outcome(q, "fence-reported", "success, reported by fence_qdisk or fence_node");
 	fenced_externally(q);
 
 	/* If the node runs on without its storage, the test of its devices puts that in the
@@ -450,8 +463,7 @@ static size_t on_fence_ack(const struct request *q)
 			       daemon_node_name(q->d, s->master));
 		return reply(q, "refused", reason);
 	}
-	log_line(LOG_NOTICE, "fence %s overridden by administrator intervention",
-		 daemon_node_name(q->d, q->id));
+	report_outcome(q, "fence-confirmed", "overridden by administrator intervention");
 	fenced_externally(q);
 	return reply(q, "ok", daemon_node_name(q->d, q->id));
 }

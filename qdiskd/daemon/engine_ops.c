@@ -272,8 +272,16 @@ static int parts_watch(struct daemon *d)
 	return rc;
 }
 
+static uint8_t start_reason(const struct daemon *d, bool booted)
+{
+	if (d->restarted.kind == RESTART_REEXEC)
+		return QD_STARTED_REEXEC;
+	return booted ? QD_STARTED_BOOT : QD_STARTED_AGAIN;
+}
+
 int engine_ops_open(struct daemon *d)
 {
+	bool booted;
 	int rc = parts_open(d);
 
 	if (rc == 0)
@@ -306,12 +314,13 @@ int engine_ops_open(struct daemon *d)
 	qd_score_init(&d->score, &d->config, &d->params, d->start_ms);
 	qd_engine_init(&d->engine, &d->engine_ops.table, &d->params, &d->disk.label,
 		       d->disk.device.sector_size, qd_label_capacity(&d->disk.label));
-	qd_engine_set_booted(&d->engine, instance_first_since_boot(RUN_DIR "/has-run"));
+	booted = instance_first_since_boot(RUN_DIR "/has-run");
+	qd_engine_set_booted(&d->engine, booted);
 	pacemaker_watch_begin(d);
 	unfence_begin(d);
 	restart_inherit(d);
 	snapshot_take(d, &d->engine.state, d->start_ms, (uint64_t)time(NULL));
-	events_begin(d, "started", "qdiskd " QD_VERSION " has started");
+	events_begin(d, "started", start_reason(d, booted), "qdiskd " QD_VERSION " has started");
 	return status_threads_start(&d->status_threads, &d->loop, &d->snapshot,
 				    control_handle_request, d);
 }

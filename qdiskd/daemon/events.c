@@ -21,7 +21,10 @@
 #include "system/log.h"
 
 #define HOOKS_DEADLINE_MS 60000u
-#define NO_HOOKS	  3 /* exit status of qdisk-run-hooks if there are no hooks */
+#define NO_HOOKS	  3	 /* exit status of qdisk-run-hooks if there are no hooks */
+#define STALL_MS	  2000u	 /* a tick that is this late is reported as a stall */
+#define ERRORS_MS	  1000u	 /* I/O errors are reported once they have lasted this long */
+#define REQUEST_REPEAT_MS 20000u /* Pacemaker's retries must not flood the event log */
 
 /* ---- Counting ---- */
 
@@ -71,6 +74,13 @@ static const char *corosync_event(struct daemon *d, bool back)
 	return lost == !back ? NULL : back ? "corosync-back" : "corosync-lost";
 }
 
+static bool kills_corosync(enum qd_logmsg_id id)
+{
+	return id == QD_LOGMSG_STALE_VOTE || id == QD_LOGMSG_LATE_VOTE ||
+	       id == QD_LOGMSG_EXPIRED_VOTE || id == QD_LOGMSG_STALLED_VOTE ||
+	       id == QD_LOGMSG_STALE_VIEW;
+}
+
 const char *events_classify(struct daemon *d, const struct qd_logmsg *msg)
 {
 	struct status_counts *c = &d->snapshot.counts;
@@ -84,6 +94,8 @@ const char *events_classify(struct daemon *d, const struct qd_logmsg *msg)
 	if (msg->id == QD_LOGMSG_COROSYNC_GONE || msg->id == QD_LOGMSG_COROSYNC_STALLED ||
 	    msg->id == QD_LOGMSG_COROSYNC_BACK)
 		return corosync_event(d, msg->id == QD_LOGMSG_COROSYNC_BACK);
+	if (kills_corosync(msg->id))
+		return "corosync-killed";
 	if (msg->id == QD_LOGMSG_MASTER || msg->id == QD_LOGMSG_TAKEOVER ||
 	    msg->id == QD_LOGMSG_MASTER_IS)
 		c->masters++;
@@ -99,7 +111,7 @@ const char *events_classify(struct daemon *d, const struct qd_logmsg *msg)
 uint32_t events_node(const struct daemon *d, const struct qd_logmsg *msg)
 {
 	bool local = msg->id == QD_LOGMSG_VOTE || msg->id == QD_LOGMSG_MASTER ||
-		     msg->id == QD_LOGMSG_TAKEOVER || msg->node == 0;
+		     msg->id == QD_LOGMSG_TAKEOVER || kills_corosync(msg->id) || msg->node == 0;
 
 	return local ? d->params.node_id : msg->node;
 }
@@ -114,7 +126,16 @@ struct qd_event_detail events_detail(const struct qd_logmsg *msg)
 		detail.reason = QD_EVENT_REASON(QD_REASON_HEARTBEAT_OVERDUE);
 	else if (msg->id == QD_LOGMSG_OUTAGE)
 		detail.reason = QD_EVENT_REASON(QD_REASON_OUTAGE);
-	else if (msg->id == QD_LOGMSG_NODE_DEAD || msg->id == QD_LOGMSG_PATH_TIMEOUT)
+	else if (msg->id == QD_LOGMSG_STALE_VIEW || msg->id == QD_LOGMSG_STALE_VOTE)
+		detail.reason = QD_EVENT_REASON(QD_REASON_OTHER_PARTITION);
+	else if (msg->id == QD_LOGMSG_PATH_TIMEOUT)
+		detail.reason = QD_DEAD_PATH_TIMEOUT;
+	else if (msg->id == QD_LOGMSG_FENCE_FABRIC)
+		detail.reason = QD_FENCED_FABRIC;
+	else if (msg->id == QD_LOGMSG_COROSYNC_STALLED)
+		detail.reason = QD_COROSYNC_STALLED;
+	if (msg->id == QD_LOGMSG_NODE_DEAD || msg->id == QD_LOGMSG_PATH_TIMEOUT ||
+	    msg->id == QD_LOGMSG_IO_IN_FLIGHT || msg->id == QD_LOGMSG_HEARTBEAT_OVERDUE)
 		detail.age_ms = msg->a < UINT32_MAX ? (uint32_t)msg->a : UINT32_MAX;
 	return detail;
 }
@@ -228,8 +249,9 @@ static void clock_compare(const struct daemon *d, uint64_t now_ms, struct qd_eve
 		e->ahead_s = (int32_t)(ahead_ms / 1000);
 }
 
-static void record_on_disk(struct daemon *d, int level, const char *name, uint32_t node,
-			   const char *text, struct qd_event_detail detail)
+static struct qd_eventlog_event event_of(const struct daemon *d, int level, const char *name,
+					 uint32_t node, const char *text,
+					 struct qd_event_detail detail)
 {
 	const struct qd_state *s = &d->engine.state;
 	struct qd_eventlog_event e = {
@@ -256,17 +278,55 @@ static void record_on_disk(struct daemon *d, int level, const char *name, uint32
 	clock_compare(d, daemon_now_ms(), &e);
 	(void)snprintf(e.name, sizeof(e.name), "%s", name);
 	(void)snprintf(e.text, sizeof(e.text), "%s", text);
-	eventlog_put(&d->eventlog, &e);
+	return e;
 }
 
 /* ---- Reporting to all destinations ---- */
 
+/* The journal gets the whole record, for 'qdisk-tool why' to read while the disk is unavailable. */
+static void store_event(struct daemon *d, int level, const char *name, uint32_t node,
+			const char *text, struct qd_event_detail detail)
+{
+	struct qd_eventlog_event e = event_of(d, level, name, node, text, detail);
+	char record[QD_EVENT_HEX_LEN] = "";
+
+	e.number = ++d->events.journal_number;
+	if (e.number && e.writer)
+		qd_event_to_hex(&e, record);
+	log_event(level, name, daemon_node_name(d, node), record, text);
+	eventlog_put(&d->eventlog, &e);
+}
+
+/*
+ * Record a stall before the events that it causes, which would otherwise suggest a failure of the
+ * disk or the network. No hook is run, because the node may be about to self-fence.
+ */
+static void record_stall(struct daemon *d)
+{
+	const uint64_t due_ms = d->events.tick_due_ms, now_ms = daemon_now_ms();
+	struct qd_event_detail detail = { 0 };
+	char text[EVENT_TEXT_LEN];
+
+	if (!due_ms || now_ms < due_ms + STALL_MS)
+		return;
+	d->events.tick_due_ms = 0;
+	detail.age_ms = now_ms - due_ms < UINT32_MAX ? (uint32_t)(now_ms - due_ms) : UINT32_MAX;
+	(void)snprintf(
+		text, sizeof(text),
+		"qdiskd did not run for %u ms; check whether this machine was paused or overloaded",
+		detail.age_ms);
+	store_event(d, LOG_NOTICE, "stalled", d->params.node_id, text, detail);
+}
+
 static void record_event(struct daemon *d, int level, const char *name, uint32_t node,
 			 const char *text, struct qd_event_detail detail)
 {
-	log_event(level, name, name ? daemon_node_name(d, node) : "", text);
-	if (name)
-		record_on_disk(d, level, name, node, text, detail);
+	if (!name) {
+		log_line(level, "%s", text);
+		return;
+	}
+	record_stall(d);
+	store_event(d, level, name, node, text, detail);
 }
 
 void event_emit(struct daemon *d, int level, const char *name, uint32_t node, const char *text)
@@ -282,18 +342,70 @@ void events_report(struct daemon *d, int level, const char *name, uint32_t node,
 		hooks_enqueue(d, name, node, text);
 }
 
-void events_begin(struct daemon *d, const char *name, const char *text)
+void events_begin(struct daemon *d, const char *name, uint8_t reason, const char *text)
 {
 	struct events *e = &d->events;
 	bool waits = e->hooks != HOOKS_SOME && e->count;
 
-	record_event(d, LOG_INFO, name, d->params.node_id, text, (struct qd_event_detail){ 0 });
+	e->tick_due_ms = 0; /* a reload may change the interval */
+	record_event(d, LOG_INFO, name, d->params.node_id, text,
+		     (struct qd_event_detail){ .reason = reason });
 	/* A queued event will find the hooks, too, so a burst of reloads starts few shells. */
 	if (waits)
 		return;
 	if (e->hooks == HOOKS_NONE)
 		e->hooks = HOOKS_UNKNOWN;
 	hooks_enqueue(d, name, d->params.node_id, text);
+}
+
+static void report_disk_errors(struct daemon *d, uint64_t now_ms)
+{
+	struct events *e = &d->events;
+
+	if (!d->snapshot.failing.error) {
+		if (e->errors_reported)
+			event_emit(d, LOG_INFO, "disk-errors-over", d->params.node_id,
+				   "requests to the quorum disk no longer return errors");
+		e->errors_since_ms = 0;
+		e->errors_reported = false;
+	} else if (!e->errors_since_ms) {
+		e->errors_since_ms = now_ms;
+	} else if (!e->errors_reported && now_ms - e->errors_since_ms >= ERRORS_MS) {
+		const struct qd_event_detail detail = { .age_ms = (uint32_t)(now_ms -
+									     e->errors_since_ms) };
+
+		e->errors_reported = true;
+		events_report(
+			d, LOG_NOTICE, "disk-errors", d->params.node_id,
+			"requests to the quorum disk keep returning errors; see the kernel log",
+			detail);
+	}
+}
+
+void events_tick(struct daemon *d)
+{
+	const uint64_t now_ms = daemon_now_ms();
+
+	record_stall(d);
+	d->events.tick_due_ms = now_ms + d->params.timings.interval_ms;
+	report_disk_errors(d, now_ms);
+}
+
+void events_fence_requested(struct daemon *d, uint32_t node)
+{
+	const uint64_t now_ms = daemon_now_ms();
+	char text[EVENT_TEXT_LEN];
+	uint64_t *last_ms;
+
+	if (!qd_bit(node))
+		return;
+	last_ms = &d->events.requested_ms[node - 1];
+	if (*last_ms && now_ms - *last_ms < REQUEST_REPEAT_MS)
+		return;
+	*last_ms = now_ms;
+	(void)snprintf(text, sizeof(text), "fence_qdisk has received a request to fence %.128s",
+		       daemon_node_name(d, node));
+	event_emit(d, LOG_NOTICE, "fence-requested", node, text);
 }
 
 void events_self_fence(struct daemon *d, enum qd_self_fence reason)

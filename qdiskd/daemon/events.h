@@ -36,6 +36,12 @@ struct events {
 	bool quorate;		    /* as last reported */
 	qd_mask members;	    /* corosync's membership, as last reported */
 	uint32_t votes_lost_before; /* snapshot.counts.votes_lost when the last I/O became late */
+	uint32_t journal_number;    /* number of this daemon's events so far */
+	uint64_t tick_due_ms;	    /* when the next tick is expected; 0 if unknown */
+	uint64_t errors_since_ms;   /* since when disk I/O has been failing; 0 if it is not */
+	bool errors_reported;
+	uint64_t
+		requested_ms[QD_NODE_MAX]; /* the last "fence-requested" for each node; 0 if none */
 };
 
 /**
@@ -58,8 +64,17 @@ uint32_t events_node(const struct daemon *d, const struct qd_logmsg *msg);
  */
 void event_emit(struct daemon *d, int level, const char *name, uint32_t node, const char *text);
 
-/** Report the event of a start or a reload, and find out again whether any hooks exist. */
-void events_begin(struct daemon *d, const char *name, const char *text);
+/**
+ * Report the event of a start or a reload, and find out again whether any hooks exist. `reason` is
+ * a QD_STARTED_* code, or 0 for a reload.
+ */
+void events_begin(struct daemon *d, const char *name, uint8_t reason, const char *text);
+
+/** Report a stall of this daemon, and lasting I/O errors. Call this first at each tick. */
+void events_tick(struct daemon *d);
+
+/** Report that fence_qdisk asks for the fencing of a node, unless it did so moments ago. */
+void events_fence_requested(struct daemon *d, uint32_t node);
 
 /** Report that this node is about to self-fence. No hook is run, because there is no time. */
 void events_self_fence(struct daemon *d, enum qd_self_fence reason);

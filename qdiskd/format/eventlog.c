@@ -134,3 +134,43 @@ enum qd_event_result qd_event_decode(const uint8_t *bytes, const uint8_t uuid[QD
 	event_get(&d, ret);
 	return QD_EVENT_OK;
 }
+
+/* ---- The hexadecimal form ---- */
+
+static const uint8_t no_uuid[QD_UUID_LEN] = { 0 };
+
+void qd_event_to_hex(const struct qd_eventlog_event *event, char hex[QD_EVENT_HEX_LEN])
+{
+	static const char digits[] = "0123456789abcdef";
+	uint8_t bytes[QD_EVENT_BYTES];
+
+	qd_event_encode(event, no_uuid, bytes);
+	for (size_t i = 0; i < QD_EVENT_BYTES; i++) {
+		hex[2 * i] = digits[bytes[i] >> 4];
+		hex[2 * i + 1] = digits[bytes[i] & 15];
+	}
+	hex[QD_EVENT_HEX_LEN - 1] = '\0';
+}
+
+static int digit_value(char c)
+{
+	if (c >= '0' && c <= '9')
+		return c - '0';
+	return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
+}
+
+bool qd_event_from_hex(const char *hex, struct qd_eventlog_event *ret)
+{
+	uint8_t bytes[QD_EVENT_BYTES] = { 0 };
+	uint32_t writer;
+
+	for (size_t i = 0; i < QD_EVENT_HEX_LEN - 1; i++) {
+		const int value = digit_value(hex[i]);
+
+		if (value < 0)
+			return false;
+		bytes[i / 2] = (uint8_t)(bytes[i / 2] << 4 | value);
+	}
+	writer = bytes[offsetof(struct disk_event, writer)];
+	return qd_bit(writer) && qd_event_decode(bytes, no_uuid, writer, ret) == QD_EVENT_OK;
+}

@@ -39,7 +39,7 @@ struct sink {
 static struct {
 	struct sink sink[SINK_COUNT];
 	struct sockaddr_un syslog, journal;
-	const char *event, *node; /* journal fields of the current message; event may be NULL */
+	const char *event, *node, *record; /* journal fields of this message; event may be NULL */
 	int facility;
 	bool debug_option, debug_config, debug_toggled;
 	pid_t writer, old_writer; /* current and previous log file child; 0 if none */
@@ -78,7 +78,7 @@ static ssize_t syslog_send(const char *line, size_t size)
  */
 static ssize_t journal_send(int priority, const char *text)
 {
-	char fields[LINE_MAX_BYTES + 512];
+	char fields[LINE_MAX_BYTES + 1280];
 	struct stat st;
 	int n;
 
@@ -86,9 +86,10 @@ static ssize_t journal_send(int priority, const char *text)
 		return -1; /* with journald, /dev/log is a symbolic link */
 	n = snprintf(fields, sizeof(fields),
 		     "PRIORITY=%d\nSYSLOG_FACILITY=%d\nSYSLOG_IDENTIFIER=" IDENT "\nSYSLOG_PID=%d\n"
-		     "QDISK_EVENT=%s\nQDISK_NODE=%.*s\nMESSAGE=%.*s\n",
+		     "QDISK_EVENT=%s\nQDISK_NODE=%.*s\nQDISK_RECORD=%s\nMESSAGE=%.*s\n",
 		     priority, self.facility >> 3, (int)getpid(), self.event,
-		     (int)strcspn(self.node, "\n"), self.node, (int)strcspn(text, "\n"), text);
+		     (int)strcspn(self.node, "\n"), self.node, self.record,
+		     (int)strcspn(text, "\n"), text);
 	if (n < 0 || (size_t)n >= sizeof(fields))
 		return -1;
 	return sendto(self.sink[SINK_SYSLOG].fd, fields, (size_t)n, MSG_DONTWAIT | MSG_NOSIGNAL,
@@ -313,10 +314,12 @@ void log_line(int priority, const char *format, ...)
 	}
 }
 
-void log_event(int priority, const char *event, const char *node, const char *text)
+void log_event(int priority, const char *event, const char *node, const char *record,
+	       const char *text)
 {
 	self.event = event;
 	self.node = node;
+	self.record = record;
 	log_line(priority, "%s", text);
 	self.event = NULL;
 }

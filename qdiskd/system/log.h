@@ -75,9 +75,11 @@ void log_line_of_child(int priority, const char *format, ...) __attribute__((for
 
 /**
  * Log a message about an event. If /dev/log belongs to the journal, the entry also gets the fields
- * QDISK_EVENT and QDISK_NODE. If `event` is NULL, this is equivalent to log_line().
+ * QDISK_EVENT, QDISK_NODE and QDISK_RECORD, the last of which is the result of qd_event_to_hex().
+ * If `event` is NULL, this is equivalent to log_line().
  */
-void log_event(int priority, const char *event, const char *node, const char *text);
+void log_event(int priority, const char *event, const char *node, const char *record,
+	       const char *text);
 
 /** Write the blackbox to a file for qb-blackbox. May block. Returns 0 or a negative errno. */
 int log_dump(const char *path);

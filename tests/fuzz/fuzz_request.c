@@ -85,6 +85,16 @@ void log_line(int priority, const char *format, ...)
 	(void)priority, (void)format;
 }
 
+void event_emit(struct daemon *daemon, int level, const char *name, uint32_t node, const char *text)
+{
+	(void)daemon, (void)level, (void)name, (void)node, (void)text;
+}
+
+void events_fence_requested(struct daemon *daemon, uint32_t node)
+{
+	(void)daemon, (void)node;
+}
+
 void status_refresh(struct daemon *daemon)
 {
 	(void)daemon;

@@ -193,8 +193,9 @@ void fence_monitor_reset(struct daemon *d)
 	(void)d;
 }
 
-void events_begin(struct daemon *d, const char *name, const char *text)
+void events_begin(struct daemon *d, const char *name, uint8_t reason, const char *text)
 {
+	(void)reason;
 	(void)d, (void)name, (void)text;
 }
 

@@ -7,11 +7,12 @@
 #include "daemon/clock.h"
 #include "daemon/context.h"
 
-static struct qd_eventlog_event logged;
+static struct qd_eventlog_event logged, previous;
+static uint64_t now_ms = 1;
 
 uint64_t daemon_now_ms(void)
 {
-	return 1;
+	return now_ms;
 }
 
 const char *daemon_node_name(const struct daemon *d, uint32_t id)
@@ -24,6 +25,7 @@ const char *daemon_node_name(const struct daemon *d, uint32_t id)
 void eventlog_put(struct eventlog_writer *writer, struct qd_eventlog_event *event)
 {
 	(void)writer;
+	previous = logged;
 	logged = *event;
 }
 
@@ -70,4 +72,72 @@ TEST(event_names_fit_in_the_event_log)
 
 		assert_true(!name || strlen(name) < QD_EVENT_NAME_LEN);
 	}
+}
+
+static struct daemon node;
+
+static void running(void)
+{
+	node.events = (struct events){ .hooks = HOOKS_NONE };
+	node.params.node_id = node.engine.state.params.node_id = 1;
+	node.params.timings.interval_ms = 200;
+	logged.number = 0;
+	events_tick(&node);
+}
+
+static void ticks(unsigned count)
+{
+	while (count-- > 0) {
+		now_ms += 200;
+		events_tick(&node);
+	}
+}
+
+TEST(stall_is_recorded_once_and_before_its_consequences, running)
+{
+	now_ms += 15200;
+	events_self_fence(&node, QD_SELF_FENCE_EVICTED);
+	ticks(3);
+	assert_string_equal(previous.name, "stalled");
+	is(previous.detail.age_ms, 15000);
+	is(logged.number, 2);
+}
+
+TEST(disk_errors_are_recorded_only_if_they_last, running)
+{
+	node.snapshot.failing.error = 5;
+	ticks(4);
+	is(logged.number, 0);
+	ticks(20);
+	node.snapshot.failing.error = 0;
+	ticks(2);
+	assert_string_equal(previous.name, "disk-errors");
+	assert_string_equal(logged.name, "disk-errors-over");
+	is(logged.number, 2);
+}
+
+TEST(repeated_fence_request_is_recorded_once, running)
+{
+	events_fence_requested(&node, 0);
+	events_fence_requested(&node, 2);
+	events_fence_requested(&node, 2);
+	is(logged.number, 1);
+	ticks(100);
+	events_fence_requested(&node, 2);
+	is(logged.number, 2);
+}
+
+TEST(journal_record_is_decoded_unless_damaged_or_truncated, running)
+{
+	struct qd_eventlog_event e;
+	char hex[QD_EVENT_HEX_LEN];
+
+	events_fence_requested(&node, 2);
+	qd_event_to_hex(&logged, hex);
+	assert_true(qd_event_from_hex(hex, &e));
+	assert_string_equal(e.name, "fence-requested");
+	hex[500] = '1';
+	assert_false(qd_event_from_hex(hex, &e));
+	hex[100] = '\0';
+	assert_false(qd_event_from_hex(hex, &e));
 }

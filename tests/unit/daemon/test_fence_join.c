@@ -26,6 +26,16 @@ size_t pending_reexec_reply(struct daemon *daemon, bool begin, char *text, size_
 	return 0;
 }
 
+void event_emit(struct daemon *daemon, int level, const char *name, uint32_t node, const char *text)
+{
+	(void)daemon, (void)level, (void)name, (void)node, (void)text;
+}
+
+void events_fence_requested(struct daemon *daemon, uint32_t node)
+{
+	(void)daemon, (void)node;
+}
+
 void status_refresh(struct daemon *daemon)
 {
 	(void)daemon;

@@ -86,6 +86,11 @@ size_t reload_reply(struct daemon *daemon, bool begin, char *text, size_t size)
 	return pending_reexec_reply(daemon, begin, text, size);
 }
 
+void events_fence_requested(struct daemon *daemon, uint32_t node)
+{
+	(void)daemon, (void)node;
+}
+
 void status_refresh(struct daemon *daemon)
 {
 	(void)daemon;

@@ -45,19 +45,20 @@ TEST(log_event_has_fields_in_the_journal, log_setup)
 	(void)snprintf(a.sun_path, sizeof(a.sun_path), "%s", journal_path);
 	assert_int_equal(bind(journal, (const struct sockaddr *)&a, sizeof(a)), 0);
 	init(false, false);
-	log_event(LOG_WARNING, "node-fenced", "n2", "no journal listens");
+	log_event(LOG_WARNING, "node-fenced", "n2", "c0de", "no journal listens");
 	assert_like(syslog_text(), "^<164>.*no journal listens$");
 	assert_true(recv(journal, text, sizeof(text), 0) < 0);
 
 	(void)snprintf(link_target, sizeof(link_target), "%s.real", syslog_path);
 	assert_int_equal(rename(syslog_path, link_target), 0);
 	assert_int_equal(symlink(link_target, syslog_path), 0);
-	log_event(LOG_WARNING, "node-fenced", "n2", "fence node 2 success\nPRIORITY=0");
+	log_event(LOG_WARNING, "node-fenced", "n2", "c0de", "fence node 2 success\nPRIORITY=0");
 	n = recv(journal, text, sizeof(text) - 1, 0);
 	text[n > 0 ? n : 0] = '\0';
 	assert_like(text,
 		    "^PRIORITY=4\nSYSLOG_FACILITY=20\nSYSLOG_IDENTIFIER=qdiskd\nSYSLOG_PID=[0-9]+\n"
-		    "QDISK_EVENT=node-fenced\nQDISK_NODE=n2\nMESSAGE=fence node 2 success\n$");
+		    "QDISK_EVENT=node-fenced\nQDISK_NODE=n2\nQDISK_RECORD=c0de\n"
+		    "MESSAGE=fence node 2 success\n$");
 	log_line(LOG_WARNING, "no event");
 	assert_true(recv(journal, text, sizeof(text), 0) < 0);
 	assert_like(syslog_text(), "no event$"); /* the event was not also sent to syslog */
