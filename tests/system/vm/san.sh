@@ -94,7 +94,8 @@ login() { in_vm "iscsiadm -m discovery -t st -p 10.77.$1.254 && iscsiadm -m node
 disk_is_reopened_under_new_device_name() {
 	in_vm 'iscsiadm -m node -u; iscsiadm -m node -p 10.77.1.254 -l' && await tells 'quorum disk .* has reappeared as'
 }
-multipath_map_created_after_startup_is_adopted() { login 2 && await tells 'quorum disk .* now has the multipath map /dev/mapper/quorum'; }
+# qdiskd may find the map before udev has given it its name in /dev/mapper.
+multipath_map_created_after_startup_is_adopted() { login 2 && await tells 'quorum disk .* has a multipath map: /dev/(mapper/quorum|dm-0)'; }
 path_fails() { cable "$1" down && paths 1 && sleep 30 && cable "$1" up && paths 2; }
 first_path_failure_causes_no_disruption() { path_fails 1; }
 second_path_failure_causes_no_disruption() { path_fails 2; }
