@@ -19,9 +19,10 @@ vm=$BUILD/vm
 . tests/system/vm/vm.inc
 image tiny
 
-await() {	# SECONDS COMMAND...
-	local limit=$((SECONDS + $1))
-	shift
+# await COMMAND...: repeat the command until it succeeds. The limit only ends a test that has failed.
+# It is long because the other machines of "make soak-vm" take precedence over this one.
+await() {
+	local limit=$((SECONDS + 900))
 	until "$@"; do
 		[ $SECONDS -lt $limit ] || { diag "deadline passed: $*"; return 1; }
 		sleep 0.05
@@ -65,7 +66,7 @@ not_before() { diag "$1 after $2 ms, law: $3 at least"; [ "$2" -ge "$3" ]; }
 
 # begins SCENARIO TEXT: boot the machine, and wait until it is quorate and has printed TEXT.
 begins() {
-	vm_begin "$1" && await 540 printed_or_ended "$2" && says "$2" && says "sysrq of a container 1:3, else 0:0" && says "quorate: Yes" &&
+	vm_begin "$1" && await printed_or_ended "$2" && says "$2" && says "sysrq of a container 1:3, else 0:0" && says "quorate: Yes" &&
 		case $1 in hang | console) ! says "watchdog" ;; *) says "watchdog /dev/watchdog armed, timeout 10 s" ;; esac
 	local rc=$?
 	since=$(now_ms)
@@ -92,7 +93,7 @@ witness_writes() {
 }
 # If the witness never saw the decision, the machine was reset before it could, which also passes.
 dead_within_a_second() {
-	await 300 ended
+	await ended
 	local ended=$? late=0
 	witness_read || return 1
 	[ "$decided" = 0 ] || late=$((writes - decided))
@@ -104,48 +105,51 @@ dead_within_a_second() {
 # fires after about 9 s at the earliest. Delays caused by emulation add to that.
 
 watchdog_resets_vm_when_daemon_is_stalled() {
-	begins freeze frozen && await 300 happened "$vm" WATCHDOG && await 10 ended &&
+	begins freeze frozen && await happened "$vm" WATCHDOG && await ended &&
 		not_before WATCHDOG "$(took_ms WATCHDOG)" 8000
 }
 
 clean_stop_disarms_watchdog_of_vm() {
-	begins stop "stopped 0 watchdog /dev/watchdog disarmed" && await 300 says "still there" && await 60 ended &&
+	begins stop "stopped 0 watchdog /dev/watchdog disarmed" && await says "still there" && await ended &&
 		! happened "$vm" WATCHDOG
 }
 
 # If reboot(2) is denied, only the watchdog can reset the node. It is petted after each completed
 # write, so the last pet is about as old as the last heartbeat.
 watchdog_resets_vm_with_hung_disk_if_reboot_is_denied() {
-	begins deny "hang now" && hangs lun && await 300 happened "$vm" WATCHDOG && await 10 ended &&
+	begins deny "hang now" && hangs lun && await happened "$vm" WATCHDOG && await ended &&
 		grep -aq "vote withdrawn" "$vm/console" && not_before WATCHDOG "$(took_ms WATCHDOG)" 8500
 }
 
 # Self-fencing must work whatever hangs. reboot(2) alone would stop the watchdog and then wait for
 # the hung disk, while the witness keeps writing.
 self_fence_takes_under_a_second_with_hung_quorum_disk() {
-	begins hang "hang now" && await 60 witness_writes && hangs lun && dead_within_a_second &&
+	begins hang "hang now" && await witness_writes && hangs lun && dead_within_a_second &&
 		grep -aq "vote withdrawn" "$vm/console" && grep -aq "qdiskd: Failed to send a heartbeat in time" "$vm/console"
 }
 
-# The node's heuristic writes to the root disk, so the node loses its score.
+# The node's heuristic writes to the root disk, so the node loses its score. It must keep its vote,
+# because no other node could take over. It must still be able to self-fence later.
 self_fence_takes_under_a_second_with_hung_root_disk() {
-	begins hang "hang now" && await 60 witness_writes && hangs root && dead_within_a_second &&
-		grep -aq "qdiskd: score insufficient" "$vm/console"
+	begins hang "hang now" && await witness_writes && hangs root &&
+		await grep -aq "Score insufficient" "$vm/console" && await witness_writes &&
+		! sed '1,/vm: hang now/d' "$vm/console" | grep -a "vote withdrawn" &&
+		hangs lun && dead_within_a_second && grep -aq "qdiskd: Failed to send a heartbeat in time" "$vm/console"
 }
 
 self_fence_takes_under_a_second_with_all_disks_hung() {
-	begins hang "hang now" && await 60 witness_writes && hangs lun root && dead_within_a_second &&
+	begins hang "hang now" && await witness_writes && hangs lun root && dead_within_a_second &&
 		grep -aq "qdiskd: " "$vm/console"
 }
 
 self_fence_takes_under_a_second_with_hung_console() {
-	begins console "hang now" && await 60 witness_writes && kill -STOP "$reader" &&
-		await 300 console_is_full && hangs lun && dead_within_a_second
+	begins console "hang now" && await witness_writes && kill -STOP "$reader" &&
+		await console_is_full && hangs lun && dead_within_a_second
 }
 
 # Without sysrq, qdiskd shortens the watchdog timeout, and reboot(2) must not stop the watchdog.
 watchdog_resets_vm_without_sysrq() {
-	begins no_sysrq "hang now" && await 60 witness_writes && hangs lun && await 300 happened "$vm" WATCHDOG && await 10 ended &&
+	begins no_sysrq "hang now" && await witness_writes && hangs lun && await happened "$vm" WATCHDOG && await ended &&
 		not_before WATCHDOG "$(took_ms WATCHDOG)" 8500
 }
 
