@@ -100,10 +100,11 @@ path_fails() { cable "$1" down && paths 1 && sleep 30 && cable "$1" up && paths 
 first_path_failure_causes_no_disruption() { path_fails 1; }
 second_path_failure_causes_no_disruption() { path_fails 2; }
 check_detects_queueing_on_real_multipath_map() {
-	in_vm 'dmsetup message quorum 0 queue_if_no_path' && check_finds multipath-queue &&
-		in_vm 'dmsetup message quorum 0 fail_if_no_path' && ! check_finds multipath-queue
+	no_path_retry_set queue && await check_finds multipath-queue && no_path_retry_set fail && await check_lacks multipath-queue
 }
-check_finds() { in_vm "qdisk-tool check | grep -q '$1'"; }
+no_path_retry_set() { in_vm "sed -i 's/no_path_retry .*/no_path_retry $1/' /etc/multipath.conf; sync; multipathd reconfigure"; }
+check_finds() { in_vm "qdisk-tool check | grep '$1'"; }
+check_lacks() { in_vm "! qdisk-tool check | grep '$1'"; }
 both_paths_fail() { cable 1 down && cable 2 down && n2_hears_of_it && sleep 10 && cable 1 up && cable 2 up; }
 the_target_restarts() { target_off; n2_hears_of_it && target_on; }
 the_nas_reboots_for_three_minutes() {
@@ -163,8 +164,8 @@ its_program_is_upgraded() {
 }
 it_is_rebooted() { ends_by_itself reboots_cleanly && await tells 'Started qdiskd' && ! tells 'paths of one LUN.*/dev/(dm|mapper)'; }
 it_boots_while_a_portal_is_dead() {
-	ends_by_itself reboots_and_loses_a_portal && await whole && check_finds 'no iSCSI session with portal 10.77.2.254' &&
-		cable 2 up && in_vm 'systemctl start open-iscsi; iscsiadm -m node --loginall=automatic || :' && ! check_finds path-lost
+	ends_by_itself reboots_and_loses_a_portal && await whole && await check_finds 'no session with 10.77.2.254' &&
+		cable 2 up && in_vm 'systemctl start open-iscsi; iscsiadm -m node --loginall=automatic || :' && await check_lacks path-lost
 }
 reboots_and_loses_a_portal() { reboots_cleanly && cable 2 down; }
 # Fencing is made to fail, so that only the watchdog can reset n1.
