@@ -80,8 +80,11 @@ whole() {
 	machine 2 qdisk-tool status --json 2> /dev/null | jq -e '.corosync.quorate and all(.nodes[]; .disk == "ok") and
 		all(.problems[]; .name != "next-failure" and .name != "next-start")' > "$M/jq"
 }
-disk_is() { machine 2 qdisk-tool status --json | jq -e --arg node "$1" --arg is "$2" '.safe == false and (.nodes[] | select(.name == $node)).disk == $is'; }
-n2_hears_of_it() { await disk_is n1 FAILS; }
+# A node that loses the disk while it is still rejoining from the previous fault is shown as DOWN.
+n1_has_lost_disk() {
+	machine 2 qdisk-tool status --json | jq -e '.safe == false and any(.nodes[]; .name == "n1" and (.disk == "FAILS" or .disk == "DOWN"))'
+}
+n2_hears_of_it() { await n1_has_lost_disk; }
 resets() { grep -c '"RESET"' "$lab/events"; }
 quorum_losses() { machine 2 journalctl -b -u corosync | grep -c 'non-primary component'; }
 # Print the resets, daemon starts and quorum losses of n1, and the boot ID and quorum losses of n2.
