@@ -4,7 +4,7 @@
 # The first run needs network access to download the kernel.
 #
 # The virtual machine is one node of a two-node cluster, and is quorate through the quorum disk
-# vote. interval is 1 s and tko is 10, so the watchdog timeout is 10 s. When the machine stops, QEMU
+# vote. interval is 1 s and tko is 10, so the watchdog timeout is 12 s. When the machine stops, QEMU
 # reports the cause: the watchdog, a reset by the guest, or a power-off.
 #
 # "make check-all" runs the first scenario, in about a minute. "make soak-vm" runs all, in ten
@@ -62,12 +62,12 @@ took_ms() {
 	echo $((${at:-0} - since))
 }
 # Check only a lower bound, because the time is measured on the host, where the guest may run late.
-not_before() { diag "$1 after $2 ms, law: $3 at least"; [ "$2" -ge "$3" ]; }
+not_before() { diag "$1 after $2 ms, expected at least $3"; [ "$2" -ge "$3" ]; }
 
 # begins SCENARIO TEXT: boot the machine, and wait until it is quorate and has printed TEXT.
 begins() {
 	vm_begin "$1" && await printed_or_ended "$2" && says "$2" && says "sysrq of a container 1:3, else 0:0" && says "quorate: Yes" &&
-		case $1 in hang | console) ! says "watchdog" ;; *) says "watchdog /dev/watchdog armed, timeout 10 s" ;; esac
+		case $1 in hang | console) ! says "watchdog" ;; *) says "watchdog /dev/watchdog armed, timeout 12 s" ;; esac
 	local rc=$?
 	since=$(now_ms)
 	return $rc
@@ -101,8 +101,9 @@ dead_within_a_second() {
 	[ $ended = 0 ] && [ $late -le 100 ] && grep -q '"reason": "guest-reset"' "$vm/events" && ! happened "$vm" WATCHDOG
 }
 
-# --- The scenarios. The last pet is at most one interval (1 s) before the fault, so the watchdog
-# fires after about 9 s at the earliest. Delays caused by emulation add to that.
+# --- The scenarios. The last pet is at most one interval (1 s) before the fault, and the node
+# must not be reset before its eviction timeout of 10 s. That leaves about 9 s. Delays caused by
+# emulation add to that.
 
 watchdog_resets_vm_when_daemon_is_stalled() {
 	begins freeze frozen && await happened "$vm" WATCHDOG && await ended &&
