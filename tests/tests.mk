@@ -98,8 +98,9 @@ fuzz_targets := label block history eventlog engine protocol clusterconf wire ru
 check_fuzz := tests/fuzz/smoke.sh
 check_elsewhere := tests/system/machines/rpm.sh tests/sim/processors.sh
 check_vm := tests/system/vm/vm.sh
-# These take precedence over other processes, so no other test may run beside them.
-check_storage := $(patsubst %,tests/system/vm/%.sh,san nfs nvme_gfs2 scsi mpath)
+# These take precedence over other processes, so no cluster test may run beside them. nvme_gfs2 has
+# the shortest timeouts, so it comes last, when soak-vm has finished the others.
+check_storage := $(patsubst %,tests/system/vm/%.sh,san nfs scsi mpath nvme_gfs2)
 # check-all runs a part of one of these. The other two have not passed as a whole yet.
 check_storage_rotated := $(filter-out %/nvme_gfs2.sh %/nfs.sh,$(check_storage))
 check_everyday := tests/integration/transient_faults/everyday.sh
