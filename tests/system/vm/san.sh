@@ -98,7 +98,7 @@ disk_is_reopened_under_new_device_name() {
 	in_vm 'iscsiadm -m node -u; iscsiadm -m node -p 10.77.1.254 -l' && await tells 'quorum disk .* has reappeared as'
 }
 # qdiskd may find the map before udev has given it its name in /dev/mapper.
-multipath_map_created_after_startup_is_adopted() { login 2 && await tells 'quorum disk .* has a multipath map: /dev/(mapper/quorum|dm-0)'; }
+multipath_map_created_after_startup_is_adopted() { login 2 && await tells 'quorum disk .* now has the multipath map /dev/(mapper/quorum|dm-0)'; }
 path_fails() { cable "$1" down && paths 1 && sleep 30 && cable "$1" up && paths 2; }
 first_path_failure_causes_no_disruption() { path_fails 1; }
 second_path_failure_causes_no_disruption() { path_fails 2; }
@@ -167,7 +167,7 @@ its_program_is_upgraded() {
 }
 it_is_rebooted() { ends_by_itself reboots_cleanly && await tells 'Started qdiskd' && ! tells 'paths of one LUN.*/dev/(dm|mapper)'; }
 it_boots_while_a_portal_is_dead() {
-	ends_by_itself reboots_and_loses_a_portal && await whole && await check_finds 'no session with 10.77.2.254' &&
+	ends_by_itself reboots_and_loses_a_portal && await whole && await check_finds 'no iSCSI session with portal 10.77.2.254' &&
 		cable 2 up && in_vm 'systemctl start open-iscsi; iscsiadm -m node --loginall=automatic || :' && await check_lacks path-lost
 }
 reboots_and_loses_a_portal() { reboots_cleanly && cable 2 down; }
