@@ -345,7 +345,7 @@ struct qd_reexec_state qd_reexec_save(const struct qd_state *state, uint64_t cas
  */
 void qd_reexec_restore(struct qd_state *state, const struct qd_reexec_state *saved);
 
-/* ---- Coordinated restart, which the manual describes in qdisk(5), "Restart in step" ---- */
+/* ---- Coordinated restart, which the manual describes in qdisk-admin(7), "Coordinated restart" ---- */
 
 /**
  * Get the peers that must still publish a restart request before this node may stop for it.

@@ -52,28 +52,47 @@ static void copy_findings(struct checker *j)
 
 /* ---- Votes ---- */
 
+/* Return a node's name from corosync or else from cluster.conf, or its ID in `buffer`. */
+static const char *node_name(const struct check_inputs *f, uint32_t id, char buffer[12])
+{
+	const struct qd_config_node *node = qd_config_node_of(f->config, id);
+
+	for (uint32_t i = 0; i < f->corosync->node_count; i++) {
+		if (f->corosync->node[i].node_id == id && f->corosync->node[i].name[0])
+			return f->corosync->node[i].name;
+	}
+	(void)snprintf(buffer, 12, "%u", id);
+	return node ? node->name : buffer;
+}
+
 static void check_votes(struct checker *j)
 {
 	const struct qd_params *p = j->f->params;
 	uint32_t votes = 0;
+	char buffer[12];
 
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++) {
 		votes += p->node_votes[id - 1];
 		if (qd_has(p->nodes, id) && p->node_votes[id - 1] != 1)
 			warning(j, "node-votes", "give every node one vote",
-				"node %u has %u votes: nodes that count for more than one make it "
-				"hard to say who survives",
-				id, p->node_votes[id - 1]);
+				"node %.100s has %u votes, so quorum depends on which nodes fail, "
+				"not only on how many",
+				node_name(j->f, id, buffer), p->node_votes[id - 1]);
 	}
 	if (p->node_count > 1 && p->votes + 1 < p->node_count)
-		warning(j, "sole-survivor", "votes = nodes - 1, expected_votes = 2 * nodes - 1",
-			"with %u votes of the device and %u of the nodes a single node is not "
-			"quorate: no last man standing",
+		warning(j, "sole-survivor",
+			"give the quorum disk one vote less than the number of nodes, and "
+			"set expected_votes to the sum of all votes",
+			"the quorum disk has too few votes (%u, while the nodes have %u) "
+			"to keep a sole surviving node quorate",
 			p->votes, votes);
 	if (p->votes >= p->node_count && p->node_count > 1)
-		warning(j, "device-votes", "votes = nodes - 1",
-			"the device has %u votes, the %u nodes have %u together: without the LUN "
-			"all of them are not quorate",
+		warning(j, "device-votes",
+			"give the quorum disk one vote less than the number of nodes, and "
+			"set expected_votes to the sum of all votes",
+			"the quorum disk has %u votes and the %u nodes have %u in total, "
+			"so the cluster may lose quorum in a disk outage even if all nodes "
+			"are running",
 			p->votes, p->node_count, votes);
 }
 
@@ -85,10 +104,13 @@ static void check_token_guideline(struct checker *j)
 	const struct qd_config *c = j->f->config;
 	uint64_t twice_ms = 2 * qd_heartbeat_timeout_ms(&p->timings);
 
+	if (j->f->findings->timing_summary[0])
+		return; /* a token timeout has already been proposed */
 	if ((c->interval_ms != QD_UNSET || c->tko != QD_UNSET) && p->token_ms <= twice_ms)
-		info(j, "token-guide", "token above 2 * interval * tko, if your vendor asks for it",
-		     "token %u ms is not above 2 * interval * tko = %llu ms, the rule of Red Hat's "
-		     "guide; the law here is interval * (tko + master_wait + upgrade_wait) < token",
+		info(j, "token-guide", "increase the token timeout only if your vendor requires it",
+		     "the token timeout (%u ms) does not exceed twice heartbeat_timeout "
+		     "(%llu ms), as Red Hat recommended for CMAN; qdiskd does not "
+		     "require this",
 		     p->token_ms, (unsigned long long)twice_ms);
 }
 
@@ -120,13 +142,15 @@ static void check_ping(struct checker *j, const char *command)
 	if (!is_ping(command))
 		return;
 	if (has_option(command, "-t"))
-		warning(j, "ping-ttl", "-w SECONDS, or qdisk-ping",
-			"heuristic '%.100s': -t of ping is the time to live of its packets, not a "
-			"timeout",
+		warning(j, "ping-ttl", "replace -t with -w SECONDS, or use qdisk-ping",
+			"heuristic '%.100s': ping's option -t sets the time to live of "
+			"packets, not a timeout",
 			command);
 	if (!has_option(command, "-w"))
-		warning(j, "ping-deadline", "-c1 -w1, or qdisk-ping",
-			"heuristic '%.100s': without -w ping has no deadline of its own", command);
+		warning(j, "ping-deadline", "add the options -c1 -w1, or use qdisk-ping",
+			"heuristic '%.100s': without -w, ping may keep waiting until "
+			"qdiskd kills it at the heuristic's timeout",
+			command);
 }
 
 /* ---- Fencing ---- */
@@ -173,13 +197,19 @@ static void check_fence_methods(struct checker *j)
 	copy_host_findings(j);
 	for (uint32_t i = 0; i < c->node_count && fences_by_methods(j->f); i++) {
 		if (!node_has_method(&c->node[i]))
-			warning(j, "no-fencing", "a <fence> with a <method> for each node",
-				"node %.100s has no fence method: nothing fences it",
+			warning(j, "no-fencing",
+				"add a <fence> element with a <method> to the node in cluster.conf",
+				"node %.100s has no fence method, so it cannot be fenced if it fails",
 				c->node[i].name);
 	}
 }
 
 /* ---- Settings that are always a mistake ---- */
+
+/* Complete a remedy with the place where this cluster keeps its quorum disk settings. */
+#define IN_SETTINGS(c, remedy)                                                                   \
+	((c)->corosync_conf_only ? remedy " in the section quorum.device.qdisk of corosync.conf" \
+				 : remedy " in the <quorumd> element of cluster.conf")
 
 static void check_common_mistakes(struct checker *j)
 {
@@ -192,43 +222,54 @@ static void check_common_mistakes(struct checker *j)
 		enum qd_severity severity;
 		const char *name, *remedy, *text;
 	} mistakes[] = {
-		{ c->reboot == 0, QD_SEV_WARNING, "reboot",
-		  "reboot=\"1\", or fencing that you have tried",
-		  "reboot is off: a node whose score falls short gives up its vote and runs on" },
-		{ c->allow_kill == 0, QD_SEV_WARNING, "allow-kill", "allow_kill=\"1\"",
-		  "allow_kill is off: corosync is not asked to end on a node that was evicted" },
+		{ c->reboot == 0, QD_SEV_WARNING, "reboot", IN_SETTINGS(c, "set reboot to 1"),
+		  "reboot is disabled, so a node with an insufficient score "
+		  "withdraws its vote but keeps running" },
+		{ c->allow_kill == 0, QD_SEV_WARNING, "allow-kill",
+		  IN_SETTINGS(c, "set allow_kill to 1"),
+		  "allow_kill is disabled, so the master does not ask corosync to "
+		  "exit on an evicted node" },
 		{ c->watchdog[0] && sbd, QD_SEV_ERROR, "watchdog-shared",
-		  "no watchdog= where sbd runs: its watchdog is enough",
-		  "sbd runs here and has a watchdog of its own; one device cannot be shared" },
+		  IN_SETTINGS(c, "leave the watchdog to sbd: remove watchdog"),
+		  "both sbd and qdiskd are configured to use a watchdog on this "
+		  "node, but a watchdog device cannot be shared" },
 		{ !c->watchdog[0] && !sbd, QD_SEV_INFO, "no-watchdog",
-		  "watchdog=\"/dev/watchdog\", where sbd does not use it",
-		  "no watchdog: a node whose daemon was killed or stands still ends only when it "
-		  "is fenced" },
+		  IN_SETTINGS(c, "if the node has an unused watchdog, set watchdog to its path"),
+		  "no watchdog is configured, so a node whose qdiskd is killed or "
+		  "stalls cannot reset itself and depends on fencing by another node" },
 		{ f->pacemaker && f->fence_qdisk && !f->fence_agent &&
 			  (c->fence == QD_FENCE_PACEMAKER || automatic),
 		  QD_SEV_ERROR, "fence-circle",
-		  "fence_qdisk agent=..., fence methods in cluster.conf, or another device",
-		  "Pacemaker's device is fence_qdisk, which asks qdiskd, which asks Pacemaker: "
-		  "nothing fences a node" },
+		  "set the device's parameter agent= to a real fence agent; see "
+		  "fence_qdisk(8)",
+		  "no node can be fenced: Pacemaker's fence_qdisk device passes "
+		  "requests to qdiskd, and qdiskd passes them back to Pacemaker" },
 		{ f->fence_late && automatic, QD_SEV_INFO, "fence-late",
-		  "fence_qdisk agent=... instead of each device: fence_qdisk(8)",
-		  "Pacemaker alone fences a dead node, and begins only when corosync has its new "
-		  "membership" },
+		  "for a faster failover, wrap each fence device in fence_qdisk with "
+		  "agent=; see fence_qdisk(8)",
+		  "only Pacemaker runs the fence devices, so fencing does not begin "
+		  "until corosync has formed a new membership" },
 		{ f->fence_none, QD_SEV_ERROR, "no-stonith",
-		  has_methods(c) ? "pcs stonith create fence fence_qdisk"
-				 : "a device for each node: fence_qdisk(8)",
-		  "Pacemaker has no fence device, and starts no service without one" },
+		  has_methods(c)
+			  ? "create a fence device that uses the methods in cluster.conf: pcs "
+			    "stonith create fence fence_qdisk"
+			  : "create a fence device for each node; see fence_qdisk(8)",
+		  "Pacemaker has no fence device, so it will not start any resources" },
 		{ f->pacemaker && f->stonith_off, QD_SEV_WARNING, "stonith-off",
-		  "stonith-enabled=true, with devices that you have tried",
-		  "Pacemaker's stonith-enabled is false: it starts resources beside a node that "
-		  "may still run" },
+		  "test the fence devices, then set the cluster property "
+		  "stonith-enabled=true",
+		  "Pacemaker's stonith-enabled is false, so it may start resources "
+		  "that are still running on an unreachable node" },
 		{ f->pacemaker && f->quorum_ignored, QD_SEV_ERROR, "quorum-ignored",
-		  "no-quorum-policy=stop, or freeze or suicide",
-		  "Pacemaker's no-quorum-policy is ignore: a side that has lost runs its resources "
-		  "all the same" },
+		  "unless you need freeze or suicide, set the cluster property "
+		  "no-quorum-policy=stop",
+		  "Pacemaker's no-quorum-policy is ignore, so a partition without "
+		  "quorum keeps running resources" },
 		{ c->corosync_conf_only && fences_by_methods(f), QD_SEV_WARNING, "no-fencing",
-		  "Pacemaker with stonith, or a cluster.conf with fence methods",
-		  "corosync.conf has no fence methods: nothing fences a dead node" },
+		  "start Pacemaker and configure a fence device for each node; see "
+		  "fence_qdisk(8)",
+		  "no Pacemaker configuration was found on this node, so qdiskd has "
+		  "no fence device with which to fence a failed node" },
 	};
 
 	for (size_t i = 0; i < sizeof(mistakes) / sizeof(mistakes[0]); i++) {
@@ -238,10 +279,10 @@ static void check_common_mistakes(struct checker *j)
 	}
 	if (f->loopback_name && f->loopback_name[0])
 		error(j, "node-loopback",
-		      "remove the name from that line, and give it the node's address on the "
-		      "network",
-		      "/etc/hosts: %.100s is %s: corosync listens there, where no other node hears "
-		      "it, and each node is a cluster of its own",
+		      "in /etc/hosts, map the name to the node's address on the cluster "
+		      "network instead",
+		      "/etc/hosts: %.100s resolves to the loopback address %s, where the "
+		      "other nodes cannot reach corosync",
 		      f->loopback_name, f->loopback_address);
 }
 
@@ -255,13 +296,16 @@ static void check_disk_label(struct checker *j)
 
 	if (cs->known && l->cluster[0] &&
 	    strncmp(l->cluster, cs->cluster, sizeof(l->cluster) - 1) != 0)
-		error(j, "disk-cluster", "another LUN, or a new label if that cluster is gone",
-		      "%s belongs to cluster '%s', this is '%s'", j->f->disk.path, l->cluster,
-		      cs->cluster);
+		error(j, "disk-cluster",
+		      "use a different disk; only if the other cluster no longer exists, "
+		      "relabel this one with mkqdisk",
+		      "%s belongs to cluster '%s', but this node is in cluster '%s'",
+		      j->f->disk.path, l->cluster, cs->cluster);
 	for (uint32_t id = capacity + 1; id <= QD_NODE_MAX; id++) {
 		if (qd_has(j->f->params->nodes, id))
-			error(j, "disk-capacity", "mkqdisk on a larger LUN",
-			      "%s has room for node ids 1 to %u, node %u is configured",
+			error(j, "disk-capacity",
+			      "use a lower node ID, or move to a larger quorum disk; see qdisk-admin(7)",
+			      "%s has slots for node IDs 1 to %u only, but node ID %u is configured",
 			      j->f->disk.path, capacity, id);
 	}
 }
@@ -272,19 +316,23 @@ static void check_quorum_disk(struct checker *j)
 
 	if (!disk->known && disk->error[0])
 		error(j, "disk-unavailable",
-		      "mkqdisk -L lists the quorum disks that this node sees", "%s", disk->error);
+		      "check the connection to the storage; 'mkqdisk -L' lists the "
+		      "quorum disks that this node can see",
+		      "%s", disk->error);
 	if (!disk->known)
 		return;
 	if (disk->content[0])
 		error(j, "disk-shared",
-		      "a LUN that only this cluster sees; look for the machine that writes to this "
-		      "one",
-		      "%s has the label of a quorum disk, and over it %s: another machine uses it",
+		      "find out what wrote the data, and make the disk accessible to "
+		      "this cluster only",
+		      "%s has a quorum disk label but also contains %s; another machine "
+		      "may be using it",
 		      disk->path, disk->content);
 	if (disk->is_fence_target)
-		error(j, "disk-is-fence-target", "devices= with the disks of the services alone",
-		      "%s is among the devices= of a fence agent: a node that is locked out of the "
-		      "quorum disk cannot read its eviction",
+		error(j, "disk-is-fence-target",
+		      "remove the quorum disk from devices=, and list only the data disks",
+		      "%s is listed in a fence agent's devices=, so fencing would cut a "
+		      "node off from the quorum disk and from its eviction notice",
 		      disk->path);
 	check_disk_label(j);
 	check_block_device(j->report, disk, &j->f->params->timings);

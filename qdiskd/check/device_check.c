@@ -54,16 +54,16 @@ static void check_multipath(struct check_report *r, const struct check_disk_info
 	if (disk->queue == CHECK_QUEUE_FOREVER)
 		check_add_finding(
 			r, QD_SEV_WARNING, "multipath-queue",
-			"no_path_retry fail in /etc/multipath.conf",
-			"%s: multipath holds I/O for ever while there is no path: the node "
-			"hangs where it could say that its LUN is dead",
+			"set 'no_path_retry fail' for the quorum disk in /etc/multipath.conf",
+			"%s: multipath queues I/O indefinitely if all paths fail, so "
+			"qdiskd's I/O would hang instead of returning an error",
 			disk->path);
 	if (disk->queue == CHECK_QUEUE_LIMITED && disk->queue_ms > tolerated_ms)
 		check_add_finding(
 			r, QD_SEV_WARNING, "multipath-queue",
-			"no_path_retry fail in /etc/multipath.conf",
-			"%s: multipath holds I/O for %u ms while there is no path; after (tko - "
-			"2) * interval = %llu ms the vote goes",
+			"set 'no_path_retry fail' for the quorum disk in /etc/multipath.conf",
+			"%s: multipath queues I/O for %u ms if all paths fail, but this "
+			"node may withdraw its vote if I/O stalls for more than %llu ms",
 			disk->path, disk->queue_ms, (unsigned long long)tolerated_ms);
 }
 
@@ -102,9 +102,9 @@ void check_block_device(struct check_report *r, const struct check_disk_info *di
 	check_nvme(r, disk, t);
 	if (disk->scheduler[0] && strcmp(disk->scheduler, "mq-deadline") != 0 &&
 	    strcmp(disk->scheduler, "none") != 0)
-		check_add_finding(
-			r, QD_SEV_WARNING, "disk-scheduler", "mq-deadline or none, by a udev rule",
-			"%s: its I/O scheduler is %s: beside much other I/O a beat can wait for "
-			"seconds",
-			disk->path, disk->scheduler);
+		check_add_finding(r, QD_SEV_WARNING, "disk-scheduler",
+				  "select the scheduler mq-deadline or none with a udev rule",
+				  "%s uses the I/O scheduler %s, which can delay heartbeats for "
+				  "seconds under heavy I/O load",
+				  disk->path, disk->scheduler);
 }

@@ -81,7 +81,7 @@ static void check_latency(struct evaluation *j)
 {
 	const struct disk_report_inputs *f = j->f;
 	const struct qd_timings *t = &j->p->timings;
-	const char *remedy = "another LUN, or this one without what else keeps the storage busy";
+	const char *remedy = "use faster storage, or reduce the other load on this storage";
 	char text[CHECK_REMEDY_LEN];
 
 	j->v->token_ms = token_find(f, j->p);
@@ -89,32 +89,34 @@ static void check_latency(struct evaluation *j)
 		return;
 	if (j->v->token_ms) {
 		(void)snprintf(text, sizeof(text),
-			       "token: %u in corosync.conf, section totem; interval and tko follow "
-			       "from it. Or look what else keeps the storage busy",
+			       "reduce the load on the storage, or use the default timings for "
+			       "'token: %u'; qdisk-admin(7) describes how to change the token "
+			       "timeout",
 			       j->v->token_ms);
 		remedy = text;
 	}
 	if (!max_latency_acceptable(f, t))
 		find(j, QD_SEV_ERROR, "disk-slow", remedy,
-		     "the longest read or write took %u ms: after %llu ms without one a node loses "
-		     "its vote",
+		     "the slowest read or write took %u ms, which leaves no safe "
+		     "margin: a node withdraws its vote after %llu ms without a "
+		     "heartbeat (withdraw_timeout)",
 		     longest_us(f) / 1000, (unsigned long long)qd_withdraw_timeout_ms(t));
 	else
 		find(j, QD_SEV_WARNING, "disk-slow", remedy,
-		     "one read or write in a hundred takes %u ms or more: more than half the "
-		     "interval of %u ms",
+		     "one in a hundred reads or writes took %u ms or longer, which is "
+		     "more than half the interval of %u ms",
 		     worst_p99_us(f) / 1000, t->interval_ms);
 }
 
 static void check_io_errors(struct evaluation *j)
 {
-	static const char remedy[] =
-		"look for the reason: dmesg; multipath -ll; iscsiadm -m session -P 1";
+	static const char remedy[] = "check the storage paths with 'dmesg', 'multipath -ll' or "
+				     "'iscsiadm -m session -P 1'";
 	const struct disk_report_inputs *f = j->f;
 
 	if (f->hung_ms)
 		find(j, QD_SEV_ERROR, "disk-hangs", remedy,
-		     "the last read or write has had no answer for %u s", f->hung_ms / 1000);
+		     "the last read or write had not completed after %u s", f->hung_ms / 1000);
 	if (f->reads.failed)
 		find(j, QD_SEV_ERROR, "disk-fails", remedy, "%u of %u reads failed: %s",
 		     f->reads.failed, f->reads.count, f->reads.error);
@@ -141,15 +143,17 @@ static void check_paths(struct evaluation *j)
 		 vote_ms = qd_withdraw_timeout_ms(&j->p->timings);
 	const char *remedy =
 		paths->iscsi_replace_s > RECOMMENDED_PATH_TIMEOUT_S
-			? "node.session.timeo.replacement_timeout = 5 in "
-			  "/etc/iscsi/iscsid.conf, and log in anew"
+			? "set 'node.session.timeo.replacement_timeout = 5' in "
+			  "/etc/iscsi/iscsid.conf and in existing node records, then log in "
+			  "to the target again"
 		: !paths->iscsi_replace_s && paths->fc_fail_s > RECOMMENDED_PATH_TIMEOUT_S
-			? "fast_io_fail_tmo 5 in /etc/multipath.conf, section defaults"
+			? "set 'fast_io_fail_tmo 5' in the defaults section of /etc/multipath.conf"
 			: "";
 
 	if (paths->count == 1 && !paths->multipath && wait_ms)
-		find(j, QD_SEV_INFO, "path-single", "a second path, and multipath",
-		     "there is one path: if it fails, this node has no quorum disk");
+		find(j, QD_SEV_INFO, "path-single", "add a second path and use multipath",
+		     "the disk has only one path; if that path fails, this node loses "
+		     "access to the disk");
 	if (!paths->multipath || wait_ms <= vote_ms)
 		return;
 	find(j,
@@ -157,12 +161,12 @@ static void check_paths(struct evaluation *j)
 	     : wait_ms > QD_LEASE_MS	      ? QD_SEV_WARNING
 					      : QD_SEV_INFO,
 	     "path-wait", remedy,
-	     "when a path fails, I/O waits up to %llu s for the other one. After %llu.%llu s this "
-	     "node has no vote%s%s",
+	     "a path failover can stall I/O for up to %llu s. This node "
+	     "withdraws its vote after %llu.%llu s%s%s",
 	     (unsigned long long)wait_ms / 1000, (unsigned long long)vote_ms / 1000,
 	     (unsigned long long)vote_ms % 1000 / 100,
-	     wait_ms > QD_LEASE_MS ? ", after 40 s the last node stops" : "",
-	     wait_ms >= j->p->path_timeout_ms ? ", and after path_timeout it is evicted" : "");
+	     wait_ms > QD_LEASE_MS ? "; a sole survivor loses quorum after 40 s" : "",
+	     wait_ms >= j->p->path_timeout_ms ? "; the node is evicted after path_timeout" : "");
 }
 
 /* ---- The disk's contents and label ---- */
@@ -173,24 +177,33 @@ static void check_content(struct evaluation *j)
 	const struct check_disk_info *disk = &f->disk;
 
 	if (disk->content[0] && f->labeled)
-		find(j, QD_SEV_ERROR, "disk-shared", "a LUN that only this cluster sees",
-		     "over its label lies %s: another machine uses it", disk->content);
+		find(j, QD_SEV_ERROR, "disk-shared",
+		     "find out what wrote the data, and make the disk accessible to "
+		     "this cluster only",
+		     "the disk has a quorum disk label but also contains %s; another "
+		     "machine may be using it",
+		     disk->content);
 	else if (disk->content[0])
 		find(j, QD_SEV_ERROR, "disk-content",
-		     "another LUN; mkqdisk --candidates lists what is empty",
-		     "it holds %s; mkqdisk would destroy that", disk->content);
+		     "use a different disk; 'mkqdisk --candidates' lists the empty ones",
+		     "the disk contains %s, which mkqdisk would destroy", disk->content);
 	if (f->labeled && disk->label.sector_size != f->sector_size)
-		find(j, QD_SEV_ERROR, "disk-sector", "mkqdisk on it again, when no node uses it",
-		     "its label was made for sectors of %u bytes, the kernel says %u",
+		find(j, QD_SEV_ERROR, "disk-sector",
+		     "stop qdiskd on all nodes that use the disk, then relabel it with mkqdisk",
+		     "the label was written for sectors of %u bytes, but the kernel "
+		     "reports %u bytes",
 		     disk->label.sector_size, f->sector_size);
 	if (f->duplicate_path[0] && f->duplicate_is_same_lun)
-		find(j, QD_SEV_ERROR, "disk-duplicate", "multipath, and its device",
-		     "%s is another path to this LUN: without multipath a node uses one of them, "
-		     "and loses it",
+		find(j, QD_SEV_ERROR, "disk-duplicate",
+		     "set up multipath, and use the multipath device",
+		     "%s appears to be another path to the same disk; without "
+		     "multipath, a node cannot fail over between the paths",
 		     f->duplicate_path);
 	else if (f->duplicate_path[0])
-		find(j, QD_SEV_ERROR, "disk-duplicate", "another label for one of them",
-		     "%s has the same label, and is another LUN: nodes may take different ones",
+		find(j, QD_SEV_ERROR, "disk-duplicate",
+		     "relabel the disk that is not in use, or hide it from the cluster nodes",
+		     "%s is a different disk with the same label, so the nodes might "
+		     "not all choose the same disk",
 		     f->duplicate_path);
 }
 
@@ -213,39 +226,42 @@ static void report_write_status(struct evaluation *j)
 		break;
 	case DISK_TEST_NO_NODE_ID:
 		find(j, QD_SEV_INFO, "write-test-skipped",
-		     "qdisk-tool test-disk DEVICE NODE, with the id of this node",
-		     "it was only read: which node this is was not said, and corosync does not "
-		     "run");
+		     "pass this node's ID: qdisk-tool test-disk DEVICE NODE",
+		     "writes were not tested, because this node's ID is unknown or has "
+		     "no slot on the disk");
 		break;
 	case DISK_TEST_NO_LABEL:
 		if (!f->disk.content[0])
 			find(j, QD_SEV_INFO, "write-test-skipped",
-			     "mkqdisk -c DEVICE -l LABEL, and test it again",
-			     "it was only read, since it has no label of a quorum disk");
+			     "label the disk with 'mkqdisk -c DEVICE -l LABEL', then repeat the test",
+			     "writes were not tested, because the disk has no quorum disk label");
 		break;
 	case DISK_TEST_BUSY:
 		find(j, QD_SEV_INFO, "write-test-skipped", "",
-		     "it was only read, since this machine uses it: qdiskd, or a mount");
+		     "writes were not tested, because the disk is in use on this node, "
+		     "for example by qdiskd or a mount");
 		break;
 	case DISK_TEST_HEARTBEATS_SEEN:
 		find(j, QD_SEV_INFO, "write-test-skipped", "",
-		     "it was not written%s, since a cluster uses it%s%s%s",
-		     f->writes.count ? " any more" : "", nodes[0] ? ": node " : "", nodes,
-		     nodes[0] ? " beats" : "");
+		     "writes were not tested%s, because a cluster is using the disk%s%s%s",
+		     f->writes.count ? " to the end" : "",
+		     nodes[0] ? " (heartbeats from node " : "", nodes, nodes[0] ? ")" : "");
 		break;
 	case DISK_TEST_DUPLICATE_ID:
-		find(j, QD_SEV_ERROR, "duplicate-node-id", "on each machine the id of its own node",
-		     "%s%swrites to the slot of node %u too", f->duplicate_host,
+		find(j, QD_SEV_ERROR, "duplicate-node-id",
+		     "repeat the test with a different node ID on each machine",
+		     "%s%sis also writing to the slot of node %u", f->duplicate_host,
 		     f->duplicate_host[0] ? " " : "another machine ", f->node_id);
 		break;
 	case DISK_TEST_RELABELED:
-		find(j, QD_SEV_ERROR, "disk-label", "test it again",
-		     "its label was written while the test ran");
+		find(j, QD_SEV_ERROR, "disk-label",
+		     "find out who ran mkqdisk, then repeat the test",
+		     "the disk was relabeled during the test");
 		break;
 	case DISK_TEST_READ_ONLY:
 		find(j, QD_SEV_ERROR, "disk-read-only",
-		     "write access for this node, in the storage",
-		     "it cannot be opened for writing: %s", f->writes.error);
+		     "give this node write access in the storage system",
+		     "the disk cannot be opened for writing: %s", f->writes.error);
 		break;
 	}
 }
@@ -259,17 +275,20 @@ static void check_sharing(struct evaluation *j)
 		return;
 	if (f->tests == 0)
 		find(j, QD_SEV_INFO, "disk-nodes",
-		     "qdisk-tool test-disk on all nodes at the same time",
-		     "no other node was seen on it: whether they have the same LUN is not known");
+		     "run 'qdisk-tool test-disk' on all nodes at the same time",
+		     "no other node was seen testing the disk, so it is unknown whether "
+		     "the nodes share it");
 	nodes_text(f->tests & f->seen_by, nodes);
 	if (nodes[0])
 		find(j, QD_SEV_INFO, "disk-nodes", "",
-		     "the same LUN on node %s: each sees what the other writes", nodes);
+		     "the disk is shared with node %s: writes are visible in both directions",
+		     nodes);
 	nodes_text(f->tests & ~f->seen_by, nodes);
 	if (nodes[0])
 		find(j, QD_SEV_WARNING, "disk-one-way",
-		     "test it again; if it stays, look for a cache in between",
-		     "node %s writes to it, but has not seen what this node writes", nodes);
+		     "repeat the test; if the result is the same, look for a cache "
+		     "between that node and the storage",
+		     "node %s writes to the disk, but has not seen this node's writes", nodes);
 }
 
 void disk_report_evaluate(const struct disk_report_inputs *inputs, const struct qd_params *params,

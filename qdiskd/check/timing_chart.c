@@ -34,7 +34,7 @@ static uint64_t last_of(const struct event *events)
 	return last_ms;
 }
 
-/* Draw the bar for one failure, such as "a node dies  |-----1-------2", and then its legend. */
+/* Draw the bar for one failure, such as "node fails  |-----1-------2", and then its legend. */
 static void draw_case(struct chart *d, const char *name, const struct event *events)
 {
 	size_t end = (size_t)(last_of(events) * COLUMNS / d->longest_ms);
@@ -49,10 +49,10 @@ static void draw_case(struct chart *d, const char *name, const struct event *eve
 			at--; /* the column is taken, so use the nearest free one to the left */
 		bar[at] = (char)('1' + i);
 	}
-	(void)snprintf(line, sizeof(line), "%-14s |%s", name, bar);
+	(void)snprintf(line, sizeof(line), "%-15s |%s", name, bar);
 	put(d, line);
 	for (unsigned i = 0; i < EVENTS_MAX && events[i].words; i++) {
-		(void)snprintf(line, sizeof(line), "%-14s  %u %6llu ms  %s", "", i + 1,
+		(void)snprintf(line, sizeof(line), "%-15s  %u %6llu ms  %s", "", i + 1,
 			       (unsigned long long)events[i].at_ms, events[i].words);
 		put(d, line);
 	}
@@ -63,10 +63,10 @@ static void draw_case(struct chart *d, const char *name, const struct event *eve
 static const char *path_hang_text(const struct qd_params *p, char *buffer, size_t size)
 {
 	if (p->path_timeout_ms == 0)
-		return "the others see it dead and fence it";
+		return "the node is declared dead and fenced";
 	if (p->path_timeout_ms == UINT64_MAX)
-		return "the others replace it; it lives";
-	(void)snprintf(buffer, size, "the others replace it; it lives, for path_timeout, %llu s",
+		return "the node times out, but is not fenced";
+	(void)snprintf(buffer, size, "the node times out; fenced at path_timeout (%llu s)",
 		       (unsigned long long)(p->path_timeout_ms / 1000));
 	return buffer;
 }
@@ -82,44 +82,41 @@ void check_timing_chart(const struct qd_params *p, const char *prefix, char text
 	const uint64_t death_ms = short_ms ? (uint64_t)p->token_ms + short_ms : membership_ms;
 	char buffer[80];
 	const struct event node[EVENTS_MAX] = {
-		{ failure_ms, "no sign of life: evicted, its fencing begins" },
-		{ death_ms, "corosync's new membership" },
+		{ failure_ms, "the node is evicted, and fencing begins" },
+		{ death_ms, "corosync forms the new membership" },
 	};
-	const struct event replaced = { master_ms,
-					"replaced at the latest; quorum holds meanwhile" };
-	const struct event dropped = { death_ms, "corosync's new membership" };
+	const struct event replaced = { master_ms, "a new master has taken over at the latest" };
+	const struct event dropped = { death_ms, "corosync forms the new membership" };
 	const struct event master[EVENTS_MAX] = {
-		{ failure_ms, "no sign of life: fenced, and replaced when that has worked" },
+		{ failure_ms, "the master is declared dead, and fencing begins" },
 		master_ms <= death_ms ? replaced : dropped,
 		master_ms <= death_ms ? dropped : replaced,
 	};
 	const struct event split[EVENTS_MAX] = {
-		{ membership_ms, "corosync's new memberships on both sides" },
-		{ membership_ms + interval_ms,
-		  "answered by the LUN: one side is quorate, the other not" },
-		{ membership_ms + p->sync_timeout_ms, "at the very latest: sync_timeout" },
+		{ membership_ms, "corosync forms a membership in each partition" },
+		{ membership_ms + interval_ms, "the quorum disk's vote goes to one partition" },
+		{ membership_ms + p->sync_timeout_ms,
+		  "corosync stops waiting for the vote (sync_timeout)" },
 	};
 	const struct event hang[EVENTS_MAX] = {
-		{ (t->tko - 2) * interval_ms, "a path that comes back by now costs nothing" },
-		{ qd_withdraw_timeout_ms(t), "the vote is withdrawn" },
+		{ (t->tko - 2) * interval_ms, "a shorter hang has no effect on quorum" },
+		{ qd_withdraw_timeout_ms(t), "the node withdraws its vote (withdraw_timeout)" },
 		{ (t->tko + 2) * interval_ms, path_hang_text(p, buffer, sizeof(buffer)) },
 	};
 	const struct event stall[EVENTS_MAX] = {
 		{ p->eviction_timeout_ms > interval_ms ? p->eviction_timeout_ms - interval_ms : 0,
-		  "a standstill that ends by now costs no life" },
+		  "a shorter stall does not cause an eviction" },
 	};
 	const struct event router[EVENTS_MAX] = {
-		{ p->score_stable_ms,
-		  "after its score fell short a node gives way, if another one is fit;" },
-		{ 2 * (uint64_t)p->score_stable_ms,
-		  "with reboot it ends itself then. Away for all: nothing happens" },
+		{ p->score_stable_ms, "the node steps down if a peer's score is sufficient" },
+		{ 2 * (uint64_t)p->score_stable_ms, "the node then reboots, if reboot is enabled" },
 	};
 	const struct {
 		const char *name;
 		const struct event *events;
 	} cases[] = {
-		{ "a node dies", node }, { "master dies", master }, { "network splits", split },
-		{ "LUN hangs", hang },	 { "stands still", stall }, { "router is away", router },
+		{ "node fails", node },	    { "master fails", master }, { "network splits", split },
+		{ "disk I/O hangs", hang }, { "node stalls", stall },	{ "score too low", router },
 	};
 	const size_t count = sizeof(cases) / sizeof(cases[0]) - (p->heuristic_count == 0);
 	struct chart d = { .prefix = prefix, .text = text, .longest_ms = 1 };
@@ -128,7 +125,7 @@ void check_timing_chart(const struct qd_params *p, const char *prefix, char text
 	for (size_t i = 0; i < count; i++)
 		d.longest_ms = last_of(cases[i].events) > d.longest_ms ? last_of(cases[i].events)
 								       : d.longest_ms;
-	put(&d, "worst cases, from the moment it happens:");
+	put(&d, "Calculated worst cases, in milliseconds after the failure:");
 	for (size_t i = 0; i < count; i++)
 		draw_case(&d, cases[i].name, cases[i].events);
 }

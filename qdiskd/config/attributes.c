@@ -37,16 +37,16 @@
 #define PRIORITIES	 "emerg, alert, crit, err, error, warning, notice, info, debug"
 #define PORT_MAX	 65535u
 #define TOTEM_NUMBER_MAX 1000000u /* ms, messages or bytes; corosync checks the exact limits */
-#define EACH_NODE	 "knet and udpu send to each node by itself"
-#define NO_CMAN		 "cman has gone"
-#define KNET_WATCHES	 "knet watches its links"
-#define NO_USE		 ": qdiskd has no use for it"
-#define PRIORITY	 ": the daemon always has the highest real-time priority, as corosync has"
+#define EACH_NODE	 "knet and udpu use unicast only"
+#define NO_CMAN		 "only CMAN itself used it"
+#define KNET_WATCHES	 "knet monitors its links itself"
+#define NO_USE		 ": only CMAN's fenced used it"
+#define PRIORITY	 ": qdiskd always requests the highest real-time priority"
 
 static const struct clusterconf_rule rules[] = {
 	{ "cluster", "name", AS_TEXT, CONFIG(cluster), 0, 0, NULL, "the cluster's name" },
 	{ "cluster", "config_version", AS_NUMBER, CONFIG(config_version), 0, UINT32_MAX - 1, NULL,
-	  "a number that grows with every change" },
+	  "a number that you increase with every change" },
 
 	{ "cman", "expected_votes", NUMBER(CONFIG(expected_votes), 1, QD_VOTES_MAX) },
 	{ "cman", "two_node", FLAG(CONFIG(two_node)) },
@@ -61,11 +61,11 @@ static const struct clusterconf_rule rules[] = {
 	{ "cman", "ccsd_poll", GONE(NO_CMAN) },
 	{ "cman", "startup_config_timeout", GONE(NO_CMAN) },
 	{ "cman", "max_queued", GONE(NO_CMAN) },
-	{ "cman", "disallowed", GONE("nodes that meet again merge") },
+	{ "cman", "disallowed", GONE("partitions always merge when they reconnect") },
 	{ "cman", "upgrading", GONE(NO_CMAN) },
-	{ "cman", "debug_mask", GONE("<logging_daemon name=\"corosync\" subsys=...> does it") },
-	{ "cman", "disable_openais", GONE("openais has gone") },
-	{ "cman", "nodename", GONE("corosync finds its node by its addresses") },
+	{ "cman", "debug_mask", GONE("use <logging_daemon name=\"corosync\" subsys=...> instead") },
+	{ "cman", "disable_openais", GONE("the OpenAIS services no longer exist") },
+	{ "cman", "nodename", GONE("corosync identifies the local node from the nodelist") },
 
 	{ "totem", "token", NUMBER(CONFIG(token_ms), 30, QD_MS_MAX) },
 	{ "totem", "secauth", FLAG(CONFIG(totem.secauth)) },
@@ -74,30 +74,29 @@ static const struct clusterconf_rule rules[] = {
 #define TOTEM_NUMBER(name) { "totem", #name, NUMBER(CONFIG(totem.name), 0, TOTEM_NUMBER_MAX) },
 	QD_TOTEM_NUMBERS(TOTEM_NUMBER)
 #undef TOTEM_NUMBER
-		{ "totem", "rrp_mode",
-		  GONE("with <altname> knet uses its links one at a time (link_mode passive)") },
+		{ "totem", "rrp_mode", GONE("knet uses one link at a time (link_mode passive)") },
 	{ "totem", "rrp_problem_count_timeout", GONE(KNET_WATCHES) },
 	{ "totem", "rrp_problem_count_threshold", GONE(KNET_WATCHES) },
 	{ "totem", "rrp_problem_count_mcast_threshold", GONE(KNET_WATCHES) },
 	{ "totem", "rrp_token_expired_timeout", GONE(KNET_WATCHES) },
 	{ "totem", "rrp_autorecovery_check_timeout", GONE(KNET_WATCHES) },
-	{ "totem", "clear_node_high_bit", GONE("<clusternode nodeid=> is always given") },
-	{ "totem", "crypto_type", GONE("knet's crypto is aes256 with sha256") },
-	{ "totem", "crypto_accept", GONE("it was for a change from corosync 1.2") },
+	{ "totem", "clear_node_high_bit", GONE("node IDs are always set explicitly") },
+	{ "totem", "crypto_type", GONE("encryption always uses aes256 with sha256") },
+	{ "totem", "crypto_accept", GONE("it applied only to upgrades from corosync 1.2") },
 	{ "totem", "threads", GONE("corosync 3 does not encrypt in threads") },
 	{ "totem", "vsftype", GONE("corosync 3 has one virtual synchrony filter") },
 	{ "totem", "version", GONE("it is always 2") },
 
 	{ "interface", "ringnumber", NUMBER(LINK(number), 0, QD_LINKS_MAX - 1) },
 	{ "interface", "mcastport", NUMBER(LINK(port), 1, PORT_MAX) },
-	{ "interface", "bindnetaddr", GONE("the addresses of <clusternode> and <altname> hold") },
+	{ "interface", "bindnetaddr", GONE("the addresses come from <clusternode> and <altname>") },
 	{ "interface", "mcastaddr", GONE(EACH_NODE) },
 	{ "interface", "broadcast", GONE(EACH_NODE) },
-	{ "interface", "ttl", GONE("it was for multicast") },
+	{ "interface", "ttl", GONE("it applied only to multicast") },
 
 	{ "clusternode", "name", AS_TEXT, NODE(name), 0, 0, NULL, "the node's name" },
 	{ "clusternode", "nodeid", AS_NUMBER, NODE(node_id), 1, QD_NODE_ID_MAX, NULL,
-	  "a whole number, 1 .. 4096" },
+	  "a whole number from 1 to 4096" },
 	{ "clusternode", "votes", NUMBER(NODE(votes), 0, QD_VOTES_MAX) },
 	{ "clusternode", "weight", KNOWN },
 	{ "clusternode", "address", AS_POOL_NAME, NODE(address), 0, 0, NULL, NULL },
@@ -106,12 +105,12 @@ static const struct clusterconf_rule rules[] = {
 	{ "altname", "port", NUMBER(LINK(port), 1, PORT_MAX) },
 	{ "altname", "mcast", GONE(EACH_NODE) },
 	{ "method", "name", AS_POOL_NAME, AT(qd_fence_method, name), 0, 0, NULL,
-	  "a name for messages" },
+	  "a name that identifies the method in the log" },
 	{ "device", "name", AS_KNOWN, 0, 0, 0, 0, NULL, "the name of a <fencedevice>" },
 	{ "fencedevice", "name", AS_POOL_NAME, DEVICE(name), 0, 0, NULL,
 	  "a name that <device name=> uses" },
 	{ "fencedevice", "agent", AS_POOL_NAME, DEVICE(agent), 0, 0, NULL,
-	  "a program, e.g. fence_ipmilan" },
+	  "a fence agent, such as fence_ipmilan" },
 
 	{ "fence_daemon", "post_join_delay", AS_DELAY, CONFIG(post_join_delay_s), 0, QD_DELAY_S_MAX,
 	  NULL, NULL },
@@ -153,16 +152,18 @@ static const struct clusterconf_rule rules[] = {
 	{ "quorumd", "fast_failover", FLAG(CONFIG(fast_failover)) },
 	{ "quorumd", "master_wins", FLAG(CONFIG(master_wins)) },
 	{ "quorumd", "io_timeout", AS_FLAG, CONFIG(self_fence_on_timeout), 0, 1,
-	  " on the vote, which never outlasts a disk that hangs; 1 ends the node when no other one "
-	  "knows any more that it lives",
+	  " on the vote, which is always withdrawn at withdraw_timeout; if "
+	  "enabled, the node self-fences when it can reach neither the "
+	  "quorum disk nor its peers",
 	  NULL },
-	{ "quorumd", "paranoid", AS_FLAG, CONFIG(paranoid), 0, 1, " of its own: it is io_timeout",
-	  NULL },
+	{ "quorumd", "paranoid", AS_FLAG, CONFIG(paranoid), 0, 1,
+	  " of its own: it is a synonym for io_timeout", NULL },
 	{ "quorumd", "max_error_cycles",
-	  UNUSED(": (tko - 1) * interval after its last write the node has no vote of the quorum "
-		 "disk, and the daemon goes on trying") },
+	  UNUSED(": after I/O errors, qdiskd withdraws the vote at withdraw_timeout "
+		 "and keeps retrying") },
 	{ "quorumd", "stop_cman",
-	  UNUSED(": a node without the quorum disk has no vote of it, and stays in the cluster") },
+	  UNUSED(": a node that cannot find the quorum disk stays in the cluster "
+		 "without the disk's vote") },
 	{ "quorumd", "scheduler", UNUSED(PRIORITY) },
 	{ "quorumd", "priority", UNUSED(PRIORITY) },
 	{ "quorumd", "status_file", AS_PATH, CONFIG(status_file), 0, 0, "-", NULL },
@@ -170,11 +171,12 @@ static const struct clusterconf_rule rules[] = {
 	  WORD(CONFIG(fence), QD_FENCE_OFF, "auto, pacemaker, agents, lun, kill, none") },
 	{ "quorumd", "watchdog", PATH(CONFIG(watchdog)) },
 	{ "quorumd", "watchdog_outside", FLAG(CONFIG(watchdog_outside)) },
-	{ "quorumd", "use_uptime",
-	  UNUSED(": time is always counted from the start of the machine") },
+	{ "quorumd", "use_uptime", UNUSED(": qdiskd never uses the wall clock for timeouts") },
 	{ "quorumd", "log_level",
-	  UNUSED(": <logging syslog_priority=> and logfile_priority= decide") },
-	{ "quorumd", "log_facility", UNUSED(": <logging syslog_facility=> decides") },
+	  UNUSED(": use syslog_priority and logfile_priority in the logging section "
+		 "instead") },
+	{ "quorumd", "log_facility",
+	  UNUSED(": use syslog_facility in the logging section instead") },
 
 	{ "heuristic", "program", AS_TEXT, HEURISTIC(program), 0, 0, NULL,
 	  "a command for /bin/sh -c" },
@@ -325,18 +327,18 @@ static const char *allowed(const struct clusterconf_rule *r, const char *text, c
 	if (r->kind == AS_WORD)
 		return r->words;
 	if (r->kind == AS_UUID)
-		return "the UUID of the quorum disk, as mkqdisk -L -d shows it: 8-4-4-4-12 hexadecimal digits";
+		return "the UUID that 'mkqdisk -L -d' prints (8-4-4-4-12 hexadecimal digits)";
 	if (r->kind == AS_PATH && text[0] != '/')
 		return r->words ? "an absolute path, or \"-\" for stdout" : "an absolute path";
 	if (r->kind == AS_MS)
-		(void)snprintf(ret, 128,
-			       "%u.%02u .. %u seconds (\"1\", \"0.2\"), or with a unit (\"200ms\", "
-			       "\"2s\")",
-			       r->min / 1000, r->min % 1000 / 10, r->max / 1000);
+		(void)snprintf(
+			ret, 128,
+			"%u.%02u to %u seconds, written like \"1\", \"0.2\", \"2s\" or \"200ms\"",
+			r->min / 1000, r->min % 1000 / 10, r->max / 1000);
 	else if (is_number(r))
-		(void)snprintf(ret, 128, "a whole number, %u .. %u", r->min, r->max);
+		(void)snprintf(ret, 128, "a whole number from %u to %u", r->min, r->max);
 	else
-		(void)snprintf(ret, 128, "1 .. %u bytes of text",
+		(void)snprintf(ret, 128, "1 to %u bytes of text",
 			       (r->kind == AS_POOL_NAME ? QD_NODE_NAME_LEN : (unsigned)r->size) -
 				       1);
 	return ret;
@@ -357,9 +359,10 @@ static bool is_ignored_delay(struct clusterconf *cc, const struct clusterconf_el
 	    strspn(text + 1, "0123456789") != strlen(text + 1))
 		return false;
 	memcpy(&value, at, sizeof(value));
-	clusterconf_notice(cc, e->line,
-			   "<%s> %s=\"%.32s\" is negative and passed over: %u is in force", e->name,
-			   r->name, text, value);
+	clusterconf_notice(
+		cc, e->line,
+		"<%s> %s=\"%.32s\" is negative and is ignored; the default of %u applies", e->name,
+		r->name, text, value);
 	return true;
 }
 
@@ -368,11 +371,11 @@ static bool reject_missing(struct clusterconf *cc, const struct clusterconf_elem
 {
 	char place[CLUSTERCONF_PLACE_LEN];
 
-	return e->key_before
-		       ? clusterconf_reject(cc, 0, "%s missing; allowed: %s",
-					    clusterconf_place_of(e, r->name, place), r->need)
-		       : clusterconf_reject(cc, e->line, "<%s> needs an attribute %s=; allowed: %s",
-					    e->name, r->name, r->need);
+	return e->key_before ? clusterconf_reject(cc, 0, "%s missing; expected: %s",
+						  clusterconf_place_of(e, r->name, place), r->need)
+			     : clusterconf_reject(cc, e->line,
+						  "<%s> needs an attribute %s=; expected: %s",
+						  e->name, r->name, r->need);
 }
 
 static bool read_attribute(struct clusterconf *cc, const struct clusterconf_element *e,
@@ -394,7 +397,7 @@ static bool read_attribute(struct clusterconf *cc, const struct clusterconf_elem
 	if (r->kind == AS_POOL_NAME && text[0] && strlen(text) < QD_NODE_NAME_LEN)
 		return clusterconf_store_text(cc, e, text, ret);
 	if (r->kind != AS_UNUSED && (r->kind == AS_POOL_NAME || !convert(r, text, ret)))
-		return clusterconf_reject(cc, e->line, "%s\"%.100s\" is refused; allowed: %s",
+		return clusterconf_reject(cc, e->line, "%s\"%.100s\" is invalid; expected: %s",
 					  clusterconf_place_of(e, r->name, place), text,
 					  allowed(r, text, text_allowed));
 	if (r->kind == AS_UNUSED || (r->kind == AS_FLAG && r->words))

@@ -185,28 +185,32 @@ static void agent_start(struct agents *a)
 /* Read and parse an agent's metadata on its first use, or report why that failed. */
 static void agent_read(struct agents *a, struct agent *g)
 {
-	static const char remedy[] = "look at what it says; its attributes were not checked";
+	static const char remedy[] = "run the agent with '-o metadata' to find the cause; its "
+				     "parameters were not checked";
 	static char xml[METADATA_MAX];
 	size_t n = g->command.stream ? fread(xml, 1, sizeof(xml), g->command.stream) : 0;
 	int status = command_pipe_close(&g->command), code = WEXITSTATUS(status);
 
 	g->read = true;
 	if (n == sizeof(xml))
-		finding_report(a, METADATA, remedy, "%.60s -o metadata writes %u bytes or more",
+		finding_report(a, METADATA, remedy,
+			       "'%.60s -o metadata' printed too much output (%u bytes or more)",
 			       g->name, METADATA_MAX);
 	else if (code == 124 || code == 137 || (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL))
 		finding_report(a, METADATA, remedy,
-			       "%.60s -o metadata has not ended within " DEADLINE_S " s", g->name);
+			       "'%.60s -o metadata' did not finish within " DEADLINE_S " s",
+			       g->name);
 	else if (code == 127)
-		finding_report(a, MISSING, "install it on every node",
+		finding_report(a, MISSING, "install the agent on every node",
 			       "agent %.60s is not in /usr/sbin, /usr/bin, /sbin or /bin", g->name);
 	else if (code == 126)
-		finding_report(a, MISSING, "chmod 755", "agent %.60s cannot be executed", g->name);
+		finding_report(a, MISSING, "make the agent executable with 'chmod 755'",
+			       "agent %.60s cannot be executed", g->name);
 	else if (n == 0)
-		finding_report(a, METADATA, remedy, "%.60s -o metadata writes nothing", g->name);
+		finding_report(a, METADATA, remedy, "'%.60s -o metadata' printed nothing", g->name);
 	else if (clusterconf_agent(xml, n, &g->metadata) != 0)
 		finding_report(a, METADATA, remedy,
-			       "what %.60s -o metadata writes is not the XML of an agent", g->name);
+			       "'%.60s -o metadata' did not print valid agent metadata", g->name);
 	else
 		g->known = true;
 }
@@ -232,20 +236,22 @@ static void on_finding(void *arg, enum clusterconf_wrong wrong, bool device, con
 	const char *agent = qd_config_text(&a->config, a->use.device->agent);
 	char remedy[320];
 
-	(void)snprintf(remedy, sizeof(remedy), "%.60s -o metadata lists what it takes", agent);
+	(void)snprintf(remedy, sizeof(remedy),
+		       "correct the device's parameters; '%.60s -o metadata' lists the "
+		       "valid ones",
+		       agent);
 	switch (wrong) {
 	case CLUSTERCONF_UNKNOWN_ATTRIBUTE:
 		if (device || a->new_device)
 			finding_report(a, ATTRIBUTE, remedy,
-				       "%.60s does not know the attribute %s%s, and passes it over",
-				       agent, attribute,
+				       "%.60s ignores the unknown parameter %s%s", agent, attribute,
 				       a->config.pacemaker ? ""
 				       : device		   ? " of <device>"
 							   : " of <fencedevice>");
 		break;
 	case CLUSTERCONF_MISSING_ATTRIBUTE:
-		finding_report(a, REQUIRED, remedy, "%.60s needs the attribute %s%s%s", agent,
-			       attribute, *other ? ", or by its old name " : "", other);
+		finding_report(a, REQUIRED, remedy, "%.60s requires the parameter %s%s%s", agent,
+			       attribute, *other ? ", formerly named " : "", other);
 		break;
 	}
 }
@@ -255,11 +261,9 @@ static void on_missing(void *arg, const char *path)
 	struct agents *a = arg;
 
 	if (a->new_device)
-		finding_report(
-			a, MISSING,
-			"install it on every node: the package of the agent does not bring it",
-			"%.60s needs %.64s, which is not there",
-			qd_config_text(&a->config, a->use.device->agent), path);
+		finding_report(a, MISSING, "install that program on every node",
+			       "%.60s needs %.64s, which is not installed",
+			       qd_config_text(&a->config, a->use.device->agent), path);
 }
 
 static void device_check(struct agents *a)
@@ -272,7 +276,8 @@ static void device_check(struct agents *a)
 		finding_report(a, ACTION, "remove the action, or set it to reboot or off",
 			       "no device of this method reboots or turns off the node");
 	if (!g) {
-		finding_report(a, METADATA, "fewer agents", "not checked: more than %u agents",
+		finding_report(a, METADATA, "check this device's parameters manually",
+			       "not checked, because the configuration uses more than %u agents",
 			       AGENTS_MAX);
 		return;
 	}
@@ -281,18 +286,20 @@ static void device_check(struct agents *a)
 	if (!g->known)
 		return;
 	if (a->config.pacemaker && g->metadata.fabric_fencing && g->metadata.on_target)
-		finding_report(
-			a, "error\tagent-unfence",
-			"the agent itself as Pacemaker's device, with meta provides=unfencing",
-			"%.60s uses reservation keys, so fence_qdisk refuses to run it", g->name);
+		finding_report(a, "error\tagent-unfence",
+			       "configure the agent directly as a Pacemaker fence device, with "
+			       "'meta provides=unfencing'",
+			       "%.60s uses reservation keys, so fence_qdisk refuses to run it",
+			       g->name);
 	else if (g->metadata.fabric_fencing && !a->use.node->unfence_count)
 		finding_report(
 			a, UNFENCE,
-			a->config.pacemaker ? "the agent itself as Pacemaker's device, with meta "
-					      "provides=unfencing"
-					    : "<unfence> with this device and action=\"on\"",
-			"%.60s locks the node out of its data, and nothing lets it in again after its "
-			"reboot",
+			a->config.pacemaker
+				? "configure the agent directly as a Pacemaker fence device, with "
+				  "'meta provides=unfencing'"
+				: "add an <unfence> element with this device and action=\"on\" to the node",
+			"%.60s cuts the node off from shared storage, but no unfencing is "
+			"configured to restore its access after a reboot",
 			g->name);
 	clusterconf_agent_check(&g->metadata, qd_config_text(&a->config, a->use.device->args),
 				on_finding, a);
@@ -323,9 +330,9 @@ static void overflow_print(const struct agents *a)
 
 	if (a->findings <= FINDINGS_MAX)
 		return;
-	(void)snprintf(text, sizeof(text), "%.100s: %u more mistakes like these", a->config.file,
+	(void)snprintf(text, sizeof(text), "%.100s: %u more findings were omitted", a->config.file,
 		       a->findings - FINDINGS_MAX);
-	record_print(ATTRIBUTE, text, "mend those above");
+	record_print(ATTRIBUTE, text, "fix the problems above, then repeat the check");
 }
 
 /* ---- The program ---- */
@@ -337,8 +344,8 @@ int main(int argc, char **argv)
 
 	if (argc < 2 || argc > 3 || argv[1][0] == '-') {
 		(void)fprintf(stderr,
-			      "usage: qdisk-check-agents FILE [NODE]; run by qdisk-tool check "
-			      "and fence_node\n");
+			      "usage: qdisk-check-agents FILE [NODE]\nThis is an internal helper "
+			      "of 'qdisk-tool check' and fence_node.\n");
 		return AGENTS_USAGE;
 	}
 	if (config_load(argv[1], &a->config, error, sizeof(error)) != 0) {

@@ -27,7 +27,7 @@ static void leave_to_pacemaker(const struct cib *c, uint32_t line, const char *d
 	const uint32_t index = config->notice_count;
 
 	clusterconf_notice(c->cc, line,
-			   "Pacemaker alone fences node %.64s, and begins late: device %.64s: %s",
+			   "only Pacemaker can fence node %.64s, which is slower: device %.64s: %s",
 			   c->node->name, device, reason.text);
 	if (index == config->notice_count)
 		return; /* the list is full */
@@ -82,16 +82,20 @@ static struct cib_reason level_unusable_reason(const struct cib *c,
 	const char *devices = clusterconf_get(level, "devices");
 
 	if (!clusterconf_get(level, "target"))
-		return (struct cib_reason){ "a fencing level is for a pattern or an attribute",
-					    "levels that name the node" };
+		return (struct cib_reason){
+			"a fencing level selects its targets by a pattern or an attribute",
+			"define the fencing levels by node name"
+		};
 	if (!devices || strchr(devices, ','))
 		return (struct cib_reason){
-			"Pacemaker switches off all devices of a level before it switches one on",
-			"none"
+			"the fencing level has several devices, which Pacemaker must coordinate",
+			"no action is needed"
 		};
 	if (!device_named(c, devices, ret_device))
-		return (struct cib_reason){ "it is not there, or switched off",
-					    "a level with a device that is" };
+		return (struct cib_reason){
+			"the device does not exist or is disabled",
+			"create or enable the device, or remove it from the fencing level"
+		};
 	return cib_device_unusable_reason(c, ret_device);
 }
 

@@ -419,28 +419,29 @@ static struct cib_reason parameters_unclear(const struct cib *c, const struct ci
 	if (parameters_need_evaluation(d) || inherits_parameters(c, d) ||
 	    has_placeholder(d->primitive) || has_placeholder(d->template))
 		return (struct cib_reason){ "its parameters have rules or references",
-					    "plain parameters" };
+					    "set literal values on the device itself" };
 	if (!hosts_are_plain(d, c->node->name))
 		return (struct cib_reason){
 			"pcmk_host_list or pcmk_host_map uses syntax that only Pacemaker reads",
 			"use one device per node, with pcmk_host_list=NODE and plug=PLUG"
 		};
 	if (cib_device_fences(d, c->node->name) == CIB_FENCES_PERHAPS)
-		return (struct cib_reason){ "only its agent knows which nodes it fences",
-					    "pcmk_host_list or pcmk_host_map" };
+		return (struct cib_reason){ "its targets are not listed in the CIB",
+					    "set pcmk_host_list or pcmk_host_map" };
 	if (!is_word(cib_device_id(d)) || !is_in_lines(d->primitive) || !is_in_lines(d->template))
 		return (struct cib_reason){
-			"a parameter has a line break or another control character", "one line"
+			"a parameter has a line break or another control character",
+			"remove that character"
 		};
 	if (!action_of(c, d))
 		return (struct cib_reason){
-			"its fencing action is not plainly reboot or off",
+			"qdiskd cannot determine that its fencing action is reboot or off",
 			"check stonith-action, pcmk_reboot_action and pcmk_off_action"
 		};
 	return (struct cib_reason){ .text = NULL };
 }
 
-const char cib_invalid_agent[] = "its agent= is no agent that fences";
+const char cib_invalid_agent[] = "its agent= does not name a fence agent";
 
 struct cib_reason cib_device_unusable_reason(const struct cib *c, const struct cib_device *d)
 {
@@ -448,12 +449,14 @@ struct cib_reason cib_device_unusable_reason(const struct cib *c, const struct c
 
 	if (!agent)
 		return (struct cib_reason){
-			"it has no agent=, may fence the node too, and would do it again",
-			"fence_qdisk agent=... for all devices of the node, or another pcmk_host_list"
+			"it is not a fence_qdisk device with agent=, so it could fence the "
+			"node a second time",
+			"wrap all of the node's devices in fence_qdisk, or remove the node "
+			"from this device's targets"
 		};
 	if (!is_agent(agent))
 		return (struct cib_reason){ cib_invalid_agent,
-					    "agent=fence_ipmilan, or another one" };
+					    "set agent= to a fence agent, such as fence_ipmilan" };
 	if (!cib_property(c, CIB_FENCING_ENABLED))
 		return (struct cib_reason){
 			"stonith-enabled has rules, references or conflicting values",
@@ -461,8 +464,8 @@ struct cib_reason cib_device_unusable_reason(const struct cib *c, const struct c
 		};
 	if (is_banned(c, d))
 		return (struct cib_reason){
-			"constraints keep it off some nodes",
-			"keep it off the node that it fences only, without a rule"
+			"location constraints may ban it from some nodes",
+			"ban it only from the node that it fences, without a rule"
 		};
 	return parameters_unclear(c, d);
 }

@@ -18,8 +18,8 @@ static void remark_transport(struct clusterconf *cc, const struct clusterconf_el
 	enum qd_transport transport = cc->config->totem.transport;
 
 	if (text && transport != QD_TRANSPORT_UDPU && transport != QD_TRANSPORT_KNET)
-		clusterconf_remark(cc, e->line, "<%s> transport=\"%s\" becomes knet", e->name,
-				   text);
+		clusterconf_remark(cc, e->line, "<%s> transport=\"%s\" is replaced by knet",
+				   e->name, text);
 }
 
 /*
@@ -32,8 +32,8 @@ static void drop_two_node(struct clusterconf *cc, const struct clusterconf_eleme
 	const bool both = config->expected_votes == 1;
 
 	clusterconf_notice(cc, cman->line,
-			   "<cman> two_node=\"1\"%s dropped: with <quorumd> the quorum device "
-			   "decides between two nodes",
+			   "<cman> two_node=\"1\"%s ignored, because the quorum disk breaks the "
+			   "tie between the two nodes",
 			   both ? " and expected_votes=\"1\" are" : " is");
 	config->two_node = 0;
 	if (both)
@@ -59,8 +59,7 @@ static bool read_cman(struct clusterconf *cc, const struct clusterconf_element *
 		if (e)
 			clusterconf_remark(
 				cc, e->line,
-				"<%s> has no equivalent: knet and udpu send to each node by itself",
-				e->name);
+				"<%s> is ignored, because knet and udpu use unicast only", e->name);
 	}
 	if (cc->config->two_node && clusterconf_child(root, "quorumd"))
 		drop_two_node(cc, cman);
@@ -221,11 +220,11 @@ static bool read_heuristic(struct clusterconf *cc, const struct clusterconf_elem
 		return false;
 	*sum += h->score;
 	if (*sum > QD_SCORE_MAX)
-		return clusterconf_reject(cc, e->line,
-					  "%s\"%u\" is refused: the sum of all scores is %u; "
-					  "allowed: a sum of at most %u",
-					  clusterconf_place_of(e, "score", place), h->score, *sum,
-					  QD_SCORE_MAX);
+		return clusterconf_reject(
+			cc, e->line,
+			"%s\"%u\" raises the sum of all scores to %u, but the maximum is %u; "
+			"use smaller scores",
+			clusterconf_place_of(e, "score", place), h->score, *sum, QD_SCORE_MAX);
 	config->heuristic_count++;
 	return true;
 }

@@ -158,9 +158,10 @@ static void on_doctype(void *data, const xmlChar *name, UNUSED const xmlChar *ex
 {
 	struct build *b = data;
 
-	(void)clusterconf_reject(b->cc, tag_line(b),
-				 "a document type (<!DOCTYPE %.64s) is refused; allowed: none",
-				 (const char *)name);
+	(void)clusterconf_reject(
+		b->cc, tag_line(b),
+		"a document type declaration (<!DOCTYPE %.64s) is not allowed; remove it",
+		(const char *)name);
 	xmlStopParser(b->parser);
 }
 
@@ -207,7 +208,7 @@ static void parse(struct build *b, const char *bytes, size_t size)
 
 	b->parser = xmlNewParserCtxt();
 	if (!b->parser) {
-		(void)clusterconf_reject(b->cc, 0, "no memory for the XML parser");
+		(void)clusterconf_reject(b->cc, 0, "cannot create the XML parser: out of memory");
 		return;
 	}
 	*b->parser->sax = handler;
@@ -232,15 +233,15 @@ static bool check_bytes(struct clusterconf *cc, const char *bytes, size_t size)
 
 	if (size == 0) {
 		cc->malformed = true;
-		return clusterconf_reject(cc, 0, "the file is empty; allowed: XML with <cluster>");
+		return clusterconf_reject(
+			cc, 0, "the file is empty; expected: XML with a <cluster> element");
 	}
 	for (size_t i = 0; i < size; i++) {
 		if (bytes[i] == '\0')
 			return clusterconf_reject(
 				cc, line,
-				"the file holds a zero byte: it is no text, or in UTF-16 or "
-				"UTF-32; allowed: UTF-8, or an encoding like ISO-8859-1 that the "
-				"first line names");
+				"the file contains a zero byte, so it is binary, UTF-16 or UTF-32; "
+				"save it as UTF-8");
 		if (bytes[i] == '\n')
 			line++;
 	}
@@ -276,8 +277,8 @@ static bool parse_bytes(struct clusterconf *cc, const char *bytes, size_t size)
 		return read_cluster(cc, root);
 	if (strcmp(root->name, "cib") == 0)
 		return clusterconf_cib(cc, root);
-	return clusterconf_reject(
-		cc, root->line, "the outermost element is <%.64s>; allowed: <cluster>", root->name);
+	return clusterconf_reject(cc, root->line,
+				  "the root element is <%.64s>; expected: <cluster>", root->name);
 }
 
 static int file_open(struct clusterconf *cc)
@@ -292,7 +293,7 @@ static int file_open(struct clusterconf *cc)
 	} else if (!S_ISREG(st.st_mode)) {
 		(void)clusterconf_reject(cc, 0, "not a regular file");
 	} else if (st.st_size > (off_t)CLUSTERCONF_BYTES_MAX) {
-		(void)clusterconf_reject(cc, 0, "the file has %lld bytes; allowed: at most %u",
+		(void)clusterconf_reject(cc, 0, "the file has %lld bytes, but the maximum is %u",
 					 (long long)st.st_size, CLUSTERCONF_BYTES_MAX);
 	} else {
 		return fd;
@@ -356,8 +357,8 @@ static void check_mode(struct clusterconf *cc, int fd)
 		if (!has_password(&c->pool[at]))
 			continue;
 		clusterconf_notice(cc, 0,
-				   "others than root can read the passwords in this file; remedy: "
-				   "chmod 600 %s",
+				   "users other than root can read the passwords in this file; "
+				   "remedy: chmod 600 %s",
 				   cc->file);
 		return;
 	}

@@ -80,7 +80,8 @@ int clusterconf_validate(const char *path, struct qd_config *ret,
 #define CLUSTERCONF_COROSYNC_FILE "corosync.conf"
 
 /**
- * Parse corosync.conf, for a cluster without a cluster.conf. See qdisk(5), "WITHOUT CLUSTER.CONF".
+ * Parse corosync.conf, for a cluster without a cluster.conf.
+ * See qdisk(5), "Settings in corosync.conf".
  *
  * @param text      the NUL-terminated contents of the file; modified during parsing
  * @param[out] ret  as for clusterconf_read(), but without nodes and with `corosync_conf_only` set;

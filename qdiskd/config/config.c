@@ -130,8 +130,8 @@ int config_start(struct config_reader *ret_reader, const char *path, char *error
 	status = absolute(path, r->file);
 	if (status < 0) {
 		(void)snprintf(error, error_size,
-			       "%.200s: the path is refused: %s; allowed: at most %d bytes", path,
-			       strerror(-status), QD_PATH_LEN - 1);
+			       "%.200s: cannot use this path: %s (the maximum length is %d bytes)",
+			       path, strerror(-status), QD_PATH_LEN - 1);
 		return status;
 	}
 	if (!libexec_path(CONFIG_READER, program)) {
@@ -159,8 +159,8 @@ int config_fd(const struct config_reader *reader)
 static int misbehaved(const struct config_reader *r, const char *what, const char *which,
 		      char *error, size_t error_size)
 {
-	(void)snprintf(error, error_size, "%s: not read: " CONFIG_READER " %s%s", r->file, what,
-		       which);
+	(void)snprintf(error, error_size, "%s: cannot be loaded: " CONFIG_READER " %s%s", r->file,
+		       what, which);
 	return -EPROTO;
 }
 
@@ -189,13 +189,16 @@ static int reply_check(const struct config_reader *r, struct reply *a, size_t si
 	const char *wrong;
 
 	if (size >= sizeof(a->head) && !head_is_good(&a->head))
-		return misbehaved(r, "is of another build than this program", "", error,
-				  error_size);
-	if (size <= sizeof(a->head) || (a->head.status == 0 && size < sizeof(*a)))
 		return misbehaved(r,
-				  "ended without an answer (killed, or the file is too much for "
-				  "its limits of time and memory)",
+				  "is from a different build than this program; complete the "
+				  "upgrade, or reinstall the package",
 				  "", error, error_size);
+	if (size <= sizeof(a->head) || (a->head.status == 0 && size < sizeof(*a)))
+		return misbehaved(
+			r,
+			"exited without a reply; it may have been killed, or have exceeded "
+			"its time or memory limit",
+			"", error, error_size);
 	if (a->head.status < 0) {
 		(void)snprintf(error, error_size, "%.*s", (int)sizeof(a->body.text) - 1,
 			       a->body.text);
@@ -253,7 +256,7 @@ int config_load_within(const char *path, int deadline_ms, struct qd_config *ret,
 	status = config_receive(&r, ret, error, error_size);
 	if (status == -EAGAIN) {
 		(void)snprintf(error, error_size,
-			       "%s: not read: " CONFIG_READER " has not answered within %d ms",
+			       "%s: cannot be loaded: " CONFIG_READER " did not reply within %d ms",
 			       r.file, deadline_ms);
 		status = -ETIMEDOUT;
 	}

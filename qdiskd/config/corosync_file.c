@@ -109,8 +109,9 @@ static bool pair_record(struct reading *r, const char *name, const char *value)
 	if (r->count == KEYS_MAX)
 		return clusterconf_reject(
 			r->cc, r->line,
-			"%s is one key too many for the quorum disk; allowed: at most %u", key,
-			KEYS_MAX);
+			"%s exceeds the limit of %u quorum disk and logging keys; remove "
+			"some keys",
+			key, KEYS_MAX);
 	memcpy(p->key, key, sizeof(key));
 	p->value = value;
 	p->line = r->line;
@@ -244,16 +245,15 @@ static bool add_heuristic(struct reading *r, struct clusterconf_element *quorumd
 		return !*on || strcmp(p->value, "on") == 0 || strcmp(p->value, "sync") == 0 ||
 		       clusterconf_reject(
 			       r->cc, 0,
-			       "%s: \"%.64s\" is refused; allowed: on, sync (the same), off",
+			       "%s: \"%.64s\" is invalid; expected: on, sync (same as on), off",
 			       p->key, p->value);
 	}
 	if (name && name[0] == '_' && name[1]) {
 		e = find_heuristic(quorumd, name);
 		if (!e && r->element_count == sizeof(r->element) / sizeof(r->element[0]))
-			return clusterconf_reject(
-				r->cc, 0,
-				"%s: one more than %u heuristics is refused; allowed: at most %u",
-				p->key, QD_HEURISTICS_MAX, QD_HEURISTICS_MAX);
+			return clusterconf_reject(r->cc, 0,
+						  "%s: too many heuristics; the maximum is %u",
+						  p->key, QD_HEURISTICS_MAX);
 		add_attribute(r, e ? e : add_element(r, quorumd, "heuristic", HEURISTICS, name),
 			      "program", p->value);
 		return true;
@@ -266,11 +266,11 @@ static bool add_heuristic(struct reading *r, struct clusterconf_element *quorumd
 		add_attribute(r, e, names[i], p->value);
 		return true;
 	}
-	return clusterconf_reject(
-		r->cc, 0,
-		"%s: \"%.64s\" is refused: there is no such key; allowed: mode, exec_NAME, and for "
-		"a NAME with exec_NAME score_NAME, interval_NAME, tko_NAME, timeout_NAME",
-		p->key, p->value);
+	return clusterconf_reject(r->cc, 0,
+				  "%s: \"%.64s\" is invalid: there is no such key; expected: mode, "
+				  "exec_NAME or, if exec_NAME is set, score_NAME, interval_NAME, "
+				  "tko_NAME, timeout_NAME",
+				  p->key, p->value);
 }
 
 static bool add_quorumd(struct reading *r, struct clusterconf_element *root)
@@ -285,8 +285,8 @@ static bool add_quorumd(struct reading *r, struct clusterconf_element *root)
 		if (name && strcmp(name, "votes") == 0)
 			return clusterconf_reject(
 				r->cc, 0,
-				"%s: \"%.64s\" is refused: there is no such key; allowed: " VOTES
-				", which corosync reads",
+				"%s: \"%.64s\" is invalid: there is no such key; set " VOTES
+				" instead",
 				p->key, p->value);
 		if (name || strcmp(p->key, VOTES) == 0)
 			add_attribute(r, quorumd, name ? name : "votes", p->value);

@@ -41,11 +41,11 @@ static bool read_fencedevice(struct clusterconf *cc, const struct clusterconf_el
 		return false;
 	duplicate = find_device(cc, all, clusterconf_get(e, "name"));
 	if (duplicate < all->count)
-		return clusterconf_reject(cc, e->line,
-					  "<fencedevice> name=\"%.100s\" is refused: line %u has "
-					  "it too; allowed: a name of its own",
-					  clusterconf_get(e, "name"),
-					  all->element[duplicate]->line);
+		return clusterconf_reject(
+			cc, e->line,
+			"<fencedevice> name=\"%.100s\" is already used in line %u; choose a "
+			"unique name",
+			clusterconf_get(e, "name"), all->element[duplicate]->line);
 	all->element[all->count++] = e;
 	return true;
 }
@@ -59,7 +59,8 @@ bool clusterconf_args_add(struct clusterconf *cc, const struct clusterconf_eleme
 	if (n < 0 || (size_t)n >= room)
 		return clusterconf_reject(
 			cc, e->line,
-			"<%s> %.64s= is too much: what the fence agent gets is more than %u bytes",
+			"<%s> %.64s= makes the fence agent's parameters longer than the "
+			"maximum of %u bytes",
 			e->name, key, QD_FENCE_ARGS_MAX - 1);
 	args->used += (size_t)n;
 	return true;
@@ -85,10 +86,10 @@ static bool reject_device(struct clusterconf *cc, const struct clusterconf_eleme
 	for (unsigned i = 0; i < all->count; i++)
 		qd_text_add(names, sizeof(names), "%s%s", i ? ", " : "",
 			    qd_config_text(cc->config, all->device[i].name));
-	return clusterconf_reject(
-		cc, e->line,
-		"<device> name=\"%.100s\" is refused: no <fencedevice> has this name; allowed: %s",
-		clusterconf_get(e, "name"), names[0] ? names : "none is there");
+	return clusterconf_reject(cc, e->line,
+				  "<device> name=\"%.100s\" is invalid: no <fencedevice> has this "
+				  "name; defined names: %s",
+				  clusterconf_get(e, "name"), names[0] ? names : "(none)");
 }
 
 static bool read_device(struct clusterconf *cc, const struct clusterconf_element *e,
@@ -145,10 +146,11 @@ static bool read_method(struct clusterconf *cc, const struct clusterconf_element
 	name = clusterconf_get(e, "name");
 	for (uint32_t i = 0; i < node->method_count; i++) {
 		if (strcmp(qd_config_text(cc->config, node->method[i].name), name) == 0)
-			clusterconf_notice(cc, e->line,
-					   "<method> name=\"%.100s\" of node %.100s is there "
-					   "twice; both are tried, in order",
-					   name, node->name);
+			clusterconf_notice(
+				cc, e->line,
+				"<method> name=\"%.100s\" of node %.100s appears twice; both methods "
+				"are tried, in order",
+				name, node->name);
 	}
 	if (!read_devices(cc, e, all, node->name, m->device, &m->device_count))
 		return false;
@@ -182,14 +184,15 @@ static bool check_duplicates(struct clusterconf *cc, const struct qd_config_node
 		if (n->node_id == node->node_id)
 			return clusterconf_reject(
 				cc, node->line,
-				"<clusternode> nodeid=\"%u\" is refused: %.100s in line %u has it "
-				"too; allowed: an id of its own",
+				"<clusternode> nodeid=\"%u\" is already used by %.100s in line %u; "
+				"choose a unique ID",
 				node->node_id, n->name, n->line);
 		if (strcmp(n->name, node->name) == 0)
-			return clusterconf_reject(cc, node->line,
-						  "<clusternode> name=\"%.100s\" is refused: line "
-						  "%u has it too; allowed: a name of its own",
-						  node->name, n->line);
+			return clusterconf_reject(
+				cc, node->line,
+				"<clusternode> name=\"%.100s\" is already used in line %u; choose a "
+				"unique name",
+				node->name, n->line);
 	}
 	return true;
 }
@@ -203,8 +206,8 @@ static bool check_slot(struct clusterconf *cc, const struct clusterconf_element 
 	return node->node_id <= QD_NODE_MAX || !clusterconf_child(root, "quorumd") ||
 	       clusterconf_reject(
 		       cc, e->line,
-		       "<clusternode> nodeid=\"%u\" is refused: with <quorumd> it is the number of "
-		       "the node's slot on the quorum disk; allowed: 1 .. %u",
+		       "<clusternode> nodeid=\"%u\" is invalid: the ID selects the node's "
+		       "slot on the quorum disk; expected: 1 to %u",
 		       node->node_id, QD_NODE_MAX);
 }
 

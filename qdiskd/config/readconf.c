@@ -102,8 +102,9 @@ static int run(int argc, char **argv)
 	int fd, status;
 
 	if (argc != 2 || argv[1][0] != '/') {
-		(void)fprintf(stderr, "usage: qdisk-readconf FILE, an absolute path; run by "
-				      "qdiskd, writes binary data\n");
+		(void)fprintf(stderr,
+			      "usage: qdisk-readconf FILE\nThis internal helper of qdiskd writes "
+			      "binary data. FILE must be an absolute path.\n");
 		return 2;
 	}
 	(void)alarm(CONFIG_DEADLINE_MS / 1000); /* exit even if the daemon has stopped waiting */
@@ -112,7 +113,8 @@ static int run(int argc, char **argv)
 		return reply_write(fd, error, strlen(error));
 	status = confine();
 	if (status < 0)
-		(void)snprintf(error, sizeof(error), "%s: cannot confine the reader: %s", argv[1],
+		(void)snprintf(error, sizeof(error),
+			       "%s: cannot drop the privileges of qdisk-readconf: %s", argv[1],
 			       strerror(-status));
 	else
 		status = clusterconf_read(fd, argv[1], &config, error, sizeof(error));

@@ -74,7 +74,7 @@ static bool reject_attribute(struct clusterconf *cc, const struct clusterconf_el
 	for_each_rule (r, e->name)
 		qd_text_add(allowed, sizeof(allowed), " %s", r->name);
 	return clusterconf_reject(
-		cc, e->line, "%s\"***\" is refused: there is no such %s; allowed:%s",
+		cc, e->line, "%s\"***\" is invalid: there is no such %s; expected:%s",
 		clusterconf_place_of(e, name, place), e->key_before ? "key" : "attribute", allowed);
 }
 
@@ -82,19 +82,22 @@ static bool check_attribute(struct clusterconf *cc, const struct place *place,
 			    const struct clusterconf_element *e,
 			    const struct clusterconf_attribute *a)
 {
+	char where[CLUSTERCONF_PLACE_LEN];
+
 	for (const char *c = a->value; *c; c++) {
 		if ((unsigned char)*c < ' ' || *c == 0x7f)
 			return clusterconf_reject(
 				cc, e->line,
-				"<%s> %.64s= holds a line break or another control character (byte "
-				"%#04x); allowed: text in one line",
-				e->name, a->name, (unsigned)(unsigned char)*c);
+				"%s\"***\" contains a line break or another control character (byte "
+				"%#04x); expected: printable text on one line",
+				clusterconf_place_of(e, a->name, where),
+				(unsigned)(unsigned char)*c);
 	}
 	if (place->unknown == ALLOWED || is_known(e->name, a->name))
 		return true;
 	if (place->unknown == REJECTED)
 		return reject_attribute(cc, e, a->name);
-	clusterconf_notice(cc, e->line, "<%s> %.64s=\"***\" is not known and passed over", e->name,
+	clusterconf_notice(cc, e->line, "<%s> %.64s=\"***\" is unknown and is ignored", e->name,
 			   a->name);
 	return true;
 }
@@ -115,14 +118,14 @@ static bool check_element(struct clusterconf *cc, const struct place *place,
 			good = check_element(cc, below, c) && good;
 		else if (place->unknown == REJECTED)
 			good = clusterconf_reject(
-				cc, c->line, "<%.64s> is refused inside <%s>; allowed: %s", c->name,
-				e->name,
+				cc, c->line, "<%.64s> is not allowed inside <%s>; expected: %s",
+				c->name, e->name,
 				strcmp(e->name, "quorumd") == 0 ? "<heuristic>" : "no element");
 		else if (place != places ||
 			 !qd_text_is_one_of(c->name, strlen(c->name), foreign_elements))
 			clusterconf_notice(cc, c->line,
-					   "<%.64s> inside <%s> is not known and passed over",
-					   c->name, e->name);
+					   "<%.64s> inside <%s> is unknown and is ignored", c->name,
+					   e->name);
 	}
 	return good;
 }
@@ -267,17 +270,17 @@ static void put_children(FILE *f, const struct place *p)
 
 void clusterconf_schema_print(FILE *f)
 {
-	(void)fprintf(f, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
-			 "<!-- cluster.conf(5) for editors. What a schema cannot say, as ids that "
-			 "are there twice,\n"
-			 "     ccs_config_validate(8) tells. -->\n"
-			 "<grammar xmlns=\"http://relaxng.org/ns/structure/1.0\"\n"
-			 "\t datatypeLibrary=\"http://www.w3.org/2001/XMLSchema-datatypes\">\n"
-			 "<start><ref name=\"cluster\"/></start>\n"
-			 "<define "
-			 "name=\"anything\"><mixed><zeroOrMore><choice><attribute><anyName/></"
-			 "attribute><element><anyName/><ref "
-			 "name=\"anything\"/></element></choice></zeroOrMore></mixed></define>\n");
+	(void)fprintf(f,
+		      "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
+		      "<!-- cluster.conf(5) for XML editors. A schema cannot detect every error,\n"
+		      "     such as duplicate IDs, so also run ccs_config_validate(8). -->\n"
+		      "<grammar xmlns=\"http://relaxng.org/ns/structure/1.0\"\n"
+		      "\t datatypeLibrary=\"http://www.w3.org/2001/XMLSchema-datatypes\">\n"
+		      "<start><ref name=\"cluster\"/></start>\n"
+		      "<define "
+		      "name=\"anything\"><mixed><zeroOrMore><choice><attribute><anyName/></"
+		      "attribute><element><anyName/><ref "
+		      "name=\"anything\"/></element></choice></zeroOrMore></mixed></define>\n");
 	for_each_place (p) {
 		if (strcmp(p->parent, "unfence") == 0) /* <device> is the same as in <method> */
 			continue;

@@ -192,22 +192,22 @@ int config_names_device(const struct qd_config *config, char *error, size_t erro
 		if (config->device[0] || config->label[0])
 			return 0;
 		(void)snprintf(error, error_size,
-			       "corosync.conf: quorum.device.qdisk has neither label nor device; "
-			       "allowed: label: the label that mkqdisk wrote, or device: the path "
-			       "of a block device, or a cluster.conf");
+			       "corosync.conf: quorum.device.qdisk has neither label nor device, "
+			       "so no quorum disk is configured; set one of them, or run "
+			       "'qdisk-tool add' to add a quorum disk");
 		return -ENODEV;
 	}
 	if (config->quorumd_line == 0) {
 		(void)snprintf(error, error_size,
-			       "%s: there is no <quorumd> element; allowed: <quorumd "
-			       "label=\"...\"/> inside <cluster>",
+			       "%s: there is no <quorumd> element, so no quorum disk is "
+			       "configured; add <quorumd label=\"...\"/> inside <cluster>",
 			       config->file);
 		return -ENOENT;
 	}
 	if (!config->device[0] && !config->label[0]) {
 		(void)snprintf(error, error_size,
-			       "%s:%u: <quorumd> needs label= or device=; allowed: the label that "
-			       "mkqdisk wrote, or the path of a block device",
+			       "%s:%u: <quorumd> needs label= or device=; set label to the label "
+			       "that mkqdisk wrote, or device to the path of the quorum disk",
 			       config->file, config->quorumd_line);
 		return -ENODEV;
 	}

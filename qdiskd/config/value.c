@@ -82,8 +82,8 @@ bool clusterconf_check_count(struct clusterconf *cc, const struct clusterconf_el
 {
 	return count < max ||
 	       clusterconf_reject(cc, e->line,
-				  "<%s> number %u of one <%s> is refused; allowed: at most %u",
-				  e->name, max + 1, e->parent->name, max);
+				  "too many <%s> elements in one <%s>; the maximum is %u", e->name,
+				  e->parent->name, max);
 }
 
 const char *clusterconf_place_of(const struct clusterconf_element *e, const char *name,
@@ -114,7 +114,8 @@ void clusterconf_note(struct clusterconf *cc, bool corosync, uint32_t line, cons
 		n->invalid_agent = false;
 		n->problem_length = n->remedy_offset = 0;
 		(void)snprintf(n->text, sizeof(n->text),
-			       "%s: there is more to remark than fits here", cc->file);
+			       "%s: further notices were omitted; resolve those above to see them",
+			       cc->file);
 		return;
 	}
 	n->corosync = corosync;
@@ -160,9 +161,10 @@ const struct clusterconf_element *clusterconf_single(struct clusterconf *cc,
 	const struct clusterconf_element *more = first;
 
 	while (more && (more = clusterconf_next(more)))
-		clusterconf_notice(cc, more->line,
-				   "<%s> is there twice; only the first, in line %u, counts", name,
-				   first->line);
+		clusterconf_notice(
+			cc, more->line,
+			"<%s> appears more than once; only the first, in line %u, is used", name,
+			first->line);
 	return first;
 }
 
@@ -173,10 +175,11 @@ bool clusterconf_store_text(struct clusterconf *cc, const struct clusterconf_ele
 	size_t size = strlen(text) + 1;
 
 	if (size > QD_POOL_BYTES - config->pool_used)
-		return clusterconf_reject(cc, e->line,
-					  "<%s> is too much: the text of all fence devices and "
-					  "altnames is more than %u bytes",
-					  e->name, QD_POOL_BYTES);
+		return clusterconf_reject(
+			cc, e->line,
+			"<%s> makes the total text of all fence devices and addresses "
+			"longer than the maximum of %u bytes",
+			e->name, QD_POOL_BYTES);
 	memcpy(&config->pool[config->pool_used], text, size);
 	*ret_text = config->pool_used;
 	config->pool_used += (uint32_t)size;

@@ -38,7 +38,7 @@ static int file_write(const char *file, const char *text, size_t length)
 
 static int not_written(const struct daemon *d, const char *why)
 {
-	fprintf(stderr, "qdiskd: %s is not written: %s\n", d->options.output, why);
+	fprintf(stderr, "qdiskd: %s was not written: %s\n", d->options.output, why);
 	return EXIT_CONFIG;
 }
 
@@ -51,11 +51,11 @@ static int corosync_conf_put(const struct daemon *d, const struct corosync_conf 
 		return EXIT_OK;
 	}
 	if (d->findings.errors)
-		return not_written(d, "the configuration is refused, see above");
+		return not_written(d, "the configuration has errors; see above");
 	rc = file_write(d->options.output, conf->text, conf->length);
 	if (rc == 0)
 		return EXIT_OK;
-	return not_written(d, rc == -EINVAL ? "it is no file" : strerror(-rc));
+	return not_written(d, rc == -EINVAL ? "it is not a regular file" : strerror(-rc));
 }
 
 /* Output all of corosync.conf if cluster.conf lists the nodes, or else only the quorum section. */
@@ -67,8 +67,8 @@ static int corosync_conf_show(const struct daemon *d)
 
 	if (d->config.node_count == 0 && d->options.output)
 		return not_written(
-			d, "without <clusternodes> only the section quorum is known; qdiskd -t "
-			   "prints it");
+			d, "the configuration has no <clusternodes>, so only the quorum "
+			   "section can be generated; run 'qdiskd -t' without -o to print it");
 	if (d->config.node_count == 0) {
 		(void)qd_corosync_lines(&d->params, lines, sizeof(lines));
 		printf("# lines for corosync.conf, the same on all nodes:\n%s", lines);
@@ -116,27 +116,31 @@ int print_config_report(const struct daemon *d)
 
 	print_mistakes(d);
 	check_timing_chart(p, "# ", drawing);
-	printf("# %s: %s\n", d->config.file, d->findings.errors ? "refused, see above" : "valid");
+	printf("# %s: %s\n", d->config.file,
+	       d->findings.errors ? "rejected; see the errors above" : "valid");
 	printf("# token %u ms, consensus %u ms%s\n", p->token_ms, p->consensus_ms,
-	       d->cs_config.known ? " (corosync runs with these)" : " (corosync was not asked)");
+	       d->cs_config.known ? " (from the running corosync)"
+				  : " (from this file or its defaults)");
 	printf("# interval %u ms, tko %u, tko_up %u, upgrade_wait %u, master_wait %u\n",
 	       p->timings.interval_ms, p->timings.tko, p->timings.tko_up, p->timings.upgrade_wait,
 	       p->timings.master_wait);
-	printf("# a silent node withdraws its vote after %llu ms and is replaced after %llu ms; "
-	       "without any sign "
-	       "of life it is dead after %u ms\n",
+	printf("# withdraw_timeout %llu ms, heartbeat_timeout %llu ms, "
+	       "eviction_timeout %u ms\n",
 	       (unsigned long long)qd_withdraw_timeout_ms(&p->timings),
 	       (unsigned long long)qd_heartbeat_timeout_ms(&p->timings), p->eviction_timeout_ms);
 	printf("# votes %u, heuristics %u, min_score %u, master_wins %d, reboot %d, allow_kill "
 	       "%d\n",
 	       p->votes, p->heuristic_count, p->min_score, p->master_wins, p->reboot,
 	       p->allow_kill);
-	printf("# ends itself when nobody knows that it lives %d, fencing %d\n",
-	       p->self_fence_on_timeout, p->fencing);
+	printf("# self-fence on heartbeat timeout: %s; fencing of failed nodes: %s\n",
+	       p->self_fence_on_timeout ? "enabled" : "disabled",
+	       p->fencing ? "enabled" : "disabled");
 	if (d->config.quorum_dev_poll_ms != QD_UNSET)
-		printf("# quorum_dev_poll %u is not used: quorum.device.timeout below replaces "
-		       "it\n",
+		printf("# quorum_dev_poll %u is ignored; quorum.device.timeout replaces it\n",
 		       d->config.quorum_dev_poll_ms);
-	fputs(drawing, stdout);
+	if (d->findings.timing_summary[0])
+		printf("# Do not install this output: it is derived from the rejected timings.\n");
+	else
+		fputs(drawing, stdout);
 	return corosync_conf_show(d);
 }

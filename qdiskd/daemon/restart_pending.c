@@ -11,7 +11,7 @@
  *    progress. The vote is kept.
  *
  * For the first two kinds, the daemon stops cleanly and starts with the new configuration, as an
- * administrator would do manually. See qdisk(5), "Restart in step", and qdisk-protocol(7),
+ * administrator would do manually. See qdisk-admin(7), "Coordinated restart", and qdisk-protocol(7),
  * "Re-exec".
  */
 #include "reload.h"

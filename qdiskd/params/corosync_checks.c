@@ -88,19 +88,22 @@ static void compare_node(struct resolver *l, uint32_t i)
 
 	if (!n) {
 		finding_warning(l,
-				"%s: node %u (%s) of corosync's nodelist is not in <clusternodes>: "
-				"qdiskd does not know how to fence it",
+				"%s: node %u (%s) of corosync's nodelist is not in <clusternodes>, "
+				"so this file has no fence method for it; add a <clusternode> for "
+				"it",
 				c->file, l->cs_config->node[i].node_id, l->cs_config->node[i].name);
 		return;
 	}
 	if (l->cs_config->node[i].name[0] && strcmp(n->name, l->cs_config->node[i].name) != 0)
-		finding_warning(
-			l, "%s:%u: node %u is called %s here and %s in corosync.conf, which counts",
-			c->file, n->line, n->node_id, n->name, l->cs_config->node[i].name);
+		finding_warning(l,
+				"%s:%u: node %u is named %s in this file but %s in corosync.conf, "
+				"whose name applies; use the same name in both files",
+				c->file, n->line, n->node_id, n->name, l->cs_config->node[i].name);
 	if (n->votes != l->cs_config->node[i].votes)
-		finding_warning(
-			l, "%s:%u: node %s has votes %u here and %u in corosync.conf, which counts",
-			c->file, n->line, n->name, n->votes, l->cs_config->node[i].votes);
+		finding_warning(l,
+				"%s:%u: node %s has %u votes in this file but %u in corosync.conf, "
+				"whose value applies; use the same value in both files",
+				c->file, n->line, n->name, n->votes, l->cs_config->node[i].votes);
 }
 
 void resolve_nodes(struct resolver *l)
@@ -117,9 +120,9 @@ void resolve_nodes(struct resolver *l)
 		if (c->node_count == 0)
 			finding_error(
 				l,
-				"%s: <cluster>: no clusternodes, and corosync does not run: who "
-				"the nodes are is not known; allowed: a file that names them, or "
-				"a corosync that runs",
+				"%s: the nodes are unknown, because the file has no <clusternodes> "
+				"and corosync is not running; list the nodes in the file, or start "
+				"corosync",
 				c->file);
 		if (l->params->node_id == 0)
 			l->params->node_id = qd_lowest(l->params->nodes);
@@ -129,19 +132,21 @@ void resolve_nodes(struct resolver *l)
 		compare_node(l, i);
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		if (!qd_has(l->params->nodes, c->node[i].node_id))
-			finding_warning(l,
-					"%s:%u: node %s (nodeid %u) is not in corosync's nodelist, "
-					"which counts",
-					c->file, c->node[i].line, c->node[i].name,
-					c->node[i].node_id);
+			finding_warning(
+				l,
+				"%s:%u: node %s (nodeid %u) is not in corosync's nodelist and is "
+				"ignored; add it to corosync.conf, or remove it from this file",
+				c->file, c->node[i].line, c->node[i].name, c->node[i].node_id);
 	}
 	if (!qd_has(l->params->nodes, f->node_id))
-		finding_error(l, "corosync.conf: nodelist: this node's nodeid %u is not in it",
+		finding_error(l,
+			      "corosync.conf: nodelist: this node (nodeid %u) is not listed; add "
+			      "it to the nodelist on all nodes",
 			      f->node_id);
 	if (c->cluster[0] && f->cluster[0] && strcmp(c->cluster, f->cluster) != 0)
 		finding_error(l,
-			      "%s: <cluster>: attribute name: %s here, totem.cluster_name is %s in "
-			      "corosync.conf",
+			      "%s: <cluster>: attribute name: %s differs from totem.cluster_name "
+			      "in corosync.conf, which is %s; use the same name in both files",
 			      c->file, c->cluster, f->cluster);
 }
 
@@ -154,26 +159,28 @@ void resolve_totem(struct resolver *l)
 	if (f->known)
 		p->token_ms = f->token_ms;
 	else
-		p->token_ms = c->token_ms != QD_UNSET ? c->token_ms : CMAN_TOKEN_MS;
+		p->token_ms =
+			l->settings.token_ms != QD_UNSET ? l->settings.token_ms : CMAN_TOKEN_MS;
 	if (f->known)
 		p->consensus_ms = f->consensus_ms;
 	else
-		p->consensus_ms = c->totem.consensus != QD_UNSET
-					  ? c->totem.consensus
+		p->consensus_ms = l->settings.consensus_ms != QD_UNSET
+					  ? l->settings.consensus_ms
 					  : qd_cman_consensus_ms(p->token_ms, p->node_count);
+	if (l->proposal && l->proposal->token_ms != p->token_ms)
+		return; /* the proposal replaces both timeouts */
 	if (p->node_count > 2 && p->consensus_ms < p->token_ms)
 		finding_warning(
 			l,
 			"totem.consensus: %u is too short for %u nodes, so live nodes may be dropped "
 			"when another node fails; remove it from corosync.conf, or set it to at least %u",
 			p->consensus_ms, p->node_count, qd_default_consensus_ms(p->token_ms));
-	if (f->known && c->token_ms != QD_UNSET && c->token_ms != f->token_ms)
-		finding_warning(
-			l,
-			"%s: <totem>: attribute token: %u here, corosync runs with %u, which "
-			"counts (with more than two nodes token_coefficient adds to it); "
-			"remedy: leave it out",
-			c->file, c->token_ms, f->token_ms);
+	if (f->known && l->settings.token_ms != QD_UNSET && l->settings.token_ms != f->token_ms)
+		finding_warning(l,
+				"%s: <totem>: attribute token: %u is ignored, because corosync "
+				"runs with %u (including token_coefficient, if there are more than "
+				"two nodes); make the two files agree",
+				c->file, l->settings.token_ms, f->token_ms);
 }
 
 /* ---- Votes ---- */
@@ -203,26 +210,25 @@ static void check_expected(struct resolver *l, uint32_t expected)
 	const struct qd_cs_config *f = l->cs_config;
 
 	if (expected > EXPECTED_MAX)
-		finding_error(
-			l, "expected votes are %u (nodes and device); votequorum counts at most %u",
-			expected, EXPECTED_MAX);
+		finding_error(l,
+			      "the expected votes of the nodes and the quorum disk add up to %u, "
+			      "but corosync supports at most %u; assign fewer votes",
+			      expected, EXPECTED_MAX);
 	if (c->expected_votes != QD_UNSET && c->expected_votes != expected)
-		finding_add(
-			l, f->known ? QD_SEV_WARNING : QD_SEV_ERROR,
-			"%s: <cman>: attribute expected_votes: %u here; nodes and device have %u "
-			"together; remedy: leave it out",
-			c->file, c->expected_votes, expected);
+		finding_add(l, f->known ? QD_SEV_WARNING : QD_SEV_ERROR,
+			    "%s: <cman>: attribute expected_votes: %u differs from the %u "
+			    "votes of the nodes and the quorum disk; remove the attribute",
+			    c->file, c->expected_votes, expected);
 	l->params->expected = expected;
 	if (!f->known || (f->expected_votes == QD_UNSET && f->device_votes == QD_UNSET))
 		return; /* corosync computes both values itself */
 	if (f->expected_votes == QD_UNSET) {
-		finding_error(
-			l,
-			"corosync.conf: quorum.device.votes: %u stands there without "
-			"quorum.expected_votes: two sides could be quorate; delete the line "
-			"(corosync then computes both), or write expected_votes: %u (nodes and "
-			"device)",
-			f->device_votes, expected);
+		finding_error(l,
+			      "corosync.conf: quorum.device.votes: %u is set without "
+			      "quorum.expected_votes, so two partitions could be quorate at "
+			      "once; remove votes, so that corosync computes both values, or set "
+			      "expected_votes: %u",
+			      f->device_votes, expected);
 		return;
 	}
 	l->params->expected = f->expected_votes;
@@ -235,18 +241,17 @@ static void check_expected(struct resolver *l, uint32_t expected)
 		return;
 	}
 	if (f->expected_votes < expected)
-		finding_warning(
-			l,
-			"corosync.conf: quorum.expected_votes: %u; nodes and device have %u "
-			"together: nodes that are left over may not be quorate with the quorum "
-			"disk; write %u",
-			f->expected_votes, expected, expected);
+		finding_warning(l,
+				"corosync.conf: quorum.expected_votes: %u is less than the %u "
+				"votes of the nodes and the quorum disk, so surviving nodes may "
+				"not be quorate; set it to %u",
+				f->expected_votes, expected, expected);
 	else if (f->expected_votes > expected)
-		finding_warning(
-			l,
-			"corosync.conf: quorum.expected_votes: %u; nodes and device have only "
-			"%u together: the quorum is too high; write %u",
-			f->expected_votes, expected, expected);
+		finding_warning(l,
+				"corosync.conf: quorum.expected_votes: %u is more than the %u "
+				"votes of the nodes and the quorum disk, so the quorum is too "
+				"high; set it to %u",
+				f->expected_votes, expected, expected);
 }
 
 void resolve_votes(struct resolver *l)
@@ -270,7 +275,8 @@ void resolve_votes(struct resolver *l)
 	if (corosync_has_device && c->votes != QD_UNSET && c->votes != p->votes)
 		finding_attribute_warning(
 			l, "votes",
-			"%u here, corosync counts %u for the quorum disk; remedy: leave it out",
+			"%u is ignored, because corosync counts %u for the quorum disk; "
+			"remove the setting, or apply it to corosync too",
 			c->votes, p->votes);
 	check_expected(l, node_votes(p, p->nodes) + p->votes);
 }
@@ -282,8 +288,8 @@ static void reject_conflicting_option(struct resolver *l, bool set, const char *
 {
 	if (set)
 		finding_error(l,
-			      "corosync.conf: quorum.%s: 1 must not stand beside a quorum device; "
-			      "remove it",
+			      "corosync.conf: quorum.%s: 1 cannot be combined with a quorum "
+			      "device; remove it",
 			      key);
 }
 
@@ -295,25 +301,25 @@ void resolve_device(struct resolver *l)
 	p->device_timeout_ms = (uint32_t)qd_withdraw_timeout_ms(&p->timings);
 	p->sync_timeout_ms = (uint32_t)qd_min_sync_timeout_ms(&p->timings);
 	if (l->config->two_node == 1)
-		finding_warning(
-			l,
-			"%s: <cman>: attribute two_node: dropped, it must not stand beside a "
-			"quorum disk",
-			l->config->file);
+		finding_warning(l,
+				"%s: <cman>: attribute two_node: ignored, because it cannot be "
+				"combined with a quorum disk; remove it",
+				l->config->file);
 	if (!f->known)
 		return;
 	if (strcmp(f->provider, "corosync_votequorum") != 0)
 		finding_error(l,
-			      "corosync.conf: quorum.provider: '%s'; must be corosync_votequorum",
+			      "corosync.conf: quorum.provider: '%s' does not support a quorum "
+			      "device; set it to corosync_votequorum",
 			      f->provider);
 	if (f->model[0] == '\0')
-		finding_error(l,
-			      "corosync.conf: quorum.device is missing; qdiskd -t prints the lines "
-			      "to write");
+		finding_error(l, "corosync.conf: quorum.device is missing, so corosync would not "
+				 "count the quorum disk; add the section that 'qdiskd -t' prints");
 	else if (strcmp(f->model, "qdisk") != 0)
 		finding_error(l,
-			      "corosync.conf: quorum.device.model: '%s' is another kind of device; "
-			      "must be qdisk",
+			      "corosync.conf: quorum.device.model: '%s' selects a different "
+			      "quorum device, and corosync supports only one; remove that "
+			      "device, then set the model to qdisk",
 			      f->model);
 	if (strcmp(f->model, "qdisk") == 0) {
 		p->device_timeout_ms = f->device_timeout_ms;

@@ -79,8 +79,8 @@ static void check_value(struct writer *w, uint32_t at, const char *what, const c
 	if (at)
 		(void)snprintf(place, sizeof(place), ":%u", at);
 	reject(w,
-	       "%s%s: %s \"%.200s\" cannot stand in corosync.conf; allowed: text without '{' and "
-	       "without blanks at its ends",
+	       "%s%s: %s \"%.200s\" cannot be written to corosync.conf; use a "
+	       "nonempty value without '{' and without leading or trailing spaces",
 	       w->config->file, place, what, text);
 }
 
@@ -106,14 +106,16 @@ static uint32_t count_links(struct writer *w)
 	}
 	if (c->totem.transport == QD_TRANSPORT_UDPU && most > 1) {
 		remark(w,
-		       "%s: <altname> is not used: transport udpu has one link; knet has up to %u",
+		       "%s: <altname> is ignored, because transport udpu supports only "
+		       "one link; use knet for up to %u links",
 		       c->file, QD_LINKS_MAX);
 		return 1;
 	}
 	if (least < most)
 		remark(w,
-		       "%s: <altname> number %u and up is not used: not every node has it, and "
-		       "corosync wants as many links on each",
+		       "%s: <altname> number %u and higher are ignored, because corosync "
+		       "needs the same number of links on every node; add the missing "
+		       "<altname> elements",
 		       c->file, least);
 	return least;
 }
@@ -128,18 +130,19 @@ static void write_crypto(struct writer *w)
 	if (t->transport == QD_TRANSPORT_UDPU) {
 		if (wanted || t->secauth == QD_UNSET)
 			remark(w,
-			       "%s: corosync's traffic is not encrypted: transport udpu cannot; "
-			       "knet can",
+			       "%s: corosync's traffic is not encrypted, because transport udpu "
+			       "does not support encryption; use knet to encrypt it",
 			       w->config->file);
 		return;
 	}
 	if (!wanted) {
 		if (t->secauth == QD_UNSET)
 			remark(w,
-			       "%s: corosync's traffic is not encrypted: legacy made a key of the "
-			       "cluster's name, corosync 3 wants a real one; make one with "
-			       "corosync-keygen, copy it to all nodes and write <totem "
-			       "keyfile=\"" COROSYNC_CONF_KEYFILE "\"/>, or secauth=\"off\"",
+			       "%s: corosync's traffic is not encrypted, because corosync 3 needs "
+			       "a key file (CMAN used the cluster name as the key); run "
+			       "corosync-keygen, copy the key to all nodes and set <totem "
+			       "keyfile=\"" COROSYNC_CONF_KEYFILE
+			       "\"/>, or set secauth=\"off\" to accept unencrypted traffic",
 			       w->config->file);
 		return;
 	}
@@ -188,8 +191,8 @@ static void write_totem(struct writer *w, uint32_t links)
 	check_value(w, 0, "<cluster> name", c->cluster);
 	if (strlen(c->cluster) > CMAN_NAME_MAX)
 		remark(w,
-		       "%s: <cluster> name=\"%.255s\" is longer than %u bytes: programs that use "
-		       "libcman are shown the first %u",
+		       "%s: <cluster> name=\"%.255s\" is longer than %u bytes, so programs "
+		       "that use libcman see only the first %u",
 		       c->file, c->cluster, CMAN_NAME_MAX, CMAN_NAME_MAX);
 	line(w, "totem {\n\tversion: 2\n\tcluster_name: %s\n\ttransport: %s", c->cluster,
 	     t->transport == QD_TRANSPORT_UDPU ? "udpu" : "knet");
@@ -261,7 +264,7 @@ static void write_nodelist(struct writer *w, uint32_t links)
 	const struct qd_config *c = w->config;
 
 	if (c->node_count == 0)
-		reject(w, "%s: <clusternodes> names no node; allowed: 1 .. %u <clusternode>",
+		reject(w, "%s: <clusternodes> lists no node; add 1 to %u <clusternode> elements",
 		       c->file, QD_NODE_MAX);
 	line(w, "nodelist {");
 	for (uint32_t i = 0; i < c->node_count; i++)
@@ -287,17 +290,17 @@ static void write_two_node(struct writer *w)
 
 	if (c->node_count != 2 || c->node[0].votes != 1 || c->node[1].votes != 1)
 		reject(w,
-		       "%s: <cman> two_node=\"1\" is refused; allowed: with two nodes of one vote "
-		       "each",
+		       "%s: <cman> two_node=\"1\" requires exactly two nodes with one vote "
+		       "each; remove it",
 		       c->file);
 	if (c->expected_votes != QD_UNSET && c->expected_votes != 2)
 		remark(w,
-		       "%s: <cman> expected_votes=\"%u\" becomes 2: corosync 3 counts both nodes "
-		       "in two_node",
+		       "%s: <cman> expected_votes=\"%u\" is written as 2, because corosync "
+		       "3 expects the votes of both nodes in two_node mode",
 		       c->file, c->expected_votes);
 	remark(w,
-	       "%s: <cman> two_node=\"1\": corosync 3 waits for both nodes at the first start "
-	       "(wait_for_all), legacy did not",
+	       "%s: <cman> two_node=\"1\": unlike CMAN, corosync 3 is not quorate "
+	       "after a cluster start until both nodes have joined (wait_for_all)",
 	       c->file);
 	line(w, "\texpected_votes: 2\n\ttwo_node: 1");
 }

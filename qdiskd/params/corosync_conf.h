@@ -3,7 +3,7 @@
  *
  * A configuration that corosync 3 would not accept is rejected with an explanation. A caller that
  * installs the text must also create the directories of the log files and provide the key file,
- * because corosync does not start without them. cluster.conf(5), "WHAT BECOMES OF IT IN
+ * because corosync does not start without them. cluster.conf(5), "GENERATING
  * COROSYNC.CONF", describes the translation.
  */
 #ifndef QD_PARAMS_COROSYNC_CONF_H

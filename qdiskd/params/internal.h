@@ -4,12 +4,31 @@
 
 #include "protocol/internal.h"
 
+/**
+ * The configured values that affect the timings; each is QD_UNSET if it is not set. Validation reads
+ * them from here, so that a proposal can be tried without copying the large struct qd_config.
+ */
+struct timing_settings {
+	uint32_t interval_ms, tko, tko_up, upgrade_wait, master_wait, path_timeout_ms;
+	uint32_t token_ms, consensus_ms; /* of <totem> in cluster.conf */
+};
+
+/** A complete set of timing values, proposed in place of rejected ones. */
+struct proposal {
+	struct timing_settings settings;
+	uint32_t token_ms, consensus_ms, device_timeout_ms, sync_timeout_ms; /* for corosync */
+};
+
 /** The inputs and outputs of one call of qd_params_resolve(). */
 struct resolver {
 	const struct qd_config *config;
 	const struct qd_cs_config *cs_config;
 	struct qd_params *params;
 	struct qd_findings *findings;
+	struct timing_settings settings;
+	/* If not NULL, advice on single timings is omitted, because it could contradict this. */
+	const struct proposal *proposal;
+	bool timing_error, timing_warning; /* the timings have caused such a finding */
 	char overflow_text
 		[QD_FINDING_LEN]; /* receives the text of a finding when `findings` is full */
 };
@@ -75,5 +94,34 @@ void resolve_votes(struct resolver *l);
  * votequorum options that conflict with it. The timings must already be set.
  */
 void resolve_device(struct resolver *l);
+
+/** Return true if interval or tko is set. The timings then have the same meaning as in CMAN. */
+bool timings_are_explicit(const struct timing_settings *s);
+
+/** Like resolve_timings(), for settings that need not come from a file. */
+struct qd_timings timings_from_settings(const struct timing_settings *s, uint32_t token_ms,
+					uint32_t consensus_ms);
+
+/** Return the configured path_timeout or its default, in milliseconds, or QD_NEVER. */
+uint32_t path_timeout_from_settings(const struct timing_settings *s);
+
+/**
+ * Run all steps of the validation. Overwrites the parameters and the findings.
+ *
+ * @return false if invalid nodes or out-of-range timings have prevented the later steps
+ */
+bool resolve_all(struct resolver *l);
+
+/**
+ * Search for timings that resolve_all() accepts, preferably without a warning.
+ *
+ * @param l         a resolver whose timings resolve_all() has rejected
+ * @param[out] ret  the proposal; valid only if true is returned
+ */
+bool proposal_find(const struct resolver *l, struct proposal *ret);
+
+/** Append the changes that lead to a proposal to `text`, in the syntax of the files in use. */
+void proposal_describe(const struct resolver *l, const struct proposal *p,
+		       char text[QD_FINDING_LEN]);
 
 #endif

@@ -36,11 +36,21 @@ static uint32_t or_default(uint32_t value, uint32_t otherwise)
 	return value == QD_UNSET ? otherwise : value;
 }
 
-/* Return true if interval or tko is configured. The timings then have the same meaning as in
- * CMAN. */
-static bool timings_are_explicit(const struct qd_config *c)
+static struct timing_settings settings_of(const struct qd_config *c)
 {
-	return c->interval_ms != QD_UNSET || c->tko != QD_UNSET;
+	return (struct timing_settings){ .interval_ms = c->interval_ms,
+					 .tko = c->tko,
+					 .tko_up = c->tko_up,
+					 .upgrade_wait = c->upgrade_wait,
+					 .master_wait = c->master_wait,
+					 .path_timeout_ms = c->path_timeout_ms,
+					 .token_ms = c->token_ms,
+					 .consensus_ms = c->totem.consensus };
+}
+
+bool timings_are_explicit(const struct timing_settings *s)
+{
+	return s->interval_ms != QD_UNSET || s->tko != QD_UNSET;
 }
 
 /* Choose tko so that heartbeat_timeout is slightly shorter than the time that corosync needs to
@@ -59,30 +69,38 @@ static uint32_t default_tko(uint32_t token_ms, uint32_t consensus_ms, uint32_t i
 	return larger(membership_ms / interval_ms, least + 1) - 1;
 }
 
-struct qd_timings resolve_timings(const struct qd_config *c, uint32_t token_ms,
-				  uint32_t consensus_ms)
+struct qd_timings timings_from_settings(const struct timing_settings *s, uint32_t token_ms,
+					uint32_t consensus_ms)
 {
 	struct qd_timings t = { 0 };
-	bool default_times = c->interval_ms == QD_UNSET && c->tko == QD_UNSET;
+	bool default_times = s->interval_ms == QD_UNSET && s->tko == QD_UNSET;
 
 	if (default_times) {
 		t.interval_ms = larger(token_ms / 15 / 10 * 10, DEFAULT_INTERVAL_MIN_MS);
 		t.tko = default_tko(token_ms, consensus_ms, t.interval_ms);
 	} else {
-		t.interval_ms = or_default(c->interval_ms, 1000);
-		t.tko = c->tko;
+		t.interval_ms = or_default(s->interval_ms, 1000);
+		t.tko = s->tko;
 		if (t.tko == QD_UNSET)
 			t.tko = t.interval_ms && token_ms > t.interval_ms
 					? (token_ms - t.interval_ms) / (2 * t.interval_ms)
 					: 0;
-		if (c->tko == QD_UNSET && t.tko < 4)
+		if (s->tko == QD_UNSET && t.tko < 4)
 			t.tko = 4;
 	}
-	t.tko_up = or_default(c->tko_up, larger(2, default_times ? 2 : t.tko / 3));
-	t.upgrade_wait = or_default(c->upgrade_wait, 2);
+	t.tko_up = or_default(s->tko_up, larger(2, default_times ? 2 : t.tko / 3));
+	t.upgrade_wait = or_default(s->upgrade_wait, 2);
 	t.master_wait =
-		or_default(c->master_wait, larger(default_times ? 3 : t.tko / 2, t.tko_up + 1));
+		or_default(s->master_wait, larger(default_times ? 3 : t.tko / 2, t.tko_up + 1));
 	return t;
+}
+
+struct qd_timings resolve_timings(const struct qd_config *config, uint32_t token_ms,
+				  uint32_t consensus_ms)
+{
+	const struct timing_settings settings = settings_of(config);
+
+	return timings_from_settings(&settings, token_ms, consensus_ms);
 }
 
 /* Return true if the timings satisfy the constraints device-timeout-max and sync-timeout-range. */
@@ -133,6 +151,16 @@ static void timings_fit_device(struct qd_timings *t, const struct qd_cs_config *
 
 /* ---- Timings ---- */
 
+/* Return the buffer for a warning that recommends other timings. A proposal supersedes it. */
+static char *timing_advice_next(struct resolver *l)
+{
+	l->timing_warning = true;
+	l->overflow_text[0] = '\0';
+	return l->proposal ? l->overflow_text : finding_next(l, QD_SEV_WARNING);
+}
+
+#define timing_advice(l, ...) qd_text_add(timing_advice_next(l), QD_FINDING_LEN, __VA_ARGS__)
+
 static void check_range(struct resolver *l, const char *name, uint32_t value, uint32_t min,
 			uint32_t max, const char *unit)
 {
@@ -161,16 +189,15 @@ static void check_token(struct resolver *l)
 	const struct qd_timings *t = &l->params->timings;
 	uint64_t recovery_ms = qd_master_recovery_ms(t);
 
-	if (!timings_are_explicit(l->config) || recovery_ms < l->params->token_ms)
+	if (!timings_are_explicit(&l->settings) || recovery_ms < l->params->token_ms)
 		return;
 	finding_error(l, "Quorum disk timings are too slow for configured token timeout");
 	finding_error(l, " * Totem Token timeout: %ums", l->params->token_ms);
 	finding_error(l, " * Min. Master recovery time: %llums", (unsigned long long)recovery_ms);
-	finding_error(
-		l,
-		"Please set token timeout to at least %llums, or remove interval and tko: then "
-		"they follow from it",
-		(unsigned long long)(recovery_ms + t->interval_ms));
+	if (l->proposal && l->proposal->token_ms < recovery_ms + t->interval_ms)
+		return; /* the proposal shortens the timings instead */
+	finding_error(l, "Please set token timeout to at least %llums",
+		      (unsigned long long)(recovery_ms + t->interval_ms));
 }
 
 /* Return the longest time for which votes are held while a dead master is replaced. The hold begins
@@ -199,20 +226,20 @@ static void check_sync_outlasts_election(struct resolver *l)
 		(uint64_t)p->timings.interval_ms * (p->timings.tko + p->timings.master_wait + 5);
 	const uint64_t membership_ms = (uint64_t)p->token_ms + p->consensus_ms;
 	const struct qd_timings for_token =
-		resolve_timings(l->config, p->token_ms, p->consensus_ms);
+		timings_from_settings(&l->settings, p->token_ms, p->consensus_ms);
 
 	if (p->eviction_timeout_ms <= p->token_ms ||
 	    membership_ms + p->sync_timeout_ms >= successor_ms)
 		return;
 	if (p->device_timeout_ms > qd_withdraw_timeout_ms(&for_token))
-		finding_warning(
+		timing_advice(
 			l,
 			"corosync.conf: quorum.device.timeout: %u is too long for the token, so "
 			"quorum may be lost briefly if the master dies; set it to %llu",
 			p->device_timeout_ms,
 			(unsigned long long)qd_withdraw_timeout_ms(&for_token));
 	else
-		finding_warning(
+		timing_advice(
 			l,
 			"corosync.conf: quorum.device.sync_timeout: %u is too short, so quorum may be lost "
 			"briefly if the master dies; set it to at least %llu",
@@ -229,29 +256,30 @@ static void check_device_times(struct resolver *l)
 
 	if (p->device_timeout_ms > withdraw_timeout_ms)
 		finding_error(l,
-			      "corosync.conf: quorum.device.timeout: %u is too long; at most %llu, "
-			      "(tko-1)*interval, or a dead daemon's vote outlives its node",
+			      "corosync.conf: quorum.device.timeout: %u exceeds withdraw_timeout "
+			      "(currently %llu ms), so a failed node's vote could count for too "
+			      "long",
 			      p->device_timeout_ms, (unsigned long long)withdraw_timeout_ms);
 	if (p->sync_timeout_ms < sync_ms)
-		finding_error(
-			l,
-			"corosync.conf: quorum.device.sync_timeout: %u is too short; at least "
-			"%llu, interval*(tko, at most 8, +master_wait+upgrade_wait+2)",
-			p->sync_timeout_ms, (unsigned long long)sync_ms);
+		finding_error(l,
+			      "corosync.conf: quorum.device.sync_timeout: %u does not cover the "
+			      "election of a master (currently %llu ms)",
+			      p->sync_timeout_ms, (unsigned long long)sync_ms);
 	else
 		check_sync_outlasts_election(l);
 	if (l->cs_config->sbd_watchdog_ms && p->sync_timeout_ms > l->cs_config->sbd_watchdog_ms)
-		finding_error(
-			l,
-			"corosync.conf: quorum.device.sync_timeout: %u is longer than sbd's "
-			"watchdog timeout of %u; sbd would fence this node during a ring change",
-			p->sync_timeout_ms, l->cs_config->sbd_watchdog_ms);
+		finding_error(l,
+			      "corosync.conf: quorum.device.sync_timeout: %u exceeds sbd's "
+			      "watchdog timeout (%u ms), so sbd could reset this node during a "
+			      "membership change",
+			      p->sync_timeout_ms, l->cs_config->sbd_watchdog_ms);
 	if (held_ms(p) > p->device_timeout_ms)
-		finding_warning(l,
-				"quorum may flap when a master dies: until its successor rules, "
-				"(master_wait+4)*interval or more, up to %llu ms pass, longer than "
-				"quorum.device.timeout %u; a larger tko or timeout mends it",
-				(unsigned long long)held_ms(p), p->device_timeout_ms);
+		timing_advice(l,
+			      "quorum may flap when the master fails: the takeover (master_wait "
+			      "+ 4 intervals or more) can take %llu ms, but votes expire after "
+			      "quorum.device.timeout (%u ms); increase that timeout, and tko if "
+			      "necessary",
+			      (unsigned long long)held_ms(p), p->device_timeout_ms);
 }
 
 /* ---- Timeouts for failure detection ---- */
@@ -273,23 +301,28 @@ static uint32_t eviction_timeout_ms(const struct resolver *l)
 	const struct qd_params *p = l->params;
 	uint32_t heartbeat_timeout_ms = (uint32_t)qd_heartbeat_timeout_ms(&p->timings);
 
-	if (timings_are_explicit(l->config))
+	if (timings_are_explicit(&l->settings))
 		return heartbeat_timeout_ms;
 	return p->token_ms >= qd_min_eviction_timeout_ms(&p->timings, p->timings.interval_ms)
 		       ? p->token_ms
 		       : larger(heartbeat_timeout_ms, p->token_ms);
 }
 
+uint32_t path_timeout_from_settings(const struct timing_settings *s)
+{
+	return or_default(s->path_timeout_ms,
+			  timings_are_explicit(s) ? 0 : PATH_TIMEOUT_DEFAULT_MS);
+}
+
 static uint64_t path_timeout_ms(struct resolver *l)
 {
-	uint32_t ms = or_default(l->config->path_timeout_ms,
-				 timings_are_explicit(l->config) ? 0 : PATH_TIMEOUT_DEFAULT_MS);
+	uint32_t ms = path_timeout_from_settings(&l->settings);
 
 	if (ms && ms < l->params->token_ms)
 		finding_attribute_error(
 			l, "path_timeout",
-			"%u ms is shorter than corosync's token of %u ms; use 0 (a node is "
-			"fenced as soon as it is silent on the LUN), a longer time, or never",
+			"%u ms is shorter than the token timeout (%u ms); only 0 and "
+			"\"never\" are exempt from this minimum",
 			ms, l->params->token_ms);
 	return ms == QD_NEVER ? UINT64_MAX : ms;
 }
@@ -366,11 +399,11 @@ static void check_watchdog(struct resolver *l)
 
 	if (!p->watchdog || qd_with_drift_ms(&p->timings, reset_ms) <= qd_vote_expiry_wait_ms(p))
 		return;
-	finding_attribute_error(
-		l, "watchdog",
-		"hardware counts whole seconds, and %u s are longer than is safe with "
-		"interval %u ms and tko %u; use a longer interval or tko",
-		timeout_s, p->timings.interval_ms, p->timings.tko);
+	finding_attribute_error(l, "watchdog",
+				"its timeout, rounded up to whole seconds, is %u s; with interval "
+				"%u ms and tko %u it would not reset a stalled node within "
+				"vote_expiry_wait",
+				timeout_s, p->timings.interval_ms, p->timings.tko);
 }
 
 /* ---- Score and master_wins ---- */
@@ -389,9 +422,10 @@ static void check_score(struct resolver *l)
 				      c->file, h->line);
 	}
 	if (total > UINT16_MAX)
-		finding_error(
-			l, "%s:%u: the scores of all heuristics are %llu together; at most 65535",
-			c->file, c->quorumd_line, (unsigned long long)total);
+		finding_error(l,
+			      "%s:%u: the scores of the heuristics add up to %llu, but the "
+			      "maximum is 65535; use smaller scores",
+			      c->file, c->quorumd_line, (unsigned long long)total);
 	if (l->params->min_score > (c->heuristic_count ? total : 1))
 		finding_warning(
 			l, "Minimum score (%u) is impossible to achieve (heuristic total = %llu)",
@@ -414,12 +448,15 @@ static void resolve_master_wins(struct resolver *l)
 		finding_info(l, "Enabling master-wins mode for simple two-node cluster");
 	} else if (p->master_wins && c->heuristic_count > 0) {
 		p->master_wins = false;
-		finding_warning(
-			l, "Master-wins mode disabled (it is for clusters without heuristics)");
+		finding_warning(l,
+				"Master-wins mode disabled (it cannot be combined with heuristics; "
+				"remove master_wins)");
 	} else if (p->master_wins && p->node_count > 2) {
-		finding_attribute_error(l, "master_wins",
-					"1 is for two nodes, there are %u; remove it",
-					p->node_count);
+		finding_attribute_error(
+			l, "master_wins",
+			"1 is allowed only with two nodes, but the cluster has %u; remove "
+			"the setting",
+			p->node_count);
 	}
 }
 
@@ -453,67 +490,122 @@ static void resolve_policy(struct resolver *l)
 	p->post_fail_ms = 1000 * or_default(c->post_fail_delay_s, 0);
 	p->post_join_ms = 1000 * or_default(c->post_join_delay_s, 0);
 	p->without_disk = or_default(c->without_disk, p->fencing && !p->poison_pill &&
-							      !timings_are_explicit(c) &&
+							      !timings_are_explicit(&l->settings) &&
 							      has_power_fencing(c)) != 0;
 	if (p->without_disk && (!p->fencing || p->poison_pill))
 		finding_attribute_error(
 			l, "without_disk",
-			"needs fencing that works without the quorum disk; remove it, or the "
-			"attribute fence");
+			"outage mode needs fencing that works without the quorum disk; set "
+			"without_disk to 0, or set fence to auto");
 	if (!p->fencing)
-		finding_attribute_warning(l, "fence",
-					  "nothing fences a dead node, data is not protected");
+		finding_attribute_warning(
+			l, "fence",
+			"qdiskd does not fence failed nodes, so shared data is not "
+			"protected unless other software fences them; remove the setting "
+			"to enable fencing");
 	if (p->poison_pill && !p->watchdog)
 		finding_attribute_error(
 			l, "fence",
-			"lun needs a watchdog on every node, which resets one that cannot "
-			"read its poison pill; add watchdog=\"/dev/watchdog\", or another of "
-			"auto, agents, none");
+			"lun needs a watchdog on every node, to reset a node that cannot "
+			"read its poison pill; set watchdog to a device such as "
+			"/dev/watchdog, or set fence to auto");
 	if (p->poison_pill && l->cs_config->virtual_machine && !or_default(c->watchdog_outside, 0))
 		finding_attribute_error(
 			l, "fence",
-			"lun is not safe in a virtual machine: one that is paused stands "
-			"still with its watchdog, counts as dead, and writes again when it "
-			"goes on; use agents, or add watchdog_outside=\"1\" if the watchdog "
-			"is not the hypervisor's");
+			"lun is not safe in a virtual machine: pausing the machine also "
+			"pauses its watchdog, so it could resume writing after it counts "
+			"as fenced; use a fence agent, or set watchdog_outside to 1 if the "
+			"watchdog keeps running during a pause");
 	if (c->device[0] == '\0' && c->label[0] == '\0')
-		finding_attribute_error(l, "label",
-					"neither label nor device is given; one is needed");
+		finding_attribute_error(
+			l, "label",
+			"neither label nor device is set, so qdiskd cannot find the quorum "
+			"disk; set one of them");
 	if (c->device[0] && c->label[0])
 		finding_attribute_warning(l, "device",
-					  "both label and device are given; label is used");
+					  "ignored, because label is also set; remove one of them");
+}
+
+static void choose_timings(struct resolver *l)
+{
+	const struct qd_cs_config *cs = l->cs_config;
+	struct qd_params *p = l->params;
+
+	if (cs->frozen_timings.interval_ms) {
+		p->timings = cs->frozen_timings;
+		return;
+	}
+	p->timings = timings_from_settings(&l->settings, p->token_ms, p->consensus_ms);
+	if (!timings_are_explicit(&l->settings) && cs->known && strcmp(cs->model, "qdisk") == 0)
+		timings_fit_device(&p->timings, cs);
+}
+
+/* Run a step whose errors can be corrected by other timings. */
+static void timing_step(struct resolver *l, void (*step)(struct resolver *l))
+{
+	const uint32_t errors = l->findings->errors;
+
+	step(l);
+	l->timing_error |= l->findings->errors != errors;
+}
+
+bool resolve_all(struct resolver *l)
+{
+	memset(l->params, 0, sizeof(*l->params));
+	l->findings->count = 0;
+	l->findings->errors = 0;
+	l->findings->timing_summary[0] = '\0';
+	resolve_nodes(l);
+	resolve_totem(l);
+	choose_timings(l);
+	timing_step(l, check_timings);
+	if (l->findings->errors)
+		return false; /* the remaining steps need valid timings */
+	resolve_policy(l);
+	timing_step(l, resolve_timeouts);
+	resolve_votes(l);
+	resolve_device(l);
+	resolve_master_wins(l);
+	timing_step(l, check_token);
+	timing_step(l, check_device_times);
+	timing_step(l, check_watchdog);
+	check_score(l);
+	return true;
+}
+
+/* Add the proposal as the last finding, and to the summary. It is never truncated or dropped. */
+static void report_proposal(struct resolver *l)
+{
+	struct qd_findings *f = l->findings;
+	uint32_t first = 0;
+	char text[QD_FINDING_LEN] = "";
+
+	proposal_describe(l, l->proposal, text);
+	while (first < f->count && f->finding[first].severity != QD_SEV_ERROR)
+		first++;
+	if (first < f->count && strlen(f->finding[first].text) + 2 + strlen(text) < QD_FINDING_LEN)
+		qd_text_add(f->timing_summary, QD_FINDING_LEN, "%s. ", f->finding[first].text);
+	qd_text_add(f->timing_summary, QD_FINDING_LEN, "%s", text);
+	if (f->count == QD_FINDINGS_MAX)
+		f->count--;
+	finding_error(l, "%s", text);
 }
 
 unsigned qd_params_resolve(const struct qd_config *config, const struct qd_cs_config *cs_config,
 			   struct qd_params *ret_params, struct qd_findings *findings)
 {
-	struct resolver l = {
-		.config = config, .cs_config = cs_config, .params = ret_params, .findings = findings
-	};
+	struct proposal proposal;
+	struct resolver l = { .config = config,
+			      .settings = settings_of(config),
+			      .cs_config = cs_config,
+			      .params = ret_params,
+			      .findings = findings };
 
-	memset(ret_params, 0, sizeof(*ret_params));
-	findings->count = 0;
-	findings->errors = 0;
-	resolve_nodes(&l);
-	resolve_totem(&l);
-	ret_params->timings =
-		cs_config->frozen_timings.interval_ms
-			? cs_config->frozen_timings
-			: resolve_timings(config, ret_params->token_ms, ret_params->consensus_ms);
-	if (!cs_config->frozen_timings.interval_ms && !timings_are_explicit(config) &&
-	    cs_config->known && strcmp(cs_config->model, "qdisk") == 0)
-		timings_fit_device(&ret_params->timings, cs_config);
-	check_timings(&l);
-	if (findings->errors)
-		return findings->errors; /* the remaining steps need valid timings */
-	resolve_policy(&l);
-	resolve_timeouts(&l);
-	resolve_votes(&l);
-	resolve_device(&l);
-	resolve_master_wins(&l);
-	check_token(&l);
-	check_device_times(&l);
-	check_watchdog(&l);
-	check_score(&l);
+	(void)resolve_all(&l);
+	if (l.timing_error && proposal_find(&l, &proposal)) {
+		l.proposal = &proposal;
+		(void)resolve_all(&l); /* again, without the advice that the proposal supersedes */
+		report_proposal(&l);
+	}
 	return findings->errors;
 }

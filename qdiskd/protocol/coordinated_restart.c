@@ -1,7 +1,7 @@
 /* Coordinated restart. Settings that cannot be reloaded are changed on all nodes together: each
  * daemon shuts down cleanly and starts with the new values. This file determines which nodes
  * have yet to request the restart, and when this node can stop without a loss of quorum. See
- * qdisk(5), "Restart in step", which is the manual's term for a coordinated restart. */
+ * qdisk-admin(7), "Coordinated restart". */
 #include "internal.h"
 
 /* Return true if the peer takes no part in the restart: it was evicted and fenced, has never used

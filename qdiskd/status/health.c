@@ -712,8 +712,8 @@ static void find_configuration(struct problem_list *f)
 		add_problem(
 			f, WARNING, "config-rejected",
 			"fix the errors that 'qdisk-tool check' reports, then run 'qdisk-tool reload'",
-			"qdiskd rejected the new configuration and kept the old one: %s",
-			s->reject_reason);
+			"qdiskd rejected the new configuration and kept the old one: %.190s%s",
+			s->reject_reason, strlen(s->reject_reason) > 190 ? "[...]" : "");
 	if (s->differs[0])
 		add_problem(f, WARNING, "differs",
 			    "copy the same configuration to all nodes, then run "

@@ -83,13 +83,16 @@ void tool_check_fence_host(const struct qd_config *c, const struct qd_config *ci
 				      "\nHandlePowerKey=ignore"))
 		check_add_finding(
 			report, QD_SEV_WARNING, "power-key",
-			"HandlePowerKey=ignore in /etc/systemd/logind.conf",
-			"a board that presses the power button shuts this machine down cleanly, for minutes");
+			"set HandlePowerKey=ignore in /etc/systemd/logind.conf",
+			"systemd-logind handles the power button, so fencing through a BMC "
+			"may start a slow, clean shutdown instead of powering this node off");
 	if (uses_bmc && tool_check_file_contains("/sys/kernel/kexec_crash_loaded", "1") &&
 	    !uses_agent(c, cib, "kdump"))
 		check_add_finding(
-			report, QD_SEV_WARNING, "crash-dump", "fence_kdump as the first method",
-			"this machine writes a crash dump, and its fencing cuts that off");
+			report, QD_SEV_WARNING, "crash-dump",
+			"configure fence_kdump as the first fencing level or fence method",
+			"kdump is enabled on this node, but power fencing would interrupt "
+			"a crash dump");
 	if (has_volatile_scsi_keys(c) || (cib && has_volatile_scsi_keys(cib)))
 		check_add_finding(
 			report, QD_SEV_WARNING, "scsi-aptpl",
@@ -99,6 +102,7 @@ void tool_check_fence_host(const struct qd_config *c, const struct qd_config *ci
 	    uses_agent(c, cib, "aliyun aws azure_arm gce ibm_vpc ibm_powervs openstack") &&
 	    !tool_check_file_contains("/etc/qdisk/agents.env", "https_proxy="))
 		check_add_finding(report, QD_SEV_WARNING, "proxy",
-				  "write it into /etc/qdisk/agents.env",
-				  "https_proxy is set here, and fence agents do not get it");
+				  "add https_proxy=URL to /etc/qdisk/agents.env",
+				  "https_proxy is set in your environment, but not for the fence "
+				  "agents that qdiskd runs, so they may not reach the cloud API");
 }

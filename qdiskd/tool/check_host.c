@@ -196,10 +196,11 @@ const struct qd_config *tool_check_pacemaker(struct check_inputs *inputs,
 		return NULL;
 	inputs->pacemaker = true;
 	if (config_load(CONFIG_CIB, &config, error, sizeof(error)) != 0) {
-		check_add_finding(
-			report, QD_SEV_WARNING, "cib", "crm_verify --live-check",
-			"Pacemaker's fencing was not checked, and qdiskd leaves its devices to Pacemaker: %.400s",
-			error);
+		check_add_finding(report, QD_SEV_WARNING, "cib",
+				  "check the CIB with 'crm_verify --live-check'",
+				  "the CIB cannot be read, so Pacemaker's fencing was not checked "
+				  "and qdiskd cannot run its fence devices directly: %.360s",
+				  error);
 		return NULL;
 	}
 	cib_devices_check(&config, inputs);
@@ -275,8 +276,10 @@ static void unit_order_check(FILE *in, struct check_report *report)
 		if (storage.active && !qd_text_is_one_of(storage.id, strlen(storage.id), after))
 			check_add_finding(
 				report, QD_SEV_ERROR, "disk-order",
-				"After= with its name in the section [Unit]: systemctl edit qdiskd",
-				"qdiskd.service is not After=%s: at a shutdown that may take the LUN away before this node has left the cluster",
+				"run 'systemctl edit qdiskd', and add that service to After= in "
+				"the [Unit] section",
+				"qdiskd.service lacks After=%s, so a shutdown may disconnect the "
+				"quorum disk before this node has left the cluster",
 				storage.id);
 	}
 	unit_clear(&qdiskd);
@@ -313,5 +316,6 @@ void tool_check_units(struct check_report *report)
 	    access("/usr/sbin/corosync-qdevice-tool", F_OK) != 0)
 		check_add_finding(
 			report, QD_SEV_WARNING, "pcs-package", "install the package qdisk-pcs",
-			"pcs is installed, and cannot stop or start a node with a quorum disk");
+			"pcs is installed without qdisk-pcs, so it cannot stop or start a "
+			"node that has a quorum disk");
 }

@@ -23,16 +23,16 @@ static void show_timeouts(const struct qd_params *p, FILE *out)
 		const char *name, *words;
 		unsigned long long ms;
 	} rows[] = {
-		{ "interval", "time from one cycle to the next", p->timings.interval_ms },
+		{ "interval", "time between two heartbeats", p->timings.interval_ms },
 		{ "withdraw_timeout", "a node without heartbeats withdraws its vote",
 		  qd_withdraw_timeout_ms(&p->timings) },
 		{ "heartbeat_timeout", "a node without heartbeats may be replaced",
 		  qd_heartbeat_timeout_ms(&p->timings) },
 		{ "eviction_timeout", "an unresponsive node may be fenced",
 		  p->eviction_timeout_ms },
-		{ "path_timeout", "so long a node may live without its LUN", p->path_timeout_ms },
-		{ "token", "in force", p->token_ms },
-		{ "consensus", "in force", p->consensus_ms },
+		{ "path_timeout", "a node without disk access is evicted", p->path_timeout_ms },
+		{ "token", "corosync suspects a node failure", p->token_ms },
+		{ "consensus", "further wait before a new membership", p->consensus_ms },
 		{ "device_timeout", "quorum.device.timeout, at most withdraw_timeout",
 		  p->device_timeout_ms },
 		{ "sync_timeout", "quorum.device.sync_timeout, covers an election",
@@ -55,23 +55,26 @@ static void show_timeouts(const struct qd_params *p, FILE *out)
 }
 
 void tool_check_show(const struct check_inputs *inputs, const struct check_report *report,
-		     FILE *out)
+		     bool verbose, FILE *out)
 {
 	char chart[CHECK_CHART_BYTES];
 
-	(void)fputs("checked: ", out);
-	tool_text_show(out, inputs->config->file);
-	(void)fprintf(out, "%s\n",
-		      inputs->corosync->known ? ", with the corosync that runs"
-					      : ", without a corosync");
-	if (inputs->params->timings.interval_ms) {
-		show_timeouts(inputs->params, out);
-		check_timing_chart(inputs->params, "", chart);
-		(void)fprintf(out, "\n%s\n", chart);
-	}
 	for (unsigned i = 0; i < report->count; i++)
 		show_finding(&report->finding[i], out);
-	(void)fprintf(out, "%u errors, %u warnings\n", report->errors, report->warnings);
+	(void)fprintf(out, "%u error%s, %u warning%s\n", report->errors,
+		      report->errors == 1 ? "" : "s", report->warnings,
+		      report->warnings == 1 ? "" : "s");
+	(void)fputs("Checked ", out);
+	tool_text_show(out, inputs->config->file);
+	(void)fputs(inputs->corosync->known ? " against the running corosync.\n"
+					    : " alone, because corosync is not available.\n",
+		    out);
+	if (!verbose || !inputs->params->timings.interval_ms)
+		return;
+	(void)fputc('\n', out);
+	show_timeouts(inputs->params, out);
+	check_timing_chart(inputs->params, "", chart);
+	(void)fprintf(out, "\n%s", chart);
 }
 
 /* ---- JSON ---- */

@@ -76,7 +76,7 @@ static int read_config(struct check_context *g, const char *file)
 	if (rc != 0 && !file)
 		return tool_error(TOOL_CONFIG, "%s", cs_error);
 	if (rc != 0) {
-		(void)fprintf(stderr, "qdisk-tool: %s; judging the file alone\n", cs_error);
+		(void)fprintf(stderr, "qdisk-tool: %s; checking only the file\n", cs_error);
 		memset(&g->corosync, 0, sizeof(g->corosync));
 		g->corosync.sbd_watchdog_ms = cs_sbd_read();
 		g->corosync.virtual_machine = host_is_virtual();
@@ -137,7 +137,8 @@ static void add_daemon_problems(struct check_report *report)
 		if (ms > 0)
 			check_add_finding(
 				report, QD_SEV_INFO, "fence-time", "",
-				"%s: its fence devices answer in %lld ms, fencing takes longer",
+				"the fence devices of %s responded in %lld ms; actual fencing "
+				"takes longer",
 				reply_string(n, "name"), ms);
 	}
 	(void)json_object_put(r);
@@ -172,6 +173,9 @@ int cmd_check(const struct options *o)
 	check_configuration(&g->inputs, &g->report);
 	if (!o->where)
 		add_daemon_problems(&g->report);
-	(o->json ? tool_check_json : tool_check_show)(&g->inputs, &g->report, stdout);
+	if (o->json)
+		tool_check_json(&g->inputs, &g->report, stdout);
+	else
+		tool_check_show(&g->inputs, &g->report, o->verbose, stdout);
 	return g->report.errors ? TOOL_NO : TOOL_OK;
 }

@@ -14,7 +14,7 @@
  * Run `qdisk-tool check`.
  *
  * Checks the file given with -c, or else the configuration that qdiskd would use. Prints the
- * timeouts, the timing chart and the findings; with --json, prints one JSON object instead. Changes
+ * findings, and with -v also the timeouts; with --json, prints one JSON object instead. Changes
  * nothing, but may block for several seconds on corosync, the quorum disk and the fence agents.
  *
  * @return TOOL_OK; TOOL_NO if at least one finding is an error; TOOL_CONFIG if there is no
@@ -105,9 +105,9 @@ void tool_path_timeouts(const char *sys, dev_t rdev, struct disk_report_paths *r
 
 /* ---- Output ---- */
 
-/** Print the timeouts, the timing chart and the findings as text. */
+/** Print the findings and a summary as text. With `verbose`, add the timeouts and their chart. */
 void tool_check_show(const struct check_inputs *inputs, const struct check_report *report,
-		     FILE *out);
+		     bool verbose, FILE *out);
 
 /** Maximum size of one string in the JSON output, in bytes. Remedies and names are shorter. */
 #define TOOL_TEXT_MAX 800u

@@ -80,7 +80,8 @@ static int node_choose(struct test_disk_results *m, const char *node)
 
 	m->inputs.node_id = m->params.node_id <= capacity ? m->params.node_id : 0;
 	if (node && !tool_number(node, 1, capacity, &m->inputs.node_id))
-		return tool_error(TOOL_USAGE, "%.60s: this is no node id, expected 1 to %u", node,
+		return tool_error(TOOL_USAGE,
+				  "'%.60s' is not a valid node ID; use a number from 1 to %u", node,
 				  capacity);
 	m->inputs.stop = !m->inputs.labeled || m->inputs.disk.content[0] ? DISK_TEST_NO_LABEL
 			 : m->inputs.node_id				 ? DISK_TEST_WROTE

@@ -31,7 +31,7 @@ void test_disk_progress(const struct test_disk_results *m, uint32_t stalled_ms,
 		(void)time_text(m->writes.last.median_us, write);
 	qd_text_add(text, sizeof(text), "\r%u of %u s, ", m->seconds, m->requested_seconds);
 	if (stalled_ms)
-		qd_text_add(text, sizeof(text), "NO ANSWER for %u s", stalled_ms / 1000);
+		qd_text_add(text, sizeof(text), "I/O STALLED for %u s", stalled_ms / 1000);
 	else
 		qd_text_add(text, sizeof(text), "reads %s, writes %s",
 			    time_text(m->reads.last.median_us, read), write);
@@ -47,11 +47,11 @@ static void show_device(const struct test_disk_results *m, const struct screen *
 	char text[LINE_LEN];
 
 	(void)snprintf(text, sizeof(text),
-		       "%s: %.1f MiB, sectors of %u bytes, %s%s%s; tested for %u%s s", f->disk.path,
+		       "%s: %.1f MiB, sectors of %u bytes, %s%s%s; tested for %u s%s", f->disk.path,
 		       (double)m->size / 1048576, f->sector_size,
-		       f->labeled ? "quorum disk '" : "no quorum disk",
+		       f->labeled ? "quorum disk '" : "no quorum disk label",
 		       f->labeled ? f->disk.label.name : "", f->labeled ? "'" : "", m->seconds,
-		       m->seconds < m->requested_seconds ? " of the wanted" : "");
+		       m->seconds < m->requested_seconds ? " (ended early)" : "");
 	screen_wrap(s, 0, 0, text);
 }
 
@@ -61,9 +61,9 @@ static void show_result(const struct test_disk_results *m, const struct screen *
 
 	screen_color(s, r->errors ? SCREEN_BAD : r->warnings ? SCREEN_WARN : SCREEN_GOOD);
 	screen_wrap(s, 0, 0,
-		    r->errors	  ? "This LUN is NOT fit for a quorum disk."
-		    : r->warnings ? "This LUN will do for a quorum disk, but look at this."
-				  : "This LUN is fit for a quorum disk.");
+		    r->errors	  ? "This disk is NOT suitable as a quorum disk."
+		    : r->warnings ? "This disk is usable as a quorum disk, but review the warnings."
+				  : "This disk is suitable as a quorum disk.");
 	screen_color(s, SCREEN_PLAIN);
 	for (unsigned i = 0; i < r->count; i++) {
 		const struct check_finding *c = &r->finding[i];
@@ -97,14 +97,14 @@ static void show_timeouts(const struct test_disk_results *m, const struct screen
 
 	(void)fputc('\n', s->out);
 	(void)snprintf(text, sizeof(text),
-		       "with a token of %u ms: interval %u ms, tko %u; a LUN may be silent for "
-		       "%.1f s before its node loses the vote",
+		       "timings: token %u ms, interval %u ms, tko %u; a node withdraws "
+		       "its vote after %.1f s without a heartbeat (withdraw_timeout)",
 		       p->token_ms, p->timings.interval_ms, p->timings.tko,
 		       (double)qd_withdraw_timeout_ms(&p->timings) / 1e3);
 	screen_wrap(s, 0, 2, text);
 	if (disk_report_path_s(paths)) {
 		(void)snprintf(text, sizeof(text),
-			       "paths: %u%s; when one fails, I/O on it waits for up to %u s",
+			       "paths: %u%s; a path failure can stall I/O for up to %u s",
 			       paths->count, paths->multipath ? " with multipath" : "",
 			       disk_report_path_s(paths));
 		screen_wrap(s, 0, 2, text);

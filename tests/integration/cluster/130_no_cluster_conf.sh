@@ -30,7 +30,7 @@ no_section_is_refused_with_78() {
 wrong_value_is_refused_with_78_and_its_key() {
 	corosync_conf_only 'label: rig;tko: 2' ''
 	reload
-	refused 78 'corosync.conf: quorum.device.qdisk.tko: "2" is refused; allowed: a whole number, 3 .. 1000'
+	refused 78 'corosync.conf: quorum.device.qdisk.tko: "2" is invalid; expected: a whole number from 3 to 1000'
 }
 
 good_values_are_checked_and_shown() {
@@ -101,7 +101,7 @@ reloaded_heuristic_affects_the_score() {
 wrong_value_in_a_reload_changes_nothing() {
 	corosync_conf_only "label: rig;$timings" 'exec_a: true;score_a: none'
 	reload
-	await 5 log_contains 1 'corosync.conf: quorum.device.heuristics.score_a: "none" is refused; allowed: a whole number, 1 .. 65535; keeping the previous configuration'
+	await 5 log_contains 1 'corosync.conf: quorum.device.heuristics.score_a: "none" is invalid; expected: a whole number from 1 to 65535; keeping the previous configuration'
 	await $RIG_MASTER_S agree 1 2 # on a busy machine, a node may just have timed out
 	status_is 1 '"\(.score)/\(.score_max)"' 3/3
 }

@@ -94,7 +94,7 @@ unresponsive_fence_device_is_reported_on_every_node() {
 	rm "$RIG_ST/power-broken"
 	for n in 1 2 3; do await 90 status_is "$n" '.fence_devices | length' 0; done
 	node_exec 1 timeout 30 "$RIG_BUILD/qdisk-tool" check > "$RIG_ST/checked" 2>&1 || :
-	grep "fence-time: n2: its fence devices answer in" "$RIG_ST/checked"
+	grep "fence-time: the fence devices of n2 responded in" "$RIG_ST/checked"
 }
 
 # Only qdiskd is stalled while the node keeps running, so only the fence agent can stop the node.

@@ -68,7 +68,7 @@ token_grows() {
 	edit_all 's/^\ttoken: .*/\ttoken: 5000/'
 	load 1
 	await 5 token_is 1 5000
-	await 5 log_contains 1 "attribute token: 3000 here, corosync runs with 5000, which counts"
+	await 5 log_contains 1 "attribute token: 3000 is ignored, because corosync runs with 5000"
 	all_run
 }
 
@@ -89,7 +89,7 @@ excessive_device_timeout_withdraws_vote_but_daemons_keep_running() {
 	await 5 status_is 1 .vote.state withdrawn
 	all_run
 	nodes_quorate 1,2,3
-	log_contains 1 "quorum.device.timeout: 10000 is too long; at most"
+	log_contains 1 "quorum.device.timeout: 10000 exceeds withdraw_timeout (currently"
 	edit_all "s/^\\t\\ttimeout: .*/\\t\\ttimeout: $CONF_DEVICE_TIMEOUT_MS/"
 	load 1
 	await 10 agree 1 2 3

@@ -120,7 +120,7 @@ no_device_section_is_refused_with_78() {
 # With quorum.device.votes but without expected_votes, two partitions could be quorate.
 device_votes_alone_are_refused_with_78() {
 	corosync_with expected=none
-	refused 78 'delete the line'
+	refused 78 'remove votes'
 }
 
 no_votequorum_is_refused_with_78() {
@@ -130,7 +130,7 @@ no_votequorum_is_refused_with_78() {
 
 device_timeout_above_maximum_is_refused_with_78() {
 	corosync_with v=10000
-	refused 78 'at most 700'
+	refused 78 'For valid timings.* quorum.device.timeout: 700,'
 }
 
 sync_timeout_below_minimum_is_refused_with_78() {

@@ -17,7 +17,7 @@ join_without_a_valid_configuration_changes_nothing() {
 	# shellcheck disable=SC2086	# a list of words
 	tool 1 $join
 	[ "$code" = 1 ]
-	[[ $err == *"cluster.conf:"*'tko="none" is refused'*"cman_tool: Not joining, configuration is not valid" ]]
+	[[ $err == *"cluster.conf:"*'tko="none" is invalid'*"cman_tool: Not joining, configuration is not valid" ]]
 	refute is_file 1 /etc/corosync/corosync.conf
 	refute runs 1 corosync
 	conf_write
@@ -220,7 +220,7 @@ ids_beyond_64_join_without_a_quorum_disk() {
 	done
 	tool 1 join -P
 	[ "$code" = 1 ]
-	[[ $err == *'nodeid="100" is refused: with <quorumd> it is the number of the node'"'"'s slot'* ]]
+	[[ $err == *'nodeid="100" is invalid: the ID selects the node'"'"'s slot'* ]]
 	for n in 1 2; do
 		edit $n '/<quorumd/,/<\/quorumd>/d; s/expected_votes="3"/expected_votes="2"/'
 		tool $n join -P

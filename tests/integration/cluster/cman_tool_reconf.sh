@@ -172,7 +172,7 @@ timings_change_without_downtime() {
 	since=$(rig_now)
 	cluster_conf 9 "1 2 3" "$(quorumd 'votes="2"' "$true_" | sed 's/tko="10"/tko="9"/')"
 	qdiskd_signal 1 HUP # leaves corosync.conf unchanged
-	await 5 node_logged 1 "quorum.device.timeout: 900 is too long; at most 800"
+	await 5 node_logged 1 "quorum.device.timeout: 900 exceeds withdraw_timeout (currently 800"
 	agree 1 2 3
 	reload 1 2 3
 	for n in 1 2 3; do await 10 status_is $n '"\(.timings.tko) \(.timings.interval_ms)"' "9 100"; done

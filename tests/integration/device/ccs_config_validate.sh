@@ -34,15 +34,15 @@ check ccs_validate_accepts_valid_file says 0 'Configuration validates' -f "$good
 check ccs_validate_accepts_valid_file_with_load_option says 0 'Configuration validates' -l "$good"
 check ccs_validate_quiet_prints_nothing_for_valid_file silent_when_valid
 check ccs_validate_verbose_lists_ignored_attributes says 0 \
-	"../../unit/data/clusterconf/good-others-are-passed-over.xml:3: <clusternodes> note=\"***\" is not known and passed over" \
+	"../../unit/data/clusterconf/good-others-are-passed-over.xml:3: <clusternodes> note=\"***\" is unknown and is ignored" \
 	-v -f ../../unit/data/clusterconf/good-others-are-passed-over.xml
 check ccs_validate_exits_1_for_missing_file says 1 'Configuration fails to validate' -f /nonexistent
 check ccs_validate_exits_1_for_truncated_file says 1 'Configuration fails to validate' -f ../../unit/data/clusterconf/torn-end.xml
 check ccs_validate_exits_3_with_line_of_invalid_value says 3 \
-	'tempfile:2: Relax-NG validity error : <totem> token="10" is refused; allowed: a whole number, 30 .. 3600000' \
+	'tempfile:2: Relax-NG validity error : <totem> token="10" is invalid; expected: a whole number from 30 to 3600000' \
 	-f ../../unit/data/clusterconf/bad-token.xml
 check ccs_validate_exits_3_with_line_of_duplicate_node_id says 3 \
-	'tempfile:3: Relax-NG validity error : <clusternode> nodeid="1" is refused: a in line 2 has it too; allowed: an id of its own' \
+	'tempfile:3: Relax-NG validity error : <clusternode> nodeid="1" is already used by a in line 2; choose a unique ID' \
 	-f ../../unit/data/clusterconf/worse-nodeid-twice.xml
 check ccs_validate_exits_3_for_doctype says 3 'Configuration fails to validate' -f ../../unit/data/clusterconf/worse-entity.xml
 check ccs_validate_accepts_newer_version says 0 'Configuration validates' -R 4 -f "$good"

@@ -101,7 +101,8 @@ label_lun() { "$MKQDISK" --overwrite -c "$dev" -l "$lun_name" <<< y > /dev/null;
 
 good_lun() {
 	label_lun && conf "$dev" && finds 0 no-watchdog && [ "$(jq .ok "$tmp/out")" = true ] &&
-		checked 0 -c "$tmp/conf" && grep -q '^worst cases' "$tmp/out" && grep -q '^0 errors' "$tmp/out"
+		checked 0 -c "$tmp/conf" && grep -q '^0 errors' "$tmp/out" && ! grep -q '^withdraw_timeout' "$tmp/out" &&
+		checked 0 -v -c "$tmp/conf" && grep -q '^withdraw_timeout' "$tmp/out" && grep -q '^Calculated worst cases' "$tmp/out"
 }
 by_label() { conf "$dev" && sed -i 's/device="[^"]*" interval/label="'"$lun_name"'" interval/' "$tmp/conf" && finds 0 no-watchdog; }
 without_label() { dd if=/dev/zero of="$dev" bs=4096 count=1 oflag=direct status=none && finds 1 disk-unavailable no-watchdog; }
@@ -111,7 +112,7 @@ partitioned() {
 	label_lun && conf "$dev" || return 1
 	printf '\0\1\1\0\203\376\377\377\10\0\0\0\100\0\0\0' | dd of="$dev" bs=1 seek=446 conv=notrunc status=none
 	printf '\125\252' | dd of="$dev" bs=1 seek=510 conv=notrunc,fsync status=none
-	finds 1 disk-shared no-watchdog && jq -r '.findings[].text' "$tmp/out" | grep -q 'over it dos partition table'
+	finds 1 disk-shared no-watchdog && jq -r '.findings[].text' "$tmp/out" | grep -q 'also contains dos partition table'
 	local rc=$?
 	label_lun
 	return $rc
@@ -160,7 +161,7 @@ as_a_map() {
 }
 queueing() {
 	map_finds 0 off A 0 no-watchdog && map_finds "0" "9 chk" A 0 no-watchdog &&
-		map_finds "1 queue_if_no_path" on A 0 multipath-queue no-watchdog && says "for ever" &&
+		map_finds "1 queue_if_no_path" on A 0 multipath-queue no-watchdog && says "indefinitely" &&
 		map_finds "1 queue_if_no_path" "3 chk" A 0 multipath-queue no-watchdog && says "for 21000 ms" &&
 		map_finds "1 queue_if_no_path" "1 chk" A 0 no-watchdog
 }
@@ -254,9 +255,9 @@ agent_finds() {
 	! grep -q s3cret "$tmp/out" "$tmp/err" || because "a password is shown" || return 1
 	[ "$2" = none ] || jq -r '.findings[].text' "$tmp/out" | grep -qF -- "$3" || because "it does not say $3"
 }
-device_and_method() { agent_finds 0 agent-attribute "$tmp/conf:4: node n1, method 1, device d: fence_ignorant does not know the attribute passwd of <fencedevice>" fence_ignorant && told_once; }
+device_and_method() { agent_finds 0 agent-attribute "$tmp/conf:4: node n1, method 1, device d: fence_ignorant ignores the unknown parameter passwd of <fencedevice>" fence_ignorant && told_once; }
 told_once() { [ "$(jq '[.findings[] | select(.name == "agent-attribute")] | length' "$tmp/out")" = 1 ]; }
-needy() { agent_finds 1 agent-required "fence_needy needs the attribute ip" fence_needy && [ "$(jq .errors "$tmp/out")" = 2 ]; }
+needy() { agent_finds 1 agent-required "fence_needy requires the parameter ip" fence_needy && [ "$(jq .errors "$tmp/out")" = 2 ]; }
 storage() {
 	local agent=fence_storage
 	label_lun && conf "$dev" && sed -i "s|passwd=|devices=\"/dev/null,$dev\" &|" "$tmp/conf" && finds 1 agent-unfence disk-is-fence-target no-watchdog || return 1
@@ -294,9 +295,9 @@ only_turns_on() {
 }
 missing() { agent_finds 1 agent-missing "agent fence_nobody is not in /usr/sbin" fence_nobody; }
 not_executable() { agent_finds 1 agent-missing "agent fence_plain cannot be executed" fence_plain; }
-silent() { agent_finds 0 agent-metadata "fence_silent -o metadata writes nothing" fence_silent; }
-loud() { agent_finds 0 agent-metadata "fence_loud -o metadata writes 262144 bytes or more" fence_loud; }
-torn() { agent_finds 0 agent-metadata "what fence_torn -o metadata writes is not the XML of an agent" fence_torn; }
+silent() { agent_finds 0 agent-metadata "fence_silent -o metadata' printed nothing" fence_silent; }
+loud() { agent_finds 0 agent-metadata "fence_loud -o metadata' printed too much output (262144 bytes or more)" fence_loud; }
+torn() { agent_finds 0 agent-metadata "fence_torn -o metadata' did not print valid agent metadata" fence_torn; }
 # Run the agent checker directly, in its own PID namespace, to verify that the agent is killed.
 hanging() {
 	local agent=fence_hanging
@@ -308,7 +309,7 @@ hanging() {
 		[ -s /run/hanging ]
 		! kill -0 "$(cat /run/hanging)" 2> /dev/null' "$tmp" "$BUILD/qdisk-check-agents" > "$tmp/out" ||
 		because "exit status $?, or it lives on" || return 1
-	grep -qF "fence_hanging -o metadata has not ended within 10 s" "$tmp/out"
+	grep -qF "fence_hanging -o metadata' did not finish within 10 s" "$tmp/out"
 }
 
 # ---- test-fence: queries the fence devices without fencing any node ----
@@ -420,7 +421,7 @@ carried_asked() {
 	cib_with agent=fence_bmc pcmk_host_list=n1 passwd=s3cret && tool 0 test-fence &&
 		grep -qxF "n1: f1 (fence_bmc) answers, the node is on" "$tmp/out" && [ ! -e "$tmp/shots" ] &&
 		grep -qx action=status "$tmp/given" && grep -qx passwd=s3cret "$tmp/given" &&
-		cib_with agent=fence_qdisk pcmk_host_list=n1 && tool 3 test-fence && grep -q 'remedy: agent=fence_ipmilan' "$tmp/err"
+		cib_with agent=fence_qdisk pcmk_host_list=n1 && tool 3 test-fence && grep -q 'remedy: set agent= to a fence agent' "$tmp/err"
 	local rc=$?
 	rm "$tmp/cib"
 	return $rc

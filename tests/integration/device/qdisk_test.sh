@@ -64,8 +64,8 @@ two_nodes() {
 	begin a "$dev" 1
 	begin b "$dev" 2
 	wait_for 60 marked 1 && wait_for 60 marked 2 && written_again 1 && written_again 2 && written_again 1 &&
-		written_again 2 && finish a 0 && finish b 0 && finding a disk-nodes "the same LUN on node 2" &&
-		finding b disk-nodes "the same LUN on node 1"
+		written_again 2 && finish a 0 && finish b 0 && finding a disk-nodes "shared with node 2" &&
+		finding b disk-nodes "shared with node 1"
 }
 same_id() {
 	lun
@@ -73,7 +73,7 @@ same_id() {
 	written_again 1 || return 1
 	run "$BUILD/qdisk-tool" test-disk "$dev" 1 --seconds 5 --json
 	cp "$tmp/stdout" "$tmp/b.json"
-	want_rc 1 && finding b duplicate-node-id "writes to the slot of node 1 too" && says b '.writes.count == 0' && finish a 0
+	want_rc 1 && finding b duplicate-node-id "is also writing to the slot of node 1" && says b '.writes.count == 0' && finish a 0
 }
 killed() {
 	lun
@@ -102,7 +102,7 @@ beaten_before() {
 	run "$BUILD/qdisk-tool" test-disk "$dev" 1 --seconds 5 --json
 	kill "$beater"
 	cp "$tmp/stdout" "$tmp/a.json"
-	want_rc 0 && finding a write-test-skipped "node 3 beats" && says a '.writes.count == 0 and .heartbeat_nodes == [3]' &&
+	want_rc 0 && finding a write-test-skipped "heartbeats from node 3)" && says a '.writes.count == 0 and .heartbeat_nodes == [3]' &&
 		[ "$(slot 1 | md5sum)" = "$before" ]
 }
 # The local node's daemon starts while the disk test is writing to its slot.
@@ -112,7 +112,7 @@ beaten_meanwhile() {
 	wait_for 60 marked 1 && beats 1 && wait_for 60 unmarked 1 || return 1
 	wait_for 60 heartbeats_are_undisturbed || because "the test goes on writing" || return 1
 	kill "$beater"
-	finish a 0 && finding a write-test-skipped "not written any more, since a cluster uses it: node 1 beats" || return 1
+	finish a 0 && finding a write-test-skipped "not tested to the end, because a cluster is using the disk (heartbeats from node 1)" || return 1
 	"$LUN_TOOL" decode "$dev" | grep -q '^node 1: .*state=Running.* ext=1' || because "the daemon's block is gone"
 }
 heartbeats_are_undisturbed() {
@@ -128,7 +128,7 @@ relabelled() {
 	wait_for 60 marked 1 || return 1
 	"$MKQDISK" -y --force --overwrite -c "$dev" -l another > /dev/null 2>&1 || return 1
 	finish a 1 0 # signal 0: the disk test must exit without being told to
-	says a '.ok == false' && finding a disk-label "while the test ran" && ! marked 1
+	says a '.ok == false' && finding a disk-label "relabeled during the test" && ! marked 1
 }
 
 # ---- Faulty disks ----
@@ -159,7 +159,7 @@ broken() {
 }
 slow() { broken a 0 delay=150-200 && finding a disk-slow "more than half the interval" && says a '.suitable_token_ms > 3000'; }
 fails() { broken a 1 err && finding a disk-fails "reads failed: Input/output error"; }
-hangs() { broken a 1 hang && finding a disk-hangs "has had no answer for"; }
+hangs() { broken a 1 hang && finding a disk-hangs "had not completed after"; }
 hangs_before() {
 	path hang || return 1
 	run "$BUILD/qdisk-tool" test-disk "$dev" 1
@@ -175,7 +175,7 @@ read_only() {
 file_system() {
 	loop 1M 512 && mkfs.ext2 -q "$dev" && local before && before=$(whole) || return 1
 	run "$BUILD/qdisk-tool" test-disk "$dev" 1 --seconds 5
-	want_rc 1 && grep -q 'it holds ext2 filesystem' "$tmp/stdout" && [ "$(whole)" = "$before" ]
+	want_rc 1 && grep -q 'contains ext2 filesystem' "$tmp/stdout" && [ "$(whole)" = "$before" ]
 }
 label_twice() {
 	lun
@@ -183,7 +183,7 @@ label_twice() {
 	name=$("$LUN_TOOL" decode "$dev" | sed -n 's/^label: name=\([^ ]*\) .*/\1/p')
 	loop 1M 512 && label "$dev" "$name" || return 1
 	run "$BUILD/qdisk-tool" test-disk "$dev" --seconds 5
-	want_rc 1 && grep -q "$one has the same label" "$tmp/stdout"
+	want_rc 1 && grep -q "$one is a different disk with the same label" "$tmp/stdout"
 }
 
 refused() { # STATUS WORDS ARG...
@@ -195,7 +195,7 @@ bad_input() {
 	refused 2 "the path of a device is missing" && refused 4 "No such file" /dev/nothing &&
 		refused 4 "is not a block device" "$tmp/partitions" && refused 4 "is not a block device" /dev/null &&
 		refused 2 "expected 5 to 86400" "$dev" --seconds 1 && refused 2 "expected 5 to 86400" "$dev" --seconds 9x &&
-		refused 2 "this is no node id, expected 1 to 64" "$dev" 65 && refused 2 "no node id" "$dev" n1 &&
+		refused 2 "not a valid node ID; use a number from 1 to 64" "$dev" 65 && refused 2 "not a valid node ID" "$dev" n1 &&
 		refused 2 "unexpected" "$dev" 1 2 && refused 2 "does not accept the option -v" "$dev" -v
 }
 no_permission() {

@@ -189,7 +189,7 @@ lun_goes_last() {
 	machine 2 sh -c 'sed /^After=/d /lib/systemd/system/qdiskd.service > /etc/systemd/system/qdiskd.service; systemctl daemon-reload'
 	machine 2 qdisk-tool check > "$M/check" 2>&1
 	grep 'disk-order' "$M/check" | sed 's/^/# /'
-	grep -q 'is not After=iscsi-shutdown.service' "$M/check" || return 1
+	grep -q 'lacks After=iscsi-shutdown.service' "$M/check" || return 1
 	machine 2 sh -c 'rm /etc/systemd/system/qdiskd.service; systemctl daemon-reload'
 	machine 2 qdisk-tool check 2>&1 | grep disk-order && return 1
 	machine_reboot 2

@@ -194,14 +194,14 @@ is_mended() { ! complains "$@"; }
 # mistake NODE NAME COMMAND...: wait for the finding NAME, run the command that applies $remedy, and
 # wait for the finding to disappear.
 mistake() { await complains "$1" "$2" && diag "remedy: $remedy" && "${@:3}" && await is_mended "$1" "$2"; }
-attribute_set() { edit "s/\<${remedy%%=*}: .*/${remedy%%=*}: $(cut -d '"' -f 2 <<< "$remedy")/"; }
-property_set() { typed 1 "pcs property set ${remedy%%,*}"; }
+attribute_set() { [[ $remedy =~ ^set\ ([a-z_]+)\ to\ ([0-9]+) ]] && edit "s/\<${BASH_REMATCH[1]}: .*/${BASH_REMATCH[1]}: ${BASH_REMATCH[2]}/"; }
+property_set() { typed 1 "pcs property set ${remedy##* }"; }
 delay_removed() { typed 1 "${remedy##*: } --yes"; }
 quoted_command() { cut -d "'" -f 2 <<< "$remedy"; }
 daemon_started() { page_run_command "$1" "$(quoted_command)" > "$M/seen"; grep -q ^Cluster "$M/seen" && ! grep -qE 'corosync (does|is) not' "$M/seen"; }
 file_copied() { machine 1 cat $conf | machine "$1" tee $conf > /dev/null && typed "$1" "$(quoted_command)"; }
 package_installed() { typed "$1" "dpkg -i /root/${remedy##* }_*.deb"; }
-line_added() { typed "$1" "echo ${remedy% in *} >> ${remedy##* }"; }
+line_added() { typed "$1" "echo $(cut -d ' ' -f 2 <<< "$remedy") >> ${remedy##* }"; }
 
 reboot_is_off() { edit '/reboot: /d; s/qdisk {/&\nreboot: 0/' && mistake "$1" reboot attribute_set; }
 fencing_is_off() { typed 1 'pcs property set stonith-enabled=false --force' && mistake "$1" stonith-off property_set; }

@@ -21,7 +21,9 @@ static void gather_bad(void)
 	inputs.pacemaker = inputs.stonith_off = true;
 }
 
-static void show(bool json)
+enum format { PLAIN, VERBOSE, JSON };
+
+static void show(enum format format)
 {
 	FILE *f = fmemopen(shown, sizeof(shown), "w");
 
@@ -36,7 +38,10 @@ static void show(bool json)
 			(void)memmove(at, at + strlen(conf_path),
 				      strlen(at + strlen(conf_path)) + 1);
 	}
-	(json ? tool_check_json : tool_check_show)(&inputs, &report, f);
+	if (format == JSON)
+		tool_check_json(&inputs, &report, f);
+	else
+		tool_check_show(&inputs, &report, format == VERBOSE, f);
 	assert_int_equal(fclose(f), 0);
 }
 
@@ -64,13 +69,13 @@ static void golden(const char *name, bool write)
 static void shown_all(bool write)
 {
 	good();
-	show(false);
+	show(VERBOSE);
 	golden("good.txt", write);
 	gather_bad();
-	show(false);
+	show(PLAIN);
 	golden("bad.txt", write);
 	gather_bad();
-	show(true);
+	show(JSON);
 	golden("bad.json", write);
 }
 
@@ -95,9 +100,9 @@ TEST(timing_chart_fits_its_buffer_for_extreme_timings)
 					       .token_ms = 30 };
 
 			check_timing_chart(&p, "# ", text);
-			assert_int_equal(strncmp(text, "# worst cases", 13), 0);
-			has(text, "# LUN hangs");
-			has(text, "the others see it dead and fence it\n");
+			assert_int_equal(strncmp(text, "# Calculated worst cases", 24), 0);
+			has(text, "# disk I/O hangs");
+			has(text, "the node is declared dead and fenced\n");
 		}
 	}
 }

@@ -53,31 +53,31 @@ static const struct row {
 	  "<totem token=\"20500\"/>" NODES("") QUORUMD(WATCHDOG "master_wait=\"9\"", PING) },
 	{ "parameters", QD_SEV_WARNING, "Master-wins mode disabled",
 	  TOTEM NODES("") QUORUMD(WATCHDOG "master_wins=\"1\"", PING) },
-	{ "parameters", QD_SEV_WARNING, "both label and device",
+	{ "parameters", QD_SEV_WARNING, "label is also set",
 	  TOTEM NODES("") QUORUMD(WATCHDOG "device=\"/dev/sdb\"", PING) },
-	{ "parameters", QD_SEV_ERROR, "remedy: leave it out",
+	{ "parameters", QD_SEV_ERROR, "remove the attribute",
 	  "<cman expected_votes=\"2\"/>" TOTEM NODES("") QUORUMD(WATCHDOG, PING) },
-	{ "notice", QD_SEV_INFO, "two_node=\"1\" is dropped",
+	{ "notice", QD_SEV_INFO, "two_node=\"1\" is ignored",
 	  "<cman two_node=\"1\"/>" TOTEM NODES("") QUORUMD(WATCHDOG, PING) },
-	{ "notice", QD_SEV_INFO, "two_node=\"1\" and expected_votes=\"1\" are dropped",
+	{ "notice", QD_SEV_INFO, "two_node=\"1\" and expected_votes=\"1\" are ignored",
 	  "<cman two_node=\"1\" expected_votes=\"1\"/>" TOTEM NODES("") QUORUMD(WATCHDOG, PING) },
 	{ "notice", QD_SEV_INFO, "use_uptime=\"0\" has no effect",
 	  TOTEM NODES("") QUORUMD(WATCHDOG "use_uptime=\"0\"", PING) },
-	{ "token-guide", QD_SEV_INFO, "not above 2 * interval * tko = 20000 ms",
+	{ "token-guide", QD_SEV_INFO, "does not exceed twice heartbeat_timeout (20000 ms)",
 	  "<totem token=\"20000\"/>" NODES("") QUORUMD(WATCHDOG, PING) },
-	{ "node-votes", QD_SEV_WARNING, "node 1 has 2 votes",
+	{ "node-votes", QD_SEV_WARNING, "node n1 has 2 votes",
 	  TOTEM NODES("votes=\"2\"") QUORUMD(WATCHDOG, PING) },
 	{ "parameters", QD_SEV_WARNING, "a master on which it fails takes up to 34000 ms",
 	  TOTEM NODES("")
 		  QUORUMD(WATCHDOG, "<heuristic program=\"true\" interval=\"2\" tko=\"15\"/>") },
-	{ "ping-deadline", QD_SEV_WARNING, "without -w ping",
+	{ "ping-deadline", QD_SEV_WARNING, "without -w, ping",
 	  TOTEM NODES("") QUORUMD(WATCHDOG, "<heuristic program=\"ping -c1 r\"/>") },
-	{ "ping-ttl", QD_SEV_WARNING, "-t of ping is the time to live",
+	{ "ping-ttl", QD_SEV_WARNING, "-t sets the time to live",
 	  TOTEM NODES("")
 		  QUORUMD(WATCHDOG, "<heuristic program=\"/usr/bin/ping -c1 -t1 -w1 r\"/>") },
-	{ "reboot", QD_SEV_WARNING, "reboot is off",
+	{ "reboot", QD_SEV_WARNING, "reboot is disabled",
 	  TOTEM NODES("") QUORUMD(WATCHDOG "reboot=\"0\"", PING) },
-	{ "allow-kill", QD_SEV_WARNING, "allow_kill is off",
+	{ "allow-kill", QD_SEV_WARNING, "allow_kill is disabled",
 	  TOTEM NODES("") QUORUMD(WATCHDOG "allow_kill=\"0\"", PING) },
 	{ "no-watchdog", QD_SEV_INFO, "no watchdog", TOTEM NODES("") QUORUMD("", PING) },
 	{ "no-fencing", QD_SEV_WARNING, "node n2 has no fence method",
@@ -86,13 +86,13 @@ static const struct row {
 		  "") "<clusternode name=\"n2\" nodeid=\"2\"/></clusternodes>"
 		      "<fencedevices><fencedevice name=\"d\" agent=\"fence_x\"/></fencedevices>" QUORUMD(
 			      WATCHDOG, PING) },
-	{ "sole-survivor", QD_SEV_WARNING, "with 1 votes of the device and 3 of the nodes",
+	{ "sole-survivor", QD_SEV_WARNING, "too few votes (1, while the nodes have 3)",
 	  TOTEM "<clusternodes>" NODE("n1", "1", "") NODE("n2", "2", "") NODE(
 		  "n3", "3",
 		  "") "</clusternodes>"
 		      "<fencedevices><fencedevice name=\"d\" agent=\"fence_x\"/></fencedevices>" QUORUMD(
 			      WATCHDOG, PING) },
-	{ "device-votes", QD_SEV_WARNING, "the device has 2 votes, the 2 nodes have 2",
+	{ "device-votes", QD_SEV_WARNING, "disk has 2 votes and the 2 nodes have 2",
 	  TOTEM NODES("") "<quorumd label=\"l\" interval=\"1\" tko=\"10\" votes=\"2\" " WATCHDOG
 			  ">" PING "</quorumd>" },
 };
@@ -136,7 +136,7 @@ TEST(check_warns_of_an_unsuitable_io_scheduler)
 
 	good();
 	(void)snprintf(inputs.disk.scheduler, sizeof(inputs.disk.scheduler), "bfq");
-	assert_only("disk-scheduler", QD_SEV_WARNING, "its I/O scheduler is bfq");
+	assert_only("disk-scheduler", QD_SEV_WARNING, "uses the I/O scheduler bfq");
 	for (size_t i = 0; i < 3; i++) {
 		(void)snprintf(inputs.disk.scheduler, sizeof(inputs.disk.scheduler), "%s", fine[i]);
 		check_configuration(&inputs, &report);
@@ -148,10 +148,10 @@ TEST(check_warns_if_multipath_queues_io_for_too_long)
 {
 	good();
 	inputs.disk.queue = CHECK_QUEUE_FOREVER;
-	assert_only("multipath-queue", QD_SEV_WARNING, "for ever");
+	assert_only("multipath-queue", QD_SEV_WARNING, "indefinitely");
 	inputs.disk.queue = CHECK_QUEUE_LIMITED;
 	inputs.disk.queue_ms = 8001;
-	assert_only("multipath-queue", QD_SEV_WARNING, "(tko - 2) * interval = 8000 ms");
+	assert_only("multipath-queue", QD_SEV_WARNING, "stalls for more than 8000 ms");
 	inputs.disk.queue_ms = 8000;
 	check_configuration(&inputs, &report);
 	assert_int_equal(report.count, 0);
@@ -171,12 +171,14 @@ TEST(check_reports_an_error_if_the_disk_is_too_small_foreign_or_missing)
 {
 	good();
 	inputs.disk.label.capacity = 1;
-	assert_only("disk-capacity", QD_SEV_ERROR, "node ids 1 to 1, node 2 is configured");
+	assert_only("disk-capacity", QD_SEV_ERROR,
+		    "node IDs 1 to 1 only, but node ID 2 is configured");
 	good();
 	(void)snprintf(inputs.disk.label.cluster, sizeof(inputs.disk.label.cluster), "other");
 	corosync.known = true; /* the parameters are not validated again */
 	(void)snprintf(corosync.cluster, sizeof(corosync.cluster), "c");
-	assert_only("disk-cluster", QD_SEV_ERROR, "belongs to cluster 'other', this is 'c'");
+	assert_only("disk-cluster", QD_SEV_ERROR,
+		    "belongs to cluster 'other', but this node is in cluster 'c'");
 	good();
 	inputs.disk.known = false;
 	(void)snprintf(inputs.disk.error, sizeof(inputs.disk.error), "no device has the label 'l'");
@@ -185,17 +187,18 @@ TEST(check_reports_an_error_if_the_disk_is_too_small_foreign_or_missing)
 
 CASE(check_reports_an_error_if_the_disk_has_a_partition_table, NULL, good(),
      (void)snprintf(inputs.disk.content, sizeof(inputs.disk.content), "dos partition table"),
-     assert_only("disk-shared", QD_SEV_ERROR, "and over it dos partition table"))
+     assert_only("disk-shared", QD_SEV_ERROR, "also contains dos partition table"))
 
 CASE(check_reports_an_error_if_a_node_name_resolves_to_loopback, NULL, good(),
      inputs.loopback_name = "n1", inputs.loopback_address = "127.0.1.1",
-     assert_only("node-loopback", QD_SEV_ERROR, "/etc/hosts: n1 is 127.0.1.1"))
+     assert_only("node-loopback", QD_SEV_ERROR,
+		 "/etc/hosts: n1 resolves to the loopback address 127.0.1.1"))
 
 TEST(check_reports_an_error_if_a_watchdog_is_configured_while_sbd_runs)
 {
 	good();
 	corosync.sbd_watchdog_ms = 60000;
-	assert_only("watchdog-shared", QD_SEV_ERROR, "sbd runs here");
+	assert_only("watchdog-shared", QD_SEV_ERROR, "both sbd and qdiskd");
 	config.watchdog[0] = '\0'; /* with sbd, a missing watchdog is not a finding */
 	check_configuration(&inputs, &report);
 	assert_int_equal(report.count, 0);
@@ -204,7 +207,7 @@ TEST(check_reports_an_error_if_a_watchdog_is_configured_while_sbd_runs)
 CASE(check_reports_an_error_if_sync_timeout_exceeds_the_sbd_watchdog_timeout, NULL, good(),
      config.watchdog[0] = '\0', corosync.sbd_watchdog_ms = 5000,
      (void)qd_params_resolve(&config, &corosync, &params, &param_findings),
-     assert_only("parameters", QD_SEV_ERROR, "longer than sbd's watchdog timeout of 5000"))
+     assert_only("parameters", QD_SEV_ERROR, "exceeds sbd's watchdog timeout (5000 ms)"))
 
 TEST(check_reports_pacemaker_with_fencing_disabled_or_quorum_ignored)
 {
@@ -228,12 +231,11 @@ TEST(check_reports_an_error_if_pacemaker_and_qdiskd_delegate_fencing_to_each_oth
 	check_configuration(&inputs, &report);
 	assert_int_equal(report.count, 0); /* qdiskd uses the fence methods in cluster.conf */
 	config.fence = QD_FENCE_PACEMAKER;
-	assert_only("fence-circle", QD_SEV_ERROR,
-		    "which asks qdiskd, which asks Pacemaker: nothing fences");
+	assert_only("fence-circle", QD_SEV_ERROR, "qdiskd passes them back to Pacemaker");
 	config.fence = QD_FENCE_AUTO;
 	for (uint32_t i = 0; i < config.node_count; i++)
 		config.node[i].method_count = 0;
-	assert_only("fence-circle", QD_SEV_ERROR, "which asks Pacemaker: nothing fences a node");
+	assert_only("fence-circle", QD_SEV_ERROR, "qdiskd passes them back to Pacemaker");
 	inputs.fence_agent = true; /* fence_qdisk now has a wrapped agent */
 	check_configuration(&inputs, &report);
 	assert_int_equal(report.count, 0);
@@ -250,7 +252,7 @@ TEST(check_notes_the_delay_if_only_pacemaker_fences)
 	assert_int_equal(report.count, 0); /* qdiskd fences early with its own methods */
 	for (uint32_t i = 0; i < config.node_count; i++)
 		config.node[i].method_count = 0;
-	assert_only("fence-late", QD_SEV_INFO, "only when corosync has its new membership");
+	assert_only("fence-late", QD_SEV_INFO, "until corosync has formed a new membership");
 }
 
 /* Make this line of a helper program the only finding about the host. */
@@ -285,7 +287,7 @@ TEST(check_turns_the_output_of_the_agent_check_into_findings)
 
 CASE(check_warns_of_missing_fencing_without_cluster_conf_and_pacemaker, NULL, good(),
      config.corosync_conf_only = true, config.node_count = 0,
-     assert_only("no-fencing", QD_SEV_WARNING, "corosync.conf has no fence methods"),
+     assert_only("no-fencing", QD_SEV_WARNING, "qdiskd has no fence device"),
      inputs.pacemaker = true, check_configuration(&inputs, &report), is(report.count, 0))
 
 /* Findings that do not fit in the report must still be counted, and must not overflow it. */

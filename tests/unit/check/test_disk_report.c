@@ -49,7 +49,7 @@ static void finds(const char *name, enum qd_severity severity, const char *text)
 }
 
 CASE(disk_report_has_a_single_notice_for_a_good_disk, good_disk,
-     finds("disk-nodes", QD_SEV_INFO, "the same LUN on node 2"), is(v.report.count, 1),
+     finds("disk-nodes", QD_SEV_INFO, "shared with node 2"), is(v.report.count, 1),
      is(v.token_ms, 3000))
 
 /* ---- Latency ---- */
@@ -66,9 +66,9 @@ TEST(disk_report_recommends_a_longer_token_for_a_slow_disk, good_disk)
 	assert_null(found("disk-slow"));
 	f.reads.latency.p99_us = 180000;
 	finds("disk-slow", QD_SEV_WARNING,
-	      "takes 180 ms or more: more than half the interval of 200 ms");
+	      "took 180 ms or longer, which is more than half the interval of 200 ms");
 	assert_int_equal(v.token_ms, 5500);
-	has(found("disk-slow")->remedy, "token: 5500 in corosync.conf, section totem");
+	has(found("disk-slow")->remedy, "'token: 5500'");
 	disk_report_defaults(v.token_ms, &other);
 	assert_true(other.timings.interval_ms >= 360);
 	disk_report_defaults(v.token_ms - 500, &other);
@@ -82,7 +82,7 @@ TEST(disk_report_has_an_error_if_io_stalled_for_too_long, good_disk)
 	assert_null(found("disk-slow"));
 	f.writes.latency.max_us = 7000000;
 	finds("disk-slow", QD_SEV_ERROR,
-	      "took 7000 ms: after 6200 ms without one a node loses its vote");
+	      "took 7000 ms, which leaves no safe margin: a node withdraws its vote after 6200 ms");
 	assert_true(v.token_ms > 3000);
 	disk_report_defaults(v.token_ms, &p);
 	assert_null(found("disk-slow"));
@@ -93,7 +93,7 @@ TEST(disk_report_recommends_another_disk_if_no_token_is_long_enough, good_disk)
 	f.reads.latency = (struct qd_percentiles){ 2000000, 3000000, 4000000 };
 	finds("disk-slow", QD_SEV_WARNING, "3000 ms");
 	assert_int_equal(v.token_ms, 0);
-	has(found("disk-slow")->remedy, "another LUN");
+	has(found("disk-slow")->remedy, "faster storage");
 }
 
 TEST(disk_report_has_an_error_if_io_fails_or_hangs, good_disk)
@@ -103,7 +103,7 @@ TEST(disk_report_has_an_error_if_io_fails_or_hangs, good_disk)
 	finds("disk-fails", QD_SEV_ERROR, "3 of 300 reads failed: Input/output error");
 	good_disk();
 	f.hung_ms = 55000;
-	finds("disk-hangs", QD_SEV_ERROR, "no answer for 55 s");
+	finds("disk-hangs", QD_SEV_ERROR, "had not completed after 55 s");
 }
 
 /* ---- Path failures ---- */
@@ -114,18 +114,18 @@ TEST(disk_report_explains_the_effect_of_path_timeouts, good_disk)
 		.count = 2, .multipath = true, .iscsi_notice_s = 10, .iscsi_replace_s = 120
 	};
 	finds("path-wait", QD_SEV_WARNING,
-	      "I/O waits up to 130 s for the other one. After 6.2 s this node has no vote, "
-	      "after 40 s the last node stops");
-	has(found("path-wait")->remedy, "replacement_timeout = 5 in /etc/iscsi/iscsid.conf");
+	      "stall I/O for up to 130 s. This node withdraws its vote after 6.2 s; "
+	      "a sole survivor loses quorum after 40 s");
+	has(found("path-wait")->remedy, "replacement_timeout = 5' in /etc/iscsi/iscsid.conf");
 	f.paths.iscsi_replace_s = 140;
-	finds("path-wait", QD_SEV_ERROR, "and after path_timeout it is evicted");
+	finds("path-wait", QD_SEV_ERROR, "the node is evicted after path_timeout");
 	f.paths.iscsi_replace_s = 5; /* the recommended value, so there is no remedy */
 	finds("path-wait", QD_SEV_INFO, "up to 15 s");
 	assert_string_equal(found("path-wait")->remedy, "");
 	f.paths = (struct disk_report_paths){ .count = 1,
 					      .iscsi_notice_s = 10,
 					      .iscsi_replace_s = 120 };
-	finds("path-single", QD_SEV_INFO, "there is one path");
+	finds("path-single", QD_SEV_INFO, "has only one path");
 }
 
 TEST(nvme_failover_warning_ends_only_with_both_parts_of_its_remedy, good_disk)
@@ -142,23 +142,24 @@ TEST(nvme_failover_warning_ends_only_with_both_parts_of_its_remedy, good_disk)
 }
 
 CASE(disk_report_names_the_setting_if_multipath_queues_io, good_disk,
-     f.disk.queue = CHECK_QUEUE_FOREVER, finds("multipath-queue", QD_SEV_WARNING, "for ever"),
-     has(found("multipath-queue")->remedy, "no_path_retry fail in /etc/multipath.conf"))
+     f.disk.queue = CHECK_QUEUE_FOREVER, finds("multipath-queue", QD_SEV_WARNING, "indefinitely"),
+     has(found("multipath-queue")->remedy,
+	 "no_path_retry fail' for the quorum disk in /etc/multipath.conf"))
 
 /* ---- The content of the disk, and other nodes that use it ---- */
 
 TEST(disk_report_flags_foreign_content_and_unsuitable_devices, good_disk)
 {
 	(void)snprintf(f.disk.content, sizeof(f.disk.content), "dos partition table");
-	finds("disk-shared", QD_SEV_ERROR, "over its label lies dos partition table");
+	finds("disk-shared", QD_SEV_ERROR, "also contains dos partition table");
 	f.labeled = false;
 	f.stop = DISK_TEST_NO_LABEL;
-	finds("disk-content", QD_SEV_ERROR, "mkqdisk would destroy that");
+	finds("disk-content", QD_SEV_ERROR, "mkqdisk would destroy");
 	f.disk.content[0] = '\0';
-	finds("write-test-skipped", QD_SEV_INFO, "no label of a quorum disk");
+	finds("write-test-skipped", QD_SEV_INFO, "no quorum disk label");
 	good_disk();
 	f.sector_size = 4096;
-	finds("disk-sector", QD_SEV_ERROR, "sectors of 512 bytes, the kernel says 4096");
+	finds("disk-sector", QD_SEV_ERROR, "sectors of 512 bytes, but the kernel reports 4096");
 	good_disk();
 	f.disk.kind = CHECK_DRBD;
 	finds("disk-kind", QD_SEV_ERROR, "DRBD");
@@ -167,9 +168,10 @@ TEST(disk_report_flags_foreign_content_and_unsuitable_devices, good_disk)
 TEST(disk_report_has_an_error_if_two_devices_have_the_label, good_disk)
 {
 	(void)snprintf(f.duplicate_path, sizeof(f.duplicate_path), "/dev/sdc");
-	finds("disk-duplicate", QD_SEV_ERROR, "/dev/sdc has the same label, and is another LUN");
+	finds("disk-duplicate", QD_SEV_ERROR, "/dev/sdc is a different disk with the same label");
 	f.duplicate_is_same_lun = true;
-	finds("disk-duplicate", QD_SEV_ERROR, "/dev/sdc is another path to this LUN");
+	finds("disk-duplicate", QD_SEV_ERROR,
+	      "/dev/sdc appears to be another path to the same disk");
 }
 
 TEST(disk_report_explains_why_the_disk_was_not_written, good_disk)
@@ -179,14 +181,15 @@ TEST(disk_report_explains_why_the_disk_was_not_written, good_disk)
 		const char *name, *words;
 		enum qd_severity severity;
 	} rows[] = {
-		{ DISK_TEST_NO_NODE_ID, "write-test-skipped", "which node this is was not said",
+		{ DISK_TEST_NO_NODE_ID, "write-test-skipped", "this node's ID is unknown",
 		  QD_SEV_INFO },
-		{ DISK_TEST_BUSY, "write-test-skipped", "this machine uses it", QD_SEV_INFO },
+		{ DISK_TEST_BUSY, "write-test-skipped", "in use on this node", QD_SEV_INFO },
 		{ DISK_TEST_HEARTBEATS_SEEN, "write-test-skipped",
-		  "not written any more, since a cluster uses it: node 3 beats", QD_SEV_INFO },
+		  "not tested to the end, because a cluster is using the disk (heartbeats from node 3)",
+		  QD_SEV_INFO },
 		{ DISK_TEST_DUPLICATE_ID, "duplicate-node-id",
-		  "n7 writes to the slot of node 1 too", QD_SEV_ERROR },
-		{ DISK_TEST_RELABELED, "disk-label", "while the test ran", QD_SEV_ERROR },
+		  "n7 is also writing to the slot of node 1", QD_SEV_ERROR },
+		{ DISK_TEST_RELABELED, "disk-label", "relabeled during the test", QD_SEV_ERROR },
 		{ DISK_TEST_READ_ONLY, "disk-read-only", "cannot be opened for writing: Read-only",
 		  QD_SEV_ERROR },
 	};
@@ -203,5 +206,5 @@ TEST(disk_report_explains_why_the_disk_was_not_written, good_disk)
 }
 
 CASE(disk_report_notes_nodes_that_do_not_see_each_other, good_disk, f.tests = 6,
-     finds("disk-one-way", QD_SEV_WARNING, "node 3 writes to it, but has not seen"), f.tests = 0,
-     finds("disk-nodes", QD_SEV_INFO, "no other node was seen on it"))
+     finds("disk-one-way", QD_SEV_WARNING, "node 3 writes to the disk, but has not seen"),
+     f.tests = 0, finds("disk-nodes", QD_SEV_INFO, "no other node was seen testing"))

@@ -146,15 +146,15 @@ TEST(fencing_is_left_to_pacemaker_if_its_choice_could_differ)
 				  "target-role",
 				  "Stopped") "</meta_attributes>" SET(IPMI FOR_N1) "</primitive>" },
 		{ "another one", .resources = WRAPPER_DEVICE DEVICE("f2", "fence_apc", ""),
-		  .notice = "device f2: it has no agent=" },
+		  .notice = "device f2: it is not a fence_qdisk device with agent=" },
 		{ "itself",
 		  .resources = DEVICE("f1", "fence_qdisk", NVPAIR("agent", "fence_qdisk") FOR_N1),
-		  .notice = "is no agent that fences" },
+		  .notice = "does not name a fence agent" },
 		{ "a shell",
 		  .resources = DEVICE("f1", "fence_qdisk", NVPAIR("agent", "fence_/../sh") FOR_N1),
-		  .notice = "is no agent that fences" },
+		  .notice = "does not name a fence agent" },
 		{ "no list", .resources = DEVICE("f1", "fence_qdisk", IPMI),
-		  .notice = "remedy: pcmk_host_list" },
+		  .notice = "remedy: set pcmk_host_list" },
 		{ "a rule", .resources = MORE("<rule id='r'/>"), .notice = "rules or references" },
 		{ "a reference", .resources = MORE("<nvpair id-ref='y' name='ip'/>"),
 		  .notice = "rules or references" },
@@ -162,10 +162,10 @@ TEST(fencing_is_left_to_pacemaker_if_its_choice_could_differ)
 		  .notice = "line break" },
 		{ "kept off another", .resources = WRAPPER_DEVICE,
 		  .rest = CONSTRAINT("rsc='f1' node='n2' score='-INFINITY'>"),
-		  .notice = "constraints keep it off" },
+		  .notice = "constraints may ban it" },
 		{ "kept off by a rule", .resources = WRAPPER_DEVICE,
 		  .rest = CONSTRAINT("rsc='f1'><rule score='-INFINITY'/>"),
-		  .notice = "constraints keep it off" },
+		  .notice = "constraints may ban it" },
 		{ "an escaped blank", .resources = MAPPED("n1:db\\ 1;n2:db\\ 2"),
 		  .notice = "only Pacemaker reads" },
 		{ "an escape that hides n1", .resources = MAPPED("n2:db\\ n1:2"),
@@ -176,7 +176,7 @@ TEST(fencing_is_left_to_pacemaker_if_its_choice_could_differ)
 		{ "no plug", .resources = MAPPED("n1:;n2:2"), .notice = "only Pacemaker reads" },
 		{ "an action that does not fence",
 		  .resources = MORE(NVPAIR("pcmk_reboot_action", "metadata")),
-		  .notice = "not plainly reboot or off" },
+		  .notice = "cannot determine that its fencing action" },
 		{ "a placeholder", .resources = MORE(NVPAIR("plug", "#uname")),
 		  .notice = "rules or references" },
 		{ "inherited parameters",
@@ -189,19 +189,20 @@ TEST(fencing_is_left_to_pacemaker_if_its_choice_could_differ)
 		  .resources = WRAPPER_DEVICE, .notice = "stonith-enabled has rules" },
 		{ "two fencing actions",
 		  .options = NVPAIR("stonith-action", "off") NVPAIR("fencing-action", "reboot"),
-		  .resources = WRAPPER_DEVICE, .notice = "not plainly reboot or off" },
+		  .resources = WRAPPER_DEVICE,
+		  .notice = "cannot determine that its fencing action" },
 		{ "its group is kept off", .resources = "<group id='g'>" WRAPPER_DEVICE "</group>",
 		  .rest = CONSTRAINT("rsc='g' node='n2' score='-INFINITY'>"),
-		  .notice = "constraints keep it off" },
+		  .notice = "constraints may ban it" },
 		{ "two of a level", .resources = WRAPPER_DEVICE,
 		  .rest = LEVEL("target='n1' devices='f1,f2'"),
-		  .notice = "all devices of a level" },
+		  .notice = "level has several devices" },
 		{ "a pattern", .resources = WRAPPER_DEVICE,
-		  .rest = LEVEL("target-pattern='n.*' devices='f1'"), .notice = "for a pattern" },
+		  .rest = LEVEL("target-pattern='n.*' devices='f1'"), .notice = "by a pattern" },
 		{ "a level without it",
 		  .resources = WRAPPER_DEVICE DEVICE("f2", "fence_apc", FOR_N1),
 		  .rest = LEVEL("target='n1' devices='f2'"),
-		  .notice = "device f2: it has no agent=" },
+		  .notice = "device f2: it is not a fence_qdisk device with agent=" },
 	};
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
@@ -212,7 +213,8 @@ TEST(notice_is_flagged_only_when_the_agent_is_invalid)
 {
 	is(parse_cib("", DEVICE("f1", "fence_qdisk", NVPAIR("agent", "true") FOR_N1), ""), 0);
 	assert_true(config.notice[0].invalid_agent);
-	is(parse_cib("", DEVICE("its agent= is no agent that fences", "fence_qdisk", IPMI), ""), 0);
+	is(parse_cib("", DEVICE("its agent= does not name a fence agent", "fence_qdisk", IPMI), ""),
+	   0);
 	assert_true(config.notice_count > 0);
 	assert_false(config.notice[0].invalid_agent);
 }
@@ -223,9 +225,10 @@ TEST(notice_locates_its_remedy_even_if_a_device_id_looks_like_one)
 
 	is(parse_cib("", DEVICE("a; remedy: b", "fence_qdisk", NVPAIR("agent", "true") FOR_N1), ""),
 	   0);
-	assert_string_equal(n->text + n->remedy_offset, "agent=fence_ipmilan, or another one");
+	assert_string_equal(n->text + n->remedy_offset,
+			    "set agent= to a fence agent, such as fence_ipmilan");
 	assert_string_equal(n->text + n->problem_length,
-			    "; remedy: agent=fence_ipmilan, or another one");
+			    "; remedy: set agent= to a fence agent, such as fence_ipmilan");
 }
 
 TEST(levels_are_used_in_index_order_until_one_needs_pacemaker)
@@ -325,6 +328,6 @@ TEST(oversized_cib_is_rejected)
 	memset(text, ' ', size);
 	memcpy(text, "<cib>", 5);
 	assert_int_equal(parse_bytes(text, size), -EINVAL);
-	has(error, "allowed: at most");
+	has(error, "the maximum is");
 	free(text);
 }

@@ -32,7 +32,7 @@ struct row {
 	}
 #define CYCLES_ROW(field, min, below)                                                          \
 	{                                                                                      \
-		"quorumd", #field, Q(field), QD_UNSET, "a whole number, " #min " .. 1000",     \
+		"quorumd", #field, Q(field), QD_UNSET, "a whole number from " #min " to 1000", \
 			{ { #min, min }, { "10", 10 }, { "1000", 1000 }, { "007", 7 } },       \
 		{                                                                              \
 			"", #below, "-1", "1001", "4294967301", "18446744073709551621", "3.5", \
@@ -45,7 +45,7 @@ static const struct row rows[] = {
 	  "interval",
 	  Q(interval_ms),
 	  QD_UNSET,
-	  "0.02 .. 60 seconds (\"1\", \"0.2\"), or with a unit (\"200ms\", \"2s\")",
+	  "0.02 to 60 seconds, written like \"1\", \"0.2\", \"2s\" or \"200ms\"",
 	  { { "1", 1000 },
 	    { "0.2", 200 },
 	    { "200ms", 200 },
@@ -63,14 +63,14 @@ static const struct row rows[] = {
 	  "votes",
 	  Q(votes),
 	  QD_UNSET,
-	  "a whole number, 1 .. 255",
+	  "a whole number from 1 to 255",
 	  { { "1", 1 }, { "2", 2 }, { "255", 255 } },
 	  { "", "0", "-1", "256", "one" } },
 	{ "quorumd",
 	  "min_score",
 	  Q(min_score),
 	  QD_UNSET,
-	  "a whole number, 0 .. 65535",
+	  "a whole number from 0 to 65535",
 	  { { "0", 0 }, { "3", 3 }, { "65535", 65535 } },
 	  { "", "-1", "65536", "x" } },
 	FLAG_ROW(reboot),
@@ -92,21 +92,21 @@ static const struct row rows[] = {
 	  "score",
 	  H(score),
 	  1,
-	  "a whole number, 1 .. 65535",
+	  "a whole number from 1 to 65535",
 	  { { "1", 1 }, { "65535", 65535 } },
 	  { "", "0", "-1", "65536", "x" } },
 	{ "heuristic",
 	  "interval",
 	  H(interval_ms),
 	  QD_UNSET,
-	  "0.02 .. 3600 seconds (\"1\", \"0.2\"), or with a unit (\"200ms\", \"2s\")",
+	  "0.02 to 3600 seconds, written like \"1\", \"0.2\", \"2s\" or \"200ms\"",
 	  { { "2", 2000 }, { "0.5", 500 }, { "500ms", 500 }, { "3600", 3600000 } },
 	  { "", "0", "-1", "3601", "fast" } },
 	{ "heuristic",
 	  "tko",
 	  H(tko),
 	  QD_UNSET,
-	  "a whole number, 1 .. 1000",
+	  "a whole number from 1 to 1000",
 	  { { "1", 1 }, { "1000", 1000 } },
 	  { "", "0", "-1", "1001", "x" } },
 };
@@ -162,8 +162,8 @@ static void assert_row_rejected(const struct row *r, const char *text)
 	unsigned line = strcmp(r->element, "heuristic") == 0 ? 4 : 3;
 	char what[300], allowed[200];
 
-	(void)snprintf(what, sizeof(what), "<%s> %s=\"%s\" is refused", r->element, r->name, text);
-	(void)snprintf(allowed, sizeof(allowed), "; allowed: %s", r->allowed);
+	(void)snprintf(what, sizeof(what), "<%s> %s=\"%s\" is invalid", r->element, r->name, text);
+	(void)snprintf(allowed, sizeof(allowed), "; expected: %s", r->allowed);
 	assert_rejected(parse_row(r, text), line, what, allowed);
 }
 
@@ -251,10 +251,10 @@ TEST(empty_or_overlong_strings_are_rejected)
 
 	for (const struct text_row *r = text_rows; r < text_rows + TEXT_ROWS; r++) {
 		for (size_t i = 0; i < 2 && r->bad[i]; i++)
-			assert_text_row_rejected(r, r->bad[i], "; allowed: ");
+			assert_text_row_rejected(r, r->bad[i], "; expected: ");
 		memset(longer, '/', r->max + 1);
 		longer[r->max + 1] = '\0';
-		(void)snprintf(allowed, sizeof(allowed), "; allowed: 1 .. %zu bytes", r->max);
+		(void)snprintf(allowed, sizeof(allowed), "; expected: 1 to %zu bytes", r->max);
 		assert_text_row_rejected(r, longer, allowed);
 	}
 }
@@ -268,29 +268,29 @@ TEST(unknown_quorumd_attribute_is_rejected)
 {
 	assert_rejected(
 		parse_inside("<quorumd label=\"l\"\n intervall=\"1\"/>"), 2,
-		"<quorumd> intervall=\"***\" is refused", "no such attribute",
-		"allowed: interval tko tko_up upgrade_wait master_wait path_timeout votes device label");
+		"<quorumd> intervall=\"***\" is invalid", "no such attribute",
+		"expected: interval tko tko_up upgrade_wait master_wait path_timeout votes device label");
 	assert_rejected(parse_inside("<quorumd label=\"l\" tk=\"1\"/>"), 2, "<quorumd> tk=\"***\"");
 }
 
 CASE(unknown_heuristic_attribute_is_rejected, NULL,
      assert_rejected(parse_inside("<quorumd>\n<heuristic program=\"x\" weight=\"1\"/></quorumd>"),
-		     3, "<heuristic> weight=\"***\" is refused",
-		     "allowed: program score interval tko"))
+		     3, "<heuristic> weight=\"***\" is invalid",
+		     "expected: program score interval tko"))
 
 TEST(unknown_element_in_quorumd_is_rejected)
 {
 	assert_rejected(parse_inside("<quorumd>\n<heuristics/></quorumd>"), 3,
-			"<heuristics> is refused inside <quorumd>", "allowed: <heuristic>");
+			"<heuristics> is not allowed inside <quorumd>", "expected: <heuristic>");
 	assert_rejected(
 		parse_inside("<quorumd><heuristic program=\"x\">\n<a/></heuristic></quorumd>"), 3,
-		"<a> is refused inside <heuristic>", "allowed: no element");
+		"<a> is not allowed inside <heuristic>", "expected: no element");
 }
 
 CASE(quorumd_watchdog_is_a_path, NULL, is(parse_inside("<quorumd watchdog=\"/dev/watchdog\"/>"), 0),
      assert_string_equal(config.watchdog, "/dev/watchdog"),
      assert_rejected(parse_inside("<quorumd watchdog=\"1\"/>"), 2,
-		     "<quorumd> watchdog=\"1\" is refused", "an absolute path"))
+		     "<quorumd> watchdog=\"1\" is invalid", "an absolute path"))
 
 TEST(all_fence_modes_are_accepted)
 {
@@ -311,10 +311,10 @@ CASE(dash_is_accepted_as_status_file, NULL, is(parse_inside("<quorumd status_fil
      assert_string_equal(config.status_file, "-"))
 CASE(second_quorumd_is_ignored_with_notice, NULL,
      is(parse_inside("<quorumd tko=\"5\"/>\n<quorumd tko=\"6\"/>"), 0), is(config.tko, 5),
-     assert_noticed(":3: <quorumd> is there twice; only the first, in line 2, counts"))
+     assert_noticed(":3: <quorumd> appears more than once; only the first, in line 2, is used"))
 CASE(heuristic_without_program_is_rejected, NULL,
      assert_rejected(parse_inside("<quorumd>\n\n<heuristic score=\"1\"/></quorumd>"), 4,
-		     "<heuristic> needs an attribute program=", "allowed: a command"))
+		     "<heuristic> needs an attribute program=", "expected: a command"))
 
 static int parse_heuristics(unsigned count, unsigned score)
 {
@@ -336,12 +336,12 @@ TEST(at_most_32_heuristics_are_accepted)
 	assert_string_equal(config.heuristic[31].program, "test 32");
 	assert_int_equal(config.heuristic[31].line, 34);
 	assert_rejected(parse_heuristics(33, 1), 35,
-			"<heuristic> number 33 of one <quorumd> is refused", "at most 32");
+			"too many <heuristic> elements in one <quorumd>", "the maximum is 32");
 }
 
 CASE(total_heuristic_score_above_65535_is_rejected, NULL, is(parse_heuristics(3, 21845), 0),
      assert_rejected(parse_heuristics(3, 21846), 5, "score=\"21846\"",
-		     "the sum of all scores is 65538", "at most 65535"))
+		     "the sum of all scores to 65538", "the maximum is 65535"))
 CASE(xml_entities_in_heuristic_program_are_resolved, NULL,
      is(parse_inside("<quorumd><heuristic program=\"test &lt;a -a &quot;b&quot; &amp;&amp; c "
 		     "&#x3e; 'd'\"/></quorumd>"),
@@ -351,8 +351,8 @@ CASE(xml_entities_in_heuristic_program_are_resolved, NULL,
 TEST(attribute_with_line_break_is_rejected)
 {
 	assert_rejected(parse_inside("<quorumd>\n<heuristic program=\"a&#10;b\"/></quorumd>"), 3,
-			"<heuristic> program= holds a line break", "byte 0x0a",
-			"allowed: text in one line");
+			"<heuristic> program=\"***\" contains a line break", "byte 0x0a",
+			"expected: printable text on one line");
 	assert_rejected(parse_inside("<quorumd label=\"a&#13;b\"/>"), 2, "byte 0x0d");
 }
 

@@ -51,10 +51,10 @@ TEST(fence_args_with_line_break_are_rejected_without_showing_the_value)
 {
 	assert_rejected(
 		parse_fencing(METHOD("<device name=\"ipmi\" a=\"S3cret&#10;action=on\"/>"), IPMI),
-		2, "<device> a= holds a line break", "byte 0x0a");
+		2, "<device> a=\"***\" contains a line break", "byte 0x0a");
 	lacks(error, "S3cret");
 	assert_rejected(parse_fencing("", "<fencedevice name=\"x\" agent=\"y\" p=\"1&#xA;\"/>"), 3,
-			"<fencedevice> p= holds a line break");
+			"<fencedevice> p=\"***\" contains a line break");
 }
 
 TEST(fence_methods_and_devices_keep_their_order)
@@ -86,12 +86,12 @@ TEST(unfence_devices_are_parsed)
 TEST(device_without_fencedevice_is_rejected)
 {
 	assert_rejected(parse_fencing("\n" METHOD("<device name=\"apc\"/>"), IPMI), 3,
-			"<device> name=\"apc\" is refused", "allowed: ipmi");
-	assert_rejected(parse_fencing(METHOD("<device name=\"apc\"/>"), ""), 2, "none is there");
+			"<device> name=\"apc\" is invalid", "defined names: ipmi");
+	assert_rejected(parse_fencing(METHOD("<device name=\"apc\"/>"), ""), 2, "(none)");
 	assert_rejected(parse_fencing(METHOD("<device port=\"1\"/>"), IPMI), 2,
 			"<device> needs an attribute name=");
 	assert_rejected(parse_fencing("<unfence><device name=\"apc\"/></unfence>", IPMI), 2,
-			"<device> name=\"apc\" is refused");
+			"<device> name=\"apc\" is invalid");
 }
 
 TEST(incomplete_or_duplicate_fencedevice_is_rejected)
@@ -101,8 +101,7 @@ TEST(incomplete_or_duplicate_fencedevice_is_rejected)
 	assert_rejected(parse_fencing("", "<fencedevice name=\"x\"/>"), 3,
 			"<fencedevice> needs an attribute agent=");
 	assert_rejected(parse_fencing("", IPMI "\n" IPMI), 4,
-			"<fencedevice> name=\"ipmi\" is refused: "
-			"line 3 has it too");
+			"<fencedevice> name=\"ipmi\" is already used in line 3");
 }
 
 TEST(invalid_method_causes_error_or_notice)
@@ -118,7 +117,7 @@ TEST(invalid_method_causes_error_or_notice)
 			      IPMI),
 		0);
 	assert_int_equal(config.node[0].method_count, 2);
-	assert_noticed("<method> name=\"m\" of node n1 is there twice");
+	assert_noticed("<method> name=\"m\" of node n1 appears twice");
 }
 
 /* Parse a node that contains `before`, then `count` lines with `what`, and then `after`. */
@@ -140,12 +139,12 @@ TEST(more_than_8_methods_or_devices_are_rejected)
 
 	assert_int_equal(parse_many("<fence>", method, 8, "</fence>"), 0);
 	assert_rejected(parse_many("<fence>", method, 9, "</fence>"), 11,
-			"<method> number 9 of one <fence>", "at most 8");
+			"too many <method> elements in one <fence>", "the maximum is 8");
 	assert_int_equal(parse_many(open, device, 8, "</method></fence>"), 0);
 	assert_rejected(parse_many(open, device, 9, "</method></fence>"), 11,
-			"<device> number 9 of one <method>", "at most 8");
+			"too many <device> elements in one <method>", "the maximum is 8");
 	assert_rejected(parse_many("<unfence>", device, 9, "</unfence>"), 11,
-			"<device> number 9 of one <unfence>");
+			"too many <device> elements in one <unfence>");
 }
 
 TEST(more_than_256_fencedevices_are_rejected)
@@ -156,7 +155,8 @@ TEST(more_than_256_fencedevices_are_rejected)
 	for (unsigned i = 0; i < 257; i++)
 		used += (size_t)snprintf(text + used, sizeof(text) - used,
 					 "\n<fencedevice name=\"d%u\" agent=\"a\"/>", i);
-	assert_rejected(parse_fencing("", text), 260, "<fencedevice> number 257", "at most 256");
+	assert_rejected(parse_fencing("", text), 260, "too many <fencedevice> elements",
+			"the maximum is 256");
 }
 
 TEST(fence_args_above_16_KiB_are_rejected)
@@ -169,7 +169,8 @@ TEST(fence_args_above_16_KiB_are_rejected)
 	(void)snprintf(device, sizeof(device),
 		       "<fencedevice name=\"ipmi\" agent=\"a\" key=\"%016384d\"/>", 0);
 	assert_rejected(parse_fencing(METHOD("<device name=\"ipmi\"/>"), device), 3,
-			"<fencedevice> key= is too much", "more than 16383 bytes");
+			"<fencedevice> key= makes the fence agent's parameters longer",
+			"maximum of 16383 bytes");
 }
 
 TEST(fence_args_that_overflow_the_string_pool_are_rejected)
@@ -188,7 +189,7 @@ TEST(fence_args_that_overflow_the_string_pool_are_rejected)
 						 "<device name=\"d\"/>") "</clusternode>",
 					 i, i);
 	(void)snprintf(inside + used, sizeof(inside) - used, "</clusternodes>");
-	assert_rejected(parse_inside(inside), 19, "more than 262144 bytes");
+	assert_rejected(parse_inside(inside), 19, "maximum of 262144 bytes");
 }
 
 /* The parser must warn if the file contains a password and other users can read the file. */

@@ -25,14 +25,14 @@ TEST(cluster_without_name_or_version_is_rejected)
 	assert_rejected(parse("<cluster name=\"c\"/>"), 1,
 			"<cluster> needs an attribute "
 			"config_version=",
-			"grows");
+			"increase");
 	assert_rejected(parse("<cluster name=\"c\" config_version=\"4294967295\"/>"), 1,
-			"config_version=\"4294967295\"", "0 .. 4294967294");
+			"config_version=\"4294967295\"", "0 to 4294967294");
 }
 
 CASE(unknown_root_element_is_rejected, NULL,
      assert_rejected(parse("<?xml version=\"1.0\"?>\n<corosync/>"), 2,
-		     "the outermost element is <corosync>", "allowed: <cluster>"))
+		     "the root element is <corosync>", "expected: <cluster>"))
 
 TEST(absent_cman_and_totem_values_have_their_defaults)
 {
@@ -58,24 +58,24 @@ TEST(cman_and_totem_values_are_parsed)
 	assert_int_equal(config.quorum_dev_poll_ms, 21000);
 	assert_int_equal(config.token_ms, 21000);
 	assert_int_equal(config.notice_count, 1);
-	assert_noticed("<multicast> has no equivalent");
+	assert_noticed("<multicast> is ignored");
 	assert_true(config.notice[0].corosync);
 }
 
 TEST(invalid_cman_and_totem_values_are_rejected)
 {
 	assert_rejected(parse_inside("<cman expected_votes=\"0\"/>"), 2,
-			"<cman> expected_votes=\"0\"", "1 .. 255");
+			"<cman> expected_votes=\"0\"", "1 to 255");
 	assert_rejected(parse_inside("<cman two_node=\"2\"/>"), 2, "<cman> two_node=\"2\"");
 	assert_rejected(parse_inside("<cman quorum_dev_poll=\"-1\"/>"), 2,
 			"quorum_dev_poll=\"-1\"");
 	assert_rejected(parse_inside("\n<totem token=\"10s\"/>"), 3, "<totem> token=\"10s\"",
-			"30 .. 3600000");
+			"30 to 3600000");
 }
 
 CASE(two_node_is_ignored_with_notice_if_quorumd_is_present, NULL,
      is(parse_inside("\n<cman two_node=\"1\"/><quorumd label=\"l\"/>"), 0), is(config.two_node, 0),
-     assert_noticed(":3: <cman> two_node=\"1\" is dropped"))
+     assert_noticed(":3: <cman> two_node=\"1\" is ignored"))
 
 TEST(fence_daemon_delays_are_parsed)
 {
@@ -87,10 +87,11 @@ TEST(fence_daemon_delays_are_parsed)
 	assert_int_equal(parse_inside("<fence_daemon post_join_delay=\"-1\" clean_start=\"1\"/>"),
 			 0);
 	assert_int_equal(config.post_join_delay_s, 6);
-	assert_noticed("post_join_delay=\"-1\" is negative and passed over: 6 is in force");
+	assert_noticed(
+		"post_join_delay=\"-1\" is negative and is ignored; the default of 6 applies");
 	assert_noticed("clean_start=\"1\" has no effect");
 	assert_rejected(parse_inside("<fence_daemon post_fail_delay=\"-x\"/>"), 2, "\"-x\"",
-			"0 .. 86400");
+			"0 to 86400");
 }
 
 /* ---- logging ---- */
@@ -132,10 +133,10 @@ CASE(logging_debug_sets_logfile_priority_to_debug, NULL,
 TEST(invalid_logging_values_are_rejected)
 {
 	assert_rejected(parse_inside("<logging syslog_facility=\"local8\"/>"), 2,
-			"<logging> syslog_facility=\"local8\"", "allowed: auth, authpriv",
+			"<logging> syslog_facility=\"local8\"", "expected: auth, authpriv",
 			"local7");
 	assert_rejected(parse_inside("<logging syslog_priority=\"loud\"/>"), 2,
-			"allowed: emerg, alert");
+			"expected: emerg, alert");
 	assert_rejected(parse_inside("<logging to_syslog=\"maybe\"/>"), 2, "to_syslog=\"maybe\"");
 	assert_rejected(parse_inside("<logging logfile=\"log\"/>"), 2, "an absolute path");
 }
@@ -174,29 +175,29 @@ static int parse_two_nodes(const char *first, const char *second)
 TEST(missing_or_out_of_range_node_id_is_rejected)
 {
 	assert_rejected(parse_two_nodes("name=\"a\" nodeid=\"1\"", "name=\"b\" nodeid=\"0\""), 3,
-			"<clusternode> nodeid=\"0\"", "1 .. 4096");
+			"<clusternode> nodeid=\"0\"", "1 to 4096");
 	assert_rejected(parse_two_nodes("name=\"a\" nodeid=\"4097\"", "name=\"b\" nodeid=\"2\""), 2,
 			"<clusternode> nodeid=\"4097\"");
 	assert_rejected(
 		parse_inside("<clusternodes><clusternode name=\"a\" nodeid=\"65\"/></clusternodes>"
 			     "<quorumd label=\"l\"/>"),
-		2, "<clusternode> nodeid=\"65\"", "the node's slot on the quorum disk", "1 .. 64");
+		2, "<clusternode> nodeid=\"65\"", "the node's slot on the quorum disk", "1 to 64");
 	assert_int_equal(parse_two_nodes("name=\"a\" nodeid=\"65\"", "name=\"b\" nodeid=\"4096\""),
 			 0);
 	assert_rejected(parse_two_nodes("name=\"a\" nodeid=\"1\"", "name=\"b\""), 3,
-			"<clusternode> needs an attribute nodeid=", "1 .. 4096");
+			"<clusternode> needs an attribute nodeid=", "1 to 4096");
 	assert_rejected(parse_two_nodes("nodeid=\"1\"", "name=\"b\" nodeid=\"2\""), 2,
 			"<clusternode> needs an attribute name=");
 	assert_rejected(parse_two_nodes("name=\"a\" nodeid=\"1\" votes=\"256\"", ""), 2,
-			"votes=\"256\"", "0 .. 255");
+			"votes=\"256\"", "0 to 255");
 }
 
 CASE(duplicate_clusternode_id_is_rejected, NULL,
      assert_rejected(parse_two_nodes("name=\"a\" nodeid=\"1\"", "name=\"b\" nodeid=\"1\""), 3,
-		     "<clusternode> nodeid=\"1\" is refused: a in line 2 has it too"))
+		     "<clusternode> nodeid=\"1\" is already used by a in line 2"))
 CASE(duplicate_clusternode_name_is_rejected, NULL,
      assert_rejected(parse_two_nodes("name=\"a\" nodeid=\"1\"", "name=\"a\" nodeid=\"2\""), 3,
-		     "<clusternode> name=\"a\" is refused: line 2 has it too"))
+		     "<clusternode> name=\"a\" is already used in line 2"))
 
 TEST(more_than_64_nodes_are_rejected)
 {
@@ -212,7 +213,8 @@ TEST(more_than_64_nodes_are_rejected)
 	(void)snprintf(inside + used, sizeof(inside) - used,
 		       "\n<clusternode name=\"n\" nodeid=\"1\"/></clusternodes>");
 	assert_rejected(parse_inside(inside), 67,
-			"<clusternode> number 65 of one <clusternodes> is refused", "at most 64");
+			"too many <clusternode> elements in one <clusternodes>",
+			"the maximum is 64");
 }
 
 /* ---- Ignored and unknown elements ---- */
@@ -235,10 +237,10 @@ TEST(unknown_elements_and_attributes_cause_notices)
 			     "</clusternodes>"),
 		0);
 	assert_int_equal(config.notice_count, 4);
-	assert_noticed(":2: <qourumd> inside <cluster> is not known and passed over");
-	assert_noticed(":3: <node> inside <clusternodes> is not known and passed over");
-	assert_noticed("<clusternode> vote=\"***\" is not known and passed over");
-	assert_noticed(":4: <mehtod> inside <fence> is not known and passed over");
+	assert_noticed(":2: <qourumd> inside <cluster> is unknown and is ignored");
+	assert_noticed(":3: <node> inside <clusternodes> is unknown and is ignored");
+	assert_noticed("<clusternode> vote=\"***\" is unknown and is ignored");
+	assert_noticed(":4: <mehtod> inside <fence> is unknown and is ignored");
 }
 
 TEST(excess_notices_are_replaced_by_a_summary)
@@ -251,5 +253,5 @@ TEST(excess_notices_are_replaced_by_a_summary)
 	assert_int_equal(parse_inside(inside), 0);
 	assert_int_equal(config.notice_count, QD_NOTICES_MAX);
 	assert_noticed(":65: <x62> ");
-	assert_noticed(": there is more to remark than fits here");
+	assert_noticed(": further notices were omitted");
 }

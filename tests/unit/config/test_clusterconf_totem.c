@@ -34,12 +34,12 @@ TEST(invalid_corosync_network_settings_are_rejected)
 	assert_rejected(parse_inside("<cman transport=\"tcp\"/>"), 2, "<cman> transport=\"tcp\"",
 			"knet");
 	assert_rejected(parse_inside("<cman port=\"70000\"/>"), 2, "<cman> port=\"70000\"",
-			"1 .. ");
+			"1 to ");
 	assert_rejected(parse_inside("<cman keyfile=\"key\"/>"), 2, "keyfile=\"key\"",
 			"absolute path");
 	assert_rejected(parse_inside("<totem consensus=\"soon\"/>"), 2, "consensus=\"soon\"");
 	assert_rejected(parse_inside("<totem><interface ringnumber=\"8\"/></totem>"), 2,
-			"ringnumber=\"8\"", "0 .. 7");
+			"ringnumber=\"8\"", "0 to 7");
 	assert_rejected(parse_inside("<clusternodes><clusternode name=\"a\" nodeid=\"1\"><altname/>"
 				     "</clusternode></clusternodes>"),
 			2, "<altname>", "name=");
@@ -49,7 +49,7 @@ TEST(invalid_corosync_network_settings_are_rejected)
 			"<altname name=\"1\"/><altname name=\"2\"/><altname name=\"3\"/>"
 			"<altname name=\"4\"/><altname name=\"5\"/><altname name=\"6\"/>"
 			"<altname name=\"7\"/>\n<altname name=\"8\"/></clusternode></clusternodes>"),
-		3, "<altname> number 8", "at most 7");
+		3, "too many <altname> elements", "the maximum is 7");
 }
 
 TEST(corosync_subsystem_logging_inherits_and_overrides_daemon_settings)

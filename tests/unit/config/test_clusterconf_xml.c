@@ -71,7 +71,7 @@ CASE(duplicate_attribute_is_rejected, NULL,
 TEST(doctype_is_rejected_with_line_number)
 {
 	assert_rejected(parse("<?xml version=\"1.0\"?>\n<!DOCTYPE cluster>\n<cluster/>"), 2,
-			"a document type (<!DOCTYPE cluster) is refused");
+			"a document type declaration (<!DOCTYPE cluster) is not allowed");
 	assert_rejected(parse("<!DOCTYPE cluster SYSTEM \"file:///etc/passwd\">\n<cluster/>"), 1,
 			"a document type");
 }
@@ -137,7 +137,7 @@ TEST(file_size_is_limited_to_1_MiB)
 	assert_string_equal(config.cluster, "c");
 	big[CLUSTERCONF_BYTES_MAX] = '\n';
 	assert_rejected(parse_bytes(big, CLUSTERCONF_BYTES_MAX + 1), 0,
-			"the file has 1048577 bytes", "at most 1048576");
+			"the file has 1048577 bytes", "the maximum is 1048576");
 }
 
 TEST(file_with_very_many_elements_is_accepted)
@@ -165,7 +165,7 @@ TEST(utf16_is_rejected_with_specific_error)
 {
 	static const char text[] = "\xff\xfe<\0c\0l\0u\0s\0t\0e\0r\0/\0>\0";
 
-	assert_rejected(parse_bytes(text, sizeof(text) - 1), 1, "UTF-16", "allowed: UTF-8");
+	assert_rejected(parse_bytes(text, sizeof(text) - 1), 1, "UTF-16", "save it as UTF-8");
 }
 
 TEST(nul_byte_is_rejected_with_line_number)

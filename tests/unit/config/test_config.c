@@ -166,7 +166,7 @@ TEST(overlong_config_path_is_rejected)
 	memset(path, '/', sizeof(path) - 1);
 	path[sizeof(path) - 1] = '\0';
 	assert_int_equal(config_load(path, &config, error, sizeof(error)), -ENAMETOOLONG);
-	has(error, "allowed: at most 255 bytes");
+	has(error, "maximum length is 255 bytes");
 }
 
 /* The daemon reloads like this on SIGHUP: it starts the reader and then polls its descriptor. */
@@ -198,19 +198,19 @@ CASE(missing_reader_is_reported_with_its_path, NULL,
      is(setenv("QDISK_LIBEXECDIR", "/nonexistent", 1), 0),
      assert_load_fails(LIMIT_MS, -ENOENT, "cannot run /nonexistent/qdisk-readconf"))
 CASE(reader_that_hangs_is_killed_at_the_deadline, NULL, fake_reader("exec sleep 1000"),
-     assert_load_fails(100, -ETIMEDOUT, "has not answered within 100 ms"))
+     assert_load_fails(100, -ETIMEDOUT, "did not reply within 100 ms"))
 CASE(reader_that_hangs_in_the_middle_is_killed_at_the_deadline, NULL,
      fake_answer(&good_head, "exec sleep 1000"),
-     assert_load_fails(100, -ETIMEDOUT, "has not answered"))
+     assert_load_fails(100, -ETIMEDOUT, "did not reply"))
 
 TEST(reader_that_exits_without_full_reply_is_reported)
 {
 	fake_reader("kill -SEGV $$");
-	assert_load_fails(LIMIT_MS, -EPROTO, "ended without an answer");
+	assert_load_fails(LIMIT_MS, -EPROTO, "exited without a reply");
 	fake_reader("exit 0");
-	assert_load_fails(LIMIT_MS, -EPROTO, "ended without an answer");
+	assert_load_fails(LIMIT_MS, -EPROTO, "exited without a reply");
 	fake_answer(&good_head, "head -c 1000 /dev/zero");
-	assert_load_fails(LIMIT_MS, -EPROTO, "ended without an answer");
+	assert_load_fails(LIMIT_MS, -EPROTO, "exited without a reply");
 }
 
 TEST(reader_of_another_build_is_rejected)
@@ -218,10 +218,10 @@ TEST(reader_of_another_build_is_rejected)
 	struct config_wire head = good_head;
 
 	fake_reader("exec head -c 1000000 /dev/urandom");
-	assert_load_fails(LIMIT_MS, -EPROTO, "another build");
+	assert_load_fails(LIMIT_MS, -EPROTO, "different build");
 	head.config_size++;
 	fake_answer(&head, "exec cat /dev/zero");
-	assert_load_fails(LIMIT_MS, -EPROTO, "another build");
+	assert_load_fails(LIMIT_MS, -EPROTO, "different build");
 }
 
 TEST(reader_with_invalid_status_is_rejected)
@@ -233,7 +233,7 @@ TEST(reader_with_invalid_status_is_rejected)
 
 		head.status = wrong[i];
 		fake_answer(&head, "exec cat /dev/zero");
-		assert_load_fails(LIMIT_MS, -EPROTO, "another build");
+		assert_load_fails(LIMIT_MS, -EPROTO, "different build");
 	}
 }
 
@@ -267,7 +267,7 @@ TEST(reader_leaves_no_descriptor_open)
 	unsigned before = open_descriptors();
 
 	fake_reader("exec sleep 1000");
-	assert_load_fails(10, -ETIMEDOUT, "has not answered");
+	assert_load_fails(10, -ETIMEDOUT, "did not reply");
 	assert_int_equal(setenv("QDISK_LIBEXECDIR", "/nonexistent", 1), 0);
 	assert_load_fails(LIMIT_MS, -ENOENT, "cannot run");
 	assert_int_equal(setenv("QDISK_LIBEXECDIR", real_dir, 1), 0);

@@ -183,7 +183,7 @@ TEST(every_attribute_is_equivalent_to_its_corosync_key)
 /* Return the end of an error message, which lists the allowed values. */
 static const char *allowed_of(const char *text)
 {
-	const char *at = strstr(text, "allowed: ");
+	const char *at = strstr(text, "expected: ");
 
 	assert_non_null(at);
 	return at;
@@ -222,7 +222,7 @@ TEST(every_attribute_of_the_schema_has_a_row)
 		unsigned words = 0;
 
 		assert_int_equal(parse_row(&unknown, "1"), -EINVAL);
-		word = strtok_r(strstr(error, "allowed: ") + strlen("allowed: "), " ", &save);
+		word = strtok_r(strstr(error, "expected: ") + strlen("expected: "), " ", &save);
 		for (; word; word = strtok_r(NULL, " ", &save), words++) {
 			size_t i = 0;
 
@@ -253,16 +253,16 @@ static void assert_key_rejected(const char *key, const char *value, const char *
 TEST(unknown_corosync_key_is_rejected)
 {
 	assert_key_rejected("quorum.device.qdisk.tk0", "3",
-			    "there is no such key; allowed: interval tko ");
-	assert_key_rejected("quorum.device.qdisk.votes", "3", "allowed: quorum.device.votes");
+			    "there is no such key; expected: interval tko ");
+	assert_key_rejected("quorum.device.qdisk.votes", "3", "set quorum.device.votes");
 	assert_key_rejected("quorum.device.qdisk.a.b", "3", "there is no such key");
 	assert_key_rejected("quorum.device.qdisk.", "3", "there is no such key");
 	assert_key_rejected("quorum.device.heuristics.exec", "true", "exec_NAME");
 	assert_key_rejected("quorum.device.heuristics.exec_", "true", "exec_NAME");
 	assert_key_rejected("quorum.device.heuristics.interval", "30000", "interval_NAME");
-	assert_key_rejected("quorum.device.heuristics.score_b", "1", "for a NAME with exec_NAME");
+	assert_key_rejected("quorum.device.heuristics.score_b", "1", "if exec_NAME is set");
 	assert_key_rejected("quorum.device.heuristics.mode", "maybe",
-			    "allowed: on, sync (the same), off");
+			    "expected: on, sync (same as on), off");
 }
 
 TEST(heuristics_are_ordered_by_name, no_keys)
@@ -299,7 +299,7 @@ TEST(at_most_32_heuristics_are_accepted, no_keys)
 	assert_int_equal(config.heuristic_count, 32);
 	keys_add("quorum.device.heuristics.exec_32", "true");
 	assert_int_equal(keys_read(), -EINVAL);
-	has(error, "exec_32: one more than 32 heuristics is refused");
+	has(error, "exec_32: too many heuristics; the maximum is 32");
 }
 
 /* The file has 256 keys, including every setting of the maximum number of heuristics. */

@@ -114,12 +114,12 @@ static void assert_unwritable(const char *inside, const char *text)
 		fail_msg("\"%s\" does not say \"%s\"", error, text);
 }
 
-CASE(conversion_fails_without_nodes, NULL, assert_unwritable("", "names no node"))
+CASE(conversion_fails_without_nodes, NULL, assert_unwritable("", "lists no node"))
 
 TEST(conversion_fails_for_text_that_corosync_would_misparse)
 {
 	assert_unwritable("<clusternodes><clusternode name=\"a{\" nodeid=\"1\"/></clusternodes>",
-			  ":2: <clusternode> name \"a{\" cannot stand in corosync.conf");
+			  ":2: <clusternode> name \"a{\" cannot be written to corosync.conf");
 	assert_unwritable("<clusternodes><clusternode name=\" a\" nodeid=\"1\"/></clusternodes>",
 			  "<clusternode> name \" a\"");
 	assert_unwritable("<logging logfile=\"/a{b\"/>" NODES, "logfile \"/a{b\"");
@@ -134,11 +134,11 @@ TEST(conversion_fails_for_two_node_with_one_node_or_extra_votes)
 	assert_unwritable(
 		"<cman two_node=\"1\"/><clusternodes><clusternode name=\"a\" nodeid=\"1\"/>"
 		"</clusternodes>",
-		"two_node=\"1\" is refused");
+		"two_node=\"1\" requires");
 	assert_unwritable(
 		"<cman two_node=\"1\"/><clusternodes><clusternode name=\"a\" nodeid=\"1\"/>"
 		"<clusternode name=\"b\" nodeid=\"2\" votes=\"2\"/></clusternodes>",
-		"two nodes of one vote each");
+		"two nodes with one vote each");
 }
 
 /* ---- Limits ---- */

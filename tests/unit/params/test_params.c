@@ -54,9 +54,7 @@ TEST(master_recovery_as_long_as_the_token_is_rejected, three)
 	assert_rejected("Quorum disk timings are too slow for configured token timeout");
 	assert_finding(QD_SEV_ERROR, " * Totem Token timeout: 2600ms");
 	assert_finding(QD_SEV_ERROR, " * Min. Master recovery time: 2600ms");
-	assert_finding(
-		QD_SEV_ERROR,
-		"Please set token timeout to at least 2800ms, or remove interval and tko: then they follow from it");
+	assert_finding(QD_SEV_ERROR, "Please set token timeout to at least 2800ms");
 }
 
 CASE(sync_timeout_below_the_minimum_is_rejected, three, cs_config.device_sync_timeout_ms = 2999,

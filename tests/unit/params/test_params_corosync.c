@@ -17,7 +17,7 @@ CASE(node_name_mismatch_is_a_warning, three,
      assert_finding(QD_SEV_WARNING, FILE_NAME ":11", "node 1", "n1", "other"))
 CASE(node_votes_of_corosync_override_cluster_conf, three, cs_config.node[0].votes = 3,
      assert_accepted(),
-     assert_finding(QD_SEV_WARNING, FILE_NAME ":11", "n1", "votes 1", "3 in corosync.conf"),
+     assert_finding(QD_SEV_WARNING, FILE_NAME ":11", "n1", "has 1 votes", "3 in corosync.conf"),
      is(params.node_votes[0], 3))
 CASE(node_without_a_name_in_corosync_is_accepted, three, cs_config.node[0].name[0] = '\0',
      assert_accepted())
@@ -50,7 +50,7 @@ CASE(timings_are_derived_from_the_token_of_corosync, three, cs_config.token_ms =
      is(params.consensus_ms, 4380), is(params.timings.interval_ms, 240))
 CASE(configuration_without_nodes_is_rejected_if_corosync_is_not_running, three,
      cs_config.known = false, config.token_ms = 3000, config.node_count = 0,
-     assert_rejected("no clusternodes, and corosync does not run"))
+     assert_rejected("no <clusternodes> and corosync is not running"))
 
 /* ---- Votes ---- */
 
@@ -72,7 +72,7 @@ CASE(device_votes_default_to_the_value_in_corosync, three, cs_config.device_vote
 CASE(device_votes_of_0_are_rejected, three, config.votes = 0,
      assert_rejected(FILE_NAME ":7", "votes", "value 0", "1 to 255"))
 CASE(device_votes_of_corosync_override_cluster_conf, three, config.votes = 1, assert_accepted(),
-     assert_finding(QD_SEV_WARNING, FILE_NAME ":7", "votes", "1 here", "counts 2"),
+     assert_finding(QD_SEV_WARNING, FILE_NAME ":7", "votes", "1 is ignored", "counts 2"),
      is(params.votes, 2))
 CASE(device_votes_and_expected_votes_are_computed_if_both_are_missing, three,
      cs_config.device_votes = cs_config.expected_votes = QD_UNSET, assert_accepted(),
@@ -80,11 +80,11 @@ CASE(device_votes_and_expected_votes_are_computed_if_both_are_missing, three,
 
 /* Without expected_votes, n1 and n2 could be quorate by themselves, and n3 with the device. */
 CASE(device_votes_without_expected_votes_are_rejected, three, cs_config.expected_votes = QD_UNSET,
-     assert_rejected("corosync.conf", "quorum.device.votes: 2", "delete the line",
+     assert_rejected("corosync.conf", "quorum.device.votes: 2", "remove votes",
 		     "expected_votes: 5"))
 
 CASE(expected_votes_too_low_are_a_warning, three, cs_config.expected_votes = 3, assert_accepted(),
-     assert_finding(QD_SEV_WARNING, "corosync.conf", "quorum.expected_votes", "3", "write 5"),
+     assert_finding(QD_SEV_WARNING, "corosync.conf", "quorum.expected_votes", "3", "set it to 5"),
      is(params.expected, 3))
 CASE(expected_votes_wrong_in_cluster_conf_are_a_warning, three, config.expected_votes = 3,
      assert_accepted(),
@@ -125,9 +125,9 @@ CASE(expected_votes_without_device_votes_are_rejected, three, cs_config.device_v
 CASE(wait_for_all_is_rejected, three, cs_config.wait_for_all = true,
      assert_rejected("quorum.wait_for_all", "remove it"))
 CASE(two_node_in_the_file_is_dropped_with_a_message, three, config.two_node = 1, assert_accepted(),
-     assert_finding(QD_SEV_WARNING, FILE_NAME, "two_node", "dropped"))
+     assert_finding(QD_SEV_WARNING, FILE_NAME, "two_node", "ignored"))
 CASE(configuration_without_label_or_device_is_rejected, three, config.label[0] = '\0',
      assert_rejected(FILE_NAME ":7", "<quorumd>", "label", "device"))
 CASE(configuration_with_both_label_and_device_is_a_warning, three,
      (void)snprintf(config.device, sizeof(config.device), "/dev/sdx"), assert_accepted(),
-     assert_finding(QD_SEV_WARNING, FILE_NAME ":7", "label is used"))
+     assert_finding(QD_SEV_WARNING, FILE_NAME ":7", "label is also set"))

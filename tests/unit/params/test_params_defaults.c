@@ -199,7 +199,7 @@ TEST(poison_pill_fencing_in_a_virtual_machine_needs_watchdog_outside, three)
 	memcpy(config.watchdog, "/dev/watchdog", sizeof("/dev/watchdog"));
 	cs_config.virtual_machine = true;
 	assert_rejected("<quorumd>: attribute fence: lun is not safe in a virtual machine",
-			"watchdog_outside=\"1\"");
+			"watchdog_outside to 1");
 	config.watchdog_outside = 1;
 	assert_accepted();
 }

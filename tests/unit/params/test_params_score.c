@@ -73,4 +73,4 @@ CASE(explicit_master_wins_is_accepted_for_two_nodes, two, config.master_wins = 1
  * the same partition could then disagree about quorum.
  */
 CASE(master_wins_is_rejected_for_three_nodes, three, config.master_wins = 1,
-     assert_rejected(FILE_NAME ":7", "master_wins", "two nodes", "3", "remove it"))
+     assert_rejected(FILE_NAME ":7", "master_wins", "two nodes", "3", "remove the setting"))

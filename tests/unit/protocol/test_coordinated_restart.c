@@ -1,5 +1,5 @@
 /* Tests the coordinated restart (qdiskd/protocol/coordinated_restart.c): which nodes are waited for, and when
- * this node may stop. See qdisk(5), "Restart in step". */
+ * this node may stop. See qdisk-admin(7), "Coordinated restart". */
 #include "protocol_scene.h"
 
 #define REQUEST_DIGEST 0x77u

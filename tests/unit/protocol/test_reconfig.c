@@ -1,5 +1,5 @@
 /* Tests changes of the parameters at run time, including added and removed nodes. See qdisk(5),
- * "What changes while it runs". */
+ * "Reloading". */
 #include "protocol_scene.h"
 
 /* Reload the configuration with `nodes` as the set of nodes, each with one vote. */

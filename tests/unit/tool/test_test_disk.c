@@ -171,7 +171,7 @@ TEST(shown_lun_fits_its_terminal)
 {
 	measure();
 	show(80, -1);
-	has(shown, "This LUN is fit for a quorum disk.");
+	has(shown, "This disk is suitable as a quorum disk.");
 	has(shown, "quorum disk 'al?[2Jpha'");
 	has(shown, "\nreads: median ");
 	assert_null(strchr(shown, '\033'));
@@ -190,7 +190,7 @@ TEST(shown_progress_is_one_line_of_one_length)
 	assert_memory_equal(shown, "\r30 of 60 s, reads 567 us, writes 54 ms  ", 41);
 	assert_int_equal(strlen(shown), 80);
 	show(80, 7000);
-	assert_memory_equal(shown, "\r30 of 60 s, NO ANSWER for 7 s  ", 32);
+	assert_memory_equal(shown, "\r30 of 60 s, I/O STALLED for 7 s ", 32);
 	assert_int_equal(strlen(shown), 80);
 	show(SCREEN_WIDTH_MIN, 0);
 	assert_string_equal(shown, "\r30 of 60 s, reads 5");
