@@ -154,7 +154,8 @@ attributes_man() {
 }
 for element in quorumd heuristic; do
 	attributes_code $element >"$dir/code"
-	attributes_man ${element^^} >"$dir/man"
+	section=${element%d} # QUORUM DISK SETTINGS, HEURISTIC SETTINGS
+	attributes_man "${section^^}" >"$dir/man"
 	same ${element}_attributes_in_qdisk_5_are_those_of_the_code man "$dir/man" code "$dir/code"
 done
 
@@ -203,6 +204,8 @@ example() { sed -n "/^ *<cluster /,/^ *<\/cluster>/p" "$1"; }
 examples() {
 	example man/qdisk.5 >"$dir/qdisk.conf"
 	check qdisk_5_example_is_valid judge "$dir/qdisk.conf"
+	example man/cluster.conf.5 >"$dir/cluster.conf"
+	check cluster_conf_5_example_is_valid judge "$dir/cluster.conf"
 	quorumds man/qdisk-heuristics.7 "$dir/heuristics"
 	check qdisk_heuristics_7_has_examples test -s "$dir/heuristics.4"
 	for f in "$dir"/heuristics.*; do judge "$f"; done | none qdisk_heuristics_7_examples_are_valid
@@ -234,7 +237,7 @@ table_row() {
 	judge "$dir/table.conf" || return 1
 	i=$(sed -n 's/^# interval \([0-9]*\) ms.*/\1/p' "$dir/judged")
 	k=$(sed -n 's/.* tko \([0-9]*\),.*/\1/p' "$dir/judged")
-	d=$(sed -n 's/.*it is dead after \([0-9]*\) ms/\1/p' "$dir/judged")
+	d=$(sed -n 's/.* eviction_timeout \([0-9]*\) ms/\1/p' "$dir/judged")
 	echo "$1 $2 $i $(tenths "$d") - $(tenths $((d + 2 * i))) $(tenths $(((k - 2) * i)))" \
 		"$(sed -n 's/^\t\ttimeout: //p' "$dir/judged") $(sed -n 's/^\t\tsync_timeout: //p' "$dir/judged")"
 }
