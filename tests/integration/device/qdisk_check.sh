@@ -429,7 +429,7 @@ carried_asked() {
 fence_without_file() { tool 3 test-fence && grep -q 'qdiskd runs no fence device itself' "$tmp/err"; }
 fence_usage() { tool 2 test-fence --json -c "$tmp/conf" && tool 2 test-fence n1 n2 && tool 2 check --all && tool 1 test-fence -c "$tmp/conf" n9; }
 
-plan 42
+plan 48
 agents_make
 loop 1M 512
 check check_passes_with_valid_disk good_lun
