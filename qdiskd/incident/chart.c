@@ -14,20 +14,22 @@
  * How each state is drawn: the main states fill the bar, and the others are thin lines above or
  * below it. `class` is a CSS class; `top` and `height` are in pixels, relative to the lane.
  */
-static const struct {
+static const struct style {
+	uint32_t conditions; /* 0 for the background */
 	const char *class, *text;
 	unsigned top, height;
-} styles[CONDITIONS] = {
-	[IS_QUORATE] = { "q", "quorate", 24, BAR_PX },
-	[IS_INQUORATE] = { "b", "runs, not quorate", 24, BAR_PX },
-	[IS_UNRESPONSIVE] = { "s", "silent", 24, BAR_PX },
-	[IS_OFF] = { "o", "off or stopped", 24, BAR_PX },
-	[LACKS_COROSYNC] = { "u", "not known", 24, BAR_PX },
-	[IS_MASTER] = { "m", "master", 20, 3 },
-	[HAS_SLOW_DISK] = { "d", "its quorum disk slow or silent", 39, 3 },
-	[LACKS_DISK] = { "d", "the quorum disk does not answer", 39, 3 },
-	[FAILS_HEURISTIC] = { "h", "a heuristic fails", 42, 3 },
+} styles[] = {
+	{ 0, "u", "unknown (no record)", 24, BAR_PX },
+	{ IS_QUORATE, "q", "quorate", 24, BAR_PX },
+	{ IS_INQUORATE, "b", "inquorate", 24, BAR_PX },
+	{ IS_MASTER, "m", "master", 20, 3 },
+	{ HAS_SLOW_DISK | LACKS_DISK, "d", "quorum disk slow or unavailable", 39, 3 },
+	{ FAILS_HEURISTIC, "h", "heuristic failing", 42, 3 },
 };
+#define STYLES (sizeof(styles) / sizeof(styles[0]))
+
+/* Fencing is drawn as a mark, because no record shows for how long the node stayed off. */
+static const struct style fenced = { 0, "s", "fenced, self-fenced or confirmed off", 24, BAR_PX };
 
 /* ---- Lanes ---- */
 
@@ -48,42 +50,35 @@ static double percent(const struct lane *l, uint64_t at_ms)
 		       : 100.0 * (double)(at_ms - l->from_ms) / (double)(l->to_ms - l->from_ms);
 }
 
-static void draw_span(const struct lane *l, enum condition which, uint64_t from_ms, uint64_t to_ms)
+static void draw_span(const struct lane *l, const struct style *style, uint64_t from_ms,
+		      uint64_t to_ms)
 {
 	double from = percent(l, from_ms), to = percent(l, to_ms);
 
-	if (to <= from || !styles[which].class)
+	if (to <= from)
 		return;
 	(void)fprintf(l->out,
 		      "<rect class=\"%s\" x=\"%.2f%%\" width=\"%.2f%%\" y=\"%u\" "
 		      "height=\"%u\"><title>%s</title></rect>\n",
-		      styles[which].class, from, to - from, l->top + styles[which].top,
-		      styles[which].height, styles[which].text);
+		      style->class, from, to - from, l->top + style->top, style->height,
+		      style->text);
 }
 
-/*
- * Draw one node's states on a background of "not known". Each state is drawn when it ends. A state
- * may have begun before the event that reports it, in which case it covers the previous state.
- */
 static void lane_conditions(const struct lane *l)
 {
-	struct conditions now = { 0 }, next;
+	const struct timeline *s = l->timeline;
 
-	draw_span(l, LACKS_COROSYNC, 0, l->to_ms);
-	for (uint32_t i = 0; i <= l->timeline->count; i++) {
-		const struct timeline_event *e =
-			i < l->timeline->count ? &l->timeline->event[i] : NULL;
+	for (const struct style *style = styles; style < styles + STYLES; style++) {
+		struct span span = { .to_ms = l->from_ms };
 
-		next = now;
-		if (e)
-			conditions_apply(&next, l->node, e);
-		for (int c = 0; c < CONDITIONS; c++) {
-			if (condition_is(&now, (enum condition)c) &&
-			    (!e || !condition_is(&next, (enum condition)c)))
-				draw_span(l, (enum condition)c, now.since_ms[c],
-					  e ? e->at_ms : l->to_ms);
+		while (node_span_next(s, l->node, style->conditions, l->to_ms, &span)) {
+			if (span.conditions || !style->conditions)
+				draw_span(l, style, span.from_ms, span.to_ms);
 		}
-		now = next;
+	}
+	for (const struct timeline_event *e = s->event; e < s->event + s->count; e++) {
+		if (e->data.node == l->node && event_is(e, "node-fenced self-fenced "))
+			draw_span(l, &fenced, e->at_ms, e->at_ms + (l->to_ms - l->from_ms) / 100);
 	}
 }
 
@@ -113,13 +108,13 @@ void picture_lanes(FILE *out, const struct timeline *timeline, uint64_t from_ms,
 	unsigned nodes = 0;
 
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++)
-		nodes += timeline_mentions_node(timeline, id);
+		nodes += qd_has(timeline_nodes(timeline), id);
 	(void)fprintf(out,
-		      "<figure>\n<svg role=\"img\" aria-label=\"How each node fared\" "
+		      "<figure>\n<svg role=\"img\" aria-label=\"The state of each node over time\" "
 		      "width=\"100%%\" height=\"%u\">\n",
 		      nodes * LANE_PX + 20);
 	for (l.node = 1; l.node <= QD_NODE_MAX; l.node++) {
-		if (!timeline_mentions_node(timeline, l.node))
+		if (!qd_has(timeline_nodes(timeline), l.node))
 			continue;
 		tool_html(out, "<text class=\"l\" x=\"0\" y=\"%u\">%s</text>\n", l.top + 14,
 			  timeline_node_name(timeline, l.node, name));
@@ -130,18 +125,21 @@ void picture_lanes(FILE *out, const struct timeline *timeline, uint64_t from_ms,
 	(void)fputs("</svg>\n</figure>\n", out);
 }
 
+static void legend_entry(FILE *out, const struct style *style)
+{
+	const bool bar = style->height == BAR_PX;
+
+	(void)fprintf(out,
+		      "<span><svg width=\"14\" height=\"12\"><rect class=\"%s\" y=\"%u\" "
+		      "width=\"14\" height=\"%u\"/></svg> %s</span> ",
+		      style->class, bar ? 0u : 4u, bar ? 12u : 4u, style->text);
+}
+
 void picture_legend(FILE *out)
 {
-	static const enum condition shown[] = { LACKS_COROSYNC,	 IS_QUORATE,	 IS_INQUORATE,
-						IS_UNRESPONSIVE, IS_OFF,	 IS_MASTER,
-						HAS_SLOW_DISK,	 FAILS_HEURISTIC };
-
 	(void)fputs("<p class=\"legend\">", out);
-	for (unsigned i = 0; i < sizeof(shown) / sizeof(shown[0]); i++)
-		(void)fprintf(out,
-			      "<span><svg width=\"14\" height=\"12\"><rect class=\"%s\" y=\"%u\" "
-			      "width=\"14\" height=\"%u\"/></svg> %s</span> ",
-			      styles[shown[i]].class, shown[i] < IS_MASTER ? 0 : 4,
-			      shown[i] < IS_MASTER ? 12 : 4, styles[shown[i]].text);
+	for (size_t i = 0; i < STYLES; i++)
+		legend_entry(out, &styles[i]);
+	legend_entry(out, &fenced);
 	(void)fputs("</p>\n", out);
 }

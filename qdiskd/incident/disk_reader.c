@@ -13,9 +13,9 @@
 static int failed(const char *where, int error)
 {
 	return tool_error(TOOL_DEVICE, "%s: %s", where,
-			  error == -EACCES || error == -EPERM ? "only root may read it"
-			  : error == -ETIMEDOUT ? "it does not answer; what this node knows: "
-						  "qdisk-tool status, and journalctl -u qdiskd"
+			  error == -EACCES || error == -EPERM
+				  ? "permission denied; run this command as root"
+			  : error == -ETIMEDOUT ? "the quorum disk does not respond"
 						: strerror(-error));
 }
 

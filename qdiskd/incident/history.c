@@ -36,24 +36,24 @@ static void record_show(FILE *out, const struct qd_history_record *r)
 		      r->master);
 	nodes_show(out, r->up);
 	if (r->flags & QD_HISTORY_CONNECTED) {
-		(void)fprintf(out, "  ring %u.%x ", r->ring_node, r->ring_seq);
+		(void)fprintf(out, "  membership %u.%x ", r->ring_node, r->ring_seq);
 		nodes_show(out, r->members);
 		(void)fprintf(out, "%s%s",
 			      r->flags & QD_HISTORY_QUORATE ? " quorate" : " NOT QUORATE",
-			      r->flags & QD_HISTORY_SYNC ? ", synchronising" : "");
+			      r->flags & QD_HISTORY_SYNC ? ", sync phase" : "");
 	} else {
 		(void)fputs("  NO COROSYNC", out);
 	}
 	(void)fprintf(out, "  vote %s: %s", qd_vote_text((enum qd_vote)r->vote),
 		      qd_vote_reason_text((enum qd_vote_reason)r->reason));
 	if (r->flags & QD_HISTORY_BIDS)
-		(void)fputs("  bids", out);
+		(void)fputs("  bidding", out);
 	if (r->ack_to)
 		(void)fprintf(out, "  acknowledges node %u", r->ack_to);
 	if (r->heartbeat_age_ms >= 1000)
-		(void)fprintf(out, "  SILENT for %.1f s", r->heartbeat_age_ms / 1e3);
+		(void)fprintf(out, "  NO HEARTBEAT for %.1f s", r->heartbeat_age_ms / 1e3);
 	if (r->ticks_late)
-		(void)fprintf(out, "  STOOD STILL for %u ticks", r->ticks_late);
+		(void)fprintf(out, "  STALLED for %u ticks", r->ticks_late);
 }
 
 /* Print a list of cycles under the heading `what`, with times relative to the last cycle. */
@@ -71,7 +71,7 @@ static void records_show(FILE *out, const char *what, const struct qd_history_re
 		(void)fputc('\n', out);
 		if (list[i].self_fence)
 			(void)fprintf(
-				out, "  ENDED ITSELF: %s\n",
+				out, "  SELF-FENCED: %s\n",
 				qd_self_fence_text((enum qd_self_fence)(list[i].self_fence - 1)));
 	}
 }
@@ -80,11 +80,12 @@ static void percentiles_show(FILE *out, const char *what, const struct qd_percen
 			     const struct qd_percentiles *ever)
 {
 	if (last->max_us)
-		(void)fprintf(out,
-			      "its %s: median %.2f, p99 %.2f, longest %.2f ms of the last 64; "
-			      "since the start %.2f, %.2f, %.2f ms\n",
-			      what, last->median_us / 1e3, last->p99_us / 1e3, last->max_us / 1e3,
-			      ever->median_us / 1e3, ever->p99_us / 1e3, ever->max_us / 1e3);
+		(void)fprintf(
+			out,
+			"latency of %s: median %.2f, p99 %.2f, longest %.2f ms over the last 64; "
+			"since the start %.2f, %.2f, %.2f ms\n",
+			what, last->median_us / 1e3, last->p99_us / 1e3, last->max_us / 1e3,
+			ever->median_us / 1e3, ever->p99_us / 1e3, ever->max_us / 1e3);
 }
 
 /* Print the node's status block and I/O latencies. `slot` is the encoded form of `decoded`. */
@@ -100,8 +101,8 @@ static void block_show(FILE *out, const struct qd_slot *decoded, const uint8_t *
 	if (b->state == QD_STATE_EVICTED)
 		(void)fprintf(out, " by node %u", b->writer_id);
 	(void)fprintf(out, ", %s%s%s\n", date_of(b->wall_s, text),
-		      decoded->eviction.fenced ? ", fenced with success" : "",
-		      b->ext.flags & QD_EXT_LEAVING ? ", left by a clean stop" : "");
+		      decoded->eviction.fenced ? ", fenced" : "",
+		      b->ext.flags & QD_EXT_LEAVING ? ", stopped cleanly" : "");
 	if (!b->has_ext)
 		return;
 	percentiles_show(out, "reads", &l.read, &l.read_ever);
@@ -120,20 +121,22 @@ int tool_cycles_show(uint32_t node_id, const uint8_t *slots, uint32_t count, FIL
 	if (decoded[node_id - 1].result == QD_SLOT_OK)
 		block_show(out, &decoded[node_id - 1], slot);
 	else
-		(void)fprintf(out, "node %u: its block cannot be read\n", node_id);
+		(void)fprintf(out, "node %u: the status block is unreadable\n", node_id);
 	if (version && version != QD_HISTORY_VERSION) {
 		(void)fprintf(
 			out,
-			"its cycles are recorded in version %u, this program reads version %u\n",
+			"the cycle history has format version %u, but this program supports only version %u\n",
 			version, QD_HISTORY_VERSION);
 		return TOOL_NO;
 	}
 	if (!version || !qd_history_read(slot + QD_HISTORY_OFFSET, node_id, &history)) {
-		(void)fputs("no cycle is recorded here\n", out);
+		(void)fputs("the slot contains no cycle history\n", out);
 		return TOOL_NO;
 	}
-	records_show(out, "the daemon before", history.earlier, history.earlier_count);
-	(void)fprintf(out, "the daemon started %s\n", date_of(history.head.start_s, text));
-	records_show(out, "its last cycles", history.recent, history.recent_count);
+	records_show(out, "last cycles of the previous daemon", history.earlier,
+		     history.earlier_count);
+	(void)fprintf(out, "the newest daemon started at %s\n",
+		      date_of(history.head.start_s, text));
+	records_show(out, "last cycles of that daemon", history.recent, history.recent_count);
 	return TOOL_OK;
 }

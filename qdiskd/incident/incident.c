@@ -1,185 +1,213 @@
-/* Divides a timeline into incidents and finds the worst affected node of each; see incident.h. */
+/* Divides a timeline into incidents; see incident.h. */
 #include "incident.h"
 
 #include <string.h>
 
-#define SAME_CAUSE_MS 10000u /* nodes lost within this time probably share a cause */
+#include "node_state.h"
+#include "qd_protocol.h"
 
-/* The events that can start an incident: the loss of a node, or another failure. */
-#define LOSSES "node-timed-out node-dead node-evicted node-fenced stopping self-fenced "
+#define SAME_CAUSE_MS 10000u /* nodes that are lost within this time belong to one incident */
+#define REJOINED_MS   30000u /* for this long, a node that has rejoined may be fenced for leaving */
+
+/* The events that start an incident although no node is lost. */
 #define FAILURES                                                                              \
-	"vote-lost fencing-failed disk-slow disk-hangs disk-lost quorum-lost heuristic-down " \
-	"corosync-lost disk-lost-for-all disk-split "
+	"vote-lost quorum-lost disk-slow disk-hangs disk-errors disk-lost disk-lost-for-all " \
+	"disk-split heuristic-down corosync-lost corosync-killed stalled "
 
-static bool is_one_of(const struct qd_eventlog_event *e, const char *names)
+qd_mask event_losses(const struct timeline_event *e)
 {
-	return qd_text_is_one_of(e->name, strlen(e->name), names);
+	if (e->unclean_start ||
+	    event_is(e, SILENCE REMOVAL "fence-requested stopping self-fenced "))
+		return e->left | qd_bit(e->data.node);
+	return e->left;
+}
+
+static qd_mask event_affected(const struct timeline_event *e)
+{
+	return event_losses(e) | (event_is(e, FAILURES) ? qd_bit(e->data.node) : 0);
+}
+
+static qd_mask running_after(qd_mask running, const struct timeline_event *e)
+{
+	if (event_is(e, SILENCE "stopping self-fenced "))
+		return running & ~qd_bit(e->data.node);
+	if (e->data.number && !(e->conditions & HAS_ENDED))
+		return running | qd_bit(e->data.writer);
+	return running;
+}
+
+qd_mask nodes_running_before(const struct timeline *timeline, const struct timeline_event *end)
+{
+	qd_mask running = 0;
+
+	for (const struct timeline_event *e = timeline->event; e < end; e++)
+		running = running_after(running, e);
+	return running;
 }
 
 /* ---- Grouping events ---- */
 
-/*
- * Return true if the event at index `at` is a daemon start that reveals an unrecorded crash, such
- * as a power failure of the whole cluster. All of these must hold:
- *   - the node starts without quorum, as it does after a boot;
- *   - it was quorate at its previous event;
- *   - no loss of the node was recorded since then, and its previous daemon was not stopped.
- */
-static bool reveals_unrecorded_crash(const struct timeline *s, uint32_t at)
-{
-	const uint32_t id = s->event[at].data.writer;
-	const struct qd_eventlog_event *last = NULL; /* the node's previous event in its own log */
+/* The state of one pass over the timeline. */
+struct grouping {
+	struct incident *list;
+	uint32_t count;
+	qd_mask running;
+	qd_mask reported; /* nodes whose loss has been reported since their last start */
+	/* The remaining members concern the newest incident. */
+	qd_mask lost;
+	uint64_t first_loss_ms;
+	bool began_with_stop;
+	uint64_t recovered_ms
+		[QD_NODE_MAX]; /* from when a lost node counts as back; 0 if it is not */
+};
 
-	if (!is_one_of(&s->event[at].data, "started ") ||
-	    s->event[at].data.flags & QD_EVENT_QUORATE)
+/* Return true if the event reports a loss that the newest incident does not contain yet. */
+static bool is_further_loss(const struct grouping *g, const struct timeline_event *e)
+{
+	const uint64_t at_ms = timeline_event_start_ms(e);
+
+	if (!g->lost || e->unclean_start || at_ms <= g->first_loss_ms + SAME_CAUSE_MS)
 		return false;
-	while (at-- > 0) {
-		const struct qd_eventlog_event *e = &s->event[at].data;
 
-		if (e->node == id && is_one_of(e, last ? "stopping " : LOSSES))
-			return false;
-		if (e->writer != id || !e->number)
-			continue;
-		last = last ? last : e;
-		if (is_one_of(e, "started "))
-			break;
-	}
-	return last && last->flags & QD_EVENT_QUORATE;
-}
-
-static bool is_loss(const struct timeline *s, uint32_t at)
-{
-	return is_one_of(&s->event[at].data, LOSSES) || reveals_unrecorded_crash(s, at);
-}
-
-/*
- * Return true if the event at index `at` starts a new incident, because it reports the loss of a
- * further node more than SAME_CAUSE_MS after the first loss since index `first`.
- */
-static bool starts_new_incident(const struct timeline *s, uint32_t first, uint32_t at)
-{
-	const struct timeline_event *now = &s->event[at];
-	uint64_t lost_ms = 0;
-	bool lost = false; /* the node is already lost in this incident */
-
-	if (!is_loss(s, at))
+	/* The nodes of a cluster are often stopped one after another. */
+	if (g->began_with_stop && event_is(e, "stopping "))
 		return false;
-	for (uint32_t i = first; i < at; i++) {
-		const struct qd_eventlog_event *e = &s->event[i].data;
 
-		if (is_loss(s, i))
-			lost_ms = lost_ms ? lost_ms : s->event[i].at_ms;
-		if (e->node == now->data.node)
-			lost = is_one_of(e, LOSSES) ||
-			       (lost && !is_one_of(e, "started node-back "));
+	/* A node that was lost notices later that it has lost the others. */
+	if (e->left && qd_has(g->lost, e->data.writer) && !g->recovered_ms[e->data.writer - 1])
+		return false;
+	for_each_node (id, event_losses(e)) {
+		if (!qd_has(g->lost, id))
+			return true;
+
+		/* A slow fence agent may return after the node has booted. */
+		if (g->recovered_ms[id - 1] && g->recovered_ms[id - 1] <= at_ms &&
+		    !event_is(e, REMOVAL))
+			return true;
 	}
-	return lost_ms && !lost && now->at_ms - lost_ms > SAME_CAUSE_MS;
+	return false;
 }
 
-const struct timeline_event *incident_event(const struct incident *i, uint32_t node,
-					    const char *names)
+static bool continues_incident(const struct grouping *g, const struct timeline_event *e)
 {
-	for (uint32_t at = i->first; at <= i->last; at++) {
-		const struct timeline_event *e = &i->timeline->event[at];
+	if (!g->count || is_further_loss(g, e))
+		return false;
+	if (timeline_event_start_ms(e) < g->list[g->count - 1].to_ms + INCIDENT_GAP_MS)
+		return true;
 
-		if (e->data.node == node && is_one_of(&e->data, names) &&
-		    (!is_one_of(&e->data, "started ") || reveals_unrecorded_crash(i->timeline, at)))
-			return e;
-	}
-	return NULL;
+	/* However late they come, these events end what the incident began. */
+	if (event_is(e, "started "))
+		return !g->running;
+	if (event_is(e, "disk-answers disk-errors-over "))
+		return true;
+	return event_is(e, REMOVAL "fence-requested ") && qd_has(g->lost, e->data.node) &&
+	       !g->recovered_ms[e->data.node - 1];
 }
 
-const struct timeline_event *incident_master(const struct incident *i, uint32_t *ret_before)
+static bool begins_incident(const struct grouping *g, const struct timeline_event *e)
 {
-	*ret_before = 0;
-	for (uint32_t at = 0; at <= i->last; at++) {
-		const struct timeline_event *e = &i->timeline->event[at];
-
-		if (strcmp(e->data.name, "master") != 0)
-			continue;
-		if (at >= i->first && e->data.node != *ret_before)
-			return e;
-		*ret_before = e->data.node;
-	}
-	return NULL;
+	return e->unclean_start ? !qd_has(g->reported, e->data.node) : event_affected(e) != 0;
 }
 
-uint64_t incident_lost_ms(const struct incident *i, uint32_t node)
+static void incident_begin(struct grouping *g, const struct timeline *s, uint32_t at)
 {
-	uint64_t lost_ms = 0;
-
-	for (uint32_t at = i->first; at <= i->last; at++) {
-		const struct timeline_event *e = &i->timeline->event[at];
-
-		if (e->data.node != node || !is_loss(i->timeline, at))
-			continue;
-		if (is_one_of(&e->data, "stopping "))
-			continue;
-		if (!lost_ms || timeline_event_start_ms(e) < lost_ms)
-			lost_ms = timeline_event_start_ms(e);
-	}
-	return lost_ms;
+	if (g->count == INCIDENTS_MAX)
+		memmove(g->list, g->list + 1, --g->count * sizeof(*g->list));
+	g->list[g->count++] =
+		(struct incident){ .timeline = s, .first = at, .from_ms = UINT64_MAX };
+	g->lost = 0;
 }
 
-unsigned incident_severity(const struct incident *i, uint32_t node)
+static void incident_extend(struct grouping *g, uint32_t at)
 {
-	/* Ordered from the least to the most severe. */
-	static const char *const severities[] = {
-		"node-timed-out node-dead disk-slow ",
-		"disk-hangs disk-lost disk-lost-for-all corosync-lost heuristic-down stopping ",
-		"vote-lost ",
-		"quorum-lost ",
-		"node-evicted ",
-		"self-fenced started ",
-		"fencing-failed ",
-		"node-fenced "
-	};
-	unsigned severity = sizeof(severities) / sizeof(severities[0]);
+	struct incident *i = &g->list[g->count - 1];
+	const struct timeline_event *e = &i->timeline->event[at];
 
-	while (severity > 0 && !incident_event(i, node, severities[severity - 1]))
-		severity--;
-	return severity;
+	i->last = at;
+	i->to_ms = e->at_ms;
+	if (timeline_event_start_ms(e) < i->from_ms)
+		i->from_ms = timeline_event_start_ms(e);
+	if (!g->lost) {
+		g->first_loss_ms = e->at_ms;
+		g->began_with_stop = event_is(e, "stopping ");
+	}
+	for_each_node (id, event_losses(e)) {
+		if (!qd_has(g->lost, id) || !event_is(e, REMOVAL))
+			g->recovered_ms[id - 1] = 0;
+	}
+	g->lost |= event_losses(e);
 }
 
-static struct incident incident_of(const struct timeline *s, uint32_t first, uint32_t last)
+static void track_nodes(struct grouping *g, const struct timeline_event *e)
 {
-	struct incident i = { .timeline = s,
-			      .first = first,
-			      .last = last,
-			      .from_ms = s->event[first].at_ms,
-			      .to_ms = s->event[last].at_ms };
-	unsigned worst = 0;
-
-	for (uint32_t id = 1; id <= QD_NODE_MAX; id++) {
-		uint64_t lost_ms = incident_lost_ms(&i, id);
-		unsigned severity = incident_severity(&i, id);
-
-		if (severity > worst)
-			i.victim = id;
-		worst = severity > worst ? severity : worst;
-		i.from_ms = lost_ms && lost_ms < i.from_ms ? lost_ms : i.from_ms;
+	g->running = running_after(g->running, e);
+	g->reported |= event_losses(e);
+	if (event_is(e, "started ")) {
+		g->reported &= ~qd_bit(e->data.node);
+		g->recovered_ms[e->data.node - 1] = e->at_ms;
 	}
-	return i;
+	for_each_node (id, e->joined | (event_is(e, "node-back ") ? qd_bit(e->data.node) : 0)) {
+		if (!g->recovered_ms[id - 1])
+			g->recovered_ms[id - 1] = e->at_ms + REJOINED_MS;
+	}
 }
 
 uint32_t incidents_find(const struct timeline *s, uint64_t from_ms, struct incident *ret)
 {
-	uint32_t count = 0;
+	struct grouping g = { .list = ret };
+	uint32_t old = 0;
 
 	for (uint32_t at = 0; at < s->count; at++) {
-		uint32_t last = at;
-
-		if (s->event[at].at_ms < from_ms ||
-		    !(is_loss(s, at) || is_one_of(&s->event[at].data, FAILURES)))
-			continue;
-		while (last + 1 < s->count &&
-		       s->event[last + 1].at_ms - s->event[last].at_ms < INCIDENT_GAP_MS &&
-		       !starts_new_incident(s, at, last + 1))
-			last++;
-		if (count == INCIDENTS_MAX)
-			memmove(ret, ret + 1, --count * sizeof(*ret));
-		ret[count++] = incident_of(s, at, last);
-		at = last;
+		if (continues_incident(&g, &s->event[at])) {
+			incident_extend(&g, at);
+		} else if (begins_incident(&g, &s->event[at])) {
+			incident_begin(&g, s, at);
+			incident_extend(&g, at);
+		}
+		track_nodes(&g, &s->event[at]);
 	}
-	return count;
+	while (old < g.count && ret[old].to_ms < from_ms)
+		old++;
+	memmove(ret, ret + old, (g.count - old) * sizeof(*ret));
+	return g.count - old;
+}
+
+/* ---- Queries ---- */
+
+const struct timeline_event *incident_event(const struct incident *i, uint32_t node,
+					    const char *names)
+{
+	for_each_event (e, i) {
+		if (e->data.node == node && event_is(e, names))
+			return e;
+	}
+	return NULL;
+}
+
+qd_mask incident_nodes(const struct incident *i, const char *names)
+{
+	qd_mask nodes = 0;
+
+	for_each_event (e, i) {
+		if (event_is(e, names))
+			nodes |= qd_bit(e->data.node);
+	}
+	return nodes;
+}
+
+qd_mask incident_affected(const struct incident *i)
+{
+	qd_mask nodes = 0;
+
+	for_each_event (e, i)
+		nodes |= event_affected(e);
+	return nodes;
+}
+
+unsigned incident_severity(const struct incident *i)
+{
+	if (incident_nodes(i, REMOVAL "last-heartbeat self-fenced ") ||
+	    i->timeline->event[i->first].unclean_start)
+		return 2;
+	return incident_nodes(i, "quorum-lost stopping ") ? 1 : 0;
 }

@@ -1,72 +1,59 @@
-/*
- * Groups the events of a timeline into incidents, and explains each incident in prose.
- * These functions perform no I/O.
- */
+/* Groups the events of a timeline into incidents. These functions perform no I/O. */
 #ifndef QD_INCIDENT_INCIDENT_H
 #define QD_INCIDENT_INCIDENT_H
 
 #include "timeline.h"
 
-#define INCIDENTS_MAX	  64u
-#define INCIDENT_GAP_MS	  90000u /* an incident ends after this long without any event */
-#define INCIDENT_TEXT_LEN 1024u
+#define INCIDENTS_MAX	64u
+#define INCIDENT_GAP_MS 90000u /* an incident normally ends after this long without any event */
+
+/** The events that show that a node's heartbeats have ended without a clean stop. */
+#define SILENCE "last-heartbeat node-dead node-timed-out "
+
+/** The events that show that the cluster has removed a node, or has tried to. */
+#define REMOVAL "node-evicted node-fenced fencing-failed fence-reported fence-confirmed "
 
 /** A run of consecutive events that starts with a failure. It points into its timeline. */
 struct incident {
 	const struct timeline *timeline;
 	uint32_t first, last; /* indexes of the first and last event in the timeline, inclusive */
-	/* In milliseconds since the epoch. from_ms precedes the first event if a lost node's last
-	 * heartbeat was earlier. */
+	/* In milliseconds since the epoch. from_ms precedes the first event if a condition was
+	 * reported some time after it had begun. */
 	uint64_t from_ms, to_ms;
-	uint32_t victim; /* ID of the worst affected node; 0 if there is none */
 };
+
+/** Iterate over the events of an incident, oldest first. */
+#define for_each_event(e, i)                                                     \
+	for (const struct timeline_event *e = &(i)->timeline->event[(i)->first]; \
+	     e <= &(i)->timeline->event[(i)->last]; e++)
 
 /**
  * Find the incidents in a timeline.
  *
- * @param from_ms   ignore events before this time, in milliseconds since the epoch
+ * @param from_ms   omit incidents that ended before this time, in milliseconds since the epoch
  * @param[out] ret  array of INCIDENTS_MAX entries, filled oldest first. If there are more
  *                  incidents, the newest are kept.
  * @return the number of entries filled
  */
 uint32_t incidents_find(const struct timeline *timeline, uint64_t from_ms, struct incident *ret);
 
-/**
- * Find the incident's first event that concerns a node and has one of the given names.
- * A "started" event matches only if it reveals a crash that no other node recorded.
- *
- * @param names  event names, each followed by a space, such as "disk-hangs disk-lost "
- * @return the event, or NULL
- */
+/** Return the incident's first event about a node that matches event_is(), or NULL. */
 const struct timeline_event *incident_event(const struct incident *i, uint32_t node,
 					    const char *names);
 
-/**
- * Return the time at which a node was lost, in milliseconds since the epoch. This is the time of
- * its last heartbeat if that is known, otherwise that of the first event that reports the loss.
- * Return 0 if the node was not lost in this incident; a clean stop does not count.
- */
-uint64_t incident_lost_ms(const struct incident *i, uint32_t node);
+/** Return the nodes for which incident_event() finds an event. */
+qd_mask incident_nodes(const struct incident *i, const char *names);
 
-/**
- * Find the first change of master in the incident.
- *
- * @param[out] ret_before  ID of the previous master; 0 if unknown
- * @return the event that names the new master, or NULL if the master did not change
- */
-const struct timeline_event *incident_master(const struct incident *i, uint32_t *ret_before);
+/** Return the nodes that failed, stopped or left a membership in the incident. */
+qd_mask incident_affected(const struct incident *i);
 
-/** Rank the incident's effect on a node, from 0 (not affected) to 8 (fenced). */
-unsigned incident_severity(const struct incident *i, uint32_t node);
+/** Rank an incident: 2 if a node was lost, 1 if a node stopped or lost quorum, otherwise 0. */
+unsigned incident_severity(const struct incident *i);
 
-/** Write a one-line summary without markup, such as "n2 was fenced by n1". */
-void incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN]);
+/** Return the nodes that an event reports as failed, stopped, removed or gone from a membership. */
+qd_mask event_losses(const struct timeline_event *e);
 
-/**
- * Explain the incident in two lines: the cause, then the consequences. Either line may be empty,
- * and the whole text is empty if the incident has no victim. The only markup is `backquotes`
- * around commands.
- */
-void incident_explain(const struct incident *i, char text[INCIDENT_TEXT_LEN]);
+/** Return the nodes whose daemons were running just before `end`, as far as the records show. */
+qd_mask nodes_running_before(const struct timeline *timeline, const struct timeline_event *end);
 
 #endif

@@ -1,57 +1,50 @@
 /*
- * Tracks the state of each node along a timeline. The chart in the HTML report and the text
- * summary both use this module, so that they agree. It performs no I/O.
+ * Derives a node's state over time from the node's own records. The text, the JSON and the charts
+ * all use this module, so that they agree. It performs no I/O.
  */
 #ifndef QD_INCIDENT_NODE_STATE_H
 #define QD_INCIDENT_NODE_STATE_H
 
 #include "timeline.h"
 
-/** The conditions that can apply to a node. */
+/** The conditions of a node. If neither of the first two applies, its quorum state is unknown. */
 enum condition {
-	/* At most one of the first five applies. If none does, the node's state is unknown. */
-	IS_QUORATE,
-	IS_INQUORATE,	 /* running, but not quorate */
-	IS_UNRESPONSIVE, /* declared dead or evicted, or its heartbeats have stopped */
-	IS_OFF,		 /* fenced or self-fenced, or qdiskd was stopped */
-	LACKS_COROSYNC,	 /* corosync does not respond, so the quorum state is unknown */
-	/* Any of the following can apply in addition. */
-	IS_MASTER,
-	FAILS_HEURISTIC,
-	LACKS_DISK,
-	HAS_SLOW_DISK,
-	WITHHOLDS_VOTE,
-	IS_NOT_FENCED, /* an attempt to fence the node has failed */
-	CONDITIONS
+	IS_QUORATE = 1 << 0,
+	IS_INQUORATE = 1 << 1,
+	IS_MASTER = 1 << 2,
+	FAILS_HEURISTIC = 1 << 3,
+	LACKS_DISK = 1 << 4,
+	HAS_SLOW_DISK = 1 << 5,
+	IN_DISK_OUTAGE = 1 << 6,
+	LACKS_COROSYNC = 1 << 7,
+	HAS_ENDED = 1 << 8, /* the daemon is stopping or self-fencing */
 };
 
-/** The state of one node. Initialize it with zeros. */
-struct conditions {
-	uint32_t now;		       /* bit N is set if condition N applies */
-	uint64_t since_ms[CONDITIONS]; /* when each condition last changed; 0 if unknown */
+/** The conditions that make up the quorum state. */
+#define QUORUM_STATE (IS_QUORATE | IS_INQUORATE)
+
+/** A period in which the selected conditions of a node did not change. */
+struct span {
+	uint64_t from_ms, to_ms;
+	uint32_t conditions;
 };
 
-/** Return true if the condition currently applies. */
-static inline bool condition_is(const struct conditions *c, enum condition which)
-{
-	return c->now & 1u << which;
-}
+/** Compute the derived members of all events. The timeline must be sorted. */
+void node_states_derive(struct timeline *timeline);
 
-/** Update the state of `node` with the next event of the timeline, whichever node recorded it. */
-void conditions_apply(struct conditions *c, uint32_t node, const struct timeline_event *event);
-
-/** The size of the buffer for summary_format(). */
-#define SUMMARY_LEN 4096u
+/** Return the conditions that a node has recorded for a time; 0 if no record covers that time. */
+uint32_t node_state_at(const struct timeline *timeline, uint32_t node, uint64_t at_ms);
 
 /**
- * Describe the cluster at the end of the timeline: one line for each node that has a problem,
- * and one line for all healthy nodes.
+ * Advance to the span that begins at span->to_ms. Initialize that member to the start of the period.
  *
- * @param now_ms  the current time, in milliseconds since the epoch
- * @param again   an incident was reported, so describe a healthy cluster as recovered
- * @return true if all nodes are healthy and the newest heartbeat, if any, is at most a minute old
+ * @param select  the conditions of interest
+ * @return false if `end_ms` has been reached
  */
-bool summary_format(const struct timeline *timeline, uint64_t now_ms, bool again,
-		    char text[SUMMARY_LEN]);
+bool node_span_next(const struct timeline *timeline, uint32_t node, uint32_t select,
+		    uint64_t end_ms, struct span *span);
+
+/** Return "quorate", "inquorate" or "unknown". */
+const char *quorum_state_name(uint32_t conditions);
 
 #endif

@@ -2,12 +2,14 @@
 #ifndef QD_INCIDENT_REPORT_H
 #define QD_INCIDENT_REPORT_H
 
+#include "client/status_reply.h"
 #include "incident.h"
 
 /** The inputs of a report. */
 struct report {
 	const struct tool_area *area; /* the data read from the quorum disk */
 	const struct timeline *timeline;
+	json_object *status; /* the running daemon's status; NULL if it did not reply */
 	/* The period covered, in ms since the epoch, by the local clock. */
 	uint64_t since_ms, now_ms;
 	const char *host; /* name of the host that creates the report */
@@ -21,7 +23,7 @@ void report_write(const struct report *r, FILE *out);
  * Write the HTML page to stdout, with this host's name and its log messages. Runs journalctl, for
  * at most 20 seconds. `since_s` and `now_s` delimit the period, in seconds since the epoch.
  */
-void report_make(const struct tool_area *area, const struct timeline *timeline, uint64_t since_s,
-		 uint64_t now_s);
+void report_make(const struct tool_area *area, const struct timeline *timeline, json_object *status,
+		 uint64_t since_s, uint64_t now_s);
 
 #endif

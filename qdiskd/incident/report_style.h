@@ -6,9 +6,9 @@
 /* clang-format off */
 static const char report_style[] =
 	":root{--paper:#fff;--ink:#1c2430;--dim:#5d6875;--line:#dfe3e8;--soft:#f4f6f8;--good:#3a9d6a;\n"
-	"--warn:#e0a030;--bad:#cf3f36;--off:#aab2bc;--accent:#2c5fb3}\n"
+	"--warn:#e0a030;--bad:#cf3f36;--accent:#2c5fb3}\n"
 	"@media (prefers-color-scheme:dark){:root{--paper:#14181d;--ink:#e4e8ed;--dim:#98a3af;--line:#2e353d;\n"
-	"--soft:#1d2329;--good:#3f9e6d;--warn:#d79a33;--bad:#e0584f;--off:#4b545e;--accent:#7aa7ee}}\n"
+	"--soft:#1d2329;--good:#3f9e6d;--warn:#d79a33;--bad:#e0584f;--accent:#7aa7ee}}\n"
 	"*{box-sizing:border-box}\n"
 	"body{margin:0;background:var(--paper);color:var(--ink);\n"
 	"font:16px/1.5 system-ui,-apple-system,'Segoe UI',Roboto,'DejaVu Sans',sans-serif}\n"
@@ -27,7 +27,7 @@ static const char report_style[] =
 	"svg text{font-size:13px;fill:var(--ink)}\n"
 	"svg .l{font-weight:600}\n"
 	"svg .t{fill:var(--dim);font-size:12px}\n"
-	".q{fill:var(--good)}.b{fill:var(--warn)}.s{fill:var(--bad)}.o{fill:var(--off)}.u{fill:var(--line)}\n"
+	".q{fill:var(--good)}.b{fill:var(--warn)}.s{fill:var(--bad)}.u{fill:var(--line)}\n"
 	".m{fill:var(--accent)}.d{fill:var(--bad)}.h{fill:var(--warn)}\n"
 	".legend{color:var(--dim);font-size:.875rem;margin:1rem 0}\n"
 	".legend span{white-space:nowrap;margin-right:1rem}\n"

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "disk/discover.h"
+#include "node_state.h"
 #include "qd_history.h"
 #include "qd_protocol.h"
 #include "client/exit_status.h"
@@ -85,13 +86,12 @@ static void add_self_fence_event(struct timeline *s, uint32_t id,
 			       QD_EVENT_REASON(last->self_fence - 1));
 }
 
-/* Return true if the last cycle withdrew the vote for a reason other than master_wins. */
-static bool vote_is_withdrawn(const struct qd_history *history)
+static struct last_cycle last_cycle_of(const struct qd_history_record *list, uint32_t count)
 {
-	const struct qd_history_record *last =
-		history->recent_count ? &history->recent[history->recent_count - 1] : NULL;
-
-	return last && last->vote == QD_VOTE_WITHDRAWN && last->reason != QD_REASON_MASTER_WINS;
+	if (!count)
+		return (struct last_cycle){ .at_ms = 0 };
+	return (struct last_cycle){ .at_ms = (uint64_t)list[count - 1].wall_s * 1000,
+				    .quorate = list[count - 1].flags & QD_HISTORY_QUORATE };
 }
 
 /* Add what a node's slot shows. `decoded` is the result of qd_slots_decode_for_display() for it. */
@@ -105,23 +105,23 @@ static void read_slot(struct timeline *s, const uint8_t *slot, const struct qd_s
 	if (decoded->result != QD_SLOT_OK)
 		return;
 	(void)snprintf(s->node[id - 1].name, sizeof(s->node[id - 1].name), "%s", b.ext.node_name);
-	if (b.writer_id == id) {
-		s->node[id - 1].last_heartbeat_ms = b.wall_s * 1000;
-		s->node[id - 1].score_low = b.score < b.score_max;
-	}
-	fenced = b.ext.fence_result == QD_FENCE_SUCCESS;
+	s->node[id - 1].heartbeat_timeout_ms = (uint64_t)b.ext.interval_ms * b.ext.tko;
+	fenced = b.ext.fence_result == QD_FENCE_SUCCESS || b.ext.fence_result == QD_FENCE_FABRIC;
 	if (b.state == QD_STATE_EVICTED)
 		add_slot_event(s, b.writer_id, id, b.wall_s, "node-evicted",
-			       "this node was evicted", 0);
+			       "the quorum disk holds an eviction notice", 0);
 	else if (b.ext.fence_victim)
 		add_slot_event(s, id, b.ext.fence_victim, b.ext.fence_wall_s,
 			       fenced ? "node-fenced" : "fencing-failed",
-			       fenced ? "it was fenced with success" : "it could not be fenced", 0);
+			       fenced ? "the slot records the node as fenced"
+				      : "the slot records that fencing failed",
+			       b.ext.fence_result == QD_FENCE_FABRIC ? QD_FENCED_FABRIC : 0);
 	if (b.ext.flags & QD_EXT_LEAVING)
-		add_slot_event(s, id, id, b.wall_s, "stopping", "it has left by a clean stop", 0);
+		add_slot_event(s, id, id, b.wall_s, "stopping", "the slot records a clean stop", 0);
 	if (!qd_history_read(slot + QD_HISTORY_OFFSET, id, &history))
 		return;
-	s->node[id - 1].vote_withdrawn = vote_is_withdrawn(&history);
+	s->node[id - 1].current = last_cycle_of(history.recent, history.recent_count);
+	s->node[id - 1].previous = last_cycle_of(history.earlier, history.earlier_count);
 	add_slot_event(s, id, id, history.head.start_s, "started", "qdiskd has started", 0);
 	add_self_fence_event(s, id, history.earlier, history.earlier_count);
 	add_self_fence_event(s, id, history.recent, history.recent_count);
@@ -232,6 +232,8 @@ static int by_time(const void *one, const void *other)
 		return a->at_ms < b->at_ms ? -1 : 1;
 	if (a->data.writer != b->data.writer)
 		return a->data.writer < b->data.writer ? -1 : 1;
+	if (!a->data.number != !b->data.number) /* a derived event follows the logged ones */
+		return a->data.number ? -1 : 1;
 	return a->data.number < b->data.number ? -1 : a->data.number > b->data.number;
 }
 
@@ -262,11 +264,65 @@ int timeline_build(const struct tool_area *area, const uint8_t *eventlog, uint32
 	for (uint32_t i = 0; i < s->count; i++)
 		s->event[i].at_ms = time_of(s, &s->event[i].data);
 	for (uint32_t i = 0; i < QD_NODE_MAX; i++) {
-		if (s->node[i].last_heartbeat_ms)
-			s->node[i].last_heartbeat_ms -= (uint64_t)(s->node[i].ahead_s * 1000);
+		struct timeline_node *n = &s->node[i];
+
+		if (n->current.at_ms)
+			n->current.at_ms -= (uint64_t)(n->ahead_s * 1000);
+		if (n->previous.at_ms)
+			n->previous.at_ms -= (uint64_t)(n->ahead_s * 1000);
 	}
 	qsort(s->event, s->count, sizeof(*s->event), by_time);
 	return 0;
+}
+
+/* Add "last-heartbeat" for the daemon whose events end before `end`, unless it logged its end. */
+static void add_last_heartbeat(struct timeline *s, uint32_t id, const struct timeline_event *end,
+			       uint64_t at_ms)
+{
+	bool ended = true;
+
+	for (const struct timeline_event *e = s->event; e < end; e++) {
+		if (e->data.writer != id)
+			continue;
+		if (event_is(e, "stopping self-fenced "))
+			ended = true;
+		else if (event_is(e, "started ") ||
+			 (e->data.number && !(e->conditions & HAS_ENDED)))
+			ended = false;
+		at_ms = e->at_ms > at_ms ? e->at_ms : at_ms;
+	}
+	if (!ended)
+		s->event[s->count++] = (struct timeline_event){
+			.at_ms = at_ms,
+			.data = { .writer = (uint8_t)id,
+				  .node = (uint8_t)id,
+				  .level = 4,
+				  .name = "last-heartbeat",
+				  .text = "last record of this daemon on the quorum disk" }
+		};
+}
+
+void timeline_finish(struct timeline *s, uint64_t now_ms, qd_mask running)
+{
+	const struct timeline_event *end = s->event + s->count;
+
+	s->now_ms = now_ms;
+	qsort(s->event, s->count, sizeof(*s->event), by_time);
+	node_states_derive(s);
+	for (uint32_t id = 1; id <= QD_NODE_MAX && !s->from_journal; id++) {
+		const struct timeline_node *n = &s->node[id - 1];
+		const struct timeline_event *start = NULL;
+
+		for (const struct timeline_event *e = s->event; e < end; e++)
+			start = e->data.writer == id && event_is(e, "started ") ? e : start;
+		if (start && start->unclean_start && n->previous.at_ms &&
+		    n->previous.at_ms < start->at_ms)
+			add_last_heartbeat(s, id, start, n->previous.at_ms);
+		if (n->current.at_ms && !qd_has(running, id) &&
+		    n->current.at_ms + n->heartbeat_timeout_ms + SAME_MS < now_ms)
+			add_last_heartbeat(s, id, end, n->current.at_ms);
+	}
+	qsort(s->event, s->count, sizeof(*s->event), by_time);
 }
 
 /* Return the number of event logs to read: the highest node ID whose slot may have been used. */
@@ -333,14 +389,23 @@ const char *timeline_node_names(const struct timeline *s, qd_mask nodes,
 	return text;
 }
 
-bool timeline_mentions_node(const struct timeline *timeline, uint32_t node_id)
+qd_mask timeline_nodes(const struct timeline *s)
 {
-	for (uint32_t i = 0; i < timeline->count; i++) {
-		if (timeline->event[i].data.writer == node_id ||
-		    timeline->event[i].data.node == node_id)
-			return true;
-	}
-	return false;
+	qd_mask nodes = 0;
+
+	for (const struct timeline_event *e = s->event; e < s->event + s->count; e++)
+		nodes |= qd_bit(e->data.writer) | qd_bit(e->data.node) | e->left;
+	return nodes;
+}
+
+bool event_is(const struct timeline_event *e, const char *names)
+{
+	return qd_text_is_one_of(e->data.name, strlen(e->data.name), names);
+}
+
+bool event_is_new_daemon(const struct timeline_event *e)
+{
+	return event_is(e, "started ") && e->data.detail.reason != QD_STARTED_REEXEC;
 }
 
 uint64_t timeline_event_start_ms(const struct timeline_event *e)
@@ -354,15 +419,15 @@ static void print_skipped_events(const struct timeline_node *n, const char *name
 				 const char *before, FILE *out)
 {
 	static const char *const what[] = { [QD_EVENT_TORN] = "damaged",
-					    [QD_EVENT_FOREIGN] = "of another quorum disk or node",
-					    [QD_EVENT_NEWER] = "of a newer version" };
+					    [QD_EVENT_FOREIGN] = "from another quorum disk or node",
+					    [QD_EVENT_NEWER] = "in a newer format" };
 
 	for (int i = QD_EVENT_TORN; i <= QD_EVENT_NEWER; i++) {
 		if (n->found[i] == 0)
 			continue;
 		(void)fputs(before, out);
 		tool_text_show(out, name);
-		(void)fprintf(out, ": %u event%s in its diary left out: %s\n", n->found[i],
+		(void)fprintf(out, ": skipped %u event%s in its event log: %s\n", n->found[i],
 			      n->found[i] > 1 ? "s" : "", what[i]);
 	}
 }
@@ -379,7 +444,7 @@ static void print_clock_offset(const struct timeline *s, const struct timeline_n
 	(void)fprintf(out, ": its clock is %lld s %s that of ", (long long)llabs(n->ahead_s),
 		      n->ahead_s > 0 ? "ahead of" : "behind");
 	tool_text_show(out, timeline_node_name(s, s->clock_node, text));
-	(void)fputs(", by which all times are told\n", out);
+	(void)fputs(", to which all times have been converted\n", out);
 }
 
 void timeline_print_limitations(const struct timeline *timeline, const struct tool_area *area,
@@ -387,16 +452,21 @@ void timeline_print_limitations(const struct timeline *timeline, const struct to
 {
 	char text[QD_NAME_LEN];
 
-	if (!area->label.has_ext)
-		(void)fprintf(out,
-			      "%s%s was labelled by the Cluster Suite and has no diary: only the "
-			      "last events are known\n",
-			      before, area->path);
+	if (timeline->from_journal)
+		(void)fprintf(
+			out,
+			"%sThe quorum disk could not be read, so this report is based on the local journal and lacks the records of the other nodes\n",
+			before);
+	else if (!area->label.has_ext)
+		(void)fprintf(
+			out,
+			"%s%s was labeled by CMAN and has no event log, so most events are unknown\n",
+			before, area->path);
 	else if (!qd_eventlog_fits(area->size, &area->label))
-		(void)fprintf(out,
-			      "%s%s is smaller than %u MiB and has no diary: only the last events "
-			      "are known\n",
-			      before, area->path, QD_EVENTLOG_END >> 20);
+		(void)fprintf(
+			out,
+			"%s%s is smaller than %u MiB and has no event log, so most events are unknown\n",
+			before, area->path, QD_EVENTLOG_END >> 20);
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++) {
 		print_skipped_events(&timeline->node[id - 1],
 				     timeline_node_name(timeline, id, text), before, out);

@@ -11,17 +11,27 @@
 struct timeline_event {
 	struct qd_eventlog_event data;
 	uint64_t at_ms; /* milliseconds since the epoch, by the reference clock */
+	/* timeline_finish() derives the remaining members. They describe the event's writer. */
+	uint32_t conditions;  /* its state after the event; see enum condition */
+	uint64_t until_ms;    /* the records prove that state until this time */
+	qd_mask left, joined; /* changes of its membership since its previous event */
+	bool unclean_start; /* it has started, and the end of its previous daemon is not in its log */
+};
+
+/** The last cycle of a daemon that the cycle history records. */
+struct last_cycle {
+	uint64_t at_ms; /* by the reference clock, rounded down to a second; 0 if unknown */
+	bool quorate;
 };
 
 /** What the quorum disk records about one node, apart from its events. */
 struct timeline_node {
 	char name[QD_NAME_LEN];		    /* empty if the slot records no name */
 	uint32_t found[QD_EVENT_NEWER + 1]; /* event log entries, by enum qd_event_result */
-	bool clock_known;	    /* its clock could be compared with the reference clock */
-	int64_t ahead_s;	    /* how far its clock was last ahead of the reference clock */
-	uint64_t last_heartbeat_ms; /* its last heartbeat, by the reference clock; 0 if unknown */
-	bool score_low;		    /* its score was below the maximum at that heartbeat */
-	bool vote_withdrawn; /* its last cycle withdrew the vote, other than for master_wins */
+	bool clock_known; /* its clock could be compared with the reference clock */
+	int64_t ahead_s;  /* how far its clock was last ahead of the reference clock */
+	struct last_cycle current, previous; /* of its newest daemon, and of the one before */
+	uint64_t heartbeat_timeout_ms;	     /* as advertised in its slot */
 };
 
 /** The events of all nodes in chronological order. */
@@ -30,6 +40,9 @@ struct timeline {
 	uint32_t count;
 	uint32_t clock_node; /* has the reference clock; 0 if there are no events */
 	struct timeline_node node[QD_NODE_MAX]; /* indexed by node ID - 1 */
+	uint64_t now_ms;			/* when the timeline was read */
+	bool from_journal; /* the events come from the local journal instead of the disk */
+	enum { STORAGE_DEVICE, STORAGE_FILE } storage; /* the kind of quorum disk */
 };
 
 /**
@@ -55,6 +68,20 @@ void timeline_free(struct timeline *timeline);
 int timeline_build(const struct tool_area *area, const uint8_t *eventlog, uint32_t nodes,
 		   uint32_t local_id, struct timeline *ret);
 
+/**
+ * Prepare a timeline for analysis. This adds the event "last-heartbeat" for each daemon whose
+ * heartbeats ended without a clean stop, and derives the nodes' states. Call it once.
+ *
+ * @param running  the nodes that are known to be running now
+ */
+void timeline_finish(struct timeline *timeline, uint64_t now_ms, qd_mask running);
+
+/** Return true if the event has one of these names, each of which is followed by a space. */
+bool event_is(const struct timeline_event *event, const char *names);
+
+/** Return true if the event is the start of a daemon, other than by a re-exec. */
+bool event_is_new_daemon(const struct timeline_event *event);
+
 /** The size of the buffer for timeline_node_names(). */
 #define TIMELINE_NAMES_LEN 512u
 
@@ -66,12 +93,12 @@ const char *timeline_node_names(const struct timeline *timeline, qd_mask nodes,
 const char *timeline_node_name(const struct timeline *timeline, uint32_t node_id,
 			       char text[QD_NAME_LEN]);
 
-/** Return true if any event was recorded by this node or concerns it. */
-bool timeline_mentions_node(const struct timeline *timeline, uint32_t node_id);
+/** Return the nodes that have recorded an event, are the subject of one, or left a membership. */
+qd_mask timeline_nodes(const struct timeline *timeline);
 
 /**
  * Return the time at which the condition that an event reports began, by the reference clock. For
- * "node-dead" this is the node's last heartbeat. For other events it is the event's own time.
+ * "node-dead" this is the node's last heartbeat. Without an age, it is the event's own time.
  */
 uint64_t timeline_event_start_ms(const struct timeline_event *event);
 

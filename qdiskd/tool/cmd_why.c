@@ -5,15 +5,18 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
-#include "incident/node_state.h"
+#include "incident/explain.h"
 #include "incident/history.h"
-#include "incident/incident.h"
+#include "incident/incident_json.h"
+#include "incident/journal.h"
+#include "incident/now.h"
+#include "client/exit_status.h"
 #include "client/status_reply.h"
 #include "incident/report.h"
-#include "cmd_status.h"
 #include "status/client.h"
 #include "status/server.h"
 #include "client/text.h"
@@ -91,8 +94,8 @@ static void event_show(const struct timeline *timeline, const struct timeline_ev
 	screen_wrap(screen, 25 + width, 25 + width, text);
 	screen_color(screen, SCREEN_PLAIN);
 	if (e->data.lost)
-		(void)fprintf(screen->out, "%*s(%u events before it are missing)\n",
-			      25 + (int)width, "", e->data.lost);
+		(void)fprintf(screen->out, "%*s(%u earlier events were dropped)\n", 25 + (int)width,
+			      "", e->data.lost);
 }
 
 int tool_events_show(const struct timeline *timeline, uint64_t since_s, const struct screen *screen)
@@ -120,9 +123,11 @@ int tool_events_show(const struct timeline *timeline, uint64_t since_s, const st
 
 /* What the user has asked for. */
 struct why {
-	enum { WHY_LAST, WHY_EVENTS, WHY_CYCLES, WHY_PAGE } what;
-	const char *node;	 /* node ID or name; NULL for all nodes */
-	uint32_t local_id;	 /* ID of the local node; 0 if unknown */
+	enum { WHY_LAST, WHY_EVENTS, WHY_CYCLES, WHY_PAGE, WHY_JSON } what;
+	const char *node;    /* node ID or name; NULL for all nodes */
+	json_object *status; /* of the local daemon, if it uses the disk in question; else NULL */
+	uint64_t now_ms;     /* when the status was received */
+	bool all;	     /* report all incidents since since_s, instead of the last one */
 	uint64_t since_s, now_s; /* seconds since the epoch, by the local clock */
 };
 
@@ -132,68 +137,91 @@ static void lines_show(const struct screen *screen, char *text)
 		screen_wrap(screen, 0, 0, line + strspn(line, " "));
 }
 
-static void summary_show(const struct screen *screen, const struct timeline *timeline,
-			 const struct why *why, bool again)
+static void now_show(const struct screen *screen, const struct timeline *timeline,
+		     const struct why *why)
 {
-	char text[SUMMARY_LEN];
+	char text[NOW_TEXT_LEN];
 
-	(void)summary_format(timeline, why->now_s * 1000, again, text);
+	(void)now_describe(timeline, why->status, text);
 	lines_show(screen, text);
+}
+
+/* Find the incidents that the user has asked for. `id` is the node of interest, or 0. */
+static uint32_t incidents_select(const struct timeline *timeline, const struct why *why,
+				 uint32_t id, struct incident *list)
+{
+	const uint32_t found = incidents_find(timeline, why->since_s * 1000, list);
+	uint32_t count = 0;
+
+	for (uint32_t n = 0; n < found; n++) {
+		if (id && !qd_has(incident_affected(&list[n]), id))
+			continue;
+		count = why->all ? count + 1 : 1;
+		list[count - 1] = list[n];
+	}
+	return count;
 }
 
 static int last_show(const struct timeline *timeline, const struct why *why, uint32_t id,
 		     const struct screen *screen)
 {
-	static struct incident list[INCIDENTS_MAX]; /* large */
-	uint32_t count = incidents_find(timeline, 0, list);
+	struct incident list[INCIDENTS_MAX];
 	char text[INCIDENT_TEXT_LEN], at[TOOL_TIME_LEN];
-	const struct incident *last;
 
-	/* If a node was specified, find the newest incident that affected it. */
-	while (id && count && !incident_severity(&list[count - 1], id))
-		count--;
-	if (count == 0) {
-		(void)fprintf(screen->out, "Nothing has gone wrong%s%s.\n", why->node ? " on " : "",
-			      why->node ? why->node : "");
+	if (incidents_select(timeline, why, id, list) == 0) {
+		(void)fprintf(screen->out, "No incident is recorded%s%s.\n",
+			      why->node ? " for node " : "", why->node ? why->node : "");
 		if (timeline->count)
-			(void)fprintf(screen->out, "What is known begins on %s\n",
+			(void)fprintf(screen->out, "The records begin on %s.\n",
 				      tool_time(DATE, timeline->event[0].at_ms, at));
-		summary_show(screen, timeline, why, /* again */ false);
+		now_show(screen, timeline, why);
 		return TOOL_NO;
 	}
-	last = &list[count - 1];
-	incident_title(last, text);
+	incident_title(list, text);
 	screen_color(screen, SCREEN_BAD);
 	screen_wrap(screen, 0, 0, text);
 	screen_color(screen, SCREEN_PLAIN);
-	(void)fprintf(screen->out, "%s\n", tool_time(DATE, last->from_ms, at));
-	incident_explain(last, text);
+	(void)fprintf(screen->out, "%s\n\n", tool_time(DATE, list->from_ms, at));
+	incident_explain(list, text);
 	lines_show(screen, text);
-	(void)fputs("\nNow: ", screen->out);
-	summary_show(screen, timeline, why, /* again */ true);
-	(void)fputs("\nWhat the nodes said:\n", screen->out);
-	return tool_events_show(timeline, last->from_ms / 1000 - BEFORE_S, screen);
+	(void)fputc('\n', screen->out);
+	now_show(screen, timeline, why);
+	(void)fputs("\nEvents:\n", screen->out);
+	return tool_events_show(timeline, list->from_ms / 1000 - BEFORE_S, screen);
 }
 
-static int timeline_show(const struct tool_area *area, const struct why *why, uint32_t id)
+static int json_show(const struct timeline *timeline, const struct why *why, uint32_t id)
+{
+	struct incident list[INCIDENTS_MAX];
+	const uint32_t count = incidents_select(timeline, why, id, list);
+
+	if (incidents_print_json(timeline, list, count, why->status, stdout) != 0)
+		return tool_error(TOOL_NO, "out of memory");
+	return count ? TOOL_OK : TOOL_NO;
+}
+
+static int timeline_show(const struct tool_area *area, const struct timeline *timeline,
+			 const struct why *why, uint32_t id)
 {
 	struct screen screen = screen_of(stdout);
-	static struct timeline timeline;
-	int rc = timeline_read(area, why->local_id, &timeline);
+	int rc;
 
-	if (rc == TOOL_OK && why->what == WHY_PAGE) {
-		report_make(area, &timeline, why->since_s, why->now_s);
-	} else if (rc == TOOL_OK) {
-		if (!isatty(STDOUT_FILENO))
-			screen.width = UINT_MAX; /* keep each event on one line, for grep */
-		rc = why->what == WHY_LAST ? last_show(&timeline, why, id, &screen)
-					   : tool_events_show(&timeline, why->since_s, &screen);
-		if (rc != TOOL_OK && why->what == WHY_EVENTS)
-			(void)fputs("qdisk-tool: nothing has happened since then\n", stderr);
-		(void)fflush(stdout);
-		timeline_print_limitations(&timeline, area, "qdisk-tool: ", stderr);
+	if (why->what == WHY_PAGE) {
+		report_make(area, timeline, why->status, why->since_s, why->now_s);
+		return TOOL_OK;
 	}
-	timeline_free(&timeline);
+	if (!isatty(STDOUT_FILENO))
+		screen.width = UINT_MAX; /* keep each event on one line, for grep */
+	if (why->what == WHY_JSON)
+		rc = json_show(timeline, why, id);
+	else if (why->what == WHY_LAST)
+		rc = last_show(timeline, why, id, &screen);
+	else
+		rc = tool_events_show(timeline, why->since_s, &screen);
+	if (rc != TOOL_OK && why->what == WHY_EVENTS)
+		(void)fputs("qdisk-tool: no event has been recorded since then\n", stderr);
+	(void)fflush(stdout);
+	timeline_print_limitations(timeline, area, "qdisk-tool: ", stderr);
 	return rc;
 }
 
@@ -202,7 +230,10 @@ static int timeline_show(const struct tool_area *area, const struct why *why, ui
 /* Choose the form of output. */
 static struct why why_of(const struct options *o)
 {
-	struct why w = { .what = WHY_LAST, .node = o->node, .now_s = (uint64_t)time(NULL) };
+	struct why w = { .what = WHY_LAST,
+			 .node = o->node,
+			 .all = o->since != NULL,
+			 .now_s = (uint64_t)time(NULL) };
 
 	if (o->since)
 		w.what = WHY_EVENTS;
@@ -210,56 +241,130 @@ static struct why why_of(const struct options *o)
 		w.what = WHY_PAGE;
 		w.since_s = w.now_s - REPORT_PERIOD_S;
 	}
+	if (o->json)
+		w.what = WHY_JSON;
 	if (o->verbose)
 		w.what = WHY_CYCLES;
 	return w;
 }
 
-/*
- * Choose the quorum disk: the one that the user specified, otherwise the running daemon's,
- * otherwise the only one on this host. Set *ret_local_id to the local node's ID, or to 0 if the
- * daemon does not respond. Return an exit code.
- */
-static int disk_find(const struct options *o, char ret_path[QD_PATH_LEN], uint32_t *ret_local_id)
+static bool is_device(const char *path)
 {
-	static char reply[STATUS_REPLY_MAX + 1];
-	int r = tool_ask(o->socket, "status", TIMEOUT_MS, reply, sizeof(reply));
-	json_object *answer = r >= 0 ? reply_parse(reply) : NULL;
-
-	*ret_local_id = (uint32_t)reply_factor(answer, "node_id");
-	(void)snprintf(ret_path, QD_PATH_LEN, "%s",
-		       o->where ? o->where : reply_string(answer, "device"));
-	(void)json_object_put(answer);
-	if (*ret_path || tool_area_find_single(ret_path))
-		return TOOL_OK;
-	r = tool_request_failed(o->socket, r < 0 ? r : -EBADMSG);
-	return tool_error(r, "name the LUN with -c DEVICE or -c LABEL");
+	return strncmp(path, "/dev/", strlen("/dev/")) == 0;
 }
 
-static int area_show(const struct tool_area *area, const struct why *why)
+/* Return true if two paths name the same device. Files are not examined, because NFS may hang. */
+static bool same_disk(const char *one, const char *other)
 {
-	uint32_t id = why->node ? tool_area_node(area, why->node) : 0;
+	struct stat a, b;
+
+	if (strcmp(one, other) == 0)
+		return true;
+	if (!is_device(one) || !is_device(other) || stat(one, &a) != 0 || stat(other, &b) != 0)
+		return false;
+	return S_ISBLK(a.st_mode) && S_ISBLK(b.st_mode) && a.st_rdev == b.st_rdev;
+}
+
+/* Return the daemon's status, or NULL if it does not reply or the user has named another disk. */
+static json_object *status_get(const struct options *o)
+{
+	static char reply[STATUS_REPLY_MAX + 1];
+	const int r = tool_ask(o->socket, "status", TIMEOUT_MS, reply, sizeof(reply));
+	json_object *status = r >= 0 ? reply_parse(reply) : NULL;
+
+	if (!o->where || strcmp(o->where, reply_string(status, "label")) == 0 ||
+	    same_disk(o->where, reply_string(status, "device")))
+		return status;
+	(void)json_object_put(status);
+	return NULL;
+}
+
+/* Read the disk that the user has named, or else the daemon's, or else the only one on this host. */
+static int disk_read(const struct options *o, const struct why *why, struct tool_area *area)
+{
+	const char *where = o->where ? o->where : reply_string(why->status, "device");
+	char path[QD_PATH_LEN];
+
+	if (*where)
+		return tool_area_read(where, area);
+	if (tool_area_find_single(path))
+		return tool_area_read(path, area);
+	return tool_error(
+		TOOL_COROSYNC,
+		"qdiskd does not respond, and this host does not see exactly one quorum disk; specify the disk with -c DEVICE or -c LABEL");
+}
+
+/* Read the events from the quorum disk or, if this node's disk is unavailable, from the journal. */
+static int records_read(const struct options *o, const struct why *why, struct tool_area *area,
+			struct timeline *timeline)
+{
+	int rc = disk_read(o, why, area);
+
+	if (why->what == WHY_CYCLES)
+		return rc;
+	if (rc == TOOL_OK)
+		rc = timeline_read(area, (uint32_t)reply_factor(why->status, "node_id"), timeline);
+	if (rc != TOOL_OK) {
+		if (o->where && !why->status)
+			return rc;
+		if (journal_read(timeline) != 0 || timeline->count == 0)
+			return tool_error(
+				rc,
+				"the journal has no readable events of qdiskd either; run 'qdisk-tool status', or try another node");
+		area->label.cluster[0] = '\0';
+		qd_text_add(area->label.cluster, sizeof(area->label.cluster), "%s",
+			    reply_string(why->status, "cluster"));
+	}
+	timeline->storage = area->path[0] && !is_device(area->path) ? STORAGE_FILE : STORAGE_DEVICE;
+	now_finish_timeline(timeline, why->status, why->now_ms);
+	return TOOL_OK;
+}
+
+/* Return the ID of the node with this name or number; 0 if there is none. */
+static uint32_t node_find(const struct tool_area *area, const struct timeline *timeline,
+			  const char *node)
+{
+	uint32_t id;
+
+	if (!timeline->from_journal)
+		return tool_area_node(area, node);
+	for (id = 1; id <= QD_NODE_MAX; id++) {
+		if (strcmp(timeline->node[id - 1].name, node) == 0)
+			return id;
+	}
+	return tool_number(node, 1, QD_NODE_MAX, &id) ? id : 0;
+}
+
+static int records_show(const struct tool_area *area, const struct timeline *timeline,
+			const struct why *why)
+{
+	const uint32_t id = why->node ? node_find(area, timeline, why->node) : 0;
 
 	if (why->node && id == 0)
-		return tool_error(TOOL_USAGE, "%s: no node of this name, and no id of 1 to %u",
-				  why->node, area->slots);
-	return why->what == WHY_CYCLES
-		       ? tool_cycles_show(id, tool_area_slot(area, 1), area->slots, stdout)
-		       : timeline_show(area, why, id);
+		return tool_error(TOOL_USAGE, "%s: unknown node; specify a node's name or ID",
+				  why->node);
+	if (why->what == WHY_CYCLES)
+		return tool_cycles_show(id, tool_area_slot(area, 1), area->slots, stdout);
+	return timeline_show(area, timeline, why, id);
 }
 
 /* Validate the options and parse --since. Return false after printing a usage error. */
 static bool options_valid(const struct options *o, struct why *why)
 {
-	if (why->what == WHY_CYCLES && !o->node)
+	if (o->json && (o->html || o->verbose))
+		(void)fputs("qdisk-tool: why --json cannot be combined with --html or --verbose\n",
+			    stderr);
+	else if (why->what == WHY_CYCLES && !o->node)
 		(void)fputs("qdisk-tool: why --verbose: " NODE_MISSING "\n", stderr);
 	else if (why->what == WHY_PAGE && isatty(STDOUT_FILENO))
-		(void)fputs("qdisk-tool: this is a page for a browser: qdisk-tool why --html > "
-			    "why.html\n",
-			    stderr);
+		(void)fputs(
+			"qdisk-tool: redirect the HTML report to a file: qdisk-tool why --html > "
+			"why.html\n",
+			stderr);
 	else if (o->since && !tool_since(o->since, why->now_s, &why->since_s))
 		(void)fprintf(stderr,
-			      "qdisk-tool: --since %s: no time; expected: " TOOL_SINCE_FORMS "\n",
+			      "qdisk-tool: --since %s: invalid time; examples: " TOOL_SINCE_FORMS
+			      "\n",
 			      o->since);
 	else
 		return true;
@@ -269,19 +374,23 @@ static bool options_valid(const struct options *o, struct why *why)
 int tool_why(const struct options *o)
 {
 	static struct tool_area area; /* large */
+	static struct timeline timeline;
 	struct why why = why_of(o);
-	char path[QD_PATH_LEN];
+	struct timespec now;
 	int rc;
 
 	if (!options_valid(o, &why))
 		return TOOL_USAGE;
-	rc = disk_find(o, path, &why.local_id);
+	why.status = status_get(o);
+	(void)clock_gettime(CLOCK_REALTIME, &now);
+	why.now_ms = (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
+	rc = records_read(o, &why, &area, &timeline);
 	if (rc == TOOL_OK)
-		rc = tool_area_read(path, &area);
-	if (rc == TOOL_OK)
-		rc = area_show(&area, &why);
+		rc = records_show(&area, &timeline, &why);
+	(void)json_object_put(why.status);
+	timeline_free(&timeline);
 	tool_area_free(&area);
 	if (fflush(stdout) == 0 && !ferror(stdout))
 		return rc;
-	return tool_error(TOOL_NO, "the answer could not be written whole: %s", strerror(errno));
+	return tool_error(TOOL_NO, "cannot write the output: %s", strerror(errno));
 }

@@ -8,7 +8,7 @@
 
 /**
  * Run `qdisk-tool why`. By default it explains the last incident. The options select a list of
- * events (--since), an HTML report (--html) or a node's cycle history (--verbose) instead.
+ * events (--since), JSON, an HTML report (--html) or a node's cycle history (--verbose) instead.
  *
  * @return an exit code; TOOL_NO if there is nothing to display or the output cannot be written
  */

@@ -18,9 +18,9 @@ history_of_dead_node_lists_its_last_cycles() {
 		# shellcheck disable=SC2086	# a list of words
 		history $how > "$RIG_ST/history"
 		grep -q '^node 2 (n2): Evicted by node 1' "$RIG_ST/history"
-		grep -q '^its reads: median [0-9.]*, p99 [0-9.]*, longest [0-9.]* ms of the last 64; ' "$RIG_ST/history"
+		grep -q '^latency of reads: median [0-9.]*, p99 [0-9.]*, longest [0-9.]* ms over the last 64; ' "$RIG_ST/history"
 		[ "$(grep -c 'read .* ms  write .* vote cast' "$RIG_ST/history")" -ge 5 ]
-		refute grep -q 'ENDED ITSELF' "$RIG_ST/history"
+		refute grep -q 'SELF-FENCED' "$RIG_ST/history"
 	done
 	diag "$(tail -n 1 "$RIG_ST/history")"
 	await "$RIG_MEMBERSHIP_S" nodes_quorate 1
@@ -36,8 +36,8 @@ history_of_self_fenced_node_records_the_reason() {
 	await "$RIG_MASTER_S" block_state 2 Evicted
 	qdiskd_thaw 2
 	await 5 node_off 2
-	history 2 | grep -q 'ENDED ITSELF: evicted by the master'
-	history 2 | grep -q 'STOOD STILL for [0-9]* ticks'
+	history 2 | grep -q 'SELF-FENCED: evicted by the master'
+	history 2 | grep -q 'STALLED for [0-9]* ticks'
 	await $((RIG_MEMBERSHIP_S + 10)) node_on 2
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
 	rm "$RIG_ST/power-broken"
@@ -47,8 +47,8 @@ history_of_self_fenced_node_records_the_reason() {
 history_is_kept_after_the_node_rejoins() {
 	steadily 3 agree 1 2
 	history 2 > "$RIG_ST/history"
-	grep -q '^the daemon before, until' "$RIG_ST/history"
-	grep -q 'ENDED ITSELF: evicted by the master' "$RIG_ST/history"
+	grep -q '^last cycles of the previous daemon, until' "$RIG_ST/history"
+	grep -q 'SELF-FENCED: evicted by the master' "$RIG_ST/history"
 	grep -q '^node 2 (n2): Running' "$RIG_ST/history"
 }
 
@@ -59,7 +59,7 @@ history_of_unknown_node_or_disk_is_an_error() {
 	rc=0
 	history n7 2> "$RIG_ST/history" || rc=$?
 	[ $rc = 2 ]
-	grep -q "n7: no node of this name" "$RIG_ST/history"
+	grep -q "n7: unknown node" "$RIG_ST/history"
 	rc=0
 	history 1 -c /dev/no-such-lun 2> "$RIG_ST/history" || rc=$?
 	[ $rc = 4 ]

@@ -38,25 +38,25 @@ first_lines() {
 	run "$tool" why --html -c "$dev"
 	cp "$tmp/stdout" "$tmp/report.html"
 	want_rc 0 && want_stderr_empty || return 1
-	lines | grep -qx 'node 2 was fenced by node 1' || because "no title: $(lines | head -40)" || return 1
-	lines | grep -q '^node 2 is off, or its qdiskd is stopped (since ..:..:..)\.$' || because "no standing" || return 1
-	lines | grep -q '^The quorum disk did not answer node 2 from ..:..:.. on\.' || because "no cause" || return 1
-	lines | grep -q 'node 2 has not been quorate since\.$' || because "no end"
+	lines | grep -qx 'node 2 was fenced' || because "no title: $(lines | head -40)" || return 1
+	lines | grep -q '^Now: unknown, ' || because "no present state" || return 1
+	lines | grep -q '^Cause (recorded): The quorum disk was unavailable to node 2 from ..:..:..; no recovery' || because "no cause" || return 1
+	lines | grep -q '^Quorum of node 2: .*unknown from [-0-9: ]* through [-0-9: ]*\.$' || because "no end"
 }
 check report_summarizes_incident_node_and_cause first_lines
 
 in_words() {
 	run "$tool" why "node 2" -c "$dev"
-	want_rc 2 && want_stderr_has "no node of this name" || return 1
+	want_rc 2 && want_stderr_has "unknown node" || return 1
 	run "$tool" why 2 -c "$dev"
 	want_rc 0 || return 1
-	[ "$(head -n 1 "$tmp/stdout")" = "node 2 was fenced by node 1" ] &&
-		grep -q '^The quorum disk did not answer node 2 from ' "$tmp/stdout" &&
-		grep -q '^Now: node 2 is off, or its qdiskd is stopped ' "$tmp/stdout" &&
+	[ "$(head -n 1 "$tmp/stdout")" = "node 2 was fenced" ] &&
+		grep -q '^Cause (recorded): The quorum disk was unavailable to node 2 from ' "$tmp/stdout" &&
+		grep -q '^Now: unknown, ' "$tmp/stdout" &&
 		grep -q 'node 2  quorum disk does not answer: .* \[disk-hangs\]$' "$tmp/stdout" ||
 		because "$(cat "$tmp/stdout")" || return 1
 	run "$tool" why 3 -c "$dev"
-	want_rc 1 && grep -qx 'Nothing has gone wrong on 3.' "$tmp/stdout" || because "$(cat "$tmp/stdout")"
+	want_rc 1 && grep -qx 'No incident is recorded for node 3.' "$tmp/stdout" || because "$(cat "$tmp/stdout")"
 }
 check why_command_explains_last_incident_as_text in_words
 
@@ -69,15 +69,15 @@ check report_has_no_external_resources_and_escapes_all_text nothing_from_outside
 
 quiet() {
 	run "$tool" why --html -c "$dev" --since 30s
-	want_rc 0 && grep -q '<h1>Nothing went wrong</h1>' "$tmp/stdout" || because "$(head -c 4000 "$tmp/stdout")" || return 1
-	grep -q '<p>node 2 is off, ' "$tmp/stdout" || because "what went wrong before, and still is, is not told"
+	want_rc 0 && grep -q '<h1>No incident is recorded</h1>' "$tmp/stdout" || because "$(head -c 4000 "$tmp/stdout")" || return 1
+	grep -q '<p>Now: unknown, ' "$tmp/stdout" || because "no present state"
 }
 check report_states_that_period_had_no_incident quiet
 
 full_disk() {
 	rc=0
 	"$tool" why --html -c "$dev" > /dev/full 2> "$tmp/stderr" || rc=$?
-	[ $rc = 1 ] && want_stderr_has "the answer could not be written whole: No space left on device"
+	[ $rc = 1 ] && want_stderr_has "cannot write the output: No space left on device"
 }
 check report_fails_with_message_when_output_is_full full_disk
 
@@ -87,7 +87,7 @@ small() {
 	small=$dev
 	label "$small" san-2 || return 1
 	run "$tool" why --html -c "$small"
-	want_rc 0 && grep -q "$small is smaller than 5 MiB and has no diary" "$tmp/stdout" || because "not said"
+	want_rc 0 && grep -q "$small is smaller than 5 MiB and has no event log" "$tmp/stdout" || because "not said"
 }
 check report_notes_that_small_disk_has_no_event_log small
 
@@ -95,7 +95,7 @@ refused() {
 	run "$tool" why --html -c /dev/null
 	want_rc 4 && want_stderr_has "/dev/null: " || return 1
 	run "$tool" why --since tomorrow
-	want_rc 2 && want_stderr_has "--since tomorrow: no time; expected: "
+	want_rc 2 && want_stderr_has "--since tomorrow: invalid time; examples: "
 }
 check report_rejects_invalid_device_or_time refused
 

@@ -96,13 +96,12 @@ TEST(cycles_tells_the_block_and_each_cycle, evicted)
 	put(2, 0);
 	show();
 	assert_int_equal(code, 0);
-	assert_shown(
-		"node 2 (n2?[2J): Evicted by node 1, 2023-11-14 22:15:00, fenced with success\n");
-	assert_shown("the daemon started 2023-11-14 22:13:20\n");
-	assert_shown("its last cycles, until 2023-11-14 22:13:22:\n");
+	assert_shown("node 2 (n2?[2J): Evicted by node 1, 2023-11-14 22:15:00, fenced\n");
+	assert_shown("the newest daemon started at 2023-11-14 22:13:20\n");
+	assert_shown("last cycles of that daemon, until 2023-11-14 22:13:22:\n");
 	assert_shown(
 		"    -0.200 s  read   0.30 ms  write   0.45 ms  Running      score 10/10  master 1  up {1,2,3}"
-		"  ring 2.1c {2,3} quorate  vote cast: this node is in the master's quorate set\n");
+		"  membership 2.1c {2,3} quorate  vote cast: this node is in the master's quorate set\n");
 	assert_shown("    -0.000 s  read");
 }
 
@@ -120,13 +119,13 @@ TEST(cycles_tells_how_its_lun_was, evicted)
 
 	put(1, 0);
 	show();
-	lacks(text, "its reads"); /* not said: a daemon from before that */
+	lacks(text, "latency of reads"); /* not said: a daemon from before that */
 	free(text);
 	qd_block_encode_with(&block, &l, NULL, slot, QD_HISTORY_OFFSET);
 	show();
-	assert_shown("its reads: median 0.25, p99 61.00, longest 90.00 ms of the last 64; "
+	assert_shown("latency of reads: median 0.25, p99 61.00, longest 90.00 ms over the last 64; "
 		     "since the start 0.24, 0.30, 2000.00 ms\n");
-	lacks(text, "its writes");
+	lacks(text, "latency of writes");
 }
 
 /* By a daemon that is newer than this program. */
@@ -136,17 +135,18 @@ TEST(history_of_another_version_is_reported, evicted)
 	slot[QD_HISTORY_OFFSET + 9] = 2;
 	show();
 	assert_int_equal(code, 1);
-	assert_shown("its cycles are recorded in version 2, this program reads version 1\n");
+	assert_shown(
+		"the cycle history has format version 2, but this program supports only version 1\n");
 	free(text);
 	slot[QD_HISTORY_OFFSET + 4] ^= 1; /* the magic */
 	show();
 	assert_int_equal(code, 1);
-	assert_shown("no cycle is recorded here\n");
+	assert_shown("the slot contains no cycle history\n");
 }
 
 CASE(cycles_tells_why_a_node_ended_itself, evicted, put(1, 0), put(2, 1 + QD_SELF_FENCE_HEARTBEAT),
      show(), assert_shown("read     NONE  write     NONE"), assert_shown("NO COROSYNC"),
-     assert_shown("SILENT for 1.6 s\n  ENDED ITSELF: Failed to send a heartbeat in time\n"))
+     assert_shown("NO HEARTBEAT for 1.6 s\n  SELF-FENCED: Failed to send a heartbeat in time\n"))
 
 TEST(cycles_of_the_daemon_before_comes_first, evicted)
 {
@@ -158,13 +158,13 @@ TEST(cycles_of_the_daemon_before_comes_first, evicted)
 	qd_history_inherit(slot + QD_HISTORY_OFFSET, before);
 	show();
 	assert_int_equal(code, 0);
-	assert_shown("the daemon before, until");
-	assert_true(strstr(text, "ENDED ITSELF: evicted by the master") <
-		    strstr(text, "the daemon started"));
+	assert_shown("last cycles of the previous daemon, until");
+	assert_true(strstr(text, "SELF-FENCED: evicted by the master") <
+		    strstr(text, "the newest daemon started at"));
 }
 
 CASE(missing_history_is_reported, evicted, memset(slot + QD_HISTORY_OFFSET, 0, QD_HISTORY_BYTES),
-     show(), is(code, 1), assert_shown("no cycle is recorded here\n"))
+     show(), is(code, 1), assert_shown("the slot contains no cycle history\n"))
 
 /* Anyone can write the LUN: nothing there may hurt, and numbers may be unknown. */
 TEST(cycles_of_noise_is_no_harm, evicted)

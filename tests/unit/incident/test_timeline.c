@@ -1,4 +1,4 @@
-/* qdiskd/incident/timeline.c and cmd_why.c: one story out of several diaries. */
+/* qdiskd/incident/timeline.c and cmd_why.c: merging the event logs of several nodes. */
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -97,8 +97,8 @@ TEST(clocks_are_compared_over_others, begin)
 	assert_timeline(1, "a b c d");
 	show(0, TOOL_OK);
 	has(text, "2023-11-14 22:13:22.0  node 2  b [b]\n");
-	has(text, "! node 3: its clock is 40 s ahead of that of node 1, by "
-		  "which all times are told\n");
+	has(text, "! node 3: its clock is 40 s ahead of that of node 1, to "
+		  "which all times have been converted\n");
 	assert_int_equal(timeline.event[2].at_ms, (NIGHT + 3) * 1000ull);
 }
 
@@ -164,14 +164,14 @@ TEST(damaged_and_foreign_events_are_counted, begin)
 	memcpy(event_log + QD_EVENTLOG_BYTES, event_log + 2 * QD_EVENT_BYTES, QD_EVENT_BYTES);
 	assert_timeline(1, "b");
 	show(0, TOOL_OK);
-	has(text, "! node 1: 1 event in its diary left out: damaged\n");
-	has(text, "! node 2: 1 event in its diary left out: of another quorum disk or node\n");
+	has(text, "! node 1: skipped 1 event in its event log: damaged\n");
+	has(text, "! node 2: skipped 1 event in its event log: from another quorum disk or node\n");
 }
 
 CASE(missing_event_log_is_reported_on_small_disk, begin, area.size = 4 << 20,
      is(timeline_build(&area, NULL, 0, 1, &timeline), 0), show(0, TOOL_NO),
-     assert_string_equal(text, "! /dev/quorum is smaller than 5 MiB and has no diary: only the "
-			       "last events are known\n"))
+     assert_string_equal(text, "! /dev/quorum is smaller than 5 MiB and has no event log, so "
+			       "most events are unknown\n"))
 
 TEST(since_takes_what_its_message_names)
 {

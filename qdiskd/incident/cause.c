@@ -1,0 +1,341 @@
+/* Finds the causes of an incident; see cause.h. */
+#include "cause.h"
+
+#include "node_state.h"
+#include "qd_protocol.h"
+
+/* Times of different nodes can be wrong by this much, and a shorter condition does no harm. */
+#define TOLERANCE_MS 2000u
+/* The cycle history has whole seconds, and is written one cycle late. */
+#define HEARTBEAT_PRECISION_MS 1300u
+/* Both sides of a partition are expected to notice it within this time. */
+#define PARTITION_MS 20000u
+
+/* What follows these events on a node may be their consequence, and is not taken for a cause. */
+#define VERDICT REMOVAL "node-dead fence-requested corosync-killed self-fenced "
+
+/* The conditions of a node that can cause an incident, and the events that begin them. */
+static const struct {
+	enum cause_kind kind;
+	const char *names;
+	uint32_t condition;
+} faults[] = {
+	{ CAUSE_STALL, "stalled ", 0 },
+	{ CAUSE_COROSYNC, "corosync-lost ", LACKS_COROSYNC },
+	{ CAUSE_DISK_ACCESS, "disk-hangs disk-errors disk-lost ", LACKS_DISK },
+	{ CAUSE_HEURISTIC, "heuristic-down ", FAILS_HEURISTIC },
+	{ CAUSE_DISK_SLOW, "disk-slow ", HAS_SLOW_DISK },
+};
+
+static uint64_t start_ms(const struct cause *c)
+{
+	return timeline_event_start_ms(c->event);
+}
+
+/* Insert a cause in chronological order. */
+static void add(struct causes *all, struct cause c)
+{
+	uint32_t at = all->count;
+
+	if (!c.event || at == CAUSES_MAX)
+		return;
+	for (all->count++; at > 0 && start_ms(&all->cause[at - 1]) > start_ms(&c); at--)
+		all->cause[at] = all->cause[at - 1];
+	all->cause[at] = c;
+}
+
+static qd_mask nodes_with(const struct causes *all, enum cause_kind kind)
+{
+	qd_mask nodes = 0;
+
+	for (uint32_t n = 0; n < all->count; n++)
+		nodes |= all->cause[n].kind == kind ? all->cause[n].nodes : 0;
+	return nodes;
+}
+
+/* Return when the daemon that wrote `from` recorded the end of a condition; 0 if it did not. */
+static uint64_t condition_end_ms(const struct timeline *s, const struct timeline_event *from,
+				 uint32_t condition)
+{
+	for (const struct timeline_event *e = from; e < s->event + s->count; e++) {
+		if (e->data.writer != from->data.writer || !e->data.number)
+			continue;
+		if (event_is(e, "started ") || (e->conditions & HAS_ENDED))
+			return 0;
+		if (!(e->conditions & condition))
+			return e->at_ms;
+	}
+	return 0;
+}
+
+/* ---- Faults of one node ---- */
+
+/* Return the fault that an event reports. The result has no event if there is none. */
+static struct cause fault_of(const struct timeline *s, const struct timeline_event *e)
+{
+	struct cause c = { .nodes = qd_bit(e->data.node), .event = e };
+
+	for (size_t n = 0; n < sizeof(faults) / sizeof(faults[0]); n++) {
+		if (event_is(e, faults[n].names)) {
+			c.kind = faults[n].kind;
+			c.end_ms = condition_end_ms(s, e, faults[n].condition);
+		}
+	}
+	if (event_is(e, "disk-split "))
+		c.kind = CAUSE_DISK_SPLIT;
+	if (event_is(e, "node-dead ") && e->data.detail.reason == QD_DEAD_PATH_TIMEOUT)
+		c.kind = CAUSE_DISK_ACCESS;
+
+	/* A request for a node that has left the membership is a consequence of its leaving. */
+	if (event_is(e, "fence-requested fence-reported ") && qd_has(e->data.members, e->data.node))
+		c.kind = CAUSE_FENCE_REQUEST;
+	if (c.kind == CAUSE_UNKNOWN || (e->conditions & HAS_ENDED))
+		c.event = NULL;
+	return c;
+}
+
+static bool is_effect_of_score(const struct timeline_event *e)
+{
+	if (event_is(e, "self-fenced "))
+		return e->data.detail.reason == QD_EVENT_REASON(QD_SELF_FENCE_SCORE);
+	return event_is(e, "vote-lost ") &&
+	       e->data.detail.reason == QD_EVENT_REASON(QD_REASON_OUTRANKED);
+}
+
+/* Return true if the node suffered something during the fault that such a fault can cause. */
+static bool did_harm(const struct incident *i, const struct cause *c)
+{
+	if (c->kind == CAUSE_DISK_SLOW)
+		return false;
+	if (c->kind == CAUSE_DISK_SPLIT ||
+	    (c->kind == CAUSE_COROSYNC && c->event->data.detail.reason != QD_COROSYNC_STALLED))
+		return true;
+	if (c->end_ms && c->end_ms < start_ms(c) + TOLERANCE_MS)
+		return false;
+	for_each_event (e, i) {
+		const bool own = qd_has(c->nodes, e->data.node);
+
+		if (e->at_ms < start_ms(c) || (c->end_ms && e->at_ms > c->end_ms + TOLERANCE_MS))
+			continue;
+		if (c->kind == CAUSE_HEURISTIC) {
+			if (own && is_effect_of_score(e))
+				return true;
+		} else if ((event_losses(e) & c->nodes) ||
+			   (own && event_is(e, "vote-lost quorum-lost "))) {
+			return true;
+		}
+	}
+	return false;
+}
+
+/* Return the node's first fault. With `harmful`, consider only faults that did harm. */
+static struct cause first_fault(const struct incident *i, uint32_t id, bool harmful, bool outage)
+{
+	const struct timeline_event *verdict = incident_event(i, id, VERDICT);
+
+	for_each_event (e, i) {
+		struct cause c;
+
+		if (e->data.node != id)
+			continue;
+		c = fault_of(i->timeline, e);
+		if (!c.event || (outage && c.kind == CAUSE_DISK_ACCESS))
+			continue;
+		if (verdict && e > verdict && start_ms(&c) >= verdict->at_ms)
+			continue;
+		if (!harmful || did_harm(i, &c))
+			return c;
+	}
+	return (struct cause){ .event = NULL };
+}
+
+/* ---- Causes that concern several nodes ---- */
+
+/* Find a disk outage. It may have begun long before the incident. */
+static struct cause disk_outage(const struct incident *i)
+{
+	const struct timeline *s = i->timeline;
+	const struct timeline_event *since[QD_NODE_MAX] = { NULL };
+
+	for (uint32_t at = 0; at <= i->last; at++) {
+		const struct timeline_event *e = &s->event[at],
+					    **first = &since[e->data.writer - 1];
+
+		if (!e->data.number)
+			continue;
+		if (!(e->conditions & LACKS_DISK))
+			*first = NULL;
+		else if (!*first)
+			*first = e;
+		if (*first && at >= i->first && (e->conditions & IN_DISK_OUTAGE))
+			return (struct cause){ .kind = CAUSE_DISK_OUTAGE,
+					       .nodes = (*first)->data.members |
+							qd_bit(e->data.writer),
+					       .event = *first,
+					       .end_ms = condition_end_ms(s, e, LACKS_DISK) };
+	}
+	return (struct cause){ .event = NULL };
+}
+
+/* Return true if node `id`, which left the membership in `e`, recorded the separation too. */
+static bool separation_is_mutual(const struct incident *i, const struct timeline_event *e,
+				 uint32_t id)
+{
+	for_each_event (o, i) {
+		if (o->data.writer != id || o->at_ms > e->at_ms + PARTITION_MS)
+			continue;
+		if (qd_has(o->left, e->data.writer) ||
+		    (event_is(o, "corosync-killed ") && o->data.detail.reason))
+			return true;
+	}
+	return false;
+}
+
+/* Return true if node `id` was still writing heartbeats, with a working corosync, at about `e`. */
+static bool ran_when_it_left(const struct incident *i, const struct timeline_event *e, uint32_t id)
+{
+	const struct timeline_event *dead = incident_event(i, id, "node-dead node-timed-out ");
+
+	if (dead && dead < e)
+		return false;
+	return node_state_at(i->timeline, id, e->at_ms - HEARTBEAT_PRECISION_MS) & QUORUM_STATE;
+}
+
+/* Find a membership change that separated running nodes. `excused` left for a known reason. */
+static struct cause partition(const struct incident *i, qd_mask excused)
+{
+	struct cause c = { .kind = CAUSE_PARTITION, .guess = true };
+
+	for_each_event (e, i) {
+		if (qd_has(excused, e->data.writer))
+			continue;
+		for_each_node (id, e->left & ~excused) {
+			const struct timeline_event *dead = incident_event(i, id, "node-dead ");
+
+			if (!separation_is_mutual(i, e, id) && !ran_when_it_left(i, e, id))
+				continue;
+
+			/* A paused machine whose clock stops records no stall, but peers find it dead. */
+			if (dead && dead < e) {
+				excused |= qd_bit(id);
+				continue;
+			}
+			c.guess = c.guess && !separation_is_mutual(i, e, id);
+			c.nodes |= qd_bit(id) | e->data.members;
+			c.event = c.event ? c.event : e;
+		}
+	}
+	return c;
+}
+
+/* Find the clean stops. They are a cluster stop if they leave no daemon running. */
+static struct cause stops(const struct incident *i)
+{
+	struct cause c = { .kind = CAUSE_STOP };
+
+	for_each_event (e, i) {
+		if (!event_is(e, "stopping "))
+			continue;
+		c.event = c.event ? c.event : e;
+		c.nodes |= qd_bit(e->data.node);
+		if (c.nodes != qd_bit(e->data.node) && e->data.number &&
+		    !nodes_running_before(i->timeline, e + 1))
+			c.kind = CAUSE_CLUSTER_STOP;
+	}
+	return c;
+}
+
+/* ---- Losses without a recorded cause ---- */
+
+/* Return the first sign of a loss of the node that the causes found so far do not explain. */
+static const struct timeline_event *unexplained_loss(const struct incident *i,
+						     const struct causes *all, uint32_t id)
+{
+	const struct timeline_event *verdict = incident_event(i, id, VERDICT),
+				    *silence = incident_event(i, id, SILENCE);
+	const bool outage = nodes_with(all, CAUSE_DISK_OUTAGE);
+
+	/* A partition explains that a node is fenced, but not that it fails before then. */
+	if (qd_has(nodes_with(all, CAUSE_PARTITION), id))
+		return outage || (verdict && !event_is(verdict, "node-dead ")) ? NULL : silence;
+	if (incident_event(i, id, "stopping "))
+		return silence ? silence : verdict;
+	for_each_event (e, i) {
+		/* Heartbeats that end during a disk outage reveal nothing about the node. */
+		if (qd_has(event_losses(e), id) && !(outage && event_is(e, SILENCE)))
+			return e;
+	}
+	return NULL;
+}
+
+/* Return true if these nodes were all that ran, and none of them saw another one fail. */
+static bool ended_together(const struct incident *i, qd_mask nodes)
+{
+	qd_mask restarted = 0;
+
+	if (!(nodes & (nodes - 1)) ||
+	    (nodes_running_before(i->timeline, &i->timeline->event[i->first]) & ~nodes))
+		return false;
+	for_each_event (e, i) {
+		if (event_is(e, "started ")) {
+			if (e->unclean_start && e->data.detail.reason == QD_STARTED_AGAIN)
+				return false; /* the machine has not booted */
+			restarted |= qd_bit(e->data.writer);
+		}
+		if (e->data.number && event_losses(e) && !qd_has(restarted, e->data.writer))
+			return false;
+	}
+	return true;
+}
+
+static void add_unexplained(const struct incident *i, qd_mask explained, struct causes *all)
+{
+	struct cause blackout = { .kind = CAUSE_BLACKOUT, .guess = true };
+
+	for_each_node (id, incident_affected(i) & ~explained) {
+		const struct timeline_event *e = unexplained_loss(i, all, id);
+
+		/* A node that had a fault finds that it has lost the others. */
+		if (!e ||
+		    (qd_has(e->left, id) && qd_has(explained | blackout.nodes, e->data.writer) &&
+		     (node_state_at(i->timeline, id, e->at_ms) & QUORUM_STATE)))
+			continue;
+		blackout.nodes |= qd_bit(id);
+		if (!blackout.event || e < blackout.event)
+			blackout.event = e;
+	}
+	if (ended_together(i, blackout.nodes)) {
+		add(all, blackout);
+		return;
+	}
+	for_each_node (id, blackout.nodes)
+		add(all,
+		    (struct cause){ .nodes = qd_bit(id), .event = unexplained_loss(i, all, id) });
+}
+
+void causes_find(const struct incident *i, struct causes *ret)
+{
+	const struct timeline_event *first = &i->timeline->event[i->first];
+	const struct cause outage = disk_outage(i), stop = stops(i);
+	qd_mask explained = 0;
+
+	ret->count = 0;
+	add(ret, outage);
+	add(ret, stop);
+	for_each_node (id, incident_affected(i)) {
+		const struct cause c = first_fault(i, id, /* harmful */ true, outage.event != NULL);
+
+		add(ret, c);
+		explained |= c.nodes;
+	}
+	add(ret, partition(i, stop.nodes | (explained & ~nodes_with(ret, CAUSE_HEURISTIC))));
+	add_unexplained(i, explained, ret);
+	if (ret->count)
+		return;
+
+	/* No node was lost, so report the faults that had no such effect. */
+	for_each_node (id, incident_affected(i))
+		add(ret, first_fault(i, id, /* harmful */ false, /* outage */ false));
+	if (!ret->count)
+		add(ret, (struct cause){ .nodes = qd_bit(first->data.node), .event = first });
+}

@@ -1,0 +1,43 @@
+/* Decodes the field QDISK_RECORD of qdiskd's journal entries; see journal.h. */
+#include "journal.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "system/command_output.h"
+
+#define ENTRIES_MAX 5000u
+#define FIELD	    "QDISK_RECORD="
+
+static void on_line(void *arg, const char *line)
+{
+	struct timeline *s = arg;
+	struct timeline_event e = { .at_ms = 0 };
+
+	if (s->count == ENTRIES_MAX || strncmp(line, FIELD, strlen(FIELD)) != 0 ||
+	    !qd_event_from_hex(line + strlen(FIELD), &e.data))
+		return;
+	e.at_ms = e.data.wall_ms;
+	s->event[s->count++] = e;
+}
+
+int journal_read(struct timeline *ret)
+{
+	char lines[32];
+	/* Any user can write to the journal under the daemon's name, but cannot forge _UID. */
+	const char *const argv[] = { "timeout",	 "-k1",
+				     "9",	 "journalctl",
+				     "-q",	 "--no-pager",
+				     "-oexport", "--output-fields=QDISK_RECORD",
+				     lines,	 "SYSLOG_IDENTIFIER=qdiskd",
+				     "_UID=0",	 NULL };
+
+	*ret = (struct timeline){ .from_journal = true };
+	ret->event = calloc(ENTRIES_MAX, sizeof(*ret->event));
+	if (!ret->event)
+		return -ENOMEM;
+	(void)snprintf(lines, sizeof(lines), "--lines=%u", ENTRIES_MAX);
+	(void)command_output_read(argv[0], argv, on_line, ret);
+	return 0;
+}

@@ -1,0 +1,94 @@
+/* Describes the present from the daemon's status; see now.h. */
+#include "now.h"
+
+#include <string.h>
+
+#include "node_state.h"
+#include "qd_protocol.h"
+
+#define ADD(...) qd_text_add(text, NOW_TEXT_LEN, __VA_ARGS__)
+
+static qd_mask mask_of(json_object *status, const char *name)
+{
+	qd_mask nodes = 0;
+
+	for (uint32_t id = 1; id <= QD_NODE_MAX; id++)
+		nodes |= reply_has(reply_get(status, name), id) ? qd_bit(id) : 0;
+	return nodes;
+}
+
+uint32_t now_quorum(json_object *status)
+{
+	if (!reply_bool(status, "corosync.connected"))
+		return 0;
+	return reply_bool(status, "corosync.quorate") ? IS_QUORATE : IS_INQUORATE;
+}
+
+qd_mask now_members(json_object *status)
+{
+	return now_quorum(status) ? mask_of(status, "corosync.members") : 0;
+}
+
+void now_finish_timeline(struct timeline *s, json_object *status, uint64_t now_ms)
+{
+	const uint32_t local_id = (uint32_t)reply_factor(status, "node_id");
+	const struct timeline_event *last = s->count ? &s->event[s->count - 1] : NULL;
+	json_object *nodes = reply_get(status, "nodes");
+
+	for (size_t n = 0; n < reply_count(nodes); n++) {
+		json_object *node = json_object_array_get_idx(nodes, n);
+		const uint32_t id = (uint32_t)reply_factor(node, "id");
+
+		if (qd_bit(id) && !s->node[id - 1].name[0])
+			qd_text_add(s->node[id - 1].name, QD_NAME_LEN, "%s",
+				    reply_string(node, "name"));
+	}
+
+	/* The journal has no heartbeats, but the daemon that wrote its last event may still run. */
+	if (s->from_journal && last && last->data.writer == local_id && now_quorum(status) &&
+	    last->at_ms + (uint64_t)reply_number(status, "uptime_ms") >= now_ms)
+		s->node[last->data.writer - 1].current =
+			(struct last_cycle){ .at_ms = now_ms,
+					     .quorate = now_quorum(status) == IS_QUORATE };
+	timeline_finish(s, now_ms, mask_of(status, "visible") | qd_bit(local_id));
+}
+
+static void describe_node(json_object *status, json_object *node, char *text)
+{
+	const uint32_t id = (uint32_t)reply_factor(node, "id");
+	const char *name = reply_string(node, "name");
+	const bool disk_ok = strcmp(reply_string(node, "disk"), "ok") == 0;
+
+	if (id == reply_factor(status, "node_id")) {
+		if (!disk_ok)
+			ADD(" %s cannot use the quorum disk.", name);
+	} else if (!qd_has(now_members(status), id)) {
+		ADD(disk_ok ? " %s is not a known member, but has recently written heartbeats."
+			    : " The state of %s is unknown; do not assume that it is powered off.",
+		    name);
+	}
+}
+
+bool now_describe(const struct timeline *timeline, json_object *status, char text[NOW_TEXT_LEN])
+{
+	const size_t problems = reply_count(reply_get(status, "problems"));
+	const char *local = reply_string(status, "node_name");
+	json_object *nodes = reply_get(status, "nodes");
+	char names[TIMELINE_NAMES_LEN];
+
+	text[0] = '\0';
+	if (!status)
+		ADD("Now: unknown, because no qdiskd that uses this quorum disk responds on this host.");
+	else if (!now_quorum(status))
+		ADD("Now: qdiskd on %s cannot reach corosync, so the quorum state is unknown.",
+		    local);
+	else
+		ADD("Now: %s is %s, and its corosync membership consists of %s.", local,
+		    quorum_state_name(now_quorum(status)),
+		    timeline_node_names(timeline, now_members(status), names));
+	for (size_t n = 0; n < reply_count(nodes); n++)
+		describe_node(status, json_object_array_get_idx(nodes, n), text);
+	if (problems)
+		ADD(" Run `qdisk-tool status` for the current problems.");
+	return now_quorum(status) == IS_QUORATE && !problems;
+}
