@@ -28,6 +28,20 @@ loss_of() {
 	esac
 }
 
+# cause_of FAULT: print the cause that 'qdisk-tool why' must report, as truth_expect takes it.
+# "unknown" is right only if no running qdiskd can have recorded the cause.
+cause_of() {
+	case $1 in
+	power* | pause) echo unknown ;;
+	request_without_qdiskd* | request_with_hung_qdiskd*) echo 'fence-request|unknown' ;;
+	pause_*) echo stall ;;
+	corosync) echo corosync ;;
+	pacemaker | failed_stop | request) echo fence-request ;;
+	controller) echo 'fence-request?' ;; # Pacemaker may recover without fencing
+	*) echo partition ;;
+	esac
+}
+
 # documented_cost CASE: print the count that may be higher than without a quorum disk, because the
 # manual lists that as a limitation and says how to avoid it. A special case tests each of those remedies.
 documented_cost() {

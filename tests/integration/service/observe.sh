@@ -5,7 +5,7 @@
 #
 # KIND is none, add, setup or conf (clusters.inc), and CASE is as in service.sh. The last line is
 #
-#	result LOST TWICE RESTARTS RESETS UNFENCED DOWNTIME PREDICTION
+#	result LOST TWICE RESTARTS RESETS UNFENCED DOWNTIME PREDICTION WHY
 #
 #	LOST      1 if the client gets no page at the end, otherwise 0
 #	TWICE     1 if the service ever ran on two nodes at once
@@ -14,6 +14,7 @@
 #	UNFENCED  1 if a node that the administrator asked to fence was not reset
 #	DOWNTIME  the seconds for which the client got no page
 #	PREDICTION  'survives' or 'fails', as 'qdisk-tool status' said before the fault; otherwise '-'
+#	WHY       'true' or 'false': whether 'qdisk-tool why' agrees with the truth; '-' without a disk
 #
 # If the cluster or the fault cannot be produced, there is no such line.
 # shellcheck source=tests/integration/cluster/cluster.sh
@@ -28,7 +29,9 @@
 . "$RIG_DIR/../../integration/service/clusters.inc"
 # shellcheck source=tests/integration/service/faults.inc
 . "$RIG_DIR/../../integration/service/faults.inc"
-RIG_PROGRAMS+=" fetch"
+# shellcheck source=tests/integration/service/truth.inc
+. "$RIG_DIR/../../integration/service/truth.inc"
+RIG_PROGRAMS+=" fetch pulse"
 cluster_enter "$@"
 
 # The observation lasts until the service has been up and the cluster at rest for STABLE_S, but at
@@ -123,7 +126,27 @@ predict() {
 # second_fault FAULT@NODE: inject it a little later, unless that node has been reset already.
 second_fault() {
 	nap 2
-	has_died "${1#*@}" || "fault_${1%@*}" "${1#*@}"
+	has_died "${1#*@}" || truth_inject "$(cause_of "${1%@*}")?" "${1#*@}" "fault_${1%@*}" "${1#*@}"
+}
+
+# explanation_check FAULT TARGET: ask a surviving node what happened, and compare its answer.
+explanation_check() {
+	local n asked='' interrupted='' witnesses=()
+	case $1 in
+	request_without_qdiskd*) interrupted=$(another_node "$2") && truth_expect stop "$interrupted" "$TRUTH_SINCE_MS" ;;
+	request_with_hung_qdiskd*) interrupted=$(another_node "$2") && truth_expect 'stall?' "$interrupted" "$TRUTH_SINCE_MS" ;;
+	esac
+	for n in $(all_nodes); do
+		if has_died "$n" || grep -q " n$n freeze" "$RIG_ST/events"; then continue; fi
+		asked=$n
+		[ "$n" = "$interrupted" ] || witnesses+=("$n")
+	done
+	if [ -z "$asked" ]; then
+		asked=1
+		node_thaw 1
+		node_on 1 || node_boot 1
+	fi
+	truth_compare "$asked" "${witnesses[@]}"
 }
 
 logs_print() {
@@ -132,7 +155,7 @@ logs_print() {
 }
 
 run() {
-	local kind=$1 fault second target home count device since home_pid prediction=- n
+	local kind=$1 fault second target home count device since home_pid prediction=- why=- n
 	local faulty='' must_die='' twice=0 restarts=0 server_pid serving='' failures=0
 	IFS=: read -r fault target home count device <<< "$2"
 	IFS=+ read -r fault second <<< "$fault"
@@ -141,6 +164,7 @@ run() {
 	TRANSPORT=knet
 	[[ $fault != *_with_udpu ]] || TRANSPORT=udpu
 	cluster_make "$kind" "$count" "$home"
+	truth_begin
 	! declare -F "prepare_$fault" > /dev/null || "prepare_$fault" "$target"
 	await 10 served_by "$home"
 	refute grep death "$RIG_ST/events"
@@ -148,11 +172,17 @@ run() {
 	home_pid=$server_pid
 	[ -n "$second" ] || prediction=$(predict "$fault" "$target")
 	since=$(rig_now)
-	"fault_$fault" "$target"
+	# A second fault can remove a node before the first one has had any effect.
+	truth_inject "$(cause_of "$fault")${second:+?}" "$target" "fault_$fault" "$target"
 	[ -z "$second" ] || second_fault "$second"
 	observe
 	answers_read
 	report "$since" > "$RIG_ST/result"
+	if [ "$kind" != none ]; then
+		why=true
+		explanation_check "$fault" "$target" || why=false
+	fi
+	sed -i "s/\$/ $why/" "$RIG_ST/result"
 	for n in $faulty $target; do node_thaw "$n"; done
 }
 

@@ -14,7 +14,8 @@
 #
 # Each case is run on a cluster without a quorum disk, and on each kind of cluster with one
 # (clusters.inc). The latter fails if any count in observe.sh is higher than without the disk, or if
-# 'qdisk-tool status' has predicted the wrong outcome. Downtime is only reported.
+# 'qdisk-tool status' has predicted the wrong outcome. Downtime is only reported. A second test
+# fails if 'qdisk-tool why' then contradicts what the test did and observed (truth.inc).
 #
 # Environment: SERVICE_RESULTS  a directory that keeps logs and results, so that an interrupted run
 #                               can be resumed; remove it after changing the code
@@ -92,7 +93,7 @@ run_missing() {
 
 describe() {
 	local lost twice restarts resets unfenced downtime prediction text
-	read -r lost twice restarts resets unfenced downtime prediction <<< "$1"
+	read -r lost twice restarts resets unfenced downtime prediction _ <<< "$1"
 	text="down for $downtime s"
 	[ "$lost" = 0 ] || text="LOST"
 	[ "$twice" = 0 ] || text+=", ran TWICE"
@@ -126,6 +127,12 @@ is_no_worse() {
 	for i in 0 1 2 3 4; do [ "${ours[i]}" -le "${without[i]}" ] || return 1; done
 }
 
+# is_explained KIND CASE
+is_explained() {
+	grep '^# why: ' "$results/$2.$1.log"
+	[[ $(result "$1" "$2") == *' true' ]]
+}
+
 case ${1:-} in
 --list) all_cases; exit ;;
 all) mapfile -t cases < <(all_cases) ;;
@@ -155,6 +162,9 @@ mkdir -p "$results"
 
 run_missing "${cases[@]}"
 for case in "${cases[@]}"; do
-	for kind in $kinds; do check "$case is no worse with $kind" is_no_worse "$kind" "$case"; done
+	for kind in $kinds; do
+		check "$case is no worse with $kind" is_no_worse "$kind" "$case"
+		check "$case is explained truthfully with $kind" is_explained "$kind" "$case"
+	done
 done
 tap_done

@@ -1,0 +1,93 @@
+#!/bin/bash
+# 147_why.sh [SCENARIO...]: compare 'qdisk-tool why' with the truth after the faults that the service
+# tests do not inject. Each scenario has a new cluster of two nodes. Needs FUSE and journald.
+# shellcheck source=tests/integration/cluster/cluster.sh
+. "$(dirname "$0")/cluster.sh"
+# shellcheck source=tests/integration/service/truth.inc
+. "$(dirname "$0")/../service/truth.inc"
+JOURNALD=/lib/systemd/systemd-journald
+[ -c /dev/fuse ] || rig_skip "no /dev/fuse"
+[ -x $JOURNALD ] || rig_skip "systemd-journald is not installed"
+RIG_PROGRAMS+=" pulse"
+cluster_enter "$@"
+
+all_agree() { two_agree; }
+scenario_reset() { :; }
+begin() { cluster_restore && nap 4 && truth_begin; }
+why_has() { jq -e "$1" "$RIG_ST/why.json" > /dev/null; }
+recorded() { node_exec "$1" "$RIG_BUILD/qdisk-tool" why --since 1h 2> /dev/null | grep -F "[$2" > /dev/null; }
+
+journal_start() {
+	node_exec "$1" sh -c 'echo 0123456789abcdef0123456789abcdef > /etc/machine-id
+		printf "[Journal]\nStorage=volatile\nReadKMsg=no\nAudit=\n" > /etc/systemd/journald.conf
+		ln -s /run/systemd/journal/dev-log /dev/log'
+	node_spawn "$1" $JOURNALD > "$RIG_ST/n$1/journald.out" 2>&1
+	await 20 node_exec "$1" test -S /run/systemd/journal/socket
+}
+
+# detects FILTER: the comparison must fail once this jq filter has falsified the explanation.
+detects() { [ -n "$(jq ".late_ms = 0 | .why |= ($1)" "$RIG_ST/truth.json" | jq -rf "$TRUTH_JQ")" ]; }
+
+partition_is_explained_and_false_statements_are_detected() {
+	begin
+	truth_inject partition 2 rig_split 1 2
+	await 60 recorded 1 quorum-lost
+	nap 6
+	truth_compare 1 1 2
+	detects '.incidents = []'
+	detects '.incidents[].causes[].cause = "unknown"'
+	detects '.incidents[].causes[].at_ms -= 30000'
+	detects '.incidents[].quorum[].state = "quorate"'
+	detects '.incidents[].quorum[].state = "unknown"'
+	detects '.now.members = [1, 2]'
+}
+
+blackout_and_manual_confirmation_are_explained() {
+	begin
+	: > "$RIG_ST/power-broken"
+	truth_inject blackout 1 node_power_cut 1 2
+	nap 5
+	cluster_join 2
+	await 60 node_exec 2 "$RIG_BUILD/qdisk-tool" fence-ack -y -y n1 > /dev/null 2>&1
+	nap 5
+	truth_compare 2
+	why_has '.incidents[-1] | .causes[0].guess and (.text | contains("an administrator on n2 confirmed"))'
+}
+
+cluster_stop_is_explained() {
+	begin
+	truth_inject cluster-stop 1 qdiskd_stop 1 2
+	corosync_stop 1 2
+	truth_compare 1
+}
+
+# death_during_outage MODE...: node 2 dies while the disk fails in this way.
+death_during_outage() {
+	journal_start 1
+	begin
+	truth_inject disk-outage 1 lun_all "$@"
+	await 60 recorded 1 disk-lost-for-all
+	: > "$RIG_ST/power-broken"
+	truth_inject unknown 2 node_power_cut 2
+	await 60 status_is 1 '.corosync.members | length' 1
+	nap 5
+	truth_compare 1 1
+	why_has '.source == "journal"'
+	lun_all ok
+	await 60 recorded 1 "last-heartbeat"
+	nap 5
+	truth_compare 1 1
+	why_has '.source == "disk"'
+}
+journal_is_used_while_the_disk_fails() { death_during_outage err; }
+journal_is_used_while_the_disk_hangs() { death_during_outage hang rw; }
+
+[ $# != 0 ] || set -- partition_is_explained_and_false_statements_are_detected \
+	blackout_and_manual_confirmation_are_explained cluster_stop_is_explained \
+	journal_is_used_while_the_disk_fails journal_is_used_while_the_disk_hangs
+for name; do
+	cluster_start 2 votes=1 votes_unset=1 token=3000 default_times=1 lun=faulty
+	scenario "$name"
+	rig_stop
+done
+tap_done
