@@ -17,14 +17,14 @@
 /* The conditions of a node that can cause an incident, and the events that begin them. */
 static const struct {
 	enum cause_kind kind;
-	const char *names;
 	uint32_t condition;
+	const char *names;
 } faults[] = {
-	{ CAUSE_STALL, "stalled ", 0 },
-	{ CAUSE_COROSYNC, "corosync-lost ", LACKS_COROSYNC },
-	{ CAUSE_DISK_ACCESS, "disk-hangs disk-errors disk-lost ", LACKS_DISK },
-	{ CAUSE_HEURISTIC, "heuristic-down ", FAILS_HEURISTIC },
-	{ CAUSE_DISK_SLOW, "disk-slow ", HAS_SLOW_DISK },
+	{ CAUSE_STALL, 0, "stalled " },
+	{ CAUSE_COROSYNC, LACKS_COROSYNC, "corosync-lost " },
+	{ CAUSE_DISK_ACCESS, LACKS_DISK, "disk-hangs disk-errors disk-lost " },
+	{ CAUSE_HEURISTIC, FAILS_HEURISTIC, "heuristic-down " },
+	{ CAUSE_DISK_SLOW, HAS_SLOW_DISK, "disk-slow " },
 };
 
 static uint64_t start_ms(const struct cause *c)

@@ -455,7 +455,7 @@ void timeline_print_limitations(const struct timeline *timeline, const struct to
 	if (timeline->from_journal)
 		(void)fprintf(
 			out,
-			"%sThe quorum disk could not be read, so this report is based on the local journal and lacks the records of the other nodes\n",
+			"%sThe quorum disk is unavailable, so this report is based on the local journal and lacks the records of the other nodes\n",
 			before);
 	else if (!area->label.has_ext)
 		(void)fprintf(

@@ -22,6 +22,7 @@
 #include "client/text.h"
 
 #define TIMEOUT_MS	3000u
+#define HUNG_MS		2000   /* the daemon's I/O counts as hung after this time */
 #define REPORT_PERIOD_S 86400u /* the period that the HTML report covers by default */
 #define DATE		"%A, %-d %B %Y, %H:%M:%S"
 #define BEFORE_S	10u /* the event list starts this long before the incident */
@@ -294,6 +295,23 @@ static int disk_read(const struct options *o, const struct why *why, struct tool
 		"qdiskd does not respond, and this host does not see exactly one quorum disk; specify the disk with -c DEVICE or -c LABEL");
 }
 
+/* Replace the timeline with the journal's. Return false, changing nothing, if that has no events. */
+static bool journal_use(const struct why *why, struct tool_area *area, struct timeline *timeline)
+{
+	static struct timeline journal; /* large */
+
+	if (journal_read(&journal) != 0 || journal.count == 0) {
+		timeline_free(&journal);
+		return false;
+	}
+	timeline_free(timeline);
+	*timeline = journal;
+	area->label.cluster[0] = '\0';
+	qd_text_add(area->label.cluster, sizeof(area->label.cluster), "%s",
+		    reply_string(why->status, "cluster"));
+	return true;
+}
+
 /* Read the events from the quorum disk or, if this node's disk is unavailable, from the journal. */
 static int records_read(const struct options *o, const struct why *why, struct tool_area *area,
 			struct timeline *timeline)
@@ -304,17 +322,17 @@ static int records_read(const struct options *o, const struct why *why, struct t
 		return rc;
 	if (rc == TOOL_OK)
 		rc = timeline_read(area, (uint32_t)reply_factor(why->status, "node_id"), timeline);
-	if (rc != TOOL_OK) {
-		if (o->where && !why->status)
-			return rc;
-		if (journal_read(timeline) != 0 || timeline->count == 0)
-			return tool_error(
-				rc,
-				"the journal has no readable events of qdiskd either; run 'qdisk-tool status', or try another node");
-		area->label.cluster[0] = '\0';
-		qd_text_add(area->label.cluster, sizeof(area->label.cluster), "%s",
-			    reply_string(why->status, "cluster"));
-	}
+	if (rc != TOOL_OK && o->where && !why->status)
+		return rc; /* the journal may be about another disk */
+	if (rc != TOOL_OK && !journal_use(why, area, timeline))
+		return tool_error(
+			rc,
+			"the journal has no readable events of qdiskd either; run 'qdisk-tool status', or try another node");
+
+	/* A disk that can be read but not written lacks the newest events. */
+	if (rc == TOOL_OK && (reply_get(why->status, "latency.failing") ||
+			      reply_number(why->status, "latency.in_flight_ms") > HUNG_MS))
+		(void)journal_use(why, area, timeline);
 	timeline->storage = area->path[0] && !is_device(area->path) ? STORAGE_FILE : STORAGE_DEVICE;
 	now_finish_timeline(timeline, why->status, why->now_ms);
 	return TOOL_OK;

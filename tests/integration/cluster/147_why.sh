@@ -20,9 +20,10 @@ recorded() { node_exec "$1" "$RIG_BUILD/qdisk-tool" why --since 1h 2> /dev/null 
 journal_start() {
 	node_exec "$1" sh -c 'echo 0123456789abcdef0123456789abcdef > /etc/machine-id
 		printf "[Journal]\nStorage=volatile\nReadKMsg=no\nAudit=\n" > /etc/systemd/journald.conf
+		unshare --cgroup mount -t cgroup2 none /sys/fs/cgroup # journald does not start without it
 		ln -s /run/systemd/journal/dev-log /dev/log'
 	node_spawn "$1" $JOURNALD > "$RIG_ST/n$1/journald.out" 2>&1
-	await 20 node_exec "$1" test -S /run/systemd/journal/socket
+	await 20 node_exec "$1" test -e /run/log/journal/0123456789abcdef0123456789abcdef/system.journal
 }
 
 # detects FILTER: the comparison must fail once this jq filter has falsified the explanation.
@@ -61,30 +62,33 @@ cluster_stop_is_explained() {
 	truth_compare 1
 }
 
-# death_during_outage MODE...: node 2 dies while the disk fails in this way.
+# death_during_outage SURVIVOR MODE...: the other node dies while the disk fails in this way.
 death_during_outage() {
-	journal_start 1
+	local dead=$((3 - $1))
+	journal_start "$1"
 	begin
-	truth_inject disk-outage 1 lun_all "$@"
-	await 60 recorded 1 disk-lost-for-all
+	truth_inject disk-outage "$1" lun_all "${@:2}"
+	await 60 recorded "$1" disk-lost-for-all
 	: > "$RIG_ST/power-broken"
-	truth_inject unknown 2 node_power_cut 2
-	await 60 status_is 1 '.corosync.members | length' 1
+	truth_inject unknown $dead node_power_cut $dead
+	await 60 status_is "$1" '.corosync.members | length' 1
 	nap 5
-	truth_compare 1 1
+	truth_compare "$1" "$1"
 	why_has '.source == "journal"'
 	lun_all ok
-	await 60 recorded 1 "last-heartbeat"
+	await 60 recorded "$1" last-heartbeat
 	nap 5
-	truth_compare 1 1
+	truth_compare "$1" "$1"
 	why_has '.source == "disk"'
 }
-journal_is_used_while_the_disk_fails() { death_during_outage err; }
-journal_is_used_while_the_disk_hangs() { death_during_outage hang rw; }
+journal_is_used_while_the_disk_fails() { death_during_outage 1 err; }
+journal_is_used_while_the_disk_hangs() { death_during_outage 1 hang rw; }
+journal_is_used_while_only_writes_fail() { death_during_outage 2 err w; }
 
 [ $# != 0 ] || set -- partition_is_explained_and_false_statements_are_detected \
 	blackout_and_manual_confirmation_are_explained cluster_stop_is_explained \
-	journal_is_used_while_the_disk_fails journal_is_used_while_the_disk_hangs
+	journal_is_used_while_the_disk_fails journal_is_used_while_the_disk_hangs \
+	journal_is_used_while_only_writes_fail
 for name; do
 	cluster_start 2 votes=1 votes_unset=1 token=3000 default_times=1 lun=faulty
 	scenario "$name"

@@ -21,6 +21,10 @@ def delay_ms:
 	elif .cause == "partition" or (.cause == "unknown" and any($causes[]; .cause == "disk-outage")) then 20000
 	else 0 end;
 
+# An unrecorded request to fence a node takes effect only when the node dies.
+def is_time_of_death:
+	. as $c | .cause == "unknown" and any(observed(.nodes[]); .state == "down" and (.from_ms - $c.at_ms | fabs) <= $slack);
+
 def wrong_causes:
 	($t.faults[] | select(.required) | . as $f | select(any($causes[]; fits($f)) | not)
 		| "the cause \(.causes | join(" or ")) is missing for node \(.node)"),
@@ -31,11 +35,14 @@ def wrong_causes:
 			| "the cause \(.cause) of nodes \(.nodes) did not happen"
 		else
 			select(any($fitting[]; $c.at_ms >= .from_ms - $slack and $c.at_ms <= .to_ms + $slack + ($c | delay_ms)) | not)
+			| select(is_time_of_death | not)
 			| "the time of the cause \(.cause) is off by \(.at_ms - $fitting[0].from_ms) ms"
 		end);
 
+# No heartbeat can cover the last moments yet, so they may be unknown.
 def wrong_quorum:
-	$claims[] | . as $c | observed(.node) | select(.state != $c.state and overlap($c) > $slack)
+	$claims[] | if .state == "unknown" then .to_ms = ([.to_ms, $t.why.now.at_ms - $slack] | min) else . end
+	| . as $c | observed(.node) | select(.state != $c.state and overlap($c) > $slack)
 	| select($c.state != "unknown" or (.state != "down" and (.node | among($t.witnesses))))
 	| "node \(.node) was \(.state), not \($c.state), for \(overlap($c)) ms";
 
