@@ -84,7 +84,7 @@ devices() {
 # because qdiskd rejects poison-pill fencing on a virtual one.
 daemons_accept() {
 	# shellcheck disable=SC2016 # expanded inside
-	node 1 unshare --ipc --pid --fork --kill-child --mount-proc bash -ec '
+	node 1 unshare --ipc --pid --fork --kill-child --mount-proc "$PWD/../../lib/rig/no-sysrq.sh" bash -ec '
 		for dir in /run /dev/shm /sys/hypervisor; do [ ! -d $dir ] || mount -t tmpfs none $dir; done
 		mount --bind /dev/null /proc/cpuinfo
 		printf "system {\nsched_rr: no\nmove_to_root_cgroup: no\nallow_knet_handle_fallback: yes\n}\n" |
