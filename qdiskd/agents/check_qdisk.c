@@ -41,13 +41,19 @@ static void usage(FILE *out)
 		TIMEOUT_S, STATUS_SOCKET);
 }
 
+static const struct option long_options[] = {
+	{ "help", no_argument, NULL, 'h' },
+	{ "version", no_argument, NULL, 'V' },
+	{ 0 },
+};
+
 /* Parse the command line. Return 0, or -1 after printing an error. Exits for -h and -V. */
 static int options_read(int argc, char **argv, struct options *o)
 {
 	int c;
 
 	opterr = 0; /* getopt() writes to stderr, but monitoring systems display stdout */
-	while ((c = getopt(argc, argv, "w:c:t:s:hV")) != -1) {
+	while ((c = getopt_long(argc, argv, "w:c:t:s:hV", long_options, NULL)) != -1) {
 		const unsigned max = c == 't' ? TIMEOUT_MAX_S : LIMIT_MAX_MS;
 		unsigned *number = c == 't'   ? &o->timeout_s
 				   : c == 'w' ? &o->limits.warning_ms
@@ -62,6 +68,10 @@ static int options_read(int argc, char **argv, struct options *o)
 		}
 		if (c == 's') {
 			o->socket = optarg;
+		} else if (c == '?' && !optopt) {
+			(void)printf("QDISK UNKNOWN - %s: unknown option; see 'check_qdisk -h'\n",
+				     argv[optind - 1]);
+			return -1;
 		} else if (c == '?') {
 			(void)printf("QDISK UNKNOWN - -%c: unknown option or missing value; "
 				     "see 'check_qdisk -h'\n",
