@@ -1,6 +1,7 @@
 /* Writes the HTML report of `qdisk-tool why --html`. */
 #include "report.h"
 
+#include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -220,7 +221,9 @@ void report_write(const struct report *r, FILE *out)
 /* Start journalctl. The result has no stream if it cannot be run. */
 static struct command_pipe journal_open(uint64_t since_s)
 {
-	char since[32], lines[32];
+	const struct passwd *pacemaker = getpwnam("hacluster");
+	char since[32], lines[32], pacemaker_uid[32];
+	/* Any user can write to the journal under these names, but cannot forge _UID. */
 	const char *const argv[] = { "timeout",
 				     "20",
 				     "journalctl",
@@ -234,11 +237,15 @@ static struct command_pipe journal_open(uint64_t since_s)
 				     "-tpacemakerd",
 				     "-tpacemaker-fenced",
 				     "-tpacemaker-controld",
+				     "_UID=0",
+				     pacemaker_uid,
 				     NULL };
 	struct command_pipe journal;
 
 	(void)snprintf(since, sizeof(since), "--since=@%llu", (unsigned long long)since_s);
 	(void)snprintf(lines, sizeof(lines), "--lines=%u", JOURNAL_MAX);
+	(void)snprintf(pacemaker_uid, sizeof(pacemaker_uid), "_UID=%u",
+		       pacemaker ? pacemaker->pw_uid : 0);
 	(void)command_pipe_open(argv[0], argv, COMMAND_READ_QUIET, &journal);
 	return journal;
 }

@@ -13,6 +13,7 @@ now=$(date +%s)
 # The fake journal contains a line that attempts HTML injection.
 mkdir "$tmp/bin"
 printf '#!/bin/sh\necho "2026-12-20T03:12:07 n1 corosync: </pre><script>alert(2)</script>"\n' > "$tmp/bin/journalctl"
+echo 'echo "$*" | grep -qw _UID=0 || echo "n1 qdiskd: forged by a user"' >> "$tmp/bin/journalctl"
 chmod +x "$tmp/bin/journalctl"
 PATH=$tmp/bin:$PATH
 
@@ -63,6 +64,7 @@ check why_command_explains_last_incident_as_text in_words
 nothing_from_outside() {
 	! grep -noE '(https?:|//|src=|href=|url\(|@import|<script|<link|<img|<iframe)' "$tmp/report.html" || return 1
 	grep -q '&#60;script&#62;alert(1)&#60;/script&#62; &#38; &#34;&#39;' "$tmp/report.html" || because "no event" || return 1
+	! grep -q 'forged by a user' "$tmp/report.html" || because "forged journal entry" || return
 	grep -q 'corosync: &#60;/pre&#62;&#60;script&#62;alert(2)' "$tmp/report.html" || because "no journal"
 }
 check report_has_no_external_resources_and_escapes_all_text nothing_from_outside
