@@ -151,6 +151,21 @@ static struct cause first_fault(const struct incident *i, uint32_t id, bool harm
 
 /* ---- Causes that concern several nodes ---- */
 
+/* Return when the first node regained the disk after `from`; 0 if no recovery is recorded. */
+static uint64_t outage_end_ms(const struct timeline *s, const struct timeline_event *from)
+{
+	const uint64_t own_ms = condition_end_ms(s, from, LACKS_DISK);
+
+	for (const struct timeline_event *e = from; e < s->event + s->count; e++) {
+		/* After a start, a recovery may belong to a later outage. */
+		if (event_is(e, "started ") || (own_ms && e->at_ms >= own_ms))
+			break;
+		if (event_is(e, "disk-answers disk-errors-over "))
+			return e->at_ms;
+	}
+	return own_ms;
+}
+
 /* Find a disk outage. It may have begun long before the incident. */
 static struct cause disk_outage(const struct incident *i)
 {
@@ -172,7 +187,7 @@ static struct cause disk_outage(const struct incident *i)
 					       .nodes = (*first)->data.members |
 							qd_bit(e->data.writer),
 					       .event = *first,
-					       .end_ms = condition_end_ms(s, e, LACKS_DISK) };
+					       .end_ms = outage_end_ms(s, e) };
 	}
 	return (struct cause){ .event = NULL };
 }

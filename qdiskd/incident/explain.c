@@ -241,7 +241,9 @@ static void describe_action(const struct incident *i, const struct timeline_even
 		ADD("At %s, %s became master. ", at, node);
 	else if (event_is_new_daemon(e))
 		ADD("At %s, qdiskd started on %s%s. ", at, node,
-		    e->data.detail.reason == QD_STARTED_BOOT ? " after a boot" : "");
+		    e->data.detail.reason == QD_STARTED_BOOT
+			    ? " for the first time since that node booted"
+			    : "");
 	else
 		describe_fencing(i, e, text);
 }

@@ -3,6 +3,8 @@
 
 #include "qd_protocol.h"
 
+#define DISK_FAULTS (LACKS_DISK | IN_DISK_OUTAGE | HAS_FAILING_IO)
+
 /* The conditions that a node's own events begin and end. See qdiskd(8), "EVENTS". */
 static const struct {
 	const char *names;
@@ -16,9 +18,11 @@ static const struct {
 	{ "heuristic-up ", 0, FAILS_HEURISTIC },
 	{ "disk-slow ", HAS_SLOW_DISK, 0 },
 	{ "disk-latency-ok ", 0, HAS_SLOW_DISK },
-	{ "disk-hangs disk-errors disk-lost ", LACKS_DISK, 0 },
+	{ "disk-hangs disk-errors ", HAS_FAILING_IO, 0 },
+	{ "disk-lost ", LACKS_DISK, 0 },
 	{ "disk-lost-for-all ", LACKS_DISK | IN_DISK_OUTAGE, 0 },
-	{ "disk-answers disk-errors-over outage-ended master ", 0, LACKS_DISK | IN_DISK_OUTAGE },
+	{ "disk-answers disk-errors-over ", 0, DISK_FAULTS },
+	{ "outage-ended master ", 0, LACKS_DISK | IN_DISK_OUTAGE },
 };
 
 static uint32_t conditions_after(uint32_t before, const struct timeline_event *e)
@@ -30,7 +34,11 @@ static uint32_t conditions_after(uint32_t before, const struct timeline_event *e
 			c = (c & ~effects[i].ends) | effects[i].begins;
 	}
 	if (event_is(e, "vote-back ") && e->data.detail.reason != QD_EVENT_REASON(QD_REASON_OUTAGE))
-		c &= ~(uint32_t)(LACKS_DISK | IN_DISK_OUTAGE);
+		c &= ~(uint32_t)DISK_FAULTS;
+
+	/* A node that cannot write may still read of a new master, or leave outage mode. */
+	if (c & HAS_FAILING_IO)
+		c |= LACKS_DISK;
 	if (c & HAS_ENDED)
 		return HAS_ENDED;
 	if (e->data.state == QD_STATE_MASTER)
@@ -79,6 +87,23 @@ static uint64_t ran_until_ms(const struct timeline *s, const struct timeline_eve
 	return cycle->quorate == !!(e->data.flags & QD_EVENT_QUORATE) ? cycle->at_ms : e->at_ms;
 }
 
+/*
+ * Return until when a daemon ran between two consecutive events. A paused machine whose clock stops
+ * records no stall, so the only evidence is that a peer declared the node dead.
+ */
+static uint64_t awake_until_ms(const struct timeline_event *e, const struct timeline_event *next)
+{
+	if (event_is(next, "stalled "))
+		return timeline_event_start_ms(next);
+	if (e->conditions & LACKS_DISK)
+		return next->at_ms; /* the disk explains the missing heartbeats */
+	for (const struct timeline_event *o = e; o < next; o++) {
+		if (o->data.node == e->data.writer && event_is(o, "node-dead "))
+			return timeline_event_start_ms(o);
+	}
+	return next->at_ms;
+}
+
 /* Return until when the state in `e` holds. `next` is the node's next event, or NULL. */
 static uint64_t known_until_ms(const struct timeline *s, const struct timeline_event *e,
 			       const struct timeline_event *next)
@@ -89,7 +114,7 @@ static uint64_t known_until_ms(const struct timeline *s, const struct timeline_e
 		return ran_until_ms(s, e, next->at_ms);
 	if (next->data.lost || next->data.number != e->data.number + 1)
 		return e->at_ms; /* events are missing */
-	return event_is(next, "stalled ") ? timeline_event_start_ms(next) : next->at_ms;
+	return awake_until_ms(e, next);
 }
 
 static void derive_for_node(struct timeline *s, uint32_t node)

@@ -17,7 +17,8 @@ enum condition {
 	HAS_SLOW_DISK = 1 << 5,
 	IN_DISK_OUTAGE = 1 << 6,
 	LACKS_COROSYNC = 1 << 7,
-	HAS_ENDED = 1 << 8, /* the daemon is stopping or self-fencing */
+	HAS_ENDED = 1 << 8,	 /* the daemon is stopping or self-fencing */
+	HAS_FAILING_IO = 1 << 9, /* its I/O hangs or returns errors; implies LACKS_DISK */
 };
 
 /** The conditions that make up the quorum state. */

@@ -447,6 +447,33 @@ static void print_clock_offset(const struct timeline *s, const struct timeline_n
 	(void)fputs(", to which all times have been converted\n", out);
 }
 
+/* Return true if the times of a node's events contradict the order in which it wrote them. */
+static bool is_out_of_order(const struct timeline *s, uint32_t id)
+{
+	const struct timeline_event *newest = NULL;
+
+	if (s->from_journal)
+		return false; /* each daemon numbers its journal entries from 1 */
+	for (const struct timeline_event *e = s->event; e < s->event + s->count; e++) {
+		if (e->data.writer != id || !e->data.number)
+			continue;
+		if (!newest || e->data.number > newest->data.number)
+			newest = e;
+		else if (e->at_ms > newest->at_ms + SAME_MS)
+			return true;
+	}
+	return false;
+}
+
+static void print_order_warning(const char *name, const char *before, FILE *out)
+{
+	(void)fputs(before, out);
+	tool_text_show(out, name);
+	(void)fputs(
+		": its events are out of order, probably because a clock was changed, so this report may be wrong; compare it with that node's journal\n",
+		out);
+}
+
 void timeline_print_limitations(const struct timeline *timeline, const struct tool_area *area,
 				const char *before, FILE *out)
 {
@@ -455,7 +482,7 @@ void timeline_print_limitations(const struct timeline *timeline, const struct to
 	if (timeline->from_journal)
 		(void)fprintf(
 			out,
-			"%sThe quorum disk is unavailable, so this report is based on the local journal and lacks the records of the other nodes\n",
+			"%sThis command or the local qdiskd cannot access the quorum disk, so this report is based on the local journal and lacks the records of the other nodes\n",
 			before);
 	else if (!area->label.has_ext)
 		(void)fprintf(
@@ -470,6 +497,8 @@ void timeline_print_limitations(const struct timeline *timeline, const struct to
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++) {
 		print_skipped_events(&timeline->node[id - 1],
 				     timeline_node_name(timeline, id, text), before, out);
+		if (is_out_of_order(timeline, id))
+			print_order_warning(timeline_node_name(timeline, id, text), before, out);
 		print_clock_offset(timeline, &timeline->node[id - 1],
 				   timeline_node_name(timeline, id, text), before, out);
 	}

@@ -276,7 +276,61 @@ CASE(blackout_without_cycle_history_has_no_time, pair, start(200, 1, QD_STARTED_
 CASE(crash_of_all_daemons_is_no_blackout, pair, start(200, 1, QD_STARTED_AGAIN),
      start(201, 2, QD_STARTED_AGAIN), assert_causes(3, "unknown+unknown"))
 
+/* ---- Recovery of the disk ---- */
+
+TEST(reading_of_a_new_master_is_no_recovery_from_write_errors, pair)
+{
+	put(101, 1, "disk-errors", 1)->age_ms = 1000;
+	put(106, 1, "master", 2);
+	put(160, 1, "disk-errors-over", 1);
+	assert_causes(3, "disk-access");
+	has(text, "unavailable to n1 from 22:15:00 to 22:16:00.");
+}
+
+TEST(reading_of_a_new_master_is_no_recovery_from_a_hung_write, pair)
+{
+	put(100, 1, "disk-hangs", 1);
+	put(106, 1, "master", 2);
+	assert_causes(3, "disk-access");
+	has(text, "no recovery is recorded");
+}
+
+TEST(node_lacks_the_disk_after_the_outage_has_ended_for_its_peer, pair)
+{
+	put(100, 1, "disk-errors", 1);
+	put(103, 1, "disk-lost-for-all", 1);
+	put(104, 2, "disk-errors", 2);
+	put(129, 2, "disk-errors-over", 2);
+	put(130, 1, "outage-ended", 1);
+	assert_causes(3, "disk-outage");
+	has(text, "from 22:15:00 to 22:15:29.");
+	assert_true(node_state_at(&timeline, 1, ms(140)) & LACKS_DISK);
+}
+
 /* ---- Quorum ---- */
+
+TEST(quorum_is_unknown_during_a_pause_that_only_a_peer_recorded, pair)
+{
+	dies(100, 1, 2);
+	membership(106, 2, 2, true);
+	membership(115, 1, 1, false);
+	assert_causes(3, "unknown");
+	has(text, "n1: quorate from 22:14:58, unknown from 22:15:00, inquorate from 22:15:15");
+}
+
+TEST(clock_that_was_set_back_is_reported_as_a_limitation, pair)
+{
+	static const struct tool_area area;
+	FILE *out = fmemopen(text, sizeof(text), "w");
+
+	put(4000, 1, "stopping", 1);
+	start(500, 1, QD_STARTED_BOOT);
+	timeline_finish(&timeline, ms(20000), 0);
+	timeline_print_limitations(&timeline, &area, "", out);
+	(void)fclose(out);
+	has(text, "n1: its events are out of order");
+	lacks(text, "n2: ");
+}
 
 TEST(quorum_is_unknown_while_corosync_hangs, pair)
 {
