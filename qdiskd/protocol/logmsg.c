@@ -126,8 +126,7 @@ const char *qd_fence_status_text(enum qd_fence_status status)
 			"fencing by qdiskd is disabled; see the setting 'fence' in qdisk(5)",
 		[QD_FENCE_STATUS_UNDEFINED] = "no fence method is configured for the node",
 		[QD_FENCE_STATUS_UNARMED] =
-			"the node was not seen with an armed watchdog, or may still be petting it "
-			"after a disk outage; use a fence device",
+			"the node was not seen with an armed watchdog, or may still be petting it after a disk outage; use a fence device",
 	};
 
 	return status < sizeof(texts) / sizeof(texts[0]) ? texts[status] : "unknown";

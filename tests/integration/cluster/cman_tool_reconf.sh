@@ -150,8 +150,8 @@ attribute_changes_are_applied_or_rejected_as_documented() {
 	reboot="0"|configuration reloaded
 	reboot="1" allow_kill="0"|configuration reloaded
 	paranoid="1" io_timeout="1"|configuration reloaded
-	min_score="1" stop_cman="1"|stop_cman="1" has no effect: a node without
-	priority="2" status_file="/run/status"|priority="2" has no effect: the daemon
+	min_score="1" stop_cman="1"|stop_cman="1" has no effect: a node that cannot find
+	priority="2" status_file="/run/status"|priority="2" has no effect: qdiskd always
 	fence="kill"|configuration reloaded
 	watchdog="/dev/none"|cannot apply the new watchdog: watchdog /dev/none: No such file or directory; load its driver, or the softdog module if there is no hardware watchdog; keeping the previous configuration
 	tko_up="4"|configuration reloaded
