@@ -187,7 +187,7 @@ size_t pending_reexec_reply(struct daemon *d, bool begin, char *text, size_t siz
 		else if (d->watchdog.device.fd >= 0)
 			(void)reject(
 				d,
-				"a watchdog is armed; stop and start qdiskd instead, while another node is quorate");
+				"a watchdog is armed; stop and start qdiskd instead, while all other nodes are running");
 		else
 			(void)dry_run_start(d);
 	}
