@@ -59,9 +59,16 @@ printed_command_reproduces_the_violation() {
 		grep -q '^seed [0-9]* of commit [0-9a-z]' "$out/found"
 }
 
+# fresh_run FILE OPTION...: a random seed may find a real violation, so show the output on failure.
+fresh_run() {
+	timeout 60 "$SIM" --seeds fresh --seconds 1 "${@:2}" >"$1" 2>&1 && return
+	echo "# the simulator exited with status $?"
+	sed 's/^/# /' "$1"
+	return 1
+}
+
 fresh_seeds_differ_and_end_in_time() {
-	timeout 60 "$SIM" --seeds fresh --seconds 1 --jobs 2 >"$out/one" &&
-		timeout 60 "$SIM" --seeds fresh --seconds 1 >"$out/two" || return
+	fresh_run "$out/one" --jobs 2 && fresh_run "$out/two" || return
 	grep -q '^seeds from [0-9]* on$' "$out/one" &&
 		[ "$(grep '^seeds from' "$out/one")" != "$(grep '^seeds from' "$out/two")" ]
 }
