@@ -101,7 +101,7 @@ check_vm := tests/system/vm/vm.sh
 # These take precedence over other processes, so no cluster test may run beside them. nvme_gfs2 has
 # the shortest timeouts, so it comes last, when soak-vm has finished the others.
 check_storage := $(patsubst %,tests/system/vm/%.sh,san nfs scsi mpath nvme_gfs2)
-# check-all runs a part of one of these. The other two have not passed as a whole yet.
+# check-all runs a part of one of these. Add the other two once soak-vm has passed.
 check_storage_rotated := $(filter-out %/nvme_gfs2.sh %/nfs.sh,$(check_storage))
 check_everyday := tests/integration/transient_faults/everyday.sh
 check_cman := $(sort $(wildcard tests/integration/cluster/cman_tool_*.sh tests/integration/cluster/libcman_*.sh))
