@@ -81,12 +81,15 @@ devices() {
 # ---- Validating the result ----
 
 # Start corosync, and ask qdiskd whether it would start. The node poses as a physical machine,
-# because qdiskd rejects poison-pill fencing on a virtual one.
+# because qdiskd rejects poison-pill fencing on a virtual one. It sees only this test's disks,
+# because other tests use the same label.
 daemons_accept() {
+	grep -E "^major|^\$| (${dev##*/}|${spare##*/})\$" /proc/partitions > "$tmp/own_disks"
 	# shellcheck disable=SC2016 # expanded inside
 	node 1 unshare --ipc --pid --fork --kill-child --mount-proc "$PWD/../../lib/rig/no-sysrq.sh" bash -ec '
 		for dir in /run /dev/shm /sys/hypervisor; do [ ! -d $dir ] || mount -t tmpfs none $dir; done
 		mount --bind /dev/null /proc/cpuinfo
+		mount --bind "$0" /proc/partitions
 		printf "system {\nsched_rr: no\nmove_to_root_cgroup: no\nallow_knet_handle_fallback: yes\n}\n" |
 			cat /etc/corosync/corosync.conf - > /run/corosync.conf
 		corosync -f -c /run/corosync.conf &
@@ -94,7 +97,7 @@ daemons_accept() {
 			kill -0 $! && [ $SECONDS -lt 60 ] || exit 1
 			sleep 0.2
 		done
-		"$@"' bash "${wrapper[@]}" "$BUILD/qdiskd" -n
+		"$@"' "$tmp/own_disks" "${wrapper[@]}" "$BUILD/qdiskd" -n
 }
 
 # The nodes have fake fence agents, so look up each parameter in the metadata of the real one.
