@@ -23,7 +23,6 @@ static const struct {
 	{ CAUSE_STALL, 0, "stalled " },
 	{ CAUSE_COROSYNC, LACKS_COROSYNC, "corosync-lost " },
 	{ CAUSE_DISK_ACCESS, LACKS_DISK, "disk-hangs disk-errors disk-lost " },
-	{ CAUSE_HEURISTIC, FAILS_HEURISTIC, "heuristic-down " },
 	{ CAUSE_DISK_SLOW, HAS_SLOW_DISK, "disk-slow " },
 };
 
@@ -80,6 +79,10 @@ static struct cause fault_of(const struct timeline *s, const struct timeline_eve
 			c.kind = faults[n].kind;
 			c.end_ms = condition_end_ms(s, e, faults[n].condition);
 		}
+	}
+	if (event_is(e, "heuristic-down ")) {
+		c.kind = CAUSE_HEURISTIC;
+		c.end_ms = e->recovered_ms;
 	}
 	if (event_is(e, "disk-split "))
 		c.kind = CAUSE_DISK_SPLIT;

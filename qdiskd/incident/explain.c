@@ -51,10 +51,41 @@ static const char *time_text(const struct incident *i, uint64_t at_ms, char text
 	return tool_time("%F %T", at_ms, text);
 }
 
+/*
+ * Return true if the event shows that a node was really fenced. qdiskd also records "node-fenced"
+ * for an administrator's confirmation, which is valid until the node starts again.
+ */
+static bool is_real_fencing(const struct incident *i, const struct timeline_event *fencing)
+{
+	bool confirmed = false;
+
+	if (!event_is(fencing, "node-fenced "))
+		return false;
+	for_each_event (e, i) {
+		if (e->data.node != fencing->data.node)
+			continue;
+		if (event_is(e, "fence-confirmed "))
+			confirmed = true;
+		else if (event_is_new_daemon(e) && e > fencing)
+			break;
+		else if (event_is_new_daemon(e))
+			confirmed = false;
+	}
+	return !confirmed;
+}
+
+static qd_mask fenced_nodes(const struct incident *i)
+{
+	qd_mask nodes = 0;
+
+	for_each_event (e, i)
+		nodes |= is_real_fencing(i, e) ? qd_bit(e->data.node) : 0;
+	return nodes;
+}
+
 void incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 {
-	const qd_mask fenced =
-		incident_nodes(i, "node-fenced ") & ~incident_nodes(i, "fence-confirmed ");
+	const qd_mask fenced = fenced_nodes(i);
 	const qd_mask failed = incident_nodes(i, "fencing-failed "),
 		      reset = incident_nodes(i, "self-fenced ");
 	struct causes all;
@@ -222,8 +253,7 @@ static void describe_fencing(const struct incident *i, const struct timeline_eve
 		ADD("At %s, an attempt by %s to fence %s failed. ", at, writer, node);
 	else if (event_is(e, "node-evicted "))
 		ADD("At %s, %s evicted %s. ", at, writer, node);
-	else if (event_is(e, "node-fenced ") &&
-		 !incident_event(i, e->data.node, "fence-confirmed "))
+	else if (is_real_fencing(i, e))
 		ADD("At %s, %s recorded %s as %s. ", at, writer, node,
 		    e->data.detail.reason == QD_FENCED_FABRIC ? "cut off from shared storage"
 							      : "fenced");

@@ -1,6 +1,8 @@
 /* Derives each node's state, and for how long each record proves it; see node_state.h. */
 #include "node_state.h"
 
+#include <string.h>
+
 #include "qd_protocol.h"
 
 #define DISK_FAULTS (LACKS_DISK | IN_DISK_OUTAGE | HAS_FAILING_IO)
@@ -14,8 +16,6 @@ static const struct {
 	{ "stopping self-fenced ", HAS_ENDED, 0 },
 	{ "corosync-lost corosync-killed ", LACKS_COROSYNC, 0 },
 	{ "corosync-back ", 0, LACKS_COROSYNC },
-	{ "heuristic-down ", FAILS_HEURISTIC, 0 },
-	{ "heuristic-up ", 0, FAILS_HEURISTIC },
 	{ "disk-slow ", HAS_SLOW_DISK, 0 },
 	{ "disk-latency-ok ", 0, HAS_SLOW_DISK },
 	{ "disk-hangs disk-errors ", HAS_FAILING_IO, 0 },
@@ -27,7 +27,7 @@ static const struct {
 
 static uint32_t conditions_after(uint32_t before, const struct timeline_event *e)
 {
-	uint32_t c = before & ~(uint32_t)(QUORUM_STATE | IS_MASTER);
+	uint32_t c = before & ~(uint32_t)(QUORUM_STATE | IS_MASTER | FAILS_HEURISTIC);
 
 	for (size_t i = 0; i < sizeof(effects) / sizeof(effects[0]); i++) {
 		if (event_is(e, effects[i].names))
@@ -117,8 +117,42 @@ static uint64_t known_until_ms(const struct timeline *s, const struct timeline_e
 	return awake_until_ms(e, next);
 }
 
+/* The "heuristic-down" events of one node whose heuristics have not recovered yet. */
+struct failing_heuristics {
+	struct timeline_event *event[QD_HEURISTICS_MAX];
+	uint32_t count;
+};
+
+/* The offsets come from the disk, and must not lead past the end of the texts. */
+static bool same_command(const struct qd_eventlog_event *a, const struct qd_eventlog_event *b)
+{
+	return a->detail.command_length == b->detail.command_length &&
+	       strncmp(a->text + strnlen(a->text, a->detail.command_offset),
+		       b->text + strnlen(b->text, b->detail.command_offset),
+		       a->detail.command_length) == 0;
+}
+
+/* Apply an event to the list. Return true if a heuristic is failing after that event. */
+static bool heuristics_track(struct failing_heuristics *failing, struct timeline_event *e)
+{
+	if (event_is(e, "started ") || (e->conditions & HAS_ENDED)) {
+		failing->count = 0;
+	} else if (event_is(e, "heuristic-down ") && failing->count < QD_HEURISTICS_MAX) {
+		failing->event[failing->count++] = e;
+	} else if (event_is(e, "heuristic-up ")) {
+		for (uint32_t i = failing->count; i > 0; i--) {
+			if (!same_command(&failing->event[i - 1]->data, &e->data))
+				continue;
+			failing->event[i - 1]->recovered_ms = e->at_ms;
+			failing->event[i - 1] = failing->event[--failing->count];
+		}
+	}
+	return failing->count > 0;
+}
+
 static void derive_for_node(struct timeline *s, uint32_t node)
 {
+	struct failing_heuristics failing = { .count = 0 };
 	struct timeline_event *last = NULL;
 
 	for (struct timeline_event *e = s->event; e < s->event + s->count; e++) {
@@ -127,6 +161,8 @@ static void derive_for_node(struct timeline *s, uint32_t node)
 		if (!is_own(e, node))
 			continue;
 		e->conditions = conditions_after(before, e);
+		if (heuristics_track(&failing, e))
+			e->conditions |= FAILS_HEURISTIC;
 		if (last) {
 			last->until_ms = known_until_ms(s, last, e);
 			e->unclean_start =

@@ -12,9 +12,10 @@ struct timeline_event {
 	struct qd_eventlog_event data;
 	uint64_t at_ms; /* milliseconds since the epoch, by the reference clock */
 	/* timeline_finish() derives the remaining members. They describe the event's writer. */
-	uint32_t conditions;  /* its state after the event; see enum condition */
-	uint64_t until_ms;    /* the records prove that state until this time */
-	qd_mask left, joined; /* changes of its membership since its previous event */
+	uint32_t conditions;   /* its state after the event; see enum condition */
+	uint64_t until_ms;     /* the records prove that state until this time */
+	uint64_t recovered_ms; /* for "heuristic-down": when that heuristic passed again, or 0 */
+	qd_mask left, joined;  /* changes of its membership since its previous event */
 	bool unclean_start; /* it has started, and the end of its previous daemon is not in its log */
 };
 

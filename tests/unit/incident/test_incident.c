@@ -252,6 +252,38 @@ TEST(heuristic_is_named_if_it_lowered_the_rank, pair)
 	has(text, "The heuristic \"x\" failed on n2 at 22:15:00.");
 }
 
+/* The command of one heuristic is "x", and that of the other is empty. */
+static void two_heuristics_fail_and_one_recovers(bool x_fails_first)
+{
+	const struct qd_event_detail x = { .command_offset = 1, .command_length = 1 };
+
+	if (!x_fails_first)
+		put(90, 2, "heuristic-down", 2);
+	*put(91, 2, "heuristic-down", 2) = x;
+	if (x_fails_first)
+		put(92, 2, "heuristic-down", 2);
+	put(96, 2, "heuristic-up", 2);
+	put(105, 2, "self-fenced", 2)->reason = QD_EVENT_REASON(QD_SELF_FENCE_SCORE);
+	assert_causes(1, "heuristic");
+	has(text, "The heuristic \"x\" failed");
+}
+
+CASE(heuristic_is_blamed_although_a_later_one_has_recovered, pair,
+     two_heuristics_fail_and_one_recovers(true))
+CASE(heuristic_is_blamed_although_an_earlier_one_has_recovered, pair,
+     two_heuristics_fail_and_one_recovers(false))
+
+TEST(confirmation_does_not_hide_a_fencing_after_the_next_boot, pair)
+{
+	put(100, 1, "fence-confirmed", 2);
+	put(100, 1, "node-fenced", 2);
+	start(120, 2, QD_STARTED_BOOT);
+	put(130, 1, "node-fenced", 2);
+	assert_causes(1, "unknown");
+	lacks(text, "At 22:15:00, n1 recorded n2 as fenced");
+	has(text, "At 22:15:30, n1 recorded n2 as fenced");
+}
+
 CASE(heuristic_is_not_blamed_for_a_crash, pair, put(95, 2, "heuristic-down", 2), dies(100, 2, 1),
      assert_causes(1, "unknown"))
 
