@@ -15,23 +15,40 @@
 #include <unistd.h>
 
 #include "clock.h"
+#include "qd_params.h"
 #include "reply.h"
 
 #define REQUEST_MAX  512u
+#define RETRY_MS     20
 #define INTERRUPT_NS 200000
 
 /* ---- Both threads ---- */
 
-/* Wait until a client needs attention, then copy the current snapshot. */
+/* Copy the published snapshot. Return false, without copying, if it has expired. */
+static bool snapshot_fetch(struct published *from, struct status_snapshot *ret_snapshot)
+{
+	bool current;
+
+	(void)pthread_mutex_lock(&from->lock);
+	current = daemon_now_ms() < from->expires_ms;
+	if (current)
+		*ret_snapshot = from->snapshot;
+	(void)pthread_mutex_unlock(&from->lock);
+	return current;
+}
+
+/*
+ * Wait until a client needs attention, then copy the current snapshot. If the main loop hangs, there
+ * is none. The client then times out, as it would if the whole process were stalled.
+ */
 static void await_client(const struct status *server, struct published *from,
 			 struct status_snapshot *ret_snapshot)
 {
 	struct pollfd asked = { .fd = status_fd(server), .events = POLLIN };
 
 	(void)poll(&asked, 1, -1); /* an interruption only causes an idle dispatch */
-	(void)pthread_mutex_lock(&from->lock);
-	*ret_snapshot = from->snapshot;
-	(void)pthread_mutex_unlock(&from->lock);
+	while (!snapshot_fetch(from, ret_snapshot))
+		(void)poll(NULL, 0, RETRY_MS);
 }
 
 /* ---- The control thread ---- */
@@ -165,6 +182,7 @@ static void publish(struct published *to, const struct status_snapshot *snapshot
 	if (pthread_mutex_trylock(&to->lock) != 0)
 		return; /* the thread is copying the snapshot; it gets the next cycle's */
 	to->snapshot = *snapshot;
+	to->expires_ms = daemon_now_ms() + qd_heartbeat_timeout_ms(&snapshot->timings);
 	(void)pthread_mutex_unlock(&to->lock);
 }
 

@@ -15,6 +15,7 @@
 struct published {
 	pthread_mutex_t lock;
 	struct status_snapshot snapshot; /* protected by the lock */
+	uint64_t expires_ms; /* when the snapshot becomes too old to serve; likewise protected */
 };
 
 /**
@@ -47,7 +48,11 @@ int status_threads_start(struct status_threads *threads, struct loop *loop,
 			 const struct status_snapshot *snapshot, status_request_fn handler,
 			 void *arg);
 
-/** Copy `snapshot` to both server threads without blocking. Call this after each cycle. */
+/**
+ * Copy `snapshot` to both server threads without blocking. Call this after each cycle, and at each
+ * tick while a cycle is late. The threads serve a snapshot only for heartbeat_timeout, after which
+ * the peers may have replaced this node.
+ */
 void status_publish(struct status_threads *threads, const struct status_snapshot *snapshot);
 
 #endif

@@ -62,6 +62,20 @@ cluster_stop_is_explained() {
 	truth_compare 1
 }
 
+# Without -f, strace stops only the main thread, so the threads that serve the status keep running.
+# The other node is stopped, because it would fence this one.
+state_of_hung_daemon_is_unknown() {
+	begin
+	qdiskd_stop 2
+	# shellcheck disable=SC2016	# expanded inside the node
+	node_spawn 1 sh -c 'exec strace -qq -o /dev/null -e inject=io_submit:delay_enter=200s -p "$(pgrep -ox qdiskd)"'
+	await 40 status_times_out 1
+	node_exec 1 "$RIG_BUILD/qdisk-tool" why --json > "$RIG_ST/why.json" || [ $? = 1 ]
+	why_has '.now.state == "unknown"'
+	node_power_cut 1
+}
+status_times_out() { [[ $(node_exec "$1" "$RIG_BUILD/qdisk-tool" status 2>&1) == *'qdiskd does not respond'* ]]; }
+
 # death_during_outage SURVIVOR MODE...: the other node dies while the disk fails in this way.
 death_during_outage() {
 	local dead=$((3 - $1))
@@ -88,7 +102,7 @@ journal_is_used_while_only_writes_fail() { death_during_outage 2 err w; }
 [ $# != 0 ] || set -- partition_is_explained_and_false_statements_are_detected \
 	blackout_and_manual_confirmation_are_explained cluster_stop_is_explained \
 	journal_is_used_while_the_disk_fails journal_is_used_while_the_disk_hangs \
-	journal_is_used_while_only_writes_fail
+	journal_is_used_while_only_writes_fail state_of_hung_daemon_is_unknown
 for name; do
 	cluster_start 2 votes=1 votes_unset=1 token=3000 default_times=1 lun=faulty
 	scenario "$name"
