@@ -119,11 +119,10 @@ static int disk_search(struct daemon *d, struct discover_list *list)
 	int rc = disk_identity_read(DISK_IDENTITY_FILE, &d->disk.identity);
 
 	if (rc != 0)
-		startup_log(d,
-			    "cannot read %s: %s; accepting any quorum disk that has the "
-			    "configured label",
-			    DISK_IDENTITY_FILE,
-			    rc == -EBADMSG ? "the file is corrupt" : strerror(-rc));
+		startup_log(
+			d,
+			"cannot read %s: %s; identifying the quorum disk by the configuration alone",
+			DISK_IDENTITY_FILE, rc == -EBADMSG ? "the file is corrupt" : strerror(-rc));
 	rc = disk_identity_find(&d->disk.identity, &name, list);
 	if (rc != 0) {
 		disk_identity_explain(rc, &d->disk.identity, &name, list, text, sizeof(text));

@@ -559,7 +559,7 @@ static void find_disk(struct problem_list *f)
 	} else if (worst_us > half_us) {
 		add_problem(f, WARNING, "disk-slow",
 			    "check the load on the storage with 'iostat -x 1'; if this latency is "
-			    "normal, configure a longer interval as described in qdisk(5)",
+			    "normal, raise the timeouts as described in qdisk-admin(7)",
 			    "the quorum disk is slow: its 99th percentile latency is %u ms, which "
 			    "exceeds half the heartbeat interval (%u ms)",
 			    worst_us / 1000, half_us / 1000);

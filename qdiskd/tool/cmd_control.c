@@ -295,7 +295,7 @@ int cmd_fence_ack(const struct options *o)
 		return print_message(stderr, "fence-ack", "the node name is too long", TOOL_NO);
 	if (o->yes < 2)
 		(void)printf("WARNING: if node %s is still running, this can corrupt shared data.\n"
-			     "The node must be powered off, or cut off from all shared storage.\n",
+			     "The node must be powered off.\n",
 			     o->node);
 	if ((o->yes < 1 && !answered("Have you verified this", "yes")) ||
 	    (o->yes < 2 && !answered("Continue", "absolutely")))
@@ -320,7 +320,7 @@ int cmd_fence_ack_all(const struct options *o)
 	}
 	(void)printf("This node is waiting for the following nodes:\n%s\n"
 		     "WARNING: if one of them is still running, this can corrupt shared data.\n"
-		     "Each must be powered off, or cut off from all shared storage.\n"
+		     "Each must be powered off.\n"
 		     "If you have verified this, type their names, separated by spaces: ",
 		     reply + strlen("ok\n"));
 	answer_read(line);
