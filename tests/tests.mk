@@ -98,8 +98,7 @@ fuzz_targets := label block history eventlog engine protocol clusterconf wire ru
 check_fuzz := tests/fuzz/smoke.sh
 check_elsewhere := tests/system/machines/rpm.sh tests/sim/processors.sh
 check_vm := tests/system/vm/vm.sh
-# These take precedence over other processes, so no cluster test may run beside them. nvme_gfs2 has
-# the shortest timeouts, so it comes last, when soak-vm has finished the others.
+# These take precedence over other processes, so no other test may run beside them.
 check_storage := $(patsubst %,tests/system/vm/%.sh,san nfs scsi mpath nvme_gfs2)
 # check-all runs a part of one of these. Add the other two once soak-vm has passed.
 check_storage_rotated := $(filter-out %/nvme_gfs2.sh %/nfs.sh,$(check_storage))
@@ -246,11 +245,10 @@ soak-memory: all $T/device/test_aio_errors $T/unit/config/test_config
 	$(Q)$(as_root) QDISK_TEST_READS=1000000 QDISK_TEST_RELOADS=10000 $(run) $T/device/test_aio_errors $T/unit/config/test_config
 
 # Run all scenarios that need a real kernel, in emulated virtual machines. They check that a node
-# self-fences or is reset whatever hangs, and how it handles storage failures. Up to three scripts run
-# at a time, which also keeps the machine busy; those that use lab.inc wait for each other.
+# self-fences or is reset whatever hangs, and how it handles storage failures.
 soak-vm: all $(helpers)
 	$(Q)tests/lib/tools/packages.sh --all
-	$(Q)$(as_root) RIG_LONG=1 TESTS_TELL=1 BUILD=$(CURDIR)/$B tests/lib/tools/run -t 7000 -j 3 $(check_vm) $(check_storage)
+	$(Q)$(as_root) RIG_LONG=1 TESTS_TELL=1 BUILD=$(CURDIR)/$B tests/lib/tools/run -t 7000 $(check_vm) $(check_storage)
 
 # Check libcman and its client programs for memory errors. First run the tests that do not depend on
 # speed under valgrind. Then test a build with sanitizers against a corosync and a qdiskd that were

@@ -27,7 +27,7 @@ journal_start() {
 }
 
 # detects FILTER: the comparison must fail once this jq filter has falsified the explanation.
-detects() { [ -n "$(jq ".late_ms = 0 | .why |= ($1)" "$RIG_ST/truth.json" | jq -rf "$TRUTH_JQ")" ]; }
+detects() { [ -n "$(jq ".why |= ($1)" "$RIG_ST/truth.json" | jq -rf "$TRUTH_JQ")" ]; }
 
 partition_is_explained_and_false_statements_are_detected() {
 	begin
@@ -35,7 +35,9 @@ partition_is_explained_and_false_statements_are_detected() {
 	await 60 recorded 1 quorum-lost
 	nap 6
 	truth_compare 1 1 2
+	refute detects .
 	detects '.incidents = []'
+	detects '.incidents[0].events += [{ event: "node-fenced", node: 1, at_ms: .now.at_ms }]'
 	detects '.incidents[].causes[].cause = "unknown"'
 	detects '.incidents[].causes[].at_ms -= 30000'
 	detects '.incidents[].quorum[].state = "quorate"'
@@ -76,6 +78,17 @@ state_of_hung_daemon_is_unknown() {
 }
 status_times_out() { [[ $(node_exec "$1" "$RIG_BUILD/qdisk-tool" status 2>&1) == *'qdiskd does not respond'* ]]; }
 
+# An unprivileged user repeats the daemon's record of the outage in the journal.
+forged_record_is_ignored() {
+	local before
+	before=$(outages "$1")
+	node_exec "$1" sh -c 'journalctl -n 1 -o export QDISK_EVENT=disk-lost-for-all | grep -E "^(QDISK_RECORD|SYSLOG_IDENTIFIER|MESSAGE)=" |
+		setpriv --reuid 65534 logger --journald'
+	await 20 node_exec "$1" sh -c 'journalctl -o export _UID=65534 | grep -q ^QDISK_RECORD='
+	[ "$(outages "$1")" = "$before" ]
+}
+outages() { node_exec "$1" "$RIG_BUILD/qdisk-tool" why --since 1h 2> /dev/null | grep -cF '[disk-lost-for-all'; }
+
 # death_during_outage SURVIVOR MODE...: the other node dies while the disk fails in this way.
 death_during_outage() {
 	local dead=$((3 - $1))
@@ -89,6 +102,7 @@ death_during_outage() {
 	nap 5
 	truth_compare "$1" "$1"
 	why_has '.source == "journal"'
+	forged_record_is_ignored "$1"
 	lun_all ok
 	await 60 recorded "$1" last-heartbeat
 	nap 5

@@ -25,7 +25,7 @@ truth_begin() {
 # list of alternatives, such as "stall|unknown". With a final "?", the fault need not be reported.
 truth_expect() {
 	jq -n --arg causes "$1" --argjson node "$2" --argjson from "$3" --argjson to "$(wall_ms)" '{
-		causes: ($causes | rtrimstr("?") | split("|")), required: ($causes | endswith("?") | not),
+		causes: ($causes | sub("[?]+$"; "") | split("|")), required: ($causes | endswith("?") | not),
 		node: $node, from_ms: $from, to_ms: $to }' >> "$RIG_ST/faults.json"
 }
 

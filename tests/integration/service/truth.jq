@@ -30,8 +30,9 @@ def wrong_causes:
 		| "the cause \(.causes | join(" or ")) is missing for node \(.node)"),
 	($causes[] | . as $c | [$t.faults[] | . as $f | select($c | fits($f))] as $fitting
 		| if $fitting == [] then
-			# A busy machine really does delay I/O and corosync for a moment.
-			select(.cause != "disk-slow" and (.end_ms // infinite) - .at_ms > $slack)
+			# A busy machine really does delay I/O and corosync for a moment, and one that is
+			# stalled for seconds adds real faults that the test has not injected.
+			select($t.late_ms < 1500 and .cause != "disk-slow" and (.end_ms // infinite) - .at_ms > $slack)
 			| "the cause \(.cause) of nodes \(.nodes) did not happen"
 		else
 			select(any($fitting[]; $c.at_ms >= .from_ms - $slack and $c.at_ms <= .to_ms + $slack + ($c | delay_ms)) | not)
@@ -65,5 +66,4 @@ def wrong_now:
 		else ($t.daemon_runs and any($states[]; .state == $now.state and .members == $now.members)) | not end)
 	| "now is not \(.state) with the members \(.members)";
 
-# A machine that stands still for seconds adds real faults, which the test has not injected.
-(select(.late_ms < 1500) | wrong_causes), wrong_quorum, missing_quorum, wrong_fencing, wrong_now
+wrong_causes, wrong_quorum, missing_quorum, wrong_fencing, wrong_now

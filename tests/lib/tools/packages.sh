@@ -41,7 +41,7 @@ case ${1:-} in
 --bench) want="$test corosync-qdevice corosync-qnetd" ;;
 --lint) want="$test clang-format clang-tidy cppcheck shellcheck prometheus" ;;
 --coverage) want="$test llvm acl" ;;
---all) want="$test spin mmdebstrap tgt rpm rpm2cpio gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user" ;;
+--all) want="$test systemd spin mmdebstrap tgt rpm rpm2cpio gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user" ;;
 *) want=$test ;;
 esac
 

@@ -127,24 +127,10 @@ status_is() {
 # Print the ID of the master, as node 1 sees it.
 master() { on 1 'qdisk-tool status --get master'; }
 
-# reports_safety NODE: succeed if the node reports that the cluster would survive a failure.
-#
-# A fence agent can time out on an emulated machine that is busy booting. qdiskd would test it again
-# only after five minutes, so do what the status recommends.
-reports_safety() {
-	local problems
-	problems=$(status_is "$1" .safe) && return 0
-	echo "$problems"
-	[[ $problems != *'"fence-device"'* ]] || on "$1" "qdisk-tool test-fence n$((3 - $1))"
-	return 1
-}
-
 # Succeed if both nodes report that the cluster would survive a failure, and Pacemaker has both
 # nodes online and nothing to do.
 cluster_is_healthy() {
-	local status=0
-	reports_safety 1 || status=1
-	reports_safety 2 && [ $status = 0 ] && on 1 pacemaker_is_idle_with_both_nodes
+	status_is 1 .safe && status_is 2 .safe && on 1 pacemaker_is_idle_with_both_nodes
 }
 
 # Create the service, which is the resource "service": an address at which a client reaches a node.

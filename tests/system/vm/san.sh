@@ -80,9 +80,12 @@ whole() {
 	machine 2 qdisk-tool status --json 2> /dev/null | jq -e '.corosync.quorate and all(.nodes[]; .disk == "ok") and
 		all(.problems[]; .name != "next-failure" and .name != "next-start")' > "$M/jq"
 }
-# A node that loses the disk while it is still rejoining from the previous fault is shown as DOWN.
+# n2 may still show n1's state from before a fault, so ask n1 whether it has rejoined.
+n1_has_rejoined() {
+	in_vm 'qdisk-tool status --json' | jq -e '.vote.state == "cast" and .vote.reason == "in-quorate-set"'
+}
 n1_has_lost_disk() {
-	machine 2 qdisk-tool status --json | jq -e '.safe == false and any(.nodes[]; .name == "n1" and (.disk == "FAILS" or .disk == "DOWN"))'
+	machine 2 qdisk-tool status --json | jq -e '.safe == false and any(.nodes[]; .name == "n1" and .disk == "FAILS")'
 }
 n2_hears_of_it() { await n1_has_lost_disk; }
 resets() { grep -c '"RESET"' "$lab/events"; }
@@ -107,7 +110,7 @@ check_detects_queueing_on_real_multipath_map() {
 }
 no_path_retry_set() { in_vm "sed -i 's/no_path_retry .*/no_path_retry $1/' /etc/multipath.conf; sync; multipathd reconfigure"; }
 check_finds() { in_vm "qdisk-tool check | grep '$1'"; }
-check_lacks() { in_vm "! qdisk-tool check | grep '$1'"; }
+check_lacks() { in_vm "qdisk-tool check > /run/findings || :; grep ^Checked /run/findings; ! grep '$1' /run/findings"; }
 both_paths_fail() { cable 1 down && cable 2 down && n2_hears_of_it && sleep 10 && cable 1 up && cable 2 up; }
 the_target_restarts() { target_off; n2_hears_of_it && target_on; }
 the_nas_reboots_for_three_minutes() {
@@ -237,7 +240,7 @@ scene() {	# NAME COMMAND...
 causes_no_disruption() {
 	local before
 	before=$(harm)
-	"$@" && await whole && [ "$(harm)" = "$before" ]
+	"$@" && await n1_has_rejoined && await whole && [ "$(harm)" = "$before" ]
 }
 causes_a_reset() {
 	local losses

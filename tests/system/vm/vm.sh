@@ -20,7 +20,7 @@ vm=$BUILD/vm
 image tiny
 
 # await COMMAND...: repeat the command until it succeeds. The limit only ends a test that has failed.
-# It is long because the other machines of "make soak-vm" take precedence over this one.
+# It is long because a busy host slows the machine down.
 await() {
 	local limit=$((SECONDS + 900))
 	until "$@"; do
