@@ -215,7 +215,12 @@ address() {
 	node_exec 2 ip addr del "$RIG_NET.2/24" dev eth0
 	nap 7	# longer than any token
 }
-changing_a_node_address_causes_no_disruption() { play address; } # must run last: the tasks use only the first link
+# This must run last, because the tasks use only the first link. The example in the manual has two
+# nodes, but a random day may have ended with three.
+changing_a_node_address_causes_no_disruption() {
+	if has 'name: n3'; then play node_less; fi
+	play address
+}
 
 # part N: run part N, with one scenario for each pair of tasks.
 part() {
