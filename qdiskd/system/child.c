@@ -39,7 +39,7 @@ int child_wait(const struct child *c, int wait_ms)
 	while (n < 0 && errno == EINTR);
 	if (n == 0)
 		return -ETIMEDOUT;
-	if (n < 0 || waitid(P_PIDFD, (id_t)c->fd, &info, WEXITED | WNOHANG | WNOWAIT) < 0)
+	if (n < 0 || pidfd_wait(c->fd, &info, WEXITED | WNOHANG | WNOWAIT) < 0)
 		return -errno;
 	return info.si_code == CLD_EXITED ? info.si_status : -EIO;
 }
@@ -52,7 +52,7 @@ void child_kill(struct child *c, int wait_ms)
 		return;
 	(void)pidfd_kill(c->fd, SIGKILL); /* may fail if it has already exited */
 	(void)child_wait(c, wait_ms);
-	(void)waitid(P_PIDFD, (id_t)c->fd, &info, WEXITED | WNOHANG);
+	(void)pidfd_wait(c->fd, &info, WEXITED | WNOHANG);
 	(void)close(c->fd);
 	*c = (struct child){ .pid = 0, .fd = -1 };
 }

@@ -1,5 +1,6 @@
 /* Tracking of running commands: deadlines, output and exit statuses. See runner.h. */
 #include "file.h"
+#include "pidfd.h"
 #include "runner_spawn.h"
 
 #include <errno.h>
@@ -321,11 +322,11 @@ static void slot_reap(struct runner *r, uint32_t i, uint64_t now_ms)
 	enum runner_end end = RUNNER_LOST;
 	siginfo_t info = { 0 };
 
-	if (waitid(P_PIDFD, (id_t)s->pid_fd, &info, WEXITED | WNOHANG | WNOWAIT) == 0) {
+	if (pidfd_wait(s->pid_fd, &info, WEXITED | WNOHANG | WNOWAIT) == 0) {
 		if (!info.si_pid)
 			return;
 		(void)kill(-s->pid, SIGKILL);
-		(void)waitid(P_PIDFD, (id_t)s->pid_fd, &info, WEXITED | WNOHANG);
+		(void)pidfd_wait(s->pid_fd, &info, WEXITED | WNOHANG);
 		end = info.si_code == CLD_EXITED ? RUNNER_EXITED : RUNNER_SIGNALED;
 	}
 	(void)output_read(s);
