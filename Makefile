@@ -103,10 +103,8 @@ obj = $(patsubst %.c,$B/obj/%.o,$(1))
 pkg_libs = $(shell $(PKG_CONFIG) --libs $(1))
 xml_cflags := $(shell $(PKG_CONFIG) --cflags libxml-2.0 2>/dev/null)
 libcman_libs = $(call pkg_libs,libvotequorum libquorum libcmap libcfg libcpg libcorosync_common) -lpthread
-# Because of --as-needed, each program depends only on the libraries that it calls. libaio is linked
-# statically because Debian 13 renamed the shared library, so a program built on Debian 12 would
-# not start there.
-libs = $(libcman_libs) $(call pkg_libs,libqb blkid libdeflate libxml-2.0 json-c libcrypto) -l:libaio.a
+# Because of --as-needed, each program depends only on the libraries that it calls.
+libs = $(libcman_libs) $(call pkg_libs,libqb blkid zlib libxml-2.0 json-c libcrypto) -laio
 
 .PHONY: all
 all: $(programs:%=$B/%) $(scripts:%=$B/%) $B/libcman.so.3

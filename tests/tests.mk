@@ -19,7 +19,7 @@ $(filter $T/unit/fence/%,$(unit_programs)): | $B/qdisk-fence-helper $B/qdisk-run
 
 # ---- The simulator, its model of corosync, and the explorer ----
 
-sim_libs = $(call pkg_libs,libdeflate) -lm
+sim_libs = $(call pkg_libs,zlib) -lm
 $T/sim.a: $(call obj,$(sort $(filter-out tests/sim/sim.c,$(wildcard tests/sim/*.c tests/sim/scenarios/*.c))))
 	$(archive)
 # Link the objects, not sim.a. No code refers to a scenario by name, so the linker would omit the

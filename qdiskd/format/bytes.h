@@ -7,7 +7,7 @@
 #define QD_FORMAT_BYTES_H
 
 #include <endian.h>
-#include <libdeflate.h>
+#include <zlib.h>
 #include <string.h>
 
 #include "qd_format.h"
@@ -103,7 +103,7 @@ static inline void qd_put_text(uint8_t *ret, const char *text, size_t size)
  */
 static inline uint32_t qd_crc(uint32_t start, const void *bytes, size_t size)
 {
-	return libdeflate_crc32(start, bytes, size);
+	return (uint32_t)crc32_z(start, bytes, size);
 }
 
 /**

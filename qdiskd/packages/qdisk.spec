@@ -6,7 +6,7 @@ Summary:        Quorum disk for corosync 3
 License:        BSD-3-Clause
 Source0:        %{name}-%{version}.tar.gz
 BuildRequires:  gcc make pkgconfig systemd-rpm-macros corosynclib-devel libqb-devel
-BuildRequires:  libaio-devel libblkid-devel libxml2-devel json-c-devel libdeflate-devel openssl-devel
+BuildRequires:  libaio-devel libblkid-devel libxml2-devel json-c-devel zlib-devel openssl-devel
 Requires:       corosync >= 3.0
 Requires:       diffutils
 Requires:       iproute

@@ -43,7 +43,7 @@ build() {
 		${CC:-cc} $flags -o "$bin/steps" "$here/steps.c" &&
 			${CC:-cc} $flags -o "$bin/lun" "$here/lun.c" &&
 			${CC:-cc} $flags -o "$bin/floor" "$here/floor.c" -laio -lpthread &&
-			${CC:-cc} $flags -o "$bin/engine" "$here/engine.c" "$RIG_BUILD/libqdisk.a" -ldeflate &&
+			${CC:-cc} $flags -o "$bin/engine" "$here/engine.c" "$RIG_BUILD/libqdisk.a" -lz &&
 			${CC:-cc} $flags -fPIC -shared -fno-builtin -o "$bin/malloc.so" "$here/malloc.c"
 	} || die "the measuring programs do not build"
 }

@@ -8,7 +8,7 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#include <libdeflate.h>
+#include <zlib.h>
 
 #include "tool/cmd_why.h"
 #include "incident/report.h"
@@ -25,7 +25,7 @@ static void seal(uint8_t *at, uint32_t node_id)
 	memcpy(at + 4, head, sizeof(head));
 	memset(at + 16, 0, QD_UUID_LEN);
 	at[40] = (uint8_t)node_id;
-	crc = (uint32_t)libdeflate_crc32(0, at + 4, QD_EVENT_BYTES - 4);
+	crc = (uint32_t)crc32_z(0, at + 4, QD_EVENT_BYTES - 4);
 	for (unsigned i = 0; i < 4; i++)
 		at[i] = (uint8_t)(crc >> (24 - 8 * i));
 }

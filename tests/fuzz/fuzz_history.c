@@ -4,7 +4,7 @@
  */
 #include "fuzz.h"
 
-#include <libdeflate.h>
+#include <zlib.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -17,7 +17,7 @@
 /* Correct the CRC of a 64-byte record. Its first 4 bytes are the big-endian CRC of the rest. */
 static void seal_part(uint8_t *at)
 {
-	uint32_t crc = libdeflate_crc32(0, at + 4, RECORD - 4);
+	uint32_t crc = (uint32_t)crc32_z(0, at + 4, RECORD - 4);
 
 	for (unsigned i = 0; i < 4; i++)
 		at[i] = (uint8_t)(crc >> (24 - 8 * i));

@@ -25,7 +25,7 @@ trap 'rm -rf "$toy"' EXIT
 #   program    no restrictions
 list='
 include               pure
-qdiskd/format         pure       libdeflate.h
+qdiskd/format         pure       zlib.h
 qdiskd/guard          pure
 qdiskd/protocol       pure
 qdiskd/params         pure
@@ -51,12 +51,12 @@ cman-shim             program
 '
 
 # The headers and library functions that pure directories may use.
-pure_headers=' assert.h endian.h stdarg.h stdbool.h stddef.h stdint.h stdio.h string.h syslog.h libdeflate.h '
-pure_calls='^(snprintf|libdeflate_crc32|(mem|str)[a-z]*|__(mem|str|snprintf|vsnprintf)[a-z]*_chk|__stack_chk_fail|__assert_fail|_GLOBAL_OFFSET_TABLE_)$'
+pure_headers=' assert.h endian.h stdarg.h stdbool.h stddef.h stdint.h stdio.h string.h syslog.h zlib.h '
+pure_calls='^(snprintf|crc32_z|(mem|str)[a-z]*|__(mem|str|snprintf|vsnprintf)[a-z]*_chk|__stack_chk_fail|__assert_fail|_GLOBAL_OFFSET_TABLE_)$'
 impure_calls='^(mem(align|fd_create|frob)|str(n?dup|tok|error|signal|fry))$'
 
 # The headers of third-party libraries. Any other <header> is a system header.
-libraries='^(libaio[.]h|libdeflate[.]h|(qb|blkid|libxml|corosync|json-c|openssl)/)'
+libraries='^(libaio[.]h|zlib[.]h|(qb|blkid|libxml|corosync|json-c|openssl)/)'
 
 # The modules of the daemon that receive only their own state, and must not see struct daemon.
 leaf_modules='clock eventlog instance_lock log_backoff process reboot_policy reply status_thread'

@@ -45,7 +45,7 @@ mutate() {
 # PROGRAM. Only changed files are compiled; all other objects come from $BUILD. On failure, print
 # the reason and leave the details in DIR/log.
 mutant_build() {
-	local name=$1 program=$2 dir=$3 touched file objects='' libraries="$BUILD/libqdisk.a -ldeflate -lm"
+	local name=$1 program=$2 dir=$3 touched file objects='' libraries="$BUILD/libqdisk.a -lz -lm"
 	case $program in unit/*) libraries="$BUILD/tests/fixtures.a $libraries -lcmocka" ;; esac
 	rm -rf "$dir"
 	mkdir -p "$dir/tests/$program" && cp -r qdiskd include "$dir" && cp "tests/$program"/*.[ch] "$dir/tests/$program" || return

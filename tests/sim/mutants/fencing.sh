@@ -18,7 +18,7 @@ cd "$(dirname "$0")/../../.." || exit 99
 BUILD=$(readlink -f "${BUILD:-build}")
 MUTANT_FILES=(tests/sim/mutants/fencing.mutants)
 read -ra libraries <<< "$(pkg-config --libs libcmap libvotequorum libquorum libcfg libcpg libcorosync_common \
-	libqb blkid libdeflate libxml-2.0 cmocka)"
+	libqb blkid zlib libxml-2.0 cmocka)"
 
 # build NAME PROGRAM DIR: build the mutated unit test and helper in DIR.
 build() {

@@ -8,9 +8,10 @@
 # root_make RELEASE DIR: create a root file system with systemd, corosync and the dependencies of
 # the qdisk packages.
 root_make() {
-	local unit
+	local unit libaio=libaio1t64
+	[ "$1" != bookworm ] || libaio=libaio1
 	mmdebstrap --variant=apt --dpkgopt=force-unsafe-io --dpkgopt='path-exclude=/usr/share/doc/*' \
-		--include=systemd,systemd-sysv,dbus,iproute2,iputils-ping,procps,corosync,pacemaker,libdeflate0,libjson-c5,libxml2 \
+		--include=systemd,systemd-sysv,dbus,iproute2,iputils-ping,procps,corosync,pacemaker,"$libaio",libjson-c5,libxml2 \
 		"$1" "$2" || return 1
 	# Mask the units that would affect the host or only slow down the boot.
 	for unit in systemd-udevd systemd-sysctl systemd-modules-load systemd-timesyncd console-getty \

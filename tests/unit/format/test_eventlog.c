@@ -2,7 +2,7 @@
 #include "format_fixture.h"
 #include "qd_eventlog.h"
 
-#include <libdeflate.h>
+#include <zlib.h>
 #include <stdio.h>
 
 static const uint8_t uuid[QD_UUID_LEN] = "0123456789abcde";
@@ -52,7 +52,7 @@ static void encoded(void)
 
 static void seal_event(void)
 {
-	put_be32(bytes, (uint32_t)libdeflate_crc32(0, bytes + 4, QD_EVENT_BYTES - 4));
+	put_be32(bytes, (uint32_t)crc32_z(0, bytes + 4, QD_EVENT_BYTES - 4));
 }
 
 TEST(event_has_the_documented_layout, encoded)
@@ -69,7 +69,7 @@ TEST(event_has_the_documented_layout, encoded)
 	memcpy(wanted, bytes, sizeof(wanted));
 	put_rows(wanted, ROWS(rows));
 	memcpy(wanted + 16, uuid, sizeof(uuid));
-	put_be32(wanted, (uint32_t)libdeflate_crc32(0, wanted + 4, QD_EVENT_BYTES - 4));
+	put_be32(wanted, (uint32_t)crc32_z(0, wanted + 4, QD_EVENT_BYTES - 4));
 	assert_memory_equal(bytes, wanted, sizeof(bytes));
 }
 
